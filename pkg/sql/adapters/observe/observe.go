@@ -51,8 +51,8 @@ type Observer struct {
 	StrayFiles StrayFilesFunc
 }
 
-// margin by which the deadline for one replica is shorter than the renew interval.
-const margin = 100 * time.Millisecond
+// renewMargin by which the deadline for one replica is shorter than the renew interval.
+const renewMargin = 100 * time.Millisecond
 
 // minTimeout is enough for dial, TLS, login and one batch on a healthy network.
 const minTimeout = time.Second
@@ -60,13 +60,13 @@ const minTimeout = time.Second
 // Observe asks everybody. holder is the replica that the Lease names: when several
 // replicas say PRIMARY, its view of the others counts.
 func (o Observer) Observe(ctx context.Context, key ag.Key, p ag.Policy, holder string) (ag.Snapshot, error) {
-	s, _, err := o.observe(ctx, key, p, holder)
+	s, _, err := o.takeSnapshot(ctx, key, p, holder)
 	return s, err
 }
 
-func heard(l ag.Local) bool { return l.Reach != ag.ReachTimeout || l.RoleOnly() }
+func hasServerResponded(l ag.Local) bool { return l.Reach != ag.ReachTimeout || l.RoleOnly() }
 
-func (o Observer) observe(
+func (o Observer) takeSnapshot(
 	ctx context.Context,
 	key ag.Key,
 	p ag.Policy,
@@ -104,31 +104,32 @@ func (o Observer) observe(
 
 		replica := &snapshot.Replicas[i]
 		asked := snapshot.Replicas[i]
-		who, full := key.Namespace+"/"+r.Name+"/"+pods[i].UID, o.timeout(p)
-		left := o.left(key, r.Name, full)
+		who, full := key.Namespace+"/"+r.Name+"/"+pods[i].UID, o.replicaTimeout(p)
+		left := o.remainingTimeout(key, r.Name, full)
 		var alive atomic.Bool
 		wait.Go(func() {
-			o.patiently(ctx, "server "+who, left, full, func(ctx context.Context, limit time.Duration) bool {
-				replica.Local, views[i] = o.read(ctx, key, p.Group, asked, limit, alive.Load)
-				return heard(replica.Local)
-			}, func(ctx context.Context) bool {
-				local, _ := o.read(ctx, key, p.Group, asked, full, alive.Load)
-				return heard(local)
-			})
+			o.askWithAdaptiveTimeout(ctx, "server "+who, left, full,
+				func(ctx context.Context, limit time.Duration) bool {
+					replica.Local, views[i] = o.readServerOrRole(ctx, key, p.Group, asked, limit, alive.Load)
+					return hasServerResponded(replica.Local)
+				}, func(ctx context.Context) bool {
+					local, _ := o.readServerOrRole(ctx, key, p.Group, asked, full, alive.Load)
+					return hasServerResponded(local)
+				})
 		})
 		wait.Go(func() {
-			o.patiently(ctx, "manager "+who, left, full, func(ctx context.Context, _ time.Duration) bool {
-				replica.Manager = o.manager(ctx, key, asked)
+			o.askWithAdaptiveTimeout(ctx, "manager "+who, left, full, func(ctx context.Context, _ time.Duration) bool {
+				replica.Manager = o.readManager(ctx, key, asked)
 				alive.Store(replica.Manager.Reach == ag.ReachOK)
 
 				return replica.Manager.Reach != ag.ReachTimeout
-			}, func(ctx context.Context) bool { return o.manager(ctx, key, asked).Reach != ag.ReachTimeout })
+			}, func(ctx context.Context) bool { return o.readManager(ctx, key, asked).Reach != ag.ReachTimeout })
 		})
 	}
 
 	wait.Wait()
 	o.renewStrayFiles(ctx, key, p, snapshot.Replicas)
-	addRemote(&snapshot, views, holder)
+	applyPrimaryView(&snapshot, views, holder)
 	snapshot.ObservedAt = o.Clock.Now().UTC()
 
 	return snapshot, views, ctx.Err()
@@ -136,19 +137,19 @@ func (o Observer) observe(
 
 // Again reads the primary's server once more, into a copy of the snapshot: what it says of itself and of the others.
 func (o Observer) Again(ctx context.Context, key ag.Key, p ag.Policy, s ag.Snapshot, primary string) ag.Snapshot {
-	ctx, cancel := context.WithTimeout(ctx, o.timeout(p))
+	ctx, cancel := context.WithTimeout(ctx, o.replicaTimeout(p))
 	defer cancel()
 
 	s.Replicas = slices.Clone(s.Replicas)
 	if r := s.Find(primary); r != nil && r.Local.Slow != nil { // the pass is reading the rest
-		l := o.roleOnly(ctx, key, p.Group, *r)
+		l := o.readRoleOnly(ctx, key, p.Group, *r)
 		if now := l.Slow; now != nil && now.Role == r.Local.Role && now.Sequence == r.Local.Sequence {
 			r.Local.CommitWait = now.CommitWait
 			return s
 		}
 
 		r.Local = l
-		addRemote(&s, make([]remoteView, len(s.Replicas)), primary)
+		applyPrimaryView(&s, make([]remoteView, len(s.Replicas)), primary)
 
 		return s
 	}
@@ -157,11 +158,11 @@ func (o Observer) Again(ctx context.Context, key ag.Key, p ag.Policy, s ag.Snaps
 	for i := range s.Replicas {
 		r := &s.Replicas[i]
 		if r.Name == primary {
-			r.Local, views[i] = o.server(ctx, key, whole(p.Group), *r)
+			r.Local, views[i] = o.readServer(ctx, key, fullQuery(p.Group), *r)
 		}
 	}
 
-	addRemote(&s, views, primary)
+	applyPrimaryView(&s, views, primary)
 
 	return s
 }
@@ -173,17 +174,17 @@ func (o Observer) Replica(ctx context.Context, key ag.Key, group string, s ag.Sn
 	for i := range s.Replicas {
 		r := &s.Replicas[i]
 		if r.Name == name {
-			r.Local, views[i] = o.server(ctx, key, whole(group), *r)
-			r.Manager = o.manager(ctx, key, *r)
+			r.Local, views[i] = o.readServer(ctx, key, fullQuery(group), *r)
+			r.Manager = o.readManager(ctx, key, *r)
 		}
 	}
 
-	addRemote(&s, views, name)
+	applyPrimaryView(&s, views, name)
 
 	return StableOf(s, name)
 }
 
-func (o Observer) timeout(p ag.Policy) time.Duration {
+func (o Observer) replicaTimeout(p ag.Policy) time.Duration {
 	if o.Timeout > 0 {
 		return o.Timeout
 	}
@@ -192,10 +193,10 @@ func (o Observer) timeout(p ag.Policy) time.Duration {
 }
 
 // Timeout is how long a pass waits for a replica of this group.
-func Timeout(p ag.Policy) time.Duration { return max(p.Timing.Renew-margin, minTimeout) }
+func Timeout(p ag.Policy) time.Duration { return max(p.Timing.Renew-renewMargin, minTimeout) }
 
-// left is the part of the full time that a replica still has.
-func (o Observer) left(key ag.Key, replica string, full time.Duration) time.Duration {
+// remainingTimeout is the part of the full time that a replica still has.
+func (o Observer) remainingTimeout(key ag.Key, replica string, full time.Duration) time.Duration {
 	if o.Overdue == nil {
 		return full
 	}
@@ -203,22 +204,22 @@ func (o Observer) left(key ag.Key, replica string, full time.Duration) time.Dura
 	return full - min(o.Overdue(key, replica), full/2)
 }
 
-// patiently asks within the time that this one gets; later is how it is asked once more
+// askWithAdaptiveTimeout asks within the time that this one gets; later is how it is asked once more
 // when it did not answer.
-func (o Observer) patiently(
+func (o Observer) askWithAdaptiveTimeout(
 	ctx context.Context,
 	who string,
 	left, full time.Duration,
 	now func(context.Context, time.Duration) bool,
 	later func(context.Context) bool,
 ) {
-	limit := o.Timeouts.limit(who, left)
+	limit := o.Timeouts.timeoutFor(who, left)
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	o.Timeouts.note(ctx, who, now(limited, limit), full, later)
+	o.Timeouts.recordOutcome(ctx, who, now(limited, limit), full, later)
 }
 
-func (o Observer) manager(ctx context.Context, key ag.Key, r ag.Replica) ag.ManagerStatus {
+func (o Observer) readManager(ctx context.Context, key ag.Key, r ag.Replica) ag.ManagerStatus {
 	if o.Managers == nil {
 		return ag.ManagerStatus{}
 	}
@@ -231,23 +232,25 @@ func (o Observer) manager(ctx context.Context, key ag.Key, r ag.Replica) ag.Mana
 	return m
 }
 
-// query is a batch with the number of its result sets.
-type query struct {
-	batch string
-	sets  int
+// observationQuery is a batch with the number of its result sets.
+type observationQuery struct {
+	batch      string
+	resultSets int
 }
 
-func whole(group string) query { return query{batch: tsql.Observe(group), sets: tsql.ObserveSets} }
+func fullQuery(group string) observationQuery {
+	return observationQuery{batch: tsql.Observe(group), resultSets: tsql.ObserveSets}
+}
 
-// server asks one server. A connection that had died since the last pass is
+// readServer asks one server. A connection that had died since the last pass is
 // replaced once: a read may be repeated.
-func (o Observer) server(ctx context.Context, key ag.Key, q query, r ag.Replica) (ag.Local, remoteView) {
+func (o Observer) readServer(ctx context.Context, key ag.Key, q observationQuery, r ag.Replica) (ag.Local, remoteView) {
 	var err error
 	for range 2 {
 		var results []mssql.Result
-		results, err = o.ask(ctx, key, q, r)
+		results, err = o.runQuery(ctx, key, q, r)
 		if err == nil {
-			return parse(results, r.Name)
+			return parseObservation(results, r.Name)
 		}
 
 		if mssql.AsError(err).Kind != ag.ErrTimeout || ctx.Err() != nil {
@@ -262,7 +265,7 @@ func (o Observer) server(ctx context.Context, key ag.Key, q query, r ag.Replica)
 	return ag.Local{Reach: mssql.Reach(err), Err: mssql.AsError(err)}, remoteView{}
 }
 
-func (o Observer) ask(ctx context.Context, key ag.Key, q query, r ag.Replica) ([]mssql.Result, error) {
+func (o Observer) runQuery(ctx context.Context, key ag.Key, q observationQuery, r ag.Replica) ([]mssql.Result, error) {
 	conn, err := o.Servers.Connect(ctx, key, r.Name, r.Pod)
 	if err != nil {
 		return nil, err
@@ -271,7 +274,7 @@ func (o Observer) ask(ctx context.Context, key ag.Key, q query, r ag.Replica) ([
 	defer func() { _ = conn.Close() }()
 
 	results, err := conn.Query(ctx, q.batch)
-	if err == nil && len(results) != q.sets {
+	if err == nil && len(results) != q.resultSets {
 		err = errResultSets
 	}
 
@@ -283,9 +286,9 @@ var errResultSets = &ag.Error{
 	Message: "the server answered the observation with the wrong number of result sets",
 }
 
-// addRemote gives each replica what the primary says about it: the primary that the
+// applyPrimaryView gives each replica what the primary says about it: the primary that the
 // Lease names, else the only one. Two that the Lease does not name are no view.
-func addRemote(s *ag.Snapshot, views []remoteView, holder string) {
+func applyPrimaryView(s *ag.Snapshot, views []remoteView, holder string) {
 	primary := -1
 	primaries := 0
 	for i, r := range s.Replicas {
@@ -311,11 +314,11 @@ func addRemote(s *ag.Snapshot, views []remoteView, holder string) {
 			continue
 		}
 
-		if remote, ok := views[primary].about(s.Replicas[i].Name); ok {
+		if remote, ok := views[primary].findRemote(s.Replicas[i].Name); ok {
 			s.Replicas[i].Remote = &remote
 		}
 	}
 }
 
-// equalServer compares server names as the agent does: case does not matter (FG 7.4).
-func equalServer(a, b string) bool { return strings.EqualFold(a, b) }
+// isSameServer compares server names as the agent does: case does not matter (FG 7.4).
+func isSameServer(a, b string) bool { return strings.EqualFold(a, b) }

@@ -16,9 +16,9 @@ type remoteView struct {
 	remotes []ag.Remote
 }
 
-func (v remoteView) about(server string) (ag.Remote, bool) {
+func (v remoteView) findRemote(server string) (ag.Remote, bool) {
 	for i, s := range v.servers {
-		if equalServer(s, server) {
+		if isSameServer(s, server) {
 			return v.remotes[i], true
 		}
 	}
@@ -26,8 +26,8 @@ func (v remoteView) about(server string) (ag.Remote, bool) {
 	return ag.Remote{}, false
 }
 
-// noLease is what write_lease_remaining_ticks shows without an external lease (FG 3.4).
-const noLease = 1<<63 - 1
+// noLeaseTicks is what write_lease_remaining_ticks shows without an external lease (FG 3.4).
+const noLeaseTicks = 1<<63 - 1
 
 // Numbers of columns that have only one value of interest.
 const (
@@ -36,8 +36,8 @@ const (
 	recoveryFull    = 1 // recovery_model
 )
 
-// parse reads the result sets of tsql.Observe or tsql.ObserveRole.
-func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
+// parseObservation reads the result sets of tsql.Observe or tsql.ObserveRole.
+func parseObservation(results []mssql.Result, self string) (ag.Local, remoteView) {
 	l := ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone, Endpoint: ag.EndpointMissing}
 	hidden := false
 	for _, row := range results[0].All() {
@@ -62,7 +62,7 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 
 		l.Sequence = row.Int("sequence_number")
 		l.RequiredToCommit = int32(row.Int("required_to_commit"))
-		if ticks := row.Int("lease_ticks"); !row.Null("lease_ticks") && ticks != noLease {
+		if ticks := row.Int("lease_ticks"); !row.Null("lease_ticks") && ticks != noLeaseTicks {
 			l.LeaseEnabled = true
 			// FG 11 no. 5: for people, nothing is decided by it
 			l.LeaseRemaining = time.Duration(max(ticks, 0)) * time.Millisecond
@@ -88,16 +88,16 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 		return l, remoteView{}
 	}
 
-	v := replicas(results[2], &l)
-	copies(results[3], self, &l, &v)
+	v := parseReplicas(results[2], &l)
+	parseCopies(results[3], self, &l, &v)
 
-	forks := userDatabases(results[4], &l)
+	forks := parseUserDatabases(results[4], &l)
 	for i := range l.Databases {
 		d := &l.Databases[i]
 		// Servers with a binary collation tell databases apart that are one elsewhere.
-		at := slices.IndexFunc(forks, func(f fork) bool { return f.name == d.Name })
+		at := slices.IndexFunc(forks, func(f databaseDetails) bool { return f.name == d.Name })
 		if at < 0 {
-			at = slices.IndexFunc(forks, func(f fork) bool { return strings.EqualFold(f.name, d.Name) })
+			at = slices.IndexFunc(forks, func(f databaseDetails) bool { return strings.EqualFold(f.name, d.Name) })
 		}
 
 		if at < 0 {
@@ -106,8 +106,8 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 
 		l.UserDatabases[at].Name = d.Name // as the group spells it, on every replica
 
-		d.RecoveryFork = forks[at].fork
-		d.BackedUpLSN = forks[at].backedUp
+		d.RecoveryFork = forks[at].recoveryFork
+		d.BackedUpLSN = forks[at].backedUpLSN
 		if d.State == ag.DatabaseUnknown {
 			d.State = forks[at].state
 		}
@@ -120,12 +120,12 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 		l.EndpointCertExpiry = row.Time("expiry_date")
 	}
 
-	seeding(results[6], &v)
+	parseSeeding(results[6], &v)
 
 	return l, v
 }
 
-func replicas(r mssql.Result, l *ag.Local) remoteView {
+func parseReplicas(r mssql.Result, l *ag.Local) remoteView {
 	var v remoteView
 	for _, row := range r.All() {
 		server := row.Text("replica_server_name")
@@ -153,7 +153,7 @@ func replicas(r mssql.Result, l *ag.Local) remoteView {
 	return v
 }
 
-func copies(r mssql.Result, self string, l *ag.Local, v *remoteView) {
+func parseCopies(r mssql.Result, self string, l *ag.Local, v *remoteView) {
 	for _, row := range r.All() {
 		d := ag.Database{
 			Name:  row.Text("database_name"),
@@ -176,7 +176,7 @@ func copies(r mssql.Result, self string, l *ag.Local, v *remoteView) {
 		d.LagUnknown = row.Null("secondary_lag_seconds") || d.Suspended || !moves
 		server := row.Text("replica_server_name")
 		// The local replica's own rows; is_local is NULL where a copy has no state yet.
-		if row.Bool("is_local") || equalServer(server, l.ServerName) || equalServer(server, self) {
+		if row.Bool("is_local") || isSameServer(server, l.ServerName) || isSameServer(server, self) {
 			d.LagUnknown = false // of itself a server tells no lag
 			l.Databases = append(l.Databases, d)
 
@@ -184,20 +184,20 @@ func copies(r mssql.Result, self string, l *ag.Local, v *remoteView) {
 		}
 
 		for i, s := range v.servers {
-			if equalServer(s, server) {
+			if isSameServer(s, server) {
 				v.remotes[i].Databases = append(v.remotes[i].Databases, d)
 			}
 		}
 	}
 }
 
-type fork struct {
-	name, fork, backedUp string
-	state                ag.DatabaseState
+type databaseDetails struct {
+	name, recoveryFork, backedUpLSN string
+	state                           ag.DatabaseState
 }
 
-func userDatabases(r mssql.Result, l *ag.Local) []fork {
-	var forks []fork
+func parseUserDatabases(r mssql.Result, l *ag.Local) []databaseDetails {
+	var forks []databaseDetails
 	for _, row := range r.All() {
 		state := mssql.Word(row, "state", ag.DatabaseStates)
 		l.UserDatabases = append(l.UserDatabases, ag.UserDatabase{
@@ -210,21 +210,21 @@ func userDatabases(r mssql.Result, l *ag.Local) []fork {
 			MultiUser:  !row.Null("user_access") && row.Int("user_access") == 0 && !row.Bool("is_read_only"),
 			AgeMinutes: row.Int("age_minutes"),
 		})
-		forks = append(forks, fork{
-			name:     row.Text("name"),
-			fork:     row.Text("recovery_fork"),
-			backedUp: row.Text("next_log"),
-			state:    state,
+		forks = append(forks, databaseDetails{
+			name:         row.Text("name"),
+			recoveryFork: row.Text("recovery_fork"),
+			backedUpLSN:  row.Text("next_log"),
+			state:        state,
 		})
 	}
 
 	return forks
 }
 
-// seeding marks replicas to which a database is being copied, and databases whose newest
+// parseSeeding marks replicas to which a database is being copied, and databases whose newest
 // seeding has failed; the rows come newest first. A row without an end proves nothing: a
 // failover leaves one for each copy, and so does a primary that died while it seeded.
-func seeding(r mssql.Result, v *remoteView) {
+func parseSeeding(r mssql.Result, v *remoteView) {
 	type pair struct{ server, database string }
 	var seen []pair
 	for _, row := range r.All() {
@@ -235,7 +235,7 @@ func seeding(r mssql.Result, v *remoteView) {
 
 		seen = append(seen, p)
 		for i, s := range v.servers {
-			if !equalServer(s, p.server) {
+			if !isSameServer(s, p.server) {
 				continue
 			}
 
@@ -244,7 +244,7 @@ func seeding(r mssql.Result, v *remoteView) {
 			case state == "FAILED" && p.database != "":
 				v.remotes[i].SeedingFailed = append(v.remotes[i].SeedingFailed, p.database)
 			case row.Null("completion_time") &&
-				((!row.Null("copied_bytes") && !follows(v.remotes[i], p.database)) || state == "CATCHUP"):
+				((!row.Null("copied_bytes") && !receivesLog(v.remotes[i], p.database)) || state == "CATCHUP"):
 				v.remotes[i].Seeding = true
 				v.remotes[i].SeededBytes += row.Int("copied_bytes")
 				v.remotes[i].SeedingSize += row.Int("total_bytes")
@@ -253,9 +253,9 @@ func seeding(r mssql.Result, v *remoteView) {
 	}
 }
 
-// follows: the replica's copy of this database is there and gets the log. A stream of that database then
+// receivesLog: the replica's copy of this database is there and gets the log. A stream of that database then
 // goes to another replica.
-func follows(r ag.Remote, database string) bool {
+func receivesLog(r ag.Remote, database string) bool {
 	return slices.ContainsFunc(r.Databases, func(d ag.Database) bool {
 		return d.Name == database && (d.Sync == ag.SyncSynchronized || d.Sync == ag.SyncSynchronizing)
 	})

@@ -17,29 +17,29 @@ import (
 type Timeouts struct {
 	clock clock.PassiveClock
 
-	mu   sync.Mutex
-	away map[string]*absence
+	mu           sync.Mutex
+	unresponsive map[string]*unresponsivePeer
 }
 
-// absence of one server or manager.
-type absence struct {
-	since  time.Time
-	asking bool
+// unresponsivePeer of one server or manager.
+type unresponsivePeer struct {
+	since      time.Time
+	isRetrying bool
 }
 
-// impatient is enough for a session that is open or a handshake on a healthy network.
-const impatient = 250 * time.Millisecond
+// shortTimeout is enough for a session that is open or a handshake on a healthy network.
+const shortTimeout = 250 * time.Millisecond
 
 // forgetAfter bounds what is kept of pods that are gone.
 const forgetAfter = 10 * time.Minute
 
 // NewTimeouts knows of no server yet.
 func NewTimeouts(c clock.PassiveClock) *Timeouts {
-	return &Timeouts{clock: c, away: map[string]*absence{}}
+	return &Timeouts{clock: c, unresponsive: map[string]*unresponsivePeer{}}
 }
 
-// limit is how long to wait for this one, given the full time.
-func (p *Timeouts) limit(name string, full time.Duration) time.Duration {
+// timeoutFor is how long to wait for this one, given the full time.
+func (p *Timeouts) timeoutFor(name string, full time.Duration) time.Duration {
 	if p == nil {
 		return full
 	}
@@ -47,16 +47,16 @@ func (p *Timeouts) limit(name string, full time.Duration) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if p.away[name] == nil {
+	if p.unresponsive[name] == nil {
 		return full
 	}
 
-	return min(full, impatient)
+	return min(full, shortTimeout)
 }
 
-// note takes down whether it answered in time, whatever the answer. ask is asking it
+// recordOutcome takes down whether it answered in time, whatever the answer. ask is asking it
 // again with the full time, and tells the same.
-func (p *Timeouts) note(
+func (p *Timeouts) recordOutcome(
 	ctx context.Context,
 	name string,
 	answered bool,
@@ -71,29 +71,29 @@ func (p *Timeouts) note(
 	defer p.mu.Unlock()
 
 	if answered {
-		delete(p.away, name)
+		delete(p.unresponsive, name)
 		return
 	}
 
 	now := p.clock.Now()
-	for other, a := range p.away {
-		if now.Sub(a.since) > forgetAfter && !a.asking {
-			delete(p.away, other)
+	for other, a := range p.unresponsive {
+		if now.Sub(a.since) > forgetAfter && !a.isRetrying {
+			delete(p.unresponsive, other)
 		}
 	}
 
-	a := p.away[name]
+	a := p.unresponsive[name]
 	if a == nil {
 		// It has just had the full time.
-		p.away[name] = &absence{since: now}
+		p.unresponsive[name] = &unresponsivePeer{since: now}
 		return
 	}
 
-	if a.asking {
+	if a.isRetrying {
 		return
 	}
 
-	a.asking = true
+	a.isRetrying = true
 	ctx = context.WithoutCancel(ctx)
 	go func() {
 		ctx, cancel := context.WithTimeout(ctx, full)
@@ -102,9 +102,9 @@ func (p *Timeouts) note(
 		p.mu.Lock()
 		defer p.mu.Unlock()
 
-		a.asking = false
-		if heard && p.away[name] == a {
-			delete(p.away, name)
+		a.isRetrying = false
+		if heard && p.unresponsive[name] == a {
+			delete(p.unresponsive, name)
 		}
 	}()
 }

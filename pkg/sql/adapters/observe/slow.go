@@ -11,14 +11,14 @@ import (
 )
 
 const (
-	// firstWait for the views of a slow server. After each reading it gets four times what that took.
-	firstWait = 10 * time.Second
-	// longestWait leaves a pass of the controller time to act.
-	longestWait = 100 * time.Second
+	// initialSlowWait for the views of a slow server. After each reading it gets four times what that took.
+	initialSlowWait = 10 * time.Second
+	// maxSlowWait leaves a pass of the controller time to act.
+	maxSlowWait = 100 * time.Second
 	// hungPause is how long no pass waits for a server that has exceeded it.
 	hungPause = 5 * time.Minute
-	// restarts limits how often a change in the group restarts the wait of one pass.
-	restarts = 3
+	// maxSlowReadAttempts limits how often a change in the group restarts the wait of one pass.
+	maxSlowReadAttempts = 3
 )
 
 // SlowViews remembers the servers that say their role at once, but need longer than a pass for the views
@@ -31,12 +31,12 @@ type SlowViews struct {
 
 type slowServer struct {
 	// wait is 0 for a server that is not waited for.
-	wait time.Duration
-	hung bool
-	at   time.Time
+	wait      time.Duration
+	hung      bool
+	updatedAt time.Time
 }
 
-func (v *SlowViews) get(pod string, now time.Time) slowServer {
+func (v *SlowViews) lookUp(pod string, now time.Time) slowServer {
 	if v == nil {
 		return slowServer{hung: true}
 	}
@@ -45,7 +45,7 @@ func (v *SlowViews) get(pod string, now time.Time) slowServer {
 	defer v.mu.Unlock()
 
 	for uid, s := range v.servers {
-		if now.Sub(s.at) > hungPause {
+		if now.Sub(s.updatedAt) > hungPause {
 			delete(v.servers, uid)
 		}
 	}
@@ -53,7 +53,7 @@ func (v *SlowViews) get(pod string, now time.Time) slowServer {
 	return v.servers[pod]
 }
 
-func (v *SlowViews) set(pod string, s slowServer) {
+func (v *SlowViews) remember(pod string, s slowServer) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
@@ -64,9 +64,9 @@ func (v *SlowViews) set(pod string, s slowServer) {
 	v.servers[pod] = s
 }
 
-// read asks one server within limit, which is the time of ctx. If half of that passes and the pod is alive, it also
-// asks for the role alone. That tells a slow server from a silent one without waiting longer for either.
-func (o Observer) read(
+// readServerOrRole asks one server within limit, which is the time of ctx. If half of that passes and the pod is alive,
+// it also asks for the role alone. That tells a slow server from a silent one without waiting longer for either.
+func (o Observer) readServerOrRole(
 	ctx context.Context,
 	key ag.Key,
 	group string,
@@ -74,9 +74,9 @@ func (o Observer) read(
 	limit time.Duration,
 	alive func() bool,
 ) (ag.Local, remoteView) {
-	known := o.Slow.get(r.Pod.UID, o.Clock.Now())
+	known := o.Slow.lookUp(r.Pod.UID, o.Clock.Now())
 	if known.wait > 0 {
-		return o.roleOnly(ctx, key, group, r), remoteView{}
+		return o.readRoleOnly(ctx, key, group, r), remoteView{}
 	}
 
 	role := make(chan ag.Local, 1)
@@ -85,26 +85,29 @@ func (o Observer) read(
 		defer close(role)
 
 		if !known.hung && alive() {
-			role <- o.roleOnly(ctx, key, group, r)
+			role <- o.readRoleOnly(ctx, key, group, r)
 		}
 	})
-	local, view := o.server(ctx, key, whole(group), r)
+	local, view := o.readServer(ctx, key, fullQuery(group), r)
 	if second.Stop() || local.Reach != ag.ReachTimeout {
 		return local, view
 	}
 
 	if l := <-role; l.RoleOnly() {
-		o.Slow.set(r.Pod.UID, slowServer{wait: firstWait, at: o.Clock.Now()})
+		o.Slow.remember(r.Pod.UID, slowServer{wait: initialSlowWait, updatedAt: o.Clock.Now()})
 		return l, view
 	}
 
 	return local, view
 }
 
-// roleOnly reads the role. The replica still counts as silent, so that no rule takes its unread databases
+// readRoleOnly reads the role. The replica still counts as silent, so that no rule takes its unread databases
 // for healthy ones.
-func (o Observer) roleOnly(ctx context.Context, key ag.Key, group string, r ag.Replica) ag.Local {
-	l, _ := o.server(ctx, key, query{batch: tsql.ObserveRole(group), sets: tsql.ObserveRoleSets}, r)
+func (o Observer) readRoleOnly(ctx context.Context, key ag.Key, group string, r ag.Replica) ag.Local {
+	l, _ := o.readServer(ctx, key, observationQuery{
+		batch:      tsql.ObserveRole(group),
+		resultSets: tsql.ObserveRoleSets,
+	}, r)
 	if l.Reach != ag.ReachOK {
 		return l
 	}
@@ -137,37 +140,38 @@ func (o Observer) Complete(
 	s ag.Snapshot,
 	wanted func(ag.Snapshot) bool,
 ) (ag.Snapshot, error) {
-	waiting, cancel := context.WithTimeout(ctx, longestWait)
+	waiting, cancel := context.WithTimeout(ctx, maxSlowWait)
 	defer cancel()
 
 	o.Overdue = nil
-	for range restarts {
+	for range maxSlowReadAttempts {
 		if !s.Partial() {
 			break
 		}
 
 		before := s
-		readings, done, stop := o.readSlowly(waiting, key, p.Group, before)
+		readings, done, stop := o.startSlowReadings(waiting, key, p.Group, before)
 		defer stop()
 
 		for same := true; same; {
-			finished := await(done, o.timeout(p))
+			finished := waitUntilClosed(done, o.replicaTimeout(p))
 
-			next, views, err := o.observe(ctx, key, p, holder)
+			next, views, err := o.takeSnapshot(ctx, key, p, holder)
 			s = next
 			if err != nil || !wanted(s) {
 				return s, err
 			}
 
-			same = slices.EqualFunc(before.Replicas, s.Replicas, unchanged) && slices.Equal(before.Nodes, s.Nodes)
+			same = slices.EqualFunc(before.Replicas, s.Replicas, isReplicaUnchanged) &&
+				slices.Equal(before.Nodes, s.Nodes)
 			if same && finished {
 				for i, x := range readings {
-					o.enter(&s.Replicas[i], &views[i], x, o.timeout(p))
+					o.applySlowReading(&s.Replicas[i], &views[i], x, o.replicaTimeout(p))
 					// a fence precedes the reading (R10)
 					s.Replicas[i].Manager.GrantedAgo = before.Replicas[i].Manager.GrantedAgo
 				}
 
-				addRemote(&s, views, holder)
+				applyPrimaryView(&s, views, holder)
 
 				return s, nil
 			}
@@ -179,8 +183,8 @@ func (o Observer) Complete(
 	return s, nil
 }
 
-// readSlowly begins to read all slow servers. The readings, by replica, may be used when done is closed.
-func (o Observer) readSlowly(
+// startSlowReadings begins to read all slow servers. The readings, by replica, may be used when done is closed.
+func (o Observer) startSlowReadings(
 	ctx context.Context,
 	key ag.Key,
 	group string,
@@ -195,12 +199,12 @@ func (o Observer) readSlowly(
 			continue
 		}
 
-		wait := max(o.Slow.get(r.Pod.UID, began).wait, firstWait)
-		o.Slow.set(r.Pod.UID, slowServer{wait: wait, at: began})
+		wait := max(o.Slow.lookUp(r.Pod.UID, began).wait, initialSlowWait)
+		o.Slow.remember(r.Pod.UID, slowServer{wait: wait, updatedAt: began})
 		all.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, wait)
 			defer cancel()
-			local, view := o.server(ctx, key, whole(group), r)
+			local, view := o.readServer(ctx, key, fullQuery(group), r)
 			readings[i] = slowReading{local: local, view: view, took: o.Clock.Since(began)}
 		})
 	}
@@ -210,7 +214,7 @@ func (o Observer) readSlowly(
 	return readings, done, cancel
 }
 
-func await(done <-chan struct{}, limit time.Duration) bool {
+func waitUntilClosed(done <-chan struct{}, limit time.Duration) bool {
 	t := time.NewTimer(limit)
 	defer t.Stop()
 
@@ -222,18 +226,18 @@ func await(done <-chan struct{}, limit time.Duration) bool {
 	}
 }
 
-// enter puts a slow reading into the replica, whose role was read after it, and sets the server's next wait.
-func (o Observer) enter(r *ag.Replica, view *remoteView, x slowReading, timeout time.Duration) {
+// applySlowReading puts a slow reading into the replica, whose role was read after it, and sets the server's next wait.
+func (o Observer) applySlowReading(r *ag.Replica, view *remoteView, x slowReading, timeout time.Duration) {
 	if !r.Local.RoleOnly() || x.local.Reach == ag.ReachUnknown {
 		return
 	}
 
-	next := slowServer{at: o.Clock.Now(), hung: x.local.Reach != ag.ReachOK && x.took > longestWait-timeout}
+	next := slowServer{updatedAt: o.Clock.Now(), hung: x.local.Reach != ag.ReachOK && x.took > maxSlowWait-timeout}
 	if !next.hung && x.took > timeout/2 {
-		next.wait = min(4*x.took, longestWait)
+		next.wait = min(4*x.took, maxSlowWait)
 	}
 
-	o.Slow.set(r.Pod.UID, next)
+	o.Slow.remember(r.Pod.UID, next)
 
 	if now := r.Local.Slow; x.local.Reach == ag.ReachOK &&
 		x.local.Role == now.Role &&
@@ -245,9 +249,10 @@ func (o Observer) enter(r *ag.Replica, view *remoteView, x slowReading, timeout 
 	}
 }
 
-// unchanged compares what can prove that a primary has stopped writing, or that a replica has changed its place.
+// isReplicaUnchanged compares what can prove that a primary has stopped writing, or that a replica has
+// changed its place.
 // Positions in the log that were read before such a change may be too low.
-func unchanged(a, b ag.Replica) bool {
+func isReplicaUnchanged(a, b ag.Replica) bool {
 	place := func(l ag.Local) ag.RoleReading {
 		if l.Slow != nil {
 			return ag.RoleReading{Role: l.Slow.Role, Sequence: l.Slow.Sequence}

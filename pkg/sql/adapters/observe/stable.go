@@ -49,7 +49,7 @@ func StableFrom(results []mssql.Result, replica string, m ag.ManagerStatus) (Sta
 		return Stable{}, errResultSets
 	}
 
-	local, view := parse(results, replica)
+	local, view := parseObservation(results, replica)
 	s := ag.Snapshot{Replicas: []ag.Replica{{Name: replica, Local: local, Manager: m}}}
 	for i, server := range view.servers {
 		s.Replicas = append(s.Replicas, ag.Replica{Name: server, Remote: &view.remotes[i]})
@@ -61,11 +61,11 @@ func StableFrom(results []mssql.Result, replica string, m ag.ManagerStatus) (Sta
 // Equal reports whether server and instance manager have both said the same.
 func (s Stable) Equal(o Stable) bool { return reflect.DeepEqual(s, o) }
 
-// slowCommit is the wait for secondaries from which a pass doubts that writes succeed.
-const slowCommit = time.Second
+// slowCommitThreshold is the wait for secondaries from which a pass doubts that writes succeed.
+const slowCommitThreshold = time.Second
 
-// flag reduces a duration to a yes or a no.
-func flag(set bool) time.Duration {
+// boolAsDuration reduces a duration to a yes or a no.
+func boolAsDuration(set bool) time.Duration {
 	if set {
 		return 1
 	}
@@ -76,8 +76,9 @@ func flag(set bool) time.Duration {
 func stableLocal(l ag.Local) ag.Local {
 	l.At = time.Time{}
 	l.LockWait = 0
-	l.LeaseRemaining, l.CommitPendingFor, l.CommitWait = flag(l.LeaseRemaining > 0), flag(l.CommitPendingFor > 0),
-		flag(l.CommitWait >= slowCommit)
+	l.LeaseRemaining, l.CommitPendingFor, l.CommitWait = boolAsDuration(l.LeaseRemaining > 0),
+		boolAsDuration(l.CommitPendingFor > 0),
+		boolAsDuration(l.CommitWait >= slowCommitThreshold)
 
 	l.Databases = stableCopies(l.Databases)
 	l.UserDatabases = slices.Clone(l.UserDatabases)
@@ -115,11 +116,11 @@ func stableCopies(copies []ag.Database) []ag.Database {
 	return copies
 }
 
-// volumeStep is the change in the use of a volume, in percent, that counts as a difference.
-const volumeStep = 5
+// volumeStepPercent is the change in the use of a volume, in percent, that counts as a difference.
+const volumeStepPercent = 5
 
 func stableManager(m ag.ManagerStatus) ag.ManagerStatus {
-	m.LastFailsafeAgo = flag(m.Answered() && m.LastFailsafeAgo <= failsafeRecent)
+	m.LastFailsafeAgo = boolAsDuration(m.Answered() && m.LastFailsafeAgo <= recentFailsafeAge)
 	m.StartedAgo = 0
 	m.GrantedAgo = 0
 	m.Change = 0
@@ -153,7 +154,7 @@ func stableManager(m ag.ManagerStatus) ag.ManagerStatus {
 		a.Problems = slices.Clone(a.Problems)
 		a.NeededSizes = nil
 		for i, p := range a.Problems {
-			a.Problems[i].LogPercent, a.Problems[i].LogFullAt = p.LogPercent/volumeStep, time.Time{}
+			a.Problems[i].LogPercent, a.Problems[i].LogFullAt = p.LogPercent/volumeStepPercent, time.Time{}
 		}
 
 		m.Archive = &a
@@ -161,14 +162,14 @@ func stableManager(m ag.ManagerStatus) ag.ManagerStatus {
 
 	m.UnsavedLogs = slices.Clone(m.UnsavedLogs)
 	for i := range m.UnsavedLogs {
-		m.UnsavedLogs[i].Percent /= volumeStep
+		m.UnsavedLogs[i].Percent /= volumeStepPercent
 	}
 
 	m.Volumes = slices.Clone(m.Volumes)
 	for i, v := range m.Volumes {
 		m.Volumes[i] = ag.VolumeUse{
 			Kind:         v.Kind,
-			UsedBytes:    int64(v.Percent()) / volumeStep,
+			UsedBytes:    int64(v.Percent()) / volumeStepPercent,
 			AwaitedBytes: min(v.AwaitedBytes, 1),
 		}
 	}
@@ -176,5 +177,5 @@ func stableManager(m ag.ManagerStatus) ag.ManagerStatus {
 	return m
 }
 
-// failsafeRecent is how long a failsafe answer counts as a sign that the primary cannot reach the API server.
-const failsafeRecent = 10 * time.Second
+// recentFailsafeAge is how long a failsafe answer counts as a sign that the primary cannot reach the API server.
+const recentFailsafeAge = 10 * time.Second
