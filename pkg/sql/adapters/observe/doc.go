@@ -1,6 +1,9 @@
-// Package observe takes one snapshot of an availability group: pods and nodes as the
-// API server shows them, every server's own answer, what the primary says about the
-// others, and what the instance managers say. All replicas are asked in parallel,
-// each with its own deadline; a failure is data in the snapshot, never a reason to
-// stop.
+// Package observe takes a snapshot of an availability group. A snapshot has the pods and nodes as the API server shows
+// them, what each SQL Server reports about itself, what the primary reports about the other replicas, and the status of
+// each instance manager.
+//
+// All replicas are read in parallel, each with its own deadline. A replica that cannot be read is recorded as such in
+// the snapshot, and never makes the observation fail.
+//
+// Begin with [Observer.Observe].
 package observe

@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Cluster shows what the API server knows. A replica without a pod has a zero Pod
-// with the UID of its data volume's claim, if there is one.
+// Cluster reads pods and nodes from the API server. For a replica without a pod, it returns a Pod in which only the
+// fields of the data volume are set.
 type Cluster interface {
 	Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.Pod, []ag.Node, error)
 }
@@ -26,55 +26,61 @@ type Servers interface {
 	Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error)
 }
 
-// Managers asks a replica's instance manager.
+// Managers reads the status of a replica's instance manager.
 type Managers interface {
 	Status(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (ag.ManagerStatus, error)
 }
 
-// Observer takes snapshots.
+// Observer takes snapshots of availability groups.
 type Observer struct {
 	Cluster  Cluster
 	Servers  Servers
 	Managers Managers
 	Clock    clock.PassiveClock
-	// Timeout for one replica; 0 is a little less than the renew interval, so that a
-	// pass with a silent replica does not outlast a renewal.
+	// Timeout limits the wait for one replica. With 0 it is a little less than the renew interval, so that a pass with
+	// an unreachable replica does not take longer than one renewal of the Lease.
 	Timeout time.Duration
-	// Timeouts with those that have not answered lately; nil gives everybody Timeout.
+	// Timeouts shortens the wait for replicas that have not responded recently. With nil, all get the full Timeout.
 	Timeouts *Timeouts
-	// Slow lets a pass wait for slow views, see [Observer.Complete]. With nil their servers count as silent.
+	// Slow lets a pass wait for servers whose database views are slow; see [Observer.Complete]. With nil, such servers
+	// count as unreachable.
 	Slow *SlowViews
-	// Overdue is for how long a replica has owed an answer to a question that was asked outside the passes, or 0. That
-	// time counts against Timeout, up to half of it. With nil no time counts.
+	// Overdue returns for how long a replica's response to a change poll has been overdue, or 0. That time is
+	// subtracted from Timeout, up to half of it. With nil, nothing is subtracted.
 	Overdue func(key ag.Key, replica string) time.Duration
-	// StrayFiles is asked about replicas that leave. With nil, the list in the status counts.
+	// StrayFiles is called for replicas that are being removed. With nil, the list in the manager's status is used.
 	StrayFiles StrayFilesFunc
 }
 
-// renewMargin by which the deadline for one replica is shorter than the renew interval.
+// renewMargin is how much shorter than the renew interval the timeout for one replica is.
 const renewMargin = 100 * time.Millisecond
 
 // minTimeout is enough for dial, TLS, login and one batch on a healthy network.
 const minTimeout = time.Second
 
-// Observe asks everybody. holder is the replica that the Lease names: when several
-// replicas say PRIMARY, its view of the others counts.
-func (o Observer) Observe(ctx context.Context, key ag.Key, p ag.Policy, holder string) (ag.Snapshot, error) {
-	s, _, err := o.takeSnapshot(ctx, key, p, holder)
-	return s, err
+// Observe takes a snapshot of the group. holder is the replica that the Lease names. If several replicas report
+// PRIMARY, the snapshot has the holder's view of the other replicas.
+func (o Observer) Observe(ctx context.Context, key ag.Key, policy ag.Policy, holder string) (ag.Snapshot, error) {
+	snapshot, _, err := o.takeSnapshot(ctx, key, policy, holder)
+	return snapshot, err
 }
 
-func hasServerResponded(l ag.Local) bool { return l.Reach != ag.ReachTimeout || l.RoleOnly() }
+// hasServerResponded reports whether a reading ended before its timeout, even with an error, or got at least the role.
+func hasServerResponded(local ag.Local) bool {
+	return local.Reach != ag.ReachTimeout || local.RoleOnly()
+}
 
+// takeSnapshot reads all replicas in parallel. Besides the snapshot, it returns each server's view of the other
+// replicas, in the order of the snapshot's replicas.
 func (o Observer) takeSnapshot(
 	ctx context.Context,
 	key ag.Key,
-	p ag.Policy,
+	policy ag.Policy,
 	holder string,
 ) (ag.Snapshot, []remoteView, error) {
-	names := make([]string, len(p.Replicas))
-	for i, r := range p.Replicas {
-		names[i] = r.Name
+	names := make([]string, len(policy.Replicas))
+	for i, replica := range policy.Replicas {
+		names[i] = replica.Name
 	}
 
 	pods, nodes, err := o.Cluster.Pods(ctx, key, names)
@@ -82,178 +88,235 @@ func (o Observer) takeSnapshot(
 		return ag.Snapshot{}, nil, err
 	}
 
-	snapshot := ag.Snapshot{Nodes: nodes, Replicas: make([]ag.Replica, len(p.Replicas))}
+	snapshot := ag.Snapshot{Nodes: nodes, Replicas: make([]ag.Replica, len(policy.Replicas))}
+	views := make([]remoteView, len(policy.Replicas))
 
-	views := make([]remoteView, len(p.Replicas))
-	var wait sync.WaitGroup
-	for i, r := range p.Replicas {
+	var readers sync.WaitGroup
+	for i, declared := range policy.Replicas {
 		snapshot.Replicas[i] = ag.Replica{
-			Name:     r.Name,
-			Ordinal:  r.Ordinal,
-			Mode:     r.Mode,
-			Auto:     r.Auto,
-			Fenced:   r.Fenced,
-			Readable: r.Readable,
+			Name:     declared.Name,
+			Ordinal:  declared.Ordinal,
+			Mode:     declared.Mode,
+			Auto:     declared.Auto,
+			Fenced:   declared.Fenced,
+			Readable: declared.Readable,
 			Pod:      pods[i],
 			Local:    ag.Local{Reach: ag.ReachNoPod},
 			Manager:  ag.ManagerStatus{Reach: ag.ReachNoPod},
 		}
-		if pods[i].IP == "" {
-			continue
+
+		if pods[i].IP != "" {
+			o.startReadingReplica(ctx, &readers, key, policy, &snapshot.Replicas[i], &views[i])
 		}
-
-		replica := &snapshot.Replicas[i]
-		asked := snapshot.Replicas[i]
-		who, full := key.Namespace+"/"+r.Name+"/"+pods[i].UID, o.replicaTimeout(p)
-		left := o.remainingTimeout(key, r.Name, full)
-		var alive atomic.Bool
-		wait.Go(func() {
-			o.askWithAdaptiveTimeout(ctx, "server "+who, left, full,
-				func(ctx context.Context, limit time.Duration) bool {
-					replica.Local, views[i] = o.readServerOrRole(ctx, key, p.Group, asked, limit, alive.Load)
-					return hasServerResponded(replica.Local)
-				}, func(ctx context.Context) bool {
-					local, _ := o.readServerOrRole(ctx, key, p.Group, asked, full, alive.Load)
-					return hasServerResponded(local)
-				})
-		})
-		wait.Go(func() {
-			o.askWithAdaptiveTimeout(ctx, "manager "+who, left, full, func(ctx context.Context, _ time.Duration) bool {
-				replica.Manager = o.readManager(ctx, key, asked)
-				alive.Store(replica.Manager.Reach == ag.ReachOK)
-
-				return replica.Manager.Reach != ag.ReachTimeout
-			}, func(ctx context.Context) bool { return o.readManager(ctx, key, asked).Reach != ag.ReachTimeout })
-		})
 	}
 
-	wait.Wait()
-	o.renewStrayFiles(ctx, key, p, snapshot.Replicas)
+	readers.Wait()
+
+	o.renewStrayFiles(ctx, key, policy, snapshot.Replicas)
 	applyPrimaryView(&snapshot, views, holder)
 	snapshot.ObservedAt = o.Clock.Now().UTC()
 
 	return snapshot, views, ctx.Err()
 }
 
-// Again reads the primary's server once more, into a copy of the snapshot: what it says of itself and of the others.
-func (o Observer) Again(ctx context.Context, key ag.Key, p ag.Policy, s ag.Snapshot, primary string) ag.Snapshot {
-	ctx, cancel := context.WithTimeout(ctx, o.replicaTimeout(p))
+// startReadingReplica starts two goroutines in readers. One reads the replica's server into replica.Local and view,
+// and one reads its instance manager into replica.Manager.
+func (o Observer) startReadingReplica(
+	ctx context.Context,
+	readers *sync.WaitGroup,
+	key ag.Key,
+	policy ag.Policy,
+	replica *ag.Replica,
+	view *remoteView,
+) {
+	// The goroutines take their input from a copy, because they write to replica concurrently.
+	target := *replica
+	podID := key.Namespace + "/" + target.Name + "/" + target.Pod.UID
+
+	fullTimeout := o.replicaTimeout(policy)
+	remaining := o.remainingTimeout(key, target.Name, fullTimeout)
+
+	var managerResponds atomic.Bool
+
+	askServer := func(ctx context.Context, timeout time.Duration) bool {
+		replica.Local, *view = o.readServerOrRole(ctx, key, policy.Group, target, timeout, managerResponds.Load)
+		return hasServerResponded(replica.Local)
+	}
+	askManager := func(ctx context.Context, _ time.Duration) bool {
+		replica.Manager = o.readManager(ctx, key, target)
+		managerResponds.Store(replica.Manager.Reach == ag.ReachOK)
+
+		return replica.Manager.Reach != ag.ReachTimeout
+	}
+
+	// The retries can outlive the pass, so they do not write to the snapshot.
+	retryServer := func(ctx context.Context) bool {
+		local, _ := o.readServerOrRole(ctx, key, policy.Group, target, fullTimeout, managerResponds.Load)
+		return hasServerResponded(local)
+	}
+	retryManager := func(ctx context.Context) bool {
+		return o.readManager(ctx, key, target).Reach != ag.ReachTimeout
+	}
+
+	readers.Go(func() {
+		o.askWithAdaptiveTimeout(ctx, "server "+podID, remaining, fullTimeout, askServer, retryServer)
+	})
+	readers.Go(func() {
+		o.askWithAdaptiveTimeout(ctx, "manager "+podID, remaining, fullTimeout, askManager, retryManager)
+	})
+}
+
+// Again reads the primary's server once more. It returns a copy of the snapshot with what the primary now reports
+// about itself and about the other replicas.
+func (o Observer) Again(
+	ctx context.Context,
+	key ag.Key,
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	primary string,
+) ag.Snapshot {
+	ctx, cancel := context.WithTimeout(ctx, o.replicaTimeout(policy))
 	defer cancel()
 
-	s.Replicas = slices.Clone(s.Replicas)
-	if r := s.Find(primary); r != nil && r.Local.Slow != nil { // the pass is reading the rest
-		l := o.readRoleOnly(ctx, key, p.Group, *r)
-		if now := l.Slow; now != nil && now.Role == r.Local.Role && now.Sequence == r.Local.Sequence {
-			r.Local.CommitWait = now.CommitWait
-			return s
+	snapshot.Replicas = slices.Clone(snapshot.Replicas)
+	views := make([]remoteView, len(snapshot.Replicas))
+
+	// A slow server is asked only for its role, because the pass in progress is already reading its databases.
+	if replica := snapshot.Find(primary); replica != nil && replica.Local.Slow != nil {
+		local := o.readRoleOnly(ctx, key, policy.Group, *replica)
+
+		current := local.Slow
+		if current != nil && current.Role == replica.Local.Role && current.Sequence == replica.Local.Sequence {
+			replica.Local.CommitWait = current.CommitWait
+			return snapshot
 		}
 
-		r.Local = l
-		applyPrimaryView(&s, make([]remoteView, len(s.Replicas)), primary)
+		// The server has changed or does not respond, so its earlier view of the other replicas is dropped.
+		replica.Local = local
+		applyPrimaryView(&snapshot, views, primary)
 
-		return s
+		return snapshot
 	}
 
-	views := make([]remoteView, len(s.Replicas))
-	for i := range s.Replicas {
-		r := &s.Replicas[i]
-		if r.Name == primary {
-			r.Local, views[i] = o.readServer(ctx, key, fullQuery(p.Group), *r)
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Name == primary {
+			replica.Local, views[i] = o.readServer(ctx, key, fullQuery(policy.Group), *replica)
 		}
 	}
 
-	applyPrimaryView(&s, views, primary)
+	applyPrimaryView(&snapshot, views, primary)
 
-	return s
+	return snapshot
 }
 
-// Replica reads the server and the instance manager of one replica of a snapshot again, within the time of the context.
-func (o Observer) Replica(ctx context.Context, key ag.Key, group string, s ag.Snapshot, name string) Stable {
-	s.Replicas = slices.Clone(s.Replicas)
-	views := make([]remoteView, len(s.Replicas))
-	for i := range s.Replicas {
-		r := &s.Replicas[i]
-		if r.Name == name {
-			r.Local, views[i] = o.readServer(ctx, key, fullQuery(group), *r)
-			r.Manager = o.readManager(ctx, key, *r)
+// Replica reads the server and the instance manager of one replica of a snapshot again, and returns the stable part of
+// what they report. Only ctx limits the time.
+func (o Observer) Replica(ctx context.Context, key ag.Key, group string, snapshot ag.Snapshot, name string) Stable {
+	snapshot.Replicas = slices.Clone(snapshot.Replicas)
+	views := make([]remoteView, len(snapshot.Replicas))
+
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Name == name {
+			replica.Local, views[i] = o.readServer(ctx, key, fullQuery(group), *replica)
+			replica.Manager = o.readManager(ctx, key, *replica)
 		}
 	}
 
-	applyPrimaryView(&s, views, name)
+	applyPrimaryView(&snapshot, views, name)
 
-	return StableOf(s, name)
+	return StableOf(snapshot, name)
 }
 
-func (o Observer) replicaTimeout(p ag.Policy) time.Duration {
+func (o Observer) replicaTimeout(policy ag.Policy) time.Duration {
 	if o.Timeout > 0 {
 		return o.Timeout
 	}
 
-	return Timeout(p)
+	return Timeout(policy)
 }
 
-// Timeout is how long a pass waits for a replica of this group.
-func Timeout(p ag.Policy) time.Duration { return max(p.Timing.Renew-renewMargin, minTimeout) }
+// Timeout returns how long a pass waits for a replica of this group by default.
+func Timeout(policy ag.Policy) time.Duration { return max(policy.Timing.Renew-renewMargin, minTimeout) }
 
-// remainingTimeout is the part of the full time that a replica still has.
-func (o Observer) remainingTimeout(key ag.Key, replica string, full time.Duration) time.Duration {
+// remainingTimeout returns the full timeout less the time that a change poll has already waited for the replica, but
+// at least half of the full timeout.
+func (o Observer) remainingTimeout(key ag.Key, replica string, fullTimeout time.Duration) time.Duration {
 	if o.Overdue == nil {
-		return full
+		return fullTimeout
 	}
 
-	return full - min(o.Overdue(key, replica), full/2)
+	return fullTimeout - min(o.Overdue(key, replica), fullTimeout/2)
 }
 
-// askWithAdaptiveTimeout asks within the time that this one gets; later is how it is asked once more
-// when it did not answer.
+// askWithAdaptiveTimeout calls ask to read a peer, which is a server or an instance manager. The call gets the
+// remaining time, or a short timeout if the peer did not respond the last time. If such a peer times out again, retry
+// runs in the background with the full timeout. Both functions report whether the peer responded in time.
 func (o Observer) askWithAdaptiveTimeout(
 	ctx context.Context,
-	who string,
-	left, full time.Duration,
-	now func(context.Context, time.Duration) bool,
-	later func(context.Context) bool,
+	peer string,
+	remaining, fullTimeout time.Duration,
+	ask func(context.Context, time.Duration) bool,
+	retry func(context.Context) bool,
 ) {
-	limit := o.Timeouts.timeoutFor(who, left)
-	limited, cancel := context.WithTimeout(ctx, limit)
+	timeout := o.Timeouts.timeoutFor(peer, remaining)
+	askCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	o.Timeouts.recordOutcome(ctx, who, now(limited, limit), full, later)
+
+	responded := ask(askCtx, timeout)
+	o.Timeouts.recordOutcome(ctx, peer, responded, fullTimeout, retry)
 }
 
-func (o Observer) readManager(ctx context.Context, key ag.Key, r ag.Replica) ag.ManagerStatus {
+// readManager returns the status of a replica's instance manager. A failure is reported in the status's Reach.
+func (o Observer) readManager(ctx context.Context, key ag.Key, replica ag.Replica) ag.ManagerStatus {
 	if o.Managers == nil {
 		return ag.ManagerStatus{}
 	}
 
-	m, err := o.Managers.Status(ctx, key, r.Name, r.Pod)
-	if err != nil && (m.Reach == ag.ReachOK || m.Reach == ag.ReachUnknown) {
-		m = ag.ManagerStatus{Reach: ag.ReachError, Error: err.Error()}
+	status, err := o.Managers.Status(ctx, key, replica.Name, replica.Pod)
+
+	statusShowsFailure := status.Reach != ag.ReachOK && status.Reach != ag.ReachUnknown
+	if err != nil && !statusShowsFailure {
+		return ag.ManagerStatus{Reach: ag.ReachError, Error: err.Error()}
 	}
 
-	return m
+	return status
 }
 
-// observationQuery is a batch with the number of its result sets.
+// observationQuery is a T-SQL batch with the number of result sets that it must return.
 type observationQuery struct {
 	batch      string
 	resultSets int
 }
 
+// fullQuery returns the query that reads a server's role, replicas, databases, endpoint and seeding.
 func fullQuery(group string) observationQuery {
 	return observationQuery{batch: tsql.Observe(group), resultSets: tsql.ObserveSets}
 }
 
-// readServer asks one server. A connection that had died since the last pass is
-// replaced once: a read may be repeated.
-func (o Observer) readServer(ctx context.Context, key ag.Key, q observationQuery, r ag.Replica) (ag.Local, remoteView) {
+// readServer runs the query on one server, and returns what the server reports about itself and about the other
+// replicas. A failure is reported in the Reach and Err of the first result.
+func (o Observer) readServer(
+	ctx context.Context,
+	key ag.Key,
+	query observationQuery,
+	replica ag.Replica,
+) (ag.Local, remoteView) {
+	// A kept connection may have died since the last pass. A read is safe to repeat, so it gets a second attempt.
+	const attempts = 2
+
 	var err error
-	for range 2 {
+	for range attempts {
 		var results []mssql.Result
-		results, err = o.runQuery(ctx, key, q, r)
+		results, err = o.runQuery(ctx, key, query, replica)
 		if err == nil {
-			return parseObservation(results, r.Name)
+			return parseObservation(results, replica.Name)
 		}
 
-		if mssql.AsError(err).Kind != ag.ErrTimeout || ctx.Err() != nil {
+		// A lost connection has the kind ErrTimeout, although ctx still has time left.
+		isConnectionLost := mssql.AsError(err).Kind == ag.ErrTimeout && ctx.Err() == nil
+		if !isConnectionLost {
 			break
 		}
 	}
@@ -265,16 +328,21 @@ func (o Observer) readServer(ctx context.Context, key ag.Key, q observationQuery
 	return ag.Local{Reach: mssql.Reach(err), Err: mssql.AsError(err)}, remoteView{}
 }
 
-func (o Observer) runQuery(ctx context.Context, key ag.Key, q observationQuery, r ag.Replica) ([]mssql.Result, error) {
-	conn, err := o.Servers.Connect(ctx, key, r.Name, r.Pod)
+func (o Observer) runQuery(
+	ctx context.Context,
+	key ag.Key,
+	query observationQuery,
+	replica ag.Replica,
+) ([]mssql.Result, error) {
+	conn, err := o.Servers.Connect(ctx, key, replica.Name, replica.Pod)
 	if err != nil {
 		return nil, err
 	}
 
 	defer func() { _ = conn.Close() }()
 
-	results, err := conn.Query(ctx, q.batch)
-	if err == nil && len(results) != q.resultSets {
+	results, err := conn.Query(ctx, query.batch)
+	if err == nil && len(results) != query.resultSets {
 		err = errResultSets
 	}
 
@@ -286,39 +354,40 @@ var errResultSets = &ag.Error{
 	Message: "the server answered the observation with the wrong number of result sets",
 }
 
-// applyPrimaryView gives each replica what the primary says about it: the primary that the
-// Lease names, else the only one. Two that the Lease does not name are no view.
-func applyPrimaryView(s *ag.Snapshot, views []remoteView, holder string) {
-	primary := -1
-	primaries := 0
-	for i, r := range s.Replicas {
-		s.Replicas[i].Remote = nil
+// applyPrimaryView sets each replica's Remote to what the primary reports about that replica. If several replicas
+// report PRIMARY, only the view of the Lease's holder is used. Without a usable view, every Remote is nil.
+func applyPrimaryView(snapshot *ag.Snapshot, views []remoteView, holder string) {
+	primaryIndex := -1
+	primaryCount := 0
 
-		if r.Local.Reach != ag.ReachOK || r.Local.Role != ag.RolePrimary {
+	for i, replica := range snapshot.Replicas {
+		snapshot.Replicas[i].Remote = nil
+
+		if replica.Local.Reach != ag.ReachOK || replica.Local.Role != ag.RolePrimary {
 			continue
 		}
 
-		primaries++
+		primaryCount++
 
-		if primary < 0 || r.Name == holder {
-			primary = i
+		if primaryIndex < 0 || replica.Name == holder {
+			primaryIndex = i
 		}
 	}
 
-	if primary < 0 || (primaries > 1 && s.Replicas[primary].Name != holder) {
+	if primaryCount == 0 || (primaryCount > 1 && snapshot.Replicas[primaryIndex].Name != holder) {
 		return
 	}
 
-	for i := range s.Replicas {
-		if i == primary {
+	for i := range snapshot.Replicas {
+		if i == primaryIndex {
 			continue
 		}
 
-		if remote, ok := views[primary].findRemote(s.Replicas[i].Name); ok {
-			s.Replicas[i].Remote = &remote
+		if remote, ok := views[primaryIndex].findRemote(snapshot.Replicas[i].Name); ok {
+			snapshot.Replicas[i].Remote = &remote
 		}
 	}
 }
 
-// isSameServer compares server names as the agent does: case does not matter (FG 7.4).
+// isSameServer compares server names without regard to case, as Microsoft's resource agent does (FG 7.4).
 func isSameServer(a, b string) bool { return strings.EqualFold(a, b) }

@@ -10,15 +10,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// remoteView is what one server says about the other replicas of its configuration.
+// remoteView is what one server reports about the other replicas in its configuration of the group.
 type remoteView struct {
+	// servers and remotes are parallel: remotes[i] describes the replica with the server name servers[i].
 	servers []string
 	remotes []ag.Remote
 }
 
 func (v remoteView) findRemote(server string) (ag.Remote, bool) {
-	for i, s := range v.servers {
-		if isSameServer(s, server) {
+	for i, name := range v.servers {
+		if isSameServer(name, server) {
 			return v.remotes[i], true
 		}
 	}
@@ -26,110 +27,131 @@ func (v remoteView) findRemote(server string) (ag.Remote, bool) {
 	return ag.Remote{}, false
 }
 
-// noLeaseTicks is what write_lease_remaining_ticks shows without an external lease (FG 3.4).
+// noLeaseTicks is the value of write_lease_remaining_ticks when the group has no write lease (FG 3.4).
 const noLeaseTicks = 1<<63 - 1
 
-// Numbers of columns that have only one value of interest.
+// Values in numeric columns of SQL Server's views. The comments name the columns.
 const (
+	editionExpress  = 4 // engine_edition
+	accessMultiUser = 0 // user_access; restrictions have other numbers
 	clusterExternal = 2 // cluster_type
 	allowIntent     = 1 // secondary_role_allow_connections; 0 is NO and 2 is ALL
 	recoveryFull    = 1 // recovery_model
 )
 
-// parseObservation reads the result sets of tsql.Observe or tsql.ObserveRole.
+// parseObservation converts the result sets of tsql.Observe or tsql.ObserveRole. It returns what the server of the
+// replica named self reports about itself and about the other replicas.
 func parseObservation(results []mssql.Result, self string) (ag.Local, remoteView) {
-	l := ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone, Endpoint: ag.EndpointMissing}
-	hidden := false
-	for _, row := range results[0].All() {
-		l.ServerName = row.Text("server_name")
-		l.Version = row.Text("product_version")
-		l.At = row.Time(tsql.ServerTimeColumn)
-		l.HADR = row.Bool("hadr_enabled")
-		l.Express = row.Int("engine_edition") == 4
-		l.CommitWait = time.Duration(row.Int("commit_wait_ms")) * time.Millisecond
-		l.LockWait = time.Duration(row.Int("lock_wait_ms")) * time.Millisecond
-		l.FailoverWaits = time.Duration(row.Int("alter_ms"))*time.Millisecond >= ag.LongAlter
-		hidden = row.Int("hidden") > 0
+	// These are the result sets in their order. tsql.ObserveRole returns only the first two.
+	const (
+		serverSet = iota
+		groupSet
+		replicasSet
+		copiesSet
+		userDatabasesSet
+		endpointSet
+		seedingSet
+	)
+
+	local := ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone, Endpoint: ag.EndpointMissing}
+	hasHiddenGroup := parseServer(results[serverSet], &local)
+	parseGroup(results[groupSet], &local)
+
+	// A long ALTER AVAILABILITY GROUP indicates a waiting failover only on a server that is not yet the primary.
+	if local.Role == ag.RolePrimary {
+		local.FailoverWaits = false
 	}
 
-	for _, row := range results[1].All() {
-		l.GroupID = row.Text("group_id")
-		l.ReplicaID = row.Text("replica_id")
-		l.External = row.Int("cluster_type") == clusterExternal
-		l.Role = mssql.Word(row, "role", ag.Roles)
-		l.OperationalState = mssql.Word(row, "operational_state", ag.OperationalStates)
-		l.PrimaryName = row.Text("primary_replica")
-
-		l.Sequence = row.Int("sequence_number")
-		l.RequiredToCommit = int32(row.Int("required_to_commit"))
-		if ticks := row.Int("lease_ticks"); !row.Null("lease_ticks") && ticks != noLeaseTicks {
-			l.LeaseEnabled = true
-			// FG 11 no. 5: for people, nothing is decided by it
-			l.LeaseRemaining = time.Duration(max(ticks, 0)) * time.Millisecond
-		}
-
-		if !row.Null("commit_pending_seconds") {
-			// A commit that began in this very second is pending too.
-			l.CommitPendingFor = max(time.Duration(row.Int("commit_pending_seconds"))*time.Second, time.Millisecond)
-		}
-	}
-
-	l.FailoverWaits = l.FailoverWaits && l.Role != ag.RolePrimary
-	if l.Role == ag.RoleNone && hidden {
-		l.Reach = ag.ReachForbidden
-		l.Role = ag.RoleUnknown
-		l.Err = &ag.Error{
+	// A missing permission must not look like a server that has no group.
+	if local.Role == ag.RoleNone && hasHiddenGroup {
+		local.Reach = ag.ReachForbidden
+		local.Role = ag.RoleUnknown
+		local.Err = &ag.Error{
 			Kind:    ag.ErrLogin,
 			Message: "the login may not see the availability group: it needs VIEW ANY DEFINITION",
 		}
 	}
 
 	if len(results) == tsql.ObserveRoleSets {
-		return l, remoteView{}
+		return local, remoteView{}
 	}
 
-	v := parseReplicas(results[2], &l)
-	parseCopies(results[3], self, &l, &v)
+	view := parseReplicas(results[replicasSet], &local)
+	parseCopies(results[copiesSet], self, &local, &view)
 
-	forks := parseUserDatabases(results[4], &l)
-	for i := range l.Databases {
-		d := &l.Databases[i]
-		// Servers with a binary collation tell databases apart that are one elsewhere.
-		at := slices.IndexFunc(forks, func(f databaseDetails) bool { return f.name == d.Name })
-		if at < 0 {
-			at = slices.IndexFunc(forks, func(f databaseDetails) bool { return strings.EqualFold(f.name, d.Name) })
-		}
+	details := parseUserDatabases(results[userDatabasesSet], &local)
+	addDatabaseDetails(&local, details)
 
-		if at < 0 {
-			continue
-		}
+	parseEndpoint(results[endpointSet], &local)
+	parseSeeding(results[seedingSet], &view)
 
-		l.UserDatabases[at].Name = d.Name // as the group spells it, on every replica
-
-		d.RecoveryFork = forks[at].recoveryFork
-		d.BackedUpLSN = forks[at].backedUpLSN
-		if d.State == ag.DatabaseUnknown {
-			d.State = forks[at].state
-		}
-	}
-
-	for _, row := range results[5].All() {
-		l.EndpointName = row.Text("name")
-		l.Endpoint = mssql.Word(row, "state", ag.EndpointStates)
-		l.EndpointCertificate = row.Text("certificate")
-		l.EndpointCertExpiry = row.Time("expiry_date")
-	}
-
-	parseSeeding(results[6], &v)
-
-	return l, v
+	return local, view
 }
 
-func parseReplicas(r mssql.Result, l *ag.Local) remoteView {
-	var v remoteView
-	for _, row := range r.All() {
+// parseServer copies the properties of the server into local. It reports whether the server is a replica of a group
+// that the login has no permission to see.
+func parseServer(result mssql.Result, local *ag.Local) bool {
+	hasHiddenGroup := false
+
+	for _, row := range result.All() {
+		local.ServerName = row.Text("server_name")
+		local.Version = row.Text("product_version")
+		local.At = row.Time(tsql.ServerTimeColumn)
+		local.HADR = row.Bool("hadr_enabled")
+		local.Express = row.Int("engine_edition") == editionExpress
+		local.CommitWait = time.Duration(row.Int("commit_wait_ms")) * time.Millisecond
+		local.LockWait = time.Duration(row.Int("lock_wait_ms")) * time.Millisecond
+		local.FailoverWaits = time.Duration(row.Int("alter_ms"))*time.Millisecond >= ag.LongAlter
+		hasHiddenGroup = row.Int("hidden") > 0
+	}
+
+	return hasHiddenGroup
+}
+
+// parseGroup copies the server's role and its state of the availability group into local. A server without the group
+// returns no row.
+func parseGroup(result mssql.Result, local *ag.Local) {
+	for _, row := range result.All() {
+		local.GroupID = row.Text("group_id")
+		local.ReplicaID = row.Text("replica_id")
+		local.External = row.Int("cluster_type") == clusterExternal
+		local.Role = mssql.Word(row, "role", ag.Roles)
+		local.OperationalState = mssql.Word(row, "operational_state", ag.OperationalStates)
+		local.PrimaryName = row.Text("primary_replica")
+		local.Sequence = row.Int("sequence_number")
+		local.RequiredToCommit = int32(row.Int("required_to_commit"))
+
+		if ticks := row.Int("lease_ticks"); !row.Null("lease_ticks") && ticks != noLeaseTicks {
+			local.LeaseEnabled = true
+			// The remaining time is only shown to people; no decision relies on it (FG 11 no. 5).
+			local.LeaseRemaining = time.Duration(max(ticks, 0)) * time.Millisecond
+		}
+
+		if !row.Null("commit_pending_seconds") {
+			// A commit that began in this very second is pending too, so the duration is never zero.
+			pendingFor := time.Duration(row.Int("commit_pending_seconds")) * time.Second
+			local.CommitPendingFor = max(pendingFor, time.Millisecond)
+		}
+	}
+}
+
+// parseEndpoint copies the state of the mirroring endpoint into local.
+func parseEndpoint(result mssql.Result, local *ag.Local) {
+	for _, row := range result.All() {
+		local.EndpointName = row.Text("name")
+		local.Endpoint = mssql.Word(row, "state", ag.EndpointStates)
+		local.EndpointCertificate = row.Text("certificate")
+		local.EndpointCertExpiry = row.Time("expiry_date")
+	}
+}
+
+// parseReplicas adds all replicas of the server's configuration to local.Configured, and returns the server's view of
+// the other replicas.
+func parseReplicas(result mssql.Result, local *ag.Local) remoteView {
+	var view remoteView
+	for _, row := range result.All() {
 		server := row.Text("replica_server_name")
-		l.Configured = append(l.Configured, ag.ConfiguredReplica{
+		local.Configured = append(local.Configured, ag.ConfiguredReplica{
 			Server:     server,
 			Mode:       mssql.Word(row, "availability_mode", ag.Modes),
 			URL:        row.Text("endpoint_url"),
@@ -140,8 +162,8 @@ func parseReplicas(r mssql.Result, l *ag.Local) remoteView {
 			continue
 		}
 
-		v.servers = append(v.servers, server)
-		v.remotes = append(v.remotes, ag.Remote{
+		view.servers = append(view.servers, server)
+		view.remotes = append(view.remotes, ag.Remote{
 			Connected:        row.Bool("connected_state"),
 			Role:             mssql.Word(row, "role", ag.Roles),
 			Health:           mssql.Word(row, "synchronization_health", ag.Healths),
@@ -150,67 +172,86 @@ func parseReplicas(r mssql.Result, l *ag.Local) remoteView {
 		})
 	}
 
-	return v
+	return view
 }
 
-func parseCopies(r mssql.Result, self string, l *ag.Local, v *remoteView) {
-	for _, row := range r.All() {
-		d := ag.Database{
-			Name:  row.Text("database_name"),
-			State: mssql.Word(row, "database_state", ag.DatabaseStates),
-			Sync:  mssql.Word(row, "synchronization_state", ag.SyncStates),
-			Joined: row.Bool("is_database_joined") ||
-				(row.Null("is_database_joined") && !row.Null("synchronization_state")),
-			FailoverReady: row.Bool("is_failover_ready"),
-			Suspended:     row.Bool("is_suspended"),
-			SuspendReason: mssql.Word(row, "suspend_reason", ag.SuspendReasons),
-			HardenedLSN:   row.Text("hardened_lsn"),
-			SendQueueKB:   row.Int("log_send_queue_size"),
-			RedoQueueKB:   row.Int("redo_queue_size"),
-			RedoRateKB:    row.Int("redo_rate"),
-			RedoUnknown:   row.Null("redo_queue_size"),
-			LagSeconds:    row.Int("secondary_lag_seconds"),
-		}
-		// A server says 0 of a suspended copy, however far it is behind.
-		moves := d.Sync == ag.SyncSynchronized || d.Sync == ag.SyncSynchronizing
-		d.LagUnknown = row.Null("secondary_lag_seconds") || d.Suspended || !moves
+// parseCopies adds each copy of a database to the replica that has it: the server's own copies to local, and those of
+// other replicas to view.
+func parseCopies(result mssql.Result, self string, local *ag.Local, view *remoteView) {
+	for _, row := range result.All() {
+		database := parseCopy(row)
 		server := row.Text("replica_server_name")
-		// The local replica's own rows; is_local is NULL where a copy has no state yet.
-		if row.Bool("is_local") || isSameServer(server, l.ServerName) || isSameServer(server, self) {
-			d.LagUnknown = false // of itself a server tells no lag
-			l.Databases = append(l.Databases, d)
+
+		// The names are compared too, because is_local is NULL for a copy that has no state yet.
+		isOwnCopy := row.Bool("is_local") || isSameServer(server, local.ServerName) || isSameServer(server, self)
+		if isOwnCopy {
+			database.LagUnknown = false // A server never reports a lag for its own copies.
+			local.Databases = append(local.Databases, database)
 
 			continue
 		}
 
-		for i, s := range v.servers {
-			if isSameServer(s, server) {
-				v.remotes[i].Databases = append(v.remotes[i].Databases, d)
+		for i, name := range view.servers {
+			if isSameServer(name, server) {
+				view.remotes[i].Databases = append(view.remotes[i].Databases, database)
 			}
 		}
 	}
 }
 
+// parseCopy converts the row that describes one database on one replica.
+func parseCopy(row mssql.Row) ag.Database {
+	// Where SQL Server does not say whether a copy has joined, having a synchronization state shows that it has.
+	isJoined := row.Bool("is_database_joined") ||
+		(row.Null("is_database_joined") && !row.Null("synchronization_state"))
+
+	database := ag.Database{
+		Name:          row.Text("database_name"),
+		State:         mssql.Word(row, "database_state", ag.DatabaseStates),
+		Sync:          mssql.Word(row, "synchronization_state", ag.SyncStates),
+		Joined:        isJoined,
+		FailoverReady: row.Bool("is_failover_ready"),
+		Suspended:     row.Bool("is_suspended"),
+		SuspendReason: mssql.Word(row, "suspend_reason", ag.SuspendReasons),
+		HardenedLSN:   row.Text("hardened_lsn"),
+		SendQueueKB:   row.Int("log_send_queue_size"),
+		RedoQueueKB:   row.Int("redo_queue_size"),
+		RedoRateKB:    row.Int("redo_rate"),
+		RedoUnknown:   row.Null("redo_queue_size"),
+		LagSeconds:    row.Int("secondary_lag_seconds"),
+	}
+
+	// SQL Server reports a lag of 0 for a suspended copy, however far it is behind.
+	getsLog := database.Sync == ag.SyncSynchronized || database.Sync == ag.SyncSynchronizing
+	database.LagUnknown = row.Null("secondary_lag_seconds") || database.Suspended || !getsLog
+
+	return database
+}
+
+// databaseDetails is what the list of user databases adds to the views of the availability group.
 type databaseDetails struct {
 	name, recoveryFork, backedUpLSN string
 	state                           ag.DatabaseState
 }
 
-func parseUserDatabases(r mssql.Result, l *ag.Local) []databaseDetails {
-	var forks []databaseDetails
-	for _, row := range r.All() {
+// parseUserDatabases fills local.UserDatabases, and returns the details of the same databases in the same order.
+func parseUserDatabases(result mssql.Result, local *ag.Local) []databaseDetails {
+	var details []databaseDetails
+	for _, row := range result.All() {
 		state := mssql.Word(row, "state", ag.DatabaseStates)
-		l.UserDatabases = append(l.UserDatabases, ag.UserDatabase{
+		isMultiUser := !row.Null("user_access") && row.Int("user_access") == accessMultiUser
+
+		local.UserDatabases = append(local.UserDatabases, ag.UserDatabase{
 			Name:     row.Text("name"),
 			State:    state,
 			Full:     row.Int("recovery_model") == recoveryFull,
 			LogChain: !row.Null("next_log"),
 			Grouped:  !row.Null("replica_id"),
-			// 0 is MULTI_USER; restrictions have other numbers. No group takes a database that can only be read (1466).
-			MultiUser:  !row.Null("user_access") && row.Int("user_access") == 0 && !row.Bool("is_read_only"),
+			// A read-only database counts as restricted, because it cannot join a group either (Msg 1466).
+			MultiUser:  isMultiUser && !row.Bool("is_read_only"),
 			AgeMinutes: row.Int("age_minutes"),
 		})
-		forks = append(forks, databaseDetails{
+		details = append(details, databaseDetails{
 			name:         row.Text("name"),
 			recoveryFork: row.Text("recovery_fork"),
 			backedUpLSN:  row.Text("next_log"),
@@ -218,45 +259,87 @@ func parseUserDatabases(r mssql.Result, l *ag.Local) []databaseDetails {
 		})
 	}
 
-	return forks
+	return details
 }
 
-// parseSeeding marks replicas to which a database is being copied, and databases whose newest
-// seeding has failed; the rows come newest first. A row without an end proves nothing: a
-// failover leaves one for each copy, and so does a primary that died while it seeded.
-func parseSeeding(r mssql.Result, v *remoteView) {
-	type pair struct{ server, database string }
-	var seen []pair
-	for _, row := range r.All() {
-		p := pair{server: row.Text("replica_server_name"), database: row.Text("database_name")}
-		if p.server == "" || slices.Contains(seen, p) {
+// addDatabaseDetails completes the server's own copies with the details of the user databases of the same name.
+// details must be in the order of local.UserDatabases.
+func addDatabaseDetails(local *ag.Local, details []databaseDetails) {
+	for i := range local.Databases {
+		database := &local.Databases[i]
+
+		// An exact match wins, because a server with a binary collation can have names that differ only in case.
+		match := slices.IndexFunc(details, func(d databaseDetails) bool { return d.name == database.Name })
+		if match < 0 {
+			match = slices.IndexFunc(details, func(d databaseDetails) bool {
+				return strings.EqualFold(d.name, database.Name)
+			})
+		}
+
+		if match < 0 {
 			continue
 		}
 
-		seen = append(seen, p)
-		for i, s := range v.servers {
-			if !isSameServer(s, p.server) {
+		// The group's spelling of the name is the same on every replica.
+		local.UserDatabases[match].Name = database.Name
+
+		database.RecoveryFork = details[match].recoveryFork
+		database.BackedUpLSN = details[match].backedUpLSN
+		if database.State == ag.DatabaseUnknown {
+			database.State = details[match].state
+		}
+	}
+}
+
+// parseSeeding marks the replicas to which a database is being seeded, and the databases whose seeding has failed.
+// The rows come newest first, and only the newest one for each replica and database counts.
+func parseSeeding(result mssql.Result, view *remoteView) {
+	type seedingTarget struct{ server, database string }
+
+	var seen []seedingTarget
+	for _, row := range result.All() {
+		target := seedingTarget{server: row.Text("replica_server_name"), database: row.Text("database_name")}
+		if target.server == "" || slices.Contains(seen, target) {
+			continue
+		}
+
+		seen = append(seen, target)
+
+		for i, server := range view.servers {
+			if !isSameServer(server, target.server) {
 				continue
 			}
 
-			state := row.Text("current_state")
+			remote := &view.remotes[i]
 			switch {
-			case state == "FAILED" && p.database != "":
-				v.remotes[i].SeedingFailed = append(v.remotes[i].SeedingFailed, p.database)
-			case row.Null("completion_time") &&
-				((!row.Null("copied_bytes") && !receivesLog(v.remotes[i], p.database)) || state == "CATCHUP"):
-				v.remotes[i].Seeding = true
-				v.remotes[i].SeededBytes += row.Int("copied_bytes")
-				v.remotes[i].SeedingSize += row.Int("total_bytes")
+			case row.Text("current_state") == "FAILED" && target.database != "":
+				remote.SeedingFailed = append(remote.SeedingFailed, target.database)
+			case isSeedingInProgress(row, *remote, target.database):
+				remote.Seeding = true
+				remote.SeededBytes += row.Int("copied_bytes")
+				remote.SeedingSize += row.Int("total_bytes")
 			}
 		}
 	}
 }
 
-// receivesLog: the replica's copy of this database is there and gets the log. A stream of that database then
-// goes to another replica.
-func receivesLog(r ag.Remote, database string) bool {
-	return slices.ContainsFunc(r.Databases, func(d ag.Database) bool {
+// isSeedingInProgress reports whether a row of the seeding history shows that the database is being seeded to this
+// replica now. A missing completion time alone proves nothing: a failover leaves such a row for each copy, and so does
+// a primary that died while it was seeding.
+func isSeedingInProgress(row mssql.Row, remote ag.Remote, database string) bool {
+	if !row.Null("completion_time") {
+		return false
+	}
+
+	// If this replica already receives the database's log, the bytes being copied go to another replica.
+	isBeingCopied := !row.Null("copied_bytes") && !receivesLog(remote, database)
+
+	return isBeingCopied || row.Text("current_state") == "CATCHUP"
+}
+
+// receivesLog reports whether the replica has a copy of the database that is synchronized or synchronizing.
+func receivesLog(remote ag.Remote, database string) bool {
+	return slices.ContainsFunc(remote.Databases, func(d ag.Database) bool {
 		return d.Name == database && (d.Sync == ag.SyncSynchronized || d.Sync == ag.SyncSynchronizing)
 	})
 }

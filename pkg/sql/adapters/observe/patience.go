@@ -8,12 +8,12 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// Timeouts shortens the wait for a server that has not answered the last time: a pass over a
-// group with a silent node would otherwise last as long as its longest deadline, and
-// every step of a failover with it. One that was given up on is asked once more in the
-// background with the full time, so that a slow one is heard again.
+// Timeouts shortens the wait for a peer (a server or an instance manager) that did not respond the last time.
+// Otherwise each pass over a group with an unreachable node would take the full timeout, and so would each step of a
+// failover. A peer that also misses the short timeout is asked again in the background with the full one, so that a
+// peer that is merely slow gets its full timeout back.
 //
-// One Patience serves many groups. A nil one gives everybody the full time.
+// One Timeouts serves many groups. A nil Timeouts gives every peer the full timeout.
 type Timeouts struct {
 	clock clock.PassiveClock
 
@@ -21,90 +21,105 @@ type Timeouts struct {
 	unresponsive map[string]*unresponsivePeer
 }
 
-// unresponsivePeer of one server or manager.
+// unresponsivePeer is a server or an instance manager whose last reading timed out.
 type unresponsivePeer struct {
-	since      time.Time
+	since time.Time
+	// isRetrying is true while the peer is being asked in the background.
 	isRetrying bool
 }
 
 // shortTimeout is enough for a session that is open or a handshake on a healthy network.
 const shortTimeout = 250 * time.Millisecond
 
-// forgetAfter bounds what is kept of pods that are gone.
+// forgetAfter is how long an unresponsive peer is remembered, so that deleted pods do not stay in memory.
 const forgetAfter = 10 * time.Minute
 
-// NewTimeouts knows of no server yet.
+// NewTimeouts returns a Timeouts that knows no unresponsive peer yet.
 func NewTimeouts(c clock.PassiveClock) *Timeouts {
 	return &Timeouts{clock: c, unresponsive: map[string]*unresponsivePeer{}}
 }
 
-// timeoutFor is how long to wait for this one, given the full time.
-func (p *Timeouts) timeoutFor(name string, full time.Duration) time.Duration {
-	if p == nil {
-		return full
+// timeoutFor returns how long to wait for a peer: the full timeout, or a short one if the peer is unresponsive.
+func (t *Timeouts) timeoutFor(name string, fullTimeout time.Duration) time.Duration {
+	if t == nil {
+		return fullTimeout
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	t.mu.Lock()
+	defer t.mu.Unlock()
 
-	if p.unresponsive[name] == nil {
-		return full
+	if t.unresponsive[name] == nil {
+		return fullTimeout
 	}
 
-	return min(full, shortTimeout)
+	return min(fullTimeout, shortTimeout)
 }
 
-// recordOutcome takes down whether it answered in time, whatever the answer. ask is asking it
-// again with the full time, and tells the same.
-func (p *Timeouts) recordOutcome(
+// recordOutcome records whether a peer responded in time, even if with an error. If a peer that was already
+// unresponsive has timed out again, it starts retry in the background. retry reports whether the peer responded.
+func (t *Timeouts) recordOutcome(
 	ctx context.Context,
 	name string,
-	answered bool,
-	full time.Duration,
-	ask func(context.Context) bool,
+	responded bool,
+	fullTimeout time.Duration,
+	retry func(context.Context) bool,
 ) {
-	if p == nil || (!answered && ctx.Err() != nil) {
+	if t == nil {
 		return
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	if !responded && ctx.Err() != nil {
+		return // The pass itself was canceled, which says nothing about the peer.
+	}
 
-	if answered {
-		delete(p.unresponsive, name)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	if responded {
+		delete(t.unresponsive, name)
 		return
 	}
 
-	now := p.clock.Now()
-	for other, a := range p.unresponsive {
-		if now.Sub(a.since) > forgetAfter && !a.isRetrying {
-			delete(p.unresponsive, other)
+	now := t.clock.Now()
+	for otherName, other := range t.unresponsive {
+		if now.Sub(other.since) > forgetAfter && !other.isRetrying {
+			delete(t.unresponsive, otherName)
 		}
 	}
 
-	a := p.unresponsive[name]
-	if a == nil {
-		// It has just had the full time.
-		p.unresponsive[name] = &unresponsivePeer{since: now}
+	peer := t.unresponsive[name]
+	if peer == nil {
+		// The peer has just had the full timeout, so a retry would show nothing new.
+		t.unresponsive[name] = &unresponsivePeer{since: now}
 		return
 	}
 
-	if a.isRetrying {
+	if peer.isRetrying {
 		return
 	}
 
-	a.isRetrying = true
-	ctx = context.WithoutCancel(ctx)
-	go func() {
-		ctx, cancel := context.WithTimeout(ctx, full)
-		defer cancel()
-		heard := ask(ctx)
-		p.mu.Lock()
-		defer p.mu.Unlock()
+	peer.isRetrying = true
+	go t.retryPeer(context.WithoutCancel(ctx), name, peer, fullTimeout, retry)
+}
 
-		a.isRetrying = false
-		if heard && p.unresponsive[name] == a {
-			delete(p.unresponsive, name)
-		}
-	}()
+// retryPeer asks an unresponsive peer with the full timeout. If the peer responds, it no longer counts as unresponsive.
+func (t *Timeouts) retryPeer(
+	ctx context.Context,
+	name string,
+	peer *unresponsivePeer,
+	fullTimeout time.Duration,
+	retry func(context.Context) bool,
+) {
+	ctx, cancel := context.WithTimeout(ctx, fullTimeout)
+	defer cancel()
+
+	responded := retry(ctx)
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	peer.isRetrying = false
+	if responded && t.unresponsive[name] == peer {
+		delete(t.unresponsive, name)
+	}
 }

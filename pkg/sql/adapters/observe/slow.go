@@ -11,32 +11,39 @@ import (
 )
 
 const (
-	// initialSlowWait for the views of a slow server. After each reading it gets four times what that took.
+	// initialSlowWait is how long the first reading of a slow server may take.
 	initialSlowWait = 10 * time.Second
-	// maxSlowWait leaves a pass of the controller time to act.
+	// slowWaitFactor sets the time for each later reading, as a multiple of what the previous one took.
+	slowWaitFactor = 4
+	// maxSlowWait limits the wait for slow servers, so that a pass of the controller still has time to act.
 	maxSlowWait = 100 * time.Second
-	// hungPause is how long no pass waits for a server that has exceeded it.
+	// hungPause is how long a slow server is remembered. If it has exceeded maxSlowWait, no pass waits
+	// for it meanwhile.
 	hungPause = 5 * time.Minute
-	// maxSlowReadAttempts limits how often a change in the group restarts the wait of one pass.
+	// maxSlowReadAttempts limits how often one pass starts to read the slow servers. Each change in the group makes the
+	// readings start again.
 	maxSlowReadAttempts = 3
 )
 
-// SlowViews remembers the servers that say their role at once, but need longer than a pass for the views
-// of their databases.
-// The zero value is ready for use, and serves many groups.
+// SlowViews remembers the slow servers: those that report their role at once, but need longer than a pass usually
+// waits for the system views that describe their databases. The zero value is ready for use, and serves many groups.
 type SlowViews struct {
 	mu      sync.Mutex
 	servers map[string]slowServer // by pod UID
 }
 
+// slowServer is what is remembered about one slow server.
 type slowServer struct {
-	// wait is 0 for a server that is not waited for.
-	wait      time.Duration
+	// wait is how long the next full reading may take. It is 0 if the server gets no extra time.
+	wait time.Duration
+	// hung is true if even maxSlowWait was not enough. The server then counts as unreachable.
 	hung      bool
 	updatedAt time.Time
 }
 
-func (v *SlowViews) lookUp(pod string, now time.Time) slowServer {
+// lookUp returns what is known about the server in a pod, after it has dropped the entries that have expired.
+// A nil SlowViews treats every server as hung, so that none is waited for.
+func (v *SlowViews) lookUp(podUID string, now time.Time) slowServer {
 	if v == nil {
 		return slowServer{hung: true}
 	}
@@ -44,16 +51,16 @@ func (v *SlowViews) lookUp(pod string, now time.Time) slowServer {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
-	for uid, s := range v.servers {
-		if now.Sub(s.updatedAt) > hungPause {
+	for uid, server := range v.servers {
+		if now.Sub(server.updatedAt) > hungPause {
 			delete(v.servers, uid)
 		}
 	}
 
-	return v.servers[pod]
+	return v.servers[podUID]
 }
 
-func (v *SlowViews) remember(pod string, s slowServer) {
+func (v *SlowViews) remember(podUID string, server slowServer) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
@@ -61,60 +68,63 @@ func (v *SlowViews) remember(pod string, s slowServer) {
 		v.servers = map[string]slowServer{}
 	}
 
-	v.servers[pod] = s
+	v.servers[podUID] = server
 }
 
-// readServerOrRole asks one server within limit, which is the time of ctx. If half of that passes and the pod is alive,
-// it also asks for the role alone. That tells a slow server from a silent one without waiting longer for either.
+// readServerOrRole reads one server in full, or only its role if the server is slow. timeout must be that of ctx.
+//
+// If half of the timeout passes and the replica's instance manager responds, a second query asks for the role alone.
+// That distinguishes a slow server from an unreachable one without waiting longer for either.
 func (o Observer) readServerOrRole(
 	ctx context.Context,
 	key ag.Key,
 	group string,
-	r ag.Replica,
-	limit time.Duration,
-	alive func() bool,
+	replica ag.Replica,
+	timeout time.Duration,
+	managerResponds func() bool,
 ) (ag.Local, remoteView) {
-	known := o.Slow.lookUp(r.Pod.UID, o.Clock.Now())
+	known := o.Slow.lookUp(replica.Pod.UID, o.Clock.Now())
 	if known.wait > 0 {
-		return o.readRoleOnly(ctx, key, group, r), remoteView{}
+		return o.readRoleOnly(ctx, key, group, replica), remoteView{}
 	}
 
-	role := make(chan ag.Local, 1)
+	roleResult := make(chan ag.Local, 1)
+	roleTimer := time.AfterFunc(timeout/2, func() {
+		defer close(roleResult)
 
-	second := time.AfterFunc(limit/2, func() {
-		defer close(role)
-
-		if !known.hung && alive() {
-			role <- o.readRoleOnly(ctx, key, group, r)
+		if !known.hung && managerResponds() {
+			roleResult <- o.readRoleOnly(ctx, key, group, replica)
 		}
 	})
-	local, view := o.readServer(ctx, key, fullQuery(group), r)
-	if second.Stop() || local.Reach != ag.ReachTimeout {
+
+	local, view := o.readServer(ctx, key, fullQuery(group), replica)
+
+	finishedInFirstHalf := roleTimer.Stop()
+	if finishedInFirstHalf || local.Reach != ag.ReachTimeout {
 		return local, view
 	}
 
-	if l := <-role; l.RoleOnly() {
-		o.Slow.remember(r.Pod.UID, slowServer{wait: initialSlowWait, updatedAt: o.Clock.Now()})
-		return l, view
+	if role := <-roleResult; role.RoleOnly() {
+		o.Slow.remember(replica.Pod.UID, slowServer{wait: initialSlowWait, updatedAt: o.Clock.Now()})
+		return role, view
 	}
 
 	return local, view
 }
 
-// readRoleOnly reads the role. The replica still counts as silent, so that no rule takes its unread databases
-// for healthy ones.
-func (o Observer) readRoleOnly(ctx context.Context, key ag.Key, group string, r ag.Replica) ag.Local {
-	l, _ := o.readServer(ctx, key, observationQuery{
-		batch:      tsql.ObserveRole(group),
-		resultSets: tsql.ObserveRoleSets,
-	}, r)
-	if l.Reach != ag.ReachOK {
-		return l
+// readRoleOnly reads a server's role into the field Slow of the result. The replica still counts as timed out, so that
+// no rule mistakes its unread databases for healthy ones.
+func (o Observer) readRoleOnly(ctx context.Context, key ag.Key, group string, replica ag.Replica) ag.Local {
+	query := observationQuery{batch: tsql.ObserveRole(group), resultSets: tsql.ObserveRoleSets}
+
+	local, _ := o.readServer(ctx, key, query, replica)
+	if local.Reach != ag.ReachOK {
+		return local
 	}
 
 	return ag.Local{
 		Reach: ag.ReachTimeout,
-		Slow:  &ag.RoleReading{At: l.At, Role: l.Role, Sequence: l.Sequence, CommitWait: l.CommitWait},
+		Slow:  &ag.RoleReading{At: local.At, Role: local.Role, Sequence: local.Sequence, CommitWait: local.CommitWait},
 		Err: &ag.Error{
 			Kind:    ag.ErrTimeout,
 			Message: "SQL Server responds, but has not reported the state of its databases in time",
@@ -122,148 +132,183 @@ func (o Observer) readRoleOnly(ctx context.Context, key ag.Key, group string, r 
 	}
 }
 
-// slowReading is a whole reading of a slow server.
+// slowReading is the result of reading a slow server in full.
 type slowReading struct {
 	local ag.Local
 	view  remoteView
 	took  time.Duration
 }
 
-// Complete waits for the slow servers of a snapshot, and returns a newer one. It keeps observing the
-// group meanwhile, and stops when wanted says no. A slow reading counts only if the group was the same
-// before and after it, and only in this pass.
+// Complete reads in full the slow servers that have reported only their role, and returns a newer snapshot with those
+// readings. While it waits, it keeps taking snapshots, and returns early with one for which shouldKeepWaiting is false.
+//
+// A slow reading is used only if the group was the same before and after it, and only in this pass.
 func (o Observer) Complete(
 	ctx context.Context,
 	key ag.Key,
-	p ag.Policy,
+	policy ag.Policy,
 	holder string,
-	s ag.Snapshot,
-	wanted func(ag.Snapshot) bool,
+	snapshot ag.Snapshot,
+	shouldKeepWaiting func(ag.Snapshot) bool,
 ) (ag.Snapshot, error) {
-	waiting, cancel := context.WithTimeout(ctx, maxSlowWait)
+	slowCtx, cancel := context.WithTimeout(ctx, maxSlowWait)
 	defer cancel()
 
+	// The time that a change poll has waited counts only against the first snapshot of a pass.
 	o.Overdue = nil
+	timeout := o.replicaTimeout(policy)
+
 	for range maxSlowReadAttempts {
-		if !s.Partial() {
+		if !snapshot.Partial() {
 			break
 		}
 
-		before := s
-		readings, done, stop := o.startSlowReadings(waiting, key, p.Group, before)
-		defer stop()
+		before := snapshot
+		readings, done, stopReadings := o.startSlowReadings(slowCtx, key, policy.Group, before)
+		defer stopReadings()
 
-		for same := true; same; {
-			finished := waitUntilClosed(done, o.replicaTimeout(p))
+		for {
+			readingsAreDone := waitUntilClosed(done, timeout)
 
-			next, views, err := o.takeSnapshot(ctx, key, p, holder)
-			s = next
-			if err != nil || !wanted(s) {
-				return s, err
+			next, views, err := o.takeSnapshot(ctx, key, policy, holder)
+			snapshot = next
+			if err != nil || !shouldKeepWaiting(snapshot) {
+				return snapshot, err
 			}
 
-			same = slices.EqualFunc(before.Replicas, s.Replicas, isReplicaUnchanged) &&
-				slices.Equal(before.Nodes, s.Nodes)
-			if same && finished {
-				for i, x := range readings {
-					o.applySlowReading(&s.Replicas[i], &views[i], x, o.replicaTimeout(p))
-					// a fence precedes the reading (R10)
-					s.Replicas[i].Manager.GrantedAgo = before.Replicas[i].Manager.GrantedAgo
-				}
-
-				applyPrimaryView(&s, views, holder)
-
-				return s, nil
+			if !isGroupUnchanged(before, snapshot) {
+				break // The readings may be outdated, so the next attempt starts them again.
 			}
+
+			if !readingsAreDone {
+				continue
+			}
+
+			for i, reading := range readings {
+				o.applySlowReading(&snapshot.Replicas[i], &views[i], reading, timeout)
+
+				// An election needs readings from after the old primary was fenced (R10). The age of the grant is
+				// evidence of that fence, so it must be the age from before the slow readings began.
+				snapshot.Replicas[i].Manager.GrantedAgo = before.Replicas[i].Manager.GrantedAgo
+			}
+
+			applyPrimaryView(&snapshot, views, holder)
+
+			return snapshot, nil
 		}
 
-		stop()
+		stopReadings()
 	}
 
-	return s, nil
+	return snapshot, nil
 }
 
-// startSlowReadings begins to read all slow servers. The readings, by replica, may be used when done is closed.
+// startSlowReadings starts a full reading of each server that has reported only its role. The readings are in the
+// order of the snapshot's replicas, and must not be used until done is closed. stop cancels them.
 func (o Observer) startSlowReadings(
 	ctx context.Context,
 	key ag.Key,
 	group string,
-	s ag.Snapshot,
-) (_ []slowReading, done chan struct{}, stop func()) {
+	snapshot ag.Snapshot,
+) (readings []slowReading, done chan struct{}, stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 
-	readings, done, began := make([]slowReading, len(s.Replicas)), make(chan struct{}), o.Clock.Now()
-	var all sync.WaitGroup
-	for i, r := range s.Replicas {
-		if !r.Local.RoleOnly() {
+	readings = make([]slowReading, len(snapshot.Replicas))
+	done = make(chan struct{})
+	began := o.Clock.Now()
+
+	var readers sync.WaitGroup
+	for i, replica := range snapshot.Replicas {
+		if !replica.Local.RoleOnly() {
 			continue
 		}
 
-		wait := max(o.Slow.lookUp(r.Pod.UID, began).wait, initialSlowWait)
-		o.Slow.remember(r.Pod.UID, slowServer{wait: wait, updatedAt: began})
-		all.Go(func() {
+		wait := max(o.Slow.lookUp(replica.Pod.UID, began).wait, initialSlowWait)
+		o.Slow.remember(replica.Pod.UID, slowServer{wait: wait, updatedAt: began})
+
+		readers.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, wait)
 			defer cancel()
-			local, view := o.readServer(ctx, key, fullQuery(group), r)
+
+			local, view := o.readServer(ctx, key, fullQuery(group), replica)
 			readings[i] = slowReading{local: local, view: view, took: o.Clock.Since(began)}
 		})
 	}
 
-	go func() { all.Wait(); close(done) }()
+	go func() {
+		readers.Wait()
+		close(done)
+	}()
 
 	return readings, done, cancel
 }
 
-func waitUntilClosed(done <-chan struct{}, limit time.Duration) bool {
-	t := time.NewTimer(limit)
-	defer t.Stop()
+// waitUntilClosed reports whether done is closed within the timeout.
+func waitUntilClosed(done <-chan struct{}, timeout time.Duration) bool {
+	timer := time.NewTimer(timeout)
+	defer timer.Stop()
 
 	select {
 	case <-done:
 		return true
-	case <-t.C:
+	case <-timer.C:
 		return false
 	}
 }
 
-// applySlowReading puts a slow reading into the replica, whose role was read after it, and sets the server's next wait.
-func (o Observer) applySlowReading(r *ag.Replica, view *remoteView, x slowReading, timeout time.Duration) {
-	if !r.Local.RoleOnly() || x.local.Reach == ag.ReachUnknown {
+// applySlowReading puts a slow reading into the replica and its view, and remembers how long to wait for the server
+// the next time. The replica's role was read after the slow reading, which is used only if the two agree.
+// timeout is the usual timeout for one replica.
+func (o Observer) applySlowReading(replica *ag.Replica, view *remoteView, reading slowReading, timeout time.Duration) {
+	wasRead := reading.local.Reach != ag.ReachUnknown
+	if !replica.Local.RoleOnly() || !wasRead {
 		return
 	}
 
-	next := slowServer{updatedAt: o.Clock.Now(), hung: x.local.Reach != ag.ReachOK && x.took > maxSlowWait-timeout}
-	if !next.hung && x.took > timeout/2 {
-		next.wait = min(4*x.took, maxSlowWait)
+	succeeded := reading.local.Reach == ag.ReachOK
+
+	server := slowServer{updatedAt: o.Clock.Now(), hung: !succeeded && reading.took > maxSlowWait-timeout}
+	if isStillSlow := reading.took > timeout/2; isStillSlow && !server.hung {
+		server.wait = min(slowWaitFactor*reading.took, maxSlowWait)
 	}
 
-	o.Slow.remember(r.Pod.UID, next)
+	o.Slow.remember(replica.Pod.UID, server)
 
-	if now := r.Local.Slow; x.local.Reach == ag.ReachOK &&
-		x.local.Role == now.Role &&
-		x.local.Sequence == now.Sequence {
-		r.Local, *view = x.local, x.view
-		r.Local.Slow = now
-		r.Local.At = now.At
-		r.Local.CommitWait = now.CommitWait
+	latest := replica.Local.Slow
+	if !succeeded || reading.local.Role != latest.Role || reading.local.Sequence != latest.Sequence {
+		return
 	}
+
+	*view = reading.view
+	replica.Local = reading.local
+	replica.Local.Slow = latest
+	replica.Local.At = latest.At
+	replica.Local.CommitWait = latest.CommitWait
 }
 
-// isReplicaUnchanged compares what can prove that a primary has stopped writing, or that a replica has
-// changed its place.
-// Positions in the log that were read before such a change may be too low.
-func isReplicaUnchanged(a, b ag.Replica) bool {
-	place := func(l ag.Local) ag.RoleReading {
-		if l.Slow != nil {
-			return ag.RoleReading{Role: l.Slow.Role, Sequence: l.Slow.Sequence}
-		}
+// isGroupUnchanged reports whether a slow reading that was made between two snapshots is still valid.
+func isGroupUnchanged(before, after ag.Snapshot) bool {
+	return slices.EqualFunc(before.Replicas, after.Replicas, isReplicaUnchanged) &&
+		slices.Equal(before.Nodes, after.Nodes)
+}
 
-		return ag.RoleReading{Role: l.Role, Sequence: l.Sequence}
+// isReplicaUnchanged compares the facts that can prove that a primary has stopped writing, or that a replica has
+// changed its role or configuration. Log positions that were read before such a change may be too low.
+func isReplicaUnchanged(before, after ag.Replica) bool {
+	sameRole := roleAndSequence(before.Local) == roleAndSequence(after.Local)
+	sameManager := before.Manager.Nonce == after.Manager.Nonce &&
+		before.Manager.HasVolumeLock == after.Manager.HasVolumeLock
+	sameContainer := before.Pod.UID == after.Pod.UID &&
+		before.Pod.Container.TerminatedID == after.Pod.Container.TerminatedID
+
+	return sameRole && sameManager && sameContainer
+}
+
+// roleAndSequence returns a server's role and configuration sequence number, whether or not it was read in full.
+func roleAndSequence(local ag.Local) ag.RoleReading {
+	if local.Slow != nil {
+		return ag.RoleReading{Role: local.Slow.Role, Sequence: local.Slow.Sequence}
 	}
 
-	return place(a.Local) == place(b.Local) &&
-		a.Manager.Nonce == b.Manager.Nonce &&
-		a.Manager.HasVolumeLock == b.Manager.HasVolumeLock &&
-		a.Pod.UID == b.Pod.UID &&
-		a.Pod.Container.TerminatedID == b.Pod.Container.TerminatedID
+	return ag.RoleReading{Role: local.Role, Sequence: local.Sequence}
 }

@@ -10,61 +10,62 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Stable is what one replica has said, without the values that change while nothing happens: clocks, positions in the
-// log, queues and counters. A field that is added to a snapshot is compared, unless it is dropped here.
+// Stable is what one replica has reported, without the values that change while nothing happens: clocks, log positions,
+// queues and counters. Comparing two of them shows whether an idle group needs a pass. A field that is added to a
+// snapshot is compared too, unless a function in this file clears it.
 type Stable struct {
 	Local ag.Local
-	// Others is what a primary says about the other replicas, by name. It is nil while several are PRIMARY, because a
-	// snapshot has the view of one at most. Such a group does not rest.
+	// Others is what a primary reports about the other replicas, by name. It is nil while several replicas are PRIMARY,
+	// because a snapshot has the view of one at most. Such a group is never idle.
 	Others  map[string]ag.Remote
 	Manager ag.ManagerStatus
 }
 
-// StableOf returns the stable part of what a replica's server and instance manager have said in a snapshot.
-func StableOf(s ag.Snapshot, replica string) Stable {
-	r := s.Find(replica)
-	if r == nil {
+// StableOf returns the stable part of what a replica's server and instance manager have reported in a snapshot.
+func StableOf(snapshot ag.Snapshot, name string) Stable {
+	replica := snapshot.Find(name)
+	if replica == nil {
 		return Stable{}
 	}
 
-	out := Stable{Local: stableLocal(r.Local), Manager: stableManager(r.Manager)}
-	if r.Local.Role != ag.RolePrimary || len(s.Primaries()) > 1 {
-		return out
+	stable := Stable{Local: stableLocal(replica.Local), Manager: stableManager(replica.Manager)}
+	if replica.Local.Role != ag.RolePrimary || len(snapshot.Primaries()) > 1 {
+		return stable
 	}
 
-	out.Others = map[string]ag.Remote{}
-	for i := range s.Replicas {
-		if o := &s.Replicas[i]; o.Remote != nil {
-			out.Others[o.Name] = stableRemote(*o.Remote)
+	stable.Others = map[string]ag.Remote{}
+	for i := range snapshot.Replicas {
+		if other := &snapshot.Replicas[i]; other.Remote != nil {
+			stable.Others[other.Name] = stableRemote(*other.Remote)
 		}
 	}
 
-	return out
+	return stable
 }
 
-// StableFrom returns the stable part of a server's answer to [tsql.Observe] and of its manager's status. It is for the
-// manager, which counts a change whenever this differs.
-func StableFrom(results []mssql.Result, replica string, m ag.ManagerStatus) (Stable, error) {
+// StableFrom returns the stable part of a server's results for [tsql.Observe] and of its instance manager's status.
+// The instance manager calls it for its own server, and counts a change whenever the result differs from the last one.
+func StableFrom(results []mssql.Result, replica string, manager ag.ManagerStatus) (Stable, error) {
 	if len(results) != tsql.ObserveSets {
 		return Stable{}, errResultSets
 	}
 
 	local, view := parseObservation(results, replica)
-	s := ag.Snapshot{Replicas: []ag.Replica{{Name: replica, Local: local, Manager: m}}}
+	snapshot := ag.Snapshot{Replicas: []ag.Replica{{Name: replica, Local: local, Manager: manager}}}
 	for i, server := range view.servers {
-		s.Replicas = append(s.Replicas, ag.Replica{Name: server, Remote: &view.remotes[i]})
+		snapshot.Replicas = append(snapshot.Replicas, ag.Replica{Name: server, Remote: &view.remotes[i]})
 	}
 
-	return StableOf(s, replica), nil
+	return StableOf(snapshot, replica), nil
 }
 
-// Equal reports whether server and instance manager have both said the same.
-func (s Stable) Equal(o Stable) bool { return reflect.DeepEqual(s, o) }
+// Equal reports whether the server and the instance manager have both reported the same as in other.
+func (s Stable) Equal(other Stable) bool { return reflect.DeepEqual(s, other) }
 
-// slowCommitThreshold is the wait for secondaries from which a pass doubts that writes succeed.
+// slowCommitThreshold is how long a commit must wait for secondaries before a pass doubts that writes succeed.
 const slowCommitThreshold = time.Second
 
-// boolAsDuration reduces a duration to a yes or a no.
+// boolAsDuration returns 1 for true and 0 for false. It lets a duration field keep only whether a threshold is reached.
 func boolAsDuration(set bool) time.Duration {
 	if set {
 		return 1
@@ -73,109 +74,115 @@ func boolAsDuration(set bool) time.Duration {
 	return 0
 }
 
-func stableLocal(l ag.Local) ag.Local {
-	l.At = time.Time{}
-	l.LockWait = 0
-	l.LeaseRemaining, l.CommitPendingFor, l.CommitWait = boolAsDuration(l.LeaseRemaining > 0),
-		boolAsDuration(l.CommitPendingFor > 0),
-		boolAsDuration(l.CommitWait >= slowCommitThreshold)
+// stableLocal removes the values that change all the time from what a server reports about itself.
+func stableLocal(local ag.Local) ag.Local {
+	local.At = time.Time{}
+	local.LockWait = 0
+	local.LeaseRemaining = boolAsDuration(local.LeaseRemaining > 0)
+	local.CommitPendingFor = boolAsDuration(local.CommitPendingFor > 0)
+	local.CommitWait = boolAsDuration(local.CommitWait >= slowCommitThreshold)
+	local.Databases = stableCopies(local.Databases)
 
-	l.Databases = stableCopies(l.Databases)
-	l.UserDatabases = slices.Clone(l.UserDatabases)
-	for i := range l.UserDatabases {
-		l.UserDatabases[i].AgeMinutes = 0
+	local.UserDatabases = slices.Clone(local.UserDatabases)
+	for i := range local.UserDatabases {
+		local.UserDatabases[i].AgeMinutes = 0
 	}
 
-	return l
+	return local
 }
 
-func stableRemote(r ag.Remote) ag.Remote {
-	r.LastConnectError = 0
-	r.LastConnectText = ""
-	r.SeededBytes = 0
-	r.SeedingSize = 0
-	r.Databases = stableCopies(r.Databases)
+// stableRemote removes the last connection error and the progress counters from the primary's view of a replica.
+func stableRemote(remote ag.Remote) ag.Remote {
+	remote.LastConnectError = 0
+	remote.LastConnectText = ""
+	remote.SeededBytes = 0
+	remote.SeedingSize = 0
+	remote.Databases = stableCopies(remote.Databases)
 
-	return r
+	return remote
 }
 
+// stableCopies returns the copies without their log positions, queues and lag. It does not modify its argument.
 func stableCopies(copies []ag.Database) []ag.Database {
 	copies = slices.Clone(copies)
 	for i := range copies {
-		d := &copies[i]
-		d.RedoRateKB = 0
-		d.RedoUnknown = false
-		d.HardenedLSN = ""
-		d.BackedUpLSN = ""
-		d.SendQueueKB = 0
-		d.RedoQueueKB = 0
-		d.LagSeconds = 0
-		d.LagUnknown = false
+		database := &copies[i]
+		database.RedoRateKB = 0
+		database.RedoUnknown = false
+		database.HardenedLSN = ""
+		database.BackedUpLSN = ""
+		database.SendQueueKB = 0
+		database.RedoQueueKB = 0
+		database.LagSeconds = 0
+		database.LagUnknown = false
 	}
 
 	return copies
 }
 
-// volumeStepPercent is the change in the use of a volume, in percent, that counts as a difference.
+// volumeStepPercent is the precision with which the use of a volume or of a transaction log is compared.
 const volumeStepPercent = 5
 
-func stableManager(m ag.ManagerStatus) ag.ManagerStatus {
-	m.LastFailsafeAgo = boolAsDuration(m.Answered() && m.LastFailsafeAgo <= recentFailsafeAge)
-	m.StartedAgo = 0
-	m.GrantedAgo = 0
-	m.Change = 0
-	m.MeasuredAgo = 0
-	m.Backups = nil
+// stableManager removes the ages, counters and progress from an instance manager's status, and rounds the use of its
+// volumes. It copies whatever it changes behind a pointer or in a slice, because the snapshot shares those.
+func stableManager(status ag.ManagerStatus) ag.ManagerStatus {
+	status.LastFailsafeAgo = boolAsDuration(status.Answered() && status.LastFailsafeAgo <= recentFailsafeAge)
+	status.StartedAgo = 0
+	status.GrantedAgo = 0
+	status.Change = 0
+	status.MeasuredAgo = 0
+	status.Backups = nil
+	status.Backlog = nil
+	status.Lag = ag.HeardLag{}
 
-	m.Backlog = nil
-	m.Lag = ag.HeardLag{}
-	if d := m.Diagnostics; d != nil && d.Failures > 0 {
-		m.Diagnostics = &ag.Diagnostics{Failures: d.Failures}
+	if diagnostics := status.Diagnostics; diagnostics != nil && diagnostics.Failures > 0 {
+		status.Diagnostics = &ag.Diagnostics{Failures: diagnostics.Failures}
 	} else {
-		m.Diagnostics = nil
+		status.Diagnostics = nil
 	}
 
-	if m.Objects != nil {
-		o := *m.Objects
-		o.SyncedAgo = 0
-		o.ProblemFor = 0
-		m.Objects = &o
+	if status.Objects != nil {
+		objects := *status.Objects
+		objects.SyncedAgo = 0
+		objects.ProblemFor = 0
+		status.Objects = &objects
 	}
 
-	if m.Archive != nil {
-		a := *m.Archive
-		a.From = time.Time{}
-		a.Until = time.Time{}
-		a.NextTry = time.Time{}
-		a.SpoolFiles = 0
-		a.SpoolBytes = 0
-		a.Running = nil
+	if status.Archive != nil {
+		archive := *status.Archive
+		archive.From = time.Time{}
+		archive.Until = time.Time{}
+		archive.NextTry = time.Time{}
+		archive.SpoolFiles = 0
+		archive.SpoolBytes = 0
+		archive.Running = nil
+		archive.NeededSizes = nil
 
-		a.Problems = slices.Clone(a.Problems)
-		a.NeededSizes = nil
-		for i, p := range a.Problems {
-			a.Problems[i].LogPercent, a.Problems[i].LogFullAt = p.LogPercent/volumeStepPercent, time.Time{}
+		archive.Problems = slices.Clone(archive.Problems)
+		for i := range archive.Problems {
+			archive.Problems[i].LogPercent /= volumeStepPercent
+			archive.Problems[i].LogFullAt = time.Time{}
 		}
 
-		m.Archive = &a
+		status.Archive = &archive
 	}
 
-	m.UnsavedLogs = slices.Clone(m.UnsavedLogs)
-	for i := range m.UnsavedLogs {
-		m.UnsavedLogs[i].Percent /= volumeStepPercent
+	status.UnsavedLogs = slices.Clone(status.UnsavedLogs)
+	for i := range status.UnsavedLogs {
+		status.UnsavedLogs[i].Percent /= volumeStepPercent
 	}
 
-	m.Volumes = slices.Clone(m.Volumes)
-	for i, v := range m.Volumes {
-		m.Volumes[i] = ag.VolumeUse{
-			Kind:         v.Kind,
-			UsedBytes:    int64(v.Percent()) / volumeStepPercent,
-			AwaitedBytes: min(v.AwaitedBytes, 1),
+	status.Volumes = slices.Clone(status.Volumes)
+	for i, volume := range status.Volumes {
+		status.Volumes[i] = ag.VolumeUse{
+			Kind:         volume.Kind,
+			UsedBytes:    int64(volume.Percent()) / volumeStepPercent, // The field holds steps here, not bytes.
+			AwaitedBytes: min(volume.AwaitedBytes, 1),                 // It matters only whether space is awaited.
 		}
 	}
 
-	return m
+	return status
 }
 
-// recentFailsafeAge is how long a failsafe answer counts as a sign that the primary cannot reach the API server.
+// recentFailsafeAge is how long a failsafe confirmation counts as a sign that the primary cannot reach the API server.
 const recentFailsafeAge = 10 * time.Second

@@ -8,12 +8,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// StrayFilesFunc has a replica's instance manager read the files of databases that are outside its volumes now.
+// StrayFilesFunc asks a replica's instance manager for its current stray files: database files outside its volumes.
 type StrayFilesFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error)
 
-// renewStrayFiles replaces each empty list of stray files that a removal would rely on. The status has the list of the
-// last survey, which can be older than a database. It must be called after the servers have listed their databases.
-func (o Observer) renewStrayFiles(ctx context.Context, key ag.Key, p ag.Policy, replicas []ag.Replica) {
+// renewStrayFiles reads the stray files again for each replica whose removal would rely on an empty list. The manager's
+// status has the list from its last periodic check, which can be older than a database. renewStrayFiles must be called
+// after the servers have listed their databases.
+func (o Observer) renewStrayFiles(ctx context.Context, key ag.Key, policy ag.Policy, replicas []ag.Replica) {
 	if o.StrayFiles == nil {
 		return
 	}
@@ -21,34 +22,34 @@ func (o Observer) renewStrayFiles(ctx context.Context, key ag.Key, p ag.Policy, 
 	ctx, cancel := context.WithTimeout(ctx, minTimeout)
 	defer cancel()
 
-	var wait sync.WaitGroup
+	var readers sync.WaitGroup
 	for i := range replicas {
-		r := &replicas[i]
-		listIsEmpty := r.Manager.Reach == ag.ReachOK && len(r.Manager.StrayFiles) == 0
-		if !listIsEmpty || !mayLeaveWithOwnDatabase(p, r) {
+		replica := &replicas[i]
+		listIsEmpty := replica.Manager.Reach == ag.ReachOK && len(replica.Manager.StrayFiles) == 0
+		if !listIsEmpty || !mayLeaveWithOwnDatabase(policy, replica) {
 			continue
 		}
 
-		wait.Go(func() {
-			files, err := o.StrayFiles(ctx, key, r.Name, r.Pod)
-			r.Manager.StrayFiles = files
-			r.FilesNotRead = err != nil
+		readers.Go(func() {
+			files, err := o.StrayFiles(ctx, key, replica.Name, replica.Pod)
+			replica.Manager.StrayFiles = files
+			replica.FilesNotRead = err != nil
 		})
 	}
 
-	wait.Wait()
+	readers.Wait()
 }
 
 // mayLeaveWithOwnDatabase reports whether a replica can be removed while it has a database outside the group. Such a
-// database holds the removal up unless it is ignored.
-func mayLeaveWithOwnDatabase(p ag.Policy, r *ag.Replica) bool {
-	if !p.Leaves(r.Name) || len(p.IgnoredDatabases) == 0 {
+// database blocks the removal unless the spec ignores it.
+func mayLeaveWithOwnDatabase(policy ag.Policy, replica *ag.Replica) bool {
+	if !policy.Leaves(replica.Name) || len(policy.IgnoredDatabases) == 0 {
 		return false
 	}
 
-	areListedLater := r.Local.Slow != nil
+	if replica.Local.Slow != nil {
+		return true // A slow server lists its databases later, so it may have one.
+	}
 
-	return areListedLater || slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool {
-		return !d.Grouped
-	})
+	return slices.ContainsFunc(replica.Local.UserDatabases, func(d ag.UserDatabase) bool { return !d.Grouped })
 }
