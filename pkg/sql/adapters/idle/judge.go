@@ -13,8 +13,8 @@ import (
 const (
 	// DefaultInterval is the longest time between two passes of a resting group.
 	DefaultInterval = time.Minute
-	// awakeInterval is the time between two passes of a group that does not rest. A rest is always longer.
-	awakeInterval = 2 * time.Second
+	// activeInterval is the time between two passes of a group that does not rest. A rest is always longer.
+	activeInterval = 2 * time.Second
 )
 
 // Verdict says whether a group rests after a pass.
@@ -32,18 +32,25 @@ func LeaseOverdue(renew time.Duration) time.Duration { return renew + time.Secon
 // A group rests only if nothing can become due by time alone, or by a value that glances do not compare. The rest is up
 // to a tenth shorter than interval, by the group's UID, so that the passes of a fleet spread out.
 func Judge(r *agops.Report, interval time.Duration) Verdict {
-	if interval <= awakeInterval {
+	if interval <= activeInterval {
 		return Verdict{Why: "resting is turned off"}
 	}
 
-	if why := cmp.Or(inPolicy(r.Policy), inPass(r), inRecord(r), inMemory(r), inPrimary(r), inReplicas(r)); why != "" {
+	if why := cmp.Or(
+		whyPolicyPreventsIdle(r.Policy),
+		whyPassPreventsIdle(r),
+		whyLeasePreventsIdle(r),
+		whyMemoryPreventsIdle(r),
+		whyPrimaryPreventsIdle(r),
+		whyReplicasPreventIdle(r),
+	); why != "" {
 		return Verdict{Why: why}
 	}
 
-	length := max(interval-spread(interval/10, r.Policy.UID), awakeInterval)
+	length := max(interval-jitterFor(interval/10, r.Policy.UID), activeInterval)
 	if w := r.Decision.Wait; w != nil {
 		length = min(length, w.Until.Sub(r.Now))
-		if length <= awakeInterval {
+		if length <= activeInterval {
 			return Verdict{Why: "waiting for " + w.For}
 		}
 	}
@@ -51,8 +58,8 @@ func Judge(r *agops.Report, interval time.Duration) Verdict {
 	return Verdict{For: length}
 }
 
-// spread is a time below limit that depends only on the name.
-func spread(limit time.Duration, name string) time.Duration {
+// jitterFor is a time below limit that depends only on the name.
+func jitterFor(limit time.Duration, name string) time.Duration {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(name))
 	const steps = 1009
@@ -60,7 +67,7 @@ func spread(limit time.Duration, name string) time.Duration {
 	return limit / steps * time.Duration(h.Sum32()%steps)
 }
 
-func inPolicy(p ag.Policy) string {
+func whyPolicyPreventsIdle(p ag.Policy) string {
 	switch {
 	case p.Paused:
 		return "the group is paused"
@@ -75,7 +82,7 @@ func inPolicy(p ag.Policy) string {
 	return ""
 }
 
-func inPass(r *agops.Report) string {
+func whyPassPreventsIdle(r *agops.Report) string {
 	d := &r.Decision
 	switch {
 	case r.Conflict || len(r.Outcomes) > 0 || len(r.Events) > 0 || r.Next <= time.Second:
@@ -95,7 +102,7 @@ func inPass(r *agops.Report) string {
 	return ""
 }
 
-func inRecord(r *agops.Report) string {
+func whyLeasePreventsIdle(r *agops.Report) string {
 	a := &r.Authority
 	w := &r.Decision.Watch
 	switch {
@@ -112,8 +119,8 @@ func inRecord(r *agops.Report) string {
 	return ""
 }
 
-// inMemory covers the rules that count passes or time.
-func inMemory(r *agops.Report) string {
+// whyMemoryPreventsIdle covers the rules that count passes or time.
+func whyMemoryPreventsIdle(r *agops.Report) string {
 	m := &r.Memory
 	w := &r.Decision.Watch
 	switch {
@@ -128,9 +135,9 @@ func inMemory(r *agops.Report) string {
 	return ""
 }
 
-// inPrimary covers the switchovers that the operator begins by itself. Whether a target is ready for one can depend on
-// its queues, which glances do not compare.
-func inPrimary(r *agops.Report) string {
+// whyPrimaryPreventsIdle covers the switchovers that the operator begins by itself. Whether a target is ready for one
+// can depend on its queues, which glances do not compare.
+func whyPrimaryPreventsIdle(r *agops.Report) string {
 	p := r.Snapshot.Find(r.Pass().Holder())
 	switch pol := &r.Policy; {
 	case p == nil:
@@ -148,13 +155,15 @@ func inPrimary(r *agops.Report) string {
 	return ""
 }
 
-func inReplicas(r *agops.Report) string {
+func whyReplicasPreventIdle(r *agops.Report) string {
 	primary := r.Snapshot.Find(r.Pass().Holder())
 	for i := range r.Snapshot.Replicas {
 		x := &r.Snapshot.Replicas[i]
-		why := cmp.Or(inPod(x), inServer(x), inManager(x.Manager, r.Policy.Timing))
+		why := cmp.Or(
+			whyPodPreventsIdle(x), whyServerPreventsIdle(x), whyManagerPreventsIdle(x.Manager, r.Policy.Timing),
+		)
 		if why == "" && primary != nil && x != primary {
-			why = inSecondary(x, primary)
+			why = whySecondaryPreventsIdle(x, primary)
 		}
 
 		if why != "" {
@@ -165,7 +174,7 @@ func inReplicas(r *agops.Report) string {
 	return ""
 }
 
-func inPod(x *ag.Replica) string {
+func whyPodPreventsIdle(x *ag.Replica) string {
 	switch {
 	case x.Fenced:
 		return "is fenced"
@@ -178,7 +187,7 @@ func inPod(x *ag.Replica) string {
 	return ""
 }
 
-func inServer(x *ag.Replica) string {
+func whyServerPreventsIdle(x *ag.Replica) string {
 	switch {
 	case !x.Local.Answered():
 		return "does not respond"
@@ -189,7 +198,7 @@ func inServer(x *ag.Replica) string {
 	return ""
 }
 
-func inManager(m ag.ManagerStatus, t ag.Timing) string {
+func whyManagerPreventsIdle(m ag.ManagerStatus, t ag.Timing) string {
 	switch {
 	case m.Reach != ag.ReachOK:
 		return "has an instance manager that does not respond"
@@ -206,7 +215,7 @@ func inManager(m ag.ManagerStatus, t ag.Timing) string {
 	return ""
 }
 
-func inSecondary(x, primary *ag.Replica) string {
+func whySecondaryPreventsIdle(x, primary *ag.Replica) string {
 	if x.Local.Role != ag.RoleSecondary || x.Remote == nil || !x.Remote.Connected || x.Remote.Seeding {
 		return "does not follow the primary"
 	}

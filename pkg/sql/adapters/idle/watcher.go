@@ -55,34 +55,34 @@ type Options struct {
 	OnPoll func(bySQL bool)
 }
 
-// restless is how long a group stays awake if a glance has ended its rest within that time. Otherwise a glance that
-// always fails would cause more passes than a group gets that never rests.
-const restless = 10 * time.Second
+// earlyWakeBackoff is how long a group stays awake if a glance has ended its rest within that time. Otherwise a glance
+// that always fails would cause more passes than a group gets that never rests.
+const earlyWakeBackoff = 10 * time.Second
 
 // Watcher knows which groups rest, and glances at their replicas. After every pass of a group, its caller calls either
 // [Watcher.Passed] or [Watcher.Stop]. One Watcher serves many groups, and is safe for concurrent use.
 type Watcher struct {
-	o Options
+	options Options
 
 	mu     sync.Mutex
-	groups map[ag.Key]*group
+	groups map[ag.Key]*groupState
 }
 
-// group is what the last pass of a group has left. The mutex guards the fields after seen.
-type group struct {
+// groupState is what the last pass of a group has left. The mutex guards the fields after seen.
+type groupState struct {
 	key      ag.Key
 	policy   ag.Policy
 	snapshot ag.Snapshot
-	// seen is what each replica said in that pass.
-	seen map[string]observe.Stable
+	// stableStates is what each replica said in that pass.
+	stableStates map[string]observe.Stable
 
-	// restsSince is zero unless the group rests.
-	restsSince time.Time
-	awakeUntil time.Time
-	// due has, for each replica that owes an answer, the time from which it does.
-	due map[string]time.Time
-	// over is closed when the next pass has ended.
-	over chan struct{}
+	// idleSince is zero unless the group rests.
+	idleSince   time.Time
+	activeUntil time.Time
+	// responseDueAt has, for each replica that owes an answer, the time from which it does.
+	responseDueAt map[string]time.Time
+	// superseded is closed when the next pass has ended.
+	superseded chan struct{}
 }
 
 // New returns a Watcher that knows no group yet.
@@ -91,7 +91,7 @@ func New(o Options) *Watcher {
 		o.Interval = 0
 	}
 
-	return &Watcher{o: o, groups: map[ag.Key]*group{}}
+	return &Watcher{options: o, groups: map[ag.Key]*groupState{}}
 }
 
 // Passed takes the report of a pass that has succeeded, and returns whether the group now rests. If so, glances run
@@ -100,64 +100,64 @@ func New(o Options) *Watcher {
 // A group rests only after two passes in a row that saw the same. A pass asks server and manager at the same time, so
 // the number of a single pass may already count a change that its snapshot lacks.
 func (w *Watcher) Passed(r *agops.Report) Verdict {
-	v := Judge(r, w.o.Interval)
+	v := Judge(r, w.options.Interval)
 	if v.For == 0 {
 		w.Stop(r.Key)
 		return v
 	}
 
-	g := &group{
-		key:      r.Key,
-		policy:   r.Policy,
-		snapshot: r.Snapshot,
-		seen:     map[string]observe.Stable{},
-		due:      map[string]time.Time{},
-		over:     make(chan struct{}),
+	g := &groupState{
+		key:           r.Key,
+		policy:        r.Policy,
+		snapshot:      r.Snapshot,
+		stableStates:  map[string]observe.Stable{},
+		responseDueAt: map[string]time.Time{},
+		superseded:    make(chan struct{}),
 	}
 	for i := range r.Snapshot.Replicas {
 		name := r.Snapshot.Replicas[i].Name
-		g.seen[name] = observe.StableOf(r.Snapshot, name)
+		g.stableStates[name] = observe.StableOf(r.Snapshot, name)
 	}
 
-	if why := w.replace(g); why != "" {
+	if why := w.recordPass(g); why != "" {
 		return Verdict{Why: why}
 	}
 
 	for i := range g.snapshot.Replicas {
-		w.o.Go(func(ctx context.Context) { w.watch(ctx, g, &g.snapshot.Replicas[i]) })
+		w.options.Go(func(ctx context.Context) { w.pollReplica(ctx, g, &g.snapshot.Replicas[i]) })
 	}
 
 	return v
 }
 
-// replace puts the state of a pass in the place of that of the pass before. It returns why the group does
+// recordPass puts the state of a pass in the place of that of the pass before. It returns why the group does
 // not rest yet, or "".
-func (w *Watcher) replace(g *group) string {
+func (w *Watcher) recordPass(g *groupState) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	before, now := w.groups[g.key], w.o.Clock.Now()
+	before, now := w.groups[g.key], w.options.Clock.Now()
 	w.groups[g.key] = g
 	if before != nil {
-		close(before.over)
-		g.awakeUntil = before.awakeUntil
+		close(before.superseded)
+		g.activeUntil = before.activeUntil
 	}
 
 	switch {
-	case before == nil || !g.sameAs(before):
+	case before == nil || !g.hasSameState(before):
 		return "the last two passes differ"
-	case now.Before(g.awakeUntil):
+	case now.Before(g.activeUntil):
 		return "the last rest has ended at once"
 	}
 
-	g.restsSince = now
+	g.idleSince = now
 
 	return ""
 }
 
-// sameAs reports whether two passes have seen the same states and numbers.
-func (g *group) sameAs(o *group) bool {
-	return maps.EqualFunc(g.seen, o.seen, observe.Stable.Equal) &&
+// hasSameState reports whether two passes have seen the same states and numbers.
+func (g *groupState) hasSameState(o *groupState) bool {
+	return maps.EqualFunc(g.stableStates, o.stableStates, observe.Stable.Equal) &&
 		slices.EqualFunc(g.snapshot.Replicas, o.snapshot.Replicas, func(a, b ag.Replica) bool {
 			return a.Manager.Change == b.Manager.Change
 		})
@@ -171,7 +171,7 @@ func (w *Watcher) Stop(key ag.Key) {
 	defer w.mu.Unlock()
 
 	if g := w.groups[key]; g != nil {
-		close(g.over)
+		close(g.superseded)
 		delete(w.groups, key)
 	}
 }
@@ -182,7 +182,7 @@ func (w *Watcher) IsIdle(key ag.Key) bool {
 	defer w.mu.Unlock()
 	g := w.groups[key]
 
-	return g != nil && !g.restsSince.IsZero()
+	return g != nil && !g.idleSince.IsZero()
 }
 
 // Count is the number of groups that rest.
@@ -192,7 +192,7 @@ func (w *Watcher) Count() int {
 
 	n := 0
 	for _, g := range w.groups {
-		if !g.restsSince.IsZero() {
+		if !g.idleSince.IsZero() {
 			n++
 		}
 	}
@@ -207,33 +207,33 @@ func (w *Watcher) Overdue(key ag.Key, replica string) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	if g := w.groups[key]; g != nil && !g.due[replica].IsZero() {
-		return max(w.o.Clock.Since(g.due[replica]), 0)
+	if g := w.groups[key]; g != nil && !g.responseDueAt[replica].IsZero() {
+		return max(w.options.Clock.Since(g.responseDueAt[replica]), 0)
 	}
 
 	return 0
 }
 
-// expect records from when a replica owes an answer. The zero time means that it owes none.
-func (w *Watcher) expect(g *group, replica string, due time.Time) {
+// setResponseDue records from when a replica owes an answer. The zero time means that it owes none.
+func (w *Watcher) setResponseDue(g *groupState, replica string, due time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	g.due[replica] = due
+	g.responseDueAt[replica] = due
 }
 
-// wake ends the rest, unless it is over already.
-func (w *Watcher) wake(g *group, cause Cause) {
+// wakeGroup ends the rest, unless it is over already.
+func (w *Watcher) wakeGroup(g *groupState, cause Cause) {
 	w.mu.Lock()
 
-	rests := w.groups[g.key] == g && !g.restsSince.IsZero()
-	if rests && w.o.Clock.Since(g.restsSince) < restless {
-		g.awakeUntil = w.o.Clock.Now().Add(restless)
+	rests := w.groups[g.key] == g && !g.idleSince.IsZero()
+	if rests && w.options.Clock.Since(g.idleSince) < earlyWakeBackoff {
+		g.activeUntil = w.options.Clock.Now().Add(earlyWakeBackoff)
 	}
 
-	g.restsSince = time.Time{}
+	g.idleSince = time.Time{}
 	w.mu.Unlock()
 
 	if rests {
-		w.o.Wake(g.key, cause)
+		w.options.Wake(g.key, cause)
 	}
 }
