@@ -8,72 +8,76 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// pollReplica glances at one replica until it has a cause to wake the group, or the next pass has ended.
-func (w *Watcher) pollReplica(ctx context.Context, g *groupState, r *ag.Replica) {
-	// The least time from one glance to the next keeps a manager that does not hold its answer from being
-	// asked without pause.
-	glance := w.pollManager
-	least := ag.ChangePollHold / 2
-
+// pollReplica sends change polls to one replica until one of them wakes the group, or the next pass has ended.
+func (w *Watcher) pollReplica(ctx context.Context, group *groupState, replica *ag.Replica) {
+	poll := w.pollManager
 	pause := time.Duration(0)
-	bySQL := w.options.BySQL || !r.Manager.CountsChanges()
+
+	// A manager normally holds its response back until something changes. The minimum interval keeps one that responds
+	// at once from being polled in a tight loop.
+	minInterval := ag.ChangePollHold / 2
+
+	bySQL := w.options.BySQL || !replica.Manager.CountsChanges()
 	if bySQL {
-		glance, least, pause = w.pollBySQL, activeInterval, jitterFor(activeInterval, g.policy.UID+r.Name)
+		poll = w.pollBySQL
+		minInterval = activeInterval
+		pause = jitterFor(activeInterval, group.policy.UID+replica.Name)
 	}
 
-	for w.waitForNextPoll(ctx, g, pause) {
+	for w.waitForNextPoll(ctx, group, pause) {
 		if w.options.OnPoll != nil {
 			w.options.OnPoll(bySQL)
 		}
 
 		began := w.options.Clock.Now()
-		if cause := glance(ctx, g, r); cause != "" {
+		if cause := poll(ctx, group, replica); cause != "" {
 			if ctx.Err() == nil {
-				w.wakeGroup(g, cause)
+				w.wakeGroup(group, cause)
 			}
 
 			return
 		}
 
-		pause = least - w.options.Clock.Since(began)
+		pause = minInterval - w.options.Clock.Since(began)
 	}
 }
 
-// waitForNextPoll returns false if the rest or the process is over.
-func (w *Watcher) waitForNextPoll(ctx context.Context, g *groupState, d time.Duration) bool {
-	if d > 0 {
-		t := w.options.Clock.NewTimer(d)
-		defer t.Stop()
+// waitForNextPoll waits for the pause, and reports whether polling should continue. It returns false as soon as the
+// group's state is superseded or ctx ends.
+func (w *Watcher) waitForNextPoll(ctx context.Context, group *groupState, pause time.Duration) bool {
+	if pause > 0 {
+		timer := w.options.Clock.NewTimer(pause)
+		defer timer.Stop()
 
 		select {
-		case <-t.C():
-		case <-g.superseded:
+		case <-timer.C():
+		case <-group.superseded:
 		case <-ctx.Done():
 		}
 	}
 
 	select {
-	case <-g.superseded:
+	case <-group.superseded:
 		return false
 	default:
 		return ctx.Err() == nil
 	}
 }
 
-// beginPoll begins a question whose answer is due after hold. The glance waits for half of the time that a pass gives a
-// replica, and the pass that it starts waits for the other half.
+// beginPoll records that a replica's response is due after hold, and returns the context for the poll. Beyond hold,
+// the poll waits for half of the time that a pass gives a replica. The pass that follows waits for the other half.
 func (w *Watcher) beginPoll(
 	ctx context.Context,
-	g *groupState,
+	group *groupState,
 	replica string,
 	hold time.Duration,
 ) (context.Context, context.CancelFunc) {
-	w.setResponseDue(g, replica, w.options.Clock.Now().Add(hold))
-	return context.WithTimeout(ctx, hold+observe.Timeout(g.policy)/2)
+	w.setResponseDue(group, replica, w.options.Clock.Now().Add(hold))
+	return context.WithTimeout(ctx, hold+observe.Timeout(group.policy)/2)
 }
 
-// causeOfFailedPoll is the cause after an error. The replica still owes its answer in either case: a connection can
-// time out just before its context does.
+// causeOfFailedPoll returns Unreachable if the poll ran out of time, and otherwise Failed. In both cases the caller
+// leaves the response marked as due, because a connection can time out just before its context does.
 func causeOfFailedPoll(ctx context.Context) Cause {
 	if ctx.Err() != nil {
 		return Unreachable
@@ -82,43 +86,50 @@ func causeOfFailedPoll(ctx context.Context) Cause {
 	return Failed
 }
 
-// pollManager is the glance at a replica whose manager counts the changes of its server.
-func (w *Watcher) pollManager(ctx context.Context, g *groupState, r *ag.Replica) Cause {
-	ctx, cancel := w.beginPoll(ctx, g, r.Name, ag.ChangePollHold)
+// pollManager sends one change poll to an instance manager that counts the changes of its server. It returns the cause
+// for waking the group, or "" if nothing has changed.
+func (w *Watcher) pollManager(ctx context.Context, group *groupState, replica *ag.Replica) Cause {
+	ctx, cancel := w.beginPoll(ctx, group, replica.Name, ag.ChangePollHold)
 	defer cancel()
 
-	m, err := w.options.Managers.PollChanges(ctx, g.key, r.Name, r.Pod, r.Manager.Change)
-	switch {
-	case err != nil:
+	response, err := w.options.Managers.PollChanges(ctx, group.key, replica.Name, replica.Pod, replica.Manager.Change)
+	if err != nil {
 		return causeOfFailedPoll(ctx)
-	case m.Nonce == r.Manager.Nonce && m.MeasuredAgo >= ag.ChangePollMaxAge:
-		// The manager responds, but its server has owed it an answer since the next reading was due.
-		w.setResponseDue(g, r.Name, w.options.Clock.Now().Add(g.policy.Timing.Renew-m.MeasuredAgo))
+	}
+
+	isSameRun := response.Nonce == replica.Manager.Nonce
+	if isSameRun && response.MeasuredAgo >= ag.ChangePollMaxAge {
+		// The manager responds, but its server does not. The server's response was due one renew interval after the
+		// manager's last reading.
+		dueAt := w.options.Clock.Now().Add(group.policy.Timing.Renew - response.MeasuredAgo)
+		w.setResponseDue(group, replica.Name, dueAt)
+
 		return Unreachable
 	}
 
-	w.setResponseDue(g, r.Name, time.Time{})
+	w.setResponseDue(group, replica.Name, time.Time{})
 
-	if !m.Unchanged(r.Manager.ChangePoll()) {
+	if !response.Unchanged(replica.Manager.ChangePoll()) {
 		return Changed
 	}
 
 	return ""
 }
 
-// pollBySQL is the glance at any other replica. It reads what a pass reads.
-func (w *Watcher) pollBySQL(ctx context.Context, g *groupState, r *ag.Replica) Cause {
-	ctx, cancel := w.beginPoll(ctx, g, r.Name, 0)
+// pollBySQL is the change poll for a replica without a change count. It reads what a pass reads, and compares that
+// with the last pass. It returns the cause for waking the group, or "" if nothing has changed.
+func (w *Watcher) pollBySQL(ctx context.Context, group *groupState, replica *ag.Replica) Cause {
+	ctx, cancel := w.beginPoll(ctx, group, replica.Name, 0)
 	defer cancel()
 
-	now := w.options.Reader.Replica(ctx, g.key, g.policy.Group, g.snapshot, r.Name)
-	if now.Local.Reach != ag.ReachOK || now.Manager.Reach != ag.ReachOK {
+	current := w.options.Reader.Replica(ctx, group.key, group.policy.Group, group.snapshot, replica.Name)
+	if current.Local.Reach != ag.ReachOK || current.Manager.Reach != ag.ReachOK {
 		return causeOfFailedPoll(ctx)
 	}
 
-	w.setResponseDue(g, r.Name, time.Time{})
+	w.setResponseDue(group, replica.Name, time.Time{})
 
-	if !g.stableStates[r.Name].Equal(now) {
+	if !group.stableStates[replica.Name].Equal(current) {
 		return Changed
 	}
 

@@ -11,225 +11,268 @@ import (
 )
 
 const (
-	// DefaultInterval is the longest time between two passes of a resting group.
+	// DefaultInterval is the longest time between two passes of an idle group.
 	DefaultInterval = time.Minute
-	// activeInterval is the time between two passes of a group that does not rest. A rest is always longer.
+	// activeInterval is the time between two passes of a group that is not idle. An idle period is always longer.
 	activeInterval = 2 * time.Second
 )
 
-// Verdict says whether a group rests after a pass.
+// Verdict says whether a group is idle after a pass.
 type Verdict struct {
-	// For is when the next pass is due. It is 0 if the group does not rest, and Why then says why.
+	// For is the time until the next pass of an idle group. It is 0 if the group is not idle.
 	For time.Duration
+	// Why is the reason why the group is not idle.
 	Why string
 }
 
-// LeaseOverdue is how long after a renewal of the Lease the lack of the next one wakes a group.
+// LeaseOverdue returns how long after a renewal of the Lease a group is woken if no further renewal has come.
 func LeaseOverdue(renew time.Duration) time.Duration { return renew + time.Second }
 
-// Judge chooses whether a group may rest after this pass, and for how long. It is pure.
+// Judge decides whether a group may be idle after the pass with this report, and for how long. It has no side effects.
 //
-// A group rests only if nothing can become due by time alone, or by a value that glances do not compare. The rest is up
-// to a tenth shorter than interval, by the group's UID, so that the passes of a fleet spread out.
-func Judge(r *agops.Report, interval time.Duration) Verdict {
+// A group may be idle only if no work can become due through time alone, or through a value that change polls do not
+// compare.
+func Judge(report *agops.Report, interval time.Duration) Verdict {
 	if interval <= activeInterval {
 		return Verdict{Why: "resting is turned off"}
 	}
 
-	if why := cmp.Or(
-		whyPolicyPreventsIdle(r.Policy),
-		whyPassPreventsIdle(r),
-		whyLeasePreventsIdle(r),
-		whyMemoryPreventsIdle(r),
-		whyPrimaryPreventsIdle(r),
-		whyReplicasPreventIdle(r),
-	); why != "" {
-		return Verdict{Why: why}
+	firstReason := cmp.Or(
+		whyPolicyPreventsIdle(report.Policy),
+		whyPassPreventsIdle(report),
+		whyLeasePreventsIdle(report),
+		whyMemoryPreventsIdle(report),
+		whyPrimaryPreventsIdle(report),
+		whyReplicasPreventIdle(report),
+	)
+	if firstReason != "" {
+		return Verdict{Why: firstReason}
 	}
 
-	length := max(interval-jitterFor(interval/10, r.Policy.UID), activeInterval)
-	if w := r.Decision.Wait; w != nil {
-		length = min(length, w.Until.Sub(r.Now))
-		if length <= activeInterval {
-			return Verdict{Why: "waiting for " + w.For}
+	// Each group is idle for up to a tenth less than interval, so that the passes of many groups spread out.
+	idleFor := max(interval-jitterFor(interval/10, report.Policy.UID), activeInterval)
+
+	// If the decision waits for a certain time, the next pass must not come later.
+	if wait := report.Decision.Wait; wait != nil {
+		idleFor = min(idleFor, wait.Until.Sub(report.Now))
+		if idleFor <= activeInterval {
+			return Verdict{Why: "waiting for " + wait.For}
 		}
 	}
 
-	return Verdict{For: length}
+	return Verdict{For: idleFor}
 }
 
-// jitterFor is a time below limit that depends only on the name.
+// jitterFor returns a duration below limit that looks random, but is always the same for the same name.
 func jitterFor(limit time.Duration, name string) time.Duration {
-	h := fnv.New32a()
-	_, _ = h.Write([]byte(name))
 	const steps = 1009
 
-	return limit / steps * time.Duration(h.Sum32()%steps)
+	hash := fnv.New32a()
+	_, _ = hash.Write([]byte(name))
+
+	return limit / steps * time.Duration(hash.Sum32()%steps)
 }
 
-func whyPolicyPreventsIdle(p ag.Policy) string {
+// whyPolicyPreventsIdle returns the setting that keeps the group active, or "".
+func whyPolicyPreventsIdle(policy ag.Policy) string {
 	switch {
-	case p.Paused:
+	case policy.Paused:
 		return "the group is paused"
-	case p.MaxLag > 0: // the bound on the loss grows with the age of the last reading
+	case policy.MaxLag > 0: // The possible data loss that is held against this limit grows with the last reading's age.
 		return "maxReplicationLagSeconds is set"
-	case p.Restoring:
+	case policy.Restoring:
 		return "the databases are being restored"
-	case slices.ContainsFunc(p.Replicas, func(r ag.ReplicaPolicy) bool { return r.Leaves }):
+	case slices.ContainsFunc(policy.Replicas, func(r ag.ReplicaPolicy) bool { return r.Leaves }):
 		return "a replica is being removed"
 	}
 
 	return ""
 }
 
-func whyPassPreventsIdle(r *agops.Report) string {
-	d := &r.Decision
+// whyPassPreventsIdle returns the work or the problem that the last pass has found, or "".
+func whyPassPreventsIdle(report *agops.Report) string {
+	decision := &report.Decision
+	hasActed := len(report.Outcomes) > 0 || len(report.Events) > 0
+	wantsNextPassSoon := report.Next <= time.Second
+
 	switch {
-	case r.Conflict || len(r.Outcomes) > 0 || len(r.Events) > 0 || r.Next <= time.Second:
+	case report.Conflict || hasActed || wantsNextPassSoon:
 		return "the last pass had work to do"
-	case len(d.Blocks) > 0:
-		return d.Blocks[0].Message
-	case len(d.Findings) > 0:
-		return d.Findings[0].Message
-	case !r.Setup.Done:
+	case len(decision.Blocks) > 0:
+		return decision.Blocks[0].Message
+	case len(decision.Findings) > 0:
+		return decision.Findings[0].Message
+	case !report.Setup.Done:
 		return "the setup of replicas or databases is not complete"
-	case r.Rotation.Doing != "" || len(r.Rotation.Pending) > 0:
+	case report.Rotation.Doing != "" || len(report.Rotation.Pending) > 0:
 		return "endpoint certificates are being replaced"
-	case r.Writes().State != ag.WritesOK:
-		return r.Writes().Why
+	case report.Writes().State != ag.WritesOK:
+		return report.Writes().Why
 	}
 
 	return ""
 }
 
-func whyLeasePreventsIdle(r *agops.Report) string {
-	a := &r.Authority
-	w := &r.Decision.Watch
+// whyLeasePreventsIdle returns what in the Lease keeps the group active, or "": a role change that is in progress or
+// has left work behind, or a missing renewal.
+func whyLeasePreventsIdle(report *agops.Report) string {
+	record := &report.Authority
+	unsettledEntries := len(record.Unfenced) + len(record.Abandoned) + len(record.Manual) + len(record.MaybePrimary)
+
+	// After a forced failover, a replica may have commits that the new primary lacks.
+	mayHaveDiverged := record.Notes != nil && len(record.Notes.MayHoldMore)+len(record.Notes.Unchecked) > 0
+
+	// This is the time from the first to the latest read of the Lease that found the current renewal.
+	watch := &report.Decision.Watch
+	notRenewedFor := watch.Reads.Last - watch.Seen
+
 	switch {
-	case a.Operation != nil:
+	case record.Operation != nil:
 		return "a role change is in progress"
-	case len(a.Unfenced)+len(a.Abandoned)+len(a.Manual)+len(a.MaybePrimary) > 0:
+	case unsettledEntries > 0:
 		return "an earlier role change is not settled"
-	case len(a.Stale) > 0 || (a.Notes != nil && len(a.Notes.MayHoldMore)+len(a.Notes.Unchecked) > 0):
+	case len(record.Stale) > 0 || mayHaveDiverged:
 		return "a replica has not caught up since a role change"
-	case r.Policy.External && w.Reads.Last-w.Seen >= LeaseOverdue(r.Policy.Timing.Renew):
+	case report.Policy.External && notRenewedFor >= LeaseOverdue(report.Policy.Timing.Renew):
 		return "the Lease is not renewed"
 	}
 
 	return ""
 }
 
-// whyMemoryPreventsIdle covers the rules that count passes or time.
-func whyMemoryPreventsIdle(r *agops.Report) string {
-	m := &r.Memory
-	w := &r.Decision.Watch
+// whyMemoryPreventsIdle returns the suspicion, repair or request that keeps the group active, or "". The rules for
+// these count passes or time, so they need passes at the usual interval.
+func whyMemoryPreventsIdle(report *agops.Report) string {
+	memory := &report.Memory
+	watch := &report.Decision.Watch
+
 	switch {
-	case m.PrimaryFailure != nil || w.CommitsWait != 0 || w.Isolated != 0:
+	case memory.PrimaryFailure != nil || watch.CommitsWait != 0 || watch.Isolated != 0:
 		return "the primary is suspected"
-	case len(m.Recoveries) > 0:
-		return m.Recoveries[0].Replica + " is being repaired"
-	case w.Request.ID != "":
+	case len(memory.Recoveries) > 0:
+		return memory.Recoveries[0].Replica + " is being repaired"
+	case watch.Request.ID != "":
 		return "a request is pending"
 	}
 
 	return ""
 }
 
-// whyPrimaryPreventsIdle covers the switchovers that the operator begins by itself. Whether a target is ready for one
-// can depend on its queues, which glances do not compare.
-func whyPrimaryPreventsIdle(r *agops.Report) string {
-	p := r.Snapshot.Find(r.Pass().Holder())
-	switch pol := &r.Policy; {
-	case p == nil:
+// whyPrimaryPreventsIdle returns a reason if there is no primary or the operator wants to switch over by itself, and
+// otherwise "". Whether a target is ready for a switchover can depend on its queues, which change polls do not compare.
+func whyPrimaryPreventsIdle(report *agops.Report) string {
+	primary := report.Snapshot.Find(report.Pass().Holder())
+	if primary == nil {
 		return "there is no primary"
-	case p.Pod.NodeDraining:
+	}
+
+	if primary.Pod.NodeDraining {
 		return "the node of the primary is being drained"
-	case pol.External &&
-		pol.AutoFailover &&
-		len(pol.Preferred) > 0 &&
-		pol.Preferred[0] != p.Name &&
-		r.Decision.Wait == nil:
-		return pol.Preferred[0] + " is the preferred primary"
+	}
+
+	policy := &report.Policy
+	switchesAutomatically := policy.External && policy.AutoFailover
+	prefersOtherReplica := len(policy.Preferred) > 0 && policy.Preferred[0] != primary.Name
+
+	// If the decision waits for a certain time, the group can be idle until then.
+	if switchesAutomatically && prefersOtherReplica && report.Decision.Wait == nil {
+		return policy.Preferred[0] + " is the preferred primary"
 	}
 
 	return ""
 }
 
-func whyReplicasPreventIdle(r *agops.Report) string {
-	primary := r.Snapshot.Find(r.Pass().Holder())
-	for i := range r.Snapshot.Replicas {
-		x := &r.Snapshot.Replicas[i]
+// whyReplicasPreventIdle returns the name and the problem of the first replica that is not healthy, or "".
+func whyReplicasPreventIdle(report *agops.Report) string {
+	primary := report.Snapshot.Find(report.Pass().Holder())
+
+	for i := range report.Snapshot.Replicas {
+		replica := &report.Snapshot.Replicas[i]
+
 		why := cmp.Or(
-			whyPodPreventsIdle(x), whyServerPreventsIdle(x), whyManagerPreventsIdle(x.Manager, r.Policy.Timing),
+			whyPodPreventsIdle(replica),
+			whyServerPreventsIdle(replica),
+			whyManagerPreventsIdle(replica.Manager, report.Policy.Timing),
 		)
-		if why == "" && primary != nil && x != primary {
-			why = whySecondaryPreventsIdle(x, primary)
+
+		isSecondary := primary != nil && replica != primary
+		if why == "" && isSecondary {
+			why = whySecondaryPreventsIdle(replica, primary)
 		}
 
 		if why != "" {
-			return x.Name + " " + why
+			return replica.Name + " " + why
 		}
 	}
 
 	return ""
 }
 
-func whyPodPreventsIdle(x *ag.Replica) string {
+func whyPodPreventsIdle(replica *ag.Replica) string {
 	switch {
-	case x.Fenced:
+	case replica.Fenced:
 		return "is fenced"
-	case !x.Pod.Ready || x.Pod.Terminating:
+	case !replica.Pod.Ready || replica.Pod.Terminating:
 		return "is not ready"
-	case x.Pod.VolumeLoss != ag.VolumePresent:
+	case replica.Pod.VolumeLoss != ag.VolumePresent:
 		return "is losing a volume"
 	}
 
 	return ""
 }
 
-func whyServerPreventsIdle(x *ag.Replica) string {
+func whyServerPreventsIdle(replica *ag.Replica) string {
 	switch {
-	case !x.Local.Answered():
+	case !replica.Local.Answered():
 		return "does not respond"
-	case x.Local.CommitPendingFor > 0:
+	case replica.Local.CommitPendingFor > 0:
 		return "is changing the group's configuration"
 	}
 
 	return ""
 }
 
-func whyManagerPreventsIdle(m ag.ManagerStatus, t ag.Timing) string {
+func whyManagerPreventsIdle(manager ag.ManagerStatus, timing ag.Timing) string {
 	switch {
-	case m.Reach != ag.ReachOK:
+	case manager.Reach != ag.ReachOK:
 		return "has an instance manager that does not respond"
-	case m.Server == ag.ServerStopping || len(m.Suspended) > 0:
+	case manager.Server == ag.ServerStopping || len(manager.Suspended) > 0:
 		return "is stopping, or has not resumed its databases since"
-	case m.Diagnostics != nil && m.Diagnostics.Failures > 0:
+	case manager.Diagnostics != nil && manager.Diagnostics.Failures > 0:
 		return "has failed a health check"
-	case m.Answered() && m.LastFailsafeAgo <= t.A:
+	case manager.Answered() && manager.LastFailsafeAgo <= timing.A:
 		return "has confirmed a primary that cannot reach the API server"
-	case len(m.Restores.Running) > 0:
+	case len(manager.Restores.Running) > 0:
 		return "is restoring a database"
 	}
 
 	return ""
 }
 
-func whySecondaryPreventsIdle(x, primary *ag.Replica) string {
-	if x.Local.Role != ag.RoleSecondary || x.Remote == nil || !x.Remote.Connected || x.Remote.Seeding {
+// whySecondaryPreventsIdle returns how a secondary is disconnected from the primary or behind it, or "".
+func whySecondaryPreventsIdle(secondary, primary *ag.Replica) string {
+	isConnected := secondary.Remote != nil && secondary.Remote.Connected
+	if secondary.Local.Role != ag.RoleSecondary || !isConnected || secondary.Remote.Seeding {
 		return "does not follow the primary"
 	}
 
-	synchronous := x.Mode == ag.ModeSynchronous && primary.Mode == ag.ModeSynchronous
-	for _, d := range x.Remote.Databases {
-		// Some versions of SQL Server show no state of a copy.
-		if d.Suspended ||
-			(d.Sync != ag.SyncSynchronized &&
-				d.Sync != ag.SyncUnknown &&
-				(synchronous || d.Sync != ag.SyncSynchronizing)) {
-			return "has not caught up with database " + d.Name
+	isSynchronous := secondary.Mode == ag.ModeSynchronous && primary.Mode == ag.ModeSynchronous
+	for _, database := range secondary.Remote.Databases {
+		if database.Suspended || !isHealthySyncState(database.Sync, isSynchronous) {
+			return "has not caught up with database " + database.Name
 		}
 	}
 
 	return ""
+}
+
+// isHealthySyncState reports whether a copy in this state is as caught up as its availability mode allows.
+func isHealthySyncState(state ag.SyncState, isSynchronous bool) bool {
+	// Some versions of SQL Server show no state for a copy.
+	if state == ag.SyncSynchronized || state == ag.SyncUnknown {
+		return true
+	}
+
+	// An asynchronous copy never becomes SYNCHRONIZED.
+	return !isSynchronous && state == ag.SyncSynchronizing
 }

@@ -14,15 +14,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// Cause is why a glance has woken a group. It is fit for the label of a metric.
+// Cause is why a change poll has woken a group. Its values are used as labels of a metric.
 type Cause string
 
 const (
-	// Changed means that a replica says something else than in the last pass.
+	// Changed means that a replica reports something different than in the last pass.
 	Changed Cause = "changed"
-	// Unreachable means that the answer of a server or an instance manager is overdue.
+	// Unreachable means that the response of a server or an instance manager is overdue.
 	Unreachable Cause = "silent"
-	// Failed means that a connection was closed or refused, or that the answer was an error.
+	// Failed means that a connection was closed or refused, or that the response was an error.
 	Failed Cause = "failed"
 )
 
@@ -31,36 +31,37 @@ type Reader interface {
 	Replica(ctx context.Context, key ag.Key, group string, s ag.Snapshot, name string) observe.Stable
 }
 
-// Managers asks instance managers that count their changes.
+// Managers sends change polls to instance managers that count the changes of their replicas.
 type Managers interface {
-	// PollChanges returns as soon as the manager's number differs from change, and after [ag.GlanceHold] at the latest.
+	// PollChanges returns as soon as the manager's change count differs from change, and after [ag.ChangePollHold] at
+	// the latest.
 	PollChanges(ctx context.Context, key ag.Key, replica string, pod ag.Pod, change int64) (ag.ChangePoll, error)
 }
 
-// Options make a [Watcher].
+// Options configure a [Watcher].
 type Options struct {
-	// Interval is the longest rest. With two seconds or less, no group rests.
+	// Interval is the longest time between two passes of an idle group. With two seconds or less, no group is idle.
 	Interval time.Duration
 	Reader   Reader
 	Managers Managers
 	Clock    clock.Clock
-	// Go runs the glances at one replica in a goroutine of their own. The context ends with the process.
-	Go func(glances func(context.Context))
+	// Go runs the poll loop for one replica in a goroutine of its own. The context ends with the process.
+	Go func(pollLoop func(context.Context))
 	// Wake must start a pass of the group soon, or another one after the pass in progress. It must not block. It is
-	// called at most once for each rest. With nil, no group rests.
+	// called at most once for each idle period. With nil, no group is idle.
 	Wake func(ag.Key, Cause)
-	// BySQL ignores the managers' numbers, so that every glance reads the server. It is for measurements.
+	// BySQL ignores the managers' change counts, so that every change poll queries the server. It is for measurements.
 	BySQL bool
-	// OnPoll, if set, hears of every glance.
+	// OnPoll, if set, is called before every change poll.
 	OnPoll func(bySQL bool)
 }
 
-// earlyWakeBackoff is how long a group stays awake if a glance has ended its rest within that time. Otherwise a glance
-// that always fails would cause more passes than a group gets that never rests.
+// earlyWakeBackoff is how long a group stays active if a change poll woke it less than this time after it became idle.
+// Otherwise a poll that always fails would cause more passes than a group gets that is never idle.
 const earlyWakeBackoff = 10 * time.Second
 
-// Watcher knows which groups rest, and glances at their replicas. After every pass of a group, its caller calls either
-// [Watcher.Passed] or [Watcher.Stop]. One Watcher serves many groups, and is safe for concurrent use.
+// Watcher knows which groups are idle, and polls their replicas for changes. After every pass of a group, its caller
+// must call either [Watcher.Passed] or [Watcher.Stop]. One Watcher serves many groups, and is safe for concurrent use.
 type Watcher struct {
 	options Options
 
@@ -68,172 +69,178 @@ type Watcher struct {
 	groups map[ag.Key]*groupState
 }
 
-// groupState is what the last pass of a group has left. The mutex guards the fields after seen.
+// groupState is what the last pass of a group has seen, and whether the group has been idle since.
 type groupState struct {
 	key      ag.Key
 	policy   ag.Policy
 	snapshot ag.Snapshot
-	// stableStates is what each replica said in that pass.
+	// stableStates is what each replica reported in that pass, by the replica's name.
 	stableStates map[string]observe.Stable
 
-	// idleSince is zero unless the group rests.
-	idleSince   time.Time
+	// The Watcher's mutex guards the following fields.
+
+	// idleSince is zero unless the group is idle.
+	idleSince time.Time
+	// activeUntil is the end of the backoff after an early wake; see earlyWakeBackoff.
 	activeUntil time.Time
-	// responseDueAt has, for each replica that owes an answer, the time from which it does.
+	// responseDueAt is when the response to each replica's unanswered change poll is or was due.
 	responseDueAt map[string]time.Time
-	// superseded is closed when the next pass has ended.
+	// superseded is closed when the next pass has ended or the group is forgotten. That ends the poll loops.
 	superseded chan struct{}
 }
 
 // New returns a Watcher that knows no group yet.
-func New(o Options) *Watcher {
-	if o.Wake == nil {
-		o.Interval = 0
+func New(options Options) *Watcher {
+	if options.Wake == nil {
+		options.Interval = 0 // A group that cannot be woken must not become idle.
 	}
 
-	return &Watcher{options: o, groups: map[ag.Key]*groupState{}}
+	return &Watcher{options: options, groups: map[ag.Key]*groupState{}}
 }
 
-// Passed takes the report of a pass that has succeeded, and returns whether the group now rests. If so, glances run
-// until the next call for the group, and the caller owes it a pass after [Verdict.For]. An earlier pass does no harm.
-//
-// A group rests only after two passes in a row that saw the same. A pass asks server and manager at the same time, so
-// the number of a single pass may already count a change that its snapshot lacks.
-func (w *Watcher) Passed(r *agops.Report) Verdict {
-	v := Judge(r, w.options.Interval)
-	if v.For == 0 {
-		w.Stop(r.Key)
-		return v
+// Passed takes the report of a successful pass, and returns whether the group is now idle. If it is, change polls run
+// until the next call for the group, and the caller must run a pass after [Verdict.For]. An earlier pass does no harm.
+func (w *Watcher) Passed(report *agops.Report) Verdict {
+	verdict := Judge(report, w.options.Interval)
+	if verdict.For == 0 {
+		w.Stop(report.Key)
+		return verdict
 	}
 
-	g := &groupState{
-		key:           r.Key,
-		policy:        r.Policy,
-		snapshot:      r.Snapshot,
+	group := &groupState{
+		key:           report.Key,
+		policy:        report.Policy,
+		snapshot:      report.Snapshot,
 		stableStates:  map[string]observe.Stable{},
 		responseDueAt: map[string]time.Time{},
 		superseded:    make(chan struct{}),
 	}
-	for i := range r.Snapshot.Replicas {
-		name := r.Snapshot.Replicas[i].Name
-		g.stableStates[name] = observe.StableOf(r.Snapshot, name)
+	for i := range report.Snapshot.Replicas {
+		name := report.Snapshot.Replicas[i].Name
+		group.stableStates[name] = observe.StableOf(report.Snapshot, name)
 	}
 
-	if why := w.recordPass(g); why != "" {
-		return Verdict{Why: why}
+	if whyNotIdle := w.recordPass(group); whyNotIdle != "" {
+		return Verdict{Why: whyNotIdle}
 	}
 
-	for i := range g.snapshot.Replicas {
-		w.options.Go(func(ctx context.Context) { w.pollReplica(ctx, g, &g.snapshot.Replicas[i]) })
+	for i := range group.snapshot.Replicas {
+		w.options.Go(func(ctx context.Context) { w.pollReplica(ctx, group, &group.snapshot.Replicas[i]) })
 	}
 
-	return v
+	return verdict
 }
 
-// recordPass puts the state of a pass in the place of that of the pass before. It returns why the group does
-// not rest yet, or "".
-func (w *Watcher) recordPass(g *groupState) string {
+// recordPass replaces the state from the group's previous pass, and marks the group as idle if it can be. It returns
+// why the group is not idle yet, or "".
+//
+// A group becomes idle only after two passes in a row that saw the same. A pass reads the server and the instance
+// manager at the same time, so the change count of a single pass may include a change that its snapshot lacks.
+func (w *Watcher) recordPass(group *groupState) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	before, now := w.groups[g.key], w.options.Clock.Now()
-	w.groups[g.key] = g
-	if before != nil {
-		close(before.superseded)
-		g.activeUntil = before.activeUntil
+	now := w.options.Clock.Now()
+
+	previous := w.groups[group.key]
+	w.groups[group.key] = group
+	if previous != nil {
+		close(previous.superseded)
+		group.activeUntil = previous.activeUntil
 	}
 
 	switch {
-	case before == nil || !g.hasSameState(before):
+	case previous == nil || !group.hasSameState(previous):
 		return "the last two passes differ"
-	case now.Before(g.activeUntil):
+	case now.Before(group.activeUntil):
 		return "the last rest has ended at once"
 	}
 
-	g.idleSince = now
+	group.idleSince = now
 
 	return ""
 }
 
-// hasSameState reports whether two passes have seen the same states and numbers.
-func (g *groupState) hasSameState(o *groupState) bool {
-	return maps.EqualFunc(g.stableStates, o.stableStates, observe.Stable.Equal) &&
-		slices.EqualFunc(g.snapshot.Replicas, o.snapshot.Replicas, func(a, b ag.Replica) bool {
-			return a.Manager.Change == b.Manager.Change
-		})
+// hasSameState reports whether two passes have seen the same stable states and the same change counts.
+func (g *groupState) hasSameState(other *groupState) bool {
+	sameChangeCount := func(a, b ag.Replica) bool { return a.Manager.Change == b.Manager.Change }
+
+	return maps.EqualFunc(g.stableStates, other.stableStates, observe.Stable.Equal) &&
+		slices.EqualFunc(g.snapshot.Replicas, other.snapshot.Replicas, sameChangeCount)
 }
 
-// Stop ends the rest of a group and forgets it: after a pass that has failed, when the caller has a
-// reason of its own to keep the group awake, and when the group is deleted. A glance in progress is left
-// to end, so that its connection stays usable.
+// Stop ends a group's idle period and forgets the group. It is called after a failed pass, when the caller has its own
+// reason to keep the group active, and when the group is deleted. A change poll in progress is not canceled, so that
+// its connection stays usable.
 func (w *Watcher) Stop(key ag.Key) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	if g := w.groups[key]; g != nil {
-		close(g.superseded)
+	if group := w.groups[key]; group != nil {
+		close(group.superseded)
 		delete(w.groups, key)
 	}
 }
 
-// IsIdle reports whether the group rests, and no glance has woken it.
+// IsIdle reports whether the group became idle after its last pass, and no change poll has woken it since.
 func (w *Watcher) IsIdle(key ag.Key) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	g := w.groups[key]
+	group := w.groups[key]
 
-	return g != nil && !g.idleSince.IsZero()
+	return group != nil && !group.idleSince.IsZero()
 }
 
-// Count is the number of groups that rest.
+// Count returns the number of idle groups.
 func (w *Watcher) Count() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	n := 0
-	for _, g := range w.groups {
-		if !g.idleSince.IsZero() {
-			n++
+	count := 0
+	for _, group := range w.groups {
+		if !group.idleSince.IsZero() {
+			count++
 		}
 	}
 
-	return n
+	return count
 }
 
-// Overdue is for how long a replica has owed the answer to a glance, or 0. It is for [observe.Observer]:
-// the pass asks the replica itself, but its wait does not begin from zero, so it ends when that of a
-// group that never rests would have.
+// Overdue returns for how long a replica's response to a change poll has been overdue, or 0. [observe.Observer]
+// subtracts that from its own timeout, so that an unreachable replica is noticed no later than in an active group.
 func (w *Watcher) Overdue(key ag.Key, replica string) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	if g := w.groups[key]; g != nil && !g.responseDueAt[replica].IsZero() {
-		return max(w.options.Clock.Since(g.responseDueAt[replica]), 0)
+	group := w.groups[key]
+	if group == nil || group.responseDueAt[replica].IsZero() {
+		return 0
 	}
 
-	return 0
+	return max(w.options.Clock.Since(group.responseDueAt[replica]), 0)
 }
 
-// setResponseDue records from when a replica owes an answer. The zero time means that it owes none.
-func (w *Watcher) setResponseDue(g *groupState, replica string, due time.Time) {
+// setResponseDue records when a replica's response is due. The zero time means that no response is outstanding.
+func (w *Watcher) setResponseDue(group *groupState, replica string, dueAt time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	g.responseDueAt[replica] = due
+	group.responseDueAt[replica] = dueAt
 }
 
-// wakeGroup ends the rest, unless it is over already.
-func (w *Watcher) wakeGroup(g *groupState, cause Cause) {
+// wakeGroup ends the group's idle period and requests a pass. It requests none if the group has been woken already,
+// or if a later pass has replaced this state.
+func (w *Watcher) wakeGroup(group *groupState, cause Cause) {
 	w.mu.Lock()
 
-	rests := w.groups[g.key] == g && !g.idleSince.IsZero()
-	if rests && w.options.Clock.Since(g.idleSince) < earlyWakeBackoff {
-		g.activeUntil = w.options.Clock.Now().Add(earlyWakeBackoff)
+	wasIdle := w.groups[group.key] == group && !group.idleSince.IsZero()
+	if wasIdle && w.options.Clock.Since(group.idleSince) < earlyWakeBackoff {
+		group.activeUntil = w.options.Clock.Now().Add(earlyWakeBackoff)
 	}
 
-	g.idleSince = time.Time{}
+	group.idleSince = time.Time{}
 	w.mu.Unlock()
 
-	if rests {
-		w.options.Wake(g.key, cause)
+	if wasIdle {
+		w.options.Wake(group.key, cause)
 	}
 }
