@@ -47,31 +47,32 @@ func TestCredentials_OneReadServesAPassAndTheCertificateLasts(t *testing.T) {
 	}).Build()
 	clk := clocktesting.NewFakeClock(now)
 	key := ag.Key{Namespace: "ns", Name: "ag1"}
-	c := &credentials{reader: api, clock: clk, cached: map[ag.Key]cachedMaterial{}}
+	c := &credentialCache{reader: api, clock: clk, entries: map[ag.Key]cacheEntry{}}
 	var last []byte
 	pass := func(what string, wantNew bool) {
 		t.Helper()
 
 		var all sync.WaitGroup
 		for range 6 {
-			all.Go(func() { _, _ = c.get(t.Context(), key) })
+			all.Go(func() { _, _ = c.getCurrent(t.Context(), key) })
 		}
 
 		all.Wait()
 
-		m, err := c.get(t.Context(), key)
+		m, err := c.getCurrent(t.Context(), key)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		if n, isNew := reads.Swap(0), !bytes.Equal(last, m.manager.Certificate[0]); n != 2 || isNew != wantNew {
+		if n, isNew := reads.Swap(0), !bytes.Equal(last, m.clientCertificate.Certificate[0]); n != 2 ||
+			isNew != wantNew {
 			t.Errorf("%s: %d reads, want 2; new certificate %v, want %v", what, n, isNew, wantNew)
 		}
 
-		last = m.manager.Certificate[0]
+		last = m.clientCertificate.Certificate[0]
 	}
 	pass("the first pass", true)
-	clk.Step(keep)
+	clk.Step(secretsMaxAge)
 	pass("nothing has changed", false)
 
 	ca.Data[corev1.TLSCertKey], ca.Data[corev1.TLSPrivateKeyKey] = authority(t)
@@ -79,25 +80,25 @@ func TestCredentials_OneReadServesAPassAndTheCertificateLasts(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	clk.Step(keep)
+	clk.Step(secretsMaxAge)
 	pass("another authority", true)
 
-	for range certValidity/2/(unusedFor/2) - 1 {
-		clk.Step(unusedFor / 2)
+	for range certValidity/2/(evictUnusedAfter/2) - 1 {
+		clk.Step(evictUnusedAfter / 2)
 		pass("the certificate is young", false)
 	}
 
-	clk.Step(unusedFor / 2)
+	clk.Step(evictUnusedAfter / 2)
 	pass("half of its time is over", true)
 
 	down.Store(true)
-	clk.Step(keep)
+	clk.Step(secretsMaxAge)
 
-	if _, err := c.get(t.Context(), key); err == nil {
+	if _, err := c.getCurrent(t.Context(), key); err == nil {
 		t.Error("get returns old material")
 	}
 
-	if m, err := c.known(t.Context(), key); err != nil || m.password != "a" {
+	if m, err := c.getCached(t.Context(), key); err != nil || m.password != "a" {
 		t.Errorf("known needs the API server: %v", err)
 	}
 }

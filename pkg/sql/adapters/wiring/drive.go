@@ -90,10 +90,10 @@ func (s *System) Drive(
 	clk clock.Clock,
 	done func(agops.Report) bool,
 ) (agops.Report, error) {
-	return drive(ctx, s.Engine.Step, key, clk, done)
+	return runPassesUntil(ctx, s.Engine.Step, key, clk, done)
 }
 
-func drive(
+func runPassesUntil(
 	ctx context.Context,
 	step func(context.Context, ag.Key) (agops.Report, error),
 	key ag.Key,

@@ -43,9 +43,9 @@ func TestThePassEndsDuringTheLookoutsReading(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				sessions := newPool(servers{}, clock.RealClock{})
+				sessions := newPool(serverConnector{}, clock.RealClock{})
 				conn := slowConn{Conn: mssqltest.New(), takes: c.takes}
-				sessions.put("ns/a-0/uid/127.0.0.1", conn)
+				sessions.returnSession("ns/a-0/uid/127.0.0.1", conn)
 				reader := finishingReader{observe.Observer{Servers: sessions, Timeout: limit}}
 				snapshot := ag.Snapshot{Replicas: []ag.Replica{{Name: "a-0", Pod: ag.Pod{UID: "uid", IP: "127.0.0.1"}}}}
 
@@ -60,7 +60,8 @@ func TestThePassEndsDuringTheLookoutsReading(t *testing.T) {
 
 				<-time.After(limit)
 
-				if kept := sessions.take("ns/a-0/uid/127.0.0.1") != nil; kept != c.kept || conn.Closed() == c.kept {
+				if kept := sessions.takeIdleSession("ns/a-0/uid/127.0.0.1") != nil; kept != c.kept ||
+					conn.Closed() == c.kept {
 					t.Errorf("the session is in the pool: %t; it is closed: %t", kept, conn.Closed())
 				}
 			})

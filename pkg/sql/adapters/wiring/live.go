@@ -70,10 +70,10 @@ type System struct {
 	// Rest must hear of every pass, or no group rests.
 	Rest *idle.Watcher
 
-	fresh    servers
-	pool     *pool
-	kept     *managerapi.Kept
-	identity string
+	connector          serverConnector
+	sessions           *sessionPool
+	managerConnections *managerapi.Kept
+	identity           string
 	// endChangePolls ends the glances at all groups.
 	endChangePolls context.CancelFunc
 }
@@ -88,13 +88,13 @@ func New(o Options) *System {
 		o.Clock = clock.RealClock{}
 	}
 
-	creds := &credentials{reader: o.Reader, clock: o.Clock, cached: map[ag.Key]cachedMaterial{}}
-	fresh := servers{dial: o.Dial, credentials: creds, app: "kubectl-mssql " + o.Identity}
+	creds := &credentialCache{reader: o.Reader, clock: o.Clock, entries: map[ag.Key]cacheEntry{}}
+	fresh := serverConnector{dial: o.Dial, credentials: creds, appName: "kubectl-mssql " + o.Identity}
 
 	kept := newPool(fresh, o.Clock)
-	managers := managers{dial: o.Dial, credentials: creds}
+	managers := managerConnector{dial: o.Dial, credentials: creds}
 	if o.KeepManagers {
-		managers.kept = &managerapi.Kept{}
+		managers.keptConnections = &managerapi.Kept{}
 	}
 
 	watcher, endGlances := newWatcher(o, kept, managers)
@@ -117,7 +117,7 @@ func New(o Options) *System {
 		Tasks:   managers,
 		Objects: kubestore.DatabaseObjects{Reader: o.Client},
 		Clock:   o.Clock,
-		Random:  random,
+		Random:  fillRandom,
 	}
 	var rotator *agops.Rotator
 	if o.Rotate {
@@ -143,17 +143,17 @@ func New(o Options) *System {
 	})
 
 	return &System{
-		Engine:         NewWriteProbe(engine, finishingReader{observer}, o.Clock, o.Doubt),
-		Observer:       observer,
-		Servers:        fresh,
-		Tasks:          managers,
-		Store:          store,
-		Rest:           watcher,
-		fresh:          fresh,
-		pool:           kept,
-		kept:           managers.kept,
-		identity:       o.Identity,
-		endChangePolls: endGlances,
+		Engine:             NewWriteProbe(engine, finishingReader{observer}, o.Clock, o.Doubt),
+		Observer:           observer,
+		Servers:            fresh,
+		Tasks:              managers,
+		Store:              store,
+		Rest:               watcher,
+		connector:          fresh,
+		sessions:           kept,
+		managerConnections: managers.keptConnections,
+		identity:           o.Identity,
+		endChangePolls:     endGlances,
 	}
 }
 
@@ -163,14 +163,14 @@ func NewEngine(o Options) *agops.Engine { return New(o).Engine.Engine }
 // Close ends the glances, and the sessions that are kept open between passes.
 func (s *System) Close() {
 	s.endChangePolls()
-	s.pool.close()
+	s.sessions.closeAll()
 
-	if s.kept != nil {
-		s.kept.Close()
+	if s.managerConnections != nil {
+		s.managerConnections.Close()
 	}
 }
 
-func random(b []byte) error {
+func fillRandom(b []byte) error {
 	_, err := rand.Read(b)
 	return err
 }
@@ -179,16 +179,16 @@ func dialAddress(ctx context.Context, _, _, ip string, port int32) (net.Conn, er
 	return (&net.Dialer{}).DialContext(ctx, "tcp", net.JoinHostPort(ip, strconv.Itoa(int(port))))
 }
 
-// podNet dials one port of one pod, whatever address it is asked for.
-type podNet struct {
+// podDialer dials one port of one pod, whatever address it is asked for.
+type podDialer struct {
 	dial               DialPod
 	namespace, pod, ip string
 	port               int32
 }
 
 // DialContext implements mssql.NetDialer.
-func (p podNet) DialContext(ctx context.Context, _, _ string) (net.Conn, error) {
+func (p podDialer) DialContext(ctx context.Context, _, _ string) (net.Conn, error) {
 	return p.dial(ctx, p.namespace, p.pod, p.ip, p.port)
 }
 
-var _ mssql.NetDialer = podNet{}
+var _ mssql.NetDialer = podDialer{}

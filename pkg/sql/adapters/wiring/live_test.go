@@ -64,7 +64,7 @@ func TestControllerShowsACertificateOfTheGroupsAuthority(t *testing.T) {
 	t.Parallel()
 
 	certPEM, keyPEM := authority(t)
-	c, err := controllerCertificate(certPEM, keyPEM, now)
+	c, err := signControllerCertificate(certPEM, keyPEM, now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,7 +89,7 @@ func TestControllerShowsACertificateOfTheGroupsAuthority(t *testing.T) {
 		t.Errorf("common name %q", leaf.Subject.CommonName)
 	}
 
-	if _, err := controllerCertificate(certPEM, []byte("no key"), now); err == nil {
+	if _, err := signControllerCertificate(certPEM, []byte("no key"), now); err == nil {
 		t.Error("a broken key was accepted")
 	}
 }
@@ -105,13 +105,13 @@ func TestSecretsAreReadAgainAfterARefusedLogin(t *testing.T) {
 		secret("ag1-operator", map[string][]byte{"password": []byte("old")}),
 	).Build()
 	clk := clocktesting.NewFakeClock(now)
-	c := &credentials{reader: api, clock: clk, cached: map[ag.Key]cachedMaterial{}}
+	c := &credentialCache{reader: api, clock: clk, entries: map[ag.Key]cacheEntry{}}
 	key := ag.Key{Namespace: "ns", Name: "ag1"}
 
 	password := func() string {
 		t.Helper()
 
-		m, err := c.get(context.Background(), key)
+		m, err := c.getCurrent(context.Background(), key)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -132,13 +132,13 @@ func TestSecretsAreReadAgainAfterARefusedLogin(t *testing.T) {
 		t.Errorf("read at each connection: %q", got)
 	}
 
-	c.forget(key)
+	c.invalidate(key)
 
 	if got := password(); got != "new" {
 		t.Errorf("after a refused login: %q", got)
 	}
 
-	if _, err := c.get(context.Background(), ag.Key{Namespace: "ns", Name: "other"}); err == nil {
+	if _, err := c.getCurrent(context.Background(), ag.Key{Namespace: "ns", Name: "other"}); err == nil {
 		t.Error("a missing Secret is no error")
 	}
 }
@@ -146,12 +146,12 @@ func TestSecretsAreReadAgainAfterARefusedLogin(t *testing.T) {
 func TestPoolKeepsOneGoodConnectionAPod(t *testing.T) {
 	t.Parallel()
 	clk := clocktesting.NewFakeClock(now)
-	p := newPool(servers{}, clk)
+	p := newPool(serverConnector{}, clk)
 	good := mssqltest.New()
 	spare := mssqltest.New()
 	bad := mssqltest.New(mssqltest.Rule{Contains: "x", Answer: mssqltest.Answer{Err: errors.New("lost")}})
 	use := func(c mssql.Conn, name string) {
-		wrapped := &pooled{Conn: c, pool: p, name: name}
+		wrapped := &pooledConn{Conn: c, pool: p, podID: name}
 		_ = wrapped.Exec(context.Background(), "x y")
 		_ = wrapped.Close()
 	}
@@ -163,21 +163,21 @@ func TestPoolKeepsOneGoodConnectionAPod(t *testing.T) {
 		t.Errorf("closed: good %v, spare %v, bad %v", good.Closed(), spare.Closed(), bad.Closed())
 	}
 
-	if p.take("b") != nil || p.take("a") != mssql.Conn(good) || p.take("a") != nil {
+	if p.takeIdleSession("b") != nil || p.takeIdleSession("a") != mssql.Conn(good) || p.takeIdleSession("a") != nil {
 		t.Error("the pool hands out what it should not")
 	}
 
 	use(mssqltest.New(), "a")
 	gone := mssqltest.New()
 	use(gone, "gone")
-	clk.Step(idleFor + time.Second)
-	p.take("a")
+	clk.Step(maxSessionIdleTime + time.Second)
+	p.takeIdleSession("a")
 
 	if !gone.Closed() {
 		t.Error("the connection of a pod that nobody asks for is kept")
 	}
 
-	p.close()
+	p.closeAll()
 	late := mssqltest.New()
 	use(late, "a")
 
@@ -202,7 +202,9 @@ func TestDriveRepeatsFailedPassesUntilItIsDone(t *testing.T) {
 	}
 	finished := make(chan error)
 	go func() {
-		_, err := drive(context.Background(), step, ag.Key{}, clk, func(agops.Report) bool { return passes == 4 })
+		_, err := runPassesUntil(context.Background(), step, ag.Key{}, clk, func(agops.Report) bool {
+			return passes == 4
+		})
 		finished <- err
 	}()
 
@@ -227,7 +229,7 @@ func TestDriveTellsWhyItDidNotEnd(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 
 	refused := errors.New("forbidden")
-	_, err := drive(ctx, func(context.Context, ag.Key) (agops.Report, error) {
+	_, err := runPassesUntil(ctx, func(context.Context, ag.Key) (agops.Report, error) {
 		cancel()
 		return agops.Report{}, refused
 	},

@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	// patience is how much longer than usual a pass may take before the primary is read, and the pause
+	// probeDelay is how much longer than usual a pass may take before the primary is read, and the pause
 	// between two readings.
-	patience = 500 * time.Millisecond
-	// soon is the pause before the next pass when this one ends while the primary is late with an answer,
+	probeDelay = 500 * time.Millisecond
+	// shortPause is the pause before the next pass when this one ends while the primary is late with an answer,
 	// or commits are about to wait.
-	soon = 200 * time.Millisecond
+	shortPause = 200 * time.Millisecond
 	// maxReadingAge is how old the primary's newest answer may be when the next pass begins. That pass can wait almost
 	// two seconds for the primary, and "writes OK" must be withdrawn within five.
 	maxReadingAge = 2750 * time.Millisecond
@@ -38,42 +38,42 @@ type Doubt func(ctx context.Context, key ag.Key, w ag.Writes, unready []ag.Readi
 // reads the primary by itself and reports a doubt at once. It decides nothing and changes no server.
 type WriteProbe struct {
 	*agops.Engine
-	reader PrimaryReader
-	clock  clock.Clock
-	doubt  Doubt
+	reader      PrimaryReader
+	clock       clock.Clock
+	reportDoubt Doubt
 
-	mu     sync.Mutex
-	groups map[ag.Key]writable
+	mu             sync.Mutex
+	writableGroups map[ag.Key]writableGroup
 }
 
-// writable is a group whose newest verdict was "writes OK".
-type writable struct {
-	pass decide.Pass
-	// usual is how long a pass takes in which every replica answers and nothing is done. It has a limit, or one pass
-	// with a slow API server would keep the primary from being read during the next ones.
-	usual time.Duration
+// writableGroup is a group whose newest verdict was "writes OK".
+type writableGroup struct {
+	lastPass decide.Pass
+	// usualDuration is how long a pass takes in which every replica answers and nothing is done. It has a limit, or one
+	// pass with a slow API server would keep the primary from being read during the next ones.
+	usualDuration time.Duration
 }
 
 // NewWriteProbe adds a lookout to an engine. doubt is called during a pass, at most once; with nil there is no lookout.
 func NewWriteProbe(e *agops.Engine, r PrimaryReader, c clock.Clock, doubt Doubt) *WriteProbe {
-	return &WriteProbe{Engine: e, reader: r, clock: c, doubt: doubt, groups: map[ag.Key]writable{}}
+	return &WriteProbe{Engine: e, reader: r, clock: c, reportDoubt: doubt, writableGroups: map[ag.Key]writableGroup{}}
 }
 
 // Step runs one pass. A doubt that arose after the pass had read the primary is in the report.
 func (e *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error) {
-	if e.doubt == nil {
+	if e.reportDoubt == nil {
 		return e.Engine.Step(ctx, key)
 	}
 
 	e.mu.Lock()
-	g, watched := e.groups[key]
+	g, watched := e.writableGroups[key]
 	e.mu.Unlock()
-	var seen sighting
+	var seen probeResult
 
 	var done sync.WaitGroup
 	watching, stop := context.WithCancel(ctx)
 	if watched {
-		done.Go(func() { seen = e.watch(watching, key, g) })
+		done.Go(func() { seen = e.probePrimary(watching, key, g) })
 	}
 
 	began := e.clock.Now()
@@ -81,24 +81,24 @@ func (e *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error)
 	stop()
 	done.Wait()
 
-	if r.Pass().Holder() == g.pass.Holder() {
-		seen.addTo(&r)
+	if r.Pass().Holder() == g.lastPass.Holder() {
+		seen.addToReport(&r)
 	}
 
-	silent := aboutToWait(&r)
-	if seen.late && silent {
+	silent := areCommitsAboutToBlock(&r)
+	if seen.isPrimaryLate && silent {
 		r.Doubt = &ag.Writes{
 			State: ag.WritesUnknown,
 			Why:   "primary " + r.Pass().Holder() + " is slow to respond, and a secondary does not respond",
 		}
 	}
 
-	if seen.late || silent {
-		r.Next = min(r.Next, soon)
+	if seen.isPrimaryLate || silent {
+		r.Next = min(r.Next, shortPause)
 	}
 
 	if !r.Overtaken() {
-		e.remember(&r, err, g.usual, e.clock.Since(began))
+		e.recordPass(&r, err, g.usualDuration, e.clock.Since(began))
 	}
 
 	if r.Writes().State == ag.WritesOK {
@@ -110,57 +110,57 @@ func (e *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error)
 
 // timeUntilReadingIsStale returns the longest pause before the next pass. A pass reads the primary when it begins, so
 // after a long pass "writes OK" rests on an old answer, unless the lookout has got a newer one.
-func (e *WriteProbe) timeUntilReadingIsStale(passBegan time.Time, seen sighting) time.Duration {
+func (e *WriteProbe) timeUntilReadingIsStale(passBegan time.Time, seen probeResult) time.Duration {
 	readAt := passBegan
 	if seen.confirmedAt.After(readAt) {
 		readAt = seen.confirmedAt
 	}
 
-	return max(maxReadingAge-e.clock.Since(readAt), soon)
+	return max(maxReadingAge-e.clock.Since(readAt), shortPause)
 }
 
-// aboutToWait reports whether writes count as OK although a synchronous secondary is silent, and the
+// areCommitsAboutToBlock reports whether writes count as OK although a synchronous secondary is silent, and the
 // primary has yet to notice.
-func aboutToWait(r *agops.Report) bool {
+func areCommitsAboutToBlock(r *agops.Report) bool {
 	return slices.ContainsFunc(r.Snapshot.Replicas, func(x ag.Replica) bool {
 		return x.Mode == ag.ModeSynchronous && x.Local.Reach == ag.ReachTimeout && x.Remote != nil && x.Remote.Connected
 	}) && r.Writes().State == ag.WritesOK
 }
 
-// remember keeps a pass after which the status says "writes OK".
-func (e *WriteProbe) remember(r *agops.Report, err error, usual, took time.Duration) {
+// recordPass keeps a pass after which the status says "writes OK".
+func (e *WriteProbe) recordPass(r *agops.Report, err error, usual, took time.Duration) {
 	silent := slices.ContainsFunc(r.Snapshot.Replicas, func(x ag.Replica) bool {
 		return x.Local.Reach == ag.ReachTimeout || x.Manager.Reach == ag.ReachTimeout
 	})
 	if !silent && len(r.Outcomes) == 0 && r.Next > time.Second { // a step of the setup asks for the next pass sooner
-		usual = min(took, patience)
+		usual = min(took, probeDelay)
 	}
 
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
 	if err != nil || r.Writes().State != ag.WritesOK {
-		delete(e.groups, r.Key)
+		delete(e.writableGroups, r.Key)
 		return
 	}
 
-	e.groups[r.Key] = writable{pass: r.Pass(), usual: usual}
+	e.writableGroups[r.Key] = writableGroup{lastPass: r.Pass(), usualDuration: usual}
 }
 
-// sighting is what the lookout saw during one pass.
-type sighting struct {
+// probeResult is what the lookout saw during one pass.
+type probeResult struct {
 	doubt *ag.Writes
 	// unready are the replicas that could take over before, and cannot according to the reading that raised the doubt.
 	unready []ag.Readiness
-	// late: the pass ended while the primary had owed an answer for longer than usual.
-	late bool
+	// isPrimaryLate: the pass ended while the primary had owed an answer for longer than usual.
+	isPrimaryLate bool
 	// confirmedAt is when the lookout sent the newest reading that showed working commits, or zero.
 	confirmedAt time.Time
 }
 
-// addTo puts the sighting into the report of its pass. Where the doubt replaces the pass's verdict on writes, the
+// addToReport puts the sighting into the report of its pass. Where the doubt replaces the pass's verdict on writes, the
 // readiness comes from the same reading, so that the two do not contradict each other.
-func (s sighting) addTo(r *agops.Report) {
+func (s probeResult) addToReport(r *agops.Report) {
 	r.Doubt = s.doubt
 	if len(s.unready) == 0 || r.Pass().Writes().State != ag.WritesOK {
 		return
@@ -176,18 +176,18 @@ func (s sighting) addTo(r *agops.Report) {
 	r.Decision.Readiness = all
 }
 
-// watch reads the primary until it doubts that commits succeed, or the pass ends.
-func (e *WriteProbe) watch(ctx context.Context, key ag.Key, g writable) sighting {
+// probePrimary reads the primary until it doubts that commits succeed, or the pass ends.
+func (e *WriteProbe) probePrimary(ctx context.Context, key ag.Key, g writableGroup) probeResult {
 	var confirmedAt time.Time
 
-	pause := g.usual + patience
-	for e.sleep(ctx, pause) {
+	pause := g.usualDuration + probeDelay
+	for e.sleepUnlessCanceled(ctx, pause) {
 		asked := e.clock.Now()
-		p := g.pass
+		p := g.lastPass
 
 		p.Snapshot = e.reader.Again(ctx, key, p.Policy, p.Snapshot, p.Holder())
 		if ctx.Err() != nil {
-			return sighting{late: e.clock.Since(asked) >= pause, confirmedAt: confirmedAt}
+			return probeResult{isPrimaryLate: e.clock.Since(asked) >= pause, confirmedAt: confirmedAt}
 		}
 
 		w := p.Writes()
@@ -203,15 +203,15 @@ func (e *WriteProbe) watch(ctx context.Context, key ag.Key, g writable) sighting
 		}
 
 		unready := p.NoLongerReady()
-		e.doubt(ctx, key, doubt, unready)
+		e.reportDoubt(ctx, key, doubt, unready)
 
-		return sighting{doubt: &doubt, unready: unready}
+		return probeResult{doubt: &doubt, unready: unready}
 	}
 
-	return sighting{confirmedAt: confirmedAt}
+	return probeResult{confirmedAt: confirmedAt}
 }
 
-func (e *WriteProbe) sleep(ctx context.Context, d time.Duration) bool {
+func (e *WriteProbe) sleepUnlessCanceled(ctx context.Context, d time.Duration) bool {
 	t := e.clock.NewTimer(d)
 	defer t.Stop()
 
@@ -229,9 +229,9 @@ func (e *WriteProbe) Forget(uid string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	for key, g := range e.groups {
-		if g.pass.Policy.UID == uid {
-			delete(e.groups, key)
+	for key, g := range e.writableGroups {
+		if g.lastPass.Policy.UID == uid {
+			delete(e.writableGroups, key)
 		}
 	}
 }

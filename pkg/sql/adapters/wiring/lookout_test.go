@@ -13,10 +13,10 @@ func TestAReportWithADoubtHasTheReadinessOfTheSameReading(t *testing.T) {
 	r.Snapshot.Replicas = []ag.Replica{{Name: "a-0", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary}}}
 	r.Snapshot.Replicas[0].Pod.RoleLabel = ag.RolePrimary
 	r.Decision.Readiness = []ag.Readiness{{Replica: "a-1", Ready: true}, {Replica: "a-2", Ready: true}}
-	sighting{
+	probeResult{
 		doubt:   &ag.Writes{State: ag.WritesSlow},
 		unready: []ag.Readiness{{Replica: "a-2", Rule: "R12", Message: "database new is SYNCHRONIZING"}},
-	}.addTo(&r)
+	}.addToReport(&r)
 
 	if got := r.Decision.Readiness; r.Writes().State != ag.WritesSlow ||
 		!got[0].Ready ||

@@ -18,9 +18,10 @@ func (s *System) HasPassword(
 	pod ag.Pod,
 	password string,
 ) (bool, error) {
-	c, used, err := s.fresh.credentials.logIn(ctx, key, replica, func(m material, password string) (mssql.Conn, error) {
-		return s.fresh.open(ctx, key, replica, pod, m, password)
-	})
+	c, used, err := s.connector.credentials.logIn(ctx, key, replica,
+		func(m groupCredentials, password string) (mssql.Conn, error) {
+			return s.connector.openSession(ctx, key, replica, pod, m, password)
+		})
 	if err != nil {
 		return false, err
 	}
@@ -32,23 +33,23 @@ func (s *System) HasPassword(
 
 // logIn opens a session with the password that the server has, and returns that too. If the server refuses the cached
 // ones, it reads the Secret again at once: a rotation must not make one observation fail.
-func (c *credentials) logIn(
+func (c *credentialCache) logIn(
 	ctx context.Context,
 	key ag.Key,
 	replica string,
-	open func(material, string) (mssql.Conn, error),
+	open func(groupCredentials, string) (mssql.Conn, error),
 ) (mssql.Conn, string, error) {
 	server := key.Namespace + "/" + replica
 
 	var tried []string
 	var refusal error
 	for range 2 {
-		m, err := c.get(ctx, key)
+		m, err := c.getCurrent(ctx, key)
 		if err != nil {
 			return nil, "", &ag.Error{Kind: ag.ErrUnreachable, Message: err.Error()}
 		}
 
-		for _, password := range c.candidates(server, m) {
+		for _, password := range c.passwordsToTry(server, m) {
 			if password == "" || slices.Contains(tried, password) {
 				continue
 			}
@@ -61,27 +62,27 @@ func (c *credentials) logIn(
 				continue
 			}
 
-			if err == nil && m.previous != "" {
-				c.rotated.Store(server, password)
+			if err == nil && m.previousPassword != "" {
+				c.acceptedPasswords.Store(server, password)
 			}
 
 			return conn, password, err
 		}
 
-		c.forget(key)
+		c.invalidate(key)
 	}
 
 	return nil, "", refusal
 }
 
-// candidates returns the passwords in the order in which to try them. The old one is first until the server has
+// passwordsToTry returns the passwords in the order in which to try them. The old one is first until the server has
 // accepted the new one: in the other order, both fail if the server changes its password between the two attempts.
-func (c *credentials) candidates(server string, m material) []string {
-	if m.previous == "" {
-		c.rotated.Delete(server)
-	} else if has, _ := c.rotated.Load(server); has != m.password {
-		return []string{m.previous, m.password}
+func (c *credentialCache) passwordsToTry(server string, m groupCredentials) []string {
+	if m.previousPassword == "" {
+		c.acceptedPasswords.Delete(server)
+	} else if has, _ := c.acceptedPasswords.Load(server); has != m.password {
+		return []string{m.previousPassword, m.password}
 	}
 
-	return []string{m.password, m.previous}
+	return []string{m.password, m.previousPassword}
 }

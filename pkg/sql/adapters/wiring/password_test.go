@@ -22,7 +22,7 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-ca"},
 		Data:       map[string][]byte{corev1.TLSCertKey: certPEM, corev1.TLSPrivateKeyKey: keyPEM},
 	}).Build()
-	c := &credentials{reader: api, clock: clocktesting.NewFakeClock(now), cached: map[ag.Key]cachedMaterial{}}
+	c := &credentialCache{reader: api, clock: clocktesting.NewFakeClock(now), entries: map[ag.Key]cacheEntry{}}
 	for _, step := range []struct {
 		what, password, previous, replica, has string
 		tries                                  []string
@@ -70,7 +70,7 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 
 		var tries []string
 		_, used, err := c.logIn(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"}, step.replica,
-			func(_ material, password string) (mssql.Conn, error) {
+			func(_ groupCredentials, password string) (mssql.Conn, error) {
 				tries = append(tries, password)
 				if password != step.has {
 					return nil, &ag.Error{Kind: ag.ErrLogin}

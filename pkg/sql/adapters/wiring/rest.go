@@ -8,9 +8,9 @@ import (
 )
 
 // newWatcher wires the glances to the connections that the passes keep. The function ends them all.
-func newWatcher(o Options, sessions *pool, m managers) (*idle.Watcher, context.CancelFunc) {
+func newWatcher(o Options, sessions *sessionPool, m managerConnector) (*idle.Watcher, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.Background())
-	m.atRest = true
+	m.useCachedCredentials = true
 
 	return idle.New(idle.Options{
 		Interval: o.RestInterval,

@@ -19,29 +19,29 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// servers opens a new session each time.
-type servers struct {
+// serverConnector opens a new session each time.
+type serverConnector struct {
 	dial        DialPod
-	credentials *credentials
-	app         string
+	credentials *credentialCache
+	appName     string
 }
 
 // Connect implements agops.Servers: to the pod's address, with the server verified
 // by the replica's name, so that another server at a reused address is refused.
-func (s servers) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
-	c, _, err := s.credentials.logIn(ctx, key, replica, func(m material, password string) (mssql.Conn, error) {
-		return s.open(ctx, key, replica, pod, m, password)
+func (s serverConnector) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
+	c, _, err := s.credentials.logIn(ctx, key, replica, func(m groupCredentials, password string) (mssql.Conn, error) {
+		return s.openSession(ctx, key, replica, pod, m, password)
 	})
 
 	return c, err
 }
 
-func (s servers) open(
+func (s serverConnector) openSession(
 	ctx context.Context,
 	key ag.Key,
 	replica string,
 	pod ag.Pod,
-	m material,
+	m groupCredentials,
 	password string,
 ) (mssql.Conn, error) {
 	port := pod.Port
@@ -50,40 +50,40 @@ func (s servers) open(
 	}
 
 	dialer := mssql.Dialer{
-		Net:     podNet{dial: s.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: port},
-		AppName: s.app,
+		Net:     podDialer{dial: s.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: port},
+		AppName: s.appName,
 	}
 
 	return dialer.Dial(ctx, net.JoinHostPort(pod.IP, strconv.Itoa(int(port))), mssql.Login{
 		User:     Login,
 		Password: func(context.Context) (string, error) { return password, nil },
 		TLS: &tls.Config{
-			RootCAs:    m.servers,
+			RootCAs:    m.serverRoots,
 			ServerName: kubestore.HostName(key.Namespace, key.Name, replica),
 			MinVersion: tls.VersionTLS12,
 		},
 	})
 }
 
-// managers asks instance managers.
-type managers struct {
+// managerConnector asks instance managers.
+type managerConnector struct {
 	dial        DialPod
-	credentials *credentials
-	// kept is nil if each call opens a connection.
-	kept *managerapi.Kept
-	// atRest uses the credentials of the last pass, however old, so that glances need no API server.
-	atRest bool
+	credentials *credentialCache
+	// keptConnections is nil if each call opens a connection.
+	keptConnections *managerapi.Kept
+	// useCachedCredentials uses the credentials of the last pass, however old, so that glances need no API server.
+	useCachedCredentials bool
 }
 
-func (m managers) client(
+func (m managerConnector) newClient(
 	ctx context.Context,
 	key ag.Key,
 	replica string,
 	pod ag.Pod,
 ) (*managerapi.Client, managerapi.Peer, error) {
-	get := m.credentials.get
-	if m.atRest {
-		get = m.credentials.known
+	get := m.credentials.getCurrent
+	if m.useCachedCredentials {
+		get = m.credentials.getCached
 	}
 
 	mat, err := get(ctx, key)
@@ -91,12 +91,12 @@ func (m managers) client(
 		return nil, managerapi.Peer{}, err
 	}
 
-	dial := podNet{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
+	dial := podDialer{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
 
 	client := &managerapi.Client{
-		Credentials: managerapi.Material{Certificate: mat.manager, Roots: mat.roots},
+		Credentials: managerapi.Material{Certificate: mat.clientCertificate, Roots: mat.roots},
 		Dial:        dial.DialContext,
-		Kept:        m.kept,
+		Kept:        m.keptConnections,
 	}
 	peer := managerapi.Peer{
 		Name:    replica,
@@ -108,8 +108,13 @@ func (m managers) client(
 }
 
 // Status implements observe.Managers.
-func (m managers) Status(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (ag.ManagerStatus, error) {
-	c, peer, err := m.client(ctx, key, replica, pod)
+func (m managerConnector) Status(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+) (ag.ManagerStatus, error) {
+	c, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return ag.ManagerStatus{Reach: ag.ReachError, Error: err.Error()}, err
 	}
@@ -118,8 +123,8 @@ func (m managers) Status(ctx context.Context, key ag.Key, replica string, pod ag
 }
 
 // StrayFiles is an [observe.StrayFilesFunc].
-func (m managers) StrayFiles(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error) {
-	c, peer, err := m.client(ctx, key, replica, pod)
+func (m managerConnector) StrayFiles(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error) {
+	c, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return nil, err
 	}
@@ -130,14 +135,14 @@ func (m managers) StrayFiles(ctx context.Context, key ag.Key, replica string, po
 }
 
 // PollChanges asks whether the manager's number still is change; see [managerapi.Client.Glance].
-func (m managers) PollChanges(
+func (m managerConnector) PollChanges(
 	ctx context.Context,
 	key ag.Key,
 	replica string,
 	pod ag.Pod,
 	change int64,
 ) (ag.ChangePoll, error) {
-	c, peer, err := m.client(ctx, key, replica, pod)
+	c, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return ag.ChangePoll{}, err
 	}
@@ -146,8 +151,8 @@ func (m managers) PollChanges(
 }
 
 // Seal implements agops.Managers.
-func (m managers) Seal(ctx context.Context, key ag.Key, replica string, pod ag.Pod, o agops.SealOrder) error {
-	c, peer, err := m.client(ctx, key, replica, pod)
+func (m managerConnector) Seal(ctx context.Context, key ag.Key, replica string, pod ag.Pod, o agops.SealOrder) error {
+	c, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return err
 	}
@@ -165,8 +170,14 @@ func (m managers) Seal(ctx context.Context, key ag.Key, replica string, pod ag.P
 }
 
 // Task implements agops.Tasks.
-func (m managers) Task(ctx context.Context, key ag.Key, replica string, pod ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
-	c, peer, err := m.client(ctx, key, replica, pod)
+func (m managerConnector) Task(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+	t ag.Task,
+) (ag.TaskAnswer, error) {
+	c, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return ag.TaskAnswer{}, err
 	}
@@ -174,16 +185,16 @@ func (m managers) Task(ctx context.Context, key ag.Key, replica string, pod ag.P
 	return c.Task(ctx, peer, t)
 }
 
-// pool keeps one idle session a pod between passes: an observation every two seconds
+// sessionPool keeps one idle session a pod between passes: an observation every two seconds
 // shall not cost a login each.
-type pool struct {
-	fresh servers
-	clock clock.PassiveClock
+type sessionPool struct {
+	connector serverConnector
+	clock     clock.PassiveClock
 
-	mu     sync.Mutex
-	idle   map[string]idleConn
-	swept  time.Time
-	closed bool
+	mu      sync.Mutex
+	idle    map[string]idleConn
+	sweptAt time.Time
+	closed  bool
 }
 
 type idleConn struct {
@@ -191,37 +202,37 @@ type idleConn struct {
 	since time.Time
 }
 
-// idleFor is how long a session is worth keeping.
-const idleFor = 5 * time.Minute
+// maxSessionIdleTime is how long a session is worth keeping.
+const maxSessionIdleTime = 5 * time.Minute
 
-func newPool(fresh servers, c clock.PassiveClock) *pool {
-	return &pool{fresh: fresh, clock: c, idle: map[string]idleConn{}}
+func newPool(fresh serverConnector, c clock.PassiveClock) *sessionPool {
+	return &sessionPool{connector: fresh, clock: c, idle: map[string]idleConn{}}
 }
 
 // Connect implements observe.Servers.
-func (p *pool) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
+func (p *sessionPool) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
 	name := key.Namespace + "/" + replica + "/" + pod.UID + "/" + pod.IP
-	if c := p.take(name); c != nil {
-		return &pooled{Conn: c, pool: p, name: name}, nil
+	if c := p.takeIdleSession(name); c != nil {
+		return &pooledConn{Conn: c, pool: p, podID: name}, nil
 	}
 
-	c, err := p.fresh.Connect(ctx, key, replica, pod)
+	c, err := p.connector.Connect(ctx, key, replica, pod)
 	if err != nil {
 		return nil, err
 	}
 
-	return &pooled{Conn: c, pool: p, name: name}, nil
+	return &pooledConn{Conn: c, pool: p, podID: name}, nil
 }
 
-// take returns the idle session of a pod. Now and then it closes sessions that have been idle for too long.
-func (p *pool) take(name string) mssql.Conn {
+// takeIdleSession returns the idle session of a pod. Now and then it closes sessions that have been idle for too long.
+func (p *sessionPool) takeIdleSession(name string) mssql.Conn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if now := p.clock.Now(); now.Sub(p.swept) > idleFor/5 {
-		p.swept = now
+	if now := p.clock.Now(); now.Sub(p.sweptAt) > maxSessionIdleTime/5 {
+		p.sweptAt = now
 		for other, i := range p.idle {
-			if other != name && now.Sub(i.since) > idleFor {
+			if other != name && now.Sub(i.since) > maxSessionIdleTime {
 				delete(p.idle, other)
 				_ = i.conn.Close()
 			}
@@ -238,7 +249,7 @@ func (p *pool) take(name string) mssql.Conn {
 	return i.conn
 }
 
-func (p *pool) put(name string, c mssql.Conn) {
+func (p *sessionPool) returnSession(name string, c mssql.Conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -250,7 +261,7 @@ func (p *pool) put(name string, c mssql.Conn) {
 	p.idle[name] = idleConn{conn: c, since: p.clock.Now()}
 }
 
-func (p *pool) close() {
+func (p *sessionPool) closeAll() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -261,32 +272,32 @@ func (p *pool) close() {
 	}
 }
 
-// pooled goes back to the pool when it is closed, unless it has failed.
-type pooled struct {
+// pooledConn goes back to the pool when it is closed, unless it has failed.
+type pooledConn struct {
 	mssql.Conn
-	pool   *pool
-	name   string
+	pool   *sessionPool
+	podID  string
 	failed bool
 }
 
-func (c *pooled) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
+func (c *pooledConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
 	r, err := c.Conn.Query(ctx, batch)
 	c.failed = c.failed || err != nil
 
 	return r, err
 }
 
-func (c *pooled) Exec(ctx context.Context, batch string) error {
+func (c *pooledConn) Exec(ctx context.Context, batch string) error {
 	_, err := c.Query(ctx, batch)
 	return err
 }
 
-func (c *pooled) Close() error {
+func (c *pooledConn) Close() error {
 	if c.failed {
 		return c.Conn.Close()
 	}
 
-	c.pool.put(c.name, c.Conn)
+	c.pool.returnSession(c.podID, c.Conn)
 
 	return nil
 }

@@ -30,9 +30,9 @@ func TestAUsersAuthorityIsTrustedForSQLServerOnly(t *testing.T) {
 		}),
 		secret("ag1-operator", map[string][]byte{"password": []byte("x")}),
 	).Build()
-	c := &credentials{reader: api, clock: clocktesting.NewFakeClock(now), cached: map[ag.Key]cachedMaterial{}}
+	c := &credentialCache{reader: api, clock: clocktesting.NewFakeClock(now), entries: map[ag.Key]cacheEntry{}}
 
-	m, err := c.get(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"})
+	m, err := c.getCurrent(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,8 +55,8 @@ func TestAUsersAuthorityIsTrustedForSQLServerOnly(t *testing.T) {
 			_, err := cert.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: now})
 			return err == nil
 		}
-		if trusts(m.servers) != x.servers || trusts(m.roots) != x.managers {
-			t.Errorf("the %s CA: trusted for servers %v, for managers %v", name, trusts(m.servers), trusts(m.roots))
+		if trusts(m.serverRoots) != x.servers || trusts(m.roots) != x.managers {
+			t.Errorf("the %s CA: trusted for servers %v, for managers %v", name, trusts(m.serverRoots), trusts(m.roots))
 		}
 	}
 }
