@@ -25,197 +25,221 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// credentialCache are what the API server's Secrets hold for one group: the authority
-// that signs its certificates, and the password of the operator's login.
+// credentialCache reads the credentials of each group from its Secrets, and keeps them for a short time.
 type credentialCache struct {
 	reader client.Reader
 	clock  clock.PassiveClock
 
 	mu      sync.Mutex
 	entries map[ag.Key]cacheEntry
+	// sweptAt is when unused entries were last evicted.
 	sweptAt time.Time
 	// acceptedPasswords maps a server to the password that it accepted last, while a rotation is in progress.
 	acceptedPasswords sync.Map
 }
 
-// cacheEntry is the state of one group. Its material is zero until a read has succeeded.
+// cacheEntry is the state of one group in the cache. Its credentials are zero until a read has succeeded.
 type cacheEntry struct {
 	groupCredentials
 	// readAt is when the Secrets were read, or when the first read began.
 	readAt time.Time
-	// invalidations counts the calls of forget, and invalidationsAtRead is that count at the start of the last read.
+	// invalidations counts the calls of invalidate, and invalidationsAtRead is that count at the start of the last
+	// read. The credentials are outdated if the two differ.
 	invalidations, invalidationsAtRead int
-	// readLock holds a token while the Secrets are being read. A pass asks all replicas at once, and one read
+	// readLock holds a token while the Secrets are being read. A pass connects to all replicas at once, and one read
 	// serves them all.
 	readLock chan struct{}
 }
 
+// groupCredentials is what the operator needs to connect to the servers and instance managers of one group.
 type groupCredentials struct {
+	// roots has the group's certificate authority (CA), which verifies the instance managers.
 	roots *x509.CertPool
-	// serverRoots are the roots for SQL Server, which may show a certificate of the user's own.
-	serverRoots       *x509.CertPool
+	// serverRoots verifies SQL Server, which may present a certificate that the user has provided.
+	serverRoots *x509.CertPool
+	// clientCertificate identifies the controller to the instance managers.
 	clientCertificate tls.Certificate
-	password          string
+	// password is that of the operator's login.
+	password string
 	// previousPassword is the password before a rotation that has not reached every server, or "".
 	previousPassword string
-	// caVersion is the UID and version of the Secret that roots, servers and manager come from, and
-	// signed is when manager was signed.
+	// caVersion is the UID and resource version of the CA's Secret, from which the certificates above come.
 	caVersion string
-	signedAt  time.Time
+	// signedAt is when clientCertificate was signed.
+	signedAt time.Time
 }
 
-// secretsMaxAge is how long Secrets are not read again; a refused login reads them at once.
+// secretsMaxAge is how long credentials are used before the Secrets are read again. After a refused login they are read
+// again at once.
 const secretsMaxAge = 30 * time.Second
 
 const (
+	// certValidity is the lifetime of the controller's client certificate.
 	certValidity = 24 * time.Hour
+	// certBackdate makes that certificate valid on nodes whose clocks are behind.
 	certBackdate = time.Hour
-	// evictUnusedAfter is how long the material of a group stays in memory without being read again.
+	// evictUnusedAfter is how long the credentials of a group stay in memory without being read again.
 	evictUnusedAfter = time.Hour
 )
 
-// getCurrent returns material that is younger than keep.
+// getCurrent returns the group's credentials. It reads the Secrets if the cached ones are older than secretsMaxAge or
+// have been invalidated.
 func (c *credentialCache) getCurrent(ctx context.Context, key ag.Key) (groupCredentials, error) {
-	m, current := c.lookUp(key)
-	if current {
-		return m.groupCredentials, nil
+	entry, isCurrent := c.lookUp(key)
+	if isCurrent {
+		return entry.groupCredentials, nil
 	}
 
+	readLock := entry.readLock
 	select {
-	case m.readLock <- struct{}{}:
-		defer func(turn chan struct{}) { <-turn }(m.readLock)
+	case readLock <- struct{}{}:
+		defer func() { <-readLock }()
 	case <-ctx.Done():
 		return groupCredentials{}, fmt.Errorf("read the Secrets of %s/%s: %w", key.Namespace, key.Name, ctx.Err())
 	}
 
-	m, current = c.lookUp(key)
-	if current {
-		return m.groupCredentials, nil
+	// Another goroutine may have read the Secrets while this one waited for the lock.
+	entry, isCurrent = c.lookUp(key)
+	if isCurrent {
+		return entry.groupCredentials, nil
 	}
 
-	fresh, err := c.readSecrets(ctx, key, m.groupCredentials)
+	fresh, err := c.readSecrets(ctx, key, entry.groupCredentials)
 	if err != nil {
 		return groupCredentials{}, err
 	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	c.entries[key] = cacheEntry{
 		groupCredentials:    fresh,
 		readAt:              c.clock.Now(),
 		invalidations:       c.entries[key].invalidations,
-		invalidationsAtRead: m.invalidations,
-		readLock:            m.readLock,
+		invalidationsAtRead: entry.invalidations,
+		readLock:            entry.readLock,
 	}
 
 	return fresh, nil
 }
 
-// getCached returns the material of the last read, however old, so that watching a resting group needs no API server.
+// getCached returns the credentials of the last read, however old, so that polling an idle group needs no API server.
+// It reads the Secrets only if nothing is cached.
 func (c *credentialCache) getCached(ctx context.Context, key ag.Key) (groupCredentials, error) {
-	if m, _ := c.lookUp(key); m.roots != nil {
-		return m.groupCredentials, nil
+	if entry, _ := c.lookUp(key); entry.roots != nil {
+		return entry.groupCredentials, nil
 	}
 
 	return c.getCurrent(ctx, key)
 }
 
-// lookUp returns the state of a group, and whether its material can be used without a read. Now and then it drops the
-// material of groups that are gone.
-func (c *credentialCache) lookUp(key ag.Key) (_ cacheEntry, current bool) {
+// lookUp returns the group's entry, which it creates if needed, and whether the credentials in it can be used without a
+// read. From time to time it also evicts unused entries, such as those of deleted groups.
+func (c *credentialCache) lookUp(key ag.Key) (entry cacheEntry, isCurrent bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
 	now := c.clock.Now()
 	if now.Sub(c.sweptAt) > evictUnusedAfter {
 		c.sweptAt = now
-		maps.DeleteFunc(c.entries, func(_ ag.Key, m cacheEntry) bool { return now.Sub(m.readAt) > evictUnusedAfter })
+		maps.DeleteFunc(c.entries, func(_ ag.Key, e cacheEntry) bool { return now.Sub(e.readAt) > evictUnusedAfter })
 	}
 
-	m, ok := c.entries[key]
+	entry, ok := c.entries[key]
 	if !ok {
-		m = cacheEntry{readAt: now, readLock: make(chan struct{}, 1)}
-		c.entries[key] = m
+		entry = cacheEntry{readAt: now, readLock: make(chan struct{}, 1)}
+		c.entries[key] = entry
 	}
 
-	return m, m.roots != nil && m.invalidationsAtRead == m.invalidations && now.Sub(m.readAt) < secretsMaxAge
+	wasRead := entry.roots != nil
+	wasInvalidated := entry.invalidationsAtRead != entry.invalidations
+
+	return entry, wasRead && !wasInvalidated && now.Sub(entry.readAt) < secretsMaxAge
 }
 
-// invalidate makes the next get read the Secrets, even if a read is in progress.
+// invalidate makes the next getCurrent read the Secrets, even if a read is in progress now.
 func (c *credentialCache) invalidate(key ag.Key) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	if m, ok := c.entries[key]; ok {
-		m.invalidations++
-		c.entries[key] = m
+	if entry, ok := c.entries[key]; ok {
+		entry.invalidations++
+		c.entries[key] = entry
 	}
 }
 
-// readSecrets reads the Secrets. It keeps the certificates of m while the authority is the same, because a
-// signature costs as much as a pass.
-func (c *credentialCache) readSecrets(ctx context.Context, key ag.Key, m groupCredentials) (groupCredentials, error) {
-	ca, err := c.getSecret(ctx, key, v1alpha1.CASecretName(key.Name))
+// readSecrets reads the group's Secrets, and returns an updated copy of its credentials. The certificates are reused
+// while the CA is the same and the client certificate is young, because a signature costs as much as a pass.
+func (c *credentialCache) readSecrets(
+	ctx context.Context,
+	key ag.Key,
+	creds groupCredentials,
+) (groupCredentials, error) {
+	caSecret, err := c.getSecret(ctx, key, v1alpha1.CASecretName(key.Name))
 	if err != nil {
 		return groupCredentials{}, err
 	}
 
-	operator, err := c.getSecret(ctx, key, v1alpha1.OperatorSecretName(key.Name))
+	operatorSecret, err := c.getSecret(ctx, key, v1alpha1.OperatorSecretName(key.Name))
 	if err != nil {
 		return groupCredentials{}, err
 	}
 
-	m.password = textfile.SharedPassword(operator.Data["password"])
-	m.previousPassword = textfile.SharedPassword(operator.Data[v1alpha1.PreviousPasswordKey])
-	if m.password == "" {
-		return groupCredentials{}, fmt.Errorf("secret %s/%s has no key password", key.Namespace, operator.Name)
+	creds.password = textfile.SharedPassword(operatorSecret.Data["password"])
+	creds.previousPassword = textfile.SharedPassword(operatorSecret.Data[v1alpha1.PreviousPasswordKey])
+	if creds.password == "" {
+		return groupCredentials{}, fmt.Errorf("secret %s/%s has no key password", key.Namespace, operatorSecret.Name)
 	}
 
-	authority, now := string(ca.UID)+"/"+ca.ResourceVersion, c.clock.Now()
-	// Certificates expire by the wall clock, which can jump.
-	if age := now.Round(0).Sub(m.signedAt); authority == m.caVersion && age >= 0 && age < certValidity/2 {
-		return m, nil
+	caVersion := string(caSecret.UID) + "/" + caSecret.ResourceVersion
+	now := c.clock.Now()
+
+	// Certificates expire by the wall clock, which can jump. Round(0) drops the monotonic clock's reading.
+	age := now.Round(0).Sub(creds.signedAt)
+	isCertificateYoung := age >= 0 && age < certValidity/2
+	if caVersion == creds.caVersion && isCertificateYoung {
+		return creds, nil
 	}
 
-	m.roots = x509.NewCertPool()
+	creds.caVersion = caVersion
+	creds.signedAt = now
 
-	m.caVersion = authority
-	m.signedAt = now
-	if !m.roots.AppendCertsFromPEM(ca.Data[corev1.TLSCertKey]) {
-		return groupCredentials{}, fmt.Errorf("secret %s/%s holds no certificate", key.Namespace, ca.Name)
+	caCertificate := caSecret.Data[corev1.TLSCertKey]
+
+	creds.roots = x509.NewCertPool()
+	if !creds.roots.AppendCertsFromPEM(caCertificate) {
+		return groupCredentials{}, fmt.Errorf("secret %s/%s holds no certificate", key.Namespace, caSecret.Name)
 	}
 
-	m.serverRoots = m.roots.Clone()
-	m.serverRoots.AppendCertsFromPEM(ca.Data[v1alpha1.TrustedKey])
+	creds.serverRoots = creds.roots.Clone()
+	creds.serverRoots.AppendCertsFromPEM(caSecret.Data[v1alpha1.TrustedKey])
 
-	m.clientCertificate, err = signControllerCertificate(
-		ca.Data[corev1.TLSCertKey], ca.Data[corev1.TLSPrivateKeyKey], now,
-	)
+	creds.clientCertificate, err = signControllerCertificate(caCertificate, caSecret.Data[corev1.TLSPrivateKeyKey], now)
 	if err != nil {
-		return groupCredentials{}, fmt.Errorf("secret %s/%s: %w", key.Namespace, ca.Name, err)
+		return groupCredentials{}, fmt.Errorf("secret %s/%s: %w", key.Namespace, caSecret.Name, err)
 	}
 
-	return m, nil
+	return creds, nil
 }
 
 func (c *credentialCache) getSecret(ctx context.Context, key ag.Key, name string) (*corev1.Secret, error) {
-	var s corev1.Secret
-	if err := c.reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: name}, &s); err != nil {
+	var secret corev1.Secret
+	if err := c.reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: name}, &secret); err != nil {
 		return nil, fmt.Errorf("read secret %s/%s: %w", key.Namespace, name, err)
 	}
 
-	return &s, nil
+	return &secret, nil
 }
 
-// signControllerCertificate signs, in memory, the client certificate with which the
-// controller shows itself to instance managers. Its key is never written anywhere.
+// signControllerCertificate creates the client certificate with which the controller identifies itself to instance
+// managers, and signs it with the given CA. Its private key exists only in memory.
 func signControllerCertificate(certPEM, keyPEM []byte, now time.Time) (tls.Certificate, error) {
-	authority, err := tls.X509KeyPair(certPEM, keyPEM)
+	caKeyPair, err := tls.X509KeyPair(certPEM, keyPEM)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("read the authority: %w", err)
 	}
 
-	parent, err := x509.ParseCertificate(authority.Certificate[0])
+	caCertificate, err := x509.ParseCertificate(caKeyPair.Certificate[0])
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("read the authority: %w", err)
 	}
@@ -225,7 +249,9 @@ func signControllerCertificate(certPEM, keyPEM []byte, now time.Time) (tls.Certi
 		return tls.Certificate{}, fmt.Errorf("make a key: %w", err)
 	}
 
-	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
+	const serialBits = 120
+
+	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), serialBits))
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("make a serial number: %w", err)
 	}
@@ -237,7 +263,7 @@ func signControllerCertificate(certPEM, keyPEM []byte, now time.Time) (tls.Certi
 		NotAfter:     now.Add(certValidity),
 		KeyUsage:     x509.KeyUsageDigitalSignature,
 		ExtKeyUsage:  []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
-	}, parent, key.Public(), authority.PrivateKey)
+	}, caCertificate, key.Public(), caKeyPair.PrivateKey)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("sign the controller's certificate: %w", err)
 	}

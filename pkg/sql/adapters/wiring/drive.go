@@ -11,79 +11,87 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
 )
 
-// Look is a pass that changes nothing: what is there, and what the rules say of it.
+// Look runs a read-only pass. Its report has the state of the group and what the rules decide about it, but no action
+// is carried out and nothing is stored.
 func (s *System) Look(ctx context.Context, key ag.Key, clk clock.Clock) (agops.Report, error) {
-	r := agops.Report{Key: key, Now: clk.Now().UTC().Truncate(time.Second)}
+	report := agops.Report{Key: key, Now: clk.Now().UTC().Truncate(time.Second)}
+
 	loaded, err := s.Store.Load(ctx, key)
 	if err != nil {
-		return r, err
+		return report, err
 	}
 
-	r.Policy = loaded.Policy
-	r.Authority = loaded.Authority
+	report.Policy = loaded.Policy
+	report.Authority = loaded.Authority
+	report.NoProof = loaded.NoProof
+	report.Memory = loaded.Memory
 
-	r.NoProof = loaded.NoProof
-	r.Memory = loaded.Memory
-	if r.Snapshot, err = s.Observer.Observe(ctx, key, loaded.Policy, loaded.Authority.Holder.Replica); err != nil {
-		return r, err
+	holder := loaded.Authority.Holder.Replica
+
+	report.Snapshot, err = s.Observer.Observe(ctx, key, loaded.Policy, holder)
+	if err != nil {
+		return report, err
 	}
 
-	for range 3 { // the wait for slow views grows each time
-		if r.Snapshot, err = s.Observer.Complete(
-			ctx, key, loaded.Policy, loaded.Authority.Holder.Replica, r.Snapshot, ag.Snapshot.Partial,
-		); err != nil {
-			return r, err
+	// Each call waits longer for slow servers than the one before. It returns at once if the snapshot is complete.
+	const completionAttempts = 3
+	for range completionAttempts {
+		report.Snapshot, err = s.Observer.Complete(
+			ctx, key, loaded.Policy, holder, report.Snapshot, ag.Snapshot.Partial,
+		)
+		if err != nil {
+			return report, err
 		}
 	}
 
 	if loaded.Memory.Initialized {
-		r.Memory.Certificates = r.Memory.Certificates.Track(r.Snapshot, r.Authority.Holder.Replica)
-		r.Decision = decide.Decide(decide.Input{
-			Now:       r.Now,
+		report.Memory.Certificates = report.Memory.Certificates.Track(report.Snapshot, holder)
+		report.Decision = decide.Decide(decide.Input{
+			Now:       report.Now,
 			Observer:  "look",
 			Authority: loaded.Authority,
-			Snapshot:  r.Snapshot,
+			Snapshot:  report.Snapshot,
 			Policy:    loaded.Policy,
-			Memory:    r.Memory,
+			Memory:    report.Memory,
 		})
 	}
 
-	return r, nil
+	return report, nil
 }
 
-// Release gives the operation that this process drives to the process that looks next, so that
-// none waits for its deadline (R2). It is for a process that ends and has sent its last
-// statement: that one may still be under way, as after the death of a controller. True
-// when there was something to give.
+// Release gives up this process's ownership of the operation in the Lease, and reports whether it owned one. The next
+// process that runs a pass can then continue the operation at once, instead of waiting for its deadline (R2).
+//
+// Release is for a process that is about to exit and sends no more statements. Its last statement may still be running,
+// just as after a controller has crashed.
 func (s *System) Release(ctx context.Context, key ag.Key) (bool, error) {
 	loaded, err := s.Store.Load(ctx, key)
 	if err != nil {
 		return false, err
 	}
 
-	op := loaded.Authority.Operation
-	if op == nil || op.Owner != s.identity {
+	operation := loaded.Authority.Operation
+	if operation == nil || operation.Owner != s.identity {
 		return false, nil
 	}
 
 	next := loaded.Authority.Clone()
 	next.Operation.Owner = ""
-	if _, err := s.Store.Swap(ctx, key, loaded.Authority, ag.Swap{
-		Next: next,
-		Why:  string(op.Kind) + " is given to the process that looks next",
-	}); err != nil {
+
+	swap := ag.Swap{Next: next, Why: string(operation.Kind) + " is given to the process that looks next"}
+	if _, err := s.Store.Swap(ctx, key, loaded.Authority, swap); err != nil {
 		return false, err
 	}
 
 	return true, nil
 }
 
-// Drive runs passes in the foreground until done says so or the context ends: the
-// plugin's --direct, where no controller is there to do it. It is safe beside a
-// controller that comes back meanwhile: the one that loses a swap stops and looks again.
+// Drive runs passes in the foreground until done returns true or ctx ends. The plugin's --direct mode uses it when no
+// controller is running. It is safe if a controller comes back meanwhile, because the process that loses a
+// compare-and-swap of the Lease ends its pass and observes the group again.
 //
-// A pass that fails is repeated after a second; the newest failure is returned when
-// the context ends first.
+// A failed pass is repeated after a second. If ctx ends first, Drive returns the last successful report, with the error
+// of the last pass or else that of ctx.
 func (s *System) Drive(
 	ctx context.Context,
 	key ag.Key,
@@ -93,6 +101,7 @@ func (s *System) Drive(
 	return runPassesUntil(ctx, s.Engine.Step, key, clk, done)
 }
 
+// runPassesUntil is the loop of [System.Drive]. step runs one pass.
 func runPassesUntil(
 	ctx context.Context,
 	step func(context.Context, ag.Key) (agops.Report, error),
@@ -100,19 +109,18 @@ func runPassesUntil(
 	clk clock.Clock,
 	done func(agops.Report) bool,
 ) (agops.Report, error) {
-	var last agops.Report
-	var failed error
+	var lastSuccessful agops.Report
+
 	for {
 		report, err := step(ctx, key)
 		if err == nil {
-			last = report
+			lastSuccessful = report
 			if done(report) {
 				return report, nil
 			}
 		}
 
-		failed = err
-
+		// Only a pass that has lost to another writer is repeated in less than a second.
 		pause := max(report.Next, time.Second)
 		if report.Conflict {
 			pause = report.Next
@@ -120,11 +128,11 @@ func runPassesUntil(
 
 		select {
 		case <-ctx.Done():
-			if failed == nil {
-				failed = ctx.Err()
+			if err != nil {
+				return lastSuccessful, err
 			}
 
-			return last, failed
+			return lastSuccessful, ctx.Err()
 		case <-clk.After(pause):
 		}
 	}

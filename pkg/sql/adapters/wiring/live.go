@@ -1,6 +1,7 @@
-// Package wiring wires the engine to a Kubernetes API server and to the servers and
-// instance managers in its pods. It is the only place that does: the controller and
-// the plugin's --direct use it alike.
+// Package wiring connects the engine of pkg/sql/agops to a Kubernetes API server, and to the SQL Servers and instance
+// managers in its pods. It is the only place that does so: both the controller and the plugin's --direct mode use it.
+//
+// Begin with [New], which assembles the parts.
 package wiring
 
 import (
@@ -22,145 +23,151 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// DialPod connects to a port of a pod: by its address inside the cluster, or through
-// a port-forward. It keeps the context's deadline.
+// DialPod connects to a port of a pod, either at its address inside the cluster or through a port-forward. It must
+// respect the context's deadline.
 type DialPod func(ctx context.Context, namespace, pod, ip string, port int32) (net.Conn, error)
 
-// Options say where everything is.
+// Options configure a [System].
 type Options struct {
-	// Client writes. Its reads may come from a cache.
+	// Client writes to the API server. Its reads may come from a cache.
 	Client client.Client
-	// Reader reads the API server itself: mgr.GetAPIReader(), or a plain client.
+	// Reader reads from the API server without a cache. Use mgr.GetAPIReader() or a plain client.
 	Reader client.Reader
-	// Dial reaches pods; nil dials their addresses.
+	// Dial connects to pods. With nil, their addresses are dialed directly.
 	Dial DialPod
-	// Clock is the real one outside tests.
+	// Clock is for tests. With nil, the real clock is used.
 	Clock clock.Clock
-	// Identity is the owner of operations: "controller/<pod>", "direct/<user>@<host>".
+	// Identity names this process as the owner of its operations: "controller/<pod>" or "direct/<user>@<host>".
 	Identity string
-	// Progress hears of everything that was tried; nil for no report.
+	// Progress, if set, is called for every action that was attempted.
 	Progress func(agops.Done)
-	// Doubt hears during a long pass that commits may have begun to fail; nil for no report.
+	// Doubt, if set, is called during a long pass when commits may have begun to fail.
 	Doubt Doubt
-	// Rotate makes the engine replace endpoint certificates. Only the controller does.
+	// Rotate makes the engine replace endpoint certificates. Only the controller sets it.
 	Rotate bool
-	// FailoverOnly is that of [agops.Options].
+	// FailoverOnly is passed on to [agops.Options].
 	FailoverOnly func(context.Context) bool
 	// KeepManagers keeps the connections to instance managers between passes. They must support deadlines, which a
 	// port-forward does not promise.
 	KeepManagers bool
-	// RestInterval, Wake, PollBySQL and OnPoll are Interval, Wake, BySQL and OnPoll of [idle.Options]. Without
-	// the first two no group rests.
+	// RestInterval, Wake, PollBySQL and OnPoll are passed on to [idle.Options] as Interval, Wake, BySQL and OnPoll.
+	// Without the first two, no group is idle.
 	RestInterval time.Duration
 	Wake         func(ag.Key, idle.Cause)
 	PollBySQL    bool
 	OnPoll       func(bySQL bool)
 }
 
-// Login that the instance managers make at first start, with the rights of tsql.OperatorLogin.
+// Login is the name of the operator's SQL Server login. Each instance manager creates it at its first start, with the
+// rights of tsql.OperatorLogin.
 const Login = "kubectl_mssql"
 
-// System is a wired engine with its parts, for callers that need one of them alone.
+// System is an assembled engine. It also exposes the parts, for callers that need only one of them.
 type System struct {
 	Engine   *WriteProbe
 	Observer observe.Observer
 	Servers  agops.Servers
 	Tasks    agops.Tasks
 	Store    kubestore.Store
-	// Rest must hear of every pass, or no group rests.
+	// Rest watches the idle groups. It must be told of every pass, or no group becomes idle.
 	Rest *idle.Watcher
 
 	connector          serverConnector
 	sessions           *sessionPool
 	managerConnections *managerapi.Kept
 	identity           string
-	// endChangePolls ends the glances at all groups.
+	// endChangePolls cancels the change polls of all groups.
 	endChangePolls context.CancelFunc
 }
 
-// New wires everything. Close ends the sessions that are kept open between passes.
-func New(o Options) *System {
-	if o.Dial == nil {
-		o.Dial = dialAddress
+// New assembles an engine with all of its parts. The caller must call [System.Close] when it is done.
+func New(options Options) *System {
+	if options.Dial == nil {
+		options.Dial = dialAddress
 	}
 
-	if o.Clock == nil {
-		o.Clock = clock.RealClock{}
+	if options.Clock == nil {
+		options.Clock = clock.RealClock{}
 	}
 
-	creds := &credentialCache{reader: o.Reader, clock: o.Clock, entries: map[ag.Key]cacheEntry{}}
-	fresh := serverConnector{dial: o.Dial, credentials: creds, appName: "kubectl-mssql " + o.Identity}
+	credentials := &credentialCache{reader: options.Reader, clock: options.Clock, entries: map[ag.Key]cacheEntry{}}
+	servers := serverConnector{
+		dial:        options.Dial,
+		credentials: credentials,
+		appName:     "kubectl-mssql " + options.Identity,
+	}
+	sessions := newPool(servers, options.Clock)
 
-	kept := newPool(fresh, o.Clock)
-	managers := managerConnector{dial: o.Dial, credentials: creds}
-	if o.KeepManagers {
+	managers := managerConnector{dial: options.Dial, credentials: credentials}
+	if options.KeepManagers {
 		managers.keptConnections = &managerapi.Kept{}
 	}
 
-	watcher, endGlances := newWatcher(o, kept, managers)
+	watcher, endChangePolls := newWatcher(options, sessions, managers)
 	observer := observe.Observer{
-		Cluster:  kubestore.Cluster{Reader: o.Client},
-		Servers:  kept,
-		Managers: managers,
-		Clock:    o.Clock,
-		Timeouts: observe.NewTimeouts(o.Clock),
-		Slow:     &observe.SlowViews{},
-		Overdue:  watcher.Overdue,
-
+		Cluster:    kubestore.Cluster{Reader: options.Client},
+		Servers:    sessions,
+		Managers:   managers,
+		Clock:      options.Clock,
+		Timeouts:   observe.NewTimeouts(options.Clock),
+		Slow:       &observe.SlowViews{},
+		Overdue:    watcher.Overdue,
 		StrayFiles: managers.StrayFiles,
 	}
-	store := kubestore.Store{Reader: o.Reader, Client: o.Client, Records: &kubestore.Records{}}
+	store := kubestore.Store{Reader: options.Reader, Client: options.Client, Records: &kubestore.Records{}}
 
 	setup := &agops.Setup{
-		Servers: fresh,
-		Kept:    kept,
+		Servers: servers,
+		Kept:    sessions,
 		Tasks:   managers,
-		Objects: kubestore.DatabaseObjects{Reader: o.Client},
-		Clock:   o.Clock,
+		Objects: kubestore.DatabaseObjects{Reader: options.Client},
+		Clock:   options.Clock,
 		Random:  fillRandom,
 	}
+
 	var rotator *agops.Rotator
-	if o.Rotate {
-		rotator = &agops.Rotator{Setup: setup, Go: func(step func(context.Context)) { go step(context.Background()) }}
+	if options.Rotate {
+		runInBackground := func(step func(context.Context)) { go step(context.Background()) }
+		rotator = &agops.Rotator{Setup: setup, Go: runInBackground}
 	}
 
 	engine := agops.NewEngine(agops.Options{
 		Observer: observer,
 		Store:    store,
 		Executor: agops.SQLExecutor{
-			Servers:  fresh,
+			Servers:  servers,
 			Managers: managers,
-			Kube:     kubestore.Kube{Client: o.Client, Reader: o.Reader},
-			Clock:    o.Clock,
+			Kube:     kubestore.Kube{Client: options.Client, Reader: options.Reader},
+			Clock:    options.Clock,
 		},
 		Setup:        setup,
 		Rotator:      rotator,
-		FailoverOnly: o.FailoverOnly,
-		Nodes:        kubestore.Nodes{Reader: o.Reader},
-		Clock:        o.Clock,
-		Identity:     o.Identity,
-		Progress:     o.Progress,
+		FailoverOnly: options.FailoverOnly,
+		Nodes:        kubestore.Nodes{Reader: options.Reader},
+		Clock:        options.Clock,
+		Identity:     options.Identity,
+		Progress:     options.Progress,
 	})
 
 	return &System{
-		Engine:             NewWriteProbe(engine, finishingReader{observer}, o.Clock, o.Doubt),
+		Engine:             NewWriteProbe(engine, finishingReader{observer}, options.Clock, options.Doubt),
 		Observer:           observer,
-		Servers:            fresh,
+		Servers:            servers,
 		Tasks:              managers,
 		Store:              store,
 		Rest:               watcher,
-		connector:          fresh,
-		sessions:           kept,
+		connector:          servers,
+		sessions:           sessions,
 		managerConnections: managers.keptConnections,
-		identity:           o.Identity,
-		endChangePolls:     endGlances,
+		identity:           options.Identity,
+		endChangePolls:     endChangePolls,
 	}
 }
 
-// NewEngine wires an engine.
-func NewEngine(o Options) *agops.Engine { return New(o).Engine.Engine }
+// NewEngine is [New] for a caller that needs only the engine, without the write probe.
+func NewEngine(options Options) *agops.Engine { return New(options).Engine.Engine }
 
-// Close ends the glances, and the sessions that are kept open between passes.
+// Close cancels the change polls, and closes the connections that are kept open between passes.
 func (s *System) Close() {
 	s.endChangePolls()
 	s.sessions.closeAll()

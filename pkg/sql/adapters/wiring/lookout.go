@@ -14,14 +14,14 @@ import (
 )
 
 const (
-	// probeDelay is how much longer than usual a pass may take before the primary is read, and the pause
-	// between two readings.
+	// probeDelay is how much longer than usual a pass may take before the write probe reads the primary. The pause
+	// between two readings is as long as the one before the first.
 	probeDelay = 500 * time.Millisecond
-	// shortPause is the pause before the next pass when this one ends while the primary is late with an answer,
-	// or commits are about to wait.
+	// shortPause is the pause before the next pass if this one ends while the primary's response is late, or while
+	// commits are about to block.
 	shortPause = 200 * time.Millisecond
-	// maxReadingAge is how old the primary's newest answer may be when the next pass begins. That pass can wait almost
-	// two seconds for the primary, and "writes OK" must be withdrawn within five.
+	// maxReadingAge is how old the primary's newest response may be when the next pass begins. That pass can wait
+	// almost two seconds for the primary, and "writes OK" must be withdrawn within five.
 	maxReadingAge = 2750 * time.Millisecond
 )
 
@@ -30,12 +30,13 @@ type PrimaryReader interface {
 	Again(ctx context.Context, key ag.Key, p ag.Policy, s ag.Snapshot, primary string) ag.Snapshot
 }
 
-// Doubt hears during a pass that commits may have begun to fail, and which replicas can no longer take over.
+// Doubt is called during a pass when commits may have begun to fail. It gets the new state of writes, and the replicas
+// that can no longer take over.
 type Doubt func(ctx context.Context, key ag.Key, w ag.Writes, unready []ag.Readiness)
 
-// WriteProbe is an engine that keeps "writes OK" true while a pass takes long. A pass may wait for seconds for a silent
-// replica or for a statement, and the status is written only when it has ended. Meanwhile the lookout
-// reads the primary by itself and reports a doubt at once. It decides nothing and changes no server.
+// WriteProbe wraps an engine so that the status does not keep saying "writes OK" wrongly during a long pass. A pass may
+// wait for seconds for an unreachable replica or for a statement, and the status is written only at its end. Meanwhile
+// the write probe reads the primary by itself, and reports a doubt at once. It decides nothing and changes no server.
 type WriteProbe struct {
 	*agops.Engine
 	reader      PrimaryReader
@@ -46,164 +47,190 @@ type WriteProbe struct {
 	writableGroups map[ag.Key]writableGroup
 }
 
-// writableGroup is a group whose newest verdict was "writes OK".
+// writableGroup is a group whose last pass ended with "writes OK".
 type writableGroup struct {
 	lastPass decide.Pass
-	// usualDuration is how long a pass takes in which every replica answers and nothing is done. It has a limit, or one
-	// pass with a slow API server would keep the primary from being read during the next ones.
+	// usualDuration is how long a pass takes in which every replica responds and nothing is done. It is at most
+	// probeDelay, or one pass with a slow API server would keep the primary from being read during the next ones.
 	usualDuration time.Duration
 }
 
-// NewWriteProbe adds a lookout to an engine. doubt is called during a pass, at most once; with nil there is no lookout.
-func NewWriteProbe(e *agops.Engine, r PrimaryReader, c clock.Clock, doubt Doubt) *WriteProbe {
-	return &WriteProbe{Engine: e, reader: r, clock: c, reportDoubt: doubt, writableGroups: map[ag.Key]writableGroup{}}
+// NewWriteProbe adds a write probe to an engine. reportDoubt is called at most once during a pass. With nil, the engine
+// runs without the probe.
+func NewWriteProbe(engine *agops.Engine, reader PrimaryReader, clk clock.Clock, reportDoubt Doubt) *WriteProbe {
+	return &WriteProbe{
+		Engine:         engine,
+		reader:         reader,
+		clock:          clk,
+		reportDoubt:    reportDoubt,
+		writableGroups: map[ag.Key]writableGroup{},
+	}
 }
 
-// Step runs one pass. A doubt that arose after the pass had read the primary is in the report.
-func (e *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error) {
-	if e.reportDoubt == nil {
-		return e.Engine.Step(ctx, key)
+// Step runs one pass of the engine, and probes the primary meanwhile if the last pass ended with "writes OK". The
+// report includes a doubt that arose after the pass had read the primary.
+func (p *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error) {
+	if p.reportDoubt == nil {
+		return p.Engine.Step(ctx, key)
 	}
 
-	e.mu.Lock()
-	g, watched := e.writableGroups[key]
-	e.mu.Unlock()
-	var seen probeResult
+	p.mu.Lock()
+	group, wasWritable := p.writableGroups[key]
+	p.mu.Unlock()
 
-	var done sync.WaitGroup
-	watching, stop := context.WithCancel(ctx)
-	if watched {
-		done.Go(func() { seen = e.probePrimary(watching, key, g) })
+	var probed probeResult
+	var probing sync.WaitGroup
+
+	probeCtx, stopProbing := context.WithCancel(ctx)
+	if wasWritable {
+		probing.Go(func() { probed = p.probePrimary(probeCtx, key, group) })
 	}
 
-	began := e.clock.Now()
-	r, err := e.Engine.Step(ctx, key)
-	stop()
-	done.Wait()
+	began := p.clock.Now()
+	report, err := p.Engine.Step(ctx, key)
 
-	if r.Pass().Holder() == g.lastPass.Holder() {
-		seen.addToReport(&r)
+	stopProbing()
+	probing.Wait()
+
+	// The probe has read the primary of the last pass, so its result does not apply after a role change.
+	if report.Pass().Holder() == group.lastPass.Holder() {
+		probed.addToReport(&report)
 	}
 
-	silent := areCommitsAboutToBlock(&r)
-	if seen.isPrimaryLate && silent {
-		r.Doubt = &ag.Writes{
+	commitsAboutToBlock := areCommitsAboutToBlock(&report)
+	if probed.isPrimaryLate && commitsAboutToBlock {
+		report.Doubt = &ag.Writes{
 			State: ag.WritesUnknown,
-			Why:   "primary " + r.Pass().Holder() + " is slow to respond, and a secondary does not respond",
+			Why:   "primary " + report.Pass().Holder() + " is slow to respond, and a secondary does not respond",
 		}
 	}
 
-	if seen.isPrimaryLate || silent {
-		r.Next = min(r.Next, shortPause)
+	if probed.isPrimaryLate || commitsAboutToBlock {
+		report.Next = min(report.Next, shortPause)
 	}
 
-	if !r.Overtaken() {
-		e.recordPass(&r, err, g.usualDuration, e.clock.Since(began))
+	// A pass during which the Lease changed has decided nothing, so the previous pass remains the one to compare with.
+	if !report.Overtaken() {
+		p.recordPass(&report, err, group.usualDuration, p.clock.Since(began))
 	}
 
-	if r.Writes().State == ag.WritesOK {
-		r.Next = min(r.Next, e.timeUntilReadingIsStale(began, seen))
+	if report.Writes().State == ag.WritesOK {
+		report.Next = min(report.Next, p.timeUntilReadingIsStale(began, probed))
 	}
 
-	return r, err
+	return report, err
 }
 
 // timeUntilReadingIsStale returns the longest pause before the next pass. A pass reads the primary when it begins, so
-// after a long pass "writes OK" rests on an old answer, unless the lookout has got a newer one.
-func (e *WriteProbe) timeUntilReadingIsStale(passBegan time.Time, seen probeResult) time.Duration {
+// after a long pass "writes OK" is based on an old response, unless the write probe has received a newer one.
+func (p *WriteProbe) timeUntilReadingIsStale(passBegan time.Time, probed probeResult) time.Duration {
 	readAt := passBegan
-	if seen.confirmedAt.After(readAt) {
-		readAt = seen.confirmedAt
+	if probed.confirmedAt.After(readAt) {
+		readAt = probed.confirmedAt
 	}
 
-	return max(maxReadingAge-e.clock.Since(readAt), shortPause)
+	return max(maxReadingAge-p.clock.Since(readAt), shortPause)
 }
 
-// areCommitsAboutToBlock reports whether writes count as OK although a synchronous secondary is silent, and the
-// primary has yet to notice.
-func areCommitsAboutToBlock(r *agops.Report) bool {
-	return slices.ContainsFunc(r.Snapshot.Replicas, func(x ag.Replica) bool {
-		return x.Mode == ag.ModeSynchronous && x.Local.Reach == ag.ReachTimeout && x.Remote != nil && x.Remote.Connected
-	}) && r.Writes().State == ag.WritesOK
+// areCommitsAboutToBlock reports whether writes count as OK although a synchronous secondary is unreachable, which the
+// primary has not noticed yet.
+func areCommitsAboutToBlock(report *agops.Report) bool {
+	isUnnoticedLoss := func(replica ag.Replica) bool {
+		primarySeesConnection := replica.Remote != nil && replica.Remote.Connected
+		return replica.Mode == ag.ModeSynchronous && replica.Local.Reach == ag.ReachTimeout && primarySeesConnection
+	}
+
+	return slices.ContainsFunc(report.Snapshot.Replicas, isUnnoticedLoss) && report.Writes().State == ag.WritesOK
 }
 
-// recordPass keeps a pass after which the status says "writes OK".
-func (e *WriteProbe) recordPass(r *agops.Report, err error, usual, took time.Duration) {
-	silent := slices.ContainsFunc(r.Snapshot.Replicas, func(x ag.Replica) bool {
-		return x.Local.Reach == ag.ReachTimeout || x.Manager.Reach == ag.ReachTimeout
+// recordPass remembers a pass that ended with "writes OK", so that the primary is probed during the next one. After any
+// other pass it forgets the group. An ordinary pass also updates the group's usual duration with the time that it took.
+func (p *WriteProbe) recordPass(report *agops.Report, passErr error, usualDuration, took time.Duration) {
+	hadTimeout := slices.ContainsFunc(report.Snapshot.Replicas, func(r ag.Replica) bool {
+		return r.Local.Reach == ag.ReachTimeout || r.Manager.Reach == ag.ReachTimeout
 	})
-	if !silent && len(r.Outcomes) == 0 && r.Next > time.Second { // a step of the setup asks for the next pass sooner
-		usual = min(took, probeDelay)
+
+	// A step of the setup shows only in that it asks for the next pass sooner.
+	didWork := len(report.Outcomes) > 0 || report.Next <= time.Second
+	if !hadTimeout && !didWork {
+		usualDuration = min(took, probeDelay)
 	}
 
-	e.mu.Lock()
-	defer e.mu.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 
-	if err != nil || r.Writes().State != ag.WritesOK {
-		delete(e.writableGroups, r.Key)
+	if passErr != nil || report.Writes().State != ag.WritesOK {
+		delete(p.writableGroups, report.Key)
 		return
 	}
 
-	e.writableGroups[r.Key] = writableGroup{lastPass: r.Pass(), usualDuration: usual}
+	p.writableGroups[report.Key] = writableGroup{lastPass: report.Pass(), usualDuration: usualDuration}
 }
 
-// probeResult is what the lookout saw during one pass.
+// probeResult is what the write probe saw during one pass.
 type probeResult struct {
+	// doubt is the state of writes that the probe has reported, or nil.
 	doubt *ag.Writes
 	// unready are the replicas that could take over before, and cannot according to the reading that raised the doubt.
 	unready []ag.Readiness
-	// isPrimaryLate: the pass ended while the primary had owed an answer for longer than usual.
+	// isPrimaryLate is true if the pass ended while a reading of the primary had been running for longer than usual.
 	isPrimaryLate bool
-	// confirmedAt is when the lookout sent the newest reading that showed working commits, or zero.
+	// confirmedAt is when the probe began the newest reading that showed working commits, or zero.
 	confirmedAt time.Time
 }
 
-// addToReport puts the sighting into the report of its pass. Where the doubt replaces the pass's verdict on writes, the
-// readiness comes from the same reading, so that the two do not contradict each other.
-func (s probeResult) addToReport(r *agops.Report) {
-	r.Doubt = s.doubt
-	if len(s.unready) == 0 || r.Pass().Writes().State != ag.WritesOK {
+// addToReport puts the probe's doubt into the report of its pass. If the doubt overrides the pass's own "writes OK",
+// the replicas' readiness is taken from the same reading, so that the two do not contradict each other.
+func (r probeResult) addToReport(report *agops.Report) {
+	report.Doubt = r.doubt
+	if len(r.unready) == 0 || report.Pass().Writes().State != ag.WritesOK {
 		return
 	}
 
-	all := slices.Clone(r.Decision.Readiness)
-	for _, x := range s.unready {
-		if i := slices.IndexFunc(all, func(y ag.Readiness) bool { return y.Replica == x.Replica }); i >= 0 {
-			all[i].Ready, all[i].Rule, all[i].Message = false, x.Rule, x.Message
+	readiness := slices.Clone(report.Decision.Readiness)
+	for _, unready := range r.unready {
+		i := slices.IndexFunc(readiness, func(entry ag.Readiness) bool { return entry.Replica == unready.Replica })
+		if i >= 0 {
+			readiness[i].Ready = false
+			readiness[i].Rule = unready.Rule
+			readiness[i].Message = unready.Message
 		}
 	}
 
-	r.Decision.Readiness = all
+	report.Decision.Readiness = readiness
 }
 
-// probePrimary reads the primary until it doubts that commits succeed, or the pass ends.
-func (e *WriteProbe) probePrimary(ctx context.Context, key ag.Key, g writableGroup) probeResult {
+// probePrimary reads the primary repeatedly once the pass has taken longer than usual. It returns when ctx ends with
+// the pass, or after it has reported a doubt that commits succeed.
+func (p *WriteProbe) probePrimary(ctx context.Context, key ag.Key, group writableGroup) probeResult {
 	var confirmedAt time.Time
 
-	pause := g.usualDuration + probeDelay
-	for e.sleepUnlessCanceled(ctx, pause) {
-		asked := e.clock.Now()
-		p := g.lastPass
+	pause := group.usualDuration + probeDelay
+	for p.sleepUnlessCanceled(ctx, pause) {
+		askedAt := p.clock.Now()
 
-		p.Snapshot = e.reader.Again(ctx, key, p.Policy, p.Snapshot, p.Holder())
+		// The last pass is judged again, with a new reading of the primary in its snapshot.
+		pass := group.lastPass
+
+		pass.Snapshot = p.reader.Again(ctx, key, pass.Policy, pass.Snapshot, pass.Holder())
 		if ctx.Err() != nil {
-			return probeResult{isPrimaryLate: e.clock.Since(asked) >= pause, confirmedAt: confirmedAt}
+			return probeResult{isPrimaryLate: p.clock.Since(askedAt) >= pause, confirmedAt: confirmedAt}
 		}
 
-		w := p.Writes()
-		if w.State == ag.WritesOK {
-			confirmedAt = asked
+		writes := pass.Writes()
+		if writes.State == ag.WritesOK {
+			confirmedAt = askedAt
 			continue
 		}
 
-		// Only a whole pass can tell that writes are down.
-		doubt := ag.Writes{State: ag.WritesUnknown, Why: w.Why}
-		if w.PrimaryUp() {
+		// Only a whole pass can tell that writes are down, so the probe says at most that they are unknown or slow.
+		doubt := ag.Writes{State: ag.WritesUnknown, Why: writes.Why}
+		if writes.PrimaryUp() {
 			doubt.State = ag.WritesSlow
 		}
 
-		unready := p.NoLongerReady()
-		e.reportDoubt(ctx, key, doubt, unready)
+		unready := pass.NoLongerReady()
+		p.reportDoubt(ctx, key, doubt, unready)
 
 		return probeResult{doubt: &doubt, unready: unready}
 	}
@@ -211,27 +238,28 @@ func (e *WriteProbe) probePrimary(ctx context.Context, key ag.Key, g writableGro
 	return probeResult{confirmedAt: confirmedAt}
 }
 
-func (e *WriteProbe) sleepUnlessCanceled(ctx context.Context, d time.Duration) bool {
-	t := e.clock.NewTimer(d)
-	defer t.Stop()
+// sleepUnlessCanceled waits for the duration and returns true, or returns false as soon as ctx ends.
+func (p *WriteProbe) sleepUnlessCanceled(ctx context.Context, duration time.Duration) bool {
+	timer := p.clock.NewTimer(duration)
+	defer timer.Stop()
 
 	select {
-	case <-t.C():
+	case <-timer.C():
 		return true
 	case <-ctx.Done():
 		return false
 	}
 }
 
-// Forget drops what is kept of a resource that is gone.
-func (e *WriteProbe) Forget(uid string) {
-	e.Engine.Forget(uid)
-	e.mu.Lock()
-	defer e.mu.Unlock()
+// Forget drops what the engine and the write probe remember about the deleted resource with this UID.
+func (p *WriteProbe) Forget(uid string) {
+	p.Engine.Forget(uid)
+	p.mu.Lock()
+	defer p.mu.Unlock()
 
-	for key, g := range e.writableGroups {
-		if g.lastPass.Policy.UID == uid {
-			delete(e.writableGroups, key)
+	for key, group := range p.writableGroups {
+		if group.lastPass.Policy.UID == uid {
+			delete(p.writableGroups, key)
 		}
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// HasPassword reports whether the operator's login on a server has this password. It logs in as every session does, so
-// that waiting for a rotation does not fill the server's error log with failed logins.
+// HasPassword reports whether the operator's login on a server has this password. It logs in as every session does,
+// instead of trying this password, so that waiting for a rotation does not fill the error log with failed logins.
 func (s *System) HasPassword(
 	ctx context.Context,
 	key ag.Key,
@@ -18,51 +18,53 @@ func (s *System) HasPassword(
 	pod ag.Pod,
 	password string,
 ) (bool, error) {
-	c, used, err := s.connector.credentials.logIn(ctx, key, replica,
-		func(m groupCredentials, password string) (mssql.Conn, error) {
-			return s.connector.openSession(ctx, key, replica, pod, m, password)
-		})
+	conn, acceptedPassword, err := s.connector.connectWithPassword(ctx, key, replica, pod)
 	if err != nil {
 		return false, err
 	}
 
-	_ = c.Close()
+	_ = conn.Close()
 
-	return used == password, nil
+	return acceptedPassword == password, nil
 }
 
-// logIn opens a session with the password that the server has, and returns that too. If the server refuses the cached
-// ones, it reads the Secret again at once: a rotation must not make one observation fail.
+// logIn calls openSession with each password that the server may have, and returns the session and the password that
+// worked. If the server refuses the cached passwords, logIn reads the Secret again at once, because a rotation must not
+// make even one observation fail.
 func (c *credentialCache) logIn(
 	ctx context.Context,
 	key ag.Key,
 	replica string,
-	open func(groupCredentials, string) (mssql.Conn, error),
+	openSession func(groupCredentials, string) (mssql.Conn, error),
 ) (mssql.Conn, string, error) {
+	// The first round uses the cached Secret, and the second one a fresh read.
+	const rounds = 2
+
 	server := key.Namespace + "/" + replica
 
-	var tried []string
-	var refusal error
-	for range 2 {
-		m, err := c.getCurrent(ctx, key)
+	var refusedPasswords []string
+	var lastRefusal error
+	for range rounds {
+		creds, err := c.getCurrent(ctx, key)
 		if err != nil {
 			return nil, "", &ag.Error{Kind: ag.ErrUnreachable, Message: err.Error()}
 		}
 
-		for _, password := range c.passwordsToTry(server, m) {
-			if password == "" || slices.Contains(tried, password) {
+		for _, password := range c.passwordsToTry(server, creds) {
+			if password == "" || slices.Contains(refusedPasswords, password) {
 				continue
 			}
 
-			conn, err := open(m, password)
-			if e := (*ag.Error)(nil); errors.As(err, &e) && e.Kind == ag.ErrLogin {
-				tried = append(tried, password)
-				refusal = err
+			conn, err := openSession(creds, password)
+			if isLoginRefused(err) {
+				refusedPasswords = append(refusedPasswords, password)
+				lastRefusal = err
 
 				continue
 			}
 
-			if err == nil && m.previousPassword != "" {
+			isRotating := creds.previousPassword != ""
+			if err == nil && isRotating {
 				c.acceptedPasswords.Store(server, password)
 			}
 
@@ -72,17 +74,23 @@ func (c *credentialCache) logIn(
 		c.invalidate(key)
 	}
 
-	return nil, "", refusal
+	return nil, "", lastRefusal
 }
 
-// passwordsToTry returns the passwords in the order in which to try them. The old one is first until the server has
-// accepted the new one: in the other order, both fail if the server changes its password between the two attempts.
-func (c *credentialCache) passwordsToTry(server string, m groupCredentials) []string {
-	if m.previousPassword == "" {
-		c.acceptedPasswords.Delete(server)
-	} else if has, _ := c.acceptedPasswords.Load(server); has != m.password {
-		return []string{m.previousPassword, m.password}
+func isLoginRefused(err error) bool {
+	var failure *ag.Error
+	return errors.As(err, &failure) && failure.Kind == ag.ErrLogin
+}
+
+// passwordsToTry returns the current and the previous password, which may be "", in the order in which to try them.
+// During a rotation the previous one comes first until the server has accepted the new one. In the opposite order, both
+// fail if the server changes its password between the two attempts.
+func (c *credentialCache) passwordsToTry(server string, creds groupCredentials) []string {
+	if creds.previousPassword == "" {
+		c.acceptedPasswords.Delete(server) // No rotation is in progress.
+	} else if accepted, _ := c.acceptedPasswords.Load(server); accepted != creds.password {
+		return []string{creds.previousPassword, creds.password}
 	}
 
-	return []string{m.password, m.previousPassword}
+	return []string{creds.password, creds.previousPassword}
 }

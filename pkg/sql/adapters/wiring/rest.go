@@ -7,19 +7,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
 )
 
-// newWatcher wires the glances to the connections that the passes keep. The function ends them all.
-func newWatcher(o Options, sessions *sessionPool, m managerConnector) (*idle.Watcher, context.CancelFunc) {
+// newWatcher returns a watcher of idle groups whose change polls share the connections that the passes keep open.
+// The returned function cancels all change polls.
+func newWatcher(options Options, sessions *sessionPool, managers managerConnector) (*idle.Watcher, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.Background())
-	m.useCachedCredentials = true
+	managers.useCachedCredentials = true
 
 	return idle.New(idle.Options{
-		Interval: o.RestInterval,
-		Wake:     o.Wake,
-		BySQL:    o.PollBySQL,
-		OnPoll:   o.OnPoll,
-		Clock:    o.Clock,
-		Reader:   observe.Observer{Servers: sessions, Managers: m, Clock: o.Clock},
-		Managers: m,
-		Go:       func(glances func(context.Context)) { go glances(ctx) },
+		Interval: options.RestInterval,
+		Wake:     options.Wake,
+		BySQL:    options.PollBySQL,
+		OnPoll:   options.OnPoll,
+		Clock:    options.Clock,
+		Reader:   observe.Observer{Servers: sessions, Managers: managers, Clock: options.Clock},
+		Managers: managers,
+		Go:       func(pollLoop func(context.Context)) { go pollLoop(ctx) },
 	}), cancel
 }

@@ -19,29 +19,39 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// serverConnector opens a new session each time.
+// serverConnector opens a new SQL Server session for each call.
 type serverConnector struct {
 	dial        DialPod
 	credentials *credentialCache
 	appName     string
 }
 
-// Connect implements agops.Servers: to the pod's address, with the server verified
-// by the replica's name, so that another server at a reused address is refused.
+// Connect implements agops.Servers. It logs in to the replica's server with the operator's login.
 func (s serverConnector) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
-	c, _, err := s.credentials.logIn(ctx, key, replica, func(m groupCredentials, password string) (mssql.Conn, error) {
-		return s.openSession(ctx, key, replica, pod, m, password)
-	})
-
-	return c, err
+	conn, _, err := s.connectWithPassword(ctx, key, replica, pod)
+	return conn, err
 }
 
+// connectWithPassword opens a session, and also returns the password that the server has accepted.
+func (s serverConnector) connectWithPassword(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+) (mssql.Conn, string, error) {
+	return s.credentials.logIn(ctx, key, replica, func(creds groupCredentials, password string) (mssql.Conn, error) {
+		return s.openSession(ctx, key, replica, pod, creds, password)
+	})
+}
+
+// openSession makes one attempt to log in. It dials the pod's address but verifies the certificate against the
+// replica's name, so that another server at a reused address is refused.
 func (s serverConnector) openSession(
 	ctx context.Context,
 	key ag.Key,
 	replica string,
 	pod ag.Pod,
-	m groupCredentials,
+	creds groupCredentials,
 	password string,
 ) (mssql.Conn, error) {
 	port := pod.Port
@@ -58,44 +68,45 @@ func (s serverConnector) openSession(
 		User:     Login,
 		Password: func(context.Context) (string, error) { return password, nil },
 		TLS: &tls.Config{
-			RootCAs:    m.serverRoots,
+			RootCAs:    creds.serverRoots,
 			ServerName: kubestore.HostName(key.Namespace, key.Name, replica),
 			MinVersion: tls.VersionTLS12,
 		},
 	})
 }
 
-// managerConnector asks instance managers.
+// managerConnector calls the instance managers of replicas.
 type managerConnector struct {
 	dial        DialPod
 	credentials *credentialCache
-	// keptConnections is nil if each call opens a connection.
+	// keptConnections is nil if each call opens a new connection.
 	keptConnections *managerapi.Kept
-	// useCachedCredentials uses the credentials of the last pass, however old, so that glances need no API server.
+	// useCachedCredentials uses the credentials of the last pass, however old, so that change polls need no API server.
 	useCachedCredentials bool
 }
 
+// newClient returns a client for one replica's instance manager, and the peer to name in its calls.
 func (m managerConnector) newClient(
 	ctx context.Context,
 	key ag.Key,
 	replica string,
 	pod ag.Pod,
 ) (*managerapi.Client, managerapi.Peer, error) {
-	get := m.credentials.getCurrent
+	getCredentials := m.credentials.getCurrent
 	if m.useCachedCredentials {
-		get = m.credentials.getCached
+		getCredentials = m.credentials.getCached
 	}
 
-	mat, err := get(ctx, key)
+	creds, err := getCredentials(ctx, key)
 	if err != nil {
 		return nil, managerapi.Peer{}, err
 	}
 
-	dial := podDialer{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
+	dialer := podDialer{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
 
 	client := &managerapi.Client{
-		Credentials: managerapi.Material{Certificate: mat.clientCertificate, Roots: mat.roots},
-		Dial:        dial.DialContext,
+		Credentials: managerapi.Material{Certificate: creds.clientCertificate, Roots: creds.roots},
+		Dial:        dialer.DialContext,
 		Kept:        m.keptConnections,
 	}
 	peer := managerapi.Peer{
@@ -114,27 +125,28 @@ func (m managerConnector) Status(
 	replica string,
 	pod ag.Pod,
 ) (ag.ManagerStatus, error) {
-	c, peer, err := m.newClient(ctx, key, replica, pod)
+	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return ag.ManagerStatus{Reach: ag.ReachError, Error: err.Error()}, err
 	}
 
-	return c.Status(ctx, peer)
+	return client.Status(ctx, peer)
 }
 
 // StrayFiles is an [observe.StrayFilesFunc].
 func (m managerConnector) StrayFiles(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error) {
-	c, peer, err := m.newClient(ctx, key, replica, pod)
+	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return nil, err
 	}
 
-	files, err := c.StrayFiles(ctx, peer)
+	files, err := client.StrayFiles(ctx, peer)
 
 	return files.Paths, err
 }
 
-// PollChanges asks whether the manager's number still is change; see [managerapi.Client.Glance].
+// PollChanges implements idle.Managers. It asks whether the manager's change count still equals change; see
+// [managerapi.Client.PollChanges].
 func (m managerConnector) PollChanges(
 	ctx context.Context,
 	key ag.Key,
@@ -142,28 +154,38 @@ func (m managerConnector) PollChanges(
 	pod ag.Pod,
 	change int64,
 ) (ag.ChangePoll, error) {
-	c, peer, err := m.newClient(ctx, key, replica, pod)
+	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return ag.ChangePoll{}, err
 	}
 
-	return c.PollChanges(ctx, peer, change)
+	return client.PollChanges(ctx, peer, change)
 }
 
 // Seal implements agops.Managers.
-func (m managerConnector) Seal(ctx context.Context, key ag.Key, replica string, pod ag.Pod, o agops.SealOrder) error {
-	c, peer, err := m.newClient(ctx, key, replica, pod)
+func (m managerConnector) Seal(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+	request agops.SealOrder,
+) error {
+	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return err
 	}
 
-	answer, err := c.Seal(ctx, peer, managerapi.SealRequest{AGUID: o.AGUID, Epoch: o.Epoch, Version: o.Version})
+	response, err := client.Seal(ctx, peer, managerapi.SealRequest{
+		AGUID:   request.AGUID,
+		Epoch:   request.Epoch,
+		Version: request.Version,
+	})
 	if err != nil {
 		return err
 	}
 
-	if !answer.Sealed {
-		return errors.New("refused: " + answer.Reason)
+	if !response.Sealed {
+		return errors.New("refused: " + response.Reason)
 	}
 
 	return nil
@@ -175,104 +197,112 @@ func (m managerConnector) Task(
 	key ag.Key,
 	replica string,
 	pod ag.Pod,
-	t ag.Task,
+	task ag.Task,
 ) (ag.TaskAnswer, error) {
-	c, peer, err := m.newClient(ctx, key, replica, pod)
+	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return ag.TaskAnswer{}, err
 	}
 
-	return c.Task(ctx, peer, t)
+	return client.Task(ctx, peer, task)
 }
 
-// sessionPool keeps one idle session a pod between passes: an observation every two seconds
-// shall not cost a login each.
+// sessionPool keeps one idle session for each pod between passes, so that an observation every two seconds does not
+// cost a login each time.
 type sessionPool struct {
 	connector serverConnector
 	clock     clock.PassiveClock
 
-	mu      sync.Mutex
+	mu sync.Mutex
+	// idle has the unused session of each pod, by an ID that includes the pod's UID and address.
 	idle    map[string]idleConn
 	sweptAt time.Time
 	closed  bool
 }
+
+// sessionSweepInterval is how often the pool looks for sessions that have been unused for too long.
+const sessionSweepInterval = maxSessionIdleTime / 5
 
 type idleConn struct {
 	conn  mssql.Conn
 	since time.Time
 }
 
-// maxSessionIdleTime is how long a session is worth keeping.
+// maxSessionIdleTime is how long an unused session is kept open.
 const maxSessionIdleTime = 5 * time.Minute
 
-func newPool(fresh serverConnector, c clock.PassiveClock) *sessionPool {
-	return &sessionPool{connector: fresh, clock: c, idle: map[string]idleConn{}}
+func newPool(connector serverConnector, clk clock.PassiveClock) *sessionPool {
+	return &sessionPool{connector: connector, clock: clk, idle: map[string]idleConn{}}
 }
 
-// Connect implements observe.Servers.
+// Connect implements observe.Servers. It returns the pod's idle session, or else a new one.
 func (p *sessionPool) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
-	name := key.Namespace + "/" + replica + "/" + pod.UID + "/" + pod.IP
-	if c := p.takeIdleSession(name); c != nil {
-		return &pooledConn{Conn: c, pool: p, podID: name}, nil
+	podID := key.Namespace + "/" + replica + "/" + pod.UID + "/" + pod.IP
+	if conn := p.takeIdleSession(podID); conn != nil {
+		return &pooledConn{Conn: conn, pool: p, podID: podID}, nil
 	}
 
-	c, err := p.connector.Connect(ctx, key, replica, pod)
+	conn, err := p.connector.Connect(ctx, key, replica, pod)
 	if err != nil {
 		return nil, err
 	}
 
-	return &pooledConn{Conn: c, pool: p, podID: name}, nil
+	return &pooledConn{Conn: conn, pool: p, podID: podID}, nil
 }
 
-// takeIdleSession returns the idle session of a pod. Now and then it closes sessions that have been idle for too long.
-func (p *sessionPool) takeIdleSession(name string) mssql.Conn {
+// takeIdleSession removes the pod's idle session from the pool and returns it, or nil. From time to time it also closes
+// the sessions of other pods that have been idle for too long.
+func (p *sessionPool) takeIdleSession(podID string) mssql.Conn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if now := p.clock.Now(); now.Sub(p.sweptAt) > maxSessionIdleTime/5 {
+	if now := p.clock.Now(); now.Sub(p.sweptAt) > sessionSweepInterval {
 		p.sweptAt = now
-		for other, i := range p.idle {
-			if other != name && now.Sub(i.since) > maxSessionIdleTime {
-				delete(p.idle, other)
-				_ = i.conn.Close()
+		for otherID, session := range p.idle {
+			if otherID != podID && now.Sub(session.since) > maxSessionIdleTime {
+				delete(p.idle, otherID)
+				_ = session.conn.Close()
 			}
 		}
 	}
 
-	i, ok := p.idle[name]
+	session, ok := p.idle[podID]
 	if !ok {
 		return nil
 	}
 
-	delete(p.idle, name)
+	delete(p.idle, podID)
 
-	return i.conn
+	return session.conn
 }
 
-func (p *sessionPool) returnSession(name string, c mssql.Conn) {
+// returnSession keeps a session for the pod's next use. It closes the session if the pool already has one for the
+// pod, or is closed.
+func (p *sessionPool) returnSession(podID string, conn mssql.Conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if _, taken := p.idle[name]; taken || p.closed {
-		_ = c.Close()
+	if _, hasSession := p.idle[podID]; hasSession || p.closed {
+		_ = conn.Close()
 		return
 	}
 
-	p.idle[name] = idleConn{conn: c, since: p.clock.Now()}
+	p.idle[podID] = idleConn{conn: conn, since: p.clock.Now()}
 }
 
+// closeAll closes the idle sessions. A session that is in use is closed when it is returned.
 func (p *sessionPool) closeAll() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
 	p.closed = true
-	for name, i := range p.idle {
-		delete(p.idle, name)
-		_ = i.conn.Close()
+	for podID, session := range p.idle {
+		delete(p.idle, podID)
+		_ = session.conn.Close()
 	}
 }
 
-// pooledConn goes back to the pool when it is closed, unless it has failed.
+// pooledConn is a session that goes back to the pool when it is closed, unless one of its queries has failed.
 type pooledConn struct {
 	mssql.Conn
 	pool   *sessionPool
@@ -281,10 +311,10 @@ type pooledConn struct {
 }
 
 func (c *pooledConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
-	r, err := c.Conn.Query(ctx, batch)
+	results, err := c.Conn.Query(ctx, batch)
 	c.failed = c.failed || err != nil
 
-	return r, err
+	return results, err
 }
 
 func (c *pooledConn) Exec(ctx context.Context, batch string) error {
