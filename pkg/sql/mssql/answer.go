@@ -9,36 +9,36 @@ import (
 	driver "github.com/microsoft/go-mssqldb"
 )
 
-// answer is what the server says to one batch. The driver keeps data and messages apart: it reads on only while fewer
-// than 15 messages wait, and a lost connection shows in the data alone. So one call always waits for data while the
-// messages are taken, and puts a message of its own behind theirs when it returns.
-type answer struct {
+// responseReader is what the server says to one batch. The driver keeps data and messages apart: it reads on only while
+// fewer than 15 messages wait, and a lost connection shows in the data alone. So one call always waits for data while
+// the messages are taken, and puts a message of its own behind theirs when it returns.
+type responseReader struct {
 	rows     *sql.Rows
 	messages sqlexp.ReturnMessage
-	into     Sink
-	// raw: the sink gets values as the driver gives them.
-	raw bool
+	sink     Sink
+	// rawValues: the sink gets values as the driver gives them.
+	rawValues bool
 
-	calls   sync.WaitGroup
-	call    call
-	held    []sqlexp.RawMessage // came before their turn
-	counted bool                // the next count is that of a result set
-	failed  *driver.Error
+	dataCalls              sync.WaitGroup
+	activeCall             dataCall
+	heldMessages           []sqlexp.RawMessage // came before their turn
+	nextCountIsOfResultSet bool                // the next count is that of a result set
+	serverError            *driver.Error
 }
 
-// call is what waits for data.
-type call int
+// dataCall is what waits for data.
+type dataCall int
 
 const (
-	callNone call = iota
-	callNext      // for the next result set, or the end of a statement without one
-	callRows      // for rows: they go to the sink, and messages are held until their end
+	callNone          dataCall = iota
+	callNextResultSet          // for the next result set, or the end of a statement without one
+	callReadRows               // for rows: they go to the sink, and messages are held until their end
 )
 
-// returned is the message of a call.
-type returned struct {
-	last bool // no more data comes
-	err  error
+// dataCallResult is the message of a call.
+type dataCallResult struct {
+	isLast bool // no more data comes
+	err    error
 }
 
 // sinkError tells a sink's error from those of the connection.
@@ -46,7 +46,7 @@ type sinkError struct{ err error }
 
 func (e *sinkError) Error() string { return e.err.Error() }
 
-func ofSink(err error) error {
+func wrapSinkError(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -54,9 +54,9 @@ func ofSink(err error) error {
 	return &sinkError{err}
 }
 
-// read hands the answer over until its end. The driver's last messages may remain; they tell nothing.
-func (a *answer) read(ctx context.Context) error {
-	a.start(ctx, callNext)
+// readToEnd hands the answer over until its end. The driver's last messages may remain; they tell nothing.
+func (a *responseReader) readToEnd(ctx context.Context) error {
+	a.startDataCall(ctx, callNextResultSet)
 
 	for {
 		m := a.messages.Message(ctx)
@@ -64,57 +64,58 @@ func (a *answer) read(ctx context.Context) error {
 			return ctx.Err()
 		}
 
-		end, isEnd := m.(returned)
+		end, isEnd := m.(dataCallResult)
 		if isEnd {
-			a.call = callNone
+			a.activeCall = callNone
 		} else {
-			a.held = append(a.held, m)
+			a.heldMessages = append(a.heldMessages, m)
 		}
 
-		if err := a.handOver(ctx, end.last); err != nil {
+		if err := a.deliverHeldMessages(ctx, end.isLast); err != nil {
 			return err
 		}
 
 		switch {
-		case !end.last:
+		case !end.isLast:
 		case end.err != nil:
 			return end.err
-		case a.failed != nil:
-			return *a.failed
+		case a.serverError != nil:
+			return *a.serverError
 		default:
 			return nil
 		}
 	}
 }
 
-func (a *answer) start(ctx context.Context, c call) {
-	a.call = c
-	a.calls.Go(func() {
-		var r returned
-		if c == callRows {
-			r.err = a.result()
-			r.last = r.err != nil
+func (a *responseReader) startDataCall(ctx context.Context, c dataCall) {
+	a.activeCall = c
+	a.dataCalls.Go(func() {
+		var r dataCallResult
+		if c == callReadRows {
+			r.err = a.deliverResultSet()
+			r.isLast = r.err != nil
 		} else {
-			r.last = !a.rows.NextResultSet()
+			r.isLast = !a.rows.NextResultSet()
 		}
 
 		_ = sqlexp.ReturnMessageEnqueue(ctx, &a.messages, r) // fails only when the answer is read no longer
 	})
 }
 
-// handOver gives the sink the messages whose turn has come. Behind the last data only what the server said counts.
-func (a *answer) handOver(ctx context.Context, last bool) error {
-	for len(a.held) > 0 && a.call != callRows {
-		m := a.held[0]
+// deliverHeldMessages gives the sink the messages whose turn has come. Behind the last data only what the
+// server said counts.
+func (a *responseReader) deliverHeldMessages(ctx context.Context, last bool) error {
+	for len(a.heldMessages) > 0 && a.activeCall != callReadRows {
+		m := a.heldMessages[0]
 		switch m.(type) {
 		case sqlexp.MsgNext, sqlexp.MsgNextResultSet:
-			if a.call != callNone {
+			if a.activeCall != callNone {
 				return nil
 			}
 		}
 
-		a.held = a.held[1:]
-		if err := a.take(ctx, m, last); err != nil {
+		a.heldMessages = a.heldMessages[1:]
+		if err := a.handleMessage(ctx, m, last); err != nil {
 			return err
 		}
 	}
@@ -122,51 +123,51 @@ func (a *answer) handOver(ctx context.Context, last bool) error {
 	return nil
 }
 
-func (a *answer) take(ctx context.Context, m sqlexp.RawMessage, last bool) error {
+func (a *responseReader) handleMessage(ctx context.Context, m sqlexp.RawMessage, last bool) error {
 	switch m := m.(type) {
 	case sqlexp.MsgNext:
-		a.counted = true
+		a.nextCountIsOfResultSet = true
 		if !last {
-			a.start(ctx, callRows)
+			a.startDataCall(ctx, callReadRows)
 		}
 	case sqlexp.MsgNextResultSet:
-		a.counted = false
+		a.nextCountIsOfResultSet = false
 		if !last {
-			a.start(ctx, callNext)
+			a.startDataCall(ctx, callNextResultSet)
 		}
 	case sqlexp.MsgRowsAffected:
-		if !a.counted {
-			return ofSink(a.into.Affected(m.Count))
+		if !a.nextCountIsOfResultSet {
+			return wrapSinkError(a.sink.Affected(m.Count))
 		}
 
-		a.counted = false
+		a.nextCountIsOfResultSet = false
 	case sqlexp.MsgNotice:
 		if e, ok := m.Message.(driver.Error); ok {
-			return ofSink(a.into.Notice(notice(e)))
+			return wrapSinkError(a.sink.Notice(convertNotice(e)))
 		}
 
-		return ofSink(a.into.Notice(Notice{Text: m.Message.String()}))
+		return wrapSinkError(a.sink.Notice(Notice{Text: m.Message.String()}))
 	case sqlexp.MsgError:
 		e, ok := m.Error.(driver.Error) //nolint:errorlint // the driver hands over its own type, not a chain
 		if !ok {
 			return m.Error
 		}
 
-		if a.failed == nil {
-			a.failed = &driver.Error{}
+		if a.serverError == nil {
+			a.serverError = &driver.Error{}
 		}
 
-		all := append(a.failed.All, e)
-		*a.failed = e
-		a.failed.All = all
+		all := append(a.serverError.All, e)
+		*a.serverError = e
+		a.serverError.All = all
 
-		return ofSink(a.into.Notice(notice(e)))
+		return wrapSinkError(a.sink.Notice(convertNotice(e)))
 	}
 
 	return nil
 }
 
-func notice(e driver.Error) Notice {
+func convertNotice(e driver.Error) Notice {
 	return Notice{
 		Number:    e.Number,
 		Class:     e.Class,
@@ -177,15 +178,15 @@ func notice(e driver.Error) Notice {
 	}
 }
 
-// columns describes the result set. Raw values need no types, which are expensive to list.
-func (a *answer) columns() ([]Column, error) {
+// describeColumns describes the result set. Raw values need no types, which are expensive to list.
+func (a *responseReader) describeColumns() ([]Column, error) {
 	names, err := a.rows.Columns()
 	columns := make([]Column, len(names))
 	for i, name := range names {
 		columns[i].Name = name
 	}
 
-	if a.raw || err != nil {
+	if a.rawValues || err != nil {
 		return columns, err
 	}
 
@@ -198,15 +199,15 @@ func (a *answer) columns() ([]Column, error) {
 	return columns, err
 }
 
-// result hands over one result set.
-func (a *answer) result() error {
-	columns, err := a.columns()
+// deliverResultSet hands over one result set.
+func (a *responseReader) deliverResultSet() error {
+	columns, err := a.describeColumns()
 	if err != nil {
 		return err
 	}
 
-	if err := a.into.Columns(columns); err != nil {
-		return ofSink(err)
+	if err := a.sink.Columns(columns); err != nil {
+		return wrapSinkError(err)
 	}
 
 	values := make([]any, len(columns))
@@ -223,13 +224,13 @@ func (a *answer) result() error {
 		row := make([]any, len(columns))
 		for i, v := range values {
 			row[i] = v
-			if !a.raw {
-				row[i] = plain(v, columns[i].Type)
+			if !a.rawValues {
+				row[i] = convertValue(v, columns[i].Type)
 			}
 		}
 
-		if err := a.into.Row(row); err != nil {
-			return ofSink(err)
+		if err := a.sink.Row(row); err != nil {
+			return wrapSinkError(err)
 		}
 	}
 
@@ -237,5 +238,5 @@ func (a *answer) result() error {
 		return err
 	}
 
-	return ofSink(a.into.End())
+	return wrapSinkError(a.sink.End())
 }

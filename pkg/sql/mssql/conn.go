@@ -61,7 +61,7 @@ func FirstRow(results []Result, err error) (*Row, error) {
 	return new(results[0].Row(0)), nil
 }
 
-func (r Row) value(column string) any {
+func (r Row) valueOf(column string) any {
 	for i, c := range r.columns {
 		if c == column && i < len(r.values) {
 			return r.values[i]
@@ -72,11 +72,11 @@ func (r Row) value(column string) any {
 }
 
 // Null tells whether the value is NULL or the column is not there.
-func (r Row) Null(column string) bool { return r.value(column) == nil }
+func (r Row) Null(column string) bool { return r.valueOf(column) == nil }
 
 // Text of a character column.
 func (r Row) Text(column string) string {
-	switch v := r.value(column).(type) {
+	switch v := r.valueOf(column).(type) {
 	case string:
 		return v
 	case []byte:
@@ -88,7 +88,7 @@ func (r Row) Text(column string) string {
 
 // Int of an integer or bit column.
 func (r Row) Int(column string) int64 {
-	switch v := r.value(column).(type) {
+	switch v := r.valueOf(column).(type) {
 	case int64:
 		return v
 	case int:
@@ -109,13 +109,13 @@ func (r Row) Bool(column string) bool { return r.Int(column) != 0 }
 
 // Bytes of a binary column.
 func (r Row) Bytes(column string) []byte {
-	b, _ := r.value(column).([]byte)
+	b, _ := r.valueOf(column).([]byte)
 	return b
 }
 
 // Time of a date column, UTC.
 func (r Row) Time(column string) time.Time {
-	t, _ := r.value(column).(time.Time)
+	t, _ := r.valueOf(column).(time.Time)
 	return t
 }
 

@@ -55,9 +55,9 @@ type Dialer struct {
 // defaultLoginTimeout is SQL Server's customary login time-out.
 const defaultLoginTimeout = 15 * time.Second
 
-// hangUpAfter is how long the driver may take to cancel a statement politely once
+// queryCancelGracePeriod is how long the driver may take to cancel a statement politely once
 // its deadline has passed; then the connection is cut.
-const hangUpAfter = 250 * time.Millisecond
+const queryCancelGracePeriod = 250 * time.Millisecond
 
 // Dial logs in at address (host:port) and returns the session.
 func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, error) {
@@ -101,25 +101,25 @@ func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, e
 		Host:                      host,
 		Port:                      port,
 		Protocols:                 []string{"tcp"},
-		Database:                  counted(login.Database),
-		User:                      counted(login.User),
-		Password:                  counted(password),
+		Database:                  padForUTF16(login.Database),
+		User:                      padForUTF16(login.User),
+		Password:                  padForUTF16(password),
 		Encryption:                msdsn.EncryptionRequired,
 		HostInCertificateProvided: true,
 		ReadOnlyIntent:            login.ReadOnlyIntent,
 		AppName:                   d.AppName,
 		DisableRetry:              true,
 		DialTimeout:               -1,
-		TLSConfig:                 clientTLS(login.TLS),
+		TLSConfig:                 newTLSConfig(login.TLS),
 		Encoding:                  msdsn.EncodeParameters{Timezone: time.UTC},
 	}
-	link := &link{net: d.Net, host: host}
+	link := &closableSocket{dialer: d.Net, host: host}
 	c := driver.NewConnectorConfig(config)
 	c.Dialer = link
-	db := sql.OpenDB(connector{Connector: c, link: link})
+	db := sql.OpenDB(connector{Connector: c, socket: link})
 	db.SetMaxOpenConns(1)
 	// The driver's TLS handshake and login know no context: cut the line when it ends.
-	stop := context.AfterFunc(ctx, link.cut)
+	stop := context.AfterFunc(ctx, link.closeSocket)
 	conn, err := db.Conn(ctx)
 	stop()
 
@@ -130,23 +130,23 @@ func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, e
 
 	if err != nil {
 		_ = db.Close()
-		link.cut()
+		link.closeSocket()
 
-		return nil, loginError(op, address, err, ctx.Err())
+		return nil, classifyLoginError(op, address, err, ctx.Err())
 	}
 
-	return &session{db: db, conn: conn, link: link, address: address}, nil
+	return &session{db: db, conn: conn, socket: link, address: address}, nil
 }
 
-// counted makes up for the driver's counting characters where the protocol counts UTF-16 units: it would cut off the
-// end of what has an emoji. The server does not read the blanks that are added.
-func counted(s string) string {
+// padForUTF16 makes up for the driver's counting characters where the protocol counts UTF-16 units: it would cut off
+// the end of what has an emoji. The server does not read the blanks that are added.
+func padForUTF16(s string) string {
 	return s + strings.Repeat(" ", len(utf16.Encode([]rune(s)))-utf8.RuneCountInString(s))
 }
 
-// clientTLS is the client's configuration for one connection. The TDS layer wants
+// newTLSConfig is the client's configuration for one connection. The TDS layer wants
 // one TLS record a packet, hence DynamicRecordSizingDisabled.
-func clientTLS(given *tls.Config) *tls.Config {
+func newTLSConfig(given *tls.Config) *tls.Config {
 	if given == nil {
 		return &tls.Config{
 			InsecureSkipVerify:          true,
@@ -169,7 +169,7 @@ func clientTLS(given *tls.Config) *tls.Config {
 // connector hands out the driver's connections with an end of our own.
 type connector struct {
 	*driver.Connector
-	link *link
+	socket *closableSocket
 }
 
 // Connect implements the driver's interface.
@@ -184,27 +184,27 @@ func (c connector) Connect(ctx context.Context) (sqldriver.Conn, error) {
 		return conn, nil
 	}
 
-	return &wire{Conn: own, link: c.link}, nil
+	return &driverConn{Conn: own, socket: c.socket}, nil
 }
 
-// wire is one connection of the driver. After a batch that was given up the driver may still read in
+// driverConn is one connection of the driver. After a batch that was given up the driver may still read in
 // the background, and its own Close hands that reader's buffer to the next connection, which may then
 // take one server's answer for another's. So the line is cut, and the buffer left to the collector.
-type wire struct {
+type driverConn struct {
 	*driver.Conn
-	link *link
+	socket *closableSocket
 }
 
 // Close implements the driver's interface.
-func (w *wire) Close() error {
-	w.link.cut()
+func (w *driverConn) Close() error {
+	w.socket.closeSocket()
 	return nil
 }
 
-// link dials for the driver and remembers the connection, so that it can be cut.
-type link struct {
-	net  NetDialer
-	host string
+// closableSocket dials for the driver and remembers the connection, so that it can be cut.
+type closableSocket struct {
+	dialer NetDialer
+	host   string
 
 	mu     sync.Mutex
 	conn   net.Conn
@@ -212,8 +212,8 @@ type link struct {
 }
 
 // DialContext implements the driver's Dialer.
-func (l *link) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
-	dialer := l.net
+func (l *closableSocket) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	dialer := l.dialer
 	if dialer == nil {
 		dialer = &net.Dialer{}
 	}
@@ -237,10 +237,10 @@ func (l *link) DialContext(ctx context.Context, network, address string) (net.Co
 }
 
 // HostName implements the driver's HostDialer: names are resolved by our own dialer.
-func (l *link) HostName() string { return l.host }
+func (l *closableSocket) HostName() string { return l.host }
 
-// cut closes the connection under the driver's feet: any call that waits for the server returns.
-func (l *link) cut() {
+// closeSocket closes the connection under the driver's feet: any call that waits for the server returns.
+func (l *closableSocket) closeSocket() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -253,7 +253,7 @@ func (l *link) cut() {
 type session struct {
 	db      *sql.DB
 	conn    *sql.Conn
-	link    *link
+	socket  *closableSocket
 	address string
 }
 
@@ -269,46 +269,46 @@ func (s *session) Query(ctx context.Context, batch string) ([]Result, error) {
 	stop := context.AfterFunc(ctx, func() {
 		select {
 		case <-hungUp:
-		case <-time.After(hangUpAfter): //nolint:forbidigo // the wire's own patience; no choice rests on it
-			s.link.cut()
+		case <-time.After(queryCancelGracePeriod): //nolint:forbidigo // the wire's own patience; no choice rests on it
+			s.socket.closeSocket()
 		}
 	})
 	defer stop()
 	defer close(hungUp)
 
-	results, err := s.read(ctx, batch)
+	results, err := s.collectResults(ctx, batch)
 	if err != nil {
-		return results, statementError(s.address, err, ctx.Err())
+		return results, classifyStatementError(s.address, err, ctx.Err())
 	}
 
 	return results, nil
 }
 
-// read reads the answer to its end, also behind an error. The driver's plain way of reading returns at the first error
-// and leaves the rest unread, and the next batch of the session would then wait for good.
-func (s *session) read(ctx context.Context, batch string) ([]Result, error) {
-	var all collector
+// collectResults reads the answer to its end, also behind an error. The driver's plain way of reading returns at the
+// first error and leaves the rest unread, and the next batch of the session would then wait for good.
+func (s *session) collectResults(ctx context.Context, batch string) ([]Result, error) {
+	var all resultCollector
 
-	a := &answer{into: &all, raw: true}
-	err := s.stream(ctx, batch, a)
-	if a.failed != nil {
-		err = *a.failed // it tells more than the end of the connection that may follow
+	a := &responseReader{sink: &all, rawValues: true}
+	err := s.runBatch(ctx, batch, a)
+	if a.serverError != nil {
+		err = *a.serverError // it tells more than the end of the connection that may follow
 	}
 
 	return all.results, err
 }
 
-// collector keeps the result sets that come before the first error.
-type collector struct {
+// resultCollector keeps the result sets that come before the first error.
+type resultCollector struct {
 	results []Result
 	failed  bool
-	// keeping: the rows that come belong to the last of results.
-	keeping bool
+	// keepsRows: the rows that come belong to the last of results.
+	keepsRows bool
 }
 
-func (c *collector) Columns(columns []Column) error {
-	c.keeping = !c.failed
-	if c.keeping {
+func (c *resultCollector) Columns(columns []Column) error {
+	c.keepsRows = !c.failed
+	if c.keepsRows {
 		r := Result{Columns: make([]string, len(columns))}
 		for i, column := range columns {
 			r.Columns[i] = column.Name
@@ -320,8 +320,8 @@ func (c *collector) Columns(columns []Column) error {
 	return nil
 }
 
-func (c *collector) Row(values []any) error {
-	if c.keeping {
+func (c *resultCollector) Row(values []any) error {
+	if c.keepsRows {
 		r := &c.results[len(c.results)-1]
 		r.Rows = append(r.Rows, values)
 	}
@@ -329,20 +329,20 @@ func (c *collector) Row(values []any) error {
 	return nil
 }
 
-func (c *collector) Notice(n Notice) error {
+func (c *resultCollector) Notice(n Notice) error {
 	c.failed = c.failed || n.Class > 10
 	return nil
 }
 
-func (*collector) End() error { return nil }
+func (*resultCollector) End() error { return nil }
 
-func (*collector) Affected(int64) error { return nil }
+func (*resultCollector) Affected(int64) error { return nil }
 
 // Close implements Conn.
 func (s *session) Close() error {
 	_ = s.conn.Close()
 	err := s.db.Close()
-	s.link.cut()
+	s.socket.closeSocket()
 
 	return err
 }

@@ -14,14 +14,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// loginNumbers are the Msg numbers of a refused login: failed, disabled, locked
+// refusedLoginNumbers are the Msg numbers of a refused login: failed, disabled, locked
 // out, expired, must be changed; and 4060, the database of the login.
-var loginNumbers = [...]int32{18456, 18470, 18486, 18487, 18488, 4060}
+var refusedLoginNumbers = [...]int32{18456, 18470, 18486, 18487, 18488, 4060}
 
-// loginError maps a failure before the first statement: nothing was executed.
-func loginError(op, address string, err, ctxErr error) *ag.Error {
-	if e := msgError(err); e != nil {
-		for _, n := range loginNumbers {
+// classifyLoginError maps a failure before the first statement: nothing was executed.
+func classifyLoginError(op, address string, err, ctxErr error) *ag.Error {
+	if e := findServerError(err); e != nil {
+		for _, n := range refusedLoginNumbers {
 			if e.Has(n) {
 				e.Kind = ag.ErrLogin
 			}
@@ -31,7 +31,7 @@ func loginError(op, address string, err, ctxErr error) *ag.Error {
 	}
 
 	e := &ag.Error{Kind: ag.ErrUnreachable, Message: fmt.Sprintf("%s at %s: %v", op, address, err)}
-	if ctxErr != nil || timedOut(err) {
+	if ctxErr != nil || isTimeout(err) {
 		e.Kind = ag.ErrTimeout
 		e.Message = fmt.Sprintf("%s at %s: no answer in time", op, address)
 	}
@@ -39,14 +39,14 @@ func loginError(op, address string, err, ctxErr error) *ag.Error {
 	return e
 }
 
-// statementError maps a failure after a statement may have been sent. What is no
+// classifyStatementError maps a failure after a statement may have been sent. What is no
 // answer of the server is ErrTimeout: it may or may not have been executed.
-func statementError(address string, err, ctxErr error) *ag.Error {
-	if e := msgError(err); e != nil {
+func classifyStatementError(address string, err, ctxErr error) *ag.Error {
+	if e := findServerError(err); e != nil {
 		return e
 	}
 
-	if ctxErr != nil || timedOut(err) {
+	if ctxErr != nil || isTimeout(err) {
 		return &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("no answer from %s in time", address)}
 	}
 
@@ -56,10 +56,10 @@ func statementError(address string, err, ctxErr error) *ag.Error {
 	}
 }
 
-// msgError finds the server's own answer in err: its last error gives number and
+// findServerError finds the server's own answer in err: its last error gives number and
 // state, All holds every one of them in order (wrappers such as 41158, 41160 and
 // 41152 come last; FG 1.11).
-func msgError(err error) *ag.Error {
+func findServerError(err error) *ag.Error {
 	var m driver.Error
 	if !errors.As(err, &m) {
 		return nil
@@ -82,7 +82,7 @@ func msgError(err error) *ag.Error {
 	return e
 }
 
-func timedOut(err error) bool {
+func isTimeout(err error) bool {
 	if errors.Is(err, context.DeadlineExceeded) ||
 		errors.Is(err, context.Canceled) ||
 		errors.Is(err, os.ErrDeadlineExceeded) ||

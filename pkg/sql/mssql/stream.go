@@ -63,35 +63,35 @@ type Streamer interface {
 func (s *session) Stream(ctx context.Context, batch string, into Sink) error {
 	over := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
-		patience, cancel := context.WithTimeout(context.WithoutCancel(ctx), streamHangUp)
+		patience, cancel := context.WithTimeout(context.WithoutCancel(ctx), streamCancelGracePeriod)
 		defer cancel()
 
 		select {
 		case <-over:
 		case <-patience.Done():
-			s.link.cut()
+			s.socket.closeSocket()
 		}
 	})
 	defer stop()
 	defer close(over)
 
-	err := s.stream(ctx, batch, &answer{into: into})
+	err := s.runBatch(ctx, batch, &responseReader{sink: into})
 	if own := (*sinkError)(nil); errors.As(err, &own) {
 		return own.err
 	}
 
 	if err != nil {
-		return statementError(s.address, err, ctx.Err())
+		return classifyStatementError(s.address, err, ctx.Err())
 	}
 
 	return nil
 }
 
-// streamHangUp is how long a person's query may take to be cancelled politely: through
+// streamCancelGracePeriod is how long a person's query may take to be cancelled politely: through
 // a port-forward an answer takes longer than beside the server.
-const streamHangUp = 10 * time.Second
+const streamCancelGracePeriod = 10 * time.Second
 
-func (s *session) stream(ctx context.Context, batch string, a *answer) error {
+func (s *session) runBatch(ctx context.Context, batch string, a *responseReader) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
@@ -101,19 +101,19 @@ func (s *session) stream(ctx context.Context, batch string, a *answer) error {
 	}
 
 	defer func() { _ = rows.Close() }()
-	defer a.calls.Wait()
+	defer a.dataCalls.Wait()
 	defer cancel() // ends the call that waits for data
 
 	a.rows = rows
-	if err := a.read(ctx); err != nil {
+	if err := a.readToEnd(ctx); err != nil {
 		return err
 	}
 
 	return rows.Err()
 }
 
-// plain turns what the driver gives for a type into what people mean by it.
-func plain(v any, typ string) any {
+// convertValue turns what the driver gives for a type into what people mean by it.
+func convertValue(v any, typ string) any {
 	b, ok := v.([]byte)
 	if !ok {
 		return v

@@ -36,7 +36,7 @@ func Exec(ctx context.Context, dial Dial, database string, batches ...tsql.InDat
 
 	defer func() { _ = c.Close() }()
 
-	if err := confine(ctx, c, database); err != nil {
+	if err := confineToDatabase(ctx, c, database); err != nil {
 		return err
 	}
 
@@ -49,7 +49,7 @@ func Exec(ctx context.Context, dial Dial, database string, batches ...tsql.InDat
 	return nil
 }
 
-func confine(ctx context.Context, c mssql.Conn, database string) error {
+func confineToDatabase(ctx context.Context, c mssql.Conn, database string) error {
 	results, err := c.Query(ctx, tsql.EnterDatabase(database))
 	if err != nil {
 		return err
@@ -71,7 +71,7 @@ func confine(ctx context.Context, c mssql.Conn, database string) error {
 	}
 
 	err = c.Exec(ctx, tsql.BecomeOwner())
-	if !ownerUnknown(err) {
+	if !isOwnerRejected(err) {
 		return err
 	}
 
@@ -96,7 +96,7 @@ func confine(ctx context.Context, c mssql.Conn, database string) error {
 		database, mssql.AsError(err).Number, tsql.OwnDatabase(database, "sa"))
 }
 
-func ownerUnknown(err error) bool {
+func isOwnerRejected(err error) bool {
 	e := mssql.AsError(err)
 	return e.Has(msgOwnerUnknown) || e.Has(msgOwnerDiffers)
 }

@@ -30,8 +30,8 @@ type Step struct {
 	// Notes say why it is refused, or what a person must know about it.
 	Notes []string
 	// Want is the login as the target has it afterwards.
-	Want ag.Login
-	was  ag.Login
+	Want     ag.Login
+	existing ag.Login
 }
 
 // Statement carries out a step with the action Create or Change.
@@ -40,7 +40,7 @@ func (s Step) Statement() tsql.Secret {
 		return tsql.CreateLogin(s.Want)
 	}
 
-	return tsql.ChangeLogin(s.was, s.Want)
+	return tsql.ChangeLogin(s.existing, s.Want)
 }
 
 // SQLLogins names the logins of a source that have a password, without the server's and the operator's own.
@@ -61,14 +61,16 @@ func (s Server) SQLLogins() (names []string) {
 // password and state again.
 func Plan(source, target Server, names []string, overwrite bool) (steps []Step) {
 	for _, name := range names {
-		l := source.named(name)
+		l := source.findLoginByName(name)
 		if l != nil && slices.ContainsFunc(steps, func(s Step) bool { return s.Name == l.Name }) {
 			continue
 		}
 
-		why := obstacle(l, target)
+		why := whyNotImportable(l, target)
 		if why == "" &&
-			slices.ContainsFunc(steps, func(s Step) bool { return s.Action != Refuse && target.same(s.Name, l.Name) }) {
+			slices.ContainsFunc(steps, func(s Step) bool {
+				return s.Action != Refuse && target.isSameName(s.Name, l.Name)
+			}) {
 			why = "differs only in case from another chosen login, and the target takes both names for one"
 		}
 
@@ -77,23 +79,23 @@ func Plan(source, target Server, names []string, overwrite bool) (steps []Step) 
 			continue
 		}
 
-		steps = append(steps, step(*l, target, overwrite))
+		steps = append(steps, planLogin(*l, target, overwrite))
 	}
 
 	return steps
 }
 
 // Formats of password hashes, by their first two bytes.
-var sha1Hash, iteratedHash = []byte{1, 0}, []byte{3, 0}
+var sha1HashPrefix, iteratedHashPrefix = []byte{1, 0}, []byte{3, 0}
 
 const (
-	// hashOf2000 is the length of a SHA-1 hash that SQL Server 2000 wrote.
-	hashOf2000 = 46
-	major2025  = 17
+	// hashLengthOf2000 is the length of a SHA-1 hash that SQL Server 2000 wrote.
+	hashLengthOf2000 = 46
+	major2025        = 17
 )
 
-// obstacle returns why a login cannot be imported, or "".
-func obstacle(l *ag.Login, target Server) string {
+// whyNotImportable returns why a login cannot be imported, or "".
+func whyNotImportable(l *ag.Login, target Server) string {
 	switch {
 	case l == nil:
 		return "is not a login of the source, or --login has no right to see it"
@@ -110,20 +112,21 @@ func obstacle(l *ag.Login, target Server) string {
 		return "is not a SQL login with a password"
 	case len(l.Hash) == 0:
 		return "has a password hash that --login cannot read; that needs CONTROL SERVER on the source"
-	case bytes.HasPrefix(l.Hash, sha1Hash) && len(l.Hash) == hashOf2000:
+	case bytes.HasPrefix(l.Hash, sha1HashPrefix) && len(l.Hash) == hashLengthOf2000:
 		return "has a password hash of SQL Server 2000, which newer servers refuse; " +
 			"set its password again on the source"
-	case bytes.HasPrefix(l.Hash, iteratedHash) && target.Major < major2025:
+	case bytes.HasPrefix(l.Hash, iteratedHashPrefix) && target.Major < major2025:
 		return "has a password hash of SQL Server 2025, and the target is older; upgrade the target, " +
 			"or create the login there with SID = 0x" + l.SID + " and its password"
 	}
 
-	if x := target.named(l.Name); x != nil && x.SID != l.SID {
+	if x := target.findLoginByName(l.Name); x != nil && x.SID != l.SID {
 		return "exists on the target with another SID, so the users of imported databases do not belong to it; " +
 			"drop or rename it there, or map the users to it with ALTER USER … WITH LOGIN"
 	}
 
-	if x := target.find(func(x ag.Login) bool { return x.SID == l.SID }); x != nil && !target.same(x.Name, l.Name) {
+	if x := target.findLogin(func(x ag.Login) bool { return x.SID == l.SID }); x != nil &&
+		!target.isSameName(x.Name, l.Name) {
 		return "has the same SID as login " + x.Name +
 			" of the target, which the users of imported databases therefore belong to"
 	}
@@ -131,7 +134,7 @@ func obstacle(l *ag.Login, target Server) string {
 	return ""
 }
 
-func step(l ag.Login, target Server, overwrite bool) Step {
+func planLogin(l ag.Login, target Server, overwrite bool) Step {
 	s := Step{Name: l.Name, Action: Create, Want: l}
 	s.Want.Roles = nil
 	s.Want.Permissions = nil
@@ -156,7 +159,7 @@ func step(l ag.Login, target Server, overwrite bool) Step {
 	}
 
 	if i := slices.IndexFunc(target.Databases, func(name string) bool {
-		return target.same(name, l.Database)
+		return target.isSameName(name, l.Database)
 	}); i >= 0 {
 		s.Want.Database = target.Databases[i]
 	} else {
@@ -170,21 +173,21 @@ func step(l ag.Login, target Server, overwrite bool) Step {
 		s.Notes = append(s.Notes, "is disabled on the source")
 	}
 
-	if bytes.HasPrefix(l.Hash, sha1Hash) {
+	if bytes.HasPrefix(l.Hash, sha1HashPrefix) {
 		s.Notes = append(s.Notes, "has a weak SHA-1 hash of SQL Server 2008 or older; change its password soon")
 	}
 
-	if was := target.named(l.Name); was != nil {
-		s.again(*was, overwrite)
+	if was := target.findLoginByName(l.Name); was != nil {
+		s.planForExistingLogin(*was, overwrite)
 	}
 
 	return s
 }
 
-// again plans for a login that the target has with this SID. Its rights there stay as they are.
-func (s *Step) again(was ag.Login, overwrite bool) {
+// planForExistingLogin plans for a login that the target has with this SID. Its rights there stay as they are.
+func (s *Step) planForExistingLogin(was ag.Login, overwrite bool) {
 	source := s.Want
-	s.was = was
+	s.existing = was
 
 	s.Want = was
 	s.Action = Keep

@@ -76,11 +76,11 @@ func Read(ctx context.Context, c mssql.Conn) (Server, error) {
 	return s, nil
 }
 
-func (s Server) same(a, b string) bool {
+func (s Server) isSameName(a, b string) bool {
 	return a == b || (!s.CaseSensitive && strings.EqualFold(a, b))
 }
 
-func (s Server) find(is func(ag.Login) bool) *ag.Login {
+func (s Server) findLogin(is func(ag.Login) bool) *ag.Login {
 	if i := slices.IndexFunc(s.Logins, is); i >= 0 {
 		return &s.Logins[i]
 	}
@@ -88,12 +88,12 @@ func (s Server) find(is func(ag.Login) bool) *ag.Login {
 	return nil
 }
 
-func (s Server) named(name string) *ag.Login {
-	return s.find(func(l ag.Login) bool { return s.same(l.Name, name) })
+func (s Server) findLoginByName(name string) *ag.Login {
+	return s.findLogin(func(l ag.Login) bool { return s.isSameName(l.Name, name) })
 }
 
 // Has reports whether the server has a login with this SID, hash and state.
 func (s Server) Has(want ag.Login) bool {
-	l := s.named(want.Name)
+	l := s.findLoginByName(want.Name)
 	return l != nil && l.SID == want.SID && slices.Equal(l.Hash, want.Hash) && l.Disabled == want.Disabled
 }
