@@ -9,39 +9,48 @@ import (
 	driver "github.com/microsoft/go-mssqldb"
 )
 
-// responseReader is what the server says to one batch. The driver keeps data and messages apart: it reads on only while
-// fewer than 15 messages wait, and a lost connection shows in the data alone. So one call always waits for data while
-// the messages are taken, and puts a message of its own behind theirs when it returns.
+// responseReader reads the server's response to one batch, and passes it to a sink in the server's order.
+//
+// The driver delivers data and messages separately, and both must be read at the same time: it stops reading while 15
+// messages are queued, and it reports a lost connection only to a call that waits for data. So one goroutine at a time
+// makes such a data call, while readToEnd takes the messages. When the call returns, the goroutine puts a
+// dataCallResult into the message queue, behind the driver's own messages.
 type responseReader struct {
 	rows     *sql.Rows
 	messages sqlexp.ReturnMessage
 	sink     Sink
-	// rawValues: the sink gets values as the driver gives them.
+	// rawValues passes values to the sink as the driver returns them, without convertValue.
 	rawValues bool
 
-	dataCalls              sync.WaitGroup
-	activeCall             dataCall
-	heldMessages           []sqlexp.RawMessage // came before their turn
-	nextCountIsOfResultSet bool                // the next count is that of a result set
-	serverError            *driver.Error
+	dataCalls  sync.WaitGroup
+	activeCall dataCall
+	// heldMessages have arrived, but must wait until the active data call returns.
+	heldMessages []sqlexp.RawMessage
+	// nextCountIsOfResultSet is true if the next count of affected rows only counts the rows of a result set.
+	nextCountIsOfResultSet bool
+	// serverError is the last error that the server has sent, with all of them in its field All, or nil.
+	serverError *driver.Error
 }
 
-// dataCall is what waits for data.
+// dataCall is a kind of call into the driver that waits for data from the server.
 type dataCall int
 
 const (
-	callNone          dataCall = iota
-	callNextResultSet          // for the next result set, or the end of a statement without one
-	callReadRows               // for rows: they go to the sink, and messages are held until their end
+	callNone dataCall = iota
+	// callNextResultSet waits for the next result set, or for the end of a statement that has none.
+	callNextResultSet
+	// callReadRows passes the rows of a result set to the sink. Messages are held back until its last row.
+	callReadRows
 )
 
-// dataCallResult is the message of a call.
+// dataCallResult is the message that says that a data call has returned.
 type dataCallResult struct {
-	isLast bool // no more data comes
+	// isLast is true if no more data follows.
+	isLast bool
 	err    error
 }
 
-// sinkError tells a sink's error from those of the connection.
+// sinkError wraps an error of the sink, to distinguish it from those of the connection.
 type sinkError struct{ err error }
 
 func (e *sinkError) Error() string { return e.err.Error() }
@@ -54,68 +63,78 @@ func wrapSinkError(err error) error {
 	return &sinkError{err}
 }
 
-// readToEnd hands the answer over until its end. The driver's last messages may remain; they tell nothing.
-func (a *responseReader) readToEnd(ctx context.Context) error {
-	a.startDataCall(ctx, callNextResultSet)
+// readToEnd passes the whole response to the sink. It returns the error that stopped the reading, or else the
+// server's error, if there was one. The driver's last messages may remain unread; they carry no information.
+func (r *responseReader) readToEnd(ctx context.Context) error {
+	r.startDataCall(ctx, callNextResultSet)
 
 	for {
-		m := a.messages.Message(ctx)
+		message := r.messages.Message(ctx)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 
-		end, isEnd := m.(dataCallResult)
-		if isEnd {
-			a.activeCall = callNone
+		// For a message of the driver, result is the zero value.
+		result, hasCallReturned := message.(dataCallResult)
+		if hasCallReturned {
+			r.activeCall = callNone
 		} else {
-			a.heldMessages = append(a.heldMessages, m)
+			r.heldMessages = append(r.heldMessages, message)
 		}
 
-		if err := a.deliverHeldMessages(ctx, end.isLast); err != nil {
+		if err := r.deliverHeldMessages(ctx, result.isLast); err != nil {
 			return err
 		}
 
-		switch {
-		case !end.isLast:
-		case end.err != nil:
-			return end.err
-		case a.serverError != nil:
-			return *a.serverError
-		default:
-			return nil
+		if !result.isLast {
+			continue
 		}
+
+		if result.err != nil {
+			return result.err
+		}
+
+		if r.serverError != nil {
+			return *r.serverError
+		}
+
+		return nil
 	}
 }
 
-func (a *responseReader) startDataCall(ctx context.Context, c dataCall) {
-	a.activeCall = c
-	a.dataCalls.Go(func() {
-		var r dataCallResult
-		if c == callReadRows {
-			r.err = a.deliverResultSet()
-			r.isLast = r.err != nil
+// startDataCall makes the call in a goroutine, which queues a dataCallResult when the call has returned.
+func (r *responseReader) startDataCall(ctx context.Context, call dataCall) {
+	r.activeCall = call
+	r.dataCalls.Go(func() {
+		var result dataCallResult
+		if call == callReadRows {
+			result.err = r.deliverResultSet()
+			result.isLast = result.err != nil
 		} else {
-			r.isLast = !a.rows.NextResultSet()
+			result.isLast = !r.rows.NextResultSet()
 		}
 
-		_ = sqlexp.ReturnMessageEnqueue(ctx, &a.messages, r) // fails only when the answer is read no longer
+		// This fails only when the response is no longer being read.
+		_ = sqlexp.ReturnMessageEnqueue(ctx, &r.messages, result)
 	})
 }
 
-// deliverHeldMessages gives the sink the messages whose turn has come. Behind the last data only what the
-// server said counts.
-func (a *responseReader) deliverHeldMessages(ctx context.Context, last bool) error {
-	for len(a.heldMessages) > 0 && a.activeCall != callReadRows {
-		m := a.heldMessages[0]
-		switch m.(type) {
+// deliverHeldMessages handles the held messages in their order, until one of them has to wait for the active data call.
+// All messages wait while rows are going to the sink.
+func (r *responseReader) deliverHeldMessages(ctx context.Context, dataHasEnded bool) error {
+	for len(r.heldMessages) > 0 && r.activeCall != callReadRows {
+		message := r.heldMessages[0]
+
+		switch message.(type) {
 		case sqlexp.MsgNext, sqlexp.MsgNextResultSet:
-			if a.activeCall != callNone {
+			// These messages start a data call, and only one can be active.
+			if r.activeCall != callNone {
 				return nil
 			}
 		}
 
-		a.heldMessages = a.heldMessages[1:]
-		if err := a.handleMessage(ctx, m, last); err != nil {
+		r.heldMessages = r.heldMessages[1:]
+		if err := r.handleMessage(ctx, message, dataHasEnded); err != nil {
 			return err
 		}
 	}
@@ -123,120 +142,130 @@ func (a *responseReader) deliverHeldMessages(ctx context.Context, last bool) err
 	return nil
 }
 
-func (a *responseReader) handleMessage(ctx context.Context, m sqlexp.RawMessage, last bool) error {
-	switch m := m.(type) {
-	case sqlexp.MsgNext:
-		a.nextCountIsOfResultSet = true
-		if !last {
-			a.startDataCall(ctx, callReadRows)
+// handleMessage starts the data call that a message of the driver announces, or passes the message to the sink. Once
+// the data has ended, no call is started, and only the server's own messages still matter.
+func (r *responseReader) handleMessage(ctx context.Context, message sqlexp.RawMessage, dataHasEnded bool) error {
+	switch message := message.(type) {
+	case sqlexp.MsgNext: // A result set begins.
+		r.nextCountIsOfResultSet = true
+		if !dataHasEnded {
+			r.startDataCall(ctx, callReadRows)
 		}
-	case sqlexp.MsgNextResultSet:
-		a.nextCountIsOfResultSet = false
-		if !last {
-			a.startDataCall(ctx, callNextResultSet)
+
+	case sqlexp.MsgNextResultSet: // A statement has ended.
+		r.nextCountIsOfResultSet = false
+		if !dataHasEnded {
+			r.startDataCall(ctx, callNextResultSet)
 		}
 	case sqlexp.MsgRowsAffected:
-		if !a.nextCountIsOfResultSet {
-			return wrapSinkError(a.sink.Affected(m.Count))
+		if !r.nextCountIsOfResultSet {
+			return wrapSinkError(r.sink.Affected(message.Count))
 		}
 
-		a.nextCountIsOfResultSet = false
+		r.nextCountIsOfResultSet = false
 	case sqlexp.MsgNotice:
-		if e, ok := m.Message.(driver.Error); ok {
-			return wrapSinkError(a.sink.Notice(convertNotice(e)))
+		if details, ok := message.Message.(driver.Error); ok {
+			return wrapSinkError(r.sink.Notice(convertNotice(details)))
 		}
 
-		return wrapSinkError(a.sink.Notice(Notice{Text: m.Message.String()}))
+		return wrapSinkError(r.sink.Notice(Notice{Text: message.Message.String()}))
 	case sqlexp.MsgError:
-		e, ok := m.Error.(driver.Error) //nolint:errorlint // the driver hands over its own type, not a chain
+		serverError, ok := message.Error.(driver.Error) //nolint:errorlint // the driver does not wrap its own type
 		if !ok {
-			return m.Error
+			return message.Error
 		}
 
-		if a.serverError == nil {
-			a.serverError = &driver.Error{}
-		}
+		r.recordServerError(serverError)
 
-		all := append(a.serverError.All, e)
-		*a.serverError = e
-		a.serverError.All = all
-
-		return wrapSinkError(a.sink.Notice(convertNotice(e)))
+		return wrapSinkError(r.sink.Notice(convertNotice(serverError)))
 	}
 
 	return nil
 }
 
-func convertNotice(e driver.Error) Notice {
+// recordServerError makes latest the error of the batch, and adds it to the list of all errors so far.
+func (r *responseReader) recordServerError(latest driver.Error) {
+	if r.serverError == nil {
+		r.serverError = &driver.Error{}
+	}
+
+	all := append(r.serverError.All, latest)
+	*r.serverError = latest
+	r.serverError.All = all
+}
+
+func convertNotice(message driver.Error) Notice {
 	return Notice{
-		Number:    e.Number,
-		Class:     e.Class,
-		State:     e.State,
-		Line:      e.LineNo,
-		Text:      e.Message,
-		Procedure: e.ProcName,
+		Number:    message.Number,
+		Class:     message.Class,
+		State:     message.State,
+		Line:      message.LineNo,
+		Text:      message.Message,
+		Procedure: message.ProcName,
 	}
 }
 
-// describeColumns describes the result set. Raw values need no types, which are expensive to list.
-func (a *responseReader) describeColumns() ([]Column, error) {
-	names, err := a.rows.Columns()
+// describeColumns returns the columns of the current result set. For raw values it leaves out the types, which are
+// expensive to list.
+func (r *responseReader) describeColumns() ([]Column, error) {
+	names, err := r.rows.Columns()
 	columns := make([]Column, len(names))
 	for i, name := range names {
 		columns[i].Name = name
 	}
 
-	if a.rawValues || err != nil {
+	if r.rawValues || err != nil {
 		return columns, err
 	}
 
-	types, err := a.rows.ColumnTypes()
-	for i, t := range types {
-		_, scale, _ := t.DecimalSize()
-		columns[i].Type, columns[i].Scale = t.DatabaseTypeName(), int(scale)
+	types, err := r.rows.ColumnTypes()
+	for i, columnType := range types {
+		_, scale, _ := columnType.DecimalSize()
+		columns[i].Type = columnType.DatabaseTypeName()
+		columns[i].Scale = int(scale)
 	}
 
 	return columns, err
 }
 
-// deliverResultSet hands over one result set.
-func (a *responseReader) deliverResultSet() error {
-	columns, err := a.describeColumns()
+// deliverResultSet passes the current result set to the sink: its columns, each row, and its end.
+func (r *responseReader) deliverResultSet() error {
+	columns, err := r.describeColumns()
 	if err != nil {
 		return err
 	}
 
-	if err := a.sink.Columns(columns); err != nil {
+	if err := r.sink.Columns(columns); err != nil {
 		return wrapSinkError(err)
 	}
 
 	values := make([]any, len(columns))
-	refs := make([]any, len(columns))
+	scanTargets := make([]any, len(columns))
 	for i := range values {
-		refs[i] = &values[i]
+		scanTargets[i] = &values[i]
 	}
 
-	for a.rows.Next() {
-		if err := a.rows.Scan(refs...); err != nil {
+	for r.rows.Next() {
+		if err := r.rows.Scan(scanTargets...); err != nil {
 			return err
 		}
 
 		row := make([]any, len(columns))
-		for i, v := range values {
-			row[i] = v
-			if !a.rawValues {
-				row[i] = convertValue(v, columns[i].Type)
+		for i, value := range values {
+			row[i] = value
+			if !r.rawValues {
+				row[i] = convertValue(value, columns[i].Type)
 			}
 		}
 
-		if err := a.sink.Row(row); err != nil {
+		if err := r.sink.Row(row); err != nil {
 			return wrapSinkError(err)
 		}
 	}
 
-	if err := a.rows.Err(); err != nil {
+	if err := r.rows.Err(); err != nil {
 		return err
 	}
 
-	return wrapSinkError(a.sink.End())
+	return wrapSinkError(r.sink.End())
 }

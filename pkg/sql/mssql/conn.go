@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// Conn is one session: session context, SET options and the server's clock belong
-// to it alone; it is never pooled or reset behind the caller's back. It is not for
+// Conn is one session with SQL Server. It is never pooled or reset without the caller's knowledge, so its session
+// context and SET options persist, and all of its readings of the clock come from one server. It is not safe for
 // concurrent use.
 type Conn interface {
-	// Query runs one batch and reads its whole answer, so that the session can be used again after an
-	// error. The error has all messages of the batch, and the results that came before the first are returned with it.
+	// Query runs one batch and reads its whole response, so that the session can be used again after an error. The
+	// error has all error messages of the batch. The result sets that came before the first one are returned with it.
 	Query(ctx context.Context, batch string) ([]Result, error)
 	// Exec runs one batch and drops its results.
 	Exec(ctx context.Context, batch string) error
@@ -24,7 +24,7 @@ type Result struct {
 	Rows    [][]any
 }
 
-// Row is one row by column name. A missing column and NULL read as the zero value.
+// Row gives access to the values of one row by column name. A missing column and NULL read as the zero value.
 type Row struct {
 	columns []string
 	values  []any
@@ -43,7 +43,7 @@ func (r Result) All() []Row {
 	return rows
 }
 
-// Rows takes what [Conn.Query] returns, and gives the rows of the first result set. With an error it gives none.
+// Rows takes the results of [Conn.Query], and returns the rows of the first result set. After an error it returns none.
 func Rows(results []Result, err error) ([]Row, error) {
 	if err != nil || len(results) == 0 {
 		return nil, err
@@ -52,7 +52,7 @@ func Rows(results []Result, err error) ([]Row, error) {
 	return results[0].All(), nil
 }
 
-// FirstRow is the first of [Rows], or nil.
+// FirstRow returns the first row that [Rows] would return, or nil.
 func FirstRow(results []Result, err error) (*Row, error) {
 	if err != nil || len(results) == 0 || len(results[0].Rows) == 0 {
 		return nil, err
@@ -62,8 +62,8 @@ func FirstRow(results []Result, err error) (*Row, error) {
 }
 
 func (r Row) valueOf(column string) any {
-	for i, c := range r.columns {
-		if c == column && i < len(r.values) {
+	for i, name := range r.columns {
+		if name == column && i < len(r.values) {
 			return r.values[i]
 		}
 	}
@@ -71,10 +71,10 @@ func (r Row) valueOf(column string) any {
 	return nil
 }
 
-// Null tells whether the value is NULL or the column is not there.
+// Null reports whether the value is NULL or the column is missing.
 func (r Row) Null(column string) bool { return r.valueOf(column) == nil }
 
-// Text of a character column.
+// Text returns the value of a character column.
 func (r Row) Text(column string) string {
 	switch v := r.valueOf(column).(type) {
 	case string:
@@ -86,7 +86,7 @@ func (r Row) Text(column string) string {
 	return ""
 }
 
-// Int of an integer or bit column.
+// Int returns the value of an integer or bit column.
 func (r Row) Int(column string) int64 {
 	switch v := r.valueOf(column).(type) {
 	case int64:
@@ -104,27 +104,28 @@ func (r Row) Int(column string) int64 {
 	return 0
 }
 
-// Bool of a bit or integer column.
+// Bool reports whether the value of a bit or integer column is not zero.
 func (r Row) Bool(column string) bool { return r.Int(column) != 0 }
 
-// Bytes of a binary column.
+// Bytes returns the value of a binary column.
 func (r Row) Bytes(column string) []byte {
 	b, _ := r.valueOf(column).([]byte)
 	return b
 }
 
-// Time of a date column, UTC.
+// Time returns the value of a date column, in UTC.
 func (r Row) Time(column string) time.Time {
 	t, _ := r.valueOf(column).(time.Time)
 	return t
 }
 
-// Word of a column that holds a number of the list (see ag.Roles and those below it). NULL
-// and a number that is not in the list are the zero value: unknown.
-func Word[T ~string](r Row, column string, words []T) T {
-	if n := r.Int(column); !r.Null(column) && n >= 0 && n < int64(len(words)) {
-		return words[n]
+// Word translates a numeric code in a column to its name, by using the code as an index into names (such as ag.Roles).
+// For NULL and for a code that is not in the list it returns "", which means unknown.
+func Word[T ~string](row Row, column string, names []T) T {
+	code := row.Int(column)
+	if row.Null(column) || code < 0 || code >= int64(len(names)) {
+		return ""
 	}
 
-	return ""
+	return names[code]
 }

@@ -20,18 +20,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// NetDialer makes the TCP connection: the pod network, a port-forward, loopback.
+// NetDialer opens the TCP connection, for example over the pod network, a port-forward or loopback.
 type NetDialer interface {
 	DialContext(ctx context.Context, network, address string) (net.Conn, error)
 }
 
-// Login is who logs in, and how the server is verified.
+// Login says who logs in, and how the server is verified.
 type Login struct {
 	User string
-	// Password is asked for at every login, so that a changed Secret is seen. It is
-	// kept nowhere.
+	// Password is called at every login, so that a changed Secret takes effect. The password is not stored.
 	Password func(context.Context) (string, error)
-	// Database of the session; empty is master.
+	// Database is the session's database. Empty means master.
 	Database string
 	// OwnDatabase makes an empty Database mean the login's default database.
 	OwnDatabase bool
@@ -42,9 +41,9 @@ type Login struct {
 	TLS *tls.Config
 }
 
-// Dialer makes sessions.
+// Dialer opens sessions.
 type Dialer struct {
-	// Net dials; nil is the machine's own network.
+	// Net opens the TCP connection. With nil, the machine's own network is used.
 	Net NetDialer
 	// AppName is shown in sys.dm_exec_sessions.program_name.
 	AppName string
@@ -55,14 +54,15 @@ type Dialer struct {
 // defaultLoginTimeout is SQL Server's customary login time-out.
 const defaultLoginTimeout = 15 * time.Second
 
-// queryCancelGracePeriod is how long the driver may take to cancel a statement politely once
-// its deadline has passed; then the connection is cut.
+// queryCancelGracePeriod is how long the driver has to cancel a statement after its context has ended. After that the
+// socket is closed.
 const queryCancelGracePeriod = 250 * time.Millisecond
+
+// loginAction begins the message of every error from Dial.
+const loginAction = "log in"
 
 // Dial logs in at address (host:port) and returns the session.
 func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, error) {
-	const op = "log in"
-
 	timeout := d.LoginTimeout
 	if timeout <= 0 {
 		timeout = defaultLoginTimeout
@@ -71,33 +71,74 @@ func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, e
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
+	config, err := d.newDriverConfig(ctx, address, login)
+	if err != nil {
+		return nil, err
+	}
+
+	socket := &closableSocket{dialer: d.Net, host: config.Host}
+	driverConnector := driver.NewConnectorConfig(config)
+	driverConnector.Dialer = socket
+
+	db := sql.OpenDB(connector{Connector: driverConnector, socket: socket})
+	db.SetMaxOpenConns(1)
+
+	// The driver's TLS handshake and login ignore the context, so the socket is closed when it ends.
+	stop := context.AfterFunc(ctx, socket.closeSocket)
+	conn, err := db.Conn(ctx)
+	stop()
+
+	// If the context ended just as the login succeeded, the socket may have been closed.
+	if err == nil && ctx.Err() != nil {
+		_ = conn.Close()
+		err = ctx.Err()
+	}
+
+	if err != nil {
+		_ = db.Close()
+		socket.closeSocket()
+
+		return nil, classifyLoginError(loginAction, address, err, ctx.Err())
+	}
+
+	return &session{db: db, conn: conn, socket: socket, address: address}, nil
+}
+
+// newDriverConfig parses the address, gets the password, and returns the driver's settings for one login.
+func (d *Dialer) newDriverConfig(ctx context.Context, address string, login Login) (msdsn.Config, error) {
 	host, portText, err := net.SplitHostPort(address)
 	if err != nil {
-		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: fmt.Sprintf("%s: address %q: %v", op, address, err)}
+		return msdsn.Config{}, &ag.Error{
+			Kind:    ag.ErrUnreachable,
+			Message: fmt.Sprintf("%s: address %q: %v", loginAction, address, err),
+		}
 	}
 
 	port, err := strconv.ParseUint(portText, 10, 16)
 	if err != nil {
-		return nil, &ag.Error{
+		return msdsn.Config{}, &ag.Error{
 			Kind:    ag.ErrUnreachable,
-			Message: fmt.Sprintf("%s: address %q has no port number", op, address),
+			Message: fmt.Sprintf("%s: address %q has no port number", loginAction, address),
 		}
 	}
 
 	if login.Password == nil {
-		return nil, &ag.Error{Kind: ag.ErrLogin, Message: op + ": no password for " + login.User}
+		return msdsn.Config{}, &ag.Error{Kind: ag.ErrLogin, Message: loginAction + ": no password for " + login.User}
 	}
 
 	password, err := login.Password(ctx)
 	if err != nil {
-		return nil, &ag.Error{Kind: ag.ErrLogin, Message: fmt.Sprintf("%s: password of %s: %v", op, login.User, err)}
+		return msdsn.Config{}, &ag.Error{
+			Kind:    ag.ErrLogin,
+			Message: fmt.Sprintf("%s: password of %s: %v", loginAction, login.User, err),
+		}
 	}
 
 	if login.Database == "" && !login.OwnDatabase {
 		login.Database = "master"
 	}
 
-	config := msdsn.Config{
+	return msdsn.Config{
 		Host:                      host,
 		Port:                      port,
 		Protocols:                 []string{"tcp"},
@@ -112,40 +153,19 @@ func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, e
 		DialTimeout:               -1,
 		TLSConfig:                 newTLSConfig(login.TLS),
 		Encoding:                  msdsn.EncodeParameters{Timezone: time.UTC},
-	}
-	link := &closableSocket{dialer: d.Net, host: host}
-	c := driver.NewConnectorConfig(config)
-	c.Dialer = link
-	db := sql.OpenDB(connector{Connector: c, socket: link})
-	db.SetMaxOpenConns(1)
-	// The driver's TLS handshake and login know no context: cut the line when it ends.
-	stop := context.AfterFunc(ctx, link.closeSocket)
-	conn, err := db.Conn(ctx)
-	stop()
-
-	if err == nil && ctx.Err() != nil { // the deadline passed in the last moment: the line may be cut
-		_ = conn.Close()
-		err = ctx.Err()
-	}
-
-	if err != nil {
-		_ = db.Close()
-		link.closeSocket()
-
-		return nil, classifyLoginError(op, address, err, ctx.Err())
-	}
-
-	return &session{db: db, conn: conn, socket: link, address: address}, nil
+	}, nil
 }
 
-// padForUTF16 makes up for the driver's counting characters where the protocol counts UTF-16 units: it would cut off
-// the end of what has an emoji. The server does not read the blanks that are added.
-func padForUTF16(s string) string {
-	return s + strings.Repeat(" ", len(utf16.Encode([]rune(s)))-utf8.RuneCountInString(s))
+// padForUTF16 appends one space for each character that takes two UTF-16 units, such as an emoji. The driver sends the
+// number of characters where the protocol expects the number of units, which would cut off the end of such a text.
+// With the padding, only the added spaces are cut off.
+func padForUTF16(text string) string {
+	extraUnits := len(utf16.Encode([]rune(text))) - utf8.RuneCountInString(text)
+	return text + strings.Repeat(" ", extraUnits)
 }
 
-// newTLSConfig is the client's configuration for one connection. The TDS layer wants
-// one TLS record a packet, hence DynamicRecordSizingDisabled.
+// newTLSConfig returns the TLS configuration for one connection: a copy of given, or for nil one that does not verify
+// the server. It sets DynamicRecordSizingDisabled, because TDS needs each packet in a single TLS record.
 func newTLSConfig(given *tls.Config) *tls.Config {
 	if given == nil {
 		return &tls.Config{
@@ -157,16 +177,16 @@ func newTLSConfig(given *tls.Config) *tls.Config {
 		}
 	}
 
-	c := given.Clone()
-	c.DynamicRecordSizingDisabled = true
-	if c.MinVersion == 0 {
-		c.MinVersion = tls.VersionTLS12
+	config := given.Clone()
+	config.DynamicRecordSizingDisabled = true
+	if config.MinVersion == 0 {
+		config.MinVersion = tls.VersionTLS12
 	}
 
-	return c
+	return config
 }
 
-// connector hands out the driver's connections with an end of our own.
+// connector wraps each connection of the driver in a driverConn, to replace its Close.
 type connector struct {
 	*driver.Connector
 	socket *closableSocket
@@ -179,29 +199,29 @@ func (c connector) Connect(ctx context.Context) (sqldriver.Conn, error) {
 		return nil, err
 	}
 
-	own, ok := conn.(*driver.Conn)
+	mssqlConn, ok := conn.(*driver.Conn)
 	if !ok {
 		return conn, nil
 	}
 
-	return &driverConn{Conn: own, socket: c.socket}, nil
+	return &driverConn{Conn: mssqlConn, socket: c.socket}, nil
 }
 
-// driverConn is one connection of the driver. After a batch that was given up the driver may still read in
-// the background, and its own Close hands that reader's buffer to the next connection, which may then
-// take one server's answer for another's. So the line is cut, and the buffer left to the collector.
+// driverConn is a connection of the driver whose Close only closes the socket. After an abandoned batch, the driver may
+// still be reading in the background. Its own Close would give that reader's buffer to the next connection, which could
+// then mistake one server's response for another's. Here the buffer is left to the garbage collector.
 type driverConn struct {
 	*driver.Conn
 	socket *closableSocket
 }
 
 // Close implements the driver's interface.
-func (w *driverConn) Close() error {
-	w.socket.closeSocket()
+func (c *driverConn) Close() error {
+	c.socket.closeSocket()
 	return nil
 }
 
-// closableSocket dials for the driver and remembers the connection, so that it can be cut.
+// closableSocket dials for the driver and remembers the TCP connection, so that it can be closed at any time.
 type closableSocket struct {
 	dialer NetDialer
 	host   string
@@ -212,8 +232,8 @@ type closableSocket struct {
 }
 
 // DialContext implements the driver's Dialer.
-func (l *closableSocket) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
-	dialer := l.dialer
+func (s *closableSocket) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	dialer := s.dialer
 	if dialer == nil {
 		dialer = &net.Dialer{}
 	}
@@ -223,33 +243,35 @@ func (l *closableSocket) DialContext(ctx context.Context, network, address strin
 		return nil, err
 	}
 
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	if l.closed {
+	if s.closed {
 		_ = conn.Close()
 		return nil, net.ErrClosed
 	}
 
-	l.conn = conn
+	s.conn = conn
 
 	return conn, nil
 }
 
-// HostName implements the driver's HostDialer: names are resolved by our own dialer.
-func (l *closableSocket) HostName() string { return l.host }
+// HostName implements the driver's HostDialer, which makes the driver leave the resolution of names to DialContext.
+func (s *closableSocket) HostName() string { return s.host }
 
-// closeSocket closes the connection under the driver's feet: any call that waits for the server returns.
-func (l *closableSocket) closeSocket() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+// closeSocket closes the TCP connection without going through the driver, so any call that waits for the server
+// returns. A dial that ends later fails.
+func (s *closableSocket) closeSocket() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	l.closed = true
-	if l.conn != nil {
-		_ = l.conn.Close()
+	s.closed = true
+	if s.conn != nil {
+		_ = s.conn.Close()
 	}
 }
 
+// session implements [Conn] and [Streamer] on a single connection of the driver.
 type session struct {
 	db      *sql.DB
 	conn    *sql.Conn
@@ -263,18 +285,19 @@ func (s *session) Exec(ctx context.Context, batch string) error {
 	return err
 }
 
-// Query implements Conn.
+// Query implements Conn. If ctx ends and the driver cannot cancel the batch within the grace period, the socket is
+// closed.
 func (s *session) Query(ctx context.Context, batch string) ([]Result, error) {
-	hungUp := make(chan struct{})
+	finished := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
 		select {
-		case <-hungUp:
-		case <-time.After(queryCancelGracePeriod): //nolint:forbidigo // the wire's own patience; no choice rests on it
+		case <-finished:
+		case <-time.After(queryCancelGracePeriod): //nolint:forbidigo // a network timeout; no decision depends on it
 			s.socket.closeSocket()
 		}
 	})
 	defer stop()
-	defer close(hungUp)
+	defer close(finished)
 
 	results, err := s.collectResults(ctx, batch)
 	if err != nil {
@@ -284,37 +307,37 @@ func (s *session) Query(ctx context.Context, batch string) ([]Result, error) {
 	return results, nil
 }
 
-// collectResults reads the answer to its end, also behind an error. The driver's plain way of reading returns at the
-// first error and leaves the rest unread, and the next batch of the session would then wait for good.
+// collectResults runs the batch and reads the response to its end, even after an error. The driver's ordinary way of
+// reading returns at the first error and leaves the rest unread, and the session's next batch would then wait forever.
 func (s *session) collectResults(ctx context.Context, batch string) ([]Result, error) {
-	var all resultCollector
+	var collector resultCollector
 
-	a := &responseReader{sink: &all, rawValues: true}
-	err := s.runBatch(ctx, batch, a)
-	if a.serverError != nil {
-		err = *a.serverError // it tells more than the end of the connection that may follow
+	reader := &responseReader{sink: &collector, rawValues: true}
+	err := s.runBatch(ctx, batch, reader)
+	if reader.serverError != nil {
+		err = *reader.serverError // The server's error says more than the loss of the connection that may follow it.
 	}
 
-	return all.results, err
+	return collector.results, err
 }
 
-// resultCollector keeps the result sets that come before the first error.
+// resultCollector is a [Sink] that keeps the result sets that begin before the first error.
 type resultCollector struct {
 	results []Result
 	failed  bool
-	// keepsRows: the rows that come belong to the last of results.
+	// keepsRows is true if the rows that arrive belong to the last of results.
 	keepsRows bool
 }
 
 func (c *resultCollector) Columns(columns []Column) error {
 	c.keepsRows = !c.failed
 	if c.keepsRows {
-		r := Result{Columns: make([]string, len(columns))}
+		result := Result{Columns: make([]string, len(columns))}
 		for i, column := range columns {
-			r.Columns[i] = column.Name
+			result.Columns[i] = column.Name
 		}
 
-		c.results = append(c.results, r)
+		c.results = append(c.results, result)
 	}
 
 	return nil
@@ -322,15 +345,18 @@ func (c *resultCollector) Columns(columns []Column) error {
 
 func (c *resultCollector) Row(values []any) error {
 	if c.keepsRows {
-		r := &c.results[len(c.results)-1]
-		r.Rows = append(r.Rows, values)
+		result := &c.results[len(c.results)-1]
+		result.Rows = append(result.Rows, values)
 	}
 
 	return nil
 }
 
-func (c *resultCollector) Notice(n Notice) error {
-	c.failed = c.failed || n.Class > 10
+func (c *resultCollector) Notice(notice Notice) error {
+	if notice.Class > maxInfoSeverity {
+		c.failed = true
+	}
+
 	return nil
 }
 

@@ -1,7 +1,8 @@
-// Package mssql talks TDS to one SQL Server: it is the only importer of the driver.
-// A [Conn] is one session; every call has the caller's deadline and keeps it, also
-// against a server that accepts connections and then says nothing (FG 6, a stopped
-// process still completes TCP accept). Every failure is an *ag.Error.
+// Package mssql connects to one SQL Server over its protocol, TDS. It is the only package that imports the driver.
 //
-// Its subfolders are procedures that need only a connection. They may import tsql, objectsync and ag.
+// Begin with [Dialer.Dial], which returns a [Conn]: one session. Every call returns by the deadline of its context,
+// even if the server accepts the connection and then sends nothing, as a stopped process does (FG 6). Every failure is
+// an *ag.Error.
+//
+// The subfolders hold procedures that need only a connection. They may import tsql, objectsync and ag.
 package mssql

@@ -14,36 +14,43 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// refusedLoginNumbers are the Msg numbers of a refused login: failed, disabled, locked
-// out, expired, must be changed; and 4060, the database of the login.
-var refusedLoginNumbers = [...]int32{18456, 18470, 18486, 18487, 18488, 4060}
+// refusedLoginNumbers are the Msg numbers with which SQL Server refuses a login.
+var refusedLoginNumbers = [...]int32{
+	18456, // The login failed.
+	18470, // The login is disabled.
+	18486, // The login is locked out.
+	18487, // The password has expired.
+	18488, // The password must be changed.
+	4060,  // The login's database cannot be opened.
+}
 
-// classifyLoginError maps a failure before the first statement: nothing was executed.
-func classifyLoginError(op, address string, err, ctxErr error) *ag.Error {
-	if e := findServerError(err); e != nil {
-		for _, n := range refusedLoginNumbers {
-			if e.Has(n) {
-				e.Kind = ag.ErrLogin
+// classifyLoginError converts a failure that happened before the first statement, so nothing was executed. ctxErr is
+// the error of the caller's context, or nil.
+func classifyLoginError(action, address string, err, ctxErr error) *ag.Error {
+	if failure := findServerError(err); failure != nil {
+		for _, number := range refusedLoginNumbers {
+			if failure.Has(number) {
+				failure.Kind = ag.ErrLogin
 			}
 		}
 
-		return e
+		return failure
 	}
 
-	e := &ag.Error{Kind: ag.ErrUnreachable, Message: fmt.Sprintf("%s at %s: %v", op, address, err)}
+	failure := &ag.Error{Kind: ag.ErrUnreachable, Message: fmt.Sprintf("%s at %s: %v", action, address, err)}
 	if ctxErr != nil || isTimeout(err) {
-		e.Kind = ag.ErrTimeout
-		e.Message = fmt.Sprintf("%s at %s: no answer in time", op, address)
+		failure.Kind = ag.ErrTimeout
+		failure.Message = fmt.Sprintf("%s at %s: no answer in time", action, address)
 	}
 
-	return e
+	return failure
 }
 
-// classifyStatementError maps a failure after a statement may have been sent. What is no
-// answer of the server is ErrTimeout: it may or may not have been executed.
+// classifyStatementError converts a failure that happened after a statement may have been sent. Anything but an error
+// from the server itself gets the kind ErrTimeout, which means that the statement may or may not have been executed.
 func classifyStatementError(address string, err, ctxErr error) *ag.Error {
-	if e := findServerError(err); e != nil {
-		return e
+	if serverError := findServerError(err); serverError != nil {
+		return serverError
 	}
 
 	if ctxErr != nil || isTimeout(err) {
@@ -56,46 +63,49 @@ func classifyStatementError(address string, err, ctxErr error) *ag.Error {
 	}
 }
 
-// findServerError finds the server's own answer in err: its last error gives number and
-// state, All holds every one of them in order (wrappers such as 41158, 41160 and
-// 41152 come last; FG 1.11).
+// findServerError returns the error that SQL Server itself has sent, or nil if err has none. Number and State are those
+// of the server's last message. All lists every number in order, because the last one is often only a wrapper such as
+// 41158, 41160 or 41152 (FG 1.11).
 func findServerError(err error) *ag.Error {
-	var m driver.Error
-	if !errors.As(err, &m) {
+	var last driver.Error
+	if !errors.As(err, &last) {
 		return nil
 	}
 
-	e := &ag.Error{Kind: ag.ErrMsg, Number: m.Number, State: m.State}
-	all := m.All
-	if len(all) == 0 {
-		all = []driver.Error{m}
+	messages := last.All
+	if len(messages) == 0 {
+		messages = []driver.Error{last}
 	}
 
-	texts := make([]string, 0, len(all))
-	for _, x := range all {
-		e.All = append(e.All, x.Number)
-		texts = append(texts, x.Message)
+	serverError := &ag.Error{Kind: ag.ErrMsg, Number: last.Number, State: last.State}
+
+	texts := make([]string, 0, len(messages))
+	for _, message := range messages {
+		serverError.All = append(serverError.All, message.Number)
+		texts = append(texts, message.Message)
 	}
 
-	e.Message = strings.Join(texts, " | ")
+	serverError.Message = strings.Join(texts, " | ")
 
-	return e
+	return serverError
 }
 
+// isTimeout reports whether err comes from a context that has ended, or from a timeout of the network.
 func isTimeout(err error) bool {
-	if errors.Is(err, context.DeadlineExceeded) ||
-		errors.Is(err, context.Canceled) ||
-		errors.Is(err, os.ErrDeadlineExceeded) ||
-		errors.Is(err, syscall.ETIMEDOUT) {
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
 		return true
 	}
 
-	var n net.Error
+	if errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, syscall.ETIMEDOUT) {
+		return true
+	}
 
-	return errors.As(err, &n) && n.Timeout()
+	var netErr net.Error
+
+	return errors.As(err, &netErr) && netErr.Timeout()
 }
 
-// AsError is err as data: the *ag.Error in its chain, or one of kind Unknown. Nil stays nil.
+// AsError returns the *ag.Error in the chain of err, or else a new one of the kind ErrUnknown. For nil it returns nil.
 func AsError(err error) *ag.Error {
 	if err == nil {
 		return nil
@@ -109,7 +119,7 @@ func AsError(err error) *ag.Error {
 	return &ag.Error{Kind: ag.ErrUnknown, Message: err.Error()}
 }
 
-// Reach says how an attempt to ask a replica ended.
+// Reach converts the error of an attempt to query a replica to the reachability that a snapshot records.
 func Reach(err error) ag.Reach {
 	if err == nil {
 		return ag.ReachOK

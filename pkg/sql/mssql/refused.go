@@ -8,36 +8,38 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// ServerTime reads the server's clock in this session. The instant lies between
-// call and return: an expiry of ServerTime + q has passed at the latest q after the
-// return (R5).
-func ServerTime(ctx context.Context, c Conn) (time.Time, error) {
-	results, err := c.Query(ctx, tsql.ServerTime())
+// ServerTime reads the server's clock in this session. The server reads it between the call and the return. A statement
+// that expires a duration after this time has therefore expired, at the latest, that duration after the return (R5).
+func ServerTime(ctx context.Context, conn Conn) (time.Time, error) {
+	results, err := conn.Query(ctx, tsql.ServerTime())
 	if err != nil {
 		return time.Time{}, err
 	}
 
-	if len(results) != 1 || len(results[0].Rows) != 1 || results[0].Row(0).Time(tsql.ServerTimeColumn).IsZero() {
+	hasOneRow := len(results) == 1 && len(results[0].Rows) == 1
+	if !hasOneRow || results[0].Row(0).Time(tsql.ServerTimeColumn).IsZero() {
 		return time.Time{}, &ag.Error{Kind: ag.ErrUnknown, Message: "the server did not tell its time"}
 	}
 
 	return results[0].Row(0).Time(tsql.ServerTimeColumn), nil
 }
 
-// ExecGuarded runs a batch made by tsql.Guard.Wrap and turns its refusal into an
-// error of kind Expired or Guard: nothing was done.
-func ExecGuarded(ctx context.Context, c Conn, batch string) error {
-	results, err := c.Query(ctx, batch)
+// ExecGuarded runs a batch from tsql.Guard.Wrap, which does nothing if it arrives too late or finds that the replica
+// has changed. The batch reports that in a result set, which ExecGuarded turns into an error of the kind ErrExpired or
+// ErrGuard.
+func ExecGuarded(ctx context.Context, conn Conn, batch string) error {
+	results, err := conn.Query(ctx, batch)
 	if err != nil {
 		return err
 	}
 
-	for _, r := range results {
-		if len(r.Columns) != 1 || r.Columns[0] != tsql.RefusedColumn || len(r.Rows) == 0 {
+	for _, result := range results {
+		isRefusal := len(result.Columns) == 1 && result.Columns[0] == tsql.RefusedColumn && len(result.Rows) > 0
+		if !isRefusal {
 			continue
 		}
 
-		if r.Row(0).Text(tsql.RefusedColumn) == tsql.RefusedExpired {
+		if result.Row(0).Text(tsql.RefusedColumn) == tsql.RefusedExpired {
 			return &ag.Error{
 				Kind:    ag.ErrExpired,
 				Message: "the statement reached the server after its expiry: nothing was done",

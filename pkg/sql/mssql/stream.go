@@ -9,11 +9,12 @@ import (
 	driver "github.com/microsoft/go-mssqldb"
 )
 
-// Column of a result set. Type is the server's name of it, upper case: "DATETIME2".
+// Column describes a column of a result set.
 type Column struct {
 	Name string
+	// Type is the server's name of the data type, in upper case, such as "DATETIME2".
 	Type string
-	// Scale is the number of digits behind the point, for the types that declare one.
+	// Scale is the number of digits after the decimal point, for the types that declare one.
 	Scale int
 }
 
@@ -22,8 +23,8 @@ type Column struct {
 // request count, and the last packet is not used.
 const MaxBatch = 65535*(4096-8) - 22
 
-// Notice is what the server says beside the results: PRINT, and errors, which are
-// those of severity 11 and more.
+// Notice is a message that the server sends besides the results: the output of PRINT, or an error. Errors have a
+// severity (Class) above maxInfoSeverity.
 type Notice struct {
 	Number int32
 	Class  uint8
@@ -34,50 +35,54 @@ type Notice struct {
 	Procedure string
 }
 
-// Sink takes the answer to a batch in the server's order, one call at a time. An error
-// that it returns ends the reading.
+// Sink receives the response to a batch in the server's order, one call at a time. If a method returns an error, the
+// reading stops.
 type Sink interface {
 	// Columns begins a result set.
 	Columns([]Column) error
-	// Row of the result set: nil, bool, int64, float64, string, []byte, time.Time,
+	// Row receives one row of the result set. Its values are nil, bool, int64, float64, string, []byte, time.Time, or
 	// json.Number for exact decimals and money.
 	Row([]any) error
-	// End of the result set.
+	// End ends the result set.
 	End() error
-	// Affected rows of a statement without a result set.
+	// Affected receives the number of rows that a statement without a result set has affected.
 	Affected(rows int64) error
-	// Notice of the server.
+	// Notice receives a message or an error of the server.
 	Notice(Notice) error
 }
 
-// Streamer is a Conn that hands an answer over while it arrives. All sessions of
-// [Dialer] are.
+// maxInfoSeverity is the highest severity of a message that is not an error.
+const maxInfoSeverity = 10
+
+// Streamer is a Conn that can pass a response on while it arrives. Every session from [Dialer] is one.
 type Streamer interface {
-	// Stream runs one batch. Errors of the server go to the sink in their place, and
-	// are returned at the end as one *ag.Error. An error of the sink is returned as it is.
-	Stream(ctx context.Context, batch string, into Sink) error
+	// Stream runs one batch. Errors of the server go to the sink as they occur, and are also returned at the end as
+	// one *ag.Error. An error of the sink is returned unchanged.
+	Stream(ctx context.Context, batch string, sink Sink) error
 }
 
-// Stream implements Streamer. When the context ends the server is told to stop
-// (an attention), and the session stays of use if it answers that in time.
-func (s *session) Stream(ctx context.Context, batch string, into Sink) error {
-	over := make(chan struct{})
+// Stream implements Streamer. When ctx ends, the driver asks the server to cancel the batch (a TDS attention). If the
+// server confirms that within the grace period, the session stays usable. Otherwise its socket is closed.
+func (s *session) Stream(ctx context.Context, batch string, sink Sink) error {
+	finished := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
-		patience, cancel := context.WithTimeout(context.WithoutCancel(ctx), streamCancelGracePeriod)
+		gracePeriod, cancel := context.WithTimeout(context.WithoutCancel(ctx), streamCancelGracePeriod)
 		defer cancel()
 
 		select {
-		case <-over:
-		case <-patience.Done():
+		case <-finished:
+		case <-gracePeriod.Done():
 			s.socket.closeSocket()
 		}
 	})
 	defer stop()
-	defer close(over)
+	defer close(finished)
 
-	err := s.runBatch(ctx, batch, &responseReader{sink: into})
-	if own := (*sinkError)(nil); errors.As(err, &own) {
-		return own.err
+	err := s.runBatch(ctx, batch, &responseReader{sink: sink})
+
+	var fromSink *sinkError
+	if errors.As(err, &fromSink) {
+		return fromSink.err
 	}
 
 	if err != nil {
@@ -87,47 +92,51 @@ func (s *session) Stream(ctx context.Context, batch string, into Sink) error {
 	return nil
 }
 
-// streamCancelGracePeriod is how long a person's query may take to be cancelled politely: through
-// a port-forward an answer takes longer than beside the server.
+// streamCancelGracePeriod is how long the server has to confirm that a user's query is canceled. It is long because
+// such queries often go through a port-forward.
 const streamCancelGracePeriod = 10 * time.Second
 
-func (s *session) runBatch(ctx context.Context, batch string, a *responseReader) error {
+// runBatch sends the batch, and lets reader read the response to its end.
+func (s *session) runBatch(ctx context.Context, batch string, reader *responseReader) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	rows, err := s.conn.QueryContext(ctx, batch, &a.messages)
+	rows, err := s.conn.QueryContext(ctx, batch, &reader.messages)
 	if err != nil {
 		return err
 	}
 
+	// These run in reverse order: cancel ends a data call that still waits, and the rows are closed once
+	// it has returned.
 	defer func() { _ = rows.Close() }()
-	defer a.dataCalls.Wait()
-	defer cancel() // ends the call that waits for data
+	defer reader.dataCalls.Wait()
+	defer cancel()
 
-	a.rows = rows
-	if err := a.readToEnd(ctx); err != nil {
+	reader.rows = rows
+	if err := reader.readToEnd(ctx); err != nil {
 		return err
 	}
 
 	return rows.Err()
 }
 
-// convertValue turns what the driver gives for a type into what people mean by it.
-func convertValue(v any, typ string) any {
-	b, ok := v.([]byte)
+// convertValue converts the values that the driver returns as bytes: decimals and money become a json.Number, a
+// uniqueidentifier becomes its text, and other bytes are copied. All other values are returned unchanged.
+func convertValue(value any, typeName string) any {
+	raw, ok := value.([]byte)
 	if !ok {
-		return v
+		return value
 	}
 
-	switch typ {
+	switch typeName {
 	case "DECIMAL", "NUMERIC", "MONEY", "SMALLMONEY":
-		return json.Number(b)
+		return json.Number(raw)
 	case "UNIQUEIDENTIFIER":
 		var id driver.UniqueIdentifier
-		if id.Scan(b) == nil {
+		if id.Scan(raw) == nil {
 			return id.String()
 		}
 	}
 
-	return append([]byte(nil), b...)
+	return append([]byte(nil), raw...)
 }

@@ -15,7 +15,8 @@ const (
 	stateAborted   = 3
 )
 
-// Describe continues a sentence that begins with the database. The row is that of [tsql.UnfinishedScan].
+// Describe returns the state of a database's unfinished scan, as the rest of a sentence that begins with the database's
+// name. scan is the row from [tsql.UnfinishedScan].
 func Describe(database string, scan mssql.Row) string {
 	if why := WhyHalted(database, scan); why != "" {
 		return why
@@ -25,7 +26,8 @@ func Describe(database string, scan mssql.Row) string {
 	return fmt.Sprintf("has an encryption scan in progress (%d%%)", scan.Int(tsql.EncryptionPercent)/10*10)
 }
 
-// WhyHalted is [Describe] for a scan that needs a person, and returns "" for one that ends by itself.
+// WhyHalted returns the text of [Describe] for a scan that is suspended or aborted and so needs a person. It returns ""
+// for a scan that will finish by itself.
 func WhyHalted(database string, scan mssql.Row) string {
 	switch scan.Int(tsql.EncryptionScan) {
 	case stateSuspended:

@@ -19,7 +19,7 @@ const (
 	Create Action = "create"
 	Change Action = "change"
 	Keep   Action = "keep"
-	// Refuse: the login cannot be imported.
+	// Refuse means that the login cannot be imported.
 	Refuse Action = "refuse"
 )
 
@@ -27,14 +27,15 @@ const (
 type Step struct {
 	Name   string
 	Action Action
-	// Notes say why it is refused, or what a person must know about it.
+	// Notes say why the login is refused, or what a person must know about it.
 	Notes []string
 	// Want is the login as the target has it afterwards.
-	Want     ag.Login
+	Want ag.Login
+	// existing is the login as the target has it now, if it does.
 	existing ag.Login
 }
 
-// Statement carries out a step with the action Create or Change.
+// Statement returns the T-SQL that carries out a step with the action Create or Change.
 func (s Step) Statement() tsql.Secret {
 	if s.Action == Create {
 		return tsql.CreateLogin(s.Want)
@@ -43,50 +44,65 @@ func (s Step) Statement() tsql.Secret {
 	return tsql.ChangeLogin(s.existing, s.Want)
 }
 
-// SQLLogins names the logins of a source that have a password, without the server's and the operator's own.
-func (s Server) SQLLogins() (names []string) {
-	for _, l := range s.Logins {
-		if l.Kind == ag.LoginSQL &&
-			l.SID != ag.SIDOfSA &&
-			l.SID != ag.SIDOfMonitoring &&
-			!objectsync.ReservedLogin(l.Name) {
-			names = append(names, l.Name)
+// SQLLogins returns the names of the logins that have a password, except those of SQL Server itself and the operator.
+func (s Server) SQLLogins() []string {
+	var names []string
+
+	for _, login := range s.Logins {
+		if login.Kind != ag.LoginSQL {
+			continue
+		}
+
+		isReserved := login.SID == ag.SIDOfSA || login.SID == ag.SIDOfMonitoring || objectsync.ReservedLogin(login.Name)
+		if !isReserved {
+			names = append(names, login.Name)
 		}
 	}
 
 	return names
 }
 
-// Plan decides about each name. With overwrite, a login that was imported before gets the source's
-// password and state again.
-func Plan(source, target Server, names []string, overwrite bool) (steps []Step) {
+// Plan returns one step for each of the named logins of the source. With overwrite, a login that was imported before
+// gets the source's password and settings again.
+func Plan(source, target Server, names []string, overwrite bool) []Step {
+	var steps []Step
+
 	for _, name := range names {
-		l := source.findLoginByName(name)
-		if l != nil && slices.ContainsFunc(steps, func(s Step) bool { return s.Name == l.Name }) {
+		login := source.findLoginByName(name)
+
+		isPlanned := login != nil && slices.ContainsFunc(steps, func(s Step) bool { return s.Name == login.Name })
+		if isPlanned {
 			continue
 		}
 
-		why := whyNotImportable(l, target)
-		if why == "" &&
-			slices.ContainsFunc(steps, func(s Step) bool {
-				return s.Action != Refuse && target.isSameName(s.Name, l.Name)
-			}) {
-			why = "differs only in case from another chosen login, and the target takes both names for one"
+		whyRefused := whyNotImportable(login, target)
+		if whyRefused == "" && collidesWithPlannedLogin(login.Name, steps, target) {
+			whyRefused = "differs only in case from another chosen login, and the target takes both names for one"
 		}
 
-		if why != "" {
-			steps = append(steps, Step{Name: name, Action: Refuse, Notes: []string{why}})
+		if whyRefused != "" {
+			steps = append(steps, Step{Name: name, Action: Refuse, Notes: []string{whyRefused}})
 			continue
 		}
 
-		steps = append(steps, planLogin(*l, target, overwrite))
+		steps = append(steps, planLogin(*login, target, overwrite))
 	}
 
 	return steps
 }
 
-// Formats of password hashes, by their first two bytes.
-var sha1HashPrefix, iteratedHashPrefix = []byte{1, 0}, []byte{3, 0}
+// collidesWithPlannedLogin reports whether the target treats name as equal to that of a login which the steps import.
+func collidesWithPlannedLogin(name string, steps []Step, target Server) bool {
+	return slices.ContainsFunc(steps, func(s Step) bool {
+		return s.Action != Refuse && target.isSameName(s.Name, name)
+	})
+}
+
+// The first two bytes of a password hash give its format.
+var (
+	sha1HashPrefix     = []byte{1, 0} // SQL Server 2008 and older
+	iteratedHashPrefix = []byte{3, 0} // SQL Server 2025
+)
 
 const (
 	// hashLengthOf2000 is the length of a SHA-1 hash that SQL Server 2000 wrote.
@@ -94,110 +110,126 @@ const (
 	major2025        = 17
 )
 
-// whyNotImportable returns why a login cannot be imported, or "".
-func whyNotImportable(l *ag.Login, target Server) string {
+// whyNotImportable returns why a login cannot be imported, or "". login is nil if the source does not show it.
+func whyNotImportable(login *ag.Login, target Server) string {
 	switch {
-	case l == nil:
+	case login == nil:
 		return "is not a login of the source, or --login has no right to see it"
-	case l.SID == ag.SIDOfSA:
+	case login.SID == ag.SIDOfSA:
 		return "is the administrator sa of the source; the target has its own, with the password in its Secret"
-	case l.SID == ag.SIDOfMonitoring:
+	case login.SID == ag.SIDOfMonitoring:
 		return "is the monitoring login of the source; declare one in spec.monitoringLogin of the target"
-	case objectsync.ReservedLogin(l.Name):
+	case objectsync.ReservedLogin(login.Name):
 		return "has a name that belongs to SQL Server or to the operator"
-	case l.Kind == ag.LoginWindows || l.Kind == ag.LoginWindowsGroup:
+	case login.Kind == ag.LoginWindows || login.Kind == ag.LoginWindowsGroup:
 		return "is a Windows login, which has no password to copy; create a SQL login for the application, " +
 			"or set spec.activeDirectory and use login add"
-	case l.Kind != ag.LoginSQL:
+	case login.Kind != ag.LoginSQL:
 		return "is not a SQL login with a password"
-	case len(l.Hash) == 0:
+	case len(login.Hash) == 0:
 		return "has a password hash that --login cannot read; that needs CONTROL SERVER on the source"
-	case bytes.HasPrefix(l.Hash, sha1HashPrefix) && len(l.Hash) == hashLengthOf2000:
+	case bytes.HasPrefix(login.Hash, sha1HashPrefix) && len(login.Hash) == hashLengthOf2000:
 		return "has a password hash of SQL Server 2000, which newer servers refuse; " +
 			"set its password again on the source"
-	case bytes.HasPrefix(l.Hash, iteratedHashPrefix) && target.Major < major2025:
+	case bytes.HasPrefix(login.Hash, iteratedHashPrefix) && target.Major < major2025:
 		return "has a password hash of SQL Server 2025, and the target is older; upgrade the target, " +
-			"or create the login there with SID = 0x" + l.SID + " and its password"
+			"or create the login there with SID = 0x" + login.SID + " and its password"
 	}
 
-	if x := target.findLoginByName(l.Name); x != nil && x.SID != l.SID {
+	if other := target.findLoginByName(login.Name); other != nil && other.SID != login.SID {
 		return "exists on the target with another SID, so the users of imported databases do not belong to it; " +
 			"drop or rename it there, or map the users to it with ALTER USER … WITH LOGIN"
 	}
 
-	if x := target.findLogin(func(x ag.Login) bool { return x.SID == l.SID }); x != nil &&
-		!target.isSameName(x.Name, l.Name) {
-		return "has the same SID as login " + x.Name +
+	hasSameSID := func(other ag.Login) bool { return other.SID == login.SID }
+	if other := target.findLogin(hasSameSID); other != nil && !target.isSameName(other.Name, login.Name) {
+		return "has the same SID as login " + other.Name +
 			" of the target, which the users of imported databases therefore belong to"
 	}
 
 	return ""
 }
 
-func planLogin(l ag.Login, target Server, overwrite bool) Step {
-	s := Step{Name: l.Name, Action: Create, Want: l}
-	s.Want.Roles = nil
-	s.Want.Permissions = nil
+// planLogin returns the step for a login of the source that can be imported.
+func planLogin(login ag.Login, target Server, overwrite bool) Step {
+	step := Step{Name: login.Name, Action: Create, Want: login}
+	step.Want.Roles = nil
+	step.Want.Permissions = nil
 
-	var left []string
-	for _, role := range l.Roles {
-		left = append(left, "role "+role)
+	var droppedRights []string
+	for _, role := range login.Roles {
+		droppedRights = append(droppedRights, "role "+role)
 	}
 
-	for _, p := range l.Permissions {
-		// Only what lets the login connect, and what restricts it, comes along: rights on this server
-		// reach the operator's files.
-		if p.On == "" && (p.State == "DENY" || (p.State == "GRANT" && p.Name == "CONNECT SQL")) {
-			s.Want.Permissions = append(s.Want.Permissions, p)
+	for _, permission := range login.Permissions {
+		if isImportablePermission(permission) {
+			step.Want.Permissions = append(step.Want.Permissions, permission)
 		} else {
-			left = append(left, strings.TrimSpace(p.State+" "+p.Name+" "+p.On))
+			droppedRights = append(droppedRights,
+				strings.TrimSpace(permission.State+" "+permission.Name+" "+permission.On))
 		}
 	}
 
-	if len(left) > 0 {
-		s.Notes = append(s.Notes, "does not get its rights on the server: "+strings.Join(left, ", "))
+	if len(droppedRights) > 0 {
+		step.Notes = append(step.Notes, "does not get its rights on the server: "+strings.Join(droppedRights, ", "))
 	}
 
-	if i := slices.IndexFunc(target.Databases, func(name string) bool {
-		return target.isSameName(name, l.Database)
-	}); i >= 0 {
-		s.Want.Database = target.Databases[i]
+	isDefaultDatabase := func(name string) bool { return target.isSameName(name, login.Database) }
+	if i := slices.IndexFunc(target.Databases, isDefaultDatabase); i >= 0 {
+		step.Want.Database = target.Databases[i]
 	} else {
-		s.Want.Database = "master"
-		s.Notes = append(s.Notes, fmt.Sprintf(
-			"starts in master, because the target has no database %s; run this command again when it has", l.Database,
+		step.Want.Database = "master"
+		step.Notes = append(step.Notes, fmt.Sprintf(
+			"starts in master, because the target has no database %s; run this command again when it has",
+			login.Database,
 		))
 	}
 
-	if l.Disabled {
-		s.Notes = append(s.Notes, "is disabled on the source")
+	if login.Disabled {
+		step.Notes = append(step.Notes, "is disabled on the source")
 	}
 
-	if bytes.HasPrefix(l.Hash, sha1HashPrefix) {
-		s.Notes = append(s.Notes, "has a weak SHA-1 hash of SQL Server 2008 or older; change its password soon")
+	if bytes.HasPrefix(login.Hash, sha1HashPrefix) {
+		step.Notes = append(step.Notes, "has a weak SHA-1 hash of SQL Server 2008 or older; change its password soon")
 	}
 
-	if was := target.findLoginByName(l.Name); was != nil {
-		s.planForExistingLogin(*was, overwrite)
+	if existing := target.findLoginByName(login.Name); existing != nil {
+		step.planForExistingLogin(*existing, overwrite)
 	}
 
-	return s
+	return step
 }
 
-// planForExistingLogin plans for a login that the target has with this SID. Its rights there stay as they are.
-func (s *Step) planForExistingLogin(was ag.Login, overwrite bool) {
-	source := s.Want
-	s.existing = was
+// isImportablePermission reports whether a server permission only lets a login connect, or restricts it. No other
+// rights are imported, because rights on the target server give access to the operator's files.
+func isImportablePermission(permission ag.ServerPermission) bool {
+	isOnServerItself := permission.On == ""
+	allowsConnecting := permission.State == "GRANT" && permission.Name == "CONNECT SQL"
 
-	s.Want = was
+	return isOnServerItself && (permission.State == "DENY" || allowsConnecting)
+}
+
+// planForExistingLogin turns a Create step into Keep or Change, because the target already has the login with the same
+// SID. The login's rights on the target stay as they are.
+func (s *Step) planForExistingLogin(existing ag.Login, overwrite bool) {
+	source := s.Want
+
+	s.existing = existing
+	s.Want = existing
 	s.Action = Keep
-	if was.Database == "master" || (overwrite && source.Database != "master") {
+
+	// A default database of master may only be the fallback for one that the target lacked. It is therefore always
+	// replaced, and never replaces another one.
+	if existing.Database == "master" || (overwrite && source.Database != "master") {
 		s.Want.Database = source.Database
 	}
 
-	language := cmp.Or(source.Language, was.Language)
-	differs := !slices.Equal(was.Hash, source.Hash) || was.Disabled != source.Disabled || was.Language != language ||
-		was.CheckPolicy != source.CheckPolicy || was.CheckExpiration != source.CheckExpiration
+	language := cmp.Or(source.Language, existing.Language)
+	passwordDiffers := !slices.Equal(existing.Hash, source.Hash)
+	policyDiffers := existing.CheckPolicy != source.CheckPolicy || existing.CheckExpiration != source.CheckExpiration
+	settingsDiffer := existing.Disabled != source.Disabled || existing.Language != language
+	differs := passwordDiffers || policyDiffers || settingsDiffer
+
 	switch {
 	case differs && overwrite:
 		s.Want.Hash = source.Hash
@@ -211,7 +243,7 @@ func (s *Step) planForExistingLogin(was ag.Login, overwrite bool) {
 			"keeps its password hash and settings, which differ from the source's; --overwrite replaces them")
 	}
 
-	if s.Want.Database != was.Database {
+	if s.Want.Database != existing.Database {
 		s.Action = Change
 	}
 }

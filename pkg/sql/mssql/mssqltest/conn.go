@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// Answer is what the server says to one batch.
+// Answer is the server's response to one batch.
 type Answer struct {
 	Results []mssql.Result
 	Err     error
@@ -20,7 +20,7 @@ type Answer struct {
 type Rule struct {
 	Contains string
 	Answer   Answer
-	// Once: the rule is used up by its first match.
+	// Once removes the rule after its first match.
 	Once bool
 }
 
@@ -46,16 +46,16 @@ func (c *Conn) Query(ctx context.Context, batch string) ([]mssql.Result, error) 
 	}
 
 	c.sent = append(c.sent, batch)
-	for i, r := range c.rules {
-		if !strings.Contains(batch, r.Contains) {
+	for i, rule := range c.rules {
+		if !strings.Contains(batch, rule.Contains) {
 			continue
 		}
 
-		if r.Once {
+		if rule.Once {
 			c.rules = append(append([]Rule(nil), c.rules[:i]...), c.rules[i+1:]...)
 		}
 
-		return r.Answer.Results, r.Answer.Err
+		return rule.Answer.Results, rule.Answer.Err
 	}
 
 	return nil, nil
@@ -84,7 +84,7 @@ func (c *Conn) Sent() []string {
 	return append([]string(nil), c.sent...)
 }
 
-// Closed tells whether the session was closed.
+// Closed reports whether the session was closed.
 func (c *Conn) Closed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -97,7 +97,7 @@ func Table(columns []string, rows ...[]any) mssql.Result {
 	return mssql.Result{Columns: columns, Rows: rows}
 }
 
-// Msg makes the error of one Msg number.
+// Msg returns the error that SQL Server sends with this Msg number and text.
 func Msg(number int32, text string) *ag.Error {
 	return &ag.Error{Kind: ag.ErrMsg, Number: number, All: []int32{number}, Message: text}
 }
