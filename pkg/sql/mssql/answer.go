@@ -9,44 +9,53 @@ import (
 	driver "github.com/microsoft/go-mssqldb"
 )
 
-// answer is what the server says to one batch. The driver keeps data and messages apart: it reads on only while fewer
-// than 15 messages wait, and a lost connection shows in the data alone. So one call always waits for data while the
-// messages are taken, and puts a message of its own behind theirs when it returns.
-type answer struct {
+// responseReader reads the server's response to one batch, and passes it to a sink in the server's order.
+//
+// The driver delivers data and messages separately, and both must be read at the same time: it stops reading while 15
+// messages are queued, and it reports a lost connection only to a call that waits for data. So one goroutine at a time
+// makes such a data call, while readToEnd takes the messages. When the call returns, the goroutine puts a
+// dataCallResult into the message queue, behind the driver's own messages.
+type responseReader struct {
 	rows     *sql.Rows
 	messages sqlexp.ReturnMessage
-	into     Sink
-	// raw: the sink gets values as the driver gives them.
-	raw bool
+	sink     Sink
+	// rawValues passes values to the sink as the driver returns them, without convertValue.
+	rawValues bool
 
-	calls   sync.WaitGroup
-	call    call
-	held    []sqlexp.RawMessage // came before their turn
-	counted bool                // the next count is that of a result set
-	failed  *driver.Error
+	dataCalls  sync.WaitGroup
+	activeCall dataCall
+	// heldMessages have arrived, but must wait until the active data call returns.
+	heldMessages []sqlexp.RawMessage
+	// nextCountIsOfResultSet is true if the next count of affected rows only counts the rows of a result set.
+	nextCountIsOfResultSet bool
+	// serverError is the last error that the server has sent, with all of them in its field All, or nil.
+	serverError *driver.Error
 }
 
-// call is what waits for data.
-type call int
+// dataCall is a kind of call into the driver that waits for data from the server.
+type dataCall int
 
 const (
-	callNone call = iota
-	callNext      // for the next result set, or the end of a statement without one
-	callRows      // for rows: they go to the sink, and messages are held until their end
+	callNone dataCall = iota
+	// callNextResultSet waits for the next result set, or for the end of a statement that has none.
+	callNextResultSet
+	// callReadRows passes the rows of a result set to the sink. Messages are held back until its last row.
+	callReadRows
 )
 
-// returned is the message of a call.
-type returned struct {
-	last bool // no more data comes
-	err  error
+// dataCallResult is the message that says that a data call has returned.
+type dataCallResult struct {
+	// isLast is true if no more data follows.
+	isLast bool
+	err    error
 }
 
-// sinkError tells a sink's error from those of the connection.
+// sinkError wraps an error of the sink, to distinguish it from those of the connection.
 type sinkError struct{ err error }
 
 func (e *sinkError) Error() string { return e.err.Error() }
 
-func ofSink(err error) error {
+func wrapSinkError(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -54,67 +63,78 @@ func ofSink(err error) error {
 	return &sinkError{err}
 }
 
-// read hands the answer over until its end. The driver's last messages may remain; they tell nothing.
-func (a *answer) read(ctx context.Context) error {
-	a.start(ctx, callNext)
+// readToEnd passes the whole response to the sink. It returns the error that stopped the reading, or else the
+// server's error, if there was one. The driver's last messages may remain unread; they carry no information.
+func (r *responseReader) readToEnd(ctx context.Context) error {
+	r.startDataCall(ctx, callNextResultSet)
 
 	for {
-		m := a.messages.Message(ctx)
+		message := r.messages.Message(ctx)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 
-		end, isEnd := m.(returned)
-		if isEnd {
-			a.call = callNone
+		// For a message of the driver, result is the zero value.
+		result, hasCallReturned := message.(dataCallResult)
+		if hasCallReturned {
+			r.activeCall = callNone
 		} else {
-			a.held = append(a.held, m)
+			r.heldMessages = append(r.heldMessages, message)
 		}
 
-		if err := a.handOver(ctx, end.last); err != nil {
+		if err := r.deliverHeldMessages(ctx, result.isLast); err != nil {
 			return err
 		}
 
-		switch {
-		case !end.last:
-		case end.err != nil:
-			return end.err
-		case a.failed != nil:
-			return *a.failed
-		default:
-			return nil
+		if !result.isLast {
+			continue
 		}
+
+		if result.err != nil {
+			return result.err
+		}
+
+		if r.serverError != nil {
+			return *r.serverError
+		}
+
+		return nil
 	}
 }
 
-func (a *answer) start(ctx context.Context, c call) {
-	a.call = c
-	a.calls.Go(func() {
-		var r returned
-		if c == callRows {
-			r.err = a.result()
-			r.last = r.err != nil
+// startDataCall makes the call in a goroutine, which queues a dataCallResult when the call has returned.
+func (r *responseReader) startDataCall(ctx context.Context, call dataCall) {
+	r.activeCall = call
+	r.dataCalls.Go(func() {
+		var result dataCallResult
+		if call == callReadRows {
+			result.err = r.deliverResultSet()
+			result.isLast = result.err != nil
 		} else {
-			r.last = !a.rows.NextResultSet()
+			result.isLast = !r.rows.NextResultSet()
 		}
 
-		_ = sqlexp.ReturnMessageEnqueue(ctx, &a.messages, r) // fails only when the answer is read no longer
+		// This fails only when the response is no longer being read.
+		_ = sqlexp.ReturnMessageEnqueue(ctx, &r.messages, result)
 	})
 }
 
-// handOver gives the sink the messages whose turn has come. Behind the last data only what the server said counts.
-func (a *answer) handOver(ctx context.Context, last bool) error {
-	for len(a.held) > 0 && a.call != callRows {
-		m := a.held[0]
-		switch m.(type) {
+// deliverHeldMessages handles the held messages in their order, until one of them has to wait for the active data call.
+// All messages wait while rows are going to the sink.
+func (r *responseReader) deliverHeldMessages(ctx context.Context, dataHasEnded bool) error {
+	for len(r.heldMessages) > 0 && r.activeCall != callReadRows {
+		message := r.heldMessages[0]
+
+		switch message.(type) {
 		case sqlexp.MsgNext, sqlexp.MsgNextResultSet:
-			if a.call != callNone {
+			// These messages start a data call, and only one can be active.
+			if r.activeCall != callNone {
 				return nil
 			}
 		}
 
-		a.held = a.held[1:]
-		if err := a.take(ctx, m, last); err != nil {
+		r.heldMessages = r.heldMessages[1:]
+		if err := r.handleMessage(ctx, message, dataHasEnded); err != nil {
 			return err
 		}
 	}
@@ -122,120 +142,130 @@ func (a *answer) handOver(ctx context.Context, last bool) error {
 	return nil
 }
 
-func (a *answer) take(ctx context.Context, m sqlexp.RawMessage, last bool) error {
-	switch m := m.(type) {
-	case sqlexp.MsgNext:
-		a.counted = true
-		if !last {
-			a.start(ctx, callRows)
+// handleMessage starts the data call that a message of the driver announces, or passes the message to the sink. Once
+// the data has ended, no call is started, and only the server's own messages still matter.
+func (r *responseReader) handleMessage(ctx context.Context, message sqlexp.RawMessage, dataHasEnded bool) error {
+	switch message := message.(type) {
+	case sqlexp.MsgNext: // A result set begins.
+		r.nextCountIsOfResultSet = true
+		if !dataHasEnded {
+			r.startDataCall(ctx, callReadRows)
 		}
-	case sqlexp.MsgNextResultSet:
-		a.counted = false
-		if !last {
-			a.start(ctx, callNext)
+
+	case sqlexp.MsgNextResultSet: // A statement has ended.
+		r.nextCountIsOfResultSet = false
+		if !dataHasEnded {
+			r.startDataCall(ctx, callNextResultSet)
 		}
 	case sqlexp.MsgRowsAffected:
-		if !a.counted {
-			return ofSink(a.into.Affected(m.Count))
+		if !r.nextCountIsOfResultSet {
+			return wrapSinkError(r.sink.Affected(message.Count))
 		}
 
-		a.counted = false
+		r.nextCountIsOfResultSet = false
 	case sqlexp.MsgNotice:
-		if e, ok := m.Message.(driver.Error); ok {
-			return ofSink(a.into.Notice(notice(e)))
+		if details, ok := message.Message.(driver.Error); ok {
+			return wrapSinkError(r.sink.Notice(convertNotice(details)))
 		}
 
-		return ofSink(a.into.Notice(Notice{Text: m.Message.String()}))
+		return wrapSinkError(r.sink.Notice(Notice{Text: message.Message.String()}))
 	case sqlexp.MsgError:
-		e, ok := m.Error.(driver.Error) //nolint:errorlint // the driver hands over its own type, not a chain
+		serverError, ok := message.Error.(driver.Error) //nolint:errorlint // the driver does not wrap its own type
 		if !ok {
-			return m.Error
+			return message.Error
 		}
 
-		if a.failed == nil {
-			a.failed = &driver.Error{}
-		}
+		r.recordServerError(serverError)
 
-		all := append(a.failed.All, e)
-		*a.failed = e
-		a.failed.All = all
-
-		return ofSink(a.into.Notice(notice(e)))
+		return wrapSinkError(r.sink.Notice(convertNotice(serverError)))
 	}
 
 	return nil
 }
 
-func notice(e driver.Error) Notice {
+// recordServerError makes latest the error of the batch, and adds it to the list of all errors so far.
+func (r *responseReader) recordServerError(latest driver.Error) {
+	if r.serverError == nil {
+		r.serverError = &driver.Error{}
+	}
+
+	all := append(r.serverError.All, latest)
+	*r.serverError = latest
+	r.serverError.All = all
+}
+
+func convertNotice(message driver.Error) Notice {
 	return Notice{
-		Number:    e.Number,
-		Class:     e.Class,
-		State:     e.State,
-		Line:      e.LineNo,
-		Text:      e.Message,
-		Procedure: e.ProcName,
+		Number:    message.Number,
+		Class:     message.Class,
+		State:     message.State,
+		Line:      message.LineNo,
+		Text:      message.Message,
+		Procedure: message.ProcName,
 	}
 }
 
-// columns describes the result set. Raw values need no types, which are expensive to list.
-func (a *answer) columns() ([]Column, error) {
-	names, err := a.rows.Columns()
+// describeColumns returns the columns of the current result set. For raw values it leaves out the types, which are
+// expensive to list.
+func (r *responseReader) describeColumns() ([]Column, error) {
+	names, err := r.rows.Columns()
 	columns := make([]Column, len(names))
 	for i, name := range names {
 		columns[i].Name = name
 	}
 
-	if a.raw || err != nil {
+	if r.rawValues || err != nil {
 		return columns, err
 	}
 
-	types, err := a.rows.ColumnTypes()
-	for i, t := range types {
-		_, scale, _ := t.DecimalSize()
-		columns[i].Type, columns[i].Scale = t.DatabaseTypeName(), int(scale)
+	types, err := r.rows.ColumnTypes()
+	for i, columnType := range types {
+		_, scale, _ := columnType.DecimalSize()
+		columns[i].Type = columnType.DatabaseTypeName()
+		columns[i].Scale = int(scale)
 	}
 
 	return columns, err
 }
 
-// result hands over one result set.
-func (a *answer) result() error {
-	columns, err := a.columns()
+// deliverResultSet passes the current result set to the sink: its columns, each row, and its end.
+func (r *responseReader) deliverResultSet() error {
+	columns, err := r.describeColumns()
 	if err != nil {
 		return err
 	}
 
-	if err := a.into.Columns(columns); err != nil {
-		return ofSink(err)
+	if err := r.sink.Columns(columns); err != nil {
+		return wrapSinkError(err)
 	}
 
 	values := make([]any, len(columns))
-	refs := make([]any, len(columns))
+	scanTargets := make([]any, len(columns))
 	for i := range values {
-		refs[i] = &values[i]
+		scanTargets[i] = &values[i]
 	}
 
-	for a.rows.Next() {
-		if err := a.rows.Scan(refs...); err != nil {
+	for r.rows.Next() {
+		if err := r.rows.Scan(scanTargets...); err != nil {
 			return err
 		}
 
 		row := make([]any, len(columns))
-		for i, v := range values {
-			row[i] = v
-			if !a.raw {
-				row[i] = plain(v, columns[i].Type)
+		for i, value := range values {
+			row[i] = value
+			if !r.rawValues {
+				row[i] = convertValue(value, columns[i].Type)
 			}
 		}
 
-		if err := a.into.Row(row); err != nil {
-			return ofSink(err)
+		if err := r.sink.Row(row); err != nil {
+			return wrapSinkError(err)
 		}
 	}
 
-	if err := a.rows.Err(); err != nil {
+	if err := r.rows.Err(); err != nil {
 		return err
 	}
 
-	return ofSink(a.into.End())
+	return wrapSinkError(r.sink.End())
 }

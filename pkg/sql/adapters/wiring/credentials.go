@@ -25,195 +25,221 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// credentials are what the API server's Secrets hold for one group: the authority
-// that signs its certificates, and the password of the operator's login.
-type credentials struct {
+// credentialCache reads the credentials of each group from its Secrets, and keeps them for a short time.
+type credentialCache struct {
 	reader client.Reader
 	clock  clock.PassiveClock
 
-	mu     sync.Mutex
-	cached map[ag.Key]cachedMaterial
-	swept  time.Time
-	// rotated maps a server to the password that it accepted last, while a rotation is in progress.
-	rotated sync.Map
+	mu      sync.Mutex
+	entries map[ag.Key]cacheEntry
+	// sweptAt is when unused entries were last evicted.
+	sweptAt time.Time
+	// acceptedPasswords maps a server to the password that it accepted last, while a rotation is in progress.
+	acceptedPasswords sync.Map
 }
 
-// cachedMaterial is the state of one group. Its material is zero until a read has succeeded.
-type cachedMaterial struct {
-	material
-	// at is when the Secrets were read, or when the first read began.
-	at time.Time
-	// refusals counts the calls of forget, and readAfter is that count at the start of the last read.
-	refusals, readAfter int
-	// turn holds a token while the Secrets are being read. A pass asks all replicas at once, and one read
+// cacheEntry is the state of one group in the cache. Its credentials are zero until a read has succeeded.
+type cacheEntry struct {
+	groupCredentials
+	// readAt is when the Secrets were read, or when the first read began.
+	readAt time.Time
+	// invalidations counts the calls of invalidate, and invalidationsAtRead is that count at the start of the last
+	// read. The credentials are outdated if the two differ.
+	invalidations, invalidationsAtRead int
+	// readLock holds a token while the Secrets are being read. A pass connects to all replicas at once, and one read
 	// serves them all.
-	turn chan struct{}
+	readLock chan struct{}
 }
 
-type material struct {
+// groupCredentials is what the operator needs to connect to the servers and instance managers of one group.
+type groupCredentials struct {
+	// roots has the group's certificate authority (CA), which verifies the instance managers.
 	roots *x509.CertPool
-	// servers are the roots for SQL Server, which may show a certificate of the user's own.
-	servers  *x509.CertPool
-	manager  tls.Certificate
+	// serverRoots verifies SQL Server, which may present a certificate that the user has provided.
+	serverRoots *x509.CertPool
+	// clientCertificate identifies the controller to the instance managers.
+	clientCertificate tls.Certificate
+	// password is that of the operator's login.
 	password string
-	// previous is the password before a rotation that has not reached every server, or "".
-	previous string
-	// authority is the UID and version of the Secret that roots, servers and manager come from, and
-	// signed is when manager was signed.
-	authority string
-	signed    time.Time
+	// previousPassword is the password before a rotation that has not reached every server, or "".
+	previousPassword string
+	// caVersion is the UID and resource version of the CA's Secret, from which the certificates above come.
+	caVersion string
+	// signedAt is when clientCertificate was signed.
+	signedAt time.Time
 }
 
-// keep is how long Secrets are not read again; a refused login reads them at once.
-const keep = 30 * time.Second
+// secretsMaxAge is how long credentials are used before the Secrets are read again. After a refused login they are read
+// again at once.
+const secretsMaxAge = 30 * time.Second
 
 const (
+	// certValidity is the lifetime of the controller's client certificate.
 	certValidity = 24 * time.Hour
-	backdate     = time.Hour
-	// unusedFor is how long the material of a group stays in memory without being read again.
-	unusedFor = time.Hour
+	// certBackdate makes that certificate valid on nodes whose clocks are behind.
+	certBackdate = time.Hour
+	// evictUnusedAfter is how long the credentials of a group stay in memory without being read again.
+	evictUnusedAfter = time.Hour
 )
 
-// get returns material that is younger than keep.
-func (c *credentials) get(ctx context.Context, key ag.Key) (material, error) {
-	m, current := c.lookUp(key)
-	if current {
-		return m.material, nil
+// getCurrent returns the group's credentials. It reads the Secrets if the cached ones are older than secretsMaxAge or
+// have been invalidated.
+func (c *credentialCache) getCurrent(ctx context.Context, key ag.Key) (groupCredentials, error) {
+	entry, isCurrent := c.lookUp(key)
+	if isCurrent {
+		return entry.groupCredentials, nil
 	}
 
+	readLock := entry.readLock
 	select {
-	case m.turn <- struct{}{}:
-		defer func(turn chan struct{}) { <-turn }(m.turn)
+	case readLock <- struct{}{}:
+		defer func() { <-readLock }()
 	case <-ctx.Done():
-		return material{}, fmt.Errorf("read the Secrets of %s/%s: %w", key.Namespace, key.Name, ctx.Err())
+		return groupCredentials{}, fmt.Errorf("read the Secrets of %s/%s: %w", key.Namespace, key.Name, ctx.Err())
 	}
 
-	m, current = c.lookUp(key)
-	if current {
-		return m.material, nil
+	// Another goroutine may have read the Secrets while this one waited for the lock.
+	entry, isCurrent = c.lookUp(key)
+	if isCurrent {
+		return entry.groupCredentials, nil
 	}
 
-	fresh, err := c.read(ctx, key, m.material)
+	fresh, err := c.readSecrets(ctx, key, entry.groupCredentials)
 	if err != nil {
-		return material{}, err
+		return groupCredentials{}, err
 	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.cached[key] = cachedMaterial{
-		material:  fresh,
-		at:        c.clock.Now(),
-		refusals:  c.cached[key].refusals,
-		readAfter: m.refusals,
-		turn:      m.turn,
+
+	c.entries[key] = cacheEntry{
+		groupCredentials:    fresh,
+		readAt:              c.clock.Now(),
+		invalidations:       c.entries[key].invalidations,
+		invalidationsAtRead: entry.invalidations,
+		readLock:            entry.readLock,
 	}
 
 	return fresh, nil
 }
 
-// known returns the material of the last read, however old, so that watching a resting group needs no API server.
-func (c *credentials) known(ctx context.Context, key ag.Key) (material, error) {
-	if m, _ := c.lookUp(key); m.roots != nil {
-		return m.material, nil
+// getCached returns the credentials of the last read, however old, so that polling an idle group needs no API server.
+// It reads the Secrets only if nothing is cached.
+func (c *credentialCache) getCached(ctx context.Context, key ag.Key) (groupCredentials, error) {
+	if entry, _ := c.lookUp(key); entry.roots != nil {
+		return entry.groupCredentials, nil
 	}
 
-	return c.get(ctx, key)
+	return c.getCurrent(ctx, key)
 }
 
-// lookUp returns the state of a group, and whether its material can be used without a read. Now and then it drops the
-// material of groups that are gone.
-func (c *credentials) lookUp(key ag.Key) (_ cachedMaterial, current bool) {
+// lookUp returns the group's entry, which it creates if needed, and whether the credentials in it can be used without a
+// read. From time to time it also evicts unused entries, such as those of deleted groups.
+func (c *credentialCache) lookUp(key ag.Key) (entry cacheEntry, isCurrent bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
 	now := c.clock.Now()
-	if now.Sub(c.swept) > unusedFor {
-		c.swept = now
-		maps.DeleteFunc(c.cached, func(_ ag.Key, m cachedMaterial) bool { return now.Sub(m.at) > unusedFor })
+	if now.Sub(c.sweptAt) > evictUnusedAfter {
+		c.sweptAt = now
+		maps.DeleteFunc(c.entries, func(_ ag.Key, e cacheEntry) bool { return now.Sub(e.readAt) > evictUnusedAfter })
 	}
 
-	m, ok := c.cached[key]
+	entry, ok := c.entries[key]
 	if !ok {
-		m = cachedMaterial{at: now, turn: make(chan struct{}, 1)}
-		c.cached[key] = m
+		entry = cacheEntry{readAt: now, readLock: make(chan struct{}, 1)}
+		c.entries[key] = entry
 	}
 
-	return m, m.roots != nil && m.readAfter == m.refusals && now.Sub(m.at) < keep
+	wasRead := entry.roots != nil
+	wasInvalidated := entry.invalidationsAtRead != entry.invalidations
+
+	return entry, wasRead && !wasInvalidated && now.Sub(entry.readAt) < secretsMaxAge
 }
 
-// forget makes the next get read the Secrets, even if a read is in progress.
-func (c *credentials) forget(key ag.Key) {
+// invalidate makes the next getCurrent read the Secrets, even if a read is in progress now.
+func (c *credentialCache) invalidate(key ag.Key) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	if m, ok := c.cached[key]; ok {
-		m.refusals++
-		c.cached[key] = m
+	if entry, ok := c.entries[key]; ok {
+		entry.invalidations++
+		c.entries[key] = entry
 	}
 }
 
-// read reads the Secrets. It keeps the certificates of m while the authority is the same, because a
-// signature costs as much as a pass.
-func (c *credentials) read(ctx context.Context, key ag.Key, m material) (material, error) {
-	ca, err := c.secret(ctx, key, v1alpha1.CASecretName(key.Name))
+// readSecrets reads the group's Secrets, and returns an updated copy of its credentials. The certificates are reused
+// while the CA is the same and the client certificate is young, because a signature costs as much as a pass.
+func (c *credentialCache) readSecrets(
+	ctx context.Context,
+	key ag.Key,
+	creds groupCredentials,
+) (groupCredentials, error) {
+	caSecret, err := c.getSecret(ctx, key, v1alpha1.CASecretName(key.Name))
 	if err != nil {
-		return material{}, err
+		return groupCredentials{}, err
 	}
 
-	operator, err := c.secret(ctx, key, v1alpha1.OperatorSecretName(key.Name))
+	operatorSecret, err := c.getSecret(ctx, key, v1alpha1.OperatorSecretName(key.Name))
 	if err != nil {
-		return material{}, err
+		return groupCredentials{}, err
 	}
 
-	m.password = textfile.SharedPassword(operator.Data["password"])
-	m.previous = textfile.SharedPassword(operator.Data[v1alpha1.PreviousPasswordKey])
-	if m.password == "" {
-		return material{}, fmt.Errorf("secret %s/%s has no key password", key.Namespace, operator.Name)
+	creds.password = textfile.SharedPassword(operatorSecret.Data["password"])
+	creds.previousPassword = textfile.SharedPassword(operatorSecret.Data[v1alpha1.PreviousPasswordKey])
+	if creds.password == "" {
+		return groupCredentials{}, fmt.Errorf("secret %s/%s has no key password", key.Namespace, operatorSecret.Name)
 	}
 
-	authority, now := string(ca.UID)+"/"+ca.ResourceVersion, c.clock.Now()
-	// Certificates expire by the wall clock, which can jump.
-	if age := now.Round(0).Sub(m.signed); authority == m.authority && age >= 0 && age < certValidity/2 {
-		return m, nil
+	caVersion := string(caSecret.UID) + "/" + caSecret.ResourceVersion
+	now := c.clock.Now()
+
+	// Certificates expire by the wall clock, which can jump. Round(0) drops the monotonic clock's reading.
+	age := now.Round(0).Sub(creds.signedAt)
+	isCertificateYoung := age >= 0 && age < certValidity/2
+	if caVersion == creds.caVersion && isCertificateYoung {
+		return creds, nil
 	}
 
-	m.roots = x509.NewCertPool()
+	creds.caVersion = caVersion
+	creds.signedAt = now
 
-	m.authority = authority
-	m.signed = now
-	if !m.roots.AppendCertsFromPEM(ca.Data[corev1.TLSCertKey]) {
-		return material{}, fmt.Errorf("secret %s/%s holds no certificate", key.Namespace, ca.Name)
+	caCertificate := caSecret.Data[corev1.TLSCertKey]
+
+	creds.roots = x509.NewCertPool()
+	if !creds.roots.AppendCertsFromPEM(caCertificate) {
+		return groupCredentials{}, fmt.Errorf("secret %s/%s holds no certificate", key.Namespace, caSecret.Name)
 	}
 
-	m.servers = m.roots.Clone()
-	m.servers.AppendCertsFromPEM(ca.Data[v1alpha1.TrustedKey])
+	creds.serverRoots = creds.roots.Clone()
+	creds.serverRoots.AppendCertsFromPEM(caSecret.Data[v1alpha1.TrustedKey])
 
-	m.manager, err = controllerCertificate(ca.Data[corev1.TLSCertKey], ca.Data[corev1.TLSPrivateKeyKey], now)
+	creds.clientCertificate, err = signControllerCertificate(caCertificate, caSecret.Data[corev1.TLSPrivateKeyKey], now)
 	if err != nil {
-		return material{}, fmt.Errorf("secret %s/%s: %w", key.Namespace, ca.Name, err)
+		return groupCredentials{}, fmt.Errorf("secret %s/%s: %w", key.Namespace, caSecret.Name, err)
 	}
 
-	return m, nil
+	return creds, nil
 }
 
-func (c *credentials) secret(ctx context.Context, key ag.Key, name string) (*corev1.Secret, error) {
-	var s corev1.Secret
-	if err := c.reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: name}, &s); err != nil {
+func (c *credentialCache) getSecret(ctx context.Context, key ag.Key, name string) (*corev1.Secret, error) {
+	var secret corev1.Secret
+	if err := c.reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: name}, &secret); err != nil {
 		return nil, fmt.Errorf("read secret %s/%s: %w", key.Namespace, name, err)
 	}
 
-	return &s, nil
+	return &secret, nil
 }
 
-// controllerCertificate signs, in memory, the client certificate with which the
-// controller shows itself to instance managers. Its key is never written anywhere.
-func controllerCertificate(certPEM, keyPEM []byte, now time.Time) (tls.Certificate, error) {
-	authority, err := tls.X509KeyPair(certPEM, keyPEM)
+// signControllerCertificate creates the client certificate with which the controller identifies itself to instance
+// managers, and signs it with the given CA. Its private key exists only in memory.
+func signControllerCertificate(certPEM, keyPEM []byte, now time.Time) (tls.Certificate, error) {
+	caKeyPair, err := tls.X509KeyPair(certPEM, keyPEM)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("read the authority: %w", err)
 	}
 
-	parent, err := x509.ParseCertificate(authority.Certificate[0])
+	caCertificate, err := x509.ParseCertificate(caKeyPair.Certificate[0])
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("read the authority: %w", err)
 	}
@@ -223,7 +249,9 @@ func controllerCertificate(certPEM, keyPEM []byte, now time.Time) (tls.Certifica
 		return tls.Certificate{}, fmt.Errorf("make a key: %w", err)
 	}
 
-	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
+	const serialBits = 120
+
+	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), serialBits))
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("make a serial number: %w", err)
 	}
@@ -231,11 +259,11 @@ func controllerCertificate(certPEM, keyPEM []byte, now time.Time) (tls.Certifica
 	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{
 		SerialNumber: serial,
 		Subject:      pkix.Name{CommonName: managerapi.ControllerName},
-		NotBefore:    now.Add(-backdate),
+		NotBefore:    now.Add(-certBackdate),
 		NotAfter:     now.Add(certValidity),
 		KeyUsage:     x509.KeyUsageDigitalSignature,
 		ExtKeyUsage:  []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
-	}, parent, key.Public(), authority.PrivateKey)
+	}, caCertificate, key.Public(), caKeyPair.PrivateKey)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("sign the controller's certificate: %w", err)
 	}

@@ -19,29 +19,39 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// servers opens a new session each time.
-type servers struct {
+// serverConnector opens a new SQL Server session for each call.
+type serverConnector struct {
 	dial        DialPod
-	credentials *credentials
-	app         string
+	credentials *credentialCache
+	appName     string
 }
 
-// Connect implements agops.Servers: to the pod's address, with the server verified
-// by the replica's name, so that another server at a reused address is refused.
-func (s servers) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
-	c, _, err := s.credentials.logIn(ctx, key, replica, func(m material, password string) (mssql.Conn, error) {
-		return s.open(ctx, key, replica, pod, m, password)
-	})
-
-	return c, err
+// Connect implements agops.Servers. It logs in to the replica's server with the operator's login.
+func (s serverConnector) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
+	conn, _, err := s.connectWithPassword(ctx, key, replica, pod)
+	return conn, err
 }
 
-func (s servers) open(
+// connectWithPassword opens a session, and also returns the password that the server has accepted.
+func (s serverConnector) connectWithPassword(
 	ctx context.Context,
 	key ag.Key,
 	replica string,
 	pod ag.Pod,
-	m material,
+) (mssql.Conn, string, error) {
+	return s.credentials.logIn(ctx, key, replica, func(creds groupCredentials, password string) (mssql.Conn, error) {
+		return s.openSession(ctx, key, replica, pod, creds, password)
+	})
+}
+
+// openSession makes one attempt to log in. It dials the pod's address but verifies the certificate against the
+// replica's name, so that another server at a reused address is refused.
+func (s serverConnector) openSession(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+	creds groupCredentials,
 	password string,
 ) (mssql.Conn, error) {
 	port := pod.Port
@@ -50,53 +60,54 @@ func (s servers) open(
 	}
 
 	dialer := mssql.Dialer{
-		Net:     podNet{dial: s.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: port},
-		AppName: s.app,
+		Net:     podDialer{dial: s.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: port},
+		AppName: s.appName,
 	}
 
 	return dialer.Dial(ctx, net.JoinHostPort(pod.IP, strconv.Itoa(int(port))), mssql.Login{
 		User:     Login,
 		Password: func(context.Context) (string, error) { return password, nil },
 		TLS: &tls.Config{
-			RootCAs:    m.servers,
+			RootCAs:    creds.serverRoots,
 			ServerName: kubestore.HostName(key.Namespace, key.Name, replica),
 			MinVersion: tls.VersionTLS12,
 		},
 	})
 }
 
-// managers asks instance managers.
-type managers struct {
+// managerConnector calls the instance managers of replicas.
+type managerConnector struct {
 	dial        DialPod
-	credentials *credentials
-	// kept is nil if each call opens a connection.
-	kept *managerapi.Kept
-	// atRest uses the credentials of the last pass, however old, so that glances need no API server.
-	atRest bool
+	credentials *credentialCache
+	// keptConnections is nil if each call opens a new connection.
+	keptConnections *managerapi.Kept
+	// useCachedCredentials uses the credentials of the last pass, however old, so that change polls need no API server.
+	useCachedCredentials bool
 }
 
-func (m managers) client(
+// newClient returns a client for one replica's instance manager, and the peer to name in its calls.
+func (m managerConnector) newClient(
 	ctx context.Context,
 	key ag.Key,
 	replica string,
 	pod ag.Pod,
 ) (*managerapi.Client, managerapi.Peer, error) {
-	get := m.credentials.get
-	if m.atRest {
-		get = m.credentials.known
+	getCredentials := m.credentials.getCurrent
+	if m.useCachedCredentials {
+		getCredentials = m.credentials.getCached
 	}
 
-	mat, err := get(ctx, key)
+	creds, err := getCredentials(ctx, key)
 	if err != nil {
 		return nil, managerapi.Peer{}, err
 	}
 
-	dial := podNet{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
+	dialer := podDialer{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
 
 	client := &managerapi.Client{
-		Credentials: managerapi.Material{Certificate: mat.manager, Roots: mat.roots},
-		Dial:        dial.DialContext,
-		Kept:        m.kept,
+		Credentials: managerapi.Material{Certificate: creds.clientCertificate, Roots: creds.roots},
+		Dial:        dialer.DialContext,
+		Kept:        m.keptConnections,
 	}
 	peer := managerapi.Peer{
 		Name:    replica,
@@ -108,185 +119,215 @@ func (m managers) client(
 }
 
 // Status implements observe.Managers.
-func (m managers) Status(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (ag.ManagerStatus, error) {
-	c, peer, err := m.client(ctx, key, replica, pod)
+func (m managerConnector) Status(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+) (ag.ManagerStatus, error) {
+	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return ag.ManagerStatus{Reach: ag.ReachError, Error: err.Error()}, err
 	}
 
-	return c.Status(ctx, peer)
+	return client.Status(ctx, peer)
 }
 
 // StrayFiles is an [observe.StrayFilesFunc].
-func (m managers) StrayFiles(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error) {
-	c, peer, err := m.client(ctx, key, replica, pod)
+func (m managerConnector) StrayFiles(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error) {
+	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return nil, err
 	}
 
-	files, err := c.StrayFiles(ctx, peer)
+	files, err := client.StrayFiles(ctx, peer)
 
 	return files.Paths, err
 }
 
-// PollChanges asks whether the manager's number still is change; see [managerapi.Client.Glance].
-func (m managers) PollChanges(
+// PollChanges implements idle.Managers. It asks whether the manager's change count still equals change; see
+// [managerapi.Client.PollChanges].
+func (m managerConnector) PollChanges(
 	ctx context.Context,
 	key ag.Key,
 	replica string,
 	pod ag.Pod,
 	change int64,
 ) (ag.ChangePoll, error) {
-	c, peer, err := m.client(ctx, key, replica, pod)
+	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return ag.ChangePoll{}, err
 	}
 
-	return c.PollChanges(ctx, peer, change)
+	return client.PollChanges(ctx, peer, change)
 }
 
 // Seal implements agops.Managers.
-func (m managers) Seal(ctx context.Context, key ag.Key, replica string, pod ag.Pod, o agops.SealOrder) error {
-	c, peer, err := m.client(ctx, key, replica, pod)
+func (m managerConnector) Seal(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+	request agops.SealOrder,
+) error {
+	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return err
 	}
 
-	answer, err := c.Seal(ctx, peer, managerapi.SealRequest{AGUID: o.AGUID, Epoch: o.Epoch, Version: o.Version})
+	response, err := client.Seal(ctx, peer, managerapi.SealRequest{
+		AGUID:   request.AGUID,
+		Epoch:   request.Epoch,
+		Version: request.Version,
+	})
 	if err != nil {
 		return err
 	}
 
-	if !answer.Sealed {
-		return errors.New("refused: " + answer.Reason)
+	if !response.Sealed {
+		return errors.New("refused: " + response.Reason)
 	}
 
 	return nil
 }
 
 // Task implements agops.Tasks.
-func (m managers) Task(ctx context.Context, key ag.Key, replica string, pod ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
-	c, peer, err := m.client(ctx, key, replica, pod)
+func (m managerConnector) Task(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+	task ag.Task,
+) (ag.TaskAnswer, error) {
+	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return ag.TaskAnswer{}, err
 	}
 
-	return c.Task(ctx, peer, t)
+	return client.Task(ctx, peer, task)
 }
 
-// pool keeps one idle session a pod between passes: an observation every two seconds
-// shall not cost a login each.
-type pool struct {
-	fresh servers
-	clock clock.PassiveClock
+// sessionPool keeps one idle session for each pod between passes, so that an observation every two seconds does not
+// cost a login each time.
+type sessionPool struct {
+	connector serverConnector
+	clock     clock.PassiveClock
 
-	mu     sync.Mutex
-	idle   map[string]idleConn
-	swept  time.Time
-	closed bool
+	mu sync.Mutex
+	// idle has the unused session of each pod, by an ID that includes the pod's UID and address.
+	idle    map[string]idleConn
+	sweptAt time.Time
+	closed  bool
 }
+
+// sessionSweepInterval is how often the pool looks for sessions that have been unused for too long.
+const sessionSweepInterval = maxSessionIdleTime / 5
 
 type idleConn struct {
 	conn  mssql.Conn
 	since time.Time
 }
 
-// idleFor is how long a session is worth keeping.
-const idleFor = 5 * time.Minute
+// maxSessionIdleTime is how long an unused session is kept open.
+const maxSessionIdleTime = 5 * time.Minute
 
-func newPool(fresh servers, c clock.PassiveClock) *pool {
-	return &pool{fresh: fresh, clock: c, idle: map[string]idleConn{}}
+func newPool(connector serverConnector, clk clock.PassiveClock) *sessionPool {
+	return &sessionPool{connector: connector, clock: clk, idle: map[string]idleConn{}}
 }
 
-// Connect implements observe.Servers.
-func (p *pool) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
-	name := key.Namespace + "/" + replica + "/" + pod.UID + "/" + pod.IP
-	if c := p.take(name); c != nil {
-		return &pooled{Conn: c, pool: p, name: name}, nil
+// Connect implements observe.Servers. It returns the pod's idle session, or else a new one.
+func (p *sessionPool) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
+	podID := key.Namespace + "/" + replica + "/" + pod.UID + "/" + pod.IP
+	if conn := p.takeIdleSession(podID); conn != nil {
+		return &pooledConn{Conn: conn, pool: p, podID: podID}, nil
 	}
 
-	c, err := p.fresh.Connect(ctx, key, replica, pod)
+	conn, err := p.connector.Connect(ctx, key, replica, pod)
 	if err != nil {
 		return nil, err
 	}
 
-	return &pooled{Conn: c, pool: p, name: name}, nil
+	return &pooledConn{Conn: conn, pool: p, podID: podID}, nil
 }
 
-// take returns the idle session of a pod. Now and then it closes sessions that have been idle for too long.
-func (p *pool) take(name string) mssql.Conn {
+// takeIdleSession removes the pod's idle session from the pool and returns it, or nil. From time to time it also closes
+// the sessions of other pods that have been idle for too long.
+func (p *sessionPool) takeIdleSession(podID string) mssql.Conn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if now := p.clock.Now(); now.Sub(p.swept) > idleFor/5 {
-		p.swept = now
-		for other, i := range p.idle {
-			if other != name && now.Sub(i.since) > idleFor {
-				delete(p.idle, other)
-				_ = i.conn.Close()
+	if now := p.clock.Now(); now.Sub(p.sweptAt) > sessionSweepInterval {
+		p.sweptAt = now
+		for otherID, session := range p.idle {
+			if otherID != podID && now.Sub(session.since) > maxSessionIdleTime {
+				delete(p.idle, otherID)
+				_ = session.conn.Close()
 			}
 		}
 	}
 
-	i, ok := p.idle[name]
+	session, ok := p.idle[podID]
 	if !ok {
 		return nil
 	}
 
-	delete(p.idle, name)
+	delete(p.idle, podID)
 
-	return i.conn
+	return session.conn
 }
 
-func (p *pool) put(name string, c mssql.Conn) {
+// returnSession keeps a session for the pod's next use. It closes the session if the pool already has one for the
+// pod, or is closed.
+func (p *sessionPool) returnSession(podID string, conn mssql.Conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if _, taken := p.idle[name]; taken || p.closed {
-		_ = c.Close()
+	if _, hasSession := p.idle[podID]; hasSession || p.closed {
+		_ = conn.Close()
 		return
 	}
 
-	p.idle[name] = idleConn{conn: c, since: p.clock.Now()}
+	p.idle[podID] = idleConn{conn: conn, since: p.clock.Now()}
 }
 
-func (p *pool) close() {
+// closeAll closes the idle sessions. A session that is in use is closed when it is returned.
+func (p *sessionPool) closeAll() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
 	p.closed = true
-	for name, i := range p.idle {
-		delete(p.idle, name)
-		_ = i.conn.Close()
+	for podID, session := range p.idle {
+		delete(p.idle, podID)
+		_ = session.conn.Close()
 	}
 }
 
-// pooled goes back to the pool when it is closed, unless it has failed.
-type pooled struct {
+// pooledConn is a session that goes back to the pool when it is closed, unless one of its queries has failed.
+type pooledConn struct {
 	mssql.Conn
-	pool   *pool
-	name   string
+	pool   *sessionPool
+	podID  string
 	failed bool
 }
 
-func (c *pooled) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
-	r, err := c.Conn.Query(ctx, batch)
+func (c *pooledConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
+	results, err := c.Conn.Query(ctx, batch)
 	c.failed = c.failed || err != nil
 
-	return r, err
+	return results, err
 }
 
-func (c *pooled) Exec(ctx context.Context, batch string) error {
+func (c *pooledConn) Exec(ctx context.Context, batch string) error {
 	_, err := c.Query(ctx, batch)
 	return err
 }
 
-func (c *pooled) Close() error {
+func (c *pooledConn) Close() error {
 	if c.failed {
 		return c.Conn.Close()
 	}
 
-	c.pool.put(c.name, c.Conn)
+	c.pool.returnSession(c.podID, c.Conn)
 
 	return nil
 }
