@@ -40,18 +40,18 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 		"all is equal": {
 			actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"),
 			last:    ag.TaskAnswer{State: ag.TaskDone},
-			took:    2 * taskLook,
+			took:    2 * taskPollInterval,
 		},
 		"a login differs": {
 			actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"),
 			last:    differs,
-			took:    2 * taskLook,
+			took:    2 * taskPollInterval,
 			event:   "ag1-1 may lack logins or jobs after the switchover: 1 logins differ, such as web",
 		},
 		"it takes too long": {
 			actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"),
 			last:    running,
-			took:    bringTimeout,
+			took:    copyObjectsTimeout,
 			event:   "comparing",
 		},
 		"a failover waits for nothing":     {actions: begin(ag.PhaseFencing, "ag1-0", "ag1-1")},
@@ -85,9 +85,9 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 					{Name: "ag1-2"},
 				}
 				began := time.Now()
-				e.bringObjects(t.Context(), &r)
+				e.copyObjectsBeforeSwitchover(t.Context(), &r)
 
-				if took := time.Since(began); took > x.took || took < x.took-taskLook {
+				if took := time.Since(began); took > x.took || took < x.took-taskPollInterval {
 					t.Errorf("took %s, want %s", took, x.took)
 				}
 

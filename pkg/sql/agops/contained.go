@@ -16,12 +16,12 @@ import (
 // msgMasterFirst refuses the copy of a database until that of the group's master has joined and recovered.
 const msgMasterFirst = 47148
 
-// canContain reports whether a server can have the policy's kind of group, and why not.
-func canContain(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
-	if major := ag.Major(r.Local.Version); p.Contained && major > 0 && major < ag.FirstContainedMajor {
-		d.block(reasonNotInitialized, r.Name,
+// checkContainmentSupport reports whether a server can have the policy's kind of group, and why not.
+func checkContainmentSupport(draft *draftPlan, policy ag.Policy, replica *ag.Replica) bool {
+	if major := ag.Major(replica.Local.Version); policy.Contained && major > 0 && major < ag.FirstContainedMajor {
+		draft.addBlock(reasonNotInitialized, replica.Name,
 			"%s runs %s, and a contained group needs SQL Server 2022 or later: change spec.image",
-			r.Name, ag.ProductName(r.Local.Version))
+			replica.Name, ag.ProductName(replica.Local.Version))
 
 		return false
 	}
@@ -29,10 +29,10 @@ func canContain(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
 	return true
 }
 
-// otherContainment returns why a group that was on the volumes before does not fit spec.contained, or "". A group that
-// has its own master and msdb counts as contained, because servers before 2022 have no column that tells.
-func otherContainment(p ag.Policy, members []*ag.Replica) string {
-	own := ag.Contained(p.Group)
+// whyContainmentDiffers returns why a group that was on the volumes before does not fit spec.contained, or "". A group
+// that has its own master and msdb counts as contained, because servers before 2022 have no column that tells.
+func whyContainmentDiffers(policy ag.Policy, members []*ag.Replica) string {
+	own := ag.Contained(policy.Group)
 
 	known := false
 	contained := false
@@ -49,7 +49,7 @@ func otherContainment(p ag.Policy, members []*ag.Replica) string {
 	}
 
 	switch {
-	case !known || contained == p.Contained:
+	case !known || contained == policy.Contained:
 		return ""
 	case contained:
 		return "is contained. Delete the resource, and create it again with spec.contained"
@@ -59,25 +59,25 @@ func otherContainment(p ag.Policy, members []*ag.Replica) string {
 }
 
 // awaitsMaster reports whether a secondary cannot join its copy of a database yet.
-func awaitsMaster(p ag.Policy, r *ag.Replica, database string) bool {
-	master := p.Containment().Master()
+func awaitsMaster(policy ag.Policy, replica *ag.Replica, database string) bool {
+	master := policy.Containment().Master()
 
-	return p.Contained && !strings.EqualFold(database, master) && r.Remote != nil &&
-		!slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool {
+	return policy.Contained && !strings.EqualFold(database, master) && replica.Remote != nil &&
+		!slices.ContainsFunc(replica.Remote.Databases, func(x ag.Database) bool {
 			return strings.EqualFold(x.Name, master) && x.Joined
 		})
 }
 
-// reusable reports whether an earlier contained group of this name has left its master and msdb, with the logins and
-// jobs that its databases need. It refuses what is left in part: new ones must not hide that loss.
-func reusable(ctx context.Context, c mssql.Conn, group ag.Contained, server string) (bool, error) {
+// canReuseSystemDatabases reports whether an earlier contained group of this name has left its master and msdb, with
+// the logins and jobs that its databases need. It refuses what is left in part: new ones must not hide that loss.
+func canReuseSystemDatabases(ctx context.Context, conn mssql.Conn, group ag.Contained, server string) (bool, error) {
 	if group == "" {
 		return false, nil
 	}
 
 	var online, left []string
 	for _, name := range []string{group.Master(), group.MSDB()} {
-		row, err := mssql.FirstRow(c.Query(ctx, tsql.DatabaseFacts(name)))
+		row, err := mssql.FirstRow(conn.Query(ctx, tsql.DatabaseFacts(name)))
 		if err != nil {
 			return false, err
 		}
@@ -103,17 +103,17 @@ func reusable(ctx context.Context, c mssql.Conn, group ag.Contained, server stri
 	return len(online) == 2, nil
 }
 
-// refuseSystem keeps tasks on the primary away from the group's master and msdb, under whatever spelling
+// refuseSystemDatabase keeps tasks on the primary away from the group's master and msdb, under whatever spelling
 // the server finds them.
-func (j *Joining) refuseSystem(ctx context.Context) error {
+func (j *Joining) refuseSystemDatabase(ctx context.Context) error {
 	if j.Contained == "" {
 		return nil
 	}
 
 	name := j.Task.Name
-	d, err := j.look(ctx)
-	if d != nil {
-		name = d.name
+	db, err := j.readDatabase(ctx)
+	if db != nil {
+		name = db.name
 	}
 
 	if err == nil && j.Contained.System(name) {
@@ -124,9 +124,9 @@ func (j *Joining) refuseSystem(ctx context.Context) error {
 	return err
 }
 
-// admit keeps the users of a database from losing access when it joins a contained group. Only a person
+// copyLoginsIntoGroup keeps the users of a database from losing access when it joins a contained group. Only a person
 // accepts that some do.
-func (j *Joining) admit(ctx context.Context, name string) error {
+func (j *Joining) copyLoginsIntoGroup(ctx context.Context, name string) error {
 	if j.Contained == "" {
 		return nil
 	}
@@ -135,7 +135,7 @@ func (j *Joining) admit(ctx context.Context, name string) error {
 	if err == nil && len(refused) > 0 && !j.Task.Agreed {
 		return ag.NeedPerson(ag.ReasonJoinNeedsConsent,
 			"logins would lose access to database %s when it joins: %s. To add it all the same: %s",
-			name, strings.Join(refused, "; "), j.command())
+			name, strings.Join(refused, "; "), j.addCommand())
 	}
 
 	j.Differences = append(j.Differences, refused...)

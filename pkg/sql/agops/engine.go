@@ -37,8 +37,8 @@ type Engine struct {
 
 	mu      sync.Mutex
 	watches map[string]ag.Watch
-	trust   map[string]*trusted
-	relays  map[string]*relaying
+	trust   map[string]*trustState
+	relays  map[string]*relayState
 }
 
 // Options make an engine.
@@ -73,27 +73,27 @@ type Done struct {
 }
 
 // NewEngine makes an engine.
-func NewEngine(o Options) *Engine {
-	if o.FailoverOnly == nil {
-		o.FailoverOnly = func(context.Context) bool { return false }
+func NewEngine(options Options) *Engine {
+	if options.FailoverOnly == nil {
+		options.FailoverOnly = func(context.Context) bool { return false }
 	}
 
 	return &Engine{
-		failoverOnly: o.FailoverOnly,
-		observer:     o.Observer,
-		store:        o.Store,
-		executor:     o.Executor,
-		setup:        o.Setup,
-		rotator:      o.Rotator,
-		nodes:        o.Nodes,
-		clock:        o.Clock,
-		identity:     o.Identity,
-		progress:     o.Progress,
-		omit:         o.Omit,
-		started:      o.Clock.Now(),
+		failoverOnly: options.FailoverOnly,
+		observer:     options.Observer,
+		store:        options.Store,
+		executor:     options.Executor,
+		setup:        options.Setup,
+		rotator:      options.Rotator,
+		nodes:        options.Nodes,
+		clock:        options.Clock,
+		identity:     options.Identity,
+		progress:     options.Progress,
+		omit:         options.Omit,
+		started:      options.Clock.Now(),
 		watches:      map[string]ag.Watch{},
-		trust:        map[string]*trusted{},
-		relays:       map[string]*relaying{},
+		trust:        map[string]*trustState{},
+		relays:       map[string]*relayState{},
 	}
 }
 
@@ -129,12 +129,12 @@ type Report struct {
 const (
 	// idleInterval is the pass period when all is well: failures that no event tells of are seen by it.
 	idleInterval = 2 * time.Second
-	// soon after an action: its effect is about to be seen.
-	soon = time.Second
-	// brisk is the pause between passes while an operation makes progress. Clients cannot write meanwhile.
-	brisk = 200 * time.Millisecond
-	// afterConflict is short: the object that won is already there.
-	afterConflict = 200 * time.Millisecond
+	// followUpInterval after an action: its effect is about to be seen.
+	followUpInterval = time.Second
+	// roleChangeInterval is the pause between passes while an operation makes progress. Clients cannot write meanwhile.
+	roleChangeInterval = 200 * time.Millisecond
+	// conflictInterval is short: the object that won is already there.
+	conflictInterval = 200 * time.Millisecond
 	// recordTimeout for the last write of a pass whose own context has ended.
 	recordTimeout = 5 * time.Second
 )
@@ -143,17 +143,17 @@ const (
 // or the resource contradicts itself; everything else is in the report.
 func (e *Engine) Step(ctx context.Context, key ag.Key) (Report, error) {
 	began := e.clock.Now()
-	r, err := e.steer(ctx, key)
+	r, err := e.runPass(ctx, key)
 	if err == nil && !e.failoverOnly(ctx) {
-		e.relay(&r, began)
-		err = e.rotate(ctx, &r, began)
+		e.relayCertificates(&r, began)
+		err = e.rotateCertificates(ctx, &r, began)
 	}
 
 	return r, err
 }
 
-// steer is a pass without the rotation of certificates.
-func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
+// runPass is a pass without the rotation of certificates.
+func (e *Engine) runPass(ctx context.Context, key ag.Key) (Report, error) {
 	began := e.clock.Since(e.started)
 
 	loaded, err := e.store.Load(ctx, key)
@@ -161,7 +161,7 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 		return Report{Key: key, Next: idleInterval}, err
 	}
 
-	loaded.Policy = e.setup.leaveToObjects(ctx, key, loaded.Policy)
+	loaded.Policy = e.setup.omitDatabasesWithObjects(ctx, key, loaded.Policy)
 
 	r := Report{
 		Key:       key,
@@ -171,34 +171,34 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 		Memory:    loaded.Memory,
 		Next:      idleInterval,
 	}
-	snapshot, outdated, err := e.observe(ctx, key, loaded, began)
+	snapshot, outdated, err := e.takeSnapshot(ctx, key, loaded, began)
 	if err != nil {
 		return r, err
 	}
 
-	e.source(ctx, loaded.Authority, &snapshot)
+	e.refreshNodes(ctx, loaded.Authority, &snapshot)
 	r.Snapshot = snapshot
 	ended := e.clock.Since(e.started)
 	r.Now = e.clock.Now().UTC().Truncate(time.Second)
 
-	if changed, err := e.overtaken(ctx, key, loaded.Authority, snapshot); outdated || changed || err != nil {
+	if changed, err := e.isPassOutdated(ctx, key, loaded.Authority, snapshot); outdated || changed || err != nil {
 		r.Conflict = outdated || changed
-		r.Next = afterConflict
+		r.Next = conflictInterval
 
 		return r, err
 	}
 
-	if rearmed(&loaded, r.Now) {
-		if err := e.save(ctx, &r, loaded.Memory); err != nil {
-			return r, conflict(&r, err)
+	if applyRebootstrapRequest(&loaded, r.Now) {
+		if err := e.saveMemory(ctx, &r, loaded.Memory); err != nil {
+			return r, absorbConflict(&r, err)
 		}
 	}
 
 	if again, err := e.rememberReplicas(ctx, &r); again || err != nil {
 		r.Conflict = again
-		r.Next = afterConflict
+		r.Next = conflictInterval
 
-		return r, conflict(&r, err)
+		return r, absorbConflict(&r, err)
 	}
 
 	loaded.Memory = r.Memory
@@ -206,7 +206,7 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 		return r, e.stepSetup(ctx, &r, loaded.Request)
 	}
 
-	if late := e.failovers.attend(loaded.Policy.UID, loaded.Authority, snapshot); late != nil {
+	if late := e.failovers.collectLateOutcome(loaded.Policy.UID, loaded.Authority, snapshot); late != nil {
 		loaded.Memory = decide.Record(loaded.Memory, late, r.Now)
 	}
 
@@ -219,24 +219,24 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 		Snapshot:     snapshot,
 		Policy:       loaded.Policy,
 		Memory:       loaded.Memory,
-		Watch:        e.watch(loaded.Policy.UID),
+		Watch:        e.watchOf(loaded.Policy.UID),
 		Request:      loaded.Request,
 		Omit:         e.omit,
 		FailoverOnly: e.failoverOnly(ctx),
 	}
 	r.Decision = decide.Decide(in)
-	e.keepWatch(loaded.Policy.UID, in.Watch, loaded.Authority, r.Decision.Watch)
+	e.storeWatch(loaded.Policy.UID, in.Watch, loaded.Authority, r.Decision.Watch)
 
-	if err := e.save(ctx, &r, r.Decision.Memory); err != nil {
-		return r, conflict(&r, err)
+	if err := e.saveMemory(ctx, &r, r.Decision.Memory); err != nil {
+		return r, absorbConflict(&r, err)
 	}
 
-	e.bringObjects(ctx, &r)
-	e.run(ctx, &r, r.Decision.Actions)
+	e.copyObjectsBeforeSwitchover(ctx, &r)
+	e.executeActions(ctx, &r, r.Decision.Actions)
 
 	after := decide.Record(r.Memory, r.Outcomes, r.Now)
-	if err := e.saveLast(ctx, &r, after); err != nil {
-		return r, conflict(&r, err)
+	if err := e.saveMemoryDespiteCancel(ctx, &r, after); err != nil {
+		return r, absorbConflict(&r, err)
 	}
 
 	if !r.Conflict {
@@ -244,30 +244,30 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 	}
 
 	if w := r.Decision.Wait; w != nil {
-		r.Next = min(r.Next, max(w.Until.Sub(r.Now), soon))
+		r.Next = min(r.Next, max(w.Until.Sub(r.Now), followUpInterval))
 	}
 
 	if len(r.Outcomes) > 0 {
-		r.Next = soon
+		r.Next = followUpInterval
 	}
 
-	if hurried(r) {
-		r.Next = pace(r.Decision.Wait, e.clock.Since(e.started)-began)
+	if isRoleChangeProgressing(r) {
+		r.Next = pauseDuringRoleChange(r.Decision.Wait, e.clock.Since(e.started)-began)
 	}
 
 	switch {
 	case r.Conflict:
-		r.Next = afterConflict
-	case quiet(r):
+		r.Next = conflictInterval
+	case hasTimeForSetup(r):
 		return r, e.stepSetup(ctx, &r, nil)
 	}
 
 	return r, nil
 }
 
-// overtaken: a manager has seen a later record than the one that this pass began with. Where
+// isPassOutdated: a manager has seen a later record than the one that this pass began with. Where
 // the Lease has it by now this pass is out of date; else the Lease is a restored one (R4).
-func (e *Engine) overtaken(ctx context.Context, key ag.Key, read ag.Authority, s ag.Snapshot) (bool, error) {
+func (e *Engine) isPassOutdated(ctx context.Context, key ag.Key, read ag.Authority, s ag.Snapshot) (bool, error) {
 	if read.Swaps <= 0 || s.HighestSwaps() <= read.Swaps {
 		return false, nil
 	}
@@ -277,97 +277,109 @@ func (e *Engine) overtaken(ctx context.Context, key ag.Key, read ag.Authority, s
 	return err == nil && again.Authority.Swaps != read.Swaps, err
 }
 
-// hurried: a role change is under way, and nothing that it waits for is missing.
-func hurried(r Report) bool {
-	op := r.Authority.Operation
-	return op != nil && op.Phase != ag.PhaseCreating && len(r.Decision.Blocks) == 0
+// isRoleChangeProgressing: a role change is under way, and nothing that it waits for is missing.
+func isRoleChangeProgressing(report Report) bool {
+	op := report.Authority.Operation
+	return op != nil && op.Phase != ag.PhaseCreating && len(report.Decision.Blocks) == 0
 }
 
-// pace is the pause before the next pass of a hurried operation, after one that took so
+// pauseDuringRoleChange is the pause before the next pass of a hurried operation, after one that took so
 // long: short, but when the wait ends before a pass like this one would have ended, until
 // that very moment.
-func pace(w *ag.Wait, took time.Duration) time.Duration {
+func pauseDuringRoleChange(w *ag.Wait, took time.Duration) time.Duration {
 	if w == nil || w.Left <= 0 {
-		return brisk
+		return roleChangeInterval
 	}
 
-	if left := w.Left - took; left > 0 && left < brisk+took {
+	if left := w.Left - took; left > 0 && left < roleChangeInterval+took {
 		return left
 	}
 
-	return brisk
+	return roleChangeInterval
 }
 
-// quiet tells whether the pass has neither cut a connection nor failed, and the primary is not
+// hasTimeForSetup tells whether the pass has neither cut a connection nor failed, and the primary is not
 // suspected. Then there is time for a step of the setup, which may take seconds.
-func quiet(r Report) bool {
-	for _, o := range r.Outcomes {
+func hasTimeForSetup(report Report) bool {
+	for _, o := range report.Outcomes {
 		if o.Err != nil || o.Action.Disruptive() {
 			return false
 		}
 	}
 
-	return r.Memory.PrimaryFailure == nil
+	return report.Memory.PrimaryFailure == nil
 }
 
 // stepSetup makes one step towards the group, its members and its databases.
-func (e *Engine) stepSetup(ctx context.Context, r *Report, order *ag.Request) error {
+func (e *Engine) stepSetup(ctx context.Context, report *Report, order *ag.Request) error {
 	if e.setup == nil || e.failoverOnly(ctx) {
 		return nil
 	}
 
-	e.setup.spell(ctx, r)
-	stalled := repair.Stalled(e.watch(r.Policy.UID), e.clock.Since(e.started))
+	e.setup.resolveDatabaseNames(ctx, report)
+	stalled := repair.Stalled(e.watchOf(report.Policy.UID), e.clock.Since(e.started))
 
-	plan := e.setup.Plan(r.Policy, r.Memory, r.Snapshot, r.Authority, stalled, r.Now)
-	r.Setup = plan.Report
-	if !r.Memory.Initialized {
-		r.Events = append(r.Events, decide.Refuse(&plan.Memory, order, plan.Report.Blocks, r.Now)...)
+	plan := e.setup.Plan(report.Policy, report.Memory, report.Snapshot, report.Authority, stalled, report.Now)
+	report.Setup = plan.Report
+	if !report.Memory.Initialized {
+		report.Events = append(report.Events, decide.Refuse(&plan.Memory, order, plan.Report.Blocks, report.Now)...)
 	}
 
-	if err := e.save(ctx, r, plan.Memory); err != nil { // attempts are counted before they are made
-		return conflict(r, err)
+	if err := e.saveMemory(ctx, report, plan.Memory); err != nil { // attempts are counted before they are made
+		return absorbConflict(report, err)
 	}
 
 	if plan.Step == nil {
-		e.renewTrust(ctx, r)
+		e.renewTrust(ctx, report)
 		return nil
 	}
 
-	if plan.Step.kind == stepEndpointAgain {
-		e.distrust(r.Policy.UID)
+	if plan.Step.kind == stepRecreateEndpoint {
+		e.forgetTrust(report.Policy.UID)
 	}
 
 	started := e.clock.Now()
-	result, err := e.setup.Run(ctx, e.store, r, *plan.Step)
-	r.Setup.Err = mssql.AsError(err)
-	e.tell(Done{Key: r.Key, What: plan.Step.String(), Err: r.Setup.Err, Took: e.clock.Since(started)})
+	result, err := e.setup.Run(ctx, e.store, report, *plan.Step)
+	report.Setup.Err = mssql.AsError(err)
+	e.reportProgress(Done{
+		Key:  report.Key,
+		What: plan.Step.String(),
+		Err:  report.Setup.Err,
+		Took: e.clock.Since(started),
+	})
 
-	r.Next = soon
+	report.Next = followUpInterval
 	if errors.Is(err, ErrChanged) {
-		r.Conflict = true
-		r.Next = afterConflict
+		report.Conflict = true
+		report.Next = conflictInterval
 	}
 
 	if err == nil {
 		if plan.Step.kind == stepSeed {
-			e.seededAgain(r.Policy.UID, plan.Step.replica)
+			e.resetSeedingTimer(report.Policy.UID, plan.Step.replica)
 		}
 
-		r.Events = append(r.Events, result.Events...)
+		report.Events = append(report.Events, result.Events...)
 		if result.Authority != nil {
-			r.Authority = *result.Authority
+			report.Authority = *result.Authority
 		}
 	}
 
-	return conflict(r,
-		e.saveLast(ctx, r, withReplicas(e.setup.Record(r.Memory, *plan.Step, result, err, r.Now), r.Policy)))
+	return absorbConflict(report,
+		e.saveMemoryDespiteCancel(ctx, report,
+			withReplicas(e.setup.Record(report.Memory, *plan.Step, result, err, report.Now), report.Policy)))
 }
 
-// run carries out the actions in order and stops at the first error; promises that were
+// executeActions carries out the actions in order and stops at the first error; promises that were
 // given are recorded although others were not.
-func (e *Engine) run(ctx context.Context, r *Report, actions []ag.Action) {
-	pass := Pass{Key: r.Key, Policy: r.Policy, Snapshot: r.Snapshot, Authority: r.Authority, failovers: &e.failovers}
+func (e *Engine) executeActions(ctx context.Context, report *Report, actions []ag.Action) {
+	pass := Pass{
+		Key:       report.Key,
+		Policy:    report.Policy,
+		Snapshot:  report.Snapshot,
+		Authority: report.Authority,
+		failovers: &e.failovers,
+	}
 	var asked, answered []string
 	for _, action := range actions {
 		started := e.clock.Now()
@@ -376,14 +388,14 @@ func (e *Engine) run(ctx context.Context, r *Report, actions []ag.Action) {
 			swap = swap.Promised(asked, answered)
 			action = swap
 			if !e.omit.Has("R9 spec") {
-				swap.Timing = r.Policy.Timing
+				swap.Timing = report.Policy.Timing
 			}
 
-			next, err := swapAbove(ctx, e.store, r, pass.Authority, swap)
+			next, err := swapRecord(ctx, e.store, report, pass.Authority, swap)
 			failed = asSwapError(err)
 			if failed == nil {
 				pass.Authority = next
-				r.Authority = next
+				report.Authority = next
 				pass.Swapped = started
 			}
 		} else {
@@ -391,8 +403,8 @@ func (e *Engine) run(ctx context.Context, r *Report, actions []ag.Action) {
 		}
 
 		o := ag.Outcome{Action: action, Err: failed, StartedAt: started, Took: e.clock.Since(started)}
-		r.Outcomes = append(r.Outcomes, o)
-		e.tell(Done{Key: r.Key, What: action.String(), Err: failed, Took: o.Took})
+		report.Outcomes = append(report.Outcomes, o)
+		e.reportProgress(Done{Key: report.Key, What: action.String(), Err: failed, Took: o.Took})
 
 		if p, ok := action.(ag.Promise); ok {
 			asked, answered = p.Replicas, p.Answered(failed)
@@ -402,13 +414,13 @@ func (e *Engine) run(ctx context.Context, r *Report, actions []ag.Action) {
 		}
 
 		if failed != nil {
-			r.Conflict = failed.Kind == ag.ErrConflict
+			report.Conflict = failed.Kind == ag.ErrConflict
 			return
 		}
 	}
 }
 
-func (e *Engine) tell(d Done) {
+func (e *Engine) reportProgress(d Done) {
 	if e.progress != nil {
 		e.progress(d)
 	}
@@ -425,44 +437,44 @@ func asSwapError(err error) *ag.Error {
 	return &ag.Error{Kind: ag.ErrAPI, Message: err.Error()}
 }
 
-// swapAbove swaps the record to one whose count of swaps is above all that was seen (R4): a
+// swapRecord swaps the record to one whose count of swaps is above all that was seen (R4): a
 // record of a release that did not count begins again where the count has stopped.
-func swapAbove(ctx context.Context, s Store, r *Report, before ag.Authority, swap ag.Swap) (ag.Authority, error) {
-	swap.Next.Swaps = max(swap.Next.Swaps, r.Snapshot.HighestSwaps(), r.Memory.Swaps)
-	return s.Swap(ctx, r.Key, before, swap)
+func swapRecord(ctx context.Context, s Store, report *Report, before ag.Authority, swap ag.Swap) (ag.Authority, error) {
+	swap.Next.Swaps = max(swap.Next.Swaps, report.Snapshot.HighestSwaps(), report.Memory.Swaps)
+	return s.Swap(ctx, report.Key, before, swap)
 }
 
-// save writes the memory when it differs, with the highest count of swaps in it; the report
+// saveMemory writes the memory when it differs, with the highest count of swaps in it; the report
 // carries what is saved.
-func (e *Engine) save(ctx context.Context, r *Report, after ag.Memory) error {
-	after.Swaps = max(after.Swaps, r.Memory.Swaps, r.Authority.Swaps)
-	if reflect.DeepEqual(normal(r.Memory), normal(after)) {
-		r.Memory = after
+func (e *Engine) saveMemory(ctx context.Context, report *Report, after ag.Memory) error {
+	after.Swaps = max(after.Swaps, report.Memory.Swaps, report.Authority.Swaps)
+	if reflect.DeepEqual(normalizeMemory(report.Memory), normalizeMemory(after)) {
+		report.Memory = after
 		return nil
 	}
 
-	if err := e.store.Save(ctx, r.Key, r.Memory, after); err != nil {
-		return fmt.Errorf("save the memory of %s/%s: %w", r.Key.Namespace, r.Key.Name, err)
+	if err := e.store.Save(ctx, report.Key, report.Memory, after); err != nil {
+		return fmt.Errorf("save the memory of %s/%s: %w", report.Key.Namespace, report.Key.Name, err)
 	}
 
-	r.Memory = after
+	report.Memory = after
 
 	return nil
 }
 
-// saveLast saves even when the pass' own time is over: what was done must be known.
-func (e *Engine) saveLast(ctx context.Context, r *Report, after ag.Memory) error {
+// saveMemoryDespiteCancel saves even when the pass' own time is over: what was done must be known.
+func (e *Engine) saveMemoryDespiteCancel(ctx context.Context, report *Report, after ag.Memory) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 	defer cancel()
 
-	return e.save(ctx, r, after)
+	return e.saveMemory(ctx, report, after)
 }
 
-// conflict turns a lost race into data.
-func conflict(r *Report, err error) error {
+// absorbConflict turns a lost race into data.
+func absorbConflict(report *Report, err error) error {
 	if err != nil && errors.Is(err, ErrChanged) {
-		r.Conflict = true
-		r.Next = afterConflict
+		report.Conflict = true
+		report.Next = conflictInterval
 
 		return nil
 	}
@@ -470,29 +482,29 @@ func conflict(r *Report, err error) error {
 	return err
 }
 
-// normal makes empty and nil lists equal.
-func normal(m ag.Memory) ag.Memory {
-	if len(m.Recoveries) == 0 {
-		m.Recoveries = nil
+// normalizeMemory makes empty and nil lists equal.
+func normalizeMemory(memory ag.Memory) ag.Memory {
+	if len(memory.Recoveries) == 0 {
+		memory.Recoveries = nil
 	}
 
-	if len(m.Blocks) == 0 {
-		m.Blocks = nil
+	if len(memory.Blocks) == 0 {
+		memory.Blocks = nil
 	}
 
-	if len(m.History) == 0 {
-		m.History = nil
+	if len(memory.History) == 0 {
+		memory.History = nil
 	}
 
-	if len(m.Refusals) == 0 {
-		m.Refusals = nil
+	if len(memory.Refusals) == 0 {
+		memory.Refusals = nil
 	}
 
-	if len(m.Setup) == 0 {
-		m.Setup = nil
+	if len(memory.Setup) == 0 {
+		memory.Setup = nil
 	}
 
-	return m
+	return memory
 }
 
 // Look reads the record of one group and does no more: for a process that does not
@@ -536,17 +548,17 @@ func (e *Engine) Sighted(a ag.Authority) {
 	e.watches[a.AGUID] = decide.Look(old, a, ag.Clock{Began: now, Ended: now}, 0)
 }
 
-func (e *Engine) watch(uid string) ag.Watch {
+func (e *Engine) watchOf(uid string) ag.Watch {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
 	return e.watches[uid]
 }
 
-// keepWatch keeps what a pass has seen, which began with what was seen before. When an event
+// storeWatch keeps what a pass has seen, which began with what was seen before. When an event
 // has shown another renewal while the pass was under way, that one is the newer, and was
 // first seen when the event came.
-func (e *Engine) keepWatch(uid string, before ag.Watch, read ag.Authority, w ag.Watch) {
+func (e *Engine) storeWatch(uid string, before ag.Watch, read ag.Authority, w ag.Watch) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
@@ -563,8 +575,8 @@ func (e *Engine) keepWatch(uid string, before ag.Watch, read ag.Authority, w ag.
 	e.watches[uid] = w
 }
 
-// seededAgain resets the time since which a restarted seeding has made no progress.
-func (e *Engine) seededAgain(uid, replica string) {
+// resetSeedingTimer resets the time since which a restarted seeding has made no progress.
+func (e *Engine) resetSeedingTimer(uid, replica string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	w := e.watches[uid]
@@ -579,12 +591,12 @@ func (e *Engine) Forget(uid string) {
 	delete(e.watches, uid)
 	delete(e.trust, uid)
 	delete(e.relays, uid)
-	e.rotator.forget(uid)
-	e.failovers.end(uid)
+	e.rotator.forgetGroup(uid)
+	e.failovers.closeFailover(uid)
 }
 
-// rearmed answers the request that closes the setup's circuit breaker again.
-func rearmed(l *Loaded, now time.Time) bool {
+// applyRebootstrapRequest answers the request that closes the setup's circuit breaker again.
+func applyRebootstrapRequest(l *Loaded, now time.Time) bool {
 	if l.Request == nil || l.Request.Kind != requestRebootstrap {
 		return false
 	}

@@ -52,57 +52,61 @@ type SQLExecutor struct {
 func (x SQLExecutor) Execute(ctx context.Context, pass Pass, action ag.Action) *ag.Error {
 	switch a := action.(type) {
 	case ag.Promote:
-		return x.promote(ctx, pass, a)
+		return x.promoteReplica(ctx, pass, a)
 	case ag.TakeOffline:
-		return x.guarded(ctx, pass, a.Replica, a.Guard, statementTimeout, anyRole(), func(g tsql.Guard) string {
-			return tsql.Offline(g)
-		})
-	case ag.Promise:
-		return x.each(ctx, a.Replicas, func(ctx context.Context, replica string) *ag.Error {
-			return x.guarded(ctx, pass, replica, ag.Guard{}, promiseTimeout, notPrimary(), func(g tsql.Guard) string {
+		return x.connectAndSendGuarded(ctx, pass, a.Replica, a.Guard, statementTimeout, allRoles(),
+			func(g tsql.Guard) string {
 				return tsql.Offline(g)
 			})
+	case ag.Promise:
+		return x.forEachReplica(ctx, a.Replicas, func(ctx context.Context, replica string) *ag.Error {
+			return x.connectAndSendGuarded(ctx, pass, replica, ag.Guard{}, promiseTimeout, nonPrimaryRoles(),
+				func(g tsql.Guard) string {
+					return tsql.Offline(g)
+				})
 		})
 	case ag.Reseat:
-		return x.guarded(ctx, pass, a.Replica, a.Guard, statementTimeout, notPrimary(), tsql.SetRoleSecondary)
+		return x.connectAndSendGuarded(
+			ctx, pass, a.Replica, a.Guard, statementTimeout, nonPrimaryRoles(), tsql.SetRoleSecondary,
+		)
 	case ag.Rejoin:
-		return x.rejoin(ctx, pass, a.Replica, a.Guard, nil)
+		return x.rejoinReplica(ctx, pass, a.Replica, a.Guard, nil)
 	case ag.Reseed:
-		return x.rejoin(ctx, pass, a.Replica, a.Guard, a.Databases)
+		return x.rejoinReplica(ctx, pass, a.Replica, a.Guard, a.Databases)
 	case ag.RestartEndpoints:
 		return x.restartEndpoints(ctx, pass, a)
 	case ag.StartEndpoints:
-		return x.each(ctx, a.Replicas, func(ctx context.Context, replica string) *ag.Error {
-			return x.endpoint(ctx, pass, replica, tsql.StartEndpoint)
+		return x.forEachReplica(ctx, a.Replicas, func(ctx context.Context, replica string) *ag.Error {
+			return x.alterEndpoint(ctx, pass, replica, tsql.StartEndpoint)
 		})
 	case ag.ResumeDatabase:
-		return x.with(ctx, pass, a.Replica, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
+		return x.withSession(ctx, pass, a.Replica, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
 			if a.Held {
-				return c.Exec(ctx, tsql.ResumeHeldDatabase(a.Database))
+				return conn.Exec(ctx, tsql.ResumeHeldDatabase(a.Database))
 			}
 
-			return c.Exec(ctx, tsql.ResumeDatabase(a.Database))
+			return conn.Exec(ctx, tsql.ResumeDatabase(a.Database))
 		})
 	case ag.SetRoleLabel:
-		return x.label(ctx, pass, a)
+		return x.setRoleLabel(ctx, pass, a)
 	case ag.Seal:
-		return x.seal(ctx, pass, a)
+		return x.sealManagers(ctx, pass, a)
 	case ag.Swap:
 	}
 
 	return &ag.Error{Kind: ag.ErrUnknown, Message: fmt.Sprintf("no procedure for %q", action)}
 }
 
-// anyRole: the server has a replica of the group.
-func anyRole() []ag.Role { return append(notPrimary(), ag.RolePrimary) }
+// allRoles: the server has a replica of the group.
+func allRoles() []ag.Role { return append(nonPrimaryRoles(), ag.RolePrimary) }
 
-// notPrimary: a PRIMARY is never re-seated, rejoined or put under a promise.
-func notPrimary() []ag.Role { return []ag.Role{ag.RoleSecondary, ag.RoleResolving} }
+// nonPrimaryRoles: a PRIMARY is never re-seated, rejoined or put under a promise.
+func nonPrimaryRoles() []ag.Role { return []ag.Role{ag.RoleSecondary, ag.RoleResolving} }
 
-// promote sends FAILOVER, only within q after this pass' own swap to phase promoting
+// promoteReplica sends FAILOVER, only within q after this pass' own swap to phase promoting
 // for that very replica and epoch (R5); what is left of q is the statement's expiry. The
 // write lease comes first, in a batch of its own, so that every error is seen.
-func (x SQLExecutor) promote(ctx context.Context, pass Pass, a ag.Promote) *ag.Error {
+func (x SQLExecutor) promoteReplica(ctx context.Context, pass Pass, a ag.Promote) *ag.Error {
 	op := pass.Authority.Operation
 	switch {
 	case pass.Swapped.IsZero() || op == nil || op.Phase != ag.PhasePromoting || op.Target != a.Replica,
@@ -114,7 +118,7 @@ func (x SQLExecutor) promote(ctx context.Context, pass Pass, a ag.Promote) *ag.E
 		}
 	}
 
-	roles := notPrimary()
+	roles := nonPrimaryRoles()
 	if a.Guard.Role != ag.RoleUnknown {
 		roles = []ag.Role{a.Guard.Role}
 	}
@@ -126,8 +130,8 @@ func (x SQLExecutor) promote(ctx context.Context, pass Pass, a ag.Promote) *ag.E
 	}
 
 	var guard tsql.Guard
-	prepare := func(ctx context.Context, c mssql.Conn) error {
-		server, err := serverTime(ctx, c)
+	prepare := func(ctx context.Context, conn mssql.Conn) error {
+		server, err := serverTime(ctx, conn)
 		if err != nil {
 			return err
 		}
@@ -141,15 +145,17 @@ func (x SQLExecutor) promote(ctx context.Context, pass Pass, a ag.Promote) *ag.E
 			}
 		}
 
-		until, late := expiry(pass, a.Replica, server, left)
+		until, late := statementExpiry(pass, a.Replica, server, left)
 		if late != nil {
 			return late
 		}
 
 		guard = tsql.Guard{Group: pass.Policy.Group, Until: until, Roles: roles, Sequence: a.Guard.Sequence}
 		if lease > 0 {
-			if err := renewed(mssql.ExecGuarded(ctx, c, tsql.RenewWriteLease(guard, lease))); err != nil {
-				return neverSent(err)
+			if err := ignoreHarmlessLeaseError(
+				mssql.ExecGuarded(ctx, conn, tsql.RenewWriteLease(guard, lease)),
+			); err != nil {
+				return markNeverSent(err)
 			}
 		}
 
@@ -158,21 +164,21 @@ func (x SQLExecutor) promote(ctx context.Context, pass Pass, a ag.Promote) *ag.E
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
-	c, failed := x.connect(ctx, pass, a.Replica)
+	conn, failed := x.connectToReplica(ctx, pass, a.Replica)
 	if failed != nil {
 		return failed
 	}
 
-	if err := prepare(ctx, c); err != nil {
-		_ = c.Close()
+	if err := prepare(ctx, conn); err != nil {
+		_ = conn.Close()
 		return mssql.AsError(err)
 	}
 
-	return mssql.AsError(pass.failovers.send(ctx, pass.Policy.UID, a, c, tsql.Failover(guard, a.Force)))
+	return mssql.AsError(pass.failovers.sendFailover(ctx, pass.Policy.UID, a, conn, tsql.Failover(guard, a.Force)))
 }
 
-// renewed tolerates that a group has no write lease, or a longer one than was asked for.
-func renewed(err error) error {
+// ignoreHarmlessLeaseError tolerates that a group has no write lease, or a longer one than was asked for.
+func ignoreHarmlessLeaseError(err error) error {
 	if e := mssql.AsError(err); e != nil && (e.Has(ag.MsgLeaseNotEnabled) || e.Has(ag.MsgLeaseShorter)) {
 		return nil
 	}
@@ -180,8 +186,8 @@ func renewed(err error) error {
 	return err
 }
 
-// guarded sends one batch with the action's guard and an expiry of q in the server's own time.
-func (x SQLExecutor) guarded(
+// connectAndSendGuarded sends one batch with the action's guard and an expiry of q in the server's own time.
+func (x SQLExecutor) connectAndSendGuarded(
 	ctx context.Context,
 	pass Pass,
 	replica string,
@@ -194,31 +200,31 @@ func (x SQLExecutor) guarded(
 		roles = []ag.Role{g.Role}
 	}
 
-	return x.with(ctx, pass, replica, timeout, func(ctx context.Context, c mssql.Conn) error {
-		return x.send(ctx, c, pass, replica, g, roles, batch)
+	return x.withSession(ctx, pass, replica, timeout, func(ctx context.Context, conn mssql.Conn) error {
+		return x.sendGuarded(ctx, conn, pass, replica, g, roles, batch)
 	})
 }
 
-func (x SQLExecutor) send(
+func (x SQLExecutor) sendGuarded(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 	pass Pass,
 	replica string,
 	g ag.Guard,
 	roles []ag.Role,
 	batch func(tsql.Guard) string,
 ) error {
-	server, err := serverTime(ctx, c)
+	server, err := serverTime(ctx, conn)
 	if err != nil {
 		return err
 	}
 
-	until, late := expiry(pass, replica, server, pass.Policy.Timing.Q)
+	until, late := statementExpiry(pass, replica, server, pass.Policy.Timing.Q)
 	if late != nil {
 		return late
 	}
 
-	return mssql.ExecGuarded(ctx, c, batch(tsql.Guard{
+	return mssql.ExecGuarded(ctx, conn, batch(tsql.Guard{
 		Group:    pass.Policy.Group,
 		Until:    until,
 		Roles:    roles,
@@ -226,23 +232,23 @@ func (x SQLExecutor) send(
 	}))
 }
 
-// decisionLife is how long a decision may be carried out, by the clock of the server that it is
+// decisionLifetime is how long a decision may be carried out, by the clock of the server that it is
 // about and counted from the reading on which it rests: time for one silent server, its seal and
 // two swaps, and q more.
-const decisionLife = 10 * time.Second
+const decisionLifetime = 10 * time.Second
 
-// expiry of a statement, in the server's own time: at most so much from now, and not after the
+// statementExpiry of a statement, in the server's own time: at most so much from now, and not after the
 // decision is too old. The computer that has made it may have slept since (R5).
-func expiry(pass Pass, replica string, server time.Time, left time.Duration) (time.Time, error) {
+func statementExpiry(pass Pass, replica string, server time.Time, left time.Duration) (time.Time, error) {
 	until := server.Add(left)
 	r := pass.Snapshot.Find(replica)
 	if r == nil || r.Local.At.IsZero() {
 		return until, nil
 	}
 
-	last := r.Local.At.Add(decisionLife + pass.Policy.Timing.Q)
+	last := r.Local.At.Add(decisionLifetime + pass.Policy.Timing.Q)
 	if !server.Before(last) {
-		return last, expired(replica)
+		return last, decisionExpiredError(replica)
 	}
 
 	if last.Before(until) {
@@ -253,13 +259,13 @@ func expiry(pass Pass, replica string, server time.Time, left time.Duration) (ti
 }
 
 // serverTime reads the server's clock. When that fails, the batch was never sent.
-func serverTime(ctx context.Context, c mssql.Conn) (time.Time, error) {
-	t, err := mssql.ServerTime(ctx, c)
-	return t, neverSent(err)
+func serverTime(ctx context.Context, conn mssql.Conn) (time.Time, error) {
+	t, err := mssql.ServerTime(ctx, conn)
+	return t, markNeverSent(err)
 }
 
-// neverSent marks a failure before the first statement: a time-out there leaves nothing in doubt.
-func neverSent(err error) error {
+// markNeverSent marks a failure before the first statement: a time-out there leaves nothing in doubt.
+func markNeverSent(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -272,15 +278,15 @@ func neverSent(err error) error {
 	return &e
 }
 
-func expired(replica string) *ag.Error {
+func decisionExpiredError(replica string) *ag.Error {
 	return &ag.Error{
 		Kind:    ag.ErrExpired,
 		Message: fmt.Sprintf("%s: the decision is too old: nothing was sent", replica),
 	}
 }
 
-// with opens a session with the very pod that was observed.
-func (x SQLExecutor) with(
+// withSession opens a session with the very pod that was observed.
+func (x SQLExecutor) withSession(
 	ctx context.Context,
 	pass Pass,
 	replica string,
@@ -290,7 +296,7 @@ func (x SQLExecutor) with(
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	c, err := x.connect(ctx, pass, replica)
+	c, err := x.connectToReplica(ctx, pass, replica)
 	if err != nil {
 		return err
 	}
@@ -300,7 +306,7 @@ func (x SQLExecutor) with(
 	return mssql.AsError(do(ctx, c))
 }
 
-func (x SQLExecutor) connect(ctx context.Context, pass Pass, replica string) (mssql.Conn, *ag.Error) {
+func (x SQLExecutor) connectToReplica(ctx context.Context, pass Pass, replica string) (mssql.Conn, *ag.Error) {
 	r := pass.Snapshot.Find(replica)
 	if r == nil || r.Pod.IP == "" {
 		return nil, &ag.Error{
@@ -311,12 +317,12 @@ func (x SQLExecutor) connect(ctx context.Context, pass Pass, replica string) (ms
 
 	c, err := x.Servers.Connect(ctx, pass.Key, replica, r.Pod)
 
-	return c, mssql.AsError(neverSent(err))
+	return c, mssql.AsError(markNeverSent(err))
 }
 
-// each runs do for all replicas at once and returns the first error in their order, with
+// forEachReplica runs do for all replicas at once and returns the first error in their order, with
 // the names of all that failed.
-func (x SQLExecutor) each(
+func (x SQLExecutor) forEachReplica(
 	ctx context.Context,
 	replicas []string,
 	do func(context.Context, string) *ag.Error,
@@ -346,14 +352,19 @@ func (x SQLExecutor) each(
 	return first
 }
 
-func (x SQLExecutor) endpoint(ctx context.Context, pass Pass, replica string, batch func(string) string) *ag.Error {
+func (x SQLExecutor) alterEndpoint(
+	ctx context.Context,
+	pass Pass,
+	replica string,
+	batch func(string) string,
+) *ag.Error {
 	r := pass.Snapshot.Find(replica)
 	if r == nil || r.Local.EndpointName == "" {
 		return &ag.Error{Kind: ag.ErrGuard, Message: replica + ": no mirroring endpoint was seen: nothing was sent"}
 	}
 
-	return x.with(ctx, pass, replica, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
-		return c.Exec(ctx, batch(r.Local.EndpointName))
+	return x.withSession(ctx, pass, replica, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
+		return conn.Exec(ctx, batch(r.Local.EndpointName))
 	})
 }
 
@@ -361,7 +372,7 @@ func (x SQLExecutor) endpoint(ctx context.Context, pass Pass, replica string, ba
 // stopped is started even when the pass has no time left.
 func (x SQLExecutor) restartEndpoints(ctx context.Context, pass Pass, a ag.RestartEndpoints) *ag.Error {
 	for _, replica := range a.Replicas {
-		if e := x.endpoint(ctx, pass, replica, tsql.StopEndpoint); e != nil {
+		if e := x.alterEndpoint(ctx, pass, replica, tsql.StopEndpoint); e != nil {
 			e.Message = replica + ": " + e.Message
 			return e
 		}
@@ -371,7 +382,7 @@ func (x SQLExecutor) restartEndpoints(ctx context.Context, pass Pass, a ag.Resta
 		case <-x.Clock.After(endpointPause):
 		}
 
-		if e := x.endpoint(context.WithoutCancel(ctx), pass, replica, tsql.StartEndpoint); e != nil {
+		if e := x.alterEndpoint(context.WithoutCancel(ctx), pass, replica, tsql.StartEndpoint); e != nil {
 			e.Message = replica + ": " + e.Message
 			return e
 		}
@@ -380,7 +391,7 @@ func (x SQLExecutor) restartEndpoints(ctx context.Context, pass Pass, a ag.Resta
 	return nil
 }
 
-func (x SQLExecutor) label(ctx context.Context, pass Pass, a ag.SetRoleLabel) *ag.Error {
+func (x SQLExecutor) setRoleLabel(ctx context.Context, pass Pass, a ag.SetRoleLabel) *ag.Error {
 	ctx, cancel := context.WithTimeout(ctx, labelTimeout)
 	defer cancel()
 
@@ -412,7 +423,7 @@ func (x SQLExecutor) label(ctx context.Context, pass Pass, a ag.SetRoleLabel) *a
 	return nil
 }
 
-func (x SQLExecutor) seal(ctx context.Context, pass Pass, a ag.Seal) *ag.Error {
+func (x SQLExecutor) sealManagers(ctx context.Context, pass Pass, a ag.Seal) *ag.Error {
 	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
 	defer cancel()
 	order := SealOrder{AGUID: pass.Policy.UID, Epoch: a.Epoch, Version: a.Version}

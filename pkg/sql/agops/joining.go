@@ -20,14 +20,14 @@ const (
 	// without a copy of every database cannot be promoted (41142), and a larger one keeps the
 	// whole group from failing over for too long.
 	JoinsAtOnce = 1 << 30
-	// firstCopyWithin is how long a group may be without failover for databases that join.
-	firstCopyWithin = 30 * time.Second
-	// joinsBeside is how long after the first of them another one may still be added.
-	joinsBeside = 10 * time.Second
-	// joinedWithin is how long a copy may take to belong to the group after the answer to its JOIN.
-	joinedWithin = 10 * time.Second
-	// copyLook is the pause between two looks for the first copy.
-	copyLook = time.Second
+	// firstCopyTimeout is how long a group may be without failover for databases that join.
+	firstCopyTimeout = 30 * time.Second
+	// windowEntryPeriod is how long after the first of them another one may still be added.
+	windowEntryPeriod = 10 * time.Second
+	// copyJoinTimeout is how long a copy may take to belong to the group after the answer to its JOIN.
+	copyJoinTimeout = 10 * time.Second
+	// copyPollInterval is the pause between two looks for the first copy.
+	copyPollInterval = time.Second
 	// seedingRate, in bytes a second, is what Microsoft's pages give for a link of 1 Gbit/s.
 	seedingRate = 125e6
 	pageSize    = 8192
@@ -109,12 +109,12 @@ type DatabaseRecord interface {
 
 // database is what the server says about one.
 type database struct {
-	name, sa, folder       string
-	family                 string
-	state                  ag.DatabaseState
-	full, autoClose, chain bool
-	grouped, ofSA          bool
-	bytes, ageMinutes      int64
+	name, saLogin, backupFolder          string
+	family                               string
+	state                                ag.DatabaseState
+	fullRecovery, autoClose, hasLogChain bool
+	grouped, ownedBySA                   bool
+	bytes, ageMinutes                    int64
 	// collation is empty where the server cannot open the database.
 	collation string
 }
@@ -123,67 +123,70 @@ type database struct {
 // that it had to leave on the data volume, also beside an error.
 func (j *Joining) Run(ctx context.Context) (backup string, err error) {
 	if j.Task.Copy {
-		return "", j.makeWay(ctx)
+		return "", j.resolveNameConflict(ctx)
 	}
 
-	if err := j.refuseSystem(ctx); err != nil {
+	if err := j.refuseSystemDatabase(ctx); err != nil {
 		return "", err
 	}
 
 	if j.Task.Delete {
-		return j.remove(ctx)
+		return j.deleteDatabase(ctx)
 	}
 
-	if backup, err = j.add(ctx, true); err == nil && j.Owner == nil {
-		j.Differences = append(j.Differences, j.orphans(ctx)...)
-		j.Differences = append(j.Differences, j.imported(ctx)...)
+	if backup, err = j.addDatabase(ctx, true); err == nil && j.Owner == nil {
+		j.Differences = append(j.Differences, j.describeOrphanedUsers(ctx)...)
+		j.Differences = append(j.Differences, j.describeImportedSettings(ctx)...)
 	}
 
 	return backup, err
 }
 
-func (j *Joining) commands() advice.Server { return advice.For(j.Namespace, j.Resource) }
+func (j *Joining) serverCommands() advice.Server { return advice.For(j.Namespace, j.Resource) }
 
-// command is what a person types to have the database added.
-func (j *Joining) command() string {
-	return j.commands().AddDatabase(j.Task.Name)
+// addCommand is what a person types to have the database added.
+func (j *Joining) addCommand() string {
+	return j.serverCommands().AddDatabase(j.Task.Name)
 }
 
-// wayBack is the sentence that says how a missing database is restored, or empty if the operator has no backups.
-func (j *Joining) wayBack() string {
+// restoreAdvice is the sentence that says how a missing database is restored, or empty if the operator has no backups.
+func (j *Joining) restoreAdvice() string {
 	if !j.Restorable {
 		return ""
 	}
 
-	return "To bring it back from the backups: " + j.commands().RestoreDatabase(j.Task.Name) + ". "
+	return "To bring it back from the backups: " + j.serverCommands().RestoreDatabase(j.Task.Name) + ". "
 }
 
-// add brings a declared database to where it belongs. careful: what is large waits for a person, and what gets no copy
-// in time is taken out again.
-func (j *Joining) add(ctx context.Context, careful bool) (backup string, err error) {
-	d, err := j.look(ctx)
-	if err != nil || (d != nil && j.Owner != nil) {
+// addDatabase brings a declared database to where it belongs. careful: what is large waits for a person, and what gets
+// no copy in time is taken out again.
+func (j *Joining) addDatabase(ctx context.Context, careful bool) (backup string, err error) {
+	db, err := j.readDatabase(ctx)
+	if err != nil || (db != nil && j.Owner != nil) {
 		return "", err
 	}
 
-	if want := j.Task.Collation; d != nil && want != "" && d.collation != "" && !strings.EqualFold(d.collation, want) {
-		j.Differences = []string{"the collation is " + d.collation + ", not " + want}
+	if want := j.Task.Collation; db != nil &&
+		want != "" &&
+		db.collation != "" &&
+		!strings.EqualFold(db.collation, want) {
+		j.Differences = []string{"the collation is " + db.collation + ", not " + want}
 	}
 
 	outside := j.Task.Outside || j.Task.Group == ""
 
-	found := j.found(d)
+	found := j.lookUpHistory(db)
 	j.Task.Agreed = j.Task.Agreed || (j.Recovered && found.Exists && !found.Joined)
 	switch objectsync.Declared(objectsync.Wish{Outside: outside, Agreed: j.Task.Agreed}, found) {
 	case objectsync.StepNothing:
-		return "", j.remember(d, found)
+		return "", j.recordDatabase(db, found)
 	case objectsync.StepRemoved:
-		return "", j.removed(d.name)
+		return "", j.removedError(db.name)
 	case objectsync.StepSettle:
 		return "", ag.NeedPerson(ag.ReasonJoinNeedsConsent,
 			"database %s was restored or created in the place of one that was in the group: "+
 				"it joins when it is ten minutes old, "+
-				"and cannot be restored over after that. To add it now: %s", d.name, j.command())
+				"and cannot be restored over after that. To add it now: %s", db.name, j.addCommand())
 	case objectsync.StepLost:
 		// The reason is one for which the plugin of 0.2.0 asks for consent, too.
 		j.Missing = ag.ReasonHistoryUnknown
@@ -192,67 +195,68 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 			"database %s existed before, but this server has neither the database nor a record of it: "+
 				"the server is probably new, "+
 				"for example recreated on empty volumes. Restore it from a backup, or create an empty one: %s",
-			j.Task.Name, j.command())
+			j.Task.Name, j.addCommand())
 	case objectsync.StepDropped:
 		j.Missing = ag.ReasonDropped
 
 		return "", ag.NeedPerson(ag.ReasonDropped,
 			"database %s existed and is not on this server: it was dropped, or was outside the group when the "+
 				"primary moved. "+
-				"%sNo empty one takes its place until a person asks for it: %s", j.Task.Name, j.wayBack(), j.command())
+				"%sNo empty one takes its place until a person asks for it: %s",
+			j.Task.Name, j.restoreAdvice(), j.addCommand())
 	case objectsync.StepWait:
 		return "", ag.NeedPerson(ag.ReasonHistoryUnknown,
 			"whether a person has dropped database %s is not known until every replica has answered. "+
-				"To create it now: %s", j.Task.Name, j.command())
+				"To create it now: %s", j.Task.Name, j.addCommand())
 	case objectsync.StepCreate:
-		if err = j.elsewhere(ctx); err != nil {
+		if err = j.refuseIfOnOtherReplica(ctx); err != nil {
 			return "", err
 		}
 
 		joins := j.Task.Group != "" && (!outside || j.Task.Agreed)
-		if d, err = j.create(ctx, joins); err != nil {
+		if db, err = j.createDatabase(ctx, joins); err != nil {
 			return "", err
 		}
 
-		if err = j.remember(d, objectsync.Found{}); err != nil || !joins || j.Owner != nil {
+		if err = j.recordDatabase(db, objectsync.Found{}); err != nil || !joins || j.Owner != nil {
 			return "", err
 		}
 	case objectsync.StepJoin:
-		if err = j.opens(ctx, d.name); err != nil {
+		if err = j.refuseUnopenable(ctx, db.name); err != nil {
 			return "", err
 		}
 
-		if err = j.remember(d, found); err != nil || j.Task.Group == "" {
+		if err = j.recordDatabase(db, found); err != nil || j.Task.Group == "" {
 			return "", err
 		}
 
-		if err = j.leftovers(ctx, d.name, found); err != nil {
+		if err = j.refuseIfOldCopiesRemain(ctx, db.name, found); err != nil {
 			return "", err
 		}
 
 		if j.Certified != nil {
-			if err = j.Certified(ctx, d.name); err != nil {
+			if err = j.Certified(ctx, db.name); err != nil {
 				return "", err
 			}
 		}
 
-		if careful && d.bytes > JoinsAtOnce {
-			if err = j.large(ctx, d); err != nil {
+		if careful && db.bytes > JoinsAtOnce {
+			if err = j.checkLargeDatabase(ctx, db); err != nil {
 				return "", err
 			}
 		}
 
-		if err = j.admit(ctx, d.name); err != nil {
+		if err = j.copyLoginsIntoGroup(ctx, db.name); err != nil {
 			return "", err
 		}
 
-		if err = j.again(d); err != nil {
+		if err = j.checkBackoff(db); err != nil {
 			return "", err
 		}
 
-		defer func() { j.ended(d, err) }()
+		defer func() { j.recordAttempt(db, err) }()
 
-		if backup, err = j.prepare(ctx, d); err != nil {
+		if backup, err = j.startLogChain(ctx, db); err != nil {
 			return backup, err
 		}
 
@@ -265,7 +269,7 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 		}
 	}
 
-	logged, err := j.join(ctx, d, careful)
+	logged, err := j.addToGroup(ctx, db, careful)
 	if backup != "" && logged != "" {
 		backup += ", "
 	}
@@ -273,9 +277,10 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 	return backup + logged, err
 }
 
-// opens refuses a database that cannot be opened. In a group it would make the whole primary unusable.
-func (j *Joining) opens(ctx context.Context, name string) error {
-	if err := j.exec(ctx, statementTimeout, tsql.Open(name)); !has(err, msgNotInRole) && !has(err, msgRestoring) {
+// refuseUnopenable refuses a database that cannot be opened. In a group it would make the whole primary unusable.
+func (j *Joining) refuseUnopenable(ctx context.Context, name string) error {
+	if err := j.execBatch(ctx, statementTimeout, tsql.Open(name)); !hasMessage(err, msgNotInRole) &&
+		!hasMessage(err, msgRestoring) {
 		return nil // what else is wrong, the next statements tell
 	}
 
@@ -287,7 +292,7 @@ func (j *Joining) opens(ctx context.Context, name string) error {
 						"or was left when it was taken out of a group. "+
 						"%s has a database %s that opens, and may have newer data. "+
 						"To use that one, make its replica the primary: %s && %s",
-					name, x.Replica, x.Name, j.commands().FailoverTo(x.Replica), j.command())
+					name, x.Replica, x.Name, j.serverCommands().FailoverTo(x.Replica), j.addCommand())
 			}
 		}
 	}
@@ -300,69 +305,70 @@ func (j *Joining) opens(ctx context.Context, name string) error {
 		name, tsql.Ident(name), tsql.Ident(name))
 }
 
-func (j *Joining) removed(name string) error {
+func (j *Joining) removedError(name string) error {
 	return ag.NeedPerson(ag.ReasonRemoved,
-		"a person took database %s out of the group, and it stays out until it is added: %s", name, j.command())
+		"a person took database %s out of the group, and it stays out until it is added: %s", name, j.addCommand())
 }
 
-// found is what the server and the record say of the database.
-func (j *Joining) found(d *database) objectsync.Found {
+// lookUpHistory is what the server and the record say of the database.
+func (j *Joining) lookUpHistory(db *database) objectsync.Found {
 	f := objectsync.Found{Complete: true}
 	if j.Record != nil {
 		name := j.Task.Name
 		family := ""
-		if d != nil {
-			name = d.name
-			family = d.family
+		if db != nil {
+			name = db.name
+			family = db.family
 		}
 
 		f = j.Record.Lookup(name, family)
 	}
 
-	if d != nil {
-		f.AgeMinutes = d.ageMinutes
+	if db != nil {
+		f.AgeMinutes = db.ageMinutes
 	}
 
-	f.Exists = d != nil
-	f.Grouped = d != nil && d.grouped
+	f.Exists = db != nil
+	f.Grouped = db != nil && db.grouped
 	f.Seen = j.Task.Seen
 
 	return f
 }
 
-// remember records that the database exists. If the primary moves before the database is in the group,
+// recordDatabase records that the database exists. If the primary moves before the database is in the group,
 // the next primary then does not create an empty one.
-func (j *Joining) remember(d *database, f objectsync.Found) error {
-	if j.Record == nil || (f.Known && (f.Joined || !d.grouped)) || d.family == "" {
+func (j *Joining) recordDatabase(db *database, f objectsync.Found) error {
+	if j.Record == nil || (f.Known && (f.Joined || !db.grouped)) || db.family == "" {
 		return nil
 	}
 
-	return j.Record.Enter(ag.RecordedDatabase{Name: d.name, Family: d.family, Joined: d.grouped})
+	return j.Record.Enter(ag.RecordedDatabase{Name: db.name, Family: db.family, Joined: db.grouped})
 }
 
-// join adds a database that is ready for it. It returns the backup that it had to leave.
-func (j *Joining) join(ctx context.Context, d *database, careful bool) (backup string, err error) {
-	began, leave, err := j.enter(ctx)
+// addToGroup adds a database that is ready for it. It returns the backup that it had to leave.
+func (j *Joining) addToGroup(ctx context.Context, db *database, careful bool) (backup string, err error) {
+	began, leave, err := j.enterWindow(ctx)
 	if err != nil {
 		return "", err
 	}
 
 	defer func() { leave() }()
-	j.Say("adding database "+d.name+" to group "+j.Task.Group, 0)
+	j.Say("adding database "+db.name+" to group "+j.Task.Group, 0)
 
-	add := func() error { return j.exec(ctx, firstCopyWithin, tsql.AddDatabase(j.Task.Group, d.name)) }
+	add := func() error { return j.execBatch(ctx, firstCopyTimeout, tsql.AddDatabase(j.Task.Group, db.name)) }
 	err = add()
-	if has(err, msgLogNotBackedUp) {
+	if hasMessage(err, msgLogNotBackedUp) {
 		leave()
 		leave = func() {}
 
-		file := j.file(d, "trn")
-		if err = j.backup(ctx, "backing up the log of "+d.name+" to "+file, tsql.BackupLog(d.name, file)); err != nil {
+		file := j.newBackupPath(db, "trn")
+		if err = j.runBackup(ctx, "backing up the log of "+db.name+" to "+file,
+			tsql.BackupLog(db.name, file)); err != nil {
 			return "", err
 		}
 
 		backup = file
-		if began, leave, err = j.enter(ctx); err != nil {
+		if began, leave, err = j.enterWindow(ctx); err != nil {
 			return backup, err
 		}
 
@@ -371,29 +377,29 @@ func (j *Joining) join(ctx context.Context, d *database, careful bool) (backup s
 
 	if err != nil {
 		// Where commits wait for a secondary ADD may do so too, or answer 988, and have worked.
-		if now, lookErr := j.look(ctx); lookErr != nil || now == nil || !now.grouped {
+		if now, lookErr := j.readDatabase(ctx); lookErr != nil || now == nil || !now.grouped {
 			return backup, err
 		}
 	}
 
-	d.grouped = true
-	err = j.remember(d, objectsync.Found{}) // at once: a person may take it out again while it is copied
+	db.grouped = true
+	err = j.recordDatabase(db, objectsync.Found{}) // at once: a person may take it out again while it is copied
 	if careful {
-		err = errors.Join(j.firstCopy(ctx, d, began), err)
+		err = errors.Join(j.awaitFirstCopy(ctx, db, began), err)
 	}
 
 	return backup, err
 }
 
-// create creates the database, and prepares it if it joins a group. Only here is a backup to NUL safe:
+// createDatabase creates the database, and prepares it if it joins a group. Only here is a backup to NUL safe:
 // CREATE DATABASE succeeded (no Msg 1801), so the database has no backup history to break.
-func (j *Joining) create(ctx context.Context, joins bool) (*database, error) {
+func (j *Joining) createDatabase(ctx context.Context, joins bool) (*database, error) {
 	name := j.Task.Name
 	j.Say("creating database "+name, 0)
 
 	spec := tsql.NewDatabase{Collation: j.Task.Collation}
 	if tsql.NeedsFiles(name) {
-		r, err := j.query(ctx, tsql.DefaultFolders())
+		r, err := j.queryRow(ctx, tsql.DefaultFolders())
 		if err != nil {
 			return nil, err
 		}
@@ -410,45 +416,45 @@ func (j *Joining) create(ctx context.Context, joins bool) (*database, error) {
 		}
 	}
 
-	if err := j.exec(ctx, databaseTimeout, tsql.CreateDatabase(j.Task.Group, name, spec)); err != nil {
+	if err := j.execBatch(ctx, databaseTimeout, tsql.CreateDatabase(j.Task.Group, name, spec)); err != nil {
 		return nil, err
 	}
 
-	d, err := j.look(ctx)
+	db, err := j.readDatabase(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	if d == nil {
+	if db == nil {
 		return nil, &ag.Error{Kind: ag.ErrUnknown, Message: "database " + name + " was created and is gone again"}
 	}
 
-	if j.Sysadmin && !d.ofSA && j.Owner == nil {
-		err = j.exec(ctx, statementTimeout, tsql.OwnDatabase(name, d.sa))
+	if j.Sysadmin && !db.ownedBySA && j.Owner == nil {
+		err = j.execBatch(ctx, statementTimeout, tsql.OwnDatabase(name, db.saLogin))
 	}
 
 	if err == nil {
-		err = j.settings(ctx, d, joins || j.LogBackups)
+		err = j.applySettings(ctx, db, joins || j.LogBackups)
 	}
 
 	if err == nil && joins {
-		err = j.exec(ctx, databaseTimeout, tsql.BackupToNull(name))
+		err = j.execBatch(ctx, databaseTimeout, tsql.BackupToNull(name))
 	}
 
-	return d, err
+	return db, err
 }
 
-// settings turns AUTO_CLOSE off and, with full, sets FULL recovery. A group takes no database without both, and Express
-// creates each with neither (FG 8).
-func (j *Joining) settings(ctx context.Context, d *database, full bool) error {
-	if full && !d.full {
-		if err := j.exec(ctx, statementTimeout, tsql.SetRecoveryFull(d.name)); err != nil {
+// applySettings turns AUTO_CLOSE off and, with full, sets FULL recovery. A group takes no database without both, and
+// Express creates each with neither (FG 8).
+func (j *Joining) applySettings(ctx context.Context, db *database, full bool) error {
+	if full && !db.fullRecovery {
+		if err := j.execBatch(ctx, statementTimeout, tsql.SetRecoveryFull(db.name)); err != nil {
 			return err
 		}
 	}
 
-	if d.autoClose {
-		return j.exec(ctx, statementTimeout, tsql.SetAutoCloseOff(d.name))
+	if db.autoClose {
+		return j.execBatch(ctx, statementTimeout, tsql.SetAutoCloseOff(db.name))
 	}
 
 	return nil

@@ -29,21 +29,21 @@ func pauseAfter(attempts int32) time.Duration {
 	return firstDelay << max(attempts-1, 0)
 }
 
-// again returns the last failure while it is too early for another attempt, and otherwise nil. The controller
+// checkBackoff returns the last failure while it is too early for another attempt, and otherwise nil. The controller
 // keeps asking, and each attempt suspends failover for the whole group for a while, or leaves a backup on the
 // volume. After a failure for lack of space, the next attempt waits until there is space.
-func (j *Joining) again(d *database) error {
+func (j *Joining) checkBackoff(db *database) error {
 	if j.Window == nil {
 		return nil
 	}
 
-	last := j.Window.last(attempt{database: d.name, deletes: j.Task.Delete})
+	last := j.Window.lastFailure(attempt{database: db.name, deletes: j.Task.Delete})
 	if last.err == nil {
 		return nil
 	}
 
-	if noRoom(last.err) {
-		if free, err := j.Free(); err == nil && free < d.bytes && !(d.full && d.chain) {
+	if isNoSpaceError(last.err) {
+		if free, err := j.Free(); err == nil && free < db.bytes && !(db.fullRecovery && db.hasLogChain) {
 			return last.err
 		}
 
@@ -52,7 +52,7 @@ func (j *Joining) again(d *database) error {
 
 	pause := pauseAfter(last.tries)
 	if j.Task.Agreed {
-		pause = min(pause, personDelay)
+		pause = min(pause, manualActionDelay)
 	}
 
 	if j.Clock.Since(last.at) < pause {
@@ -62,30 +62,32 @@ func (j *Joining) again(d *database) error {
 	return nil
 }
 
-// noRoom: the volume had none for a backup.
-func noRoom(err error) bool {
+// isNoSpaceError: the volume had none for a backup.
+func isNoSpaceError(err error) bool {
 	reason, _ := ag.PersonNeeded(err.Error())
 	return reason == ag.ReasonNoSpace
 }
 
-// ended remembers how a try has ended. None has failed where nothing could be sent, or where a person has ended it.
-func (j *Joining) ended(d *database, err error) {
+// recordAttempt remembers how a try has ended. None has failed where nothing could be sent, or where a
+// person has ended it.
+func (j *Joining) recordAttempt(db *database, err error) {
 	e := mssql.AsError(err)
-	if j.Window == nil || (e != nil && (e.Kind == ag.ErrUnreachable || (e.Kind == ag.ErrPerson && !noRoom(e)))) {
+	if j.Window == nil ||
+		(e != nil && (e.Kind == ag.ErrUnreachable || (e.Kind == ag.ErrPerson && !isNoSpaceError(e)))) {
 		return
 	}
 
-	j.Window.ended(attempt{database: d.name, deletes: j.Task.Delete}, j.Clock.Now(), err)
+	j.Window.recordAttempt(attempt{database: db.name, deletes: j.Task.Delete}, j.Clock.Now(), err)
 }
 
-func (w *Window) last(a attempt) failure {
+func (w *Window) lastFailure(a attempt) failure {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	return w.failed[a]
 }
 
-func (w *Window) ended(a attempt, now time.Time, err error) {
+func (w *Window) recordAttempt(a attempt, now time.Time, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 

@@ -12,58 +12,59 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// prepare starts the log chain of an existing database. If the database has a full backup, a
+// startLogChain starts the log chain of an existing database. If the database has a full backup, a
 // differential backup does that, so that the existing backups stay usable.
-func (j *Joining) prepare(ctx context.Context, d *database) (backup string, err error) {
-	if err := j.settings(ctx, d, true); err != nil {
+func (j *Joining) startLogChain(ctx context.Context, db *database) (backup string, err error) {
+	if err := j.applySettings(ctx, db, true); err != nil {
 		return "", err
 	}
 
-	if d.chain && d.full {
+	if db.hasLogChain && db.fullRecovery {
 		return "", nil
 	}
 
-	file := j.file(d, "dif")
-	err = j.backup(ctx, "backing up the changes of "+d.name+" to "+file, tsql.BackupDifferential(d.name, file))
-	if has(err, msgNoFullBackup) {
-		file = j.file(d, "bak") // another one: a refused backup may have begun the first
-		err = j.backup(ctx, "backing up "+d.name+" to "+file, tsql.BackupFull(d.name, file))
+	file := j.newBackupPath(db, "dif")
+	err = j.runBackup(ctx, "backing up the changes of "+db.name+" to "+file, tsql.BackupDifferential(db.name, file))
+	if hasMessage(err, msgNoFullBackup) {
+		file = j.newBackupPath(db, "bak") // another one: a refused backup may have begun the first
+		err = j.runBackup(ctx, "backing up "+db.name+" to "+file, tsql.BackupFull(db.name, file))
 	}
 
 	if err != nil {
-		return "", j.noSpace(d, err)
+		return "", j.explainNoSpace(db, err)
 	}
 
 	return file, nil
 }
 
-// noSpace explains why a backup could not be written, where the volume has no room for all of the database.
-func (j *Joining) noSpace(d *database, err error) error {
-	if j.Free == nil || !has(err, msgBackupWrite) {
+// explainNoSpace explains why a backup could not be written, where the volume has no room for all of the database.
+func (j *Joining) explainNoSpace(db *database, err error) error {
+	if j.Free == nil || !hasMessage(err, msgBackupWrite) {
 		return err
 	}
 
 	free, freeErr := j.Free()
-	if freeErr != nil || free >= d.bytes {
+	if freeErr != nil || free >= db.bytes {
 		return err
 	}
 
 	return ag.NeedPerson(ag.ReasonNoSpace,
 		"database %s needs a backup before it joins. It has %s, and the volume has %s left. "+
 			"Grow the volumes: %s; or take a full backup of your own to another place",
-		d.name, humanize.Size(d.bytes), humanize.Size(free), j.commands().Resize(cmp.Or(j.SizeFlag, "storage"), "SIZE"))
+		db.name, humanize.Size(db.bytes), humanize.Size(free),
+		j.serverCommands().Resize(cmp.Or(j.SizeFlag, "storage"), "SIZE"))
 }
 
 var notInFileNames = regexp.MustCompile(`[^A-Za-z0-9_.-]+`)
 
-// file is a new name in the server's folder for backups.
-func (j *Joining) file(d *database, kind string) string {
-	folder := d.folder
+// newBackupPath is a new name in the server's folder for backups.
+func (j *Joining) newBackupPath(db *database, kind string) string {
+	folder := db.backupFolder
 	if folder == "" {
 		folder = "/var/opt/mssql/data"
 	}
 
-	name := notInFileNames.ReplaceAllString(d.name, "_")
+	name := notInFileNames.ReplaceAllString(db.name, "_")
 
 	return path.Join(folder,
 		fmt.Sprintf("%.100s%s%s.%s", name, tsql.JoiningFile, j.Clock.Now().UTC().Format("20060102T150405"), kind))

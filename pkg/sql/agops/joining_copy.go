@@ -14,7 +14,7 @@ import (
 )
 
 // Window bounds the time for which databases that join keep a group from failing over. However many join, a replica
-// that could be promoted has them all within firstCopyWithin, or they leave again. The zero value is ready for use.
+// that could be promoted has them all within firstCopyTimeout, or they leave again. The zero value is ready for use.
 type Window struct {
 	mu    sync.Mutex
 	open  int
@@ -23,8 +23,8 @@ type Window struct {
 	failed map[attempt]failure
 }
 
-// enter lets a database join now, unless others have used up too much of the time. It is left what remains of it.
-func (w *Window) enter(now time.Time) (began time.Time, ok bool) {
+// tryEnter lets a database join now, unless others have used up too much of the time. It is left what remains of it.
+func (w *Window) tryEnter(now time.Time) (began time.Time, ok bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -32,7 +32,7 @@ func (w *Window) enter(now time.Time) (began time.Time, ok bool) {
 		w.began = now
 	}
 
-	if now.Sub(w.began) > joinsBeside {
+	if now.Sub(w.began) > windowEntryPeriod {
 		return time.Time{}, false
 	}
 
@@ -47,48 +47,49 @@ func (w *Window) leave() {
 	w.open--
 }
 
-// enter waits until the database may be added, and returns since when the group may be without failover.
+// enterWindow waits until the database may be added, and returns since when the group may be without failover.
 // A join that a person has agreed to does not wait.
-func (j *Joining) enter(ctx context.Context) (began time.Time, leave func(), err error) {
+func (j *Joining) enterWindow(ctx context.Context) (began time.Time, leave func(), err error) {
 	if j.Window == nil || j.Task.Agreed {
 		return j.Clock.Now(), func() {}, nil
 	}
 
 	for {
-		if began, ok := j.Window.enter(j.Clock.Now()); ok {
+		if began, ok := j.Window.tryEnter(j.Clock.Now()); ok {
 			return began, j.Window.leave, nil
 		}
 
 		j.Say("waiting until another database has joined group "+j.Task.Group, 0)
 
-		if !sleep(ctx, j.Clock, copyLook) {
+		if !sleepWithinDeadline(ctx, j.Clock, copyPollInterval) {
 			return time.Time{}, func() {}, ctx.Err()
 		}
 	}
 }
 
-// price says what it costs to let a large database join, and what a person runs who agrees.
-func (j *Joining) price(d *database) error {
+// consentError says what it costs to let a large database join, and what a person runs who agrees.
+func (j *Joining) consentError(db *database) error {
 	var first []string
-	if !d.full {
-		first = append(first, tsql.SetRecoveryFull(d.name))
+	if !db.fullRecovery {
+		first = append(first, tsql.SetRecoveryFull(db.name))
 	}
 
-	if d.autoClose {
-		first = append(first, tsql.SetAutoCloseOff(d.name))
+	if db.autoClose {
+		first = append(first, tsql.SetAutoCloseOff(db.name))
 	}
 
-	if !d.chain || !d.full {
+	if !db.hasLogChain || !db.fullRecovery {
 		first = append(first,
 			"a full backup, or a differential one where you have a full one (not COPY_ONLY, not to NUL);")
 	}
 
-	took := max(time.Duration(float64(d.bytes)/seedingRate)*time.Second, time.Minute).Round(time.Minute)
+	took := max(time.Duration(float64(db.bytes)/seedingRate)*time.Second, time.Minute).Round(time.Minute)
 
 	text := fmt.Sprintf("database %s has %s: while it is copied, for about %s over 1 Gbit/s, "+
 		"the group cannot fail over without data loss. "+
 		"When that is all right: %s, or run on the primary: %s",
-		d.name, humanize.Size(d.bytes), humanize.Age(took), j.command(), tsql.AddDatabaseManually(j.Task.Group, d.name))
+		db.name, humanize.Size(db.bytes), humanize.Age(took), j.addCommand(),
+		tsql.AddDatabaseManually(j.Task.Group, db.name))
 	if len(first) > 0 {
 		text += "; before it: " + strings.Join(first, " ")
 	}
@@ -96,37 +97,37 @@ func (j *Joining) price(d *database) error {
 	return ag.NeedPerson(ag.ReasonJoinNeedsConsent, "%s", strings.TrimSuffix(text, ";"))
 }
 
-// firstCopy waits for a replica that could be promoted with the database, and takes it out of
+// awaitFirstCopy waits for a replica that could be promoted with the database, and takes it out of
 // the group again where none comes in time. A large database has come from the store: its time counts from when its
 // send queue last shrank.
-func (j *Joining) firstCopy(ctx context.Context, d *database, began time.Time) error {
-	p := seedingProgress{at: j.Clock.Now()}
+func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, began time.Time) error {
+	p := seedingProgress{changedAt: j.Clock.Now()}
 	var shortest int64
 	for {
-		r, err := j.query(ctx, tsql.FirstCopy(j.Task.Group, d.name))
+		r, err := j.queryRow(ctx, tsql.FirstCopy(j.Task.Group, db.name))
 		if err == nil && r != nil {
 			switch {
 			case !r.Bool(tsql.DatabaseGrouped):
-				return j.removed(d.name)
+				return j.removedError(db.name)
 			case r.Int(tsql.CopySecondaries) == 0 || r.Int(tsql.CopySynchronized) > 0:
 				return nil
 			}
 
-			if queue := r.Int(tsql.CopyQueue); d.bytes > JoinsAtOnce &&
+			if queue := r.Int(tsql.CopyQueue); db.bytes > JoinsAtOnce &&
 				queue > 0 &&
 				(shortest == 0 || queue < shortest) {
 				shortest = queue
 				began = j.Clock.Now()
 			}
 
-			j.Say(p.saw(d.name, r.Int(tsql.CopyCopied), r.Int(tsql.CopyTotal), j.Clock.Now()), p.percent)
+			j.Say(p.recordReading(db.name, r.Int(tsql.CopyCopied), r.Int(tsql.CopyTotal), j.Clock.Now()), p.percent)
 		}
 
-		if j.Clock.Since(began) >= firstCopyWithin && !j.Task.Agreed {
+		if j.Clock.Since(began) >= firstCopyTimeout && !j.Task.Agreed {
 			break
 		}
 
-		if !sleep(ctx, j.Clock, copyLook) {
+		if !sleepWithinDeadline(ctx, j.Clock, copyPollInterval) {
 			if j.Task.Agreed {
 				return ctx.Err() // a person wants it there, however long that takes
 			}
@@ -141,12 +142,12 @@ func (j *Joining) firstCopy(ctx context.Context, d *database, began time.Time) e
 
 	var forgotten error
 	if j.Record != nil {
-		forgotten = j.Record.Leave(d.name, d.family) // first: else a person seems to have done it
+		forgotten = j.Record.Leave(db.name, db.family) // first: else a person seems to have done it
 	}
 
-	if err := j.exec(ctx, statementTimeout, tsql.RemoveDatabase(j.Task.Group, d.name)); err != nil {
+	if err := j.execBatch(ctx, statementTimeout, tsql.RemoveDatabase(j.Task.Group, db.name)); err != nil {
 		return fmt.Errorf("take database %s out of the group, which cannot fail over while no replica has a copy: %w",
-			d.name, err)
+			db.name, err)
 	}
 
 	if forgotten != nil {
@@ -156,7 +157,7 @@ func (j *Joining) firstCopy(ctx context.Context, d *database, began time.Time) e
 	return &ag.Error{
 		Kind: ag.ErrTimeout,
 		Message: fmt.Sprintf("no replica had a copy of database %s %s after it was added: it was taken out again, "+
-			"so that the group can fail over", d.name, humanize.Duration(firstCopyWithin)),
+			"so that the group can fail over", db.name, humanize.Duration(firstCopyTimeout)),
 	}
 }
 
@@ -164,11 +165,11 @@ func (j *Joining) firstCopy(ctx context.Context, d *database, began time.Time) e
 type seedingProgress struct {
 	copied, total int64
 	percent       int
-	at            time.Time
+	changedAt     time.Time
 }
 
-// saw takes a reading, and gives the step in words. There are no numbers before and after the copying itself.
-func (p *seedingProgress) saw(name string, copied, total int64, now time.Time) string {
+// recordReading takes a reading, and gives the step in words. There are no numbers before and after the copying itself.
+func (p *seedingProgress) recordReading(name string, copied, total int64, now time.Time) string {
 	if total > 0 {
 		p.percent = int(100 * copied / total)
 	}
@@ -176,10 +177,10 @@ func (p *seedingProgress) saw(name string, copied, total int64, now time.Time) s
 	if copied != p.copied || total != p.total {
 		p.copied = copied
 		p.total = total
-		p.at = now
+		p.changedAt = now
 	}
 
-	if now.Sub(p.at) >= repair.SeedingTimeout(total > 0, total) {
+	if now.Sub(p.changedAt) >= repair.SeedingTimeout(total > 0, total) {
 		return "seeding of database " + name + " has stalled, and is begun again"
 	}
 

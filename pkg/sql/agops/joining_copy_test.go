@@ -17,7 +17,7 @@ func TestSeedingProgress_TellsWhenItHasStalled(t *testing.T) {
 	t.Parallel()
 
 	now := time.Unix(1800000000, 0)
-	p := seedingProgress{at: now}
+	p := seedingProgress{changedAt: now}
 	for _, x := range []struct {
 		after         time.Duration
 		copied, total int64
@@ -33,7 +33,7 @@ func TestSeedingProgress_TellsWhenItHasStalled(t *testing.T) {
 		{after: 36 * time.Minute, copied: 0, total: 100, percent: 0, stalled: true},
 		{after: 37 * time.Minute, copied: 42, total: 100, percent: 42, stalled: false},
 	} {
-		if text := p.saw(
+		if text := p.recordReading(
 			"orders", x.copied, x.total, now.Add(x.after),
 		); strings.Contains(text, "stalled") != x.stalled ||
 			p.percent != x.percent {
@@ -41,7 +41,7 @@ func TestSeedingProgress_TellsWhenItHasStalled(t *testing.T) {
 		}
 	}
 
-	if p.saw("orders", 0, 0, now.Add(38*time.Minute)); p.percent != 42 {
+	if p.recordReading("orders", 0, 0, now.Add(38*time.Minute)); p.percent != 42 {
 		t.Errorf("between two streams it is at %d %%", p.percent)
 	}
 }
@@ -52,25 +52,25 @@ func TestWindow_IsOfAllThatJoin(t *testing.T) {
 	now := time.Unix(1800000000, 0)
 	var w Window
 
-	first, ok := w.enter(now)
-	second, also := w.enter(now.Add(joinsBeside))
+	first, ok := w.tryEnter(now)
+	second, also := w.tryEnter(now.Add(windowEntryPeriod))
 	if !ok || !also || first != now || second != now {
 		t.Errorf("they begin at %s and %s", first, second)
 	}
 
-	if _, ok = w.enter(now.Add(joinsBeside + time.Second)); ok {
+	if _, ok = w.tryEnter(now.Add(windowEntryPeriod + time.Second)); ok {
 		t.Error("a late one joins beside them")
 	}
 
 	w.leave()
 
-	if _, ok = w.enter(now.Add(joinsBeside + time.Second)); ok {
+	if _, ok = w.tryEnter(now.Add(windowEntryPeriod + time.Second)); ok {
 		t.Error("a late one joins beside the other")
 	}
 
 	w.leave()
 
-	if began, ok := w.enter(now.Add(time.Minute)); !ok || began != now.Add(time.Minute) {
+	if began, ok := w.tryEnter(now.Add(time.Minute)); !ok || began != now.Add(time.Minute) {
 		t.Errorf("the next one begins at %s", began)
 	}
 }
@@ -120,7 +120,7 @@ func TestFirstCopy_ALargeDatabaseStaysWhileItsQueueShrinks(t *testing.T) {
 				Say:   func(string, int) {},
 				Dial:  func(context.Context) (mssql.Conn, error) { return q, nil },
 			}
-			if err := j.firstCopy(
+			if err := j.awaitFirstCopy(
 				t.Context(), &database{name: "orders", bytes: c.bytes}, time.Now(),
 			); q.removed != c.removed || (err != nil) != c.removed {
 				t.Errorf("%+v: removed %t, %v", c, q.removed, err)
@@ -138,9 +138,9 @@ func TestLarge_ARecoveredDatabaseJoinsAtOnce(t *testing.T) {
 	t.Parallel()
 	j := Joining{Recovered: true, Copies: restoringCopies{}, Say: func(string, int) {}}
 
-	d := &database{full: true, chain: true}
+	d := &database{fullRecovery: true, hasLogChain: true}
 	j.Task.Agreed = true
-	if err := j.large(t.Context(), d); err != nil {
+	if err := j.checkLargeDatabase(t.Context(), d); err != nil {
 		t.Errorf("it stays outside the group, where a failover leaves it behind: %v", err)
 	}
 }

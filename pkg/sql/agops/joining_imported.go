@@ -9,15 +9,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// imported names what a database has kept from the server that it was imported from. It changes nothing.
-func (j *Joining) imported(ctx context.Context) (out []string) {
+// describeImportedSettings names what a database has kept from the server that it was imported from. It
+// changes nothing.
+func (j *Joining) describeImportedSettings(ctx context.Context) (out []string) {
 	if !j.Task.Imported || !j.Sysadmin {
 		return nil
 	}
 
 	var rows []mssql.Row
-	err := j.with(ctx, statementTimeout, func(ctx context.Context, c mssql.Conn) (err error) {
-		rows, err = mssql.Rows(c.Query(ctx, tsql.ImportedDatabase(j.Task.Name)))
+	err := j.withSession(ctx, statementTimeout, func(ctx context.Context, conn mssql.Conn) (err error) {
+		rows, err = mssql.Rows(conn.Query(ctx, tsql.ImportedDatabase(j.Task.Name)))
 		return err
 	})
 	if err != nil || len(rows) == 0 {

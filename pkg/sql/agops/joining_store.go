@@ -22,36 +22,37 @@ type Copying string
 
 func (c Copying) Error() string { return string(c) }
 
-// large returns nil when a database that takes long to seed may be added: its copies are ready, or a person has agreed.
-func (j *Joining) large(ctx context.Context, d *database) error {
-	if j.Copies == nil || j.Recovered || !j.Copies.Usable(ctx, d.name) {
+// checkLargeDatabase returns nil when a database that takes long to seed may be added: its copies are
+// ready, or a person has agreed.
+func (j *Joining) checkLargeDatabase(ctx context.Context, db *database) error {
+	if j.Copies == nil || j.Recovered || !j.Copies.Usable(ctx, db.name) {
 		if j.Task.Agreed {
 			return nil
 		}
 
-		return j.price(d)
+		return j.consentError(db)
 	}
 
-	if err := j.again(d); err != nil {
+	if err := j.checkBackoff(db); err != nil {
 		return err
 	}
 
-	if err := j.settings(ctx, d, true); err != nil {
+	if err := j.applySettings(ctx, db, true); err != nil {
 		return err
 	}
 
 	var err error = Copying(
 		"waiting for a backup that starts its log chain; if that lasts, see the condition BackupsHealthy",
 	)
-	if d.full && d.chain {
-		j.Say("checking the copies of database "+d.name, 0)
-		err = j.Copies.CatchUp(ctx, d.name, d.family)
+	if db.fullRecovery && db.hasLogChain {
+		j.Say("checking the copies of database "+db.name, 0)
+		err = j.Copies.CatchUp(ctx, db.name, db.family)
 	}
 
 	if step, is := errors.AsType[Copying](err); is {
 		return &ag.Error{
 			Kind:    ag.ErrUnreachable,
-			Message: fmt.Sprintf("database %s joins from the backup store: %s", d.name, step),
+			Message: fmt.Sprintf("database %s joins from the backup store: %s", db.name, step),
 		}
 	}
 
@@ -59,7 +60,7 @@ func (j *Joining) large(ctx context.Context, d *database) error {
 		return ctx.Err()
 	}
 
-	_, price := ag.PersonNeeded(j.price(d).Error())
+	_, price := ag.PersonNeeded(j.consentError(db).Error())
 
 	return ag.NeedPerson(ag.ReasonJoinNeedsConsent,
 		"the secondaries cannot restore it from the backup store (%v), and %s", err, price)

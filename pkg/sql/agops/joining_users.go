@@ -12,9 +12,9 @@ import (
 // maxOrphans bounds the users that are named.
 const maxOrphans = 20
 
-// orphans names the users of the database whose login this server does not have, as is usual after a restore from
-// another server. It changes none: which login may have a user's rights is for a person to say.
-func (j *Joining) orphans(ctx context.Context) []string {
+// describeOrphanedUsers names the users of the database whose login this server does not have, as is usual after a
+// restore from another server. It changes none: which login may have a user's rights is for a person to say.
+func (j *Joining) describeOrphanedUsers(ctx context.Context) []string {
 	if !j.Sysadmin {
 		return nil // other logins do not see all logins
 	}
@@ -31,7 +31,7 @@ func (j *Joining) orphans(ctx context.Context) []string {
 		if login == "" && j.Task.Imported {
 			out = append(out,
 				"user "+name+" has no login on this server; to copy its login with the password from the source: "+
-					j.commands().ImportLogin(name))
+					j.serverCommands().ImportLogin(name))
 
 			continue
 		}
@@ -59,13 +59,13 @@ func (j *Joining) orphans(ctx context.Context) []string {
 func (j *Joining) orphanedUsers(ctx context.Context) (users []mssql.Row, err error) {
 	dials := []func(context.Context) (mssql.Conn, error){j.Dial}
 	if j.Contained != "" {
-		d, err := j.look(ctx)
+		db, err := j.readDatabase(ctx)
 		if err != nil {
 			return nil, err
 		}
 
 		dials = append(dials, j.DialInside)
-		if d != nil && d.grouped {
+		if db != nil && db.grouped {
 			dials = dials[1:]
 		}
 	}

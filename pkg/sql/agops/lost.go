@@ -11,36 +11,39 @@ import (
 // before another replica is promoted, and it has nothing to tell (R13). A copy that still works on a volume that is
 // being deleted is given up in the same way, but only while the group can do without it.
 
-// withoutCopies reports whether a member of the commit rule has no copies, or is about to give them up.
-func withoutCopies(snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) bool {
-	i := slices.IndexFunc(auth.Rule.Set, func(m ag.Member) bool { return m.Replica == r.Name })
+// isRuleMemberWithoutCopies reports whether a member of the commit rule has no copies, or is about to give them up.
+func isRuleMemberWithoutCopies(snapshot ag.Snapshot, authority ag.Authority, primary, replica *ag.Replica) bool {
+	i := slices.IndexFunc(authority.Rule.Set, func(m ag.Member) bool { return m.Replica == replica.Name })
 	switch {
 	case i < 0:
 		return false
-	case r.Pod.VolumeLoss != ag.VolumePresent:
-		return givesUp(snap, primary, r)
-	case r.Local.Role != ag.RoleNone && r.Local.Reach == ag.ReachOK:
+	case replica.Pod.VolumeLoss != ag.VolumePresent:
+		return isCopyAbandoned(snapshot, primary, replica)
+	case replica.Local.Role != ag.RoleNone && replica.Local.Reach == ag.ReachOK:
 		return false
-	case auth.Rule.Set[i].PVCUID != "" && r.Pod.PVCUID != "" && auth.Rule.Set[i].PVCUID != r.Pod.PVCUID:
-		return r.Local.Reach == ag.ReachOK || !works(r)
+	case authority.Rule.Set[i].PVCUID != "" &&
+		replica.Pod.PVCUID != "" &&
+		authority.Rule.Set[i].PVCUID != replica.Pod.PVCUID:
+		return replica.Local.Reach == ag.ReachOK || !isWorkingSecondary(replica)
 	}
 
 	// The volume was wiped under its PVC, as a local disk is when its machine is stopped.
-	wasMember := slices.ContainsFunc(auth.Sequences, func(s ag.ReplicaSequence) bool {
-		return s.Replica == r.Name && s.Sequence > 0
+	wasMember := slices.ContainsFunc(authority.Sequences, func(s ag.ReplicaSequence) bool {
+		return s.Replica == replica.Name && s.Sequence > 0
 	})
 
-	return wasMember && Blank(r)
+	return wasMember && Blank(replica)
 }
 
-// givesUp reports whether a replica stays out of the commit rule because of its volume.
-func givesUp(snap ag.Snapshot, primary, r *ag.Replica) bool {
-	return r.Pod.VolumeLoss != ag.VolumePresent && (!works(r) || inUse(snap, primary, r) == Hold{})
+// isCopyAbandoned reports whether a replica stays out of the commit rule because of its volume.
+func isCopyAbandoned(snapshot ag.Snapshot, primary, replica *ag.Replica) bool {
+	return replica.Pod.VolumeLoss != ag.VolumePresent &&
+		(!isWorkingSecondary(replica) || whyCopyIsNeeded(snapshot, primary, replica) == Hold{})
 }
 
-// works reports whether the primary is connected to a secondary whose pod is not stopping.
-func works(r *ag.Replica) bool {
-	return r.Remote != nil && r.Remote.Connected && r.Pod.Exists && !r.Pod.Terminating
+// isWorkingSecondary reports whether the primary is connected to a secondary whose pod is not stopping.
+func isWorkingSecondary(replica *ag.Replica) bool {
+	return replica.Remote != nil && replica.Remote.Connected && replica.Pod.Exists && !replica.Pod.Terminating
 }
 
 // Hold is why a replica's copy is not given up now. The zero value means that it can be.
@@ -53,33 +56,34 @@ type Hold struct {
 // LastCopy is the Why of a replica without which the group would lose its databases.
 const LastCopy = "no other replica has a volume that stays"
 
-// inUse returns why a working copy is kept. Copies go one at a time, from the highest ordinal, and only
+// whyCopyIsNeeded returns why a working copy is kept. Copies go one at a time, from the highest ordinal, and only
 // while all others are complete.
-func inUse(snap ag.Snapshot, primary, r *ag.Replica) Hold {
+func whyCopyIsNeeded(snapshot ag.Snapshot, primary, replica *ag.Replica) Hold {
 	others := 0
-	for i := range snap.Replicas {
-		o := &snap.Replicas[i]
+	for i := range snapshot.Replicas {
+		other := &snapshot.Replicas[i]
 		switch {
-		case o.Name == r.Name || o.Name == primary.Name:
+		case other.Name == replica.Name || other.Name == primary.Name:
 			continue
-		case !complete(primary, o):
-			return Hold{Why: o.Name + " has not caught up"}
-		case o.Pod.VolumeLoss != ag.VolumePresent &&
-			(r.Name == primary.Name || (o.Ordinal > r.Ordinal && complete(primary, r))):
-			return Hold{Why: "the volume of " + o.Name + " is replaced first"}
+		case !isCompleteSecondary(primary, other):
+			return Hold{Why: other.Name + " has not caught up"}
+		case other.Pod.VolumeLoss != ag.VolumePresent &&
+			(replica.Name == primary.Name ||
+				(other.Ordinal > replica.Ordinal && isCompleteSecondary(primary, replica))):
+			return Hold{Why: "the volume of " + other.Name + " is replaced first"}
 		}
 
-		if o.Mode != ag.ModeConfigurationOnly {
+		if other.Mode != ag.ModeConfigurationOnly {
 			others++
 		}
 	}
 
-	if others == 0 && r.Mode != ag.ModeConfigurationOnly && primary.Pod.VolumeLoss != ag.VolumePresent {
+	if others == 0 && replica.Mode != ag.ModeConfigurationOnly && primary.Pod.VolumeLoss != ag.VolumePresent {
 		return Hold{Why: LastCopy, Person: true}
 	}
 
 	// This comes last: a person who accepts it must lose nothing else.
-	for _, db := range r.Local.UserDatabases {
+	for _, db := range replica.Local.UserDatabases {
 		if !db.Grouped && db.State != ag.DatabaseRestoring {
 			return Hold{Why: fmt.Sprintf("it has database %s, which is not in the group", db.Name), Person: true}
 		}
@@ -88,25 +92,25 @@ func inUse(snap ag.Snapshot, primary, r *ag.Replica) Hold {
 	return Hold{}
 }
 
-// complete reports whether a secondary works, has the mode of the spec and has caught up.
-func complete(primary, r *ag.Replica) bool {
-	c := configuredAs(primary, r.Name)
+// isCompleteSecondary reports whether a secondary works, has the mode of the spec and has caught up.
+func isCompleteSecondary(primary, replica *ag.Replica) bool {
+	configured := configurationOf(primary, replica.Name)
 	switch {
-	case c == nil || c.Mode != r.Mode || !works(r):
+	case configured == nil || configured.Mode != replica.Mode || !isWorkingSecondary(replica):
 		return false
-	case r.Mode == ag.ModeConfigurationOnly:
+	case replica.Mode == ag.ModeConfigurationOnly:
 		return true
 	}
 
-	return almostInStep(primary, r) &&
-		(r.Mode != ag.ModeSynchronous || len(primary.Local.Databases) == 0 || inStepWithPrimary(r))
+	return isNearlyCaughtUp(primary, replica) &&
+		(replica.Mode != ag.ModeSynchronous || len(primary.Local.Databases) == 0 || isSynchronized(replica))
 }
 
 // VolumeHold returns why the operator may neither stop the pod nor delete a PVC of a replica whose volume is lost or
 // being deleted. Either step gives up what is left of its copy.
 func (r *Report) VolumeHold(replica string) Hold {
 	x := r.Snapshot.Find(replica)
-	primary := undisputed(r.Snapshot, r.Authority)
+	primary := undisputedPrimary(r.Snapshot, r.Authority)
 	switch {
 	case x == nil || x.Pod.VolumeLoss == ag.VolumePresent:
 		return Hold{Why: "the replica was not checked yet"}
@@ -133,11 +137,11 @@ func (r *Report) VolumeHold(replica string) Hold {
 		return Hold{Why: "its pod is gone, but the primary is still connected to its server"}
 	}
 
-	if !works(x) {
+	if !isWorkingSecondary(x) {
 		return Hold{}
 	}
 
-	if h := inUse(r.Snapshot, primary, x); h.Why != "" {
+	if h := whyCopyIsNeeded(r.Snapshot, primary, x); h.Why != "" {
 		return h
 	}
 
@@ -146,7 +150,7 @@ func (r *Report) VolumeHold(replica string) Hold {
 
 // primaryHold keeps the primary's pod until a secondary on a volume that stays takes over when that pod is deleted.
 func (r *Report) primaryHold(primary *ag.Replica) Hold {
-	if h := inUse(r.Snapshot, primary, primary); h.Why != "" {
+	if h := whyCopyIsNeeded(r.Snapshot, primary, primary); h.Why != "" {
 		return h
 	}
 
@@ -168,17 +172,20 @@ func (r *Report) primaryHold(primary *ag.Replica) Hold {
 
 // ruleHold keeps a working synchronous secondary until it has left the commit rule, where it can leave.
 func (r *Report) ruleHold(primary, x *ag.Replica) Hold {
-	c := configuredAs(primary, x.Name)
-	if c == nil || !r.Policy.External || !r.Authority.Rule.Has(x.Name) {
+	configured := configurationOf(primary, x.Name)
+	if configured == nil || !r.Policy.External || !r.Authority.Rule.Has(x.Name) {
 		return Hold{}
 	}
 
-	if c.Mode != ag.ModeSynchronous || lostCopies(r.Policy, r.Snapshot, r.Authority, primary, x) {
+	if configured.Mode != ag.ModeSynchronous ||
+		shouldLeaveRuleForReseed(r.Policy, r.Snapshot, r.Authority, primary, x) {
 		return Hold{Why: "it leaves the commit rule first"}
 	}
 
 	fixed := r.Policy.Required || r.Policy.K >= 0
-	if fixed && inStepWithPrimary(x) && synchronized(r.Snapshot, primary.Name) <= int(primary.Local.RequiredToCommit) {
+	if fixed &&
+		isSynchronized(x) &&
+		countSynchronized(r.Snapshot, primary.Name) <= int(primary.Local.RequiredToCommit) {
 		return Hold{Why: "commits require it, so writes would stop until it is seeded again", Person: true}
 	}
 
@@ -186,6 +193,8 @@ func (r *Report) ruleHold(primary, x *ag.Replica) Hold {
 }
 
 // Blank reports whether a replica's server responds, and has neither the group nor any database.
-func Blank(r *ag.Replica) bool {
-	return r.Local.Reach == ag.ReachOK && r.Local.Role == ag.RoleNone && len(r.Local.UserDatabases) == 0
+func Blank(replica *ag.Replica) bool {
+	return replica.Local.Reach == ag.ReachOK &&
+		replica.Local.Role == ag.RoleNone &&
+		len(replica.Local.UserDatabases) == 0
 }

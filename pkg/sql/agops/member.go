@@ -28,77 +28,81 @@ const (
 // owner names the login that steers the group afterwards; else it is empty.
 func MakeMember(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 	clk clock.Clock,
-	t ag.MemberTask,
+	task ag.MemberTask,
 	statement time.Duration,
 	owner string,
 	say func(step string),
 ) error {
-	say("making " + t.Replica.Server + " a member of group " + t.Group)
+	say("making " + task.Replica.Server + " a member of group " + task.Group)
 
-	err := patiently(ctx, clk, say, func() error {
-		if !t.Create {
-			return mssql.ExecGuarded(ctx, c, tsql.Join(t.Group, t.External))
+	err := retryWhileNotLinked(ctx, clk, say, func() error {
+		if !task.Create {
+			return mssql.ExecGuarded(ctx, conn, tsql.Join(task.Group, task.External))
 		}
 
-		reuse, err := reusable(ctx, c, ag.ContainedIf(t.Contained, t.Group), t.Replica.Server)
+		reuse, err := canReuseSystemDatabases(
+			ctx, conn, ag.ContainedIf(task.Contained, task.Group), task.Replica.Server,
+		)
 		if err != nil {
 			return err
 		}
 
-		now, err := serverTime(ctx, c)
+		now, err := serverTime(ctx, conn)
 		if err != nil {
 			return err
 		}
 
-		return mssql.ExecGuarded(ctx, c, tsql.CreateGroup(tsql.Group{
-			Name:      t.Group,
-			External:  t.External,
-			Lease:     time.Duration(t.LeaseSeconds) * time.Second,
-			Contained: t.Contained,
+		return mssql.ExecGuarded(ctx, conn, tsql.CreateGroup(tsql.Group{
+			Name:      task.Group,
+			External:  task.External,
+			Lease:     time.Duration(task.LeaseSeconds) * time.Second,
+			Contained: task.Contained,
 			Reuse:     reuse,
 			First: tsql.Replica{
-				Server:     t.Replica.Server,
-				URL:        t.Replica.URL,
-				Mode:       t.Replica.Mode,
-				Readable:   t.Replica.Readable,
-				IntentOnly: t.Replica.IntentOnly,
+				Server:     task.Replica.Server,
+				URL:        task.Replica.URL,
+				Mode:       task.Replica.Mode,
+				Readable:   task.Replica.Readable,
+				IntentOnly: task.Replica.IntentOnly,
 			},
 		}, now.Add(statement)))
 	})
-	if err != nil && !already(err) {
+	if err != nil && !isAlreadyMember(err) {
 		return err
 	}
 
 	if owner != "" {
-		say("handing group " + t.Group + " to " + owner)
+		say("handing group " + task.Group + " to " + owner)
 
-		if err := visible(ctx, clk, func() error {
-			return mssql.ExecGuarded(ctx, c, tsql.HandOver(t.Group, owner))
+		if err := retryUntilGroupVisible(ctx, clk, func() error {
+			return mssql.ExecGuarded(ctx, conn, tsql.HandOver(task.Group, owner))
 		}); err != nil {
 			return err
 		}
 	}
 
-	if t.Replica.Mode == ag.ModeConfigurationOnly {
+	if task.Replica.Mode == ag.ModeConfigurationOnly {
 		return nil // no database ever comes: 47111
 	}
 
-	if t.NoSeeding {
-		return visible(ctx, clk, func() error { return mssql.ExecGuarded(ctx, c, tsql.DenyCreateAnyDatabase(t.Group)) })
+	if task.NoSeeding {
+		return retryUntilGroupVisible(ctx, clk, func() error {
+			return mssql.ExecGuarded(ctx, conn, tsql.DenyCreateAnyDatabase(task.Group))
+		})
 	}
 
-	say("letting group " + t.Group + " create databases")
+	say("letting group " + task.Group + " create databases")
 
-	return AllowSeeding(ctx, c, clk, t.Group, owner != "")
+	return AllowSeeding(ctx, conn, clk, task.Group, owner != "")
 }
 
 // AllowSeeding lets a group create databases on the server behind c.
-func AllowSeeding(ctx context.Context, c mssql.Conn, clk clock.Clock, group string, sysadmin bool) error {
+func AllowSeeding(ctx context.Context, conn mssql.Conn, clk clock.Clock, group string, sysadmin bool) error {
 	if sysadmin {
-		err := visible(ctx, clk, func() error {
-			return mssql.ExecGuarded(ctx, c, tsql.GrantCreateAnyDatabaseAsSA(group))
+		err := retryUntilGroupVisible(ctx, clk, func() error {
+			return mssql.ExecGuarded(ctx, conn, tsql.GrantCreateAnyDatabaseAsSA(group))
 		})
 		var e *ag.Error
 		if !errors.As(err, &e) || e.Kind != ag.ErrMsg {
@@ -108,17 +112,19 @@ func AllowSeeding(ctx context.Context, c mssql.Conn, clk clock.Clock, group stri
 		// The login may not act as sa here. Copies with another owner are better than none.
 	}
 
-	return visible(ctx, clk, func() error { return mssql.ExecGuarded(ctx, c, tsql.GrantCreateAnyDatabase(group)) })
+	return retryUntilGroupVisible(ctx, clk, func() error {
+		return mssql.ExecGuarded(ctx, conn, tsql.GrantCreateAnyDatabase(group))
+	})
 }
 
-// already: the server has a replica of the group, made by an earlier try.
-func already(err error) bool {
+// isAlreadyMember: the server has a replica of the group, made by an earlier try.
+func isAlreadyMember(err error) bool {
 	var e *ag.Error
 	return errors.As(err, &e) && (e.Kind == ag.ErrGuard || e.Has(ag.MsgReplicaExists))
 }
 
-// patiently repeats do while the servers are not linked.
-func patiently(ctx context.Context, clk clock.Clock, say func(string), do func() error) error {
+// retryWhileNotLinked repeats do while the servers are not linked.
+func retryWhileNotLinked(ctx context.Context, clk clock.Clock, say func(string), do func() error) error {
 	for {
 		err := do()
 		var e *ag.Error
@@ -128,25 +134,25 @@ func patiently(ctx context.Context, clk clock.Clock, say func(string), do func()
 
 		say(advice.NotLinked + e.Error())
 
-		if !sleep(ctx, clk, relinkPause) {
+		if !sleepWithinDeadline(ctx, clk, relinkPause) {
 			return err
 		}
 	}
 }
 
-// visible repeats do while the catalog does not show the group yet.
-func visible(ctx context.Context, clk clock.Clock, do func() error) error {
+// retryUntilGroupVisible repeats do while the catalog does not show the group yet.
+func retryUntilGroupVisible(ctx context.Context, clk clock.Clock, do func() error) error {
 	for {
 		err := do()
 		var e *ag.Error
-		if !errors.As(err, &e) || e.Kind != ag.ErrGuard || !sleep(ctx, clk, catalogPause) {
+		if !errors.As(err, &e) || e.Kind != ag.ErrGuard || !sleepWithinDeadline(ctx, clk, catalogPause) {
 			return err
 		}
 	}
 }
 
-// sleep is false when ctx would end, or has ended, before d is over.
-func sleep(ctx context.Context, clk clock.Clock, d time.Duration) bool {
+// sleepWithinDeadline is false when ctx would end, or has ended, before d is over.
+func sleepWithinDeadline(ctx context.Context, clk clock.Clock, d time.Duration) bool {
 	if end, ok := ctx.Deadline(); ok && end.Sub(clk.Now()) <= d {
 		return false
 	}

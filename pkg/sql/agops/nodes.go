@@ -12,9 +12,9 @@ type Nodes interface {
 	Node(ctx context.Context, name string) (ag.Node, error)
 }
 
-// source reads the nodes again whose state would prove the end of a run that may still write (R8):
+// refreshNodes reads the nodes again whose state would prove the end of a run that may still write (R8):
 // a cache can show one that is older than the run. What cannot be read proves nothing.
-func (e *Engine) source(ctx context.Context, a ag.Authority, s *ag.Snapshot) {
+func (e *Engine) refreshNodes(ctx context.Context, a ag.Authority, s *ag.Snapshot) {
 	if e.nodes == nil {
 		return
 	}

@@ -86,7 +86,7 @@ func TestANodeProvesTheEndOfARunOnlyFromItsSource(t *testing.T) {
 				Nodes:    []ag.Node{c.cached},
 				Replicas: []ag.Replica{{Name: "ag1-0", Pod: ag.Pod{Node: c.cached.Name, BootID: c.cached.BootID}}},
 			}
-			e.source(context.Background(), ag.Authority{Holder: holder}, &s)
+			e.refreshNodes(context.Background(), ag.Authority{Holder: holder}, &s)
 
 			if ended := s.Nodes[0].Ended(holder) != ""; ended != c.ended {
 				t.Errorf("proves the end: %v, want %v (%+v)", ended, c.ended, s.Nodes[0])

@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// unattended is how long a FAILOVER stays open after the last pass that has seen its grant. It exceeds
+// openFailoverTimeout is how long a FAILOVER stays open after the last pass that has seen its grant. It exceeds
 // the longest pass.
-const unattended = 150 * time.Second
+const openFailoverTimeout = 150 * time.Second
 
 // openFailovers keeps the session of a FAILOVER that outlasts its pass, by the group's UID. The statement may be
 // waiting for the recovery of the databases, and the server may drop it with its session.
@@ -20,50 +20,56 @@ type openFailovers struct{ groups sync.Map }
 
 type openFailover struct {
 	action   ag.Promote
-	answer   chan error
+	result   chan error
 	cancel   context.CancelFunc
 	deadline *time.Timer
 }
 
-// send sends the batch and closes the session afterwards. At the deadline of ctx it returns a timeout, and leaves the
-// statement running unless o is nil.
-func (o *openFailovers) send(ctx context.Context, uid string, a ag.Promote, c mssql.Conn, batch string) error {
+// sendFailover sends the batch and closes the session afterwards. At the deadline of ctx it returns a timeout, and
+// leaves the statement running unless o is nil.
+func (o *openFailovers) sendFailover(
+	ctx context.Context,
+	uid string,
+	a ag.Promote,
+	conn mssql.Conn,
+	batch string,
+) error {
 	exec := func(ctx context.Context) error {
-		defer func() { _ = c.Close() }()
-		return mssql.ExecGuarded(ctx, c, batch)
+		defer func() { _ = conn.Close() }()
+		return mssql.ExecGuarded(ctx, conn, batch)
 	}
 	if o == nil {
 		return exec(ctx)
 	}
 
-	o.end(uid)
+	o.closeFailover(uid)
 	open, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	f := &openFailover{
 		action:   a,
-		answer:   make(chan error, 1),
+		result:   make(chan error, 1),
 		cancel:   cancel,
-		deadline: time.AfterFunc(unattended, cancel),
+		deadline: time.AfterFunc(openFailoverTimeout, cancel),
 	}
 	o.groups.Store(uid, f)
-	go func() { f.answer <- exec(open) }()
+	go func() { f.result <- exec(open) }()
 
 	select {
-	case err := <-f.answer:
-		o.end(uid)
+	case err := <-f.result:
+		o.closeFailover(uid)
 		return err
 	case <-ctx.Done():
 	}
 
 	if errors.Is(ctx.Err(), context.Canceled) {
-		o.end(uid)
+		o.closeFailover(uid)
 	}
 
 	return &ag.Error{Kind: ag.ErrTimeout, Message: a.Replica + " has not answered FAILOVER yet"}
 }
 
-// attend returns the server's late answer, once. It cancels a statement whose promotion was given up, so a pass must
-// call it before it acts.
-func (o *openFailovers) attend(uid string, a ag.Authority, s ag.Snapshot) []ag.Outcome {
+// collectLateOutcome returns the server's late answer, once. It cancels a statement whose promotion was given up, so a
+// pass must call it before it acts.
+func (o *openFailovers) collectLateOutcome(uid string, a ag.Authority, s ag.Snapshot) []ag.Outcome {
 	v, _ := o.groups.Load(uid)
 
 	f, ok := v.(*openFailover)
@@ -73,25 +79,25 @@ func (o *openFailovers) attend(uid string, a ag.Authority, s ag.Snapshot) []ag.O
 
 	promoting, t := a.Operation != nil && a.Operation.Phase == ag.PhasePromoting, s.Find(f.action.Replica)
 	if a.Epoch != f.action.Epoch || (!promoting && (t == nil || t.Local.Role != ag.RolePrimary)) {
-		o.end(uid)
+		o.closeFailover(uid)
 		return nil
 	}
 
 	select {
-	case err := <-f.answer:
-		o.end(uid)
+	case err := <-f.result:
+		o.closeFailover(uid)
 		// a lost connection is no answer
 		if e := mssql.AsError(err); promoting && (e == nil || e.Kind != ag.ErrTimeout) {
 			return []ag.Outcome{{Action: f.action, Err: e}}
 		}
 	default:
-		f.deadline.Reset(unattended)
+		f.deadline.Reset(openFailoverTimeout)
 	}
 
 	return nil
 }
 
-func (o *openFailovers) end(uid string) {
+func (o *openFailovers) closeFailover(uid string) {
 	v, _ := o.groups.LoadAndDelete(uid)
 	if f, ok := v.(*openFailover); ok {
 		f.deadline.Stop()

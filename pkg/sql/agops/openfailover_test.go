@@ -57,7 +57,7 @@ func TestAFailoverStaysOpenOnlyWhileItsGrantIsSeen(t *testing.T) {
 		"no passes": {
 			record:  ag.Authority{Epoch: 2, Operation: promoting},
 			every:   time.Hour,
-			open:    unattended,
+			open:    openFailoverTimeout,
 			answers: 0,
 		},
 	} {
@@ -71,14 +71,14 @@ func TestAFailoverStaysOpenOnlyWhileItsGrantIsSeen(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), statementTimeout)
 				defer cancel()
 
-				if err := o.send(ctx, "uid", ag.Promote{Epoch: 2}, conn, ""); err == nil {
+				if err := o.sendFailover(ctx, "uid", ag.Promote{Epoch: 2}, conn, ""); err == nil {
 					t.Fatal("want a timeout")
 				}
 
 				passes := time.Tick(c.every)
 				for range 12 {
 					<-passes
-					answers += len(o.attend("uid", c.record, ag.Snapshot{}))
+					answers += len(o.collectLateOutcome("uid", c.record, ag.Snapshot{}))
 				}
 
 				if open := (<-conn.closed).Sub(began); open != c.open || answers != c.answers {

@@ -16,9 +16,9 @@ func TestPace_APassBeginsWhenTheWaitEnds(t *testing.T) {
 		wait *ag.Wait
 		want time.Duration
 	}{
-		{name: "no wait is a short pause", wait: nil, want: brisk},
-		{name: "a wait without an exact end is a short pause", wait: &ag.Wait{}, want: brisk},
-		{name: "a long wait is looked at briskly", wait: &ag.Wait{Left: 10 * time.Second}, want: brisk},
+		{name: "no wait is a short pause", wait: nil, want: roleChangeInterval},
+		{name: "a wait without an exact end is a short pause", wait: &ag.Wait{}, want: roleChangeInterval},
+		{name: "a long wait is looked at briskly", wait: &ag.Wait{Left: 10 * time.Second}, want: roleChangeInterval},
 		{
 			name: "one that ends within the next pass is slept through to its end",
 			wait: &ag.Wait{Left: took + 450*time.Millisecond},
@@ -29,12 +29,16 @@ func TestPace_APassBeginsWhenTheWaitEnds(t *testing.T) {
 			wait: &ag.Wait{Left: took + 50*time.Millisecond},
 			want: 50 * time.Millisecond,
 		},
-		{name: "one that has ended in this pass is a short pause", wait: &ag.Wait{Left: took}, want: brisk},
+		{
+			name: "one that has ended in this pass is a short pause",
+			wait: &ag.Wait{Left: took},
+			want: roleChangeInterval,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 
-			if got := pace(c.wait, took); got != c.want {
+			if got := pauseDuringRoleChange(c.wait, took); got != c.want {
 				t.Errorf("got %s, want %s", got, c.want)
 			}
 		})

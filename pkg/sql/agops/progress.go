@@ -7,21 +7,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// progress hears from a BACKUP how far it is.
-type progress struct{ say func(percent int) }
+// backupProgress hears from a BACKUP how far it is.
+type backupProgress struct{ onPercent func(percent int) }
 
 // msgPercent is "N percent processed."
 const msgPercent = 3211
 
-func (progress) Columns([]mssql.Column) error { return nil }
-func (progress) Row([]any) error              { return nil }
-func (progress) End() error                   { return nil }
-func (progress) Affected(int64) error         { return nil }
+func (backupProgress) Columns([]mssql.Column) error { return nil }
+func (backupProgress) Row([]any) error              { return nil }
+func (backupProgress) End() error                   { return nil }
+func (backupProgress) Affected(int64) error         { return nil }
 
-func (p progress) Notice(n mssql.Notice) error {
+func (p backupProgress) Notice(n mssql.Notice) error {
 	first, _, _ := strings.Cut(n.Text, " ")
 	if percent, err := strconv.Atoi(first); err == nil && n.Number == msgPercent {
-		p.say(percent)
+		p.onPercent(percent)
 	}
 
 	return nil

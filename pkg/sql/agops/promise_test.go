@@ -51,9 +51,12 @@ func TestPromisesThatWereGivenAreRecordedAlthoughOthersWereNot(t *testing.T) {
 			s := &swaps{}
 			e := NewEngine(Options{Store: s, Executor: c.deaf, Clock: clocktesting.NewFakeClock(time.Unix(1, 0))})
 			r := Report{}
-			e.run(context.Background(), &r, []ag.Action{ag.Promise{Replicas: asked}, ag.Swap{Next: ag.Authority{
-				Operation: &ag.Operation{Promises: ag.Promises{Epoch: 2, Replicas: asked}},
-			}}})
+			e.executeActions(context.Background(), &r, []ag.Action{
+				ag.Promise{Replicas: asked},
+				ag.Swap{Next: ag.Authority{
+					Operation: &ag.Operation{Promises: ag.Promises{Epoch: 2, Replicas: asked}},
+				}},
+			})
 
 			var got [][]string
 			for _, a := range s.made {

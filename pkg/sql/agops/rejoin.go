@@ -12,26 +12,32 @@ import (
 // rejoinPause between two looks, or two tries, of a replica that is rejoined.
 const rejoinPause = 2 * time.Second
 
-// rejoin takes a replica out of the group, in separate steps: DROP takes effect after its answer, and
+// rejoinReplica takes a replica out of the group, in separate steps: DROP takes effect after its answer, and
 // until then JOIN is refused and a copy cannot be dropped. drop names the databases to reseed. The setup
 // then lets the replica's instance manager join again; only for a manager without tasks is that done here.
-func (x SQLExecutor) rejoin(ctx context.Context, pass Pass, replica string, g ag.Guard, drop []string) *ag.Error {
-	group, roles := pass.Policy.Group, notPrimary()
+func (x SQLExecutor) rejoinReplica(
+	ctx context.Context,
+	pass Pass,
+	replica string,
+	g ag.Guard,
+	drop []string,
+) *ag.Error {
+	group, roles := pass.Policy.Group, nonPrimaryRoles()
 	if g.Role != ag.RoleUnknown {
 		roles = []ag.Role{g.Role}
 	}
 
-	return x.with(ctx, pass, replica, joinTimeout, func(ctx context.Context, c mssql.Conn) error {
-		if err := x.send(ctx, c, pass, replica, g, roles, tsql.Leave); err != nil {
+	return x.withSession(ctx, pass, replica, joinTimeout, func(ctx context.Context, conn mssql.Conn) error {
+		if err := x.sendGuarded(ctx, conn, pass, replica, g, roles, tsql.Leave); err != nil {
 			return err
 		}
 
-		if err := x.repeat(ctx, func() (bool, error) { return hasLeft(ctx, c, group) }); err != nil {
+		if err := x.retryUntilDone(ctx, func() (bool, error) { return hasLeftGroup(ctx, conn, group) }); err != nil {
 			return err
 		}
 
 		for _, name := range drop {
-			if err := c.Exec(ctx, tsql.DropCopy(name)); err != nil {
+			if err := conn.Exec(ctx, tsql.DropCopy(name)); err != nil {
 				return err
 			}
 		}
@@ -41,7 +47,7 @@ func (x SQLExecutor) rejoin(ctx context.Context, pass Pass, replica string, g ag
 			return nil
 		}
 
-		return MakeMember(ctx, c, x.Clock, ag.MemberTask{
+		return MakeMember(ctx, conn, x.Clock, ag.MemberTask{
 			Group:    group,
 			External: pass.Policy.External,
 			Replica:  ag.ConfiguredReplica{Server: replica, Mode: seen.Mode},
@@ -49,8 +55,8 @@ func (x SQLExecutor) rejoin(ctx context.Context, pass Pass, replica string, g ag
 	})
 }
 
-func hasLeft(ctx context.Context, c mssql.Conn, group string) (bool, error) {
-	results, err := c.Query(ctx, tsql.Left(group))
+func hasLeftGroup(ctx context.Context, conn mssql.Conn, group string) (bool, error) {
+	results, err := conn.Query(ctx, tsql.Left(group))
 	if err != nil {
 		return false, err
 	}
@@ -64,9 +70,9 @@ func hasLeft(ctx context.Context, c mssql.Conn, group string) (bool, error) {
 	}
 }
 
-// repeat tries until it is done or the time is over, as long as the server answers with errors of
+// retryUntilDone tries until it is done or the time is over, as long as the server answers with errors of
 // its own; it returns what the last try said.
-func (x SQLExecutor) repeat(ctx context.Context, try func() (done bool, err error)) error {
+func (x SQLExecutor) retryUntilDone(ctx context.Context, try func() (done bool, err error)) error {
 	for {
 		done, err := try()
 		if done {

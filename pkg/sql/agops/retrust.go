@@ -15,12 +15,12 @@ import (
 // trustStep is the name under which it is told.
 const trustStep = "exchange endpoint certificates"
 
-// trusted is what this process knows of one group's exchange of certificates.
-type trusted struct {
+// trustState is what this process knows of one group's exchange of certificates.
+type trustState struct {
 	// pairs of replica names, with the certificates and runs between which it was made.
 	pairs map[[2]string][2]string
-	// next try, by the process' own clock, after one that has failed.
-	next time.Duration
+	// retryAt try, by the process' own clock, after one that has failed.
+	retryAt time.Duration
 	// successors has, by replica, a certificate and run that a rotation has made trusted on all others.
 	successors map[string]string
 }
@@ -29,23 +29,23 @@ type trusted struct {
 // not seen to have each other's: a server that was away while another one came with a new
 // volume, and so with a new certificate, could not be told of it, and neither could ever
 // follow the other. Each run of a server is asked once: its volume may be an older copy.
-func (e *Engine) renewTrust(ctx context.Context, r *Report) {
-	op := r.Authority.Operation
-	if !r.Memory.Initialized || r.Policy.Paused || (op != nil && len(r.Decision.Blocks) == 0) {
+func (e *Engine) renewTrust(ctx context.Context, report *Report) {
+	op := report.Authority.Operation
+	if !report.Memory.Initialized || report.Policy.Paused || (op != nil && len(report.Decision.Blocks) == 0) {
 		return
 	}
 
 	e.mu.Lock()
 
-	t := e.trust[r.Policy.UID]
+	t := e.trust[report.Policy.UID]
 	if t == nil {
-		t = &trusted{pairs: map[[2]string][2]string{}}
-		e.trust[r.Policy.UID] = t
+		t = &trustState{pairs: map[[2]string][2]string{}}
+		e.trust[report.Policy.UID] = t
 	}
 
-	pairs := trustPairs(r.Snapshot)
-	t.adopt(pairs)
-	due := e.clock.Since(e.started) >= t.next && !t.has(pairs)
+	pairs := trustPairs(report.Snapshot)
+	t.adoptSuccessors(pairs)
+	due := e.clock.Since(e.started) >= t.retryAt && !t.coversPairs(pairs)
 	e.mu.Unlock()
 
 	if !due {
@@ -56,14 +56,14 @@ func (e *Engine) renewTrust(ctx context.Context, r *Report) {
 	setup := *e.setup
 	setup.Servers = cmp.Or(setup.Kept, setup.Servers)
 	started := e.clock.Now()
-	err := setup.exchangeTrust(ctx, r)
-	e.tell(Done{Key: r.Key, What: trustStep, Err: mssql.AsError(err), Took: e.clock.Since(started)})
+	err := setup.exchangeTrust(ctx, report)
+	e.reportProgress(Done{Key: report.Key, What: trustStep, Err: mssql.AsError(err), Took: e.clock.Since(started)})
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
 	t.successors = nil // a server may be new since they were trusted
 	if err != nil {
-		t.next = e.clock.Since(e.started) + firstDelay
+		t.retryAt = e.clock.Since(e.started) + firstDelay
 		return
 	}
 
@@ -74,22 +74,22 @@ func (e *Engine) renewTrust(ctx context.Context, r *Report) {
 
 // noteTrusted records that a rotation has had the servers of a report trust the next certificate of a replica. If none
 // was missing, that spares the exchange, which would run within a pass, when the endpoint changes.
-func (e *Engine) noteTrusted(r *Report, replica, certificate string) {
+func (e *Engine) noteTrusted(report *Report, replica, certificate string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	t := e.trust[r.Policy.UID]
+	t := e.trust[report.Policy.UID]
 	if t == nil ||
-		!t.has(trustPairs(r.Snapshot)) ||
-		slices.ContainsFunc(r.Snapshot.Replicas, func(x ag.Replica) bool { return !rotation.Responds(&x) }) {
+		!t.coversPairs(trustPairs(report.Snapshot)) ||
+		slices.ContainsFunc(report.Snapshot.Replicas, func(x ag.Replica) bool { return !rotation.Responds(&x) }) {
 		return
 	}
 
-	t.successors = map[string]string{replica: certificate + "/" + r.Snapshot.Find(replica).Manager.Nonce}
+	t.successors = map[string]string{replica: certificate + "/" + report.Snapshot.Find(replica).Manager.Nonce}
 }
 
-// adopt counts a successor as exchanged once its endpoint offers it.
-func (t *trusted) adopt(pairs map[[2]string][2]string) {
+// adoptSuccessors counts a successor as exchanged once its endpoint offers it.
+func (t *trustState) adoptSuccessors(pairs map[[2]string][2]string) {
 	for names, what := range pairs {
 		known := t.pairs[names]
 		for i, name := range names {
@@ -101,7 +101,7 @@ func (t *trusted) adopt(pairs map[[2]string][2]string) {
 	}
 }
 
-func (t *trusted) has(pairs map[[2]string][2]string) bool {
+func (t *trustState) coversPairs(pairs map[[2]string][2]string) bool {
 	for names, what := range pairs {
 		if t.pairs[names] != what {
 			return false
@@ -113,24 +113,24 @@ func (t *trusted) has(pairs map[[2]string][2]string) bool {
 
 // trustPairs lists the servers that answer, in pairs. Endpoints whose certificates the
 // operator has not created are left alone.
-func trustPairs(snap ag.Snapshot) map[[2]string][2]string {
+func trustPairs(snapshot ag.Snapshot) map[[2]string][2]string {
 	var names, what []string
-	for i := range snap.Replicas {
-		r := &snap.Replicas[i]
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
 		// One whose manager does not answer has just been lost, or is no other run than before.
-		if r.Local.Reach != ag.ReachOK ||
-			r.Manager.Nonce == "" ||
-			r.Local.Endpoint == ag.EndpointMissing ||
-			r.Local.Endpoint == "" {
+		if replica.Local.Reach != ag.ReachOK ||
+			replica.Manager.Nonce == "" ||
+			replica.Local.Endpoint == ag.EndpointMissing ||
+			replica.Local.Endpoint == "" {
 			continue
 		}
 
-		if !strings.HasPrefix(strings.ToLower(r.Local.EndpointCertificate), certificatePrefix) {
+		if !strings.HasPrefix(strings.ToLower(replica.Local.EndpointCertificate), certificatePrefix) {
 			return nil
 		}
 
-		names = append(names, r.Name)
-		what = append(what, r.Local.EndpointCertificate+"/"+r.Manager.Nonce)
+		names = append(names, replica.Name)
+		what = append(what, replica.Local.EndpointCertificate+"/"+replica.Manager.Nonce)
 	}
 
 	pairs := map[[2]string][2]string{}

@@ -21,29 +21,32 @@ type Rotator struct {
 	Go func(step func(context.Context))
 
 	mu     sync.Mutex
-	groups map[string]*rotating
+	groups map[string]*rotationState
 }
 
-// rotating is the state of one group. Only its passes use seen; the mutex guards the rest.
-type rotating struct {
+// rotationState is the state of one group. Only its passes use seen; the mutex guards the rest.
+type rotationState struct {
 	seen    rotation.Seen
 	running *rotation.Step
 	ended   *rotation.Outcome
 	endedAt time.Time
 }
 
-// collect returns the state of a group with its step. A step counts as running until a pass begins after its end: an
-// earlier snapshot may not show its effect.
-func (x *Rotator) collect(uid string, began time.Time) (g *rotating, running *rotation.Step, ended *rotation.Outcome) {
+// collectStep returns the state of a group with its step. A step counts as running until a pass begins after its end:
+// an earlier snapshot may not show its effect.
+func (x *Rotator) collectStep(
+	uid string,
+	began time.Time,
+) (g *rotationState, running *rotation.Step, ended *rotation.Outcome) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 
 	if x.groups == nil {
-		x.groups = map[string]*rotating{}
+		x.groups = map[string]*rotationState{}
 	}
 
 	if x.groups[uid] == nil {
-		x.groups[uid] = &rotating{}
+		x.groups[uid] = &rotationState{}
 	}
 
 	g = x.groups[uid]
@@ -56,7 +59,7 @@ func (x *Rotator) collect(uid string, began time.Time) (g *rotating, running *ro
 	return g, g.running, ended
 }
 
-func (x *Rotator) start(g *rotating, r Report, step rotation.Step, e *Engine) {
+func (x *Rotator) startStep(g *rotationState, report Report, step rotation.Step, e *Engine) {
 	x.mu.Lock()
 	g.running = &step
 	x.mu.Unlock()
@@ -65,20 +68,20 @@ func (x *Rotator) start(g *rotating, r Report, step rotation.Step, e *Engine) {
 		defer cancel()
 		started := e.clock.Now()
 
-		certificate, err := rotationSteps{setup: x.Setup, r: &r}.take(ctx, step)
+		certificate, err := rotationSteps{setup: x.Setup, report: &report}.runStep(ctx, step)
 		o := rotation.Outcome{Step: step, Certificate: certificate, Err: mssql.AsError(err)}
 		if certificate != "" {
-			e.noteTrusted(&r, step.Replica, certificate)
+			e.noteTrusted(&report, step.Replica, certificate)
 		}
 
-		e.tell(Done{Key: r.Key, What: step.String(), Err: o.Err, Took: e.clock.Since(started)})
+		e.reportProgress(Done{Key: report.Key, What: step.String(), Err: o.Err, Took: e.clock.Since(started)})
 		x.mu.Lock()
 		defer x.mu.Unlock()
 		g.ended, g.endedAt = &o, e.clock.Now()
 	})
 }
 
-func (x *Rotator) forget(uid string) {
+func (x *Rotator) forgetGroup(uid string) {
 	if x == nil {
 		return
 	}
@@ -88,49 +91,49 @@ func (x *Rotator) forget(uid string) {
 	delete(x.groups, uid)
 }
 
-// rotate plans the rotation of endpoint certificates, stores what the plan needs, and starts its step.
-func (e *Engine) rotate(ctx context.Context, r *Report, began time.Time) error {
-	if e.rotator == nil || r.Conflict || !r.Memory.Initialized || e.omit.Has("rotation") {
+// rotateCertificates plans the rotation of endpoint certificates, stores what the plan needs, and starts its step.
+func (e *Engine) rotateCertificates(ctx context.Context, report *Report, began time.Time) error {
+	if e.rotator == nil || report.Conflict || !report.Memory.Initialized || e.omit.Has("rotation") {
 		return nil
 	}
 
-	g, running, ended := e.rotator.collect(r.Policy.UID, began)
+	g, running, ended := e.rotator.collectStep(report.Policy.UID, began)
 	plan := rotation.Next(rotation.Input{
-		Now:       r.Now,
-		Policy:    r.Policy,
-		Memory:    r.Memory,
-		Authority: r.Authority,
-		Snapshot:  r.Snapshot,
-		Busy:      busyWith(r),
+		Now:       report.Now,
+		Policy:    report.Policy,
+		Memory:    report.Memory,
+		Authority: report.Authority,
+		Snapshot:  report.Snapshot,
+		Busy:      describeOtherWork(report),
 		Running:   running,
 		Ended:     ended,
 		Seen:      g.seen,
 	})
 	g.seen = plan.Seen
-	r.Rotation = plan.Progress
+	report.Rotation = plan.Progress
 
-	after := r.Memory
+	after := report.Memory
 	after.Rotation = plan.Rotation
-	if err := e.save(ctx, r, after); err != nil {
-		return conflict(r, err)
+	if err := e.saveMemory(ctx, report, after); err != nil {
+		return absorbConflict(report, err)
 	}
 
 	if plan.Step != nil {
-		e.rotator.start(g, *r, *plan.Step, e)
+		e.rotator.startStep(g, *report, *plan.Step, e)
 	}
 
 	if plan.Step != nil || running != nil {
-		r.Next = min(r.Next, soon)
+		report.Next = min(report.Next, followUpInterval)
 	}
 
 	return nil
 }
 
-// busyWith tells a person what other work the pass has done on the group, or returns "".
-func busyWith(r *Report) string {
-	if len(r.Outcomes) > 0 {
+// describeOtherWork tells a person what other work the pass has done on the group, or returns "".
+func describeOtherWork(report *Report) string {
+	if len(report.Outcomes) > 0 {
 		return "the last change has not taken effect yet"
 	}
 
-	return r.Setup.Step
+	return report.Setup.Step
 }

@@ -53,23 +53,23 @@ type SetupReport struct {
 type stepKind string
 
 const (
-	stepEndpoints   stepKind = "make endpoints"
-	stepGrant       stepKind = "grant the lease to"
-	stepCreate      stepKind = "create group on"
-	stepConfirm     stepKind = "confirm the group on"
-	stepAdopt       stepKind = "adopt the group on"
-	stepAddReplica  stepKind = "add replica"
-	stepJoin        stepKind = "join"
-	stepRedial      stepKind = "restart the endpoint of"
-	stepMode        stepKind = "change availability mode of"
-	stepLeave       stepKind = "take out of the commit rule"
-	stepReadable    stepKind = "change readability of"
-	stepDatabase    stepKind = "add database"
-	stepApart       stepKind = "create database"
-	stepMakeWay     stepKind = "make way for"
-	stepSeed        stepKind = "seed again to"
-	stepCommitRule  stepKind = "set commit rule on"
-	stepInitialized stepKind = "recognise the group on"
+	stepEndpoints       stepKind = "make endpoints"
+	stepGrant           stepKind = "grant the lease to"
+	stepCreate          stepKind = "create group on"
+	stepConfirm         stepKind = "confirm the group on"
+	stepAdopt           stepKind = "adopt the group on"
+	stepAddReplica      stepKind = "add replica"
+	stepJoin            stepKind = "join"
+	stepRedial          stepKind = "restart the endpoint of"
+	stepMode            stepKind = "change availability mode of"
+	stepLeaveRule       stepKind = "take out of the commit rule"
+	stepReadable        stepKind = "change readability of"
+	stepAddDatabase     stepKind = "add database"
+	stepCreateDatabase  stepKind = "create database"
+	stepResolveConflict stepKind = "make way for"
+	stepSeed            stepKind = "seed again to"
+	stepCommitRule      stepKind = "set commit rule on"
+	stepInitialized     stepKind = "recognise the group on"
 )
 
 // SetupStep is one step.
@@ -77,10 +77,10 @@ type SetupStep struct {
 	kind     stepKind
 	replica  string
 	database string
-	// next is the record of a step that swaps; nil for the others.
-	next *ag.Authority
-	k    int32
-	mode ag.Mode
+	// nextRecord is the record of a step that swaps; nil for the others.
+	nextRecord          *ag.Authority
+	requiredSecondaries int32
+	mode                ag.Mode
 }
 
 // String is one line; it is also the step's name in the memory.
@@ -90,21 +90,21 @@ func (s SetupStep) String() string {
 		parts = append(parts, s.database)
 	}
 
-	if s.replica != "" && s.kind != stepDatabase && s.kind != stepApart {
+	if s.replica != "" && s.kind != stepAddDatabase && s.kind != stepCreateDatabase {
 		parts = append(parts, s.replica)
 	}
 
 	return strings.Join(parts, " ")
 }
 
-// counted tells whether attempts are counted: those of steps that speak SQL.
-func (s SetupStep) counted() bool {
+// countsAttempts tells whether attempts are counted: those of steps that speak SQL.
+func (s SetupStep) countsAttempts() bool {
 	switch s.kind {
-	case stepGrant, stepConfirm, stepAdopt, stepInitialized, stepLeave:
+	case stepGrant, stepConfirm, stepAdopt, stepInitialized, stepLeaveRule:
 		return false
-	case stepEndpoints, stepCreate, stepAddReplica, stepJoin, stepRedial, stepMode, stepReadable, stepDatabase,
-		stepApart, stepMakeWay, stepSeed, stepCommitRule:
-	case stepRemove, stepDropGroup, stepRelease, stepForget, stepEndpointAgain:
+	case stepEndpoints, stepCreate, stepAddReplica, stepJoin, stepRedial, stepMode, stepReadable, stepAddDatabase,
+		stepCreateDatabase, stepResolveConflict, stepSeed, stepCommitRule:
+	case stepRemove, stepDropGroup, stepRelease, stepForget, stepRecreateEndpoint:
 	}
 
 	return true
@@ -123,15 +123,15 @@ type draftPlan struct {
 	report SetupReport
 	steps  []SetupStep
 	omit   ag.Omit
-	// listed are the entries of justListed.
+	// listed are the entries of awaitsDatabaseObject.
 	listed []ag.SetupStep
 	// certificates are those of the memory.
 	certificates ag.Certificates
 }
 
 // awaitsCertificate reports whether a replica must get a certificate before it gets copies, and says so once.
-func (d *draftPlan) awaitsCertificate(r *ag.Replica) bool {
-	b := ag.Block{Reason: ag.ReasonCertificateMissing, Replica: r.Name, Message: d.certificates.Awaited(r)}
+func (d *draftPlan) awaitsCertificate(replica *ag.Replica) bool {
+	b := ag.Block{Reason: ag.ReasonCertificateMissing, Replica: replica.Name, Message: d.certificates.Awaited(replica)}
 	if b.Message != "" && !slices.Contains(d.report.Blocks, b) {
 		d.report.Blocks = append(d.report.Blocks, b)
 	}
@@ -139,11 +139,11 @@ func (d *draftPlan) awaitsCertificate(r *ag.Replica) bool {
 	return b.Message != ""
 }
 
-func (d *draftPlan) wait(format string, args ...any) {
+func (d *draftPlan) addWait(format string, args ...any) {
 	d.report.Waiting = append(d.report.Waiting, fmt.Sprintf(format, args...))
 }
 
-func (d *draftPlan) block(reason, replica, format string, args ...any) {
+func (d *draftPlan) addBlock(reason, replica, format string, args ...any) {
 	d.report.Blocks = append(d.report.Blocks, ag.Block{
 		Reason:  reason,
 		Replica: replica,
@@ -154,43 +154,43 @@ func (d *draftPlan) block(reason, replica, format string, args ...any) {
 // Plan chooses the next step. It is pure. Once there is a group, that is the one whose last try is the
 // longest ago, so that none that cannot succeed yet holds up the others. Seedings to the stalled replicas do not go on.
 func (s *Setup) Plan(
-	p ag.Policy,
-	m ag.Memory,
-	snap ag.Snapshot,
-	auth ag.Authority,
+	policy ag.Policy,
+	memory ag.Memory,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
 	stalled []string,
 	now time.Time,
 ) SetupPlan {
-	d := &draftPlan{omit: s.Omit, certificates: m.Certificates}
+	d := &draftPlan{omit: s.Omit, certificates: memory.Certificates}
 	switch {
-	case p.Paused:
-		d.wait("the group is paused")
-	case !m.Initialized:
-		planGroup(d, p, m, snap, auth, now)
+	case policy.Paused:
+		d.addWait("the group is paused")
+	case !memory.Initialized:
+		planGroup(d, policy, memory, snapshot, authority, now)
 	default:
-		planDroppedEndpoints(d, snap)
-		planMembers(d, p, m, snap, auth, stalled, now)
+		planDroppedEndpoints(d, snapshot)
+		planMembers(d, policy, memory, snapshot, authority, stalled, now)
 	}
 
-	plan := SetupPlan{Report: d.report, Memory: m}
-	plan.Report.Done = m.Initialized &&
-		!p.Paused &&
+	plan := SetupPlan{Report: d.report, Memory: memory}
+	plan.Report.Done = memory.Initialized &&
+		!policy.Paused &&
 		len(d.steps) == 0 &&
 		len(d.report.Waiting) == 0 &&
 		len(d.report.Blocks) == 0
 
-	plan.Memory.Setup = append(wanted(m.Setup, d.steps, now), d.listed...)
+	plan.Memory.Setup = append(pruneAttempts(memory.Setup, d.steps, now), d.listed...)
 	var tried time.Time
 	for i := range d.steps {
 		step := d.steps[i]
-		if ok, why := mayTry(plan.Memory.Setup, step, now, m.Initialized); !ok {
+		if ok, why := mayTry(plan.Memory.Setup, step, now, memory.Initialized); !ok {
 			if why.Reason != "" {
 				plan.Report.Blocks = append(plan.Report.Blocks, why)
 			} else {
 				plan.Report.Waiting = append(plan.Report.Waiting, why.Message)
 			}
 
-			if !m.Initialized {
+			if !memory.Initialized {
 				break // the making of the group is one sequence
 			}
 
@@ -202,15 +202,15 @@ func (s *Setup) Plan(
 			tried = at
 		}
 
-		if !m.Initialized {
+		if !memory.Initialized {
 			break
 		}
 	}
 
 	if plan.Step != nil {
 		plan.Report.Step = plan.Step.String()
-		if plan.Step.counted() {
-			plan.Memory.Setup = count(plan.Memory.Setup, *plan.Step, now)
+		if plan.Step.countsAttempts() {
+			plan.Memory.Setup = countAttempt(plan.Memory.Setup, *plan.Step, now)
 		}
 	}
 
@@ -239,42 +239,42 @@ type SetupResult struct {
 }
 
 // Run carries out one step.
-func (s *Setup) Run(ctx context.Context, store Store, r *Report, step SetupStep) (SetupResult, error) {
+func (s *Setup) Run(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
 	switch step.kind {
-	case stepGrant, stepAdopt, stepConfirm, stepInitialized, stepLeave:
-		return s.recordStep(ctx, store, r, step)
+	case stepGrant, stepAdopt, stepConfirm, stepInitialized, stepLeaveRule:
+		return s.runRecordStep(ctx, store, report, step)
 	case stepEndpoints:
-		return SetupResult{}, s.makeEndpoints(ctx, r)
-	case stepEndpointAgain:
-		return s.recreateEndpoint(ctx, r, step)
+		return SetupResult{}, s.makeEndpoints(ctx, report)
+	case stepRecreateEndpoint:
+		return s.recreateEndpoint(ctx, report, step)
 	case stepCreate:
-		return s.createGroup(ctx, r, step)
+		return s.createGroup(ctx, report, step)
 	case stepAddReplica, stepMode:
-		return s.changeMember(ctx, store, r, step)
+		return s.changeMember(ctx, store, report, step)
 	case stepReadable:
-		return SetupResult{}, s.setReadable(ctx, r, step)
+		return SetupResult{}, s.setReadable(ctx, report, step)
 	case stepJoin:
-		return s.join(ctx, store, r, step)
+		return s.joinReplica(ctx, store, report, step)
 	case stepRedial:
-		return SetupResult{}, s.redial(ctx, r, step)
-	case stepDatabase:
-		return s.addDatabase(ctx, r, step)
-	case stepApart:
-		return s.createDatabase(ctx, r, step)
-	case stepMakeWay:
-		return SetupResult{}, s.makeWay(ctx, r, step)
+		return SetupResult{}, s.restartPrimaryEndpoint(ctx, report, step)
+	case stepAddDatabase:
+		return s.addDatabase(ctx, report, step)
+	case stepCreateDatabase:
+		return s.createDatabase(ctx, report, step)
+	case stepResolveConflict:
+		return SetupResult{}, s.resolveNameConflict(ctx, report, step)
 	case stepSeed:
-		return SetupResult{}, s.seedAgain(ctx, r, step)
+		return SetupResult{}, s.restartSeeding(ctx, report, step)
 	case stepRemove:
-		return SetupResult{}, s.removeReplica(ctx, r, step)
+		return SetupResult{}, s.removeReplica(ctx, report, step)
 	case stepDropGroup:
-		return SetupResult{}, s.dropGroup(ctx, r, step)
+		return SetupResult{}, s.dropGroup(ctx, report, step)
 	case stepForget:
-		return forget(r, step), nil
+		return forgetReplica(report, step), nil
 	case stepRelease:
-		return s.release(ctx, r, step)
+		return s.dropTrustInReplica(ctx, report, step)
 	case stepCommitRule:
-		return SetupResult{}, s.setCommitRule(ctx, r, step)
+		return SetupResult{}, s.setCommitRule(ctx, report, step)
 	}
 
 	return SetupResult{}, &ag.Error{Kind: ag.ErrUnknown, Message: "no procedure for " + step.String()}

@@ -78,7 +78,7 @@ func TestAServerWithAnotherNameHasAWayOut(t *testing.T) {
 		var d draftPlan
 
 		r := ag.Replica{Name: "ag1-0", Local: ag.Local{Reach: ag.ReachOK, ServerName: "ag1-1", Role: role, HADR: true}}
-		ready := serverReady(&d, ag.Policy{Namespace: "ns", Name: "ag1"}, &r)
+		ready := checkServerReady(&d, ag.Policy{Namespace: "ns", Name: "ag1"}, &r)
 		if b := d.report.Blocks; ready || len(b) != 1 || !strings.HasSuffix(b[0].Message, want) {
 			t.Errorf("%s: ready %t, blocks %+v, want one that ends with %q", role, ready, b, want)
 		}

@@ -18,99 +18,101 @@ const (
 	firstDelay  = 5 * time.Second
 	retryAfter  = 10 * time.Minute
 	// taskDelay is the pause between two questions for a task that lets a database join,
-	// personDelay that between two looks whether a person has done what only he can.
-	taskDelay   = 2 * time.Second
-	personDelay = time.Minute
-	// endedFor is how long an instance manager remembers how a task has ended.
-	endedFor = 10 * time.Minute
+	// manualActionDelay that between two looks whether a person has done what only he can.
+	taskDelay         = 2 * time.Second
+	manualActionDelay = time.Minute
+	// taskResultRetention is how long an instance manager remembers how a task has ended.
+	taskResultRetention = 10 * time.Minute
 )
 
 // msgLeaseExpired is the answer to every change of a group while the primary's write lease has lapsed.
 const msgLeaseExpired = 19407
 
-// wanted forgets the attempts at steps that are not wanted any more.
-func wanted(tried []ag.SetupStep, steps []SetupStep, now time.Time) []ag.SetupStep {
+// pruneAttempts forgets the attempts at steps that are not wanted any more.
+func pruneAttempts(attempts []ag.SetupStep, steps []SetupStep, now time.Time) []ag.SetupStep {
 	var kept []ag.SetupStep
-	for _, t := range tried {
-		if strings.HasPrefix(t.Step, listedPrefix) {
+	for _, attempt := range attempts {
+		if strings.HasPrefix(attempt.Step, listedPrefix) {
 			continue // the plan adds those that it needs
 		}
 
-		if now.Sub(t.LastAttemptAt) < remembered(t) ||
+		if now.Sub(attempt.LastAttemptAt) < retentionOf(attempt) ||
 			slices.ContainsFunc(steps, func(s SetupStep) bool {
-				return s.String() == strings.TrimPrefix(t.Step, refusedPrefix)
+				return s.String() == strings.TrimPrefix(attempt.Step, refusedPrefix)
 			}) {
-			kept = append(kept, t)
+			kept = append(kept, attempt)
 		}
 	}
 
 	return kept
 }
 
-// remembered is how long an entry stays that no step needs now.
-func remembered(t ag.SetupStep) time.Duration {
+// retentionOf is how long an entry stays that no step needs now.
+func retentionOf(t ag.SetupStep) time.Duration {
 	switch {
 	case strings.HasPrefix(t.Step, keptPrefix):
-		return keptFor
+		return keptBackupRetention
 	case strings.HasPrefix(t.Step, string(stepSeed)+" "):
 		return 2 * retryAfter // a seeding that was begun may fail once more
 	case strings.HasPrefix(t.Step, string(stepRedial)+" "):
-		return redialEvery
+		return redialInterval
 	case t.UnderWay():
-		return endedFor // its replica may be busy, and is asked for the end later
+		return taskResultRetention // its replica may be busy, and is asked for the end later
 	}
 
 	return 0
 }
 
 // mayTry applies back-off and cap.
-func mayTry(tried []ag.SetupStep, step SetupStep, now time.Time, initialized bool) (bool, ag.Block) {
-	for _, t := range tried {
-		if t.Step != step.String() {
+func mayTry(attempts []ag.SetupStep, step SetupStep, now time.Time, initialized bool) (bool, ag.Block) {
+	for _, attempt := range attempts {
+		if attempt.Step != step.String() {
 			continue
 		}
 
-		delay := pauseAfter(t.Attempts)
-		if t.Attempts >= maxAttempts && !initialized {
+		delay := pauseAfter(attempt.Attempts)
+		if attempt.Attempts >= maxAttempts && !initialized {
 			return false, ag.Block{
 				Reason:  reasonBootstrapUsedUp,
 				Replica: step.replica,
-				Message: fmt.Sprintf("%s failed %d times, last with: %s", step, t.Attempts, lastTold(step, t)),
+				Message: fmt.Sprintf("%s failed %d times, last with: %s",
+					step, attempt.Attempts, describeLastAttempt(step, attempt)),
 			}
 		}
 
-		reason, message := ag.PersonNeeded(t.LastError)
+		reason, message := ag.PersonNeeded(attempt.LastError)
 		switch {
 		case reason != "":
-			delay = personDelay
-		case t.UnderWay():
+			delay = manualActionDelay
+		case attempt.UnderWay():
 			delay = taskDelay
 		}
 
-		elapsed := max(now.Sub(t.LastAttemptAt), 0)
+		elapsed := max(now.Sub(attempt.LastAttemptAt), 0)
 		switch {
 		case elapsed >= delay:
 			return true, ag.Block{}
 		case reason != "":
 			return false, ag.Block{Reason: reason, Replica: step.replica, Message: message}
-		case t.UnderWay():
-			return false, ag.Block{Message: step.String() + ": " + t.LastError}
-		case t.Attempts >= maxAttempts:
+		case attempt.UnderWay():
+			return false, ag.Block{Message: step.String() + ": " + attempt.LastError}
+		case attempt.Attempts >= maxAttempts:
 			return false, ag.Block{
 				Reason:  reasonAttemptsUsedUp,
 				Replica: step.replica,
 				Message: fmt.Sprintf("%s failed %d times, last with: %s; tried again in %s",
-					step, t.Attempts, lastTold(step, t), humanize.Age((delay - elapsed).Round(time.Minute))),
+					step, attempt.Attempts, describeLastAttempt(step, attempt),
+					humanize.Age((delay - elapsed).Round(time.Minute))),
 			}
-		case t.Attempts == 0:
+		case attempt.Attempts == 0:
 			return false, ag.Block{
 				Message: fmt.Sprintf("%s: %s; tried again in %s",
-					step, lastTold(step, t), humanize.Duration(delay-elapsed)),
+					step, describeLastAttempt(step, attempt), humanize.Duration(delay-elapsed)),
 			}
 		default:
 			return false, ag.Block{
 				Message: fmt.Sprintf("%s: attempt %d failed (%s), the next one in %s",
-					step, t.Attempts, lastTold(step, t), humanize.Duration(delay-elapsed)),
+					step, attempt.Attempts, describeLastAttempt(step, attempt), humanize.Duration(delay-elapsed)),
 			}
 		}
 	}
@@ -119,18 +121,18 @@ func mayTry(tried []ag.SetupStep, step SetupStep, now time.Time, initialized boo
 }
 
 // lastTried is when a step was last tried; the zero time for one that was not.
-func lastTried(tried []ag.SetupStep, step SetupStep) time.Time {
-	for _, t := range tried {
-		if t.Step == step.String() {
-			return t.LastAttemptAt
+func lastTried(attempts []ag.SetupStep, step SetupStep) time.Time {
+	for _, attempt := range attempts {
+		if attempt.Step == step.String() {
+			return attempt.LastAttemptAt
 		}
 	}
 
 	return time.Time{}
 }
 
-// lastTold is how the newest attempt ended, for people.
-func lastTold(step SetupStep, t ag.SetupStep) string {
+// describeLastAttempt is how the newest attempt ended, for people.
+func describeLastAttempt(step SetupStep, t ag.SetupStep) string {
 	if step.kind == stepSeed && t.LastError == "" {
 		return "SQL Server has begun again, and the copy did not arrive"
 	}
@@ -142,9 +144,9 @@ func lastTold(step SetupStep, t ag.SetupStep) string {
 	return cmp.Or(t.LastError, "no answer was recorded")
 }
 
-// count adds one attempt, before it is made.
-func count(tried []ag.SetupStep, step SetupStep, now time.Time) []ag.SetupStep {
-	out := append([]ag.SetupStep(nil), tried...)
+// countAttempt adds one attempt, before it is made.
+func countAttempt(attempts []ag.SetupStep, step SetupStep, now time.Time) []ag.SetupStep {
+	out := append([]ag.SetupStep(nil), attempts...)
 	for i := range out {
 		if out[i].Step == step.String() {
 			out[i].Attempts++
@@ -158,54 +160,54 @@ func count(tried []ag.SetupStep, step SetupStep, now time.Time) []ag.SetupStep {
 }
 
 // Record enters the end of a step into the memory.
-func (s *Setup) Record(m ag.Memory, step SetupStep, result SetupResult, err error, now time.Time) ag.Memory {
-	m.Setup = append([]ag.SetupStep(nil), m.Setup...)
-	for i := range m.Setup {
-		if m.Setup[i].Step != step.String() {
+func (s *Setup) Record(memory ag.Memory, step SetupStep, result SetupResult, err error, now time.Time) ag.Memory {
+	memory.Setup = append([]ag.SetupStep(nil), memory.Setup...)
+	for i := range memory.Setup {
+		if memory.Setup[i].Step != step.String() {
 			continue
 		}
 
 		switch e := asSetupError(err); {
 		case e == nil && (step.kind == stepSeed || step.kind == stepRedial):
-			m.Setup[i].LastError = "" // begun is not done: the attempt counts if it is needed again
+			memory.Setup[i].LastError = "" // begun is not done: the attempt counts if it is needed again
 		case e == nil:
-			m.Setup = append(m.Setup[:i], m.Setup[i+1:]...)
+			memory.Setup = append(memory.Setup[:i], memory.Setup[i+1:]...)
 		case e.Kind == ag.ErrUnreachable ||
 			e.Kind == ag.ErrConflict ||
 			e.Kind == ag.ErrPerson ||
 			e.NotReadyYet() ||
 			e.Has(msgLeaseExpired):
 			// Nothing was sent, or the server or a person is not ready: no attempt has failed.
-			m.Setup[i].Attempts = max(m.Setup[i].Attempts-1, 0)
-			m.Setup[i].LastError = e.Error()
+			memory.Setup[i].Attempts = max(memory.Setup[i].Attempts-1, 0)
+			memory.Setup[i].LastError = e.Error()
 		default:
-			m.Setup[i].LastError = e.Error()
+			memory.Setup[i].LastError = e.Error()
 		}
 
 		break
 	}
 
-	if m.Initialized && step.joins() {
-		m.Setup = countRefusal(m.Setup, step, asSetupError(err), now)
+	if memory.Initialized && step.isPartOfJoin() {
+		memory.Setup = countRefusal(memory.Setup, step, asSetupError(err), now)
 	}
 
 	if err == nil {
-		forgetReleased(&m, step)
+		forgetReleased(&memory, step)
 	}
 
 	if result.Backup != "" {
-		keep(&m, step, result.Backup, now)
+		recordKeptBackup(&memory, step, result.Backup, now)
 	}
 
 	if err == nil && result.Initialized {
-		m.Initialized = true
+		memory.Initialized = true
 		if result.Change != nil {
 			c := *result.Change
 			c.StartedAt = now
 			c.CompletedAt = now
-			m.History = append([]ag.RoleChange{c}, m.History...)
+			memory.History = append([]ag.RoleChange{c}, memory.History...)
 		}
 	}
 
-	return m
+	return memory
 }

@@ -16,7 +16,7 @@ func TestRecord_ALapsedWriteLeaseUsesUpNoAttempt(t *testing.T) {
 	for number, again := range map[int32]bool{msgLeaseExpired: true, ag.MsgNotPrimary: false} {
 		m := ag.Memory{Initialized: true}
 		for range maxAttempts {
-			m.Setup = count(m.Setup, step, start)
+			m.Setup = countAttempt(m.Setup, step, start)
 			m = (&Setup{}).Record(m, step, SetupResult{}, &ag.Error{Kind: ag.ErrMsg, Number: number}, start)
 		}
 

@@ -39,13 +39,13 @@ func TestMakeWay_IsNotForgottenBeforeTheCopyBeginsAgain(t *testing.T) {
 					Name:    "ag1-1",
 					Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel},
 				}}
-				step := SetupStep{kind: stepMakeWay, replica: "ag1-1", database: "app"}
+				step := SetupStep{kind: stepResolveConflict, replica: "ag1-1", database: "app"}
 				now := s.Clock.Now()
-				m := ag.Memory{Setup: count(nil, step, now)}
+				m := ag.Memory{Setup: countAttempt(nil, step, now)}
 
 				result, err := s.Run(t.Context(), nil, r, step)
 				m = s.Record(m, step, result, err, now)
-				if !underWay(m, step) {
+				if !isTaskInProgress(m, step) {
 					t.Errorf("after %v the next pass knows of %+v", err, m.Setup)
 				}
 			})
@@ -94,19 +94,21 @@ func TestATaskIsUnderWayUntilItsEndIsKnown(t *testing.T) {
 					Name:    "ag1-1",
 					Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel},
 				}}
-				step := SetupStep{kind: stepMakeWay, replica: "ag1-1", database: "app"}
+				step := SetupStep{kind: stepResolveConflict, replica: "ag1-1", database: "app"}
 				now := s.Clock.Now()
-				r.Memory.Setup = count([]ag.SetupStep{{Step: step.String(), LastError: tt.before}}, step, now)
+				r.Memory.Setup = countAttempt([]ag.SetupStep{{Step: step.String(), LastError: tt.before}}, step, now)
 
 				result, err := s.Run(t.Context(), nil, r, step)
 				m := s.Record(r.Memory, step, result, err, now)
-				if underWay(m, step) != tt.want {
+				if isTaskInProgress(m, step) != tt.want {
 					t.Fatalf("after %v the next pass knows of %+v", err, m.Setup)
 				}
 
 				// A pass that finds the replica busy does not plan the step.
-				for after, want := range map[time.Duration]bool{time.Minute: tt.want, endedFor: false} {
-					if got := underWay(ag.Memory{Setup: wanted(m.Setup, nil, now.Add(after))}, step); got != want {
+				for after, want := range map[time.Duration]bool{time.Minute: tt.want, taskResultRetention: false} {
+					if got := isTaskInProgress(ag.Memory{
+						Setup: pruneAttempts(m.Setup, nil, now.Add(after)),
+					}, step); got != want {
 						t.Errorf("not planned for %s: under way %t", after, got)
 					}
 				}

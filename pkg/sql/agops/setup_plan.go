@@ -16,60 +16,73 @@ import (
 // its first replica (FG 4.1) before a restart of the server is taken to be the reason.
 const creationGrace = 30 * time.Second
 
-// joinLag is how many seconds of log a copy may lack when its replica becomes synchronous.
-const joinLag = 5
+// maxJoinLagSeconds is how many seconds of log a copy may lack when its replica becomes synchronous.
+const maxJoinLagSeconds = 5
 
 // planGroup plans until the group is made, or found and adopted.
-func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag.Authority, now time.Time) {
+func planGroup(
+	draft *draftPlan,
+	policy ag.Policy,
+	memory ag.Memory,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	now time.Time,
+) {
 	var members, primaries []*ag.Replica
-	for i := range snap.Replicas {
-		r := &snap.Replicas[i]
-		if r.Local.Reach != ag.ReachOK || r.Local.Role == ag.RoleNone {
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Local.Reach != ag.ReachOK || replica.Local.Role == ag.RoleNone {
 			continue
 		}
 
-		members = append(members, r)
-		if r.Local.Role == ag.RolePrimary {
-			primaries = append(primaries, r)
+		members = append(members, replica)
+		if replica.Local.Role == ag.RolePrimary {
+			primaries = append(primaries, replica)
 		}
 	}
 
-	if why := otherContainment(p, members); why != "" && !auth.Exists {
-		d.block(reasonNotInitialized, members[0].Name, "group %s exists on the volumes, and %s", p.Group, why)
+	if why := whyContainmentDiffers(policy, members); why != "" && !authority.Exists {
+		draft.addBlock(reasonNotInitialized, members[0].Name, "group %s exists on the volumes, and %s",
+			policy.Group, why)
+
 		return
 	}
 
 	switch {
-	case len(members) == 0 && p.Restoring:
-		d.wait("the databases are being restored")
+	case len(members) == 0 && policy.Restoring:
+		draft.addWait("the databases are being restored")
 	case len(members) == 0:
-		planCreation(d, p, snap, auth)
+		planCreation(draft, policy, snapshot, authority)
 	case len(primaries) == 1:
-		planConfirmation(d, p, snap, auth, primaries[0])
-	case auth.Exists && !creating(auth):
+		planConfirmation(draft, policy, snapshot, authority, primaries[0])
+	case authority.Exists && !isCreatingGroup(authority):
 		// The record says that the group was made; only the status has forgotten it.
-		d.steps = append(d.steps, SetupStep{kind: stepInitialized, replica: members[0].Name})
+		draft.steps = append(draft.steps, SetupStep{kind: stepInitialized, replica: members[0].Name})
 	case len(primaries) > 1:
-		d.block(reasonNoPrimary, "",
+		draft.addBlock(reasonNoPrimary, "",
 			"%s say PRIMARY of group %s and there is no record of which one it is: take all but one offline",
-			names(primaries), p.Group)
-	case auth.Exists && createdLongAgo(m, auth, members[0].Name, now):
+			joinNames(primaries), policy.Group)
+	case authority.Exists && isCreationGraceOver(memory, authority, members[0].Name, now):
 		// The first primary restarted before anybody saw it PRIMARY: it is the last
 		// primary by the record, and the decision promotes it again.
-		next := finished(auth, auth.Holder.Replica, members[0].Local.GroupID)
-		d.steps = append(d.steps, SetupStep{kind: stepConfirm, replica: auth.Holder.Replica, next: &next})
-	case auth.Exists:
-		d.wait("%s is coming up as the primary of the new group", auth.Holder.Replica)
+		next := recordAfterCreation(authority, authority.Holder.Replica, members[0].Local.GroupID)
+		draft.steps = append(draft.steps, SetupStep{
+			kind:       stepConfirm,
+			replica:    authority.Holder.Replica,
+			nextRecord: &next,
+		})
+	case authority.Exists:
+		draft.addWait("%s is coming up as the primary of the new group", authority.Holder.Replica)
 	default:
-		if missing := notAMember(p, snap, members); missing != "" {
-			newest := slices.MaxFunc(members, fitter)
+		if missing := whyNotAdoptable(policy, snapshot, members); missing != "" {
+			newest := slices.MaxFunc(members, compareAsPrimary)
 			why := "which has the newest configuration"
-			if database, sides := snap.Forked(); database != "" {
-				newest = snap.Find(sides[0][0])
+			if database, sides := snapshot.Forked(); database != "" {
+				newest = snapshot.Find(sides[0][0])
 				why = "which was forced to primary last, or " + sides[1][0] + ", which that has left behind"
 			}
 
-			d.block(reasonNoPrimary, newest.Name,
+			draft.addBlock(reasonNoPrimary, newest.Name,
 				"group %s exists on %s, no replica is PRIMARY, and there is no record of which one was; "+
 					"it is adopted when all answer, but %s. "+
 					"If it cannot come back, make sure that it is stopped and promote %s, %s: "+
@@ -78,19 +91,20 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 					"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all "+
 					"that %s lacks and "+
 					"replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
-				p.Group, names(members), missing, newest.Name, why, newest.Name, tsql.FailoverManually(p.Group))
+				policy.Group, joinNames(members), missing, newest.Name, why, newest.Name,
+				tsql.FailoverManually(policy.Group))
 
 			return
 		}
 
 		// No replica is PRIMARY, and all that may have been say so. The record is recreated
 		// without a holder, and an election among all of them follows (R4).
-		d.steps = append(d.steps, SetupStep{kind: stepInitialized, replica: members[0].Name})
+		draft.steps = append(draft.steps, SetupStep{kind: stepInitialized, replica: members[0].Name})
 	}
 }
 
-// fitter compares two members as the next primary. A witness has no databases, whatever its configuration.
-func fitter(a, b *ag.Replica) int {
+// compareAsPrimary compares two members as the next primary. A witness has no databases, whatever its configuration.
+func compareAsPrimary(a, b *ag.Replica) int {
 	switch wa, wb := a.Mode == ag.ModeConfigurationOnly, b.Mode == ag.ModeConfigurationOnly; {
 	case wa && !wb:
 		return -1
@@ -101,11 +115,11 @@ func fitter(a, b *ag.Replica) int {
 	return ag.Newer(a, b)
 }
 
-// notAMember says which replica of the group does not tell what it is, or is in another group:
+// whyNotAdoptable says which replica of the group does not tell what it is, or is in another group:
 // of the spec's, and of those that the members know.
-func notAMember(p ag.Policy, snap ag.Snapshot, members []*ag.Replica) string {
-	for _, pol := range p.Replicas {
-		r := snap.Find(pol.Name)
+func whyNotAdoptable(policy ag.Policy, snapshot ag.Snapshot, members []*ag.Replica) string {
+	for _, pol := range policy.Replicas {
+		r := snapshot.Find(pol.Name)
 		switch {
 		case pol.Mode == ag.ModeAsynchronous:
 		case r == nil || r.Local.Reach != ag.ReachOK || r.Local.Role == ag.RoleUnknown:
@@ -123,7 +137,7 @@ func notAMember(p ag.Policy, snap ag.Snapshot, members []*ag.Replica) string {
 		}
 
 		for _, c := range m.Local.Configured {
-			if c.Mode == ag.ModeSynchronous && !slices.ContainsFunc(p.Replicas, func(r ag.ReplicaPolicy) bool {
+			if c.Mode == ag.ModeSynchronous && !slices.ContainsFunc(policy.Replicas, func(r ag.ReplicaPolicy) bool {
 				return strings.EqualFold(r.Name, c.Server) && r.Mode == ag.ModeSynchronous
 			}) {
 				return c.Server + ", which is synchronous by the configuration of " + m.Name + ", is not so in the spec"
@@ -134,7 +148,7 @@ func notAMember(p ag.Policy, snap ag.Snapshot, members []*ag.Replica) string {
 	return ""
 }
 
-func names(replicas []*ag.Replica) string {
+func joinNames(replicas []*ag.Replica) string {
 	list := make([]string, len(replicas))
 	for i, r := range replicas {
 		list[i] = r.Name
@@ -143,18 +157,18 @@ func names(replicas []*ag.Replica) string {
 	return strings.Join(list, ", ")
 }
 
-func creating(auth ag.Authority) bool {
-	return auth.Operation != nil && auth.Operation.Kind == ag.OperationBootstrap
+func isCreatingGroup(authority ag.Authority) bool {
+	return authority.Operation != nil && authority.Operation.Kind == ag.OperationBootstrap
 }
 
-func createdLongAgo(m ag.Memory, auth ag.Authority, member string, now time.Time) bool {
-	if auth.Holder.Replica != member {
+func isCreationGraceOver(memory ag.Memory, authority ag.Authority, member string, now time.Time) bool {
+	if authority.Holder.Replica != member {
 		return false
 	}
 
-	for _, t := range m.Setup {
-		if t.Step == (SetupStep{kind: stepCreate, replica: member}).String() {
-			return now.Sub(t.LastAttemptAt) >= creationGrace
+	for _, attempt := range memory.Setup {
+		if attempt.Step == (SetupStep{kind: stepCreate, replica: member}).String() {
+			return now.Sub(attempt.LastAttemptAt) >= creationGrace
 		}
 	}
 
@@ -163,58 +177,62 @@ func createdLongAgo(m ag.Memory, auth ag.Authority, member string, now time.Time
 
 // planCreation: no server has the group. All must say so themselves, because a
 // replica that was not asked may hold the group and its data.
-func planCreation(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority) {
+func planCreation(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority) {
 	ready := true
-	for i := range snap.Replicas {
-		if !serverReady(d, p, &snap.Replicas[i]) || !canContain(d, p, &snap.Replicas[i]) {
+	for i := range snapshot.Replicas {
+		if !checkServerReady(draft, policy, &snapshot.Replicas[i]) ||
+			!checkContainmentSupport(draft, policy, &snapshot.Replicas[i]) {
 			ready = false
 		}
 	}
 
-	if !ready || len(snap.Replicas) == 0 {
+	if !ready || len(snapshot.Replicas) == 0 {
 		return
 	}
 
-	first := &snap.Replicas[0]
-	if slices.ContainsFunc(snap.Replicas, func(r ag.Replica) bool { return r.Local.Endpoint == ag.EndpointMissing }) {
-		d.steps = append(d.steps, SetupStep{kind: stepEndpoints})
+	first := &snapshot.Replicas[0]
+	if slices.ContainsFunc(snapshot.Replicas, func(r ag.Replica) bool {
+		return r.Local.Endpoint == ag.EndpointMissing
+	}) {
+		draft.steps = append(draft.steps, SetupStep{kind: stepEndpoints})
 		return
 	}
 
 	run, ok := runOf(first)
 	if !ok {
-		d.wait("the instance manager of %s does not answer: %s",
+		draft.addWait("the instance manager of %s does not answer: %s",
 			first.Name, cmp.Or(first.Manager.Error, "no answer was recorded"))
 
 		return
 	}
 
-	if !auth.Exists || !auth.Holder.Same(run) || !creating(auth) {
-		next := firstGrant(p, snap, auth, run)
-		d.steps = append(d.steps, SetupStep{kind: stepGrant, replica: first.Name, next: &next})
+	if !authority.Exists || !authority.Holder.Same(run) || !isCreatingGroup(authority) {
+		next := firstGrant(policy, snapshot, authority, run)
+		draft.steps = append(draft.steps, SetupStep{kind: stepGrant, replica: first.Name, nextRecord: &next})
 
 		return
 	}
 
-	d.steps = append(d.steps, SetupStep{kind: stepCreate, replica: first.Name})
+	draft.steps = append(draft.steps, SetupStep{kind: stepCreate, replica: first.Name})
 }
 
-// serverReady tells whether a server can become a member now, and why not.
-func serverReady(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
-	l := r.Local
+// checkServerReady tells whether a server can become a member now, and why not.
+func checkServerReady(draft *draftPlan, policy ag.Policy, replica *ag.Replica) bool {
+	l := replica.Local
 	switch {
 	case l.Reach == ag.ReachForbidden:
-		d.block(reasonLoginFailed, r.Name, "the operator's login may not see availability groups on %s", r.Name)
+		draft.addBlock(reasonLoginFailed, replica.Name, "the operator's login may not see availability groups on %s",
+			replica.Name)
 	case l.Reach == ag.ReachLoginFailed:
-		d.wait("the operator cannot log in to %s yet: %s", r.Name, l.Err.Error())
+		draft.addWait("the operator cannot log in to %s yet: %s", replica.Name, l.Err.Error())
 	case l.Reach != ag.ReachOK:
-		d.wait("%s does not answer yet (%s)", r.Name, orNoAnswer(l.Reach))
-	case !strings.EqualFold(l.ServerName, r.Name):
-		d.block(reasonNameMismatch, r.Name,
+		draft.addWait("%s does not answer yet (%s)", replica.Name, describeReach(l.Reach))
+	case !strings.EqualFold(l.ServerName, replica.Name):
+		draft.addBlock(reasonNameMismatch, replica.Name,
 			"the server of %s calls itself %q, and a group lists servers by their own name. %s",
-			r.Name, l.ServerName, renameAdvice(p, r))
+			replica.Name, l.ServerName, renameAdvice(policy, replica))
 	case !l.HADR:
-		d.block(reasonNotStarted, r.Name, "Always On is not enabled on %s", r.Name)
+		draft.addBlock(reasonNotStarted, replica.Name, "Always On is not enabled on %s", replica.Name)
 	default:
 		return true
 	}
@@ -223,16 +241,16 @@ func serverReady(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
 }
 
 // renameAdvice says how a server gets the name of its pod. An instance manager renames only one that is in no group.
-func renameAdvice(p ag.Policy, r *ag.Replica) string {
-	if r.Local.Role == ag.RoleNone {
-		return "Its instance manager renames it. If that does not happen, the log says why: " + p.Commands().Logs()
+func renameAdvice(policy ag.Policy, replica *ag.Replica) string {
+	if replica.Local.Role == ag.RoleNone {
+		return "Its instance manager renames it. If that does not happen, the log says why: " + policy.Commands().Logs()
 	}
 
 	return "Its volume belongs to another replica. Restore the pod's own volume, or rebuild it: " +
-		p.Commands().Reinit(r.Name)
+		policy.Commands().Reinit(replica.Name)
 }
 
-func orNoAnswer(r ag.Reach) string {
+func describeReach(r ag.Reach) string {
 	if r == ag.ReachUnknown {
 		return "no answer"
 	}
@@ -241,36 +259,36 @@ func orNoAnswer(r ag.Reach) string {
 }
 
 // runOf is the run of the manager that answers for this pod.
-func runOf(r *ag.Replica) (ag.Run, bool) {
-	run := decide.RunOf(r)
+func runOf(replica *ag.Replica) (ag.Run, bool) {
+	run := decide.RunOf(replica)
 	return run, !run.Zero()
 }
 
 // firstGrant is the record before the group is made: the first replica alone, k = 0.
-func firstGrant(p ag.Policy, snap ag.Snapshot, auth ag.Authority, run ag.Run) ag.Authority {
-	epoch, rule := aboveAll(snap, auth)
+func firstGrant(policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority, run ag.Run) ag.Authority {
+	epoch, rule := nextEpochAndRule(snapshot, authority)
 
 	return ag.Authority{
 		Exists: true,
-		AGUID:  p.UID,
+		AGUID:  policy.UID,
 		Holder: run,
 		Epoch:  epoch,
 		Operation: &ag.Operation{
-			ID:     p.UID + "/create",
+			ID:     policy.UID + "/create",
 			Kind:   ag.OperationBootstrap,
 			Phase:  ag.PhaseCreating,
 			Target: run.Replica,
 		},
-		Rule:  ag.CommitRule{Number: rule, Set: []ag.Member{member(snap, run.Replica)}},
+		Rule:  ag.CommitRule{Number: rule, Set: []ag.Member{ruleMemberOf(snapshot, run.Replica)}},
 		Notes: &ag.Notes{Term: ag.Term{Epoch: epoch}},
 	}
 }
 
-// aboveAll is an epoch and a rule number above all that any manager or the record has seen (R4).
-func aboveAll(snap ag.Snapshot, auth ag.Authority) (epoch, rule int64) {
-	epoch = auth.Epoch
-	rule = auth.Rule.Number
-	for _, r := range snap.Replicas {
+// nextEpochAndRule is an epoch and a rule number above all that any manager or the record has seen (R4).
+func nextEpochAndRule(snapshot ag.Snapshot, authority ag.Authority) (epoch, rule int64) {
+	epoch = authority.Epoch
+	rule = authority.Rule.Number
+	for _, r := range snapshot.Replicas {
 		epoch = max(epoch, r.Manager.HighestEpoch)
 		rule = max(rule, r.Manager.HighestRule)
 	}
@@ -278,9 +296,9 @@ func aboveAll(snap ag.Snapshot, auth ag.Authority) (epoch, rule int64) {
 	return epoch + 1, rule + 1
 }
 
-func member(snap ag.Snapshot, replica string) ag.Member {
+func ruleMemberOf(snapshot ag.Snapshot, replica string) ag.Member {
 	m := ag.Member{Replica: replica}
-	if r := snap.Find(replica); r != nil {
+	if r := snapshot.Find(replica); r != nil {
 		m.PVCUID = r.Pod.PVCUID
 	}
 
@@ -288,34 +306,40 @@ func member(snap ag.Snapshot, replica string) ag.Member {
 }
 
 // planConfirmation: exactly one server says PRIMARY.
-func planConfirmation(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Replica) {
+func planConfirmation(
+	draft *draftPlan,
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary *ag.Replica,
+) {
 	switch {
-	case p.External != primary.Local.External:
-		d.block(reasonNotInitialized, primary.Name,
+	case policy.External != primary.Local.External:
+		draft.addBlock(reasonNotInitialized, primary.Name,
 			"group %s exists on %s with another cluster type than the spec's: it cannot be changed",
-			p.Group, primary.Name)
-	case auth.Exists && creating(auth):
-		next := finished(auth, primary.Name, primary.Local.GroupID)
-		d.steps = append(d.steps, SetupStep{kind: stepConfirm, replica: primary.Name, next: &next})
-	case auth.Exists:
-		d.steps = append(d.steps, SetupStep{kind: stepInitialized, replica: primary.Name})
+			policy.Group, primary.Name)
+	case authority.Exists && isCreatingGroup(authority):
+		next := recordAfterCreation(authority, primary.Name, primary.Local.GroupID)
+		draft.steps = append(draft.steps, SetupStep{kind: stepConfirm, replica: primary.Name, nextRecord: &next})
+	case authority.Exists:
+		draft.steps = append(draft.steps, SetupStep{kind: stepInitialized, replica: primary.Name})
 	default:
 		run, ok := runOf(primary)
 		if !ok {
-			d.wait("the instance manager of %s does not answer: %s",
+			draft.addWait("the instance manager of %s does not answer: %s",
 				primary.Name, cmp.Or(primary.Manager.Error, "no answer was recorded"))
 
 			return
 		}
 
-		next := adopted(p, snap, auth, primary, run)
-		d.steps = append(d.steps, SetupStep{kind: stepAdopt, replica: primary.Name, next: &next})
+		next := recordForAdoption(policy, snapshot, authority, primary, run)
+		draft.steps = append(draft.steps, SetupStep{kind: stepAdopt, replica: primary.Name, nextRecord: &next})
 	}
 }
 
-// finished ends the creation in the record.
-func finished(auth ag.Authority, primary, groupID string) ag.Authority {
-	next := auth.Clone()
+// recordAfterCreation ends the creation in the record.
+func recordAfterCreation(authority ag.Authority, primary, groupID string) ag.Authority {
+	next := authority.Clone()
 	next.Operation = nil
 	next.LastPrimary = primary
 	next.GroupID = groupID
@@ -323,14 +347,20 @@ func finished(auth ag.Authority, primary, groupID string) ag.Authority {
 	return next
 }
 
-// adopted is the record of a group that was there before us (R4): the PRIMARY as it
+// recordForAdoption is the record of a group that was there before us (R4): the PRIMARY as it
 // is, k = 0 over all synchronous replicas, everybody but the PRIMARY stale.
-func adopted(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Replica, run ag.Run) ag.Authority {
-	epoch, rule := aboveAll(snap, auth)
+func recordForAdoption(
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary *ag.Replica,
+	run ag.Run,
+) ag.Authority {
+	epoch, rule := nextEpochAndRule(snapshot, authority)
 
 	next := ag.Authority{
 		Exists:       true,
-		AGUID:        p.UID,
+		AGUID:        policy.UID,
 		Holder:       run,
 		Epoch:        epoch,
 		Rule:         ag.CommitRule{Number: rule},
@@ -340,7 +370,7 @@ func adopted(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Repli
 		// in place of those of an earlier resource, whose epoch may be the same
 		Notes: &ag.Notes{Term: ag.Term{Epoch: epoch}},
 	}
-	for _, r := range p.Replicas {
+	for _, r := range policy.Replicas {
 		if r.Name != primary.Name && r.Mode != ag.ModeConfigurationOnly {
 			next.Notes.Unchecked = append(next.Notes.Unchecked, r.Name)
 		}
@@ -352,13 +382,13 @@ func adopted(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Repli
 		}
 
 		name := c.Server
-		for _, r := range p.Replicas {
+		for _, r := range policy.Replicas {
 			if strings.EqualFold(r.Name, c.Server) {
 				name = r.Name
 			}
 		}
 
-		next.Rule.Set = append(next.Rule.Set, member(snap, name))
+		next.Rule.Set = append(next.Rule.Set, ruleMemberOf(snapshot, name))
 		if name != primary.Name {
 			next.Stale = append(next.Stale, name)
 		}
@@ -370,187 +400,218 @@ func adopted(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Repli
 // planMembers plans what is missing of members and databases. It acts only beside an
 // undisputed primary that holds the record, and never while an operation runs.
 func planMembers(
-	d *draftPlan,
-	p ag.Policy,
-	m ag.Memory,
-	snap ag.Snapshot,
-	auth ag.Authority,
+	draft *draftPlan,
+	policy ag.Policy,
+	memory ag.Memory,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
 	stalled []string,
 	now time.Time,
 ) {
-	primary := undisputed(snap, auth)
+	primary := undisputedPrimary(snapshot, authority)
 	if primary == nil {
-		d.wait("there is no undisputed primary now")
+		draft.addWait("there is no undisputed primary now")
 		return
 	}
 
-	group := scalingOf(p, m, snap, auth)
-	planRemoval(d, group)
+	group := scalingOf(policy, memory, snapshot, authority)
+	planRemoval(draft, group)
 
-	for i := range snap.Replicas {
-		r := &snap.Replicas[i]
-		if r.Name != primary.Name && !planScaling(d, group, r) {
-			planMember(d, p, snap, auth, primary, r)
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Name != primary.Name && !planScaling(draft, group, replica) {
+			planMember(draft, policy, snapshot, authority, primary, replica)
 		}
 
-		planLeave(d, p, snap, auth, primary, r)
+		planLeave(draft, policy, snapshot, authority, primary, replica)
 	}
 
-	planPrimary(d, p, snap, primary)
-	planRedial(d, m, snap, primary, now)
-	planDatabases(d, p, m, snap, primary, stalled, now)
+	planPrimary(draft, policy, snapshot, primary)
+	planRedial(draft, memory, snapshot, primary, now)
+	planDatabases(draft, policy, memory, snapshot, primary, stalled, now)
 
-	if !p.External &&
-		p.K >= 0 &&
-		primary.Local.RequiredToCommit != p.K &&
-		synchronized(snap, primary.Name) >= int(p.K) {
-		d.steps = append(d.steps, SetupStep{kind: stepCommitRule, replica: primary.Name, k: p.K})
+	if !policy.External &&
+		policy.K >= 0 &&
+		primary.Local.RequiredToCommit != policy.K &&
+		countSynchronized(snapshot, primary.Name) >= int(policy.K) {
+		draft.steps = append(draft.steps, SetupStep{
+			kind:                stepCommitRule,
+			replica:             primary.Name,
+			requiredSecondaries: policy.K,
+		})
 	}
 }
 
 // planPrimary plans the primary's own settings. A replica that was forced to primary while it was still catching up is
 // asynchronous, and under it no copy becomes SYNCHRONIZED.
-func planPrimary(d *draftPlan, p ag.Policy, snap ag.Snapshot, primary *ag.Replica) {
-	c := configuredAs(primary, primary.Name)
-	if c == nil {
+func planPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replica) {
+	configured := configurationOf(primary, primary.Name)
+	if configured == nil {
 		return
 	}
 
-	if c.Mode == ag.ModeAsynchronous && primary.Mode == ag.ModeSynchronous {
-		if hasMajority(snap, primary, "") {
-			d.steps = append(d.steps, SetupStep{kind: stepMode, replica: primary.Name, mode: ag.ModeSynchronous})
+	if configured.Mode == ag.ModeAsynchronous && primary.Mode == ag.ModeSynchronous {
+		if hasMajority(snapshot, primary, "") {
+			draft.steps = append(draft.steps, SetupStep{
+				kind:    stepMode,
+				replica: primary.Name,
+				mode:    ag.ModeSynchronous,
+			})
 		} else {
-			d.wait("the primary %s is asynchronous until most synchronous replicas are connected", primary.Name)
+			draft.addWait("the primary %s is asynchronous until most synchronous replicas are connected", primary.Name)
 		}
 	}
 
-	if !admitsReaders(p, c, primary) {
-		d.steps = append(d.steps, SetupStep{kind: stepReadable, replica: primary.Name})
+	if !admitsReaders(policy, configured, primary) {
+		draft.steps = append(draft.steps, SetupStep{kind: stepReadable, replica: primary.Name})
 	}
 }
 
 // admitsReaders reports whether a replica is configured for the readers that the spec asks for.
-func admitsReaders(p ag.Policy, c *ag.ConfiguredReplica, r *ag.Replica) bool {
-	return c.Readable == r.Readable && (!r.Readable || c.IntentOnly == p.IntentOnly)
+func admitsReaders(policy ag.Policy, c *ag.ConfiguredReplica, replica *ag.Replica) bool {
+	return c.Readable == replica.Readable && (!replica.Readable || c.IntentOnly == policy.IntentOnly)
 }
 
-// undisputed is the one replica that says PRIMARY, when the record agrees and is at rest.
-func undisputed(snap ag.Snapshot, auth ag.Authority) *ag.Replica {
-	primaries := snap.Primaries()
+// undisputedPrimary is the one replica that says PRIMARY, when the record agrees and is at rest.
+func undisputedPrimary(snapshot ag.Snapshot, authority ag.Authority) *ag.Replica {
+	primaries := snapshot.Primaries()
 	if len(primaries) != 1 {
 		return nil
 	}
 
-	primary := snap.Find(primaries[0])
-	if run, ok := runOf(primary); !ok || !auth.Exists || auth.Operation != nil || !auth.Holder.Same(run) {
+	primary := snapshot.Find(primaries[0])
+	if run, ok := runOf(primary); !ok ||
+		!authority.Exists ||
+		authority.Operation != nil ||
+		!authority.Holder.Same(run) {
 		return nil
 	}
 
 	return primary
 }
 
-func planMember(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) {
-	configured := configuredAs(primary, r.Name)
+func planMember(
+	draft *draftPlan,
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary, replica *ag.Replica,
+) {
+	configured := configurationOf(primary, replica.Name)
 	switch {
-	case configured == nil && !serverReady(d, p, r):
-	case configured == nil && r.Local.Endpoint == ag.EndpointMissing:
-		d.steps = append(d.steps, SetupStep{kind: stepEndpoints})
-	case configured == nil && r.Local.Role != ag.RoleNone && r.Local.GroupID != primary.Local.GroupID:
-		d.block(reasonNotInitialized, r.Name,
+	case configured == nil && !checkServerReady(draft, policy, replica):
+	case configured == nil && replica.Local.Endpoint == ag.EndpointMissing:
+		draft.steps = append(draft.steps, SetupStep{kind: stepEndpoints})
+	case configured == nil && replica.Local.Role != ag.RoleNone && replica.Local.GroupID != primary.Local.GroupID:
+		draft.addBlock(reasonNotInitialized, replica.Name,
 			"%s holds a replica of another group with this name (group id %s): "+
-				"drop it there when nothing in it is needed", r.Name, r.Local.GroupID)
+				"drop it there when nothing in it is needed", replica.Name, replica.Local.GroupID)
 	case configured == nil:
-		d.steps = append(d.steps, SetupStep{kind: stepAddReplica, replica: r.Name, mode: joinsAs(p, primary, r)})
-	case configured.Mode != r.Mode &&
-		(configured.Mode == ag.ModeConfigurationOnly || r.Mode == ag.ModeConfigurationOnly):
-		d.block(reasonNotInitialized, r.Name, "%s is %s and cannot become %s in place (Msg 47112)",
-			r.Name, configured.Mode, r.Mode)
+		draft.steps = append(draft.steps, SetupStep{
+			kind:    stepAddReplica,
+			replica: replica.Name,
+			mode:    initialMode(policy, primary, replica),
+		})
+	case configured.Mode != replica.Mode &&
+		(configured.Mode == ag.ModeConfigurationOnly || replica.Mode == ag.ModeConfigurationOnly):
+		draft.addBlock(reasonNotInitialized, replica.Name, "%s is %s and cannot become %s in place (Msg 47112)",
+			replica.Name, configured.Mode, replica.Mode)
 	case configured.Mode == ag.ModeSynchronous &&
-		(r.Mode == ag.ModeAsynchronous || (lostCopies(p, snap, auth, primary, r) && canSpare(p, snap, primary, r))):
-		d.steps = append(d.steps, SetupStep{kind: stepMode, replica: r.Name, mode: ag.ModeAsynchronous})
-	case r.Local.Reach == ag.ReachOK && r.Local.Role == ag.RoleNone:
-		if !serverReady(d, p, r) {
+		(replica.Mode == ag.ModeAsynchronous ||
+			(shouldLeaveRuleForReseed(policy, snapshot, authority, primary, replica) &&
+				canSpare(policy, snapshot, primary, replica))):
+		draft.steps = append(draft.steps, SetupStep{kind: stepMode, replica: replica.Name, mode: ag.ModeAsynchronous})
+	case replica.Local.Reach == ag.ReachOK && replica.Local.Role == ag.RoleNone:
+		if !checkServerReady(draft, policy, replica) {
 			return
 		}
 
-		if r.Local.Endpoint == ag.EndpointMissing {
-			d.steps = append(d.steps, SetupStep{kind: stepEndpoints})
+		if replica.Local.Endpoint == ag.EndpointMissing {
+			draft.steps = append(draft.steps, SetupStep{kind: stepEndpoints})
 			return
 		}
 
-		if !d.awaitsCertificate(r) {
-			d.steps = append(d.steps, SetupStep{kind: stepJoin, replica: r.Name, mode: configured.Mode})
+		if !draft.awaitsCertificate(replica) {
+			draft.steps = append(draft.steps, SetupStep{kind: stepJoin, replica: replica.Name, mode: configured.Mode})
 		}
-	case r.Local.Reach != ag.ReachOK && (r.Remote == nil || !r.Remote.Connected):
-		d.wait("%s does not answer (%s)", r.Name, orNoAnswer(r.Local.Reach))
-	case configured.Mode != r.Mode && givesUp(snap, primary, r):
-		d.wait("%s is asynchronous until its volume is replaced", r.Name)
-	case configured.Mode != r.Mode && p.External && !almostInStep(primary, r):
-		d.wait("%s is asynchronous until its copies have caught up", r.Name)
-	case configured.Mode != r.Mode:
-		d.steps = append(d.steps, SetupStep{kind: stepMode, replica: r.Name, mode: r.Mode})
-	case r.Mode != ag.ModeConfigurationOnly && !admitsReaders(p, configured, r):
-		d.steps = append(d.steps, SetupStep{kind: stepReadable, replica: r.Name})
+	case replica.Local.Reach != ag.ReachOK && (replica.Remote == nil || !replica.Remote.Connected):
+		draft.addWait("%s does not answer (%s)", replica.Name, describeReach(replica.Local.Reach))
+	case configured.Mode != replica.Mode && isCopyAbandoned(snapshot, primary, replica):
+		draft.addWait("%s is asynchronous until its volume is replaced", replica.Name)
+	case configured.Mode != replica.Mode && policy.External && !isNearlyCaughtUp(primary, replica):
+		draft.addWait("%s is asynchronous until its copies have caught up", replica.Name)
+	case configured.Mode != replica.Mode:
+		draft.steps = append(draft.steps, SetupStep{kind: stepMode, replica: replica.Name, mode: replica.Mode})
+	case replica.Mode != ag.ModeConfigurationOnly && !admitsReaders(policy, configured, replica):
+		draft.steps = append(draft.steps, SetupStep{kind: stepReadable, replica: replica.Name})
 	default:
-		d.report.Joined = append(d.report.Joined, r.Name)
+		draft.report.Joined = append(draft.report.Joined, replica.Name)
 	}
 }
 
 // A synchronous replica without copies is asynchronous first. In the commit rule it would have to answer
 // before anybody is promoted, and can tell nothing.
 
-// joinsAs is the mode in which a replica is added; a group without databases has nothing to copy.
-func joinsAs(p ag.Policy, primary, r *ag.Replica) ag.Mode {
-	if p.External && r.Mode == ag.ModeSynchronous && len(primary.Local.Databases) > 0 {
+// initialMode is the mode in which a replica is added; a group without databases has nothing to copy.
+func initialMode(policy ag.Policy, primary, replica *ag.Replica) ag.Mode {
+	if policy.External && replica.Mode == ag.ModeSynchronous && len(primary.Local.Databases) > 0 {
 		return ag.ModeAsynchronous
 	}
 
-	return r.Mode
+	return replica.Mode
 }
 
-// lostCopies tells whether the replica has lost its volume, and the others can meet
+// shouldLeaveRuleForReseed tells whether the replica has lost its volume, and the others can meet
 // the policy without it. In a group of two, the remaining replica has no quorum.
-func lostCopies(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) bool {
-	if !p.External ||
+func shouldLeaveRuleForReseed(
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary, replica *ag.Replica,
+) bool {
+	if !policy.External ||
 		len(primary.Local.Databases) == 0 ||
 		primary.Manager.Level < ag.LevelTasks ||
-		!withoutCopies(snap, auth, primary, r) {
+		!isRuleMemberWithoutCopies(snapshot, authority, primary, replica) {
 		return false
 	}
 
 	stay := 0
 	for _, c := range primary.Local.Configured {
-		if c.Mode == ag.ModeSynchronous && !strings.EqualFold(c.Server, r.Name) {
+		if c.Mode == ag.ModeSynchronous && !strings.EqualFold(c.Server, replica.Name) {
 			stay++
 		}
 	}
 
-	want := lease.RuleWant{K: p.K}
+	want := lease.RuleWant{K: policy.K}
 
-	return stay >= 2 && ((!p.Required && p.K < 0) || lease.TargetK(want, stay) == lease.TargetK(want, stay+1))
+	return stay >= 2 && ((!policy.Required && policy.K < 0) || lease.TargetK(want, stay) == lease.TargetK(want, stay+1))
 }
 
 // canSpare: the others are a majority that can commit r's change of mode now, and as many as a fixed k wants.
 // Else r joins as it is: several that have lost their volumes would wait for one another.
-func canSpare(p ag.Policy, snap ag.Snapshot, primary, r *ag.Replica) bool {
-	return hasMajority(snap, primary, r.Name) &&
-		((!p.Required && p.K < 0) || synchronized(snap, primary.Name) >= int(primary.Local.RequiredToCommit))
+func canSpare(policy ag.Policy, snapshot ag.Snapshot, primary, replica *ag.Replica) bool {
+	return hasMajority(snapshot, primary, replica.Name) &&
+		((!policy.Required && policy.K < 0) ||
+			countSynchronized(snapshot, primary.Name) >= int(primary.Local.RequiredToCommit))
 }
 
 // hasMajority reports whether the primary and the connected voters, without one of them, can commit a
 // change of the configuration.
-func hasMajority(snap ag.Snapshot, primary *ag.Replica, without string) bool {
+func hasMajority(snapshot ag.Snapshot, primary *ag.Replica, without string) bool {
 	voters := 1
 	votes := 1
-	for i := range snap.Replicas {
-		o := &snap.Replicas[i]
-		if c := configuredAs(primary, o.Name); o.Name == primary.Name || c == nil || c.Mode == ag.ModeAsynchronous {
+	for i := range snapshot.Replicas {
+		other := &snapshot.Replicas[i]
+		if configured := configurationOf(primary, other.Name); other.Name == primary.Name ||
+			configured == nil ||
+			configured.Mode == ag.ModeAsynchronous {
 			continue
 		}
 
 		voters++
 
-		if o.Name != without && o.Remote != nil && o.Remote.Connected {
+		if other.Name != without && other.Remote != nil && other.Remote.Connected {
 			votes++
 		}
 	}
@@ -558,21 +619,21 @@ func hasMajority(snap ag.Snapshot, primary *ag.Replica, without string) bool {
 	return votes > voters/2
 }
 
-// almostInStep: the replica has a copy of each database, and lacks less than some seconds of each.
-func almostInStep(primary, r *ag.Replica) bool {
-	if r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected {
+// isNearlyCaughtUp: the replica has a copy of each database, and lacks less than some seconds of each.
+func isNearlyCaughtUp(primary, replica *ag.Replica) bool {
+	if replica.Local.Role != ag.RoleSecondary || replica.Remote == nil || !replica.Remote.Connected {
 		return false
 	}
 
 	for _, own := range primary.Local.Databases {
-		i := slices.IndexFunc(r.Remote.Databases, func(x ag.Database) bool { return x.Name == own.Name })
+		i := slices.IndexFunc(replica.Remote.Databases, func(x ag.Database) bool { return x.Name == own.Name })
 		if i < 0 {
 			return false
 		}
 
-		c := r.Remote.Databases[i]
+		c := replica.Remote.Databases[i]
 		if !c.Joined || c.Suspended || (c.Sync != ag.SyncSynchronizing && c.Sync != ag.SyncSynchronized) ||
-			(c.SendQueueKB > 0 && (c.LagUnknown || c.LagSeconds >= joinLag)) {
+			(c.SendQueueKB > 0 && (c.LagUnknown || c.LagSeconds >= maxJoinLagSeconds)) {
 			return false
 		}
 	}
@@ -582,15 +643,23 @@ func almostInStep(primary, r *ag.Replica) bool {
 
 // planLeave takes a replica that is not synchronous any more out of the recorded set,
 // once at least k of those that remain are SYNCHRONIZED (R17).
-func planLeave(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) {
-	c := configuredAs(primary, r.Name)
-	if (c == nil && !p.Leaves(r.Name)) || (c != nil && c.Mode == ag.ModeSynchronous) || !auth.Rule.Has(r.Name) {
+func planLeave(
+	draft *draftPlan,
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary, replica *ag.Replica,
+) {
+	configured := configurationOf(primary, replica.Name)
+	if (configured == nil && !policy.Leaves(replica.Name)) ||
+		(configured != nil && configured.Mode == ag.ModeSynchronous) ||
+		!authority.Rule.Has(replica.Name) {
 		return
 	}
 
 	inStep := 0
-	for _, m := range auth.Rule.Set {
-		if other := snap.Find(m.Replica); m.Replica != r.Name &&
+	for _, m := range authority.Rule.Set {
+		if other := snapshot.Find(m.Replica); m.Replica != replica.Name &&
 			m.Replica != primary.Name &&
 			other != nil &&
 			countsForCommits(primary, other) {
@@ -598,34 +667,38 @@ func planLeave(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, p
 		}
 	}
 
-	if inStep < int(auth.Rule.K) && !d.omit.Has("R17") {
-		d.wait("%s stays in the commit rule until %d of the others are SYNCHRONIZED (R17)", r.Name, auth.Rule.K)
+	if inStep < int(authority.Rule.K) && !draft.omit.Has("R17") {
+		draft.addWait("%s stays in the commit rule until %d of the others are SYNCHRONIZED (R17)",
+			replica.Name, authority.Rule.K)
+
 		return
 	}
 
-	next := auth.Clone()
+	next := authority.Clone()
 	next.Rule.Number++
-	next.Rule.Set = slices.DeleteFunc(next.Rule.Set, func(m ag.Member) bool { return m.Replica == r.Name })
-	d.steps = append(d.steps, SetupStep{kind: stepLeave, replica: r.Name, next: &next})
+	next.Rule.Set = slices.DeleteFunc(next.Rule.Set, func(m ag.Member) bool { return m.Replica == replica.Name })
+	draft.steps = append(draft.steps, SetupStep{kind: stepLeaveRule, replica: replica.Name, nextRecord: &next})
 }
 
 // countsForCommits: every copy there is SYNCHRONIZED. In a group without databases, a connection is enough.
-func countsForCommits(primary, r *ag.Replica) bool {
+func countsForCommits(primary, replica *ag.Replica) bool {
 	empty := len(primary.Local.Databases) == 0 &&
 		!slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Grouped })
 
-	return inStepWithPrimary(r) || (empty && r.Remote != nil && r.Remote.Connected)
+	return isSynchronized(replica) || (empty && replica.Remote != nil && replica.Remote.Connected)
 }
 
-func configuredAs(primary *ag.Replica, server string) *ag.ConfiguredReplica {
+func configurationOf(primary *ag.Replica, server string) *ag.ConfiguredReplica {
 	return primary.Lists(server)
 }
 
-// synchronized counts the secondaries all of whose databases are SYNCHRONIZED.
-func synchronized(snap ag.Snapshot, primary string) int {
+// countSynchronized counts the secondaries all of whose databases are SYNCHRONIZED.
+func countSynchronized(snapshot ag.Snapshot, primary string) int {
 	n := 0
-	for i := range snap.Replicas {
-		if r := &snap.Replicas[i]; r.Name != primary && r.Mode == ag.ModeSynchronous && inStepWithPrimary(r) {
+	for i := range snapshot.Replicas {
+		if replica := &snapshot.Replicas[i]; replica.Name != primary &&
+			replica.Mode == ag.ModeSynchronous &&
+			isSynchronized(replica) {
 			n++
 		}
 	}
@@ -633,11 +706,13 @@ func synchronized(snap ag.Snapshot, primary string) int {
 	return n
 }
 
-// inStepWithPrimary: the primary sees every copy there SYNCHRONIZED.
-func inStepWithPrimary(r *ag.Replica) bool {
-	if r.Remote == nil || !r.Remote.Connected || len(r.Remote.Databases) == 0 {
+// isSynchronized: the primary sees every copy there SYNCHRONIZED.
+func isSynchronized(replica *ag.Replica) bool {
+	if replica.Remote == nil || !replica.Remote.Connected || len(replica.Remote.Databases) == 0 {
 		return false
 	}
 
-	return !slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return x.Sync != ag.SyncSynchronized })
+	return !slices.ContainsFunc(replica.Remote.Databases, func(x ag.Database) bool {
+		return x.Sync != ag.SyncSynchronized
+	})
 }

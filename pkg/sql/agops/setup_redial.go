@@ -8,44 +8,46 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// redialEvery is the longest pause that a primary was seen to make before it dials a lost replica again.
-const redialEvery = 2 * time.Minute
+// redialInterval is the longest pause that a primary was seen to make before it dials a lost replica again.
+const redialInterval = 2 * time.Minute
 
 // planRedial ends that pause by a restart of the primary's endpoint (FG 4.7), when a replica that commits need
 // cannot join for want of a connection. The restart disconnects every secondary: it is made only while too few
 // are connected, so that the databases are closed as it is, and not during a seeding or a revert.
-func planRedial(d *draftPlan, m ag.Memory, snap ag.Snapshot, primary *ag.Replica, now time.Time) {
+func planRedial(draft *draftPlan, memory ag.Memory, snapshot ag.Snapshot, primary *ag.Replica, now time.Time) {
 	connected := int32(0)
 	waits := false
-	for i := range snap.Replicas {
-		r := &snap.Replicas[i]
-		c := configuredAs(primary, r.Name)
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		configured := configurationOf(primary, replica.Name)
 		switch {
-		case r.Name == primary.Name || c == nil:
-		case r.Remote == nil || r.Remote.Seeding || r.Reverting():
+		case replica.Name == primary.Name || configured == nil:
+		case replica.Remote == nil || replica.Remote.Seeding || replica.Reverting():
 			return
-		case c.Mode != ag.ModeSynchronous:
-		case r.Remote.Connected:
+		case configured.Mode != ag.ModeSynchronous:
+		case replica.Remote.Connected:
 			connected++
-		case r.Local.Reach == ag.ReachOK && r.Local.Role == ag.RoleNone:
-			waits = waits || unfinished(m.Setup, SetupStep{kind: stepJoin, replica: r.Name})
+		case replica.Local.Reach == ag.ReachOK && replica.Local.Role == ag.RoleNone:
+			waits = waits || isUnfinished(memory.Setup, SetupStep{kind: stepJoin, replica: replica.Name})
 		}
 	}
 
 	step := SetupStep{kind: stepRedial, replica: primary.Name}
-	if waits && connected < primary.Local.RequiredToCommit && now.Sub(lastTried(m.Setup, step)) >= redialEvery {
-		d.steps = append(d.steps, step)
+	if waits && connected < primary.Local.RequiredToCommit && now.Sub(lastTried(memory.Setup, step)) >= redialInterval {
+		draft.steps = append(draft.steps, step)
 	}
 }
 
-// unfinished: the newest attempt at this step has failed, or has not ended within its pass.
-func unfinished(tried []ag.SetupStep, step SetupStep) bool {
-	return slices.ContainsFunc(tried, func(t ag.SetupStep) bool { return t.Step == step.String() && t.LastError != "" })
+// isUnfinished: the newest attempt at this step has failed, or has not ended within its pass.
+func isUnfinished(attempts []ag.SetupStep, step SetupStep) bool {
+	return slices.ContainsFunc(attempts, func(t ag.SetupStep) bool {
+		return t.Step == step.String() && t.LastError != ""
+	})
 }
 
-func (s *Setup) redial(ctx context.Context, r *Report, step SetupStep) error {
+func (s *Setup) restartPrimaryEndpoint(ctx context.Context, report *Report, step SetupStep) error {
 	x := SQLExecutor{Servers: s.Servers, Clock: s.Clock}
-	if e := x.restartEndpoints(ctx, Pass{Key: r.Key, Snapshot: r.Snapshot}, ag.RestartEndpoints{
+	if e := x.restartEndpoints(ctx, Pass{Key: report.Key, Snapshot: report.Snapshot}, ag.RestartEndpoints{
 		Replicas: []string{step.replica},
 	}); e != nil {
 		return e

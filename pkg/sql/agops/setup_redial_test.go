@@ -15,8 +15,8 @@ func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testin
 		return func(_ []ag.Replica, m *ag.Memory) {
 			step := SetupStep{kind: stepRedial, replica: "a"}
 			at := now.Add(-ago)
-			m.Setup = count(m.Setup, step, at)
-			m.Setup = wanted(
+			m.Setup = countAttempt(m.Setup, step, at)
+			m.Setup = pruneAttempts(
 				(&Setup{}).Record(*m, step, SetupResult{}, nil, at).Setup,
 				[]SetupStep{{kind: stepJoin, replica: "c"}},
 				now,

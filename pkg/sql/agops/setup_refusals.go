@@ -14,22 +14,22 @@ import (
 // entry of its own, which delays nothing.
 const (
 	refusedPrefix = "refused: "
-	// refusalLasts is how long the wait for a connection counts as one attempt. A join usually waits for some seconds.
-	refusalLasts = 30 * time.Second
+	// refusalPeriod is how long the wait for a connection counts as one attempt. A join usually waits for some seconds.
+	refusalPeriod = 30 * time.Second
 )
 
-// joins tells whether the step is on the way of a secondary into a group that exists.
-func (s SetupStep) joins() bool {
+// isPartOfJoin tells whether the step is on the way of a secondary into a group that exists.
+func (s SetupStep) isPartOfJoin() bool {
 	return s.kind == stepEndpoints || s.kind == stepAddReplica || s.kind == stepJoin
 }
 
 // countRefusal enters the end of such a step. It changes the list that it is given.
-func countRefusal(tried []ag.SetupStep, step SetupStep, e *ag.Error, now time.Time) []ag.SetupStep {
+func countRefusal(attempts []ag.SetupStep, step SetupStep, e *ag.Error, now time.Time) []ag.SetupStep {
 	name := refusedPrefix + step.String()
 
 	named := func(t ag.SetupStep) bool { return t.Step == name }
 	if e == nil {
-		return slices.DeleteFunc(tried, named)
+		return slices.DeleteFunc(attempts, named)
 	}
 
 	text := e.Error()
@@ -40,31 +40,31 @@ func countRefusal(tried []ag.SetupStep, step SetupStep, e *ag.Error, now time.Ti
 	}
 
 	if !waits && (e.Kind == ag.ErrUnreachable || e.Kind == ag.ErrConflict || e.Kind == ag.ErrPerson) {
-		return tried // no server has refused anything
+		return attempts // no server has refused anything
 	}
 
-	i := slices.IndexFunc(tried, named)
+	i := slices.IndexFunc(attempts, named)
 	if i < 0 {
-		return append(tried, ag.SetupStep{Step: name, Attempts: 1, LastAttemptAt: now, LastError: text})
+		return append(attempts, ag.SetupStep{Step: name, Attempts: 1, LastAttemptAt: now, LastError: text})
 	}
 
-	if t := &tried[i]; !waits || now.Sub(t.LastAttemptAt) >= refusalLasts {
+	if t := &attempts[i]; !waits || now.Sub(t.LastAttemptAt) >= refusalPeriod {
 		t.Attempts = t.Attempts + 1
 		t.LastAttemptAt = now
 		t.LastError = text
 	}
 
-	return tried
+	return attempts
 }
 
 // JoinRefusals lists the steps by which secondaries have failed to join, each with its attempts and the
 // server's last error.
-func JoinRefusals(m ag.Memory) []ag.SetupStep {
+func JoinRefusals(memory ag.Memory) []ag.SetupStep {
 	var refused []ag.SetupStep
-	for _, t := range m.Setup {
-		if step, ok := strings.CutPrefix(t.Step, refusedPrefix); ok {
-			t.Step = step
-			refused = append(refused, t)
+	for _, attempt := range memory.Setup {
+		if step, ok := strings.CutPrefix(attempt.Step, refusedPrefix); ok {
+			attempt.Step = step
+			refused = append(refused, attempt)
 		}
 	}
 

@@ -49,7 +49,7 @@ func TestJoinRefusals_AreCountedUntilTheJoinSucceeds(t *testing.T) {
 		now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
 
 		try := func(err error) {
-			m.Setup = count(wanted(m.Setup, []SetupStep{step}, now), step, now)
+			m.Setup = countAttempt(pruneAttempts(m.Setup, []SetupStep{step}, now), step, now)
 			m = (&Setup{}).Record(m, step, SetupResult{}, err, now)
 			now = now.Add(10 * time.Second)
 		}

@@ -48,7 +48,11 @@ func TestRestoredDatabasesJoinWithoutADeclaration(t *testing.T) {
 	d := &draftPlan{}
 	planDatabases(d, ag.Policy{OwnObjects: []string{"declared"}}, ag.Memory{}, ag.Snapshot{}, primary, nil, time.Now())
 
-	if want := []SetupStep{{kind: stepDatabase, replica: "ag1-0", database: "orders"}}; !slices.Equal(d.steps, want) {
+	if want := []SetupStep{{
+		kind:     stepAddDatabase,
+		replica:  "ag1-0",
+		database: "orders",
+	}}; !slices.Equal(d.steps, want) {
 		t.Errorf("got %v, want %v", d.steps, want)
 	}
 }

@@ -30,7 +30,7 @@ const (
 	eventGranted  = "LeaseGranted"
 )
 
-func told(reason, format string, args ...any) []ag.Event {
+func normalEvent(reason, format string, args ...any) []ag.Event {
 	return []ag.Event{{Type: "Normal", Reason: reason, Message: fmt.Sprintf(format, args...)}}
 }
 
@@ -47,17 +47,17 @@ func asSetupError(err error) *ag.Error {
 	return e
 }
 
-// recordStep is a step that only changes the record.
-func (s *Setup) recordStep(ctx context.Context, store Store, r *Report, step SetupStep) (SetupResult, error) {
+// runRecordStep is a step that only changes the record.
+func (s *Setup) runRecordStep(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
 	result := SetupResult{}
-	if step.next != nil {
-		next := step.next.Clone()
+	if step.nextRecord != nil {
+		next := step.nextRecord.Clone()
 		if op := next.Operation; op != nil && op.StartedAt.IsZero() {
 			op.StartedAt = s.Clock.Now().UTC()
 			op.Deadline = op.StartedAt.Add(creationDeadline)
 		}
 
-		made, err := swapAbove(ctx, store, r, r.Authority, ag.Swap{Next: next, Why: step.String()})
+		made, err := swapRecord(ctx, store, report, report.Authority, ag.Swap{Next: next, Why: step.String()})
 		if err != nil {
 			return result, err
 		}
@@ -67,36 +67,37 @@ func (s *Setup) recordStep(ctx context.Context, store Store, r *Report, step Set
 
 	switch step.kind {
 	case stepGrant:
-		result.Events = told(eventGranted, "%s is granted the lease to make group %s", step.replica, r.Policy.Group)
+		result.Events = normalEvent(eventGranted, "%s is granted the lease to make group %s",
+			step.replica, report.Policy.Group)
 	case stepConfirm:
 		result.Initialized = true
 		result.Change = &ag.RoleChange{
 			Kind:   ag.ChangeBootstrap,
 			To:     step.replica,
 			Cause:  "the group was made",
-			Epoch:  step.next.Epoch,
+			Epoch:  step.nextRecord.Epoch,
 			Result: ag.ChangeDone,
 		}
-		result.Events = told(eventCreated, "group %s is made, %s is PRIMARY", r.Policy.Group, step.replica)
+		result.Events = normalEvent(eventCreated, "group %s is made, %s is PRIMARY", report.Policy.Group, step.replica)
 	case stepAdopt:
 		result.Initialized = true
 		result.Change = &ag.RoleChange{
 			Kind:   ag.ChangeBootstrap,
 			To:     step.replica,
 			Cause:  "the group was there and is adopted",
-			Epoch:  step.next.Epoch,
+			Epoch:  step.nextRecord.Epoch,
 			Result: ag.ChangeDone,
 		}
-		result.Events = told(eventCreated, "group %s was there and is adopted, %s is PRIMARY",
-			r.Policy.Group, step.replica)
+		result.Events = normalEvent(eventCreated, "group %s was there and is adopted, %s is PRIMARY",
+			report.Policy.Group, step.replica)
 	case stepInitialized:
 		result.Initialized = true
-		if len(r.Memory.History) == 0 {
+		if len(report.Memory.History) == 0 {
 			result.Change = &ag.RoleChange{
 				Kind:   ag.ChangeBootstrap,
 				To:     step.replica,
 				Cause:  "the group is there",
-				Epoch:  r.Authority.Epoch,
+				Epoch:  report.Authority.Epoch,
 				Result: ag.ChangeDone,
 			}
 		}
@@ -106,10 +107,10 @@ func (s *Setup) recordStep(ctx context.Context, store Store, r *Report, step Set
 	return result, nil
 }
 
-// with opens a session with one server of the snapshot.
-func (s *Setup) with(
+// withSession opens a session with one server of the snapshot.
+func (s *Setup) withSession(
 	ctx context.Context,
-	r *Report,
+	report *Report,
 	replica string,
 	timeout time.Duration,
 	do func(context.Context, mssql.Conn) error,
@@ -117,14 +118,14 @@ func (s *Setup) with(
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	seen := r.Snapshot.Find(replica)
+	seen := report.Snapshot.Find(replica)
 	if seen == nil || seen.Pod.IP == "" {
 		return &ag.Error{Kind: ag.ErrUnreachable, Message: replica + " has no pod with an address: nothing was sent"}
 	}
 
-	c, err := s.Servers.Connect(ctx, r.Key, replica, seen.Pod)
+	c, err := s.Servers.Connect(ctx, report.Key, replica, seen.Pod)
 	if err != nil {
-		return neverSent(err)
+		return markNeverSent(err)
 	}
 
 	defer func() { _ = c.Close() }()
@@ -132,52 +133,53 @@ func (s *Setup) with(
 	return do(ctx, c)
 }
 
-// primary is the server that says PRIMARY; the plan has made sure that there is one.
-func (s *Setup) primary(r *Report) string {
-	if p := r.Snapshot.Primaries(); len(p) == 1 {
+// primaryName is the server that says PRIMARY; the plan has made sure that there is one.
+func (s *Setup) primaryName(report *Report) string {
+	if p := report.Snapshot.Primaries(); len(p) == 1 {
 		return p[0]
 	}
 
 	return ""
 }
 
-func (s *Setup) onPrimary(ctx context.Context, r *Report, batch string) error {
-	return s.with(ctx, r, s.primary(r), statementTimeout, func(ctx context.Context, c mssql.Conn) error {
-		return c.Exec(ctx, batch)
-	})
+func (s *Setup) execOnPrimary(ctx context.Context, report *Report, batch string) error {
+	return s.withSession(ctx, report, s.primaryName(report), statementTimeout,
+		func(ctx context.Context, conn mssql.Conn) error {
+			return conn.Exec(ctx, batch)
+		})
 }
 
-func (s *Setup) createGroup(ctx context.Context, r *Report, step SetupStep) (SetupResult, error) {
-	if err := s.exchangeTrust(ctx, r); err != nil {
+func (s *Setup) createGroup(ctx context.Context, report *Report, step SetupStep) (SetupResult, error) {
+	if err := s.exchangeTrust(ctx, report); err != nil {
 		return SetupResult{}, err
 	}
 
-	return SetupResult{}, s.makeMember(ctx, r, step, true)
+	return SetupResult{}, s.makeMember(ctx, report, step, true)
 }
 
 const (
-	// taskLook is the pause between two polls of a task, and taskTimeout is how long one pass
+	// taskPollInterval is the pause between two polls of a task, and taskTimeout is how long one pass
 	// polls. The next pass continues.
-	taskLook    = 500 * time.Millisecond
-	taskTimeout = 10 * time.Second
-	// databasePatience is short: a database may take hours, and failures are seen by passes. So may a
+	taskPollInterval = 500 * time.Millisecond
+	taskTimeout      = 10 * time.Second
+	// longTaskTimeout is short: a database may take hours, and failures are seen by passes. So may a
 	// replica that was asked to join before.
-	databasePatience = time.Second
+	longTaskTimeout = time.Second
 	// leaveTimeout is for one round of the keeper, and its ALTER.
 	leaveTimeout = 5 * time.Second
 )
 
 // makeMember lets the instance manager make its server a member, as sysadmin; one that is
 // older than tasks leaves it to the operator's own login, as release 0.1.0 did.
-func (s *Setup) makeMember(ctx context.Context, r *Report, step SetupStep, create bool) error {
-	own := replicaOf(r.Policy, step.replica)
+func (s *Setup) makeMember(ctx context.Context, report *Report, step SetupStep, create bool) error {
+	own := replicaSpec(report.Policy, step.replica)
 
-	seen := r.Snapshot.Find(step.replica)
+	seen := report.Snapshot.Find(step.replica)
 	t := ag.MemberTask{
-		Group:        r.Policy.Group,
-		External:     r.Policy.External,
+		Group:        report.Policy.Group,
+		External:     report.Policy.External,
 		Create:       create,
-		LeaseSeconds: int64(r.Policy.LeaseFor(seen) / time.Second),
+		LeaseSeconds: int64(report.Policy.LeaseFor(seen) / time.Second),
 		Replica: ag.ConfiguredReplica{
 			Server:     step.replica,
 			Mode:       own.Mode,
@@ -185,54 +187,57 @@ func (s *Setup) makeMember(ctx context.Context, r *Report, step SetupStep, creat
 			Readable:   own.Readable,
 			IntentOnly: own.IntentOnly,
 		},
-		Contained: r.Policy.Contained,
+		Contained: report.Policy.Contained,
 	}
 	if s.Tasks == nil || seen == nil || seen.Manager.Level < ag.LevelTasks {
-		return s.with(ctx, r, step.replica, createTimeout, func(ctx context.Context, c mssql.Conn) error {
-			return MakeMember(ctx, c, s.Clock, t, r.Policy.Timing.Q, "", func(string) {})
-		})
+		return s.withSession(ctx, report, step.replica, createTimeout,
+			func(ctx context.Context, conn mssql.Conn) error {
+				return MakeMember(ctx, conn, s.Clock, t, report.Policy.Timing.Q, "", func(string) {})
+			})
 	}
 
-	if primary := r.Snapshot.Find(s.primary(r)); primary != nil && !create {
-		t.NoSeeding = starved(r.Snapshot, primary, seen) != ""
+	if primary := report.Snapshot.Find(s.primaryName(report)); primary != nil && !create {
+		t.NoSeeding = databaseWithStoppedSeeding(report.Snapshot, primary, seen) != ""
 		if seen.Remote == nil || !seen.Remote.Seeding {
-			t.FromStore = fromStore(r.Policy, r.Snapshot, primary, seen)
+			t.FromStore = databasesFromStore(report.Policy, report.Snapshot, primary, seen)
 		}
 	}
 
 	patience := taskTimeout
-	if unfinished(r.Memory.Setup, step) {
-		patience = databasePatience
+	if isUnfinished(report.Memory.Setup, step) {
+		patience = longTaskTimeout
 	}
 
-	_, err := s.task(ctx, r, seen, patience, ag.Task{
-		ID:     taskID(r, step),
+	_, err := s.awaitTask(ctx, report, seen, patience, ag.Task{
+		ID:     taskID(report, step),
 		Kind:   ag.TaskMember,
-		AGUID:  r.Policy.UID,
-		Epoch:  r.Authority.Epoch,
+		AGUID:  report.Policy.UID,
+		Epoch:  report.Authority.Epoch,
 		Member: &t,
 	})
 
 	return err
 }
 
-func taskID(r *Report, step SetupStep) string { return fmt.Sprintf("%s/%d", step, r.Authority.Epoch) }
+func taskID(report *Report, step SetupStep) string {
+	return fmt.Sprintf("%s/%d", step, report.Authority.Epoch)
+}
 
-// task asks for a task until it has ended, or until the pass has waited long enough: what is
+// awaitTask asks for a task until it has ended, or until the pass has waited long enough: what is
 // still under way then is no attempt that has failed. When the manager does not answer any more, the
 // answer is its last one.
-func (s *Setup) task(
+func (s *Setup) awaitTask(
 	ctx context.Context,
-	r *Report,
+	report *Report,
 	replica *ag.Replica,
 	patience time.Duration,
-	t ag.Task,
+	task ag.Task,
 ) (ag.TaskAnswer, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 
 	for last := (ag.TaskAnswer{}); ; {
-		answer, err := s.Tasks.Task(ctx, r.Key, replica.Name, replica.Pod, t)
+		answer, err := s.Tasks.Task(ctx, report.Key, replica.Name, replica.Pod, task)
 		switch {
 		case err != nil:
 			return last, &ag.Error{Kind: ag.ErrUnreachable, Message: err.Error()}
@@ -246,7 +251,7 @@ func (s *Setup) task(
 				Message: fmt.Sprintf("the instance manager of %s answered %q and no reason",
 					replica.Name, answer.State),
 			}
-		case !sleep(ctx, s.Clock, taskLook):
+		case !sleepWithinDeadline(ctx, s.Clock, taskPollInterval):
 			text := answer.Step
 			if answer.Percent > 0 {
 				text = fmt.Sprintf("%s (%d %%)", text, answer.Percent)
@@ -259,15 +264,15 @@ func (s *Setup) task(
 	}
 }
 
-func replicaOf(p ag.Policy, name string) tsql.Replica {
-	for _, r := range p.Replicas {
+func replicaSpec(policy ag.Policy, name string) tsql.Replica {
+	for _, r := range policy.Replicas {
 		if r.Name == name {
 			return tsql.Replica{
 				Server:     r.Name,
 				URL:        r.URL,
 				Mode:       r.Mode,
 				Readable:   r.Readable,
-				IntentOnly: p.IntentOnly,
+				IntentOnly: policy.IntentOnly,
 			}
 		}
 	}
@@ -277,14 +282,14 @@ func replicaOf(p ag.Policy, name string) tsql.Replica {
 
 // changeMember adds a replica to the primary's configuration or changes its mode. A
 // synchronous one enters the record first (R16), by a swap of this very step (R18).
-func (s *Setup) changeMember(ctx context.Context, store Store, r *Report, step SetupStep) (SetupResult, error) {
-	if err := s.exchangeTrust(ctx, r); err != nil {
+func (s *Setup) changeMember(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
+	if err := s.exchangeTrust(ctx, report); err != nil {
 		return SetupResult{}, err
 	}
 
 	result := SetupResult{}
 	if step.mode == ag.ModeSynchronous && !s.Omit.Has("R16") {
-		made, err := s.enter(ctx, store, r, step, false)
+		made, err := s.recordRuleMember(ctx, store, report, step, false)
 		if err != nil {
 			return result, err
 		}
@@ -293,60 +298,71 @@ func (s *Setup) changeMember(ctx context.Context, store Store, r *Report, step S
 	}
 
 	if step.kind == stepMode && step.mode == ag.ModeAsynchronous {
-		if err := s.letLeave(ctx, r, step); err != nil {
+		if err := s.releaseFromCommitRule(ctx, report, step); err != nil {
 			return result, err
 		}
 	}
 
-	return result, s.with(ctx, r, s.primary(r), statementTimeout, func(ctx context.Context, c mssql.Conn) error {
-		now, err := serverTime(ctx, c)
-		if err != nil {
-			return err
-		}
+	return result, s.withSession(ctx, report, s.primaryName(report), statementTimeout,
+		func(ctx context.Context, conn mssql.Conn) error {
+			now, err := serverTime(ctx, conn)
+			if err != nil {
+				return err
+			}
 
-		// Late, the keeper of the rule may have taken the member for one that has left.
-		guard := tsql.Guard{Group: r.Policy.Group, Until: now.Add(r.Policy.Timing.Q), Roles: []ag.Role{ag.RolePrimary}}
-		if step.kind == stepAddReplica {
-			added := replicaOf(r.Policy, step.replica)
-			added.Mode = step.mode
+			// Late, the keeper of the rule may have taken the member for one that has left.
+			guard := tsql.Guard{
+				Group: report.Policy.Group,
+				Until: now.Add(report.Policy.Timing.Q),
+				Roles: []ag.Role{ag.RolePrimary},
+			}
+			if step.kind == stepAddReplica {
+				added := replicaSpec(report.Policy, step.replica)
+				added.Mode = step.mode
 
-			return mssql.ExecGuarded(ctx, c, tsql.AddReplica(guard, r.Policy.External, added))
-		}
+				return mssql.ExecGuarded(ctx, conn, tsql.AddReplica(guard, report.Policy.External, added))
+			}
 
-		return mssql.ExecGuarded(ctx, c, tsql.ModifyReplicaMode(guard, step.replica, step.mode))
-	})
+			return mssql.ExecGuarded(ctx, conn, tsql.ModifyReplicaMode(guard, step.replica, step.mode))
+		})
 }
 
-// letLeave has the keeper of the primary go on without a replica first: SQL Server refuses to have fewer
+// releaseFromCommitRule has the keeper of the primary go on without a replica first: SQL Server refuses to have fewer
 // synchronous replicas than commits need, or closes the databases. A manager of 0.1.0 cannot be asked.
-func (s *Setup) letLeave(ctx context.Context, r *Report, step SetupStep) error {
-	primary := r.Snapshot.Find(s.primary(r))
+func (s *Setup) releaseFromCommitRule(ctx context.Context, report *Report, step SetupStep) error {
+	primary := report.Snapshot.Find(s.primaryName(report))
 	if s.Tasks == nil ||
-		!r.Policy.External ||
+		!report.Policy.External ||
 		primary == nil ||
 		primary.Manager.Level < ag.LevelTasks ||
 		s.Omit.Has("step-aside") {
 		return nil
 	}
 
-	_, err := s.task(ctx, r, primary, leaveTimeout, ag.Task{
-		ID:    taskID(r, step),
+	_, err := s.awaitTask(ctx, report, primary, leaveTimeout, ag.Task{
+		ID:    taskID(report, step),
 		Kind:  ag.TaskStepAside,
-		AGUID: r.Policy.UID,
-		Epoch: r.Authority.Epoch,
+		AGUID: report.Policy.UID,
+		Epoch: report.Authority.Epoch,
 		Aside: &ag.AsideTask{Replica: step.replica, Leaves: true},
 	})
 
 	return err
 }
 
-// enter records a member with its present volume. stale keeps it from being elected
+// recordRuleMember records a member with its present volume. stale keeps it from being elected
 // until a primary has seen it SYNCHRONIZED.
-func (s *Setup) enter(ctx context.Context, store Store, r *Report, step SetupStep, stale bool) (ag.Authority, error) {
-	next := r.Authority.Clone()
+func (s *Setup) recordRuleMember(
+	ctx context.Context,
+	store Store,
+	report *Report,
+	step SetupStep,
+	stale bool,
+) (ag.Authority, error) {
+	next := report.Authority.Clone()
 
 	next.Rule.Number++
-	m := member(r.Snapshot, step.replica)
+	m := ruleMemberOf(report.Snapshot, step.replica)
 	if i := slices.IndexFunc(next.Rule.Set, func(x ag.Member) bool { return x.Replica == m.Replica }); i >= 0 {
 		next.Rule.Set[i] = m
 	} else {
@@ -357,27 +373,27 @@ func (s *Setup) enter(ctx context.Context, store Store, r *Report, step SetupSte
 		next.Stale = append(next.Stale, step.replica)
 	}
 
-	made, err := swapAbove(ctx, store, r, r.Authority, ag.Swap{Next: next, Why: step.String()})
+	made, err := swapRecord(ctx, store, report, report.Authority, ag.Swap{Next: next, Why: step.String()})
 	if err == nil {
-		r.Authority = made
+		report.Authority = made
 	}
 
 	return made, err
 }
 
-// join adds a server to the group. A server with another data volume than the recorded
+// joinReplica adds a server to the group. A server with another data volume than the recorded
 // one has lost its copies, and is recorded again as stale.
-func (s *Setup) join(ctx context.Context, store Store, r *Report, step SetupStep) (SetupResult, error) {
-	if err := s.exchangeTrust(ctx, r); err != nil {
+func (s *Setup) joinReplica(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
+	if err := s.exchangeTrust(ctx, report); err != nil {
 		return SetupResult{}, err
 	}
 
 	result := SetupResult{}
 	if step.mode == ag.ModeSynchronous {
-		now := member(r.Snapshot, step.replica)
-		recorded := slices.ContainsFunc(r.Authority.Rule.Set, func(m ag.Member) bool { return m == now })
+		now := ruleMemberOf(report.Snapshot, step.replica)
+		recorded := slices.ContainsFunc(report.Authority.Rule.Set, func(m ag.Member) bool { return m == now })
 		if !recorded {
-			made, err := s.enter(ctx, store, r, step, r.Authority.Rule.Has(step.replica))
+			made, err := s.recordRuleMember(ctx, store, report, step, report.Authority.Rule.Has(step.replica))
 			if err != nil {
 				return result, err
 			}
@@ -386,21 +402,25 @@ func (s *Setup) join(ctx context.Context, store Store, r *Report, step SetupStep
 		}
 	}
 
-	err := s.makeMember(ctx, r, step, false)
+	err := s.makeMember(ctx, report, step, false)
 	if err == nil {
-		result.Events = told(eventJoined, "%s has joined group %s", step.replica, r.Policy.Group)
+		result.Events = normalEvent(eventJoined, "%s has joined group %s", step.replica, report.Policy.Group)
 	}
 
 	return result, err
 }
 
-func (s *Setup) setReadable(ctx context.Context, r *Report, step SetupStep) error {
-	return s.onPrimary(ctx, r, tsql.ModifyReplicaReadable(r.Policy.Group, replicaOf(r.Policy, step.replica)))
+func (s *Setup) setReadable(ctx context.Context, report *Report, step SetupStep) error {
+	return s.execOnPrimary(ctx, report,
+		tsql.ModifyReplicaReadable(report.Policy.Group, replicaSpec(report.Policy, step.replica)))
 }
 
-func (s *Setup) setCommitRule(ctx context.Context, r *Report, step SetupStep) error {
-	return s.onPrimary(ctx, r,
-		tsql.SetCommitRule(tsql.Guard{Group: r.Policy.Group, Roles: []ag.Role{ag.RolePrimary}}, step.k))
+func (s *Setup) setCommitRule(ctx context.Context, report *Report, step SetupStep) error {
+	return s.execOnPrimary(ctx, report,
+		tsql.SetCommitRule(tsql.Guard{
+			Group: report.Policy.Group,
+			Roles: []ag.Role{ag.RolePrimary},
+		}, step.requiredSecondaries))
 }
 
 // certificatePrefix of the servers' own endpoint certificates, and of the logins
@@ -416,7 +436,8 @@ func certificateName(server string, now time.Time) string {
 // ownCertificate finds a certificate with a private key that a crash left without an endpoint.
 func ownCertificate(f trustFacts, server string) string {
 	for _, c := range f.certificates {
-		if c.private && strings.HasPrefix(strings.ToLower(c.name), strings.ToLower(certificatePrefix+server+"_")) {
+		if c.hasPrivateKey &&
+			strings.HasPrefix(strings.ToLower(c.name), strings.ToLower(certificatePrefix+server+"_")) {
 			return c.name
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
 )
 
-// completer is an [Observer] that can wait for slow views.
-type completer interface {
+// slowViewObserver is an [Observer] that can wait for slow views.
+type slowViewObserver interface {
 	Complete(
 		ctx context.Context,
 		key ag.Key,
@@ -21,9 +21,9 @@ type completer interface {
 	) (ag.Snapshot, error)
 }
 
-// observe takes the snapshot of a pass, and waits for slow views while the decision needs them. outdated means that the
-// record, the spec or the request has changed meanwhile.
-func (e *Engine) observe(
+// takeSnapshot takes the snapshot of a pass, and waits for slow views while the decision needs them. outdated means
+// that the record, the spec or the request has changed meanwhile.
+func (e *Engine) takeSnapshot(
 	ctx context.Context,
 	key ag.Key,
 	l Loaded,
@@ -38,14 +38,14 @@ func (e *Engine) observe(
 			Snapshot:  s,
 			Policy:    l.Policy,
 			Memory:    l.Memory,
-			Watch:     e.watch(l.Policy.UID),
+			Watch:     e.watchOf(l.Policy.UID),
 			Request:   l.Request,
 			Omit:      e.omit,
 		})
 	}
 
 	s, err = e.observer.Observe(ctx, key, l.Policy, l.Authority.Holder.Replica)
-	c, ok := e.observer.(completer)
+	c, ok := e.observer.(slowViewObserver)
 	if err != nil || !ok || !needed(s) {
 		return s, false, err
 	}
@@ -55,7 +55,7 @@ func (e *Engine) observe(
 		outdated = err != nil ||
 			now.Authority.Stored != l.Authority.Stored ||
 			!reflect.DeepEqual(now.Request, l.Request) ||
-			!reflect.DeepEqual(e.setup.leaveToObjects(ctx, key, now.Policy), l.Policy)
+			!reflect.DeepEqual(e.setup.omitDatabasesWithObjects(ctx, key, now.Policy), l.Policy)
 
 		return !outdated && needed(s)
 	})

@@ -25,19 +25,19 @@ const certificateYears = 10
 
 // trustFacts are what a server has of FG 2.
 type trustFacts struct {
-	masterKey    bool
+	hasMasterKey bool
 	certificates []certificate
 	logins       []string
 }
 
 type certificate struct {
-	name       string
-	thumbprint []byte
-	private    bool
-	expiry     time.Time
+	name          string
+	thumbprint    []byte
+	hasPrivateKey bool
+	expiry        time.Time
 }
 
-func (f trustFacts) find(name string) *certificate {
+func (f trustFacts) findCertificate(name string) *certificate {
 	for i := range f.certificates {
 		if strings.EqualFold(f.certificates[i].name, name) {
 			return &f.certificates[i]
@@ -47,8 +47,8 @@ func (f trustFacts) find(name string) *certificate {
 	return nil
 }
 
-func readTrust(ctx context.Context, c mssql.Conn) (trustFacts, error) {
-	results, err := c.Query(ctx, tsql.Trust())
+func readTrust(ctx context.Context, conn mssql.Conn) (trustFacts, error) {
+	results, err := conn.Query(ctx, tsql.Trust())
 	if err != nil {
 		return trustFacts{}, err
 	}
@@ -62,16 +62,16 @@ func readTrust(ctx context.Context, c mssql.Conn) (trustFacts, error) {
 
 	var f trustFacts
 	for _, row := range results[0].All() {
-		f.masterKey = row.Int("master_keys") > 0
+		f.hasMasterKey = row.Int("master_keys") > 0
 	}
 
 	for _, row := range results[1].All() {
 		key := row.Text("private_key")
 		f.certificates = append(f.certificates, certificate{
-			name:       row.Text("name"),
-			thumbprint: row.Bytes("thumbprint"),
-			private:    key != "" && key != "NA",
-			expiry:     row.Time("expiry_date"),
+			name:          row.Text("name"),
+			thumbprint:    row.Bytes("thumbprint"),
+			hasPrivateKey: key != "" && key != "NA",
+			expiry:        row.Time("expiry_date"),
 		})
 	}
 
@@ -84,19 +84,20 @@ func readTrust(ctx context.Context, c mssql.Conn) (trustFacts, error) {
 
 // makeEndpoints gives every server without one its own certificate, whose private key
 // never leaves it, and a started mirroring endpoint.
-func (s *Setup) makeEndpoints(ctx context.Context, r *Report) error {
-	for i := range r.Snapshot.Replicas {
-		replica := &r.Snapshot.Replicas[i]
+func (s *Setup) makeEndpoints(ctx context.Context, report *Report) error {
+	for i := range report.Snapshot.Replicas {
+		replica := &report.Snapshot.Replicas[i]
 		if replica.Local.Reach != ag.ReachOK || replica.Local.Endpoint != ag.EndpointMissing {
 			continue
 		}
 
-		err := s.with(ctx, r, replica.Name, createTimeout, func(ctx context.Context, c mssql.Conn) error {
-			_, err := s.makeEndpoint(ctx, r, replica, c)
-			return err
-		})
+		err := s.withSession(ctx, report, replica.Name, createTimeout,
+			func(ctx context.Context, conn mssql.Conn) error {
+				_, err := s.makeEndpoint(ctx, report, replica, conn)
+				return err
+			})
 		if err != nil {
-			return inReplica(replica.Name, err)
+			return prefixWithReplica(replica.Name, err)
 		}
 	}
 
@@ -104,19 +105,24 @@ func (s *Setup) makeEndpoints(ctx context.Context, r *Report) error {
 }
 
 // makeEndpoint returns the name of the certificate that the new endpoint offers.
-func (s *Setup) makeEndpoint(ctx context.Context, r *Report, replica *ag.Replica, c mssql.Conn) (string, error) {
-	facts, err := readTrust(ctx, c)
+func (s *Setup) makeEndpoint(
+	ctx context.Context,
+	report *Report,
+	replica *ag.Replica,
+	conn mssql.Conn,
+) (string, error) {
+	facts, err := readTrust(ctx, conn)
 	if err != nil {
-		return "", neverSent(err)
+		return "", markNeverSent(err)
 	}
 
-	if !facts.masterKey {
-		password, err := s.password()
+	if !facts.hasMasterKey {
+		password, err := s.generatePassword()
 		if err != nil {
 			return "", err
 		}
 
-		if err := c.Exec(ctx, tsql.CreateMasterKey(password)); err != nil {
+		if err := conn.Exec(ctx, tsql.CreateMasterKey(password)); err != nil {
 			return "", err
 		}
 	}
@@ -125,12 +131,12 @@ func (s *Setup) makeEndpoint(ctx context.Context, r *Report, replica *ag.Replica
 	name := ownCertificate(facts, replica.Name)
 	if name == "" {
 		name = certificateName(replica.Name, now)
-		if err := c.Exec(ctx, createCertificate(name, replica.Name, now)); err != nil {
+		if err := conn.Exec(ctx, createCertificate(name, replica.Name, now)); err != nil {
 			return "", err
 		}
 	}
 
-	address := replicaOf(r.Policy, replica.Name).URL
+	address := replicaSpec(report.Policy, replica.Name).URL
 	port, err := portOf(address)
 	if err != nil {
 		return "", &ag.Error{
@@ -139,7 +145,7 @@ func (s *Setup) makeEndpoint(ctx context.Context, r *Report, replica *ag.Replica
 		}
 	}
 
-	return name, c.Exec(ctx, tsql.CreateEndpoint(tsql.Endpoint{
+	return name, conn.Exec(ctx, tsql.CreateEndpoint(tsql.Endpoint{
 		Name:        endpointName,
 		Port:        port,
 		Certificate: name,
@@ -153,8 +159,8 @@ func createCertificate(name, server string, now time.Time) string {
 }
 
 // exportCertificate reads the public part of a certificate.
-func exportCertificate(ctx context.Context, c mssql.Conn, name string) ([]byte, error) {
-	results, err := c.Query(ctx, tsql.ExportCertificate(name))
+func exportCertificate(ctx context.Context, conn mssql.Conn, name string) ([]byte, error) {
+	results, err := conn.Query(ctx, tsql.ExportCertificate(name))
 	if err != nil {
 		return nil, err
 	}
@@ -178,8 +184,8 @@ func portOf(endpointURL string) (int32, error) {
 	return int32(n), err
 }
 
-// password generates a throwaway password that satisfies every password policy.
-func (s *Setup) password() (string, error) {
+// generatePassword generates a throwaway password that satisfies every password policy.
+func (s *Setup) generatePassword() (string, error) {
 	b := make([]byte, 24)
 	if err := s.Random(b); err != nil {
 		return "", &ag.Error{Kind: ag.ErrUnknown, Message: "make a random password: " + err.Error()}
@@ -198,16 +204,16 @@ type endpointOwner struct {
 // exchangeTrust makes every server that answers trust the endpoint certificates of all
 // others that answer. Only public parts travel. It is idempotent and cheap when all
 // is there: two reads and a grant each.
-func (s *Setup) exchangeTrust(ctx context.Context, r *Report) error {
+func (s *Setup) exchangeTrust(ctx context.Context, report *Report) error {
 	ctx, cancel := context.WithTimeout(ctx, createTimeout)
 	defer cancel()
 
 	var owners []*endpointOwner
-	for i := range r.Snapshot.Replicas {
-		replica := &r.Snapshot.Replicas[i]
+	for i := range report.Snapshot.Replicas {
+		replica := &report.Snapshot.Replicas[i]
 		if replica.Local.Reach != ag.ReachOK ||
 			replica.Local.Endpoint == ag.EndpointMissing ||
-			s.removed(r, replica.Name) {
+			s.isRemoved(report, replica.Name) {
 			continue
 		}
 
@@ -220,18 +226,19 @@ func (s *Setup) exchangeTrust(ctx context.Context, r *Report) error {
 		}
 
 		o := &endpointOwner{replica: replica}
-		err := s.with(ctx, r, replica.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
-			var err error
-			if o.facts, err = readTrust(ctx, c); err != nil {
+		err := s.withSession(ctx, report, replica.Name, statementTimeout,
+			func(ctx context.Context, conn mssql.Conn) error {
+				var err error
+				if o.facts, err = readTrust(ctx, conn); err != nil {
+					return err
+				}
+
+				o.der, err = exportCertificate(ctx, conn, replica.Local.EndpointCertificate)
+
 				return err
-			}
-
-			o.der, err = exportCertificate(ctx, c, replica.Local.EndpointCertificate)
-
-			return err
-		})
+			})
 		if err != nil {
-			return inReplica(replica.Name, neverSent(err))
+			return prefixWithReplica(replica.Name, markNeverSent(err))
 		}
 
 		owners = append(owners, o)
@@ -243,11 +250,12 @@ func (s *Setup) exchangeTrust(ctx context.Context, r *Report) error {
 			continue
 		}
 
-		err := s.with(ctx, r, o.replica.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
-			return c.Exec(ctx, batch)
-		})
+		err := s.withSession(ctx, report, o.replica.Name, statementTimeout,
+			func(ctx context.Context, conn mssql.Conn) error {
+				return conn.Exec(ctx, batch)
+			})
 		if err != nil {
-			return inReplica(o.replica.Name, err)
+			return prefixWithReplica(o.replica.Name, err)
 		}
 	}
 
@@ -264,14 +272,14 @@ func trustBatch(o *endpointOwner, owners []*endpointOwner) string {
 
 		name := peer.replica.Local.EndpointCertificate
 
-		mine := o.facts.find(name)
+		mine := o.facts.findCertificate(name)
 		var theirs []byte
-		if c := peer.facts.find(name); c != nil {
+		if c := peer.facts.findCertificate(name); c != nil {
 			theirs = c.thumbprint
 		}
 
 		switch {
-		case mine != nil && mine.private:
+		case mine != nil && mine.hasPrivateKey:
 			// A certificate of our own with the peer's name cannot be replaced by it: leave it and be
 			// told by the connection.
 		case mine != nil && !bytes.Equal(mine.thumbprint, theirs):
@@ -288,7 +296,7 @@ func trustBatch(o *endpointOwner, owners []*endpointOwner) string {
 	return strings.Join(batches, "\n")
 }
 
-func inReplica(replica string, err error) error {
+func prefixWithReplica(replica string, err error) error {
 	e := *asSetupError(err)
 	e.Message = replica + ": " + e.Message
 

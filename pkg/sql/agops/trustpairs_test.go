@@ -24,18 +24,18 @@ func TestAManagerThatDoesNotAnswerIsNoNewRun(t *testing.T) {
 		})
 	}
 
-	known := &trusted{pairs: trustPairs(snap)}
+	known := &trustState{pairs: trustPairs(snap)}
 	if len(known.pairs) != 3 {
 		t.Fatalf("pairs %v", known.pairs)
 	}
 
 	snap.Replicas[0].Manager = ag.ManagerStatus{}
-	if !known.has(trustPairs(snap)) {
+	if !known.coversPairs(trustPairs(snap)) {
 		t.Error("certificates would be exchanged again")
 	}
 
 	snap.Replicas[0].Manager.Nonce = "another run"
-	if known.has(trustPairs(snap)) {
+	if known.coversPairs(trustPairs(snap)) {
 		t.Error("a new run is not asked")
 	}
 }
