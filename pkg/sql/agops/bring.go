@@ -12,11 +12,15 @@ import (
 // copyObjectsTimeout is how long a switchover waits for logins and jobs.
 const copyObjectsTimeout = 5 * time.Second
 
-// copyObjectsBeforeSwitchover asks the next primary to copy logins and jobs while the present one can still be
-// asked. The switchover continues whatever the result is.
+// copyObjectsBeforeSwitchover asks the target of a switchover to copy logins and jobs while the current primary can
+// still be read. It does nothing unless this pass begins a switchover. The switchover continues whatever the result is.
 func (e *Engine) copyObjectsBeforeSwitchover(ctx context.Context, report *Report) {
 	target := report.Snapshot.Find(switchoverTarget(*report))
-	if target == nil || target.Manager.Objects == nil || e.setup == nil || e.setup.Tasks == nil {
+	if target == nil || target.Manager.Objects == nil {
+		return
+	}
+
+	if e.setup == nil || e.setup.Tasks == nil {
 		return
 	}
 
@@ -27,35 +31,38 @@ func (e *Engine) copyObjectsBeforeSwitchover(ctx context.Context, report *Report
 		AGUID: report.Policy.UID,
 		Epoch: report.Authority.Epoch,
 	})
-	failed := mssql.AsError(err)
+	failure := mssql.AsError(err)
 	e.reportProgress(Done{
 		Key:  report.Key,
 		What: "copy logins and jobs to " + target.Name,
-		Err:  failed,
+		Err:  failure,
 		Took: e.clock.Since(started),
 	})
 
-	if failed != nil {
+	if failure != nil {
 		report.Events = append(report.Events, ag.Event{
 			Type:    ag.EventWarning,
 			Reason:  ag.EventObjectsDiffer,
-			Message: fmt.Sprintf("%s may lack logins or jobs after the switchover: %s", target.Name, failed.Message),
+			Message: fmt.Sprintf("%s may lack logins or jobs after the switchover: %s", target.Name, failure.Message),
 		})
 	}
 }
 
-// switchoverTarget is who becomes primary when this pass begins a switchover.
+// switchoverTarget returns the next primary if this pass begins a switchover, and otherwise "".
 func switchoverTarget(report Report) string {
 	if report.Authority.Operation != nil {
-		return "" // it has begun before
+		return "" // An earlier pass has begun the operation.
 	}
 
-	for _, a := range report.Decision.Actions {
-		if swap, ok := a.(ag.Swap); ok &&
-			swap.Next.Operation != nil &&
-			swap.Next.Operation.Phase == ag.PhaseDemoting &&
-			swap.Next.Operation.Target != swap.Next.Operation.From {
-			return swap.Next.Operation.Target
+	for _, action := range report.Decision.Actions {
+		swap, ok := action.(ag.Swap)
+		if !ok {
+			continue
+		}
+
+		operation := swap.Next.Operation
+		if operation != nil && operation.Phase == ag.PhaseDemoting && operation.Target != operation.From {
+			return operation.Target
 		}
 	}
 

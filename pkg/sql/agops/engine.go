@@ -35,21 +35,23 @@ type Engine struct {
 
 	failovers openFailovers
 
+	// mu guards the maps below, whose keys are the UIDs of groups.
 	mu      sync.Mutex
 	watches map[string]ag.Watch
 	trust   map[string]*trustState
 	relays  map[string]*relayState
 }
 
-// Options make an engine.
+// Options configure an [Engine].
 type Options struct {
 	Observer Observer
 	Store    Store
 	Executor Executor
 	Setup    *Setup
-	// Rotator replaces endpoint certificates; with nil they stay, and those of encrypted databases are not copied.
+	// Rotator replaces endpoint certificates. If it is nil, they are never replaced, and the certificates of encrypted
+	// databases are not copied.
 	Rotator *Rotator
-	// Nodes are read again where their state proves that a server has ended; nil trusts the snapshot.
+	// Nodes rereads a node whose state proves that a server has stopped. If it is nil, the snapshot is trusted.
 	Nodes Nodes
 	Clock clock.PassiveClock
 	// Identity is the owner of the operations that this process starts:
@@ -58,13 +60,13 @@ type Options struct {
 	// FailoverOnly reports that another controller may lead. A pass then neither repairs, sets up, rotates nor begins a
 	// switchover. It may be nil.
 	FailoverOnly func(context.Context) bool
-	// Progress hears of every action once it was tried; nil for no report.
+	// Progress is called after every action that was tried. It may be nil.
 	Progress func(Done)
-	// Omit leaves rules out: empty but in proofs that a rule is needed.
+	// Omit turns safety rules off. It is empty except in tests that prove that a rule is needed.
 	Omit ag.Omit
 }
 
-// Done is one thing that was tried.
+// Done describes an action or step that was tried, and how it ended.
 type Done struct {
 	Key  ag.Key
 	What string
@@ -72,7 +74,7 @@ type Done struct {
 	Took time.Duration
 }
 
-// NewEngine makes an engine.
+// NewEngine returns an engine that has not seen any group yet.
 func NewEngine(options Options) *Engine {
 	if options.FailoverOnly == nil {
 		options.FailoverOnly = func(context.Context) bool { return false }
@@ -106,36 +108,36 @@ type Report struct {
 	// NoProof says why there is no record, when Authority.Exists is false.
 	NoProof  string
 	Snapshot ag.Snapshot
-	// Decision of pkg/sql/decide; empty while the group is not made.
+	// Decision is the result of decide.Decide. It is empty until the group is created.
 	Decision ag.Decision
-	// Setup: what is missing of group, members and databases.
+	// Setup says what is still missing of the group, its replicas and its databases.
 	Setup SetupReport
 	// Rotation is the state of the endpoint certificates.
 	Rotation rotation.Progress
-	// Memory after the pass, as saved.
+	// Memory is the memory after the pass, as it was saved.
 	Memory   ag.Memory
 	Outcomes []ag.Outcome
-	// Events to be told, in order; what they say is true now.
+	// Events are to be published in this order. What they say has already happened.
 	Events []ag.Event
-	// Conflict: another process changed the record or the status; nothing after it was done.
+	// Conflict is true if another process changed the record or the status. The pass stopped at that point.
 	Conflict bool
-	// Doubt is what a later reading of the primary showed while the pass was under way; nil when all was well.
+	// Doubt is a problem with writes that a later reading of the primary showed during the pass, or nil.
 	Doubt *ag.Writes
-	// Next is when to call again at the latest.
+	// Next is the longest time until the next pass is due.
 	Next time.Duration
 }
 
 // Intervals between passes.
 const (
-	// idleInterval is the pass period when all is well: failures that no event tells of are seen by it.
+	// idleInterval applies when all is well. These passes find the failures that cause no event.
 	idleInterval = 2 * time.Second
-	// followUpInterval after an action: its effect is about to be seen.
+	// followUpInterval applies after an action, whose effect is about to become visible.
 	followUpInterval = time.Second
 	// roleChangeInterval is the pause between passes while an operation makes progress. Clients cannot write meanwhile.
 	roleChangeInterval = 200 * time.Millisecond
-	// conflictInterval is short: the object that won is already there.
+	// conflictInterval is short, because the other process has already written its change.
 	conflictInterval = 200 * time.Millisecond
-	// recordTimeout for the last write of a pass whose own context has ended.
+	// recordTimeout limits the last write of a pass, whose own context may have ended.
 	recordTimeout = 5 * time.Second
 )
 
@@ -143,16 +145,20 @@ const (
 // or the resource contradicts itself; everything else is in the report.
 func (e *Engine) Step(ctx context.Context, key ag.Key) (Report, error) {
 	began := e.clock.Now()
-	r, err := e.runPass(ctx, key)
-	if err == nil && !e.failoverOnly(ctx) {
-		e.relayCertificates(&r, began)
-		err = e.rotateCertificates(ctx, &r, began)
+
+	report, err := e.runPass(ctx, key)
+	if err != nil || e.failoverOnly(ctx) {
+		return report, err
 	}
 
-	return r, err
+	e.relayCertificates(&report, began)
+	err = e.rotateCertificates(ctx, &report, began)
+
+	return report, err
 }
 
-// runPass is a pass without the rotation of certificates.
+// runPass does all of a pass except the work on certificates. It loads the stored state, observes the replicas, and
+// then either continues the creation of the group or decides and acts.
 func (e *Engine) runPass(ctx context.Context, key ag.Key) (Report, error) {
 	began := e.clock.Since(e.started)
 
@@ -162,8 +168,7 @@ func (e *Engine) runPass(ctx context.Context, key ag.Key) (Report, error) {
 	}
 
 	loaded.Policy = e.setup.omitDatabasesWithObjects(ctx, key, loaded.Policy)
-
-	r := Report{
+	report := Report{
 		Key:       key,
 		Policy:    loaded.Policy,
 		Authority: loaded.Authority,
@@ -171,135 +176,176 @@ func (e *Engine) runPass(ctx context.Context, key ag.Key) (Report, error) {
 		Memory:    loaded.Memory,
 		Next:      idleInterval,
 	}
-	snapshot, outdated, err := e.takeSnapshot(ctx, key, loaded, began)
+
+	snapshot, inputChanged, err := e.takeSnapshot(ctx, key, loaded, began)
 	if err != nil {
-		return r, err
+		return report, err
 	}
 
 	e.refreshNodes(ctx, loaded.Authority, &snapshot)
-	r.Snapshot = snapshot
-	ended := e.clock.Since(e.started)
-	r.Now = e.clock.Now().UTC().Truncate(time.Second)
+	report.Snapshot = snapshot
+	observed := ag.Clock{Began: began, Ended: e.clock.Since(e.started)}
+	report.Now = e.clock.Now().UTC().Truncate(time.Second)
 
-	if changed, err := e.isPassOutdated(ctx, key, loaded.Authority, snapshot); outdated || changed || err != nil {
-		r.Conflict = outdated || changed
-		r.Next = conflictInterval
+	recordChanged, err := e.isPassOutdated(ctx, key, loaded.Authority, snapshot)
+	if inputChanged || recordChanged || err != nil {
+		report.Conflict = inputChanged || recordChanged
+		report.Next = conflictInterval
 
-		return r, err
+		return report, err
 	}
 
-	if applyRebootstrapRequest(&loaded, r.Now) {
-		if err := e.saveMemory(ctx, &r, loaded.Memory); err != nil {
-			return r, absorbConflict(&r, err)
+	if applyRebootstrapRequest(&loaded, report.Now) {
+		if err := e.saveMemory(ctx, &report, loaded.Memory); err != nil {
+			err = absorbConflict(&report, err)
+			return report, err
 		}
 	}
 
-	if again, err := e.rememberReplicas(ctx, &r); again || err != nil {
-		r.Conflict = again
-		r.Next = conflictInterval
+	foundMore, err := e.rememberReplicas(ctx, &report)
+	if foundMore || err != nil {
+		report.Conflict = foundMore
+		report.Next = conflictInterval
+		err = absorbConflict(&report, err)
 
-		return r, absorbConflict(&r, err)
+		return report, err
 	}
 
-	loaded.Memory = r.Memory
-	if !r.Memory.Initialized {
-		return r, e.stepSetup(ctx, &r, loaded.Request)
+	loaded.Memory = report.Memory
+	if !report.Memory.Initialized {
+		err = e.stepSetup(ctx, &report, loaded.Request)
+		return report, err
 	}
 
-	if late := e.failovers.collectLateOutcome(loaded.Policy.UID, loaded.Authority, snapshot); late != nil {
-		loaded.Memory = decide.Record(loaded.Memory, late, r.Now)
+	report.Decision = e.makeDecision(ctx, &report, loaded, observed)
+	err = e.applyDecision(ctx, &report, began)
+
+	return report, err
+}
+
+// makeDecision calls decide.Decide for the report's snapshot, and keeps the updated watch for the next pass.
+// observed is the time span in which the snapshot was taken.
+func (e *Engine) makeDecision(ctx context.Context, report *Report, loaded Loaded, observed ag.Clock) ag.Decision {
+	uid := loaded.Policy.UID
+
+	// The FAILOVER of an earlier pass may have returned since.
+	if late := e.failovers.collectLateOutcome(uid, loaded.Authority, report.Snapshot); late != nil {
+		loaded.Memory = decide.Record(loaded.Memory, late, report.Now)
 	}
 
-	loaded.Memory.Certificates = e.trackCertificates(&r)
-	in := decide.Input{
-		Now:          r.Now,
-		Clock:        ag.Clock{Began: began, Ended: ended},
+	loaded.Memory.Certificates = e.trackCertificates(report)
+
+	input := decide.Input{
+		Now:          report.Now,
+		Clock:        observed,
 		Observer:     e.identity,
 		Authority:    loaded.Authority,
-		Snapshot:     snapshot,
+		Snapshot:     report.Snapshot,
 		Policy:       loaded.Policy,
 		Memory:       loaded.Memory,
-		Watch:        e.watchOf(loaded.Policy.UID),
+		Watch:        e.watchOf(uid),
 		Request:      loaded.Request,
 		Omit:         e.omit,
 		FailoverOnly: e.failoverOnly(ctx),
 	}
-	r.Decision = decide.Decide(in)
-	e.storeWatch(loaded.Policy.UID, in.Watch, loaded.Authority, r.Decision.Watch)
+	decision := decide.Decide(input)
+	e.storeWatch(uid, input.Watch, loaded.Authority, decision.Watch)
 
-	if err := e.saveMemory(ctx, &r, r.Decision.Memory); err != nil {
-		return r, absorbConflict(&r, err)
-	}
-
-	e.copyObjectsBeforeSwitchover(ctx, &r)
-	e.executeActions(ctx, &r, r.Decision.Actions)
-
-	after := decide.Record(r.Memory, r.Outcomes, r.Now)
-	if err := e.saveMemoryDespiteCancel(ctx, &r, after); err != nil {
-		return r, absorbConflict(&r, err)
-	}
-
-	if !r.Conflict {
-		r.Events = append(r.Events, r.Decision.Events...)
-	}
-
-	if w := r.Decision.Wait; w != nil {
-		r.Next = min(r.Next, max(w.Until.Sub(r.Now), followUpInterval))
-	}
-
-	if len(r.Outcomes) > 0 {
-		r.Next = followUpInterval
-	}
-
-	if isRoleChangeProgressing(r) {
-		r.Next = pauseDuringRoleChange(r.Decision.Wait, e.clock.Since(e.started)-began)
-	}
-
-	switch {
-	case r.Conflict:
-		r.Next = conflictInterval
-	case hasTimeForSetup(r):
-		return r, e.stepSetup(ctx, &r, nil)
-	}
-
-	return r, nil
+	return decision
 }
 
-// isPassOutdated: a manager has seen a later record than the one that this pass began with. Where
-// the Lease has it by now this pass is out of date; else the Lease is a restored one (R4).
-func (e *Engine) isPassOutdated(ctx context.Context, key ag.Key, read ag.Authority, s ag.Snapshot) (bool, error) {
-	if read.Swaps <= 0 || s.HighestSwaps() <= read.Swaps {
+// applyDecision persists the report's decision, executes its actions, records their outcomes, and schedules the next
+// pass. If there is time left, it also runs a step of the setup.
+func (e *Engine) applyDecision(ctx context.Context, report *Report, passBegan time.Duration) error {
+	if err := e.saveMemory(ctx, report, report.Decision.Memory); err != nil {
+		return absorbConflict(report, err)
+	}
+
+	e.copyObjectsBeforeSwitchover(ctx, report)
+	e.executeActions(ctx, report, report.Decision.Actions)
+
+	withOutcomes := decide.Record(report.Memory, report.Outcomes, report.Now)
+	if err := e.saveMemoryDespiteCancel(ctx, report, withOutcomes); err != nil {
+		return absorbConflict(report, err)
+	}
+
+	e.scheduleNextPass(report, passBegan)
+
+	if report.Conflict {
+		report.Next = conflictInterval
+		return nil
+	}
+
+	report.Events = append(report.Events, report.Decision.Events...)
+
+	if hasTimeForSetup(*report) {
+		return e.stepSetup(ctx, report, nil)
+	}
+
+	return nil
+}
+
+// scheduleNextPass sets report.Next. Each case overrides the ones above it.
+func (e *Engine) scheduleNextPass(report *Report, passBegan time.Duration) {
+	if wait := report.Decision.Wait; wait != nil {
+		untilWaitEnds := max(wait.Until.Sub(report.Now), followUpInterval)
+		report.Next = min(report.Next, untilWaitEnds)
+	}
+
+	if len(report.Outcomes) > 0 {
+		report.Next = followUpInterval
+	}
+
+	if isRoleChangeProgressing(*report) {
+		report.Next = pauseDuringRoleChange(report.Decision.Wait, e.clock.Since(e.started)-passBegan)
+	}
+}
+
+// isPassOutdated reports whether the record has changed since this pass read it. It reads the Lease again only if an
+// instance manager has seen a later record. If the Lease is unchanged even then, the pass is current, and the Lease
+// was restored to an older state (R4).
+func (e *Engine) isPassOutdated(
+	ctx context.Context,
+	key ag.Key,
+	read ag.Authority,
+	snapshot ag.Snapshot,
+) (bool, error) {
+	if read.Swaps <= 0 || snapshot.HighestSwaps() <= read.Swaps {
 		return false, nil
 	}
 
-	again, err := e.store.Load(ctx, key)
+	current, err := e.store.Load(ctx, key)
+	if err != nil {
+		return false, err
+	}
 
-	return err == nil && again.Authority.Swaps != read.Swaps, err
+	return current.Authority.Swaps != read.Swaps, nil
 }
 
-// isRoleChangeProgressing: a role change is under way, and nothing that it waits for is missing.
+// isRoleChangeProgressing reports whether a switchover or failover is in progress and not blocked.
 func isRoleChangeProgressing(report Report) bool {
-	op := report.Authority.Operation
-	return op != nil && op.Phase != ag.PhaseCreating && len(report.Decision.Blocks) == 0
+	operation := report.Authority.Operation
+	return operation != nil && operation.Phase != ag.PhaseCreating && len(report.Decision.Blocks) == 0
 }
 
-// pauseDuringRoleChange is the pause before the next pass of a hurried operation, after one that took so
-// long: short, but when the wait ends before a pass like this one would have ended, until
-// that very moment.
-func pauseDuringRoleChange(w *ag.Wait, took time.Duration) time.Duration {
-	if w == nil || w.Left <= 0 {
+// pauseDuringRoleChange returns the pause before the next pass of a switchover or failover. That is normally
+// roleChangeInterval. If the decision's wait would end before another pass of the same duration is over, the next pass
+// starts exactly at the end of the wait instead.
+func pauseDuringRoleChange(wait *ag.Wait, passDuration time.Duration) time.Duration {
+	if wait == nil || wait.Left <= 0 {
 		return roleChangeInterval
 	}
 
-	if left := w.Left - took; left > 0 && left < roleChangeInterval+took {
-		return left
+	remaining := wait.Left - passDuration
+	if remaining > 0 && remaining < roleChangeInterval+passDuration {
+		return remaining
 	}
 
 	return roleChangeInterval
 }
 
-// hasTimeForSetup tells whether the pass has neither cut a connection nor failed, and the primary is not
-// suspected. Then there is time for a step of the setup, which may take seconds.
+// hasTimeForSetup reports whether the pass can afford a step of the setup, which may take seconds. It cannot if an
+// action has failed or has cut connections, or if the primary is suspected to be down.
 func hasTimeForSetup(report Report) bool {
 	for _, o := range report.Outcomes {
 		if o.Err != nil || o.Action.Disruptive() {
@@ -310,8 +356,9 @@ func hasTimeForSetup(report Report) bool {
 	return report.Memory.PrimaryFailure == nil
 }
 
-// stepSetup makes one step towards the group, its members and its databases.
-func (e *Engine) stepSetup(ctx context.Context, report *Report, order *ag.Request) error {
+// stepSetup plans and runs one step toward a complete group with all its replicas and databases. While the group does
+// not exist, it also refuses the user's request, if there is one.
+func (e *Engine) stepSetup(ctx context.Context, report *Report, request *ag.Request) error {
 	if e.setup == nil || e.failoverOnly(ctx) {
 		return nil
 	}
@@ -321,11 +368,14 @@ func (e *Engine) stepSetup(ctx context.Context, report *Report, order *ag.Reques
 
 	plan := e.setup.Plan(report.Policy, report.Memory, report.Snapshot, report.Authority, stalled, report.Now)
 	report.Setup = plan.Report
+
 	if !report.Memory.Initialized {
-		report.Events = append(report.Events, decide.Refuse(&plan.Memory, order, plan.Report.Blocks, report.Now)...)
+		refusals := decide.Refuse(&plan.Memory, request, plan.Report.Blocks, report.Now)
+		report.Events = append(report.Events, refusals...)
 	}
 
-	if err := e.saveMemory(ctx, report, plan.Memory); err != nil { // attempts are counted before they are made
+	// The attempt is saved before it is made, so that it counts even after a crash.
+	if err := e.saveMemory(ctx, report, plan.Memory); err != nil {
 		return absorbConflict(report, err)
 	}
 
@@ -334,29 +384,29 @@ func (e *Engine) stepSetup(ctx context.Context, report *Report, order *ag.Reques
 		return nil
 	}
 
-	if plan.Step.kind == stepRecreateEndpoint {
+	return e.runSetupStep(ctx, report, *plan.Step)
+}
+
+// runSetupStep runs a step and saves how it ended. A failure of the step goes into the report, and is not returned.
+func (e *Engine) runSetupStep(ctx context.Context, report *Report, step SetupStep) error {
+	if step.kind == stepRecreateEndpoint {
 		e.forgetTrust(report.Policy.UID)
 	}
 
 	started := e.clock.Now()
-	result, err := e.setup.Run(ctx, e.store, report, *plan.Step)
-	report.Setup.Err = mssql.AsError(err)
-	e.reportProgress(Done{
-		Key:  report.Key,
-		What: plan.Step.String(),
-		Err:  report.Setup.Err,
-		Took: e.clock.Since(started),
-	})
+	result, stepErr := e.setup.Run(ctx, e.store, report, step)
+	report.Setup.Err = mssql.AsError(stepErr)
+	e.reportProgress(Done{Key: report.Key, What: step.String(), Err: report.Setup.Err, Took: e.clock.Since(started)})
 
 	report.Next = followUpInterval
-	if errors.Is(err, ErrChanged) {
+	if errors.Is(stepErr, ErrChanged) {
 		report.Conflict = true
 		report.Next = conflictInterval
 	}
 
-	if err == nil {
-		if plan.Step.kind == stepSeed {
-			e.resetSeedingTimer(report.Policy.UID, plan.Step.replica)
+	if stepErr == nil {
+		if step.kind == stepSeed {
+			e.resetSeedingTimer(report.Policy.UID, step.replica)
 		}
 
 		report.Events = append(report.Events, result.Events...)
@@ -365,13 +415,14 @@ func (e *Engine) stepSetup(ctx context.Context, report *Report, order *ag.Reques
 		}
 	}
 
-	return absorbConflict(report,
-		e.saveMemoryDespiteCancel(ctx, report,
-			withReplicas(e.setup.Record(report.Memory, *plan.Step, result, err, report.Now), report.Policy)))
+	memory := e.setup.Record(report.Memory, step, result, stepErr, report.Now)
+	memory = withReplicas(memory, report.Policy)
+
+	return absorbConflict(report, e.saveMemoryDespiteCancel(ctx, report, memory))
 }
 
-// executeActions carries out the actions in order and stops at the first error; promises that were
-// given are recorded although others were not.
+// executeActions carries out the actions in order, and stops at the first error. The exception is an [ag.Promise] that
+// only some replicas gave: the pass continues, so that the following swap records those promises.
 func (e *Engine) executeActions(ctx context.Context, report *Report, actions []ag.Action) {
 	pass := Pass{
 		Key:       report.Key,
@@ -380,52 +431,72 @@ func (e *Engine) executeActions(ctx context.Context, report *Report, actions []a
 		Authority: report.Authority,
 		failovers: &e.failovers,
 	}
-	var asked, answered []string
+
+	var askedToPromise, promised []string
 	for _, action := range actions {
 		started := e.clock.Now()
-		var failed *ag.Error
-		if swap, ok := action.(ag.Swap); ok {
-			swap = swap.Promised(asked, answered)
-			action = swap
-			if !e.omit.Has("R9 spec") {
-				swap.Timing = report.Policy.Timing
-			}
 
-			next, err := swapRecord(ctx, e.store, report, pass.Authority, swap)
-			failed = asSwapError(err)
-			if failed == nil {
-				pass.Authority = next
-				report.Authority = next
-				pass.Swapped = started
-			}
+		var failure *ag.Error
+		if swap, ok := action.(ag.Swap); ok {
+			swap = swap.Promised(askedToPromise, promised)
+			action = swap
+			failure = e.executeSwap(ctx, report, &pass, swap, started)
 		} else {
-			failed = e.executor.Execute(ctx, pass, action)
+			failure = e.executor.Execute(ctx, pass, action)
 		}
 
-		o := ag.Outcome{Action: action, Err: failed, StartedAt: started, Took: e.clock.Since(started)}
-		report.Outcomes = append(report.Outcomes, o)
-		e.reportProgress(Done{Key: report.Key, What: action.String(), Err: failed, Took: o.Took})
+		outcome := ag.Outcome{Action: action, Err: failure, StartedAt: started, Took: e.clock.Since(started)}
+		report.Outcomes = append(report.Outcomes, outcome)
+		e.reportProgress(Done{Key: report.Key, What: action.String(), Err: failure, Took: outcome.Took})
 
-		if p, ok := action.(ag.Promise); ok {
-			asked, answered = p.Replicas, p.Answered(failed)
-			if len(answered) > 0 {
+		if promise, ok := action.(ag.Promise); ok {
+			askedToPromise = promise.Replicas
+			promised = promise.Answered(failure)
+
+			if len(promised) > 0 {
 				continue
 			}
 		}
 
-		if failed != nil {
-			report.Conflict = failed.Kind == ag.ErrConflict
+		if failure != nil {
+			report.Conflict = failure.Kind == ag.ErrConflict
 			return
 		}
 	}
 }
 
-func (e *Engine) reportProgress(d Done) {
+// executeSwap replaces the record in the Lease. On success, the report and the later actions of the pass get the new
+// record.
+func (e *Engine) executeSwap(
+	ctx context.Context,
+	report *Report,
+	pass *Pass,
+	swap ag.Swap,
+	started time.Time,
+) *ag.Error {
+	if !e.omit.Has("R9 spec") {
+		swap.Timing = report.Policy.Timing
+	}
+
+	record, err := swapRecord(ctx, e.store, report, pass.Authority, swap)
+	if err != nil {
+		return asSwapError(err)
+	}
+
+	pass.Authority = record
+	pass.Swapped = started
+	report.Authority = record
+
+	return nil
+}
+
+func (e *Engine) reportProgress(done Done) {
 	if e.progress != nil {
-		e.progress(d)
+		e.progress(done)
 	}
 }
 
+// asSwapError classifies an error of the [Store] as a conflict or as a failure of the API server.
 func asSwapError(err error) *ag.Error {
 	switch {
 	case err == nil:
@@ -437,15 +508,21 @@ func asSwapError(err error) *ag.Error {
 	return &ag.Error{Kind: ag.ErrAPI, Message: err.Error()}
 }
 
-// swapRecord swaps the record to one whose count of swaps is above all that was seen (R4): a
-// record of a release that did not count begins again where the count has stopped.
-func swapRecord(ctx context.Context, s Store, report *Report, before ag.Authority, swap ag.Swap) (ag.Authority, error) {
+// swapRecord replaces the record with one whose count of swaps is above every count seen so far (R4). If a release
+// that did not count swaps wrote the record, the count thus continues where it had stopped.
+func swapRecord(
+	ctx context.Context,
+	store Store,
+	report *Report,
+	before ag.Authority,
+	swap ag.Swap,
+) (ag.Authority, error) {
 	swap.Next.Swaps = max(swap.Next.Swaps, report.Snapshot.HighestSwaps(), report.Memory.Swaps)
-	return s.Swap(ctx, report.Key, before, swap)
+	return store.Swap(ctx, report.Key, before, swap)
 }
 
-// saveMemory writes the memory when it differs, with the highest count of swaps in it; the report
-// carries what is saved.
+// saveMemory writes the memory, with the highest known count of swaps, unless it is unchanged. On success,
+// report.Memory is what is stored.
 func (e *Engine) saveMemory(ctx context.Context, report *Report, after ag.Memory) error {
 	after.Swaps = max(after.Swaps, report.Memory.Swaps, report.Authority.Swaps)
 	if reflect.DeepEqual(normalizeMemory(report.Memory), normalizeMemory(after)) {
@@ -462,7 +539,7 @@ func (e *Engine) saveMemory(ctx context.Context, report *Report, after ag.Memory
 	return nil
 }
 
-// saveMemoryDespiteCancel saves even when the pass' own time is over: what was done must be known.
+// saveMemoryDespiteCancel saves the memory even if ctx has ended, because the next pass must know what was done.
 func (e *Engine) saveMemoryDespiteCancel(ctx context.Context, report *Report, after ag.Memory) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 	defer cancel()
@@ -470,19 +547,20 @@ func (e *Engine) saveMemoryDespiteCancel(ctx context.Context, report *Report, af
 	return e.saveMemory(ctx, report, after)
 }
 
-// absorbConflict turns a lost race into data.
+// absorbConflict turns [ErrChanged] into a conflict in the report, and returns nil for it: losing a race with another
+// process is no failure. It returns any other error unchanged.
 func absorbConflict(report *Report, err error) error {
-	if err != nil && errors.Is(err, ErrChanged) {
-		report.Conflict = true
-		report.Next = conflictInterval
-
-		return nil
+	if !errors.Is(err, ErrChanged) {
+		return err
 	}
 
-	return err
+	report.Conflict = true
+	report.Next = conflictInterval
+
+	return nil
 }
 
-// normalizeMemory makes empty and nil lists equal.
+// normalizeMemory replaces empty lists with nil, so that reflect.DeepEqual does not tell them apart.
 func normalizeMemory(memory ag.Memory) ag.Memory {
 	if len(memory.Recoveries) == 0 {
 		memory.Recoveries = nil
@@ -507,9 +585,8 @@ func normalizeMemory(memory ag.Memory) ag.Memory {
 	return memory
 }
 
-// Look reads the record of one group and does no more: for a process that does not
-// act, but shall not start from nothing when it does. What it has seen counts in its
-// first pass.
+// Look reads the record of one group and notes its renewals, without acting. A controller that is not the leader calls
+// it, so that the time for which it has watched the Lease counts in its first pass as the leader.
 func (e *Engine) Look(ctx context.Context, key ag.Key) error {
 	began := e.clock.Since(e.started)
 
@@ -518,36 +595,38 @@ func (e *Engine) Look(ctx context.Context, key ag.Key) error {
 		return err
 	}
 
-	ended := e.clock.Since(e.started)
+	readTime := ag.Clock{Began: began, Ended: e.clock.Since(e.started)}
+	uid := loaded.Policy.UID
+
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	uid := loaded.Policy.UID
-	e.watches[uid] = decide.Look(
-		e.watches[uid], loaded.Authority, ag.Clock{Began: began, Ended: ended}, loaded.Policy.Timing.Renew,
-	)
+
+	e.watches[uid] = decide.Look(e.watches[uid], loaded.Authority, readTime, loaded.Policy.Timing.Renew)
 
 	return nil
 }
 
-// Sighted takes in a record that was not asked for: an event of the Lease. It may be late,
-// which only makes what it shows count from later on.
-func (e *Engine) Sighted(a ag.Authority) {
-	if !a.Exists || a.AGUID == "" {
+// Sighted notes a record that arrived as a watch event of the Lease. A late event is harmless: the waits that depend
+// on it only start later.
+func (e *Engine) Sighted(record ag.Authority) {
+	if !record.Exists || record.AGUID == "" {
 		return
 	}
 
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	now := e.clock.Since(e.started)
 
-	old := e.watches[a.AGUID]
-	if a.Epoch < old.Epoch {
-		return // of a grant that is known to be over
+	watch := e.watches[record.AGUID]
+	if record.Epoch < watch.Epoch {
+		return // The event is about a grant that is known to be over.
 	}
 
-	e.watches[a.AGUID] = decide.Look(old, a, ag.Clock{Began: now, Ended: now}, 0)
+	e.watches[record.AGUID] = decide.Look(watch, record, ag.Clock{Began: now, Ended: now}, 0)
 }
 
+// watchOf returns what this process has seen of a group over time, such as the last renewal of its Lease.
 func (e *Engine) watchOf(uid string) ag.Watch {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -555,33 +634,34 @@ func (e *Engine) watchOf(uid string) ag.Watch {
 	return e.watches[uid]
 }
 
-// storeWatch keeps what a pass has seen, which began with what was seen before. When an event
-// has shown another renewal while the pass was under way, that one is the newer, and was
-// first seen when the event came.
-func (e *Engine) storeWatch(uid string, before ag.Watch, read ag.Authority, w ag.Watch) {
+// storeWatch stores the watch that a pass has updated. before is the watch that the pass started from, and read is
+// the record that it read. If an event showed another renewal of the Lease during the pass, that renewal is the newer
+// one, so it is kept with the time at which the event arrived.
+func (e *Engine) storeWatch(uid string, before ag.Watch, read ag.Authority, updated ag.Watch) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	now := e.watches[uid]
-	if event := now.Renewals != before.Renewals; event &&
-		now.Epoch == read.Epoch &&
-		now.Renewals != read.Renewals &&
-		now.Renewals != "" {
-		w.Renewals = now.Renewals
-		w.Seen = now.Seen
-		w.Reads = now.Reads
+	current := e.watches[uid]
+	changedByEvent := current.Renewals != before.Renewals
+	showsOtherRenewal := current.Epoch == read.Epoch && current.Renewals != read.Renewals && current.Renewals != ""
+
+	if changedByEvent && showsOtherRenewal {
+		updated.Renewals = current.Renewals
+		updated.Seen = current.Seen
+		updated.Reads = current.Reads
 	}
 
-	e.watches[uid] = w
+	e.watches[uid] = updated
 }
 
-// resetSeedingTimer resets the time since which a restarted seeding has made no progress.
+// resetSeedingTimer gives a restarted seeding the full time before it counts as stalled again.
 func (e *Engine) resetSeedingTimer(uid, replica string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	w := e.watches[uid]
-	w.Seedings = repair.Restarted(w, replica, e.clock.Since(e.started))
-	e.watches[uid] = w
+
+	watch := e.watches[uid]
+	watch.Seedings = repair.Restarted(watch, replica, e.clock.Since(e.started))
+	e.watches[uid] = watch
 }
 
 // Forget drops what this process has seen of a resource that is gone.
@@ -595,21 +675,23 @@ func (e *Engine) Forget(uid string) {
 	e.failovers.closeFailover(uid)
 }
 
-// applyRebootstrapRequest answers the request that closes the setup's circuit breaker again.
-func applyRebootstrapRequest(l *Loaded, now time.Time) bool {
-	if l.Request == nil || l.Request.Kind != requestRebootstrap {
+// applyRebootstrapRequest handles the request "rebootstrap", which resets the setup's count of failed attempts. It
+// removes such a request from loaded, and reports whether it has changed loaded.Memory.
+func applyRebootstrapRequest(loaded *Loaded, now time.Time) bool {
+	if loaded.Request == nil || loaded.Request.Kind != requestRebootstrap {
 		return false
 	}
 
-	request := *l.Request
-	l.Request = nil
-	if l.Memory.HandledRequest == request.ID {
+	request := *loaded.Request
+	loaded.Request = nil
+
+	if loaded.Memory.HandledRequest == request.ID {
 		return false
 	}
 
-	l.Memory.Setup = nil
-	l.Memory.HandledRequest = request.ID
-	l.Memory.LastResult = &ag.Result{
+	loaded.Memory.Setup = nil
+	loaded.Memory.HandledRequest = request.ID
+	loaded.Memory.LastResult = &ag.Result{
 		ID:          request.ID,
 		Kind:        request.Kind,
 		Result:      decide.ResultDone,

@@ -20,8 +20,7 @@ type Pass struct {
 	Policy    ag.Policy
 	Snapshot  ag.Snapshot
 	Authority ag.Authority
-	// Swapped is when the swap of this pass was sent, by the executor's own clock;
-	// zero when there was none.
+	// Swapped is when this pass sent its swap of the record, by the executor's own clock. It is zero if there was none.
 	Swapped time.Time
 
 	failovers *openFailovers
@@ -32,11 +31,11 @@ type Pass struct {
 const (
 	statementTimeout = 15 * time.Second
 	joinTimeout      = 30 * time.Second
-	// promiseTimeout: the others that were asked are recorded only when all have answered or failed.
+	// promiseTimeout is short, because promises are recorded only after every replica has responded or failed.
 	promiseTimeout = 5 * time.Second
 	sealTimeout    = 3 * time.Second
 	labelTimeout   = 5 * time.Second
-	// endpointPause between STOPPED and STARTED (FG 2.1).
+	// endpointPause is the time between stopping an endpoint and starting it again (FG 2.1).
 	endpointPause = 3 * time.Second
 )
 
@@ -48,22 +47,19 @@ type SQLExecutor struct {
 	Clock    clock.Clock
 }
 
-// Execute implements Executor. Swap is the engine's own and not known here.
+// Execute implements [Executor]. It does not handle [ag.Swap], which the engine executes itself.
 func (x SQLExecutor) Execute(ctx context.Context, pass Pass, action ag.Action) *ag.Error {
 	switch a := action.(type) {
 	case ag.Promote:
 		return x.promoteReplica(ctx, pass, a)
 	case ag.TakeOffline:
-		return x.connectAndSendGuarded(ctx, pass, a.Replica, a.Guard, statementTimeout, allRoles(),
-			func(g tsql.Guard) string {
-				return tsql.Offline(g)
-			})
+		return x.connectAndSendGuarded(ctx, pass, a.Replica, a.Guard, statementTimeout, allRoles(), tsql.Offline)
 	case ag.Promise:
+		// A replica promises not to follow the old primary by going offline.
 		return x.forEachReplica(ctx, a.Replicas, func(ctx context.Context, replica string) *ag.Error {
-			return x.connectAndSendGuarded(ctx, pass, replica, ag.Guard{}, promiseTimeout, nonPrimaryRoles(),
-				func(g tsql.Guard) string {
-					return tsql.Offline(g)
-				})
+			return x.connectAndSendGuarded(
+				ctx, pass, replica, ag.Guard{}, promiseTimeout, nonPrimaryRoles(), tsql.Offline,
+			)
 		})
 	case ag.Reseat:
 		return x.connectAndSendGuarded(
@@ -97,87 +93,115 @@ func (x SQLExecutor) Execute(ctx context.Context, pass Pass, action ag.Action) *
 	return &ag.Error{Kind: ag.ErrUnknown, Message: fmt.Sprintf("no procedure for %q", action)}
 }
 
-// allRoles: the server has a replica of the group.
+// allRoles returns the roles of a server that has a replica of the group.
 func allRoles() []ag.Role { return append(nonPrimaryRoles(), ag.RolePrimary) }
 
-// nonPrimaryRoles: a PRIMARY is never re-seated, rejoined or put under a promise.
+// nonPrimaryRoles returns the roles for statements that must never run on a primary: re-seat, rejoin and promise.
 func nonPrimaryRoles() []ag.Role { return []ag.Role{ag.RoleSecondary, ag.RoleResolving} }
 
-// promoteReplica sends FAILOVER, only within q after this pass' own swap to phase promoting
-// for that very replica and epoch (R5); what is left of q is the statement's expiry. The
-// write lease comes first, in a batch of its own, so that every error is seen.
-func (x SQLExecutor) promoteReplica(ctx context.Context, pass Pass, a ag.Promote) *ag.Error {
-	op := pass.Authority.Operation
-	switch {
-	case pass.Swapped.IsZero() || op == nil || op.Phase != ag.PhasePromoting || op.Target != a.Replica,
-		pass.Authority.Holder.Replica != a.Replica, pass.Authority.Epoch != a.Epoch:
+// allowedRoles returns the roles in which a guarded batch may run: the one that the guard names, or else the defaults.
+func allowedRoles(guard ag.Guard, defaults []ag.Role) []ag.Role {
+	if guard.Role != ag.RoleUnknown {
+		return []ag.Role{guard.Role}
+	}
+
+	return defaults
+}
+
+// promoteReplica sends FAILOVER to a replica. It does so only if this very pass has recorded the promotion in the
+// Lease, and only for a short time after that (R5).
+func (x SQLExecutor) promoteReplica(ctx context.Context, pass Pass, action ag.Promote) *ag.Error {
+	if !hasRecordedPromotion(pass, action) {
 		return &ag.Error{
 			Kind: ag.ErrGuard,
 			Message: fmt.Sprintf("promote %s: no swap to phase promoting for it in this pass: nothing was sent",
-				a.Replica),
+				action.Replica),
 		}
 	}
 
-	roles := nonPrimaryRoles()
-	if a.Guard.Role != ag.RoleUnknown {
-		roles = []ag.Role{a.Guard.Role}
-	}
-
-	q := pass.Policy.Timing.Q
-	lease := a.Lease
-	if !pass.Policy.External {
-		lease = 0 // the group has none (FG 1.1)
-	}
-
-	var guard tsql.Guard
-	prepare := func(ctx context.Context, conn mssql.Conn) error {
-		server, err := serverTime(ctx, conn)
-		if err != nil {
-			return err
-		}
-
-		left := q - x.Clock.Since(pass.Swapped)
-		if left <= 0 {
-			return &ag.Error{
-				Kind: ag.ErrExpired,
-				Message: fmt.Sprintf("promote %s: more than %s since the swap: nothing was sent",
-					a.Replica, humanize.Duration(q)),
-			}
-		}
-
-		until, late := statementExpiry(pass, a.Replica, server, left)
-		if late != nil {
-			return late
-		}
-
-		guard = tsql.Guard{Group: pass.Policy.Group, Until: until, Roles: roles, Sequence: a.Guard.Sequence}
-		if lease > 0 {
-			if err := ignoreHarmlessLeaseError(
-				mssql.ExecGuarded(ctx, conn, tsql.RenewWriteLease(guard, lease)),
-			); err != nil {
-				return markNeverSent(err)
-			}
-		}
-
-		return nil
-	}
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
-	conn, failed := x.connectToReplica(ctx, pass, a.Replica)
-	if failed != nil {
-		return failed
+	conn, failure := x.connectToReplica(ctx, pass, action.Replica)
+	if failure != nil {
+		return failure
 	}
 
-	if err := prepare(ctx, conn); err != nil {
+	guard, err := x.preparePromotion(ctx, conn, pass, action)
+	if err != nil {
 		_ = conn.Close()
 		return mssql.AsError(err)
 	}
 
-	return mssql.AsError(pass.failovers.sendFailover(ctx, pass.Policy.UID, a, conn, tsql.Failover(guard, a.Force)))
+	// sendFailover closes the session, which may outlive this pass.
+	err = pass.failovers.sendFailover(ctx, pass.Policy.UID, action, conn, tsql.Failover(guard, action.Force))
+
+	return mssql.AsError(err)
 }
 
-// ignoreHarmlessLeaseError tolerates that a group has no write lease, or a longer one than was asked for.
+// hasRecordedPromotion reports whether this pass has swapped the record to phase promoting, for the replica and the
+// epoch of the action.
+func hasRecordedPromotion(pass Pass, action ag.Promote) bool {
+	operation := pass.Authority.Operation
+	if pass.Swapped.IsZero() || operation == nil {
+		return false
+	}
+
+	promotesReplica := operation.Phase == ag.PhasePromoting && operation.Target == action.Replica
+	grantMatches := pass.Authority.Holder.Replica == action.Replica && pass.Authority.Epoch == action.Epoch
+
+	return promotesReplica && grantMatches
+}
+
+// preparePromotion renews the replica's write lease, and returns the guard for FAILOVER. The guard expires Timing.Q
+// after the swap of the record. The renewal is a batch of its own, so that every error is seen.
+func (x SQLExecutor) preparePromotion(
+	ctx context.Context,
+	conn mssql.Conn,
+	pass Pass,
+	action ag.Promote,
+) (tsql.Guard, error) {
+	serverNow, err := serverTime(ctx, conn)
+	if err != nil {
+		return tsql.Guard{}, err
+	}
+
+	lifetime := pass.Policy.Timing.Q
+
+	remaining := lifetime - x.Clock.Since(pass.Swapped)
+	if remaining <= 0 {
+		return tsql.Guard{}, &ag.Error{
+			Kind: ag.ErrExpired,
+			Message: fmt.Sprintf("promote %s: more than %s since the swap: nothing was sent",
+				action.Replica, humanize.Duration(lifetime)),
+		}
+	}
+
+	until, err := statementExpiry(pass, action.Replica, serverNow, remaining)
+	if err != nil {
+		return tsql.Guard{}, err
+	}
+
+	guard := tsql.Guard{
+		Group:    pass.Policy.Group,
+		Until:    until,
+		Roles:    allowedRoles(action.Guard, nonPrimaryRoles()),
+		Sequence: action.Guard.Sequence,
+	}
+
+	// Only a group with cluster type EXTERNAL has a write lease (FG 1.1).
+	if pass.Policy.External && action.Lease > 0 {
+		err := mssql.ExecGuarded(ctx, conn, tsql.RenewWriteLease(guard, action.Lease))
+		if ignoreHarmlessLeaseError(err) != nil {
+			return tsql.Guard{}, markNeverSent(err)
+		}
+	}
+
+	return guard, nil
+}
+
+// ignoreHarmlessLeaseError returns nil if a renewal failed only because the group has no write lease, or already has
+// a longer one. It returns any other error unchanged.
 func ignoreHarmlessLeaseError(err error) error {
 	if e := mssql.AsError(err); e != nil && (e.Has(ag.MsgLeaseNotEnabled) || e.Has(ag.MsgLeaseShorter)) {
 		return nil
@@ -186,96 +210,96 @@ func ignoreHarmlessLeaseError(err error) error {
 	return err
 }
 
-// connectAndSendGuarded sends one batch with the action's guard and an expiry of q in the server's own time.
+// connectAndSendGuarded opens a session with a replica, and sends one batch with [SQLExecutor.sendGuarded].
+// defaultRoles apply if the guard names no role.
 func (x SQLExecutor) connectAndSendGuarded(
 	ctx context.Context,
 	pass Pass,
 	replica string,
-	g ag.Guard,
+	guard ag.Guard,
 	timeout time.Duration,
-	roles []ag.Role,
-	batch func(tsql.Guard) string,
+	defaultRoles []ag.Role,
+	buildBatch func(tsql.Guard) string,
 ) *ag.Error {
-	if g.Role != ag.RoleUnknown {
-		roles = []ag.Role{g.Role}
-	}
+	roles := allowedRoles(guard, defaultRoles)
 
 	return x.withSession(ctx, pass, replica, timeout, func(ctx context.Context, conn mssql.Conn) error {
-		return x.sendGuarded(ctx, conn, pass, replica, g, roles, batch)
+		return x.sendGuarded(ctx, conn, pass, replica, guard, roles, buildBatch)
 	})
 }
 
+// sendGuarded sends a batch that the server runs only if it has one of the roles and the guard's configuration
+// sequence number, and only within Timing.Q by its own clock.
 func (x SQLExecutor) sendGuarded(
 	ctx context.Context,
 	conn mssql.Conn,
 	pass Pass,
 	replica string,
-	g ag.Guard,
+	guard ag.Guard,
 	roles []ag.Role,
-	batch func(tsql.Guard) string,
+	buildBatch func(tsql.Guard) string,
 ) error {
-	server, err := serverTime(ctx, conn)
+	serverNow, err := serverTime(ctx, conn)
 	if err != nil {
 		return err
 	}
 
-	until, late := statementExpiry(pass, replica, server, pass.Policy.Timing.Q)
-	if late != nil {
-		return late
+	until, err := statementExpiry(pass, replica, serverNow, pass.Policy.Timing.Q)
+	if err != nil {
+		return err
 	}
 
-	return mssql.ExecGuarded(ctx, conn, batch(tsql.Guard{
-		Group:    pass.Policy.Group,
-		Until:    until,
-		Roles:    roles,
-		Sequence: g.Sequence,
-	}))
+	batch := buildBatch(tsql.Guard{Group: pass.Policy.Group, Until: until, Roles: roles, Sequence: guard.Sequence})
+
+	return mssql.ExecGuarded(ctx, conn, batch)
 }
 
-// decisionLifetime is how long a decision may be carried out, by the clock of the server that it is
-// about and counted from the reading on which it rests: time for one silent server, its seal and
-// two swaps, and q more.
+// decisionLifetime, plus Timing.Q, is how long a decision may be carried out. It counts from the observation of the
+// target server, by that server's clock. It leaves time for one unreachable server, its seal, and two swaps.
 const decisionLifetime = 10 * time.Second
 
-// statementExpiry of a statement, in the server's own time: at most so much from now, and not after the
-// decision is too old. The computer that has made it may have slept since (R5).
-func statementExpiry(pass Pass, replica string, server time.Time, left time.Duration) (time.Time, error) {
-	until := server.Add(left)
-	r := pass.Snapshot.Find(replica)
-	if r == nil || r.Local.At.IsZero() {
+// statementExpiry returns the time, by the server's clock, after which the server must refuse a statement. That is
+// lifetime from now, or earlier if the decision becomes too old first: the computer that made the decision may have
+// been suspended since (R5). It fails if the decision is too old already.
+func statementExpiry(pass Pass, replica string, serverNow time.Time, lifetime time.Duration) (time.Time, error) {
+	until := serverNow.Add(lifetime)
+
+	observed := pass.Snapshot.Find(replica)
+	if observed == nil || observed.Local.At.IsZero() {
 		return until, nil
 	}
 
-	last := r.Local.At.Add(decisionLifetime + pass.Policy.Timing.Q)
-	if !server.Before(last) {
-		return last, decisionExpiredError(replica)
+	decisionExpiry := observed.Local.At.Add(decisionLifetime + pass.Policy.Timing.Q)
+	if !serverNow.Before(decisionExpiry) {
+		return decisionExpiry, decisionExpiredError(replica)
 	}
 
-	if last.Before(until) {
-		until = last
+	if decisionExpiry.Before(until) {
+		return decisionExpiry, nil
 	}
 
 	return until, nil
 }
 
-// serverTime reads the server's clock. When that fails, the batch was never sent.
+// serverTime reads the server's clock, for the expiry of a batch. If it fails, that batch has not been sent.
 func serverTime(ctx context.Context, conn mssql.Conn) (time.Time, error) {
 	t, err := mssql.ServerTime(ctx, conn)
 	return t, markNeverSent(err)
 }
 
-// markNeverSent marks a failure before the first statement: a time-out there leaves nothing in doubt.
+// markNeverSent turns a timeout into "unreachable", for a failure before the actual statement was sent. A timeout
+// would mean that the statement may have run.
 func markNeverSent(err error) error {
 	if err == nil {
 		return nil
 	}
 
-	e := *mssql.AsError(err)
-	if e.Kind == ag.ErrTimeout {
-		e.Kind = ag.ErrUnreachable
+	failure := *mssql.AsError(err)
+	if failure.Kind == ag.ErrTimeout {
+		failure.Kind = ag.ErrUnreachable
 	}
 
-	return &e
+	return &failure
 }
 
 func decisionExpiredError(replica string) *ag.Error {
@@ -285,7 +309,7 @@ func decisionExpiredError(replica string) *ag.Error {
 	}
 }
 
-// withSession opens a session with the very pod that was observed.
+// withSession calls do with a new session of a replica, and closes the session afterwards.
 func (x SQLExecutor) withSession(
 	ctx context.Context,
 	pass Pass,
@@ -306,44 +330,46 @@ func (x SQLExecutor) withSession(
 	return mssql.AsError(do(ctx, c))
 }
 
+// connectToReplica opens a session with the very pod that the pass has observed.
 func (x SQLExecutor) connectToReplica(ctx context.Context, pass Pass, replica string) (mssql.Conn, *ag.Error) {
-	r := pass.Snapshot.Find(replica)
-	if r == nil || r.Pod.IP == "" {
+	observed := pass.Snapshot.Find(replica)
+	if observed == nil || observed.Pod.IP == "" {
 		return nil, &ag.Error{
 			Kind:    ag.ErrUnreachable,
 			Message: replica + " has no pod with an address: nothing was sent",
 		}
 	}
 
-	c, err := x.Servers.Connect(ctx, pass.Key, replica, r.Pod)
+	conn, err := x.Servers.Connect(ctx, pass.Key, replica, observed.Pod)
 
-	return c, mssql.AsError(markNeverSent(err))
+	return conn, mssql.AsError(markNeverSent(err))
 }
 
-// forEachReplica runs do for all replicas at once and returns the first error in their order, with
-// the names of all that failed.
+// forEachReplica calls do for all replicas concurrently. It returns the error of the first replica in the list that
+// failed, with the names of all that failed in its field Failed.
 func (x SQLExecutor) forEachReplica(
 	ctx context.Context,
 	replicas []string,
 	do func(context.Context, string) *ag.Error,
 ) *ag.Error {
-	failed := make([]*ag.Error, len(replicas))
+	failures := make([]*ag.Error, len(replicas))
+
 	var wait sync.WaitGroup
 	for i, replica := range replicas {
-		wait.Go(func() { failed[i] = do(ctx, replica) })
+		wait.Go(func() { failures[i] = do(ctx, replica) })
 	}
 
 	wait.Wait()
 
 	var first *ag.Error
-	for i, e := range failed {
-		if e == nil {
+	for i, failure := range failures {
+		if failure == nil {
 			continue
 		}
 
 		if first == nil {
-			e.Message = replicas[i] + ": " + e.Message
-			first = e
+			failure.Message = replicas[i] + ": " + failure.Message
+			first = failure
 		}
 
 		first.Failed = append(first.Failed, replicas[i])
@@ -352,24 +378,25 @@ func (x SQLExecutor) forEachReplica(
 	return first
 }
 
+// alterEndpoint sends a statement about a replica's mirroring endpoint, under the name that the pass has observed.
 func (x SQLExecutor) alterEndpoint(
 	ctx context.Context,
 	pass Pass,
 	replica string,
-	batch func(string) string,
+	buildBatch func(endpoint string) string,
 ) *ag.Error {
-	r := pass.Snapshot.Find(replica)
-	if r == nil || r.Local.EndpointName == "" {
+	observed := pass.Snapshot.Find(replica)
+	if observed == nil || observed.Local.EndpointName == "" {
 		return &ag.Error{Kind: ag.ErrGuard, Message: replica + ": no mirroring endpoint was seen: nothing was sent"}
 	}
 
 	return x.withSession(ctx, pass, replica, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
-		return conn.Exec(ctx, batch(r.Local.EndpointName))
+		return conn.Exec(ctx, buildBatch(observed.Local.EndpointName))
 	})
 }
 
-// restartEndpoints stops and starts one after the other. An endpoint that was
-// stopped is started even when the pass has no time left.
+// restartEndpoints restarts the endpoints of the replicas, one at a time. An endpoint that it has stopped is started
+// again even if ctx has ended.
 func (x SQLExecutor) restartEndpoints(ctx context.Context, pass Pass, a ag.RestartEndpoints) *ag.Error {
 	for _, replica := range a.Replicas {
 		if e := x.alterEndpoint(ctx, pass, replica, tsql.StopEndpoint); e != nil {
@@ -391,72 +418,88 @@ func (x SQLExecutor) restartEndpoints(ctx context.Context, pass Pass, a ag.Resta
 	return nil
 }
 
-func (x SQLExecutor) setRoleLabel(ctx context.Context, pass Pass, a ag.SetRoleLabel) *ag.Error {
+// setRoleLabel sets or removes the role label of a replica's pod, by which the Services route clients.
+func (x SQLExecutor) setRoleLabel(ctx context.Context, pass Pass, action ag.SetRoleLabel) *ag.Error {
 	ctx, cancel := context.WithTimeout(ctx, labelTimeout)
 	defer cancel()
 
-	r := pass.Snapshot.Find(a.Replica)
-	if r == nil || !r.Pod.Exists {
-		if a.Role == ag.RoleUnknown {
-			return nil // no pod, no label
+	replica := pass.Snapshot.Find(action.Replica)
+	if replica == nil || !replica.Pod.Exists {
+		if action.Role == ag.RoleUnknown {
+			return nil // Without a pod, there is no label to remove.
 		}
 
-		return &ag.Error{Kind: ag.ErrGuard, Message: a.Replica + " has no pod to label"}
+		return &ag.Error{Kind: ag.ErrGuard, Message: action.Replica + " has no pod to label"}
 	}
 
-	for i := range pass.Snapshot.Replicas {
-		// The snapshot may know pods from a cache, which does not show yet who was published before.
-		if other := &pass.Snapshot.Replicas[i]; a.Role == ag.RolePrimary &&
-			other.Name != a.Replica &&
-			other.Pod.Exists {
-			if err := x.Kube.Unpublish(ctx, pass.Key, other.Name); err != nil {
-				return &ag.Error{Kind: ag.ErrAPI, Message: err.Error()}
-			}
+	if action.Role == ag.RolePrimary {
+		if err := x.unpublishOthers(ctx, pass, action.Replica); err != nil {
+			return &ag.Error{Kind: ag.ErrAPI, Message: err.Error()}
 		}
 	}
 
-	readable := a.Role == ag.RoleSecondary && r.Readable
-	if err := x.Kube.SetRole(ctx, pass.Key, a.Replica, r.Pod.UID, a.Role, readable); err != nil {
+	readable := action.Role == ag.RoleSecondary && replica.Readable
+	if err := x.Kube.SetRole(ctx, pass.Key, action.Replica, replica.Pod.UID, action.Role, readable); err != nil {
 		return &ag.Error{Kind: ag.ErrAPI, Message: err.Error()}
 	}
 
 	return nil
 }
 
-func (x SQLExecutor) sealManagers(ctx context.Context, pass Pass, a ag.Seal) *ag.Error {
-	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
-	defer cancel()
-	order := SealOrder{AGUID: pass.Policy.UID, Epoch: a.Epoch, Version: a.Version}
-
-	failed := make([]error, len(a.Replicas))
-	var wait sync.WaitGroup
-	for i, replica := range a.Replicas {
-		r := pass.Snapshot.Find(replica)
-		if r == nil || r.Pod.IP == "" {
-			failed[i] = fmt.Errorf("no pod with an address")
+// unpublishOthers removes the primary's label from every other pod, whether or not the snapshot shows it there. The
+// snapshot's pods may come from a cache that does not show the label yet.
+func (x SQLExecutor) unpublishOthers(ctx context.Context, pass Pass, primary string) error {
+	for i := range pass.Snapshot.Replicas {
+		other := &pass.Snapshot.Replicas[i]
+		if other.Name == primary || !other.Pod.Exists {
 			continue
 		}
 
-		wait.Go(func() { failed[i] = x.Managers.Seal(ctx, pass.Key, replica, r.Pod, order) })
+		if err := x.Kube.Unpublish(ctx, pass.Key, other.Name); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// sealManagers asks instance managers concurrently to persist a seal, after which they no longer confirm the old
+// primary in the failsafe (R22). It fails unless at least action.Need of them have done so.
+func (x SQLExecutor) sealManagers(ctx context.Context, pass Pass, action ag.Seal) *ag.Error {
+	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
+	defer cancel()
+
+	request := SealOrder{AGUID: pass.Policy.UID, Epoch: action.Epoch, Version: action.Version}
+	failures := make([]error, len(action.Replicas))
+
+	var wait sync.WaitGroup
+	for i, replica := range action.Replicas {
+		observed := pass.Snapshot.Find(replica)
+		if observed == nil || observed.Pod.IP == "" {
+			failures[i] = fmt.Errorf("no pod with an address")
+			continue
+		}
+
+		wait.Go(func() { failures[i] = x.Managers.Seal(ctx, pass.Key, replica, observed.Pod, request) })
 	}
 
 	wait.Wait()
 
 	sealed := 0
-	why := ""
-	for i, err := range failed {
+	causes := ""
+	for i, err := range failures {
 		if err == nil {
 			sealed++
 			continue
 		}
 
-		why += fmt.Sprintf("; %s: %v", a.Replicas[i], err)
+		causes += fmt.Sprintf("; %s: %v", action.Replicas[i], err)
 	}
 
-	if sealed < a.Need {
+	if sealed < action.Need {
 		return &ag.Error{
 			Kind:    ag.ErrUnreachable,
-			Message: fmt.Sprintf("%d of %d needed managers persisted the seal%s", sealed, a.Need, why),
+			Message: fmt.Sprintf("%d of %d needed managers persisted the seal%s", sealed, action.Need, causes),
 		}
 	}
 

@@ -16,17 +16,17 @@ import (
 )
 
 const (
-	// JoinsAtOnce is the size up to which a database joins without being asked for: a replica
-	// without a copy of every database cannot be promoted (41142), and a larger one keeps the
-	// whole group from failing over for too long.
+	// JoinsAtOnce is the size in bytes up to which a database joins without a person's consent. A replica
+	// cannot be promoted until it has a copy of every database (Msg 41142), so a larger database would keep
+	// the whole group from failing over for too long.
 	JoinsAtOnce = 1 << 30
 	// firstCopyTimeout is how long a group may be without failover for databases that join.
 	firstCopyTimeout = 30 * time.Second
-	// windowEntryPeriod is how long after the first of them another one may still be added.
+	// windowEntryPeriod is how long after the first joining database another one may still be added.
 	windowEntryPeriod = 10 * time.Second
 	// copyJoinTimeout is how long a copy may take to belong to the group after the answer to its JOIN.
 	copyJoinTimeout = 10 * time.Second
-	// copyPollInterval is the pause between two looks for the first copy.
+	// copyPollInterval is the pause between two checks for the first copy.
 	copyPollInterval = time.Second
 	// seedingRate, in bytes a second, is what Microsoft's pages give for a link of 1 Gbit/s.
 	seedingRate = 125e6
@@ -45,36 +45,38 @@ const (
 	msgRestoring      = 927
 )
 
-// Joining brings one database into a group, in steps that look first.
+// Joining is the task that creates one database, adds it to a group, or deletes it. Each step checks the state first,
+// so the task can be repeated after a crash. Begin with [Joining.Run].
 type Joining struct {
-	// Namespace, Resource and Replica name the server, for commands.
+	// Namespace, Resource and Replica name the server in the commands that messages suggest.
 	Namespace, Resource, Replica string
-	// Dial opens a session with the server. Each statement has its own: one that is given up
-	// ends its session.
+	// Dial opens a session with the server. Each statement has its own, because aborting a statement
+	// closes its session.
 	Dial  func(context.Context) (mssql.Conn, error)
 	Clock clock.Clock
 	Task  ag.DatabaseTask
-	// Sysadmin: the sessions may do everything, so that new databases can be given to sa.
+	// Sysadmin is true if the sessions may do everything, so that new databases can be given to sa.
 	Sysadmin bool
-	// Restorable: the operator takes the backups, so it can restore a database that is missing.
+	// Restorable is true if the operator takes the backups, so it can restore a database that is missing.
 	Restorable bool
-	// LogBackups: the operator takes the log backups of this database, so a new one needs FULL recovery
+	// LogBackups is true if the operator takes the log backups of this database, so a new one needs FULL recovery
 	// also outside a group.
 	LogBackups bool
-	// Recovered: the database came back with the whole server. If it still exists, it joins as if a person had asked.
+	// Recovered is true if the database came back with the whole server. If it still exists, it joins as
+	// if a person had asked.
 	Recovered bool
-	// Say tells the step that is under way and how many percent of it are done.
+	// Say reports the current step, and how many percent of it are done.
 	Say func(step string, percent int)
-	// Record is what is remembered of the group's databases; nil knows that there were none.
+	// Record remembers the group's earlier databases. If it is nil, there were none.
 	Record DatabaseRecord
-	// Others asks the other replicas what they have under a name; nil where there are none to ask.
+	// Others asks the other replicas what they have under a name. It is nil if there are no others.
 	Others func(ctx context.Context, name string) []objectsync.Elsewhere
 	// Certified waits until the other replicas have the certificate of a database, if it has one. It can be nil.
 	Certified func(ctx context.Context, name string) error
-	// Alone lets commits go on without the secondaries until done is called: a database without enough copies is
-	// closed where they have to wait (988). nil: none waits.
+	// Alone lets commits proceed without the secondaries until done is called. Otherwise a database with too few
+	// copies is unavailable (Msg 988). It is nil if commits require no secondary.
 	Alone func(context.Context) (done func(), err error)
-	// Free tells how many bytes the volume of the backups has left; nil where that is not known.
+	// Free returns the free bytes on the volume of the backups. It is nil if they are unknown.
 	Free func() (int64, error)
 	// SizeFlag is the flag of the verb resize for that volume; empty means that of the data volume.
 	SizeFlag string
@@ -88,11 +90,11 @@ type Joining struct {
 	Contained  ag.Contained
 	Admit      func(ctx context.Context, database string) (refused []string, err error)
 	DialInside func(context.Context) (mssql.Conn, error)
-	// Window is that of all databases that join this group now; nil where only one does.
+	// Window is shared by all databases that join this group. It is nil if only one joins at a time.
 	Window *Window
-	// Differences are filled by Run: what the database has otherwise than its declaration says.
+	// Differences is set by Run. It lists how the database differs from its declaration.
 	Differences []string
-	// Missing is filled by Run: the reason for which a database that existed before is not created again; else empty.
+	// Missing is set by Run. It is the reason why a database that existed before is not recreated, or "".
 	Missing string
 }
 
@@ -100,14 +102,14 @@ type Joining struct {
 type DatabaseRecord interface {
 	// Lookup says what is known of a name, or of the database that the server has under it.
 	Lookup(name, family string) objectsync.Found
-	// The others return only when that is on the disk. Leave: the operator takes a database out of the
-	// group, and adds it again later.
+	// Enter, Leave and Delete return only when the change is on the disk. Leave records that the operator itself
+	// takes a database out of the group, to add it again later.
 	Enter(ag.RecordedDatabase) error
 	Leave(name, family string) error
 	Delete(name, family string) error
 }
 
-// database is what the server says about one.
+// database is what the server reports about one database.
 type database struct {
 	name, saLogin, backupFolder          string
 	family                               string

@@ -16,10 +16,11 @@ import (
 // Window bounds the time for which databases that join keep a group from failing over. However many join, a replica
 // that could be promoted has them all within firstCopyTimeout, or they leave again. The zero value is ready for use.
 type Window struct {
-	mu    sync.Mutex
+	mu sync.Mutex
+	// open counts the databases that are joining, and began is when the first of them entered.
 	open  int
 	began time.Time
-	// failed are the tries that are not repeated yet: see again.
+	// failed holds the last failure of each attempt, for [Joining.checkBackoff].
 	failed map[attempt]failure
 }
 

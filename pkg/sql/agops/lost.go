@@ -7,27 +7,32 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// A replica whose volume is lost leaves the commit rule before it is seeded again. In the rule it would have to answer
-// before another replica is promoted, and it has nothing to tell (R13). A copy that still works on a volume that is
-// being deleted is given up in the same way, but only while the group can do without it.
+// A replica whose volume is lost leaves the commit rule before it is seeded again. While in the rule, it would have to
+// respond before another replica is promoted, although it knows no commits (R13). A copy that still works on a volume
+// that is being deleted is abandoned in the same way, but only while the group can do without it.
 
-// isRuleMemberWithoutCopies reports whether a member of the commit rule has no copies, or is about to give them up.
+// isRuleMemberWithoutCopies reports whether a replica is in the commit rule, and has lost its copies or is about to
+// abandon them.
 func isRuleMemberWithoutCopies(snapshot ag.Snapshot, authority ag.Authority, primary, replica *ag.Replica) bool {
 	i := slices.IndexFunc(authority.Rule.Set, func(m ag.Member) bool { return m.Replica == replica.Name })
-	switch {
-	case i < 0:
+	if i < 0 {
 		return false
-	case replica.Pod.VolumeLoss != ag.VolumePresent:
-		return isCopyAbandoned(snapshot, primary, replica)
-	case replica.Local.Role != ag.RoleNone && replica.Local.Reach == ag.ReachOK:
-		return false
-	case authority.Rule.Set[i].PVCUID != "" &&
-		replica.Pod.PVCUID != "" &&
-		authority.Rule.Set[i].PVCUID != replica.Pod.PVCUID:
-		return replica.Local.Reach == ag.ReachOK || !isWorkingSecondary(replica)
 	}
 
-	// The volume was wiped under its PVC, as a local disk is when its machine is stopped.
+	recordedPVC := authority.Rule.Set[i].PVCUID
+	hasNewPVC := recordedPVC != "" && replica.Pod.PVCUID != "" && recordedPVC != replica.Pod.PVCUID
+	responds := replica.Local.Reach == ag.ReachOK
+
+	switch {
+	case replica.Pod.VolumeLoss != ag.VolumePresent:
+		return isCopyAbandoned(snapshot, primary, replica)
+	case responds && replica.Local.Role != ag.RoleNone:
+		return false // The server still has the group.
+	case hasNewPVC:
+		return responds || !isWorkingSecondary(replica)
+	}
+
+	// The volume may have been wiped under its PVC, as a local disk is when its machine is stopped.
 	wasMember := slices.ContainsFunc(authority.Sequences, func(s ag.ReplicaSequence) bool {
 		return s.Replica == replica.Name && s.Sequence > 0
 	})
@@ -35,54 +40,69 @@ func isRuleMemberWithoutCopies(snapshot ag.Snapshot, authority ag.Authority, pri
 	return wasMember && Blank(replica)
 }
 
-// isCopyAbandoned reports whether a replica stays out of the commit rule because of its volume.
+// isCopyAbandoned reports whether a replica stays out of the commit rule because of its volume: the volume is lost or
+// being deleted, and the copy on it no longer works or is not needed.
 func isCopyAbandoned(snapshot ag.Snapshot, primary, replica *ag.Replica) bool {
-	return replica.Pod.VolumeLoss != ag.VolumePresent &&
-		(!isWorkingSecondary(replica) || whyCopyIsNeeded(snapshot, primary, replica) == Hold{})
+	if replica.Pod.VolumeLoss == ag.VolumePresent {
+		return false
+	}
+
+	return !isWorkingSecondary(replica) || whyCopyIsNeeded(snapshot, primary, replica) == Hold{}
 }
 
 // isWorkingSecondary reports whether the primary is connected to a secondary whose pod is not stopping.
 func isWorkingSecondary(replica *ag.Replica) bool {
-	return replica.Remote != nil && replica.Remote.Connected && replica.Pod.Exists && !replica.Pod.Terminating
+	return isConnected(replica) && replica.Pod.Exists && !replica.Pod.Terminating
 }
 
-// Hold is why a replica's copy is not given up now. The zero value means that it can be.
+// isConnected reports whether the primary sees a replica as connected.
+func isConnected(replica *ag.Replica) bool {
+	return replica.Remote != nil && replica.Remote.Connected
+}
+
+// Hold says why a replica's copy must not be abandoned now. The zero value means that it can be.
 type Hold struct {
 	Why string
-	// Person is true if waiting does not end it.
+	// Person is true if waiting does not help, so that a person must act.
 	Person bool
 }
 
 // LastCopy is the Why of a replica without which the group would lose its databases.
 const LastCopy = "no other replica has a volume that stays"
 
-// whyCopyIsNeeded returns why a working copy is kept. Copies go one at a time, from the highest ordinal, and only
-// while all others are complete.
+// whyCopyIsNeeded returns why a working copy on a volume that is being deleted must be kept, or the zero Hold. Copies
+// are abandoned one at a time, from the highest ordinal with the primary last, and only while all others are complete.
 func whyCopyIsNeeded(snapshot ag.Snapshot, primary, replica *ag.Replica) Hold {
-	others := 0
+	otherDataSecondaries := 0
 	for i := range snapshot.Replicas {
 		other := &snapshot.Replicas[i]
-		switch {
-		case other.Name == replica.Name || other.Name == primary.Name:
+		if other.Name == replica.Name || other.Name == primary.Name {
 			continue
-		case !isCompleteSecondary(primary, other):
+		}
+
+		if !isCompleteSecondary(primary, other) {
 			return Hold{Why: other.Name + " has not caught up"}
-		case other.Pod.VolumeLoss != ag.VolumePresent &&
-			(replica.Name == primary.Name ||
-				(other.Ordinal > replica.Ordinal && isCompleteSecondary(primary, replica))):
-			return Hold{Why: "the volume of " + other.Name + " is replaced first"}
+		}
+
+		if other.Pod.VolumeLoss != ag.VolumePresent {
+			otherGoesFirst := replica.Name == primary.Name ||
+				(other.Ordinal > replica.Ordinal && isCompleteSecondary(primary, replica))
+			if otherGoesFirst {
+				return Hold{Why: "the volume of " + other.Name + " is replaced first"}
+			}
 		}
 
 		if other.Mode != ag.ModeConfigurationOnly {
-			others++
+			otherDataSecondaries++
 		}
 	}
 
-	if others == 0 && replica.Mode != ag.ModeConfigurationOnly && primary.Pod.VolumeLoss != ag.VolumePresent {
+	hasData := replica.Mode != ag.ModeConfigurationOnly
+	if hasData && otherDataSecondaries == 0 && primary.Pod.VolumeLoss != ag.VolumePresent {
 		return Hold{Why: LastCopy, Person: true}
 	}
 
-	// This comes last: a person who accepts it must lose nothing else.
+	// This check comes last, so that a person who accepts this loss loses nothing else.
 	for _, db := range replica.Local.UserDatabases {
 		if !db.Grouped && db.State != ag.DatabaseRestoring {
 			return Hold{Why: fmt.Sprintf("it has database %s, which is not in the group", db.Name), Person: true}
@@ -92,63 +112,67 @@ func whyCopyIsNeeded(snapshot ag.Snapshot, primary, replica *ag.Replica) Hold {
 	return Hold{}
 }
 
-// isCompleteSecondary reports whether a secondary works, has the mode of the spec and has caught up.
+// isCompleteSecondary reports whether a secondary works, has the availability mode of the spec, and has caught up.
 func isCompleteSecondary(primary, replica *ag.Replica) bool {
 	configured := configurationOf(primary, replica.Name)
-	switch {
-	case configured == nil || configured.Mode != replica.Mode || !isWorkingSecondary(replica):
+	if configured == nil || configured.Mode != replica.Mode || !isWorkingSecondary(replica) {
 		return false
-	case replica.Mode == ag.ModeConfigurationOnly:
+	}
+
+	if replica.Mode == ag.ModeConfigurationOnly {
 		return true
 	}
 
-	return isNearlyCaughtUp(primary, replica) &&
-		(replica.Mode != ag.ModeSynchronous || len(primary.Local.Databases) == 0 || isSynchronized(replica))
+	mustBeSynchronized := replica.Mode == ag.ModeSynchronous && len(primary.Local.Databases) > 0
+
+	return isNearlyCaughtUp(primary, replica) && (!mustBeSynchronized || isSynchronized(replica))
 }
 
 // VolumeHold returns why the operator may neither stop the pod nor delete a PVC of a replica whose volume is lost or
-// being deleted. Either step gives up what is left of its copy.
-func (r *Report) VolumeHold(replica string) Hold {
-	x := r.Snapshot.Find(replica)
+// being deleted. Either step abandons what is left of its copy.
+func (r *Report) VolumeHold(name string) Hold {
+	replica := r.Snapshot.Find(name)
 	primary := undisputedPrimary(r.Snapshot, r.Authority)
+
 	switch {
-	case x == nil || x.Pod.VolumeLoss == ag.VolumePresent:
+	case replica == nil || replica.Pod.VolumeLoss == ag.VolumePresent:
 		return Hold{Why: "the replica was not checked yet"}
-	case x.Fenced:
+	case replica.Fenced:
 		return Hold{Why: "it is fenced"}
 	case primary == nil || !r.Writes().PrimaryUp():
 		return Hold{Why: "there is no primary"}
 	}
 
-	if why, stuck := r.Memory.Certificates.LastCopy(replica, r.Snapshot.KeepsKeys(r.Policy)); why != "" {
+	if why, stuck := r.Memory.Certificates.LastCopy(name, r.Snapshot.KeepsKeys(r.Policy)); why != "" {
 		return Hold{Why: why, Person: stuck}
 	}
 
-	if x.Name == primary.Name {
+	if replica.Name == primary.Name {
 		return r.primaryHold(primary)
 	}
 
-	if why := r.Pass().Irreplaceable(replica); why != "" {
-		// An earlier primary that is not fenced yet ends by itself.
+	if why := r.Pass().Irreplaceable(name); why != "" {
+		// If the cause is an earlier primary that is not fenced yet, the hold ends without a person.
 		return Hold{Why: why, Person: len(r.Authority.Unfenced) == 0}
 	}
 
-	if x.Remote != nil && x.Remote.Connected && !x.Pod.Exists {
+	if isConnected(replica) && !replica.Pod.Exists {
 		return Hold{Why: "its pod is gone, but the primary is still connected to its server"}
 	}
 
-	if !isWorkingSecondary(x) {
+	if !isWorkingSecondary(replica) {
 		return Hold{}
 	}
 
-	if h := whyCopyIsNeeded(r.Snapshot, primary, x); h.Why != "" {
-		return h
+	if hold := whyCopyIsNeeded(r.Snapshot, primary, replica); hold.Why != "" {
+		return hold
 	}
 
-	return r.ruleHold(primary, x)
+	return r.ruleHold(primary, replica)
 }
 
-// primaryHold keeps the primary's pod until a secondary on a volume that stays takes over when that pod is deleted.
+// primaryHold returns why the primary's pod must not be deleted yet, or the zero Hold. It may be deleted once a
+// secondary on a healthy volume is ready to take over.
 func (r *Report) primaryHold(primary *ag.Replica) Hold {
 	if h := whyCopyIsNeeded(r.Snapshot, primary, primary); h.Why != "" {
 		return h
@@ -170,26 +194,31 @@ func (r *Report) primaryHold(primary *ag.Replica) Hold {
 	return Hold{}
 }
 
-// ruleHold keeps a working synchronous secondary until it has left the commit rule, where it can leave.
-func (r *Report) ruleHold(primary, x *ag.Replica) Hold {
-	configured := configurationOf(primary, x.Name)
-	if configured == nil || !r.Policy.External || !r.Authority.Rule.Has(x.Name) {
+// ruleHold returns why the commit rule still needs a working secondary, or the zero Hold. A secondary that can leave
+// the rule must do so first. One that cannot leave is kept if commits would stop without it.
+func (r *Report) ruleHold(primary, replica *ag.Replica) Hold {
+	configured := configurationOf(primary, replica.Name)
+	if configured == nil || !r.Policy.External || !r.Authority.Rule.Has(replica.Name) {
 		return Hold{}
 	}
 
 	if configured.Mode != ag.ModeSynchronous ||
-		shouldLeaveRuleForReseed(r.Policy, r.Snapshot, r.Authority, primary, x) {
+		shouldLeaveRuleForReseed(r.Policy, r.Snapshot, r.Authority, primary, replica) {
 		return Hold{Why: "it leaves the commit rule first"}
 	}
 
-	fixed := r.Policy.Required || r.Policy.K >= 0
-	if fixed &&
-		isSynchronized(x) &&
-		countSynchronized(r.Snapshot, primary.Name) <= int(primary.Local.RequiredToCommit) {
+	hasNoSpare := countSynchronized(r.Snapshot, primary.Name) <= int(primary.Local.RequiredToCommit)
+	if hasFixedRequirement(r.Policy) && isSynchronized(replica) && hasNoSpare {
 		return Hold{Why: "commits require it, so writes would stop until it is seeded again", Person: true}
 	}
 
 	return Hold{}
+}
+
+// hasFixedRequirement reports whether the spec keeps the number of required secondaries from being lowered when a
+// secondary is down.
+func hasFixedRequirement(policy ag.Policy) bool {
+	return policy.Required || policy.K >= 0
 }
 
 // Blank reports whether a replica's server responds, and has neither the group nor any database.

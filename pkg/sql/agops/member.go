@@ -14,125 +14,128 @@ import (
 )
 
 const (
-	// relinkPause between two tries of a statement that needs a link to the primary.
+	// relinkPause is the pause between two tries of a statement that needs a link to the primary.
 	relinkPause = 2 * time.Second
-	// catalogPause between two looks for a group that has just been made or joined.
+	// catalogPause is the pause between two checks for a group that has just been created or joined.
 	catalogPause = 500 * time.Millisecond
 )
 
-// MakeMember makes the server behind c a member of a group, in steps that look first: it may
-// be begun again after a crash at any point. It repeats what is refused only because the
-// servers are not linked yet, until ctx ends; then it returns that refusal.
+// MakeMember creates a group on the server behind conn, or joins the server to it. Each step checks the state first,
+// so MakeMember can be repeated after a crash at any point. It retries a statement that is refused only because the
+// servers are not connected yet. When ctx ends, it returns that refusal.
 //
-// CREATE and JOIN are documented to want a member of sysadmin. When c is the session of one,
-// owner names the login that steers the group afterwards; else it is empty.
+// CREATE and JOIN are documented to require a member of sysadmin. If conn is the session of one, owner names the
+// login that controls the group afterwards. Otherwise owner is empty.
 func MakeMember(
 	ctx context.Context,
 	conn mssql.Conn,
 	clk clock.Clock,
 	task ag.MemberTask,
-	statement time.Duration,
+	statementLifetime time.Duration,
 	owner string,
-	say func(step string),
+	reportStep func(step string),
 ) error {
-	say("making " + task.Replica.Server + " a member of group " + task.Group)
+	reportStep("making " + task.Replica.Server + " a member of group " + task.Group)
 
-	err := retryWhileNotLinked(ctx, clk, say, func() error {
-		if !task.Create {
-			return mssql.ExecGuarded(ctx, conn, tsql.Join(task.Group, task.External))
+	err := retryWhileNotLinked(ctx, clk, reportStep, func() error {
+		if task.Create {
+			return sendCreateGroup(ctx, conn, task, statementLifetime)
 		}
 
-		reuse, err := canReuseSystemDatabases(
-			ctx, conn, ag.ContainedIf(task.Contained, task.Group), task.Replica.Server,
-		)
-		if err != nil {
-			return err
-		}
-
-		now, err := serverTime(ctx, conn)
-		if err != nil {
-			return err
-		}
-
-		return mssql.ExecGuarded(ctx, conn, tsql.CreateGroup(tsql.Group{
-			Name:      task.Group,
-			External:  task.External,
-			Lease:     time.Duration(task.LeaseSeconds) * time.Second,
-			Contained: task.Contained,
-			Reuse:     reuse,
-			First: tsql.Replica{
-				Server:     task.Replica.Server,
-				URL:        task.Replica.URL,
-				Mode:       task.Replica.Mode,
-				Readable:   task.Replica.Readable,
-				IntentOnly: task.Replica.IntentOnly,
-			},
-		}, now.Add(statement)))
+		return mssql.ExecGuarded(ctx, conn, tsql.Join(task.Group, task.External))
 	})
 	if err != nil && !isAlreadyMember(err) {
 		return err
 	}
 
-	if owner != "" {
-		say("handing group " + task.Group + " to " + owner)
+	isSysadmin := owner != ""
+	if isSysadmin {
+		reportStep("handing group " + task.Group + " to " + owner)
 
-		if err := retryUntilGroupVisible(ctx, clk, func() error {
-			return mssql.ExecGuarded(ctx, conn, tsql.HandOver(task.Group, owner))
-		}); err != nil {
+		if err := execWhenGroupVisible(ctx, conn, clk, tsql.HandOver(task.Group, owner)); err != nil {
 			return err
 		}
 	}
 
 	if task.Replica.Mode == ag.ModeConfigurationOnly {
-		return nil // no database ever comes: 47111
+		return nil // A witness never gets a database (Msg 47111).
 	}
 
 	if task.NoSeeding {
-		return retryUntilGroupVisible(ctx, clk, func() error {
-			return mssql.ExecGuarded(ctx, conn, tsql.DenyCreateAnyDatabase(task.Group))
-		})
+		return execWhenGroupVisible(ctx, conn, clk, tsql.DenyCreateAnyDatabase(task.Group))
 	}
 
-	say("letting group " + task.Group + " create databases")
+	reportStep("letting group " + task.Group + " create databases")
 
-	return AllowSeeding(ctx, conn, clk, task.Group, owner != "")
+	return AllowSeeding(ctx, conn, clk, task.Group, isSysadmin)
 }
 
-// AllowSeeding lets a group create databases on the server behind c.
+// sendCreateGroup creates the group with the task's replica as its only one. The statement expires after lifetime.
+func sendCreateGroup(ctx context.Context, conn mssql.Conn, task ag.MemberTask, lifetime time.Duration) error {
+	reuse, err := canReuseSystemDatabases(ctx, conn, ag.ContainedIf(task.Contained, task.Group), task.Replica.Server)
+	if err != nil {
+		return err
+	}
+
+	serverNow, err := serverTime(ctx, conn)
+	if err != nil {
+		return err
+	}
+
+	group := tsql.Group{
+		Name:      task.Group,
+		External:  task.External,
+		Lease:     time.Duration(task.LeaseSeconds) * time.Second,
+		Contained: task.Contained,
+		Reuse:     reuse,
+		First: tsql.Replica{
+			Server:     task.Replica.Server,
+			URL:        task.Replica.URL,
+			Mode:       task.Replica.Mode,
+			Readable:   task.Replica.Readable,
+			IntentOnly: task.Replica.IntentOnly,
+		},
+	}
+
+	return mssql.ExecGuarded(ctx, conn, tsql.CreateGroup(group, serverNow.Add(lifetime)))
+}
+
+// AllowSeeding lets a group create databases on the server behind conn. If the session is that of a sysadmin, it
+// grants that right as sa, so that sa owns the copies.
 func AllowSeeding(ctx context.Context, conn mssql.Conn, clk clock.Clock, group string, sysadmin bool) error {
 	if sysadmin {
-		err := retryUntilGroupVisible(ctx, clk, func() error {
-			return mssql.ExecGuarded(ctx, conn, tsql.GrantCreateAnyDatabaseAsSA(group))
-		})
-		var e *ag.Error
-		if !errors.As(err, &e) || e.Kind != ag.ErrMsg {
+		err := execWhenGroupVisible(ctx, conn, clk, tsql.GrantCreateAnyDatabaseAsSA(group))
+
+		var failure *ag.Error
+
+		refusedByServer := errors.As(err, &failure) && failure.Kind == ag.ErrMsg
+		if !refusedByServer {
 			return err
 		}
 
 		// The login may not act as sa here. Copies with another owner are better than none.
 	}
 
-	return retryUntilGroupVisible(ctx, clk, func() error {
-		return mssql.ExecGuarded(ctx, conn, tsql.GrantCreateAnyDatabase(group))
-	})
+	return execWhenGroupVisible(ctx, conn, clk, tsql.GrantCreateAnyDatabase(group))
 }
 
-// isAlreadyMember: the server has a replica of the group, made by an earlier try.
+// isAlreadyMember reports whether CREATE or JOIN failed because an earlier attempt has already succeeded.
 func isAlreadyMember(err error) bool {
 	var e *ag.Error
 	return errors.As(err, &e) && (e.Kind == ag.ErrGuard || e.Has(ag.MsgReplicaExists))
 }
 
-// retryWhileNotLinked repeats do while the servers are not linked.
-func retryWhileNotLinked(ctx context.Context, clk clock.Clock, say func(string), do func() error) error {
+// retryWhileNotLinked repeats do for as long as it fails because the servers are not connected to each other yet.
+func retryWhileNotLinked(ctx context.Context, clk clock.Clock, reportStep func(string), do func() error) error {
 	for {
 		err := do()
-		var e *ag.Error
-		if !errors.As(err, &e) || !e.NotReadyYet() {
+
+		var failure *ag.Error
+		if !errors.As(err, &failure) || !failure.NotReadyYet() {
 			return err
 		}
 
-		say(advice.NotLinked + e.Error())
+		reportStep(advice.NotLinked + failure.Error())
 
 		if !sleepWithinDeadline(ctx, clk, relinkPause) {
 			return err
@@ -140,18 +143,25 @@ func retryWhileNotLinked(ctx context.Context, clk clock.Clock, say func(string),
 	}
 }
 
-// retryUntilGroupVisible repeats do while the catalog does not show the group yet.
-func retryUntilGroupVisible(ctx context.Context, clk clock.Clock, do func() error) error {
+// execWhenGroupVisible sends a guarded batch. It repeats the batch while the guard fails, because the catalog shows a
+// group only some time after CREATE or JOIN.
+func execWhenGroupVisible(ctx context.Context, conn mssql.Conn, clk clock.Clock, batch string) error {
 	for {
-		err := do()
-		var e *ag.Error
-		if !errors.As(err, &e) || e.Kind != ag.ErrGuard || !sleepWithinDeadline(ctx, clk, catalogPause) {
+		err := mssql.ExecGuarded(ctx, conn, batch)
+
+		var failure *ag.Error
+		if !errors.As(err, &failure) || failure.Kind != ag.ErrGuard {
+			return err
+		}
+
+		if !sleepWithinDeadline(ctx, clk, catalogPause) {
 			return err
 		}
 	}
 }
 
-// sleepWithinDeadline is false when ctx would end, or has ended, before d is over.
+// sleepWithinDeadline sleeps for d and returns true. It returns false when ctx ends, and at once if the deadline of
+// ctx is too close for the whole sleep.
 func sleepWithinDeadline(ctx context.Context, clk clock.Clock, d time.Duration) bool {
 	if end, ok := ctx.Deadline(); ok && end.Sub(clk.Now()) <= d {
 		return false

@@ -12,37 +12,39 @@ type Nodes interface {
 	Node(ctx context.Context, name string) (ag.Node, error)
 }
 
-// refreshNodes reads the nodes again whose state would prove the end of a run that may still write (R8):
-// a cache can show one that is older than the run. What cannot be read proves nothing.
-func (e *Engine) refreshNodes(ctx context.Context, a ag.Authority, s *ag.Snapshot) {
+// refreshNodes rereads from the API server each node whose state would prove that a run which may still write has
+// ended (R8). The snapshot's nodes come from a cache, whose state can be older than the run.
+func (e *Engine) refreshNodes(ctx context.Context, authority ag.Authority, snapshot *ag.Snapshot) {
 	if e.nodes == nil {
 		return
 	}
 
-	runs := []ag.Run{a.Holder}
-	for _, g := range a.Unfenced {
-		if g.Proven == ag.ProofNone {
-			runs = append(runs, g.Run)
+	mayWrite := []ag.Run{authority.Holder}
+	for _, grant := range authority.Unfenced {
+		if grant.Proven == ag.ProofNone {
+			mayWrite = append(mayWrite, grant.Run)
 		}
 	}
 
-	s.Nodes = slices.Clone(s.Nodes)
-	for i := range s.Nodes {
-		if !slices.ContainsFunc(runs, func(r ag.Run) bool { return s.Nodes[i].Ended(r) != "" }) {
+	snapshot.Nodes = slices.Clone(snapshot.Nodes)
+	for i, cached := range snapshot.Nodes {
+		provesEnd := slices.ContainsFunc(mayWrite, func(run ag.Run) bool { return cached.Ended(run) != "" })
+		if !provesEnd {
 			continue
 		}
 
-		n, err := e.nodes.Node(ctx, s.Nodes[i].Name)
+		node, err := e.nodes.Node(ctx, cached.Name)
 		if err != nil {
-			n = ag.Node{Name: s.Nodes[i].Name, Ready: s.Nodes[i].Ready}
+			// A node that cannot be read proves nothing, so the fields that served as proof are cleared.
+			node = ag.Node{Name: cached.Name, Ready: cached.Ready}
 		}
 
-		s.Nodes[i] = n
-		for j := range s.Replicas {
-			if p := &s.Replicas[j].Pod; p.Node == n.Name {
-				p.NodeReady = n.Ready
-				p.BootID = n.BootID
-				p.OutOfService = n.OutOfService
+		snapshot.Nodes[i] = node
+		for j := range snapshot.Replicas {
+			if pod := &snapshot.Replicas[j].Pod; pod.Node == node.Name {
+				pod.NodeReady = node.Ready
+				pod.BootID = node.BootID
+				pod.OutOfService = node.OutOfService
 			}
 		}
 	}

@@ -18,6 +18,7 @@ const openFailoverTimeout = 150 * time.Second
 // waiting for the recovery of the databases, and the server may drop it with its session.
 type openFailovers struct{ groups sync.Map }
 
+// openFailover is a FAILOVER statement that may still be running.
 type openFailover struct {
 	action   ag.Promote
 	result   chan error
@@ -25,82 +26,95 @@ type openFailover struct {
 	deadline *time.Timer
 }
 
-// sendFailover sends the batch and closes the session afterwards. At the deadline of ctx it returns a timeout, and
-// leaves the statement running unless o is nil.
+// sendFailover sends the FAILOVER batch, and closes the session when the statement ends. At the deadline of ctx, it
+// returns a timeout and leaves the statement running, for [openFailovers.collectLateOutcome]. If o is nil, the
+// statement ends with ctx.
 func (o *openFailovers) sendFailover(
 	ctx context.Context,
 	uid string,
-	a ag.Promote,
+	action ag.Promote,
 	conn mssql.Conn,
 	batch string,
 ) error {
-	exec := func(ctx context.Context) error {
+	execAndClose := func(ctx context.Context) error {
 		defer func() { _ = conn.Close() }()
 		return mssql.ExecGuarded(ctx, conn, batch)
 	}
 	if o == nil {
-		return exec(ctx)
+		return execAndClose(ctx)
 	}
 
 	o.closeFailover(uid)
-	open, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	f := &openFailover{
-		action:   a,
+
+	statementCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	failover := &openFailover{
+		action:   action,
 		result:   make(chan error, 1),
 		cancel:   cancel,
 		deadline: time.AfterFunc(openFailoverTimeout, cancel),
 	}
-	o.groups.Store(uid, f)
-	go func() { f.result <- exec(open) }()
+	o.groups.Store(uid, failover)
+
+	go func() { failover.result <- execAndClose(statementCtx) }()
 
 	select {
-	case err := <-f.result:
+	case err := <-failover.result:
 		o.closeFailover(uid)
 		return err
 	case <-ctx.Done():
 	}
 
+	// The statement outlives a deadline, but not a cancellation.
 	if errors.Is(ctx.Err(), context.Canceled) {
 		o.closeFailover(uid)
 	}
 
-	return &ag.Error{Kind: ag.ErrTimeout, Message: a.Replica + " has not answered FAILOVER yet"}
+	return &ag.Error{Kind: ag.ErrTimeout, Message: action.Replica + " has not answered FAILOVER yet"}
 }
 
-// collectLateOutcome returns the server's late answer, once. It cancels a statement whose promotion was given up, so a
-// pass must call it before it acts.
-func (o *openFailovers) collectLateOutcome(uid string, a ag.Authority, s ag.Snapshot) []ag.Outcome {
-	v, _ := o.groups.Load(uid)
+// collectLateOutcome returns, once, the outcome of a FAILOVER that ended after its pass. It cancels a statement whose
+// promotion was abandoned, so a pass must call it before it acts.
+func (o *openFailovers) collectLateOutcome(uid string, authority ag.Authority, snapshot ag.Snapshot) []ag.Outcome {
+	entry, _ := o.groups.Load(uid)
 
-	f, ok := v.(*openFailover)
+	failover, ok := entry.(*openFailover)
 	if !ok {
 		return nil
 	}
 
-	promoting, t := a.Operation != nil && a.Operation.Phase == ag.PhasePromoting, s.Find(f.action.Replica)
-	if a.Epoch != f.action.Epoch || (!promoting && (t == nil || t.Local.Role != ag.RolePrimary)) {
+	isPromoting := authority.Operation != nil && authority.Operation.Phase == ag.PhasePromoting
+	target := snapshot.Find(failover.action.Replica)
+	targetIsPrimary := target != nil && target.Local.Role == ag.RolePrimary
+
+	abandoned := authority.Epoch != failover.action.Epoch || (!isPromoting && !targetIsPrimary)
+	if abandoned {
 		o.closeFailover(uid)
 		return nil
 	}
 
 	select {
-	case err := <-f.result:
+	case err := <-failover.result:
 		o.closeFailover(uid)
-		// a lost connection is no answer
-		if e := mssql.AsError(err); promoting && (e == nil || e.Kind != ag.ErrTimeout) {
-			return []ag.Outcome{{Action: f.action, Err: e}}
+
+		// A lost connection says nothing about the result of the statement.
+		failure := mssql.AsError(err)
+		serverResponded := failure == nil || failure.Kind != ag.ErrTimeout
+
+		if isPromoting && serverResponded {
+			return []ag.Outcome{{Action: failover.action, Err: failure}}
 		}
 	default:
-		f.deadline.Reset(openFailoverTimeout)
+		failover.deadline.Reset(openFailoverTimeout)
 	}
 
 	return nil
 }
 
+// closeFailover cancels and forgets the group's open FAILOVER, if it has one.
 func (o *openFailovers) closeFailover(uid string) {
-	v, _ := o.groups.LoadAndDelete(uid)
-	if f, ok := v.(*openFailover); ok {
-		f.deadline.Stop()
-		f.cancel()
+	entry, _ := o.groups.LoadAndDelete(uid)
+	if failover, ok := entry.(*openFailover); ok {
+		failover.deadline.Stop()
+		failover.cancel()
 	}
 }

@@ -19,18 +19,18 @@ type Loaded struct {
 	NoProof string
 }
 
-// Store keeps what must survive.
+// Store persists the record and the memory, which must survive a restart of the operator.
 type Store interface {
 	Load(ctx context.Context, key ag.Key) (Loaded, error)
-	// Save writes the memory, if it is still before; ErrChanged when it is not.
+	// Save writes the memory if the stored one still equals before. It returns ErrChanged otherwise.
 	Save(ctx context.Context, key ag.Key, before, after ag.Memory) error
-	// Swap replaces the record, if it is still before (R1); ErrChanged when it is not.
+	// Swap replaces the record if the stored one still equals before (R1). It returns ErrChanged otherwise.
 	Swap(ctx context.Context, key ag.Key, before ag.Authority, swap ag.Swap) (ag.Authority, error)
 }
 
-// Observer takes a snapshot; holder is the replica that the Lease names.
+// Observer takes a snapshot of a group. The parameter holder is the replica that the Lease names.
 type Observer interface {
-	Observe(ctx context.Context, key ag.Key, p ag.Policy, holder string) (ag.Snapshot, error)
+	Observe(ctx context.Context, key ag.Key, policy ag.Policy, holder string) (ag.Snapshot, error)
 }
 
 // Servers opens a session with the server in one pod.
@@ -38,18 +38,19 @@ type Servers interface {
 	Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error)
 }
 
-// SealOrder is what a manager is asked to persist (R22).
+// SealOrder asks an instance manager to persist a seal: from then on, it does not confirm an earlier primary in the
+// failsafe (R22).
 type SealOrder struct {
 	AGUID string
-	// Epoch below which holders get no failsafe answer.
+	// Epoch is the lowest epoch whose holder still gets a failsafe confirmation.
 	Epoch int64
-	// Version of the Lease on which the swap is made.
+	// Version is the version of the Lease that the swap replaces.
 	Version string
 }
 
-// Managers asks instance managers. Seal returns nil only when the seal is on the disk.
+// Managers sends seals to instance managers. Seal returns nil only when the seal is on the disk.
 type Managers interface {
-	Seal(ctx context.Context, key ag.Key, replica string, pod ag.Pod, order SealOrder) error
+	Seal(ctx context.Context, key ag.Key, replica string, pod ag.Pod, request SealOrder) error
 }
 
 // Tasks asks instance managers for work on their own servers. It returns at once.
@@ -64,8 +65,8 @@ type DatabaseObjects interface {
 
 // Kube is the Kubernetes side of an action.
 type Kube interface {
-	// SetRole sets or takes away (RoleUnknown) the role label of the pod with this
-	// UID, and with it the label of readable secondaries.
+	// SetRole sets the role label of the pod with this UID, and the label of readable secondaries.
+	// RoleUnknown removes them.
 	SetRole(ctx context.Context, key ag.Key, replica, podUID string, role ag.Role, readable bool) error
 	// Unpublish takes the primary's label away from a replica's pod, whichever process has put it there.
 	Unpublish(ctx context.Context, key ag.Key, replica string) error
@@ -76,5 +77,5 @@ type Executor interface {
 	Execute(ctx context.Context, pass Pass, action ag.Action) *ag.Error
 }
 
-// ErrChanged is what Store answers when another process was faster: stop, observe again.
+// ErrChanged is returned by a Store if another process wrote first. The pass must stop, and observe again.
 var ErrChanged = errors.New("the object has changed since it was read")

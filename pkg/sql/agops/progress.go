@@ -7,7 +7,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// backupProgress hears from a BACKUP how far it is.
+// backupProgress receives the output of a BACKUP statement, and passes on its percentage.
 type backupProgress struct{ onPercent func(percent int) }
 
 // msgPercent is "N percent processed."
@@ -19,8 +19,8 @@ func (backupProgress) End() error                   { return nil }
 func (backupProgress) Affected(int64) error         { return nil }
 
 func (p backupProgress) Notice(n mssql.Notice) error {
-	first, _, _ := strings.Cut(n.Text, " ")
-	if percent, err := strconv.Atoi(first); err == nil && n.Number == msgPercent {
+	firstWord, _, _ := strings.Cut(n.Text, " ")
+	if percent, err := strconv.Atoi(firstWord); err == nil && n.Number == msgPercent {
 		p.onPercent(percent)
 	}
 

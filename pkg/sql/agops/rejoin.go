@@ -9,52 +9,55 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// rejoinPause between two looks, or two tries, of a replica that is rejoined.
+// rejoinPause is the pause between two checks whether a replica has left the group.
 const rejoinPause = 2 * time.Second
 
-// rejoinReplica takes a replica out of the group, in separate steps: DROP takes effect after its answer, and
-// until then JOIN is refused and a copy cannot be dropped. drop names the databases to reseed. The setup
-// then lets the replica's instance manager join again; only for a manager without tasks is that done here.
+// rejoinReplica drops the group on a replica, and then its copies of databasesToReseed. A later step of the setup has
+// the replica's instance manager join again. Only if that manager is too old for tasks does rejoinReplica join itself.
 func (x SQLExecutor) rejoinReplica(
 	ctx context.Context,
 	pass Pass,
 	replica string,
-	g ag.Guard,
-	drop []string,
+	guard ag.Guard,
+	databasesToReseed []string,
 ) *ag.Error {
-	group, roles := pass.Policy.Group, nonPrimaryRoles()
-	if g.Role != ag.RoleUnknown {
-		roles = []ag.Role{g.Role}
-	}
+	group := pass.Policy.Group
+	roles := allowedRoles(guard, nonPrimaryRoles())
 
 	return x.withSession(ctx, pass, replica, joinTimeout, func(ctx context.Context, conn mssql.Conn) error {
-		if err := x.sendGuarded(ctx, conn, pass, replica, g, roles, tsql.Leave); err != nil {
+		if err := x.sendGuarded(ctx, conn, pass, replica, guard, roles, tsql.Leave); err != nil {
 			return err
 		}
 
-		if err := x.retryUntilDone(ctx, func() (bool, error) { return hasLeftGroup(ctx, conn, group) }); err != nil {
+		// DROP takes effect after it has returned. Until then, JOIN is refused and a copy cannot be dropped.
+		hasLeft := func() (bool, error) { return hasLeftGroup(ctx, conn, group) }
+		if err := x.retryUntilDone(ctx, hasLeft); err != nil {
 			return err
 		}
 
-		for _, name := range drop {
+		for _, name := range databasesToReseed {
 			if err := conn.Exec(ctx, tsql.DropCopy(name)); err != nil {
 				return err
 			}
 		}
 
-		seen := pass.Snapshot.Find(replica)
-		if seen == nil || seen.Manager.Level >= ag.LevelTasks {
+		observed := pass.Snapshot.Find(replica)
+		if observed == nil || observed.Manager.Level >= ag.LevelTasks {
 			return nil
 		}
 
-		return MakeMember(ctx, conn, x.Clock, ag.MemberTask{
+		join := ag.MemberTask{
 			Group:    group,
 			External: pass.Policy.External,
-			Replica:  ag.ConfiguredReplica{Server: replica, Mode: seen.Mode},
-		}, pass.Policy.Timing.Q, "", func(string) {})
+			Replica:  ag.ConfiguredReplica{Server: replica, Mode: observed.Mode},
+		}
+
+		return MakeMember(ctx, conn, x.Clock, join, pass.Policy.Timing.Q, "", func(string) {})
 	})
 }
 
+// hasLeftGroup reports whether the server has finished dropping the group. The error is never nil, and matters only
+// with false: it is what [SQLExecutor.retryUntilDone] returns when the time is over.
 func hasLeftGroup(ctx context.Context, conn mssql.Conn, group string) (bool, error) {
 	results, err := conn.Query(ctx, tsql.Left(group))
 	if err != nil {
@@ -70,8 +73,8 @@ func hasLeftGroup(ctx context.Context, conn mssql.Conn, group string) (bool, err
 	}
 }
 
-// retryUntilDone tries until it is done or the time is over, as long as the server answers with errors of
-// its own; it returns what the last try said.
+// retryUntilDone repeats try until it is done, for as long as its errors are messages of SQL Server. It returns any
+// other error at once, and the last error when ctx ends.
 func (x SQLExecutor) retryUntilDone(ctx context.Context, try func() (done bool, err error)) error {
 	for {
 		done, err := try()

@@ -18,33 +18,33 @@ import (
 // drops a group.
 type Setup struct {
 	Servers Servers
-	// Kept lends the sessions of the pass's reading, for statements that leave nothing in a session; nil:
-	// Servers does all.
+	// Kept lends the sessions that the observer keeps open, for statements that leave no state in a session.
+	// If it is nil, Servers is used.
 	Kept Servers
-	// Tasks does what only a member of sysadmin may do, where the manager can; nil: Servers does all.
+	// Tasks has instance managers do what only a member of sysadmin may do. If it is nil, Servers is used.
 	Tasks Tasks
-	// Objects rule over the databases of the spec; nil: there are none.
+	// Objects lists the SQLServerDatabase objects, which take precedence over spec.databases. It may be nil.
 	Objects DatabaseObjects
 	Clock   clock.Clock
-	// Random fills passwords that are never needed again; crypto/rand outside tests.
+	// Random provides the bytes of throwaway passwords. Outside tests, it reads crypto/rand.
 	Random func([]byte) error
-	// Omit leaves rules out: empty but in proofs that a rule is needed.
+	// Omit turns safety rules off. It is empty except in tests that prove that a rule is needed.
 	Omit ag.Omit
 }
 
 // SetupReport says what is missing.
 type SetupReport struct {
-	// Done: the group is made, every replica of the spec is a member, and every
+	// Done is true if the group is created, every replica of the spec is a member, and every
 	// database is in the group and on every data replica.
 	Done bool
-	// Step that was tried in this pass, and its error; empty when none was.
+	// Step is the step that this pass tried, or "". Err is its error.
 	Step string
 	Err  *ag.Error
 	// Waiting says what is waited for, one sentence each.
 	Waiting []string
 	// Blocks are what only a person can solve.
 	Blocks []ag.Block
-	// Joined are the replicas that are members, Seeding those whose copies are on their way.
+	// Joined are the replicas that are members, and Seeding are those that are still being seeded.
 	Joined  []string
 	Seeding []string
 }
@@ -77,8 +77,9 @@ type SetupStep struct {
 	kind     stepKind
 	replica  string
 	database string
-	// nextRecord is the record of a step that swaps; nil for the others.
-	nextRecord          *ag.Authority
+	// nextRecord is the record that the step writes to the Lease. It is nil for steps that send statements.
+	nextRecord *ag.Authority
+	// requiredSecondaries is the value that stepCommitRule sets.
 	requiredSecondaries int32
 	mode                ag.Mode
 }
@@ -113,7 +114,7 @@ func (s SetupStep) countsAttempts() bool {
 // SetupPlan is what to do next.
 type SetupPlan struct {
 	Report SetupReport
-	// Memory with the attempt counted.
+	// Memory already counts the attempt at Step.
 	Memory ag.Memory
 	Step   *SetupStep
 }
@@ -234,7 +235,7 @@ type SetupResult struct {
 	Authority   *ag.Authority
 	Initialized bool
 	Change      *ag.RoleChange
-	// Backup that was left on the data volume.
+	// Backup is the path of a backup that the step left on the data volume, or "".
 	Backup string
 }
 

@@ -11,14 +11,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Attempts at one step. After the last one the first making of the group stops, for
-// the request "rebootstrap" to arm it again; later steps are tried again at leisure.
+// These constants limit the attempts at one step. After maxAttempts, the creation of the group stops until the request
+// "rebootstrap" resets the count. Steps in an existing group are retried every retryAfter.
 const (
 	maxAttempts = 3
 	firstDelay  = 5 * time.Second
 	retryAfter  = 10 * time.Minute
-	// taskDelay is the pause between two questions for a task that lets a database join,
-	// manualActionDelay that between two looks whether a person has done what only he can.
+	// taskDelay is the pause between two polls of a task that adds a database.
+	// manualActionDelay is the pause between two checks of a problem that only a person can solve.
 	taskDelay         = 2 * time.Second
 	manualActionDelay = time.Minute
 	// taskResultRetention is how long an instance manager remembers how a task has ended.

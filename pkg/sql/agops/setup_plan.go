@@ -549,9 +549,6 @@ func planMember(
 	}
 }
 
-// A synchronous replica without copies is asynchronous first. In the commit rule it would have to answer
-// before anybody is promoted, and can tell nothing.
-
 // initialMode is the mode in which a replica is added; a group without databases has nothing to copy.
 func initialMode(policy ag.Policy, primary, replica *ag.Replica) ag.Mode {
 	if policy.External && replica.Mode == ag.ModeSynchronous && len(primary.Local.Databases) > 0 {

@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The attempts at a step decide when it is tried again. Those that fail for want of a connection do not
-// count there, so that a replica joins as soon as the network lets it. For people they do count: in an
-// entry of its own, which delays nothing.
+// The number of attempts at a step decides when it is retried. Attempts that fail for lack of a connection are not
+// counted, so that a replica joins as soon as the network allows. People must still see them, so they are counted in
+// a separate entry of the memory, which has refusedPrefix and delays nothing.
 const (
 	refusedPrefix = "refused: "
 	// refusalPeriod is how long the wait for a connection counts as one attempt. A join usually waits for some seconds.

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// createTimeout: CREATE and JOIN were seen to take far less (FG 4.6).
+	// createTimeout limits CREATE and JOIN, which were seen to take far less time (FG 4.6).
 	createTimeout = 30 * time.Second
 	// databaseTimeout covers CREATE DATABASE and the first backup of an empty one.
 	databaseTimeout = 60 * time.Second
@@ -162,10 +162,10 @@ const (
 	// polls. The next pass continues.
 	taskPollInterval = 500 * time.Millisecond
 	taskTimeout      = 10 * time.Second
-	// longTaskTimeout is short: a database may take hours, and failures are seen by passes. So may a
-	// replica that was asked to join before.
+	// longTaskTimeout is how long a pass polls a task that may take hours: adding a database, or a join that was
+	// requested before. It is short, because only passes detect failures.
 	longTaskTimeout = time.Second
-	// leaveTimeout is for one round of the keeper, and its ALTER.
+	// leaveTimeout covers one round of the primary's loop that maintains the commit rule, and its ALTER.
 	leaveTimeout = 5 * time.Second
 )
 

@@ -9,56 +9,66 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
 )
 
-// slowViewObserver is an [Observer] that can wait for slow views.
+// slowViewObserver is an [Observer] that can complete a snapshot with the results of system views that respond slowly.
 type slowViewObserver interface {
 	Complete(
 		ctx context.Context,
 		key ag.Key,
-		p ag.Policy,
+		policy ag.Policy,
 		holder string,
-		s ag.Snapshot,
-		wanted func(ag.Snapshot) bool,
+		snapshot ag.Snapshot,
+		keepWaiting func(ag.Snapshot) bool,
 	) (ag.Snapshot, error)
 }
 
-// takeSnapshot takes the snapshot of a pass, and waits for slow views while the decision needs them. outdated means
-// that the record, the spec or the request has changed meanwhile.
+// takeSnapshot observes the replicas, and waits for slow system views for as long as the decision needs them.
+// inputChanged is true if the record, the spec or the request changed during that wait.
 func (e *Engine) takeSnapshot(
 	ctx context.Context,
 	key ag.Key,
-	l Loaded,
+	loaded Loaded,
 	began time.Duration,
-) (s ag.Snapshot, outdated bool, err error) {
-	needed := func(s ag.Snapshot) bool {
+) (snapshot ag.Snapshot, inputChanged bool, err error) {
+	needsSlowViews := func(partial ag.Snapshot) bool {
 		return decide.AwaitsSlowViews(decide.Input{
 			Now:       e.clock.Now().UTC().Truncate(time.Second),
 			Clock:     ag.Clock{Began: began, Ended: e.clock.Since(e.started)},
 			Observer:  e.identity,
-			Authority: l.Authority,
-			Snapshot:  s,
-			Policy:    l.Policy,
-			Memory:    l.Memory,
-			Watch:     e.watchOf(l.Policy.UID),
-			Request:   l.Request,
+			Authority: loaded.Authority,
+			Snapshot:  partial,
+			Policy:    loaded.Policy,
+			Memory:    loaded.Memory,
+			Watch:     e.watchOf(loaded.Policy.UID),
+			Request:   loaded.Request,
 			Omit:      e.omit,
 		})
 	}
+	holder := loaded.Authority.Holder.Replica
 
-	s, err = e.observer.Observe(ctx, key, l.Policy, l.Authority.Holder.Replica)
-	c, ok := e.observer.(slowViewObserver)
-	if err != nil || !ok || !needed(s) {
-		return s, false, err
+	snapshot, err = e.observer.Observe(ctx, key, loaded.Policy, holder)
+	observer, canWait := e.observer.(slowViewObserver)
+	if err != nil || !canWait || !needsSlowViews(snapshot) {
+		return snapshot, false, err
 	}
 
-	s, err = c.Complete(ctx, key, l.Policy, l.Authority.Holder.Replica, s, func(s ag.Snapshot) bool {
-		now, err := e.store.Load(ctx, key)
-		outdated = err != nil ||
-			now.Authority.Stored != l.Authority.Stored ||
-			!reflect.DeepEqual(now.Request, l.Request) ||
-			!reflect.DeepEqual(e.setup.omitDatabasesWithObjects(ctx, key, now.Policy), l.Policy)
+	keepWaiting := func(partial ag.Snapshot) bool {
+		inputChanged = e.hasInputChanged(ctx, key, loaded)
+		return !inputChanged && needsSlowViews(partial)
+	}
+	snapshot, err = observer.Complete(ctx, key, loaded.Policy, holder, snapshot, keepWaiting)
 
-		return !outdated && needed(s)
-	})
+	return snapshot, inputChanged, err
+}
 
-	return s, outdated, err
+// hasInputChanged reports whether the record, the request or the spec differs from what the pass has loaded. A failure
+// to read them counts as a change.
+func (e *Engine) hasInputChanged(ctx context.Context, key ag.Key, loaded Loaded) bool {
+	current, err := e.store.Load(ctx, key)
+	if err != nil {
+		return true
+	}
+
+	return current.Authority.Stored != loaded.Authority.Stored ||
+		!reflect.DeepEqual(current.Request, loaded.Request) ||
+		!reflect.DeepEqual(e.setup.omitDatabasesWithObjects(ctx, key, current.Policy), loaded.Policy)
 }

@@ -5,7 +5,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
 )
 
-// Pass is the report as pkg/sql/decide judges it.
+// Pass returns the report in the form that package decide evaluates.
 func (r *Report) Pass() decide.Pass {
 	return decide.Pass{
 		Now:       r.Now,
@@ -18,16 +18,16 @@ func (r *Report) Pass() decide.Pass {
 	}
 }
 
-// Writes tells whether an application can commit through the write Service at the end of the pass.
+// Writes returns whether an application can commit through the write Service at the end of the pass.
 func (r *Report) Writes() ag.Writes {
-	w := r.Pass().Writes()
-	if w.State == ag.WritesOK && r.Doubt != nil {
+	writes := r.Pass().Writes()
+	if writes.State == ag.WritesOK && r.Doubt != nil {
 		return *r.Doubt
 	}
 
-	return w
+	return writes
 }
 
-// Overtaken tells whether the record changed while the pass looked at the servers: nothing was decided, and the
-// next pass is due at once. A status from it would lack every reason.
+// Overtaken reports whether the record changed while the pass observed the servers. Such a pass has decided nothing,
+// so a status built from it would have no reasons. The next pass is due at once.
 func (r *Report) Overtaken() bool { return r.Conflict && len(r.Decision.Readiness) == 0 }
