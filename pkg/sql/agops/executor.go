@@ -55,7 +55,7 @@ func (x SQLExecutor) Execute(ctx context.Context, pass Pass, action ag.Action) *
 	case ag.TakeOffline:
 		return x.connectAndSendGuarded(ctx, pass, a.Replica, a.Guard, statementTimeout, allRoles(), tsql.Offline)
 	case ag.Promise:
-		// A replica promises not to follow the old primary by going offline.
+		// A replica promises to stop following its primary by going offline (R11).
 		return x.forEachReplica(ctx, a.Replicas, func(ctx context.Context, replica string) *ag.Error {
 			return x.connectAndSendGuarded(
 				ctx, pass, replica, ag.Guard{}, promiseTimeout, nonPrimaryRoles(), tsql.Offline,

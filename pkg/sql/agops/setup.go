@@ -12,10 +12,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Setup makes the group, brings its members in and its databases up. Every step is
-// planned from what is observed and recorded, never from what was done before: it
-// continues after a crash at any point, and it adopts a group that is there. It never
-// drops a group.
+// Setup creates the group, and adds its replicas and databases. It plans every step from what is observed and
+// recorded, never from what it did before. It can therefore continue after a crash at any point, and adopt a group
+// that already exists. It never drops a group that is in use.
 type Setup struct {
 	Servers Servers
 	// Kept lends the sessions that the observer keeps open, for statements that leave no state in a session.
@@ -72,7 +71,7 @@ const (
 	stepInitialized     stepKind = "recognise the group on"
 )
 
-// SetupStep is one step.
+// SetupStep is one step of the setup. A pass runs at most one.
 type SetupStep struct {
 	kind     stepKind
 	replica  string
@@ -84,7 +83,7 @@ type SetupStep struct {
 	mode                ag.Mode
 }
 
-// String is one line; it is also the step's name in the memory.
+// String describes the step in one line. That line is also the step's key in the memory.
 func (s SetupStep) String() string {
 	parts := []string{string(s.kind)}
 	if s.database != "" {
@@ -98,7 +97,7 @@ func (s SetupStep) String() string {
 	return strings.Join(parts, " ")
 }
 
-// countsAttempts tells whether attempts are counted: those of steps that speak SQL.
+// countsAttempts reports whether attempts at the step are counted. Steps that only change the record are not.
 func (s SetupStep) countsAttempts() bool {
 	switch s.kind {
 	case stepGrant, stepConfirm, stepAdopt, stepInitialized, stepLeaveRule:
@@ -124,26 +123,38 @@ type draftPlan struct {
 	report SetupReport
 	steps  []SetupStep
 	omit   ag.Omit
-	// listed are the entries of awaitsDatabaseObject.
+	// listed are the memory entries in which awaitsDatabaseObject keeps the start of its waits.
 	listed []ag.SetupStep
 	// certificates are those of the memory.
 	certificates ag.Certificates
 }
 
-// awaitsCertificate reports whether a replica must get a certificate before it gets copies, and says so once.
+// awaitsCertificate reports whether a replica must get a certificate before it gets copies. If so, it adds a block,
+// once for each replica.
 func (d *draftPlan) awaitsCertificate(replica *ag.Replica) bool {
-	b := ag.Block{Reason: ag.ReasonCertificateMissing, Replica: replica.Name, Message: d.certificates.Awaited(replica)}
-	if b.Message != "" && !slices.Contains(d.report.Blocks, b) {
-		d.report.Blocks = append(d.report.Blocks, b)
+	message := d.certificates.Awaited(replica)
+	if message == "" {
+		return false
 	}
 
-	return b.Message != ""
+	block := ag.Block{Reason: ag.ReasonCertificateMissing, Replica: replica.Name, Message: message}
+	if !slices.Contains(d.report.Blocks, block) {
+		d.report.Blocks = append(d.report.Blocks, block)
+	}
+
+	return true
 }
 
+func (d *draftPlan) addStep(step SetupStep) {
+	d.steps = append(d.steps, step)
+}
+
+// addWait reports something that the setup waits for, and that resolves without a person.
 func (d *draftPlan) addWait(format string, args ...any) {
 	d.report.Waiting = append(d.report.Waiting, fmt.Sprintf(format, args...))
 }
 
+// addBlock reports a problem that only a person can solve.
 func (d *draftPlan) addBlock(reason, replica, format string, args ...any) {
 	d.report.Blocks = append(d.report.Blocks, ag.Block{
 		Reason:  reason,
@@ -152,8 +163,7 @@ func (d *draftPlan) addBlock(reason, replica, format string, args ...any) {
 	})
 }
 
-// Plan chooses the next step. It is pure. Once there is a group, that is the one whose last try is the
-// longest ago, so that none that cannot succeed yet holds up the others. Seedings to the stalled replicas do not go on.
+// Plan chooses the next step. It is pure. stalled names the replicas whose seeding makes no progress.
 func (s *Setup) Plan(
 	policy ag.Policy,
 	memory ag.Memory,
@@ -162,52 +172,24 @@ func (s *Setup) Plan(
 	stalled []string,
 	now time.Time,
 ) SetupPlan {
-	d := &draftPlan{omit: s.Omit, certificates: memory.Certificates}
+	draft := &draftPlan{omit: s.Omit, certificates: memory.Certificates}
 	switch {
 	case policy.Paused:
-		d.addWait("the group is paused")
+		draft.addWait("the group is paused")
 	case !memory.Initialized:
-		planGroup(d, policy, memory, snapshot, authority, now)
+		planGroup(draft, policy, memory, snapshot, authority, now)
 	default:
-		planDroppedEndpoints(d, snapshot)
-		planMembers(d, policy, memory, snapshot, authority, stalled, now)
+		planDroppedEndpoints(draft, snapshot)
+		planMembers(draft, policy, memory, snapshot, authority, stalled, now)
 	}
 
-	plan := SetupPlan{Report: d.report, Memory: memory}
-	plan.Report.Done = memory.Initialized &&
-		!policy.Paused &&
-		len(d.steps) == 0 &&
-		len(d.report.Waiting) == 0 &&
-		len(d.report.Blocks) == 0
+	nothingMissing := len(draft.steps) == 0 && len(draft.report.Waiting) == 0 && len(draft.report.Blocks) == 0
 
-	plan.Memory.Setup = append(pruneAttempts(memory.Setup, d.steps, now), d.listed...)
-	var tried time.Time
-	for i := range d.steps {
-		step := d.steps[i]
-		if ok, why := mayTry(plan.Memory.Setup, step, now, memory.Initialized); !ok {
-			if why.Reason != "" {
-				plan.Report.Blocks = append(plan.Report.Blocks, why)
-			} else {
-				plan.Report.Waiting = append(plan.Report.Waiting, why.Message)
-			}
+	plan := SetupPlan{Report: draft.report, Memory: memory}
+	plan.Report.Done = memory.Initialized && !policy.Paused && nothingMissing
+	plan.Memory.Setup = append(pruneAttempts(memory.Setup, draft.steps, now), draft.listed...)
 
-			if !memory.Initialized {
-				break // the making of the group is one sequence
-			}
-
-			continue
-		}
-
-		if at := lastTried(plan.Memory.Setup, step); plan.Step == nil || at.Before(tried) {
-			plan.Step = &step
-			tried = at
-		}
-
-		if !memory.Initialized {
-			break
-		}
-	}
-
+	plan.Step = chooseStep(&plan.Report, plan.Memory, draft.steps, now)
 	if plan.Step != nil {
 		plan.Report.Step = plan.Step.String()
 		if plan.Step.countsAttempts() {
@@ -216,6 +198,38 @@ func (s *Setup) Plan(
 	}
 
 	return plan
+}
+
+// chooseStep returns the step to run now, or nil. It takes the one whose last attempt is the oldest, so that a step
+// that cannot succeed yet does not hold up the others. For each step in back-off, it adds the reason to the report.
+func chooseStep(report *SetupReport, memory ag.Memory, steps []SetupStep, now time.Time) *SetupStep {
+	// The creation of the group is a strict sequence, so only its first step is a candidate.
+	if !memory.Initialized && len(steps) > 1 {
+		steps = steps[:1]
+	}
+
+	var chosen *SetupStep
+	var oldestAttempt time.Time
+	for _, step := range steps {
+		allowed, why := mayTry(memory.Setup, step, now, memory.Initialized)
+		if !allowed {
+			if why.Reason != "" {
+				report.Blocks = append(report.Blocks, why)
+			} else {
+				report.Waiting = append(report.Waiting, why.Message)
+			}
+
+			continue
+		}
+
+		lastAttempt := lastTried(memory.Setup, step)
+		if chosen == nil || lastAttempt.Before(oldestAttempt) {
+			chosen = &step
+			oldestAttempt = lastAttempt
+		}
+	}
+
+	return chosen
 }
 
 // Reasons, as api/v1alpha1 spells them.

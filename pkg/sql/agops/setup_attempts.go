@@ -28,18 +28,19 @@ const (
 // msgLeaseExpired is the answer to every change of a group while the primary's write lease has lapsed.
 const msgLeaseExpired = 19407
 
-// pruneAttempts forgets the attempts at steps that are not wanted any more.
-func pruneAttempts(attempts []ag.SetupStep, steps []SetupStep, now time.Time) []ag.SetupStep {
+// pruneAttempts returns the entries of the memory that are still needed: those of the planned steps, and those whose
+// retention has not ended.
+func pruneAttempts(attempts []ag.SetupStep, planned []SetupStep, now time.Time) []ag.SetupStep {
 	var kept []ag.SetupStep
 	for _, attempt := range attempts {
 		if strings.HasPrefix(attempt.Step, listedPrefix) {
-			continue // the plan adds those that it needs
+			continue // The plan adds these entries again if it still needs them.
 		}
 
-		if now.Sub(attempt.LastAttemptAt) < retentionOf(attempt) ||
-			slices.ContainsFunc(steps, func(s SetupStep) bool {
-				return s.String() == strings.TrimPrefix(attempt.Step, refusedPrefix)
-			}) {
+		stepName := strings.TrimPrefix(attempt.Step, refusedPrefix)
+		isPlanned := slices.ContainsFunc(planned, func(s SetupStep) bool { return s.String() == stepName })
+
+		if isPlanned || now.Sub(attempt.LastAttemptAt) < retentionOf(attempt) {
 			kept = append(kept, attempt)
 		}
 	}
@@ -47,91 +48,108 @@ func pruneAttempts(attempts []ag.SetupStep, steps []SetupStep, now time.Time) []
 	return kept
 }
 
-// retentionOf is how long an entry stays that no step needs now.
-func retentionOf(t ag.SetupStep) time.Duration {
+// retentionOf returns how long an entry stays in the memory although its step is not planned.
+func retentionOf(attempt ag.SetupStep) time.Duration {
 	switch {
-	case strings.HasPrefix(t.Step, keptPrefix):
+	case strings.HasPrefix(attempt.Step, keptPrefix):
 		return keptBackupRetention
-	case strings.HasPrefix(t.Step, string(stepSeed)+" "):
-		return 2 * retryAfter // a seeding that was begun may fail once more
-	case strings.HasPrefix(t.Step, string(stepRedial)+" "):
+	case strings.HasPrefix(attempt.Step, string(stepSeed)+" "):
+		return 2 * retryAfter // A seeding that has started may fail again.
+	case strings.HasPrefix(attempt.Step, string(stepRedial)+" "):
 		return redialInterval
-	case t.UnderWay():
-		return taskResultRetention // its replica may be busy, and is asked for the end later
+	case attempt.UnderWay():
+		return taskResultRetention // The replica may be busy, and is asked for the task's result later.
 	}
 
 	return 0
 }
 
-// mayTry applies back-off and cap.
+// mayTry reports whether the back-off and the limit of attempts allow a step now. If not, the block says why. A block
+// without a Reason is only a wait, which needs no person.
 func mayTry(attempts []ag.SetupStep, step SetupStep, now time.Time, initialized bool) (bool, ag.Block) {
-	for _, attempt := range attempts {
-		if attempt.Step != step.String() {
-			continue
-		}
+	i := indexOfAttempt(attempts, step)
+	if i < 0 {
+		return true, ag.Block{}
+	}
 
-		delay := pauseAfter(attempt.Attempts)
-		if attempt.Attempts >= maxAttempts && !initialized {
-			return false, ag.Block{
-				Reason:  reasonBootstrapUsedUp,
-				Replica: step.replica,
-				Message: fmt.Sprintf("%s failed %d times, last with: %s",
-					step, attempt.Attempts, describeLastAttempt(step, attempt)),
-			}
-		}
-
-		reason, message := ag.PersonNeeded(attempt.LastError)
-		switch {
-		case reason != "":
-			delay = manualActionDelay
-		case attempt.UnderWay():
-			delay = taskDelay
-		}
-
-		elapsed := max(now.Sub(attempt.LastAttemptAt), 0)
-		switch {
-		case elapsed >= delay:
-			return true, ag.Block{}
-		case reason != "":
-			return false, ag.Block{Reason: reason, Replica: step.replica, Message: message}
-		case attempt.UnderWay():
-			return false, ag.Block{Message: step.String() + ": " + attempt.LastError}
-		case attempt.Attempts >= maxAttempts:
-			return false, ag.Block{
-				Reason:  reasonAttemptsUsedUp,
-				Replica: step.replica,
-				Message: fmt.Sprintf("%s failed %d times, last with: %s; tried again in %s",
-					step, attempt.Attempts, describeLastAttempt(step, attempt),
-					humanize.Age((delay - elapsed).Round(time.Minute))),
-			}
-		case attempt.Attempts == 0:
-			return false, ag.Block{
-				Message: fmt.Sprintf("%s: %s; tried again in %s",
-					step, describeLastAttempt(step, attempt), humanize.Duration(delay-elapsed)),
-			}
-		default:
-			return false, ag.Block{
-				Message: fmt.Sprintf("%s: attempt %d failed (%s), the next one in %s",
-					step, attempt.Attempts, describeLastAttempt(step, attempt), humanize.Duration(delay-elapsed)),
-			}
+	last := attempts[i]
+	if last.Attempts >= maxAttempts && !initialized {
+		return false, ag.Block{
+			Reason:  reasonBootstrapUsedUp,
+			Replica: step.replica,
+			Message: fmt.Sprintf("%s failed %d times, last with: %s",
+				step, last.Attempts, describeLastAttempt(step, last)),
 		}
 	}
 
-	return true, ag.Block{}
+	elapsed := max(now.Sub(last.LastAttemptAt), 0)
+
+	remaining := delayAfter(last) - elapsed
+	if remaining <= 0 {
+		return true, ag.Block{}
+	}
+
+	return false, explainBackoff(step, last, remaining)
 }
 
-// lastTried is when a step was last tried; the zero time for one that was not.
-func lastTried(attempts []ag.SetupStep, step SetupStep) time.Time {
-	for _, attempt := range attempts {
-		if attempt.Step == step.String() {
-			return attempt.LastAttemptAt
+// delayAfter returns the pause between an attempt and the next one.
+func delayAfter(attempt ag.SetupStep) time.Duration {
+	if reason, _ := ag.PersonNeeded(attempt.LastError); reason != "" {
+		return manualActionDelay
+	}
+
+	if attempt.UnderWay() {
+		return taskDelay
+	}
+
+	return pauseAfter(attempt.Attempts)
+}
+
+// explainBackoff says why a step is not tried for the remaining time. The block has a Reason only if a
+// person should act.
+func explainBackoff(step SetupStep, last ag.SetupStep, remaining time.Duration) ag.Block {
+	if reason, message := ag.PersonNeeded(last.LastError); reason != "" {
+		return ag.Block{Reason: reason, Replica: step.replica, Message: message}
+	}
+
+	outcome := describeLastAttempt(step, last)
+
+	switch {
+	case last.UnderWay():
+		return ag.Block{Message: step.String() + ": " + last.LastError}
+	case last.Attempts >= maxAttempts:
+		return ag.Block{
+			Reason:  reasonAttemptsUsedUp,
+			Replica: step.replica,
+			Message: fmt.Sprintf("%s failed %d times, last with: %s; tried again in %s",
+				step, last.Attempts, outcome, humanize.Age(remaining.Round(time.Minute))),
 		}
+	case last.Attempts == 0:
+		return ag.Block{Message: fmt.Sprintf("%s: %s; tried again in %s", step, outcome, humanize.Duration(remaining))}
+	default:
+		return ag.Block{
+			Message: fmt.Sprintf("%s: attempt %d failed (%s), the next one in %s",
+				step, last.Attempts, outcome, humanize.Duration(remaining)),
+		}
+	}
+}
+
+// indexOfAttempt returns the index of a step's entry, or -1.
+func indexOfAttempt(attempts []ag.SetupStep, step SetupStep) int {
+	return slices.IndexFunc(attempts, func(attempt ag.SetupStep) bool { return attempt.Step == step.String() })
+}
+
+// lastTried returns when a step was last tried, or the zero time.
+func lastTried(attempts []ag.SetupStep, step SetupStep) time.Time {
+	if i := indexOfAttempt(attempts, step); i >= 0 {
+		return attempts[i].LastAttemptAt
 	}
 
 	return time.Time{}
 }
 
-// describeLastAttempt is how the newest attempt ended, for people.
+// describeLastAttempt says, for a message, how the last attempt at a step ended. A seeding or an endpoint restart that
+// is needed again has failed even if it left no error.
 func describeLastAttempt(step SetupStep, t ag.SetupStep) string {
 	if step.kind == stepSeed && t.LastError == "" {
 		return "SQL Server has begun again, and the copy did not arrive"
@@ -144,48 +162,24 @@ func describeLastAttempt(step SetupStep, t ag.SetupStep) string {
 	return cmp.Or(t.LastError, "no answer was recorded")
 }
 
-// countAttempt adds one attempt, before it is made.
+// countAttempt returns a copy of the list with one more attempt at the step. It is called before the attempt is made.
 func countAttempt(attempts []ag.SetupStep, step SetupStep, now time.Time) []ag.SetupStep {
-	out := append([]ag.SetupStep(nil), attempts...)
-	for i := range out {
-		if out[i].Step == step.String() {
-			out[i].Attempts++
-			out[i].LastAttemptAt = now
+	counted := append([]ag.SetupStep(nil), attempts...)
 
-			return out
-		}
+	i := indexOfAttempt(counted, step)
+	if i < 0 {
+		return append(counted, ag.SetupStep{Step: step.String(), Attempts: 1, LastAttemptAt: now})
 	}
 
-	return append(out, ag.SetupStep{Step: step.String(), Attempts: 1, LastAttemptAt: now})
+	counted[i].Attempts++
+	counted[i].LastAttemptAt = now
+
+	return counted
 }
 
-// Record enters the end of a step into the memory.
+// Record returns the memory with the result and the error of a step entered.
 func (s *Setup) Record(memory ag.Memory, step SetupStep, result SetupResult, err error, now time.Time) ag.Memory {
-	memory.Setup = append([]ag.SetupStep(nil), memory.Setup...)
-	for i := range memory.Setup {
-		if memory.Setup[i].Step != step.String() {
-			continue
-		}
-
-		switch e := asSetupError(err); {
-		case e == nil && (step.kind == stepSeed || step.kind == stepRedial):
-			memory.Setup[i].LastError = "" // begun is not done: the attempt counts if it is needed again
-		case e == nil:
-			memory.Setup = append(memory.Setup[:i], memory.Setup[i+1:]...)
-		case e.Kind == ag.ErrUnreachable ||
-			e.Kind == ag.ErrConflict ||
-			e.Kind == ag.ErrPerson ||
-			e.NotReadyYet() ||
-			e.Has(msgLeaseExpired):
-			// Nothing was sent, or the server or a person is not ready: no attempt has failed.
-			memory.Setup[i].Attempts = max(memory.Setup[i].Attempts-1, 0)
-			memory.Setup[i].LastError = e.Error()
-		default:
-			memory.Setup[i].LastError = e.Error()
-		}
-
-		break
-	}
+	memory.Setup = recordAttemptResult(memory.Setup, step, asSetupError(err))
 
 	if memory.Initialized && step.isPartOfJoin() {
 		memory.Setup = countRefusal(memory.Setup, step, asSetupError(err), now)
@@ -202,12 +196,45 @@ func (s *Setup) Record(memory ag.Memory, step SetupStep, result SetupResult, err
 	if err == nil && result.Initialized {
 		memory.Initialized = true
 		if result.Change != nil {
-			c := *result.Change
-			c.StartedAt = now
-			c.CompletedAt = now
-			memory.History = append([]ag.RoleChange{c}, memory.History...)
+			change := *result.Change
+			change.StartedAt = now
+			change.CompletedAt = now
+			memory.History = append([]ag.RoleChange{change}, memory.History...)
 		}
 	}
 
 	return memory
+}
+
+// recordAttemptResult returns a copy of the list in which the step's entry has the error of its attempt. After a
+// success, the entry is normally removed.
+func recordAttemptResult(attempts []ag.SetupStep, step SetupStep, failure *ag.Error) []ag.SetupStep {
+	updated := append([]ag.SetupStep(nil), attempts...)
+
+	i := indexOfAttempt(updated, step)
+	if i < 0 {
+		return updated
+	}
+
+	switch {
+	case failure == nil && (step.kind == stepSeed || step.kind == stepRedial):
+		// These steps only start something. The attempt still counts if the step is needed again.
+		updated[i].LastError = ""
+	case failure == nil:
+		updated = append(updated[:i], updated[i+1:]...)
+	case isNotServerRefusal(failure) || failure.NotReadyYet() || failure.Has(msgLeaseExpired):
+		// Nothing was sent, or the server or a person is not ready. The attempt is not counted as failed.
+		updated[i].Attempts = max(updated[i].Attempts-1, 0)
+		updated[i].LastError = failure.Error()
+	default:
+		updated[i].LastError = failure.Error()
+	}
+
+	return updated
+}
+
+// isNotServerRefusal reports whether a step failed without SQL Server refusing anything: the server was unreachable,
+// another process was faster, or a person must act first.
+func isNotServerRefusal(failure *ag.Error) bool {
+	return failure.Kind == ag.ErrUnreachable || failure.Kind == ag.ErrConflict || failure.Kind == ag.ErrPerson
 }

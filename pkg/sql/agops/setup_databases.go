@@ -1,7 +1,6 @@
 package agops
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -15,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// planDatabases brings the declared databases into the group, and the copies of all that are in it to
-// the others. Names are those that the server uses: see spell.
+// planDatabases plans the steps that add the wanted databases to the group, and that give every secondary a copy of
+// each. Names are spelled as on the primary: see [Setup.resolveDatabaseNames].
 func planDatabases(
 	draft *draftPlan,
 	policy ag.Policy,
@@ -26,72 +25,107 @@ func planDatabases(
 	stalled []string,
 	now time.Time,
 ) {
+	for _, name := range wantedDatabases(policy, primary) {
+		hasConflict := planNameConflicts(draft, policy, memory, snapshot, primary, name)
+		add := SetupStep{kind: stepAddDatabase, replica: primary.Name, database: name}
+
+		if isInGroup(primary, name) {
+			// A running task is still polled, because it may take the database out of the group again.
+			if isTaskInProgress(memory, add) {
+				draft.addStep(add)
+			}
+
+			planCopies(draft, snapshot, primary, name, stalled)
+
+			continue
+		}
+
+		isMissing := userDatabaseIndex(primary, name) < 0
+		specWasEdited := policy.Generation > 1
+
+		switch {
+		case !hasConflict && awaitsFirstSecondary(draft, snapshot):
+			// No replica can get a copy yet. After a while, the database is created outside the group.
+			if isMissing && timeAsPrimary(memory, now) >= firstJoinTimeout {
+				draft.addStep(SetupStep{kind: stepCreateDatabase, replica: primary.Name, database: name})
+			}
+
+			draft.addWait("database %s joins when a replica has joined", name)
+		case specWasEdited && isMissing && awaitsDatabaseObject(draft, memory, add, now):
+			draft.addWait("database %s is created in a few seconds, unless a SQLServerDatabase declares it", name)
+		case hasConflict:
+			draft.addWait("database %s joins when no replica has another one of that name", name)
+		default:
+			draft.addStep(add)
+		}
+	}
+}
+
+// wantedDatabases returns the names of the databases that belong in the group: those of the spec, undeclared ones that
+// the policy adds, those that were recovered with the whole server, and those that are in the group already.
+func wantedDatabases(policy ag.Policy, primary *ag.Replica) []string {
 	names := slices.Clone(policy.Databases)
-	for _, x := range objectsync.Undeclared(policy, primary) {
-		if objectsync.JoinsUndeclared(policy, x) && !slices.Contains(primary.Manager.Removed, x.Name) {
-			names = append(names, x.Name)
+	for _, db := range objectsync.Undeclared(policy, primary) {
+		if objectsync.JoinsUndeclared(policy, db) && !slices.Contains(primary.Manager.Removed, db.Name) {
+			names = append(names, db.Name)
 		}
 	}
 
 	for _, name := range primary.Manager.Recovered {
-		if userDatabaseIndex(primary, name) >= 0 &&
-			!slices.Contains(names, name) &&
-			!objectsync.HasObject(policy, name) {
+		exists := userDatabaseIndex(primary, name) >= 0
+		if exists && !slices.Contains(names, name) && !objectsync.HasObject(policy, name) {
 			names = append(names, name)
 		}
 	}
 
-	for _, x := range primary.Local.Databases {
-		if !slices.Contains(names, x.Name) {
-			names = append(names, x.Name)
+	for _, db := range primary.Local.Databases {
+		if !slices.Contains(names, db.Name) {
+			names = append(names, db.Name)
 		}
 	}
 
-	for _, name := range names {
-		join := SetupStep{kind: stepAddDatabase, replica: primary.Name, database: name}
-		grouped := slices.ContainsFunc(primary.Local.Databases, func(x ag.Database) bool { return x.Name == name })
+	return names
+}
 
-		removed := !grouped && slices.Contains(primary.Manager.Removed, name) // by a person: the task says so
-		ways := 0
-		for i := range snapshot.Replicas {
-			replica := &snapshot.Replicas[i]
-			way := SetupStep{kind: stepResolveConflict, replica: replica.Name, database: name}
-			if replica.Name != primary.Name &&
-				!removed &&
-				isIdleSecondary(replica) &&
-				!(grouped && awaitsMaster(policy, replica, name)) &&
-				(hasConflictingDatabase(replica, name, grouped) || isTaskInProgress(memory, way)) {
-				draft.steps = append(draft.steps, way)
-				ways++
-			}
+// isInGroup reports whether the primary has a database of exactly this name in the group.
+func isInGroup(primary *ag.Replica, name string) bool {
+	return slices.ContainsFunc(primary.Local.Databases, func(db ag.Database) bool { return db.Name == name })
+}
+
+// planNameConflicts plans a step for each secondary that has a database of this name outside the group, which keeps it
+// from getting a copy. It reports whether it has planned any.
+func planNameConflicts(
+	draft *draftPlan,
+	policy ag.Policy,
+	memory ag.Memory,
+	snapshot ag.Snapshot,
+	primary *ag.Replica,
+	name string,
+) bool {
+	grouped := isInGroup(primary, name)
+	if !grouped && slices.Contains(primary.Manager.Removed, name) {
+		return false // A person took the database out of the group. The task that would add it reports that.
+	}
+
+	planned := false
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Name == primary.Name || !isIdleSecondary(replica) {
+			continue
 		}
 
-		switch {
-		case !grouped && ways == 0 && awaitsFirstSecondary(draft, snapshot): // no replica could get a copy
-			if userDatabaseIndex(primary, name) < 0 && timeAsPrimary(memory, now) >= firstJoinTimeout {
-				draft.steps = append(draft.steps, SetupStep{
-					kind:     stepCreateDatabase,
-					replica:  primary.Name,
-					database: name,
-				})
-			}
-
-			draft.addWait("database %s joins when a replica has joined", name)
-		case !grouped &&
-			policy.Generation > 1 &&
-			userDatabaseIndex(primary, name) < 0 &&
-			awaitsDatabaseObject(draft, memory, join, now):
-			draft.addWait("database %s is created in a few seconds, unless a SQLServerDatabase declares it", name)
-		case !grouped && ways == 0, grouped && isTaskInProgress(memory, join): // the task may still take it out again
-			draft.steps = append(draft.steps, join)
-		case !grouped:
-			draft.addWait("database %s joins when no replica has another one of that name", name)
+		if grouped && awaitsMaster(policy, replica, name) {
+			continue
 		}
 
-		if grouped {
-			planCopies(draft, snapshot, primary, name, stalled)
+		step := SetupStep{kind: stepResolveConflict, replica: replica.Name, database: name}
+		if hasConflictingDatabase(replica, name, grouped) || isTaskInProgress(memory, step) {
+			draft.addStep(step)
+			planned = true
 		}
 	}
+
+	return planned
 }
 
 // objectGracePeriod is how long a name that was added to spec.databases waits for a SQLServerDatabase of the
@@ -102,14 +136,15 @@ const (
 	listedPrefix      = "listed: "
 )
 
-// awaitsDatabaseObject reports whether that wait still lasts, and keeps its entry.
-func awaitsDatabaseObject(draft *draftPlan, memory ag.Memory, join SetupStep, now time.Time) bool {
-	if !lastTried(memory.Setup, join).IsZero() {
+// awaitsDatabaseObject reports whether a name that is new in spec.databases is still within objectGracePeriod. It keeps
+// the start of that period in the draft, for the memory.
+func awaitsDatabaseObject(draft *draftPlan, memory ag.Memory, add SetupStep, now time.Time) bool {
+	if !lastTried(memory.Setup, add).IsZero() {
 		return false
 	}
 
-	entry := ag.SetupStep{Step: listedPrefix + join.database, LastAttemptAt: now}
-	if i := slices.IndexFunc(memory.Setup, func(t ag.SetupStep) bool { return t.Step == entry.Step }); i >= 0 {
+	entry := ag.SetupStep{Step: listedPrefix + add.database, LastAttemptAt: now}
+	if i := slices.IndexFunc(memory.Setup, func(s ag.SetupStep) bool { return s.Step == entry.Step }); i >= 0 {
 		entry = memory.Setup[i]
 	}
 
@@ -118,11 +153,13 @@ func awaitsDatabaseObject(draft *draftPlan, memory ag.Memory, join SetupStep, no
 	return now.Sub(entry.LastAttemptAt).Abs() < objectGracePeriod
 }
 
-// firstJoinTimeout is how long a new database waits for the first replica, which may need two minutes to dial the
-// primary again. Then its application gets it without: it can join later.
+// firstJoinTimeout is how long a new database waits for the first secondary, whose connection to the primary may take
+// two minutes. After that, the database is created outside the group so that its application can start,
+// and joins later.
 const firstJoinTimeout = 3 * time.Minute
 
-// timeAsPrimary is how long ago the primary was made one.
+// timeAsPrimary returns how long ago the current primary got its role. Without a history, it returns firstJoinTimeout,
+// so that nothing waits.
 func timeAsPrimary(memory ag.Memory, now time.Time) time.Duration {
 	if len(memory.History) == 0 {
 		return firstJoinTimeout
@@ -131,17 +168,19 @@ func timeAsPrimary(memory ag.Memory, now time.Time) time.Duration {
 	return now.Sub(memory.History[0].CompletedAt)
 }
 
-// awaitsFirstSecondary: replicas are about to join, and none is there yet.
+// awaitsFirstSecondary reports whether replicas are about to join, and no secondary that can hold data is
+// connected yet.
 func awaitsFirstSecondary(draft *draftPlan, snapshot ag.Snapshot) bool {
-	return slices.ContainsFunc(draft.steps, func(s SetupStep) bool {
-		return s.kind == stepEndpoints || s.kind == stepAddReplica || s.kind == stepJoin
-	}) && !slices.ContainsFunc(snapshot.Replicas, func(r ag.Replica) bool {
-		return r.Mode != ag.ModeConfigurationOnly && r.Remote != nil && r.Remote.Connected
+	joinIsPlanned := slices.ContainsFunc(draft.steps, SetupStep.isPartOfJoin)
+	hasDataSecondary := slices.ContainsFunc(snapshot.Replicas, func(replica ag.Replica) bool {
+		return replica.Mode != ag.ModeConfigurationOnly && isConnected(&replica)
 	})
+
+	return joinIsPlanned && !hasDataSecondary
 }
 
-// omitDatabasesWithObjects takes out of the policy what objects say better. While it is not known what
-// they say, nothing joins.
+// omitDatabasesWithObjects returns the policy without the databases that have a SQLServerDatabase object, which takes
+// precedence. If the objects cannot be listed, any database may have one, so the policy adds none to the group.
 func (s *Setup) omitDatabasesWithObjects(ctx context.Context, key ag.Key, policy ag.Policy) ag.Policy {
 	if s == nil || s.Objects == nil {
 		return policy
@@ -156,6 +195,8 @@ func (s *Setup) omitDatabasesWithObjects(ctx context.Context, key ag.Key, policy
 	return objectsync.LeaveToObjects(policy, names)
 }
 
+// planCopies plans for each secondary that lacks a copy of a database of the group. It restarts a seeding that has
+// failed, stops one that fills the transaction log, and otherwise waits.
 func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, name string, stalled []string) {
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
@@ -163,109 +204,131 @@ func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, nam
 			continue
 		}
 
-		// The primary may list a dropped copy as joined, also after a reseed whose seeding never starts.
-		joined := slices.ContainsFunc(replica.Remote.Databases, func(x ag.Database) bool {
-			return x.Name == name && x.Joined
+		isStalled := slices.Contains(stalled, replica.Name)
+		joined := slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+			return db.Name == name && db.Joined
 		})
-		overdue := slices.Contains(stalled, replica.Name) && repair.CopyDropped(replica, name)
-		switch {
-		case joined && !overdue:
-		case !replica.Remote.Seeding && draft.awaitsCertificate(replica):
-		case databaseWithStoppedSeeding(snapshot, primary, replica) == name &&
-			(replica.Remote.Seeding || !replica.Rebuilding()),
-			!replica.Rebuilding() &&
-				databaseWithStoppedSeeding(snapshot, primary, replica) == "" &&
-				((slices.Contains(replica.Remote.SeedingFailed, name) && !replica.Remote.Seeding) ||
-					slices.Contains(stalled, replica.Name)):
-			draft.steps = append(draft.steps, SetupStep{kind: stepSeed, replica: replica.Name, database: name})
-		default:
-			if !slices.Contains(draft.report.Seeding, replica.Name) {
-				draft.report.Seeding = append(draft.report.Seeding, replica.Name)
-			}
 
-			draft.addWait("database %s is on its way to %s", name, replica.Name)
+		// The primary may list a dropped copy as joined, also after a reseed whose seeding never starts.
+		overdue := isStalled && repair.CopyDropped(replica, name)
+		if joined && !overdue {
+			continue
 		}
+
+		if !replica.Remote.Seeding && draft.awaitsCertificate(replica) {
+			continue
+		}
+
+		stopped := databaseWithStoppedSeeding(snapshot, primary, replica)
+		hasFailed := slices.Contains(replica.Remote.SeedingFailed, name) && !replica.Remote.Seeding
+		mustStop := stopped == name && (replica.Remote.Seeding || !replica.Rebuilding())
+		mustRestart := stopped == "" && !replica.Rebuilding() && (hasFailed || isStalled)
+
+		if mustStop || mustRestart {
+			draft.addStep(SetupStep{kind: stepSeed, replica: replica.Name, database: name}) // This step does both.
+			continue
+		}
+
+		if !slices.Contains(draft.report.Seeding, replica.Name) {
+			draft.report.Seeding = append(draft.report.Seeding, replica.Name)
+		}
+
+		draft.addWait("database %s is on its way to %s", name, replica.Name)
 	}
 }
 
-// isIdleSecondary: nothing is being copied to this secondary. Only then may a task make way there, or be asked how it
-// has ended: that tells whether the database has to be copied again.
+// isIdleSecondary reports whether a secondary is connected, and nothing is being copied to it. Only then may a task
+// resolve a name conflict there, or be polled: its result decides whether the database must be seeded again.
 func isIdleSecondary(replica *ag.Replica) bool {
-	return replica.Local.Role == ag.RoleSecondary &&
-		replica.Remote != nil &&
-		replica.Remote.Connected &&
-		!replica.Remote.Seeding &&
-		!replica.Rebuilding()
+	if replica.Local.Role != ag.RoleSecondary || !isConnected(replica) {
+		return false
+	}
+
+	return !replica.Remote.Seeding && !replica.Rebuilding()
 }
 
-// hasConflictingDatabase: a secondary has a database of that name that is not the group's. One that is RESTORING
-// can only be joined to a database that is grouped.
-func hasConflictingDatabase(replica *ag.Replica, name string, grouped bool) bool {
-	return slices.ContainsFunc(replica.Local.UserDatabases, func(x ag.UserDatabase) bool {
-		return x.Name == name &&
-			!x.Grouped &&
-			(x.State == ag.DatabaseOnline || (x.State == ag.DatabaseRestoring && grouped))
+// hasConflictingDatabase reports whether a secondary has a database of this name outside the group. One in state
+// RESTORING counts only if the primary's database is in the group, because it cannot be joined before that.
+func hasConflictingDatabase(replica *ag.Replica, name string, groupedOnPrimary bool) bool {
+	return slices.ContainsFunc(replica.Local.UserDatabases, func(db ag.UserDatabase) bool {
+		if db.Name != name || db.Grouped {
+			return false
+		}
+
+		return db.State == ag.DatabaseOnline || (db.State == ag.DatabaseRestoring && groupedOnPrimary)
 	})
 }
 
-// isTaskInProgress: a task for this step had not ended when it was last asked for.
+// isTaskInProgress reports whether the step's task was still running when it was last polled.
 func isTaskInProgress(memory ag.Memory, step SetupStep) bool {
 	return slices.ContainsFunc(memory.Setup, func(t ag.SetupStep) bool {
 		return t.Step == step.String() && t.UnderWay()
 	})
 }
 
-// hasManagerWithoutTasks: some instance manager does not know tasks yet. Then databases join as release
-// 0.1.0 let them, by the operator's own login and in the pass.
+// hasManagerWithoutTasks reports whether some instance manager is too old for tasks. The pass then adds databases
+// itself, with the operator's own login, as release 0.1.0 did.
 func hasManagerWithoutTasks(snapshot ag.Snapshot) bool {
 	return slices.ContainsFunc(snapshot.Replicas, func(r ag.Replica) bool {
 		return r.Manager.Reach == ag.ReachOK && r.Manager.Level < ag.LevelTasks
 	})
 }
 
-// resolveDatabaseNames gives declared databases the names that the primary uses, and databases of the others
-// the same ones: whether two names are one is for each server's collation to say. A server is
-// asked only where it has no database of exactly that name.
+// resolveDatabaseNames rewrites the report so that each declared database has one spelling everywhere: that of the
+// primary. Only a server's collation can say whether two spellings name the same database. A server is asked only if
+// it has no database of exactly that name.
 func (s *Setup) resolveDatabaseNames(ctx context.Context, report *Report) {
-	p := s.primaryName(report)
-	if p == "" || len(report.Policy.Databases) == 0 {
+	primaryName := s.primaryName(report)
+	if primaryName == "" || len(report.Policy.Databases) == 0 {
 		return
 	}
 
 	report.Policy.Databases = slices.Clone(report.Policy.Databases)
 	report.Snapshot.Replicas = slices.Clone(report.Snapshot.Replicas)
+	primary := report.Snapshot.Find(primaryName)
+
 	for i, name := range report.Policy.Databases {
-		if primary := report.Snapshot.Find(p); userDatabaseIndex(primary, name) < 0 &&
-			len(primary.Local.UserDatabases) > 0 {
-			if spelled := s.queryDatabaseName(ctx, report, p, name); spelled != "" {
-				name = spelled
+		if userDatabaseIndex(primary, name) < 0 && len(primary.Local.UserDatabases) > 0 {
+			if onPrimary := s.queryDatabaseName(ctx, report, primaryName, name); onPrimary != "" {
+				name = onPrimary
 				report.Policy.Databases[i] = name
 			}
 		}
 
 		for j := range report.Snapshot.Replicas {
-			l := &report.Snapshot.Replicas[j].Local
-			alike := slices.IndexFunc(l.UserDatabases, func(x ag.UserDatabase) bool {
-				return strings.EqualFold(x.Name, name)
-			})
-			if alike < 0 || l.Role != ag.RoleSecondary || userDatabaseIndex(&report.Snapshot.Replicas[j], name) >= 0 {
-				continue
-			}
-
-			if s.queryDatabaseName(ctx, report, report.Snapshot.Replicas[j].Name, name) == l.UserDatabases[alike].Name {
-				l.UserDatabases = slices.Clone(l.UserDatabases)
-				l.UserDatabases[alike].Name = name
-			}
+			s.respellOnSecondary(ctx, report, &report.Snapshot.Replicas[j], name)
 		}
 	}
 }
 
-// KeptFrom tells which replica a copy of a database of the group does not come to, and why. The reason is empty when
-// that passes without a person.
+// respellOnSecondary gives a secondary's database this name in the snapshot, if its name differs only in case and the
+// server treats both as the same.
+func (s *Setup) respellOnSecondary(ctx context.Context, report *Report, replica *ag.Replica, name string) {
+	server := &replica.Local
+
+	similar := slices.IndexFunc(server.UserDatabases, func(db ag.UserDatabase) bool {
+		return strings.EqualFold(db.Name, name)
+	})
+	if similar < 0 || server.Role != ag.RoleSecondary || userDatabaseIndex(replica, name) >= 0 {
+		return
+	}
+
+	if s.queryDatabaseName(ctx, report, replica.Name, name) == server.UserDatabases[similar].Name {
+		server.UserDatabases = slices.Clone(server.UserDatabases)
+		server.UserDatabases[similar].Name = name
+	}
+}
+
+// KeptFrom returns a replica on which a name conflict blocks the copy of a database, with the cause. reason is empty if
+// the conflict resolves without a person. All results are empty if there is no such replica.
 func KeptFrom(memory ag.Memory, database string) (replica, reason, why string) {
 	for _, attempt := range memory.Setup {
 		name, ok := strings.CutPrefix(attempt.Step, string(stepResolveConflict)+" "+database+" ")
-		if ok && !strings.Contains(name, " ") && attempt.LastError != "" && !attempt.UnderWay() {
+		if !ok || strings.Contains(name, " ") { // With a space, the entry is about a database with a longer name.
+			continue
+		}
+
+		if attempt.LastError != "" && !attempt.UnderWay() {
 			reason, why = ag.PersonNeeded(attempt.LastError)
 			return name, reason, why
 		}
@@ -274,10 +337,13 @@ func KeptFrom(memory ag.Memory, database string) (replica, reason, why string) {
 	return "", "", ""
 }
 
+// userDatabaseIndex returns the index of the database with exactly this name in replica.Local.UserDatabases, or -1.
 func userDatabaseIndex(replica *ag.Replica, name string) int {
 	return slices.IndexFunc(replica.Local.UserDatabases, func(x ag.UserDatabase) bool { return x.Name == name })
 }
 
+// queryDatabaseName returns how a server spells the database that it finds under this name. It returns "" if there is
+// none, or if the query fails.
 func (s *Setup) queryDatabaseName(ctx context.Context, report *Report, replica, name string) (spelled string) {
 	_ = s.withSession(ctx, report, replica, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
 		row, err := mssql.FirstRow(conn.Query(ctx, tsql.SpelledName(name)))
@@ -291,8 +357,7 @@ func (s *Setup) queryDatabaseName(ctx context.Context, report *Report, replica, 
 	return spelled
 }
 
-// addDatabase lets a database join. The manager of the primary does it and the next passes ask
-// how far it is; where there are older managers the pass does it itself.
+// addDatabase adds a database to the group. It starts or polls the task that does so: see [Setup.runDatabaseTask].
 func (s *Setup) addDatabase(ctx context.Context, report *Report, step SetupStep) (SetupResult, error) {
 	backup, err := s.runDatabaseTask(ctx, report, step, ag.DatabaseTask{
 		Group: report.Policy.Group,
@@ -323,55 +388,72 @@ func (s *Setup) createDatabase(ctx context.Context, report *Report, step SetupSt
 	return result, err
 }
 
+// runDatabaseTask has the instance manager of the step's replica run a task, which later passes poll until it ends. It
+// returns the backup that the task has left on the data volume, if any.
 func (s *Setup) runDatabaseTask(
 	ctx context.Context,
 	report *Report,
 	step SetupStep,
 	task ag.DatabaseTask,
 ) (backup string, err error) {
-	seen := report.Snapshot.Find(step.replica)
+	replica := report.Snapshot.Find(step.replica)
 	if s.Tasks == nil || hasManagerWithoutTasks(report.Snapshot) {
-		ctx, cancel := context.WithTimeout(ctx, databaseTimeout)
-		defer cancel()
-
-		j := Joining{
-			Namespace: report.Key.Namespace,
-			Resource:  report.Key.Name,
-			Replica:   step.replica,
-			Dial: func(ctx context.Context) (mssql.Conn, error) {
-				return s.Servers.Connect(ctx, report.Key, step.replica, seen.Pod)
-			},
-			Clock: s.Clock,
-			Task:  task,
-			Say:   func(string, int) {},
-		}
-		if task.Copy {
-			return "", j.resolveNameConflict(ctx)
-		}
-
-		return j.addDatabase(ctx, false)
+		return s.runDatabaseTaskInPass(ctx, report, step, task)
 	}
 
-	answer, err := s.awaitTask(ctx, report, seen, longTaskTimeout,
-		ag.Task{
-			ID:       taskID(report, step),
-			Kind:     ag.TaskDatabase,
-			AGUID:    report.Policy.UID,
-			Epoch:    report.Authority.Epoch,
-			Database: &task,
-		})
-	// A manager that has not answered in this pass is assumed to continue the task that it had started.
-	if err != nil && (answer.State == ag.TaskRunning || (answer.State == "" && isTaskInProgress(report.Memory, step))) {
+	response, err := s.awaitTask(ctx, report, replica, longTaskTimeout, ag.Task{
+		ID:       taskID(report, step),
+		Kind:     ag.TaskDatabase,
+		AGUID:    report.Policy.UID,
+		Epoch:    report.Authority.Epoch,
+		Database: &task,
+	})
+
+	// A manager that has not responded in this pass is assumed to continue the task that it had started.
+	isAssumedRunning := response.State == "" && isTaskInProgress(report.Memory, step)
+	if err != nil && (response.State == ag.TaskRunning || isAssumedRunning) {
 		err = &ag.Error{Kind: ag.ErrUnreachable, Message: advice.UnderWay + err.Error()}
 	}
 
-	return answer.Backup, err
+	return response.Backup, err
 }
 
-// resolveNameConflict looks after a database of the same name on a secondary. Where one was dropped the
-// server has given up seeding, and is told to begin again.
+// runDatabaseTaskInPass runs a task with the operator's own login, for instance managers that are too old for tasks.
+func (s *Setup) runDatabaseTaskInPass(
+	ctx context.Context,
+	report *Report,
+	step SetupStep,
+	task ag.DatabaseTask,
+) (backup string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, databaseTimeout)
+	defer cancel()
+
+	replica := report.Snapshot.Find(step.replica)
+	joining := Joining{
+		Namespace: report.Key.Namespace,
+		Resource:  report.Key.Name,
+		Replica:   step.replica,
+		Dial: func(ctx context.Context) (mssql.Conn, error) {
+			return s.Servers.Connect(ctx, report.Key, step.replica, replica.Pod)
+		},
+		Clock: s.Clock,
+		Task:  task,
+		Say:   func(string, int) {},
+	}
+
+	if task.Copy {
+		return "", joining.resolveNameConflict(ctx)
+	}
+
+	const protectFailover = false // A pass cannot wait for the first copy.
+
+	return joining.addDatabase(ctx, protectFailover)
+}
+
+// resolveNameConflict deals with a secondary's database that has the name of one of the group. If that database gets
+// dropped, seeding is restarted, because SQL Server has abandoned it.
 func (s *Setup) resolveNameConflict(ctx context.Context, report *Report, step SetupStep) error {
-	if n := report.Authority.Notes; n != nil && slices.Contains(n.MayHoldMore, step.replica) {
+	if mayHoldLostCommits(report.Authority, step.replica) {
 		return ag.NeedPerson(ag.ReasonCopyInTheWay,
 			"database %s is outside the group here, and may have commits that a forced failover lost. "+
 				"Save what you need from it, then run: %s",
@@ -383,25 +465,32 @@ func (s *Setup) resolveNameConflict(ctx context.Context, report *Report, step Se
 		Name:  step.database,
 		Copy:  true,
 	})
-	if hasMessage(err, msgLogTaken) { // the copy was dropped
-		return cmp.Or(s.seedAfterConflict(ctx, report, step), err)
-	}
+	switch {
+	case hasMessage(err, msgLogTaken): // The task has dropped the copy.
+		if seedErr := s.seedAfterConflict(ctx, report, step); seedErr != nil {
+			return seedErr
+		}
 
-	if isOutdatedCopy(report, step, err) {
-		return s.reseedOutdated(ctx, report, step)
-	}
-
-	seen := report.Snapshot.Find(step.replica)
-	if i := userDatabaseIndex(seen, step.database); err != nil ||
-		(i >= 0 && (seen.Local.UserDatabases[i].Grouped || seen.Local.UserDatabases[i].State == ag.DatabaseRestoring)) {
 		return err
+	case isOutdatedCopy(report, step, err):
+		return s.reseedOutdated(ctx, report, step)
+	case err != nil:
+		return err
+	}
+
+	replica := report.Snapshot.Find(step.replica)
+	if i := userDatabaseIndex(replica, step.database); i >= 0 {
+		db := replica.Local.UserDatabases[i]
+		if db.Grouped || db.State == ag.DatabaseRestoring {
+			return nil // The task has joined the existing copy, so it needs no seeding.
+		}
 	}
 
 	return s.seedAfterConflict(ctx, report, step)
 }
 
-// seedAfterConflict has a database copied to where nothing is in its way any more. While that cannot be asked for, the
-// step is still under way: nothing else would tell the next pass.
+// seedAfterConflict restarts the seeding of a database whose name conflict is resolved. If a server is unreachable, it
+// marks the step as in progress, because nothing else would tell the next pass that a seeding is still due.
 func (s *Setup) seedAfterConflict(ctx context.Context, report *Report, step SetupStep) error {
 	err := s.restartSeeding(ctx, report, step)
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrUnreachable {
@@ -411,36 +500,50 @@ func (s *Setup) seedAfterConflict(ctx context.Context, report *Report, step Setu
 	return err
 }
 
-// restartSeeding starts a seeding that was refused, has failed or does not go on: the group needs
-// the right to create databases on the target first. A replica that was made by release 0.1.0
-// as the first primary never got it. For a seeding that fills the log, the right is withdrawn instead, so
-// the same steps end it.
+// restartSeeding restarts a seeding that was refused, has failed or has stalled. It first renews the group's right to
+// create databases on the target. For a seeding that fills the transaction log, that right is withdrawn instead, so
+// the same statements stop the seeding.
 func (s *Setup) restartSeeding(ctx context.Context, report *Report, step SetupStep) error {
-	seen := report.Snapshot.Find(step.replica)
-	var err error
-	if s.Tasks != nil && seen.Manager.Level >= ag.LevelTasks {
-		// it is one: what remains is GRANT, by sa, who then owns the copies
-		err = s.makeMember(ctx, report, step, false)
-	} else {
-		err = s.withSession(ctx, report, step.replica, statementTimeout,
-			func(ctx context.Context, conn mssql.Conn) error {
-				return mssql.ExecGuarded(ctx, conn, tsql.GrantCreateAnyDatabase(report.Policy.Group))
-			})
+	replica := report.Snapshot.Find(step.replica)
+	if err := s.updateSeedingPermission(ctx, report, step, replica); err != nil {
+		return err
 	}
 
 	primary := report.Snapshot.Find(s.primaryName(report))
-	stopped := databaseWithStoppedSeeding(report.Snapshot, primary, seen)
-	for _, batch := range tsql.RetrySeeding(report.Policy.Group, step.replica) {
-		if err == nil && (stopped == "" || (seen.Remote != nil && seen.Remote.Seeding)) {
-			err = s.execOnPrimary(ctx, report, batch)
+	stopped := databaseWithStoppedSeeding(report.Snapshot, primary, replica)
+	isSeeding := replica.Remote != nil && replica.Remote.Seeding
+
+	if stopped == "" || isSeeding {
+		for _, batch := range tsql.RetrySeeding(report.Policy.Group, step.replica) {
+			if err := s.execOnPrimary(ctx, report, batch); err != nil {
+				return err
+			}
 		}
 	}
 
-	if err == nil && stopped != "" {
+	if stopped != "" {
 		return seedingStoppedError(report.Policy, primary, stopped)
 	}
 
-	return err
+	return nil
+}
+
+// updateSeedingPermission grants the group the right to create databases on a replica, or withdraws it while seeding
+// must stay stopped. A replica that release 0.1.0 created as the first primary never got that right.
+func (s *Setup) updateSeedingPermission(
+	ctx context.Context,
+	report *Report,
+	step SetupStep,
+	replica *ag.Replica,
+) error {
+	if s.Tasks != nil && replica.Manager.Level >= ag.LevelTasks {
+		// The replica is a member already, so the task only sets the right. It does so as sa, who then owns the copies.
+		return s.makeMember(ctx, report, step)
+	}
+
+	return s.withSession(ctx, report, step.replica, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
+		return mssql.ExecGuarded(ctx, conn, tsql.GrantCreateAnyDatabase(report.Policy.Group))
+	})
 }
 
 // A backup that a task had to leave on a data volume is recorded as a setup step that is never run, so
@@ -458,7 +561,7 @@ func recordKeptBackup(memory *ag.Memory, step SetupStep, backup string, now time
 	})
 }
 
-// KeptBackups are the sentences about such backups.
+// KeptBackups returns one sentence for each backup that a task has left on a data volume and that must be kept.
 func KeptBackups(memory ag.Memory) []string {
 	var out []string
 	for _, attempt := range memory.Setup {

@@ -8,28 +8,30 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// stepRecreateEndpoint gives a member of the group the mirroring endpoint back that was dropped there.
+// stepRecreateEndpoint recreates the mirroring endpoint of a replica on which it was dropped.
 const stepRecreateEndpoint stepKind = "recreate the endpoint of"
 
-// planDroppedEndpoints needs no primary, because a promotion needs the endpoints. For the safety rules an endpoint that
-// returns is a network that is repaired: no fence rests on its absence.
+// planDroppedEndpoints plans a new endpoint for each replica of the group that has lost its own. It needs no primary,
+// because a promotion needs the endpoints. That is safe: an endpoint that returns is like a network that is repaired,
+// and no fence relies on its absence.
 func planDroppedEndpoints(draft *draftPlan, snapshot ag.Snapshot) {
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
-		if replica.Local.Answered() &&
-			replica.Local.Role != ag.RoleNone &&
-			replica.Local.Endpoint == ag.EndpointMissing &&
-			!replica.Fenced {
-			draft.steps = append(draft.steps, SetupStep{kind: stepRecreateEndpoint, replica: replica.Name})
+
+		hasGroup := replica.Local.Answered() && replica.Local.Role != ag.RoleNone
+		if hasGroup && replica.Local.Endpoint == ag.EndpointMissing && !replica.Fenced {
+			draft.addStep(SetupStep{kind: stepRecreateEndpoint, replica: replica.Name})
 		}
 	}
 }
 
-// recreateEndpoint creates the endpoint, and lets the peers connect to it: their permissions went with the old one.
+// recreateEndpoint creates the endpoint, and lets the peers connect to it again. Their permissions were dropped with
+// the old endpoint.
 func (s *Setup) recreateEndpoint(ctx context.Context, report *Report, step SetupStep) (SetupResult, error) {
-	after := *report
-	after.Snapshot.Replicas = slices.Clone(report.Snapshot.Replicas)
-	replica := after.Snapshot.Find(step.replica)
+	// exchangeTrust skips a replica without an endpoint, so it gets a copy of the report that shows the new one.
+	updated := *report
+	updated.Snapshot.Replicas = slices.Clone(report.Snapshot.Replicas)
+	replica := updated.Snapshot.Find(step.replica)
 
 	err := s.withSession(ctx, report, step.replica, createTimeout, func(ctx context.Context, conn mssql.Conn) error {
 		certificate, err := s.makeEndpoint(ctx, report, replica, conn)
@@ -43,16 +45,17 @@ func (s *Setup) recreateEndpoint(ctx context.Context, report *Report, step Setup
 		return SetupResult{}, err
 	}
 
-	told := []ag.Event{{
+	events := []ag.Event{{
 		Type:    ag.EventWarning,
 		Reason:  ag.EventRecoveryStep,
 		Message: "recreated the mirroring endpoint of " + step.replica + ", which was dropped",
 	}}
 
-	return SetupResult{Events: told}, s.exchangeTrust(ctx, &after)
+	return SetupResult{Events: events}, s.exchangeTrust(ctx, &updated)
 }
 
-// forgetTrust has the certificates exchanged again in a later pass, however the step before it ends.
+// forgetTrust forgets which servers of a group have exchanged certificates, so that a later pass exchanges them again
+// even if the current step fails halfway.
 func (e *Engine) forgetTrust(uid string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -19,7 +19,7 @@ const creationGrace = 30 * time.Second
 // maxJoinLagSeconds is how many seconds of log a copy may lack when its replica becomes synchronous.
 const maxJoinLagSeconds = 5
 
-// planGroup plans until the group is made, or found and adopted.
+// planGroup plans the next step until the group is created, or is found on the servers and adopted.
 func planGroup(
 	draft *draftPlan,
 	policy ag.Policy,
@@ -28,6 +28,7 @@ func planGroup(
 	authority ag.Authority,
 	now time.Time,
 ) {
+	// members are the servers that respond and already have the group.
 	var members, primaries []*ag.Replica
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
@@ -56,96 +57,112 @@ func planGroup(
 	case len(primaries) == 1:
 		planConfirmation(draft, policy, snapshot, authority, primaries[0])
 	case authority.Exists && !isCreatingGroup(authority):
-		// The record says that the group was made; only the status has forgotten it.
-		draft.steps = append(draft.steps, SetupStep{kind: stepInitialized, replica: members[0].Name})
+		// The record says that the group was created. Only the status has lost that fact.
+		draft.addStep(SetupStep{kind: stepInitialized, replica: members[0].Name})
 	case len(primaries) > 1:
 		draft.addBlock(reasonNoPrimary, "",
 			"%s say PRIMARY of group %s and there is no record of which one it is: take all but one offline",
 			joinNames(primaries), policy.Group)
 	case authority.Exists && isCreationGraceOver(memory, authority, members[0].Name, now):
-		// The first primary restarted before anybody saw it PRIMARY: it is the last
-		// primary by the record, and the decision promotes it again.
+		// The first primary restarted before a pass saw it as PRIMARY. It is recorded as the last
+		// primary, so that the decision promotes it again.
 		next := recordAfterCreation(authority, authority.Holder.Replica, members[0].Local.GroupID)
-		draft.steps = append(draft.steps, SetupStep{
-			kind:       stepConfirm,
-			replica:    authority.Holder.Replica,
-			nextRecord: &next,
-		})
+		draft.addStep(SetupStep{kind: stepConfirm, replica: authority.Holder.Replica, nextRecord: &next})
 	case authority.Exists:
 		draft.addWait("%s is coming up as the primary of the new group", authority.Holder.Replica)
 	default:
-		if missing := whyNotAdoptable(policy, snapshot, members); missing != "" {
-			newest := slices.MaxFunc(members, compareAsPrimary)
-			why := "which has the newest configuration"
-			if database, sides := snapshot.Forked(); database != "" {
-				newest = snapshot.Find(sides[0][0])
-				why = "which was forced to primary last, or " + sides[1][0] + ", which that has left behind"
-			}
-
-			draft.addBlock(reasonNoPrimary, newest.Name,
-				"group %s exists on %s, no replica is PRIMARY, and there is no record of which one was; "+
-					"it is adopted when all answer, but %s. "+
-					"If it cannot come back, make sure that it is stopped and promote %s, %s: "+
-					"what only the missing one has acknowledged is lost. "+
-					"If that one was forced to primary, the commits that were given up then return. "+
-					"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all "+
-					"that %s lacks and "+
-					"replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
-				policy.Group, joinNames(members), missing, newest.Name, why, newest.Name,
-				tsql.FailoverManually(policy.Group))
-
-			return
-		}
-
-		// No replica is PRIMARY, and all that may have been say so. The record is recreated
-		// without a holder, and an election among all of them follows (R4).
-		draft.steps = append(draft.steps, SetupStep{kind: stepInitialized, replica: members[0].Name})
+		planAdoptionWithoutPrimary(draft, policy, snapshot, members)
 	}
 }
 
-// compareAsPrimary compares two members as the next primary. A witness has no databases, whatever its configuration.
+// planAdoptionWithoutPrimary plans for a group that exists on the servers, but has neither a primary nor a record.
+// It is adopted only if every replica that may have been the primary responds. Otherwise a person must choose.
+func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, members []*ag.Replica) {
+	obstacle := whyNotAdoptable(policy, snapshot, members)
+	if obstacle == "" {
+		// The record is then recreated without a holder, and an election among all replicas follows (R4).
+		draft.addStep(SetupStep{kind: stepInitialized, replica: members[0].Name})
+		return
+	}
+
+	candidate := slices.MaxFunc(members, compareAsPrimary)
+	whyCandidate := "which has the newest configuration"
+
+	// A forced failover has split the replicas into two sides. Each side lists its newest replica first.
+	if database, sides := snapshot.Forked(); database != "" {
+		candidate = snapshot.Find(sides[0][0])
+		whyCandidate = "which was forced to primary last, or " + sides[1][0] + ", which that has left behind"
+	}
+
+	draft.addBlock(reasonNoPrimary, candidate.Name,
+		"group %s exists on %s, no replica is PRIMARY, and there is no record of which one was; "+
+			"it is adopted when all answer, but %s. "+
+			"If it cannot come back, make sure that it is stopped and promote %s, %s: "+
+			"what only the missing one has acknowledged is lost. "+
+			"If that one was forced to primary, the commits that were given up then return. "+
+			"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all "+
+			"that %s lacks and "+
+			"replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
+		policy.Group, joinNames(members), obstacle, candidate.Name, whyCandidate, candidate.Name,
+		tsql.FailoverManually(policy.Group))
+}
+
+// compareAsPrimary orders two replicas so that the better candidate for primary is the greater one. A witness has no
+// databases, so it loses however new its configuration is.
 func compareAsPrimary(a, b *ag.Replica) int {
-	switch wa, wb := a.Mode == ag.ModeConfigurationOnly, b.Mode == ag.ModeConfigurationOnly; {
-	case wa && !wb:
+	aIsWitness := a.Mode == ag.ModeConfigurationOnly
+	bIsWitness := b.Mode == ag.ModeConfigurationOnly
+
+	switch {
+	case aIsWitness && !bIsWitness:
 		return -1
-	case wb && !wa:
+	case bIsWitness && !aIsWitness:
 		return 1
 	}
 
 	return ag.Newer(a, b)
 }
 
-// whyNotAdoptable says which replica of the group does not tell what it is, or is in another group:
-// of the spec's, and of those that the members know.
+// whyNotAdoptable returns why a group without a primary cannot be adopted, or "". Every replica that may have been the
+// primary must be accounted for: those of the spec, and those that the members' configurations list as synchronous.
 func whyNotAdoptable(policy ag.Policy, snapshot ag.Snapshot, members []*ag.Replica) string {
-	for _, pol := range policy.Replicas {
-		r := snapshot.Find(pol.Name)
+	for _, declared := range policy.Replicas {
+		if declared.Mode == ag.ModeAsynchronous {
+			continue
+		}
+
+		replica := snapshot.Find(declared.Name)
 		switch {
-		case pol.Mode == ag.ModeAsynchronous:
-		case r == nil || r.Local.Reach != ag.ReachOK || r.Local.Role == ag.RoleUnknown:
-			return pol.Name + " does not answer"
-		case r.Local.Role == ag.RoleNone: // a blank volume: it writes nothing, and answers in no election
-		case r.Local.GroupID != members[0].Local.GroupID:
-			return pol.Name + " has another group of that name"
+		case replica == nil || replica.Local.Reach != ag.ReachOK || replica.Local.Role == ag.RoleUnknown:
+			return declared.Name + " does not answer"
+		case replica.Local.Role == ag.RoleNone:
+			// A server on a blank volume writes nothing, and takes no part in an election.
+		case replica.Local.GroupID != members[0].Local.GroupID:
+			return declared.Name + " has another group of that name"
 		}
 	}
 
 	newest := slices.MaxFunc(members, ag.Newer)
-	for _, m := range members {
-		if newest.Omits(m.Name) {
-			continue // its volume is from before its removal
+	for _, member := range members {
+		if newest.Omits(member.Name) {
+			continue // This replica was removed, and its volume has the configuration from before that.
 		}
 
-		for _, c := range m.Local.Configured {
-			if c.Mode == ag.ModeSynchronous && !slices.ContainsFunc(policy.Replicas, func(r ag.ReplicaPolicy) bool {
-				return strings.EqualFold(r.Name, c.Server) && r.Mode == ag.ModeSynchronous
-			}) {
-				return c.Server + ", which is synchronous by the configuration of " + m.Name + ", is not so in the spec"
+		for _, configured := range member.Local.Configured {
+			if configured.Mode == ag.ModeSynchronous && !isSynchronousInSpec(policy, configured.Server) {
+				return configured.Server + ", which is synchronous by the configuration of " + member.Name +
+					", is not so in the spec"
 			}
 		}
 	}
 
 	return ""
+}
+
+func isSynchronousInSpec(policy ag.Policy, server string) bool {
+	return slices.ContainsFunc(policy.Replicas, func(declared ag.ReplicaPolicy) bool {
+		return strings.EqualFold(declared.Name, server) && declared.Mode == ag.ModeSynchronous
+	})
 }
 
 func joinNames(replicas []*ag.Replica) string {
@@ -161,77 +178,80 @@ func isCreatingGroup(authority ag.Authority) bool {
 	return authority.Operation != nil && authority.Operation.Kind == ag.OperationBootstrap
 }
 
-func isCreationGraceOver(memory ag.Memory, authority ag.Authority, member string, now time.Time) bool {
-	if authority.Holder.Replica != member {
+// isCreationGraceOver reports whether the replica holds the Lease, and has had creationGrace to become the primary
+// since it was told to create the group. If the memory has no such attempt, the time counts as over.
+func isCreationGraceOver(memory ag.Memory, authority ag.Authority, replica string, now time.Time) bool {
+	if authority.Holder.Replica != replica {
 		return false
 	}
 
-	for _, attempt := range memory.Setup {
-		if attempt.Step == (SetupStep{kind: stepCreate, replica: member}).String() {
-			return now.Sub(attempt.LastAttemptAt) >= creationGrace
-		}
-	}
+	i := indexOfAttempt(memory.Setup, SetupStep{kind: stepCreate, replica: replica})
 
-	return true
+	return i < 0 || now.Sub(memory.Setup[i].LastAttemptAt) >= creationGrace
 }
 
-// planCreation: no server has the group. All must say so themselves, because a
-// replica that was not asked may hold the group and its data.
+// planCreation plans the next step when no server has the group: first the endpoints, then the grant of the Lease,
+// then CREATE. Every server must respond before that, because an unreachable one may have the group and its data.
 func planCreation(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority) {
-	ready := true
+	allReady := true
 	for i := range snapshot.Replicas {
-		if !checkServerReady(draft, policy, &snapshot.Replicas[i]) ||
-			!checkContainmentSupport(draft, policy, &snapshot.Replicas[i]) {
-			ready = false
+		replica := &snapshot.Replicas[i]
+		if !checkServerReady(draft, policy, replica) || !checkContainmentSupport(draft, policy, replica) {
+			allReady = false
 		}
 	}
 
-	if !ready || len(snapshot.Replicas) == 0 {
+	if !allReady || len(snapshot.Replicas) == 0 {
+		return
+	}
+
+	lacksEndpoint := func(replica ag.Replica) bool { return replica.Local.Endpoint == ag.EndpointMissing }
+	if slices.ContainsFunc(snapshot.Replicas, lacksEndpoint) {
+		draft.addStep(SetupStep{kind: stepEndpoints})
 		return
 	}
 
 	first := &snapshot.Replicas[0]
-	if slices.ContainsFunc(snapshot.Replicas, func(r ag.Replica) bool {
-		return r.Local.Endpoint == ag.EndpointMissing
-	}) {
-		draft.steps = append(draft.steps, SetupStep{kind: stepEndpoints})
-		return
-	}
 
 	run, ok := runOf(first)
 	if !ok {
-		draft.addWait("the instance manager of %s does not answer: %s",
-			first.Name, cmp.Or(first.Manager.Error, "no answer was recorded"))
-
+		waitForManager(draft, first)
 		return
 	}
 
-	if !authority.Exists || !authority.Holder.Same(run) || !isCreatingGroup(authority) {
+	isGranted := authority.Exists && authority.Holder.Same(run) && isCreatingGroup(authority)
+	if !isGranted {
 		next := firstGrant(policy, snapshot, authority, run)
-		draft.steps = append(draft.steps, SetupStep{kind: stepGrant, replica: first.Name, nextRecord: &next})
+		draft.addStep(SetupStep{kind: stepGrant, replica: first.Name, nextRecord: &next})
 
 		return
 	}
 
-	draft.steps = append(draft.steps, SetupStep{kind: stepCreate, replica: first.Name})
+	draft.addStep(SetupStep{kind: stepCreate, replica: first.Name})
 }
 
-// checkServerReady tells whether a server can become a member now, and why not.
+// waitForManager reports that the setup waits for a replica's instance manager to respond.
+func waitForManager(draft *draftPlan, replica *ag.Replica) {
+	draft.addWait("the instance manager of %s does not answer: %s",
+		replica.Name, cmp.Or(replica.Manager.Error, "no answer was recorded"))
+}
+
+// checkServerReady reports whether a server can create or join the group now. If not, it adds the reason to the draft.
 func checkServerReady(draft *draftPlan, policy ag.Policy, replica *ag.Replica) bool {
-	l := replica.Local
+	server := replica.Local
 	switch {
-	case l.Reach == ag.ReachForbidden:
+	case server.Reach == ag.ReachForbidden:
 		draft.addBlock(reasonLoginFailed, replica.Name, "the operator's login may not see availability groups on %s",
 			replica.Name)
-	case l.Reach == ag.ReachLoginFailed:
-		draft.addWait("the operator cannot log in to %s yet: %s", replica.Name, l.Err.Error())
-	case l.Reach != ag.ReachOK:
-		draft.addWait("%s does not answer yet (%s)", replica.Name, describeReach(l.Reach))
-	case !strings.EqualFold(l.ServerName, replica.Name):
+	case server.Reach == ag.ReachLoginFailed:
+		draft.addWait("the operator cannot log in to %s yet: %s", replica.Name, server.Err.Error())
+	case server.Reach != ag.ReachOK:
+		draft.addWait("%s does not answer yet (%s)", replica.Name, describeReach(server.Reach))
+	case !strings.EqualFold(server.ServerName, replica.Name):
 		draft.addBlock(reasonNameMismatch, replica.Name,
 			"the server of %s calls itself %q, and a group lists servers by their own name. %s",
-			replica.Name, l.ServerName, renameAdvice(policy, replica))
-	case !l.HADR:
+			replica.Name, server.ServerName, renameAdvice(policy, replica))
+	case !server.HADR:
 		draft.addBlock(reasonNotStarted, replica.Name, "Always On is not enabled on %s", replica.Name)
 	default:
 		return true
@@ -250,21 +270,22 @@ func renameAdvice(policy ag.Policy, replica *ag.Replica) string {
 		policy.Commands().Reinit(replica.Name)
 }
 
-func describeReach(r ag.Reach) string {
-	if r == ag.ReachUnknown {
+func describeReach(reach ag.Reach) string {
+	if reach == ag.ReachUnknown {
 		return "no answer"
 	}
 
-	return string(r)
+	return string(reach)
 }
 
-// runOf is the run of the manager that answers for this pod.
+// runOf returns the current run of a replica. It returns false if the replica's instance manager has not reported one.
 func runOf(replica *ag.Replica) (ag.Run, bool) {
 	run := decide.RunOf(replica)
 	return run, !run.Zero()
 }
 
-// firstGrant is the record before the group is made: the first replica alone, k = 0.
+// firstGrant returns the record that grants the Lease to the replica that will create the group. Its commit rule has
+// that replica alone, and requires no secondary.
 func firstGrant(policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority, run ag.Run) ag.Authority {
 	epoch, rule := nextEpochAndRule(snapshot, authority)
 
@@ -284,7 +305,8 @@ func firstGrant(policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority, 
 	}
 }
 
-// nextEpochAndRule is an epoch and a rule number above all that any manager or the record has seen (R4).
+// nextEpochAndRule returns an epoch and a commit rule number that are higher than any in the record, and than any that
+// an instance manager has seen (R4).
 func nextEpochAndRule(snapshot ag.Snapshot, authority ag.Authority) (epoch, rule int64) {
 	epoch = authority.Epoch
 	rule = authority.Rule.Number
@@ -296,16 +318,18 @@ func nextEpochAndRule(snapshot ag.Snapshot, authority ag.Authority) (epoch, rule
 	return epoch + 1, rule + 1
 }
 
-func ruleMemberOf(snapshot ag.Snapshot, replica string) ag.Member {
-	m := ag.Member{Replica: replica}
-	if r := snapshot.Find(replica); r != nil {
-		m.PVCUID = r.Pod.PVCUID
+// ruleMemberOf returns a replica's entry for the commit rule, with the UID of its current PVC.
+func ruleMemberOf(snapshot ag.Snapshot, name string) ag.Member {
+	member := ag.Member{Replica: name}
+	if replica := snapshot.Find(name); replica != nil {
+		member.PVCUID = replica.Pod.PVCUID
 	}
 
-	return m
+	return member
 }
 
-// planConfirmation: exactly one server says PRIMARY.
+// planConfirmation plans the last step when exactly one server is the primary. It completes the creation in the record,
+// or adopts the group if there is no record.
 func planConfirmation(
 	draft *draftPlan,
 	policy ag.Policy,
@@ -320,24 +344,22 @@ func planConfirmation(
 			policy.Group, primary.Name)
 	case authority.Exists && isCreatingGroup(authority):
 		next := recordAfterCreation(authority, primary.Name, primary.Local.GroupID)
-		draft.steps = append(draft.steps, SetupStep{kind: stepConfirm, replica: primary.Name, nextRecord: &next})
+		draft.addStep(SetupStep{kind: stepConfirm, replica: primary.Name, nextRecord: &next})
 	case authority.Exists:
-		draft.steps = append(draft.steps, SetupStep{kind: stepInitialized, replica: primary.Name})
+		draft.addStep(SetupStep{kind: stepInitialized, replica: primary.Name})
 	default:
 		run, ok := runOf(primary)
 		if !ok {
-			draft.addWait("the instance manager of %s does not answer: %s",
-				primary.Name, cmp.Or(primary.Manager.Error, "no answer was recorded"))
-
+			waitForManager(draft, primary)
 			return
 		}
 
 		next := recordForAdoption(policy, snapshot, authority, primary, run)
-		draft.steps = append(draft.steps, SetupStep{kind: stepAdopt, replica: primary.Name, nextRecord: &next})
+		draft.addStep(SetupStep{kind: stepAdopt, replica: primary.Name, nextRecord: &next})
 	}
 }
 
-// recordAfterCreation ends the creation in the record.
+// recordAfterCreation returns the record in which the operation that creates the group is complete.
 func recordAfterCreation(authority ag.Authority, primary, groupID string) ag.Authority {
 	next := authority.Clone()
 	next.Operation = nil
@@ -347,8 +369,9 @@ func recordAfterCreation(authority ag.Authority, primary, groupID string) ag.Aut
 	return next
 }
 
-// recordForAdoption is the record of a group that was there before us (R4): the PRIMARY as it
-// is, k = 0 over all synchronous replicas, everybody but the PRIMARY stale.
+// recordForAdoption returns the first record of a group that existed before this resource (R4). The current primary
+// holds the Lease. The commit rule has all synchronous replicas and requires none of them. Every synchronous secondary
+// is stale, because it is unknown which commits it has.
 func recordForAdoption(
 	policy ag.Policy,
 	snapshot ag.Snapshot,
@@ -358,7 +381,7 @@ func recordForAdoption(
 ) ag.Authority {
 	epoch, rule := nextEpochAndRule(snapshot, authority)
 
-	next := ag.Authority{
+	record := ag.Authority{
 		Exists:       true,
 		AGUID:        policy.UID,
 		Holder:       run,
@@ -367,38 +390,39 @@ func recordForAdoption(
 		LastPrimary:  primary.Name,
 		GroupID:      primary.Local.GroupID,
 		NoWriteLease: !primary.Local.LeaseEnabled,
-		// in place of those of an earlier resource, whose epoch may be the same
+		// New notes replace those of an earlier resource, whose epoch may be the same.
 		Notes: &ag.Notes{Term: ag.Term{Epoch: epoch}},
 	}
-	for _, r := range policy.Replicas {
-		if r.Name != primary.Name && r.Mode != ag.ModeConfigurationOnly {
-			next.Notes.Unchecked = append(next.Notes.Unchecked, r.Name)
+	for _, declared := range policy.Replicas {
+		if declared.Name != primary.Name && declared.Mode != ag.ModeConfigurationOnly {
+			record.Notes.Unchecked = append(record.Notes.Unchecked, declared.Name)
 		}
 	}
 
-	for _, c := range primary.Local.Configured {
-		if c.Mode != ag.ModeSynchronous {
+	for _, configured := range primary.Local.Configured {
+		if configured.Mode != ag.ModeSynchronous {
 			continue
 		}
 
-		name := c.Server
-		for _, r := range policy.Replicas {
-			if strings.EqualFold(r.Name, c.Server) {
-				name = r.Name
+		// The record spells a name as the spec does. The server may use another case.
+		name := configured.Server
+		for _, declared := range policy.Replicas {
+			if strings.EqualFold(declared.Name, configured.Server) {
+				name = declared.Name
 			}
 		}
 
-		next.Rule.Set = append(next.Rule.Set, ruleMemberOf(snapshot, name))
+		record.Rule.Set = append(record.Rule.Set, ruleMemberOf(snapshot, name))
 		if name != primary.Name {
-			next.Stale = append(next.Stale, name)
+			record.Stale = append(record.Stale, name)
 		}
 	}
 
-	return next
+	return record
 }
 
-// planMembers plans what is missing of members and databases. It acts only beside an
-// undisputed primary that holds the record, and never while an operation runs.
+// planMembers plans the steps that bring the replicas and databases of an existing group in line with the spec. It
+// plans nothing unless there is an undisputed primary.
 func planMembers(
 	draft *draftPlan,
 	policy ag.Policy,
@@ -419,8 +443,10 @@ func planMembers(
 
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
-		if replica.Name != primary.Name && !planScaling(draft, group, replica) {
-			planMember(draft, policy, snapshot, authority, primary, replica)
+		if replica.Name != primary.Name {
+			if handled := planScaling(draft, group, replica); !handled {
+				planMember(draft, policy, snapshot, authority, primary, replica)
+			}
 		}
 
 		planLeave(draft, policy, snapshot, authority, primary, replica)
@@ -430,20 +456,16 @@ func planMembers(
 	planRedial(draft, memory, snapshot, primary, now)
 	planDatabases(draft, policy, memory, snapshot, primary, stalled, now)
 
-	if !policy.External &&
-		policy.K >= 0 &&
-		primary.Local.RequiredToCommit != policy.K &&
-		countSynchronized(snapshot, primary.Name) >= int(policy.K) {
-		draft.steps = append(draft.steps, SetupStep{
-			kind:                stepCommitRule,
-			replica:             primary.Name,
-			requiredSecondaries: policy.K,
-		})
+	// Without cluster type EXTERNAL, the setup applies the spec's number of required secondaries, once that many
+	// are synchronized.
+	requirementDiffers := policy.K >= 0 && primary.Local.RequiredToCommit != policy.K
+	if !policy.External && requirementDiffers && countSynchronized(snapshot, primary.Name) >= int(policy.K) {
+		draft.addStep(SetupStep{kind: stepCommitRule, replica: primary.Name, requiredSecondaries: policy.K})
 	}
 }
 
-// planPrimary plans the primary's own settings. A replica that was forced to primary while it was still catching up is
-// asynchronous, and under it no copy becomes SYNCHRONIZED.
+// planPrimary plans the primary's own availability mode and readability. A replica that was forced to primary while it
+// was catching up is still asynchronous, and no copy becomes SYNCHRONIZED under an asynchronous primary.
 func planPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replica) {
 	configured := configurationOf(primary, primary.Name)
 	if configured == nil {
@@ -463,16 +485,17 @@ func planPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, prima
 	}
 
 	if !admitsReaders(policy, configured, primary) {
-		draft.steps = append(draft.steps, SetupStep{kind: stepReadable, replica: primary.Name})
+		draft.addStep(SetupStep{kind: stepReadable, replica: primary.Name})
 	}
 }
 
 // admitsReaders reports whether a replica is configured for the readers that the spec asks for.
-func admitsReaders(policy ag.Policy, c *ag.ConfiguredReplica, replica *ag.Replica) bool {
-	return c.Readable == replica.Readable && (!replica.Readable || c.IntentOnly == policy.IntentOnly)
+func admitsReaders(policy ag.Policy, configured *ag.ConfiguredReplica, replica *ag.Replica) bool {
+	return configured.Readable == replica.Readable && (!replica.Readable || configured.IntentOnly == policy.IntentOnly)
 }
 
-// undisputedPrimary is the one replica that says PRIMARY, when the record agrees and is at rest.
+// undisputedPrimary returns the only replica that reports the role PRIMARY, provided that its current run holds the
+// Lease and no operation is in progress. Otherwise it returns nil.
 func undisputedPrimary(snapshot ag.Snapshot, authority ag.Authority) *ag.Replica {
 	primaries := snapshot.Primaries()
 	if len(primaries) != 1 {
@@ -480,16 +503,18 @@ func undisputedPrimary(snapshot ag.Snapshot, authority ag.Authority) *ag.Replica
 	}
 
 	primary := snapshot.Find(primaries[0])
-	if run, ok := runOf(primary); !ok ||
-		!authority.Exists ||
-		authority.Operation != nil ||
-		!authority.Holder.Same(run) {
+	run, ok := runOf(primary)
+
+	holdsLease := ok && authority.Exists && authority.Holder.Same(run)
+	if !holdsLease || authority.Operation != nil {
 		return nil
 	}
 
 	return primary
 }
 
+// planMember plans the next step that brings one secondary in line with the spec: add it on the primary, join it, and
+// then set its availability mode and readability. replica.Mode is the mode of the spec.
 func planMember(
 	draft *draftPlan,
 	policy ag.Policy,
@@ -498,58 +523,100 @@ func planMember(
 	primary, replica *ag.Replica,
 ) {
 	configured := configurationOf(primary, replica.Name)
+	if configured == nil {
+		planNewReplica(draft, policy, primary, replica)
+		return
+	}
+
+	modeDiffers := configured.Mode != replica.Mode
+	isOrWasWitness := configured.Mode == ag.ModeConfigurationOnly || replica.Mode == ag.ModeConfigurationOnly
+
 	switch {
-	case configured == nil && !checkServerReady(draft, policy, replica):
-	case configured == nil && replica.Local.Endpoint == ag.EndpointMissing:
-		draft.steps = append(draft.steps, SetupStep{kind: stepEndpoints})
-	case configured == nil && replica.Local.Role != ag.RoleNone && replica.Local.GroupID != primary.Local.GroupID:
-		draft.addBlock(reasonNotInitialized, replica.Name,
-			"%s holds a replica of another group with this name (group id %s): "+
-				"drop it there when nothing in it is needed", replica.Name, replica.Local.GroupID)
-	case configured == nil:
-		draft.steps = append(draft.steps, SetupStep{
-			kind:    stepAddReplica,
-			replica: replica.Name,
-			mode:    initialMode(policy, primary, replica),
-		})
-	case configured.Mode != replica.Mode &&
-		(configured.Mode == ag.ModeConfigurationOnly || replica.Mode == ag.ModeConfigurationOnly):
+	case modeDiffers && isOrWasWitness:
 		draft.addBlock(reasonNotInitialized, replica.Name, "%s is %s and cannot become %s in place (Msg 47112)",
 			replica.Name, configured.Mode, replica.Mode)
 	case configured.Mode == ag.ModeSynchronous &&
-		(replica.Mode == ag.ModeAsynchronous ||
-			(shouldLeaveRuleForReseed(policy, snapshot, authority, primary, replica) &&
-				canSpare(policy, snapshot, primary, replica))):
-		draft.steps = append(draft.steps, SetupStep{kind: stepMode, replica: replica.Name, mode: ag.ModeAsynchronous})
-	case replica.Local.Reach == ag.ReachOK && replica.Local.Role == ag.RoleNone:
-		if !checkServerReady(draft, policy, replica) {
-			return
-		}
-
-		if replica.Local.Endpoint == ag.EndpointMissing {
-			draft.steps = append(draft.steps, SetupStep{kind: stepEndpoints})
-			return
-		}
-
-		if !draft.awaitsCertificate(replica) {
-			draft.steps = append(draft.steps, SetupStep{kind: stepJoin, replica: replica.Name, mode: configured.Mode})
-		}
-	case replica.Local.Reach != ag.ReachOK && (replica.Remote == nil || !replica.Remote.Connected):
+		shouldBecomeAsynchronous(policy, snapshot, authority, primary, replica):
+		draft.addStep(SetupStep{kind: stepMode, replica: replica.Name, mode: ag.ModeAsynchronous})
+	case respondsWithoutGroup(replica):
+		planJoin(draft, policy, replica, configured.Mode)
+	case replica.Local.Reach != ag.ReachOK && !isConnected(replica):
 		draft.addWait("%s does not answer (%s)", replica.Name, describeReach(replica.Local.Reach))
-	case configured.Mode != replica.Mode && isCopyAbandoned(snapshot, primary, replica):
+	case modeDiffers && isCopyAbandoned(snapshot, primary, replica):
 		draft.addWait("%s is asynchronous until its volume is replaced", replica.Name)
-	case configured.Mode != replica.Mode && policy.External && !isNearlyCaughtUp(primary, replica):
+	case modeDiffers && policy.External && !isNearlyCaughtUp(primary, replica):
 		draft.addWait("%s is asynchronous until its copies have caught up", replica.Name)
-	case configured.Mode != replica.Mode:
-		draft.steps = append(draft.steps, SetupStep{kind: stepMode, replica: replica.Name, mode: replica.Mode})
+	case modeDiffers:
+		draft.addStep(SetupStep{kind: stepMode, replica: replica.Name, mode: replica.Mode})
 	case replica.Mode != ag.ModeConfigurationOnly && !admitsReaders(policy, configured, replica):
-		draft.steps = append(draft.steps, SetupStep{kind: stepReadable, replica: replica.Name})
+		draft.addStep(SetupStep{kind: stepReadable, replica: replica.Name})
 	default:
 		draft.report.Joined = append(draft.report.Joined, replica.Name)
 	}
 }
 
-// initialMode is the mode in which a replica is added; a group without databases has nothing to copy.
+// planNewReplica plans the next step for a replica that the primary's configuration does not list yet.
+func planNewReplica(draft *draftPlan, policy ag.Policy, primary, replica *ag.Replica) {
+	if !checkServerReady(draft, policy, replica) {
+		return
+	}
+
+	switch {
+	case replica.Local.Endpoint == ag.EndpointMissing:
+		draft.addStep(SetupStep{kind: stepEndpoints})
+	case replica.Local.Role != ag.RoleNone && replica.Local.GroupID != primary.Local.GroupID:
+		draft.addBlock(reasonNotInitialized, replica.Name,
+			"%s holds a replica of another group with this name (group id %s): "+
+				"drop it there when nothing in it is needed", replica.Name, replica.Local.GroupID)
+	default:
+		draft.addStep(SetupStep{
+			kind:    stepAddReplica,
+			replica: replica.Name,
+			mode:    initialMode(policy, primary, replica),
+		})
+	}
+}
+
+// planJoin plans the next step for a replica that the primary lists, but whose server does not have the group.
+func planJoin(draft *draftPlan, policy ag.Policy, replica *ag.Replica, mode ag.Mode) {
+	if !checkServerReady(draft, policy, replica) {
+		return
+	}
+
+	if replica.Local.Endpoint == ag.EndpointMissing {
+		draft.addStep(SetupStep{kind: stepEndpoints})
+		return
+	}
+
+	if !draft.awaitsCertificate(replica) {
+		draft.addStep(SetupStep{kind: stepJoin, replica: replica.Name, mode: mode})
+	}
+}
+
+// respondsWithoutGroup reports whether a replica's server responds and does not have the group.
+func respondsWithoutGroup(replica *ag.Replica) bool {
+	return replica.Local.Reach == ag.ReachOK && replica.Local.Role == ag.RoleNone
+}
+
+// shouldBecomeAsynchronous reports whether a synchronous secondary is made asynchronous now, either because the spec
+// says so or for the time of a reseed.
+func shouldBecomeAsynchronous(
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary, replica *ag.Replica,
+) bool {
+	if replica.Mode == ag.ModeAsynchronous {
+		return true
+	}
+
+	return shouldLeaveRuleForReseed(policy, snapshot, authority, primary, replica) &&
+		canSpare(policy, snapshot, primary, replica)
+}
+
+// initialMode returns the availability mode in which a replica is added. A synchronous replica starts as asynchronous
+// if there are databases to copy. In the commit rule, it would have to respond before any replica is promoted,
+// although it knows no commits yet.
 func initialMode(policy ag.Policy, primary, replica *ag.Replica) ag.Mode {
 	if policy.External && replica.Mode == ag.ModeSynchronous && len(primary.Local.Databases) > 0 {
 		return ag.ModeAsynchronous
@@ -558,57 +625,74 @@ func initialMode(policy ag.Policy, primary, replica *ag.Replica) ag.Mode {
 	return replica.Mode
 }
 
-// shouldLeaveRuleForReseed tells whether the replica has lost its volume, and the others can meet
-// the policy without it. In a group of two, the remaining replica has no quorum.
+// shouldLeaveRuleForReseed reports whether a replica has lost its copies, and the other synchronous replicas can meet
+// the policy without it.
 func shouldLeaveRuleForReseed(
 	policy ag.Policy,
 	snapshot ag.Snapshot,
 	authority ag.Authority,
 	primary, replica *ag.Replica,
 ) bool {
-	if !policy.External ||
-		len(primary.Local.Databases) == 0 ||
-		primary.Manager.Level < ag.LevelTasks ||
-		!isRuleMemberWithoutCopies(snapshot, authority, primary, replica) {
+	if !policy.External || len(primary.Local.Databases) == 0 || primary.Manager.Level < ag.LevelTasks {
 		return false
 	}
 
-	stay := 0
-	for _, c := range primary.Local.Configured {
-		if c.Mode == ag.ModeSynchronous && !strings.EqualFold(c.Server, replica.Name) {
-			stay++
+	if !isRuleMemberWithoutCopies(snapshot, authority, primary, replica) {
+		return false
+	}
+
+	remaining := 0
+	for _, configured := range primary.Local.Configured {
+		if configured.Mode == ag.ModeSynchronous && !strings.EqualFold(configured.Server, replica.Name) {
+			remaining++
 		}
 	}
 
+	if remaining < 2 {
+		return false // In a group of two, the remaining replica has no quorum.
+	}
+
+	if !hasFixedRequirement(policy) {
+		return true
+	}
+
+	// The number of required secondaries must be the same with and without the replica.
 	want := lease.RuleWant{K: policy.K}
 
-	return stay >= 2 && ((!policy.Required && policy.K < 0) || lease.TargetK(want, stay) == lease.TargetK(want, stay+1))
+	return lease.TargetK(want, remaining) == lease.TargetK(want, remaining+1)
 }
 
-// canSpare: the others are a majority that can commit r's change of mode now, and as many as a fixed k wants.
-// Else r joins as it is: several that have lost their volumes would wait for one another.
+// canSpare reports whether the group can make a replica asynchronous right now. The others must be a majority that can
+// commit the change, and must meet a fixed number of required secondaries. Otherwise the replica joins as it is,
+// because several replicas that have lost their volumes would wait for one another.
 func canSpare(policy ag.Policy, snapshot ag.Snapshot, primary, replica *ag.Replica) bool {
 	return hasMajority(snapshot, primary, replica.Name) &&
-		((!policy.Required && policy.K < 0) ||
-			countSynchronized(snapshot, primary.Name) >= int(primary.Local.RequiredToCommit))
+		(!hasFixedRequirement(policy) || hasRequiredSecondaries(snapshot, primary))
 }
 
-// hasMajority reports whether the primary and the connected voters, without one of them, can commit a
-// change of the configuration.
-func hasMajority(snapshot ag.Snapshot, primary *ag.Replica, without string) bool {
+// hasRequiredSecondaries reports whether as many secondaries are synchronized as the primary requires for a commit.
+func hasRequiredSecondaries(snapshot ag.Snapshot, primary *ag.Replica) bool {
+	return countSynchronized(snapshot, primary.Name) >= int(primary.Local.RequiredToCommit)
+}
+
+// hasMajority reports whether the primary and the connected voters can commit a change of the configuration, without
+// the vote of the excluded replica. Synchronous replicas and witnesses vote.
+func hasMajority(snapshot ag.Snapshot, primary *ag.Replica, excluded string) bool {
+	// Both counts begin with the primary.
 	voters := 1
 	votes := 1
+
 	for i := range snapshot.Replicas {
 		other := &snapshot.Replicas[i]
-		if configured := configurationOf(primary, other.Name); other.Name == primary.Name ||
-			configured == nil ||
-			configured.Mode == ag.ModeAsynchronous {
+
+		configured := configurationOf(primary, other.Name)
+		if other.Name == primary.Name || configured == nil || configured.Mode == ag.ModeAsynchronous {
 			continue
 		}
 
 		voters++
 
-		if other.Name != without && other.Remote != nil && other.Remote.Connected {
+		if other.Name != excluded && isConnected(other) {
 			votes++
 		}
 	}
@@ -616,21 +700,25 @@ func hasMajority(snapshot ag.Snapshot, primary *ag.Replica, without string) bool
 	return votes > voters/2
 }
 
-// isNearlyCaughtUp: the replica has a copy of each database, and lacks less than some seconds of each.
+// isNearlyCaughtUp reports whether a secondary has a copy of every database, and each copy receives log and lags by
+// less than maxJoinLagSeconds.
 func isNearlyCaughtUp(primary, replica *ag.Replica) bool {
-	if replica.Local.Role != ag.RoleSecondary || replica.Remote == nil || !replica.Remote.Connected {
+	if replica.Local.Role != ag.RoleSecondary || !isConnected(replica) {
 		return false
 	}
 
-	for _, own := range primary.Local.Databases {
-		i := slices.IndexFunc(replica.Remote.Databases, func(x ag.Database) bool { return x.Name == own.Name })
+	for _, original := range primary.Local.Databases {
+		i := slices.IndexFunc(replica.Remote.Databases, func(db ag.Database) bool { return db.Name == original.Name })
 		if i < 0 {
 			return false
 		}
 
-		c := replica.Remote.Databases[i]
-		if !c.Joined || c.Suspended || (c.Sync != ag.SyncSynchronizing && c.Sync != ag.SyncSynchronized) ||
-			(c.SendQueueKB > 0 && (c.LagUnknown || c.LagSeconds >= maxJoinLagSeconds)) {
+		db := replica.Remote.Databases[i]
+		isSynchronizing := db.Sync == ag.SyncSynchronizing || db.Sync == ag.SyncSynchronized
+		receivesLog := db.Joined && !db.Suspended && isSynchronizing
+		lags := db.SendQueueKB > 0 && (db.LagUnknown || db.LagSeconds >= maxJoinLagSeconds)
+
+		if !receivesLog || lags {
 			return false
 		}
 	}
@@ -638,8 +726,8 @@ func isNearlyCaughtUp(primary, replica *ag.Replica) bool {
 	return true
 }
 
-// planLeave takes a replica that is not synchronous any more out of the recorded set,
-// once at least k of those that remain are SYNCHRONIZED (R17).
+// planLeave plans to take a replica that is no longer synchronous out of the recorded commit rule. It waits until at
+// least k of the remaining secondaries are synchronized, so that they have every acknowledged commit (R17).
 func planLeave(
 	draft *draftPlan,
 	policy ag.Policy,
@@ -648,23 +736,25 @@ func planLeave(
 	primary, replica *ag.Replica,
 ) {
 	configured := configurationOf(primary, replica.Name)
-	if (configured == nil && !policy.Leaves(replica.Name)) ||
-		(configured != nil && configured.Mode == ag.ModeSynchronous) ||
-		!authority.Rule.Has(replica.Name) {
+	isYetToBeAdded := configured == nil && !policy.Leaves(replica.Name)
+	isSynchronous := configured != nil && configured.Mode == ag.ModeSynchronous
+
+	if isYetToBeAdded || isSynchronous || !authority.Rule.Has(replica.Name) {
 		return
 	}
 
-	inStep := 0
-	for _, m := range authority.Rule.Set {
-		if other := snapshot.Find(m.Replica); m.Replica != replica.Name &&
-			m.Replica != primary.Name &&
-			other != nil &&
-			countsForCommits(primary, other) {
-			inStep++
+	synchronized := 0
+	for _, member := range authority.Rule.Set {
+		if member.Replica == replica.Name || member.Replica == primary.Name {
+			continue
+		}
+
+		if other := snapshot.Find(member.Replica); other != nil && countsForCommits(primary, other) {
+			synchronized++
 		}
 	}
 
-	if inStep < int(authority.Rule.K) && !draft.omit.Has("R17") {
+	if synchronized < int(authority.Rule.K) && !draft.omit.Has("R17") {
 		draft.addWait("%s stays in the commit rule until %d of the others are SYNCHRONIZED (R17)",
 			replica.Name, authority.Rule.K)
 
@@ -674,42 +764,43 @@ func planLeave(
 	next := authority.Clone()
 	next.Rule.Number++
 	next.Rule.Set = slices.DeleteFunc(next.Rule.Set, func(m ag.Member) bool { return m.Replica == replica.Name })
-	draft.steps = append(draft.steps, SetupStep{kind: stepLeaveRule, replica: replica.Name, nextRecord: &next})
+	draft.addStep(SetupStep{kind: stepLeaveRule, replica: replica.Name, nextRecord: &next})
 }
 
-// countsForCommits: every copy there is SYNCHRONIZED. In a group without databases, a connection is enough.
+// countsForCommits reports whether a secondary has every acknowledged commit: all its copies are SYNCHRONIZED. In a
+// group without databases, a connection is enough.
 func countsForCommits(primary, replica *ag.Replica) bool {
-	empty := len(primary.Local.Databases) == 0 &&
-		!slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Grouped })
+	groupIsEmpty := len(primary.Local.Databases) == 0 &&
+		!slices.ContainsFunc(primary.Local.UserDatabases, func(db ag.UserDatabase) bool { return db.Grouped })
 
-	return isSynchronized(replica) || (empty && replica.Remote != nil && replica.Remote.Connected)
+	return isSynchronized(replica) || (groupIsEmpty && isConnected(replica))
 }
 
+// configurationOf returns a server's entry in the primary's configuration of the group, or nil.
 func configurationOf(primary *ag.Replica, server string) *ag.ConfiguredReplica {
 	return primary.Lists(server)
 }
 
-// countSynchronized counts the secondaries all of whose databases are SYNCHRONIZED.
+// countSynchronized counts the synchronous secondaries whose databases are all SYNCHRONIZED.
 func countSynchronized(snapshot ag.Snapshot, primary string) int {
-	n := 0
+	count := 0
 	for i := range snapshot.Replicas {
-		if replica := &snapshot.Replicas[i]; replica.Name != primary &&
-			replica.Mode == ag.ModeSynchronous &&
-			isSynchronized(replica) {
-			n++
+		replica := &snapshot.Replicas[i]
+		if replica.Name != primary && replica.Mode == ag.ModeSynchronous && isSynchronized(replica) {
+			count++
 		}
 	}
 
-	return n
+	return count
 }
 
-// isSynchronized: the primary sees every copy there SYNCHRONIZED.
+// isSynchronized reports whether the primary sees copies on a secondary, and all of them as SYNCHRONIZED.
 func isSynchronized(replica *ag.Replica) bool {
-	if replica.Remote == nil || !replica.Remote.Connected || len(replica.Remote.Databases) == 0 {
+	if !isConnected(replica) || len(replica.Remote.Databases) == 0 {
 		return false
 	}
 
-	return !slices.ContainsFunc(replica.Remote.Databases, func(x ag.Database) bool {
-		return x.Sync != ag.SyncSynchronized
+	return !slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+		return db.Sync != ag.SyncSynchronized
 	})
 }

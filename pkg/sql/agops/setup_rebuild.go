@@ -6,13 +6,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// databasesFromStore returns the databases that a replica restores from the backup store if it lacks them. While
-// commits wait for this replica there are none: the databases are closed, so their logs do not grow, and
-// the small ones must come first.
+// databasesFromStore returns the large databases that a replica restores from the backup store, instead of being
+// seeded, if it lacks them. It returns none while commits wait for a secondary: the databases are unavailable then, so
+// their logs do not grow, and the small ones must come first.
 func databasesFromStore(policy ag.Policy, snapshot ag.Snapshot, primary, replica *ag.Replica) []ag.WantedCopy {
-	closed := (policy.Required || policy.K >= 0) &&
-		countSynchronized(snapshot, primary.Name) < int(primary.Local.RequiredToCommit)
-	if closed || replica.Mode == ag.ModeConfigurationOnly || replica.Manager.Level < ag.LevelRebuilds {
+	commitsBlocked := hasFixedRequirement(policy) && !hasRequiredSecondaries(snapshot, primary)
+	if commitsBlocked || replica.Mode == ag.ModeConfigurationOnly || replica.Manager.Level < ag.LevelRebuilds {
 		return nil
 	}
 
@@ -27,20 +26,15 @@ func holdsLog(replica *ag.Replica) bool {
 		slices.ContainsFunc(replica.Remote.Databases, func(d ag.Database) bool { return d.Joined })
 }
 
-// databaseWithStoppedSeeding returns a database whose seeding to the replica would fill the primary's log, or "".
-// Stopping it is of no use while another copy holds that log too.
+// databaseWithStoppedSeeding returns a database that must not be seeded to the replica, because that would fill the
+// primary's transaction log. It returns "" if there is none, or if stopping the seeding would not free the log.
 func databaseWithStoppedSeeding(snapshot ag.Snapshot, primary, replica *ag.Replica) string {
-	if primary == nil {
+	if primary == nil || replica.Manager.Level < ag.LevelRebuilds {
 		return ""
 	}
 
 	for _, name := range primary.Manager.Seeds.Stopped {
-		useless := slices.ContainsFunc(snapshot.Replicas, func(o ag.Replica) bool {
-			return o.Remote != nil && slices.ContainsFunc(o.Remote.Databases, func(d ag.Database) bool {
-				return d.Name == name && d.Joined && (o.Name == replica.Name || !o.Remote.Connected || d.Suspended)
-			})
-		})
-		if !useless && replica.Manager.Level >= ag.LevelRebuilds {
+		if !isLogHeldByJoinedCopy(snapshot, name, replica.Name) {
 			return name
 		}
 	}
@@ -48,6 +42,27 @@ func databaseWithStoppedSeeding(snapshot ag.Snapshot, primary, replica *ag.Repli
 	return ""
 }
 
+// isLogHeldByJoinedCopy reports whether a joined copy keeps a database's transaction log from being truncated, with or
+// without a seeding. Such a copy is disconnected, suspended, or on the target of the seeding itself.
+func isLogHeldByJoinedCopy(snapshot ag.Snapshot, database, seedingTarget string) bool {
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Remote == nil {
+			continue
+		}
+
+		for _, db := range replica.Remote.Databases {
+			receivesNoLog := replica.Name == seedingTarget || !replica.Remote.Connected || db.Suspended
+			if db.Name == database && db.Joined && receivesNoLog {
+				return true
+			}
+		}
+	}
+
+	return false
+}
+
+// seedingStoppedError tells a person that a seeding was stopped to protect the transaction log, and how to add space.
 func seedingStoppedError(policy ag.Policy, primary *ag.Replica, name string) error {
 	flag := "storage"
 	if slices.ContainsFunc(primary.Manager.Volumes, func(v ag.VolumeUse) bool { return v.Kind == "log" }) {

@@ -18,40 +18,43 @@ const (
 	refusalPeriod = 30 * time.Second
 )
 
-// isPartOfJoin tells whether the step is on the way of a secondary into a group that exists.
+// isPartOfJoin reports whether the step is one of those that bring a secondary into the group.
 func (s SetupStep) isPartOfJoin() bool {
 	return s.kind == stepEndpoints || s.kind == stepAddReplica || s.kind == stepJoin
 }
 
-// countRefusal enters the end of such a step. It changes the list that it is given.
-func countRefusal(attempts []ag.SetupStep, step SetupStep, e *ag.Error, now time.Time) []ag.SetupStep {
-	name := refusedPrefix + step.String()
+// countRefusal updates the entry that counts how often a step of a join was refused. A success removes the entry.
+// countRefusal changes the list that it is given.
+func countRefusal(attempts []ag.SetupStep, step SetupStep, failure *ag.Error, now time.Time) []ag.SetupStep {
+	entryName := refusedPrefix + step.String()
+	isEntry := func(attempt ag.SetupStep) bool { return attempt.Step == entryName }
 
-	named := func(t ag.SetupStep) bool { return t.Step == name }
-	if e == nil {
-		return slices.DeleteFunc(attempts, named)
+	if failure == nil {
+		return slices.DeleteFunc(attempts, isEntry)
 	}
 
-	text := e.Error()
-	waits := e.NotReadyYet()
-	if _, cause, found := strings.Cut(text, advice.NotLinked); found {
-		text = cause
-		waits = true
+	message := failure.Error()
+	awaitsConnection := failure.NotReadyYet()
+
+	if _, cause, found := strings.Cut(message, advice.NotLinked); found {
+		message = cause
+		awaitsConnection = true
 	}
 
-	if !waits && (e.Kind == ag.ErrUnreachable || e.Kind == ag.ErrConflict || e.Kind == ag.ErrPerson) {
-		return attempts // no server has refused anything
+	if !awaitsConnection && isNotServerRefusal(failure) {
+		return attempts
 	}
 
-	i := slices.IndexFunc(attempts, named)
+	i := slices.IndexFunc(attempts, isEntry)
 	if i < 0 {
-		return append(attempts, ag.SetupStep{Step: name, Attempts: 1, LastAttemptAt: now, LastError: text})
+		return append(attempts, ag.SetupStep{Step: entryName, Attempts: 1, LastAttemptAt: now, LastError: message})
 	}
 
-	if t := &attempts[i]; !waits || now.Sub(t.LastAttemptAt) >= refusalPeriod {
-		t.Attempts = t.Attempts + 1
-		t.LastAttemptAt = now
-		t.LastError = text
+	entry := &attempts[i]
+	if !awaitsConnection || now.Sub(entry.LastAttemptAt) >= refusalPeriod {
+		entry.Attempts++
+		entry.LastAttemptAt = now
+		entry.LastError = message
 	}
 
 	return attempts

@@ -30,76 +30,62 @@ const (
 	eventGranted  = "LeaseGranted"
 )
 
+// normalEvent returns a list with one event of type Normal.
 func normalEvent(reason, format string, args ...any) []ag.Event {
 	return []ag.Event{{Type: "Normal", Reason: reason, Message: fmt.Sprintf(format, args...)}}
 }
 
+// asSetupError classifies the error of a step. One that does not come from a server is taken to come from the [Store].
 func asSetupError(err error) *ag.Error {
 	if err == nil {
 		return nil
 	}
 
-	e := mssql.AsError(err)
-	if e.Kind == ag.ErrUnknown {
+	failure := mssql.AsError(err)
+	if failure.Kind == ag.ErrUnknown {
 		return asSwapError(err)
 	}
 
-	return e
+	return failure
 }
 
-// runRecordStep is a step that only changes the record.
+// runRecordStep runs a step that sends no statement, and changes only the record or the memory.
 func (s *Setup) runRecordStep(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
 	result := SetupResult{}
+
 	if step.nextRecord != nil {
 		next := step.nextRecord.Clone()
-		if op := next.Operation; op != nil && op.StartedAt.IsZero() {
-			op.StartedAt = s.Clock.Now().UTC()
-			op.Deadline = op.StartedAt.Add(creationDeadline)
+		if operation := next.Operation; operation != nil && operation.StartedAt.IsZero() {
+			operation.StartedAt = s.Clock.Now().UTC()
+			operation.Deadline = operation.StartedAt.Add(creationDeadline)
 		}
 
-		made, err := swapRecord(ctx, store, report, report.Authority, ag.Swap{Next: next, Why: step.String()})
+		stored, err := swapRecord(ctx, store, report, report.Authority, ag.Swap{Next: next, Why: step.String()})
 		if err != nil {
 			return result, err
 		}
 
-		result.Authority = &made
+		result.Authority = &stored
 	}
+
+	group := report.Policy.Group
 
 	switch step.kind {
 	case stepGrant:
-		result.Events = normalEvent(eventGranted, "%s is granted the lease to make group %s",
-			step.replica, report.Policy.Group)
+		result.Events = normalEvent(eventGranted, "%s is granted the lease to make group %s", step.replica, group)
 	case stepConfirm:
 		result.Initialized = true
-		result.Change = &ag.RoleChange{
-			Kind:   ag.ChangeBootstrap,
-			To:     step.replica,
-			Cause:  "the group was made",
-			Epoch:  step.nextRecord.Epoch,
-			Result: ag.ChangeDone,
-		}
-		result.Events = normalEvent(eventCreated, "group %s is made, %s is PRIMARY", report.Policy.Group, step.replica)
+		result.Change = firstRoleChange(step.replica, "the group was made", step.nextRecord.Epoch)
+		result.Events = normalEvent(eventCreated, "group %s is made, %s is PRIMARY", group, step.replica)
 	case stepAdopt:
 		result.Initialized = true
-		result.Change = &ag.RoleChange{
-			Kind:   ag.ChangeBootstrap,
-			To:     step.replica,
-			Cause:  "the group was there and is adopted",
-			Epoch:  step.nextRecord.Epoch,
-			Result: ag.ChangeDone,
-		}
+		result.Change = firstRoleChange(step.replica, "the group was there and is adopted", step.nextRecord.Epoch)
 		result.Events = normalEvent(eventCreated, "group %s was there and is adopted, %s is PRIMARY",
-			report.Policy.Group, step.replica)
+			group, step.replica)
 	case stepInitialized:
 		result.Initialized = true
 		if len(report.Memory.History) == 0 {
-			result.Change = &ag.RoleChange{
-				Kind:   ag.ChangeBootstrap,
-				To:     step.replica,
-				Cause:  "the group is there",
-				Epoch:  report.Authority.Epoch,
-				Result: ag.ChangeDone,
-			}
+			result.Change = firstRoleChange(step.replica, "the group is there", report.Authority.Epoch)
 		}
 	default:
 	}
@@ -107,7 +93,12 @@ func (s *Setup) runRecordStep(ctx context.Context, store Store, report *Report, 
 	return result, nil
 }
 
-// withSession opens a session with one server of the snapshot.
+// firstRoleChange returns the entry with which a group's history of primaries begins.
+func firstRoleChange(primary, cause string, epoch int64) *ag.RoleChange {
+	return &ag.RoleChange{Kind: ag.ChangeBootstrap, To: primary, Cause: cause, Epoch: epoch, Result: ag.ChangeDone}
+}
+
+// withSession calls do with a new session of a replica in the report's snapshot, and closes the session afterwards.
 func (s *Setup) withSession(
 	ctx context.Context,
 	report *Report,
@@ -118,12 +109,12 @@ func (s *Setup) withSession(
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	seen := report.Snapshot.Find(replica)
-	if seen == nil || seen.Pod.IP == "" {
+	observed := report.Snapshot.Find(replica)
+	if observed == nil || observed.Pod.IP == "" {
 		return &ag.Error{Kind: ag.ErrUnreachable, Message: replica + " has no pod with an address: nothing was sent"}
 	}
 
-	c, err := s.Servers.Connect(ctx, report.Key, replica, seen.Pod)
+	c, err := s.Servers.Connect(ctx, report.Key, replica, observed.Pod)
 	if err != nil {
 		return markNeverSent(err)
 	}
@@ -133,10 +124,11 @@ func (s *Setup) withSession(
 	return do(ctx, c)
 }
 
-// primaryName is the server that says PRIMARY; the plan has made sure that there is one.
+// primaryName returns the only replica that reports the role PRIMARY, or "". The plan has made sure that there is one
+// for every step that needs it.
 func (s *Setup) primaryName(report *Report) string {
-	if p := report.Snapshot.Primaries(); len(p) == 1 {
-		return p[0]
+	if primaries := report.Snapshot.Primaries(); len(primaries) == 1 {
+		return primaries[0]
 	}
 
 	return ""
@@ -154,7 +146,7 @@ func (s *Setup) createGroup(ctx context.Context, report *Report, step SetupStep)
 		return SetupResult{}, err
 	}
 
-	return SetupResult{}, s.makeMember(ctx, report, step, true)
+	return SetupResult{}, s.makeMember(ctx, report, step)
 }
 
 const (
@@ -169,109 +161,117 @@ const (
 	leaveTimeout = 5 * time.Second
 )
 
-// makeMember lets the instance manager make its server a member, as sysadmin; one that is
-// older than tasks leaves it to the operator's own login, as release 0.1.0 did.
-func (s *Setup) makeMember(ctx context.Context, report *Report, step SetupStep, create bool) error {
-	own := replicaSpec(report.Policy, step.replica)
+// makeMember makes the step's server a member of the group: by creating the group in stepCreate, and otherwise by
+// joining it. The server's instance manager does that as sysadmin. If the manager is too old for tasks, the operator's
+// own login does it, as in release 0.1.0.
+func (s *Setup) makeMember(ctx context.Context, report *Report, step SetupStep) error {
+	declared := replicaSpec(report.Policy, step.replica)
+	observed := report.Snapshot.Find(step.replica)
 
-	seen := report.Snapshot.Find(step.replica)
-	t := ag.MemberTask{
+	task := ag.MemberTask{
 		Group:        report.Policy.Group,
 		External:     report.Policy.External,
-		Create:       create,
-		LeaseSeconds: int64(report.Policy.LeaseFor(seen) / time.Second),
+		Create:       step.kind == stepCreate,
+		LeaseSeconds: int64(report.Policy.LeaseFor(observed) / time.Second),
 		Replica: ag.ConfiguredReplica{
 			Server:     step.replica,
-			Mode:       own.Mode,
-			URL:        own.URL,
-			Readable:   own.Readable,
-			IntentOnly: own.IntentOnly,
+			Mode:       declared.Mode,
+			URL:        declared.URL,
+			Readable:   declared.Readable,
+			IntentOnly: declared.IntentOnly,
 		},
 		Contained: report.Policy.Contained,
 	}
-	if s.Tasks == nil || seen == nil || seen.Manager.Level < ag.LevelTasks {
+	if s.Tasks == nil || observed == nil || observed.Manager.Level < ag.LevelTasks {
 		return s.withSession(ctx, report, step.replica, createTimeout,
 			func(ctx context.Context, conn mssql.Conn) error {
-				return MakeMember(ctx, conn, s.Clock, t, report.Policy.Timing.Q, "", func(string) {})
+				return MakeMember(ctx, conn, s.Clock, task, report.Policy.Timing.Q, "", func(string) {})
 			})
 	}
 
-	if primary := report.Snapshot.Find(s.primaryName(report)); primary != nil && !create {
-		t.NoSeeding = databaseWithStoppedSeeding(report.Snapshot, primary, seen) != ""
-		if seen.Remote == nil || !seen.Remote.Seeding {
-			t.FromStore = databasesFromStore(report.Policy, report.Snapshot, primary, seen)
+	if primary := report.Snapshot.Find(s.primaryName(report)); primary != nil && !task.Create {
+		task.NoSeeding = databaseWithStoppedSeeding(report.Snapshot, primary, observed) != ""
+		if observed.Remote == nil || !observed.Remote.Seeding {
+			task.FromStore = databasesFromStore(report.Policy, report.Snapshot, primary, observed)
 		}
 	}
 
-	patience := taskTimeout
+	timeout := taskTimeout
 	if isUnfinished(report.Memory.Setup, step) {
-		patience = longTaskTimeout
+		timeout = longTaskTimeout
 	}
 
-	_, err := s.awaitTask(ctx, report, seen, patience, ag.Task{
+	_, err := s.awaitTask(ctx, report, observed, timeout, ag.Task{
 		ID:     taskID(report, step),
 		Kind:   ag.TaskMember,
 		AGUID:  report.Policy.UID,
 		Epoch:  report.Authority.Epoch,
-		Member: &t,
+		Member: &task,
 	})
 
 	return err
 }
 
+// taskID is the same for a step in every pass of an epoch, so that a later pass polls the task that an
+// earlier one began.
 func taskID(report *Report, step SetupStep) string {
 	return fmt.Sprintf("%s/%d", step, report.Authority.Epoch)
 }
 
-// awaitTask asks for a task until it has ended, or until the pass has waited long enough: what is
-// still under way then is no attempt that has failed. When the manager does not answer any more, the
-// answer is its last one.
+// awaitTask sends a task to a replica's instance manager, and polls it until it ends or the timeout is over. A task
+// that is still running then yields an error of kind ErrUnreachable, which does not count as a failed attempt. If the
+// manager stops responding, awaitTask returns its last response with the error.
 func (s *Setup) awaitTask(
 	ctx context.Context,
 	report *Report,
 	replica *ag.Replica,
-	patience time.Duration,
+	timeout time.Duration,
 	task ag.Task,
 ) (ag.TaskAnswer, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	for last := (ag.TaskAnswer{}); ; {
-		answer, err := s.Tasks.Task(ctx, report.Key, replica.Name, replica.Pod, task)
+	var previous ag.TaskAnswer
+	for {
+		response, err := s.Tasks.Task(ctx, report.Key, replica.Name, replica.Pod, task)
 		switch {
 		case err != nil:
-			return last, &ag.Error{Kind: ag.ErrUnreachable, Message: err.Error()}
-		case answer.State == ag.TaskDone:
-			return answer, nil
-		case answer.State != ag.TaskRunning && answer.Error != nil:
-			return answer, answer.Error
-		case answer.State != ag.TaskRunning:
-			return answer, &ag.Error{
+			return previous, &ag.Error{Kind: ag.ErrUnreachable, Message: err.Error()}
+		case response.State == ag.TaskDone:
+			return response, nil
+		case response.State != ag.TaskRunning && response.Error != nil:
+			return response, response.Error
+		case response.State != ag.TaskRunning:
+			return response, &ag.Error{
 				Kind: ag.ErrUnknown,
 				Message: fmt.Sprintf("the instance manager of %s answered %q and no reason",
-					replica.Name, answer.State),
+					replica.Name, response.State),
 			}
-		case !sleepWithinDeadline(ctx, s.Clock, taskPollInterval):
-			text := answer.Step
-			if answer.Percent > 0 {
-				text = fmt.Sprintf("%s (%d %%)", text, answer.Percent)
-			}
-
-			return answer, &ag.Error{Kind: ag.ErrUnreachable, Message: text}
 		}
 
-		last = answer
+		if !sleepWithinDeadline(ctx, s.Clock, taskPollInterval) {
+			progress := response.Step
+			if response.Percent > 0 {
+				progress = fmt.Sprintf("%s (%d %%)", progress, response.Percent)
+			}
+
+			return response, &ag.Error{Kind: ag.ErrUnreachable, Message: progress}
+		}
+
+		previous = response
 	}
 }
 
+// replicaSpec returns a replica's settings as the spec declares them. It has only the name if the spec
+// lacks the replica.
 func replicaSpec(policy ag.Policy, name string) tsql.Replica {
-	for _, r := range policy.Replicas {
-		if r.Name == name {
+	for _, declared := range policy.Replicas {
+		if declared.Name == name {
 			return tsql.Replica{
-				Server:     r.Name,
-				URL:        r.URL,
-				Mode:       r.Mode,
-				Readable:   r.Readable,
+				Server:     declared.Name,
+				URL:        declared.URL,
+				Mode:       declared.Mode,
+				Readable:   declared.Readable,
 				IntentOnly: policy.IntentOnly,
 			}
 		}
@@ -280,21 +280,24 @@ func replicaSpec(policy ag.Policy, name string) tsql.Replica {
 	return tsql.Replica{Server: name}
 }
 
-// changeMember adds a replica to the primary's configuration or changes its mode. A
-// synchronous one enters the record first (R16), by a swap of this very step (R18).
+// changeMember adds a replica to the primary's configuration, or changes its availability mode. A replica is recorded
+// in the commit rule before it becomes synchronous (R16), by a swap in this very step (R18).
 func (s *Setup) changeMember(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
 	if err := s.exchangeTrust(ctx, report); err != nil {
 		return SetupResult{}, err
 	}
 
 	result := SetupResult{}
+
 	if step.mode == ag.ModeSynchronous && !s.Omit.Has("R16") {
-		made, err := s.recordRuleMember(ctx, store, report, step, false)
+		const markStale = false
+
+		stored, err := s.recordRuleMember(ctx, store, report, step, markStale)
 		if err != nil {
 			return result, err
 		}
 
-		result.Authority = &made
+		result.Authority = &stored
 	}
 
 	if step.kind == stepMode && step.mode == ag.ModeAsynchronous {
@@ -303,39 +306,46 @@ func (s *Setup) changeMember(ctx context.Context, store Store, report *Report, s
 		}
 	}
 
-	return result, s.withSession(ctx, report, s.primaryName(report), statementTimeout,
-		func(ctx context.Context, conn mssql.Conn) error {
-			now, err := serverTime(ctx, conn)
-			if err != nil {
-				return err
-			}
-
-			// Late, the keeper of the rule may have taken the member for one that has left.
-			guard := tsql.Guard{
-				Group: report.Policy.Group,
-				Until: now.Add(report.Policy.Timing.Q),
-				Roles: []ag.Role{ag.RolePrimary},
-			}
-			if step.kind == stepAddReplica {
-				added := replicaSpec(report.Policy, step.replica)
-				added.Mode = step.mode
-
-				return mssql.ExecGuarded(ctx, conn, tsql.AddReplica(guard, report.Policy.External, added))
-			}
-
-			return mssql.ExecGuarded(ctx, conn, tsql.ModifyReplicaMode(guard, step.replica, step.mode))
-		})
+	return result, s.alterReplica(ctx, report, step)
 }
 
-// releaseFromCommitRule has the keeper of the primary go on without a replica first: SQL Server refuses to have fewer
-// synchronous replicas than commits need, or closes the databases. A manager of 0.1.0 cannot be asked.
+// alterReplica sends the step's ADD REPLICA or MODIFY REPLICA to the primary.
+func (s *Setup) alterReplica(ctx context.Context, report *Report, step SetupStep) error {
+	primary := s.primaryName(report)
+
+	return s.withSession(ctx, report, primary, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
+		serverNow, err := serverTime(ctx, conn)
+		if err != nil {
+			return err
+		}
+
+		// The statement expires, because after a delay the primary's instance manager may have concluded that the
+		// newly recorded replica has left the commit rule.
+		guard := tsql.Guard{
+			Group: report.Policy.Group,
+			Until: serverNow.Add(report.Policy.Timing.Q),
+			Roles: []ag.Role{ag.RolePrimary},
+		}
+		if step.kind == stepAddReplica {
+			added := replicaSpec(report.Policy, step.replica)
+			added.Mode = step.mode
+
+			return mssql.ExecGuarded(ctx, conn, tsql.AddReplica(guard, report.Policy.External, added))
+		}
+
+		return mssql.ExecGuarded(ctx, conn, tsql.ModifyReplicaMode(guard, step.replica, step.mode))
+	})
+}
+
+// releaseFromCommitRule asks the primary's instance manager to stop requiring a replica for commits, before that
+// replica becomes asynchronous. With fewer synchronous replicas than commits require, SQL Server refuses the change or
+// makes the databases unavailable.
 func (s *Setup) releaseFromCommitRule(ctx context.Context, report *Report, step SetupStep) error {
 	primary := report.Snapshot.Find(s.primaryName(report))
-	if s.Tasks == nil ||
-		!report.Policy.External ||
-		primary == nil ||
-		primary.Manager.Level < ag.LevelTasks ||
-		s.Omit.Has("step-aside") {
+
+	// An instance manager of release 0.1.0 takes no tasks.
+	takesTasks := s.Tasks != nil && primary != nil && primary.Manager.Level >= ag.LevelTasks
+	if !takesTasks || !report.Policy.External || s.Omit.Has("step-aside") {
 		return nil
 	}
 
@@ -350,59 +360,59 @@ func (s *Setup) releaseFromCommitRule(ctx context.Context, report *Report, step 
 	return err
 }
 
-// recordRuleMember records a member with its present volume. stale keeps it from being elected
-// until a primary has seen it SYNCHRONIZED.
+// recordRuleMember records the step's replica, with its current PVC, in the Lease's commit rule. With markStale, the
+// replica cannot be elected until a primary has seen it SYNCHRONIZED.
 func (s *Setup) recordRuleMember(
 	ctx context.Context,
 	store Store,
 	report *Report,
 	step SetupStep,
-	stale bool,
+	markStale bool,
 ) (ag.Authority, error) {
 	next := report.Authority.Clone()
-
 	next.Rule.Number++
-	m := ruleMemberOf(report.Snapshot, step.replica)
-	if i := slices.IndexFunc(next.Rule.Set, func(x ag.Member) bool { return x.Replica == m.Replica }); i >= 0 {
-		next.Rule.Set[i] = m
+
+	member := ruleMemberOf(report.Snapshot, step.replica)
+	if i := slices.IndexFunc(next.Rule.Set, func(m ag.Member) bool { return m.Replica == member.Replica }); i >= 0 {
+		next.Rule.Set[i] = member
 	} else {
-		next.Rule.Set = append(next.Rule.Set, m)
+		next.Rule.Set = append(next.Rule.Set, member)
 	}
 
-	if stale && !slices.Contains(next.Stale, step.replica) {
+	if markStale && !slices.Contains(next.Stale, step.replica) {
 		next.Stale = append(next.Stale, step.replica)
 	}
 
-	made, err := swapRecord(ctx, store, report, report.Authority, ag.Swap{Next: next, Why: step.String()})
+	stored, err := swapRecord(ctx, store, report, report.Authority, ag.Swap{Next: next, Why: step.String()})
 	if err == nil {
-		report.Authority = made
+		report.Authority = stored
 	}
 
-	return made, err
+	return stored, err
 }
 
-// joinReplica adds a server to the group. A server with another data volume than the recorded
-// one has lost its copies, and is recorded again as stale.
+// joinReplica joins a server to the group. A synchronous one is first recorded in the commit rule with its current PVC.
 func (s *Setup) joinReplica(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
 	if err := s.exchangeTrust(ctx, report); err != nil {
 		return SetupResult{}, err
 	}
 
 	result := SetupResult{}
-	if step.mode == ag.ModeSynchronous {
-		now := ruleMemberOf(report.Snapshot, step.replica)
-		recorded := slices.ContainsFunc(report.Authority.Rule.Set, func(m ag.Member) bool { return m == now })
-		if !recorded {
-			made, err := s.recordRuleMember(ctx, store, report, step, report.Authority.Rule.Has(step.replica))
-			if err != nil {
-				return result, err
-			}
 
-			result.Authority = &made
+	isRecorded := slices.Contains(report.Authority.Rule.Set, ruleMemberOf(report.Snapshot, step.replica))
+	if step.mode == ag.ModeSynchronous && !isRecorded {
+		// A replica that is in the rule with another PVC has lost its copies.
+		markStale := report.Authority.Rule.Has(step.replica)
+
+		stored, err := s.recordRuleMember(ctx, store, report, step, markStale)
+		if err != nil {
+			return result, err
 		}
+
+		result.Authority = &stored
 	}
 
-	err := s.makeMember(ctx, report, step, false)
+	err := s.makeMember(ctx, report, step)
 	if err == nil {
 		result.Events = normalEvent(eventJoined, "%s has joined group %s", step.replica, report.Policy.Group)
 	}
@@ -423,22 +433,23 @@ func (s *Setup) setCommitRule(ctx context.Context, report *Report, step SetupSte
 		}, step.requiredSecondaries))
 }
 
-// certificatePrefix of the servers' own endpoint certificates, and of the logins
-// that their peers make from them.
+// certificatePrefix begins the names of the servers' own endpoint certificates, and of the logins that their peers
+// create from them.
 const certificatePrefix = rotation.Prefix
 
-// certificateName is new at each making: a server that lost its volume makes another
-// one, and its peers trust it beside the old one.
+// certificateName returns a name that differs each time. A server that has lost its volume creates another
+// certificate, and its peers trust that one in addition to the old one.
 func certificateName(server string, now time.Time) string {
 	return rotation.Name(server, now)
 }
 
-// ownCertificate finds a certificate with a private key that a crash left without an endpoint.
-func ownCertificate(f trustFacts, server string) string {
-	for _, c := range f.certificates {
-		if c.hasPrivateKey &&
-			strings.HasPrefix(strings.ToLower(c.name), strings.ToLower(certificatePrefix+server+"_")) {
-			return c.name
+// ownCertificate returns the name of an endpoint certificate that the server has created earlier, or "". A crash can
+// leave one without an endpoint.
+func ownCertificate(facts trustFacts, server string) string {
+	prefix := strings.ToLower(certificatePrefix + server + "_")
+	for _, cert := range facts.certificates {
+		if cert.hasPrivateKey && strings.HasPrefix(strings.ToLower(cert.name), prefix) {
+			return cert.name
 		}
 	}
 

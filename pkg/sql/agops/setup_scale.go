@@ -21,7 +21,7 @@ const (
 	stepForget    stepKind = "forget"
 )
 
-// Scaling is what the pass has seen, for the questions of package scaling.
+// Scaling returns what the pass has seen, in the form that package scaling evaluates.
 func (r *Report) Scaling() scaling.Group {
 	return scalingOf(r.Policy, r.Memory, r.Snapshot, r.Authority)
 }
@@ -45,41 +45,42 @@ func withReplicas(memory ag.Memory, policy ag.Policy) ag.Memory {
 	return memory
 }
 
-// rememberReplicas saves the replicas that the group has. It reports whether it found some that the policy lacks: the
-// pass has not observed those, and must start again.
-func (e *Engine) rememberReplicas(ctx context.Context, report *Report) (again bool, err error) {
-	m := report.Memory
+// rememberReplicas saves the list of the group's replicas in the memory. It reports whether it found replicas that the
+// policy lacks. The pass has not observed those, and must start again.
+func (e *Engine) rememberReplicas(ctx context.Context, report *Report) (mustRestart bool, err error) {
+	memory := report.Memory
+	memory.Replicas = report.Scaling().Known()
 
-	m.Replicas = report.Scaling().Known()
-	found := len(m.Replicas) > len(report.Policy.Replicas)
-	if !m.Initialized && !found {
-		return false, nil // a group that does not exist yet follows its spec
+	foundMore := len(memory.Replicas) > len(report.Policy.Replicas)
+	if !memory.Initialized && !foundMore {
+		return false, nil // A group that does not exist yet follows its spec.
 	}
 
-	if err := e.saveMemory(ctx, report, m); err != nil || !found {
+	if err := e.saveMemory(ctx, report, memory); err != nil || !foundMore {
 		return false, err
 	}
 
-	// An outdated CRD drops the list. That must not stop every pass.
+	// An outdated CRD drops the list. That must not stop every pass, so the pass restarts only if the list was stored.
 	loaded, err := e.store.Load(ctx, report.Key)
 
 	return len(loaded.Policy.Replicas) > len(report.Policy.Replicas), err
 }
 
-// planRemoval plans the next step for the replicas that leave.
+// planRemoval plans the next step in removing a replica that the spec no longer has.
 func planRemoval(draft *draftPlan, group scaling.Group) {
-	x := group.Next()
-	if x.Replica == "" {
+	next := group.Next()
+	if next.Replica == "" {
 		return
 	}
 
-	step := SetupStep{replica: x.Replica}
-	switch x.Step {
-	case scaling.Wait, scaling.SwitchOver, scaling.Unlabel, scaling.LeaveRule: // the decision and planLeave do these
-		draft.addWait("removing %s: %s", x.Replica, x.Text)
+	step := SetupStep{replica: next.Replica}
+	switch next.Step {
+	case scaling.Wait, scaling.SwitchOver, scaling.Unlabel, scaling.LeaveRule:
+		// The decision and planLeave take these steps.
+		draft.addWait("removing %s: %s", next.Replica, next.Text)
 		return
 	case scaling.LowerRequired:
-		step = SetupStep{kind: stepCommitRule, replica: group.Primary.Name, requiredSecondaries: x.Required}
+		step = SetupStep{kind: stepCommitRule, replica: group.Primary.Name, requiredSecondaries: next.Required}
 	case scaling.MakeAsynchronous:
 		step.kind = stepMode
 		step.mode = ag.ModeAsynchronous
@@ -91,15 +92,19 @@ func planRemoval(draft *draftPlan, group scaling.Group) {
 		step.kind = stepRelease
 	}
 
-	// The replica is out of the group, so a cleanup that keeps failing does not keep its pod.
-	for _, fallback := range [][2]stepKind{{stepDropGroup, stepRelease}, {stepRelease, stepForget}} {
-		if step.kind == fallback[0] && areAttemptsUsedUp(group.Memory, step) {
-			draft.steps = append(draft.steps, step) // keeps the count of its attempts
-			step.kind = fallback[1]
-		}
+	// The replica is out of the group, so a cleanup that keeps failing must not keep its pod: the following step is
+	// planned too. The failing step stays in the plan, so that the count of its attempts is kept.
+	if step.kind == stepDropGroup && areAttemptsUsedUp(group.Memory, step) {
+		draft.addStep(step)
+		step.kind = stepRelease
 	}
 
-	draft.steps = append(draft.steps, step)
+	if step.kind == stepRelease && areAttemptsUsedUp(group.Memory, step) {
+		draft.addStep(step)
+		step.kind = stepForget
+	}
+
+	draft.addStep(step)
 }
 
 func areAttemptsUsedUp(memory ag.Memory, step SetupStep) bool {
@@ -123,47 +128,72 @@ func RemovalFailure(memory ag.Memory, replica string) string {
 	return ""
 }
 
-// planScaling plans for a replica that leaves or is not in the group yet. It reports whether planMember
-// has nothing to add.
-func planScaling(draft *draftPlan, group scaling.Group, replica *ag.Replica) bool {
-	c := group.Primary.Lists(replica.Name)
+// planScaling plans for a secondary that is being removed from the group or added to it. It returns true if it has
+// handled the replica, and false if planMember is to plan for it.
+func planScaling(draft *draftPlan, group scaling.Group, replica *ag.Replica) (handled bool) {
+	configured := group.Primary.Lists(replica.Name)
+
 	switch {
-	case c != nil && group.Authority.Notes != nil && slices.Contains(group.Authority.Notes.MayHoldMore, replica.Name):
-		return false // it leaves that list only as a full member
+	case configured != nil && mayHoldLostCommits(group.Authority, replica.Name):
+		return false // The replica loses that mark only as a full member.
 	case group.StandsIn(replica):
-		return false // it enters the commit rule as a new replica does (R16)
+		return false // The replica becomes synchronous again, and enters the commit rule as a new one does (R16).
 	case group.Policy.Leaves(replica.Name):
-		// One that lost its volume joins again while it has a vote: the removal of another can need it for the quorum.
-		return c == nil ||
-			c.Mode == ag.ModeAsynchronous ||
-			replica.Local.Role != ag.RoleNone ||
-			(group.Next().Replica == replica.Name && !group.Next().Blocked)
-	case c != nil &&
-		c.Mode == ag.ModeAsynchronous &&
-		holdsLog(replica) &&
-		len(databasesFromStore(group.Policy, group.Snapshot, group.Primary, replica)) > 0 &&
-		group.Before(replica) == "":
-		step := SetupStep{kind: stepRemove, replica: replica.Name} // it is then added like a new one
-		draft.steps = append(draft.steps, step)
+		return !mustRejoinForQuorum(group, configured, replica)
+	case configured != nil && mustBeRemovedBeforeRestore(group, configured, replica):
+		step := SetupStep{kind: stepRemove, replica: replica.Name} // It is then added like a new replica.
+		draft.addStep(step)
 
 		return !areAttemptsUsedUp(group.Memory, step)
-	case c != nil || replica.Local.Reach != ag.ReachOK:
+	case configured != nil || replica.Local.Reach != ag.ReachOK:
 		return false
-	case scaling.HasGroup(replica) &&
-		replica.Local.GroupID == group.Primary.Local.GroupID &&
-		!group.Authority.Notes.Names(replica.Name):
-		// Its configuration is from before its removal. ADD REPLICA gives it a new ID, with which that
-		// one cannot connect.
-		draft.steps = append(draft.steps, SetupStep{kind: stepDropGroup, replica: replica.Name})
+	}
+
+	// A replica that returns after its removal still has the old configuration. ADD REPLICA gives it a new ID, with
+	// which that configuration cannot connect.
+	hasFormerGroup := scaling.HasGroup(replica) && replica.Local.GroupID == group.Primary.Local.GroupID
+	if hasFormerGroup && !group.Authority.Notes.Names(replica.Name) {
+		draft.addStep(SetupStep{kind: stepDropGroup, replica: replica.Name})
 		return true
 	}
 
-	before := group.Before(replica)
-	if before != "" {
-		draft.addWait("%s is added when %s has caught up", replica.Name, before)
+	if predecessor := group.Before(replica); predecessor != "" {
+		draft.addWait("%s is added when %s has caught up", replica.Name, predecessor)
+		return true
 	}
 
-	return before != ""
+	return false
+}
+
+// mayHoldLostCommits reports whether the record marks a replica as possibly having commits that a forced failover lost.
+func mayHoldLostCommits(authority ag.Authority, replica string) bool {
+	return authority.Notes != nil && slices.Contains(authority.Notes.MayHoldMore, replica)
+}
+
+// mustRejoinForQuorum reports whether a replica that is to be removed, and has lost its volume, joins again first. It
+// does while it has a vote, because the removal of another replica can need that vote for the quorum.
+func mustRejoinForQuorum(group scaling.Group, configured *ag.ConfiguredReplica, replica *ag.Replica) bool {
+	hasVote := configured != nil && configured.Mode != ag.ModeAsynchronous
+	if !hasVote || replica.Local.Role != ag.RoleNone {
+		return false
+	}
+
+	next := group.Next()
+	isRemovedNow := next.Replica == replica.Name && !next.Blocked
+
+	return !isRemovedNow
+}
+
+// mustBeRemovedBeforeRestore reports whether it is an empty replica's turn to restore databases from the backup store,
+// while the primary still keeps transaction log for its lost copies. Only REMOVE REPLICA frees that log.
+func mustBeRemovedBeforeRestore(group scaling.Group, configured *ag.ConfiguredReplica, replica *ag.Replica) bool {
+	if configured.Mode != ag.ModeAsynchronous || !holdsLog(replica) {
+		return false
+	}
+
+	restoresFromStore := len(databasesFromStore(group.Policy, group.Snapshot, group.Primary, replica)) > 0
+
+	return restoresFromStore && group.Before(replica) == ""
 }
 
 // removeReplica takes a replica out of the primary's configuration, unless that has changed since the pass read it.
@@ -187,43 +217,35 @@ func (s *Setup) removeReplica(ctx context.Context, report *Report, step SetupSte
 	})
 }
 
-// dropGroup drops the group on a server that the primary does not list. Its endpoint stops first, so that the statement
-// cannot reach the primary. Its copies stay, RESTORING.
+// dropGroup drops the group on a server that the primary does not list. It stops the server's endpoint first, so that
+// the statement cannot reach the primary. The server's copies stay, in state RESTORING.
 func (s *Setup) dropGroup(ctx context.Context, report *Report, step SetupStep) error {
-	l := report.Snapshot.Find(step.replica).Local
+	server := report.Snapshot.Find(step.replica).Local
 
 	return s.withSession(ctx, report, step.replica, createTimeout, func(ctx context.Context, conn mssql.Conn) error {
-		if l.EndpointName != "" {
-			if err := conn.Exec(ctx, tsql.StopEndpoint(l.EndpointName)); err != nil {
+		if server.EndpointName != "" {
+			if err := conn.Exec(ctx, tsql.StopEndpoint(server.EndpointName)); err != nil {
 				return err
 			}
 		}
 
-		return mssql.ExecGuarded(ctx, conn, tsql.DropFormerGroup(report.Policy.Group, l.At.Add(createTimeout)))
+		return mssql.ExecGuarded(ctx, conn, tsql.DropFormerGroup(report.Policy.Group, server.At.Add(createTimeout)))
 	})
 }
 
-// dropTrustInReplica makes the servers that respond forget the endpoint certificates of a removed replica.
+// dropTrustInReplica drops the endpoint certificates of a removed replica on all other servers that respond.
 func (s *Setup) dropTrustInReplica(ctx context.Context, report *Report, step SetupStep) (SetupResult, error) {
-	prefix := strings.ToLower(certificatePrefix + step.replica + "_")
+	dropCertificates := func(ctx context.Context, conn mssql.Conn) error {
+		return dropCertificatesOfPeer(ctx, conn, step.replica)
+	}
+
 	for i := range report.Snapshot.Replicas {
 		other := &report.Snapshot.Replicas[i]
 		if other.Name == step.replica || other.Local.Reach != ag.ReachOK {
 			continue
 		}
 
-		err := s.withSession(ctx, report, other.Name, statementTimeout,
-			func(ctx context.Context, conn mssql.Conn) error {
-				facts, err := readTrust(ctx, conn)
-				for _, cert := range facts.certificates {
-					if err == nil && !cert.hasPrivateKey && strings.HasPrefix(strings.ToLower(cert.name), prefix) {
-						err = conn.Exec(ctx, tsql.DropTrust(cert.name))
-					}
-				}
-
-				return err
-			})
-		if err != nil {
+		if err := s.withSession(ctx, report, other.Name, statementTimeout, dropCertificates); err != nil {
 			return SetupResult{}, prefixWithReplica(other.Name, err)
 		}
 	}
@@ -234,7 +256,28 @@ func (s *Setup) dropTrustInReplica(ctx context.Context, report *Report, step Set
 	}, nil
 }
 
-// forgetReplica ends a removal after release has failed too often.
+// dropCertificatesOfPeer drops the certificates that the server behind conn has imported from a peer.
+func dropCertificatesOfPeer(ctx context.Context, conn mssql.Conn, peer string) error {
+	facts, err := readTrust(ctx, conn)
+	if err != nil {
+		return err
+	}
+
+	prefix := strings.ToLower(certificatePrefix + peer + "_")
+	for _, cert := range facts.certificates {
+		if cert.hasPrivateKey || !strings.HasPrefix(strings.ToLower(cert.name), prefix) {
+			continue
+		}
+
+		if err := conn.Exec(ctx, tsql.DropTrust(cert.name)); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// forgetReplica completes a removal with a warning, after dropping the replica's certificates has failed too often.
 func forgetReplica(report *Report, step SetupStep) SetupResult {
 	return SetupResult{Events: []ag.Event{{
 		Type:   ag.EventWarning,
@@ -246,33 +289,36 @@ func forgetReplica(report *Report, step SetupStep) SetupResult {
 	}}}
 }
 
-// isRemoved reports whether the replica leaves and is out of the primary's configuration, so that it needs no trust.
+// isRemoved reports whether a replica is being removed and is already out of the primary's configuration. Such a
+// replica needs no exchange of certificates.
 func (s *Setup) isRemoved(report *Report, replica string) bool {
 	primary := report.Snapshot.Find(s.primaryName(report))
 	return primary != nil && report.Policy.Leaves(replica) && primary.Omits(replica)
 }
 
-// forgetReleased takes a released replica out of the memory. Replicas are released from the highest down.
+// forgetReleased takes a replica out of the memory after the last step of its removal. Replicas are removed from the
+// highest ordinal down, so only the last one of the list can be meant.
 func forgetReleased(memory *ag.Memory, step SetupStep) {
-	if n := len(memory.Replicas); (step.kind == stepRelease || step.kind == stepForget) &&
-		n > 0 &&
-		memory.Replicas[n-1].Name == step.replica {
-		memory.Replicas = slices.Clone(memory.Replicas[:n-1])
+	if step.kind != stepRelease && step.kind != stepForget {
+		return
+	}
+
+	last := len(memory.Replicas) - 1
+	if last >= 0 && memory.Replicas[last].Name == step.replica {
+		memory.Replicas = slices.Clone(memory.Replicas[:last])
 	}
 }
 
-// isOutdatedCopy reports whether a copy on a retained volume was refused because it is older than the primary's
-// transaction log. Such a copy has nothing that the primary lacks (I4).
+// isOutdatedCopy reports whether a copy on the retained volume of a returning replica was refused because it is older
+// than the primary's transaction log. Such a copy has nothing that the primary lacks (I4).
 func isOutdatedCopy(report *Report, step SetupStep, refusal error) bool {
-	e := mssql.AsError(refusal)
+	failure := mssql.AsError(refusal)
+	lacksLog := failure != nil && failure.Kind == ag.ErrPerson && strings.Contains(failure.Message, advice.LacksLog)
 
-	return e != nil &&
-		e.Kind == ag.ErrPerson &&
-		strings.Contains(e.Message, advice.LacksLog) &&
-		report.Memory.Returning(step.replica)
+	return lacksLog && report.Memory.Returning(step.replica)
 }
 
-// reseedOutdated drops such a copy and has the database seeded.
+// reseedOutdated drops a copy for which [isOutdatedCopy] holds, and has the database seeded.
 func (s *Setup) reseedOutdated(ctx context.Context, report *Report, step SetupStep) error {
 	err := s.withSession(ctx, report, step.replica, databaseTimeout, func(ctx context.Context, conn mssql.Conn) error {
 		return conn.Exec(ctx, tsql.DropCopy(step.database))
