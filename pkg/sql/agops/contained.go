@@ -16,9 +16,13 @@ import (
 // msgMasterFirst refuses the copy of a database until that of the group's master has joined and recovered.
 const msgMasterFirst = 47148
 
-// checkContainmentSupport reports whether a server can have the policy's kind of group, and why not.
+// checkContainmentSupport reports whether a server is new enough for the group, which matters only for a contained
+// one. If not, it adds a block to the draft.
 func checkContainmentSupport(draft *draftPlan, policy ag.Policy, replica *ag.Replica) bool {
-	if major := ag.Major(replica.Local.Version); policy.Contained && major > 0 && major < ag.FirstContainedMajor {
+	major := ag.Major(replica.Local.Version)
+	isTooOld := major > 0 && major < ag.FirstContainedMajor
+
+	if policy.Contained && isTooOld {
 		draft.addBlock(reasonNotInitialized, replica.Name,
 			"%s runs %s, and a contained group needs SQL Server 2022 or later: change spec.image",
 			replica.Name, ag.ProductName(replica.Local.Version))
@@ -29,53 +33,69 @@ func checkContainmentSupport(draft *draftPlan, policy ag.Policy, replica *ag.Rep
 	return true
 }
 
+// systemDatabaseCount is the number of system databases of a contained group: its master and its msdb.
+const systemDatabaseCount = 2
+
 // whyContainmentDiffers returns why a group that was on the volumes before does not fit spec.contained, or "". A group
 // that has its own master and msdb counts as contained, because servers before 2022 have no column that tells.
 func whyContainmentDiffers(policy ag.Policy, members []*ag.Replica) string {
-	own := ag.Contained(policy.Group)
+	group := ag.Contained(policy.Group)
 
-	known := false
-	contained := false
-	for _, r := range members {
-		system := 0
-		for _, d := range r.Local.Databases {
-			if own.System(d.Name) {
-				system++
+	canTell := false
+	isContained := false
+
+	for _, member := range members {
+		systemDatabases := 0
+		for _, db := range member.Local.Databases {
+			if group.System(db.Name) {
+				systemDatabases++
 			}
 		}
 
-		known = known || len(r.Local.Databases) > 0 || r.Local.Role == ag.RolePrimary
-		contained = contained || system == 2
+		// A secondary without databases may just not have its copies yet.
+		if len(member.Local.Databases) > 0 || member.Local.Role == ag.RolePrimary {
+			canTell = true
+		}
+
+		if systemDatabases == systemDatabaseCount {
+			isContained = true
+		}
 	}
 
 	switch {
-	case !known || contained == policy.Contained:
+	case !canTell || isContained == policy.Contained:
 		return ""
-	case contained:
+	case isContained:
 		return "is contained. Delete the resource, and create it again with spec.contained"
 	}
 
 	return "is not contained. Delete the resource, and create it again without spec.contained"
 }
 
-// awaitsMaster reports whether a secondary cannot join its copy of a database yet.
+// awaitsMaster reports whether a secondary cannot join its copy of a database yet, because its copy of the contained
+// group's master must join first.
 func awaitsMaster(policy ag.Policy, replica *ag.Replica, database string) bool {
 	master := policy.Containment().Master()
+	if !policy.Contained || strings.EqualFold(database, master) || replica.Remote == nil {
+		return false
+	}
 
-	return policy.Contained && !strings.EqualFold(database, master) && replica.Remote != nil &&
-		!slices.ContainsFunc(replica.Remote.Databases, func(x ag.Database) bool {
-			return strings.EqualFold(x.Name, master) && x.Joined
-		})
+	masterHasJoined := slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+		return strings.EqualFold(db.Name, master) && db.Joined
+	})
+
+	return !masterHasJoined
 }
 
 // canReuseSystemDatabases reports whether an earlier contained group of this name has left its master and msdb, with
-// the logins and jobs that its databases need. It refuses what is left in part: new ones must not hide that loss.
+// the logins and jobs that its databases need. It fails if something is left but not both are online, because new
+// system databases would hide that loss.
 func canReuseSystemDatabases(ctx context.Context, conn mssql.Conn, group ag.Contained, server string) (bool, error) {
 	if group == "" {
 		return false, nil
 	}
 
-	var online, left []string
+	var online, leftOver []string
 	for _, name := range []string{group.Master(), group.MSDB()} {
 		row, err := mssql.FirstRow(conn.Query(ctx, tsql.DatabaseFacts(name)))
 		if err != nil {
@@ -86,46 +106,50 @@ func canReuseSystemDatabases(ctx context.Context, conn mssql.Conn, group ag.Cont
 			continue
 		}
 
-		left = append(left, name)
+		leftOver = append(leftOver, name)
 		if mssql.Word(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
 			online = append(online, name)
 		}
 	}
 
-	if len(left) > 0 && len(online) < 2 {
+	if len(leftOver) > 0 && len(online) < systemDatabaseCount {
 		return false, ag.NeedPerson(ag.ReasonCopyInTheWay,
 			"an earlier contained group has left %s on %s, and its logins and jobs can be used again only if both %s "+
 				"and %s are online. "+
 				"Restore or recover both there; or, if you need nothing in them, drop what is left",
-			strings.Join(left, " and "), server, group.Master(), group.MSDB())
+			strings.Join(leftOver, " and "), server, group.Master(), group.MSDB())
 	}
 
-	return len(online) == 2, nil
+	return len(online) == systemDatabaseCount, nil
 }
 
-// refuseSystemDatabase keeps tasks on the primary away from the group's master and msdb, under whatever spelling
-// the server finds them.
+// refuseSystemDatabase returns an error if the task is about the master or msdb of a contained group, under any
+// spelling by which the server finds them.
 func (j *Joining) refuseSystemDatabase(ctx context.Context) error {
 	if j.Contained == "" {
 		return nil
 	}
 
-	name := j.Task.Name
 	db, err := j.readDatabase(ctx)
+	if err != nil {
+		return err
+	}
+
+	name := j.Task.Name
 	if db != nil {
 		name = db.name
 	}
 
-	if err == nil && j.Contained.System(name) {
+	if j.Contained.System(name) {
 		return ag.NeedPerson(ag.ReasonNameTaken,
 			"%s is a system database of the contained group, which the operator neither adds nor drops", name)
 	}
 
-	return err
+	return nil
 }
 
-// copyLoginsIntoGroup keeps the users of a database from losing access when it joins a contained group. Only a person
-// accepts that some do.
+// copyLoginsIntoGroup copies the logins of a database's users into a contained group, so that they keep their access
+// when the database joins. If some cannot be copied, a person must agree to the join.
 func (j *Joining) copyLoginsIntoGroup(ctx context.Context, name string) error {
 	if j.Contained == "" {
 		return nil

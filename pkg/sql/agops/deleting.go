@@ -8,59 +8,43 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// deleteDatabase drops a database whose declaration was deleted. Its copies on the secondaries are dropped by their
-// managers, which learn of it from the record. It returns the last log backup.
+// deleteDatabase drops a database whose declaration was deleted. It returns the final log backup, if it could take one.
+// The instance managers of the secondaries learn of the deletion from the record of databases, and drop their copies.
 func (j *Joining) deleteDatabase(ctx context.Context) (backup string, err error) {
 	db, err := j.readDatabase(ctx)
 	if err != nil || db == nil {
 		return "", err
 	}
 
-	users, err := j.queryRow(ctx, tsql.DatabaseUsers(db.name))
-	if err != nil {
+	if err := j.refuseWhileInUse(ctx, db.name); err != nil {
 		return "", err
 	}
 
-	if users != nil && users.Int(tsql.UsersColumn) > 0 {
-		return "", ag.NeedPerson(ag.ReasonInUse,
-			"database %s is used by %d sessions, and is dropped once they have ended. "+
-				"To keep it, set deletionPolicy to Retain", db.name, users.Int(tsql.UsersColumn))
-	}
-
-	if err = j.refuseDuringScan(ctx, db.name); err != nil {
+	if err := j.refuseDuringScan(ctx, db.name); err != nil {
 		return "", err
 	}
 
-	if err = j.checkBackoff(db); err != nil {
+	if err := j.checkBackoff(db); err != nil {
 		return "", err
 	}
 
 	defer func() { j.recordAttempt(db, err) }()
 
-	if db.fullRecovery && db.hasLogChain {
-		file := j.newBackupPath(db, "trn")
-		if err = j.runBackup(ctx, "backing up the log of "+db.name+" to "+file,
-			tsql.BackupLog(db.name, file)); err != nil {
+	if db.canBackUpLog() {
+		backup, err = j.backUpLog(ctx, db)
+		if err != nil {
 			return "", err
 		}
-
-		backup = file
 	}
 
-	if j.Record != nil && db.family != "" {
-		if err = j.Record.Enter(ag.RecordedDatabase{Name: db.name, Family: db.family, Joined: db.grouped}); err == nil {
-			err = j.Record.Delete(db.name, db.family)
-		}
-
-		if err != nil {
-			return backup, err
-		}
+	if err := j.recordDeletion(db); err != nil {
+		return backup, err
 	}
 
 	j.Say("dropping database "+db.name, 0)
 
 	if db.grouped {
-		if err = j.execBatch(ctx, databaseTimeout, tsql.RemoveDatabase(j.Task.Group, db.name)); err != nil {
+		if err := j.execBatch(ctx, databaseTimeout, tsql.RemoveDatabase(j.Task.Group, db.name)); err != nil {
 			return backup, err
 		}
 	}
@@ -68,7 +52,38 @@ func (j *Joining) deleteDatabase(ctx context.Context) (backup string, err error)
 	return backup, j.execBatch(ctx, databaseTimeout, tsql.DropDatabase(j.Task.Group, db.name))
 }
 
-// refuseDuringScan keeps a database in its group, with its copies, for as long as SQL Server would refuse to drop it.
+// refuseWhileInUse returns an error while sessions use the database.
+func (j *Joining) refuseWhileInUse(ctx context.Context, name string) error {
+	users, err := j.queryRow(ctx, tsql.DatabaseUsers(name))
+	if err != nil {
+		return err
+	}
+
+	if users != nil && users.Int(tsql.UsersColumn) > 0 {
+		return ag.NeedPerson(ag.ReasonInUse,
+			"database %s is used by %d sessions, and is dropped once they have ended. "+
+				"To keep it, set deletionPolicy to Retain", name, users.Int(tsql.UsersColumn))
+	}
+
+	return nil
+}
+
+// recordDeletion marks the database as deleted in the record of databases. It enters the database first, in case the
+// record does not have it yet.
+func (j *Joining) recordDeletion(db *database) error {
+	if j.Record == nil || db.family == "" {
+		return nil
+	}
+
+	if err := j.Record.Enter(ag.RecordedDatabase{Name: db.name, Family: db.family, Joined: db.grouped}); err != nil {
+		return err
+	}
+
+	return j.Record.Delete(db.name, db.family)
+}
+
+// refuseDuringScan returns an error while an encryption scan is unfinished. SQL Server would refuse to drop the
+// database then, so it stays in its group with its copies.
 func (j *Joining) refuseDuringScan(ctx context.Context, name string) error {
 	scan, err := j.queryRow(ctx, tsql.UnfinishedScan(name))
 	if err != nil || scan == nil {

@@ -24,7 +24,7 @@ const (
 	firstCopyTimeout = 30 * time.Second
 	// windowEntryPeriod is how long after the first joining database another one may still be added.
 	windowEntryPeriod = 10 * time.Second
-	// copyJoinTimeout is how long a copy may take to belong to the group after the answer to its JOIN.
+	// copyJoinTimeout is how long a copy may take to belong to the group after its JOIN has returned.
 	copyJoinTimeout = 10 * time.Second
 	// copyPollInterval is the pause between two checks for the first copy.
 	copyPollInterval = time.Second
@@ -111,18 +111,28 @@ type DatabaseRecord interface {
 
 // database is what the server reports about one database.
 type database struct {
-	name, saLogin, backupFolder          string
-	family                               string
-	state                                ag.DatabaseState
-	fullRecovery, autoClose, hasLogChain bool
-	grouped, ownedBySA                   bool
-	bytes, ageMinutes                    int64
+	name string
+	// family is the GUID that a database shares with its copies and restores.
+	family string
+	state  ag.DatabaseState
+	// grouped is true if the database is in an availability group.
+	grouped      bool
+	fullRecovery bool
+	hasLogChain  bool
+	autoClose    bool
+	ownedBySA    bool
+	bytes        int64
+	ageMinutes   int64
 	// collation is empty where the server cannot open the database.
 	collation string
+
+	// saLogin is the server's name for the login sa, and backupFolder is its default folder for backups.
+	saLogin      string
+	backupFolder string
 }
 
-// Run lets the database join, or makes way for its copy on a secondary. It returns the backup
-// that it had to leave on the data volume, also beside an error.
+// Run carries out the task: it adds or deletes the database on the primary, or resolves a name conflict on a secondary.
+// It returns the backup that it had to leave on the data volume, even with an error.
 func (j *Joining) Run(ctx context.Context) (backup string, err error) {
 	if j.Task.Copy {
 		return "", j.resolveNameConflict(ctx)
@@ -136,7 +146,10 @@ func (j *Joining) Run(ctx context.Context) (backup string, err error) {
 		return j.deleteDatabase(ctx)
 	}
 
-	if backup, err = j.addDatabase(ctx, true); err == nil && j.Owner == nil {
+	const protectFailover = true
+
+	backup, err = j.addDatabase(ctx, protectFailover)
+	if err == nil && j.Owner == nil {
 		j.Differences = append(j.Differences, j.describeOrphanedUsers(ctx)...)
 		j.Differences = append(j.Differences, j.describeImportedSettings(ctx)...)
 	}
@@ -144,14 +157,15 @@ func (j *Joining) Run(ctx context.Context) (backup string, err error) {
 	return backup, err
 }
 
+// serverCommands builds the kubectl commands that messages suggest.
 func (j *Joining) serverCommands() advice.Server { return advice.For(j.Namespace, j.Resource) }
 
-// addCommand is what a person types to have the database added.
+// addCommand returns the command with which a person agrees to adding the database.
 func (j *Joining) addCommand() string {
 	return j.serverCommands().AddDatabase(j.Task.Name)
 }
 
-// restoreAdvice is the sentence that says how a missing database is restored, or empty if the operator has no backups.
+// restoreAdvice returns the sentence that says how to restore a missing database, or "" if the operator has no backups.
 func (j *Joining) restoreAdvice() string {
 	if !j.Restorable {
 		return ""
@@ -160,28 +174,34 @@ func (j *Joining) restoreAdvice() string {
 	return "To bring it back from the backups: " + j.serverCommands().RestoreDatabase(j.Task.Name) + ". "
 }
 
-// addDatabase brings a declared database to where it belongs. careful: what is large waits for a person, and what gets
-// no copy in time is taken out again.
-func (j *Joining) addDatabase(ctx context.Context, careful bool) (backup string, err error) {
+// addDatabase creates a declared database, adds it to the group, or says why a person must decide first.
+//
+// A group cannot fail over while no secondary has a copy. With protectFailover, a large database therefore waits for a
+// person's consent, and a database that gets no copy in time is taken out of the group again.
+func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup string, err error) {
 	db, err := j.readDatabase(ctx)
-	if err != nil || (db != nil && j.Owner != nil) {
+	if err != nil {
 		return "", err
 	}
 
-	if want := j.Task.Collation; db != nil &&
-		want != "" &&
-		db.collation != "" &&
-		!strings.EqualFold(db.collation, want) {
-		j.Differences = []string{"the collation is " + db.collation + ", not " + want}
+	if db != nil {
+		if j.Owner != nil {
+			return "", nil // The task is limited to creating the database, which exists.
+		}
+
+		j.noteCollationDifference(db)
 	}
 
-	outside := j.Task.Outside || j.Task.Group == ""
+	history := j.lookUpHistory(db)
+	if j.Recovered && history.Exists && !history.Joined {
+		j.Task.Agreed = true
+	}
 
-	found := j.lookUpHistory(db)
-	j.Task.Agreed = j.Task.Agreed || (j.Recovered && found.Exists && !found.Joined)
-	switch objectsync.Declared(objectsync.Wish{Outside: outside, Agreed: j.Task.Agreed}, found) {
+	staysOutside := j.Task.Outside || j.Task.Group == ""
+
+	switch objectsync.Declared(objectsync.Wish{Outside: staysOutside, Agreed: j.Task.Agreed}, history) {
 	case objectsync.StepNothing:
-		return "", j.recordDatabase(db, found)
+		return "", j.recordDatabase(db, history)
 	case objectsync.StepRemoved:
 		return "", j.removedError(db.name)
 	case objectsync.StepSettle:
@@ -190,7 +210,7 @@ func (j *Joining) addDatabase(ctx context.Context, careful bool) (backup string,
 				"it joins when it is ten minutes old, "+
 				"and cannot be restored over after that. To add it now: %s", db.name, j.addCommand())
 	case objectsync.StepLost:
-		// The reason is one for which the plugin of 0.2.0 asks for consent, too.
+		// The plugin of release 0.2.0 also asks for consent when it sees this reason.
 		j.Missing = ag.ReasonHistoryUnknown
 
 		return "", ag.NeedPerson(j.Missing,
@@ -211,90 +231,141 @@ func (j *Joining) addDatabase(ctx context.Context, careful bool) (backup string,
 			"whether a person has dropped database %s is not known until every replica has answered. "+
 				"To create it now: %s", j.Task.Name, j.addCommand())
 	case objectsync.StepCreate:
-		if err = j.refuseIfOnOtherReplica(ctx); err != nil {
-			return "", err
-		}
-
-		joins := j.Task.Group != "" && (!outside || j.Task.Agreed)
-		if db, err = j.createDatabase(ctx, joins); err != nil {
-			return "", err
-		}
-
-		if err = j.recordDatabase(db, objectsync.Found{}); err != nil || !joins || j.Owner != nil {
-			return "", err
-		}
+		return j.addNewDatabase(ctx, protectFailover)
 	case objectsync.StepJoin:
-		if err = j.refuseUnopenable(ctx, db.name); err != nil {
-			return "", err
-		}
-
-		if err = j.recordDatabase(db, found); err != nil || j.Task.Group == "" {
-			return "", err
-		}
-
-		if err = j.refuseIfOldCopiesRemain(ctx, db.name, found); err != nil {
-			return "", err
-		}
-
-		if j.Certified != nil {
-			if err = j.Certified(ctx, db.name); err != nil {
-				return "", err
-			}
-		}
-
-		if careful && db.bytes > JoinsAtOnce {
-			if err = j.checkLargeDatabase(ctx, db); err != nil {
-				return "", err
-			}
-		}
-
-		if err = j.copyLoginsIntoGroup(ctx, db.name); err != nil {
-			return "", err
-		}
-
-		if err = j.checkBackoff(db); err != nil {
-			return "", err
-		}
-
-		defer func() { j.recordAttempt(db, err) }()
-
-		if backup, err = j.startLogChain(ctx, db); err != nil {
-			return backup, err
-		}
-
-		if j.Alone != nil {
-			done, err := j.Alone(ctx)
-			if err != nil {
-				return backup, err
-			}
-			defer done()
-		}
+		return j.addExistingDatabase(ctx, db, history, protectFailover)
 	}
 
-	logged, err := j.addToGroup(ctx, db, careful)
-	if backup != "" && logged != "" {
+	return j.addToGroup(ctx, db, protectFailover)
+}
+
+// noteCollationDifference sets Differences if the database has another collation than the declared one.
+func (j *Joining) noteCollationDifference(db *database) {
+	declared := j.Task.Collation
+	if declared != "" && db.collation != "" && !strings.EqualFold(db.collation, declared) {
+		j.Differences = []string{"the collation is " + db.collation + ", not " + declared}
+	}
+}
+
+// addNewDatabase creates the database, and adds it to the group unless the task keeps it outside.
+func (j *Joining) addNewDatabase(ctx context.Context, protectFailover bool) (backup string, err error) {
+	if err := j.refuseIfOnOtherReplica(ctx); err != nil {
+		return "", err
+	}
+
+	joinsGroup := j.Task.Group != "" && (!j.Task.Outside || j.Task.Agreed)
+
+	db, err := j.createDatabase(ctx, joinsGroup)
+	if err != nil {
+		return "", err
+	}
+
+	if err := j.recordDatabase(db, objectsync.Found{}); err != nil {
+		return "", err
+	}
+
+	if !joinsGroup || j.Owner != nil {
+		return "", nil
+	}
+
+	return j.addToGroup(ctx, db, protectFailover)
+}
+
+// addExistingDatabase checks and prepares a database that is outside the group, and adds it. It returns the backups
+// that it had to leave on the data volume, separated by a comma.
+func (j *Joining) addExistingDatabase(
+	ctx context.Context,
+	db *database,
+	history objectsync.Found,
+	protectFailover bool,
+) (backup string, err error) {
+	if err := j.refuseUnopenable(ctx, db.name); err != nil {
+		return "", err
+	}
+
+	if err := j.recordDatabase(db, history); err != nil {
+		return "", err
+	}
+
+	if j.Task.Group == "" {
+		return "", nil // A standalone instance has no group to join.
+	}
+
+	if err := j.checkPreconditions(ctx, db, history, protectFailover); err != nil {
+		return "", err
+	}
+
+	if err := j.checkBackoff(db); err != nil {
+		return "", err
+	}
+
+	defer func() { j.recordAttempt(db, err) }()
+
+	backup, err = j.startLogChain(ctx, db)
+	if err != nil {
+		return backup, err
+	}
+
+	if j.Alone != nil {
+		requireSecondariesAgain, err := j.Alone(ctx)
+		if err != nil {
+			return backup, err
+		}
+		defer requireSecondariesAgain()
+	}
+
+	logBackup, err := j.addToGroup(ctx, db, protectFailover)
+	if backup != "" && logBackup != "" {
 		backup += ", "
 	}
 
-	return backup + logged, err
+	return backup + logBackup, err
 }
 
-// refuseUnopenable refuses a database that cannot be opened. In a group it would make the whole primary unusable.
+// checkPreconditions returns nil if an existing database may join now: no old copy is in its way, the other replicas
+// have its certificate, its size is acceptable, and its users keep their logins.
+func (j *Joining) checkPreconditions(
+	ctx context.Context,
+	db *database,
+	history objectsync.Found,
+	protectFailover bool,
+) error {
+	if err := j.refuseIfOldCopiesRemain(ctx, db.name, history); err != nil {
+		return err
+	}
+
+	if j.Certified != nil {
+		if err := j.Certified(ctx, db.name); err != nil {
+			return err
+		}
+	}
+
+	if protectFailover && db.bytes > JoinsAtOnce {
+		if err := j.checkLargeDatabase(ctx, db); err != nil {
+			return err
+		}
+	}
+
+	return j.copyLoginsIntoGroup(ctx, db.name)
+}
+
+// refuseUnopenable returns an error if the database cannot be opened because it is being restored, or is a leftover
+// copy. In a group, such a database would make the whole primary unusable.
 func (j *Joining) refuseUnopenable(ctx context.Context, name string) error {
-	if err := j.execBatch(ctx, statementTimeout, tsql.Open(name)); !hasMessage(err, msgNotInRole) &&
-		!hasMessage(err, msgRestoring) {
-		return nil // what else is wrong, the next statements tell
+	err := j.execBatch(ctx, statementTimeout, tsql.Open(name))
+	if !hasMessage(err, msgNotInRole) && !hasMessage(err, msgRestoring) {
+		return nil // The following statements report any other problem.
 	}
 
 	if j.Others != nil {
-		for _, x := range j.Others(ctx, name) {
-			if x.Opens {
+		for _, other := range j.Others(ctx, name) {
+			if other.Opens {
 				return ag.NeedPerson(ag.ReasonCopyInTheWay,
 					"database %s on the primary cannot be opened: it is being restored, "+
 						"or was left when it was taken out of a group. "+
 						"%s has a database %s that opens, and may have newer data. "+
 						"To use that one, make its replica the primary: %s && %s",
-					name, x.Replica, x.Name, j.serverCommands().FailoverTo(x.Replica), j.addCommand())
+					name, other.Replica, other.Name, j.serverCommands().FailoverTo(other.Replica), j.addCommand())
 			}
 		}
 	}
@@ -307,115 +378,110 @@ func (j *Joining) refuseUnopenable(ctx context.Context, name string) error {
 		name, tsql.Ident(name), tsql.Ident(name))
 }
 
+// removedError says that a person took the database out of the group, and how to add it again.
 func (j *Joining) removedError(name string) error {
 	return ag.NeedPerson(ag.ReasonRemoved,
 		"a person took database %s out of the group, and it stays out until it is added: %s", name, j.addCommand())
 }
 
-// lookUpHistory is what the server and the record say of the database.
+// lookUpHistory combines what the record of databases and the server know about the task's database. db is nil if the
+// server does not have it.
 func (j *Joining) lookUpHistory(db *database) objectsync.Found {
-	f := objectsync.Found{Complete: true}
+	history := objectsync.Found{Complete: true}
 	if j.Record != nil {
-		name := j.Task.Name
-		family := ""
 		if db != nil {
-			name = db.name
-			family = db.family
+			history = j.Record.Lookup(db.name, db.family)
+		} else {
+			history = j.Record.Lookup(j.Task.Name, "")
 		}
-
-		f = j.Record.Lookup(name, family)
 	}
 
 	if db != nil {
-		f.AgeMinutes = db.ageMinutes
+		history.AgeMinutes = db.ageMinutes
 	}
 
-	f.Exists = db != nil
-	f.Grouped = db != nil && db.grouped
-	f.Seen = j.Task.Seen
+	history.Exists = db != nil
+	history.Grouped = db != nil && db.grouped
+	history.Seen = j.Task.Seen
 
-	return f
+	return history
 }
 
-// recordDatabase records that the database exists. If the primary moves before the database is in the group,
-// the next primary then does not create an empty one.
-func (j *Joining) recordDatabase(db *database, f objectsync.Found) error {
-	if j.Record == nil || (f.Known && (f.Joined || !db.grouped)) || db.family == "" {
+// recordDatabase records that the database exists, and whether it is in the group. If the primary changes before the
+// database has joined, the next primary then does not create an empty one.
+func (j *Joining) recordDatabase(db *database, history objectsync.Found) error {
+	if j.Record == nil {
+		return nil
+	}
+
+	isUpToDate := history.Known && (history.Joined || !db.grouped)
+	if isUpToDate || db.family == "" {
 		return nil
 	}
 
 	return j.Record.Enter(ag.RecordedDatabase{Name: db.name, Family: db.family, Joined: db.grouped})
 }
 
-// addToGroup adds a database that is ready for it. It returns the backup that it had to leave.
-func (j *Joining) addToGroup(ctx context.Context, db *database, careful bool) (backup string, err error) {
-	began, leave, err := j.enterWindow(ctx)
+// addToGroup sends ADD DATABASE for a prepared database. With protectFailover, it then waits for the first copy. It
+// returns the log backup that it had to take, if any.
+func (j *Joining) addToGroup(ctx context.Context, db *database, protectFailover bool) (backup string, err error) {
+	windowBegan, leaveWindow, err := j.enterWindow(ctx)
 	if err != nil {
 		return "", err
 	}
 
-	defer func() { leave() }()
+	defer func() { leaveWindow() }() // The closure is needed, because leaveWindow may be replaced below.
+
 	j.Say("adding database "+db.name+" to group "+j.Task.Group, 0)
+	addStatement := tsql.AddDatabase(j.Task.Group, db.name)
 
-	add := func() error { return j.execBatch(ctx, firstCopyTimeout, tsql.AddDatabase(j.Task.Group, db.name)) }
-	err = add()
+	err = j.execBatch(ctx, firstCopyTimeout, addStatement)
 	if hasMessage(err, msgLogNotBackedUp) {
-		leave()
-		leave = func() {}
+		// The backup may take long, so it runs outside the window.
+		leaveWindow()
+		leaveWindow = func() {}
 
-		file := j.newBackupPath(db, "trn")
-		if err = j.runBackup(ctx, "backing up the log of "+db.name+" to "+file,
-			tsql.BackupLog(db.name, file)); err != nil {
+		backup, err = j.backUpLog(ctx, db)
+		if err != nil {
 			return "", err
 		}
 
-		backup = file
-		if began, leave, err = j.enterWindow(ctx); err != nil {
+		windowBegan, leaveWindow, err = j.enterWindow(ctx)
+		if err != nil {
 			return backup, err
 		}
 
-		err = add()
+		err = j.execBatch(ctx, firstCopyTimeout, addStatement)
 	}
 
 	if err != nil {
-		// Where commits wait for a secondary ADD may do so too, or answer 988, and have worked.
-		if now, lookErr := j.readDatabase(ctx); lookErr != nil || now == nil || !now.grouped {
+		// If commits wait for a secondary, ADD DATABASE may time out or return Msg 988 although it has worked.
+		current, readErr := j.readDatabase(ctx)
+		if readErr != nil || current == nil || !current.grouped {
 			return backup, err
 		}
 	}
 
+	// The join is recorded at once, because a person may take the database out again while it is copied.
 	db.grouped = true
-	err = j.recordDatabase(db, objectsync.Found{}) // at once: a person may take it out again while it is copied
-	if careful {
-		err = errors.Join(j.awaitFirstCopy(ctx, db, began), err)
+	err = j.recordDatabase(db, objectsync.Found{})
+
+	if protectFailover {
+		err = errors.Join(j.awaitFirstCopy(ctx, db, windowBegan), err)
 	}
 
 	return backup, err
 }
 
-// createDatabase creates the database, and prepares it if it joins a group. Only here is a backup to NUL safe:
-// CREATE DATABASE succeeded (no Msg 1801), so the database has no backup history to break.
-func (j *Joining) createDatabase(ctx context.Context, joins bool) (*database, error) {
+// createDatabase creates the database. With joinsGroup, it also gives it the settings and the backup that
+// a group requires.
+func (j *Joining) createDatabase(ctx context.Context, joinsGroup bool) (*database, error) {
 	name := j.Task.Name
 	j.Say("creating database "+name, 0)
 
-	spec := tsql.NewDatabase{Collation: j.Task.Collation}
-	if tsql.NeedsFiles(name) {
-		r, err := j.queryRow(ctx, tsql.DefaultFolders())
-		if err != nil {
-			return nil, err
-		}
-
-		if r != nil {
-			spec.DataFolder, spec.LogFolder = r.Text(tsql.DataFolder), r.Text(tsql.LogFolder)
-		}
-	}
-
-	if j.Owner != nil {
-		var err error
-		if spec.Owner, err = j.Owner(ctx); err != nil {
-			return nil, err
-		}
+	spec, err := j.newDatabaseSpec(ctx)
+	if err != nil {
+		return nil, err
 	}
 
 	if err := j.execBatch(ctx, databaseTimeout, tsql.CreateDatabase(j.Task.Group, name, spec)); err != nil {
@@ -432,32 +498,86 @@ func (j *Joining) createDatabase(ctx context.Context, joins bool) (*database, er
 	}
 
 	if j.Sysadmin && !db.ownedBySA && j.Owner == nil {
-		err = j.execBatch(ctx, statementTimeout, tsql.OwnDatabase(name, db.saLogin))
-	}
-
-	if err == nil {
-		err = j.applySettings(ctx, db, joins || j.LogBackups)
-	}
-
-	if err == nil && joins {
-		err = j.execBatch(ctx, databaseTimeout, tsql.BackupToNull(name))
-	}
-
-	return db, err
-}
-
-// applySettings turns AUTO_CLOSE off and, with full, sets FULL recovery. A group takes no database without both, and
-// Express creates each with neither (FG 8).
-func (j *Joining) applySettings(ctx context.Context, db *database, full bool) error {
-	if full && !db.fullRecovery {
-		if err := j.execBatch(ctx, statementTimeout, tsql.SetRecoveryFull(db.name)); err != nil {
-			return err
+		if err := j.execBatch(ctx, statementTimeout, tsql.OwnDatabase(name, db.saLogin)); err != nil {
+			return db, err
 		}
 	}
 
-	if db.autoClose {
-		return j.execBatch(ctx, statementTimeout, tsql.SetAutoCloseOff(db.name))
+	if joinsGroup || j.LogBackups {
+		if err := j.ensureFullRecovery(ctx, db); err != nil {
+			return db, err
+		}
 	}
 
-	return nil
+	if err := j.ensureAutoCloseOff(ctx, db); err != nil {
+		return db, err
+	}
+
+	if !joinsGroup {
+		return db, nil
+	}
+
+	// Only here is a backup to NUL safe: CREATE DATABASE succeeded (no Msg 1801), so the database has no backup
+	// history to break.
+	return db, j.execBatch(ctx, databaseTimeout, tsql.BackupToNull(name))
+}
+
+// newDatabaseSpec returns the options for CREATE DATABASE: the collation, the owner, and the folders if the name
+// requires explicit file names.
+func (j *Joining) newDatabaseSpec(ctx context.Context) (tsql.NewDatabase, error) {
+	spec := tsql.NewDatabase{Collation: j.Task.Collation}
+
+	if tsql.NeedsFiles(j.Task.Name) {
+		folders, err := j.queryRow(ctx, tsql.DefaultFolders())
+		if err != nil {
+			return spec, err
+		}
+
+		if folders != nil {
+			spec.DataFolder = folders.Text(tsql.DataFolder)
+			spec.LogFolder = folders.Text(tsql.LogFolder)
+		}
+	}
+
+	if j.Owner != nil {
+		owner, err := j.Owner(ctx)
+		if err != nil {
+			return spec, err
+		}
+
+		spec.Owner = owner
+	}
+
+	return spec, nil
+}
+
+// applySettings sets FULL recovery and turns AUTO_CLOSE off. A group takes no database without both, and Express
+// creates each database with neither (FG 8).
+func (j *Joining) applySettings(ctx context.Context, db *database) error {
+	if err := j.ensureFullRecovery(ctx, db); err != nil {
+		return err
+	}
+
+	return j.ensureAutoCloseOff(ctx, db)
+}
+
+func (j *Joining) ensureFullRecovery(ctx context.Context, db *database) error {
+	if db.fullRecovery {
+		return nil
+	}
+
+	return j.execBatch(ctx, statementTimeout, tsql.SetRecoveryFull(db.name))
+}
+
+func (j *Joining) ensureAutoCloseOff(ctx context.Context, db *database) error {
+	if !db.autoClose {
+		return nil
+	}
+
+	return j.execBatch(ctx, statementTimeout, tsql.SetAutoCloseOff(db.name))
+}
+
+// canBackUpLog reports whether the database was in FULL recovery and had a log chain when it was read.
+func (d *database) canBackUpLog() bool {
+	return d.fullRecovery && d.hasLogChain
 }

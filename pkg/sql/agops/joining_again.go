@@ -7,20 +7,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// attempt is what is tried with a database: to let it join, or to delete it.
+// attempt identifies what is tried with a database: adding it to the group, or deleting it.
 type attempt struct {
 	database string
 	deletes  bool
 }
 
-// failure is how the newest of some tries has ended.
+// failure is the last of a series of failed tries at one attempt.
 type failure struct {
 	tries int32
 	at    time.Time
 	err   error
 }
 
-// pauseAfter so many failed attempts at one thing.
+// pauseAfter returns the back-off after a number of failed attempts. It doubles each time, and is retryAfter from
+// maxAttempts on.
 func pauseAfter(attempts int32) time.Duration {
 	if attempts >= maxAttempts {
 		return retryAfter
@@ -30,8 +31,7 @@ func pauseAfter(attempts int32) time.Duration {
 }
 
 // checkBackoff returns the last failure while it is too early for another attempt, and otherwise nil. The controller
-// keeps asking, and each attempt suspends failover for the whole group for a while, or leaves a backup on the
-// volume. After a failure for lack of space, the next attempt waits until there is space.
+// keeps asking, and each attempt suspends failover for the whole group for a while, or leaves a backup on the volume.
 func (j *Joining) checkBackoff(db *database) error {
 	if j.Window == nil {
 		return nil
@@ -42,8 +42,10 @@ func (j *Joining) checkBackoff(db *database) error {
 		return nil
 	}
 
+	// After a failure for lack of space, the next attempt waits until there is space or the backup is not needed.
 	if isNoSpaceError(last.err) {
-		if free, err := j.Free(); err == nil && free < db.bytes && !(db.fullRecovery && db.hasLogChain) {
+		free, err := j.Free()
+		if err == nil && free < db.bytes && !db.canBackUpLog() {
 			return last.err
 		}
 
@@ -62,37 +64,43 @@ func (j *Joining) checkBackoff(db *database) error {
 	return nil
 }
 
-// isNoSpaceError: the volume had none for a backup.
+// isNoSpaceError reports whether err says that the volume had no space for a backup.
 func isNoSpaceError(err error) bool {
 	reason, _ := ag.PersonNeeded(err.Error())
 	return reason == ag.ReasonNoSpace
 }
 
-// recordAttempt remembers how a try has ended. None has failed where nothing could be sent, or where a
-// person has ended it.
+// recordAttempt remembers how an attempt ended, for [Joining.checkBackoff]. It ignores one in which nothing could be
+// sent, and one that was left to a person for another reason than lack of space.
 func (j *Joining) recordAttempt(db *database, err error) {
-	e := mssql.AsError(err)
-	if j.Window == nil ||
-		(e != nil && (e.Kind == ag.ErrUnreachable || (e.Kind == ag.ErrPerson && !isNoSpaceError(e)))) {
+	if j.Window == nil {
 		return
+	}
+
+	if cause := mssql.AsError(err); cause != nil {
+		isLeftToPerson := cause.Kind == ag.ErrPerson && !isNoSpaceError(cause)
+		if cause.Kind == ag.ErrUnreachable || isLeftToPerson {
+			return
+		}
 	}
 
 	j.Window.recordAttempt(attempt{database: db.name, deletes: j.Task.Delete}, j.Clock.Now(), err)
 }
 
-func (w *Window) lastFailure(a attempt) failure {
+func (w *Window) lastFailure(key attempt) failure {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	return w.failed[a]
+	return w.failed[key]
 }
 
-func (w *Window) recordAttempt(a attempt, now time.Time, err error) {
+// recordAttempt counts a failure. A success clears the earlier failures.
+func (w *Window) recordAttempt(key attempt, now time.Time, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	if err == nil {
-		delete(w.failed, a)
+		delete(w.failed, key)
 		return
 	}
 
@@ -100,5 +108,5 @@ func (w *Window) recordAttempt(a attempt, now time.Time, err error) {
 		w.failed = map[attempt]failure{}
 	}
 
-	w.failed[a] = failure{tries: w.failed[a].tries + 1, at: now, err: err}
+	w.failed[key] = failure{tries: w.failed[key].tries + 1, at: now, err: err}
 }

@@ -12,21 +12,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// startLogChain starts the log chain of an existing database. If the database has a full backup, a
-// differential backup does that, so that the existing backups stay usable.
+// startLogChain gives an existing database the settings and the log chain that a group requires. It prefers a
+// differential backup, which keeps the existing backups usable, and takes a full one only if there is none. It returns
+// the path of the backup, or "" if none was needed.
 func (j *Joining) startLogChain(ctx context.Context, db *database) (backup string, err error) {
-	if err := j.applySettings(ctx, db, true); err != nil {
+	if err := j.applySettings(ctx, db); err != nil {
 		return "", err
 	}
 
-	if db.hasLogChain && db.fullRecovery {
+	if db.canBackUpLog() {
 		return "", nil
 	}
 
 	file := j.newBackupPath(db, "dif")
+
 	err = j.runBackup(ctx, "backing up the changes of "+db.name+" to "+file, tsql.BackupDifferential(db.name, file))
 	if hasMessage(err, msgNoFullBackup) {
-		file = j.newBackupPath(db, "bak") // another one: a refused backup may have begun the first
+		file = j.newBackupPath(db, "bak") // The refused backup may have begun to write the first file.
 		err = j.runBackup(ctx, "backing up "+db.name+" to "+file, tsql.BackupFull(db.name, file))
 	}
 
@@ -37,7 +39,20 @@ func (j *Joining) startLogChain(ctx context.Context, db *database) (backup strin
 	return file, nil
 }
 
-// explainNoSpace explains why a backup could not be written, where the volume has no room for all of the database.
+// backUpLog backs up the transaction log to a new file on the server, and returns its path.
+func (j *Joining) backUpLog(ctx context.Context, db *database) (string, error) {
+	file := j.newBackupPath(db, "trn")
+
+	err := j.runBackup(ctx, "backing up the log of "+db.name+" to "+file, tsql.BackupLog(db.name, file))
+	if err != nil {
+		return "", err
+	}
+
+	return file, nil
+}
+
+// explainNoSpace replaces the write error of a backup with advice, if the volume has less free space than the database
+// is large. It returns any other error unchanged.
 func (j *Joining) explainNoSpace(db *database, err error) error {
 	if j.Free == nil || !hasMessage(err, msgBackupWrite) {
 		return err
@@ -57,8 +72,8 @@ func (j *Joining) explainNoSpace(db *database, err error) error {
 
 var notInFileNames = regexp.MustCompile(`[^A-Za-z0-9_.-]+`)
 
-// newBackupPath is a new name in the server's folder for backups.
-func (j *Joining) newBackupPath(db *database, kind string) string {
+// newBackupPath returns a path with a timestamp in the server's backup folder.
+func (j *Joining) newBackupPath(db *database, extension string) string {
 	folder := db.backupFolder
 	if folder == "" {
 		folder = "/var/opt/mssql/data"
@@ -67,5 +82,5 @@ func (j *Joining) newBackupPath(db *database, kind string) string {
 	name := notInFileNames.ReplaceAllString(db.name, "_")
 
 	return path.Join(folder,
-		fmt.Sprintf("%.100s%s%s.%s", name, tsql.JoiningFile, j.Clock.Now().UTC().Format("20060102T150405"), kind))
+		fmt.Sprintf("%.100s%s%s.%s", name, tsql.JoiningFile, j.Clock.Now().UTC().Format("20060102T150405"), extension))
 }

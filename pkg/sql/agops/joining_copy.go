@@ -13,8 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Window bounds the time for which databases that join keep a group from failing over. However many join, a replica
-// that could be promoted has them all within firstCopyTimeout, or they leave again. The zero value is ready for use.
+// Window limits the time for which joining databases keep a group from failing over. Databases that join together
+// share one period of firstCopyTimeout: by its end, a replica that can be promoted has them all, or they are taken out
+// again. The zero value is ready for use.
 type Window struct {
 	mu sync.Mutex
 	// open counts the databases that are joining, and began is when the first of them entered.
@@ -24,7 +25,8 @@ type Window struct {
 	failed map[attempt]failure
 }
 
-// tryEnter lets a database join now, unless others have used up too much of the time. It is left what remains of it.
+// tryEnter lets a database join in the current period, and returns when that period began. It returns false if the
+// period is older than windowEntryPeriod, because too little of it would be left.
 func (w *Window) tryEnter(now time.Time) (began time.Time, ok bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -48,8 +50,8 @@ func (w *Window) leave() {
 	w.open--
 }
 
-// enterWindow waits until the database may be added, and returns since when the group may be without failover.
-// A join that a person has agreed to does not wait.
+// enterWindow waits until the [Window] lets the database join. It returns since when the group may be unable to fail
+// over, and the function that leaves the window. A join that a person has agreed to does not wait.
 func (j *Joining) enterWindow(ctx context.Context) (began time.Time, leave func(), err error) {
 	if j.Window == nil || j.Task.Agreed {
 		return j.Clock.Now(), func() {}, nil
@@ -68,82 +70,95 @@ func (j *Joining) enterWindow(ctx context.Context) (began time.Time, leave func(
 	}
 }
 
-// consentError says what it costs to let a large database join, and what a person runs who agrees.
+// consentError asks a person to agree before a large database joins. It says for how long the group cannot fail over,
+// and what to run.
 func (j *Joining) consentError(db *database) error {
-	var first []string
+	var preparations []string
 	if !db.fullRecovery {
-		first = append(first, tsql.SetRecoveryFull(db.name))
+		preparations = append(preparations, tsql.SetRecoveryFull(db.name))
 	}
 
 	if db.autoClose {
-		first = append(first, tsql.SetAutoCloseOff(db.name))
+		preparations = append(preparations, tsql.SetAutoCloseOff(db.name))
 	}
 
-	if !db.hasLogChain || !db.fullRecovery {
-		first = append(first,
+	if !db.canBackUpLog() {
+		preparations = append(preparations,
 			"a full backup, or a differential one where you have a full one (not COPY_ONLY, not to NUL);")
 	}
 
-	took := max(time.Duration(float64(db.bytes)/seedingRate)*time.Second, time.Minute).Round(time.Minute)
+	seedingTime := time.Duration(float64(db.bytes)/seedingRate) * time.Second
+	seedingTime = max(seedingTime, time.Minute).Round(time.Minute)
 
 	text := fmt.Sprintf("database %s has %s: while it is copied, for about %s over 1 Gbit/s, "+
 		"the group cannot fail over without data loss. "+
 		"When that is all right: %s, or run on the primary: %s",
-		db.name, humanize.Size(db.bytes), humanize.Age(took), j.addCommand(),
+		db.name, humanize.Size(db.bytes), humanize.Age(seedingTime), j.addCommand(),
 		tsql.AddDatabaseManually(j.Task.Group, db.name))
-	if len(first) > 0 {
-		text += "; before it: " + strings.Join(first, " ")
+	if len(preparations) > 0 {
+		text += "; before it: " + strings.Join(preparations, " ")
 	}
 
 	return ag.NeedPerson(ag.ReasonJoinNeedsConsent, "%s", strings.TrimSuffix(text, ";"))
 }
 
-// awaitFirstCopy waits for a replica that could be promoted with the database, and takes it out of
-// the group again where none comes in time. A large database has come from the store: its time counts from when its
-// send queue last shrank.
+// awaitFirstCopy waits until a replica that can be promoted has a synchronized copy of the database. If none has one
+// within firstCopyTimeout of began, it takes the database out of the group again, unless a person has
+// agreed to the join.
 func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, began time.Time) error {
-	p := seedingProgress{changedAt: j.Clock.Now()}
-	var shortest int64
+	progress := seedingProgress{changedAt: j.Clock.Now()}
+
+	var shortestQueue int64
 	for {
-		r, err := j.queryRow(ctx, tsql.FirstCopy(j.Task.Group, db.name))
-		if err == nil && r != nil {
-			switch {
-			case !r.Bool(tsql.DatabaseGrouped):
+		row, err := j.queryRow(ctx, tsql.FirstCopy(j.Task.Group, db.name))
+		if err == nil && row != nil {
+			if !row.Bool(tsql.DatabaseGrouped) {
 				return j.removedError(db.name)
-			case r.Int(tsql.CopySecondaries) == 0 || r.Int(tsql.CopySynchronized) > 0:
+			}
+
+			if row.Int(tsql.CopySecondaries) == 0 || row.Int(tsql.CopySynchronized) > 0 {
 				return nil
 			}
 
-			if queue := r.Int(tsql.CopyQueue); db.bytes > JoinsAtOnce &&
-				queue > 0 &&
-				(shortest == 0 || queue < shortest) {
-				shortest = queue
+			// The copies of a large database come from the backup store, and only need to catch up. The timeout
+			// restarts whenever the send queue shrinks.
+			queue := row.Int(tsql.CopyQueue)
+			queueShrank := queue > 0 && (shortestQueue == 0 || queue < shortestQueue)
+
+			if db.bytes > JoinsAtOnce && queueShrank {
+				shortestQueue = queue
 				began = j.Clock.Now()
 			}
 
-			j.Say(p.recordReading(db.name, r.Int(tsql.CopyCopied), r.Int(tsql.CopyTotal), j.Clock.Now()), p.percent)
+			step := progress.recordReading(db.name, row.Int(tsql.CopyCopied), row.Int(tsql.CopyTotal), j.Clock.Now())
+			j.Say(step, progress.percent)
 		}
 
 		if j.Clock.Since(began) >= firstCopyTimeout && !j.Task.Agreed {
-			break
+			return j.undoJoin(ctx, db)
 		}
 
 		if !sleepWithinDeadline(ctx, j.Clock, copyPollInterval) {
 			if j.Task.Agreed {
-				return ctx.Err() // a person wants it there, however long that takes
+				return ctx.Err() // A person wants the database in the group, however long that takes.
 			}
 
-			break
+			return j.undoJoin(ctx, db)
 		}
 	}
+}
 
+// undoJoin takes a database that got no copy in time out of the group. It always returns an error, which says what
+// happened.
+func (j *Joining) undoJoin(ctx context.Context, db *database) error {
 	// This runs even if the task was canceled: the group must be able to fail over.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), statementTimeout)
 	defer cancel()
 
-	var forgotten error
+	// The record changes first. Otherwise it would seem that a person has removed the database.
+	var recordErr error
 	if j.Record != nil {
-		forgotten = j.Record.Leave(db.name, db.family) // first: else a person seems to have done it
+		recordErr = j.Record.Leave(db.name, db.family)
 	}
 
 	if err := j.execBatch(ctx, statementTimeout, tsql.RemoveDatabase(j.Task.Group, db.name)); err != nil {
@@ -151,8 +166,8 @@ func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, began time.T
 			db.name, err)
 	}
 
-	if forgotten != nil {
-		return forgotten
+	if recordErr != nil {
+		return recordErr
 	}
 
 	return &ag.Error{
@@ -169,7 +184,8 @@ type seedingProgress struct {
 	changedAt     time.Time
 }
 
-// recordReading takes a reading, and gives the step in words. There are no numbers before and after the copying itself.
+// recordReading notes how much of a seeding is copied, and returns the text of the current step. total is 0 before
+// and after the copying itself.
 func (p *seedingProgress) recordReading(name string, copied, total int64, now time.Time) string {
 	if total > 0 {
 		p.percent = int(100 * copied / total)

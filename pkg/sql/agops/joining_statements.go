@@ -10,31 +10,34 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// readDatabase reads what the server has under the name; nil when there is no such database.
+// recoveryModelFull is the value of sys.databases.recovery_model for FULL.
+const recoveryModelFull = 1
+
+// readDatabase returns what the server reports about the task's database, or nil if it does not exist.
 func (j *Joining) readDatabase(ctx context.Context) (*database, error) {
-	r, err := j.queryRow(ctx, tsql.DatabaseFacts(j.Task.Name))
-	if err != nil || r == nil {
+	row, err := j.queryRow(ctx, tsql.DatabaseFacts(j.Task.Name))
+	if err != nil || row == nil {
 		return nil, err
 	}
 
 	return &database{
-		family:       r.Text(tsql.DatabaseFamily),
-		name:         r.Text(tsql.DatabaseName),
-		saLogin:      r.Text(tsql.DatabaseSA),
-		backupFolder: r.Text(tsql.BackupFolder),
-		state:        mssql.Word(*r, tsql.DatabaseState, ag.DatabaseStates),
-		fullRecovery: r.Int(tsql.DatabaseModel) == 1,
-		autoClose:    r.Bool(tsql.DatabaseAutoClose),
-		hasLogChain:  r.Bool(tsql.DatabaseLogChain),
-		grouped:      r.Bool(tsql.DatabaseGrouped),
-		ownedBySA:    r.Bool(tsql.DatabaseOfSA),
-		bytes:        r.Int(tsql.DatabasePages) * pageSize,
-		ageMinutes:   r.Int(tsql.DatabaseAge),
-		collation:    r.Text(tsql.DatabaseCollation),
+		family:       row.Text(tsql.DatabaseFamily),
+		name:         row.Text(tsql.DatabaseName),
+		saLogin:      row.Text(tsql.DatabaseSA),
+		backupFolder: row.Text(tsql.BackupFolder),
+		state:        mssql.Word(*row, tsql.DatabaseState, ag.DatabaseStates),
+		fullRecovery: row.Int(tsql.DatabaseModel) == recoveryModelFull,
+		autoClose:    row.Bool(tsql.DatabaseAutoClose),
+		hasLogChain:  row.Bool(tsql.DatabaseLogChain),
+		grouped:      row.Bool(tsql.DatabaseGrouped),
+		ownedBySA:    row.Bool(tsql.DatabaseOfSA),
+		bytes:        row.Int(tsql.DatabasePages) * pageSize,
+		ageMinutes:   row.Int(tsql.DatabaseAge),
+		collation:    row.Text(tsql.DatabaseCollation),
 	}, nil
 }
 
-// queryRow reads one row; nil when there is none.
+// queryRow returns the first row of a query, or nil if there is none.
 func (j *Joining) queryRow(ctx context.Context, batch string) (*mssql.Row, error) {
 	var row *mssql.Row
 	err := j.withSession(ctx, statementTimeout, func(ctx context.Context, conn mssql.Conn) (err error) {
@@ -51,7 +54,7 @@ func (j *Joining) execBatch(ctx context.Context, timeout time.Duration, batch st
 	})
 }
 
-// withSession opens a session; 0 is no time limit but that of the task.
+// withSession calls do with a new session, and closes the session afterwards. With a timeout of 0, only ctx limits it.
 func (j *Joining) withSession(
 	ctx context.Context,
 	timeout time.Duration,
@@ -73,19 +76,20 @@ func (j *Joining) withSession(
 	return do(ctx, c)
 }
 
-// runBackup has no time limit of its own, and tells how far it is.
+// runBackup runs a BACKUP statement without a timeout of its own, and reports its progress under the name step.
 func (j *Joining) runBackup(ctx context.Context, step, batch string) error {
 	j.Say(step, 0)
 
 	return j.withSession(ctx, 0, func(ctx context.Context, conn mssql.Conn) error {
-		if s, ok := conn.(mssql.Streamer); ok {
-			return s.Stream(ctx, batch, backupProgress{onPercent: func(percent int) { j.Say(step, percent) }})
+		if streamer, ok := conn.(mssql.Streamer); ok {
+			return streamer.Stream(ctx, batch, backupProgress{onPercent: func(percent int) { j.Say(step, percent) }})
 		}
 
 		return conn.Exec(ctx, batch)
 	})
 }
 
+// hasMessage reports whether err contains the SQL Server message with this number.
 func hasMessage(err error, number int32) bool {
 	var e *ag.Error
 	return errors.As(err, &e) && e.Has(number)

@@ -12,8 +12,9 @@ import (
 type StoreCopies interface {
 	// Usable reports whether the policy and the other instance managers allow that for a database.
 	Usable(ctx context.Context, name string) bool
-	// CatchUp starts or continues it, and returns nil when the database can be added at once. It does not wait long:
-	// the error is a [Copying] until then. Any other error means that this way is closed for now.
+	// CatchUp starts or continues the restores, and returns nil when the database can be added at once.
+	// It does not wait long:
+	// the error is a [Copying] until then. Any other error means that the store cannot be used for now.
 	CatchUp(ctx context.Context, name, family string) error
 }
 
@@ -22,10 +23,11 @@ type Copying string
 
 func (c Copying) Error() string { return string(c) }
 
-// checkLargeDatabase returns nil when a database that takes long to seed may be added: its copies are
-// ready, or a person has agreed.
+// checkLargeDatabase returns nil if a database that would take long to seed may be added now: the secondaries have
+// restored it from the backup store, or a person has agreed to the seeding. It starts or continues those restores.
 func (j *Joining) checkLargeDatabase(ctx context.Context, db *database) error {
-	if j.Copies == nil || j.Recovered || !j.Copies.Usable(ctx, db.name) {
+	canUseStore := j.Copies != nil && !j.Recovered && j.Copies.Usable(ctx, db.name)
+	if !canUseStore {
 		if j.Task.Agreed {
 			return nil
 		}
@@ -37,31 +39,38 @@ func (j *Joining) checkLargeDatabase(ctx context.Context, db *database) error {
 		return err
 	}
 
-	if err := j.applySettings(ctx, db, true); err != nil {
+	if err := j.applySettings(ctx, db); err != nil {
 		return err
 	}
 
-	var err error = Copying(
-		"waiting for a backup that starts its log chain; if that lasts, see the condition BackupsHealthy",
-	)
-	if db.fullRecovery && db.hasLogChain {
-		j.Say("checking the copies of database "+db.name, 0)
-		err = j.Copies.CatchUp(ctx, db.name, db.family)
-	}
-
-	if step, is := errors.AsType[Copying](err); is {
+	err := j.catchUpCopies(ctx, db)
+	if waitingFor, inProgress := errors.AsType[Copying](err); inProgress {
 		return &ag.Error{
 			Kind:    ag.ErrUnreachable,
-			Message: fmt.Sprintf("database %s joins from the backup store: %s", db.name, step),
+			Message: fmt.Sprintf("database %s joins from the backup store: %s", db.name, waitingFor),
 		}
 	}
 
+	// If the restores have failed, a person's consent still allows seeding.
 	if err == nil || j.Task.Agreed {
 		return ctx.Err()
 	}
 
-	_, price := ag.PersonNeeded(j.consentError(db).Error())
+	_, consentRequest := ag.PersonNeeded(j.consentError(db).Error())
 
 	return ag.NeedPerson(ag.ReasonJoinNeedsConsent,
-		"the secondaries cannot restore it from the backup store (%v), and %s", err, price)
+		"the secondaries cannot restore it from the backup store (%v), and %s", err, consentRequest)
+}
+
+// catchUpCopies calls [StoreCopies.CatchUp] once the database has a log chain. Until then, it returns a [Copying].
+func (j *Joining) catchUpCopies(ctx context.Context, db *database) error {
+	if !db.canBackUpLog() {
+		return Copying(
+			"waiting for a backup that starts its log chain; if that lasts, see the condition BackupsHealthy",
+		)
+	}
+
+	j.Say("checking the copies of database "+db.name, 0)
+
+	return j.Copies.CatchUp(ctx, db.name, db.family)
 }

@@ -12,11 +12,12 @@ import (
 // maxOrphans bounds the users that are named.
 const maxOrphans = 20
 
-// describeOrphanedUsers names the users of the database whose login this server does not have, as is usual after a
-// restore from another server. It changes none: which login may have a user's rights is for a person to say.
+// describeOrphanedUsers returns a warning for each user of the database whose login this server does not have, as is
+// usual after a restore from another server. It changes nothing: only a person can say which login gets a
+// user's rights.
 func (j *Joining) describeOrphanedUsers(ctx context.Context) []string {
 	if !j.Sysadmin {
-		return nil // other logins do not see all logins
+		return nil // Only a sysadmin sees all logins.
 	}
 
 	users, err := j.orphanedUsers(ctx)
@@ -24,49 +25,52 @@ func (j *Joining) describeOrphanedUsers(ctx context.Context) []string {
 		return []string{"whether every user has a login is unknown: " + err.Error()}
 	}
 
-	var out []string
-	for _, u := range users[:min(len(users), maxOrphans)] {
-		name := u.Text(tsql.OrphanUser)
-		login := u.Text(tsql.LoginColumn)
-		if login == "" && j.Task.Imported {
-			out = append(out,
-				"user "+name+" has no login on this server; to copy its login with the password from the source: "+
-					j.serverCommands().ImportLogin(name))
-
-			continue
-		}
-
-		if login == "" {
-			out = append(out,
-				"user "+name+" has no login on this server: create one and map the user to it, or drop the user")
-
-			continue
-		}
-
-		out = append(out, fmt.Sprintf("user %s has another SID than login %s, which therefore does not get its "+
-			"rights (Msg 916); to map it, run in the database: %s",
-			name, login, tsql.MapUserManually(name, login)))
+	var warnings []string
+	for _, user := range users[:min(len(users), maxOrphans)] {
+		warnings = append(warnings, j.describeOrphanedUser(user))
 	}
 
 	if more := len(users) - maxOrphans; more > 0 {
-		out = append(out, fmt.Sprintf("%d more users have no login on this server", more))
+		warnings = append(warnings, fmt.Sprintf("%d more users have no login on this server", more))
 	}
 
-	return out
+	return warnings
 }
 
-// orphanedUsers asks each side of a contained group that the database can use. One outside the group can still join it.
+// describeOrphanedUser says what is wrong with one row of [tsql.OrphanedUsers], and how to repair it.
+func (j *Joining) describeOrphanedUser(user mssql.Row) string {
+	name := user.Text(tsql.OrphanUser)
+	login := user.Text(tsql.LoginColumn)
+
+	switch {
+	case login != "":
+		return fmt.Sprintf("user %s has another SID than login %s, which therefore does not get its "+
+			"rights (Msg 916); to map it, run in the database: %s",
+			name, login, tsql.MapUserManually(name, login))
+	case j.Task.Imported:
+		return "user " + name + " has no login on this server; to copy its login with the password from the source: " +
+			j.serverCommands().ImportLogin(name)
+	default:
+		return "user " + name + " has no login on this server: create one and map the user to it, or drop the user"
+	}
+}
+
+// orphanedUsers returns the users of the database that have no login. A contained group has logins of its own, and
+// only those count for a database in it. For a database outside, which can still join, the server's logins count too.
 func (j *Joining) orphanedUsers(ctx context.Context) (users []mssql.Row, err error) {
-	dials := []func(context.Context) (mssql.Conn, error){j.Dial}
+	type dialFunc = func(context.Context) (mssql.Conn, error)
+
+	dials := []dialFunc{j.Dial}
 	if j.Contained != "" {
 		db, err := j.readDatabase(ctx)
 		if err != nil {
 			return nil, err
 		}
 
-		dials = append(dials, j.DialInside)
 		if db != nil && db.grouped {
-			dials = dials[1:]
+			dials = []dialFunc{j.DialInside}
+		} else {
+			dials = []dialFunc{j.Dial, j.DialInside}
 		}
 	}
 
@@ -75,13 +79,13 @@ func (j *Joining) orphanedUsers(ctx context.Context) (users []mssql.Row, err err
 
 	var sessions []mssql.Conn
 	for _, dial := range dials {
-		c, err := dial(ctx)
+		conn, err := dial(ctx)
 		if err != nil {
 			return nil, err
 		}
 
-		defer func() { _ = c.Close() }()
-		sessions = append(sessions, c)
+		defer func() { _ = conn.Close() }()
+		sessions = append(sessions, conn)
 	}
 
 	return OrphanedUsers(ctx, j.Task.Name, sessions...)
@@ -89,23 +93,24 @@ func (j *Joining) orphanedUsers(ctx context.Context) (users []mssql.Row, err err
 
 // OrphanedUsers returns the rows of [tsql.OrphanedUsers] for the users whose login none of the sessions knows.
 func OrphanedUsers(ctx context.Context, database string, sessions ...mssql.Conn) (users []mssql.Row, err error) {
-	for i, c := range sessions {
-		results, err := c.Query(ctx, tsql.OrphanedUsers(database))
+	for i, conn := range sessions {
+		results, err := conn.Query(ctx, tsql.OrphanedUsers(database))
 		if err != nil || len(results) == 0 {
 			return nil, err
 		}
 
-		rows := results[0].All()
+		orphanedHere := results[0].All()
 		if i == 0 {
-			users = rows
+			users = orphanedHere
 			continue
 		}
 
-		users = slices.DeleteFunc(users, func(u mssql.Row) bool {
-			return !slices.ContainsFunc(rows, func(r mssql.Row) bool {
-				return r.Text(tsql.OrphanUser) == u.Text(tsql.OrphanUser)
+		hasLoginHere := func(user mssql.Row) bool {
+			return !slices.ContainsFunc(orphanedHere, func(orphan mssql.Row) bool {
+				return orphan.Text(tsql.OrphanUser) == user.Text(tsql.OrphanUser)
 			})
-		})
+		}
+		users = slices.DeleteFunc(users, hasLoginHere)
 	}
 
 	return users, nil

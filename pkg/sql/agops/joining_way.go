@@ -11,46 +11,48 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// refuseIfOnOtherReplica keeps an empty database from taking the place of one that another replica has: people would
-// find the new one, and the one with their data could not join any more.
+// refuseIfOnOtherReplica returns an error if another replica has, or may have, a database of this name. An empty one
+// must not be created then: people would find the new database, and the one with their data could no longer join.
 func (j *Joining) refuseIfOnOtherReplica(ctx context.Context) error {
 	if j.Others == nil {
 		return nil
 	}
 
-	taken, silent := objectsync.Taken(j.Others(ctx, j.Task.Name))
+	existing, unreachable := objectsync.Taken(j.Others(ctx, j.Task.Name))
 	switch {
-	case taken != nil:
+	case existing != nil:
 		return ag.NeedPerson(ag.ReasonOnAnotherReplica,
 			"%s has a database %s outside the group, and the primary has none, so no empty one is created. "+
 				"To keep it, make %s the primary and add it there: %s && %s. "+
 				"If you do not need it, run on %s: DROP DATABASE %s; or give it another name: "+
 				"ALTER DATABASE %s MODIFY NAME = %s",
-			taken.Replica, taken.Name, taken.Replica, j.serverCommands().FailoverTo(taken.Replica), j.addCommand(),
-			taken.Replica, tsql.Ident(taken.Name), tsql.Ident(taken.Name), tsql.Ident(taken.Name+"_old"))
-	case len(silent) > 0 && !j.Task.Agreed:
+			existing.Replica, existing.Name, existing.Replica, j.serverCommands().FailoverTo(existing.Replica),
+			j.addCommand(),
+			existing.Replica, tsql.Ident(existing.Name), tsql.Ident(existing.Name), tsql.Ident(existing.Name+"_old"))
+	case len(unreachable) > 0 && !j.Task.Agreed:
 		return ag.NeedPerson(ag.ReasonHistoryUnknown,
 			"%s, so it is not known whether that replica has a database %s outside the group. "+
 				"The database is created when every replica has responded. To create it now: %s",
-			strings.Join(silent, "; "), j.Task.Name, j.addCommand())
+			strings.Join(unreachable, "; "), j.Task.Name, j.addCommand())
 	}
 
 	return nil
 }
 
 // refuseIfOldCopiesRemain keeps a restored database out of the group while other replicas have copies of the one that
-// it replaces. Such a copy cannot follow the restored database, and it can hold commits that no backup
-// has, so only a person drops it.
-func (j *Joining) refuseIfOldCopiesRemain(ctx context.Context, name string, f objectsync.Found) error {
-	if !f.Restored || j.Others == nil {
+// it replaces. Such a copy cannot follow the restored database, and it can hold commits that no backup has, so only a
+// person drops it.
+func (j *Joining) refuseIfOldCopiesRemain(ctx context.Context, name string, history objectsync.Found) error {
+	if !history.Restored || j.Others == nil {
 		return nil
 	}
 
 	var replicas, commands []string
-	for _, x := range j.Others(ctx, name) {
-		if x.Name != "" && !x.Empty {
-			replicas, commands = append(replicas, x.Replica), append(commands,
-				j.serverCommands().Query(x.Replica, "DROP DATABASE "+tsql.Ident(x.Name)))
+	for _, other := range j.Others(ctx, name) {
+		if other.Name != "" && !other.Empty {
+			replicas = append(replicas, other.Replica)
+			commands = append(commands,
+				j.serverCommands().Query(other.Replica, "DROP DATABASE "+tsql.Ident(other.Name)))
 		}
 	}
 
@@ -65,8 +67,8 @@ func (j *Joining) refuseIfOldCopiesRemain(ctx context.Context, name string, f ob
 		name, strings.Join(replicas, " and "), strings.Join(commands, "; "))
 }
 
-// resolveNameConflict looks after what a secondary has of that name outside the group. A copy that is
-// RESTORING joins as it is; a database is dropped only where it is ours and holds nothing.
+// resolveNameConflict deals with a database of the task's name that a secondary has outside the group. A copy in state
+// RESTORING is joined as it is. Any other database is dropped only if the operator created it and it is empty.
 func (j *Joining) resolveNameConflict(ctx context.Context) error {
 	db, err := j.readDatabase(ctx)
 	if err != nil || db == nil || db.grouped {
@@ -76,50 +78,72 @@ func (j *Joining) resolveNameConflict(ctx context.Context) error {
 	j.Say("making way for the copy of database "+db.name, 0)
 
 	if db.state == ag.DatabaseRestoring {
-		if err = j.execBatch(ctx, databaseTimeout, tsql.JoinCopy(j.Task.Group, db.name)); err == nil ||
-			hasMessage(err, msgCopyHasJoined) {
-			return j.awaitJoined(ctx, db.name)
-		}
-
-		if hasMessage(err, msgCopyLacksLog) || hasMessage(err, msgLogTaken) {
-			return j.dropCopyThatLacksLog(ctx, db.name)
-		}
-	} else {
-		if err = j.execBatch(ctx, databaseTimeout, tsql.DropOwnCopy(j.Task.Group, db.name)); err == nil {
-			if db, err = j.readDatabase(ctx); err != nil || db == nil {
-				return err
-			}
-
-			err = j.execBatch(ctx, statementTimeout, tsql.Open(db.name))
-		}
+		return j.joinRestoringCopy(ctx, db.name)
 	}
 
-	if e := mssql.AsError(err); e != nil && (e.Kind != ag.ErrMsg || e.Has(msgMasterFirst)) {
+	return j.dropIfOwnAndEmpty(ctx, db.name)
+}
+
+// joinRestoringCopy joins a copy in state RESTORING to the group.
+func (j *Joining) joinRestoringCopy(ctx context.Context, name string) error {
+	err := j.execBatch(ctx, databaseTimeout, tsql.JoinCopy(j.Task.Group, name))
+
+	switch {
+	case err == nil || hasMessage(err, msgCopyHasJoined):
+		return j.awaitJoined(ctx, name)
+	case hasMessage(err, msgCopyLacksLog) || hasMessage(err, msgLogTaken):
+		return j.dropCopyThatLacksLog(ctx, name)
+	default:
+		return nameConflictError(name, err)
+	}
+}
+
+// dropIfOwnAndEmpty drops a database if the operator created it and it is empty. Otherwise it asks for a person.
+func (j *Joining) dropIfOwnAndEmpty(ctx context.Context, name string) error {
+	if err := j.execBatch(ctx, databaseTimeout, tsql.DropOwnCopy(j.Task.Group, name)); err != nil {
+		return nameConflictError(name, err)
+	}
+
+	remaining, err := j.readDatabase(ctx)
+	if err != nil || remaining == nil {
+		return err
+	}
+
+	// The batch has kept the database. Whether it can be opened decides which advice a person gets.
+	openErr := j.execBatch(ctx, statementTimeout, tsql.Open(remaining.name))
+
+	return nameConflictError(remaining.name, openErr)
+}
+
+// nameConflictError tells a person how to remove a database that blocks the copy of the same name. cause is the error
+// of the last statement about that database, or nil. A cause that may pass without a person is returned instead.
+func nameConflictError(name string, cause error) error {
+	if e := mssql.AsError(cause); e != nil && (e.Kind != ag.ErrMsg || e.Has(msgMasterFirst)) {
 		return e
 	}
 
-	if hasMessage(err, msgNotInRole) {
+	if hasMessage(cause, msgNotInRole) {
 		// Outside of a group only REMOVE DATABASE leaves such a copy. It cannot be read, and nothing tells
 		// whether the primary's database is still the one that it was copied from.
 		return ag.NeedPerson(ag.ReasonCopyInTheWay,
 			"the copy that was left when database %s was taken out of a group keeps the new one from coming. "+
-				"When the primary has the data that you want, run there: DROP DATABASE %s",
-			db.name, tsql.Ident(db.name))
+				"When the primary has the data that you want, run there: DROP DATABASE %s", name, tsql.Ident(name))
 	}
 
 	why := "it is not known to be empty and made by the operator"
-	if err != nil {
-		why = err.Error()
+	if cause != nil {
+		why = cause.Error()
 	}
 
 	return ag.NeedPerson(ag.ReasonCopyInTheWay, "a database %s outside the group keeps its copy from coming (%s). "+
 		"When nothing in it is needed, run there: DROP DATABASE %s; else give it another name: "+
 		"ALTER DATABASE %s MODIFY NAME = %s",
-		db.name, why, tsql.Ident(db.name), tsql.Ident(db.name), tsql.Ident(db.name+"_old"))
+		name, why, tsql.Ident(name), tsql.Ident(name), tsql.Ident(name+"_old"))
 }
 
-// dropCopyThatLacksLog makes way for another copy, when a log backup has taken log that this one lacks. The answer is
-// that message, which tells the controller to begin seeding again.
+// dropCopyThatLacksLog drops a seeded copy that cannot join, because a log backup has truncated log that it lacks. It
+// always returns an error. After the drop, that is msgLogTaken, which tells the controller to restart the seeding. If
+// the batch has kept the copy, the error asks for a person.
 func (j *Joining) dropCopyThatLacksLog(ctx context.Context, name string) error {
 	if err := j.execBatch(ctx, databaseTimeout, tsql.DropSeededCopy(j.Task.Group, name)); err != nil {
 		return err
@@ -145,25 +169,29 @@ func (j *Joining) dropCopyThatLacksLog(ctx context.Context, name string) error {
 		name, j.describeLastLogBackup(ctx), tsql.Ident(name))
 }
 
-// describeLastLogBackup tells who took the newest log backup, where and when, if a replica remembers one.
+// describeLastLogBackup returns the part of a sentence that says who took the newest log backup, where and when. It
+// returns "" if no replica remembers one.
 func (j *Joining) describeLastLogBackup(ctx context.Context) string {
 	if j.Others == nil {
 		return ""
 	}
 
-	replica, b := objectsync.LastLogBackup(j.Others(ctx, j.Task.Name))
+	replica, backup := objectsync.LastLogBackup(j.Others(ctx, j.Task.Name))
 	if replica == "" {
 		return ""
 	}
 
-	return " by " + b.By + " on " + replica + " at " + b.At.Format("2006-01-02 15:04")
+	return " by " + backup.By + " on " + replica + " at " + backup.At.Format("2006-01-02 15:04")
 }
 
-// awaitJoined looks whether a copy belongs to the group, whose server says that it has joined. It
-// says so, too, while it holds the membership of an earlier copy that was dropped.
+// awaitJoined waits until a copy is in the group, after the server has reported that it joined. The server also
+// reports that while it still holds the membership of an earlier copy that was dropped.
 func (j *Joining) awaitJoined(ctx context.Context, name string) error {
-	for began := j.Clock.Now(); ; {
-		if db, err := j.readDatabase(ctx); err != nil || db == nil || db.grouped {
+	began := j.Clock.Now()
+
+	for {
+		db, err := j.readDatabase(ctx)
+		if err != nil || db == nil || db.grouped {
 			return err
 		}
 
