@@ -347,8 +347,8 @@ func pauseDuringRoleChange(wait *ag.Wait, passDuration time.Duration) time.Durat
 // hasTimeForSetup reports whether the pass can afford a step of the setup, which may take seconds. It cannot if an
 // action has failed or has cut connections, or if the primary is suspected to be down.
 func hasTimeForSetup(report Report) bool {
-	for _, o := range report.Outcomes {
-		if o.Err != nil || o.Action.Disruptive() {
+	for _, outcome := range report.Outcomes {
+		if outcome.Err != nil || outcome.Action.Disruptive() {
 			return false
 		}
 	}

@@ -397,11 +397,11 @@ func (x SQLExecutor) alterEndpoint(
 
 // restartEndpoints restarts the endpoints of the replicas, one at a time. An endpoint that it has stopped is started
 // again even if ctx has ended.
-func (x SQLExecutor) restartEndpoints(ctx context.Context, pass Pass, a ag.RestartEndpoints) *ag.Error {
-	for _, replica := range a.Replicas {
-		if e := x.alterEndpoint(ctx, pass, replica, tsql.StopEndpoint); e != nil {
-			e.Message = replica + ": " + e.Message
-			return e
+func (x SQLExecutor) restartEndpoints(ctx context.Context, pass Pass, action ag.RestartEndpoints) *ag.Error {
+	for _, replica := range action.Replicas {
+		if failure := x.alterEndpoint(ctx, pass, replica, tsql.StopEndpoint); failure != nil {
+			failure.Message = replica + ": " + failure.Message
+			return failure
 		}
 
 		select {
@@ -409,9 +409,9 @@ func (x SQLExecutor) restartEndpoints(ctx context.Context, pass Pass, a ag.Resta
 		case <-x.Clock.After(endpointPause):
 		}
 
-		if e := x.alterEndpoint(context.WithoutCancel(ctx), pass, replica, tsql.StartEndpoint); e != nil {
-			e.Message = replica + ": " + e.Message
-			return e
+		if failure := x.alterEndpoint(context.WithoutCancel(ctx), pass, replica, tsql.StartEndpoint); failure != nil {
+			failure.Message = replica + ": " + failure.Message
+			return failure
 		}
 	}
 

@@ -163,7 +163,7 @@ func execWhenGroupVisible(ctx context.Context, conn mssql.Conn, clk clock.Clock,
 // sleepWithinDeadline sleeps for d and returns true. It returns false when ctx ends, and at once if the deadline of
 // ctx is too close for the whole sleep.
 func sleepWithinDeadline(ctx context.Context, clk clock.Clock, d time.Duration) bool {
-	if end, ok := ctx.Deadline(); ok && end.Sub(clk.Now()) <= d {
+	if deadline, ok := ctx.Deadline(); ok && deadline.Sub(clk.Now()) <= d {
 		return false
 	}
 

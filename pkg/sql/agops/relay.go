@@ -1,7 +1,6 @@
 package agops
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,10 +20,9 @@ const (
 	eventCertificateCopied = "CertificateCopied"
 )
 
-// relayState is the state of one group's relay, which copies a needed certificate from a replica that has
-// it to those that lack it.
-// It runs in the background, one certificate at a time, so that a server that hangs delays no pass. The key exists only
-// in that goroutine. The engine's mutex guards the fields.
+// relayState is the state of one group's relay. The relay copies the certificate of an encrypted database from a
+// replica that has it to those that lack it. It runs in the background, one certificate at a time, so that a server
+// that hangs delays no pass. The private key exists only in that goroutine. The engine's mutex guards the fields.
 type relayState struct {
 	running bool
 	// lastAttempts has the last attempt for each certificate, by thumbprint.
@@ -32,146 +30,180 @@ type relayState struct {
 	events       []ag.Event
 }
 
+// relayAttempt is how an attempt to copy a certificate ended. failure is empty after a success.
 type relayAttempt struct {
 	at      time.Time
 	failure string
 }
 
-// trackCertificates returns the group's certificates after this snapshot, with the outcomes of the relay.
+// trackCertificates returns the memory's list of database certificates, updated with the snapshot and with the
+// failures of the relay. It drops the state of a relay that has nothing left to do.
 func (e *Engine) trackCertificates(report *Report) ag.Certificates {
-	before := slices.Clone(report.Memory.Certificates)
+	known := slices.Clone(report.Memory.Certificates)
+
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	if g := e.relays[report.Policy.UID]; g != nil {
-		for i, c := range before {
-			if x, tried := g.lastAttempts[c.Thumbprint]; tried {
-				before[i].Error = x.failure
+	relay := e.relays[report.Policy.UID]
+	if relay != nil {
+		for i, cert := range known {
+			if last, tried := relay.lastAttempts[cert.Thumbprint]; tried {
+				known[i].Error = last.failure
 			}
 		}
 	}
 
-	now := before.Track(report.Snapshot, report.Authority.Holder.Replica)
-	if g := e.relays[report.Policy.UID]; g != nil && !g.running && len(g.events) == 0 &&
-		!slices.ContainsFunc(now, func(c ag.Certificate) bool { return len(c.Lacking(report.Snapshot)) > 0 }) {
+	current := known.Track(report.Snapshot, report.Authority.Holder.Replica)
+
+	isIdle := relay != nil && !relay.running && len(relay.events) == 0
+	isLacking := func(cert ag.Certificate) bool { return len(cert.Lacking(report.Snapshot)) > 0 }
+
+	if isIdle && !slices.ContainsFunc(current, isLacking) {
 		delete(e.relays, report.Policy.UID)
 	}
 
-	return now
+	return current
 }
 
-// relayCertificates starts to copy the certificate that has waited longest. It needs no primary: a failover can wait
-// for a certificate.
-func (e *Engine) relayCertificates(report *Report, began time.Time) {
-	if e.rotator == nil ||
-		report.Conflict ||
-		report.Policy.Paused ||
-		len(report.Memory.Certificates) == 0 ||
-		e.omit.Has("relay") {
+// relayCertificates starts to copy the certificate that has waited longest, in the background. It needs no primary,
+// because a failover can be waiting for a certificate.
+func (e *Engine) relayCertificates(report *Report, passBegan time.Time) {
+	if e.rotator == nil || e.omit.Has("relay") {
 		return
 	}
 
-	e.mu.Lock()
-	g := cmp.Or(e.relays[report.Policy.UID], &relayState{lastAttempts: map[string]relayAttempt{}})
-	e.relays[report.Policy.UID] = g
-	report.Events = append(report.Events, g.events...)
-
-	g.events = nil
-	var next *ag.Certificate
-	for _, c := range report.Memory.Certificates {
-		last := g.lastAttempts[c.Thumbprint]
-		switch {
-		case len(c.Lacking(report.Snapshot)) == 0:
-			continue
-		// the snapshot may be older
-		case g.running || last.at.After(began) || (last.failure != "" && began.Sub(last.at) < relayRetryDelay):
-		case next == nil || last.at.Before(g.lastAttempts[next.Thumbprint].at):
-			next = &c
-		}
-
-		if last.failure == "" {
-			report.Next = min(report.Next, followUpInterval)
-		}
+	if report.Conflict || report.Policy.Paused || len(report.Memory.Certificates) == 0 {
+		return
 	}
 
-	g.running = g.running || next != nil
-	e.mu.Unlock()
-
+	relay, next := e.claimNextCertificate(report, passBegan)
 	if next == nil {
 		return
 	}
 
-	seen := *report
-	e.rotator.Go(func(ctx context.Context) {
-		started := e.clock.Now()
-		events, failures := e.rotator.Setup.copyCertificate(ctx, &seen, *next)
-
-		x, done := relayAttempt{at: e.clock.Now(), failure: strings.Join(failures, "; ")}, Done{
-			Key:  seen.Key,
-			What: "copy " + next.String(),
-			Took: e.clock.Since(started),
-		}
-		if x.failure != "" {
-			done.Err = &ag.Error{Kind: ag.ErrUnknown, Message: x.failure}
-		}
-
-		e.reportProgress(done)
-		e.mu.Lock()
-		defer e.mu.Unlock()
-		g.running, g.lastAttempts[next.Thumbprint], g.events = false, x, append(g.events, events...)
-	})
+	reportCopy := *report
+	e.rotator.Go(func(ctx context.Context) { e.runRelay(ctx, relay, &reportCopy, *next) })
 }
 
-// copyCertificate asks the holders in turn for a certificate, and gives it to each replica that lacks it.
+// claimNextCertificate returns the certificate to copy now, and marks the relay as running. It returns a
+// nil certificate if none is due. It also moves the relay's events into the report, and moves the next
+// pass up while a copy is pending.
+func (e *Engine) claimNextCertificate(report *Report, passBegan time.Time) (*relayState, *ag.Certificate) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+
+	relay := e.relays[report.Policy.UID]
+	if relay == nil {
+		relay = &relayState{lastAttempts: map[string]relayAttempt{}}
+		e.relays[report.Policy.UID] = relay
+	}
+
+	report.Events = append(report.Events, relay.events...)
+	relay.events = nil
+
+	var next *ag.Certificate
+	for _, cert := range report.Memory.Certificates {
+		if len(cert.Lacking(report.Snapshot)) == 0 {
+			continue
+		}
+
+		last := relay.lastAttempts[cert.Thumbprint]
+		if last.failure == "" {
+			report.Next = min(report.Next, followUpInterval)
+		}
+
+		// The snapshot may not show the effect of an attempt that ended after the pass began.
+		endedDuringPass := last.at.After(passBegan)
+		failedRecently := last.failure != "" && passBegan.Sub(last.at) < relayRetryDelay
+
+		if relay.running || endedDuringPass || failedRecently {
+			continue
+		}
+
+		if next == nil || last.at.Before(relay.lastAttempts[next.Thumbprint].at) {
+			next = &cert
+		}
+	}
+
+	if next != nil {
+		relay.running = true
+	}
+
+	return relay, next
+}
+
+// runRelay copies one certificate, and stores the outcome in the relay's state for a later pass.
+func (e *Engine) runRelay(ctx context.Context, relay *relayState, report *Report, cert ag.Certificate) {
+	started := e.clock.Now()
+	events, failures := e.rotator.Setup.copyCertificate(ctx, report, cert)
+	outcome := relayAttempt{at: e.clock.Now(), failure: strings.Join(failures, "; ")}
+
+	done := Done{Key: report.Key, What: "copy " + cert.String(), Took: e.clock.Since(started)}
+	if outcome.failure != "" {
+		done.Err = &ag.Error{Kind: ag.ErrUnknown, Message: outcome.failure}
+	}
+
+	e.reportProgress(done)
+
+	e.mu.Lock()
+	defer e.mu.Unlock()
+
+	relay.running = false
+	relay.lastAttempts[cert.Thumbprint] = outcome
+	relay.events = append(relay.events, events...)
+}
+
+// copyCertificate exports a certificate from the first replica that can export it, and installs it on each replica
+// that lacks it. Failed exports are reported only if no export succeeds.
 func (s *Setup) copyCertificate(
 	ctx context.Context,
 	report *Report,
-	c ag.Certificate,
+	cert ag.Certificate,
 ) (events []ag.Event, failures []string) {
-	for _, from := range c.Holders {
-		if why, command := ag.OlderManager(
-			report.Snapshot.Find(from), ag.LevelKeys, report.Policy.Commands(),
-		); why != "" {
+	for _, source := range cert.Holders {
+		why, command := ag.OlderManager(report.Snapshot.Find(source), ag.LevelKeys, report.Policy.Commands())
+		if why != "" {
 			failures = append(failures, why+", which cannot export it. To update it: "+command)
 			continue
 		}
 
-		key, err := s.sendCertificateTask(ctx, report, from, ag.Task{
+		exported, err := s.sendCertificateTask(ctx, report, source, ag.Task{
 			Kind:   ag.TaskExportCertificate,
-			Export: &ag.ExportTask{Thumbprint: c.Thumbprint},
+			Export: &ag.ExportTask{Thumbprint: cert.Thumbprint},
 		})
 		if err != nil {
-			failures = append(failures, fmt.Sprintf("cannot export it from %s: %v", from, err))
+			failures = append(failures, fmt.Sprintf("cannot export it from %s: %v", source, err))
 			continue
 		}
 
-		failures = nil
-		for _, to := range c.Lacking(report.Snapshot) {
-			if _, err := s.sendCertificateTask(ctx, report, to, ag.Task{
-				Kind:        ag.TaskCertificate,
-				Certificate: key,
-			}); err != nil {
-				failures = append(failures, fmt.Sprintf("cannot install it on %s: %v", to, err))
-			} else {
-				events = append(events, normalEvent(eventCertificateCopied, "copied from %s to %s: %s", from, to, c)...)
+		var installFailures []string
+		for _, target := range cert.Lacking(report.Snapshot) {
+			install := ag.Task{Kind: ag.TaskCertificate, Certificate: exported}
+			if _, err := s.sendCertificateTask(ctx, report, target, install); err != nil {
+				installFailures = append(installFailures, fmt.Sprintf("cannot install it on %s: %v", target, err))
+				continue
 			}
+
+			events = append(events,
+				normalEvent(eventCertificateCopied, "copied from %s to %s: %s", source, target, cert)...)
 		}
 
-		break
+		return events, installFailures
 	}
 
-	return events, failures
+	return nil, failures
 }
 
-// sendCertificateTask sends a task that is answered at once, and returns the certificate in the answer, if any.
+// sendCertificateTask has an instance manager export or install a certificate, which it does at once. It returns the
+// exported certificate, if any.
 func (s *Setup) sendCertificateTask(
 	ctx context.Context,
 	report *Report,
-	replica string,
+	name string,
 	task ag.Task,
 ) (*ag.CertificateTask, error) {
-	to := report.Snapshot.Find(replica)
-	if to.Manager.Reach != ag.ReachOK {
+	replica := report.Snapshot.Find(name)
+	if replica.Manager.Reach != ag.ReachOK {
 		return nil, errors.New("its instance manager does not respond. Bring that replica back, " +
 			"or create the certificate from your backup of it")
 	}
@@ -179,7 +211,7 @@ func (s *Setup) sendCertificateTask(
 	task.ID = string(task.Kind)
 	task.AGUID = report.Policy.UID
 	task.Epoch = report.Authority.Epoch
-	a, err := s.awaitTask(ctx, report, to, relayRequestTimeout, task)
+	response, err := s.awaitTask(ctx, report, replica, relayRequestTimeout, task)
 
-	return a.Certificate, err
+	return response.Certificate, err
 }

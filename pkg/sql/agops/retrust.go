@@ -12,98 +12,112 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/rotation"
 )
 
-// trustStep is the name under which it is told.
+// trustStep is the name under which an exchange of certificates is reported.
 const trustStep = "exchange endpoint certificates"
 
-// trustState is what this process knows of one group's exchange of certificates.
+// trustState is what this process knows about one group's exchange of endpoint certificates. It describes each server
+// by its identity: the name of its endpoint certificate and the nonce of its run.
 type trustState struct {
-	// pairs of replica names, with the certificates and runs between which it was made.
+	// pairs maps two replica names to the identities that the replicas had at their last exchange.
 	pairs map[[2]string][2]string
-	// retryAt try, by the process' own clock, after one that has failed.
+	// retryAt is the earliest time for an exchange after a failed one, counted from the start of the engine.
 	retryAt time.Duration
-	// successors has, by replica, a certificate and run that a rotation has made trusted on all others.
+	// successors maps a replica to its next identity, which a rotation has already made all others trust.
 	successors map[string]string
 }
 
-// renewTrust exchanges the endpoint certificates again when two servers answer that were
-// not seen to have each other's: a server that was away while another one came with a new
-// volume, and so with a new certificate, could not be told of it, and neither could ever
-// follow the other. Each run of a server is asked once: its volume may be an older copy.
+// renewTrust exchanges the endpoint certificates again if two servers respond that are not known to trust each other.
+// A server that was down while another one got a new volume, and so a new certificate, has missed that exchange, and
+// neither could ever follow the other. Every new run of a server causes one exchange, because its volume may be an
+// older copy.
 func (e *Engine) renewTrust(ctx context.Context, report *Report) {
-	op := report.Authority.Operation
-	if !report.Memory.Initialized || report.Policy.Paused || (op != nil && len(report.Decision.Blocks) == 0) {
+	operationProgresses := report.Authority.Operation != nil && len(report.Decision.Blocks) == 0
+	if !report.Memory.Initialized || report.Policy.Paused || operationProgresses {
 		return
 	}
 
-	e.mu.Lock()
-
-	t := e.trust[report.Policy.UID]
-	if t == nil {
-		t = &trustState{pairs: map[[2]string][2]string{}}
-		e.trust[report.Policy.UID] = t
-	}
-
 	pairs := trustPairs(report.Snapshot)
-	t.adoptSuccessors(pairs)
-	due := e.clock.Since(e.started) >= t.retryAt && !t.coversPairs(pairs)
-	e.mu.Unlock()
 
+	state, due := e.checkExchangeDue(report.Policy.UID, pairs)
 	if !due {
 		return
 	}
 
-	// A new process does this for every group, and a login costs SQL Server 2025 about 0.3 s of processor time.
+	// The observer's open sessions are reused. A new process does this for every group, and a login costs SQL Server
+	// 2025 about 0.3 s of processor time.
 	setup := *e.setup
 	setup.Servers = cmp.Or(setup.Kept, setup.Servers)
+
 	started := e.clock.Now()
 	err := setup.exchangeTrust(ctx, report)
 	e.reportProgress(Done{Key: report.Key, What: trustStep, Err: mssql.AsError(err), Took: e.clock.Since(started)})
+
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	t.successors = nil // a server may be new since they were trusted
+	state.successors = nil // A server may be new since the successors were trusted.
 	if err != nil {
-		t.retryAt = e.clock.Since(e.started) + firstDelay
+		state.retryAt = e.clock.Since(e.started) + firstDelay
 		return
 	}
 
-	for names, what := range pairs {
-		t.pairs[names] = what
+	for names, identities := range pairs {
+		state.pairs[names] = identities
 	}
 }
 
-// noteTrusted records that a rotation has had the servers of a report trust the next certificate of a replica. If none
-// was missing, that spares the exchange, which would run within a pass, when the endpoint changes.
+// checkExchangeDue returns a group's trust state, and whether one of the pairs needs an exchange now.
+func (e *Engine) checkExchangeDue(uid string, pairs map[[2]string][2]string) (state *trustState, due bool) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+
+	state = e.trust[uid]
+	if state == nil {
+		state = &trustState{pairs: map[[2]string][2]string{}}
+		e.trust[uid] = state
+	}
+
+	state.adoptSuccessors(pairs)
+
+	return state, e.clock.Since(e.started) >= state.retryAt && !state.coversPairs(pairs)
+}
+
+// noteTrusted records that a rotation has made all servers trust a replica's next certificate. That saves the exchange
+// that a pass would otherwise run when the endpoint switches to it. Nothing is recorded if a server did not respond,
+// or if an exchange is due anyway.
 func (e *Engine) noteTrusted(report *Report, replica, certificate string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	t := e.trust[report.Policy.UID]
-	if t == nil ||
-		!t.coversPairs(trustPairs(report.Snapshot)) ||
-		slices.ContainsFunc(report.Snapshot.Replicas, func(x ag.Replica) bool { return !rotation.Responds(&x) }) {
+	state := e.trust[report.Policy.UID]
+	if state == nil || !state.coversPairs(trustPairs(report.Snapshot)) {
 		return
 	}
 
-	t.successors = map[string]string{replica: certificate + "/" + report.Snapshot.Find(replica).Manager.Nonce}
+	if slices.ContainsFunc(report.Snapshot.Replicas, func(r ag.Replica) bool { return !rotation.Responds(&r) }) {
+		return
+	}
+
+	state.successors = map[string]string{replica: certificate + "/" + report.Snapshot.Find(replica).Manager.Nonce}
 }
 
-// adoptSuccessors counts a successor as exchanged once its endpoint offers it.
-func (t *trustState) adoptSuccessors(pairs map[[2]string][2]string) {
-	for names, what := range pairs {
-		known := t.pairs[names]
+// adoptSuccessors counts a successor as exchanged once the current pairs show that its endpoint uses it.
+func (t *trustState) adoptSuccessors(current map[[2]string][2]string) {
+	for names, identities := range current {
+		exchanged := t.pairs[names]
 		for i, name := range names {
-			if what[i] == t.successors[name] {
-				known[i] = what[i]
-				t.pairs[names] = known
+			if identities[i] == t.successors[name] {
+				exchanged[i] = identities[i]
+				t.pairs[names] = exchanged
 			}
 		}
 	}
 }
 
-func (t *trustState) coversPairs(pairs map[[2]string][2]string) bool {
-	for names, what := range pairs {
-		if t.pairs[names] != what {
+// coversPairs reports whether every current pair has exchanged certificates under its current identities.
+func (t *trustState) coversPairs(current map[[2]string][2]string) bool {
+	for names, identities := range current {
+		if t.pairs[names] != identities {
 			return false
 		}
 	}
@@ -111,17 +125,18 @@ func (t *trustState) coversPairs(pairs map[[2]string][2]string) bool {
 	return true
 }
 
-// trustPairs lists the servers that answer, in pairs. Endpoints whose certificates the
-// operator has not created are left alone.
+// trustPairs returns every pair of servers that respond and have an endpoint, in the form of [trustState.pairs]. It
+// returns nil if an endpoint has a certificate that the operator did not create, because such a group is left alone.
 func trustPairs(snapshot ag.Snapshot) map[[2]string][2]string {
-	var names, what []string
+	var names, identities []string
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
-		// One whose manager does not answer has just been lost, or is no other run than before.
-		if replica.Local.Reach != ag.ReachOK ||
-			replica.Manager.Nonce == "" ||
-			replica.Local.Endpoint == ag.EndpointMissing ||
-			replica.Local.Endpoint == "" {
+
+		// A replica whose instance manager does not respond has just been lost, or is still in the same run.
+		responds := replica.Local.Reach == ag.ReachOK && replica.Manager.Nonce != ""
+		hasEndpoint := replica.Local.Endpoint != ag.EndpointMissing && replica.Local.Endpoint != ""
+
+		if !responds || !hasEndpoint {
 			continue
 		}
 
@@ -130,13 +145,13 @@ func trustPairs(snapshot ag.Snapshot) map[[2]string][2]string {
 		}
 
 		names = append(names, replica.Name)
-		what = append(what, replica.Local.EndpointCertificate+"/"+replica.Manager.Nonce)
+		identities = append(identities, replica.Local.EndpointCertificate+"/"+replica.Manager.Nonce)
 	}
 
 	pairs := map[[2]string][2]string{}
 	for i := range names {
 		for j := i + 1; j < len(names); j++ {
-			pairs[[2]string{names[i], names[j]}] = [2]string{what[i], what[j]}
+			pairs[[2]string{names[i], names[j]}] = [2]string{identities[i], identities[j]}
 		}
 	}
 

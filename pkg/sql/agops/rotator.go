@@ -12,8 +12,8 @@ import (
 // rotationTimeout is the deadline of one step of a rotation.
 const rotationTimeout = 30 * time.Second
 
-// Rotator takes the steps that package rotation chooses. They run in the background, at most one for each group, so
-// that a server that hangs delays no pass and no failover.
+// Rotator replaces endpoint certificates, by running the steps that package rotation chooses. They run in the
+// background, at most one for each group, so that a server that hangs delays no pass and no failover.
 type Rotator struct {
 	// Setup provides the connections.
 	Setup *Setup
@@ -24,7 +24,8 @@ type Rotator struct {
 	groups map[string]*rotationState
 }
 
-// rotationState is the state of one group. Only its passes use seen; the mutex guards the rest.
+// rotationState is the state of one group's rotation. Only the group's passes use the field seen. The rotator's mutex
+// guards the other fields.
 type rotationState struct {
 	seen    rotation.Seen
 	running *rotation.Step
@@ -32,12 +33,12 @@ type rotationState struct {
 	endedAt time.Time
 }
 
-// collectStep returns the state of a group with its step. A step counts as running until a pass begins after its end:
-// an earlier snapshot may not show its effect.
+// collectStep returns a group's state, and either its running step or, once, the outcome of a finished one. A step
+// counts as running until a pass begins after its end, because an earlier snapshot may not show its effect.
 func (x *Rotator) collectStep(
 	uid string,
-	began time.Time,
-) (g *rotationState, running *rotation.Step, ended *rotation.Outcome) {
+	passBegan time.Time,
+) (state *rotationState, running *rotation.Step, ended *rotation.Outcome) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 
@@ -49,35 +50,46 @@ func (x *Rotator) collectStep(
 		x.groups[uid] = &rotationState{}
 	}
 
-	g = x.groups[uid]
-	if g.ended != nil && !g.endedAt.After(began) {
-		ended = g.ended
-		g.ended = nil
-		g.running = nil
+	state = x.groups[uid]
+	if state.ended != nil && !state.endedAt.After(passBegan) {
+		ended = state.ended
+		state.ended = nil
+		state.running = nil
 	}
 
-	return g, g.running, ended
+	return state, state.running, ended
 }
 
-func (x *Rotator) startStep(g *rotationState, report Report, step rotation.Step, e *Engine) {
+// startStep runs a step in the background, and stores its outcome in the state for [Rotator.collectStep].
+func (x *Rotator) startStep(state *rotationState, report Report, step rotation.Step, engine *Engine) {
 	x.mu.Lock()
-	g.running = &step
+	state.running = &step
 	x.mu.Unlock()
+
 	x.Go(func(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, rotationTimeout)
 		defer cancel()
-		started := e.clock.Now()
 
+		started := engine.clock.Now()
 		certificate, err := rotationSteps{setup: x.Setup, report: &report}.runStep(ctx, step)
-		o := rotation.Outcome{Step: step, Certificate: certificate, Err: mssql.AsError(err)}
+		outcome := rotation.Outcome{Step: step, Certificate: certificate, Err: mssql.AsError(err)}
+
 		if certificate != "" {
-			e.noteTrusted(&report, step.Replica, certificate)
+			engine.noteTrusted(&report, step.Replica, certificate)
 		}
 
-		e.reportProgress(Done{Key: report.Key, What: step.String(), Err: o.Err, Took: e.clock.Since(started)})
+		engine.reportProgress(Done{
+			Key:  report.Key,
+			What: step.String(),
+			Err:  outcome.Err,
+			Took: engine.clock.Since(started),
+		})
+
 		x.mu.Lock()
 		defer x.mu.Unlock()
-		g.ended, g.endedAt = &o, e.clock.Now()
+
+		state.ended = &outcome
+		state.endedAt = engine.clock.Now()
 	})
 }
 
@@ -91,13 +103,18 @@ func (x *Rotator) forgetGroup(uid string) {
 	delete(x.groups, uid)
 }
 
-// rotateCertificates plans the rotation of endpoint certificates, stores what the plan needs, and starts its step.
-func (e *Engine) rotateCertificates(ctx context.Context, report *Report, began time.Time) error {
-	if e.rotator == nil || report.Conflict || !report.Memory.Initialized || e.omit.Has("rotation") {
+// rotateCertificates plans the rotation of endpoint certificates, saves its progress in the memory, and starts the next
+// step.
+func (e *Engine) rotateCertificates(ctx context.Context, report *Report, passBegan time.Time) error {
+	if e.rotator == nil || e.omit.Has("rotation") {
 		return nil
 	}
 
-	g, running, ended := e.rotator.collectStep(report.Policy.UID, began)
+	if report.Conflict || !report.Memory.Initialized {
+		return nil
+	}
+
+	state, running, ended := e.rotator.collectStep(report.Policy.UID, passBegan)
 	plan := rotation.Next(rotation.Input{
 		Now:       report.Now,
 		Policy:    report.Policy,
@@ -107,19 +124,19 @@ func (e *Engine) rotateCertificates(ctx context.Context, report *Report, began t
 		Busy:      describeOtherWork(report),
 		Running:   running,
 		Ended:     ended,
-		Seen:      g.seen,
+		Seen:      state.seen,
 	})
-	g.seen = plan.Seen
+	state.seen = plan.Seen
 	report.Rotation = plan.Progress
 
-	after := report.Memory
-	after.Rotation = plan.Rotation
-	if err := e.saveMemory(ctx, report, after); err != nil {
+	memory := report.Memory
+	memory.Rotation = plan.Rotation
+	if err := e.saveMemory(ctx, report, memory); err != nil {
 		return absorbConflict(report, err)
 	}
 
 	if plan.Step != nil {
-		e.rotator.startStep(g, *report, *plan.Step, e)
+		e.rotator.startStep(state, *report, *plan.Step, e)
 	}
 
 	if plan.Step != nil || running != nil {
@@ -129,7 +146,8 @@ func (e *Engine) rotateCertificates(ctx context.Context, report *Report, began t
 	return nil
 }
 
-// describeOtherWork tells a person what other work the pass has done on the group, or returns "".
+// describeOtherWork says what else the pass has done to the group, for which a rotation waits. It returns "" if the
+// pass has done nothing.
 func describeOtherWork(report *Report) string {
 	if len(report.Outcomes) > 0 {
 		return "the last change has not taken effect yet"

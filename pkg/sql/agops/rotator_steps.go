@@ -30,6 +30,7 @@ func (s rotationSteps) runStep(ctx context.Context, step rotation.Step) (string,
 	case step.Kind == rotation.Prepare:
 		return s.prepareCertificate(ctx, replica)
 	case step.Aside:
+		// The instance manager restarts the endpoint, after the primary has stopped requiring this replica for commits.
 		_, err := s.setup.awaitTask(ctx, s.report, replica, rotationTimeout, ag.Task{
 			ID:        fmt.Sprintf("reconnect/%d", s.report.Now.Unix()),
 			Kind:      ag.TaskReconnect,
@@ -52,6 +53,7 @@ func (s rotationSteps) execBatch(ctx context.Context, replica *ag.Replica, batch
 	})
 }
 
+// withSession calls do with a new session of a replica, and adds the replica's name to an error.
 func (s rotationSteps) withSession(
 	ctx context.Context,
 	replica *ag.Replica,
@@ -64,28 +66,38 @@ func (s rotationSteps) withSession(
 	return nil
 }
 
-// prepareCertificate has a server create its next certificate, and every other one that responds trust it.
+// prepareCertificate has a server create its next certificate, and has every other server that responds trust it. It
+// returns the name of the certificate.
 func (s rotationSteps) prepareCertificate(ctx context.Context, owner *ag.Replica) (string, error) {
 	var next certificate
-
 	var der []byte
+
 	err := s.withSession(ctx, owner, func(ctx context.Context, conn mssql.Conn) (err error) {
-		if next, err = s.ensureSuccessor(ctx, conn, owner); err == nil {
-			der, err = exportCertificate(ctx, conn, next.name)
+		next, err = s.ensureSuccessor(ctx, conn, owner)
+		if err != nil {
+			return err
 		}
+
+		der, err = exportCertificate(ctx, conn, next.name)
 
 		return err
 	})
-	for i := range s.report.Snapshot.Replicas {
-		if peer := &s.report.Snapshot.Replicas[i]; err == nil && peer != owner && rotation.Responds(peer) {
-			err = s.withSession(ctx, peer, func(ctx context.Context, conn mssql.Conn) error {
-				return trustPeerCertificate(ctx, conn, next, der, peer.Local.EndpointName)
-			})
-		}
-	}
-
 	if err != nil {
 		return "", err
+	}
+
+	for i := range s.report.Snapshot.Replicas {
+		peer := &s.report.Snapshot.Replicas[i]
+		if peer == owner || !rotation.Responds(peer) {
+			continue
+		}
+
+		err := s.withSession(ctx, peer, func(ctx context.Context, conn mssql.Conn) error {
+			return trustPeerCertificate(ctx, conn, next, der, peer.Local.EndpointName)
+		})
+		if err != nil {
+			return "", err
+		}
 	}
 
 	return next.name, nil
@@ -99,9 +111,9 @@ func (s rotationSteps) ensureSuccessor(ctx context.Context, conn mssql.Conn, own
 	}
 
 	var stored []rotation.Stored
-	for _, x := range facts.certificates {
-		if x.hasPrivateKey {
-			stored = append(stored, rotation.Stored{Name: x.name, Expiry: x.expiry})
+	for _, cert := range facts.certificates {
+		if cert.hasPrivateKey {
+			stored = append(stored, rotation.Stored{Name: cert.name, Expiry: cert.expiry})
 		}
 	}
 
@@ -114,8 +126,8 @@ func (s rotationSteps) ensureSuccessor(ctx context.Context, conn mssql.Conn, own
 		return certificate{}, err
 	}
 
-	if made := facts.findCertificate(name); made != nil && made.hasPrivateKey {
-		return *made, nil
+	if created := facts.findCertificate(name); created != nil && created.hasPrivateKey {
+		return *created, nil
 	}
 
 	return certificate{}, &ag.Error{
@@ -135,7 +147,8 @@ func trustPeerCertificate(ctx context.Context, conn mssql.Conn, peer certificate
 		return err
 	}
 
-	if mine := facts.findCertificate(peer.name); mine == nil || !bytes.Equal(mine.thumbprint, peer.thumbprint) {
+	if imported := facts.findCertificate(peer.name); imported == nil ||
+		!bytes.Equal(imported.thumbprint, peer.thumbprint) {
 		return &ag.Error{
 			Kind: ag.ErrGuard,
 			Message: "it has another certificate with the name " + peer.name +
@@ -146,25 +159,30 @@ func trustPeerCertificate(ctx context.Context, conn mssql.Conn, peer certificate
 	return nil
 }
 
-// dropObsolete removes the certificates that no endpoint offers any more from all servers.
+// dropObsolete drops, on all servers, the certificates that no endpoint uses any more.
 func (s rotationSteps) dropObsolete(ctx context.Context, step rotation.Step) error {
-	for i := range s.report.Snapshot.Replicas {
-		err := s.withSession(ctx, &s.report.Snapshot.Replicas[i], func(ctx context.Context, conn mssql.Conn) error {
-			facts, err := readTrust(ctx, conn)
-			var drops []string
-			for _, x := range facts.certificates {
-				if rotation.Obsolete(x.name, s.report.Snapshot, step.UpTo) {
-					drops = append(drops, tsql.DropTrust(x.name))
-				}
-			}
-
-			if len(drops) == 0 {
-				return err
-			}
-
-			return conn.Exec(ctx, strings.Join(drops, "\n"))
-		})
+	dropOnServer := func(ctx context.Context, conn mssql.Conn) error {
+		facts, err := readTrust(ctx, conn)
 		if err != nil {
+			return err
+		}
+
+		var drops []string
+		for _, cert := range facts.certificates {
+			if rotation.Obsolete(cert.name, s.report.Snapshot, step.UpTo) {
+				drops = append(drops, tsql.DropTrust(cert.name))
+			}
+		}
+
+		if len(drops) == 0 {
+			return nil
+		}
+
+		return conn.Exec(ctx, strings.Join(drops, "\n"))
+	}
+
+	for i := range s.report.Snapshot.Replicas {
+		if err := s.withSession(ctx, &s.report.Snapshot.Replicas[i], dropOnServer); err != nil {
 			return err
 		}
 	}

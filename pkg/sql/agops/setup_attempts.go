@@ -25,7 +25,7 @@ const (
 	taskResultRetention = 10 * time.Minute
 )
 
-// msgLeaseExpired is the answer to every change of a group while the primary's write lease has lapsed.
+// msgLeaseExpired is the error for every change of a group while the primary's write lease has lapsed.
 const msgLeaseExpired = 19407
 
 // pruneAttempts returns the entries of the memory that are still needed: those of the planned steps, and those whose
@@ -150,16 +150,16 @@ func lastTried(attempts []ag.SetupStep, step SetupStep) time.Time {
 
 // describeLastAttempt says, for a message, how the last attempt at a step ended. A seeding or an endpoint restart that
 // is needed again has failed even if it left no error.
-func describeLastAttempt(step SetupStep, t ag.SetupStep) string {
-	if step.kind == stepSeed && t.LastError == "" {
+func describeLastAttempt(step SetupStep, attempt ag.SetupStep) string {
+	if step.kind == stepSeed && attempt.LastError == "" {
 		return "SQL Server has begun again, and the copy did not arrive"
 	}
 
-	if step.kind == stepRedial && t.LastError == "" {
+	if step.kind == stepRedial && attempt.LastError == "" {
 		return "a replica that has to join still has no connection: check the network between the replicas"
 	}
 
-	return cmp.Or(t.LastError, "no answer was recorded")
+	return cmp.Or(attempt.LastError, "no answer was recorded")
 }
 
 // countAttempt returns a copy of the list with one more attempt at the step. It is called before the attempt is made.

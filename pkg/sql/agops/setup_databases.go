@@ -222,7 +222,8 @@ func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, nam
 		stopped := databaseWithStoppedSeeding(snapshot, primary, replica)
 		hasFailed := slices.Contains(replica.Remote.SeedingFailed, name) && !replica.Remote.Seeding
 		mustStop := stopped == name && (replica.Remote.Seeding || !replica.Rebuilding())
-		mustRestart := stopped == "" && !replica.Rebuilding() && (hasFailed || isStalled)
+		maySeed := stopped == "" && !replica.Rebuilding()
+		mustRestart := maySeed && (hasFailed || isStalled)
 
 		if mustStop || mustRestart {
 			draft.addStep(SetupStep{kind: stepSeed, replica: replica.Name, database: name}) // This step does both.
@@ -563,12 +564,12 @@ func recordKeptBackup(memory *ag.Memory, step SetupStep, backup string, now time
 
 // KeptBackups returns one sentence for each backup that a task has left on a data volume and that must be kept.
 func KeptBackups(memory ag.Memory) []string {
-	var out []string
+	var sentences []string
 	for _, attempt := range memory.Setup {
 		if strings.HasPrefix(attempt.Step, keptPrefix) {
-			out = append(out, attempt.Step)
+			sentences = append(sentences, attempt.Step)
 		}
 	}
 
-	return out
+	return sentences
 }

@@ -474,11 +474,7 @@ func planPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, prima
 
 	if configured.Mode == ag.ModeAsynchronous && primary.Mode == ag.ModeSynchronous {
 		if hasMajority(snapshot, primary, "") {
-			draft.steps = append(draft.steps, SetupStep{
-				kind:    stepMode,
-				replica: primary.Name,
-				mode:    ag.ModeSynchronous,
-			})
+			draft.addStep(SetupStep{kind: stepMode, replica: primary.Name, mode: ag.ModeSynchronous})
 		} else {
 			draft.addWait("the primary %s is asynchronous until most synchronous replicas are connected", primary.Name)
 		}

@@ -16,14 +16,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// endpointName of the mirroring endpoints that are made here; one that is there keeps its own.
+// endpointName is the name of the mirroring endpoints that the operator creates. An existing endpoint keeps its name.
 const endpointName = "kubectl_mssql_mirroring"
 
 // certificateYears is how long an endpoint certificate is valid. It is trusted
 // by being known to the peers, not by its dates.
 const certificateYears = 10
 
-// trustFacts are what a server has of FG 2.
+// trustFacts are the objects on a server with which endpoints authenticate each other (FG 2).
 type trustFacts struct {
 	hasMasterKey bool
 	certificates []certificate
@@ -47,6 +47,7 @@ func (f trustFacts) findCertificate(name string) *certificate {
 	return nil
 }
 
+// readTrust reads whether a server has a master key, and its certificates and their logins.
 func readTrust(ctx context.Context, conn mssql.Conn) (trustFacts, error) {
 	results, err := conn.Query(ctx, tsql.Trust())
 	if err != nil {
@@ -60,14 +61,14 @@ func readTrust(ctx context.Context, conn mssql.Conn) (trustFacts, error) {
 		}
 	}
 
-	var f trustFacts
+	var facts trustFacts
 	for _, row := range results[0].All() {
-		f.hasMasterKey = row.Int("master_keys") > 0
+		facts.hasMasterKey = row.Int("master_keys") > 0
 	}
 
 	for _, row := range results[1].All() {
 		key := row.Text("private_key")
-		f.certificates = append(f.certificates, certificate{
+		facts.certificates = append(facts.certificates, certificate{
 			name:          row.Text("name"),
 			thumbprint:    row.Bytes("thumbprint"),
 			hasPrivateKey: key != "" && key != "NA",
@@ -76,10 +77,10 @@ func readTrust(ctx context.Context, conn mssql.Conn) (trustFacts, error) {
 	}
 
 	for _, row := range results[2].All() {
-		f.logins = append(f.logins, row.Text("name"))
+		facts.logins = append(facts.logins, row.Text("name"))
 	}
 
-	return f, nil
+	return facts, nil
 }
 
 // makeEndpoints gives every server without one its own certificate, whose private key
@@ -104,7 +105,8 @@ func (s *Setup) makeEndpoints(ctx context.Context, report *Report) error {
 	return nil
 }
 
-// makeEndpoint returns the name of the certificate that the new endpoint offers.
+// makeEndpoint creates a server's mirroring endpoint, and before it the master key and the certificate if they are
+// missing. It returns the name of the certificate.
 func (s *Setup) makeEndpoint(
 	ctx context.Context,
 	report *Report,
@@ -153,7 +155,8 @@ func (s *Setup) makeEndpoint(
 	}))
 }
 
-// createCertificate begins the validity a day early, because the clocks of peers may be behind.
+// createCertificate returns the statement that creates an endpoint certificate. The validity begins a day early,
+// because the clocks of peers may be behind.
 func createCertificate(name, server string, now time.Time) string {
 	return tsql.CreateCertificate(name, server, now.AddDate(0, 0, -1), now.AddDate(certificateYears, 0, 0))
 }
@@ -172,7 +175,7 @@ func exportCertificate(ctx context.Context, conn mssql.Conn, name string) ([]byt
 	return results[0].Row(0).Bytes(tsql.ExportedColumn), nil
 }
 
-// portOf is the port in TCP://host:port, at which the peers will look for the endpoint.
+// portOf returns the port of an endpoint URL of the form TCP://host:port.
 func portOf(endpointURL string) (int32, error) {
 	u, err := url.Parse(endpointURL)
 	if err != nil {
@@ -194,111 +197,127 @@ func (s *Setup) generatePassword() (string, error) {
 	return "Aa1!" + base64.RawURLEncoding.EncodeToString(b), nil
 }
 
-// endpointOwner is one server with what it offers to its peers.
+// endpointOwner is a server with an endpoint, in an exchange of certificates.
 type endpointOwner struct {
 	replica *ag.Replica
 	facts   trustFacts
-	der     []byte
+	// der is the public part of the endpoint's certificate.
+	der []byte
 }
 
-// exchangeTrust makes every server that answers trust the endpoint certificates of all
-// others that answer. Only public parts travel. It is idempotent and cheap when all
-// is there: two reads and a grant each.
+// exchangeTrust makes every server that responds trust the endpoint certificates of all others that respond. Only
+// public parts are copied. It is idempotent, and cheap when nothing is missing: two reads and a grant for each server.
 func (s *Setup) exchangeTrust(ctx context.Context, report *Report) error {
 	ctx, cancel := context.WithTimeout(ctx, createTimeout)
 	defer cancel()
 
-	var owners []*endpointOwner
-	for i := range report.Snapshot.Replicas {
-		replica := &report.Snapshot.Replicas[i]
-		if replica.Local.Reach != ag.ReachOK ||
-			replica.Local.Endpoint == ag.EndpointMissing ||
-			s.isRemoved(report, replica.Name) {
-			continue
-		}
-
-		if replica.Local.EndpointCertificate == "" {
-			return &ag.Error{
-				Kind: ag.ErrGuard,
-				Message: replica.Name +
-					": its mirroring endpoint does not authenticate by certificate, or the login may not see it",
-			}
-		}
-
-		o := &endpointOwner{replica: replica}
-		err := s.withSession(ctx, report, replica.Name, statementTimeout,
-			func(ctx context.Context, conn mssql.Conn) error {
-				var err error
-				if o.facts, err = readTrust(ctx, conn); err != nil {
-					return err
-				}
-
-				o.der, err = exportCertificate(ctx, conn, replica.Local.EndpointCertificate)
-
-				return err
-			})
-		if err != nil {
-			return prefixWithReplica(replica.Name, markNeverSent(err))
-		}
-
-		owners = append(owners, o)
+	owners, err := s.readEndpointOwners(ctx, report)
+	if err != nil {
+		return err
 	}
 
-	for _, o := range owners {
-		batch := trustBatch(o, owners)
+	for _, owner := range owners {
+		batch := trustBatch(owner, owners)
 		if batch == "" {
 			continue
 		}
 
-		err := s.withSession(ctx, report, o.replica.Name, statementTimeout,
+		err := s.withSession(ctx, report, owner.replica.Name, statementTimeout,
 			func(ctx context.Context, conn mssql.Conn) error {
 				return conn.Exec(ctx, batch)
 			})
 		if err != nil {
-			return prefixWithReplica(o.replica.Name, err)
+			return prefixWithReplica(owner.replica.Name, err)
 		}
 	}
 
 	return nil
 }
 
-// trustBatch is what one server still has to do to trust all its peers.
-func trustBatch(o *endpointOwner, owners []*endpointOwner) string {
+// readEndpointOwners reads the certificates of every server that responds, has an endpoint, and is not removed from
+// the group.
+func (s *Setup) readEndpointOwners(ctx context.Context, report *Report) ([]*endpointOwner, error) {
+	var owners []*endpointOwner
+	for i := range report.Snapshot.Replicas {
+		replica := &report.Snapshot.Replicas[i]
+
+		hasEndpoint := replica.Local.Reach == ag.ReachOK && replica.Local.Endpoint != ag.EndpointMissing
+		if !hasEndpoint || s.isRemoved(report, replica.Name) {
+			continue
+		}
+
+		if replica.Local.EndpointCertificate == "" {
+			return nil, &ag.Error{
+				Kind: ag.ErrGuard,
+				Message: replica.Name +
+					": its mirroring endpoint does not authenticate by certificate, or the login may not see it",
+			}
+		}
+
+		owner := &endpointOwner{replica: replica}
+		err := s.withSession(ctx, report, replica.Name, statementTimeout,
+			func(ctx context.Context, conn mssql.Conn) error {
+				var err error
+				if owner.facts, err = readTrust(ctx, conn); err != nil {
+					return err
+				}
+
+				owner.der, err = exportCertificate(ctx, conn, replica.Local.EndpointCertificate)
+
+				return err
+			})
+		if err != nil {
+			return nil, prefixWithReplica(replica.Name, markNeverSent(err))
+		}
+
+		owners = append(owners, owner)
+	}
+
+	return owners, nil
+}
+
+// trustBatch returns the statements with which one server trusts the certificates of all other owners.
+func trustBatch(server *endpointOwner, owners []*endpointOwner) string {
+	endpoint := server.replica.Local.EndpointName
+
 	var batches []string
 	for _, peer := range owners {
-		if peer == o {
+		if peer == server {
 			continue
 		}
 
 		name := peer.replica.Local.EndpointCertificate
+		existing := server.facts.findCertificate(name)
+		hasLogin := slices.ContainsFunc(server.facts.logins, func(login string) bool {
+			return strings.EqualFold(login, name)
+		})
 
-		mine := o.facts.findCertificate(name)
-		var theirs []byte
-		if c := peer.facts.findCertificate(name); c != nil {
-			theirs = c.thumbprint
+		var peerThumbprint []byte
+		if original := peer.facts.findCertificate(name); original != nil {
+			peerThumbprint = original.thumbprint
 		}
 
 		switch {
-		case mine != nil && mine.hasPrivateKey:
-			// A certificate of our own with the peer's name cannot be replaced by it: leave it and be
-			// told by the connection.
-		case mine != nil && !bytes.Equal(mine.thumbprint, theirs):
-			batches = append(batches, tsql.DropTrust(name),
-				tsql.TrustCertificate(name, peer.der, o.replica.Local.EndpointName))
-		case mine == nil ||
-			!slices.ContainsFunc(o.facts.logins, func(l string) bool { return strings.EqualFold(l, name) }):
-			batches = append(batches, tsql.TrustCertificate(name, peer.der, o.replica.Local.EndpointName))
-		default: // a crash between login and grant leaves no other trace
-			batches = append(batches, tsql.GrantConnect(o.replica.Local.EndpointName, name))
+		case existing != nil && existing.hasPrivateKey:
+			// The server's own certificate has the name of the peer's, and must not be replaced. If the two differ,
+			// the failing connection shows that.
+		case existing != nil && !bytes.Equal(existing.thumbprint, peerThumbprint):
+			batches = append(batches, tsql.DropTrust(name), tsql.TrustCertificate(name, peer.der, endpoint))
+		case existing == nil || !hasLogin:
+			batches = append(batches, tsql.TrustCertificate(name, peer.der, endpoint))
+		default:
+			// The grant is always repeated, because a crash between the login and the grant leaves no trace.
+			batches = append(batches, tsql.GrantConnect(endpoint, name))
 		}
 	}
 
 	return strings.Join(batches, "\n")
 }
 
+// prefixWithReplica returns a copy of a non-nil error whose message begins with the replica's name.
 func prefixWithReplica(replica string, err error) error {
-	e := *asSetupError(err)
-	e.Message = replica + ": " + e.Message
+	failure := *asSetupError(err)
+	failure.Message = replica + ": " + failure.Message
 
-	return &e
+	return &failure
 }
