@@ -16,18 +16,18 @@ import (
 )
 
 const (
-	// JoinsAtOnce is the size up to which a database joins without being asked for: a replica
-	// without a copy of every database cannot be promoted (41142), and a larger one keeps the
-	// whole group from failing over for too long.
+	// JoinsAtOnce is the size in bytes up to which a database joins without a person's consent. A replica
+	// cannot be promoted until it has a copy of every database (Msg 41142), so a larger database would keep
+	// the whole group from failing over for too long.
 	JoinsAtOnce = 1 << 30
-	// firstCopyWithin is how long a group may be without failover for databases that join.
-	firstCopyWithin = 30 * time.Second
-	// joinsBeside is how long after the first of them another one may still be added.
-	joinsBeside = 10 * time.Second
-	// joinedWithin is how long a copy may take to belong to the group after the answer to its JOIN.
-	joinedWithin = 10 * time.Second
-	// copyLook is the pause between two looks for the first copy.
-	copyLook = time.Second
+	// firstCopyTimeout is how long a group may be without failover for databases that join.
+	firstCopyTimeout = 30 * time.Second
+	// windowEntryPeriod is how long after the first joining database another one may still be added.
+	windowEntryPeriod = 10 * time.Second
+	// copyJoinTimeout is how long a copy may take to belong to the group after its JOIN has returned.
+	copyJoinTimeout = 10 * time.Second
+	// copyPollInterval is the pause between two checks for the first copy.
+	copyPollInterval = time.Second
 	// seedingRate, in bytes a second, is what Microsoft's pages give for a link of 1 Gbit/s.
 	seedingRate = 125e6
 	pageSize    = 8192
@@ -45,36 +45,38 @@ const (
 	msgRestoring      = 927
 )
 
-// Joining brings one database into a group, in steps that look first.
+// Joining is the task that creates one database, adds it to a group, or deletes it. Each step checks the state first,
+// so the task can be repeated after a crash. Begin with [Joining.Run].
 type Joining struct {
-	// Namespace, Resource and Replica name the server, for commands.
+	// Namespace, Resource and Replica name the server in the commands that messages suggest.
 	Namespace, Resource, Replica string
-	// Dial opens a session with the server. Each statement has its own: one that is given up
-	// ends its session.
+	// Dial opens a session with the server. Each statement has its own, because aborting a statement
+	// closes its session.
 	Dial  func(context.Context) (mssql.Conn, error)
 	Clock clock.Clock
 	Task  ag.DatabaseTask
-	// Sysadmin: the sessions may do everything, so that new databases can be given to sa.
+	// Sysadmin is true if the sessions may do everything, so that new databases can be given to sa.
 	Sysadmin bool
-	// Restorable: the operator takes the backups, so it can restore a database that is missing.
+	// Restorable is true if the operator takes the backups, so it can restore a database that is missing.
 	Restorable bool
-	// LogBackups: the operator takes the log backups of this database, so a new one needs FULL recovery
+	// LogBackups is true if the operator takes the log backups of this database, so a new one needs FULL recovery
 	// also outside a group.
 	LogBackups bool
-	// Recovered: the database came back with the whole server. If it still exists, it joins as if a person had asked.
+	// Recovered is true if the database came back with the whole server. If it still exists, it joins as
+	// if a person had asked.
 	Recovered bool
-	// Say tells the step that is under way and how many percent of it are done.
+	// Say reports the current step, and how many percent of it are done.
 	Say func(step string, percent int)
-	// Record is what is remembered of the group's databases; nil knows that there were none.
+	// Record remembers the group's earlier databases. If it is nil, there were none.
 	Record DatabaseRecord
-	// Others asks the other replicas what they have under a name; nil where there are none to ask.
+	// Others asks the other replicas what they have under a name. It is nil if there are no others.
 	Others func(ctx context.Context, name string) []objectsync.Elsewhere
 	// Certified waits until the other replicas have the certificate of a database, if it has one. It can be nil.
 	Certified func(ctx context.Context, name string) error
-	// Alone lets commits go on without the secondaries until done is called: a database without enough copies is
-	// closed where they have to wait (988). nil: none waits.
+	// Alone lets commits proceed without the secondaries until done is called. Otherwise a database with too few
+	// copies is unavailable (Msg 988). It is nil if commits require no secondary.
 	Alone func(context.Context) (done func(), err error)
-	// Free tells how many bytes the volume of the backups has left; nil where that is not known.
+	// Free returns the free bytes on the volume of the backups. It is nil if they are unknown.
 	Free func() (int64, error)
 	// SizeFlag is the flag of the verb resize for that volume; empty means that of the data volume.
 	SizeFlag string
@@ -88,11 +90,11 @@ type Joining struct {
 	Contained  ag.Contained
 	Admit      func(ctx context.Context, database string) (refused []string, err error)
 	DialInside func(context.Context) (mssql.Conn, error)
-	// Window is that of all databases that join this group now; nil where only one does.
+	// Window is shared by all databases that join this group. It is nil if only one joins at a time.
 	Window *Window
-	// Differences are filled by Run: what the database has otherwise than its declaration says.
+	// Differences is set by Run. It lists how the database differs from its declaration.
 	Differences []string
-	// Missing is filled by Run: the reason for which a database that existed before is not created again; else empty.
+	// Missing is set by Run. It is the reason why a database that existed before is not recreated, or "".
 	Missing string
 }
 
@@ -100,194 +102,270 @@ type Joining struct {
 type DatabaseRecord interface {
 	// Lookup says what is known of a name, or of the database that the server has under it.
 	Lookup(name, family string) objectsync.Found
-	// The others return only when that is on the disk. Leave: the operator takes a database out of the
-	// group, and adds it again later.
+	// Enter, Leave and Delete return only when the change is on the disk. Leave records that the operator itself
+	// takes a database out of the group, to add it again later.
 	Enter(ag.RecordedDatabase) error
 	Leave(name, family string) error
 	Delete(name, family string) error
 }
 
-// database is what the server says about one.
+// database is what the server reports about one database.
 type database struct {
-	name, sa, folder       string
-	family                 string
-	state                  ag.DatabaseState
-	full, autoClose, chain bool
-	grouped, ofSA          bool
-	bytes, ageMinutes      int64
+	name string
+	// family is the GUID that a database shares with its copies and restores.
+	family string
+	state  ag.DatabaseState
+	// grouped is true if the database is in an availability group.
+	grouped      bool
+	fullRecovery bool
+	hasLogChain  bool
+	autoClose    bool
+	ownedBySA    bool
+	bytes        int64
+	ageMinutes   int64
 	// collation is empty where the server cannot open the database.
 	collation string
+
+	// saLogin is the server's name for the login sa, and backupFolder is its default folder for backups.
+	saLogin      string
+	backupFolder string
 }
 
-// Run lets the database join, or makes way for its copy on a secondary. It returns the backup
-// that it had to leave on the data volume, also beside an error.
+// Run carries out the task: it adds or deletes the database on the primary, or resolves a name conflict on a secondary.
+// It returns the backup that it had to leave on the data volume, even with an error.
 func (j *Joining) Run(ctx context.Context) (backup string, err error) {
 	if j.Task.Copy {
-		return "", j.makeWay(ctx)
+		return "", j.resolveNameConflict(ctx)
 	}
 
-	if err := j.refuseSystem(ctx); err != nil {
+	if err := j.refuseSystemDatabase(ctx); err != nil {
 		return "", err
 	}
 
 	if j.Task.Delete {
-		return j.remove(ctx)
+		return j.deleteDatabase(ctx)
 	}
 
-	if backup, err = j.add(ctx, true); err == nil && j.Owner == nil {
-		j.Differences = append(j.Differences, j.orphans(ctx)...)
-		j.Differences = append(j.Differences, j.imported(ctx)...)
+	const protectFailover = true
+
+	backup, err = j.addDatabase(ctx, protectFailover)
+	if err == nil && j.Owner == nil {
+		j.Differences = append(j.Differences, j.describeOrphanedUsers(ctx)...)
+		j.Differences = append(j.Differences, j.describeImportedSettings(ctx)...)
 	}
 
 	return backup, err
 }
 
-func (j *Joining) commands() advice.Server { return advice.For(j.Namespace, j.Resource) }
+// serverCommands builds the kubectl commands that messages suggest.
+func (j *Joining) serverCommands() advice.Server { return advice.For(j.Namespace, j.Resource) }
 
-// command is what a person types to have the database added.
-func (j *Joining) command() string {
-	return j.commands().AddDatabase(j.Task.Name)
+// addCommand returns the command with which a person agrees to adding the database.
+func (j *Joining) addCommand() string {
+	return j.serverCommands().AddDatabase(j.Task.Name)
 }
 
-// wayBack is the sentence that says how a missing database is restored, or empty if the operator has no backups.
-func (j *Joining) wayBack() string {
+// restoreAdvice returns the sentence that says how to restore a missing database, or "" if the operator has no backups.
+func (j *Joining) restoreAdvice() string {
 	if !j.Restorable {
 		return ""
 	}
 
-	return "To bring it back from the backups: " + j.commands().RestoreDatabase(j.Task.Name) + ". "
+	return "To bring it back from the backups: " + j.serverCommands().RestoreDatabase(j.Task.Name) + ". "
 }
 
-// add brings a declared database to where it belongs. careful: what is large waits for a person, and what gets no copy
-// in time is taken out again.
-func (j *Joining) add(ctx context.Context, careful bool) (backup string, err error) {
-	d, err := j.look(ctx)
-	if err != nil || (d != nil && j.Owner != nil) {
+// addDatabase creates a declared database, adds it to the group, or says why a person must decide first.
+//
+// A group cannot fail over while no secondary has a copy. With protectFailover, a large database therefore waits for a
+// person's consent, and a database that gets no copy in time is taken out of the group again.
+func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup string, err error) {
+	db, err := j.readDatabase(ctx)
+	if err != nil {
 		return "", err
 	}
 
-	if want := j.Task.Collation; d != nil && want != "" && d.collation != "" && !strings.EqualFold(d.collation, want) {
-		j.Differences = []string{"the collation is " + d.collation + ", not " + want}
+	if db != nil {
+		if j.Owner != nil {
+			return "", nil // The task is limited to creating the database, which exists.
+		}
+
+		j.noteCollationDifference(db)
 	}
 
-	outside := j.Task.Outside || j.Task.Group == ""
+	history := j.lookUpHistory(db)
+	if j.Recovered && history.Exists && !history.Joined {
+		j.Task.Agreed = true
+	}
 
-	found := j.found(d)
-	j.Task.Agreed = j.Task.Agreed || (j.Recovered && found.Exists && !found.Joined)
-	switch objectsync.Declared(objectsync.Wish{Outside: outside, Agreed: j.Task.Agreed}, found) {
+	staysOutside := j.Task.Outside || j.Task.Group == ""
+
+	switch objectsync.Declared(objectsync.Wish{Outside: staysOutside, Agreed: j.Task.Agreed}, history) {
 	case objectsync.StepNothing:
-		return "", j.remember(d, found)
+		return "", j.recordDatabase(db, history)
 	case objectsync.StepRemoved:
-		return "", j.removed(d.name)
+		return "", j.removedError(db.name)
 	case objectsync.StepSettle:
 		return "", ag.NeedPerson(ag.ReasonJoinNeedsConsent,
 			"database %s was restored or created in the place of one that was in the group: "+
 				"it joins when it is ten minutes old, "+
-				"and cannot be restored over after that. To add it now: %s", d.name, j.command())
+				"and cannot be restored over after that. To add it now: %s", db.name, j.addCommand())
 	case objectsync.StepLost:
-		// The reason is one for which the plugin of 0.2.0 asks for consent, too.
+		// The plugin of release 0.2.0 also asks for consent when it sees this reason.
 		j.Missing = ag.ReasonHistoryUnknown
 
 		return "", ag.NeedPerson(j.Missing,
 			"database %s existed before, but this server has neither the database nor a record of it: "+
 				"the server is probably new, "+
 				"for example recreated on empty volumes. Restore it from a backup, or create an empty one: %s",
-			j.Task.Name, j.command())
+			j.Task.Name, j.addCommand())
 	case objectsync.StepDropped:
 		j.Missing = ag.ReasonDropped
 
 		return "", ag.NeedPerson(ag.ReasonDropped,
 			"database %s existed and is not on this server: it was dropped, or was outside the group when the "+
 				"primary moved. "+
-				"%sNo empty one takes its place until a person asks for it: %s", j.Task.Name, j.wayBack(), j.command())
+				"%sNo empty one takes its place until a person asks for it: %s",
+			j.Task.Name, j.restoreAdvice(), j.addCommand())
 	case objectsync.StepWait:
 		return "", ag.NeedPerson(ag.ReasonHistoryUnknown,
 			"whether a person has dropped database %s is not known until every replica has answered. "+
-				"To create it now: %s", j.Task.Name, j.command())
+				"To create it now: %s", j.Task.Name, j.addCommand())
 	case objectsync.StepCreate:
-		if err = j.elsewhere(ctx); err != nil {
-			return "", err
-		}
-
-		joins := j.Task.Group != "" && (!outside || j.Task.Agreed)
-		if d, err = j.create(ctx, joins); err != nil {
-			return "", err
-		}
-
-		if err = j.remember(d, objectsync.Found{}); err != nil || !joins || j.Owner != nil {
-			return "", err
-		}
+		return j.addNewDatabase(ctx, protectFailover)
 	case objectsync.StepJoin:
-		if err = j.opens(ctx, d.name); err != nil {
-			return "", err
-		}
-
-		if err = j.remember(d, found); err != nil || j.Task.Group == "" {
-			return "", err
-		}
-
-		if err = j.leftovers(ctx, d.name, found); err != nil {
-			return "", err
-		}
-
-		if j.Certified != nil {
-			if err = j.Certified(ctx, d.name); err != nil {
-				return "", err
-			}
-		}
-
-		if careful && d.bytes > JoinsAtOnce {
-			if err = j.large(ctx, d); err != nil {
-				return "", err
-			}
-		}
-
-		if err = j.admit(ctx, d.name); err != nil {
-			return "", err
-		}
-
-		if err = j.again(d); err != nil {
-			return "", err
-		}
-
-		defer func() { j.ended(d, err) }()
-
-		if backup, err = j.prepare(ctx, d); err != nil {
-			return backup, err
-		}
-
-		if j.Alone != nil {
-			done, err := j.Alone(ctx)
-			if err != nil {
-				return backup, err
-			}
-			defer done()
-		}
+		return j.addExistingDatabase(ctx, db, history, protectFailover)
 	}
 
-	logged, err := j.join(ctx, d, careful)
-	if backup != "" && logged != "" {
+	return j.addToGroup(ctx, db, protectFailover)
+}
+
+// noteCollationDifference sets Differences if the database has another collation than the declared one.
+func (j *Joining) noteCollationDifference(db *database) {
+	declared := j.Task.Collation
+	if declared != "" && db.collation != "" && !strings.EqualFold(db.collation, declared) {
+		j.Differences = []string{"the collation is " + db.collation + ", not " + declared}
+	}
+}
+
+// addNewDatabase creates the database, and adds it to the group unless the task keeps it outside.
+func (j *Joining) addNewDatabase(ctx context.Context, protectFailover bool) (backup string, err error) {
+	if err := j.refuseIfOnOtherReplica(ctx); err != nil {
+		return "", err
+	}
+
+	joinsGroup := j.Task.Group != "" && (!j.Task.Outside || j.Task.Agreed)
+
+	db, err := j.createDatabase(ctx, joinsGroup)
+	if err != nil {
+		return "", err
+	}
+
+	if err := j.recordDatabase(db, objectsync.Found{}); err != nil {
+		return "", err
+	}
+
+	if !joinsGroup || j.Owner != nil {
+		return "", nil
+	}
+
+	return j.addToGroup(ctx, db, protectFailover)
+}
+
+// addExistingDatabase checks and prepares a database that is outside the group, and adds it. It returns the backups
+// that it had to leave on the data volume, separated by a comma.
+func (j *Joining) addExistingDatabase(
+	ctx context.Context,
+	db *database,
+	history objectsync.Found,
+	protectFailover bool,
+) (backup string, err error) {
+	if err := j.refuseUnopenable(ctx, db.name); err != nil {
+		return "", err
+	}
+
+	if err := j.recordDatabase(db, history); err != nil {
+		return "", err
+	}
+
+	if j.Task.Group == "" {
+		return "", nil // A standalone instance has no group to join.
+	}
+
+	if err := j.checkPreconditions(ctx, db, history, protectFailover); err != nil {
+		return "", err
+	}
+
+	if err := j.checkBackoff(db); err != nil {
+		return "", err
+	}
+
+	defer func() { j.recordAttempt(db, err) }()
+
+	backup, err = j.startLogChain(ctx, db)
+	if err != nil {
+		return backup, err
+	}
+
+	if j.Alone != nil {
+		requireSecondariesAgain, err := j.Alone(ctx)
+		if err != nil {
+			return backup, err
+		}
+		defer requireSecondariesAgain()
+	}
+
+	logBackup, err := j.addToGroup(ctx, db, protectFailover)
+	if backup != "" && logBackup != "" {
 		backup += ", "
 	}
 
-	return backup + logged, err
+	return backup + logBackup, err
 }
 
-// opens refuses a database that cannot be opened. In a group it would make the whole primary unusable.
-func (j *Joining) opens(ctx context.Context, name string) error {
-	if err := j.exec(ctx, statementTimeout, tsql.Open(name)); !has(err, msgNotInRole) && !has(err, msgRestoring) {
-		return nil // what else is wrong, the next statements tell
+// checkPreconditions returns nil if an existing database may join now: no old copy is in its way, the other replicas
+// have its certificate, its size is acceptable, and its users keep their logins.
+func (j *Joining) checkPreconditions(
+	ctx context.Context,
+	db *database,
+	history objectsync.Found,
+	protectFailover bool,
+) error {
+	if err := j.refuseIfOldCopiesRemain(ctx, db.name, history); err != nil {
+		return err
+	}
+
+	if j.Certified != nil {
+		if err := j.Certified(ctx, db.name); err != nil {
+			return err
+		}
+	}
+
+	if protectFailover && db.bytes > JoinsAtOnce {
+		if err := j.checkLargeDatabase(ctx, db); err != nil {
+			return err
+		}
+	}
+
+	return j.copyLoginsIntoGroup(ctx, db.name)
+}
+
+// refuseUnopenable returns an error if the database cannot be opened because it is being restored, or is a leftover
+// copy. In a group, such a database would make the whole primary unusable.
+func (j *Joining) refuseUnopenable(ctx context.Context, name string) error {
+	err := j.execBatch(ctx, statementTimeout, tsql.Open(name))
+	if !hasMessage(err, msgNotInRole) && !hasMessage(err, msgRestoring) {
+		return nil // The following statements report any other problem.
 	}
 
 	if j.Others != nil {
-		for _, x := range j.Others(ctx, name) {
-			if x.Opens {
+		for _, other := range j.Others(ctx, name) {
+			if other.Opens {
 				return ag.NeedPerson(ag.ReasonCopyInTheWay,
 					"database %s on the primary cannot be opened: it is being restored, "+
 						"or was left when it was taken out of a group. "+
 						"%s has a database %s that opens, and may have newer data. "+
 						"To use that one, make its replica the primary: %s && %s",
-					name, x.Replica, x.Name, j.commands().FailoverTo(x.Replica), j.command())
+					name, other.Replica, other.Name, j.serverCommands().FailoverTo(other.Replica), j.addCommand())
 			}
 		}
 	}
@@ -300,156 +378,206 @@ func (j *Joining) opens(ctx context.Context, name string) error {
 		name, tsql.Ident(name), tsql.Ident(name))
 }
 
-func (j *Joining) removed(name string) error {
+// removedError says that a person took the database out of the group, and how to add it again.
+func (j *Joining) removedError(name string) error {
 	return ag.NeedPerson(ag.ReasonRemoved,
-		"a person took database %s out of the group, and it stays out until it is added: %s", name, j.command())
+		"a person took database %s out of the group, and it stays out until it is added: %s", name, j.addCommand())
 }
 
-// found is what the server and the record say of the database.
-func (j *Joining) found(d *database) objectsync.Found {
-	f := objectsync.Found{Complete: true}
+// lookUpHistory combines what the record of databases and the server know about the task's database. db is nil if the
+// server does not have it.
+func (j *Joining) lookUpHistory(db *database) objectsync.Found {
+	history := objectsync.Found{Complete: true}
 	if j.Record != nil {
-		name := j.Task.Name
-		family := ""
-		if d != nil {
-			name = d.name
-			family = d.family
+		if db != nil {
+			history = j.Record.Lookup(db.name, db.family)
+		} else {
+			history = j.Record.Lookup(j.Task.Name, "")
 		}
-
-		f = j.Record.Lookup(name, family)
 	}
 
-	if d != nil {
-		f.AgeMinutes = d.ageMinutes
+	if db != nil {
+		history.AgeMinutes = db.ageMinutes
 	}
 
-	f.Exists = d != nil
-	f.Grouped = d != nil && d.grouped
-	f.Seen = j.Task.Seen
+	history.Exists = db != nil
+	history.Grouped = db != nil && db.grouped
+	history.Seen = j.Task.Seen
 
-	return f
+	return history
 }
 
-// remember records that the database exists. If the primary moves before the database is in the group,
-// the next primary then does not create an empty one.
-func (j *Joining) remember(d *database, f objectsync.Found) error {
-	if j.Record == nil || (f.Known && (f.Joined || !d.grouped)) || d.family == "" {
+// recordDatabase records that the database exists, and whether it is in the group. If the primary changes before the
+// database has joined, the next primary then does not create an empty one.
+func (j *Joining) recordDatabase(db *database, history objectsync.Found) error {
+	if j.Record == nil {
 		return nil
 	}
 
-	return j.Record.Enter(ag.RecordedDatabase{Name: d.name, Family: d.family, Joined: d.grouped})
+	isUpToDate := history.Known && (history.Joined || !db.grouped)
+	if isUpToDate || db.family == "" {
+		return nil
+	}
+
+	return j.Record.Enter(ag.RecordedDatabase{Name: db.name, Family: db.family, Joined: db.grouped})
 }
 
-// join adds a database that is ready for it. It returns the backup that it had to leave.
-func (j *Joining) join(ctx context.Context, d *database, careful bool) (backup string, err error) {
-	began, leave, err := j.enter(ctx)
+// addToGroup sends ADD DATABASE for a prepared database. With protectFailover, it then waits for the first copy. It
+// returns the log backup that it had to take, if any.
+func (j *Joining) addToGroup(ctx context.Context, db *database, protectFailover bool) (backup string, err error) {
+	windowBegan, leaveWindow, err := j.enterWindow(ctx)
 	if err != nil {
 		return "", err
 	}
 
-	defer func() { leave() }()
-	j.Say("adding database "+d.name+" to group "+j.Task.Group, 0)
+	defer func() { leaveWindow() }() // The closure is needed, because leaveWindow may be replaced below.
 
-	add := func() error { return j.exec(ctx, firstCopyWithin, tsql.AddDatabase(j.Task.Group, d.name)) }
-	err = add()
-	if has(err, msgLogNotBackedUp) {
-		leave()
-		leave = func() {}
+	j.Say("adding database "+db.name+" to group "+j.Task.Group, 0)
+	addStatement := tsql.AddDatabase(j.Task.Group, db.name)
 
-		file := j.file(d, "trn")
-		if err = j.backup(ctx, "backing up the log of "+d.name+" to "+file, tsql.BackupLog(d.name, file)); err != nil {
+	err = j.execBatch(ctx, firstCopyTimeout, addStatement)
+	if hasMessage(err, msgLogNotBackedUp) {
+		// The backup may take long, so it runs outside the window.
+		leaveWindow()
+		leaveWindow = func() {}
+
+		backup, err = j.backUpLog(ctx, db)
+		if err != nil {
 			return "", err
 		}
 
-		backup = file
-		if began, leave, err = j.enter(ctx); err != nil {
+		windowBegan, leaveWindow, err = j.enterWindow(ctx)
+		if err != nil {
 			return backup, err
 		}
 
-		err = add()
+		err = j.execBatch(ctx, firstCopyTimeout, addStatement)
 	}
 
 	if err != nil {
-		// Where commits wait for a secondary ADD may do so too, or answer 988, and have worked.
-		if now, lookErr := j.look(ctx); lookErr != nil || now == nil || !now.grouped {
+		// If commits wait for a secondary, ADD DATABASE may time out or return Msg 988 although it has worked.
+		current, readErr := j.readDatabase(ctx)
+		if readErr != nil || current == nil || !current.grouped {
 			return backup, err
 		}
 	}
 
-	d.grouped = true
-	err = j.remember(d, objectsync.Found{}) // at once: a person may take it out again while it is copied
-	if careful {
-		err = errors.Join(j.firstCopy(ctx, d, began), err)
+	// The join is recorded at once, because a person may take the database out again while it is copied.
+	db.grouped = true
+	err = j.recordDatabase(db, objectsync.Found{})
+
+	if protectFailover {
+		err = errors.Join(j.awaitFirstCopy(ctx, db, windowBegan), err)
 	}
 
 	return backup, err
 }
 
-// create creates the database, and prepares it if it joins a group. Only here is a backup to NUL safe:
-// CREATE DATABASE succeeded (no Msg 1801), so the database has no backup history to break.
-func (j *Joining) create(ctx context.Context, joins bool) (*database, error) {
+// createDatabase creates the database. With joinsGroup, it also gives it the settings and the backup that
+// a group requires.
+func (j *Joining) createDatabase(ctx context.Context, joinsGroup bool) (*database, error) {
 	name := j.Task.Name
 	j.Say("creating database "+name, 0)
 
-	spec := tsql.NewDatabase{Collation: j.Task.Collation}
-	if tsql.NeedsFiles(name) {
-		r, err := j.query(ctx, tsql.DefaultFolders())
-		if err != nil {
-			return nil, err
-		}
-
-		if r != nil {
-			spec.DataFolder, spec.LogFolder = r.Text(tsql.DataFolder), r.Text(tsql.LogFolder)
-		}
-	}
-
-	if j.Owner != nil {
-		var err error
-		if spec.Owner, err = j.Owner(ctx); err != nil {
-			return nil, err
-		}
-	}
-
-	if err := j.exec(ctx, databaseTimeout, tsql.CreateDatabase(j.Task.Group, name, spec)); err != nil {
-		return nil, err
-	}
-
-	d, err := j.look(ctx)
+	spec, err := j.newDatabaseSpec(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	if d == nil {
+	if err := j.execBatch(ctx, databaseTimeout, tsql.CreateDatabase(j.Task.Group, name, spec)); err != nil {
+		return nil, err
+	}
+
+	db, err := j.readDatabase(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	if db == nil {
 		return nil, &ag.Error{Kind: ag.ErrUnknown, Message: "database " + name + " was created and is gone again"}
 	}
 
-	if j.Sysadmin && !d.ofSA && j.Owner == nil {
-		err = j.exec(ctx, statementTimeout, tsql.OwnDatabase(name, d.sa))
-	}
-
-	if err == nil {
-		err = j.settings(ctx, d, joins || j.LogBackups)
-	}
-
-	if err == nil && joins {
-		err = j.exec(ctx, databaseTimeout, tsql.BackupToNull(name))
-	}
-
-	return d, err
-}
-
-// settings turns AUTO_CLOSE off and, with full, sets FULL recovery. A group takes no database without both, and Express
-// creates each with neither (FG 8).
-func (j *Joining) settings(ctx context.Context, d *database, full bool) error {
-	if full && !d.full {
-		if err := j.exec(ctx, statementTimeout, tsql.SetRecoveryFull(d.name)); err != nil {
-			return err
+	if j.Sysadmin && !db.ownedBySA && j.Owner == nil {
+		if err := j.execBatch(ctx, statementTimeout, tsql.OwnDatabase(name, db.saLogin)); err != nil {
+			return db, err
 		}
 	}
 
-	if d.autoClose {
-		return j.exec(ctx, statementTimeout, tsql.SetAutoCloseOff(d.name))
+	if joinsGroup || j.LogBackups {
+		if err := j.ensureFullRecovery(ctx, db); err != nil {
+			return db, err
+		}
 	}
 
-	return nil
+	if err := j.ensureAutoCloseOff(ctx, db); err != nil {
+		return db, err
+	}
+
+	if !joinsGroup {
+		return db, nil
+	}
+
+	// Only here is a backup to NUL safe: CREATE DATABASE succeeded (no Msg 1801), so the database has no backup
+	// history to break.
+	return db, j.execBatch(ctx, databaseTimeout, tsql.BackupToNull(name))
+}
+
+// newDatabaseSpec returns the options for CREATE DATABASE: the collation, the owner, and the folders if the name
+// requires explicit file names.
+func (j *Joining) newDatabaseSpec(ctx context.Context) (tsql.NewDatabase, error) {
+	spec := tsql.NewDatabase{Collation: j.Task.Collation}
+
+	if tsql.NeedsFiles(j.Task.Name) {
+		folders, err := j.queryRow(ctx, tsql.DefaultFolders())
+		if err != nil {
+			return spec, err
+		}
+
+		if folders != nil {
+			spec.DataFolder = folders.Text(tsql.DataFolder)
+			spec.LogFolder = folders.Text(tsql.LogFolder)
+		}
+	}
+
+	if j.Owner != nil {
+		owner, err := j.Owner(ctx)
+		if err != nil {
+			return spec, err
+		}
+
+		spec.Owner = owner
+	}
+
+	return spec, nil
+}
+
+// applySettings sets FULL recovery and turns AUTO_CLOSE off. A group takes no database without both, and Express
+// creates each database with neither (FG 8).
+func (j *Joining) applySettings(ctx context.Context, db *database) error {
+	if err := j.ensureFullRecovery(ctx, db); err != nil {
+		return err
+	}
+
+	return j.ensureAutoCloseOff(ctx, db)
+}
+
+func (j *Joining) ensureFullRecovery(ctx context.Context, db *database) error {
+	if db.fullRecovery {
+		return nil
+	}
+
+	return j.execBatch(ctx, statementTimeout, tsql.SetRecoveryFull(db.name))
+}
+
+func (j *Joining) ensureAutoCloseOff(ctx context.Context, db *database) error {
+	if !db.autoClose {
+		return nil
+	}
+
+	return j.execBatch(ctx, statementTimeout, tsql.SetAutoCloseOff(db.name))
+}
+
+// canBackUpLog reports whether the database was in FULL recovery and had a log chain when it was read.
+func (d *database) canBackUpLog() bool {
+	return d.fullRecovery && d.hasLogChain
 }

@@ -7,20 +7,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// attempt is what is tried with a database: to let it join, or to delete it.
+// attempt identifies what is tried with a database: adding it to the group, or deleting it.
 type attempt struct {
 	database string
 	deletes  bool
 }
 
-// failure is how the newest of some tries has ended.
+// failure is the last of a series of failed tries at one attempt.
 type failure struct {
 	tries int32
 	at    time.Time
 	err   error
 }
 
-// pauseAfter so many failed attempts at one thing.
+// pauseAfter returns the back-off after a number of failed attempts. It doubles each time, and is retryAfter from
+// maxAttempts on.
 func pauseAfter(attempts int32) time.Duration {
 	if attempts >= maxAttempts {
 		return retryAfter
@@ -29,21 +30,22 @@ func pauseAfter(attempts int32) time.Duration {
 	return firstDelay << max(attempts-1, 0)
 }
 
-// again returns the last failure while it is too early for another attempt, and otherwise nil. The controller
-// keeps asking, and each attempt suspends failover for the whole group for a while, or leaves a backup on the
-// volume. After a failure for lack of space, the next attempt waits until there is space.
-func (j *Joining) again(d *database) error {
+// checkBackoff returns the last failure while it is too early for another attempt, and otherwise nil. The controller
+// keeps asking, and each attempt suspends failover for the whole group for a while, or leaves a backup on the volume.
+func (j *Joining) checkBackoff(db *database) error {
 	if j.Window == nil {
 		return nil
 	}
 
-	last := j.Window.last(attempt{database: d.name, deletes: j.Task.Delete})
+	last := j.Window.lastFailure(attempt{database: db.name, deletes: j.Task.Delete})
 	if last.err == nil {
 		return nil
 	}
 
-	if noRoom(last.err) {
-		if free, err := j.Free(); err == nil && free < d.bytes && !(d.full && d.chain) {
+	// After a failure for lack of space, the next attempt waits until there is space or the backup is not needed.
+	if isNoSpaceError(last.err) {
+		free, err := j.Free()
+		if err == nil && free < db.bytes && !db.canBackUpLog() {
 			return last.err
 		}
 
@@ -52,7 +54,7 @@ func (j *Joining) again(d *database) error {
 
 	pause := pauseAfter(last.tries)
 	if j.Task.Agreed {
-		pause = min(pause, personDelay)
+		pause = min(pause, manualActionDelay)
 	}
 
 	if j.Clock.Since(last.at) < pause {
@@ -62,35 +64,43 @@ func (j *Joining) again(d *database) error {
 	return nil
 }
 
-// noRoom: the volume had none for a backup.
-func noRoom(err error) bool {
+// isNoSpaceError reports whether err says that the volume had no space for a backup.
+func isNoSpaceError(err error) bool {
 	reason, _ := ag.PersonNeeded(err.Error())
 	return reason == ag.ReasonNoSpace
 }
 
-// ended remembers how a try has ended. None has failed where nothing could be sent, or where a person has ended it.
-func (j *Joining) ended(d *database, err error) {
-	e := mssql.AsError(err)
-	if j.Window == nil || (e != nil && (e.Kind == ag.ErrUnreachable || (e.Kind == ag.ErrPerson && !noRoom(e)))) {
+// recordAttempt remembers how an attempt ended, for [Joining.checkBackoff]. It ignores one in which nothing could be
+// sent, and one that was left to a person for another reason than lack of space.
+func (j *Joining) recordAttempt(db *database, err error) {
+	if j.Window == nil {
 		return
 	}
 
-	j.Window.ended(attempt{database: d.name, deletes: j.Task.Delete}, j.Clock.Now(), err)
+	if cause := mssql.AsError(err); cause != nil {
+		isLeftToPerson := cause.Kind == ag.ErrPerson && !isNoSpaceError(cause)
+		if cause.Kind == ag.ErrUnreachable || isLeftToPerson {
+			return
+		}
+	}
+
+	j.Window.recordAttempt(attempt{database: db.name, deletes: j.Task.Delete}, j.Clock.Now(), err)
 }
 
-func (w *Window) last(a attempt) failure {
+func (w *Window) lastFailure(key attempt) failure {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	return w.failed[a]
+	return w.failed[key]
 }
 
-func (w *Window) ended(a attempt, now time.Time, err error) {
+// recordAttempt counts a failure. A success clears the earlier failures.
+func (w *Window) recordAttempt(key attempt, now time.Time, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	if err == nil {
-		delete(w.failed, a)
+		delete(w.failed, key)
 		return
 	}
 
@@ -98,5 +108,5 @@ func (w *Window) ended(a attempt, now time.Time, err error) {
 		w.failed = map[attempt]failure{}
 	}
 
-	w.failed[a] = failure{tries: w.failed[a].tries + 1, at: now, err: err}
+	w.failed[key] = failure{tries: w.failed[key].tries + 1, at: now, err: err}
 }

@@ -12,59 +12,75 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// prepare starts the log chain of an existing database. If the database has a full backup, a
-// differential backup does that, so that the existing backups stay usable.
-func (j *Joining) prepare(ctx context.Context, d *database) (backup string, err error) {
-	if err := j.settings(ctx, d, true); err != nil {
+// startLogChain gives an existing database the settings and the log chain that a group requires. It prefers a
+// differential backup, which keeps the existing backups usable, and takes a full one only if there is none. It returns
+// the path of the backup, or "" if none was needed.
+func (j *Joining) startLogChain(ctx context.Context, db *database) (backup string, err error) {
+	if err := j.applySettings(ctx, db); err != nil {
 		return "", err
 	}
 
-	if d.chain && d.full {
+	if db.canBackUpLog() {
 		return "", nil
 	}
 
-	file := j.file(d, "dif")
-	err = j.backup(ctx, "backing up the changes of "+d.name+" to "+file, tsql.BackupDifferential(d.name, file))
-	if has(err, msgNoFullBackup) {
-		file = j.file(d, "bak") // another one: a refused backup may have begun the first
-		err = j.backup(ctx, "backing up "+d.name+" to "+file, tsql.BackupFull(d.name, file))
+	file := j.newBackupPath(db, "dif")
+
+	err = j.runBackup(ctx, "backing up the changes of "+db.name+" to "+file, tsql.BackupDifferential(db.name, file))
+	if hasMessage(err, msgNoFullBackup) {
+		file = j.newBackupPath(db, "bak") // The refused backup may have begun to write the first file.
+		err = j.runBackup(ctx, "backing up "+db.name+" to "+file, tsql.BackupFull(db.name, file))
 	}
 
 	if err != nil {
-		return "", j.noSpace(d, err)
+		return "", j.explainNoSpace(db, err)
 	}
 
 	return file, nil
 }
 
-// noSpace explains why a backup could not be written, where the volume has no room for all of the database.
-func (j *Joining) noSpace(d *database, err error) error {
-	if j.Free == nil || !has(err, msgBackupWrite) {
+// backUpLog backs up the transaction log to a new file on the server, and returns its path.
+func (j *Joining) backUpLog(ctx context.Context, db *database) (string, error) {
+	file := j.newBackupPath(db, "trn")
+
+	err := j.runBackup(ctx, "backing up the log of "+db.name+" to "+file, tsql.BackupLog(db.name, file))
+	if err != nil {
+		return "", err
+	}
+
+	return file, nil
+}
+
+// explainNoSpace replaces the write error of a backup with advice, if the volume has less free space than the database
+// is large. It returns any other error unchanged.
+func (j *Joining) explainNoSpace(db *database, err error) error {
+	if j.Free == nil || !hasMessage(err, msgBackupWrite) {
 		return err
 	}
 
 	free, freeErr := j.Free()
-	if freeErr != nil || free >= d.bytes {
+	if freeErr != nil || free >= db.bytes {
 		return err
 	}
 
 	return ag.NeedPerson(ag.ReasonNoSpace,
 		"database %s needs a backup before it joins. It has %s, and the volume has %s left. "+
 			"Grow the volumes: %s; or take a full backup of your own to another place",
-		d.name, humanize.Size(d.bytes), humanize.Size(free), j.commands().Resize(cmp.Or(j.SizeFlag, "storage"), "SIZE"))
+		db.name, humanize.Size(db.bytes), humanize.Size(free),
+		j.serverCommands().Resize(cmp.Or(j.SizeFlag, "storage"), "SIZE"))
 }
 
 var notInFileNames = regexp.MustCompile(`[^A-Za-z0-9_.-]+`)
 
-// file is a new name in the server's folder for backups.
-func (j *Joining) file(d *database, kind string) string {
-	folder := d.folder
+// newBackupPath returns a path with a timestamp in the server's backup folder.
+func (j *Joining) newBackupPath(db *database, extension string) string {
+	folder := db.backupFolder
 	if folder == "" {
 		folder = "/var/opt/mssql/data"
 	}
 
-	name := notInFileNames.ReplaceAllString(d.name, "_")
+	name := notInFileNames.ReplaceAllString(db.name, "_")
 
 	return path.Join(folder,
-		fmt.Sprintf("%.100s%s%s.%s", name, tsql.JoiningFile, j.Clock.Now().UTC().Format("20060102T150405"), kind))
+		fmt.Sprintf("%.100s%s%s.%s", name, tsql.JoiningFile, j.Clock.Now().UTC().Format("20060102T150405"), extension))
 }

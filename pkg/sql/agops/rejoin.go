@@ -9,48 +9,57 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// rejoinPause between two looks, or two tries, of a replica that is rejoined.
+// rejoinPause is the pause between two checks whether a replica has left the group.
 const rejoinPause = 2 * time.Second
 
-// rejoin takes a replica out of the group, in separate steps: DROP takes effect after its answer, and
-// until then JOIN is refused and a copy cannot be dropped. drop names the databases to reseed. The setup
-// then lets the replica's instance manager join again; only for a manager without tasks is that done here.
-func (x SQLExecutor) rejoin(ctx context.Context, pass Pass, replica string, g ag.Guard, drop []string) *ag.Error {
-	group, roles := pass.Policy.Group, notPrimary()
-	if g.Role != ag.RoleUnknown {
-		roles = []ag.Role{g.Role}
-	}
+// rejoinReplica drops the group on a replica, and then its copies of databasesToReseed. A later step of the setup has
+// the replica's instance manager join again. Only if that manager is too old for tasks does rejoinReplica join itself.
+func (x SQLExecutor) rejoinReplica(
+	ctx context.Context,
+	pass Pass,
+	replica string,
+	guard ag.Guard,
+	databasesToReseed []string,
+) *ag.Error {
+	group := pass.Policy.Group
+	roles := allowedRoles(guard, nonPrimaryRoles())
 
-	return x.with(ctx, pass, replica, joinTimeout, func(ctx context.Context, c mssql.Conn) error {
-		if err := x.send(ctx, c, pass, replica, g, roles, tsql.Leave); err != nil {
+	return x.withSession(ctx, pass, replica, joinTimeout, func(ctx context.Context, conn mssql.Conn) error {
+		if err := x.sendGuarded(ctx, conn, pass, replica, guard, roles, tsql.Leave); err != nil {
 			return err
 		}
 
-		if err := x.repeat(ctx, func() (bool, error) { return hasLeft(ctx, c, group) }); err != nil {
+		// DROP takes effect after it has returned. Until then, JOIN is refused and a copy cannot be dropped.
+		hasLeft := func() (bool, error) { return hasLeftGroup(ctx, conn, group) }
+		if err := x.retryUntilDone(ctx, hasLeft); err != nil {
 			return err
 		}
 
-		for _, name := range drop {
-			if err := c.Exec(ctx, tsql.DropCopy(name)); err != nil {
+		for _, name := range databasesToReseed {
+			if err := conn.Exec(ctx, tsql.DropCopy(name)); err != nil {
 				return err
 			}
 		}
 
-		seen := pass.Snapshot.Find(replica)
-		if seen == nil || seen.Manager.Level >= ag.LevelTasks {
+		observed := pass.Snapshot.Find(replica)
+		if observed == nil || observed.Manager.Level >= ag.LevelTasks {
 			return nil
 		}
 
-		return MakeMember(ctx, c, x.Clock, ag.MemberTask{
+		join := ag.MemberTask{
 			Group:    group,
 			External: pass.Policy.External,
-			Replica:  ag.ConfiguredReplica{Server: replica, Mode: seen.Mode},
-		}, pass.Policy.Timing.Q, "", func(string) {})
+			Replica:  ag.ConfiguredReplica{Server: replica, Mode: observed.Mode},
+		}
+
+		return MakeMember(ctx, conn, x.Clock, join, pass.Policy.Timing.Q, "", func(string) {})
 	})
 }
 
-func hasLeft(ctx context.Context, c mssql.Conn, group string) (bool, error) {
-	results, err := c.Query(ctx, tsql.Left(group))
+// hasLeftGroup reports whether the server has finished dropping the group. The error is never nil, and matters only
+// with false: it is what [SQLExecutor.retryUntilDone] returns when the time is over.
+func hasLeftGroup(ctx context.Context, conn mssql.Conn, group string) (bool, error) {
+	results, err := conn.Query(ctx, tsql.Left(group))
 	if err != nil {
 		return false, err
 	}
@@ -64,9 +73,9 @@ func hasLeft(ctx context.Context, c mssql.Conn, group string) (bool, error) {
 	}
 }
 
-// repeat tries until it is done or the time is over, as long as the server answers with errors of
-// its own; it returns what the last try said.
-func (x SQLExecutor) repeat(ctx context.Context, try func() (done bool, err error)) error {
+// retryUntilDone repeats try until it is done, for as long as its errors are messages of SQL Server. It returns any
+// other error at once, and the last error when ctx ends.
+func (x SQLExecutor) retryUntilDone(ctx context.Context, try func() (done bool, err error)) error {
 	for {
 		done, err := try()
 		if done {

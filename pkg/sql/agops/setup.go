@@ -12,39 +12,38 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Setup makes the group, brings its members in and its databases up. Every step is
-// planned from what is observed and recorded, never from what was done before: it
-// continues after a crash at any point, and it adopts a group that is there. It never
-// drops a group.
+// Setup creates the group, and adds its replicas and databases. It plans every step from what is observed and
+// recorded, never from what it did before. It can therefore continue after a crash at any point, and adopt a group
+// that already exists. It never drops a group that is in use.
 type Setup struct {
 	Servers Servers
-	// Kept lends the sessions of the pass's reading, for statements that leave nothing in a session; nil:
-	// Servers does all.
+	// Kept lends the sessions that the observer keeps open, for statements that leave no state in a session.
+	// If it is nil, Servers is used.
 	Kept Servers
-	// Tasks does what only a member of sysadmin may do, where the manager can; nil: Servers does all.
+	// Tasks has instance managers do what only a member of sysadmin may do. If it is nil, Servers is used.
 	Tasks Tasks
-	// Objects rule over the databases of the spec; nil: there are none.
+	// Objects lists the SQLServerDatabase objects, which take precedence over spec.databases. It may be nil.
 	Objects DatabaseObjects
 	Clock   clock.Clock
-	// Random fills passwords that are never needed again; crypto/rand outside tests.
+	// Random provides the bytes of throwaway passwords. Outside tests, it reads crypto/rand.
 	Random func([]byte) error
-	// Omit leaves rules out: empty but in proofs that a rule is needed.
+	// Omit turns safety rules off. It is empty except in tests that prove that a rule is needed.
 	Omit ag.Omit
 }
 
 // SetupReport says what is missing.
 type SetupReport struct {
-	// Done: the group is made, every replica of the spec is a member, and every
+	// Done is true if the group is created, every replica of the spec is a member, and every
 	// database is in the group and on every data replica.
 	Done bool
-	// Step that was tried in this pass, and its error; empty when none was.
+	// Step is the step that this pass tried, or "". Err is its error.
 	Step string
 	Err  *ag.Error
 	// Waiting says what is waited for, one sentence each.
 	Waiting []string
 	// Blocks are what only a person can solve.
 	Blocks []ag.Block
-	// Joined are the replicas that are members, Seeding those whose copies are on their way.
+	// Joined are the replicas that are members, and Seeding are those that are still being seeded.
 	Joined  []string
 	Seeding []string
 }
@@ -53,58 +52,59 @@ type SetupReport struct {
 type stepKind string
 
 const (
-	stepEndpoints   stepKind = "make endpoints"
-	stepGrant       stepKind = "grant the lease to"
-	stepCreate      stepKind = "create group on"
-	stepConfirm     stepKind = "confirm the group on"
-	stepAdopt       stepKind = "adopt the group on"
-	stepAddReplica  stepKind = "add replica"
-	stepJoin        stepKind = "join"
-	stepRedial      stepKind = "restart the endpoint of"
-	stepMode        stepKind = "change availability mode of"
-	stepLeave       stepKind = "take out of the commit rule"
-	stepReadable    stepKind = "change readability of"
-	stepDatabase    stepKind = "add database"
-	stepApart       stepKind = "create database"
-	stepMakeWay     stepKind = "make way for"
-	stepSeed        stepKind = "seed again to"
-	stepCommitRule  stepKind = "set commit rule on"
-	stepInitialized stepKind = "recognise the group on"
+	stepEndpoints       stepKind = "make endpoints"
+	stepGrant           stepKind = "grant the lease to"
+	stepCreate          stepKind = "create group on"
+	stepConfirm         stepKind = "confirm the group on"
+	stepAdopt           stepKind = "adopt the group on"
+	stepAddReplica      stepKind = "add replica"
+	stepJoin            stepKind = "join"
+	stepRedial          stepKind = "restart the endpoint of"
+	stepMode            stepKind = "change availability mode of"
+	stepLeaveRule       stepKind = "take out of the commit rule"
+	stepReadable        stepKind = "change readability of"
+	stepAddDatabase     stepKind = "add database"
+	stepCreateDatabase  stepKind = "create database"
+	stepResolveConflict stepKind = "make way for"
+	stepSeed            stepKind = "seed again to"
+	stepCommitRule      stepKind = "set commit rule on"
+	stepInitialized     stepKind = "recognise the group on"
 )
 
-// SetupStep is one step.
+// SetupStep is one step of the setup. A pass runs at most one.
 type SetupStep struct {
 	kind     stepKind
 	replica  string
 	database string
-	// next is the record of a step that swaps; nil for the others.
-	next *ag.Authority
-	k    int32
-	mode ag.Mode
+	// nextRecord is the record that the step writes to the Lease. It is nil for steps that send statements.
+	nextRecord *ag.Authority
+	// requiredSecondaries is the value that stepCommitRule sets.
+	requiredSecondaries int32
+	mode                ag.Mode
 }
 
-// String is one line; it is also the step's name in the memory.
+// String describes the step in one line. That line is also the step's key in the memory.
 func (s SetupStep) String() string {
 	parts := []string{string(s.kind)}
 	if s.database != "" {
 		parts = append(parts, s.database)
 	}
 
-	if s.replica != "" && s.kind != stepDatabase && s.kind != stepApart {
+	if s.replica != "" && s.kind != stepAddDatabase && s.kind != stepCreateDatabase {
 		parts = append(parts, s.replica)
 	}
 
 	return strings.Join(parts, " ")
 }
 
-// counted tells whether attempts are counted: those of steps that speak SQL.
-func (s SetupStep) counted() bool {
+// countsAttempts reports whether attempts at the step are counted. Steps that only change the record are not.
+func (s SetupStep) countsAttempts() bool {
 	switch s.kind {
-	case stepGrant, stepConfirm, stepAdopt, stepInitialized, stepLeave:
+	case stepGrant, stepConfirm, stepAdopt, stepInitialized, stepLeaveRule:
 		return false
-	case stepEndpoints, stepCreate, stepAddReplica, stepJoin, stepRedial, stepMode, stepReadable, stepDatabase,
-		stepApart, stepMakeWay, stepSeed, stepCommitRule:
-	case stepRemove, stepDropGroup, stepRelease, stepForget, stepEndpointAgain:
+	case stepEndpoints, stepCreate, stepAddReplica, stepJoin, stepRedial, stepMode, stepReadable, stepAddDatabase,
+		stepCreateDatabase, stepResolveConflict, stepSeed, stepCommitRule:
+	case stepRemove, stepDropGroup, stepRelease, stepForget, stepRecreateEndpoint:
 	}
 
 	return true
@@ -113,7 +113,7 @@ func (s SetupStep) counted() bool {
 // SetupPlan is what to do next.
 type SetupPlan struct {
 	Report SetupReport
-	// Memory with the attempt counted.
+	// Memory already counts the attempt at Step.
 	Memory ag.Memory
 	Step   *SetupStep
 }
@@ -123,27 +123,39 @@ type draftPlan struct {
 	report SetupReport
 	steps  []SetupStep
 	omit   ag.Omit
-	// listed are the entries of justListed.
+	// listed are the memory entries in which awaitsDatabaseObject keeps the start of its waits.
 	listed []ag.SetupStep
 	// certificates are those of the memory.
 	certificates ag.Certificates
 }
 
-// awaitsCertificate reports whether a replica must get a certificate before it gets copies, and says so once.
-func (d *draftPlan) awaitsCertificate(r *ag.Replica) bool {
-	b := ag.Block{Reason: ag.ReasonCertificateMissing, Replica: r.Name, Message: d.certificates.Awaited(r)}
-	if b.Message != "" && !slices.Contains(d.report.Blocks, b) {
-		d.report.Blocks = append(d.report.Blocks, b)
+// awaitsCertificate reports whether a replica must get a certificate before it gets copies. If so, it adds a block,
+// once for each replica.
+func (d *draftPlan) awaitsCertificate(replica *ag.Replica) bool {
+	message := d.certificates.Awaited(replica)
+	if message == "" {
+		return false
 	}
 
-	return b.Message != ""
+	block := ag.Block{Reason: ag.ReasonCertificateMissing, Replica: replica.Name, Message: message}
+	if !slices.Contains(d.report.Blocks, block) {
+		d.report.Blocks = append(d.report.Blocks, block)
+	}
+
+	return true
 }
 
-func (d *draftPlan) wait(format string, args ...any) {
+func (d *draftPlan) addStep(step SetupStep) {
+	d.steps = append(d.steps, step)
+}
+
+// addWait reports something that the setup waits for, and that resolves without a person.
+func (d *draftPlan) addWait(format string, args ...any) {
 	d.report.Waiting = append(d.report.Waiting, fmt.Sprintf(format, args...))
 }
 
-func (d *draftPlan) block(reason, replica, format string, args ...any) {
+// addBlock reports a problem that only a person can solve.
+func (d *draftPlan) addBlock(reason, replica, format string, args ...any) {
 	d.report.Blocks = append(d.report.Blocks, ag.Block{
 		Reason:  reason,
 		Replica: replica,
@@ -151,70 +163,73 @@ func (d *draftPlan) block(reason, replica, format string, args ...any) {
 	})
 }
 
-// Plan chooses the next step. It is pure. Once there is a group, that is the one whose last try is the
-// longest ago, so that none that cannot succeed yet holds up the others. Seedings to the stalled replicas do not go on.
+// Plan chooses the next step. It is pure. stalled names the replicas whose seeding makes no progress.
 func (s *Setup) Plan(
-	p ag.Policy,
-	m ag.Memory,
-	snap ag.Snapshot,
-	auth ag.Authority,
+	policy ag.Policy,
+	memory ag.Memory,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
 	stalled []string,
 	now time.Time,
 ) SetupPlan {
-	d := &draftPlan{omit: s.Omit, certificates: m.Certificates}
+	draft := &draftPlan{omit: s.Omit, certificates: memory.Certificates}
 	switch {
-	case p.Paused:
-		d.wait("the group is paused")
-	case !m.Initialized:
-		planGroup(d, p, m, snap, auth, now)
+	case policy.Paused:
+		draft.addWait("the group is paused")
+	case !memory.Initialized:
+		planGroup(draft, policy, memory, snapshot, authority, now)
 	default:
-		planDroppedEndpoints(d, snap)
-		planMembers(d, p, m, snap, auth, stalled, now)
+		planDroppedEndpoints(draft, snapshot)
+		planMembers(draft, policy, memory, snapshot, authority, stalled, now)
 	}
 
-	plan := SetupPlan{Report: d.report, Memory: m}
-	plan.Report.Done = m.Initialized &&
-		!p.Paused &&
-		len(d.steps) == 0 &&
-		len(d.report.Waiting) == 0 &&
-		len(d.report.Blocks) == 0
+	nothingMissing := len(draft.steps) == 0 && len(draft.report.Waiting) == 0 && len(draft.report.Blocks) == 0
 
-	plan.Memory.Setup = append(wanted(m.Setup, d.steps, now), d.listed...)
-	var tried time.Time
-	for i := range d.steps {
-		step := d.steps[i]
-		if ok, why := mayTry(plan.Memory.Setup, step, now, m.Initialized); !ok {
+	plan := SetupPlan{Report: draft.report, Memory: memory}
+	plan.Report.Done = memory.Initialized && !policy.Paused && nothingMissing
+	plan.Memory.Setup = append(pruneAttempts(memory.Setup, draft.steps, now), draft.listed...)
+
+	plan.Step = chooseStep(&plan.Report, plan.Memory, draft.steps, now)
+	if plan.Step != nil {
+		plan.Report.Step = plan.Step.String()
+		if plan.Step.countsAttempts() {
+			plan.Memory.Setup = countAttempt(plan.Memory.Setup, *plan.Step, now)
+		}
+	}
+
+	return plan
+}
+
+// chooseStep returns the step to run now, or nil. It takes the one whose last attempt is the oldest, so that a step
+// that cannot succeed yet does not hold up the others. For each step in back-off, it adds the reason to the report.
+func chooseStep(report *SetupReport, memory ag.Memory, steps []SetupStep, now time.Time) *SetupStep {
+	// The creation of the group is a strict sequence, so only its first step is a candidate.
+	if !memory.Initialized && len(steps) > 1 {
+		steps = steps[:1]
+	}
+
+	var chosen *SetupStep
+	var oldestAttempt time.Time
+	for _, step := range steps {
+		allowed, why := mayTry(memory.Setup, step, now, memory.Initialized)
+		if !allowed {
 			if why.Reason != "" {
-				plan.Report.Blocks = append(plan.Report.Blocks, why)
+				report.Blocks = append(report.Blocks, why)
 			} else {
-				plan.Report.Waiting = append(plan.Report.Waiting, why.Message)
-			}
-
-			if !m.Initialized {
-				break // the making of the group is one sequence
+				report.Waiting = append(report.Waiting, why.Message)
 			}
 
 			continue
 		}
 
-		if at := lastTried(plan.Memory.Setup, step); plan.Step == nil || at.Before(tried) {
-			plan.Step = &step
-			tried = at
-		}
-
-		if !m.Initialized {
-			break
+		lastAttempt := lastTried(memory.Setup, step)
+		if chosen == nil || lastAttempt.Before(oldestAttempt) {
+			chosen = &step
+			oldestAttempt = lastAttempt
 		}
 	}
 
-	if plan.Step != nil {
-		plan.Report.Step = plan.Step.String()
-		if plan.Step.counted() {
-			plan.Memory.Setup = count(plan.Memory.Setup, *plan.Step, now)
-		}
-	}
-
-	return plan
+	return chosen
 }
 
 // Reasons, as api/v1alpha1 spells them.
@@ -234,47 +249,47 @@ type SetupResult struct {
 	Authority   *ag.Authority
 	Initialized bool
 	Change      *ag.RoleChange
-	// Backup that was left on the data volume.
+	// Backup is the path of a backup that the step left on the data volume, or "".
 	Backup string
 }
 
 // Run carries out one step.
-func (s *Setup) Run(ctx context.Context, store Store, r *Report, step SetupStep) (SetupResult, error) {
+func (s *Setup) Run(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
 	switch step.kind {
-	case stepGrant, stepAdopt, stepConfirm, stepInitialized, stepLeave:
-		return s.recordStep(ctx, store, r, step)
+	case stepGrant, stepAdopt, stepConfirm, stepInitialized, stepLeaveRule:
+		return s.runRecordStep(ctx, store, report, step)
 	case stepEndpoints:
-		return SetupResult{}, s.makeEndpoints(ctx, r)
-	case stepEndpointAgain:
-		return s.recreateEndpoint(ctx, r, step)
+		return SetupResult{}, s.makeEndpoints(ctx, report)
+	case stepRecreateEndpoint:
+		return s.recreateEndpoint(ctx, report, step)
 	case stepCreate:
-		return s.createGroup(ctx, r, step)
+		return s.createGroup(ctx, report, step)
 	case stepAddReplica, stepMode:
-		return s.changeMember(ctx, store, r, step)
+		return s.changeMember(ctx, store, report, step)
 	case stepReadable:
-		return SetupResult{}, s.setReadable(ctx, r, step)
+		return SetupResult{}, s.setReadable(ctx, report, step)
 	case stepJoin:
-		return s.join(ctx, store, r, step)
+		return s.joinReplica(ctx, store, report, step)
 	case stepRedial:
-		return SetupResult{}, s.redial(ctx, r, step)
-	case stepDatabase:
-		return s.addDatabase(ctx, r, step)
-	case stepApart:
-		return s.createDatabase(ctx, r, step)
-	case stepMakeWay:
-		return SetupResult{}, s.makeWay(ctx, r, step)
+		return SetupResult{}, s.restartPrimaryEndpoint(ctx, report, step)
+	case stepAddDatabase:
+		return s.addDatabase(ctx, report, step)
+	case stepCreateDatabase:
+		return s.createDatabase(ctx, report, step)
+	case stepResolveConflict:
+		return SetupResult{}, s.resolveNameConflict(ctx, report, step)
 	case stepSeed:
-		return SetupResult{}, s.seedAgain(ctx, r, step)
+		return SetupResult{}, s.restartSeeding(ctx, report, step)
 	case stepRemove:
-		return SetupResult{}, s.removeReplica(ctx, r, step)
+		return SetupResult{}, s.removeReplica(ctx, report, step)
 	case stepDropGroup:
-		return SetupResult{}, s.dropGroup(ctx, r, step)
+		return SetupResult{}, s.dropGroup(ctx, report, step)
 	case stepForget:
-		return forget(r, step), nil
+		return forgetReplica(report, step), nil
 	case stepRelease:
-		return s.release(ctx, r, step)
+		return s.dropTrustInReplica(ctx, report, step)
 	case stepCommitRule:
-		return SetupResult{}, s.setCommitRule(ctx, r, step)
+		return SetupResult{}, s.setCommitRule(ctx, report, step)
 	}
 
 	return SetupResult{}, &ag.Error{Kind: ag.ErrUnknown, Message: "no procedure for " + step.String()}

@@ -16,117 +16,142 @@ import (
 // its first replica (FG 4.1) before a restart of the server is taken to be the reason.
 const creationGrace = 30 * time.Second
 
-// joinLag is how many seconds of log a copy may lack when its replica becomes synchronous.
-const joinLag = 5
+// maxJoinLagSeconds is how many seconds of log a copy may lack when its replica becomes synchronous.
+const maxJoinLagSeconds = 5
 
-// planGroup plans until the group is made, or found and adopted.
-func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag.Authority, now time.Time) {
+// planGroup plans the next step until the group is created, or is found on the servers and adopted.
+func planGroup(
+	draft *draftPlan,
+	policy ag.Policy,
+	memory ag.Memory,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	now time.Time,
+) {
+	// members are the servers that respond and already have the group.
 	var members, primaries []*ag.Replica
-	for i := range snap.Replicas {
-		r := &snap.Replicas[i]
-		if r.Local.Reach != ag.ReachOK || r.Local.Role == ag.RoleNone {
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Local.Reach != ag.ReachOK || replica.Local.Role == ag.RoleNone {
 			continue
 		}
 
-		members = append(members, r)
-		if r.Local.Role == ag.RolePrimary {
-			primaries = append(primaries, r)
+		members = append(members, replica)
+		if replica.Local.Role == ag.RolePrimary {
+			primaries = append(primaries, replica)
 		}
 	}
 
-	if why := otherContainment(p, members); why != "" && !auth.Exists {
-		d.block(reasonNotInitialized, members[0].Name, "group %s exists on the volumes, and %s", p.Group, why)
+	if why := whyContainmentDiffers(policy, members); why != "" && !authority.Exists {
+		draft.addBlock(reasonNotInitialized, members[0].Name, "group %s exists on the volumes, and %s",
+			policy.Group, why)
+
 		return
 	}
 
 	switch {
-	case len(members) == 0 && p.Restoring:
-		d.wait("the databases are being restored")
+	case len(members) == 0 && policy.Restoring:
+		draft.addWait("the databases are being restored")
 	case len(members) == 0:
-		planCreation(d, p, snap, auth)
+		planCreation(draft, policy, snapshot, authority)
 	case len(primaries) == 1:
-		planConfirmation(d, p, snap, auth, primaries[0])
-	case auth.Exists && !creating(auth):
-		// The record says that the group was made; only the status has forgotten it.
-		d.steps = append(d.steps, SetupStep{kind: stepInitialized, replica: members[0].Name})
+		planConfirmation(draft, policy, snapshot, authority, primaries[0])
+	case authority.Exists && !isCreatingGroup(authority):
+		// The record says that the group was created. Only the status has lost that fact.
+		draft.addStep(SetupStep{kind: stepInitialized, replica: members[0].Name})
 	case len(primaries) > 1:
-		d.block(reasonNoPrimary, "",
+		draft.addBlock(reasonNoPrimary, "",
 			"%s say PRIMARY of group %s and there is no record of which one it is: take all but one offline",
-			names(primaries), p.Group)
-	case auth.Exists && createdLongAgo(m, auth, members[0].Name, now):
-		// The first primary restarted before anybody saw it PRIMARY: it is the last
-		// primary by the record, and the decision promotes it again.
-		next := finished(auth, auth.Holder.Replica, members[0].Local.GroupID)
-		d.steps = append(d.steps, SetupStep{kind: stepConfirm, replica: auth.Holder.Replica, next: &next})
-	case auth.Exists:
-		d.wait("%s is coming up as the primary of the new group", auth.Holder.Replica)
+			joinNames(primaries), policy.Group)
+	case authority.Exists && isCreationGraceOver(memory, authority, members[0].Name, now):
+		// The first primary restarted before a pass saw it as PRIMARY. It is recorded as the last
+		// primary, so that the decision promotes it again.
+		next := recordAfterCreation(authority, authority.Holder.Replica, members[0].Local.GroupID)
+		draft.addStep(SetupStep{kind: stepConfirm, replica: authority.Holder.Replica, nextRecord: &next})
+	case authority.Exists:
+		draft.addWait("%s is coming up as the primary of the new group", authority.Holder.Replica)
 	default:
-		if missing := notAMember(p, snap, members); missing != "" {
-			newest := slices.MaxFunc(members, fitter)
-			why := "which has the newest configuration"
-			if database, sides := snap.Forked(); database != "" {
-				newest = snap.Find(sides[0][0])
-				why = "which was forced to primary last, or " + sides[1][0] + ", which that has left behind"
-			}
-
-			d.block(reasonNoPrimary, newest.Name,
-				"group %s exists on %s, no replica is PRIMARY, and there is no record of which one was; "+
-					"it is adopted when all answer, but %s. "+
-					"If it cannot come back, make sure that it is stopped and promote %s, %s: "+
-					"what only the missing one has acknowledged is lost. "+
-					"If that one was forced to primary, the commits that were given up then return. "+
-					"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all "+
-					"that %s lacks and "+
-					"replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
-				p.Group, names(members), missing, newest.Name, why, newest.Name, tsql.FailoverManually(p.Group))
-
-			return
-		}
-
-		// No replica is PRIMARY, and all that may have been say so. The record is recreated
-		// without a holder, and an election among all of them follows (R4).
-		d.steps = append(d.steps, SetupStep{kind: stepInitialized, replica: members[0].Name})
+		planAdoptionWithoutPrimary(draft, policy, snapshot, members)
 	}
 }
 
-// fitter compares two members as the next primary. A witness has no databases, whatever its configuration.
-func fitter(a, b *ag.Replica) int {
-	switch wa, wb := a.Mode == ag.ModeConfigurationOnly, b.Mode == ag.ModeConfigurationOnly; {
-	case wa && !wb:
+// planAdoptionWithoutPrimary plans for a group that exists on the servers, but has neither a primary nor a record.
+// It is adopted only if every replica that may have been the primary responds. Otherwise a person must choose.
+func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, members []*ag.Replica) {
+	obstacle := whyNotAdoptable(policy, snapshot, members)
+	if obstacle == "" {
+		// The record is then recreated without a holder, and an election among all replicas follows (R4).
+		draft.addStep(SetupStep{kind: stepInitialized, replica: members[0].Name})
+		return
+	}
+
+	candidate := slices.MaxFunc(members, compareAsPrimary)
+	whyCandidate := "which has the newest configuration"
+
+	// A forced failover has split the replicas into two sides. Each side lists its newest replica first.
+	if database, sides := snapshot.Forked(); database != "" {
+		candidate = snapshot.Find(sides[0][0])
+		whyCandidate = "which was forced to primary last, or " + sides[1][0] + ", which that has left behind"
+	}
+
+	draft.addBlock(reasonNoPrimary, candidate.Name,
+		"group %s exists on %s, no replica is PRIMARY, and there is no record of which one was; "+
+			"it is adopted when all answer, but %s. "+
+			"If it cannot come back, make sure that it is stopped and promote %s, %s: "+
+			"what only the missing one has acknowledged is lost. "+
+			"If that one was forced to primary, the commits that were given up then return. "+
+			"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all "+
+			"that %s lacks and "+
+			"replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
+		policy.Group, joinNames(members), obstacle, candidate.Name, whyCandidate, candidate.Name,
+		tsql.FailoverManually(policy.Group))
+}
+
+// compareAsPrimary orders two replicas so that the better candidate for primary is the greater one. A witness has no
+// databases, so it loses however new its configuration is.
+func compareAsPrimary(a, b *ag.Replica) int {
+	aIsWitness := a.Mode == ag.ModeConfigurationOnly
+	bIsWitness := b.Mode == ag.ModeConfigurationOnly
+
+	switch {
+	case aIsWitness && !bIsWitness:
 		return -1
-	case wb && !wa:
+	case bIsWitness && !aIsWitness:
 		return 1
 	}
 
 	return ag.Newer(a, b)
 }
 
-// notAMember says which replica of the group does not tell what it is, or is in another group:
-// of the spec's, and of those that the members know.
-func notAMember(p ag.Policy, snap ag.Snapshot, members []*ag.Replica) string {
-	for _, pol := range p.Replicas {
-		r := snap.Find(pol.Name)
+// whyNotAdoptable returns why a group without a primary cannot be adopted, or "". Every replica that may have been the
+// primary must be accounted for: those of the spec, and those that the members' configurations list as synchronous.
+func whyNotAdoptable(policy ag.Policy, snapshot ag.Snapshot, members []*ag.Replica) string {
+	for _, declared := range policy.Replicas {
+		if declared.Mode == ag.ModeAsynchronous {
+			continue
+		}
+
+		replica := snapshot.Find(declared.Name)
 		switch {
-		case pol.Mode == ag.ModeAsynchronous:
-		case r == nil || r.Local.Reach != ag.ReachOK || r.Local.Role == ag.RoleUnknown:
-			return pol.Name + " does not answer"
-		case r.Local.Role == ag.RoleNone: // a blank volume: it writes nothing, and answers in no election
-		case r.Local.GroupID != members[0].Local.GroupID:
-			return pol.Name + " has another group of that name"
+		case replica == nil || replica.Local.Reach != ag.ReachOK || replica.Local.Role == ag.RoleUnknown:
+			return declared.Name + " does not answer"
+		case replica.Local.Role == ag.RoleNone:
+			// A server on a blank volume writes nothing, and takes no part in an election.
+		case replica.Local.GroupID != members[0].Local.GroupID:
+			return declared.Name + " has another group of that name"
 		}
 	}
 
 	newest := slices.MaxFunc(members, ag.Newer)
-	for _, m := range members {
-		if newest.Omits(m.Name) {
-			continue // its volume is from before its removal
+	for _, member := range members {
+		if newest.Omits(member.Name) {
+			continue // This replica was removed, and its volume has the configuration from before that.
 		}
 
-		for _, c := range m.Local.Configured {
-			if c.Mode == ag.ModeSynchronous && !slices.ContainsFunc(p.Replicas, func(r ag.ReplicaPolicy) bool {
-				return strings.EqualFold(r.Name, c.Server) && r.Mode == ag.ModeSynchronous
-			}) {
-				return c.Server + ", which is synchronous by the configuration of " + m.Name + ", is not so in the spec"
+		for _, configured := range member.Local.Configured {
+			if configured.Mode == ag.ModeSynchronous && !isSynchronousInSpec(policy, configured.Server) {
+				return configured.Server + ", which is synchronous by the configuration of " + member.Name +
+					", is not so in the spec"
 			}
 		}
 	}
@@ -134,7 +159,13 @@ func notAMember(p ag.Policy, snap ag.Snapshot, members []*ag.Replica) string {
 	return ""
 }
 
-func names(replicas []*ag.Replica) string {
+func isSynchronousInSpec(policy ag.Policy, server string) bool {
+	return slices.ContainsFunc(policy.Replicas, func(declared ag.ReplicaPolicy) bool {
+		return strings.EqualFold(declared.Name, server) && declared.Mode == ag.ModeSynchronous
+	})
+}
+
+func joinNames(replicas []*ag.Replica) string {
 	list := make([]string, len(replicas))
 	for i, r := range replicas {
 		list[i] = r.Name
@@ -143,78 +174,85 @@ func names(replicas []*ag.Replica) string {
 	return strings.Join(list, ", ")
 }
 
-func creating(auth ag.Authority) bool {
-	return auth.Operation != nil && auth.Operation.Kind == ag.OperationBootstrap
+func isCreatingGroup(authority ag.Authority) bool {
+	return authority.Operation != nil && authority.Operation.Kind == ag.OperationBootstrap
 }
 
-func createdLongAgo(m ag.Memory, auth ag.Authority, member string, now time.Time) bool {
-	if auth.Holder.Replica != member {
+// isCreationGraceOver reports whether the replica holds the Lease, and has had creationGrace to become the primary
+// since it was told to create the group. If the memory has no such attempt, the time counts as over.
+func isCreationGraceOver(memory ag.Memory, authority ag.Authority, replica string, now time.Time) bool {
+	if authority.Holder.Replica != replica {
 		return false
 	}
 
-	for _, t := range m.Setup {
-		if t.Step == (SetupStep{kind: stepCreate, replica: member}).String() {
-			return now.Sub(t.LastAttemptAt) >= creationGrace
-		}
-	}
+	i := indexOfAttempt(memory.Setup, SetupStep{kind: stepCreate, replica: replica})
 
-	return true
+	return i < 0 || now.Sub(memory.Setup[i].LastAttemptAt) >= creationGrace
 }
 
-// planCreation: no server has the group. All must say so themselves, because a
-// replica that was not asked may hold the group and its data.
-func planCreation(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority) {
-	ready := true
-	for i := range snap.Replicas {
-		if !serverReady(d, p, &snap.Replicas[i]) || !canContain(d, p, &snap.Replicas[i]) {
-			ready = false
+// planCreation plans the next step when no server has the group: first the endpoints, then the grant of the Lease,
+// then CREATE. Every server must respond before that, because an unreachable one may have the group and its data.
+func planCreation(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority) {
+	allReady := true
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if !checkServerReady(draft, policy, replica) || !checkContainmentSupport(draft, policy, replica) {
+			allReady = false
 		}
 	}
 
-	if !ready || len(snap.Replicas) == 0 {
+	if !allReady || len(snapshot.Replicas) == 0 {
 		return
 	}
 
-	first := &snap.Replicas[0]
-	if slices.ContainsFunc(snap.Replicas, func(r ag.Replica) bool { return r.Local.Endpoint == ag.EndpointMissing }) {
-		d.steps = append(d.steps, SetupStep{kind: stepEndpoints})
+	lacksEndpoint := func(replica ag.Replica) bool { return replica.Local.Endpoint == ag.EndpointMissing }
+	if slices.ContainsFunc(snapshot.Replicas, lacksEndpoint) {
+		draft.addStep(SetupStep{kind: stepEndpoints})
 		return
 	}
+
+	first := &snapshot.Replicas[0]
 
 	run, ok := runOf(first)
 	if !ok {
-		d.wait("the instance manager of %s does not answer: %s",
-			first.Name, cmp.Or(first.Manager.Error, "no answer was recorded"))
+		waitForManager(draft, first)
+		return
+	}
+
+	isGranted := authority.Exists && authority.Holder.Same(run) && isCreatingGroup(authority)
+	if !isGranted {
+		next := firstGrant(policy, snapshot, authority, run)
+		draft.addStep(SetupStep{kind: stepGrant, replica: first.Name, nextRecord: &next})
 
 		return
 	}
 
-	if !auth.Exists || !auth.Holder.Same(run) || !creating(auth) {
-		next := firstGrant(p, snap, auth, run)
-		d.steps = append(d.steps, SetupStep{kind: stepGrant, replica: first.Name, next: &next})
-
-		return
-	}
-
-	d.steps = append(d.steps, SetupStep{kind: stepCreate, replica: first.Name})
+	draft.addStep(SetupStep{kind: stepCreate, replica: first.Name})
 }
 
-// serverReady tells whether a server can become a member now, and why not.
-func serverReady(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
-	l := r.Local
+// waitForManager reports that the setup waits for a replica's instance manager to respond.
+func waitForManager(draft *draftPlan, replica *ag.Replica) {
+	draft.addWait("the instance manager of %s does not answer: %s",
+		replica.Name, cmp.Or(replica.Manager.Error, "no answer was recorded"))
+}
+
+// checkServerReady reports whether a server can create or join the group now. If not, it adds the reason to the draft.
+func checkServerReady(draft *draftPlan, policy ag.Policy, replica *ag.Replica) bool {
+	server := replica.Local
 	switch {
-	case l.Reach == ag.ReachForbidden:
-		d.block(reasonLoginFailed, r.Name, "the operator's login may not see availability groups on %s", r.Name)
-	case l.Reach == ag.ReachLoginFailed:
-		d.wait("the operator cannot log in to %s yet: %s", r.Name, l.Err.Error())
-	case l.Reach != ag.ReachOK:
-		d.wait("%s does not answer yet (%s)", r.Name, orNoAnswer(l.Reach))
-	case !strings.EqualFold(l.ServerName, r.Name):
-		d.block(reasonNameMismatch, r.Name,
+	case server.Reach == ag.ReachForbidden:
+		draft.addBlock(reasonLoginFailed, replica.Name, "the operator's login may not see availability groups on %s",
+			replica.Name)
+	case server.Reach == ag.ReachLoginFailed:
+		draft.addWait("the operator cannot log in to %s yet: %s", replica.Name, server.Err.Error())
+	case server.Reach != ag.ReachOK:
+		draft.addWait("%s does not answer yet (%s)", replica.Name, describeReach(server.Reach))
+	case !strings.EqualFold(server.ServerName, replica.Name):
+		draft.addBlock(reasonNameMismatch, replica.Name,
 			"the server of %s calls itself %q, and a group lists servers by their own name. %s",
-			r.Name, l.ServerName, renameAdvice(p, r))
-	case !l.HADR:
-		d.block(reasonNotStarted, r.Name, "Always On is not enabled on %s", r.Name)
+			replica.Name, server.ServerName, renameAdvice(policy, replica))
+	case !server.HADR:
+		draft.addBlock(reasonNotStarted, replica.Name, "Always On is not enabled on %s", replica.Name)
 	default:
 		return true
 	}
@@ -223,54 +261,56 @@ func serverReady(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
 }
 
 // renameAdvice says how a server gets the name of its pod. An instance manager renames only one that is in no group.
-func renameAdvice(p ag.Policy, r *ag.Replica) string {
-	if r.Local.Role == ag.RoleNone {
-		return "Its instance manager renames it. If that does not happen, the log says why: " + p.Commands().Logs()
+func renameAdvice(policy ag.Policy, replica *ag.Replica) string {
+	if replica.Local.Role == ag.RoleNone {
+		return "Its instance manager renames it. If that does not happen, the log says why: " + policy.Commands().Logs()
 	}
 
 	return "Its volume belongs to another replica. Restore the pod's own volume, or rebuild it: " +
-		p.Commands().Reinit(r.Name)
+		policy.Commands().Reinit(replica.Name)
 }
 
-func orNoAnswer(r ag.Reach) string {
-	if r == ag.ReachUnknown {
+func describeReach(reach ag.Reach) string {
+	if reach == ag.ReachUnknown {
 		return "no answer"
 	}
 
-	return string(r)
+	return string(reach)
 }
 
-// runOf is the run of the manager that answers for this pod.
-func runOf(r *ag.Replica) (ag.Run, bool) {
-	run := decide.RunOf(r)
+// runOf returns the current run of a replica. It returns false if the replica's instance manager has not reported one.
+func runOf(replica *ag.Replica) (ag.Run, bool) {
+	run := decide.RunOf(replica)
 	return run, !run.Zero()
 }
 
-// firstGrant is the record before the group is made: the first replica alone, k = 0.
-func firstGrant(p ag.Policy, snap ag.Snapshot, auth ag.Authority, run ag.Run) ag.Authority {
-	epoch, rule := aboveAll(snap, auth)
+// firstGrant returns the record that grants the Lease to the replica that will create the group. Its commit rule has
+// that replica alone, and requires no secondary.
+func firstGrant(policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority, run ag.Run) ag.Authority {
+	epoch, rule := nextEpochAndRule(snapshot, authority)
 
 	return ag.Authority{
 		Exists: true,
-		AGUID:  p.UID,
+		AGUID:  policy.UID,
 		Holder: run,
 		Epoch:  epoch,
 		Operation: &ag.Operation{
-			ID:     p.UID + "/create",
+			ID:     policy.UID + "/create",
 			Kind:   ag.OperationBootstrap,
 			Phase:  ag.PhaseCreating,
 			Target: run.Replica,
 		},
-		Rule:  ag.CommitRule{Number: rule, Set: []ag.Member{member(snap, run.Replica)}},
+		Rule:  ag.CommitRule{Number: rule, Set: []ag.Member{ruleMemberOf(snapshot, run.Replica)}},
 		Notes: &ag.Notes{Term: ag.Term{Epoch: epoch}},
 	}
 }
 
-// aboveAll is an epoch and a rule number above all that any manager or the record has seen (R4).
-func aboveAll(snap ag.Snapshot, auth ag.Authority) (epoch, rule int64) {
-	epoch = auth.Epoch
-	rule = auth.Rule.Number
-	for _, r := range snap.Replicas {
+// nextEpochAndRule returns an epoch and a commit rule number that are higher than any in the record, and than any that
+// an instance manager has seen (R4).
+func nextEpochAndRule(snapshot ag.Snapshot, authority ag.Authority) (epoch, rule int64) {
+	epoch = authority.Epoch
+	rule = authority.Rule.Number
+	for _, r := range snapshot.Replicas {
 		epoch = max(epoch, r.Manager.HighestEpoch)
 		rule = max(rule, r.Manager.HighestRule)
 	}
@@ -278,44 +318,50 @@ func aboveAll(snap ag.Snapshot, auth ag.Authority) (epoch, rule int64) {
 	return epoch + 1, rule + 1
 }
 
-func member(snap ag.Snapshot, replica string) ag.Member {
-	m := ag.Member{Replica: replica}
-	if r := snap.Find(replica); r != nil {
-		m.PVCUID = r.Pod.PVCUID
+// ruleMemberOf returns a replica's entry for the commit rule, with the UID of its current PVC.
+func ruleMemberOf(snapshot ag.Snapshot, name string) ag.Member {
+	member := ag.Member{Replica: name}
+	if replica := snapshot.Find(name); replica != nil {
+		member.PVCUID = replica.Pod.PVCUID
 	}
 
-	return m
+	return member
 }
 
-// planConfirmation: exactly one server says PRIMARY.
-func planConfirmation(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Replica) {
+// planConfirmation plans the last step when exactly one server is the primary. It completes the creation in the record,
+// or adopts the group if there is no record.
+func planConfirmation(
+	draft *draftPlan,
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary *ag.Replica,
+) {
 	switch {
-	case p.External != primary.Local.External:
-		d.block(reasonNotInitialized, primary.Name,
+	case policy.External != primary.Local.External:
+		draft.addBlock(reasonNotInitialized, primary.Name,
 			"group %s exists on %s with another cluster type than the spec's: it cannot be changed",
-			p.Group, primary.Name)
-	case auth.Exists && creating(auth):
-		next := finished(auth, primary.Name, primary.Local.GroupID)
-		d.steps = append(d.steps, SetupStep{kind: stepConfirm, replica: primary.Name, next: &next})
-	case auth.Exists:
-		d.steps = append(d.steps, SetupStep{kind: stepInitialized, replica: primary.Name})
+			policy.Group, primary.Name)
+	case authority.Exists && isCreatingGroup(authority):
+		next := recordAfterCreation(authority, primary.Name, primary.Local.GroupID)
+		draft.addStep(SetupStep{kind: stepConfirm, replica: primary.Name, nextRecord: &next})
+	case authority.Exists:
+		draft.addStep(SetupStep{kind: stepInitialized, replica: primary.Name})
 	default:
 		run, ok := runOf(primary)
 		if !ok {
-			d.wait("the instance manager of %s does not answer: %s",
-				primary.Name, cmp.Or(primary.Manager.Error, "no answer was recorded"))
-
+			waitForManager(draft, primary)
 			return
 		}
 
-		next := adopted(p, snap, auth, primary, run)
-		d.steps = append(d.steps, SetupStep{kind: stepAdopt, replica: primary.Name, next: &next})
+		next := recordForAdoption(policy, snapshot, authority, primary, run)
+		draft.addStep(SetupStep{kind: stepAdopt, replica: primary.Name, nextRecord: &next})
 	}
 }
 
-// finished ends the creation in the record.
-func finished(auth ag.Authority, primary, groupID string) ag.Authority {
-	next := auth.Clone()
+// recordAfterCreation returns the record in which the operation that creates the group is complete.
+func recordAfterCreation(authority ag.Authority, primary, groupID string) ag.Authority {
+	next := authority.Clone()
 	next.Operation = nil
 	next.LastPrimary = primary
 	next.GroupID = groupID
@@ -323,234 +369,326 @@ func finished(auth ag.Authority, primary, groupID string) ag.Authority {
 	return next
 }
 
-// adopted is the record of a group that was there before us (R4): the PRIMARY as it
-// is, k = 0 over all synchronous replicas, everybody but the PRIMARY stale.
-func adopted(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Replica, run ag.Run) ag.Authority {
-	epoch, rule := aboveAll(snap, auth)
+// recordForAdoption returns the first record of a group that existed before this resource (R4). The current primary
+// holds the Lease. The commit rule has all synchronous replicas and requires none of them. Every synchronous secondary
+// is stale, because it is unknown which commits it has.
+func recordForAdoption(
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary *ag.Replica,
+	run ag.Run,
+) ag.Authority {
+	epoch, rule := nextEpochAndRule(snapshot, authority)
 
-	next := ag.Authority{
+	record := ag.Authority{
 		Exists:       true,
-		AGUID:        p.UID,
+		AGUID:        policy.UID,
 		Holder:       run,
 		Epoch:        epoch,
 		Rule:         ag.CommitRule{Number: rule},
 		LastPrimary:  primary.Name,
 		GroupID:      primary.Local.GroupID,
 		NoWriteLease: !primary.Local.LeaseEnabled,
-		// in place of those of an earlier resource, whose epoch may be the same
+		// New notes replace those of an earlier resource, whose epoch may be the same.
 		Notes: &ag.Notes{Term: ag.Term{Epoch: epoch}},
 	}
-	for _, r := range p.Replicas {
-		if r.Name != primary.Name && r.Mode != ag.ModeConfigurationOnly {
-			next.Notes.Unchecked = append(next.Notes.Unchecked, r.Name)
+	for _, declared := range policy.Replicas {
+		if declared.Name != primary.Name && declared.Mode != ag.ModeConfigurationOnly {
+			record.Notes.Unchecked = append(record.Notes.Unchecked, declared.Name)
 		}
 	}
 
-	for _, c := range primary.Local.Configured {
-		if c.Mode != ag.ModeSynchronous {
+	for _, configured := range primary.Local.Configured {
+		if configured.Mode != ag.ModeSynchronous {
 			continue
 		}
 
-		name := c.Server
-		for _, r := range p.Replicas {
-			if strings.EqualFold(r.Name, c.Server) {
-				name = r.Name
+		// The record spells a name as the spec does. The server may use another case.
+		name := configured.Server
+		for _, declared := range policy.Replicas {
+			if strings.EqualFold(declared.Name, configured.Server) {
+				name = declared.Name
 			}
 		}
 
-		next.Rule.Set = append(next.Rule.Set, member(snap, name))
+		record.Rule.Set = append(record.Rule.Set, ruleMemberOf(snapshot, name))
 		if name != primary.Name {
-			next.Stale = append(next.Stale, name)
+			record.Stale = append(record.Stale, name)
 		}
 	}
 
-	return next
+	return record
 }
 
-// planMembers plans what is missing of members and databases. It acts only beside an
-// undisputed primary that holds the record, and never while an operation runs.
+// planMembers plans the steps that bring the replicas and databases of an existing group in line with the spec. It
+// plans nothing unless there is an undisputed primary.
 func planMembers(
-	d *draftPlan,
-	p ag.Policy,
-	m ag.Memory,
-	snap ag.Snapshot,
-	auth ag.Authority,
+	draft *draftPlan,
+	policy ag.Policy,
+	memory ag.Memory,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
 	stalled []string,
 	now time.Time,
 ) {
-	primary := undisputed(snap, auth)
+	primary := undisputedPrimary(snapshot, authority)
 	if primary == nil {
-		d.wait("there is no undisputed primary now")
+		draft.addWait("there is no undisputed primary now")
 		return
 	}
 
-	group := scalingOf(p, m, snap, auth)
-	planRemoval(d, group)
+	group := scalingOf(policy, memory, snapshot, authority)
+	planRemoval(draft, group)
 
-	for i := range snap.Replicas {
-		r := &snap.Replicas[i]
-		if r.Name != primary.Name && !planScaling(d, group, r) {
-			planMember(d, p, snap, auth, primary, r)
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Name != primary.Name {
+			if handled := planScaling(draft, group, replica); !handled {
+				planMember(draft, policy, snapshot, authority, primary, replica)
+			}
 		}
 
-		planLeave(d, p, snap, auth, primary, r)
+		planLeave(draft, policy, snapshot, authority, primary, replica)
 	}
 
-	planPrimary(d, p, snap, primary)
-	planRedial(d, m, snap, primary, now)
-	planDatabases(d, p, m, snap, primary, stalled, now)
+	planPrimary(draft, policy, snapshot, primary)
+	planRedial(draft, memory, snapshot, primary, now)
+	planDatabases(draft, policy, memory, snapshot, primary, stalled, now)
 
-	if !p.External &&
-		p.K >= 0 &&
-		primary.Local.RequiredToCommit != p.K &&
-		synchronized(snap, primary.Name) >= int(p.K) {
-		d.steps = append(d.steps, SetupStep{kind: stepCommitRule, replica: primary.Name, k: p.K})
+	// Without cluster type EXTERNAL, the setup applies the spec's number of required secondaries, once that many
+	// are synchronized.
+	requirementDiffers := policy.K >= 0 && primary.Local.RequiredToCommit != policy.K
+	if !policy.External && requirementDiffers && countSynchronized(snapshot, primary.Name) >= int(policy.K) {
+		draft.addStep(SetupStep{kind: stepCommitRule, replica: primary.Name, requiredSecondaries: policy.K})
 	}
 }
 
-// planPrimary plans the primary's own settings. A replica that was forced to primary while it was still catching up is
-// asynchronous, and under it no copy becomes SYNCHRONIZED.
-func planPrimary(d *draftPlan, p ag.Policy, snap ag.Snapshot, primary *ag.Replica) {
-	c := configuredAs(primary, primary.Name)
-	if c == nil {
+// planPrimary plans the primary's own availability mode and readability. A replica that was forced to primary while it
+// was catching up is still asynchronous, and no copy becomes SYNCHRONIZED under an asynchronous primary.
+func planPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replica) {
+	configured := configurationOf(primary, primary.Name)
+	if configured == nil {
 		return
 	}
 
-	if c.Mode == ag.ModeAsynchronous && primary.Mode == ag.ModeSynchronous {
-		if hasMajority(snap, primary, "") {
-			d.steps = append(d.steps, SetupStep{kind: stepMode, replica: primary.Name, mode: ag.ModeSynchronous})
+	if configured.Mode == ag.ModeAsynchronous && primary.Mode == ag.ModeSynchronous {
+		if hasMajority(snapshot, primary, "") {
+			draft.addStep(SetupStep{kind: stepMode, replica: primary.Name, mode: ag.ModeSynchronous})
 		} else {
-			d.wait("the primary %s is asynchronous until most synchronous replicas are connected", primary.Name)
+			draft.addWait("the primary %s is asynchronous until most synchronous replicas are connected", primary.Name)
 		}
 	}
 
-	if !admitsReaders(p, c, primary) {
-		d.steps = append(d.steps, SetupStep{kind: stepReadable, replica: primary.Name})
+	if !admitsReaders(policy, configured, primary) {
+		draft.addStep(SetupStep{kind: stepReadable, replica: primary.Name})
 	}
 }
 
 // admitsReaders reports whether a replica is configured for the readers that the spec asks for.
-func admitsReaders(p ag.Policy, c *ag.ConfiguredReplica, r *ag.Replica) bool {
-	return c.Readable == r.Readable && (!r.Readable || c.IntentOnly == p.IntentOnly)
+func admitsReaders(policy ag.Policy, configured *ag.ConfiguredReplica, replica *ag.Replica) bool {
+	return configured.Readable == replica.Readable && (!replica.Readable || configured.IntentOnly == policy.IntentOnly)
 }
 
-// undisputed is the one replica that says PRIMARY, when the record agrees and is at rest.
-func undisputed(snap ag.Snapshot, auth ag.Authority) *ag.Replica {
-	primaries := snap.Primaries()
+// undisputedPrimary returns the only replica that reports the role PRIMARY, provided that its current run holds the
+// Lease and no operation is in progress. Otherwise it returns nil.
+func undisputedPrimary(snapshot ag.Snapshot, authority ag.Authority) *ag.Replica {
+	primaries := snapshot.Primaries()
 	if len(primaries) != 1 {
 		return nil
 	}
 
-	primary := snap.Find(primaries[0])
-	if run, ok := runOf(primary); !ok || !auth.Exists || auth.Operation != nil || !auth.Holder.Same(run) {
+	primary := snapshot.Find(primaries[0])
+	run, ok := runOf(primary)
+
+	holdsLease := ok && authority.Exists && authority.Holder.Same(run)
+	if !holdsLease || authority.Operation != nil {
 		return nil
 	}
 
 	return primary
 }
 
-func planMember(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) {
-	configured := configuredAs(primary, r.Name)
+// planMember plans the next step that brings one secondary in line with the spec: add it on the primary, join it, and
+// then set its availability mode and readability. replica.Mode is the mode of the spec.
+func planMember(
+	draft *draftPlan,
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary, replica *ag.Replica,
+) {
+	configured := configurationOf(primary, replica.Name)
+	if configured == nil {
+		planNewReplica(draft, policy, primary, replica)
+		return
+	}
+
+	modeDiffers := configured.Mode != replica.Mode
+	isOrWasWitness := configured.Mode == ag.ModeConfigurationOnly || replica.Mode == ag.ModeConfigurationOnly
+
 	switch {
-	case configured == nil && !serverReady(d, p, r):
-	case configured == nil && r.Local.Endpoint == ag.EndpointMissing:
-		d.steps = append(d.steps, SetupStep{kind: stepEndpoints})
-	case configured == nil && r.Local.Role != ag.RoleNone && r.Local.GroupID != primary.Local.GroupID:
-		d.block(reasonNotInitialized, r.Name,
-			"%s holds a replica of another group with this name (group id %s): "+
-				"drop it there when nothing in it is needed", r.Name, r.Local.GroupID)
-	case configured == nil:
-		d.steps = append(d.steps, SetupStep{kind: stepAddReplica, replica: r.Name, mode: joinsAs(p, primary, r)})
-	case configured.Mode != r.Mode &&
-		(configured.Mode == ag.ModeConfigurationOnly || r.Mode == ag.ModeConfigurationOnly):
-		d.block(reasonNotInitialized, r.Name, "%s is %s and cannot become %s in place (Msg 47112)",
-			r.Name, configured.Mode, r.Mode)
+	case modeDiffers && isOrWasWitness:
+		draft.addBlock(reasonNotInitialized, replica.Name, "%s is %s and cannot become %s in place (Msg 47112)",
+			replica.Name, configured.Mode, replica.Mode)
 	case configured.Mode == ag.ModeSynchronous &&
-		(r.Mode == ag.ModeAsynchronous || (lostCopies(p, snap, auth, primary, r) && canSpare(p, snap, primary, r))):
-		d.steps = append(d.steps, SetupStep{kind: stepMode, replica: r.Name, mode: ag.ModeAsynchronous})
-	case r.Local.Reach == ag.ReachOK && r.Local.Role == ag.RoleNone:
-		if !serverReady(d, p, r) {
-			return
-		}
-
-		if r.Local.Endpoint == ag.EndpointMissing {
-			d.steps = append(d.steps, SetupStep{kind: stepEndpoints})
-			return
-		}
-
-		if !d.awaitsCertificate(r) {
-			d.steps = append(d.steps, SetupStep{kind: stepJoin, replica: r.Name, mode: configured.Mode})
-		}
-	case r.Local.Reach != ag.ReachOK && (r.Remote == nil || !r.Remote.Connected):
-		d.wait("%s does not answer (%s)", r.Name, orNoAnswer(r.Local.Reach))
-	case configured.Mode != r.Mode && givesUp(snap, primary, r):
-		d.wait("%s is asynchronous until its volume is replaced", r.Name)
-	case configured.Mode != r.Mode && p.External && !almostInStep(primary, r):
-		d.wait("%s is asynchronous until its copies have caught up", r.Name)
-	case configured.Mode != r.Mode:
-		d.steps = append(d.steps, SetupStep{kind: stepMode, replica: r.Name, mode: r.Mode})
-	case r.Mode != ag.ModeConfigurationOnly && !admitsReaders(p, configured, r):
-		d.steps = append(d.steps, SetupStep{kind: stepReadable, replica: r.Name})
+		shouldBecomeAsynchronous(policy, snapshot, authority, primary, replica):
+		draft.addStep(SetupStep{kind: stepMode, replica: replica.Name, mode: ag.ModeAsynchronous})
+	case respondsWithoutGroup(replica):
+		planJoin(draft, policy, replica, configured.Mode)
+	case replica.Local.Reach != ag.ReachOK && !isConnected(replica):
+		draft.addWait("%s does not answer (%s)", replica.Name, describeReach(replica.Local.Reach))
+	case modeDiffers && isCopyAbandoned(snapshot, primary, replica):
+		draft.addWait("%s is asynchronous until its volume is replaced", replica.Name)
+	case modeDiffers && policy.External && !isNearlyCaughtUp(primary, replica):
+		draft.addWait("%s is asynchronous until its copies have caught up", replica.Name)
+	case modeDiffers:
+		draft.addStep(SetupStep{kind: stepMode, replica: replica.Name, mode: replica.Mode})
+	case replica.Mode != ag.ModeConfigurationOnly && !admitsReaders(policy, configured, replica):
+		draft.addStep(SetupStep{kind: stepReadable, replica: replica.Name})
 	default:
-		d.report.Joined = append(d.report.Joined, r.Name)
+		draft.report.Joined = append(draft.report.Joined, replica.Name)
 	}
 }
 
-// A synchronous replica without copies is asynchronous first. In the commit rule it would have to answer
-// before anybody is promoted, and can tell nothing.
+// planNewReplica plans the next step for a replica that the primary's configuration does not list yet.
+func planNewReplica(draft *draftPlan, policy ag.Policy, primary, replica *ag.Replica) {
+	if !checkServerReady(draft, policy, replica) {
+		return
+	}
 
-// joinsAs is the mode in which a replica is added; a group without databases has nothing to copy.
-func joinsAs(p ag.Policy, primary, r *ag.Replica) ag.Mode {
-	if p.External && r.Mode == ag.ModeSynchronous && len(primary.Local.Databases) > 0 {
+	switch {
+	case replica.Local.Endpoint == ag.EndpointMissing:
+		draft.addStep(SetupStep{kind: stepEndpoints})
+	case replica.Local.Role != ag.RoleNone && replica.Local.GroupID != primary.Local.GroupID:
+		draft.addBlock(reasonNotInitialized, replica.Name,
+			"%s holds a replica of another group with this name (group id %s): "+
+				"drop it there when nothing in it is needed", replica.Name, replica.Local.GroupID)
+	default:
+		draft.addStep(SetupStep{
+			kind:    stepAddReplica,
+			replica: replica.Name,
+			mode:    initialMode(policy, primary, replica),
+		})
+	}
+}
+
+// planJoin plans the next step for a replica that the primary lists, but whose server does not have the group.
+func planJoin(draft *draftPlan, policy ag.Policy, replica *ag.Replica, mode ag.Mode) {
+	if !checkServerReady(draft, policy, replica) {
+		return
+	}
+
+	if replica.Local.Endpoint == ag.EndpointMissing {
+		draft.addStep(SetupStep{kind: stepEndpoints})
+		return
+	}
+
+	if !draft.awaitsCertificate(replica) {
+		draft.addStep(SetupStep{kind: stepJoin, replica: replica.Name, mode: mode})
+	}
+}
+
+// respondsWithoutGroup reports whether a replica's server responds and does not have the group.
+func respondsWithoutGroup(replica *ag.Replica) bool {
+	return replica.Local.Reach == ag.ReachOK && replica.Local.Role == ag.RoleNone
+}
+
+// shouldBecomeAsynchronous reports whether a synchronous secondary is made asynchronous now, either because the spec
+// says so or for the time of a reseed.
+func shouldBecomeAsynchronous(
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary, replica *ag.Replica,
+) bool {
+	if replica.Mode == ag.ModeAsynchronous {
+		return true
+	}
+
+	return shouldLeaveRuleForReseed(policy, snapshot, authority, primary, replica) &&
+		canSpare(policy, snapshot, primary, replica)
+}
+
+// initialMode returns the availability mode in which a replica is added. A synchronous replica starts as asynchronous
+// if there are databases to copy. In the commit rule, it would have to respond before any replica is promoted,
+// although it knows no commits yet.
+func initialMode(policy ag.Policy, primary, replica *ag.Replica) ag.Mode {
+	if policy.External && replica.Mode == ag.ModeSynchronous && len(primary.Local.Databases) > 0 {
 		return ag.ModeAsynchronous
 	}
 
-	return r.Mode
+	return replica.Mode
 }
 
-// lostCopies tells whether the replica has lost its volume, and the others can meet
-// the policy without it. In a group of two, the remaining replica has no quorum.
-func lostCopies(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) bool {
-	if !p.External ||
-		len(primary.Local.Databases) == 0 ||
-		primary.Manager.Level < ag.LevelTasks ||
-		!withoutCopies(snap, auth, primary, r) {
+// shouldLeaveRuleForReseed reports whether a replica has lost its copies, and the other synchronous replicas can meet
+// the policy without it.
+func shouldLeaveRuleForReseed(
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary, replica *ag.Replica,
+) bool {
+	if !policy.External || len(primary.Local.Databases) == 0 || primary.Manager.Level < ag.LevelTasks {
 		return false
 	}
 
-	stay := 0
-	for _, c := range primary.Local.Configured {
-		if c.Mode == ag.ModeSynchronous && !strings.EqualFold(c.Server, r.Name) {
-			stay++
+	if !isRuleMemberWithoutCopies(snapshot, authority, primary, replica) {
+		return false
+	}
+
+	remaining := 0
+	for _, configured := range primary.Local.Configured {
+		if configured.Mode == ag.ModeSynchronous && !strings.EqualFold(configured.Server, replica.Name) {
+			remaining++
 		}
 	}
 
-	want := lease.RuleWant{K: p.K}
+	if remaining < 2 {
+		return false // In a group of two, the remaining replica has no quorum.
+	}
 
-	return stay >= 2 && ((!p.Required && p.K < 0) || lease.TargetK(want, stay) == lease.TargetK(want, stay+1))
+	if !hasFixedRequirement(policy) {
+		return true
+	}
+
+	// The number of required secondaries must be the same with and without the replica.
+	want := lease.RuleWant{K: policy.K}
+
+	return lease.TargetK(want, remaining) == lease.TargetK(want, remaining+1)
 }
 
-// canSpare: the others are a majority that can commit r's change of mode now, and as many as a fixed k wants.
-// Else r joins as it is: several that have lost their volumes would wait for one another.
-func canSpare(p ag.Policy, snap ag.Snapshot, primary, r *ag.Replica) bool {
-	return hasMajority(snap, primary, r.Name) &&
-		((!p.Required && p.K < 0) || synchronized(snap, primary.Name) >= int(primary.Local.RequiredToCommit))
+// canSpare reports whether the group can make a replica asynchronous right now. The others must be a majority that can
+// commit the change, and must meet a fixed number of required secondaries. Otherwise the replica joins as it is,
+// because several replicas that have lost their volumes would wait for one another.
+func canSpare(policy ag.Policy, snapshot ag.Snapshot, primary, replica *ag.Replica) bool {
+	return hasMajority(snapshot, primary, replica.Name) &&
+		(!hasFixedRequirement(policy) || hasRequiredSecondaries(snapshot, primary))
 }
 
-// hasMajority reports whether the primary and the connected voters, without one of them, can commit a
-// change of the configuration.
-func hasMajority(snap ag.Snapshot, primary *ag.Replica, without string) bool {
+// hasRequiredSecondaries reports whether as many secondaries are synchronized as the primary requires for a commit.
+func hasRequiredSecondaries(snapshot ag.Snapshot, primary *ag.Replica) bool {
+	return countSynchronized(snapshot, primary.Name) >= int(primary.Local.RequiredToCommit)
+}
+
+// hasMajority reports whether the primary and the connected voters can commit a change of the configuration, without
+// the vote of the excluded replica. Synchronous replicas and witnesses vote.
+func hasMajority(snapshot ag.Snapshot, primary *ag.Replica, excluded string) bool {
+	// Both counts begin with the primary.
 	voters := 1
 	votes := 1
-	for i := range snap.Replicas {
-		o := &snap.Replicas[i]
-		if c := configuredAs(primary, o.Name); o.Name == primary.Name || c == nil || c.Mode == ag.ModeAsynchronous {
+
+	for i := range snapshot.Replicas {
+		other := &snapshot.Replicas[i]
+
+		configured := configurationOf(primary, other.Name)
+		if other.Name == primary.Name || configured == nil || configured.Mode == ag.ModeAsynchronous {
 			continue
 		}
 
 		voters++
 
-		if o.Name != without && o.Remote != nil && o.Remote.Connected {
+		if other.Name != excluded && isConnected(other) {
 			votes++
 		}
 	}
@@ -558,21 +696,25 @@ func hasMajority(snap ag.Snapshot, primary *ag.Replica, without string) bool {
 	return votes > voters/2
 }
 
-// almostInStep: the replica has a copy of each database, and lacks less than some seconds of each.
-func almostInStep(primary, r *ag.Replica) bool {
-	if r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected {
+// isNearlyCaughtUp reports whether a secondary has a copy of every database, and each copy receives log and lags by
+// less than maxJoinLagSeconds.
+func isNearlyCaughtUp(primary, replica *ag.Replica) bool {
+	if replica.Local.Role != ag.RoleSecondary || !isConnected(replica) {
 		return false
 	}
 
-	for _, own := range primary.Local.Databases {
-		i := slices.IndexFunc(r.Remote.Databases, func(x ag.Database) bool { return x.Name == own.Name })
+	for _, original := range primary.Local.Databases {
+		i := slices.IndexFunc(replica.Remote.Databases, func(db ag.Database) bool { return db.Name == original.Name })
 		if i < 0 {
 			return false
 		}
 
-		c := r.Remote.Databases[i]
-		if !c.Joined || c.Suspended || (c.Sync != ag.SyncSynchronizing && c.Sync != ag.SyncSynchronized) ||
-			(c.SendQueueKB > 0 && (c.LagUnknown || c.LagSeconds >= joinLag)) {
+		db := replica.Remote.Databases[i]
+		isSynchronizing := db.Sync == ag.SyncSynchronizing || db.Sync == ag.SyncSynchronized
+		receivesLog := db.Joined && !db.Suspended && isSynchronizing
+		lags := db.SendQueueKB > 0 && (db.LagUnknown || db.LagSeconds >= maxJoinLagSeconds)
+
+		if !receivesLog || lags {
 			return false
 		}
 	}
@@ -580,64 +722,81 @@ func almostInStep(primary, r *ag.Replica) bool {
 	return true
 }
 
-// planLeave takes a replica that is not synchronous any more out of the recorded set,
-// once at least k of those that remain are SYNCHRONIZED (R17).
-func planLeave(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) {
-	c := configuredAs(primary, r.Name)
-	if (c == nil && !p.Leaves(r.Name)) || (c != nil && c.Mode == ag.ModeSynchronous) || !auth.Rule.Has(r.Name) {
+// planLeave plans to take a replica that is no longer synchronous out of the recorded commit rule. It waits until at
+// least k of the remaining secondaries are synchronized, so that they have every acknowledged commit (R17).
+func planLeave(
+	draft *draftPlan,
+	policy ag.Policy,
+	snapshot ag.Snapshot,
+	authority ag.Authority,
+	primary, replica *ag.Replica,
+) {
+	configured := configurationOf(primary, replica.Name)
+	isYetToBeAdded := configured == nil && !policy.Leaves(replica.Name)
+	isSynchronous := configured != nil && configured.Mode == ag.ModeSynchronous
+
+	if isYetToBeAdded || isSynchronous || !authority.Rule.Has(replica.Name) {
 		return
 	}
 
-	inStep := 0
-	for _, m := range auth.Rule.Set {
-		if other := snap.Find(m.Replica); m.Replica != r.Name &&
-			m.Replica != primary.Name &&
-			other != nil &&
-			countsForCommits(primary, other) {
-			inStep++
+	synchronized := 0
+	for _, member := range authority.Rule.Set {
+		if member.Replica == replica.Name || member.Replica == primary.Name {
+			continue
+		}
+
+		if other := snapshot.Find(member.Replica); other != nil && countsForCommits(primary, other) {
+			synchronized++
 		}
 	}
 
-	if inStep < int(auth.Rule.K) && !d.omit.Has("R17") {
-		d.wait("%s stays in the commit rule until %d of the others are SYNCHRONIZED (R17)", r.Name, auth.Rule.K)
+	if synchronized < int(authority.Rule.K) && !draft.omit.Has("R17") {
+		draft.addWait("%s stays in the commit rule until %d of the others are SYNCHRONIZED (R17)",
+			replica.Name, authority.Rule.K)
+
 		return
 	}
 
-	next := auth.Clone()
+	next := authority.Clone()
 	next.Rule.Number++
-	next.Rule.Set = slices.DeleteFunc(next.Rule.Set, func(m ag.Member) bool { return m.Replica == r.Name })
-	d.steps = append(d.steps, SetupStep{kind: stepLeave, replica: r.Name, next: &next})
+	next.Rule.Set = slices.DeleteFunc(next.Rule.Set, func(m ag.Member) bool { return m.Replica == replica.Name })
+	draft.addStep(SetupStep{kind: stepLeaveRule, replica: replica.Name, nextRecord: &next})
 }
 
-// countsForCommits: every copy there is SYNCHRONIZED. In a group without databases, a connection is enough.
-func countsForCommits(primary, r *ag.Replica) bool {
-	empty := len(primary.Local.Databases) == 0 &&
-		!slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Grouped })
+// countsForCommits reports whether a secondary has every acknowledged commit: all its copies are SYNCHRONIZED. In a
+// group without databases, a connection is enough.
+func countsForCommits(primary, replica *ag.Replica) bool {
+	groupIsEmpty := len(primary.Local.Databases) == 0 &&
+		!slices.ContainsFunc(primary.Local.UserDatabases, func(db ag.UserDatabase) bool { return db.Grouped })
 
-	return inStepWithPrimary(r) || (empty && r.Remote != nil && r.Remote.Connected)
+	return isSynchronized(replica) || (groupIsEmpty && isConnected(replica))
 }
 
-func configuredAs(primary *ag.Replica, server string) *ag.ConfiguredReplica {
+// configurationOf returns a server's entry in the primary's configuration of the group, or nil.
+func configurationOf(primary *ag.Replica, server string) *ag.ConfiguredReplica {
 	return primary.Lists(server)
 }
 
-// synchronized counts the secondaries all of whose databases are SYNCHRONIZED.
-func synchronized(snap ag.Snapshot, primary string) int {
-	n := 0
-	for i := range snap.Replicas {
-		if r := &snap.Replicas[i]; r.Name != primary && r.Mode == ag.ModeSynchronous && inStepWithPrimary(r) {
-			n++
+// countSynchronized counts the synchronous secondaries whose databases are all SYNCHRONIZED.
+func countSynchronized(snapshot ag.Snapshot, primary string) int {
+	count := 0
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Name != primary && replica.Mode == ag.ModeSynchronous && isSynchronized(replica) {
+			count++
 		}
 	}
 
-	return n
+	return count
 }
 
-// inStepWithPrimary: the primary sees every copy there SYNCHRONIZED.
-func inStepWithPrimary(r *ag.Replica) bool {
-	if r.Remote == nil || !r.Remote.Connected || len(r.Remote.Databases) == 0 {
+// isSynchronized reports whether the primary sees copies on a secondary, and all of them as SYNCHRONIZED.
+func isSynchronized(replica *ag.Replica) bool {
+	if !isConnected(replica) || len(replica.Remote.Databases) == 0 {
 		return false
 	}
 
-	return !slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return x.Sync != ag.SyncSynchronized })
+	return !slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+		return db.Sync != ag.SyncSynchronized
+	})
 }

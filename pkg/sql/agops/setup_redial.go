@@ -8,47 +8,64 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// redialEvery is the longest pause that a primary was seen to make before it dials a lost replica again.
-const redialEvery = 2 * time.Minute
+// redialInterval is the longest pause that a primary was seen to make before it dials a lost replica again.
+const redialInterval = 2 * time.Minute
 
-// planRedial ends that pause by a restart of the primary's endpoint (FG 4.7), when a replica that commits need
-// cannot join for want of a connection. The restart disconnects every secondary: it is made only while too few
-// are connected, so that the databases are closed as it is, and not during a seeding or a revert.
-func planRedial(d *draftPlan, m ag.Memory, snap ag.Snapshot, primary *ag.Replica, now time.Time) {
+// planRedial plans a restart of the primary's endpoint, which makes the primary dial its replicas at once (FG 4.7). It
+// does so when a replica that commits need cannot join for lack of a connection. The restart disconnects every
+// secondary, so it is planned only while too few are connected and the databases are unavailable anyway. It is never
+// planned during a seeding or a revert.
+func planRedial(draft *draftPlan, memory ag.Memory, snapshot ag.Snapshot, primary *ag.Replica, now time.Time) {
 	connected := int32(0)
-	waits := false
-	for i := range snap.Replicas {
-		r := &snap.Replicas[i]
-		c := configuredAs(primary, r.Name)
-		switch {
-		case r.Name == primary.Name || c == nil:
-		case r.Remote == nil || r.Remote.Seeding || r.Reverting():
+	joinIsStuck := false
+
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+
+		configured := configurationOf(primary, replica.Name)
+		if replica.Name == primary.Name || configured == nil {
+			continue
+		}
+
+		if replica.Remote == nil || replica.Remote.Seeding || replica.Reverting() {
 			return
-		case c.Mode != ag.ModeSynchronous:
-		case r.Remote.Connected:
+		}
+
+		if configured.Mode != ag.ModeSynchronous {
+			continue
+		}
+
+		if replica.Remote.Connected {
 			connected++
-		case r.Local.Reach == ag.ReachOK && r.Local.Role == ag.RoleNone:
-			waits = waits || unfinished(m.Setup, SetupStep{kind: stepJoin, replica: r.Name})
+		} else if respondsWithoutGroup(replica) &&
+			isUnfinished(memory.Setup, SetupStep{kind: stepJoin, replica: replica.Name}) {
+			joinIsStuck = true
 		}
 	}
 
 	step := SetupStep{kind: stepRedial, replica: primary.Name}
-	if waits && connected < primary.Local.RequiredToCommit && now.Sub(lastTried(m.Setup, step)) >= redialEvery {
-		d.steps = append(d.steps, step)
+	isDue := now.Sub(lastTried(memory.Setup, step)) >= redialInterval
+
+	if joinIsStuck && connected < primary.Local.RequiredToCommit && isDue {
+		draft.addStep(step)
 	}
 }
 
-// unfinished: the newest attempt at this step has failed, or has not ended within its pass.
-func unfinished(tried []ag.SetupStep, step SetupStep) bool {
-	return slices.ContainsFunc(tried, func(t ag.SetupStep) bool { return t.Step == step.String() && t.LastError != "" })
+// isUnfinished reports whether the last attempt at a step has failed, or did not end within its pass.
+func isUnfinished(attempts []ag.SetupStep, step SetupStep) bool {
+	return slices.ContainsFunc(attempts, func(t ag.SetupStep) bool {
+		return t.Step == step.String() && t.LastError != ""
+	})
 }
 
-func (s *Setup) redial(ctx context.Context, r *Report, step SetupStep) error {
-	x := SQLExecutor{Servers: s.Servers, Clock: s.Clock}
-	if e := x.restartEndpoints(ctx, Pass{Key: r.Key, Snapshot: r.Snapshot}, ag.RestartEndpoints{
-		Replicas: []string{step.replica},
-	}); e != nil {
-		return e
+func (s *Setup) restartPrimaryEndpoint(ctx context.Context, report *Report, step SetupStep) error {
+	executor := SQLExecutor{Servers: s.Servers, Clock: s.Clock}
+	pass := Pass{Key: report.Key, Snapshot: report.Snapshot}
+	action := ag.RestartEndpoints{Replicas: []string{step.replica}}
+
+	// A nil *ag.Error must not be returned as an error, which would not be nil.
+	if failure := executor.restartEndpoints(ctx, pass, action); failure != nil {
+		return failure
 	}
 
 	return nil

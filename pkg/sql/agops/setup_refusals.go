@@ -9,62 +9,65 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The attempts at a step decide when it is tried again. Those that fail for want of a connection do not
-// count there, so that a replica joins as soon as the network lets it. For people they do count: in an
-// entry of its own, which delays nothing.
+// The number of attempts at a step decides when it is retried. Attempts that fail for lack of a connection are not
+// counted, so that a replica joins as soon as the network allows. People must still see them, so they are counted in
+// a separate entry of the memory, which has refusedPrefix and delays nothing.
 const (
 	refusedPrefix = "refused: "
-	// refusalLasts is how long the wait for a connection counts as one attempt. A join usually waits for some seconds.
-	refusalLasts = 30 * time.Second
+	// refusalPeriod is how long the wait for a connection counts as one attempt. A join usually waits for some seconds.
+	refusalPeriod = 30 * time.Second
 )
 
-// joins tells whether the step is on the way of a secondary into a group that exists.
-func (s SetupStep) joins() bool {
+// isPartOfJoin reports whether the step is one of those that bring a secondary into the group.
+func (s SetupStep) isPartOfJoin() bool {
 	return s.kind == stepEndpoints || s.kind == stepAddReplica || s.kind == stepJoin
 }
 
-// countRefusal enters the end of such a step. It changes the list that it is given.
-func countRefusal(tried []ag.SetupStep, step SetupStep, e *ag.Error, now time.Time) []ag.SetupStep {
-	name := refusedPrefix + step.String()
+// countRefusal updates the entry that counts how often a step of a join was refused. A success removes the entry.
+// countRefusal changes the list that it is given.
+func countRefusal(attempts []ag.SetupStep, step SetupStep, failure *ag.Error, now time.Time) []ag.SetupStep {
+	entryName := refusedPrefix + step.String()
+	isEntry := func(attempt ag.SetupStep) bool { return attempt.Step == entryName }
 
-	named := func(t ag.SetupStep) bool { return t.Step == name }
-	if e == nil {
-		return slices.DeleteFunc(tried, named)
+	if failure == nil {
+		return slices.DeleteFunc(attempts, isEntry)
 	}
 
-	text := e.Error()
-	waits := e.NotReadyYet()
-	if _, cause, found := strings.Cut(text, advice.NotLinked); found {
-		text = cause
-		waits = true
+	message := failure.Error()
+	awaitsConnection := failure.NotReadyYet()
+
+	if _, cause, found := strings.Cut(message, advice.NotLinked); found {
+		message = cause
+		awaitsConnection = true
 	}
 
-	if !waits && (e.Kind == ag.ErrUnreachable || e.Kind == ag.ErrConflict || e.Kind == ag.ErrPerson) {
-		return tried // no server has refused anything
+	if !awaitsConnection && isNotServerRefusal(failure) {
+		return attempts
 	}
 
-	i := slices.IndexFunc(tried, named)
+	i := slices.IndexFunc(attempts, isEntry)
 	if i < 0 {
-		return append(tried, ag.SetupStep{Step: name, Attempts: 1, LastAttemptAt: now, LastError: text})
+		return append(attempts, ag.SetupStep{Step: entryName, Attempts: 1, LastAttemptAt: now, LastError: message})
 	}
 
-	if t := &tried[i]; !waits || now.Sub(t.LastAttemptAt) >= refusalLasts {
-		t.Attempts = t.Attempts + 1
-		t.LastAttemptAt = now
-		t.LastError = text
+	entry := &attempts[i]
+	if !awaitsConnection || now.Sub(entry.LastAttemptAt) >= refusalPeriod {
+		entry.Attempts++
+		entry.LastAttemptAt = now
+		entry.LastError = message
 	}
 
-	return tried
+	return attempts
 }
 
 // JoinRefusals lists the steps by which secondaries have failed to join, each with its attempts and the
 // server's last error.
-func JoinRefusals(m ag.Memory) []ag.SetupStep {
+func JoinRefusals(memory ag.Memory) []ag.SetupStep {
 	var refused []ag.SetupStep
-	for _, t := range m.Setup {
-		if step, ok := strings.CutPrefix(t.Step, refusedPrefix); ok {
-			t.Step = step
-			refused = append(refused, t)
+	for _, attempt := range memory.Setup {
+		if step, ok := strings.CutPrefix(attempt.Step, refusedPrefix); ok {
+			attempt.Step = step
+			refused = append(refused, attempt)
 		}
 	}
 

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// createTimeout: CREATE and JOIN were seen to take far less (FG 4.6).
+	// createTimeout limits CREATE and JOIN, which were seen to take far less time (FG 4.6).
 	createTimeout = 30 * time.Second
 	// databaseTimeout covers CREATE DATABASE and the first backup of an empty one.
 	databaseTimeout = 60 * time.Second
@@ -30,75 +30,62 @@ const (
 	eventGranted  = "LeaseGranted"
 )
 
-func told(reason, format string, args ...any) []ag.Event {
+// normalEvent returns a list with one event of type Normal.
+func normalEvent(reason, format string, args ...any) []ag.Event {
 	return []ag.Event{{Type: "Normal", Reason: reason, Message: fmt.Sprintf(format, args...)}}
 }
 
+// asSetupError classifies the error of a step. One that does not come from a server is taken to come from the [Store].
 func asSetupError(err error) *ag.Error {
 	if err == nil {
 		return nil
 	}
 
-	e := mssql.AsError(err)
-	if e.Kind == ag.ErrUnknown {
+	failure := mssql.AsError(err)
+	if failure.Kind == ag.ErrUnknown {
 		return asSwapError(err)
 	}
 
-	return e
+	return failure
 }
 
-// recordStep is a step that only changes the record.
-func (s *Setup) recordStep(ctx context.Context, store Store, r *Report, step SetupStep) (SetupResult, error) {
+// runRecordStep runs a step that sends no statement, and changes only the record or the memory.
+func (s *Setup) runRecordStep(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
 	result := SetupResult{}
-	if step.next != nil {
-		next := step.next.Clone()
-		if op := next.Operation; op != nil && op.StartedAt.IsZero() {
-			op.StartedAt = s.Clock.Now().UTC()
-			op.Deadline = op.StartedAt.Add(creationDeadline)
+
+	if step.nextRecord != nil {
+		next := step.nextRecord.Clone()
+		if operation := next.Operation; operation != nil && operation.StartedAt.IsZero() {
+			operation.StartedAt = s.Clock.Now().UTC()
+			operation.Deadline = operation.StartedAt.Add(creationDeadline)
 		}
 
-		made, err := swapAbove(ctx, store, r, r.Authority, ag.Swap{Next: next, Why: step.String()})
+		stored, err := swapRecord(ctx, store, report, report.Authority, ag.Swap{Next: next, Why: step.String()})
 		if err != nil {
 			return result, err
 		}
 
-		result.Authority = &made
+		result.Authority = &stored
 	}
+
+	group := report.Policy.Group
 
 	switch step.kind {
 	case stepGrant:
-		result.Events = told(eventGranted, "%s is granted the lease to make group %s", step.replica, r.Policy.Group)
+		result.Events = normalEvent(eventGranted, "%s is granted the lease to make group %s", step.replica, group)
 	case stepConfirm:
 		result.Initialized = true
-		result.Change = &ag.RoleChange{
-			Kind:   ag.ChangeBootstrap,
-			To:     step.replica,
-			Cause:  "the group was made",
-			Epoch:  step.next.Epoch,
-			Result: ag.ChangeDone,
-		}
-		result.Events = told(eventCreated, "group %s is made, %s is PRIMARY", r.Policy.Group, step.replica)
+		result.Change = firstRoleChange(step.replica, "the group was made", step.nextRecord.Epoch)
+		result.Events = normalEvent(eventCreated, "group %s is made, %s is PRIMARY", group, step.replica)
 	case stepAdopt:
 		result.Initialized = true
-		result.Change = &ag.RoleChange{
-			Kind:   ag.ChangeBootstrap,
-			To:     step.replica,
-			Cause:  "the group was there and is adopted",
-			Epoch:  step.next.Epoch,
-			Result: ag.ChangeDone,
-		}
-		result.Events = told(eventCreated, "group %s was there and is adopted, %s is PRIMARY",
-			r.Policy.Group, step.replica)
+		result.Change = firstRoleChange(step.replica, "the group was there and is adopted", step.nextRecord.Epoch)
+		result.Events = normalEvent(eventCreated, "group %s was there and is adopted, %s is PRIMARY",
+			group, step.replica)
 	case stepInitialized:
 		result.Initialized = true
-		if len(r.Memory.History) == 0 {
-			result.Change = &ag.RoleChange{
-				Kind:   ag.ChangeBootstrap,
-				To:     step.replica,
-				Cause:  "the group is there",
-				Epoch:  r.Authority.Epoch,
-				Result: ag.ChangeDone,
-			}
+		if len(report.Memory.History) == 0 {
+			result.Change = firstRoleChange(step.replica, "the group is there", report.Authority.Epoch)
 		}
 	default:
 	}
@@ -106,10 +93,15 @@ func (s *Setup) recordStep(ctx context.Context, store Store, r *Report, step Set
 	return result, nil
 }
 
-// with opens a session with one server of the snapshot.
-func (s *Setup) with(
+// firstRoleChange returns the entry with which a group's history of primaries begins.
+func firstRoleChange(primary, cause string, epoch int64) *ag.RoleChange {
+	return &ag.RoleChange{Kind: ag.ChangeBootstrap, To: primary, Cause: cause, Epoch: epoch, Result: ag.ChangeDone}
+}
+
+// withSession calls do with a new session of a replica in the report's snapshot, and closes the session afterwards.
+func (s *Setup) withSession(
 	ctx context.Context,
-	r *Report,
+	report *Report,
 	replica string,
 	timeout time.Duration,
 	do func(context.Context, mssql.Conn) error,
@@ -117,14 +109,14 @@ func (s *Setup) with(
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	seen := r.Snapshot.Find(replica)
-	if seen == nil || seen.Pod.IP == "" {
+	observed := report.Snapshot.Find(replica)
+	if observed == nil || observed.Pod.IP == "" {
 		return &ag.Error{Kind: ag.ErrUnreachable, Message: replica + " has no pod with an address: nothing was sent"}
 	}
 
-	c, err := s.Servers.Connect(ctx, r.Key, replica, seen.Pod)
+	c, err := s.Servers.Connect(ctx, report.Key, replica, observed.Pod)
 	if err != nil {
-		return neverSent(err)
+		return markNeverSent(err)
 	}
 
 	defer func() { _ = c.Close() }()
@@ -132,142 +124,155 @@ func (s *Setup) with(
 	return do(ctx, c)
 }
 
-// primary is the server that says PRIMARY; the plan has made sure that there is one.
-func (s *Setup) primary(r *Report) string {
-	if p := r.Snapshot.Primaries(); len(p) == 1 {
-		return p[0]
+// primaryName returns the only replica that reports the role PRIMARY, or "". The plan has made sure that there is one
+// for every step that needs it.
+func (s *Setup) primaryName(report *Report) string {
+	if primaries := report.Snapshot.Primaries(); len(primaries) == 1 {
+		return primaries[0]
 	}
 
 	return ""
 }
 
-func (s *Setup) onPrimary(ctx context.Context, r *Report, batch string) error {
-	return s.with(ctx, r, s.primary(r), statementTimeout, func(ctx context.Context, c mssql.Conn) error {
-		return c.Exec(ctx, batch)
-	})
+func (s *Setup) execOnPrimary(ctx context.Context, report *Report, batch string) error {
+	return s.withSession(ctx, report, s.primaryName(report), statementTimeout,
+		func(ctx context.Context, conn mssql.Conn) error {
+			return conn.Exec(ctx, batch)
+		})
 }
 
-func (s *Setup) createGroup(ctx context.Context, r *Report, step SetupStep) (SetupResult, error) {
-	if err := s.exchangeTrust(ctx, r); err != nil {
+func (s *Setup) createGroup(ctx context.Context, report *Report, step SetupStep) (SetupResult, error) {
+	if err := s.exchangeTrust(ctx, report); err != nil {
 		return SetupResult{}, err
 	}
 
-	return SetupResult{}, s.makeMember(ctx, r, step, true)
+	return SetupResult{}, s.makeMember(ctx, report, step)
 }
 
 const (
-	// taskLook is the pause between two polls of a task, and taskTimeout is how long one pass
+	// taskPollInterval is the pause between two polls of a task, and taskTimeout is how long one pass
 	// polls. The next pass continues.
-	taskLook    = 500 * time.Millisecond
-	taskTimeout = 10 * time.Second
-	// databasePatience is short: a database may take hours, and failures are seen by passes. So may a
-	// replica that was asked to join before.
-	databasePatience = time.Second
-	// leaveTimeout is for one round of the keeper, and its ALTER.
+	taskPollInterval = 500 * time.Millisecond
+	taskTimeout      = 10 * time.Second
+	// longTaskTimeout is how long a pass polls a task that may take hours: adding a database, or a join that was
+	// requested before. It is short, because only passes detect failures.
+	longTaskTimeout = time.Second
+	// leaveTimeout covers one round of the primary's loop that maintains the commit rule, and its ALTER.
 	leaveTimeout = 5 * time.Second
 )
 
-// makeMember lets the instance manager make its server a member, as sysadmin; one that is
-// older than tasks leaves it to the operator's own login, as release 0.1.0 did.
-func (s *Setup) makeMember(ctx context.Context, r *Report, step SetupStep, create bool) error {
-	own := replicaOf(r.Policy, step.replica)
+// makeMember makes the step's server a member of the group: by creating the group in stepCreate, and otherwise by
+// joining it. The server's instance manager does that as sysadmin. If the manager is too old for tasks, the operator's
+// own login does it, as in release 0.1.0.
+func (s *Setup) makeMember(ctx context.Context, report *Report, step SetupStep) error {
+	declared := replicaSpec(report.Policy, step.replica)
+	observed := report.Snapshot.Find(step.replica)
 
-	seen := r.Snapshot.Find(step.replica)
-	t := ag.MemberTask{
-		Group:        r.Policy.Group,
-		External:     r.Policy.External,
-		Create:       create,
-		LeaseSeconds: int64(r.Policy.LeaseFor(seen) / time.Second),
+	task := ag.MemberTask{
+		Group:        report.Policy.Group,
+		External:     report.Policy.External,
+		Create:       step.kind == stepCreate,
+		LeaseSeconds: int64(report.Policy.LeaseFor(observed) / time.Second),
 		Replica: ag.ConfiguredReplica{
 			Server:     step.replica,
-			Mode:       own.Mode,
-			URL:        own.URL,
-			Readable:   own.Readable,
-			IntentOnly: own.IntentOnly,
+			Mode:       declared.Mode,
+			URL:        declared.URL,
+			Readable:   declared.Readable,
+			IntentOnly: declared.IntentOnly,
 		},
-		Contained: r.Policy.Contained,
+		Contained: report.Policy.Contained,
 	}
-	if s.Tasks == nil || seen == nil || seen.Manager.Level < ag.LevelTasks {
-		return s.with(ctx, r, step.replica, createTimeout, func(ctx context.Context, c mssql.Conn) error {
-			return MakeMember(ctx, c, s.Clock, t, r.Policy.Timing.Q, "", func(string) {})
-		})
+	if s.Tasks == nil || observed == nil || observed.Manager.Level < ag.LevelTasks {
+		return s.withSession(ctx, report, step.replica, createTimeout,
+			func(ctx context.Context, conn mssql.Conn) error {
+				return MakeMember(ctx, conn, s.Clock, task, report.Policy.Timing.Q, "", func(string) {})
+			})
 	}
 
-	if primary := r.Snapshot.Find(s.primary(r)); primary != nil && !create {
-		t.NoSeeding = starved(r.Snapshot, primary, seen) != ""
-		if seen.Remote == nil || !seen.Remote.Seeding {
-			t.FromStore = fromStore(r.Policy, r.Snapshot, primary, seen)
+	if primary := report.Snapshot.Find(s.primaryName(report)); primary != nil && !task.Create {
+		task.NoSeeding = databaseWithStoppedSeeding(report.Snapshot, primary, observed) != ""
+		if observed.Remote == nil || !observed.Remote.Seeding {
+			task.FromStore = databasesFromStore(report.Policy, report.Snapshot, primary, observed)
 		}
 	}
 
-	patience := taskTimeout
-	if unfinished(r.Memory.Setup, step) {
-		patience = databasePatience
+	timeout := taskTimeout
+	if isUnfinished(report.Memory.Setup, step) {
+		timeout = longTaskTimeout
 	}
 
-	_, err := s.task(ctx, r, seen, patience, ag.Task{
-		ID:     taskID(r, step),
+	_, err := s.awaitTask(ctx, report, observed, timeout, ag.Task{
+		ID:     taskID(report, step),
 		Kind:   ag.TaskMember,
-		AGUID:  r.Policy.UID,
-		Epoch:  r.Authority.Epoch,
-		Member: &t,
+		AGUID:  report.Policy.UID,
+		Epoch:  report.Authority.Epoch,
+		Member: &task,
 	})
 
 	return err
 }
 
-func taskID(r *Report, step SetupStep) string { return fmt.Sprintf("%s/%d", step, r.Authority.Epoch) }
+// taskID is the same for a step in every pass of an epoch, so that a later pass polls the task that an
+// earlier one began.
+func taskID(report *Report, step SetupStep) string {
+	return fmt.Sprintf("%s/%d", step, report.Authority.Epoch)
+}
 
-// task asks for a task until it has ended, or until the pass has waited long enough: what is
-// still under way then is no attempt that has failed. When the manager does not answer any more, the
-// answer is its last one.
-func (s *Setup) task(
+// awaitTask sends a task to a replica's instance manager, and polls it until it ends or the timeout is over. A task
+// that is still running then yields an error of kind ErrUnreachable, which does not count as a failed attempt. If the
+// manager stops responding, awaitTask returns its last response with the error.
+func (s *Setup) awaitTask(
 	ctx context.Context,
-	r *Report,
+	report *Report,
 	replica *ag.Replica,
-	patience time.Duration,
-	t ag.Task,
+	timeout time.Duration,
+	task ag.Task,
 ) (ag.TaskAnswer, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	for last := (ag.TaskAnswer{}); ; {
-		answer, err := s.Tasks.Task(ctx, r.Key, replica.Name, replica.Pod, t)
+	var previous ag.TaskAnswer
+	for {
+		response, err := s.Tasks.Task(ctx, report.Key, replica.Name, replica.Pod, task)
 		switch {
 		case err != nil:
-			return last, &ag.Error{Kind: ag.ErrUnreachable, Message: err.Error()}
-		case answer.State == ag.TaskDone:
-			return answer, nil
-		case answer.State != ag.TaskRunning && answer.Error != nil:
-			return answer, answer.Error
-		case answer.State != ag.TaskRunning:
-			return answer, &ag.Error{
+			return previous, &ag.Error{Kind: ag.ErrUnreachable, Message: err.Error()}
+		case response.State == ag.TaskDone:
+			return response, nil
+		case response.State != ag.TaskRunning && response.Error != nil:
+			return response, response.Error
+		case response.State != ag.TaskRunning:
+			return response, &ag.Error{
 				Kind: ag.ErrUnknown,
 				Message: fmt.Sprintf("the instance manager of %s answered %q and no reason",
-					replica.Name, answer.State),
+					replica.Name, response.State),
 			}
-		case !sleep(ctx, s.Clock, taskLook):
-			text := answer.Step
-			if answer.Percent > 0 {
-				text = fmt.Sprintf("%s (%d %%)", text, answer.Percent)
-			}
-
-			return answer, &ag.Error{Kind: ag.ErrUnreachable, Message: text}
 		}
 
-		last = answer
+		if !sleepWithinDeadline(ctx, s.Clock, taskPollInterval) {
+			progress := response.Step
+			if response.Percent > 0 {
+				progress = fmt.Sprintf("%s (%d %%)", progress, response.Percent)
+			}
+
+			return response, &ag.Error{Kind: ag.ErrUnreachable, Message: progress}
+		}
+
+		previous = response
 	}
 }
 
-func replicaOf(p ag.Policy, name string) tsql.Replica {
-	for _, r := range p.Replicas {
-		if r.Name == name {
+// replicaSpec returns a replica's settings as the spec declares them. It has only the name if the spec
+// lacks the replica.
+func replicaSpec(policy ag.Policy, name string) tsql.Replica {
+	for _, declared := range policy.Replicas {
+		if declared.Name == name {
 			return tsql.Replica{
-				Server:     r.Name,
-				URL:        r.URL,
-				Mode:       r.Mode,
-				Readable:   r.Readable,
-				IntentOnly: p.IntentOnly,
+				Server:     declared.Name,
+				URL:        declared.URL,
+				Mode:       declared.Mode,
+				Readable:   declared.Readable,
+				IntentOnly: policy.IntentOnly,
 			}
 		}
 	}
@@ -275,149 +280,176 @@ func replicaOf(p ag.Policy, name string) tsql.Replica {
 	return tsql.Replica{Server: name}
 }
 
-// changeMember adds a replica to the primary's configuration or changes its mode. A
-// synchronous one enters the record first (R16), by a swap of this very step (R18).
-func (s *Setup) changeMember(ctx context.Context, store Store, r *Report, step SetupStep) (SetupResult, error) {
-	if err := s.exchangeTrust(ctx, r); err != nil {
+// changeMember adds a replica to the primary's configuration, or changes its availability mode. A replica is recorded
+// in the commit rule before it becomes synchronous (R16), by a swap in this very step (R18).
+func (s *Setup) changeMember(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
+	if err := s.exchangeTrust(ctx, report); err != nil {
 		return SetupResult{}, err
 	}
 
 	result := SetupResult{}
+
 	if step.mode == ag.ModeSynchronous && !s.Omit.Has("R16") {
-		made, err := s.enter(ctx, store, r, step, false)
+		const markStale = false
+
+		stored, err := s.recordRuleMember(ctx, store, report, step, markStale)
 		if err != nil {
 			return result, err
 		}
 
-		result.Authority = &made
+		result.Authority = &stored
 	}
 
 	if step.kind == stepMode && step.mode == ag.ModeAsynchronous {
-		if err := s.letLeave(ctx, r, step); err != nil {
+		if err := s.releaseFromCommitRule(ctx, report, step); err != nil {
 			return result, err
 		}
 	}
 
-	return result, s.with(ctx, r, s.primary(r), statementTimeout, func(ctx context.Context, c mssql.Conn) error {
-		now, err := serverTime(ctx, c)
+	return result, s.alterReplica(ctx, report, step)
+}
+
+// alterReplica sends the step's ADD REPLICA or MODIFY REPLICA to the primary.
+func (s *Setup) alterReplica(ctx context.Context, report *Report, step SetupStep) error {
+	primary := s.primaryName(report)
+
+	return s.withSession(ctx, report, primary, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
+		serverNow, err := serverTime(ctx, conn)
 		if err != nil {
 			return err
 		}
 
-		// Late, the keeper of the rule may have taken the member for one that has left.
-		guard := tsql.Guard{Group: r.Policy.Group, Until: now.Add(r.Policy.Timing.Q), Roles: []ag.Role{ag.RolePrimary}}
+		// The statement expires, because after a delay the primary's instance manager may have concluded that the
+		// newly recorded replica has left the commit rule.
+		guard := tsql.Guard{
+			Group: report.Policy.Group,
+			Until: serverNow.Add(report.Policy.Timing.Q),
+			Roles: []ag.Role{ag.RolePrimary},
+		}
 		if step.kind == stepAddReplica {
-			added := replicaOf(r.Policy, step.replica)
+			added := replicaSpec(report.Policy, step.replica)
 			added.Mode = step.mode
 
-			return mssql.ExecGuarded(ctx, c, tsql.AddReplica(guard, r.Policy.External, added))
+			return mssql.ExecGuarded(ctx, conn, tsql.AddReplica(guard, report.Policy.External, added))
 		}
 
-		return mssql.ExecGuarded(ctx, c, tsql.ModifyReplicaMode(guard, step.replica, step.mode))
+		return mssql.ExecGuarded(ctx, conn, tsql.ModifyReplicaMode(guard, step.replica, step.mode))
 	})
 }
 
-// letLeave has the keeper of the primary go on without a replica first: SQL Server refuses to have fewer
-// synchronous replicas than commits need, or closes the databases. A manager of 0.1.0 cannot be asked.
-func (s *Setup) letLeave(ctx context.Context, r *Report, step SetupStep) error {
-	primary := r.Snapshot.Find(s.primary(r))
-	if s.Tasks == nil ||
-		!r.Policy.External ||
-		primary == nil ||
-		primary.Manager.Level < ag.LevelTasks ||
-		s.Omit.Has("step-aside") {
+// releaseFromCommitRule asks the primary's instance manager to stop requiring a replica for commits, before that
+// replica becomes asynchronous. With fewer synchronous replicas than commits require, SQL Server refuses the change or
+// makes the databases unavailable.
+func (s *Setup) releaseFromCommitRule(ctx context.Context, report *Report, step SetupStep) error {
+	primary := report.Snapshot.Find(s.primaryName(report))
+
+	// An instance manager of release 0.1.0 takes no tasks.
+	takesTasks := s.Tasks != nil && primary != nil && primary.Manager.Level >= ag.LevelTasks
+	if !takesTasks || !report.Policy.External || s.Omit.Has("step-aside") {
 		return nil
 	}
 
-	_, err := s.task(ctx, r, primary, leaveTimeout, ag.Task{
-		ID:    taskID(r, step),
+	_, err := s.awaitTask(ctx, report, primary, leaveTimeout, ag.Task{
+		ID:    taskID(report, step),
 		Kind:  ag.TaskStepAside,
-		AGUID: r.Policy.UID,
-		Epoch: r.Authority.Epoch,
+		AGUID: report.Policy.UID,
+		Epoch: report.Authority.Epoch,
 		Aside: &ag.AsideTask{Replica: step.replica, Leaves: true},
 	})
 
 	return err
 }
 
-// enter records a member with its present volume. stale keeps it from being elected
-// until a primary has seen it SYNCHRONIZED.
-func (s *Setup) enter(ctx context.Context, store Store, r *Report, step SetupStep, stale bool) (ag.Authority, error) {
-	next := r.Authority.Clone()
-
+// recordRuleMember records the step's replica, with its current PVC, in the Lease's commit rule. With markStale, the
+// replica cannot be elected until a primary has seen it SYNCHRONIZED.
+func (s *Setup) recordRuleMember(
+	ctx context.Context,
+	store Store,
+	report *Report,
+	step SetupStep,
+	markStale bool,
+) (ag.Authority, error) {
+	next := report.Authority.Clone()
 	next.Rule.Number++
-	m := member(r.Snapshot, step.replica)
-	if i := slices.IndexFunc(next.Rule.Set, func(x ag.Member) bool { return x.Replica == m.Replica }); i >= 0 {
-		next.Rule.Set[i] = m
+
+	member := ruleMemberOf(report.Snapshot, step.replica)
+	if i := slices.IndexFunc(next.Rule.Set, func(m ag.Member) bool { return m.Replica == member.Replica }); i >= 0 {
+		next.Rule.Set[i] = member
 	} else {
-		next.Rule.Set = append(next.Rule.Set, m)
+		next.Rule.Set = append(next.Rule.Set, member)
 	}
 
-	if stale && !slices.Contains(next.Stale, step.replica) {
+	if markStale && !slices.Contains(next.Stale, step.replica) {
 		next.Stale = append(next.Stale, step.replica)
 	}
 
-	made, err := swapAbove(ctx, store, r, r.Authority, ag.Swap{Next: next, Why: step.String()})
+	stored, err := swapRecord(ctx, store, report, report.Authority, ag.Swap{Next: next, Why: step.String()})
 	if err == nil {
-		r.Authority = made
+		report.Authority = stored
 	}
 
-	return made, err
+	return stored, err
 }
 
-// join adds a server to the group. A server with another data volume than the recorded
-// one has lost its copies, and is recorded again as stale.
-func (s *Setup) join(ctx context.Context, store Store, r *Report, step SetupStep) (SetupResult, error) {
-	if err := s.exchangeTrust(ctx, r); err != nil {
+// joinReplica joins a server to the group. A synchronous one is first recorded in the commit rule with its current PVC.
+func (s *Setup) joinReplica(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
+	if err := s.exchangeTrust(ctx, report); err != nil {
 		return SetupResult{}, err
 	}
 
 	result := SetupResult{}
-	if step.mode == ag.ModeSynchronous {
-		now := member(r.Snapshot, step.replica)
-		recorded := slices.ContainsFunc(r.Authority.Rule.Set, func(m ag.Member) bool { return m == now })
-		if !recorded {
-			made, err := s.enter(ctx, store, r, step, r.Authority.Rule.Has(step.replica))
-			if err != nil {
-				return result, err
-			}
 
-			result.Authority = &made
+	isRecorded := slices.Contains(report.Authority.Rule.Set, ruleMemberOf(report.Snapshot, step.replica))
+	if step.mode == ag.ModeSynchronous && !isRecorded {
+		// A replica that is in the rule with another PVC has lost its copies.
+		markStale := report.Authority.Rule.Has(step.replica)
+
+		stored, err := s.recordRuleMember(ctx, store, report, step, markStale)
+		if err != nil {
+			return result, err
 		}
+
+		result.Authority = &stored
 	}
 
-	err := s.makeMember(ctx, r, step, false)
+	err := s.makeMember(ctx, report, step)
 	if err == nil {
-		result.Events = told(eventJoined, "%s has joined group %s", step.replica, r.Policy.Group)
+		result.Events = normalEvent(eventJoined, "%s has joined group %s", step.replica, report.Policy.Group)
 	}
 
 	return result, err
 }
 
-func (s *Setup) setReadable(ctx context.Context, r *Report, step SetupStep) error {
-	return s.onPrimary(ctx, r, tsql.ModifyReplicaReadable(r.Policy.Group, replicaOf(r.Policy, step.replica)))
+func (s *Setup) setReadable(ctx context.Context, report *Report, step SetupStep) error {
+	return s.execOnPrimary(ctx, report,
+		tsql.ModifyReplicaReadable(report.Policy.Group, replicaSpec(report.Policy, step.replica)))
 }
 
-func (s *Setup) setCommitRule(ctx context.Context, r *Report, step SetupStep) error {
-	return s.onPrimary(ctx, r,
-		tsql.SetCommitRule(tsql.Guard{Group: r.Policy.Group, Roles: []ag.Role{ag.RolePrimary}}, step.k))
+func (s *Setup) setCommitRule(ctx context.Context, report *Report, step SetupStep) error {
+	return s.execOnPrimary(ctx, report,
+		tsql.SetCommitRule(tsql.Guard{
+			Group: report.Policy.Group,
+			Roles: []ag.Role{ag.RolePrimary},
+		}, step.requiredSecondaries))
 }
 
-// certificatePrefix of the servers' own endpoint certificates, and of the logins
-// that their peers make from them.
+// certificatePrefix begins the names of the servers' own endpoint certificates, and of the logins that their peers
+// create from them.
 const certificatePrefix = rotation.Prefix
 
-// certificateName is new at each making: a server that lost its volume makes another
-// one, and its peers trust it beside the old one.
+// certificateName returns a name that differs each time. A server that has lost its volume creates another
+// certificate, and its peers trust that one in addition to the old one.
 func certificateName(server string, now time.Time) string {
 	return rotation.Name(server, now)
 }
 
-// ownCertificate finds a certificate with a private key that a crash left without an endpoint.
-func ownCertificate(f trustFacts, server string) string {
-	for _, c := range f.certificates {
-		if c.private && strings.HasPrefix(strings.ToLower(c.name), strings.ToLower(certificatePrefix+server+"_")) {
-			return c.name
+// ownCertificate returns the name of an endpoint certificate that the server has created earlier, or "". A crash can
+// leave one without an endpoint.
+func ownCertificate(facts trustFacts, server string) string {
+	prefix := strings.ToLower(certificatePrefix + server + "_")
+	for _, cert := range facts.certificates {
+		if cert.hasPrivateKey && strings.HasPrefix(strings.ToLower(cert.name), prefix) {
+			return cert.name
 		}
 	}
 

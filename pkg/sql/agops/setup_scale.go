@@ -21,59 +21,66 @@ const (
 	stepForget    stepKind = "forget"
 )
 
-// Scaling is what the pass has seen, for the questions of package scaling.
+// Scaling returns what the pass has seen, in the form that package scaling evaluates.
 func (r *Report) Scaling() scaling.Group {
 	return scalingOf(r.Policy, r.Memory, r.Snapshot, r.Authority)
 }
 
-func scalingOf(p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag.Authority) scaling.Group {
-	return scaling.Group{Policy: p, Memory: m, Snapshot: snap, Authority: auth, Primary: undisputed(snap, auth)}
+func scalingOf(policy ag.Policy, memory ag.Memory, snapshot ag.Snapshot, authority ag.Authority) scaling.Group {
+	return scaling.Group{
+		Policy:    policy,
+		Memory:    memory,
+		Snapshot:  snapshot,
+		Authority: authority,
+		Primary:   undisputedPrimary(snapshot, authority),
+	}
 }
 
 // withReplicas starts the list of replicas in the memory of a group that has just been created.
-func withReplicas(m ag.Memory, p ag.Policy) ag.Memory {
-	if m.Initialized && len(m.Replicas) == 0 {
-		m.Replicas = p.Known
+func withReplicas(memory ag.Memory, policy ag.Policy) ag.Memory {
+	if memory.Initialized && len(memory.Replicas) == 0 {
+		memory.Replicas = policy.Known
 	}
 
-	return m
+	return memory
 }
 
-// rememberReplicas saves the replicas that the group has. It reports whether it found some that the policy lacks: the
-// pass has not observed those, and must start again.
-func (e *Engine) rememberReplicas(ctx context.Context, r *Report) (again bool, err error) {
-	m := r.Memory
+// rememberReplicas saves the list of the group's replicas in the memory. It reports whether it found replicas that the
+// policy lacks. The pass has not observed those, and must start again.
+func (e *Engine) rememberReplicas(ctx context.Context, report *Report) (mustRestart bool, err error) {
+	memory := report.Memory
+	memory.Replicas = report.Scaling().Known()
 
-	m.Replicas = r.Scaling().Known()
-	found := len(m.Replicas) > len(r.Policy.Replicas)
-	if !m.Initialized && !found {
-		return false, nil // a group that does not exist yet follows its spec
+	foundMore := len(memory.Replicas) > len(report.Policy.Replicas)
+	if !memory.Initialized && !foundMore {
+		return false, nil // A group that does not exist yet follows its spec.
 	}
 
-	if err := e.save(ctx, r, m); err != nil || !found {
+	if err := e.saveMemory(ctx, report, memory); err != nil || !foundMore {
 		return false, err
 	}
 
-	// An outdated CRD drops the list. That must not stop every pass.
-	loaded, err := e.store.Load(ctx, r.Key)
+	// An outdated CRD drops the list. That must not stop every pass, so the pass restarts only if the list was stored.
+	loaded, err := e.store.Load(ctx, report.Key)
 
-	return len(loaded.Policy.Replicas) > len(r.Policy.Replicas), err
+	return len(loaded.Policy.Replicas) > len(report.Policy.Replicas), err
 }
 
-// planRemoval plans the next step for the replicas that leave.
-func planRemoval(d *draftPlan, g scaling.Group) {
-	x := g.Next()
-	if x.Replica == "" {
+// planRemoval plans the next step in removing a replica that the spec no longer has.
+func planRemoval(draft *draftPlan, group scaling.Group) {
+	next := group.Next()
+	if next.Replica == "" {
 		return
 	}
 
-	step := SetupStep{replica: x.Replica}
-	switch x.Step {
-	case scaling.Wait, scaling.SwitchOver, scaling.Unlabel, scaling.LeaveRule: // the decision and planLeave do these
-		d.wait("removing %s: %s", x.Replica, x.Text)
+	step := SetupStep{replica: next.Replica}
+	switch next.Step {
+	case scaling.Wait, scaling.SwitchOver, scaling.Unlabel, scaling.LeaveRule:
+		// The decision and planLeave take these steps.
+		draft.addWait("removing %s: %s", next.Replica, next.Text)
 		return
 	case scaling.LowerRequired:
-		step = SetupStep{kind: stepCommitRule, replica: g.Primary.Name, k: x.Required}
+		step = SetupStep{kind: stepCommitRule, replica: group.Primary.Name, requiredSecondaries: next.Required}
 	case scaling.MakeAsynchronous:
 		step.kind = stepMode
 		step.mode = ag.ModeAsynchronous
@@ -85,29 +92,35 @@ func planRemoval(d *draftPlan, g scaling.Group) {
 		step.kind = stepRelease
 	}
 
-	// The replica is out of the group, so a cleanup that keeps failing does not keep its pod.
-	for _, fallback := range [][2]stepKind{{stepDropGroup, stepRelease}, {stepRelease, stepForget}} {
-		if step.kind == fallback[0] && usedUp(g.Memory, step) {
-			d.steps = append(d.steps, step) // keeps the count of its attempts
-			step.kind = fallback[1]
-		}
+	// The replica is out of the group, so a cleanup that keeps failing must not keep its pod: the following step is
+	// planned too. The failing step stays in the plan, so that the count of its attempts is kept.
+	if step.kind == stepDropGroup && areAttemptsUsedUp(group.Memory, step) {
+		draft.addStep(step)
+		step.kind = stepRelease
 	}
 
-	d.steps = append(d.steps, step)
+	if step.kind == stepRelease && areAttemptsUsedUp(group.Memory, step) {
+		draft.addStep(step)
+		step.kind = stepForget
+	}
+
+	draft.addStep(step)
 }
 
-func usedUp(m ag.Memory, step SetupStep) bool {
-	return slices.ContainsFunc(m.Setup, func(t ag.SetupStep) bool {
+func areAttemptsUsedUp(memory ag.Memory, step SetupStep) bool {
+	return slices.ContainsFunc(memory.Setup, func(t ag.SetupStep) bool {
 		return t.Step == step.String() && t.Attempts >= maxAttempts
 	})
 }
 
 // RemovalFailure returns the error of the newest step of this replica's removal, or "".
-func RemovalFailure(m ag.Memory, replica string) string {
-	for _, t := range m.Setup {
+func RemovalFailure(memory ag.Memory, replica string) string {
+	for _, attempt := range memory.Setup {
 		for _, kind := range []stepKind{stepMode, stepRemove, stepDropGroup, stepRelease} {
-			if t.Step == (SetupStep{kind: kind, replica: replica}).String() && t.Attempts > 0 && t.LastError != "" {
-				return t.LastError
+			if attempt.Step == (SetupStep{kind: kind, replica: replica}).String() &&
+				attempt.Attempts > 0 &&
+				attempt.LastError != "" {
+				return attempt.LastError
 			}
 		}
 	}
@@ -115,60 +128,87 @@ func RemovalFailure(m ag.Memory, replica string) string {
 	return ""
 }
 
-// planScaling plans for a replica that leaves or is not in the group yet. It reports whether planMember
-// has nothing to add.
-func planScaling(d *draftPlan, g scaling.Group, r *ag.Replica) bool {
-	c := g.Primary.Lists(r.Name)
-	switch {
-	case c != nil && g.Authority.Notes != nil && slices.Contains(g.Authority.Notes.MayHoldMore, r.Name):
-		return false // it leaves that list only as a full member
-	case g.StandsIn(r):
-		return false // it enters the commit rule as a new replica does (R16)
-	case g.Policy.Leaves(r.Name):
-		// One that lost its volume joins again while it has a vote: the removal of another can need it for the quorum.
-		return c == nil ||
-			c.Mode == ag.ModeAsynchronous ||
-			r.Local.Role != ag.RoleNone ||
-			(g.Next().Replica == r.Name && !g.Next().Blocked)
-	case c != nil &&
-		c.Mode == ag.ModeAsynchronous &&
-		holdsLog(r) &&
-		len(fromStore(g.Policy, g.Snapshot, g.Primary, r)) > 0 &&
-		g.Before(r) == "":
-		step := SetupStep{kind: stepRemove, replica: r.Name} // it is then added like a new one
-		d.steps = append(d.steps, step)
+// planScaling plans for a secondary that is being removed from the group or added to it. It returns true if it has
+// handled the replica, and false if planMember is to plan for it.
+func planScaling(draft *draftPlan, group scaling.Group, replica *ag.Replica) (handled bool) {
+	configured := group.Primary.Lists(replica.Name)
 
-		return !usedUp(g.Memory, step)
-	case c != nil || r.Local.Reach != ag.ReachOK:
+	switch {
+	case configured != nil && mayHoldLostCommits(group.Authority, replica.Name):
+		return false // The replica loses that mark only as a full member.
+	case group.StandsIn(replica):
+		return false // The replica becomes synchronous again, and enters the commit rule as a new one does (R16).
+	case group.Policy.Leaves(replica.Name):
+		return !mustRejoinForQuorum(group, configured, replica)
+	case configured != nil && mustBeRemovedBeforeRestore(group, configured, replica):
+		step := SetupStep{kind: stepRemove, replica: replica.Name} // It is then added like a new replica.
+		draft.addStep(step)
+
+		return !areAttemptsUsedUp(group.Memory, step)
+	case configured != nil || replica.Local.Reach != ag.ReachOK:
 		return false
-	case scaling.HasGroup(r) && r.Local.GroupID == g.Primary.Local.GroupID && !g.Authority.Notes.Names(r.Name):
-		// Its configuration is from before its removal. ADD REPLICA gives it a new ID, with which that
-		// one cannot connect.
-		d.steps = append(d.steps, SetupStep{kind: stepDropGroup, replica: r.Name})
+	}
+
+	// A replica that returns after its removal still has the old configuration. ADD REPLICA gives it a new ID, with
+	// which that configuration cannot connect.
+	hasFormerGroup := scaling.HasGroup(replica) && replica.Local.GroupID == group.Primary.Local.GroupID
+	if hasFormerGroup && !group.Authority.Notes.Names(replica.Name) {
+		draft.addStep(SetupStep{kind: stepDropGroup, replica: replica.Name})
 		return true
 	}
 
-	before := g.Before(r)
-	if before != "" {
-		d.wait("%s is added when %s has caught up", r.Name, before)
+	if predecessor := group.Before(replica); predecessor != "" {
+		draft.addWait("%s is added when %s has caught up", replica.Name, predecessor)
+		return true
 	}
 
-	return before != ""
+	return false
+}
+
+// mayHoldLostCommits reports whether the record marks a replica as possibly having commits that a forced failover lost.
+func mayHoldLostCommits(authority ag.Authority, replica string) bool {
+	return authority.Notes != nil && slices.Contains(authority.Notes.MayHoldMore, replica)
+}
+
+// mustRejoinForQuorum reports whether a replica that is to be removed, and has lost its volume, joins again first. It
+// does while it has a vote, because the removal of another replica can need that vote for the quorum.
+func mustRejoinForQuorum(group scaling.Group, configured *ag.ConfiguredReplica, replica *ag.Replica) bool {
+	hasVote := configured != nil && configured.Mode != ag.ModeAsynchronous
+	if !hasVote || replica.Local.Role != ag.RoleNone {
+		return false
+	}
+
+	next := group.Next()
+	isRemovedNow := next.Replica == replica.Name && !next.Blocked
+
+	return !isRemovedNow
+}
+
+// mustBeRemovedBeforeRestore reports whether it is an empty replica's turn to restore databases from the backup store,
+// while the primary still keeps transaction log for its lost copies. Only REMOVE REPLICA frees that log.
+func mustBeRemovedBeforeRestore(group scaling.Group, configured *ag.ConfiguredReplica, replica *ag.Replica) bool {
+	if configured.Mode != ag.ModeAsynchronous || !holdsLog(replica) {
+		return false
+	}
+
+	restoresFromStore := len(databasesFromStore(group.Policy, group.Snapshot, group.Primary, replica)) > 0
+
+	return restoresFromStore && group.Before(replica) == ""
 }
 
 // removeReplica takes a replica out of the primary's configuration, unless that has changed since the pass read it.
-func (s *Setup) removeReplica(ctx context.Context, r *Report, step SetupStep) error {
-	primary := r.Snapshot.Find(s.primary(r))
+func (s *Setup) removeReplica(ctx context.Context, report *Report, step SetupStep) error {
+	primary := report.Snapshot.Find(s.primaryName(report))
 
-	return s.with(ctx, r, primary.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
+	return s.withSession(ctx, report, primary.Name, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
 		guard := tsql.Guard{
-			Group:    r.Policy.Group,
+			Group:    report.Policy.Group,
 			Until:    primary.Local.At.Add(statementTimeout),
 			Roles:    []ag.Role{ag.RolePrimary},
 			Sequence: primary.Local.Sequence,
 		}
 
-		err := mssql.ExecGuarded(ctx, c, guard.Wrap(tsql.RemoveReplica(r.Policy.Group, step.replica)))
+		err := mssql.ExecGuarded(ctx, conn, guard.Wrap(tsql.RemoveReplica(report.Policy.Group, step.replica)))
 		if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrGuard {
 			return &ag.Error{Kind: ag.ErrUnreachable, Message: "the configuration of the group has just changed"}
 		}
@@ -177,98 +217,115 @@ func (s *Setup) removeReplica(ctx context.Context, r *Report, step SetupStep) er
 	})
 }
 
-// dropGroup drops the group on a server that the primary does not list. Its endpoint stops first, so that the statement
-// cannot reach the primary. Its copies stay, RESTORING.
-func (s *Setup) dropGroup(ctx context.Context, r *Report, step SetupStep) error {
-	l := r.Snapshot.Find(step.replica).Local
+// dropGroup drops the group on a server that the primary does not list. It stops the server's endpoint first, so that
+// the statement cannot reach the primary. The server's copies stay, in state RESTORING.
+func (s *Setup) dropGroup(ctx context.Context, report *Report, step SetupStep) error {
+	server := report.Snapshot.Find(step.replica).Local
 
-	return s.with(ctx, r, step.replica, createTimeout, func(ctx context.Context, c mssql.Conn) error {
-		if l.EndpointName != "" {
-			if err := c.Exec(ctx, tsql.StopEndpoint(l.EndpointName)); err != nil {
+	return s.withSession(ctx, report, step.replica, createTimeout, func(ctx context.Context, conn mssql.Conn) error {
+		if server.EndpointName != "" {
+			if err := conn.Exec(ctx, tsql.StopEndpoint(server.EndpointName)); err != nil {
 				return err
 			}
 		}
 
-		return mssql.ExecGuarded(ctx, c, tsql.DropFormerGroup(r.Policy.Group, l.At.Add(createTimeout)))
+		return mssql.ExecGuarded(ctx, conn, tsql.DropFormerGroup(report.Policy.Group, server.At.Add(createTimeout)))
 	})
 }
 
-// release makes the servers that respond forget the endpoint certificates of a removed replica.
-func (s *Setup) release(ctx context.Context, r *Report, step SetupStep) (SetupResult, error) {
-	prefix := strings.ToLower(certificatePrefix + step.replica + "_")
-	for i := range r.Snapshot.Replicas {
-		o := &r.Snapshot.Replicas[i]
-		if o.Name == step.replica || o.Local.Reach != ag.ReachOK {
+// dropTrustInReplica drops the endpoint certificates of a removed replica on all other servers that respond.
+func (s *Setup) dropTrustInReplica(ctx context.Context, report *Report, step SetupStep) (SetupResult, error) {
+	dropCertificates := func(ctx context.Context, conn mssql.Conn) error {
+		return dropCertificatesOfPeer(ctx, conn, step.replica)
+	}
+
+	for i := range report.Snapshot.Replicas {
+		other := &report.Snapshot.Replicas[i]
+		if other.Name == step.replica || other.Local.Reach != ag.ReachOK {
 			continue
 		}
 
-		err := s.with(ctx, r, o.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
-			facts, err := readTrust(ctx, c)
-			for _, cert := range facts.certificates {
-				if err == nil && !cert.private && strings.HasPrefix(strings.ToLower(cert.name), prefix) {
-					err = c.Exec(ctx, tsql.DropTrust(cert.name))
-				}
-			}
-
-			return err
-		})
-		if err != nil {
-			return SetupResult{}, inReplica(o.Name, err)
+		if err := s.withSession(ctx, report, other.Name, statementTimeout, dropCertificates); err != nil {
+			return SetupResult{}, prefixWithReplica(other.Name, err)
 		}
 	}
 
 	return SetupResult{
-		Events: told(ag.EventReplicaRemoved, "removed %s from group %s; its volumes are kept",
-			step.replica, r.Policy.Group),
+		Events: normalEvent(ag.EventReplicaRemoved, "removed %s from group %s; its volumes are kept",
+			step.replica, report.Policy.Group),
 	}, nil
 }
 
-// forget ends a removal after release has failed too often.
-func forget(r *Report, step SetupStep) SetupResult {
+// dropCertificatesOfPeer drops the certificates that the server behind conn has imported from a peer.
+func dropCertificatesOfPeer(ctx context.Context, conn mssql.Conn, peer string) error {
+	facts, err := readTrust(ctx, conn)
+	if err != nil {
+		return err
+	}
+
+	prefix := strings.ToLower(certificatePrefix + peer + "_")
+	for _, cert := range facts.certificates {
+		if cert.hasPrivateKey || !strings.HasPrefix(strings.ToLower(cert.name), prefix) {
+			continue
+		}
+
+		if err := conn.Exec(ctx, tsql.DropTrust(cert.name)); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// forgetReplica completes a removal with a warning, after dropping the replica's certificates has failed too often.
+func forgetReplica(report *Report, step SetupStep) SetupResult {
 	return SetupResult{Events: []ag.Event{{
 		Type:   ag.EventWarning,
 		Reason: ag.EventReplicaRemoved,
 		Message: fmt.Sprintf(
 			"removed %s from group %s; its volumes are kept. Other replicas may still trust its certificate %s%s_*: %s",
-			step.replica, r.Policy.Group, certificatePrefix, step.replica,
-			cmp.Or(RemovalFailure(r.Memory, step.replica), "no answer was recorded")),
+			step.replica, report.Policy.Group, certificatePrefix, step.replica,
+			cmp.Or(RemovalFailure(report.Memory, step.replica), "no answer was recorded")),
 	}}}
 }
 
-// removed reports whether the replica leaves and is out of the primary's configuration, so that it needs no trust.
-func (s *Setup) removed(r *Report, replica string) bool {
-	primary := r.Snapshot.Find(s.primary(r))
-	return primary != nil && r.Policy.Leaves(replica) && primary.Omits(replica)
+// isRemoved reports whether a replica is being removed and is already out of the primary's configuration. Such a
+// replica needs no exchange of certificates.
+func (s *Setup) isRemoved(report *Report, replica string) bool {
+	primary := report.Snapshot.Find(s.primaryName(report))
+	return primary != nil && report.Policy.Leaves(replica) && primary.Omits(replica)
 }
 
-// forgetReleased takes a released replica out of the memory. Replicas are released from the highest down.
-func forgetReleased(m *ag.Memory, step SetupStep) {
-	if n := len(m.Replicas); (step.kind == stepRelease || step.kind == stepForget) &&
-		n > 0 &&
-		m.Replicas[n-1].Name == step.replica {
-		m.Replicas = slices.Clone(m.Replicas[:n-1])
+// forgetReleased takes a replica out of the memory after the last step of its removal. Replicas are removed from the
+// highest ordinal down, so only the last one of the list can be meant.
+func forgetReleased(memory *ag.Memory, step SetupStep) {
+	if step.kind != stepRelease && step.kind != stepForget {
+		return
+	}
+
+	last := len(memory.Replicas) - 1
+	if last >= 0 && memory.Replicas[last].Name == step.replica {
+		memory.Replicas = slices.Clone(memory.Replicas[:last])
 	}
 }
 
-// outdatedCopy reports whether a copy on a retained volume was refused because it is older than the primary's
-// transaction log. Such a copy has nothing that the primary lacks (I4).
-func outdatedCopy(r *Report, step SetupStep, refusal error) bool {
-	e := mssql.AsError(refusal)
+// isOutdatedCopy reports whether a copy on the retained volume of a returning replica was refused because it is older
+// than the primary's transaction log. Such a copy has nothing that the primary lacks (I4).
+func isOutdatedCopy(report *Report, step SetupStep, refusal error) bool {
+	failure := mssql.AsError(refusal)
+	lacksLog := failure != nil && failure.Kind == ag.ErrPerson && strings.Contains(failure.Message, advice.LacksLog)
 
-	return e != nil &&
-		e.Kind == ag.ErrPerson &&
-		strings.Contains(e.Message, advice.LacksLog) &&
-		r.Memory.Returning(step.replica)
+	return lacksLog && report.Memory.Returning(step.replica)
 }
 
-// reseedOutdated drops such a copy and has the database seeded.
-func (s *Setup) reseedOutdated(ctx context.Context, r *Report, step SetupStep) error {
-	err := s.with(ctx, r, step.replica, databaseTimeout, func(ctx context.Context, c mssql.Conn) error {
-		return c.Exec(ctx, tsql.DropCopy(step.database))
+// reseedOutdated drops a copy for which [isOutdatedCopy] holds, and has the database seeded.
+func (s *Setup) reseedOutdated(ctx context.Context, report *Report, step SetupStep) error {
+	err := s.withSession(ctx, report, step.replica, databaseTimeout, func(ctx context.Context, conn mssql.Conn) error {
+		return conn.Exec(ctx, tsql.DropCopy(step.database))
 	})
 	if err != nil {
 		return err
 	}
 
-	return s.copyAfter(ctx, r, step)
+	return s.seedAfterConflict(ctx, report, step)
 }
