@@ -42,8 +42,8 @@ type kubeAPI struct {
 	cfg    config.Config
 }
 
-// apiServer returns the client configuration from kubeconfig, or the in-cluster one if kubeconfig is empty.
-func apiServer(kubeconfig string) (*rest.Config, error) {
+// loadRESTConfig returns the client configuration from kubeconfig, or the in-cluster one if kubeconfig is empty.
+func loadRESTConfig(kubeconfig string) (*rest.Config, error) {
 	var rc *rest.Config
 	var err error
 	if kubeconfig != "" {
@@ -71,7 +71,7 @@ func apiServer(kubeconfig string) (*rest.Config, error) {
 // NewControlPlane returns a client for the ControlPlane server. It sends no request, so the instance manager can start
 // while the ControlPlane server is down.
 func NewControlPlane(kubeconfig string, cfg config.Config) (ControlPlane, error) {
-	rc, err := apiServer(kubeconfig)
+	rc, err := loadRESTConfig(kubeconfig)
 	if err != nil {
 		return nil, err
 	}

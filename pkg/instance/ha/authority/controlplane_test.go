@@ -49,7 +49,7 @@ func TestControlPlane_PassesByTheProxyOfThePod(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			rc, err := apiServer(file)
+			rc, err := loadRESTConfig(file)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -14,9 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// askPeers asks the other instance managers to confirm this primary while the API server is unreachable
+// askPeersToConfirm asks the other instance managers to confirm this primary while the API server is unreachable
 // (docs/internals/failover.md). It reports whether enough of them did.
-func (g *Guard) askPeers(ctx context.Context) bool {
+func (g *Guard) askPeersToConfirm(ctx context.Context) bool {
 	v := g.View.Snapshot()
 	s := g.State()
 
@@ -37,10 +37,10 @@ func (g *Guard) askPeers(ctx context.Context) bool {
 	ask, need := g.failsafePeers(v, s)
 	now := g.Clock.Now()
 	sent := now.Mono
-	q.Lag = g.lagReport(now)
-	answers := g.askAll(ctx, q, ask)
+	q.Lag = g.buildLagReport(now)
+	answers := g.collectFailsafeAnswers(ctx, q, ask)
 	proven := false
-	g.change(func(s lease.State) lease.State {
+	g.updateState(func(s lease.State) lease.State {
 		s, proven = s.FailsafeProven(q, sent, ask, need, answers)
 		return s
 	})
@@ -50,7 +50,7 @@ func (g *Guard) askPeers(ctx context.Context) bool {
 	if !proven {
 		result = "error"
 		problem = fmt.Errorf("%d of %d required instance managers confirmed this primary%s",
-			lease.Counted(ask, answers), need, refusals(answers))
+			lease.Counted(ask, answers), need, describeRefusals(answers))
 	}
 
 	g.counters.failsafeRounds.WithLabelValues(result).Inc()
@@ -69,7 +69,7 @@ func (g *Guard) failsafePeers(v local.Facts, s lease.State) (ask []string, need 
 	return lease.Peers(g.Identity.Pod, v.Local.Configured, k)
 }
 
-func refusals(answers []lease.Answer) string {
+func describeRefusals(answers []lease.Answer) string {
 	text := ""
 	for _, a := range answers {
 		if !a.OK {
@@ -80,7 +80,7 @@ func refusals(answers []lease.Answer) string {
 	return text
 }
 
-func (g *Guard) askAll(ctx context.Context, q lease.Question, ask []string) []lease.Answer {
+func (g *Guard) collectFailsafeAnswers(ctx context.Context, q lease.Question, ask []string) []lease.Answer {
 	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
 
@@ -111,12 +111,12 @@ func (g *Guard) askAll(ctx context.Context, q lease.Question, ask []string) []le
 	return answers
 }
 
-// tellTimeout limits each call that tellPeers makes.
+// tellTimeout limits each call that broadcastEpoch makes.
 const tellTimeout = 5 * time.Second
 
-// tellPeers sends the highest epoch, rule number and swap count to the other instance managers in the background (R4).
+// broadcastEpoch sends the highest epoch, rule number and swap count to the other instance managers in the background (R4).
 // That makes them refuse older holders sooner; they read what they miss in the Lease.
-func (g *Guard) tellPeers(s lease.State) {
+func (g *Guard) broadcastEpoch(s lease.State) {
 	t := s.Tell()
 	for _, r := range g.Replicas() {
 		if r.Name == g.Identity.Pod {
@@ -146,7 +146,7 @@ func (g *Guard) tellPeers(s lease.State) {
 func (g *Guard) Seal(r managerapi.SealRequest) (lease.SealAnswer, error) {
 	var answer lease.SealAnswer
 
-	_, err := g.store.strictly(func(s lease.State) lease.State {
+	_, err := g.store.updateDurably(func(s lease.State) lease.State {
 		s, answer = s.TakeSeal(lease.Seal{AGUID: r.AGUID, Epoch: r.Epoch, Version: r.Version}, g.Clock.Now().Mono)
 		return s
 	})
@@ -173,7 +173,7 @@ func (g *Guard) AnswerFailsafe(r managerapi.FailsafeRequest) (managerapi.Failsaf
 	q := lease.Question{AGUID: r.AGUID, GroupID: r.GroupID, Epoch: r.Epoch, Holder: r.Holder, Lag: r.Lag}
 	var answer lease.Answer
 
-	_, err := g.store.strictly(func(s lease.State) lease.State {
+	_, err := g.store.updateDurably(func(s lease.State) lease.State {
 		s, answer = s.AnswerFailsafe(q, own, g.Clock.Now().Mono)
 		return s
 	})
@@ -198,7 +198,7 @@ func (g *Guard) AnswerFailsafe(r managerapi.FailsafeRequest) (managerapi.Failsaf
 
 // Hear records the epoch that another instance manager has seen (R4), and returns when it is on the disk.
 func (g *Guard) Hear(r managerapi.Seen) error {
-	g.change(func(s lease.State) lease.State {
+	g.updateState(func(s lease.State) lease.State {
 		return s.Hear(lease.Tell{AGUID: r.AGUID, Epoch: r.Epoch, Rule: r.Rule, Swaps: r.Swaps, Holder: r.Holder})
 	})
 

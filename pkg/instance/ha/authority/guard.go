@@ -21,8 +21,8 @@ type Guard struct {
 	api      ControlPlane
 	kill     func(*exit.Error)
 	counters *counters
-	// records caches the decoded Lease.
-	records kubestore.Decoder
+	// leaseDecoder caches the decoded Lease.
+	leaseDecoder kubestore.Decoder
 	// lags belongs to the loop of the Lease.
 	lags lease.Lags
 }
@@ -40,7 +40,7 @@ func NewGuard(
 }
 
 // State returns what this run knows about the Lease and the write lease.
-func (g *Guard) State() lease.State { return g.store.get() }
+func (g *Guard) State() lease.State { return g.store.currentState() }
 
 // Flush waits until the persistent part of the current state is on the disk.
 func (g *Guard) Flush() error { return g.store.flush() }

@@ -52,7 +52,7 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 			t.Error("the seal counts before it is on the disk")
 		}
 
-		g.change(func(s lease.State) lease.State { s.JumpedAt = 1; return s })
+		g.updateState(func(s lease.State) lease.State { s.JumpedAt = 1; return s })
 
 		if time.Since(asked) != time.Second {
 			t.Errorf("another change waited %s for the disk", time.Since(asked)-time.Second)
@@ -96,7 +96,7 @@ func TestParseDiagnostics_NeedsItsThreeComponents(t *testing.T) {
 		t.Error("another result was accepted")
 	}
 
-	if got := fmt.Sprintf("%d %d %s", number(int32(3)), number([]byte("3")), text([]byte("a"))); got != "3 0 a" {
+	if got := fmt.Sprintf("%d %d %s", columnInt(int32(3)), columnInt([]byte("3")), columnText([]byte("a"))); got != "3 0 a" {
 		t.Errorf("got %s", got)
 	}
 }

@@ -40,7 +40,7 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 
 		asked := g.Clock.Now().Mono
 
-		d, err := g.diagnose(ctx, s)
+		d, err := g.runHealthCheck(ctx, s)
 		if ctx.Err() != nil {
 			return
 		}
@@ -55,12 +55,12 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 			failures++
 		}
 
-		g.enterDiagnostics(d, failures)
+		g.recordHealthCheck(d, failures)
 	}
 }
 
-// diagnose runs one health check. An error, including a timeout, is also recorded in the returned diagnostics.
-func (g *Guard) diagnose(ctx context.Context, s *local.Session) (ag.Diagnostics, error) {
+// runHealthCheck runs one health check. An error, including a timeout, is also recorded in the returned diagnostics.
+func (g *Guard) runHealthCheck(ctx context.Context, s *local.Session) (ag.Diagnostics, error) {
 	ctx, cancel := context.WithTimeout(ctx, g.Config.Health.Timeout.Duration)
 	defer cancel()
 
@@ -105,12 +105,12 @@ func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
 			}
 
 			// Skip the rows of availability groups, which can have the same name as a component.
-			if !strings.EqualFold(text(row[diagnosticsType]), "instance") {
+			if !strings.EqualFold(columnText(row[diagnosticsType]), "instance") {
 				continue
 			}
 
-			state := number(row[diagnosticsState])
-			switch strings.ToLower(text(row[diagnosticsComponent])) {
+			state := columnInt(row[diagnosticsState])
+			switch strings.ToLower(columnText(row[diagnosticsComponent])) {
 			case "system":
 				d.System = state
 				found = found + 1
@@ -131,7 +131,7 @@ func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
 	return d, nil
 }
 
-func text(v any) string {
+func columnText(v any) string {
 	switch v := v.(type) {
 	case string:
 		return v
@@ -142,7 +142,7 @@ func text(v any) string {
 	return ""
 }
 
-func number(v any) int {
+func columnInt(v any) int {
 	switch v := v.(type) {
 	case int64:
 		return int(v)
@@ -155,8 +155,8 @@ func number(v any) int {
 	return 0
 }
 
-// enterDiagnostics publishes the result of a health check, and has the server killed if R7 requires it.
-func (g *Guard) enterDiagnostics(d ag.Diagnostics, failures int) {
+// recordHealthCheck publishes the result of a health check, and has the server killed if R7 requires it.
+func (g *Guard) recordHealthCheck(d ag.Diagnostics, failures int) {
 	d.Failures = failures
 	current := g.CurrentConfig()
 	now := g.Clock.Now().Mono
@@ -173,7 +173,7 @@ func (g *Guard) enterDiagnostics(d ag.Diagnostics, failures int) {
 	}
 
 	v := g.View.Snapshot()
-	server := g.suspect(v)
+	server := g.serverForKillRules(v)
 	if !g.Config.External || !local.MaybePrimary(server) {
 		return
 	}

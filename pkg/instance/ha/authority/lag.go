@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// lagReport returns the report for a renewal or a failsafe question that is sent at that time, or nil.
+// buildLagReport returns the report for a renewal or a failsafe question that is sent at that time, or nil.
 // Only the loop of the Lease calls it.
-func (g *Guard) lagReport(sent lease.Instant) *ag.LagReport {
+func (g *Guard) buildLagReport(sent lease.Instant) *ag.LagReport {
 	if g.Omit.Has("lag") {
 		return nil
 	}

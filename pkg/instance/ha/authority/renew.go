@@ -29,7 +29,7 @@ func (g *Guard) LeaseLoop(ctx context.Context) {
 		began := g.Clock.Now().Mono
 
 		var done bool
-		newest, done = g.leaseTick(ctx, newest)
+		newest, done = g.renewOrReadLease(ctx, newest)
 		if done {
 			failures = 0
 		} else {
@@ -37,7 +37,7 @@ func (g *Guard) LeaseLoop(ctx context.Context) {
 		}
 
 		wait := min(g.Timing().Renew-(g.Clock.Now().Mono-began), g.Until(g.Timing().Renew))
-		if !done && failures <= quickRetries {
+		if !done && failures <= maxQuickRetries {
 			wait = retryPause
 		}
 
@@ -47,13 +47,13 @@ func (g *Guard) LeaseLoop(ctx context.Context) {
 	}
 }
 
-// quickRetries limits the immediate retries after a failed round. They matter shortly after the last proof; in a long
+// maxQuickRetries limits the immediate retries after a failed round. They matter shortly after the last proof; in a long
 // outage they only add load.
-const quickRetries = 10
+const maxQuickRetries = 10
 
-// leaseTick renews the Lease if this run is allowed to, and reads it otherwise. It returns the newest known Lease. done
+// renewOrReadLease renews the Lease if this run is allowed to, and reads it otherwise. It returns the newest known Lease. done
 // is false if the caller should retry at once.
-func (g *Guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
+func (g *Guard) renewOrReadLease(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
 	v := g.View.Snapshot()
 	verdict := g.State().MayRenewLease(v.ForLease())
 	if verdict.OK && v.Serving() && newest != nil {
@@ -61,37 +61,37 @@ func (g *Guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ 
 		l, err := g.renewLease(ctx, newest, sent)
 		switch {
 		case err == nil:
-			g.apiAnswered("renew")
-			return l, g.applyLease(l, sent.Mono, true) == lease.StandingHolder || g.askPeers(ctx)
+			g.recordAPISuccess("renew")
+			return l, g.applyLease(l, sent.Mono, true) == lease.StandingHolder || g.askPeersToConfirm(ctx)
 		case apierrors.IsConflict(err) || apierrors.IsNotFound(err):
 			// A conflict is no failure: read the changed record now, and renew at once in the next round
 			// if this run still may.
-			newest, _ = g.readTick(ctx, newest)
+			newest, _ = g.readAndApplyLease(ctx, newest)
 			return newest, false
 		}
 
-		g.apiFailed("renew", err)
+		g.recordAPIFailure("renew", err)
 
-		return newest, g.askPeers(ctx)
+		return newest, g.askPeersToConfirm(ctx)
 	}
 
-	return g.readTick(ctx, newest)
+	return g.readAndApplyLease(ctx, newest)
 }
 
-func (g *Guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
+func (g *Guard) readAndApplyLease(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
 	sent := g.Clock.Now()
 	l, err := g.ReadLease(ctx)
 	if err != nil {
-		g.apiFailed("read", err)
-		return newest, g.askPeers(ctx)
+		g.recordAPIFailure("read", err)
+		return newest, g.askPeersToConfirm(ctx)
 	}
 
-	g.apiAnswered("read")
+	g.recordAPISuccess("read")
 
 	switch g.applyLease(l, sent.Mono, false) {
 	case lease.StandingNoProof:
 		// Losing the Lease must not take the databases down (R4). The operator recreates it.
-		return l, g.askPeers(ctx) || g.State().GrantedEpoch == 0
+		return l, g.askPeersToConfirm(ctx) || g.State().GrantedEpoch == 0
 	case lease.StandingHolder:
 		// Reading a grant does not prove authority. Only a renewal does, so one follows at once.
 		v := g.View.Snapshot()
@@ -102,7 +102,7 @@ func (g *Guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *
 	return l, true
 }
 
-func (g *Guard) apiAnswered(verb string) {
+func (g *Guard) recordAPISuccess(verb string) {
 	g.counters.leaseCalls.WithLabelValues(verb, "ok").Inc()
 	g.LogOnce("API server", nil)
 	now := g.Clock.Now().Mono
@@ -112,7 +112,7 @@ func (g *Guard) apiAnswered(verb string) {
 	})
 }
 
-func (g *Guard) apiFailed(verb string, err error) {
+func (g *Guard) recordAPIFailure(verb string, err error) {
 	g.counters.leaseCalls.WithLabelValues(verb, "error").Inc()
 	g.LogOnce("API server", err)
 }
@@ -135,7 +135,7 @@ func (g *Guard) renewLease(
 		return nil, err
 	}
 
-	if err := kubestore.ReportLag(l, g.lagReport(sent)); err != nil {
+	if err := kubestore.ReportLag(l, g.buildLagReport(sent)); err != nil {
 		return nil, err
 	}
 
@@ -147,7 +147,7 @@ func (g *Guard) renewLease(
 
 // applyLease applies a Lease response, dated by the time at which its request was sent.
 func (g *Guard) applyLease(l *coordinationv1.Lease, sent time.Duration, renewed bool) lease.Standing {
-	a, why := g.records.Decode(l, g.Config.UID)
+	a, why := g.leaseDecoder.Decode(l, g.Config.UID)
 	return g.applyRecord(a, why, sent, renewed)
 }
 
@@ -155,7 +155,7 @@ func (g *Guard) applyRecord(a ag.Authority, why string, sent time.Duration, rene
 	var standing lease.Standing
 	var before lease.State
 	v := g.View.Snapshot()
-	after, err := g.store.learn(func(s lease.State) lease.State {
+	after, err := g.store.updateAndStoreLater(func(s lease.State) lease.State {
 		before = s
 		if renewed {
 			s = s.Renewed(a, sent)
@@ -195,7 +195,7 @@ func (g *Guard) applyRecord(a ag.Authority, why string, sent time.Duration, rene
 		before.Persisted.Rule != after.Persisted.Rule ||
 		before.Persisted.Swaps != after.Persisted.Swaps
 	if news && after.GrantedEpoch > 0 {
-		g.tellPeers(after)
+		g.broadcastEpoch(after)
 	}
 
 	return standing

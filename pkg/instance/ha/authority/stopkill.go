@@ -9,10 +9,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// judgeStop applies R7 to a primary that is stopping. SQL Server waits for running statements, so a long batch can keep
+// killIfStopOutlastsLease applies R7 to a primary that is stopping. SQL Server waits for running statements, so a long batch can keep
 // committing after the leases have expired and another replica was promoted. The server accepts no logins then, so its
 // last reported role counts. A server without other replicas gets the full time for its clean stop.
-func (g *Guard) judgeStop(v local.Facts) {
+func (g *Guard) killIfStopOutlastsLease(v local.Facts) {
 	if v.Phase != local.PhaseStopping || v.LastRole != ag.RolePrimary || !g.Config.External || len(g.Replicas()) < 2 {
 		return
 	}

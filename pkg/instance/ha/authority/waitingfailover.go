@@ -11,15 +11,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// endWaitingFailover kills a server on which a FAILOVER outlasts the authority of this run (R7).
-func (g *Guard) endWaitingFailover(ctx context.Context, s *local.Session, reading local.State) error {
+// killIfFailoverOutlastsLease kills a server on which a FAILOVER outlasts the authority of this run (R7).
+func (g *Guard) killIfFailoverOutlastsLease(ctx context.Context, s *local.Session, reading local.State) error {
 	if reading.Role == ag.RolePrimary {
-		g.change(lease.State.Promoted)
+		g.updateState(lease.State.Promoted)
 
 		return nil
 	}
 
-	// A promotion that has begun is ended by stepDown, which spares the server.
+	// A promotion that has begun is ended by takeOfflineIfUnproven, which spares the server.
 	if reading.FailoverPending || !g.Config.External {
 		return nil
 	}
@@ -35,7 +35,7 @@ func (g *Guard) endWaitingFailover(ctx context.Context, s *local.Session, readin
 
 	var verdict lease.Verdict
 
-	g.change(func(state lease.State) lease.State {
+	g.updateState(func(state lease.State) lease.State {
 		state, verdict = state.CheckedFailover(age)
 
 		return state

@@ -19,14 +19,14 @@ import (
 // WriteLeaseLoop reads the local server's state, applies the kill rules R6 and R7, and renews SQL Server's write
 // lease, until ctx ends.
 func (g *Guard) WriteLeaseLoop(ctx context.Context) {
-	s := g.NewLeaseSession(g.suspect)
+	s := g.NewLeaseSession(g.serverForKillRules)
 	defer s.Close()
 	databases := g.NewDatabaseReader()
 	defer databases.Close()
 
 	for {
 		began := g.Clock.Now().Mono
-		err := g.writeLeaseTick(ctx, s)
+		err := g.runWriteLeaseRound(ctx, s)
 		s.Rest()
 
 		if v := g.View.Snapshot(); v.LocalKnown && ctx.Err() == nil {
@@ -54,20 +54,20 @@ func (g *Guard) WriteLeaseLoop(ctx context.Context) {
 	}
 }
 
-// writeLeaseTick runs one round. The order matters: it checks the clocks, reads the server's state, applies the kill
+// runWriteLeaseRound runs one round. The order matters: it checks the clocks, reads the server's state, applies the kill
 // rules, and only then renews the write lease.
-func (g *Guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
-	g.compareClocks()
+func (g *Guard) runWriteLeaseRound(ctx context.Context, s *local.Session) error {
+	g.detectClockJump()
 
 	if v := g.View.Snapshot(); !v.Serving() || (!v.Accepted && v.LastRole == ag.RoleUnknown) {
 		g.View.Missed(v.LoginProblem)
-		g.judgeStop(v)
+		g.killIfStopOutlastsLease(v)
 
 		return nil
 	}
 
 	reading, err := s.Read(ctx)
-	g.compareClocks() // a clock jump during the read invalidates the remaining write lease that was read
+	g.detectClockJump() // a clock jump during the read invalidates the remaining write lease that was read
 
 	if ctx.Err() != nil {
 		return nil //nolint:nilerr // the loop was told to end: what its last read said is no news
@@ -76,7 +76,7 @@ func (g *Guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
 	if err != nil {
 		g.View.Missed(err.Error())
 		g.LogOnce("own server", err)
-		g.judge(nil)
+		g.applyKillRules(nil)
 
 		return err
 	}
@@ -84,42 +84,42 @@ func (g *Guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
 	g.LogOnce("own server", nil)
 	g.View.Saw(reading)
 
-	if reading, err = g.stepDown(ctx, s, reading); err != nil {
+	if reading, err = g.takeOfflineIfUnproven(ctx, s, reading); err != nil {
 		g.View.Missed(err.Error())
-		g.judge(nil)
+		g.applyKillRules(nil)
 
 		return err
 	}
 
-	g.judge(&reading)
+	g.applyKillRules(&reading)
 
 	if !g.HasLease() {
 		return nil
 	}
 
-	return errors.Join(g.renewWriteLease(ctx, s, reading), g.endWaitingFailover(ctx, s, reading))
+	return errors.Join(g.renewWriteLease(ctx, s, reading), g.killIfFailoverOutlastsLease(ctx, s, reading))
 }
 
-// latestStepDown is the timeout for taking the group offline when the deadline has already passed, as
+// minOfflineTimeout is the timeout for taking the group offline when the deadline has already passed, as
 // after a pause of the machine.
-const latestStepDown = time.Second
+const minOfflineTimeout = time.Second
 
-// stepDown takes the group offline when the authority to write is no longer proven, and returns the server's state
+// takeOfflineIfUnproven takes the group offline when the authority to write is no longer proven, and returns the server's state
 // afterwards. A server that is still PRIMARY is then killed by judge.
-func (g *Guard) stepDown(ctx context.Context, s *local.Session, reading local.State) (local.State, error) {
+func (g *Guard) takeOfflineIfUnproven(ctx context.Context, s *local.Session, reading local.State) (local.State, error) {
 	if !g.Config.External {
 		return reading, nil
 	}
 
 	now := g.Clock.Now().Mono
-	g.change(func(st lease.State) lease.State { return st.SawFailover(reading.FailoverPending, now) })
+	g.updateState(func(st lease.State) lease.State { return st.SawFailover(reading.FailoverPending, now) })
 
 	verdict := g.State().StepDown(g.View.Snapshot().ForLease(), now)
 	if !verdict.OK {
 		return reading, nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, max(verdict.NotAfter-now, latestStepDown))
+	ctx, cancel := context.WithTimeout(ctx, max(verdict.NotAfter-now, minOfflineTimeout))
 	defer cancel()
 	g.Log.Warn("Taking the group offline", "why", verdict.Why)
 
@@ -150,11 +150,11 @@ func (g *Guard) stepDown(ctx context.Context, s *local.Session, reading local.St
 	return after, err
 }
 
-// compareClocks detects a jump of the wall clock (R6).
-func (g *Guard) compareClocks() {
+// detectClockJump detects a jump of the wall clock (R6).
+func (g *Guard) detectClockJump() {
 	now := g.Clock.Now()
 	jumped := false
-	g.change(func(st lease.State) lease.State {
+	g.updateState(func(st lease.State) lease.State {
 		st, jumped = st.Tick(now)
 		return st
 	})
@@ -164,16 +164,16 @@ func (g *Guard) compareClocks() {
 	}
 }
 
-// change applies f at once, and writes the result to the disk in the background.
-func (g *Guard) change(f func(lease.State) lease.State) {
-	_, err := g.store.learn(f)
+// updateState applies f at once, and writes the result to the disk in the background.
+func (g *Guard) updateState(f func(lease.State) lease.State) {
+	_, err := g.store.updateAndStoreLater(f)
 	g.LogOnce("memory", err)
 }
 
-// suspect returns the server as the kill rules must see it. A server that does not respond while this run holds the
+// serverForKillRules returns the server as the kill rules must see it. A server that does not respond while this run holds the
 // Lease counts as PRIMARY: it may have been promoted since its last response, and no other replica can take over while
 // the Lease is renewed.
-func (g *Guard) suspect(v local.Facts) lease.Server {
+func (g *Guard) serverForKillRules(v local.Facts) lease.Server {
 	server := v.ForLease()
 	if server.Role == ag.RoleUnknown && g.State().GrantedEpoch > 0 {
 		server.LastRole = ag.RolePrimary
@@ -182,8 +182,8 @@ func (g *Guard) suspect(v local.Facts) lease.Server {
 	return server
 }
 
-// judge applies the kill rules R6 and R7 to the server's response. reading is nil if there was none.
-func (g *Guard) judge(reading *local.State) {
+// applyKillRules applies the kill rules R6 and R7 to the server's response. reading is nil if there was none.
+func (g *Guard) applyKillRules(reading *local.State) {
 	if !g.Config.External {
 		return
 	}
@@ -191,9 +191,9 @@ func (g *Guard) judge(reading *local.State) {
 	v := g.View.Snapshot()
 
 	now := g.Clock.Now().Mono
-	in := lease.KillInput{Now: now, Server: g.suspect(v)}
+	in := lease.KillInput{Now: now, Server: g.serverForKillRules(v)}
 	if reading != nil && reading.LeaseKnown {
-		g.change(func(s lease.State) lease.State {
+		g.updateState(func(s lease.State) lease.State {
 			s = s.MeasureUnit(reading.LeaseTicks, reading.Received)
 			in.Remaining, in.RemainingKnown = s.WriteLeaseLeft(reading.LeaseTicks)
 			// The server's report overrides the recorded state, because the batch that promoted the server also renewed
@@ -219,13 +219,13 @@ func (g *Guard) judge(reading *local.State) {
 		if reading != nil && (reading.LeaseOff || reading.Role != ag.RolePrimary || reading.LeaseKnown) {
 			// Either there is no write lease that a clock jump can have extended, or its unit is not known yet. In that
 			// case, the first renewal reveals whether it lasts too long.
-			g.change(func(s lease.State) lease.State { s.JumpUnchecked = false; return s })
+			g.updateState(func(s lease.State) lease.State { s.JumpUnchecked = false; return s })
 		}
 
 		return
 	}
 
-	g.change(func(s lease.State) lease.State {
+	g.updateState(func(s lease.State) lease.State {
 		if s.JumpUnchecked {
 			return s.JumpChecked(in.Remaining, reading.Received)
 		}
@@ -243,7 +243,7 @@ func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading l
 
 	var verdict lease.Verdict
 	var now time.Duration
-	g.change(func(st lease.State) lease.State {
+	g.updateState(func(st lease.State) lease.State {
 		now = g.Clock.Now().Mono
 		verdict = st.MayRenewWriteLease(v.ForLease(), now)
 		if verdict.OK {
@@ -266,7 +266,7 @@ func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading l
 	switch {
 	case err == nil:
 		answered := g.Clock.Now().Mono
-		g.change(func(st lease.State) lease.State { return st.WriteLeaseRenewed(answered) })
+		g.updateState(func(st lease.State) lease.State { return st.WriteLeaseRenewed(answered) })
 	case errors.As(err, &e) && e.Has(ag.MsgLeaseShorter):
 		err = nil // the server already has a longer write lease
 
