@@ -31,82 +31,82 @@ const (
 	StepAsideTimeout = 5 * time.Second
 	// AsideFor is how long a primary excludes a replica from the commit rule after its last request.
 	AsideFor = time.Minute
-	// asideUnseen is how long after its last request a replica that still reads as synchronized is taken to be back.
+	// stopNoticedWithin is how long after its last request a replica that still reads as synchronized is taken to be back.
 	// Had it stopped, the primary would have noticed within the session timeout of 10 s.
-	asideUnseen = 12 * time.Second
-	// leaveUnseen is the same for a replica that leaves. Its mode changes right after its last request,
+	stopNoticedWithin = 12 * time.Second
+	// leaveNoticedWithin is the same for a replica that leaves. Its mode changes right after its last request,
 	// unless that was called off.
-	leaveUnseen = 8 * time.Second
+	leaveNoticedWithin = 8 * time.Second
 	// AsideEvery is the interval at which a request to step aside is repeated.
 	AsideEvery = 100 * time.Millisecond
 )
 
-// patience replaces StepAsideTimeout where no stop is waiting. A request can need four readings of the databases: one
+// asideTimeoutWithoutStop replaces StepAsideTimeout where no stop is waiting. A request can need four readings of the databases: one
 // in progress, one each before and after the rule is lowered, and the secondary's own.
-func (keeper *Reconciler) patience() time.Duration {
+func (keeper *Reconciler) asideTimeoutWithoutStop() time.Duration {
 	return StepAsideTimeout + 4*keeper.View.Snapshot().Local.Slow
 }
 
 // These are the values of Keeper.aside, the progress of stepping aside since sqlservr started.
 const (
-	asideNotYet int32 = iota
-	asideUnderWay
-	asideOver
+	asideNotStarted int32 = iota
+	asideInProgress
+	asideFinished
 )
 
-// asides are the secondaries that want to step aside, as the primary's manager knows them.
-type asides struct {
-	mu sync.Mutex
-	by map[string]asideRequest
-	// asked wakes the keeper.
-	asked local.Wake
+// asideRequests are the secondaries that want to step aside, as the primary's manager knows them.
+type asideRequests struct {
+	mu        sync.Mutex
+	byReplica map[string]asideRequest
+	// newRequest wakes the keeper.
+	newRequest local.Wake
 }
 
 type asideRequest struct {
-	until  time.Duration
-	leaves bool
-	// away is true if the replica has been seen unsynchronized since its last request.
-	away   bool
-	answer ag.TaskAnswer
+	expiresAt time.Duration
+	leaves    bool
+	// seenUnsynchronized is true if the replica has been seen unsynchronized since its last request.
+	seenUnsynchronized bool
+	answer             ag.TaskAnswer
 }
 
-func newAsides() *asides {
-	return &asides{by: map[string]asideRequest{}, asked: local.NewWake()}
+func newAsideRequests() *asideRequests {
+	return &asideRequests{byReplica: map[string]asideRequest{}, newRequest: local.NewWake()}
 }
 
-// ask records a request, or returns its current answer.
-func (a *asides) ask(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
+// addOrRenew records a request, or returns its current answer.
+func (a *asideRequests) addOrRenew(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
 	replica := t.Replica
-	r, ok := a.by[replica]
+	r, ok := a.byReplica[replica]
 	if ok && r.answer.State == ag.TaskRefused {
-		delete(a.by, replica) // a new request may get another answer
+		delete(a.byReplica, replica) // a new request may get another answer
 		return r.answer
 	}
 
-	if !ok || now >= r.until || (t.Leaves && !r.leaves) {
+	if !ok || now >= r.expiresAt || (t.Leaves && !r.leaves) {
 		r = asideRequest{leaves: t.Leaves, answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "detaching " + replica}}
-		a.asked.Signal()
+		a.newRequest.Signal()
 	}
 
-	r.until = now + AsideFor
-	r.away = false
-	a.by[replica] = r
+	r.expiresAt = now + AsideFor
+	r.seenUnsynchronized = false
+	a.byReplica[replica] = r
 
 	return r.answer
 }
 
-// names returns the replicas with a current request, and those of them that leave the group. waiting is true if a
+// listCurrent returns the replicas with a current request, and those of them that leave the group. waiting is true if a
 // request has no answer yet.
-func (a *asides) names(now time.Duration) (names, leaving []string, waiting bool) {
+func (a *asideRequests) listCurrent(now time.Duration) (names, leaving []string, waiting bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	for name, r := range a.by {
-		if now >= r.until {
-			delete(a.by, name)
+	for name, r := range a.byReplica {
+		if now >= r.expiresAt {
+			delete(a.byReplica, name)
 			continue
 		}
 
@@ -123,68 +123,68 @@ func (a *asides) names(now time.Duration) (names, leaving []string, waiting bool
 	return names, leaving, waiting
 }
 
-// tell sets the final answer of these replicas' pending requests.
-func (a *asides) tell(names []string, answer ag.TaskAnswer) {
+// answerPending sets the final answer of these replicas' pending requests.
+func (a *asideRequests) answerPending(names []string, answer ag.TaskAnswer) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
 	for _, name := range names {
-		if r, ok := a.by[name]; ok && r.answer.State == ag.TaskRunning {
+		if r, ok := a.byReplica[name]; ok && r.answer.State == ag.TaskRunning {
 			r.answer = answer
-			a.by[name] = r
+			a.byReplica[name] = r
 		}
 	}
 }
 
-// returned removes the requests of replicas that have completed their stop, or do not leave after all,
+// removeReturned removes the requests of replicas that have completed their stop, or do not leave after all,
 // and are synchronized.
 // Until then, the number of required secondaries may be 0, which rules out a failover.
-func (a *asides) returned(synchronized []string, now time.Duration) {
+func (a *asideRequests) removeReturned(synchronized []string, now time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	for name, r := range a.by {
-		switch since := now - (r.until - AsideFor); {
+	for name, r := range a.byReplica {
+		switch since := now - (r.expiresAt - AsideFor); {
 		case !slices.ContainsFunc(synchronized, func(s string) bool { return strings.EqualFold(s, name) }):
-			r.away = true
-			a.by[name] = r
-		case r.leaves && since >= leaveUnseen, !r.leaves && (r.away || since >= asideUnseen):
-			delete(a.by, name)
+			r.seenUnsynchronized = true
+			a.byReplica[name] = r
+		case r.leaves && since >= leaveNoticedWithin, !r.leaves && (r.seenUnsynchronized || since >= stopNoticedWithin):
+			delete(a.byReplica, name)
 		}
 	}
 }
 
-// left removes the requests to leave of replicas that are no longer synchronous, so that they count at
+// removeDeparted removes the requests to leave of replicas that are no longer synchronous, so that they count at
 // once if they return.
-func (a *asides) left(configured []ag.ConfiguredReplica) {
+func (a *asideRequests) removeDeparted(configured []ag.ConfiguredReplica) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	for name, r := range a.by {
+	for name, r := range a.byReplica {
 		synchronous := slices.ContainsFunc(configured, func(c ag.ConfiguredReplica) bool {
 			return c.Mode == ag.ModeSynchronous && strings.EqualFold(c.Server, name)
 		})
 		if r.leaves && !synchronous && r.answer.State == ag.TaskDone {
-			delete(a.by, name)
+			delete(a.byReplica, name)
 		}
 	}
 }
 
-// back removes the requests of these secondaries, so that commits wait for them again.
-func (a *asides) back(names []string) {
+// removeReplicas removes the requests of these secondaries, so that commits wait for them again.
+func (a *asideRequests) removeReplicas(names []string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
 	for _, name := range names {
-		delete(a.by, name)
+		delete(a.byReplica, name)
 	}
 }
 
-// forget clears step-aside requests when this server is no longer the primary.
-func (a *asides) forget() {
+// removeAll clears step-aside requests when this server is no longer the primary.
+func (a *asideRequests) removeAll() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	clear(a.by)
+	clear(a.byReplica)
 }
 
 // LetAside asks the primary's keeper to take a secondary out of the commit rule. The caller repeats the
@@ -192,28 +192,28 @@ func (a *asides) forget() {
 func (keeper *Reconciler) LetAside(t ag.AsideTask) ag.TaskAnswer {
 	record := keeper.authority.State().Record
 	switch {
-	case !keeper.mayKeep():
+	case !keeper.mayMaintainRule():
 		return task.Refused("%s is not the primary", keeper.Identity.Pod)
 	case record.Operation != nil:
 		return task.Refused("a switchover or failover is in progress")
 	}
 
-	return keeper.asides.ask(t, keeper.Clock.Now().Mono)
+	return keeper.asideRequests.addOrRenew(t, keeper.Clock.Now().Mono)
 }
 
-// countReturned makes secondaries count for commits again after their stop. It does nothing while a
+// requireReturnedSecondaries makes secondaries count for commits again after their stop. It does nothing while a
 // database is joining.
-func (keeper *Reconciler) countReturned(synchronized []string) {
-	if !keeper.joining.any() {
-		keeper.asides.returned(synchronized, keeper.Clock.Now().Mono)
+func (keeper *Reconciler) requireReturnedSecondaries(synchronized []string) {
+	if !keeper.joining.hasDatabases() {
+		keeper.asideRequests.removeReturned(synchronized, keeper.Clock.Now().Mono)
 	}
 }
 
-// expectsRelief reports whether the controller can make a connected replica synchronous in the place of
+// expectsReplacement reports whether the controller can make a connected replica synchronous in the place of
 // one that is about to stop.
 // That change needs the vote of the one that stops, so it gets no refusal, and waits for StepAsideTimeout at most.
-func (keeper *Reconciler) expectsRelief(seen lease.RuleSeen) bool {
-	if len(seen.Aside) == len(seen.Leaving) || keeper.joining.any() {
+func (keeper *Reconciler) expectsReplacement(seen lease.RuleSeen) bool {
+	if len(seen.Aside) == len(seen.Leaving) || keeper.joining.hasDatabases() {
 		return false
 	}
 
@@ -227,8 +227,8 @@ func (keeper *Reconciler) expectsRelief(seen lease.RuleSeen) bool {
 	})
 }
 
-// synchronousSecondary reports whether commits on the primary wait for this server.
-func (keeper *Reconciler) synchronousSecondary(v local.Facts) bool {
+// isSynchronousSecondary reports whether commits on the primary wait for this server.
+func (keeper *Reconciler) isSynchronousSecondary(v local.Facts) bool {
 	return keeper.HasLease() &&
 		v.Alive &&
 		v.LocalKnown &&
@@ -242,17 +242,17 @@ func (keeper *Reconciler) synchronousSecondary(v local.Facts) bool {
 // BeginAside steps aside in the background, once for each start of the server. NeedsAside reports when the stop can
 // continue.
 func (keeper *Reconciler) BeginAside(ctx context.Context) {
-	if !keeper.aside.CompareAndSwap(asideNotYet, asideUnderWay) {
+	if !keeper.asideProgress.CompareAndSwap(asideNotStarted, asideInProgress) {
 		return
 	}
 
 	if keeper.Omit.Has("step-aside") {
-		keeper.aside.Store(asideOver)
+		keeper.asideProgress.Store(asideFinished)
 		return
 	}
 
 	go func() {
-		defer keeper.aside.Store(asideOver)
+		defer keeper.asideProgress.Store(asideFinished)
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), StepAsideTimeout)
 		defer cancel()
 
@@ -296,7 +296,7 @@ func (keeper *Reconciler) stepAside(ctx context.Context) error {
 		case err != nil:
 			return err
 		case a.State == ag.TaskDone:
-			return keeper.suspendOwn(ctx, s, reading.Following)
+			return keeper.suspendLocalDatabases(ctx, s, reading.Following)
 		case a.State != ag.TaskRunning:
 			return errors.New(a.Error.Message)
 		}
@@ -307,9 +307,9 @@ func (keeper *Reconciler) stepAside(ctx context.Context) error {
 	}
 }
 
-// suspendOwn suspends the local secondary databases. It stores their names first; otherwise they would look suspended
+// suspendLocalDatabases suspends the local secondary databases. It stores their names first; otherwise they would look suspended
 // by a person and stay so.
-func (keeper *Reconciler) suspendOwn(ctx context.Context, s *local.Session, databases []string) error {
+func (keeper *Reconciler) suspendLocalDatabases(ctx context.Context, s *local.Session, databases []string) error {
 	err := keeper.Objects.Update(func(o *volume.Objects) {
 		for _, name := range databases {
 			if !slices.Contains(o.Suspended, name) && !keeper.Omit.Has("names") {
@@ -354,7 +354,7 @@ func (keeper *Reconciler) ResumeLoop(ctx context.Context) {
 			continue
 		}
 
-		err := keeper.resumeOwn(ctx, s)
+		err := keeper.resumeLocalDatabases(ctx, s)
 		keeper.LogOnce("databases suspended for a stop", err)
 
 		if err != nil {
@@ -363,9 +363,9 @@ func (keeper *Reconciler) ResumeLoop(ctx context.Context) {
 	}
 }
 
-// resumeOwn resumes the databases that a stop has suspended. It leaves a replica that may have diverged to the
+// resumeLocalDatabases resumes the databases that a stop has suspended. It leaves a replica that may have diverged to the
 // operator, which finds the names in the status.
-func (keeper *Reconciler) resumeOwn(ctx context.Context, s *local.Session) error {
+func (keeper *Reconciler) resumeLocalDatabases(ctx context.Context, s *local.Session) error {
 	l, err := keeper.authority.ReadLease(ctx)
 	if err != nil {
 		return err
@@ -376,7 +376,7 @@ func (keeper *Reconciler) resumeOwn(ctx context.Context, s *local.Session) error
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, keeper.patience())
+	ctx, cancel := context.WithTimeout(ctx, keeper.asideTimeoutWithoutStop())
 	defer cancel()
 
 	c, err := s.Open(ctx)
@@ -430,12 +430,12 @@ func (keeper *Reconciler) resumeOwn(ctx context.Context, s *local.Session) error
 }
 
 // ResetAside must be called before each start of sqlservr.
-func (keeper *Reconciler) ResetAside() { keeper.aside.Store(asideNotYet) }
+func (keeper *Reconciler) ResetAside() { keeper.asideProgress.Store(asideNotStarted) }
 
 // SteppingAside reports whether this server has begun to step aside since it started.
-func (keeper *Reconciler) SteppingAside() bool { return keeper.aside.Load() != asideNotYet }
+func (keeper *Reconciler) SteppingAside() bool { return keeper.asideProgress.Load() != asideNotStarted }
 
 // NeedsAside reports whether a stop must wait, because this server has yet to step aside or is doing so.
 func (keeper *Reconciler) NeedsAside(v local.Facts) bool {
-	return keeper.aside.Load() != asideOver && (keeper.synchronousSecondary(v) || keeper.aside.Load() == asideUnderWay)
+	return keeper.asideProgress.Load() != asideFinished && (keeper.isSynchronousSecondary(v) || keeper.asideProgress.Load() == asideInProgress)
 }

@@ -11,18 +11,18 @@ import (
 
 func TestStepAside_AReplicaThatLeavesCountsAgainOnlyIfItStays(t *testing.T) {
 	t.Parallel()
-	a := newAsides()
-	a.ask(ag.AsideTask{Replica: "ag1-1", Leaves: true}, 0)
-	a.returned(nil, 0)
-	a.returned([]string{"ag1-1"}, leaveUnseen-time.Second)
+	a := newAsideRequests()
+	a.addOrRenew(ag.AsideTask{Replica: "ag1-1", Leaves: true}, 0)
+	a.removeReturned(nil, 0)
+	a.removeReturned([]string{"ag1-1"}, leaveNoticedWithin-time.Second)
 
-	if _, leaving, _ := a.names(leaveUnseen); len(leaving) != 1 {
+	if _, leaving, _ := a.listCurrent(leaveNoticedWithin); len(leaving) != 1 {
 		t.Errorf("leaving: %v", leaving)
 	}
 
-	a.returned([]string{"ag1-1"}, leaveUnseen)
+	a.removeReturned([]string{"ag1-1"}, leaveNoticedWithin)
 
-	if _, leaving, _ := a.names(leaveUnseen); len(leaving) != 0 {
+	if _, leaving, _ := a.listCurrent(leaveNoticedWithin); len(leaving) != 0 {
 		t.Errorf("still leaving: %v", leaving)
 	}
 }

@@ -20,15 +20,15 @@ const checkpointTimeout = 2 * time.Second
 func (keeper *Reconciler) WakeLoop(ctx context.Context) {
 	for keeper.Config.Group != "" && keeper.Pause(ctx, keeper.Timing().Renew) {
 		if v := keeper.View.Snapshot(); v.Serving() && v.LocalKnown && v.Local.Role == ag.RolePrimary {
-			keeper.LogOnce("idle databases", keeper.wakeIdle(ctx, v.Local.Idle))
+			keeper.LogOnce("idle databases", keeper.checkpointIdleDatabases(ctx, v.Local.Idle))
 		}
 	}
 }
 
-// wakeIdle runs CHECKPOINT in databases whose secondaries have the whole transaction log and are still SYNCHRONIZING.
+// checkpointIdleDatabases runs CHECKPOINT in databases whose secondaries have the whole transaction log and are still SYNCHRONIZING.
 // That state ends only with new log, and prevents a promotion. It runs as sysadmin, because the operator's login may
 // have no user in the database.
-func (keeper *Reconciler) wakeIdle(ctx context.Context, databases []string) error {
+func (keeper *Reconciler) checkpointIdleDatabases(ctx context.Context, databases []string) error {
 	if len(databases) == 0 {
 		return nil
 	}

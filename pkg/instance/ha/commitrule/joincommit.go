@@ -12,35 +12,35 @@ import (
 
 // joiningCount counts the databases that are joining the group while commits proceed without the secondaries.
 type joiningCount struct {
-	mu sync.Mutex
-	n  int
+	mu    sync.Mutex
+	count int
 }
 
-func (a *joiningCount) enter() {
+func (a *joiningCount) addDatabase() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.n++
+	a.count++
 }
 
-func (a *joiningCount) any() bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-
-	return a.n > 0
-}
-
-// leave decrements the count, and calls over if no database is joining anymore.
-func (a *joiningCount) leave(over func()) {
+func (a *joiningCount) hasDatabases() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	if a.n--; a.n == 0 {
+	return a.count > 0
+}
+
+// removeDatabase decrements the count, and calls over if no database is joining anymore.
+func (a *joiningCount) removeDatabase(over func()) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+
+	if a.count--; a.count == 0 {
 		over()
 	}
 }
 
-// aloneAgain is how often WithoutSecondaries renews its requests to exclude the secondaries from commits.
-const aloneAgain = AsideFor / 3
+// asideRenewInterval is how often WithoutSecondaries renews its requests to exclude the secondaries from commits.
+const asideRenewInterval = AsideFor / 3
 
 // WithoutSecondaries lets commits proceed without the secondaries until done is called. If the policy requires
 // secondaries it does nothing, and the joining database is unavailable meanwhile.
@@ -56,8 +56,8 @@ func (keeper *Reconciler) WithoutSecondaries(ctx context.Context) (done func(), 
 		return func() {}, nil
 	}
 
-	keeper.joining.enter()
-	leave := func() { keeper.joining.leave(func() { keeper.asides.back(others) }) }
+	keeper.joining.addDatabase()
+	leave := func() { keeper.joining.removeDatabase(func() { keeper.asideRequests.removeReplicas(others) }) }
 	ask := func() (running bool, err error) {
 		for _, name := range others {
 			switch a := keeper.LetAside(ag.AsideTask{Replica: name}); a.State {
@@ -74,7 +74,7 @@ func (keeper *Reconciler) WithoutSecondaries(ctx context.Context) (done func(), 
 
 		return running, nil
 	}
-	waiting, cancel := context.WithTimeout(ctx, keeper.patience())
+	waiting, cancel := context.WithTimeout(ctx, keeper.asideTimeoutWithoutStop())
 	defer cancel()
 
 	for {
@@ -100,7 +100,7 @@ func (keeper *Reconciler) WithoutSecondaries(ctx context.Context) (done func(), 
 
 	ctx, stop := context.WithCancel(ctx)
 	go func() {
-		for local.Sleep(ctx, aloneAgain) {
+		for local.Sleep(ctx, asideRenewInterval) {
 			_, err := ask()
 			keeper.LogOnce("commits beside a database that joins", err)
 		}

@@ -28,16 +28,16 @@ type Authority interface {
 type Reconciler struct {
 	*local.Server
 	authority Authority
-	// asides and joining are used on the primary.
-	asides  *asides
-	joining joiningCount
-	// aside is how far this server, as a secondary, has stepped aside for its stop.
-	aside atomic.Int32
+	// asideRequests and joining are used on the primary.
+	asideRequests *asideRequests
+	joining       joiningCount
+	// asideProgress is how far this server, as a secondary, has stepped aside for its stop.
+	asideProgress atomic.Int32
 	// reconnecting is true while the databases must stay suspended for Reconnect.
 	reconnecting atomic.Bool
 }
 
 // NewReconciler returns a keeper whose loops the caller starts.
 func NewReconciler(server *local.Server, authority Authority) *Reconciler {
-	return &Reconciler{Server: server, authority: authority, asides: newAsides()}
+	return &Reconciler{Server: server, authority: authority, asideRequests: newAsideRequests()}
 }

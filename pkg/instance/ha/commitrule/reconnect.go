@@ -25,7 +25,7 @@ func (keeper *Reconciler) Reconnect(ctx context.Context, t ag.ReconnectTask) err
 
 	keeper.reconnecting.Store(true)
 	defer keeper.reconnecting.Store(false)
-	aside, cancel := context.WithTimeout(ctx, keeper.patience())
+	aside, cancel := context.WithTimeout(ctx, keeper.asideTimeoutWithoutStop())
 	defer cancel()
 
 	if err := keeper.stepAside(aside); err != nil {
@@ -47,7 +47,7 @@ func (keeper *Reconciler) Reconnect(ctx context.Context, t ag.ReconnectTask) err
 	}
 
 	if !keeper.SteppingAside() {
-		keeper.LogOnce("databases suspended for a stop", keeper.resumeOwn(ctx, s))
+		keeper.LogOnce("databases suspended for a stop", keeper.resumeLocalDatabases(ctx, s))
 	}
 
 	return nil
