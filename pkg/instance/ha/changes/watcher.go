@@ -15,13 +15,13 @@ import (
 )
 
 const (
-	// readEvery is the interval between two readings. [ag.GlanceStale] relies on it.
-	readEvery = 2 * time.Second
+	// readInterval is the interval between two readings. [ag.GlanceStale] relies on it.
+	readInterval = 2 * time.Second
 	// readTimeout limits a reading, with its login.
 	readTimeout = 10 * time.Second
-	// slowPause times the duration of a slow reading is the pause after it. The group does not rest meanwhile, so the
+	// slowPauseFactor times the duration of a slow reading is the pause after it. The group does not rest meanwhile, so the
 	// operator sends the same batch, and a server that is already overloaded must not get it twice.
-	slowPause = 4
+	slowPauseFactor = 4
 )
 
 // Watcher reads what a pass of the operator reads, and compares it in the same way. It has a session and a loop of its
@@ -32,14 +32,14 @@ type Watcher struct {
 	counter *managerapi.Counter
 
 	// Only the loop uses the rest. last is nil after a reading has failed.
-	batch string
-	last  *observe.Stable
+	batch       string
+	lastReading *observe.Stable
 }
 
 // New returns a watcher whose loop the caller starts. status returns the instance manager's status without the number.
 // The result is nil for a standalone server, and for a group whose timing asks for fewer readings.
 func New(server *local.Server, status func() ag.ManagerStatus) *Watcher {
-	if server.Config.Group == "" || server.Timing().Renew > readEvery {
+	if server.Config.Group == "" || server.Timing().Renew > readInterval {
 		return nil
 	}
 
@@ -80,39 +80,39 @@ func (w *Watcher) Loop(ctx context.Context) {
 	s := w.NewSession()
 	defer s.Close()
 
-	for w.Pause(ctx, readEvery) {
+	for w.Pause(ctx, readInterval) {
 		began := w.Clock.Now().Mono
-		seen := w.read(ctx, s)
+		seen := w.tryReadState(ctx, s)
 		now := w.Clock.Now().Mono
-		w.compare(seen)
+		w.countIfChanged(seen)
 
 		if seen != nil {
 			w.counter.Measured(now)
 		}
 
-		if took := now - began; took > readEvery {
-			local.Sleep(ctx, slowPause*took)
+		if took := now - began; took > readInterval {
+			local.Sleep(ctx, slowPauseFactor*took)
 		}
 	}
 }
 
-// compare counts a difference from the last reading. The first failure is one, and so is the first success after it.
-func (w *Watcher) compare(seen *observe.Stable) {
-	if (seen == nil) != (w.last == nil) || (seen != nil && !seen.Equal(*w.last)) {
+// countIfChanged counts a difference from the last reading. The first failure is one, and so is the first success after it.
+func (w *Watcher) countIfChanged(seen *observe.Stable) {
+	if (seen == nil) != (w.lastReading == nil) || (seen != nil && !seen.Equal(*w.lastReading)) {
 		w.counter.Raise()
 	}
 
-	w.last = seen
+	w.lastReading = seen
 }
 
-// read returns nil if the server does not serve or does not respond.
-func (w *Watcher) read(ctx context.Context, s *local.Session) *observe.Stable {
+// tryReadState returns nil if the server does not serve or does not respond.
+func (w *Watcher) tryReadState(ctx context.Context, s *local.Session) *observe.Stable {
 	if v := w.View.Snapshot(); !v.Accepted || !v.Serving() {
 		s.Close()
 		return nil
 	}
 
-	seen, err := w.observe(ctx, s)
+	seen, err := w.queryState(ctx, s)
 	if ctx.Err() == nil {
 		w.LogOnce("changes of the server", err)
 	}
@@ -129,7 +129,7 @@ func (w *Watcher) read(ctx context.Context, s *local.Session) *observe.Stable {
 	return nil
 }
 
-func (w *Watcher) observe(ctx context.Context, s *local.Session) (observe.Stable, error) {
+func (w *Watcher) queryState(ctx context.Context, s *local.Session) (observe.Stable, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
