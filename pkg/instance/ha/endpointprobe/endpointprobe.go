@@ -16,12 +16,12 @@ import (
 )
 
 const (
-	// reachEvery is the pause between two attempts after a failover: a failed one holds up the replica until the next.
-	reachEvery = 500 * time.Millisecond
-	// reachRest is added to that pause at other times, because a replica may stay disconnected for days.
-	reachRest = 1500 * time.Millisecond
-	// reachTimeout leaves time for one lost packet.
-	reachTimeout = 2 * time.Second
+	// probeInterval is the pause between two attempts after a failover: a failed one holds up the replica until the next.
+	probeInterval = 500 * time.Millisecond
+	// extraProbePause is added to that pause at other times, because a replica may stay disconnected for days.
+	extraProbePause = 1500 * time.Millisecond
+	// connectTimeout leaves time for one lost packet.
+	connectTimeout = 2 * time.Second
 )
 
 // ConnectFunc opens a connection to host:port, and closes it without sending anything.
@@ -52,11 +52,11 @@ func NewProber(server *local.Server, leaseState func() lease.State, connect Conn
 // Loop tests the network to the other replicas' mirroring endpoints while this server receives no log.
 // Only its own pod can do that, because the controller takes another way through the network.
 func (p *Prober) Loop(ctx context.Context) {
-	for idle := true; p.await(ctx, idle); {
-		primary, afterFailover := p.toFollow()
+	for idle := true; p.waitForNextRound(ctx, idle); {
+		primary, afterFailover := p.primaryToProbe()
 		idle = primary == ""
 
-		err := p.tryEndpoint(ctx, primary)
+		err := p.probeEndpoint(ctx, primary)
 		if ctx.Err() != nil {
 			return
 		}
@@ -72,23 +72,23 @@ func (p *Prober) Loop(ctx context.Context) {
 
 		var reaches []string
 		if primary != "" && !p.Omit.Has("reaches") {
-			reaches = p.reachOthers(ctx, primary)
+			reaches = p.listReachableReplicas(ctx, primary)
 		}
 
 		p.View.Update(func(v *local.View) { v.Reaches = reaches })
 
 		if primary != "" && !afterFailover {
-			local.Sleep(ctx, reachRest)
+			local.Sleep(ctx, extraProbePause)
 		}
 	}
 }
 
-// await waits for the next round. After an idle one, none is due until a reading shows that the server
+// waitForNextRound waits for the next round. After an idle one, none is due until a reading shows that the server
 // may follow no primary.
-func (p *Prober) await(ctx context.Context, idle bool) bool {
+func (p *Prober) waitForNextRound(ctx context.Context, idle bool) bool {
 	for waited := false; ; waited = true {
 		if resolving, disconnected := astray(p.View.Snapshot()); !idle || resolving || disconnected {
-			return waited || p.Pause(ctx, reachEvery)
+			return waited || p.Pause(ctx, probeInterval)
 		}
 
 		select {
@@ -105,9 +105,9 @@ func astray(v local.Facts) (resolving, disconnected bool) {
 		len(v.Local.Following) == 0
 }
 
-// toFollow returns the holder of the Lease while this server follows no primary, and otherwise "".
+// primaryToProbe returns the holder of the Lease while this server follows no primary, and otherwise "".
 // afterFailover tells that the server is offline and an earlier primary may still be running.
-func (p *Prober) toFollow() (primary string, afterFailover bool) {
+func (p *Prober) primaryToProbe() (primary string, afterFailover bool) {
 	r, v := p.leaseState().Record, p.View.Snapshot()
 	if r == nil || r.Holder.Replica == p.Identity.Pod || !v.Serving() {
 		return "", false
@@ -122,8 +122,8 @@ func (p *Prober) toFollow() (primary string, afterFailover bool) {
 	return "", false
 }
 
-// reachOthers lists the replicas, other than the primary, whose mirroring endpoints accept a connection.
-func (p *Prober) reachOthers(ctx context.Context, primary string) []string {
+// listReachableReplicas lists the replicas, other than the primary, whose mirroring endpoints accept a connection.
+func (p *Prober) listReachableReplicas(ctx context.Context, primary string) []string {
 	replicas := p.Replicas()
 
 	names := make([]string, len(replicas))
@@ -134,7 +134,7 @@ func (p *Prober) reachOthers(ctx context.Context, primary string) []string {
 		}
 
 		wg.Go(func() {
-			if p.tryEndpoint(ctx, r.Name) == nil {
+			if p.probeEndpoint(ctx, r.Name) == nil {
 				names[i] = r.Name
 			}
 		})
@@ -145,12 +145,12 @@ func (p *Prober) reachOthers(ctx context.Context, primary string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
-func (p *Prober) tryEndpoint(ctx context.Context, replica string) error {
+func (p *Prober) probeEndpoint(ctx context.Context, replica string) error {
 	if replica == "" {
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 
 	if err := p.connect(ctx, p.Config.Address(replica, p.Config.EndpointPort)); err != nil {

@@ -22,8 +22,8 @@ func TestProber_IsIdleUntilAReadingShowsNoPrimary(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 
-		for _, want := range []time.Duration{time.Minute, reachEvery} {
-			if began := time.Now(); !p.await(ctx, true) || time.Since(began) != want {
+		for _, want := range []time.Duration{time.Minute, probeInterval} {
+			if began := time.Now(); !p.waitForNextRound(ctx, true) || time.Since(began) != want {
 				t.Errorf("a round began after %s, want %s", time.Since(began), want)
 			}
 		}
