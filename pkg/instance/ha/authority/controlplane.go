@@ -24,9 +24,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ControlPlane is the part of the Kubernetes ControlPlane that an instance manager uses: its Lease, and the annotations
-// of its custom resource.
-// The pod's ServiceAccount can only get and update that Lease and get that resource, both by name.
+// ControlPlane is the part of the Kubernetes API that an instance manager uses: its Lease, and the annotations of its
+// custom resource. The pod's ServiceAccount can only get and update that Lease and get that resource, both by name.
 type ControlPlane interface {
 	// ReadLease reads the Lease without a cache. It returns nil and no error if the Lease does not exist.
 	ReadLease(ctx context.Context) (*coordinationv1.Lease, error)
@@ -34,9 +33,11 @@ type ControlPlane interface {
 	UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error)
 	// Swap replaces the Lease record before with next, as a compare-and-swap (R1, R18).
 	Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error)
+	// Annotations reads the annotations of the custom resource to which this pod belongs.
 	Annotations(ctx context.Context) (map[string]string, error)
 }
 
+// kubeAPI implements ControlPlane with a Kubernetes client.
 type kubeAPI struct {
 	client client.Client
 	cfg    config.Config
@@ -44,34 +45,36 @@ type kubeAPI struct {
 
 // loadRESTConfig returns the client configuration from kubeconfig, or the in-cluster one if kubeconfig is empty.
 func loadRESTConfig(kubeconfig string) (*rest.Config, error) {
-	var rc *rest.Config
+	var restConfig *rest.Config
 	var err error
 	if kubeconfig != "" {
-		rc, err = clientcmd.BuildConfigFromFlags("", kubeconfig)
+		restConfig, err = clientcmd.BuildConfigFromFlags("", kubeconfig)
 	} else {
-		rc, err = rest.InClusterConfig()
+		restConfig, err = rest.InClusterConfig()
 	}
 
 	if err != nil {
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
 
-	rc.UserAgent = "kubectl-mssql-instance"
-	// a renewal must never wait for a client-side budget
-	rc.QPS = -1
-	rc.Burst = 0
-	if rc.Proxy == nil {
+	restConfig.UserAgent = "kubectl-mssql-instance"
+
+	// Turn off the client's rate limit, because a renewal of the Lease must never wait for it.
+	restConfig.QPS = -1
+	restConfig.Burst = 0
+
+	if restConfig.Proxy == nil {
 		// Ignore the pod's HTTPS_PROXY, which is meant for the internet. A slow proxy can let the write lease expire.
-		rc.Proxy = func(*http.Request) (*url.URL, error) { return nil, nil }
+		restConfig.Proxy = func(*http.Request) (*url.URL, error) { return nil, nil }
 	}
 
-	return rc, nil
+	return restConfig, nil
 }
 
-// NewControlPlane returns a client for the ControlPlane server. It sends no request, so the instance manager can start
-// while the ControlPlane server is down.
+// NewControlPlane returns a client for the API server. It sends no request, so the instance manager can start while
+// the API server is down.
 func NewControlPlane(kubeconfig string, cfg config.Config) (ControlPlane, error) {
-	rc, err := loadRESTConfig(kubeconfig)
+	restConfig, err := loadRESTConfig(kubeconfig)
 	if err != nil {
 		return nil, err
 	}
@@ -81,24 +84,24 @@ func NewControlPlane(kubeconfig string, cfg config.Config) (ControlPlane, error)
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
 
-	// Map the known kinds statically, so that no call depends on ControlPlane discovery, which can fail.
+	// Map the known kinds statically, so that no call depends on API discovery, which can fail.
 	mapper := meta.NewDefaultRESTMapper(nil)
 	mapper.Add(coordinationv1.SchemeGroupVersion.WithKind("Lease"), meta.RESTScopeNamespace)
 	mapper.Add(v1alpha1.GroupVersion.WithKind(config.KindAvailabilityGroup), meta.RESTScopeNamespace)
 	mapper.Add(v1alpha1.GroupVersion.WithKind(config.KindInstance), meta.RESTScopeNamespace)
 
-	c, err := client.New(rc, client.Options{Scheme: scheme, Mapper: mapper})
+	kubeClient, err := client.New(restConfig, client.Options{Scheme: scheme, Mapper: mapper})
 	if err != nil {
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
 
-	return ControlPlaneWithClient(c, cfg), nil
+	return ControlPlaneWithClient(kubeClient, cfg), nil
 }
 
 func (k *kubeAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
-	var l coordinationv1.Lease
+	var leaseObject coordinationv1.Lease
 
-	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Lease}, &l)
+	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Lease}, &leaseObject)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -107,7 +110,7 @@ func (k *kubeAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) 
 		return nil, fmt.Errorf("read Lease %s: %w", k.cfg.Lease, err)
 	}
 
-	return &l, nil
+	return &leaseObject, nil
 }
 
 func (k *kubeAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
@@ -120,6 +123,9 @@ func (k *kubeAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*co
 }
 
 func (k *kubeAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
+	// A renewal of the Lease since before was read does not make the swap fail.
+	const renewalsMatter = false
+
 	leases := kubestore.Leases{Reader: k.client, Writer: k.client}
 	owner := kubestore.Owner{
 		Key:   ag.Key{Namespace: k.cfg.Namespace, Name: k.cfg.Name},
@@ -127,27 +133,27 @@ func (k *kubeAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Autho
 		Lease: k.cfg.Timing.L.Duration,
 	}
 
-	return leases.Swap(ctx, owner, before, next, false)
+	return leases.Swap(ctx, owner, before, next, renewalsMatter)
 }
 
 func (k *kubeAPI) Annotations(ctx context.Context) (map[string]string, error) {
-	var o metav1.PartialObjectMetadata
-	o.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(k.cfg.Kind))
+	var resource metav1.PartialObjectMetadata
+	resource.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(k.cfg.Kind))
 
-	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Name}, &o)
+	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Name}, &resource)
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil, fmt.Errorf("the resource %s no longer exists", k.cfg.Name)
 	case err != nil:
 		return nil, fmt.Errorf("read the annotations of %s: %w", k.cfg.Name, err)
-	case string(o.UID) != k.cfg.UID:
+	case string(resource.UID) != k.cfg.UID:
 		return nil, fmt.Errorf("%s was deleted and created again; this pod belongs to the old resource", k.cfg.Name)
 	}
 
-	return o.Annotations, nil
+	return resource.Annotations, nil
 }
 
-// ControlPlaneWithClient returns an ControlPlane that sends its requests through c.
+// ControlPlaneWithClient returns a ControlPlane that sends its requests through c.
 func ControlPlaneWithClient(c client.Client, cfg config.Config) ControlPlane {
 	return &kubeAPI{client: c, cfg: cfg}
 }

@@ -14,96 +14,85 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// askPeersToConfirm asks the other instance managers to confirm this primary while the API server is unreachable
-// (docs/internals/failover.md). It reports whether enough of them did.
+// askPeersToConfirm runs one round of the failsafe: it asks the other instance managers to confirm this primary, which
+// cannot prove its authority through the Lease (docs/internals/failover.md). It reports whether enough of them did.
 func (g *Guard) askPeersToConfirm(ctx context.Context) bool {
-	v := g.View.Snapshot()
-	s := g.State()
+	facts := g.View.Snapshot()
+	state := g.State()
 
-	if !v.Serving() || !v.LocalKnown {
+	if !facts.Serving() || !facts.LocalKnown {
 		return false
 	}
 
-	operation := s.Record != nil && s.Record.Operation != nil
-	if v.Local.Role != ag.RolePrimary && !operation {
-		return false // R3
-	}
-
-	q, ok := s.Ask(v.Local.GroupID)
-	if !ok {
+	// Outside a switchover or failover, only a server that is PRIMARY may extend its authority (R3).
+	operationInProgress := state.Record != nil && state.Record.Operation != nil
+	if facts.Local.Role != ag.RolePrimary && !operationInProgress {
 		return false
 	}
 
-	ask, need := g.failsafePeers(v, s)
-	now := g.Clock.Now()
-	sent := now.Mono
-	q.Lag = g.buildLagReport(now)
-	answers := g.collectFailsafeAnswers(ctx, q, ask)
-	proven := false
+	question, mayAsk := state.Ask(facts.Local.GroupID)
+	if !mayAsk {
+		return false
+	}
+
+	peers, required := g.failsafePeers(facts, state)
+	sentAt := g.Clock.Now()
+	question.Lag = g.buildLagReport(sentAt)
+	answers := g.collectFailsafeAnswers(ctx, question, peers)
+
+	confirmed := false
 	g.updateState(func(s lease.State) lease.State {
-		s, proven = s.FailsafeProven(q, sent, ask, need, answers)
+		s, confirmed = s.FailsafeProven(question, sentAt.Mono, peers, required, answers)
 		return s
 	})
 
 	result := "ok"
-	problem := error(nil)
-	if !proven {
+	var problem error
+	if !confirmed {
 		result = "error"
 		problem = fmt.Errorf("%d of %d required instance managers confirmed this primary%s",
-			lease.Counted(ask, answers), need, describeRefusals(answers))
+			lease.Counted(peers, answers), required, describeRefusals(answers))
 	}
 
 	g.counters.failsafeRounds.WithLabelValues(result).Inc()
 	g.LogOnce("failsafe", problem)
 
-	return proven
+	return confirmed
 }
 
-// failsafePeers returns whom this primary asks, and how many of them must confirm it.
-func (g *Guard) failsafePeers(v local.Facts, s lease.State) (ask []string, need int) {
-	k := v.Local.K
-	if s.Record != nil {
-		k = min(k, s.Record.Rule.K)
+// failsafePeers returns the replicas that this primary asks for confirmation, and how many of them must give it. If
+// the server and the Lease disagree on the number of required secondaries, the lower number counts.
+func (g *Guard) failsafePeers(facts local.Facts, state lease.State) (peers []string, required int) {
+	requiredSecondaries := facts.Local.K
+	if state.Record != nil {
+		requiredSecondaries = min(requiredSecondaries, state.Record.Rule.K)
 	}
 
-	return lease.Peers(g.Identity.Pod, v.Local.Configured, k)
+	return lease.Peers(g.Identity.Pod, facts.Local.Configured, requiredSecondaries)
 }
 
+// describeRefusals returns "; REPLICA: REASON" for each replica that did not confirm, as the end of a message.
 func describeRefusals(answers []lease.Answer) string {
 	text := ""
-	for _, a := range answers {
-		if !a.OK {
-			text += fmt.Sprintf("; %s: %s", a.Replica, a.Why)
+	for _, answer := range answers {
+		if !answer.OK {
+			text += fmt.Sprintf("; %s: %s", answer.Replica, answer.Why)
 		}
 	}
 
 	return text
 }
 
-func (g *Guard) collectFailsafeAnswers(ctx context.Context, q lease.Question, ask []string) []lease.Answer {
+// collectFailsafeAnswers sends the question to all peers in parallel, and returns one answer for each of them. A
+// failed call counts as a refusal.
+func (g *Guard) collectFailsafeAnswers(ctx context.Context, question lease.Question, peers []string) []lease.Answer {
 	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
 
-	answers := make([]lease.Answer, len(ask))
+	answers := make([]lease.Answer, len(peers))
 	var wg sync.WaitGroup
-	for i, name := range ask {
-		wg.Go(func() {
-			peer := g.Peer(name)
-
-			a, err := g.Peers.Failsafe(ctx, peer, managerapi.FailsafeRequest{
-				AGUID:   q.AGUID,
-				GroupID: q.GroupID,
-				Epoch:   q.Epoch,
-				Holder:  q.Holder,
-				Lag:     q.Lag,
-			})
-			answers[i] = lease.Answer{Replica: name, OK: err == nil && a.Granted, Why: a.Reason}
-			if err != nil {
-				answers[i].Why = err.Error()
-			} else if l := a.Later; l != nil {
-				answers[i].Later = &lease.Tell{AGUID: l.AGUID, Epoch: l.Epoch, Holder: l.Holder}
-			}
-		})
+	for i, replica := range peers {
+		wg.Go(func() { answers[i] = g.askOnePeer(ctx, question, replica) })
 	}
 
 	wg.Wait()
@@ -111,15 +100,37 @@ func (g *Guard) collectFailsafeAnswers(ctx context.Context, q lease.Question, as
 	return answers
 }
 
+// askOnePeer asks the instance manager of one replica to confirm this primary.
+func (g *Guard) askOnePeer(ctx context.Context, question lease.Question, replica string) lease.Answer {
+	response, err := g.Peers.Failsafe(ctx, g.Peer(replica), managerapi.FailsafeRequest{
+		AGUID:   question.AGUID,
+		GroupID: question.GroupID,
+		Epoch:   question.Epoch,
+		Holder:  question.Holder,
+		Lag:     question.Lag,
+	})
+	if err != nil {
+		return lease.Answer{Replica: replica, OK: false, Why: err.Error()}
+	}
+
+	answer := lease.Answer{Replica: replica, OK: response.Granted, Why: response.Reason}
+	if laterGrant := response.Later; laterGrant != nil {
+		answer.Later = &lease.Tell{AGUID: laterGrant.AGUID, Epoch: laterGrant.Epoch, Holder: laterGrant.Holder}
+	}
+
+	return answer
+}
+
 // tellTimeout limits each call that broadcastEpoch makes.
 const tellTimeout = 5 * time.Second
 
-// broadcastEpoch sends the highest epoch, rule number and swap count to the other instance managers in the background (R4).
-// That makes them refuse older holders sooner; they read what they miss in the Lease.
-func (g *Guard) broadcastEpoch(s lease.State) {
-	t := s.Tell()
-	for _, r := range g.Replicas() {
-		if r.Name == g.Identity.Pod {
+// broadcastEpoch sends the highest epoch, rule number and swap count that this run has seen to the other instance
+// managers, in the background. They then refuse older holders sooner (R4). A lost message does no harm, because they
+// read the same numbers in the Lease.
+func (g *Guard) broadcastEpoch(state lease.State) {
+	highest := state.Tell()
+	for _, replica := range g.Replicas() {
+		if replica.Name == g.Identity.Pod {
 			continue
 		}
 
@@ -127,54 +138,54 @@ func (g *Guard) broadcastEpoch(s lease.State) {
 			ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
 			defer cancel()
 
-			err := g.Peers.Tell(ctx, g.Peer(r.Name), managerapi.Seen{
-				AGUID:  t.AGUID,
-				Epoch:  t.Epoch,
-				Rule:   t.Rule,
-				Swaps:  t.Swaps,
-				Holder: t.Holder,
+			err := g.Peers.Tell(ctx, g.Peer(replica.Name), managerapi.Seen{
+				AGUID:  highest.AGUID,
+				Epoch:  highest.Epoch,
+				Rule:   highest.Rule,
+				Swaps:  highest.Swaps,
+				Holder: highest.Holder,
 			})
 			if err != nil {
-				g.Log.Debug("Cannot inform another instance manager", "replica", r.Name, "err", err.Error())
+				g.Log.Debug("Cannot inform another instance manager", "replica", replica.Name, "err", err.Error())
 			}
 		}()
 	}
 }
 
-// Seal promises not to support an older primary (R22). The promise is on the disk before Seal returns;
-// with an error, none was given.
-func (g *Guard) Seal(r managerapi.SealRequest) (lease.SealAnswer, error) {
+// Seal handles a request to promise that this instance manager no longer confirms an older primary in the failsafe
+// (R22). The promise is on the disk before Seal returns. If Seal returns an error, no promise was given.
+func (g *Guard) Seal(request managerapi.SealRequest) (lease.SealAnswer, error) {
+	seal := lease.Seal{AGUID: request.AGUID, Epoch: request.Epoch, Version: request.Version}
 	var answer lease.SealAnswer
 
 	_, err := g.store.updateDurably(func(s lease.State) lease.State {
-		s, answer = s.TakeSeal(lease.Seal{AGUID: r.AGUID, Epoch: r.Epoch, Version: r.Version}, g.Clock.Now().Mono)
+		s, answer = s.TakeSeal(seal, g.Clock.Now().Mono)
 		return s
 	})
 	if err != nil {
 		return lease.SealAnswer{}, err
 	}
 
-	g.Log.Info("Request to stop supporting the old primary", "epoch", r.Epoch, "sealed", answer.OK, "why", answer.Why)
+	g.Log.Info("Request to stop supporting the old primary",
+		"epoch", request.Epoch, "sealed", answer.OK, "why", answer.Why)
 
 	return answer, nil
 }
 
-// AnswerFailsafe answers a primary that asks for confirmation because it cannot reach the API server.
-func (g *Guard) AnswerFailsafe(r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
-	v := g.View.Snapshot()
-	var own lease.Follows
-	if v.LocalKnown {
-		own = lease.Follows{Role: v.Local.Role, GroupID: v.Local.GroupID}
-		if v.Local.Role == ag.RoleSecondary { // a RESOLVING replica may name a former primary
-			own.Primary = v.Local.Primary
-		}
+// AnswerFailsafe responds to a primary that asks for confirmation because it cannot reach the API server.
+func (g *Guard) AnswerFailsafe(request managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
+	follows := followedPrimary(g.View.Snapshot())
+	question := lease.Question{
+		AGUID:   request.AGUID,
+		GroupID: request.GroupID,
+		Epoch:   request.Epoch,
+		Holder:  request.Holder,
+		Lag:     request.Lag,
 	}
-
-	q := lease.Question{AGUID: r.AGUID, GroupID: r.GroupID, Epoch: r.Epoch, Holder: r.Holder, Lag: r.Lag}
 	var answer lease.Answer
 
 	_, err := g.store.updateDurably(func(s lease.State) lease.State {
-		s, answer = s.AnswerFailsafe(q, own, g.Clock.Now().Mono)
+		s, answer = s.AnswerFailsafe(question, follows, g.Clock.Now().Mono)
 		return s
 	})
 	if err != nil {
@@ -188,18 +199,40 @@ func (g *Guard) AnswerFailsafe(r managerapi.FailsafeRequest) (managerapi.Failsaf
 
 	g.counters.failsafeAnswers.WithLabelValues(result).Inc()
 
-	out := managerapi.FailsafeAnswer{Granted: answer.OK, Reason: answer.Why, Nonce: g.Run.Nonce}
-	if l := answer.Later; l != nil {
-		out.Later = &managerapi.Seen{AGUID: l.AGUID, Epoch: l.Epoch, Holder: l.Holder}
+	response := managerapi.FailsafeAnswer{Granted: answer.OK, Reason: answer.Why, Nonce: g.Run.Nonce}
+	if laterGrant := answer.Later; laterGrant != nil {
+		response.Later = &managerapi.Seen{AGUID: laterGrant.AGUID, Epoch: laterGrant.Epoch, Holder: laterGrant.Holder}
 	}
 
-	return out, nil
+	return response, nil
 }
 
-// Hear records the epoch that another instance manager has seen (R4), and returns when it is on the disk.
-func (g *Guard) Hear(r managerapi.Seen) error {
+// followedPrimary returns the local server's role and group, and the primary that it follows as a secondary. The
+// result is empty if the server does not respond.
+func followedPrimary(facts local.Facts) lease.Follows {
+	if !facts.LocalKnown {
+		return lease.Follows{}
+	}
+
+	follows := lease.Follows{Role: facts.Local.Role, GroupID: facts.Local.GroupID}
+	if facts.Local.Role == ag.RoleSecondary { // A RESOLVING replica may name a former primary.
+		follows.Primary = facts.Local.Primary
+	}
+
+	return follows
+}
+
+// Hear records the epoch that another instance manager has seen, so that this one refuses older holders too (R4). It
+// returns when the epoch is on the disk.
+func (g *Guard) Hear(seen managerapi.Seen) error {
 	g.updateState(func(s lease.State) lease.State {
-		return s.Hear(lease.Tell{AGUID: r.AGUID, Epoch: r.Epoch, Rule: r.Rule, Swaps: r.Swaps, Holder: r.Holder})
+		return s.Hear(lease.Tell{
+			AGUID:  seen.AGUID,
+			Epoch:  seen.Epoch,
+			Rule:   seen.Rule,
+			Swaps:  seen.Swaps,
+			Holder: seen.Holder,
+		})
 	})
 
 	return g.store.flush()

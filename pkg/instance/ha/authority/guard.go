@@ -23,20 +23,20 @@ type Guard struct {
 	counters *counters
 	// leaseDecoder caches the decoded Lease.
 	leaseDecoder kubestore.Decoder
-	// lags belongs to the loop of the Lease.
+	// lags remembers how far the secondaries were behind. Only LeaseLoop uses it, so it needs no lock.
 	lags lease.Lags
 }
 
-// NewGuard returns a guard that begins with the state first and stores its promises in file.
+// NewGuard returns a guard that begins with the state initial, and stores in file what must survive a restart.
 // kill must have sqlservr killed at once, and must not block.
 func NewGuard(
 	server *local.Server,
 	api ControlPlane,
-	first lease.State,
+	initial lease.State,
 	file *volume.StateFile,
 	kill func(*exit.Error),
 ) *Guard {
-	return &Guard{Server: server, store: newStore(first, file), api: api, kill: kill, counters: newCounters()}
+	return &Guard{Server: server, store: newStore(initial, file), api: api, kill: kill, counters: newCounters()}
 }
 
 // State returns what this run knows about the Lease and the write lease.

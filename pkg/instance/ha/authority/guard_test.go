@@ -96,7 +96,9 @@ func TestParseDiagnostics_NeedsItsThreeComponents(t *testing.T) {
 		t.Error("another result was accepted")
 	}
 
-	if got := fmt.Sprintf("%d %d %s", columnInt(int32(3)), columnInt([]byte("3")), columnText([]byte("a"))); got != "3 0 a" {
+	if got := fmt.Sprintf(
+		"%d %d %s", columnInt(int32(3)), columnInt([]byte("3")), columnText([]byte("a")),
+	); got != "3 0 a" {
 		t.Errorf("got %s", got)
 	}
 }

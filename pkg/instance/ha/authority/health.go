@@ -18,71 +18,77 @@ import (
 // HealthLoop runs sp_server_diagnostics on its own session and counts consecutive failures. It has a primary killed
 // after too many (R7), because a hung process would otherwise keep the role forever.
 func (g *Guard) HealthLoop(ctx context.Context) {
-	s := g.NewSession()
-	defer s.Close()
+	session := g.NewSession()
+	defer session.Close()
 
-	start := int64(0)
+	knownStarts := int64(0)
 	failures := 0
 	for local.Sleep(ctx, g.Config.Health.Interval.Duration) {
-		v := g.View.Snapshot()
-		if !v.Accepted || (v.Phase != local.PhaseRunning && v.Phase != local.PhaseHandover) {
+		facts := g.View.Snapshot()
+		running := facts.Phase == local.PhaseRunning || facts.Phase == local.PhaseHandover
+		if !facts.Accepted || !running {
 			failures = 0
-			s.Close()
+			session.Close()
 
 			continue
 		}
 
-		if n := g.Starts.Load(); n != start {
-			start = n
+		// The failures of an earlier sqlservr process do not count against a new one.
+		if starts := g.Starts.Load(); starts != knownStarts {
+			knownStarts = starts
 			failures = 0
-			s.Close()
+			session.Close()
 		}
 
-		asked := g.Clock.Now().Mono
+		askedAt := g.Clock.Now().Mono
 
-		d, err := g.runHealthCheck(ctx, s)
+		diagnostics, err := g.runHealthCheck(ctx, session)
 		if ctx.Err() != nil {
 			return
 		}
 
 		switch {
-		case !lease.DiagnosticsBad(d, lease.Threshold(g.Config.Health.Threshold)):
+		case !lease.DiagnosticsBad(diagnostics, lease.Threshold(g.Config.Health.Threshold)):
 			failures = 0
-		case local.IsShutOut(err), err != nil && g.View.Snapshot().AdminAt > asked:
-			// The server responds, but refuses this login or has a free worker thread only for the
-			// administrator connection.
+		case local.IsShutOut(err):
+			// The server responds and only refuses this login, so the check counts as neither good nor bad.
+		case err != nil && g.View.Snapshot().AdminAt > askedAt:
+			// The same holds if the server has a free worker thread only for the administrator connection.
 		default:
 			failures++
 		}
 
-		g.recordHealthCheck(d, failures)
+		g.recordHealthCheck(diagnostics, failures)
 	}
 }
 
 // runHealthCheck runs one health check. An error, including a timeout, is also recorded in the returned diagnostics.
-func (g *Guard) runHealthCheck(ctx context.Context, s *local.Session) (ag.Diagnostics, error) {
+func (g *Guard) runHealthCheck(ctx context.Context, session *local.Session) (ag.Diagnostics, error) {
 	ctx, cancel := context.WithTimeout(ctx, g.Config.Health.Timeout.Duration)
 	defer cancel()
 
-	d, err := func() (ag.Diagnostics, error) {
-		c, err := s.Open(ctx)
-		if err != nil {
-			return ag.Diagnostics{}, err
-		}
-
-		results, err := c.Query(ctx, tsql.Diagnostics())
-		if err != nil {
-			return ag.Diagnostics{}, err
-		}
-
-		return parseDiagnostics(results)
-	}()
+	diagnostics, err := queryDiagnostics(ctx, session)
 	if err != nil {
-		s.Close()
-		d.Error = err.Error()
+		session.Close()
+		diagnostics.Error = err.Error()
 	}
 
-	return d, err
+	return diagnostics, err
+}
+
+// queryDiagnostics runs sp_server_diagnostics and parses its result.
+func queryDiagnostics(ctx context.Context, session *local.Session) (ag.Diagnostics, error) {
+	conn, err := session.Open(ctx)
+	if err != nil {
+		return ag.Diagnostics{}, err
+	}
+
+	results, err := conn.Query(ctx, tsql.Diagnostics())
+	if err != nil {
+		return ag.Diagnostics{}, err
+	}
+
+	return parseDiagnostics(results)
 }
 
 // These are column positions in the result of sp_server_diagnostics. The column names can differ, but
@@ -96,10 +102,12 @@ const (
 // parseDiagnostics returns the states of the components system, resource and query_processing. If one is missing, it
 // returns an error instead of reporting that component as failed.
 func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
-	var d ag.Diagnostics
+	const expectedComponents = 3
+
+	var diagnostics ag.Diagnostics
 	found := 0
-	for _, r := range results {
-		for _, row := range r.Rows {
+	for _, result := range results {
+		for _, row := range result.Rows {
 			if len(row) <= diagnosticsState {
 				return ag.Diagnostics{}, fmt.Errorf("sp_server_diagnostics returned %d columns", len(row))
 			}
@@ -112,25 +120,26 @@ func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
 			state := columnInt(row[diagnosticsState])
 			switch strings.ToLower(columnText(row[diagnosticsComponent])) {
 			case "system":
-				d.System = state
-				found = found + 1
+				diagnostics.System = state
+				found++
 			case "resource":
-				d.Resource = state
-				found = found + 1
+				diagnostics.Resource = state
+				found++
 			case "query_processing":
-				d.QueryProcessing = state
-				found = found + 1
+				diagnostics.QueryProcessing = state
+				found++
 			}
 		}
 	}
 
-	if found < 3 {
-		return d, fmt.Errorf("sp_server_diagnostics returned %d of the 3 expected components", found)
+	if found < expectedComponents {
+		return diagnostics, fmt.Errorf("sp_server_diagnostics returned %d of the 3 expected components", found)
 	}
 
-	return d, nil
+	return diagnostics, nil
 }
 
+// columnText returns a column's value as a string, or "" if it is not text.
 func columnText(v any) string {
 	switch v := v.(type) {
 	case string:
@@ -142,6 +151,7 @@ func columnText(v any) string {
 	return ""
 }
 
+// columnInt returns a column's value as an int, or 0 if it is not an integer.
 func columnInt(v any) int {
 	switch v := v.(type) {
 	case int64:
@@ -155,42 +165,44 @@ func columnInt(v any) int {
 	return 0
 }
 
-// recordHealthCheck publishes the result of a health check, and has the server killed if R7 requires it.
-func (g *Guard) recordHealthCheck(d ag.Diagnostics, failures int) {
-	d.Failures = failures
-	current := g.CurrentConfig()
+// recordHealthCheck publishes the result of a health check. It has a primary killed that has failed too many checks in
+// a row (R7).
+func (g *Guard) recordHealthCheck(diagnostics ag.Diagnostics, failures int) {
+	diagnostics.Failures = failures
+	currentConfig := g.CurrentConfig()
 	now := g.Clock.Now().Mono
 	g.View.Update(func(v *local.View) {
-		v.Diagnostics = d
+		v.Diagnostics = diagnostics
 		v.DiagnosticsAt = now
 		v.DiagnosticsKnown = true
-		v.HealthCheckOff = current.HealthCheckOff
+		v.HealthCheckOff = currentConfig.HealthCheckOff
 	})
 
 	if failures > 0 {
-		g.Log.Warn("Health check failed", "failures", failures, "system", d.System, "resource", d.Resource,
-			"queryProcessing", d.QueryProcessing, "err", d.Error)
+		g.Log.Warn("Health check failed", "failures", failures, "system", diagnostics.System,
+			"resource", diagnostics.Resource, "queryProcessing", diagnostics.QueryProcessing, "err", diagnostics.Error)
 	}
 
-	v := g.View.Snapshot()
-	server := g.serverForKillRules(v)
+	server := g.serverForKillRules(g.View.Snapshot())
 	if !g.Config.External || !local.MaybePrimary(server) {
 		return
 	}
 
-	tooMany := int(g.Config.Health.Failures)
-	if current.HealthCheckOff || current.Paused { // the operator does not promote a server of a paused group
-		tooMany = 0
+	// A limit of 0 means that failed checks never kill. That also applies to a paused group, in which the operator
+	// would not promote a server afterwards.
+	maxFailures := int(g.Config.Health.Failures)
+	if currentConfig.HealthCheckOff || currentConfig.Paused {
+		maxFailures = 0
 	}
 
-	verdict := g.State().Kill(lease.KillInput{
+	mustKill := g.State().Kill(lease.KillInput{
 		Now:               now,
 		Server:            server,
-		Diagnostics:       &d,
+		Diagnostics:       &diagnostics,
 		BadDiagnostics:    failures,
-		MaxBadDiagnostics: tooMany,
+		MaxBadDiagnostics: maxFailures,
 	})
-	if verdict.OK {
-		g.kill(exit.Errorf(exit.HealthKill, "sqlservr was killed: %s", verdict.Why))
+	if mustKill.OK {
+		g.kill(exit.Errorf(exit.HealthKill, "sqlservr was killed: %s", mustKill.Why))
 	}
 }

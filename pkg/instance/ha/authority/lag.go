@@ -9,26 +9,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// buildLagReport returns the report for a renewal or a failsafe question that is sent at that time, or nil.
-// Only the loop of the Lease calls it.
-func (g *Guard) buildLagReport(sent lease.Instant) *ag.LagReport {
+// buildLagReport returns how far the secondaries are behind, or nil if there is nothing to report. The report is sent
+// at sentAt with a renewal of the Lease or with a failsafe question. Only LeaseLoop may call it.
+func (g *Guard) buildLagReport(sentAt lease.Instant) *ag.LagReport {
 	if g.Omit.Has("lag") {
 		return nil
 	}
 
-	v := g.View.Snapshot()
-	s := g.State()
+	facts := g.View.Snapshot()
+	state := g.State()
 
-	r := g.lags.Report(s, v.ForLease().Role, v.Local.Lag, sent)
-	if r == nil {
+	report := g.lags.Report(state, facts.ForLease().Role, facts.Local.Lag, sentAt)
+	if report == nil {
 		return nil
 	}
 
-	r.Sequence = v.Local.Sequence
-	r.Peers, r.Need = g.failsafePeers(v, s)
-	for i, name := range r.Peers {
-		r.Peers[i] = strings.ToLower(name)
+	report.Sequence = facts.Local.Sequence
+	report.Peers, report.Need = g.failsafePeers(facts, state)
+	for i, name := range report.Peers {
+		report.Peers[i] = strings.ToLower(name)
 	}
 
-	return r
+	return report
 }

@@ -13,36 +13,37 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Holds reports whether the newest Lease record names this run as the holder.
+// Holds reports whether the newest Lease record is valid and names this run as the holder.
 func (g *Guard) Holds() bool {
-	st := g.State()
-	return st.Record != nil && !st.Incredible && st.Record.Holder.Same(st.Self)
+	state := g.State()
+	return state.Record != nil && !state.Incredible && state.Record.Holder.Same(state.Self)
 }
 
-// Promoting reports whether an operation is promoting this run's server.
+// Promoting reports whether a switchover or failover is promoting this run's server.
 func (g *Guard) Promoting() bool {
 	if !g.Holds() {
 		return false
 	}
 
-	op := g.State().Record.Operation
+	operation := g.State().Record.Operation
 
-	return op != nil && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing)
+	return operation != nil && (operation.Phase == ag.PhasePromoting || operation.Phase == ag.PhasePublishing)
 }
 
-// Settled returns the Lease record if this run holds it and no operation is in progress, and otherwise nil. If the last
-// record had an operation, it reads the Lease again, because clients are waiting.
+// Settled returns the Lease record if this run holds the Lease and no switchover or failover is in progress, and
+// otherwise nil.
 func (g *Guard) Settled(ctx context.Context) (*ag.Authority, error) {
 	record := g.State().Record
 	if record != nil && record.Operation != nil {
-		sent := g.Clock.Now().Mono
+		// The operation may have ended since. Clients are waiting, so read the Lease now, ahead of LeaseLoop.
+		sentAt := g.Clock.Now().Mono
 
-		l, err := g.ReadLease(ctx)
+		leaseObject, err := g.ReadLease(ctx)
 		if err != nil {
 			return nil, err
 		}
 
-		g.applyLease(l, sent, false)
+		g.applyLease(leaseObject, sentAt, notRenewed)
 		record = g.State().Record
 	}
 
@@ -53,16 +54,19 @@ func (g *Guard) Settled(ctx context.Context) (*ag.Authority, error) {
 	return record, nil
 }
 
-// RecordRule writes the commit rule into the Lease (R18). The caller may rely on the new rule only if the error is nil.
+// RecordRule writes the commit rule into the Lease, provided that the Lease still has the record before. The caller
+// may rely on the new rule only if the error is nil (R18).
 func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*g.Timing().Call)
 	defer cancel()
+
 	next := before.Clone()
 	next.Rule = rule
+	// The swap count must exceed every count seen so far, or the new record would be taken for an old one (R4).
 	next.Swaps = max(next.Swaps, g.State().Persisted.Swaps)
 
-	sent := g.Clock.Now().Mono
-	a, err := g.api.Swap(ctx, before, next)
+	sentAt := g.Clock.Now().Mono
+	written, err := g.api.Swap(ctx, before, next)
 	if err != nil && g.Omit.Has("R18") {
 		return nil
 	}
@@ -71,20 +75,20 @@ func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 		return err
 	}
 
-	if g.applyRecord(a, "", sent, false) != lease.StandingHolder {
+	if g.applyRecord(written, "", sentAt, notRenewed) != lease.StandingHolder {
 		return errors.New("the record was written, but this server no longer holds the Lease")
 	}
 
 	return nil
 }
 
-// JudgePending handles a configuration change that has waited for its quorum for more than 60 s. With proof of
-// authority it only reports that; without, it takes the group offline.
-func (g *Guard) JudgePending(ctx context.Context, s *local.Session, reading local.State) error {
-	pending := g.State().PendingCommit(reading.Pending, g.Clock.Now().Mono)
-	g.View.Update(func(v *local.View) { v.CommitPending = pending != lease.PendingNothing })
+// JudgePending handles a configuration change that has waited for its quorum for more than 60 s. If this run can prove
+// its authority to write, JudgePending only reports the wait. Otherwise it takes the group offline.
+func (g *Guard) JudgePending(ctx context.Context, session *local.Session, reading local.State) error {
+	action := g.State().PendingCommit(reading.Pending, g.Clock.Now().Mono)
+	g.View.Update(func(v *local.View) { v.CommitPending = action != lease.PendingNothing })
 
-	switch pending {
+	switch action {
 	case lease.PendingNothing:
 		g.LogOnce("configuration commit", nil)
 		return nil
@@ -94,24 +98,26 @@ func (g *Guard) JudgePending(ctx context.Context, s *local.Session, reading loca
 		))
 
 		return nil
-	case lease.PendingTakeOffline:
+	case lease.PendingTakeOffline: // The rest of the function does that.
 	}
 
-	c, err := s.Open(ctx)
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return err
 	}
 
-	t := g.Timing()
-	ctx, cancel := context.WithTimeout(ctx, t.Q)
+	statementTimeout := g.Timing().Q
+	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
+
 	g.Log.Warn("Taking the group offline: a configuration change has no quorum, and this server cannot prove that it "+
 		"holds the Lease", "pending", reading.Pending.String())
+
 	guard := tsql.Guard{
 		Group: g.Config.Group,
 		Roles: []ag.Role{ag.RolePrimary},
-		Until: reading.Expiry(g.Clock.Now().Mono, t.Q),
+		Until: reading.Expiry(g.Clock.Now().Mono, statementTimeout),
 	}
 
-	return mssql.ExecGuarded(ctx, c, tsql.Offline(guard))
+	return mssql.ExecGuarded(ctx, conn, tsql.Offline(guard))
 }

@@ -24,20 +24,22 @@ const retryPause = 200 * time.Millisecond
 // separate from WriteLeaseLoop, so that a slow API server and a slow SQL Server do not delay each other's renewals.
 func (g *Guard) LeaseLoop(ctx context.Context) {
 	var newest *coordinationv1.Lease
-	failures := 0
+	unfinishedRounds := 0
 	for {
 		began := g.Clock.Now().Mono
 
 		var done bool
 		newest, done = g.renewOrReadLease(ctx, newest)
 		if done {
-			failures = 0
+			unfinishedRounds = 0
 		} else {
-			failures++
+			unfinishedRounds++
 		}
 
-		wait := min(g.Timing().Renew-(g.Clock.Now().Mono-began), g.Until(g.Timing().Renew))
-		if !done && failures <= maxQuickRetries {
+		elapsed := g.Clock.Now().Mono - began
+
+		wait := min(g.Timing().Renew-elapsed, g.Until(g.Timing().Renew))
+		if !done && unfinishedRounds <= maxQuickRetries {
 			wait = retryPause
 		}
 
@@ -47,40 +49,55 @@ func (g *Guard) LeaseLoop(ctx context.Context) {
 	}
 }
 
-// maxQuickRetries limits the immediate retries after a failed round. They matter shortly after the last proof; in a long
-// outage they only add load.
+// maxQuickRetries limits the immediate retries after a failed round. They matter shortly after the last proof of
+// authority; in a long outage they only add load.
 const maxQuickRetries = 10
 
-// renewOrReadLease renews the Lease if this run is allowed to, and reads it otherwise. It returns the newest known Lease. done
-// is false if the caller should retry at once.
-func (g *Guard) renewOrReadLease(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
-	v := g.View.Snapshot()
-	verdict := g.State().MayRenewLease(v.ForLease())
-	if verdict.OK && v.Serving() && newest != nil {
-		sent := g.Clock.Now()
-		l, err := g.renewLease(ctx, newest, sent)
-		switch {
-		case err == nil:
-			g.recordAPISuccess("renew")
-			return l, g.applyLease(l, sent.Mono, true) == lease.StandingHolder || g.askPeersToConfirm(ctx)
-		case apierrors.IsConflict(err) || apierrors.IsNotFound(err):
-			// A conflict is no failure: read the changed record now, and renew at once in the next round
-			// if this run still may.
-			newest, _ = g.readAndApplyLease(ctx, newest)
-			return newest, false
-		}
+// renewOrReadLease runs one round of LeaseLoop: it renews the Lease if this run is allowed to, and reads it otherwise.
+// It returns the newest known Lease. done is false if the caller should run the next round at once.
+func (g *Guard) renewOrReadLease(
+	ctx context.Context,
+	newest *coordinationv1.Lease,
+) (_ *coordinationv1.Lease, done bool) {
+	facts := g.View.Snapshot()
+	mayRenew := g.State().MayRenewLease(facts.ForLease())
+	if !mayRenew.OK || !facts.Serving() || newest == nil {
+		return g.readAndApplyLease(ctx, newest)
+	}
 
+	sentAt := g.Clock.Now()
+
+	renewed, err := g.renewLease(ctx, newest, sentAt)
+	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
+		// A conflict is no failure: read the changed record now, and renew at once in the next round
+		// if this run still may.
+		newest, _ = g.readAndApplyLease(ctx, newest)
+		return newest, false
+	}
+
+	if err != nil {
 		g.recordAPIFailure("renew", err)
-
 		return newest, g.askPeersToConfirm(ctx)
 	}
 
-	return g.readAndApplyLease(ctx, newest)
+	g.recordAPISuccess("renew")
+
+	if g.applyLease(renewed, sentAt.Mono, justRenewed) == lease.StandingHolder {
+		return renewed, true
+	}
+
+	return renewed, g.askPeersToConfirm(ctx)
 }
 
-func (g *Guard) readAndApplyLease(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
-	sent := g.Clock.Now()
-	l, err := g.ReadLease(ctx)
+// readAndApplyLease reads the Lease and updates this run's state. If the Lease is unreachable or not valid, it falls
+// back to the failsafe. Its results are those of renewOrReadLease.
+func (g *Guard) readAndApplyLease(
+	ctx context.Context,
+	newest *coordinationv1.Lease,
+) (_ *coordinationv1.Lease, done bool) {
+	sentAt := g.Clock.Now()
+
+	current, err := g.ReadLease(ctx)
 	if err != nil {
 		g.recordAPIFailure("read", err)
 		return newest, g.askPeersToConfirm(ctx)
@@ -88,20 +105,25 @@ func (g *Guard) readAndApplyLease(ctx context.Context, newest *coordinationv1.Le
 
 	g.recordAPISuccess("read")
 
-	switch g.applyLease(l, sent.Mono, false) {
+	switch g.applyLease(current, sentAt.Mono, notRenewed) {
 	case lease.StandingNoProof:
-		// Losing the Lease must not take the databases down (R4). The operator recreates it.
-		return l, g.askPeersToConfirm(ctx) || g.State().GrantedEpoch == 0
+		// A deleted or outdated Lease must not take the databases down (R4). The operator recreates it. A run
+		// without a grant has no authority to keep, and so no reason to retry at once.
+		confirmed := g.askPeersToConfirm(ctx)
+		return current, confirmed || g.State().GrantedEpoch == 0
 	case lease.StandingHolder:
 		// Reading a grant does not prove authority. Only a renewal does, so one follows at once.
-		v := g.View.Snapshot()
-		return l, !v.Serving() || !g.State().MayRenewLease(v.ForLease()).OK
-	case lease.StandingOther: // another run holds the Lease, so there is nothing to renew
+		facts := g.View.Snapshot()
+		renewalDue := facts.Serving() && g.State().MayRenewLease(facts.ForLease()).OK
+
+		return current, !renewalDue
+	case lease.StandingOther: // Another run holds the Lease, so there is nothing to renew.
 	}
 
-	return l, true
+	return current, true
 }
 
+// recordAPISuccess counts a successful call for the Lease, and publishes when the API server last responded.
 func (g *Guard) recordAPISuccess(verb string) {
 	g.counters.leaseCalls.WithLabelValues(verb, "ok").Inc()
 	g.LogOnce("API server", nil)
@@ -125,44 +147,55 @@ func (g *Guard) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	return g.api.ReadLease(ctx)
 }
 
+// renewLease writes a copy of newest with a new renewal time and lag report, and returns the Lease as it was stored.
 func (g *Guard) renewLease(
 	ctx context.Context,
 	newest *coordinationv1.Lease,
-	sent lease.Instant,
+	sentAt lease.Instant,
 ) (*coordinationv1.Lease, error) {
-	l := newest.DeepCopy()
-	if err := kubestore.Renew(l, g.Run, sent.Wall); err != nil {
+	renewal := newest.DeepCopy()
+	if err := kubestore.Renew(renewal, g.Run, sentAt.Wall); err != nil {
 		return nil, err
 	}
 
-	if err := kubestore.ReportLag(l, g.buildLagReport(sent)); err != nil {
+	if err := kubestore.ReportLag(renewal, g.buildLagReport(sentAt)); err != nil {
 		return nil, err
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
 
-	return g.api.UpdateLease(ctx, l)
+	return g.api.UpdateLease(ctx, renewal)
 }
 
-// applyLease applies a Lease response, dated by the time at which its request was sent.
-func (g *Guard) applyLease(l *coordinationv1.Lease, sent time.Duration, renewed bool) lease.Standing {
-	a, why := g.leaseDecoder.Decode(l, g.Config.UID)
-	return g.applyRecord(a, why, sent, renewed)
+// These are the values of the parameter renewed of applyLease and applyRecord. Only a renewal proves authority.
+const (
+	justRenewed = true
+	notRenewed  = false
+)
+
+// applyLease decodes a Lease that the API server has returned, and passes its record to applyRecord.
+func (g *Guard) applyLease(leaseObject *coordinationv1.Lease, sentAt time.Duration, renewed bool) lease.Standing {
+	record, whyInvalid := g.leaseDecoder.Decode(leaseObject, g.Config.UID)
+	return g.applyRecord(record, whyInvalid, sentAt, renewed)
 }
 
-func (g *Guard) applyRecord(a ag.Authority, why string, sent time.Duration, renewed bool) lease.Standing {
+// applyRecord updates this run's state with a Lease record, and returns whether the record names this run, names
+// another run, or proves nothing. The record counts from sentAt, when its request was sent, so that a slow response
+// cannot extend the authority to write. whyInvalid is empty unless the Lease could not be decoded.
+func (g *Guard) applyRecord(record ag.Authority, whyInvalid string, sentAt time.Duration, renewed bool) lease.Standing {
 	var standing lease.Standing
 	var before lease.State
-	v := g.View.Snapshot()
+	facts := g.View.Snapshot()
+
 	after, err := g.store.updateAndStoreLater(func(s lease.State) lease.State {
 		before = s
 		if renewed {
-			s = s.Renewed(a, sent)
+			s = s.Renewed(record, sentAt)
 		}
 
-		s, standing = s.Learn(a, sent)
-		if s.GrantedEpoch != before.GrantedEpoch && v.LastRole != ag.RolePrimary {
+		s, standing = s.Learn(record, sentAt)
+		if s.GrantedEpoch != before.GrantedEpoch && facts.LastRole != ag.RolePrimary {
 			// Forget the write lease of an earlier grant. Otherwise a candidate that misses one response
 			// during its promotion is killed.
 			s.WriteLease = lease.WriteLease{}
@@ -172,31 +205,44 @@ func (g *Guard) applyRecord(a ag.Authority, why string, sent time.Duration, rene
 	})
 	g.LogOnce("memory", err)
 
-	switch {
-	case standing == lease.StandingNoProof && why == "":
-		why = fmt.Sprintf("epoch %d, rule %d or change %d is older than already seen (%d, %d, %d)",
-			a.Epoch, a.Rule.Number, a.Swaps, after.Persisted.Epoch, after.Persisted.Rule, after.Persisted.Swaps)
-
-		fallthrough
-	case standing == lease.StandingNoProof:
-		g.LogOnce("Lease", fmt.Errorf("the Lease is not valid: %s", why))
-	default:
+	if standing == lease.StandingNoProof {
+		g.logInvalidLease(record, whyInvalid, after.Persisted)
+	} else {
 		g.LogOnce("Lease", nil)
 	}
 
-	switch {
-	case before.GrantedEpoch != after.GrantedEpoch && after.GrantedEpoch > 0:
-		g.Log.Info("This server was granted the Lease", "epoch", after.GrantedEpoch)
-	case before.GrantedEpoch != after.GrantedEpoch:
-		g.Log.Info("This server no longer holds the Lease", "epoch", before.GrantedEpoch)
-	}
+	g.logGrantChange(before.GrantedEpoch, after.GrantedEpoch)
 
-	news := before.Persisted.Epoch != after.Persisted.Epoch ||
+	sawHigherNumbers := before.Persisted.Epoch != after.Persisted.Epoch ||
 		before.Persisted.Rule != after.Persisted.Rule ||
 		before.Persisted.Swaps != after.Persisted.Swaps
-	if news && after.GrantedEpoch > 0 {
+	if sawHigherNumbers && after.GrantedEpoch > 0 {
 		g.broadcastEpoch(after)
 	}
 
 	return standing
+}
+
+// logInvalidLease logs why a record proves nothing. If why is empty, the record was decoded, but is older than the
+// highest numbers that this instance manager has seen.
+func (g *Guard) logInvalidLease(record ag.Authority, why string, highest lease.Persisted) {
+	if why == "" {
+		why = fmt.Sprintf("epoch %d, rule %d or change %d is older than already seen (%d, %d, %d)",
+			record.Epoch, record.Rule.Number, record.Swaps, highest.Epoch, highest.Rule, highest.Swaps)
+	}
+
+	g.LogOnce("Lease", fmt.Errorf("the Lease is not valid: %s", why))
+}
+
+// logGrantChange logs that this run has gained or lost the Lease. An epoch of 0 means that it does not hold the Lease.
+func (g *Guard) logGrantChange(epochBefore, epochAfter int64) {
+	if epochBefore == epochAfter {
+		return
+	}
+
+	if epochAfter > 0 {
+		g.Log.Info("This server was granted the Lease", "epoch", epochAfter)
+	} else {
+		g.Log.Info("This server no longer holds the Lease", "epoch", epochBefore)
+	}
 }

@@ -9,17 +9,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// killIfStopOutlastsLease applies R7 to a primary that is stopping. SQL Server waits for running statements, so a long batch can keep
-// committing after the leases have expired and another replica was promoted. The server accepts no logins then, so its
-// last reported role counts. A server without other replicas gets the full time for its clean stop.
-func (g *Guard) killIfStopOutlastsLease(v local.Facts) {
-	if v.Phase != local.PhaseStopping || v.LastRole != ag.RolePrimary || !g.Config.External || len(g.Replicas()) < 2 {
+// killIfStopOutlastsLease kills a primary that is still stopping when its authority to write has ended (R7). SQL
+// Server waits for running statements, so a long batch can keep committing after the leases have expired and another
+// replica was promoted.
+func (g *Guard) killIfStopOutlastsLease(facts local.Facts) {
+	// A stopping server accepts no logins, so its last reported role counts.
+	stoppingAsPrimary := facts.Phase == local.PhaseStopping && facts.LastRole == ag.RolePrimary
+	if !stoppingAsPrimary || !g.Config.External {
 		return
 	}
 
-	server := v.ForLease()
+	// A server without other replicas gets the full time for its clean stop.
+	if len(g.Replicas()) < 2 {
+		return
+	}
+
+	server := facts.ForLease()
 	server.Role = ag.RolePrimary
-	if g.State().Kill(lease.KillInput{Now: g.Clock.Now().Mono, Server: server}).OK {
+
+	mustKill := g.State().Kill(lease.KillInput{Now: g.Clock.Now().Mono, Server: server})
+	if mustKill.OK {
 		g.kill(exit.Errorf(exit.LeaseKill,
 			"sqlservr was killed: its clean stop took longer than its authority to write, "+
 				"and another replica may become the primary"))

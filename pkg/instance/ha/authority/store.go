@@ -20,110 +20,121 @@ type store struct {
 	state lease.State
 	// stored is the state that was last written to the disk.
 	stored lease.Persisted
-	// storing is true while a background write is in progress. failed is the result of the last one.
-	storing       bool
+	// storing is true while a background write is in progress.
+	storing bool
+	// backgroundErr is the result of the last background write.
 	backgroundErr error
 
 	file *volume.StateFile
 }
 
-func newStore(s lease.State, m *volume.StateFile) *store {
-	return &store{state: s, stored: m.Get().Authority, file: m}
+func newStore(initial lease.State, file *volume.StateFile) *store {
+	return &store{state: initial, stored: file.Get().Authority, file: file}
 }
 
 // currentState returns the current state.
-func (a *store) currentState() lease.State {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+func (s *store) currentState() lease.State {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	return a.state
+	return s.state
 }
 
-// updateDurably applies a change that is a promise to others. The change is on the disk before it is visible; if the write
-// fails, nothing changes.
-func (a *store) updateDurably(change func(lease.State) lease.State) (lease.State, error) {
-	a.writeMu.Lock()
-	defer a.writeMu.Unlock()
+// updateDurably applies a change on which other replicas or the operator will rely. The change is on the disk before it
+// is visible; if the write fails, nothing changes. The function change may be called more than once.
+func (s *store) updateDurably(change func(lease.State) lease.State) (lease.State, error) {
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 
 	for {
-		next, done := a.applyIfStored(change)
-		if done {
+		next, applied := s.applyIfStored(change)
+		if applied {
 			return next, nil
 		}
 
-		if err := a.writeToDisk(next.Persisted); err != nil {
-			return a.currentState(), err
+		if err := s.writeToDisk(next.Persisted); err != nil {
+			return s.currentState(), err
 		}
 
 		// The state may have changed during the write, so apply the change again to the current state.
 	}
 }
 
-// applyIfStored applies the change if the disk already has its persistent part.
-func (a *store) applyIfStored(change func(lease.State) lease.State) (next lease.State, done bool) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+// applyIfStored computes the changed state, and makes it the current one only if the disk already has its persistent
+// part.
+func (s *store) applyIfStored(change func(lease.State) lease.State) (next lease.State, applied bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	next = change(a.state)
-	done = next.Persisted.Equal(a.stored)
-	if done {
-		a.state = next
+	next = change(s.state)
+	if !next.Persisted.Equal(s.stored) {
+		return next, false
 	}
 
-	return next, done
+	s.state = next
+
+	return next, true
 }
 
-// updateAndStoreLater applies a change at once and writes it in the background, so that a full or stalled volume neither hides new
-// facts nor delays a renewal. The error is that of the last background write; the next change tries again.
-func (a *store) updateAndStoreLater(change func(lease.State) lease.State) (lease.State, error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+// updateAndStoreLater applies a change at once and writes it in the background, so that a full or stalled
+// volume neither hides new facts nor delays a renewal. The error is that of the last background write;
+// the next change tries again.
+func (s *store) updateAndStoreLater(change func(lease.State) lease.State) (lease.State, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	a.state = change(a.state)
-	if !a.storing && !a.state.Persisted.Equal(a.stored) {
-		a.storing = true
-		go a.storeInBackground()
+	s.state = change(s.state)
+	if !s.storing && !s.state.Persisted.Equal(s.stored) {
+		s.storing = true
+		go s.storeInBackground()
 	}
 
-	return a.state, a.backgroundErr
+	return s.state, s.backgroundErr
 }
 
 // storeInBackground writes the state until the disk is up to date or a write fails.
-func (a *store) storeInBackground() {
-	for more := true; more; {
-		err := a.flush()
-		a.mu.Lock()
-		a.backgroundErr = err
-		a.storing = err == nil && !a.state.Persisted.Equal(a.stored)
-		more = a.storing
-		a.mu.Unlock()
+func (s *store) storeInBackground() {
+	for {
+		err := s.flush()
+
+		s.mu.Lock()
+		writeAgain := err == nil && !s.state.Persisted.Equal(s.stored)
+		s.backgroundErr = err
+		s.storing = writeAgain
+		s.mu.Unlock()
+
+		if !writeAgain {
+			return
+		}
 	}
 }
 
 // flush waits until the persistent part of the current state is on the disk.
-func (a *store) flush() error {
-	a.writeMu.Lock()
-	defer a.writeMu.Unlock()
-	a.mu.Lock()
-	next, done := a.state.Persisted, a.state.Persisted.Equal(a.stored)
-	a.mu.Unlock()
+func (s *store) flush() error {
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 
-	if done {
+	s.mu.Lock()
+	current := s.state.Persisted
+	alreadyStored := current.Equal(s.stored)
+	s.mu.Unlock()
+
+	if alreadyStored {
 		return nil
 	}
 
-	return a.writeToDisk(next)
+	return s.writeToDisk(current)
 }
 
-// writeToDisk stores next durably. The caller must hold a.writing.
-func (a *store) writeToDisk(next lease.Persisted) error {
-	if _, err := a.file.Update(func(p *volume.State) { p.Authority = next }); err != nil {
+// writeToDisk stores next durably. The caller must hold s.writeMu.
+func (s *store) writeToDisk(next lease.Persisted) error {
+	if _, err := s.file.Update(func(p *volume.State) { p.Authority = next }); err != nil {
 		return fmt.Errorf("store the highest epoch and seal: %w", err)
 	}
 
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.stored = next
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stored = next
 
 	return nil
 }

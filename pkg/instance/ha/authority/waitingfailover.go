@@ -11,15 +11,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// killIfFailoverOutlastsLease kills a server on which a FAILOVER outlasts the authority of this run (R7).
-func (g *Guard) killIfFailoverOutlastsLease(ctx context.Context, s *local.Session, reading local.State) error {
+// killIfFailoverOutlastsLease kills a server on which a FAILOVER statement is still waiting when this run's authority
+// to write ends (R7). The statement could otherwise make the server PRIMARY after another replica was promoted.
+func (g *Guard) killIfFailoverOutlastsLease(ctx context.Context, session *local.Session, reading local.State) error {
 	if reading.Role == ag.RolePrimary {
+		// The FAILOVER has completed, so it no longer needs to be watched.
 		g.updateState(lease.State.Promoted)
 
 		return nil
 	}
 
-	// A promotion that has begun is ended by takeOfflineIfUnproven, which spares the server.
+	// A promotion that has begun is ended by takeOfflineIfUnproven, which needs no kill.
 	if reading.FailoverPending || !g.Config.External {
 		return nil
 	}
@@ -28,21 +30,21 @@ func (g *Guard) killIfFailoverOutlastsLease(ctx context.Context, s *local.Sessio
 		return nil
 	}
 
-	age, err := s.OldestAlter(ctx)
+	statementAge, err := session.OldestAlter(ctx)
 	if err != nil {
 		return err
 	}
 
-	var verdict lease.Verdict
+	var mustKill lease.Verdict
 
 	g.updateState(func(state lease.State) lease.State {
-		state, verdict = state.CheckedFailover(age)
+		state, mustKill = state.CheckedFailover(statementAge)
 
 		return state
 	})
 
-	if verdict.OK {
-		g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", verdict.Why))
+	if mustKill.OK {
+		g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", mustKill.Why))
 	}
 
 	return nil

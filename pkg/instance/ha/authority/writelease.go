@@ -16,36 +16,38 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// WriteLeaseLoop reads the local server's state, applies the kill rules R6 and R7, and renews SQL Server's write
-// lease, until ctx ends.
+// WriteLeaseLoop reads the local server's state, kills a server that may write without authority (R6, R7), and renews
+// SQL Server's write lease, until ctx ends.
 func (g *Guard) WriteLeaseLoop(ctx context.Context) {
-	s := g.NewLeaseSession(g.serverForKillRules)
-	defer s.Close()
+	session := g.NewLeaseSession(g.serverForKillRules)
+	defer session.Close()
+
 	databases := g.NewDatabaseReader()
 	defer databases.Close()
 
 	for {
 		began := g.Clock.Now().Mono
-		err := g.runWriteLeaseRound(ctx, s)
-		s.Rest()
+		err := g.runWriteLeaseRound(ctx, session)
+		session.Rest()
 
-		if v := g.View.Snapshot(); v.LocalKnown && ctx.Err() == nil {
-			g.LogOnce("databases of the group", databases.Look(ctx, v.Local))
+		if facts := g.View.Snapshot(); facts.LocalKnown && ctx.Err() == nil {
+			g.LogOnce("databases of the group", databases.Look(ctx, facts.Local))
 		}
 
 		now := g.Clock.Now().Mono
 		wait := min(g.Timing().Renew-(now-began), g.Until(g.Timing().Renew))
 		if err != nil {
-			s.Close()
+			session.Close()
 
 			wait = retryPause
 			if !g.View.Snapshot().Accepted {
-				wait = local.LoginWhileStarting // the server is still starting, so retry less often
+				wait = local.LoginWhileStarting // The server is still starting, so retry less often.
 			}
 		}
 
-		if next, ok := g.State().NextLook(now); ok {
-			wait = min(wait, next-now)
+		// Do not sleep past the moment at which the server may have to be taken offline or killed.
+		if deadline, ok := g.State().NextLook(now); ok {
+			wait = min(wait, deadline-now)
 		}
 
 		if !local.Sleep(ctx, max(wait, retryPause)) {
@@ -54,23 +56,25 @@ func (g *Guard) WriteLeaseLoop(ctx context.Context) {
 	}
 }
 
-// runWriteLeaseRound runs one round. The order matters: it checks the clocks, reads the server's state, applies the kill
-// rules, and only then renews the write lease.
-func (g *Guard) runWriteLeaseRound(ctx context.Context, s *local.Session) error {
+// runWriteLeaseRound runs one round of WriteLeaseLoop. The order matters: it checks the clocks, reads the server's
+// state, applies the kill rules, and only then renews the write lease.
+func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) error {
 	g.detectClockJump()
 
-	if v := g.View.Snapshot(); !v.Serving() || (!v.Accepted && v.LastRole == ag.RoleUnknown) {
-		g.View.Missed(v.LoginProblem)
-		g.killIfStopOutlastsLease(v)
+	facts := g.View.Snapshot()
+	neverResponded := !facts.Accepted && facts.LastRole == ag.RoleUnknown
+	if !facts.Serving() || neverResponded {
+		g.View.Missed(facts.LoginProblem)
+		g.killIfStopOutlastsLease(facts)
 
 		return nil
 	}
 
-	reading, err := s.Read(ctx)
-	g.detectClockJump() // a clock jump during the read invalidates the remaining write lease that was read
+	reading, err := session.Read(ctx)
+	g.detectClockJump() // A clock jump during the read invalidates the remaining write lease that was read.
 
 	if ctx.Err() != nil {
-		return nil //nolint:nilerr // the loop was told to end: what its last read said is no news
+		return nil //nolint:nilerr // the loop is ending, so a failed read says nothing about the server
 	}
 
 	if err != nil {
@@ -84,7 +88,8 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, s *local.Session) error 
 	g.LogOnce("own server", nil)
 	g.View.Saw(reading)
 
-	if reading, err = g.takeOfflineIfUnproven(ctx, s, reading); err != nil {
+	reading, err = g.takeOfflineIfUnproven(ctx, session, reading)
+	if err != nil {
 		g.View.Missed(err.Error())
 		g.applyKillRules(nil)
 
@@ -97,33 +102,41 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, s *local.Session) error 
 		return nil
 	}
 
-	return errors.Join(g.renewWriteLease(ctx, s, reading), g.killIfFailoverOutlastsLease(ctx, s, reading))
+	renewErr := g.renewWriteLease(ctx, session, reading)
+	failoverErr := g.killIfFailoverOutlastsLease(ctx, session, reading)
+
+	return errors.Join(renewErr, failoverErr)
 }
 
 // minOfflineTimeout is the timeout for taking the group offline when the deadline has already passed, as
 // after a pause of the machine.
 const minOfflineTimeout = time.Second
 
-// takeOfflineIfUnproven takes the group offline when the authority to write is no longer proven, and returns the server's state
-// afterwards. A server that is still PRIMARY is then killed by judge.
-func (g *Guard) takeOfflineIfUnproven(ctx context.Context, s *local.Session, reading local.State) (local.State, error) {
+// takeOfflineIfUnproven takes the group offline when the authority to write is no longer proven, and returns the
+// server's state afterwards. A server that is still PRIMARY is then killed by applyKillRules.
+func (g *Guard) takeOfflineIfUnproven(
+	ctx context.Context,
+	session *local.Session,
+	reading local.State,
+) (local.State, error) {
 	if !g.Config.External {
 		return reading, nil
 	}
 
 	now := g.Clock.Now().Mono
-	g.updateState(func(st lease.State) lease.State { return st.SawFailover(reading.FailoverPending, now) })
+	g.updateState(func(s lease.State) lease.State { return s.SawFailover(reading.FailoverPending, now) })
 
-	verdict := g.State().StepDown(g.View.Snapshot().ForLease(), now)
-	if !verdict.OK {
+	mustGoOffline := g.State().StepDown(g.View.Snapshot().ForLease(), now)
+	if !mustGoOffline.OK {
 		return reading, nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, max(verdict.NotAfter-now, minOfflineTimeout))
+	ctx, cancel := context.WithTimeout(ctx, max(mustGoOffline.NotAfter-now, minOfflineTimeout))
 	defer cancel()
-	g.Log.Warn("Taking the group offline", "why", verdict.Why)
 
-	c, err := s.Open(ctx)
+	g.Log.Warn("Taking the group offline", "why", mustGoOffline.Why)
+
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return reading, err
 	}
@@ -133,30 +146,31 @@ func (g *Guard) takeOfflineIfUnproven(ctx context.Context, s *local.Session, rea
 		Roles: []ag.Role{ag.RolePrimary},
 		Until: reading.Expiry(now, g.Timing().Q),
 	}
-	if reading.FailoverPending {
+	if reading.FailoverPending { // A server is RESOLVING until its promotion completes.
 		guard.Roles = append(guard.Roles, ag.RoleResolving)
 	}
 
-	if err := mssql.ExecGuarded(ctx, c, tsql.Offline(guard)); err != nil {
+	if err := mssql.ExecGuarded(ctx, conn, tsql.Offline(guard)); err != nil {
 		g.Log.Warn("Cannot take the group offline", "err", err)
-		return reading, nil // the server still counts as PRIMARY, so judge decides
+		return reading, nil // The server still counts as PRIMARY, so applyKillRules decides.
 	}
 
-	after, err := s.Read(ctx)
+	readingAfter, err := session.Read(ctx)
 	if err == nil {
-		g.View.Saw(after)
+		g.View.Saw(readingAfter)
 	}
 
-	return after, err
+	return readingAfter, err
 }
 
-// detectClockJump detects a jump of the wall clock (R6).
+// detectClockJump compares the wall clock with the monotonic clock. A jump of the wall clock can extend the write
+// lease, so it invalidates all earlier renewals (R6).
 func (g *Guard) detectClockJump() {
 	now := g.Clock.Now()
 	jumped := false
-	g.updateState(func(st lease.State) lease.State {
-		st, jumped = st.Tick(now)
-		return st
+	g.updateState(func(s lease.State) lease.State {
+		s, jumped = s.Tick(now)
+		return s
 	})
 
 	if jumped {
@@ -164,17 +178,17 @@ func (g *Guard) detectClockJump() {
 	}
 }
 
-// updateState applies f at once, and writes the result to the disk in the background.
-func (g *Guard) updateState(f func(lease.State) lease.State) {
-	_, err := g.store.updateAndStoreLater(f)
+// updateState applies the change at once, and writes the result to the disk in the background.
+func (g *Guard) updateState(change func(lease.State) lease.State) {
+	_, err := g.store.updateAndStoreLater(change)
 	g.LogOnce("memory", err)
 }
 
-// serverForKillRules returns the server as the kill rules must see it. A server that does not respond while this run holds the
-// Lease counts as PRIMARY: it may have been promoted since its last response, and no other replica can take over while
-// the Lease is renewed.
-func (g *Guard) serverForKillRules(v local.Facts) lease.Server {
-	server := v.ForLease()
+// serverForKillRules returns the server as the kill rules must see it. A server that does not respond while this run
+// holds the Lease counts as PRIMARY: it may have been promoted since its last response, and no other replica can take
+// over while the Lease is renewed.
+func (g *Guard) serverForKillRules(facts local.Facts) lease.Server {
+	server := facts.ForLease()
 	if server.Role == ag.RoleUnknown && g.State().GrantedEpoch > 0 {
 		server.LastRole = ag.RolePrimary
 	}
@@ -182,98 +196,129 @@ func (g *Guard) serverForKillRules(v local.Facts) lease.Server {
 	return server
 }
 
-// applyKillRules applies the kill rules R6 and R7 to the server's response. reading is nil if there was none.
+// applyKillRules has the server killed if a clock jump has extended its write lease (R6), or if it may still be PRIMARY
+// after its write lease must have expired (R7). reading is nil if the server did not respond.
 func (g *Guard) applyKillRules(reading *local.State) {
 	if !g.Config.External {
 		return
 	}
 
-	v := g.View.Snapshot()
-
-	now := g.Clock.Now().Mono
-	in := lease.KillInput{Now: now, Server: g.serverForKillRules(v)}
+	facts := g.View.Snapshot()
+	input := lease.KillInput{Now: g.Clock.Now().Mono, Server: g.serverForKillRules(facts)}
 	if reading != nil && reading.LeaseKnown {
+		input.Remaining, input.RemainingKnown = g.recordReportedWriteLease(*reading)
+	}
+
+	mustKill := g.State().Kill(input)
+	if mustKill.OK {
+		g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", mustKill.Why))
+		return
+	}
+
+	// The server is allowed to keep running. If the clock has jumped, this reading may complete the check for that.
+	if reading == nil {
+		return
+	}
+
+	if input.RemainingKnown {
 		g.updateState(func(s lease.State) lease.State {
-			s = s.MeasureUnit(reading.LeaseTicks, reading.Received)
-			in.Remaining, in.RemainingKnown = s.WriteLeaseLeft(reading.LeaseTicks)
-			// The server's report overrides the recorded state, because the batch that promoted the server also renewed
-			// the write lease, without this instance manager.
-			switch {
-			case in.Remaining == 0 || reading.Role != ag.RolePrimary || s.JumpUnchecked:
-				return s
-			case !in.RemainingKnown:
-				return s.WriteLeaseGuessed(in.Remaining, reading.Received)
+			if s.JumpUnchecked {
+				return s.JumpChecked(input.Remaining, reading.Received)
 			}
 
-			return s.WriteLeaseSeen(in.Remaining, reading.Received)
+			return s
+		})
+
+		return
+	}
+
+	// A jump cannot have extended a write lease that does not exist. If the server reports one in a unit that is not
+	// known yet, the first renewal reveals whether it lasts too long.
+	hasNoWriteLease := reading.LeaseOff || reading.Role != ag.RolePrimary
+	reportedInUnknownUnit := reading.LeaseKnown
+	if hasNoWriteLease || reportedInUnknownUnit {
+		g.updateState(func(s lease.State) lease.State {
+			s.JumpUnchecked = false
+			return s
 		})
 	}
+}
 
-	verdict := g.State().Kill(in)
-	if verdict.OK {
-		g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", verdict.Why))
-		return
-	}
+// recordReportedWriteLease records the remaining write lease that the server has reported, and returns it. While the
+// unit of the server's number is not known, the result is a guess and known is false.
+//
+// The server's report overrides the recorded state, because the batch that promoted the server also renewed the write
+// lease, without this instance manager.
+func (g *Guard) recordReportedWriteLease(reading local.State) (remaining time.Duration, known bool) {
+	g.updateState(func(s lease.State) lease.State {
+		s = s.MeasureUnit(reading.LeaseTicks, reading.Received)
+		remaining, known = s.WriteLeaseLeft(reading.LeaseTicks)
 
-	if !in.RemainingKnown {
-		if reading != nil && (reading.LeaseOff || reading.Role != ag.RolePrimary || reading.LeaseKnown) {
-			// Either there is no write lease that a clock jump can have extended, or its unit is not known yet. In that
-			// case, the first renewal reveals whether it lasts too long.
-			g.updateState(func(s lease.State) lease.State { s.JumpUnchecked = false; return s })
+		switch {
+		case remaining == 0 || reading.Role != ag.RolePrimary:
+			return s
+		case s.JumpUnchecked: // A clock jump may have extended the reported write lease.
+			return s
+		case !known:
+			return s.WriteLeaseGuessed(remaining, reading.Received)
 		}
 
-		return
+		return s.WriteLeaseSeen(remaining, reading.Received)
+	})
+
+	return remaining, known
+}
+
+// renewWriteLease sends one renewal, if authority is proven at the moment of sending. An error means that the session
+// must be closed.
+func (g *Guard) renewWriteLease(ctx context.Context, session *local.Session, reading local.State) error {
+	facts := g.View.Snapshot()
+	if !facts.Serving() || reading.Role == ag.RoleNone {
+		return nil
 	}
 
+	var mayRenew lease.Verdict
+	var sentAt time.Duration
 	g.updateState(func(s lease.State) lease.State {
-		if s.JumpUnchecked {
-			return s.JumpChecked(in.Remaining, reading.Received)
+		sentAt = g.Clock.Now().Mono
+		mayRenew = s.MayRenewWriteLease(facts.ForLease(), sentAt)
+		if mayRenew.OK {
+			return s.WriteLeaseSent(sentAt) // Record it first: the renewal may take effect even if the call fails.
 		}
 
 		return s
 	})
+
+	if !mayRenew.OK {
+		holdsLease := g.State().GrantedEpoch > 0
+		if holdsLease && !facts.NoWriteLease && !mayRenew.Expected {
+			g.LogOnce("write lease", fmt.Errorf("the write lease is not renewed: %s", mayRenew.Why))
+		}
+
+		return nil
+	}
+
+	err := session.Renew(ctx, reading, sentAt)
+
+	return g.handleRenewalResult(session, err)
 }
 
-// renewWriteLease sends one renewal, if authority is proven at the moment of sending.
-func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading local.State) error {
-	v := g.View.Snapshot()
-	if !v.Serving() || reading.Role == ag.RoleNone {
-		return nil
-	}
-
-	var verdict lease.Verdict
-	var now time.Duration
-	g.updateState(func(st lease.State) lease.State {
-		now = g.Clock.Now().Mono
-		verdict = st.MayRenewWriteLease(v.ForLease(), now)
-		if verdict.OK {
-			return st.WriteLeaseSent(now) // record it first: the renewal may take effect even if the call fails
-		}
-
-		return st
-	})
-
-	if !verdict.OK {
-		if g.State().GrantedEpoch > 0 && !v.NoWriteLease && !verdict.Expected {
-			g.LogOnce("write lease", fmt.Errorf("the write lease is not renewed: %s", verdict.Why))
-		}
-
-		return nil
-	}
-
-	err := s.Renew(ctx, reading, now)
-	var e *ag.Error
+// handleRenewalResult records the result of a renewal of the write lease. It returns err only if the session must be
+// closed.
+func (g *Guard) handleRenewalResult(session *local.Session, err error) error {
+	var sqlErr *ag.Error
 	switch {
 	case err == nil:
-		answered := g.Clock.Now().Mono
-		g.updateState(func(st lease.State) lease.State { return st.WriteLeaseRenewed(answered) })
-	case errors.As(err, &e) && e.Has(ag.MsgLeaseShorter):
-		err = nil // the server already has a longer write lease
+		respondedAt := g.Clock.Now().Mono
+		g.updateState(func(s lease.State) lease.State { return s.WriteLeaseRenewed(respondedAt) })
+	case errors.As(err, &sqlErr) && sqlErr.Has(ag.MsgLeaseShorter):
+		// The server already has a longer write lease. That is harmless, unless a clock jump has extended it (R6).
+		err = nil
 
-		if verdict := g.State().LongerThanRenewed(); verdict.OK {
-			g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", verdict.Why))
+		if mustKill := g.State().LongerThanRenewed(); mustKill.OK {
+			g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", mustKill.Why))
 		}
-	case errors.As(err, &e) && e.Has(ag.MsgLeaseNotEnabled):
+	case errors.As(err, &sqlErr) && sqlErr.Has(ag.MsgLeaseNotEnabled):
 		g.View.Update(func(v *local.View) { v.NoWriteLease = true })
 		g.LogOnce("write lease", errors.New("the group was created without a write lease (Msg 47116): "+
 			"a failover needs proof that this primary stopped"))
@@ -289,11 +334,11 @@ func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading l
 	g.counters.writeLeaseRenewals.WithLabelValues(result).Inc()
 	g.LogOnce("write lease", err)
 
-	if s.Renewed(err) {
+	if adminConnectionFails := session.Renewed(err); adminConnectionFails {
 		return err
 	}
 
-	if errors.As(err, &e) && (e.Kind == ag.ErrMsg || e.Kind == ag.ErrExpired) {
+	if errors.As(err, &sqlErr) && (sqlErr.Kind == ag.ErrMsg || sqlErr.Kind == ag.ErrExpired) {
 		// The session is fine; the next round retries after the usual pause.
 		return nil
 	}
