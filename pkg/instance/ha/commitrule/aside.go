@@ -23,48 +23,55 @@ import (
 )
 
 // A secondary that stops cleanly keeps its session with the primary until it exits, and every commit waits for it for
-// up to 10 s. A synchronous secondary therefore steps aside first: the primary's Keeper stops requiring it for commits,
-// and then the secondary suspends its databases. These constants time that procedure.
+// up to 10 s. A synchronous secondary therefore steps aside first: it asks the primary's instance manager to stop
+// requiring it for commits, and then suspends its databases. These constants time that procedure.
 
 const (
 	// StepAsideTimeout is the longest time for which stepping aside delays a stop.
 	StepAsideTimeout = 5 * time.Second
 	// AsideFor is how long a primary excludes a replica from the commit rule after its last request.
 	AsideFor = time.Minute
-	// stopNoticedWithin is how long after its last request a replica that still reads as synchronized is taken to be back.
-	// Had it stopped, the primary would have noticed within the session timeout of 10 s.
+	// stopNoticedWithin is the time after its last request from which a replica that still reads as synchronized counts
+	// for commits again. Had it stopped, the primary would have noticed within the session timeout of 10 s.
 	stopNoticedWithin = 12 * time.Second
-	// leaveNoticedWithin is the same for a replica that leaves. Its mode changes right after its last request,
-	// unless that was called off.
+	// leaveNoticedWithin is the same time for a replica that is to become asynchronous or leave the group. Its mode
+	// changes right after its last request, unless the change was canceled.
 	leaveNoticedWithin = 8 * time.Second
 	// AsideEvery is the interval at which a request to step aside is repeated.
 	AsideEvery = 100 * time.Millisecond
 )
 
-// asideTimeoutWithoutStop replaces StepAsideTimeout where no stop is waiting. A request can need four readings of the databases: one
-// in progress, one each before and after the rule is lowered, and the secondary's own.
-func (keeper *Reconciler) asideTimeoutWithoutStop() time.Duration {
-	return StepAsideTimeout + 4*keeper.View.Snapshot().Local.Slow
+// asideTimeoutWithoutStop returns how long to wait for a secondary to step aside when no stop is being delayed. It
+// adds the time of slow readings of the databases to StepAsideTimeout.
+func (r *Reconciler) asideTimeoutWithoutStop() time.Duration {
+	// A request can need four readings: one in progress, one each before and after the rule is lowered, and the
+	// secondary's own.
+	const readings = 4
+
+	return StepAsideTimeout + readings*r.View.Snapshot().Local.Slow
 }
 
-// These are the values of Keeper.aside, the progress of stepping aside since sqlservr started.
+// These are the values of Reconciler.asideProgress, the progress of stepping aside since sqlservr started.
 const (
 	asideNotStarted int32 = iota
 	asideInProgress
 	asideFinished
 )
 
-// asideRequests are the secondaries that want to step aside, as the primary's manager knows them.
+// asideRequests holds, on the primary, the requests of the secondaries that want to step aside.
 type asideRequests struct {
 	mu        sync.Mutex
 	byReplica map[string]asideRequest
-	// newRequest wakes the keeper.
+	// newRequest wakes RuleLoop.
 	newRequest local.Wake
 }
 
+// asideRequest is the request of one secondary that commits do not wait for it.
 type asideRequest struct {
+	// expiresAt is AsideFor after the request was last repeated.
 	expiresAt time.Duration
-	leaves    bool
+	// leaves is true if the replica is to stop being synchronous, and not only to restart.
+	leaves bool
 	// seenUnsynchronized is true if the replica has been seen unsynchronized since its last request.
 	seenUnsynchronized bool
 	answer             ag.TaskAnswer
@@ -74,190 +81,226 @@ func newAsideRequests() *asideRequests {
 	return &asideRequests{byReplica: map[string]asideRequest{}, newRequest: local.NewWake()}
 }
 
-// addOrRenew records a request, or returns its current answer.
-func (a *asideRequests) addOrRenew(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
+// addOrRenew records a new request or extends an existing one, and returns the request's current answer.
+func (a *asideRequests) addOrRenew(task ag.AsideTask, now time.Duration) ag.TaskAnswer {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	replica := t.Replica
-	r, ok := a.byReplica[replica]
-	if ok && r.answer.State == ag.TaskRefused {
-		delete(a.byReplica, replica) // a new request may get another answer
-		return r.answer
+	replica := task.Replica
+	request, exists := a.byReplica[replica]
+	if exists && request.answer.State == ag.TaskRefused {
+		delete(a.byReplica, replica) // A refusal is returned once, so that a new request may get another answer.
+		return request.answer
 	}
 
-	if !ok || now >= r.expiresAt || (t.Leaves && !r.leaves) {
-		r = asideRequest{leaves: t.Leaves, answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "detaching " + replica}}
+	expired := now >= request.expiresAt
+	nowLeaves := task.Leaves && !request.leaves
+	if !exists || expired || nowLeaves {
+		request = asideRequest{
+			leaves: task.Leaves,
+			answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "detaching " + replica},
+		}
 		a.newRequest.Signal()
 	}
 
-	r.expiresAt = now + AsideFor
-	r.seenUnsynchronized = false
-	a.byReplica[replica] = r
+	request.expiresAt = now + AsideFor
+	request.seenUnsynchronized = false
+	a.byReplica[replica] = request
 
-	return r.answer
+	return request.answer
 }
 
-// listCurrent returns the replicas with a current request, and those of them that leave the group. waiting is true if a
-// request has no answer yet.
-func (a *asideRequests) listCurrent(now time.Duration) (names, leaving []string, waiting bool) {
+// listCurrent removes the expired requests, and returns the replicas of the remaining ones. leaving are those among
+// them that are to stop being synchronous. anyPending is true if a request has no final answer yet.
+func (a *asideRequests) listCurrent(now time.Duration) (replicas, leaving []string, anyPending bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	for name, r := range a.byReplica {
-		if now >= r.expiresAt {
-			delete(a.byReplica, name)
+	for replica, request := range a.byReplica {
+		if now >= request.expiresAt {
+			delete(a.byReplica, replica)
 			continue
 		}
 
-		names = append(names, name)
-		if r.leaves {
-			leaving = append(leaving, name)
+		replicas = append(replicas, replica)
+		if request.leaves {
+			leaving = append(leaving, replica)
 		}
 
-		waiting = waiting || r.answer.State == ag.TaskRunning
+		if request.answer.State == ag.TaskRunning {
+			anyPending = true
+		}
 	}
 
-	slices.Sort(names)
+	slices.Sort(replicas)
 
-	return names, leaving, waiting
+	return replicas, leaving, anyPending
 }
 
 // answerPending sets the final answer of these replicas' pending requests.
-func (a *asideRequests) answerPending(names []string, answer ag.TaskAnswer) {
+func (a *asideRequests) answerPending(replicas []string, answer ag.TaskAnswer) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	for _, name := range names {
-		if r, ok := a.byReplica[name]; ok && r.answer.State == ag.TaskRunning {
-			r.answer = answer
-			a.byReplica[name] = r
+	for _, replica := range replicas {
+		if request, ok := a.byReplica[replica]; ok && request.answer.State == ag.TaskRunning {
+			request.answer = answer
+			a.byReplica[replica] = request
 		}
 	}
 }
 
-// removeReturned removes the requests of replicas that have completed their stop, or do not leave after all,
-// and are synchronized.
-// Until then, the number of required secondaries may be 0, which rules out a failover.
+// removeReturned removes the requests of synchronized replicas that have completed their stop, or do not leave after
+// all. It does not wait for the requests to expire, because the number of required secondaries may be 0 until they are
+// gone, which rules out a failover.
 func (a *asideRequests) removeReturned(synchronized []string, now time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	for name, r := range a.byReplica {
-		switch since := now - (r.expiresAt - AsideFor); {
-		case !slices.ContainsFunc(synchronized, func(s string) bool { return strings.EqualFold(s, name) }):
-			r.seenUnsynchronized = true
-			a.byReplica[name] = r
-		case r.leaves && since >= leaveNoticedWithin, !r.leaves && (r.seenUnsynchronized || since >= stopNoticedWithin):
-			delete(a.byReplica, name)
+	for replica, request := range a.byReplica {
+		isSynchronized := slices.ContainsFunc(synchronized, func(name string) bool {
+			return strings.EqualFold(name, replica)
+		})
+
+		switch {
+		case !isSynchronized:
+			request.seenUnsynchronized = true
+			a.byReplica[replica] = request
+		case request.isObsolete(now):
+			delete(a.byReplica, replica)
 		}
 	}
 }
 
-// removeDeparted removes the requests to leave of replicas that are no longer synchronous, so that they count at
-// once if they return.
+// isObsolete reports whether a replica that reads as synchronized no longer needs its request. Right after a request,
+// the replica is synchronized only because it has not stopped or left yet.
+func (r asideRequest) isObsolete(now time.Duration) bool {
+	lastRequestedAt := r.expiresAt - AsideFor
+	age := now - lastRequestedAt
+
+	if r.leaves {
+		return age >= leaveNoticedWithin
+	}
+
+	return r.seenUnsynchronized || age >= stopNoticedWithin
+}
+
+// removeDeparted removes the granted requests of leaving replicas that are no longer synchronous, so that commits wait
+// for such a replica at once if it becomes synchronous again.
 func (a *asideRequests) removeDeparted(configured []ag.ConfiguredReplica) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	for name, r := range a.byReplica {
-		synchronous := slices.ContainsFunc(configured, func(c ag.ConfiguredReplica) bool {
-			return c.Mode == ag.ModeSynchronous && strings.EqualFold(c.Server, name)
-		})
-		if r.leaves && !synchronous && r.answer.State == ag.TaskDone {
-			delete(a.byReplica, name)
+	for replica, request := range a.byReplica {
+		synchronous := isConfiguredAs(configured, replica, ag.ModeSynchronous)
+		if request.leaves && !synchronous && request.answer.State == ag.TaskDone {
+			delete(a.byReplica, replica)
 		}
 	}
 }
 
+// isConfiguredAs reports whether SQL Server's configuration of the group has the replica with this availability mode.
+func isConfiguredAs(configured []ag.ConfiguredReplica, replica string, mode ag.Mode) bool {
+	return slices.ContainsFunc(configured, func(c ag.ConfiguredReplica) bool {
+		return c.Mode == mode && strings.EqualFold(c.Server, replica)
+	})
+}
+
 // removeReplicas removes the requests of these secondaries, so that commits wait for them again.
-func (a *asideRequests) removeReplicas(names []string) {
+func (a *asideRequests) removeReplicas(replicas []string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	for _, name := range names {
-		delete(a.byReplica, name)
+	for _, replica := range replicas {
+		delete(a.byReplica, replica)
 	}
 }
 
-// removeAll clears step-aside requests when this server is no longer the primary.
+// removeAll removes every request. It is called when this server is no longer the primary.
 func (a *asideRequests) removeAll() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	clear(a.byReplica)
 }
 
-// LetAside asks the primary's keeper to take a secondary out of the commit rule. The caller repeats the
-// request until the answer is final.
-func (keeper *Reconciler) LetAside(t ag.AsideTask) ag.TaskAnswer {
-	record := keeper.authority.State().Record
+// LetAside handles, on the primary, a request to take a secondary out of the commit rule. RuleLoop does the work, and
+// the caller repeats the request until the answer is final.
+func (r *Reconciler) LetAside(request ag.AsideTask) ag.TaskAnswer {
+	record := r.authority.State().Record
 	switch {
-	case !keeper.mayMaintainRule():
-		return task.Refused("%s is not the primary", keeper.Identity.Pod)
+	case !r.mayMaintainRule():
+		return task.Refused("%s is not the primary", r.Identity.Pod)
 	case record.Operation != nil:
 		return task.Refused("a switchover or failover is in progress")
 	}
 
-	return keeper.asideRequests.addOrRenew(t, keeper.Clock.Now().Mono)
+	return r.asideRequests.addOrRenew(request, r.Clock.Now().Mono)
 }
 
 // requireReturnedSecondaries makes secondaries count for commits again after their stop. It does nothing while a
-// database is joining.
-func (keeper *Reconciler) requireReturnedSecondaries(synchronized []string) {
-	if !keeper.joining.hasDatabases() {
-		keeper.asideRequests.removeReturned(synchronized, keeper.Clock.Now().Mono)
+// database is joining the group, because WithoutSecondaries keeps the secondaries out on purpose.
+func (r *Reconciler) requireReturnedSecondaries(synchronized []string) {
+	if !r.joining.hasDatabases() {
+		r.asideRequests.removeReturned(synchronized, r.Clock.Now().Mono)
 	}
 }
 
-// expectsReplacement reports whether the controller can make a connected replica synchronous in the place of
-// one that is about to stop.
-// That change needs the vote of the one that stops, so it gets no refusal, and waits for StepAsideTimeout at most.
-func (keeper *Reconciler) expectsReplacement(seen lease.RuleSeen) bool {
-	if len(seen.Aside) == len(seen.Leaving) || keeper.joining.hasDatabases() {
+// expectsReplacement reports whether the controller can make a connected asynchronous replica synchronous, in the place
+// of a secondary that is about to stop. That change needs the vote of the stopping secondary. Its request to step aside
+// is therefore not refused, so that it waits, for StepAsideTimeout at most.
+func (r *Reconciler) expectsReplacement(seen lease.RuleSeen) bool {
+	noneIsStopping := len(seen.Aside) == len(seen.Leaving)
+	if noneIsStopping || r.joining.hasDatabases() {
 		return false
 	}
 
-	return slices.ContainsFunc(keeper.Replicas(), func(r config.Replica) bool {
-		is := func(server string) bool { return strings.EqualFold(server, r.Name) }
+	return slices.ContainsFunc(r.Replicas(), func(replica config.Replica) bool {
+		declaredSynchronous := replica.Mode == ag.ModeSynchronous
+		disconnected := slices.ContainsFunc(seen.Disconnected, func(name string) bool {
+			return strings.EqualFold(name, replica.Name)
+		})
 
-		return r.Mode == ag.ModeSynchronous && !slices.ContainsFunc(seen.Disconnected, is) &&
-			slices.ContainsFunc(seen.Configured, func(c ag.ConfiguredReplica) bool {
-				return is(c.Server) && c.Mode == ag.ModeAsynchronous
-			})
+		return declaredSynchronous &&
+			!disconnected &&
+			isConfiguredAs(seen.Configured, replica.Name, ag.ModeAsynchronous)
 	})
 }
 
 // isSynchronousSecondary reports whether commits on the primary wait for this server.
-func (keeper *Reconciler) isSynchronousSecondary(v local.Facts) bool {
-	return keeper.HasLease() &&
-		v.Alive &&
-		v.LocalKnown &&
-		v.Local.Role == ag.RoleSecondary &&
-		len(v.Local.Following) > 0 &&
-		slices.ContainsFunc(keeper.Replicas(), func(r config.Replica) bool {
-			return r.Name == keeper.Identity.Pod && r.Mode == ag.ModeSynchronous
-		})
+func (r *Reconciler) isSynchronousSecondary(facts local.Facts) bool {
+	if !r.HasLease() || !facts.Alive || !facts.LocalKnown {
+		return false
+	}
+
+	receivesLog := facts.Local.Role == ag.RoleSecondary && len(facts.Local.Following) > 0
+	if !receivesLog {
+		return false
+	}
+
+	return slices.ContainsFunc(r.Replicas(), func(replica config.Replica) bool {
+		return replica.Name == r.Identity.Pod && replica.Mode == ag.ModeSynchronous
+	})
 }
 
-// BeginAside steps aside in the background, once for each start of the server. NeedsAside reports when the stop can
-// continue.
-func (keeper *Reconciler) BeginAside(ctx context.Context) {
-	if !keeper.asideProgress.CompareAndSwap(asideNotStarted, asideInProgress) {
+// BeginAside lets this secondary step aside in the background, so that its stop does not block commits. It does so once
+// for each start of the server. The stop can continue when NeedsAside returns false.
+func (r *Reconciler) BeginAside(ctx context.Context) {
+	if !r.asideProgress.CompareAndSwap(asideNotStarted, asideInProgress) {
 		return
 	}
 
-	if keeper.Omit.Has("step-aside") {
-		keeper.asideProgress.Store(asideFinished)
+	if r.Omit.Has("step-aside") {
+		r.asideProgress.Store(asideFinished)
 		return
 	}
 
 	go func() {
-		defer keeper.asideProgress.Store(asideFinished)
+		defer r.asideProgress.Store(asideFinished)
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), StepAsideTimeout)
 		defer cancel()
 
-		if err := keeper.stepAside(ctx); err != nil {
-			keeper.Log.Warn(
+		if err := r.stepAside(ctx); err != nil {
+			r.Log.Warn(
 				"This secondary stops while the primary still waits for it: commits may be blocked for some seconds",
 				"err", err.Error(),
 			)
@@ -265,40 +308,42 @@ func (keeper *Reconciler) BeginAside(ctx context.Context) {
 	}()
 }
 
-func (keeper *Reconciler) stepAside(ctx context.Context) error {
-	s := keeper.NewSession()
-	defer s.Close()
+// stepAside asks the primary to stop waiting for this secondary, repeats the request until the primary has done so, and
+// then suspends the local databases. It does nothing on a server that receives no transaction log.
+func (r *Reconciler) stepAside(ctx context.Context) error {
+	session := r.NewSession()
+	defer session.Close()
 
-	reading, err := s.Read(ctx)
+	reading, err := session.Read(ctx)
 	if err == nil {
-		err = s.ReadDatabases(ctx, &reading)
+		err = session.ReadDatabases(ctx, &reading)
 	}
 
 	if err != nil {
 		return fmt.Errorf("read the local server: %w", err)
 	}
 
-	primary := keeper.Peer(reading.Primary)
+	primary := r.Peer(reading.Primary)
 	if reading.Role != ag.RoleSecondary || len(reading.Following) == 0 || primary.Name == "" {
 		return nil
 	}
 
-	t := ag.Task{
-		ID:    "step-aside/" + keeper.Run.Nonce,
+	request := ag.Task{
+		ID:    "step-aside/" + r.Run.Nonce,
 		Kind:  ag.TaskStepAside,
-		AGUID: keeper.Config.UID,
-		Epoch: keeper.authority.State().Persisted.Epoch,
-		Aside: &ag.AsideTask{Replica: keeper.Identity.Pod},
+		AGUID: r.Config.UID,
+		Epoch: r.authority.State().Persisted.Epoch,
+		Aside: &ag.AsideTask{Replica: r.Identity.Pod},
 	}
 	for {
-		a, err := keeper.Peers.Task(ctx, primary, t)
+		answer, err := r.Peers.Task(ctx, primary, request)
 		switch {
 		case err != nil:
 			return err
-		case a.State == ag.TaskDone:
-			return keeper.suspendLocalDatabases(ctx, s, reading.Following)
-		case a.State != ag.TaskRunning:
-			return errors.New(a.Error.Message)
+		case answer.State == ag.TaskDone:
+			return r.suspendLocalDatabases(ctx, session, reading.Following)
+		case answer.State != ag.TaskRunning:
+			return errors.New(answer.Error.Message)
 		}
 
 		if !local.Sleep(ctx, AsideEvery) {
@@ -307,13 +352,13 @@ func (keeper *Reconciler) stepAside(ctx context.Context) error {
 	}
 }
 
-// suspendLocalDatabases suspends the local secondary databases. It stores their names first; otherwise they would look suspended
-// by a person and stay so.
-func (keeper *Reconciler) suspendLocalDatabases(ctx context.Context, s *local.Session, databases []string) error {
-	err := keeper.Objects.Update(func(o *volume.Objects) {
+// suspendLocalDatabases suspends the data movement of these secondary databases. It stores their names on the volume
+// first; otherwise they would look suspended by a person, and never be resumed.
+func (r *Reconciler) suspendLocalDatabases(ctx context.Context, session *local.Session, databases []string) error {
+	err := r.Objects.Update(func(objects *volume.Objects) {
 		for _, name := range databases {
-			if !slices.Contains(o.Suspended, name) && !keeper.Omit.Has("names") {
-				o.Suspended = append(o.Suspended, name)
+			if !slices.Contains(objects.Suspended, name) && !r.Omit.Has("names") {
+				objects.Suspended = append(objects.Suspended, name)
 			}
 		}
 	})
@@ -321,13 +366,13 @@ func (keeper *Reconciler) suspendLocalDatabases(ctx context.Context, s *local.Se
 		return err
 	}
 
-	c, err := s.Open(ctx)
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return err
 	}
 
 	for _, name := range databases {
-		if err := c.Exec(ctx, tsql.SuspendDatabase(name)); err != nil {
+		if err := conn.Exec(ctx, tsql.SuspendDatabase(name)); err != nil {
 			return fmt.Errorf("suspend the secondary database %s: %w", name, err)
 		}
 	}
@@ -335,107 +380,144 @@ func (keeper *Reconciler) suspendLocalDatabases(ctx context.Context, s *local.Se
 	return nil
 }
 
-// ResumeLoop resumes the databases that an earlier stop left suspended, until ctx ends. It also does so on a server
-// that was promoted in the meantime, because a primary sends no transaction log for a suspended database.
-func (keeper *Reconciler) ResumeLoop(ctx context.Context) {
-	s := keeper.NewSession()
-	defer s.Close()
+// ResumeLoop resumes the databases that an earlier stop left suspended, until ctx ends.
+func (r *Reconciler) ResumeLoop(ctx context.Context) {
+	session := r.NewSession()
+	defer session.Close()
 
-	for keeper.Pause(ctx, keeper.Timing().Renew) {
-		v := keeper.View.Snapshot()
-		inRole := v.LocalKnown && (v.Local.Role == ag.RoleSecondary || v.Local.Role == ag.RolePrimary)
-		if len(keeper.Objects.Get().Suspended) == 0 ||
-			keeper.SteppingAside() ||
-			keeper.reconnecting.Load() ||
-			!v.Accepted ||
-			v.Phase != local.PhaseRunning ||
-			!inRole {
-			s.Close()
+	for r.Pause(ctx, r.Timing().Renew) {
+		if !r.shouldResumeDatabases(r.View.Snapshot()) {
+			session.Close()
 			continue
 		}
 
-		err := keeper.resumeLocalDatabases(ctx, s)
-		keeper.LogOnce("databases suspended for a stop", err)
+		err := r.resumeLocalDatabases(ctx, session)
+		r.LogOnce("databases suspended for a stop", err)
 
 		if err != nil {
-			s.Close()
+			session.Close()
 		}
 	}
 }
 
-// resumeLocalDatabases resumes the databases that a stop has suspended. It leaves a replica that may have diverged to the
-// operator, which finds the names in the status.
-func (keeper *Reconciler) resumeLocalDatabases(ctx context.Context, s *local.Session) error {
-	l, err := keeper.authority.ReadLease(ctx)
+// shouldResumeDatabases reports whether stepping aside has left databases suspended that can be resumed now.
+func (r *Reconciler) shouldResumeDatabases(facts local.Facts) bool {
+	if len(r.Objects.Get().Suspended) == 0 {
+		return false
+	}
+
+	mustStaySuspended := r.SteppingAside() || r.reconnecting.Load()
+	if mustStaySuspended {
+		return false
+	}
+
+	running := facts.Accepted && facts.Phase == local.PhaseRunning
+	// The server may have been promoted in the meantime, and a primary sends no transaction log for a suspended
+	// database.
+	hasRole := facts.LocalKnown && (facts.Local.Role == ag.RoleSecondary || facts.Local.Role == ag.RolePrimary)
+
+	return running && hasRole
+}
+
+// resumeLocalDatabases resumes the databases that stepping aside has suspended. It leaves a replica that may have
+// diverged from the primary to the operator, which finds the names of the databases in the status.
+func (r *Reconciler) resumeLocalDatabases(ctx context.Context, session *local.Session) error {
+	leaseObject, err := r.authority.ReadLease(ctx)
 	if err != nil {
 		return err
 	}
 
-	record, _ := kubestore.Decode(l, keeper.Config.UID)
-	if !record.Exists || slices.Contains(record.Stale, keeper.Identity.Pod) || record.Notes.Names(keeper.Identity.Pod) {
+	record, _ := kubestore.Decode(leaseObject, r.Config.UID)
+	if !record.Exists {
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, keeper.asideTimeoutWithoutStop())
+	mayHaveDiverged := slices.Contains(record.Stale, r.Identity.Pod) || record.Notes.Names(r.Identity.Pod)
+	if mayHaveDiverged {
+		return nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, r.asideTimeoutWithoutStop())
 	defer cancel()
 
-	c, err := s.Open(ctx)
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return err
 	}
 
-	results, err := c.Query(ctx, tsql.OwnCopies(keeper.Config.Group))
+	results, err := conn.Query(ctx, tsql.OwnCopies(r.Config.Group))
 	if err != nil {
 		return err
 	}
 
 	if len(results) != 1 || len(results[0].Rows) == 0 {
-		return nil // the server has no databases of the group yet
+		return nil // The server has no databases of the group yet.
 	}
 
-	var errs []error
-	over := keeper.Objects.Get().Suspended
-	for _, row := range results[0].All() {
-		name := row.Text("database_name")
-
-		i := slices.Index(over, name)
-		if i < 0 {
-			continue
-		}
-
-		sync := mssql.Word(row, "synchronization_state", ag.SyncStates)
-		if !row.Bool("is_suspended") && (sync == ag.SyncSynchronizing || sync == ag.SyncSynchronized) {
-			continue // the database has resumed
-		}
-
-		over = slices.Delete(slices.Clone(over), i, i+1)
-
-		if row.Bool("is_suspended") {
-			if err := c.Exec(ctx, tsql.ResumeDatabase(name)); err != nil {
-				errs = append(errs, fmt.Errorf("resume the secondary database %s: %w", name, err))
-			}
-		}
-	}
-
-	if len(over) > 0 {
-		errs = append(errs, keeper.Objects.Update(func(o *volume.Objects) {
-			o.Suspended = slices.DeleteFunc(slices.Clone(o.Suspended), func(name string) bool {
-				return slices.Contains(over, name)
-			})
-		}))
-		keeper.Log.Info("Secondary databases were resumed", "databases", strings.Join(over, ", "))
+	finished, errs := r.resumeSuspendedCopies(ctx, conn, results[0])
+	if len(finished) > 0 {
+		errs = append(errs, r.forgetSuspended(finished))
+		r.Log.Info("Secondary databases were resumed", "databases", strings.Join(finished, ", "))
 	}
 
 	return errors.Join(errs...)
 }
 
-// ResetAside must be called before each start of sqlservr.
-func (keeper *Reconciler) ResetAside() { keeper.asideProgress.Store(asideNotStarted) }
+// resumeSuspendedCopies sends RESUME to each of the local copies that stepping aside has suspended. It returns the
+// stored names that need no more attention: those of databases that receive log again, or are no longer in the group.
+func (r *Reconciler) resumeSuspendedCopies(
+	ctx context.Context,
+	conn mssql.Conn,
+	copies mssql.Result,
+) (finished []string, errs []error) {
+	// Begin with all stored names, and take out each database that has not resumed yet.
+	finished = r.Objects.Get().Suspended
+	for _, row := range copies.All() {
+		name := row.Text("database_name")
+
+		i := slices.Index(finished, name)
+		if i < 0 {
+			continue
+		}
+
+		syncState := mssql.Word(row, "synchronization_state", ag.SyncStates)
+		suspended := row.Bool("is_suspended")
+		if !suspended && (syncState == ag.SyncSynchronizing || syncState == ag.SyncSynchronized) {
+			continue // The database has resumed.
+		}
+
+		finished = slices.Delete(slices.Clone(finished), i, i+1)
+
+		if suspended {
+			if err := conn.Exec(ctx, tsql.ResumeDatabase(name)); err != nil {
+				errs = append(errs, fmt.Errorf("resume the secondary database %s: %w", name, err))
+			}
+		}
+	}
+
+	return finished, errs
+}
+
+// forgetSuspended removes these databases from the stored list of those that stepping aside has suspended.
+func (r *Reconciler) forgetSuspended(databases []string) error {
+	return r.Objects.Update(func(objects *volume.Objects) {
+		objects.Suspended = slices.DeleteFunc(slices.Clone(objects.Suspended), func(name string) bool {
+			return slices.Contains(databases, name)
+		})
+	})
+}
+
+// ResetAside allows this server to step aside again. It must be called before each start of sqlservr.
+func (r *Reconciler) ResetAside() { r.asideProgress.Store(asideNotStarted) }
 
 // SteppingAside reports whether this server has begun to step aside since it started.
-func (keeper *Reconciler) SteppingAside() bool { return keeper.asideProgress.Load() != asideNotStarted }
+func (r *Reconciler) SteppingAside() bool { return r.asideProgress.Load() != asideNotStarted }
 
 // NeedsAside reports whether a stop must wait, because this server has yet to step aside or is doing so.
-func (keeper *Reconciler) NeedsAside(v local.Facts) bool {
-	return keeper.asideProgress.Load() != asideFinished && (keeper.isSynchronousSecondary(v) || keeper.asideProgress.Load() == asideInProgress)
+func (r *Reconciler) NeedsAside(facts local.Facts) bool {
+	if r.asideProgress.Load() == asideFinished {
+		return false
+	}
+
+	return r.isSynchronousSecondary(facts) || r.asideProgress.Load() == asideInProgress
 }

@@ -1,3 +1,7 @@
 // Package commitrule maintains the number of secondaries that each commit waits for (safety rules R14 to R19), so
-// that the primary keeps working without the operator. It also lets a secondary step aside before a clean stop.
+// that the primary keeps working without the operator. Begin reading at [Reconciler.RuleLoop].
+//
+// It also lets a secondary step aside: the primary stops waiting for that secondary, which can then stop or restart its
+// endpoint without blocking commits. See [Reconciler.BeginAside] for the secondary's side, and [Reconciler.LetAside]
+// for the primary's.
 package commitrule

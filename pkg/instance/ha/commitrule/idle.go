@@ -16,19 +16,24 @@ import (
 // checkpointTimeout limits the wait for CHECKPOINT in all idle databases. The server completes one that has begun.
 const checkpointTimeout = 2 * time.Second
 
-// WakeLoop wakes idle databases in a group without a Lease, which has no keeper to do it.
-func (keeper *Reconciler) WakeLoop(ctx context.Context) {
-	for keeper.Config.Group != "" && keeper.Pause(ctx, keeper.Timing().Renew) {
-		if v := keeper.View.Snapshot(); v.Serving() && v.LocalKnown && v.Local.Role == ag.RolePrimary {
-			keeper.LogOnce("idle databases", keeper.checkpointIdleDatabases(ctx, v.Local.Idle))
+// WakeLoop runs checkpointIdleDatabases on the primary of a group without a Lease, until ctx ends. In a group with a
+// Lease, RuleLoop does that.
+func (r *Reconciler) WakeLoop(ctx context.Context) {
+	if r.Config.Group == "" {
+		return
+	}
+
+	for r.Pause(ctx, r.Timing().Renew) {
+		facts := r.View.Snapshot()
+		if facts.Serving() && facts.LocalKnown && facts.Local.Role == ag.RolePrimary {
+			r.LogOnce("idle databases", r.checkpointIdleDatabases(ctx, facts.Local.Idle))
 		}
 	}
 }
 
-// checkpointIdleDatabases runs CHECKPOINT in databases whose secondaries have the whole transaction log and are still SYNCHRONIZING.
-// That state ends only with new log, and prevents a promotion. It runs as sysadmin, because the operator's login may
-// have no user in the database.
-func (keeper *Reconciler) checkpointIdleDatabases(ctx context.Context, databases []string) error {
+// checkpointIdleDatabases runs CHECKPOINT in databases whose secondaries have the whole transaction log and are still
+// SYNCHRONIZING. That state prevents a promotion, and ends only when new log is written.
+func (r *Reconciler) checkpointIdleDatabases(ctx context.Context, databases []string) error {
 	if len(databases) == 0 {
 		return nil
 	}
@@ -36,16 +41,17 @@ func (keeper *Reconciler) checkpointIdleDatabases(ctx context.Context, databases
 	ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
 	defer cancel()
 
-	c, err := keeper.DialSysadmin(ctx)
+	// The operator's login may have no user in the database.
+	conn, err := r.DialSysadmin(ctx)
 	if err != nil {
 		return fmt.Errorf("send CHECKPOINT to %s: %w", strings.Join(databases, ", "), err)
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
 	var errs []error
 	for _, name := range databases {
-		if err := c.Exec(ctx, tsql.Checkpoint(name)); err != nil {
+		if err := conn.Exec(ctx, tsql.Checkpoint(name)); err != nil {
 			errs = append(errs, fmt.Errorf("send CHECKPOINT to %s: %w", name, err))
 		}
 	}

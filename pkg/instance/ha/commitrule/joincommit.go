@@ -16,95 +16,105 @@ type joiningCount struct {
 	count int
 }
 
-func (a *joiningCount) addDatabase() {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.count++
+func (j *joiningCount) addDatabase() {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.count++
 }
 
-func (a *joiningCount) hasDatabases() bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+func (j *joiningCount) hasDatabases() bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
 
-	return a.count > 0
+	return j.count > 0
 }
 
-// removeDatabase decrements the count, and calls over if no database is joining anymore.
-func (a *joiningCount) removeDatabase(over func()) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+// removeDatabase decrements the count, and calls afterLast if no database is joining anymore.
+func (j *joiningCount) removeDatabase(afterLast func()) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
 
-	if a.count--; a.count == 0 {
-		over()
+	j.count--
+	if j.count == 0 {
+		afterLast()
 	}
 }
 
 // asideRenewInterval is how often WithoutSecondaries renews its requests to exclude the secondaries from commits.
 const asideRenewInterval = AsideFor / 3
 
-// WithoutSecondaries lets commits proceed without the secondaries until done is called. If the policy requires
-// secondaries it does nothing, and the joining database is unavailable meanwhile.
-func (keeper *Reconciler) WithoutSecondaries(ctx context.Context) (done func(), err error) {
-	var others []string
-	for _, r := range keeper.Replicas() {
-		if r.Mode == ag.ModeSynchronous && r.Name != keeper.Identity.Pod {
-			others = append(others, r.Name)
+// WithoutSecondaries lets commits proceed without the secondaries while a database joins the group, until done is
+// called. If the policy requires secondaries it does nothing, and the joining database is unavailable meanwhile.
+func (r *Reconciler) WithoutSecondaries(ctx context.Context) (done func(), err error) {
+	var secondaries []string
+	for _, replica := range r.Replicas() {
+		if replica.Mode == ag.ModeSynchronous && replica.Name != r.Identity.Pod {
+			secondaries = append(secondaries, replica.Name)
 		}
 	}
 
-	if !keeper.HasLease() || keeper.Config.Commit.Required || len(others) == 0 {
+	if !r.HasLease() || r.Config.Commit.Required || len(secondaries) == 0 {
 		return func() {}, nil
 	}
 
-	keeper.joining.addDatabase()
-	leave := func() { keeper.joining.removeDatabase(func() { keeper.asideRequests.removeReplicas(others) }) }
-	ask := func() (running bool, err error) {
-		for _, name := range others {
-			switch a := keeper.LetAside(ag.AsideTask{Replica: name}); a.State {
-			case ag.TaskRunning:
-				running = true
-			case ag.TaskRefused:
-				return false, &ag.Error{
-					Kind:    ag.ErrUnreachable,
-					Message: "commits cannot go on without the secondaries now: " + a.Error.Message,
-				}
-			case ag.TaskDone, ag.TaskFailed:
-			}
-		}
-
-		return running, nil
+	r.joining.addDatabase()
+	endJoin := func() {
+		r.joining.removeDatabase(func() { r.asideRequests.removeReplicas(secondaries) })
 	}
-	waiting, cancel := context.WithTimeout(ctx, keeper.asideTimeoutWithoutStop())
+
+	waitCtx, cancel := context.WithTimeout(ctx, r.asideTimeoutWithoutStop())
 	defer cancel()
 
-	for {
-		running, err := ask()
-		if err != nil {
-			leave()
-			return func() {}, err
-		}
-
-		if !running {
-			break
-		}
-
-		if !local.Sleep(waiting, AsideEvery) {
-			leave()
-
-			return func() {}, &ag.Error{
-				Kind:    ag.ErrUnreachable,
-				Message: "commits do not go on without the secondaries yet",
-			}
-		}
+	if err := r.waitUntilAside(waitCtx, secondaries); err != nil {
+		endJoin()
+		return func() {}, err
 	}
 
-	ctx, stop := context.WithCancel(ctx)
+	// The requests expire after AsideFor, and a join can take longer.
+	ctx, stopRenewing := context.WithCancel(ctx)
 	go func() {
 		for local.Sleep(ctx, asideRenewInterval) {
-			_, err := ask()
-			keeper.LogOnce("commits beside a database that joins", err)
+			_, err := r.requestAsideFor(secondaries)
+			r.LogOnce("commits beside a database that joins", err)
 		}
 	}()
 
-	return func() { stop(); leave() }, nil
+	return func() {
+		stopRenewing()
+		endJoin()
+	}, nil
+}
+
+// waitUntilAside repeats the requests for these secondaries until commits no longer wait for them, or ctx ends.
+func (r *Reconciler) waitUntilAside(ctx context.Context, secondaries []string) error {
+	for {
+		anyPending, err := r.requestAsideFor(secondaries)
+		if err != nil || !anyPending {
+			return err
+		}
+
+		if !local.Sleep(ctx, AsideEvery) {
+			return &ag.Error{Kind: ag.ErrUnreachable, Message: "commits do not go on without the secondaries yet"}
+		}
+	}
+}
+
+// requestAsideFor makes or renews a request to step aside on behalf of each secondary. It reports whether any of the
+// requests has no final answer yet, and returns an error if one is refused.
+func (r *Reconciler) requestAsideFor(secondaries []string) (anyPending bool, err error) {
+	for _, name := range secondaries {
+		answer := r.LetAside(ag.AsideTask{Replica: name})
+		switch answer.State {
+		case ag.TaskRunning:
+			anyPending = true
+		case ag.TaskRefused:
+			return false, &ag.Error{
+				Kind:    ag.ErrUnreachable,
+				Message: "commits cannot go on without the secondaries now: " + answer.Error.Message,
+			}
+		case ag.TaskDone, ag.TaskFailed:
+		}
+	}
+
+	return anyPending, nil
 }

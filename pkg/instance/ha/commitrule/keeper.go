@@ -13,7 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// Authority is what the keeper needs of the Lease. It cannot kill the server.
+// Authority is what the Reconciler needs of the Lease. The Guard of package authority implements and documents the
+// methods. None of them can kill the server.
 type Authority interface {
 	State() lease.State
 	Holds() bool
@@ -37,7 +38,7 @@ type Reconciler struct {
 	reconnecting atomic.Bool
 }
 
-// NewReconciler returns a keeper whose loops the caller starts.
+// NewReconciler returns a Reconciler whose loops the caller starts.
 func NewReconciler(server *local.Server, authority Authority) *Reconciler {
 	return &Reconciler{Server: server, authority: authority, asideRequests: newAsideRequests()}
 }

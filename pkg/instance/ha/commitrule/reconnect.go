@@ -18,36 +18,40 @@ const reconnectTimeout = 10 * time.Second
 
 // Reconnect restarts the mirroring endpoint of this secondary while no commit waits for it. It changes nothing if the
 // primary does not let it step aside. Databases that it fails to resume are left to ResumeLoop.
-func (keeper *Reconciler) Reconnect(ctx context.Context, t ag.ReconnectTask) error {
-	if !keeper.HasLease() || keeper.SteppingAside() {
+func (r *Reconciler) Reconnect(ctx context.Context, request ag.ReconnectTask) error {
+	if !r.HasLease() || r.SteppingAside() {
 		return errors.New("the server is stopping, or its group has no Lease")
 	}
 
-	keeper.reconnecting.Store(true)
-	defer keeper.reconnecting.Store(false)
-	aside, cancel := context.WithTimeout(ctx, keeper.asideTimeoutWithoutStop())
+	r.reconnecting.Store(true)
+	defer r.reconnecting.Store(false)
+
+	asideCtx, cancel := context.WithTimeout(ctx, r.asideTimeoutWithoutStop())
 	defer cancel()
 
-	if err := keeper.stepAside(aside); err != nil {
+	if err := r.stepAside(asideCtx); err != nil {
 		return fmt.Errorf("cannot step aside: %w", err)
 	}
 
 	ctx, cancel = context.WithTimeout(ctx, reconnectTimeout)
 	defer cancel()
-	s := keeper.NewSession()
-	defer s.Close()
 
-	c, err := s.Open(ctx)
+	session := r.NewSession()
+	defer session.Close()
+
+	conn, err := session.Open(ctx)
 	if err == nil {
-		err = mssql.ExecGuarded(ctx, c, tsql.ReconnectEndpoint(keeper.Config.Group, t.Endpoint, t.Certificate))
+		restart := tsql.ReconnectEndpoint(r.Config.Group, request.Endpoint, request.Certificate)
+		err = mssql.ExecGuarded(ctx, conn, restart)
 	}
 
 	if err != nil {
-		return fmt.Errorf("restart endpoint %s: %w", t.Endpoint, err)
+		return fmt.Errorf("restart endpoint %s: %w", request.Endpoint, err)
 	}
 
-	if !keeper.SteppingAside() {
-		keeper.LogOnce("databases suspended for a stop", keeper.resumeLocalDatabases(ctx, s))
+	// If a stop has begun in the meantime, the databases must stay suspended.
+	if !r.SteppingAside() {
+		r.LogOnce("databases suspended for a stop", r.resumeLocalDatabases(ctx, session))
 	}
 
 	return nil

@@ -16,23 +16,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// urgentInterval is the keeper's interval during a promotion and until the commit rule is met or lowered, because commits
-// are blocked until then.
+// urgentInterval is the pause between two rounds of RuleLoop while commits or a stop are waiting for it.
 const urgentInterval = 250 * time.Millisecond
 
-// ruleLoop maintains the commit rule while this run holds the Lease and its server is PRIMARY (safety rules R14 to
-// R19), so that the primary does not depend on the controller.
+// ruleLoop is the state of RuleLoop. The loop maintains the commit rule while this run holds the Lease and its server
+// is PRIMARY (safety rules R14 to R19), so that the primary does not depend on the controller.
 type ruleLoop struct {
 	reconciler *Reconciler
 	session    *local.Session
 	// databases reads in the background, because the query can take longer than a round.
 	databases *local.DatabaseReader
-	state     lease.CommitRuleMemory
-	// alterResult receives the result of the ALTER in progress. There is no timeout: the statement waits for a quorum, and
-	// a canceled one could take effect after the next one (R18).
+	// ruleMemory is what the planning of the commit rule remembers from one round to the next.
+	ruleMemory lease.CommitRuleMemory
+	// alterResult receives the result of the ALTER in progress, and is nil if there is none. There is no timeout: the
+	// statement waits for a quorum, and a canceled one could take effect after the next one (R18).
 	alterResult chan error
-	// alterFailures counts consecutive failures of ALTER. After one, no step is planned before retryAt, because each step
-	// writes the Lease first.
+	// alterFailures counts consecutive failures of ALTER. After one, no step is planned before retryAt, because each
+	// step writes the Lease first.
 	alterFailures int
 	retryAt       time.Duration
 }
@@ -40,227 +40,293 @@ type ruleLoop struct {
 // maxRetryDelay caps the exponential backoff after a failed ALTER.
 const maxRetryDelay = 16 * time.Second
 
+// maxRetryDoublings limits how often that backoff doubles, so that the shift cannot overflow.
+const maxRetryDoublings = 5
+
 // RuleLoop maintains the commit rule while this run is the primary, until ctx ends.
-func (keeper *Reconciler) RuleLoop(ctx context.Context) {
-	k := &ruleLoop{reconciler: keeper, session: keeper.NewSession(), databases: keeper.NewDatabaseReader()}
-	defer k.session.Close()
-	defer k.databases.Close()
+func (r *Reconciler) RuleLoop(ctx context.Context) {
+	loop := &ruleLoop{reconciler: r, session: r.NewSession(), databases: r.NewDatabaseReader()}
+	defer loop.session.Close()
+	defer loop.databases.Close()
 
-	for k.waitForNextRound(ctx) {
-		if !keeper.mayMaintainRule() {
-			k.state = lease.CommitRuleMemory{}
-			k.alterFailures = 0
-			k.session.Close()
-			k.databases.Rest()
-			keeper.asideRequests.removeAll()
-			keeper.View.Update(func(v *local.View) { v.CommitPending = false })
-
+	for loop.waitForNextRound(ctx) {
+		if !r.mayMaintainRule() {
+			loop.forgetPrimaryState()
 			continue
 		}
 
-		err := k.runRound(ctx)
-		keeper.LogOnce("commit rule", err)
+		err := loop.runRound(ctx)
+		r.LogOnce("commit rule", err)
 
 		if err != nil {
-			k.session.Close()
+			loop.session.Close()
 		}
 	}
 }
 
-// waitForNextRound blocks until the next round is due or a secondary asks to step aside. It returns false if ctx ends first.
-func (k *ruleLoop) waitForNextRound(ctx context.Context) bool {
-	t := time.NewTimer(k.timeUntilNextRound())
-	defer t.Stop()
+// forgetPrimaryState closes the sessions and discards what only a primary needs, so that a later promotion starts
+// without it.
+func (l *ruleLoop) forgetPrimaryState() {
+	l.ruleMemory = lease.CommitRuleMemory{}
+	l.alterFailures = 0
+	l.session.Close()
+	l.databases.Rest()
+	l.reconciler.asideRequests.removeAll()
+	l.reconciler.View.Update(func(v *local.View) { v.CommitPending = false })
+}
+
+// waitForNextRound blocks until the next round is due or a secondary asks to step aside. It returns false if ctx ends
+// first.
+func (l *ruleLoop) waitForNextRound(ctx context.Context) bool {
+	timer := time.NewTimer(l.timeUntilNextRound())
+	defer timer.Stop()
 
 	select {
-	case <-t.C:
+	case <-timer.C:
 		return true
-	case <-k.reconciler.asideRequests.newRequest:
+	case <-l.reconciler.asideRequests.newRequest:
 		return true
 	case <-ctx.Done():
 		return false
 	}
 }
 
-// timeUntilNextRound returns the time until the next round. It is short during a promotion, while a request to step aside is
-// pending, and on a new primary until the commit rule is met or lowered. It adds nothing to a slow reading either.
-func (k *ruleLoop) timeUntilNextRound() time.Duration {
-	v := k.reconciler.View.Snapshot()
-	fresh := v.PrimaryKnown && !k.state.Met && k.reconciler.Clock.Now().Mono-v.PrimaryAt < local.NewPrimaryFor
+// timeUntilNextRound returns the pause before the next round. It is short while commits or a stop are waiting.
+func (l *ruleLoop) timeUntilNextRound() time.Duration {
+	r := l.reconciler
+	facts := r.View.Snapshot()
 
-	_, _, waiting := k.reconciler.asideRequests.listCurrent(k.reconciler.Clock.Now().Mono)
-	midway := v.Local.Slow > 0 && k.reconciler.mayMaintainRule() && (k.databases.Busy() || k.alterResult != nil)
-	if k.reconciler.authority.Promoting() || waiting || midway || (fresh && k.reconciler.mayMaintainRule()) {
+	// Commits on a new primary are blocked until the commit rule is met or lowered.
+	newPrimaryIsBlocked := facts.PrimaryKnown && !l.ruleMemory.Met &&
+		r.Clock.Now().Mono-facts.PrimaryAt < local.NewPrimaryFor
+	_, _, asideIsPending := r.asideRequests.listCurrent(r.Clock.Now().Mono)
+	awaitsSlowServer := l.isWaitingForSlowServer(facts)
+
+	switch {
+	case r.authority.Promoting(), asideIsPending, awaitsSlowServer:
 		return urgentInterval
+	case newPrimaryIsBlocked && r.mayMaintainRule():
+		return urgentInterval
+	case l.ruleMemory.Met:
+		// The pause is aligned with those of the other loops only once the rule is met. Before that, an aligned round
+		// could always come just before the loop that reads the Lease learns of a promotion.
+		return r.Until(r.Timing().Renew)
 	}
 
-	// only at rest: an aligned round could always come just before the loop of the Lease learns of a promotion
-	if k.state.Met {
-		return k.reconciler.Until(k.reconciler.Timing().Renew)
+	return r.Timing().Renew
+}
+
+// isWaitingForSlowServer reports whether this primary reads its databases slowly, and a reading or an ALTER is in
+// progress. The pause between two rounds must not add to that delay.
+func (l *ruleLoop) isWaitingForSlowServer(facts local.Facts) bool {
+	if facts.Local.Slow <= 0 || !l.reconciler.mayMaintainRule() {
+		return false
 	}
 
-	return k.reconciler.Timing().Renew
+	return l.databases.Busy() || l.alterResult != nil
 }
 
 // mayMaintainRule reports whether this run holds the Lease and its server is PRIMARY or being promoted.
-func (keeper *Reconciler) mayMaintainRule() bool {
-	v := keeper.View.Snapshot()
+func (r *Reconciler) mayMaintainRule() bool {
+	facts := r.View.Snapshot()
+	if !facts.Serving() || !r.authority.Holds() {
+		return false
+	}
 
-	return v.Serving() &&
-		keeper.authority.Holds() &&
-		((v.LocalKnown && v.Local.Role == ag.RolePrimary) || keeper.authority.Promoting())
+	isPrimary := facts.LocalKnown && facts.Local.Role == ag.RolePrimary
+
+	return isPrimary || r.authority.Promoting()
 }
 
-// runRound runs one round: it reads the server's state, plans the changes to the commit rule, and applies
-// them until one fails.
-func (k *ruleLoop) runRound(ctx context.Context) error {
-	keeper := k.reconciler
-	aside, leaving, _ := keeper.asideRequests.listCurrent(keeper.Clock.Now().Mono)
-	if keeper.View.Snapshot().Local.Slow > 0 && !k.databases.Busy() { // so that the next reading counts
-		if _, err := k.collectAlterResult(); err != nil {
+// runRound reads the server's state, and changes the commit rule if that is needed and safe.
+func (l *ruleLoop) runRound(ctx context.Context) error {
+	r := l.reconciler
+	aside, leaving, _ := r.asideRequests.listCurrent(r.Clock.Now().Mono)
+
+	// A reading counts only if it began after the result of the last ALTER was collected. Where readings are slow,
+	// collect the result now, so that the next reading is not wasted.
+	if r.View.Snapshot().Local.Slow > 0 && !l.databases.Busy() {
+		if _, err := l.collectAlterResult(); err != nil {
 			return err
 		}
 	}
 
-	local, err := k.session.Read(ctx)
-	if err != nil {
-		return fmt.Errorf("read the local server: %w", err)
-	}
-
-	if local.Role != ag.RolePrimary {
-		return nil
-	}
-
-	keeper.View.Saw(local)
-
-	if err := keeper.authority.JudgePending(ctx, k.session, local); err != nil {
+	reading, usable, err := l.readPrimary(ctx)
+	if !usable {
 		return err
 	}
 
-	known, err := k.databases.Await(ctx, &local)
-	if err != nil {
-		return fmt.Errorf("read the databases of the group: %w", err)
-	}
+	r.requireReturnedSecondaries(reading.Synchronized)
+	r.asideRequests.removeDeparted(reading.Configured)
 
-	if !known {
-		return nil // never decide on an older reading
-	}
+	// A secondary that this reading shows to be back must count for commits in this very round, because the round may
+	// have been started by the request of the next secondary that wants to stop.
+	stillAside, _, _ := r.asideRequests.listCurrent(r.Clock.Now().Mono)
+	hasReturned := func(replica string) bool { return !slices.Contains(stillAside, replica) }
+	aside = slices.DeleteFunc(aside, hasReturned)
+	leaving = slices.DeleteFunc(leaving, hasReturned)
 
-	keeper.requireReturnedSecondaries(local.Synchronized)
-	keeper.asideRequests.removeDeparted(local.Configured)
-	// A secondary that this reading shows to be back counts in this round, which the request of the next
-	// one may have started.
-	still, _, _ := keeper.asideRequests.listCurrent(keeper.Clock.Now().Mono)
-	back := func(name string) bool { return !slices.Contains(still, name) }
-	aside = slices.DeleteFunc(aside, back)
-	leaving = slices.DeleteFunc(leaving, back)
-	keeper.LogOnce("idle databases", keeper.checkpointIdleDatabases(ctx, local.Idle))
+	r.LogOnce("idle databases", r.checkpointIdleDatabases(ctx, reading.Idle))
 
-	if answered, err := k.collectAlterResult(); !answered || err != nil {
+	readingIsCurrent, err := l.collectAlterResult()
+	if !readingIsCurrent || err != nil {
 		return err
 	}
 
-	if k.alterFailures > 0 && keeper.Clock.Now().Mono < k.retryAt {
+	if l.alterFailures > 0 && r.Clock.Now().Mono < l.retryAt {
 		return nil
 	}
 
-	record, err := keeper.authority.Settled(ctx)
+	record, err := r.authority.Settled(ctx)
 	if record == nil || err != nil {
-		return err // during an operation, that operation sets the rule
+		return err // During a switchover or failover, that operation sets the rule.
 	}
 
-	v := keeper.View.Snapshot()
+	steps := l.planSteps(record, reading, aside, leaving)
+
+	return l.applySteps(ctx, record, steps)
+}
+
+// readPrimary reads the state of the local server and of its databases, and handles a configuration change that lacks
+// its quorum. usable is false after an error, if the server is not PRIMARY, and if the databases have not been read
+// yet: the commit rule is never changed on the basis of an older reading.
+func (l *ruleLoop) readPrimary(ctx context.Context) (reading local.State, usable bool, err error) {
+	r := l.reconciler
+
+	reading, err = l.session.Read(ctx)
+	if err != nil {
+		return reading, false, fmt.Errorf("read the local server: %w", err)
+	}
+
+	if reading.Role != ag.RolePrimary {
+		return reading, false, nil
+	}
+
+	r.View.Saw(reading)
+
+	if err := r.authority.JudgePending(ctx, l.session, reading); err != nil {
+		return reading, false, err
+	}
+
+	hasDatabases, err := l.databases.Await(ctx, &reading)
+	if err != nil {
+		return reading, false, fmt.Errorf("read the databases of the group: %w", err)
+	}
+
+	return reading, hasDatabases, nil
+}
+
+// planSteps returns the steps that lead to the right commit rule, and grants or refuses the pending requests to step
+// aside. aside are the replicas with such a request, and leaving those among them that are to stop being synchronous.
+func (l *ruleLoop) planSteps(record *ag.Authority, reading local.State, aside, leaving []string) []lease.RuleStep {
+	r := l.reconciler
+	facts := r.View.Snapshot()
 	seen := lease.RuleSeen{
 		Record:        record.Rule,
-		ServerK:       local.K,
-		Self:          keeper.Identity.Pod,
-		Configured:    local.Configured,
-		Synchronized:  local.Synchronized,
-		PromotedAt:    v.PrimaryAt,
-		PromotedKnown: v.PrimaryKnown,
+		ServerK:       reading.K,
+		Self:          r.Identity.Pod,
+		Configured:    reading.Configured,
+		Synchronized:  reading.Synchronized,
+		PromotedAt:    facts.PrimaryAt,
+		PromotedKnown: facts.PrimaryKnown,
 		Aside:         aside,
 		Leaving:       leaving,
-		Disconnected:  local.Disconnected,
+		Disconnected:  reading.Disconnected,
 		Stale:         record.Stale,
-		Pending:       local.Pending > 0,
+		Pending:       reading.Pending > 0,
 	}
 	want := lease.RuleWant{
-		Required:   keeper.Config.Commit.Required,
-		K:          keeper.Config.Commit.K,
-		RelaxAfter: keeper.Config.Commit.RelaxAfter.Duration,
-		Omit:       keeper.Omit,
+		Required:   r.Config.Commit.Required,
+		K:          r.Config.Commit.K,
+		RelaxAfter: r.Config.Commit.RelaxAfter.Duration,
+		Omit:       r.Omit,
 	}
 
 	var steps []lease.RuleStep
-	k.state, steps = k.state.Plan(want, seen, keeper.Clock.Now().Mono)
+	l.ruleMemory, steps = l.ruleMemory.Plan(want, seen, r.Clock.Now().Mono)
+
+	// K is negative unless the spec names the number of required secondaries.
+	policyForbidsLowering := want.Required || want.K >= 0
 	switch {
 	case seen.EnoughWithoutAside():
-		keeper.asideRequests.answerPending(aside, ag.TaskAnswer{State: ag.TaskDone})
-	case len(steps) == 0 && (want.Required || want.K >= 0) && !keeper.expectsReplacement(seen):
-		keeper.asideRequests.answerPending(aside,
-			task.Refused("each commit must wait for %d secondaries, and fewer would remain", seen.ServerK))
+		r.asideRequests.answerPending(aside, ag.TaskAnswer{State: ag.TaskDone})
+	case len(steps) == 0 && policyForbidsLowering && !r.expectsReplacement(seen):
+		refusal := task.Refused("each commit must wait for %d secondaries, and fewer would remain", seen.ServerK)
+		r.asideRequests.answerPending(aside, refusal)
 	}
 
+	return steps
+}
+
+// applySteps carries out the steps in order, and stops at the first failure. A step either records a rule in the Lease
+// or alters the group. An ALTER runs in the background, so a later round plans the steps that follow it.
+func (l *ruleLoop) applySteps(ctx context.Context, record *ag.Authority, steps []lease.RuleStep) error {
 	for _, step := range steps {
 		if step.Kind == lease.StepAlter {
-			k.startAlter(ctx, step)
-			break
+			l.startAlter(ctx, step)
+			return nil
 		}
 
-		if err := keeper.authority.RecordRule(ctx, *record, step.Rule); err != nil {
+		if err := l.reconciler.authority.RecordRule(ctx, *record, step.Rule); err != nil {
 			return fmt.Errorf("%s: %w", step.Kind, err)
 		}
 
-		keeper.Log.Info("Number of required secondaries was changed", "step", step.String())
+		l.reconciler.Log.Info("Number of required secondaries was changed", "step", step.String())
 	}
 
 	return nil
 }
 
-// startAlter runs the step's ALTER in the background on its own session, so that it blocks no other session or round.
-func (k *ruleLoop) startAlter(ctx context.Context, step lease.RuleStep) {
-	answer := make(chan error, 1)
-	k.alterResult = answer
+// startAlter sets the server's number of required secondaries to that of the step. The ALTER runs in the background on
+// its own session, so that it blocks no other session or round. collectAlterResult picks up its result.
+func (l *ruleLoop) startAlter(ctx context.Context, step lease.RuleStep) {
+	result := make(chan error, 1)
+	l.alterResult = result
+
 	go func() {
-		s := k.reconciler.NewSession()
-		defer s.Close()
+		session := l.reconciler.NewSession()
+		defer session.Close()
 
-		c, err := s.Open(ctx)
+		conn, err := session.Open(ctx)
 		if err == nil {
-			guard := tsql.Guard{Group: k.reconciler.Config.Group, Roles: []ag.Role{ag.RolePrimary}}
-			err = mssql.ExecGuarded(ctx, c, tsql.SetCommitRule(guard, step.K))
+			guard := tsql.Guard{Group: l.reconciler.Config.Group, Roles: []ag.Role{ag.RolePrimary}}
+			err = mssql.ExecGuarded(ctx, conn, tsql.SetCommitRule(guard, step.K))
 		}
 
-		if err == nil {
-			k.reconciler.Log.Info("Number of required secondaries was changed", "step", step.String())
-		} else {
-			err = fmt.Errorf("%s: %w", step.Kind, err)
+		if err != nil {
+			result <- fmt.Errorf("%s: %w", step.Kind, err)
+			return
 		}
 
-		answer <- err
+		l.reconciler.Log.Info("Number of required secondaries was changed", "step", step.String())
+
+		result <- nil
 	}()
 }
 
-// collectAlterResult reports whether no ALTER was in progress when this round's reading began. It returns the error
-// of an ALTER once.
-func (k *ruleLoop) collectAlterResult() (bool, error) {
-	if k.alterResult == nil {
+// collectAlterResult picks up the result of the background ALTER without waiting, and returns its error once.
+// readingIsCurrent is true only if there was no ALTER to wait for. It is false even if the ALTER has just succeeded,
+// because this round's reading may be from before it took effect.
+func (l *ruleLoop) collectAlterResult() (readingIsCurrent bool, err error) {
+	if l.alterResult == nil {
 		return true, nil
 	}
 
 	select {
-	case err := <-k.alterResult:
-		k.alterResult = nil
-		if err == nil {
-			k.alterFailures = 0
-			return false, nil
-		}
-
-		k.retryAt = k.reconciler.Clock.Now().Mono + min(k.reconciler.Timing().Renew<<min(k.alterFailures, 5), maxRetryDelay)
-		k.alterFailures++
-
-		return false, err
+	case err = <-l.alterResult:
+		l.alterResult = nil
 	default:
 		return false, nil
 	}
+
+	if err == nil {
+		l.alterFailures = 0
+		return false, nil
+	}
+
+	backoff := l.reconciler.Timing().Renew << min(l.alterFailures, maxRetryDoublings)
+	l.retryAt = l.reconciler.Clock.Now().Mono + min(backoff, maxRetryDelay)
+	l.alterFailures++
+
+	return false, err
 }
