@@ -15,29 +15,30 @@ import (
 )
 
 const (
-	// readInterval is the interval between two readings. [ag.GlanceStale] relies on it.
+	// readInterval is the interval between two readings. [ag.ChangePollMaxAge] relies on it.
 	readInterval = 2 * time.Second
 	// readTimeout limits a reading, with its login.
 	readTimeout = 10 * time.Second
-	// slowPauseFactor times the duration of a slow reading is the pause after it. The group does not rest meanwhile, so the
-	// operator sends the same batch, and a server that is already overloaded must not get it twice.
+	// slowPauseFactor multiplied by the duration of a slow reading is the pause after it. The group is not idle
+	// meanwhile, so the operator sends the same batch, and a server that is already overloaded must not get it twice.
 	slowPauseFactor = 4
 )
 
-// Watcher reads what a pass of the operator reads, and compares it in the same way. It has a session and a loop of its
-// own, so that a locked catalog never delays the write lease. A nil Watcher counts nothing.
+// Watcher reads the same state as a full check by the operator, and counts its changes. It has a session and a loop of
+// its own, so that a locked catalog never delays the write lease. A nil Watcher counts nothing.
 type Watcher struct {
 	*local.Server
 	status  func() ag.ManagerStatus
 	counter *managerapi.Counter
 
-	// Only the loop uses the rest. last is nil after a reading has failed.
-	batch       string
+	// batch is the query of a reading. Only Loop uses it and lastReading.
+	batch string
+	// lastReading is nil after a reading has failed.
 	lastReading *observe.Stable
 }
 
-// New returns a watcher whose loop the caller starts. status returns the instance manager's status without the number.
-// The result is nil for a standalone server, and for a group whose timing asks for fewer readings.
+// New returns a watcher whose loop the caller starts. status must return the instance manager's status without the
+// count of changes. The result is nil for a standalone server, and for a group whose timing asks for fewer readings.
 func New(server *local.Server, status func() ag.ManagerStatus) *Watcher {
 	if server.Config.Group == "" || server.Timing().Renew > readInterval {
 		return nil
@@ -53,7 +54,7 @@ func New(server *local.Server, status func() ag.ManagerStatus) *Watcher {
 	}
 }
 
-// Now returns the number without waiting.
+// Now returns the current count of changes without waiting.
 func (w *Watcher) Now() ag.ChangePoll {
 	if w == nil {
 		return ag.ChangePoll{}
@@ -62,83 +63,91 @@ func (w *Watcher) Now() ag.ChangePoll {
 	return w.counter.Now()
 }
 
-// PollChanges answers for [managerapi.Handler].
-func (w *Watcher) PollChanges(ctx context.Context, change int64) ag.ChangePoll {
+// PollChanges responds to a change poll for [managerapi.Handler]. It waits, for a limited time, for the count of
+// changes to differ from knownCount.
+func (w *Watcher) PollChanges(ctx context.Context, knownCount int64) ag.ChangePoll {
 	if w == nil {
 		return ag.ChangePoll{}
 	}
 
-	return w.counter.Wait(ctx, change)
+	return w.counter.Wait(ctx, knownCount)
 }
 
-// Loop counts changes until ctx ends.
+// Loop reads the server's state at every readInterval and counts its changes, until ctx ends.
 func (w *Watcher) Loop(ctx context.Context) {
 	if w == nil {
 		return
 	}
 
-	s := w.NewSession()
-	defer s.Close()
+	session := w.NewSession()
+	defer session.Close()
 
 	for w.Pause(ctx, readInterval) {
 		began := w.Clock.Now().Mono
-		seen := w.tryReadState(ctx, s)
-		now := w.Clock.Now().Mono
-		w.countIfChanged(seen)
+		reading := w.tryReadState(ctx, session)
+		ended := w.Clock.Now().Mono
 
-		if seen != nil {
-			w.counter.Measured(now)
+		w.countIfChanged(reading)
+
+		if reading != nil {
+			w.counter.Measured(ended)
 		}
 
-		if took := now - began; took > readInterval {
+		if took := ended - began; took > readInterval {
 			local.Sleep(ctx, slowPauseFactor*took)
 		}
 	}
 }
 
-// countIfChanged counts a difference from the last reading. The first failure is one, and so is the first success after it.
-func (w *Watcher) countIfChanged(seen *observe.Stable) {
-	if (seen == nil) != (w.lastReading == nil) || (seen != nil && !seen.Equal(*w.lastReading)) {
+// countIfChanged raises the count if the reading differs from the last one. A failed reading is nil. The first failure
+// counts as a change, and so does the first success after it.
+func (w *Watcher) countIfChanged(reading *observe.Stable) {
+	succeeded := reading != nil
+	lastSucceeded := w.lastReading != nil
+
+	if succeeded != lastSucceeded || (succeeded && !reading.Equal(*w.lastReading)) {
 		w.counter.Raise()
 	}
 
-	w.lastReading = seen
+	w.lastReading = reading
 }
 
-// tryReadState returns nil if the server does not serve or does not respond.
-func (w *Watcher) tryReadState(ctx context.Context, s *local.Session) *observe.Stable {
-	if v := w.View.Snapshot(); !v.Accepted || !v.Serving() {
-		s.Close()
+// tryReadState returns the server's state, or nil if the server is not running or the query fails.
+func (w *Watcher) tryReadState(ctx context.Context, session *local.Session) *observe.Stable {
+	if facts := w.View.Snapshot(); !facts.Accepted || !facts.Serving() {
+		session.Close()
 		return nil
 	}
 
-	seen, err := w.queryState(ctx, s)
+	reading, err := w.queryState(ctx, session)
 	if ctx.Err() == nil {
 		w.LogOnce("changes of the server", err)
 	}
 
 	if err == nil {
-		return &seen
+		return &reading
 	}
 
-	// after an error of the server the session is fine, and a login is expensive
+	// Keep the session after an error message from the server: the session still works, and a login is expensive.
 	if mssql.AsError(err).Kind != ag.ErrMsg {
-		s.Close()
+		session.Close()
 	}
 
 	return nil
 }
 
-func (w *Watcher) queryState(ctx context.Context, s *local.Session) (observe.Stable, error) {
+// queryState returns the parts of the server's state and of the instance manager's status that stay the same in a
+// healthy group.
+func (w *Watcher) queryState(ctx context.Context, session *local.Session) (observe.Stable, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
-	c, err := s.Open(ctx)
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return observe.Stable{}, err
 	}
 
-	results, err := c.Query(ctx, w.batch)
+	results, err := conn.Query(ctx, w.batch)
 	if err != nil {
 		return observe.Stable{}, err
 	}
