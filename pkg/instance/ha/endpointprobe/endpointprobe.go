@@ -16,7 +16,8 @@ import (
 )
 
 const (
-	// probeInterval is the pause between two attempts after a failover: a failed one holds up the replica until the next.
+	// probeInterval is the pause between two probes after a failover. It is short, because a failed probe holds up the
+	// replica until the next one.
 	probeInterval = 500 * time.Millisecond
 	// extraProbePause is added to that pause at other times, because a replica may stay disconnected for days.
 	extraProbePause = 1500 * time.Millisecond
@@ -49,12 +50,15 @@ func NewProber(server *local.Server, leaseState func() lease.State, connect Conn
 	return &Prober{Server: server, leaseState: leaseState, connect: connect}
 }
 
-// Loop tests the network to the other replicas' mirroring endpoints while this server receives no log.
-// Only its own pod can do that, because the controller takes another way through the network.
+// Loop tests the network to the other replicas' mirroring endpoints while this server receives no transaction log, and
+// publishes the results in the view. Only this pod can test that, because the controller takes another path through the
+// network.
 func (p *Prober) Loop(ctx context.Context) {
-	for idle := true; p.waitForNextRound(ctx, idle); {
+	lastRoundWasIdle := true
+	for p.waitForNextRound(ctx, lastRoundWasIdle) {
+		// If there is nothing to probe, primary is empty, and the round only clears the earlier results.
 		primary, afterFailover := p.primaryToProbe()
-		idle = primary == ""
+		lastRoundWasIdle = primary == ""
 
 		err := p.probeEndpoint(ctx, primary)
 		if ctx.Err() != nil {
@@ -70,12 +74,12 @@ func (p *Prober) Loop(ctx context.Context) {
 
 		p.View.Update(func(v *local.View) { v.CutOffFrom = cutOffFrom })
 
-		var reaches []string
+		var reachable []string
 		if primary != "" && !p.Omit.Has("reaches") {
-			reaches = p.listReachableReplicas(ctx, primary)
+			reachable = p.listReachableReplicas(ctx, primary)
 		}
 
-		p.View.Update(func(v *local.View) { v.Reaches = reaches })
+		p.View.Update(func(v *local.View) { v.Reaches = reachable })
 
 		if primary != "" && !afterFailover {
 			local.Sleep(ctx, extraProbePause)
@@ -83,68 +87,80 @@ func (p *Prober) Loop(ctx context.Context) {
 	}
 }
 
-// waitForNextRound waits for the next round. After an idle one, none is due until a reading shows that the server
-// may follow no primary.
-func (p *Prober) waitForNextRound(ctx context.Context, idle bool) bool {
-	for waited := false; ; waited = true {
-		if resolving, disconnected := astray(p.View.Snapshot()); !idle || resolving || disconnected {
-			return waited || p.Pause(ctx, probeInterval)
-		}
+// waitForNextRound blocks until the next round is due, and returns false if ctx ends first. That is normally after
+// probeInterval. If the last round had nothing to probe and the server still follows its primary, the next round is
+// due as soon as a reading of the server shows otherwise.
+func (p *Prober) waitForNextRound(ctx context.Context, lastRoundWasIdle bool) bool {
+	if !lastRoundWasIdle || followsNoPrimary(p.View.Snapshot()) {
+		return p.Pause(ctx, probeInterval)
+	}
 
+	for {
 		select {
 		case <-p.View.Read:
 		case <-ctx.Done():
 			return false
 		}
+
+		if followsNoPrimary(p.View.Snapshot()) {
+			return true
+		}
 	}
 }
 
-func astray(v local.Facts) (resolving, disconnected bool) {
-	return v.LastRole == ag.RoleResolving, v.LastRole == ag.RoleSecondary &&
-		v.Local.Count > 0 &&
-		len(v.Local.Following) == 0
+// followsNoPrimary reports whether the server was last seen resolving, or as a secondary on which none of the group's
+// databases receives transaction log.
+func followsNoPrimary(facts local.Facts) bool {
+	resolving := facts.LastRole == ag.RoleResolving
+	disconnected := facts.LastRole == ag.RoleSecondary && facts.Local.Count > 0 && len(facts.Local.Following) == 0
+
+	return resolving || disconnected
 }
 
 // primaryToProbe returns the holder of the Lease while this server follows no primary, and otherwise "".
-// afterFailover tells that the server is offline and an earlier primary may still be running.
+// afterFailover is true if this server is resolving and an earlier primary may still be running.
 func (p *Prober) primaryToProbe() (primary string, afterFailover bool) {
-	r, v := p.leaseState().Record, p.View.Snapshot()
-	if r == nil || r.Holder.Replica == p.Identity.Pod || !v.Serving() {
+	record := p.leaseState().Record
+	facts := p.View.Snapshot()
+
+	if record == nil || record.Holder.Replica == p.Identity.Pod || !facts.Serving() {
 		return "", false
 	}
 
-	resolving, disconnected := astray(v)
-	afterFailover = resolving && len(r.Stale) > 0
-	if afterFailover || ((resolving || disconnected) && !p.Omit.Has("reaches")) {
-		return r.Holder.Replica, afterFailover
+	afterFailover = facts.LastRole == ag.RoleResolving && len(record.Stale) > 0
+	if afterFailover || (followsNoPrimary(facts) && !p.Omit.Has("reaches")) {
+		return record.Holder.Replica, afterFailover
 	}
 
 	return "", false
 }
 
-// listReachableReplicas lists the replicas, other than the primary, whose mirroring endpoints accept a connection.
+// listReachableReplicas returns the replicas, other than the primary, whose mirroring endpoints accept a connection.
 func (p *Prober) listReachableReplicas(ctx context.Context, primary string) []string {
 	replicas := p.Replicas()
 
-	names := make([]string, len(replicas))
+	// Each goroutine writes only its own element. The elements that stay empty are removed at the end.
+	reachable := make([]string, len(replicas))
 	var wg sync.WaitGroup
-	for i, r := range replicas {
-		if r.Name == p.Identity.Pod || r.Name == primary {
+	for i, replica := range replicas {
+		if replica.Name == p.Identity.Pod || replica.Name == primary {
 			continue
 		}
 
 		wg.Go(func() {
-			if p.probeEndpoint(ctx, r.Name) == nil {
-				names[i] = r.Name
+			if p.probeEndpoint(ctx, replica.Name) == nil {
+				reachable[i] = replica.Name
 			}
 		})
 	}
 
 	wg.Wait()
 
-	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
+	return slices.DeleteFunc(reachable, func(name string) bool { return name == "" })
 }
 
+// probeEndpoint returns an error if the replica's mirroring endpoint accepts no connection. It does nothing if replica
+// is empty.
 func (p *Prober) probeEndpoint(ctx context.Context, replica string) error {
 	if replica == "" {
 		return nil
