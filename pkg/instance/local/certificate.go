@@ -13,17 +13,17 @@ import (
 	"time"
 )
 
-// certificateSeen compares the certificate that the local server presents with the one that it was started with. SQL
+// certificateCheck compares the certificate that the local server presents with the one that it was started with. SQL
 // Server may replace a certificate that it rejects without reporting an error.
-type certificateSeen struct {
-	mu           sync.Mutex
-	given, shown []byte
+type certificateCheck struct {
+	mu                    sync.Mutex
+	configured, presented []byte
 	// expiry is when the given certificate expires.
 	expiry time.Time
 }
 
-// give records the certificate file that the server is started with. path is empty if the server generates its own.
-func (s *certificateSeen) give(path string) {
+// recordConfigured records the certificate file that the server is started with. path is empty if the server generates its own.
+func (s *certificateCheck) recordConfigured(path string) {
 	var given []byte
 	if text, err := os.ReadFile(path); err == nil {
 		if block, _ := pem.Decode(text); block != nil {
@@ -33,9 +33,9 @@ func (s *certificateSeen) give(path string) {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.given = given
+	s.configured = given
 
-	s.shown = nil
+	s.presented = nil
 	s.expiry = time.Time{}
 	if cert, err := x509.ParseCertificate(given); err == nil {
 		s.expiry = cert.NotAfter
@@ -50,36 +50,36 @@ func (srv *Server) ServesUntil() time.Time {
 	return srv.certificate.expiry
 }
 
-// show records the certificate that the server presents in a TLS handshake. It never fails.
-func (s *certificateSeen) show(c tls.ConnectionState) error {
+// recordPresented records the certificate that the server presents in a TLS handshake. It never fails.
+func (s *certificateCheck) recordPresented(c tls.ConnectionState) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	if len(c.PeerCertificates) > 0 {
-		s.shown = c.PeerCertificates[0].Raw
+		s.presented = c.PeerCertificates[0].Raw
 	}
 
 	return nil
 }
 
-func (s *certificateSeen) refused() bool {
+func (s *certificateCheck) wasRejected() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	return s.given != nil && s.shown != nil && !bytes.Equal(s.given, s.shown)
+	return s.configured != nil && s.presented != nil && !bytes.Equal(s.configured, s.presented)
 }
 
-const certificateRefused = "SQL Server rejected the certificate in its Secret and created its own. " +
+const certificateRejected = "SQL Server rejected the certificate in its Secret and created its own. " +
 	"Clients that verify the certificate cannot log in, " +
 	"the operator included. For the cause, see the lines about certificates in SQL Server's error log"
 
 // checkCertificate adds a problem to the status if the server rejected its certificate. No other check notices that,
 // because loopback connections do not verify it.
 func (srv *Server) checkCertificate() {
-	if !srv.certificate.refused() {
+	if !srv.certificate.wasRejected() {
 		return
 	}
 
-	srv.Log.Warn("SQL Server rejected its certificate", "problem", certificateRefused)
-	srv.View.Update(func(v *View) { v.Problems = append(slices.Clip(v.Problems), certificateRefused) })
+	srv.Log.Warn("SQL Server rejected its certificate", "problem", certificateRejected)
+	srv.View.Update(func(v *View) { v.Problems = append(slices.Clip(v.Problems), certificateRejected) })
 }

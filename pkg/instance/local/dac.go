@@ -15,20 +15,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// dacConn is the fallback of the session that renews the write lease: the dedicated administrator connection, for which
+// dacFallback is the fallback of the session that renews the write lease: the dedicated administrator connection, for which
 // SQL Server reserves a worker thread. It helps when blocked sessions occupy all other threads, or a logon trigger
 // refuses logins. People need this single connection too, so it is used only while the server may be the primary and
 // normal logins fail, and is closed after each round.
-type dacConn struct {
-	// suspect returns the server as the kill rules see it.
-	suspect func(Facts) lease.Server
-	// wanted is true if the normal port has timed out or refuses the instance manager.
-	wanted bool
-	// open is true while the session uses this connection. since is when it first did, or 0.
-	open  bool
-	since time.Duration
-	// failed counts consecutive failed renewals over this connection.
-	failed int
+type dacFallback struct {
+	// serverForKillRules returns the server as the kill rules see it.
+	serverForKillRules func(Facts) lease.Server
+	// needed is true if the normal port has timed out or refuses the instance manager.
+	needed bool
+	// inUse is true while the session uses this connection. since is when it first did, or 0.
+	inUse       bool
+	firstUsedAt time.Duration
+	// renewalFailures counts consecutive failed renewals over this connection.
+	renewalFailures int
 }
 
 // These are the error numbers with which a healthy server refuses a login on its normal port. A member of sysadmin can
@@ -51,9 +51,9 @@ func adminCommand() string {
 	return fmt.Sprintf("/opt/mssql-tools18/bin/sqlcmd -S 127.0.0.1,%d -C -U sa", config.DefaultOptions().AdminPort)
 }
 
-// explainTrigger adds the remedy to the error of a logon trigger, because a restart does not help. It
+// explainLogonTrigger adds the remedy to the error of a logon trigger, because a restart does not help. It
 // returns other errors unchanged.
-func explainTrigger(err error) error {
+func explainLogonTrigger(err error) error {
 	var e *ag.Error
 	if errors.As(err, &e) && e.Has(MsgLogonTrigger) {
 		e.Message = strings.TrimRight(e.Message, ". ") + ". Disable the logon trigger, or let the logins " +
@@ -64,36 +64,36 @@ func explainTrigger(err error) error {
 	return err
 }
 
-// failedRenewals is the number of failures after which the connection is abandoned; Microsoft does not document whether
+// maxRenewalFailures is the number of failures after which the connection is abandoned; Microsoft does not document whether
 // it can renew a write lease. The server then counts as unresponsive, and loses its role in time.
-const failedRenewals = 2
+const maxRenewalFailures = 2
 
-// heard records the result of an attempt on the normal port.
-func (a *dacConn) heard(err error) {
+// recordNormalPortResult records the result of an attempt on the normal port.
+func (a *dacFallback) recordNormalPortResult(err error) {
 	var e *ag.Error
 	switch {
-	case a == nil || a.open:
+	case a == nil || a.inUse:
 	case err == nil:
-		*a = dacConn{suspect: a.suspect}
+		*a = dacFallback{serverForKillRules: a.serverForKillRules}
 	case errors.As(err, &e) && e.Kind == ag.ErrTimeout, IsShutOut(err):
-		a.wanted = true
+		a.needed = true
 	}
 }
 
-// over ends the use of the connection once logins on the normal port work again.
-func (a *dacConn) over(v Facts) {
-	if a != nil && a.since > 0 && v.AcceptedAt > a.since {
-		*a = dacConn{suspect: a.suspect}
+// resetIfLoginsWork ends the use of the connection once logins on the normal port work again.
+func (a *dacFallback) resetIfLoginsWork(v Facts) {
+	if a != nil && a.firstUsedAt > 0 && v.AcceptedAt > a.firstUsedAt {
+		*a = dacFallback{serverForKillRules: a.serverForKillRules}
 	}
 }
 
-// dial opens the administrator connection. It returns nil if the connection is not needed or not available.
-func (a *dacConn) dial(ctx context.Context, srv *Server) mssql.Conn {
+// dialIfNeeded opens the administrator connection. It returns nil if the connection is not needed or not available.
+func (a *dacFallback) dialIfNeeded(ctx context.Context, srv *Server) mssql.Conn {
 	if a == nil ||
-		!a.wanted ||
-		a.failed >= failedRenewals ||
+		!a.needed ||
+		a.renewalFailures >= maxRenewalFailures ||
 		srv.DialDAC == nil ||
-		!MaybePrimary(a.suspect(srv.View.Snapshot())) {
+		!MaybePrimary(a.serverForKillRules(srv.View.Snapshot())) {
 		return nil
 	}
 
@@ -112,9 +112,9 @@ func (a *dacConn) dial(ctx context.Context, srv *Server) mssql.Conn {
 		return nil
 	}
 
-	a.open = true
-	if a.since == 0 {
-		a.since = now
+	a.inUse = true
+	if a.firstUsedAt == 0 {
+		a.firstUsedAt = now
 		srv.Log.Warn("SQL Server takes no login of the instance manager on its port, perhaps because no worker " +
 			"threads are free or a logon trigger refuses it: the write lease is renewed over its administrator " +
 			"connection until it does")
@@ -123,31 +123,31 @@ func (a *dacConn) dial(ctx context.Context, srv *Server) mssql.Conn {
 	return c
 }
 
-// answered records a response over this connection for the health check.
-func (a *dacConn) answered(srv *Server, at time.Duration) {
-	if a != nil && a.open {
+// recordResponse records a response over this connection for the health check.
+func (a *dacFallback) recordResponse(srv *Server, at time.Duration) {
+	if a != nil && a.inUse {
 		srv.View.Update(func(v *View) { v.AdminAt = at })
 	}
 }
 
-// renewed records the result of a renewal, and reports whether the connection must be abandoned.
-func (a *dacConn) renewed(err error) (useless bool) {
+// recordRenewal records the result of a renewal, and reports whether the connection must be abandoned.
+func (a *dacFallback) recordRenewal(err error) (useless bool) {
 	switch {
-	case a == nil || !a.open:
+	case a == nil || !a.inUse:
 		return false
 	case err == nil:
-		a.failed = 0
+		a.renewalFailures = 0
 	default:
-		a.failed++
+		a.renewalFailures++
 	}
 
-	return a.failed >= failedRenewals
+	return a.renewalFailures >= maxRenewalFailures
 }
 
 // Rest closes the session if it uses the administrator connection, so that people can use that connection
 // between two rounds.
 func (s *Session) Rest() {
-	if s.admin != nil && s.admin.open {
+	if s.dac != nil && s.dac.inUse {
 		s.Close()
 	}
 }

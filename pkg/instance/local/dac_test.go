@@ -50,7 +50,7 @@ func TestAdmin_SqlcmdLogsInAsAdvised(t *testing.T) {
 
 func TestAdmin_ARefusalByATriggerSaysTheWayIn(t *testing.T) {
 	t.Parallel()
-	err := explainTrigger(&ag.Error{
+	err := explainLogonTrigger(&ag.Error{
 		Kind:    ag.ErrMsg,
 		Number:  17892,
 		All:     []int32{17892},
@@ -66,7 +66,7 @@ func TestAdmin_ARefusalByATriggerSaysTheWayIn(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 
-	if err := explainTrigger(nil); err != nil {
+	if err := explainLogonTrigger(nil); err != nil {
 		t.Errorf("no error became %v", err)
 	}
 }

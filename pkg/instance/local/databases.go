@@ -57,57 +57,57 @@ const LongestReading = 3 * time.Minute
 // DatabaseReader reads the group's databases for one loop, in the background and on its own session, so that a slow
 // query delays neither the renewal of the write lease nor other checks.
 type DatabaseReader struct {
-	s *Session
-	// answer receives the result of the reading in progress. It is nil if there is none.
-	answer chan databasesAnswer
-	// limit is the timeout of a reading. It starts at the statement timeout, and grows after each reading
+	session *Session
+	// pending receives the result of the reading in progress. It is nil if there is none.
+	pending chan databasesResult
+	// timeout is the timeout of a reading. It starts at the statement timeout, and grows after each reading
 	// that exceeds it.
-	limit time.Duration
+	timeout time.Duration
 }
 
-// databasesAnswer is the result of a reading: the state with which it began plus the databases, or an error.
-type databasesAnswer struct {
-	local State
+// databasesResult is the result of a reading: the state with which it began plus the databases, or an error.
+type databasesResult struct {
+	state State
 	err   error
 }
 
 // NewDatabaseReader returns a reader for one loop. The caller must close it.
 func (srv *Server) NewDatabaseReader() *DatabaseReader {
-	return &DatabaseReader{s: srv.NewSession(), limit: srv.Timing().Q}
+	return &DatabaseReader{session: srv.NewSession(), timeout: srv.Timing().Q}
 }
 
-// begin starts a background reading that adds the databases to local and records them in the view. It does nothing if a
+// startReading starts a background reading that adds the databases to local and records them in the view. It does nothing if a
 // reading is in progress.
-func (r *DatabaseReader) begin(ctx context.Context, local State) {
-	if r.answer != nil {
+func (r *DatabaseReader) startReading(ctx context.Context, local State) {
+	if r.pending != nil {
 		return
 	}
 
-	answer := make(chan databasesAnswer, 1)
-	r.answer = answer
-	r.s.srv.databasesAsked.Store(int64(r.s.srv.Clock.Now().Mono))
+	answer := make(chan databasesResult, 1)
+	r.pending = answer
+	r.session.srv.databasesAskedAt.Store(int64(r.session.srv.Clock.Now().Mono))
 	go func() {
-		began := r.s.srv.Clock.Now().Mono
-		err := r.read(ctx, &local)
+		began := r.session.srv.Clock.Now().Mono
+		err := r.readWithTimeout(ctx, &local)
 		if err != nil {
-			r.s.Close()
+			r.session.Close()
 
-			if r.s.srv.Clock.Now().Mono-began >= r.limit {
-				r.limit = min(4*r.limit, LongestReading)
+			if r.session.srv.Clock.Now().Mono-began >= r.timeout {
+				r.timeout = min(4*r.timeout, LongestReading)
 			}
 		} else {
-			r.s.srv.View.sawDatabases(local)
+			r.session.srv.View.recordDatabases(local)
 		}
 
-		answer <- databasesAnswer{local: local, err: err}
+		answer <- databasesResult{state: local, err: err}
 	}()
 }
 
-func (r *DatabaseReader) read(ctx context.Context, local *State) error {
-	ctx, cancel := context.WithTimeout(ctx, r.limit)
+func (r *DatabaseReader) readWithTimeout(ctx context.Context, local *State) error {
+	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
 
-	return r.s.ReadDatabases(ctx, local)
+	return r.session.ReadDatabases(ctx, local)
 }
 
 // ReadDatabases queries the state of the group's databases and stores it in local.
@@ -132,7 +132,7 @@ func (s *Session) ReadDatabases(ctx context.Context, local *State) error {
 		}
 	}
 
-	local.enterDatabases(results[0], results[1])
+	local.parseDatabases(results[0], results[1])
 
 	local.AskedAt = at
 	local.Lag.AskedAt = at
@@ -145,21 +145,21 @@ func (s *Session) ReadDatabases(ctx context.Context, local *State) error {
 
 // Look starts the next reading if the last one has ended, and returns that one's error. It does not wait.
 func (r *DatabaseReader) Look(ctx context.Context, local State) error {
-	var last databasesAnswer
+	var last databasesResult
 	select {
-	case last = <-r.answer:
-		r.answer = nil
+	case last = <-r.pending:
+		r.pending = nil
 	default:
 	}
 
 	asked := local.AskedAt
 	if asked > 0 { // after a change of the role, a reading in progress does not count
-		asked = max(asked, time.Duration(r.s.srv.databasesAsked.Load()))
+		asked = max(asked, time.Duration(r.session.srv.databasesAskedAt.Load()))
 	}
 
 	// otherwise commitrule.Keeper has just asked for them
-	if r.s.srv.Clock.Now().Mono-asked > r.s.srv.Timing().Renew/2 {
-		r.begin(ctx, local)
+	if r.session.srv.Clock.Now().Mono-asked > r.session.srv.Timing().Renew/2 {
+		r.startReading(ctx, local)
 	}
 
 	return last.err
@@ -168,19 +168,19 @@ func (r *DatabaseReader) Look(ctx context.Context, local State) error {
 // Await adds the databases to local. If the answer takes longer than the statement timeout, it returns false and a
 // later call gets it. It discards an answer that began under another role or configuration.
 func (r *DatabaseReader) Await(ctx context.Context, local *State) (bool, error) {
-	r.begin(ctx, *local)
-	t := time.NewTimer(r.s.srv.Timing().Q)
+	r.startReading(ctx, *local)
+	t := time.NewTimer(r.session.srv.Timing().Q)
 	defer t.Stop()
 
 	select {
-	case a := <-r.answer:
-		r.answer = nil
+	case a := <-r.pending:
+		r.pending = nil
 
-		if a.err != nil || a.local.Role != local.Role || a.local.Sequence != local.Sequence || a.local.K != local.K {
+		if a.err != nil || a.state.Role != local.Role || a.state.Sequence != local.Sequence || a.state.K != local.K {
 			return false, a.err
 		}
 
-		local.Databases = a.local.Databases
+		local.Databases = a.state.Databases
 
 		return true, nil
 	case <-t.C:
@@ -191,28 +191,28 @@ func (r *DatabaseReader) Await(ctx context.Context, local *State) (bool, error) 
 }
 
 // Busy reports whether a reading has begun that no call has returned yet.
-func (r *DatabaseReader) Busy() bool { return r.answer != nil }
+func (r *DatabaseReader) Busy() bool { return r.pending != nil }
 
 // Rest closes the session, unless a reading is in progress.
 func (r *DatabaseReader) Rest() {
-	if r.answer == nil {
-		r.s.Close()
+	if r.pending == nil {
+		r.session.Close()
 	}
 }
 
 // Close waits for the reading in progress and closes the session. The caller must cancel that reading's context first.
 func (r *DatabaseReader) Close() {
-	if r.answer != nil {
-		<-r.answer
-		r.answer = nil
+	if r.pending != nil {
+		<-r.pending
+		r.pending = nil
 	}
 
-	r.s.Close()
+	r.session.Close()
 }
 
-// enterDatabases fills s.Databases from the query results. A synchronous replica counts as synchronized if all its
+// parseDatabases fills s.Databases from the query results. A synchronous replica counts as synchronized if all its
 // databases are SYNCHRONIZED.
-func (s *State) enterDatabases(replicas, copies mssql.Result) {
+func (s *State) parseDatabases(replicas, copies mssql.Result) {
 	s.Databases = Databases{}
 	connected := map[string]bool{}
 	behind := map[string]bool{}
@@ -222,7 +222,7 @@ func (s *State) enterDatabases(replicas, copies mssql.Result) {
 		connected[strings.ToLower(row.Text("replica_server_name"))] = row.Bool("connected_state")
 	}
 
-	s.Lag = lagReading(copies, connected)
+	s.Lag = summarizeLag(copies, connected)
 	for _, row := range copies.All() {
 		name := strings.ToLower(row.Text("replica_server_name"))
 
@@ -234,7 +234,7 @@ func (s *State) enterDatabases(replicas, copies mssql.Result) {
 
 		if db := row.Text("database_name"); sync == ag.SyncSynchronizing &&
 			row.Int("log_send_queue_size") == 0 &&
-			s.synchronous(name) &&
+			s.isSynchronous(name) &&
 			!slices.Contains(s.Idle, db) {
 			s.Idle = append(s.Idle, db)
 		}
@@ -271,7 +271,7 @@ func (s *State) enterDatabases(replicas, copies mssql.Result) {
 	}
 }
 
-func (s State) synchronous(server string) bool {
+func (s State) isSynchronous(server string) bool {
 	return slices.ContainsFunc(s.Configured, func(c ag.ConfiguredReplica) bool {
 		return strings.EqualFold(c.Server, server) && c.Mode == ag.ModeSynchronous
 	})

@@ -23,13 +23,13 @@ func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 
 	password, unread := ReadPassword(filepath.Join(srv.Options.MachineKeyDir, v1alpha1.MachineKeyLoginEntry))
 	if unread == nil {
-		if c, err := srv.enter(ctx, ag.InsideLogin, password); !unknownInside(err) {
+		if c, err := srv.dialInsideAs(ctx, ag.InsideLogin, password); !isUnknownInsideGroup(err) {
 			return c, err
 		}
 	}
 
-	c, err := srv.enterAsCreator(ctx)
-	if unknownInside(err) {
+	c, err := srv.dialInsideAsCreator(ctx)
+	if isUnknownInsideGroup(err) {
 		return nil, fmt.Errorf("the instance manager cannot log in inside the contained group as %s, "+
 			"and sa not with the password of its Secret. "+
 			"Enable sa inside the group with that password for a minute: %w", ag.InsideLogin, err)
@@ -47,7 +47,7 @@ func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 
 	srv.Log.Info("Login of the managers was created inside the contained group", "login", ag.InsideLogin)
 
-	return srv.enter(ctx, ag.InsideLogin, password)
+	return srv.dialInsideAs(ctx, ag.InsideLogin, password)
 }
 
 // InsideUnavailable reports whether a login has failed because the group's master cannot be opened, as in the first
@@ -57,14 +57,14 @@ func InsideUnavailable(err error) bool {
 	return ok && e.Has(4060)
 }
 
-// unknownInside reports whether the login was refused for its name or password.
-func unknownInside(err error) bool { return refused(err) && !InsideUnavailable(err) }
+// isUnknownInsideGroup reports whether the login was refused for its name or password.
+func isUnknownInsideGroup(err error) bool { return isLoginRefused(err) && !InsideUnavailable(err) }
 
-// enterAsCreator uses the members of sysadmin that SQL Server has copied into the group from the server
+// dialInsideAsCreator uses the members of sysadmin that SQL Server has copied into the group from the server
 // that created it.
-func (srv *Server) enterAsCreator(ctx context.Context) (mssql.Conn, error) {
+func (srv *Server) dialInsideAsCreator(ctx context.Context) (mssql.Conn, error) {
 	if own := srv.Login.Get().Password; own != "" {
-		if c, err := srv.enter(ctx, ManagerLogin, own); !unknownInside(err) {
+		if c, err := srv.dialInsideAs(ctx, ManagerLogin, own); !isUnknownInsideGroup(err) {
 			return c, err
 		}
 	}
@@ -74,11 +74,11 @@ func (srv *Server) enterAsCreator(ctx context.Context) (mssql.Conn, error) {
 		return nil, err
 	}
 
-	return srv.enter(ctx, SALogin, password)
+	return srv.dialInsideAs(ctx, SALogin, password)
 }
 
-// enter logs in, and checks that the session is inside: it is not while the group's master is outside the group.
-func (srv *Server) enter(ctx context.Context, login, password string) (mssql.Conn, error) {
+// dialInsideAs logs in, and checks that the session is inside: it is not while the group's master is outside the group.
+func (srv *Server) dialInsideAs(ctx context.Context, login, password string) (mssql.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 

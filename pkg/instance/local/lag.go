@@ -11,9 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// lagReading sums up the copies of each connected replica other than the local one. Names of replicas are
+// summarizeLag sums up the copies of each connected replica other than the local one. Names of replicas are
 // in lower case.
-func lagReading(copies mssql.Result, connected map[string]bool) lease.LagReading {
+func summarizeLag(copies mssql.Result, connected map[string]bool) lease.LagReading {
 	reading := lease.LagReading{Replicas: map[string]lease.ReplicaLag{}}
 	for _, row := range copies.All() {
 		name := strings.ToLower(row.Text("replica_server_name"))

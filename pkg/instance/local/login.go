@@ -28,9 +28,9 @@ const (
 	// setupTimeout limits the setup batches. It is long, because a server that has just started is still recovering its
 	// databases.
 	setupTimeout = 30 * time.Second
-	// refusalLasts is how long refused logins count as part of a start. A new server refuses sa until its password is
+	// refusalGracePeriod is how long refused logins count as part of a start. A new server refuses sa until its password is
 	// set, and all logins until its databases are upgraded.
-	refusalLasts = time.Minute
+	refusalGracePeriod = time.Minute
 )
 
 // LoginLoop keeps the password of kubectl_mssql equal to its Secret, checks the server's name once after each start,
@@ -39,15 +39,15 @@ func (srv *Server) LoginLoop(ctx context.Context) {
 	defer srv.kept.close()
 
 	for n := 1; ; n++ {
-		if !Sleep(ctx, srv.loginRound(ctx, fmt.Sprintf("%s-%d", srv.Run.Nonce, n))) {
+		if !Sleep(ctx, srv.runLoginRound(ctx, fmt.Sprintf("%s-%d", srv.Run.Nonce, n))) {
 			return
 		}
 	}
 }
 
-// loginRound returns the pause before the next round.
-func (srv *Server) loginRound(ctx context.Context, token string) time.Duration {
-	if srv.checkKept(ctx, token) {
+// runLoginRound returns the pause before the next round.
+func (srv *Server) runLoginRound(ctx context.Context, token string) time.Duration {
+	if srv.checkOnKeptSession(ctx, token) {
 		srv.LogOnce("password of sa", srv.FollowSASecret(ctx))
 		return srv.Until(LoginInterval)
 	}
@@ -90,7 +90,7 @@ func (srv *Server) EnterLogin(ctx context.Context, err error) {
 			v.Accepted = true
 
 			v.AcceptedAt = now
-			v.refused = false
+			v.loginsRefused = false
 			if v.Phase == PhaseStarting {
 				v.Phase = PhaseRunning
 			}
@@ -108,42 +108,42 @@ func (srv *Server) EnterLogin(ctx context.Context, err error) {
 func (srv *Server) checkLogin(ctx context.Context, token string) error {
 	if !srv.nameChecked.Load() {
 		// Check the name first: a server with the wrong name must not join a group.
-		if err := srv.setUp(ctx); err != nil {
+		if err := srv.setUpAfterStart(ctx); err != nil {
 			return err
 		}
 
 		srv.nameChecked.Store(true)
 		srv.checkCertificate()
-	} else if srv.ownLoginDue() {
+	} else if srv.isOwnLoginTestDue() {
 		c, err := srv.KeepOwnLogin(ctx)
 		if err == nil {
 			_ = c.Close()
-		} else if refused(err) {
+		} else if isLoginRefused(err) {
 			srv.View.Update(func(v *View) { v.OwnLoginProblem = errOwnLogin.Error() })
 		}
 	}
 
 	srv.LogOnce("password of sa", srv.FollowSASecret(ctx))
 
-	err := srv.ping(ctx, token)
-	if !refused(err) {
+	err := srv.testOperatorLogin(ctx, token)
+	if !isLoginRefused(err) {
 		return err
 	}
 
 	return srv.followOperatorSecret(ctx, token, err)
 }
 
-// ping logs in as kubectl_mssql and checks that a query echoes the unique token.
-func (srv *Server) ping(ctx context.Context, token string) error {
+// testOperatorLogin logs in as kubectl_mssql and checks that a query echoes the unique token.
+func (srv *Server) testOperatorLogin(ctx context.Context, token string) error {
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
 		return err
 	}
 
-	return srv.pingWith(ctx, token, password)
+	return srv.testOperatorPassword(ctx, token, password)
 }
 
-func (srv *Server) pingWith(ctx context.Context, token, password string) error {
+func (srv *Server) testOperatorPassword(ctx context.Context, token, password string) error {
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 
@@ -156,15 +156,15 @@ func (srv *Server) pingWith(ctx context.Context, token, password string) error {
 	srv.kept.close()
 
 	srv.kept = keptLogin{conn: c, password: password}
-	if err = echo(ctx, c, token); err != nil || !srv.View.Snapshot().LoginIsCostly() {
+	if err = checkEcho(ctx, c, token); err != nil || !srv.View.Snapshot().LoginIsCostly() {
 		srv.kept.close()
 	}
 
 	return err
 }
 
-// echo checks that a query returns the unique token.
-func echo(ctx context.Context, c mssql.Conn, token string) error {
+// checkEcho checks that a query returns the unique token.
+func checkEcho(ctx context.Context, c mssql.Conn, token string) error {
 	results, err := c.Query(ctx, tsql.Ping(token))
 	if err != nil {
 		return err
@@ -177,9 +177,9 @@ func echo(ctx context.Context, c mssql.Conn, token string) error {
 	return nil
 }
 
-// setUp runs once for each start of sqlservr. It creates the logins of the instance manager and the operator, limits
+// setUpAfterStart runs once for each start of sqlservr. It creates the logins of the instance manager and the operator, limits
 // the memory, and checks the server's name. If only kubectl_mssql can log in, it only checks the name.
-func (srv *Server) setUp(ctx context.Context) error {
+func (srv *Server) setUpAfterStart(ctx context.Context) error {
 	c, refusal := srv.KeepOwnLogin(ctx)
 	if refusal == nil {
 		defer func() { _ = c.Close() }()
@@ -195,7 +195,7 @@ func (srv *Server) setUp(ctx context.Context) error {
 		}
 
 		// Do not set the password of an existing login: a password policy may refuse the same password again.
-		if _, err := srv.makeLoginOn(ctx, c); err != nil {
+		if _, err := srv.ensureOperatorLogin(ctx, c); err != nil {
 			return err
 		}
 
@@ -206,7 +206,7 @@ func (srv *Server) setUp(ctx context.Context) error {
 		return srv.checkName(ctx, c, true)
 	}
 
-	if !refused(refusal) {
+	if !isLoginRefused(refusal) {
 		return refusal
 	}
 
@@ -220,7 +220,7 @@ func (srv *Server) setUp(ctx context.Context) error {
 
 	if err != nil {
 		err = fmt.Errorf("neither sa nor %s can log in: %w", OperatorLogin, errors.Join(refusal, err))
-		if srv.View.refusedFor(srv.Clock.Now().Mono) < refusalLasts {
+		if srv.View.recordRefusal(srv.Clock.Now().Mono) < refusalGracePeriod {
 			return err
 		}
 
@@ -248,8 +248,8 @@ func (srv *Server) dialSA(ctx context.Context) (mssql.Conn, error) {
 	return srv.Dial(ctx, SALogin, password)
 }
 
-// makeOperatorLogin creates the operator's login through a sysadmin session, or sets its password.
-func (srv *Server) makeOperatorLogin(ctx context.Context, locked bool) error {
+// repairOperatorLogin creates the operator's login through a sysadmin session, or sets its password.
+func (srv *Server) repairOperatorLogin(ctx context.Context, locked bool) error {
 	c, err := srv.DialSysadmin(ctx)
 	if err != nil {
 		return fmt.Errorf("set the password of %s: %w", OperatorLogin, err)
@@ -257,7 +257,7 @@ func (srv *Server) makeOperatorLogin(ctx context.Context, locked bool) error {
 
 	defer func() { _ = c.Close() }()
 
-	password, err := srv.makeLoginOn(ctx, c)
+	password, err := srv.ensureOperatorLogin(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -268,9 +268,9 @@ func (srv *Server) makeOperatorLogin(ctx context.Context, locked bool) error {
 	return setOperatorPassword(ctx, c, password, locked)
 }
 
-// makeLoginOn creates the operator's login if it is missing, grants its permissions, and returns the
+// ensureOperatorLogin creates the operator's login if it is missing, grants its permissions, and returns the
 // password in its Secret.
-func (srv *Server) makeLoginOn(ctx context.Context, c mssql.Conn) (string, error) {
+func (srv *Server) ensureOperatorLogin(ctx context.Context, c mssql.Conn) (string, error) {
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
 		return "", err
@@ -337,11 +337,11 @@ func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) 
 		return fmt.Errorf("the server is called %q, not %q, and only a member of sysadmin can change that", name, want)
 	}
 
-	if srv.renamedIn > 0 && srv.Starts.Load() > srv.renamedIn {
+	if srv.renamedInStart > 0 && srv.Starts.Load() > srv.renamedInStart {
 		return fmt.Errorf("the server is called %q although it was renamed to %q and restarted", name, want)
 	}
 
-	if srv.renamedIn > 0 {
+	if srv.renamedInStart > 0 {
 		return errRestarting
 	}
 
@@ -352,7 +352,7 @@ func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) 
 	}
 
 	srv.Log.Info("Server was renamed and restarts", "from", name, "to", want)
-	srv.renamedIn = srv.Starts.Load()
+	srv.renamedInStart = srv.Starts.Load()
 	srv.restarts.Signal()
 
 	return errRestarting

@@ -11,17 +11,17 @@ import (
 )
 
 const (
-	// costlyFrom is the first major version that hashes each password with 100,000 rounds: SQL Server 2025.
-	costlyFrom = 17
-	// On such a server, costlyLoginInterval is the time between two logins of the login check, and costlyOwnInterval
+	// firstCostlyMajorVersion is the first major version that hashes each password with 100,000 rounds: SQL Server 2025.
+	firstCostlyMajorVersion = 17
+	// On such a server, costlyLoginInterval is the time between two logins of the login check, and costlyOwnLoginInterval
 	// that between two tests of the instance manager's own login.
-	costlyLoginInterval = time.Minute
-	costlyOwnInterval   = 10 * time.Minute
+	costlyLoginInterval    = time.Minute
+	costlyOwnLoginInterval = 10 * time.Minute
 )
 
 // LoginIsCostly reports whether a login takes so much of the server's CPU that loops should keep their sessions.
 func (v Facts) LoginIsCostly() bool {
-	return v.Product != nil && ag.Major(v.Product.Version) >= costlyFrom
+	return v.Product != nil && ag.Major(v.Product.Version) >= firstCostlyMajorVersion
 }
 
 // CheckedAt is when the login check last succeeded, with a new login or on its kept session.
@@ -41,9 +41,9 @@ func (k *keptLogin) close() {
 	*k = keptLogin{}
 }
 
-// checkKept runs the login check on the kept session. It returns false, and closes that session, if a new
+// checkOnKeptSession runs the login check on the kept session. It returns false, and closes that session, if a new
 // login must be tried.
-func (srv *Server) checkKept(ctx context.Context, token string) bool {
+func (srv *Server) checkOnKeptSession(ctx context.Context, token string) bool {
 	if srv.kept.conn == nil {
 		return false
 	}
@@ -51,7 +51,7 @@ func (srv *Server) checkKept(ctx context.Context, token string) bool {
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 
-	if srv.loginDue() || echo(ctx, srv.kept.conn, token) != nil {
+	if srv.needsNewLogin() || checkEcho(ctx, srv.kept.conn, token) != nil {
 		srv.kept.close()
 		return false
 	}
@@ -62,9 +62,9 @@ func (srv *Server) checkKept(ctx context.Context, token string) bool {
 	return true
 }
 
-// loginDue reports whether the last login is old, its password has changed, or another loop has trouble
+// needsNewLogin reports whether the last login is old, its password has changed, or another loop has trouble
 // with the server.
-func (srv *Server) loginDue() bool {
+func (srv *Server) needsNewLogin() bool {
 	v := srv.View.Snapshot()
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	trouble := v.Diagnostics.Failures > 0 ||
@@ -79,12 +79,12 @@ func (srv *Server) loginDue() bool {
 		srv.Clock.Now().Mono-v.AcceptedAt >= costlyLoginInterval
 }
 
-// ownLoginDue reports whether the instance manager's own login must be tested.
-func (srv *Server) ownLoginDue() bool {
+// isOwnLoginTestDue reports whether the instance manager's own login must be tested.
+func (srv *Server) isOwnLoginTestDue() bool {
 	every := ownLoginInterval
-	if srv.View.Snapshot().LoginIsCostly() && !srv.ownRefused.Load() {
-		every = costlyOwnInterval
+	if srv.View.Snapshot().LoginIsCostly() && !srv.ownLoginRefused.Load() {
+		every = costlyOwnLoginInterval
 	}
 
-	return srv.Clock.Now().Mono-srv.ownTriedAt >= every
+	return srv.Clock.Now().Mono-srv.ownLoginTriedAt >= every
 }

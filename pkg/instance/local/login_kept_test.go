@@ -66,7 +66,7 @@ func withChecks(t *testing.T, version string, test func(*testing.T, *checkedServ
 func (s *checkedServer) logins(d time.Duration) []string {
 	s.sql.dialed = nil
 	for end := time.Now().Add(d); time.Now().Before(end); {
-		time.Sleep(s.loginRound(s.t.Context(), "token"))
+		time.Sleep(s.runLoginRound(s.t.Context(), "token"))
 	}
 
 	return s.sql.dialed

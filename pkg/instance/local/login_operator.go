@@ -22,7 +22,7 @@ func (srv *Server) dialOperator(ctx context.Context) (mssql.Conn, error) {
 	}
 
 	if old := srv.operatorPassword.Load(); old != nil && *old != password {
-		if c, err := srv.Dial(ctx, OperatorLogin, *old); !refused(err) {
+		if c, err := srv.Dial(ctx, OperatorLogin, *old); !isLoginRefused(err) {
 			return c, err
 		}
 	}
@@ -33,13 +33,13 @@ func (srv *Server) dialOperator(ctx context.Context) (mssql.Conn, error) {
 // followOperatorSecret sets the password of kubectl_mssql to that of its Secret, which the server has refused, and
 // tests it. If it cannot be set and the old one still works, the server stays ready.
 func (srv *Server) followOperatorSecret(ctx context.Context, token string, refusal error) error {
-	err := srv.makeOperatorLogin(ctx, isLockedOut(refusal))
+	err := srv.repairOperatorLogin(ctx, isLockedOut(refusal))
 	if err == nil {
 		srv.LogOnce("password of "+OperatorLogin, nil)
-		return srv.ping(ctx, token)
+		return srv.testOperatorLogin(ctx, token)
 	}
 
-	if old := srv.operatorPassword.Load(); old != nil && srv.pingWith(ctx, token, *old) == nil {
+	if old := srv.operatorPassword.Load(); old != nil && srv.testOperatorPassword(ctx, token, *old) == nil {
 		srv.LogOnce("password of "+OperatorLogin, err)
 		return nil
 	}

@@ -40,7 +40,7 @@ func TestOperatorLogin_WorksAtEveryStepOfARotation(t *testing.T) {
 		},
 		{
 			what: "it is set, but not tested yet",
-			do:   func() error { return m.makeOperatorLogin(t.Context(), false) },
+			do:   func() error { return m.repairOperatorLogin(t.Context(), false) },
 			has:  "Op-2-password",
 		},
 		{what: "it is tested", do: func() error { return m.checkLogin(t.Context(), "t") }, has: "Op-2-password"},

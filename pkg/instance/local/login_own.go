@@ -27,8 +27,8 @@ const (
 	ownLoginInterval = time.Minute
 )
 
-// refused reports whether err means that the server was reached and rejected the login.
-func refused(err error) bool {
+// isLoginRefused reports whether err means that the server was reached and rejected the login.
+func isLoginRefused(err error) bool {
 	var e *ag.Error
 	return errors.As(err, &e) && e.Kind == ag.ErrLogin
 }
@@ -37,14 +37,14 @@ func refused(err error) bool {
 func (srv *Server) DialOwn(ctx context.Context) (mssql.Conn, error) {
 	own := srv.Login.Get()
 	if own.Password == "" {
-		srv.ownRefused.Store(true)
+		srv.ownLoginRefused.Store(true)
 		return nil, &ag.Error{Kind: ag.ErrLogin, Message: "the instance manager has no login of its own yet"}
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 	c, err := srv.Dial(ctx, ManagerLogin, own.Password)
-	srv.ownRefused.Store(refused(err))
+	srv.ownLoginRefused.Store(isLoginRefused(err))
 
 	return c, err
 }
@@ -52,13 +52,13 @@ func (srv *Server) DialOwn(ctx context.Context) (mssql.Conn, error) {
 // DialSysadmin opens a sysadmin session with the instance manager's own login, or as sa if that login is refused.
 func (srv *Server) DialSysadmin(ctx context.Context) (mssql.Conn, error) {
 	c, err := srv.DialOwn(ctx)
-	if !refused(err) {
+	if !isLoginRefused(err) {
 		return c, err
 	}
 
 	if c, saErr := srv.dialSA(ctx); saErr == nil {
 		return c, nil
-	} else if !refused(saErr) {
+	} else if !isLoginRefused(saErr) {
 		return nil, saErr
 	}
 
@@ -74,13 +74,13 @@ var errOwnLogin = errors.New(advice.OwnLoginFailed + "the instance manager canno
 // KeepOwnLogin returns a session of the instance manager's own login, and creates the login as sa if it is missing. If
 // the password cannot be stored, it returns a session of sa. The caller must close the session.
 func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
-	srv.ownTriedAt = srv.Clock.Now().Mono
+	srv.ownLoginTriedAt = srv.Clock.Now().Mono
 	c, err := srv.DialOwn(ctx)
 	if err == nil {
 		srv.View.Update(func(v *View) { v.OwnLoginProblem = "" })
 	}
 
-	if !refused(err) {
+	if !isLoginRefused(err) {
 		return c, err
 	}
 
@@ -89,7 +89,7 @@ func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
 		return nil, err
 	}
 
-	if err := srv.makeOwnLogin(ctx, sa); err != nil {
+	if err := srv.createOwnLogin(ctx, sa); err != nil {
 		srv.LogOnce("login of the manager", err)
 		return sa, nil
 	}
@@ -102,9 +102,9 @@ func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	return srv.DialOwn(ctx)
 }
 
-// makeOwnLogin creates the instance manager's login with a random password. It stores the password on the volume first,
+// createOwnLogin creates the instance manager's login with a random password. It stores the password on the volume first,
 // so that a crash cannot lose it.
-func (srv *Server) makeOwnLogin(ctx context.Context, sa mssql.Conn) error {
+func (srv *Server) createOwnLogin(ctx context.Context, sa mssql.Conn) error {
 	password, err := RandomPassword()
 	if err != nil {
 		return err

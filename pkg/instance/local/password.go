@@ -35,7 +35,7 @@ func ReadPassword(path string) (string, error) {
 // returns a random one, which is used to create the instance manager's own login. sa gets the Secret's
 // password once the Secret exists again.
 func (srv *Server) FirstSAPassword() (string, error) {
-	srv.randomSA.Store(nil)
+	srv.randomSAPassword.Store(nil)
 
 	password, err := ReadPassword(srv.Options.SAPasswordFile)
 	if !errors.Is(err, fs.ErrNotExist) {
@@ -46,7 +46,7 @@ func (srv *Server) FirstSAPassword() (string, error) {
 		return "", err
 	}
 
-	srv.randomSA.Store(&password)
+	srv.randomSAPassword.Store(&password)
 	srv.Log.Warn("The Secret with the password of sa is missing: the new server starts with a random one")
 
 	return password, nil
@@ -55,7 +55,7 @@ func (srv *Server) FirstSAPassword() (string, error) {
 // saPassword returns the password with which the instance manager logs in as sa. If the Secret is missing, it returns a
 // login error, so that callers try the other logins.
 func (srv *Server) saPassword() (string, error) {
-	if random := srv.randomSA.Load(); random != nil && volume.FirstStartPending(srv.Options) {
+	if random := srv.randomSAPassword.Load(); random != nil && volume.FirstStartPending(srv.Options) {
 		return *random, nil
 	}
 

@@ -27,7 +27,7 @@ type PeerClient interface {
 type CachingDialer struct {
 	dialer net.Dialer
 	mu     sync.Mutex
-	last   map[string]string
+	lastIP map[string]string
 }
 
 // Dial connects to the address, with the last known IP address if the name cannot be resolved.
@@ -41,15 +41,15 @@ func (d *CachingDialer) Dial(ctx context.Context, network, address string) (net.
 	ips, err := d.dialer.Resolver.LookupHost(resolve, host)
 	cancel()
 	d.mu.Lock()
-	if d.last == nil {
-		d.last = map[string]string{}
+	if d.lastIP == nil {
+		d.lastIP = map[string]string{}
 	}
 
 	if err == nil && len(ips) > 0 {
-		d.last[host] = ips[0]
+		d.lastIP[host] = ips[0]
 	}
 
-	ip := d.last[host]
+	ip := d.lastIP[host]
 	d.mu.Unlock()
 
 	if ip == "" {

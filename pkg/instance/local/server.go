@@ -55,34 +55,34 @@ type Server struct {
 	// logins, or is upgrading them.
 	Responded atomic.Pointer[func()]
 
-	// origin is the time from which pauses are aligned, if they are.
-	origin  time.Duration
-	aligned bool
+	// pauseOrigin is the time from which pauses are aligned, if they are.
+	pauseOrigin   time.Duration
+	pausesAligned bool
 
 	reloader    config.Reloader
 	restarts    Wake
-	certificate certificateSeen
-	// nameChecked is true once setUp has succeeded for the current sqlservr process.
+	certificate certificateCheck
+	// nameChecked is true once setUpAfterStart has succeeded for the current sqlservr process.
 	nameChecked atomic.Bool
-	// randomSA is the password of sa for a first start without its Secret.
-	randomSA atomic.Pointer[string]
+	// randomSAPassword is the password of sa for a first start without its Secret.
+	randomSAPassword atomic.Pointer[string]
 	// operatorPassword is the password of kubectl_mssql that the server accepted last.
 	operatorPassword atomic.Pointer[string]
-	// ownRefused is true if the server refused the last attempt with the manager's own login.
-	ownRefused atomic.Bool
+	// ownLoginRefused is true if the server refused the last attempt with the manager's own login.
+	ownLoginRefused atomic.Bool
 
 	// Only the login loop uses these: its session, when it last tried the manager's own login, and in
 	// which start it renamed the server.
-	kept       keptLogin
-	ownTriedAt time.Duration
-	renamedIn  int64
+	kept            keptLogin
+	ownLoginTriedAt time.Duration
+	renamedInStart  int64
 
-	// databasesAsked is when the last reading of the databases began, in any loop.
-	databasesAsked atomic.Int64
+	// databasesAskedAt is when the last reading of the databases began, in any loop.
+	databasesAskedAt atomic.Int64
 
 	// once holds the last logged text of each problem.
-	onceMu sync.Mutex
-	once   map[string]string
+	loggedMu       sync.Mutex
+	loggedProblems map[string]string
 }
 
 // NewServer returns a server in the phase "preparing". The caller sets the run, the clock, the dialers and the peers.
@@ -107,7 +107,7 @@ func (srv *Server) BeginStart(problems []string, certificate string) {
 	srv.Starts.Add(1)
 	srv.nameChecked.Store(false)
 	srv.View.Reset(problems)
-	srv.certificate.give(certificate)
+	srv.certificate.recordConfigured(certificate)
 }
 
 // RestartRequests receives a value when sqlservr needs a clean restart, because the server was renamed or
@@ -141,14 +141,14 @@ func (srv *Server) LogOnce(key string, err error) {
 		text = err.Error()
 	}
 
-	srv.onceMu.Lock()
-	if srv.once == nil {
-		srv.once = map[string]string{}
+	srv.loggedMu.Lock()
+	if srv.loggedProblems == nil {
+		srv.loggedProblems = map[string]string{}
 	}
 
-	same := srv.once[key] == text
-	srv.once[key] = text
-	srv.onceMu.Unlock()
+	same := srv.loggedProblems[key] == text
+	srv.loggedProblems[key] = text
+	srv.loggedMu.Unlock()
 
 	switch {
 	case same:

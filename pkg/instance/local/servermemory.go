@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// maxMemoryName is the file with the max server memory that the manager set last.
-const maxMemoryName = "max-server-memory"
+// maxMemoryFileName is the file with the max server memory that the manager set last.
+const maxMemoryFileName = "max-server-memory"
 
 // limitMemory sets max server memory to nine tenths of the process's limit, at each start. SQL Server allocates the
 // rest outside its memory manager; without that reserve the kernel kills it after a seeding.
@@ -34,7 +34,7 @@ func (srv *Server) limitMemory(ctx context.Context, c mssql.Conn) error {
 		return fmt.Errorf("read max server memory: the server returned %d result sets", len(results))
 	}
 
-	file := filepath.Join(srv.Options.StateDir(), maxMemoryName)
+	file := filepath.Join(srv.Options.StateDir(), maxMemoryFileName)
 	text, _ := os.ReadFile(file) // if unreadable, no value counts as set by the instance manager
 	ours, _ := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
 

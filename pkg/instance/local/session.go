@@ -15,11 +15,11 @@ import (
 type Session struct {
 	srv  *Server
 	conn mssql.Conn
-	// question caches the batch that Read sends.
-	question string
-	// admin is the fallback to the administrator connection. It is nil except in the session that renews
+	// stateQuery caches the batch that Read sends.
+	stateQuery string
+	// dac is the fallback to the administrator connection. It is nil except in the session that renews
 	// the write lease.
-	admin *dacConn
+	dac *dacFallback
 }
 
 // Open returns the connection, and logs in as the operator's login if there is none.
@@ -28,18 +28,18 @@ func (s *Session) Open(ctx context.Context) (mssql.Conn, error) {
 		return s.conn, nil
 	}
 
-	s.admin.over(s.srv.View.Snapshot())
+	s.dac.resetIfLoginsWork(s.srv.View.Snapshot())
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 
-	if c := s.admin.dial(ctx, s.srv); c != nil {
+	if c := s.dac.dialIfNeeded(ctx, s.srv); c != nil {
 		s.conn = c
 		return c, nil
 	}
 
 	c, err := s.srv.dialOperator(ctx)
 	if err != nil {
-		s.admin.heard(err)
+		s.dac.recordNormalPortResult(err)
 		return nil, err
 	}
 
@@ -55,8 +55,8 @@ func (s *Session) Close() {
 		s.conn = nil
 	}
 
-	if s.admin != nil {
-		s.admin.open = false
+	if s.dac != nil {
+		s.dac.inUse = false
 	}
 }
 
@@ -70,15 +70,15 @@ func (s *Session) Read(ctx context.Context) (State, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.srv.Timing().Q)
 	defer cancel()
 
-	if s.question == "" {
-		s.question = tsql.ManagerState(s.srv.Config.Group)
+	if s.stateQuery == "" {
+		s.stateQuery = tsql.ManagerState(s.srv.Config.Group)
 	}
 
-	local, err := ReadState(ctx, c, s.question, s.srv.Clock)
-	s.admin.heard(err)
+	local, err := ReadState(ctx, c, s.stateQuery, s.srv.Clock)
+	s.dac.recordNormalPortResult(err)
 
 	if err == nil {
-		s.admin.answered(s.srv, local.Received)
+		s.dac.recordResponse(s.srv, local.Received)
 	}
 
 	return local, err
@@ -124,8 +124,8 @@ func (srv *Server) NewSession() *Session { return &Session{srv: srv} }
 // NewLeaseSession returns the session that renews the write lease. If the normal port does not respond, it falls back
 // to the dedicated administrator connection, but only while suspect says that the server may be the primary.
 func (srv *Server) NewLeaseSession(suspect func(Facts) lease.Server) *Session {
-	return &Session{srv: srv, admin: &dacConn{suspect: suspect}}
+	return &Session{srv: srv, dac: &dacFallback{serverForKillRules: suspect}}
 }
 
 // Renewed records the result of a renewal. It returns true if renewals keep failing over the administrator connection.
-func (s *Session) Renewed(err error) (useless bool) { return s.admin.renewed(err) }
+func (s *Session) Renewed(err error) (useless bool) { return s.dac.recordRenewal(err) }

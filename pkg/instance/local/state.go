@@ -42,11 +42,11 @@ func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
 			TLS: &tls.Config{
 				InsecureSkipVerify: true,
 				MinVersion:         tls.VersionTLS12,
-				VerifyConnection:   srv.certificate.show,
+				VerifyConnection:   srv.certificate.recordPresented,
 			}, //nolint:gosec // see above
 		})
 
-		return c, explainTrigger(err)
+		return c, explainLogonTrigger(err)
 	}
 }
 
@@ -103,13 +103,13 @@ func ReadState(ctx context.Context, c mssql.Conn, batch string, clock Clock) (St
 		return s, nil
 	}
 
-	s.readGroup(results[1].Row(0))
-	s.readReplicas(results[2])
+	s.parseGroup(results[1].Row(0))
+	s.parseReplicas(results[2])
 
 	return s, nil
 }
 
-func (s *State) readGroup(row mssql.Row) {
+func (s *State) parseGroup(row mssql.Row) {
 	s.GroupID = row.Text("group_id")
 	s.Sequence = row.Int("sequence_number")
 	s.K = int32(row.Int("required_to_commit")) //nolint:gosec // at most eight
@@ -133,7 +133,7 @@ func (s *State) readGroup(row mssql.Row) {
 	s.LeaseTicks = ticks
 }
 
-func (s *State) readReplicas(r mssql.Result) {
+func (s *State) parseReplicas(r mssql.Result) {
 	for _, row := range r.All() {
 		s.Configured = append(s.Configured, ag.ConfiguredReplica{
 			Server: row.Text("replica_server_name"),

@@ -54,9 +54,9 @@ type Facts struct {
 	OwnLoginProblem string
 	// AdminAt is when the server last responded over the administrator connection, while its normal port was unusable.
 	AdminAt time.Duration
-	// refused is true if the server refuses both sa and the operator's login, and refusedAt is when that began.
-	refused   bool
-	refusedAt time.Duration
+	// loginsRefused is true if the server refuses both sa and the operator's login, and loginsRefusedAt is when that began.
+	loginsRefused   bool
+	loginsRefusedAt time.Duration
 
 	Local      State
 	LocalKnown bool
@@ -186,8 +186,8 @@ func (v *View) Saw(s State) {
 	})
 }
 
-// sawDatabases records the databases of s, unless the role has changed or the view has a newer reading.
-func (v *View) sawDatabases(s State) {
+// recordDatabases records the databases of s, unless the role has changed or the view has a newer reading.
+func (v *View) recordDatabases(s State) {
 	defer v.Read.Signal()
 	v.Update(func(v *View) {
 		if s.Role == v.LastRole && s.AskedAt > v.Local.AskedAt {
@@ -196,17 +196,17 @@ func (v *View) sawDatabases(s State) {
 	})
 }
 
-// refusedFor records that the server refuses both logins, and returns for how long it has done so.
-func (v *View) refusedFor(now time.Duration) time.Duration {
+// recordRefusal records that the server refuses both logins, and returns for how long it has done so.
+func (v *View) recordRefusal(now time.Duration) time.Duration {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
-	if !v.refused {
-		v.refused = true
-		v.refusedAt = now
+	if !v.loginsRefused {
+		v.loginsRefused = true
+		v.loginsRefusedAt = now
 	}
 
-	return now - v.refusedAt
+	return now - v.loginsRefusedAt
 }
 
 // Missed records that the local server did not respond.
@@ -225,7 +225,7 @@ func (v *View) Reset(problems []string) {
 		v.Alive = true
 		v.Accepted = false
 		v.LoginProblem = "the server is starting"
-		v.refused = false
+		v.loginsRefused = false
 		v.OwnLoginProblem = ""
 		v.LocalKnown = false
 		v.LocalProblem = "the server is starting"
