@@ -24,8 +24,8 @@ const (
 	startAgain       StartKind = "again"
 )
 
-// kindOfStart returns the kind of the next start. Before a first start, it marks that start as pending on the volume.
-func kindOfStart(o config.Options, c config.Config) (StartKind, error) {
+// determineStartKind returns the kind of the next start. Before a first start, it marks that start as pending on the volume.
+func determineStartKind(o config.Options, c config.Config) (StartKind, error) {
 	_, err := os.Stat(masterPath(o, c))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -50,11 +50,11 @@ func masterVariables() map[string]string {
 	}
 }
 
-// masterFromVariables converts those variables into settings, so that keepMaster sees where the server
+// convertMasterVariables converts those variables into settings, so that keepMasterLocation sees where the server
 // will look for the files of master. inForce is the mssql.conf of the last start. Release 0.1.0 did not
 // write these settings, so if one is missing, an existing file at the variable's path counts as the one
 // in use. It returns updated copies of c and inForce.
-func masterFromVariables(
+func convertMasterVariables(
 	environ []string,
 	c config.Config,
 	inForce map[string]string,

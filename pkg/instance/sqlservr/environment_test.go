@@ -62,9 +62,9 @@ func TestEnvironment_AVariableDoesNotMoveMaster(t *testing.T) {
 				"MSSQL_MASTER_DATA_FILE=" + filepath.Join(o.DataDir, other),
 				"MSSQL_MASTER_LOG_FILE=",
 			}
-			c, is := masterFromVariables(environ, config.Config{Edition: "Developer"}, inForce)
+			c, is := convertMasterVariables(environ, config.Config{Edition: "Developer"}, inForce)
 
-			c, ignored, err := keepMaster(o, c, is)
+			c, ignored, err := keepMasterLocation(o, c, is)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -17,14 +17,14 @@ import (
 )
 
 const (
-	// interruptedName is the prefix of the numbered folders that keep the files of interrupted first starts.
-	interruptedName = "interrupted-first-start-"
-	// maxInterrupted limits the number of those folders, so that a server that never starts does not fill its volume.
-	maxInterrupted = 3
+	// interruptedFolderPrefix is the prefix of the numbered folders that keep the files of interrupted first starts.
+	interruptedFolderPrefix = "interrupted-first-start-"
+	// maxInterruptedFolders limits the number of those folders, so that a server that never starts does not fill its volume.
+	maxInterruptedFolders = 3
 )
 
-// copiedFiles returns the files that sqlservr copies, in this order, at its first start, followed by its key file.
-func copiedFiles() []string {
+// firstStartFiles returns the files that sqlservr copies, in this order, at its first start, followed by its key file.
+func firstStartFiles() []string {
 	return []string{
 		"master.mdf", "mastlog.ldf", "model.mdf", "modellog.ldf", "msdbdata.mdf", "msdblog.ldf",
 		"model_replicatedmaster.mdf", "model_replicatedmaster.ldf", "model_msdbdata.mdf", "model_msdblog.ldf",
@@ -32,19 +32,19 @@ func copiedFiles() []string {
 	}
 }
 
-// placesOfDatabases returns the settings that move database files out of the default folder.
-func placesOfDatabases() []string {
+// databaseLocationSettings returns the settings that move database files out of the default folder.
+func databaseLocationSettings() []string {
 	return []string{
 		"filelocation.masterdatafile", "filelocation.masterlogfile", "filelocation.defaultdatadir",
 		"filelocation.defaultlogdir",
 	}
 }
 
-// beginAgain prepares a new first start if the last one was interrupted. sqlservr copies its system
-// databases only if master is missing, and cannot start with an incomplete set. beginAgain renames the
+// moveInterruptedFirstStart prepares a new first start if the last one was interrupted. sqlservr copies its system
+// databases only if master is missing, and cannot start with an incomplete set. moveInterruptedFirstStart renames the
 // data folder and returns its new path. If the volume may hold user data, it moves nothing and returns
 // "". confs are the settings of the last start and of this one.
-func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
+func moveInterruptedFirstStart(o config.Options, confs ...map[string]string) (string, error) {
 	if !volume.FirstStartPending(o) {
 		return "", nil
 	}
@@ -55,7 +55,7 @@ func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 
 	for _, conf := range confs {
 		for key, place := range conf {
-			if slices.Contains(placesOfDatabases(), strings.ToLower(key)) && !isUnusedLogVolume(o, place) {
+			if slices.Contains(databaseLocationSettings(), strings.ToLower(key)) && !isUnusedLogVolume(o, place) {
 				return "", nil
 			}
 		}
@@ -66,12 +66,12 @@ func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 		return "", ignoreNotExist(err)
 	}
 
-	if foreign, err := foreignFile(o.DataDir, data); foreign || err != nil {
+	if foreign, err := mayHoldUserData(o.DataDir, data); foreign || err != nil {
 		return "", err
 	}
 
-	for n := 1; n <= maxInterrupted; n++ {
-		to := filepath.Join(o.DataDir, fmt.Sprint(interruptedName, n))
+	for n := 1; n <= maxInterruptedFolders; n++ {
+		to := filepath.Join(o.DataDir, fmt.Sprint(interruptedFolderPrefix, n))
 		if _, err := os.Lstat(to); err == nil {
 			continue
 		}
@@ -84,27 +84,27 @@ func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 	}
 
 	return "", fmt.Errorf("%d first starts were interrupted before. If %s has no data, delete the folders %s* on it",
-		maxInterrupted, o.DataDir, interruptedName)
+		maxInterruptedFolders, o.DataDir, interruptedFolderPrefix)
 }
 
-// foreignFile reports whether the data folder has anything besides copiedFiles, or the rest of the volume
+// mayHoldUserData reports whether the data folder has anything besides firstStartFiles, or the rest of the volume
 // has database files.
 // The files of tempdb count too, because they show that a server has run.
-func foreignFile(volume, data string) (bool, error) {
+func mayHoldUserData(volume, data string) (bool, error) {
 	foreign := false
 	err := filepath.WalkDir(volume, func(path string, e fs.DirEntry, err error) error {
 		switch {
 		case e != nil &&
 			e.IsDir() &&
 			filepath.Dir(path) == volume &&
-			(e.Name() == "lost+found" || strings.HasPrefix(e.Name(), interruptedName)):
+			(e.Name() == "lost+found" || strings.HasPrefix(e.Name(), interruptedFolderPrefix)):
 			return fs.SkipDir
 		case err != nil:
 			return err
 		case path == data:
 			foreign = !e.IsDir()
 		case filepath.Dir(path) == data:
-			foreign = !e.Type().IsRegular() || !slices.Contains(copiedFiles(), e.Name())
+			foreign = !e.Type().IsRegular() || !slices.Contains(firstStartFiles(), e.Name())
 		default:
 			foreign = slices.Contains([]string{".mdf", ".ndf", ".ldf"}, strings.ToLower(filepath.Ext(path)))
 		}
@@ -119,9 +119,9 @@ func foreignFile(volume, data string) (bool, error) {
 	return foreign, err
 }
 
-// moveInterrupted calls beginAgain and logs the result.
-func moveInterrupted(o config.Options, log *slog.Logger, confs ...map[string]string) {
-	switch old, err := beginAgain(o, confs...); {
+// recoverInterruptedFirstStart calls moveInterruptedFirstStart and logs the result.
+func recoverInterruptedFirstStart(o config.Options, log *slog.Logger, confs ...map[string]string) {
+	switch old, err := moveInterruptedFirstStart(o, confs...); {
 	case err != nil:
 		log.Warn("Cannot begin the interrupted first start again", "err", err.Error())
 	case old != "":

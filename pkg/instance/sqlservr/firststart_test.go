@@ -33,8 +33,8 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 		moves  bool
 	}{
 		"master alone":                     {files: inData("master.mdf"), moves: true},
-		"all but the last one":             {files: inData(copiedFiles()[:5]...), moves: true},
-		"all, but SQL Server was never up": {files: inData(copiedFiles()...), moves: true},
+		"all but the last one":             {files: inData(firstStartFiles()[:5]...), moves: true},
+		"all, but SQL Server was never up": {files: inData(firstStartFiles()...), moves: true},
 		"beside what a start leaves": {
 			files: append(
 				inData("master.mdf"), "log/errorlog", ".system/instance_id", "secrets/machine-key", "mssql.conf",
@@ -47,7 +47,7 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 			moves: true,
 		},
 		"interrupted before": {
-			files: append(inData("master.mdf"), interruptedName+"1/master.mdf"),
+			files: append(inData("master.mdf"), interruptedFolderPrefix+"1/master.mdf"),
 			moves: true,
 		},
 		"no master: a first start anyway":    {files: inData("model.mdf")},
@@ -87,7 +87,7 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 				}
 			}
 
-			to, err := beginAgain(o, nil, c.conf)
+			to, err := moveInterruptedFirstStart(o, nil, c.conf)
 			if err != nil || (to != "") != c.moves {
 				t.Fatalf("moved to %q, %v", to, err)
 			}
@@ -111,10 +111,10 @@ func TestBeginAgain_DoesNotFillTheVolume(t *testing.T) {
 
 	o := config.Options{DataDir: t.TempDir()}
 	var got []string
-	for range maxInterrupted + 2 {
+	for range maxInterruptedFolders + 2 {
 		instancetest.InterruptFirstStart(t, o, inData("master.mdf")...)
 
-		to, err := beginAgain(o)
+		to, err := moveInterruptedFirstStart(o)
 		if (to == "") != (err != nil) {
 			t.Errorf("moved to %q, %v", to, err)
 		}
@@ -123,9 +123,9 @@ func TestBeginAgain_DoesNotFillTheVolume(t *testing.T) {
 	}
 
 	if want := []string{
-		interruptedName + "1",
-		interruptedName + "2",
-		interruptedName + "3",
+		interruptedFolderPrefix + "1",
+		interruptedFolderPrefix + "2",
+		interruptedFolderPrefix + "3",
 		".",
 		".",
 	}; !slices.Equal(got, want) {

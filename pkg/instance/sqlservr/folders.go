@@ -27,9 +27,9 @@ func defaultFolders() []defaultFolder {
 	}
 }
 
-// useVolumes points the default folders at the mounted volumes. It returns the configuration and the environment to
+// pointFoldersAtVolumes points the default folders at the mounted volumes. It returns the configuration and the environment to
 // start with, and a message for each setting and variable of the user that names another folder.
-func useVolumes(o config.Options, c config.Config, environ []string) (_ config.Config, _, ignored []string) {
+func pointFoldersAtVolumes(o config.Options, c config.Config, environ []string) (_ config.Config, _, ignored []string) {
 	for _, f := range defaultFolders() {
 		if !o.Mounts(f.kind) {
 			continue
@@ -66,7 +66,7 @@ func isUnusedLogVolume(o config.Options, folder string) bool {
 		return false
 	}
 
-	used, err := foreignFile(folder, "")
+	used, err := mayHoldUserData(folder, "")
 
 	return !used && err == nil
 }

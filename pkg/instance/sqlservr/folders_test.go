@@ -18,7 +18,7 @@ func TestUseVolumes_NamesWhatAVolumeReplaces(t *testing.T) {
 	o.Volumes = []v1alpha1.VolumeKind{v1alpha1.VolumeLog}
 	own := map[string]string{"filelocation.defaultlogdir": "/logs", "filelocation.defaultbackupdir": "/share"}
 
-	c, environ, ignored := useVolumes(o, config.Config{MSSQLConf: own}, []string{
+	c, environ, ignored := pointFoldersAtVolumes(o, config.Config{MSSQLConf: own}, []string{
 		"MSSQL_LOG_DIR=/other", "MSSQL_BACKUP_DIR=/share",
 	})
 	if want := map[string]string{

@@ -30,7 +30,7 @@ func (r *Reaper) Helper(argv, env []string) func(stdin, stdout *os.File) (wait f
 			return nil, nil, err
 		}
 
-		p.demote()
+		p.lowerPriority()
 		wait := func() string {
 			<-p.Ended
 			return p.Describe()
@@ -40,13 +40,13 @@ func (r *Reaper) Helper(argv, env []string) func(stdin, stdout *os.File) (wait f
 	}
 }
 
-// demote addresses the process group, because priorities belong to threads. A sandbox can refuse each step, and the
+// lowerPriority addresses the process group, because priorities belong to threads. A sandbox can refuse each step, and the
 // work must still be done.
-func (c *Process) demote() {
-	c.r.mu.Lock()
-	defer c.r.mu.Unlock()
+func (c *Process) lowerPriority() {
+	c.reaper.mu.Lock()
+	defer c.reaper.mu.Unlock()
 
-	if c.gone {
+	if c.reaped {
 		return
 	}
 

@@ -12,11 +12,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// stayOnVolumes removes the settings and variables that send databases or backups to a place that is lost
+// dropEphemeralLocations removes the settings and variables that send databases or backups to a place that is lost
 // with the pod. Existing databases keep their files, because master has their paths; so a file of master
 // or a machine key that exists keeps its setting.
 // It returns the configuration and the environment to start with, and a message for each removal.
-func stayOnVolumes(mounts config.Mounts, c config.Config, environ []string) (_ config.Config, _, ignored []string) {
+func dropEphemeralLocations(mounts config.Mounts, c config.Config, environ []string) (_ config.Config, _, ignored []string) {
 	c.MSSQLConf = maps.Clone(c.MSSQLConf)
 	environ = slices.Clone(environ)
 	for _, l := range config.Locations() {

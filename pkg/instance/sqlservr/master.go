@@ -24,8 +24,8 @@ func masterFiles() []masterFile {
 	}
 }
 
-// path returns the file's path under the settings conf.
-func (f masterFile) path(o config.Options, conf map[string]string) string {
+// pathUnder returns the file's path under the settings conf.
+func (f masterFile) pathUnder(o config.Options, conf map[string]string) string {
 	if p := conf[f.setting]; p != "" {
 		return p
 	}
@@ -35,17 +35,17 @@ func (f masterFile) path(o config.Options, conf map[string]string) string {
 
 // masterPath returns the path of master's data file. If that file is missing, the next start is a first start.
 func masterPath(o config.Options, c config.Config) string {
-	return masterFiles()[0].path(o, c.MSSQLConf)
+	return masterFiles()[0].pathUnder(o, c.MSSQLConf)
 }
 
-// keepMaster overrides settings that point away from the existing files of master. Otherwise sqlservr creates a new
+// keepMasterLocation overrides settings that point away from the existing files of master. Otherwise sqlservr creates a new
 // master and starts without its databases, logins and certificates. inForce is the mssql.conf of the last start.
-// keepMaster returns the configuration to start with, and a message for each ignored setting.
-func keepMaster(o config.Options, c config.Config, inForce map[string]string) (config.Config, []string, error) {
+// keepMasterLocation returns the configuration to start with, and a message for each ignored setting.
+func keepMasterLocation(o config.Options, c config.Config, inForce map[string]string) (config.Config, []string, error) {
 	var ignored []string
 	for _, f := range masterFiles() {
-		wanted := f.path(o, c.MSSQLConf)
-		is := f.path(o, inForce)
+		wanted := f.pathUnder(o, c.MSSQLConf)
+		is := f.pathUnder(o, inForce)
 		if wanted == is {
 			continue
 		}

@@ -99,7 +99,7 @@ func TestKeepMaster_StaysWhereItLies(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			got, ignored, err := keepMaster(o, c, inForce)
+			got, ignored, err := keepMasterLocation(o, c, inForce)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -19,9 +19,9 @@ const (
 	exitSegmentation = 128 + int(syscall.SIGSEGV) // also what the watchdog of sqlservr passes on
 )
 
-// noIPv6 reports whether the kernel refuses IPv6 sockets (ipv6.disable=1). sqlservr then cannot connect to host names,
+// lacksIPv6 reports whether the kernel refuses IPv6 sockets (ipv6.disable=1). sqlservr then cannot connect to host names,
 // which all endpoint addresses use.
-func noIPv6(socket func(domain, kind, protocol int) (int, error)) bool {
+func lacksIPv6(socket func(domain, kind, protocol int) (int, error)) bool {
 	fd, err := socket(unix.AF_INET6, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err == nil {
 		_ = unix.Close(fd)
@@ -30,10 +30,10 @@ func noIPv6(socket func(domain, kind, protocol int) (int, error)) bool {
 	return errors.Is(err, unix.EAFNOSUPPORT)
 }
 
-// whyNode returns a known problem of this node that makes sqlservr exit at once, with its remedy, or ""
+// findNodeProblem returns a known problem of this node that makes sqlservr exit at once, with its remedy, or ""
 // if it finds none.
 // sqlservr itself prints only error numbers.
-func whyNode(code int, read func(string) ([]byte, error)) string {
+func findNodeProblem(code int, read func(string) ([]byte, error)) string {
 	text := func(name string) string {
 		b, err := read(name)
 		if err != nil {
@@ -53,15 +53,15 @@ func whyNode(code int, read func(string) ([]byte, error)) string {
 			"set the kernel setting fs.aio-max-nr to 1048576 on the node", used, most)
 	case code == exitSegmentation && strings.Contains(cpu, "flags") && !strings.Contains(cpu, " avx "):
 		return "the node's CPU has no AVX: SQL Server 2025 needs CU1 or newer there"
-	case code == exitAborted && kernelAtLeast(text("/proc/sys/kernel/osrelease"), 6, 7):
+	case code == exitAborted && isKernelAtLeast(text("/proc/sys/kernel/osrelease"), 6, 7):
 		return "the node's kernel is 6.7 or newer: SQL Server 2022 needs CU12 or newer there"
 	}
 
 	return ""
 }
 
-// kernelAtLeast reports whether a kernel release, such as 6.8.0-45-generic, is major.minor or newer.
-func kernelAtLeast(release string, major, minor int) bool {
+// isKernelAtLeast reports whether a kernel release, such as 6.8.0-45-generic, is major.minor or newer.
+func isKernelAtLeast(release string, major, minor int) bool {
 	var a, b int
 	if n, err := fmt.Sscanf(release, "%d.%d", &a, &b); n != 2 || err != nil {
 		return false
@@ -73,7 +73,7 @@ func kernelAtLeast(release string, major, minor int) bool {
 // ExitText describes an unexpected exit of sqlservr, with the likely cause if the node has a known problem.
 func ExitText(c *Process) string {
 	text := "sqlservr " + c.Describe()
-	if why := whyNode(c.ExitCode(), os.ReadFile); why != "" {
+	if why := findNodeProblem(c.ExitCode(), os.ReadFile); why != "" {
 		text += ": " + why
 	}
 

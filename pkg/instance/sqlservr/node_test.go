@@ -14,7 +14,7 @@ func TestNoIPv6_IsWhatTheKernelSays(t *testing.T) {
 	t.Parallel()
 
 	for err, want := range map[error]bool{unix.EAFNOSUPPORT: true, unix.EMFILE: false, unix.EACCES: false} {
-		if got := noIPv6(func(int, int, int) (int, error) { return -1, err }); got != want {
+		if got := lacksIPv6(func(int, int, int) (int, error) { return -1, err }); got != want {
 			t.Errorf("%v: %t", err, got)
 		}
 	}
@@ -57,7 +57,7 @@ func TestWhyNode_NamesWhatEndsTheServer(t *testing.T) {
 
 			return nil, os.ErrNotExist
 		}
-		if got := whyNode(c.code, read); (c.want == "" && got != "") || !strings.Contains(got, c.want) {
+		if got := findNodeProblem(c.code, read); (c.want == "" && got != "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

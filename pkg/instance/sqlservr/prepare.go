@@ -95,14 +95,14 @@ func PlanStart(o config.Options, wanted config.Config, environ []string, log *sl
 
 	var outside []string
 	if mounts, err := volume.ReadMounts(o, os.ReadFile); err == nil {
-		wanted, environ, outside = stayOnVolumes(mounts, wanted, environ)
+		wanted, environ, outside = dropEphemeralLocations(mounts, wanted, environ)
 	} else {
 		log.Warn("Cannot check whether the folders of SQL Server are on volumes", "err", err.Error())
 	}
 
-	cfg, inForce := masterFromVariables(environ, wanted, inForce)
+	cfg, inForce := convertMasterVariables(environ, wanted, inForce)
 
-	cfg, problems, err := keepMaster(o, cfg, inForce)
+	cfg, problems, err := keepMasterLocation(o, cfg, inForce)
 	if err != nil {
 		return Plan{}, exit.Errorf(exit.Volume, "look for the files of master: %w",
 			volume.ExplainAccess(o.DataDir, err))
@@ -110,20 +110,20 @@ func PlanStart(o config.Options, wanted config.Config, environ []string, log *sl
 
 	cfg, tooMuch := memlimit.DropExcessive(cfg, os.ReadFile)
 	problems = slices.Concat(problems, outside, tooMuch)
-	cfg, environ, replaced := useVolumes(o, cfg, environ)
+	cfg, environ, replaced := pointFoldersAtVolumes(o, cfg, environ)
 	problems = append(problems, replaced...)
 	cfg, noKey := withProductKey(o, cfg)
 	problems = append(problems, noKey...)
-	moveInterrupted(o, log, inForce, cfg.MSSQLConf)
+	recoverInterruptedFirstStart(o, log, inForce, cfg.MSSQLConf)
 
-	kind, err := kindOfStart(o, cfg)
+	kind, err := determineStartKind(o, cfg)
 	if err != nil {
 		return Plan{}, exit.Errorf(
 			exit.Volume, "look for %s: %w", masterPath(o, cfg), volume.ExplainAccess(masterPath(o, cfg), err),
 		)
 	}
 
-	if cfg.Group != "" && noIPv6(unix.Socket) {
+	if cfg.Group != "" && lacksIPv6(unix.Socket) {
 		problems = append(problems,
 			"the node's kernel has no IPv6 (ipv6.disable=1): SQL Server cannot connect to other replicas there. "+
 				"Remove that kernel option. To turn IPv6 off, use net.ipv6.conf.all.disable_ipv6=1 instead")

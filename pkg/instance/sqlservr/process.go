@@ -22,37 +22,37 @@ import (
 type Reaper struct {
 	// Until may shorten a pause of Collect, so that it wakes together with other loops.
 	Until func(time.Duration) time.Duration
-	// slack is the timer slack for children, in nanoseconds, or 0 if they inherit it.
-	slack uintptr
+	// childTimerSlack is the timer slack for children, in nanoseconds, or 0 if they inherit it.
+	childTimerSlack uintptr
 
 	mu       sync.Mutex
 	children map[int]*Process
-	// all is true for process 1: a kill then reaches every process of the container.
-	all bool
+	// isProcessOne is true for process 1: a kill then reaches every process of the container.
+	isProcessOne bool
 }
 
 // NewReaper returns a reaper. The caller must run Collect, or no Process is ever seen to exit.
 func NewReaper() *Reaper {
 	return &Reaper{
-		children: map[int]*Process{},
-		all:      os.Getpid() == 1,
-		Until:    func(d time.Duration) time.Duration { return d },
+		children:     map[int]*Process{},
+		isProcessOne: os.Getpid() == 1,
+		Until:        func(d time.Duration) time.Duration { return d },
 	}
 }
 
 // Process is one run of sqlservr.
 type Process struct {
-	r   *Reaper
-	PID int
+	reaper *Reaper
+	PID    int
 	// Ended is closed when the process has been reaped. status is valid after that.
 	Ended  chan struct{}
 	status syscall.WaitStatus
-	gone   bool // guarded by r.mu
+	reaped bool // guarded by r.mu
 }
 
 // Start runs argv in its own process group. files become its file descriptors 0, 1, 2 and so on.
 func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Process, error) {
-	if err := allowOpenFiles(); err != nil {
+	if err := raiseOpenFileLimit(); err != nil {
 		return nil, err
 	}
 
@@ -69,7 +69,7 @@ func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Proce
 		return nil, fmt.Errorf("start %s: %w", argv[0], err)
 	}
 
-	c := &Process{r: r, PID: p.Pid, Ended: make(chan struct{})}
+	c := &Process{reaper: r, PID: p.Pid, Ended: make(chan struct{})}
 	r.children[c.PID] = c
 	_ = p.Release() // collected by reap, not by p.Wait
 
@@ -79,9 +79,9 @@ func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Proce
 // maxOpenFiles is the limit of open files that Microsoft recommends for sqlservr.
 const maxOpenFiles = 1 << 20
 
-// allowOpenFiles raises the soft limit of open files, which children inherit. Recent container runtimes set it to 1024;
+// raiseOpenFileLimit raises the soft limit of open files, which children inherit. Recent container runtimes set it to 1024;
 // sqlservr does not raise it, and aborts when it reaches it.
-func allowOpenFiles() error {
+func raiseOpenFileLimit() error {
 	var l syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil {
 		return fmt.Errorf("read the limit of open files: %w", err)
@@ -111,8 +111,8 @@ func LeaveNoCoreFiles() error {
 	return nil
 }
 
-// reap collects the status of all children that have exited, because one SIGCHLD can stand for several exits.
-func (r *Reaper) reap() {
+// reapExitedChildren collects the status of all children that have exited, because one SIGCHLD can stand for several exits.
+func (r *Reaper) reapExitedChildren() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -135,17 +135,17 @@ func (r *Reaper) reap() {
 
 		delete(r.children, pid)
 		c.status = status
-		c.gone = true
+		c.reaped = true
 		close(c.Ended)
 	}
 }
 
 // Signal sends sig to sqlservr's first process, which passes a SIGTERM on to its own child.
 func (c *Process) Signal(sig syscall.Signal) error {
-	c.r.mu.Lock()
-	defer c.r.mu.Unlock()
+	c.reaper.mu.Lock()
+	defer c.reaper.mu.Unlock()
 
-	if c.gone {
+	if c.reaped {
 		return os.ErrProcessDone
 	}
 
@@ -155,15 +155,15 @@ func (c *Process) Signal(sig syscall.Signal) error {
 // Kill sends SIGKILL to the process group of sqlservr, which consists of two processes. If the instance manager is
 // process 1, it also kills every other process in the container.
 func (c *Process) Kill() {
-	c.r.mu.Lock()
-	defer c.r.mu.Unlock()
+	c.reaper.mu.Lock()
+	defer c.reaper.mu.Unlock()
 
-	if !c.gone {
+	if !c.reaped {
 		_ = syscall.Kill(-c.PID, syscall.SIGKILL)
 		_ = syscall.Kill(c.PID, syscall.SIGKILL)
 	}
 
-	if c.r.all {
+	if c.reaper.isProcessOne {
 		_ = syscall.Kill(-1, syscall.SIGKILL) // does not reach process 1 itself
 	}
 }
@@ -171,19 +171,19 @@ func (c *Process) Kill() {
 // Sweep kills the rest of sqlservr's process group after its first process has exited. Otherwise the child process can
 // survive and keep the volume's lock, unless the container exits too.
 func (c *Process) Sweep() {
-	c.r.mu.Lock()
-	defer c.r.mu.Unlock()
+	c.reaper.mu.Lock()
+	defer c.reaper.mu.Unlock()
 	_ = syscall.Kill(-c.PID, syscall.SIGKILL) // ESRCH when no process is left, the usual case
 }
 
-// exitPoll is how often AwaitExit looks for the processes that are left.
-const exitPoll = 5 * time.Millisecond
+// exitPollInterval is how often AwaitExit looks for the processes that are left.
+const exitPollInterval = 5 * time.Millisecond
 
 // AwaitExit reports whether every process of sqlservr has exited within the limit. After a kill, the second one keeps
 // its port and its files until the kernel has freed its memory.
 func (c *Process) AwaitExit(limit time.Duration) bool {
 	deadline := time.NewTimer(limit)
-	poll := time.NewTicker(exitPoll)
+	poll := time.NewTicker(exitPollInterval)
 	defer deadline.Stop()
 	defer poll.Stop()
 
@@ -243,7 +243,7 @@ func (r *Reaper) Collect(ctx context.Context) {
 	defer signal.Stop(ended)
 
 	for {
-		r.reap()
+		r.reapExitedChildren()
 
 		t := time.NewTimer(r.Until(2 * time.Second))
 		select {

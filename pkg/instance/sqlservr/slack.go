@@ -25,7 +25,7 @@ func (r *Reaper) RelaxTimers() error {
 		return err
 	}
 
-	r.slack = uintptr(before) //nolint:gosec // not negative
+	r.childTimerSlack = uintptr(before) //nolint:gosec // not negative
 
 	return nil
 }
@@ -33,11 +33,11 @@ func (r *Reaper) RelaxTimers() error {
 // startProcess starts a child with the original timer slack. A child inherits that of the thread that starts it, and
 // sqlservr must not wait longer than it asks for.
 func (r *Reaper) startProcess(argv []string, attr *os.ProcAttr) (*os.Process, error) {
-	if r.slack != 0 {
+	if r.childTimerSlack != 0 {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 
-		if err := unix.Prctl(unix.PR_SET_TIMERSLACK, r.slack, 0, 0, 0); err != nil {
+		if err := unix.Prctl(unix.PR_SET_TIMERSLACK, r.childTimerSlack, 0, 0, 0); err != nil {
 			return nil, fmt.Errorf("restore the timer slack: %w", err)
 		}
 
