@@ -14,34 +14,43 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// DialInside opens a sysadmin session in which the logins and jobs of applications are: inside a contained group, or
-// else with the server. Only the primary of a contained group may call it.
+// DialInside opens a sysadmin session that sees the logins and jobs of applications. A contained group has its own
+// master database for those, so the session is opened inside the group; only its primary may call DialInside. On any
+// other server, the session is an ordinary one.
 func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 	if !srv.Config.Contained {
 		return srv.DialSysadmin(ctx)
 	}
 
-	password, unread := ReadPassword(filepath.Join(srv.Options.MachineKeyDir, v1alpha1.MachineKeyLoginEntry))
-	if unread == nil {
-		if c, err := srv.dialInsideAs(ctx, ag.InsideLogin, password); !isUnknownInsideGroup(err) {
-			return c, err
+	// Normally, the login that all instance managers share exists inside the group.
+	password, passwordErr := ReadPassword(filepath.Join(srv.Options.MachineKeyDir, v1alpha1.MachineKeyLoginEntry))
+	if passwordErr == nil {
+		conn, err := srv.dialInsideAs(ctx, ag.InsideLogin, password)
+		if !isUnknownInsideGroup(err) {
+			return conn, err
 		}
 	}
 
-	c, err := srv.dialInsideAsCreator(ctx)
+	creatorConn, err := srv.dialInsideAsCreator(ctx)
 	if isUnknownInsideGroup(err) {
 		return nil, fmt.Errorf("the instance manager cannot log in inside the contained group as %s, "+
 			"and sa not with the password of its Secret. "+
 			"Enable sa inside the group with that password for a minute: %w", ag.InsideLogin, err)
 	}
 
-	if err != nil || unread != nil {
-		return c, err
+	if err != nil {
+		return creatorConn, err
 	}
 
-	defer func() { _ = c.Close() }()
+	// Without its password the shared login cannot be created, so the caller gets this session.
+	if passwordErr != nil {
+		return creatorConn, nil //nolint:nilerr // the session works without the shared login
+	}
 
-	if err := (timeoutConn{c}).Exec(ctx, tsql.ManagerLogin(ag.InsideLogin, password).Text()); err != nil {
+	defer func() { _ = creatorConn.Close() }()
+
+	createLogin := tsql.ManagerLogin(ag.InsideLogin, password).Text()
+	if err := (timeoutConn{creatorConn}).Exec(ctx, createLogin); err != nil {
 		return nil, fmt.Errorf("create the login %s: %w", ag.InsideLogin, err)
 	}
 
@@ -50,22 +59,26 @@ func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 	return srv.dialInsideAs(ctx, ag.InsideLogin, password)
 }
 
-// InsideUnavailable reports whether a login has failed because the group's master cannot be opened, as in the first
-// seconds of a primary.
+// msgCannotOpenDatabase is the error number of a login whose database cannot be opened.
+const msgCannotOpenDatabase = 4060
+
+// InsideUnavailable reports whether a login has failed because the contained group's master database cannot be opened,
+// as in the first seconds of a primary.
 func InsideUnavailable(err error) bool {
-	e, ok := errors.AsType[*ag.Error](err)
-	return ok && e.Has(4060)
+	sqlErr, ok := errors.AsType[*ag.Error](err)
+	return ok && sqlErr.Has(msgCannotOpenDatabase)
 }
 
-// isUnknownInsideGroup reports whether the login was refused for its name or password.
+// isUnknownInsideGroup reports whether the contained group refused a login because of its name or password.
 func isUnknownInsideGroup(err error) bool { return isLoginRefused(err) && !InsideUnavailable(err) }
 
-// dialInsideAsCreator uses the members of sysadmin that SQL Server has copied into the group from the server
-// that created it.
+// dialInsideAsCreator logs in inside the contained group as the instance manager's own login, or else as sa. SQL Server
+// has copied those members of sysadmin into the group from the server that created the group.
 func (srv *Server) dialInsideAsCreator(ctx context.Context) (mssql.Conn, error) {
-	if own := srv.Login.Get().Password; own != "" {
-		if c, err := srv.dialInsideAs(ctx, ManagerLogin, own); !isUnknownInsideGroup(err) {
-			return c, err
+	if ownPassword := srv.Login.Get().Password; ownPassword != "" {
+		conn, err := srv.dialInsideAs(ctx, ManagerLogin, ownPassword)
+		if !isUnknownInsideGroup(err) {
+			return conn, err
 		}
 	}
 
@@ -77,58 +90,65 @@ func (srv *Server) dialInsideAsCreator(ctx context.Context) (mssql.Conn, error) 
 	return srv.dialInsideAs(ctx, SALogin, password)
 }
 
-// dialInsideAs logs in, and checks that the session is inside: it is not while the group's master is outside the group.
+// dialInsideAs logs in to the contained group's master database, and checks that the session is inside the group.
+// While that database does not belong to the group, the login succeeds but gives an ordinary session.
 func (srv *Server) dialInsideAs(ctx context.Context, login, password string) (mssql.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 
-	c, err := srv.DialContained(ctx, login, password)
+	conn, err := srv.DialContained(ctx, login, password)
 	if err != nil {
 		return nil, err
 	}
 
-	results, err := c.Query(ctx, tsql.Inside())
-	if err == nil && (len(results) != 1 || len(results[0].Rows) != 1 || !results[0].Row(0).Bool(tsql.InsideColumn)) {
-		err = errors.New(
+	results, err := conn.Query(ctx, tsql.Inside())
+	if err != nil {
+		_ = conn.Close()
+		return nil, err
+	}
+
+	if !isSingleRow(results) || !results[0].Row(0).Bool(tsql.InsideColumn) {
+		_ = conn.Close()
+
+		return nil, errors.New(
 			"database " + srv.Config.Containment().Master() + " does not belong to a contained group on this server",
 		)
 	}
 
-	if err != nil {
-		_ = c.Close()
-		return nil, err
-	}
-
-	return c, nil
+	return conn, nil
 }
 
 // NewInsideSession returns a session that logs in with [Server.DialInside] on first use.
 func (srv *Server) NewInsideSession() *SysadminSession { return SessionOf(srv.DialInside) }
 
-// DialFor returns how to open a sysadmin session that knows the logins of a database's users and owner.
+// DialFor returns a function that opens a sysadmin session in which the logins of the database's users and owner are
+// visible. For a database of a contained group, that is a session inside the group.
 func (srv *Server) DialFor(database string) func(context.Context) (mssql.Conn, error) {
 	return func(ctx context.Context) (mssql.Conn, error) {
-		c, err := srv.DialSysadmin(ctx)
+		conn, err := srv.DialSysadmin(ctx)
 		if err != nil || !srv.Config.Contained {
-			return c, err
+			return conn, err
 		}
 
-		row, err := mssql.FirstRow(timeoutConn{c}.Query(ctx, tsql.DatabaseFacts(database)))
-		if err == nil && (row == nil || !row.Bool(tsql.DatabaseGrouped)) {
-			return c, nil
-		}
-
-		_ = c.Close()
-
+		row, err := mssql.FirstRow(timeoutConn{conn}.Query(ctx, tsql.DatabaseFacts(database)))
 		if err != nil {
+			_ = conn.Close()
 			return nil, err
 		}
+
+		inGroup := row != nil && row.Bool(tsql.DatabaseGrouped)
+		if !inGroup {
+			return conn, nil
+		}
+
+		_ = conn.Close()
 
 		return srv.DialInside(ctx)
 	}
 }
 
-// ApplicationPasswordWorks is [Server.PasswordWorks] for a login that [Server.DialInside] sees.
+// ApplicationPasswordWorks is like [Server.PasswordWorks] for the login of an application. In a contained group, such a
+// login exists inside the group.
 func (srv *Server) ApplicationPasswordWorks(ctx context.Context, login, password string) (bool, error) {
 	if srv.Config.Contained {
 		return passwordWorks(ctx, srv.DialContained, login, password)

@@ -28,24 +28,28 @@ const (
 	// setupTimeout limits the setup batches. It is long, because a server that has just started is still recovering its
 	// databases.
 	setupTimeout = 30 * time.Second
-	// refusalGracePeriod is how long refused logins count as part of a start. A new server refuses sa until its password is
-	// set, and all logins until its databases are upgraded.
+	// refusalGracePeriod is how long refused logins count as part of a start. A new server refuses sa until its
+	// password is set, and all logins until its databases are upgraded.
 	refusalGracePeriod = time.Minute
 )
 
-// LoginLoop keeps the password of kubectl_mssql equal to its Secret, checks the server's name once after each start,
-// and tests a login and a query for the readiness probe, until ctx ends.
+// LoginLoop tests a login and a query for the readiness probe, until ctx ends. It also sets the server up once after
+// each start, and keeps the passwords of kubectl_mssql and sa equal to their Secrets.
 func (srv *Server) LoginLoop(ctx context.Context) {
 	defer srv.kept.close()
 
-	for n := 1; ; n++ {
-		if !Sleep(ctx, srv.runLoginRound(ctx, fmt.Sprintf("%s-%d", srv.Run.Nonce, n))) {
+	for round := 1; ; round++ {
+		token := fmt.Sprintf("%s-%d", srv.Run.Nonce, round)
+
+		pause := srv.runLoginRound(ctx, token)
+		if !Sleep(ctx, pause) {
 			return
 		}
 	}
 }
 
-// runLoginRound returns the pause before the next round.
+// runLoginRound runs one login check, and returns the pause before the next. token is a unique text that the test query
+// must return.
 func (srv *Server) runLoginRound(ctx context.Context, token string) time.Duration {
 	if srv.checkOnKeptSession(ctx, token) {
 		srv.LogOnce("password of sa", srv.FollowSASecret(ctx))
@@ -53,26 +57,26 @@ func (srv *Server) runLoginRound(ctx context.Context, token string) time.Duratio
 	}
 
 	err := srv.checkLogin(ctx, token)
-	if srv.EnterLogin(ctx, err); err != nil {
+	srv.EnterLogin(ctx, err)
+
+	if err != nil {
 		return LoginWhileStarting
 	}
 
 	return srv.Until(LoginInterval)
 }
 
-// EnterLogin records the result of a login test in the view.
+// EnterLogin records the result of a login check in the view, and logs it if it has changed.
 func (srv *Server) EnterLogin(ctx context.Context, err error) {
 	if ctx.Err() != nil {
 		return
 	}
 
 	now := srv.Clock.Now().Mono
-
 	before := srv.View.Snapshot()
-	var refusal *ag.Error
-	if responded := srv.Responded.Load(); responded != nil &&
-		(err == nil || (errors.As(err, &refusal) && refusal.Has(ag.MsgUpgradeScripts))) {
-		(*responded)()
+
+	if notify := srv.Responded.Load(); notify != nil && hasOpenedSystemDatabases(err) {
+		(*notify)()
 	}
 
 	problem := ""
@@ -88,9 +92,9 @@ func (srv *Server) EnterLogin(ctx context.Context, err error) {
 
 		if err == nil {
 			v.Accepted = true
-
 			v.AcceptedAt = now
 			v.loginsRefused = false
+
 			if v.Phase == PhaseStarting {
 				v.Phase = PhaseRunning
 			}
@@ -105,9 +109,18 @@ func (srv *Server) EnterLogin(ctx context.Context, err error) {
 	}
 }
 
+// hasOpenedSystemDatabases reports whether the result of a login shows that the server has opened its system databases:
+// it accepted the login, or refused it because it is upgrading them.
+func hasOpenedSystemDatabases(loginErr error) bool {
+	var sqlErr *ag.Error
+	return loginErr == nil || (errors.As(loginErr, &sqlErr) && sqlErr.Has(ag.MsgUpgradeScripts))
+}
+
+// checkLogin tests a new login as kubectl_mssql. Before that it sets up a server that has just started, and repairs the
+// other logins. If the server refuses kubectl_mssql, checkLogin repairs that login too.
 func (srv *Server) checkLogin(ctx context.Context, token string) error {
 	if !srv.nameChecked.Load() {
-		// Check the name first: a server with the wrong name must not join a group.
+		// The setup comes first because it checks the name: a server with the wrong name must not join a group.
 		if err := srv.setUpAfterStart(ctx); err != nil {
 			return err
 		}
@@ -115,12 +128,7 @@ func (srv *Server) checkLogin(ctx context.Context, token string) error {
 		srv.nameChecked.Store(true)
 		srv.checkCertificate()
 	} else if srv.isOwnLoginTestDue() {
-		c, err := srv.KeepOwnLogin(ctx)
-		if err == nil {
-			_ = c.Close()
-		} else if isLoginRefused(err) {
-			srv.View.Update(func(v *View) { v.OwnLoginProblem = errOwnLogin.Error() })
-		}
+		srv.testOwnLogin(ctx)
 	}
 
 	srv.LogOnce("password of sa", srv.FollowSASecret(ctx))
@@ -133,7 +141,18 @@ func (srv *Server) checkLogin(ctx context.Context, token string) error {
 	return srv.followOperatorSecret(ctx, token, err)
 }
 
-// testOperatorLogin logs in as kubectl_mssql and checks that a query echoes the unique token.
+// testOwnLogin tries the instance manager's own login, and recreates it if it is refused. If sa is refused too, it
+// publishes the problem.
+func (srv *Server) testOwnLogin(ctx context.Context) {
+	conn, err := srv.KeepOwnLogin(ctx)
+	if err == nil {
+		_ = conn.Close()
+	} else if isLoginRefused(err) {
+		srv.View.Update(func(v *View) { v.OwnLoginProblem = errOwnLogin.Error() })
+	}
+}
+
+// testOperatorLogin runs testOperatorPassword with the password in the Secret of kubectl_mssql.
 func (srv *Server) testOperatorLogin(ctx context.Context, token string) error {
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
@@ -143,20 +162,23 @@ func (srv *Server) testOperatorLogin(ctx context.Context, token string) error {
 	return srv.testOperatorPassword(ctx, token, password)
 }
 
+// testOperatorPassword logs in as kubectl_mssql and checks that a query returns the unique token. If logins are costly
+// on this server, it keeps the session for the next checks.
 func (srv *Server) testOperatorPassword(ctx context.Context, token, password string) error {
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 
-	c, err := srv.Dial(ctx, OperatorLogin, password)
+	conn, err := srv.Dial(ctx, OperatorLogin, password)
 	if err != nil {
 		return err
 	}
 
 	srv.operatorPassword.Store(&password)
 	srv.kept.close()
+	srv.kept = keptLogin{conn: conn, password: password}
 
-	srv.kept = keptLogin{conn: c, password: password}
-	if err = checkEcho(ctx, c, token); err != nil || !srv.View.Snapshot().LoginIsCostly() {
+	err = checkEcho(ctx, conn, token)
+	if err != nil || !srv.View.Snapshot().LoginIsCostly() {
 		srv.kept.close()
 	}
 
@@ -164,75 +186,94 @@ func (srv *Server) testOperatorPassword(ctx context.Context, token, password str
 }
 
 // checkEcho checks that a query returns the unique token.
-func checkEcho(ctx context.Context, c mssql.Conn, token string) error {
-	results, err := c.Query(ctx, tsql.Ping(token))
+func checkEcho(ctx context.Context, conn mssql.Conn, token string) error {
+	results, err := conn.Query(ctx, tsql.Ping(token))
 	if err != nil {
 		return err
 	}
 
-	if len(results) != 1 || len(results[0].Rows) != 1 || results[0].Row(0).Text("token") != token {
+	if !isSingleRow(results) || results[0].Row(0).Text("token") != token {
 		return errors.New("the server returned a wrong result")
 	}
 
 	return nil
 }
 
-// setUpAfterStart runs once for each start of sqlservr. It creates the logins of the instance manager and the operator, limits
-// the memory, and checks the server's name. If only kubectl_mssql can log in, it only checks the name.
+// setUpAfterStart runs once for each start of sqlservr. It creates the logins of the instance manager and the operator,
+// limits the memory, and checks the server's name. If only kubectl_mssql can log in, it only checks the name.
 func (srv *Server) setUpAfterStart(ctx context.Context) error {
-	c, refusal := srv.KeepOwnLogin(ctx)
-	if refusal == nil {
-		defer func() { _ = c.Close() }()
-
-		if err := volume.FirstStartDone(srv.Options); err != nil {
-			srv.LogOnce("first-start", err)
-		}
-
-		// This comes before the operator's login exists, so that the restart cannot interrupt the setup of a new group.
-		if srv.AtStart != nil && srv.AtStart(ctx, c) {
-			srv.restarts.Signal()
-			return errors.New("the server restarts to move tempdb")
-		}
-
-		// Do not set the password of an existing login: a password policy may refuse the same password again.
-		if _, err := srv.ensureOperatorLogin(ctx, c); err != nil {
-			return err
-		}
-
-		if err := srv.limitMemory(ctx, c); err != nil {
-			srv.LogOnce("max server memory", err)
-		}
-
-		return srv.checkName(ctx, c, true)
+	sysadmin, err := srv.KeepOwnLogin(ctx)
+	if isLoginRefused(err) {
+		return srv.setUpWithoutSysadmin(ctx, err)
 	}
 
-	if !isLoginRefused(refusal) {
-		return refusal
+	if err != nil {
+		return err
 	}
 
+	defer func() { _ = sysadmin.Close() }()
+
+	if err := volume.FirstStartDone(srv.Options); err != nil {
+		srv.LogOnce("first-start", err)
+	}
+
+	// This comes before the operator's login exists, so that the restart cannot interrupt the setup of a new group.
+	if srv.AtStart != nil && srv.AtStart(ctx, sysadmin) {
+		srv.restarts.Signal()
+		return errors.New("the server restarts to move tempdb")
+	}
+
+	// Do not set the password of an existing login: a password policy may refuse the same password again.
+	if _, err := srv.ensureOperatorLogin(ctx, sysadmin); err != nil {
+		return err
+	}
+
+	if err := srv.limitMemory(ctx, sysadmin); err != nil {
+		srv.LogOnce("max server memory", err)
+	}
+
+	const mayRename = true
+
+	return srv.checkName(ctx, sysadmin, mayRename)
+}
+
+// setUpWithoutSysadmin checks the server's name as kubectl_mssql, after the server has refused both the instance
+// manager's own login and sa with the error refusal.
+func (srv *Server) setUpWithoutSysadmin(ctx context.Context, refusal error) error {
 	dialCtx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 
 	operator, err := srv.dialOperator(dialCtx)
-	if err != nil && volume.FirstStartPending(srv.Options) {
-		return fmt.Errorf("the first start of the server is not complete: %w", refusal)
-	}
-
 	if err != nil {
-		err = fmt.Errorf("neither sa nor %s can log in: %w", OperatorLogin, errors.Join(refusal, err))
-		if srv.View.recordRefusal(srv.Clock.Now().Mono) < refusalGracePeriod {
-			return err
-		}
-
-		return fmt.Errorf("%w; the passwords in the server differ from those in the Secrets: set them with ALTER LOGIN",
-			err)
+		return srv.explainNoLogin(refusal, err)
 	}
 
 	defer func() { _ = operator.Close() }()
+
 	srv.View.Update(func(v *View) { v.OwnLoginProblem = errOwnLogin.Error() })
 	srv.Log.Warn("Manager has no login of its own", "err", errOwnLogin, "refusal", refusal.Error())
 
-	return srv.checkName(ctx, operator, false)
+	const mayRename = false
+
+	return srv.checkName(ctx, operator, mayRename)
+}
+
+// explainNoLogin returns the error for a server on which neither sa nor kubectl_mssql can log in. That is normal during
+// a start, so it blames the passwords only after refusalGracePeriod.
+func (srv *Server) explainNoLogin(saErr, operatorErr error) error {
+	if volume.FirstStartPending(srv.Options) {
+		return fmt.Errorf("the first start of the server is not complete: %w", saErr)
+	}
+
+	err := fmt.Errorf("neither sa nor %s can log in: %w", OperatorLogin, errors.Join(saErr, operatorErr))
+
+	refusedFor := srv.View.recordRefusal(srv.Clock.Now().Mono)
+	if refusedFor < refusalGracePeriod {
+		return err
+	}
+
+	return fmt.Errorf("%w; the passwords in the server differ from those in the Secrets: set them with ALTER LOGIN",
+		err)
 }
 
 // dialSA logs in as sa with the password of its Secret.
@@ -248,16 +289,17 @@ func (srv *Server) dialSA(ctx context.Context) (mssql.Conn, error) {
 	return srv.Dial(ctx, SALogin, password)
 }
 
-// repairOperatorLogin creates the operator's login through a sysadmin session, or sets its password.
+// repairOperatorLogin creates the operator's login through a sysadmin session if it is missing, and sets its password
+// to that of its Secret. locked is true if a password policy has locked the login.
 func (srv *Server) repairOperatorLogin(ctx context.Context, locked bool) error {
-	c, err := srv.DialSysadmin(ctx)
+	sysadmin, err := srv.DialSysadmin(ctx)
 	if err != nil {
 		return fmt.Errorf("set the password of %s: %w", OperatorLogin, err)
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = sysadmin.Close() }()
 
-	password, err := srv.ensureOperatorLogin(ctx, c)
+	password, err := srv.ensureOperatorLogin(ctx, sysadmin)
 	if err != nil {
 		return err
 	}
@@ -265,12 +307,12 @@ func (srv *Server) repairOperatorLogin(ctx context.Context, locked bool) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 
-	return setOperatorPassword(ctx, c, password, locked)
+	return setOperatorPassword(ctx, sysadmin, password, locked)
 }
 
-// ensureOperatorLogin creates the operator's login if it is missing, grants its permissions, and returns the
-// password in its Secret.
-func (srv *Server) ensureOperatorLogin(ctx context.Context, c mssql.Conn) (string, error) {
+// ensureOperatorLogin creates the operator's login if it is missing, grants its permissions, and returns the password
+// in its Secret.
+func (srv *Server) ensureOperatorLogin(ctx context.Context, sysadmin mssql.Conn) (string, error) {
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
 		return "", err
@@ -279,13 +321,13 @@ func (srv *Server) ensureOperatorLogin(ctx context.Context, c mssql.Conn) (strin
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 
-	masterKey, err := RandomPassword()
+	masterKeyPassword, err := RandomPassword()
 	if err != nil {
 		return "", err
 	}
 
-	for _, batch := range tsql.OperatorLogin(OperatorLogin, password, masterKey) {
-		if err := c.Exec(ctx, batch); err != nil {
+	for _, batch := range tsql.OperatorLogin(OperatorLogin, password, masterKeyPassword) {
+		if err := sysadmin.Exec(ctx, batch); err != nil {
 			return "", fmt.Errorf("create the login %s: %w", OperatorLogin, err)
 		}
 	}
@@ -295,63 +337,77 @@ func (srv *Server) ensureOperatorLogin(ctx context.Context, c mssql.Conn) (strin
 
 // RandomPassword returns a random password that satisfies every password policy.
 func RandomPassword() (string, error) {
-	b := make([]byte, 24)
-	if _, err := rand.Read(b); err != nil {
+	const (
+		randomBytes    = 24
+		oneOfEachClass = "Aa1!"
+	)
+
+	random := make([]byte, randomBytes)
+	if _, err := rand.Read(random); err != nil {
 		return "", fmt.Errorf("create a random password: %w", err)
 	}
 
-	return "Aa1!" + base64.RawURLEncoding.EncodeToString(b), nil
+	return oneOfEachClass + base64.RawURLEncoding.EncodeToString(random), nil
 }
 
-// checkName compares the server's name with the pod's. If they differ, mayChange is true and the server has no
-// availability group, it renames the server, requests a restart of sqlservr and returns errRestarting.
-func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) error {
+// checkName returns nil if the server is named after its pod. Otherwise it renames the server, provided that mayRename
+// is true and the server has no availability group.
+func (srv *Server) checkName(ctx context.Context, conn mssql.Conn, mayRename bool) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
-	// A standalone pod's name may be longer than SQL Server allows.
-	want := v1alpha1.HostName(srv.Identity.Pod)
 
-	results, err := c.Query(ctx, tsql.ServerNames())
+	// A standalone pod's name may be longer than SQL Server allows.
+	wanted := v1alpha1.HostName(srv.Identity.Pod)
+
+	results, err := conn.Query(ctx, tsql.ServerNames())
 	if err != nil {
 		return fmt.Errorf("read the server's name: %w", err)
 	}
 
-	if len(results) != 1 || len(results[0].Rows) != 1 {
+	if !isSingleRow(results) {
 		return errors.New("read the server's name: the server did not report it")
 	}
 
+	// The running server keeps its current name. The registered name takes effect at the next start.
 	row := results[0].Row(0)
-
-	name := row.Text("server_name")
+	current := row.Text("server_name")
 	registered := row.Text("registered_name")
+
 	switch {
-	case strings.EqualFold(name, want):
+	case strings.EqualFold(current, wanted):
 		return nil
-	case name == "" && registered != "":
+	case current == "" && registered != "":
 		return errors.New("the server does not know its name yet")
 	case row.Int("group_count") > 0:
 		return fmt.Errorf("the server is called %q, not %q, and has an availability group under that name: "+
 			"this volume belongs to another replica; restore the pod's own volume, or rebuild this replica: %s",
-			name, want, advice.For(srv.Config.Namespace, srv.Config.Name).Reinit(srv.Identity.Pod))
-	case !mayChange:
-		return fmt.Errorf("the server is called %q, not %q, and only a member of sysadmin can change that", name, want)
+			current, wanted, advice.For(srv.Config.Namespace, srv.Config.Name).Reinit(srv.Identity.Pod))
+	case !mayRename:
+		return fmt.Errorf("the server is called %q, not %q, and only a member of sysadmin can change that",
+			current, wanted)
 	}
 
-	if srv.renamedInStart > 0 && srv.Starts.Load() > srv.renamedInStart {
-		return fmt.Errorf("the server is called %q although it was renamed to %q and restarted", name, want)
-	}
+	return srv.renameAndRestart(ctx, conn, current, registered, wanted)
+}
 
-	if srv.renamedInStart > 0 {
+// renameAndRestart registers the wanted name, requests a restart of sqlservr, and returns errRestarting. It does so
+// only once in a run, so that a rename without effect cannot cause endless restarts.
+func (srv *Server) renameAndRestart(ctx context.Context, conn mssql.Conn, current, registered, wanted string) error {
+	if alreadyRenamed := srv.renamedInStart > 0; alreadyRenamed {
+		if srv.Starts.Load() > srv.renamedInStart {
+			return fmt.Errorf("the server is called %q although it was renamed to %q and restarted", current, wanted)
+		}
+
 		return errRestarting
 	}
 
-	if !strings.EqualFold(registered, want) {
-		if err := c.Exec(ctx, tsql.RenameServer(registered, want)); err != nil {
-			return fmt.Errorf("rename the server from %q to %q: %w", name, want, err)
+	if !strings.EqualFold(registered, wanted) {
+		if err := conn.Exec(ctx, tsql.RenameServer(registered, wanted)); err != nil {
+			return fmt.Errorf("rename the server from %q to %q: %w", current, wanted, err)
 		}
 	}
 
-	srv.Log.Info("Server was renamed and restarts", "from", name, "to", want)
+	srv.Log.Info("Server was renamed and restarts", "from", current, "to", wanted)
 	srv.renamedInStart = srv.Starts.Load()
 	srv.restarts.Signal()
 
@@ -363,16 +419,18 @@ var errRestarting = errors.New("the server restarts under its new name")
 
 // DialStrongest logs in as sysadmin, and returns in owner the login that must own what the session creates. If that
 // fails, it logs in as the operator's login, and owner is empty.
-func (srv *Server) DialStrongest(ctx context.Context) (c mssql.Conn, owner string, err error) {
-	if c, err = srv.DialSysadmin(ctx); err == nil {
-		return c, OperatorLogin, nil
+func (srv *Server) DialStrongest(ctx context.Context) (conn mssql.Conn, owner string, err error) {
+	conn, err = srv.DialSysadmin(ctx)
+	if err == nil {
+		return conn, OperatorLogin, nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
-	c, err = srv.dialOperator(ctx)
 
-	return c, "", err
+	conn, err = srv.dialOperator(ctx)
+
+	return conn, "", err
 }
 
 // ReadyAge is the maximum age of the last successful login check for /ready. It tolerates brief login failures before

@@ -11,10 +11,11 @@ import (
 )
 
 const (
-	// firstCostlyMajorVersion is the first major version that hashes each password with 100,000 rounds: SQL Server 2025.
+	// firstCostlyMajorVersion is the first major version that hashes each password with 100,000 rounds:
+	// SQL Server 2025.
 	firstCostlyMajorVersion = 17
-	// On such a server, costlyLoginInterval is the time between two logins of the login check, and costlyOwnLoginInterval
-	// that between two tests of the instance manager's own login.
+	// On such a server, costlyLoginInterval is the time between two logins of the login check, and
+	// costlyOwnLoginInterval that between two tests of the instance manager's own login.
 	costlyLoginInterval    = time.Minute
 	costlyOwnLoginInterval = 10 * time.Minute
 )
@@ -41,8 +42,8 @@ func (k *keptLogin) close() {
 	*k = keptLogin{}
 }
 
-// checkOnKeptSession runs the login check on the kept session. It returns false, and closes that session, if a new
-// login must be tried.
+// checkOnKeptSession runs the login check on the session that the last check has kept, which saves a costly login. It
+// returns false, and closes that session, if a new login must be tried.
 func (srv *Server) checkOnKeptSession(ctx context.Context, token string) bool {
 	if srv.kept.conn == nil {
 		return false
@@ -62,29 +63,34 @@ func (srv *Server) checkOnKeptSession(ctx context.Context, token string) bool {
 	return true
 }
 
-// needsNewLogin reports whether the last login is old, its password has changed, or another loop has trouble
-// with the server.
+// needsNewLogin reports whether the kept session no longer shows that a new login would succeed: another loop has
+// trouble with the server, the password has changed, or the last login is old.
 func (srv *Server) needsNewLogin() bool {
-	v := srv.View.Snapshot()
+	facts := srv.View.Snapshot()
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
-	trouble := v.Diagnostics.Failures > 0 ||
-		v.Diagnostics.Error != "" ||
-		v.AdminAt > v.AcceptedAt ||
-		(srv.Config.Group != "" && !v.LocalKnown)
 
-	return trouble ||
-		err != nil ||
-		password != srv.kept.password ||
-		!v.Accepted ||
-		srv.Clock.Now().Mono-v.AcceptedAt >= costlyLoginInterval
-}
+	healthCheckFails := facts.Diagnostics.Failures > 0 || facts.Diagnostics.Error != ""
 
-// isOwnLoginTestDue reports whether the instance manager's own login must be tested.
-func (srv *Server) isOwnLoginTestDue() bool {
-	every := ownLoginInterval
-	if srv.View.Snapshot().LoginIsCostly() && !srv.ownLoginRefused.Load() {
-		every = costlyOwnLoginInterval
+	usedAdminConnection := facts.AdminAt > facts.AcceptedAt
+	roleIsUnknown := srv.Config.Group != "" && !facts.LocalKnown
+	if healthCheckFails || usedAdminConnection || roleIsUnknown {
+		return true
 	}
 
-	return srv.Clock.Now().Mono-srv.ownLoginTriedAt >= every
+	if err != nil || password != srv.kept.password {
+		return true
+	}
+
+	return !facts.Accepted || srv.Clock.Now().Mono-facts.AcceptedAt >= costlyLoginInterval
+}
+
+// isOwnLoginTestDue reports whether it is time to test the instance manager's own login. Where logins are costly, one
+// that works is tested less often.
+func (srv *Server) isOwnLoginTestDue() bool {
+	interval := ownLoginInterval
+	if srv.View.Snapshot().LoginIsCostly() && !srv.ownLoginRefused.Load() {
+		interval = costlyOwnLoginInterval
+	}
+
+	return srv.Clock.Now().Mono-srv.ownLoginTriedAt >= interval
 }

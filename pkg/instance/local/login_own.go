@@ -22,10 +22,8 @@ import (
 // that, users can disable or rename sa, or change its password.
 const ManagerLogin = "kubectl_mssql_manager"
 
-const (
-	// ownLoginInterval is how often the login is tested, so that it is recreated if it was dropped.
-	ownLoginInterval = time.Minute
-)
+// ownLoginInterval is how often ManagerLogin is tested, so that it is recreated if it was dropped.
+const ownLoginInterval = time.Minute
 
 // isLoginRefused reports whether err means that the server was reached and rejected the login.
 func isLoginRefused(err error) bool {
@@ -35,34 +33,38 @@ func isLoginRefused(err error) bool {
 
 // DialOwn logs in with the instance manager's own login.
 func (srv *Server) DialOwn(ctx context.Context) (mssql.Conn, error) {
-	own := srv.Login.Get()
-	if own.Password == "" {
+	ownLogin := srv.Login.Get()
+	if ownLogin.Password == "" {
 		srv.ownLoginRefused.Store(true)
 		return nil, &ag.Error{Kind: ag.ErrLogin, Message: "the instance manager has no login of its own yet"}
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
-	c, err := srv.Dial(ctx, ManagerLogin, own.Password)
+
+	conn, err := srv.Dial(ctx, ManagerLogin, ownLogin.Password)
 	srv.ownLoginRefused.Store(isLoginRefused(err))
 
-	return c, err
+	return conn, err
 }
 
-// DialSysadmin opens a sysadmin session with the instance manager's own login, or as sa if that login is refused.
+// DialSysadmin opens a sysadmin session with the instance manager's own login, or as sa if that login is refused. If
+// both are refused, it returns the error of the own login.
 func (srv *Server) DialSysadmin(ctx context.Context) (mssql.Conn, error) {
-	c, err := srv.DialOwn(ctx)
-	if !isLoginRefused(err) {
-		return c, err
+	conn, ownErr := srv.DialOwn(ctx)
+	if !isLoginRefused(ownErr) {
+		return conn, ownErr
 	}
 
-	if c, saErr := srv.dialSA(ctx); saErr == nil {
-		return c, nil
-	} else if !isLoginRefused(saErr) {
+	conn, saErr := srv.dialSA(ctx)
+	switch {
+	case saErr == nil:
+		return conn, nil
+	case isLoginRefused(saErr):
+		return nil, ownErr
+	default:
 		return nil, saErr
 	}
-
-	return nil, err
 }
 
 // errOwnLogin means that the instance manager cannot log in as sysadmin, which an administrator must fix. The server
@@ -71,30 +73,32 @@ var errOwnLogin = errors.New(advice.OwnLoginFailed + "the instance manager canno
 	", and sa not with the password of its Secret. " +
 	"Enable sa with that password for a minute; it can be disabled again afterwards")
 
-// KeepOwnLogin returns a session of the instance manager's own login, and creates the login as sa if it is missing. If
-// the password cannot be stored, it returns a session of sa. The caller must close the session.
+// KeepOwnLogin returns a session of the instance manager's own login. If the server refuses that login, KeepOwnLogin
+// creates it as sa. If that fails, as when the password cannot be stored, it returns the session of sa. The caller must
+// close the session.
 func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	srv.ownLoginTriedAt = srv.Clock.Now().Mono
-	c, err := srv.DialOwn(ctx)
+
+	conn, err := srv.DialOwn(ctx)
 	if err == nil {
 		srv.View.Update(func(v *View) { v.OwnLoginProblem = "" })
 	}
 
 	if !isLoginRefused(err) {
-		return c, err
+		return conn, err
 	}
 
-	sa, err := srv.dialSA(ctx)
+	saConn, err := srv.dialSA(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	if err := srv.createOwnLogin(ctx, sa); err != nil {
+	if err := srv.createOwnLogin(ctx, saConn); err != nil {
 		srv.LogOnce("login of the manager", err)
-		return sa, nil
+		return saConn, nil
 	}
 
-	_ = sa.Close()
+	_ = saConn.Close()
 	srv.LogOnce("login of the manager", nil)
 	srv.View.Update(func(v *View) { v.OwnLoginProblem = "" })
 	srv.Log.Info("Login of the manager was made", "login", ManagerLogin)
@@ -102,28 +106,29 @@ func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	return srv.DialOwn(ctx)
 }
 
-// createOwnLogin creates the instance manager's login with a random password. It stores the password on the volume first,
-// so that a crash cannot lose it.
-func (srv *Server) createOwnLogin(ctx context.Context, sa mssql.Conn) error {
+// createOwnLogin creates the instance manager's login with a random password. It stores the password on the volume
+// first, so that a crash cannot lose it.
+func (srv *Server) createOwnLogin(ctx context.Context, saConn mssql.Conn) error {
 	password, err := RandomPassword()
 	if err != nil {
 		return err
 	}
 
-	next := volume.Login{Password: password}
-	// sa has logged in with this password just now.
-	if applied, err := srv.saPassword(); err == nil {
-		next.SASecret = next.SecretMark(srv.Config.UID, applied)
+	ownLogin := volume.Login{Password: password}
+
+	// sa has just logged in with the password of its Secret, so record that password as applied (see FollowSASecret).
+	if saPassword, err := srv.saPassword(); err == nil {
+		ownLogin.SASecret = ownLogin.SecretMark(srv.Config.UID, saPassword)
 	}
 
-	if err := srv.Login.Put(next); err != nil {
+	if err := srv.Login.Put(ownLogin); err != nil {
 		return err
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 
-	if err := sa.Exec(ctx, tsql.ManagerLogin(ManagerLogin, password).Text()); err != nil {
+	if err := saConn.Exec(ctx, tsql.ManagerLogin(ManagerLogin, password).Text()); err != nil {
 		return fmt.Errorf("make the login %s: %w", ManagerLogin, err)
 	}
 
@@ -133,20 +138,20 @@ func (srv *Server) createOwnLogin(ctx context.Context, sa mssql.Conn) error {
 // FollowSASecret sets the password of sa from its Secret if the Secret has changed since it was last applied, even
 // while the instance manager was not running. Otherwise it keeps a password that a user has set with T-SQL.
 func (srv *Server) FollowSASecret(ctx context.Context) error {
-	// A secondary gets the password from the primary. A server that has just started does not know its role yet; if it
-	// applied the Secret now, the primary's older password could replace it unnoticed.
-	if v := srv.View.Snapshot(); (!v.LocalKnown || v.Local.Role != ag.RolePrimary) &&
-		srv.LoginMode() != objectsync.Report &&
-		srv.LoginRecord().Complete {
+	if srv.getsSAPasswordFromPrimary() {
 		return nil
 	}
 
 	wanted, err := ReadPassword(srv.Options.SAPasswordFile)
-
-	own := srv.Login.Get()
-	mark := own.SecretMark(srv.Config.UID, wanted)
-	if err != nil || own.Password == "" || mark == own.SASecret {
+	if err != nil {
 		return err
+	}
+
+	// The volume has a short hash of the password that was applied last.
+	ownLogin := srv.Login.Get()
+	wantedHash := ownLogin.SecretMark(srv.Config.UID, wanted)
+	if ownLogin.Password == "" || wantedHash == ownLogin.SASecret {
+		return nil
 	}
 
 	if err := CheckPolicy(wanted); err != nil {
@@ -156,15 +161,36 @@ func (srv *Server) FollowSASecret(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 
-	c, err := srv.DialOwn(ctx)
+	conn, err := srv.DialOwn(ctx)
 	if err != nil {
 		return fmt.Errorf("follow the changed password of sa: %w", err)
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	results, err := c.Query(ctx, tsql.SAName())
-	if err == nil && (len(results) != 1 || len(results[0].Rows) != 1) {
+	if err := srv.setSAPassword(ctx, conn, wanted); err != nil {
+		return err
+	}
+
+	return srv.Login.Applied(ownLogin, wantedHash)
+}
+
+// getsSAPasswordFromPrimary reports whether this server must leave the password of sa to the synchronization of logins
+// from the primary. That also holds for a server that has just started and does not know its role yet: if it applied
+// the Secret now, the primary's older password could replace it unnoticed.
+func (srv *Server) getsSAPasswordFromPrimary() bool {
+	facts := srv.View.Snapshot()
+	if facts.LocalKnown && facts.Local.Role == ag.RolePrimary {
+		return false
+	}
+
+	return srv.LoginMode() != objectsync.Report && srv.LoginRecord().Complete
+}
+
+// setSAPassword gives sa the password, unless it already has it. A user may have renamed sa.
+func (srv *Server) setSAPassword(ctx context.Context, sysadmin mssql.Conn, password string) error {
+	results, err := sysadmin.Query(ctx, tsql.SAName())
+	if err == nil && !isSingleRow(results) {
 		err = errors.New("the server did not tell it")
 	}
 
@@ -172,40 +198,55 @@ func (srv *Server) FollowSASecret(ctx context.Context) error {
 		return fmt.Errorf("follow the changed password of sa: read its present name: %w", err)
 	}
 
-	name := results[0].Row(0).Text(tsql.SANameColumn)
+	saName := results[0].Row(0).Text(tsql.SANameColumn)
 
-	works, err := srv.PasswordWorks(ctx, name, wanted)
+	// Test the password first, because a password policy may refuse to set the current password again.
+	alreadySet, err := srv.PasswordWorks(ctx, saName, password)
 	if err != nil {
 		return fmt.Errorf("follow the changed password of sa: %w", err)
 	}
 
-	if !works { // a password policy may refuse the current password
-		if err := c.Exec(ctx, tsql.SetLoginPassword(name, wanted).Text()); err != nil {
-			return fmt.Errorf("follow the changed password of sa: %w", err)
-		}
-
-		srv.Log.Info("Password of sa was changed to that of its Secret", "login", name)
+	if alreadySet {
+		return nil
 	}
 
-	return srv.Login.Applied(own, mark)
+	if err := sysadmin.Exec(ctx, tsql.SetLoginPassword(saName, password).Text()); err != nil {
+		return fmt.Errorf("follow the changed password of sa: %w", err)
+	}
+
+	srv.Log.Info("Password of sa was changed to that of its Secret", "login", saName)
+
+	return nil
 }
 
-// NoteSASecret records on a secondary that sa has the password of its Secret. Otherwise this server would, as the
-// primary, overwrite a password that a person has set since.
-func (srv *Server) NoteSASecret(here []ag.Login) {
+// NoteSASecret records the Secret of sa as applied, if sa on this secondary has received the Secret's password from the
+// primary. Otherwise this server would apply the Secret once it is the primary, and overwrite a password that a person
+// has set since. localLogins are the logins of this server.
+func (srv *Server) NoteSASecret(localLogins []ag.Login) {
 	wanted, err := ReadPassword(srv.Options.SAPasswordFile)
-
-	own := srv.Login.Get()
-	mark := own.SecretMark(srv.Config.UID, wanted)
-	if err != nil || own.Password == "" || mark == own.SASecret {
+	if err != nil {
 		return
 	}
 
-	if i := slices.IndexFunc(here, func(l ag.Login) bool { return l.SID == ag.SIDOfSA }); i >= 0 &&
-		here[i].Hash.Of(wanted) {
-		srv.LogOnce("password of sa", srv.Login.Applied(own, mark))
+	// The volume has a short hash of the password that was applied last.
+	ownLogin := srv.Login.Get()
+	wantedHash := ownLogin.SecretMark(srv.Config.UID, wanted)
+	if ownLogin.Password == "" || wantedHash == ownLogin.SASecret {
+		return
+	}
+
+	i := slices.IndexFunc(localLogins, func(login ag.Login) bool { return login.SID == ag.SIDOfSA })
+	if i >= 0 && localLogins[i].Hash.Of(wanted) {
+		srv.LogOnce("password of sa", srv.Login.Applied(ownLogin, wantedHash))
 	}
 }
+
+// These are the error numbers with which the server refuses a login only if its password is right.
+const (
+	msgLoginDisabled      = 18470
+	msgPasswordExpired    = 18487
+	msgPasswordMustChange = 18488
+)
 
 // PasswordWorks reports whether password is correct for the login, even if the login is disabled or the
 // password has expired.
@@ -213,25 +254,27 @@ func (srv *Server) PasswordWorks(ctx context.Context, login, password string) (b
 	return passwordWorks(ctx, srv.Dial, login, password)
 }
 
+// passwordWorks tries to log in with dial, and reports whether the password is right. It returns an error if the server
+// neither accepted nor refused the login.
 func passwordWorks(ctx context.Context, dial DialFunc, login, password string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 
-	c, err := dial(ctx, login, password)
+	conn, err := dial(ctx, login, password)
 	if err == nil {
-		return true, c.Close()
+		return true, conn.Close()
 	}
 
-	var e *ag.Error
-	if !errors.As(err, &e) || e.Kind != ag.ErrLogin {
+	var refusal *ag.Error
+	if !errors.As(err, &refusal) || refusal.Kind != ag.ErrLogin {
 		return false, err
 	}
 
 	// The server reports a disabled login or an expired password only if the password is right.
-	return e.Has(18470) || e.Has(18487) || e.Has(18488), nil
+	return refusal.Has(msgLoginDisabled) || refusal.Has(msgPasswordExpired) || refusal.Has(msgPasswordMustChange), nil
 }
 
-// LoginMode returns how logins that differ from the primary's are handled. The default is logins.Sync.
+// LoginMode returns how logins that differ from the primary's are handled. The default is [objectsync.Sync].
 func (srv *Server) LoginMode() objectsync.Mode {
 	return cmp.Or(objectsync.Mode(srv.CurrentConfig().ServerObjects.Logins), objectsync.Sync)
 }

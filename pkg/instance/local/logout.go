@@ -10,8 +10,11 @@ import (
 )
 
 const (
-	msgLoggedIn                 = 15434
-	logoutAttempts, logoutPause = 25, 200 * time.Millisecond
+	// msgLoggedIn is the error number with which the server refuses to drop a login that has a session.
+	msgLoggedIn = 15434
+
+	logoutAttempts = 25
+	logoutPause    = 200 * time.Millisecond
 )
 
 // AfterLogout runs drop, which drops a login, and repeats it for a few seconds while the login is still logged in. A
@@ -19,7 +22,13 @@ const (
 func AfterLogout(ctx context.Context, drop func() error) error {
 	for attempt := 1; ; attempt++ {
 		err := drop()
-		if err == nil || !mssql.AsError(err).Has(msgLoggedIn) || attempt == logoutAttempts || !Sleep(ctx, logoutPause) {
+
+		stillLoggedIn := err != nil && mssql.AsError(err).Has(msgLoggedIn)
+		if !stillLoggedIn || attempt == logoutAttempts {
+			return err
+		}
+
+		if !Sleep(ctx, logoutPause) {
 			return err
 		}
 	}

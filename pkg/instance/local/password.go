@@ -18,17 +18,17 @@ import (
 // ReadPassword reads a password from a file of a mounted Secret, without one trailing line break. An
 // empty password is an error.
 func ReadPassword(path string) (string, error) {
-	b, err := os.ReadFile(path)
+	content, err := os.ReadFile(path)
 	if err != nil {
 		return "", fmt.Errorf("read the password: %w", err)
 	}
 
-	p := textfile.SharedPassword(b)
-	if p == "" {
+	password := textfile.SharedPassword(content)
+	if password == "" {
 		return "", fmt.Errorf("read the password: %s is empty", path)
 	}
 
-	return p, nil
+	return password, nil
 }
 
 // FirstSAPassword returns the password of sa for a start on an empty volume. If the Secret is missing, it
@@ -42,7 +42,8 @@ func (srv *Server) FirstSAPassword() (string, error) {
 		return password, err
 	}
 
-	if password, err = RandomPassword(); err != nil {
+	password, err = RandomPassword()
+	if err != nil {
 		return "", err
 	}
 
@@ -70,6 +71,27 @@ func (srv *Server) saPassword() (string, error) {
 // CheckPolicy returns an error if password violates SQL Server's password policy on Linux. With such a password for sa,
 // the server exits at its first start without a clear message.
 func CheckPolicy(password string) error {
+	const (
+		minLength  = 8
+		maxLength  = 128
+		minClasses = 3
+	)
+
+	if length := utf8.RuneCountInString(password); length < minLength || length > maxLength {
+		return fmt.Errorf("the password of sa has %d characters: SQL Server requires 8 to 128", length)
+	}
+
+	if countCharacterClasses(password) < minClasses {
+		return fmt.Errorf("the password of sa is too simple: SQL Server requires characters from three of these " +
+			"classes: uppercase letters, lowercase letters, digits, symbols")
+	}
+
+	return nil
+}
+
+// countCharacterClasses returns how many of these four occur in the password: uppercase letters, lowercase letters,
+// digits, and other characters.
+func countCharacterClasses(password string) int {
 	var upper, lower, digit, other int
 	for _, r := range password {
 		switch {
@@ -84,13 +106,5 @@ func CheckPolicy(password string) error {
 		}
 	}
 
-	switch n := utf8.RuneCountInString(password); {
-	case n < 8 || n > 128:
-		return fmt.Errorf("the password of sa has %d characters: SQL Server requires 8 to 128", n)
-	case upper+lower+digit+other < 3:
-		return fmt.Errorf("the password of sa is too simple: SQL Server requires characters from three of these " +
-			"classes: uppercase letters, lowercase letters, digits, symbols")
-	}
-
-	return nil
+	return upper + lower + digit + other
 }

@@ -16,39 +16,41 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// maxMemoryFileName is the file with the max server memory that the manager set last.
+// maxMemoryFileName is the file with the value of max server memory that the instance manager set last.
 const maxMemoryFileName = "max-server-memory"
 
-// limitMemory sets max server memory to nine tenths of the process's limit, at each start. SQL Server allocates the
-// rest outside its memory manager; without that reserve the kernel kills it after a seeding.
-func (srv *Server) limitMemory(ctx context.Context, c mssql.Conn) error {
+// limitMemory sets max server memory to nine tenths of the process's limit, at each start, unless a person has set
+// another value. SQL Server allocates the rest outside its memory manager; without that reserve the kernel kills it
+// after a seeding.
+func (srv *Server) limitMemory(ctx context.Context, conn mssql.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 
-	results, err := c.Query(ctx, tsql.MaxServerMemory())
+	results, err := conn.Query(ctx, tsql.MaxServerMemory())
 	if err != nil {
 		return fmt.Errorf("read max server memory: %w", err)
 	}
 
-	if len(results) != 1 || len(results[0].Rows) != 1 {
+	if !isSingleRow(results) {
 		return fmt.Errorf("read max server memory: the server returned %d result sets", len(results))
 	}
 
+	// If the file is unreadable, no value counts as set by the instance manager.
 	file := filepath.Join(srv.Options.StateDir(), maxMemoryFileName)
-	text, _ := os.ReadFile(file) // if unreadable, no value counts as set by the instance manager
-	ours, _ := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
+	text, _ := os.ReadFile(file)
+	lastSetMB, _ := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
 
-	now := results[0].Row(0).Int(tsql.MaxServerMemoryColumn)
-	want := memlimit.MaxServerMemory(now, ours, memlimit.OfProcess(srv.Config, os.ReadFile))
-	if want == now {
+	currentMB := results[0].Row(0).Int(tsql.MaxServerMemoryColumn)
+	wantedMB := memlimit.MaxServerMemory(currentMB, lastSetMB, memlimit.OfProcess(srv.Config, os.ReadFile))
+	if wantedMB == currentMB {
 		return nil
 	}
 
-	if err := c.Exec(ctx, tsql.SetMaxServerMemory(want)); err != nil {
-		return fmt.Errorf("set max server memory to %d MB: %w", want, err)
+	if err := conn.Exec(ctx, tsql.SetMaxServerMemory(wantedMB)); err != nil {
+		return fmt.Errorf("set max server memory to %d MB: %w", wantedMB, err)
 	}
 
-	srv.Log.Info("Max server memory was set", "megabytes", want, "before", now)
+	srv.Log.Info("Max server memory was set", "megabytes", wantedMB, "before", currentMB)
 
-	return volume.ReplaceFile(file, []byte(strconv.FormatInt(want, 10)+"\n"), 0o640)
+	return volume.ReplaceFile(file, []byte(strconv.FormatInt(wantedMB, 10)+"\n"), 0o640)
 }

@@ -22,30 +22,32 @@ type Session struct {
 	dac *dacFallback
 }
 
-// Open returns the connection, and logs in as the operator's login if there is none.
+// Open returns the connection. If there is none, it logs in as the operator's login, or over the administrator
+// connection if this session has fallen back to that.
 func (s *Session) Open(ctx context.Context) (mssql.Conn, error) {
 	if s.conn != nil {
 		return s.conn, nil
 	}
 
 	s.dac.resetIfLoginsWork(s.srv.View.Snapshot())
+
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 
-	if c := s.dac.dialIfNeeded(ctx, s.srv); c != nil {
-		s.conn = c
-		return c, nil
+	if conn := s.dac.dialIfNeeded(ctx, s.srv); conn != nil {
+		s.conn = conn
+		return conn, nil
 	}
 
-	c, err := s.srv.dialOperator(ctx)
+	conn, err := s.srv.dialOperator(ctx)
 	if err != nil {
 		s.dac.recordNormalPortResult(err)
 		return nil, err
 	}
 
-	s.conn = c
+	s.conn = conn
 
-	return c, nil
+	return conn, nil
 }
 
 // Close closes the connection. The next use opens a new one.
@@ -62,7 +64,7 @@ func (s *Session) Close() {
 
 // Read queries the local server's state, within the statement timeout.
 func (s *Session) Read(ctx context.Context) (State, error) {
-	c, err := s.Open(ctx)
+	conn, err := s.Open(ctx)
 	if err != nil {
 		return State{}, err
 	}
@@ -74,19 +76,19 @@ func (s *Session) Read(ctx context.Context) (State, error) {
 		s.stateQuery = tsql.ManagerState(s.srv.Config.Group)
 	}
 
-	local, err := ReadState(ctx, c, s.stateQuery, s.srv.Clock)
+	state, err := ReadState(ctx, conn, s.stateQuery, s.srv.Clock)
 	s.dac.recordNormalPortResult(err)
 
 	if err == nil {
-		s.dac.recordResponse(s.srv, local.Received)
+		s.dac.recordResponse(s.srv, state.Received)
 	}
 
-	return local, err
+	return state, err
 }
 
 // OldestAlter returns how long the oldest ALTER AVAILABILITY GROUP has been running on the server, or 0 if none runs.
 func (s *Session) OldestAlter(ctx context.Context) (time.Duration, error) {
-	c, err := s.Open(ctx)
+	conn, err := s.Open(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -94,7 +96,7 @@ func (s *Session) OldestAlter(ctx context.Context) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.srv.Timing().Q)
 	defer cancel()
 
-	row, err := mssql.FirstRow(c.Query(ctx, tsql.OldestAlter()))
+	row, err := mssql.FirstRow(conn.Query(ctx, tsql.OldestAlter()))
 	if err != nil || row == nil {
 		return 0, err
 	}
@@ -102,30 +104,41 @@ func (s *Session) OldestAlter(ctx context.Context) (time.Duration, error) {
 	return time.Duration(row.Int("alter_ms")) * time.Millisecond, nil
 }
 
-// Renew renews the write lease. now is the time at which the caller recorded the renewal as sent. The server rejects
-// the statement if it runs more than the statement timeout after that (R5).
-func (s *Session) Renew(ctx context.Context, local State, now time.Duration) error {
-	c, err := s.Open(ctx)
+// Renew renews SQL Server's write lease. sentAt is the time at which the caller recorded the renewal as sent. The
+// server rejects the statement if it runs more than the statement timeout after that (R5).
+func (s *Session) Renew(ctx context.Context, reading State, sentAt time.Duration) error {
+	conn, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
 
-	t := s.srv.Timing()
-	ctx, cancel := context.WithTimeout(ctx, t.Q)
-	defer cancel()
-	guard := tsql.Guard{Group: s.srv.Config.Group, Until: local.Expiry(now, t.Q)}
+	timing := s.srv.Timing()
+	statementTimeout := timing.Q
+	writeLeaseDuration := timing.L
 
-	return mssql.ExecGuarded(ctx, c, tsql.RenewWriteLease(guard, t.L))
+	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
+	defer cancel()
+
+	guard := tsql.Guard{Group: s.srv.Config.Group, Until: reading.Expiry(sentAt, statementTimeout)}
+
+	return mssql.ExecGuarded(ctx, conn, tsql.RenewWriteLease(guard, writeLeaseDuration))
 }
 
 // NewSession returns a session that logs in on first use.
 func (srv *Server) NewSession() *Session { return &Session{srv: srv} }
 
 // NewLeaseSession returns the session that renews the write lease. If the normal port does not respond, it falls back
-// to the dedicated administrator connection, but only while suspect says that the server may be the primary.
-func (srv *Server) NewLeaseSession(suspect func(Facts) lease.Server) *Session {
-	return &Session{srv: srv, dac: &dacFallback{serverForKillRules: suspect}}
+// to the dedicated administrator connection, but only while the server that serverForKillRules returns may be the
+// primary.
+func (srv *Server) NewLeaseSession(serverForKillRules func(Facts) lease.Server) *Session {
+	return &Session{srv: srv, dac: &dacFallback{serverForKillRules: serverForKillRules}}
 }
 
-// Renewed records the result of a renewal. It returns true if renewals keep failing over the administrator connection.
-func (s *Session) Renewed(err error) (useless bool) { return s.dac.recordRenewal(err) }
+// Renewed records the result of a renewal of the write lease. It returns true if renewals keep failing over the
+// administrator connection, so that the caller must close the session.
+func (s *Session) Renewed(err error) (abandon bool) { return s.dac.recordRenewal(err) }
+
+// isSingleRow reports whether a query has returned exactly one result set with exactly one row.
+func isSingleRow(results []mssql.Result) bool {
+	return len(results) == 1 && len(results[0].Rows) == 1
+}

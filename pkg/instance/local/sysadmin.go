@@ -46,18 +46,18 @@ func (s *SysadminSession) Close() {
 // timeoutConn limits each batch. Otherwise a transaction that a person has left open would block the loop forever.
 type timeoutConn struct{ mssql.Conn }
 
-func (p timeoutConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
+func (c timeoutConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, sysadminTimeout)
 	defer cancel()
 
-	return p.Conn.Query(ctx, batch)
+	return c.Conn.Query(ctx, batch)
 }
 
-func (p timeoutConn) Exec(ctx context.Context, batch string) error {
+func (c timeoutConn) Exec(ctx context.Context, batch string) error {
 	ctx, cancel := context.WithTimeout(ctx, sysadminTimeout)
 	defer cancel()
 
-	return p.Conn.Exec(ctx, batch)
+	return c.Conn.Exec(ctx, batch)
 }
 
 // sysadminTimeout limits each batch of a sysadmin session.
@@ -114,13 +114,13 @@ func (srv *Server) SysadminRows(
 var ErrNoLogin = errors.New("this server has no login with the SID")
 
 // PrincipalName returns the name of the login with a hexadecimal SID, or ErrNoLogin.
-func PrincipalName(ctx context.Context, c mssql.Conn, sid string) (string, error) {
-	b, err := hex.DecodeString(sid)
+func PrincipalName(ctx context.Context, conn mssql.Conn, sid string) (string, error) {
+	binarySID, err := hex.DecodeString(sid)
 	if err != nil {
 		return "", err
 	}
 
-	row, err := mssql.FirstRow(c.Query(ctx, tsql.LoginName(b)))
+	row, err := mssql.FirstRow(conn.Query(ctx, tsql.LoginName(binarySID)))
 	if err != nil {
 		return "", err
 	}
