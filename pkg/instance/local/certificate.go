@@ -16,33 +16,37 @@ import (
 // certificateCheck compares the certificate that the local server presents with the one that it was started with. SQL
 // Server may replace a certificate that it rejects without reporting an error.
 type certificateCheck struct {
-	mu                    sync.Mutex
-	configured, presented []byte
-	// expiry is when the given certificate expires.
+	mu sync.Mutex
+	// configured and presented are in DER form, and nil while unknown.
+	configured []byte
+	presented  []byte
+	// expiry is when the configured certificate expires.
 	expiry time.Time
 }
 
-// recordConfigured records the certificate file that the server is started with. path is empty if the server generates its own.
-func (s *certificateCheck) recordConfigured(path string) {
-	var given []byte
+// recordConfigured reads the certificate file that the server is started with, and forgets what the previous process
+// presented. path is empty if the server generates its own certificate.
+func (c *certificateCheck) recordConfigured(path string) {
+	var configured []byte
 	if text, err := os.ReadFile(path); err == nil {
 		if block, _ := pem.Decode(text); block != nil {
-			given = block.Bytes
+			configured = block.Bytes
 		}
 	}
 
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.configured = given
+	c.mu.Lock()
+	defer c.mu.Unlock()
 
-	s.presented = nil
-	s.expiry = time.Time{}
-	if cert, err := x509.ParseCertificate(given); err == nil {
-		s.expiry = cert.NotAfter
+	c.configured = configured
+	c.presented = nil
+
+	c.expiry = time.Time{}
+	if cert, err := x509.ParseCertificate(configured); err == nil {
+		c.expiry = cert.NotAfter
 	}
 }
 
-// ServesUntil returns when the certificate expires with which the server was started. It is zero if there is none.
+// ServesUntil returns the expiry of the certificate with which the server was started. It is zero if there is none.
 func (srv *Server) ServesUntil() time.Time {
 	srv.certificate.mu.Lock()
 	defer srv.certificate.mu.Unlock()
@@ -50,23 +54,25 @@ func (srv *Server) ServesUntil() time.Time {
 	return srv.certificate.expiry
 }
 
-// recordPresented records the certificate that the server presents in a TLS handshake. It never fails.
-func (s *certificateCheck) recordPresented(c tls.ConnectionState) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+// recordPresented records the certificate that the server presents in a TLS handshake. It serves as the callback
+// VerifyConnection, and never fails.
+func (c *certificateCheck) recordPresented(handshake tls.ConnectionState) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 
-	if len(c.PeerCertificates) > 0 {
-		s.presented = c.PeerCertificates[0].Raw
+	if len(handshake.PeerCertificates) > 0 {
+		c.presented = handshake.PeerCertificates[0].Raw
 	}
 
 	return nil
 }
 
-func (s *certificateCheck) wasRejected() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+// wasRejected reports whether the server has presented a different certificate than the configured one.
+func (c *certificateCheck) wasRejected() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 
-	return s.configured != nil && s.presented != nil && !bytes.Equal(s.configured, s.presented)
+	return c.configured != nil && c.presented != nil && !bytes.Equal(c.configured, c.presented)
 }
 
 const certificateRejected = "SQL Server rejected the certificate in its Secret and created its own. " +

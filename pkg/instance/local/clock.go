@@ -27,7 +27,7 @@ func (SystemClock) Now() lease.Instant {
 		_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &mono)
 	}
 
-	_ = unix.ClockGettime(unix.CLOCK_REALTIME, &wall) // fails for an unknown clock only
+	_ = unix.ClockGettime(unix.CLOCK_REALTIME, &wall) // The call fails only for an unknown clock.
 
 	return lease.Instant{Mono: time.Duration(mono.Nano()), Wall: time.Unix(wall.Unix())}
 }

@@ -15,19 +15,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// dacFallback is the fallback of the session that renews the write lease: the dedicated administrator connection, for which
-// SQL Server reserves a worker thread. It helps when blocked sessions occupy all other threads, or a logon trigger
-// refuses logins. People need this single connection too, so it is used only while the server may be the primary and
-// normal logins fail, and is closed after each round.
+// dacFallback lets the session that renews the write lease fall back to the dedicated administrator connection (DAC),
+// for which SQL Server reserves a worker thread. That helps when blocked sessions occupy all other threads, or a logon
+// trigger refuses logins. People need this single connection too, so it is used only while the server may be the
+// primary and normal logins fail, and is closed after each round.
+//
+// Other sessions have a nil dacFallback, whose methods do nothing.
 type dacFallback struct {
 	// serverForKillRules returns the server as the kill rules see it.
 	serverForKillRules func(Facts) lease.Server
 	// needed is true if the normal port has timed out or refuses the instance manager.
 	needed bool
-	// inUse is true while the session uses this connection. since is when it first did, or 0.
-	inUse       bool
+	// inUse is true while the session's connection is the DAC.
+	inUse bool
+	// firstUsedAt is when the session first fell back to the DAC, or 0.
 	firstUsedAt time.Duration
-	// renewalFailures counts consecutive failed renewals over this connection.
+	// renewalFailures counts consecutive failed renewals over the DAC.
 	renewalFailures int
 }
 
@@ -41,8 +44,12 @@ const (
 // IsShutOut reports whether err means that the server responded but refused the login: because of the credentials, the
 // connection limit or a logon trigger.
 func IsShutOut(err error) bool {
-	var e *ag.Error
-	return errors.As(err, &e) && (e.Kind == ag.ErrLogin || e.Has(msgUserConnections) || e.Has(MsgLogonTrigger))
+	var sqlErr *ag.Error
+	if !errors.As(err, &sqlErr) {
+		return false
+	}
+
+	return sqlErr.Kind == ag.ErrLogin || sqlErr.Has(msgUserConnections) || sqlErr.Has(MsgLogonTrigger)
 }
 
 // adminCommand returns the sqlcmd command that opens the administrator connection in Microsoft's image and prompts for
@@ -51,12 +58,12 @@ func adminCommand() string {
 	return fmt.Sprintf("/opt/mssql-tools18/bin/sqlcmd -S 127.0.0.1,%d -C -U sa", config.DefaultOptions().AdminPort)
 }
 
-// explainLogonTrigger adds the remedy to the error of a logon trigger, because a restart does not help. It
-// returns other errors unchanged.
+// explainLogonTrigger adds the remedy to the error of a logon trigger, because a restart does not help. It returns
+// other errors unchanged.
 func explainLogonTrigger(err error) error {
-	var e *ag.Error
-	if errors.As(err, &e) && e.Has(MsgLogonTrigger) {
-		e.Message = strings.TrimRight(e.Message, ". ") + ". Disable the logon trigger, or let the logins " +
+	var sqlErr *ag.Error
+	if errors.As(err, &sqlErr) && sqlErr.Has(MsgLogonTrigger) {
+		sqlErr.Message = strings.TrimRight(sqlErr.Message, ". ") + ". Disable the logon trigger, or let the logins " +
 			OperatorLogin + " and " + ManagerLogin +
 			" pass: a member of sysadmin can still log in with `" + adminCommand() + "` in the container"
 	}
@@ -64,84 +71,107 @@ func explainLogonTrigger(err error) error {
 	return err
 }
 
-// maxRenewalFailures is the number of failures after which the connection is abandoned; Microsoft does not document whether
-// it can renew a write lease. The server then counts as unresponsive, and loses its role in time.
+// maxRenewalFailures is the number of failed renewals after which the DAC is abandoned; Microsoft does not document
+// whether it can renew a write lease. The server then counts as unresponsive, and loses its role in time.
 const maxRenewalFailures = 2
 
-// recordNormalPortResult records the result of an attempt on the normal port.
-func (a *dacFallback) recordNormalPortResult(err error) {
-	var e *ag.Error
-	switch {
-	case a == nil || a.inUse:
-	case err == nil:
-		*a = dacFallback{serverForKillRules: a.serverForKillRules}
-	case errors.As(err, &e) && e.Kind == ag.ErrTimeout, IsShutOut(err):
-		a.needed = true
+// recordNormalPortResult records the result of a login or query on the normal port. A timeout or a refused login makes
+// the session fall back to the DAC, and a success ends that.
+func (d *dacFallback) recordNormalPortResult(err error) {
+	if d == nil || d.inUse {
+		return
+	}
+
+	if err == nil {
+		d.resetFallback()
+		return
+	}
+
+	var sqlErr *ag.Error
+
+	timedOut := errors.As(err, &sqlErr) && sqlErr.Kind == ag.ErrTimeout
+	if timedOut || IsShutOut(err) {
+		d.needed = true
 	}
 }
 
-// resetIfLoginsWork ends the use of the connection once logins on the normal port work again.
-func (a *dacFallback) resetIfLoginsWork(v Facts) {
-	if a != nil && a.firstUsedAt > 0 && v.AcceptedAt > a.firstUsedAt {
-		*a = dacFallback{serverForKillRules: a.serverForKillRules}
+// resetIfLoginsWork ends the fallback if the login check has succeeded on the normal port since the fallback began.
+func (d *dacFallback) resetIfLoginsWork(facts Facts) {
+	if d != nil && d.firstUsedAt > 0 && facts.AcceptedAt > d.firstUsedAt {
+		d.resetFallback()
 	}
 }
 
-// dialIfNeeded opens the administrator connection. It returns nil if the connection is not needed or not available.
-func (a *dacFallback) dialIfNeeded(ctx context.Context, srv *Server) mssql.Conn {
-	if a == nil ||
-		!a.needed ||
-		a.renewalFailures >= maxRenewalFailures ||
-		srv.DialDAC == nil ||
-		!MaybePrimary(a.serverForKillRules(srv.View.Snapshot())) {
+// resetFallback returns to the initial state, in which the session uses the normal port.
+func (d *dacFallback) resetFallback() {
+	*d = dacFallback{serverForKillRules: d.serverForKillRules}
+}
+
+// dialIfNeeded opens the DAC with the instance manager's own login. It returns nil if the DAC is not needed or not
+// available.
+func (d *dacFallback) dialIfNeeded(ctx context.Context, srv *Server) mssql.Conn {
+	if d == nil || !d.needed {
 		return nil
 	}
 
-	own := srv.Login.Get()
-	if own.Password == "" {
+	abandoned := d.renewalFailures >= maxRenewalFailures
+	if abandoned || srv.DialDAC == nil {
+		return nil
+	}
+
+	// Only a primary has a write lease to renew.
+	if !MaybePrimary(d.serverForKillRules(srv.View.Snapshot())) {
+		return nil
+	}
+
+	ownLogin := srv.Login.Get()
+	if ownLogin.Password == "" {
 		return nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, srv.Timing().Q)
 	defer cancel()
+
 	now := srv.Clock.Now().Mono
-	c, err := srv.DialDAC(ctx, ManagerLogin, own.Password)
+	conn, err := srv.DialDAC(ctx, ManagerLogin, ownLogin.Password)
 	srv.LogOnce("administrator connection", err)
 
 	if err != nil {
 		return nil
 	}
 
-	a.inUse = true
-	if a.firstUsedAt == 0 {
-		a.firstUsedAt = now
+	d.inUse = true
+	if d.firstUsedAt == 0 {
+		d.firstUsedAt = now
 		srv.Log.Warn("SQL Server takes no login of the instance manager on its port, perhaps because no worker " +
 			"threads are free or a logon trigger refuses it: the write lease is renewed over its administrator " +
 			"connection until it does")
 	}
 
-	return c
+	return conn
 }
 
-// recordResponse records a response over this connection for the health check.
-func (a *dacFallback) recordResponse(srv *Server, at time.Duration) {
-	if a != nil && a.inUse {
+// recordResponse publishes that the server has responded over the DAC, so that the health check does not count it as
+// hung. It does nothing while the session uses the normal port.
+func (d *dacFallback) recordResponse(srv *Server, at time.Duration) {
+	if d != nil && d.inUse {
 		srv.View.Update(func(v *View) { v.AdminAt = at })
 	}
 }
 
-// recordRenewal records the result of a renewal, and reports whether the connection must be abandoned.
-func (a *dacFallback) recordRenewal(err error) (useless bool) {
-	switch {
-	case a == nil || !a.inUse:
+// recordRenewal records the result of a renewal of the write lease, and reports whether the DAC must be abandoned.
+func (d *dacFallback) recordRenewal(err error) (abandon bool) {
+	if d == nil || !d.inUse {
 		return false
-	case err == nil:
-		a.renewalFailures = 0
-	default:
-		a.renewalFailures++
 	}
 
-	return a.renewalFailures >= maxRenewalFailures
+	if err == nil {
+		d.renewalFailures = 0
+	} else {
+		d.renewalFailures++
+	}
+
+	return d.renewalFailures >= maxRenewalFailures
 }
 
 // Rest closes the session if it uses the administrator connection, so that people can use that connection

@@ -20,7 +20,8 @@ type Databases struct {
 	// AskedAt is when the query was sent, so no field is older. It is 0 before the first response.
 	AskedAt time.Duration
 	// Slow is how long the query took, or 0 if that was less than slowReading.
-	Slow         time.Duration
+	Slow time.Duration
+	// Synchronized are the synchronous replicas on which all databases are SYNCHRONIZED.
 	Synchronized []string
 	// Disconnected are the replicas without a connection to this server, in a primary's view.
 	Disconnected []string
@@ -28,7 +29,8 @@ type Databases struct {
 	Sick []string
 	// Starting lists local databases that are RECOVERY_PENDING or OFFLINE, which can be temporary on a new primary.
 	Starting []string
-	Count    int
+	// Count is the number of the group's databases on this server.
+	Count int
 	// Following lists local databases that are SYNCHRONIZED or SYNCHRONIZING.
 	Following []string
 	// Idle lists databases that are still SYNCHRONIZING on a synchronous replica although its log send queue is empty.
@@ -37,6 +39,7 @@ type Databases struct {
 	Lag lease.LagReading
 }
 
+// slowReading is the duration from which a reading of the databases counts as slow.
 const slowReading = 500 * time.Millisecond
 
 // DatabasesAge is the age after which a reading of the databases is stale.
@@ -60,10 +63,12 @@ type DatabaseReader struct {
 	session *Session
 	// pending receives the result of the reading in progress. It is nil if there is none.
 	pending chan databasesResult
-	// timeout is the timeout of a reading. It starts at the statement timeout, and grows after each reading
-	// that exceeds it.
+	// timeout limits a reading. It starts at the statement timeout, and grows after each reading that exceeds it.
 	timeout time.Duration
 }
+
+// timeoutGrowth is the factor by which the timeout of a DatabaseReader grows.
+const timeoutGrowth = 4
 
 // databasesResult is the result of a reading: the state with which it began plus the databases, or an error.
 type databasesResult struct {
@@ -76,50 +81,54 @@ func (srv *Server) NewDatabaseReader() *DatabaseReader {
 	return &DatabaseReader{session: srv.NewSession(), timeout: srv.Timing().Q}
 }
 
-// startReading starts a background reading that adds the databases to local and records them in the view. It does nothing if a
-// reading is in progress.
-func (r *DatabaseReader) startReading(ctx context.Context, local State) {
+// startReading starts a background reading that adds the databases to state and records them in the view. It does
+// nothing if a reading is in progress.
+func (r *DatabaseReader) startReading(ctx context.Context, state State) {
 	if r.pending != nil {
 		return
 	}
 
-	answer := make(chan databasesResult, 1)
-	r.pending = answer
-	r.session.srv.databasesAskedAt.Store(int64(r.session.srv.Clock.Now().Mono))
+	srv := r.session.srv
+	result := make(chan databasesResult, 1)
+	r.pending = result
+
+	srv.databasesAskedAt.Store(int64(srv.Clock.Now().Mono))
+
 	go func() {
-		began := r.session.srv.Clock.Now().Mono
-		err := r.readWithTimeout(ctx, &local)
+		began := srv.Clock.Now().Mono
+
+		err := r.readWithTimeout(ctx, &state)
 		if err != nil {
 			r.session.Close()
 
-			if r.session.srv.Clock.Now().Mono-began >= r.timeout {
-				r.timeout = min(4*r.timeout, LongestReading)
+			if timedOut := srv.Clock.Now().Mono-began >= r.timeout; timedOut {
+				r.timeout = min(timeoutGrowth*r.timeout, LongestReading)
 			}
 		} else {
-			r.session.srv.View.recordDatabases(local)
+			srv.View.recordDatabases(state)
 		}
 
-		answer <- databasesResult{state: local, err: err}
+		result <- databasesResult{state: state, err: err}
 	}()
 }
 
-func (r *DatabaseReader) readWithTimeout(ctx context.Context, local *State) error {
+func (r *DatabaseReader) readWithTimeout(ctx context.Context, state *State) error {
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
 
-	return r.session.ReadDatabases(ctx, local)
+	return r.session.ReadDatabases(ctx, state)
 }
 
-// ReadDatabases queries the state of the group's databases and stores it in local.
-func (s *Session) ReadDatabases(ctx context.Context, local *State) error {
-	c, err := s.Open(ctx)
+// ReadDatabases queries the state of the group's databases and stores it in state.Databases.
+func (s *Session) ReadDatabases(ctx context.Context, state *State) error {
+	conn, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
 
-	at := s.srv.Clock.Now().Mono
+	askedAt := s.srv.Clock.Now().Mono
 
-	results, err := c.Query(ctx, tsql.ManagerDatabases(s.srv.Config.Group))
+	results, err := conn.Query(ctx, tsql.ManagerDatabases(s.srv.Config.Group))
 	if err != nil {
 		return err
 	}
@@ -132,65 +141,75 @@ func (s *Session) ReadDatabases(ctx context.Context, local *State) error {
 		}
 	}
 
-	local.parseDatabases(results[0], results[1])
+	state.parseDatabases(results[0], results[1])
 
-	local.AskedAt = at
-	local.Lag.AskedAt = at
-	if took := s.srv.Clock.Now().Mono - at; took >= slowReading {
-		local.Slow = took
+	state.AskedAt = askedAt
+	state.Lag.AskedAt = askedAt
+	if took := s.srv.Clock.Now().Mono - askedAt; took >= slowReading {
+		state.Slow = took
 	}
 
 	return nil
 }
 
-// Look starts the next reading if the last one has ended, and returns that one's error. It does not wait.
-func (r *DatabaseReader) Look(ctx context.Context, local State) error {
-	var last databasesResult
+// Look keeps the databases in the view up to date without waiting. It collects a reading that has ended, and starts the
+// next one if that is due. It returns the error of the collected reading.
+func (r *DatabaseReader) Look(ctx context.Context, state State) error {
+	var collected databasesResult
 	select {
-	case last = <-r.pending:
+	case collected = <-r.pending:
 		r.pending = nil
 	default:
 	}
 
-	asked := local.AskedAt
-	if asked > 0 { // after a change of the role, a reading in progress does not count
-		asked = max(asked, time.Duration(r.session.srv.databasesAskedAt.Load()))
+	// The loop of the commit rule reads the databases too, and a reading that it has just begun makes this one
+	// unnecessary. After a change of the role AskedAt is 0, and a reading from before the change does not count.
+	srv := r.session.srv
+	lastAskedAt := state.AskedAt
+	if lastAskedAt > 0 {
+		lastAskedAt = max(lastAskedAt, time.Duration(srv.databasesAskedAt.Load()))
 	}
 
-	// otherwise commitrule.Keeper has just asked for them
-	if r.session.srv.Clock.Now().Mono-asked > r.session.srv.Timing().Renew/2 {
-		r.startReading(ctx, local)
+	if srv.Clock.Now().Mono-lastAskedAt > srv.Timing().Renew/2 {
+		r.startReading(ctx, state)
 	}
 
-	return last.err
+	return collected.err
 }
 
-// Await adds the databases to local. If the answer takes longer than the statement timeout, it returns false and a
-// later call gets it. It discards an answer that began under another role or configuration.
-func (r *DatabaseReader) Await(ctx context.Context, local *State) (bool, error) {
-	r.startReading(ctx, *local)
-	t := time.NewTimer(r.session.srv.Timing().Q)
-	defer t.Stop()
+// Await reads the databases into state.Databases, and reports whether it did. If the reading takes longer than the
+// statement timeout, Await returns false and a later call gets the result. It discards a reading that began under
+// another role or configuration.
+func (r *DatabaseReader) Await(ctx context.Context, state *State) (bool, error) {
+	r.startReading(ctx, *state)
+
+	timer := time.NewTimer(r.session.srv.Timing().Q)
+	defer timer.Stop()
 
 	select {
-	case a := <-r.pending:
+	case result := <-r.pending:
 		r.pending = nil
 
-		if a.err != nil || a.state.Role != local.Role || a.state.Sequence != local.Sequence || a.state.K != local.K {
-			return false, a.err
+		if result.err != nil {
+			return false, result.err
 		}
 
-		local.Databases = a.state.Databases
+		began := result.state
+		if began.Role != state.Role || began.Sequence != state.Sequence || began.K != state.K {
+			return false, nil
+		}
+
+		state.Databases = result.state.Databases
 
 		return true, nil
-	case <-t.C:
+	case <-timer.C:
 		return false, nil
 	case <-ctx.Done():
 		return false, ctx.Err()
 	}
 }
 
-// Busy reports whether a reading has begun that no call has returned yet.
+// Busy reports whether a reading has begun whose result neither Look nor Await has collected yet.
 func (r *DatabaseReader) Busy() bool { return r.pending != nil }
 
 // Rest closes the session, unless a reading is in progress.
@@ -210,64 +229,73 @@ func (r *DatabaseReader) Close() {
 	r.session.Close()
 }
 
-// parseDatabases fills s.Databases from the query results. A synchronous replica counts as synchronized if all its
-// databases are SYNCHRONIZED.
+// parseDatabases fills s.Databases from the query results. replicas has a row for each replica, and copies has one for
+// each database on each replica.
 func (s *State) parseDatabases(replicas, copies mssql.Result) {
 	s.Databases = Databases{}
+
+	// The keys of these sets are the names of replicas in lower case.
 	connected := map[string]bool{}
-	behind := map[string]bool{}
-	seen := map[string]bool{}
+	hasCopy := map[string]bool{}
+	hasUnsynchronizedCopy := map[string]bool{}
 
 	for _, row := range replicas.All() {
 		connected[strings.ToLower(row.Text("replica_server_name"))] = row.Bool("connected_state")
 	}
 
 	s.Lag = summarizeLag(copies, connected)
+
 	for _, row := range copies.All() {
-		name := strings.ToLower(row.Text("replica_server_name"))
+		replica := strings.ToLower(row.Text("replica_server_name"))
+		database := row.Text("database_name")
+		syncState := mssql.Word(row, "synchronization_state", ag.SyncStates)
 
-		seen[name] = true
-		sync := mssql.Word(row, "synchronization_state", ag.SyncStates)
-		if sync != ag.SyncSynchronized {
-			behind[name] = true
+		hasCopy[replica] = true
+		if syncState != ag.SyncSynchronized {
+			hasUnsynchronizedCopy[replica] = true
 		}
 
-		if db := row.Text("database_name"); sync == ag.SyncSynchronizing &&
-			row.Int("log_send_queue_size") == 0 &&
-			s.isSynchronous(name) &&
-			!slices.Contains(s.Idle, db) {
-			s.Idle = append(s.Idle, db)
+		waitsForNewLog := syncState == ag.SyncSynchronizing && row.Int("log_send_queue_size") == 0
+		if waitsForNewLog && s.isSynchronous(replica) && !slices.Contains(s.Idle, database) {
+			s.Idle = append(s.Idle, database)
 		}
 
-		if !row.Bool("is_local") {
-			continue
-		}
-
-		s.Count++
-		if sync == ag.SyncSynchronized || sync == ag.SyncSynchronizing {
-			s.Following = append(s.Following, row.Text("database_name"))
-		}
-
-		switch state := mssql.Word(row, "database_state", ag.DatabaseStates); state {
-		case ag.DatabaseSuspect, ag.DatabaseEmergency:
-			s.Sick = append(s.Sick, row.Text("database_name")+": "+string(state))
-		case ag.DatabaseRecoveryPending, ag.DatabaseOffline:
-			s.Starting = append(s.Starting, row.Text("database_name")+": "+string(state))
-		case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring, ag.DatabaseRecovering:
+		if row.Bool("is_local") {
+			s.addLocalCopy(database, syncState, mssql.Word(row, "database_state", ag.DatabaseStates))
 		}
 	}
 
-	for _, c := range s.Configured {
-		name := strings.ToLower(c.Server)
-		if !connected[name] {
-			s.Disconnected = append(s.Disconnected, c.Server)
+	for _, configured := range s.Configured {
+		replica := strings.ToLower(configured.Server)
+		if !connected[replica] {
+			s.Disconnected = append(s.Disconnected, configured.Server)
 		}
 
-		// In a group without databases, a connected replica counts as synchronized.
-		ok := (seen[name] && !behind[name]) || (len(seen) == 0 && connected[name])
-		if c.Mode == ag.ModeSynchronous && ok {
-			s.Synchronized = append(s.Synchronized, c.Server)
+		synchronized := hasCopy[replica] && !hasUnsynchronizedCopy[replica]
+		if len(hasCopy) == 0 {
+			// In a group without databases, a connected replica counts as synchronized.
+			synchronized = connected[replica]
 		}
+
+		if configured.Mode == ag.ModeSynchronous && synchronized {
+			s.Synchronized = append(s.Synchronized, configured.Server)
+		}
+	}
+}
+
+// addLocalCopy counts one of the group's databases on this server, and adds it to the lists that match its states.
+func (s *State) addLocalCopy(database string, syncState ag.SyncState, state ag.DatabaseState) {
+	s.Count++
+	if syncState == ag.SyncSynchronized || syncState == ag.SyncSynchronizing {
+		s.Following = append(s.Following, database)
+	}
+
+	switch state {
+	case ag.DatabaseSuspect, ag.DatabaseEmergency:
+		s.Sick = append(s.Sick, database+": "+string(state))
+	case ag.DatabaseRecoveryPending, ag.DatabaseOffline:
+		s.Starting = append(s.Starting, database+": "+string(state))
+	case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring, ag.DatabaseRecovering:
 	}
 }
 

@@ -11,31 +11,37 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// summarizeLag sums up the copies of each connected replica other than the local one. Names of replicas are
-// in lower case.
+// summarizeLag returns how far each connected replica, other than the local one, is behind. copies has a row for each
+// database on each replica. Names of replicas are in lower case, in connected and in the result.
 func summarizeLag(copies mssql.Result, connected map[string]bool) lease.LagReading {
 	reading := lease.LagReading{Replicas: map[string]lease.ReplicaLag{}}
 	for _, row := range copies.All() {
-		name := strings.ToLower(row.Text("replica_server_name"))
+		replica := strings.ToLower(row.Text("replica_server_name"))
 		reading.Databases = append(reading.Databases, row.Text("database_name"))
-		if row.Bool("is_local") || !connected[name] {
+
+		if row.Bool("is_local") || !connected[replica] {
 			continue
 		}
 
-		r := reading.Replicas[name]
-		switch sync := mssql.Word(row, "synchronization_state", ag.SyncStates); {
-		case sync == ag.SyncNotSynchronizing, row.Bool("is_suspended"): // the lag of a suspended copy is always 0
-			r.Stands = true
-		case sync == ag.SyncSynchronized:
-		case sync != ag.SyncSynchronizing:
-			r.Lacks = true
+		lag := reading.Replicas[replica]
+		syncState := mssql.Word(row, "synchronization_state", ag.SyncStates)
+
+		switch {
+		case syncState == ag.SyncNotSynchronizing, row.Bool("is_suspended"):
+			// The copy receives no changes, and its lag is unknown: the server reports 0 for a suspended copy.
+			lag.Stands = true
+		case syncState == ag.SyncSynchronized: // The copy has no lag.
+		case syncState != ag.SyncSynchronizing:
+			// In any other state, the copy needs more than newer transaction log.
+			lag.Lacks = true
 		case row.Null("secondary_lag_seconds"):
-			r.Stands = true
+			lag.Stands = true
 		default:
-			r.Behind, r.Seconds = true, max(r.Seconds, row.Int("secondary_lag_seconds"))
+			lag.Behind = true
+			lag.Seconds = max(lag.Seconds, row.Int("secondary_lag_seconds"))
 		}
 
-		reading.Replicas[name] = r
+		reading.Replicas[replica] = lag
 	}
 
 	slices.Sort(reading.Databases)

@@ -13,15 +13,21 @@ func (srv *Server) AlignPauses() {
 	srv.pausesAligned = true
 }
 
-// Until returns the length of a pause of at most d between two rounds of a loop. Waking the process costs more than
-// most rounds, so after [Server.AlignPauses] the loops wake together.
-func (srv *Server) Until(d time.Duration) time.Duration {
+// Until returns how long a loop with this interval pauses before its next round. After [Server.AlignPauses], that is
+// the time until the next multiple of the interval, so that the loops wake together: waking the process costs more than
+// most rounds.
+func (srv *Server) Until(interval time.Duration) time.Duration {
 	if !srv.pausesAligned {
-		return d
+		return interval
 	}
 
-	return d - (srv.Clock.Now().Mono-srv.pauseOrigin)%d
+	elapsed := srv.Clock.Now().Mono - srv.pauseOrigin
+
+	return interval - elapsed%interval
 }
 
-// Pause waits for [Server.Until]. It returns false if ctx ends first.
-func (srv *Server) Pause(ctx context.Context, d time.Duration) bool { return Sleep(ctx, srv.Until(d)) }
+// Pause waits until the next round of a loop with this interval; see [Server.Until]. It returns false if ctx ends
+// first.
+func (srv *Server) Pause(ctx context.Context, interval time.Duration) bool {
+	return Sleep(ctx, srv.Until(interval))
+}

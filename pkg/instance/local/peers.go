@@ -37,15 +37,16 @@ func (d *CachingDialer) Dial(ctx context.Context, network, address string) (net.
 		return nil, err
 	}
 
-	resolve, cancel := context.WithTimeout(ctx, resolveTimeout)
-	ips, err := d.dialer.Resolver.LookupHost(resolve, host)
+	lookupCtx, cancel := context.WithTimeout(ctx, resolveTimeout)
+	ips, lookupErr := d.dialer.Resolver.LookupHost(lookupCtx, host)
 	cancel()
+
 	d.mu.Lock()
 	if d.lastIP == nil {
 		d.lastIP = map[string]string{}
 	}
 
-	if err == nil && len(ips) > 0 {
+	if lookupErr == nil && len(ips) > 0 {
 		d.lastIP[host] = ips[0]
 	}
 
@@ -53,7 +54,7 @@ func (d *CachingDialer) Dial(ctx context.Context, network, address string) (net.
 	d.mu.Unlock()
 
 	if ip == "" {
-		return nil, err
+		return nil, lookupErr
 	}
 
 	return d.dialer.DialContext(ctx, network, net.JoinHostPort(ip, port))

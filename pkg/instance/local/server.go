@@ -71,8 +71,8 @@ type Server struct {
 	// ownLoginRefused is true if the server refused the last attempt with the manager's own login.
 	ownLoginRefused atomic.Bool
 
-	// Only the login loop uses these: its session, when it last tried the manager's own login, and in
-	// which start it renamed the server.
+	// Only the login loop uses the next three fields. renamedInStart is the value of Starts when it renamed the server,
+	// or 0.
 	kept            keptLogin
 	ownLoginTriedAt time.Duration
 	renamedInStart  int64
@@ -80,23 +80,31 @@ type Server struct {
 	// databasesAskedAt is when the last reading of the databases began, in any loop.
 	databasesAskedAt atomic.Int64
 
-	// once holds the last logged text of each problem.
+	// loggedMu guards loggedProblems, which holds the text that LogOnce logged last for each problem.
 	loggedMu       sync.Mutex
 	loggedProblems map[string]string
 }
 
 // NewServer returns a server in the phase "preparing". The caller sets the run, the clock, the dialers and the peers.
-func NewServer(o config.Options, cfg config.Config, id config.Identity, files volume.Files, log *slog.Logger) *Server {
+func NewServer(
+	options config.Options,
+	cfg config.Config,
+	identity config.Identity,
+	files volume.Files,
+	log *slog.Logger,
+) *Server {
 	srv := &Server{
-		Options:  o,
+		Options:  options,
 		Config:   cfg,
-		Identity: id,
+		Identity: identity,
 		Log:      log,
 		Objects:  files.Objects,
 		Login:    files.Login,
 		restarts: NewWake(),
 	}
-	srv.View.Phase, srv.View.HealthCheckOff, srv.View.Read = PhasePreparing, cfg.HealthCheckOff, NewWake()
+	srv.View.Phase = PhasePreparing
+	srv.View.HealthCheckOff = cfg.HealthCheckOff
+	srv.View.Read = NewWake()
 
 	return srv
 }
@@ -134,7 +142,8 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// LogOnce logs a problem when its text changes, and logs its end when err is nil.
+// LogOnce logs the problem called key when the text of err has changed, and logs the problem's end when err is nil.
+// Loops can therefore call it in every round.
 func (srv *Server) LogOnce(key string, err error) {
 	text := ""
 	if err != nil {
@@ -146,15 +155,17 @@ func (srv *Server) LogOnce(key string, err error) {
 		srv.loggedProblems = map[string]string{}
 	}
 
-	same := srv.loggedProblems[key] == text
+	unchanged := srv.loggedProblems[key] == text
 	srv.loggedProblems[key] = text
 	srv.loggedMu.Unlock()
 
-	switch {
-	case same:
-	case text == "":
+	if unchanged {
+		return
+	}
+
+	if text == "" {
 		srv.Log.Info("Problem is solved", "problem", key)
-	default:
+	} else {
 		srv.Log.Warn("Problem", "problem", key, "err", text)
 	}
 }
@@ -167,8 +178,8 @@ func (srv *Server) LoadConfig() (config.Config, error) {
 // CurrentConfig rereads the configuration file, for the few settings that apply without a restart. If the file cannot
 // be read, it returns the configuration from startup.
 func (srv *Server) CurrentConfig() config.Config {
-	if now, err := srv.LoadConfig(); err == nil {
-		return now
+	if current, err := srv.LoadConfig(); err == nil {
+		return current
 	}
 
 	return srv.Config
@@ -177,8 +188,8 @@ func (srv *Server) CurrentConfig() config.Config {
 // Replicas returns the group's current replicas from the configuration file, because the group can be scaled while this
 // process runs. If the file cannot be read, it returns those from startup.
 func (srv *Server) Replicas() []config.Replica {
-	if now, err := srv.LoadConfig(); err == nil {
-		return now.Replicas
+	if current, err := srv.LoadConfig(); err == nil {
+		return current.Replicas
 	}
 
 	return srv.Config.Replicas
@@ -188,22 +199,24 @@ func (srv *Server) Replicas() []config.Replica {
 func (srv *Server) Timing() ag.Timing { return srv.Config.Timing.AG() }
 
 // Peer returns the address of a replica's instance manager. The case of the server name does not matter.
-func (srv *Server) Peer(server string) managerapi.Peer {
-	for _, r := range srv.Replicas() {
-		if strings.EqualFold(r.Name, server) {
-			server = r.Name
+func (srv *Server) Peer(serverName string) managerapi.Peer {
+	name := serverName
+	for _, replica := range srv.Replicas() {
+		if strings.EqualFold(replica.Name, name) {
+			name = replica.Name
 		}
 	}
 
-	return managerapi.Peer{Name: server, Address: srv.Config.ManagerAddress(server)}
+	return managerapi.Peer{Name: name, Address: srv.Config.ManagerAddress(name)}
 }
 
-// LoginRecord returns the stored record of the group's logins. It is empty if the file belongs to another resource.
+// LoginRecord returns the stored record of the group's logins. It is empty if the file belongs to another resource, or
+// to none.
 func (srv *Server) LoginRecord() objectsync.Record {
-	o := srv.Objects.Get()
-	if o.Group != srv.Config.UID {
-		return objectsync.Record{} // of another resource, or of none
+	stored := srv.Objects.Get()
+	if stored.Group != srv.Config.UID {
+		return objectsync.Record{}
 	}
 
-	return o.Logins
+	return stored.Logins
 }

@@ -26,27 +26,27 @@ const SALogin = "sa"
 type DialFunc func(ctx context.Context, user, password string) (mssql.Conn, error)
 
 // Loopback returns a dialer for a port on 127.0.0.1. It does not verify the certificate, because no other process can
-// listen on that port while sqlservr does; it records it for checkCertificate.
+// listen on that port while sqlservr does. It only records the certificate for checkCertificate.
 func (srv *Server) Loopback(port int32) DialFunc { return srv.LoopbackTo(port, "") }
 
-// LoopbackTo is [Server.Loopback] with logins that name a database.
+// LoopbackTo is like [Server.Loopback], but its logins open the given database.
 func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
-	d := &mssql.Dialer{Net: srv.Net, AppName: "kubectl-mssql instance"}
+	dialer := &mssql.Dialer{Net: srv.Net, AppName: "kubectl-mssql instance"}
 	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(int(port)))
 
 	return func(ctx context.Context, user, password string) (mssql.Conn, error) {
-		c, err := d.Dial(ctx, address, mssql.Login{
+		conn, err := dialer.Dial(ctx, address, mssql.Login{
 			User:     user,
 			Database: database,
 			Password: func(context.Context) (string, error) { return password, nil },
 			TLS: &tls.Config{
-				InsecureSkipVerify: true,
+				InsecureSkipVerify: true, //nolint:gosec // only sqlservr can listen on this port; see Loopback
 				MinVersion:         tls.VersionTLS12,
 				VerifyConnection:   srv.certificate.recordPresented,
-			}, //nolint:gosec // see above
+			},
 		})
 
-		return c, explainLogonTrigger(err)
+		return conn, explainLogonTrigger(err)
 	}
 }
 
@@ -56,10 +56,12 @@ type State struct {
 	serverTime time.Time
 	Received   time.Duration
 	// Role is RoleNone when the server has no replica of the group.
-	Role     ag.Role
-	GroupID  string
+	Role    ag.Role
+	GroupID string
+	// Sequence is the configuration sequence number.
 	Sequence int64
-	K        int32
+	// K is the number of synchronous secondaries that must have a commit.
+	K int32
 	// FailoverPending is true while the server carries out a FAILOVER.
 	FailoverPending bool
 	// LeaseTicks is the remaining write lease, in the server's unit. LeaseOff is true if the group has none.
@@ -70,15 +72,16 @@ type State struct {
 	Pending time.Duration
 	// Primary is the replica that this server considers the primary. It is used for display and for failsafe answers,
 	// never as proof of authority.
-	Primary    string
+	Primary string
+	// Configured lists the replicas in the server's configuration of the group.
 	Configured []ag.ConfiguredReplica
 	// Databases are read separately, and may be older than the other fields.
 	Databases
 }
 
 // ReadState queries the server's state on an open connection. batch must be tsql.ManagerState for the group.
-func ReadState(ctx context.Context, c mssql.Conn, batch string, clock Clock) (State, error) {
-	results, err := c.Query(ctx, batch)
+func ReadState(ctx context.Context, conn mssql.Conn, batch string, clock Clock) (State, error) {
+	results, err := conn.Query(ctx, batch)
 	received := clock.Now().Mono
 
 	if err != nil {
@@ -93,22 +96,24 @@ func ReadState(ctx context.Context, c mssql.Conn, batch string, clock Clock) (St
 		}
 	}
 
-	s := State{Received: received, Role: ag.RoleNone}
-	s.serverTime = results[0].Row(0).Time(tsql.ServerTimeColumn)
-	if s.serverTime.IsZero() {
+	state := State{Received: received, Role: ag.RoleNone}
+	state.serverTime = results[0].Row(0).Time(tsql.ServerTimeColumn)
+	if state.serverTime.IsZero() {
 		return State{}, &ag.Error{Kind: ag.ErrUnknown, Message: "the server did not report its time"}
 	}
 
-	if len(results[1].Rows) == 0 {
-		return s, nil
+	group := results[1]
+	if len(group.Rows) == 0 {
+		return state, nil // The server has no replica of the group.
 	}
 
-	s.parseGroup(results[1].Row(0))
-	s.parseReplicas(results[2])
+	state.parseGroup(group.Row(0))
+	state.parseReplicas(results[2])
 
-	return s, nil
+	return state, nil
 }
 
+// parseGroup fills in the local replica's role, the group's configuration, and the remaining write lease.
 func (s *State) parseGroup(row mssql.Row) {
 	s.GroupID = row.Text("group_id")
 	s.Sequence = row.Int("sequence_number")
@@ -116,15 +121,15 @@ func (s *State) parseGroup(row mssql.Row) {
 	s.Role = mssql.Word(row, "role", ag.Roles)
 	s.FailoverPending = s.Role == ag.RoleResolving &&
 		mssql.Word(row, "operational_state", ag.OperationalStates) == ag.OperationalPendingFailover
-
 	s.Primary = row.Text("primary_replica")
 	s.Pending = time.Duration(row.Int("commit_pending_seconds")) * time.Second
+
 	if row.Null("lease_ticks") {
 		return
 	}
 
 	ticks := row.Int("lease_ticks")
-	if ticks == math.MaxInt64 { // what a group without an external lease shows
+	if ticks == math.MaxInt64 { // A group without a write lease reports this value.
 		s.LeaseOff = true
 		return
 	}
@@ -133,8 +138,9 @@ func (s *State) parseGroup(row mssql.Row) {
 	s.LeaseTicks = ticks
 }
 
-func (s *State) parseReplicas(r mssql.Result) {
-	for _, row := range r.All() {
+// parseReplicas fills in the replicas that the group's configuration lists.
+func (s *State) parseReplicas(replicas mssql.Result) {
+	for _, row := range replicas.All() {
 		s.Configured = append(s.Configured, ag.ConfiguredReplica{
 			Server: row.Text("replica_server_name"),
 			Mode:   mssql.Word(row, "availability_mode", ag.Modes),
@@ -142,8 +148,10 @@ func (s *State) parseReplicas(r mssql.Result) {
 	}
 }
 
-// Expiry returns the deadline, on the server's clock, for a statement that is sent at now with the timeout q (R5). The
-// server's clock was at least serverTime when the response arrived, so the deadline is never more than q after now.
-func (s State) Expiry(now, q time.Duration) time.Time {
-	return s.serverTime.Add(now - s.Received + q)
+// Expiry returns the time, on the server's clock, after which the server must reject a statement that is sent at sentAt
+// with this timeout. That keeps a delayed statement from taking effect (R5). The server's clock was at least serverTime
+// when the response arrived, so the expiry is never more than the timeout after sentAt.
+func (s State) Expiry(sentAt, timeout time.Duration) time.Time {
+	sinceReading := sentAt - s.Received
+	return s.serverTime.Add(sinceReading + timeout)
 }

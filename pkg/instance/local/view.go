@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// Phase is the server's lifecycle phase as the supervisor sees it. Its values are reported in ag.Manager.Server.
+// Phase is the server's lifecycle phase as the supervisor sees it. Its values are reported in ag.ManagerStatus.Server.
 type Phase string
 
 const (
@@ -54,22 +54,28 @@ type Facts struct {
 	OwnLoginProblem string
 	// AdminAt is when the server last responded over the administrator connection, while its normal port was unusable.
 	AdminAt time.Duration
-	// loginsRefused is true if the server refuses both sa and the operator's login, and loginsRefusedAt is when that began.
+	// loginsRefused is true if the server refuses both sa and the operator's login, and loginsRefusedAt
+	// is when that began.
 	loginsRefused   bool
 	loginsRefusedAt time.Duration
 
+	// Local is the last reading of the server's state. LocalKnown is false if the last attempt to read it failed.
 	Local      State
 	LocalKnown bool
 	// LocalProblem is why the last attempt to read Local failed.
 	LocalProblem string
-	LastRole     ag.Role
+	// LastRole is the role in the last successful reading since sqlservr started.
+	LastRole ag.Role
+	// PrimaryAt is when the server was seen to become the primary. It is valid if PrimaryKnown is true.
 	PrimaryAt    time.Duration
 	PrimaryKnown bool
-	// LostAt is when the server was first seen to have lost the primary role.
-	LostAt       time.Duration
-	LostKnown    bool
+	// LostAt is when the server was first seen to have lost the primary role. It is valid if LostKnown is true.
+	LostAt    time.Duration
+	LostKnown bool
+	// NoWriteLease is true if the server has refused a renewal because the group has no write lease.
 	NoWriteLease bool
 
+	// Diagnostics is the result of the health check at DiagnosticsAt. It is valid if DiagnosticsKnown is true.
 	Diagnostics      ag.Diagnostics
 	DiagnosticsAt    time.Duration
 	DiagnosticsKnown bool
@@ -79,7 +85,7 @@ type Facts struct {
 	Copies Copies
 	// CopiesProblem is why the newest reading of copies failed.
 	CopiesProblem string
-	// Backlog is the reading of BacklogAt, or nil.
+	// Backlog is the reading that was taken at BacklogAt, or nil.
 	Backlog   *ag.Backlog
 	BacklogAt time.Duration
 
@@ -134,9 +140,13 @@ func (v *View) Snapshot() Facts {
 	return v.Facts
 }
 
-// Serving reports whether the server is in a phase in which it may use its authority to write.
+// Serving reports whether sqlservr is alive and in a phase in which it may use its authority to write.
 func (v Facts) Serving() bool {
-	return v.Alive && (v.Phase == PhaseStarting || v.Phase == PhaseRunning || v.Phase == PhaseHandover)
+	if !v.Alive {
+		return false
+	}
+
+	return v.Phase == PhaseStarting || v.Phase == PhaseRunning || v.Phase == PhaseHandover
 }
 
 // ForLease returns the server's state as input for the rules of package lease.
@@ -149,54 +159,69 @@ func (v Facts) ForLease() lease.Server {
 	return s
 }
 
-// Saw records a response of the local server.
-func (v *View) Saw(s State) {
+// Saw records a reading of the local server's state, and notes when the server gained or lost the primary role.
+func (v *View) Saw(reading State) {
 	defer v.Read.Signal()
+
 	v.Update(func(v *View) {
-		if s.Role == ag.RolePrimary && v.LastRole != ag.RolePrimary && v.LastRole != ag.RoleUnknown {
-			v.PrimaryAt = s.Received
-			v.PrimaryKnown = true
+		v.recordRoleChange(reading)
+
+		if reading.Role == v.LastRole {
+			// The databases are read separately. Their last reading stays valid until the role changes.
+			reading.Databases = v.Local.Databases
 		}
 
-		switch {
-		case s.Role == ag.RolePrimary:
-			v.LostKnown = false
-		case v.LastRole == ag.RolePrimary:
-			v.LostAt = s.Received
-			v.LostKnown = true
-		}
-
-		if s.Role != ag.RolePrimary {
-			v.PrimaryKnown = false
-		}
-
-		if s.Role == v.LastRole {
-			s.Databases = v.Local.Databases // keep the last reading, unless the role has changed
-		}
-
-		v.Local = s
+		v.Local = reading
 		v.LocalKnown = true
-
 		v.LocalProblem = ""
-		v.LastRole = s.Role
-		if !s.LeaseOff {
-			// only Msg 47116 proves there is none; on a new primary it may begin with the first renewal
+		v.LastRole = reading.Role
+
+		// A reading can clear NoWriteLease, but never sets it. Only Msg 47116 proves that there is no write lease,
+		// because that of a new primary may begin with the first renewal.
+		if !reading.LeaseOff {
 			v.NoWriteLease = false
 		}
 	})
 }
 
-// recordDatabases records the databases of s, unless the role has changed or the view has a newer reading.
-func (v *View) recordDatabases(s State) {
+// recordRoleChange compares the reading with LastRole, and updates the times at which the server gained and lost the
+// primary role. The caller must hold v.mu.
+func (v *View) recordRoleChange(reading State) {
+	wasPrimary := v.LastRole == ag.RolePrimary
+
+	if reading.Role == ag.RolePrimary {
+		v.LostKnown = false
+
+		// If the server is already PRIMARY at its first response, the time of its promotion is unknown.
+		if !wasPrimary && v.LastRole != ag.RoleUnknown {
+			v.PrimaryAt = reading.Received
+			v.PrimaryKnown = true
+		}
+
+		return
+	}
+
+	v.PrimaryKnown = false
+
+	if wasPrimary {
+		v.LostAt = reading.Received
+		v.LostKnown = true
+	}
+}
+
+// recordDatabases records the databases of the reading, unless the role has changed since or the view has newer ones.
+func (v *View) recordDatabases(reading State) {
 	defer v.Read.Signal()
+
 	v.Update(func(v *View) {
-		if s.Role == v.LastRole && s.AskedAt > v.Local.AskedAt {
-			v.Local.Databases = s.Databases
+		if reading.Role == v.LastRole && reading.AskedAt > v.Local.AskedAt {
+			v.Local.Databases = reading.Databases
 		}
 	})
 }
 
-// recordRefusal records that the server refuses both logins, and returns for how long it has done so.
+// recordRefusal records that the server refuses both sa and the operator's login, and returns for how long it has done
+// so.
 func (v *View) recordRefusal(now time.Duration) time.Duration {
 	v.mu.Lock()
 	defer v.mu.Unlock()
