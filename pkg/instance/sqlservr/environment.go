@@ -24,17 +24,18 @@ const (
 	startAgain       StartKind = "again"
 )
 
-// determineStartKind returns the kind of the next start. Before a first start, it marks that start as pending on the volume.
-func determineStartKind(o config.Options, c config.Config) (StartKind, error) {
-	_, err := os.Stat(masterPath(o, c))
+// determineStartKind returns the kind of the next start. Before a first start, it marks that start as pending on the
+// volume.
+func determineStartKind(options config.Options, cfg config.Config) (StartKind, error) {
+	_, err := os.Stat(masterPath(options, cfg))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return StartFirst, volume.MarkFirstStart(o)
+		return StartFirst, volume.MarkFirstStart(options)
 	case err != nil:
 		return "", err
 	}
 
-	if volume.FirstStartPending(o) {
+	if volume.FirstStartPending(options) {
 		return StartAfterFailed, nil
 	}
 
@@ -50,45 +51,48 @@ func masterVariables() map[string]string {
 	}
 }
 
-// convertMasterVariables converts those variables into settings, so that keepMasterLocation sees where the server
-// will look for the files of master. inForce is the mssql.conf of the last start. Release 0.1.0 did not
-// write these settings, so if one is missing, an existing file at the variable's path counts as the one
-// in use. It returns updated copies of c and inForce.
+// convertMasterVariables turns the environment variables for the files of master into settings of mssql.conf, so that
+// keepMasterLocation sees where the server will look for those files. lastConf is the mssql.conf of the last start. It
+// returns updated copies of cfg and lastConf.
 func convertMasterVariables(
 	environ []string,
-	c config.Config,
-	inForce map[string]string,
+	cfg config.Config,
+	lastConf map[string]string,
 ) (config.Config, map[string]string) {
-	wanted := maps.Clone(c.MSSQLConf)
-	is := maps.Clone(inForce)
-	for _, e := range environ {
-		name, path, _ := strings.Cut(e, "=")
-		setting, ok := masterVariables()[name]
-		if !ok || path == "" {
+	nextConf := maps.Clone(cfg.MSSQLConf)
+	lastConf = maps.Clone(lastConf)
+
+	for _, entry := range environ {
+		name, path, _ := strings.Cut(entry, "=")
+		setting, isMasterVariable := masterVariables()[name]
+		if !isMasterVariable || path == "" {
 			continue
 		}
 
-		if wanted == nil {
-			wanted = map[string]string{}
+		if nextConf == nil {
+			nextConf = map[string]string{}
 		}
 
-		wanted[setting] = path
-		if _, told := is[setting]; told {
+		nextConf[setting] = path
+
+		if _, recorded := lastConf[setting]; recorded {
 			continue
 		}
 
+		// Release 0.1.0 did not write these settings. If one is missing, an existing file at the variable's path
+		// therefore counts as the one that the last start used.
 		if _, err := os.Stat(path); err == nil {
-			if is == nil {
-				is = map[string]string{}
+			if lastConf == nil {
+				lastConf = map[string]string{}
 			}
 
-			is[setting] = path
+			lastConf[setting] = path
 		}
 	}
 
-	c.MSSQLConf = wanted
+	cfg.MSSQLConf = nextConf
 
-	return c, is
+	return cfg, lastConf
 }
 
 // productID is the name under which sqlservr knows an edition. The entry script of Microsoft's image translates the two
@@ -106,21 +110,23 @@ func productID(edition string) string {
 
 // Environment returns the environment for sqlservr: the inherited one, with the variables that the instance manager
 // controls replaced or removed. saPassword is empty except for a first start or a password reset.
-func Environment(inherited []string, c config.Config, saPassword string) []string {
+func Environment(inherited []string, cfg config.Config, saPassword string) []string {
+	const maxAdded = 3
+
 	owned := ownedVariables()
-	env := make([]string, 0, len(inherited)+3)
-	for _, e := range inherited {
-		if name, _, _ := strings.Cut(e, "="); !owned[name] {
-			env = append(env, e)
+	environ := make([]string, 0, len(inherited)+maxAdded)
+	for _, entry := range inherited {
+		if name, _, _ := strings.Cut(entry, "="); !owned[name] {
+			environ = append(environ, entry)
 		}
 	}
 
-	env = append(env, "ACCEPT_EULA=Y", "MSSQL_PID="+productID(c.Edition))
+	environ = append(environ, "ACCEPT_EULA=Y", "MSSQL_PID="+productID(cfg.Edition))
 	if saPassword != "" {
-		env = append(env, "MSSQL_SA_PASSWORD="+saPassword)
+		environ = append(environ, "MSSQL_SA_PASSWORD="+saPassword)
 	}
 
-	return env
+	return environ
 }
 
 // ownedVariables returns the variables that the instance manager controls.
@@ -135,7 +141,7 @@ func ownedVariables() map[string]bool {
 		"MSSQL_IP_ADDRESS":  true,
 	}
 	for name := range masterVariables() {
-		owned[name] = true // these are set in mssql.conf instead
+		owned[name] = true // These are set in mssql.conf instead.
 	}
 
 	return owned

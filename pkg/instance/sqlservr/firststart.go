@@ -19,7 +19,8 @@ import (
 const (
 	// interruptedFolderPrefix is the prefix of the numbered folders that keep the files of interrupted first starts.
 	interruptedFolderPrefix = "interrupted-first-start-"
-	// maxInterruptedFolders limits the number of those folders, so that a server that never starts does not fill its volume.
+	// maxInterruptedFolders limits the number of those folders, so that a server that never starts does
+	// not fill its volume.
 	maxInterruptedFolders = 3
 )
 
@@ -40,92 +41,111 @@ func databaseLocationSettings() []string {
 	}
 }
 
-// moveInterruptedFirstStart prepares a new first start if the last one was interrupted. sqlservr copies its system
-// databases only if master is missing, and cannot start with an incomplete set. moveInterruptedFirstStart renames the
-// data folder and returns its new path. If the volume may hold user data, it moves nothing and returns
-// "". confs are the settings of the last start and of this one.
-func moveInterruptedFirstStart(o config.Options, confs ...map[string]string) (string, error) {
-	if !volume.FirstStartPending(o) {
+// moveInterruptedFirstStart renames the data folder of a first start that was interrupted, and returns its new path.
+// sqlservr copies its system databases only if master is missing, and cannot start with an incomplete set. If the
+// volume may hold user data, the function moves nothing and returns "". confs are the settings of the last start and of
+// this one.
+func moveInterruptedFirstStart(options config.Options, confs ...map[string]string) (string, error) {
+	if !volume.FirstStartPending(options) {
 		return "", nil
 	}
 
-	if _, err := os.Lstat(filepath.Join(o.StateDir(), volume.LoginFileName)); !errors.Is(err, fs.ErrNotExist) {
-		return "", err // the manager has logged in to a server on this volume
+	// If the login file exists, the instance manager has logged in to a server on this volume.
+	loginFile := filepath.Join(options.StateDir(), volume.LoginFileName)
+	if _, err := os.Lstat(loginFile); !errors.Is(err, fs.ErrNotExist) {
+		return "", err
 	}
 
+	if mayHaveDatabasesElsewhere(options, confs) {
+		return "", nil
+	}
+
+	dataFolder := filepath.Join(options.DataDir, "data")
+	if _, err := os.Lstat(filepath.Join(dataFolder, "master.mdf")); err != nil {
+		return "", ignoreNotExist(err)
+	}
+
+	if mayHoldData, err := mayHoldUserData(options.DataDir, dataFolder); mayHoldData || err != nil {
+		return "", err
+	}
+
+	for number := 1; number <= maxInterruptedFolders; number++ {
+		target := filepath.Join(options.DataDir, fmt.Sprint(interruptedFolderPrefix, number))
+		if _, err := os.Lstat(target); err == nil {
+			continue
+		}
+
+		if err := os.Rename(dataFolder, target); err != nil {
+			return "", err
+		}
+
+		return target, volume.SyncDir(options.DataDir)
+	}
+
+	return "", fmt.Errorf("%d first starts were interrupted before. If %s has no data, delete the folders %s* on it",
+		maxInterruptedFolders, options.DataDir, interruptedFolderPrefix)
+}
+
+// mayHaveDatabasesElsewhere reports whether any of the settings puts database files outside the default folder. A log
+// volume without database files does not count.
+func mayHaveDatabasesElsewhere(options config.Options, confs []map[string]string) bool {
 	for _, conf := range confs {
-		for key, place := range conf {
-			if slices.Contains(databaseLocationSettings(), strings.ToLower(key)) && !isUnusedLogVolume(o, place) {
-				return "", nil
+		for setting, path := range conf {
+			movesDatabases := slices.Contains(databaseLocationSettings(), strings.ToLower(setting))
+			if movesDatabases && !isUnusedLogVolume(options, path) {
+				return true
 			}
 		}
 	}
 
-	data := filepath.Join(o.DataDir, "data")
-	if _, err := os.Lstat(filepath.Join(data, "master.mdf")); err != nil {
-		return "", ignoreNotExist(err)
-	}
-
-	if foreign, err := mayHoldUserData(o.DataDir, data); foreign || err != nil {
-		return "", err
-	}
-
-	for n := 1; n <= maxInterruptedFolders; n++ {
-		to := filepath.Join(o.DataDir, fmt.Sprint(interruptedFolderPrefix, n))
-		if _, err := os.Lstat(to); err == nil {
-			continue
-		}
-
-		if err := os.Rename(data, to); err != nil {
-			return "", err
-		}
-
-		return to, volume.SyncDir(o.DataDir)
-	}
-
-	return "", fmt.Errorf("%d first starts were interrupted before. If %s has no data, delete the folders %s* on it",
-		maxInterruptedFolders, o.DataDir, interruptedFolderPrefix)
+	return false
 }
 
-// mayHoldUserData reports whether the data folder has anything besides firstStartFiles, or the rest of the volume
-// has database files.
-// The files of tempdb count too, because they show that a server has run.
-func mayHoldUserData(volume, data string) (bool, error) {
-	foreign := false
-	err := filepath.WalkDir(volume, func(path string, e fs.DirEntry, err error) error {
-		switch {
-		case e != nil &&
-			e.IsDir() &&
-			filepath.Dir(path) == volume &&
-			(e.Name() == "lost+found" || strings.HasPrefix(e.Name(), interruptedFolderPrefix)):
+// mayHoldUserData reports whether dataFolder has anything besides firstStartFiles, or the rest of the volume has
+// database files. The files of tempdb count too, because they show that a server has run. dataFolder is empty for a
+// volume that has no such folder.
+func mayHoldUserData(volumeRoot, dataFolder string) (bool, error) {
+	found := false
+	err := filepath.WalkDir(volumeRoot, func(path string, entry fs.DirEntry, err error) error {
+		// These folders are skipped before err is checked, because lost+found may be unreadable.
+		isTopLevelFolder := entry != nil && entry.IsDir() && filepath.Dir(path) == volumeRoot
+		if isTopLevelFolder &&
+			(entry.Name() == "lost+found" || strings.HasPrefix(entry.Name(), interruptedFolderPrefix)) {
 			return fs.SkipDir
-		case err != nil:
-			return err
-		case path == data:
-			foreign = !e.IsDir()
-		case filepath.Dir(path) == data:
-			foreign = !e.Type().IsRegular() || !slices.Contains(firstStartFiles(), e.Name())
-		default:
-			foreign = slices.Contains([]string{".mdf", ".ndf", ".ldf"}, strings.ToLower(filepath.Ext(path)))
 		}
 
-		if foreign {
+		if err != nil {
+			return err
+		}
+
+		switch {
+		case path == dataFolder:
+			found = !entry.IsDir() // A symbolic link, for example, can lead to any files.
+		case filepath.Dir(path) == dataFolder:
+			found = !entry.Type().IsRegular() || !slices.Contains(firstStartFiles(), entry.Name())
+		default:
+			found = slices.Contains([]string{".mdf", ".ndf", ".ldf"}, strings.ToLower(filepath.Ext(path)))
+		}
+
+		if found {
 			return fs.SkipAll
 		}
 
 		return nil
 	})
 
-	return foreign, err
+	return found, err
 }
 
-// recoverInterruptedFirstStart calls moveInterruptedFirstStart and logs the result.
-func recoverInterruptedFirstStart(o config.Options, log *slog.Logger, confs ...map[string]string) {
-	switch old, err := moveInterruptedFirstStart(o, confs...); {
+// recoverInterruptedFirstStart moves the files of an interrupted first start away, so that the first start can begin
+// again, and logs the result. A failure does not prevent the start.
+func recoverInterruptedFirstStart(options config.Options, log *slog.Logger, confs ...map[string]string) {
+	movedTo, err := moveInterruptedFirstStart(options, confs...)
+	switch {
 	case err != nil:
 		log.Warn("Cannot begin the interrupted first start again", "err", err.Error())
-	case old != "":
-		log.Warn("The first start was interrupted before SQL Server was up, and begins again", "previousFiles", old)
+	case movedTo != "":
+		log.Warn("The first start was interrupted before SQL Server was up, and begins again", "previousFiles", movedTo)
 	}
 }
 

@@ -27,42 +27,54 @@ func defaultFolders() []defaultFolder {
 	}
 }
 
-// pointFoldersAtVolumes points the default folders at the mounted volumes. It returns the configuration and the environment to
-// start with, and a message for each setting and variable of the user that names another folder.
-func pointFoldersAtVolumes(o config.Options, c config.Config, environ []string) (_ config.Config, _, ignored []string) {
-	for _, f := range defaultFolders() {
-		if !o.Mounts(f.kind) {
+// pointFoldersAtVolumes points SQL Server's default folders for logs and backups at the mounted volumes. It returns the
+// configuration and the environment to start with, and a message for each setting and variable of the user that names
+// another folder.
+func pointFoldersAtVolumes(
+	options config.Options,
+	cfg config.Config,
+	environ []string,
+) (config.Config, []string, []string) {
+	var ignored []string
+
+	for _, folder := range defaultFolders() {
+		if !options.Mounts(folder.kind) {
 			continue
 		}
 
-		dir := o.VolumeDir(f.kind)
-		ignore := func(what, value string) {
-			if value != "" && filepath.Clean(value) != dir {
-				ignored = append(ignored,
-					fmt.Sprintf("%s is ignored: that folder is %s, on the %s volume. Remove it", what, dir, f.kind))
+		volumeDir := options.VolumeDir(folder.kind)
+		reportIfDifferent := func(source, path string) {
+			if path != "" && filepath.Clean(path) != volumeDir {
+				ignored = append(ignored, fmt.Sprintf(
+					"%s is ignored: that folder is %s, on the %s volume. Remove it", source, volumeDir, folder.kind))
 			}
 		}
-		ignore("mssqlConf: "+f.setting, c.MSSQLConf[f.setting])
+
+		// Set the folder in a copy of the settings, because the caller shares the map.
+		reportIfDifferent("mssqlConf: "+folder.setting, cfg.MSSQLConf[folder.setting])
+
 		settings := map[string]string{}
-		maps.Copy(settings, c.MSSQLConf)
-		settings[f.setting] = dir
-		c.MSSQLConf = settings
-		environ = slices.DeleteFunc(slices.Clone(environ), func(e string) bool {
-			value, is := strings.CutPrefix(e, f.variable+"=")
-			if is {
-				ignore("the variable "+f.variable, value)
+		maps.Copy(settings, cfg.MSSQLConf)
+		settings[folder.setting] = volumeDir
+		cfg.MSSQLConf = settings
+
+		// Remove the variable, which would override the setting.
+		environ = slices.DeleteFunc(slices.Clone(environ), func(entry string) bool {
+			path, isFolderVariable := strings.CutPrefix(entry, folder.variable+"=")
+			if isFolderVariable {
+				reportIfDifferent("the variable "+folder.variable, path)
 			}
 
-			return is
+			return isFolderVariable
 		})
 	}
 
-	return c, environ, ignored
+	return cfg, environ, ignored
 }
 
 // isUnusedLogVolume reports whether a folder is the log volume, and has no files of a database.
-func isUnusedLogVolume(o config.Options, folder string) bool {
-	if !o.Mounts(v1alpha1.VolumeLog) || folder != o.VolumeDir(v1alpha1.VolumeLog) {
+func isUnusedLogVolume(options config.Options, folder string) bool {
+	if !options.Mounts(v1alpha1.VolumeLog) || folder != options.VolumeDir(v1alpha1.VolumeLog) {
 		return false
 	}
 

@@ -12,33 +12,53 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// dropEphemeralLocations removes the settings and variables that send databases or backups to a place that is lost
-// with the pod. Existing databases keep their files, because master has their paths; so a file of master
-// or a machine key that exists keeps its setting.
-// It returns the configuration and the environment to start with, and a message for each removal.
-func dropEphemeralLocations(mounts config.Mounts, c config.Config, environ []string) (_ config.Config, _, ignored []string) {
-	c.MSSQLConf = maps.Clone(c.MSSQLConf)
+// dropEphemeralLocations removes the settings and variables that send databases or backups to a place that is lost with
+// the pod. Existing databases keep their files, because master has their paths. It returns the configuration and the
+// environment to start with, and a message for each removal.
+func dropEphemeralLocations(
+	mounts config.Mounts,
+	cfg config.Config,
+	environ []string,
+) (config.Config, []string, []string) {
+	cfg.MSSQLConf = maps.Clone(cfg.MSSQLConf)
 	environ = slices.Clone(environ)
-	for _, l := range config.Locations() {
-		drop := func(what, path string) bool {
-			if _, err := os.Stat(path); !mounts.Loses(path) || (l.IsFile && err == nil) {
+
+	var ignored []string
+	reportIgnored := func(source, path string) {
+		ignored = append(ignored, fmt.Sprintf("%s is ignored: %s is on no persistent volume, "+
+			"so its files are lost with the pod. Remove it, or name a place on a volume", source, path))
+	}
+
+	for _, location := range config.Locations() {
+		if path := cfg.MSSQLConf[location.Setting]; mustDropLocation(mounts, location, path) {
+			reportIgnored("mssqlConf: "+location.Setting, path)
+			delete(cfg.MSSQLConf, location.Setting)
+		}
+
+		if location.Variable == "" {
+			continue
+		}
+
+		environ = slices.DeleteFunc(environ, func(entry string) bool {
+			path, isLocationVariable := strings.CutPrefix(entry, location.Variable+"=")
+			if !isLocationVariable || !mustDropLocation(mounts, location, path) {
 				return false
 			}
 
-			ignored = append(ignored, fmt.Sprintf("%s is ignored: %s is on no persistent volume, "+
-				"so its files are lost with the pod. Remove it, or name a place on a volume", what, path))
+			reportIgnored("the variable "+location.Variable, path)
 
 			return true
-		}
-		if drop("mssqlConf: "+l.Setting, c.MSSQLConf[l.Setting]) {
-			delete(c.MSSQLConf, l.Setting)
-		}
-
-		environ = slices.DeleteFunc(environ, func(e string) bool {
-			value, is := strings.CutPrefix(e, l.Variable+"=")
-			return is && l.Variable != "" && drop("the variable "+l.Variable, value)
 		})
 	}
 
-	return c, environ, ignored
+	return cfg, environ, ignored
+}
+
+// mustDropLocation reports whether path is lost with the pod, and the server can start without it. A file of master or
+// a machine key that already exists is in use, so it keeps its setting.
+func mustDropLocation(mounts config.Mounts, location config.Location, path string) bool {
+	_, err := os.Stat(path)
+	isExistingFile := location.IsFile && err == nil
+
+	return mounts.Loses(path) && !isExistingFile
 }

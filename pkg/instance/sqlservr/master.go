@@ -24,61 +24,66 @@ func masterFiles() []masterFile {
 	}
 }
 
-// pathUnder returns the file's path under the settings conf.
-func (f masterFile) pathUnder(o config.Options, conf map[string]string) string {
-	if p := conf[f.setting]; p != "" {
-		return p
+// pathUnder returns the path that the file has under the settings conf.
+func (f masterFile) pathUnder(options config.Options, conf map[string]string) string {
+	if path := conf[f.setting]; path != "" {
+		return path
 	}
 
-	return filepath.Join(o.DataDir, "data", f.name)
+	return filepath.Join(options.DataDir, "data", f.name)
 }
 
 // masterPath returns the path of master's data file. If that file is missing, the next start is a first start.
-func masterPath(o config.Options, c config.Config) string {
-	return masterFiles()[0].pathUnder(o, c.MSSQLConf)
+func masterPath(options config.Options, cfg config.Config) string {
+	dataFile := masterFiles()[0]
+	return dataFile.pathUnder(options, cfg.MSSQLConf)
 }
 
-// keepMasterLocation overrides settings that point away from the existing files of master. Otherwise sqlservr creates a new
-// master and starts without its databases, logins and certificates. inForce is the mssql.conf of the last start.
-// keepMasterLocation returns the configuration to start with, and a message for each ignored setting.
-func keepMasterLocation(o config.Options, c config.Config, inForce map[string]string) (config.Config, []string, error) {
+// keepMasterLocation overrides settings that point away from the existing files of master. Otherwise sqlservr creates a
+// new master and starts without its databases, logins and certificates. lastConf is the mssql.conf of the last start.
+// It returns the configuration to start with, and a message for each ignored setting.
+func keepMasterLocation(
+	options config.Options,
+	cfg config.Config,
+	lastConf map[string]string,
+) (config.Config, []string, error) {
 	var ignored []string
-	for _, f := range masterFiles() {
-		wanted := f.pathUnder(o, c.MSSQLConf)
-		is := f.pathUnder(o, inForce)
-		if wanted == is {
+	for _, file := range masterFiles() {
+		wantedPath := file.pathUnder(options, cfg.MSSQLConf)
+		lastPath := file.pathUnder(options, lastConf)
+		if wantedPath == lastPath {
 			continue
 		}
 
-		_, err := os.Stat(is)
+		_, err := os.Stat(lastPath)
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // the volume is new, or the file was moved
+			continue // The volume is new, or the file was moved.
 		}
 
 		if err != nil {
-			return c, nil, err
+			return cfg, nil, err
 		}
 
 		ignored = append(ignored, fmt.Sprintf(
 			"mssqlConf: %s is ignored: the file is at %s, and with %s the server would start without its databases",
-			f.setting, is, wanted,
+			file.setting, lastPath, wantedPath,
 		))
 
-		c.MSSQLConf = maps.Clone(c.MSSQLConf)
-		if c.MSSQLConf == nil {
-			c.MSSQLConf = map[string]string{}
+		cfg.MSSQLConf = maps.Clone(cfg.MSSQLConf)
+		if cfg.MSSQLConf == nil {
+			cfg.MSSQLConf = map[string]string{}
 		}
 
-		c.MSSQLConf[f.setting] = is
+		cfg.MSSQLConf[file.setting] = lastPath
 	}
 
-	return c, ignored, nil
+	return cfg, ignored, nil
 }
 
 // readConf parses an mssql.conf into a map with lowercase keys of the form section.key. It returns nil if
 // the file does not exist.
 func readConf(path string) (map[string]string, error) {
-	b, err := os.ReadFile(path)
+	content, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -89,16 +94,15 @@ func readConf(path string) (map[string]string, error) {
 
 	conf := map[string]string{}
 	section := ""
-	for line := range strings.Lines(string(b)) {
+	for line := range strings.Lines(string(content)) {
 		line = strings.TrimSpace(line)
 		if strings.HasPrefix(line, "[") {
 			section = strings.Trim(line, "[] ")
 			continue
 		}
 
-		if key, value, ok := strings.Cut(line, "="); ok &&
-			!strings.HasPrefix(line, "#") &&
-			!strings.HasPrefix(line, ";") {
+		isComment := strings.HasPrefix(line, "#") || strings.HasPrefix(line, ";")
+		if key, value, isSetting := strings.Cut(line, "="); isSetting && !isComment {
 			conf[strings.ToLower(section+"."+strings.TrimSpace(key))] = strings.TrimSpace(value)
 		}
 	}

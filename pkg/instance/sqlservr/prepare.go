@@ -22,8 +22,8 @@ import (
 
 // InstallTLS copies the TDS certificate and key onto the volume with mode 400, and returns their paths. If there is no
 // certificate, the paths are empty and sqlservr generates its own.
-func InstallTLS(o config.Options) (config.TLSPaths, error) {
-	cert, err := os.ReadFile(filepath.Join(o.TLSDir, "tls.crt"))
+func InstallTLS(options config.Options) (config.TLSPaths, error) {
+	cert, err := os.ReadFile(filepath.Join(options.TLSDir, "tls.crt"))
 	if errors.Is(err, fs.ErrNotExist) {
 		return config.TLSPaths{}, nil
 	}
@@ -32,14 +32,16 @@ func InstallTLS(o config.Options) (config.TLSPaths, error) {
 		return config.TLSPaths{}, exit.Errorf(exit.Config, "read the TDS certificate: %w", err)
 	}
 
-	key, err := os.ReadFile(filepath.Join(o.TLSDir, "tls.key"))
+	key, err := os.ReadFile(filepath.Join(options.TLSDir, "tls.key"))
 	if err != nil {
 		return config.TLSPaths{}, exit.Errorf(exit.Config, "read the TDS key: %w", err)
 	}
 
-	dir := filepath.Join(o.DataDir, "tls")
+	dir := filepath.Join(options.DataDir, "tls")
 	if err := os.MkdirAll(dir, 0o770); err != nil {
-		return config.TLSPaths{}, exit.Errorf(exit.Volume, "create %s: %w", dir, volume.ExplainAccess(o.DataDir, err))
+		return config.TLSPaths{}, exit.Errorf(
+			exit.Volume, "create %s: %w", dir, volume.ExplainAccess(options.DataDir, err),
+		)
 	}
 
 	paths := config.TLSPaths{Cert: filepath.Join(dir, "tls.crt"), Key: filepath.Join(dir, "tls.key")}
@@ -54,18 +56,20 @@ func InstallTLS(o config.Options) (config.TLSPaths, error) {
 
 const confName = "mssql.conf"
 
-// InstallConf writes mssql.conf, with a memory limit that fits the container, and the settings for a
+// InstallConf writes mssql.conf, with a memory limit that fits the container, and the Active Directory settings for a
 // keytab that the pod mounts.
-func InstallConf(o config.Options, c config.Config, paths config.TLSPaths) error {
-	c.MemoryLimitMB = memlimit.Fit(c.MemoryLimitMB, os.ReadFile)
-	if d := directory.Mounted(o.DirectoryDir); d != nil {
-		settings := d.Settings(o.DirectoryDir)
-		maps.Insert(settings, maps.All(c.MSSQLConf)) // admission refuses a clash
-		c.MSSQLConf = settings
+func InstallConf(options config.Options, cfg config.Config, paths config.TLSPaths) error {
+	cfg.MemoryLimitMB = memlimit.Fit(cfg.MemoryLimitMB, os.ReadFile)
+
+	if activeDirectory := directory.Mounted(options.DirectoryDir); activeDirectory != nil {
+		// The two sets of settings cannot clash, because admission refuses such a spec.
+		settings := activeDirectory.Settings(options.DirectoryDir)
+		maps.Insert(settings, maps.All(cfg.MSSQLConf))
+		cfg.MSSQLConf = settings
 	}
 
-	path := filepath.Join(o.DataDir, confName)
-	if err := volume.ReplaceFile(path, []byte(config.RenderMSSQLConf(c, paths)), 0o640); err != nil {
+	path := filepath.Join(options.DataDir, confName)
+	if err := volume.ReplaceFile(path, []byte(config.RenderMSSQLConf(cfg, paths)), 0o640); err != nil {
 		return exit.Errorf(exit.Volume, "write %s: %w", path, volume.ExplainAccess(path, err))
 	}
 
@@ -84,43 +88,43 @@ type Plan struct {
 	Problems []string
 }
 
-// PlanStart inspects the volume before a start. It moves the files of an interrupted first start away, and marks a
-// first start as pending. environ is the environment of the container.
-func PlanStart(o config.Options, wanted config.Config, environ []string, log *slog.Logger) (Plan, error) {
-	conf := filepath.Join(o.DataDir, confName)
-	inForce, err := readConf(conf)
+// PlanStart inspects the volume before a start, and removes the settings that would harm the server. It moves the files
+// of an interrupted first start away, and marks a first start as pending. environ is the environment of the container.
+func PlanStart(options config.Options, cfg config.Config, environ []string, log *slog.Logger) (Plan, error) {
+	confPath := filepath.Join(options.DataDir, confName)
+
+	lastConf, err := readConf(confPath)
 	if err != nil {
-		return Plan{}, exit.Errorf(exit.Volume, "read %s: %w", conf, volume.ExplainAccess(conf, err))
+		return Plan{}, exit.Errorf(exit.Volume, "read %s: %w", confPath, volume.ExplainAccess(confPath, err))
 	}
 
-	var outside []string
-	if mounts, err := volume.ReadMounts(o, os.ReadFile); err == nil {
-		wanted, environ, outside = dropEphemeralLocations(mounts, wanted, environ)
+	// Each of the following steps adjusts the configuration, and reports the settings that it has ignored.
+	var locationProblems []string
+	if mounts, err := volume.ReadMounts(options, os.ReadFile); err == nil {
+		cfg, environ, locationProblems = dropEphemeralLocations(mounts, cfg, environ)
 	} else {
 		log.Warn("Cannot check whether the folders of SQL Server are on volumes", "err", err.Error())
 	}
 
-	cfg, inForce := convertMasterVariables(environ, wanted, inForce)
+	cfg, lastConf = convertMasterVariables(environ, cfg, lastConf)
 
-	cfg, problems, err := keepMasterLocation(o, cfg, inForce)
+	cfg, masterProblems, err := keepMasterLocation(options, cfg, lastConf)
 	if err != nil {
 		return Plan{}, exit.Errorf(exit.Volume, "look for the files of master: %w",
-			volume.ExplainAccess(o.DataDir, err))
+			volume.ExplainAccess(options.DataDir, err))
 	}
 
-	cfg, tooMuch := memlimit.DropExcessive(cfg, os.ReadFile)
-	problems = slices.Concat(problems, outside, tooMuch)
-	cfg, environ, replaced := pointFoldersAtVolumes(o, cfg, environ)
-	problems = append(problems, replaced...)
-	cfg, noKey := withProductKey(o, cfg)
-	problems = append(problems, noKey...)
-	recoverInterruptedFirstStart(o, log, inForce, cfg.MSSQLConf)
+	cfg, memoryProblems := memlimit.DropExcessive(cfg, os.ReadFile)
+	cfg, environ, folderProblems := pointFoldersAtVolumes(options, cfg, environ)
+	cfg, keyProblems := withProductKey(options, cfg)
+	problems := slices.Concat(masterProblems, locationProblems, memoryProblems, folderProblems, keyProblems)
 
-	kind, err := determineStartKind(o, cfg)
+	recoverInterruptedFirstStart(options, log, lastConf, cfg.MSSQLConf)
+
+	kind, err := determineStartKind(options, cfg)
 	if err != nil {
-		return Plan{}, exit.Errorf(
-			exit.Volume, "look for %s: %w", masterPath(o, cfg), volume.ExplainAccess(masterPath(o, cfg), err),
-		)
+		master := masterPath(options, cfg)
+		return Plan{}, exit.Errorf(exit.Volume, "look for %s: %w", master, volume.ExplainAccess(master, err))
 	}
 
 	if cfg.Group != "" && lacksIPv6(unix.Socket) {

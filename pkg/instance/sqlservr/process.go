@@ -27,7 +27,7 @@ type Reaper struct {
 
 	mu       sync.Mutex
 	children map[int]*Process
-	// isProcessOne is true for process 1: a kill then reaches every process of the container.
+	// isProcessOne is true if the instance manager is process 1. A kill then reaches every process of the container.
 	isProcessOne bool
 }
 
@@ -40,14 +40,16 @@ func NewReaper() *Reaper {
 	}
 }
 
-// Process is one run of sqlservr.
+// Process is a child that the Reaper has started: sqlservr, or a helper.
 type Process struct {
 	reaper *Reaper
-	PID    int
+	// PID is also the ID of the process group. A signal to -PID reaches the whole group.
+	PID int
 	// Ended is closed when the process has been reaped. status is valid after that.
 	Ended  chan struct{}
 	status syscall.WaitStatus
-	reaped bool // guarded by r.mu
+	// reaped is guarded by reaper.mu. Once it is true, another process may have the PID.
+	reaped bool
 }
 
 // Start runs argv in its own process group. files become its file descriptors 0, 1, 2 and so on.
@@ -56,10 +58,11 @@ func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Proce
 		return nil, err
 	}
 
-	r.mu.Lock() // held until the child is known, so that reap cannot miss its end
+	// The lock is held until the child is registered, so that reapExitedChildren cannot miss its exit.
+	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	p, err := r.startProcess(argv, &os.ProcAttr{
+	started, err := r.startProcess(argv, &os.ProcAttr{
 		Dir:   dir,
 		Env:   env,
 		Files: files,
@@ -69,27 +72,27 @@ func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Proce
 		return nil, fmt.Errorf("start %s: %w", argv[0], err)
 	}
 
-	c := &Process{reaper: r, PID: p.Pid, Ended: make(chan struct{})}
-	r.children[c.PID] = c
-	_ = p.Release() // collected by reap, not by p.Wait
+	child := &Process{reaper: r, PID: started.Pid, Ended: make(chan struct{})}
+	r.children[child.PID] = child
+	_ = started.Release() // reapExitedChildren waits for the child, so started.Wait is never called.
 
-	return c, nil
+	return child, nil
 }
 
 // maxOpenFiles is the limit of open files that Microsoft recommends for sqlservr.
 const maxOpenFiles = 1 << 20
 
-// raiseOpenFileLimit raises the soft limit of open files, which children inherit. Recent container runtimes set it to 1024;
-// sqlservr does not raise it, and aborts when it reaches it.
+// raiseOpenFileLimit raises the soft limit of open files, which children inherit. Recent container runtimes set it to
+// 1024; sqlservr does not raise it, and aborts when it reaches it.
 func raiseOpenFileLimit() error {
-	var l syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil {
+	var limit syscall.Rlimit
+	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
 		return fmt.Errorf("read the limit of open files: %w", err)
 	}
 
-	l.Cur = min(l.Max, maxOpenFiles)
-	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &l); err != nil {
-		return fmt.Errorf("set the limit of open files to %d: %w", l.Cur, err)
+	limit.Cur = min(limit.Max, maxOpenFiles)
+	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
+		return fmt.Errorf("set the limit of open files to %d: %w", limit.Cur, err)
 	}
 
 	return nil
@@ -98,102 +101,106 @@ func raiseOpenFileLimit() error {
 // LeaveNoCoreFiles disables core dumps for this process and its children. A dump contains passwords, and can be larger
 // than the free space on the node's disk.
 func LeaveNoCoreFiles() error {
-	var l syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_CORE, &l); err != nil {
+	var limit syscall.Rlimit
+	if err := syscall.Getrlimit(syscall.RLIMIT_CORE, &limit); err != nil {
 		return fmt.Errorf("read the limit of core files: %w", err)
 	}
 
-	l.Cur = 0
-	if err := syscall.Setrlimit(syscall.RLIMIT_CORE, &l); err != nil {
+	limit.Cur = 0
+	if err := syscall.Setrlimit(syscall.RLIMIT_CORE, &limit); err != nil {
 		return fmt.Errorf("set the limit of core files to 0: %w", err)
 	}
 
 	return nil
 }
 
-// reapExitedChildren collects the status of all children that have exited, because one SIGCHLD can stand for several exits.
+// reapExitedChildren collects the status of all children that have exited, because one SIGCHLD can stand for several
+// exits.
 func (r *Reaper) reapExitedChildren() {
+	const anyChild = -1
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	for {
 		var status syscall.WaitStatus
 
-		pid, err := syscall.Wait4(-1, &status, syscall.WNOHANG, nil)
+		pid, err := syscall.Wait4(anyChild, &status, syscall.WNOHANG, nil)
 		if errors.Is(err, syscall.EINTR) {
 			continue
 		}
 
 		if err != nil || pid <= 0 {
-			return
+			return // No further child has exited.
 		}
 
-		c := r.children[pid]
-		if c == nil || (!status.Exited() && !status.Signaled()) {
+		child := r.children[pid] // It is nil for an adopted orphan.
+		hasEnded := status.Exited() || status.Signaled()
+		if child == nil || !hasEnded {
 			continue
 		}
 
 		delete(r.children, pid)
-		c.status = status
-		c.reaped = true
-		close(c.Ended)
+		child.status = status
+		child.reaped = true
+		close(child.Ended)
 	}
 }
 
 // Signal sends sig to sqlservr's first process, which passes a SIGTERM on to its own child.
-func (c *Process) Signal(sig syscall.Signal) error {
-	c.reaper.mu.Lock()
-	defer c.reaper.mu.Unlock()
+func (p *Process) Signal(sig syscall.Signal) error {
+	p.reaper.mu.Lock()
+	defer p.reaper.mu.Unlock()
 
-	if c.reaped {
+	if p.reaped {
 		return os.ErrProcessDone
 	}
 
-	return syscall.Kill(c.PID, sig)
+	return syscall.Kill(p.PID, sig)
 }
 
 // Kill sends SIGKILL to the process group of sqlservr, which consists of two processes. If the instance manager is
 // process 1, it also kills every other process in the container.
-func (c *Process) Kill() {
-	c.reaper.mu.Lock()
-	defer c.reaper.mu.Unlock()
+func (p *Process) Kill() {
+	p.reaper.mu.Lock()
+	defer p.reaper.mu.Unlock()
 
-	if !c.reaped {
-		_ = syscall.Kill(-c.PID, syscall.SIGKILL)
-		_ = syscall.Kill(c.PID, syscall.SIGKILL)
+	if !p.reaped {
+		_ = syscall.Kill(-p.PID, syscall.SIGKILL)
+		_ = syscall.Kill(p.PID, syscall.SIGKILL)
 	}
 
-	if c.reaper.isProcessOne {
-		_ = syscall.Kill(-1, syscall.SIGKILL) // does not reach process 1 itself
+	if p.reaper.isProcessOne {
+		_ = syscall.Kill(-1, syscall.SIGKILL) // The PID -1 means every process except process 1 itself.
 	}
 }
 
 // Sweep kills the rest of sqlservr's process group after its first process has exited. Otherwise the child process can
 // survive and keep the volume's lock, unless the container exits too.
-func (c *Process) Sweep() {
-	c.reaper.mu.Lock()
-	defer c.reaper.mu.Unlock()
-	_ = syscall.Kill(-c.PID, syscall.SIGKILL) // ESRCH when no process is left, the usual case
+func (p *Process) Sweep() {
+	p.reaper.mu.Lock()
+	defer p.reaper.mu.Unlock()
+	_ = syscall.Kill(-p.PID, syscall.SIGKILL) // Usually no process is left, and the call fails with ESRCH.
 }
 
 // exitPollInterval is how often AwaitExit looks for the processes that are left.
 const exitPollInterval = 5 * time.Millisecond
 
-// AwaitExit reports whether every process of sqlservr has exited within the limit. After a kill, the second one keeps
-// its port and its files until the kernel has freed its memory.
-func (c *Process) AwaitExit(limit time.Duration) bool {
+// AwaitExit reports whether both processes of sqlservr have exited within the limit. After a kill, the second process
+// keeps its port and its files until the kernel has freed its memory.
+func (p *Process) AwaitExit(limit time.Duration) bool {
 	deadline := time.NewTimer(limit)
 	poll := time.NewTicker(exitPollInterval)
 	defer deadline.Stop()
 	defer poll.Stop()
 
 	select {
-	case <-c.Ended:
+	case <-p.Ended:
 	case <-deadline.C:
 		return false
 	}
 
-	for !errors.Is(syscall.Kill(-c.PID, 0), syscall.ESRCH) {
+	for !p.isGroupEmpty() {
 		select {
 		case <-poll.C:
 		case <-deadline.C:
@@ -204,22 +211,31 @@ func (c *Process) AwaitExit(limit time.Duration) bool {
 	return true
 }
 
-// ExitCode returns the code that a shell would show. It is valid after Ended is closed.
-func (c *Process) ExitCode() int {
-	if c.status.Signaled() {
-		return 128 + int(c.status.Signal())
+// isGroupEmpty reports whether no process is left in the process group. Signal 0 only tests whether a receiver exists.
+func (p *Process) isGroupEmpty() bool {
+	return errors.Is(syscall.Kill(-p.PID, 0), syscall.ESRCH)
+}
+
+// reapInterval is how often Collect looks for exited children, in case a SIGCHLD was lost.
+const reapInterval = 2 * time.Second
+
+// ExitCode returns the code that a shell would show, which is 128 plus the signal's number if a signal ended the
+// process. It is valid after Ended is closed.
+func (p *Process) ExitCode() int {
+	if p.status.Signaled() {
+		return 128 + int(p.status.Signal())
 	}
 
-	return c.status.ExitStatus()
+	return p.status.ExitStatus()
 }
 
 // Describe says how the process exited. It is valid after Ended is closed.
-func (c *Process) Describe() string {
-	if c.status.Signaled() {
-		return fmt.Sprintf(advice.Exited+" because of signal %d (%s)", int(c.status.Signal()), c.status.Signal())
+func (p *Process) Describe() string {
+	if p.status.Signaled() {
+		return fmt.Sprintf(advice.Exited+" because of signal %d (%s)", int(p.status.Signal()), p.status.Signal())
 	}
 
-	return fmt.Sprintf(advice.Exited+" with code %d", c.status.ExitStatus())
+	return fmt.Sprintf(advice.Exited+" with code %d", p.status.ExitStatus())
 }
 
 // BecomeSubreaper makes this process adopt its orphaned descendants if it is not process 1, as in a
@@ -236,24 +252,24 @@ func BecomeSubreaper() error {
 	return nil
 }
 
-// Collect reaps children on every SIGCHLD, and every two seconds in case a signal was lost, until ctx ends.
+// Collect reaps children on every SIGCHLD and at every reapInterval, until ctx ends.
 func (r *Reaper) Collect(ctx context.Context) {
-	ended := make(chan os.Signal, 1)
-	signal.Notify(ended, syscall.SIGCHLD)
-	defer signal.Stop(ended)
+	childExited := make(chan os.Signal, 1)
+	signal.Notify(childExited, syscall.SIGCHLD)
+	defer signal.Stop(childExited)
 
 	for {
 		r.reapExitedChildren()
 
-		t := time.NewTimer(r.Until(2 * time.Second))
+		timer := time.NewTimer(r.Until(reapInterval))
 		select {
-		case <-ended:
-		case <-t.C:
+		case <-childExited:
+		case <-timer.C:
 		case <-ctx.Done():
-			t.Stop()
+			timer.Stop()
 			return
 		}
 
-		t.Stop()
+		timer.Stop()
 	}
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/timerslack"
 )
 
-// RelaxTimers sets the timer slack of all threads of this process. Processes that the reaper starts keep
-// the slack from before.
-// Call it before the first Start. It fails in a build with cgo.
+// RelaxTimers raises the timer slack of all threads of this process: the kernel may then delay their timers a little to
+// combine wake-ups, which saves CPU. Processes that the reaper starts keep the original slack. Call it before the first
+// Start. It fails in a build with cgo.
 func (r *Reaper) RelaxTimers() error {
 	before, err := unix.PrctlRetInt(unix.PR_GET_TIMERSLACK, 0, 0, 0, 0)
 	if err != nil {
@@ -30,8 +30,8 @@ func (r *Reaper) RelaxTimers() error {
 	return nil
 }
 
-// startProcess starts a child with the original timer slack. A child inherits that of the thread that starts it, and
-// sqlservr must not wait longer than it asks for.
+// startProcess starts a child with the original timer slack, because sqlservr must not wait longer than it asks for. A
+// child inherits the slack of the thread that starts it, so this thread has the original slack during the start.
 func (r *Reaper) startProcess(argv []string, attr *os.ProcAttr) (*os.Process, error) {
 	if r.childTimerSlack != 0 {
 		runtime.LockOSThread()
@@ -41,7 +41,7 @@ func (r *Reaper) startProcess(argv []string, attr *os.ProcAttr) (*os.Process, er
 			return nil, fmt.Errorf("restore the timer slack: %w", err)
 		}
 
-		// a failure only costs CPU
+		// Relax the timers of this thread again afterwards. A failure only costs CPU.
 		defer func() { _ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(timerslack.Relaxed), 0, 0, 0) }()
 	}
 

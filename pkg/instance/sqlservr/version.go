@@ -23,28 +23,30 @@ var versionLine = regexp.MustCompile(`(?m)^\s*Version\s+(\d+(?:\.\d+){3})\s*$`)
 // Version asks the program for its version. With PAL_PROGRAM_INFO, sqlservr prints it and exits without
 // opening a database.
 func (r *Reaper) Version(program string, environ []string) (string, error) {
-	out, in, err := os.Pipe()
+	readEnd, writeEnd, err := os.Pipe()
 	if err != nil {
 		return "", err
 	}
 
-	defer func() { _ = out.Close() }()
-	p, err := r.Start(
-		[]string{program}, append(slices.Clip(environ), "PAL_PROGRAM_INFO=1"), "/", []*os.File{nil, in, in},
-	)
-	_ = in.Close()
+	defer func() { _ = readEnd.Close() }()
+
+	environ = append(slices.Clip(environ), "PAL_PROGRAM_INFO=1")
+	process, err := r.Start([]string{program}, environ, "/", []*os.File{nil, writeEnd, writeEnd})
+	_ = writeEnd.Close() // The child has its own copy, so the read below ends when the child exits.
 
 	if err != nil {
 		return "", err
 	}
 
-	defer p.Sweep()
-	timer := time.AfterFunc(versionTimeout, func() { _ = out.Close() })
+	defer process.Sweep()
+
+	// Closing the pipe also ends the read if the program hangs.
+	timer := time.AfterFunc(versionTimeout, func() { _ = readEnd.Close() })
 	defer timer.Stop()
 
-	text, err := io.ReadAll(io.LimitReader(out, maxVersionText))
-	if m := versionLine.FindSubmatch(text); m != nil {
-		return string(m[1]), nil
+	output, err := io.ReadAll(io.LimitReader(readEnd, maxVersionText))
+	if match := versionLine.FindSubmatch(output); match != nil {
+		return string(match[1]), nil
 	}
 
 	return "", errors.Join(fmt.Errorf("%s did not print its version", program), err)
