@@ -13,36 +13,40 @@ import (
 	"time"
 )
 
-// certificateSeen compares the certificate that the local server presents with the one that it was started with. SQL
+// certificateCheck compares the certificate that the local server presents with the one that it was started with. SQL
 // Server may replace a certificate that it rejects without reporting an error.
-type certificateSeen struct {
-	mu           sync.Mutex
-	given, shown []byte
-	// expiry is when the given certificate expires.
+type certificateCheck struct {
+	mu sync.Mutex
+	// configured and presented are in DER form, and nil while unknown.
+	configured []byte
+	presented  []byte
+	// expiry is when the configured certificate expires.
 	expiry time.Time
 }
 
-// give records the certificate file that the server is started with. path is empty if the server generates its own.
-func (s *certificateSeen) give(path string) {
-	var given []byte
+// recordConfigured reads the certificate file that the server is started with, and forgets what the previous process
+// presented. path is empty if the server generates its own certificate.
+func (c *certificateCheck) recordConfigured(path string) {
+	var configured []byte
 	if text, err := os.ReadFile(path); err == nil {
 		if block, _ := pem.Decode(text); block != nil {
-			given = block.Bytes
+			configured = block.Bytes
 		}
 	}
 
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.given = given
+	c.mu.Lock()
+	defer c.mu.Unlock()
 
-	s.shown = nil
-	s.expiry = time.Time{}
-	if cert, err := x509.ParseCertificate(given); err == nil {
-		s.expiry = cert.NotAfter
+	c.configured = configured
+	c.presented = nil
+
+	c.expiry = time.Time{}
+	if cert, err := x509.ParseCertificate(configured); err == nil {
+		c.expiry = cert.NotAfter
 	}
 }
 
-// ServesUntil returns when the certificate expires with which the server was started. It is zero if there is none.
+// ServesUntil returns the expiry of the certificate with which the server was started. It is zero if there is none.
 func (srv *Server) ServesUntil() time.Time {
 	srv.certificate.mu.Lock()
 	defer srv.certificate.mu.Unlock()
@@ -50,36 +54,38 @@ func (srv *Server) ServesUntil() time.Time {
 	return srv.certificate.expiry
 }
 
-// show records the certificate that the server presents in a TLS handshake. It never fails.
-func (s *certificateSeen) show(c tls.ConnectionState) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+// recordPresented records the certificate that the server presents in a TLS handshake. It serves as the callback
+// VerifyConnection, and never fails.
+func (c *certificateCheck) recordPresented(handshake tls.ConnectionState) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 
-	if len(c.PeerCertificates) > 0 {
-		s.shown = c.PeerCertificates[0].Raw
+	if len(handshake.PeerCertificates) > 0 {
+		c.presented = handshake.PeerCertificates[0].Raw
 	}
 
 	return nil
 }
 
-func (s *certificateSeen) refused() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+// wasRejected reports whether the server has presented a different certificate than the configured one.
+func (c *certificateCheck) wasRejected() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 
-	return s.given != nil && s.shown != nil && !bytes.Equal(s.given, s.shown)
+	return c.configured != nil && c.presented != nil && !bytes.Equal(c.configured, c.presented)
 }
 
-const certificateRefused = "SQL Server rejected the certificate in its Secret and created its own. " +
+const certificateRejected = "SQL Server rejected the certificate in its Secret and created its own. " +
 	"Clients that verify the certificate cannot log in, " +
 	"the operator included. For the cause, see the lines about certificates in SQL Server's error log"
 
 // checkCertificate adds a problem to the status if the server rejected its certificate. No other check notices that,
 // because loopback connections do not verify it.
 func (srv *Server) checkCertificate() {
-	if !srv.certificate.refused() {
+	if !srv.certificate.wasRejected() {
 		return
 	}
 
-	srv.Log.Warn("SQL Server rejected its certificate", "problem", certificateRefused)
-	srv.View.Update(func(v *View) { v.Problems = append(slices.Clip(v.Problems), certificateRefused) })
+	srv.Log.Warn("SQL Server rejected its certificate", "problem", certificateRejected)
+	srv.View.Update(func(v *View) { v.Problems = append(slices.Clip(v.Problems), certificateRejected) })
 }

@@ -18,35 +18,36 @@ import (
 // ReadPassword reads a password from a file of a mounted Secret, without one trailing line break. An
 // empty password is an error.
 func ReadPassword(path string) (string, error) {
-	b, err := os.ReadFile(path)
+	content, err := os.ReadFile(path)
 	if err != nil {
 		return "", fmt.Errorf("read the password: %w", err)
 	}
 
-	p := textfile.SharedPassword(b)
-	if p == "" {
+	password := textfile.SharedPassword(content)
+	if password == "" {
 		return "", fmt.Errorf("read the password: %s is empty", path)
 	}
 
-	return p, nil
+	return password, nil
 }
 
 // FirstSAPassword returns the password of sa for a start on an empty volume. If the Secret is missing, it
 // returns a random one, which is used to create the instance manager's own login. sa gets the Secret's
 // password once the Secret exists again.
 func (srv *Server) FirstSAPassword() (string, error) {
-	srv.randomSA.Store(nil)
+	srv.randomSAPassword.Store(nil)
 
 	password, err := ReadPassword(srv.Options.SAPasswordFile)
 	if !errors.Is(err, fs.ErrNotExist) {
 		return password, err
 	}
 
-	if password, err = RandomPassword(); err != nil {
+	password, err = RandomPassword()
+	if err != nil {
 		return "", err
 	}
 
-	srv.randomSA.Store(&password)
+	srv.randomSAPassword.Store(&password)
 	srv.Log.Warn("The Secret with the password of sa is missing: the new server starts with a random one")
 
 	return password, nil
@@ -55,7 +56,7 @@ func (srv *Server) FirstSAPassword() (string, error) {
 // saPassword returns the password with which the instance manager logs in as sa. If the Secret is missing, it returns a
 // login error, so that callers try the other logins.
 func (srv *Server) saPassword() (string, error) {
-	if random := srv.randomSA.Load(); random != nil && volume.FirstStartPending(srv.Options) {
+	if random := srv.randomSAPassword.Load(); random != nil && volume.FirstStartPending(srv.Options) {
 		return *random, nil
 	}
 
@@ -70,6 +71,27 @@ func (srv *Server) saPassword() (string, error) {
 // CheckPolicy returns an error if password violates SQL Server's password policy on Linux. With such a password for sa,
 // the server exits at its first start without a clear message.
 func CheckPolicy(password string) error {
+	const (
+		minLength  = 8
+		maxLength  = 128
+		minClasses = 3
+	)
+
+	if length := utf8.RuneCountInString(password); length < minLength || length > maxLength {
+		return fmt.Errorf("the password of sa has %d characters: SQL Server requires 8 to 128", length)
+	}
+
+	if countCharacterClasses(password) < minClasses {
+		return fmt.Errorf("the password of sa is too simple: SQL Server requires characters from three of these " +
+			"classes: uppercase letters, lowercase letters, digits, symbols")
+	}
+
+	return nil
+}
+
+// countCharacterClasses returns how many of these four occur in the password: uppercase letters, lowercase letters,
+// digits, and other characters.
+func countCharacterClasses(password string) int {
 	var upper, lower, digit, other int
 	for _, r := range password {
 		switch {
@@ -84,13 +106,5 @@ func CheckPolicy(password string) error {
 		}
 	}
 
-	switch n := utf8.RuneCountInString(password); {
-	case n < 8 || n > 128:
-		return fmt.Errorf("the password of sa has %d characters: SQL Server requires 8 to 128", n)
-	case upper+lower+digit+other < 3:
-		return fmt.Errorf("the password of sa is too simple: SQL Server requires characters from three of these " +
-			"classes: uppercase letters, lowercase letters, digits, symbols")
-	}
-
-	return nil
+	return upper + lower + digit + other
 }

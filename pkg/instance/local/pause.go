@@ -9,19 +9,25 @@ import (
 
 // AlignPauses lets all pauses from now on end at multiples of their length. Call it before any loop starts.
 func (srv *Server) AlignPauses() {
-	srv.origin = srv.Clock.Now().Mono
-	srv.aligned = true
+	srv.pauseOrigin = srv.Clock.Now().Mono
+	srv.pausesAligned = true
 }
 
-// Until returns the length of a pause of at most d between two rounds of a loop. Waking the process costs more than
-// most rounds, so after [Server.AlignPauses] the loops wake together.
-func (srv *Server) Until(d time.Duration) time.Duration {
-	if !srv.aligned {
-		return d
+// Until returns how long a loop with this interval pauses before its next round. After [Server.AlignPauses], that is
+// the time until the next multiple of the interval, so that the loops wake together: waking the process costs more than
+// most rounds.
+func (srv *Server) Until(interval time.Duration) time.Duration {
+	if !srv.pausesAligned {
+		return interval
 	}
 
-	return d - (srv.Clock.Now().Mono-srv.origin)%d
+	elapsed := srv.Clock.Now().Mono - srv.pauseOrigin
+
+	return interval - elapsed%interval
 }
 
-// Pause waits for [Server.Until]. It returns false if ctx ends first.
-func (srv *Server) Pause(ctx context.Context, d time.Duration) bool { return Sleep(ctx, srv.Until(d)) }
+// Pause waits until the next round of a loop with this interval; see [Server.Until]. It returns false if ctx ends
+// first.
+func (srv *Server) Pause(ctx context.Context, interval time.Duration) bool {
+	return Sleep(ctx, srv.Until(interval))
+}

@@ -27,7 +27,7 @@ type PeerClient interface {
 type CachingDialer struct {
 	dialer net.Dialer
 	mu     sync.Mutex
-	last   map[string]string
+	lastIP map[string]string
 }
 
 // Dial connects to the address, with the last known IP address if the name cannot be resolved.
@@ -37,23 +37,24 @@ func (d *CachingDialer) Dial(ctx context.Context, network, address string) (net.
 		return nil, err
 	}
 
-	resolve, cancel := context.WithTimeout(ctx, resolveTimeout)
-	ips, err := d.dialer.Resolver.LookupHost(resolve, host)
+	lookupCtx, cancel := context.WithTimeout(ctx, resolveTimeout)
+	ips, lookupErr := d.dialer.Resolver.LookupHost(lookupCtx, host)
 	cancel()
+
 	d.mu.Lock()
-	if d.last == nil {
-		d.last = map[string]string{}
+	if d.lastIP == nil {
+		d.lastIP = map[string]string{}
 	}
 
-	if err == nil && len(ips) > 0 {
-		d.last[host] = ips[0]
+	if lookupErr == nil && len(ips) > 0 {
+		d.lastIP[host] = ips[0]
 	}
 
-	ip := d.last[host]
+	ip := d.lastIP[host]
 	d.mu.Unlock()
 
 	if ip == "" {
-		return nil, err
+		return nil, lookupErr
 	}
 
 	return d.dialer.DialContext(ctx, network, net.JoinHostPort(ip, port))
