@@ -28,10 +28,10 @@ WHERE p.name = ` + Literal(name))
 func CreateApplicationLogin(name, password, sid string) Secret {
 	with := "PASSWORD = " + Literal(password)
 	if sid != "" {
-		with += ", SID = 0x" + strings.ToUpper(plainHex(sid))
+		with += ", SID = 0x" + strings.ToUpper(hexOrEmpty(sid))
 	}
 
-	return secret("CREATE LOGIN " + Ident(name) + " WITH " + with + ", CHECK_POLICY = ON, CHECK_EXPIRATION = OFF")
+	return secretBatch("CREATE LOGIN " + Ident(name) + " WITH " + with + ", CHECK_POLICY = ON, CHECK_EXPIRATION = OFF")
 }
 
 // Columns of [OpenDatabase].
@@ -133,5 +133,5 @@ func ChangeUser(steps ...UserStep) InDatabase {
 		all[i] = s.text
 	}
 
-	return InDatabase{batch(allOrNothing(all...))}
+	return InDatabase{batch(inTransaction(all...))}
 }

@@ -8,10 +8,10 @@ type BackupSurvey struct {
 	Progress bool
 }
 
-// logStats joins the log l to each database d that is online, and begins the WHERE. One with SINGLE_USER
+// applyLogStats joins the log l to each database d that is online, and begins the WHERE. One with SINGLE_USER
 // is left out: while it is in use, it would end the reading of all. The function can run before the
 // WHERE, so it gets master in the place of those.
-const logStats = `CROSS APPLY sys.dm_db_log_stats(CASE WHEN d.state = 0 AND d.user_access <> 1 THEN d.database_id ELSE 1 END) AS l
+const applyLogStats = `CROSS APPLY sys.dm_db_log_stats(CASE WHEN d.state = 0 AND d.user_access <> 1 THEN d.database_id ELSE 1 END) AS l
 WHERE d.state = 0 AND d.user_access <> 1`
 
 // SurveyForBackups reads what decides about backups, in three result sets: databases, their files, and
@@ -40,14 +40,14 @@ func SurveyForBackups(s BackupSurvey) string {
 			"WHERE r.command = N'BACKUP DATABASE'"
 	}
 
-	return batch("SET NOCOUNT ON", boundedWaits,
+	return batch("SET NOCOUNT ON", setLockTimeout,
 		`SELECT d.database_id, d.name, d.state, d.recovery_model, d.is_read_only, d.is_in_standby, d.is_encrypted,
   d.log_reuse_wait_desc,
   DATEDIFF(minute, GETUTCDATE(), GETDATE()) AS utc_offset,
   CASE WHEN N'a' = N'A' THEN 1 ELSE 0 END AS ignores_case,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
-  `+guidText(recovery("family_guid", "d.state = 0"))+` AS family,
-  `+lsnText(recovery("last_log_backup_lsn", "d.state = 0"))+` AS next_log
+  `+guidText(recoveryStatusColumn("family_guid", "d.state = 0"))+` AS family,
+  `+lsnText(recoveryStatusColumn("last_log_backup_lsn", "d.state = 0"))+` AS next_log
 FROM sys.databases AS d
 WHERE `+which+`
 ORDER BY d.name`, `SELECT m.database_id, m.file_id, m.type, m.size, m.max_size, m.growth,
@@ -57,7 +57,7 @@ FROM sys.master_files AS m`, `SELECT d.database_id, l.log_end_lsn,
   CONVERT(bigint, l.log_since_last_log_backup_mb * 1024) AS unsaved_kb,
   DATEDIFF(minute, l.log_backup_time, GETDATE()) AS backup_minutes
 FROM sys.databases AS d
-`+logStats+` AND `+which+` AND d.database_id > 4 AND d.recovery_model <> 3`, seedings, progress)
+`+applyLogStats+` AND `+which+` AND d.database_id > 4 AND d.recovery_model <> 3`, seedings, progress)
 }
 
 // unjoinedSeedings has a row for each seeding from this server to a connected replica whose copy does not
@@ -70,7 +70,7 @@ func unjoinedSeedings() string {
 FROM sys.dm_hadr_automatic_seeding AS s
 JOIN sys.databases AS d ON d.group_database_id = s.ag_db_id
 JOIN sys.dm_hadr_availability_replica_states AS r ON r.replica_id = s.ag_remote_replica_id AND r.connected_state = 1
-LEFT JOIN sys.dm_hadr_physical_seeding_stats AS p ON ` + ofServer("p.local_database_name") + ` = d.name
+LEFT JOIN sys.dm_hadr_physical_seeding_stats AS p ON ` + inServerCollation("p.local_database_name") + ` = d.name
 WHERE s.is_source = 1 AND s.performed_seeding = 1
   AND (s.completion_time IS NULL AND s.current_state <> N'FAILED' OR s.current_state = N'COMPLETED' AND s.completion_time > DATEADD(minute, -5, GETDATE()))
   AND NOT EXISTS (SELECT 1 FROM sys.dm_hadr_database_replica_states AS c
@@ -81,11 +81,11 @@ WHERE s.is_source = 1 AND s.performed_seeding = 1
 // first_recovery_fork_guid, which is not documented to be the parent of the current fork; the first log
 // backup shows that one.
 func TermStart() string {
-	return batch(boundedWaits, `SELECT d.name,
+	return batch(setLockTimeout, `SELECT d.name,
   `+lsnText("s.recovery_lsn")+` AS start_lsn,
-  `+lsnText(recovery("last_log_backup_lsn", "d.state = 0"))+` AS next_log,
-  `+guidText(recovery("family_guid", "d.state = 0"))+` AS family,
-  `+guidText(recovery("recovery_fork_guid", "d.state = 0"))+` AS fork
+  `+lsnText(recoveryStatusColumn("last_log_backup_lsn", "d.state = 0"))+` AS next_log,
+  `+guidText(recoveryStatusColumn("family_guid", "d.state = 0"))+` AS family,
+  `+guidText(recoveryStatusColumn("recovery_fork_guid", "d.state = 0"))+` AS fork
 FROM sys.databases AS d
 JOIN sys.dm_hadr_database_replica_states AS s ON s.database_id = d.database_id AND s.is_local = 1
 ORDER BY d.name`)
@@ -95,7 +95,7 @@ ORDER BY d.name`)
 // of the last day, and one for the differentials of the last 14 days. Ages are in seconds. It leaves out the backups of
 // the login own and of a database that joins, copy-only backups, which break no chain, and the rows that RESTORE adds.
 func ForeignBackups(own string) string {
-	return batch("SET NOCOUNT ON", boundedWaits, `SELECT b.database_name AS name,
+	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT b.database_name AS name,
   `+guidText("b.family_guid")+` AS family,
   b.type, n.backups, b.user_name,
   DATEDIFF(second, n.oldest, GETDATE()) AS oldest,

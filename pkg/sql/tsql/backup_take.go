@@ -128,7 +128,7 @@ func EncryptorOf(database string) string {
 // UsedPages reads how many pages of a database's data files are in use, in the column pages, and how many a
 // differential backup would read, in the column modified.
 func UsedPages(database string) string {
-	return batch(boundedWaits,
+	return batch(setLockTimeout,
 		"SELECT SUM(u.allocated_extent_page_count) AS pages, SUM(u.modified_extent_page_count) AS modified FROM "+
 			Ident(database)+".sys.dm_db_file_space_usage AS u")
 }
@@ -136,7 +136,7 @@ func UsedPages(database string) string {
 // IsRestoredCopy has a row if a database was restored to look at, and is therefore left alone. It reads a catalog view
 // from outside, so no code of the database runs.
 func IsRestoredCopy(database string) string {
-	return batch(boundedWaits,
+	return batch(setLockTimeout,
 		"SELECT 1 AS marked FROM "+Ident(database)+
 			".sys.extended_properties AS p WHERE p.class = 0 AND p.name = N'kubectl-mssql.restored'")
 }
@@ -147,7 +147,7 @@ func QuietBackups() string { return batch("DBCC TRACEON (3226, -1) WITH NO_INFOM
 // DeleteBackupHistory deletes the oldest hour of the rows of msdb that are older than so many days: one call of the
 // procedure is one transaction. If more can be left, there is a row with the end of that hour in [BackupFinish].
 func DeleteBackupHistory(days int) string {
-	return batch("SET NOCOUNT ON", boundedWaits,
+	return batch("SET NOCOUNT ON", setLockTimeout,
 		"DECLARE @kept datetime = DATEADD(day, -"+strconv.Itoa(days)+", GETDATE()), @until datetime",
 		"SELECT @until = DATEADD(hour, 1, MIN(b.backup_finish_date)) FROM msdb.dbo.backupset AS b",
 		"SET @until = CASE WHEN @until < @kept THEN @until ELSE @kept END",

@@ -19,9 +19,9 @@ func switchBroker(name string, on bool) string {
 		option = "ENABLE_BROKER"
 	}
 
-	return when("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+
+	return sqlIf("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+
 		") AND d.is_broker_enabled = "+was+")",
-		set(name, option+endingSessions))
+		setDatabaseOption(name, option+withRollbackImmediate))
 }
 
 // switchBroker ignores a refusal, which must not keep the database closed. [Identities] shows the result.
@@ -30,5 +30,5 @@ func (r Replacement) switchBroker(name string, on bool) string {
 		return ""
 	}
 
-	return "BEGIN TRY\n" + indent(batch(switchBroker(name, on))) + "\nEND TRY\nBEGIN CATCH\nEND CATCH"
+	return "BEGIN TRY\n" + indentBatch(batch(switchBroker(name, on))) + "\nEND TRY\nBEGIN CATCH\nEND CATCH"
 }

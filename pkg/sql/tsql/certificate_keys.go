@@ -12,7 +12,7 @@ const (
 // KeyedCertificates lists the certificates of master that can protect a database or a backup: the master key protects
 // their private key. That of the mirroring endpoint belongs to this server alone, and is left out.
 func KeyedCertificates() string {
-	return batch("SET NOCOUNT ON", boundedWaits, `SELECT c.name,
+	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT c.name,
   c.thumbprint
 FROM sys.certificates AS c
 WHERE c.pvt_key_encryption_type = 'MK'
@@ -24,13 +24,13 @@ ORDER BY c.name`)
 func ExportKeyedCertificate(name string, password ag.Password) Secret {
 	id := "CERT_ID(" + Literal(name) + ")"
 
-	return secret("SELECT CERTENCODED(" + id + ") AS " + ExportedColumn + ", CERTPRIVATEKEY(" + id + ", " +
+	return secretBatch("SELECT CERTENCODED(" + id + ") AS " + ExportedColumn + ", CERTPRIVATEKEY(" + id + ", " +
 		Literal(string(password)) + ") AS " + CertificatePrivateKey)
 }
 
 // ImportKeyedCertificate is the reverse of [ExportKeyedCertificate]. It needs the master key.
 func ImportKeyedCertificate(name string, public, private []byte, password ag.Password) Secret {
-	return secret("CREATE CERTIFICATE " + Ident(name) + " FROM BINARY = " + Binary(public) +
+	return secretBatch("CREATE CERTIFICATE " + Ident(name) + " FROM BINARY = " + Binary(public) +
 		" WITH PRIVATE KEY (BINARY = " + Binary(private) + ", DECRYPTION BY PASSWORD = " + Literal(string(password)) +
 		")")
 }
@@ -39,7 +39,7 @@ func ImportKeyedCertificate(name string, public, private []byte, password ag.Pas
 // because master can have the certificate already, and leaves nothing there. once is a new password,
 // which takes the place of a master key.
 func ProveKeyedCertificate(public, private []byte, password, once ag.Password) Secret {
-	return secret("USE tempdb", "SET XACT_ABORT ON", "BEGIN TRANSACTION",
+	return secretBatch("USE tempdb", "SET XACT_ABORT ON", "BEGIN TRANSACTION",
 		"CREATE CERTIFICATE kubectl_mssql_proof FROM BINARY = "+Binary(public)+
 			" WITH PRIVATE KEY (BINARY = "+Binary(private)+", DECRYPTION BY PASSWORD = "+Literal(string(password))+
 			", ENCRYPTION BY PASSWORD = "+Literal(string(once))+")",

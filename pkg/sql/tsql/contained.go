@@ -4,7 +4,7 @@ package tsql
 // ManagerLogin, ServerLogins, CreateLogin, ChangeLogin, ServerJobs, WriteJob and the statements about an
 // application's login.
 
-func containment(g Group) []string {
+func containmentOptions(g Group) []string {
 	switch {
 	case g.Contained && g.Reuse:
 		return []string{"CONTAINED", "REUSE_SYSTEM_DATABASES"}

@@ -23,7 +23,7 @@ const (
 // its own owner, TRUSTWORTHY and DB_CHAINING.
 func UserDatabases() string {
 	return batch("SET NOCOUNT ON", `SELECT d.name,
-  CONVERT(nvarchar(36), `+recovery("family_guid", notAutoClose+" AND "+notRestoredHere)+`) AS family,
+  CONVERT(nvarchar(36), `+recoveryStatusColumn("family_guid", notAutoClose+" AND "+notRestoringOnPrimary)+`) AS family,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
   d.owner_sid,
   d.is_trustworthy_on AS trustworthy,
@@ -42,7 +42,7 @@ func UnsavedLogs() string {
 	return batch("SET NOCOUNT ON", `SELECT d.name,
   CONVERT(bigint, l.log_since_last_log_backup_mb) AS unsaved
 FROM sys.databases AS d
-`+logStats+` AND `+userDatabases+` AND d.is_auto_close_on = 0 AND d.log_reuse_wait_desc = N'LOG_BACKUP'
+`+applyLogStats+` AND `+userDatabases+` AND d.is_auto_close_on = 0 AND d.log_reuse_wait_desc = N'LOG_BACKUP'
 ORDER BY d.name`)
 }
 
@@ -84,11 +84,11 @@ func DefaultFolders() string {
   CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultLogPath')) AS log_folder`)
 }
 
-// fileNames are names of databases that can also be names of files.
-var fileNames = regexp.MustCompile(`^[A-Za-z0-9_ .-]{1,100}$`)
+// validFileName are names of databases that can also be names of files.
+var validFileName = regexp.MustCompile(`^[A-Za-z0-9_ .-]{1,100}$`)
 
 // NeedsFiles tells whether a name cannot be that of a file, so that the files of the database need names of their own.
-func NeedsFiles(name string) bool { return !fileNames.MatchString(name) }
+func NeedsFiles(name string) bool { return !validFileName.MatchString(name) }
 
 // NewDatabase is what CREATE DATABASE says beside the name.
 type NewDatabase struct {
@@ -144,7 +144,7 @@ func DatabaseUsers(name string) string {
 
 // DropDatabase drops a database on the group's primary, or on a standalone server; 3702 while it is in use.
 func DropDatabase(group, name string) string {
-	return onPrimaryOf(group).Wrap(when("DB_ID("+Literal(name)+") IS NOT NULL", "DROP DATABASE "+Ident(name)))
+	return onPrimaryOf(group).Wrap(sqlIf("DB_ID("+Literal(name)+") IS NOT NULL", "DROP DATABASE "+Ident(name)))
 }
 
 // DropLeftCopy drops, on a secondary, the copy that a deleted database has left there. A database that a person has
@@ -162,7 +162,7 @@ func DropLeftCopyOnPrimary(group string, d ag.RecordedDatabase) string {
 func dropLeftCopy(g Guard, d ag.RecordedDatabase) string {
 	return g.Wrap(
 		"DECLARE @left bit = 0",
-		when("EXISTS (SELECT 1 FROM sys.databases AS d"+
+		sqlIf("EXISTS (SELECT 1 FROM sys.databases AS d"+
 			" JOIN sys.database_recovery_status AS f ON f.database_id = d.database_id"+
 			" WHERE d.name = "+Literal(d.Name)+" AND d.replica_id IS NULL AND CONVERT(nvarchar(36), f.family_guid) = "+
 			Literal(d.Family)+
@@ -171,7 +171,7 @@ func dropLeftCopy(g Guard, d ag.RecordedDatabase) string {
 			// 983: it was in a group. 927: it is RESTORING.
 			"BEGIN TRY\n  EXEC ("+Literal(Open(d.Name))+
 				");\nEND TRY\nBEGIN CATCH\n  IF ERROR_NUMBER() IN (927, 983) SET @left = 1;\nEND CATCH"),
-		when("@left = 0", "SELECT N'"+RefusedGuard+"' AS "+RefusedColumn, "RETURN"),
+		sqlIf("@left = 0", "SELECT N'"+RefusedGuard+"' AS "+RefusedColumn, "RETURN"),
 		"DROP DATABASE "+Ident(d.Name))
 }
 
@@ -183,6 +183,6 @@ func HeldLogs() string {
 	return batch("SET NOCOUNT ON", `SELECT d.name,
   CONVERT(bigint, l.active_log_size_mb * 1024) AS held_kb
 FROM sys.databases AS d
-`+logStats+` AND `+userDatabases+` AND d.is_auto_close_on = 0 AND d.log_reuse_wait_desc = N'AVAILABILITY_REPLICA'
+`+applyLogStats+` AND `+userDatabases+` AND d.is_auto_close_on = 0 AND d.log_reuse_wait_desc = N'AVAILABILITY_REPLICA'
 ORDER BY d.name`)
 }

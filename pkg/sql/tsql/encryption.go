@@ -25,7 +25,7 @@ const byCertificate = "LEFT(k.encryptor_type, 11) = N'CERTIFICATE'"
 
 // EncryptionStates reads the user databases with the state of their encryption. It opens none of them.
 func EncryptionStates() string {
-	return batch(boundedWaits, `SELECT d.name,
+	return batch(setLockTimeout, `SELECT d.name,
   d.state,
   d.is_read_only,
   CASE WHEN d.group_database_id IS NULL THEN 0 ELSE 1 END AS `+DatabaseGrouped+`,
@@ -49,31 +49,31 @@ const EncryptionLogin = "kubectl_mssql_encryption"
 func CreateEncryptionLogin(password, certificate string) Secret {
 	l := Ident(EncryptionLogin)
 
-	return secret("CREATE LOGIN "+l+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
+	return secretBatch("CREATE LOGIN "+l+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
 		"CREATE USER "+l+" FOR LOGIN "+l,
 		"GRANT VIEW DEFINITION ON CERTIFICATE::"+Ident(certificate)+" TO "+l)
 }
 
 // DropEncryptionLogin is the reverse, and can be repeated.
 func DropEncryptionLogin() string {
-	return batch(boundedWaits, dropEncryptionUser(), when(
+	return batch(setLockTimeout, dropEncryptionUser(), sqlIf(
 		"EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(EncryptionLogin)+")",
 		"DROP LOGIN "+Ident(EncryptionLogin),
 	))
 }
 
-func encryptionUser(prefix string) string {
+func encryptionUserQuery(prefix string) string {
 	return fmt.Sprintf("SELECT 1 AS found FROM %ssys.database_principals WHERE name = %s",
 		prefix, Literal(EncryptionLogin))
 }
 
 func dropEncryptionUser() string {
-	return when("EXISTS ("+encryptionUser("")+")", "DROP USER "+Ident(EncryptionLogin))
+	return sqlIf("EXISTS ("+encryptionUserQuery("")+")", "DROP USER "+Ident(EncryptionLogin))
 }
 
 // HasEncryptionUser has a row if a database has a user with the name of that login. It runs no code of the database.
 func HasEncryptionUser(database string) string {
-	return batch(boundedWaits, encryptionUser(Ident(database)+"."))
+	return batch(setLockTimeout, encryptionUserQuery(Ident(database)+"."))
 }
 
 // AdmitEncryptionLogin gives that login control of the current database.
@@ -81,30 +81,32 @@ func AdmitEncryptionLogin() InDatabase {
 	l := Ident(EncryptionLogin)
 
 	return InDatabase{
-		batch(boundedWaits, dropEncryptionUser(), "CREATE USER "+l+" FOR LOGIN "+l, "GRANT CONTROL TO "+l),
+		batch(setLockTimeout, dropEncryptionUser(), "CREATE USER "+l+" FOR LOGIN "+l, "GRANT CONTROL TO "+l),
 	}
 }
 
 // DismissEncryptionLogin is the reverse, and can be repeated.
 func DismissEncryptionLogin() InDatabase {
-	return InDatabase{batch(boundedWaits, dropEncryptionUser())}
+	return InDatabase{batch(setLockTimeout, dropEncryptionUser())}
 }
 
 // CreateEncryptionKey creates the database encryption key of the current database.
 func CreateEncryptionKey(certificate string) string {
-	return batch(boundedWaits,
+	return batch(setLockTimeout,
 		"CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE "+Ident(certificate))
 }
 
 // ChangeEncryptionCertificate protects that key with another certificate. No page is encrypted again.
 func ChangeEncryptionCertificate(certificate string) string {
-	return batch(boundedWaits, "ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE "+Ident(certificate))
+	return batch(setLockTimeout, "ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE "+Ident(certificate))
 }
 
 // ResumeEncryptionManually is for a person to run: it continues a scan that was suspended.
-func ResumeEncryptionManually(database string) string { return set(database, "ENCRYPTION RESUME") }
+func ResumeEncryptionManually(database string) string {
+	return setDatabaseOption(database, "ENCRYPTION RESUME")
+}
 
 // TurnEncryptionOn starts the scan that encrypts all pages, and does not wait for it.
 func TurnEncryptionOn(database string) string {
-	return batch(boundedWaits, set(database, "ENCRYPTION ON"))
+	return batch(setLockTimeout, setDatabaseOption(database, "ENCRYPTION ON"))
 }

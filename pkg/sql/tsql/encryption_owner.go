@@ -10,7 +10,7 @@ const EncryptionRole = "kubectl_mssql_encryption_guests"
 func CreateEncryptionRole(certificate string) string {
 	role := Ident(EncryptionRole)
 
-	return batch(boundedWaits,
+	return batch(setLockTimeout,
 		"CREATE ROLE "+role,
 		"GRANT VIEW DEFINITION ON CERTIFICATE::"+Ident(certificate)+" TO "+role,
 		"ALTER ROLE "+role+" ADD MEMBER [guest]")
@@ -21,7 +21,7 @@ func DropEncryptionRole() string {
 	role := Ident(EncryptionRole)
 	exists := "EXISTS (SELECT 1 FROM sys.database_principals WHERE name = " + Literal(EncryptionRole) + ")"
 
-	return batch(boundedWaits, when(exists, "ALTER ROLE "+role+" DROP MEMBER [guest]", "DROP ROLE "+role))
+	return batch(setLockTimeout, sqlIf(exists, "ALTER ROLE "+role+" DROP MEMBER [guest]", "DROP ROLE "+role))
 }
 
 // CreateEncryptionKeyAsOwner is [CreateEncryptionKey] for a confined session.

@@ -24,7 +24,7 @@ func CreateEndpoint(e Endpoint) string {
 		role = "WITNESS"
 	}
 
-	return when("NOT EXISTS (SELECT 1 FROM sys.database_mirroring_endpoints)",
+	return sqlIf("NOT EXISTS (SELECT 1 FROM sys.database_mirroring_endpoints)",
 		fmt.Sprintf("CREATE ENDPOINT %s STATE = STARTED AS TCP (LISTENER_PORT = %d)"+
 			" FOR DATABASE_MIRRORING (ROLE = %s, AUTHENTICATION = CERTIFICATE %s, ENCRYPTION = REQUIRED ALGORITHM AES)",
 			Ident(e.Name), e.Port, role, Ident(e.Certificate))) + ";"

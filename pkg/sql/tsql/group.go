@@ -35,7 +35,7 @@ func CreateGroup(g Group, until time.Time) string {
 		"DB_FAILOVER = ON",
 		"REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0",
 	}
-	options = append(containment(g), options...)
+	options = append(containmentOptions(g), options...)
 	if g.External && g.Lease > 0 {
 		options = append(options, fmt.Sprintf("WRITE_LEASE_VALIDITY = %d", wholeSeconds(g.Lease)))
 	}
@@ -48,55 +48,55 @@ func CreateGroup(g Group, until time.Time) string {
 // DropGroup removes the group's local metadata where it is there (FG 1.7). It runs
 // on every replica, secondaries first.
 func DropGroup(group string) string {
-	return when("EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = "+Literal(group)+")", dropGroup(group)) +
+	return sqlIf("EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = "+Literal(group)+")", dropGroup(group)) +
 		";"
 }
 
 // Join makes this server a replica of a group whose primary already lists it (FG 1.5).
 // While there is no link to the primary yet it is refused at once: see [ag.NotReadyYet].
 func Join(group string, external bool) string {
-	return Guard{Group: group, Roles: []ag.Role{ag.RoleNone}}.Wrap(join(group, external))
+	return Guard{Group: group, Roles: []ag.Role{ag.RoleNone}}.Wrap(joinGroup(group, external))
 }
 
 // GrantCreateAnyDatabase lets automatic seeding create databases for the group on this
 // server (FG 1.6), where the catalog shows the group already: that takes a moment after
 // JOIN. It may be repeated; 47111 on a configuration-only replica.
 func GrantCreateAnyDatabase(group string) string {
-	return member(group).Wrap(grantCreateAnyDatabase(group))
+	return guardIsReplica(group).Wrap(grantCreateAnyDatabase(group))
 }
 
 // GrantCreateAnyDatabaseAsSA does the same as sa, whatever it is called now: the copies belong to the login that lets
 // the group create them, and must have the same owner on every server. For members of sysadmin.
 func GrantCreateAnyDatabaseAsSA(group string) string {
-	return member(group).Wrap("DECLARE @sa sysname = SUSER_SNAME(0x01)",
+	return guardIsReplica(group).Wrap("DECLARE @sa sysname = SUSER_SNAME(0x01)",
 		"EXECUTE AS LOGIN = @sa", grantCreateAnyDatabase(group), "REVERT")
 }
 
 // DenyCreateAnyDatabase keeps automatic seeding from creating databases on this server (FG 1.6).
 func DenyCreateAnyDatabase(group string) string {
-	return member(group).Wrap(alter(group, "DENY CREATE ANY DATABASE"))
+	return guardIsReplica(group).Wrap(alterGroup(group, "DENY CREATE ANY DATABASE"))
 }
 
 // HandOver gives the group on this server to another login, which may then change it
 // without being a member of sysadmin. It may be repeated.
 func HandOver(group, login string) string {
-	return member(group).Wrap("ALTER AUTHORIZATION ON AVAILABILITY GROUP::" + Ident(group) + " TO " + Ident(login))
+	return guardIsReplica(group).Wrap("ALTER AUTHORIZATION ON AVAILABILITY GROUP::" + Ident(group) + " TO " + Ident(login))
 }
 
-// member tests that this server has a replica of the group.
-func member(group string) Guard {
+// guardIsReplica tests that this server has a replica of the group.
+func guardIsReplica(group string) Guard {
 	return Guard{Group: group, Roles: []ag.Role{ag.RolePrimary, ag.RoleSecondary, ag.RoleResolving}}
 }
 
 // SetRoleSecondary re-seats a RESOLVING replica; it returns before the role has
 // changed (FG 1.3); 41104 is the latch of FG 4.7.
 func SetRoleSecondary(guard Guard) string {
-	return guard.Wrap(alter(guard.Group, "SET (ROLE = SECONDARY)"))
+	return guard.Wrap(alterGroup(guard.Group, "SET (ROLE = SECONDARY)"))
 }
 
 // Offline takes the local replica to RESOLVING (FG 4.1); it needs no session key.
 func Offline(guard Guard) string {
-	return guard.Wrap(alter(guard.Group, "OFFLINE"))
+	return guard.Wrap(alterGroup(guard.Group, "OFFLINE"))
 }
 
 // Failover promotes the local replica: session key and FAILOVER in one batch (FG 1.4). Its
@@ -111,15 +111,17 @@ func Failover(guard Guard, force bool) string {
 	}
 
 	return guard.Wrap(
-		asExternal,
-		alter(guard.Group, verb),
+		setExternalClusterKey,
+		alterGroup(guard.Group, verb),
 	)
 }
 
 // FailoverManually is the same for a person to type, in one line.
-func FailoverManually(group string) string { return asExternal + "; " + alter(group, "FAILOVER") }
+func FailoverManually(group string) string {
+	return setExternalClusterKey + "; " + alterGroup(group, "FAILOVER")
+}
 
-const asExternal = "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'"
+const setExternalClusterKey = "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'"
 
 // RenewWriteLease makes writes valid for lease from now (FG 5.5); harmless 47119
 // when the one in force is longer; 47116 when the group was made without.
@@ -130,13 +132,13 @@ func RenewWriteLease(guard Guard, lease time.Duration) string {
 // SetCommitRule sets REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT (FG 5.3) on the
 // primary; it blocks without a configuration quorum; 41140 elsewhere.
 func SetCommitRule(guard Guard, k int32) string {
-	return guard.Wrap(alter(guard.Group, fmt.Sprintf("SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = %d)", k)))
+	return guard.Wrap(alterGroup(guard.Group, fmt.Sprintf("SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = %d)", k)))
 }
 
 // Leave takes this server out of the group: OFFLINE, then DROP of its local metadata (FG 1.7).
 // DROP takes effect after its answer: see [Left].
 func Leave(guard Guard) string {
-	return guard.Wrap(alter(guard.Group, "OFFLINE"), dropGroup(guard.Group))
+	return guard.Wrap(alterGroup(guard.Group, "OFFLINE"), dropGroup(guard.Group))
 }
 
 // LeftColumn names the column of [Left].
@@ -155,22 +157,26 @@ func Left(group string) string {
 // DropCopy drops a copy that [Leave] has left behind RESTORING, so that automatic seeding
 // finds its name free (FG 4.10).
 func DropCopy(database string) string {
-	return batch(when("EXISTS (SELECT 1 FROM sys.databases WHERE name = "+Literal(database)+
+	return batch(sqlIf("EXISTS (SELECT 1 FROM sys.databases WHERE name = "+Literal(database)+
 		" AND state_desc = N'RESTORING' AND replica_id IS NULL)", "DROP DATABASE "+Ident(database)))
 }
 
-func alter(group, verb string) string { return "ALTER AVAILABILITY GROUP " + Ident(group) + " " + verb }
+func alterGroup(group, verb string) string {
+	return "ALTER AVAILABILITY GROUP " + Ident(group) + " " + verb
+}
 
 func dropGroup(group string) string { return "DROP AVAILABILITY GROUP " + Ident(group) }
 
-func join(group string, external bool) string {
-	return alter(group, "JOIN WITH (CLUSTER_TYPE = "+clusterType(external)+")")
+func joinGroup(group string, external bool) string {
+	return alterGroup(group, "JOIN WITH (CLUSTER_TYPE = "+clusterType(external)+")")
 }
 
-func grantCreateAnyDatabase(group string) string { return alter(group, "GRANT CREATE ANY DATABASE") }
+func grantCreateAnyDatabase(group string) string {
+	return alterGroup(group, "GRANT CREATE ANY DATABASE")
+}
 
 func setWriteLease(group string, lease time.Duration) string {
-	return alter(group, fmt.Sprintf("SET (WRITE_LEASE_VALIDITY = %d)", wholeSeconds(lease)))
+	return alterGroup(group, fmt.Sprintf("SET (WRITE_LEASE_VALIDITY = %d)", wholeSeconds(lease)))
 }
 
 func clusterType(external bool) string {

@@ -47,7 +47,7 @@ func (g Guard) Wrap(statements ...string) string {
 	var b strings.Builder
 	b.WriteString("SET NOCOUNT ON;\nSET XACT_ABORT OFF;\n")
 
-	if c := g.condition(); c != "" {
+	if c := g.sqlCondition(); c != "" {
 		fmt.Fprintf(&b, "IF NOT (%s)\nBEGIN\n  SELECT N'%s' AS %s;\n  RETURN;\nEND;\n", c, RefusedGuard, RefusedColumn)
 	}
 
@@ -61,7 +61,7 @@ func (g Guard) Wrap(statements ...string) string {
 	return b.String()
 }
 
-func (g Guard) condition() string {
+func (g Guard) sqlCondition() string {
 	var tests []string
 
 	none := false

@@ -2,7 +2,7 @@ package tsql
 
 import "strconv"
 
-func ofSet(position int) string {
+func withFileClause(position int) string {
 	if position == 0 {
 		return ""
 	}
@@ -15,12 +15,12 @@ func MediaLabel(file string) string { return batch("RESTORE LABELONLY FROM DISK 
 
 // MediaHeaders lists the set of a backup file at a position, or all sets for 0.
 func MediaHeaders(file string, position int) string {
-	return batch("RESTORE HEADERONLY FROM DISK = " + Literal(file) + ofSet(position))
+	return batch("RESTORE HEADERONLY FROM DISK = " + Literal(file) + withFileClause(position))
 }
 
 // VerifyBackup fails unless a set is complete and readable. It checks the checksums that the set has.
 func VerifyBackup(devices []string, position int) string {
-	return batch("RESTORE VERIFYONLY FROM " + disks(devices) + ofSet(position))
+	return batch("RESTORE VERIFYONLY FROM " + diskList(devices) + withFileClause(position))
 }
 
 // Columns of [ImportTarget] and [ImportedDatabase].
@@ -50,7 +50,7 @@ func ImportTarget() string {
 func ImportedDatabase(name string) string {
 	d := Ident(name)
 
-	return batch("SET NOCOUNT ON", boundedWaits, `SELECT CONVERT(int, d.compatibility_level) AS compatibility,
+	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT CONVERT(int, d.compatibility_level) AS compatibility,
   10 * CONVERT(int, SERVERPROPERTY('ProductMajorVersion')) AS newest_level,
   d.collation_name AS own_collation,
   CONVERT(nvarchar(128), SERVERPROPERTY('Collation')) AS server_collation,
@@ -67,8 +67,8 @@ WHERE d.database_id = DB_ID(`+Literal(name)+`)`)
 // It ends no session in a database that has neither.
 func OpenImported(name string, writable bool) string {
 	where := func(condition, option string) string {
-		return when("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+") AND "+
-			condition+")", set(name, option+endingSessions))
+		return sqlIf("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+") AND "+
+			condition+")", setDatabaseOption(name, option+withRollbackImmediate))
 	}
 	statements := []string{where("d.user_access <> 0", "MULTI_USER")}
 	if writable {
@@ -80,13 +80,13 @@ func OpenImported(name string, writable bool) string {
 
 // SetCompatibilityManually is what a person runs to change the compatibility level of a database.
 func SetCompatibilityManually(name string, level int64) string {
-	return set(name, "COMPATIBILITY_LEVEL = "+strconv.FormatInt(level, 10))
+	return setDatabaseOption(name, "COMPATIBILITY_LEVEL = "+strconv.FormatInt(level, 10))
 }
 
 // CloseSourceManually is what a person runs on the source of an import. It ends all sessions in the database, and takes
 // a last log backup after which nothing can commit. The file goes to the default folder for backups.
 func CloseSourceManually(database, backupName, file string) string {
-	return "USE [master]; " + set(database, "SINGLE_USER"+endingSessions) + "; BACKUP LOG " + Ident(database) +
+	return "USE [master]; " + setDatabaseOption(database, "SINGLE_USER"+withRollbackImmediate) + "; BACKUP LOG " + Ident(database) +
 		" TO DISK = " + Literal(file) +
 		" WITH NORECOVERY, CHECKSUM, NAME = " + Literal(backupName) + ";"
 }
@@ -95,5 +95,5 @@ func CloseSourceManually(database, backupName, file string) string {
 func OpenSourceManually(database string) string {
 	return "USE [master]; IF DATABASEPROPERTYEX(" + Literal(database) + ", 'Status') = 'RESTORING' RESTORE DATABASE " +
 		Ident(database) + " WITH RECOVERY; " +
-		set(database, "MULTI_USER"+endingSessions) + ";"
+		setDatabaseOption(database, "MULTI_USER"+withRollbackImmediate) + ";"
 }

@@ -11,7 +11,7 @@ const initProperty = "kubectl-mssql.init"
 
 // CreateInitLogin creates the temporary login. It can create a database until [RevokeCreateDatabase].
 func CreateInitLogin(login, password string) Secret {
-	return secret("CREATE LOGIN "+Ident(login)+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
+	return secretBatch("CREATE LOGIN "+Ident(login)+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
 		"GRANT CREATE ANY DATABASE TO "+Ident(login))
 }
 
@@ -22,7 +22,7 @@ func RevokeCreateDatabase(login string) string {
 
 // InitLogins lists the temporary logins as [LoginColumn].
 func InitLogins() string {
-	return batch(boundedWaits, fmt.Sprintf(
+	return batch(setLockTimeout, fmt.Sprintf(
 		"SELECT p.name AS %s FROM sys.server_principals AS p WHERE LEFT(p.name, %d) = %s",
 		LoginColumn, len(InitLoginPrefix), Literal(InitLoginPrefix),
 	))
@@ -43,7 +43,7 @@ func InitDatabases(name string) string {
 		only = " AND d.database_id = DB_ID(" + Literal(name) + ")"
 	}
 
-	return batch(boundedWaits, `SELECT d.name,
+	return batch(setLockTimeout, `SELECT d.name,
   d.state,
   SUSER_SNAME(d.owner_sid) AS owner_name,
   SUSER_SNAME(0x01) AS sa,
@@ -55,13 +55,13 @@ WHERE d.database_id > 4`+only)
 
 // InitRecord reads the record of a database; no row if there is none. It runs no code of the database.
 func InitRecord(database string) string {
-	return batch(boundedWaits, "SELECT CONVERT(nvarchar(4000), p.value) AS record FROM "+Ident(database)+
+	return batch(setLockTimeout, "SELECT CONVERT(nvarchar(4000), p.value) AS record FROM "+Ident(database)+
 		".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(initProperty))
 }
 
 // AnyUserObject returns a row if a user has created an object in the database. It runs no code of the database.
 func AnyUserObject(database string) string {
-	return batch(boundedWaits,
+	return batch(setLockTimeout,
 		"SELECT TOP (1) o.name FROM "+Ident(database)+".sys.objects AS o WHERE o.is_ms_shipped = 0")
 }
 
@@ -73,9 +73,9 @@ func SetInitRecord(record string) InDatabase {
 
 	return InDatabase{
 		batch(
-			boundedWaits,
-			when(exists, "EXEC sys.sp_updateextendedproperty"+arguments),
-			when("NOT "+exists, "EXEC sys.sp_addextendedproperty"+arguments),
+			setLockTimeout,
+			sqlIf(exists, "EXEC sys.sp_updateextendedproperty"+arguments),
+			sqlIf("NOT "+exists, "EXEC sys.sp_addextendedproperty"+arguments),
 		),
 	}
 }
@@ -85,7 +85,7 @@ func InitSession() string { return batch("SELECT @@TRANCOUNT AS transactions") }
 
 // EnabledTriggers lists the enabled DDL triggers of a database as [EnteredTrigger]. It runs no code of the database.
 func EnabledTriggers(database string) string {
-	return batch(boundedWaits,
+	return batch(setLockTimeout,
 		"SELECT t.name AS trigger_name FROM "+Ident(database)+
 			".sys.triggers AS t WHERE t.parent_class = 0 AND t.is_disabled = 0")
 }
@@ -97,7 +97,7 @@ func EnabledTriggers(database string) string {
 func GiveDatabase(database, login string) []string {
 	return []string{
 		Open(database),
-		batch(set(database, "SINGLE_USER"+endingSessions)),
+		batch(setDatabaseOption(database, "SINGLE_USER"+withRollbackImmediate)),
 		batch("DISABLE TRIGGER ALL ON DATABASE"),
 		OwnDatabase(database, login),
 	}
@@ -106,11 +106,13 @@ func GiveDatabase(database, login string) []string {
 // EnableTrigger enables a DDL trigger of the current database, if it exists.
 func EnableTrigger(name string) InDatabase {
 	return InDatabase{
-		batch(boundedWaits,
-			when("EXISTS (SELECT 1 FROM sys.triggers AS t WHERE t.parent_class = 0 AND t.name = "+Literal(name)+")",
+		batch(setLockTimeout,
+			sqlIf("EXISTS (SELECT 1 FROM sys.triggers AS t WHERE t.parent_class = 0 AND t.name = "+Literal(name)+")",
 				"ENABLE TRIGGER "+Ident(name)+" ON DATABASE")),
 	}
 }
 
 // SetMultiUser ends what [GiveDatabase] has begun.
-func SetMultiUser(database string) string { return batch(set(database, "MULTI_USER"+endingSessions)) }
+func SetMultiUser(database string) string {
+	return batch(setDatabaseOption(database, "MULTI_USER"+withRollbackImmediate))
+}

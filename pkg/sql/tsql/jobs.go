@@ -20,7 +20,7 @@ import (
 //  9. jobs of change data capture with their settings, only where their table is there
 func ServerJobs() string {
 	return batch(
-		"SET NOCOUNT ON", boundedWaits,
+		"SET NOCOUNT ON", setLockTimeout,
 		`SELECT j.job_id,
   j.name,
   j.enabled,
@@ -96,13 +96,13 @@ WHERE replica_id IS NOT NULL AND (is_cdc_enabled = 1 OR state <> 0)`,
 		`SELECT name
 FROM sys.availability_groups
 WHERE automated_backup_preference <> 0`,
-		`SELECT TOP (`+number(MaxInMaster)+`) s.name AS schema_name,
+		`SELECT TOP (`+intLiteral(MaxInMaster)+`) s.name AS schema_name,
   o.name
 FROM master.sys.objects AS o
 JOIN master.sys.schemas AS s ON s.schema_id = o.schema_id
 WHERE o.is_ms_shipped = 0 AND o.type IN ('P', 'PC', 'FN', 'FS', 'FT', 'IF', 'TF', 'U')
 ORDER BY s.name, o.name`,
-		when("OBJECT_ID(N'msdb.dbo.cdc_jobs') IS NOT NULL", `SELECT d.name,
+		sqlIf("OBJECT_ID(N'msdb.dbo.cdc_jobs') IS NOT NULL", `SELECT d.name,
   c.job_type,
   j.enabled,
   c.maxtrans,
@@ -125,12 +125,12 @@ const ServerJobsSets = 8
 // MaxInMaster is how many objects in master it names.
 const MaxInMaster = 1000
 
-// argument of a procedure.
-func argument(name, value string) string { return " @" + name + " = " + value }
+// namedArgument of a procedure.
+func namedArgument(name, value string) string { return " @" + name + " = " + value }
 
-func number(n int64) string { return strconv.FormatInt(n, 10) }
+func intLiteral(n int64) string { return strconv.FormatInt(n, 10) }
 
-func bit(b bool) string {
+func bitLiteral(b bool) string {
 	if b {
 		return "1"
 	}
@@ -138,22 +138,22 @@ func bit(b bool) string {
 	return "0"
 }
 
-// call writes EXEC of a procedure of msdb; pairs are names and values.
-func call(procedure string, pairs ...string) string {
+// execInMsdb writes EXEC of a procedure of msdb; pairs are names and values.
+func execInMsdb(procedure string, pairs ...string) string {
 	text := "EXEC msdb.dbo." + procedure
 	for i := 0; i < len(pairs); i += 2 {
 		if i > 0 {
 			text += ","
 		}
 
-		text += argument(pairs[i], pairs[i+1])
+		text += namedArgument(pairs[i], pairs[i+1])
 	}
 
 	return text
 }
 
-// orNull is NULL for an empty text.
-func orNull(text string) string {
+// literalOrNull is NULL for an empty text.
+func literalOrNull(text string) string {
 	if text == "" {
 		return "NULL"
 	}
@@ -161,10 +161,10 @@ func orNull(text string) string {
 	return Literal(text)
 }
 
-// allOrNothing undoes all when one of the procedures fails: their errors end no batch by themselves.
-func allOrNothing(statements ...string) string {
+// inTransaction undoes all when one of the procedures fails: their errors end no batch by themselves.
+func inTransaction(statements ...string) string {
 	return "BEGIN TRY\n" +
-		indent(batch(append(append([]string{"BEGIN TRANSACTION"}, statements...), "COMMIT TRANSACTION")...)) +
+		indentBatch(batch(append(append([]string{"BEGIN TRANSACTION"}, statements...), "COMMIT TRANSACTION")...)) +
 		"\nEND TRY\nBEGIN CATCH\n  IF @@TRANCOUNT > 0 ROLLBACK TRANSACTION;\n  THROW;\nEND CATCH"
 }
 
@@ -174,29 +174,29 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 	name := Literal(j.Name)
 	var l []string
 	if j.Category != "" {
-		l = append(l, when("NOT EXISTS (SELECT * FROM msdb.dbo.syscategories WHERE category_class = 1 AND name = "+
+		l = append(l, sqlIf("NOT EXISTS (SELECT * FROM msdb.dbo.syscategories WHERE category_class = 1 AND name = "+
 			Literal(j.Category)+")",
-			call("sp_add_category", "class", "N'JOB'", "type", "N'LOCAL'", "name", Literal(j.Category))))
+			execInMsdb("sp_add_category", "class", "N'JOB'", "type", "N'LOCAL'", "name", Literal(j.Category))))
 	}
 
 	if o := j.Operator; o.Name != "" {
-		l = append(l, when("NOT EXISTS (SELECT * FROM msdb.dbo.sysoperators WHERE name = "+Literal(o.Name)+")",
-			call("sp_add_operator", "name", Literal(o.Name))),
-			call(
+		l = append(l, sqlIf("NOT EXISTS (SELECT * FROM msdb.dbo.sysoperators WHERE name = "+Literal(o.Name)+")",
+			execInMsdb("sp_add_operator", "name", Literal(o.Name))),
+			execInMsdb(
 				"sp_update_operator",
 				"name",
 				Literal(o.Name),
 				"enabled",
-				bit(o.Enabled),
+				bitLiteral(o.Enabled),
 				"email_address",
 				Literal(o.Email),
 			))
 	}
 
 	if old == nil {
-		l = append(l, call("sp_add_job", "job_name", name, "enabled", "0"))
+		l = append(l, execInMsdb("sp_add_job", "job_name", name, "enabled", "0"))
 	} else {
-		l = append(l, call("sp_delete_jobstep", "job_name", name, "step_id", "0"))
+		l = append(l, execInMsdb("sp_delete_jobstep", "job_name", name, "step_id", "0"))
 		if len(old.Schedules) > 0 {
 			l = append(l, detachSchedules(name))
 		}
@@ -204,13 +204,13 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 
 	for i, s := range j.Steps {
 		l = append(l,
-			call("sp_add_jobstep", "job_name", name, "step_id", strconv.Itoa(i+1), "step_name", Literal(s.Name),
-				"subsystem", Literal(s.Subsystem), "command", Literal(s.Command), "database_name", orNull(s.Database),
-				"output_file_name", orNull(s.Output), "on_success_action", number(s.OnSuccess), "on_success_step_id",
-				number(s.OnSuccessStep),
-				"on_fail_action", number(s.OnFail), "on_fail_step_id", number(s.OnFailStep), "retry_attempts",
-				number(s.Retries),
-				"retry_interval", number(s.RetryInterval), "flags", number(s.Flags)))
+			execInMsdb("sp_add_jobstep", "job_name", name, "step_id", strconv.Itoa(i+1), "step_name", Literal(s.Name),
+				"subsystem", Literal(s.Subsystem), "command", Literal(s.Command), "database_name", literalOrNull(s.Database),
+				"output_file_name", literalOrNull(s.Output), "on_success_action", intLiteral(s.OnSuccess), "on_success_step_id",
+				intLiteral(s.OnSuccessStep),
+				"on_fail_action", intLiteral(s.OnFail), "on_fail_step_id", intLiteral(s.OnFailStep), "retry_attempts",
+				intLiteral(s.Retries),
+				"retry_interval", intLiteral(s.RetryInterval), "flags", intLiteral(s.Flags)))
 	}
 
 	options := []string{
@@ -221,8 +221,8 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 		"owner_login_name",
 		Literal(owner),
 		"notify_level_eventlog",
-		number(j.NotifyEventLog),
-		"notify_level_email", number(j.NotifyEmail), "delete_level", number(j.DeleteLevel),
+		intLiteral(j.NotifyEventLog),
+		"notify_level_email", intLiteral(j.NotifyEmail), "delete_level", intLiteral(j.DeleteLevel),
 	}
 	if j.Category != "" {
 		options = append(options, "category_name", Literal(j.Category))
@@ -233,36 +233,36 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 	}
 
 	if j.StartStep > 0 && len(j.Steps) > 0 {
-		options = append(options, "start_step_id", number(j.StartStep))
+		options = append(options, "start_step_id", intLiteral(j.StartStep))
 	}
 
-	l = append(l, call("sp_update_job", options...))
+	l = append(l, execInMsdb("sp_update_job", options...))
 	for i, s := range j.Steps {
 		if s.DatabaseUser != "" {
-			l = append(l, runAs(name, i+1, s.DatabaseUser))
+			l = append(l, setStepUser(name, i+1, s.DatabaseUser))
 		}
 	}
 
 	for _, s := range j.Schedules {
-		l = append(l, call("sp_add_jobschedule", "job_name", name, "name", Literal(s.Name), "enabled", bit(s.Enabled),
-			"freq_type", number(s.Type), "freq_interval", number(s.Interval), "freq_subday_type", number(s.SubdayType),
-			"freq_subday_interval", number(s.Subday),
-			"freq_relative_interval", number(s.Relative), "freq_recurrence_factor", number(s.Recurrence),
-			"active_start_date", number(s.StartDate),
-			"active_end_date", number(s.EndDate), "active_start_time", number(s.StartTime), "active_end_time",
-			number(s.EndTime)))
+		l = append(l, execInMsdb("sp_add_jobschedule", "job_name", name, "name", Literal(s.Name), "enabled", bitLiteral(s.Enabled),
+			"freq_type", intLiteral(s.Type), "freq_interval", intLiteral(s.Interval), "freq_subday_type", intLiteral(s.SubdayType),
+			"freq_subday_interval", intLiteral(s.Subday),
+			"freq_relative_interval", intLiteral(s.Relative), "freq_recurrence_factor", intLiteral(s.Recurrence),
+			"active_start_date", intLiteral(s.StartDate),
+			"active_end_date", intLiteral(s.EndDate), "active_start_time", intLiteral(s.StartTime), "active_end_time",
+			intLiteral(s.EndTime)))
 	}
 
 	if j.Local && (old == nil || !old.Local) {
-		l = append(l, call("sp_add_jobserver", "job_name", name, "server_name", "N'(LOCAL)'"))
+		l = append(l, execInMsdb("sp_add_jobserver", "job_name", name, "server_name", "N'(LOCAL)'"))
 	}
 
-	return secret(allOrNothing(l...))
+	return secretBatch(inTransaction(l...))
 }
 
-// runAs says as which user of its database a step runs. The procedures look for the user in the database, which is
+// setStepUser says as which user of its database a step runs. The procedures look for the user in the database, which is
 // closed on a secondary, and forget him when the job gets an owner who is no member of sysadmin.
-func runAs(job string, step int, user string) string {
+func setStepUser(job string, step int, user string) string {
 	return "UPDATE msdb.dbo.sysjobsteps SET database_user_name = " + Literal(user) + " WHERE step_id = " +
 		strconv.Itoa(step) +
 		" AND job_id = (SELECT job_id FROM msdb.dbo.sysjobs WHERE name = " + job + ")"
@@ -274,17 +274,19 @@ func detachSchedules(job string) string {
 WHILE EXISTS (SELECT * FROM msdb.dbo.sysjobschedules AS a JOIN msdb.dbo.sysjobs AS j ON j.job_id = a.job_id WHERE j.name = ` + job + `)
 BEGIN
   SELECT @schedule = MAX(a.schedule_id) FROM msdb.dbo.sysjobschedules AS a JOIN msdb.dbo.sysjobs AS j ON j.job_id = a.job_id WHERE j.name = ` + job + `;
-  ` + call("sp_detach_schedule", "job_name", job, "schedule_id", "@schedule", "delete_unused_schedule", "1") + `;
+  ` + execInMsdb("sp_detach_schedule", "job_name", job, "schedule_id", "@schedule", "delete_unused_schedule", "1") + `;
 END`
 }
 
 // EnableJob enables or disables a job.
 func EnableJob(name string, enabled bool) string {
-	return batch(call("sp_update_job", "job_name", Literal(name), "enabled", bit(enabled)))
+	return batch(execInMsdb("sp_update_job", "job_name", Literal(name), "enabled", bitLiteral(enabled)))
 }
 
 // DropJob drops a job.
-func DropJob(name string) string { return batch(call("sp_delete_job", "job_name", Literal(name))) }
+func DropJob(name string) string {
+	return batch(execInMsdb("sp_delete_job", "job_name", Literal(name)))
+}
 
 // AddMessage creates a message, or replaces it.
 func AddMessage(m ag.UserMessage) string {
@@ -300,7 +302,9 @@ func DropMessage(m ag.UserMessage) string {
 }
 
 // StartJob starts a job: 22022 when it is running, or when the agent is off.
-func StartJob(name string) string { return batch(call("sp_start_job", "job_name", Literal(name))) }
+func StartJob(name string) string {
+	return batch(execInMsdb("sp_start_job", "job_name", Literal(name)))
+}
 
 // PreferPrimaryForBackups lets backup jobs run that ask for the preferred replica, and are enabled on the primary only.
 func PreferPrimaryForBackups(group string) string {

@@ -10,17 +10,17 @@ const (
 
 // AddCaptureJob creates a job of change data capture, and starts it if it captures. Settings that are 0
 // are those of SQL Server.
-func AddCaptureJob(j ag.CaptureJob) string { return captureJob("sp_cdc_add_job", j) }
+func AddCaptureJob(j ag.CaptureJob) string { return execCaptureProcedure("sp_cdc_add_job", j) }
 
 // ChangeCaptureJob gives a job the settings of j. One that runs heeds them after its next start.
-func ChangeCaptureJob(j ag.CaptureJob) string { return captureJob("sp_cdc_change_job", j) }
+func ChangeCaptureJob(j ag.CaptureJob) string { return execCaptureProcedure("sp_cdc_change_job", j) }
 
-// captureJob calls a procedure in the database of the job. Each kind takes its own settings only.
-func captureJob(procedure string, j ag.CaptureJob) string {
+// execCaptureProcedure calls a procedure in the database of the job. Each kind takes its own settings only.
+func execCaptureProcedure(procedure string, j ag.CaptureJob) string {
 	text := "EXEC sys." + procedure + " @job_type = " + Literal(j.Kind)
 	add := func(name string, value int64) {
 		if value > 0 {
-			text += "," + argument(name, number(value))
+			text += "," + namedArgument(name, intLiteral(value))
 		}
 	}
 	if j.Kind == CleanupJob {
@@ -30,9 +30,9 @@ func captureJob(procedure string, j ag.CaptureJob) string {
 		add("maxtrans", j.MaxTrans)
 		add("maxscans", j.MaxScans)
 
-		text += "," + argument("continuous", bit(j.Continuous))
+		text += "," + namedArgument("continuous", bitLiteral(j.Continuous))
 		if j.Continuous { // otherwise there is no pause between scans
-			text += "," + argument("pollinginterval", number(j.PollingInterval))
+			text += "," + namedArgument("pollinginterval", intLiteral(j.PollingInterval))
 		}
 	}
 

@@ -33,9 +33,9 @@ func DatabaseFacts(name string) string {
   d.recovery_model,
   d.is_auto_close_on AS auto_close,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
-  CASE WHEN ` + recovery("last_log_backup_lsn", notRestoredHere) + ` IS NULL THEN 0 ELSE 1 END AS log_chain,
+  CASE WHEN ` + recoveryStatusColumn("last_log_backup_lsn", notRestoringOnPrimary) + ` IS NULL THEN 0 ELSE 1 END AS log_chain,
   ` + dataPages + ` AS pages,
-  CONVERT(nvarchar(36), ` + recovery("family_guid", notRestoredHere) + `) AS family,
+  CONVERT(nvarchar(36), ` + recoveryStatusColumn("family_guid", notRestoringOnPrimary) + `) AS family,
   CASE WHEN d.owner_sid = 0x01 THEN 1 ELSE 0 END AS of_sa,
   SUSER_SNAME(0x01) AS sa,
   CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultBackupPath')) AS backup_folder,
@@ -68,13 +68,13 @@ func SetAutoCloseOff(name string) string {
 	return batch("ALTER DATABASE " + Ident(name) + " SET AUTO_CLOSE OFF")
 }
 
-// firstBackup names the backup of a new database in msdb, and so proves who made it.
-const firstBackup = "kubectl-mssql: new database"
+// firstBackupName names the backup of a new database in msdb, and so proves who made it.
+const firstBackupName = "kubectl-mssql: new database"
 
 // BackupToNull begins the log chain of a database that the caller has just created. Over one
 // with a history it would become the base of later differentials, which could not be restored.
 func BackupToNull(name string) string {
-	return batch("BACKUP DATABASE " + Ident(name) + " TO DISK = N'NUL' WITH NAME = " + Literal(firstBackup))
+	return batch("BACKUP DATABASE " + Ident(name) + " TO DISK = N'NUL' WITH NAME = " + Literal(firstBackupName))
 }
 
 // BackupDifferential begins a log chain that rests on a full backup of another program, and
@@ -95,18 +95,18 @@ func BackupLog(name, file string) string {
 
 // AddDatabase is ADD DATABASE on the primary; nothing when the group has it.
 func AddDatabase(group, name string) string {
-	return when("NOT EXISTS ("+groupDatabase(group, name)+")", alter(group, "ADD DATABASE "+Ident(name))) + ";"
+	return sqlIf("NOT EXISTS ("+groupDatabaseQuery(group, name)+")", alterGroup(group, "ADD DATABASE "+Ident(name))) + ";"
 }
 
 // AddDatabaseManually is what a person runs to let a database join.
 func AddDatabaseManually(group, name string) string {
-	return alter(group, "ADD DATABASE "+Ident(name))
+	return alterGroup(group, "ADD DATABASE "+Ident(name))
 }
 
 // RemoveDatabase is REMOVE DATABASE on the primary: online there. Elsewhere a copy stays that should be
 // RESTORING (FG 4.10); real servers were seen to call it ONLINE and to answer 983.
 func RemoveDatabase(group, name string) string {
-	return when("EXISTS ("+groupDatabase(group, name)+")", alter(group, "REMOVE DATABASE "+Ident(name))) + ";"
+	return sqlIf("EXISTS ("+groupDatabaseQuery(group, name)+")", alterGroup(group, "REMOVE DATABASE "+Ident(name))) + ";"
 }
 
 // Columns of [FirstCopy].
@@ -124,7 +124,7 @@ const (
 func FirstCopy(group, name string) string {
 	seeding := func(what string) string {
 		return "(SELECT MAX(p." + what + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " +
-			ofServer("p.local_database_name") + " = d.name)"
+			inServerCollation("p.local_database_name") + " = d.name)"
 	}
 
 	return batch(`SELECT (SELECT COUNT(*) FROM sys.availability_groups AS g
@@ -155,8 +155,8 @@ func JoinCopy(group, name string) string {
 	)
 }
 
-// seededAgain is how often a copy is begun again by itself.
-const seededAgain = 3
+// maxAutomaticReseeds is how often a copy is begun again by itself.
+const maxAutomaticReseeds = 3
 
 // DropSeededCopy drops a copy on a secondary that did not come to belong to the group, when a seeding
 // that has failed made it:
@@ -166,14 +166,14 @@ func DropSeededCopy(group, name string) string {
 	const seedings = " FROM sys.dm_hadr_automatic_seeding AS s WHERE s.ag_db_id = a.group_database_id AND " +
 		"s.is_source = 0 AND s.performed_seeding = 1"
 
-	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}.Wrap(when("EXISTS (SELECT 1 FROM sys.databases AS d"+
-		" JOIN sys.availability_databases_cluster AS a ON "+ofServer("a.database_name")+" = d.name"+
+	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}.Wrap(sqlIf("EXISTS (SELECT 1 FROM sys.databases AS d"+
+		" JOIN sys.availability_databases_cluster AS a ON "+inServerCollation("a.database_name")+" = d.name"+
 		" JOIN sys.availability_groups AS g ON g.group_id = a.group_id"+
 		" WHERE d.database_id = DB_ID("+Literal(name)+") AND d.replica_id IS NULL AND d.state = 1 AND g.name = "+
 		Literal(group)+
 		" AND EXISTS (SELECT 1"+seedings+" AND s.current_state <> N'COMPLETED' AND d.create_date >= s.start_time AND "+
 		"(s.completion_time IS NULL OR d.create_date <= s.completion_time))"+
-		" AND (SELECT COUNT(*)"+seedings+") <= "+strconv.Itoa(seededAgain)+")",
+		" AND (SELECT COUNT(*)"+seedings+") <= "+strconv.Itoa(maxAutomaticReseeds)+")",
 		"DROP DATABASE "+Ident(name)))
 }
 
@@ -183,15 +183,15 @@ func DropOwnCopy(group, name string) string {
 	return Guard{
 		Group: group,
 		Roles: []ag.Role{ag.RoleSecondary},
-	}.Wrap(when(ownAndEmpty(name), "DROP DATABASE "+Ident(name)))
+	}.Wrap(sqlIf(isOwnAndEmpty(name), "DROP DATABASE "+Ident(name)))
 }
 
-func ownAndEmpty(name string) string {
+func isOwnAndEmpty(name string) string {
 	return "EXISTS (SELECT 1 FROM sys.databases AS d" +
 		" JOIN sys.database_recovery_status AS f ON f.database_id = d.database_id" +
 		" JOIN msdb.dbo.backupset AS b ON b.family_guid = f.family_guid" +
 		" WHERE d.database_id = DB_ID(" + Literal(name) + ") AND d.replica_id IS NULL AND b.name = " +
-		Literal(firstBackup) + ")" +
+		Literal(firstBackupName) + ")" +
 		" AND NOT EXISTS (SELECT 1 FROM " + Ident(name) + ".sys.objects AS o WHERE o.is_ms_shipped = 0)"
 }
 
@@ -200,7 +200,7 @@ const EmptyColumn = "own_and_empty"
 
 // OwnAndEmpty tells of a database that is online whether [DropOwnCopy] drops it.
 func OwnAndEmpty(name string) string {
-	return batch("SELECT CASE WHEN " + ownAndEmpty(name) + " THEN 1 ELSE 0 END AS " + EmptyColumn)
+	return batch("SELECT CASE WHEN " + isOwnAndEmpty(name) + " THEN 1 ELSE 0 END AS " + EmptyColumn)
 }
 
 // Columns of [LastLogBackup].
@@ -215,7 +215,7 @@ func LastLogBackup(name string) string {
 		" WHERE b.database_name = " + Literal(name) + " AND b.type = 'L' ORDER BY b.backup_finish_date DESC")
 }
 
-func groupDatabase(group, name string) string {
+func groupDatabaseQuery(group, name string) string {
 	return "SELECT 1 FROM sys.availability_databases_cluster AS d JOIN sys.availability_groups AS g ON " +
 		"g.group_id = d.group_id" +
 		" WHERE g.name = " + Literal(group) + " AND d.database_name = " + Literal(name)

@@ -7,7 +7,7 @@ const OrphanUser = "user_name"
 // with the login of the same name, if there is one. It reads the catalog only, so that no code of the database runs.
 func OrphanedUsers(database string) string {
 	return batch("SET NOCOUNT ON", `SELECT p.name AS user_name,
-  (SELECT MIN(l.name) FROM sys.server_principals AS l WHERE l.type = 'S' AND l.name = `+ofServer("p.name")+`) AS login
+  (SELECT MIN(l.name) FROM sys.server_principals AS l WHERE l.type = 'S' AND l.name = `+inServerCollation("p.name")+`) AS login
 FROM `+Ident(database)+`.sys.database_principals AS p
 WHERE p.principal_id > 4 AND p.type = 'S' AND p.authentication_type = 1
   AND NOT EXISTS (SELECT 1 FROM sys.server_principals AS s WHERE s.sid = p.sid)
@@ -26,7 +26,7 @@ func DropUserManually(user string) string { return "DROP USER " + Ident(user) }
 // nor RESTORING, without snapshots.
 // It reads only sys.databases, and opens none of them.
 func DatabasesNotOnline() string {
-	return batch("SET NOCOUNT ON", boundedWaits, `SELECT d.name, d.state
+	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT d.name, d.state
 FROM sys.databases AS d
 WHERE d.state > 1 AND d.source_database_id IS NULL
 ORDER BY d.name`)
@@ -36,7 +36,7 @@ ORDER BY d.name`)
 // reading would open one with AUTO_CLOSE, and take the only connection of one with SINGLE_USER. From here
 // on the session waits for no lock for long.
 func ReadableDatabases() string {
-	return batch("SET NOCOUNT ON", boundedWaits, `SELECT d.name
+	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT d.name
 FROM sys.databases AS d
 WHERE `+userDatabases+` AND d.state = 0 AND d.user_access = 0 AND `+notAutoClose+`
 ORDER BY d.name`)

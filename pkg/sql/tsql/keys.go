@@ -16,7 +16,7 @@ const (
 func Keys() string {
 	const hasKey = "d.is_master_key_encrypted_by_server = 1 AND d.group_database_id IS NOT NULL"
 
-	return batch("SET NOCOUNT ON", boundedWaits, `SELECT c.name,
+	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT c.name,
   c.thumbprint,
   c.expiry_date
 FROM sys.certificates AS c
@@ -29,7 +29,7 @@ FROM sys.dm_database_encryption_keys AS k
 JOIN sys.databases AS d ON d.database_id = k.database_id
 WHERE k.database_id > 4 AND `+byCertificate+`
 ORDER BY d.name`, `SELECT d.name,
-  `+guidText(recovery("family_guid", hasKey+" AND "+notRestoredHere))+` AS family
+  `+guidText(recoveryStatusColumn("family_guid", hasKey+" AND "+notRestoringOnPrimary))+` AS family
 FROM sys.databases AS d
 WHERE `+hasKey+`
 ORDER BY d.name`, "SELECT DISTINCT "+guidText("p.family_guid")+" AS family FROM sys.master_key_passwords AS p")
@@ -37,7 +37,7 @@ ORDER BY d.name`, "SELECT DISTINCT "+guidText("p.family_guid")+" AS family FROM 
 
 // BackupEncryptors reads, into [CertificateThumbprint], what has encrypted the backups in the history of msdb.
 func BackupEncryptors() string {
-	return batch(boundedWaits,
+	return batch(setLockTimeout,
 		"SELECT DISTINCT b.encryptor_thumbprint AS thumbprint FROM msdb.dbo.backupset AS b WHERE "+
 			"b.encryptor_thumbprint IS NOT NULL")
 }

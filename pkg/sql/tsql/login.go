@@ -14,9 +14,9 @@ func OperatorLogin(login, password, masterKeyPassword string) []string {
 
 	return []string{
 		CreateMasterKey(masterKeyPassword),
-		when("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(login)+")",
+		sqlIf("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(login)+")",
 			"CREATE LOGIN "+l+" WITH PASSWORD = "+Literal(password)) + ";",
-		when("NOT EXISTS (SELECT 1 FROM sys.database_principals WHERE name = "+Literal(login)+")",
+		sqlIf("NOT EXISTS (SELECT 1 FROM sys.database_principals WHERE name = "+Literal(login)+")",
 			"CREATE USER "+l+" FOR LOGIN "+l) + ";",
 		// To see: roles, replicas, certificates, other logins' names.
 		grant("VIEW SERVER STATE"),
@@ -31,14 +31,14 @@ func OperatorLogin(login, password, masterKeyPassword string) []string {
 		grant("ALTER ANY DATABASE"),
 		// In master.
 		grant("CREATE CERTIFICATE"),
-		connectEverywhere(login),
+		grantConnectOnForeignEndpoint(login),
 	}
 }
 
-// connectEverywhere lets the login connect to a mirroring endpoint that the operator has not created.
+// grantConnectOnForeignEndpoint lets the login connect to a mirroring endpoint that the operator has not created.
 // SQL Server checks the rights of the owner of a peer's certificate, and the login owns all
 // certificates that it has imported.
-func connectEverywhere(login string) string {
+func grantConnectOnForeignEndpoint(login string) string {
 	return batch("DECLARE @endpoint nvarchar(300) = (SELECT QUOTENAME(name) FROM sys.database_mirroring_endpoints "+
 		"WHERE principal_id <> SUSER_ID("+Literal(login)+"))",
 		"IF @endpoint IS NOT NULL EXEC (N'GRANT CONNECT ON ENDPOINT::' + @endpoint + "+Literal(" TO "+Ident(login))+")")
@@ -46,13 +46,13 @@ func connectEverywhere(login string) string {
 
 // SetLoginPassword changes a login's password, whether it is disabled or not.
 func SetLoginPassword(login, password string) Secret {
-	return secret("ALTER LOGIN " + Ident(login) + " WITH PASSWORD = " + Literal(password))
+	return secretBatch("ALTER LOGIN " + Ident(login) + " WITH PASSWORD = " + Literal(password))
 }
 
 // ResetLoginPassword changes the password of a login that has a password policy, whatever the policy says. Turning the
 // policy off also ends a lockout and clears the password history.
 func ResetLoginPassword(login, password string) Secret {
-	return secret(
+	return secretBatch(
 		"ALTER LOGIN "+Ident(login)+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
 		"ALTER LOGIN "+Ident(login)+" WITH CHECK_POLICY = ON, CHECK_EXPIRATION = OFF",
 	)
@@ -64,7 +64,7 @@ func ManagerLogin(login, password string) Secret {
 	l := Ident(login)
 	with := l + " WITH PASSWORD = " + Literal(password) + ", CHECK_POLICY = OFF"
 
-	return secret(
+	return secretBatch(
 		"IF NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(login)+") CREATE LOGIN "+with+
 			" ELSE ALTER LOGIN "+with,
 		"ALTER LOGIN "+l+" ENABLE",

@@ -17,7 +17,7 @@ import (
 //  4. names of the databases, the collation by which the server compares names, and whether the session sees all logins
 func ServerLogins() string {
 	return batch(
-		"SET NOCOUNT ON", boundedWaits,
+		"SET NOCOUNT ON", setLockTimeout,
 		`SELECT p.principal_id,
   p.name,
   p.sid,
@@ -62,12 +62,12 @@ func LoginsDigest() string {
 
 	return batch(
 		"SET NOCOUNT ON",
-		boundedWaits,
+		setLockTimeout,
 		`SELECT p.n AS principals, p.a AS p1, p.b AS p2, m.n AS members, m.a AS m1, m.b AS m2, g.n AS permissions, g.a AS g1, g.b AS g2
 FROM (`+sum(
-			`p.principal_id, N'|', `+ofServer("p.name")+`, N'|', CONVERT(varchar(200), p.sid, 2), `+ofServer("p.type")+
+			`p.principal_id, N'|', `+inServerCollation("p.name")+`, N'|', CONVERT(varchar(200), p.sid, 2), `+inServerCollation("p.type")+
 				`, p.is_disabled,
-    N'|', `+ofServer("p.default_database_name")+`, N'|', `+ofServer("p.default_language_name")+`,
+    N'|', `+inServerCollation("p.default_database_name")+`, N'|', `+inServerCollation("p.default_language_name")+`,
     N'|', l.is_policy_checked, l.is_expiration_checked, CONVERT(varchar(600), l.password_hash, 2)`,
 			`sys.server_principals AS p LEFT JOIN sys.sql_logins AS l ON l.principal_id = p.principal_id`,
 		)+`) AS p
@@ -76,8 +76,8 @@ CROSS JOIN (`+sum(
 			`sys.server_role_members`,
 		)+`) AS m
 CROSS JOIN (`+sum(
-			`class, N'|', major_id, N'|', grantee_principal_id, N'|', `+ofServer("state")+`, `+
-				ofServer("permission_name"),
+			`class, N'|', major_id, N'|', grantee_principal_id, N'|', `+inServerCollation("state")+`, `+
+				inServerCollation("permission_name"),
 			`sys.server_permissions`,
 		)+`) AS g`,
 	)
@@ -119,46 +119,46 @@ func CreateLogin(l ag.Login) Secret {
 		create = "CREATE LOGIN " + name + " FROM EXTERNAL PROVIDER"
 	case ag.LoginSQL:
 		create = "CREATE LOGIN " + name + " WITH PASSWORD = " + Binary(l.Hash) + " HASHED, SID = 0x" +
-			strings.ToUpper(plainHex(l.SID)) + ", " + with + ", CHECK_POLICY = OFF"
+			strings.ToUpper(hexOrEmpty(l.SID)) + ", " + with + ", CHECK_POLICY = OFF"
 	}
 
-	whole, memberships := changes(made, l)
+	whole, memberships := loginChanges(made, l)
 	if l.InDirectory() {
-		whole = append([]string{sameAccount(l)}, whole...)
+		whole = append([]string{throwUnlessSameSID(l)}, whole...)
 	}
 
-	return atOnce(append([]string{create}, whole...), memberships)
+	return loginBatch(append([]string{create}, whole...), memberships)
 }
 
-// sameAccount fails unless a new login from a directory has the SID of its source. CREATE LOGIN takes only the name,
+// throwUnlessSameSID fails unless a new login from a directory has the SID of its source. CREATE LOGIN takes only the name,
 // which the directory may have given to another account since.
-func sameAccount(l ag.Login) string {
+func throwUnlessSameSID(l ag.Login) string {
 	const why = "the directory has given this name to another account or group (another SID), " +
 		"which must not get the rights of the old one. " +
 		"Drop the old login where it exists. If the new account needs access, create its login on the primary and " +
 		"grant its rights"
 
-	return when("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(l.Name)+" AND sid = 0x"+
-		strings.ToUpper(plainHex(l.SID))+")",
+	return sqlIf("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(l.Name)+" AND sid = 0x"+
+		strings.ToUpper(hexOrEmpty(l.SID))+")",
 		"THROW 51000, "+Literal(why)+", 1")
 }
 
 // ChangeLogin makes of one login the other, with which it has the SID in common.
-func ChangeLogin(from, to ag.Login) Secret { return atOnce(changes(from, to)) }
+func ChangeLogin(from, to ag.Login) Secret { return loginBatch(loginChanges(from, to)) }
 
-// atOnce carries out the first list whole or not at all, and then the memberships. Whether a transaction may change
+// loginBatch carries out the first list whole or not at all, and then the memberships. Whether a transaction may change
 // those is not documented: the procedures that did it before refuse to run in one (15002).
-func atOnce(whole, memberships []string) Secret {
+func loginBatch(whole, memberships []string) Secret {
 	var text string
 	if len(whole) > 0 {
-		text = allOrNothing(whole...)
+		text = inTransaction(whole...)
 	}
 
-	return secret(append([]string{text}, memberships...)...)
+	return secretBatch(append([]string{text}, memberships...)...)
 }
 
-// plainHex is the text if it is nothing but hexadecimal digits.
-func plainHex(text string) string {
+// hexOrEmpty is the text if it is nothing but hexadecimal digits.
+func hexOrEmpty(text string) string {
 	if _, err := hex.DecodeString(text); err != nil {
 		return ""
 	}
@@ -166,13 +166,13 @@ func plainHex(text string) string {
 	return text
 }
 
-func changes(from, to ag.Login) (whole, memberships []string) {
+func loginChanges(from, to ag.Login) (whole, memberships []string) {
 	l := whole
 	name := Ident(to.Name)
 	alter := "ALTER LOGIN " + name
 
 	if from.Name != to.Name {
-		l = append(l, rename(from, to.Name))
+		l = append(l, renamePrincipal(from, to.Name))
 	}
 
 	policy := from.CheckPolicy
@@ -217,40 +217,40 @@ func changes(from, to ag.Login) (whole, memberships []string) {
 	}
 
 	for _, p := range from.Permissions {
-		if !slices.Contains(to.Permissions, p) && words(p.Name) {
+		if !slices.Contains(to.Permissions, p) && isPermissionName(p.Name) {
 			end := ""
 			if p.State == "GRANT_WITH_GRANT_OPTION" {
 				end = " CASCADE"
 			}
 
-			l = append(l, "REVOKE "+p.Name+on(p)+" FROM "+name+end)
+			l = append(l, "REVOKE "+p.Name+securableClause(p)+" FROM "+name+end)
 		}
 	}
 
 	for _, p := range to.Permissions {
-		if slices.Contains(from.Permissions, p) || !words(p.Name) {
+		if slices.Contains(from.Permissions, p) || !isPermissionName(p.Name) {
 			continue
 		}
 
 		switch p.State {
 		case "GRANT":
-			l = append(l, "GRANT "+p.Name+on(p)+" TO "+name)
+			l = append(l, "GRANT "+p.Name+securableClause(p)+" TO "+name)
 		case "GRANT_WITH_GRANT_OPTION":
-			l = append(l, "GRANT "+p.Name+on(p)+" TO "+name+" WITH GRANT OPTION")
+			l = append(l, "GRANT "+p.Name+securableClause(p)+" TO "+name+" WITH GRANT OPTION")
 		case "DENY":
-			l = append(l, "DENY "+p.Name+on(p)+" TO "+name)
+			l = append(l, "DENY "+p.Name+securableClause(p)+" TO "+name)
 		}
 	}
 
 	return l, memberships
 }
 
-// words tells whether a permission's name is one: it is written as it is.
-func words(name string) bool {
+// isPermissionName tells whether a permission's name is one: it is written as it is.
+func isPermissionName(name string) bool {
 	return name != "" && strings.Trim(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ ") == ""
 }
 
-func on(p ag.ServerPermission) string {
+func securableClause(p ag.ServerPermission) string {
 	switch {
 	case p.On == "":
 		return ""
@@ -261,7 +261,7 @@ func on(p ag.ServerPermission) string {
 	return " ON LOGIN::" + Ident(p.On)
 }
 
-func object(l ag.Login) string {
+func principalWithKind(l ag.Login) string {
 	if l.Kind == ag.LoginRole {
 		return "SERVER ROLE " + Ident(l.Name)
 	}
@@ -269,15 +269,15 @@ func object(l ag.Login) string {
 	return "LOGIN " + Ident(l.Name)
 }
 
-func rename(l ag.Login, name string) string {
-	return "ALTER " + object(l) + " WITH NAME = " + Ident(name)
+func renamePrincipal(l ag.Login, name string) string {
+	return "ALTER " + principalWithKind(l) + " WITH NAME = " + Ident(name)
 }
 
 // RenameLogin frees the name of a login or role.
-func RenameLogin(l ag.Login, name string) string { return batch(rename(l, name)) }
+func RenameLogin(l ag.Login, name string) string { return batch(renamePrincipal(l, name)) }
 
 // DropLogin drops a login or role; 15434 when it is logged in, 15174 when it owns a database.
-func DropLogin(l ag.Login) string { return batch("DROP " + object(l)) }
+func DropLogin(l ag.Login) string { return batch("DROP " + principalWithKind(l)) }
 
 // DisableLogin keeps a login from logging in again.
 func DisableLogin(name string) string { return batch("ALTER LOGIN " + Ident(name) + " DISABLE") }

@@ -41,11 +41,11 @@ ORDER BY r.replica_server_name`,
 // ManagerStateSets is the number of result sets of [ManagerState].
 const ManagerStateSets = 3
 
-const oldestAlter = "(SELECT MAX(total_elapsed_time) FROM sys.dm_exec_requests WHERE command LIKE N'ALTER " +
+const oldestAlterColumn = "(SELECT MAX(total_elapsed_time) FROM sys.dm_exec_requests WHERE command LIKE N'ALTER " +
 	"AVAIL%') AS alter_ms"
 
 // OldestAlter reads how long the oldest ALTER AVAILABILITY GROUP has been running: one row, with NULL if none runs.
-func OldestAlter() string { return "SELECT " + oldestAlter }
+func OldestAlter() string { return "SELECT " + oldestAlterColumn }
 
 // ManagerDatabases is what the instance manager reads of the group's databases for the
 // commit rule, the reports of lag and the probes, in two result sets. With dozens of databases a server may
@@ -75,7 +75,7 @@ ORDER BY r.replica_server_name`,
   s.is_suspended,
   s.secondary_lag_seconds,
   s.database_state
-`+copies+`WHERE g.name = `+g+`
+`+fromGroupCopies+`WHERE g.name = `+g+`
 ORDER BY r.replica_server_name, a.database_name`,
 	)
 }
@@ -108,7 +108,7 @@ func ManagerCopies(group string) string {
   s.redo_rate,
   s.secondary_lag_seconds,
   d.log_reuse_wait_desc AS log_reuse
-`+copies+`LEFT JOIN sys.databases AS d ON d.group_database_id = a.group_database_id
+`+fromGroupCopies+`LEFT JOIN sys.databases AS d ON d.group_database_id = a.group_database_id
 WHERE g.name = `+g+`
 ORDER BY r.replica_server_name, a.database_name`,
 		`SELECT e.state,

@@ -17,7 +17,7 @@ const isMasterKey = "k.name = N'##MS_DatabaseMasterKey##'"
 // DatabaseMasterKey reads [KeyFamily], [DatabaseGrouped] and [KeyModified], which is NULL without a master key. It runs
 // no code of the database. The source is Microsoft's page for sys.symmetric_keys.
 func DatabaseMasterKey(database string) string {
-	return batch(boundedWaits, "SELECT "+guidText(recovery("family_guid", notRestored))+` AS family,
+	return batch(setLockTimeout, "SELECT "+guidText(recoveryStatusColumn("family_guid", notRestoring))+` AS family,
   CONVERT(bit, CASE WHEN d.group_database_id IS NULL THEN 0 ELSE 1 END) AS `+DatabaseGrouped+`,
   (SELECT CONVERT(nvarchar(30), k.modify_date, 126) FROM `+Ident(database)+".sys.symmetric_keys AS k WHERE "+
 		isMasterKey+
@@ -34,8 +34,8 @@ func CreateDatabaseMasterKey(password ag.Password) InDatabase {
   WHERE t.parent_class = 0 AND t.is_disabled = 0 AND e.type_desc = N'CREATE_MASTER_KEY')`
 
 	return InDatabase{
-		batch(boundedWaits, when("NOT EXISTS (SELECT 1 FROM sys.symmetric_keys AS k WHERE "+isMasterKey+")",
-			when(triggered,
+		batch(setLockTimeout, sqlIf("NOT EXISTS (SELECT 1 FROM sys.symmetric_keys AS k WHERE "+isMasterKey+")",
+			sqlIf(triggered,
 				fmt.Sprintf("THROW %d, N'The database has a trigger for CREATE_MASTER_KEY.', 1", MsgKeyTrigger)),
 			"CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+Literal(string(password)))),
 	}
@@ -45,14 +45,14 @@ func CreateDatabaseMasterKey(password ag.Password) InDatabase {
 // MASTER KEY). That is no event for triggers, so it needs no confined session, which a new primary cannot
 // have until the database has its owner again.
 func ProveMasterKeyPassword(database string, password ag.Password) Secret {
-	return secret(boundedWaits, "USE "+Ident(database),
+	return secretBatch(setLockTimeout, "USE "+Ident(database),
 		"OPEN MASTER KEY DECRYPTION BY PASSWORD = "+Literal(string(password)), "CLOSE MASTER KEY")
 }
 
 // StoreMasterKeyPassword lets this server open the master key of a database. It does not check the password, and fails
 // for one that is stored already (Microsoft, sp_control_dbmasterkey_password).
 func StoreMasterKeyPassword(database string, password ag.Password) Secret {
-	return secret(boundedWaits,
+	return secretBatch(setLockTimeout,
 		"EXEC sys.sp_control_dbmasterkey_password @db_name = "+Literal(database)+", @password = "+
 			Literal(string(password))+", @action = N'add'")
 }

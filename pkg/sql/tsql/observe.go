@@ -9,15 +9,15 @@ package tsql
 // The queries join where the visibility matrix of FG 3.1 says that rows exist:
 // on a primary they speak of all replicas, elsewhere of the local one, plus the
 // persisted configuration.
-func Observe(group string) string { return batch(observation(group)...) }
+func Observe(group string) string { return batch(observeStatements(group)...) }
 
 // ObserveRole is the first result sets of [Observe], which do not grow with the number of databases (FG 3.6).
-func ObserveRole(group string) string { return batch(observation(group)[:1+ObserveRoleSets]...) }
+func ObserveRole(group string) string { return batch(observeStatements(group)[:1+ObserveRoleSets]...) }
 
 // ObserveRoleSets is the number of result sets of [ObserveRole].
 const ObserveRoleSets = 2
 
-func observation(group string) []string {
+func observeStatements(group string) []string {
 	g := Literal(group)
 
 	return []string{
@@ -34,7 +34,7 @@ func observation(group string) []string {
   (SELECT COUNT(*) FROM sys.dm_hadr_availability_replica_states AS rs
     LEFT JOIN sys.availability_groups AS g ON g.group_id = rs.group_id
     WHERE rs.is_local = 1 AND g.group_id IS NULL) AS hidden,
-  ` + oldestAlter + `,
+  ` + oldestAlterColumn + `,
   (SELECT MAX(wait_time) FROM sys.dm_exec_requests WHERE wait_type = N'HADR_SYNC_COMMIT') AS commit_wait_ms,
   (SELECT MAX(wait_time) FROM sys.dm_exec_requests WHERE wait_type LIKE N'LCK%') AS lock_wait_ms`,
 		// 2 group and its local replica; no row when the server has none.
@@ -83,7 +83,7 @@ ORDER BY r.replica_server_name`,
   s.redo_queue_size,
   s.redo_rate,
   s.secondary_lag_seconds
-` + copies +
+` + fromGroupCopies +
 			`LEFT JOIN sys.dm_hadr_database_replica_cluster_states AS c ON c.replica_id = r.replica_id AND c.group_database_id = a.group_database_id
 WHERE g.name = ` + g + `
 ORDER BY r.replica_server_name, a.database_name`,
@@ -92,8 +92,8 @@ ORDER BY r.replica_server_name, a.database_name`,
   d.state,
   d.recovery_model,
   CONVERT(nvarchar(36), d.replica_id) AS replica_id,
-  CONVERT(nvarchar(36), ` + recovery("recovery_fork_guid", notAutoClose+" AND "+notRestored) + `) AS recovery_fork,
-  ` + lsnText(recovery("last_log_backup_lsn", notAutoClose+" AND "+notRestored)) + ` AS next_log,
+  CONVERT(nvarchar(36), ` + recoveryStatusColumn("recovery_fork_guid", notAutoClose+" AND "+notRestoring) + `) AS recovery_fork,
+  ` + lsnText(recoveryStatusColumn("last_log_backup_lsn", notAutoClose+" AND "+notRestoring)) + ` AS next_log,
   d.user_access,
   d.is_read_only,
   DATEDIFF(minute, d.create_date, GETDATE()) AS age_minutes
@@ -111,15 +111,15 @@ LEFT JOIN sys.tcp_endpoints AS t ON t.endpoint_id = e.endpoint_id
 LEFT JOIN sys.certificates AS c ON c.certificate_id = e.certificate_id`,
 		// 7 seeding that runs or has failed, newest first (FG 3.8); target rows too. A failover
 		// leaves rows without an end behind: what really copies has a stream of its own.
-		seedings(g),
+		seedingsQuery(g),
 	}
 }
 
-// seedings gives copied_bytes and total_bytes only while data flows, or is about to.
-func seedings(group string) string {
+// seedingsQuery gives copied_bytes and total_bytes only while data flows, or is about to.
+func seedingsQuery(group string) string {
 	stream := func(what string) string {
 		return "(SELECT SUM(p." + what + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " +
-			ofServer("p.local_database_name") + " = d.database_name)"
+			inServerCollation("p.local_database_name") + " = d.database_name)"
 	}
 
 	return `SELECT TOP (200) r.replica_server_name,
@@ -138,10 +138,10 @@ WHERE g.name = ` + group + `
 ORDER BY s.start_time DESC`
 }
 
-// copies are the copies that a group should have, with what this server knows of each. They come
+// fromGroupCopies are the copies that a group should have, with what this server knows of each. They come
 // from the catalog: with CLUSTER_TYPE = NONE some updates of 2019 and 2022 leave the view of the
 // cluster's states empty. A configuration-only replica (mode 4) has none.
-const copies = `FROM sys.availability_groups AS g
+const fromGroupCopies = `FROM sys.availability_groups AS g
 JOIN sys.availability_replicas AS r ON r.group_id = g.group_id AND r.availability_mode <> 4
 JOIN sys.availability_databases_cluster AS a ON a.group_id = g.group_id
 LEFT JOIN sys.dm_hadr_database_replica_states AS s ON s.replica_id = r.replica_id AND s.group_database_id = a.group_database_id

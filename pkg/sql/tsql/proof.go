@@ -7,8 +7,8 @@ const Marker = "kubectl-mssql.marker"
 func SetMarker(value string) InDatabase {
 	const name = "@name = N'" + Marker + "'"
 
-	return InDatabase{batch(boundedWaits,
-		when("EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker)+")",
+	return InDatabase{batch(setLockTimeout,
+		sqlIf("EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker)+")",
 			"EXEC sys.sp_dropextendedproperty "+name),
 		"EXEC sys.sp_addextendedproperty "+name+", @value = "+Literal(value))}
 }
@@ -16,7 +16,7 @@ func SetMarker(value string) InDatabase {
 // ReadMarker reads [Marker] of a database as the column marker. It returns no row if there is none, and
 // runs no code of the database.
 func ReadMarker(database string) string {
-	return batch(boundedWaits, "SELECT CONVERT(nvarchar(128), p.value) AS marker FROM "+Ident(database)+
+	return batch(setLockTimeout, "SELECT CONVERT(nvarchar(128), p.value) AS marker FROM "+Ident(database)+
 		".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker))
 }
 

@@ -13,22 +13,22 @@ func Ident(name string) string {
 
 // Literal quotes text as a Unicode string literal: ' is doubled. SQL Server takes a backslash before a line break out
 // of a literal, together with the break, so these two are doubled as well.
-func Literal(text string) string { return "N'" + inLiteral.Replace(text) + "'" }
+func Literal(text string) string { return "N'" + literalEscaper.Replace(text) + "'" }
 
-var inLiteral = strings.NewReplacer("'", "''", "\\\n", "\\\\\n\n", "\\\r\n", "\\\\\r\n\r\n")
+var literalEscaper = strings.NewReplacer("'", "''", "\\\n", "\\\\\n\n", "\\\r\n", "\\\\\r\n\r\n")
 
-// ofServer gives a text column the server's collation. Names have that collation, and catalog words such
+// inServerCollation gives a text column the server's collation. Names have that collation, and catalog words such
 // as type and state have another. That of the groups' views is not documented. Columns of different
 // collations cannot be joined or compared (Msg 468).
-func ofServer(column string) string { return column + " COLLATE DATABASE_DEFAULT" }
+func inServerCollation(column string) string { return column + " COLLATE DATABASE_DEFAULT" }
 
 // userDatabases are those of people. A database snapshot has a row of its own, and can neither join a
 // group nor be backed up.
 const userDatabases = "d.database_id > 4 AND d.source_database_id IS NULL"
 
-// recovery reads a column of sys.database_recovery_status for the database d where the condition holds; CASE keeps the
+// recoveryStatusColumn reads a column of sys.database_recovery_status for the database d where the condition holds; CASE keeps the
 // view from looking at others.
-func recovery(column, condition string) string {
+func recoveryStatusColumn(column, condition string) string {
 	return "CASE WHEN " + condition + " THEN (SELECT f." + column +
 		" FROM sys.database_recovery_status AS f WHERE f.database_id = d.database_id) END"
 }
@@ -39,18 +39,18 @@ const (
 	// when it closes again.
 	// A group has none.
 	notAutoClose = "d.is_auto_close_on = 0"
-	// notRestored: a RESTORE locks its database. A reader waits for its end, or makes it fail by a deadlock. What
+	// notRestoring: a RESTORE locks its database. A reader waits for its end, or makes it fail by a deadlock. What
 	// belongs to a group cannot be restored.
-	notRestored = "(d.state <> 1 OR d.replica_id IS NOT NULL)"
-	// notRestoredHere: a secondary also has copies that are RESTORING because their database has left the group.
-	notRestoredHere = "(d.state <> 1 OR d.replica_id IS NOT NULL OR EXISTS (SELECT 1 FROM " +
+	notRestoring = "(d.state <> 1 OR d.replica_id IS NOT NULL)"
+	// notRestoringOnPrimary: a secondary also has copies that are RESTORING because their database has left the group.
+	notRestoringOnPrimary = "(d.state <> 1 OR d.replica_id IS NOT NULL OR EXISTS (SELECT 1 FROM " +
 		"sys.dm_hadr_availability_replica_states AS rs WHERE rs.is_local = 1 AND rs.role <> 1))"
 )
 
-// boundedWaits begins what is read in sessions that stay open for days: each statement from there on
+// setLockTimeout begins what is read in sessions that stay open for days: each statement from there on
 // waits for a lock for five seconds and then fails with 1222. A transaction that a person has forgotten
 // would hold up such a session for as long.
-const boundedWaits = "SET LOCK_TIMEOUT 5000"
+const setLockTimeout = "SET LOCK_TIMEOUT 5000"
 
 // Binary writes bytes as a hexadecimal constant; no bytes are 0x.
 func Binary(b []byte) string {
@@ -65,8 +65,8 @@ func Time(t time.Time) string {
 	return "'" + t.UTC().Format(timeLayout) + "'"
 }
 
-// date writes the yyyymmdd that certificate options take (FG 2.1).
-func date(t time.Time) string {
+// dateLiteral writes the yyyymmdd that certificate options take (FG 2.1).
+func dateLiteral(t time.Time) string {
 	return "'" + t.UTC().Format("20060102") + "'"
 }
 
@@ -92,15 +92,15 @@ func batch(statements ...string) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// when guards one statement by a condition: IF … BEGIN … END works around ALTER and
+// sqlIf guards one statement by a condition: IF … BEGIN … END works around ALTER and
 // DROP AVAILABILITY GROUP (FG 1.3), not around CREATE.
-func when(condition string, statements ...string) string {
-	return "IF " + condition + "\nBEGIN\n" + indent(batch(statements...)) + "\nEND"
+func sqlIf(condition string, statements ...string) string {
+	return "IF " + condition + "\nBEGIN\n" + indentBatch(batch(statements...)) + "\nEND"
 }
 
-// indent moves the lines of a batch to the right. A line break in a literal or in a name is a user's
+// indentBatch moves the lines of a batch to the right. A line break in a literal or in a name is a user's
 // text, and stays as it is.
-func indent(text string) string {
+func indentBatch(text string) string {
 	var b strings.Builder
 	b.WriteString("  ")
 

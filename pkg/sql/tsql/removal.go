@@ -10,7 +10,7 @@ import (
 // may show no role at all, so the statement only tests that it is not PRIMARY. It does nothing after until.
 func DropFormerGroup(group string, until time.Time) string {
 	exists := "EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = " + Literal(group) + ")"
-	primary := Guard{Group: group, Roles: []ag.Role{ag.RolePrimary}}.condition()
+	primary := Guard{Group: group, Roles: []ag.Role{ag.RolePrimary}}.sqlCondition()
 
-	return Guard{Group: group, Until: until}.Wrap(when(exists+" AND NOT ("+primary+")", dropGroup(group)))
+	return Guard{Group: group, Until: until}.Wrap(sqlIf(exists+" AND NOT ("+primary+")", dropGroup(group)))
 }

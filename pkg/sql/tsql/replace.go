@@ -32,11 +32,11 @@ func Identities(names ...string) string {
 
 	const online = "d.state = 0"
 
-	return batch(boundedWaits, `SELECT CASE`+asked+` END AS asked, d.name, d.recovery_model, d.owner_sid,
-  CONVERT(nvarchar(36), `+recovery("database_guid", online)+`) AS guid,
-  CONVERT(nvarchar(36), COALESCE(d.group_database_id, `+recovery("database_guid", online)+`)) AS shared_guid,
-  CONVERT(nvarchar(36), `+recovery("family_guid", online)+`) AS family,
-  CASE WHEN `+recovery("last_log_backup_lsn", online)+` IS NULL THEN 0 ELSE 1 END AS log_chain,
+	return batch(setLockTimeout, `SELECT CASE`+asked+` END AS asked, d.name, d.recovery_model, d.owner_sid,
+  CONVERT(nvarchar(36), `+recoveryStatusColumn("database_guid", online)+`) AS guid,
+  CONVERT(nvarchar(36), COALESCE(d.group_database_id, `+recoveryStatusColumn("database_guid", online)+`)) AS shared_guid,
+  CONVERT(nvarchar(36), `+recoveryStatusColumn("family_guid", online)+`) AS family,
+  CASE WHEN `+recoveryStatusColumn("last_log_backup_lsn", online)+` IS NULL THEN 0 ELSE 1 END AS log_chain,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
   d.is_read_only AS read_only,
   d.is_broker_enabled AS broker,
@@ -61,128 +61,132 @@ type Replacement struct {
 
 // Prepare gives the new database the settings that a rename and a group need.
 func (r Replacement) Prepare() string {
-	statements := []string{set(r.Staged, "MULTI_USER"+endingSessions), set(r.Staged, "READ_WRITE"+endingSessions)}
+	statements := []string{setDatabaseOption(r.Staged, "MULTI_USER"+withRollbackImmediate), setDatabaseOption(r.Staged, "READ_WRITE"+withRollbackImmediate)}
 	if r.Group != "" {
 		statements = append(statements, SetAutoCloseOff(r.Staged), SetRecoveryFull(r.Staged))
 	}
 
-	return onlyIf(outside(r.Staged, r.New), untilError(statements...))
+	return runOrRefuse(isOutsideGroup(r.Staged, r.New), stopAtFirstError(statements...))
 }
 
 // Swap takes the old database out of the group and exchanges the names, unless until has passed (R5). It continues a
 // swap that was interrupted. The old database is read-only afterwards, and so is a new one that belongs in the group.
 // It is refused during an encryption scan of either, which would make it fail halfway.
 func (r Replacement) Swap(until time.Time) string {
-	allowed := outside(r.Staged, r.New) + " AND " + hasNoScan(r.Staged)
+	allowed := isOutsideGroup(r.Staged, r.New) + " AND " + hasNoScan(r.Staged)
 	statements := []string{}
 	if r.Old != "" {
 		allowed += " AND " + hasNoScan(r.Name)
-		allowed += " AND (" + outside(r.Kept, r.Old) + " OR " + named(r.Name, r.Old, "") + " AND " + free(r.Kept) + ")"
+		allowed += " AND (" + isOutsideGroup(r.Kept, r.Old) + " OR " + hasNameAndGUID(r.Name, r.Old, "") + " AND " + isNameFree(r.Kept) + ")"
 		if r.Group != "" {
-			statements = append(statements, when(
-				named(r.Name, r.Old, " AND d.replica_id IS NOT NULL"),
-				alter(r.Group, "REMOVE DATABASE "+Ident(r.Name)),
+			statements = append(statements, sqlIf(
+				hasNameAndGUID(r.Name, r.Old, " AND d.replica_id IS NOT NULL"),
+				alterGroup(r.Group, "REMOVE DATABASE "+Ident(r.Name)),
 			))
 		}
 
 		statements = append(statements, r.setAside())
 	}
 
-	statements = append(statements, when(free(r.Name), r.putInPlace(r.Staged)))
+	statements = append(statements, sqlIf(isNameFree(r.Name), r.putInPlace(r.Staged)))
 
-	return r.guard(until).Wrap(refuseUnless(allowed), untilError(statements...))
+	return r.primaryGuard(until).Wrap(refuseUnless(allowed), stopAtFirstError(statements...))
 }
 
 // putInPlace gives the new database its name. One that belongs in a group opens only with [Replacement.Join].
 func (r Replacement) putInPlace(from string) string {
 	if r.Group != "" {
-		return alone(from, r.Name, true)
+		return renameInSingleUserMode(from, r.Name, true)
 	}
 
-	return alone(from, r.Name, false, r.switchBroker(r.Name, true))
+	return renameInSingleUserMode(from, r.Name, false, r.switchBroker(r.Name, true))
 }
 
 // SetAside renames the old database and makes it read-only, if it is outside the group.
-func (r Replacement) SetAside() string { return Guard{}.Wrap(untilError(r.setAside())) }
+func (r Replacement) SetAside() string { return Guard{}.Wrap(stopAtFirstError(r.setAside())) }
 
 func (r Replacement) setAside() string {
-	return when(outside(r.Name, r.Old)+" AND "+free(r.Kept), alone(r.Name, r.Kept, true, r.switchBroker(r.Kept, false)))
+	return sqlIf(isOutsideGroup(r.Name, r.Old)+" AND "+isNameFree(r.Kept), renameInSingleUserMode(r.Name, r.Kept, true, r.switchBroker(r.Kept, false)))
 }
 
 // SettleOld gives the old database the access that an interrupted swap has not.
 func (r Replacement) SettleOld() string {
-	return onlyIf(outside(r.Kept, r.Old), untilError(alone(r.Kept, r.Kept, true, r.switchBroker(r.Kept, false))))
+	return runOrRefuse(isOutsideGroup(r.Kept, r.Old), stopAtFirstError(renameInSingleUserMode(r.Kept, r.Kept, true, r.switchBroker(r.Kept, false))))
 }
 
 // SettleNew is SettleOld for the new database.
 func (r Replacement) SettleNew() string {
-	return onlyIf(outside(r.Name, r.New), untilError(r.putInPlace(r.Name)))
+	return runOrRefuse(isOutsideGroup(r.Name, r.New), stopAtFirstError(r.putInPlace(r.Name)))
 }
 
 // Join adds the new database to the group. A group takes no read-only database (1466), so it accepts writes from just
 // before that statement on. If it has not joined, it is read-only again.
 func (r Replacement) Join(until time.Time) string {
-	return r.guard(until).Wrap(refuseUnless(outside(r.Name, r.New)),
-		try(batch(
-			set(r.Name, "READ_WRITE"+endingSessions),
+	return r.primaryGuard(until).Wrap(refuseUnless(isOutsideGroup(r.Name, r.New)),
+		tryAndRethrow(batch(
+			setDatabaseOption(r.Name, "READ_WRITE"+withRollbackImmediate),
 			r.switchBroker(r.Name, true),
-			alter(r.Group, "ADD DATABASE "+Ident(r.Name)),
+			alterGroup(r.Group, "ADD DATABASE "+Ident(r.Name)),
 		),
-			when(outside(r.Name, r.New), set(r.Name, "READ_ONLY"+endingSessions))))
+			sqlIf(isOutsideGroup(r.Name, r.New), setDatabaseOption(r.Name, "READ_ONLY"+withRollbackImmediate))))
 }
 
 // DropNew drops the new database, which has a name and has never been open to applications.
 func (r Replacement) DropNew(name string) string {
-	return onlyIf(outside(name, r.New),
-		untilError(set(name, "RESTRICTED_USER"+endingSessions), "DROP DATABASE "+Ident(name)))
+	return runOrRefuse(isOutsideGroup(name, r.New),
+		stopAtFirstError(setDatabaseOption(name, "RESTRICTED_USER"+withRollbackImmediate), "DROP DATABASE "+Ident(name)))
 }
 
-func (r Replacement) guard(until time.Time) Guard {
+func (r Replacement) primaryGuard(until time.Time) Guard {
 	g := onPrimaryOf(r.Group)
 	g.Until = until
 
 	return g
 }
 
-const endingSessions = " WITH ROLLBACK IMMEDIATE"
+const withRollbackImmediate = " WITH ROLLBACK IMMEDIATE"
 
-func set(name, option string) string { return "ALTER DATABASE " + Ident(name) + " SET " + option }
+func setDatabaseOption(name, option string) string {
+	return "ALTER DATABASE " + Ident(name) + " SET " + option
+}
 
-// alone ends all other sessions in a database and changes it. It works from inside, so that no application takes the
+// renameInSingleUserMode ends all other sessions in a database and changes it. It works from inside, so that no application takes the
 // only connection meanwhile.
-func alone(name, to string, readOnly bool, afterRename ...string) string {
-	statements := []string{Open(name), set(name, "SINGLE_USER"+endingSessions)}
+func renameInSingleUserMode(name, to string, readOnly bool, afterRename ...string) string {
+	statements := []string{Open(name), setDatabaseOption(name, "SINGLE_USER"+withRollbackImmediate)}
 	if to != name {
 		statements = append(statements, "ALTER DATABASE "+Ident(name)+" MODIFY NAME = "+Ident(to))
 	}
 
 	statements = append(statements, afterRename...)
 	if readOnly {
-		statements = append(statements, set(to, "READ_ONLY"))
+		statements = append(statements, setDatabaseOption(to, "READ_ONLY"))
 	}
 
-	return "EXEC (" + Literal(batch(append(statements, set(to, "MULTI_USER"))...)) + ")"
+	return "EXEC (" + Literal(batch(append(statements, setDatabaseOption(to, "MULTI_USER"))...)) + ")"
 }
 
-func free(name string) string { return "DB_ID(" + Literal(name) + ") IS NULL" }
+func isNameFree(name string) string { return "DB_ID(" + Literal(name) + ") IS NULL" }
 
-func outside(name, guid string) string { return named(name, guid, " AND d.replica_id IS NULL") }
+func isOutsideGroup(name, guid string) string {
+	return hasNameAndGUID(name, guid, " AND d.replica_id IS NULL")
+}
 
-func named(name, guid, more string) string {
+func hasNameAndGUID(name, guid, more string) string {
 	return "EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID(" + Literal(name) +
 		") AND CONVERT(nvarchar(36), " +
-		recovery("database_guid", "d.state = 0 AND d.database_id = DB_ID("+Literal(name)+")") + ") = " + Literal(guid) +
+		recoveryStatusColumn("database_guid", "d.state = 0 AND d.database_id = DB_ID("+Literal(name)+")") + ") = " + Literal(guid) +
 		more + ")"
 }
 
 func refuseUnless(condition string) string {
-	return when("NOT ("+condition+")", "SELECT N'"+RefusedGuard+"' AS "+RefusedColumn, "RETURN")
+	return sqlIf("NOT ("+condition+")", "SELECT N'"+RefusedGuard+"' AS "+RefusedColumn, "RETURN")
 }
 
-// untilError ends the batch at the first error. Without it, SQL Server continues with the next statement.
-func untilError(statements ...string) string { return try(batch(statements...), "") }
+// stopAtFirstError ends the batch at the first error. Without it, SQL Server continues with the next statement.
+func stopAtFirstError(statements ...string) string { return tryAndRethrow(batch(statements...), "") }
 
-func try(statements, onError string) string {
-	return "BEGIN TRY\n" + indent(statements) + "\nEND TRY\nBEGIN CATCH\n" + indent(batch(onError, "THROW")) +
+func tryAndRethrow(statements, onError string) string {
+	return "BEGIN TRY\n" + indentBatch(statements) + "\nEND TRY\nBEGIN CATCH\n" + indentBatch(batch(onError, "THROW")) +
 		"\nEND CATCH"
 }

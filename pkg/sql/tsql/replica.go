@@ -22,15 +22,15 @@ type Replica struct {
 
 // AddReplica is ADD REPLICA, on the primary; nothing when the configuration lists it (35282).
 func AddReplica(guard Guard, external bool, r Replica) string {
-	return guard.Wrap(when("NOT EXISTS ("+configuredReplica(guard.Group, r.Server)+")",
-		alter(guard.Group, "ADD REPLICA ON "+replicaSpec(r, external))))
+	return guard.Wrap(sqlIf("NOT EXISTS ("+configuredReplicaQuery(guard.Group, r.Server)+")",
+		alterGroup(guard.Group, "ADD REPLICA ON "+replicaSpec(r, external))))
 }
 
 // RemoveReplica is REMOVE REPLICA, on the primary; nothing when it is not listed
 // (35283). The removed copies become RESTORING (FG 1.3).
 func RemoveReplica(group, server string) string {
-	return when("EXISTS ("+configuredReplica(group, server)+")",
-		alter(group, "REMOVE REPLICA ON "+Literal(server))) + ";"
+	return sqlIf("EXISTS ("+configuredReplicaQuery(group, server)+")",
+		alterGroup(group, "REMOVE REPLICA ON "+Literal(server))) + ";"
 }
 
 // The MODIFY REPLICA statements set one option each, as the grammar wants (FG 1.3);
@@ -43,7 +43,7 @@ func ModifyReplicaURL(group, server, url string) string {
 
 // ModifyReplicaMode changes the availability mode; not from or to CONFIGURATION_ONLY (47112).
 func ModifyReplicaMode(guard Guard, server string, mode ag.Mode) string {
-	return guard.Wrap(alter(guard.Group,
+	return guard.Wrap(alterGroup(guard.Group,
 		"MODIFY REPLICA ON "+Literal(server)+" WITH (AVAILABILITY_MODE = "+string(mode)+")"))
 }
 
@@ -63,10 +63,10 @@ func RetrySeeding(group, server string) []string {
 }
 
 func modifyReplica(group, server, option string) string {
-	return batch(alter(group, "MODIFY REPLICA ON "+Literal(server)+" WITH ("+option+")"))
+	return batch(alterGroup(group, "MODIFY REPLICA ON "+Literal(server)+" WITH ("+option+")"))
 }
 
-func configuredReplica(group, server string) string {
+func configuredReplicaQuery(group, server string) string {
 	return "SELECT 1 FROM sys.availability_replicas AS r JOIN sys.availability_groups AS g ON g.group_id = r.group_id" +
 		" WHERE g.name = " + Literal(group) + " AND r.replica_server_name = " + Literal(server)
 }

@@ -52,13 +52,13 @@ func Restore(s RestoreStep) string {
 		options = append(options, "STOPAT = "+Literal(s.StopAt))
 	}
 
-	allowed := createdBy(s.Database, s.FirstFile, "d.state = 1")
+	allowed := isCreatedByRestore(s.Database, s.FirstFile, "d.state = 1")
 	if s.Creates {
 		allowed = "DB_ID(" + Literal(s.Database) + ") IS NULL"
 	}
 
-	return onlyIf(allowed,
-		"RESTORE "+what+" "+Ident(s.Database)+" FROM "+disks(s.Devices)+" WITH "+strings.Join(options, ", "))
+	return runOrRefuse(allowed,
+		"RESTORE "+what+" "+Ident(s.Database)+" FROM "+diskList(s.Devices)+" WITH "+strings.Join(options, ", "))
 }
 
 // RecoverRestored opens the database of a restore. Nothing can be applied to it afterwards. Without keepChanges, SQL
@@ -69,30 +69,30 @@ func RecoverRestored(database, firstFile string, keepChanges bool) string {
 		statement += ", KEEP_CDC"
 	}
 
-	return onlyIf(createdBy(database, firstFile, "d.state = 1"), statement)
+	return runOrRefuse(isCreatedByRestore(database, firstFile, "d.state = 1"), statement)
 }
 
 // DropUnfinished drops the database of a restore. It is refused for one that is online, because that can have new data.
 func DropUnfinished(database, firstFile string) string {
-	return onlyIf(createdBy(database, firstFile, "d.state IN (1, 3, 4)"), "DROP DATABASE "+Ident(database))
+	return runOrRefuse(isCreatedByRestore(database, firstFile, "d.state IN (1, 3, 4)"), "DROP DATABASE "+Ident(database))
 }
 
-func onlyIf(condition, statement string) string {
+func runOrRefuse(condition, statement string) string {
 	return Guard{}.Wrap(refuseUnless(condition), statement)
 }
 
-func createdBy(database, firstFile, state string) string {
-	return "EXISTS (SELECT 1" + withFirstFile(firstFile) + " AND d.database_id = DB_ID(" + Literal(database) +
+func isCreatedByRestore(database, firstFile, state string) string {
+	return "EXISTS (SELECT 1" + fromDatabaseWithFirstFile(firstFile) + " AND d.database_id = DB_ID(" + Literal(database) +
 		") AND d.replica_id IS NULL AND " + state + ")"
 }
 
-// withFirstFile leaves out the folder, which the server may spell in its own way. name must be ASCII.
-func withFirstFile(name string) string {
+// fromDatabaseWithFirstFile leaves out the folder, which the server may spell in its own way. name must be ASCII.
+func fromDatabaseWithFirstFile(name string) string {
 	return " FROM sys.databases AS d JOIN sys.master_files AS m ON m.database_id = d.database_id" +
 		" WHERE m.file_id = 1 AND RIGHT(m.physical_name, " + strconv.Itoa(len(name)) + ") = " + Literal(name)
 }
 
-func disks(files []string) string {
+func diskList(files []string) string {
 	all := make([]string, len(files))
 	for i, f := range files {
 		all[i] = "DISK = " + Literal(f)
@@ -110,12 +110,12 @@ const Captures = "captures"
 
 // RestoredDatabase reads the database that has a first file; no row where there is none. It opens no database.
 func RestoredDatabase(firstFile string) string {
-	return batch(boundedWaits, `SELECT d.name, d.state, d.recovery_model,
+	return batch(setLockTimeout, `SELECT d.name, d.state, d.recovery_model,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
   d.is_trustworthy_on AS trustworthy,
   d.is_db_chaining_on AS chaining,
   d.is_cdc_enabled AS captures,
-  CONVERT(varchar(25), m.redo_start_lsn) AS redo_start`+withFirstFile(firstFile), "SET LOCK_TIMEOUT -1")
+  CONVERT(varchar(25), m.redo_start_lsn) AS redo_start`+fromDatabaseWithFirstFile(firstFile), "SET LOCK_TIMEOUT -1")
 }
 
 // Columns of [BackupFiles] and [DatabaseFiles].
@@ -130,7 +130,7 @@ const (
 
 // BackupFiles lists the files that the database had when a backup was taken.
 func BackupFiles(devices []string, position int) string {
-	return batch("RESTORE FILELISTONLY FROM " + disks(devices) + ofSet(position))
+	return batch("RESTORE FILELISTONLY FROM " + diskList(devices) + withFileClause(position))
 }
 
 // DatabaseFiles lists the files that a database has, with [FileID] and [FileLogical].
@@ -162,8 +162,8 @@ func SetRecoverySimple(name string) string {
 // RestoredMark is the extended property of a database that was restored to look at.
 const RestoredMark = "kubectl-mssql.restored"
 
-func dropMark() string {
-	return when(
+func dropRestoredMark() string {
+	return sqlIf(
 		"EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(RestoredMark)+")",
 		"EXEC sys.sp_dropextendedproperty @name = "+Literal(RestoredMark),
 	)
@@ -172,13 +172,13 @@ func dropMark() string {
 // MarkRestored sets [RestoredMark] in the current database.
 func MarkRestored(value string) InDatabase {
 	return InDatabase{
-		batch(dropMark(),
+		batch(dropRestoredMark(),
 			"EXEC sys.sp_addextendedproperty @name = "+Literal(RestoredMark)+", @value = "+Literal(value)),
 	}
 }
 
 // UnmarkRestored removes [RestoredMark] from the current database, if it has it.
-func UnmarkRestored() InDatabase { return InDatabase{batch(dropMark())} }
+func UnmarkRestored() InDatabase { return InDatabase{batch(dropRestoredMark())} }
 
 const containedAuthentication = "N'contained database authentication'"
 

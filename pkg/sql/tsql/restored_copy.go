@@ -4,7 +4,7 @@ package tsql
 // its mark, and fails with 3702 while the database is in use (DROP DATABASE and sys.extended_properties
 // in Microsoft's documentation).
 func DropRestoredCopy(name string) string {
-	return onlyIf("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+
+	return runOrRefuse("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+
 		") AND d.replica_id IS NULL)"+
 		" AND EXISTS (SELECT 1 FROM "+Ident(name)+".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+
 		Literal(RestoredMark)+")",

@@ -15,8 +15,8 @@ func (s Secret) Text() string { return s.text() }
 // Format implements fmt.Formatter.
 func (Secret) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "…") }
 
-// secret is batch with a password or a hash among the statements.
-func secret(statements ...string) Secret {
+// secretBatch is batch with a password or a hash among the statements.
+func secretBatch(statements ...string) Secret {
 	text := batch(statements...)
 	return Secret{func() string { return text }}
 }

@@ -11,7 +11,7 @@ const (
 func Uncopied() string {
 	of := func(kind, from string) string { return "SELECT " + Literal(kind) + " AS kind,\n  name\n" + from }
 	known := func(object, kind, from string) string {
-		return when("OBJECT_ID("+Literal(object)+") IS NOT NULL", of(kind, "FROM "+object+from))
+		return sqlIf("OBJECT_ID("+Literal(object)+") IS NOT NULL", of(kind, "FROM "+object+from))
 	}
 
 	return batch(
