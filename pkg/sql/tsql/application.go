@@ -8,7 +8,8 @@ import "strings"
 // beyond CONNECT SQL.
 const LoginPowerful = "is_powerful"
 
-// FindLogin reads one login or role; no row where there is none. Only a member of sysadmin sees the hash.
+// FindLogin reads one login or server role, and returns no row if there is none. Only a member of sysadmin sees the
+// password hash.
 func FindLogin(name string) string {
 	return batch(`SELECT p.name,
   p.sid,
@@ -23,8 +24,9 @@ LEFT JOIN sys.sql_logins AS l ON l.principal_id = p.principal_id
 WHERE p.name = ` + Literal(name))
 }
 
-// CreateApplicationLogin makes a login whose password does not expire: no service may stop after 90 days. With a SID,
-// in hexadecimal digits, it is the one that databases know already.
+// CreateApplicationLogin creates a login whose password does not expire, because no service may stop after 90 days. If
+// sid is not empty, the login gets that SID (in hexadecimal digits), so that the users which databases already have for
+// it work.
 func CreateApplicationLogin(name, password, sid string) Secret {
 	with := "PASSWORD = " + Literal(password)
 	if sid != "" {
@@ -40,8 +42,8 @@ const (
 	DatabaseTrusted = "trusted"
 )
 
-// OpenDatabase reads whether a user database can be used, and whether its owner's rights reach out of it to the whole
-// server; no row where there is none.
+// OpenDatabase reads whether a user database is online, and whether it is TRUSTWORTHY with a sysadmin as its owner,
+// which extends the rights of its code to the whole server. It returns no row if there is no such database.
 func OpenDatabase(name string) string {
 	return batch(`SELECT d.name,
   CASE WHEN d.state = 0 THEN 1 ELSE 0 END AS online,
@@ -55,7 +57,7 @@ const (
 	UserOwner  = "is_owner"
 	UserMapped = "is_mapped"
 	UserOrphan = "is_orphan"
-	// UserPermitted: it has a permission of its own beyond CONNECT, or is denied one.
+	// UserPermitted is 1 if the user has a permission of its own beyond CONNECT, or is denied one.
 	UserPermitted = "is_permitted"
 	RoleColumn    = "role_name"
 	RoleMember    = "member_name"
@@ -64,10 +66,10 @@ const (
 // DatabaseUserSets is the number of result sets of [DatabaseUser].
 const DatabaseUserSets = 2
 
-// DatabaseUser reads, in two result sets, who in a database has the login's SID or its name, and which roles have which
-// members. An orphan was mapped to a login that this server does not have.
+// DatabaseUser reads two result sets from a database: the users that have the login's SID or name, and the members of
+// all roles. A user is an orphan if it was mapped to a login that this server does not have.
 func DatabaseUser(database, login string, sid []byte) string {
-	in := Ident(database) + ".sys."
+	catalog := Ident(database) + ".sys."
 
 	return batch("SET NOCOUNT ON",
 		`SELECT p.name,
@@ -75,21 +77,21 @@ func DatabaseUser(database, login string, sid []byte) string {
   CASE WHEN p.sid = `+Binary(sid)+` THEN 1 ELSE 0 END AS is_mapped,
   CASE WHEN p.type = 'S' AND p.authentication_type = 1 AND s.sid IS NULL THEN 1 ELSE 0 END AS is_orphan,
   CASE WHEN EXISTS (SELECT 1 FROM `+
-			in+
+			catalog+
 			`database_permissions AS g WHERE g.grantee_principal_id = p.principal_id AND (g.permission_name <> N'CONNECT' OR g.state <> 'G'))
     THEN 1 ELSE 0 END AS is_permitted
-FROM `+in+`database_principals AS p
+FROM `+catalog+`database_principals AS p
 LEFT JOIN sys.server_principals AS s ON s.sid = p.sid
 WHERE p.sid = `+Binary(sid)+` OR p.name = `+Literal(login),
 		`SELECT r.name AS role_name,
   m.name AS member_name
-FROM `+in+`database_role_members AS x
-JOIN `+in+`database_principals AS r ON r.principal_id = x.role_principal_id
-JOIN `+in+`database_principals AS m ON m.principal_id = x.member_principal_id`)
+FROM `+catalog+`database_role_members AS x
+JOIN `+catalog+`database_principals AS r ON r.principal_id = x.role_principal_id
+JOIN `+catalog+`database_principals AS m ON m.principal_id = x.member_principal_id`)
 }
 
-// SpelledRoles reads how a database spells roles, in one result set for each; it has no row where there
-// is no such role.
+// SpelledRoles reads how a database spells the names of roles, in one result set for each role. The set is empty if the
+// role does not exist.
 func SpelledRoles(database string, roles []string) string {
 	all := make([]string, len(roles))
 	for i, role := range roles {
@@ -103,12 +105,12 @@ func SpelledRoles(database string, roles []string) string {
 // UserStep is one statement about a user, for [ChangeUser].
 type UserStep struct{ text string }
 
-// CreateUser lets a login into the database, under its own name.
+// CreateUser creates a user for a login, with the name of the login.
 func CreateUser(login string) UserStep {
 	return UserStep{"CREATE USER " + Ident(login) + " FOR LOGIN " + Ident(login)}
 }
 
-// AdoptUser gives an orphan to the login of its name.
+// AdoptUser maps an orphaned user to the login of the same name.
 func AdoptUser(login string) UserStep {
 	return UserStep{"ALTER USER " + Ident(login) + " WITH LOGIN = " + Ident(login)}
 }
@@ -123,10 +125,10 @@ func DropFromRole(role, user string) UserStep {
 	return UserStep{"ALTER ROLE " + Ident(role) + " DROP MEMBER " + Ident(user)}
 }
 
-// DropUser drops a user; SQL Server refuses while it owns something.
+// DropUser drops a user. SQL Server refuses that while the user owns something.
 func DropUser(user string) UserStep { return UserStep{"DROP USER " + Ident(user)} }
 
-// ChangeUser carries out all steps in the current database, or none.
+// ChangeUser runs the steps in the current database, in one transaction.
 func ChangeUser(steps ...UserStep) InDatabase {
 	all := make([]string, len(steps))
 	for i, s := range steps {

@@ -29,7 +29,7 @@ GROUP BY d.name`,
 // BacklogSets is the number of result sets of [Backlog].
 const BacklogSets = 2
 
-// Reverting reads how much log each copy has to undo, and how much of it is left (FG 3.11).
+// Reverting reads how much transaction log each copy of a database has to undo, and how much of that is left (FG 3.11).
 func Reverting() string {
 	return batch(`SELECT instance_name AS name,
   MAX(CASE WHEN counter_name = N'Total Log requiring undo' THEN cntr_value ELSE 0 END) AS total_kb,

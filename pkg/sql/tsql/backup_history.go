@@ -12,9 +12,9 @@ const JoiningFile = "-joining-"
 //   - the rows that seeding and RESTORE add, which name another server;
 //   - outside a group, a backup from an earlier second than the database: msdb has whole seconds.
 func FullBackups(ephemeral ...string) string {
-	lost := ""
+	orInEphemeralDir := ""
 	for _, dir := range ephemeral {
-		lost += "\n      OR CHARINDEX(" + Literal(dir+"/") + ", REPLACE(m.physical_device_name, N'//', N'/')) = 1"
+		orInEphemeralDir += "\n      OR CHARINDEX(" + Literal(dir+"/") + ", REPLACE(m.physical_device_name, N'//', N'/')) = 1"
 	}
 
 	return batch("SET NOCOUNT ON", `SELECT d.name,
@@ -27,7 +27,7 @@ WHERE `+userDatabases+` AND b.type = 'D' AND b.is_damaged = 0
   AND (d.replica_id IS NOT NULL OR DATEDIFF(second, d.create_date, b.backup_finish_date) >= 0)
   AND NOT EXISTS (SELECT 1 FROM msdb.dbo.backupmediafamily AS m WHERE m.media_set_id = b.media_set_id
     AND (LOWER(m.physical_device_name) IN (N'nul', N'nul:', N'/dev/null') OR m.physical_device_name LIKE `+
-		Literal("%"+JoiningFile+"________T______.bak")+lost+`))
+		Literal("%"+JoiningFile+"________T______.bak")+orInEphemeralDir+`))
 GROUP BY d.name, b.family_guid
 ORDER BY d.name`)
 }

@@ -1,41 +1,40 @@
 package tsql
 
-// BackupSurvey says what [SurveyForBackups] reads.
+// BackupSurvey holds the options of [SurveyForBackups].
 type BackupSurvey struct {
-	// Grouped includes the databases of the group, and Closed those with AUTO_CLOSE, which the reading opens.
+	// Grouped includes the databases of the group. Closed includes those with AUTO_CLOSE, which the query opens.
 	Grouped, Closed bool
 	// Progress adds a last result set, with a row for each running full or differential backup.
 	Progress bool
 }
 
-// applyLogStats joins the log l to each database d that is online, and begins the WHERE. One with SINGLE_USER
-// is left out: while it is in use, it would end the reading of all. The function can run before the
-// WHERE, so it gets master in the place of those.
+// applyLogStats joins the log statistics l to each database d that is online, and begins the WHERE clause. It leaves
+// out databases with SINGLE_USER, because one that is in use would make the whole query fail. SQL Server can call the
+// function before it applies the WHERE clause, so the function gets the ID of master in place of an excluded database.
 const applyLogStats = `CROSS APPLY sys.dm_db_log_stats(CASE WHEN d.state = 0 AND d.user_access <> 1 THEN d.database_id ELSE 1 END) AS l
 WHERE d.state = 0 AND d.user_access <> 1`
 
-// SurveyForBackups reads what decides about backups, in three result sets: databases, their files, and
-// their transaction logs.
-// The logs come last, so that a database that refuses that reading does not hide the others. With Grouped,
-// [unjoinedSeedings] follow.
-func SurveyForBackups(s BackupSurvey) string {
-	which := "d.name <> N'tempdb' AND d.source_database_id IS NULL"
-	if !s.Grouped {
-		which += " AND d.replica_id IS NULL"
+// SurveyForBackups reads the facts from which backups are scheduled, in three result sets: databases, their files, and
+// their transaction logs. The logs come last, so that a database whose log cannot be read does not hide the first two
+// sets. With Grouped, the result set of [unjoinedSeedings] follows.
+func SurveyForBackups(survey BackupSurvey) string {
+	databaseFilter := "d.name <> N'tempdb' AND d.source_database_id IS NULL"
+	if !survey.Grouped {
+		databaseFilter += " AND d.replica_id IS NULL"
 	}
 
-	if !s.Closed {
-		which += " AND " + notAutoClose
+	if !survey.Closed {
+		databaseFilter += " AND " + notAutoClose
 	}
 
 	seedings := ""
 	progress := ""
 
-	if s.Grouped {
+	if survey.Grouped {
 		seedings = unjoinedSeedings()
 	}
 
-	if s.Progress {
+	if survey.Progress {
 		progress = "SELECT r.database_id, CONVERT(int, r.percent_complete) AS done FROM sys.dm_exec_requests AS r " +
 			"WHERE r.command = N'BACKUP DATABASE'"
 	}
@@ -49,7 +48,7 @@ func SurveyForBackups(s BackupSurvey) string {
   `+guidText(recoveryStatusColumn("family_guid", "d.state = 0"))+` AS family,
   `+lsnText(recoveryStatusColumn("last_log_backup_lsn", "d.state = 0"))+` AS next_log
 FROM sys.databases AS d
-WHERE `+which+`
+WHERE `+databaseFilter+`
 ORDER BY d.name`, `SELECT m.database_id, m.file_id, m.type, m.size, m.max_size, m.growth,
   `+guidText("m.differential_base_guid")+` AS base
 FROM sys.master_files AS m`, `SELECT d.database_id, l.log_end_lsn,
@@ -57,12 +56,11 @@ FROM sys.master_files AS m`, `SELECT d.database_id, l.log_end_lsn,
   CONVERT(bigint, l.log_since_last_log_backup_mb * 1024) AS unsaved_kb,
   DATEDIFF(minute, l.log_backup_time, GETDATE()) AS backup_minutes
 FROM sys.databases AS d
-`+applyLogStats+` AND `+which+` AND d.database_id > 4 AND d.recovery_model <> 3`, seedings, progress)
+`+applyLogStats+` AND `+databaseFilter+` AND d.database_id > 4 AND d.recovery_model <> 3`, seedings, progress)
 }
 
-// unjoinedSeedings has a row for each seeding from this server to a connected replica whose copy does not
-// follow yet (FG 3.8).
-// left_bytes and rate are NULL once the transfer has ended.
+// unjoinedSeedings returns a query with a row for each seeding from this server to a connected replica whose copy does
+// not receive the transaction log yet (FG 3.8). The columns left_bytes and rate are NULL once the transfer has ended.
 func unjoinedSeedings() string {
 	return `SELECT d.database_id,
   p.database_size_bytes - p.transferred_size_bytes AS left_bytes,
@@ -77,9 +75,9 @@ WHERE s.is_source = 1 AND s.performed_seeding = 1
     WHERE c.group_database_id = s.ag_db_id AND c.replica_id = r.replica_id AND (c.synchronization_state IN (1, 2) OR c.is_suspended = 1))`
 }
 
-// TermStart reads, on a primary, what each open database of the group still shows of the promotion. It leaves out
-// first_recovery_fork_guid, which is not documented to be the parent of the current fork; the first log
-// backup shows that one.
+// TermStart reads, on a primary, the LSN and the recovery fork at which each open database of the group stood when this
+// replica was promoted. It leaves out first_recovery_fork_guid, which is not documented to be the parent of the current
+// fork; the first log backup shows the parent.
 func TermStart() string {
 	return batch(setLockTimeout, `SELECT d.name,
   `+lsnText("s.recovery_lsn")+` AS start_lsn,
@@ -91,10 +89,11 @@ JOIN sys.dm_hadr_database_replica_states AS s ON s.database_id = d.database_id A
 ORDER BY d.name`)
 }
 
-// ForeignBackups reads what other software has backed up on this server: for each database one row for the log backups
-// of the last day, and one for the differentials of the last 14 days. Ages are in seconds. It leaves out the backups of
-// the login own and of a database that joins, copy-only backups, which break no chain, and the rows that RESTORE adds.
-func ForeignBackups(own string) string {
+// ForeignBackups reads what other software has backed up on this server. Each database has one row for the log backups
+// of the last day, and one for the differentials of the last 14 days. Ages are in seconds. It leaves out the backups
+// that ownLogin took, those taken for joining a group, copy-only backups, which break no chain, and the rows that
+// RESTORE adds.
+func ForeignBackups(ownLogin string) string {
 	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT b.database_name AS name,
   `+guidText("b.family_guid")+` AS family,
   b.type, n.backups, b.user_name,
@@ -105,7 +104,7 @@ FROM (SELECT MAX(o.backup_set_id) AS id, COUNT(*) AS backups, MIN(o.backup_finis
   FROM msdb.dbo.backupset AS o
   WHERE o.backup_finish_date > DATEADD(day, -14, GETDATE())
     AND (o.type = 'I' OR o.type = 'L' AND o.backup_finish_date > DATEADD(day, -1, GETDATE()))
-    AND o.is_copy_only = 0 AND o.user_name <> `+Literal(own)+`
+    AND o.is_copy_only = 0 AND o.user_name <> `+Literal(ownLogin)+`
     AND (o.name IS NULL OR o.name NOT LIKE `+Literal(OwnBackupPrefix+"%")+`)
     AND UPPER(o.server_name) = UPPER(CONVERT(nvarchar(128), SERVERPROPERTY('ServerName')))
     AND NOT EXISTS (SELECT 1 FROM msdb.dbo.backupmediafamily AS m WHERE m.media_set_id = o.media_set_id

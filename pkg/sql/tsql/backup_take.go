@@ -23,46 +23,48 @@ type Backup struct {
 	Compress          bool
 	// Tail backs up the log of a damaged database.
 	Tail bool
-	// Certificate is the name of the one that encrypts the backup, or "".
+	// Certificate is the name of the certificate that encrypts the backup, or "".
 	Certificate string
 }
 
 func backupName(id string) string { return Literal(OwnBackupPrefix + " " + id) }
 
-// TakeBackup writes a backup to a file, in the place of what the file holds.
-func TakeBackup(b Backup) string {
-	what := "DATABASE"
-	options := []string(nil)
+// TakeBackup writes a backup to a file, and overwrites what the file holds.
+func TakeBackup(backup Backup) string {
+	kind := "DATABASE"
+	var options []string
 
-	if b.Log {
-		what = "LOG"
+	if backup.Log {
+		kind = "LOG"
 	}
 
-	for _, o := range []struct {
+	for _, option := range []struct {
 		on   bool
 		text string
 	}{
-		{on: b.Differential, text: "DIFFERENTIAL"},
-		{on: b.CopyOnly, text: "COPY_ONLY"},
-		{on: b.Tail, text: "NO_TRUNCATE, CONTINUE_AFTER_ERROR"},
+		{on: backup.Differential, text: "DIFFERENTIAL"},
+		{on: backup.CopyOnly, text: "COPY_ONLY"},
+		{on: backup.Tail, text: "NO_TRUNCATE, CONTINUE_AFTER_ERROR"},
 		{on: true, text: "FORMAT, CHECKSUM"},
-		{on: b.Compress, text: "COMPRESSION"},
+		{on: backup.Compress, text: "COMPRESSION"},
 		{
-			on:   b.Certificate != "",
-			text: "ENCRYPTION (ALGORITHM = AES_256, SERVER CERTIFICATE = " + Ident(b.Certificate) + ")",
+			on:   backup.Certificate != "",
+			text: "ENCRYPTION (ALGORITHM = AES_256, SERVER CERTIFICATE = " + Ident(backup.Certificate) + ")",
 		},
-		{on: true, text: "NAME = " + backupName(b.ID)},
+		{on: true, text: "NAME = " + backupName(backup.ID)},
 	} {
-		if o.on {
-			options = append(options, o.text)
+		if option.on {
+			options = append(options, option.text)
 		}
 	}
 
-	return onPrimaryOf(b.Group).Wrap("BACKUP " + what + " " + Ident(b.Database) + " TO DISK = " + Literal(b.File) +
+	return onPrimaryOf(backup.Group).Wrap("BACKUP " + kind + " " + Ident(backup.Database) + " TO DISK = " +
+		Literal(backup.File) +
 		" WITH " + strings.Join(options, ", "))
 }
 
-// DiscardLog truncates a transaction log without keeping it. group is as in [Backup].
+// DiscardLog truncates a transaction log by backing it up to the null device. If group is not empty, the batch is
+// refused unless the server is the primary of that group.
 func DiscardLog(group, database string) string {
 	return onPrimaryOf(group).Wrap(
 		"BACKUP LOG " + Ident(database) + " TO DISK = N'NUL' WITH NAME = " + backupName("discarded"),
@@ -73,8 +75,8 @@ func lsnText(column string) string  { return "CONVERT(varchar(25), " + column + 
 func guidText(column string) string { return "CONVERT(nvarchar(36), " + column + ")" }
 
 // BackupRecord reads from msdb what [BackupHeader] reads from the file, under the same column names. There is no row if
-// the backup did not finish. The order lets SQL Server stop at the newest rows, because the name has no index.
-// It adds [BrokerOn], which is NULL unless the database is online.
+// the backup did not finish. The ORDER BY lets SQL Server stop at the newest rows, because the name has no index. The
+// additional column [BrokerOn] is NULL unless the database is online.
 func BackupRecord(id string) string {
 	return batch(`SELECT TOP (1) b.database_name AS DatabaseName,
   CASE b.type WHEN 'D' THEN 1 WHEN 'L' THEN 2 WHEN 'I' THEN 5 END AS BackupType,
@@ -133,8 +135,8 @@ func UsedPages(database string) string {
 			Ident(database)+".sys.dm_db_file_space_usage AS u")
 }
 
-// IsRestoredCopy has a row if a database was restored to look at, and is therefore left alone. It reads a catalog view
-// from outside, so no code of the database runs.
+// IsRestoredCopy returns a row if a database was restored as a copy for inspection, which the operator does not manage.
+// It reads a catalog view from outside the database, so no code of the database runs.
 func IsRestoredCopy(database string) string {
 	return batch(setLockTimeout,
 		"SELECT 1 AS marked FROM "+Ident(database)+
@@ -144,8 +146,9 @@ func IsRestoredCopy(database string) string {
 // QuietBackups keeps successful backups out of the error log until the server stops.
 func QuietBackups() string { return batch("DBCC TRACEON (3226, -1) WITH NO_INFOMSGS") }
 
-// DeleteBackupHistory deletes the oldest hour of the rows of msdb that are older than so many days: one call of the
-// procedure is one transaction. If more can be left, there is a row with the end of that hour in [BackupFinish].
+// DeleteBackupHistory deletes backup history from msdb that is older than the given number of days. It deletes only the
+// oldest hour, because one call of the procedure is one transaction. If more may be left, it returns a row with the end
+// of that hour in [BackupFinish].
 func DeleteBackupHistory(days int) string {
 	return batch("SET NOCOUNT ON", setLockTimeout,
 		"DECLARE @kept datetime = DATEADD(day, -"+strconv.Itoa(days)+", GETDATE()), @until datetime",

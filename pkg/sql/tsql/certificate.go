@@ -5,16 +5,16 @@ import (
 	"time"
 )
 
-// CreateMasterKey makes master's master key where there is none (FG 2.1). The
-// password is only for moving the key to another server, which is never done: the
-// service master key opens it. The text contains the password: never log it.
+// CreateMasterKey creates the master key of the database master, unless it exists (FG 2.1). The service master key
+// opens it, so the password is only needed to move the key to another server, which is never done. The text contains
+// the password: never log it.
 func CreateMasterKey(password string) string {
 	return sqlIf("NOT EXISTS (SELECT 1 FROM sys.symmetric_keys WHERE name = N'##MS_DatabaseMasterKey##')",
 		"CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+Literal(password)) + ";"
 }
 
-// CreateCertificate makes a server's own endpoint certificate where the name is
-// free; its private key never leaves the server (FG 2.2, a certificate a replica).
+// CreateCertificate creates a certificate with a private key, unless the name is taken. Each replica has its own
+// endpoint certificate, whose private key never leaves the server (FG 2.2).
 func CreateCertificate(name, subject string, start, expiry time.Time) string {
 	return sqlIf(noCertificate(name),
 		fmt.Sprintf("CREATE CERTIFICATE %s WITH SUBJECT = %s, START_DATE = %s, EXPIRY_DATE = %s",
@@ -24,14 +24,15 @@ func CreateCertificate(name, subject string, start, expiry time.Time) string {
 // ExportedColumn names the column of [ExportCertificate].
 const ExportedColumn = "certificate"
 
-// ExportCertificate reads the public part, DER; NULL when it is absent or not visible (FG 2.1).
+// ExportCertificate reads the public part of a certificate in DER encoding. The value is NULL if the certificate is
+// absent or not visible (FG 2.1).
 func ExportCertificate(name string) string {
 	return "SELECT CERTENCODED(CERT_ID(" + Literal(name) + ")) AS " + ExportedColumn + ";"
 }
 
-// TrustCertificate imports a peer's public certificate and makes the login of the
-// same name from it, which may then connect to the endpoint. One login a
-// certificate, so that old and new overlap during a rotation (FG 2.3).
+// TrustCertificate imports the public certificate of another replica, creates a login of the same name from it, and
+// lets that login connect to the endpoint. Each certificate has its own login, so that the old and the new one both
+// work during a rotation (FG 2.3).
 func TrustCertificate(name string, der []byte, endpoint string) string {
 	return batch(
 		sqlIf(noCertificate(name), "CREATE CERTIFICATE "+Ident(name)+" FROM BINARY = "+Binary(der)),
@@ -45,7 +46,8 @@ func TrustCertificate(name string, der []byte, endpoint string) string {
 func DropTrust(name string) string {
 	return batch(
 		sqlIf("EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(name)+")", "DROP LOGIN "+Ident(name)),
-		sqlIf("EXISTS (SELECT 1 FROM sys.certificates WHERE name = "+Literal(name)+")", "DROP CERTIFICATE "+Ident(name)),
+		sqlIf("EXISTS (SELECT 1 FROM sys.certificates WHERE name = "+Literal(name)+")",
+			"DROP CERTIFICATE "+Ident(name)),
 	)
 }
 

@@ -9,8 +9,9 @@ const (
 	CertificatePrivateKey = "private_key"
 )
 
-// KeyedCertificates lists the certificates of master that can protect a database or a backup: the master key protects
-// their private key. That of the mirroring endpoint belongs to this server alone, and is left out.
+// KeyedCertificates lists the certificates in master that can protect a database or a backup, which are those whose
+// private key the master key protects. It leaves out the certificate of the mirroring endpoint, which belongs to this
+// server alone.
 func KeyedCertificates() string {
 	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT c.name,
   c.thumbprint
@@ -28,20 +29,21 @@ func ExportKeyedCertificate(name string, password ag.Password) Secret {
 		Literal(string(password)) + ") AS " + CertificatePrivateKey)
 }
 
-// ImportKeyedCertificate is the reverse of [ExportKeyedCertificate]. It needs the master key.
+// ImportKeyedCertificate creates a certificate with its private key from the output of [ExportKeyedCertificate]. The
+// master key must exist.
 func ImportKeyedCertificate(name string, public, private []byte, password ag.Password) Secret {
 	return secretBatch("CREATE CERTIFICATE " + Ident(name) + " FROM BINARY = " + Binary(public) +
 		" WITH PRIVATE KEY (BINARY = " + Binary(private) + ", DECRYPTION BY PASSWORD = " + Literal(string(password)) +
 		")")
 }
 
-// ProveKeyedCertificate fails unless [ImportKeyedCertificate] would accept the key. It uses tempdb,
-// because master can have the certificate already, and leaves nothing there. once is a new password,
-// which takes the place of a master key.
-func ProveKeyedCertificate(public, private []byte, password, once ag.Password) Secret {
+// ProveKeyedCertificate fails unless [ImportKeyedCertificate] would accept the key. It tries the import in tempdb,
+// because master can have the certificate already, and rolls it back. temporaryPassword is a new password that protects
+// the key in place of a master key.
+func ProveKeyedCertificate(public, private []byte, password, temporaryPassword ag.Password) Secret {
 	return secretBatch("USE tempdb", "SET XACT_ABORT ON", "BEGIN TRANSACTION",
 		"CREATE CERTIFICATE kubectl_mssql_proof FROM BINARY = "+Binary(public)+
 			" WITH PRIVATE KEY (BINARY = "+Binary(private)+", DECRYPTION BY PASSWORD = "+Literal(string(password))+
-			", ENCRYPTION BY PASSWORD = "+Literal(string(once))+")",
+			", ENCRYPTION BY PASSWORD = "+Literal(string(temporaryPassword))+")",
 		"ROLLBACK TRANSACTION", "USE master")
 }

@@ -6,14 +6,15 @@ import (
 )
 
 // InDatabase is a batch that changes something inside a user's database. Such a batch can run code that the users of
-// the database have written, such as a DDL trigger, and that code has the rights of the session. So it is no string:
-// only pkg/sql/mssql/leastprivilege sends it, in a session that has no rights outside of the database.
+// the database have written, such as a DDL trigger, and that code has the rights of the session. InDatabase is
+// therefore not a string: only pkg/sql/mssql/leastprivilege can send it, in a session that has no rights outside the
+// database.
 type InDatabase struct{ text string }
 
-// ConfinedText is what the server gets. tests/repo/arch lets only pkg/sql/mssql/leastprivilege call it.
+// ConfinedText returns the text to send to the server. tests/repo/arch lets only pkg/sql/mssql/leastprivilege call it.
 func (b InDatabase) ConfinedText() string { return b.text }
 
-// Format implements fmt.Formatter. A batch can hold a password.
+// Format implements fmt.Formatter. It hides the text, which can contain a password.
 func (InDatabase) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "…") }
 
 // Columns of [EnterDatabase].
@@ -37,7 +38,7 @@ FROM sys.databases AS d
 WHERE d.database_id = DB_ID()`)
 }
 
-// BecomeOwner gives up, for the rest of the session, all rights but those of the owner inside the current database.
+// BecomeOwner limits the session, for the rest of its life, to the rights of the owner inside the current database.
 func BecomeOwner() string { return batch("EXECUTE AS USER = N'dbo' WITH NO REVERT") }
 
 // OwnerTrigger reads, as [EnteredTrigger], one of the enabled DDL triggers that [OwnDatabase] would run;

@@ -4,6 +4,8 @@ package tsql
 // ManagerLogin, ServerLogins, CreateLogin, ChangeLogin, ServerJobs, WriteJob and the statements about an
 // application's login.
 
+// containmentOptions returns the options of CREATE AVAILABILITY GROUP for a contained group, or nil for an ordinary
+// one.
 func containmentOptions(g Group) []string {
 	switch {
 	case g.Contained && g.Reuse:
@@ -18,7 +20,8 @@ func containmentOptions(g Group) []string {
 // InsideColumn is the column of [Inside].
 const InsideColumn = "inside"
 
-// Inside reads whether the session is inside a contained group. Servers before 2022 lack the column.
+// Inside reads whether the session is inside a contained group. It fails before SQL Server 2022, whose view lacks the
+// column.
 func Inside() string {
 	return batch("SELECT CASE WHEN s.contained_availability_group_id IS NULL THEN 0 ELSE 1 END AS inside FROM " +
 		"sys.dm_exec_sessions AS s WHERE s.session_id = @@SPID")

@@ -1,6 +1,6 @@
 package tsql
 
-// FlowingColumn of [GroupHas] is 1 if this replica's copy is SYNCHRONIZING or SYNCHRONIZED.
+// FlowingColumn is the column of [GroupHas]. It is 1 if this replica's copy is SYNCHRONIZING or SYNCHRONIZED.
 const FlowingColumn = "flowing"
 
 // GroupHas has a row if the configuration of a group lists a database, whether or not this replica has a copy.

@@ -1,26 +1,28 @@
 package tsql
 
-// Checkpoint writes log in a database, which an idle one needs for its copies to become
-// SYNCHRONIZED. The session stays in that database.
+// Checkpoint writes to the transaction log of a database. The copies of an idle database need that to become
+// SYNCHRONIZED. The session stays in the database.
 func Checkpoint(name string) string { return Open(name) + "\nCHECKPOINT;" }
 
-// Open fails where a database cannot be used, with the reason: 983 outside of a role.
+// Open makes a database the current one. If the database cannot be used, the error says why; it is 983 on a replica
+// that is neither primary nor secondary.
 func Open(name string) string { return "USE " + Ident(name) + ";" }
 
-// ResumeDatabase resumes data movement of one copy (FG 4.8). On a former primary it
-// discards the divergent tail (FG 4.9).
+// ResumeDatabase resumes data movement of one copy (FG 4.8). On a former primary, that discards the commits that the
+// new primary does not have (FG 4.9).
 func ResumeDatabase(name string) string {
 	return batch("ALTER DATABASE " + Ident(name) + " SET HADR RESUME")
 }
 
-// ResumeHeldDatabase resumes a copy that only its primary calls suspended: RESUME alone does nothing
-// there. One batch, so that no copy is left as if a person had suspended it.
+// ResumeHeldDatabase resumes a copy that only the primary reports as suspended. RESUME alone does nothing for such a
+// copy, so SUSPEND comes first. Both are in one batch, so that an interruption cannot leave the copy as if a user had
+// suspended it.
 func ResumeHeldDatabase(name string) string {
 	return SuspendDatabase(name) + "\n" + ResumeDatabase(name)
 }
 
-// OwnCopies lists the group's databases with the state of this server's copies, which is NULL before
-// they are there.
+// OwnCopies lists the group's databases with the state of this server's copies. The state is NULL until the copy
+// exists.
 func OwnCopies(group string) string {
 	return batch("SET NOCOUNT ON", `SELECT a.database_name,
   s.is_suspended,
@@ -32,7 +34,7 @@ WHERE g.name = `+Literal(group)+`
 ORDER BY a.database_name`)
 }
 
-// SuspendDatabase suspends it: all copies when on the primary.
+// SuspendDatabase suspends data movement of this server's copy of a database. On the primary, it suspends all copies.
 func SuspendDatabase(name string) string {
 	return batch("ALTER DATABASE " + Ident(name) + " SET HADR SUSPEND")
 }

@@ -33,7 +33,7 @@ WHERE `+userDatabases+`
 ORDER BY d.name`)
 }
 
-// UnsavedColumn of [UnsavedLogs] is in megabytes.
+// UnsavedColumn is the column of [UnsavedLogs] with the log that is not backed up, in megabytes.
 const UnsavedColumn = "unsaved"
 
 // UnsavedLogs lists the databases whose log is truncated only by a log backup, with what was written
@@ -49,17 +49,17 @@ ORDER BY d.name`)
 // LoginColumn is the column of [LoginName].
 const LoginColumn = "login"
 
-// LoginName reads the name of the login with a SID; NULL where there is none.
+// LoginName reads the name of the login with a SID, or NULL if there is none.
 func LoginName(sid []byte) string {
 	return batch("SELECT SUSER_SNAME(" + Binary(sid) + ") AS " + LoginColumn)
 }
 
-// SetTrustworthy lets the database's modules use rights outside of it, or not.
+// SetTrustworthy sets whether the modules of a database can use rights outside of it.
 func SetTrustworthy(name string, on bool) string {
 	return batch("ALTER DATABASE " + Ident(name) + " SET TRUSTWORTHY " + onOff(on))
 }
 
-// SetChaining lets ownership chains reach into other databases, or not.
+// SetChaining sets whether ownership chains of a database reach into other databases.
 func SetChaining(name string, on bool) string {
 	return batch("ALTER DATABASE " + Ident(name) + " SET DB_CHAINING " + onOff(on))
 }
@@ -84,46 +84,49 @@ func DefaultFolders() string {
   CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultLogPath')) AS log_folder`)
 }
 
-// validFileName are names of databases that can also be names of files.
+// validFileName matches the database names that can also be file names.
 var validFileName = regexp.MustCompile(`^[A-Za-z0-9_ .-]{1,100}$`)
 
-// NeedsFiles tells whether a name cannot be that of a file, so that the files of the database need names of their own.
+// NeedsFiles reports whether a database name is not a valid file name, so that the files of the database need explicit
+// names.
 func NeedsFiles(name string) bool { return !validFileName.MatchString(name) }
 
-// NewDatabase is what CREATE DATABASE says beside the name.
+// NewDatabase holds the options of [CreateDatabase].
 type NewDatabase struct {
-	// Owner is a login that creates it, and so owns it from its first moment; empty is that of the session.
+	// Owner is the login that creates the database, and so owns it from the start. Empty means the session's login.
 	Owner string
-	// Collation; empty is the server's.
+	// Collation is empty for the collation of the server.
 	Collation string
-	// DataFolder and LogFolder, where the files need names of their own.
+	// DataFolder and LogFolder are set only if the files need explicit names; see [NeedsFiles].
 	DataFolder, LogFolder string
 }
 
-// CreateDatabase creates a database on the group's primary, and nowhere else: 1801 where the name is taken, so that
-// a caller that gets no error knows that the database is new. Without a group it is created on a standalone server.
-func CreateDatabase(group, name string, n NewDatabase) string {
+// CreateDatabase creates a database on the group's primary, or on a standalone server if group is empty. It fails with
+// error 1801 if the name is taken, so a caller that gets no error knows that the database is new.
+func CreateDatabase(group, name string, options NewDatabase) string {
 	create := "CREATE DATABASE " + Ident(name)
-	if n.DataFolder != "" {
+	if options.DataFolder != "" {
 		sum := sha256.Sum256([]byte(name))
 		file := "db_" + hex.EncodeToString(sum[:8])
 		create += " ON PRIMARY (NAME = " + Literal(file) + ", FILENAME = " +
-			Literal(strings.TrimSuffix(n.DataFolder, "/")+"/"+file+".mdf") + ")" +
+			Literal(strings.TrimSuffix(options.DataFolder, "/")+"/"+file+".mdf") + ")" +
 			" LOG ON (NAME = " + Literal(file+"_log") + ", FILENAME = " +
-			Literal(strings.TrimSuffix(n.LogFolder, "/")+"/"+file+"_log.ldf") + ")"
+			Literal(strings.TrimSuffix(options.LogFolder, "/")+"/"+file+"_log.ldf") + ")"
 	}
 
-	if n.Collation != "" {
-		create += " COLLATE " + n.Collation
+	if options.Collation != "" {
+		create += " COLLATE " + options.Collation
 	}
 
-	if n.Owner != "" {
-		return onPrimaryOf(group).Wrap("EXECUTE AS LOGIN = "+Literal(n.Owner), create, "REVERT")
+	if options.Owner != "" {
+		return onPrimaryOf(group).Wrap("EXECUTE AS LOGIN = "+Literal(options.Owner), create, "REVERT")
 	}
 
 	return onPrimaryOf(group).Wrap(create)
 }
 
+// onPrimaryOf returns a guard that requires this server to be the primary of the group. If group is empty, the guard
+// requires nothing.
 func onPrimaryOf(group string) Guard {
 	if group == "" {
 		return Guard{}
@@ -142,40 +145,45 @@ func DatabaseUsers(name string) string {
 		" AND s.is_user_process = 1 AND (s.program_name IS NULL OR s.program_name NOT LIKE N'kubectl-mssql%')")
 }
 
-// DropDatabase drops a database on the group's primary, or on a standalone server; 3702 while it is in use.
+// DropDatabase drops a database on the group's primary, or on a standalone server if group is empty. It fails with
+// error 3702 while the database is in use.
 func DropDatabase(group, name string) string {
 	return onPrimaryOf(group).Wrap(sqlIf("DB_ID("+Literal(name)+") IS NOT NULL", "DROP DATABASE "+Ident(name)))
 }
 
-// DropLeftCopy drops, on a secondary, the copy that a deleted database has left there. A database that a person has
-// restored from a backup of it has the same family, and may be the last one: it is younger than the deletion, or it
-// opens. Without a copy to drop the batch is refused.
+// DropLeftCopy drops the copy that a deleted database has left on a secondary. The batch is refused if there is no such
+// copy. A database that a user has restored from a backup has the same family, and may be the last one with the data.
+// It is kept, because it was created after the deletion or can be opened.
 func DropLeftCopy(group string, d ag.RecordedDatabase) string {
 	return dropLeftCopy(Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}, d)
 }
 
-// DropLeftCopyOnPrimary is [DropLeftCopy] on a replica that has become the primary since.
+// DropLeftCopyOnPrimary is [DropLeftCopy] for a replica that has become the primary since the deletion.
 func DropLeftCopyOnPrimary(group string, d ag.RecordedDatabase) string {
 	return dropLeftCopy(onPrimaryOf(group), d)
 }
 
-func dropLeftCopy(g Guard, d ag.RecordedDatabase) string {
-	return g.Wrap(
+// dropLeftCopy returns the batch of [DropLeftCopy] behind the given guard.
+func dropLeftCopy(guard Guard, deleted ag.RecordedDatabase) string {
+	predatesDeletion := "EXISTS (SELECT 1 FROM sys.databases AS d" +
+		" JOIN sys.database_recovery_status AS f ON f.database_id = d.database_id" +
+		" WHERE d.name = " + Literal(deleted.Name) + " AND d.replica_id IS NULL" +
+		" AND CONVERT(nvarchar(36), f.family_guid) = " + Literal(deleted.Family) +
+		" AND DATEADD(minute, DATEDIFF(minute, GETDATE(), GETUTCDATE()), d.create_date) < CONVERT(datetime2, " +
+		Time(deleted.DeletedAt) + "))"
+
+	// A leftover copy cannot be opened: the error is 983 if it was in a group, and 927 if it is RESTORING.
+	markIfUnopenable := "BEGIN TRY\n  EXEC (" + Literal(Open(deleted.Name)) + ");\nEND TRY\n" +
+		"BEGIN CATCH\n  IF ERROR_NUMBER() IN (927, 983) SET @left = 1;\nEND CATCH"
+
+	return guard.Wrap(
 		"DECLARE @left bit = 0",
-		sqlIf("EXISTS (SELECT 1 FROM sys.databases AS d"+
-			" JOIN sys.database_recovery_status AS f ON f.database_id = d.database_id"+
-			" WHERE d.name = "+Literal(d.Name)+" AND d.replica_id IS NULL AND CONVERT(nvarchar(36), f.family_guid) = "+
-			Literal(d.Family)+
-			" AND DATEADD(minute, DATEDIFF(minute, GETDATE(), GETUTCDATE()), d.create_date) < CONVERT(datetime2, "+
-			Time(d.DeletedAt)+"))",
-			// 983: it was in a group. 927: it is RESTORING.
-			"BEGIN TRY\n  EXEC ("+Literal(Open(d.Name))+
-				");\nEND TRY\nBEGIN CATCH\n  IF ERROR_NUMBER() IN (927, 983) SET @left = 1;\nEND CATCH"),
+		sqlIf(predatesDeletion, markIfUnopenable),
 		sqlIf("@left = 0", "SELECT N'"+RefusedGuard+"' AS "+RefusedColumn, "RETURN"),
-		"DROP DATABASE "+Ident(d.Name))
+		"DROP DATABASE "+Ident(deleted.Name))
 }
 
-// HeldColumn of [HeldLogs] is in kilobytes.
+// HeldColumn is the column of [HeldLogs] with the size of the active log, in kilobytes.
 const HeldColumn = "held_kb"
 
 // HeldLogs lists the databases whose log cannot be truncated until other replicas have it, with the size of that log.

@@ -20,12 +20,14 @@ func CreateWindowsLogin(name, sid string) Secret {
 	})
 }
 
-// OwnedBy reads the databases and jobs that a SID owns, in words. An owner need not have a login.
-// Source: Microsoft, sys.databases and dbo.sysjobs.
+// OwnedBy lists the databases and jobs that a SID owns, as "database NAME" and "job NAME". An owner need not have a
+// login. Source: Microsoft, sys.databases and dbo.sysjobs.
 func OwnedBy(sid []byte) string {
-	return batch("SELECT N'database ' + " + inServerCollation("name") + " AS name FROM sys.databases WHERE owner_sid = " +
+	return batch("SELECT N'database ' + " + inServerCollation("name") +
+		" AS name FROM sys.databases WHERE owner_sid = " +
 		Binary(sid) +
-		"\nUNION ALL SELECT N'job ' + " + inServerCollation("name") + " FROM msdb.dbo.sysjobs WHERE owner_sid = " + Binary(sid))
+		"\nUNION ALL SELECT N'job ' + " + inServerCollation("name") + " FROM msdb.dbo.sysjobs WHERE owner_sid = " +
+		Binary(sid))
 }
 
 // PowerfulDatabases reads the databases in which a user's rights can reach the server: the system databases, and those

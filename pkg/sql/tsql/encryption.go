@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// CreateEncryptionCertificate creates a certificate for TDE and backups. BACKUP refuses one that has expired, by
-// default after a year.
+// CreateEncryptionCertificate creates a certificate for TDE and backups. Its expiry is far in the future, because
+// BACKUP refuses an expired certificate and the default is one year.
 func CreateEncryptionCertificate(name string) string {
 	return CreateCertificate(name, "kubectl-mssql: databases and backups",
 		time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2999, 12, 31, 0, 0, 0, 0, time.UTC))
@@ -40,21 +40,22 @@ WHERE d.database_id > 4 AND d.source_database_id IS NULL
 ORDER BY d.name`)
 }
 
-// EncryptionLogin runs the statements about a database encryption key, so that a DDL trigger of that database gains no
-// right on the server. It is created for each statement, with a new SID: a user that a crash has left in another
-// database is then not its user.
+// EncryptionLogin is the login that runs the statements about a database encryption key, so that a DDL trigger of that
+// database gains no right on the server. It is created for each statement with a new SID, so that it does not match a
+// user that a crash has left in another database.
 const EncryptionLogin = "kubectl_mssql_encryption"
 
-// CreateEncryptionLogin creates that login in master. It can see one certificate, and not its private key.
+// CreateEncryptionLogin creates [EncryptionLogin] and its user in master. The login can see one certificate, but not
+// its private key.
 func CreateEncryptionLogin(password, certificate string) Secret {
-	l := Ident(EncryptionLogin)
+	quotedLogin := Ident(EncryptionLogin)
 
-	return secretBatch("CREATE LOGIN "+l+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
-		"CREATE USER "+l+" FOR LOGIN "+l,
-		"GRANT VIEW DEFINITION ON CERTIFICATE::"+Ident(certificate)+" TO "+l)
+	return secretBatch("CREATE LOGIN "+quotedLogin+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
+		"CREATE USER "+quotedLogin+" FOR LOGIN "+quotedLogin,
+		"GRANT VIEW DEFINITION ON CERTIFICATE::"+Ident(certificate)+" TO "+quotedLogin)
 }
 
-// DropEncryptionLogin is the reverse, and can be repeated.
+// DropEncryptionLogin drops [EncryptionLogin] and its user in master. It can be repeated.
 func DropEncryptionLogin() string {
 	return batch(setLockTimeout, dropEncryptionUser(), sqlIf(
 		"EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(EncryptionLogin)+")",
@@ -62,6 +63,8 @@ func DropEncryptionLogin() string {
 	))
 }
 
+// encryptionUserQuery returns a query that has a row if a database has the user of [EncryptionLogin]. prefix is the
+// quoted name of the database with a dot, or "" for the current database.
 func encryptionUserQuery(prefix string) string {
 	return fmt.Sprintf("SELECT 1 AS found FROM %ssys.database_principals WHERE name = %s",
 		prefix, Literal(EncryptionLogin))
@@ -71,21 +74,23 @@ func dropEncryptionUser() string {
 	return sqlIf("EXISTS ("+encryptionUserQuery("")+")", "DROP USER "+Ident(EncryptionLogin))
 }
 
-// HasEncryptionUser has a row if a database has a user with the name of that login. It runs no code of the database.
+// HasEncryptionUser returns a row if a database has a user with the name of [EncryptionLogin]. It runs no code of the
+// database.
 func HasEncryptionUser(database string) string {
 	return batch(setLockTimeout, encryptionUserQuery(Ident(database)+"."))
 }
 
-// AdmitEncryptionLogin gives that login control of the current database.
+// AdmitEncryptionLogin gives [EncryptionLogin] control of the current database.
 func AdmitEncryptionLogin() InDatabase {
-	l := Ident(EncryptionLogin)
+	quotedLogin := Ident(EncryptionLogin)
 
 	return InDatabase{
-		batch(setLockTimeout, dropEncryptionUser(), "CREATE USER "+l+" FOR LOGIN "+l, "GRANT CONTROL TO "+l),
+		batch(setLockTimeout, dropEncryptionUser(), "CREATE USER "+quotedLogin+" FOR LOGIN "+quotedLogin,
+			"GRANT CONTROL TO "+quotedLogin),
 	}
 }
 
-// DismissEncryptionLogin is the reverse, and can be repeated.
+// DismissEncryptionLogin drops the user of [EncryptionLogin] from the current database. It can be repeated.
 func DismissEncryptionLogin() InDatabase {
 	return InDatabase{batch(setLockTimeout, dropEncryptionUser())}
 }
@@ -96,12 +101,13 @@ func CreateEncryptionKey(certificate string) string {
 		"CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE "+Ident(certificate))
 }
 
-// ChangeEncryptionCertificate protects that key with another certificate. No page is encrypted again.
+// ChangeEncryptionCertificate protects the encryption key of the current database with another certificate. No page is
+// encrypted again.
 func ChangeEncryptionCertificate(certificate string) string {
 	return batch(setLockTimeout, "ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE "+Ident(certificate))
 }
 
-// ResumeEncryptionManually is for a person to run: it continues a scan that was suspended.
+// ResumeEncryptionManually returns the statement with which a user continues a suspended encryption scan.
 func ResumeEncryptionManually(database string) string {
 	return setDatabaseOption(database, "ENCRYPTION RESUME")
 }

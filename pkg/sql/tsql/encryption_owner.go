@@ -3,7 +3,8 @@ package tsql
 // A contained group shuts the logins of the instance out of its databases, and its own logins cannot see the
 // certificates of the instance. There, the statements about a key run as the database's owner, a guest in master.
 
-// EncryptionRole is a role in master that exists for one such statement. Dropping it takes the permission back.
+// EncryptionRole is a role in master that exists only while one statement about a key runs in a contained group.
+// Dropping the role takes its permission back.
 const EncryptionRole = "kubectl_mssql_encryption_guests"
 
 // CreateEncryptionRole lets guests in master see one certificate, and not its private key.
@@ -16,7 +17,7 @@ func CreateEncryptionRole(certificate string) string {
 		"ALTER ROLE "+role+" ADD MEMBER [guest]")
 }
 
-// DropEncryptionRole is the reverse, and can be repeated.
+// DropEncryptionRole drops [EncryptionRole]. It can be repeated.
 func DropEncryptionRole() string {
 	role := Ident(EncryptionRole)
 	exists := "EXISTS (SELECT 1 FROM sys.database_principals WHERE name = " + Literal(EncryptionRole) + ")"
@@ -24,12 +25,13 @@ func DropEncryptionRole() string {
 	return batch(setLockTimeout, sqlIf(exists, "ALTER ROLE "+role+" DROP MEMBER [guest]", "DROP ROLE "+role))
 }
 
-// CreateEncryptionKeyAsOwner is [CreateEncryptionKey] for a confined session.
+// CreateEncryptionKeyAsOwner is [CreateEncryptionKey] for a session that has only the rights of the database's owner.
 func CreateEncryptionKeyAsOwner(certificate string) InDatabase {
 	return InDatabase{CreateEncryptionKey(certificate)}
 }
 
-// ChangeEncryptionCertificateAsOwner is [ChangeEncryptionCertificate] for a confined session.
+// ChangeEncryptionCertificateAsOwner is [ChangeEncryptionCertificate] for a session that has only the rights of the
+// database's owner.
 func ChangeEncryptionCertificateAsOwner(certificate string) InDatabase {
 	return InDatabase{ChangeEncryptionCertificate(certificate)}
 }

@@ -9,14 +9,16 @@ const unfinishedScan = "k.encryption_state NOT IN (0, 1, 3)"
 // suspended. Its columns are [EncryptionScan] and [EncryptionPercent].
 func UnfinishedScan(database string) string {
 	return batch(setLockTimeout,
-		"SELECT k.encryption_scan_state, CONVERT(int, k.percent_complete) AS percent_complete\n"+fromUnfinishedScan(database))
+		"SELECT k.encryption_scan_state, CONVERT(int, k.percent_complete) AS percent_complete\n"+
+			fromUnfinishedScan(database))
 }
 
 func hasNoScan(database string) string {
 	return "NOT EXISTS (SELECT 1 " + fromUnfinishedScan(database) + ")"
 }
 
-// fromUnfinishedScan leaves out a database that is not online, because no scan works on it.
+// fromUnfinishedScan returns the FROM and WHERE clauses that find an unfinished encryption scan of a database. They
+// leave out a database that is not online, because no scan works on it.
 func fromUnfinishedScan(database string) string {
 	return "FROM sys.dm_database_encryption_keys AS k JOIN sys.databases AS d ON d.database_id = k.database_id" +
 		" WHERE d.database_id = DB_ID(" + Literal(database) + ") AND d.state = 0 AND " + unfinishedScan

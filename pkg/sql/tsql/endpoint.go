@@ -13,11 +13,11 @@ type Endpoint struct {
 	Name        string
 	Port        int32
 	Certificate string
-	// Witness: ROLE = WITNESS, the only one that Express may create; else ALL.
+	// Witness selects ROLE = WITNESS, the only role that the Express edition can create. Otherwise the role is ALL.
 	Witness bool
 }
 
-// CreateEndpoint creates and starts the endpoint where the server has none: there is one a server.
+// CreateEndpoint creates and starts the mirroring endpoint, unless the server has one. A server can have only one.
 func CreateEndpoint(e Endpoint) string {
 	role := "ALL"
 	if e.Witness {
@@ -30,13 +30,13 @@ func CreateEndpoint(e Endpoint) string {
 			Ident(e.Name), e.Port, role, Ident(e.Certificate))) + ";"
 }
 
-// StartEndpoint and StopEndpoint change the endpoint's state. Stopped, the replica
-// keeps its role and its peers lose it (FG 2.1); the state survives a restart.
+// StartEndpoint starts the mirroring endpoint. The state survives a restart (FG 2.1).
 func StartEndpoint(name string) string {
 	return batch("ALTER ENDPOINT " + Ident(name) + " STATE = STARTED")
 }
 
-// StopEndpoint: see [StartEndpoint].
+// StopEndpoint stops the mirroring endpoint. The replica keeps its role, and the other replicas lose their connection
+// to it. The state survives a restart (FG 2.1).
 func StopEndpoint(name string) string {
 	return batch("ALTER ENDPOINT " + Ident(name) + " STATE = STOPPED")
 }
@@ -47,8 +47,8 @@ func SetEndpointCertificate(endpoint, certificate string) string {
 		Ident(endpoint), Ident(certificate)))
 }
 
-// ReconnectEndpoint restarts the endpoint of a replica that is not the primary, so that it needs a new handshake.
-// Unless certificate is empty, the endpoint offers that one afterwards.
+// ReconnectEndpoint restarts the endpoint of a replica that is not the primary, which forces a new handshake. If
+// certificate is not empty, the endpoint offers that certificate afterwards.
 func ReconnectEndpoint(group, endpoint, certificate string) string {
 	alter := "ALTER ENDPOINT " + Ident(endpoint)
 	statements := []string{alter + " STATE = STOPPED", alter + " STATE = STARTED"}
@@ -60,7 +60,7 @@ func ReconnectEndpoint(group, endpoint, certificate string) string {
 	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary, ag.RoleResolving}}.Wrap(statements...)
 }
 
-// GrantConnect lets the owner of a peer's certificate connect to the endpoint; idempotent.
+// GrantConnect lets the login that owns the certificate of another replica connect to the endpoint. It can be repeated.
 func GrantConnect(endpoint, login string) string {
 	return batch(fmt.Sprintf("GRANT CONNECT ON ENDPOINT::%s TO %s", Ident(endpoint), Ident(login)))
 }

@@ -2,9 +2,8 @@ package tsql
 
 import "strconv"
 
-// ErrorLog reads one error log of the engine whole: 0 is the current one, 1 the one
-// before. Columns LogDate, ProcessInfo, Text; needs securityadmin, or VIEW ANY ERROR
-// LOG from 2022 on (FG 3.10).
+// ErrorLog reads one whole error log of SQL Server: 0 is the current one, and 1 the one before. The columns are
+// LogDate, ProcessInfo and Text. It needs securityadmin or, from 2022 on, VIEW ANY ERROR LOG (FG 3.10).
 func ErrorLog(archive int) string {
 	return "EXEC sp_readerrorlog " + strconv.Itoa(max(archive, 0)) + ", 1;"
 }

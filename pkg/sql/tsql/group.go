@@ -11,62 +11,64 @@ import (
 // Group describes an availability group at its creation (FG 1.1).
 type Group struct {
 	Name string
-	// External: CLUSTER_TYPE = EXTERNAL, else NONE.
+	// External selects CLUSTER_TYPE = EXTERNAL. Otherwise the type is NONE.
 	External bool
-	// Lease is WRITE_LEASE_VALIDITY, whole seconds; 0 leaves the option out. It
-	// cannot be added later (47116).
+	// Lease is WRITE_LEASE_VALIDITY, rounded down to seconds; 0 leaves the option out. The option cannot be added later
+	// (error 47116).
 	Lease time.Duration
-	// Contained: the group gets its own master and msdb. Reuse: those are the ones that an earlier group
-	// has left (47142).
+	// Contained gives the group its own master and msdb. Reuse takes over the ones that an earlier group has left
+	// (error 47142).
 	Contained, Reuse bool
 	// First is the only replica that CREATE lists, and the local server; the others
 	// are added with [AddReplica] (FG 1.2 reference form, 1.10).
 	First Replica
 }
 
-// CreateGroup is CREATE AVAILABILITY GROUP with one replica and k = 0, where the
-// server has no group of that name, until the guard's expiry. CREATE is reported not
-// to work inside BEGIN … END (FG 1.3): it follows its guard and stands in no block.
-func CreateGroup(g Group, until time.Time) string {
-	// Backup jobs of users ask for the preferred replica. Their copies on secondaries are disabled.
+// CreateGroup creates an availability group with one replica and no required secondaries. The batch is refused if the
+// server has a group of that name, or after until. CREATE is reported not to work inside BEGIN … END (FG 1.3), so it
+// follows the guard instead of standing in an IF block.
+func CreateGroup(group Group, until time.Time) string {
+	// The primary must be the preferred replica for backups. Users' backup jobs check that preference, and the jobs
+	// are disabled on secondaries.
 	options := []string{
-		"CLUSTER_TYPE = " + clusterType(g.External),
+		"CLUSTER_TYPE = " + clusterType(group.External),
 		"AUTOMATED_BACKUP_PREFERENCE = PRIMARY",
 		"DB_FAILOVER = ON",
 		"REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0",
 	}
-	options = append(containmentOptions(g), options...)
-	if g.External && g.Lease > 0 {
-		options = append(options, fmt.Sprintf("WRITE_LEASE_VALIDITY = %d", wholeSeconds(g.Lease)))
+	options = append(containmentOptions(group), options...)
+	if group.External && group.Lease > 0 {
+		options = append(options, fmt.Sprintf("WRITE_LEASE_VALIDITY = %d", wholeSeconds(group.Lease)))
 	}
 
-	return Guard{Group: g.Name, Until: until, Roles: []ag.Role{ag.RoleNone}}.Wrap(
+	return Guard{Group: group.Name, Until: until, Roles: []ag.Role{ag.RoleNone}}.Wrap(
 		fmt.Sprintf("CREATE AVAILABILITY GROUP %s\nWITH (%s)\nFOR REPLICA ON %s",
-			Ident(g.Name), strings.Join(options, ", "), replicaSpec(g.First, g.External)))
+			Ident(group.Name), strings.Join(options, ", "), replicaSpec(group.First, group.External)))
 }
 
-// DropGroup removes the group's local metadata where it is there (FG 1.7). It runs
-// on every replica, secondaries first.
+// DropGroup removes this server's metadata of the group, if it has any (FG 1.7). It must run on every replica,
+// secondaries first.
 func DropGroup(group string) string {
 	return sqlIf("EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = "+Literal(group)+")", dropGroup(group)) +
 		";"
 }
 
-// Join makes this server a replica of a group whose primary already lists it (FG 1.5).
-// While there is no link to the primary yet it is refused at once: see [ag.NotReadyYet].
+// Join makes this server a replica of a group whose primary already lists it (FG 1.5). Until there is a connection to
+// the primary, SQL Server refuses it at once; see [ag.NotReadyYet].
 func Join(group string, external bool) string {
 	return Guard{Group: group, Roles: []ag.Role{ag.RoleNone}}.Wrap(joinGroup(group, external))
 }
 
-// GrantCreateAnyDatabase lets automatic seeding create databases for the group on this
-// server (FG 1.6), where the catalog shows the group already: that takes a moment after
-// JOIN. It may be repeated; 47111 on a configuration-only replica.
+// GrantCreateAnyDatabase lets automatic seeding create databases for the group on this server (FG 1.6). The batch is
+// refused until the catalog shows the group, which takes a moment after JOIN. It can be repeated, and fails with error
+// 47111 on a witness.
 func GrantCreateAnyDatabase(group string) string {
 	return guardIsReplica(group).Wrap(grantCreateAnyDatabase(group))
 }
 
-// GrantCreateAnyDatabaseAsSA does the same as sa, whatever it is called now: the copies belong to the login that lets
-// the group create them, and must have the same owner on every server. For members of sysadmin.
+// GrantCreateAnyDatabaseAsSA runs [GrantCreateAnyDatabase] as sa, even if sa was renamed. Seeded copies belong to the
+// login that granted the permission, and must have the same owner on every server. Only a member of sysadmin can run
+// it.
 func GrantCreateAnyDatabaseAsSA(group string) string {
 	return guardIsReplica(group).Wrap("DECLARE @sa sysname = SUSER_SNAME(0x01)",
 		"EXECUTE AS LOGIN = @sa", grantCreateAnyDatabase(group), "REVERT")
@@ -77,33 +79,34 @@ func DenyCreateAnyDatabase(group string) string {
 	return guardIsReplica(group).Wrap(alterGroup(group, "DENY CREATE ANY DATABASE"))
 }
 
-// HandOver gives the group on this server to another login, which may then change it
-// without being a member of sysadmin. It may be repeated.
+// HandOver makes another login the owner of the group on this server. That login can then change the group without
+// being a member of sysadmin. It can be repeated.
 func HandOver(group, login string) string {
-	return guardIsReplica(group).Wrap("ALTER AUTHORIZATION ON AVAILABILITY GROUP::" + Ident(group) + " TO " + Ident(login))
+	return guardIsReplica(group).Wrap(
+		"ALTER AUTHORIZATION ON AVAILABILITY GROUP::" + Ident(group) + " TO " + Ident(login),
+	)
 }
 
-// guardIsReplica tests that this server has a replica of the group.
+// guardIsReplica returns a guard that requires this server to have a replica of the group, in any role.
 func guardIsReplica(group string) Guard {
 	return Guard{Group: group, Roles: []ag.Role{ag.RolePrimary, ag.RoleSecondary, ag.RoleResolving}}
 }
 
-// SetRoleSecondary re-seats a RESOLVING replica; it returns before the role has
-// changed (FG 1.3); 41104 is the latch of FG 4.7.
+// SetRoleSecondary re-seats a RESOLVING replica. The statement returns before the role has changed (FG 1.3). It keeps
+// failing with error 41104 on a former primary that has connected too early to the new one (FG 4.7).
 func SetRoleSecondary(guard Guard) string {
 	return guard.Wrap(alterGroup(guard.Group, "SET (ROLE = SECONDARY)"))
 }
 
-// Offline takes the local replica to RESOLVING (FG 4.1); it needs no session key.
+// Offline takes the local replica to RESOLVING (FG 4.1). Unlike [Failover], it needs no key in the session context.
 func Offline(guard Guard) string {
 	return guard.Wrap(alterGroup(guard.Group, "OFFLINE"))
 }
 
-// Failover promotes the local replica: session key and FAILOVER in one batch (FG 1.4). Its
-// write lease is renewed before, in a batch of its own and the same session (FG 5.2 steps
-// 5–6), because the driver returns at the first statement that failed: the answer to
-// FAILOVER behind a tolerated one would never be seen. Force sends
-// FORCE_FAILOVER_ALLOW_DATA_LOSS.
+// Failover promotes the local replica. It sets the required key in the session context and runs FAILOVER in one batch
+// (FG 1.4). With force, it runs FORCE_FAILOVER_ALLOW_DATA_LOSS instead. The caller renews the write lease first, in the
+// same session but in a separate batch (FG 5.2 steps 5–6): the driver returns at the first failed statement, so a
+// harmless error of the renewal would hide the result of FAILOVER.
 func Failover(guard Guard, force bool) string {
 	verb := "FAILOVER"
 	if force {
@@ -116,27 +119,28 @@ func Failover(guard Guard, force bool) string {
 	)
 }
 
-// FailoverManually is the same for a person to type, in one line.
+// FailoverManually returns [Failover] without a guard and in one line, for a user to type.
 func FailoverManually(group string) string {
 	return setExternalClusterKey + "; " + alterGroup(group, "FAILOVER")
 }
 
+// setExternalClusterKey marks the session as that of the cluster manager, which FAILOVER requires.
 const setExternalClusterKey = "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'"
 
-// RenewWriteLease makes writes valid for lease from now (FG 5.5); harmless 47119
-// when the one in force is longer; 47116 when the group was made without.
+// RenewWriteLease lets the primary acknowledge commits for the duration lease from now (FG 5.5). It fails with the
+// harmless error 47119 if the current write lease lasts longer, and with 47116 if the group was created without one.
 func RenewWriteLease(guard Guard, lease time.Duration) string {
 	return guard.Wrap(setWriteLease(guard.Group, lease))
 }
 
-// SetCommitRule sets REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT (FG 5.3) on the
-// primary; it blocks without a configuration quorum; 41140 elsewhere.
+// SetCommitRule sets the number of required secondaries (FG 5.3). It blocks while there is no quorum for a change of
+// the configuration, and fails with error 41140 unless the server is the primary.
 func SetCommitRule(guard Guard, k int32) string {
 	return guard.Wrap(alterGroup(guard.Group, fmt.Sprintf("SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = %d)", k)))
 }
 
-// Leave takes this server out of the group: OFFLINE, then DROP of its local metadata (FG 1.7).
-// DROP takes effect after its answer: see [Left].
+// Leave takes this server out of the group: it takes the replica offline and drops its local metadata (FG 1.7). The
+// DROP takes effect only after the statement has returned; [Left] shows when.
 func Leave(guard Guard) string {
 	return guard.Wrap(alterGroup(guard.Group, "OFFLINE"), dropGroup(guard.Group))
 }
@@ -154,8 +158,8 @@ func Left(group string) string {
 		" WHERE r.replica_id = d.replica_id)) AS " + LeftColumn)
 }
 
-// DropCopy drops a copy that [Leave] has left behind RESTORING, so that automatic seeding
-// finds its name free (FG 4.10).
+// DropCopy drops a copy that [Leave] has left in the state RESTORING, so that automatic seeding can use its name (FG
+// 4.10).
 func DropCopy(database string) string {
 	return batch(sqlIf("EXISTS (SELECT 1 FROM sys.databases WHERE name = "+Literal(database)+
 		" AND state_desc = N'RESTORING' AND replica_id IS NULL)", "DROP DATABASE "+Ident(database)))
@@ -187,7 +191,8 @@ func clusterType(external bool) string {
 	return "NONE"
 }
 
-// wholeSeconds rounds down: a write lease must never be longer than what the fence waits for. At least 1.
+// wholeSeconds rounds a duration down to seconds, but returns at least 1. It rounds down because a write lease must
+// never last longer than fencing waits for.
 func wholeSeconds(d time.Duration) int64 {
 	return max(1, int64(d/time.Second))
 }

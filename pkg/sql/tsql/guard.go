@@ -8,24 +8,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Guard is what must hold at the instant at which the server executes a batch.
-// A guarded batch that does not run its statements answers one row with one column,
-// [RefusedColumn]; a batch that ran them answers no rows at all.
+// Guard holds the preconditions that the server checks at the instant at which it executes a batch. If one fails, the
+// batch skips its statements and returns one row with the single column [RefusedColumn]. A batch that ran its
+// statements returns no rows.
 type Guard struct {
-	// Group whose local replica is tested.
+	// Group is the group whose local replica is tested.
 	Group string
-	// Until is the expiry in the server's own time (R5): read with [ServerTime] in
-	// the same session, plus what the caller allows. Zero means no expiry, and is
-	// only for statements that change neither a role nor a lease.
+	// Until is when the batch expires, by the server's own clock, so that a delayed batch does nothing (R5). The caller
+	// reads [ServerTime] in the same session and adds the time that it allows. Zero means no expiry, and is only for
+	// statements that change neither a role nor a lease.
 	Until time.Time
-	// Roles that the local replica may have; empty means any. ag.RoleNone means
-	// that the server has no replica of the group.
+	// Roles are the roles that the local replica may have; empty means any. ag.RoleNone means that the server has no
+	// replica of the group.
 	Roles []ag.Role
-	// Sequence that the local configuration must have; 0 means any.
+	// Sequence is the sequence number that the local configuration must have; 0 means any.
 	Sequence int64
 }
 
-// RefusedColumn names the column of a refusal; its value is one of the two below.
+// RefusedColumn names the column of a refusal. Its value is RefusedExpired or RefusedGuard.
 const (
 	RefusedColumn  = "refused"
 	RefusedExpired = "expired"
@@ -40,15 +40,16 @@ func ServerTime() string {
 	return "SELECT SYSUTCDATETIME() AS " + ServerTimeColumn + ";"
 }
 
-// Wrap puts statements behind the guard. The expiry is tested first and last: what
-// stands between is two catalog reads. A server whose "user options" switch XACT_ABORT on
-// would end the batch at its first error.
+// Wrap returns a batch that runs the statements only if the guard holds. It tests the expiry last, directly before the
+// statements, so that slow catalog reads cannot let an expired batch through. It turns XACT_ABORT off, because a server
+// whose "user options" turn it on would end the batch at its first error.
 func (g Guard) Wrap(statements ...string) string {
 	var b strings.Builder
 	b.WriteString("SET NOCOUNT ON;\nSET XACT_ABORT OFF;\n")
 
-	if c := g.sqlCondition(); c != "" {
-		fmt.Fprintf(&b, "IF NOT (%s)\nBEGIN\n  SELECT N'%s' AS %s;\n  RETURN;\nEND;\n", c, RefusedGuard, RefusedColumn)
+	if condition := g.sqlCondition(); condition != "" {
+		fmt.Fprintf(&b, "IF NOT (%s)\nBEGIN\n  SELECT N'%s' AS %s;\n  RETURN;\nEND;\n",
+			condition, RefusedGuard, RefusedColumn)
 	}
 
 	if !g.Until.IsZero() {
@@ -61,47 +62,55 @@ func (g Guard) Wrap(statements ...string) string {
 	return b.String()
 }
 
+// sqlCondition returns the T-SQL condition for the guard's roles and sequence number, or "" if it requires neither.
 func (g Guard) sqlCondition() string {
-	var tests []string
+	roleTests := g.roleTests()
+	hasRole := strings.Join(roleTests, " OR ")
+	if g.Sequence == 0 {
+		return hasRole
+	}
 
-	none := false
-	var roles []string
-	for _, r := range g.Roles {
-		if r == ag.RoleNone {
-			none = true
+	hasSequence := fmt.Sprintf(
+		"EXISTS (SELECT 1 FROM sys.availability_groups AS g WHERE g.name = %s AND g.sequence_number = %d)",
+		Literal(g.Group), g.Sequence,
+	)
+
+	switch len(roleTests) {
+	case 0:
+		return hasSequence
+	case 1:
+		return hasRole + " AND " + hasSequence
+	default:
+		return "(" + hasRole + ") AND " + hasSequence
+	}
+}
+
+// roleTests returns up to two T-SQL conditions, of which one must hold: the local replica has one of the guard's roles,
+// or, for ag.RoleNone, the server does not have the group.
+func (g Guard) roleTests() []string {
+	allowsNoReplica := false
+	var quotedRoles []string
+	for _, role := range g.Roles {
+		if role == ag.RoleNone {
+			allowsNoReplica = true
 			continue
 		}
 
-		roles = append(roles, Literal(string(r)))
+		quotedRoles = append(quotedRoles, Literal(string(role)))
 	}
 
-	if len(roles) > 0 {
+	var tests []string
+	if len(quotedRoles) > 0 {
 		tests = append(tests, "EXISTS (SELECT 1 FROM sys.availability_groups AS g"+
 			" JOIN sys.dm_hadr_availability_replica_states AS rs ON rs.group_id = g.group_id"+
-			" WHERE g.name = "+Literal(g.Group)+" AND rs.is_local = 1 AND rs.role_desc IN ("+strings.Join(roles, ", ")+
-			"))")
+			" WHERE g.name = "+Literal(g.Group)+" AND rs.is_local = 1"+
+			" AND rs.role_desc IN ("+strings.Join(quotedRoles, ", ")+"))")
 	}
 
-	if none {
+	if allowsNoReplica {
 		tests = append(tests,
 			"NOT EXISTS (SELECT 1 FROM sys.availability_groups AS g WHERE g.name = "+Literal(g.Group)+")")
 	}
 
-	c := strings.Join(tests, " OR ")
-	if g.Sequence != 0 {
-		s := fmt.Sprintf(
-			"EXISTS (SELECT 1 FROM sys.availability_groups AS g WHERE g.name = %s AND g.sequence_number = %d)",
-			Literal(g.Group), g.Sequence,
-		)
-		switch {
-		case c == "":
-			c = s
-		case len(tests) > 1:
-			c = "(" + c + ") AND " + s
-		default:
-			c += " AND " + s
-		}
-	}
-
-	return c
+	return tests
 }

@@ -2,6 +2,7 @@ package tsql
 
 import "strconv"
 
+// withFileClause returns the clause that selects the backup set at a position, or "" for position 0.
 func withFileClause(position int) string {
 	if position == 0 {
 		return ""
@@ -10,10 +11,10 @@ func withFileClause(position int) string {
 	return " WITH FILE = " + strconv.Itoa(position)
 }
 
-// MediaLabel reads which stripe of how many a backup file is.
+// MediaLabel reads the label of a backup file, which says which stripe it is and how many stripes there are.
 func MediaLabel(file string) string { return batch("RESTORE LABELONLY FROM DISK = " + Literal(file)) }
 
-// MediaHeaders lists the set of a backup file at a position, or all sets for 0.
+// MediaHeaders reads the header of the backup set at a position in a file, or the headers of all sets for position 0.
 func MediaHeaders(file string, position int) string {
 	return batch("RESTORE HEADERONLY FROM DISK = " + Literal(file) + withFileClause(position))
 }
@@ -38,41 +39,42 @@ const (
 
 const fullTextInstalled = "CONVERT(int, SERVERPROPERTY('IsFullTextInstalled')) AS fulltext"
 
-// ImportTarget reads, in one row, which features of other servers' databases this server has.
+// ImportTarget reads, in one row, whether this server has the features that an imported database may need: full-text
+// search and contained databases.
 func ImportTarget() string {
 	return batch("SELECT " + fullTextInstalled + `,
   (SELECT COUNT(*) FROM sys.configurations AS c WHERE c.name = ` + containedAuthentication +
 		` AND CONVERT(bigint, c.value_in_use) = 1) AS contained`)
 }
 
-// ImportedDatabase reads, in one row, what a database has kept from another server. It reads the catalog only, so that
-// no code of the database runs.
+// ImportedDatabase reads, in one row, the settings and objects that a database has brought from another server. It
+// reads only the catalog, so that no code of the database runs.
 func ImportedDatabase(name string) string {
-	d := Ident(name)
+	database := Ident(name)
 
 	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT CONVERT(int, d.compatibility_level) AS compatibility,
   10 * CONVERT(int, SERVERPROPERTY('ProductMajorVersion')) AS newest_level,
   d.collation_name AS own_collation,
   CONVERT(nvarchar(128), SERVERPROPERTY('Collation')) AS server_collation,
   `+fullTextInstalled+`,
-  (SELECT COUNT(*) FROM `+d+`.sys.filegroups AS g WHERE g.type = 'FD') AS filestream_groups,
-  (SELECT COUNT(*) FROM `+d+`.sys.fulltext_catalogs) AS fulltext_catalogs,
-  (SELECT COUNT(*) FROM `+d+
+  (SELECT COUNT(*) FROM `+database+`.sys.filegroups AS g WHERE g.type = 'FD') AS filestream_groups,
+  (SELECT COUNT(*) FROM `+database+`.sys.fulltext_catalogs) AS fulltext_catalogs,
+  (SELECT COUNT(*) FROM `+database+
 		`.sys.database_principals AS p WHERE p.principal_id > 4 AND p.type IN ('U', 'G')) AS windows_principals
 FROM sys.databases AS d
 WHERE d.database_id = DB_ID(`+Literal(name)+`)`)
 }
 
-// OpenImported ends the single-user or restricted mode in which a database came, and with writable its read-only mode.
-// It ends no session in a database that has neither.
+// OpenImported takes an imported database out of single-user or restricted mode and, if writable is true, out of
+// read-only mode. It ends sessions in the database only if it changes a mode.
 func OpenImported(name string, writable bool) string {
-	where := func(condition, option string) string {
+	setIf := func(condition, option string) string {
 		return sqlIf("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+") AND "+
 			condition+")", setDatabaseOption(name, option+withRollbackImmediate))
 	}
-	statements := []string{where("d.user_access <> 0", "MULTI_USER")}
+	statements := []string{setIf("d.user_access <> 0", "MULTI_USER")}
 	if writable {
-		statements = append(statements, where("d.is_read_only = 1", "READ_WRITE"))
+		statements = append(statements, setIf("d.is_read_only = 1", "READ_WRITE"))
 	}
 
 	return batch(statements...)
@@ -86,7 +88,8 @@ func SetCompatibilityManually(name string, level int64) string {
 // CloseSourceManually is what a person runs on the source of an import. It ends all sessions in the database, and takes
 // a last log backup after which nothing can commit. The file goes to the default folder for backups.
 func CloseSourceManually(database, backupName, file string) string {
-	return "USE [master]; " + setDatabaseOption(database, "SINGLE_USER"+withRollbackImmediate) + "; BACKUP LOG " + Ident(database) +
+	return "USE [master]; " + setDatabaseOption(database, "SINGLE_USER"+withRollbackImmediate) + "; BACKUP LOG " +
+		Ident(database) +
 		" TO DISK = " + Literal(file) +
 		" WITH NORECOVERY, CHECKSUM, NAME = " + Literal(backupName) + ";"
 }

@@ -36,11 +36,12 @@ const (
 	InitTransactions = "transactions"
 )
 
-// InitDatabases reads name, owner, creation, membership and state of one user database, or of all for an empty name.
+// InitDatabases reads the name, state, owner and creation time of a user database, and whether it is in a group. If
+// name is empty, it reads all user databases.
 func InitDatabases(name string) string {
-	only := ""
+	nameFilter := ""
 	if name != "" {
-		only = " AND d.database_id = DB_ID(" + Literal(name) + ")"
+		nameFilter = " AND d.database_id = DB_ID(" + Literal(name) + ")"
 	}
 
 	return batch(setLockTimeout, `SELECT d.name,
@@ -50,10 +51,11 @@ func InitDatabases(name string) string {
   d.create_date AS created,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped
 FROM sys.databases AS d
-WHERE d.database_id > 4`+only)
+WHERE d.database_id > 4`+nameFilter)
 }
 
-// InitRecord reads the record of a database; no row if there is none. It runs no code of the database.
+// InitRecord reads the record that a database keeps of its init scripts, and returns no row if there is none. It runs
+// no code of the database.
 func InitRecord(database string) string {
 	return batch(setLockTimeout, "SELECT CONVERT(nvarchar(4000), p.value) AS record FROM "+Ident(database)+
 		".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(initProperty))
@@ -65,7 +67,8 @@ func AnyUserObject(database string) string {
 		"SELECT TOP (1) o.name FROM "+Ident(database)+".sys.objects AS o WHERE o.is_ms_shipped = 0")
 }
 
-// SetInitRecord writes the record of the current database, in one step.
+// SetInitRecord writes the record of the init scripts in the current database. It updates an existing record in place,
+// so that the record is never missing.
 func SetInitRecord(record string) InDatabase {
 	arguments := " @name = " + Literal(initProperty) + ", @value = " + Literal(record)
 	exists := "EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = " +
@@ -90,10 +93,9 @@ func EnabledTriggers(database string) string {
 			".sys.triggers AS t WHERE t.parent_class = 0 AND t.is_disabled = 0")
 }
 
-// GiveDatabase gives a database to a login without running code of the database. Each batch must succeed
-// before the next one is sent, in the same session: that session is alone in the database, so that no
-// trigger can be enabled again in between.
-// [SetMultiUser] follows in any case.
+// GiveDatabase returns the batches that change the owner of a database without running code of the database. Each batch
+// must succeed before the next one is sent in the same session. That session is then alone in the database, so that no
+// trigger can be enabled again in between. The caller must send [SetMultiUser] afterwards, even after an error.
 func GiveDatabase(database, login string) []string {
 	return []string{
 		Open(database),
@@ -112,7 +114,7 @@ func EnableTrigger(name string) InDatabase {
 	}
 }
 
-// SetMultiUser ends what [GiveDatabase] has begun.
+// SetMultiUser ends the single-user mode that [GiveDatabase] has set.
 func SetMultiUser(database string) string {
 	return batch(setDatabaseOption(database, "MULTI_USER"+withRollbackImmediate))
 }

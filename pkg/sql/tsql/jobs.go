@@ -2,6 +2,7 @@ package tsql
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -14,10 +15,10 @@ import (
 //  3. their schedules
 //  4. jobs that are running, and for how many seconds
 //  5. messages of sp_addmessage
-//  6. databases of a group with change data capture, and those that do not tell yet
+//  6. databases of a group with change data capture, and those for which that is unknown because they are not online
 //  7. groups that prefer another replica than the primary for backups
 //  8. procedures, functions and tables that people have made in master
-//  9. jobs of change data capture with their settings, only where their table is there
+//  9. jobs of change data capture with their settings, only if the table msdb.dbo.cdc_jobs exists
 func ServerJobs() string {
 	return batch(
 		"SET NOCOUNT ON", setLockTimeout,
@@ -122,10 +123,10 @@ ORDER BY d.name, c.job_type`),
 // ServerJobsSets is the number of result sets of [ServerJobs] on every server.
 const ServerJobsSets = 8
 
-// MaxInMaster is how many objects in master it names.
+// MaxInMaster is the maximum number of objects in master that [ServerJobs] lists.
 const MaxInMaster = 1000
 
-// namedArgument of a procedure.
+// namedArgument returns one argument of a procedure call, with a leading space.
 func namedArgument(name, value string) string { return " @" + name + " = " + value }
 
 func intLiteral(n int64) string { return strconv.FormatInt(n, 10) }
@@ -138,7 +139,8 @@ func bitLiteral(b bool) string {
 	return "0"
 }
 
-// execInMsdb writes EXEC of a procedure of msdb; pairs are names and values.
+// execInMsdb returns the call of a procedure in msdb. pairs alternates between the names of arguments and their values,
+// which must be quoted already.
 func execInMsdb(procedure string, pairs ...string) string {
 	text := "EXEC msdb.dbo." + procedure
 	for i := 0; i < len(pairs); i += 2 {
@@ -152,7 +154,7 @@ func execInMsdb(procedure string, pairs ...string) string {
 	return text
 }
 
-// literalOrNull is NULL for an empty text.
+// literalOrNull quotes text like [Literal], but returns NULL for an empty text.
 func literalOrNull(text string) string {
 	if text == "" {
 		return "NULL"
@@ -161,120 +163,171 @@ func literalOrNull(text string) string {
 	return Literal(text)
 }
 
-// inTransaction undoes all when one of the procedures fails: their errors end no batch by themselves.
+// inTransaction runs the statements in one transaction, and rolls it back if one fails. It needs TRY … CATCH, because
+// an error in a procedure does not end the batch.
 func inTransaction(statements ...string) string {
-	return "BEGIN TRY\n" +
-		indentBatch(batch(append(append([]string{"BEGIN TRANSACTION"}, statements...), "COMMIT TRANSACTION")...)) +
+	transaction := batch(slices.Concat([]string{"BEGIN TRANSACTION"}, statements, []string{"COMMIT TRANSACTION"})...)
+
+	return "BEGIN TRY\n" + indentBatch(transaction) +
 		"\nEND TRY\nBEGIN CATCH\n  IF @@TRANCOUNT > 0 ROLLBACK TRANSACTION;\n  THROW;\nEND CATCH"
 }
 
-// WriteJob creates a disabled job that belongs to the login owner, or makes the old one like it: the old one keeps its
-// history, and stays enabled or disabled.
-func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
-	name := Literal(j.Name)
-	var l []string
-	if j.Category != "" {
-		l = append(l, sqlIf("NOT EXISTS (SELECT * FROM msdb.dbo.syscategories WHERE category_class = 1 AND name = "+
-			Literal(j.Category)+")",
-			execInMsdb("sp_add_category", "class", "N'JOB'", "type", "N'LOCAL'", "name", Literal(j.Category))))
-	}
-
-	if o := j.Operator; o.Name != "" {
-		l = append(l, sqlIf("NOT EXISTS (SELECT * FROM msdb.dbo.sysoperators WHERE name = "+Literal(o.Name)+")",
-			execInMsdb("sp_add_operator", "name", Literal(o.Name))),
-			execInMsdb(
-				"sp_update_operator",
-				"name",
-				Literal(o.Name),
-				"enabled",
-				bitLiteral(o.Enabled),
-				"email_address",
-				Literal(o.Email),
-			))
-	}
+// WriteJob creates a SQL Server Agent job that belongs to the login owner, in one transaction. A new job is disabled.
+// If old is not nil, WriteJob changes that existing job instead, which keeps its history and stays enabled or disabled.
+func WriteJob(job ag.Job, owner string, old *ag.Job) Secret {
+	quotedJob := Literal(job.Name)
+	statements := ensureCategoryAndOperator(job)
 
 	if old == nil {
-		l = append(l, execInMsdb("sp_add_job", "job_name", name, "enabled", "0"))
+		statements = append(statements, execInMsdb("sp_add_job", "job_name", quotedJob, "enabled", "0"))
 	} else {
-		l = append(l, execInMsdb("sp_delete_jobstep", "job_name", name, "step_id", "0"))
+		// The step ID 0 deletes all steps.
+		statements = append(statements, execInMsdb("sp_delete_jobstep", "job_name", quotedJob, "step_id", "0"))
 		if len(old.Schedules) > 0 {
-			l = append(l, detachSchedules(name))
+			statements = append(statements, detachSchedules(quotedJob))
 		}
 	}
 
-	for i, s := range j.Steps {
-		l = append(l,
-			execInMsdb("sp_add_jobstep", "job_name", name, "step_id", strconv.Itoa(i+1), "step_name", Literal(s.Name),
-				"subsystem", Literal(s.Subsystem), "command", Literal(s.Command), "database_name", literalOrNull(s.Database),
-				"output_file_name", literalOrNull(s.Output), "on_success_action", intLiteral(s.OnSuccess), "on_success_step_id",
-				intLiteral(s.OnSuccessStep),
-				"on_fail_action", intLiteral(s.OnFail), "on_fail_step_id", intLiteral(s.OnFailStep), "retry_attempts",
-				intLiteral(s.Retries),
-				"retry_interval", intLiteral(s.RetryInterval), "flags", intLiteral(s.Flags)))
-	}
+	statements = append(statements, addJobSteps(job)...)
+	statements = append(statements, updateJobOptions(job, owner, old))
 
-	options := []string{
-		"job_name",
-		name,
-		"description",
-		Literal(j.Description),
-		"owner_login_name",
-		Literal(owner),
-		"notify_level_eventlog",
-		intLiteral(j.NotifyEventLog),
-		"notify_level_email", intLiteral(j.NotifyEmail), "delete_level", intLiteral(j.DeleteLevel),
-	}
-	if j.Category != "" {
-		options = append(options, "category_name", Literal(j.Category))
-	}
-
-	if j.Operator.Name != "" || (old != nil && old.Operator.Name != "") {
-		options = append(options, "notify_email_operator_name", Literal(j.Operator.Name))
-	}
-
-	if j.StartStep > 0 && len(j.Steps) > 0 {
-		options = append(options, "start_step_id", intLiteral(j.StartStep))
-	}
-
-	l = append(l, execInMsdb("sp_update_job", options...))
-	for i, s := range j.Steps {
-		if s.DatabaseUser != "" {
-			l = append(l, setStepUser(name, i+1, s.DatabaseUser))
+	// The users of the steps come after the owner, because a change of the owner can clear them.
+	for i, step := range job.Steps {
+		if step.DatabaseUser != "" {
+			statements = append(statements, setStepUser(quotedJob, i+1, step.DatabaseUser))
 		}
 	}
 
-	for _, s := range j.Schedules {
-		l = append(l, execInMsdb("sp_add_jobschedule", "job_name", name, "name", Literal(s.Name), "enabled", bitLiteral(s.Enabled),
-			"freq_type", intLiteral(s.Type), "freq_interval", intLiteral(s.Interval), "freq_subday_type", intLiteral(s.SubdayType),
-			"freq_subday_interval", intLiteral(s.Subday),
-			"freq_relative_interval", intLiteral(s.Relative), "freq_recurrence_factor", intLiteral(s.Recurrence),
-			"active_start_date", intLiteral(s.StartDate),
-			"active_end_date", intLiteral(s.EndDate), "active_start_time", intLiteral(s.StartTime), "active_end_time",
-			intLiteral(s.EndTime)))
+	statements = append(statements, addJobSchedules(job)...)
+
+	if job.Local && (old == nil || !old.Local) {
+		statements = append(statements,
+			execInMsdb("sp_add_jobserver", "job_name", quotedJob, "server_name", "N'(LOCAL)'"))
 	}
 
-	if j.Local && (old == nil || !old.Local) {
-		l = append(l, execInMsdb("sp_add_jobserver", "job_name", name, "server_name", "N'(LOCAL)'"))
-	}
-
-	return secretBatch(inTransaction(l...))
+	return secretBatch(inTransaction(statements...))
 }
 
-// setStepUser says as which user of its database a step runs. The procedures look for the user in the database, which is
-// closed on a secondary, and forget him when the job gets an owner who is no member of sysadmin.
-func setStepUser(job string, step int, user string) string {
+// ensureCategoryAndOperator returns the statements that create a job's category and its SQL Server Agent operator (the
+// recipient of notifications) if they are missing, and that update the settings of that operator.
+func ensureCategoryAndOperator(job ag.Job) []string {
+	var statements []string
+
+	if job.Category != "" {
+		category := Literal(job.Category)
+		isMissing := "NOT EXISTS (SELECT * FROM msdb.dbo.syscategories WHERE category_class = 1 AND name = " +
+			category + ")"
+		add := execInMsdb("sp_add_category", "class", "N'JOB'", "type", "N'LOCAL'", "name", category)
+		statements = append(statements, sqlIf(isMissing, add))
+	}
+
+	if job.Operator.Name != "" {
+		operator := Literal(job.Operator.Name)
+		isMissing := "NOT EXISTS (SELECT * FROM msdb.dbo.sysoperators WHERE name = " + operator + ")"
+		add := execInMsdb("sp_add_operator", "name", operator)
+		update := execInMsdb("sp_update_operator",
+			"name", operator,
+			"enabled", bitLiteral(job.Operator.Enabled),
+			"email_address", Literal(job.Operator.Email))
+		statements = append(statements, sqlIf(isMissing, add), update)
+	}
+
+	return statements
+}
+
+// addJobSteps returns the statements that add all steps of a job, without their database users.
+func addJobSteps(job ag.Job) []string {
+	statements := make([]string, len(job.Steps))
+	for i, step := range job.Steps {
+		statements[i] = execInMsdb("sp_add_jobstep",
+			"job_name", Literal(job.Name),
+			"step_id", strconv.Itoa(i+1),
+			"step_name", Literal(step.Name),
+			"subsystem", Literal(step.Subsystem),
+			"command", Literal(step.Command),
+			"database_name", literalOrNull(step.Database),
+			"output_file_name", literalOrNull(step.Output),
+			"on_success_action", intLiteral(step.OnSuccess),
+			"on_success_step_id", intLiteral(step.OnSuccessStep),
+			"on_fail_action", intLiteral(step.OnFail),
+			"on_fail_step_id", intLiteral(step.OnFailStep),
+			"retry_attempts", intLiteral(step.Retries),
+			"retry_interval", intLiteral(step.RetryInterval),
+			"flags", intLiteral(step.Flags))
+	}
+
+	return statements
+}
+
+// updateJobOptions returns the statement that sets the owner and the options of a job. old is nil for a new job.
+func updateJobOptions(job ag.Job, owner string, old *ag.Job) string {
+	options := []string{
+		"job_name", Literal(job.Name),
+		"description", Literal(job.Description),
+		"owner_login_name", Literal(owner),
+		"notify_level_eventlog", intLiteral(job.NotifyEventLog),
+		"notify_level_email", intLiteral(job.NotifyEmail),
+		"delete_level", intLiteral(job.DeleteLevel),
+	}
+	if job.Category != "" {
+		options = append(options, "category_name", Literal(job.Category))
+	}
+
+	// An empty name removes the recipient of notifications that the old job had.
+	hadOperator := old != nil && old.Operator.Name != ""
+	if job.Operator.Name != "" || hadOperator {
+		options = append(options, "notify_email_operator_name", Literal(job.Operator.Name))
+	}
+
+	if job.StartStep > 0 && len(job.Steps) > 0 {
+		options = append(options, "start_step_id", intLiteral(job.StartStep))
+	}
+
+	return execInMsdb("sp_update_job", options...)
+}
+
+// addJobSchedules returns the statements that add all schedules of a job.
+func addJobSchedules(job ag.Job) []string {
+	statements := make([]string, len(job.Schedules))
+	for i, schedule := range job.Schedules {
+		statements[i] = execInMsdb("sp_add_jobschedule",
+			"job_name", Literal(job.Name),
+			"name", Literal(schedule.Name),
+			"enabled", bitLiteral(schedule.Enabled),
+			"freq_type", intLiteral(schedule.Type),
+			"freq_interval", intLiteral(schedule.Interval),
+			"freq_subday_type", intLiteral(schedule.SubdayType),
+			"freq_subday_interval", intLiteral(schedule.Subday),
+			"freq_relative_interval", intLiteral(schedule.Relative),
+			"freq_recurrence_factor", intLiteral(schedule.Recurrence),
+			"active_start_date", intLiteral(schedule.StartDate),
+			"active_end_date", intLiteral(schedule.EndDate),
+			"active_start_time", intLiteral(schedule.StartTime),
+			"active_end_time", intLiteral(schedule.EndTime))
+	}
+
+	return statements
+}
+
+// setStepUser returns the statement that sets the database user as which a job step runs. It updates the table
+// directly, for two reasons: the procedures look for the user in the database, which cannot be opened on a secondary,
+// and they clear the user when the job gets an owner that is not a member of sysadmin.
+func setStepUser(quotedJob string, step int, user string) string {
 	return "UPDATE msdb.dbo.sysjobsteps SET database_user_name = " + Literal(user) + " WHERE step_id = " +
 		strconv.Itoa(step) +
-		" AND job_id = (SELECT job_id FROM msdb.dbo.sysjobs WHERE name = " + job + ")"
+		" AND job_id = (SELECT job_id FROM msdb.dbo.sysjobs WHERE name = " + quotedJob + ")"
 }
 
-// detachSchedules takes all schedules off a job; those that no other job has are dropped.
-func detachSchedules(job string) string {
+// detachSchedules returns the statements that remove all schedules from a job, and drop those that no other job uses.
+func detachSchedules(quotedJob string) string {
+	detach := execInMsdb("sp_detach_schedule",
+		"job_name", quotedJob, "schedule_id", "@schedule", "delete_unused_schedule", "1")
+
 	return `DECLARE @schedule int
-WHILE EXISTS (SELECT * FROM msdb.dbo.sysjobschedules AS a JOIN msdb.dbo.sysjobs AS j ON j.job_id = a.job_id WHERE j.name = ` + job + `)
+WHILE EXISTS (SELECT * FROM msdb.dbo.sysjobschedules AS a JOIN msdb.dbo.sysjobs AS j ON j.job_id = a.job_id WHERE j.name = ` + quotedJob + `)
 BEGIN
-  SELECT @schedule = MAX(a.schedule_id) FROM msdb.dbo.sysjobschedules AS a JOIN msdb.dbo.sysjobs AS j ON j.job_id = a.job_id WHERE j.name = ` + job + `;
-  ` + execInMsdb("sp_detach_schedule", "job_name", job, "schedule_id", "@schedule", "delete_unused_schedule", "1") + `;
+  SELECT @schedule = MAX(a.schedule_id) FROM msdb.dbo.sysjobschedules AS a JOIN msdb.dbo.sysjobs AS j ON j.job_id = a.job_id WHERE j.name = ` + quotedJob + `;
+  ` + detach + `;
 END`
 }
 
@@ -288,25 +341,31 @@ func DropJob(name string) string {
 	return batch(execInMsdb("sp_delete_job", "job_name", Literal(name)))
 }
 
-// AddMessage creates a message, or replaces it.
-func AddMessage(m ag.UserMessage) string {
+// AddMessage creates a user-defined error message, or replaces it.
+func AddMessage(message ag.UserMessage) string {
+	withLog := "'FALSE'"
+	if message.Logged {
+		withLog = "'TRUE'"
+	}
+
 	return batch(fmt.Sprintf("EXEC sys.sp_addmessage @msgnum = %d, @severity = %d, @msgtext = %s, @lang = %s, "+
 		"@with_log = %s, @replace = 'replace'",
-		m.Number, m.Severity, Literal(m.Text), Literal(m.Language),
-		map[bool]string{true: "'TRUE'", false: "'FALSE'"}[m.Logged]))
+		message.Number, message.Severity, Literal(message.Text), Literal(message.Language), withLog))
 }
 
-// DropMessage drops a message in one language; without us_english no other one can stay.
+// DropMessage drops a message in one language. The us_english version must be dropped last, because the others cannot
+// exist without it.
 func DropMessage(m ag.UserMessage) string {
 	return batch(fmt.Sprintf("EXEC sys.sp_dropmessage @msgnum = %d, @lang = %s", m.Number, Literal(m.Language)))
 }
 
-// StartJob starts a job: 22022 when it is running, or when the agent is off.
+// StartJob starts a job. It fails with error 22022 if the job is running or SQL Server Agent is off.
 func StartJob(name string) string {
 	return batch(execInMsdb("sp_start_job", "job_name", Literal(name)))
 }
 
-// PreferPrimaryForBackups lets backup jobs run that ask for the preferred replica, and are enabled on the primary only.
+// PreferPrimaryForBackups makes the primary the preferred replica for backups. Jobs are enabled only on the primary, so
+// a backup job that checks for the preferred replica would otherwise do nothing.
 func PreferPrimaryForBackups(group string) string {
 	return "ALTER AVAILABILITY GROUP " + Ident(group) + " SET (AUTOMATED_BACKUP_PREFERENCE = PRIMARY)"
 }

@@ -8,33 +8,37 @@ const (
 	CleanupJob = "cleanup"
 )
 
-// AddCaptureJob creates a job of change data capture, and starts it if it captures. Settings that are 0
-// are those of SQL Server.
-func AddCaptureJob(j ag.CaptureJob) string { return execCaptureProcedure("sp_cdc_add_job", j) }
+// AddCaptureJob creates a job of change data capture, and starts it if it is a capture job. A setting that is 0 gets
+// SQL Server's default.
+func AddCaptureJob(job ag.CaptureJob) string { return execCaptureProcedure("sp_cdc_add_job", job) }
 
-// ChangeCaptureJob gives a job the settings of j. One that runs heeds them after its next start.
-func ChangeCaptureJob(j ag.CaptureJob) string { return execCaptureProcedure("sp_cdc_change_job", j) }
+// ChangeCaptureJob changes the settings of a job of change data capture. A running job uses them after its next start.
+func ChangeCaptureJob(job ag.CaptureJob) string {
+	return execCaptureProcedure("sp_cdc_change_job", job)
+}
 
-// execCaptureProcedure calls a procedure in the database of the job. Each kind takes its own settings only.
-func execCaptureProcedure(procedure string, j ag.CaptureJob) string {
-	text := "EXEC sys." + procedure + " @job_type = " + Literal(j.Kind)
-	add := func(name string, value int64) {
+// execCaptureProcedure returns the batch that calls a procedure of change data capture in the database of the job. It
+// passes only the settings of the job's kind, because the procedures accept no others.
+func execCaptureProcedure(procedure string, job ag.CaptureJob) string {
+	call := "EXEC sys." + procedure + " @job_type = " + Literal(job.Kind)
+	addIfSet := func(name string, value int64) {
 		if value > 0 {
-			text += "," + namedArgument(name, intLiteral(value))
-		}
-	}
-	if j.Kind == CleanupJob {
-		add("retention", j.Retention)
-		add("threshold", j.Threshold)
-	} else if j.MaxTrans > 0 { // its settings are known
-		add("maxtrans", j.MaxTrans)
-		add("maxscans", j.MaxScans)
-
-		text += "," + namedArgument("continuous", bitLiteral(j.Continuous))
-		if j.Continuous { // otherwise there is no pause between scans
-			text += "," + namedArgument("pollinginterval", intLiteral(j.PollingInterval))
+			call += "," + namedArgument(name, intLiteral(value))
 		}
 	}
 
-	return batch("USE "+Ident(j.Database), text, "USE [master]")
+	if job.Kind == CleanupJob {
+		addIfSet("retention", job.Retention)
+		addIfSet("threshold", job.Threshold)
+	} else if job.MaxTrans > 0 { // 0 means that the settings of the capture job are unknown
+		addIfSet("maxtrans", job.MaxTrans)
+		addIfSet("maxscans", job.MaxScans)
+
+		call += "," + namedArgument("continuous", bitLiteral(job.Continuous))
+		if job.Continuous { // only a continuous job pauses between scans
+			call += "," + namedArgument("pollinginterval", intLiteral(job.PollingInterval))
+		}
+	}
+
+	return batch("USE "+Ident(job.Database), call, "USE [master]")
 }

@@ -7,7 +7,8 @@ const OrphanUser = "user_name"
 // with the login of the same name, if there is one. It reads the catalog only, so that no code of the database runs.
 func OrphanedUsers(database string) string {
 	return batch("SET NOCOUNT ON", `SELECT p.name AS user_name,
-  (SELECT MIN(l.name) FROM sys.server_principals AS l WHERE l.type = 'S' AND l.name = `+inServerCollation("p.name")+`) AS login
+  (SELECT MIN(l.name) FROM sys.server_principals AS l WHERE l.type = 'S' AND l.name = `+inServerCollation("p.name")+
+		`) AS login
 FROM `+Ident(database)+`.sys.database_principals AS p
 WHERE p.principal_id > 4 AND p.type = 'S' AND p.authentication_type = 1
   AND NOT EXISTS (SELECT 1 FROM sys.server_principals AS s WHERE s.sid = p.sid)
@@ -32,9 +33,9 @@ WHERE d.state > 1 AND d.source_database_id IS NULL
 ORDER BY d.name`)
 }
 
-// ReadableDatabases lists, as [DatabaseName], the user databases whose catalog can be read without harm:
-// reading would open one with AUTO_CLOSE, and take the only connection of one with SINGLE_USER. From here
-// on the session waits for no lock for long.
+// ReadableDatabases lists, as [DatabaseName], the user databases whose catalog can be read without harm. Reading would
+// open a database with AUTO_CLOSE, and take the only connection of one with SINGLE_USER. The batch also sets a short
+// lock timeout for the rest of the session.
 func ReadableDatabases() string {
 	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT d.name
 FROM sys.databases AS d

@@ -35,7 +35,8 @@ WHERE `+hasKey+`
 ORDER BY d.name`, "SELECT DISTINCT "+guidText("p.family_guid")+" AS family FROM sys.master_key_passwords AS p")
 }
 
-// BackupEncryptors reads, into [CertificateThumbprint], what has encrypted the backups in the history of msdb.
+// BackupEncryptors lists, as [CertificateThumbprint], the certificates and keys that have encrypted the backups in the
+// history of msdb.
 func BackupEncryptors() string {
 	return batch(setLockTimeout,
 		"SELECT DISTINCT b.encryptor_thumbprint AS thumbprint FROM msdb.dbo.backupset AS b WHERE "+

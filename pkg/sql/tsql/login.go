@@ -1,27 +1,25 @@
 package tsql
 
-// OperatorLogin are the batches that make the login of the controller and the
-// plugin, with the rights that the procedures of pkg/sql/agops need and no more
-// (FG 1.8, 2.4, 7.6). They are idempotent, run by sa over loopback, in this order,
-// in master. The first two contain passwords: never log them.
-//
-// masterKeyPassword is for master's master key, random and kept nowhere (see
-// [CreateMasterKey]): making it needs CONTROL on master, which the login shall not
-// have. A password of the login that has changed is set with [SetLoginPassword].
+// OperatorLogin returns the batches that create the login of the controller and the plugin, with only the rights that
+// the procedures of pkg/sql/agops need (FG 1.8, 2.4, 7.6). The login sa runs them in this order, in master and over
+// loopback. They can be repeated. The first two contain passwords: never log them.
+// masterKeyPassword is a random password for the master key of master, and is stored nowhere; see [CreateMasterKey].
+// The key is created here because that needs CONTROL on master, which the login must not have. The batches do not
+// change the password of an existing login; [SetLoginPassword] does.
 func OperatorLogin(login, password, masterKeyPassword string) []string {
-	l := Ident(login)
-	grant := func(right string) string { return batch("GRANT " + right + " TO " + l) }
+	quotedLogin := Ident(login)
+	grant := func(right string) string { return batch("GRANT " + right + " TO " + quotedLogin) }
 
 	return []string{
 		CreateMasterKey(masterKeyPassword),
 		sqlIf("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(login)+")",
-			"CREATE LOGIN "+l+" WITH PASSWORD = "+Literal(password)) + ";",
+			"CREATE LOGIN "+quotedLogin+" WITH PASSWORD = "+Literal(password)) + ";",
 		sqlIf("NOT EXISTS (SELECT 1 FROM sys.database_principals WHERE name = "+Literal(login)+")",
-			"CREATE USER "+l+" FOR LOGIN "+l) + ";",
-		// To see: roles, replicas, certificates, other logins' names.
+			"CREATE USER "+quotedLogin+" FOR LOGIN "+quotedLogin) + ";",
+		// These let it see roles, replicas, certificates and the names of other logins.
 		grant("VIEW SERVER STATE"),
 		grant("VIEW ANY DEFINITION"),
-		// To make and steer the group.
+		// These let it create and manage the group.
 		grant("CREATE AVAILABILITY GROUP"),
 		grant("ALTER ANY AVAILABILITY GROUP"),
 		grant("CREATE ENDPOINT"),
@@ -29,15 +27,15 @@ func OperatorLogin(login, password, masterKeyPassword string) []string {
 		grant("ALTER ANY LOGIN"),
 		grant("CREATE ANY DATABASE"),
 		grant("ALTER ANY DATABASE"),
-		// In master.
+		// This is a permission in the database master.
 		grant("CREATE CERTIFICATE"),
 		grantConnectOnForeignEndpoint(login),
 	}
 }
 
-// grantConnectOnForeignEndpoint lets the login connect to a mirroring endpoint that the operator has not created.
-// SQL Server checks the rights of the owner of a peer's certificate, and the login owns all
-// certificates that it has imported.
+// grantConnectOnForeignEndpoint lets the login connect to a mirroring endpoint that the operator has not created. SQL
+// Server checks the rights of the owner of the other replica's certificate, and the login owns all certificates that it
+// has imported.
 func grantConnectOnForeignEndpoint(login string) string {
 	return batch("DECLARE @endpoint nvarchar(300) = (SELECT QUOTENAME(name) FROM sys.database_mirroring_endpoints "+
 		"WHERE principal_id <> SUSER_ID("+Literal(login)+"))",
@@ -58,16 +56,17 @@ func ResetLoginPassword(login, password string) Secret {
 	)
 }
 
-// ManagerLogin makes the login of the instance manager, a member of sysadmin, or gives the one that is
-// there the password. No password policy applies: one that expires would lock the manager out.
+// ManagerLogin creates the login of the instance manager as a member of sysadmin. If the login exists, it sets the
+// password and enables the login. No password policy applies, because an expired password would lock the instance
+// manager out.
 func ManagerLogin(login, password string) Secret {
-	l := Ident(login)
-	with := l + " WITH PASSWORD = " + Literal(password) + ", CHECK_POLICY = OFF"
+	quotedLogin := Ident(login)
+	with := quotedLogin + " WITH PASSWORD = " + Literal(password) + ", CHECK_POLICY = OFF"
 
 	return secretBatch(
 		"IF NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(login)+") CREATE LOGIN "+with+
 			" ELSE ALTER LOGIN "+with,
-		"ALTER LOGIN "+l+" ENABLE",
+		"ALTER LOGIN "+quotedLogin+" ENABLE",
 		AddToSysadmin(login),
 	)
 }
@@ -80,5 +79,5 @@ func AddToSysadmin(login string) string {
 // SANameColumn names the column of [SAName].
 const SANameColumn = "sa_name"
 
-// SAName reads what sa is called now: the login with the SID 1, which may be renamed.
+// SAName reads the current name of sa, which can be renamed but always has the SID 1.
 func SAName() string { return "SELECT SUSER_SNAME(0x01) AS " + SANameColumn + ";" }

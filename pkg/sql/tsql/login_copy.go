@@ -8,11 +8,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ServerLogins reads the logins and the user-defined roles of a server, in four result sets: password hashes
-// only a member of sysadmin sees.
+// ServerLogins reads the logins and the user-defined roles of a server. Only a member of sysadmin sees the password
+// hashes. There are four result sets:
 //
 //  1. the principals
-//  2. in which roles each is
+//  2. their role memberships
 //  3. permissions on the server, its logins and its roles
 //  4. names of the databases, the collation by which the server compares names, and whether the session sees all logins
 func ServerLogins() string {
@@ -52,34 +52,35 @@ FROM sys.databases AS d`,
 	)
 }
 
-// LoginsDigest sums up what [ServerLogins] reads, but for the databases, in one row: a server with very many logins is
-// read only when something has changed.
+// LoginsDigest reads one row with counts and checksums of what [ServerLogins] reads, except for the databases. With it,
+// the logins of a server that has very many are read only when something has changed.
 func LoginsDigest() string {
-	sum := func(columns, from string) string {
+	// digestOf returns a query for the number of rows (n) and two checksums of their columns (a and b).
+	digestOf := func(columns, from string) string {
 		return `SELECT COUNT_BIG(*) AS n, CHECKSUM_AGG(CONVERT(int, SUBSTRING(h.digest, 1, 4))) AS a, CHECKSUM_AGG(CONVERT(int, SUBSTRING(h.digest, 5, 4))) AS b
   FROM (SELECT HASHBYTES('SHA2_256', CONCAT(` + columns + `)) AS digest FROM ` + from + `) AS h`
 	}
+
+	principalColumns := `p.principal_id, N'|', ` + inServerCollation("p.name") +
+		`, N'|', CONVERT(varchar(200), p.sid, 2), ` + inServerCollation("p.type") + `, p.is_disabled,
+    N'|', ` + inServerCollation("p.default_database_name") + `, N'|', ` + inServerCollation("p.default_language_name") +
+		`,
+    N'|', l.is_policy_checked, l.is_expiration_checked, CONVERT(varchar(600), l.password_hash, 2)`
+	permissionColumns := `class, N'|', major_id, N'|', grantee_principal_id, N'|', ` +
+		inServerCollation("state") + `, ` + inServerCollation("permission_name")
+
+	principals := digestOf(principalColumns,
+		`sys.server_principals AS p LEFT JOIN sys.sql_logins AS l ON l.principal_id = p.principal_id`)
+	members := digestOf(`role_principal_id, N'|', member_principal_id`, `sys.server_role_members`)
+	permissions := digestOf(permissionColumns, `sys.server_permissions`)
 
 	return batch(
 		"SET NOCOUNT ON",
 		setLockTimeout,
 		`SELECT p.n AS principals, p.a AS p1, p.b AS p2, m.n AS members, m.a AS m1, m.b AS m2, g.n AS permissions, g.a AS g1, g.b AS g2
-FROM (`+sum(
-			`p.principal_id, N'|', `+inServerCollation("p.name")+`, N'|', CONVERT(varchar(200), p.sid, 2), `+inServerCollation("p.type")+
-				`, p.is_disabled,
-    N'|', `+inServerCollation("p.default_database_name")+`, N'|', `+inServerCollation("p.default_language_name")+`,
-    N'|', l.is_policy_checked, l.is_expiration_checked, CONVERT(varchar(600), l.password_hash, 2)`,
-			`sys.server_principals AS p LEFT JOIN sys.sql_logins AS l ON l.principal_id = p.principal_id`,
-		)+`) AS p
-CROSS JOIN (`+sum(
-			`role_principal_id, N'|', member_principal_id`,
-			`sys.server_role_members`,
-		)+`) AS m
-CROSS JOIN (`+sum(
-			`class, N'|', major_id, N'|', grantee_principal_id, N'|', `+inServerCollation("state")+`, `+
-				inServerCollation("permission_name"),
-			`sys.server_permissions`,
-		)+`) AS g`,
+FROM (`+principals+`) AS p
+CROSS JOIN (`+members+`) AS m
+CROSS JOIN (`+permissions+`) AS g`,
 	)
 }
 
@@ -89,49 +90,54 @@ const ServerLoginsSets = 4
 // connectSQL is the permission that CREATE LOGIN gives by itself.
 var connectSQL = ag.ServerPermission{State: "GRANT", Name: "CONNECT SQL"}
 
-// CreateLogin makes a login or role with all that belongs to it, or nothing of it.
-func CreateLogin(l ag.Login) Secret {
-	name := Ident(l.Name)
+// CreateLogin creates a login or server role with its options and permissions in one transaction, and then adds it to
+// its roles.
+func CreateLogin(login ag.Login) Secret {
+	name := Ident(login.Name)
 
-	made := ag.Login{
-		Name:        l.Name,
-		Kind:        l.Kind,
-		SID:         l.SID,
-		Hash:        l.Hash,
-		Database:    l.Database,
-		Language:    l.Language,
+	// created is the login as the CREATE statement leaves it. Further statements change it into the wanted one.
+	created := ag.Login{
+		Name:        login.Name,
+		Kind:        login.Kind,
+		SID:         login.SID,
+		Hash:        login.Hash,
+		Database:    login.Database,
+		Language:    login.Language,
 		Permissions: []ag.ServerPermission{connectSQL},
 	}
-	with := "DEFAULT_DATABASE = " + Ident(l.Database)
-	if l.Language != "" {
-		with += ", DEFAULT_LANGUAGE = " + Ident(l.Language)
+
+	defaults := "DEFAULT_DATABASE = " + Ident(login.Database)
+	if login.Language != "" {
+		defaults += ", DEFAULT_LANGUAGE = " + Ident(login.Language)
 	}
 
 	var create string
-	switch l.Kind {
+	switch login.Kind {
 	case ag.LoginRole:
 		create = "CREATE SERVER ROLE " + name
-		made.Permissions = nil
+		created.Permissions = nil
 	case ag.LoginWindows, ag.LoginWindowsGroup:
-		create = "CREATE LOGIN " + name + " FROM WINDOWS WITH " + with
+		create = "CREATE LOGIN " + name + " FROM WINDOWS WITH " + defaults
 	case ag.LoginEntra, ag.LoginEntraGroup:
-		// takes no options: the next look finds them to differ
+		// This form takes no options. The next comparison of the logins finds the difference.
 		create = "CREATE LOGIN " + name + " FROM EXTERNAL PROVIDER"
 	case ag.LoginSQL:
-		create = "CREATE LOGIN " + name + " WITH PASSWORD = " + Binary(l.Hash) + " HASHED, SID = 0x" +
-			strings.ToUpper(hexOrEmpty(l.SID)) + ", " + with + ", CHECK_POLICY = OFF"
+		create = "CREATE LOGIN " + name + " WITH PASSWORD = " + Binary(login.Hash) + " HASHED, SID = 0x" +
+			strings.ToUpper(hexOrEmpty(login.SID)) + ", " + defaults + ", CHECK_POLICY = OFF"
 	}
 
-	whole, memberships := loginChanges(made, l)
-	if l.InDirectory() {
-		whole = append([]string{throwUnlessSameSID(l)}, whole...)
+	statements := []string{create}
+	if login.InDirectory() {
+		statements = append(statements, throwUnlessSameSID(login))
 	}
 
-	return loginBatch(append([]string{create}, whole...), memberships)
+	statements = append(statements, loginChanges(created, login)...)
+
+	return loginBatch(statements, membershipChanges(created, login))
 }
 
-// throwUnlessSameSID fails unless a new login from a directory has the SID of its source. CREATE LOGIN takes only the name,
-// which the directory may have given to another account since.
+// throwUnlessSameSID returns the statement that fails unless a new login from a directory has the expected SID. CREATE
+// LOGIN takes only the name, which the directory may have given to another account since.
 func throwUnlessSameSID(l ag.Login) string {
 	const why = "the directory has given this name to another account or group (another SID), " +
 		"which must not get the rights of the old one. " +
@@ -143,21 +149,24 @@ func throwUnlessSameSID(l ag.Login) string {
 		"THROW 51000, "+Literal(why)+", 1")
 }
 
-// ChangeLogin makes of one login the other, with which it has the SID in common.
-func ChangeLogin(from, to ag.Login) Secret { return loginBatch(loginChanges(from, to)) }
-
-// loginBatch carries out the first list whole or not at all, and then the memberships. Whether a transaction may change
-// those is not documented: the procedures that did it before refuse to run in one (15002).
-func loginBatch(whole, memberships []string) Secret {
-	var text string
-	if len(whole) > 0 {
-		text = inTransaction(whole...)
-	}
-
-	return secretBatch(append([]string{text}, memberships...)...)
+// ChangeLogin changes a login from the state from to the state to. Both must have the same SID.
+func ChangeLogin(from, to ag.Login) Secret {
+	return loginBatch(loginChanges(from, to), membershipChanges(from, to))
 }
 
-// hexOrEmpty is the text if it is nothing but hexadecimal digits.
+// loginBatch runs the statements in one transaction, and the changes of role memberships after it. It is not documented
+// whether a transaction can change memberships, and the older procedures for that refuse to run in one (error 15002).
+func loginBatch(statements, memberships []string) Secret {
+	var transaction string
+	if len(statements) > 0 {
+		transaction = inTransaction(statements...)
+	}
+
+	return secretBatch(append([]string{transaction}, memberships...)...)
+}
+
+// hexOrEmpty returns text if it consists of pairs of hexadecimal digits, and otherwise "". The result is safe to put
+// into a statement unquoted.
 func hexOrEmpty(text string) string {
 	if _, err := hex.DecodeString(text); err != nil {
 		return ""
@@ -166,90 +175,120 @@ func hexOrEmpty(text string) string {
 	return text
 }
 
-func loginChanges(from, to ag.Login) (whole, memberships []string) {
-	l := whole
-	name := Ident(to.Name)
-	alter := "ALTER LOGIN " + name
+// loginChanges returns the statements that change the name, password, options and permissions of a login from the state
+// from to the state to. It leaves role memberships to [membershipChanges].
+func loginChanges(from, to ag.Login) []string {
+	var statements []string
+	alter := "ALTER LOGIN " + Ident(to.Name)
 
 	if from.Name != to.Name {
-		l = append(l, renamePrincipal(from, to.Name))
+		statements = append(statements, renamePrincipal(from, to.Name))
 	}
 
-	policy := from.CheckPolicy
-	expiration := from.CheckExpiration
+	checksPolicy := from.CheckPolicy
+	checksExpiration := from.CheckExpiration
 	if !slices.Equal(from.Hash, to.Hash) {
-		// A hash is refused as long as a policy wants to look at the password (33020).
-		l = append(l, alter+" WITH PASSWORD = "+Binary(to.Hash)+" HASHED, CHECK_POLICY = OFF")
-		policy = false
-		expiration = false
+		// SQL Server refuses a hash while a policy must check the password (error 33020).
+		statements = append(statements, alter+" WITH PASSWORD = "+Binary(to.Hash)+" HASHED, CHECK_POLICY = OFF")
+		checksPolicy = false
+		checksExpiration = false
 	}
 
-	if policy != to.CheckPolicy || expiration != to.CheckExpiration {
+	if checksPolicy != to.CheckPolicy || checksExpiration != to.CheckExpiration {
+		options := "CHECK_EXPIRATION = OFF, CHECK_POLICY = OFF"
 		if to.CheckPolicy {
-			l = append(l, alter+" WITH CHECK_POLICY = ON, CHECK_EXPIRATION = "+onOff(to.CheckExpiration))
-		} else {
-			l = append(l, alter+" WITH CHECK_EXPIRATION = OFF, CHECK_POLICY = OFF")
+			options = "CHECK_POLICY = ON, CHECK_EXPIRATION = " + onOff(to.CheckExpiration)
 		}
+
+		statements = append(statements, alter+" WITH "+options)
 	}
 
 	if from.Database != to.Database {
-		l = append(l, alter+" WITH DEFAULT_DATABASE = "+Ident(to.Database))
+		statements = append(statements, alter+" WITH DEFAULT_DATABASE = "+Ident(to.Database))
 	}
 
 	if from.Language != to.Language && to.Language != "" {
-		l = append(l, alter+" WITH DEFAULT_LANGUAGE = "+Ident(to.Language))
+		statements = append(statements, alter+" WITH DEFAULT_LANGUAGE = "+Ident(to.Language))
 	}
 
 	if from.Disabled != to.Disabled {
-		l = append(l, alter+map[bool]string{true: " DISABLE", false: " ENABLE"}[to.Disabled])
+		verb := " ENABLE"
+		if to.Disabled {
+			verb = " DISABLE"
+		}
+
+		statements = append(statements, alter+verb)
 	}
 
-	for _, r := range from.Roles {
-		if !slices.Contains(to.Roles, r) {
-			memberships = append(memberships, "ALTER SERVER ROLE "+Ident(r)+" DROP MEMBER "+name)
+	return append(statements, permissionChanges(from, to)...)
+}
+
+// membershipChanges returns the statements that take a login out of the server roles that only from has, and add it to
+// those that only to has.
+func membershipChanges(from, to ag.Login) []string {
+	var statements []string
+	member := Ident(to.Name)
+
+	for _, role := range from.Roles {
+		if !slices.Contains(to.Roles, role) {
+			statements = append(statements, "ALTER SERVER ROLE "+Ident(role)+" DROP MEMBER "+member)
 		}
 	}
 
-	for _, r := range to.Roles {
-		if !slices.Contains(from.Roles, r) {
-			memberships = append(memberships, "ALTER SERVER ROLE "+Ident(r)+" ADD MEMBER "+name)
+	for _, role := range to.Roles {
+		if !slices.Contains(from.Roles, role) {
+			statements = append(statements, "ALTER SERVER ROLE "+Ident(role)+" ADD MEMBER "+member)
 		}
 	}
 
-	for _, p := range from.Permissions {
-		if !slices.Contains(to.Permissions, p) && isPermissionName(p.Name) {
-			end := ""
-			if p.State == "GRANT_WITH_GRANT_OPTION" {
-				end = " CASCADE"
-			}
+	return statements
+}
 
-			l = append(l, "REVOKE "+p.Name+securableClause(p)+" FROM "+name+end)
-		}
-	}
+// permissionChanges returns the statements that revoke the permissions that only from has, and grant or deny those that
+// only to has. It skips a permission whose name is not safe to put into a statement.
+func permissionChanges(from, to ag.Login) []string {
+	var statements []string
+	grantee := Ident(to.Name)
 
-	for _, p := range to.Permissions {
-		if slices.Contains(from.Permissions, p) || !isPermissionName(p.Name) {
+	for _, permission := range from.Permissions {
+		if slices.Contains(to.Permissions, permission) || !isPermissionName(permission.Name) {
 			continue
 		}
 
-		switch p.State {
+		revoke := "REVOKE " + permission.Name + securableClause(permission) + " FROM " + grantee
+		if permission.State == "GRANT_WITH_GRANT_OPTION" {
+			revoke += " CASCADE"
+		}
+
+		statements = append(statements, revoke)
+	}
+
+	for _, permission := range to.Permissions {
+		if slices.Contains(from.Permissions, permission) || !isPermissionName(permission.Name) {
+			continue
+		}
+
+		permissionToGrantee := permission.Name + securableClause(permission) + " TO " + grantee
+		switch permission.State {
 		case "GRANT":
-			l = append(l, "GRANT "+p.Name+securableClause(p)+" TO "+name)
+			statements = append(statements, "GRANT "+permissionToGrantee)
 		case "GRANT_WITH_GRANT_OPTION":
-			l = append(l, "GRANT "+p.Name+securableClause(p)+" TO "+name+" WITH GRANT OPTION")
+			statements = append(statements, "GRANT "+permissionToGrantee+" WITH GRANT OPTION")
 		case "DENY":
-			l = append(l, "DENY "+p.Name+securableClause(p)+" TO "+name)
+			statements = append(statements, "DENY "+permissionToGrantee)
 		}
 	}
 
-	return l, memberships
+	return statements
 }
 
-// isPermissionName tells whether a permission's name is one: it is written as it is.
+// isPermissionName reports whether name consists only of capital letters and spaces. The name of a permission cannot be
+// quoted, so nothing else may get into a statement.
 func isPermissionName(name string) bool {
 	return name != "" && strings.Trim(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ ") == ""
 }
 
+// securableClause returns the ON clause of a permission, or "" for a permission on the server itself.
 func securableClause(p ag.ServerPermission) string {
 	switch {
 	case p.On == "":
@@ -261,6 +300,7 @@ func securableClause(p ag.ServerPermission) string {
 	return " ON LOGIN::" + Ident(p.On)
 }
 
+// principalWithKind returns "LOGIN [name]" or "SERVER ROLE [name]", as ALTER and DROP need it.
 func principalWithKind(l ag.Login) string {
 	if l.Kind == ag.LoginRole {
 		return "SERVER ROLE " + Ident(l.Name)
@@ -273,10 +313,11 @@ func renamePrincipal(l ag.Login, name string) string {
 	return "ALTER " + principalWithKind(l) + " WITH NAME = " + Ident(name)
 }
 
-// RenameLogin frees the name of a login or role.
+// RenameLogin renames a login or server role, which frees its old name.
 func RenameLogin(l ag.Login, name string) string { return batch(renamePrincipal(l, name)) }
 
-// DropLogin drops a login or role; 15434 when it is logged in, 15174 when it owns a database.
+// DropLogin drops a login or server role. It fails with error 15434 while the login has a session, and with 15174 if it
+// owns a database.
 func DropLogin(l ag.Login) string { return batch("DROP " + principalWithKind(l)) }
 
 // DisableLogin keeps a login from logging in again.

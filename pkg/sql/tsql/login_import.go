@@ -3,7 +3,7 @@ package tsql
 // PortableLogins reads the logins of a server of version 2008 or newer, in four result sets, and changes nothing.
 //
 //  1. the logins; hashes are NULL without CONTROL SERVER
-//  2. in which roles each is
+//  2. their role memberships
 //  3. permissions on the server and its principals
 //  4. names of the databases, with the server's version and collation
 func PortableLogins() string {

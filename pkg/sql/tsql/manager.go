@@ -2,9 +2,9 @@ package tsql
 
 import "strconv"
 
-// ManagerState is what the instance manager reads of its own server every renew
-// interval, on an open session, in three result sets. The write lease is renewed only
-// after its answer, so that it holds nothing that grows with the number of databases:
+// ManagerState reads what the instance manager needs from its own server in every renewal interval, on an open session.
+// The write lease is renewed only after the result has arrived, so the batch must read nothing that grows with the
+// number of databases. There are three result sets:
 //
 //  1. the server's time, for expiries (R5)
 //  2. the group and its local replica; no row when the server has none of it
@@ -12,7 +12,7 @@ import "strconv"
 //
 // Views: FG 3.2–3.5.
 func ManagerState(group string) string {
-	g := Literal(group)
+	quotedGroup := Literal(group)
 
 	return batch(
 		"SET NOCOUNT ON",
@@ -28,12 +28,12 @@ func ManagerState(group string) string {
 FROM sys.availability_groups AS g
 LEFT JOIN sys.dm_hadr_availability_replica_states AS rs ON rs.group_id = g.group_id AND rs.is_local = 1
 LEFT JOIN sys.dm_hadr_availability_group_states AS gs ON gs.group_id = g.group_id
-WHERE g.name = `+g,
+WHERE g.name = `+quotedGroup,
 		`SELECT r.replica_server_name,
   r.availability_mode
 FROM sys.availability_groups AS g
 JOIN sys.availability_replicas AS r ON r.group_id = g.group_id
-WHERE g.name = `+g+`
+WHERE g.name = `+quotedGroup+`
 ORDER BY r.replica_server_name`,
 	)
 }
@@ -41,22 +41,23 @@ ORDER BY r.replica_server_name`,
 // ManagerStateSets is the number of result sets of [ManagerState].
 const ManagerStateSets = 3
 
+// oldestAlterColumn is the column that holds how long the oldest ALTER AVAILABILITY GROUP has been running, in
+// milliseconds.
 const oldestAlterColumn = "(SELECT MAX(total_elapsed_time) FROM sys.dm_exec_requests WHERE command LIKE N'ALTER " +
 	"AVAIL%') AS alter_ms"
 
 // OldestAlter reads how long the oldest ALTER AVAILABILITY GROUP has been running: one row, with NULL if none runs.
 func OldestAlter() string { return "SELECT " + oldestAlterColumn }
 
-// ManagerDatabases is what the instance manager reads of the group's databases for the
-// commit rule, the reports of lag and the probes, in two result sets. With dozens of databases a server may
-// take minutes for it:
+// ManagerDatabases reads the state of the group's databases, which the instance manager needs for the commit rule, the
+// reports of lag and the probes. With dozens of databases, it may take minutes. There are two result sets:
 //
 //  1. which replicas are connected
 //  2. copies of databases by replica: on a primary of all replicas, elsewhere local ones
 //
 // Views: FG 3.4–3.6.
 func ManagerDatabases(group string) string {
-	g := Literal(group)
+	quotedGroup := Literal(group)
 
 	return batch(
 		"SET NOCOUNT ON",
@@ -65,7 +66,7 @@ func ManagerDatabases(group string) string {
 FROM sys.availability_groups AS g
 JOIN sys.availability_replicas AS r ON r.group_id = g.group_id
 JOIN sys.dm_hadr_availability_replica_states AS rs ON rs.replica_id = r.replica_id
-WHERE g.name = `+g+`
+WHERE g.name = `+quotedGroup+`
 ORDER BY r.replica_server_name`,
 		`SELECT r.replica_server_name,
   a.database_name,
@@ -75,7 +76,7 @@ ORDER BY r.replica_server_name`,
   s.is_suspended,
   s.secondary_lag_seconds,
   s.database_state
-`+fromGroupCopies+`WHERE g.name = `+g+`
+`+fromGroupCopies+`WHERE g.name = `+quotedGroup+`
 ORDER BY r.replica_server_name, a.database_name`,
 	)
 }
@@ -83,8 +84,8 @@ ORDER BY r.replica_server_name, a.database_name`,
 // ManagerDatabasesSets is the number of result sets of [ManagerDatabases].
 const ManagerDatabasesSets = 2
 
-// ManagerCopies is what the instance manager reads for its metrics and for the status
-// that people see, in four result sets:
+// ManagerCopies reads what the instance manager needs for its metrics and for the status that users see. There are four
+// result sets:
 //
 //  1. copies of the group's databases by replica, with their queues in kilobytes (on a
 //     primary of all replicas, elsewhere local ones; FG 3.6): the columns that [Observe]
@@ -93,7 +94,7 @@ const ManagerDatabasesSets = 2
 //  3. seeding by replica and database, newest first, with its attempts (FG 3.8)
 //  4. streams of seeding that run now, with sizes and rates in bytes (FG 3.8)
 func ManagerCopies(group string) string {
-	g := Literal(group)
+	quotedGroup := Literal(group)
 
 	return batch(
 		"SET NOCOUNT ON",
@@ -109,13 +110,13 @@ func ManagerCopies(group string) string {
   s.secondary_lag_seconds,
   d.log_reuse_wait_desc AS log_reuse
 `+fromGroupCopies+`LEFT JOIN sys.databases AS d ON d.group_database_id = a.group_database_id
-WHERE g.name = `+g+`
+WHERE g.name = `+quotedGroup+`
 ORDER BY r.replica_server_name, a.database_name`,
 		`SELECT e.state,
   c.expiry_date
 FROM sys.database_mirroring_endpoints AS e
 LEFT JOIN sys.certificates AS c ON c.certificate_id = e.certificate_id`,
-		// Its times are the server's local ones.
+		// The view has local times, which the query converts to UTC.
 		`SELECT TOP (200) r.replica_server_name,
   r.endpoint_url,
   d.database_name,
@@ -129,7 +130,7 @@ FROM sys.dm_hadr_automatic_seeding AS s
 JOIN sys.availability_groups AS g ON g.group_id = s.ag_id
 LEFT JOIN sys.availability_replicas AS r ON r.replica_id = s.ag_remote_replica_id
 LEFT JOIN sys.availability_databases_cluster AS d ON d.group_database_id = s.ag_db_id
-WHERE g.name = `+g+`
+WHERE g.name = `+quotedGroup+`
 ORDER BY s.start_time DESC`,
 		`SELECT p.local_database_name,
   p.remote_machine_name,
@@ -147,8 +148,8 @@ ORDER BY p.local_database_name`,
 // ManagerCopiesSets is the number of result sets of [ManagerCopies].
 const ManagerCopiesSets = 4
 
-// ServerNames reads the name that the server goes by, the one that is registered for
-// its next start, and how many availability groups it has (FG 7.4).
+// ServerNames reads the server's current name, the name that is registered for its next start, and the number of its
+// availability groups (FG 7.4).
 func ServerNames() string {
 	return `SELECT CONVERT(nvarchar(128), @@SERVERNAME) AS server_name,
   (SELECT s.name FROM sys.servers AS s WHERE s.server_id = 0) AS registered_name,
@@ -160,7 +161,7 @@ func ProductVersion() string {
 	return "SELECT CONVERT(nvarchar(128), SERVERPROPERTY('ProductVersion')) AS product_version;"
 }
 
-// MaxServerMemoryColumn is in megabytes.
+// MaxServerMemoryColumn is the column of [MaxServerMemory], in megabytes.
 const MaxServerMemoryColumn = "max_server_memory"
 
 // MaxServerMemory reads how much memory the server's own memory manager may take.
@@ -169,7 +170,8 @@ func MaxServerMemory() string {
 		" FROM sys.configurations WHERE configuration_id = 1544;"
 }
 
-// SetMaxServerMemory sets it, and leaves it as it was whether advanced options are shown.
+// SetMaxServerMemory sets the option "max server memory". That needs "show advanced options", which it restores
+// afterwards.
 func SetMaxServerMemory(megabytes int64) string {
 	return batch(
 		"DECLARE @shown int = (SELECT CONVERT(int, value_in_use) FROM sys.configurations WHERE configuration_id = 518)",
@@ -179,8 +181,8 @@ func SetMaxServerMemory(megabytes int64) string {
 	)
 }
 
-// RenameServer registers a new name; the server goes by it after a restart (FG 7.4).
-// A server whose name was never registered has no old one to drop.
+// RenameServer registers a new name, which the server uses after a restart (FG 7.4). registered is the old name, or ""
+// if the server has never registered one.
 func RenameServer(registered, name string) string {
 	var drop string
 	if registered != "" {

@@ -26,9 +26,9 @@ FROM sys.databases AS d
 WHERE d.database_id = DB_ID(`+Literal(database)+")")
 }
 
-// CreateDatabaseMasterKey creates the master key of the current database, unless it has one (Microsoft,
-// CREATE MASTER KEY). A trigger runs in this session and may be able to read the batch, so the statement
-// does not run where it would fire one.
+// CreateDatabaseMasterKey creates the master key of the current database, unless it has one (Microsoft, CREATE MASTER
+// KEY). It fails with [MsgKeyTrigger] if the statement would fire a trigger, because a trigger runs in this session and
+// may be able to read the password from the batch.
 func CreateDatabaseMasterKey(password ag.Password) InDatabase {
 	const triggered = `EXISTS (SELECT 1 FROM sys.triggers AS t JOIN sys.trigger_events AS e ON e.object_id = t.object_id
   WHERE t.parent_class = 0 AND t.is_disabled = 0 AND e.type_desc = N'CREATE_MASTER_KEY')`
@@ -41,9 +41,9 @@ func CreateDatabaseMasterKey(password ag.Password) InDatabase {
 	}
 }
 
-// ProveMasterKeyPassword fails unless the password opens the master key of a database (Microsoft, OPEN
-// MASTER KEY). That is no event for triggers, so it needs no confined session, which a new primary cannot
-// have until the database has its owner again.
+// ProveMasterKeyPassword fails unless the password opens the master key of a database (Microsoft, OPEN MASTER KEY). The
+// statement fires no trigger, so it needs no least-privilege session. That matters because a new primary cannot open
+// such a session until the database has its owner again.
 func ProveMasterKeyPassword(database string, password ag.Password) Secret {
 	return secretBatch(setLockTimeout, "USE "+Ident(database),
 		"OPEN MASTER KEY DECRYPTION BY PASSWORD = "+Literal(string(password)), "CLOSE MASTER KEY")

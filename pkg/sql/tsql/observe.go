@@ -1,31 +1,30 @@
 package tsql
 
-// Observe is one batch that reads all that one server knows about a group, in seven
-// result sets in the order below. One round trip, catalog and DMVs only; columns of
-// 2019 and later (FG 3). Conversions make every value text, integer or bit, so that
-// no driver type depends on the server's version. Where a view has a number and its
-// description, the number is read: descriptions come in either case (ag.Roles and below).
-//
-// The queries join where the visibility matrix of FG 3.1 says that rows exist:
-// on a primary they speak of all replicas, elsewhere of the local one, plus the
-// persisted configuration.
+// Observe reads all that one server knows about a group, in one round trip. [observeStatements] describes its seven
+// result sets. It uses only catalog views and DMVs, with the columns of SQL Server 2019 and later (FG 3). Conversions
+// make every value text, integer or bit, so that no driver type depends on the server's version. If a view has both a
+// number and its description, Observe reads the number, because descriptions come in upper or lower case. ag.Roles and
+// the lists after it translate the numbers.
+// The joins follow which rows each role can see (FG 3.1). A primary reports the state of all replicas. Any other
+// replica reports its own state and the stored configuration.
 func Observe(group string) string { return batch(observeStatements(group)...) }
 
-// ObserveRole is the first result sets of [Observe], which do not grow with the number of databases (FG 3.6).
+// ObserveRole reads only the first result sets of [Observe], which do not grow with the number of databases (FG 3.6).
 func ObserveRole(group string) string { return batch(observeStatements(group)[:1+ObserveRoleSets]...) }
 
 // ObserveRoleSets is the number of result sets of [ObserveRole].
 const ObserveRoleSets = 2
 
+// observeStatements returns SET NOCOUNT ON, followed by one query for each result set of [Observe].
 func observeStatements(group string) []string {
-	g := Literal(group)
+	quotedGroup := Literal(group)
 
 	return []string{
 		"SET NOCOUNT ON",
-		// 1 server, under the name by which groups know it: SERVERPROPERTY('ServerName') follows a new
-		// host name at once. hidden counts local replicas of groups that this login may not see
-		// (FG 0.3 no. 13): the DMV needs VIEW SERVER STATE, the catalog VIEW ANY DEFINITION.
-		// commit_wait_ms is the only sign of a silent secondary until its session times out.
+		// Set 1 is the server. Groups know it by @@SERVERNAME, whereas SERVERPROPERTY('ServerName') follows a new host
+		// name at once. The column hidden counts local replicas of groups that this login cannot see (FG 0.3 no. 13):
+		// the DMV needs VIEW SERVER STATE, but the catalog needs VIEW ANY DEFINITION. The column commit_wait_ms is the
+		// only sign of an unreachable secondary until its session times out.
 		`SELECT CONVERT(nvarchar(128), @@SERVERNAME) AS server_name,
   CONVERT(nvarchar(128), SERVERPROPERTY('ProductVersion')) AS product_version,
   CONVERT(int, SERVERPROPERTY('IsHadrEnabled')) AS hadr_enabled,
@@ -37,7 +36,7 @@ func observeStatements(group string) []string {
   ` + oldestAlterColumn + `,
   (SELECT MAX(wait_time) FROM sys.dm_exec_requests WHERE wait_type = N'HADR_SYNC_COMMIT') AS commit_wait_ms,
   (SELECT MAX(wait_time) FROM sys.dm_exec_requests WHERE wait_type LIKE N'LCK%') AS lock_wait_ms`,
-		// 2 group and its local replica; no row when the server has none.
+		// Set 2 is the group and its local replica. It has no row if the server does not have the group.
 		`SELECT CONVERT(nvarchar(36), g.group_id) AS group_id,
   g.cluster_type,
   g.sequence_number,
@@ -51,8 +50,8 @@ func observeStatements(group string) []string {
 FROM sys.availability_groups AS g
 LEFT JOIN sys.dm_hadr_availability_replica_states AS rs ON rs.group_id = g.group_id AND rs.is_local = 1
 LEFT JOIN sys.dm_hadr_availability_group_states AS gs ON gs.group_id = g.group_id
-WHERE g.name = ` + g,
-		// 3 replicas of this copy of the configuration, with what this server knows of their state.
+WHERE g.name = ` + quotedGroup,
+		// Set 3 has the replicas in this server's configuration, with what the server knows of their state.
 		`SELECT r.replica_server_name,
   r.availability_mode,
   r.endpoint_url,
@@ -66,9 +65,9 @@ WHERE g.name = ` + g,
 FROM sys.availability_groups AS g
 JOIN sys.availability_replicas AS r ON r.group_id = g.group_id
 LEFT JOIN sys.dm_hadr_availability_replica_states AS rs ON rs.replica_id = r.replica_id
-WHERE g.name = ` + g + `
+WHERE g.name = ` + quotedGroup + `
 ORDER BY r.replica_server_name`,
-		// 4 copies: replica × database of the configuration, with the state where it is known.
+		// Set 4 has a row for each replica and database in the configuration, with the copy's state if it is known.
 		`SELECT r.replica_server_name,
   a.database_name,
   c.is_database_joined,
@@ -85,14 +84,15 @@ ORDER BY r.replica_server_name`,
   s.secondary_lag_seconds
 ` + fromGroupCopies +
 			`LEFT JOIN sys.dm_hadr_database_replica_cluster_states AS c ON c.replica_id = r.replica_id AND c.group_database_id = a.group_database_id
-WHERE g.name = ` + g + `
+WHERE g.name = ` + quotedGroup + `
 ORDER BY r.replica_server_name, a.database_name`,
-		// 5 user databases of this server.
+		// Set 5 has the user databases of this server.
 		`SELECT d.name,
   d.state,
   d.recovery_model,
   CONVERT(nvarchar(36), d.replica_id) AS replica_id,
-  CONVERT(nvarchar(36), ` + recoveryStatusColumn("recovery_fork_guid", notAutoClose+" AND "+notRestoring) + `) AS recovery_fork,
+  CONVERT(nvarchar(36), ` + recoveryStatusColumn("recovery_fork_guid", notAutoClose+" AND "+notRestoring) +
+			`) AS recovery_fork,
   ` + lsnText(recoveryStatusColumn("last_log_backup_lsn", notAutoClose+" AND "+notRestoring)) + ` AS next_log,
   d.user_access,
   d.is_read_only,
@@ -100,7 +100,7 @@ ORDER BY r.replica_server_name, a.database_name`,
 FROM sys.databases AS d
 WHERE ` + userDatabases + `
 ORDER BY d.name`,
-		// 6 mirroring endpoint; no row when there is none.
+		// Set 6 is the mirroring endpoint. It has no row if there is none.
 		`SELECT e.name,
   e.state,
   t.port,
@@ -109,16 +109,17 @@ ORDER BY d.name`,
 FROM sys.database_mirroring_endpoints AS e
 LEFT JOIN sys.tcp_endpoints AS t ON t.endpoint_id = e.endpoint_id
 LEFT JOIN sys.certificates AS c ON c.certificate_id = e.certificate_id`,
-		// 7 seeding that runs or has failed, newest first (FG 3.8); target rows too. A failover
-		// leaves rows without an end behind: what really copies has a stream of its own.
-		seedingsQuery(g),
+		// Set 7 has the running and failed seedings from and to this server, newest first (FG 3.8). A failover leaves
+		// rows that never get a completion time, so only a row with a stream (copied_bytes) is really running.
+		seedingsQuery(quotedGroup),
 	}
 }
 
-// seedingsQuery gives copied_bytes and total_bytes only while data flows, or is about to.
-func seedingsQuery(group string) string {
-	stream := func(what string) string {
-		return "(SELECT SUM(p." + what + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " +
+// seedingsQuery returns the query for the newest seedings of a group, whose name must be quoted already. The columns
+// copied_bytes and total_bytes have a value only while data flows or is about to.
+func seedingsQuery(quotedGroup string) string {
+	sumOfStreams := func(column string) string {
+		return "(SELECT SUM(p." + column + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " +
 			inServerCollation("p.local_database_name") + " = d.database_name)"
 	}
 
@@ -128,19 +129,19 @@ func seedingsQuery(group string) string {
   s.failure_state_desc,
   s.start_time,
   s.completion_time,
-  ` + stream("transferred_size_bytes") + ` AS copied_bytes,
-  ` + stream("database_size_bytes") + ` AS total_bytes
+  ` + sumOfStreams("transferred_size_bytes") + ` AS copied_bytes,
+  ` + sumOfStreams("database_size_bytes") + ` AS total_bytes
 FROM sys.dm_hadr_automatic_seeding AS s
 JOIN sys.availability_groups AS g ON g.group_id = s.ag_id
 LEFT JOIN sys.availability_replicas AS r ON r.replica_id = s.ag_remote_replica_id
 LEFT JOIN sys.availability_databases_cluster AS d ON d.group_database_id = s.ag_db_id
-WHERE g.name = ` + group + `
+WHERE g.name = ` + quotedGroup + `
 ORDER BY s.start_time DESC`
 }
 
-// fromGroupCopies are the copies that a group should have, with what this server knows of each. They come
-// from the catalog: with CLUSTER_TYPE = NONE some updates of 2019 and 2022 leave the view of the
-// cluster's states empty. A configuration-only replica (mode 4) has none.
+// fromGroupCopies is the FROM clause for the copies that a group should have, with what this server knows of each. The
+// list comes from the catalog, because with CLUSTER_TYPE = NONE some updates of 2019 and 2022 leave the view of the
+// cluster's states empty. A witness (availability mode 4) has no copies.
 const fromGroupCopies = `FROM sys.availability_groups AS g
 JOIN sys.availability_replicas AS r ON r.group_id = g.group_id AND r.availability_mode <> 4
 JOIN sys.availability_databases_cluster AS a ON a.group_id = g.group_id
@@ -150,8 +151,8 @@ LEFT JOIN sys.dm_hadr_database_replica_states AS s ON s.replica_id = r.replica_i
 // ObserveSets is the number of result sets of [Observe].
 const ObserveSets = 7
 
-// Trust reads what a server has of the endpoint security of FG 2, in three result
-// sets: master key; certificates; logins made from certificates.
+// Trust reads what a server has for authenticating endpoints (FG 2), in three result sets: the master key, the
+// certificates, and the logins created from certificates.
 func Trust() string {
 	return batch(
 		"SET NOCOUNT ON",
@@ -166,8 +167,8 @@ ORDER BY name`,
 // TrustSets is the number of result sets of [Trust].
 const TrustSets = 3
 
-// Ping answers the token that it was sent, for probes (FG 7.7).
+// Ping returns the given token in one row, for probes (FG 7.7).
 func Ping(token string) string { return "SELECT " + Literal(token) + " AS token;" }
 
-// Diagnostics is the one-shot sp_server_diagnostics: about 5 s on a healthy server (FG 6).
+// Diagnostics runs sp_server_diagnostics once, which takes about 5 seconds on a healthy server (FG 6).
 func Diagnostics() string { return "EXEC sp_server_diagnostics;" }

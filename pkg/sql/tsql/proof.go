@@ -20,7 +20,7 @@ func ReadMarker(database string) string {
 		".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker))
 }
 
-// CheckDatabase checks all pages and structures of a database. It is silent if they are intact (FG2 18.6).
+// CheckDatabase checks all pages and structures of a database. It prints nothing if they are intact (FG2 18.6).
 func CheckDatabase(name string, physicalOnly bool) string {
 	options := "NO_INFOMSGS, ALL_ERRORMSGS"
 	if physicalOnly {

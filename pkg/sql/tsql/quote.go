@@ -11,23 +11,23 @@ func Ident(name string) string {
 	return "[" + strings.ReplaceAll(name, "]", "]]") + "]"
 }
 
-// Literal quotes text as a Unicode string literal: ' is doubled. SQL Server takes a backslash before a line break out
-// of a literal, together with the break, so these two are doubled as well.
+// Literal quotes text as a Unicode string literal, in which ' is doubled. SQL Server removes a backslash and a
+// following line break from a literal, so such a pair is doubled as well.
 func Literal(text string) string { return "N'" + literalEscaper.Replace(text) + "'" }
 
 var literalEscaper = strings.NewReplacer("'", "''", "\\\n", "\\\\\n\n", "\\\r\n", "\\\\\r\n\r\n")
 
-// inServerCollation gives a text column the server's collation. Names have that collation, and catalog words such
-// as type and state have another. That of the groups' views is not documented. Columns of different
-// collations cannot be joined or compared (Msg 468).
+// inServerCollation converts a text column to the server's collation, because columns of different collations cannot be
+// joined or compared (Msg 468). Names have the server's collation, and catalog words such as type and state have
+// another. The collation of the views about groups is not documented.
 func inServerCollation(column string) string { return column + " COLLATE DATABASE_DEFAULT" }
 
-// userDatabases are those of people. A database snapshot has a row of its own, and can neither join a
-// group nor be backed up.
+// userDatabases is the condition that the database d is a user database. It excludes database snapshots, which can
+// neither join a group nor be backed up.
 const userDatabases = "d.database_id > 4 AND d.source_database_id IS NULL"
 
-// recoveryStatusColumn reads a column of sys.database_recovery_status for the database d where the condition holds; CASE keeps the
-// view from looking at others.
+// recoveryStatusColumn returns an expression for a column of sys.database_recovery_status for the database d. It is
+// NULL unless the condition holds; the CASE keeps the view from touching any other database.
 func recoveryStatusColumn(column, condition string) string {
 	return "CASE WHEN " + condition + " THEN (SELECT f." + column +
 		" FROM sys.database_recovery_status AS f WHERE f.database_id = d.database_id) END"
@@ -35,24 +35,24 @@ func recoveryStatusColumn(column, condition string) string {
 
 // Conditions for [recovery].
 const (
-	// notAutoClose: reading opens a database with AUTO_CLOSE, which clears all cached plans of the server
-	// when it closes again.
-	// A group has none.
+	// notAutoClose excludes databases with AUTO_CLOSE. Reading opens such a database, and closing it again clears all
+	// cached plans of the server. No database in a group has the option.
 	notAutoClose = "d.is_auto_close_on = 0"
-	// notRestoring: a RESTORE locks its database. A reader waits for its end, or makes it fail by a deadlock. What
-	// belongs to a group cannot be restored.
+	// notRestoring excludes databases that a RESTORE may have locked. A reader would wait for the restore to end, or
+	// make it fail by a deadlock. A database in a group cannot be restored, so it is included.
 	notRestoring = "(d.state <> 1 OR d.replica_id IS NOT NULL)"
-	// notRestoringOnPrimary: a secondary also has copies that are RESTORING because their database has left the group.
+	// notRestoringOnPrimary is like notRestoring, but excludes nothing on a replica that is not the primary. Such a
+	// replica also has copies that are RESTORING because their database has left the group.
 	notRestoringOnPrimary = "(d.state <> 1 OR d.replica_id IS NOT NULL OR EXISTS (SELECT 1 FROM " +
 		"sys.dm_hadr_availability_replica_states AS rs WHERE rs.is_local = 1 AND rs.role <> 1))"
 )
 
-// setLockTimeout begins what is read in sessions that stay open for days: each statement from there on
-// waits for a lock for five seconds and then fails with 1222. A transaction that a person has forgotten
-// would hold up such a session for as long.
+// setLockTimeout makes each later statement of the session fail with error 1222 after it has waited five seconds for a
+// lock. It begins the batches of sessions that stay open for days, which a user's forgotten transaction would otherwise
+// block indefinitely.
 const setLockTimeout = "SET LOCK_TIMEOUT 5000"
 
-// Binary writes bytes as a hexadecimal constant; no bytes are 0x.
+// Binary returns bytes as a hexadecimal constant. For no bytes, that is 0x.
 func Binary(b []byte) string {
 	return "0x" + strings.ToUpper(hex.EncodeToString(b))
 }
@@ -65,12 +65,12 @@ func Time(t time.Time) string {
 	return "'" + t.UTC().Format(timeLayout) + "'"
 }
 
-// dateLiteral writes the yyyymmdd that certificate options take (FG 2.1).
+// dateLiteral returns a date in the form 'yyyymmdd', which the options of a certificate take (FG 2.1).
 func dateLiteral(t time.Time) string {
 	return "'" + t.UTC().Format("20060102") + "'"
 }
 
-// batch joins statements, one a line, each with its semicolon.
+// batch joins statements into one batch, each on its own line and with a semicolon. It skips empty statements.
 func batch(statements ...string) string {
 	size := 0
 	for _, s := range statements {
@@ -92,19 +92,19 @@ func batch(statements ...string) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// sqlIf guards one statement by a condition: IF … BEGIN … END works around ALTER and
-// DROP AVAILABILITY GROUP (FG 1.3), not around CREATE.
+// sqlIf returns an IF … BEGIN … END block that runs the statements if the condition holds. ALTER and DROP AVAILABILITY
+// GROUP work inside such a block, but CREATE does not (FG 1.3).
 func sqlIf(condition string, statements ...string) string {
 	return "IF " + condition + "\nBEGIN\n" + indentBatch(batch(statements...)) + "\nEND"
 }
 
-// indentBatch moves the lines of a batch to the right. A line break in a literal or in a name is a user's
-// text, and stays as it is.
+// indentBatch indents each line of a batch by two spaces. A line break inside a literal or a bracketed name is part of
+// a user's text, and is not changed.
 func indentBatch(text string) string {
 	var b strings.Builder
 	b.WriteString("  ")
 
-	var closing byte // of the literal or the name that is open
+	var closing byte // the character that ends the open literal or name, or 0 outside of one
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		b.WriteByte(c)
@@ -116,8 +116,8 @@ func indentBatch(text string) string {
 			closing = '\''
 		case closing == 0 && c == '[':
 			closing = ']'
-		case closing == 0 || c != closing:
-		case i+1 < len(text) && text[i+1] == closing: // doubled
+		case closing == 0 || c != closing: // an ordinary character
+		case i+1 < len(text) && text[i+1] == closing: // a doubled quote or bracket ends nothing
 			b.WriteByte(c)
 			i++
 		default:

@@ -11,50 +11,51 @@ import (
 type Replica struct {
 	// Server is the replica's @@SERVERNAME.
 	Server string
-	// URL of its mirroring endpoint: TCP://host:port.
+	// URL is the address of the replica's mirroring endpoint, in the form TCP://host:port.
 	URL  string
 	Mode ag.Mode
-	// Readable: clients may read while it is a secondary (ALLOW_CONNECTIONS = ALL).
+	// Readable lets clients read while the replica is a secondary (ALLOW_CONNECTIONS = ALL).
 	Readable bool
-	// IntentOnly: those clients need a read-only intent (READ_ONLY).
+	// IntentOnly requires those clients to declare a read-only intent (READ_ONLY).
 	IntentOnly bool
 }
 
-// AddReplica is ADD REPLICA, on the primary; nothing when the configuration lists it (35282).
-func AddReplica(guard Guard, external bool, r Replica) string {
-	return guard.Wrap(sqlIf("NOT EXISTS ("+configuredReplicaQuery(guard.Group, r.Server)+")",
-		alterGroup(guard.Group, "ADD REPLICA ON "+replicaSpec(r, external))))
+// AddReplica adds a replica to the group's configuration, on the primary. It does nothing if the replica is listed
+// already, which avoids error 35282.
+func AddReplica(guard Guard, external bool, replica Replica) string {
+	return guard.Wrap(sqlIf("NOT EXISTS ("+configuredReplicaQuery(guard.Group, replica.Server)+")",
+		alterGroup(guard.Group, "ADD REPLICA ON "+replicaSpec(replica, external))))
 }
 
-// RemoveReplica is REMOVE REPLICA, on the primary; nothing when it is not listed
-// (35283). The removed copies become RESTORING (FG 1.3).
+// RemoveReplica removes a replica from the group's configuration, on the primary. It does nothing if the replica is not
+// listed, which avoids error 35283. The copies on the removed replica become RESTORING (FG 1.3).
 func RemoveReplica(group, server string) string {
 	return sqlIf("EXISTS ("+configuredReplicaQuery(group, server)+")",
 		alterGroup(group, "REMOVE REPLICA ON "+Literal(server))) + ";"
 }
 
-// The MODIFY REPLICA statements set one option each, as the grammar wants (FG 1.3);
-// all run on the primary.
+// Each MODIFY REPLICA statement sets one option, as the grammar requires (FG 1.3). All must run on the primary.
 
 // ModifyReplicaURL moves a replica to another endpoint address.
 func ModifyReplicaURL(group, server, url string) string {
 	return modifyReplica(group, server, "ENDPOINT_URL = "+Literal(url))
 }
 
-// ModifyReplicaMode changes the availability mode; not from or to CONFIGURATION_ONLY (47112).
+// ModifyReplicaMode changes the availability mode of a replica. SQL Server refuses a change from or to
+// CONFIGURATION_ONLY (error 47112).
 func ModifyReplicaMode(guard Guard, server string, mode ag.Mode) string {
 	return guard.Wrap(alterGroup(guard.Group,
 		"MODIFY REPLICA ON "+Literal(server)+" WITH (AVAILABILITY_MODE = "+string(mode)+")"))
 }
 
 // ModifyReplicaReadable opens or closes a secondary for readers.
-func ModifyReplicaReadable(group string, r Replica) string {
-	return modifyReplica(group, r.Server, secondaryRole(r))
+func ModifyReplicaReadable(group string, replica Replica) string {
+	return modifyReplica(group, replica.Server, secondaryRole(replica))
 }
 
-// RetrySeeding starts automatic seeding to a replica again, after a final failure or where
-// one never ends (FG 4.10, 19495). AUTOMATIC alone does nothing where it is set already, so
-// that MANUAL comes first; it cancels what is being seeded to that replica.
+// RetrySeeding returns the batches that restart automatic seeding to a replica, after a seeding has failed for good or
+// never ends (FG 4.10, error 19495). Setting AUTOMATIC does nothing if it is set already, so MANUAL comes first. That
+// cancels all running seedings to the replica.
 func RetrySeeding(group, server string) []string {
 	return []string{
 		modifyReplica(group, server, "SEEDING_MODE = MANUAL"),
@@ -66,31 +67,34 @@ func modifyReplica(group, server, option string) string {
 	return batch(alterGroup(group, "MODIFY REPLICA ON "+Literal(server)+" WITH ("+option+")"))
 }
 
+// configuredReplicaQuery returns a query that has a row if the group's configuration lists the server.
 func configuredReplicaQuery(group, server string) string {
 	return "SELECT 1 FROM sys.availability_replicas AS r JOIN sys.availability_groups AS g ON g.group_id = r.group_id" +
 		" WHERE g.name = " + Literal(group) + " AND r.replica_server_name = " + Literal(server)
 }
 
-func replicaSpec(r Replica, external bool) string {
-	options := []string{"ENDPOINT_URL = " + Literal(r.URL), "AVAILABILITY_MODE = " + string(r.Mode)}
-	if r.Mode != ag.ModeConfigurationOnly { // any other option there is 47112
+// replicaSpec returns the name and the options of a replica, as CREATE AVAILABILITY GROUP and ADD REPLICA take them.
+func replicaSpec(replica Replica, external bool) string {
+	options := []string{"ENDPOINT_URL = " + Literal(replica.URL), "AVAILABILITY_MODE = " + string(replica.Mode)}
+	if replica.Mode != ag.ModeConfigurationOnly { // a witness refuses all other options (error 47112)
 		failover := "MANUAL"
 		if external {
 			failover = "EXTERNAL"
 		}
 
-		options = append(options, "FAILOVER_MODE = "+failover, "SEEDING_MODE = AUTOMATIC", secondaryRole(r))
+		options = append(options, "FAILOVER_MODE = "+failover, "SEEDING_MODE = AUTOMATIC", secondaryRole(replica))
 	}
 
-	return fmt.Sprintf("%s WITH (%s)", Literal(r.Server), strings.Join(options, ", "))
+	return fmt.Sprintf("%s WITH (%s)", Literal(replica.Server), strings.Join(options, ", "))
 }
 
-func secondaryRole(r Replica) string {
+// secondaryRole returns the option that says which clients can connect while the replica is a secondary.
+func secondaryRole(replica Replica) string {
 	allow := "NO"
 	switch {
-	case r.Readable && r.IntentOnly:
+	case replica.Readable && replica.IntentOnly:
 		allow = "READ_ONLY"
-	case r.Readable:
+	case replica.Readable:
 		allow = "ALL"
 	}
 

@@ -21,8 +21,8 @@ type RestoreStep struct {
 	Devices []string
 	// Position is the number of the set in devices that can hold several, or 0.
 	Position int
-	// Creates is true for the full backup. It is refused if the name is taken, and any other step unless the database
-	// of that name has FirstFile and is RESTORING.
+	// Creates is true for the full backup, which is refused if the name is taken. Any other step is refused unless the
+	// database of that name has FirstFile and is RESTORING.
 	Creates bool
 	Log     bool
 	Moves   []Move
@@ -30,39 +30,40 @@ type RestoreStep struct {
 	StopAt string
 }
 
-// Restore applies one backup. A refusal has the form of a [Guard]'s.
-func Restore(s RestoreStep) string {
-	what := "DATABASE"
+// Restore applies one backup. If the step is refused, the batch returns a refusal like that of a [Guard].
+func Restore(step RestoreStep) string {
+	kind := "DATABASE"
 	options := []string{"NORECOVERY"}
-	if s.Log {
-		what = "LOG"
+	if step.Log {
+		kind = "LOG"
 	} else {
 		options = append(options, "STATS = 1")
 	}
 
-	if s.Position > 0 {
-		options = append(options, "FILE = "+strconv.Itoa(s.Position))
+	if step.Position > 0 {
+		options = append(options, "FILE = "+strconv.Itoa(step.Position))
 	}
 
-	for _, m := range s.Moves {
+	for _, m := range step.Moves {
 		options = append(options, "MOVE "+Literal(m.Logical)+" TO "+Literal(m.Path))
 	}
 
-	if s.StopAt != "" {
-		options = append(options, "STOPAT = "+Literal(s.StopAt))
+	if step.StopAt != "" {
+		options = append(options, "STOPAT = "+Literal(step.StopAt))
 	}
 
-	allowed := isCreatedByRestore(s.Database, s.FirstFile, "d.state = 1")
-	if s.Creates {
-		allowed = "DB_ID(" + Literal(s.Database) + ") IS NULL"
+	allowed := isCreatedByRestore(step.Database, step.FirstFile, "d.state = 1")
+	if step.Creates {
+		allowed = "DB_ID(" + Literal(step.Database) + ") IS NULL"
 	}
 
 	return runOrRefuse(allowed,
-		"RESTORE "+what+" "+Ident(s.Database)+" FROM "+diskList(s.Devices)+" WITH "+strings.Join(options, ", "))
+		"RESTORE "+kind+" "+Ident(step.Database)+" FROM "+diskList(step.Devices)+" WITH "+strings.Join(options, ", "))
 }
 
-// RecoverRestored opens the database of a restore. Nothing can be applied to it afterwards. Without keepChanges, SQL
-// Server drops the tables of change data capture from a database that has another name or server than its backup.
+// RecoverRestored opens the database that a restore has created. No backup can be applied to it afterwards. Without
+// keepChanges, SQL Server drops the tables of change data capture from a database that has another name or server than
+// its backup.
 func RecoverRestored(database, firstFile string, keepChanges bool) string {
 	statement := "RESTORE DATABASE " + Ident(database) + " WITH RECOVERY"
 	if keepChanges {
@@ -74,19 +75,28 @@ func RecoverRestored(database, firstFile string, keepChanges bool) string {
 
 // DropUnfinished drops the database of a restore. It is refused for one that is online, because that can have new data.
 func DropUnfinished(database, firstFile string) string {
-	return runOrRefuse(isCreatedByRestore(database, firstFile, "d.state IN (1, 3, 4)"), "DROP DATABASE "+Ident(database))
+	// The states are RESTORING, RECOVERY_PENDING and SUSPECT.
+	isUnfinished := isCreatedByRestore(database, firstFile, "d.state IN (1, 3, 4)")
+
+	return runOrRefuse(isUnfinished, "DROP DATABASE "+Ident(database))
 }
 
+// runOrRefuse returns a batch that runs the statement if the condition holds, and otherwise returns a refusal like that
+// of a [Guard].
 func runOrRefuse(condition, statement string) string {
 	return Guard{}.Wrap(refuseUnless(condition), statement)
 }
 
-func isCreatedByRestore(database, firstFile, state string) string {
-	return "EXISTS (SELECT 1" + fromDatabaseWithFirstFile(firstFile) + " AND d.database_id = DB_ID(" + Literal(database) +
-		") AND d.replica_id IS NULL AND " + state + ")"
+// isCreatedByRestore returns the condition that a database has the first file that a restore gave it, is in no group,
+// and meets stateCondition.
+func isCreatedByRestore(database, firstFile, stateCondition string) string {
+	return "EXISTS (SELECT 1" + fromDatabaseWithFirstFile(firstFile) + " AND d.database_id = DB_ID(" +
+		Literal(database) +
+		") AND d.replica_id IS NULL AND " + stateCondition + ")"
 }
 
-// fromDatabaseWithFirstFile leaves out the folder, which the server may spell in its own way. name must be ASCII.
+// fromDatabaseWithFirstFile returns the FROM and WHERE clauses that find the database d whose first file m has this
+// name. They ignore the folder, which the server may spell in its own way. The name must be ASCII.
 func fromDatabaseWithFirstFile(name string) string {
 	return " FROM sys.databases AS d JOIN sys.master_files AS m ON m.database_id = d.database_id" +
 		" WHERE m.file_id = 1 AND RIGHT(m.physical_name, " + strconv.Itoa(len(name)) + ") = " + Literal(name)
@@ -108,7 +118,8 @@ const RedoStart = "redo_start"
 // Captures is a column of [RestoredDatabase]: whether change data capture is on.
 const Captures = "captures"
 
-// RestoredDatabase reads the database that has a first file; no row where there is none. It opens no database.
+// RestoredDatabase reads the database whose first file has this name, and returns no row if there is none. It opens no
+// database.
 func RestoredDatabase(firstFile string) string {
 	return batch(setLockTimeout, `SELECT d.name, d.state, d.recovery_model,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
@@ -159,7 +170,7 @@ func SetRecoverySimple(name string) string {
 	return batch("ALTER DATABASE " + Ident(name) + " SET RECOVERY SIMPLE")
 }
 
-// RestoredMark is the extended property of a database that was restored to look at.
+// RestoredMark is the extended property that marks a database as a restored copy for inspection.
 const RestoredMark = "kubectl-mssql.restored"
 
 func dropRestoredMark() string {

@@ -1,8 +1,8 @@
 package tsql
 
-// DropRestoredCopy drops a copy to look at. It is refused for a database that is in a group or has lost
-// its mark, and fails with 3702 while the database is in use (DROP DATABASE and sys.extended_properties
-// in Microsoft's documentation).
+// DropRestoredCopy drops a copy that was restored for inspection. It is refused for a database that is in a group or no
+// longer has [RestoredMark], and fails with error 3702 while the database is in use (DROP DATABASE and
+// sys.extended_properties in Microsoft's documentation).
 func DropRestoredCopy(name string) string {
 	return runOrRefuse("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+
 		") AND d.replica_id IS NULL)"+

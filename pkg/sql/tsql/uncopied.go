@@ -6,37 +6,38 @@ const (
 	UncopiedName = "name"
 )
 
-// Uncopied reads what applications may need on a server, and nothing copies to another one: secrets cannot be read, and
-// settings may belong to one server. It has one result set for each kind that the server knows.
+// Uncopied lists the server objects and settings that applications may need but that the operator does not copy to
+// other replicas, because their secrets cannot be read or they may be meant for one server. It returns one result set
+// for each kind that the server supports.
 func Uncopied() string {
-	of := func(kind, from string) string { return "SELECT " + Literal(kind) + " AS kind,\n  name\n" + from }
-	known := func(object, kind, from string) string {
-		return sqlIf("OBJECT_ID("+Literal(object)+") IS NOT NULL", of(kind, "FROM "+object+from))
+	list := func(kind, from string) string { return "SELECT " + Literal(kind) + " AS kind,\n  name\n" + from }
+	listIfExists := func(object, kind, where string) string {
+		return sqlIf("OBJECT_ID("+Literal(object)+") IS NOT NULL", list(kind, "FROM "+object+where))
 	}
 
 	return batch(
 		"SET NOCOUNT ON",
-		of("linked server", "FROM sys.servers\nWHERE is_linked = 1"),
-		// Those of sp_control_dbmasterkey_password have a random name on each server. [Keys] reads them.
-		of("credential", "FROM sys.credentials\nWHERE name NOT LIKE N'##DBMKEY%'"),
-		of("login from a certificate or key", "FROM sys.server_principals\nWHERE type IN ('C', 'K')"),
-		// What fails where they are off.
-		of("sp_configure setting", `FROM sys.configurations
+		list("linked server", "FROM sys.servers\nWHERE is_linked = 1"),
+		// The credentials of sp_control_dbmasterkey_password have a random name on each server. [Keys] reads them.
+		list("credential", "FROM sys.credentials\nWHERE name NOT LIKE N'##DBMKEY%'"),
+		list("login from a certificate or key", "FROM sys.server_principals\nWHERE type IN ('C', 'K')"),
+		// Applications that use these features fail on a replica where they are off.
+		list("sp_configure setting", `FROM sys.configurations
 WHERE CONVERT(bigint, value_in_use) = 1
   AND name IN (N'Ad Hoc Distributed Queries', N'clr enabled', N'contained database authentication', N'cross db ownership chaining',
     N'Database Mail XPs', N'external scripts enabled', N'Ole Automation Procedures', N'polybase enabled', N'xp_cmdshell')`),
-		known("msdb.dbo.sysmail_profile", "Database Mail profile", ""),
-		known("sys.server_triggers", "server trigger", "\nWHERE is_disabled = 0 AND is_ms_shipped = 0"),
-		known("sys.server_audits", "server audit", "\nWHERE is_state_enabled = 1"),
+		listIfExists("msdb.dbo.sysmail_profile", "Database Mail profile", ""),
+		listIfExists("sys.server_triggers", "server trigger", "\nWHERE is_disabled = 0 AND is_ms_shipped = 0"),
+		listIfExists("sys.server_audits", "server audit", "\nWHERE is_state_enabled = 1"),
 	)
 }
 
 // InventoryMaxDOP is the column of the last result set of [Inventory].
 const InventoryMaxDOP = "max_dop"
 
-// Inventory reads the users that people have made in master and in msdb, with the columns of [Uncopied], and then the
-// option "max degree of parallelism". Users that stand for a certificate, or own one, are left out: by design each
-// replica has those of the other ones.
+// Inventory lists the users that were created in master and in msdb, with the columns of [Uncopied], and then reads the
+// option "max degree of parallelism". It leaves out users that stand for a certificate or own one, because by design
+// each replica has such users for the other replicas.
 func Inventory() string {
 	users := func(database string) string {
 		return `SELECT ` + Literal("user in "+database) + ` AS kind,
