@@ -147,7 +147,7 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 			}
 		})
 
-		if got := b.m.status().Suspended; !slices.Equal(got, []string{"db"}) {
+		if got := b.m.buildStatus().Suspended; !slices.Equal(got, []string{"db"}) {
 			t.Errorf("status names %q", got)
 		}
 

@@ -64,7 +64,7 @@ func TestBackups_FollowTheLeaseThroughAFailover(t *testing.T) {
 		defer cancel()
 		restorable := func(i int, after time.Time) {
 			g.until("the store has orders", func() bool {
-				s := g.managers[i].status().Archive
+				s := g.managers[i].buildStatus().Archive
 				return s != nil && s.Known && s.Databases == 1 && s.Until.After(after)
 			})
 		}

@@ -171,11 +171,11 @@ func newBenchOf(t testing.TB, dir string) *bench {
 // assemble creates the manager. Call it again after a change of the run, the timing or the API server.
 func (b *bench) assemble(server *local.Server) {
 	connect := func(ctx context.Context, address string) error { return b.connect(ctx, address) }
-	b.m = assemble(server, b.file, firstState(server, b.file), outside{
-		api:   b.api,
-		reach: connect,
-		lists: b.lists,
-		spool: b.spool,
+	b.m = assembleManager(server, b.file, initialLeaseState(server, b.file), externalDeps{
+		api:          b.api,
+		connect:      connect,
+		objectLister: b.lists,
+		spool:        b.spool,
 	})
 }
 

@@ -26,7 +26,7 @@ func TestChanges_StatementsOfAnAdministratorAreNews(t *testing.T) {
 		defer cancel()
 
 		for _, m := range g.managers {
-			m.changes = changes.New(m.Server, m.status)
+			m.changes = changes.New(m.Server, m.buildStatus)
 			rounds.Go(func() { m.changes.Loop(ctx) })
 		}
 

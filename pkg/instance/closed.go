@@ -13,13 +13,13 @@ import (
 
 // assembleClosing connects the part that closes the server for a cutover. A server that was closed starts closed.
 func (m *manager) assembleClosing(saver *serverbackup.Saver) {
-	m.saver, m.closer = saver, cutover.New(m.Server, cutover.Deps{BackUpLast: m.backups.BackUpLast, Save: m.saveSet})
+	m.saver, m.closer = saver, cutover.New(m.Server, cutover.Deps{BackUpLast: m.backups.BackUpLast, Save: m.saveServerObjects})
 	saver.Closing = m.closer.Closing
 	m.closer.Set(v1alpha1.Closed(map[string]string{v1alpha1.AnnotationClosed: m.stateFile.Get().Closed}))
 }
 
-// followClosure passes on the resource's annotation, and stores it for a start while the API server does not respond.
-func (m *manager) followClosure(annotations map[string]string) {
+// applyClosedAnnotation passes on the resource's annotation, and stores it for a start while the API server does not respond.
+func (m *manager) applyClosedAnnotation(annotations map[string]string) {
 	m.closer.Set(v1alpha1.Closed(annotations))
 
 	if text := annotations[v1alpha1.AnnotationClosed]; text != m.stateFile.Get().Closed {
@@ -28,8 +28,8 @@ func (m *manager) followClosure(annotations map[string]string) {
 	}
 }
 
-// saveSet writes the logins and jobs to the store now.
-func (m *manager) saveSet(ctx context.Context) error {
+// saveServerObjects writes the logins and jobs to the store now.
+func (m *manager) saveServerObjects(ctx context.Context) error {
 	own, err := m.site.Own()
 	if err != nil {
 		return err

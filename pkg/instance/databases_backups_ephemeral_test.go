@@ -41,7 +41,7 @@ func TestBackups_AFileThatIsLostWithThePodIsNone(t *testing.T) {
 		defer session.Close()
 		m.databases.ReadBackups(t.Context(), session)
 
-		if h := m.status().Backups; len(h.Full) != 1 || h.Full[0].Name != "kept" {
+		if h := m.buildStatus().Backups; len(h.Full) != 1 || h.Full[0].Name != "kept" {
 			t.Errorf("got %+v", h)
 		}
 	})

@@ -28,7 +28,7 @@ func TestBackups_OnlyThoseCountThatUsersCanRestore(t *testing.T) {
 				m.databases.ReadBackups(t.Context(), s)
 				s.Close()
 
-				h := m.status().Backups
+				h := m.buildStatus().Backups
 				if h == nil || h.Problem != "" {
 					t.Fatalf("%s: %s reports %+v", when, m.Identity.Pod, h)
 				}
@@ -69,7 +69,7 @@ func TestBackups_OnlyThoseCountThatUsersCanRestore(t *testing.T) {
 			tsql.CheckProgress())
 		expect("after another database took the name", "created")
 
-		if checked := g.managers[0].status().Backups.Checked; len(checked) != 1 ||
+		if checked := g.managers[0].buildStatus().Backups.Checked; len(checked) != 1 ||
 			time.Since(checked["created"]).Abs() > time.Hour {
 			t.Errorf("after one DBCC CHECKDB: %v", checked)
 		}

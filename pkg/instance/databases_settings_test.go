@@ -38,7 +38,7 @@ func TestDatabases_TheOwnerIsNotSetWhereATriggerWouldRunAsSysadmin(t *testing.T)
 					"name = N'shop'")
 		}
 		told := func() bool {
-			return slices.ContainsFunc(g.managers[1].status().Problems, func(p string) bool {
+			return slices.ContainsFunc(g.managers[1].buildStatus().Problems, func(p string) bool {
 				return strings.Contains(p, "trigger audit") && strings.Contains(p, give)
 			})
 		}

@@ -357,14 +357,14 @@ func TestDatabases_ASuspectOneOfAnInstanceIsReportedAndCounted(t *testing.T) {
 		rounds.Go(func() { m.databases.SurveyLoop(t.Context()) })
 		t.Cleanup(rounds.Wait)
 
-		read := func(context.Context) (bool, error) { return !m.status().StatesUnread, nil }
+		read := func(context.Context) (bool, error) { return !m.buildStatus().StatesUnread, nil }
 		if err := wait.PollUntilContextTimeout(
 			t.Context(), 50*time.Millisecond, 30*time.Second, true, read,
 		); err != nil {
 			t.Fatal(err)
 		}
 
-		got, count := m.status().NotOnline, (&bench{t: t, m: m}).gauge("mssql_databases_unusable")
+		got, count := m.buildStatus().NotOnline, (&bench{t: t, m: m}).gauge("mssql_databases_unusable")
 		if len(got) != 1 || got[0] != (ag.NotOnline{Name: "shop", State: ag.DatabaseSuspect}) || count != 1 {
 			t.Errorf("reported %v, counted %v", got, count)
 		}

@@ -177,7 +177,7 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 			b.t.Errorf("recorded %+v", r)
 		}
 
-		if got := b.m.status().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{{Database: "orders", Percent: 100}}) {
+		if got := b.m.buildStatus().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{{Database: "orders", Percent: 100}}) {
 			b.t.Errorf("logs that nobody backs up: %+v", got)
 		}
 
@@ -194,7 +194,7 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 			b.t.Errorf("not joined after it was taken out: %v", n)
 		}
 
-		if got := b.m.status().Removed; !slices.Equal(got, []string{"orders"}) {
+		if got := b.m.buildStatus().Removed; !slices.Equal(got, []string{"orders"}) {
 			b.t.Errorf("taken out by a person: %q", got)
 		}
 	})
@@ -264,7 +264,7 @@ func TestDatabases_LogsOfAStandaloneServerAreMeasured(t *testing.T) {
 	inDatabaseRounds(t, &databaseServer{}, (*databases.Maintainer).LogLoop, func(*bench) {}, func(b *bench) {
 		b.run(databases.LogsEvery + time.Second)
 
-		if got := b.m.status().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{{Database: "orders", Percent: 100}}) {
+		if got := b.m.buildStatus().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{{Database: "orders", Percent: 100}}) {
 			b.t.Errorf("logs that nobody backs up: %+v", got)
 		}
 	})

@@ -11,9 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// watchVolume tells the supervisor when the volume of a moving instance is gone. Its server cannot commit any more, but
+// detachedVolumeLoop tells the supervisor when the volume of a moving instance is gone. Its server cannot commit any more, but
 // it would continue to serve stale reads and to run jobs.
-func (m *manager) watchVolume(ctx context.Context) {
+func (m *manager) detachedVolumeLoop(ctx context.Context) {
 	for pause := time.Duration(0); local.Sleep(ctx, pause); {
 		pause = time.Minute
 

@@ -35,7 +35,7 @@ func TestAuthority_WhenTheDiskTakesNothing(t *testing.T) {
 		t.Errorf("a seal was promised without a disk: %+v, %v", a, err)
 	}
 
-	if got := b.m.status().SealedEpoch; got != 0 {
+	if got := b.m.buildStatus().SealedEpoch; got != 0 {
 		t.Errorf("sealed epoch %d", got)
 	}
 
@@ -170,7 +170,7 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 				t.Errorf("got %+v, %v", a, err)
 			}
 
-			ago := b.m.status().LastFailsafeAgo
+			ago := b.m.buildStatus().LastFailsafeAgo
 			if answered := ago >= 0 && ago < time.Minute; answered != tt.want {
 				t.Errorf("status says that it was last answered %s ago", ago)
 			}

@@ -71,7 +71,7 @@ func (s *featureStory) cutOver() {
 
 	closure := v1alpha1.Closure{ID: "closure-1", Stage: v1alpha1.ClosureFinal}
 	for _, m := range s.managers {
-		m.followClosure(map[string]string{v1alpha1.AnnotationClosed: closure.String()})
+		m.applyClosedAnnotation(map[string]string{v1alpha1.AnnotationClosed: closure.String()})
 	}
 
 	s.standby.task.Cutover = &backup.Cutover{ID: "open", Closure: closure.ID}
@@ -282,7 +282,7 @@ func (s *featureStory) rebuildFromStore() {
 
 	grow := fmt.Sprintf("ALTER DATABASE %s MODIFY FILE (NAME = %[1]s, SIZE = 1100MB)", s.database)
 	s.await("growing the database between two backups", func() error { return s.try(0, grow) })
-	s.until("the database counts as large", func() bool { return len(s.manager().status().Seeds.Large) > 0 })
+	s.until("the database counts as large", func() bool { return len(s.manager().buildStatus().Seeds.Large) > 0 })
 
 	s.run(0, "ALTER AVAILABILITY GROUP [ag1] SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0)",
 		tsql.RemoveReplica("ag1", node.Name))
@@ -309,7 +309,7 @@ func (s *featureStory) rebuildFromStore() {
 			External:  true,
 			Contained: s.contained,
 			Replica:   replica,
-			FromStore: s.manager().status().Seeds.Large,
+			FromStore: s.manager().buildStatus().Seeds.Large,
 		},
 	})
 	s.synchronized(0)

@@ -154,7 +154,7 @@ func (s *featureStory) backUp() {
 
 		return err
 	})
-	s.await("saving the logins", func() error { return s.manager().saveSet(s.t.Context()) })
+	s.await("saving the logins", func() error { return s.manager().saveServerObjects(s.t.Context()) })
 }
 
 // expectColumn waits until a query in a database returns these values.

@@ -14,9 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// fenceOrder is one entry of the annotation kubectl-mssql.io/fenced. It keeps this replica's server
+// fenceRequest is one entry of the annotation kubectl-mssql.io/fenced. It keeps this replica's server
 // stopped; the pod and its volume stay.
-type fenceOrder = v1alpha1.FencedReplica
+type fenceRequest = v1alpha1.FencedReplica
 
 // These constants set how often the fence annotation is read, and the timeout of each read.
 const (
@@ -26,7 +26,7 @@ const (
 
 // readFence returns the fence request for this replica from the API server, or nil if there is none. The same request
 // tells whether the server is closed.
-func (m *manager) readFence(ctx context.Context) (*fenceOrder, error) {
+func (m *manager) readFence(ctx context.Context) (*fenceRequest, error) {
 	ctx, cancel := context.WithTimeout(ctx, fenceTimeout)
 	defer cancel()
 
@@ -35,7 +35,7 @@ func (m *manager) readFence(ctx context.Context) (*fenceOrder, error) {
 		return nil, err
 	}
 
-	m.followClosure(annotations)
+	m.applyClosedAnnotation(annotations)
 
 	orders, err := v1alpha1.ParseFenced(annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
@@ -51,9 +51,9 @@ func (m *manager) readFence(ctx context.Context) (*fenceOrder, error) {
 	return nil, nil
 }
 
-// firstFence returns the fence request that applies at the start. If the API server does not respond, it
+// initialFence returns the fence request that applies at the start. If the API server does not respond, it
 // returns the stored one.
-func (m *manager) firstFence(ctx context.Context) *fenceOrder {
+func (m *manager) initialFence(ctx context.Context) *fenceRequest {
 	known := m.stateFile.Get().Fenced
 	if m.api == nil {
 		return nil
@@ -65,12 +65,12 @@ func (m *manager) firstFence(ctx context.Context) *fenceOrder {
 		return known
 	}
 
-	m.rememberFence(order)
+	m.storeFence(order)
 
 	return order
 }
 
-func (m *manager) rememberFence(order *fenceOrder) {
+func (m *manager) storeFence(order *fenceRequest) {
 	if reflect.DeepEqual(m.stateFile.Get().Fenced, order) {
 		return
 	}
@@ -80,8 +80,8 @@ func (m *manager) rememberFence(order *fenceOrder) {
 	}
 }
 
-// fencePause is short during a cutover, whose clients are waiting.
-func (m *manager) fencePause() time.Duration {
+// fencePollInterval is short during a cutover, whose clients are waiting.
+func (m *manager) fencePollInterval() time.Duration {
 	if m.closer.InProgress() {
 		return fenceInterval / 10
 	}
@@ -91,7 +91,7 @@ func (m *manager) fencePause() time.Duration {
 
 // fenceLoop polls the fence annotation and sends the result to the supervisor, until ctx ends.
 func (m *manager) fenceLoop(ctx context.Context) {
-	for m.Pause(ctx, m.fencePause()) {
+	for m.Pause(ctx, m.fencePollInterval()) {
 		order, err := m.readFence(ctx)
 		if ctx.Err() != nil {
 			return
@@ -103,15 +103,15 @@ func (m *manager) fenceLoop(ctx context.Context) {
 			continue // keep the last known state
 		}
 
-		m.rememberFence(order)
-		drain(m.fences)
+		m.storeFence(order)
+		drainChannel(m.fences)
 		m.fences <- order
 	}
 }
 
 // stayFenced keeps the server stopped until the replica is unfenced or the container is told to stop. The container
 // then exits, so the next run begins without authority (R3).
-func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, order *fenceOrder) {
+func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, order *fenceRequest) {
 	m.View.Update(func(v *local.View) {
 		v.Phase = local.PhaseFenced
 		v.Alive = false
@@ -127,7 +127,7 @@ func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, orde
 		case <-ctx.Done():
 			return
 		case sig := <-signals:
-			if isStop(sig) {
+			if isStopSignal(sig) {
 				return
 			}
 		case now := <-m.fences:

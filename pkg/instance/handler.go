@@ -18,7 +18,7 @@ type handler struct{ m *manager }
 // Status implements managerapi.Handler.
 func (h handler) Status(context.Context) ag.ManagerStatus {
 	number := h.m.changes.Now() // first, so that the status is not older than its number
-	s := h.m.status()
+	s := h.m.buildStatus()
 	s.Change = number.Change
 	s.MeasuredAgo = number.MeasuredAgo
 
@@ -30,7 +30,7 @@ func (h handler) PollChanges(ctx context.Context, change int64) ag.ChangePoll {
 	return h.m.changes.PollChanges(ctx, change)
 }
 
-func (m *manager) status() ag.ManagerStatus {
+func (m *manager) buildStatus() ag.ManagerStatus {
 	now := m.Clock.Now().Mono
 	v := m.View.Snapshot()
 	s := m.guard.State().Manager(now)
@@ -101,7 +101,7 @@ func (h handler) Seal(_ context.Context, r managerapi.SealRequest) (managerapi.S
 		return managerapi.SealAnswer{}, err
 	}
 
-	return managerapi.SealAnswer{Sealed: answer.OK, Reason: answer.Why, Manager: h.m.status()}, nil
+	return managerapi.SealAnswer{Sealed: answer.OK, Reason: answer.Why, Manager: h.m.buildStatus()}, nil
 }
 
 // Failsafe implements managerapi.Handler.

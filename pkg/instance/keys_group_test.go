@@ -33,7 +33,7 @@ func (g *databaseGroup) keys(i int) ag.Keys {
 		g.t.Fatal(err)
 	}
 
-	return *m.status().Keys
+	return *m.buildStatus().Keys
 }
 
 func (g *databaseGroup) send(i int, t ag.Task) ag.TaskAnswer {
@@ -110,7 +110,7 @@ func TestKeys_AnEncryptedDatabaseJoinsWhenItsCertificateHasArrived(t *testing.T)
 			t.Fatalf("got %+v after the export %+v", a, answer)
 		}
 
-		if now := g.managers[1].status().Keys; len(now.Held) != 2 ||
+		if now := g.managers[1].buildStatus().Keys; len(now.Held) != 2 ||
 			len(now.Needed) != 1 ||
 			now.Needed[0].Thumbprint != needed[0].Thumbprint {
 			t.Errorf("after the copy the secondary says %+v", now)
@@ -133,7 +133,7 @@ func TestKeys_AnEncryptedDatabaseJoinsWhenItsCertificateHasArrived(t *testing.T)
 		search("a printed answer", fmt.Appendf(nil, "%v %+v %#v", answer, key, key))
 
 		for i, m := range g.managers {
-			status, _ := json.Marshal(m.status())
+			status, _ := json.Marshal(m.buildStatus())
 			search("the status", status)
 
 			for _, dir := range []string{m.Options.DataDir, g.cluster.Nodes[i].Dir} {

@@ -95,7 +95,7 @@ type manager struct {
 	// volumeGone gets one error if the data volume is detached.
 	volumeGone chan *exit.Error
 	// fences carries the newest fence request, or nil if there is none.
-	fences chan *fenceOrder
+	fences chan *fenceRequest
 
 	// resetsSA is true if the current sqlservr was told to set the password of sa, and hasResetSA if any
 	// of this run was.
@@ -103,28 +103,28 @@ type manager struct {
 	resetsSA, hasResetSA bool
 }
 
-// outside is what the parts of a run use besides the local server.
-type outside struct {
-	api   authority.ControlPlane
-	reach endpointprobe.ConnectFunc
-	// lists is nil if logins and jobs are not copied.
-	lists  serverobjects.Lister
-	spool  spool.Ports
-	mounts *mounts.Reconciler
+// externalDeps is what the parts of a run use besides the local server.
+type externalDeps struct {
+	api     authority.ControlPlane
+	connect endpointprobe.ConnectFunc
+	// objectLister is nil if logins and jobs are not copied.
+	objectLister serverobjects.Lister
+	spool        spool.Ports
+	mounts       *mounts.Reconciler
 	// removeFile deletes a file of the server. It is nil if those are not in the file system.
 	removeFile func(path string) error
 	// answersChangePolls is true if the operator may ask for the number of changes.
 	answersChangePolls bool
 }
 
-// firstState returns the lease state with which a run begins: it has no authority, and knows what earlier
+// initialLeaseState returns the lease state with which a run begins: it has no authority, and knows what earlier
 // runs have stored.
-func firstState(server *local.Server, file *volume.StateFile) lease.State {
+func initialLeaseState(server *local.Server, file *volume.StateFile) lease.State {
 	return lease.NewState(server.Run, server.Config.UID, server.Timing(), server.Clock.Now(), file.Get().Authority)
 }
 
-// assemble creates the parts of a run and connects them. Only the guard gets the function that kills the server.
-func assemble(server *local.Server, file *volume.StateFile, first lease.State, out outside) *manager {
+// assembleManager creates the parts of a run and connects them. Only the guard gets the function that kills the server.
+func assembleManager(server *local.Server, file *volume.StateFile, first lease.State, out externalDeps) *manager {
 	m := &manager{
 		Server:     server,
 		api:        out.api,
@@ -134,13 +134,13 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 		mounts:     out.mounts,
 		kills:      make(chan *exit.Error, 1),
 		volumeGone: make(chan *exit.Error, 1),
-		fences:     make(chan *fenceOrder, 1),
+		fences:     make(chan *fenceRequest, 1),
 	}
 	m.site.Commands = advice.For(server.Config.Namespace, server.Config.Name)
 	m.site.MaxSize = func(kind v1alpha1.VolumeKind) int64 { return server.CurrentConfig().MaxSizes[kind] }
 	m.guard = authority.NewGuard(server, out.api, first, file, m.kill)
 	m.commitRule = commitrule.NewReconciler(server, m.guard)
-	m.prober = endpointprobe.NewProber(server, m.guard.State, out.reach)
+	m.prober = endpointprobe.NewProber(server, m.guard.State, out.connect)
 	m.databases = databases.NewMaintainer(server, databases.Deps{
 		LeaseState:         m.guard.State,
 		Holds:              m.guard.Holds,
@@ -151,7 +151,7 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	m.databases.Certified = func(ctx context.Context, name string) error {
 		return m.keys.Await(ctx, name, m.databases.Others)
 	}
-	m.copier = serverobjects.NewCopier(server, m.guard.State, out.lists)
+	m.copier = serverobjects.NewCopier(server, m.guard.State, out.objectLister)
 	m.backups = backups.NewScheduler(server, m.site, backups.Deps{LeaseState: m.guard.State, Busy: m.tasks.Databases})
 	m.encryptor = encryption.New(server, encryption.Deps{
 		Certificates: m.keys.Names,
@@ -206,7 +206,7 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	m.backups.Joining = m.seeder.Joining
 	m.monitor.Closing = m.closer.Report
 	if out.answersChangePolls {
-		m.changes = changes.New(server, m.status)
+		m.changes = changes.New(server, m.buildStatus)
 	}
 
 	return m

@@ -93,7 +93,7 @@ func NewLoops(p Ports) (*Loops, error) {
 		return nil, err
 	}
 
-	first := firstState(server, files.State)
+	first := initialLeaseState(server, files.State)
 	first.Omit = p.Omit
 	if p.Before != nil && p.Omit.Has("R3") {
 		old := p.Before.m.guard.State()
@@ -101,10 +101,10 @@ func NewLoops(p Ports) (*Loops, error) {
 		first.GrantedEpoch = old.GrantedEpoch
 	}
 
-	m := assemble(server, files.State, first, outside{
+	m := assembleManager(server, files.State, first, externalDeps{
 		api:                authority.ControlPlaneWithClient(p.API, p.Config),
-		reach:              p.Reach,
-		lists:              p.Lists,
+		connect:            p.Reach,
+		objectLister:       p.Lists,
 		spool:              p.Spool,
 		answersChangePolls: p.CountsChanges,
 	})
@@ -144,11 +144,11 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 }
 
 // Simulated returns the loops that the simulation runs. Start each in its own goroutine.
-func (l *Loops) Simulated() []func(context.Context) { return l.of(simulated) }
+func (l *Loops) Simulated() []func(context.Context) { return l.loopsInSet(simulated) }
 
 // Duties returns the loops that a replica of a group needs besides [Loops.Rounds] to work for a real operator: they
 // create and copy logins, and fill the status. With them, do not call [Loops.ServerAccepts].
-func (l *Loops) Duties() []func(context.Context) { return l.of(duty) }
+func (l *Loops) Duties() []func(context.Context) { return l.loopsInSet(operatorSupport) }
 
 // QueueLoop is the one of the duties that measures the backlog.
 func (l *Loops) QueueLoop(ctx context.Context) { l.m.monitor.QueueLoop(ctx) }
@@ -156,10 +156,10 @@ func (l *Loops) QueueLoop(ctx context.Context) { l.m.monitor.QueueLoop(ctx) }
 // KeyLoop is the one of the duties that reads certificates and master keys.
 func (l *Loops) KeyLoop(ctx context.Context) { l.m.keys.Loop(ctx) }
 
-// of returns one set of loops. A simulated standalone server gets those of a group, too.
-func (l *Loops) of(set loopSet) (rounds []func(context.Context)) {
-	for _, row := range l.m.loops(true) {
-		if row.when && row.set == set {
+// loopsInSet returns one set of loops. A simulated standalone server gets those of a group, too.
+func (l *Loops) loopsInSet(set loopSet) (rounds []func(context.Context)) {
+	for _, row := range l.m.allLoops(true) {
+		if row.enabled && row.set == set {
 			rounds = append(rounds, row.run)
 		}
 	}

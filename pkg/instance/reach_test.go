@@ -72,12 +72,12 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 			tries.Store(0)
 			b.run(5 * time.Second)
 
-			if got := b.m.status().CutOffFrom; got != step.want || tries.Load() > 0 != step.tried {
+			if got := b.m.buildStatus().CutOffFrom; got != step.want || tries.Load() > 0 != step.tried {
 				t.Errorf("%s: cut off from %q after %d attempts, want %q, tried %t",
 					step.name, got, tries.Load(), step.want, step.tried)
 			}
 
-			if got := b.m.status().Reaches; slices.Equal(got, []string{"ag1-2"}) != step.tried {
+			if got := b.m.buildStatus().Reaches; slices.Equal(got, []string{"ag1-2"}) != step.tried {
 				t.Errorf("%s: reaches %v", step.name, got)
 			}
 		}

@@ -127,7 +127,7 @@ func (n *newServers) start() {
 func (n *newServers) restart() {
 	n.stop()
 	old := n.managers[0]
-	n.managers[0] = assemble(old.Server, old.stateFile, firstState(old.Server, old.stateFile), outside{
+	n.managers[0] = assembleManager(old.Server, old.stateFile, initialLeaseState(old.Server, old.stateFile), externalDeps{
 		api:   old.api,
 		spool: old.site.Ports,
 	})
@@ -357,7 +357,7 @@ func volumeGrows(t *testing.T, lost lostServer) {
 	go m.meter.Loop(t.Context())
 	n.until("the manager asks for a larger volume", func() bool {
 		r := n.recover(0, lost.task(), backup.RecoveryPlanning)
-		volumes := m.status().Volumes
+		volumes := m.buildStatus().Volumes
 
 		return strings.Contains(r.Step, "expand the volume") && len(volumes) > 0 && volumes[0].AwaitedBytes > 1<<30
 	})
@@ -548,8 +548,8 @@ func groupComesBack(t *testing.T, lost lostServer) {
 	task := lost.task()
 	task.EnableJobs = true
 	if r := n.recover(0, task, backup.RecoveryJoining); r.Certificates != 1 ||
-		!slices.Equal(n.managers[0].status().Recovered, []string{"orders", "stock"}) {
-		t.Fatalf("%+v; to join: %q", r, n.managers[0].status().Recovered)
+		!slices.Equal(n.managers[0].buildStatus().Recovered, []string{"orders", "stock"}) {
+		t.Fatalf("%+v; to join: %q", r, n.managers[0].buildStatus().Recovered)
 	}
 
 	if r := n.recover(0, task, backup.RecoveryJoining); !strings.Contains(strings.Join(r.Notes, "\n"),
@@ -577,7 +577,7 @@ func groupComesBack(t *testing.T, lost lostServer) {
 	n.declared(0, "stock")
 	n.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}, backup.RecoveryDone)
 
-	if n.expect(map[string]string{jobEnabled: "1"}); len(n.managers[0].status().Recovered) > 0 {
+	if n.expect(map[string]string{jobEnabled: "1"}); len(n.managers[0].buildStatus().Recovered) > 0 {
 		t.Error("databases are still to join")
 	}
 }

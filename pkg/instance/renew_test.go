@@ -61,7 +61,7 @@ func TestRenewal_AHolderKeepsBothLeases(t *testing.T) {
 			t.Errorf("persisted epoch %d, want 5", got)
 		}
 
-		s := b.m.status()
+		s := b.m.buildStatus()
 		if s.GrantedAgo < 4*time.Minute || s.HighestEpoch != 5 || s.HighestRule != 3 || s.LastFailsafeAgo >= 0 {
 			t.Errorf("status %+v", s)
 		}
@@ -191,7 +191,7 @@ func TestRenewal_EndsWhenTheGrantIsTakenAway(t *testing.T) {
 			t.Errorf("persisted epoch %d, want 6", got)
 		}
 
-		if b.m.status().GrantedAgo != 0 {
+		if b.m.buildStatus().GrantedAgo != 0 {
 			t.Error("it still says that it was granted")
 		}
 	})
@@ -687,7 +687,7 @@ func TestKill_BadDiagnosticsOfAPrimaryOnly(t *testing.T) {
 					t.Errorf("killed: %v", k)
 				}
 
-				if d := b.m.status().Diagnostics; d == nil || d.System != 3 || d.Failures < 2 {
+				if d := b.m.buildStatus().Diagnostics; d == nil || d.System != 3 || d.Failures < 2 {
 					t.Errorf("status says %+v", d)
 				}
 			})
@@ -737,7 +737,7 @@ func killsOnlyWithout(t *testing.T, key string) {
 			t.Errorf("killed with %s: %v", key, k)
 		}
 
-		if got := b.m.status(); got.HealthCheckOff != (key == "healthCheckOff") || got.Diagnostics.Failures < 2 {
+		if got := b.m.buildStatus(); got.HealthCheckOff != (key == "healthCheckOff") || got.Diagnostics.Failures < 2 {
 			t.Errorf("the status says off: %v, and %+v", got.HealthCheckOff, got.Diagnostics)
 		}
 

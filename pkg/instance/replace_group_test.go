@@ -442,7 +442,7 @@ func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 			t.Errorf("it belongs to %s", owner)
 		}
 
-		if got := r.managers[0].status().Restores; !slices.Equal(got.Beside, []string{r.task.KeptName()}) ||
+		if got := r.managers[0].buildStatus().Restores; !slices.Equal(got.Beside, []string{r.task.KeptName()}) ||
 			len(got.Running) > 0 {
 			t.Errorf("left alone: %+v", got)
 		}

@@ -121,11 +121,11 @@ func TestBacklog_AFailedReadingDoesNotEndARecovery(t *testing.T) {
 		})
 		b.run(monitor.CopiesInterval)
 
-		if got := b.m.status().Backlog; !got.Advancing() || got.Open != nil {
+		if got := b.m.buildStatus().Backlog; !got.Advancing() || got.Open != nil {
 			t.Errorf("after one failure: %+v", got)
 		}
 
-		if b.run(ag.WorkGracePeriod); b.m.status().Backlog != nil {
+		if b.run(ag.WorkGracePeriod); b.m.buildStatus().Backlog != nil {
 			t.Error("the last reading does not expire")
 		}
 	})

@@ -34,8 +34,8 @@ import (
 // lockTimeout is how long a run waits for another run's lock on the volume. The lock of a killed container is released
 // after a moment; a running one keeps it.
 const (
-	lockTimeout = 20 * time.Second
-	lockEvery   = 200 * time.Millisecond
+	lockTimeout       = 20 * time.Second
+	lockRetryInterval = 200 * time.Millisecond
 )
 
 // Run is the instance manager. It returns when the server has exited; [exit.CodeOf] gives the container's
@@ -47,7 +47,7 @@ func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStrea
 	// Ignore cancellation: a context that SIGTERM cancels must not interrupt the switchover before a stop.
 	ctx = context.WithoutCancel(ctx)
 	log := slog.New(slog.NewJSONHandler(streams.ErrOut,
-		&slog.HandlerOptions{ReplaceAttr: inUTC})).With("component", "instance-manager")
+		&slog.HandlerOptions{ReplaceAttr: logTimeInUTC})).With("component", "instance-manager")
 	// The group may write what this process and sqlservr create, so that a pod with another user ID can use the volume.
 	syscall.Umask(0o002)
 
@@ -89,11 +89,11 @@ func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStrea
 
 	defer flushErr()
 
-	return m.main(ctx, signals)
+	return m.runUntilExit(ctx, signals)
 }
 
-// inUTC keeps the log's times comparable when TZ is set for sqlservr.
-func inUTC(_ []string, a slog.Attr) slog.Attr {
+// logTimeInUTC keeps the log's times comparable when TZ is set for sqlservr.
+func logTimeInUTC(_ []string, a slog.Attr) slog.Attr {
 	if a.Key == slog.TimeKey && a.Value.Kind() == slog.KindTime {
 		a.Value = slog.TimeValue(a.Value.Time().UTC())
 	}
@@ -122,7 +122,7 @@ func newManager(
 		return nil, err
 	}
 
-	lock, err := volume.Lock(ctx, o, lockTimeout, lockEvery)
+	lock, err := volume.Lock(ctx, o, lockTimeout, lockRetryInterval)
 	if err != nil {
 		return nil, err
 	}
@@ -142,7 +142,7 @@ func newManager(
 	}
 
 	server := local.NewServer(o, cfg, id, files, log)
-	server.Run = ag.Run{Replica: id.Pod, PodUID: id.UID, Nonce: nonce, Node: id.Node, BootID: bootID()}
+	server.Run = ag.Run{Replica: id.Pod, PodUID: id.UID, Nonce: nonce, Node: id.Node, BootID: readBootID()}
 	server.Clock, server.Dial = local.SystemClock{}, server.Loopback(cfg.Port)
 	server.AlignPauses()
 
@@ -157,9 +157,9 @@ func newManager(
 		Kept:        &managerapi.Kept{},
 	}
 	server.Peers = client
-	out := outside{
-		reach:              endpointprobe.ConnectTCP,
-		lists:              &managerapi.Follower{Client: client},
+	out := externalDeps{
+		connect:            endpointprobe.ConnectTCP,
+		objectLister:       &managerapi.Follower{Client: client},
 		removeFile:         os.Remove,
 		answersChangePolls: true,
 	}
@@ -172,7 +172,7 @@ func newManager(
 
 	transfers := newTransfers(reaper)
 
-	out.spool, out.mounts = useVolumes(server, transfers)
+	out.spool, out.mounts = newSpoolAndMounts(server, transfers)
 	if api, err := authority.NewControlPlane(o.Kubeconfig, cfg); err == nil {
 		out.api = api
 	} else if cfg.Lease != "" {
@@ -181,7 +181,7 @@ func newManager(
 		log.Info("No API server is configured: the annotation for fencing has no effect", "err", err.Error())
 	}
 
-	m := assemble(server, files.State, firstState(server, files.State), out)
+	m := assembleManager(server, files.State, initialLeaseState(server, files.State), out)
 
 	environ, ignored := sqlservr.WithEnvFrom(os.Environ())
 	if len(ignored) > 0 {
@@ -206,17 +206,17 @@ func newNonce() (string, error) {
 	return hex.EncodeToString(b), nil
 }
 
-// bootID returns the node's boot ID, which the kubelet reports in status.nodeInfo.bootID, or "" if it cannot be read.
-func bootID() string {
+// readBootID returns the node's boot ID, which the kubelet reports in status.nodeInfo.readBootID, or "" if it cannot be read.
+func readBootID() string {
 	b, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {
 		return ""
 	}
 
-	return string(trimLine(b))
+	return string(trimLineEnding(b))
 }
 
-func trimLine(b []byte) []byte {
+func trimLineEnding(b []byte) []byte {
 	for len(b) > 0 && (b[len(b)-1] == '\n' || b[len(b)-1] == '\r') {
 		b = b[:len(b)-1]
 	}
@@ -224,8 +224,8 @@ func trimLine(b []byte) []byte {
 	return b
 }
 
-// main starts the listeners and the background loops, and supervises sqlservr until the instance manager must exit.
-func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
+// runUntilExit starts the listeners and the background loops, and supervises sqlservr until the instance manager must exit.
+func (m *manager) runUntilExit(ctx context.Context, signals <-chan os.Signal) error {
 	if err := sqlservr.BecomeSubreaper(); err != nil {
 		m.Log.Warn("Orphaned processes will not be cleaned up", "err", err.Error())
 	}
@@ -270,15 +270,15 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 		}
 	})
 
-	for _, l := range m.loops(m.Config.Group != "") {
-		if l.when && l.awaited {
+	for _, l := range m.allLoops(m.Config.Group != "") {
+		if l.enabled && l.awaited {
 			wg.Go(func() { l.run(loops) })
-		} else if l.when {
+		} else if l.enabled {
 			go l.run(loops)
 		}
 	}
 
-	err = m.supervise(ctx, signals)
+	err = m.superviseServer(ctx, signals)
 	switch code := exit.CodeOf(err); {
 	case err == nil:
 		m.Log.Info("Instance manager exits", "exitCode", code)

@@ -90,7 +90,7 @@ func TestCutover_LeavesADatabaseBehindOnlyWithAConsent(t *testing.T) {
 				source := p.source.managers[0]
 				closure := v1alpha1.Closure{ID: "closure-1", Stage: v1alpha1.ClosureFinal}
 				running.Go(func() { source.closer.Loop(ctx) })
-				source.followClosure(map[string]string{v1alpha1.AnnotationClosed: closure.String()})
+				source.applyClosedAnnotation(map[string]string{v1alpha1.AnnotationClosed: closure.String()})
 				p.source.until("the last backups", func() bool {
 					closing := source.closer.Report()
 

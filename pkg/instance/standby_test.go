@@ -91,7 +91,7 @@ func (p *pair) write(name string) (set chain.Set) {
 }
 
 func (p *pair) save() {
-	if err := p.source.managers[0].saveSet(p.Context()); err != nil {
+	if err := p.source.managers[0].saveServerObjects(p.Context()); err != nil {
 		p.Fatal(err)
 	}
 }
@@ -210,7 +210,7 @@ func TestStandby_APlannedCutoverLosesNoAcknowledgedRow(t *testing.T) {
 
 		m := p.source.managers[0]
 		running.Go(func() { m.closer.Loop(ctx) })
-		m.followClosure(map[string]string{
+		m.applyClosedAnnotation(map[string]string{
 			v1alpha1.AnnotationClosed: v1alpha1.Closure{ID: "closure-1", Stage: v1alpha1.ClosureFinal}.String(),
 		})
 
@@ -233,8 +233,8 @@ func TestStandby_APlannedCutoverLosesNoAcknowledgedRow(t *testing.T) {
 			t.Errorf("the newest login: %v", err)
 		}
 
-		if next := assemble(
-			m.Server, m.stateFile, firstState(m.Server, m.stateFile), outside{},
+		if next := assembleManager(
+			m.Server, m.stateFile, initialLeaseState(m.Server, m.stateFile), externalDeps{},
 		); !next.closer.InProgress() {
 			t.Error("the next run of the source's manager starts open")
 		}

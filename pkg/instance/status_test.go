@@ -16,7 +16,7 @@ func TestStatus_TellsVersionLevelBootAndTiming(t *testing.T) {
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(time.Second)
 
-		s := b.m.status()
+		s := b.m.buildStatus()
 		if s.Version != version.Get().Version || s.Level != ag.ManagerLevel || s.BootID != "boot-0" {
 			t.Errorf("got version %q, level %d, boot ID %q", s.Version, s.Level, s.BootID)
 		}
@@ -35,14 +35,14 @@ func TestStatus_ReportsThatTheManagerHasNoLogin(t *testing.T) {
 	t.Parallel()
 
 	m := newBench(t, t.TempDir()).m
-	if o := m.status().Objects; o != nil {
+	if o := m.buildStatus().Objects; o != nil {
 		t.Errorf("without a problem: %+v", o)
 	}
 
 	const problem = "ManagerLoginFailed: sa is disabled"
 	m.View.Update(func(v *local.View) { v.OwnLoginProblem = problem })
 
-	if o := m.status().Objects; o == nil || o.Problem != problem {
+	if o := m.buildStatus().Objects; o == nil || o.Problem != problem {
 		t.Errorf("got %+v", o)
 	}
 }

@@ -24,9 +24,9 @@ func newTransfers(reaper *sqlservr.Reaper) *transfer.Child {
 	return transfer.NewChild(reaper.Helper([]string{"/proc/self/exe", "instance", "transfer"}, os.Environ()))
 }
 
-// useVolumes returns the spool on the pod's volumes, and the keeper of those that can come and go.
-func useVolumes(server *local.Server, transfers *transfer.Child) (spool.Ports, *mounts.Reconciler) {
-	ports := spoolPorts(server, transfers)
+// newSpoolAndMounts returns the spool on the pod's volumes, and the keeper of those that can come and go.
+func newSpoolAndMounts(server *local.Server, transfers *transfer.Child) (spool.Ports, *mounts.Reconciler) {
+	ports := newSpoolPorts(server, transfers)
 	deps := mounts.Deps{Waiting: func(d spool.Disk) (int, error) { return backups.Waiting(d, ports.Policy()) }}
 	if server.Options.Mounts(v1alpha1.VolumeBackup) {
 		deps.Spool = spool.NewSplit(server.Options)
@@ -40,8 +40,8 @@ func useVolumes(server *local.Server, transfers *transfer.Child) (spool.Ports, *
 	return ports, keeper
 }
 
-// spoolPorts connects backups to the data volume, the mounted files and the real store.
-func spoolPorts(server *local.Server, transfers *transfer.Child) spool.Ports {
+// newSpoolPorts connects backups to the data volume, the mounted files and the real store.
+func newSpoolPorts(server *local.Server, transfers *transfer.Child) spool.Ports {
 	last := server.Config.Backup
 	var mu sync.Mutex
 

@@ -19,17 +19,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// supervise runs sqlservr until the instance manager must exit. Its result decides the container's exit code.
-func (m *manager) supervise(ctx context.Context, signals <-chan os.Signal) error {
-	order := m.firstFence(ctx)
+// superviseServer runs sqlservr until the instance manager must exit. Its result decides the container's exit code.
+func (m *manager) superviseServer(ctx context.Context, signals <-chan os.Signal) error {
+	order := m.initialFence(ctx)
 	for {
 		if order != nil {
 			m.stayFenced(ctx, signals, order)
 			return nil
 		}
 
-		next, err := m.serve(ctx, signals)
-		if !errors.Is(err, errServeAgain) {
+		next, err := m.runServerOnce(ctx, signals)
+		if !errors.Is(err, errKeepSupervising) {
 			return err
 		}
 
@@ -37,12 +37,12 @@ func (m *manager) supervise(ctx context.Context, signals <-chan os.Signal) error
 	}
 }
 
-// errServeAgain means that sqlservr was stopped on purpose and the instance manager keeps running.
-var errServeAgain = errors.New("serve again")
+// errKeepSupervising means that sqlservr was stopped on purpose and the instance manager keeps running.
+var errKeepSupervising = errors.New("serve again")
 
-// serve starts sqlservr once and supervises it until it exits. With errServeAgain, it also returns the
+// runServerOnce starts sqlservr once and supervises it until it exits. With errKeepSupervising, it also returns the
 // fence request, if any.
-func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOrder, error) {
+func (m *manager) runServerOnce(ctx context.Context, signals <-chan os.Signal) (*fenceRequest, error) {
 	c, err := m.startServer()
 	if err != nil {
 		return nil, err
@@ -51,12 +51,12 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 	for {
 		select {
 		case <-c.Ended:
-			m.sweep(c)
+			m.killRemainingProcesses(c)
 			m.Log.Error("SQL Server exited", "how", c.Describe())
 
 			if m.resetsSA {
 				// Some versions of SQL Server exit after they reset the password, with or without an error.
-				return nil, errServeAgain
+				return nil, errKeepSupervising
 			}
 
 			if code := c.ExitCode(); code != 0 {
@@ -65,16 +65,16 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 
 			return nil, nil
 		case sig := <-signals:
-			if !isStop(sig) {
-				m.passOn(c, sig)
+			if !isStopSignal(sig) {
+				m.forwardSignal(c, sig)
 				continue
 			}
 
 			m.Log.Info("Stop was requested", "signal", sig.String())
 
-			return nil, m.stop(ctx, c, signals, true)
+			return nil, m.stopServer(ctx, c, signals, true)
 		case <-ctx.Done():
-			return nil, m.stop(context.WithoutCancel(ctx), c, signals, false)
+			return nil, m.stopServer(context.WithoutCancel(ctx), c, signals, false)
 		case order := <-m.fences:
 			if order == nil {
 				continue
@@ -82,17 +82,17 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 
 			m.Log.Info("Server is fenced", "by", order.By, "reason", order.Reason)
 
-			if err := m.stop(ctx, c, signals, true); err != nil {
+			if err := m.stopServer(ctx, c, signals, true); err != nil {
 				return nil, err
 			}
 
-			return order, errServeAgain
+			return order, errKeepSupervising
 		case <-m.RestartRequests():
-			if err := m.stop(ctx, c, signals, false); err != nil {
+			if err := m.stopServer(ctx, c, signals, false); err != nil {
 				return nil, err
 			}
 
-			return nil, errServeAgain
+			return nil, errKeepSupervising
 		case e := <-m.kills:
 			return nil, m.killServer(c, e)
 		case e := <-m.volumeGone:
@@ -101,11 +101,11 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 	}
 }
 
-func isStop(sig os.Signal) bool {
+func isStopSignal(sig os.Signal) bool {
 	return sig == syscall.SIGTERM || sig == syscall.SIGINT || sig == syscall.SIGQUIT
 }
 
-func (m *manager) passOn(c *sqlservr.Process, sig os.Signal) {
+func (m *manager) forwardSignal(c *sqlservr.Process, sig os.Signal) {
 	if s, ok := sig.(syscall.Signal); ok {
 		if err := c.Signal(s); err != nil {
 			m.Log.Warn("Cannot forward the signal", "signal", sig.String(), "err", err.Error())
@@ -170,8 +170,8 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 	}
 
 	// Discard kill and restart requests that were meant for the previous process.
-	drain(m.kills)
-	drain(m.RestartRequests())
+	drainChannel(m.kills)
+	drainChannel(m.RestartRequests())
 	m.commitRule.ResetAside()
 	m.BeginStart(problems, paths.Cert)
 
@@ -200,7 +200,7 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 	return c, nil
 }
 
-func drain[T any](ch <-chan T) {
+func drainChannel[T any](ch <-chan T) {
 	for {
 		select {
 		case <-ch:
@@ -213,9 +213,9 @@ func drain[T any](ch <-chan T) {
 // stopTick is how often stop reevaluates its next step.
 const stopTick = 200 * time.Millisecond
 
-// stop stops sqlservr. If handover is true and the plan says so, it first waits for a switchover, which a second
+// stopServer stops sqlservr. If handover is true and the plan says so, it first waits for a switchover, which a second
 // SIGTERM cuts short. It then sends SIGTERM, and SIGKILL after the timeout. It returns nil after a clean stop.
-func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan os.Signal, handover bool) error {
+func (m *manager) stopServer(ctx context.Context, c *sqlservr.Process, signals <-chan os.Signal, handover bool) error {
 	began := m.Clock.Now().Mono
 	var stopping time.Duration
 	told := ""
@@ -252,7 +252,7 @@ func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan 
 
 		select {
 		case <-c.Ended:
-			m.sweep(c)
+			m.killRemainingProcesses(c)
 			m.Log.Info("SQL Server has stopped", "how", c.Describe())
 
 			if code := c.ExitCode(); code != 0 && code != 128+int(syscall.SIGTERM) {
@@ -263,7 +263,7 @@ func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan 
 		case e := <-m.kills:
 			return m.killServer(c, e)
 		case sig := <-signals:
-			if isStop(sig) {
+			if isStopSignal(sig) {
 				handover = false
 			}
 		case <-ctx.Done():
@@ -299,7 +299,7 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 		in.APIAway = now - v.APIOK
 		switch {
 		case s.Record == nil:
-		case m.needed(s.Record.Operation):
+		case m.isNeededBy(s.Record.Operation):
 			// The switchover still needs this server, so it is treated as the primary.
 			in.Holder = true
 			in.Server.Role = ag.RolePrimary
@@ -319,10 +319,10 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 	return in
 }
 
-// needed reports whether an operation in progress, with this replica as its source or target, still needs this server.
+// isNeededBy reports whether an operation in progress, with this replica as its source or target, still needs this server.
 // After the old primary goes offline, its numbers are compared with the target's (R20). Until the target is the
 // primary, the old primary is the complete copy that is promoted again if the target fails.
-func (m *manager) needed(op *ag.Operation) bool {
+func (m *manager) isNeededBy(op *ag.Operation) bool {
 	return op != nil && op.Phase != ag.PhasePublishing &&
 		(strings.EqualFold(op.From, m.Identity.Pod) || strings.EqualFold(op.Target, m.Identity.Pod))
 }
@@ -347,8 +347,8 @@ func (m *manager) killServer(c *sqlservr.Process, why *exit.Error) error {
 	return why
 }
 
-// sweep kills what is left of sqlservr after its first process has exited, and waits up to killTimeout for that.
-func (m *manager) sweep(c *sqlservr.Process) {
+// killRemainingProcesses kills what is left of sqlservr after its first process has exited, and waits up to killTimeout for that.
+func (m *manager) killRemainingProcesses(c *sqlservr.Process) {
 	c.Sweep()
 	m.View.Update(func(v *local.View) {
 		v.Phase = local.PhaseStopped

@@ -20,94 +20,94 @@ import (
 
 // taskKind says how the instance manager treats one kind of task. It has either ask or queued.
 type taskKind struct {
-	// ask answers the request. Long work continues in the loop of the part that it asks.
-	ask func(context.Context, *manager, ag.Task) ag.TaskAnswer
-	// queued does the work when the task has its turn in the queue m.tasks.
-	queued func(ctx context.Context, m *manager, t ag.Task, progress func(string, int)) (ag.TaskAnswer, error)
+	// answer answers the request. Long work continues in the loop of the part that it asks.
+	answer func(context.Context, *manager, ag.Task) ag.TaskAnswer
+	// runQueued does the work when the task has its turn in the queue m.tasks.
+	runQueued func(ctx context.Context, m *manager, t ag.Task, progress func(string, int)) (ag.TaskAnswer, error)
 	// needsLease reports whether only the holder of the Lease may carry out a task. Nil means that any replica may.
 	needsLease func(ag.Task) bool
 	// needsSpool makes the kind unknown to a run that takes no backups.
 	needsSpool bool
 	// namesGroup requires that Database.Group is this server's group.
 	namesGroup bool
-	// anyEpoch accepts an older epoch than this replica has seen, for a task that comes before the first.
-	anyEpoch bool
+	// acceptsOldEpoch accepts an older epoch than this replica has seen, for a task that comes before the first.
+	acceptsOldEpoch bool
 }
 
 var initKind = taskKind{
 	needsSpool: true,
 	namesGroup: true,
 	needsLease: func(t ag.Task) bool { return len(t.Init.Scripts) > 0 },
-	ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.scripts.Ask(t) },
+	answer:     func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.scripts.Ask(t) },
 }
 
 // taskKinds has a row for each kind of task. Package managerapi has checked that a task has the document of its kind.
 var taskKinds = map[ag.TaskKind]taskKind{
 	ag.TaskMember: {
 		needsLease: func(t ag.Task) bool { return t.Member.Create },
-		queued: func(ctx context.Context, m *manager, t ag.Task, progress func(string, int)) (ag.TaskAnswer, error) {
-			return ag.TaskAnswer{}, m.makeMember(ctx, *t.Member, progress)
+		runQueued: func(ctx context.Context, m *manager, t ag.Task, progress func(string, int)) (ag.TaskAnswer, error) {
+			return ag.TaskAnswer{}, m.createOrJoinGroup(ctx, *t.Member, progress)
 		},
 	},
 	ag.TaskDatabase: {
 		namesGroup: true,
 		needsLease: func(t ag.Task) bool { return !t.Database.Copy },
-		queued: func(ctx context.Context, m *manager, t ag.Task, progress func(string, int)) (ag.TaskAnswer, error) {
-			return m.databaseTask(ctx, *t.Database, progress)
+		runQueued: func(ctx context.Context, m *manager, t ag.Task, progress func(string, int)) (ag.TaskAnswer, error) {
+			return m.runDatabaseTask(ctx, *t.Database, progress)
 		},
 	},
 	ag.TaskReconnect: {
-		queued: func(ctx context.Context, m *manager, t ag.Task, _ func(string, int)) (ag.TaskAnswer, error) {
+		runQueued: func(ctx context.Context, m *manager, t ag.Task, _ func(string, int)) (ag.TaskAnswer, error) {
 			return ag.TaskAnswer{}, m.commitRule.Reconnect(ctx, *t.Reconnect)
 		},
 	},
 	ag.TaskLogin: {
 		needsLease: func(ag.Task) bool { return true },
-		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.AskLoginTask(t) },
+		answer:     func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.AskLoginTask(t) },
 	},
 	ag.TaskWindowsLogin: {
 		needsLease: func(ag.Task) bool { return true },
-		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.AskWindowsTask(t) },
+		answer:     func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.AskWindowsTask(t) },
 	},
 	ag.TaskMonitoringLogin: {
 		needsLease: func(ag.Task) bool { return true },
-		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.AskLoginTask(t) },
+		answer:     func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.AskLoginTask(t) },
 	},
 	ag.TaskInit:        initKind,
 	ag.TaskInitWithKey: initKind,
 	ag.TaskMasterKey: {
 		needsLease: func(t ag.Task) bool { return !t.MasterKey.Copy },
-		ask: func(ctx context.Context, m *manager, t ag.Task) ag.TaskAnswer {
+		answer: func(ctx context.Context, m *manager, t ag.Task) ag.TaskAnswer {
 			key, err := keys.DoMasterKeyTask(ctx, m.Server, *t.MasterKey)
 			return task.Finished(ag.TaskAnswer{MasterKey: key}, err)
 		},
 	},
 	ag.TaskObjects: {
-		ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.SyncNow(t.ID) },
+		answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.SyncNow(t.ID) },
 	},
 	ag.TaskStepAside: {
-		ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.commitRule.LetAside(*t.Aside) },
+		answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.commitRule.LetAside(*t.Aside) },
 	},
 	ag.TaskBackup: {
 		needsSpool: true,
-		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.backups.AskTask(t) },
+		answer:     func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.backups.AskTask(t) },
 	},
 	ag.TaskProof: {
 		needsSpool: true,
-		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.restoreTester.Ask(t) },
+		answer:     func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.restoreTester.Ask(t) },
 	},
 	ag.TaskReplace: {
 		needsSpool: true,
-		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.replacer.Ask(*t.Replace) },
+		answer:     func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.replacer.Ask(*t.Replace) },
 	},
 	ag.TaskRecover: {
-		needsSpool: true,
-		anyEpoch:   true,
-		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.recoverer.Ask(*t.Recover) },
+		needsSpool:      true,
+		acceptsOldEpoch: true,
+		answer:          func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.recoverer.Ask(*t.Recover) },
 	},
 	ag.TaskRestore: {
 		needsSpool: true,
-		ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer {
+		answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer {
 			if t.Restore.Import != nil {
 				return m.importer.Ask(*t.Restore)
 			}
@@ -115,10 +115,10 @@ var taskKinds = map[ag.TaskKind]taskKind{
 			return m.restorer.Ask(*t.Restore)
 		},
 	},
-	ag.TaskCertificate: {ask: func(ctx context.Context, m *manager, t ag.Task) ag.TaskAnswer {
+	ag.TaskCertificate: {answer: func(ctx context.Context, m *manager, t ag.Task) ag.TaskAnswer {
 		return task.Finished(ag.TaskAnswer{}, m.installCertificate(ctx, *t.Certificate))
 	}},
-	ag.TaskExportCertificate: {ask: func(ctx context.Context, m *manager, t ag.Task) ag.TaskAnswer {
+	ag.TaskExportCertificate: {answer: func(ctx context.Context, m *manager, t ag.Task) ag.TaskAnswer {
 		key, err := m.keys.Export(ctx, t.Export.Thumbprint)
 		return task.Finished(ag.TaskAnswer{Certificate: key}, err)
 	}},
@@ -126,19 +126,19 @@ var taskKinds = map[ag.TaskKind]taskKind{
 
 // Task implements managerapi.Handler.
 func (h handler) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error) {
-	if why := h.m.refuseTask(t); why != "" {
+	if why := h.m.whyNotRunTask(t); why != "" {
 		return task.Refused("%s", why), nil
 	}
 
-	if ask := taskKinds[t.Kind].ask; ask != nil {
+	if ask := taskKinds[t.Kind].answer; ask != nil {
 		return ask(ctx, h.m, t), nil
 	}
 
 	return h.m.tasks.Ask(t), nil
 }
 
-// refuseTask returns why this run must not carry out a task, or "".
-func (m *manager) refuseTask(t ag.Task) string {
+// whyNotRunTask returns why this run must not carry out a task, or "".
+func (m *manager) whyNotRunTask(t ag.Task) string {
 	s := m.guard.State()
 	switch kind, known := taskKinds[t.Kind]; {
 	case !known || (kind.needsSpool && !m.takesBackups()):
@@ -148,7 +148,7 @@ func (m *manager) refuseTask(t ag.Task) string {
 		return "the task belongs to another resource"
 	case kind.namesGroup && t.Database.Group != m.Config.Group:
 		return fmt.Sprintf("%s is not in group %q", m.Identity.Pod, t.Database.Group)
-	case t.Epoch < s.Persisted.Epoch && !kind.anyEpoch:
+	case t.Epoch < s.Persisted.Epoch && !kind.acceptsOldEpoch:
 		return fmt.Sprintf("the task is out of date: it has epoch %d, and %s has already seen %d",
 			t.Epoch, m.Identity.Pod, s.Persisted.Epoch)
 	case m.HasLease() && kind.needsLease != nil && kind.needsLease(t) && s.GrantedEpoch != t.Epoch:
@@ -162,7 +162,7 @@ func (m *manager) refuseTask(t ag.Task) string {
 func (m *manager) taskLoop(ctx context.Context) {
 	m.tasks.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		m.Log.Info("Task was started", "task", t.ID)
-		answer := task.Finished(taskKinds[t.Kind].queued(ctx, m, t, progress))
+		answer := task.Finished(taskKinds[t.Kind].runQueued(ctx, m, t, progress))
 		m.Log.Info("Task has ended", "task", t.ID, "state", string(answer.State), "err", answer.Error)
 
 		return answer
@@ -181,8 +181,8 @@ func (m *manager) installCertificate(ctx context.Context, t ag.CertificateTask) 
 	})
 }
 
-// databaseTask carries out a task for one database, unless that is being restored.
-func (m *manager) databaseTask(
+// runDatabaseTask carries out a task for one database, unless that is being restored.
+func (m *manager) runDatabaseTask(
 	ctx context.Context,
 	t ag.DatabaseTask,
 	progress func(string, int),
@@ -208,8 +208,8 @@ func (m *manager) databaseTask(
 	return answer, err
 }
 
-// makeMember creates the group on this server, or joins the server to it.
-func (m *manager) makeMember(ctx context.Context, t ag.MemberTask, progress func(string, int)) error {
+// createOrJoinGroup creates the group on this server, or joins the server to it.
+func (m *manager) createOrJoinGroup(ctx context.Context, t ag.MemberTask, progress func(string, int)) error {
 	if why := volume.OtherMachineKey(m.Options, m.Config, m.Identity.Pod); why != "" {
 		return &ag.Error{Kind: ag.ErrPerson, Message: why}
 	}

@@ -46,7 +46,7 @@ func TestTask_EachKindHasARowAndIsValidated(t *testing.T) {
 	for _, d := range declared {
 		name := d[1]
 		kind := ag.TaskKind(d[2])
-		if row := taskKinds[kind]; (row.ask == nil) == (row.queued == nil) {
+		if row := taskKinds[kind]; (row.answer == nil) == (row.runQueued == nil) {
 			t.Errorf("ag.%s needs a row with either ask or queued", name)
 		}
 

@@ -442,7 +442,7 @@ func TestTask_WithoutALeaseNoGrantIsAwaited(t *testing.T) {
 	create.Member.Create = true
 	for _, task := range []ag.Task{create, database} {
 		task.AGUID = b.m.Config.UID
-		if b.m.refuseTask(task) == "" {
+		if b.m.whyNotRunTask(task) == "" {
 			t.Errorf("%s begins before the grant is known", task.ID)
 		}
 	}
@@ -451,7 +451,7 @@ func TestTask_WithoutALeaseNoGrantIsAwaited(t *testing.T) {
 	b.m.Config.External = false
 	for _, task := range []ag.Task{create, database} {
 		task.AGUID = b.m.Config.UID
-		if why := b.m.refuseTask(task); why != "" {
+		if why := b.m.whyNotRunTask(task); why != "" {
 			t.Errorf("%s is refused: %s", task.ID, why)
 		}
 	}

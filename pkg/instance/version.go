@@ -28,12 +28,12 @@ func (m *manager) checkVersion() error {
 		return nil
 	}
 
-	return m.admit(p)
+	return m.admitProgram(p)
 }
 
-// admit records the program once its server responds. One that exits before, for example on a processor that it does
+// admitProgram records the program once its server responds. One that exits before, for example on a processor that it does
 // not support, has upgraded nothing, and the old image must still start.
-func (m *manager) admit(p volume.Program) error {
+func (m *manager) admitProgram(p volume.Program) error {
 	remedy := ""
 	if m.Config.Group != "" {
 		group := m.Identity.Pod[:max(0, strings.LastIndex(m.Identity.Pod, "-"))]
@@ -56,7 +56,9 @@ func (m *manager) admit(p volume.Program) error {
 }
 
 // Admit is the check before each start of a server with this version.
-func (l *Loops) Admit(version string) error { return l.m.admit(volume.Program{Version: version}) }
+func (l *Loops) Admit(version string) error {
+	return l.m.admitProgram(volume.Program{Version: version})
+}
 
 // Probe writes the version of SQL Server, or config.NoServer, to the file.
 func Probe(program, file string) error {
