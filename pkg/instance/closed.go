@@ -11,24 +11,29 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// assembleClosing connects the part that closes the server for a cutover. A server that was closed starts closed.
+// assembleClosing creates the part that closes the server to clients for a cutover. If an earlier run has stored that
+// the server is closed, it starts closed.
 func (m *manager) assembleClosing(saver *serverbackup.Saver) {
-	m.saver, m.closer = saver, cutover.New(m.Server, cutover.Deps{BackUpLast: m.backups.BackUpLast, Save: m.saveServerObjects})
+	m.saver = saver
+	m.closer = cutover.New(m.Server, cutover.Deps{BackUpLast: m.backups.BackUpLast, Save: m.saveServerObjects})
 	saver.Closing = m.closer.Closing
-	m.closer.Set(v1alpha1.Closed(map[string]string{v1alpha1.AnnotationClosed: m.stateFile.Get().Closed}))
+
+	storedAnnotations := map[string]string{v1alpha1.AnnotationClosed: m.stateFile.Get().Closed}
+	m.closer.Set(v1alpha1.Closed(storedAnnotations))
 }
 
-// applyClosedAnnotation passes on the resource's annotation, and stores it for a start while the API server does not respond.
+// applyClosedAnnotation tells the closer whether the resource's annotation closes the server for a cutover. It also
+// stores the annotation on the volume, so that it applies to a start while the API server does not respond.
 func (m *manager) applyClosedAnnotation(annotations map[string]string) {
 	m.closer.Set(v1alpha1.Closed(annotations))
 
 	if text := annotations[v1alpha1.AnnotationClosed]; text != m.stateFile.Get().Closed {
-		_, err := m.stateFile.Update(func(p *volume.State) { p.Closed = text })
+		_, err := m.stateFile.Update(func(state *volume.State) { state.Closed = text })
 		m.LogOnce("store the closure", err)
 	}
 }
 
-// saveServerObjects writes the logins and jobs to the store now.
+// saveServerObjects writes the logins and jobs to the backup store now.
 func (m *manager) saveServerObjects(ctx context.Context) error {
 	own, err := m.site.Own()
 	if err != nil {

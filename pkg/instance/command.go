@@ -41,15 +41,15 @@ func NewCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	return cmd
 }
 
-// memoryLimit is the soft limit of the instance manager. With that of its transfers, it fits beside SQL
-// Server in a container of 2 GiB.
+// memoryLimit is the soft memory limit of the instance manager. Together with the limit of its transfer process, it
+// fits beside SQL Server in a container of 2 GiB.
 const memoryLimit = 192 << 20
 
-// gcPercent is below Go's 100, because garbage takes memory from SQL Server.
+// gcPercent is below Go's default of 100, because garbage takes memory away from SQL Server.
 const gcPercent = 55
 
 func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
-	o := config.DefaultOptions()
+	options := config.DefaultOptions()
 	var volumes []string
 	var profiles profiling.Flag
 	cmd := &cobra.Command{
@@ -85,32 +85,37 @@ func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 			defer stop()
 
 			for _, kind := range volumes {
-				o.Volumes = append(o.Volumes, v1alpha1.VolumeKind(kind))
+				options.Volumes = append(options.Volumes, v1alpha1.VolumeKind(kind))
 			}
 
-			return Run(cmd.Context(), o, streams)
+			return Run(cmd.Context(), options, streams)
 		},
 	}
-	f := cmd.Flags()
-	f.StringVar(&o.ConfigFile, "config", o.ConfigFile, "Configuration file")
-	f.StringVar(&o.DataDir, "data-dir", o.DataDir, "Data directory of SQL Server")
-	f.StringSliceVar(&volumes, "volumes", nil, "Volumes that are mounted besides the data volume: log, tempdb, backup")
-	f.StringVar(&o.VolumesDir, "volumes-dir", o.VolumesDir, "Directory in which those volumes are mounted")
-	f.StringVar(&o.Program, "sqlservr", o.Program, "Program file of SQL Server")
-	f.StringVar(&o.SAPasswordFile, "sa-password-file", o.SAPasswordFile, "File with the password of the login sa")
-	f.StringVar(&o.OperatorPasswordFile, "operator-password-file", o.OperatorPasswordFile,
+	flags := cmd.Flags()
+	flags.StringVar(&options.ConfigFile, "config", options.ConfigFile, "Configuration file")
+	flags.StringVar(&options.DataDir, "data-dir", options.DataDir, "Data directory of SQL Server")
+	flags.StringSliceVar(&volumes, "volumes", nil,
+		"Volumes that are mounted besides the data volume: log, tempdb, backup")
+	flags.StringVar(&options.VolumesDir, "volumes-dir", options.VolumesDir,
+		"Directory in which those volumes are mounted")
+	flags.StringVar(&options.Program, "sqlservr", options.Program, "Program file of SQL Server")
+	flags.StringVar(&options.SAPasswordFile, "sa-password-file", options.SAPasswordFile,
+		"File with the password of the login sa")
+	flags.StringVar(&options.OperatorPasswordFile, "operator-password-file", options.OperatorPasswordFile,
 		"File with the password of the login kubectl_mssql")
-	f.StringVar(&o.TLSDir, "tls-dir", o.TLSDir, "Directory with tls.crt, tls.key, manager.crt, manager.key and ca.crt")
-	f.StringVar(&o.BackupDir, "backup-dir", o.BackupDir,
+	flags.StringVar(&options.TLSDir, "tls-dir", options.TLSDir,
+		"Directory with tls.crt, tls.key, manager.crt, manager.key and ca.crt")
+	flags.StringVar(&options.BackupDir, "backup-dir", options.BackupDir,
 		"Directory with store.json, the credentials of the backup store")
-	f.StringVar(&o.ProbeAddress, "probe-address", o.ProbeAddress, "Address of /startup, /live, /ready and /metrics")
-	f.StringVar(&o.ManagerAddress, "manager-address", o.ManagerAddress,
+	flags.StringVar(&options.ProbeAddress, "probe-address", options.ProbeAddress,
+		"Address of /startup, /live, /ready and /metrics")
+	flags.StringVar(&options.ManagerAddress, "manager-address", options.ManagerAddress,
 		"Address for the operator and the other instance managers")
-	f.Int32Var(&o.AdminPort, "admin-port", o.AdminPort,
+	flags.Int32Var(&options.AdminPort, "admin-port", options.AdminPort,
 		"Port of SQL Server's dedicated administrator connection on loopback; 0 for none")
-	f.StringVar(&o.Kubeconfig, "kubeconfig", o.Kubeconfig,
+	flags.StringVar(&options.Kubeconfig, "kubeconfig", options.Kubeconfig,
 		"Kubeconfig for the API server; the pod's ServiceAccount if empty")
-	profiles.AddTo(f)
+	profiles.AddTo(flags)
 
 	return cmd
 }

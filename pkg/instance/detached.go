@@ -11,17 +11,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// detachedVolumeLoop tells the supervisor when the volume of a moving instance is gone. Its server cannot commit any more, but
-// it would continue to serve stale reads and to run jobs.
+// detachedVolumeLoop tells the supervisor when the data volume has been detached, until ctx ends. It checks only an
+// instance that moves to another node when its node is lost. The old server cannot commit any more without its volume,
+// but it would continue to serve stale reads and to run jobs.
 func (m *manager) detachedVolumeLoop(ctx context.Context) {
-	for pause := time.Duration(0); local.Sleep(ctx, pause); {
-		pause = time.Minute
+	const (
+		configInterval = time.Minute
+		volumeInterval = 5 * time.Second
+	)
 
+	var pause time.Duration // the first check is immediate
+	for local.Sleep(ctx, pause) {
 		if !m.CurrentConfig().Moves {
+			pause = configInterval
 			continue
 		}
 
-		pause = 5 * time.Second
+		pause = volumeInterval
 
 		if err := volume.Detached(m.Options); err != nil {
 			m.volumeGone <- exit.Errorf(exit.Volume,

@@ -9,4 +9,7 @@
 //
 // If sqlservr exits by itself, the instance manager exits with the same code. The controller takes the container's exit
 // as proof that the server has stopped (R8).
+//
+// Begin reading at [Run] in run.go. manager.go connects the parts, which live in the subfolders, loops.go lists their
+// background loops, and supervisor.go starts and stops sqlservr. The simulation enters through [NewLoops] instead.
 package instance

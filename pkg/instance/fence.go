@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// fenceRequest is one entry of the annotation kubectl-mssql.io/fenced. It keeps this replica's server
-// stopped; the pod and its volume stay.
+// fenceRequest is one entry of the annotation kubectl-mssql.io/fenced. It keeps this replica's server stopped; the pod
+// and its volume stay.
 type fenceRequest = v1alpha1.FencedReplica
 
 // These constants set how often the fence annotation is read, and the timeout of each read.
@@ -24,8 +24,8 @@ const (
 	fenceTimeout  = 3 * time.Second
 )
 
-// readFence returns the fence request for this replica from the API server, or nil if there is none. The same request
-// tells whether the server is closed.
+// readFence returns the fence request for this replica from the API server, or nil if there is none. Because it has
+// read the annotations anyway, it also applies the one that closes the server for a cutover.
 func (m *manager) readFence(ctx context.Context) (*fenceRequest, error) {
 	ctx, cancel := context.WithTimeout(ctx, fenceTimeout)
 	defer cancel()
@@ -37,50 +37,52 @@ func (m *manager) readFence(ctx context.Context) (*fenceRequest, error) {
 
 	m.applyClosedAnnotation(annotations)
 
-	orders, err := v1alpha1.ParseFenced(annotations[v1alpha1.AnnotationFenced])
+	fences, err := v1alpha1.ParseFenced(annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return nil, err
 	}
 
-	for i := range orders {
-		if orders[i].Replica == m.Identity.Pod {
-			return &orders[i], nil
+	for i := range fences {
+		if fences[i].Replica == m.Identity.Pod {
+			return &fences[i], nil
 		}
 	}
 
 	return nil, nil
 }
 
-// initialFence returns the fence request that applies at the start. If the API server does not respond, it
-// returns the stored one.
+// initialFence returns the fence request that applies when the container starts, or nil. If the API server does not
+// respond, it returns the request that an earlier run has stored.
 func (m *manager) initialFence(ctx context.Context) *fenceRequest {
-	known := m.stateFile.Get().Fenced
+	stored := m.stateFile.Get().Fenced
 	if m.api == nil {
 		return nil
 	}
 
-	order, err := m.readFence(ctx)
+	fence, err := m.readFence(ctx)
 	if err != nil {
 		m.LogOnce("fenced", fmt.Errorf("read whether this replica is fenced: %w", err))
-		return known
+		return stored
 	}
 
-	m.storeFence(order)
+	m.storeFence(fence)
 
-	return order
+	return fence
 }
 
-func (m *manager) storeFence(order *fenceRequest) {
-	if reflect.DeepEqual(m.stateFile.Get().Fenced, order) {
+// storeFence writes the fence request, or its absence, to the state file if it has changed.
+func (m *manager) storeFence(fence *fenceRequest) {
+	if reflect.DeepEqual(m.stateFile.Get().Fenced, fence) {
 		return
 	}
 
-	if _, err := m.stateFile.Update(func(p *volume.State) { p.Fenced = order }); err != nil {
+	if _, err := m.stateFile.Update(func(state *volume.State) { state.Fenced = fence }); err != nil {
 		m.LogOnce("store the fence", err)
 	}
 }
 
-// fencePollInterval is short during a cutover, whose clients are waiting.
+// fencePollInterval returns the pause between two reads of the annotations. It is shorter during a cutover, because
+// clients are waiting for that to end.
 func (m *manager) fencePollInterval() time.Duration {
 	if m.closer.InProgress() {
 		return fenceInterval / 10
@@ -92,7 +94,7 @@ func (m *manager) fencePollInterval() time.Duration {
 // fenceLoop polls the fence annotation and sends the result to the supervisor, until ctx ends.
 func (m *manager) fenceLoop(ctx context.Context) {
 	for m.Pause(ctx, m.fencePollInterval()) {
-		order, err := m.readFence(ctx)
+		fence, err := m.readFence(ctx)
 		if ctx.Err() != nil {
 			return
 		}
@@ -103,15 +105,15 @@ func (m *manager) fenceLoop(ctx context.Context) {
 			continue // keep the last known state
 		}
 
-		m.storeFence(order)
+		m.storeFence(fence)
 		drainChannel(m.fences)
-		m.fences <- order
+		m.fences <- fence
 	}
 }
 
 // stayFenced keeps the server stopped until the replica is unfenced or the container is told to stop. The container
-// then exits, so the next run begins without authority (R3).
-func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, order *fenceRequest) {
+// then exits, so that the next run begins without the right to write, as every run must (R3).
+func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, fence *fenceRequest) {
 	m.View.Update(func(v *local.View) {
 		v.Phase = local.PhaseFenced
 		v.Alive = false
@@ -120,7 +122,7 @@ func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, orde
 		v.LocalKnown = false
 		v.LocalProblem = "this replica is fenced"
 	})
-	m.Log.Info("Replica stays fenced", "by", order.By, "reason", order.Reason)
+	m.Log.Info("Replica stays fenced", "by", fence.By, "reason", fence.Reason)
 
 	for {
 		select {
@@ -130,8 +132,8 @@ func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, orde
 			if isStopSignal(sig) {
 				return
 			}
-		case now := <-m.fences:
-			if now == nil {
+		case newest := <-m.fences:
+			if newest == nil {
 				m.Log.Info("Replica is no longer fenced: the container restarts")
 				return
 			}

@@ -17,12 +17,14 @@ type handler struct{ m *manager }
 
 // Status implements managerapi.Handler.
 func (h handler) Status(context.Context) ag.ManagerStatus {
-	number := h.m.changes.Now() // first, so that the status is not older than its number
-	s := h.m.buildStatus()
-	s.Change = number.Change
-	s.MeasuredAgo = number.MeasuredAgo
+	// Read the count of changes first, so that the status is at least as new as the count that it carries.
+	poll := h.m.changes.Now()
 
-	return s
+	status := h.m.buildStatus()
+	status.Change = poll.Change
+	status.MeasuredAgo = poll.MeasuredAgo
+
+	return status
 }
 
 // PollChanges implements managerapi.Handler.
@@ -30,68 +32,86 @@ func (h handler) PollChanges(ctx context.Context, change int64) ag.ChangePoll {
 	return h.m.changes.PollChanges(ctx, change)
 }
 
+// buildStatus collects what the operator must know about this run from all of its parts. It does not query SQL Server.
 func (m *manager) buildStatus() ag.ManagerStatus {
 	now := m.Clock.Now().Mono
-	v := m.View.Snapshot()
-	s := m.guard.State().Manager(now)
-	s.Version = version.Get().Version
-	s.Level = ag.ManagerLevel
-	s.HasVolumeLock = m.lock != nil
-	s.ServesUntil = m.ServesUntil()
-	s.Server = string(v.Phase)
-	s.Problems = v.Problems
+	view := m.View.Snapshot()
 
-	s.CutOffFrom = v.CutOffFrom
-	s.Reaches = v.Reaches
-	if v.OwnLoginProblem != "" && m.Config.Group == "" {
-		s.Problems = append(slices.Clip(s.Problems), v.OwnLoginProblem)
+	// The run, its leases and its server.
+	status := m.guard.State().Manager(now)
+	status.Version = version.Get().Version
+	status.Level = ag.ManagerLevel
+	status.HasVolumeLock = m.lock != nil
+	status.ServesUntil = m.ServesUntil()
+	status.Server = string(view.Phase)
+	status.Problems = view.Problems
+	status.CutOffFrom = view.CutOffFrom
+	status.Reaches = view.Reaches
+
+	// A replica of a group reports this problem in status.Objects instead.
+	if view.OwnLoginProblem != "" && m.Config.Group == "" {
+		status.Problems = append(slices.Clip(status.Problems), view.OwnLoginProblem)
 	}
 
-	if v.Alive && m.commitRule.SteppingAside() {
-		s.Server = ag.ServerStopping
+	if view.Alive && m.commitRule.SteppingAside() {
+		status.Server = ag.ServerStopping
 	}
 
-	s.Suspended = m.Objects.Get().Suspended
-	s.Removed = v.Removed
-	s.UnsavedLogs = v.UnsavedLogs
-	s.Backups = v.Backups
-	s.Missing = v.Missing
-	s.Users = v.Users
-	s.Collation = v.Collation
-	s.Product, s.Keys, s.Encryption = v.Product, m.keys.Status(), m.encryptor.Status()
-	s.Backlog = monitor.Backlog(&v, now)
-	s.Damaged = v.Damaged
-	s.NotOnline = v.NotOnline
-	s.StatesUnread = !v.StatesRead
-	s.Settings = m.settings.Status()
-	s.StrayFiles = v.StrayFiles
-	s.HealthCheckOff = v.HealthCheckOff
-	s.Archive, s.Uploading = m.backups.Summary(), m.uploads.Uploading()
+	// The databases, keys and settings.
+	status.Suspended = m.Objects.Get().Suspended
+	status.Removed = view.Removed
+	status.UnsavedLogs = view.UnsavedLogs
+	status.Backups = view.Backups
+	status.Missing = view.Missing
+	status.Users = view.Users
+	status.Collation = view.Collation
+	status.Product = view.Product
+	status.Keys = m.keys.Status()
+	status.Encryption = m.encryptor.Status()
+	status.Backlog = monitor.Backlog(&view, now)
+	status.Damaged = view.Damaged
+	status.NotOnline = view.NotOnline
+	status.StatesUnread = !view.StatesRead
+	status.Settings = m.settings.Status()
+	status.StrayFiles = view.StrayFiles
+	status.HealthCheckOff = view.HealthCheckOff
 
-	s.Seeds, s.Rebuilds = m.backups.Seeds(), m.seeder.Rebuilds()
-	s.Volumes = m.meter.Volumes()
-	for i, v := range s.Volumes {
-		s.Volumes[i].AwaitedBytes = m.site.Awaited(v.Kind)
-	}
+	m.addStorageStatus(&status)
 
-	s.Restores, s.Recovered = m.Objects.Get().Apart(), m.recoverer.ToJoin()
-	s.Problems = append(slices.Clip(s.Problems), v.OwnersHeld...)
-	s.Problems = append(s.Problems, m.copier.InsideProblems()...)
-	released, hindered := m.mounts.Status()
+	// The problems of the other parts. Clip keeps append from writing into the slice of the view.
+	status.Problems = append(slices.Clip(status.Problems), view.OwnersHeld...)
+	status.Problems = append(status.Problems, m.copier.InsideProblems()...)
+	releasedVolumes, mountProblems := m.mounts.Status()
+	status.ReleasedVolumes = releasedVolumes
+	status.Problems = append(status.Problems, mountProblems...)
 
-	s.ReleasedVolumes = released
-	s.Problems = append(s.Problems, hindered...)
 	if m.Config.Group != "" {
-		s.Objects = m.copier.Status(m.Clock.Now(), v.OwnLoginProblem)
+		status.Objects = m.copier.Status(m.Clock.Now(), view.OwnLoginProblem)
 	}
 
-	if v.DiagnosticsKnown {
-		d := v.Diagnostics
-		d.Ago = now - v.DiagnosticsAt
-		s.Diagnostics = &d
+	if view.DiagnosticsKnown {
+		diagnostics := view.Diagnostics
+		diagnostics.Ago = now - view.DiagnosticsAt
+		status.Diagnostics = &diagnostics
 	}
 
-	return s
+	return status
+}
+
+// addStorageStatus fills in the fields about backups, seeding from the store, volumes and restores.
+func (m *manager) addStorageStatus(status *ag.ManagerStatus) {
+	status.Archive = m.backups.Summary()
+	status.Uploading = m.uploads.Uploading()
+	status.Seeds = m.backups.Seeds()
+	status.Rebuilds = m.seeder.Rebuilds()
+
+	status.Volumes = m.meter.Volumes()
+	for i, volume := range status.Volumes {
+		status.Volumes[i].AwaitedBytes = m.site.Awaited(volume.Kind)
+	}
+
+	status.Restores = m.Objects.Get().Apart()
+	status.Recovered = m.recoverer.ToJoin()
 }
 
 // Seal implements managerapi.Handler.
@@ -120,19 +140,19 @@ func (h handler) Databases(context.Context) ag.DatabaseRecord {
 	return record
 }
 
-// Database implements managerapi.Handler.
-func (h handler) Database(ctx context.Context, r managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
-	if r.Joins {
-		h.m.seeder.Joins(r.Name)
+// Database implements managerapi.Handler. It describes this replica's copy of one database to another replica.
+func (h handler) Database(ctx context.Context, request managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
+	if request.Joins {
+		h.m.seeder.Joins(request.Name)
 	}
 
-	d, err := h.m.databases.Describe(ctx, r.Name)
-	d.Keys = h.m.keys.Status()
+	database, err := h.m.databases.Describe(ctx, request.Name)
+	database.Keys = h.m.keys.Status()
 	if h.m.takesBackups() {
-		d.Copy = h.m.seeder.State(r.Name)
+		database.Copy = h.m.seeder.State(request.Name)
 	}
 
-	return d, err
+	return database, err
 }
 
 // BackupFacts implements managerapi.Handler.

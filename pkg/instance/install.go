@@ -10,7 +10,7 @@ import (
 
 // Install copies the running binary to dest atomically, through a temporary file in the same directory. The init
 // container calls it, so that the SQL Server image needs no change.
-func Install(dest string) (err error) {
+func Install(dest string) error {
 	self, err := os.Executable()
 	if err != nil {
 		return fmt.Errorf("install: find the running program: %w", err)
@@ -19,6 +19,8 @@ func Install(dest string) (err error) {
 	return copyProgram(self, dest)
 }
 
+// copyProgram copies the file source to an executable file dest, atomically. If dest is a directory, the copy goes into
+// it under the name of source.
 func copyProgram(source, dest string) (err error) {
 	in, err := os.Open(source)
 	if err != nil {

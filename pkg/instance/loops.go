@@ -9,27 +9,35 @@ import (
 
 // loop is work that continues in the background until its context ends.
 type loop struct {
-	name    string
-	run     func(context.Context)
+	name string
+	run  func(context.Context)
+	// enabled is false if this run does not need the loop.
 	enabled bool
-	// awaited makes the exit wait for the loop. The exit of the container proves that the server is dead, so it waits
-	// for no upload (B4). The spool survives that.
+	// awaited makes the instance manager wait for the loop before it exits. Loops that may upload are not awaited: a
+	// failover takes the container's exit as proof that the server has stopped, so no upload may delay it (B4). The
+	// spool survives an interrupted upload.
 	awaited bool
 	set     loopSet
 }
 
-// loopSet says where a loop runs besides a pod.
+// loopSet says where a loop runs besides in a real pod.
 type loopSet int
 
 const (
 	podOnly         loopSet = iota
-	simulated               // in [Loops.Rounds]
-	operatorSupport         // in [Loops.Duties]
+	simulated               // also in [Loops.Simulated]
+	operatorSupport         // also in [Loops.Duties]
 )
 
-// allLoops returns all loops in the order of their start. The simulation's digests depend on that order.
+// allLoops returns all background loops in the order of their start. The simulation's digests depend on that order.
+// grouped is true if the server is a replica of a group.
 func (m *manager) allLoops(grouped bool) []loop {
-	const always, awaited, detached = true, true, false
+	const (
+		always   = true
+		awaited  = true
+		detached = false
+	)
+
 	leased := m.HasLease()
 	spooled := m.takesBackups()
 
@@ -52,12 +60,36 @@ func (m *manager) allLoops(grouped bool) []loop {
 		{name: "seeding from the store", run: m.seeder.Loop, enabled: spooled, awaited: detached, set: simulated},
 		{name: "number of changes", run: m.changes.Loop, enabled: m.changes != nil, awaited: detached, set: simulated},
 		{name: "login check and repair", run: m.LoginLoop, enabled: always, awaited: awaited, set: operatorSupport},
-		{name: "send and redo queues", run: m.monitor.QueueLoop, enabled: grouped, awaited: awaited, set: operatorSupport},
-		{name: "copying logins and jobs", run: m.copier.CopyLoop, enabled: grouped, awaited: awaited, set: operatorSupport},
+		{
+			name:    "send and redo queues",
+			run:     m.monitor.QueueLoop,
+			enabled: grouped,
+			awaited: awaited,
+			set:     operatorSupport,
+		},
+		{
+			name:    "copying logins and jobs",
+			run:     m.copier.CopyLoop,
+			enabled: grouped,
+			awaited: awaited,
+			set:     operatorSupport,
+		},
 		{name: "login tasks", run: m.copier.LoginTaskLoop, enabled: always, awaited: awaited, set: operatorSupport},
 		{name: "backup history", run: m.databases.BackupLoop, enabled: always, awaited: awaited, set: operatorSupport},
-		{name: "survey of databases", run: m.databases.SurveyLoop, enabled: always, awaited: awaited, set: operatorSupport},
-		{name: "certificates and master keys", run: m.keys.Loop, enabled: always, awaited: detached, set: operatorSupport},
+		{
+			name:    "survey of databases",
+			run:     m.databases.SurveyLoop,
+			enabled: always,
+			awaited: awaited,
+			set:     operatorSupport,
+		},
+		{
+			name:    "certificates and master keys",
+			run:     m.keys.Loop,
+			enabled: always,
+			awaited: detached,
+			set:     operatorSupport,
+		},
 		{name: "server settings", run: m.settings.Loop, enabled: always, awaited: detached, set: operatorSupport},
 		{name: "volume usage", run: m.meter.Loop, enabled: always, awaited: detached, set: podOnly},
 		{name: "log held for secondaries", run: m.meter.HeldLogLoop, enabled: grouped, awaited: awaited, set: podOnly},
@@ -102,7 +134,13 @@ func (m *manager) allLoops(grouped bool) []loop {
 			set:     podOnly,
 		},
 		{name: "statistics for metrics", run: m.stats.Loop, enabled: always, awaited: detached, set: podOnly},
-		{name: "noticing a detached volume", run: m.detachedVolumeLoop, enabled: !grouped, awaited: detached, set: podOnly},
+		{
+			name:    "noticing a detached volume",
+			run:     m.detachedVolumeLoop,
+			enabled: !grouped,
+			awaited: detached,
+			set:     podOnly,
+		},
 		{name: "fencing by annotation", run: m.fenceLoop, enabled: m.api != nil, awaited: awaited, set: podOnly},
 	}
 }

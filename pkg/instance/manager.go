@@ -71,9 +71,9 @@ type manager struct {
 	uploads       *uploads.Watcher
 	settings      *settings.Reconciler
 	stats         *statistics.Reader
-	// changes is nil in a run that counts none.
+	// changes counts the changes of the status for the operator's polls. It is nil in a run that does not count them.
 	changes *changes.Watcher
-	// tasks is the queue for databases and for membership in the group.
+	// tasks is the queue of the tasks for databases and for membership in the group.
 	tasks *task.Queue
 	// site is the spool and the store. Its Disk is nil in a run that neither takes nor restores backups.
 	site *spool.Site
@@ -90,70 +90,92 @@ type manager struct {
 	environ        []string
 	stdout, stderr *os.File
 
-	// kills carries a kill request (R6, R7) to the supervisor. Only the first one counts.
+	// kills carries the guard's request to kill the server (R6, R7) to the supervisor. Only the first request counts.
 	kills chan *exit.Error
 	// volumeGone gets one error if the data volume is detached.
 	volumeGone chan *exit.Error
 	// fences carries the newest fence request, or nil if there is none.
 	fences chan *fenceRequest
 
-	// resetsSA is true if the current sqlservr was told to set the password of sa, and hasResetSA if any
-	// of this run was.
-	// Only the supervisor uses them.
+	// resetsSA is true if the current sqlservr was told to reset the password of sa. hasResetSA is true if any sqlservr
+	// of this run was. Only the supervisor uses them.
 	resetsSA, hasResetSA bool
 }
 
-// externalDeps is what the parts of a run use besides the local server.
+// externalDeps holds what the parts of a run use besides the local server. A real run and a simulated one fill it
+// differently.
 type externalDeps struct {
 	api     authority.ControlPlane
 	connect endpointprobe.ConnectFunc
-	// objectLister is nil if logins and jobs are not copied.
+	// objectLister asks other replicas for their logins and jobs. It is nil if those are not copied.
 	objectLister serverobjects.Lister
 	spool        spool.Ports
 	mounts       *mounts.Reconciler
-	// removeFile deletes a file of the server. It is nil if those are not in the file system.
+	// removeFile deletes a file of the server. It is nil if the server's files are not in the file system.
 	removeFile func(path string) error
 	// answersChangePolls is true if the operator may ask for the number of changes.
 	answersChangePolls bool
 }
 
-// initialLeaseState returns the lease state with which a run begins: it has no authority, and knows what earlier
-// runs have stored.
+// initialLeaseState returns the lease state with which a run begins. The run has no right to write yet, and knows only
+// what earlier runs have stored.
 func initialLeaseState(server *local.Server, file *volume.StateFile) lease.State {
 	return lease.NewState(server.Run, server.Config.UID, server.Timing(), server.Clock.Now(), file.Get().Authority)
 }
 
 // assembleManager creates the parts of a run and connects them. Only the guard gets the function that kills the server.
-func assembleManager(server *local.Server, file *volume.StateFile, first lease.State, out externalDeps) *manager {
+func assembleManager(server *local.Server, file *volume.StateFile, initial lease.State, deps externalDeps) *manager {
 	m := &manager{
 		Server:     server,
-		api:        out.api,
+		api:        deps.api,
 		stateFile:  file,
 		tasks:      task.NewQueue(),
-		site:       spool.NewSite(out.spool),
-		mounts:     out.mounts,
+		site:       spool.NewSite(deps.spool),
+		mounts:     deps.mounts,
 		kills:      make(chan *exit.Error, 1),
 		volumeGone: make(chan *exit.Error, 1),
 		fences:     make(chan *fenceRequest, 1),
 	}
 	m.site.Commands = advice.For(server.Config.Namespace, server.Config.Name)
 	m.site.MaxSize = func(kind v1alpha1.VolumeKind) int64 { return server.CurrentConfig().MaxSizes[kind] }
-	m.guard = authority.NewGuard(server, out.api, first, file, m.kill)
+
+	// The order matters: a part can only be given the methods of the parts that exist already.
+	m.guard = authority.NewGuard(server, deps.api, initial, file, m.kill)
 	m.commitRule = commitrule.NewReconciler(server, m.guard)
-	m.prober = endpointprobe.NewProber(server, m.guard.State, out.connect)
-	m.databases = databases.NewMaintainer(server, databases.Deps{
+	m.prober = endpointprobe.NewProber(server, m.guard.State, deps.connect)
+	m.assembleDatabases(deps)
+	m.assembleBackups()
+	m.assembleRestores(deps)
+	m.assembleMonitoring()
+
+	if deps.answersChangePolls {
+		m.changes = changes.New(server, m.buildStatus)
+	}
+
+	return m
+}
+
+// assembleDatabases creates the parts that maintain the databases, and that read keys and copy logins and jobs.
+func (m *manager) assembleDatabases(deps externalDeps) {
+	m.databases = databases.NewMaintainer(m.Server, databases.Deps{
 		LeaseState:         m.guard.State,
 		Holds:              m.guard.Holds,
 		WithoutSecondaries: m.commitRule.WithoutSecondaries,
 		Busy:               m.tasks.Databases,
 	})
-	m.keys = keys.New(server)
+
+	m.keys = keys.New(m.Server)
 	m.databases.Certified = func(ctx context.Context, name string) error {
 		return m.keys.Await(ctx, name, m.databases.Others)
 	}
-	m.copier = serverobjects.NewCopier(server, m.guard.State, out.objectLister)
-	m.backups = backups.NewScheduler(server, m.site, backups.Deps{LeaseState: m.guard.State, Busy: m.tasks.Databases})
-	m.encryptor = encryption.New(server, encryption.Deps{
+
+	m.copier = serverobjects.NewCopier(m.Server, m.guard.State, deps.objectLister)
+}
+
+// assembleBackups creates the parts that take backups and encrypt databases, each of which needs the other.
+func (m *manager) assembleBackups() {
+	m.backups = backups.NewScheduler(m.Server, m.site, backups.Deps{LeaseState: m.guard.State, Busy: m.tasks.Databases})
+	m.encryptor = encryption.New(m.Server, encryption.Deps{
 		Certificates: m.keys.Names,
 		OwesFull:     m.backups.OwesFullWithTDE,
 		HasPlainFull: m.backups.HasFullWithoutTDE,
@@ -161,25 +183,30 @@ func assembleManager(server *local.Server, file *volume.StateFile, first lease.S
 	})
 	m.backups.DeclaredTDE = m.encryptor.Encrypted
 	m.backups.Keys = m.keys.Status
-	m.restorer = restore.New(server, restore.Deps{
+}
+
+// assembleRestores creates the restorer, the parts that build on it, and the runner of init scripts.
+func (m *manager) assembleRestores(deps externalDeps) {
+	m.restorer = restore.New(m.Server, restore.Deps{
 		Site:       m.backups.WatchedSite(),
 		BackUpLog:  m.backups.BackUpLog,
 		Others:     m.databases.Others,
 		Restored:   m.databases.Restored,
-		RemoveFile: out.removeFile,
+		RemoveFile: deps.removeFile,
 		BackUp:     m.backups.BackUp,
 	})
 	m.importer = imports.New(m.restorer, m.site)
 	m.assembleRecovery()
-	m.scripts = initscripts.New(server, m.databases.Create)
-	m.restoreTester = restoretest.New(server, restoretest.Deps{
+	m.scripts = initscripts.New(m.Server, m.databases.Create)
+	m.restoreTester = restoretest.New(m.Server, restoretest.Deps{
 		Testable:  m.backups.Testable,
 		Databases: m.backups.Databases,
 		Recheck:   m.backups.Recheck,
 		BackUpLog: m.backups.BackUpLog,
 	})
 	m.replacer = m.newReplacer()
-	m.seeder = storeseed.New(server, storeseed.Deps{
+
+	m.seeder = storeseed.New(m.Server, storeseed.Deps{
 		Policy:    func() *backup.Policy { return m.CurrentConfig().Backup },
 		Restorer:  m.restorer,
 		BackUpLog: m.backups.BackUpLog,
@@ -188,31 +215,34 @@ func assembleManager(server *local.Server, file *volume.StateFile, first lease.S
 	m.databases.Copies = m.seeder
 	m.databases.Hear = m.seeder.Hear
 	m.backups.Copying = m.seeder.Copying
-	m.monitor = monitor.New(server, m.guard.State, m.copier, append(m.guard.Collectors(), m.backups.Collectors()...)...)
+	m.backups.Joining = m.seeder.Joining
+}
+
+// assembleMonitoring creates the part that serves probes and metrics, and the remaining parts that watch the server.
+func (m *manager) assembleMonitoring() {
+	collectors := append(m.guard.Collectors(), m.backups.Collectors()...)
+	m.monitor = monitor.New(m.Server, m.guard.State, m.copier, collectors...)
 	m.monitor.Backups = m.backups
 	m.monitor.RestorePlans = m.restorer.ServePlan
+
 	m.uploads = uploads.NewWatcher(m.site.Disk)
 	m.monitor.ImportPlans = &uploads.Planner{Disk: m.site.Disk, Plan: m.importer.Plan, Asked: m.uploads.Wake}
 	m.monitor.Uploading = m.uploads.Uploading
-	m.meter = usage.New(server)
-	m.settings = settings.New(server)
+
+	m.meter = usage.New(m.Server)
+	m.settings = settings.New(m.Server)
 	m.monitor.Volumes = m.meter.Volumes
 	m.monitor.Registry.MustRegister(m.meter.Collector())
 	m.monitor.Registry.MustRegister(m.recoverer.Collector())
-	m.stats = statistics.New(server)
+
+	m.stats = statistics.New(m.Server)
 	m.monitor.Registry.MustRegister(m.stats)
+
 	m.monitor.Rebuilds = m.seeder.Rebuilds
-
-	m.backups.Joining = m.seeder.Joining
 	m.monitor.Closing = m.closer.Report
-	if out.answersChangePolls {
-		m.changes = changes.New(server, m.buildStatus)
-	}
-
-	return m
 }
 
-// assembleRecovery connects the parts that save a whole server and bring one back.
+// assembleRecovery creates the parts that back up the logins, jobs and certificates, and that restore a whole server.
 func (m *manager) assembleRecovery() {
 	m.recoverer = serverrestore.New(m.Server, serverrestore.Deps{
 		Site:    m.site,
@@ -224,6 +254,7 @@ func (m *manager) assembleRecovery() {
 	m.databases.Recovered = m.recoverer.Consents
 	m.copier.Restoring = m.recoverer.AwaitsLogins
 	m.databases.Admit = m.copier.Admit
+
 	saver := serverbackup.NewSaver(m.Server, serverbackup.Deps{
 		Epoch:    func() int64 { return m.guard.State().GrantedEpoch },
 		ObjectOf: func(sid string) string { return cmp.Or(m.copier.ObjectOf(sid), m.recoverer.ObjectOf(sid)) },
@@ -234,6 +265,7 @@ func (m *manager) assembleRecovery() {
 	m.assembleClosing(saver)
 }
 
+// newReplacer returns the part that replaces a database with a restored one.
 func (m *manager) newReplacer() *replace.Replacer {
 	return replace.New(m.Server, replace.Deps{
 		LeaseState: m.guard.State,
@@ -247,12 +279,13 @@ func (m *manager) newReplacer() *replace.Replacer {
 }
 
 // kill asks the supervisor to kill sqlservr at once.
-func (m *manager) kill(e *exit.Error) {
+func (m *manager) kill(reason *exit.Error) {
 	select {
-	case m.kills <- e:
+	case m.kills <- reason:
 	default: // a kill request is already pending
 	}
 }
 
-// takesBackups is false only in a simulation without a spool, or of an earlier release.
+// takesBackups reports whether this run can take and restore backups. That is false only in a simulation without a
+// spool, or in one of an earlier release.
 func (m *manager) takesBackups() bool { return m.site.Disk != nil && !m.Omit.Has("backups") }

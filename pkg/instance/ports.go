@@ -49,14 +49,15 @@ type Ports struct {
 	// Remember makes the text of a file durable before it returns.
 	Remember func(file string, b []byte) error
 	Log      *slog.Logger
-	// CountsChanges adds the loop behind the number of changes. Without it the number is 0, as in earlier releases.
+	// CountsChanges enables the loop that counts changes of the status. Without it the count is 0, as in earlier
+	// releases.
 	CountsChanges bool
 	// Omit disables safety rules. It is set only to prove that a rule is needed.
 	Omit ag.Omit
 	// Delay does the waiting of [local.Server.Stagger]. It can be nil.
 	Delay func(id int)
-	// Before is the previous run on the same volume, or nil. If Omit disables R3, the new run inherits
-	// its authority to write.
+	// Before is the previous run on the same volume, or nil. A new run must begin without the right to write (R3); if
+	// Omit disables that rule, it inherits the right from Before.
 	Before *Loops
 }
 
@@ -68,45 +69,49 @@ type clockFunc func() lease.Instant
 
 func (f clockFunc) Now() lease.Instant { return f() }
 
-// NewLoops creates a run. It fails if Remembered cannot be read.
-func NewLoops(p Ports) (*Loops, error) {
-	files, err := volume.Recall(p.Remembered, p.Remember, p.Config.UID)
+// NewLoops creates a run without a supervisor. It fails if ports.Remembered cannot be read, or if the state file cannot
+// be written.
+func NewLoops(ports Ports) (*Loops, error) {
+	files, err := volume.Recall(ports.Remembered, ports.Remember, ports.Config.UID)
 	if err != nil {
 		return nil, err
 	}
 
-	server := local.NewServer(p.Options, p.Config, p.Identity, files, p.Log)
+	server := local.NewServer(ports.Options, ports.Config, ports.Identity, files, ports.Log)
 	server.Run = ag.Run{
-		Replica: p.Identity.Pod,
-		PodUID:  p.Identity.UID,
-		Nonce:   p.Nonce,
-		Node:    p.Identity.Node,
-		BootID:  p.BootID,
+		Replica: ports.Identity.Pod,
+		PodUID:  ports.Identity.UID,
+		Nonce:   ports.Nonce,
+		Node:    ports.Identity.Node,
+		BootID:  ports.BootID,
 	}
-	server.Clock = clockFunc(p.Clock)
-	server.Dial = p.Dial
-	server.Peers = p.Peers
+	server.Clock = clockFunc(ports.Clock)
+	server.Dial = ports.Dial
+	server.Peers = ports.Peers
+	server.Omit = ports.Omit
+	server.Delay = ports.Delay
 
-	server.Omit = p.Omit
-	server.Delay = p.Delay
-	if _, err := files.State.Update(func(p *volume.State) { p.Runs++ }); err != nil {
+	if _, err := files.State.Update(func(state *volume.State) { state.Runs++ }); err != nil {
 		return nil, err
 	}
 
-	first := initialLeaseState(server, files.State)
-	first.Omit = p.Omit
-	if p.Before != nil && p.Omit.Has("R3") {
-		old := p.Before.m.guard.State()
-		first.Proof = old.Proof
-		first.GrantedEpoch = old.GrantedEpoch
+	initial := initialLeaseState(server, files.State)
+	initial.Omit = ports.Omit
+
+	// A new run must begin without the right to write (R3). A simulation can break that rule to prove
+	// that it is needed.
+	if ports.Before != nil && ports.Omit.Has("R3") {
+		previous := ports.Before.m.guard.State()
+		initial.Proof = previous.Proof
+		initial.GrantedEpoch = previous.GrantedEpoch
 	}
 
-	m := assembleManager(server, files.State, first, externalDeps{
-		api:                authority.ControlPlaneWithClient(p.API, p.Config),
-		connect:            p.Reach,
-		objectLister:       p.Lists,
-		spool:              p.Spool,
-		answersChangePolls: p.CountsChanges,
+	m := assembleManager(server, files.State, initial, externalDeps{
+		api:                authority.ControlPlaneWithClient(ports.API, ports.Config),
+		connect:            ports.Reach,
+		objectLister:       ports.Lists,
+		spool:              ports.Spool,
+		answersChangePolls: ports.CountsChanges,
 	})
 	m.View.Reset(nil)
 	m.Starts.Add(1)
@@ -117,14 +122,14 @@ func NewLoops(p Ports) (*Loops, error) {
 // ServerAccepts records that the server accepts logins.
 func (l *Loops) ServerAccepts() { l.m.EnterLogin(context.Background(), nil) }
 
-// Stop begins a stop, as SIGTERM does. Call the returned function repeatedly; it says whether to wait for the
-// switchover or to stop the server.
+// Stop begins a stop, as SIGTERM does. The caller must call the returned function repeatedly. Each call returns the
+// next step with its reason: wait for the switchover, or stop or kill the server.
 func (l *Loops) Stop() func() (lease.StopStep, string) {
-	began := l.m.Clock.Now().Mono
-	var stopping time.Duration
+	requestedAt := l.m.Clock.Now().Mono
+	var signaledAt time.Duration
 
 	return func() (lease.StopStep, string) {
-		step, why := lease.PlanStop(l.m.stopInput(began, stopping, true))
+		step, why := lease.PlanStop(l.m.stopInput(requestedAt, signaledAt, withHandover))
 		switch step {
 		case lease.StopWait:
 			l.m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
@@ -132,8 +137,8 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 			l.m.commitRule.BeginAside(context.Background())
 			step = lease.StopWait
 		case lease.StopServer:
-			if stopping == 0 {
-				stopping = max(l.m.Clock.Now().Mono, began+1)
+			if signaledAt == 0 {
+				signaledAt = max(l.m.Clock.Now().Mono, requestedAt+1) // never 0, which means "not yet"
 				l.m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
 			}
 		case lease.StopKill, lease.StopExit:
@@ -146,28 +151,31 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 // Simulated returns the loops that the simulation runs. Start each in its own goroutine.
 func (l *Loops) Simulated() []func(context.Context) { return l.loopsInSet(simulated) }
 
-// Duties returns the loops that a replica of a group needs besides [Loops.Rounds] to work for a real operator: they
-// create and copy logins, and fill the status. With them, do not call [Loops.ServerAccepts].
+// Duties returns the loops that a replica of a group needs besides [Loops.Simulated] to work with a real operator. They
+// create and copy logins, and fill the status. A caller that runs them must not call [Loops.ServerAccepts].
 func (l *Loops) Duties() []func(context.Context) { return l.loopsInSet(operatorSupport) }
 
-// QueueLoop is the one of the duties that measures the backlog.
+// QueueLoop runs only the loop of [Loops.Duties] that measures the send and redo queues.
 func (l *Loops) QueueLoop(ctx context.Context) { l.m.monitor.QueueLoop(ctx) }
 
-// KeyLoop is the one of the duties that reads certificates and master keys.
+// KeyLoop runs only the loop of [Loops.Duties] that reads certificates and master keys.
 func (l *Loops) KeyLoop(ctx context.Context) { l.m.keys.Loop(ctx) }
 
-// loopsInSet returns one set of loops. A simulated standalone server gets those of a group, too.
-func (l *Loops) loopsInSet(set loopSet) (rounds []func(context.Context)) {
-	for _, row := range l.m.allLoops(true) {
-		if row.enabled && row.set == set {
-			rounds = append(rounds, row.run)
+// loopsInSet returns the enabled loops of one set. A simulated standalone server also gets the loops of a group.
+func (l *Loops) loopsInSet(set loopSet) []func(context.Context) {
+	const grouped = true
+
+	var selected []func(context.Context)
+	for _, loop := range l.m.allLoops(grouped) {
+		if loop.enabled && loop.set == set {
+			selected = append(selected, loop.run)
 		}
 	}
 
-	return rounds
+	return selected
 }
 
-// TaskLoops returns those of the loops that carry out the tasks for declared databases and logins.
+// TaskLoops returns only the loops that carry out the tasks for declared databases and logins.
 func (l *Loops) TaskLoops() []func(context.Context) {
 	return []func(context.Context){l.m.taskLoop, l.m.copier.LoginTaskLoop}
 }
@@ -179,6 +187,7 @@ func (l *Loops) Ready() error { return monitor.Ready(l.m.View.Snapshot(), l.m.Cl
 // caller must ensure.
 func (l *Loops) Handler() managerapi.Handler { return lockedHandler{handler{l.m}} }
 
+// lockedHandler is a handler whose status always claims the volume's lock, which a simulated run has no file for.
 type lockedHandler struct{ handler }
 
 // Status implements managerapi.Handler.
@@ -189,5 +198,6 @@ func (h lockedHandler) Status(ctx context.Context) ag.ManagerStatus {
 	return s
 }
 
-// Kills receives the kill requests of R6 and R7. The caller must then kill sqlservr and end the run.
+// Kills returns the channel of the guard's requests to kill the server (R6, R7). On a request, the caller must kill
+// sqlservr and end the run.
 func (l *Loops) Kills() <-chan *exit.Error { return l.m.kills }

@@ -21,9 +21,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
-// Receive serves one session of an upload, as a process of its own in SQL Server's container (B5).
-func Receive(ctx context.Context, o config.Options, streams genericiooptions.IOStreams) error {
-	cfg, err := config.Load(o.ConfigFile)
+// Receive writes the files that the plugin uploads on standard input to the spool. It runs as a separate process in SQL
+// Server's container, so that an upload does not take resources from the server or the instance manager (B5).
+func Receive(ctx context.Context, options config.Options, streams genericiooptions.IOStreams) error {
+	cfg, err := config.Load(options.ConfigFile)
 	if err != nil {
 		return err
 	}
@@ -33,22 +34,23 @@ func Receive(ctx context.Context, o config.Options, streams genericiooptions.IOS
 	signal.Ignore(syscall.SIGPIPE) // after a broken connection, what has arrived must still be recorded
 
 	if pipe, ok := streams.In.(*os.File); ok {
-		_, _ = unix.FcntlInt(pipe.Fd(), unix.F_SETPIPE_SZ, upload.PieceBytes) // only saves switches between processes
+		// optional, it only saves context switches
+		_, _ = unix.FcntlInt(pipe.Fd(), unix.F_SETPIPE_SZ, upload.PieceBytes)
 	}
 
 	//nolint:forbidigo // the clock of this process
-	r := uploads.Receiver{Disk: spool.OnDataVolume(o), Volume: v1alpha1.VolumeData, Now: time.Now}
+	receiver := uploads.Receiver{Disk: spool.OnDataVolume(options), Volume: v1alpha1.VolumeData, Now: time.Now}
 	// The directory exists only if the pod mounts the volume.
-	if _, err := os.Stat(o.VolumeDir(v1alpha1.VolumeBackup)); err == nil {
-		split := spool.NewSplit(o)
-		wanted := slices.Contains(cfg.Volumes, v1alpha1.VolumeBackup)
-		split.SetLeaving(!wanted)
+	if _, err := os.Stat(options.VolumeDir(v1alpha1.VolumeBackup)); err == nil {
+		split := spool.NewSplit(options)
+		isInSpec := slices.Contains(cfg.Volumes, v1alpha1.VolumeBackup)
+		split.SetLeaving(!isInSpec)
 
-		r.Disk = split
-		if wanted {
-			r.Volume = v1alpha1.VolumeBackup
+		receiver.Disk = split
+		if isInSpec {
+			receiver.Volume = v1alpha1.VolumeBackup
 		}
 	}
 
-	return r.Serve(ctx, streams.In, streams.Out)
+	return receiver.Serve(ctx, streams.In, streams.Out)
 }

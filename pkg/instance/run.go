@@ -34,24 +34,29 @@ import (
 // lockTimeout is how long a run waits for another run's lock on the volume. The lock of a killed container is released
 // after a moment; a running one keeps it.
 const (
+	// lockTimeout is how long a run waits for another run's lock on the volume. The lock of a killed container is
+	// released after a moment; a running container keeps it.
 	lockTimeout       = 20 * time.Second
 	lockRetryInterval = 200 * time.Millisecond
 )
 
 // Run is the instance manager. It returns when the server has exited; [exit.CodeOf] gives the container's
 // exit code for the error.
-func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStreams) error {
-	// The renewals share the container's CPU with sqlservr and must not wait for each other. More threads, one for each
-	// core of a large node, only wake each other.
+func Run(ctx context.Context, options config.Options, streams genericiooptions.IOStreams) error {
+	// Two threads let the renewals of the Lease and of the write lease run without waiting for each other. More
+	// threads, one for each core of a large node, would only wake each other and take CPU from sqlservr.
 	runtime.GOMAXPROCS(2)
+
 	// Ignore cancellation: a context that SIGTERM cancels must not interrupt the switchover before a stop.
 	ctx = context.WithoutCancel(ctx)
 	log := slog.New(slog.NewJSONHandler(streams.ErrOut,
 		&slog.HandlerOptions{ReplaceAttr: logTimeInUTC})).With("component", "instance-manager")
-	// The group may write what this process and sqlservr create, so that a pod with another user ID can use the volume.
+
+	// The Unix group can write the files that this process and sqlservr create, so that a pod with another user ID can
+	// use the volume.
 	syscall.Umask(0o002)
 
-	cfg, err := config.Load(o.ConfigFile)
+	cfg, err := config.Load(options.ConfigFile)
 	if err != nil {
 		return &exit.Error{Code: exit.Config, Err: err}
 	}
@@ -60,7 +65,7 @@ func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStrea
 		log.Warn("A crash may leave a core file", "err", err.Error())
 	}
 
-	id, err := config.IdentityFromEnv(os.Getenv)
+	identity, err := config.IdentityFromEnv(os.Getenv)
 	if err != nil {
 		return &exit.Error{Code: exit.Config, Err: err}
 	}
@@ -71,28 +76,32 @@ func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStrea
 	)
 	defer signal.Stop(signals)
 
-	m, err := newManager(ctx, o, cfg, id, log.With("replica", id.Pod))
+	m, err := newManager(ctx, options, cfg, identity, log.With("replica", identity.Pod))
 	if err != nil {
 		return err
 	}
 
-	var flushOut, flushErr func()
-	if m.stdout, flushOut, err = sqlservr.Output(o, asFile(streams.Out, os.Stdout)); err != nil {
+	stdout, flushOut, err := sqlservr.Output(options, asFile(streams.Out, os.Stdout))
+	if err != nil {
 		return err
 	}
 
 	defer flushOut()
 
-	if m.stderr, flushErr, err = sqlservr.Output(o, asFile(streams.ErrOut, os.Stderr)); err != nil {
+	stderr, flushErr, err := sqlservr.Output(options, asFile(streams.ErrOut, os.Stderr))
+	if err != nil {
 		return err
 	}
 
 	defer flushErr()
 
+	m.stdout = stdout
+	m.stderr = stderr
+
 	return m.runUntilExit(ctx, signals)
 }
 
-// logTimeInUTC keeps the log's times comparable when TZ is set for sqlservr.
+// logTimeInUTC converts the time of a log record to UTC, so that the times stay comparable when TZ is set for sqlservr.
 func logTimeInUTC(_ []string, a slog.Attr) slog.Attr {
 	if a.Key == slog.TimeKey && a.Value.Kind() == slog.KindTime {
 		a.Value = slog.TimeValue(a.Value.Time().UTC())
@@ -101,63 +110,53 @@ func logTimeInUTC(_ []string, a slog.Attr) slog.Attr {
 	return a
 }
 
-// asFile returns w if it is a file, and the fallback if not. sqlservr writes to that file directly.
-func asFile(w io.Writer, otherwise *os.File) *os.File {
+// asFile returns w if it is a file, and otherwise fallback. sqlservr needs a file, because it writes to it directly.
+func asFile(w io.Writer, fallback *os.File) *os.File {
 	if f, ok := w.(*os.File); ok {
 		return f
 	}
 
-	return otherwise
+	return fallback
 }
 
-// newManager prepares the volume and takes its lock.
+// newManager checks the data volume, takes its lock, and creates the manager of a real container.
 func newManager(
 	ctx context.Context,
-	o config.Options,
+	options config.Options,
 	cfg config.Config,
-	id config.Identity,
+	identity config.Identity,
 	log *slog.Logger,
 ) (*manager, error) {
-	if err := volume.Check(o); err != nil {
+	if err := volume.Check(options); err != nil {
 		return nil, err
 	}
 
-	lock, err := volume.Lock(ctx, o, lockTimeout, lockRetryInterval)
+	lock, err := volume.Lock(ctx, options, lockTimeout, lockRetryInterval)
 	if err != nil {
 		return nil, err
 	}
 
-	files, err := volume.Open(o.StateDir(), cfg.UID, log)
+	files, err := volume.Open(options.StateDir(), cfg.UID, log)
 	if err != nil {
 		return nil, err
 	}
 
-	if _, err := files.State.Update(func(p *volume.State) { p.Runs++ }); err != nil {
+	if _, err := files.State.Update(func(state *volume.State) { state.Runs++ }); err != nil {
 		log.Warn("Cannot count this run", "err", err.Error()) // for example, the volume is full
 	}
 
-	nonce, err := newNonce()
+	server, err := newLocalServer(options, cfg, identity, files, log)
 	if err != nil {
 		return nil, err
 	}
 
-	server := local.NewServer(o, cfg, id, files, log)
-	server.Run = ag.Run{Replica: id.Pod, PodUID: id.UID, Nonce: nonce, Node: id.Node, BootID: readBootID()}
-	server.Clock, server.Dial = local.SystemClock{}, server.Loopback(cfg.Port)
-	server.AlignPauses()
-
-	server.DialContained = server.LoopbackTo(cfg.Port, cfg.Containment().Master())
-	if o.AdminPort > 0 && o.AdminPort != cfg.Port { // otherwise SQL Server uses another port for it
-		server.DialDAC = server.Loopback(o.AdminPort)
-	}
-
 	client := &managerapi.Client{
-		Credentials: o.Credentials(),
+		Credentials: options.Credentials(),
 		Dial:        (&local.CachingDialer{}).Dial,
 		Kept:        &managerapi.Kept{},
 	}
 	server.Peers = client
-	out := externalDeps{
+	deps := externalDeps{
 		connect:            endpointprobe.ConnectTCP,
 		objectLister:       &managerapi.Follower{Client: client},
 		removeFile:         os.Remove,
@@ -171,17 +170,20 @@ func newManager(
 	}
 
 	transfers := newTransfers(reaper)
+	deps.spool, deps.mounts = newSpoolAndMounts(server, transfers)
 
-	out.spool, out.mounts = newSpoolAndMounts(server, transfers)
-	if api, err := authority.NewControlPlane(o.Kubeconfig, cfg); err == nil {
-		out.api = api
-	} else if cfg.Lease != "" {
+	// Only a server whose right to write depends on a Lease cannot do without the API server.
+	api, err := authority.NewControlPlane(options.Kubeconfig, cfg)
+	switch {
+	case err == nil:
+		deps.api = api
+	case cfg.Lease != "":
 		return nil, &exit.Error{Code: exit.Config, Err: err}
-	} else {
+	default:
 		log.Info("No API server is configured: the annotation for fencing has no effect", "err", err.Error())
 	}
 
-	m := assembleManager(server, files.State, initialLeaseState(server, files.State), out)
+	m := assembleManager(server, files.State, initialLeaseState(server, files.State), deps)
 
 	environ, ignored := sqlservr.WithEnvFrom(os.Environ())
 	if len(ignored) > 0 {
@@ -197,6 +199,43 @@ func newManager(
 	return m, nil
 }
 
+// newLocalServer returns the handle of this container's SQL Server, with a new ID for the run, the system clock, and
+// connections over loopback.
+func newLocalServer(
+	options config.Options,
+	cfg config.Config,
+	identity config.Identity,
+	files volume.Files,
+	log *slog.Logger,
+) (*local.Server, error) {
+	nonce, err := newNonce()
+	if err != nil {
+		return nil, err
+	}
+
+	server := local.NewServer(options, cfg, identity, files, log)
+	server.Run = ag.Run{
+		Replica: identity.Pod,
+		PodUID:  identity.UID,
+		Nonce:   nonce,
+		Node:    identity.Node,
+		BootID:  readBootID(),
+	}
+	server.Clock = local.SystemClock{}
+	server.Dial = server.Loopback(cfg.Port)
+	server.AlignPauses()
+
+	server.DialContained = server.LoopbackTo(cfg.Port, cfg.Containment().Master())
+
+	// If the port of the dedicated administrator connection is the main port, SQL Server picks another one for it.
+	if options.AdminPort > 0 && options.AdminPort != cfg.Port {
+		server.DialDAC = server.Loopback(options.AdminPort)
+	}
+
+	return server, nil
+}
+
+// newNonce returns a random ID that tells this run from other runs of the same pod.
 func newNonce() (string, error) {
 	b := make([]byte, 8)
 	if _, err := rand.Read(b); err != nil {
@@ -206,7 +245,8 @@ func newNonce() (string, error) {
 	return hex.EncodeToString(b), nil
 }
 
-// readBootID returns the node's boot ID, which the kubelet reports in status.nodeInfo.readBootID, or "" if it cannot be read.
+// readBootID returns the node's boot ID, which the kubelet reports in status.nodeInfo.readBootID, or ""
+// if it cannot be read.
 func readBootID() string {
 	b, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {
@@ -224,67 +264,87 @@ func trimLineEnding(b []byte) []byte {
 	return b
 }
 
-// runUntilExit starts the listeners and the background loops, and supervises sqlservr until the instance manager must exit.
+// runUntilExit starts the listeners and the background loops, and supervises sqlservr until the instance manager must
+// exit.
 func (m *manager) runUntilExit(ctx context.Context, signals <-chan os.Signal) error {
 	if err := sqlservr.BecomeSubreaper(); err != nil {
 		m.Log.Warn("Orphaned processes will not be cleaned up", "err", err.Error())
 	}
 
-	var listener net.ListenConfig
+	var listenConfig net.ListenConfig
 
-	probes, err := listener.Listen(ctx, "tcp", m.Options.ProbeAddress)
+	probeListener, err := listenConfig.Listen(ctx, "tcp", m.Options.ProbeAddress)
 	if err != nil {
 		return exit.Errorf(exit.Config, "listen for probes: %w", err)
 	}
 
-	managers, err := listener.Listen(ctx, "tcp", m.Options.ManagerAddress)
+	managerListener, err := listenConfig.Listen(ctx, "tcp", m.Options.ManagerAddress)
 	if err != nil {
 		return exit.Errorf(exit.Config, "listen for the operator and other instance managers: %w",
-			errors.Join(err, probes.Close()))
+			errors.Join(err, probeListener.Close()))
 	}
 
-	loops, stop := context.WithCancel(ctx)
-	var wg sync.WaitGroup
+	// On return, the loops are canceled and awaited before the transfer process is closed.
+	loopCtx, cancelLoops := context.WithCancel(ctx)
+	var awaited sync.WaitGroup
 	defer m.transfers.Close()
-	defer wg.Wait()
-	defer stop()
+	defer awaited.Wait()
+	defer cancelLoops()
+
 	m.Log.Info("Instance manager was started",
 		"nonce", m.Run.Nonce, "podUID", m.Run.PodUID, "run", m.stateFile.Get().Runs,
-		"probes", probes.Addr().String(), "managers", managers.Addr().String(),
+		"probes", probeListener.Addr().String(), "managers", managerListener.Addr().String(),
 		"highestEpoch", m.stateFile.Get().Authority.Epoch)
-	wg.Go(func() { m.reaper.Collect(loops) })
-	wg.Go(func() {
-		if err := m.monitor.Serve(loops, probes); err != nil {
-			m.Log.Error("Probes are no longer served", "err", err.Error())
-		}
-	})
-	wg.Go(func() {
-		s := &managerapi.Server{
-			Handler:     handler{m},
-			Credentials: m.Options.Credentials(),
-			Replicas:    m.Config.ReplicaNames(),
-			Log:         m.Log,
-		}
-		if err := s.Serve(loops, managers); err != nil {
-			m.Log.Error("The operator and other instance managers are no longer served", "err", err.Error())
-		}
-	})
 
-	for _, l := range m.allLoops(m.Config.Group != "") {
-		if l.enabled && l.awaited {
-			wg.Go(func() { l.run(loops) })
-		} else if l.enabled {
-			go l.run(loops)
-		}
-	}
+	awaited.Go(func() { m.reaper.Collect(loopCtx) })
+	awaited.Go(func() { m.serveProbes(loopCtx, probeListener) })
+	awaited.Go(func() { m.serveManagerAPI(loopCtx, managerListener) })
+	m.startLoops(loopCtx, &awaited)
 
 	err = m.superviseServer(ctx, signals)
-	switch code := exit.CodeOf(err); {
-	case err == nil:
+
+	code := exit.CodeOf(err)
+	if err == nil {
 		m.Log.Info("Instance manager exits", "exitCode", code)
-	default:
+	} else {
 		m.Log.Error("Instance manager exits", "exitCode", code, "err", err.Error())
 	}
 
 	return err
+}
+
+// serveProbes serves the kubelet's probes and the metrics until ctx ends.
+func (m *manager) serveProbes(ctx context.Context, listener net.Listener) {
+	if err := m.monitor.Serve(ctx, listener); err != nil {
+		m.Log.Error("Probes are no longer served", "err", err.Error())
+	}
+}
+
+// serveManagerAPI serves the requests of the operator and the other instance managers until ctx ends.
+func (m *manager) serveManagerAPI(ctx context.Context, listener net.Listener) {
+	server := &managerapi.Server{
+		Handler:     handler{m},
+		Credentials: m.Options.Credentials(),
+		Replicas:    m.Config.ReplicaNames(),
+		Log:         m.Log,
+	}
+	if err := server.Serve(ctx, listener); err != nil {
+		m.Log.Error("The operator and other instance managers are no longer served", "err", err.Error())
+	}
+}
+
+// startLoops starts each enabled loop in its own goroutine. The loops that the exit must wait for join awaited.
+func (m *manager) startLoops(ctx context.Context, awaited *sync.WaitGroup) {
+	grouped := m.Config.Group != ""
+	for _, loop := range m.allLoops(grouped) {
+		if !loop.enabled {
+			continue
+		}
+
+		if loop.awaited {
+			awaited.Go(func() { loop.run(ctx) })
+		} else {
+			go loop.run(ctx)
+		}
+	}
 }

@@ -18,13 +18,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
-// newTransfers returns the child process through which backup files travel (B5). It runs this very program, even if its
-// file was replaced, and inherits the variables of the cloud identity and the proxy.
+// newTransfers returns the child process through which backup files travel, so that they do not take resources from the
+// server or the instance manager (B5). The child runs this very program, even if its file was replaced, and inherits
+// the variables of the cloud identity and the proxy.
 func newTransfers(reaper *sqlservr.Reaper) *transfer.Child {
 	return transfer.NewChild(reaper.Helper([]string{"/proc/self/exe", "instance", "transfer"}, os.Environ()))
 }
 
-// newSpoolAndMounts returns the spool on the pod's volumes, and the keeper of those that can come and go.
+// newSpoolAndMounts returns the spool on the pod's volumes, and the reconciler of the volumes that can be
+// added and removed.
 func newSpoolAndMounts(server *local.Server, transfers *transfer.Child) (spool.Ports, *mounts.Reconciler) {
 	ports := newSpoolPorts(server, transfers)
 	deps := mounts.Deps{Waiting: func(d spool.Disk) (int, error) { return backups.Waiting(d, ports.Policy()) }}
@@ -34,15 +36,16 @@ func newSpoolAndMounts(server *local.Server, transfers *transfer.Child) (spool.P
 	}
 
 	ports.Measure = spool.Measure(server.Options, deps.Spool)
-	keeper := mounts.New(server, deps)
-	server.AtStart = keeper.AtStart
+	reconciler := mounts.New(server, deps)
+	server.AtStart = reconciler.AtStart
 
-	return ports, keeper
+	return ports, reconciler
 }
 
-// newSpoolPorts connects backups to the data volume, the mounted files and the real store.
+// newSpoolPorts returns the ports of a real pod: the spool on the data volume, the mounted policy and credentials, and
+// the real backup store.
 func newSpoolPorts(server *local.Server, transfers *transfer.Child) spool.Ports {
-	last := server.Config.Backup
+	lastRead := server.Config.Backup
 	var mu sync.Mutex
 
 	return spool.Ports{
@@ -52,25 +55,26 @@ func newSpoolPorts(server *local.Server, transfers *transfer.Child) spool.Ports 
 			mu.Lock()
 			defer mu.Unlock()
 			// A file that cannot be read must not bring back the policy from the start of the container.
-			if now, err := server.LoadConfig(); err == nil {
-				last = now.Backup
+			if cfg, err := server.LoadConfig(); err == nil {
+				lastRead = cfg.Backup
 			}
 
-			if last == nil {
+			if lastRead == nil {
 				return nil
 			}
 
-			// The logs have the times of the running server, which keeps its zone until the pod restarts.
-			p := *last
+			// Times in transaction logs are in the zone of the running server. That zone stays until the pod restarts,
+			// even if the configuration has a new one.
+			policy := *lastRead
 			if _, err := cron.Zone(os.Getenv("TZ")); err == nil {
-				p.Zone = os.Getenv("TZ")
+				policy.Zone = os.Getenv("TZ")
 			}
 
-			return &p
+			return &policy
 		},
-		Connect: func(place backup.Location, credentials backup.Credentials) (spool.Remote, error) {
-			s, err := cloud.Open(place, credentials)
-			return spool.Remote{Store: s, Mover: spool.Through(transfers.For(place, credentials))}, err
+		Connect: func(location backup.Location, credentials backup.Credentials) (spool.Remote, error) {
+			opened, err := cloud.Open(location, credentials)
+			return spool.Remote{Store: opened, Mover: spool.Through(transfers.For(location, credentials))}, err
 		},
 	}
 }

@@ -19,101 +19,104 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// superviseServer runs sqlservr until the instance manager must exit. Its result decides the container's exit code.
+// superviseServer runs sqlservr, and restarts it on request, until the instance manager must exit. Its result decides
+// the container's exit code.
 func (m *manager) superviseServer(ctx context.Context, signals <-chan os.Signal) error {
-	order := m.initialFence(ctx)
-	for {
-		if order != nil {
-			m.stayFenced(ctx, signals, order)
-			return nil
-		}
+	fence := m.initialFence(ctx)
+	for fence == nil {
+		var err error
 
-		next, err := m.runServerOnce(ctx, signals)
+		fence, err = m.runServerOnce(ctx, signals)
 		if !errors.Is(err, errKeepSupervising) {
 			return err
 		}
-
-		order = next
 	}
+
+	m.stayFenced(ctx, signals, fence)
+
+	return nil
 }
 
-// errKeepSupervising means that sqlservr was stopped on purpose and the instance manager keeps running.
+// errKeepSupervising means that sqlservr has stopped as intended, and that the instance manager must not exit yet.
 var errKeepSupervising = errors.New("serve again")
 
-// runServerOnce starts sqlservr once and supervises it until it exits. With errKeepSupervising, it also returns the
-// fence request, if any.
+// runServerOnce starts sqlservr and supervises it until it exits. If the instance manager must keep running, it returns
+// errKeepSupervising, together with the fence request if that was the reason for the stop.
 func (m *manager) runServerOnce(ctx context.Context, signals <-chan os.Signal) (*fenceRequest, error) {
-	c, err := m.startServer()
+	process, err := m.startServer()
 	if err != nil {
 		return nil, err
 	}
 
 	for {
 		select {
-		case <-c.Ended:
-			m.killRemainingProcesses(c)
-			m.Log.Error("SQL Server exited", "how", c.Describe())
+		case <-process.Ended:
+			m.killRemainingProcesses(process)
+			m.Log.Error("SQL Server exited", "how", process.Describe())
 
 			if m.resetsSA {
 				// Some versions of SQL Server exit after they reset the password, with or without an error.
 				return nil, errKeepSupervising
 			}
 
-			if code := c.ExitCode(); code != 0 {
-				return nil, exit.Errorf(code, "%s", sqlservr.ExitText(c))
+			if code := process.ExitCode(); code != 0 {
+				return nil, exit.Errorf(code, "%s", sqlservr.ExitText(process))
 			}
 
 			return nil, nil
 		case sig := <-signals:
 			if !isStopSignal(sig) {
-				m.forwardSignal(c, sig)
+				m.forwardSignal(process, sig)
 				continue
 			}
 
 			m.Log.Info("Stop was requested", "signal", sig.String())
 
-			return nil, m.stopServer(ctx, c, signals, true)
+			return nil, m.stopServer(ctx, process, signals, withHandover)
 		case <-ctx.Done():
-			return nil, m.stopServer(context.WithoutCancel(ctx), c, signals, false)
-		case order := <-m.fences:
-			if order == nil {
+			return nil, m.stopServer(context.WithoutCancel(ctx), process, signals, withoutHandover)
+		case fence := <-m.fences:
+			if fence == nil {
 				continue
 			}
 
-			m.Log.Info("Server is fenced", "by", order.By, "reason", order.Reason)
+			m.Log.Info("Server is fenced", "by", fence.By, "reason", fence.Reason)
 
-			if err := m.stopServer(ctx, c, signals, true); err != nil {
+			if err := m.stopServer(ctx, process, signals, withHandover); err != nil {
 				return nil, err
 			}
 
-			return order, errKeepSupervising
+			return fence, errKeepSupervising
 		case <-m.RestartRequests():
-			if err := m.stopServer(ctx, c, signals, false); err != nil {
+			if err := m.stopServer(ctx, process, signals, withoutHandover); err != nil {
 				return nil, err
 			}
 
 			return nil, errKeepSupervising
-		case e := <-m.kills:
-			return nil, m.killServer(c, e)
-		case e := <-m.volumeGone:
-			return nil, m.killServer(c, e)
+		case reason := <-m.kills:
+			return nil, m.killServer(process, reason)
+		case reason := <-m.volumeGone:
+			return nil, m.killServer(process, reason)
 		}
 	}
 }
 
+// isStopSignal reports whether a signal tells the container to stop.
 func isStopSignal(sig os.Signal) bool {
 	return sig == syscall.SIGTERM || sig == syscall.SIGINT || sig == syscall.SIGQUIT
 }
 
-func (m *manager) forwardSignal(c *sqlservr.Process, sig os.Signal) {
+// forwardSignal sends a signal that the instance manager has received on to sqlservr.
+func (m *manager) forwardSignal(process *sqlservr.Process, sig os.Signal) {
 	if s, ok := sig.(syscall.Signal); ok {
-		if err := c.Signal(s); err != nil {
+		if err := process.Signal(s); err != nil {
 			m.Log.Warn("Cannot forward the signal", "signal", sig.String(), "err", err.Error())
 		}
 	}
 }
 
-// startServer prepares what can change between two starts and starts sqlservr.
+// startServer checks the volumes and the version, writes the files that can change between two starts, and starts
+// sqlservr.
 func (m *manager) startServer() (*sqlservr.Process, error) {
 	if err := volume.CheckOthers(m.Options, m.Config, m.Identity.Pod); err != nil {
 		return nil, err
@@ -123,46 +126,40 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 		return nil, err
 	}
 
-	start, err := sqlservr.PlanStart(m.Options, m.Config, m.environ, m.Log)
+	plan, err := sqlservr.PlanStart(m.Options, m.Config, m.environ, m.Log)
 	if err != nil {
 		return nil, err
 	}
 
-	cfg := start.Config
-	kind := start.Kind
-	problems := start.Problems
-
+	// After a first start that has failed, sa may lack its password. Each run tries once to reset it.
 	argv := []string{m.Options.Program}
-	m.resetsSA = kind == sqlservr.StartAfterFailed && !m.hasResetSA
+	m.resetsSA = plan.Kind == sqlservr.StartAfterFailed && !m.hasResetSA
 	if m.resetsSA {
 		argv = append(argv, "--reset-sa-password")
 		m.hasResetSA = true
 	}
 
-	password := ""
-	if kind == sqlservr.StartFirst || m.resetsSA {
-		if password, err = m.FirstSAPassword(); err != nil {
-			return nil, &exit.Error{Code: exit.Config, Err: err}
-		}
-
-		if err := local.CheckPolicy(password); err != nil {
+	saPassword := ""
+	if plan.Kind == sqlservr.StartFirst || m.resetsSA {
+		if saPassword, err = m.validSAPassword(); err != nil {
 			return nil, &exit.Error{Code: exit.Config, Err: err}
 		}
 	}
 
-	if err := volume.InstallMachineKey(m.Options, cfg); err != nil {
+	if err := volume.InstallMachineKey(m.Options, plan.Config); err != nil {
 		return nil, err
 	}
 
-	paths, err := sqlservr.InstallTLS(m.Options)
+	tlsPaths, err := sqlservr.InstallTLS(m.Options)
 	if err != nil {
 		return nil, err
 	}
 
-	if err := sqlservr.InstallConf(m.Options, cfg, paths); err != nil {
+	if err := sqlservr.InstallConf(m.Options, plan.Config, tlsPaths); err != nil {
 		return nil, err
 	}
 
+	problems := plan.Problems
 	if m.stateFile.Damaged != "" {
 		problems = append(problems, fmt.Sprintf("the instance manager's data was damaged and is now in %s; "+
 			"a BACKUP … TO DISK may have overwritten it. "+
@@ -173,7 +170,7 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 	drainChannel(m.kills)
 	drainChannel(m.RestartRequests())
 	m.commitRule.ResetAside()
-	m.BeginStart(problems, paths.Cert)
+	m.BeginStart(problems, tlsPaths.Cert)
 
 	stdin, err := os.Open(os.DevNull)
 	if err != nil {
@@ -182,24 +179,45 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 
 	defer func() { _ = stdin.Close() }()
 
-	c, err := m.reaper.Start(argv, sqlservr.Environment(start.Environ, cfg, password), m.Options.DataDir,
-		[]*os.File{stdin, m.stdout, m.stderr, m.lock})
-	if err != nil {
-		m.View.Update(func(v *local.View) {
-			v.Phase = local.PhaseStopped
-			v.Alive = false
-		})
+	// sqlservr inherits the volume's lock, so that the lock is held for as long as either process lives.
+	files := []*os.File{stdin, m.stdout, m.stderr, m.lock}
+	environ := sqlservr.Environment(plan.Environ, plan.Config, saPassword)
 
+	process, err := m.reaper.Start(argv, environ, m.Options.DataDir, files)
+	if err != nil {
+		m.markStopped()
 		return nil, &exit.Error{Code: exit.Start, Err: err}
 	}
 
-	m.Log.Info(
-		"SQL Server was started", "pid", c.PID, "start", string(kind), "tls", paths.Cert != "", "problems", problems,
-	)
+	m.Log.Info("SQL Server was started",
+		"pid", process.PID, "start", string(plan.Kind), "tls", tlsPaths.Cert != "", "problems", problems)
 
-	return c, nil
+	return process, nil
 }
 
+// validSAPassword returns the password that a start gives to sa, or an error if it violates the password policy.
+func (m *manager) validSAPassword() (string, error) {
+	password, err := m.FirstSAPassword()
+	if err != nil {
+		return "", err
+	}
+
+	if err := local.CheckPolicy(password); err != nil {
+		return "", err
+	}
+
+	return password, nil
+}
+
+// markStopped records in the view that sqlservr is not running.
+func (m *manager) markStopped() {
+	m.View.Update(func(v *local.View) {
+		v.Phase = local.PhaseStopped
+		v.Alive = false
+	})
+}
+
+// drainChannel discards all values that are waiting in a channel, without blocking.
 func drainChannel[T any](ch <-chan T) {
 	for {
 		select {
@@ -210,24 +228,38 @@ func drainChannel[T any](ch <-chan T) {
 	}
 }
 
-// stopTick is how often stop reevaluates its next step.
+// stopTick is how often stopServer reevaluates its next step.
 const stopTick = 200 * time.Millisecond
 
-// stopServer stops sqlservr. If handover is true and the plan says so, it first waits for a switchover, which a second
-// SIGTERM cuts short. It then sends SIGTERM, and SIGKILL after the timeout. It returns nil after a clean stop.
-func (m *manager) stopServer(ctx context.Context, c *sqlservr.Process, signals <-chan os.Signal, handover bool) error {
-	began := m.Clock.Now().Mono
-	var stopping time.Duration
-	told := ""
+// These are the values for the parameter handover, which says whether a stopping primary first waits for a switchover.
+const (
+	withHandover    = true
+	withoutHandover = false
+)
+
+// exitCodeOfSIGTERM is the exit code of a process that SIGTERM has ended.
+const exitCodeOfSIGTERM = 128 + int(syscall.SIGTERM)
+
+// stopServer stops sqlservr, and returns nil after a clean stop. If handover is true and lease.PlanStop
+// says so, it first waits for a switchover; a second stop signal ends that wait. It then sends SIGTERM,
+// and SIGKILL after the timeout.
+func (m *manager) stopServer(
+	ctx context.Context,
+	process *sqlservr.Process,
+	signals <-chan os.Signal,
+	handover bool,
+) error {
+	requestedAt := m.Clock.Now().Mono
+	var signaledAt time.Duration
+	lastLogged := ""
 	tick := time.NewTicker(stopTick)
 	defer tick.Stop()
 
 	for {
-		in := m.stopInput(began, stopping, handover)
-		step, why := lease.PlanStop(in)
-		if why != told {
+		step, why := lease.PlanStop(m.stopInput(requestedAt, signaledAt, handover))
+		if why != lastLogged {
 			m.Log.Info("Next step of the stop", "step", string(step), "why", why)
-			told = why
+			lastLogged = why
 		}
 
 		switch step {
@@ -236,131 +268,135 @@ func (m *manager) stopServer(ctx context.Context, c *sqlservr.Process, signals <
 		case lease.StopAside:
 			m.commitRule.BeginAside(ctx)
 		case lease.StopServer:
-			if stopping == 0 {
-				stopping = max(m.Clock.Now().Mono, began+1)
-				m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping }) // authority ends here
+			if signaledAt == 0 {
+				signaledAt = max(m.Clock.Now().Mono, requestedAt+1) // never 0, which means "not yet"
 
-				if err := c.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
+				// The run's right to write ends with this phase.
+				m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
+
+				if err := process.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
 					m.Log.Error("Cannot send SIGTERM", "err", err.Error())
 				}
 			}
 		case lease.StopKill:
-			return m.killServer(c, exit.Errorf(exit.StopKill, "sqlservr was killed: it did not stop within %s",
+			return m.killServer(process, exit.Errorf(exit.StopKill, "sqlservr was killed: it did not stop within %s",
 				m.Config.StopTimeout.Duration))
 		case lease.StopExit:
 		}
 
 		select {
-		case <-c.Ended:
-			m.killRemainingProcesses(c)
-			m.Log.Info("SQL Server has stopped", "how", c.Describe())
+		case <-process.Ended:
+			m.killRemainingProcesses(process)
+			m.Log.Info("SQL Server has stopped", "how", process.Describe())
 
-			if code := c.ExitCode(); code != 0 && code != 128+int(syscall.SIGTERM) {
-				return exit.Errorf(code, "sqlservr %s while it was told to stop", c.Describe())
+			if code := process.ExitCode(); code != 0 && code != exitCodeOfSIGTERM {
+				return exit.Errorf(code, "sqlservr %s while it was told to stop", process.Describe())
 			}
 
 			return nil
-		case e := <-m.kills:
-			return m.killServer(c, e)
+		case reason := <-m.kills:
+			return m.killServer(process, reason)
 		case sig := <-signals:
 			if isStopSignal(sig) {
 				handover = false
 			}
 		case <-ctx.Done():
 			handover = false
-			ctx = context.WithoutCancel(ctx)
+			ctx = context.WithoutCancel(ctx) // so that this case fires only once
 		case <-tick.C:
 		}
 	}
 }
 
-// stopInput returns the facts for planning a stop. stopping is when SIGTERM was sent, or 0.
-func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.StopInput {
+// stopInput returns the facts from which lease.PlanStop chooses the next step of a stop. requestedAt is when the stop
+// was requested, and signaledAt is when sqlservr got SIGTERM, or 0.
+func (m *manager) stopInput(requestedAt, signaledAt time.Duration, handover bool) lease.StopInput {
 	now := m.Clock.Now().Mono
-	v := m.View.Snapshot()
-	in := lease.StopInput{
-		Server:      v.ForLease(),
+	view := m.View.Snapshot()
+	input := lease.StopInput{
+		Server:      view.ForLease(),
 		Handover:    handover && m.HasLease() && m.Config.PreStop.Enabled,
 		HandoverMax: m.Config.PreStop.Timeout.Duration,
-		SinceSignal: now - began,
+		SinceSignal: now - requestedAt,
 		StopMax:     m.Config.StopTimeout.Duration,
 	}
 
-	in.Server.Running = true // the caller detects the exit through Process.Ended
-	in.Aside = m.commitRule.NeedsAside(v)
-	if stopping > 0 {
-		in.Stopping = max(now-stopping, 1)
+	input.Server.Running = true // the caller detects the exit through Process.Ended
+	input.Aside = m.commitRule.NeedsAside(view)
+	if signaledAt > 0 {
+		input.Stopping = max(now-signaledAt, 1) // never 0, which means "not yet"
 	}
 
 	if m.HasLease() {
-		s := m.guard.State()
+		state := m.guard.State()
 
-		in.Holder = s.Record != nil && s.Record.Holder.Same(s.Self)
-		in.APIAway = now - v.APIOK
+		input.Holder = state.Record != nil && state.Record.Holder.Same(state.Self)
+		input.APIAway = now - view.APIOK
 		switch {
-		case s.Record == nil:
-		case m.isNeededBy(s.Record.Operation):
+		case state.Record == nil:
+		case m.isNeededBy(state.Record.Operation):
 			// The switchover still needs this server, so it is treated as the primary.
-			in.Holder = true
-			in.Server.Role = ag.RolePrimary
-		case in.Holder && v.LostKnown && s.RecordSent <= v.LostAt:
+			input.Holder = true
+			input.Server.Role = ag.RolePrimary
+		case input.Holder && view.LostKnown && state.RecordSent <= view.LostAt:
 			// The server has just lost the primary role, and the Lease record is older than that. The next read may
 			// show the operation that caused it.
-			in.Server.Role = ag.RolePrimary
+			input.Server.Role = ag.RolePrimary
 		}
 	}
 
-	for _, r := range m.Replicas() {
-		if r.Mode == ag.ModeSynchronous && r.Name != m.Identity.Pod {
-			in.Targets++
+	// A switchover needs another synchronous replica as its target.
+	for _, replica := range m.Replicas() {
+		if replica.Mode == ag.ModeSynchronous && replica.Name != m.Identity.Pod {
+			input.Targets++
 		}
 	}
 
-	return in
+	return input
 }
 
-// isNeededBy reports whether an operation in progress, with this replica as its source or target, still needs this server.
-// After the old primary goes offline, its numbers are compared with the target's (R20). Until the target is the
-// primary, the old primary is the complete copy that is promoted again if the target fails.
-func (m *manager) isNeededBy(op *ag.Operation) bool {
-	return op != nil && op.Phase != ag.PhasePublishing &&
-		(strings.EqualFold(op.From, m.Identity.Pod) || strings.EqualFold(op.Target, m.Identity.Pod))
+// isNeededBy reports whether a switchover or failover in progress still needs this server, as its source or its target.
+// The source is needed even after it has gone offline: the operator compares its log positions with the target's (R20),
+// and until the target is the primary, the source is the complete copy that is promoted again if the target fails.
+func (m *manager) isNeededBy(operation *ag.Operation) bool {
+	if operation == nil || operation.Phase == ag.PhasePublishing {
+		return false
+	}
+
+	return strings.EqualFold(operation.From, m.Identity.Pod) || strings.EqualFold(operation.Target, m.Identity.Pod)
 }
 
 // killTimeout is how long the supervisor waits for a killed process. One that hangs in the kernel takes longer, but
 // the container exits anyway.
 const killTimeout = 10 * time.Second
 
-// killServer kills sqlservr, waits up to killTimeout for it to exit, and returns why.
-func (m *manager) killServer(c *sqlservr.Process, why *exit.Error) error {
+// killServer kills sqlservr and waits up to killTimeout for it to exit. It returns why, which sets the container's exit
+// code.
+func (m *manager) killServer(process *sqlservr.Process, why *exit.Error) error {
 	m.Log.Error("Killing SQL Server", "why", why.Error())
 	m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
-	c.Kill()
+	process.Kill()
 
-	if m.awaitExit(c) {
-		m.View.Update(func(v *local.View) {
-			v.Phase = local.PhaseStopped
-			v.Alive = false
-		})
+	if m.awaitExit(process) {
+		m.markStopped()
 	}
 
 	return why
 }
 
-// killRemainingProcesses kills what is left of sqlservr after its first process has exited, and waits up to killTimeout for that.
-func (m *manager) killRemainingProcesses(c *sqlservr.Process) {
-	c.Sweep()
-	m.View.Update(func(v *local.View) {
-		v.Phase = local.PhaseStopped
-		v.Alive = false
-	})
-	m.awaitExit(c)
+// killRemainingProcesses kills what is left of sqlservr after its first process has exited, and waits up
+// to killTimeout for that.
+func (m *manager) killRemainingProcesses(process *sqlservr.Process) {
+	process.Sweep()
+	m.markStopped()
+	m.awaitExit(process)
 }
 
-func (m *manager) awaitExit(c *sqlservr.Process) bool {
-	exited := c.AwaitExit(killTimeout)
+// awaitExit waits up to killTimeout for the processes of sqlservr to exit, and reports whether they have.
+func (m *manager) awaitExit(process *sqlservr.Process) bool {
+	exited := process.AwaitExit(killTimeout)
 	if !exited {
-		m.Log.Error("SQL Server is still running", "pid", c.PID)
+		m.Log.Error("SQL Server is still running", "pid", process.PID)
 	}
 
 	return exited

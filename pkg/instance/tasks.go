@@ -18,9 +18,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// taskKind says how the instance manager treats one kind of task. It has either ask or queued.
+// taskKind says how the instance manager treats one kind of task. Exactly one of answer and runQueued is set.
 type taskKind struct {
-	// answer answers the request. Long work continues in the loop of the part that it asks.
+	// answer answers the request at once. Long work continues in the loop of the part that it calls.
 	answer func(context.Context, *manager, ag.Task) ag.TaskAnswer
 	// runQueued does the work when the task has its turn in the queue m.tasks.
 	runQueued func(ctx context.Context, m *manager, t ag.Task, progress func(string, int)) (ag.TaskAnswer, error)
@@ -28,12 +28,14 @@ type taskKind struct {
 	needsLease func(ag.Task) bool
 	// needsSpool makes the kind unknown to a run that takes no backups.
 	needsSpool bool
-	// namesGroup requires that Database.Group is this server's group.
+	// namesGroup requires that the task's Database.Group is this server's group.
 	namesGroup bool
-	// acceptsOldEpoch accepts an older epoch than this replica has seen, for a task that comes before the first.
+	// acceptsOldEpoch accepts an older epoch than this replica has seen, for a task that is sent before the Lease is
+	// first granted.
 	acceptsOldEpoch bool
 }
 
+// initKind is the kind of both tasks that run init scripts.
 var initKind = taskKind{
 	needsSpool: true,
 	namesGroup: true,
@@ -103,7 +105,9 @@ var taskKinds = map[ag.TaskKind]taskKind{
 	ag.TaskRecover: {
 		needsSpool:      true,
 		acceptsOldEpoch: true,
-		answer:          func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.recoverer.Ask(*t.Recover) },
+		answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer {
+			return m.recoverer.Ask(*t.Recover)
+		},
 	},
 	ag.TaskRestore: {
 		needsSpool: true,
@@ -125,33 +129,43 @@ var taskKinds = map[ag.TaskKind]taskKind{
 }
 
 // Task implements managerapi.Handler.
-func (h handler) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error) {
-	if why := h.m.whyNotRunTask(t); why != "" {
+func (h handler) Task(ctx context.Context, request ag.Task) (ag.TaskAnswer, error) {
+	if why := h.m.whyNotRunTask(request); why != "" {
 		return task.Refused("%s", why), nil
 	}
 
-	if ask := taskKinds[t.Kind].answer; ask != nil {
-		return ask(ctx, h.m, t), nil
+	if answer := taskKinds[request.Kind].answer; answer != nil {
+		return answer(ctx, h.m, request), nil
 	}
 
-	return h.m.tasks.Ask(t), nil
+	return h.m.tasks.Ask(request), nil
 }
 
-// whyNotRunTask returns why this run must not carry out a task, or "".
-func (m *manager) whyNotRunTask(t ag.Task) string {
-	s := m.guard.State()
-	switch kind, known := taskKinds[t.Kind]; {
-	case !known || (kind.needsSpool && !m.takesBackups()):
+// whyNotRunTask returns why this run must not carry out a task, or "" if it can.
+func (m *manager) whyNotRunTask(request ag.Task) string {
+	state := m.guard.State()
+
+	kind, known := taskKinds[request.Kind]
+	if !known || (kind.needsSpool && !m.takesBackups()) {
 		return fmt.Sprintf("the instance manager of %s "+advice.TooOldForTask+" %q; restart the replica to update it",
-			m.Identity.Pod, t.Kind)
-	case t.AGUID != m.Config.UID:
+			m.Identity.Pod, request.Kind)
+	}
+
+	if request.AGUID != m.Config.UID {
 		return "the task belongs to another resource"
-	case kind.namesGroup && t.Database.Group != m.Config.Group:
-		return fmt.Sprintf("%s is not in group %q", m.Identity.Pod, t.Database.Group)
-	case t.Epoch < s.Persisted.Epoch && !kind.acceptsOldEpoch:
+	}
+
+	if kind.namesGroup && request.Database.Group != m.Config.Group {
+		return fmt.Sprintf("%s is not in group %q", m.Identity.Pod, request.Database.Group)
+	}
+
+	if request.Epoch < state.Persisted.Epoch && !kind.acceptsOldEpoch {
 		return fmt.Sprintf("the task is out of date: it has epoch %d, and %s has already seen %d",
-			t.Epoch, m.Identity.Pod, s.Persisted.Epoch)
-	case m.HasLease() && kind.needsLease != nil && kind.needsLease(t) && s.GrantedEpoch != t.Epoch:
+			request.Epoch, m.Identity.Pod, state.Persisted.Epoch)
+	}
+
+	mustHoldLease := m.HasLease() && kind.needsLease != nil && kind.needsLease(request)
+	if mustHoldLease && state.GrantedEpoch != request.Epoch {
 		return fmt.Sprintf("%s does not know yet that it holds the Lease", m.Identity.Pod)
 	}
 
@@ -170,72 +184,81 @@ func (m *manager) taskLoop(ctx context.Context) {
 }
 
 // installCertificate gives the server a certificate. In a group, every other replica then gets it too.
-func (m *manager) installCertificate(ctx context.Context, t ag.CertificateTask) error {
-	return m.WithSysadminFor(ctx, keys.TaskTimeout, func(ctx context.Context, c mssql.Conn) error {
-		thumbprint, err := serverobjects.InstallCertificate(ctx, c, t)
+func (m *manager) installCertificate(ctx context.Context, request ag.CertificateTask) error {
+	return m.WithSysadminFor(ctx, keys.TaskTimeout, func(ctx context.Context, conn mssql.Conn) error {
+		thumbprint, err := serverobjects.InstallCertificate(ctx, conn, request)
 		if err != nil || m.Config.Group == "" {
 			return err
 		}
 
-		return m.keys.Keep(ctx, c, thumbprint)
+		return m.keys.Keep(ctx, conn, thumbprint)
 	})
 }
 
-// runDatabaseTask carries out a task for one database, unless that is being restored.
+// runDatabaseTask carries out the task for one database, such as creating it or joining it to the group. It fails while
+// that database is being restored. Even with an error, the answer has what was learned about the database.
 func (m *manager) runDatabaseTask(
 	ctx context.Context,
-	t ag.DatabaseTask,
+	request ag.DatabaseTask,
 	progress func(string, int),
-) (answer ag.TaskAnswer, err error) {
-	beside, err := m.restorer.BeforeTask(ctx, t)
-	var scripts *ag.InitReport
-	if err == nil && t.Object {
-		scripts, err = m.scripts.Adopt(ctx, t.Name)
+) (ag.TaskAnswer, error) {
+	isRestoredCopy, err := m.restorer.BeforeTask(ctx, request)
+
+	// Object means that a SQLServerDatabase declares the database. The operator then needs the record of init scripts.
+	var initReport *ag.InitReport
+	if err == nil && request.Object {
+		initReport, err = m.scripts.Adopt(ctx, request.Name)
 	}
 
+	var answer ag.TaskAnswer
 	if err == nil {
-		answer, err = m.databases.Join(ctx, t, progress)
+		answer, err = m.databases.Join(ctx, request, progress)
 	}
 
-	if t.Keyed {
-		// without a report the operator sends the task that tells the error
-		answer.MasterKey, _ = keys.ReportMasterKey(ctx, m.Server, t.Name)
+	// Keyed means that a master key is declared too. An error can be ignored here: without a report, the operator sends
+	// the task for the master key, which returns the error.
+	if request.Keyed {
+		answer.MasterKey, _ = keys.ReportMasterKey(ctx, m.Server, request.Name)
 	}
 
-	answer.Beside = beside
-	answer.Init = scripts
+	answer.Beside = isRestoredCopy
+	answer.Init = initReport
 
 	return answer, err
 }
 
-// createOrJoinGroup creates the group on this server, or joins the server to it.
-func (m *manager) createOrJoinGroup(ctx context.Context, t ag.MemberTask, progress func(string, int)) error {
+// createOrJoinGroup creates the group on this server if request.Create is set, and otherwise joins the server to it.
+func (m *manager) createOrJoinGroup(ctx context.Context, request ag.MemberTask, progress func(string, int)) error {
 	if why := volume.OtherMachineKey(m.Options, m.Config, m.Identity.Pod); why != "" {
 		return &ag.Error{Kind: ag.ErrPerson, Message: why}
 	}
 
-	if !t.Create {
+	if !request.Create {
 		m.copier.AwaitLogins(ctx, progress)
 	}
 
-	c, owner, err := m.DialStrongest(ctx)
+	conn, owner, err := m.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	if m.takesBackups() && owner != "" {
-		wait, err := m.seeder.Rebuild(ctx, c, t.FromStore)
+	// Large databases are restored from the backup store instead of being seeded. Automatic seeding must wait for that.
+	isSysadmin := owner != ""
+	if m.takesBackups() && isSysadmin {
+		seedingMustWait, err := m.seeder.Rebuild(ctx, conn, request.FromStore)
 		if err != nil {
 			return err
 		}
 
-		t.NoSeeding = t.NoSeeding || wait
+		request.NoSeeding = request.NoSeeding || seedingMustWait
 	}
 
-	err = agops.MakeMember(ctx, c, clock.RealClock{}, t, m.Timing().Q, owner, func(step string) { progress(step, 0) })
-	if err == nil && t.Create {
+	reportStep := func(step string) { progress(step, 0) }
+
+	err = agops.MakeMember(ctx, conn, clock.RealClock{}, request, m.Timing().Q, owner, reportStep)
+	if err == nil && request.Create {
 		err = m.databases.BeginRecord()
 	}
 

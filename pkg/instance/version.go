@@ -14,56 +14,58 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// checkVersion refuses to start an older major version than has opened the volume. It asks only a changed
-// program for its version.
+// checkVersion refuses to start an older major version of SQL Server than the one that has opened the volume. It asks
+// the program for its version only if the program file has changed.
 func (m *manager) checkVersion() error {
-	p := volume.Program{Fingerprint: sqlservr.Fingerprint(m.Options.Program)}
-	if last := m.stateFile.Get().Server; p.Fingerprint == last.Fingerprint {
+	fingerprint := sqlservr.Fingerprint(m.Options.Program)
+	if fingerprint == m.stateFile.Get().Server.Fingerprint {
 		return nil
 	}
 
-	var err error
-	if p.Version, err = m.reaper.Version(m.Options.Program, m.environ); err != nil {
+	version, err := m.reaper.Version(m.Options.Program, m.environ)
+	if err != nil {
 		m.Log.Warn("Version of SQL Server is not checked", "err", err.Error())
 		return nil
 	}
 
-	return m.admitProgram(p)
+	return m.admitProgram(volume.Program{Version: version, Fingerprint: fingerprint})
 }
 
-// admitProgram records the program once its server responds. One that exits before, for example on a processor that it does
-// not support, has upgraded nothing, and the old image must still start.
-func (m *manager) admitProgram(p volume.Program) error {
+// admitProgram returns an error if program is an older major version than the one that has opened the volume. Otherwise
+// it arranges for program to be recorded once its server responds. A server that exits before that, for example on a
+// processor that it does not support, has upgraded nothing, so the old image must still be able to start.
+func (m *manager) admitProgram(program volume.Program) error {
 	remedy := ""
 	if m.Config.Group != "" {
-		group := m.Identity.Pod[:max(0, strings.LastIndex(m.Identity.Pod, "-"))]
-		remedy = ", or rebuild a secondary: " + advice.For(m.Identity.Namespace, group).Reinit(m.Identity.Pod)
+		// The name of a pod is that of its resource, a dash and a number.
+		resourceName := m.Identity.Pod[:max(0, strings.LastIndex(m.Identity.Pod, "-"))]
+		remedy = ", or rebuild a secondary: " + advice.For(m.Identity.Namespace, resourceName).Reinit(m.Identity.Pod)
 	}
 
-	if err := m.stateFile.Get().Server.Admits(p, remedy); err != nil {
+	if err := m.stateFile.Get().Server.Admits(program, remedy); err != nil {
 		return err
 	}
 
-	responded := func() {
-		if m.stateFile.Get().Server != p {
-			_, err := m.stateFile.Update(func(s *volume.State) { s.Server = p })
+	recordProgram := func() {
+		if m.stateFile.Get().Server != program {
+			_, err := m.stateFile.Update(func(state *volume.State) { state.Server = program })
 			m.LogOnce("version of SQL Server", err)
 		}
 	}
-	m.Responded.Store(&responded)
+	m.Responded.Store(&recordProgram)
 
 	return nil
 }
 
-// Admit is the check before each start of a server with this version.
+// Admit runs the version check that precedes each start, for a server of the given version.
 func (l *Loops) Admit(version string) error {
 	return l.m.admitProgram(volume.Program{Version: version})
 }
 
-// Probe writes the version of SQL Server, or config.NoServer, to the file.
+// Probe writes the version of the SQL Server program to a file, or config.NoServer if the program does not exist.
 func Probe(program, file string) error {
 	version, err := sqlservr.NewReaper().Version(program, os.Environ())
-	if _, absent := os.Stat(program); errors.Is(absent, fs.ErrNotExist) {
+	if _, statErr := os.Stat(program); errors.Is(statErr, fs.ErrNotExist) {
 		version = config.NoServer
 		err = nil
 	}
