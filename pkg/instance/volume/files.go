@@ -21,17 +21,17 @@ type Files struct {
 func Recall(texts map[string][]byte, write func(name string, text []byte) error, agUID string) (Files, error) {
 	mem := &StateFile{document: document{path: StateFileName, write: write}}
 
-	known := newObjects(ObjectsFileName, write)
-	if err := known.recall(texts[ObjectsFileName]); err != nil {
+	known := newObjectsFile(ObjectsFileName, write)
+	if err := known.loadText(texts[ObjectsFileName]); err != nil {
 		return Files{}, err
 	}
 
 	if text := texts[StateFileName]; len(text) > 0 {
-		if err := mem.recall(text, agUID); err != nil {
+		if err := mem.loadText(text, agUID); err != nil {
 			return Files{}, fmt.Errorf("read the data of earlier runs: %w", err)
 		}
 	} else {
-		mem.belongTo(agUID)
+		mem.resetIfForeign(agUID)
 	}
 
 	return Files{

@@ -32,12 +32,12 @@ type Login struct {
 type LoginFile struct {
 	mu sync.Mutex
 	document
-	now Login
+	current Login
 }
 
 // OpenLogin reads the file. With an error it returns an empty, usable file, and sa recreates the login.
 func OpenLogin(dir string) (*LoginFile, error) {
-	f := &LoginFile{document: document{path: filepath.Join(dir, LoginFileName), write: replacePrivate}}
+	f := &LoginFile{document: document{path: filepath.Join(dir, LoginFileName), write: replacePrivateFile}}
 	b, err := os.ReadFile(f.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
@@ -47,8 +47,8 @@ func OpenLogin(dir string) (*LoginFile, error) {
 		return f, err
 	}
 
-	if json.Unmarshal(b, &f.now) != nil { // drop the parse error, which may quote the password
-		f.now = Login{}
+	if json.Unmarshal(b, &f.current) != nil { // drop the parse error, which may quote the password
+		f.current = Login{}
 		return f, fmt.Errorf("%s is damaged", f.path)
 	}
 
@@ -62,7 +62,7 @@ func (f *LoginFile) Get() Login {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	return f.now
+	return f.current
 }
 
 // Put replaces the content, and returns when it is on the disk.
@@ -71,11 +71,11 @@ func (f *LoginFile) Put(next Login) error {
 	defer f.mu.Unlock()
 
 	next.FormatVersion = loginFormat
-	if err := f.save(next); err != nil {
+	if err := f.writeJSON(next); err != nil {
 		return err
 	}
 
-	f.now = next
+	f.current = next
 
 	return nil
 }
@@ -85,17 +85,17 @@ func (f *LoginFile) Applied(own Login, mark string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	if f.now.Password != own.Password {
+	if f.current.Password != own.Password {
 		return nil
 	}
 
-	next := f.now
+	next := f.current
 	next.SASecret = mark
-	if err := f.save(next); err != nil {
+	if err := f.writeJSON(next); err != nil {
 		return err
 	}
 
-	f.now = next
+	f.current = next
 
 	return nil
 }

@@ -29,7 +29,7 @@ func MachineKeyPath(o config.Options, c config.Config) string {
 	return filepath.Join(o.DataDir, "secrets", "machine-key")
 }
 
-func groupsKey(o config.Options) ([]byte, error) {
+func readGroupMachineKey(o config.Options) ([]byte, error) {
 	return os.ReadFile(filepath.Join(o.MachineKeyDir, v1alpha1.MachineKeyEntry))
 }
 
@@ -45,7 +45,7 @@ func InstallMachineKey(o config.Options, c config.Config) error {
 		return nil // SQL Server reports a key that it cannot read
 	}
 
-	key, err := groupsKey(o)
+	key, err := readGroupMachineKey(o)
 	if err != nil || len(key) == 0 {
 		return exit.Errorf(exit.Config,
 			"a replica of a contained group does not start without the machine key in Secret %s: %s",
@@ -70,7 +70,7 @@ func OtherMachineKey(o config.Options, c config.Config, replica string) string {
 		return ""
 	}
 
-	wanted, noSecret := groupsKey(o)
+	wanted, noSecret := readGroupMachineKey(o)
 	has, noKey := os.ReadFile(MachineKeyPath(o, c))
 	if noSecret != nil || noKey != nil || bytes.Equal(has, wanted) {
 		return ""

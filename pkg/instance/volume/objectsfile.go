@@ -72,9 +72,9 @@ func (r *Objects) BelongTo(uid string) {
 // file with BACKUP.
 const checksumMember = "checksum"
 
-// digest returns the SHA-256 of a JSON document without its checksum member, regardless of indentation. told is the
+// computeChecksum returns the SHA-256 of a JSON document without its checksum member, regardless of indentation. told is the
 // checksum stored in the document, or empty.
-func digest(text []byte) (sum, told string, err error) {
+func computeChecksum(text []byte) (sum, told string, err error) {
 	var members map[string]json.RawMessage
 	if err = json.Unmarshal(text, &members); err != nil {
 		return "", "", err
@@ -98,9 +98,9 @@ func digest(text []byte) (sum, told string, err error) {
 	return hex.EncodeToString(h[:]), told, nil
 }
 
-// sign returns the JSON document with its checksum member set.
-func sign(text []byte) ([]byte, error) {
-	sum, _, err := digest(text)
+// addChecksum returns the JSON document with its checksum member set.
+func addChecksum(text []byte) ([]byte, error) {
+	sum, _, err := computeChecksum(text)
 	if err != nil {
 		return nil, err
 	}
@@ -122,14 +122,14 @@ type document struct {
 	write func(path string, b []byte) error
 	// text is the current content of the file.
 	text []byte
-	// sign adds a checksum to the text. It is nil for a file without one.
-	sign func([]byte) ([]byte, error)
+	// addChecksum adds a checksum to the text. It is nil for a file without one.
+	addChecksum func([]byte) ([]byte, error)
 }
 
-func (d *document) save(v any) error {
+func (d *document) writeJSON(v any) error {
 	b, err := jsonmerge.Marshal(d.text, v)
-	if err == nil && d.sign != nil {
-		b, err = d.sign(b)
+	if err == nil && d.addChecksum != nil {
+		b, err = d.addChecksum(b)
 	}
 
 	if err != nil {
@@ -156,16 +156,16 @@ func (d *document) save(v any) error {
 type ObjectsFile struct {
 	mu sync.Mutex
 	document
-	now Objects
+	current Objects
 }
 
-func newObjects(path string, write func(string, []byte) error) *ObjectsFile {
-	return &ObjectsFile{document: document{path: path, write: write, sign: sign}}
+func newObjectsFile(path string, write func(string, []byte) error) *ObjectsFile {
+	return &ObjectsFile{document: document{path: path, write: write, addChecksum: addChecksum}}
 }
 
 // OpenObjects reads the file. It renames a damaged one; with an error it returns an empty, usable file.
 func OpenObjects(dir string) (*ObjectsFile, error) {
-	f := newObjects(filepath.Join(dir, ObjectsFileName), replacePrivate)
+	f := newObjectsFile(filepath.Join(dir, ObjectsFileName), replacePrivateFile)
 	b, err := os.ReadFile(f.path)
 	if err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
@@ -175,31 +175,31 @@ func OpenObjects(dir string) (*ObjectsFile, error) {
 		return f, err
 	}
 
-	if err = f.recall(b); err != nil {
+	if err = f.loadText(b); err != nil {
 		return f, errors.Join(err, os.Rename(f.path, f.path+".damaged"))
 	}
 
 	return f, nil
 }
 
-// recall loads the content that earlier runs wrote. If it is damaged, recall returns an error and leaves the content
+// loadText loads the content that earlier runs wrote. If it is damaged, recall returns an error and leaves the content
 // empty, so the databases that it listed then appear as suspended by a user.
-func (f *ObjectsFile) recall(text []byte) error {
+func (f *ObjectsFile) loadText(text []byte) error {
 	if len(text) == 0 {
 		return nil
 	}
 
-	sum, told, err := digest(text)
+	sum, told, err := computeChecksum(text)
 	if err == nil && told != "" && told != sum {
 		err = errors.New("its checksum is another one")
 	}
 
 	if err == nil {
-		err = json.Unmarshal(text, &f.now)
+		err = json.Unmarshal(text, &f.current)
 	}
 
 	if err != nil {
-		f.now = Objects{}
+		f.current = Objects{}
 		return fmt.Errorf("read %s: %w", f.path, err)
 	}
 
@@ -213,7 +213,7 @@ func (f *ObjectsFile) Get() Objects {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	return f.now
+	return f.current
 }
 
 // Update applies change and returns when the result is on the disk. If the write fails, Get keeps
@@ -221,15 +221,15 @@ func (f *ObjectsFile) Get() Objects {
 func (f *ObjectsFile) Update(change func(*Objects)) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	next := f.now
+	next := f.current
 	next.FormatVersion = objectsFormat
 	change(&next)
 
-	if err := f.save(next); err != nil {
+	if err := f.writeJSON(next); err != nil {
 		return err
 	}
 
-	f.now = next
+	f.current = next
 
 	return nil
 }

@@ -33,7 +33,7 @@ func CheckOthers(o config.Options, c config.Config, replica string) error {
 		}
 	}
 
-	if err := checkPair(o, c, replica); err != nil {
+	if err := checkLogVolumePair(o, c, replica); err != nil {
 		return &exit.Error{Code: exit.Volume, Err: err}
 	}
 
@@ -43,7 +43,7 @@ func CheckOthers(o config.Options, c config.Config, replica string) error {
 // checkWritable accepts a full volume, because the server must start so that space can be freed.
 func checkWritable(dir string) error {
 	probe, err := os.CreateTemp(dir, ".probe-*")
-	if isFull(err) {
+	if isVolumeFull(err) {
 		return nil
 	}
 
@@ -54,7 +54,7 @@ func checkWritable(dir string) error {
 	return ExplainAccess(dir, err)
 }
 
-func checkPair(o config.Options, c config.Config, replica string) error {
+func checkLogVolumePair(o config.Options, c config.Config, replica string) error {
 	data := v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(replica)
 
 	logs := v1alpha1.VolumeLog.ClaimName(replica)
@@ -84,7 +84,7 @@ func checkPair(o config.Options, c config.Config, replica string) error {
 
 		return fmt.Errorf("PVC %s %s and lacks the transaction logs of %s, so SQL Server was not started. "+
 			"Bring back the original log volume, or %s",
-			logs, what, data, withoutLogs(c, replica))
+			logs, what, data, remedyForLostLogs(c, replica))
 	case len(marks) > 0 && hasFiles:
 		return fmt.Errorf("PVC %s has the transaction logs of another data volume than %s, "+
 			"so SQL Server was not started. "+
@@ -95,8 +95,8 @@ func checkPair(o config.Options, c config.Config, replica string) error {
 	return markPair(o, marks)
 }
 
-// withoutLogs is the way on for a server whose transaction logs are lost.
-func withoutLogs(c config.Config, replica string) string {
+// remedyForLostLogs is the way on for a server whose transaction logs are lost.
+func remedyForLostLogs(c config.Config, replica string) string {
 	if len(c.Replicas) > 1 {
 		return "rebuild this replica: " + advice.For(c.Namespace, c.Name).Reinit(replica)
 	}

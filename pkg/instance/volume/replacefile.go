@@ -13,7 +13,7 @@ import (
 // ReplaceFile writes content durably and atomically, unless the file has it already. On a full volume it overwrites a
 // small file in place, because the server must be able to start and be promoted so that space can be freed.
 func ReplaceFile(path string, content []byte, mode fs.FileMode) error {
-	return writeFile(path, content, mode, exchangeFile)
+	return writeFile(path, content, mode, writeAndRename)
 }
 
 func writeFile(path string, content []byte, mode fs.FileMode, exchange func(string, []byte, fs.FileMode) error) error {
@@ -25,19 +25,19 @@ func writeFile(path string, content []byte, mode fs.FileMode, exchange func(stri
 	}
 
 	err := exchange(path, content, mode)
-	if isFull(err) && overwriteFile(path, content, mode) == nil {
+	if isVolumeFull(err) && overwriteFile(path, content, mode) == nil {
 		return nil
 	}
 
 	return err
 }
 
-func isFull(err error) bool {
+func isVolumeFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
-// exchangeFile writes a temporary file and renames it to path.
-func exchangeFile(path string, content []byte, mode fs.FileMode) error {
+// writeAndRename writes a temporary file and renames it to path.
+func writeAndRename(path string, content []byte, mode fs.FileMode) error {
 	tmp, err := os.CreateTemp(filepath.Dir(path), ".new-*")
 	if err != nil {
 		return err

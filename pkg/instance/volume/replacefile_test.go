@@ -49,7 +49,7 @@ func TestReplaceFile_OnAFullVolume(t *testing.T) {
 
 			err := writeFile(path, []byte(tt.content), tt.mode, onFullVolume)
 			if !tt.taken {
-				if !isFull(err) {
+				if !isVolumeFull(err) {
 					t.Errorf("got %v, want the reason", err)
 				}
 

@@ -37,24 +37,24 @@ type State struct {
 type StateFile struct {
 	mu sync.Mutex
 	document
-	now State
+	current State
 	// Damaged is the path to which a damaged state file was renamed, or empty.
 	Damaged string
 }
 
-func replacePrivate(path string, b []byte) error { return ReplaceFile(path, b, 0o640) }
+func replacePrivateFile(path string, b []byte) error { return ReplaceFile(path, b, 0o640) }
 
 // OpenState reads the state of earlier runs. The owner of a database can overwrite the file with BACKUP … TO DISK; a
 // damaged file is renamed and proves nothing, and the server still starts.
 func OpenState(dir, agUID string) (*StateFile, error) {
-	m := &StateFile{document: document{path: filepath.Join(dir, StateFileName), write: replacePrivate}}
+	m := &StateFile{document: document{path: filepath.Join(dir, StateFileName), write: replacePrivateFile}}
 	b, err := os.ReadFile(m.path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:
 		return nil, fmt.Errorf("read %s: %w", m.path, err)
 	default:
-		if m.recall(b, agUID) == nil {
+		if m.loadText(b, agUID) == nil {
 			return m, nil
 		}
 
@@ -63,33 +63,33 @@ func OpenState(dir, agUID string) (*StateFile, error) {
 			return nil, fmt.Errorf("rename the damaged %s: %w", m.path, err)
 		}
 
-		m.now = State{Authority: lease.Persisted{AGUID: agUID, Damaged: true}}
+		m.current = State{Authority: lease.Persisted{AGUID: agUID, Damaged: true}}
 
 		return m, nil
 	}
 
-	m.belongTo(agUID)
+	m.resetIfForeign(agUID)
 
 	return m, nil
 }
 
-// recall loads the content that earlier runs wrote.
-func (m *StateFile) recall(text []byte, agUID string) error {
-	if err := json.Unmarshal(text, &m.now); err != nil {
+// loadText loads the content that earlier runs wrote.
+func (m *StateFile) loadText(text []byte, agUID string) error {
+	if err := json.Unmarshal(text, &m.current); err != nil {
 		return err
 	}
 
 	m.text = text
-	m.belongTo(agUID)
+	m.resetIfForeign(agUID)
 
 	return nil
 }
 
-// belongTo discards the stored state, except for Runs and Server, if it belongs to another custom resource.
-func (m *StateFile) belongTo(agUID string) {
-	if m.now.Authority.AGUID != agUID {
+// resetIfForeign discards the stored state, except for Runs and Server, if it belongs to another custom resource.
+func (m *StateFile) resetIfForeign(agUID string) {
+	if m.current.Authority.AGUID != agUID {
 		// The resource was recreated under the same name, so the old epochs and fence request no longer apply.
-		m.now = State{Authority: lease.Persisted{AGUID: agUID}, Runs: m.now.Runs, Server: m.now.Server}
+		m.current = State{Authority: lease.Persisted{AGUID: agUID}, Runs: m.current.Runs, Server: m.current.Server}
 	}
 }
 
@@ -98,7 +98,7 @@ func (m *StateFile) Get() State {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	return m.now
+	return m.current
 }
 
 // Update applies change and returns the new state once it is on the disk. If the write fails, it keeps
@@ -106,14 +106,14 @@ func (m *StateFile) Get() State {
 func (m *StateFile) Update(change func(*State)) (State, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	next := m.now
+	next := m.current
 	change(&next)
 
-	if err := m.save(next); err != nil {
-		return m.now, err
+	if err := m.writeJSON(next); err != nil {
+		return m.current, err
 	}
 
-	m.now = next
+	m.current = next
 
 	return next, nil
 }

@@ -74,14 +74,14 @@ func (d Directory) Prepare(folder string) error { return os.MkdirAll(d.Path(fold
 func (d Directory) List(folder string) ([]File, error) {
 	entries, err := os.ReadDir(d.Path(folder))
 	if err != nil {
-		return nil, unlessMissing(err)
+		return nil, ignoreNotExist(err)
 	}
 
 	files := make([]File, 0, len(entries))
 	for _, e := range entries {
 		if info, err := e.Info(); err == nil {
 			files = append(files, File{Name: e.Name(), Bytes: info.Size(), Folder: e.IsDir()})
-		} else if unlessMissing(err) != nil {
+		} else if ignoreNotExist(err) != nil {
 			return nil, err
 		}
 	}
@@ -99,7 +99,7 @@ func (d Directory) Write(name string, content []byte) error {
 
 // Remove implements [Disk].
 func (d Directory) Remove(name string) error {
-	remove := func(suffix string) error { return unlessMissing(os.Remove(d.Path(name) + suffix)) }
+	remove := func(suffix string) error { return ignoreNotExist(os.Remove(d.Path(name) + suffix)) }
 	return errors.Join(remove(transfer.JournalSuffix), remove(transfer.PartialSuffix), remove(""))
 }
 
@@ -118,7 +118,7 @@ func (d Directory) Space() (Space, error) {
 	return Space{Total: int64(s.Blocks) * s.Bsize, Free: int64(s.Bavail) * s.Bsize}, nil //nolint:gosec // below 8 EiB
 }
 
-func unlessMissing(err error) error {
+func ignoreNotExist(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -158,16 +158,16 @@ func (s *Site) credentialsFor(place backup.Location) (backup.Credentials, error)
 }
 
 // Through returns a [Mover] that works through one of package transfer.
-func Through(m transfer.Mover) Mover { return mover{m} }
+func Through(m transfer.Mover) Mover { return transferMover{m} }
 
-type mover struct{ transfer transfer.Mover }
+type transferMover struct{ transfer transfer.Mover }
 
-func (m mover) Upload(ctx context.Context, path, key string, progress store.Progress) (chain.File, error) {
+func (m transferMover) Upload(ctx context.Context, path, key string, progress store.Progress) (chain.File, error) {
 	content, err := m.transfer.Upload(ctx, path, key, progress)
 	return chain.File{Key: key, Bytes: content.Bytes, SHA256: content.SHA256}, err
 }
 
-func (m mover) Download(ctx context.Context, object chain.File, path string, progress store.Progress) error {
+func (m transferMover) Download(ctx context.Context, object chain.File, path string, progress store.Progress) error {
 	return m.transfer.Download(ctx, object.Key, path, transfer.Content{
 		Bytes:  object.Bytes,
 		SHA256: object.SHA256,

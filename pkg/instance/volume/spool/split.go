@@ -41,8 +41,8 @@ func (s *Split) SetLeaving(leaving bool) { s.leaving.Store(leaving) }
 // OnBackupVolume returns the part of the spool that is on the backup volume.
 func (s *Split) OnBackupVolume() Disk { return s.backup }
 
-// parts returns the directories that can have a file, the one for new files first.
-func (s *Split) parts(name string) []Directory {
+// directoriesFor returns the directories that can have a file, the one for new files first.
+func (s *Split) directoriesFor(name string) []Directory {
 	switch top, _, _ := strings.Cut(name, "/"); {
 	case top == TermFolder, top == RecoveryFolder:
 		return []Directory{s.data}
@@ -53,12 +53,12 @@ func (s *Split) parts(name string) []Directory {
 	return []Directory{s.backup, s.data}
 }
 
-// holder returns the directory that has a file or, for a new file, the first one that has its folder.
-func (s *Split) holder(name string) Directory {
-	parts := s.parts(name)
+// directoryOf returns the directory that has a file or, for a new file, the first one that has its folder.
+func (s *Split) directoryOf(name string) Directory {
+	parts := s.directoriesFor(name)
 	for _, path := range []string{name, filepath.Dir(name)} {
 		for _, d := range parts {
-			if _, err := os.Lstat(d.Path(path)); unlessMissing(err) != nil || err == nil {
+			if _, err := os.Lstat(d.Path(path)); ignoreNotExist(err) != nil || err == nil {
 				return d // a file that cannot be examined must not look like a missing one
 			}
 		}
@@ -68,14 +68,14 @@ func (s *Split) holder(name string) Directory {
 }
 
 // Path implements [Disk].
-func (s *Split) Path(name string) string { return s.holder(name).Path(name) }
+func (s *Split) Path(name string) string { return s.directoryOf(name).Path(name) }
 
 // Prepare implements [Disk].
-func (s *Split) Prepare(folder string) error { return s.parts(folder)[0].Prepare(folder) }
+func (s *Split) Prepare(folder string) error { return s.directoriesFor(folder)[0].Prepare(folder) }
 
 // List implements [Disk].
 func (s *Split) List(folder string) (all []File, _ error) {
-	for _, d := range s.parts(folder) {
+	for _, d := range s.directoriesFor(folder) {
 		files, err := d.List(folder)
 		if err != nil {
 			return nil, err
@@ -90,14 +90,16 @@ func (s *Split) List(folder string) (all []File, _ error) {
 }
 
 // Read implements [Disk].
-func (s *Split) Read(name string) ([]byte, error) { return s.holder(name).Read(name) }
+func (s *Split) Read(name string) ([]byte, error) { return s.directoryOf(name).Read(name) }
 
 // Write implements [Disk].
-func (s *Split) Write(name string, content []byte) error { return s.holder(name).Write(name, content) }
+func (s *Split) Write(name string, content []byte) error {
+	return s.directoryOf(name).Write(name, content)
+}
 
 // Remove implements [Disk].
 func (s *Split) Remove(name string) (err error) {
-	for _, d := range s.parts(name) {
+	for _, d := range s.directoriesFor(name) {
 		err = errors.Join(err, d.Remove(name))
 	}
 
@@ -105,4 +107,4 @@ func (s *Split) Remove(name string) (err error) {
 }
 
 // Space implements [Disk]. It measures the volume for new files.
-func (s *Split) Space() (Space, error) { return s.parts("")[0].Space() }
+func (s *Split) Space() (Space, error) { return s.directoriesFor("")[0].Space() }
