@@ -9,9 +9,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// Detached writes one byte through to the data volume, and returns the error if it says that the device is gone.
-func Detached(o config.Options) error {
-	f, err := os.OpenFile(filepath.Join(o.StateDir(), "attached"), os.O_WRONLY|os.O_CREATE|os.O_SYNC, 0o600)
+// Detached writes one byte synchronously to the data volume. It returns the error if that shows that the device is
+// gone, and otherwise nil.
+func Detached(options config.Options) error {
+	f, err := os.OpenFile(filepath.Join(options.StateDir(), "attached"), os.O_WRONLY|os.O_CREATE|os.O_SYNC, 0o600)
 	if err == nil {
 		_, err = f.Write([]byte{'\n'})
 		err = errors.Join(err, f.Close())
@@ -20,8 +21,8 @@ func Detached(o config.Options) error {
 	return ifDeviceGone(err)
 }
 
-// ifDeviceGone includes EROFS, because ext4 turns read-only when it cannot write its journal. A full
-// volume is not gone.
+// ifDeviceGone returns err if it means that the device is gone, and otherwise nil. EROFS counts, because ext4 turns
+// read-only when it cannot write its journal. A full volume does not count.
 func ifDeviceGone(err error) error {
 	for _, gone := range []error{
 		syscall.EIO, syscall.EROFS, syscall.ENXIO, syscall.ENODEV, syscall.ENOTCONN, syscall.ESHUTDOWN,

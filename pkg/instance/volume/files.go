@@ -16,27 +16,26 @@ type Files struct {
 	Login   *LoginFile
 }
 
-// Recall returns files that are not on a disk, for the simulation. texts holds what earlier runs have written,
-// by file name, and write must make a text durable before it returns.
+// Recall returns files that are not on a disk, for the simulation. texts holds what earlier runs have written, by file
+// name, and write must make a text durable before it returns.
 func Recall(texts map[string][]byte, write func(name string, text []byte) error, agUID string) (Files, error) {
-	mem := &StateFile{document: document{path: StateFileName, write: write}}
-
-	known := newObjectsFile(ObjectsFileName, write)
-	if err := known.loadText(texts[ObjectsFileName]); err != nil {
+	objects := newObjectsFile(ObjectsFileName, write)
+	if err := objects.loadText(texts[ObjectsFileName]); err != nil {
 		return Files{}, err
 	}
 
+	state := &StateFile{document: document{path: StateFileName, write: write}}
 	if text := texts[StateFileName]; len(text) > 0 {
-		if err := mem.loadText(text, agUID); err != nil {
+		if err := state.loadText(text, agUID); err != nil {
 			return Files{}, fmt.Errorf("read the data of earlier runs: %w", err)
 		}
 	} else {
-		mem.resetIfForeign(agUID)
+		state.resetIfForeign(agUID)
 	}
 
 	return Files{
-		State:   mem,
-		Objects: known,
+		State:   state,
+		Objects: objects,
 		Login:   &LoginFile{document: document{path: LoginFileName, write: write}},
 	}, nil
 }
@@ -44,21 +43,21 @@ func Recall(texts map[string][]byte, write func(name string, text []byte) error,
 // Open reads the files in the state directory. Only the state file is essential: if another one cannot be read,
 // that is logged and the file starts empty.
 func Open(dir, agUID string, log *slog.Logger) (Files, error) {
-	mem, err := OpenState(dir, agUID)
+	state, err := OpenState(dir, agUID)
 	if err != nil {
 		return Files{}, &exit.Error{Code: exit.Volume, Err: err}
 	}
 
-	known, err := OpenObjects(dir)
+	objects, err := OpenObjects(dir)
 	if err != nil {
 		log.Warn("Databases that an earlier run suspended are no longer known", "err", err.Error())
 	}
 
-	own, err := OpenLogin(dir)
+	login, err := OpenLogin(dir)
 	if err != nil {
 		log.Warn("Password of the manager's own login could not be read: sa creates the login again",
 			"err", err.Error())
 	}
 
-	return Files{State: mem, Objects: known, Login: own}, nil
+	return Files{State: state, Objects: objects, Login: login}, nil
 }

@@ -35,26 +35,27 @@ type LoginFile struct {
 	current Login
 }
 
-// OpenLogin reads the file. With an error it returns an empty, usable file, and sa recreates the login.
+// OpenLogin reads the file. Even with an error, it returns a usable file. That file is empty, so sa recreates the
+// login.
 func OpenLogin(dir string) (*LoginFile, error) {
-	f := &LoginFile{document: document{path: filepath.Join(dir, LoginFileName), write: replacePrivateFile}}
-	b, err := os.ReadFile(f.path)
+	file := &LoginFile{document: document{path: filepath.Join(dir, LoginFileName), write: replacePrivateFile}}
+	text, err := os.ReadFile(file.path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return f, nil
+		return file, nil
 	}
 
 	if err != nil {
-		return f, err
+		return file, err
 	}
 
-	if json.Unmarshal(b, &f.current) != nil { // drop the parse error, which may quote the password
-		f.current = Login{}
-		return f, fmt.Errorf("%s is damaged", f.path)
+	if json.Unmarshal(text, &file.current) != nil { // drop the parse error, which may quote the password
+		file.current = Login{}
+		return file, fmt.Errorf("%s is damaged", file.path)
 	}
 
-	f.text = b
+	file.text = text
 
-	return f, nil
+	return file, nil
 }
 
 // Get returns the content.
@@ -80,7 +81,8 @@ func (f *LoginFile) Put(next Login) error {
 	return nil
 }
 
-// Applied records that sa has the password of its Secret, unless the login was recreated since own was read.
+// Applied records that sa has the password of its Secret, whose [Login.SecretMark] is mark. It does nothing if the
+// instance manager's login was recreated since the caller read own, because the mark depends on that login's password.
 func (f *LoginFile) Applied(own Login, mark string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -100,8 +102,8 @@ func (f *LoginFile) Applied(own Login, mark string) error {
 	return nil
 }
 
-// SecretMark returns five digits of an HMAC: enough to detect another password or resource, and too few to find the
-// password.
+// SecretMark returns a short fingerprint of a resource and a password, keyed with the login's own password. Five digits
+// of an HMAC are enough to detect another password or resource, and too few to find the password.
 func (l Login) SecretMark(resource, password string) string {
 	h := hmac.New(sha256.New, []byte(l.Password))
 	h.Write([]byte(resource + "\x00" + password))

@@ -17,42 +17,45 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// MachineKeyPath returns where SQL Server keeps the key that opens its service master key, and that of a
-// contained group.
-func MachineKeyPath(o config.Options, c config.Config) string {
-	for key, path := range c.MSSQLConf {
+// MachineKeyPath returns the path of the machine key, with which SQL Server opens its own service master key and that
+// of a contained group.
+func MachineKeyPath(options config.Options, cfg config.Config) string {
+	for key, path := range cfg.MSSQLConf {
 		if strings.EqualFold(key, "filelocation.machinekeyfile") {
 			return path
 		}
 	}
 
-	return filepath.Join(o.DataDir, "secrets", "machine-key")
+	return filepath.Join(options.DataDir, "secrets", "machine-key")
 }
 
-func readGroupMachineKey(o config.Options) ([]byte, error) {
-	return os.ReadFile(filepath.Join(o.MachineKeyDir, v1alpha1.MachineKeyEntry))
+// readGroupMachineKey reads the machine key of the contained group from its mounted Secret.
+func readGroupMachineKey(options config.Options) ([]byte, error) {
+	return os.ReadFile(filepath.Join(options.MachineKeyDir, v1alpha1.MachineKeyEntry))
 }
 
-// InstallMachineKey gives a volume without a machine key that of its contained group. Call it before each start,
-// because SQL Server otherwise generates one. It never replaces a key: the server's own keys depend on it.
-func InstallMachineKey(o config.Options, c config.Config) error {
-	if !c.Contained {
+// InstallMachineKey copies the machine key of a contained group to a volume that has none. It must be called before
+// each start, because SQL Server otherwise generates its own. It never replaces a key, because the server's other keys
+// depend on it.
+func InstallMachineKey(options config.Options, cfg config.Config) error {
+	if !cfg.Contained {
 		return nil
 	}
 
-	path := MachineKeyPath(o, c)
+	path := MachineKeyPath(options, cfg)
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		return nil // SQL Server reports a key that it cannot read
 	}
 
-	key, err := readGroupMachineKey(o)
+	key, err := readGroupMachineKey(options)
 	if err != nil || len(key) == 0 {
 		return exit.Errorf(exit.Config,
 			"a replica of a contained group does not start without the machine key in Secret %s: %s",
-			v1alpha1.MachineKeySecretName(c.Name), advice.For(c.Namespace, c.Name).Status())
+			v1alpha1.MachineKeySecretName(cfg.Name), advice.For(cfg.Namespace, cfg.Name).Status())
 	}
 
-	if err = os.MkdirAll(filepath.Dir(path), 0o770); err == nil {
+	err = os.MkdirAll(filepath.Dir(path), 0o770)
+	if err == nil {
 		err = ReplaceFile(path, key, 0o600)
 	}
 
@@ -63,21 +66,21 @@ func InstallMachineKey(o config.Options, c config.Config) error {
 	return nil
 }
 
-// OtherMachineKey returns a sentence if the volume is known to have another machine key than its
-// contained group, and otherwise "".
-func OtherMachineKey(o config.Options, c config.Config, replica string) string {
-	if !c.Contained {
+// OtherMachineKey returns a message for the user if the volume has another machine key than its contained group. It
+// returns "" if the keys are equal, or if either cannot be read.
+func OtherMachineKey(options config.Options, cfg config.Config, replica string) string {
+	if !cfg.Contained {
 		return ""
 	}
 
-	wanted, noSecret := readGroupMachineKey(o)
-	has, noKey := os.ReadFile(MachineKeyPath(o, c))
-	if noSecret != nil || noKey != nil || bytes.Equal(has, wanted) {
+	groupKey, groupErr := readGroupMachineKey(options)
+	volumeKey, volumeErr := os.ReadFile(MachineKeyPath(options, cfg))
+	if groupErr != nil || volumeErr != nil || bytes.Equal(volumeKey, groupKey) {
 		return ""
 	}
 
 	return fmt.Sprintf("the volume of %s has another machine key than Secret %s, and the operator replaces neither. "+
 		"If the Secret has the group's key, "+
 		"rebuild this replica: %s. Otherwise put the key of a working replica into the Secret",
-		replica, v1alpha1.MachineKeySecretName(c.Name), advice.For(c.Namespace, c.Name).Reinit(replica))
+		replica, v1alpha1.MachineKeySecretName(cfg.Name), advice.For(cfg.Namespace, cfg.Name).Reinit(replica))
 }

@@ -8,35 +8,38 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// ReadMounts returns the mounts of this container, so that a volume also counts that is not in the spec any more, or
-// that a webhook has added. read is os.ReadFile outside tests.
-func ReadMounts(o config.Options, read func(string) ([]byte, error)) (config.Mounts, error) {
-	text, err := read("/proc/self/mountinfo")
+// ReadMounts returns the mount points of this container, and for each whether its files outlive the pod. It asks the
+// kernel, so that it also finds a volume that is no longer in the spec or that a webhook has added. readFile is
+// os.ReadFile outside tests.
+func ReadMounts(options config.Options, readFile func(string) ([]byte, error)) (config.Mounts, error) {
+	text, err := readFile("/proc/self/mountinfo")
 	if err != nil {
 		return nil, err
 	}
 
 	mounts := config.Mounts{}
 	for line := range strings.Lines(string(text)) {
-		// The fields are described in proc_pid_mountinfo(5).
-		before, after, _ := strings.Cut(line, " - ")
+		// The fields are described in proc_pid_mountinfo(5). The type of the file system follows the dash.
+		mountInfo, fileSystem, _ := strings.Cut(line, " - ")
 
-		fields := strings.Fields(before)
+		fields := strings.Fields(mountInfo)
 		if len(fields) < 5 {
 			continue
 		}
 
 		source := fields[3]
-		point := strings.ReplaceAll(fields[4], `\040`, " ")
-		mounts[point] = !strings.HasPrefix(after, "tmpfs ") && !strings.Contains(source, "/kubernetes.io~empty-dir/")
+		mountPoint := strings.ReplaceAll(fields[4], `\040`, " ")
+		isEphemeral := strings.HasPrefix(fileSystem, "tmpfs ") || strings.Contains(source, "/kubernetes.io~empty-dir/")
+		mounts[mountPoint] = !isEphemeral
 	}
 
-	for _, dir := range o.Ephemeral {
+	// What the options say about a directory overrides that guess.
+	for _, dir := range options.Ephemeral {
 		mounts[dir] = false
 	}
 
-	for _, kind := range o.Mounted() {
-		mounts[o.VolumeDir(kind)] = true
+	for _, kind := range options.Mounted() {
+		mounts[options.VolumeDir(kind)] = true
 	}
 
 	return mounts, nil

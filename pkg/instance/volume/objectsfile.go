@@ -50,14 +50,16 @@ type Objects struct {
 	Rebuilds []ag.WantedCopy `json:"rebuilds,omitempty"`
 	// Replacements has the replacements of databases that this server has begun.
 	Replacements []ReplaceNote `json:"replacements,omitempty"`
-	// Certificates are the thumbprints of those in master that have protected a database or a backup.
+	// Certificates are the thumbprints of the certificates in master that have protected a database or a backup.
 	Certificates []string `json:"certificates,omitempty"`
-	// Checksum is the checksum that was read from the file; sign computes the new one. Without this field, the checksum
-	// is an unknown JSON member, and every write must search the file for the members of a later release.
+	// Checksum is the checksum that was read from the file; addChecksum computes the new one. Without this field, the
+	// checksum would be an unknown JSON member, and every write would have to search the file for the members of a
+	// later release.
 	Checksum string `json:"checksum,omitempty"`
 }
 
-// BelongTo clears the logins, jobs and messages if they belong to another resource.
+// BelongTo makes the resource with this UID the owner of the records. If they belonged to another resource, it clears
+// the logins, jobs and messages.
 func (r *Objects) BelongTo(uid string) {
 	if r.Group != uid {
 		r.Group = uid
@@ -68,20 +70,20 @@ func (r *Objects) BelongTo(uid string) {
 	}
 }
 
-// checksumMember holds the digest of all other members, because the owner of a database can overwrite the
-// file with BACKUP.
+// checksumMember is the JSON member that holds the checksum of all other members. The file needs a checksum because the
+// owner of a database can overwrite it with BACKUP.
 const checksumMember = "checksum"
 
-// computeChecksum returns the SHA-256 of a JSON document without its checksum member, regardless of indentation. told is the
-// checksum stored in the document, or empty.
-func computeChecksum(text []byte) (sum, told string, err error) {
+// computeChecksum returns the SHA-256 of a JSON document without its checksum member, regardless of indentation. stored
+// is the checksum stored in the document, or empty.
+func computeChecksum(text []byte) (sum, stored string, err error) {
 	var members map[string]json.RawMessage
 	if err = json.Unmarshal(text, &members); err != nil {
 		return "", "", err
 	}
 
 	if raw, ok := members[checksumMember]; ok {
-		if err = json.Unmarshal(raw, &told); err != nil {
+		if err = json.Unmarshal(raw, &stored); err != nil {
 			return "", "", err
 		}
 	}
@@ -95,7 +97,7 @@ func computeChecksum(text []byte) (sum, told string, err error) {
 
 	h := sha256.Sum256(plain)
 
-	return hex.EncodeToString(h[:]), told, nil
+	return hex.EncodeToString(h[:]), stored, nil
 }
 
 // addChecksum returns the JSON document with its checksum member set.
@@ -126,10 +128,12 @@ type document struct {
 	addChecksum func([]byte) ([]byte, error)
 }
 
-func (d *document) writeJSON(v any) error {
-	b, err := jsonmerge.Marshal(d.text, v)
+// writeJSON writes value to the file durably, as indented JSON. It keeps the members of the current text that value
+// does not know.
+func (d *document) writeJSON(value any) error {
+	merged, err := jsonmerge.Marshal(d.text, value)
 	if err == nil && d.addChecksum != nil {
-		b, err = d.addChecksum(b)
+		merged, err = d.addChecksum(merged)
 	}
 
 	if err != nil {
@@ -137,7 +141,7 @@ func (d *document) writeJSON(v any) error {
 	}
 
 	var text bytes.Buffer
-	if err := json.Indent(&text, b, "", "  "); err != nil {
+	if err := json.Indent(&text, merged, "", "  "); err != nil {
 		return fmt.Errorf("store the names of objects: %w", err)
 	}
 
@@ -163,34 +167,35 @@ func newObjectsFile(path string, write func(string, []byte) error) *ObjectsFile 
 	return &ObjectsFile{document: document{path: path, write: write, addChecksum: addChecksum}}
 }
 
-// OpenObjects reads the file. It renames a damaged one; with an error it returns an empty, usable file.
+// OpenObjects reads the file, and renames it if it is damaged. Even with an error, it returns a usable file, which is
+// then empty.
 func OpenObjects(dir string) (*ObjectsFile, error) {
-	f := newObjectsFile(filepath.Join(dir, ObjectsFileName), replacePrivateFile)
-	b, err := os.ReadFile(f.path)
+	file := newObjectsFile(filepath.Join(dir, ObjectsFileName), replacePrivateFile)
+	text, err := os.ReadFile(file.path)
 	if err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
 			err = nil
 		}
 
-		return f, err
+		return file, err
 	}
 
-	if err = f.loadText(b); err != nil {
-		return f, errors.Join(err, os.Rename(f.path, f.path+".damaged"))
+	if err = file.loadText(text); err != nil {
+		return file, errors.Join(err, os.Rename(file.path, file.path+".damaged"))
 	}
 
-	return f, nil
+	return file, nil
 }
 
-// loadText loads the content that earlier runs wrote. If it is damaged, recall returns an error and leaves the content
-// empty, so the databases that it listed then appear as suspended by a user.
+// loadText loads the content that earlier runs wrote. If the text is damaged, it returns an error and leaves the
+// content empty. Databases that the instance manager had suspended then appear as suspended by a user.
 func (f *ObjectsFile) loadText(text []byte) error {
 	if len(text) == 0 {
 		return nil
 	}
 
-	sum, told, err := computeChecksum(text)
-	if err == nil && told != "" && told != sum {
+	sum, stored, err := computeChecksum(text)
+	if err == nil && stored != "" && stored != sum {
 		err = errors.New("its checksum is another one")
 	}
 

@@ -22,25 +22,27 @@ import (
 // create or remove a directory.
 const pairPrefix = ".log-volume-"
 
-// CheckOthers returns an error unless SQL Server can write to all mounted volumes, and the data volume has its own log
-// volume or never had one. It marks a new pair. Without its transaction logs a database does not open, and a secondary
-// lacks commits that it has acknowledged.
-func CheckOthers(o config.Options, c config.Config, replica string) error {
-	for _, kind := range o.Volumes {
-		if err := checkWritable(o.VolumeDir(kind)); err != nil {
+// CheckOthers checks the volumes besides the data volume. It returns an error unless SQL Server can write to all of
+// them, and the data volume either has its own log volume or never had one. That matters because a database does not
+// open without its transaction log, and a secondary would lack commits that it has acknowledged. A new log volume is
+// marked as belonging to the data volume.
+func CheckOthers(options config.Options, cfg config.Config, replica string) error {
+	for _, kind := range options.Volumes {
+		if err := checkWritable(options.VolumeDir(kind)); err != nil {
 			return exit.Errorf(exit.Volume, "SQL Server cannot write to its %s volume (PVC %s): %w",
 				kind, kind.ClaimName(replica), err)
 		}
 	}
 
-	if err := checkLogVolumePair(o, c, replica); err != nil {
+	if err := checkLogVolumePair(options, cfg, replica); err != nil {
 		return &exit.Error{Code: exit.Volume, Err: err}
 	}
 
 	return nil
 }
 
-// checkWritable accepts a full volume, because the server must start so that space can be freed.
+// checkWritable returns an error if no file can be created in dir. It accepts a full volume, because the server must
+// start so that space can be freed.
 func checkWritable(dir string) error {
 	probe, err := os.CreateTemp(dir, ".probe-*")
 	if isVolumeFull(err) {
@@ -54,57 +56,64 @@ func checkWritable(dir string) error {
 	return ExplainAccess(dir, err)
 }
 
-func checkLogVolumePair(o config.Options, c config.Config, replica string) error {
-	data := v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(replica)
+// checkLogVolumePair returns an error if the data volume and the log volume do not belong together. Volumes that belong
+// together have the same mark; see [pairPrefix]. If the data volume has no mark yet, it marks both.
+func checkLogVolumePair(options config.Options, cfg config.Config, replica string) error {
+	dataPVC := v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(replica)
+	logPVC := v1alpha1.VolumeLog.ClaimName(replica)
 
-	logs := v1alpha1.VolumeLog.ClaimName(replica)
-	own, _, err := readMarks(o.StateDir())
-	switch {
-	case err != nil:
+	dataMarks, _, err := readMarks(options.StateDir())
+	if err != nil {
 		return err
-	case !o.Mounts(v1alpha1.VolumeLog) && len(own) > 0:
-		return fmt.Errorf("the transaction logs of %s are on a log volume that this pod does not have, "+
-			"so SQL Server was not started. "+
-			"Delete the resource, which keeps its PVCs, and apply it again with spec.storage.volumes.log", data)
-	case !o.Mounts(v1alpha1.VolumeLog):
+	}
+
+	hadLogVolume := len(dataMarks) > 0
+	if !options.Mounts(v1alpha1.VolumeLog) {
+		if hadLogVolume {
+			return fmt.Errorf("the transaction logs of %s are on a log volume that this pod does not have, "+
+				"so SQL Server was not started. "+
+				"Delete the resource, which keeps its PVCs, and apply it again with spec.storage.volumes.log", dataPVC)
+		}
+
 		return nil
 	}
 
-	marks, hasFiles, err := readMarks(o.VolumeDir(v1alpha1.VolumeLog))
+	logMarks, hasLogFiles, err := readMarks(options.VolumeDir(v1alpha1.VolumeLog))
 	switch {
 	case err != nil:
 		return err
-	case len(own) > 0 && slices.Equal(own, marks):
+	case hadLogVolume && slices.Equal(dataMarks, logMarks):
 		return nil
-	case len(own) > 0:
-		what := "belongs to another data volume"
-		if len(marks) == 0 {
-			what = "is a new volume"
+	case hadLogVolume:
+		mismatch := "belongs to another data volume"
+		if len(logMarks) == 0 {
+			mismatch = "is a new volume"
 		}
 
 		return fmt.Errorf("PVC %s %s and lacks the transaction logs of %s, so SQL Server was not started. "+
 			"Bring back the original log volume, or %s",
-			logs, what, data, remedyForLostLogs(c, replica))
-	case len(marks) > 0 && hasFiles:
+			logPVC, mismatch, dataPVC, remedyForLostLogs(cfg, replica))
+	case len(logMarks) > 0 && hasLogFiles:
 		return fmt.Errorf("PVC %s has the transaction logs of another data volume than %s, "+
 			"so SQL Server was not started. "+
 			"Bring back that data volume or, if you do not need these logs: %s",
-			logs, data, advice.DeletePVCAndPod(c.Namespace, logs, replica))
+			logPVC, dataPVC, advice.DeletePVCAndPod(cfg.Namespace, logPVC, replica))
 	}
 
-	return markPair(o, marks)
+	return markPair(options, logMarks)
 }
 
-// remedyForLostLogs is the way on for a server whose transaction logs are lost.
-func remedyForLostLogs(c config.Config, replica string) string {
-	if len(c.Replicas) > 1 {
-		return "rebuild this replica: " + advice.For(c.Namespace, c.Name).Reinit(replica)
+// remedyForLostLogs returns what a user can do about a server whose transaction logs are lost.
+func remedyForLostLogs(cfg config.Config, replica string) string {
+	if len(cfg.Replicas) > 1 {
+		return "rebuild this replica: " + advice.For(cfg.Namespace, cfg.Name).Reinit(replica)
 	}
 
 	return "restore the backups into a new resource with spec.restoreFrom"
 }
 
-// readMarks returns the marks in a directory, and whether it holds anything of SQL Server.
+// readMarks returns the marks in a directory (see [pairPrefix]), and whether the directory holds any file of SQL
+// Server.
 func readMarks(dir string) (marks []string, hasFiles bool, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -123,17 +132,17 @@ func readMarks(dir string) (marks []string, hasFiles bool, err error) {
 	return marks, hasFiles, nil
 }
 
-// markPair gives both volumes a new mark. stale are the marks of a log volume without files. The data volume is marked
-// last, so that the next run begins again if this one is interrupted.
-func markPair(o config.Options, stale []string) error {
-	logs := o.VolumeDir(v1alpha1.VolumeLog)
+// markPair gives the data volume and the log volume the same new mark. It first removes stale, the old marks of a log
+// volume without files. The data volume is marked last, so that the next run begins again if this one is interrupted.
+func markPair(options config.Options, stale []string) error {
+	logDir := options.VolumeDir(v1alpha1.VolumeLog)
 	var err error
 	for _, name := range stale {
-		err = errors.Join(err, os.Remove(filepath.Join(logs, name)))
+		err = errors.Join(err, os.Remove(filepath.Join(logDir, name)))
 	}
 
 	mark := pairPrefix + strings.ToLower(rand.Text())
-	for _, dir := range []string{logs, o.StateDir()} {
+	for _, dir := range []string{logDir, options.StateDir()} {
 		if err == nil {
 			err = errors.Join(os.Mkdir(filepath.Join(dir, mark), 0o770), SyncDir(dir))
 		}

@@ -16,15 +16,19 @@ func ReplaceFile(path string, content []byte, mode fs.FileMode) error {
 	return writeFile(path, content, mode, writeAndRename)
 }
 
-func writeFile(path string, content []byte, mode fs.FileMode, exchange func(string, []byte, fs.FileMode) error) error {
-	if old, err := os.ReadFile(path); err == nil && string(old) == string(content) {
-		// Mounting the volume with fsGroup may have changed the file's mode.
-		if info, err := os.Stat(path); err == nil && (info.Mode().Perm() == mode || os.Chmod(path, mode) == nil) {
-			return nil
-		}
+// writeFile is [ReplaceFile] with the atomic write as a parameter, so that tests can simulate a full volume.
+func writeFile(
+	path string,
+	content []byte,
+	mode fs.FileMode,
+	writeAtomically func(string, []byte, fs.FileMode) error,
+) error {
+	// Mounting the volume with fsGroup may have changed the mode of a file whose content is right.
+	if hasContent(path, content) && ensureMode(path, mode) == nil {
+		return nil
 	}
 
-	err := exchange(path, content, mode)
+	err := writeAtomically(path, content, mode)
 	if isVolumeFull(err) && overwriteFile(path, content, mode) == nil {
 		return nil
 	}
@@ -32,11 +36,28 @@ func writeFile(path string, content []byte, mode fs.FileMode, exchange func(stri
 	return err
 }
 
+// hasContent reports whether the file can be read and holds exactly content.
+func hasContent(path string, content []byte) bool {
+	old, err := os.ReadFile(path)
+	return err == nil && string(old) == string(content)
+}
+
+// ensureMode sets the permissions of a file, unless it has them already.
+func ensureMode(path string, mode fs.FileMode) error {
+	info, err := os.Stat(path)
+	if err != nil || info.Mode().Perm() == mode {
+		return err
+	}
+
+	return os.Chmod(path, mode)
+}
+
+// isVolumeFull reports whether err means that the volume or its quota has no space left.
 func isVolumeFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
-// writeAndRename writes a temporary file and renames it to path.
+// writeAndRename replaces a file atomically: it writes a temporary file and renames it to path.
 func writeAndRename(path string, content []byte, mode fs.FileMode) error {
 	tmp, err := os.CreateTemp(filepath.Dir(path), ".new-*")
 	if err != nil {

@@ -11,21 +11,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ReplaceNote is what a server knows of the replacement of a database. Each fact is on the disk before
-// the statement that depends on it.
+// ReplaceNote records how far the replacement of a database has come on this server. Each fact is on the disk before
+// the statement that depends on it runs.
 type ReplaceNote struct {
 	Identity string         `json:"identity" keep:"id"`
 	Task     ag.ReplaceTask `json:"task"`
 	// Restore is the identity of the restore that creates the new database.
 	Restore string `json:"restore"`
-	// Old and New are the GUIDs of the two databases on this server. Old is empty if an earlier primary has swapped it
-	// out, and New until the restore has finished.
+	// Old and New are the GUIDs of the two databases on this server. Old is empty if an earlier primary has swapped the
+	// old database out. New is empty until the restore has finished.
 	Old string `json:"old,omitempty"`
 	New string `json:"new,omitempty"`
-	// Broker is true if the old database had Service Broker on. Without that database, its backups say so.
+	// Broker is true if the old database had Service Broker on. If the server lacks that database, the value comes from
+	// its backups.
 	Broker bool `json:"broker,omitempty"`
-	// Prepared is true once the new database has its settings and a full backup. Epoch is the grant under
-	// which that was taken.
+	// Prepared is true once the new database has its settings and a full backup. Epoch is the epoch in which that
+	// backup was taken.
 	Prepared bool  `json:"prepared,omitempty"`
 	Epoch    int64 `json:"epoch,omitempty"`
 	// SwapUntil is when the last batch of the swap expires. It is zero if none was sent.
@@ -40,34 +41,39 @@ type ReplaceNote struct {
 	// Failure is why the replacement is aborted, and Canceled is true if a person has asked for that.
 	Failure  string `json:"failure,omitempty"`
 	Canceled bool   `json:"canceled,omitempty"`
-	// Moved is true if it has ended here because another replica has become the primary.
+	// Moved is true if the replacement has ended on this server because another replica has become the primary.
 	Moved  bool                 `json:"moved,omitempty"`
 	Ended  time.Time            `json:"ended,omitzero"`
 	Report backup.RestoreReport `json:"report,omitzero"`
 }
 
-// Copies returns the databases that restores and replacements have left beside those that applications use.
+// Copies returns the extra databases that restores and replacements have created or kept, beside those that
+// applications use.
 func (r Objects) Copies() ag.Restores {
 	names := r.Restores.Names()
-	for _, n := range r.Replacements {
-		if n.Ended.IsZero() {
-			names.Running = append(names.Running, n.Task.StagedName())
+	for _, note := range r.Replacements {
+		if note.Ended.IsZero() {
+			names.Running = append(names.Running, note.Task.StagedName())
 		}
 
-		if n.Ended.IsZero() || n.Keeps {
-			names.Beside = append(names.Beside, n.Task.KeptName())
+		if note.Ended.IsZero() || note.Keeps {
+			names.Beside = append(names.Beside, note.Task.KeptName())
 		}
 	}
 
 	return names
 }
 
-// Apart returns the databases that must be left alone: the copies, and those that a swap has taken out of the group.
+// Apart returns the databases that must neither join the group nor get backups. Those are the databases of
+// [Objects.Copies], and the ones that an unfinished replacement may have taken out of the group.
 func (r Objects) Apart() ag.Restores {
 	names := r.Copies()
-	for _, n := range r.Replacements {
-		if n.Ended.IsZero() && n.Task.Live.InGroup && !n.SwapUntil.IsZero() && !n.Joined {
-			names.Running = append(names.Running, n.Task.Source.Database)
+	for _, note := range r.Replacements {
+		isSwapping := note.Ended.IsZero() && !note.SwapUntil.IsZero()
+		mustRejoinGroup := note.Task.Live.InGroup && !note.Joined
+
+		if isSwapping && mustRejoinGroup {
+			names.Running = append(names.Running, note.Task.Source.Database)
 		}
 	}
 

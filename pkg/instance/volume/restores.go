@@ -17,19 +17,19 @@ type RestoreNote struct {
 	Outcome  ag.RestoreOutcome `json:"outcome"`
 	// Files are the paths of the files that the full backup creates, the database's first file first.
 	Files []string `json:"files,omitempty"`
-	// Source is the database whose backups are read. Simple is true if that was in SIMPLE recovery.
+	// Source is the database whose backups are read. Simple is true if it had the SIMPLE recovery model.
 	Source string `json:"source,omitempty"`
 	Simple bool   `json:"simple,omitempty"`
-	// Broker says whether it had Service Broker on, if that is known.
+	// Broker says whether the source had Service Broker on. It is nil if that is unknown.
 	Broker *bool `json:"broker,omitempty"`
 
-	// Digest covers the IDs of the first Steps sets of the plan. The database contains no other set, so any plan that
-	// begins with them can continue.
+	// Steps is a number of backup sets at the start of the plan, and Digest covers their IDs. The database contains no
+	// other set, so any plan that begins with the same sets can continue the restore.
 	Steps  int    `json:"steps,omitempty"`
 	Digest string `json:"digest,omitempty"`
 	// DataSteps counts the full and differential backups that are applied. SQL Server knows which logs are.
 	DataSteps int `json:"dataSteps,omitempty"`
-	// Tries counts the attempts that began at the step Position.
+	// Position is a step of the plan, and Tries counts the attempts that began there.
 	Position int `json:"position,omitempty"`
 	Tries    int `json:"tries,omitempty"`
 	// Following is set instead of Steps and Digest for a restore that takes each new backup.
@@ -41,22 +41,23 @@ type RestoreNote struct {
 	Ended   time.Time            `json:"ended,omitzero"`
 	Failure *ag.Error            `json:"failure,omitempty"`
 	Report  backup.RestoreReport `json:"report,omitzero"`
-	// Marked is true if the database got the extended property of a copy to look at. Released is true
-	// once it is no such copy.
+	// Marked is true if the database got the extended property that marks a copy for inspection. Released is true once
+	// it has become an ordinary database.
 	Marked   bool `json:"marked,omitempty"`
 	Released bool `json:"released,omitempty"`
 }
 
-// Following is where a database stands that takes each new backup.
+// Following is the progress of a restore that keeps applying each new backup, as in log shipping.
 type Following struct {
-	// Position is nil until the full backup is applied. Applying is a set of which the database can contain any part.
+	// Position is nil until the full backup is applied. Applying is the backup set in progress, of which the database
+	// can contain any part.
 	Position *chain.Position `json:"position,omitempty"`
 	Applying *chain.Set      `json:"applying,omitempty"`
 	// Restarts counts how often the database was created again.
 	Restarts int `json:"restarts,omitempty"`
 }
 
-// Beside reports whether the note's database is a copy to look at.
+// Beside reports whether the note's database is a copy for inspection, which neither joins the group nor gets backups.
 func (n RestoreNote) Beside() bool {
 	return n.Outcome == ag.RestoreBeside && !n.Released && n.Failure == nil
 }
@@ -64,25 +65,29 @@ func (n RestoreNote) Beside() bool {
 // RestoreNotes are the notes of one server.
 type RestoreNotes []RestoreNote
 
-// Names returns the databases that must be left alone.
-func (notes RestoreNotes) Names() (r ag.Restores) {
-	for _, n := range notes {
+// Names returns the restored databases that must neither join the group nor get backups: the copies for inspection, the
+// databases of unfinished restores, and those that were left RESTORING to become a secondary's copy.
+func (notes RestoreNotes) Names() ag.Restores {
+	var names ag.Restores
+	for _, note := range notes {
+		isCopyForSecondary := note.Outcome == ag.RestoreCopy && note.Failure == nil
+
 		switch {
-		case n.Beside():
-			r.Beside = append(r.Beside, n.Name)
-		case n.Ended.IsZero(), n.Outcome == ag.RestoreCopy && n.Failure == nil:
-			r.Running = append(r.Running, n.Name)
+		case note.Beside():
+			names.Beside = append(names.Beside, note.Name)
+		case note.Ended.IsZero() || isCopyForSecondary:
+			names.Running = append(names.Running, note.Name)
 		}
 	}
 
-	return r
+	return names
 }
 
-// Recovered returns when a restore last opened a database of that name, or zero.
+// Recovered returns when a restore last opened a database of that name, or the zero time if none has.
 func (notes RestoreNotes) Recovered(name string) (last time.Time) {
-	for _, n := range notes {
-		if n.Name == name && n.Outcome != ag.RestoreCopy && n.Report.Finished.After(last) {
-			last = n.Report.Finished
+	for _, note := range notes {
+		if note.Name == name && note.Outcome != ag.RestoreCopy && note.Report.Finished.After(last) {
+			last = note.Report.Finished
 		}
 	}
 

@@ -18,14 +18,16 @@ import (
 // StateFileName is the file in the state directory that outlives the container.
 const StateFileName = "memory.json"
 
-// State is what must be on the disk before it is promised to others. Members that only a later release knows are
-// preserved (package jsonmerge); those in Authority are dropped with the custom resource.
+// State is what the instance manager must remember across runs. It is on the disk before the instance manager promises
+// anything that depends on it. Members that only a later release knows are preserved (package jsonmerge); those in
+// Authority are dropped with the custom resource.
 type State struct {
 	// Authority holds the highest epoch and rule number ever seen, and the seal (R4, R22).
 	Authority lease.Persisted `json:"authority"`
 	// Fenced is the fence request, which also applies while the API server does not respond.
 	Fenced *v1alpha1.FencedReplica `json:"fenced,omitempty"`
-	// Closed is the annotation that closes the server for a cutover, for the same reason.
+	// Closed is the annotation that closes the server for a cutover. It too applies while the API server does not
+	// respond.
 	Closed string `json:"closed,omitempty"`
 	// Runs counts how often an instance manager has started on this volume.
 	Runs int64 `json:"runs"`
@@ -42,78 +44,81 @@ type StateFile struct {
 	Damaged string
 }
 
+// replacePrivateFile replaces a file that only its owner and its Unix group can read.
 func replacePrivateFile(path string, b []byte) error { return ReplaceFile(path, b, 0o640) }
 
-// OpenState reads the state of earlier runs. The owner of a database can overwrite the file with BACKUP … TO DISK; a
-// damaged file is renamed and proves nothing, and the server still starts.
+// OpenState reads the state of earlier runs. The owner of a database can overwrite the file with BACKUP … TO DISK,
+// which must not keep the server from starting. A damaged file is therefore renamed, and the new state is marked as
+// damaged so that its lack of an epoch is not taken as proof of anything.
 func OpenState(dir, agUID string) (*StateFile, error) {
-	m := &StateFile{document: document{path: filepath.Join(dir, StateFileName), write: replacePrivateFile}}
-	b, err := os.ReadFile(m.path)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-	case err != nil:
-		return nil, fmt.Errorf("read %s: %w", m.path, err)
-	default:
-		if m.loadText(b, agUID) == nil {
-			return m, nil
-		}
+	file := &StateFile{document: document{path: filepath.Join(dir, StateFileName), write: replacePrivateFile}}
 
-		m.Damaged = m.path + ".damaged"
-		if err := os.Rename(m.path, m.Damaged); err != nil {
-			return nil, fmt.Errorf("rename the damaged %s: %w", m.path, err)
-		}
-
-		m.current = State{Authority: lease.Persisted{AGUID: agUID, Damaged: true}}
-
-		return m, nil
+	text, err := os.ReadFile(file.path)
+	if errors.Is(err, fs.ErrNotExist) {
+		file.resetIfForeign(agUID)
+		return file, nil
 	}
 
-	m.resetIfForeign(agUID)
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", file.path, err)
+	}
 
-	return m, nil
+	if file.loadText(text, agUID) == nil {
+		return file, nil
+	}
+
+	file.Damaged = file.path + ".damaged"
+	if err := os.Rename(file.path, file.Damaged); err != nil {
+		return nil, fmt.Errorf("rename the damaged %s: %w", file.path, err)
+	}
+
+	file.current = State{Authority: lease.Persisted{AGUID: agUID, Damaged: true}}
+
+	return file, nil
 }
 
 // loadText loads the content that earlier runs wrote.
-func (m *StateFile) loadText(text []byte, agUID string) error {
-	if err := json.Unmarshal(text, &m.current); err != nil {
+func (f *StateFile) loadText(text []byte, agUID string) error {
+	if err := json.Unmarshal(text, &f.current); err != nil {
 		return err
 	}
 
-	m.text = text
-	m.resetIfForeign(agUID)
+	f.text = text
+	f.resetIfForeign(agUID)
 
 	return nil
 }
 
-// resetIfForeign discards the stored state, except for Runs and Server, if it belongs to another custom resource.
-func (m *StateFile) resetIfForeign(agUID string) {
-	if m.current.Authority.AGUID != agUID {
+// resetIfForeign discards the state, except for Runs and Server, unless it belongs to the resource with this UID. An
+// empty state belongs to no resource, so it gets the UID too.
+func (f *StateFile) resetIfForeign(agUID string) {
+	if f.current.Authority.AGUID != agUID {
 		// The resource was recreated under the same name, so the old epochs and fence request no longer apply.
-		m.current = State{Authority: lease.Persisted{AGUID: agUID}, Runs: m.current.Runs, Server: m.current.Server}
+		f.current = State{Authority: lease.Persisted{AGUID: agUID}, Runs: f.current.Runs, Server: f.current.Server}
 	}
 }
 
 // Get returns a shallow copy of the state.
-func (m *StateFile) Get() State {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (f *StateFile) Get() State {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 
-	return m.current
+	return f.current
 }
 
 // Update applies change and returns the new state once it is on the disk. If the write fails, it keeps
 // and returns the old state.
-func (m *StateFile) Update(change func(*State)) (State, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	next := m.current
+func (f *StateFile) Update(change func(*State)) (State, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	next := f.current
 	change(&next)
 
-	if err := m.writeJSON(next); err != nil {
-		return m.current, err
+	if err := f.writeJSON(next); err != nil {
+		return f.current, err
 	}
 
-	m.current = next
+	f.current = next
 
 	return next, nil
 }

@@ -23,39 +23,48 @@ const LockFileName = "lock"
 
 // Check creates the state directory and explains what is wrong with an unusable volume. A full disk is no error,
 // because the server must start so that space can be freed.
-func Check(o config.Options) error {
-	info, err := os.Stat(o.DataDir)
+func Check(options config.Options) error {
+	info, err := os.Stat(options.DataDir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return exit.Errorf(exit.Volume, "the data directory %s does not exist: is the volume mounted?", o.DataDir)
+		return exit.Errorf(exit.Volume, "the data directory %s does not exist: is the volume mounted?", options.DataDir)
 	case err != nil:
-		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.DataDir, err))
+		return exit.Errorf(exit.Volume, "the data directory %s: %w",
+			options.DataDir, ExplainAccess(options.DataDir, err))
 	case !info.IsDir():
-		return exit.Errorf(exit.Volume, "the data directory %s is a file", o.DataDir)
+		return exit.Errorf(exit.Volume, "the data directory %s is a file", options.DataDir)
 	}
 
-	if err := os.MkdirAll(o.StateDir(), 0o770); err != nil {
-		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.DataDir, err))
+	if err := os.MkdirAll(options.StateDir(), 0o770); err != nil {
+		return exit.Errorf(exit.Volume, "the data directory %s: %w",
+			options.DataDir, ExplainAccess(options.DataDir, err))
 	}
 
-	probe, err := os.CreateTemp(o.StateDir(), "probe-*")
+	probe, err := os.CreateTemp(options.StateDir(), "probe-*")
 	if err != nil {
-		if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
+		if isVolumeFull(err) {
 			return nil
 		}
 
-		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.StateDir(), err))
+		return exit.Errorf(exit.Volume, "the data directory %s: %w",
+			options.DataDir, ExplainAccess(options.StateDir(), err))
 	}
 
 	_ = probe.Close()
 	if err := os.Remove(probe.Name()); err != nil {
-		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.StateDir(), err))
+		return exit.Errorf(exit.Volume, "the data directory %s: %w",
+			options.DataDir, ExplainAccess(options.StateDir(), err))
 	}
 
-	// A volume without fsGroup, or one that was used as root (SQL Server 2017 images), has files of another user.
-	// Report that here, because sqlservr exits with only an error code.
+	return checkServerDirectories(options)
+}
+
+// checkServerDirectories returns an error if SQL Server cannot use one of its existing directories. A volume without
+// fsGroup, or one that was used as root (SQL Server 2017 images), has files of another user. That must be reported
+// here, because sqlservr would exit with only an error code.
+func checkServerDirectories(options config.Options) error {
 	for _, name := range []string{"data", "log", "secrets", ".system"} {
-		path := filepath.Join(o.DataDir, name)
+		path := filepath.Join(options.DataDir, name)
 		err := unix.Access(path, unix.R_OK|unix.W_OK|unix.X_OK)
 		if errors.Is(err, syscall.EACCES) || errors.Is(err, syscall.EROFS) {
 			return exit.Errorf(exit.Volume, "the directory %s: %w", path, ExplainAccess(path, err))
@@ -90,40 +99,41 @@ func ExplainAccess(path string, err error) error {
 
 // Lock takes the exclusive lock on the data volume. The caller must keep the returned file open and pass it to
 // sqlservr: while either process is alive, no other run on any node can start a server on this volume. A killed run
-// holds the lock until its last process exits, so Lock retries at the interval every until patience has elapsed.
-func Lock(ctx context.Context, o config.Options, patience, every time.Duration) (*os.File, error) {
-	path := filepath.Join(o.StateDir(), LockFileName)
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o660)
+// holds the lock until its last process exits, so Lock retries every retryInterval until timeout has elapsed.
+func Lock(ctx context.Context, options config.Options, timeout, retryInterval time.Duration) (*os.File, error) {
+	path := filepath.Join(options.StateDir(), LockFileName)
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o660)
 	if err != nil {
 		return nil, exit.Errorf(exit.Volume, "open the lock %s: %w", path, ExplainAccess(path, err))
 	}
 
-	deadline := time.NewTimer(patience)
+	deadline := time.NewTimer(timeout)
 	defer deadline.Stop()
-	tick := time.NewTicker(every)
+	tick := time.NewTicker(retryInterval)
 	defer tick.Stop()
 
 	for {
-		err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB)
+		err := unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB)
 		if err == nil {
-			return f, nil
+			return file, nil
 		}
 
-		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
-			_ = f.Close()
+		canRetry := errors.Is(err, unix.EWOULDBLOCK) || errors.Is(err, unix.EINTR)
+		if !canRetry {
+			_ = file.Close()
 			return nil, exit.Errorf(exit.Volume, "lock %s: %w", path, err)
 		}
 
 		select {
 		case <-tick.C:
 		case <-deadline.C:
-			_ = f.Close()
+			_ = file.Close()
 
 			return nil, exit.Errorf(exit.Locked,
 				"the data volume is in use: another run of this server holds the lock %s; "+
 					"it must stop before this one can start", path)
 		case <-ctx.Done():
-			_ = f.Close()
+			_ = file.Close()
 			return nil, exit.Errorf(exit.Locked, "lock %s: %w", path, ctx.Err())
 		}
 	}
@@ -134,14 +144,14 @@ func Lock(ctx context.Context, o config.Options, patience, every time.Duration) 
 const FirstStartFileName = "first-start"
 
 // FirstStartPending reports whether sa has never logged in since the volume was new.
-func FirstStartPending(o config.Options) bool {
-	_, err := os.Stat(filepath.Join(o.StateDir(), FirstStartFileName))
+func FirstStartPending(options config.Options) bool {
+	_, err := os.Stat(filepath.Join(options.StateDir(), FirstStartFileName))
 	return err == nil
 }
 
 // FirstStartDone records that sa has logged in.
-func FirstStartDone(o config.Options) error {
-	err := os.Remove(filepath.Join(o.StateDir(), FirstStartFileName))
+func FirstStartDone(options config.Options) error {
+	err := os.Remove(filepath.Join(options.StateDir(), FirstStartFileName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -150,6 +160,6 @@ func FirstStartDone(o config.Options) error {
 }
 
 // MarkFirstStart records that a first start begins.
-func MarkFirstStart(o config.Options) error {
-	return ReplaceFile(filepath.Join(o.StateDir(), FirstStartFileName), []byte("\n"), 0o640)
+func MarkFirstStart(options config.Options) error {
+	return ReplaceFile(filepath.Join(options.StateDir(), FirstStartFileName), []byte("\n"), 0o640)
 }

@@ -49,10 +49,11 @@ type File struct {
 // Space is the size of a volume and what is left of it, in bytes.
 type Space struct{ Total, Free int64 }
 
-// Spare is what can be written before less than a tenth of the volume is free. It can be negative.
+// Spare returns how many bytes can be written before less than a tenth of the volume is free. It can be negative.
 func (s Space) Spare() int64 { return s.Free - s.Total/10 }
 
-// SizeFor is the size at which the volume has bytes to spare.
+// SizeFor returns the size to which the volume must grow so that [Space.Spare] reaches bytes. Only nine tenths of the
+// added space count, because the reserve grows with the volume.
 func (s Space) SizeFor(bytes int64) int64 { return s.Total + (bytes-s.Spare())*10/9 + 1 }
 
 // Directory is a [Disk] in the file system. It is created when the first folder is prepared.
@@ -78,12 +79,17 @@ func (d Directory) List(folder string) ([]File, error) {
 	}
 
 	files := make([]File, 0, len(entries))
-	for _, e := range entries {
-		if info, err := e.Info(); err == nil {
-			files = append(files, File{Name: e.Name(), Bytes: info.Size(), Folder: e.IsDir()})
-		} else if ignoreNotExist(err) != nil {
+	for _, entry := range entries {
+		info, err := entry.Info()
+		if errors.Is(err, fs.ErrNotExist) {
+			continue // it was removed after the folder was read
+		}
+
+		if err != nil {
 			return nil, err
 		}
+
+		files = append(files, File{Name: entry.Name(), Bytes: info.Size(), Folder: entry.IsDir()})
 	}
 
 	return files, nil
@@ -103,7 +109,7 @@ func (d Directory) Remove(name string) error {
 	return errors.Join(remove(transfer.JournalSuffix), remove(transfer.PartialSuffix), remove(""))
 }
 
-// Space implements [Disk].
+// Space implements [Disk]. If the spool does not exist yet, it measures the parent directory.
 func (d Directory) Space() (Space, error) {
 	var s unix.Statfs_t
 	err := unix.Statfs(string(d), &s)
@@ -118,6 +124,7 @@ func (d Directory) Space() (Space, error) {
 	return Space{Total: int64(s.Blocks) * s.Bsize, Free: int64(s.Bavail) * s.Bsize}, nil //nolint:gosec // below 8 EiB
 }
 
+// ignoreNotExist returns err, or nil if err says that a file does not exist.
 func ignoreNotExist(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

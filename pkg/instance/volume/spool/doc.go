@@ -1,4 +1,4 @@
-// Package spool has what taking and restoring backups share: the directory through which backup files
-// pass between SQL Server and the store, and the way to that store. Each part is replaceable, so that the
-// simulation can run without a disk and a network.
+// Package spool holds what taking and restoring backups share: the directory through which backup files pass between
+// SQL Server and the store, and the connection to that store. Begin with [Site], which combines both, and with [Disk].
+// Each part is replaceable, so that the simulation can run without a disk and a network.
 package spool

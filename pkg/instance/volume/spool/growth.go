@@ -15,76 +15,106 @@ import (
 // growthTimeout is the time that the operator and a slow CSI driver get for an expansion.
 const growthTimeout = 10 * time.Minute
 
-// NoSpace returns the obstacle of a volume whose file system must have a size. A PVC needs a tenth more.
+// NoSpace returns the obstacle for a volume whose file system must grow to size bytes. If automatic
+// growth can reach that size, the obstacle has Volume and GrowsTo set. Its remedy tells the user how to
+// enlarge the volume or raise its limit.
 func (s *Site) NoSpace(kind v1alpha1.VolumeKind, size int64, message string) backup.Obstacle {
-	var limit int64
+	const gib = 1 << 30
+
+	var growthLimit int64
 	if s.MaxSize != nil {
-		limit = s.MaxSize(kind)
+		growthLimit = s.MaxSize(kind)
 	}
 
-	gib := (size+size/10)>>30 + 1
-	o := backup.Obstacle{
+	// A PVC must be a tenth larger than the file system that it is to hold. The result is rounded up to GiB.
+	pvcGiB := (size+size/10)>>30 + 1
+	pvcSize := fmt.Sprint(pvcGiB, "Gi")
+
+	obstacle := backup.Obstacle{
 		Reason:  backup.ObstacleSpace,
 		Message: message,
-		Remedy:  "enlarge the volumes: " + s.Commands.Resize(kind.SizeFlag(), fmt.Sprint(gib, "Gi")),
+		Remedy:  "enlarge the volumes: " + s.Commands.Resize(kind.SizeFlag(), pvcSize),
 	}
-	if limit >= gib<<30 {
-		o.Volume = string(kind)
-		o.GrowsTo = size
-	} else if limit > 0 {
-		o.Remedy = "let the volumes grow further: " + s.Commands.Resize(kind.MaxSizeFlag(), fmt.Sprint(gib, "Gi"))
+	if growthLimit >= pvcGiB*gib {
+		obstacle.Volume = string(kind)
+		obstacle.GrowsTo = size
+	} else if growthLimit > 0 {
+		obstacle.Remedy = "let the volumes grow further: " + s.Commands.Resize(kind.MaxSizeFlag(), pvcSize)
 	}
 
-	return o
+	return obstacle
 }
 
-// Grows reports whether there are obstacles, and automatic growth removes them all. No expansion can be undone, so none
-// is made for work that something else blocks.
-func Grows(all []backup.Obstacle) bool {
-	return len(all) > 0 && !slices.ContainsFunc(all, func(o backup.Obstacle) bool { return o.GrowsTo == 0 })
+// Grows reports whether there are obstacles and automatic growth of a volume removes all of them. An expansion cannot
+// be undone, so none is requested for work that something else blocks.
+func Grows(obstacles []backup.Obstacle) bool {
+	return len(obstacles) > 0 && !slices.ContainsFunc(obstacles, func(o backup.Obstacle) bool { return o.GrowsTo == 0 })
 }
 
-// AwaitGrowth asks the operator for a larger volume if [Grows] holds. It returns true when the checks are worth
-// repeating, and false if the obstacles stay. say shows an activity, or none for "".
-func (s *Site) AwaitGrowth(ctx context.Context, all []backup.Obstacle, say func(string)) bool {
-	if !Grows(all) {
+// AwaitGrowth waits for the operator to expand the volume of the first obstacle, if [Grows] holds. The operator learns
+// of the wait through [Site.Awaited]. AwaitGrowth returns true if the caller should repeat its checks, and false if the
+// obstacles remain; after a timeout it extends the remedy of that obstacle. showActivity tells the user what is being
+// waited for, and gets "" at the end.
+func (s *Site) AwaitGrowth(ctx context.Context, obstacles []backup.Obstacle, showActivity func(string)) bool {
+	if !Grows(obstacles) {
 		return false
 	}
 
-	o := &all[0]
-	kind := v1alpha1.VolumeKind(o.Volume)
-	before, err := s.Volumes()
-	s.mu.Lock()
-	s.awaited = append(s.awaited, o)
-	s.mu.Unlock()
+	obstacle := &obstacles[0]
+	kind := v1alpha1.VolumeKind(obstacle.Volume)
+	volumes, err := s.Volumes()
+	before := volumes[kind]
+
+	s.addAwaited(obstacle)
 	defer func() {
-		say("")
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.awaited = slices.DeleteFunc(s.awaited, func(x *backup.Obstacle) bool { return x == o })
+		showActivity("")
+		s.removeAwaited(obstacle)
 	}()
-	say("waiting for the operator to expand the volume: " + o.Message)
+
+	showActivity("waiting for the operator to expand the volume: " + obstacle.Message)
+
 	ctx, cancel := context.WithTimeout(ctx, growthTimeout)
 	defer cancel()
 
-	for was, tick := before[kind], time.NewTicker(time.Second); err == nil; {
+	tick := time.NewTicker(time.Second)
+	for err == nil {
 		select {
 		case <-ctx.Done():
-			o.Remedy = "the volume has not grown automatically; check that its StorageClass allows expansion, and " +
-				o.Remedy
+			obstacle.Remedy = "the volume has not grown automatically; " +
+				"check that its StorageClass allows expansion, and " + obstacle.Remedy
 
 			return false
 		case <-tick.C:
 		}
 
-		// Files that are deleted help too.
-		var now Volumes
-		if now, err = s.Volumes(); now[kind].Total > was.Total || now[kind].Free-was.Free >= o.GrowsTo-was.Total {
+		volumes, err = s.Volumes()
+		current := volumes[kind]
+
+		// Deleted files can free the missing space just as well as an expansion adds it.
+		hasGrown := current.Total > before.Total
+		freedEnough := current.Free-before.Free >= obstacle.GrowsTo-before.Total
+		if hasGrown || freedEnough {
 			return true
 		}
 	}
 
 	return false
+}
+
+// addAwaited makes [Site.Awaited] report the size that an obstacle needs.
+func (s *Site) addAwaited(obstacle *backup.Obstacle) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.awaited = append(s.awaited, obstacle)
+}
+
+// removeAwaited undoes addAwaited.
+func (s *Site) removeAwaited(obstacle *backup.Obstacle) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.awaited = slices.DeleteFunc(s.awaited, func(other *backup.Obstacle) bool { return other == obstacle })
 }
 
 // Awaited returns the largest size that [Site.AwaitGrowth] waits for on a volume, or zero.

@@ -36,7 +36,8 @@ type Remote struct {
 	Mover Mover
 }
 
-// Ports are the surroundings of backups and restores.
+// Ports are what backups and restores need from outside: the disk, the policy and the store. The simulation replaces
+// them.
 type Ports struct {
 	Disk Disk
 	// Measure returns the space of all volumes. If it is nil, everything is on the volume of Disk.
@@ -49,16 +50,17 @@ type Ports struct {
 	Connect func(backup.Location, backup.Credentials) (Remote, error)
 }
 
-// CredentialsIn reads the credentials from the directory in which their Secret is mounted.
+// CredentialsIn returns a function that reads the store's credentials from the directory in which their Secret is
+// mounted.
 func CredentialsIn(dir string) func() (backup.Credentials, error) {
 	return func() (backup.Credentials, error) {
-		var c backup.Credentials
+		var credentials backup.Credentials
 		text, err := os.ReadFile(filepath.Join(dir, backup.CredentialsFile)) //nolint:gosec // a path of the pod
-		if err == nil && json.Unmarshal(text, &c) != nil {
+		if err == nil && json.Unmarshal(text, &credentials) != nil {
 			err = fmt.Errorf("%s is not valid JSON", backup.CredentialsFile) // the decoder's error can quote a key
 		}
 
-		return c, err
+		return credentials, err
 	}
 }
 
@@ -80,13 +82,13 @@ type Site struct {
 // NewSite returns a site that opens its store on first use.
 func NewSite(p Ports) *Site { return &Site{Ports: p} }
 
-// Own is the store of the current policy.
+// Own is the server's own backup store, which the current policy names, opened with the current credentials.
 type Own struct {
 	Remote
 	Policy backup.Policy
 	// Generation rises when the store or its credentials change.
 	Generation int
-	// Origin is that of the credentials.
+	// Origin says where the credentials come from.
 	Origin string
 	// ManifestKey authenticates the manifests of the server's archive. It can be empty.
 	ManifestKey backup.ManifestKey
@@ -99,36 +101,37 @@ var ErrNoStore = errors.New("spec.backup names no store")
 // the policy's store.
 const ReasonNoCredentials store.Reason = "NoCredentials"
 
-// Own returns the store of the current policy, or [ErrNoStore]. It opens the store again when that or its
+// Own returns the store of the current policy, or [ErrNoStore]. It opens the store again if the store or its
 // credentials have changed.
 func (s *Site) Own() (Own, error) { return s.Of(s.Policy()) }
 
-// Of is [Site.Own] for a policy that the caller has just read.
+// Of is [Site.Own] for a policy that the caller has just read. Credentials name their store, so comparing them also
+// detects a change of the store.
 func (s *Site) Of(policy *backup.Policy) (Own, error) {
 	if policy == nil || policy.Mode != backup.ModeManaged {
 		return Own{}, ErrNoStore
 	}
 
-	c, err := s.credentialsFor(policy.Store)
+	credentials, err := s.credentialsFor(policy.Store)
 	if err != nil {
 		return Own{}, err
 	}
 
-	// The code that talks to the store never gets the key.
-	manifestKey := c.ManifestKey
-	c.ManifestKey = ""
+	// The code that talks to the store must never get the key that authenticates the manifests.
+	manifestKey := credentials.ManifestKey
+	credentials.ManifestKey = ""
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if s.own.Store == nil || !reflect.DeepEqual(c, s.credentials) {
-		remote, err := s.Connect(policy.Store, c)
+	if s.own.Store == nil || !reflect.DeepEqual(credentials, s.credentials) {
+		remote, err := s.Connect(policy.Store, credentials)
 		if err != nil {
 			return Own{}, err
 		}
 
-		s.own = Own{Remote: remote, Generation: s.own.Generation + 1, Origin: c.Origin}
-		s.credentials = c
+		s.own = Own{Remote: remote, Generation: s.own.Generation + 1, Origin: credentials.Origin}
+		s.credentials = credentials
 	}
 
 	s.own.Policy = *policy
@@ -137,29 +140,32 @@ func (s *Site) Of(policy *backup.Policy) (Own, error) {
 	return s.own, nil
 }
 
-// credentialsFor never returns the credentials of another store.
-func (s *Site) credentialsFor(place backup.Location) (backup.Credentials, error) {
-	c, err := s.Credentials()
-	if err == nil && reflect.DeepEqual(c.For, place) {
-		return c, nil
+// credentialsFor returns the mounted credentials if they are for the store at location, and otherwise an error with
+// [ReasonNoCredentials]. It never returns the credentials of another store, which the pod can still have after a
+// change.
+func (s *Site) credentialsFor(location backup.Location) (backup.Credentials, error) {
+	credentials, err := s.Credentials()
+	if err == nil && reflect.DeepEqual(credentials.For, location) {
+		return credentials, nil
 	}
 
 	failure := &store.Error{
 		Reason:  ReasonNoCredentials,
-		Message: "the credentials for " + place.Host() + " have not reached the pod",
+		Message: "the credentials for " + location.Host() + " have not reached the pod",
 		Remedy: "wait two minutes for the kubelet; if the pod is older than the operator, restart it: " +
 			s.Commands.Restart(),
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		failure.Message = "cannot read the credentials for " + place.Host() + ": " + err.Error()
+		failure.Message = "cannot read the credentials for " + location.Host() + ": " + err.Error()
 	}
 
 	return backup.Credentials{}, failure
 }
 
-// Through returns a [Mover] that works through one of package transfer.
+// Through returns a [Mover] that moves files with a mover of package transfer.
 func Through(m transfer.Mover) Mover { return transferMover{m} }
 
+// transferMover adapts a transfer.Mover to [Mover].
 type transferMover struct{ transfer transfer.Mover }
 
 func (m transferMover) Upload(ctx context.Context, path, key string, progress store.Progress) (chain.File, error) {

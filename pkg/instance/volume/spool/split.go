@@ -5,6 +5,7 @@ package spool
 import (
 	"cmp"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -35,36 +36,41 @@ func NewSplit(o config.Options) *Split {
 	return &Split{data: OnDataVolume(o), backup: In(o.VolumeDir(v1alpha1.VolumeBackup))}
 }
 
-// SetLeaving says whether the backup volume was removed from the spec.
+// SetLeaving records whether the backup volume was removed from the spec. If so, new files go to the data volume.
 func (s *Split) SetLeaving(leaving bool) { s.leaving.Store(leaving) }
 
 // OnBackupVolume returns the part of the spool that is on the backup volume.
 func (s *Split) OnBackupVolume() Disk { return s.backup }
 
-// directoriesFor returns the directories that can have a file, the one for new files first.
+// directoriesFor returns the directories in which a file or folder can be. The first is the one for new files.
 func (s *Split) directoriesFor(name string) []Directory {
-	switch top, _, _ := strings.Cut(name, "/"); {
-	case top == TermFolder, top == RecoveryFolder:
+	topFolder, _, _ := strings.Cut(name, "/")
+	if topFolder == TermFolder || topFolder == RecoveryFolder {
 		return []Directory{s.data}
-	case s.leaving.Load():
+	}
+
+	if s.leaving.Load() {
 		return []Directory{s.data, s.backup}
 	}
 
 	return []Directory{s.backup, s.data}
 }
 
-// directoryOf returns the directory that has a file or, for a new file, the first one that has its folder.
+// directoryOf returns the directory that has a file. For a new file, it returns the first directory that has the file's
+// folder, or else the directory for new files.
 func (s *Split) directoryOf(name string) Directory {
-	parts := s.directoriesFor(name)
+	directories := s.directoriesFor(name)
 	for _, path := range []string{name, filepath.Dir(name)} {
-		for _, d := range parts {
-			if _, err := os.Lstat(d.Path(path)); ignoreNotExist(err) != nil || err == nil {
-				return d // a file that cannot be examined must not look like a missing one
+		for _, directory := range directories {
+			// Any other error also selects the directory: a file that cannot be examined must not look
+			// like a missing one.
+			if _, err := os.Lstat(directory.Path(path)); !errors.Is(err, fs.ErrNotExist) {
+				return directory
 			}
 		}
 	}
 
-	return parts[0]
+	return directories[0]
 }
 
 // Path implements [Disk].
@@ -73,8 +79,9 @@ func (s *Split) Path(name string) string { return s.directoryOf(name).Path(name)
 // Prepare implements [Disk].
 func (s *Split) Prepare(folder string) error { return s.directoriesFor(folder)[0].Prepare(folder) }
 
-// List implements [Disk].
-func (s *Split) List(folder string) (all []File, _ error) {
+// List implements [Disk]. A name that is on both volumes is listed once, from the volume for new files.
+func (s *Split) List(folder string) ([]File, error) {
+	var all []File
 	for _, d := range s.directoriesFor(folder) {
 		files, err := d.List(folder)
 		if err != nil {

@@ -11,7 +11,8 @@ import (
 // and the backup volume while it takes new files.
 type Volumes map[v1alpha1.VolumeKind]Space
 
-// For returns the volume that holds the files of a kind: their own, or else the data volume.
+// For returns the volume that holds the files of a kind. That is the volume of that kind if there is one, and otherwise
+// the data volume.
 func (v Volumes) For(kind v1alpha1.VolumeKind) v1alpha1.VolumeKind {
 	if _, has := v[kind]; has {
 		return kind
@@ -20,17 +21,18 @@ func (v Volumes) For(kind v1alpha1.VolumeKind) v1alpha1.VolumeKind {
 	return v1alpha1.VolumeData
 }
 
-// Of returns the space for the files of a kind.
+// Of returns the space of the volume that holds the files of a kind.
 func (v Volumes) Of(kind v1alpha1.VolumeKind) Space { return v[v.For(kind)] }
 
-// Need is what files are about to take, in bytes, by their kind. Those of the kind backup are in the spool.
+// Need is the space that new files are about to take, in bytes for each kind of file. Files of the kind backup are in
+// the spool.
 type Need map[v1alpha1.VolumeKind]int64
 
-// On returns the part of the need that falls on one volume.
-func (n Need) On(v Volumes, volume v1alpha1.VolumeKind) (bytes int64) {
-	for kind, b := range n {
-		if v.For(kind) == volume {
-			bytes += b
+// On returns how many of the needed bytes fall on one of the volumes.
+func (n Need) On(volumes Volumes, volume v1alpha1.VolumeKind) (bytes int64) {
+	for kind, needed := range n {
+		if volumes.For(kind) == volume {
+			bytes += needed
 		}
 	}
 
@@ -48,20 +50,25 @@ func (s *Site) Volumes() (Volumes, error) {
 	return Volumes{v1alpha1.VolumeData: space}, err
 }
 
-// Measure returns the function that measures the volumes of a container. split is nil if it has no backup volume.
-func Measure(o config.Options, split *Split) func() (Volumes, error) {
-	return func() (v Volumes, err error) {
-		v = Volumes{}
-		for _, kind := range o.Mounted() {
-			if kind == v1alpha1.VolumeTempDB || (kind == v1alpha1.VolumeBackup && split.leaving.Load()) {
+// Measure returns a function that measures the volumes of a container that backups and restores use. split is nil if
+// the container has no backup volume.
+func Measure(options config.Options, split *Split) func() (Volumes, error) {
+	return func() (Volumes, error) {
+		volumes := Volumes{}
+		for _, kind := range options.Mounted() {
+			isLeaving := kind == v1alpha1.VolumeBackup && split.leaving.Load()
+			if kind == v1alpha1.VolumeTempDB || isLeaving {
 				continue
 			}
 
-			if v[kind], err = Directory(o.VolumeDir(kind)).Space(); err != nil {
+			space, err := Directory(options.VolumeDir(kind)).Space()
+			if err != nil {
 				return nil, err
 			}
+
+			volumes[kind] = space
 		}
 
-		return v, nil
+		return volumes, nil
 	}
 }
