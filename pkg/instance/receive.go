@@ -22,7 +22,7 @@ import (
 )
 
 // Receive writes the files that the plugin uploads on standard input to the spool. It runs as a separate process in SQL
-// Server's container, so that an upload does not take resources from the server or the instance manager (B5).
+// Server's container, because transfers must run at low priority and outside process 1 (B5).
 func Receive(ctx context.Context, options config.Options, streams genericiooptions.IOStreams) error {
 	cfg, err := config.Load(options.ConfigFile)
 	if err != nil {

@@ -18,9 +18,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
-// newTransfers returns the child process through which backup files travel, so that they do not take resources from the
-// server or the instance manager (B5). The child runs this very program, even if its file was replaced, and inherits
-// the variables of the cloud identity and the proxy.
+// newTransfers returns the child process through which backup files travel, because transfers must run at low priority
+// and outside process 1 (B5). The child runs this very program, even if its file was replaced, and inherits the
+// variables of the cloud identity and the proxy.
 func newTransfers(reaper *sqlservr.Reaper) *transfer.Child {
 	return transfer.NewChild(reaper.Helper([]string{"/proc/self/exe", "instance", "transfer"}, os.Environ()))
 }
