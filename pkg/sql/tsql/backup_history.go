@@ -12,22 +12,22 @@ const JoiningFile = "-joining-"
 //   - the rows that seeding and RESTORE add, which name another server;
 //   - outside a group, a backup from an earlier second than the database: msdb has whole seconds.
 func FullBackups(ephemeral ...string) string {
-	lost := ""
+	orInEphemeralDir := ""
 	for _, dir := range ephemeral {
-		lost += "\n      OR CHARINDEX(" + Literal(dir+"/") + ", REPLACE(m.physical_device_name, N'//', N'/')) = 1"
+		orInEphemeralDir += "\n      OR CHARINDEX(" + Literal(dir+"/") + ", REPLACE(m.physical_device_name, N'//', N'/')) = 1"
 	}
 
 	return batch("SET NOCOUNT ON", `SELECT d.name,
   CONVERT(nvarchar(36), b.family_guid) AS family,
   DATEADD(minute, DATEDIFF(minute, GETDATE(), GETUTCDATE()), MAX(b.backup_finish_date)) AS backup_finish_date
 FROM sys.databases AS d
-JOIN msdb.dbo.backupset AS b ON `+ofServer("b.database_name")+` = d.name
+JOIN msdb.dbo.backupset AS b ON `+inServerCollation("b.database_name")+` = d.name
 WHERE `+userDatabases+` AND b.type = 'D' AND b.is_damaged = 0
   AND UPPER(b.server_name) = UPPER(CONVERT(nvarchar(128), SERVERPROPERTY('ServerName')))
   AND (d.replica_id IS NOT NULL OR DATEDIFF(second, d.create_date, b.backup_finish_date) >= 0)
   AND NOT EXISTS (SELECT 1 FROM msdb.dbo.backupmediafamily AS m WHERE m.media_set_id = b.media_set_id
     AND (LOWER(m.physical_device_name) IN (N'nul', N'nul:', N'/dev/null') OR m.physical_device_name LIKE `+
-		Literal("%"+JoiningFile+"________T______.bak")+lost+`))
+		Literal("%"+JoiningFile+"________T______.bak")+orInEphemeralDir+`))
 GROUP BY d.name, b.family_guid
 ORDER BY d.name`)
 }

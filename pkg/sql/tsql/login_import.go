@@ -3,11 +3,11 @@ package tsql
 // PortableLogins reads the logins of a server of version 2008 or newer, in four result sets, and changes nothing.
 //
 //  1. the logins; hashes are NULL without CONTROL SERVER
-//  2. in which roles each is
+//  2. their role memberships
 //  3. permissions on the server and its principals
 //  4. names of the databases, with the server's version and collation
 func PortableLogins() string {
-	return batch("SET NOCOUNT ON", boundedWaits,
+	return batch("SET NOCOUNT ON", setLockTimeout,
 		`SELECT p.principal_id, p.name, p.sid, p.type, p.is_disabled, p.default_database_name, p.default_language_name,
   l.is_policy_checked, l.is_expiration_checked, l.password_hash
 FROM sys.server_principals AS p
