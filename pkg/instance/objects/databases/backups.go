@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	// backupsEvery is the least time between two readings of the backup history, and backupsShare keeps them to one
-	// part in so many of the time: each searches all of msdb's backup sets.
-	backupsEvery   = time.Minute
-	backupsShare   = 20
-	backupsTimeout = 3 * time.Minute
+	// backupsEvery is the least time between two readings of the backup history, and backupsPauseFactor keeps them to
+	// one part in so many of the time: each searches all of msdb's backup sets.
+	backupsEvery       = time.Minute
+	backupsPauseFactor = 20
+	backupsTimeout     = 3 * time.Minute
 )
 
 // BackupLoop reads the backup history until ctx ends. It runs on every server, because each records only its own
@@ -34,7 +34,7 @@ func (m *Maintainer) BackupLoop(ctx context.Context) {
 			next = 0
 		} else if now >= next {
 			m.ReadBackups(ctx, s)
-			next = now + max(backupsEvery, backupsShare*(m.Clock.Now().Mono-now))
+			next = now + max(backupsEvery, backupsPauseFactor*(m.Clock.Now().Mono-now))
 		}
 	}
 }
@@ -47,7 +47,7 @@ func (m *Maintainer) ReadBackups(ctx context.Context, s *local.Session) {
 	var history ag.BackupHistory
 	c, err := s.Open(ctx)
 	if err == nil {
-		history, err = backupHistory(ctx, c, m.Options.Ephemeral)
+		history, err = readBackupHistory(ctx, c, m.Options.Ephemeral)
 	}
 
 	m.LogOnce("backup history", err)
@@ -60,7 +60,7 @@ func (m *Maintainer) ReadBackups(ctx context.Context, s *local.Session) {
 	m.View.Update(func(v *local.View) { v.Backups = &history })
 }
 
-func backupHistory(ctx context.Context, c mssql.Conn, ephemeral []string) (ag.BackupHistory, error) {
+func readBackupHistory(ctx context.Context, c mssql.Conn, ephemeral []string) (ag.BackupHistory, error) {
 	var h ag.BackupHistory
 	identity := func(row mssql.Row) ag.DatabaseIdentity {
 		return ag.DatabaseIdentity{Name: row.Text(tsql.DatabaseName), Family: row.Text(tsql.DatabaseFamily)}

@@ -16,12 +16,12 @@ const maxDamaged = 50
 
 // readDamage reads which databases of a replica have damaged pages. After an error the previous result stays.
 func (s *survey) readDamage(ctx context.Context, c mssql.Conn) {
-	if s.m.Config.Group == "" {
+	if s.maintainer.Config.Group == "" {
 		return
 	}
 
 	rows, err := mssql.Rows(c.Query(ctx, tsql.DamagedPages()))
-	if s.m.LogOnce("damaged pages", err); err != nil {
+	if s.maintainer.LogOnce("damaged pages", err); err != nil {
 		return
 	}
 
@@ -33,5 +33,5 @@ func (s *survey) readDamage(ctx context.Context, c mssql.Conn) {
 		})
 	}
 
-	s.m.View.Update(func(v *local.View) { v.Damaged = damaged })
+	s.maintainer.View.Update(func(v *local.View) { v.Damaged = damaged })
 }

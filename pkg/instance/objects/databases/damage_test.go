@@ -50,7 +50,7 @@ func TestSurvey_NamesDatabasesWithDamagedPages(t *testing.T) {
 			t.Fatalf("%s: %v", step.batch, err)
 		}
 
-		survey.read(t.Context(), false)
+		survey.readFacts(t.Context(), false)
 
 		if diff := cmp.Diff(step.want, m.View.Snapshot().Damaged); diff != "" {
 			t.Errorf("after %s: %s", step.batch, diff)

@@ -32,7 +32,7 @@ func (m *Maintainer) Others(ctx context.Context, name string) []objectsync.Elsew
 		d, err := m.askPeer(ctx, r.Name, name)
 		x := objectsync.Elsewhere{Replica: r.Name, PeerDatabase: d}
 		switch {
-		case err == nil && (objectsync.WasDeleted(record{m}.get(), d) || (d.Copy != nil && d.Copy.Begun)):
+		case err == nil && (objectsync.WasDeleted(record{m}.load(), d) || (d.Copy != nil && d.Copy.Begun)):
 			x.Name = ""
 		case managerapi.Unsupported(err):
 			x.Silent = "runs an older instance manager (to update it: " +

@@ -93,7 +93,7 @@ func TestExpress_TheSurveyNamesLargeAndClosingDatabases(t *testing.T) {
 	})
 	survey := newSurvey(m)
 	defer survey.session.Close()
-	survey.round(t.Context())
+	survey.runRound(t.Context())
 
 	if p := m.View.Snapshot().Product; p == nil || fmt.Sprint(p.NearLimit, p.AutoClose) != "[large] [less]" {
 		t.Errorf("%+v", p)

@@ -34,8 +34,8 @@ type Deps struct {
 type Maintainer struct {
 	*local.Server
 	deps Deps
-	// joining limits the time for which joining databases prevent a failover.
-	joining agops.Window
+	// joinWindow limits the time for which joining databases prevent a failover.
+	joinWindow agops.Window
 	// Recovered reports whether a task is about a database that came back with the whole server. It can be nil.
 	Recovered func(ag.DatabaseTask) bool
 	// Admit copies the logins of a database's users into a contained group. Only such a group needs it.
@@ -60,7 +60,7 @@ func (m *Maintainer) Join(
 	t ag.DatabaseTask,
 	progress func(step string, percent int),
 ) (ag.TaskAnswer, error) {
-	return m.join(ctx, t, nil, progress)
+	return m.joinOrCreate(ctx, t, nil, progress)
 }
 
 // Create only creates a database, if the task allows that, as the login that owner returns.
@@ -70,11 +70,11 @@ func (m *Maintainer) Create(
 	owner func(context.Context) (string, error),
 	progress func(step string, percent int),
 ) error {
-	_, err := m.join(ctx, t, owner, progress)
+	_, err := m.joinOrCreate(ctx, t, owner, progress)
 	return err
 }
 
-func (m *Maintainer) join(
+func (m *Maintainer) joinOrCreate(
 	ctx context.Context,
 	t ag.DatabaseTask,
 	creator func(context.Context) (string, error),
@@ -104,7 +104,7 @@ func (m *Maintainer) join(
 		Others:     m.Others,
 		Alone:      m.deps.WithoutSecondaries,
 		Free:       m.freeSpace,
-		Window:     &m.joining,
+		Window:     &m.joinWindow,
 		Copies:     m.Copies,
 	}
 	j.Owner = creator
@@ -118,10 +118,10 @@ func (m *Maintainer) join(
 	j.Recovered = m.Recovered != nil && m.Recovered(t)
 	found.Backup, err = j.Run(ctx)
 	found.Differences = j.Differences
-	m.sawMissing(j.Task.Name, j.Missing)
+	m.recordMissing(j.Task.Name, j.Missing)
 
 	return found, err
 }
 
 // Record returns the record of the databases that were ever in the group.
-func (m *Maintainer) Record() ag.DatabaseRecord { return record{m}.get() }
+func (m *Maintainer) Record() ag.DatabaseRecord { return record{m}.load() }

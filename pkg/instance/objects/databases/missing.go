@@ -13,8 +13,8 @@ import (
 // maxMissing is the maximum number of missing databases in the instance manager's status.
 const maxMissing = 50
 
-// sawMissing records in the view why a declared database is missing. An empty reason removes the entry.
-func (m *Maintainer) sawMissing(name, reason string) {
+// recordMissing records in the view why a declared database is missing. An empty reason removes the entry.
+func (m *Maintainer) recordMissing(name, reason string) {
 	m.View.Update(func(v *local.View) {
 		// Snapshots of the view share the old list.
 		list := slices.DeleteFunc(slices.Clone(v.Missing), func(d ag.MissingDatabase) bool {

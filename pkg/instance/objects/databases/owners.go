@@ -14,21 +14,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// heldOwners holds, by name, the databases whose owner must be restored manually. Changing the owner
+// blockedOwners holds, by name, the databases whose owner must be restored manually. Changing the owner
 // needs server-level rights, so the session cannot be confined to the database, and a DDL trigger in the
 // database can run with those rights.
-type heldOwners map[string]heldOwner
+type blockedOwners map[string]blockedOwner
 
-type heldOwner struct {
+type blockedOwner struct {
 	// owner is the SID of the database's owner when it was last checked, at the time at.
-	owner   string
-	at      time.Duration
-	problem string
+	owner     string
+	checkedAt time.Duration
+	problem   string
 }
 
-// check reports whether changing the database's owner fires a DDL trigger. If so, it adds the database to
+// checkTrigger reports whether changing the database's owner fires a DDL trigger. If so, it adds the database to
 // h; otherwise it removes it.
-func (h heldOwners) check(
+func (h blockedOwners) checkTrigger(
 	ctx context.Context,
 	c mssql.Conn,
 	d objectsync.Restore,
@@ -45,9 +45,9 @@ func (h heldOwners) check(
 		return false, nil
 	}
 
-	h[d.Name] = heldOwner{
-		owner: d.Now.Owner,
-		at:    now,
+	h[d.Name] = blockedOwner{
+		owner:     d.Now.Owner,
+		checkedAt: now,
 		problem: fmt.Sprintf("database %s belonged to %s on the last primary, and has another owner here. "+
 			"The operator does not change that, because the DDL trigger %s of the database would run as sysadmin. "+
 			"TRUSTWORTHY and DB_CHAINING are not turned on until then. "+
@@ -58,10 +58,10 @@ func (h heldOwners) check(
 	return true, nil
 }
 
-// due returns list without the held databases that were checked recently. It removes from h the databases
+// filterDue returns list without the held databases that were checked recently. It removes from h the databases
 // whose owner is now correct.
-func (h heldOwners) due(list []objectsync.Restore, now time.Duration) []objectsync.Restore {
-	maps.DeleteFunc(h, func(name string, _ heldOwner) bool {
+func (h blockedOwners) filterDue(list []objectsync.Restore, now time.Duration) []objectsync.Restore {
+	maps.DeleteFunc(h, func(name string, _ blockedOwner) bool {
 		return !slices.ContainsFunc(list, func(d objectsync.Restore) bool {
 			return d.Name == name && d.Now.Owner != d.Was.Owner
 		})
@@ -69,17 +69,17 @@ func (h heldOwners) due(list []objectsync.Restore, now time.Duration) []objectsy
 
 	return slices.DeleteFunc(list, func(d objectsync.Restore) bool {
 		x, held := h[d.Name]
-		return held && x.owner == d.Now.Owner && now-x.at < restoreAgain
+		return held && x.owner == d.Now.Owner && now-x.checkedAt < restoreRetryDelay
 	})
 }
 
-// overruled reports whether a user has changed the owner of a held database since it was last checked.
-func (h heldOwners) overruled(d objectsync.Restore) bool {
+// wasChangedByUser reports whether a user has changed the owner of a held database since it was last checked.
+func (h blockedOwners) wasChangedByUser(d objectsync.Restore) bool {
 	x, held := h[d.Name]
 	return held && x.owner != d.Now.Owner
 }
 
-func (h heldOwners) problems() (texts []string) {
+func (h blockedOwners) listProblems() (texts []string) {
 	for _, name := range slices.Sorted(maps.Keys(h)) {
 		texts = append(texts, h[name].problem)
 	}

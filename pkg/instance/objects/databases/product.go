@@ -45,7 +45,7 @@ func (s *survey) readProduct(ctx context.Context, c mssql.Conn) error {
 		}
 	}
 
-	s.m.View.Update(func(v *local.View) { v.Product = &p })
+	s.maintainer.View.Update(func(v *local.View) { v.Product = &p })
 
 	return nil
 }

@@ -24,39 +24,39 @@ import (
 // manager updates it from its server, and the secondaries copy it, so that each has the record when it is promoted.
 
 const (
-	// askEvery is the number of rounds between two reads of the databases, or between two requests to other instance
-	// managers. A newly promoted primary reads in every round.
-	askEvery = 5
+	// roundsPerRead is the number of rounds between two reads of the databases, or between two requests to other
+	// instance managers. A newly promoted primary reads in every round.
+	roundsPerRead = 5
 	// recordTimeout bounds one round.
 	recordTimeout = 10 * time.Second
 	// LogsEvery is the interval between two measurements of the transaction logs.
 	LogsEvery = time.Minute
-	// restoreAgain is the delay before settings that were not applied are tried again.
-	restoreAgain = time.Minute
+	// restoreRetryDelay is the delay before settings that were not applied are tried again.
+	restoreRetryDelay = time.Minute
 )
 
 // record implements agops.DatabaseRecord.
-type record struct{ m *Maintainer }
+type record struct{ maintainer *Maintainer }
 
-func (r record) get() ag.DatabaseRecord {
-	known := r.m.Objects.Get().Databases
-	if known.AGUID != r.m.Config.UID { // the record belongs to another custom resource
-		return ag.DatabaseRecord{AGUID: r.m.Config.UID}
+func (r record) load() ag.DatabaseRecord {
+	known := r.maintainer.Objects.Get().Databases
+	if known.AGUID != r.maintainer.Config.UID { // the record belongs to another custom resource
+		return ag.DatabaseRecord{AGUID: r.maintainer.Config.UID}
 	}
 
 	return known
 }
 
-// change applies next to the record and returns once the result is on disk. It may call next twice.
-func (r record) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) error {
-	now := r.get()
+// applyChange applies next to the record and returns once the result is on disk. It may call next twice.
+func (r record) applyChange(next func(ag.DatabaseRecord) ag.DatabaseRecord) error {
+	now := r.load()
 	if reflect.DeepEqual(next(now), now) {
 		return nil
 	}
 
-	return r.m.Objects.Update(func(o *volume.Objects) {
-		if o.Databases.AGUID != r.m.Config.UID {
-			o.Databases = ag.DatabaseRecord{AGUID: r.m.Config.UID}
+	return r.maintainer.Objects.Update(func(o *volume.Objects) {
+		if o.Databases.AGUID != r.maintainer.Config.UID {
+			o.Databases = ag.DatabaseRecord{AGUID: r.maintainer.Config.UID}
 		}
 
 		o.Databases = next(o.Databases)
@@ -65,31 +65,33 @@ func (r record) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) error {
 
 // Lookup implements agops.DatabaseRecord. The record of a standalone server always counts as complete.
 func (r record) Lookup(name, family string) objectsync.Found {
-	f := objectsync.Lookup(r.get(), name, family)
-	f.Complete = f.Complete || r.m.Config.Group == ""
+	f := objectsync.Lookup(r.load(), name, family)
+	f.Complete = f.Complete || r.maintainer.Config.Group == ""
 
 	return f
 }
 
 // Enter implements agops.DatabaseRecord.
 func (r record) Enter(d ag.RecordedDatabase) error {
-	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Enter(x, d) })
+	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Enter(x, d) })
 }
 
 // Leave implements agops.DatabaseRecord.
 func (r record) Leave(name, family string) error {
-	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Leave(x, name, family) })
+	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Leave(x, name, family) })
 }
 
 // Delete implements agops.DatabaseRecord.
 func (r record) Delete(name, family string) error {
-	now := r.m.Clock.Now().Wall
-	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Delete(x, name, family, now) })
+	now := r.maintainer.Clock.Now().Wall
+	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Delete(x, name, family, now) })
 }
 
 // Restored records a database that the operator has just restored, so that it can join like a new one.
 func (m *Maintainer) Restored(name, family string) error {
-	return record{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Restored(x, name, family) })
+	return record{m}.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
+		return objectsync.Restored(x, name, family)
+	})
 }
 
 // Lost records a database that existed and could not be restored, so that no empty one is created in its place.
@@ -99,70 +101,70 @@ func (m *Maintainer) Lost(name, family string) error {
 
 // BeginRecord marks the record as complete, as it is for a group that was just created.
 func (m *Maintainer) BeginRecord() error {
-	return record{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
+	return record{m}.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
 }
 
 // recordUpdater holds the state of the RecordLoop loop.
 type recordUpdater struct {
-	m      *Maintainer
-	s      *local.Session
-	record record
+	maintainer *Maintainer
+	session    *local.Session
+	record     record
 	// restoreAt is when settings that could not be applied are tried again.
 	restoreAt time.Duration
 	// ownerless holds the databases whose previous owner has no login here, each with the time since
 	// which only that login is missing.
 	ownerless map[string]time.Duration
-	held      heldOwners
-	// own is the epoch of a primary without a Lease.
-	own int64
+	blocked   blockedOwners
+	// epochWithoutLease is the epoch of a primary without a Lease.
+	epochWithoutLease int64
 	// logsAt is when the logs are measured next.
 	logsAt time.Duration
 }
 
-// epoch returns the number that orders this primary among its predecessors. Without a Lease, it is the
+// currentEpoch returns the number that orders this primary among its predecessors. Without a Lease, it is the
 // record's epoch plus one.
-func (k *recordUpdater) epoch() int64 {
-	if k.m.HasLease() {
-		return k.m.deps.LeaseState().GrantedEpoch
+func (k *recordUpdater) currentEpoch() int64 {
+	if k.maintainer.HasLease() {
+		return k.maintainer.deps.LeaseState().GrantedEpoch
 	}
 
-	if k.own == 0 {
-		k.own = k.record.get().Epoch + 1
+	if k.epochWithoutLease == 0 {
+		k.epochWithoutLease = k.record.load().Epoch + 1
 	}
 
-	return k.own
+	return k.epochWithoutLease
 }
 
 // RecordLoop updates the record of databases on the primary, and copies it on a secondary, until ctx ends.
 func (m *Maintainer) RecordLoop(ctx context.Context) {
-	k := &recordUpdater{m: m, s: m.NewSession(), record: record{m}, held: heldOwners{}}
-	defer k.s.Close()
+	k := &recordUpdater{maintainer: m, session: m.NewSession(), record: record{m}, blocked: blockedOwners{}}
+	defer k.session.Close()
 
 	for round := 0; m.Pause(ctx, m.Timing().Renew); round++ {
-		err := k.round(ctx, round%askEvery == 0)
+		err := k.runRound(ctx, round%roundsPerRead == 0)
 		m.LogOnce("record of databases", err)
 
 		if err != nil {
-			k.s.Close()
+			k.session.Close()
 		}
 	}
 }
 
-// round updates the record from the local server on the primary, and from the primary on a secondary. The argument ask
-// is true in every askEvery-th round.
-func (k *recordUpdater) round(ctx context.Context, ask bool) error {
-	v := k.m.View.Snapshot()
+// runRound updates the record from the local server on the primary, and from the primary on a secondary. The argument
+// ask is true in every roundsPerRead-th round.
+func (k *recordUpdater) runRound(ctx context.Context, ask bool) error {
+	v := k.maintainer.View.Snapshot()
 	if !v.Accepted || !v.Serving() || !v.LocalKnown {
-		k.s.Close()
+		k.session.Close()
 		return nil
 	}
 
 	if v.Local.Role != ag.RolePrimary {
-		k.own = 0
+		k.epochWithoutLease = 0
 		k.logsAt = 0
 		k.ownerless = nil
-		clear(k.held)
-		k.m.View.Update(func(v *local.View) {
+		clear(k.blocked)
+		k.maintainer.View.Update(func(v *local.View) {
 			v.UnsavedLogs = nil
 			v.NotJoined = nil
 			v.OwnersHeld = nil
@@ -173,77 +175,78 @@ func (k *recordUpdater) round(ctx context.Context, ask bool) error {
 	defer cancel()
 
 	switch {
-	case v.Local.Role == ag.RolePrimary && (k.m.deps.Holds() || !k.m.HasLease()):
-		if ask && !k.record.get().Complete {
-			if err := k.collect(ctx); err != nil {
+	case v.Local.Role == ag.RolePrimary && (k.maintainer.deps.Holds() || !k.maintainer.HasLease()):
+		if ask && !k.record.load().Complete {
+			if err := k.mergePeerRecords(ctx); err != nil {
 				return err
 			}
 		}
 
-		now := k.m.Clock.Now().Mono
+		now := k.maintainer.Clock.Now().Mono
 		fresh := v.PrimaryKnown && now-v.PrimaryAt < local.NewPrimaryFor
 		if ask || fresh {
-			if err := k.look(ctx); err != nil {
+			if err := k.updateFromServer(ctx); err != nil {
 				return err
 			}
 		}
 
 		if now >= k.logsAt && !fresh {
 			k.logsAt = now + LogsEvery
-			c, err := k.s.Open(ctx)
+			c, err := k.session.Open(ctx)
 			if err == nil {
-				err = k.m.measureLogs(ctx, c)
+				err = k.maintainer.measureLogs(ctx, c)
 			}
 
-			k.m.LogOnce("size of transaction logs", err)
+			k.maintainer.LogOnce("size of transaction logs", err)
 		}
 	case v.Local.Role == ag.RoleSecondary && ask:
-		return k.follow(ctx, v.Local.Primary)
+		return k.copyFromPrimary(ctx, v.Local.Primary)
 	}
 
 	return nil
 }
 
-// look records the databases that are in the group and restores their settings. It skips those with a running task,
-// which may remove them from the group again.
-func (k *recordUpdater) look(ctx context.Context) error {
-	busy := k.m.deps.Busy()
+// updateFromServer records the databases that are in the group and restores their settings. It skips those with a
+// running task, which may remove them from the group again.
+func (k *recordUpdater) updateFromServer(ctx context.Context) error {
+	busy := k.maintainer.deps.Busy()
 
-	seen, err := k.see(ctx)
+	seen, err := k.readDatabases(ctx)
 	if err != nil {
 		return err
 	}
 
-	busy = append(busy, k.m.deps.Busy()...)
-	epoch := k.epoch()
+	busy = append(busy, k.maintainer.deps.Busy()...)
+	epoch := k.currentEpoch()
 	var restore []objectsync.Restore
-	err = k.record.change(func(r ag.DatabaseRecord) ag.DatabaseRecord {
+	err = k.record.applyChange(func(r ag.DatabaseRecord) ag.DatabaseRecord {
 		r, restore = objectsync.Look(r, epoch, seen, busy)
 		return r
 	})
-	removed := objectsync.Removed(k.record.get(), seen)
-	notJoined := objectsync.NotJoined(seen, k.m.CurrentConfig().IgnoredDatabases)
-	k.m.View.Update(func(v *local.View) {
+	removed := objectsync.Removed(k.record.load(), seen)
+	notJoined := objectsync.NotJoined(seen, k.maintainer.CurrentConfig().IgnoredDatabases)
+	k.maintainer.View.Update(func(v *local.View) {
 		v.Removed = removed
 		v.NotJoined = &notJoined
 	})
-	restore = k.held.due(restore, k.m.Clock.Now().Mono)
-	defer k.m.View.Update(func(v *local.View) { v.OwnersHeld = k.held.problems() })
+	restore = k.blocked.filterDue(restore, k.maintainer.Clock.Now().Mono)
+	defer k.maintainer.View.Update(func(v *local.View) { v.OwnersHeld = k.blocked.listProblems() })
 
-	if err != nil || len(restore) == 0 || k.m.Clock.Now().Mono < k.restoreAt {
+	if err != nil || len(restore) == 0 || k.maintainer.Clock.Now().Mono < k.restoreAt {
 		return err
 	}
 
 	if err = k.restoreSettings(ctx, restore, epoch); err != nil && !local.InsideUnavailable(err) {
-		k.restoreAt = k.m.Clock.Now().Mono + restoreAgain
+		k.restoreAt = k.maintainer.Clock.Now().Mono + restoreRetryDelay
 	}
 
 	return err
 }
 
-// see returns the user databases, without those that belong to a restore: they are neither leftovers nor meant to join.
-func (k *recordUpdater) see(ctx context.Context) ([]ag.SeenDatabase, error) {
-	c, err := k.s.Open(ctx)
+// readDatabases returns the user databases, without those that belong to a restore: they are neither
+// leftovers nor meant to join.
+func (k *recordUpdater) readDatabases(ctx context.Context) ([]ag.SeenDatabase, error) {
+	c, err := k.session.Open(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -254,10 +257,10 @@ func (k *recordUpdater) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 	}
 
 	var seen []ag.SeenDatabase
-	restores := k.m.Objects.Get().Apart()
+	restores := k.maintainer.Objects.Get().Apart()
 	for _, row := range rows {
 		if (!row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName))) ||
-			k.m.Config.Containment().System(row.Text(tsql.DatabaseName)) {
+			k.maintainer.Config.Containment().System(row.Text(tsql.DatabaseName)) {
 			continue
 		}
 
@@ -276,22 +279,22 @@ func (k *recordUpdater) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 	return seen, nil
 }
 
-// collect merges the records of the other instance managers into this one, and marks it complete if all
+// mergePeerRecords merges the records of the other instance managers into this one, and marks it complete if all
 // of them responded.
-func (k *recordUpdater) collect(ctx context.Context) error {
+func (k *recordUpdater) mergePeerRecords(ctx context.Context) error {
 	var silent []string
-	for _, r := range k.m.Replicas() {
-		if r.Name == k.m.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
+	for _, r := range k.maintainer.Replicas() {
+		if r.Name == k.maintainer.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 
-		other, err := k.m.Peers.Databases(ctx, k.m.Peer(r.Name))
+		other, err := k.maintainer.Peers.Databases(ctx, k.maintainer.Peer(r.Name))
 		if err != nil && !managerapi.Unsupported(err) {
 			silent = append(silent, r.Name)
 			continue
 		}
 
-		if err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord {
+		if err = k.record.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
 			return objectsync.Merge(x, other)
 		}); err != nil {
 			return err
@@ -303,30 +306,30 @@ func (k *recordUpdater) collect(ctx context.Context) error {
 			strings.Join(silent, ", "))
 	}
 
-	return k.m.BeginRecord()
+	return k.maintainer.BeginRecord()
 }
 
-// follow copies the primary's record, and drops the local copies of databases that the operator has deleted.
-func (k *recordUpdater) follow(ctx context.Context, primary string) error {
-	p := k.m.Peer(primary)
+// copyFromPrimary copies the primary's record, and drops the local copies of databases that the operator has deleted.
+func (k *recordUpdater) copyFromPrimary(ctx context.Context, primary string) error {
+	p := k.maintainer.Peer(primary)
 	if p.Name == "" {
 		return nil
 	}
 
-	theirs, err := k.m.Peers.Databases(ctx, p)
+	theirs, err := k.maintainer.Peers.Databases(ctx, p)
 	if err != nil {
 		return err
 	}
 
-	if k.m.Hear != nil && theirs.AGUID == k.m.Config.UID {
-		k.m.Hear(theirs.Wanted)
+	if k.maintainer.Hear != nil && theirs.AGUID == k.maintainer.Config.UID {
+		k.maintainer.Hear(theirs.Wanted)
 	}
 
 	theirs.Wanted = nil
 
-	err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord {
+	err = k.record.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
 		// without a Lease, accept the record of the current primary even if the local epoch is higher
-		if !k.m.HasLease() {
+		if !k.maintainer.HasLease() {
 			x.Epoch = min(x.Epoch, theirs.Epoch)
 		}
 
@@ -338,7 +341,7 @@ func (k *recordUpdater) follow(ctx context.Context, primary string) error {
 
 	var deleted []ag.RecordedDatabase
 	for _, d := range theirs.Databases {
-		if d.Deleted && theirs.AGUID == k.m.Config.UID {
+		if d.Deleted && theirs.AGUID == k.maintainer.Config.UID {
 			deleted = append(deleted, d)
 		}
 	}
@@ -347,7 +350,7 @@ func (k *recordUpdater) follow(ctx context.Context, primary string) error {
 		return nil
 	}
 
-	seen, err := k.see(ctx)
+	seen, err := k.readDatabases(ctx)
 	if err != nil {
 		return err
 	}
@@ -356,7 +359,7 @@ func (k *recordUpdater) follow(ctx context.Context, primary string) error {
 	for _, s := range seen {
 		for _, d := range deleted {
 			if !s.Grouped && s.Family == d.Family && strings.EqualFold(s.Name, d.Name) {
-				errs = append(errs, k.m.dropLeft(ctx, d))
+				errs = append(errs, k.maintainer.dropLeftoverCopy(ctx, d))
 			}
 		}
 	}
@@ -364,7 +367,7 @@ func (k *recordUpdater) follow(ctx context.Context, primary string) error {
 	return errors.Join(errs...)
 }
 
-func (m *Maintainer) dropLeft(ctx context.Context, d ag.RecordedDatabase) error {
+func (m *Maintainer) dropLeftoverCopy(ctx context.Context, d ag.RecordedDatabase) error {
 	c, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return err

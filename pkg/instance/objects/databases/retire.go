@@ -20,7 +20,9 @@ func (m *Maintainer) Retire(name, family string) (ag.RecordedDatabase, error) {
 
 	entry := ag.RecordedDatabase{Name: name, Family: family, Deleted: true, DeletedAt: m.Clock.Now().Wall.UTC()}
 
-	return entry, record{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Enter(x, entry) })
+	return entry, record{m}.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
+		return objectsync.Enter(x, entry)
+	})
 }
 
 // Holding returns the other replicas that respond and have a database under a name, in any state. known is false if

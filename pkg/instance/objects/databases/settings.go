@@ -24,20 +24,20 @@ const OwnerLoginTimeout = 10 * time.Minute
 // not applied again, because people may have changed them. After OwnerLoginTimeout the database keeps its
 // current owner.
 func (k *recordUpdater) restoreSettings(ctx context.Context, list []objectsync.Restore, epoch int64) error {
-	c, _, err := k.m.DialStrongest(ctx)
+	c, _, err := k.maintainer.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
 
 	defer func() { _ = c.Close() }()
-	inside := k.m.NewInsideSession()
+	inside := k.maintainer.NewInsideSession()
 	defer inside.Close()
 
 	var errs []error
 	for _, d := range list {
-		now := k.m.Clock.Now().Mono
+		now := k.maintainer.Clock.Now().Mono
 		since, ownerless := k.ownerless[d.Name]
-		if (ownerless && now-since >= OwnerLoginTimeout) || k.held.overruled(d) {
+		if (ownerless && now-since >= OwnerLoginTimeout) || k.blocked.wasChangedByUser(d) {
 			errs = append(errs, k.record.Enter(ag.RecordedDatabase{
 				Name:             d.Name,
 				Family:           d.Family,
@@ -55,7 +55,7 @@ func (k *recordUpdater) restoreSettings(ctx context.Context, list []objectsync.R
 		missing := false
 		if d.Was.Owner != d.Now.Owner && d.Was.Owner != "" {
 			owner, err := local.PrincipalName(ctx, c, d.Was.Owner)
-			if errors.Is(err, local.ErrNoLogin) && k.m.Config.Contained {
+			if errors.Is(err, local.ErrNoLogin) && k.maintainer.Config.Contained {
 				var in mssql.Conn
 				if in, err = inside.Open(ctx); err == nil {
 					c = in
@@ -65,7 +65,7 @@ func (k *recordUpdater) restoreSettings(ctx context.Context, list []objectsync.R
 
 			held := false
 			if err == nil {
-				held, err = k.held.check(ctx, c, d, owner, now)
+				held, err = k.blocked.checkTrigger(ctx, c, d, owner, now)
 			}
 
 			missing = errors.Is(err, local.ErrNoLogin)

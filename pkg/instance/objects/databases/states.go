@@ -13,15 +13,15 @@ import (
 )
 
 const (
-	// statesAgain is the pause between two readings while a database is not online. Otherwise each survey has one.
-	statesAgain = 10 * time.Second
+	// statesInterval is the pause between two readings while a database is not online. Otherwise each survey has one.
+	statesInterval = 10 * time.Second
 	// maxNotOnline is the maximum number of such databases that are reported.
 	maxNotOnline = 50
 )
 
 // readStates reads which databases clients cannot open, the worst first. After an error the previous result stays.
 func (s *survey) readStates(ctx context.Context) {
-	s.nextStates = s.m.Clock.Now().Mono + statesAgain
+	s.nextStates = s.maintainer.Clock.Now().Mono + statesInterval
 
 	var rows []mssql.Row
 	c, err := s.session.Open(ctx)
@@ -29,7 +29,7 @@ func (s *survey) readStates(ctx context.Context) {
 		rows, err = mssql.Rows(c.Query(ctx, tsql.DatabasesNotOnline()))
 	}
 
-	if s.m.LogOnce("states of the databases", err); err != nil {
+	if s.maintainer.LogOnce("states of the databases", err); err != nil {
 		s.session.Close()
 		return
 	}
@@ -45,7 +45,7 @@ func (s *survey) readStates(ctx context.Context) {
 		}
 	}
 
-	s.m.View.Update(func(v *local.View) {
+	s.maintainer.View.Update(func(v *local.View) {
 		v.NotOnline = all
 		v.StatesRead = true
 	})

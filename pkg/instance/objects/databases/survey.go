@@ -25,31 +25,31 @@ const (
 // survey reads facts that are only reported: the server's collation and, except on a secondary, the users without a
 // login. It queries the catalogs from outside each database, so that no code in a database runs.
 type survey struct {
-	m *Maintainer
+	maintainer *Maintainer
 	// session is a sysadmin session, because other sessions do not see all logins.
-	session          *local.SysadminSession
-	next, nextStates time.Duration
+	session                *local.SysadminSession
+	nextSurvey, nextStates time.Duration
 }
 
-func newSurvey(m *Maintainer) *survey { return &survey{m: m, session: m.NewSysadminSession()} }
+func newSurvey(m *Maintainer) *survey { return &survey{maintainer: m, session: m.NewSysadminSession()} }
 
 // SurveyLoop runs the survey until ctx ends.
 func (m *Maintainer) SurveyLoop(ctx context.Context) {
 	s := newSurvey(m)
 	defer s.session.Close()
 
-	for m.Pause(ctx, s.m.Timing().Renew) {
-		s.round(ctx)
+	for m.Pause(ctx, s.maintainer.Timing().Renew) {
+		s.runRound(ctx)
 	}
 }
 
-func (s *survey) round(ctx context.Context) {
-	v := s.m.View.Snapshot()
-	now := s.m.Clock.Now().Mono
+func (s *survey) runRound(ctx context.Context) {
+	v := s.maintainer.View.Snapshot()
+	now := s.maintainer.Clock.Now().Mono
 	if !v.Accepted || !v.Serving() {
 		s.session.Close()
-		s.next = 0
-		s.m.View.Update(func(v *local.View) {
+		s.nextSurvey = 0
+		s.maintainer.View.Update(func(v *local.View) {
 			v.Users = nil
 			v.NotOnline = nil
 			v.StatesRead = false
@@ -59,28 +59,28 @@ func (s *survey) round(ctx context.Context) {
 	}
 
 	// Skip the users on a new primary until its databases have had time to come online.
-	writable := s.m.Config.Group == "" ||
+	writable := s.maintainer.Config.Group == "" ||
 		(v.LastRole == ag.RolePrimary && (!v.PrimaryKnown || now-v.PrimaryAt >= local.NewPrimaryFor))
 	if !writable {
-		s.m.View.Update(func(v *local.View) {
+		s.maintainer.View.Update(func(v *local.View) {
 			v.Users = nil
 			v.NotOnline = nil
 			v.StatesRead = false
 		})
 	}
 
-	due := now >= s.next || (writable && v.Users == nil)
+	due := now >= s.nextSurvey || (writable && v.Users == nil)
 	if writable && (due || (len(v.NotOnline) > 0 && now >= s.nextStates)) {
 		s.readStates(ctx)
 	}
 
 	if due {
-		s.next = now + surveyEvery
-		s.read(ctx, writable)
+		s.nextSurvey = now + surveyEvery
+		s.readFacts(ctx, writable)
 	}
 }
 
-func (s *survey) read(ctx context.Context, withUsers bool) {
+func (s *survey) readFacts(ctx context.Context, withUsers bool) {
 	var users ag.Users
 
 	c, err := s.session.Open(ctx)
@@ -89,16 +89,16 @@ func (s *survey) read(ctx context.Context, withUsers bool) {
 	}
 
 	if err == nil {
-		s.m.LogOnce("version, edition and compatibility levels", s.readProduct(ctx, c))
+		s.maintainer.LogOnce("version, edition and compatibility levels", s.readProduct(ctx, c))
 		s.readDamage(ctx, c)
-		s.m.LogOnce("files outside the volumes", s.m.recordStrayFiles(ctx, c))
+		s.maintainer.LogOnce("files outside the volumes", s.maintainer.recordStrayFiles(ctx, c))
 	}
 
 	if err == nil && withUsers {
 		users, err = s.readUsers(ctx, c)
 	}
 
-	s.m.LogOnce("collation, and users without a login", err)
+	s.maintainer.LogOnce("collation, and users without a login", err)
 
 	if err != nil {
 		s.session.Close()
@@ -106,14 +106,14 @@ func (s *survey) read(ctx context.Context, withUsers bool) {
 	}
 
 	if withUsers {
-		s.m.View.Update(func(v *local.View) { v.Users = &users })
+		s.maintainer.View.Update(func(v *local.View) { v.Users = &users })
 	}
 }
 
 func (s *survey) readCollation(ctx context.Context, c mssql.Conn) error {
 	rows, err := mssql.Rows(c.Query(ctx, tsql.ServerCollation()))
 	if len(rows) > 0 {
-		s.m.View.Update(func(v *local.View) { v.Collation = rows[0].Text(tsql.DatabaseCollation) })
+		s.maintainer.View.Update(func(v *local.View) { v.Collation = rows[0].Text(tsql.DatabaseCollation) })
 	}
 
 	return err
@@ -122,13 +122,13 @@ func (s *survey) readCollation(ctx context.Context, c mssql.Conn) error {
 // readUsers returns the users without a login. In a contained group, only the logins inside count for its databases,
 // and those of both sides for the others.
 func (s *survey) readUsers(ctx context.Context, c mssql.Conn) (users ag.Users, err error) {
-	group := s.m.Config.Containment()
+	group := s.maintainer.Config.Containment()
 	read := map[string]bool{}
 	if group == "" {
 		return addUsers(ctx, users, read, c)
 	}
 
-	session := s.m.NewInsideSession()
+	session := s.maintainer.NewInsideSession()
 	defer session.Close()
 
 	read[group.Master()], read[group.MSDB()] = true, true

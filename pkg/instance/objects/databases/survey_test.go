@@ -53,7 +53,7 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 	defer survey.session.Close()
 	expect := func(when string, want *ag.Users) {
 		t.Helper()
-		survey.round(t.Context())
+		survey.runRound(t.Context())
 
 		if diff := cmp.Diff(want, m.View.Snapshot().Users); diff != "" {
 			t.Errorf("%s: %s", when, diff)
@@ -74,7 +74,7 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 
 	run("USE [Alt]; "+tsql.MapUserManually("web", "web"), "USE [Alt]; "+tsql.DropUserManually("old"))
 	expect("within the same minute", orphans)
-	survey.next -= surveyEvery
+	survey.nextSurvey -= surveyEvery
 	expect("a minute later", &ag.Users{})
 
 	m.Config.Group = "ag1"
