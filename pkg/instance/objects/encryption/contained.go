@@ -20,8 +20,9 @@ const (
 	msgNotPermitted       = 15247
 )
 
-// isShutOut reports whether a step has failed because a contained group admits no login of the instance.
-func (e *Encryptor) isShutOut(err error) bool {
+// isRefusedByContainedGroup reports whether a step has failed because a contained group admits no login
+// of the instance.
+func (e *Encryptor) isRefusedByContainedGroup(err error) bool {
 	return e.Config.Contained && err != nil && mssql.AsError(err).Has(msgNoAccessToDatabase)
 }
 

@@ -24,8 +24,8 @@ import (
 )
 
 const (
-	// The state is read every busyEvery while something is pending, and otherwise every restEvery.
-	busyEvery, restEvery = 2 * time.Second, 20 * time.Second
+	// The state is read every busyEvery while something is pending, and otherwise every idleEvery.
+	busyEvery, idleEvery = 2 * time.Second, 20 * time.Second
 	// failedPause is how long a database waits after a failure.
 	failedPause = 30 * time.Second
 	// maxPending and maxText bound the status.
@@ -53,8 +53,8 @@ type Encryptor struct {
 
 	// Only the loop uses the rest. failed has the last failure of each database, and tidy those without a
 	// leftover user.
-	failed map[string]failure
-	tidy   map[string]bool
+	failed    map[string]failure
+	cleanedUp map[string]bool
 	// loginGone is true if the temporary login is known not to exist on this server.
 	loginGone bool
 }
@@ -93,16 +93,16 @@ func (e *Encryptor) Loop(ctx context.Context) {
 	defer s.Close()
 
 	var next time.Duration
-	for pause := restEvery / 4; e.Pause(ctx, pause); {
+	for pause := idleEvery / 4; e.Pause(ctx, pause); {
 		v := e.View.Snapshot()
 
 		config := e.CurrentConfig()
 		p, last := config.Encryption, e.last.Load()
 		if p != nil && v.Accepted && v.Serving() && !config.Paused && !e.loginGone {
-			e.dropLeftLogin(ctx)
+			e.dropLeftoverLogin(ctx)
 		}
 
-		pause = restEvery / 4
+		pause = idleEvery / 4
 
 		if p == nil || !v.Accepted || !v.Serving() || (config.Group != "" && v.LastRole != ag.RolePrimary) {
 			e.last.Store(nil)
@@ -113,7 +113,7 @@ func (e *Encryptor) Loop(ctx context.Context) {
 
 		if last == nil {
 			e.failed = map[string]failure{}
-			e.tidy = map[string]bool{}
+			e.cleanedUp = map[string]bool{}
 		} else if last.Policy == p.Digest() && e.Clock.Now().Mono < next {
 			continue
 		}
@@ -121,7 +121,7 @@ func (e *Encryptor) Loop(ctx context.Context) {
 		r := &reading{Encryption: ag.Encryption{Policy: p.Digest()}, encrypted: map[string]bool{}}
 		c, err := s.Open(ctx)
 		if err == nil {
-			err = e.round(ctx, c, *p, config.IgnoredDatabases, config.Paused, r)
+			err = e.runRound(ctx, c, *p, config.IgnoredDatabases, config.Paused, r)
 		}
 
 		if e.LogOnce("encryption", err); err != nil {
@@ -131,7 +131,7 @@ func (e *Encryptor) Loop(ctx context.Context) {
 
 		e.last.Store(r)
 
-		next = e.Clock.Now().Mono + restEvery
+		next = e.Clock.Now().Mono + idleEvery
 		if err != nil || slices.ContainsFunc(r.Pending, func(d ag.PendingDatabase) bool { return !d.Blocked }) {
 			next = 0
 			pause = busyEvery
@@ -139,8 +139,8 @@ func (e *Encryptor) Loop(ctx context.Context) {
 	}
 }
 
-// round takes at most one step, and describes the state before it.
-func (e *Encryptor) round(
+// runRound takes at most one step, and describes the state before it.
+func (e *Encryptor) runRound(
 	ctx context.Context,
 	c mssql.Conn,
 	p ag.EncryptionPolicy,
@@ -161,7 +161,7 @@ func (e *Encryptor) round(
 		}
 	}
 
-	databases, halted, err := e.databases(ctx, c)
+	databases, halted, err := e.readDatabases(ctx, c)
 	if err != nil {
 		return fmt.Errorf("cannot read which databases are encrypted: %w", err)
 	}
@@ -181,10 +181,10 @@ func (e *Encryptor) round(
 		switch due := !acted && (!failed || e.Clock.Now().Mono-f.at >= failedPause); {
 		case plan.Step != objectsync.NoTDEStep && due:
 			acted = true
-			f = failure{at: e.Clock.Now().Mono, err: e.step(ctx, c, plan, names[p.Certificate])}
-		case plan.Why == "" && !e.tidy[plan.Name] && due:
-			f = failure{at: e.Clock.Now().Mono, err: e.dismiss(ctx, c, plan.Name)}
-		case plan.Step == objectsync.NoTDEStep && (plan.Why != "" || e.tidy[plan.Name]):
+			f = failure{at: e.Clock.Now().Mono, err: e.runStep(ctx, c, plan, names[p.Certificate])}
+		case plan.Why == "" && !e.cleanedUp[plan.Name] && due:
+			f = failure{at: e.Clock.Now().Mono, err: e.cleanUpAfterStep(ctx, c, plan.Name)}
+		case plan.Step == objectsync.NoTDEStep && (plan.Why != "" || e.cleanedUp[plan.Name]):
 			f.err = nil
 		}
 
@@ -192,14 +192,14 @@ func (e *Encryptor) round(
 			e.failed[plan.Name] = f
 		}
 
-		r.add(plan.PendingDatabase, f.err, e.deps.OwesFull(plan.Name), backedUp)
+		r.addDatabase(plan.PendingDatabase, f.err, e.deps.OwesFull(plan.Name), backedUp)
 	}
 
 	r.Plain = new(e.countPlain(r.Pending, databases))
 
 	slices.SortFunc(r.Pending, func(a, b ag.PendingDatabase) int {
 		return cmp.Or(
-			cmp.Compare(rank(a), rank(b)),
+			cmp.Compare(statusPriority(a), statusPriority(b)),
 			cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)),
 			cmp.Compare(a.Name, b.Name),
 		)
@@ -244,8 +244,8 @@ func isPlain(d objectsync.TDE) bool {
 	return true
 }
 
-// rank puts first what must not be cut from the status: a block of a rotation, and then any other block.
-func rank(d ag.PendingDatabase) int {
+// statusPriority puts first what must not be cut from the status: a block of a rotation, and then any other block.
+func statusPriority(d ag.PendingDatabase) int {
 	switch {
 	case d.Blocked && !d.WithoutKey:
 		return 0
@@ -264,8 +264,8 @@ const (
 	msgInUseOnSecondary      = 33123
 )
 
-// add describes a database. backedUp is true if the operator takes the log backups.
-func (r *reading) add(d ag.PendingDatabase, failed error, owesFull, backedUp bool) {
+// addDatabase describes a database. backedUp is true if the operator takes the log backups.
+func (r *reading) addDatabase(d ag.PendingDatabase, failed error, owesFull, backedUp bool) {
 	r.encrypted[d.Name] = d.Why == ""
 	refused := func(numbers ...int32) bool {
 		return failed != nil && slices.ContainsFunc(numbers, mssql.AsError(failed).Has)
@@ -315,8 +315,8 @@ func (e *Encryptor) createCertificate(ctx context.Context, c mssql.Conn, name st
 	return err
 }
 
-// databases also returns, by name, why a scan needs a person.
-func (e *Encryptor) databases(
+// readDatabases also returns, by name, why a scan needs a person.
+func (e *Encryptor) readDatabases(
 	ctx context.Context,
 	c mssql.Conn,
 ) (all []objectsync.TDE, halted map[string]string, _ error) {

@@ -19,9 +19,9 @@ import (
 // stepTimeout limits one step, and again the cleaning up after it.
 const stepTimeout = time.Minute
 
-// step runs one statement in a database as a temporary login, because DDL triggers of the database run
+// runStep runs one statement in a database as a temporary login, because DDL triggers of the database run
 // with the session's rights.
-func (e *Encryptor) step(ctx context.Context, c mssql.Conn, plan objectsync.TDEPlan, certificate string) error {
+func (e *Encryptor) runStep(ctx context.Context, c mssql.Conn, plan objectsync.TDEPlan, certificate string) error {
 	if certificate == "" {
 		return errors.New(
 			"this server lacks the certificate in status.encryption; see the condition EncryptionKeysInSync",
@@ -33,11 +33,11 @@ func (e *Encryptor) step(ctx context.Context, c mssql.Conn, plan objectsync.TDEP
 		objectsync.ChangeCertificate:   tsql.ChangeEncryptionCertificate(certificate),
 		objectsync.TurnEncryptionOn:    tsql.TurnEncryptionOn(plan.Name),
 	}[plan.Step]
-	delete(e.tidy, plan.Name)
+	delete(e.cleanedUp, plan.Name)
 
 	e.loginGone = false
 	err := e.runAsLogin(ctx, c, plan.Name, certificate, statement)
-	if e.isShutOut(err) {
+	if e.isRefusedByContainedGroup(err) {
 		err = e.runWithoutLogin(ctx, c, plan, certificate)
 	}
 
@@ -45,7 +45,7 @@ func (e *Encryptor) step(ctx context.Context, c mssql.Conn, plan objectsync.TDEP
 		e.Log.Info("Encryption has advanced", "database", plan.Name, "statement", statement)
 	}
 
-	return cmp.Or(err, e.dismiss(ctx, c, plan.Name))
+	return cmp.Or(err, e.cleanUpAfterStep(ctx, c, plan.Name))
 }
 
 func (e *Encryptor) runAsLogin(ctx context.Context, admin mssql.Conn, database, certificate, statement string) error {
@@ -79,8 +79,8 @@ func (e *Encryptor) runAsLogin(ctx context.Context, admin mssql.Conn, database, 
 	return c.Exec(ctx, statement)
 }
 
-// dismiss removes what a step has left, also one of an earlier primary.
-func (e *Encryptor) dismiss(ctx context.Context, c mssql.Conn, database string) error {
+// cleanUpAfterStep removes what a step has left, also one of an earlier primary.
+func (e *Encryptor) cleanUpAfterStep(ctx context.Context, c mssql.Conn, database string) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 
@@ -94,13 +94,13 @@ func (e *Encryptor) dismiss(ctx context.Context, c mssql.Conn, database string) 
 		err = leastprivilege.Exec(ctx, e.DialSysadmin, database, tsql.DismissEncryptionLogin())
 	}
 
-	e.tidy[database] = err == nil
+	e.cleanedUp[database] = err == nil
 
 	return err
 }
 
-// dropLeftLogin covers a step that was interrupted, also on a server that is no longer the primary.
-func (e *Encryptor) dropLeftLogin(ctx context.Context) {
+// dropLeftoverLogin covers a step that was interrupted, also on a server that is no longer the primary.
+func (e *Encryptor) dropLeftoverLogin(ctx context.Context) {
 	err := e.WithSysadminFor(ctx, stepTimeout, dropLogin)
 	e.LogOnce("temporary login for encryption", err)
 	e.loginGone = err == nil
