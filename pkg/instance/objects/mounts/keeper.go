@@ -46,15 +46,15 @@ type Reconciler struct {
 	mu sync.Mutex
 	// wanted are the volumes in the spec.
 	wanted []v1alpha1.VolumeKind
-	// tried is the last attempt to place tempdb, or nil.
-	tried *attempt
-	// elsewhere is true if the running server has created files of tempdb outside its volume.
-	elsewhere bool
-	// old are the files of tempdb before the restart that the Keeper asked for, in the start restartedIn.
-	old         []tempFile
+	// lastAttempt is the last attempt to place tempdb, or nil.
+	lastAttempt *attempt
+	// tempDBOffVolume is true if the running server has created files of tempdb outside its volume.
+	tempDBOffVolume bool
+	// oldFiles are the files of tempdb before the restart that the Keeper asked for, in the start restartedIn.
+	oldFiles    []tempFile
 	restartedIn int64
-	// spoolLeft is when new backups began to avoid the backup volume, or nil.
-	spoolLeft *time.Duration
+	// spoolLeftAt is when new backups began to avoid the backup volume, or nil.
+	spoolLeftAt *time.Duration
 }
 
 type attempt struct {
@@ -69,7 +69,7 @@ type report struct{ released, problems []string }
 func New(server *local.Server, deps Deps) *Reconciler {
 	k := &Reconciler{Server: server, deps: deps, wanted: server.Config.Volumes}
 	if deps.Spool != nil {
-		deps.Spool.SetLeaving(!k.wants(v1alpha1.VolumeBackup))
+		deps.Spool.SetLeaving(!k.wantsVolume(v1alpha1.VolumeBackup))
 	}
 
 	return k
@@ -88,8 +88,8 @@ func (k *Reconciler) Status() (released, problems []string) {
 	return nil, nil
 }
 
-// wants reports whether the pod has a volume and is to keep it.
-func (k *Reconciler) wants(kind v1alpha1.VolumeKind) bool {
+// wantsVolume reports whether the pod has a volume and is to keep it.
+func (k *Reconciler) wantsVolume(kind v1alpha1.VolumeKind) bool {
 	return k.Options.Mounts(kind) && slices.Contains(k.wanted, kind)
 }
 
@@ -109,31 +109,31 @@ func (k *Reconciler) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
 		return false
 	}
 
-	files, moved := k.tryTempDB(ctx, c)
-	k.elsewhere = slices.ContainsFunc(files, func(f tempFile) bool {
+	files, moved := k.tryPlaceTempDB(ctx, c)
+	k.tempDBOffVolume = slices.ContainsFunc(files, func(f tempFile) bool {
 		return !isBelow(k.Options.VolumeDir(v1alpha1.VolumeTempDB), f.path)
 	})
 	if files != nil {
-		k.removeOld(files)
+		k.removeOldFiles(files)
 	}
 
 	// With a volume that is leaving, the operator restarts the pod.
-	if len(moved) == 0 || k.restartedIn > 0 || (mounted && !k.wants(v1alpha1.VolumeTempDB)) {
+	if len(moved) == 0 || k.restartedIn > 0 || (mounted && !k.wantsVolume(v1alpha1.VolumeTempDB)) {
 		return false
 	}
 
-	k.old, k.restartedIn = moved, k.Starts.Load()
+	k.oldFiles, k.restartedIn = moved, k.Starts.Load()
 
 	return true
 }
 
-func (k *Reconciler) tryTempDB(ctx context.Context, c mssql.Conn) (files, moved []tempFile) {
+func (k *Reconciler) tryPlaceTempDB(ctx context.Context, c mssql.Conn) (files, moved []tempFile) {
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
-	a := &attempt{onVolume: k.wants(v1alpha1.VolumeTempDB), at: k.Clock.Now().Mono}
+	a := &attempt{onVolume: k.wantsVolume(v1alpha1.VolumeTempDB), at: k.Clock.Now().Mono}
 
 	files, moved, a.err = k.placeTempDB(ctx, c, a.onVolume)
-	k.tried = a
+	k.lastAttempt = a
 	if len(moved) > 0 {
 		k.Log.Info("Files of tempdb were moved, from the next start on", "files", len(moved), "onItsVolume", a.onVolume)
 	}
@@ -144,15 +144,15 @@ func (k *Reconciler) tryTempDB(ctx context.Context, c mssql.Conn) (files, moved 
 // Loop follows the configuration file until ctx ends.
 func (k *Reconciler) Loop(ctx context.Context) {
 	for k.Pause(ctx, roundEvery) {
-		k.round(ctx)
+		k.runRound(ctx)
 	}
 }
 
-func (k *Reconciler) round(ctx context.Context) {
+func (k *Reconciler) runRound(ctx context.Context) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	if len(k.Options.Volumes) == 0 && k.tried == nil {
+	if len(k.Options.Volumes) == 0 && k.lastAttempt == nil {
 		return
 	}
 
@@ -162,34 +162,36 @@ func (k *Reconciler) round(ctx context.Context) {
 	}
 
 	var r report
-	k.followTempDB(ctx, &r)
-	k.followSpool(&r)
+	k.reconcileTempDB(ctx, &r)
+	k.reconcileSpool(&r)
 	k.report.Store(&r)
 }
 
-func (k *Reconciler) followTempDB(ctx context.Context, r *report) {
+func (k *Reconciler) reconcileTempDB(ctx context.Context, r *report) {
 	mounted := k.Options.Mounts(v1alpha1.VolumeTempDB)
-	onVolume := k.wants(v1alpha1.VolumeTempDB)
-	if !mounted && k.tried == nil {
+	onVolume := k.wantsVolume(v1alpha1.VolumeTempDB)
+	if !mounted && k.lastAttempt == nil {
 		return
 	}
 
 	now := k.Clock.Now().Mono
-	due := k.tried == nil || k.tried.onVolume != onVolume || (k.tried.err != nil && now-k.tried.at >= retryEvery)
+	due := k.lastAttempt == nil ||
+		k.lastAttempt.onVolume != onVolume ||
+		(k.lastAttempt.err != nil && now-k.lastAttempt.at >= retryEvery)
 	if v := k.View.Snapshot(); due && v.Accepted && v.Serving() {
 		if c, err := k.DialSysadmin(ctx); err != nil {
-			k.tried = &attempt{onVolume: onVolume, at: now, err: err}
+			k.lastAttempt = &attempt{onVolume: onVolume, at: now, err: err}
 		} else {
-			k.tryTempDB(ctx, c)
+			k.tryPlaceTempDB(ctx, c)
 			_ = c.Close()
 		}
 	}
 
-	switch a := k.tried; {
+	switch a := k.lastAttempt; {
 	case a == nil || a.onVolume != onVolume:
 	case a.err != nil:
 		r.problems = append(r.problems, "tempdb cannot be moved: "+a.err.Error())
-	case onVolume && k.elsewhere:
+	case onVolume && k.tempDBOffVolume:
 		r.problems = append(r.problems,
 			"tempdb uses its volume after the next restart: "+
 				advice.For(k.Config.Namespace, k.Config.Name).RestartReplica(k.Identity.Pod))
@@ -198,28 +200,28 @@ func (k *Reconciler) followTempDB(ctx context.Context, r *report) {
 	}
 }
 
-func (k *Reconciler) followSpool(r *report) {
+func (k *Reconciler) reconcileSpool(r *report) {
 	if k.deps.Spool == nil {
 		return
 	}
 
-	leaving, now := !k.wants(v1alpha1.VolumeBackup), k.Clock.Now().Mono
+	leaving, now := !k.wantsVolume(v1alpha1.VolumeBackup), k.Clock.Now().Mono
 	k.deps.Spool.SetLeaving(leaving)
 
 	if !leaving {
-		k.spoolLeft = nil
+		k.spoolLeftAt = nil
 		return
 	}
 
-	if k.spoolLeft == nil {
-		k.spoolLeft = &now
+	if k.spoolLeftAt == nil {
+		k.spoolLeftAt = &now
 		return // a backup that has just chosen the volume is seen in the next round
 	}
 
 	switch n, err := k.deps.Waiting(k.deps.Spool.OnBackupVolume()); {
 	case n == 0 && err == nil:
 		r.released = append(r.released, string(v1alpha1.VolumeBackup))
-	case now-*k.spoolLeft >= uploadTimeout:
+	case now-*k.spoolLeftAt >= uploadTimeout:
 		r.problems = append(r.problems,
 			"the backup volume stays mounted, because backups on it may not be in the store yet. "+
 				"Repair the uploads or, to give those backups up: "+advice.On(k.Config.Namespace, "pvc",

@@ -115,8 +115,8 @@ func (r *rig) spec(kinds ...v1alpha1.VolumeKind) (released, problems string) {
 		r.t.Fatal("cannot write the configuration")
 	}
 
-	r.round(r.t.Context())
-	r.round(r.t.Context())
+	r.runRound(r.t.Context())
+	r.runRound(r.t.Context())
 	a, b := r.Status()
 
 	return strings.Join(a, ","), strings.Join(b, "; ")

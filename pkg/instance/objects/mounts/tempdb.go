@@ -140,9 +140,9 @@ func (k *Reconciler) checkRoom(files []tempFile, kind v1alpha1.VolumeKind, folde
 	return nil
 }
 
-// removeOld deletes the files that tempdb had in an earlier start, unless it has them in this one.
-func (k *Reconciler) removeOld(now []tempFile) {
-	for _, old := range k.old {
+// removeOldFiles deletes the files that tempdb had in an earlier start, unless it has them in this one.
+func (k *Reconciler) removeOldFiles(now []tempFile) {
+	for _, old := range k.oldFiles {
 		if slices.ContainsFunc(now, func(f tempFile) bool { return f.path == old.path }) {
 			continue
 		}
@@ -152,5 +152,5 @@ func (k *Reconciler) removeOld(now []tempFile) {
 		}
 	}
 
-	k.old = nil
+	k.oldFiles = nil
 }
