@@ -24,11 +24,11 @@ const unknownRun = "unknown"
 
 // job is the work on one database.
 type job struct {
-	r           *Runner
+	runner      *Runner
 	name, login string
 }
 
-func (r *Runner) job(name string) *job { return &job{r: r, name: name, login: loginOf(name)} }
+func (r *Runner) newJob(name string) *job { return &job{runner: r, name: name, login: loginOf(name)} }
 
 func loginOf(database string) string {
 	sum := sha256.Sum256([]byte(strings.ToLower(database)))
@@ -38,12 +38,12 @@ func loginOf(database string) string {
 // database is what the server has under the job's name.
 type database struct {
 	created, sa string
-	// borrowed: the temporary login owns it.
-	borrowed, grouped, restoring bool
-	record                       *initscript.Record
+	// ownedByInitLogin: the temporary login owns it.
+	ownedByInitLogin, grouped, restoring bool
+	record                               *initscript.Record
 }
 
-func (d *database) report() ag.InitReport {
+func (d *database) toReport() ag.InitReport {
 	if d == nil {
 		return ag.InitReport{State: ag.InitAbsent}
 	}
@@ -51,28 +51,28 @@ func (d *database) report() ag.InitReport {
 	return d.record.Report(d.created, d.grouped)
 }
 
-// look returns nil if there is no such database.
-func (j *job) look(ctx context.Context) (*database, error) {
+// readDatabase returns nil if there is no such database.
+func (j *job) readDatabase(ctx context.Context) (*database, error) {
 	if j.name == "" {
 		return nil, nil
 	}
 
-	rows, err := j.r.SysadminRows(ctx, statementTimeout, tsql.InitDatabases(j.name))
+	rows, err := j.runner.SysadminRows(ctx, statementTimeout, tsql.InitDatabases(j.name))
 	if err != nil || len(rows) == 0 {
 		return nil, err
 	}
 
 	row := rows[0]
 	d := &database{
-		created:   row.Time(tsql.InitCreated).Format("2006-01-02T15:04:05.000"),
-		sa:        row.Text(tsql.DatabaseSA),
-		borrowed:  row.Text(tsql.InitOwner) == j.login,
-		grouped:   row.Bool(tsql.DatabaseGrouped),
-		restoring: mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseRestoring,
+		created:          row.Time(tsql.InitCreated).Format("2006-01-02T15:04:05.000"),
+		sa:               row.Text(tsql.DatabaseSA),
+		ownedByInitLogin: row.Text(tsql.InitOwner) == j.login,
+		grouped:          row.Bool(tsql.DatabaseGrouped),
+		restoring:        mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseRestoring,
 	}
 	// A database that is still recovering must not pass for one without a record, so its error is returned.
-	if d.borrowed || !d.restoring {
-		if rows, err = j.r.SysadminRows(ctx, statementTimeout, tsql.InitRecord(j.name)); err != nil {
+	if d.ownedByInitLogin || !d.restoring {
+		if rows, err = j.runner.SysadminRows(ctx, statementTimeout, tsql.InitRecord(j.name)); err != nil {
 			return nil, err
 		}
 
@@ -81,33 +81,33 @@ func (j *job) look(ctx context.Context) (*database, error) {
 		}
 	}
 
-	if d.borrowed && d.record == nil {
+	if d.ownedByInitLogin && d.record == nil {
 		d.record = &initscript.Record{InitReport: ag.InitReport{Run: unknownRun}, Created: d.created}
 	}
 
 	return d, nil
 }
 
-func (j *job) do(
+func (j *job) runTask(
 	ctx context.Context,
 	t ag.DatabaseTask,
 	init ag.InitTask,
 	progress func(string, int),
 ) (ag.InitReport, error) {
 	// An unfinished database is reported, and can be dropped, even if its scripts have made it impossible to clean up.
-	untidy := j.tidy(ctx)
+	untidy := j.cleanUp(ctx)
 
-	d, err := j.look(ctx)
-	report := d.report()
+	d, err := j.readDatabase(ctx)
+	report := d.toReport()
 	switch {
 	case err != nil:
 		return report, err
 	case report.State == ag.InitUnfinished && init.Drop && (report.Run == init.Run || report.Run == unknownRun):
-		return ag.InitReport{State: ag.InitAbsent}, j.drop(ctx)
+		return ag.InitReport{State: ag.InitAbsent}, j.dropDatabase(ctx)
 	case report.State == ag.InitUnfinished:
 		return report, nil
 	case untidy == nil && report.State == ag.InitForeign && !d.restoring:
-		objects, err := j.r.SysadminRows(ctx, statementTimeout, tsql.AnyUserObject(j.name))
+		objects, err := j.runner.SysadminRows(ctx, statementTimeout, tsql.AnyUserObject(j.name))
 		report.Empty = len(objects) == 0
 
 		return report, err
@@ -115,11 +115,11 @@ func (j *job) do(
 		return report, untidy
 	}
 
-	return j.run(ctx, t, init, progress)
+	return j.createAndInitialize(ctx, t, init, progress)
 }
 
-func (j *job) drop(ctx context.Context) error {
-	users, err := j.r.SysadminRows(ctx, statementTimeout, tsql.DatabaseUsers(j.name))
+func (j *job) dropDatabase(ctx context.Context) error {
+	users, err := j.runner.SysadminRows(ctx, statementTimeout, tsql.DatabaseUsers(j.name))
 	if err != nil {
 		return err
 	}
@@ -131,35 +131,36 @@ func (j *job) drop(ctx context.Context) error {
 	}
 
 	// The database is in no group, so the role of this server does not matter.
-	if err := j.exec(ctx, tsql.DropDatabase("", j.name)); err != nil {
+	if err := j.execAsSysadmin(ctx, tsql.DropDatabase("", j.name)); err != nil {
 		return err
 	}
 
-	j.r.Log.Info("Database with unfinished init scripts was dropped", "database", j.name)
+	j.runner.Log.Info("Database with unfinished init scripts was dropped", "database", j.name)
 
-	return j.tidy(ctx)
+	return j.cleanUp(ctx)
 }
 
-func (j *job) keep(ctx context.Context, d *database) error {
+func (j *job) markKept(ctx context.Context, d *database) error {
 	d.record.Kept = true
-	if err := j.record(ctx, d.record); err != nil {
+	if err := j.writeRecord(ctx, d.record); err != nil {
 		return err
 	}
 
-	return j.tidy(ctx)
+	return j.cleanUp(ctx)
 }
 
-// record writes the record.
-func (j *job) record(ctx context.Context, r *initscript.Record) error {
-	return j.inside(ctx, tsql.SetInitRecord(r.String()))
+// writeRecord writes the record.
+func (j *job) writeRecord(ctx context.Context, r *initscript.Record) error {
+	return j.execInDatabase(ctx, tsql.SetInitRecord(r.String()))
 }
 
-// inside changes something in the database. A trigger of the scripts can word the error, so only its number is kept.
-func (j *job) inside(ctx context.Context, batches ...tsql.InDatabase) error {
+// execInDatabase changes something in the database. A trigger of the scripts can word the error, so only
+// its number is kept.
+func (j *job) execInDatabase(ctx context.Context, batches ...tsql.InDatabase) error {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
-	err := leastprivilege.Exec(ctx, j.r.DialSysadmin, j.name, batches...)
+	err := leastprivilege.Exec(ctx, j.runner.DialSysadmin, j.name, batches...)
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 		return &ag.Error{
 			Kind:    ag.ErrMsg,
@@ -171,8 +172,8 @@ func (j *job) inside(ctx context.Context, batches ...tsql.InDatabase) error {
 	return err
 }
 
-func (j *job) exec(ctx context.Context, batch string) error {
-	return j.r.WithSysadminFor(ctx, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
+func (j *job) execAsSysadmin(ctx context.Context, batch string) error {
+	return j.runner.WithSysadminFor(ctx, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
 		return mssql.ExecGuarded(ctx, c, batch)
 	})
 }

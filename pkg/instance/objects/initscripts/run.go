@@ -21,8 +21,8 @@ import (
 // scriptTimeout limits one script.
 const scriptTimeout = time.Hour
 
-// run creates the database and runs all scripts, up to the first that fails.
-func (j *job) run(
+// createAndInitialize creates the database and runs all scripts, up to the first that fails.
+func (j *job) createAndInitialize(
 	ctx context.Context,
 	t ag.DatabaseTask,
 	init ag.InitTask,
@@ -45,49 +45,49 @@ func (j *job) run(
 	}
 
 	password := rand.Text() // it exists only here
-	err := j.r.create(ctx, t, func(ctx context.Context) (string, error) {
-		return j.login, j.exec(ctx, tsql.CreateInitLogin(j.login, password).Text())
+	err := j.runner.create(ctx, t, func(ctx context.Context) (string, error) {
+		return j.login, j.execAsSysadmin(ctx, tsql.CreateInitLogin(j.login, password).Text())
 	}, progress)
 	if err == nil {
-		err = j.scripts(ctx, record, init, password, progress)
+		err = j.runScripts(ctx, record, init, password, progress)
 	}
 
 	ctx = context.WithoutCancel(ctx) // each step has its own limit
 
-	untidy := j.tidy(ctx)
-	d, unseen := j.look(ctx)
-	if report := d.report(); unseen == nil && report.State == ag.InitUnfinished {
-		j.r.LogOnce("temporary logins of init scripts", untidy)
-		j.r.untidy.CompareAndSwap(false, untidy != nil)
+	untidy := j.cleanUp(ctx)
+	d, unseen := j.readDatabase(ctx)
+	if report := d.toReport(); unseen == nil && report.State == ag.InitUnfinished {
+		j.runner.LogOnce("temporary logins of init scripts", untidy)
+		j.runner.needsSweep.CompareAndSwap(false, untidy != nil)
 		report.Failure = cmp.Or(record.Failure, report.Failure)
 
 		return report, nil
 	}
 
-	return d.report(), cmp.Or(err, untidy, unseen)
+	return d.toReport(), cmp.Or(err, untidy, unseen)
 }
 
-func (j *job) scripts(
+func (j *job) runScripts(
 	ctx context.Context,
 	record *initscript.Record,
 	init ag.InitTask,
 	password string,
 	progress func(string, int),
 ) error {
-	d, err := j.look(ctx)
-	if err != nil || d == nil || !d.borrowed { // a person has created one in the meantime
+	d, err := j.readDatabase(ctx)
+	if err != nil || d == nil || !d.ownedByInitLogin { // a person has created one in the meantime
 		return err
 	}
 
-	if err := j.exec(ctx, tsql.RevokeCreateDatabase(j.login)); err != nil {
+	if err := j.execAsSysadmin(ctx, tsql.RevokeCreateDatabase(j.login)); err != nil {
 		return err
 	}
 
 	record.Created = d.created
 	if init.MasterKey != "" {
-		if err := j.inside(ctx, tsql.CreateDatabaseMasterKey(init.MasterKey)); err != nil {
+		if err := j.execInDatabase(ctx, tsql.CreateDatabaseMasterKey(init.MasterKey)); err != nil {
 			record.Failure = &ag.InitFailure{Cause: ag.InitNoMasterKey, Msg: mssql.AsError(err).Number}
-			return j.record(ctx, record)
+			return j.writeRecord(ctx, record)
 		}
 	}
 
@@ -100,22 +100,24 @@ func (j *job) scripts(
 		step := fmt.Sprintf("running init script %d of %d", i+1, len(init.Scripts))
 
 		record.Started++
-		if err := j.record(ctx, record); err != nil {
+		if err := j.writeRecord(ctx, record); err != nil {
 			return err
 		}
 
-		j.r.Log.Info("Init script was started", "database", j.name, "script", i+1)
+		j.runner.Log.Info("Init script was started", "database", j.name, "script", i+1)
 
-		if record.Failure, err = j.script(ctx, s, password, func(percent int) { progress(step, percent) }); err != nil {
+		if record.Failure, err = j.runScript(ctx, s, password, func(percent int) {
+			progress(step, percent)
+		}); err != nil {
 			return err
 		}
 
 		if record.Failure != nil {
-			return j.record(ctx, record)
+			return j.writeRecord(ctx, record)
 		}
 
 		record.Ended++
-		if err := j.record(ctx, record); err != nil {
+		if err := j.writeRecord(ctx, record); err != nil {
 			record.Failure = &ag.InitFailure{Cause: ag.InitUnrecorded, Msg: mssql.AsError(err).Number}
 			return err
 		}
@@ -124,14 +126,14 @@ func (j *job) scripts(
 	return nil
 }
 
-// script runs one script in a session of its own. An error means that it was interrupted.
-func (j *job) script(
+// runScript runs one script in a session of its own. An error means that it was interrupted.
+func (j *job) runScript(
 	ctx context.Context,
 	s initscript.Script,
 	password string,
 	progress func(percent int),
 ) (*ag.InitFailure, error) {
-	c, err := j.dial(ctx, password)
+	c, err := j.dialAsInitLogin(ctx, password)
 	if err != nil {
 		return nil, err
 	}
@@ -180,12 +182,12 @@ func (j *job) script(
 // errInterrupted stands for the error of the session, which can quote the script.
 var errInterrupted = errors.New("the init script was interrupted")
 
-// dial opens a session of the temporary login in its database.
-func (j *job) dial(ctx context.Context, password string) (mssql.Conn, error) {
+// dialAsInitLogin opens a session of the temporary login in its database.
+func (j *job) dialAsInitLogin(ctx context.Context, password string) (mssql.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, local.LoginTimeout+statementTimeout)
 	defer cancel()
 
-	c, err := j.r.Dial(ctx, j.login, password)
+	c, err := j.runner.Dial(ctx, j.login, password)
 	if err != nil {
 		return nil, err
 	}

@@ -32,8 +32,8 @@ type Runner struct {
 	*local.Server
 	create Create
 	queue  *task.Queue
-	// untidy is true while a temporary login may be left.
-	untidy atomic.Bool
+	// needsSweep is true while a temporary login may be left.
+	needsSweep atomic.Bool
 
 	mu sync.Mutex
 	// working holds the work on each database, by the name of its temporary login.
@@ -79,10 +79,10 @@ func (r *Runner) Loop(ctx context.Context) {
 	for swept := int64(-1); r.Pause(ctx, sweepEvery); {
 		v := r.View.Snapshot()
 		start := r.Starts.Load()
-		if v.Accepted && v.Serving() && (r.untidy.Swap(false) || swept != start) {
+		if v.Accepted && v.Serving() && (r.needsSweep.Swap(false) || swept != start) {
 			err := r.Sweep(ctx)
 			if r.LogOnce("temporary logins of init scripts", err); err != nil {
-				r.untidy.Store(true)
+				r.needsSweep.Store(true)
 			}
 
 			swept = start
@@ -90,8 +90,8 @@ func (r *Runner) Loop(ctx context.Context) {
 	}
 }
 
-// claim reserves a database. If other work has it, busy is closed when that ends.
-func (r *Runner) claim(login string, w work) (release func(), busy <-chan struct{}) {
+// reserveDatabase reserves a database. If other work has it, busy is closed when that ends.
+func (r *Runner) reserveDatabase(login string, w work) (release func(), busy <-chan struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -119,15 +119,15 @@ func (r *Runner) Do(
 ) (*ag.InitReport, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	j := r.job(t.Name)
+	j := r.newJob(t.Name)
 
 	w := work{stop: stop}
 	if len(init.Scripts) > 0 {
 		w.run = init.Run
 	}
 
-	release, busy := r.claim(j.login, w)
-	for ; release == nil; release, busy = r.claim(j.login, w) {
+	release, busy := r.reserveDatabase(j.login, w)
+	for ; release == nil; release, busy = r.reserveDatabase(j.login, w) {
 		select {
 		case <-busy:
 		case <-ctx.Done():
@@ -137,9 +137,9 @@ func (r *Runner) Do(
 
 	defer release()
 
-	report, err := j.do(ctx, t, init, progress)
+	report, err := j.runTask(ctx, t, init, progress)
 	if err != nil {
-		r.untidy.Store(true)
+		r.needsSweep.Store(true)
 		return nil, err
 	}
 
@@ -149,8 +149,8 @@ func (r *Runner) Do(
 // Adopt is called before another task uses a database, and returns its record. From then on an unfinished database can
 // hold a person's data, so it never counts as unfinished again.
 func (r *Runner) Adopt(ctx context.Context, name string) (*ag.InitReport, error) {
-	j := r.job(name)
-	release, _ := r.claim(j.login, work{})
+	j := r.newJob(name)
+	release, _ := r.reserveDatabase(j.login, work{})
 	if release == nil {
 		return nil, &ag.Error{
 			Kind:    ag.ErrUnreachable,
@@ -160,18 +160,18 @@ func (r *Runner) Adopt(ctx context.Context, name string) (*ag.InitReport, error)
 
 	defer release()
 
-	d, err := j.look(ctx)
+	d, err := j.readDatabase(ctx)
 	if err != nil || d == nil {
 		return nil, nil // the task itself tells what is wrong with the database
 	}
 
-	if d.report().State == ag.InitUnfinished {
-		if err = j.keep(ctx, d); err != nil {
+	if d.toReport().State == ag.InitUnfinished {
+		if err = j.markKept(ctx, d); err != nil {
 			return nil, fmt.Errorf("record that database %s is used without its init scripts: %w", name, err)
 		}
 	}
 
-	report := d.report()
+	report := d.toReport()
 
 	return &report, nil
 }
@@ -190,9 +190,9 @@ func (r *Runner) Sweep(ctx context.Context) error {
 
 	var failed error
 	for _, l := range logins {
-		j := jobOf(r, l.Text(tsql.LoginColumn), databases)
-		if release, _ := r.claim(j.login, work{}); release != nil {
-			if err := j.tidy(ctx); err != nil {
+		j := newJobForLogin(r, l.Text(tsql.LoginColumn), databases)
+		if release, _ := r.reserveDatabase(j.login, work{}); release != nil {
+			if err := j.cleanUp(ctx); err != nil {
 				failed = err
 			}
 
@@ -203,9 +203,9 @@ func (r *Runner) Sweep(ctx context.Context) error {
 	return failed
 }
 
-// jobOf finds the database of a temporary login. The job has no name if there is none.
-func jobOf(r *Runner, login string, databases []mssql.Row) *job {
-	j := &job{r: r, login: login}
+// newJobForLogin finds the database of a temporary login. The job has no name if there is none.
+func newJobForLogin(r *Runner, login string, databases []mssql.Row) *job {
+	j := &job{runner: r, login: login}
 	for _, d := range databases {
 		name := d.Text(tsql.DatabaseName)
 		if d.Text(tsql.InitOwner) == login || (j.name == "" && loginOf(name) == login) {

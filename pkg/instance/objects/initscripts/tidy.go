@@ -13,34 +13,38 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// tidy gives the database to sa and drops the temporary login, if there is one. It can be repeated after any step.
-func (j *job) tidy(ctx context.Context) error {
-	logins, err := j.r.SysadminRows(ctx, statementTimeout, tsql.InitLogins())
+// cleanUp gives the database to sa and drops the temporary login, if there is one. It can be repeated after any step.
+func (j *job) cleanUp(ctx context.Context) error {
+	logins, err := j.runner.SysadminRows(ctx, statementTimeout, tsql.InitLogins())
 	if err != nil ||
 		!slices.ContainsFunc(logins, func(l mssql.Row) bool { return l.Text(tsql.LoginColumn) == j.login }) {
 		return err
 	}
 
-	if err := j.exec(ctx, tsql.RevokeCreateDatabase(j.login)); err != nil {
+	if err := j.execAsSysadmin(ctx, tsql.RevokeCreateDatabase(j.login)); err != nil {
 		return err
 	}
 
-	d, err := j.look(ctx)
-	if err == nil && d != nil && (d.borrowed || (d.record != nil && d.record.Open && d.record.Created == d.created)) {
-		err = j.handOver(ctx, d)
+	d, err := j.readDatabase(ctx)
+	if err == nil &&
+		d != nil &&
+		(d.ownedByInitLogin || (d.record != nil && d.record.Open && d.record.Created == d.created)) {
+		err = j.transferToSA(ctx, d)
 	}
 
 	if err != nil {
 		return err
 	}
 
-	return local.AfterLogout(ctx, func() error { return j.exec(ctx, tsql.DropLogin(ag.Login{Name: j.login})) })
+	return local.AfterLogout(ctx, func() error {
+		return j.execAsSysadmin(ctx, tsql.DropLogin(ag.Login{Name: j.login}))
+	})
 }
 
-// handOver changes the owner. That needs rights on the server and fires DDL triggers, so those of the scripts are
+// transferToSA changes the owner. That needs rights on the server and fires DDL triggers, so those of the scripts are
 // disabled for that time.
-func (j *job) handOver(ctx context.Context, d *database) error {
-	triggers, err := j.r.SysadminRows(ctx, statementTimeout, tsql.EnabledTriggers(j.name))
+func (j *job) transferToSA(ctx context.Context, d *database) error {
+	triggers, err := j.runner.SysadminRows(ctx, statementTimeout, tsql.EnabledTriggers(j.name))
 	if err != nil {
 		return err
 	}
@@ -54,11 +58,11 @@ func (j *job) handOver(ctx context.Context, d *database) error {
 
 	// Without a record only the owner tells that the database is unfinished, so the login stays if this fails.
 	r.Open = true
-	if err := j.record(ctx, r); err != nil {
+	if err := j.writeRecord(ctx, r); err != nil {
 		return err
 	}
 
-	err = j.r.WithSysadminFor(ctx, statementTimeout, func(ctx context.Context, c mssql.Conn) (err error) {
+	err = j.runner.WithSysadminFor(ctx, statementTimeout, func(ctx context.Context, c mssql.Conn) (err error) {
 		for _, b := range tsql.GiveDatabase(j.name, d.sa) {
 			if err = c.Exec(ctx, b); err != nil {
 				break
@@ -79,5 +83,5 @@ func (j *job) handOver(ctx context.Context, d *database) error {
 	r.Open = false
 	r.Triggers = nil
 
-	return j.inside(ctx, append(batches, tsql.SetInitRecord(r.String()))...)
+	return j.execInDatabase(ctx, append(batches, tsql.SetInitRecord(r.String()))...)
 }
