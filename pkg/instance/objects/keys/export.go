@@ -26,7 +26,7 @@ func (k *Reader) Export(ctx context.Context, thumbprint string) (out *ag.Certifi
 	}
 
 	err = k.WithSysadminFor(ctx, TaskTimeout, func(ctx context.Context, c mssql.Conn) error {
-		names, err := k.read(ctx, c)
+		names, err := k.readKeys(ctx, c)
 		name := names[thumbprint]
 		switch {
 		case names == nil:

@@ -14,8 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// copiedWithin is how long a database that joins waits for the operator to copy its certificate, before it says so.
-const copiedWithin = 20 * time.Second
+// certificateCopyTimeout is how long a database that joins waits for the operator to copy its
+// certificate, before it says so.
+const certificateCopyTimeout = 20 * time.Second
 
 // Await returns nil when no other replica is known to lack the certificate of a database that is about to
 // join. others asks them.
@@ -34,7 +35,7 @@ func (k *Reader) Await(
 	}
 
 	need := ag.CertificateNeed{Thumbprint: thumbprintOf(rows[0]), Database: database}
-	for end := k.Clock.Now().Mono + copiedWithin; ; {
+	for end := k.Clock.Now().Mono + certificateCopyTimeout; ; {
 		var lacking []string
 		for _, x := range others(ctx, database) {
 			if x.Keys.Lacks(need.Thumbprint) {

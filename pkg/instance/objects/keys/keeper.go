@@ -32,13 +32,15 @@ const (
 // Reader reads the keys of the local server. It is safe for concurrent use.
 type Reader struct {
 	*local.Server
-	// turn is held during a reading, so that an older one never replaces a newer one.
-	turn chan struct{}
-	last atomic.Pointer[ag.Keys]
+	// readLock is held during a reading, so that an older one never replaces a newer one.
+	readLock chan struct{}
+	last     atomic.Pointer[ag.Keys]
 }
 
 // New returns a keeper whose loop the caller starts.
-func New(server *local.Server) *Reader { return &Reader{Server: server, turn: make(chan struct{}, 1)} }
+func New(server *local.Server) *Reader {
+	return &Reader{Server: server, readLock: make(chan struct{}, 1)}
+}
 
 // Status returns the last reading, or nil before the first. It outlives a restart of the server, as master does.
 func (k *Reader) Status() *ag.Keys { return k.last.Load() }
@@ -66,7 +68,7 @@ func (k *Reader) Loop(ctx context.Context) {
 
 		c, err := s.Open(ctx)
 		if err == nil {
-			_, err = k.read(ctx, c)
+			_, err = k.readKeys(ctx, c)
 		}
 
 		if now := k.Clock.Now().Mono; err == nil &&
@@ -97,19 +99,19 @@ func (k *Reader) readHistory(ctx context.Context, c mssql.Conn) error {
 		used = append(used, thumbprintOf(row))
 	}
 
-	_, err = k.read(ctx, c, used...)
+	_, err = k.readKeys(ctx, c, used...)
 
 	return err
 }
 
 // Names reads the keys now, and returns the names of the certificates by thumbprint.
 func (k *Reader) Names(ctx context.Context, c mssql.Conn) (map[string]string, error) {
-	return k.read(ctx, c)
+	return k.readKeys(ctx, c)
 }
 
 // Keep marks a certificate that the server has as needed on every replica, and updates the status at once.
 func (k *Reader) Keep(ctx context.Context, c mssql.Conn, thumbprint string) error {
-	_, err := k.read(ctx, c, thumbprint)
+	_, err := k.readKeys(ctx, c, thumbprint)
 	return err
 }
 
@@ -117,13 +119,13 @@ func thumbprintOf(row mssql.Row) string {
 	return strings.ToUpper(hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)))
 }
 
-// read publishes a new reading, and returns the names of the certificates by thumbprint. A certificate
+// readKeys publishes a new reading, and returns the names of the certificates by thumbprint. A certificate
 // that was once needed stays so until a person drops it, because backups and the transaction log outlive
 // a rotation. The volume remembers those.
-func (k *Reader) read(ctx context.Context, c mssql.Conn, keep ...string) (names map[string]string, _ error) {
+func (k *Reader) readKeys(ctx context.Context, c mssql.Conn, keep ...string) (names map[string]string, _ error) {
 	select {
-	case k.turn <- struct{}{}:
-		defer func() { <-k.turn }()
+	case k.readLock <- struct{}{}:
+		defer func() { <-k.readLock }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
@@ -137,10 +139,10 @@ func (k *Reader) read(ctx context.Context, c mssql.Conn, keep ...string) (names 
 		return nil, errors.New("the server did not list its keys")
 	}
 
-	keys, names := parse(sets)
+	keys, names := parseKeys(sets)
 	before := k.Objects.Get().Certificates
 	if p := k.CurrentConfig().Encryption; p != nil {
-		keep, keys.Newest = append(keep, p.Certificate), newest(*p, names, sets[0])
+		keep, keys.Newest = append(keep, p.Certificate), findNewestCertificate(*p, names, sets[0])
 	}
 
 	for _, n := range keys.Needed {
@@ -157,7 +159,7 @@ func (k *Reader) read(ctx context.Context, c mssql.Conn, keep ...string) (names 
 	}
 
 	for _, t := range kept {
-		keys.Needed = withNeed(keys.Needed, ag.CertificateNeed{Thumbprint: t})
+		keys.Needed = addNeed(keys.Needed, ag.CertificateNeed{Thumbprint: t})
 	}
 
 	if t := keys.Newest.Thumbprint; t != "" && !slices.Contains(kept, t) {
@@ -173,14 +175,18 @@ func (k *Reader) read(ctx context.Context, c mssql.Conn, keep ...string) (names 
 	}))
 	keys.CertificatesCut = max(len(keys.Held), len(keys.Needed)) > maxKeys
 	keys.MasterKeysCut = max(len(keys.MasterKeys), len(keys.Passwords)) > maxKeys
-	keys.Held, keys.Needed, keys.MasterKeys, keys.Passwords = first(keys.Held), first(keys.Needed),
-		first(keys.MasterKeys), first(keys.Passwords)
+	keys.Held, keys.Needed, keys.MasterKeys, keys.Passwords = truncateList(keys.Held), truncateList(keys.Needed),
+		truncateList(keys.MasterKeys), truncateList(keys.Passwords)
 	k.last.Store(&keys)
 
 	return names, err
 }
 
-func newest(p ag.EncryptionPolicy, names map[string]string, certificates mssql.Result) (n ag.NewestCertificate) {
+func findNewestCertificate(
+	p ag.EncryptionPolicy,
+	names map[string]string,
+	certificates mssql.Result,
+) (n ag.NewestCertificate) {
 	n.Thumbprint = objectsync.NewestCertificate(p, names)
 	for _, row := range certificates.All() {
 		if thumbprintOf(row) == n.Thumbprint {
@@ -191,9 +197,9 @@ func newest(p ag.EncryptionPolicy, names map[string]string, certificates mssql.R
 	return n
 }
 
-func first[T any](l []T) []T { return l[:min(len(l), maxKeys)] }
+func truncateList[T any](l []T) []T { return l[:min(len(l), maxKeys)] }
 
-func parse(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
+func parseKeys(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 	names = map[string]string{}
 	for _, row := range sets[0].All() {
 		if name := row.Text(tsql.CertificateName); objectsync.Copied(name) {
@@ -203,7 +209,7 @@ func parse(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 
 	for _, row := range sets[1].All() {
 		if t := thumbprintOf(row); t != "" {
-			keys.Needed = withNeed(keys.Needed, ag.CertificateNeed{
+			keys.Needed = addNeed(keys.Needed, ag.CertificateNeed{
 				Thumbprint: t,
 				Database:   row.Text(tsql.DatabaseName),
 				Grouped:    row.Bool(tsql.DatabaseGrouped),
@@ -229,15 +235,15 @@ func parse(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 	return keys, names
 }
 
-// withNeed keeps one entry for each certificate: the first, unless only a later one is about a database in the group.
-func withNeed(all []ag.CertificateNeed, n ag.CertificateNeed) []ag.CertificateNeed {
+// addNeed keeps one entry for each certificate: the first, unless only a later one is about a database in the group.
+func addNeed(all []ag.CertificateNeed, n ag.CertificateNeed) []ag.CertificateNeed {
 	switch i := slices.IndexFunc(all, func(x ag.CertificateNeed) bool { return x.Thumbprint == n.Thumbprint }); {
 	case i < 0:
 		return append(all, n)
 	case n.Grouped && !all[i].Grouped:
 		all[i] = n
 	case n.Grouped:
-		all[i].Others = first(append(all[i].Others, n.Database))
+		all[i].Others = truncateList(append(all[i].Others, n.Database))
 	}
 
 	return all

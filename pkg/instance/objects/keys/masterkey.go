@@ -105,7 +105,7 @@ func createMasterKey(ctx context.Context, srv *local.Server, t ag.MasterKeyTask)
 				"disable the trigger until the key exists, or create the key yourself", t.Database)
 	}
 
-	return withoutText("CREATE MASTER KEY", err)
+	return redactMessage("CREATE MASTER KEY", err)
 }
 
 func proveMasterKeyPassword(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) error {
@@ -119,7 +119,7 @@ func proveMasterKeyPassword(ctx context.Context, srv *local.Server, t ag.MasterK
 				"ENCRYPTION BY PASSWORD", t.Database)
 	}
 
-	return withoutText("OPEN MASTER KEY", err)
+	return redactMessage("OPEN MASTER KEY", err)
 }
 
 func storeMasterKeyPassword(ctx context.Context, dial leastprivilege.Dial, t ag.MasterKeyTask) error {
@@ -135,11 +135,11 @@ func storeMasterKeyPassword(ctx context.Context, dial leastprivilege.Dial, t ag.
 		return nil
 	}
 
-	return withoutText("sp_control_dbmasterkey_password", err)
+	return redactMessage("sp_control_dbmasterkey_password", err)
 }
 
-// withoutText keeps only the number of a message of SQL Server, whose text can quote the password.
-func withoutText(statement string, err error) error {
+// redactMessage keeps only the number of a message of SQL Server, whose text can quote the password.
+func redactMessage(statement string, err error) error {
 	if e := mssql.AsError(err); e != nil && e.Number != 0 {
 		return &ag.Error{Kind: e.Kind, Number: e.Number, Message: "SQL Server refuses " + statement}
 	}
