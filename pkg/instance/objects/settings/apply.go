@@ -24,27 +24,27 @@ type pass struct {
 	save func(record) error
 	// refused holds the server's answers to changes that are not tried again for now.
 	refused map[change]string
-	// done is told of each value that was set.
-	done func(option string, before, now int64)
+	// onSet is told of each value that was set.
+	onSet func(option string, before, now int64)
 
 	options map[string]option
 }
 
-// run returns the settings that are not in use. An error means that the server's state is unknown.
-func (s *pass) run(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
-	p, err := s.plan(ctx, spec)
+// reconcileOptions returns the settings that are not in use. An error means that the server's state is unknown.
+func (s *pass) reconcileOptions(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
+	p, err := s.readAndPlan(ctx, spec)
 	if err != nil {
 		return nil, err
 	}
 
-	foreign := p.foreign(s.options)
+	foreign := p.findPendingUserOptions(s.options)
 	due := slices.DeleteFunc(slices.Clone(p.changes), func(c change) bool { return s.refused[c] != "" })
 	if len(foreign) == 0 && (len(due) > 0 || s.record.Shows) {
 		if err := s.applyAll(ctx, due); err != nil {
 			return nil, err
 		}
 
-		if p, err = s.plan(ctx, spec); err != nil {
+		if p, err = s.readAndPlan(ctx, spec); err != nil {
 			return nil, err
 		}
 	}
@@ -70,8 +70,8 @@ func (s *pass) run(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSett
 	return p.ignored, nil
 }
 
-// plan reads the options, and records what it finds finished.
-func (s *pass) plan(ctx context.Context, spec map[string]int32) (plan, error) {
+// readAndPlan reads the options, and records what it finds finished.
+func (s *pass) readAndPlan(ctx context.Context, spec map[string]int32) (plan, error) {
 	results, err := s.conn.Query(ctx, tsql.Options())
 	if err != nil {
 		return plan{}, err
@@ -111,13 +111,13 @@ func (s *pass) applyAll(ctx context.Context, changes []change) error {
 		}
 
 		// If the server refuses, it refuses each change too, and that is reported.
-		if _, err := s.install(ctx, s.options[showAdvanced].name, 1, 0); err != nil {
+		if _, err := s.setOption(ctx, s.options[showAdvanced].name, 1, 0); err != nil {
 			return err
 		}
 	}
 
 	for _, c := range changes {
-		if err := s.apply(ctx, c); err != nil {
+		if err := s.applyChange(ctx, c); err != nil {
 			return err
 		}
 	}
@@ -126,19 +126,19 @@ func (s *pass) applyAll(ctx context.Context, changes []change) error {
 		return nil
 	}
 
-	_, err := s.install(ctx, s.options[showAdvanced].name, 0, 0)
+	_, err := s.setOption(ctx, s.options[showAdvanced].name, 0, 0)
 	s.record.Shows = err != nil
 
 	return err
 }
 
-// apply makes one change. It records the attempt first, so that the next run can tell the value from a person's.
-func (s *pass) apply(ctx context.Context, c change) error {
+// applyChange makes one change. It records the attempt first, so that the next run can tell the value from a person's.
+func (s *pass) applyChange(ctx context.Context, c change) error {
 	o := s.options[c.key]
 	e, recorded := s.record.Options[c.key]
 
 	earlier := o.value
-	if o.pending() {
+	if o.isPending() {
 		earlier = o.inUse
 	}
 
@@ -153,28 +153,28 @@ func (s *pass) apply(ctx context.Context, c change) error {
 		return err
 	}
 
-	refusal, err := s.install(ctx, o.name, c.value, earlier)
+	refusal, err := s.setOption(ctx, o.name, c.value, earlier)
 	switch {
 	case err != nil:
 		return err
 	case refusal != "":
 		s.refused[c] = refusal
 	default:
-		s.done(o.name, earlier, c.value)
+		s.onSet(o.name, earlier, c.value)
 	}
 
 	return nil
 }
 
-// install sets an option, and returns the server's message if it refuses the value. Then the option has
+// setOption sets an option, and returns the server's message if it refuses the value. Then the option has
 // the value earlier again: a refused value that stays stored makes every later RECONFIGURE fail, and is
 // used unchecked from the next start.
-func (s *pass) install(ctx context.Context, name string, value, earlier int64) (refusal string, _ error) {
+func (s *pass) setOption(ctx context.Context, name string, value, earlier int64) (refusal string, _ error) {
 	if err := s.conn.Exec(ctx, tsql.Configure(name, value)); err != nil {
-		return refusalIn(err)
+		return splitRefusal(err)
 	}
 
-	refusal, err := refusalIn(s.conn.Exec(ctx, tsql.Reconfigure()))
+	refusal, err := splitRefusal(s.conn.Exec(ctx, tsql.Reconfigure()))
 	if refusal == "" {
 		return "", err
 	}
@@ -182,8 +182,8 @@ func (s *pass) install(ctx context.Context, name string, value, earlier int64) (
 	return refusal, s.conn.Exec(ctx, tsql.Configure(name, earlier))
 }
 
-// refusalIn returns the text of an error that the server has answered, and any other error as it is.
-func refusalIn(err error) (string, error) {
+// splitRefusal returns the text of an error that the server has answered, and any other error as it is.
+func splitRefusal(err error) (string, error) {
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 		return fmt.Sprintf("%.200s (Msg %d)", e.Message, e.Number), nil
 	}

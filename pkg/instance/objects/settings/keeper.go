@@ -40,8 +40,8 @@ type Reconciler struct {
 	session *local.SysadminSession
 	refused map[change]string
 	// digest is that of the settings in the last comparison.
-	digest               string
-	compareAt, forgiveAt time.Duration
+	digest                    string
+	compareAt, retryRefusedAt time.Duration
 }
 
 // New returns a keeper whose loop the caller starts.
@@ -57,16 +57,16 @@ func (k *Reconciler) Loop(ctx context.Context) {
 	defer k.session.Close()
 
 	for k.Pause(ctx, roundEvery) {
-		k.round(ctx)
+		k.runRound(ctx)
 	}
 }
 
-func (k *Reconciler) round(ctx context.Context) {
+func (k *Reconciler) runRound(ctx context.Context) {
 	if v := k.View.Snapshot(); !v.Accepted || !v.Serving() {
 		k.session.Close()
 		k.report.Store(nil)
 		k.compareAt = 0
-		k.forgiveAt = 0
+		k.retryRefusedAt = 0
 
 		return
 	}
@@ -82,14 +82,14 @@ func (k *Reconciler) round(ctx context.Context) {
 		return
 	}
 
-	if digest != k.digest || now >= k.forgiveAt {
+	if digest != k.digest || now >= k.retryRefusedAt {
 		k.refused = map[change]string{}
-		k.forgiveAt = now + retryEvery
+		k.retryRefusedAt = now + retryEvery
 	}
 
 	k.digest = digest
 	k.compareAt = now + compareEvery
-	ignored, err := k.compare(ctx, c.ServerSettings)
+	ignored, err := k.runPass(ctx, c.ServerSettings)
 	k.LogOnce("serverSettings", err)
 
 	if err != nil {
@@ -100,8 +100,8 @@ func (k *Reconciler) round(ctx context.Context) {
 	k.report.Store(&ag.Settings{Digest: digest, Ignored: ignored})
 }
 
-// compare makes one pass. It does not log in if the spec has no settings, and the server none of an earlier spec.
-func (k *Reconciler) compare(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
+// runPass makes one pass. It does not log in if the spec has no settings, and the server none of an earlier spec.
+func (k *Reconciler) runPass(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
 	file := filepath.Join(k.Options.StateDir(), recordName)
 
 	text, err := os.ReadFile(file)
@@ -127,12 +127,12 @@ func (k *Reconciler) compare(ctx context.Context, spec map[string]int32) ([]ag.I
 
 		return volume.ReplaceFile(file, text, 0o640)
 	}
-	s.done = func(option string, before, now int64) {
+	s.onSet = func(option string, before, now int64) {
 		k.Log.Info("Server setting was set", "option", option, "value", now, "before", before)
 	}
 	if s.conn, err = k.session.Open(ctx); err != nil {
 		return nil, err
 	}
 
-	return s.run(ctx, spec)
+	return s.reconcileOptions(ctx, spec)
 }

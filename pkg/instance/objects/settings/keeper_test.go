@@ -116,7 +116,7 @@ func (r *rig) follow(settings map[string]int32) {
 	}
 
 	r.compareAt = 0
-	r.round(r.t.Context())
+	r.runRound(r.t.Context())
 }
 
 // want follows the settings, and compares the findings and then pairs of an option and its values, stored and in use.

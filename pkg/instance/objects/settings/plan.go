@@ -16,8 +16,8 @@ type option struct {
 	dynamic, advanced      bool
 }
 
-// pending reports whether the next RECONFIGURE changes the value in use.
-func (o option) pending() bool { return o.dynamic && o.value != o.inUse }
+// isPending reports whether the next RECONFIGURE changes the value in use.
+func (o option) isPending() bool { return o.dynamic && o.value != o.inUse }
 
 // entry is what the instance manager has done to one option.
 type entry struct {
@@ -58,19 +58,19 @@ func newPlan(spec map[string]int32, options map[string]option, entries map[strin
 	p := plan{entries: map[string]entry{}}
 	for key, e := range entries {
 		if o, known := options[key]; known {
-			p.entries[key] = e.settled(o)
+			p.entries[key] = e.resolveAttempt(o)
 		}
 	}
 
 	usable, _ := config.UsableOptions(spec)
 	for _, key := range slices.Sorted(maps.Keys(usable)) {
 		if o, known := options[key]; known {
-			p.keep(key, usable[key], o)
+			p.planDeclared(key, usable[key], o)
 		} else {
 			p.ignored = append(p.ignored, ag.IgnoredSetting{
 				Name:   key,
 				Cause:  ag.SettingUnknown,
-				Detail: similar(key, options),
+				Detail: findSimilarName(key, options),
 			})
 		}
 	}
@@ -82,20 +82,21 @@ func newPlan(spec map[string]int32, options map[string]option, entries map[strin
 
 	for _, key := range slices.Sorted(maps.Keys(p.entries)) {
 		if !named[key] {
-			p.remove(key, options[key])
+			p.planRemoved(key, options[key])
 		}
 	}
 
 	return p
 }
 
-// settled returns the entry after an attempt that was interrupted. Trying stays only while its RECONFIGURE is missing.
-func (e entry) settled(o option) entry {
+// resolveAttempt returns the entry after an attempt that was interrupted. Trying stays only while its
+// RECONFIGURE is missing.
+func (e entry) resolveAttempt(o option) entry {
 	switch {
 	case e.Trying == nil:
 	case *e.Trying != o.value:
 		e.Trying = nil
-	case !o.pending():
+	case !o.isPending():
 		e.Set = o.value
 		e.Trying = nil
 	}
@@ -103,8 +104,8 @@ func (e entry) settled(o option) entry {
 	return e
 }
 
-// keep plans for an option that the spec names.
-func (p *plan) keep(key string, want int64, o option) {
+// planDeclared plans for an option that the spec names.
+func (p *plan) planDeclared(key string, want int64, o option) {
 	e, recorded := p.entries[key]
 	ignore := func(cause ag.SettingCause, value int64) {
 		p.ignored = append(p.ignored, ag.IgnoredSetting{
@@ -118,7 +119,7 @@ func (p *plan) keep(key string, want int64, o option) {
 	switch {
 	case want != 0 && (want < o.min || want > o.max): // 0 can mean "automatic" below the minimum; the server decides
 		ignore(ag.SettingOutOfRange, o.inUse)
-	case o.value == want && !o.pending():
+	case o.value == want && !o.isPending():
 		if !recorded {
 			e.Before = want
 		}
@@ -134,9 +135,9 @@ func (p *plan) keep(key string, want int64, o option) {
 	}
 }
 
-// remove plans for an option that the spec named before. It returns to its earlier value, unless a person
+// planRemoved plans for an option that the spec named before. It returns to its earlier value, unless a person
 // has changed it.
-func (p *plan) remove(key string, o option) {
+func (p *plan) planRemoved(key string, o option) {
 	e := p.entries[key]
 	if e.Trying != nil || (o.value == e.Set && o.value != e.Before) {
 		p.changes = append(p.changes, change{key: key, value: e.Before, removes: true})
@@ -151,9 +152,9 @@ func (p *plan) remove(key string, o option) {
 	delete(p.entries, key)
 }
 
-// foreign returns the names of the options whose pending values a person has stored. RECONFIGURE would
+// findPendingUserOptions returns the names of the options whose pending values a person has stored. RECONFIGURE would
 // install them too.
-func (p *plan) foreign(options map[string]option) []string {
+func (p *plan) findPendingUserOptions(options map[string]option) []string {
 	var names []string
 	for key, o := range options {
 		// These show another value in use without being pending, and the last one harms nothing.
@@ -163,7 +164,7 @@ func (p *plan) foreign(options map[string]option) []string {
 			key == showAdvanced
 		ours := p.entries[key].Trying != nil ||
 			slices.ContainsFunc(p.changes, func(c change) bool { return c.key == key && c.value == o.value })
-		if o.pending() && !usual && !ours {
+		if o.isPending() && !usual && !ours {
 			names = append(names, o.name)
 		}
 	}
@@ -173,8 +174,8 @@ func (p *plan) foreign(options map[string]option) []string {
 	return names
 }
 
-// similar returns the name of the only option that has all words of key, or "".
-func similar(key string, options map[string]option) string {
+// findSimilarName returns the name of the only option that has all words of key, or "".
+func findSimilarName(key string, options map[string]option) string {
 	words := strings.FieldsFunc(key, func(r rune) bool { return r == ' ' || r == '_' || r == '-' })
 	var found []string
 	for other, o := range options {
