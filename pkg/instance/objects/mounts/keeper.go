@@ -28,7 +28,7 @@ const (
 	uploadTimeout = 2 * time.Minute
 )
 
-// Deps holds what a Keeper needs from the rest of the instance manager.
+// Deps holds what a Reconciler needs from the rest of the instance manager.
 type Deps struct {
 	// Spool is nil if the pod has no backup volume.
 	Spool *spool.Split
@@ -36,7 +36,7 @@ type Deps struct {
 	Waiting func(spool.Disk) (int, error)
 }
 
-// Reconciler follows spec.storage.volumes for one run. A nil Keeper reports nothing.
+// Reconciler follows spec.storage.volumes for one run. A nil Reconciler reports nothing.
 type Reconciler struct {
 	*local.Server
 	deps   Deps
@@ -50,7 +50,8 @@ type Reconciler struct {
 	lastAttempt *attempt
 	// tempDBOffVolume is true if the running server has created files of tempdb outside its volume.
 	tempDBOffVolume bool
-	// oldFiles are the files of tempdb before the restart that the Keeper asked for, in the start restartedIn.
+	// oldFiles are the files that tempdb had before the restart that AtStart asked for. restartedIn is the number
+	// of the server start in which it asked, or 0.
 	oldFiles    []tempFile
 	restartedIn int64
 	// spoolLeftAt is when new backups began to avoid the backup volume, or nil.
@@ -65,14 +66,14 @@ type attempt struct {
 
 type report struct{ released, problems []string }
 
-// New returns a keeper whose loop the caller starts.
+// New returns a Reconciler whose loop the caller starts.
 func New(server *local.Server, deps Deps) *Reconciler {
-	k := &Reconciler{Server: server, deps: deps, wanted: server.Config.Volumes}
+	reconciler := &Reconciler{Server: server, deps: deps, wanted: server.Config.Volumes}
 	if deps.Spool != nil {
-		deps.Spool.SetLeaving(!k.wantsVolume(v1alpha1.VolumeBackup))
+		deps.Spool.SetLeaving(!reconciler.wantsVolume(v1alpha1.VolumeBackup))
 	}
 
-	return k
+	return reconciler
 }
 
 // Status returns the kinds of the removed volumes that the server no longer needs, and what a person must solve.
@@ -105,7 +106,8 @@ func (k *Reconciler) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
 	}
 
 	// Without the volume, the folder has files only if the server has just created them there.
-	if inFolder, _ := os.ReadDir(k.Options.VolumeDir(v1alpha1.VolumeTempDB)); !mounted && len(inFolder) == 0 {
+	inFolder, _ := os.ReadDir(k.Options.VolumeDir(v1alpha1.VolumeTempDB))
+	if !mounted && len(inFolder) == 0 {
 		return false
 	}
 
@@ -117,25 +119,29 @@ func (k *Reconciler) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
 		k.removeOldFiles(files)
 	}
 
-	// With a volume that is leaving, the operator restarts the pod.
-	if len(moved) == 0 || k.restartedIn > 0 || (mounted && !k.wantsVolume(v1alpha1.VolumeTempDB)) {
+	// If the volume was removed from the spec, the operator restarts the pod.
+	volumeRemoved := mounted && !k.wantsVolume(v1alpha1.VolumeTempDB)
+	if len(moved) == 0 || k.restartedIn > 0 || volumeRemoved {
 		return false
 	}
 
-	k.oldFiles, k.restartedIn = moved, k.Starts.Load()
+	k.oldFiles = moved
+	k.restartedIn = k.Starts.Load()
 
 	return true
 }
 
-func (k *Reconciler) tryPlaceTempDB(ctx context.Context, c mssql.Conn) (files, moved []tempFile) {
+// tryPlaceTempDB calls placeTempDB for the volume that the spec wants, and stores the outcome as the last attempt.
+func (k *Reconciler) tryPlaceTempDB(ctx context.Context, conn mssql.Conn) (files, moved []tempFile) {
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
-	a := &attempt{onVolume: k.wantsVolume(v1alpha1.VolumeTempDB), at: k.Clock.Now().Mono}
+	result := &attempt{onVolume: k.wantsVolume(v1alpha1.VolumeTempDB), at: k.Clock.Now().Mono}
 
-	files, moved, a.err = k.placeTempDB(ctx, c, a.onVolume)
-	k.lastAttempt = a
+	files, moved, result.err = k.placeTempDB(ctx, conn, result.onVolume)
+	k.lastAttempt = result
 	if len(moved) > 0 {
-		k.Log.Info("Files of tempdb were moved, from the next start on", "files", len(moved), "onItsVolume", a.onVolume)
+		k.Log.Info("Files of tempdb were moved, from the next start on",
+			"files", len(moved), "onItsVolume", result.onVolume)
 	}
 
 	return files, moved
@@ -148,6 +154,7 @@ func (k *Reconciler) Loop(ctx context.Context) {
 	}
 }
 
+// runRound rereads which volumes the spec wants, acts on that, and publishes the status.
 func (k *Reconciler) runRound(ctx context.Context) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -157,17 +164,18 @@ func (k *Reconciler) runRound(ctx context.Context) {
 	}
 
 	// A file that cannot be read must not bring back the volumes from the start of the container.
-	if now, err := k.LoadConfig(); err == nil {
-		k.wanted = now.Volumes
+	if config, err := k.LoadConfig(); err == nil {
+		k.wanted = config.Volumes
 	}
 
-	var r report
-	k.reconcileTempDB(ctx, &r)
-	k.reconcileSpool(&r)
-	k.report.Store(&r)
+	var status report
+	k.reconcileTempDB(ctx, &status)
+	k.reconcileSpool(&status)
+	k.report.Store(&status)
 }
 
-func (k *Reconciler) reconcileTempDB(ctx context.Context, r *report) {
+// reconcileTempDB moves tempdb to or from its volume when an attempt is due, and adds the outcome to status.
+func (k *Reconciler) reconcileTempDB(ctx context.Context, status *report) {
 	mounted := k.Options.Mounts(v1alpha1.VolumeTempDB)
 	onVolume := k.wantsVolume(v1alpha1.VolumeTempDB)
 	if !mounted && k.lastAttempt == nil {
@@ -175,37 +183,40 @@ func (k *Reconciler) reconcileTempDB(ctx context.Context, r *report) {
 	}
 
 	now := k.Clock.Now().Mono
-	due := k.lastAttempt == nil ||
-		k.lastAttempt.onVolume != onVolume ||
-		(k.lastAttempt.err != nil && now-k.lastAttempt.at >= retryEvery)
+
+	untried := k.lastAttempt == nil || k.lastAttempt.onVolume != onVolume
+	due := untried || (k.lastAttempt.err != nil && now-k.lastAttempt.at >= retryEvery)
 	if v := k.View.Snapshot(); due && v.Accepted && v.Serving() {
-		if c, err := k.DialSysadmin(ctx); err != nil {
+		if conn, err := k.DialSysadmin(ctx); err != nil {
 			k.lastAttempt = &attempt{onVolume: onVolume, at: now, err: err}
 		} else {
-			k.tryPlaceTempDB(ctx, c)
-			_ = c.Close()
+			k.tryPlaceTempDB(ctx, conn)
+			_ = conn.Close()
 		}
 	}
 
-	switch a := k.lastAttempt; {
-	case a == nil || a.onVolume != onVolume:
-	case a.err != nil:
-		r.problems = append(r.problems, "tempdb cannot be moved: "+a.err.Error())
+	switch last := k.lastAttempt; {
+	case last == nil || last.onVolume != onVolume: // nothing to report before the first attempt
+	case last.err != nil:
+		status.problems = append(status.problems, "tempdb cannot be moved: "+last.err.Error())
 	case onVolume && k.tempDBOffVolume:
-		r.problems = append(r.problems,
+		status.problems = append(status.problems,
 			"tempdb uses its volume after the next restart: "+
 				advice.For(k.Config.Namespace, k.Config.Name).RestartReplica(k.Identity.Pod))
 	case mounted && !onVolume:
-		r.released = append(r.released, string(v1alpha1.VolumeTempDB))
+		status.released = append(status.released, string(v1alpha1.VolumeTempDB))
 	}
 }
 
-func (k *Reconciler) reconcileSpool(r *report) {
+// reconcileSpool directs new backups away from a backup volume that was removed from the spec. It adds the volume to
+// status as released once no backup on it waits for its upload.
+func (k *Reconciler) reconcileSpool(status *report) {
 	if k.deps.Spool == nil {
 		return
 	}
 
-	leaving, now := !k.wantsVolume(v1alpha1.VolumeBackup), k.Clock.Now().Mono
+	leaving := !k.wantsVolume(v1alpha1.VolumeBackup)
+	now := k.Clock.Now().Mono
 	k.deps.Spool.SetLeaving(leaving)
 
 	if !leaving {
@@ -218,11 +229,11 @@ func (k *Reconciler) reconcileSpool(r *report) {
 		return // a backup that has just chosen the volume is seen in the next round
 	}
 
-	switch n, err := k.deps.Waiting(k.deps.Spool.OnBackupVolume()); {
-	case n == 0 && err == nil:
-		r.released = append(r.released, string(v1alpha1.VolumeBackup))
+	switch waiting, err := k.deps.Waiting(k.deps.Spool.OnBackupVolume()); {
+	case waiting == 0 && err == nil:
+		status.released = append(status.released, string(v1alpha1.VolumeBackup))
 	case now-*k.spoolLeftAt >= uploadTimeout:
-		r.problems = append(r.problems,
+		status.problems = append(status.problems,
 			"the backup volume stays mounted, because backups on it may not be in the store yet. "+
 				"Repair the uploads or, to give those backups up: "+advice.On(k.Config.Namespace, "pvc",
 				v1alpha1.VolumeBackup.ClaimName(k.Identity.Pod)).Confirm(v1alpha1.AnnotationReleased))

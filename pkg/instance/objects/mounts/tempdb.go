@@ -66,28 +66,28 @@ func readTempFiles(ctx context.Context, c mssql.Conn) (files []tempFile, _ error
 	return files, nil
 }
 
-// placeTempDB moves all files of tempdb to its volume or, unless onVolume is true, those that are there to the data
-// volume. It returns the files as they were before, and those of them that it has moved.
+// placeTempDB moves all files of tempdb to its volume if onVolume is true. Otherwise it moves the files on that volume
+// to the data volume. It returns all files as they were before, and the ones that it has moved.
 func (k *Reconciler) placeTempDB(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 	onVolume bool,
 ) (files, moved []tempFile, err error) {
-	own := k.Options.VolumeDir(v1alpha1.VolumeTempDB)
+	volumeDir := k.Options.VolumeDir(v1alpha1.VolumeTempDB)
 
 	kind := v1alpha1.VolumeTempDB
-	folder := own
+	folder := volumeDir
 	if !onVolume {
 		kind = v1alpha1.VolumeData
 		folder = filepath.Join(k.Options.DataDir, "data")
 	}
 
-	if files, err = readTempFiles(ctx, c); err != nil {
+	if files, err = readTempFiles(ctx, conn); err != nil {
 		return nil, nil, err
 	}
 
 	misplaced := slices.DeleteFunc(slices.Clone(files), func(f tempFile) bool {
-		return isBelow(own, f.path) == onVolume
+		return isBelow(volumeDir, f.path) == onVolume
 	})
 	if len(misplaced) == 0 {
 		return files, nil, nil
@@ -98,7 +98,7 @@ func (k *Reconciler) placeTempDB(
 	}
 
 	for _, f := range misplaced {
-		if err := c.Exec(ctx, tsql.MoveTempDBFile(f.name, filepath.Join(folder, f.fileName()))); err != nil {
+		if err := conn.Exec(ctx, tsql.MoveTempDBFile(f.name, filepath.Join(folder, f.fileName()))); err != nil {
 			return files, moved, err
 		}
 
@@ -125,10 +125,10 @@ func (k *Reconciler) checkRoom(files []tempFile, kind v1alpha1.VolumeKind, folde
 	}
 
 	var need int64
-	for _, f := range files {
-		need += f.bytes
-		if left, err := os.Stat(filepath.Join(folder, f.fileName())); err == nil {
-			need -= left.Size() // the server replaces it
+	for _, file := range files {
+		need += file.bytes
+		if existing, err := os.Stat(filepath.Join(folder, file.fileName())); err == nil {
+			need -= existing.Size() // the server replaces it
 		}
 	}
 
@@ -140,10 +140,10 @@ func (k *Reconciler) checkRoom(files []tempFile, kind v1alpha1.VolumeKind, folde
 	return nil
 }
 
-// removeOldFiles deletes the files that tempdb had in an earlier start, unless it has them in this one.
-func (k *Reconciler) removeOldFiles(now []tempFile) {
+// removeOldFiles deletes the files that tempdb had before the restart, except those that it still uses.
+func (k *Reconciler) removeOldFiles(current []tempFile) {
 	for _, old := range k.oldFiles {
-		if slices.ContainsFunc(now, func(f tempFile) bool { return f.path == old.path }) {
+		if slices.ContainsFunc(current, func(f tempFile) bool { return f.path == old.path }) {
 			continue
 		}
 
