@@ -14,19 +14,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// TaskTimeout ends before the deadline of the operator's request.
+// TaskTimeout limits a task, so that it ends before the deadline of the operator's request.
 const TaskTimeout = 4 * time.Second
 
 // Export carries out an [ag.ExportTask]. The private key is encrypted with a new password, and exists
 // only in the answer.
-func (k *Reader) Export(ctx context.Context, thumbprint string) (out *ag.CertificateTask, _ error) {
+func (k *Reader) Export(ctx context.Context, thumbprint string) (exported *ag.CertificateTask, _ error) {
 	password, err := local.RandomPassword()
 	if err != nil {
 		return nil, err
 	}
 
-	err = k.WithSysadminFor(ctx, TaskTimeout, func(ctx context.Context, c mssql.Conn) error {
-		names, err := k.readKeys(ctx, c)
+	err = k.WithSysadminFor(ctx, TaskTimeout, func(ctx context.Context, conn mssql.Conn) error {
+		names, err := k.readKeys(ctx, conn)
 		name := names[thumbprint]
 		switch {
 		case names == nil:
@@ -35,12 +35,12 @@ func (k *Reader) Export(ctx context.Context, thumbprint string) (out *ag.Certifi
 			return errors.New("master has no such certificate with a private key")
 		}
 
-		row, err := mssql.FirstRow(c.Query(ctx, tsql.ExportKeyedCertificate(name, ag.Password(password)).Text()))
+		row, err := mssql.FirstRow(conn.Query(ctx, tsql.ExportKeyedCertificate(name, ag.Password(password)).Text()))
 		if err != nil && mssql.AsError(err).Kind != ag.ErrMsg {
 			return err
 		}
 
-		// a message of the server is dropped: it can quote the password
+		// SQL Server's message is not passed on, because it can quote the password.
 		if row == nil || len(row.Bytes(tsql.CertificatePrivateKey)) == 0 {
 			return fmt.Errorf("the server does not export the private key of certificate %s. "+
 				"If a password protects it, run there: %s. "+
@@ -48,7 +48,7 @@ func (k *Reader) Export(ctx context.Context, thumbprint string) (out *ag.Certifi
 				name, tsql.ProtectByMasterKeyManually(name))
 		}
 
-		out = &ag.CertificateTask{
+		exported = &ag.CertificateTask{
 			Name:        name,
 			Certificate: row.Bytes(tsql.ExportedColumn),
 			PrivateKey:  row.Bytes(tsql.CertificatePrivateKey),
@@ -58,5 +58,5 @@ func (k *Reader) Export(ctx context.Context, thumbprint string) (out *ag.Certifi
 		return nil
 	})
 
-	return out, err
+	return exported, err
 }

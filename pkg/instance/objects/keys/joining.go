@@ -18,12 +18,12 @@ import (
 // certificate, before it says so.
 const certificateCopyTimeout = 20 * time.Second
 
-// Await returns nil when no other replica is known to lack the certificate of a database that is about to
-// join. others asks them.
+// Await returns nil once no other replica is known to lack the certificate of a database that is about to join. It
+// waits for up to certificateCopyTimeout.
 func (k *Reader) Await(
 	ctx context.Context,
 	database string,
-	others func(context.Context, string) []objectsync.Elsewhere,
+	askOthers func(context.Context, string) []objectsync.Elsewhere,
 ) error {
 	if k.Status() == nil { // the operator knows of no certificate either
 		return nil
@@ -35,11 +35,12 @@ func (k *Reader) Await(
 	}
 
 	need := ag.CertificateNeed{Thumbprint: thumbprintOf(rows[0]), Database: database}
-	for end := k.Clock.Now().Mono + certificateCopyTimeout; ; {
+	deadline := k.Clock.Now().Mono + certificateCopyTimeout
+	for {
 		var lacking []string
-		for _, x := range others(ctx, database) {
-			if x.Keys.Lacks(need.Thumbprint) {
-				lacking = append(lacking, x.Replica)
+		for _, peer := range askOthers(ctx, database) {
+			if peer.Keys.Lacks(need.Thumbprint) {
+				lacking = append(lacking, peer.Replica)
 			}
 		}
 
@@ -48,7 +49,7 @@ func (k *Reader) Await(
 			return nil
 		case !local.Sleep(ctx, time.Second):
 			return ctx.Err()
-		case k.Clock.Now().Mono < end:
+		case k.Clock.Now().Mono < deadline: // ask again
 		case k.Status().Lacks(need.Thumbprint): // it is inside a contained group, which replicates it
 			return nil
 		default:

@@ -37,7 +37,7 @@ type Reader struct {
 	last     atomic.Pointer[ag.Keys]
 }
 
-// New returns a keeper whose loop the caller starts.
+// New returns a Reader whose loop the caller starts.
 func New(server *local.Server) *Reader {
 	return &Reader{Server: server, readLock: make(chan struct{}, 1)}
 }
@@ -47,13 +47,13 @@ func (k *Reader) Status() *ag.Keys { return k.last.Load() }
 
 // Loop reads the keys until ctx ends.
 func (k *Reader) Loop(ctx context.Context) {
-	s := k.NewSysadminSession()
-	defer s.Close()
+	session := k.NewSysadminSession()
+	defer session.Close()
 
 	var nextHistory time.Duration
 	for pause := time.Second; k.Pause(ctx, pause); {
 		if v := k.View.Snapshot(); !v.Accepted || !v.Serving() {
-			s.Close()
+			session.Close()
 			continue
 		}
 
@@ -61,21 +61,21 @@ func (k *Reader) Loop(ctx context.Context) {
 
 		if k.Config.Group == "" && k.CurrentConfig().Encryption == nil {
 			k.last.Store(nil)
-			s.Close()
+			session.Close()
 
 			continue
 		}
 
-		c, err := s.Open(ctx)
+		conn, err := session.Open(ctx)
 		if err == nil {
-			_, err = k.readKeys(ctx, c)
+			_, err = k.readKeys(ctx, conn)
 		}
 
-		if now := k.Clock.Now().Mono; err == nil &&
-			now >= nextHistory &&
-			k.Config.Group != "" &&
-			len(k.Status().Held) > 0 {
-			nextHistory, err = now+historyEvery, k.readHistory(ctx, c)
+		now := k.Clock.Now().Mono
+		historyDue := now >= nextHistory && k.Config.Group != ""
+		if err == nil && historyDue && len(k.Status().Held) > 0 {
+			nextHistory = now + historyEvery
+			err = k.readHistory(ctx, conn)
 		}
 
 		if ctx.Err() == nil {
@@ -83,13 +83,14 @@ func (k *Reader) Loop(ctx context.Context) {
 		}
 
 		if err != nil && mssql.AsError(err).Kind != ag.ErrMsg {
-			s.Close()
+			session.Close()
 		}
 	}
 }
 
-func (k *Reader) readHistory(ctx context.Context, c mssql.Conn) error {
-	rows, err := mssql.Rows(c.Query(ctx, tsql.BackupEncryptors()))
+// readHistory marks as needed the certificates with which backups in the server's history were encrypted.
+func (k *Reader) readHistory(ctx context.Context, conn mssql.Conn) error {
+	rows, err := mssql.Rows(conn.Query(ctx, tsql.BackupEncryptors()))
 	if err != nil || len(rows) == 0 {
 		return err
 	}
@@ -99,7 +100,7 @@ func (k *Reader) readHistory(ctx context.Context, c mssql.Conn) error {
 		used = append(used, thumbprintOf(row))
 	}
 
-	_, err = k.readKeys(ctx, c, used...)
+	_, err = k.readKeys(ctx, conn, used...)
 
 	return err
 }
@@ -119,10 +120,10 @@ func thumbprintOf(row mssql.Row) string {
 	return strings.ToUpper(hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)))
 }
 
-// readKeys publishes a new reading, and returns the names of the certificates by thumbprint. A certificate
-// that was once needed stays so until a person drops it, because backups and the transaction log outlive
-// a rotation. The volume remembers those.
-func (k *Reader) readKeys(ctx context.Context, c mssql.Conn, keep ...string) (names map[string]string, _ error) {
+// readKeys publishes a new reading, and returns the names of the certificates by thumbprint. keep has thumbprints to
+// mark as needed. A certificate that was once needed stays so until a user drops it, because backups and the
+// transaction log outlive a rotation. The list of such certificates is stored on the volume.
+func (k *Reader) readKeys(ctx context.Context, conn mssql.Conn, keep ...string) (names map[string]string, _ error) {
 	select {
 	case k.readLock <- struct{}{}:
 		defer func() { <-k.readLock }()
@@ -130,7 +131,7 @@ func (k *Reader) readKeys(ctx context.Context, c mssql.Conn, keep ...string) (na
 		return nil, ctx.Err()
 	}
 
-	sets, err := c.Query(ctx, tsql.Keys())
+	sets, err := conn.Query(ctx, tsql.Keys())
 	if err != nil {
 		return nil, err
 	}
@@ -140,70 +141,74 @@ func (k *Reader) readKeys(ctx context.Context, c mssql.Conn, keep ...string) (na
 	}
 
 	keys, names := parseKeys(sets)
-	before := k.Objects.Get().Certificates
-	if p := k.CurrentConfig().Encryption; p != nil {
-		keep, keys.Newest = append(keep, p.Certificate), findNewestCertificate(*p, names, sets[0])
+	keptBefore := k.Objects.Get().Certificates
+	if policy := k.CurrentConfig().Encryption; policy != nil {
+		keep = append(keep, policy.Certificate)
+		keys.Newest = findNewestCertificate(*policy, names, sets[0])
 	}
 
-	for _, n := range keys.Needed {
-		keep = append(keep, n.Thumbprint)
+	for _, need := range keys.Needed {
+		keep = append(keep, need.Thumbprint)
 	}
 
-	kept := slices.DeleteFunc(slices.Clone(keys.Held), func(t string) bool {
-		return !slices.Contains(keep, t) && !slices.Contains(before, t)
+	kept := slices.DeleteFunc(slices.Clone(keys.Held), func(thumbprint string) bool {
+		return !slices.Contains(keep, thumbprint) && !slices.Contains(keptBefore, thumbprint)
 	})
-	if !slices.Equal(kept, before) {
+	if !slices.Equal(kept, keptBefore) {
 		if err = k.Objects.Update(func(o *volume.Objects) { o.Certificates = kept }); err != nil {
 			err = fmt.Errorf("record the certificates that are needed: %w", err)
 		}
 	}
 
-	for _, t := range kept {
-		keys.Needed = addNeed(keys.Needed, ag.CertificateNeed{Thumbprint: t})
+	for _, thumbprint := range kept {
+		keys.Needed = addNeed(keys.Needed, ag.CertificateNeed{Thumbprint: thumbprint})
 	}
 
-	if t := keys.Newest.Thumbprint; t != "" && !slices.Contains(kept, t) {
-		keys.Needed, kept = append(keys.Needed, ag.CertificateNeed{
-			Thumbprint: t,
-			Unused:     true,
-		}), append(slices.Clip(kept), t)
+	if thumbprint := keys.Newest.Thumbprint; thumbprint != "" && !slices.Contains(kept, thumbprint) {
+		keys.Needed = append(keys.Needed, ag.CertificateNeed{Thumbprint: thumbprint, Unused: true})
+		kept = append(slices.Clip(kept), thumbprint)
 	}
 
-	// a cut spares those
+	// The needed certificates come first, so that they survive the truncation of the list.
 	keys.Held = slices.Concat(kept, slices.DeleteFunc(keys.Held, func(t string) bool {
 		return slices.Contains(kept, t)
 	}))
 	keys.CertificatesCut = max(len(keys.Held), len(keys.Needed)) > maxKeys
 	keys.MasterKeysCut = max(len(keys.MasterKeys), len(keys.Passwords)) > maxKeys
-	keys.Held, keys.Needed, keys.MasterKeys, keys.Passwords = truncateList(keys.Held), truncateList(keys.Needed),
-		truncateList(keys.MasterKeys), truncateList(keys.Passwords)
+	keys.Held = truncateList(keys.Held)
+	keys.Needed = truncateList(keys.Needed)
+	keys.MasterKeys = truncateList(keys.MasterKeys)
+	keys.Passwords = truncateList(keys.Passwords)
 	k.last.Store(&keys)
 
 	return names, err
 }
 
 func findNewestCertificate(
-	p ag.EncryptionPolicy,
+	policy ag.EncryptionPolicy,
 	names map[string]string,
 	certificates mssql.Result,
-) (n ag.NewestCertificate) {
-	n.Thumbprint = objectsync.NewestCertificate(p, names)
+) (newest ag.NewestCertificate) {
+	newest.Thumbprint = objectsync.NewestCertificate(policy, names)
 	for _, row := range certificates.All() {
-		if thumbprintOf(row) == n.Thumbprint {
-			n.Expires = row.Time(tsql.CertificateExpiry).UTC()
+		if thumbprintOf(row) == newest.Thumbprint {
+			newest.Expires = row.Time(tsql.CertificateExpiry).UTC()
 		}
 	}
 
-	return n
+	return newest
 }
 
 func truncateList[T any](l []T) []T { return l[:min(len(l), maxKeys)] }
 
+// parseKeys converts the four result sets of tsql.Keys: the certificates, the databases that they encrypt, the master
+// keys, and the stored passwords. It also returns the names of the certificates by thumbprint.
 func parseKeys(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 	names = map[string]string{}
 	for _, row := range sets[0].All() {
 		if name := row.Text(tsql.CertificateName); objectsync.Copied(name) {
-			keys.Held, names[thumbprintOf(row)] = append(keys.Held, thumbprintOf(row)), name
+			keys.Held = append(keys.Held, thumbprintOf(row))
+			names[thumbprintOf(row)] = name
 		}
 	}
 
@@ -235,16 +240,17 @@ func parseKeys(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 	return keys, names
 }
 
-// addNeed keeps one entry for each certificate: the first, unless only a later one is about a database in the group.
-func addNeed(all []ag.CertificateNeed, n ag.CertificateNeed) []ag.CertificateNeed {
-	switch i := slices.IndexFunc(all, func(x ag.CertificateNeed) bool { return x.Thumbprint == n.Thumbprint }); {
+// addNeed adds need to needs, which has one entry for each certificate. The first entry stays, unless only the new one
+// is about a database in the group. Further databases of the group are listed in the entry's Others.
+func addNeed(needs []ag.CertificateNeed, need ag.CertificateNeed) []ag.CertificateNeed {
+	switch i := slices.IndexFunc(needs, func(x ag.CertificateNeed) bool { return x.Thumbprint == need.Thumbprint }); {
 	case i < 0:
-		return append(all, n)
-	case n.Grouped && !all[i].Grouped:
-		all[i] = n
-	case n.Grouped:
-		all[i].Others = truncateList(append(all[i].Others, n.Database))
+		return append(needs, need)
+	case need.Grouped && !needs[i].Grouped:
+		needs[i] = need
+	case need.Grouped:
+		needs[i].Others = truncateList(append(needs[i].Others, need.Database))
 	}
 
-	return all
+	return needs
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// masterKeyTimeout ends before the deadline of the operator's request.
+// masterKeyTimeout limits a task, so that it ends before the deadline of the operator's request.
 const masterKeyTimeout = 4 * time.Second
 
 const (
@@ -53,13 +53,14 @@ func CheckPasswordPolicy(password ag.Password) error {
 			"from three of these classes: uppercase letters, lowercase letters, digits, symbols")
 }
 
-// DoMasterKeyTask carries out a task. Only the primary has a report.
-func DoMasterKeyTask(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) (*ag.MasterKeyReport, error) {
+// DoMasterKeyTask creates a database's master key if it is missing, verifies the password, and stores it on this
+// server. Only the primary returns a report.
+func DoMasterKeyTask(ctx context.Context, srv *local.Server, task ag.MasterKeyTask) (*ag.MasterKeyReport, error) {
 	ctx, cancel := context.WithTimeout(ctx, masterKeyTimeout)
 	defer cancel()
 
-	if t.Copy {
-		rows, err := srv.SysadminRows(ctx, masterKeyTimeout, tsql.DatabaseFacts(t.Database))
+	if task.Copy { // a secondary only stores the password
+		rows, err := srv.SysadminRows(ctx, masterKeyTimeout, tsql.DatabaseFacts(task.Database))
 		if err != nil {
 			return nil, err
 		}
@@ -68,70 +69,76 @@ func DoMasterKeyTask(ctx context.Context, srv *local.Server, t ag.MasterKeyTask)
 			return nil, errNoDatabase
 		}
 
-		return nil, storeMasterKeyPassword(ctx, srv.DialSysadmin, t)
+		return nil, storeMasterKeyPassword(ctx, srv.DialSysadmin, task)
 	}
 
-	r, err := ReportMasterKey(ctx, srv, t.Database)
-	if err == nil && r.Modified == "" {
-		if err = createMasterKey(ctx, srv, t); err == nil {
-			r, err = ReportMasterKey(ctx, srv, t.Database) // before the proof, so that a later change of the key shows
+	report, err := ReportMasterKey(ctx, srv, task.Database)
+	if err == nil && report.Modified == "" { // the database has no master key
+		if err = createMasterKey(ctx, srv, task); err == nil {
+			// before the proof, so that a later change of the key shows
+			report, err = ReportMasterKey(ctx, srv, task.Database)
 		}
 	}
 
 	if err == nil {
-		err = proveMasterKeyPassword(ctx, srv, t)
+		err = proveMasterKeyPassword(ctx, srv, task)
 	}
 
 	if err == nil {
-		err = storeMasterKeyPassword(ctx, srv.DialSysadmin, t)
+		err = storeMasterKeyPassword(ctx, srv.DialSysadmin, task)
 	}
 
-	if err == nil && srv.Config.Contained && r.Grouped { // the group's own master has credentials too
-		err = storeMasterKeyPassword(ctx, srv.DialInside, t)
+	if err == nil && srv.Config.Contained && report.Grouped { // the group's own master has credentials too
+		err = storeMasterKeyPassword(ctx, srv.DialInside, task)
 	}
 
-	return r, err
+	return report, err
 }
 
-func createMasterKey(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) error {
-	if err := CheckPasswordPolicy(t.Password); err != nil {
+func createMasterKey(ctx context.Context, srv *local.Server, task ag.MasterKeyTask) error {
+	if err := CheckPasswordPolicy(task.Password); err != nil {
 		return err
 	}
 
-	err := leastprivilege.Exec(ctx, srv.DialFor(t.Database), t.Database, tsql.CreateDatabaseMasterKey(t.Password))
+	err := leastprivilege.Exec(
+		ctx, srv.DialFor(task.Database), task.Database, tsql.CreateDatabaseMasterKey(task.Password),
+	)
 	if mssql.AsError(err).Has(tsql.MsgKeyTrigger) {
 		return ag.NeedPerson(ag.ReasonMasterKeyBlocked,
 			"database %s has a DDL trigger for CREATE_MASTER_KEY, which may read the password, so no key was created; "+
-				"disable the trigger until the key exists, or create the key yourself", t.Database)
+				"disable the trigger until the key exists, or create the key yourself", task.Database)
 	}
 
 	return redactMessage("CREATE MASTER KEY", err)
 }
 
-func proveMasterKeyPassword(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) error {
+// proveMasterKeyPassword returns an error unless the task's password opens the database's master key.
+func proveMasterKeyPassword(ctx context.Context, srv *local.Server, task ag.MasterKeyTask) error {
 	err := srv.WithSysadmin(ctx, func(c mssql.Conn) error {
-		return c.Exec(ctx, tsql.ProveMasterKeyPassword(t.Database, t.Password).Text())
+		return c.Exec(ctx, tsql.ProveMasterKeyPassword(task.Database, task.Password).Text())
 	})
 	if mssql.AsError(err).Has(msgWrongPassword) {
 		return ag.NeedPerson(ag.ReasonMasterKeyBlocked,
 			"the password in the Secret does not open the master key of database %s, so nothing was changed; "+
 				"put the key's password into the Secret, or add the new one to the key with ALTER MASTER KEY ADD "+
-				"ENCRYPTION BY PASSWORD", t.Database)
+				"ENCRYPTION BY PASSWORD", task.Database)
 	}
 
 	return redactMessage("OPEN MASTER KEY", err)
 }
 
-func storeMasterKeyPassword(ctx context.Context, dial leastprivilege.Dial, t ag.MasterKeyTask) error {
-	c, err := dial(ctx)
+// storeMasterKeyPassword stores the password on the server, so that SQL Server opens the master key automatically. A
+// password that is already stored is not an error.
+func storeMasterKeyPassword(ctx context.Context, dial leastprivilege.Dial, task ag.MasterKeyTask) error {
+	conn, err := dial(ctx)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	if err = c.Exec(ctx,
-		tsql.StoreMasterKeyPassword(t.Database, t.Password).Text()); mssql.AsError(err).Has(msgStoredAlready) {
+	err = conn.Exec(ctx, tsql.StoreMasterKeyPassword(task.Database, task.Password).Text())
+	if mssql.AsError(err).Has(msgStoredAlready) {
 		return nil
 	}
 
