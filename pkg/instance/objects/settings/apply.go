@@ -24,53 +24,62 @@ type pass struct {
 	save func(record) error
 	// refused holds the server's answers to changes that are not tried again for now.
 	refused map[change]string
-	// onSet is told of each value that was set.
+	// onSet is called for each value that was set.
 	onSet func(option string, before, now int64)
 
 	options map[string]option
 }
 
-// reconcileOptions returns the settings that are not in use. An error means that the server's state is unknown.
+// reconcileOptions applies the spec to the server, and returns the settings that are still not in use. An error means
+// that the server's state is unknown.
 func (s *pass) reconcileOptions(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
-	p, err := s.readAndPlan(ctx, spec)
+	planned, err := s.readAndPlan(ctx, spec)
 	if err != nil {
 		return nil, err
 	}
 
-	foreign := p.findPendingUserOptions(s.options)
-	due := slices.DeleteFunc(slices.Clone(p.changes), func(c change) bool { return s.refused[c] != "" })
-	if len(foreign) == 0 && (len(due) > 0 || s.record.Shows) {
+	// RECONFIGURE would also install the values that a user has left pending, so nothing is changed while
+	// there are any.
+	pendingByUser := planned.findPendingUserOptions(s.options)
+	due := slices.DeleteFunc(slices.Clone(planned.changes), func(wanted change) bool { return s.refused[wanted] != "" })
+	if len(pendingByUser) == 0 && (len(due) > 0 || s.record.Shows) {
 		if err := s.applyAll(ctx, due); err != nil {
 			return nil, err
 		}
 
-		if p, err = s.readAndPlan(ctx, spec); err != nil {
+		if planned, err = s.readAndPlan(ctx, spec); err != nil {
 			return nil, err
 		}
 	}
 
-	for _, c := range p.changes {
-		o := s.options[c.key]
-		left := ag.IgnoredSetting{Name: o.name, Cause: ag.SettingRefused, Value: o.inUse, Detail: s.refused[c]}
+	for _, wanted := range planned.changes {
+		current := s.options[wanted.key]
+		unapplied := ag.IgnoredSetting{
+			Name:   current.name,
+			Cause:  ag.SettingRefused,
+			Value:  current.inUse,
+			Detail: s.refused[wanted],
+		}
 		switch {
-		case left.Detail != "":
-		case len(foreign) > 0:
-			left.Cause = ag.SettingBlocked
-			left.Detail = strings.Join(foreign[:min(len(foreign), 3)], ", ")
+		case unapplied.Detail != "": // the server has refused the value
+		case len(pendingByUser) > 0:
+			unapplied.Cause = ag.SettingBlocked
+			unapplied.Detail = strings.Join(pendingByUser[:min(len(pendingByUser), 3)], ", ")
 		default:
-			left.Detail = "the server has accepted the value, but does not use it"
-			s.refused[c] = left.Detail
+			unapplied.Detail = "the server has accepted the value, but does not use it"
+			s.refused[wanted] = unapplied.Detail
 		}
 
-		p.ignored = append(p.ignored, left)
+		planned.ignored = append(planned.ignored, unapplied)
 	}
 
-	slices.SortFunc(p.ignored, func(a, b ag.IgnoredSetting) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(planned.ignored, func(a, b ag.IgnoredSetting) int { return strings.Compare(a.Name, b.Name) })
 
-	return p.ignored, nil
+	return planned.ignored, nil
 }
 
-// readAndPlan reads the options, and records what it finds finished.
+// readAndPlan reads the server's options and plans the changes. It saves the record without the work that it finds
+// finished.
 func (s *pass) readAndPlan(ctx context.Context, spec map[string]int32) (plan, error) {
 	results, err := s.conn.Query(ctx, tsql.Options())
 	if err != nil {
@@ -83,7 +92,7 @@ func (s *pass) readAndPlan(ctx context.Context, spec map[string]int32) (plan, er
 
 	s.options = map[string]option{}
 	for _, row := range results[0].All() {
-		o := option{
+		current := option{
 			name:     strings.TrimSpace(row.Text(tsql.OptionName)),
 			value:    row.Int(tsql.OptionValue),
 			inUse:    row.Int(tsql.OptionInUse),
@@ -92,19 +101,19 @@ func (s *pass) readAndPlan(ctx context.Context, spec map[string]int32) (plan, er
 			dynamic:  row.Bool(tsql.OptionDynamic),
 			advanced: row.Bool(tsql.OptionAdvanced),
 		}
-		s.options[config.OptionKey(o.name)] = o
+		s.options[config.OptionKey(current.name)] = current
 	}
 
-	p := newPlan(spec, s.options, s.record.Options)
-	s.record.Options = p.entries
+	planned := newPlan(spec, s.options, s.record.Options)
+	s.record.Options = planned.entries
 
-	return p, s.save(s.record)
+	return planned, s.save(s.record)
 }
 
 // applyAll makes the changes one by one, so that a value that the server refuses keeps no other from being used.
 func (s *pass) applyAll(ctx context.Context, changes []change) error {
-	if slices.ContainsFunc(changes, func(c change) bool { return s.options[c.key].advanced }) &&
-		s.options[showAdvanced].inUse == 0 {
+	hasAdvanced := slices.ContainsFunc(changes, func(c change) bool { return s.options[c.key].advanced })
+	if hasAdvanced && s.options[showAdvanced].inUse == 0 {
 		s.record.Shows = true
 		if err := s.save(s.record); err != nil {
 			return err
@@ -132,43 +141,44 @@ func (s *pass) applyAll(ctx context.Context, changes []change) error {
 	return err
 }
 
-// applyChange makes one change. It records the attempt first, so that the next run can tell the value from a person's.
-func (s *pass) applyChange(ctx context.Context, c change) error {
-	o := s.options[c.key]
-	e, recorded := s.record.Options[c.key]
+// applyChange makes one change. It records the attempt first, so that the next run can distinguish the value from one
+// that a user has set.
+func (s *pass) applyChange(ctx context.Context, wanted change) error {
+	current := s.options[wanted.key]
+	recordEntry, recorded := s.record.Options[wanted.key]
 
-	earlier := o.value
-	if o.isPending() {
-		earlier = o.inUse
+	earlier := current.value
+	if current.isPending() {
+		earlier = current.inUse
 	}
 
 	if !recorded {
-		e = entry{Before: earlier, Set: earlier}
+		recordEntry = entry{Before: earlier, Set: earlier}
 	}
 
-	e.Trying = &c.value
+	recordEntry.Trying = &wanted.value
 
-	s.record.Options[c.key] = e
+	s.record.Options[wanted.key] = recordEntry
 	if err := s.save(s.record); err != nil {
 		return err
 	}
 
-	refusal, err := s.setOption(ctx, o.name, c.value, earlier)
+	refusal, err := s.setOption(ctx, current.name, wanted.value, earlier)
 	switch {
 	case err != nil:
 		return err
 	case refusal != "":
-		s.refused[c] = refusal
+		s.refused[wanted] = refusal
 	default:
-		s.onSet(o.name, earlier, c.value)
+		s.onSet(current.name, earlier, wanted.value)
 	}
 
 	return nil
 }
 
-// setOption sets an option, and returns the server's message if it refuses the value. Then the option has
-// the value earlier again: a refused value that stays stored makes every later RECONFIGURE fail, and is
-// used unchecked from the next start.
+// setOption sets an option, and returns the server's message if it refuses the value. It then sets the option back to
+// earlier, because a refused value that stays stored makes every later RECONFIGURE fail, and is used unchecked from the
+// next start.
 func (s *pass) setOption(ctx context.Context, name string, value, earlier int64) (refusal string, _ error) {
 	if err := s.conn.Exec(ctx, tsql.Configure(name, value)); err != nil {
 		return splitRefusal(err)
@@ -182,7 +192,7 @@ func (s *pass) setOption(ctx context.Context, name string, value, earlier int64)
 	return refusal, s.conn.Exec(ctx, tsql.Configure(name, earlier))
 }
 
-// splitRefusal returns the text of an error that the server has answered, and any other error as it is.
+// splitRefusal returns the message if err is a refusal by SQL Server, and returns any other error unchanged.
 func splitRefusal(err error) (string, error) {
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 		return fmt.Sprintf("%.200s (Msg %d)", e.Message, e.Number), nil

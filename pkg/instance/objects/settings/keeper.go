@@ -44,7 +44,7 @@ type Reconciler struct {
 	compareAt, retryRefusedAt time.Duration
 }
 
-// New returns a keeper whose loop the caller starts.
+// New returns a Reconciler whose loop the caller starts.
 func New(server *local.Server) *Reconciler {
 	return &Reconciler{Server: server, session: server.NewSysadminSession()}
 }
@@ -61,6 +61,7 @@ func (k *Reconciler) Loop(ctx context.Context) {
 	}
 }
 
+// runRound compares the server with the spec if the spec has changed or a comparison is due, and publishes the result.
 func (k *Reconciler) runRound(ctx context.Context) {
 	if v := k.View.Snapshot(); !v.Accepted || !v.Serving() {
 		k.session.Close()
@@ -72,12 +73,13 @@ func (k *Reconciler) runRound(ctx context.Context) {
 	}
 
 	// An operator that does not know the settings writes none, which does not mean that they were removed.
-	c, err := k.LoadConfig()
-	if err != nil || c.ServerSettings == nil || c.Paused {
+	current, err := k.LoadConfig()
+	if err != nil || current.ServerSettings == nil || current.Paused {
 		return
 	}
 
-	now, digest := k.Clock.Now().Mono, config.OptionsDigest(c.ServerSettings)
+	now := k.Clock.Now().Mono
+	digest := config.OptionsDigest(current.ServerSettings)
 	if digest == k.digest && now < k.compareAt {
 		return
 	}
@@ -89,7 +91,7 @@ func (k *Reconciler) runRound(ctx context.Context) {
 
 	k.digest = digest
 	k.compareAt = now + compareEvery
-	ignored, err := k.runPass(ctx, c.ServerSettings)
+	ignored, err := k.runPass(ctx, current.ServerSettings)
 	k.LogOnce("serverSettings", err)
 
 	if err != nil {
@@ -100,7 +102,8 @@ func (k *Reconciler) runRound(ctx context.Context) {
 	k.report.Store(&ag.Settings{Digest: digest, Ignored: ignored})
 }
 
-// runPass makes one pass. It does not log in if the spec has no settings, and the server none of an earlier spec.
+// runPass loads the record and applies the spec to the server. It does not log in if neither the spec nor the record
+// has any settings.
 func (k *Reconciler) runPass(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
 	file := filepath.Join(k.Options.StateDir(), recordName)
 
@@ -109,17 +112,17 @@ func (k *Reconciler) runPass(ctx context.Context, spec map[string]int32) ([]ag.I
 		return nil, err
 	}
 
-	s := pass{refused: k.refused}
-	if json.Unmarshal(text, &s.record) != nil { // without a record, the spec is set as on a new server
-		s.record = record{}
+	comparison := pass{refused: k.refused}
+	if json.Unmarshal(text, &comparison.record) != nil { // without a record, the spec is set as on a new server
+		comparison.record = record{}
 	}
 
-	if len(spec) == 0 && len(s.record.Options) == 0 && !s.record.Shows {
+	if len(spec) == 0 && len(comparison.record.Options) == 0 && !comparison.record.Shows {
 		k.session.Close()
 		return nil, nil
 	}
 
-	s.save = func(r record) error {
+	comparison.save = func(r record) error {
 		text, err := json.Marshal(r)
 		if err != nil {
 			return err
@@ -127,12 +130,12 @@ func (k *Reconciler) runPass(ctx context.Context, spec map[string]int32) ([]ag.I
 
 		return volume.ReplaceFile(file, text, 0o640)
 	}
-	s.onSet = func(option string, before, now int64) {
+	comparison.onSet = func(option string, before, now int64) {
 		k.Log.Info("Server setting was set", "option", option, "value", now, "before", before)
 	}
-	if s.conn, err = k.session.Open(ctx); err != nil {
+	if comparison.conn, err = k.session.Open(ctx); err != nil {
 		return nil, err
 	}
 
-	return s.reconcileOptions(ctx, spec)
+	return comparison.reconcileOptions(ctx, spec)
 }

@@ -55,19 +55,19 @@ type plan struct {
 // newPlan compares the spec with the options of a server. An option that the spec names with an unusable
 // value stays as it is.
 func newPlan(spec map[string]int32, options map[string]option, entries map[string]entry) plan {
-	p := plan{entries: map[string]entry{}}
+	planned := plan{entries: map[string]entry{}}
 	for key, e := range entries {
 		if o, known := options[key]; known {
-			p.entries[key] = e.resolveAttempt(o)
+			planned.entries[key] = e.resolveAttempt(o)
 		}
 	}
 
 	usable, _ := config.UsableOptions(spec)
 	for _, key := range slices.Sorted(maps.Keys(usable)) {
 		if o, known := options[key]; known {
-			p.planDeclared(key, usable[key], o)
+			planned.planDeclared(key, usable[key], o)
 		} else {
-			p.ignored = append(p.ignored, ag.IgnoredSetting{
+			planned.ignored = append(planned.ignored, ag.IgnoredSetting{
 				Name:   key,
 				Cause:  ag.SettingUnknown,
 				Detail: findSimilarName(key, options),
@@ -80,98 +80,119 @@ func newPlan(spec map[string]int32, options map[string]option, entries map[strin
 		named[config.OptionKey(name)] = true
 	}
 
-	for _, key := range slices.Sorted(maps.Keys(p.entries)) {
+	for _, key := range slices.Sorted(maps.Keys(planned.entries)) {
 		if !named[key] {
-			p.planRemoved(key, options[key])
+			planned.planRemoved(key, options[key])
 		}
 	}
 
-	return p
+	return planned
 }
 
-// resolveAttempt returns the entry after an attempt that was interrupted. Trying stays only while its
-// RECONFIGURE is missing.
-func (e entry) resolveAttempt(o option) entry {
+// resolveAttempt returns the entry updated with the outcome of an attempt to set the option, which may have been
+// interrupted. Trying stays set only while the value is stored and its RECONFIGURE is missing.
+func (e entry) resolveAttempt(current option) entry {
 	switch {
 	case e.Trying == nil:
-	case *e.Trying != o.value:
+	case *e.Trying != current.value:
 		e.Trying = nil
-	case !o.isPending():
-		e.Set = o.value
+	case !current.isPending():
+		e.Set = current.value
 		e.Trying = nil
 	}
 
 	return e
 }
 
-// planDeclared plans for an option that the spec names.
-func (p *plan) planDeclared(key string, want int64, o option) {
-	e, recorded := p.entries[key]
+// planDeclared plans the change of an option that the spec names, or notes why its value is not used.
+func (p *plan) planDeclared(key string, want int64, current option) {
+	recordEntry, recorded := p.entries[key]
 	ignore := func(cause ag.SettingCause, value int64) {
 		p.ignored = append(p.ignored, ag.IgnoredSetting{
-			Name:  o.name,
+			Name:  current.name,
 			Cause: cause,
 			Value: value,
-			Min:   o.min,
-			Max:   o.max,
+			Min:   current.min,
+			Max:   current.max,
 		})
 	}
+	wasSetBefore := recorded && recordEntry.Set == want && recordEntry.Trying == nil
+
 	switch {
-	case want != 0 && (want < o.min || want > o.max): // 0 can mean "automatic" below the minimum; the server decides
-		ignore(ag.SettingOutOfRange, o.inUse)
-	case o.value == want && !o.isPending():
+	// 0 can mean "automatic" below the minimum; the server decides
+	case want != 0 && (want < current.min || want > current.max):
+		ignore(ag.SettingOutOfRange, current.inUse)
+	case current.value == want && !current.isPending():
 		if !recorded {
-			e.Before = want
+			recordEntry.Before = want
 		}
 
-		p.entries[key] = entry{Before: e.Before, Set: want}
-		if o.inUse != want {
-			ignore(ag.SettingNeedsRestart, o.inUse)
+		p.entries[key] = entry{Before: recordEntry.Before, Set: want}
+		if current.inUse != want {
+			ignore(ag.SettingNeedsRestart, current.inUse)
 		}
-	case recorded && e.Set == want && e.Trying == nil && o.value != want:
-		ignore(ag.SettingChanged, o.value)
+
+	case wasSetBefore && current.value != want: // a user has changed the value since
+		ignore(ag.SettingChanged, current.value)
 	default:
 		p.changes = append(p.changes, change{key: key, value: want})
 	}
 }
 
-// planRemoved plans for an option that the spec named before. It returns to its earlier value, unless a person
+// planRemoved plans for an option that the spec no longer names. The option returns to its earlier value, unless a user
 // has changed it.
-func (p *plan) planRemoved(key string, o option) {
-	e := p.entries[key]
-	if e.Trying != nil || (o.value == e.Set && o.value != e.Before) {
-		p.changes = append(p.changes, change{key: key, value: e.Before, removes: true})
+func (p *plan) planRemoved(key string, current option) {
+	recordEntry := p.entries[key]
+	if recordEntry.Trying != nil || (current.value == recordEntry.Set && current.value != recordEntry.Before) {
+		p.changes = append(p.changes, change{key: key, value: recordEntry.Before, removes: true})
 		return
 	}
 
-	if o.value == e.Before && !o.dynamic && o.inUse != o.value {
-		p.ignored = append(p.ignored, ag.IgnoredSetting{Name: o.name, Cause: ag.SettingNeedsRestart, Value: o.inUse})
+	if current.value == recordEntry.Before && !current.dynamic && current.inUse != current.value {
+		p.ignored = append(p.ignored, ag.IgnoredSetting{
+			Name:  current.name,
+			Cause: ag.SettingNeedsRestart,
+			Value: current.inUse,
+		})
+
 		return
 	}
 
 	delete(p.entries, key)
 }
 
-// findPendingUserOptions returns the names of the options whose pending values a person has stored. RECONFIGURE would
-// install them too.
+// findPendingUserOptions returns the names of the options whose values a user has stored without installing them. The
+// operator's RECONFIGURE would install them too.
 func (p *plan) findPendingUserOptions(options map[string]option) []string {
 	var names []string
-	for key, o := range options {
-		// These show another value in use without being pending, and the last one harms nothing.
-		usual := (key == "min server memory" && o.value < o.inUse && o.inUse <= 16) ||
-			(key == "max server memory" && o.value == 0) ||
-			key == "filestream access level" ||
-			key == showAdvanced
+	for key, current := range options {
+		harmless := isHarmlessDifference(key, current)
 		ours := p.entries[key].Trying != nil ||
-			slices.ContainsFunc(p.changes, func(c change) bool { return c.key == key && c.value == o.value })
-		if o.isPending() && !usual && !ours {
-			names = append(names, o.name)
+			slices.ContainsFunc(p.changes, func(c change) bool { return c.key == key && c.value == current.value })
+		if current.isPending() && !harmless && !ours {
+			names = append(names, current.name)
 		}
 	}
 
 	slices.Sort(names)
 
 	return names
+}
+
+// isHarmlessDifference reports whether an option's stored value may differ from the one in use without blocking
+// RECONFIGURE. Three options show another value in use without being pending, and installing showAdvanced
+// harms nothing.
+func isHarmlessDifference(key string, stored option) bool {
+	switch key {
+	case "min server memory":
+		return stored.value < stored.inUse && stored.inUse <= 16
+	case "max server memory":
+		return stored.value == 0
+	case "filestream access level", showAdvanced:
+		return true
+	}
+
+	return false
 }
 
 // findSimilarName returns the name of the only option that has all words of key, or "".
