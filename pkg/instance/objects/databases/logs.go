@@ -17,13 +17,13 @@ import (
 
 // statVolume measures the volume that holds the files of a kind.
 func (m *Maintainer) statVolume(kind v1alpha1.VolumeKind) (unix.Statfs_t, error) {
-	var s unix.Statfs_t
+	var stat unix.Statfs_t
 	dir := m.Options.VolumeDir(m.Options.VolumeFor(kind))
-	if err := unix.Statfs(dir, &s); err != nil {
-		return s, fmt.Errorf("read the size of the volume %s: %w", dir, err)
+	if err := unix.Statfs(dir, &stat); err != nil {
+		return stat, fmt.Errorf("read the size of the volume %s: %w", dir, err)
 	}
 
-	return s, nil
+	return stat, nil
 }
 
 // freeSpace returns the free space in SQL Server's folder for backups, in bytes.
@@ -42,18 +42,19 @@ func (m *Maintainer) LogLoop(ctx context.Context) {
 	}
 }
 
+// measureOwnLogs measures the transaction logs of a standalone server in a session of its own.
 func (m *Maintainer) measureOwnLogs(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 
-	c, _, err := m.DialStrongest(ctx)
+	conn, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	return m.measureLogs(ctx, c)
+	return m.measureLogs(ctx, conn)
 }
 
 // measureLogs stores in the view the transaction logs that are growing because they are not backed up,
@@ -72,7 +73,8 @@ func (m *Maintainer) measureLogs(ctx context.Context, c mssql.Conn) error {
 	var names []string
 	var sizes []int64
 	for _, row := range results[0].All() {
-		names, sizes = append(names, row.Text(tsql.DatabaseName)), append(sizes, row.Int(tsql.UnsavedColumn)<<20)
+		names = append(names, row.Text(tsql.DatabaseName))
+		sizes = append(sizes, row.Int(tsql.UnsavedColumn)<<20) // from MiB to bytes
 	}
 
 	logs := objectsync.UnsavedLogs(names, sizes, int64(volume.Blocks)*volume.Bsize) //nolint:gosec // below 8 EiB

@@ -40,7 +40,7 @@ type Maintainer struct {
 	Recovered func(ag.DatabaseTask) bool
 	// Admit copies the logins of a database's users into a contained group. Only such a group needs it.
 	Admit func(ctx context.Context, database string) (refused []string, err error)
-	// Certified is that of [agops.Joining].
+	// Certified returns nil once no replica is known to lack the certificate of a database. See [agops.Joining].
 	Certified func(ctx context.Context, database string) error
 	// Copies brings large databases to the secondaries, and Hear gets the copies that the primary wants.
 	// Both can be nil.
@@ -57,47 +57,48 @@ func NewMaintainer(server *local.Server, deps Deps) *Maintainer {
 // there is an error.
 func (m *Maintainer) Join(
 	ctx context.Context,
-	t ag.DatabaseTask,
+	task ag.DatabaseTask,
 	progress func(step string, percent int),
 ) (ag.TaskAnswer, error) {
-	return m.joinOrCreate(ctx, t, nil, progress)
+	return m.joinOrCreate(ctx, task, nil, progress)
 }
 
-// Create only creates a database, if the task allows that, as the login that owner returns.
+// Create creates a database, if the task allows that, and does not join it. The login that owner returns creates it.
 func (m *Maintainer) Create(
 	ctx context.Context,
-	t ag.DatabaseTask,
+	task ag.DatabaseTask,
 	owner func(context.Context) (string, error),
 	progress func(step string, percent int),
 ) error {
-	_, err := m.joinOrCreate(ctx, t, owner, progress)
+	_, err := m.joinOrCreate(ctx, task, owner, progress)
 	return err
 }
 
+// joinOrCreate implements Join if creator is nil, and Create otherwise.
 func (m *Maintainer) joinOrCreate(
 	ctx context.Context,
-	t ag.DatabaseTask,
+	task ag.DatabaseTask,
 	creator func(context.Context) (string, error),
 	progress func(string, int),
-) (found ag.TaskAnswer, err error) {
-	c, owner, err := m.DialStrongest(ctx)
+) (answer ag.TaskAnswer, err error) {
+	conn, sysadminLogin, err := m.DialStrongest(ctx)
 	if err != nil {
-		return found, err
+		return answer, err
 	}
 
-	_ = c.Close() // each statement opens its own session
+	_ = conn.Close() // each statement opens its own session
 	policy := m.CurrentConfig().Backup
-	j := agops.Joining{
+	joining := agops.Joining{
 		Namespace: m.Config.Namespace,
 		Resource:  m.Config.Name,
 		Replica:   m.Identity.Pod,
 		Dial: func(ctx context.Context) (mssql.Conn, error) {
-			c, _, err := m.DialStrongest(ctx)
-			return c, err
+			conn, _, err := m.DialStrongest(ctx)
+			return conn, err
 		},
 		Clock:      clock.RealClock{},
-		Task:       t,
-		Sysadmin:   owner != "",
+		Task:       task,
+		Sysadmin:   sysadminLogin != "",
 		Say:        progress,
 		Restorable: policy != nil && policy.Mode == backup.ModeManaged,
 		Record:     record{m},
@@ -107,20 +108,20 @@ func (m *Maintainer) joinOrCreate(
 		Window:     &m.joinWindow,
 		Copies:     m.Copies,
 	}
-	j.Owner = creator
-	j.Certified = m.Certified
-	j.LogBackups = j.Restorable &&
-		!slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, t.Name) })
-	j.SizeFlag = m.Options.VolumeFor(v1alpha1.VolumeBackup).SizeFlag()
-	j.Contained = m.Config.Containment()
-	j.Admit = m.Admit
-	j.DialInside = m.DialInside
-	j.Recovered = m.Recovered != nil && m.Recovered(t)
-	found.Backup, err = j.Run(ctx)
-	found.Differences = j.Differences
-	m.recordMissing(j.Task.Name, j.Missing)
+	joining.Owner = creator
+	joining.Certified = m.Certified
+	joining.LogBackups = joining.Restorable &&
+		!slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, task.Name) })
+	joining.SizeFlag = m.Options.VolumeFor(v1alpha1.VolumeBackup).SizeFlag()
+	joining.Contained = m.Config.Containment()
+	joining.Admit = m.Admit
+	joining.DialInside = m.DialInside
+	joining.Recovered = m.Recovered != nil && m.Recovered(task)
+	answer.Backup, err = joining.Run(ctx)
+	answer.Differences = joining.Differences
+	m.recordMissing(joining.Task.Name, joining.Missing)
 
-	return found, err
+	return answer, err
 }
 
 // Record returns the record of the databases that were ever in the group.

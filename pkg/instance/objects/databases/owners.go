@@ -26,59 +26,60 @@ type blockedOwner struct {
 	problem   string
 }
 
-// checkTrigger reports whether changing the database's owner fires a DDL trigger. If so, it adds the database to
-// h; otherwise it removes it.
+// checkTrigger reports whether changing the database's owner to login fires a DDL trigger. If so, it records the
+// database as blocked; otherwise it removes the entry.
 func (h blockedOwners) checkTrigger(
 	ctx context.Context,
-	c mssql.Conn,
-	d objectsync.Restore,
+	conn mssql.Conn,
+	database objectsync.Restore,
 	login string,
 	now time.Duration,
-) (held bool, err error) {
-	rows, err := mssql.Rows(c.Query(ctx, tsql.OwnerTrigger(d.Name)))
+) (blocked bool, err error) {
+	rows, err := mssql.Rows(conn.Query(ctx, tsql.OwnerTrigger(database.Name)))
 	if err != nil {
 		return false, err
 	}
 
 	if len(rows) == 0 || rows[0].Null(tsql.EnteredTrigger) {
-		delete(h, d.Name)
+		delete(h, database.Name)
 		return false, nil
 	}
 
-	h[d.Name] = blockedOwner{
-		owner:     d.Now.Owner,
+	h[database.Name] = blockedOwner{
+		owner:     database.Now.Owner,
 		checkedAt: now,
 		problem: fmt.Sprintf("database %s belonged to %s on the last primary, and has another owner here. "+
 			"The operator does not change that, because the DDL trigger %s of the database would run as sysadmin. "+
 			"TRUSTWORTHY and DB_CHAINING are not turned on until then. "+
 			"Check the trigger, and run on the primary: %s",
-			d.Name, login, rows[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(d.Name, login)),
+			database.Name, login, rows[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(database.Name, login)),
 	}
 
 	return true, nil
 }
 
-// filterDue returns list without the held databases that were checked recently. It removes from h the databases
-// whose owner is now correct.
-func (h blockedOwners) filterDue(list []objectsync.Restore, now time.Duration) []objectsync.Restore {
+// filterDue returns pending without the blocked databases that were checked recently. It also forgets the blocked
+// databases whose owner is now correct.
+func (h blockedOwners) filterDue(pending []objectsync.Restore, now time.Duration) []objectsync.Restore {
 	maps.DeleteFunc(h, func(name string, _ blockedOwner) bool {
-		return !slices.ContainsFunc(list, func(d objectsync.Restore) bool {
-			return d.Name == name && d.Now.Owner != d.Was.Owner
+		return !slices.ContainsFunc(pending, func(database objectsync.Restore) bool {
+			return database.Name == name && database.Now.Owner != database.Was.Owner
 		})
 	})
 
-	return slices.DeleteFunc(list, func(d objectsync.Restore) bool {
-		x, held := h[d.Name]
-		return held && x.owner == d.Now.Owner && now-x.checkedAt < restoreRetryDelay
+	return slices.DeleteFunc(pending, func(database objectsync.Restore) bool {
+		entry, blocked := h[database.Name]
+		return blocked && entry.owner == database.Now.Owner && now-entry.checkedAt < restoreRetryDelay
 	})
 }
 
-// wasChangedByUser reports whether a user has changed the owner of a held database since it was last checked.
-func (h blockedOwners) wasChangedByUser(d objectsync.Restore) bool {
-	x, held := h[d.Name]
-	return held && x.owner != d.Now.Owner
+// wasChangedByUser reports whether a user has changed the owner of a blocked database since it was last checked.
+func (h blockedOwners) wasChangedByUser(database objectsync.Restore) bool {
+	entry, blocked := h[database.Name]
+	return blocked && entry.owner != database.Now.Owner
 }
 
+// listProblems returns a message for each blocked database, sorted by name.
 func (h blockedOwners) listProblems() (texts []string) {
 	for _, name := range slices.Sorted(maps.Keys(h)) {
 		texts = append(texts, h[name].problem)

@@ -38,6 +38,7 @@ const (
 // record implements agops.DatabaseRecord.
 type record struct{ maintainer *Maintainer }
 
+// load returns the stored record, or an empty one if the stored one belongs to another resource.
 func (r record) load() ag.DatabaseRecord {
 	known := r.maintainer.Objects.Get().Databases
 	if known.AGUID != r.maintainer.Config.UID { // the record belongs to another custom resource
@@ -47,10 +48,10 @@ func (r record) load() ag.DatabaseRecord {
 	return known
 }
 
-// applyChange applies next to the record and returns once the result is on disk. It may call next twice.
-func (r record) applyChange(next func(ag.DatabaseRecord) ag.DatabaseRecord) error {
-	now := r.load()
-	if reflect.DeepEqual(next(now), now) {
+// applyChange applies change to the record and returns once the result is on disk. It may call change twice.
+func (r record) applyChange(change func(ag.DatabaseRecord) ag.DatabaseRecord) error {
+	current := r.load()
+	if reflect.DeepEqual(change(current), current) {
 		return nil
 	}
 
@@ -59,7 +60,7 @@ func (r record) applyChange(next func(ag.DatabaseRecord) ag.DatabaseRecord) erro
 			o.Databases = ag.DatabaseRecord{AGUID: r.maintainer.Config.UID}
 		}
 
-		o.Databases = next(o.Databases)
+		o.Databases = change(o.Databases)
 	})
 }
 
@@ -111,8 +112,8 @@ type recordUpdater struct {
 	record     record
 	// restoreAt is when settings that could not be applied are tried again.
 	restoreAt time.Duration
-	// ownerless holds the databases whose previous owner has no login here, each with the time since
-	// which only that login is missing.
+	// ownerless holds the databases whose previous owner has no login here. The value is the time since which that
+	// login is all that is missing.
 	ownerless map[string]time.Duration
 	blocked   blockedOwners
 	// epochWithoutLease is the epoch of a primary without a Lease.
@@ -137,37 +138,37 @@ func (k *recordUpdater) currentEpoch() int64 {
 
 // RecordLoop updates the record of databases on the primary, and copies it on a secondary, until ctx ends.
 func (m *Maintainer) RecordLoop(ctx context.Context) {
-	k := &recordUpdater{maintainer: m, session: m.NewSession(), record: record{m}, blocked: blockedOwners{}}
-	defer k.session.Close()
+	updater := &recordUpdater{maintainer: m, session: m.NewSession(), record: record{m}, blocked: blockedOwners{}}
+	defer updater.session.Close()
 
 	for round := 0; m.Pause(ctx, m.Timing().Renew); round++ {
-		err := k.runRound(ctx, round%roundsPerRead == 0)
+		err := updater.runRound(ctx, round%roundsPerRead == 0)
 		m.LogOnce("record of databases", err)
 
 		if err != nil {
-			k.session.Close()
+			updater.session.Close()
 		}
 	}
 }
 
-// runRound updates the record from the local server on the primary, and from the primary on a secondary. The argument
-// ask is true in every roundsPerRead-th round.
-func (k *recordUpdater) runRound(ctx context.Context, ask bool) error {
-	v := k.maintainer.View.Snapshot()
-	if !v.Accepted || !v.Serving() || !v.LocalKnown {
+// runRound updates the record from the local server on the primary, and from the primary on a secondary. readDue is
+// true once in roundsPerRead rounds.
+func (k *recordUpdater) runRound(ctx context.Context, readDue bool) error {
+	view := k.maintainer.View.Snapshot()
+	if !view.Accepted || !view.Serving() || !view.LocalKnown {
 		k.session.Close()
 		return nil
 	}
 
-	if v.Local.Role != ag.RolePrimary {
+	if view.Local.Role != ag.RolePrimary {
 		k.epochWithoutLease = 0
 		k.logsAt = 0
 		k.ownerless = nil
 		clear(k.blocked)
-		k.maintainer.View.Update(func(v *local.View) {
-			v.UnsavedLogs = nil
-			v.NotJoined = nil
-			v.OwnersHeld = nil
+		k.maintainer.View.Update(func(view *local.View) {
+			view.UnsavedLogs = nil
+			view.NotJoined = nil
+			view.OwnersHeld = nil
 		})
 	}
 
@@ -175,32 +176,40 @@ func (k *recordUpdater) runRound(ctx context.Context, ask bool) error {
 	defer cancel()
 
 	switch {
-	case v.Local.Role == ag.RolePrimary && (k.maintainer.deps.Holds() || !k.maintainer.HasLease()):
-		if ask && !k.record.load().Complete {
-			if err := k.mergePeerRecords(ctx); err != nil {
-				return err
-			}
+	case view.Local.Role == ag.RolePrimary && (k.maintainer.deps.Holds() || !k.maintainer.HasLease()):
+		return k.runPrimaryRound(ctx, view, readDue)
+	case view.Local.Role == ag.RoleSecondary && readDue:
+		return k.copyFromPrimary(ctx, view.Local.Primary)
+	}
+
+	return nil
+}
+
+// runPrimaryRound completes the record from the other replicas if necessary, updates it from the local server, and
+// measures the transaction logs when that is due.
+func (k *recordUpdater) runPrimaryRound(ctx context.Context, view local.Facts, readDue bool) error {
+	if readDue && !k.record.load().Complete {
+		if err := k.mergePeerRecords(ctx); err != nil {
+			return err
+		}
+	}
+
+	now := k.maintainer.Clock.Now().Mono
+	isNewPrimary := view.PrimaryKnown && now-view.PrimaryAt < local.NewPrimaryFor
+	if readDue || isNewPrimary {
+		if err := k.updateFromServer(ctx); err != nil {
+			return err
+		}
+	}
+
+	if now >= k.logsAt && !isNewPrimary {
+		k.logsAt = now + LogsEvery
+		conn, err := k.session.Open(ctx)
+		if err == nil {
+			err = k.maintainer.measureLogs(ctx, conn)
 		}
 
-		now := k.maintainer.Clock.Now().Mono
-		fresh := v.PrimaryKnown && now-v.PrimaryAt < local.NewPrimaryFor
-		if ask || fresh {
-			if err := k.updateFromServer(ctx); err != nil {
-				return err
-			}
-		}
-
-		if now >= k.logsAt && !fresh {
-			k.logsAt = now + LogsEvery
-			c, err := k.session.Open(ctx)
-			if err == nil {
-				err = k.maintainer.measureLogs(ctx, c)
-			}
-
-			k.maintainer.LogOnce("size of transaction logs", err)
-		}
-	case v.Local.Role == ag.RoleSecondary && ask:
-		return k.copyFromPrimary(ctx, v.Local.Primary)
+		k.maintainer.LogOnce("size of transaction logs", err)
 	}
 
 	return nil
@@ -216,11 +225,12 @@ func (k *recordUpdater) updateFromServer(ctx context.Context) error {
 		return err
 	}
 
+	// A task may have begun or ended during the query, so the tasks from before and after it both count.
 	busy = append(busy, k.maintainer.deps.Busy()...)
 	epoch := k.currentEpoch()
-	var restore []objectsync.Restore
+	var toRestore []objectsync.Restore
 	err = k.record.applyChange(func(r ag.DatabaseRecord) ag.DatabaseRecord {
-		r, restore = objectsync.Look(r, epoch, seen, busy)
+		r, toRestore = objectsync.Look(r, epoch, seen, busy)
 		return r
 	})
 	removed := objectsync.Removed(k.record.load(), seen)
@@ -229,14 +239,14 @@ func (k *recordUpdater) updateFromServer(ctx context.Context) error {
 		v.Removed = removed
 		v.NotJoined = &notJoined
 	})
-	restore = k.blocked.filterDue(restore, k.maintainer.Clock.Now().Mono)
+	toRestore = k.blocked.filterDue(toRestore, k.maintainer.Clock.Now().Mono)
 	defer k.maintainer.View.Update(func(v *local.View) { v.OwnersHeld = k.blocked.listProblems() })
 
-	if err != nil || len(restore) == 0 || k.maintainer.Clock.Now().Mono < k.restoreAt {
+	if err != nil || len(toRestore) == 0 || k.maintainer.Clock.Now().Mono < k.restoreAt {
 		return err
 	}
 
-	if err = k.restoreSettings(ctx, restore, epoch); err != nil && !local.InsideUnavailable(err) {
+	if err = k.restoreSettings(ctx, toRestore, epoch); err != nil && !local.InsideUnavailable(err) {
 		k.restoreAt = k.maintainer.Clock.Now().Mono + restoreRetryDelay
 	}
 
@@ -246,12 +256,12 @@ func (k *recordUpdater) updateFromServer(ctx context.Context) error {
 // readDatabases returns the user databases, without those that belong to a restore: they are neither
 // leftovers nor meant to join.
 func (k *recordUpdater) readDatabases(ctx context.Context) ([]ag.SeenDatabase, error) {
-	c, err := k.session.Open(ctx)
+	conn, err := k.session.Open(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	rows, err := mssql.Rows(c.Query(ctx, tsql.UserDatabases()))
+	rows, err := mssql.Rows(conn.Query(ctx, tsql.UserDatabases()))
 	if err != nil {
 		return nil, err
 	}
@@ -259,8 +269,8 @@ func (k *recordUpdater) readDatabases(ctx context.Context) ([]ag.SeenDatabase, e
 	var seen []ag.SeenDatabase
 	restores := k.maintainer.Objects.Get().Apart()
 	for _, row := range rows {
-		if (!row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName))) ||
-			k.maintainer.Config.Containment().System(row.Text(tsql.DatabaseName)) {
+		belongsToRestore := !row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName))
+		if belongsToRestore || k.maintainer.Config.Containment().System(row.Text(tsql.DatabaseName)) {
 			continue
 		}
 
@@ -282,28 +292,28 @@ func (k *recordUpdater) readDatabases(ctx context.Context) ([]ag.SeenDatabase, e
 // mergePeerRecords merges the records of the other instance managers into this one, and marks it complete if all
 // of them responded.
 func (k *recordUpdater) mergePeerRecords(ctx context.Context) error {
-	var silent []string
-	for _, r := range k.maintainer.Replicas() {
-		if r.Name == k.maintainer.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
+	var unreachable []string
+	for _, replica := range k.maintainer.Replicas() {
+		if replica.Name == k.maintainer.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 
-		other, err := k.maintainer.Peers.Databases(ctx, k.maintainer.Peer(r.Name))
+		peerRecord, err := k.maintainer.Peers.Databases(ctx, k.maintainer.Peer(replica.Name))
 		if err != nil && !managerapi.Unsupported(err) {
-			silent = append(silent, r.Name)
+			unreachable = append(unreachable, replica.Name)
 			continue
 		}
 
 		if err = k.record.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-			return objectsync.Merge(x, other)
+			return objectsync.Merge(x, peerRecord)
 		}); err != nil {
 			return err
 		}
 	}
 
-	if len(silent) > 0 {
+	if len(unreachable) > 0 {
 		return fmt.Errorf("%s did not tell which databases there were: new ones are created only when a person asks",
-			strings.Join(silent, ", "))
+			strings.Join(unreachable, ", "))
 	}
 
 	return k.maintainer.BeginRecord()
@@ -311,37 +321,42 @@ func (k *recordUpdater) mergePeerRecords(ctx context.Context) error {
 
 // copyFromPrimary copies the primary's record, and drops the local copies of databases that the operator has deleted.
 func (k *recordUpdater) copyFromPrimary(ctx context.Context, primary string) error {
-	p := k.maintainer.Peer(primary)
-	if p.Name == "" {
+	peer := k.maintainer.Peer(primary)
+	if peer.Name == "" {
 		return nil
 	}
 
-	theirs, err := k.maintainer.Peers.Databases(ctx, p)
+	primaryRecord, err := k.maintainer.Peers.Databases(ctx, peer)
 	if err != nil {
 		return err
 	}
 
-	if k.maintainer.Hear != nil && theirs.AGUID == k.maintainer.Config.UID {
-		k.maintainer.Hear(theirs.Wanted)
+	if k.maintainer.Hear != nil && primaryRecord.AGUID == k.maintainer.Config.UID {
+		k.maintainer.Hear(primaryRecord.Wanted)
 	}
 
-	theirs.Wanted = nil
+	primaryRecord.Wanted = nil
 
-	err = k.record.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-		// without a Lease, accept the record of the current primary even if the local epoch is higher
+	err = k.record.applyChange(func(current ag.DatabaseRecord) ag.DatabaseRecord {
+		// Without a Lease, accept the record of the current primary even if the local epoch is higher.
 		if !k.maintainer.HasLease() {
-			x.Epoch = min(x.Epoch, theirs.Epoch)
+			current.Epoch = min(current.Epoch, primaryRecord.Epoch)
 		}
 
-		return objectsync.Follow(x, theirs)
+		return objectsync.Follow(current, primaryRecord)
 	})
 	if err != nil {
 		return err
 	}
 
+	return k.dropDeletedCopies(ctx, primaryRecord)
+}
+
+// dropDeletedCopies drops the local copies of the databases that the primary's record marks as deleted.
+func (k *recordUpdater) dropDeletedCopies(ctx context.Context, primaryRecord ag.DatabaseRecord) error {
 	var deleted []ag.RecordedDatabase
-	for _, d := range theirs.Databases {
-		if d.Deleted && theirs.AGUID == k.maintainer.Config.UID {
+	for _, d := range primaryRecord.Databases {
+		if d.Deleted && primaryRecord.AGUID == k.maintainer.Config.UID {
 			deleted = append(deleted, d)
 		}
 	}
@@ -367,24 +382,25 @@ func (k *recordUpdater) copyFromPrimary(ctx context.Context, primary string) err
 	return errors.Join(errs...)
 }
 
-func (m *Maintainer) dropLeftoverCopy(ctx context.Context, d ag.RecordedDatabase) error {
-	c, _, err := m.DialStrongest(ctx)
+// dropLeftoverCopy drops this secondary's copy of a database that was deleted on the primary.
+func (m *Maintainer) dropLeftoverCopy(ctx context.Context, database ag.RecordedDatabase) error {
+	conn, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	err = mssql.ExecGuarded(ctx, c, tsql.DropLeftCopy(m.Config.Group, d))
+	err = mssql.ExecGuarded(ctx, conn, tsql.DropLeftCopy(m.Config.Group, database))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrGuard {
 		return nil // the guard failed, so the database is not the operator's to drop
 	}
 
 	if err != nil {
-		return fmt.Errorf("drop the copy of the deleted database %s: %w", d.Name, err)
+		return fmt.Errorf("drop the copy of the deleted database %s: %w", database.Name, err)
 	}
 
-	m.Log.Info("Copy of a deleted database was dropped", "database", d.Name)
+	m.Log.Info("Copy of a deleted database was dropped", "database", database.Name)
 
 	return nil
 }

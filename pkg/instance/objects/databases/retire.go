@@ -29,14 +29,14 @@ func (m *Maintainer) Retire(name, family string) (ag.RecordedDatabase, error) {
 // there are other replicas, and none responds.
 func (m *Maintainer) Holding(ctx context.Context, name string) (replicas []string, known bool) {
 	others := 0
-	for _, r := range m.Replicas() {
-		if r.Name != m.Identity.Pod && r.Mode != ag.ModeConfigurationOnly {
-			d, err := m.askPeer(ctx, r.Name, name)
-			others = others + 1
+	for _, replica := range m.Replicas() {
+		if replica.Name != m.Identity.Pod && replica.Mode != ag.ModeConfigurationOnly {
+			database, err := m.askPeer(ctx, replica.Name, name)
+			others++
 			known = known || err == nil
 
-			if d.Name != "" {
-				replicas = append(replicas, r.Name)
+			if database.Name != "" {
+				replicas = append(replicas, replica.Name)
 			}
 		}
 	}

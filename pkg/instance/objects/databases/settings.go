@@ -23,88 +23,91 @@ const OwnerLoginTimeout = 10 * time.Minute
 // created it, and has TRUSTWORTHY and DB_CHAINING off. While only the owner's login is missing, the other settings are
 // not applied again, because people may have changed them. After OwnerLoginTimeout the database keeps its
 // current owner.
-func (k *recordUpdater) restoreSettings(ctx context.Context, list []objectsync.Restore, epoch int64) error {
-	c, _, err := k.maintainer.DialStrongest(ctx)
+func (k *recordUpdater) restoreSettings(ctx context.Context, databases []objectsync.Restore, epoch int64) error {
+	conn, _, err := k.maintainer.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 	inside := k.maintainer.NewInsideSession()
 	defer inside.Close()
 
 	var errs []error
-	for _, d := range list {
+	for _, database := range databases {
 		now := k.maintainer.Clock.Now().Mono
-		since, ownerless := k.ownerless[d.Name]
-		if (ownerless && now-since >= OwnerLoginTimeout) || k.blocked.wasChangedByUser(d) {
+
+		ownerlessSince, ownerless := k.ownerless[database.Name]
+		loginTimedOut := ownerless && now-ownerlessSince >= OwnerLoginTimeout
+		if loginTimedOut || k.blocked.wasChangedByUser(database) {
+			// Stop trying, and record the current settings as the wanted ones.
 			errs = append(errs, k.record.Enter(ag.RecordedDatabase{
-				Name:             d.Name,
-				Family:           d.Family,
+				Name:             database.Name,
+				Family:           database.Family,
 				Joined:           true,
 				Epoch:            epoch,
-				DatabaseSettings: d.Now,
+				DatabaseSettings: database.Now,
 			}))
 
 			continue
 		}
 
-		c := c // the owner can be a login that only the inside of a contained group knows
+		conn := conn // replaced for this database if its owner is a login that exists only inside a contained group
 
 		var batches []string
-		missing := false
-		if d.Was.Owner != d.Now.Owner && d.Was.Owner != "" {
-			owner, err := local.PrincipalName(ctx, c, d.Was.Owner)
+		loginMissing := false
+		if database.Was.Owner != database.Now.Owner && database.Was.Owner != "" {
+			owner, err := local.PrincipalName(ctx, conn, database.Was.Owner)
 			if errors.Is(err, local.ErrNoLogin) && k.maintainer.Config.Contained {
-				var in mssql.Conn
-				if in, err = inside.Open(ctx); err == nil {
-					c = in
-					owner, err = local.PrincipalName(ctx, c, d.Was.Owner)
+				var insideConn mssql.Conn
+				if insideConn, err = inside.Open(ctx); err == nil {
+					conn = insideConn
+					owner, err = local.PrincipalName(ctx, conn, database.Was.Owner)
 				}
 			}
 
-			held := false
+			blocked := false
 			if err == nil {
-				held, err = k.blocked.checkTrigger(ctx, c, d, owner, now)
+				blocked, err = k.blocked.checkTrigger(ctx, conn, database, owner, now)
 			}
 
-			missing = errors.Is(err, local.ErrNoLogin)
+			loginMissing = errors.Is(err, local.ErrNoLogin)
 			if err != nil {
-				errs = append(errs, fmt.Errorf("give database %s back to its owner: %w", d.Name, err))
+				errs = append(errs, fmt.Errorf("give database %s back to its owner: %w", database.Name, err))
 			}
 
-			if held || err != nil {
+			if blocked || err != nil {
 				// Do not turn these options on under the current owner: they can give the database's code
 				// more rights than it had.
-				d.Was.Trustworthy = d.Was.Trustworthy && d.Now.Trustworthy
-				d.Was.Chaining = d.Was.Chaining && d.Now.Chaining
+				database.Was.Trustworthy = database.Was.Trustworthy && database.Now.Trustworthy
+				database.Was.Chaining = database.Was.Chaining && database.Now.Chaining
 			} else {
-				batches = append(batches, tsql.OwnDatabase(d.Name, owner))
+				batches = append(batches, tsql.OwnDatabase(database.Name, owner))
 				ownerless = false // the login now exists, so apply the settings that were postponed
 			}
 		}
 
-		if !ownerless && d.Was.Trustworthy != d.Now.Trustworthy {
-			batches = append(batches, tsql.SetTrustworthy(d.Name, d.Was.Trustworthy))
+		if !ownerless && database.Was.Trustworthy != database.Now.Trustworthy {
+			batches = append(batches, tsql.SetTrustworthy(database.Name, database.Was.Trustworthy))
 		}
 
-		if !ownerless && d.Was.Chaining != d.Now.Chaining {
-			batches = append(batches, tsql.SetChaining(d.Name, d.Was.Chaining))
+		if !ownerless && database.Was.Chaining != database.Now.Chaining {
+			batches = append(batches, tsql.SetChaining(database.Name, database.Was.Chaining))
 		}
 
-		for _, b := range batches {
-			if err := c.Exec(ctx, b); err != nil {
-				missing = false
-				errs = append(errs, fmt.Errorf("restore the settings of database %s: %w", d.Name, err))
+		for _, batch := range batches {
+			if err := conn.Exec(ctx, batch); err != nil {
+				loginMissing = false
+				errs = append(errs, fmt.Errorf("restore the settings of database %s: %w", database.Name, err))
 			}
 		}
 
-		if missing && !ownerless {
+		if loginMissing && !ownerless {
 			if k.ownerless == nil {
 				k.ownerless = map[string]time.Duration{}
 			}
 
-			k.ownerless[d.Name] = now
+			k.ownerless[database.Name] = now
 		}
 	}
 

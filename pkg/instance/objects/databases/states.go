@@ -24,9 +24,9 @@ func (s *survey) readStates(ctx context.Context) {
 	s.nextStates = s.maintainer.Clock.Now().Mono + statesInterval
 
 	var rows []mssql.Row
-	c, err := s.session.Open(ctx)
+	conn, err := s.session.Open(ctx)
 	if err == nil {
-		rows, err = mssql.Rows(c.Query(ctx, tsql.DatabasesNotOnline()))
+		rows, err = mssql.Rows(conn.Query(ctx, tsql.DatabasesNotOnline()))
 	}
 
 	if s.maintainer.LogOnce("states of the databases", err); err != nil {
@@ -34,19 +34,19 @@ func (s *survey) readStates(ctx context.Context) {
 		return
 	}
 
-	var all []ag.NotOnline
+	var notOnline []ag.NotOnline
 	for _, state := range []ag.DatabaseState{
 		ag.DatabaseSuspect, ag.DatabaseRecoveryPending, ag.DatabaseEmergency, ag.DatabaseRecovering, ag.DatabaseOffline,
 	} {
 		for _, row := range rows {
-			if mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == state && len(all) < maxNotOnline {
-				all = append(all, ag.NotOnline{Name: row.Text(tsql.DatabaseName), State: state})
+			if mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == state && len(notOnline) < maxNotOnline {
+				notOnline = append(notOnline, ag.NotOnline{Name: row.Text(tsql.DatabaseName), State: state})
 			}
 		}
 	}
 
 	s.maintainer.View.Update(func(v *local.View) {
-		v.NotOnline = all
+		v.NotOnline = notOnline
 		v.StatesRead = true
 	})
 }

@@ -25,12 +25,12 @@ func (m *Maintainer) ReadStrayFiles(ctx context.Context) ([]string, error) {
 	session := m.NewSysadminSession()
 	defer session.Close()
 
-	c, err := session.Open(ctx)
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	if err := m.recordStrayFiles(ctx, c); err != nil {
+	if err := m.recordStrayFiles(ctx, conn); err != nil {
 		return nil, err
 	}
 
@@ -38,13 +38,13 @@ func (m *Maintainer) ReadStrayFiles(ctx context.Context) ([]string, error) {
 }
 
 // recordStrayFiles finds the files of databases that are lost with the pod, and puts them into the view.
-func (m *Maintainer) recordStrayFiles(ctx context.Context, c mssql.Conn) error {
+func (m *Maintainer) recordStrayFiles(ctx context.Context, conn mssql.Conn) error {
 	mounts, err := volume.ReadMounts(m.Options, os.ReadFile)
 	if err != nil {
 		return err
 	}
 
-	rows, err := mssql.Rows(c.Query(ctx, tsql.LastingFiles()))
+	rows, err := mssql.Rows(conn.Query(ctx, tsql.LastingFiles()))
 	if err != nil {
 		return err
 	}

@@ -43,16 +43,17 @@ func (m *Maintainer) SurveyLoop(ctx context.Context) {
 	}
 }
 
+// runRound runs the parts of the survey that are due, and clears the results that no longer apply to this server.
 func (s *survey) runRound(ctx context.Context) {
-	v := s.maintainer.View.Snapshot()
+	view := s.maintainer.View.Snapshot()
 	now := s.maintainer.Clock.Now().Mono
-	if !v.Accepted || !v.Serving() {
+	if !view.Accepted || !view.Serving() {
 		s.session.Close()
 		s.nextSurvey = 0
-		s.maintainer.View.Update(func(v *local.View) {
-			v.Users = nil
-			v.NotOnline = nil
-			v.StatesRead = false
+		s.maintainer.View.Update(func(view *local.View) {
+			view.Users = nil
+			view.NotOnline = nil
+			view.StatesRead = false
 		})
 
 		return
@@ -60,17 +61,18 @@ func (s *survey) runRound(ctx context.Context) {
 
 	// Skip the users on a new primary until its databases have had time to come online.
 	writable := s.maintainer.Config.Group == "" ||
-		(v.LastRole == ag.RolePrimary && (!v.PrimaryKnown || now-v.PrimaryAt >= local.NewPrimaryFor))
+		(view.LastRole == ag.RolePrimary && (!view.PrimaryKnown || now-view.PrimaryAt >= local.NewPrimaryFor))
 	if !writable {
-		s.maintainer.View.Update(func(v *local.View) {
-			v.Users = nil
-			v.NotOnline = nil
-			v.StatesRead = false
+		s.maintainer.View.Update(func(view *local.View) {
+			view.Users = nil
+			view.NotOnline = nil
+			view.StatesRead = false
 		})
 	}
 
-	due := now >= s.nextSurvey || (writable && v.Users == nil)
-	if writable && (due || (len(v.NotOnline) > 0 && now >= s.nextStates)) {
+	due := now >= s.nextSurvey || (writable && view.Users == nil)
+	statesDue := len(view.NotOnline) > 0 && now >= s.nextStates
+	if writable && (due || statesDue) {
 		s.readStates(ctx)
 	}
 
@@ -80,22 +82,24 @@ func (s *survey) runRound(ctx context.Context) {
 	}
 }
 
+// readFacts stores in the view the collation, the version, damaged pages, files outside the volumes and, if withUsers
+// is true, the users without a login.
 func (s *survey) readFacts(ctx context.Context, withUsers bool) {
 	var users ag.Users
 
-	c, err := s.session.Open(ctx)
+	conn, err := s.session.Open(ctx)
 	if err == nil {
-		err = s.readCollation(ctx, c)
+		err = s.readCollation(ctx, conn)
 	}
 
 	if err == nil {
-		s.maintainer.LogOnce("version, edition and compatibility levels", s.readProduct(ctx, c))
-		s.readDamage(ctx, c)
-		s.maintainer.LogOnce("files outside the volumes", s.maintainer.recordStrayFiles(ctx, c))
+		s.maintainer.LogOnce("version, edition and compatibility levels", s.readProduct(ctx, conn))
+		s.readDamage(ctx, conn)
+		s.maintainer.LogOnce("files outside the volumes", s.maintainer.recordStrayFiles(ctx, conn))
 	}
 
 	if err == nil && withUsers {
-		users, err = s.readUsers(ctx, c)
+		users, err = s.readUsers(ctx, conn)
 	}
 
 	s.maintainer.LogOnce("collation, and users without a login", err)
@@ -119,46 +123,54 @@ func (s *survey) readCollation(ctx context.Context, c mssql.Conn) error {
 	return err
 }
 
-// readUsers returns the users without a login. In a contained group, only the logins inside count for its databases,
-// and those of both sides for the others.
-func (s *survey) readUsers(ctx context.Context, c mssql.Conn) (users ag.Users, err error) {
+// readUsers returns the users without a login. In a contained group, only the logins inside the group count for the
+// group's databases. For the other databases, the logins of the instance count too.
+func (s *survey) readUsers(ctx context.Context, conn mssql.Conn) (users ag.Users, err error) {
 	group := s.maintainer.Config.Containment()
-	read := map[string]bool{}
+	alreadyRead := map[string]bool{}
 	if group == "" {
-		return addUsers(ctx, users, read, c)
+		return addUsers(ctx, users, alreadyRead, conn)
 	}
 
 	session := s.maintainer.NewInsideSession()
 	defer session.Close()
 
-	read[group.Master()], read[group.MSDB()] = true, true
+	// Skip the group's own system databases.
+	alreadyRead[group.Master()] = true
+
+	alreadyRead[group.MSDB()] = true
 	inside, err := session.Open(ctx)
 	if err == nil {
-		users, err = addUsers(ctx, users, read, inside)
+		users, err = addUsers(ctx, users, alreadyRead, inside)
 	}
 
 	if err != nil {
 		return users, err
 	}
 
-	return addUsers(ctx, users, read, c, inside)
+	return addUsers(ctx, users, alreadyRead, conn, inside)
 }
 
-// addUsers adds those of the databases that the first session lists, and that were not read yet. It skips a database
-// that SQL Server refuses to read.
-func addUsers(ctx context.Context, users ag.Users, read map[string]bool, sessions ...mssql.Conn) (ag.Users, error) {
+// addUsers adds to users the users without a login of each database that the first session lists and that is not in
+// alreadyRead. It skips a database that SQL Server refuses to read.
+func addUsers(
+	ctx context.Context,
+	users ag.Users,
+	alreadyRead map[string]bool,
+	sessions ...mssql.Conn,
+) (ag.Users, error) {
 	databases, err := mssql.Rows(sessions[0].Query(ctx, tsql.ReadableDatabases()))
 	if err != nil {
 		return users, err
 	}
 
-	for _, d := range databases {
-		name := d.Text(tsql.DatabaseName)
-		if read[name] {
+	for _, database := range databases {
+		name := database.Text(tsql.DatabaseName)
+		if alreadyRead[name] {
 			continue
 		}
 
-		read[name] = true
+		alreadyRead[name] = true
 		rows, err := agops.OrphanedUsers(ctx, name, sessions...)
 		if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 			users.Problem = fmt.Sprintf("the users of database %s cannot be read (Msg %d)", name, e.Number)
