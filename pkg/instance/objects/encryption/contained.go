@@ -28,8 +28,8 @@ func (e *Encryptor) isRefusedByContainedGroup(err error) bool {
 
 // runWithoutLogin carries out a step in a database that the temporary login cannot enter.
 //
-// Running it as sysadmin after a check for DDL triggers would not do, because a trigger can be created between the two.
-// A confined session needs no such check: whenever a trigger appears, it has no rights outside of its database.
+// It is not safe to check for DDL triggers and then run the step as sysadmin, because a trigger can be created in
+// between. A confined session needs no such check, because a trigger has no rights outside its database there.
 func (e *Encryptor) runWithoutLogin(
 	ctx context.Context, admin mssql.Conn, plan objectsync.TDEPlan, certificate string,
 ) error {

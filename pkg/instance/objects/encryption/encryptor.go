@@ -24,8 +24,11 @@ import (
 )
 
 const (
-	// The state is read every busyEvery while something is pending, and otherwise every idleEvery.
-	busyEvery, idleEvery = 2 * time.Second, 20 * time.Second
+	// busyEvery is the pause between two readings of the state while something is pending, and idleEvery otherwise.
+	busyEvery = 2 * time.Second
+	idleEvery = 20 * time.Second
+	// policyCheckEvery is the pause between two checks for a changed policy while nothing is pending.
+	policyCheckEvery = idleEvery / 4
 	// failedPause is how long a database waits after a failure.
 	failedPause = 30 * time.Second
 	// maxPending and maxText bound the status.
@@ -51,14 +54,15 @@ type Encryptor struct {
 	deps Deps
 	last atomic.Pointer[reading]
 
-	// Only the loop uses the rest. failed has the last failure of each database, and tidy those without a
-	// leftover user.
+	// Only the loop uses the remaining fields. failed has the last failure of each database, and cleanedUp has the
+	// databases that are known to have no leftover user.
 	failed    map[string]failure
 	cleanedUp map[string]bool
 	// loginGone is true if the temporary login is known not to exist on this server.
 	loginGone bool
 }
 
+// reading is the state of encryption that one round has found.
 type reading struct {
 	ag.Encryption
 	// encrypted has the declared databases that are wholly encrypted.
@@ -84,29 +88,35 @@ func (e *Encryptor) Status() *ag.Encryption {
 
 // Encrypted reports whether a database is declared, and wholly encrypted.
 func (e *Encryptor) Encrypted(database string) bool {
-	return cmp.Or(e.last.Load(), &reading{}).encrypted[database]
+	last := e.last.Load()
+	return last != nil && last.encrypted[database]
 }
 
 // Loop carries out the policy until ctx ends.
 func (e *Encryptor) Loop(ctx context.Context) {
-	s := e.NewSysadminSession()
-	defer s.Close()
+	session := e.NewSysadminSession()
+	defer session.Close()
 
-	var next time.Duration
-	for pause := idleEvery / 4; e.Pause(ctx, pause); {
-		v := e.View.Snapshot()
+	var nextRound time.Duration
 
+	pause := policyCheckEvery
+	for e.Pause(ctx, pause) {
+		view := e.View.Snapshot()
 		config := e.CurrentConfig()
-		p, last := config.Encryption, e.last.Load()
-		if p != nil && v.Accepted && v.Serving() && !config.Paused && !e.loginGone {
+		policy := config.Encryption
+		last := e.last.Load()
+
+		applies := policy != nil && view.Accepted && view.Serving()
+		if applies && !config.Paused && !e.loginGone {
 			e.dropLeftoverLogin(ctx)
 		}
 
-		pause = idleEvery / 4
+		pause = policyCheckEvery
 
-		if p == nil || !v.Accepted || !v.Serving() || (config.Group != "" && v.LastRole != ag.RolePrimary) {
+		isNonPrimaryReplica := config.Group != "" && view.LastRole != ag.RolePrimary
+		if !applies || isNonPrimaryReplica {
 			e.last.Store(nil)
-			s.Close()
+			session.Close()
 
 			continue
 		}
@@ -114,61 +124,63 @@ func (e *Encryptor) Loop(ctx context.Context) {
 		if last == nil {
 			e.failed = map[string]failure{}
 			e.cleanedUp = map[string]bool{}
-		} else if last.Policy == p.Digest() && e.Clock.Now().Mono < next {
+		} else if last.Policy == policy.Digest() && e.Clock.Now().Mono < nextRound {
 			continue
 		}
 
-		r := &reading{Encryption: ag.Encryption{Policy: p.Digest()}, encrypted: map[string]bool{}}
-		c, err := s.Open(ctx)
+		result := &reading{Encryption: ag.Encryption{Policy: policy.Digest()}, encrypted: map[string]bool{}}
+		conn, err := session.Open(ctx)
 		if err == nil {
-			err = e.runRound(ctx, c, *p, config.IgnoredDatabases, config.Paused, r)
+			err = e.runRound(ctx, conn, *policy, config.IgnoredDatabases, config.Paused, result)
 		}
 
 		if e.LogOnce("encryption", err); err != nil {
-			r.Error = humanize.Shorten(err.Error(), maxText)
-			s.Close()
+			result.Error = humanize.Shorten(err.Error(), maxText)
+			session.Close()
 		}
 
-		e.last.Store(r)
+		e.last.Store(result)
 
-		next = e.Clock.Now().Mono + idleEvery
-		if err != nil || slices.ContainsFunc(r.Pending, func(d ag.PendingDatabase) bool { return !d.Blocked }) {
-			next = 0
+		nextRound = e.Clock.Now().Mono + idleEvery
+		if err != nil || slices.ContainsFunc(result.Pending, func(d ag.PendingDatabase) bool { return !d.Blocked }) {
+			nextRound = 0
 			pause = busyEvery
 		}
 	}
 }
 
-// runRound takes at most one step, and describes the state before it.
+// runRound creates the certificate if one is needed, and takes at most one encryption step. It describes in result the
+// state from before that step.
 func (e *Encryptor) runRound(
 	ctx context.Context,
-	c mssql.Conn,
-	p ag.EncryptionPolicy,
+	conn mssql.Conn,
+	policy ag.EncryptionPolicy,
 	ignored []string,
 	paused bool,
-	r *reading,
+	result *reading,
 ) error {
-	names, err := e.deps.Certificates(ctx, c)
+	certificateNames, err := e.deps.Certificates(ctx, conn)
 	if err != nil {
 		return fmt.Errorf("cannot read the certificates: %w", err)
 	}
 
-	if newest := objectsync.NewestCertificate(p, names); !p.FromSecret &&
-		!paused &&
-		(newest == "" || newest == p.Replace) {
-		if err := e.createCertificate(ctx, c, objectsync.CertificateName(names[newest], rand.Text()[:8])); err != nil {
+	newest := objectsync.NewestCertificate(policy, certificateNames)
+	needsCertificate := newest == "" || newest == policy.Replace
+	if !policy.FromSecret && !paused && needsCertificate {
+		name := objectsync.CertificateName(certificateNames[newest], rand.Text()[:8])
+		if err := e.createCertificate(ctx, conn, name); err != nil {
 			return fmt.Errorf("cannot create a certificate: %w", err)
 		}
 	}
 
-	databases, halted, err := e.readDatabases(ctx, c)
+	databases, halted, err := e.readDatabases(ctx, conn)
 	if err != nil {
 		return fmt.Errorf("cannot read which databases are encrypted: %w", err)
 	}
 
-	acted := paused
+	acted := paused // a round takes one step, or none while paused
 	backedUp := cmp.Or(e.CurrentConfig().Backup, &backup.Policy{}).Mode == backup.ModeManaged
-	plans := objectsync.PlanTDE(p, databases, e.Config.Group != "", ignored)
+	plans := objectsync.PlanTDE(policy, databases, e.Config.Group != "", ignored)
 	// Databases that have not failed go first, then the oldest failure: many that fail would otherwise
 	// take every round.
 	slices.SortStableFunc(plans, func(a, b objectsync.TDEPlan) int {
@@ -176,39 +188,47 @@ func (e *Encryptor) runRound(
 	})
 
 	for _, plan := range plans {
-		f, failed := e.failed[plan.Name]
+		lastFailure, failed := e.failed[plan.Name]
 		plan.Why = cmp.Or(halted[plan.Name], plan.Why)
-		switch due := !acted && (!failed || e.Clock.Now().Mono-f.at >= failedPause); {
+		due := !acted && (!failed || e.Clock.Now().Mono-lastFailure.at >= failedPause)
+
+		// An empty Why means that the database is encrypted as declared.
+		switch {
 		case plan.Step != objectsync.NoTDEStep && due:
 			acted = true
-			f = failure{at: e.Clock.Now().Mono, err: e.runStep(ctx, c, plan, names[p.Certificate])}
+			lastFailure = failure{
+				at:  e.Clock.Now().Mono,
+				err: e.runStep(ctx, conn, plan, certificateNames[policy.Certificate]),
+			}
 		case plan.Why == "" && !e.cleanedUp[plan.Name] && due:
-			f = failure{at: e.Clock.Now().Mono, err: e.cleanUpAfterStep(ctx, c, plan.Name)}
+			lastFailure = failure{at: e.Clock.Now().Mono, err: e.cleanUpAfterStep(ctx, conn, plan.Name)}
 		case plan.Step == objectsync.NoTDEStep && (plan.Why != "" || e.cleanedUp[plan.Name]):
-			f.err = nil
+			lastFailure.err = nil
 		}
 
-		if delete(e.failed, plan.Name); f.err != nil {
-			e.failed[plan.Name] = f
+		delete(e.failed, plan.Name)
+
+		if lastFailure.err != nil {
+			e.failed[plan.Name] = lastFailure
 		}
 
-		r.addDatabase(plan.PendingDatabase, f.err, e.deps.OwesFull(plan.Name), backedUp)
+		result.addDatabase(plan.PendingDatabase, lastFailure.err, e.deps.OwesFull(plan.Name), backedUp)
 	}
 
-	r.Plain = new(e.countPlain(r.Pending, databases))
+	result.Plain = new(e.countPlain(result.Pending, databases))
 
-	slices.SortFunc(r.Pending, func(a, b ag.PendingDatabase) int {
+	slices.SortFunc(result.Pending, func(a, b ag.PendingDatabase) int {
 		return cmp.Or(
 			cmp.Compare(statusPriority(a), statusPriority(b)),
 			cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)),
 			cmp.Compare(a.Name, b.Name),
 		)
 	})
-	r.MorePending = max(len(r.Pending)-maxPending, 0)
-	r.Pending = r.Pending[:len(r.Pending)-r.MorePending]
+	result.MorePending = max(len(result.Pending)-maxPending, 0)
+	result.Pending = result.Pending[:len(result.Pending)-result.MorePending]
 
-	unmatched := objectsync.UnmatchedPatterns(p, databases)
-	r.UnmatchedPatterns = unmatched[:min(len(unmatched), maxPending)]
+	unmatched := objectsync.UnmatchedPatterns(policy, databases)
+	result.UnmatchedPatterns = unmatched[:min(len(unmatched), maxPending)]
 
 	return nil
 }
@@ -244,12 +264,13 @@ func isPlain(d objectsync.TDE) bool {
 	return true
 }
 
-// statusPriority puts first what must not be cut from the status: a block of a rotation, and then any other block.
-func statusPriority(d ag.PendingDatabase) int {
+// statusPriority orders the pending databases, lowest first, so that a truncated status keeps the important ones: a
+// blocked rotation, then any other blocked database, then the rest.
+func statusPriority(database ag.PendingDatabase) int {
 	switch {
-	case d.Blocked && !d.WithoutKey:
+	case database.Blocked && !database.WithoutKey:
 		return 0
-	case d.Blocked:
+	case database.Blocked:
 		return 1
 	}
 
@@ -264,63 +285,67 @@ const (
 	msgInUseOnSecondary      = 33123
 )
 
-// addDatabase describes a database. backedUp is true if the operator takes the log backups.
-func (r *reading) addDatabase(d ag.PendingDatabase, failed error, owesFull, backedUp bool) {
-	r.encrypted[d.Name] = d.Why == ""
+// addDatabase counts a database as encrypted, or lists it as pending with the reason. backedUp is true if the operator
+// takes the log backups.
+func (r *reading) addDatabase(database ag.PendingDatabase, stepErr error, owesFull, backedUp bool) {
+	r.encrypted[database.Name] = database.Why == ""
 	refused := func(numbers ...int32) bool {
-		return failed != nil && slices.ContainsFunc(numbers, mssql.AsError(failed).Has)
+		return stepErr != nil && slices.ContainsFunc(numbers, mssql.AsError(stepErr).Has)
 	}
 	switch {
 	case refused(msgSerialized):
-		d.Why = "waits for the end of a backup or a seeding"
+		database.Why = "waits for the end of a backup or a seeding"
 	case refused(msgNoLock, msgNoLockOnIt):
-		d.Why = "waits for a lock that another session holds"
+		database.Why = "waits for a lock that another session holds"
 	case refused(msgNeedsLogBackup):
-		d.Why = "waits for a log backup, which SQL Server demands after two changes of its key"
-		d.Blocked = !backedUp
+		database.Why = "waits for a log backup, which SQL Server demands after two changes of its key"
+		database.Blocked = !backedUp
 	case refused(msgInUseOnSecondary):
-		d.Why = "waits until its last encryption scan has reached the secondaries"
-	case failed != nil:
-		d.Why = "cannot be changed: " + humanize.Shorten(failed.Error(), maxText)
-		d.Blocked = true
-	case d.Why == "" && owesFull:
-		d.Why = "is encrypted, and waits for a full backup"
-	case d.Why == "":
+		database.Why = "waits until its last encryption scan has reached the secondaries"
+	case stepErr != nil:
+		database.Why = "cannot be changed: " + humanize.Shorten(stepErr.Error(), maxText)
+		database.Blocked = true
+	case database.Why == "" && owesFull:
+		database.Why = "is encrypted, and waits for a full backup"
+	case database.Why == "":
 		r.Encrypted++
 		return
 	}
 
-	if d.Blocked && d.WithoutKey {
+	if database.Blocked && database.WithoutKey {
 		r.BlockedWithoutKey++
 	}
 
-	r.Pending = append(r.Pending, d)
+	r.Pending = append(r.Pending, database)
 }
 
-func (e *Encryptor) createCertificate(ctx context.Context, c mssql.Conn, name string) error {
+// createCertificate creates a certificate in master, with the master key that protects it, and reports it to the
+// operator.
+func (e *Encryptor) createCertificate(ctx context.Context, conn mssql.Conn, name string) error {
 	password, err := local.RandomPassword()
 	if err == nil {
-		err = c.Exec(ctx, tsql.CreateMasterKey(password))
+		err = conn.Exec(ctx, tsql.CreateMasterKey(password))
 	}
 
 	if err == nil {
-		err = c.Exec(ctx, tsql.CreateEncryptionCertificate(name))
+		err = conn.Exec(ctx, tsql.CreateEncryptionCertificate(name))
 	}
 
 	if err == nil {
 		e.Log.Info("Certificate for encryption was created", "certificate", name)
-		_, err = e.deps.Certificates(ctx, c)
+		_, err = e.deps.Certificates(ctx, conn)
 	}
 
 	return err
 }
 
-// readDatabases also returns, by name, why a scan needs a person.
+// readDatabases returns the encryption state of the user databases. halted says, by database name, why an encryption
+// scan has stopped and needs manual action.
 func (e *Encryptor) readDatabases(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 ) (all []objectsync.TDE, halted map[string]string, _ error) {
-	rows, err := mssql.Rows(c.Query(ctx, tsql.EncryptionStates()))
+	rows, err := mssql.Rows(conn.Query(ctx, tsql.EncryptionStates()))
 	objects := e.Objects.Get()
 	apart := objects.Apart()
 
@@ -344,15 +369,18 @@ func (e *Encryptor) readDatabases(
 				Percent:     int(row.Int(tsql.EncryptionPercent)),
 				Certificate: strings.ToUpper(hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint))),
 			})
-			if d := &all[len(all)-1]; d.State != objectsync.Unencrypted && d.State != objectsync.Encrypted {
+			if d := all[len(all)-1]; d.State != objectsync.Unencrypted && d.State != objectsync.Encrypted {
 				halted[name] = encryptionscan.WhyHalted(name, row)
 			}
 		}
 	}
 
 	for i := range all {
-		if halted[all[i].Name] != "" { // like one that is offline, it is blocked, and the others do not wait for it
-			all[i].Online, all[i].State = false, objectsync.Unencrypted
+		// Treat a database with a halted scan as offline, so that it counts as blocked and the others do
+		// not wait for it.
+		if halted[all[i].Name] != "" {
+			all[i].Online = false
+			all[i].State = objectsync.Unencrypted
 		}
 	}
 

@@ -21,7 +21,7 @@ const stepTimeout = time.Minute
 
 // runStep runs one statement in a database as a temporary login, because DDL triggers of the database run
 // with the session's rights.
-func (e *Encryptor) runStep(ctx context.Context, c mssql.Conn, plan objectsync.TDEPlan, certificate string) error {
+func (e *Encryptor) runStep(ctx context.Context, admin mssql.Conn, plan objectsync.TDEPlan, certificate string) error {
 	if certificate == "" {
 		return errors.New(
 			"this server lacks the certificate in status.encryption; see the condition EncryptionKeysInSync",
@@ -36,18 +36,21 @@ func (e *Encryptor) runStep(ctx context.Context, c mssql.Conn, plan objectsync.T
 	delete(e.cleanedUp, plan.Name)
 
 	e.loginGone = false
-	err := e.runAsLogin(ctx, c, plan.Name, certificate, statement)
+	err := e.runAsLogin(ctx, admin, plan.Name, certificate, statement)
 	if e.isRefusedByContainedGroup(err) {
-		err = e.runWithoutLogin(ctx, c, plan, certificate)
+		err = e.runWithoutLogin(ctx, admin, plan, certificate)
 	}
 
 	if err == nil {
 		e.Log.Info("Encryption has advanced", "database", plan.Name, "statement", statement)
 	}
 
-	return cmp.Or(err, e.cleanUpAfterStep(ctx, c, plan.Name))
+	cleanUpErr := e.cleanUpAfterStep(ctx, admin, plan.Name) // also after a failure
+
+	return cmp.Or(err, cleanUpErr)
 }
 
+// runAsLogin creates the temporary login, admits it to the database, and runs statement there as that login.
 func (e *Encryptor) runAsLogin(ctx context.Context, admin mssql.Conn, database, certificate, statement string) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
@@ -65,31 +68,31 @@ func (e *Encryptor) runAsLogin(ctx context.Context, admin mssql.Conn, database, 
 		return err
 	}
 
-	c, err := e.Dial(ctx, tsql.EncryptionLogin, password)
+	conn, err := e.Dial(ctx, tsql.EncryptionLogin, password)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	if err := c.Exec(ctx, tsql.Open(database)); err != nil {
+	if err := conn.Exec(ctx, tsql.Open(database)); err != nil {
 		return err
 	}
 
-	return c.Exec(ctx, statement)
+	return conn.Exec(ctx, statement)
 }
 
-// cleanUpAfterStep removes what a step has left, also one of an earlier primary.
-func (e *Encryptor) cleanUpAfterStep(ctx context.Context, c mssql.Conn, database string) error {
+// cleanUpAfterStep drops the temporary login and its user in the database. An earlier primary may have left them, too.
+func (e *Encryptor) cleanUpAfterStep(ctx context.Context, admin mssql.Conn, database string) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 
-	if err := dropLogin(ctx, c); err != nil {
+	if err := dropLogin(ctx, admin); err != nil {
 		return err
 	}
 
 	e.loginGone = true
-	users, err := mssql.Rows(c.Query(ctx, tsql.HasEncryptionUser(database)))
+	users, err := mssql.Rows(admin.Query(ctx, tsql.HasEncryptionUser(database)))
 	if len(users) > 0 {
 		err = leastprivilege.Exec(ctx, e.DialSysadmin, database, tsql.DismissEncryptionLogin())
 	}
@@ -99,7 +102,8 @@ func (e *Encryptor) cleanUpAfterStep(ctx context.Context, c mssql.Conn, database
 	return err
 }
 
-// dropLeftoverLogin covers a step that was interrupted, also on a server that is no longer the primary.
+// dropLeftoverLogin drops the temporary login of a step that was interrupted, also on a server that is no longer the
+// primary.
 func (e *Encryptor) dropLeftoverLogin(ctx context.Context) {
 	err := e.WithSysadminFor(ctx, stepTimeout, dropLogin)
 	e.LogOnce("temporary login for encryption", err)
