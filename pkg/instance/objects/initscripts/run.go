@@ -24,18 +24,18 @@ const scriptTimeout = time.Hour
 // createAndInitialize creates the database and runs all scripts, up to the first that fails.
 func (j *job) createAndInitialize(
 	ctx context.Context,
-	t ag.DatabaseTask,
+	task ag.DatabaseTask,
 	init ag.InitTask,
 	progress func(string, int),
 ) (ag.InitReport, error) {
 	record := &initscript.Record{InitReport: ag.InitReport{Run: init.Run}, Open: true}
 	for i, content := range init.Scripts {
-		s, err := initscript.Read(j.name, content)
+		script, err := initscript.Read(j.name, content)
 		if err != nil {
 			return ag.InitReport{}, fmt.Errorf("init script %d: %w", i+1, err)
 		}
 
-		record.Digests = append(record.Digests, s.Digest)
+		record.Digests = append(record.Digests, script.Digest)
 	}
 
 	if init.MasterKey != "" {
@@ -45,7 +45,7 @@ func (j *job) createAndInitialize(
 	}
 
 	password := rand.Text() // it exists only here
-	err := j.runner.create(ctx, t, func(ctx context.Context) (string, error) {
+	err := j.runner.create(ctx, task, func(ctx context.Context) (string, error) {
 		return j.login, j.execAsSysadmin(ctx, tsql.CreateInitLogin(j.login, password).Text())
 	}, progress)
 	if err == nil {
@@ -54,19 +54,21 @@ func (j *job) createAndInitialize(
 
 	ctx = context.WithoutCancel(ctx) // each step has its own limit
 
-	untidy := j.cleanUp(ctx)
-	d, unseen := j.readDatabase(ctx)
-	if report := d.toReport(); unseen == nil && report.State == ag.InitUnfinished {
-		j.runner.LogOnce("temporary logins of init scripts", untidy)
-		j.runner.needsSweep.CompareAndSwap(false, untidy != nil)
+	cleanUpErr := j.cleanUp(ctx)
+	db, readErr := j.readDatabase(ctx)
+	if report := db.toReport(); readErr == nil && report.State == ag.InitUnfinished {
+		j.runner.LogOnce("temporary logins of init scripts", cleanUpErr)
+		j.runner.needsSweep.CompareAndSwap(false, cleanUpErr != nil)
 		report.Failure = cmp.Or(record.Failure, report.Failure)
 
 		return report, nil
 	}
 
-	return d.toReport(), cmp.Or(err, untidy, unseen)
+	return db.toReport(), cmp.Or(err, cleanUpErr, readErr)
 }
 
+// runScripts creates the master key, if one is wanted, and runs the scripts in order. It writes the record before and
+// after each script. A script's failure is stored in record.Failure.
 func (j *job) runScripts(
 	ctx context.Context,
 	record *initscript.Record,
@@ -74,8 +76,8 @@ func (j *job) runScripts(
 	password string,
 	progress func(string, int),
 ) error {
-	d, err := j.readDatabase(ctx)
-	if err != nil || d == nil || !d.ownedByInitLogin { // a person has created one in the meantime
+	db, err := j.readDatabase(ctx)
+	if err != nil || db == nil || !db.ownedByInitLogin { // a user has created a database of this name in the meantime
 		return err
 	}
 
@@ -83,7 +85,7 @@ func (j *job) runScripts(
 		return err
 	}
 
-	record.Created = d.created
+	record.Created = db.created
 	if init.MasterKey != "" {
 		if err := j.execInDatabase(ctx, tsql.CreateDatabaseMasterKey(init.MasterKey)); err != nil {
 			record.Failure = &ag.InitFailure{Cause: ag.InitNoMasterKey, Msg: mssql.AsError(err).Number}
@@ -92,7 +94,7 @@ func (j *job) runScripts(
 	}
 
 	for i, content := range init.Scripts {
-		s, err := initscript.Read(j.name, content) // again, so that only one is held in batches
+		script, err := initscript.Read(j.name, content) // parsed again, so that only one parsed script is in memory
 		if err != nil {
 			return err
 		}
@@ -106,9 +108,8 @@ func (j *job) runScripts(
 
 		j.runner.Log.Info("Init script was started", "database", j.name, "script", i+1)
 
-		if record.Failure, err = j.runScript(ctx, s, password, func(percent int) {
-			progress(step, percent)
-		}); err != nil {
+		record.Failure, err = j.runScript(ctx, script, password, func(percent int) { progress(step, percent) })
+		if err != nil {
 			return err
 		}
 
@@ -126,21 +127,22 @@ func (j *job) runScripts(
 	return nil
 }
 
-// runScript runs one script in a session of its own. An error means that it was interrupted.
+// runScript runs one script in a session of its own, and returns how it failed, or nil. An error means that it was
+// interrupted.
 func (j *job) runScript(
 	ctx context.Context,
-	s initscript.Script,
+	script initscript.Script,
 	password string,
 	progress func(percent int),
 ) (*ag.InitFailure, error) {
-	c, err := j.dialAsInitLogin(ctx, password)
+	conn, err := j.dialAsInitLogin(ctx, password)
 	if err != nil {
 		return nil, err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	stream, ok := c.(mssql.Streamer)
+	stream, ok := conn.(mssql.Streamer)
 	if !ok {
 		return nil, errors.New("the connection cannot run scripts")
 	}
@@ -148,25 +150,25 @@ func (j *job) runScript(
 	ctx, cancel := context.WithTimeout(ctx, scriptTimeout)
 	defer cancel()
 
-	for i, b := range s.Batches {
-		progress(100 * i / len(s.Batches))
+	for i, batch := range script.Batches {
+		progress(100 * i / len(script.Batches))
 
-		for range b.Count {
+		for range batch.Count {
 			var first firstError
-			err := stream.Stream(ctx, b.Text, &first)
+			err := stream.Stream(ctx, batch.Text, &first)
 			switch {
 			case err == nil:
 			case errors.Is(ctx.Err(), context.DeadlineExceeded):
-				return &ag.InitFailure{Cause: ag.InitTimeout, Line: b.Line(1)}, nil
+				return &ag.InitFailure{Cause: ag.InitTimeout, Line: batch.Line(1)}, nil
 			case ctx.Err() != nil || first.msg == 0:
 				return nil, errInterrupted
-			case !b.GoOn:
-				return &ag.InitFailure{Cause: ag.InitError, Line: b.Line(first.line), Msg: first.msg}, nil
+			case !batch.GoOn:
+				return &ag.InitFailure{Cause: ag.InitError, Line: batch.Line(first.line), Msg: first.msg}, nil
 			}
 		}
 	}
 
-	row, err := mssql.FirstRow(c.Query(ctx, tsql.InitSession()))
+	row, err := mssql.FirstRow(conn.Query(ctx, tsql.InitSession()))
 	switch {
 	case err != nil:
 		return nil, errInterrupted
@@ -179,7 +181,7 @@ func (j *job) runScript(
 	return nil, nil
 }
 
-// errInterrupted stands for the error of the session, which can quote the script.
+// errInterrupted replaces the error of the session, whose text can quote the script.
 var errInterrupted = errors.New("the init script was interrupted")
 
 // dialAsInitLogin opens a session of the temporary login in its database.
@@ -187,17 +189,17 @@ func (j *job) dialAsInitLogin(ctx context.Context, password string) (mssql.Conn,
 	ctx, cancel := context.WithTimeout(ctx, local.LoginTimeout+statementTimeout)
 	defer cancel()
 
-	c, err := j.runner.Dial(ctx, j.login, password)
+	conn, err := j.runner.Dial(ctx, j.login, password)
 	if err != nil {
 		return nil, err
 	}
 
-	if err := c.Exec(ctx, tsql.Open(j.name)); err != nil {
-		_ = c.Close()
+	if err := conn.Exec(ctx, tsql.Open(j.name)); err != nil {
+		_ = conn.Close()
 		return nil, err
 	}
 
-	return c, nil
+	return conn, nil
 }
 
 // firstError keeps the number and the line of a batch's first error, and drops everything else.
@@ -207,7 +209,8 @@ type firstError struct {
 }
 
 func (f *firstError) Notice(n mssql.Notice) error {
-	if n.Class > 10 && f.msg == 0 {
+	const maxInformationalClass = 10
+	if n.Class > maxInformationalClass && f.msg == 0 {
 		f.msg = n.Number
 		if n.Procedure == "" {
 			f.line = int(n.Line)

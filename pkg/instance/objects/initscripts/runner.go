@@ -46,7 +46,7 @@ type work struct {
 	done chan struct{}
 }
 
-// New returns a runner whose Rounds the caller starts.
+// New returns a Runner whose Loop the caller starts.
 func New(server *local.Server, create Create) *Runner {
 	return &Runner{Server: server, create: create, queue: task.NewQueue(), working: map[string]work{}}
 }
@@ -76,22 +76,26 @@ func (r *Runner) Loop(ctx context.Context) {
 		})
 	})
 
-	for swept := int64(-1); r.Pause(ctx, sweepEvery); {
+	sweptStart := int64(-1) // the number of the server start in which the last sweep ran
+	for r.Pause(ctx, sweepEvery) {
 		v := r.View.Snapshot()
+
 		start := r.Starts.Load()
-		if v.Accepted && v.Serving() && (r.needsSweep.Swap(false) || swept != start) {
+		serving := v.Accepted && v.Serving()
+		if serving && (r.needsSweep.Swap(false) || sweptStart != start) {
 			err := r.Sweep(ctx)
 			if r.LogOnce("temporary logins of init scripts", err); err != nil {
 				r.needsSweep.Store(true)
 			}
 
-			swept = start
+			sweptStart = start
 		}
 	}
 }
 
-// reserveDatabase reserves a database. If other work has it, busy is closed when that ends.
-func (r *Runner) reserveDatabase(login string, w work) (release func(), busy <-chan struct{}) {
+// reserveDatabase reserves the database of a temporary login, and returns the function that releases it. If the
+// database is already reserved, release is nil, and busy is closed when that reservation ends.
+func (r *Runner) reserveDatabase(login string, newWork work) (release func(), busy <-chan struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -99,45 +103,47 @@ func (r *Runner) reserveDatabase(login string, w work) (release func(), busy <-c
 		return nil, other.done
 	}
 
-	w.done = make(chan struct{})
-	r.working[login] = w
+	newWork.done = make(chan struct{})
+	r.working[login] = newWork
 
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		delete(r.working, login)
-		close(w.done)
+		close(newWork.done)
 	}, nil
 }
 
 // Do carries out one task. The report is nil if there is an error.
 func (r *Runner) Do(
 	ctx context.Context,
-	t ag.DatabaseTask,
+	databaseTask ag.DatabaseTask,
 	init ag.InitTask,
 	progress func(string, int),
 ) (*ag.InitReport, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	j := r.newJob(t.Name)
+	job := r.newJob(databaseTask.Name)
 
-	w := work{stop: stop}
+	newWork := work{stop: stop}
 	if len(init.Scripts) > 0 {
-		w.run = init.Run
+		newWork.run = init.Run
 	}
 
-	release, busy := r.reserveDatabase(j.login, w)
-	for ; release == nil; release, busy = r.reserveDatabase(j.login, w) {
+	release, busy := r.reserveDatabase(job.login, newWork)
+	for release == nil {
 		select {
 		case <-busy:
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
+
+		release, busy = r.reserveDatabase(job.login, newWork)
 	}
 
 	defer release()
 
-	report, err := j.runTask(ctx, t, init, progress)
+	report, err := job.runTask(ctx, databaseTask, init, progress)
 	if err != nil {
 		r.needsSweep.Store(true)
 		return nil, err
@@ -149,8 +155,8 @@ func (r *Runner) Do(
 // Adopt is called before another task uses a database, and returns its record. From then on an unfinished database can
 // hold a person's data, so it never counts as unfinished again.
 func (r *Runner) Adopt(ctx context.Context, name string) (*ag.InitReport, error) {
-	j := r.newJob(name)
-	release, _ := r.reserveDatabase(j.login, work{})
+	job := r.newJob(name)
+	release, _ := r.reserveDatabase(job.login, work{})
 	if release == nil {
 		return nil, &ag.Error{
 			Kind:    ag.ErrUnreachable,
@@ -160,18 +166,18 @@ func (r *Runner) Adopt(ctx context.Context, name string) (*ag.InitReport, error)
 
 	defer release()
 
-	d, err := j.readDatabase(ctx)
-	if err != nil || d == nil {
+	db, err := job.readDatabase(ctx)
+	if err != nil || db == nil {
 		return nil, nil // the task itself tells what is wrong with the database
 	}
 
-	if d.toReport().State == ag.InitUnfinished {
-		if err = j.markKept(ctx, d); err != nil {
+	if db.toReport().State == ag.InitUnfinished {
+		if err = job.markKept(ctx, db); err != nil {
 			return nil, fmt.Errorf("record that database %s is used without its init scripts: %w", name, err)
 		}
 	}
 
-	report := d.toReport()
+	report := db.toReport()
 
 	return &report, nil
 }
@@ -188,27 +194,28 @@ func (r *Runner) Sweep(ctx context.Context) error {
 		return err
 	}
 
-	var failed error
-	for _, l := range logins {
-		j := newJobForLogin(r, l.Text(tsql.LoginColumn), databases)
-		if release, _ := r.reserveDatabase(j.login, work{}); release != nil {
-			if err := j.cleanUp(ctx); err != nil {
-				failed = err
+	var lastErr error
+	for _, login := range logins {
+		job := newJobForLogin(r, login.Text(tsql.LoginColumn), databases)
+		if release, _ := r.reserveDatabase(job.login, work{}); release != nil {
+			if err := job.cleanUp(ctx); err != nil {
+				lastErr = err
 			}
 
 			release()
 		}
 	}
 
-	return failed
+	return lastErr
 }
 
-// newJobForLogin finds the database of a temporary login. The job has no name if there is none.
-func newJobForLogin(r *Runner, login string, databases []mssql.Row) *job {
-	j := &job{runner: r, login: login}
-	for _, d := range databases {
-		name := d.Text(tsql.DatabaseName)
-		if d.Text(tsql.InitOwner) == login || (j.name == "" && loginOf(name) == login) {
+// newJobForLogin returns the job for a temporary login and its database. The job has no name if the login has no
+// database.
+func newJobForLogin(runner *Runner, login string, databases []mssql.Row) *job {
+	j := &job{runner: runner, login: login}
+	for _, row := range databases {
+		name := row.Text(tsql.DatabaseName)
+		if row.Text(tsql.InitOwner) == login || (j.name == "" && loginOf(name) == login) {
 			j.name = name
 		}
 	}

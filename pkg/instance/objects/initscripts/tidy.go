@@ -16,8 +16,8 @@ import (
 // cleanUp gives the database to sa and drops the temporary login, if there is one. It can be repeated after any step.
 func (j *job) cleanUp(ctx context.Context) error {
 	logins, err := j.runner.SysadminRows(ctx, statementTimeout, tsql.InitLogins())
-	if err != nil ||
-		!slices.ContainsFunc(logins, func(l mssql.Row) bool { return l.Text(tsql.LoginColumn) == j.login }) {
+	isJobLogin := func(row mssql.Row) bool { return row.Text(tsql.LoginColumn) == j.login }
+	if err != nil || !slices.ContainsFunc(logins, isJobLogin) {
 		return err
 	}
 
@@ -25,11 +25,10 @@ func (j *job) cleanUp(ctx context.Context) error {
 		return err
 	}
 
-	d, err := j.readDatabase(ctx)
+	db, err := j.readDatabase(ctx)
 	if err == nil &&
-		d != nil &&
-		(d.ownedByInitLogin || (d.record != nil && d.record.Open && d.record.Created == d.created)) {
-		err = j.transferToSA(ctx, d)
+		db != nil && db.needsTransfer() {
+		err = j.transferToSA(ctx, db)
 	}
 
 	if err != nil {
@@ -41,47 +40,58 @@ func (j *job) cleanUp(ctx context.Context) error {
 	})
 }
 
-// transferToSA changes the owner. That needs rights on the server and fires DDL triggers, so those of the scripts are
-// disabled for that time.
-func (j *job) transferToSA(ctx context.Context, d *database) error {
+// needsTransfer reports whether the temporary login still owns the database, or the transfer to sa was not completed.
+func (d *database) needsTransfer() bool {
+	if d.ownedByInitLogin {
+		return true
+	}
+
+	return d.record != nil && d.record.Open && d.record.Created == d.created
+}
+
+// transferToSA makes sa the owner of the database. That needs rights on the server and fires DDL triggers, so the
+// triggers that the scripts created are disabled meanwhile.
+func (j *job) transferToSA(ctx context.Context, db *database) error {
 	triggers, err := j.runner.SysadminRows(ctx, statementTimeout, tsql.EnabledTriggers(j.name))
 	if err != nil {
 		return err
 	}
 
-	r := d.record
-	for _, t := range triggers {
-		if name := t.Text(tsql.EnteredTrigger); !slices.Contains(r.Triggers, name) {
-			r.Triggers = append(r.Triggers, name)
+	record := db.record
+	for _, trigger := range triggers {
+		if name := trigger.Text(tsql.EnteredTrigger); !slices.Contains(record.Triggers, name) {
+			record.Triggers = append(record.Triggers, name)
 		}
 	}
 
 	// Without a record only the owner tells that the database is unfinished, so the login stays if this fails.
-	r.Open = true
-	if err := j.writeRecord(ctx, r); err != nil {
+	record.Open = true
+	if err := j.writeRecord(ctx, record); err != nil {
 		return err
 	}
 
 	err = j.runner.WithSysadminFor(ctx, statementTimeout, func(ctx context.Context, c mssql.Conn) (err error) {
-		for _, b := range tsql.GiveDatabase(j.name, d.sa) {
-			if err = c.Exec(ctx, b); err != nil {
+		for _, batch := range tsql.GiveDatabase(j.name, db.sa) {
+			if err = c.Exec(ctx, batch); err != nil {
 				break
 			}
 		}
 
-		return cmp.Or(err, c.Exec(ctx, tsql.SetMultiUser(j.name)))
+		multiUserErr := c.Exec(ctx, tsql.SetMultiUser(j.name)) // also after a failure
+
+		return cmp.Or(err, multiUserErr)
 	})
 	if err != nil {
 		return err
 	}
 
 	var batches []tsql.InDatabase
-	for _, name := range r.Triggers {
+	for _, name := range record.Triggers {
 		batches = append(batches, tsql.EnableTrigger(name))
 	}
 
-	r.Open = false
-	r.Triggers = nil
+	record.Open = false
+	record.Triggers = nil
 
-	return j.execInDatabase(ctx, append(batches, tsql.SetInitRecord(r.String()))...)
+	return j.execInDatabase(ctx, append(batches, tsql.SetInitRecord(record.String()))...)
 }
