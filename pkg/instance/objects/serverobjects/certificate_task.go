@@ -23,7 +23,7 @@ func InstallCertificate(ctx context.Context, c mssql.Conn, t ag.CertificateTask)
 
 	w := SetWriter{Conn: c}
 	err = w.Certificates(ctx, []serverset.Certificate{{
-		Name:       cmp.Or(t.Name, spareName(thumbprint)),
+		Name:       cmp.Or(t.Name, fallbackCertificateName(thumbprint)),
 		Thumbprint: thumbprint,
 		Public:     hexOf(t.DER()),
 		Private:    hexOf(t.PrivateKey),
@@ -56,6 +56,6 @@ func proveKey(ctx context.Context, c mssql.Conn, t ag.CertificateTask) error {
 	return err
 }
 
-// spareName is for a certificate that comes without a name, or whose name another one has. Databases know
+// fallbackCertificateName is for a certificate that comes without a name, or whose name another one has. Databases know
 // only the thumbprint.
-func spareName(thumbprint string) string { return "imported_" + thumbprint }
+func fallbackCertificateName(thumbprint string) string { return "imported_" + thumbprint }

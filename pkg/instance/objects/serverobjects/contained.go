@@ -105,7 +105,7 @@ func (cp *Copier) InsideLoop(ctx context.Context) {
 	var next, failing time.Duration
 	for cp.Config.Contained && cp.Pause(ctx, cp.Timing().Renew) {
 		v, now, sa := cp.View.Snapshot(), cp.Clock.Now().Mono, cp.publishedSA()
-		cp.otherKey.Store(new(volume.OtherMachineKey(cp.Options, cp.Config, cp.Identity.Pod)))
+		cp.machineKeyProblem.Store(new(volume.OtherMachineKey(cp.Options, cp.Config, cp.Identity.Pod)))
 
 		if !v.Accepted || !v.Serving() || !v.LocalKnown || v.Local.Role != ag.RolePrimary {
 			next = 0
@@ -119,13 +119,13 @@ func (cp *Copier) InsideLoop(ctx context.Context) {
 			continue
 		}
 
-		err := cp.followSA(ctx, sa)
+		err := cp.syncInsideSA(ctx, sa)
 		cp.LogOnce("logins inside the contained group", err)
 
 		switch {
 		case err == nil:
 			applied = sa
-			next = now + comparedAgain
+			next = now + recompareInterval
 			failing = 0
 			cp.insideProblem.Store(nil)
 		case failing == 0:
@@ -133,7 +133,7 @@ func (cp *Copier) InsideLoop(ctx context.Context) {
 		case now-failing >= insideTimeout:
 			// each try can leave failed logins in the error log
 			applied = sa
-			next = now + comparedAgain
+			next = now + recompareInterval
 			cp.insideProblem.Store(new("cannot manage the logins inside the contained group: " + err.Error()))
 		}
 	}
@@ -141,7 +141,7 @@ func (cp *Copier) InsideLoop(ctx context.Context) {
 
 // InsideProblems returns what keeps this replica from serving its contained group: another machine key, or no way in.
 func (cp *Copier) InsideProblems() (problems []string) {
-	for _, p := range []*string{cp.otherKey.Load(), cp.insideProblem.Load()} {
+	for _, p := range []*string{cp.machineKeyProblem.Load(), cp.insideProblem.Load()} {
 		if p != nil && *p != "" {
 			problems = append(problems, *p)
 		}
@@ -152,7 +152,7 @@ func (cp *Copier) InsideProblems() (problems []string) {
 
 // publishedSA returns the zero value until this primary has read its logins.
 func (cp *Copier) publishedSA() (sa ag.Login) {
-	cp.logins.with(func(l *loginCopies) {
+	cp.logins.withLock(func(l *loginCopies) {
 		if i := slices.IndexFunc(l.logins, isSA); l.primary && i >= 0 {
 			sa = l.logins[i]
 		}
@@ -163,7 +163,7 @@ func (cp *Copier) publishedSA() (sa ag.Login) {
 
 func isSA(l ag.Login) bool { return l.SID == ag.SIDOfSA }
 
-func (cp *Copier) followSA(ctx context.Context, outside ag.Login) error {
+func (cp *Copier) syncInsideSA(ctx context.Context, outside ag.Login) error {
 	s := cp.NewInsideSession()
 	defer s.Close()
 
@@ -185,7 +185,7 @@ func (cp *Copier) followSA(ctx context.Context, outside ag.Login) error {
 func (w *SetWriter) DefaultDatabases(ctx context.Context, all []ag.Login) error {
 	here, err := readLogins(ctx, w.Conn)
 	for _, l := range all {
-		has, exists := counterpart(here.Logins, l)
+		has, exists := findCounterpart(here.Logins, l)
 		if err == nil &&
 			exists &&
 			has.Database == "master" &&
@@ -193,7 +193,8 @@ func (w *SetWriter) DefaultDatabases(ctx context.Context, all []ag.Login) error 
 			slices.Contains(here.Databases, l.Database) {
 			want := has
 			want.Database = l.Database
-			err = w.check("the default database of login "+l.Name, execSecret(ctx, w.Conn, tsql.ChangeLogin(has, want)))
+			err = w.recordIfRefused("the default database of login "+l.Name,
+				execSecret(ctx, w.Conn, tsql.ChangeLogin(has, want)))
 		}
 	}
 

@@ -16,8 +16,8 @@ import (
 type Copier struct {
 	*local.Server
 	leaseState func() lease.State
-	// lists is nil if nothing is copied.
-	lists  Lister
+	// lister is nil if nothing is copied.
+	lister Lister
 	logins loginCopies
 	jobs   jobCopier
 	// roundAsked requests a round now. The loop closes the channel that it receives when that round has ended.
@@ -27,8 +27,8 @@ type Copier struct {
 	loginTasks *task.Queue
 	// windowsTasks is another, so that no other login waits for a directory.
 	windowsTasks *task.Queue
-	// objects has the names of SQLServerLogin objects by SID.
-	objects sync.Map
+	// objectNames has the names of SQLServerLogin objects by SID.
+	objectNames sync.Map
 	// verified spares the tasks for logins the hashing of a password that has not changed.
 	verified verifiedPasswords
 	// Restored returns the name of the SQLServerLogin that had a login on the server from whose backups it came, or "".
@@ -37,7 +37,7 @@ type Copier struct {
 	// Restoring reports whether a contained group has yet to get its logins from backups. It can be nil.
 	Restoring func() bool
 	// These are the findings of InsideLoop.
-	insideProblem, otherKey atomic.Pointer[string]
+	insideProblem, machineKeyProblem atomic.Pointer[string]
 }
 
 // NewCopier returns a Copier whose loops the caller starts. If others is nil, the caller must not start CopyLoop, and
@@ -46,7 +46,7 @@ func NewCopier(server *local.Server, leaseState func() lease.State, others Liste
 	cp := &Copier{
 		Server:       server,
 		leaseState:   leaseState,
-		lists:        others,
+		lister:       others,
 		roundAsked:   make(chan chan struct{}),
 		loginTasks:   task.NewQueue(),
 		windowsTasks: task.NewQueue(),

@@ -42,16 +42,16 @@ func (jc *jobCopier) rememberCapture(c objectsync.Capture) error {
 	})
 }
 
-// captureChanges sets up and starts the change data capture jobs on a new primary.
-func (jc *jobCopier) captureChanges(ctx context.Context, c mssql.Conn, seen serverJobs) error {
+// setUpChangeCapture sets up and starts the change data capture jobs on a new primary.
+func (jc *jobCopier) setUpChangeCapture(ctx context.Context, c mssql.Conn, seen serverJobs) error {
 	if jc.Config.Contained {
 		return nil // the group's msdb has these jobs, and a database must not get a second capture job
 	}
 
 	var errs []error
-	if len(seen.closed) > 0 {
+	if len(seen.notOnline) > 0 {
 		errs = append(errs, fmt.Errorf("change data capture waits for databases that cannot be used yet: %s",
-			objectsync.Some(seen.closed)))
+			objectsync.Some(seen.notOnline)))
 	}
 
 	for _, database := range seen.captured {
@@ -70,22 +70,22 @@ func (jc *jobCopier) captureIn(ctx context.Context, c mssql.Conn, seen serverJob
 	}
 
 	capture, cleanup := objectsync.CaptureJobs(slices.Collect(maps.Keys(seen.enabled)), database)
-	err := jc.runCapture(ctx, c, seen, database, capture)
-	err = errors.Join(err, jc.runCleanup(ctx, c, seen, database, cleanup))
+	err := jc.setUpCaptureJob(ctx, c, seen, database, capture)
+	err = errors.Join(err, jc.setUpCleanupJob(ctx, c, seen, database, cleanup))
 
 	return errors.Join(err, c.Exec(ctx, tsql.Open("master")))
 }
 
-// runCapture creates the capture job of a database, or updates it and starts it if it is enabled. It does so even if
-// the previous primary's settings are unknown.
-func (jc *jobCopier) runCapture(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
+// setUpCaptureJob creates the capture job of a database, or updates it and starts it if it is enabled. It does so even
+// if the previous primary's settings are unknown.
+func (jc *jobCopier) setUpCaptureJob(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
 	want, told := jc.lastCapture().Job(database, tsql.CaptureJob)
 	if job == "" {
 		return c.Exec(ctx, tsql.AddCaptureJob(want))
 	}
 
 	if told {
-		if err := changeCapture(ctx, c, seen, want); err != nil {
+		if err := updateCaptureJob(ctx, c, seen, want); err != nil {
 			return err
 		}
 	}
@@ -97,9 +97,9 @@ func (jc *jobCopier) runCapture(ctx context.Context, c mssql.Conn, seen serverJo
 	return startJob(ctx, c, job) // the job stopped when this server last lost the primary role
 }
 
-// runCleanup configures the cleanup job of a database as on the previous primary, so that it deletes no
+// setUpCleanupJob configures the cleanup job of a database as on the previous primary, so that it deletes no
 // change that was to be kept.
-func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
+func (jc *jobCopier) setUpCleanupJob(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
 	runs := false
 	switch step, want := jc.lastCapture().Cleanup(database, job != ""); step {
 	case objectsync.CleanupStays:
@@ -115,7 +115,7 @@ func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJo
 	case objectsync.CleanupRuns:
 		runs = true
 
-		if err := changeCapture(ctx, c, seen, want); err != nil {
+		if err := updateCaptureJob(ctx, c, seen, want); err != nil {
 			return err
 		}
 	case objectsync.CleanupRests:
@@ -130,8 +130,8 @@ func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJo
 	return c.Exec(ctx, tsql.EnableJob(job, runs))
 }
 
-// changeCapture gives an existing job the settings that it had on the previous primary.
-func changeCapture(ctx context.Context, c mssql.Conn, seen serverJobs, want ag.CaptureJob) error {
+// updateCaptureJob gives an existing job the settings that it had on the previous primary.
+func updateCaptureJob(ctx context.Context, c mssql.Conn, seen serverJobs, want ag.CaptureJob) error {
 	here, _ := objectsync.Capture{Jobs: seen.capture}.Job(want.Database, want.Kind)
 
 	here.Database = want.Database

@@ -27,8 +27,8 @@ import (
 // change less often.
 const jobsInterval = 15 * time.Second
 
-// jobsWork limits the time that the primary spends on jobs and messages in one round.
-const jobsWork = 30 * time.Second
+// jobsTimeout limits the time that the primary spends on jobs and messages in one round.
+const jobsTimeout = 30 * time.Second
 
 // jobCopier copies jobs and messages. Only the copy loop uses it, so it needs no lock.
 type jobCopier struct {
@@ -41,17 +41,18 @@ type jobCopier struct {
 // jobCopies is the copy loop's state for jobs and messages.
 type jobCopies struct {
 	// seen is the result of the last read as the primary, made at the time at. It is valid only if known is true.
-	seen  serverJobs
-	known bool
-	at    time.Duration
+	seen   serverJobs
+	known  bool
+	readAt time.Duration
 	// uncopied lists the primary's objects that are not copied to the secondaries.
 	uncopied objectsync.Uncopied
 	// problem is the error from recovering or enabling jobs after the last read.
 	problem error
-	// rested is true once the jobs that run only on the primary were disabled, since the last start or demotion.
-	rested bool
-	// theirs holds the primary's jobs as this secondary last received them.
-	theirs []ag.Job
+	// primaryJobsDisabled is true once the jobs that run only on the primary were disabled, since the
+	// last start or demotion.
+	primaryJobsDisabled bool
+	// primaryJobs holds the primary's jobs as this secondary last received them.
+	primaryJobs []ag.Job
 }
 
 // jobMode returns the configured mode for jobs that differ from the primary's. The default is Report.
@@ -92,16 +93,16 @@ func (jc *jobCopier) watchJobs(
 	fresh bool,
 ) error {
 	k := &jc.state
-	k.rested = false
-	k.theirs = nil
-	ctx, cancel := context.WithTimeout(ctx, jobsWork)
+	k.primaryJobsDisabled = false
+	k.primaryJobs = nil
+	ctx, cancel := context.WithTimeout(ctx, jobsTimeout)
 	defer cancel()
 
 	jobs, messages := jc.jobRecords()
 	if now := jc.Clock.Now().Mono; !k.known ||
 		fresh ||
 		(jobs.Follows && len(jobs.Waiting) > 0) ||
-		now-k.at >= jobsInterval {
+		now-k.readAt >= jobsInterval {
 		seen, err := readJobs(ctx, c)
 		if err != nil {
 			return err
@@ -110,15 +111,17 @@ func (jc *jobCopier) watchJobs(
 		var problem error
 		w.FirstSinceStart = !k.known
 
-		jobs = watchNamed(jc, objectsync.Jobs, jc.jobMode(), jobs, w, k.seen.jobs, seen.jobs)
-		messages = watchNamed(jc, objectsync.Messages, jc.LoginMode(), messages, w, k.seen.messages, seen.messages)
+		jobs = updateNamedRecord(jc, objectsync.Jobs, jc.jobMode(), jobs, w, k.seen.jobs, seen.jobs)
+		messages = updateNamedRecord(
+			jc, objectsync.Messages, jc.LoginMode(), messages, w, k.seen.messages, seen.messages,
+		)
 		if (jobs.Begun && !jobs.Complete) || (messages.Begun && !messages.Complete) {
 			seen, jobs, messages, problem = jc.recoverJobs(ctx, c, seen, jobs, messages)
 		}
 
 		if jobs.Follows {
 			jobs.Waiting, err = enableJobs(ctx, c, &seen, jobs.Waiting)
-			err = errors.Join(err, jc.captureChanges(ctx, c, seen))
+			err = errors.Join(err, jc.setUpChangeCapture(ctx, c, seen))
 			jobs.Follows = err != nil
 			problem = errors.Join(problem, err)
 		} else if err := jc.rememberCapture(objectsync.Capture{Known: true, Jobs: seen.capture}); err != nil {
@@ -131,7 +134,7 @@ func (jc *jobCopier) watchJobs(
 
 		k.seen = seen
 		k.known = true
-		k.at = now
+		k.readAt = now
 
 		k.problem = problem
 		uncopied, err := readUncopied(ctx, c, seen.master)
@@ -149,9 +152,9 @@ func (jc *jobCopier) watchJobs(
 	return k.problem
 }
 
-// watchNamed returns the record of one object type (jobs or messages), updated with the latest read. In Report mode it
-// resets the record, except for Waiting and Follows.
-func watchNamed[T any](
+// updateNamedRecord returns the record of one object type (jobs or messages), updated with the latest read. In Report
+// mode it resets the record, except for Waiting and Follows.
+func updateNamedRecord[T any](
 	jc *jobCopier,
 	sort objectsync.Sort[T],
 	mode objectsync.Mode,
@@ -225,7 +228,7 @@ func (jc *jobCopier) recoverJobs(
 	for _, j := range lostJobs {
 		err := writeJob(ctx, c, objectsync.Change[ag.Job]{New: &j}, here.Logins)
 		if err == nil && j.Enabled {
-			err = runJob(ctx, c, j)
+			err = enableJob(ctx, c, j)
 		}
 
 		if err != nil {
@@ -298,10 +301,10 @@ func (jc *jobCopier) followJobs(
 	messages.Complete = messages.Begun && list.Messages.Complete
 	if jc.jobMode() == objectsync.Report {
 		err = jc.rememberJobs(jobs, messages)
-	} else { // restJobs retries a failure in each round and reports the error
+	} else { // disablePrimaryOnlyJobs retries a failure in each round and reports the error
 		k := &jc.state
-		k.theirs = list.Jobs.Objects
-		k.rested = jc.disableJobs(ctx, c, seen, jobs, messages, k.theirs) == nil
+		k.primaryJobs = list.Jobs.Objects
+		k.primaryJobsDisabled = jc.disableJobs(ctx, c, seen, jobs, messages, k.primaryJobs) == nil
 	}
 
 	jobs, _ = jc.jobRecords()

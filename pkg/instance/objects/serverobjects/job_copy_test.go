@@ -118,7 +118,7 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 					return g.managers[primary].logins.primary && g.carried()
 				})
 
-				if !g.managers[1-primary].logins.told.Jobs.IsZero() {
+				if !g.managers[1-primary].logins.published.Jobs.IsZero() {
 					t.Error("a primary would tell the jobs of its last turn until it has read them again")
 				}
 

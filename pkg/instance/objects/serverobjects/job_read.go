@@ -14,9 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// longRunning is the run time in seconds from which a job is reported as running. Shorter runs are too
+// longRunningSeconds is the run time in seconds from which a job is reported as running. Shorter runs are too
 // frequent to report.
-const longRunning = 60
+const longRunningSeconds = 60
 
 // serverJobs holds the SQL Server Agent jobs and user-defined messages of one server.
 type serverJobs struct {
@@ -24,8 +24,9 @@ type serverJobs struct {
 	jobs     []ag.Job
 	enabled  map[string]bool
 	messages []ag.UserMessage
-	// running names the running jobs, and long names the copied jobs that have run for at least longRunning seconds.
-	running, long []string
+	// running names the running jobs, and long names the copied jobs that have run for at least
+	// longRunningSeconds seconds.
+	running, longRunning []string
 	// idle lists the jobs that back up only on the preferred backup replica, if that replica is not the primary.
 	idle []string
 	// captured names the group's databases that use change data capture. It omits published databases,
@@ -35,8 +36,8 @@ type serverJobs struct {
 	capture []ag.CaptureJob
 	// master lists the user-created objects in the master database, as schema.name.
 	master []string
-	// closed names the group's databases that are not online yet.
-	closed []string
+	// notOnline names the group's databases that are not online yet.
+	notOnline []string
 }
 
 func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
@@ -82,20 +83,20 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 
 	for _, row := range results[1].All() {
 		if i, ok := index[row.Text("job_id")]; ok {
-			s.jobs[i].Steps = append(s.jobs[i].Steps, jobStep(row))
+			s.jobs[i].Steps = append(s.jobs[i].Steps, parseJobStep(row))
 		}
 	}
 
 	for _, row := range results[2].All() {
 		if i, ok := index[row.Text("job_id")]; ok {
-			s.jobs[i].Schedules = append(s.jobs[i].Schedules, jobSchedule(row))
+			s.jobs[i].Schedules = append(s.jobs[i].Schedules, parseJobSchedule(row))
 		}
 	}
 
 	for _, row := range results[3].All() {
 		s.running = append(s.running, row.Text("name"))
-		if row.Int("seconds") >= longRunning && objectsync.CopiedJob(row.Text("name")) {
-			s.long = append(s.long, row.Text("name"))
+		if row.Int("seconds") >= longRunningSeconds && objectsync.CopiedJob(row.Text("name")) {
+			s.longRunning = append(s.longRunning, row.Text("name"))
 		}
 	}
 
@@ -116,7 +117,7 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 	for _, row := range results[5].All() {
 		switch {
 		case row.Int("state") != 0:
-			s.closed = append(s.closed, row.Text("name"))
+			s.notOnline = append(s.notOnline, row.Text("name"))
 		case !row.Bool("is_published"):
 			s.captured = append(s.captured, row.Text("name"))
 		}
@@ -145,7 +146,7 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 	return s, nil
 }
 
-func jobStep(row mssql.Row) ag.JobStep {
+func parseJobStep(row mssql.Row) ag.JobStep {
 	return ag.JobStep{
 		Name:          row.Text("step_name"),
 		Subsystem:     row.Text("subsystem"),
@@ -163,7 +164,7 @@ func jobStep(row mssql.Row) ag.JobStep {
 	}
 }
 
-func jobSchedule(row mssql.Row) ag.JobSchedule {
+func parseJobSchedule(row mssql.Row) ag.JobSchedule {
 	return ag.JobSchedule{
 		Name:       row.Text("name"),
 		Enabled:    row.Bool("enabled"),

@@ -24,7 +24,7 @@ func enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []s
 			continue
 		}
 
-		if one := runJob(ctx, c, *j); one != nil {
+		if one := enableJob(ctx, c, *j); one != nil {
 			rest = append(rest, j.Name)
 			err = cmp.Or(err, one)
 
@@ -41,9 +41,9 @@ func enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []s
 	return rest, err
 }
 
-// runJob enables a job. It also starts a job that is scheduled to start with SQL Server Agent, because
+// enableJob enables a job. It also starts a job that is scheduled to start with SQL Server Agent, because
 // the job has missed that event.
-func runJob(ctx context.Context, c mssql.Conn, j ag.Job) error {
+func enableJob(ctx context.Context, c mssql.Conn, j ag.Job) error {
 	err := c.Exec(ctx, tsql.EnableJob(j.Name, true))
 	if err == nil && objectsync.StartsWithAgent(j) {
 		err = startJob(ctx, c, j.Name)
@@ -62,13 +62,13 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 	return err
 }
 
-// restJobs disables the jobs that must run only on the primary. The copy loop calls it as soon as this
+// disablePrimaryOnlyJobs disables the jobs that must run only on the primary. The copy loop calls it as soon as this
 // server is not the primary.
-func (jc *jobCopier) restJobs(ctx context.Context, s *local.SysadminSession) error {
+func (jc *jobCopier) disablePrimaryOnlyJobs(ctx context.Context, s *local.SysadminSession) error {
 	jobs, messages := jc.jobRecords()
 	if !jobs.Begun || jc.jobMode() == objectsync.Report {
 		jobs.Follows = true
-		jc.state.rested = true
+		jc.state.primaryJobsDisabled = true
 
 		return jc.rememberJobs(jobs, messages)
 	}
@@ -80,10 +80,10 @@ func (jc *jobCopier) restJobs(ctx context.Context, s *local.SysadminSession) err
 
 	seen, err := readJobs(ctx, c)
 	if err == nil {
-		err = jc.disableJobs(ctx, c, seen, jobs, messages, jc.state.theirs)
+		err = jc.disableJobs(ctx, c, seen, jobs, messages, jc.state.primaryJobs)
 	}
 
-	jc.state.rested = err == nil
+	jc.state.primaryJobsDisabled = err == nil
 
 	return err
 }

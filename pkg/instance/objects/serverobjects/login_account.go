@@ -16,18 +16,21 @@ import (
 // have others, whatever name leads to them.
 const sidOfDomain = "010500000000000515000000"
 
-// keepWindows creates a Windows login, and returns it. No password proves that such a login is an object's, and its SID
-// is the same for everyone. So a first task only returns the SID as lookedUp, which the object records before the next
-// task creates the login.
-func (a applicationLogin) keepWindows(ctx context.Context, l serverLogin) (_ serverLogin, lookedUp string, err error) {
+// ensureWindowsLogin creates a Windows login, and returns it. No password proves that such a login is an object's, and
+// its SID is the same for everyone. So a first task only returns the SID as lookedUp, which the object records before
+// the next task creates the login.
+func (a applicationLogin) ensureWindowsLogin(
+	ctx context.Context,
+	l serverLogin,
+) (_ serverLogin, lookedUp string, err error) {
 	t := a.task
-	switch restored := t.ObjectName != "" && a.cp.Restored(l.SID) == t.ObjectName; {
+	switch restored := t.ObjectName != "" && a.copier.Restored(l.SID) == t.ObjectName; {
 	case l.Name == "":
 	case !strings.HasPrefix(l.SID, sidOfDomain), !restored && l.SID != t.SID && l.SID != t.EarlierSID:
 		return l, "", ag.NeedPerson(ag.ReasonNameTaken,
 			"login %s exists, and the operator never takes over a Windows login. Manage it with T-SQL, or drop it",
 			l.Name)
-	case !restored && t.Unused && l.powerful:
+	case !restored && t.Unused && l.hasServerRights:
 		return l, "", ag.NeedPerson(ag.ReasonLoginRefused,
 			"login %s has a server role or a permission on the server. "+
 				"Take these rights away until the object is ready", l.Name)
@@ -36,7 +39,7 @@ func (a applicationLogin) keepWindows(ctx context.Context, l serverLogin) (_ ser
 	}
 
 	if !t.Unused {
-		switch f, err := a.compare(ctx, l); {
+		switch f, err := a.inspectLogin(ctx, l); {
 		case err != nil:
 			return l, "", err
 		case f.Dropped:
@@ -44,25 +47,25 @@ func (a applicationLogin) keepWindows(ctx context.Context, l serverLogin) (_ ser
 		}
 	}
 
-	sid, err := a.lookUp(ctx)
+	sid, err := a.lookUpSID(ctx)
 	if err != nil || (t.Unused && sid != t.SID) {
 		return l, sid, err
 	}
 
-	a.cp.Log.Info("Windows login is created", "login", t.Name)
+	a.copier.Log.Info("Windows login is created", "login", t.Name)
 
 	if err := a.exec(ctx, tsql.CreateWindowsLogin(t.Name, t.SID).Text()); err != nil {
 		return l, "", err
 	}
 
-	l, err = a.find(ctx)
+	l, err = a.findLogin(ctx)
 
 	return l, "", err
 }
 
-// lookUp returns the SID that the directory has for the task's name, unless a login would give it rights
+// lookUpSID returns the SID that the directory has for the task's name, unless a login would give it rights
 // that no object can give.
-func (a applicationLogin) lookUp(ctx context.Context) (string, error) {
+func (a applicationLogin) lookUpSID(ctx context.Context) (string, error) {
 	name := a.task.Name
 
 	row, err := mssql.FirstRow(a.query(ctx, tsql.AccountSID(name)))
@@ -73,7 +76,7 @@ func (a applicationLogin) lookUp(ctx context.Context) (string, error) {
 	if row == nil || len(row.Bytes("sid")) == 0 {
 		return "", ag.NeedPerson(ag.ReasonAccountNotFound,
 			"%s does not find %s in the directory. Check the name, that the pod has its keytab, "+
-				"and that it reaches a domain controller", a.cp.Identity.Pod, name)
+				"and that it reaches a domain controller", a.copier.Identity.Pod, name)
 	}
 
 	sid := strings.ToUpper(hex.EncodeToString(row.Bytes("sid")))
@@ -93,7 +96,7 @@ func (a applicationLogin) lookUp(ctx context.Context) (string, error) {
 		return sid, nil
 	}
 
-	right, err := a.dormantRight(ctx, row.Bytes("sid"))
+	right, err := a.findDormantRight(ctx, row.Bytes("sid"))
 	if right != "" {
 		return "", ag.NeedPerson(ag.ReasonLoginRefused,
 			"%s %s, and a login would give it those rights. Remove them, or create the login with T-SQL", name, right)
@@ -102,8 +105,8 @@ func (a applicationLogin) lookUp(ctx context.Context) (string, error) {
 	return sid, err
 }
 
-// dormantRight names a right beyond ordinary databases that a SID has without a login, or returns "".
-func (a applicationLogin) dormantRight(ctx context.Context, sid []byte) (string, error) {
+// findDormantRight names a right beyond ordinary databases that a SID has without a login, or returns "".
+func (a applicationLogin) findDormantRight(ctx context.Context, sid []byte) (string, error) {
 	switch owned, err := mssql.FirstRow(a.query(ctx, tsql.OwnedBy(sid))); {
 	case err != nil:
 		return "", err

@@ -58,7 +58,7 @@ func (g *loginGroup) windows(task ag.LoginTask, want string) *ag.LoginResult {
 	g.t.Helper()
 	g.renew()
 
-	r, err := g.managers[0].workOnWindows(g.t.Context(), task)
+	r, err := g.managers[0].runWindowsLoginTask(g.t.Context(), task)
 	if (err == nil) != (want == "") || (err != nil && !strings.Contains(mssql.AsError(err).Message, want)) {
 		g.t.Fatalf("%s: got %v, want %q", task.Name, err, want)
 	}
@@ -170,7 +170,7 @@ func TestWindowsTask_AdoptsNoLoginAndWakesNoRight(t *testing.T) {
 
 		for name, want := range map[string]string{`CORP\jobs`: "owns job nightly", `CORP\dba`: "owns database owned"} {
 			sid, _ := (&corp{}).LookUp(t.Context(), name)
-			if got, err := (applicationLogin{conn: c}).dormantRight(t.Context(), sid); got != want {
+			if got, err := (applicationLogin{conn: c}).findDormantRight(t.Context(), sid); got != want {
 				t.Errorf("%s: %q, %v", name, got, err)
 			}
 		}

@@ -150,7 +150,7 @@ func newBigGroup(b *testing.B) *bigGroup {
 	g := &bigGroup{}
 	for i := range g.managers {
 		m := newTestReplica(b)
-		m.lists, m.Log = g, slog.New(slog.DiscardHandler)
+		m.lister, m.Log = g, slog.New(slog.DiscardHandler)
 		m.Identity.Pod = fmt.Sprintf("ag1-%d", i)
 		m.Config.Lease = "" // nobody but the server tells who is the primary
 		m.Starts.Store(1)

@@ -42,7 +42,7 @@ func TestLogins_APasswordThatHadToBeChangedIsTakenOver(t *testing.T) {
 			Once:     true,
 			Answer:   mssqltest.Answer{Err: refusal},
 		})
-		if _, _, err := (&Copier{}).carryOut(t.Context(), c, objectsync.Action{
+		if _, _, err := (&Copier{}).applyAction(t.Context(), c, objectsync.Action{
 			Do:    objectsync.Alter,
 			Local: here,
 			Login: want,

@@ -27,20 +27,20 @@ const (
 	// secondaries request them.
 	watchInterval = 3 * time.Second
 	askInterval   = 2 * time.Second
-	// restOfReading is the minimum pause after reading the logins, as a multiple of the time that the read took. It
+	// readPauseFactor is the minimum pause after reading the logins, as a multiple of the time that the read took. It
 	// limits the load on a server that has many logins and frequent changes.
-	restOfReading = 10
-	// comparedAgain is how often a secondary is compared even if the primary has no changes, to find local changes and
-	// to retry what was refused.
-	comparedAgain = time.Minute
-	// askTimeout limits one request to another instance manager, and loginWork the statements for one login.
-	askTimeout = 2 * time.Second
-	loginWork  = 10 * time.Second
-	// firstPass is how long a new replica waits for its logins before it joins the group without them.
-	firstPass     = 30 * time.Second
-	firstPassPoll = 100 * time.Millisecond
-	// toldAtMost is the maximum length of each list of differences or jobs in the status.
-	toldAtMost = 50
+	readPauseFactor = 10
+	// recompareInterval is how often a secondary is compared even if the primary has no changes, to find local changes
+	// and to retry what was refused.
+	recompareInterval = time.Minute
+	// askTimeout limits one request to another instance manager, and loginTimeout the statements for one login.
+	askTimeout   = 2 * time.Second
+	loginTimeout = 10 * time.Second
+	// firstCopyTimeout is how long a new replica waits for its logins before it joins the group without them.
+	firstCopyTimeout = 30 * time.Second
+	firstCopyPoll    = 100 * time.Millisecond
+	// maxStatusEntries is the maximum length of each list of differences or jobs in the status.
+	maxStatusEntries = 50
 )
 
 // Lister requests the list of logins and jobs from another instance manager.
@@ -58,29 +58,29 @@ type loginCopies struct {
 	// logins holds the logins in list, and since is the time when this server began to publish as the primary.
 	logins []ag.Login
 	since  time.Duration
-	// carried holds, for each replica, the revision that it last confirmed as applied and the time of
+	// confirmations holds, for each replica, the revision that it last confirmed as applied and the time of
 	// that confirmation.
-	carried map[string]confirmation
-	seen    ag.ServerObjects
-	seenAt  time.Duration
+	confirmations map[string]confirmation
+	seen          ag.ServerObjects
+	seenAt        time.Duration
 	// problem is the error of the last round, and failing is the time when the consecutive failures began.
-	problem string
-	failing time.Duration
-	// passed is true once the logins were compared with the primary's since the server started, or the
+	problem      string
+	failingSince time.Duration
+	// comparedSinceStart is true once the logins were compared with the primary's since the server started, or the
 	// primary is too old to send them.
-	passed bool
+	comparedSinceStart bool
 
 	// Only the copy loop uses the remaining fields. before, digest and told come from the last reading as
 	// primary, at readAt.
-	before  []ag.Login
-	digest  string
-	readAt  time.Duration
-	took    time.Duration // duration of the read in the last round, or 0 if there was none
-	told    objectsync.List
-	started int64
-	source  objectsync.List
-	tried   time.Duration
-	creator loginCreator
+	before       []ag.Login
+	digest       string
+	readAt       time.Duration
+	readDuration time.Duration // duration of the read in the last round, or 0 if there was none
+	published    objectsync.List
+	serverStart  int64
+	appliedList  objectsync.List
+	appliedAt    time.Duration
+	creator      loginCreator
 }
 
 type confirmation struct {
@@ -115,7 +115,7 @@ func (cp *Copier) CopyLoop(ctx context.Context) {
 	}
 }
 
-func (l *loginCopies) with(f func(*loginCopies)) {
+func (l *loginCopies) withLock(f func(*loginCopies)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	f(l)
@@ -124,17 +124,17 @@ func (l *loginCopies) with(f func(*loginCopies)) {
 // copyLogins runs one round, records its error, and returns the pause before the next round. If fresh is true, the
 // round reads the primary's current state instead of a cached one.
 func (cp *Copier) copyLogins(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
-	cp.logins.creator.retry(cp.Clock.Now().Mono)
+	cp.logins.creator.endPauseIfOver(cp.Clock.Now().Mono)
 	wait, err := cp.copyOnce(ctx, s, fresh)
 	now := cp.Clock.Now().Mono
-	cp.logins.with(func(l *loginCopies) {
+	cp.logins.withLock(func(l *loginCopies) {
 		if err == nil {
 			l.problem = ""
 			return
 		}
 
 		if l.problem == "" {
-			l.failing = now
+			l.failingSince = now
 		}
 
 		l.problem = err.Error()
@@ -150,11 +150,11 @@ func (cp *Copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh 
 		return askInterval, nil
 	}
 
-	if cp.logins.started != cp.Starts.Load() {
-		cp.logins.started = cp.Starts.Load()
+	if cp.logins.serverStart != cp.Starts.Load() {
+		cp.logins.serverStart = cp.Starts.Load()
 		cp.logins.before = nil
 		cp.jobs.state = jobCopies{}
-		cp.logins.with(func(l *loginCopies) { l.passed = false })
+		cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = false })
 	}
 
 	if v.Local.Role == ag.RolePrimary {
@@ -168,17 +168,17 @@ func (cp *Copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh 
 	cp.logins.before = nil
 	cp.jobs.state.known = false
 
-	cp.logins.told = objectsync.List{}
+	cp.logins.published = objectsync.List{}
 	var jobs error
-	if !cp.jobs.state.rested && v.Local.Role != ag.RoleNone {
-		jobs = cp.jobs.restJobs(ctx, s) // an error here does not stop the logins from being copied
+	if !cp.jobs.state.primaryJobsDisabled && v.Local.Role != ag.RoleNone {
+		jobs = cp.jobs.disablePrimaryOnlyJobs(ctx, s) // an error here does not stop the logins from being copied
 	}
 
 	return askInterval, errors.Join(jobs, cp.followLogins(ctx, s, v.Local.Primary, fresh))
 }
 
-// remember stores the record if it has changed. It must succeed before the record is acted on.
-func (cp *Copier) remember(r objectsync.Record) error {
+// saveLoginRecord stores the record if it has changed. It must succeed before the record is acted on.
+func (cp *Copier) saveLoginRecord(r objectsync.Record) error {
 	if o := cp.Objects.Get(); o.Group == cp.Config.UID && reflect.DeepEqual(o.Logins, r) {
 		return nil
 	}
@@ -189,8 +189,8 @@ func (cp *Copier) remember(r objectsync.Record) error {
 	})
 }
 
-// publish computes the revision of l and stores l as the list that other replicas receive.
-func (cp *Copier) publish(l objectsync.List) {
+// publishList computes the revision of l and stores l as the list that other replicas receive.
+func (cp *Copier) publishList(l objectsync.List) {
 	l.AGUID = cp.Config.UID
 
 	text, err := json.Marshal(l)
@@ -205,7 +205,7 @@ func (cp *Copier) publish(l objectsync.List) {
 	}
 
 	now := cp.Clock.Now().Mono
-	cp.logins.with(func(c *loginCopies) {
+	cp.logins.withLock(func(c *loginCopies) {
 		if !c.primary {
 			c.since = now
 		}
@@ -217,15 +217,15 @@ func (cp *Copier) publish(l objectsync.List) {
 	})
 }
 
-func (cp *Copier) sawLogins(n int, complete bool, differences []ag.LoginDifference, jobs []string) {
+func (cp *Copier) recordStatus(n int, complete bool, differences []ag.LoginDifference, jobs []string) {
 	now := cp.Clock.Now().Mono
-	cp.logins.with(func(l *loginCopies) {
+	cp.logins.withLock(func(l *loginCopies) {
 		l.seen = ag.ServerObjects{
 			Logins:      n,
 			Complete:    complete,
-			Differences: differences[:min(len(differences), toldAtMost)],
+			Differences: differences[:min(len(differences), maxStatusEntries)],
 			Count:       len(differences),
-			Jobs:        jobs[:min(len(jobs), toldAtMost)],
+			Jobs:        jobs[:min(len(jobs), maxStatusEntries)],
 			JobCount:    len(jobs),
 		}
 		l.seenAt = now

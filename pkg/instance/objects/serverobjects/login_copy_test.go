@@ -113,7 +113,7 @@ func startLoginGroup(t *testing.T, change ...func(*simserver.Config)) *loginGrou
 		m.Config.Group = "ag1"
 		m.Net = node.Network()
 		m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
-		m.lists = g
+		m.lister = g
 		m.Log = slog.New(slog.NewJSONHandler(lockedWriter{g}, &slog.HandlerOptions{Level: slog.LevelDebug}))
 		m.Starts.Store(1)
 		write(t, m.Options.SAPasswordFile, simserver.SAPassword)
@@ -201,15 +201,15 @@ func (g *loginGroup) restart(i int) {
 
 	g.sessions[i].Close()
 	m.Objects = known
-	m.logins.with(func(l *loginCopies) {
+	m.logins.withLock(func(l *loginCopies) {
 		l.list = nil
 		l.revision = ""
 		l.primary = false
-		l.carried = nil
+		l.confirmations = nil
 		l.seen = ag.ServerObjects{}
-		l.passed = false
+		l.comparedSinceStart = false
 	})
-	m.logins.source = objectsync.List{}
+	m.logins.appliedList = objectsync.List{}
 	m.logins.before = nil
 	m.Starts.Add(1)
 }
@@ -274,7 +274,7 @@ func (g *loginGroup) carried() bool {
 	for i, m := range g.managers {
 		if m.leaseState().GrantedEpoch == 0 &&
 			g.cluster.Nodes[i].Server() != nil &&
-			m.logins.source.Revision != revision {
+			m.logins.appliedList.Revision != revision {
 			return false
 		}
 	}

@@ -12,30 +12,30 @@ import (
 )
 
 const (
-	// directoryWork limits the copy of a login that SQL Server looks up in a directory.
-	directoryWork = 5 * time.Second
+	// directoryTimeout limits the copy of a login that SQL Server looks up in a directory.
+	directoryTimeout = 5 * time.Second
 	// directoryPause is how long no other one is tried after that time has run out.
 	directoryPause = 45 * time.Second
 )
 
-// errDirectorySilent has the kind of a refusal, so that it names the login and stops nothing else.
-var errDirectorySilent = &ag.Error{Kind: ag.ErrMsg, Message: "the directory does not respond"}
+// errDirectoryUnreachable has the kind of a refusal, so that it names the login and stops nothing else.
+var errDirectoryUnreachable = &ag.Error{Kind: ag.ErrMsg, Message: "the directory does not respond"}
 
 // loginCreator creates copies of logins. Those from a directory get a session of their own, which a timeout can end.
 type loginCreator struct {
-	silent bool
-	since  time.Duration
+	directoryUnreachable bool
+	since                time.Duration
 }
 
-// retry ends the pause after a timeout, if that is over.
-func (lc *loginCreator) retry(now time.Duration) {
-	if !lc.silent || now-lc.since >= directoryPause {
-		lc.silent = false
+// endPauseIfOver ends the pause after a timeout, if that is over.
+func (lc *loginCreator) endPauseIfOver(now time.Duration) {
+	if !lc.directoryUnreachable || now-lc.since >= directoryPause {
+		lc.directoryUnreachable = false
 		lc.since = now
 	}
 }
 
-func (lc *loginCreator) create(
+func (lc *loginCreator) createLogin(
 	ctx context.Context,
 	c mssql.Conn,
 	dial func(context.Context) (mssql.Conn, error),
@@ -44,8 +44,8 @@ func (lc *loginCreator) create(
 	switch {
 	case !l.InDirectory():
 		return execSecret(ctx, c, tsql.CreateLogin(l))
-	case lc.silent:
-		return errDirectorySilent
+	case lc.directoryUnreachable:
+		return errDirectoryUnreachable
 	}
 
 	own, err := dial(ctx)
@@ -54,13 +54,13 @@ func (lc *loginCreator) create(
 	}
 
 	defer func() { _ = own.Close() }()
-	limited, cancel := context.WithTimeout(ctx, directoryWork)
+	limited, cancel := context.WithTimeout(ctx, directoryTimeout)
 	defer cancel()
 	err = execSecret(limited, own, tsql.CreateLogin(l))
 
-	lc.silent = err != nil && limited.Err() != nil && ctx.Err() == nil
-	if lc.silent {
-		return errDirectorySilent
+	lc.directoryUnreachable = err != nil && limited.Err() != nil && ctx.Err() == nil
+	if lc.directoryUnreachable {
+		return errDirectoryUnreachable
 	}
 
 	return err

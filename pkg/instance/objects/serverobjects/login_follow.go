@@ -38,50 +38,50 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 	now := cp.Clock.Now().Mono
 
 	record := cp.LoginRecord()
-	list, err := cp.askFor(ctx, primary, managerapi.ObjectsRequest{
+	list, err := cp.requestList(ctx, primary, managerapi.ObjectsRequest{
 		Epoch:    record.Epoch,
-		Revision: cp.logins.source.Revision,
+		Revision: cp.logins.appliedList.Revision,
 		Fresh:    fresh,
 	})
 	switch {
 	case managerapi.Unsupported(err):
-		cp.logins.with(func(l *loginCopies) { l.passed = true })
+		cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = true })
 
 		return fmt.Errorf("%s runs an older instance manager, which does not tell its logins: restart that replica",
 			primary)
 	case err != nil:
 		return err
-	case list.Revision == "" && now-cp.logins.tried < comparedAgain && !fresh:
+	case list.Revision == "" && now-cp.logins.appliedAt < recompareInterval && !fresh:
 		return nil
 	case list.Revision != "" && (!list.Primary || list.Epoch < record.Epoch):
 		return nil // the sender is not the primary yet, or is a former primary
 	case list.Revision == "":
-		list = cp.logins.source
+		list = cp.logins.appliedList
 	}
 
 	// Store the revision only after the list is applied: the next request sends it to the primary as a confirmation.
-	if err := cp.makeEqual(ctx, s, list); err != nil {
+	if err := cp.applyPrimaryList(ctx, s, list); err != nil {
 		return err
 	}
 
-	cp.logins.source = list
-	cp.logins.tried = now
+	cp.logins.appliedList = list
+	cp.logins.appliedAt = now
 
 	return nil
 }
 
-// makeEqual applies the plan and compares again until no action is left, because two logins may have to
+// applyPrimaryList applies the plan and compares again until no action is left, because two logins may have to
 // swap their names.
-func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list objectsync.List) error {
+func (cp *Copier) applyPrimaryList(ctx context.Context, s *local.SysadminSession, list objectsync.List) error {
 	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
 
-	t := tries{
-		done:     map[string]objectsync.Action{},
-		failed:   map[string]ag.LoginDifference{},
-		happened: map[string][]string{},
+	t := actionResults{
+		attempted: map[string]objectsync.Action{},
+		failed:    map[string]ag.LoginDifference{},
+		notices:   map[string][]string{},
 	}
 	for range 6 {
 		here, err := readLogins(ctx, c)
@@ -92,7 +92,7 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		record := cp.LoginRecord()
 		mode := cp.LoginMode()
 		if !record.Begun {
-			cp.sameSA(list.Logins, here.Logins)
+			cp.alignSAHash(list.Logins, here.Logins)
 
 			if v := cp.View.Snapshot(); mode == objectsync.Sync && v.Local.Role == ag.RoleNone {
 				mode = objectsync.Overwrite // on a new replica, all existing logins were created by SQL Server
@@ -104,24 +104,24 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		if len(plan.Lost) > 0 {
 			cp.Log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary",
 				"logins", plan.Lost)
-			t.happened[ag.NoticeChangeLost] = plan.Lost
+			t.notices[ag.NoticeChangeLost] = plan.Lost
 		}
 
-		for _, reason := range slices.Sorted(maps.Keys(t.happened)) {
-			plan.Record = plan.Record.Tell(cp.Clock.Now().Wall, reason, t.happened[reason])
+		for _, reason := range slices.Sorted(maps.Keys(t.notices)) {
+			plan.Record = plan.Record.Tell(cp.Clock.Now().Wall, reason, t.notices[reason])
 		}
 
-		clear(t.happened)
+		clear(t.notices)
 
-		if err := cp.remember(plan.Record); err != nil {
+		if err := cp.saveLoginRecord(plan.Record); err != nil {
 			return err
 		}
 
 		todo := slices.DeleteFunc(plan.Actions, func(a objectsync.Action) bool {
-			_, known := t.failed[key(a)]
+			_, known := t.failed[actionKey(a)]
 			return known
 		})
-		if err := cp.carryOutAll(ctx, c, todo, t); err != nil {
+		if err := cp.applyActions(ctx, c, todo, t); err != nil {
 			return err
 		}
 
@@ -130,7 +130,7 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		}
 
 		plan.Record.Complete = list.Complete
-		if err := cp.remember(plan.Record); err != nil {
+		if err := cp.saveLoginRecord(plan.Record); err != nil {
 			return err
 		}
 
@@ -162,10 +162,10 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 			return err
 		}
 
-		cp.publish(told)
+		cp.publishList(told)
 		cp.NoteSASecret(here.Logins)
-		cp.sawLogins(len(own), plan.Record.Complete, append(plan.Differences, messages...), jobs)
-		cp.logins.with(func(l *loginCopies) { l.passed = true })
+		cp.recordStatus(len(own), plan.Record.Complete, append(plan.Differences, messages...), jobs)
+		cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = true })
 
 		return nil
 	}
@@ -173,25 +173,25 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 	return errors.New("the logins do not become equal to the primary's: another client changes them")
 }
 
-// tries holds the attempted and the failed actions of one comparison, by action key.
-type tries struct {
-	done   map[string]objectsync.Action
-	failed map[string]ag.LoginDifference
-	// happened holds the login names to report to the user, by notice reason.
-	happened map[string][]string
+// actionResults holds the attempted and the failed actions of one comparison, by action key.
+type actionResults struct {
+	attempted map[string]objectsync.Action
+	failed    map[string]ag.LoginDifference
+	// notices holds the login names to report to the user, by notice reason.
+	notices map[string][]string
 }
 
-// carryOutAll applies the actions and records in t those that SQL Server rejects. It returns early, with an error, only
-// if the session fails or the server has become the primary.
-func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []objectsync.Action, t tries) error {
+// applyActions applies the actions and records in t those that SQL Server rejects. It returns early, with an error,
+// only if the session fails or the server has become the primary.
+func (cp *Copier) applyActions(ctx context.Context, c mssql.Conn, todo []objectsync.Action, t actionResults) error {
 	for _, a := range todo {
 		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary {
 			return errors.New("the server has become the primary")
 		}
 
-		k := key(a)
+		k := actionKey(a)
 		name := cmp.Or(a.Login.Name, a.Local.Name)
-		if reflect.DeepEqual(t.done[k], a) {
+		if reflect.DeepEqual(t.attempted[k], a) {
 			t.failed[k] = ag.LoginDifference{
 				Login: name,
 				What: "differs in " + strings.Join(objectsync.Differences(a.Local, a.Login), ", ") +
@@ -201,10 +201,10 @@ func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []objectsy
 			continue
 		}
 
-		t.done[k] = a
-		reason, told, err := cp.carryOut(ctx, c, a)
+		t.attempted[k] = a
+		reason, told, err := cp.applyAction(ctx, c, a)
 		if reason != "" {
-			t.happened[reason] = append(t.happened[reason], told)
+			t.notices[reason] = append(t.notices[reason], told)
 		}
 
 		if err != nil {
@@ -219,13 +219,13 @@ func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []objectsy
 	return nil
 }
 
-func key(a objectsync.Action) string {
+func actionKey(a objectsync.Action) string {
 	return string(a.Do) + a.Login.SID + a.Login.Name + "/" + a.Local.SID + a.Local.Name
 }
 
-// sameSA copies the primary's hash of the sa password into ours if both hashes match the password in the Secret. Each
-// server salts its own hash, so the first comparison otherwise finds a false difference.
-func (cp *Copier) sameSA(theirs, ours []ag.Login) {
+// alignSAHash copies the primary's hash of the sa password into ours if both hashes match the password in the Secret.
+// Each server salts its own hash, so the first comparison otherwise finds a false difference.
+func (cp *Copier) alignSAHash(theirs, ours []ag.Login) {
 	ofSA := func(l ag.Login) bool { return l.SID == ag.SIDOfSA }
 
 	i := slices.IndexFunc(theirs, ofSA)
@@ -243,7 +243,7 @@ func (cp *Copier) sameSA(theirs, ours []ag.Login) {
 // execSecret runs a statement that contains a password or its hash. It replaces an error message that may
 // quote the hash.
 func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error {
-	ctx, cancel := context.WithTimeout(ctx, loginWork)
+	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
 	err := c.Exec(ctx, statement.Text())
@@ -284,17 +284,17 @@ func alterLogin(ctx context.Context, c mssql.Conn, a objectsync.Action) error {
 	return execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
 }
 
-// carryOut applies one action. If the user must be notified, it returns the notice reason and the login's name.
-func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a objectsync.Action) (reason, name string, err error) {
+// applyAction applies one action. If the user must be notified, it returns the notice reason and the login's name.
+func (cp *Copier) applyAction(ctx context.Context, c mssql.Conn, a objectsync.Action) (reason, name string, err error) {
 	exec := func(batch string) error {
-		ctx, cancel := context.WithTimeout(ctx, loginWork)
+		ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 		defer cancel()
 
 		return c.Exec(ctx, batch)
 	}
 	switch a.Do {
 	case objectsync.Create:
-		return "", "", cp.logins.creator.create(ctx, c, cp.DialSysadmin, a.Login)
+		return "", "", cp.logins.creator.createLogin(ctx, c, cp.DialSysadmin, a.Login)
 	case objectsync.Alter:
 		return "", "", alterLogin(ctx, c, a)
 	case objectsync.Drop:

@@ -20,18 +20,18 @@ type grantRecord struct {
 	sid  string
 }
 
-func (g grantRecord) all() []ag.LoginGrant {
+func (g grantRecord) listGrants() []ag.LoginGrant {
 	return objectsync.JoinGrants(g.task.Granted, g.file.Get().Grants.Of(g.task.Object, g.sid))
 }
 
-// intend records a grant. Call it before the grant is applied.
-func (g grantRecord) intend(grant ag.LoginGrant) error {
-	return g.keep(objectsync.JoinGrants(g.all(), []ag.LoginGrant{grant}))
+// recordIntent records a grant. Call it before the grant is applied.
+func (g grantRecord) recordIntent(grant ag.LoginGrant) error {
+	return g.savePending(objectsync.JoinGrants(g.listGrants(), []ag.LoginGrant{grant}))
 }
 
-// keep stores the grants that the object's status does not have yet; granted must be the full list. It
+// savePending stores the grants that the object's status does not have yet; granted must be the full list. It
 // writes only if they changed.
-func (g grantRecord) keep(granted []ag.LoginGrant) error {
+func (g grantRecord) savePending(granted []ag.LoginGrant) error {
 	pending := objectsync.Unreported(granted, g.task.Granted)
 	if reflect.DeepEqual(pending, g.file.Get().Grants.Of(g.task.Object, g.sid)) {
 		return nil

@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// workOnMonitoring keeps or deletes the login for monitoring tools on the primary, from which the secondaries copy it.
+// runMonitoringTask keeps or deletes the login for monitoring tools on the primary, from which the secondaries copy it.
 // A contained group has it on both sides, because a tool's connection string decides on which it logs in.
-func (cp *Copier) workOnMonitoring(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
+func (cp *Copier) runMonitoringTask(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
 	if err := cp.requirePrimary(); err != nil {
 		return nil, err
 	}
@@ -29,7 +29,7 @@ func (cp *Copier) workOnMonitoring(ctx context.Context, t ag.LoginTask) (*ag.Log
 
 		defer func() { _ = c.Close() }()
 
-		return applicationLogin{cp: cp, conn: c, task: t}.monitoring(ctx, copied, r)
+		return applicationLogin{copier: cp, conn: c, task: t}.reconcileMonitoring(ctx, copied, r)
 	}
 	// Each side gets its new password, or loses its rights, even if the other fails.
 	err := side(cp.DialSysadmin, cp.Config.Group != "")
@@ -42,11 +42,12 @@ func (cp *Copier) workOnMonitoring(ctx context.Context, t ag.LoginTask) (*ag.Log
 	return r, err
 }
 
-// monitoring does that for the logins that the session sees. If they are copied, it adds the replicas that lag to r.
-func (a applicationLogin) monitoring(ctx context.Context, copied bool, r *ag.LoginResult) error {
+// reconcileMonitoring does that for the logins that the session sees. If they are copied, it adds the
+// replicas that lag to r.
+func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, r *ag.LoginResult) error {
 	have, err := a.findMonitoring(ctx)
 	if err == nil && !a.task.Delete {
-		have, err = a.keepMonitoring(ctx, have)
+		have, err = a.ensureMonitoringLogin(ctx, have)
 	}
 
 	if err != nil || have.SID == "" {
@@ -59,12 +60,12 @@ func (a applicationLogin) monitoring(ctx context.Context, copied bool, r *ag.Log
 			return err
 		}
 
-		a.cp.Log.Info("Login for monitoring tools was changed",
+		a.copier.Log.Info("Login for monitoring tools was changed",
 			"login", want.Name, "changed", objectsync.Differences(have, want))
 	}
 
 	if copied {
-		r.Behind, r.Silent = a.cp.copiesOf(want)
+		r.Behind, r.Silent = a.copier.findLaggingReplicas(want)
 	}
 
 	switch {
@@ -90,17 +91,18 @@ func (a applicationLogin) monitoring(ctx context.Context, copied bool, r *ag.Log
 
 // findMonitoring returns the zero value if the login does not exist.
 func (a applicationLogin) findMonitoring(ctx context.Context) (ag.Login, error) {
-	ctx, cancel := context.WithTimeout(ctx, loginWork)
+	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 	all, err := readLogins(ctx, a.conn)
-	l, _ := counterpart(all.Logins, ag.Login{Kind: ag.LoginSQL, SID: ag.SIDOfMonitoring})
+	l, _ := findCounterpart(all.Logins, ag.Login{Kind: ag.LoginSQL, SID: ag.SIDOfMonitoring})
 
 	return l, err
 }
 
-// keepMonitoring creates the login or sets its password, and returns it. It fails if another login has the wanted name.
-func (a applicationLogin) keepMonitoring(ctx context.Context, have ag.Login) (ag.Login, error) {
-	named, err := a.find(ctx)
+// ensureMonitoringLogin creates the login or sets its password, and returns it. It fails if another login
+// has the wanted name.
+func (a applicationLogin) ensureMonitoringLogin(ctx context.Context, have ag.Login) (ag.Login, error) {
+	named, err := a.findLogin(ctx)
 	if err != nil {
 		return have, err
 	}
@@ -111,14 +113,14 @@ func (a applicationLogin) keepMonitoring(ctx context.Context, have ag.Login) (ag
 	statement := tsql.CreateApplicationLogin(a.task.Name, string(a.task.Password), ag.SIDOfMonitoring)
 	if have.SID != "" {
 		statement = tsql.SetLoginPassword(have.Name, string(a.task.Password))
-		if current, err = a.has(ctx, have, a.task.Password); err != nil {
+		if current, err = a.hasPassword(ctx, have, a.task.Password); err != nil {
 			return have, err
 		}
 	}
 
 	if !current && (have.SID != "" || !taken) {
 		if err := a.exec(ctx, statement.Text()); err != nil {
-			return have, a.refusal(err)
+			return have, a.redactRefusal(err)
 		}
 
 		have, err = a.findMonitoring(ctx)

@@ -24,7 +24,7 @@ func watcher() ag.LoginTask { return ag.LoginTask{Name: "watcher", Password: "Fi
 func monitor(t *testing.T, m *testReplica, task ag.LoginTask, want string) *ag.LoginResult {
 	t.Helper()
 
-	r, err := m.workOnMonitoring(t.Context(), task)
+	r, err := m.runMonitoringTask(t.Context(), task)
 	reason := ""
 	if err != nil {
 		reason, _ = ag.PersonNeeded(mssql.AsError(err).Message)
@@ -151,7 +151,7 @@ func TestMonitoring_IsOnEveryReplicaUntilItIsDeleted(t *testing.T) {
 		task := watcher()
 
 		for _, m := range g.managers {
-			m.lists = askedBy{loginGroup: g, replica: m.Identity.Pod}
+			m.lister = askedBy{loginGroup: g, replica: m.Identity.Pod}
 		}
 
 		g.round()
@@ -162,7 +162,7 @@ func TestMonitoring_IsOnEveryReplicaUntilItIsDeleted(t *testing.T) {
 
 		g.until("all have it", func() bool { return len(monitor(t, g.managers[0], task, "").Behind) == 0 })
 
-		if _, err := g.managers[1].workOnMonitoring(t.Context(), task); err == nil {
+		if _, err := g.managers[1].runMonitoringTask(t.Context(), task); err == nil {
 			t.Error("a secondary has carried out the task")
 		}
 
@@ -187,7 +187,7 @@ func TestMonitoring_IsOnEveryReplicaUntilItIsDeleted(t *testing.T) {
 
 		remove := ag.LoginTask{Delete: true}
 		g.until("only the open session keeps the login", func() bool {
-			_, err := g.managers[1].workOnMonitoring(t.Context(), remove)
+			_, err := g.managers[1].runMonitoringTask(t.Context(), remove)
 			return err != nil
 		})
 		monitor(t, g.managers[1], remove, ag.ReasonInUse)
@@ -203,7 +203,7 @@ func TestMonitoring_IsOnEveryReplicaUntilItIsDeleted(t *testing.T) {
 
 		g.fresh = true
 		g.until("it is dropped", func() bool {
-			_, err := g.managers[1].workOnMonitoring(t.Context(), remove)
+			_, err := g.managers[1].runMonitoringTask(t.Context(), remove)
 			return err == nil && g.ask(1, countMonitoring)+g.ask(2, countMonitoring) == "00"
 		})
 	})

@@ -101,7 +101,7 @@ func TestLogins_AChangeWithoutEffectIsNamed(t *testing.T) {
 		g := startLoginGroup(t)
 		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
 		g.until("the first comparison", g.carried)
-		list := g.managers[1].logins.source
+		list := g.managers[1].logins.appliedList
 		list.Logins = slices.Clone(list.Logins)
 
 		i := slices.IndexFunc(list.Logins, func(l ag.Login) bool { return l.Name == "web" })
@@ -109,7 +109,7 @@ func TestLogins_AChangeWithoutEffectIsNamed(t *testing.T) {
 			State: "GRANT",
 			Name:  "A RIGHT OF 2031",
 		})
-		if err := g.managers[1].makeEqual(t.Context(), g.sessions[1], list); err != nil {
+		if err := g.managers[1].applyPrimaryList(t.Context(), g.sessions[1], list); err != nil {
 			t.Fatal(err)
 		}
 

@@ -34,12 +34,12 @@ func (cp *Copier) serveLogins(ctx context.Context, q *task.Queue) {
 	q.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		progress("checking login "+t.Login.Name, 0)
 
-		work := cp.workOnLogin
+		work := cp.runSQLLoginTask
 		switch t.Kind {
 		case ag.TaskMonitoringLogin:
-			work = cp.workOnMonitoring
+			work = cp.runMonitoringTask
 		case ag.TaskWindowsLogin:
-			work = cp.workOnWindows
+			work = cp.runWindowsLoginTask
 		default:
 		}
 
@@ -51,7 +51,7 @@ func (cp *Copier) serveLogins(ctx context.Context, q *task.Queue) {
 
 // ObjectOf returns the name of the SQLServerLogin whose task has found the login with this SID in this run, or "".
 func (cp *Copier) ObjectOf(sid string) string {
-	value, _ := cp.objects.Load(sid)
+	value, _ := cp.objectNames.Load(sid)
 	name, _ := value.(string)
 
 	return name
@@ -59,9 +59,9 @@ func (cp *Copier) ObjectOf(sid string) string {
 
 // applicationLogin holds the state of one running login task.
 type applicationLogin struct {
-	cp   *Copier
-	conn mssql.Conn
-	task ag.LoginTask
+	copier *Copier
+	conn   mssql.Conn
+	task   ag.LoginTask
 }
 
 func (cp *Copier) requirePrimary() error {
@@ -72,15 +72,15 @@ func (cp *Copier) requirePrimary() error {
 	return nil
 }
 
-func (cp *Copier) workOnLogin(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
-	return cp.workOn(ctx, t, false)
+func (cp *Copier) runSQLLoginTask(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
+	return cp.runLoginTask(ctx, t, false)
 }
 
-func (cp *Copier) workOnWindows(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
-	return cp.workOn(ctx, t, true)
+func (cp *Copier) runWindowsLoginTask(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
+	return cp.runLoginTask(ctx, t, true)
 }
 
-func (cp *Copier) workOn(ctx context.Context, t ag.LoginTask, windows bool) (*ag.LoginResult, error) {
+func (cp *Copier) runLoginTask(ctx context.Context, t ag.LoginTask, windows bool) (*ag.LoginResult, error) {
 	if err := cp.requirePrimary(); err != nil {
 		return nil, err
 	}
@@ -91,21 +91,21 @@ func (cp *Copier) workOn(ctx context.Context, t ag.LoginTask, windows bool) (*ag
 	}
 
 	defer func() { _ = c.Close() }()
-	a := applicationLogin{cp: cp, conn: c, task: t}
+	a := applicationLogin{copier: cp, conn: c, task: t}
 
-	l, err := a.find(ctx)
+	l, err := a.findLogin(ctx)
 	if err != nil {
 		return nil, err
 	}
 
 	var lookedUp string
 	switch {
-	case t.Delete && windows && t.Unused && (l.Name == "" || l.powerful):
+	case t.Delete && windows && t.Unused && (l.Name == "" || l.hasServerRights):
 		return &ag.LoginResult{Kept: "the object was never ready, and has not created it"}, nil
 	case t.Delete:
-		return a.drop(ctx, l)
+		return a.dropLogin(ctx, l)
 	case windows:
-		l, lookedUp, err = a.keepWindows(ctx, l)
+		l, lookedUp, err = a.ensureWindowsLogin(ctx, l)
 	case (t.SID == "" && t.ObjectName != "" && cp.Restored(l.SID) == t.ObjectName) ||
 		(t.SID == l.SID && lacksPassword(l.Login)):
 		// The login came back from a backup, and this object had it then. The object's Secret or the
@@ -115,7 +115,7 @@ func (cp *Copier) workOn(ctx context.Context, t ag.LoginTask, windows bool) (*ag
 
 		fallthrough
 	default:
-		l, err = a.keep(ctx, l)
+		l, err = a.ensureSQLLogin(ctx, l)
 	}
 
 	if err != nil {
@@ -127,13 +127,13 @@ func (cp *Copier) workOn(ctx context.Context, t ag.LoginTask, windows bool) (*ag
 	}
 
 	if t.ObjectName != "" {
-		cp.objects.Store(l.SID, t.ObjectName)
+		cp.objectNames.Store(l.SID, t.ObjectName)
 	}
 
 	r := &ag.LoginResult{SID: l.SID}
-	err = a.users(ctx, l.Login, r)
+	err = a.reconcileUsers(ctx, l.Login, r)
 	if !cp.Config.Contained { // otherwise it is replicated like a row
-		r.Behind, r.Silent = cp.copiesOf(l.Login)
+		r.Behind, r.Silent = cp.findLaggingReplicas(l.Login)
 	}
 
 	return r, err
@@ -142,28 +142,28 @@ func (cp *Copier) workOn(ctx context.Context, t ag.LoginTask, windows bool) (*ag
 // serverLogin is the login that the server finds under the wanted name.
 type serverLogin struct {
 	ag.Login
-	powerful bool
+	hasServerRights bool
 }
 
-func (l serverLogin) found() objectsync.FoundLogin {
+func (l serverLogin) toFoundLogin() objectsync.FoundLogin {
 	return objectsync.FoundLogin{
 		Exists:   l.Name != "",
 		Name:     l.Name,
 		SID:      l.SID,
 		SQL:      l.Kind == ag.LoginSQL,
-		Powerful: l.powerful,
+		Powerful: l.hasServerRights,
 	}
 }
 
-// find reads the task's login. It returns the zero value if the login does not exist.
-func (a applicationLogin) find(ctx context.Context) (l serverLogin, err error) {
+// findLogin reads the task's login. It returns the zero value if the login does not exist.
+func (a applicationLogin) findLogin(ctx context.Context) (l serverLogin, err error) {
 	r, err := mssql.FirstRow(a.query(ctx, tsql.FindLogin(a.task.Name)))
 	if err != nil || r == nil {
 		return l, err
 	}
 
 	return serverLogin{
-		powerful: r.Bool(tsql.LoginPowerful),
+		hasServerRights: r.Bool(tsql.LoginPowerful),
 		Login: ag.Login{
 			Name: r.Text("name"),
 			Kind: ag.LoginKind(strings.TrimSpace(r.Text("type"))),
@@ -173,10 +173,10 @@ func (a applicationLogin) find(ctx context.Context) (l serverLogin, err error) {
 	}, nil
 }
 
-// keep creates the login or sets its password to the one in its Secret, and returns the resulting login. It returns an
-// error if the operator must not create or take over the login.
-func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin, error) {
-	found, err := a.compare(ctx, l)
+// ensureSQLLogin creates the login or sets its password to the one in its Secret, and returns the resulting login. It
+// returns an error if the operator must not create or take over the login.
+func (a applicationLogin) ensureSQLLogin(ctx context.Context, l serverLogin) (serverLogin, error) {
+	found, err := a.inspectLogin(ctx, l)
 	if err != nil {
 		return l, err
 	}
@@ -214,23 +214,23 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 			name)
 	case objectsync.LoginCreate:
 		statement = tsql.CreateApplicationLogin(name, password, a.task.SID)
-		a.cp.Log.Info("Login of an application is created", "login", name)
+		a.copier.Log.Info("Login of an application is created", "login", name)
 	case objectsync.LoginPassword:
 		statement = tsql.SetLoginPassword(l.Name, password)
-		a.cp.Log.Info("Login of an application gets a new password", "login", name)
+		a.copier.Log.Info("Login of an application gets a new password", "login", name)
 	}
 
 	if err := a.exec(ctx, statement.Text()); err != nil {
-		return l, a.refusal(err)
+		return l, a.redactRefusal(err)
 	}
 
-	return a.find(ctx)
+	return a.findLogin(ctx)
 }
 
-// compare collects the facts that decide whether the operator may manage the login: which known password it has or, if
-// it is missing, whether a user dropped it.
-func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objectsync.FoundLogin, err error) {
-	f = l.found()
+// inspectLogin collects the facts that decide whether the operator may manage the login: which known password it has
+// or, if it is missing, whether a user dropped it.
+func (a applicationLogin) inspectLogin(ctx context.Context, l serverLogin) (f objectsync.FoundLogin, err error) {
+	f = l.toFoundLogin()
 	if f.Refusal(a.task) != "" {
 		return f, nil // do not test a password: the result reveals whether it is correct
 	}
@@ -240,7 +240,7 @@ func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objects
 			return f, ag.NeedPerson(ag.ReasonRenamed, "login %s was renamed to %s", a.task.Name, name)
 		}
 
-		f.Dropped, err = a.cp.droppedByPerson(a.task.SID)
+		f.Dropped, err = a.copier.wasDroppedByUser(a.task.SID)
 
 		return f, err
 	}
@@ -249,12 +249,12 @@ func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objects
 		return f, nil
 	}
 
-	if f.Works, err = a.has(ctx, l.Login, a.task.Password); f.Works || err != nil {
+	if f.Works, err = a.hasPassword(ctx, l.Login, a.task.Password); f.Works || err != nil {
 		return f, err
 	}
 
 	for _, p := range a.task.Earlier {
-		if f.Earlier, err = a.has(ctx, l.Login, p); f.Earlier || err != nil {
+		if f.Earlier, err = a.hasPassword(ctx, l.Login, p); f.Earlier || err != nil {
 			return f, err
 		}
 	}
@@ -262,20 +262,20 @@ func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objects
 	return f, nil
 }
 
-// has reports whether p is the password of the login. It tries to log in only if the hash format is unknown, because a
-// wrong password leaves a failed login in the error log.
-func (a applicationLogin) has(ctx context.Context, l ag.Login, p ag.Password) (bool, error) {
+// hasPassword reports whether p is the password of the login. It tries to log in only if the hash format is unknown,
+// because a wrong password leaves a failed login in the error log.
+func (a applicationLogin) hasPassword(ctx context.Context, l ag.Login, p ag.Password) (bool, error) {
 	if l.Hash.Known() {
-		return a.cp.verified.match(l, p, l.Hash.Of), nil
+		return a.copier.verified.isPasswordOf(l, p, l.Hash.Of), nil
 	}
 
-	return a.cp.ApplicationPasswordWorks(ctx, l.Name, string(p))
+	return a.copier.ApplicationPasswordWorks(ctx, l.Name, string(p))
 }
 
-// droppedByPerson reports whether a user dropped the missing login with this SID. In a group, the primary's record
+// wasDroppedByUser reports whether a user dropped the missing login with this SID. In a group, the primary's record
 // lists the logins that disappeared while the server ran; the error means that the record is not current yet. On a
 // standalone server and inside a contained group the result is always true.
-func (cp *Copier) droppedByPerson(sid string) (bool, error) {
+func (cp *Copier) wasDroppedByUser(sid string) (bool, error) {
 	if cp.Config.Group == "" || cp.Config.Contained {
 		return true, nil
 	}
@@ -301,9 +301,9 @@ var (
 	loginInUse   = []int32{15434, 15174}
 )
 
-// refusal returns err with a message that does not contain the password. A rejected password gets the reason
+// redactRefusal returns err with a message that does not contain the password. A rejected password gets the reason
 // ag.ReasonWeakPassword.
-func (a applicationLogin) refusal(err error) error {
+func (a applicationLogin) redactRefusal(err error) error {
 	e := *mssql.AsError(err)
 	if strings.Contains(e.Message, string(a.task.Password)) {
 		e.Message = "SQL Server does not accept the statement"
@@ -317,14 +317,14 @@ func (a applicationLogin) refusal(err error) error {
 	return &e
 }
 
-// drop drops the application's login and then its database users. It keeps a login that has the same name
+// dropLogin drops the application's login and then its database users. It keeps a login that has the same name
 // but another SID.
-func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginResult, error) {
+func (a applicationLogin) dropLogin(ctx context.Context, l serverLogin) (*ag.LoginResult, error) {
 	if a.task.SID == "" {
 		return &ag.LoginResult{}, nil
 	}
 
-	if l.SID == a.task.SID && !l.found().Reserved() {
+	if l.SID == a.task.SID && !l.toFoundLogin().Reserved() {
 		err := a.exec(ctx, tsql.DropLogin(l.Login))
 		if e := mssql.AsError(err); slices.ContainsFunc(loginInUse, e.Has) {
 			return nil, ag.NeedPerson(ag.ReasonInUse, "login %s is not dropped yet: %s", l.Name, e.Message)
@@ -334,7 +334,7 @@ func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginRes
 			return nil, err
 		}
 
-		a.cp.Log.Info("Login of an application was dropped", "login", l.Name)
+		a.copier.Log.Info("Login of an application was dropped", "login", l.Name)
 	}
 
 	switch name, err := a.nameOf(ctx, a.task.SID); {
@@ -354,7 +354,7 @@ func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginRes
 
 // nameOf returns the name of the login with this SID, or "" if there is none.
 func (a applicationLogin) nameOf(ctx context.Context, sid string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, loginWork)
+	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
 	name, err := local.PrincipalName(ctx, a.conn, sid)
@@ -366,7 +366,7 @@ func (a applicationLogin) nameOf(ctx context.Context, sid string) (string, error
 }
 
 func (a applicationLogin) query(ctx context.Context, batch string) ([]mssql.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, loginWork)
+	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
 	return a.conn.Query(ctx, batch)
@@ -377,9 +377,9 @@ func (a applicationLogin) exec(ctx context.Context, batch string) error {
 	return err
 }
 
-// copiesOf returns the replicas that have not confirmed the current state of the login (behind), and those that have
-// not requested the list recently (silent).
-func (cp *Copier) copiesOf(login ag.Login) (behind, silent []string) {
+// findLaggingReplicas returns the replicas that have not confirmed the current state of the login (behind), and those
+// that have not requested the list recently (silent).
+func (cp *Copier) findLaggingReplicas(login ag.Login) (behind, silent []string) {
 	now, members := cp.Clock.Now().Mono, cp.View.Snapshot().Local.Configured
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
@@ -400,7 +400,7 @@ func (cp *Copier) copiesOf(login ag.Login) (behind, silent []string) {
 			continue
 		}
 
-		c, asked := cp.logins.carried[r.Name]
+		c, asked := cp.logins.confirmations[r.Name]
 		switch {
 		case asked && now-c.at <= 5*askInterval:
 			if !read || c.revision != cp.logins.revision {

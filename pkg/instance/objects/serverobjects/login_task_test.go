@@ -72,7 +72,7 @@ func (s *applicationServer) run(batches ...string) {
 func (s *applicationServer) done(t ag.LoginTask) ag.LoginResult {
 	s.t.Helper()
 
-	r, err := s.m.workOnLogin(s.t.Context(), t)
+	r, err := s.m.runSQLLoginTask(s.t.Context(), t)
 	if err != nil {
 		s.t.Fatalf("%s: %v", t.Name, err)
 	}
@@ -88,7 +88,7 @@ func (s *applicationServer) done(t ag.LoginTask) ag.LoginResult {
 func (s *applicationServer) waits(t ag.LoginTask, want string) {
 	s.t.Helper()
 
-	_, err := s.m.workOnLogin(s.t.Context(), t)
+	_, err := s.m.runSQLLoginTask(s.t.Context(), t)
 	if err == nil {
 		s.t.Errorf("%s is done, want %s", t.Name, want)
 		return
@@ -363,7 +363,7 @@ func TestLoginTask_DropsWhatNobodyUses(t *testing.T) {
 
 		deadline := time.Now().Add(10 * time.Second)
 		for {
-			if _, err = s.m.workOnLogin(t.Context(), gone); err == nil {
+			if _, err = s.m.runSQLLoginTask(t.Context(), gone); err == nil {
 				break
 			}
 
@@ -399,7 +399,7 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := startLoginGroup(t)
 		for _, m := range g.managers {
-			m.lists = askedBy{loginGroup: g, replica: m.Identity.Pod}
+			m.lister = askedBy{loginGroup: g, replica: m.Identity.Pod}
 		}
 
 		ctx, cancel := context.WithCancel(t.Context())
@@ -477,14 +477,16 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 func TestLoginTask_DoesNotWaitForARemovedReplica(t *testing.T) {
 	t.Parallel()
 	m := newTestReplica(t)
-	all, _ := m.copiesOf(ag.Login{})
+	all, _ := m.findLaggingReplicas(ag.Login{})
 	m.View.Update(func(v *local.View) {
 		v.LocalKnown = true
 		v.Local.Role = ag.RolePrimary
 		v.Local.Configured = []ag.ConfiguredReplica{{Server: m.Identity.Pod}, {Server: strings.ToUpper(all[0])}}
 	})
 
-	if behind, silent := m.copiesOf(ag.Login{}); len(all) != 2 || !slices.Equal(behind, all[:1]) || len(silent) > 0 {
+	if behind, silent := m.findLaggingReplicas(ag.Login{}); len(all) != 2 ||
+		!slices.Equal(behind, all[:1]) ||
+		len(silent) > 0 {
 		t.Errorf("of %v, behind: %v, silent: %v", all, behind, silent)
 	}
 }

@@ -16,7 +16,7 @@ import (
 // list contains password hashes and must not be logged.
 func (cp *Copier) ListFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
 	if r.Fresh {
-		cp.askRound(ctx, freshReading)
+		cp.requestRound(ctx, freshReadTimeout)
 	}
 
 	now := cp.Clock.Now().Mono
@@ -32,11 +32,11 @@ func (cp *Copier) ListFor(ctx context.Context, replica string, r managerapi.Obje
 		return nil, fmt.Errorf("%s is not the primary any more", cp.Identity.Pod)
 	}
 
-	if l.carried == nil {
-		l.carried = map[string]confirmation{}
+	if l.confirmations == nil {
+		l.confirmations = map[string]confirmation{}
 	}
 
-	l.carried[replica] = confirmation{revision: r.Revision, at: now}
+	l.confirmations[replica] = confirmation{revision: r.Revision, at: now}
 	if r.Revision == l.revision {
 		return nil, nil
 	}
@@ -44,26 +44,26 @@ func (cp *Copier) ListFor(ctx context.Context, replica string, r managerapi.Obje
 	return l.list, nil
 }
 
-// AwaitLogins delays a joining replica, for up to firstPass, until it has the primary's logins, which it needs if it is
-// promoted.
+// AwaitLogins delays a joining replica, for up to firstCopyTimeout, until it has the primary's logins,
+// which it needs if it is promoted.
 func (cp *Copier) AwaitLogins(ctx context.Context, progress func(step string, percent int)) {
-	if cp.lists == nil {
+	if cp.lister == nil {
 		return
 	}
 
 	progress("copying the logins of the primary", 0)
-	ctx, cancel := context.WithTimeout(ctx, firstPass)
+	ctx, cancel := context.WithTimeout(ctx, firstCopyTimeout)
 	defer cancel()
 
 	for {
 		passed := false
-		cp.logins.with(func(l *loginCopies) { passed = l.passed })
+		cp.logins.withLock(func(l *loginCopies) { passed = l.comparedSinceStart })
 
 		if passed {
 			return
 		}
 
-		if !local.Sleep(ctx, firstPassPoll) {
+		if !local.Sleep(ctx, firstCopyPoll) {
 			cp.Log.Warn("Replica joins its group before the logins of the primary are here")
 			return
 		}
@@ -89,7 +89,7 @@ func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
 	seen := cp.logins.seen
 	if cp.logins.problem != "" {
 		seen.Problem = cp.logins.problem
-		seen.ProblemFor = now.Mono - cp.logins.failing
+		seen.ProblemFor = now.Mono - cp.logins.failingSince
 	}
 
 	if problem != "" {

@@ -28,9 +28,9 @@ type loginDatabase struct {
 	granted  ag.LoginGrant
 }
 
-// databases looks up the declared databases and those in granted, and merges names that the server resolves to the same
-// database. The result missing lists the declared databases that do not exist.
-func (a applicationLogin) databases(
+// findDatabases looks up the declared databases and those in granted, and merges names that the server resolves to the
+// same database. The result missing lists the declared databases that do not exist.
+func (a applicationLogin) findDatabases(
 	ctx context.Context,
 	granted []ag.LoginGrant,
 ) (all []*loginDatabase, missing []string, err error) {
@@ -41,7 +41,7 @@ func (a applicationLogin) databases(
 		}
 
 		name = row.Text(tsql.DatabaseName)
-		if a.cp.Config.Containment().System(name) {
+		if a.copier.Config.Containment().System(name) {
 			return nil, nil
 		}
 
@@ -86,12 +86,12 @@ func (a applicationLogin) databases(
 	return all, missing, nil
 }
 
-// users gives the login its declared user and roles in each database, and writes the resulting rights to r.
-func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResult) error {
-	granted := a.grants(l.SID).all()
+// reconcileUsers gives the login its declared user and roles in each database, and writes the resulting rights to r.
+func (a applicationLogin) reconcileUsers(ctx context.Context, l ag.Login, r *ag.LoginResult) error {
+	granted := a.grantRecordOf(l.SID).listGrants()
 	r.Rights = &ag.LoginRights{Granted: granted}
 
-	all, missing, err := a.databases(ctx, granted)
+	all, missing, err := a.findDatabases(ctx, granted)
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResu
 	for _, d := range all {
 		switch {
 		case d.online:
-			err = errors.Join(err, a.user(ctx, d, l, r))
+			err = errors.Join(err, a.reconcileUser(ctx, d, l, r))
 		case d.declared != nil:
 			r.Missing = append(r.Missing, d.declared.Name)
 			fallthrough
@@ -112,22 +112,22 @@ func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResu
 		r.Rights.Granted = objectsync.JoinGrants(r.Rights.Granted, []ag.LoginGrant{d.granted})
 	}
 
-	if unkept := a.grants(l.SID).keep(r.Rights.Granted); err == nil {
+	if unkept := a.grantRecordOf(l.SID).savePending(r.Rights.Granted); err == nil {
 		return unkept
 	}
 
 	return err
 }
 
-func (a applicationLogin) grants(sid string) grantRecord {
-	return grantRecord{file: a.cp.Objects, task: a.task, sid: sid}
+func (a applicationLogin) grantRecordOf(sid string) grantRecord {
+	return grantRecord{file: a.copier.Objects, task: a.task, sid: sid}
 }
 
-// user reconciles the login's user and roles in one database, and adds the result to r.
-func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login, r *ag.LoginResult) error {
+// reconcileUser reconciles the login's user and roles in one database, and adds the result to r.
+func (a applicationLogin) reconcileUser(ctx context.Context, d *loginDatabase, l ag.Login, r *ag.LoginResult) error {
 	f, unread := a.findUser(ctx, d, l)
 	if unread == nil {
-		unread = a.spellRoles(ctx, d)
+		unread = a.normalizeRoleNames(ctx, d)
 	}
 
 	if unread != nil {
@@ -155,7 +155,7 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 	if steps := userSteps(l.Name, f, change, revoked); len(steps) > 0 || drop {
 		d.granted.User, d.granted.Roles = d.granted.User || change.Create,
 			objectsync.JoinRoles(d.granted.Roles, change.Roles)
-		if err = a.grants(l.SID).intend(d.granted); err == nil {
+		if err = a.grantRecordOf(l.SID).recordIntent(d.granted); err == nil {
 			err = a.changeUser(ctx, d, steps...)
 		}
 
@@ -171,7 +171,7 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 	}
 
 	d.granted = objectsync.StillGranted(d.granted, f)
-	tellUser(d, l.Name, f, r)
+	reportUser(d, l.Name, f, r)
 
 	if err == nil && change.Refused != "" {
 		return ag.NeedPerson(ag.ReasonRoleRefused,
@@ -211,8 +211,8 @@ func userSteps(
 	return steps
 }
 
-// tellUser adds to r the login's roles in a database and how they differ from the spec.
-func tellUser(d *loginDatabase, login string, f objectsync.FoundUser, r *ag.LoginResult) {
+// reportUser adds to r the login's roles in a database and how they differ from the spec.
+func reportUser(d *loginDatabase, login string, f objectsync.FoundUser, r *ag.LoginResult) {
 	has := ag.LoginDatabase{Name: d.name, Roles: f.RolesOf(f.User)}
 	switch {
 	case f.Owner:
@@ -236,7 +236,7 @@ func tellUser(d *loginDatabase, login string, f objectsync.FoundUser, r *ag.Logi
 // dropUsers drops the users of a dropped login, so that a later login with the same name does not inherit their rights.
 // It returns a message for each user that remains.
 func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err error) {
-	all, _, err := a.databases(ctx, a.grants(a.task.SID).all())
+	all, _, err := a.findDatabases(ctx, a.grantRecordOf(a.task.SID).listGrants())
 	if err != nil {
 		return nil, err
 	}
@@ -277,7 +277,7 @@ func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err err
 // dropUser drops a database user. If SQL Server refuses, for example because the user owns a schema, it
 // returns the reason and no error.
 func (a applicationLogin) dropUser(ctx context.Context, d *loginDatabase, user string) (why string, err error) {
-	err = a.confined(ctx, d, tsql.DropUser(user))
+	err = a.execConfined(ctx, d, tsql.DropUser(user))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 		return e.Error(), nil
 	}
@@ -290,7 +290,7 @@ func (a applicationLogin) changeUser(ctx context.Context, d *loginDatabase, step
 		return nil
 	}
 
-	err := a.confined(ctx, d, steps...)
+	err := a.execConfined(ctx, d, steps...)
 	if err == nil || mssql.AsError(err).Kind == ag.ErrPerson {
 		return err
 	}
@@ -301,16 +301,16 @@ func (a applicationLogin) changeUser(ctx context.Context, d *loginDatabase, step
 	return &e
 }
 
-func (a applicationLogin) confined(ctx context.Context, d *loginDatabase, steps ...tsql.UserStep) error {
-	ctx, cancel := context.WithTimeout(ctx, loginWork)
+func (a applicationLogin) execConfined(ctx context.Context, d *loginDatabase, steps ...tsql.UserStep) error {
+	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
-	return leastprivilege.Exec(ctx, a.cp.DialInside, d.name, tsql.ChangeUser(steps...))
+	return leastprivilege.Exec(ctx, a.copier.DialInside, d.name, tsql.ChangeUser(steps...))
 }
 
-// spellRoles replaces the declared role names with the database's spelling, because its collation may
+// normalizeRoleNames replaces the declared role names with the database's spelling, because its collation may
 // treat several spellings as equal.
-func (a applicationLogin) spellRoles(ctx context.Context, d *loginDatabase) error {
+func (a applicationLogin) normalizeRoleNames(ctx context.Context, d *loginDatabase) error {
 	if d.declared == nil || len(d.declared.Roles) == 0 {
 		return nil
 	}

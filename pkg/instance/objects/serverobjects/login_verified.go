@@ -21,8 +21,9 @@ type verifiedPasswords struct {
 	digests map[string][]byte
 }
 
-// match reports whether p is the password of the login. It calls verify unless it has already found that of this hash.
-func (v *verifiedPasswords) match(l ag.Login, p ag.Password, verify func(password string) bool) bool {
+// isPasswordOf reports whether p is the password of the login. It calls verify unless it has already
+// found that of this hash.
+func (v *verifiedPasswords) isPasswordOf(l ag.Login, p ag.Password, verify func(password string) bool) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 

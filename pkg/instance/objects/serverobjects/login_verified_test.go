@@ -27,7 +27,7 @@ func TestVerifiedPasswords_HashesAgainOnlyAfterAChange(t *testing.T) {
 		{sid: "A", hash: "on", password: "eone", matches: false, hashes: true},
 	} {
 		hashed := false
-		got := v.match(ag.Login{SID: c.sid, Hash: ag.PasswordHash(c.hash)}, ag.Password(c.password),
+		got := v.isPasswordOf(ag.Login{SID: c.sid, Hash: ag.PasswordHash(c.hash)}, ag.Password(c.password),
 			func(password string) bool {
 				hashed = true
 				return password == c.hash

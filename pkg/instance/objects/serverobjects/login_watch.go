@@ -37,41 +37,42 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 		At:              began.Wall,
 		Proven:          a.Proof.Valid && a.Proof.Epoch == a.GrantedEpoch && began.Mono-a.Proof.Sent <= cp.Timing().A,
 	}
-	list := cp.logins.told
+	list := cp.logins.published
 
-	changed, problem, err := cp.readChanged(ctx, c, w, &list, fresh)
+	changed, problem, err := cp.readLoginsIfChanged(ctx, c, w, &list, fresh)
 	if err != nil {
 		return watchInterval, err
 	}
 
 	// a job error does not stop the logins from being published
 	problem = errors.Join(problem, cp.jobs.watchJobs(ctx, c, w, &list, fresh))
-	if changed || !reflect.DeepEqual(list, cp.logins.told) {
-		cp.publish(list)
-		cp.logins.told = list
+	if changed || !reflect.DeepEqual(list, cp.logins.published) {
+		cp.publishList(list)
+		cp.logins.published = list
 	}
 
-	cp.sawLogins(len(list.Logins), list.Complete, nil, nil)
-	cp.logins.with(func(l *loginCopies) {
-		l.seen.Running = cp.jobs.state.seen.long[:min(len(cp.jobs.state.seen.long), toldAtMost)]
+	cp.recordStatus(len(list.Logins), list.Complete, nil, nil)
+	cp.logins.withLock(func(l *loginCopies) {
+		l.seen.Running = cp.jobs.state.seen.longRunning[:min(len(cp.jobs.state.seen.longRunning), maxStatusEntries)]
 		if cp.jobs.jobMode() != objectsync.Report {
-			l.seen.Idle = cp.jobs.state.seen.idle[:min(len(cp.jobs.state.seen.idle), toldAtMost)]
+			l.seen.Idle = cp.jobs.state.seen.idle[:min(len(cp.jobs.state.seen.idle), maxStatusEntries)]
 		}
 	})
 
-	return max(watchInterval, restOfReading*cp.logins.took), problem
+	return max(watchInterval, readPauseFactor*cp.logins.readDuration), problem
 }
 
-// readChanged reads the logins into list if they may have changed, and at least every comparedAgain. It recovers logins
-// that the primary lacks from the other replicas. The result problem says why that recovery is incomplete.
-func (cp *Copier) readChanged(
+// readLoginsIfChanged reads the logins into list if they may have changed, and at least every
+// recompareInterval. It recovers logins that the primary lacks from the other replicas. The result
+// problem says why that recovery is incomplete.
+func (cp *Copier) readLoginsIfChanged(
 	ctx context.Context,
 	c mssql.Conn,
 	w objectsync.Watched,
 	list *objectsync.List,
 	fresh bool,
 ) (changed bool, problem, err error) {
-	ctx, cancel := context.WithTimeout(ctx, loginWork)
+	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
 	digest, err := digestOfLogins(ctx, c)
@@ -82,8 +83,8 @@ func (cp *Copier) readChanged(
 	record := cp.LoginRecord()
 
 	now := cp.Clock.Now().Mono
-	cp.logins.took = 0
-	if len(record.Unsent) > 0 && cp.confirmed(now) {
+	cp.logins.readDuration = 0
+	if len(record.Unsent) > 0 && cp.isRevisionConfirmed(now) {
 		record.Unsent = nil // clear it before this read adds changes that no replica has yet
 	}
 
@@ -92,8 +93,8 @@ func (cp *Copier) readChanged(
 		record.Complete &&
 		digest == cp.logins.digest &&
 		list.Epoch == w.Epoch &&
-		now-cp.logins.readAt < comparedAgain {
-		return false, nil, cp.remember(record)
+		now-cp.logins.readAt < recompareInterval {
+		return false, nil, cp.saveLoginRecord(record)
 	}
 
 	own, err := readLogins(ctx, c)
@@ -101,7 +102,7 @@ func (cp *Copier) readChanged(
 		return false, nil, err
 	}
 
-	cp.logins.took = cp.Clock.Now().Mono - now
+	cp.logins.readDuration = cp.Clock.Now().Mono - now
 	w.Now = own.Logins
 	begun := record.Begun || cp.LoginMode() != objectsync.Report
 	record, held := record.Watch(w)
@@ -117,9 +118,9 @@ func (cp *Copier) readChanged(
 		record, own, problem = cp.recoverLogins(ctx, c, record, own)
 	}
 
-	cp.bringHome(ctx, c, record, own)
+	cp.restoreDefaultDatabases(ctx, c, record, own)
 
-	if err := cp.remember(record); err != nil {
+	if err := cp.saveLoginRecord(record); err != nil {
 		return false, nil, err
 	}
 
@@ -137,14 +138,14 @@ func (cp *Copier) readChanged(
 	return true, problem, nil
 }
 
-// confirmed reports whether every replica that requested the list recently has applied the current
+// isRevisionConfirmed reports whether every replica that requested the list recently has applied the current
 // revision. It is false if none did.
-func (cp *Copier) confirmed(now time.Duration) bool {
+func (cp *Copier) isRevisionConfirmed(now time.Duration) bool {
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
 
 	asking := 0
-	for _, c := range cp.logins.carried {
+	for _, c := range cp.logins.confirmations {
 		if now-c.at > 5*askInterval {
 			continue
 		}
@@ -159,9 +160,14 @@ func (cp *Copier) confirmed(now time.Duration) bool {
 	return asking > 0
 }
 
-// bringHome restores the default databases of logins, if those databases have arrived on this server since it was a
-// secondary.
-func (cp *Copier) bringHome(ctx context.Context, c mssql.Conn, r objectsync.Record, own objectsync.Server) {
+// restoreDefaultDatabases restores the default databases of logins, if those databases have arrived on this server
+// since it was a secondary.
+func (cp *Copier) restoreDefaultDatabases(
+	ctx context.Context,
+	c mssql.Conn,
+	r objectsync.Record,
+	own objectsync.Server,
+) {
 	for i, l := range r.AtHome(own.Logins) {
 		if l.Database == own.Logins[i].Database || own.Fit(l, nil).Database != l.Database {
 			continue
@@ -189,7 +195,7 @@ func (cp *Copier) recoverLogins(
 	others, silent := cp.askOthers(ctx, r.Epoch)
 	complete := slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Complete })
 	if lost := r.Recover(own.Logins, others); len(lost) > 0 {
-		cp.bringBack(ctx, c, lost, own)
+		cp.recreateLogins(ctx, c, lost, own)
 
 		again, err := readLogins(ctx, c)
 		if err != nil {
@@ -207,9 +213,9 @@ func (cp *Copier) recoverLogins(
 	return r.Recovered(own.Logins), own, nil
 }
 
-// bringBack recreates the lost logins and logs any failure. It creates all of them before it grants their
+// recreateLogins recreates the lost logins and logs any failure. It creates all of them before it grants their
 // rights on each other.
-func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, own objectsync.Server) {
+func (cp *Copier) recreateLogins(ctx context.Context, c mssql.Conn, lost []ag.Login, own objectsync.Server) {
 	coming := own.Coming(lost)
 	slices.SortStableFunc(lost, ag.DirectoryLast)
 
@@ -221,7 +227,7 @@ func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, 
 		return err != nil
 	}
 	lost = slices.DeleteFunc(lost, func(l ag.Login) bool {
-		return failed(l, cp.logins.creator.create(ctx, c, cp.DialSysadmin, own.Fit(l, coming)))
+		return failed(l, cp.logins.creator.createLogin(ctx, c, cp.DialSysadmin, own.Fit(l, coming)))
 	})
 	for _, l := range lost {
 		first := own.Fit(l, coming)
@@ -240,7 +246,7 @@ func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []objectsy
 			continue
 		}
 
-		list, err := cp.askFor(ctx, replica.Name, managerapi.ObjectsRequest{Epoch: epoch})
+		list, err := cp.requestList(ctx, replica.Name, managerapi.ObjectsRequest{Epoch: epoch})
 		switch {
 		case err == nil:
 			others = append(others, list)
@@ -252,13 +258,17 @@ func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []objectsy
 	return others, silent
 }
 
-// askFor requests the list of another replica. It returns an empty list if r.Revision is still current.
-func (cp *Copier) askFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) (objectsync.List, error) {
+// requestList requests the list of another replica. It returns an empty list if r.Revision is still current.
+func (cp *Copier) requestList(
+	ctx context.Context,
+	replica string,
+	r managerapi.ObjectsRequest,
+) (objectsync.List, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 
 	var l objectsync.List
-	text, err := cp.lists.Objects(ctx, cp.Peer(replica), r)
+	text, err := cp.lister.Objects(ctx, cp.Peer(replica), r)
 	if err != nil || text == nil {
 		return l, err
 	}

@@ -30,10 +30,10 @@ type SetWriter struct {
 	creator loginCreator
 }
 
-// check records an error message of SQL Server, and returns any other error.
-func (w *SetWriter) check(what string, err error) error {
+// recordIfRefused records an error message of SQL Server, and returns any other error.
+func (w *SetWriter) recordIfRefused(what string, err error) error {
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
-		w.refuse(what, e.Error())
+		w.recordRefusal(what, e.Error())
 		return nil
 	}
 
@@ -43,7 +43,7 @@ func (w *SetWriter) check(what string, err error) error {
 // notRestored stands between the object and the cause in each entry of [SetWriter].Refused.
 const notRestored = " is not restored: "
 
-func (w *SetWriter) refuse(what, why string) {
+func (w *SetWriter) recordRefusal(what, why string) {
 	if text := what + notRestored + why; !slices.Contains(w.Refused, text) {
 		w.Refused = append(w.Refused, text)
 	}
@@ -55,7 +55,7 @@ func (w *SetWriter) Settings(ctx context.Context, set serverset.Set) error {
 		return nil
 	}
 
-	return w.check("the setting contained database authentication",
+	return w.recordIfRefused("the setting contained database authentication",
 		w.Conn.Exec(ctx, tsql.EnableContainedAuthentication()))
 }
 
@@ -78,7 +78,7 @@ func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificat
 		return err
 	}
 
-	if err := w.check("the master key", w.Conn.Exec(ctx, tsql.CreateMasterKey(password))); err != nil {
+	if err := w.recordIfRefused("the master key", w.Conn.Exec(ctx, tsql.CreateMasterKey(password))); err != nil {
 		return err
 	}
 
@@ -90,21 +90,21 @@ func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificat
 		public, err1 := hex.DecodeString(x.Public)
 		private, err2 := hex.DecodeString(x.Private)
 		if errors.Join(err1, err2) != nil {
-			w.refuse("certificate "+x.Name, "its backup is damaged")
+			w.recordRefusal("certificate "+x.Name, "its backup is damaged")
 			continue
 		}
 
 		err := execSecret(ctx, w.Conn, tsql.ImportKeyedCertificate(x.Name, public, private, x.Password))
 		if mssql.AsError(err).Has(msgCertificateExists) {
 			err = execSecret(ctx, w.Conn,
-				tsql.ImportKeyedCertificate(spareName(x.Thumbprint), public, private, x.Password))
+				tsql.ImportKeyedCertificate(fallbackCertificateName(x.Thumbprint), public, private, x.Password))
 		}
 
 		if mssql.AsError(err).Has(msgCertificateExists) {
-			w.refuse("certificate "+x.Name,
+			w.recordRefusal("certificate "+x.Name,
 				"master has it already, but without a private key under the master key. "+
 					"Add that key with ALTER CERTIFICATE, or drop that certificate")
-		} else if err := w.check("certificate "+x.Name, err); err != nil {
+		} else if err := w.recordIfRefused("certificate "+x.Name, err); err != nil {
 			return err
 		}
 	}
@@ -134,8 +134,9 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 			l.Database = "master"
 		}
 
-		if _, exists := counterpart(here.Logins, *l); !exists {
-			if err := w.check("login "+l.Name, w.creator.create(ctx, w.Conn, w.Dial, bare(*l))); err != nil {
+		if _, exists := findCounterpart(here.Logins, *l); !exists {
+			if err := w.recordIfRefused("login "+l.Name,
+				w.creator.createLogin(ctx, w.Conn, w.Dial, withoutRights(*l))); err != nil {
 				return err
 			}
 		}
@@ -146,17 +147,17 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 	}
 
 	for _, l := range all {
-		has, exists := counterpart(here.Logins, l)
+		has, exists := findCounterpart(here.Logins, l)
 		if len(l.Hash) == 0 {
 			l.Hash = has.Hash
 		}
 
-		l = possible(l, here.Logins, all)
+		l = withGrantablePermissions(l, here.Logins, all)
 		if !exists || len(objectsync.Differences(has, l)) == 0 {
 			continue
 		}
 
-		if err := w.check("a right or a setting of login "+l.Name,
+		if err := w.recordIfRefused("a right or a setting of login "+l.Name,
 			alterLogin(ctx, w.Conn, objectsync.Action{Local: has, Login: l})); err != nil {
 			return err
 		}
@@ -165,8 +166,8 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 	return nil
 }
 
-// counterpart finds a login by its SID, and a role by its name.
-func counterpart(here []ag.Login, l ag.Login) (ag.Login, bool) {
+// findCounterpart finds a login by its SID, and a role by its name.
+func findCounterpart(here []ag.Login, l ag.Login) (ag.Login, bool) {
 	for _, h := range here {
 		if h.Kind == l.Kind &&
 			((l.Kind == ag.LoginRole && h.Name == l.Name) || (l.Kind != ag.LoginRole && h.SID == l.SID)) {
@@ -184,8 +185,8 @@ const noPassword = "\x02\x00none"
 // lacksPassword reports whether a login was restored without its password, and has not been given one since.
 func lacksPassword(l ag.Login) bool { return bytes.HasPrefix(l.Hash, []byte(noPassword)) }
 
-// bare is a login without its rights. It cannot connect until it has them, because they can include a DENY.
-func bare(l ag.Login) ag.Login {
+// withoutRights is a login without its rights. It cannot connect until it has them, because they can include a DENY.
+func withoutRights(l ag.Login) ag.Login {
 	l.Roles = nil
 	l.Permissions = nil
 	if l.Kind == ag.LoginSQL && len(l.Hash) == 0 {
@@ -196,8 +197,9 @@ func bare(l ag.Login) ag.Login {
 	return l
 }
 
-// possible leaves out the permissions on logins that could not be created, so that the others are granted.
-func possible(l ag.Login, here, all []ag.Login) ag.Login {
+// withGrantablePermissions leaves out the permissions on logins that could not be created, so that the
+// others are granted.
+func withGrantablePermissions(l ag.Login, here, all []ag.Login) ag.Login {
 	l.Permissions = slices.DeleteFunc(slices.Clone(l.Permissions), func(p ag.ServerPermission) bool {
 		named := func(x ag.Login) bool { return x.Name == p.On }
 		return slices.ContainsFunc(all, named) && !slices.ContainsFunc(here, named)
@@ -212,13 +214,13 @@ func (w *SetWriter) Owner(ctx context.Context, database, sid string) error {
 	login, err := local.PrincipalName(ctx, w.Conn, sid)
 	switch {
 	case errors.Is(err, local.ErrNoLogin):
-		w.refuse(what, "that login does not exist, so sa owns the database")
+		w.recordRefusal(what, "that login does not exist, so sa owns the database")
 		return nil
 	case err != nil:
 		return err
 	}
 
-	return w.check(what, w.Conn.Exec(ctx, tsql.OwnDatabase(database, login)))
+	return w.recordIfRefused(what, w.Conn.Exec(ctx, tsql.OwnDatabase(database, login)))
 }
 
 // Jobs creates the messages, and the jobs in a disabled state. Call it when the databases exist that their steps name.
@@ -238,7 +240,9 @@ func (w *SetWriter) Jobs(ctx context.Context, jobs []ag.Job, messages []ag.UserM
 	}
 
 	for _, m := range messages {
-		if err := w.check(fmt.Sprint("message ", m.Number), w.Conn.Exec(ctx, tsql.AddMessage(m))); err != nil {
+		if err := w.recordIfRefused(
+			fmt.Sprint("message ", m.Number), w.Conn.Exec(ctx, tsql.AddMessage(m)),
+		); err != nil {
 			return err
 		}
 	}
@@ -252,8 +256,8 @@ func (w *SetWriter) Jobs(ctx context.Context, jobs []ag.Job, messages []ag.UserM
 		if !slices.ContainsFunc(here.Logins, func(l ag.Login) bool {
 			return l.SID == j.Owner && l.Kind != ag.LoginRole
 		}) {
-			w.refuse("job "+j.Name, "its owner "+j.OwnerName+" is not a login here")
-		} else if err := w.check("job "+j.Name, writeJob(ctx, w.Conn, change, here.Logins)); err != nil {
+			w.recordRefusal("job "+j.Name, "its owner "+j.OwnerName+" is not a login here")
+		} else if err := w.recordIfRefused("job "+j.Name, writeJob(ctx, w.Conn, change, here.Logins)); err != nil {
 			return err
 		}
 	}
@@ -270,5 +274,5 @@ func (w *SetWriter) EnableJobs(ctx context.Context, names []string) error {
 
 	_, err = enableJobs(ctx, w.Conn, &seen, names)
 
-	return w.check("the state of a job", err)
+	return w.recordIfRefused("the state of a job", err)
 }

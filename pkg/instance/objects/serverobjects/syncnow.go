@@ -12,11 +12,12 @@ import (
 )
 
 const (
-	// freshReading is how long a request from another instance manager waits for a new read of the primary's objects.
+	// freshReadTimeout is how long a request from another instance manager waits for a new read of the
+	// primary's objects.
 	// After that, the request gets the last published list.
-	freshReading = 1500 * time.Millisecond
-	// bringTimeout bounds a comparison that a switchover waits for.
-	bringTimeout = 10 * time.Second
+	freshReadTimeout = 1500 * time.Millisecond
+	// syncNowTimeout bounds a comparison that a switchover waits for.
+	syncNowTimeout = 10 * time.Second
 )
 
 // awaitRound waits until the next round is due or requested. The caller must close the returned channel, if there is
@@ -39,8 +40,8 @@ func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struc
 	return nil
 }
 
-// askRound requests a new round and waits for it to end. It reports whether the round ended within limit.
-func (cp *Copier) askRound(ctx context.Context, limit time.Duration) bool {
+// requestRound requests a new round and waits for it to end. It reports whether the round ended within limit.
+func (cp *Copier) requestRound(ctx context.Context, limit time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 
@@ -69,7 +70,7 @@ type syncRequest struct {
 // SyncNow starts a comparison with the primary in the background. A repeated call with the same id
 // returns its progress or result.
 func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
-	if cp.lists == nil {
+	if cp.lister == nil {
 		return ag.TaskAnswer{State: ag.TaskDone} // copying is turned off
 	}
 
@@ -84,7 +85,7 @@ func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 	b.id = id
 	b.answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "the logins and jobs of the primary are being compared"}
 	go func() {
-		done := cp.askRound(context.Background(), bringTimeout)
+		done := cp.requestRound(context.Background(), syncNowTimeout)
 		answer := cp.syncResult(done)
 		b.mu.Lock()
 		defer b.mu.Unlock()
