@@ -18,44 +18,46 @@ import (
 )
 
 // InstallCertificate carries out an [ag.CertificateTask] in a sysadmin session.
-func InstallCertificate(ctx context.Context, c mssql.Conn, t ag.CertificateTask) (thumbprint string, err error) {
-	thumbprint = t.Thumbprint()
+func InstallCertificate(ctx context.Context, conn mssql.Conn, task ag.CertificateTask) (thumbprint string, err error) {
+	thumbprint = task.Thumbprint()
 
-	w := SetWriter{Conn: c}
-	err = w.Certificates(ctx, []serverset.Certificate{{
-		Name:       cmp.Or(t.Name, fallbackCertificateName(thumbprint)),
+	writer := SetWriter{Conn: conn}
+	err = writer.Certificates(ctx, []serverset.Certificate{{
+		Name:       cmp.Or(task.Name, fallbackCertificateName(thumbprint)),
 		Thumbprint: thumbprint,
-		Public:     hexOf(t.DER()),
-		Private:    hexOf(t.PrivateKey),
-		Password:   t.Password,
+		Public:     hexOf(task.DER()),
+		Private:    hexOf(task.PrivateKey),
+		Password:   task.Password,
 	}})
-	if err == nil && len(w.Refused) > 0 {
-		err = errors.New(strings.ReplaceAll(strings.Join(w.Refused, "; "), notRestored, " is not created: ") +
-			certfile.PasswordHint(t.Password))
+	if err == nil && len(writer.Refused) > 0 {
+		err = errors.New(strings.ReplaceAll(strings.Join(writer.Refused, "; "), notRestored, " is not created: ") +
+			certfile.PasswordHint(task.Password))
 	}
 
-	if err == nil && t.Prove {
-		err = proveKey(ctx, c, t)
+	if err == nil && task.Prove {
+		err = proveKey(ctx, conn, task)
 	}
 
 	return thumbprint, err
 }
 
-func proveKey(ctx context.Context, c mssql.Conn, t ag.CertificateTask) error {
-	once, err := local.RandomPassword()
+// proveKey returns an error unless the task's private key and password fit its certificate.
+func proveKey(ctx context.Context, conn mssql.Conn, task ag.CertificateTask) error {
+	oneTimePassword, err := local.RandomPassword()
 	if err != nil {
 		return err
 	}
 
-	err = c.Exec(ctx, tsql.ProveKeyedCertificate(t.DER(), t.PrivateKey, t.Password, ag.Password(once)).Text())
+	err = conn.Exec(ctx,
+		tsql.ProveKeyedCertificate(task.DER(), task.PrivateKey, task.Password, ag.Password(oneTimePassword)).Text())
 	if e := mssql.AsError(err); e != nil && e.Number != 0 { // its text can quote a password
 		return fmt.Errorf("the private key or its password does not fit the certificate (Msg %d)%s",
-			e.Number, certfile.PasswordHint(t.Password))
+			e.Number, certfile.PasswordHint(task.Password))
 	}
 
 	return err
 }
 
-// fallbackCertificateName is for a certificate that comes without a name, or whose name another one has. Databases know
-// only the thumbprint.
+// fallbackCertificateName returns the name for a certificate that comes without one, or whose name is taken. The name
+// does not matter to databases, which know only the thumbprint.
 func fallbackCertificateName(thumbprint string) string { return "imported_" + thumbprint }

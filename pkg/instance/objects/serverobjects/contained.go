@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// SQL Server replicates the logins and jobs inside a contained group. What is left to do is to get logins in there.
+// SQL Server replicates the logins and jobs inside a contained group. This file only gets logins into the group.
 
 // insideTimeout is how long the inside of a group may be unreachable before that is reported. A new
 // primary must recover it first.
@@ -36,26 +36,26 @@ func (cp *Copier) dialInside(ctx context.Context) (mssql.Conn, error) {
 	return cp.DialInside(ctx)
 }
 
-// Admit copies the server's logins that have a user in a database into the contained group. Call it
-// before the database joins, when they lose access to it. It changes no login that the group has, and
-// returns one sentence for each that it could not copy.
+// Admit copies the server's logins that have a user in a database into the contained group. Call it before the database
+// joins, because from then on only logins inside the group can use it. It changes no login that the group has, and
+// returns one sentence for each login that it could not copy.
 func (cp *Copier) Admit(ctx context.Context, database string) (refused []string, err error) {
 	outside := cp.NewSysadminSession()
 	inside := local.SessionOf(cp.dialInside)
 	defer outside.Close()
 	defer inside.Close()
 
-	out, theirs, err := openLogins(ctx, outside)
+	outsideConn, outsideLogins, err := openLogins(ctx, outside)
 	if err != nil {
 		return nil, err
 	}
 
-	in, ours, err := openLogins(ctx, inside)
+	insideConn, insideLogins, err := openLogins(ctx, inside)
 	if err != nil {
 		return nil, err
 	}
 
-	users, err := firstRows(ctx, out, "the users of database "+database, tsql.UserSIDs(database))
+	users, err := firstRows(ctx, outsideConn, "the users of database "+database, tsql.UserSIDs(database))
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (cp *Copier) Admit(ctx context.Context, database string) (refused []string,
 		sids = append(sids, hexOf(u.Bytes("sid")))
 	}
 
-	needed := objectsync.Admitted(theirs, ours, sids)
+	needed := objectsync.Admitted(outsideLogins, insideLogins, sids)
 	hashes := map[string]string{}
 
 	if len(needed) == 0 {
@@ -77,15 +77,16 @@ func (cp *Copier) Admit(ctx context.Context, database string) (refused []string,
 		cp.Log.Info("Login is copied into the contained group", "login", l.Name, "database", database)
 	}
 
-	w := SetWriter{Conn: in, Dial: cp.dialInside}
-	err = w.Logins(ctx, needed, hashes)
-	for _, text := range w.Refused {
+	writer := SetWriter{Conn: insideConn, Dial: cp.dialInside}
+	err = writer.Logins(ctx, needed, hashes)
+	for _, text := range writer.Refused {
 		refused = append(refused, strings.Replace(text, notRestored, " cannot be copied into the contained group: ", 1))
 	}
 
 	return refused, err
 }
 
+// openLogins opens the session, and returns its connection and the logins that it sees.
 func openLogins(ctx context.Context, s *local.SysadminSession) (mssql.Conn, []ag.Login, error) {
 	c, err := s.Open(ctx)
 	if err != nil {
@@ -97,25 +98,28 @@ func openLogins(ctx context.Context, s *local.SysadminSession) (mssql.Conn, []ag
 	return c, server.Logins, err
 }
 
-// InsideLoop keeps, on the primary of a contained group, the login of the instance managers and the
-// password of sa, until ctx ends.
-// The group's sa is a copy from the day of its creation: without this, a password would stay valid after its rotation.
+// InsideLoop maintains, on the primary of a contained group, the login of the instance managers and the password of sa,
+// until ctx ends. The group's sa is a copy made when the group was created, so without this loop an old password would
+// stay valid after its rotation.
 func (cp *Copier) InsideLoop(ctx context.Context) {
 	var applied ag.Login
-	var next, failing time.Duration
+	var nextCheck, failingSince time.Duration
 	for cp.Config.Contained && cp.Pause(ctx, cp.Timing().Renew) {
-		v, now, sa := cp.View.Snapshot(), cp.Clock.Now().Mono, cp.publishedSA()
+		view := cp.View.Snapshot()
+		now := cp.Clock.Now().Mono
+		sa := cp.publishedSA()
 		cp.machineKeyProblem.Store(new(volume.OtherMachineKey(cp.Options, cp.Config, cp.Identity.Pod)))
 
-		if !v.Accepted || !v.Serving() || !v.LocalKnown || v.Local.Role != ag.RolePrimary {
-			next = 0
-			failing = 0
+		isPrimary := view.LocalKnown && view.Local.Role == ag.RolePrimary
+		if !view.Accepted || !view.Serving() || !isPrimary {
+			nextCheck = 0
+			failingSince = 0
 			cp.insideProblem.Store(nil)
 
 			continue
 		}
 
-		if now < next && reflect.DeepEqual(sa, applied) {
+		if now < nextCheck && reflect.DeepEqual(sa, applied) {
 			continue
 		}
 
@@ -125,21 +129,22 @@ func (cp *Copier) InsideLoop(ctx context.Context) {
 		switch {
 		case err == nil:
 			applied = sa
-			next = now + recompareInterval
-			failing = 0
+			nextCheck = now + recompareInterval
+			failingSince = 0
 			cp.insideProblem.Store(nil)
-		case failing == 0:
-			failing = now
-		case now-failing >= insideTimeout:
-			// each try can leave failed logins in the error log
+		case failingSince == 0:
+			failingSince = now
+		case now-failingSince >= insideTimeout:
+			// Try less often from now on, because each attempt can leave failed logins in the error log.
 			applied = sa
-			next = now + recompareInterval
+			nextCheck = now + recompareInterval
 			cp.insideProblem.Store(new("cannot manage the logins inside the contained group: " + err.Error()))
 		}
 	}
 }
 
-// InsideProblems returns what keeps this replica from serving its contained group: another machine key, or no way in.
+// InsideProblems returns what keeps this replica from serving its contained group: it has another machine key, or it
+// cannot log in to the group.
 func (cp *Copier) InsideProblems() (problems []string) {
 	for _, p := range []*string{cp.machineKeyProblem.Load(), cp.insideProblem.Load()} {
 		if p != nil && *p != "" {
@@ -150,7 +155,8 @@ func (cp *Copier) InsideProblems() (problems []string) {
 	return problems
 }
 
-// publishedSA returns the zero value until this primary has read its logins.
+// publishedSA returns the sa login in the list that this primary publishes, or the zero value until it has read its
+// logins.
 func (cp *Copier) publishedSA() (sa ag.Login) {
 	cp.logins.withLock(func(l *loginCopies) {
 		if i := slices.IndexFunc(l.logins, isSA); l.primary && i >= 0 {
@@ -163,18 +169,19 @@ func (cp *Copier) publishedSA() (sa ag.Login) {
 
 func isSA(l ag.Login) bool { return l.SID == ag.SIDOfSA }
 
+// syncInsideSA updates the sa inside the contained group from outside, which is the sa of the instance.
 func (cp *Copier) syncInsideSA(ctx context.Context, outside ag.Login) error {
-	s := cp.NewInsideSession()
-	defer s.Close()
+	session := cp.NewInsideSession()
+	defer session.Close()
 
-	c, all, err := openLogins(ctx, s)
-	i := slices.IndexFunc(all, isSA)
+	conn, logins, err := openLogins(ctx, session)
+	i := slices.IndexFunc(logins, isSA)
 	if err != nil || i < 0 || !isSA(outside) {
 		return err
 	}
 
-	if want := objectsync.InsideSA(all[i], outside); !reflect.DeepEqual(want, all[i]) {
-		return execSecret(ctx, c, tsql.ChangeLogin(all[i], want))
+	if want := objectsync.InsideSA(logins[i], outside); !reflect.DeepEqual(want, logins[i]) {
+		return execSecret(ctx, conn, tsql.ChangeLogin(logins[i], want))
 	}
 
 	return nil
@@ -184,17 +191,14 @@ func (cp *Copier) syncInsideSA(ctx context.Context, outside ag.Login) error {
 // where those exist now.
 func (w *SetWriter) DefaultDatabases(ctx context.Context, all []ag.Login) error {
 	here, err := readLogins(ctx, w.Conn)
-	for _, l := range all {
-		has, exists := findCounterpart(here.Logins, l)
-		if err == nil &&
-			exists &&
-			has.Database == "master" &&
-			l.Database != has.Database &&
-			slices.Contains(here.Databases, l.Database) {
-			want := has
-			want.Database = l.Database
-			err = w.recordIfRefused("the default database of login "+l.Name,
-				execSecret(ctx, w.Conn, tsql.ChangeLogin(has, want)))
+	for _, login := range all {
+		existing, exists := findCounterpart(here.Logins, login)
+		fellBackToMaster := exists && existing.Database == "master" && login.Database != existing.Database
+		if err == nil && fellBackToMaster && slices.Contains(here.Databases, login.Database) {
+			want := existing
+			want.Database = login.Database
+			err = w.recordIfRefused("the default database of login "+login.Name,
+				execSecret(ctx, w.Conn, tsql.ChangeLogin(existing, want)))
 		}
 	}
 

@@ -25,11 +25,11 @@ type Copier struct {
 	syncRequest syncRequest
 	// loginTasks is a separate queue, so that a login does not wait for a database, which may take hours to join.
 	loginTasks *task.Queue
-	// windowsTasks is another, so that no other login waits for a directory.
+	// windowsTasks is a separate queue too, so that no SQL login waits for Active Directory.
 	windowsTasks *task.Queue
 	// objectNames has the names of SQLServerLogin objects by SID.
 	objectNames sync.Map
-	// verified spares the tasks for logins the hashing of a password that has not changed.
+	// verified lets the tasks for logins skip the hashing of a password that has not changed.
 	verified verifiedPasswords
 	// Restored returns the name of the SQLServerLogin that had a login on the server from whose backups it came, or "".
 	// Set it before the loops start.

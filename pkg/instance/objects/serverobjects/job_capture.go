@@ -31,19 +31,20 @@ func (jc *jobCopier) lastCapture() objectsync.Capture {
 	return objectsync.Capture{}
 }
 
-func (jc *jobCopier) rememberCapture(c objectsync.Capture) error {
-	if !c.Known || reflect.DeepEqual(c, jc.lastCapture()) {
+// rememberCapture stores the change data capture jobs on the volume, if they are known and have changed.
+func (jc *jobCopier) rememberCapture(capture objectsync.Capture) error {
+	if !capture.Known || reflect.DeepEqual(capture, jc.lastCapture()) {
 		return nil
 	}
 
 	return jc.Objects.Update(func(o *volume.Objects) {
 		o.BelongTo(jc.Config.UID)
-		o.Capture = c
+		o.Capture = capture
 	})
 }
 
 // setUpChangeCapture sets up and starts the change data capture jobs on a new primary.
-func (jc *jobCopier) setUpChangeCapture(ctx context.Context, c mssql.Conn, seen serverJobs) error {
+func (jc *jobCopier) setUpChangeCapture(ctx context.Context, conn mssql.Conn, seen serverJobs) error {
 	if jc.Config.Contained {
 		return nil // the group's msdb has these jobs, and a database must not get a second capture job
 	}
@@ -55,7 +56,7 @@ func (jc *jobCopier) setUpChangeCapture(ctx context.Context, c mssql.Conn, seen 
 	}
 
 	for _, database := range seen.captured {
-		if err := jc.captureIn(ctx, c, seen, database); err != nil {
+		if err := jc.captureIn(ctx, conn, seen, database); err != nil {
 			errs = append(errs, fmt.Errorf("run the jobs of change data capture in database %s: %w", database, err))
 		}
 	}
@@ -63,29 +64,35 @@ func (jc *jobCopier) setUpChangeCapture(ctx context.Context, c mssql.Conn, seen 
 	return errors.Join(errs...)
 }
 
-func (jc *jobCopier) captureIn(ctx context.Context, c mssql.Conn, seen serverJobs, database string) error {
+// captureIn sets up the capture job and the cleanup job of one database.
+func (jc *jobCopier) captureIn(ctx context.Context, conn mssql.Conn, seen serverJobs, database string) error {
 	// Open the database first: a job that starts while the database is unavailable fails and is not retried.
-	if err := c.Exec(ctx, tsql.Open(database)); err != nil {
+	if err := conn.Exec(ctx, tsql.Open(database)); err != nil {
 		return err
 	}
 
 	capture, cleanup := objectsync.CaptureJobs(slices.Collect(maps.Keys(seen.enabled)), database)
-	err := jc.setUpCaptureJob(ctx, c, seen, database, capture)
-	err = errors.Join(err, jc.setUpCleanupJob(ctx, c, seen, database, cleanup))
+	err := jc.setUpCaptureJob(ctx, conn, seen, database, capture)
+	err = errors.Join(err, jc.setUpCleanupJob(ctx, conn, seen, database, cleanup))
 
-	return errors.Join(err, c.Exec(ctx, tsql.Open("master")))
+	return errors.Join(err, conn.Exec(ctx, tsql.Open("master")))
 }
 
 // setUpCaptureJob creates the capture job of a database, or updates it and starts it if it is enabled. It does so even
 // if the previous primary's settings are unknown.
-func (jc *jobCopier) setUpCaptureJob(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
-	want, told := jc.lastCapture().Job(database, tsql.CaptureJob)
+func (jc *jobCopier) setUpCaptureJob(
+	ctx context.Context,
+	conn mssql.Conn,
+	seen serverJobs,
+	database, job string,
+) error {
+	want, known := jc.lastCapture().Job(database, tsql.CaptureJob)
 	if job == "" {
-		return c.Exec(ctx, tsql.AddCaptureJob(want))
+		return conn.Exec(ctx, tsql.AddCaptureJob(want))
 	}
 
-	if told {
-		if err := updateCaptureJob(ctx, c, seen, want); err != nil {
+	if known {
+		if err := updateCaptureJob(ctx, conn, seen, want); err != nil {
 			return err
 		}
 	}
@@ -94,13 +101,18 @@ func (jc *jobCopier) setUpCaptureJob(ctx context.Context, c mssql.Conn, seen ser
 		return nil
 	}
 
-	return startJob(ctx, c, job) // the job stopped when this server last lost the primary role
+	return startJob(ctx, conn, job) // the job stopped when this server last lost the primary role
 }
 
 // setUpCleanupJob configures the cleanup job of a database as on the previous primary, so that it deletes no
 // change that was to be kept.
-func (jc *jobCopier) setUpCleanupJob(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
-	runs := false
+func (jc *jobCopier) setUpCleanupJob(
+	ctx context.Context,
+	conn mssql.Conn,
+	seen serverJobs,
+	database, job string,
+) error {
+	enable := false
 	switch step, want := jc.lastCapture().Cleanup(database, job != ""); step {
 	case objectsync.CleanupStays:
 		return nil
@@ -111,23 +123,23 @@ func (jc *jobCopier) setUpCleanupJob(ctx context.Context, c mssql.Conn, seen ser
 			"them. Run this on the new one, with your number of minutes: %s",
 			strings.ReplaceAll(tsql.AddCaptureJob(want), "\n", " "))
 	case objectsync.CleanupAdd:
-		return c.Exec(ctx, tsql.AddCaptureJob(want))
+		return conn.Exec(ctx, tsql.AddCaptureJob(want))
 	case objectsync.CleanupRuns:
-		runs = true
+		enable = true
 
-		if err := updateCaptureJob(ctx, c, seen, want); err != nil {
+		if err := updateCaptureJob(ctx, conn, seen, want); err != nil {
 			return err
 		}
 	case objectsync.CleanupRests:
 	}
 
-	if seen.enabled[job] == runs {
+	if seen.enabled[job] == enable {
 		return nil
 	}
 
-	jc.Log.Info("Cleanup of change data capture is as on the last primary", "database", database, "enabled", runs)
+	jc.Log.Info("Cleanup of change data capture is as on the last primary", "database", database, "enabled", enable)
 
-	return c.Exec(ctx, tsql.EnableJob(job, runs))
+	return conn.Exec(ctx, tsql.EnableJob(job, enable))
 }
 
 // updateCaptureJob gives an existing job the settings that it had on the previous primary.

@@ -40,7 +40,7 @@ type jobCopier struct {
 
 // jobCopies is the copy loop's state for jobs and messages.
 type jobCopies struct {
-	// seen is the result of the last read as the primary, made at the time at. It is valid only if known is true.
+	// seen is the result of the last read as the primary, made at readAt. It is valid only if known is true.
 	seen   serverJobs
 	known  bool
 	readAt time.Duration
@@ -60,6 +60,7 @@ func (jc *jobCopier) jobMode() objectsync.Mode {
 	return cmp.Or(objectsync.Mode(jc.CurrentConfig().ServerObjects.Jobs), objectsync.Report)
 }
 
+// jobRecords returns the stored records of jobs and messages, or empty ones if they belong to another resource.
 func (jc *jobCopier) jobRecords() (jobs, messages objectsync.Record) {
 	o := jc.Objects.Get()
 	if o.Group != jc.Config.UID {
@@ -69,6 +70,7 @@ func (jc *jobCopier) jobRecords() (jobs, messages objectsync.Record) {
 	return o.Jobs, o.Messages
 }
 
+// rememberJobs stores the records of jobs and messages on the volume, if they have changed.
 func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
 	if o := jc.Objects.Get(); o.Group == jc.Config.UID &&
 		reflect.DeepEqual(o.Jobs, jobs) &&
@@ -87,41 +89,45 @@ func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
 // enables the jobs.
 func (jc *jobCopier) watchJobs(
 	ctx context.Context,
-	c mssql.Conn,
-	w objectsync.Watched,
+	conn mssql.Conn,
+	watched objectsync.Watched,
 	list *objectsync.List,
 	fresh bool,
 ) error {
-	k := &jc.state
-	k.primaryJobsDisabled = false
-	k.primaryJobs = nil
+	state := &jc.state
+	state.primaryJobsDisabled = false
+	state.primaryJobs = nil
 	ctx, cancel := context.WithTimeout(ctx, jobsTimeout)
 	defer cancel()
 
 	jobs, messages := jc.jobRecords()
-	if now := jc.Clock.Now().Mono; !k.known ||
-		fresh ||
-		(jobs.Follows && len(jobs.Waiting) > 0) ||
-		now-k.readAt >= jobsInterval {
-		seen, err := readJobs(ctx, c)
+	now := jc.Clock.Now().Mono
+
+	hasJobsToEnable := jobs.Follows && len(jobs.Waiting) > 0
+	isStale := !state.known || now-state.readAt >= jobsInterval
+	if fresh || hasJobsToEnable || isStale {
+		seen, err := readJobs(ctx, conn)
 		if err != nil {
 			return err
 		}
 
 		var problem error
-		w.FirstSinceStart = !k.known
+		watched.FirstSinceStart = !state.known
 
-		jobs = updateNamedRecord(jc, objectsync.Jobs, jc.jobMode(), jobs, w, k.seen.jobs, seen.jobs)
+		jobs = updateNamedRecord(jc, objectsync.Jobs, jc.jobMode(), jobs, watched, state.seen.jobs, seen.jobs)
 		messages = updateNamedRecord(
-			jc, objectsync.Messages, jc.LoginMode(), messages, w, k.seen.messages, seen.messages,
+			jc, objectsync.Messages, jc.LoginMode(), messages, watched, state.seen.messages, seen.messages,
 		)
-		if (jobs.Begun && !jobs.Complete) || (messages.Begun && !messages.Complete) {
-			seen, jobs, messages, problem = jc.recoverJobs(ctx, c, seen, jobs, messages)
+
+		mayLackJobs := jobs.Begun && !jobs.Complete
+		mayLackMessages := messages.Begun && !messages.Complete
+		if mayLackJobs || mayLackMessages {
+			seen, jobs, messages, problem = jc.recoverJobs(ctx, conn, seen, jobs, messages)
 		}
 
-		if jobs.Follows {
-			jobs.Waiting, err = enableJobs(ctx, c, &seen, jobs.Waiting)
-			err = errors.Join(err, jc.setUpChangeCapture(ctx, c, seen))
+		if jobs.Follows { // this server was a secondary, and has not enabled all of the primary's jobs yet
+			jobs.Waiting, err = enableJobs(ctx, conn, &seen, jobs.Waiting)
+			err = errors.Join(err, jc.setUpChangeCapture(ctx, conn, seen))
 			jobs.Follows = err != nil
 			problem = errors.Join(problem, err)
 		} else if err := jc.rememberCapture(objectsync.Capture{Known: true, Jobs: seen.capture}); err != nil {
@@ -132,24 +138,25 @@ func (jc *jobCopier) watchJobs(
 			return err
 		}
 
-		k.seen = seen
-		k.known = true
-		k.readAt = now
+		state.seen = seen
+		state.known = true
+		state.readAt = now
 
-		k.problem = problem
-		uncopied, err := readUncopied(ctx, c, seen.master)
+		state.problem = problem
+		uncopied, err := readUncopied(ctx, conn, seen.master)
 		if jc.LogOnce("objects that are not copied", err); err == nil {
-			k.uncopied = uncopied
+			state.uncopied = uncopied
 		}
 	}
 
-	list.Jobs, list.Messages = objectsync.Jobs.Tell(jobs, objectsync.Due(k.seen.jobs, jobs)),
-		objectsync.Messages.Tell(messages, k.seen.messages)
-	list.Capture, list.Master = jc.lastCapture(), objectsync.Used(k.seen.jobs, k.seen.master)
-	list.Uncopied = k.uncopied.Names
-	list.Inventory = k.uncopied.Inventory
+	list.Jobs = objectsync.Jobs.Tell(jobs, objectsync.Due(state.seen.jobs, jobs))
+	list.Messages = objectsync.Messages.Tell(messages, state.seen.messages)
+	list.Capture = jc.lastCapture()
+	list.Master = objectsync.Used(state.seen.jobs, state.seen.master)
+	list.Uncopied = state.uncopied.Names
+	list.Inventory = state.uncopied.Inventory
 
-	return k.problem
+	return state.problem
 }
 
 // updateNamedRecord returns the record of one object type (jobs or messages), updated with the latest read. In Report
@@ -158,45 +165,45 @@ func updateNamedRecord[T any](
 	jc *jobCopier,
 	sort objectsync.Sort[T],
 	mode objectsync.Mode,
-	r objectsync.Record,
-	w objectsync.Watched,
+	record objectsync.Record,
+	watched objectsync.Watched,
 	before, now []T,
 ) objectsync.Record {
 	if mode == objectsync.Report {
-		return objectsync.Record{Waiting: r.Waiting, Follows: r.Follows}
+		return objectsync.Record{Waiting: record.Waiting, Follows: record.Follows}
 	}
 
-	r, held := sort.Watch(r, w, before, now)
-	if len(held) > 0 {
+	record, vanished := sort.Watch(record, watched, before, now)
+	if len(vanished) > 0 {
 		jc.Log.Warn("Jobs or messages have disappeared, and stay on the other replicas: too many at once, "+
-			"or this primary may be none any more", "names", held)
+			"or this primary may be none any more", "names", vanished)
 	}
 
-	return r
+	return record
 }
 
 // recoverJobs recreates the jobs and messages that this primary lacks after a start, from the lists of
 // the other replicas.
 func (jc *jobCopier) recoverJobs(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 	seen serverJobs,
 	jobs, messages objectsync.Record,
 ) (serverJobs, objectsync.Record, objectsync.Record, error) {
-	others, silent := jc.askOthers(ctx, jobs.Epoch)
-	if len(silent) > 0 &&
-		!slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Jobs.Complete || l.Messages.Complete }) {
+	others, unreachable := jc.askOthers(ctx, jobs.Epoch)
+	isComplete := func(list objectsync.List) bool { return list.Jobs.Complete || list.Messages.Complete }
+	if len(unreachable) > 0 && !slices.ContainsFunc(others, isComplete) {
 		return seen, jobs, messages, fmt.Errorf(
 			"the primary may lack jobs or messages that a replica has which does not respond: %s",
-			strings.Join(silent, ", "),
+			strings.Join(unreachable, ", "),
 		)
 	}
 
 	var theirJobs []objectsync.Named[ag.Job]
 	var theirMessages []objectsync.Named[ag.UserMessage]
-	for _, o := range others {
-		theirJobs = append(theirJobs, o.Jobs)
-		theirMessages = append(theirMessages, o.Messages)
+	for _, other := range others {
+		theirJobs = append(theirJobs, other.Jobs)
+		theirMessages = append(theirMessages, other.Messages)
 	}
 
 	var lostJobs []ag.Job
@@ -214,85 +221,85 @@ func (jc *jobCopier) recoverJobs(
 		return seen, jobs, messages, nil
 	}
 
-	here, err := readLogins(ctx, c)
+	here, err := readLogins(ctx, conn)
 	if err != nil {
 		return seen, jobs, messages, err
 	}
 
-	for _, x := range lostMessages {
-		if err := c.Exec(ctx, tsql.AddMessage(x)); err != nil {
-			jc.Log.Warn("Message could not be brought back", "message", x.Number, "err", err.Error())
+	for _, message := range lostMessages {
+		if err := conn.Exec(ctx, tsql.AddMessage(message)); err != nil {
+			jc.Log.Warn("Message could not be brought back", "message", message.Number, "err", err.Error())
 		}
 	}
 
-	for _, j := range lostJobs {
-		err := writeJob(ctx, c, objectsync.Change[ag.Job]{New: &j}, here.Logins)
-		if err == nil && j.Enabled {
-			err = enableJob(ctx, c, j)
+	for _, job := range lostJobs {
+		err := writeJob(ctx, conn, objectsync.Change[ag.Job]{New: &job}, here.Logins)
+		if err == nil && job.Enabled {
+			err = enableJob(ctx, conn, job)
 		}
 
 		if err != nil {
-			jc.Log.Warn("Job could not be brought back", "job", j.Name, "err", err.Error())
+			jc.Log.Warn("Job could not be brought back", "job", job.Name, "err", err.Error())
 			continue
 		}
 
-		jc.Log.Info("Job was brought back", "job", j.Name)
+		jc.Log.Info("Job was brought back", "job", job.Name)
 	}
 
-	seen, err = readJobs(ctx, c)
+	seen, err = readJobs(ctx, conn)
 
 	return seen, jobs, messages, err
 }
 
-// followJobs applies the primary's messages and jobs to this server and returns the remaining differences, first those
-// of messages. It writes this server's jobs and messages to told.
+// followJobs applies the primary's messages and jobs to this server, and returns the differences that remain. It writes
+// this server's jobs and messages to ownList.
 func (jc *jobCopier) followJobs(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 	list objectsync.List,
-	own []ag.Login,
-	told *objectsync.List,
-) (texts []ag.LoginDifference, differ []string, err error) {
+	logins []ag.Login,
+	ownList *objectsync.List,
+) (messageDiffs []ag.LoginDifference, jobDiffs []string, err error) {
 	if err := jc.rememberCapture(list.Capture); err != nil {
 		return nil, nil, err
 	}
 
-	seen, err := readJobs(ctx, c)
+	seen, err := readJobs(ctx, conn)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	jobs, messages := jc.jobRecords()
-	newTexts, texts, messages := objectsync.Messages.Plan(
+	messageChanges, messageDiffs, messages := objectsync.Messages.Plan(
 		list.Messages, list.Epoch, seen.messages, messages, jc.LoginMode(),
 	)
 
-	newJobs, others, jobs := objectsync.Jobs.Plan(list.Jobs, list.Epoch, seen.jobs, jobs, jc.jobMode())
+	jobChanges, unresolvedJobs, jobs := objectsync.Jobs.Plan(list.Jobs, list.Epoch, seen.jobs, jobs, jc.jobMode())
 	jobs.Follows = true
 	if err := jc.rememberJobs(jobs, messages); err != nil {
 		return nil, nil, err
 	}
 
-	for _, x := range newTexts {
-		if err := writeMessage(ctx, c, x); err != nil {
-			texts = append(texts, ag.LoginDifference{
-				Login: objectsync.Messages.Name(*cmp.Or(x.New, x.Old)),
+	for _, change := range messageChanges {
+		if err := writeMessage(ctx, conn, change); err != nil {
+			messageDiffs = append(messageDiffs, ag.LoginDifference{
+				Login: objectsync.Messages.Name(*cmp.Or(change.New, change.Old)),
 				What:  "cannot be copied: " + err.Error(),
 			})
 		}
 	}
 
-	for _, x := range newJobs {
-		if err := writeJob(ctx, c, x, own); err != nil {
-			others = append(others, ag.LoginDifference{
-				Login: cmp.Or(x.New, x.Old).Name,
+	for _, change := range jobChanges {
+		if err := writeJob(ctx, conn, change, logins); err != nil {
+			unresolvedJobs = append(unresolvedJobs, ag.LoginDifference{
+				Login: cmp.Or(change.New, change.Old).Name,
 				What:  "cannot be copied: " + err.Error(),
 			})
 		}
 	}
 
-	if len(newTexts)+len(newJobs) > 0 {
-		if seen, err = readJobs(ctx, c); err != nil {
+	if len(messageChanges)+len(jobChanges) > 0 {
+		if seen, err = readJobs(ctx, conn); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -302,53 +309,53 @@ func (jc *jobCopier) followJobs(
 	if jc.jobMode() == objectsync.Report {
 		err = jc.rememberJobs(jobs, messages)
 	} else { // disablePrimaryOnlyJobs retries a failure in each round and reports the error
-		k := &jc.state
-		k.primaryJobs = list.Jobs.Objects
-		k.primaryJobsDisabled = jc.disableJobs(ctx, c, seen, jobs, messages, k.primaryJobs) == nil
+		state := &jc.state
+		state.primaryJobs = list.Jobs.Objects
+		state.primaryJobsDisabled = jc.disableJobs(ctx, conn, seen, jobs, messages, state.primaryJobs) == nil
 	}
 
 	jobs, _ = jc.jobRecords()
-	told.Jobs, told.Messages = objectsync.Jobs.Tell(jobs, objectsync.Running(seen.jobs, jobs)),
-		objectsync.Messages.Tell(messages, seen.messages)
+	ownList.Jobs = objectsync.Jobs.Tell(jobs, objectsync.Running(seen.jobs, jobs))
+	ownList.Messages = objectsync.Messages.Tell(messages, seen.messages)
 
-	for _, d := range others {
-		differ = append(differ, d.Login+" "+d.What)
+	for _, d := range unresolvedJobs {
+		jobDiffs = append(jobDiffs, d.Login+" "+d.What)
 	}
 
 	if lacks := objectsync.Lacking(list.Master, seen.master); len(lacks) > 0 && len(seen.master) < tsql.MaxInMaster {
-		differ = append(differ, "master lacks "+objectsync.Some(lacks)+", which jobs use")
+		jobDiffs = append(jobDiffs, "master lacks "+objectsync.Some(lacks)+", which jobs use")
 	}
 
 	if len(list.Uncopied) > 0 || list.Inventory.Known {
-		here, unread := readUncopied(ctx, c, seen.master)
-		if jc.LogOnce("objects that are not copied", unread); unread == nil {
-			differ = append(differ,
+		here, readErr := readUncopied(ctx, conn, seen.master)
+		if jc.LogOnce("objects that are not copied", readErr); readErr == nil {
+			jobDiffs = append(jobDiffs,
 				here.Differences(objectsync.Uncopied{Names: list.Uncopied, Inventory: list.Inventory}, list.Master)...)
 		}
 	}
 
-	return texts, differ, err
+	return messageDiffs, jobDiffs, err
 }
 
-func writeMessage(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.UserMessage]) error {
-	if x.New == nil {
-		return c.Exec(ctx, tsql.DropMessage(*x.Old))
+func writeMessage(ctx context.Context, conn mssql.Conn, change objectsync.Change[ag.UserMessage]) error {
+	if change.New == nil {
+		return conn.Exec(ctx, tsql.DropMessage(*change.Old))
 	}
 
-	return c.Exec(ctx, tsql.AddMessage(*x.New))
+	return conn.Exec(ctx, tsql.AddMessage(*change.New))
 }
 
 // writeJob applies one change. It does not copy a job whose owner is missing, because under another owner
 // the job might have more rights.
-func writeJob(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.Job], logins []ag.Login) error {
-	if x.New == nil {
-		return c.Exec(ctx, tsql.DropJob(x.Old.Name))
+func writeJob(ctx context.Context, conn mssql.Conn, change objectsync.Change[ag.Job], logins []ag.Login) error {
+	if change.New == nil {
+		return conn.Exec(ctx, tsql.DropJob(change.Old.Name))
 	}
 
-	i := slices.IndexFunc(logins, func(l ag.Login) bool { return l.SID == x.New.Owner && l.Kind != ag.LoginRole })
+	i := slices.IndexFunc(logins, func(l ag.Login) bool { return l.SID == change.New.Owner && l.Kind != ag.LoginRole })
 	if i < 0 {
-		return fmt.Errorf("its owner %s is not a login here", cmp.Or(x.New.OwnerName, "0x"+x.New.Owner))
+		return fmt.Errorf("its owner %s is not a login here", cmp.Or(change.New.OwnerName, "0x"+change.New.Owner))
 	}
 
-	return execSecret(ctx, c, tsql.WriteJob(*x.New, logins[i].Name, x.Old))
+	return execSecret(ctx, conn, tsql.WriteJob(*change.New, logins[i].Name, change.Old))
 }

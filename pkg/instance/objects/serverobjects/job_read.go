@@ -40,8 +40,10 @@ type serverJobs struct {
 	notOnline []string
 }
 
-func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
-	results, err := c.Query(ctx, tsql.ServerJobs())
+// readJobs reads the server's jobs with their steps, schedules and activity, its messages, and what change data capture
+// needs. The result sets are those of tsql.ServerJobs, in order.
+func readJobs(ctx context.Context, conn mssql.Conn) (serverJobs, error) {
+	results, err := conn.Query(ctx, tsql.ServerJobs())
 	if err != nil {
 		return serverJobs{}, fmt.Errorf("read the jobs: %w", err)
 	}
@@ -51,17 +53,17 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 			len(results), tsql.ServerJobsSets)
 	}
 
-	s := serverJobs{enabled: map[string]bool{}}
+	server := serverJobs{enabled: map[string]bool{}}
 	index := map[string]int{}
 	for _, row := range results[0].All() {
 		name := row.Text("name")
-		s.enabled[name] = row.Bool("enabled")
+		server.enabled[name] = row.Bool("enabled")
 		if !objectsync.CopiedJob(name) {
 			continue
 		}
 
-		index[row.Text("job_id")] = len(s.jobs)
-		s.jobs = append(s.jobs, ag.Job{
+		index[row.Text("job_id")] = len(server.jobs)
+		server.jobs = append(server.jobs, ag.Job{
 			Name:           name,
 			Enabled:        row.Bool("enabled"),
 			Description:    row.Text("description"),
@@ -83,25 +85,25 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 
 	for _, row := range results[1].All() {
 		if i, ok := index[row.Text("job_id")]; ok {
-			s.jobs[i].Steps = append(s.jobs[i].Steps, parseJobStep(row))
+			server.jobs[i].Steps = append(server.jobs[i].Steps, parseJobStep(row))
 		}
 	}
 
 	for _, row := range results[2].All() {
 		if i, ok := index[row.Text("job_id")]; ok {
-			s.jobs[i].Schedules = append(s.jobs[i].Schedules, parseJobSchedule(row))
+			server.jobs[i].Schedules = append(server.jobs[i].Schedules, parseJobSchedule(row))
 		}
 	}
 
 	for _, row := range results[3].All() {
-		s.running = append(s.running, row.Text("name"))
+		server.running = append(server.running, row.Text("name"))
 		if row.Int("seconds") >= longRunningSeconds && objectsync.CopiedJob(row.Text("name")) {
-			s.longRunning = append(s.longRunning, row.Text("name"))
+			server.longRunning = append(server.longRunning, row.Text("name"))
 		}
 	}
 
 	for _, row := range results[4].All() {
-		s.messages = append(s.messages, ag.UserMessage{
+		server.messages = append(server.messages, ag.UserMessage{
 			Number:   row.Int("message_id"),
 			Language: row.Text("language"),
 			Severity: row.Int("severity"),
@@ -111,25 +113,25 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 	}
 
 	if len(results[6].Rows) > 0 {
-		s.idle = objectsync.AskForBackups(s.jobs)
+		server.idle = objectsync.AskForBackups(server.jobs)
 	}
 
 	for _, row := range results[5].All() {
 		switch {
 		case row.Int("state") != 0:
-			s.notOnline = append(s.notOnline, row.Text("name"))
+			server.notOnline = append(server.notOnline, row.Text("name"))
 		case !row.Bool("is_published"):
-			s.captured = append(s.captured, row.Text("name"))
+			server.captured = append(server.captured, row.Text("name"))
 		}
 	}
 
 	for _, row := range results[7].All() {
-		s.master = append(s.master, row.Text("schema_name")+"."+row.Text("name"))
+		server.master = append(server.master, row.Text("schema_name")+"."+row.Text("name"))
 	}
 
 	for _, r := range results[tsql.ServerJobsSets:] {
 		for _, row := range r.All() {
-			s.capture = append(s.capture, ag.CaptureJob{
+			server.capture = append(server.capture, ag.CaptureJob{
 				Database:        row.Text("name"),
 				Kind:            row.Text("job_type"),
 				Disabled:        !row.Bool("enabled"),
@@ -143,7 +145,7 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 		}
 	}
 
-	return s, nil
+	return server, nil
 }
 
 func parseJobStep(row mssql.Row) ag.JobStep {

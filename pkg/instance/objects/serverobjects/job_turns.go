@@ -17,36 +17,36 @@ import (
 
 // enableJobs enables the jobs in waiting, which were enabled on the previous primary. It returns the
 // names of those that failed.
-func enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []string) (rest []string, err error) {
+func enableJobs(ctx context.Context, conn mssql.Conn, seen *serverJobs, waiting []string) (failed []string, err error) {
 	for i := range seen.jobs {
-		j := &seen.jobs[i]
-		if j.Enabled || !slices.Contains(waiting, j.Name) {
+		job := &seen.jobs[i]
+		if job.Enabled || !slices.Contains(waiting, job.Name) {
 			continue
 		}
 
-		if one := enableJob(ctx, c, *j); one != nil {
-			rest = append(rest, j.Name)
-			err = cmp.Or(err, one)
+		if jobErr := enableJob(ctx, conn, *job); jobErr != nil {
+			failed = append(failed, job.Name)
+			err = cmp.Or(err, jobErr)
 
 			continue
 		}
 
-		j.Enabled = true
+		job.Enabled = true
 	}
 
 	if err != nil {
-		err = fmt.Errorf("enable jobs that ran on the last primary (%s): %w", objectsync.Some(rest), err)
+		err = fmt.Errorf("enable jobs that ran on the last primary (%s): %w", objectsync.Some(failed), err)
 	}
 
-	return rest, err
+	return failed, err
 }
 
 // enableJob enables a job. It also starts a job that is scheduled to start with SQL Server Agent, because
 // the job has missed that event.
-func enableJob(ctx context.Context, c mssql.Conn, j ag.Job) error {
-	err := c.Exec(ctx, tsql.EnableJob(j.Name, true))
-	if err == nil && objectsync.StartsWithAgent(j) {
-		err = startJob(ctx, c, j.Name)
+func enableJob(ctx context.Context, conn mssql.Conn, job ag.Job) error {
+	err := conn.Exec(ctx, tsql.EnableJob(job.Name, true))
+	if err == nil && objectsync.StartsWithAgent(job) {
+		err = startJob(ctx, conn, job.Name)
 	}
 
 	return err
@@ -64,7 +64,7 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 
 // disablePrimaryOnlyJobs disables the jobs that must run only on the primary. The copy loop calls it as soon as this
 // server is not the primary.
-func (jc *jobCopier) disablePrimaryOnlyJobs(ctx context.Context, s *local.SysadminSession) error {
+func (jc *jobCopier) disablePrimaryOnlyJobs(ctx context.Context, session *local.SysadminSession) error {
 	jobs, messages := jc.jobRecords()
 	if !jobs.Begun || jc.jobMode() == objectsync.Report {
 		jobs.Follows = true
@@ -73,14 +73,14 @@ func (jc *jobCopier) disablePrimaryOnlyJobs(ctx context.Context, s *local.Sysadm
 		return jc.rememberJobs(jobs, messages)
 	}
 
-	c, err := s.Open(ctx)
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return err
 	}
 
-	seen, err := readJobs(ctx, c)
+	seen, err := readJobs(ctx, conn)
 	if err == nil {
-		err = jc.disableJobs(ctx, c, seen, jobs, messages, jc.state.primaryJobs)
+		err = jc.disableJobs(ctx, conn, seen, jobs, messages, jc.state.primaryJobs)
 	}
 
 	jc.state.primaryJobsDisabled = err == nil
@@ -92,28 +92,28 @@ func (jc *jobCopier) disablePrimaryOnlyJobs(ctx context.Context, s *local.Sysadm
 // promotion can enable them again.
 func (jc *jobCopier) disableJobs(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 	seen serverJobs,
 	jobs, messages objectsync.Record,
-	primary []ag.Job,
+	primaryJobs []ag.Job,
 ) error {
-	jobs, disable := objectsync.Rest(seen.jobs, jobs, primary)
+	jobs, disable := objectsync.Rest(seen.jobs, jobs, primaryJobs)
 	jobs.Follows = true
 	if err := jc.rememberJobs(jobs, messages); err != nil {
 		return err
 	}
 
 	var refused []string
-	var why error
+	var firstErr error
 	for _, name := range disable {
-		if err := c.Exec(ctx, tsql.EnableJob(name, false)); err != nil {
+		if err := conn.Exec(ctx, tsql.EnableJob(name, false)); err != nil {
 			refused = append(refused, name)
-			why = cmp.Or(why, err)
+			firstErr = cmp.Or(firstErr, err)
 		}
 	}
 
-	if why != nil {
-		return fmt.Errorf("disable jobs that run on the primary only (%s): %w", objectsync.Some(refused), why)
+	if firstErr != nil {
+		return fmt.Errorf("disable jobs that run on the primary only (%s): %w", objectsync.Some(refused), firstErr)
 	}
 
 	return nil

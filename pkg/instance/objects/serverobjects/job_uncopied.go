@@ -13,30 +13,32 @@ import (
 // readUncopied lists the server objects that applications may need but that are not copied between
 // replicas. The argument master lists the user-created objects in the master database. An error must not
 // stop logins and jobs from being copied.
-func readUncopied(ctx context.Context, c mssql.Conn, master []string) (objectsync.Uncopied, error) {
-	results, err := c.Query(ctx, tsql.Uncopied())
+func readUncopied(ctx context.Context, conn mssql.Conn, master []string) (objectsync.Uncopied, error) {
+	results, err := conn.Query(ctx, tsql.Uncopied())
 	if err != nil {
 		return objectsync.Uncopied{}, err
 	}
 
-	u := objectsync.Uncopied{Names: kindsAndNames(results)}
-	if results, err = c.Query(ctx, tsql.Inventory()); err != nil || len(results) == 0 {
-		return u, err
+	uncopied := objectsync.Uncopied{Names: kindsAndNames(results)}
+	if results, err = conn.Query(ctx, tsql.Inventory()); err != nil || len(results) == 0 {
+		return uncopied, err
 	}
 
 	last := len(results) - 1
-	u.Inventory = objectsync.Inventory{Known: true, Names: kindsAndNames(results[:last])}
+	uncopied.Inventory = objectsync.Inventory{Known: true, Names: kindsAndNames(results[:last])}
 	for _, row := range results[last].All() {
-		u.MaxDOP = row.Text(tsql.InventoryMaxDOP)
+		uncopied.MaxDOP = row.Text(tsql.InventoryMaxDOP)
 	}
 
 	for _, o := range master {
-		u.Inventory.Names = append(u.Inventory.Names, objectsync.InMaster(o))
+		uncopied.Inventory.Names = append(uncopied.Inventory.Names, objectsync.InMaster(o))
 	}
 
-	return u, nil
+	return uncopied, nil
 }
 
+// kindsAndNames returns "KIND NAME" for each object in the results, except those that belong to SQL Server or the
+// operator.
 func kindsAndNames(results []mssql.Result) (names []string) {
 	for _, r := range results {
 		for _, row := range r.All() {

@@ -13,58 +13,62 @@ import (
 )
 
 // sidOfDomain starts the SID of each account and group of a domain (S-1-5-21). Built-in ones such as Administrators
-// have others, whatever name leads to them.
+// have other SIDs, under whatever name they are looked up.
 const sidOfDomain = "010500000000000515000000"
 
-// ensureWindowsLogin creates a Windows login, and returns it. No password proves that such a login is an object's, and
-// its SID is the same for everyone. So a first task only returns the SID as lookedUp, which the object records before
-// the next task creates the login.
+// ensureWindowsLogin creates a Windows login if it is missing, and returns it. No password proves that such a login
+// belongs to a SQLServerLogin, and anyone can look up its SID. The first task therefore only returns the SID as
+// lookedUp, and the object records it before the next task creates the login.
 func (a applicationLogin) ensureWindowsLogin(
 	ctx context.Context,
-	l serverLogin,
+	login serverLogin,
 ) (_ serverLogin, lookedUp string, err error) {
-	t := a.task
-	switch restored := t.ObjectName != "" && a.copier.Restored(l.SID) == t.ObjectName; {
-	case l.Name == "":
-	case !strings.HasPrefix(l.SID, sidOfDomain), !restored && l.SID != t.SID && l.SID != t.EarlierSID:
-		return l, "", ag.NeedPerson(ag.ReasonNameTaken,
+	task := a.task
+	restored := task.ObjectName != "" && a.copier.Restored(login.SID) == task.ObjectName
+	belongsToObject := restored || login.SID == task.SID || login.SID == task.EarlierSID
+
+	switch {
+	case login.Name == "": // the login does not exist, and is created below
+	case !strings.HasPrefix(login.SID, sidOfDomain) || !belongsToObject:
+		return login, "", ag.NeedPerson(ag.ReasonNameTaken,
 			"login %s exists, and the operator never takes over a Windows login. Manage it with T-SQL, or drop it",
-			l.Name)
-	case !restored && t.Unused && l.hasServerRights:
-		return l, "", ag.NeedPerson(ag.ReasonLoginRefused,
+			login.Name)
+	case !restored && task.Unused && login.hasServerRights:
+		return login, "", ag.NeedPerson(ag.ReasonLoginRefused,
 			"login %s has a server role or a permission on the server. "+
-				"Take these rights away until the object is ready", l.Name)
+				"Take these rights away until the object is ready", login.Name)
 	default:
-		return l, "", nil
+		return login, "", nil
 	}
 
-	if !t.Unused {
-		switch f, err := a.inspectLogin(ctx, l); {
+	if !task.Unused {
+		switch found, err := a.inspectLogin(ctx, login); {
 		case err != nil:
-			return l, "", err
-		case f.Dropped:
-			return l, "", ag.NeedPerson(ag.ReasonDropped, "login %s existed and was dropped on the server", t.Name)
+			return login, "", err
+		case found.Dropped:
+			return login, "", ag.NeedPerson(ag.ReasonDropped, "login %s existed and was dropped on the server",
+				task.Name)
 		}
 	}
 
 	sid, err := a.lookUpSID(ctx)
-	if err != nil || (t.Unused && sid != t.SID) {
-		return l, sid, err
+	if err != nil || (task.Unused && sid != task.SID) {
+		return login, sid, err
 	}
 
-	a.copier.Log.Info("Windows login is created", "login", t.Name)
+	a.copier.Log.Info("Windows login is created", "login", task.Name)
 
-	if err := a.exec(ctx, tsql.CreateWindowsLogin(t.Name, t.SID).Text()); err != nil {
-		return l, "", err
+	if err := a.exec(ctx, tsql.CreateWindowsLogin(task.Name, task.SID).Text()); err != nil {
+		return login, "", err
 	}
 
-	l, err = a.findLogin(ctx)
+	login, err = a.findLogin(ctx)
 
-	return l, "", err
+	return login, "", err
 }
 
-// lookUpSID returns the SID that the directory has for the task's name, unless a login would give it rights
-// that no object can give.
+// lookUpSID returns the SID that the directory has for the task's name. It returns an error if a login would give that
+// account rights that a SQLServerLogin must not give.
 func (a applicationLogin) lookUpSID(ctx context.Context) (string, error) {
 	name := a.task.Name
 
@@ -105,7 +109,8 @@ func (a applicationLogin) lookUpSID(ctx context.Context) (string, error) {
 	return sid, err
 }
 
-// findDormantRight names a right beyond ordinary databases that a SID has without a login, or returns "".
+// findDormantRight describes a right beyond ordinary databases that a SID without a login already has, and that a login
+// would activate. It returns "" if there is none.
 func (a applicationLogin) findDormantRight(ctx context.Context, sid []byte) (string, error) {
 	switch owned, err := mssql.FirstRow(a.query(ctx, tsql.OwnedBy(sid))); {
 	case err != nil:
@@ -115,15 +120,13 @@ func (a applicationLogin) findDormantRight(ctx context.Context, sid []byte) (str
 	}
 
 	databases, err := mssql.Rows(a.query(ctx, tsql.PowerfulDatabases()))
-	for _, d := range databases {
-		switch f, err := a.findUser(ctx, &loginDatabase{name: d.Text("name")}, ag.Login{
-			Name: a.task.Name,
-			SID:  hex.EncodeToString(sid),
-		}); {
+	for _, database := range databases {
+		login := ag.Login{Name: a.task.Name, SID: hex.EncodeToString(sid)}
+		switch user, err := a.findUser(ctx, &loginDatabase{name: database.Text("name")}, login); {
 		case err != nil:
 			return "", err
-		case f.User != "" || f.Owner:
-			return "has a user in the system or TRUSTWORTHY database " + d.Text("name"), nil
+		case user.User != "" || user.Owner:
+			return "has a user in the system or TRUSTWORTHY database " + database.Text("name"), nil
 		}
 	}
 

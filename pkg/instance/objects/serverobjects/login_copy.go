@@ -27,6 +27,8 @@ const (
 	// secondaries request them.
 	watchInterval = 3 * time.Second
 	askInterval   = 2 * time.Second
+	// recentRequestWindow is how long a replica counts as responding after it has requested the list.
+	recentRequestWindow = 5 * askInterval
 	// readPauseFactor is the minimum pause after reading the logins, as a multiple of the time that the read took. It
 	// limits the load on a server that has many logins and frequent changes.
 	readPauseFactor = 10
@@ -63,14 +65,14 @@ type loginCopies struct {
 	confirmations map[string]confirmation
 	seen          ag.ServerObjects
 	seenAt        time.Duration
-	// problem is the error of the last round, and failing is the time when the consecutive failures began.
+	// problem is the error of the last round, and failingSince is the time when the consecutive failures began.
 	problem      string
 	failingSince time.Duration
 	// comparedSinceStart is true once the logins were compared with the primary's since the server started, or the
 	// primary is too old to send them.
 	comparedSinceStart bool
 
-	// Only the copy loop uses the remaining fields. before, digest and told come from the last reading as
+	// Only the copy loop uses the remaining fields. before, digest and published come from the last reading as
 	// primary, at readAt.
 	before       []ag.Login
 	digest       string
@@ -91,12 +93,12 @@ type confirmation struct {
 // CopyLoop runs the copy loop until ctx ends. The primary publishes its logins, jobs and messages, and
 // a secondary applies them.
 func (cp *Copier) CopyLoop(ctx context.Context) {
-	s := cp.NewSysadminSession()
-	defer s.Close()
+	session := cp.NewSysadminSession()
+	defer session.Close()
 
 	var asked chan struct{}
 	for {
-		wait, err := cp.copyLogins(ctx, s, asked != nil)
+		wait, err := cp.copyLogins(ctx, session, asked != nil)
 		if asked != nil {
 			close(asked)
 		}
@@ -108,7 +110,7 @@ func (cp *Copier) CopyLoop(ctx context.Context) {
 		cp.LogOnce("logins of the group", err)
 
 		if err != nil {
-			s.Close()
+			session.Close()
 		}
 
 		asked = cp.awaitRound(ctx, wait)
@@ -123,9 +125,9 @@ func (l *loginCopies) withLock(f func(*loginCopies)) {
 
 // copyLogins runs one round, records its error, and returns the pause before the next round. If fresh is true, the
 // round reads the primary's current state instead of a cached one.
-func (cp *Copier) copyLogins(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
+func (cp *Copier) copyLogins(ctx context.Context, session *local.SysadminSession, fresh bool) (time.Duration, error) {
 	cp.logins.creator.endPauseIfOver(cp.Clock.Now().Mono)
-	wait, err := cp.copyOnce(ctx, s, fresh)
+	wait, err := cp.copyOnce(ctx, session, fresh)
 	now := cp.Clock.Now().Mono
 	cp.logins.withLock(func(l *loginCopies) {
 		if err == nil {
@@ -143,85 +145,89 @@ func (cp *Copier) copyLogins(ctx context.Context, s *local.SysadminSession, fres
 	return wait, err
 }
 
-func (cp *Copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
-	v := cp.View.Snapshot()
-	if !v.Accepted || !v.Serving() || !v.LocalKnown {
-		s.Close()
+// copyOnce does the work of one round. A primary publishes its objects. Any other replica disables the jobs that run
+// only on the primary, and applies the primary's objects. It returns the pause before the next round.
+func (cp *Copier) copyOnce(ctx context.Context, session *local.SysadminSession, fresh bool) (time.Duration, error) {
+	view := cp.View.Snapshot()
+	if !view.Accepted || !view.Serving() || !view.LocalKnown {
+		session.Close()
 		return askInterval, nil
 	}
 
-	if cp.logins.serverStart != cp.Starts.Load() {
+	if cp.logins.serverStart != cp.Starts.Load() { // SQL Server has restarted
 		cp.logins.serverStart = cp.Starts.Load()
 		cp.logins.before = nil
 		cp.jobs.state = jobCopies{}
 		cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = false })
 	}
 
-	if v.Local.Role == ag.RolePrimary {
+	if view.Local.Role == ag.RolePrimary {
 		if cp.HasLease() && cp.leaseState().GrantedEpoch == 0 {
 			return askInterval, nil
 		}
 
-		return cp.watchLogins(ctx, s, fresh)
+		return cp.watchLogins(ctx, session, fresh)
 	}
 
 	cp.logins.before = nil
 	cp.jobs.state.known = false
 
 	cp.logins.published = objectsync.List{}
-	var jobs error
-	if !cp.jobs.state.primaryJobsDisabled && v.Local.Role != ag.RoleNone {
-		jobs = cp.jobs.disablePrimaryOnlyJobs(ctx, s) // an error here does not stop the logins from being copied
+	var jobsErr error
+	if !cp.jobs.state.primaryJobsDisabled && view.Local.Role != ag.RoleNone {
+		// an error here does not stop the logins from being copied
+		jobsErr = cp.jobs.disablePrimaryOnlyJobs(ctx, session)
 	}
 
-	return askInterval, errors.Join(jobs, cp.followLogins(ctx, s, v.Local.Primary, fresh))
+	return askInterval, errors.Join(jobsErr, cp.followLogins(ctx, session, view.Local.Primary, fresh))
 }
 
 // saveLoginRecord stores the record if it has changed. It must succeed before the record is acted on.
-func (cp *Copier) saveLoginRecord(r objectsync.Record) error {
-	if o := cp.Objects.Get(); o.Group == cp.Config.UID && reflect.DeepEqual(o.Logins, r) {
+func (cp *Copier) saveLoginRecord(record objectsync.Record) error {
+	if o := cp.Objects.Get(); o.Group == cp.Config.UID && reflect.DeepEqual(o.Logins, record) {
 		return nil
 	}
 
 	return cp.Objects.Update(func(o *volume.Objects) {
 		o.BelongTo(cp.Config.UID)
-		o.Logins = r
+		o.Logins = record
 	})
 }
 
-// publishList computes the revision of l and stores l as the list that other replicas receive.
-func (cp *Copier) publishList(l objectsync.List) {
-	l.AGUID = cp.Config.UID
+// publishList computes the list's revision, and stores it as the list that other replicas receive.
+func (cp *Copier) publishList(list objectsync.List) {
+	list.AGUID = cp.Config.UID
 
-	text, err := json.Marshal(l)
+	text, err := json.Marshal(list)
 	if err != nil {
 		return // cannot happen: every field of a List can be marshaled
 	}
 
 	sum := sha256.Sum256(text)
-	l.Revision = hex.EncodeToString(sum[:12])
-	if text, err = json.Marshal(l); err != nil {
+	list.Revision = hex.EncodeToString(sum[:12])
+	if text, err = json.Marshal(list); err != nil {
 		return
 	}
 
 	now := cp.Clock.Now().Mono
-	cp.logins.withLock(func(c *loginCopies) {
-		if !c.primary {
-			c.since = now
+	cp.logins.withLock(func(state *loginCopies) {
+		if !state.primary {
+			state.since = now
 		}
 
-		c.list = text
-		c.revision = l.Revision
-		c.primary = l.Primary
-		c.logins = l.Logins
+		state.list = text
+		state.revision = list.Revision
+		state.primary = list.Primary
+		state.logins = list.Logins
 	})
 }
 
-func (cp *Copier) recordStatus(n int, complete bool, differences []ag.LoginDifference, jobs []string) {
+// recordStatus stores the result of a comparison for Status to report.
+func (cp *Copier) recordStatus(loginCount int, complete bool, differences []ag.LoginDifference, jobs []string) {
 	now := cp.Clock.Now().Mono
 	cp.logins.withLock(func(l *loginCopies) {
 		l.seen = ag.ServerObjects{
-			Logins:      n,
+			Logins:      loginCount,
 			Complete:    complete,
 			Differences: differences[:min(len(differences), maxStatusEntries)],
 			Count:       len(differences),

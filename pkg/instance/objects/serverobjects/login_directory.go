@@ -14,11 +14,12 @@ import (
 const (
 	// directoryTimeout limits the copy of a login that SQL Server looks up in a directory.
 	directoryTimeout = 5 * time.Second
-	// directoryPause is how long no other one is tried after that time has run out.
+	// directoryPause is how long no such login is tried after a timeout.
 	directoryPause = 45 * time.Second
 )
 
-// errDirectoryUnreachable has the kind of a refusal, so that it names the login and stops nothing else.
+// errDirectoryUnreachable has the kind of a refusal by SQL Server, so that it is reported for the one login and does
+// not stop the others.
 var errDirectoryUnreachable = &ag.Error{Kind: ag.ErrMsg, Message: "the directory does not respond"}
 
 // loginCreator creates copies of logins. Those from a directory get a session of their own, which a timeout can end.
@@ -27,7 +28,8 @@ type loginCreator struct {
 	since                time.Duration
 }
 
-// endPauseIfOver ends the pause after a timeout, if that is over.
+// endPauseIfOver allows logins from the directory again once directoryPause has passed since the round with the
+// timeout.
 func (lc *loginCreator) endPauseIfOver(now time.Duration) {
 	if !lc.directoryUnreachable || now-lc.since >= directoryPause {
 		lc.directoryUnreachable = false
@@ -35,28 +37,29 @@ func (lc *loginCreator) endPauseIfOver(now time.Duration) {
 	}
 }
 
+// createLogin creates a login. One that SQL Server must look up in a directory gets its own session and a timeout.
 func (lc *loginCreator) createLogin(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 	dial func(context.Context) (mssql.Conn, error),
-	l ag.Login,
+	login ag.Login,
 ) error {
 	switch {
-	case !l.InDirectory():
-		return execSecret(ctx, c, tsql.CreateLogin(l))
+	case !login.InDirectory():
+		return execSecret(ctx, conn, tsql.CreateLogin(login))
 	case lc.directoryUnreachable:
 		return errDirectoryUnreachable
 	}
 
-	own, err := dial(ctx)
+	ownConn, err := dial(ctx)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = own.Close() }()
+	defer func() { _ = ownConn.Close() }()
 	limited, cancel := context.WithTimeout(ctx, directoryTimeout)
 	defer cancel()
-	err = execSecret(limited, own, tsql.CreateLogin(l))
+	err = execSecret(limited, ownConn, tsql.CreateLogin(login))
 
 	lc.directoryUnreachable = err != nil && limited.Err() != nil && ctx.Err() == nil
 	if lc.directoryUnreachable {

@@ -21,14 +21,14 @@ import (
 )
 
 // followLogins makes the logins of this server equal to the primary's.
-func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, primary string, fresh bool) error {
+func (cp *Copier) followLogins(ctx context.Context, session *local.SysadminSession, primary string, fresh bool) error {
 	if cp.HasLease() {
-		a := cp.leaseState()
-		if a.Record == nil || a.GrantedEpoch > 0 {
+		leaseState := cp.leaseState()
+		if leaseState.Record == nil || leaseState.GrantedEpoch > 0 {
 			return nil
 		}
 
-		primary = a.Record.Holder.Replica
+		primary = leaseState.Record.Holder.Replica
 	}
 
 	if primary == "" || strings.EqualFold(primary, cp.Identity.Pod) {
@@ -51,6 +51,7 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 			primary)
 	case err != nil:
 		return err
+		// An empty revision means that the primary's list has not changed.
 	case list.Revision == "" && now-cp.logins.appliedAt < recompareInterval && !fresh:
 		return nil
 	case list.Revision != "" && (!list.Primary || list.Epoch < record.Epoch):
@@ -60,7 +61,7 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 	}
 
 	// Store the revision only after the list is applied: the next request sends it to the primary as a confirmation.
-	if err := cp.applyPrimaryList(ctx, s, list); err != nil {
+	if err := cp.applyPrimaryList(ctx, session, list); err != nil {
 		return err
 	}
 
@@ -72,19 +73,20 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 
 // applyPrimaryList applies the plan and compares again until no action is left, because two logins may have to
 // swap their names.
-func (cp *Copier) applyPrimaryList(ctx context.Context, s *local.SysadminSession, list objectsync.List) error {
-	c, err := s.Open(ctx)
+func (cp *Copier) applyPrimaryList(ctx context.Context, session *local.SysadminSession, list objectsync.List) error {
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return err
 	}
 
-	t := actionResults{
+	results := actionResults{
 		attempted: map[string]objectsync.Action{},
 		failed:    map[string]ag.LoginDifference{},
 		notices:   map[string][]string{},
 	}
-	for range 6 {
-		here, err := readLogins(ctx, c)
+	const maxPasses = 6
+	for range maxPasses {
+		here, err := readLogins(ctx, conn)
 		if err != nil {
 			return err
 		}
@@ -104,24 +106,24 @@ func (cp *Copier) applyPrimaryList(ctx context.Context, s *local.SysadminSession
 		if len(plan.Lost) > 0 {
 			cp.Log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary",
 				"logins", plan.Lost)
-			t.notices[ag.NoticeChangeLost] = plan.Lost
+			results.notices[ag.NoticeChangeLost] = plan.Lost
 		}
 
-		for _, reason := range slices.Sorted(maps.Keys(t.notices)) {
-			plan.Record = plan.Record.Tell(cp.Clock.Now().Wall, reason, t.notices[reason])
+		for _, reason := range slices.Sorted(maps.Keys(results.notices)) {
+			plan.Record = plan.Record.Tell(cp.Clock.Now().Wall, reason, results.notices[reason])
 		}
 
-		clear(t.notices)
+		clear(results.notices)
 
 		if err := cp.saveLoginRecord(plan.Record); err != nil {
 			return err
 		}
 
 		todo := slices.DeleteFunc(plan.Actions, func(a objectsync.Action) bool {
-			_, known := t.failed[actionKey(a)]
+			_, known := results.failed[actionKey(a)]
 			return known
 		})
-		if err := cp.applyActions(ctx, c, todo, t); err != nil {
+		if err := cp.applyActions(ctx, conn, todo, results); err != nil {
 			return err
 		}
 
@@ -134,43 +136,57 @@ func (cp *Copier) applyPrimaryList(ctx context.Context, s *local.SysadminSession
 			return err
 		}
 
-		for _, f := range t.failed {
+		for _, f := range results.failed {
 			plan.Differences = append(plan.Differences, f)
 		}
 
-		slices.SortFunc(plan.Differences, func(a, b ag.LoginDifference) int {
-			return strings.Compare(a.Login+a.What, b.Login+b.What)
-		})
-
-		known := map[string]bool{}
-		for _, k := range plan.Record.Known {
-			known[k.SID+k.Role] = true
-		}
-
-		own := slices.DeleteFunc(here.Logins, func(l ag.Login) bool {
-			return !known[l.SID] && (l.Kind != ag.LoginRole || !known[strings.ToLower(l.Name)])
-		})
-		told := objectsync.List{
-			Epoch:    plan.Record.Epoch,
-			Complete: plan.Record.Complete,
-			Logins:   plan.Record.AtHome(own),
-			Dropped:  plan.Record.Dropped,
-		}
-
-		messages, jobs, err := cp.jobs.followJobs(ctx, c, list, here.Logins, &told)
-		if err != nil {
-			return err
-		}
-
-		cp.publishList(told)
-		cp.NoteSASecret(here.Logins)
-		cp.recordStatus(len(own), plan.Record.Complete, append(plan.Differences, messages...), jobs)
-		cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = true })
-
-		return nil
+		return cp.finishComparison(ctx, conn, list, here, plan.Record, plan.Differences)
 	}
 
 	return errors.New("the logins do not become equal to the primary's: another client changes them")
+}
+
+// finishComparison runs once no action on logins is left. It applies the primary's jobs and messages, publishes this
+// server's own list, and records the remaining differences in the status.
+func (cp *Copier) finishComparison(
+	ctx context.Context,
+	conn mssql.Conn,
+	primaryList objectsync.List,
+	here objectsync.Server,
+	record objectsync.Record,
+	differences []ag.LoginDifference,
+) error {
+	slices.SortFunc(differences, func(a, b ag.LoginDifference) int {
+		return strings.Compare(a.Login+a.What, b.Login+b.What)
+	})
+
+	// The record knows a login by its SID, and a role by its name.
+	known := map[string]bool{}
+	for _, k := range record.Known {
+		known[k.SID+k.Role] = true
+	}
+
+	knownLogins := slices.DeleteFunc(here.Logins, func(l ag.Login) bool {
+		return !known[l.SID] && (l.Kind != ag.LoginRole || !known[strings.ToLower(l.Name)])
+	})
+	ownList := objectsync.List{
+		Epoch:    record.Epoch,
+		Complete: record.Complete,
+		Logins:   record.AtHome(knownLogins),
+		Dropped:  record.Dropped,
+	}
+
+	messages, jobs, err := cp.jobs.followJobs(ctx, conn, primaryList, here.Logins, &ownList)
+	if err != nil {
+		return err
+	}
+
+	cp.publishList(ownList)
+	cp.NoteSASecret(here.Logins)
+	cp.recordStatus(len(knownLogins), record.Complete, append(differences, messages...), jobs)
+	cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = true })
+
+	return nil
 }
 
 // actionResults holds the attempted and the failed actions of one comparison, by action key.
@@ -181,30 +197,35 @@ type actionResults struct {
 	notices map[string][]string
 }
 
-// applyActions applies the actions and records in t those that SQL Server rejects. It returns early, with an error,
-// only if the session fails or the server has become the primary.
-func (cp *Copier) applyActions(ctx context.Context, c mssql.Conn, todo []objectsync.Action, t actionResults) error {
-	for _, a := range todo {
+// applyActions applies the actions, and records in results those that SQL Server rejects. It returns early, with an
+// error, only if the session fails or the server has become the primary.
+func (cp *Copier) applyActions(
+	ctx context.Context,
+	conn mssql.Conn,
+	todo []objectsync.Action,
+	results actionResults,
+) error {
+	for _, action := range todo {
 		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary {
 			return errors.New("the server has become the primary")
 		}
 
-		k := actionKey(a)
-		name := cmp.Or(a.Login.Name, a.Local.Name)
-		if reflect.DeepEqual(t.attempted[k], a) {
-			t.failed[k] = ag.LoginDifference{
+		key := actionKey(action)
+		name := cmp.Or(action.Login.Name, action.Local.Name)
+		if reflect.DeepEqual(results.attempted[key], action) { // it was applied in an earlier pass, without effect
+			results.failed[key] = ag.LoginDifference{
 				Login: name,
-				What: "differs in " + strings.Join(objectsync.Differences(a.Local, a.Login), ", ") +
+				What: "differs in " + strings.Join(objectsync.Differences(action.Local, action.Login), ", ") +
 					": SQL Server accepts the change and does not make it",
 			}
 
 			continue
 		}
 
-		t.attempted[k] = a
-		reason, told, err := cp.applyAction(ctx, c, a)
+		results.attempted[key] = action
+		reason, noticeName, err := cp.applyAction(ctx, conn, action)
 		if reason != "" {
-			t.notices[reason] = append(t.notices[reason], told)
+			results.notices[reason] = append(results.notices[reason], noticeName)
 		}
 
 		if err != nil {
@@ -212,7 +233,10 @@ func (cp *Copier) applyActions(ctx context.Context, c mssql.Conn, todo []objects
 				return err
 			}
 
-			t.failed[k] = ag.LoginDifference{Login: name, What: "cannot " + string(a.Do) + ": " + err.Error()}
+			results.failed[key] = ag.LoginDifference{
+				Login: name,
+				What:  "cannot " + string(action.Do) + ": " + err.Error(),
+			}
 		}
 	}
 
@@ -264,8 +288,8 @@ const msgMustChange = 15128
 
 // alterLogin applies an Alter action. If MUST_CHANGE on the local login blocks the change, it clears that
 // option and tries again.
-func alterLogin(ctx context.Context, c mssql.Conn, a objectsync.Action) error {
-	err := execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
+func alterLogin(ctx context.Context, conn mssql.Conn, action objectsync.Action) error {
+	err := execSecret(ctx, conn, tsql.ChangeLogin(action.Local, action.Login))
 	if !mssql.AsError(err).Has(msgMustChange) {
 		return err
 	}
@@ -275,63 +299,67 @@ func alterLogin(ctx context.Context, c mssql.Conn, a objectsync.Action) error {
 		return err
 	}
 
-	if err := execSecret(ctx, c, tsql.SetLoginPassword(a.Local.Name, password)); err != nil {
+	if err := execSecret(ctx, conn, tsql.SetLoginPassword(action.Local.Name, password)); err != nil {
 		return err
 	}
 
-	a.Local.Hash = nil
+	action.Local.Hash = nil
 
-	return execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
+	return execSecret(ctx, conn, tsql.ChangeLogin(action.Local, action.Login))
 }
 
 // applyAction applies one action. If the user must be notified, it returns the notice reason and the login's name.
-func (cp *Copier) applyAction(ctx context.Context, c mssql.Conn, a objectsync.Action) (reason, name string, err error) {
+func (cp *Copier) applyAction(
+	ctx context.Context,
+	conn mssql.Conn,
+	action objectsync.Action,
+) (reason, name string, err error) {
 	exec := func(batch string) error {
 		ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 		defer cancel()
 
-		return c.Exec(ctx, batch)
+		return conn.Exec(ctx, batch)
 	}
-	switch a.Do {
+	switch action.Do {
 	case objectsync.Create:
-		return "", "", cp.logins.creator.createLogin(ctx, c, cp.DialSysadmin, a.Login)
+		return "", "", cp.logins.creator.createLogin(ctx, conn, cp.DialSysadmin, action.Login)
 	case objectsync.Alter:
-		return "", "", alterLogin(ctx, c, a)
+		return "", "", alterLogin(ctx, conn, action)
 	case objectsync.Drop:
-		err := exec(tsql.DropLogin(a.Local))
-		if err != nil && !a.Local.Disabled && a.Local.Kind != ag.LoginRole {
-			err = errors.Join(err, exec(tsql.DisableLogin(a.Local.Name)))
+		err := exec(tsql.DropLogin(action.Local))
+		if err != nil && !action.Local.Disabled && action.Local.Kind != ag.LoginRole {
+			err = errors.Join(err, exec(tsql.DisableLogin(action.Local.Name)))
 		}
 
 		if err != nil {
 			return "", "", err
 		}
 
-		cp.Log.Info("LoginDropped: a person has dropped it on the primary", "login", a.Local.Name)
+		cp.Log.Info("LoginDropped: a person has dropped it on the primary", "login", action.Local.Name)
 
-		return ag.NoticeDropped, a.Local.Name, nil
+		return ag.NoticeDropped, action.Local.Name, nil
 	case objectsync.Aside:
-		if a.MayDrop && exec(tsql.DropLogin(a.Local)) == nil {
+		if action.MayDrop && exec(tsql.DropLogin(action.Local)) == nil {
 			return "", "", nil
 		}
 
-		free := objectsync.AsideName(a.Local)
-		if err := exec(tsql.RenameLogin(a.Local, free)); err != nil {
+		asideName := objectsync.AsideName(action.Local)
+		if err := exec(tsql.RenameLogin(action.Local, asideName)); err != nil {
 			return "", "", err
 		}
 
-		if !a.Disable {
+		if !action.Disable {
 			return "", "", nil // a later action gives the login the name that it has on the primary
 		}
 
 		cp.Log.Warn("LoginReplaced: the login had another SID than the primary's",
-			"login", a.Local.Name, "renamed", free)
+			"login", action.Local.Name, "renamed", asideName)
 
-		if a.Local.Kind != ag.LoginRole {
-			err = exec(tsql.DisableLogin(free))
+		if action.Local.Kind != ag.LoginRole {
+			err = exec(tsql.DisableLogin(asideName))
 		}
 
-		return ag.NoticeReplaced, free, err
+		return ag.NoticeReplaced, asideName, err
 	}
 
 	return "", "", nil

@@ -20,6 +20,7 @@ type grantRecord struct {
 	sid  string
 }
 
+// listGrants returns the grants in the task together with those that are stored on the volume.
 func (g grantRecord) listGrants() []ag.LoginGrant {
 	return objectsync.JoinGrants(g.task.Granted, g.file.Get().Grants.Of(g.task.Object, g.sid))
 }

@@ -13,38 +13,39 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// runMonitoringTask keeps or deletes the login for monitoring tools on the primary, from which the secondaries copy it.
-// A contained group has it on both sides, because a tool's connection string decides on which it logs in.
-func (cp *Copier) runMonitoringTask(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
+// runMonitoringTask maintains or deletes the login for monitoring tools on the primary, from which the secondaries copy
+// it. A contained group has it both inside and outside, because a tool's connection string decides where the tool logs
+// in.
+func (cp *Copier) runMonitoringTask(ctx context.Context, task ag.LoginTask) (*ag.LoginResult, error) {
 	if err := cp.requirePrimary(); err != nil {
 		return nil, err
 	}
 
-	r := &ag.LoginResult{SID: ag.SIDOfMonitoring}
-	side := func(dial func(context.Context) (mssql.Conn, error), copied bool) error {
-		c, err := dial(ctx)
+	result := &ag.LoginResult{SID: ag.SIDOfMonitoring}
+	reconcileSide := func(dial func(context.Context) (mssql.Conn, error), copied bool) error {
+		conn, err := dial(ctx)
 		if err != nil {
 			return err
 		}
 
-		defer func() { _ = c.Close() }()
+		defer func() { _ = conn.Close() }()
 
-		return applicationLogin{copier: cp, conn: c, task: t}.reconcileMonitoring(ctx, copied, r)
+		return applicationLogin{copier: cp, conn: conn, task: task}.reconcileMonitoring(ctx, copied, result)
 	}
 	// Each side gets its new password, or loses its rights, even if the other fails.
-	err := side(cp.DialSysadmin, cp.Config.Group != "")
+	err := reconcileSide(cp.DialSysadmin, cp.Config.Group != "")
 	if cp.Config.Contained {
-		if inside := side(cp.dialInside, false); err == nil {
+		if inside := reconcileSide(cp.dialInside, false); err == nil {
 			err = inside
 		}
 	}
 
-	return r, err
+	return result, err
 }
 
-// reconcileMonitoring does that for the logins that the session sees. If they are copied, it adds the
-// replicas that lag to r.
-func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, r *ag.LoginResult) error {
+// reconcileMonitoring creates, changes or drops the login for monitoring tools among the logins that the session sees.
+// If these are copied to the secondaries, it adds the replicas that lag to result.
+func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, result *ag.LoginResult) error {
 	have, err := a.findMonitoring(ctx)
 	if err == nil && !a.task.Delete {
 		have, err = a.ensureMonitoringLogin(ctx, have)
@@ -65,7 +66,7 @@ func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, 
 	}
 
 	if copied {
-		r.Behind, r.Silent = a.copier.findLaggingReplicas(want)
+		result.Behind, result.Silent = a.copier.findLaggingReplicas(want)
 	}
 
 	switch {
@@ -74,8 +75,8 @@ func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, 
 			want.Name, strings.Join(denied, " and "))
 	case !a.task.Delete && want.Disabled:
 		return ag.NeedPerson(ag.ReasonLoginRefused, "login %s is disabled. Enable it with T-SQL", want.Name)
-	// a secondary cannot drop a login that is in use, so it must lose its rights first
-	case !a.task.Delete, copied && len(r.Behind) > 0:
+	// A secondary cannot drop a login that is in use, so the login must lose its rights on all replicas first.
+	case !a.task.Delete, copied && len(result.Behind) > 0:
 		return nil
 	}
 
@@ -89,7 +90,7 @@ func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, 
 	return err
 }
 
-// findMonitoring returns the zero value if the login does not exist.
+// findMonitoring returns the login for monitoring tools, or the zero value if it does not exist.
 func (a applicationLogin) findMonitoring(ctx context.Context) (ag.Login, error) {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
@@ -107,18 +108,18 @@ func (a applicationLogin) ensureMonitoringLogin(ctx context.Context, have ag.Log
 		return have, err
 	}
 
-	taken := named.Name != "" && named.SID != ag.SIDOfMonitoring
+	nameTaken := named.Name != "" && named.SID != ag.SIDOfMonitoring
 
-	current := false
+	passwordIsCurrent := false
 	statement := tsql.CreateApplicationLogin(a.task.Name, string(a.task.Password), ag.SIDOfMonitoring)
 	if have.SID != "" {
 		statement = tsql.SetLoginPassword(have.Name, string(a.task.Password))
-		if current, err = a.hasPassword(ctx, have, a.task.Password); err != nil {
+		if passwordIsCurrent, err = a.hasPassword(ctx, have, a.task.Password); err != nil {
 			return have, err
 		}
 	}
 
-	if !current && (have.SID != "" || !taken) {
+	if !passwordIsCurrent && (have.SID != "" || !nameTaken) {
 		if err := a.exec(ctx, statement.Text()); err != nil {
 			return have, a.redactRefusal(err)
 		}
@@ -126,7 +127,7 @@ func (a applicationLogin) ensureMonitoringLogin(ctx context.Context, have ag.Log
 		have, err = a.findMonitoring(ctx)
 	}
 
-	if taken {
+	if nameTaken {
 		return have, ag.NeedPerson(ag.ReasonNameTaken,
 			"the server has another login or role %s, which the operator does not take over. "+
 				"Drop it, or choose another spec.monitoringLogin.name", named.Name)

@@ -28,8 +28,8 @@ var errRoleLost = errors.New("the login " + local.ManagerLogin +
 // readLogins reads the logins and server roles that are copied, with their memberships and permissions,
 // and the database names. It returns errRoleLost unless the session is a sysadmin, because other sessions
 // see no password hashes.
-func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
-	results, err := c.Query(ctx, tsql.ServerLogins())
+func readLogins(ctx context.Context, conn mssql.Conn) (objectsync.Server, error) {
+	results, err := conn.Query(ctx, tsql.ServerLogins())
 	if err != nil {
 		return objectsync.Server{}, fmt.Errorf("read the logins: %w", err)
 	}
@@ -41,8 +41,8 @@ func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 		)
 	}
 
-	var s objectsync.Server
-	sees := false
+	var server objectsync.Server
+	seesAllLogins := false
 
 	index := map[int64]int{}
 	for _, row := range results[0].All() {
@@ -51,8 +51,8 @@ func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 			continue
 		}
 
-		index[row.Int("principal_id")] = len(s.Logins)
-		s.Logins = append(s.Logins, ag.Login{
+		index[row.Int("principal_id")] = len(server.Logins)
+		server.Logins = append(server.Logins, ag.Login{
 			Name:            name,
 			Kind:            ag.LoginKind(strings.TrimSpace(row.Text("type"))),
 			SID:             strings.ToUpper(hex.EncodeToString(row.Bytes("sid"))),
@@ -67,18 +67,20 @@ func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 
 	for _, row := range results[1].All() {
 		if i, ok := index[row.Int("member_principal_id")]; ok {
-			s.Logins[i].Roles = append(s.Logins[i].Roles, row.Text("name"))
+			server.Logins[i].Roles = append(server.Logins[i].Roles, row.Text("name"))
 		}
 	}
 
 	for _, row := range results[2].All() {
 		i, ok := index[row.Int("grantee_principal_id")]
 		on := row.Text("on_name")
-		if !ok || (row.Int("class") == classPrincipal && (on == "" || !objectsync.Copied(on))) {
+
+		isOnUncopiedPrincipal := row.Int("class") == classPrincipal && (on == "" || !objectsync.Copied(on))
+		if !ok || isOnUncopiedPrincipal {
 			continue
 		}
 
-		s.Logins[i].Permissions = append(s.Logins[i].Permissions, ag.ServerPermission{
+		server.Logins[i].Permissions = append(server.Logins[i].Permissions, ag.ServerPermission{
 			State:  row.Text("state_desc"),
 			Name:   row.Text("permission_name"),
 			On:     on,
@@ -86,22 +88,22 @@ func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 		})
 	}
 
-	for i := range s.Logins {
-		s.Logins[i].Sort()
+	for i := range server.Logins {
+		server.Logins[i].Sort()
 	}
 
 	for _, row := range results[3].All() {
-		s.Databases = append(s.Databases, row.Text("name"))
+		server.Databases = append(server.Databases, row.Text("name"))
 		collation := row.Text("collation")
-		s.CaseSensitive = strings.Contains(collation, "_CS") || strings.Contains(collation, "_BIN")
-		sees = row.Int("sees_all") == 1
+		server.CaseSensitive = strings.Contains(collation, "_CS") || strings.Contains(collation, "_BIN")
+		seesAllLogins = row.Int("sees_all") == 1
 	}
 
-	if !sees {
+	if !seesAllLogins {
 		return objectsync.Server{}, errRoleLost
 	}
 
-	return s, nil
+	return server, nil
 }
 
 // digestOfLogins returns a digest that changes when the logins change.

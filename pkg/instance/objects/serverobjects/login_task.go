@@ -27,7 +27,7 @@ func (cp *Copier) LoginTaskLoop(ctx context.Context) { cp.serveLogins(ctx, cp.lo
 // AskWindowsTask is AskLoginTask for a Windows login.
 func (cp *Copier) AskWindowsTask(t ag.Task) ag.TaskAnswer { return cp.windowsTasks.Ask(t) }
 
-// WindowsTaskLoop is LoginTaskLoop for those.
+// WindowsTaskLoop carries out the tasks for Windows logins, one at a time, until ctx ends.
 func (cp *Copier) WindowsTaskLoop(ctx context.Context) { cp.serveLogins(ctx, cp.windowsTasks) }
 
 func (cp *Copier) serveLogins(ctx context.Context, q *task.Queue) {
@@ -80,42 +80,44 @@ func (cp *Copier) runWindowsLoginTask(ctx context.Context, t ag.LoginTask) (*ag.
 	return cp.runLoginTask(ctx, t, true)
 }
 
-func (cp *Copier) runLoginTask(ctx context.Context, t ag.LoginTask, windows bool) (*ag.LoginResult, error) {
+// runLoginTask creates, updates or drops the login of a SQLServerLogin, and then reconciles its database users. It runs
+// only on the primary.
+func (cp *Copier) runLoginTask(ctx context.Context, task ag.LoginTask, isWindows bool) (*ag.LoginResult, error) {
 	if err := cp.requirePrimary(); err != nil {
 		return nil, err
 	}
 
-	c, err := cp.dialInside(ctx)
+	conn, err := cp.dialInside(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	defer func() { _ = c.Close() }()
-	a := applicationLogin{copier: cp, conn: c, task: t}
+	defer func() { _ = conn.Close() }()
+	work := applicationLogin{copier: cp, conn: conn, task: task}
 
-	l, err := a.findLogin(ctx)
+	login, err := work.findLogin(ctx)
 	if err != nil {
 		return nil, err
 	}
+
+	neverCreated := task.Unused && (login.Name == "" || login.hasServerRights)
 
 	var lookedUp string
 	switch {
-	case t.Delete && windows && t.Unused && (l.Name == "" || l.hasServerRights):
+	case task.Delete && isWindows && neverCreated:
 		return &ag.LoginResult{Kept: "the object was never ready, and has not created it"}, nil
-	case t.Delete:
-		return a.dropLogin(ctx, l)
-	case windows:
-		l, lookedUp, err = a.ensureWindowsLogin(ctx, l)
-	case (t.SID == "" && t.ObjectName != "" && cp.Restored(l.SID) == t.ObjectName) ||
-		(t.SID == l.SID && lacksPassword(l.Login)):
-		// The login came back from a backup, and this object had it then. The object's Secret or the
-		// login's password is lost.
-		a.task.SID = l.SID
-		a.task.Asked = true
+	case task.Delete:
+		return work.dropLogin(ctx, login)
+	case isWindows:
+		login, lookedUp, err = work.ensureWindowsLogin(ctx, login)
+	case work.wasRestoredForObject(login):
+		// The object's Secret or the login's password is lost, so the object takes the login back.
+		work.task.SID = login.SID
+		work.task.Asked = true
 
 		fallthrough
 	default:
-		l, err = a.ensureSQLLogin(ctx, l)
+		login, err = work.ensureSQLLogin(ctx, login)
 	}
 
 	if err != nil {
@@ -126,17 +128,26 @@ func (cp *Copier) runLoginTask(ctx context.Context, t ag.LoginTask, windows bool
 		return &ag.LoginResult{SID: lookedUp, LookedUp: true, Rights: &ag.LoginRights{}}, nil
 	}
 
-	if t.ObjectName != "" {
-		cp.objectNames.Store(l.SID, t.ObjectName)
+	if task.ObjectName != "" {
+		cp.objectNames.Store(login.SID, task.ObjectName)
 	}
 
-	r := &ag.LoginResult{SID: l.SID}
-	err = a.reconcileUsers(ctx, l.Login, r)
+	result := &ag.LoginResult{SID: login.SID}
+	err = work.reconcileUsers(ctx, login.Login, result)
 	if !cp.Config.Contained { // otherwise it is replicated like a row
-		r.Behind, r.Silent = cp.findLaggingReplicas(l.Login)
+		result.Behind, result.Silent = cp.findLaggingReplicas(login.Login)
 	}
 
-	return r, err
+	return result, err
+}
+
+// wasRestoredForObject reports whether the login came back from a backup and belonged to the task's object then.
+func (a applicationLogin) wasRestoredForObject(login serverLogin) bool {
+	if a.task.SID == "" && a.task.ObjectName != "" && a.copier.Restored(login.SID) == a.task.ObjectName {
+		return true
+	}
+
+	return a.task.SID == login.SID && lacksPassword(login.Login)
 }
 
 // serverLogin is the login that the server finds under the wanted name.
@@ -156,29 +167,29 @@ func (l serverLogin) toFoundLogin() objectsync.FoundLogin {
 }
 
 // findLogin reads the task's login. It returns the zero value if the login does not exist.
-func (a applicationLogin) findLogin(ctx context.Context) (l serverLogin, err error) {
-	r, err := mssql.FirstRow(a.query(ctx, tsql.FindLogin(a.task.Name)))
-	if err != nil || r == nil {
-		return l, err
+func (a applicationLogin) findLogin(ctx context.Context) (login serverLogin, err error) {
+	row, err := mssql.FirstRow(a.query(ctx, tsql.FindLogin(a.task.Name)))
+	if err != nil || row == nil {
+		return login, err
 	}
 
 	return serverLogin{
-		hasServerRights: r.Bool(tsql.LoginPowerful),
+		hasServerRights: row.Bool(tsql.LoginPowerful),
 		Login: ag.Login{
-			Name: r.Text("name"),
-			Kind: ag.LoginKind(strings.TrimSpace(r.Text("type"))),
-			SID:  strings.ToUpper(hex.EncodeToString(r.Bytes("sid"))),
-			Hash: r.Bytes("password_hash"),
+			Name: row.Text("name"),
+			Kind: ag.LoginKind(strings.TrimSpace(row.Text("type"))),
+			SID:  strings.ToUpper(hex.EncodeToString(row.Bytes("sid"))),
+			Hash: row.Bytes("password_hash"),
 		},
 	}, nil
 }
 
 // ensureSQLLogin creates the login or sets its password to the one in its Secret, and returns the resulting login. It
 // returns an error if the operator must not create or take over the login.
-func (a applicationLogin) ensureSQLLogin(ctx context.Context, l serverLogin) (serverLogin, error) {
-	found, err := a.inspectLogin(ctx, l)
+func (a applicationLogin) ensureSQLLogin(ctx context.Context, login serverLogin) (serverLogin, error) {
+	found, err := a.inspectLogin(ctx, login)
 	if err != nil {
-		return l, err
+		return login, err
 	}
 
 	name := a.task.Name
@@ -187,41 +198,41 @@ func (a applicationLogin) ensureSQLLogin(ctx context.Context, l serverLogin) (se
 	var statement tsql.Secret
 	switch objectsync.ApplicationLogin(a.task, found) {
 	case objectsync.LoginNothing:
-		return l, nil
+		return login, nil
 	case objectsync.LoginDropped:
-		return l, ag.NeedPerson(ag.ReasonDropped,
+		return login, ag.NeedPerson(ag.ReasonDropped,
 			"login %s existed and was dropped on the server: the operator does not create it again until a "+
 				"person asks for it", name)
 	case objectsync.LoginNoLogin:
-		return l, ag.NeedPerson(ag.ReasonNameTaken,
+		return login, ag.NeedPerson(ag.ReasonNameTaken,
 			"the server has a role, or a login without a password, that is called %s", name)
 	case objectsync.LoginReserved:
-		return l, ag.NeedPerson(ag.ReasonLoginRefused,
+		return login, ag.NeedPerson(ag.ReasonLoginRefused,
 			"login %s is sa, or another login of SQL Server or of the operator: no object can have it. "+
 				"Choose another name", name)
 	case objectsync.LoginPowerful:
-		return l, ag.NeedPerson(ag.ReasonLoginRefused,
+		return login, ag.NeedPerson(ag.ReasonLoginRefused,
 			"login %s exists and has a server role or a permission on the server, so the operator does not "+
 				"take it over. "+
 				"Choose another name, or take these rights away until the object is ready", name)
 	case objectsync.LoginOtherName:
-		return l, ag.NeedPerson(ag.ReasonNameTaken,
+		return login, ag.NeedPerson(ag.ReasonNameTaken,
 			"the server takes the name %s for its login %s. Write it as the server does, or choose another name",
-			name, l.Name)
+			name, login.Name)
 	case objectsync.LoginForeign:
-		return l, ag.NeedPerson(ag.ReasonPasswordDiffers,
+		return login, ag.NeedPerson(ag.ReasonPasswordDiffers,
 			"login %s exists with another password than the one in its Secret, so the operator does not change it",
 			name)
 	case objectsync.LoginCreate:
 		statement = tsql.CreateApplicationLogin(name, password, a.task.SID)
 		a.copier.Log.Info("Login of an application is created", "login", name)
 	case objectsync.LoginPassword:
-		statement = tsql.SetLoginPassword(l.Name, password)
+		statement = tsql.SetLoginPassword(login.Name, password)
 		a.copier.Log.Info("Login of an application gets a new password", "login", name)
 	}
 
 	if err := a.exec(ctx, statement.Text()); err != nil {
-		return l, a.redactRefusal(err)
+		return login, a.redactRefusal(err)
 	}
 
 	return a.findLogin(ctx)
@@ -229,47 +240,50 @@ func (a applicationLogin) ensureSQLLogin(ctx context.Context, l serverLogin) (se
 
 // inspectLogin collects the facts that decide whether the operator may manage the login: which known password it has
 // or, if it is missing, whether a user dropped it.
-func (a applicationLogin) inspectLogin(ctx context.Context, l serverLogin) (f objectsync.FoundLogin, err error) {
-	f = l.toFoundLogin()
-	if f.Refusal(a.task) != "" {
-		return f, nil // do not test a password: the result reveals whether it is correct
+func (a applicationLogin) inspectLogin(
+	ctx context.Context,
+	login serverLogin,
+) (found objectsync.FoundLogin, err error) {
+	found = login.toFoundLogin()
+	if found.Refusal(a.task) != "" {
+		return found, nil // do not test a password: the result reveals whether it is correct
 	}
 
-	if !f.Exists && a.task.SID != "" {
+	if !found.Exists && a.task.SID != "" {
 		if name, _ := a.nameOf(ctx, a.task.SID); name != "" {
-			return f, ag.NeedPerson(ag.ReasonRenamed, "login %s was renamed to %s", a.task.Name, name)
+			return found, ag.NeedPerson(ag.ReasonRenamed, "login %s was renamed to %s", a.task.Name, name)
 		}
 
-		f.Dropped, err = a.copier.wasDroppedByUser(a.task.SID)
+		found.Dropped, err = a.copier.wasDroppedByUser(a.task.SID)
 
-		return f, err
+		return found, err
 	}
 
-	if !f.SQL {
-		return f, nil
+	if !found.SQL {
+		return found, nil
 	}
 
-	if f.Works, err = a.hasPassword(ctx, l.Login, a.task.Password); f.Works || err != nil {
-		return f, err
+	if found.Works, err = a.hasPassword(ctx, login.Login, a.task.Password); found.Works || err != nil {
+		return found, err
 	}
 
-	for _, p := range a.task.Earlier {
-		if f.Earlier, err = a.hasPassword(ctx, l.Login, p); f.Earlier || err != nil {
-			return f, err
+	for _, earlier := range a.task.Earlier {
+		if found.Earlier, err = a.hasPassword(ctx, login.Login, earlier); found.Earlier || err != nil {
+			return found, err
 		}
 	}
 
-	return f, nil
+	return found, nil
 }
 
-// hasPassword reports whether p is the password of the login. It tries to log in only if the hash format is unknown,
-// because a wrong password leaves a failed login in the error log.
-func (a applicationLogin) hasPassword(ctx context.Context, l ag.Login, p ag.Password) (bool, error) {
-	if l.Hash.Known() {
-		return a.copier.verified.isPasswordOf(l, p, l.Hash.Of), nil
+// hasPassword reports whether password is the login's. It tries to log in only if the hash format is unknown, because a
+// wrong password leaves a failed login in the error log.
+func (a applicationLogin) hasPassword(ctx context.Context, login ag.Login, password ag.Password) (bool, error) {
+	if login.Hash.Known() {
+		return a.copier.verified.isPasswordOf(login, password, login.Hash.Of), nil
 	}
 
-	return a.copier.ApplicationPasswordWorks(ctx, l.Name, string(p))
+	return a.copier.ApplicationPasswordWorks(ctx, login.Name, string(password))
 }
 
 // wasDroppedByUser reports whether a user dropped the missing login with this SID. In a group, the primary's record
@@ -319,22 +333,22 @@ func (a applicationLogin) redactRefusal(err error) error {
 
 // dropLogin drops the application's login and then its database users. It keeps a login that has the same name
 // but another SID.
-func (a applicationLogin) dropLogin(ctx context.Context, l serverLogin) (*ag.LoginResult, error) {
+func (a applicationLogin) dropLogin(ctx context.Context, login serverLogin) (*ag.LoginResult, error) {
 	if a.task.SID == "" {
 		return &ag.LoginResult{}, nil
 	}
 
-	if l.SID == a.task.SID && !l.toFoundLogin().Reserved() {
-		err := a.exec(ctx, tsql.DropLogin(l.Login))
+	if login.SID == a.task.SID && !login.toFoundLogin().Reserved() {
+		err := a.exec(ctx, tsql.DropLogin(login.Login))
 		if e := mssql.AsError(err); slices.ContainsFunc(loginInUse, e.Has) {
-			return nil, ag.NeedPerson(ag.ReasonInUse, "login %s is not dropped yet: %s", l.Name, e.Message)
+			return nil, ag.NeedPerson(ag.ReasonInUse, "login %s is not dropped yet: %s", login.Name, e.Message)
 		}
 
 		if err != nil {
 			return nil, err
 		}
 
-		a.copier.Log.Info("Login of an application was dropped", "login", l.Name)
+		a.copier.Log.Info("Login of an application was dropped", "login", login.Name)
 	}
 
 	switch name, err := a.nameOf(ctx, a.task.SID); {
@@ -378,40 +392,41 @@ func (a applicationLogin) exec(ctx context.Context, batch string) error {
 }
 
 // findLaggingReplicas returns the replicas that have not confirmed the current state of the login (behind), and those
-// that have not requested the list recently (silent).
-func (cp *Copier) findLaggingReplicas(login ag.Login) (behind, silent []string) {
-	now, members := cp.Clock.Now().Mono, cp.View.Snapshot().Local.Configured
+// that have not requested the list recently (unreachable).
+func (cp *Copier) findLaggingReplicas(login ag.Login) (behind, unreachable []string) {
+	now := cp.Clock.Now().Mono
+	members := cp.View.Snapshot().Local.Configured
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
 
-	read := cp.logins.primary && slices.ContainsFunc(cp.logins.logins, func(l ag.Login) bool {
+	isPublished := cp.logins.primary && slices.ContainsFunc(cp.logins.logins, func(l ag.Login) bool {
 		// Of an application's login, only the password is known here.
-		return l.SID == login.SID &&
-			slices.Equal(l.Hash, login.Hash) &&
-			(l.SID != ag.SIDOfMonitoring || len(objectsync.Differences(l, login)) == 0)
+		samePassword := l.SID == login.SID && slices.Equal(l.Hash, login.Hash)
+
+		return samePassword && (l.SID != ag.SIDOfMonitoring || len(objectsync.Differences(l, login)) == 0)
 	})
-	for _, r := range cp.Replicas() {
+	for _, replica := range cp.Replicas() {
 		// The kubelet can take a minute to update the configuration file after a scale-down.
-		outside := len(members) > 0 &&
+		notInGroup := len(members) > 0 &&
 			!slices.ContainsFunc(members, func(c ag.ConfiguredReplica) bool {
-				return strings.EqualFold(c.Server, r.Name)
+				return strings.EqualFold(c.Server, replica.Name)
 			})
-		if r.Name == cp.Identity.Pod || r.Mode == ag.ModeConfigurationOnly || outside {
+		if replica.Name == cp.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly || notInGroup {
 			continue
 		}
 
-		c, asked := cp.logins.confirmations[r.Name]
+		c, asked := cp.logins.confirmations[replica.Name]
 		switch {
-		case asked && now-c.at <= 5*askInterval:
-			if !read || c.revision != cp.logins.revision {
-				behind = append(behind, r.Name)
+		case asked && now-c.at <= recentRequestWindow:
+			if !isPublished || c.revision != cp.logins.revision {
+				behind = append(behind, replica.Name)
 			}
-		case !read || now-cp.logins.since <= 5*askInterval:
-			behind = append(behind, r.Name)
+		case !isPublished || now-cp.logins.since <= recentRequestWindow:
+			behind = append(behind, replica.Name)
 		default:
-			silent = append(silent, r.Name)
+			unreachable = append(unreachable, replica.Name)
 		}
 	}
 
-	return behind, silent
+	return behind, unreachable
 }

@@ -14,34 +14,34 @@ import (
 
 // ListFor returns the list of logins and jobs for another replica, or nil if that replica has the current revision. The
 // list contains password hashes and must not be logged.
-func (cp *Copier) ListFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
-	if r.Fresh {
+func (cp *Copier) ListFor(ctx context.Context, replica string, request managerapi.ObjectsRequest) ([]byte, error) {
+	if request.Fresh {
 		cp.requestRound(ctx, freshReadTimeout)
 	}
 
 	now := cp.Clock.Now().Mono
-	v := cp.View.Snapshot()
-	l := &cp.logins
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	view := cp.View.Snapshot()
+	state := &cp.logins
+	state.mu.Lock()
+	defer state.mu.Unlock()
 
 	switch {
-	case l.revision == "":
+	case state.revision == "":
 		return nil, fmt.Errorf("the logins of %s were not read yet", cp.Identity.Pod)
-	case l.primary && (!v.LocalKnown || v.Local.Role != ag.RolePrimary):
+	case state.primary && (!view.LocalKnown || view.Local.Role != ag.RolePrimary):
 		return nil, fmt.Errorf("%s is not the primary any more", cp.Identity.Pod)
 	}
 
-	if l.confirmations == nil {
-		l.confirmations = map[string]confirmation{}
+	if state.confirmations == nil {
+		state.confirmations = map[string]confirmation{}
 	}
 
-	l.confirmations[replica] = confirmation{revision: r.Revision, at: now}
-	if r.Revision == l.revision {
+	state.confirmations[replica] = confirmation{revision: request.Revision, at: now}
+	if request.Revision == state.revision {
 		return nil, nil
 	}
 
-	return l.list, nil
+	return state.list, nil
 }
 
 // AwaitLogins delays a joining replica, for up to firstCopyTimeout, until it has the primary's logins,
@@ -86,29 +86,29 @@ func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
 
-	seen := cp.logins.seen
+	status := cp.logins.seen
 	if cp.logins.problem != "" {
-		seen.Problem = cp.logins.problem
-		seen.ProblemFor = now.Mono - cp.logins.failingSince
+		status.Problem = cp.logins.problem
+		status.ProblemFor = now.Mono - cp.logins.failingSince
 	}
 
 	if problem != "" {
-		seen.Problem = problem
+		status.Problem = problem
 	}
 
 	for _, n := range notices {
 		if n.Reason == ag.NoticeChangeLost {
-			seen.Lost = append(seen.Lost, n.Names...)
+			status.Lost = append(status.Lost, n.Names...)
 		} else {
-			seen.Notices = append(seen.Notices, n)
+			status.Notices = append(status.Notices, n)
 		}
 	}
 
-	if cp.logins.revision == "" && seen.Problem == "" && len(notices) == 0 {
+	if cp.logins.revision == "" && status.Problem == "" && len(notices) == 0 {
 		return nil
 	}
 
-	seen.SyncedAgo = now.Mono - cp.logins.seenAt
+	status.SyncedAgo = now.Mono - cp.logins.seenAt
 
-	return &seen
+	return &status
 }

@@ -45,75 +45,78 @@ func (a applicationLogin) findDatabases(
 			return nil, nil
 		}
 
-		if i := slices.IndexFunc(all, func(d *loginDatabase) bool { return d.name == name }); i >= 0 {
+		if i := slices.IndexFunc(all, func(database *loginDatabase) bool { return database.name == name }); i >= 0 {
 			return all[i], nil
 		}
 
-		d := &loginDatabase{
+		database := &loginDatabase{
 			name:    name,
 			online:  row.Bool(tsql.DatabaseOnline),
 			trusted: row.Bool(tsql.DatabaseTrusted),
 			granted: ag.LoginGrant{Database: name},
 		}
-		all = append(all, d)
+		all = append(all, database)
 
-		return d, nil
+		return database, nil
 	}
 	for _, want := range a.task.Databases {
-		switch d, err := find(want.Name); {
+		switch database, err := find(want.Name); {
 		case err != nil:
 			return nil, nil, err
-		case d == nil:
+		case database == nil:
 			missing = append(missing, want.Name)
-		case d.declared == nil:
-			d.declared = &want
+		case database.declared == nil:
+			database.declared = &want
 		default:
-			d.declared.Roles = objectsync.JoinRoles(d.declared.Roles, want.Roles)
+			database.declared.Roles = objectsync.JoinRoles(database.declared.Roles, want.Roles)
 		}
 	}
 
-	for _, g := range granted {
-		d, err := find(g.Database)
+	for _, grant := range granted {
+		database, err := find(grant.Database)
 		if err != nil {
 			return nil, nil, err
 		}
 
-		if d != nil {
-			d.granted.User, d.granted.Roles = d.granted.User || g.User, objectsync.JoinRoles(d.granted.Roles, g.Roles)
+		if database != nil {
+			database.granted.User = database.granted.User || grant.User
+			database.granted.Roles = objectsync.JoinRoles(database.granted.Roles, grant.Roles)
 		}
 	}
 
 	return all, missing, nil
 }
 
-// reconcileUsers gives the login its declared user and roles in each database, and writes the resulting rights to r.
-func (a applicationLogin) reconcileUsers(ctx context.Context, l ag.Login, r *ag.LoginResult) error {
-	granted := a.grantRecordOf(l.SID).listGrants()
-	r.Rights = &ag.LoginRights{Granted: granted}
+// reconcileUsers gives the login its declared user and roles in each database, and writes the resulting rights to
+// result.
+func (a applicationLogin) reconcileUsers(ctx context.Context, login ag.Login, result *ag.LoginResult) error {
+	granted := a.grantRecordOf(login.SID).listGrants()
+	result.Rights = &ag.LoginRights{Granted: granted}
 
 	all, missing, err := a.findDatabases(ctx, granted)
 	if err != nil {
 		return err
 	}
 
-	r.Missing = missing
-	r.Rights = &ag.LoginRights{Complete: true}
-	for _, d := range all {
+	result.Missing = missing
+	result.Rights = &ag.LoginRights{Complete: true}
+	for _, database := range all {
 		switch {
-		case d.online:
-			err = errors.Join(err, a.reconcileUser(ctx, d, l, r))
-		case d.declared != nil:
-			r.Missing = append(r.Missing, d.declared.Name)
+		case database.online:
+			err = errors.Join(err, a.reconcileUser(ctx, database, login, result))
+		case database.declared != nil:
+			result.Missing = append(result.Missing, database.declared.Name)
 			fallthrough
 		default:
-			r.Rights.Complete = false
+			result.Rights.Complete = false
 		}
 
-		r.Rights.Granted = objectsync.JoinGrants(r.Rights.Granted, []ag.LoginGrant{d.granted})
+		result.Rights.Granted = objectsync.JoinGrants(result.Rights.Granted, []ag.LoginGrant{database.granted})
 	}
 
-	if unkept := a.grantRecordOf(l.SID).savePending(r.Rights.Granted); err == nil {
-		return unkept
+	saveErr := a.grantRecordOf(login.SID).savePending(result.Rights.Granted) // also after a failure
+	if err == nil {
+		return saveErr
 	}
 
 	return err
@@ -123,74 +126,80 @@ func (a applicationLogin) grantRecordOf(sid string) grantRecord {
 	return grantRecord{file: a.copier.Objects, task: a.task, sid: sid}
 }
 
-// reconcileUser reconciles the login's user and roles in one database, and adds the result to r.
-func (a applicationLogin) reconcileUser(ctx context.Context, d *loginDatabase, l ag.Login, r *ag.LoginResult) error {
-	f, unread := a.findUser(ctx, d, l)
-	if unread == nil {
-		unread = a.normalizeRoleNames(ctx, d)
+// reconcileUser reconciles the login's user and roles in one database, and adds the outcome to result.
+func (a applicationLogin) reconcileUser(
+	ctx context.Context,
+	database *loginDatabase,
+	login ag.Login,
+	result *ag.LoginResult,
+) error {
+	found, readErr := a.findUser(ctx, database, login)
+	if readErr == nil {
+		readErr = a.normalizeRoleNames(ctx, database)
 	}
 
-	if unread != nil {
-		r.Rights.Complete = false
-		return unread
+	if readErr != nil {
+		result.Rights.Complete = false
+		return readErr
 	}
 
-	if f.Taken && d.declared != nil {
+	if found.Taken && database.declared != nil {
 		return ag.NeedPerson(ag.ReasonNameTaken, "database %s has a user or role %s that does not belong to the login",
-			d.name, l.Name)
+			database.name, login.Name)
 	}
 
 	var change objectsync.UserChange
-	if d.declared != nil {
-		change = objectsync.ApplicationUser(*d.declared, a.task.Apply, l.Name, f)
+	if database.declared != nil {
+		change = objectsync.ApplicationUser(*database.declared, a.task.Apply, login.Name, found)
 	}
 
 	var revoked []string
 	var drop bool
 	if a.task.Exact {
-		revoked, drop = objectsync.Revoked(d.declared, d.granted, f)
+		revoked, drop = objectsync.Revoked(database.declared, database.granted, found)
 	}
 
 	var err error
-	if steps := userSteps(l.Name, f, change, revoked); len(steps) > 0 || drop {
-		d.granted.User, d.granted.Roles = d.granted.User || change.Create,
-			objectsync.JoinRoles(d.granted.Roles, change.Roles)
-		if err = a.grantRecordOf(l.SID).recordIntent(d.granted); err == nil {
-			err = a.changeUser(ctx, d, steps...)
+	if steps := userSteps(login.Name, found, change, revoked); len(steps) > 0 || drop {
+		database.granted.User = database.granted.User || change.Create
+		database.granted.Roles = objectsync.JoinRoles(database.granted.Roles, change.Roles)
+		if err = a.grantRecordOf(login.SID).recordIntent(database.granted); err == nil {
+			err = a.changeUser(ctx, database, steps...)
 		}
 
 		if err == nil && drop {
-			_, err = a.dropUser(ctx, d, f.User)
+			_, err = a.dropUser(ctx, database, found.User)
 		}
 
-		f, unread = a.findUser(ctx, d, l)
-		if unread != nil {
-			r.Rights.Complete = false
-			return errors.Join(err, unread)
+		found, readErr = a.findUser(ctx, database, login)
+		if readErr != nil {
+			result.Rights.Complete = false
+			return errors.Join(err, readErr)
 		}
 	}
 
-	d.granted = objectsync.StillGranted(d.granted, f)
-	reportUser(d, l.Name, f, r)
+	database.granted = objectsync.StillGranted(database.granted, found)
+	reportUser(database, login.Name, found, result)
 
 	if err == nil && change.Refused != "" {
 		return ag.NeedPerson(ag.ReasonRoleRefused,
 			"with role %s in database %s login %s could take over the whole server, "+
 				"because the database is TRUSTWORTHY and belongs to a member of sysadmin. "+
 				"Choose another role, or run: ALTER DATABASE %s SET TRUSTWORTHY OFF",
-			change.Refused, d.name, l.Name, tsql.Ident(d.name))
+			change.Refused, database.name, login.Name, tsql.Ident(database.name))
 	}
 
 	return err
 }
 
+// userSteps returns the statements that create or adopt the user, add it to roles, and remove it from the revoked ones.
 func userSteps(
 	login string,
-	f objectsync.FoundUser,
+	found objectsync.FoundUser,
 	change objectsync.UserChange,
 	revoked []string,
 ) (steps []tsql.UserStep) {
-	user := f.User
+	user := found.User
 	switch {
 	case change.Create:
 		user = login
@@ -211,26 +220,27 @@ func userSteps(
 	return steps
 }
 
-// reportUser adds to r the login's roles in a database and how they differ from the spec.
-func reportUser(d *loginDatabase, login string, f objectsync.FoundUser, r *ag.LoginResult) {
-	has := ag.LoginDatabase{Name: d.name, Roles: f.RolesOf(f.User)}
+// reportUser adds to result the login's roles in a database and how they differ from the spec.
+func reportUser(database *loginDatabase, login string, found objectsync.FoundUser, result *ag.LoginResult) {
+	actual := ag.LoginDatabase{Name: database.name, Roles: found.RolesOf(found.User)}
 	switch {
-	case f.Owner:
-		has.Roles = []string{"db_owner"}
-	case f.User == "":
+	case found.Owner:
+		actual.Roles = []string{"db_owner"}
+	case found.User == "":
 		return
-	case d.declared != nil:
-		r.Differences = append(r.Differences, objectsync.ApplicationUser(*d.declared, false, login, f).Differences...)
-	case len(has.Roles) > 0:
-		r.Differences = append(r.Differences,
-			"user "+f.User+" is still in role "+strings.Join(has.Roles, ", ")+" of database "+d.name+
+	case database.declared != nil:
+		result.Differences = append(result.Differences,
+			objectsync.ApplicationUser(*database.declared, false, login, found).Differences...)
+	case len(actual.Roles) > 0:
+		result.Differences = append(result.Differences,
+			"user "+found.User+" is still in role "+strings.Join(actual.Roles, ", ")+" of database "+database.name+
 				", which is no longer declared")
 	default:
-		r.Differences = append(r.Differences,
-			"user "+f.User+" is still in database "+d.name+", which is no longer declared")
+		result.Differences = append(result.Differences,
+			"user "+found.User+" is still in database "+database.name+", which is no longer declared")
 	}
 
-	r.Rights.Databases = append(r.Rights.Databases, has)
+	result.Rights.Databases = append(result.Rights.Databases, actual)
 }
 
 // dropUsers drops the users of a dropped login, so that a later login with the same name does not inherit their rights.
@@ -241,33 +251,33 @@ func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err err
 		return nil, err
 	}
 
-	for _, d := range all {
-		if !d.online {
-			left = append(left, "database "+d.name+" is not online, so its user stays with its roles")
+	for _, database := range all {
+		if !database.online {
+			left = append(left, "database "+database.name+" is not online, so its user stays with its roles")
 			continue
 		}
 
-		f, err := a.findUser(ctx, d, ag.Login{Name: a.task.Name, SID: a.task.SID})
+		found, err := a.findUser(ctx, database, ag.Login{Name: a.task.Name, SID: a.task.SID})
 		if err != nil {
 			return nil, err
 		}
 
-		if f.User == "" {
+		if found.User == "" {
 			continue
 		}
 
-		if err := a.changeUser(ctx, d,
-			userSteps(a.task.Name, f, objectsync.UserChange{}, f.RolesOf(f.User))...); err != nil {
+		revokeRoles := userSteps(a.task.Name, found, objectsync.UserChange{}, found.RolesOf(found.User))
+		if err := a.changeUser(ctx, database, revokeRoles...); err != nil {
 			return nil, err
 		}
 
-		why, err := a.dropUser(ctx, d, f.User)
+		why, err := a.dropUser(ctx, database, found.User)
 		if err != nil {
 			return nil, err
 		}
 
 		if why != "" {
-			left = append(left, "user "+f.User+" stays in database "+d.name+" without roles: "+why)
+			left = append(left, "user "+found.User+" stays in database "+database.name+" without roles: "+why)
 		}
 	}
 
@@ -285,98 +295,102 @@ func (a applicationLogin) dropUser(ctx context.Context, d *loginDatabase, user s
 	return "", err
 }
 
-func (a applicationLogin) changeUser(ctx context.Context, d *loginDatabase, steps ...tsql.UserStep) error {
+// changeUser runs steps in the database, and adds the login and the database to the message of an error.
+func (a applicationLogin) changeUser(ctx context.Context, database *loginDatabase, steps ...tsql.UserStep) error {
 	if len(steps) == 0 {
 		return nil
 	}
 
-	err := a.execConfined(ctx, d, steps...)
+	err := a.execConfined(ctx, database, steps...)
 	if err == nil || mssql.AsError(err).Kind == ag.ErrPerson {
 		return err
 	}
 
 	e := *mssql.AsError(err)
-	e.Message = "cannot change the rights of login " + a.task.Name + " in database " + d.name + ": " + e.Message
+	e.Message = "cannot change the rights of login " + a.task.Name + " in database " + database.name + ": " + e.Message
 
 	return &e
 }
 
-func (a applicationLogin) execConfined(ctx context.Context, d *loginDatabase, steps ...tsql.UserStep) error {
+// execConfined runs steps in a session that has no rights outside the database, because they can fire its DDL triggers.
+func (a applicationLogin) execConfined(ctx context.Context, database *loginDatabase, steps ...tsql.UserStep) error {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
-	return leastprivilege.Exec(ctx, a.copier.DialInside, d.name, tsql.ChangeUser(steps...))
+	return leastprivilege.Exec(ctx, a.copier.DialInside, database.name, tsql.ChangeUser(steps...))
 }
 
 // normalizeRoleNames replaces the declared role names with the database's spelling, because its collation may
 // treat several spellings as equal.
-func (a applicationLogin) normalizeRoleNames(ctx context.Context, d *loginDatabase) error {
-	if d.declared == nil || len(d.declared.Roles) == 0 {
+func (a applicationLogin) normalizeRoleNames(ctx context.Context, database *loginDatabase) error {
+	if database.declared == nil || len(database.declared.Roles) == 0 {
 		return nil
 	}
 
-	results, err := a.query(ctx, tsql.SpelledRoles(d.name, d.declared.Roles))
+	results, err := a.query(ctx, tsql.SpelledRoles(database.name, database.declared.Roles))
 	if err != nil {
 		return err
 	}
 
-	if len(results) != len(d.declared.Roles) {
-		return errors.New("the server did not tell the roles of database " + d.name)
+	if len(results) != len(database.declared.Roles) {
+		return errors.New("the server did not tell the roles of database " + database.name)
 	}
 
-	roles := slices.Clone(d.declared.Roles)
+	roles := slices.Clone(database.declared.Roles)
 	for i, r := range results {
 		if len(r.Rows) > 0 {
 			roles[i] = r.Row(0).Text(tsql.RoleColumn)
 		}
 	}
 
-	d.declared.Roles = objectsync.JoinRoles(roles)
+	database.declared.Roles = objectsync.JoinRoles(roles)
 
 	return nil
 }
 
+// findUser reads which user a login has in a database, whether another user has its name, and the role memberships.
 func (a applicationLogin) findUser(
 	ctx context.Context,
-	d *loginDatabase,
-	l ag.Login,
-) (f objectsync.FoundUser, err error) {
-	sid, err := hex.DecodeString(l.SID)
+	database *loginDatabase,
+	login ag.Login,
+) (found objectsync.FoundUser, err error) {
+	sid, err := hex.DecodeString(login.SID)
 	if err != nil {
-		return f, err
+		return found, err
 	}
 
-	results, err := a.query(ctx, tsql.DatabaseUser(d.name, l.Name, sid))
+	results, err := a.query(ctx, tsql.DatabaseUser(database.name, login.Name, sid))
 	if err != nil {
-		return f, err
+		return found, err
 	}
 
 	if len(results) != tsql.DatabaseUserSets {
-		return f, errors.New("the server did not tell the users of database " + d.name)
+		return found, errors.New("the server did not tell the users of database " + database.name)
 	}
 
-	f.Trusted = d.trusted
+	found.Trusted = database.trusted
 	for _, row := range results[0].All() {
 		switch {
 		case !row.Bool(tsql.UserMapped):
 			// Adopt an orphaned user only if its name differs at most in case. With another spelling, its
 			// roles are not detected here.
-			f.Orphan = row.Bool(tsql.UserOrphan) && strings.EqualFold(row.Text("name"), l.Name)
-			f.Taken = !f.Orphan
+			found.Orphan = row.Bool(tsql.UserOrphan) && strings.EqualFold(row.Text("name"), login.Name)
+			found.Taken = !found.Orphan
 		case row.Bool(tsql.UserOwner):
-			f.Owner = true
+			found.Owner = true
 		default:
-			f.User, f.Permitted = row.Text("name"), row.Bool(tsql.UserPermitted)
+			found.User = row.Text("name")
+			found.Permitted = row.Bool(tsql.UserPermitted)
 		}
 	}
 
-	f.Taken = f.Taken && f.User == "" && !f.Owner
+	found.Taken = found.Taken && found.User == "" && !found.Owner
 	for _, row := range results[1].All() {
-		f.Members = append(f.Members, objectsync.RoleMember{
+		found.Members = append(found.Members, objectsync.RoleMember{
 			Role:   row.Text(tsql.RoleColumn),
 			Member: row.Text(tsql.RoleMember),
 		})
 	}
 
-	return f, nil
+	return found, nil
 }

@@ -21,9 +21,9 @@ type verifiedPasswords struct {
 	digests map[string][]byte
 }
 
-// isPasswordOf reports whether p is the password of the login. It calls verify unless it has already
-// found that of this hash.
-func (v *verifiedPasswords) isPasswordOf(l ag.Login, p ag.Password, verify func(password string) bool) bool {
+// isPasswordOf reports whether password is the login's. It calls verify unless the same password has already matched
+// the same hash.
+func (v *verifiedPasswords) isPasswordOf(login ag.Login, p ag.Password, verify func(password string) bool) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
@@ -33,12 +33,12 @@ func (v *verifiedPasswords) isPasswordOf(l ag.Login, p ag.Password, verify func(
 	}
 
 	mac := hmac.New(sha256.New, []byte(v.key))
-	hash := sha256.Sum256(l.Hash)
+	hash := sha256.Sum256(login.Hash)
 	mac.Write(hash[:])
 	mac.Write([]byte(p))
 
 	digest := mac.Sum(nil)
-	if hmac.Equal(digest, v.digests[l.SID]) {
+	if hmac.Equal(digest, v.digests[login.SID]) {
 		return true
 	}
 
@@ -46,7 +46,7 @@ func (v *verifiedPasswords) isPasswordOf(l ag.Login, p ag.Password, verify func(
 		return false
 	}
 
-	v.digests[l.SID] = digest
+	v.digests[login.SID] = digest
 
 	return true
 }

@@ -22,30 +22,32 @@ import (
 
 // watchLogins reads the logins and jobs on the primary and publishes them if they changed. It returns the
 // pause before the next round.
-func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
-	c, err := s.Open(ctx)
+func (cp *Copier) watchLogins(ctx context.Context, session *local.SysadminSession, fresh bool) (time.Duration, error) {
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return watchInterval, err
 	}
 
 	began := cp.Clock.Now()
-	a := cp.leaseState()
-	w := objectsync.Watched{
+	leaseState := cp.leaseState()
+	watched := objectsync.Watched{
 		Before:          cp.logins.before,
 		FirstSinceStart: cp.logins.before == nil,
-		Epoch:           a.GrantedEpoch,
+		Epoch:           leaseState.GrantedEpoch,
 		At:              began.Wall,
-		Proven:          a.Proof.Valid && a.Proof.Epoch == a.GrantedEpoch && began.Mono-a.Proof.Sent <= cp.Timing().A,
+		Proven: leaseState.Proof.Valid &&
+			leaseState.Proof.Epoch == leaseState.GrantedEpoch &&
+			began.Mono-leaseState.Proof.Sent <= cp.Timing().A,
 	}
 	list := cp.logins.published
 
-	changed, problem, err := cp.readLoginsIfChanged(ctx, c, w, &list, fresh)
+	changed, problem, err := cp.readLoginsIfChanged(ctx, conn, watched, &list, fresh)
 	if err != nil {
 		return watchInterval, err
 	}
 
 	// a job error does not stop the logins from being published
-	problem = errors.Join(problem, cp.jobs.watchJobs(ctx, c, w, &list, fresh))
+	problem = errors.Join(problem, cp.jobs.watchJobs(ctx, conn, watched, &list, fresh))
 	if changed || !reflect.DeepEqual(list, cp.logins.published) {
 		cp.publishList(list)
 		cp.logins.published = list
@@ -67,15 +69,15 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 // problem says why that recovery is incomplete.
 func (cp *Copier) readLoginsIfChanged(
 	ctx context.Context,
-	c mssql.Conn,
-	w objectsync.Watched,
+	conn mssql.Conn,
+	watched objectsync.Watched,
 	list *objectsync.List,
 	fresh bool,
 ) (changed bool, problem, err error) {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
-	digest, err := digestOfLogins(ctx, c)
+	digest, err := digestOfLogins(ctx, conn)
 	if err != nil {
 		return false, nil, err
 	}
@@ -88,37 +90,34 @@ func (cp *Copier) readLoginsIfChanged(
 		record.Unsent = nil // clear it before this read adds changes that no replica has yet
 	}
 
-	if !fresh &&
-		!w.FirstSinceStart &&
-		record.Complete &&
-		digest == cp.logins.digest &&
-		list.Epoch == w.Epoch &&
-		now-cp.logins.readAt < recompareInterval {
+	mustRead := fresh || watched.FirstSinceStart || !record.Complete
+	unchanged := digest == cp.logins.digest && list.Epoch == watched.Epoch
+	if !mustRead && unchanged && now-cp.logins.readAt < recompareInterval {
 		return false, nil, cp.saveLoginRecord(record)
 	}
 
-	own, err := readLogins(ctx, c)
+	own, err := readLogins(ctx, conn)
 	if err != nil {
 		return false, nil, err
 	}
 
 	cp.logins.readDuration = cp.Clock.Now().Mono - now
-	w.Now = own.Logins
+	watched.Now = own.Logins
 	begun := record.Begun || cp.LoginMode() != objectsync.Report
-	record, held := record.Watch(w)
+	record, vanished := record.Watch(watched)
 	// Report mode does not begin the record, so logins that differ are kept when copying is turned on
 	record.Begun = begun
 
-	if len(held) > 0 {
+	if len(vanished) > 0 {
 		cp.Log.Warn("Logins have disappeared, and stay on the other replicas: too many at once, "+
-			"or this primary may be none any more", "logins", held)
+			"or this primary may be none any more", "logins", vanished)
 	}
 
 	if !record.Complete {
-		record, own, problem = cp.recoverLogins(ctx, c, record, own)
+		record, own, problem = cp.recoverLogins(ctx, conn, record, own)
 	}
 
-	cp.restoreDefaultDatabases(ctx, c, record, own)
+	cp.restoreDefaultDatabases(ctx, conn, record, own)
 
 	if err := cp.saveLoginRecord(record); err != nil {
 		return false, nil, err
@@ -127,7 +126,7 @@ func (cp *Copier) readLoginsIfChanged(
 	cp.logins.before = append([]ag.Login{}, own.Logins...)
 	cp.logins.digest = digest
 	cp.logins.readAt = now
-	list.Epoch = w.Epoch
+	list.Epoch = watched.Epoch
 	list.Primary = true
 	list.Complete = record.Complete
 	list.Logins = record.AtHome(own.Logins)
@@ -145,12 +144,12 @@ func (cp *Copier) isRevisionConfirmed(now time.Duration) bool {
 	defer cp.logins.mu.Unlock()
 
 	asking := 0
-	for _, c := range cp.logins.confirmations {
-		if now-c.at > 5*askInterval {
+	for _, confirmed := range cp.logins.confirmations {
+		if now-confirmed.at > recentRequestWindow {
 			continue
 		}
 
-		if c.revision != cp.logins.revision {
+		if confirmed.revision != cp.logins.revision {
 			return false
 		}
 
@@ -164,23 +163,23 @@ func (cp *Copier) isRevisionConfirmed(now time.Duration) bool {
 // since it was a secondary.
 func (cp *Copier) restoreDefaultDatabases(
 	ctx context.Context,
-	c mssql.Conn,
-	r objectsync.Record,
+	conn mssql.Conn,
+	record objectsync.Record,
 	own objectsync.Server,
 ) {
-	for i, l := range r.AtHome(own.Logins) {
-		if l.Database == own.Logins[i].Database || own.Fit(l, nil).Database != l.Database {
+	for i, login := range record.AtHome(own.Logins) {
+		if login.Database == own.Logins[i].Database || own.Fit(login, nil).Database != login.Database {
 			continue
 		}
 
-		if err := execSecret(ctx, c, tsql.ChangeLogin(own.Logins[i], l)); err != nil {
+		if err := execSecret(ctx, conn, tsql.ChangeLogin(own.Logins[i], login)); err != nil {
 			cp.Log.Warn("Login could not get its default database back",
-				"login", l.Name, "database", l.Database, "err", err.Error())
+				"login", login.Name, "database", login.Database, "err", err.Error())
 
 			continue
 		}
 
-		own.Logins[i] = l
+		own.Logins[i] = login
 	}
 }
 
@@ -188,59 +187,59 @@ func (cp *Copier) restoreDefaultDatabases(
 // if a replica does not respond and no other replica has a complete list.
 func (cp *Copier) recoverLogins(
 	ctx context.Context,
-	c mssql.Conn,
-	r objectsync.Record,
+	conn mssql.Conn,
+	record objectsync.Record,
 	own objectsync.Server,
 ) (objectsync.Record, objectsync.Server, error) {
-	others, silent := cp.askOthers(ctx, r.Epoch)
+	others, unreachable := cp.askOthers(ctx, record.Epoch)
 	complete := slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Complete })
-	if lost := r.Recover(own.Logins, others); len(lost) > 0 {
-		cp.recreateLogins(ctx, c, lost, own)
+	if lost := record.Recover(own.Logins, others); len(lost) > 0 {
+		cp.recreateLogins(ctx, conn, lost, own)
 
-		again, err := readLogins(ctx, c)
+		reread, err := readLogins(ctx, conn)
 		if err != nil {
-			return r, own, err
+			return record, own, err
 		}
 
-		own = again
+		own = reread
 	}
 
-	if len(silent) > 0 && !complete {
-		return r, own, fmt.Errorf("the primary may lack logins that a replica has which does not respond: %s",
-			strings.Join(silent, ", "))
+	if len(unreachable) > 0 && !complete {
+		return record, own, fmt.Errorf("the primary may lack logins that a replica has which does not respond: %s",
+			strings.Join(unreachable, ", "))
 	}
 
-	return r.Recovered(own.Logins), own, nil
+	return record.Recovered(own.Logins), own, nil
 }
 
 // recreateLogins recreates the lost logins and logs any failure. It creates all of them before it grants their
 // rights on each other.
-func (cp *Copier) recreateLogins(ctx context.Context, c mssql.Conn, lost []ag.Login, own objectsync.Server) {
+func (cp *Copier) recreateLogins(ctx context.Context, conn mssql.Conn, lost []ag.Login, own objectsync.Server) {
 	coming := own.Coming(lost)
 	slices.SortStableFunc(lost, ag.DirectoryLast)
 
-	failed := func(l ag.Login, err error) bool {
+	failed := func(login ag.Login, err error) bool {
 		if err != nil {
-			cp.Log.Warn("Login could not be brought back", "login", l.Name, "err", err.Error())
+			cp.Log.Warn("Login could not be brought back", "login", login.Name, "err", err.Error())
 		}
 
 		return err != nil
 	}
-	lost = slices.DeleteFunc(lost, func(l ag.Login) bool {
-		return failed(l, cp.logins.creator.createLogin(ctx, c, cp.DialSysadmin, own.Fit(l, coming)))
+	lost = slices.DeleteFunc(lost, func(login ag.Login) bool {
+		return failed(login, cp.logins.creator.createLogin(ctx, conn, cp.DialSysadmin, own.Fit(login, coming)))
 	})
-	for _, l := range lost {
-		first := own.Fit(l, coming)
-		whole := own.Fit(l, nil)
-		if len(objectsync.Differences(first, whole)) == 0 ||
-			!failed(l, execSecret(ctx, c, tsql.ChangeLogin(first, whole))) {
-			cp.Log.Info("Login was brought back", "login", l.Name)
+	for _, login := range lost {
+		created := own.Fit(login, coming)
+		withAllRights := own.Fit(login, nil)
+		if len(objectsync.Differences(created, withAllRights)) == 0 ||
+			!failed(login, execSecret(ctx, conn, tsql.ChangeLogin(created, withAllRights))) {
+			cp.Log.Info("Login was brought back", "login", login.Name)
 		}
 	}
 }
 
 // askOthers returns the lists of the other replicas, and the names of those that do not respond.
-func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []objectsync.List, silent []string) {
+func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []objectsync.List, unreachable []string) {
 	for _, replica := range cp.Replicas() {
 		if replica.Name == cp.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
 			continue
@@ -251,35 +250,35 @@ func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []objectsy
 		case err == nil:
 			others = append(others, list)
 		case !managerapi.Unsupported(err):
-			silent = append(silent, replica.Name)
+			unreachable = append(unreachable, replica.Name)
 		}
 	}
 
-	return others, silent
+	return others, unreachable
 }
 
-// requestList requests the list of another replica. It returns an empty list if r.Revision is still current.
+// requestList requests the list of another replica. It returns an empty list if request.Revision is still current.
 func (cp *Copier) requestList(
 	ctx context.Context,
 	replica string,
-	r managerapi.ObjectsRequest,
+	request managerapi.ObjectsRequest,
 ) (objectsync.List, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 
-	var l objectsync.List
-	text, err := cp.lister.Objects(ctx, cp.Peer(replica), r)
+	var list objectsync.List
+	text, err := cp.lister.Objects(ctx, cp.Peer(replica), request)
 	if err != nil || text == nil {
-		return l, err
+		return list, err
 	}
 
-	if json.Unmarshal(text, &l) != nil { // the error is dropped because it may quote password hashes
-		return l, fmt.Errorf("the list of %s cannot be read", replica)
+	if json.Unmarshal(text, &list) != nil { // the error is dropped because it may quote password hashes
+		return list, fmt.Errorf("the list of %s cannot be read", replica)
 	}
 
-	if l.AGUID != cp.Config.UID {
+	if list.AGUID != cp.Config.UID {
 		return objectsync.List{}, fmt.Errorf("%s belongs to another resource", replica)
 	}
 
-	return l, nil
+	return list, nil
 }

@@ -19,44 +19,44 @@ import (
 // ReadSet reads what the server has outside its databases, without sa and the operator's own logins.
 // Equal servers give equal values:
 // the certificates have only a name and a thumbprint until [ExportCertificates] is called.
-func ReadSet(ctx context.Context, c mssql.Conn) (set serverset.Set, secrets serverset.Secrets, err error) {
-	server, err := readLogins(ctx, c)
+func ReadSet(ctx context.Context, conn mssql.Conn) (set serverset.Set, secrets serverset.Secrets, err error) {
+	server, err := readLogins(ctx, conn)
 	if err != nil {
 		return set, secrets, err
 	}
 
 	secrets.Hashes = map[string]string{}
-	for _, l := range server.Logins {
-		if l.SID == ag.SIDOfSA {
+	for _, login := range server.Logins {
+		if login.SID == ag.SIDOfSA {
 			continue
 		}
 
-		if len(l.Hash) > 0 {
-			secrets.Hashes[l.SID] = hexOf(l.Hash)
-			l.Hash = nil
+		if len(login.Hash) > 0 {
+			secrets.Hashes[login.SID] = hexOf(login.Hash)
+			login.Hash = nil
 		}
 
-		set.Logins = append(set.Logins, l)
+		set.Logins = append(set.Logins, login)
 	}
 
-	jobs, err := readJobs(ctx, c)
+	jobs, err := readJobs(ctx, conn)
 	if err != nil {
 		return set, secrets, err
 	}
 
 	secrets.Jobs = jobs.jobs
 	set.Messages = jobs.messages
-	if set.Databases, err = ReadDatabases(ctx, c); err != nil {
+	if set.Databases, err = ReadDatabases(ctx, conn); err != nil {
 		return set, secrets, err
 	}
 
-	contained, err := firstRows(ctx, c, "the settings", tsql.HasContainedAuthentication())
+	contained, err := firstRows(ctx, conn, "the settings", tsql.HasContainedAuthentication())
 	if err != nil {
 		return set, secrets, err
 	}
 
 	set.ContainedAuthentication = len(contained) > 0
-	secrets.Certificates, err = readCertificates(ctx, c)
+	secrets.Certificates, err = readCertificates(ctx, conn)
 
 	return set, secrets, err
 }
@@ -114,29 +114,30 @@ func readCertificates(ctx context.Context, c mssql.Conn) ([]serverset.Certificat
 // and names them in the error.
 func ExportCertificates(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 	certificates []serverset.Certificate,
 ) (exported []serverset.Certificate, err error) {
 	var missing []string
-	for _, x := range certificates {
+	for _, certificate := range certificates {
 		password, err := local.RandomPassword()
 		if err != nil {
 			return nil, err
 		}
 
-		x.Password = ag.Password(password)
-		rows, err := firstRows(ctx, c, "certificate "+x.Name, tsql.ExportKeyedCertificate(x.Name, x.Password).Text())
+		certificate.Password = ag.Password(password)
+		rows, err := firstRows(ctx, conn, "certificate "+certificate.Name,
+			tsql.ExportKeyedCertificate(certificate.Name, certificate.Password).Text())
 		if err == nil && len(rows) == 1 {
-			x.Public, x.Private = hexOf(rows[0].Bytes(tsql.ExportedColumn)),
-				hexOf(rows[0].Bytes(tsql.CertificatePrivateKey))
+			certificate.Public = hexOf(rows[0].Bytes(tsql.ExportedColumn))
+			certificate.Private = hexOf(rows[0].Bytes(tsql.CertificatePrivateKey))
 		}
 
-		if x.Private == "" {
-			missing = append(missing, x.Name)
+		if certificate.Private == "" {
+			missing = append(missing, certificate.Name)
 			continue
 		}
 
-		exported = append(exported, x)
+		exported = append(exported, certificate)
 	}
 
 	if len(missing) > 0 {

@@ -49,7 +49,7 @@ func (w *SetWriter) recordRefusal(what, why string) {
 	}
 }
 
-// Settings turns on what the server of a set had, and without which its databases cannot be restored.
+// Settings turns on the settings that the set's original server had and that its databases need to be restored.
 func (w *SetWriter) Settings(ctx context.Context, set serverset.Set) error {
 	if !set.ContainedAuthentication {
 		return nil
@@ -62,13 +62,13 @@ func (w *SetWriter) Settings(ctx context.Context, set serverset.Set) error {
 // msgCertificateExists is the error for a certificate whose name or thumbprint is taken.
 const msgCertificateExists = 15232
 
-// Certificates creates those that the server lacks, and the master key that protects them.
+// Certificates creates the certificates that the server lacks, and the master key that protects them.
 func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificate) error {
 	if len(all) == 0 {
 		return nil
 	}
 
-	has, err := readCertificates(ctx, w.Conn)
+	existing, err := readCertificates(ctx, w.Conn)
 	if err != nil {
 		return err
 	}
@@ -82,29 +82,34 @@ func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificat
 		return err
 	}
 
-	for _, x := range all {
-		if slices.ContainsFunc(has, func(h serverset.Certificate) bool { return h.Thumbprint == x.Thumbprint }) {
+	for _, certificate := range all {
+		if slices.ContainsFunc(existing, func(h serverset.Certificate) bool {
+			return h.Thumbprint == certificate.Thumbprint
+		}) {
 			continue
 		}
 
-		public, err1 := hex.DecodeString(x.Public)
-		private, err2 := hex.DecodeString(x.Private)
-		if errors.Join(err1, err2) != nil {
-			w.recordRefusal("certificate "+x.Name, "its backup is damaged")
+		public, publicErr := hex.DecodeString(certificate.Public)
+		private, privateErr := hex.DecodeString(certificate.Private)
+		if errors.Join(publicErr, privateErr) != nil {
+			w.recordRefusal("certificate "+certificate.Name, "its backup is damaged")
 			continue
 		}
 
-		err := execSecret(ctx, w.Conn, tsql.ImportKeyedCertificate(x.Name, public, private, x.Password))
+		err := execSecret(ctx, w.Conn,
+			tsql.ImportKeyedCertificate(certificate.Name, public, private, certificate.Password))
 		if mssql.AsError(err).Has(msgCertificateExists) {
 			err = execSecret(ctx, w.Conn,
-				tsql.ImportKeyedCertificate(fallbackCertificateName(x.Thumbprint), public, private, x.Password))
+				tsql.ImportKeyedCertificate(
+					fallbackCertificateName(certificate.Thumbprint), public, private, certificate.Password,
+				))
 		}
 
 		if mssql.AsError(err).Has(msgCertificateExists) {
-			w.recordRefusal("certificate "+x.Name,
+			w.recordRefusal("certificate "+certificate.Name,
 				"master has it already, but without a private key under the master key. "+
 					"Add that key with ALTER CERTIFICATE, or drop that certificate")
-		} else if err := w.recordIfRefused("certificate "+x.Name, err); err != nil {
+		} else if err := w.recordIfRefused("certificate "+certificate.Name, err); err != nil {
 			return err
 		}
 	}
@@ -116,8 +121,8 @@ func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificat
 // without a hash gets a password that is not known. One whose default database does not exist yet gets master. The
 // login for monitoring tools is left out: it exists only where the spec declares it, and so protects its Secret.
 func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[string]string) error {
-	all = slices.DeleteFunc(slices.Clone(all), func(l ag.Login) bool {
-		return l.SID == ag.SIDOfSA || l.SID == ag.SIDOfMonitoring || objectsync.ReservedLogin(l.Name)
+	all = slices.DeleteFunc(slices.Clone(all), func(login ag.Login) bool {
+		return login.SID == ag.SIDOfSA || login.SID == ag.SIDOfMonitoring || objectsync.ReservedLogin(login.Name)
 	})
 
 	here, err := readLogins(ctx, w.Conn)
@@ -128,15 +133,15 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 	slices.SortStableFunc(all, ag.DirectoryLast)
 
 	for i := range all {
-		l := &all[i]
-		l.Hash, _ = hex.DecodeString(hashes[l.SID])
-		if l.Kind != ag.LoginRole && !slices.Contains(here.Databases, l.Database) {
-			l.Database = "master"
+		login := &all[i]
+		login.Hash, _ = hex.DecodeString(hashes[login.SID])
+		if login.Kind != ag.LoginRole && !slices.Contains(here.Databases, login.Database) {
+			login.Database = "master"
 		}
 
-		if _, exists := findCounterpart(here.Logins, *l); !exists {
-			if err := w.recordIfRefused("login "+l.Name,
-				w.creator.createLogin(ctx, w.Conn, w.Dial, withoutRights(*l))); err != nil {
+		if _, exists := findCounterpart(here.Logins, *login); !exists {
+			if err := w.recordIfRefused("login "+login.Name,
+				w.creator.createLogin(ctx, w.Conn, w.Dial, withoutRights(*login))); err != nil {
 				return err
 			}
 		}
@@ -146,19 +151,19 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 		return err
 	}
 
-	for _, l := range all {
-		has, exists := findCounterpart(here.Logins, l)
-		if len(l.Hash) == 0 {
-			l.Hash = has.Hash
+	for _, login := range all {
+		existing, exists := findCounterpart(here.Logins, login)
+		if len(login.Hash) == 0 {
+			login.Hash = existing.Hash
 		}
 
-		l = withGrantablePermissions(l, here.Logins, all)
-		if !exists || len(objectsync.Differences(has, l)) == 0 {
+		login = withGrantablePermissions(login, here.Logins, all)
+		if !exists || len(objectsync.Differences(existing, login)) == 0 {
 			continue
 		}
 
-		if err := w.recordIfRefused("a right or a setting of login "+l.Name,
-			alterLogin(ctx, w.Conn, objectsync.Action{Local: has, Login: l})); err != nil {
+		if err := w.recordIfRefused("a right or a setting of login "+login.Name,
+			alterLogin(ctx, w.Conn, objectsync.Action{Local: existing, Login: login})); err != nil {
 			return err
 		}
 	}
@@ -166,12 +171,17 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 	return nil
 }
 
-// findCounterpart finds a login by its SID, and a role by its name.
-func findCounterpart(here []ag.Login, l ag.Login) (ag.Login, bool) {
-	for _, h := range here {
-		if h.Kind == l.Kind &&
-			((l.Kind == ag.LoginRole && h.Name == l.Name) || (l.Kind != ag.LoginRole && h.SID == l.SID)) {
-			return h, true
+// findCounterpart returns the entry of here that corresponds to login. It matches a login by its SID, and a role by its
+// name.
+func findCounterpart(here []ag.Login, login ag.Login) (ag.Login, bool) {
+	for _, candidate := range here {
+		matches := candidate.SID == login.SID
+		if login.Kind == ag.LoginRole {
+			matches = candidate.Name == login.Name
+		}
+
+		if candidate.Kind == login.Kind && matches {
+			return candidate, true
 		}
 	}
 
@@ -185,27 +195,28 @@ const noPassword = "\x02\x00none"
 // lacksPassword reports whether a login was restored without its password, and has not been given one since.
 func lacksPassword(l ag.Login) bool { return bytes.HasPrefix(l.Hash, []byte(noPassword)) }
 
-// withoutRights is a login without its rights. It cannot connect until it has them, because they can include a DENY.
-func withoutRights(l ag.Login) ag.Login {
-	l.Roles = nil
-	l.Permissions = nil
-	if l.Kind == ag.LoginSQL && len(l.Hash) == 0 {
-		l.Hash = append(ag.PasswordHash(noPassword), make([]byte, sha512.Size)...)
-		_, _ = rand.Read(l.Hash[len(noPassword):]) // never fails
+// withoutRights returns the login without its roles and permissions. It cannot connect until it gets them, which
+// matters because they can include a DENY. A SQL login without a hash gets one that no password matches.
+func withoutRights(login ag.Login) ag.Login {
+	login.Roles = nil
+	login.Permissions = nil
+	if login.Kind == ag.LoginSQL && len(login.Hash) == 0 {
+		login.Hash = append(ag.PasswordHash(noPassword), make([]byte, sha512.Size)...)
+		_, _ = rand.Read(login.Hash[len(noPassword):]) // never fails
 	}
 
-	return l
+	return login
 }
 
-// withGrantablePermissions leaves out the permissions on logins that could not be created, so that the
-// others are granted.
-func withGrantablePermissions(l ag.Login, here, all []ag.Login) ag.Login {
-	l.Permissions = slices.DeleteFunc(slices.Clone(l.Permissions), func(p ag.ServerPermission) bool {
+// withGrantablePermissions returns the login without its permissions on logins that could not be created, so that its
+// other permissions can be granted.
+func withGrantablePermissions(login ag.Login, here, all []ag.Login) ag.Login {
+	login.Permissions = slices.DeleteFunc(slices.Clone(login.Permissions), func(p ag.ServerPermission) bool {
 		named := func(x ag.Login) bool { return x.Name == p.On }
 		return slices.ContainsFunc(all, named) && !slices.ContainsFunc(here, named)
 	})
 
-	return l
+	return login
 }
 
 // Owner gives a database to the login with a SID.
@@ -247,17 +258,16 @@ func (w *SetWriter) Jobs(ctx context.Context, jobs []ag.Job, messages []ag.UserM
 		}
 	}
 
-	for _, j := range jobs {
-		change := objectsync.Change[ag.Job]{New: &j}
-		if i := slices.IndexFunc(seen.jobs, func(s ag.Job) bool { return s.Name == j.Name }); i >= 0 {
+	for _, job := range jobs {
+		change := objectsync.Change[ag.Job]{New: &job}
+		if i := slices.IndexFunc(seen.jobs, func(s ag.Job) bool { return s.Name == job.Name }); i >= 0 {
 			change.Old = &seen.jobs[i]
 		}
 
-		if !slices.ContainsFunc(here.Logins, func(l ag.Login) bool {
-			return l.SID == j.Owner && l.Kind != ag.LoginRole
-		}) {
-			w.recordRefusal("job "+j.Name, "its owner "+j.OwnerName+" is not a login here")
-		} else if err := w.recordIfRefused("job "+j.Name, writeJob(ctx, w.Conn, change, here.Logins)); err != nil {
+		isOwner := func(l ag.Login) bool { return l.SID == job.Owner && l.Kind != ag.LoginRole }
+		if !slices.ContainsFunc(here.Logins, isOwner) {
+			w.recordRefusal("job "+job.Name, "its owner "+job.OwnerName+" is not a login here")
+		} else if err := w.recordIfRefused("job "+job.Name, writeJob(ctx, w.Conn, change, here.Logins)); err != nil {
 			return err
 		}
 	}

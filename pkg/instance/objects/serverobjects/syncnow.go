@@ -27,11 +27,11 @@ func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struc
 		wait = cp.Until(wait)
 	}
 
-	t := time.NewTimer(wait)
-	defer t.Stop()
+	timer := time.NewTimer(wait)
+	defer timer.Stop()
 
 	select {
-	case <-t.C:
+	case <-timer.C:
 	case <-ctx.Done():
 	case asked := <-cp.roundAsked:
 		return asked
@@ -74,45 +74,45 @@ func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 		return ag.TaskAnswer{State: ag.TaskDone} // copying is turned off
 	}
 
-	b := &cp.syncRequest
-	b.mu.Lock()
-	defer b.mu.Unlock()
+	request := &cp.syncRequest
+	request.mu.Lock()
+	defer request.mu.Unlock()
 
-	if b.id == id {
-		return b.answer
+	if request.id == id {
+		return request.answer
 	}
 
-	b.id = id
-	b.answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "the logins and jobs of the primary are being compared"}
+	request.id = id
+	request.answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "the logins and jobs of the primary are being compared"}
 	go func() {
 		done := cp.requestRound(context.Background(), syncNowTimeout)
 		answer := cp.syncResult(done)
-		b.mu.Lock()
-		defer b.mu.Unlock()
+		request.mu.Lock()
+		defer request.mu.Unlock()
 
-		if b.id == id {
-			b.answer = answer
+		if request.id == id {
+			request.answer = answer
 		}
 	}()
 
-	return b.answer
+	return request.answer
 }
 
 // syncResult reports the logins and jobs that still differ after a comparison.
-func (cp *Copier) syncResult(done bool) ag.TaskAnswer {
+func (cp *Copier) syncResult(compared bool) ag.TaskAnswer {
 	text := "they were not compared in time"
-	if done {
-		o := cp.Status(cp.Clock.Now(), "")
+	if compared {
+		status := cp.Status(cp.Clock.Now(), "")
 		switch {
-		case o == nil:
+		case status == nil:
 			text = "they were never compared"
-		case o.Problem != "":
-			text = o.Problem
-		case o.Count > 0:
+		case status.Problem != "":
+			text = status.Problem
+		case status.Count > 0:
 			text = fmt.Sprintf("%d logins differ, such as %s, which %s",
-				o.Count, o.Differences[0].Login, o.Differences[0].What)
-		case o.JobCount > 0:
-			text = fmt.Sprintf("%d jobs differ, such as: %s", o.JobCount, o.Jobs[0])
+				status.Count, status.Differences[0].Login, status.Differences[0].What)
+		case status.JobCount > 0:
+			text = fmt.Sprintf("%d jobs differ, such as: %s", status.JobCount, status.Jobs[0])
 		default:
 			return ag.TaskAnswer{State: ag.TaskDone}
 		}
