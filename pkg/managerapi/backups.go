@@ -34,19 +34,19 @@ type ForeignBackups struct {
 // BackupFacts asks for the databases of the manager's server, and for other software's backups of them.
 func (c *Client) BackupFacts(ctx context.Context, peer Peer) (BackupFacts, error) {
 	var f BackupFacts
-	err := c.call(ctx, peer, http.MethodGet, PathBackupFacts, nil, &f)
+	err := c.callOnNewConn(ctx, peer, http.MethodGet, PathBackupFacts, nil, &f)
 
 	return f, err
 }
 
-func (s *Server) backupFacts(w http.ResponseWriter, r *http.Request) {
-	if s.speaker(w, r) == "" {
+func (s *Server) handleBackupFacts(w http.ResponseWriter, r *http.Request) {
+	if s.authorizeCaller(w, r) == "" {
 		return
 	}
 
 	if facts, err := s.Handler.BackupFacts(r.Context()); err != nil {
-		refuse(w, http.StatusInternalServerError, err)
+		writeError(w, http.StatusInternalServerError, err)
 	} else {
-		answer(w, facts)
+		writeJSON(w, facts)
 	}
 }

@@ -48,8 +48,8 @@ func Unsupported(err error) bool {
 // so that it can go into a snapshot as it is.
 func (c *Client) Status(ctx context.Context, peer Peer) (ag.ManagerStatus, error) {
 	var m ag.ManagerStatus
-	if err := c.get(ctx, peer, question{target: PathStatus}, &m); err != nil {
-		return ag.ManagerStatus{Reach: reachOf(err), Error: err.Error()}, err
+	if err := c.getJSON(ctx, peer, getRequest{target: PathStatus}, &m); err != nil {
+		return ag.ManagerStatus{Reach: classifyFailure(err), Error: err.Error()}, err
 	}
 
 	m.Reach = ag.ReachOK
@@ -61,7 +61,7 @@ func (c *Client) Status(ctx context.Context, peer Peer) (ag.ManagerStatus, error
 // Seal asks for a seal. An answer with Sealed false is not an error.
 func (c *Client) Seal(ctx context.Context, peer Peer, r SealRequest) (SealAnswer, error) {
 	var a SealAnswer
-	err := c.call(ctx, peer, http.MethodPost, PathSeal, r, &a)
+	err := c.callOnNewConn(ctx, peer, http.MethodPost, PathSeal, r, &a)
 
 	return a, err
 }
@@ -69,20 +69,20 @@ func (c *Client) Seal(ctx context.Context, peer Peer, r SealRequest) (SealAnswer
 // Failsafe asks for one piece of proof. An answer with Granted false is not an error.
 func (c *Client) Failsafe(ctx context.Context, peer Peer, r FailsafeRequest) (FailsafeAnswer, error) {
 	var a FailsafeAnswer
-	err := c.call(ctx, peer, http.MethodPost, PathFailsafe, r, &a)
+	err := c.callOnNewConn(ctx, peer, http.MethodPost, PathFailsafe, r, &a)
 
 	return a, err
 }
 
 // Tell passes on the highest epoch and rule number (R4).
 func (c *Client) Tell(ctx context.Context, peer Peer, s Seen) error {
-	return c.call(ctx, peer, http.MethodPost, PathSeen, s, &struct{}{})
+	return c.callOnNewConn(ctx, peer, http.MethodPost, PathSeen, s, &struct{}{})
 }
 
 // Task asks for a task. An answer that is Failed or Refused is not an error.
 func (c *Client) Task(ctx context.Context, peer Peer, t ag.Task) (ag.TaskAnswer, error) {
 	var a ag.TaskAnswer
-	err := c.call(ctx, peer, http.MethodPost, PathTask, t, &a)
+	err := c.callOnNewConn(ctx, peer, http.MethodPost, PathTask, t, &a)
 
 	return a, err
 }
@@ -90,7 +90,7 @@ func (c *Client) Task(ctx context.Context, peer Peer, t ag.Task) (ag.TaskAnswer,
 // Databases asks what the manager remembers of the group's databases.
 func (c *Client) Databases(ctx context.Context, peer Peer) (ag.DatabaseRecord, error) {
 	var r ag.DatabaseRecord
-	err := c.get(ctx, peer, question{target: PathDatabases}, &r)
+	err := c.getJSON(ctx, peer, getRequest{target: PathDatabases}, &r)
 
 	return r, err
 }
@@ -98,17 +98,17 @@ func (c *Client) Databases(ctx context.Context, peer Peer) (ag.DatabaseRecord, e
 // Database asks what the manager's server has under a name now.
 func (c *Client) Database(ctx context.Context, peer Peer, r DatabaseRequest) (ag.PeerDatabase, error) {
 	var d ag.PeerDatabase
-	err := c.call(ctx, peer, http.MethodPost, PathDatabase, r, &d)
+	err := c.callOnNewConn(ctx, peer, http.MethodPost, PathDatabase, r, &d)
 
 	return d, err
 }
 
-func (c *Client) call(ctx context.Context, peer Peer, method, path string, body, into any) error {
-	return asking(peer, path, c.roundTrip(ctx, peer, method, path, body, into))
+func (c *Client) callOnNewConn(ctx context.Context, peer Peer, method, path string, body, into any) error {
+	return wrapRequestError(peer, path, c.roundTrip(ctx, peer, method, path, body, into))
 }
 
-// asking adds to an error who was asked for what.
-func asking(peer Peer, path string, err error) error {
+// wrapRequestError adds to an error who was asked for what.
+func wrapRequestError(peer Peer, path string, err error) error {
 	if err != nil {
 		return fmt.Errorf("ask the instance manager of %s (%s): %w", peer.Name, path, err)
 	}
@@ -135,29 +135,29 @@ func (c *Client) roundTrip(ctx context.Context, peer Peer, method, path string, 
 	transport := &http.Transport{
 		DisableKeepAlives: true,
 		Proxy:             nil,
-		DialTLSContext:    c.dialer(peer),
+		DialTLSContext:    c.newDialer(peer),
 	}
 	defer transport.CloseIdleConnections()
 
 	resp, err := transport.RoundTrip(req)
 	if err != nil {
-		c.Kept.forget(peer) // a kept connection must not hide that new ones fail
+		c.Kept.closeIdle(peer) // a kept connection must not hide that new ones fail
 		return err
 	}
 
 	defer func() { _ = resp.Body.Close() }()
 
-	b, err := readAll(resp.Body)
+	b, err := readBoundedBody(resp.Body)
 	if err != nil {
 		return err
 	}
 
-	return reply{status: resp.StatusCode, body: b}.decode(into)
+	return reply{status: resp.StatusCode, body: b}.decodeInto(into)
 }
 
-func (r reply) decode(into any) error {
+func (r reply) decodeInto(into any) error {
 	if r.status != http.StatusOK {
-		var no refusal
+		var no errorBody
 		if json.Unmarshal(r.body, &no) != nil || no.Error == "" {
 			no.Error = "no reason given"
 		}
@@ -172,8 +172,8 @@ func (r reply) decode(into any) error {
 	return nil
 }
 
-// dialer connects a transport to peer, whatever address it asks for.
-func (c *Client) dialer(peer Peer) func(context.Context, string, string) (net.Conn, error) {
+// newDialer connects a transport to peer, whatever address it asks for.
+func (c *Client) newDialer(peer Peer) func(context.Context, string, string) (net.Conn, error) {
 	return func(ctx context.Context, network, _ string) (net.Conn, error) {
 		conn, err := c.dialTLS(ctx, network, peer)
 		if err != nil {
@@ -209,8 +209,8 @@ func (c *Client) dialTLS(ctx context.Context, network string, peer Peer) (*tls.C
 	return conn, nil
 }
 
-// reachOf sorts a failure for the snapshot.
-func reachOf(err error) ag.Reach {
+// classifyFailure sorts a failure for the snapshot.
+func classifyFailure(err error) ag.Reach {
 	var status *StatusError
 
 	var op *net.OpError

@@ -18,19 +18,19 @@ import (
 )
 
 const (
-	// keptLife bounds the use of one connection, so that rotated certificates count. Each gets up to a fifth less, so
-	// that connections which were opened together do not end together.
-	keptLife = 10 * time.Minute
-	// leastTimeout is how long a kept connection may be silent before a new one is tried. On a slow path it gets as
-	// long as its handshake took.
-	leastTimeout = 100 * time.Millisecond
+	// maxConnLifetime bounds the use of one connection, so that rotated certificates count. Each gets up to a fifth
+	// less, so that connections which were opened together do not end together.
+	maxConnLifetime = 10 * time.Minute
+	// minResponseTimeout is how long a kept connection may be silent before a new one is tried. On a slow path it gets
+	// as long as its handshake took.
+	minResponseTimeout = 100 * time.Millisecond
 )
 
-// question is a GET request. It changes nothing, so it can be repeated.
-type question struct {
+// getRequest is a GET request. It changes nothing, so it can be repeated.
+type getRequest struct {
 	target string
-	// held: the manager holds the answer back, so silence means nothing.
-	held bool
+	// isLongPoll: the manager holds the answer back, so silence means nothing.
+	isLongPoll bool
 }
 
 // reply is a response that was read to its end.
@@ -39,22 +39,22 @@ type reply struct {
 	body   []byte
 }
 
-// get asks on a kept connection if the client keeps any.
-func (c *Client) get(ctx context.Context, peer Peer, q question, into any) error {
+// getJSON asks on a kept connection if the client keeps any.
+func (c *Client) getJSON(ctx context.Context, peer Peer, q getRequest, into any) error {
 	if c.Kept == nil {
-		return c.call(ctx, peer, http.MethodGet, q.target, nil, into)
+		return c.callOnNewConn(ctx, peer, http.MethodGet, q.target, nil, into)
 	}
 
-	r, err := c.askKept(ctx, peer, q)
+	r, err := c.getWithPool(ctx, peer, q)
 	if err == nil {
-		err = r.decode(into)
+		err = r.decodeInto(into)
 	}
 
-	return asking(peer, q.target, err)
+	return wrapRequestError(peer, q.target, err)
 }
 
-// askKept replaces a kept connection once if it fails or is silent. The result is then that of a new connection.
-func (c *Client) askKept(ctx context.Context, peer Peer, q question) (reply, error) {
+// getWithPool replaces a kept connection once if it fails or is silent. The result is then that of a new connection.
+func (c *Client) getWithPool(ctx context.Context, peer Peer, q getRequest) (reply, error) {
 	if err := ctx.Err(); err != nil {
 		return reply{}, err
 	}
@@ -64,14 +64,14 @@ func (c *Client) askKept(ctx context.Context, peer Peer, q question) (reply, err
 		return reply{}, err
 	}
 
-	if kept := c.Kept.take(peer, m.Roots); kept != nil {
-		patience := kept.patience
-		if q.held {
+	if kept := c.Kept.takeIdle(peer, m.Roots); kept != nil {
+		patience := kept.responseTimeout
+		if q.isLongPoll {
 			patience = 0
 		}
 
-		r, err := c.askOn(ctx, peer, kept, q, patience)
-		if err == nil || q.held || ctx.Err() != nil {
+		r, err := c.getOnConn(ctx, peer, kept, q, patience)
+		if err == nil || q.isLongPoll || ctx.Err() != nil {
 			return r, err
 		}
 	}
@@ -83,21 +83,27 @@ func (c *Client) askKept(ctx context.Context, peer Peer, q question) (reply, err
 		return reply{}, err
 	}
 
-	return c.askOn(ctx, peer, newConn(fresh, m.Roots, began), q, 0)
+	return c.getOnConn(ctx, peer, newConn(fresh, m.Roots, began), q, 0)
 }
 
-// askOn sends one request, and then keeps or closes the connection.
-func (c *Client) askOn(ctx context.Context, peer Peer, on *conn, q question, patience time.Duration) (reply, error) {
-	r, err := on.ask(ctx, peer, q.target, patience)
+// getOnConn sends one request, and then keeps or closes the connection.
+func (c *Client) getOnConn(
+	ctx context.Context,
+	peer Peer,
+	on *conn,
+	q getRequest,
+	patience time.Duration,
+) (reply, error) {
+	r, err := on.sendGet(ctx, peer, q.target, patience)
 	switch {
 	case err == nil:
-		c.Kept.put(peer, on)
+		c.Kept.putIdle(peer, on)
 		return r, nil
-	case q.held && errors.Is(err, errUnanswered) && errors.Is(ctx.Err(), context.Canceled):
-		go c.Kept.finish(peer, on)
+	case q.isLongPoll && errors.Is(err, errNoResponse) && errors.Is(ctx.Err(), context.Canceled):
+		go c.Kept.drainAndKeep(peer, on)
 	default:
 		on.close()
-		c.Kept.forget(peer)
+		c.Kept.closeIdle(peer)
 	}
 
 	if ctx.Err() != nil {
@@ -107,15 +113,15 @@ func (c *Client) askOn(ctx context.Context, peer Peer, on *conn, q question, pat
 	return reply{}, err
 }
 
-// finish reads the answer to a canceled glance, which saves the handshake for another connection.
-func (k *Kept) finish(peer Peer, c *conn) {
+// drainAndKeep reads the answer to a canceled glance, which saves the handshake for another connection.
+func (k *Kept) drainAndKeep(peer Peer, c *conn) {
 	_ = c.tls.SetDeadline(time.Now().Add(ag.ChangePollTimeout)) // if this fails, so does the read
-	if _, err := c.read(); err != nil {
+	if _, err := c.readResponse(); err != nil {
 		c.close()
 		return
 	}
 
-	k.put(peer, c)
+	k.putIdle(peer, c)
 }
 
 // conn is a connection that carries one request after the other.
@@ -123,39 +129,41 @@ type conn struct {
 	tls    *tls.Conn
 	reader *bufio.Reader
 	// roots verified the manager's certificate.
-	roots    *x509.CertPool
-	patience time.Duration
-	// used is the end of its last request, until the end of its life.
-	used, until time.Time
-	// spent: it cannot carry another request.
-	spent bool
+	roots           *x509.CertPool
+	responseTimeout time.Duration
+	// lastUsed is the end of its last request, until the end of its life.
+	lastUsed, expiresAt time.Time
+	// mustClose: it cannot carry another request.
+	mustClose bool
 }
 
-// errUnanswered means that a request was sent, and the wait ended before the first byte of its response.
-var errUnanswered = fmt.Errorf("no response: %w", os.ErrDeadlineExceeded)
+// errNoResponse means that a request was sent, and the wait ended before the first byte of its response.
+var errNoResponse = fmt.Errorf("no response: %w", os.ErrDeadlineExceeded)
 
 func newConn(c *tls.Conn, roots *x509.CertPool, began time.Time) *conn {
-	until := began.Add(keptLife - rand.N(keptLife/5)) //nolint:gosec // only spreads load
+	until := began.Add(maxConnLifetime - rand.N(maxConnLifetime/5)) //nolint:gosec // only spreads load
 	if expiry := c.ConnectionState().PeerCertificates[0].NotAfter; expiry.Before(until) {
 		until = expiry
 	}
 
 	return &conn{
-		tls:      c,
-		reader:   bufio.NewReaderSize(c, 512),
-		roots:    roots,
-		patience: max(leastTimeout, time.Since(began)),
-		until:    until,
+		tls:             c,
+		reader:          bufio.NewReaderSize(c, 512),
+		roots:           roots,
+		responseTimeout: max(minResponseTimeout, time.Since(began)),
+		expiresAt:       until,
 	}
 }
 
-func (c *conn) usable(now time.Time) bool { return now.Before(c.until) && now.Sub(c.used) < keptIdle }
+func (c *conn) isUsable(now time.Time) bool {
+	return now.Before(c.expiresAt) && now.Sub(c.lastUsed) < maxIdleTime
+}
 
 // close does not wait for the other side, which may be gone.
 func (c *conn) close() { _ = c.tls.NetConn().Close() }
 
-// ask waits for the first byte of the response no longer than patience, unless that is 0.
-func (c *conn) ask(ctx context.Context, peer Peer, target string, patience time.Duration) (reply, error) {
+// sendGet waits for the first byte of the response no longer than patience, unless that is 0.
+func (c *conn) sendGet(ctx context.Context, peer Peer, target string, patience time.Duration) (reply, error) {
 	var first time.Time
 	if patience > 0 {
 		first = time.Now().Add(patience)
@@ -175,7 +183,7 @@ func (c *conn) ask(ctx context.Context, peer Peer, target string, patience time.
 	}
 
 	if _, err := c.reader.Peek(1); errors.Is(err, os.ErrDeadlineExceeded) {
-		return reply{}, errUnanswered
+		return reply{}, errNoResponse
 	} else if err != nil {
 		return reply{}, err
 	}
@@ -187,20 +195,20 @@ func (c *conn) ask(ctx context.Context, peer Peer, target string, patience time.
 		}
 	}
 
-	r, err := c.read()
-	c.spent = c.spent || !stop() // the interruption may still come, and hit the next request
+	r, err := c.readResponse()
+	c.mustClose = c.mustClose || !stop() // the interruption may still come, and hit the next request
 
 	return r, err
 }
 
-func (c *conn) read() (reply, error) {
+func (c *conn) readResponse() (reply, error) {
 	resp, err := http.ReadResponse(c.reader, nil)
 	if err != nil {
 		return reply{}, err
 	}
 
-	c.spent = resp.Close
-	body, err := readAll(resp.Body)
+	c.mustClose = resp.Close
+	body, err := readBoundedBody(resp.Body)
 	if err != nil {
 		c.close() // or closing the body reads the rest of it
 	}

@@ -22,33 +22,33 @@ const changeParameter = "change"
 // A connection that fails is not replaced: its end is news for the caller. A canceled glance costs no connection.
 func (c *Client) PollChanges(ctx context.Context, peer Peer, change int64) (ag.ChangePoll, error) {
 	var g ag.ChangePoll
-	err := c.get(ctx, peer, question{
-		target: PathStatus + "?" + changeParameter + "=" + strconv.FormatInt(change, 10),
-		held:   true,
+	err := c.getJSON(ctx, peer, getRequest{
+		target:     PathStatus + "?" + changeParameter + "=" + strconv.FormatInt(change, 10),
+		isLongPoll: true,
 	}, &g)
 
 	return g, err
 }
 
-// status answers with the whole status, or with a glance.
-func (s *Server) status(w http.ResponseWriter, r *http.Request) {
-	if s.speaker(w, r) == "" {
+// handleStatus answers with the whole status, or with a glance.
+func (s *Server) handleStatus(w http.ResponseWriter, r *http.Request) {
+	if s.authorizeCaller(w, r) == "" {
 		return
 	}
 
 	query := r.URL.Query()
 	if !query.Has(changeParameter) {
-		answer(w, legible(s.Handler.Status(r.Context())))
+		writeJSON(w, truncateStatus(s.Handler.Status(r.Context())))
 		return
 	}
 
 	change, err := strconv.ParseInt(query.Get(changeParameter), 10, 64)
 	if err != nil {
-		refuse(w, http.StatusBadRequest, errors.New("status: change is not a number"))
+		writeError(w, http.StatusBadRequest, errors.New("status: change is not a number"))
 		return
 	}
 
-	answer(w, s.Handler.PollChanges(r.Context(), change))
+	writeJSON(w, s.Handler.PollChanges(r.Context(), change))
 }
 
 // Counter is the number of changes behind [Handler.Glance]. It begins at 1.
@@ -56,16 +56,22 @@ type Counter struct {
 	nonce string
 	now   func() time.Duration
 
-	mu       sync.Mutex
-	change   int64
-	measured time.Duration
-	// news is closed and replaced when change rises, and after each reading.
-	news chan struct{}
+	mu         sync.Mutex
+	change     int64
+	measuredAt time.Duration
+	// wakeUp is closed and replaced when change rises, and after each reading.
+	wakeUp chan struct{}
 }
 
 // NewCounter returns the counter of the run nonce, whose monotonic clock is now. Its reading is stale until Measured.
 func NewCounter(nonce string, now func() time.Duration) *Counter {
-	return &Counter{nonce: nonce, now: now, change: 1, measured: now() - ag.ChangePollMaxAge, news: make(chan struct{})}
+	return &Counter{
+		nonce:      nonce,
+		now:        now,
+		change:     1,
+		measuredAt: now() - ag.ChangePollMaxAge,
+		wakeUp:     make(chan struct{}),
+	}
 }
 
 // Raise counts a change, and ends the glances that wait.
@@ -73,40 +79,40 @@ func (c *Counter) Raise() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.change++
-	c.tell()
+	c.wakeWaiters()
 }
 
-func (c *Counter) tell() {
-	close(c.news)
-	c.news = make(chan struct{})
+func (c *Counter) wakeWaiters() {
+	close(c.wakeUp)
+	c.wakeUp = make(chan struct{})
 }
 
 // Measured records the time of the newest reading. Call it after Raise for that reading.
 func (c *Counter) Measured(at time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.measured = max(c.measured, at)
-	c.tell()
+	c.measuredAt = max(c.measuredAt, at)
+	c.wakeWaiters()
 }
 
 // Now returns the number without waiting.
 func (c *Counter) Now() ag.ChangePoll {
-	g, _ := c.look()
+	g, _ := c.readState()
 	return g
 }
 
-func (c *Counter) look() (_ ag.ChangePoll, news <-chan struct{}) {
+func (c *Counter) readState() (_ ag.ChangePoll, news <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	return ag.ChangePoll{Nonce: c.nonce, Change: c.change, MeasuredAgo: c.now() - c.measured}, c.news
+	return ag.ChangePoll{Nonce: c.nonce, Change: c.change, MeasuredAgo: c.now() - c.measuredAt}, c.wakeUp
 }
 
 // Wait does what [Handler.Glance] promises. A reading in the second half of the hold ends it, so that the answers leave
 // right after the readings, when the process is awake anyway.
 func (c *Counter) Wait(ctx context.Context, change int64) ag.ChangePoll {
 	for began := c.now(); ; {
-		g, news := c.look()
+		g, news := c.readState()
 
 		held := c.now() - began
 		wait := min(ag.ChangePollHold-held, ag.ChangePollMaxAge-g.MeasuredAgo)

@@ -10,10 +10,10 @@ import (
 const (
 	// idleTimeout is how long a manager keeps a connection without a request. Releases before 0.3.0 keep it for 30 s.
 	idleTimeout = 2 * time.Minute
-	// keptIdle is how long the client relies on that. It exceeds the time between two passes over a resting group.
-	keptIdle = 100 * time.Second
-	// keptPerPod: one connection for glances, and one for a pass that begins while a glance is held.
-	keptPerPod = 2
+	// maxIdleTime is how long the client relies on that. It exceeds the time between two passes over a resting group.
+	maxIdleTime = 100 * time.Second
+	// maxIdlePerPod: one connection for glances, and one for a pass that begins while a glance is held.
+	maxIdlePerPod = 2
 )
 
 // Kept holds idle connections to managers, by name, address and pod UID. It is safe for concurrent use, and its zero
@@ -26,8 +26,8 @@ type Kept struct {
 	closed  bool
 }
 
-// take returns the connection that was used last, or nil. One that was verified with other roots is not used again.
-func (k *Kept) take(peer Peer, roots *x509.CertPool) *conn {
+// takeIdle returns the connection that was used last, or nil. One that was verified with other roots is not used again.
+func (k *Kept) takeIdle(peer Peer, roots *x509.CertPool) *conn {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
@@ -36,7 +36,7 @@ func (k *Kept) take(peer Peer, roots *x509.CertPool) *conn {
 		list = slices.Delete(list, len(list)-1, len(list))
 		k.idle[peer] = list
 
-		if c.usable(time.Now()) && (c.roots == roots || c.roots.Equal(roots)) {
+		if c.isUsable(time.Now()) && (c.roots == roots || c.roots.Equal(roots)) {
 			c.roots = roots
 			return c
 		}
@@ -47,11 +47,11 @@ func (k *Kept) take(peer Peer, roots *x509.CertPool) *conn {
 	return nil
 }
 
-func (k *Kept) put(peer Peer, c *conn) {
+func (k *Kept) putIdle(peer Peer, c *conn) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	if k.closed || c.spent || len(k.idle[peer]) >= keptPerPod {
+	if k.closed || c.mustClose || len(k.idle[peer]) >= maxIdlePerPod {
 		c.close()
 		return
 	}
@@ -60,16 +60,16 @@ func (k *Kept) put(peer Peer, c *conn) {
 		k.idle = map[Peer][]*conn{}
 	}
 
-	c.used = time.Now()
+	c.lastUsed = time.Now()
 
 	k.idle[peer] = append(k.idle[peer], c)
 	if k.sweeper == nil {
-		k.sweeper = time.AfterFunc(keptIdle, k.sweep)
+		k.sweeper = time.AfterFunc(maxIdleTime, k.closeExpired)
 	}
 }
 
-// forget closes the idle connections to a manager. k may be nil.
-func (k *Kept) forget(peer Peer) {
+// closeIdle closes the idle connections to a manager. k may be nil.
+func (k *Kept) closeIdle(peer Peer) {
 	if k == nil {
 		return
 	}
@@ -79,19 +79,19 @@ func (k *Kept) forget(peer Peer) {
 	k.closeIf(peer, func(*conn) bool { return true })
 }
 
-// sweep closes the connections to pods that are no longer asked.
-func (k *Kept) sweep() {
+// closeExpired closes the connections to pods that are no longer asked.
+func (k *Kept) closeExpired() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
 	now := time.Now()
 	for peer := range k.idle {
-		k.closeIf(peer, func(c *conn) bool { return !c.usable(now) })
+		k.closeIf(peer, func(c *conn) bool { return !c.isUsable(now) })
 	}
 
 	k.sweeper = nil
 	if len(k.idle) > 0 {
-		k.sweeper = time.AfterFunc(keptIdle, k.sweep)
+		k.sweeper = time.AfterFunc(maxIdleTime, k.closeExpired)
 	}
 }
 

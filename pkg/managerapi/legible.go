@@ -12,9 +12,9 @@ import (
 // manager for silent whose answer is longer than 64 KiB, and a condition has room for 32.
 const maxProblem = 4000
 
-// legible is a status that every release can read.
-func legible(m ag.ManagerStatus) ag.ManagerStatus {
-	m.Archive = fewProblems(m.Archive)
+// truncateStatus is a status that every release can read.
+func truncateStatus(m ag.ManagerStatus) ag.ManagerStatus {
+	m.Archive = truncateBackupProblems(m.Archive)
 	if m.Objects == nil || len(m.Objects.Problem) <= maxProblem {
 		return m
 	}
@@ -29,8 +29,8 @@ func legible(m ag.ManagerStatus) ag.ManagerStatus {
 // maxBackupProblems bounds the problems of backups as JSON, in which each character of a name can take six bytes.
 const maxBackupProblems = 16 << 10
 
-// fewProblems counts, instead of listing, the problems that do not fit.
-func fewProblems(s *backup.Summary) *backup.Summary {
+// truncateBackupProblems counts, instead of listing, the problems that do not fit.
+func truncateBackupProblems(s *backup.Summary) *backup.Summary {
 	if s == nil {
 		return nil
 	}

@@ -17,7 +17,7 @@ func TestLegible_AProblemOfEachDatabaseFitsAnyRelease(t *testing.T) {
 	long := strings.Repeat("run the jobs of change data capture in database Bücher: SQL Server Agent is not running\n",
 		1000)
 	own := ag.ManagerStatus{Nonce: "n", Objects: &ag.ServerObjects{Logins: 3, Problem: long}}
-	told := legible(own)
+	told := truncateStatus(own)
 
 	text, err := json.Marshal(SealAnswer{Sealed: true, Manager: told})
 	if err != nil || len(text) > 1<<16 {
@@ -35,7 +35,9 @@ func TestLegible_AProblemOfEachDatabaseFitsAnyRelease(t *testing.T) {
 		t.Error("the manager's own text was changed")
 	}
 
-	if short := (ag.ManagerStatus{Objects: &ag.ServerObjects{Problem: "x"}}); legible(short).Objects != short.Objects {
+	if short := (ag.ManagerStatus{
+		Objects: &ag.ServerObjects{Problem: "x"},
+	}); truncateStatus(short).Objects != short.Objects {
 		t.Error("a short text is changed")
 	}
 }
@@ -51,7 +53,7 @@ func TestLegible_ProblemsOfBackupsFitAnyRelease(t *testing.T) {
 		},
 	}
 
-	told := legible(own).Archive
+	told := truncateStatus(own).Archive
 	text, err := json.Marshal(told)
 	if n := len(told.Problems); err != nil ||
 		len(text) > 20<<10 ||

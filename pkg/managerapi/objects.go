@@ -28,21 +28,21 @@ type ObjectsRequest struct {
 	Fresh bool
 }
 
-// objects answers a replica. The list holds password hashes: not even the controller gets it.
-func (s *Server) objects(w http.ResponseWriter, r *http.Request) {
-	who := s.speaker(w, r)
+// handleObjects answers a replica. The list holds password hashes: not even the controller gets it.
+func (s *Server) handleObjects(w http.ResponseWriter, r *http.Request) {
+	who := s.authorizeCaller(w, r)
 	if who == "" {
 		return
 	}
 
 	if who == ControllerName {
-		refuse(w, http.StatusForbidden, errors.New("only replicas of the group may ask for its server objects"))
+		writeError(w, http.StatusForbidden, errors.New("only replicas of the group may ask for its server objects"))
 		return
 	}
 
 	epoch, err := strconv.ParseInt(r.URL.Query().Get("epoch"), 10, 64)
 	if err != nil {
-		refuse(w, http.StatusBadRequest, errors.New("objects: epoch is not a number"))
+		writeError(w, http.StatusBadRequest, errors.New("objects: epoch is not a number"))
 		return
 	}
 
@@ -53,7 +53,7 @@ func (s *Server) objects(w http.ResponseWriter, r *http.Request) {
 	})
 	switch {
 	case err != nil:
-		refuse(w, http.StatusServiceUnavailable, err)
+		writeError(w, http.StatusServiceUnavailable, err)
 	case list == nil:
 		w.WriteHeader(http.StatusNoContent)
 	default:
@@ -81,10 +81,10 @@ func (f *Follower) Close() {
 func (f *Follower) Objects(ctx context.Context, peer Peer, r ObjectsRequest) (list []byte, err error) {
 	if f.transport == nil || f.peer != peer {
 		f.Close()
-		f.peer, f.transport = peer, &http.Transport{MaxIdleConns: 1, DialTLSContext: f.Client.dialer(peer)}
+		f.peer, f.transport = peer, &http.Transport{MaxIdleConns: 1, DialTLSContext: f.Client.newDialer(peer)}
 	}
 
-	list, err = f.ask(ctx, peer, r)
+	list, err = f.requestObjects(ctx, peer, r)
 	if err != nil {
 		f.Close()
 		return nil, fmt.Errorf("ask the manager of %s (%s): %w", peer.Name, PathObjects, err)
@@ -93,7 +93,7 @@ func (f *Follower) Objects(ctx context.Context, peer Peer, r ObjectsRequest) (li
 	return list, nil
 }
 
-func (f *Follower) ask(ctx context.Context, peer Peer, r ObjectsRequest) ([]byte, error) {
+func (f *Follower) requestObjects(ctx context.Context, peer Peer, r ObjectsRequest) ([]byte, error) {
 	query := url.Values{"epoch": {strconv.FormatInt(r.Epoch, 10)}, "revision": {r.Revision}}
 	if r.Fresh {
 		query.Set("fresh", "true")
@@ -125,7 +125,7 @@ func (f *Follower) ask(ctx context.Context, peer Peer, r ObjectsRequest) ([]byte
 		return b, nil
 	}
 
-	var no refusal
+	var no errorBody
 	if json.Unmarshal(bytes.TrimSpace(b), &no) != nil || no.Error == "" {
 		no.Error = "no reason given"
 	}

@@ -12,16 +12,16 @@ import (
 // pods. Release 0.1.0 does not send it.
 const levelHeader = "Kubectl-Mssql-Manager-Level"
 
-// note remembers what the next pods get, by the newest question of the operator: after a return to release 0.1.0
-// its instance managers follow those of later ones.
-func (s *Server) note(r *http.Request) {
+// recordOperatorLevel remembers what the next pods get, by the newest question of the operator: after a return to
+// release 0.1.0 its instance managers follow those of later ones.
+func (s *Server) recordOperatorLevel(r *http.Request) {
 	level, err := strconv.Atoi(r.Header.Get(levelHeader))
-	s.olderPods.Store(err != nil || ag.Level(level) < ag.LevelTasks)
+	s.nextPodsAreOld.Store(err != nil || ag.Level(level) < ag.LevelTasks)
 }
 
-// staySynchronous refuses a replica that is about to stop. The next manager on its volume would not know that its
+// refuseStepAside refuses a replica that is about to stop. The next manager on its volume would not know that its
 // databases were suspended for the stop, and they would stay so until a person resumes them.
-func staySynchronous(replica string) ag.TaskAnswer {
+func refuseStepAside(replica string) ag.TaskAnswer {
 	return ag.TaskAnswer{
 		State: ag.TaskRefused,
 		Error: &ag.Error{

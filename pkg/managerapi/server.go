@@ -43,8 +43,8 @@ type Handler interface {
 	Objects(ctx context.Context, replica string, r ObjectsRequest) ([]byte, error)
 }
 
-// refusal is the body of every answer that is not 200.
-type refusal struct {
+// errorBody is the body of every answer that is not 200.
+type errorBody struct {
 	Error string `json:"error"`
 }
 
@@ -57,14 +57,14 @@ type Server struct {
 	Replicas []string
 	Log      *slog.Logger
 
-	// olderPods: the next pods get the instance manager of release 0.1.0; see note.
-	olderPods atomic.Bool
+	// nextPodsAreOld: the next pods get the instance manager of release 0.1.0; see note.
+	nextPodsAreOld atomic.Bool
 }
 
 // Serve accepts on l, which it closes, until ctx ends.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	srv := &http.Server{
-		Handler:           s.mux(),
+		Handler:           s.newMux(),
 		ReadHeaderTimeout: 2 * time.Second,
 		ReadTimeout:       5 * time.Second,
 		WriteTimeout:      5 * time.Second,
@@ -84,48 +84,48 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	return fmt.Errorf("serve the instance manager's API: %w", err)
 }
 
-func (s *Server) mux() *http.ServeMux {
+func (s *Server) newMux() *http.ServeMux {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+PathStatus, s.status)
+	mux.HandleFunc("GET "+PathStatus, s.handleStatus)
 	mux.HandleFunc("GET "+PathDatabases, func(w http.ResponseWriter, r *http.Request) {
-		if s.speaker(w, r) != "" {
-			answer(w, s.Handler.Databases(r.Context()))
+		if s.authorizeCaller(w, r) != "" {
+			writeJSON(w, s.Handler.Databases(r.Context()))
 		}
 	})
 	mux.HandleFunc("POST "+PathDatabase, func(w http.ResponseWriter, r *http.Request) {
-		if s.speaker(w, r) != "" {
-			serve(w, r, s.Handler.Database)
+		if s.authorizeCaller(w, r) != "" {
+			serveJSON(w, r, s.Handler.Database)
 		}
 	})
 	mux.HandleFunc("POST "+PathSeal, func(w http.ResponseWriter, r *http.Request) {
-		who := s.speaker(w, r)
+		who := s.authorizeCaller(w, r)
 		if who == "" {
 			return
 		}
 
 		if who != ControllerName {
-			refuse(w, http.StatusForbidden,
+			writeError(w, http.StatusForbidden,
 				fmt.Errorf("only %s can stop the support for a primary, not %s", ControllerName, who))
 
 			return
 		}
 
-		serve(w, r, func(ctx context.Context, q SealRequest) (SealAnswer, error) {
+		serveJSON(w, r, func(ctx context.Context, q SealRequest) (SealAnswer, error) {
 			a, err := s.Handler.Seal(ctx, q)
-			a.Manager = legible(a.Manager)
+			a.Manager = truncateStatus(a.Manager)
 
 			return a, err
 		})
 	})
 	mux.HandleFunc("POST "+PathFailsafe, func(w http.ResponseWriter, r *http.Request) {
-		who := s.speaker(w, r)
+		who := s.authorizeCaller(w, r)
 		if who == "" {
 			return
 		}
 
-		serve(w, r, func(ctx context.Context, q FailsafeRequest) (FailsafeAnswer, error) {
+		serveJSON(w, r, func(ctx context.Context, q FailsafeRequest) (FailsafeAnswer, error) {
 			if who != q.Holder.Replica {
-				return FailsafeAnswer{}, forbidden(
+				return FailsafeAnswer{}, forbiddenError(
 					fmt.Sprintf("%s is not allowed to ask for %s", who, q.Holder.Replica),
 				)
 			}
@@ -134,32 +134,32 @@ func (s *Server) mux() *http.ServeMux {
 		})
 	})
 	mux.HandleFunc("POST "+PathSeen, func(w http.ResponseWriter, r *http.Request) {
-		if s.speaker(w, r) == "" {
+		if s.authorizeCaller(w, r) == "" {
 			return
 		}
 
-		serve(w, r, func(ctx context.Context, q Seen) (struct{}, error) {
+		serveJSON(w, r, func(ctx context.Context, q Seen) (struct{}, error) {
 			return struct{}{}, s.Handler.Seen(ctx, q)
 		})
 	})
-	mux.HandleFunc("GET "+PathBackupFacts, s.backupFacts)
-	mux.HandleFunc("GET "+PathStrayFiles, s.strayFiles)
-	mux.HandleFunc("GET "+PathObjects, s.objects)
+	mux.HandleFunc("GET "+PathBackupFacts, s.handleBackupFacts)
+	mux.HandleFunc("GET "+PathStrayFiles, s.handleStrayFiles)
+	mux.HandleFunc("GET "+PathObjects, s.handleObjects)
 	mux.HandleFunc("POST "+PathTask, func(w http.ResponseWriter, r *http.Request) {
-		who := s.speaker(w, r)
+		who := s.authorizeCaller(w, r)
 		if who == "" {
 			return
 		}
 
-		serve(w, r, func(ctx context.Context, q taskRequest) (ag.TaskAnswer, error) {
+		serveJSON(w, r, func(ctx context.Context, q taskRequest) (ag.TaskAnswer, error) {
 			if who != ControllerName && (q.Kind != ag.TaskStepAside || who != q.Aside.Replica) {
-				return ag.TaskAnswer{}, forbidden(
+				return ag.TaskAnswer{}, forbiddenError(
 					fmt.Sprintf("only %s is allowed to ask for %s, not %s", ControllerName, q.Kind, who),
 				)
 			}
 
-			if who != ControllerName && s.olderPods.Load() {
-				return staySynchronous(who), nil
+			if who != ControllerName && s.nextPodsAreOld.Load() {
+				return refuseStepAside(who), nil
 			}
 
 			return s.Handler.Task(ctx, ag.Task(q))
@@ -169,16 +169,16 @@ func (s *Server) mux() *http.ServeMux {
 	return mux
 }
 
-// speaker returns the name of who asks, or answers 403 and returns "".
-func (s *Server) speaker(w http.ResponseWriter, r *http.Request) string {
+// authorizeCaller returns the name of who asks, or answers 403 and returns "".
+func (s *Server) authorizeCaller(w http.ResponseWriter, r *http.Request) string {
 	if r.TLS == nil || len(r.TLS.PeerCertificates) == 0 {
-		refuse(w, http.StatusForbidden, errors.New("a client certificate is required"))
+		writeError(w, http.StatusForbidden, errors.New("a client certificate is required"))
 		return ""
 	}
 
 	name := r.TLS.PeerCertificates[0].Subject.CommonName
 	if name == ControllerName {
-		s.note(r)
+		s.recordOperatorLevel(r)
 		return name
 	}
 
@@ -186,7 +186,7 @@ func (s *Server) speaker(w http.ResponseWriter, r *http.Request) string {
 		return name
 	}
 
-	refuse(w, http.StatusForbidden, fmt.Errorf("%q is neither the controller nor a replica", name))
+	writeError(w, http.StatusForbidden, fmt.Errorf("%q is neither the controller nor a replica", name))
 
 	return ""
 }
@@ -213,12 +213,12 @@ func splitOrdinal(replica string) (resource string, ok bool) {
 	return replica[:i], err == nil
 }
 
-type forbidden string
+type forbiddenError string
 
-func (f forbidden) Error() string { return string(f) }
+func (f forbiddenError) Error() string { return string(f) }
 
-// serve decodes one request, asks the handler and writes its answer.
-func serve[Q interface{ Validate() error }, A any](w http.ResponseWriter, r *http.Request,
+// serveJSON decodes one request, asks the handler and writes its answer.
+func serveJSON[Q interface{ Validate() error }, A any](w http.ResponseWriter, r *http.Request,
 	handle func(context.Context, Q) (A, error),
 ) {
 	var q Q
@@ -230,40 +230,40 @@ func serve[Q interface{ Validate() error }, A any](w http.ResponseWriter, r *htt
 
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, limit))
 	if err := dec.Decode(&q); err != nil {
-		refuse(w, http.StatusBadRequest, fmt.Errorf("read the request: %w", err))
+		writeError(w, http.StatusBadRequest, fmt.Errorf("read the request: %w", err))
 		return
 	}
 
 	if err := q.Validate(); err != nil {
-		refuse(w, http.StatusBadRequest, err)
+		writeError(w, http.StatusBadRequest, err)
 		return
 	}
 
 	a, err := handle(r.Context(), q)
-	var no forbidden
+	var no forbiddenError
 	switch {
 	case errors.As(err, &no):
-		refuse(w, http.StatusForbidden, err)
+		writeError(w, http.StatusForbidden, err)
 	case err != nil:
-		refuse(w, http.StatusInternalServerError, err)
+		writeError(w, http.StatusInternalServerError, err)
 	default:
-		answer(w, a)
+		writeJSON(w, a)
 	}
 }
 
-func answer(w http.ResponseWriter, v any) {
+func writeJSON(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(v) // the connection is gone when this fails
 }
 
-func refuse(w http.ResponseWriter, status int, err error) {
+func writeError(w http.ResponseWriter, status int, err error) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(refusal{Error: err.Error()})
+	_ = json.NewEncoder(w).Encode(errorBody{Error: err.Error()})
 }
 
-// readAll reads a bounded body.
-func readAll(r io.Reader) ([]byte, error) {
+// readBoundedBody reads a bounded body.
+func readBoundedBody(r io.Reader) ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(r, maxRecord+1))
 	if err != nil {
 		return nil, err

@@ -17,21 +17,21 @@ type StrayFiles struct {
 // StrayFiles asks for a new reading of the files outside the volumes.
 func (c *Client) StrayFiles(ctx context.Context, peer Peer) (StrayFiles, error) {
 	var files StrayFiles
-	err := c.call(ctx, peer, http.MethodGet, PathStrayFiles, nil, &files)
+	err := c.callOnNewConn(ctx, peer, http.MethodGet, PathStrayFiles, nil, &files)
 
 	return files, err
 }
 
-func (s *Server) strayFiles(w http.ResponseWriter, r *http.Request) {
-	if s.speaker(w, r) == "" {
+func (s *Server) handleStrayFiles(w http.ResponseWriter, r *http.Request) {
+	if s.authorizeCaller(w, r) == "" {
 		return
 	}
 
 	files, err := s.Handler.StrayFiles(r.Context())
 	if err != nil {
-		refuse(w, http.StatusInternalServerError, err)
+		writeError(w, http.StatusInternalServerError, err)
 		return
 	}
 
-	answer(w, files)
+	writeJSON(w, files)
 }

@@ -148,8 +148,8 @@ func (s Seen) Validate() error {
 	return nil
 }
 
-// collation is written into statements without quotes.
-var collation = regexp.MustCompile(`^[A-Za-z0-9_]*$`)
+// collationPattern is written into statements without quotes.
+var collationPattern = regexp.MustCompile(`^[A-Za-z0-9_]*$`)
 
 // taskRequest is a task as a request.
 type taskRequest ag.Task
@@ -168,7 +168,7 @@ func (t taskRequest) Validate() error {
 		return fmt.Errorf("task: database.name is required")
 	}
 
-	if t.Kind == ag.TaskDatabase && !collation.MatchString(t.Database.Collation) {
+	if t.Kind == ag.TaskDatabase && !collationPattern.MatchString(t.Database.Collation) {
 		return fmt.Errorf("task: database.collation %q is not the name of a collation", t.Database.Collation)
 	}
 
@@ -177,7 +177,7 @@ func (t taskRequest) Validate() error {
 			t.Init.Run == "" ||
 			t.Database == nil ||
 			t.Database.Name == "" ||
-			!collation.MatchString(t.Database.Collation)) {
+			!collationPattern.MatchString(t.Database.Collation)) {
 		return fmt.Errorf(
 			"task: init.run and database.name are required, and database.collation must be the name of a collation",
 		)
