@@ -26,7 +26,7 @@ type ForeignBackups struct {
 	// OldestSeconds and NewestSeconds are ages, so that no two clocks are compared.
 	OldestSeconds int64 `json:"oldest"`
 	NewestSeconds int64 `json:"newest"`
-	// Login and File are those of the newest. Only the first entries of an answer have them.
+	// Login and File describe the newest backup. Only the first entries of a response have them.
 	Login string `json:"login,omitempty"`
 	File  string `json:"file,omitempty"`
 }

@@ -14,20 +14,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Client asks managers. Every call needs a context with a deadline. Unless Kept is set, a
-// connection serves one call: the cost is a handshake, the gain that no stale connection to a
-// dead pod is ever waited for.
+// Client sends requests to instance managers. Every call needs a context with a deadline. Unless Kept is set, each call
+// opens its own connection. That costs a handshake, but no call ever waits on a stale connection to a dead pod.
 type Client struct {
-	// Credentials show who asks.
+	// Credentials identify the caller.
 	Credentials Credentials
 	// Dial connects; nil is a plain TCP dial. The plugin puts a port-forward here.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// Kept, if set, keeps the connections of Status, Glance and Databases. Other calls always open a new one, so that a
-	// request with an effect is never sent twice.
+	// Kept, if set, keeps the connections of Status, PollChanges and Databases. Other calls always open a new one, so
+	// that a request with an effect is never sent twice.
 	Kept *Kept
 }
 
-// StatusError is an answer that is not 200: the manager was reached and said no.
+// StatusError is a response with a status other than 200, which means that the manager was reached and refused.
 type StatusError struct {
 	Status  int
 	Message string
@@ -44,55 +43,56 @@ func Unsupported(err error) bool {
 	return errors.As(err, &status) && status.Status == http.StatusNotFound
 }
 
-// Status asks how the manager is. On failure the value still carries Reach and Error,
-// so that it can go into a snapshot as it is.
+// Status requests the manager's status. After a failure the result still has Reach and Error set, so that it can go
+// into a snapshot as it is.
 func (c *Client) Status(ctx context.Context, peer Peer) (ag.ManagerStatus, error) {
-	var m ag.ManagerStatus
-	if err := c.getJSON(ctx, peer, getRequest{target: PathStatus}, &m); err != nil {
+	var status ag.ManagerStatus
+	if err := c.getJSON(ctx, peer, getRequest{target: PathStatus}, &status); err != nil {
 		return ag.ManagerStatus{Reach: classifyFailure(err), Error: err.Error()}, err
 	}
 
-	m.Reach = ag.ReachOK
-	m.Error = ""
+	status.Reach = ag.ReachOK
+	status.Error = ""
 
-	return m, nil
+	return status, nil
 }
 
-// Seal asks for a seal. An answer with Sealed false is not an error.
-func (c *Client) Seal(ctx context.Context, peer Peer, r SealRequest) (SealAnswer, error) {
-	var a SealAnswer
-	err := c.callOnNewConn(ctx, peer, http.MethodPost, PathSeal, r, &a)
+// Seal asks the manager to stop supporting primaries of earlier epochs. An answer with Sealed false is not an error.
+func (c *Client) Seal(ctx context.Context, peer Peer, request SealRequest) (SealAnswer, error) {
+	var answer SealAnswer
+	err := c.callOnNewConn(ctx, peer, http.MethodPost, PathSeal, request, &answer)
 
-	return a, err
+	return answer, err
 }
 
-// Failsafe asks for one piece of proof. An answer with Granted false is not an error.
-func (c *Client) Failsafe(ctx context.Context, peer Peer, r FailsafeRequest) (FailsafeAnswer, error) {
-	var a FailsafeAnswer
-	err := c.callOnNewConn(ctx, peer, http.MethodPost, PathFailsafe, r, &a)
+// Failsafe asks the manager to confirm that the caller may stay the primary while the API server is unreachable. An
+// answer with Granted false is not an error.
+func (c *Client) Failsafe(ctx context.Context, peer Peer, request FailsafeRequest) (FailsafeAnswer, error) {
+	var answer FailsafeAnswer
+	err := c.callOnNewConn(ctx, peer, http.MethodPost, PathFailsafe, request, &answer)
 
-	return a, err
+	return answer, err
 }
 
-// Tell passes on the highest epoch and rule number (R4).
-func (c *Client) Tell(ctx context.Context, peer Peer, s Seen) error {
-	return c.callOnNewConn(ctx, peer, http.MethodPost, PathSeen, s, &struct{}{})
+// Tell sends the manager the highest epoch and rule number that the caller knows (R4).
+func (c *Client) Tell(ctx context.Context, peer Peer, seen Seen) error {
+	return c.callOnNewConn(ctx, peer, http.MethodPost, PathSeen, seen, &struct{}{})
 }
 
-// Task asks for a task. An answer that is Failed or Refused is not an error.
-func (c *Client) Task(ctx context.Context, peer Peer, t ag.Task) (ag.TaskAnswer, error) {
-	var a ag.TaskAnswer
-	err := c.callOnNewConn(ctx, peer, http.MethodPost, PathTask, t, &a)
+// Task begins a task, or asks for its progress. An answer that is Failed or Refused is not an error.
+func (c *Client) Task(ctx context.Context, peer Peer, task ag.Task) (ag.TaskAnswer, error) {
+	var answer ag.TaskAnswer
+	err := c.callOnNewConn(ctx, peer, http.MethodPost, PathTask, task, &answer)
 
-	return a, err
+	return answer, err
 }
 
-// Databases asks what the manager remembers of the group's databases.
+// Databases requests the manager's record of the group's databases.
 func (c *Client) Databases(ctx context.Context, peer Peer) (ag.DatabaseRecord, error) {
-	var r ag.DatabaseRecord
-	err := c.getJSON(ctx, peer, getRequest{target: PathDatabases}, &r)
+	var record ag.DatabaseRecord
+	err := c.getJSON(ctx, peer, getRequest{target: PathDatabases}, &record)
 
-	return r, err
+	return record, err
 }
 
 // Database asks what the manager's server has under a name now.
@@ -103,11 +103,12 @@ func (c *Client) Database(ctx context.Context, peer Peer, r DatabaseRequest) (ag
 	return d, err
 }
 
+// callOnNewConn sends body as JSON on a new connection, and decodes the response into the value that into points to.
 func (c *Client) callOnNewConn(ctx context.Context, peer Peer, method, path string, body, into any) error {
 	return wrapRequestError(peer, path, c.roundTrip(ctx, peer, method, path, body, into))
 }
 
-// wrapRequestError adds to an error who was asked for what.
+// wrapRequestError adds the peer and the path to an error. It returns nil for nil.
 func wrapRequestError(peer Peer, path string, err error) error {
 	if err != nil {
 		return fmt.Errorf("ask the instance manager of %s (%s): %w", peer.Name, path, err)
@@ -155,14 +156,15 @@ func (c *Client) roundTrip(ctx context.Context, peer Peer, method, path string, 
 	return reply{status: resp.StatusCode, body: b}.decodeInto(into)
 }
 
+// decodeInto decodes the body as JSON, or returns a [StatusError] if the status is not 200.
 func (r reply) decodeInto(into any) error {
 	if r.status != http.StatusOK {
-		var no errorBody
-		if json.Unmarshal(r.body, &no) != nil || no.Error == "" {
-			no.Error = "no reason given"
+		var failure errorBody
+		if json.Unmarshal(r.body, &failure) != nil || failure.Error == "" {
+			failure.Error = "no reason given"
 		}
 
-		return &StatusError{Status: r.status, Message: no.Error}
+		return &StatusError{Status: r.status, Message: failure.Error}
 	}
 
 	if err := json.Unmarshal(r.body, into); err != nil {
@@ -172,7 +174,7 @@ func (r reply) decodeInto(into any) error {
 	return nil
 }
 
-// newDialer connects a transport to peer, whatever address it asks for.
+// newDialer returns a dial function that connects to peer, whatever address the transport passes to it.
 func (c *Client) newDialer(peer Peer) func(context.Context, string, string) (net.Conn, error) {
 	return func(ctx context.Context, network, _ string) (net.Conn, error) {
 		conn, err := c.dialTLS(ctx, network, peer)
@@ -209,7 +211,7 @@ func (c *Client) dialTLS(ctx context.Context, network string, peer Peer) (*tls.C
 	return conn, nil
 }
 
-// classifyFailure sorts a failure for the snapshot.
+// classifyFailure says for the snapshot in which way a request has failed.
 func classifyFailure(err error) ag.Reach {
 	var status *StatusError
 

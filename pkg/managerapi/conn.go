@@ -18,18 +18,18 @@ import (
 )
 
 const (
-	// maxConnLifetime bounds the use of one connection, so that rotated certificates count. Each gets up to a fifth
-	// less, so that connections which were opened together do not end together.
+	// maxConnLifetime limits how long one connection is used, so that rotated certificates take effect. Each connection
+	// gets up to a fifth less, so that connections which were opened together do not end together.
 	maxConnLifetime = 10 * time.Minute
-	// minResponseTimeout is how long a kept connection may be silent before a new one is tried. On a slow path it gets
-	// as long as its handshake took.
+	// minResponseTimeout is how long the client waits for a response on a kept connection before it tries a new one. On
+	// a slow network it waits as long as the connection's handshake took.
 	minResponseTimeout = 100 * time.Millisecond
 )
 
 // getRequest is a GET request. It changes nothing, so it can be repeated.
 type getRequest struct {
 	target string
-	// isLongPoll: the manager holds the answer back, so silence means nothing.
+	// isLongPoll is true if the manager delays the response on purpose, so that a delay is no sign of a failure.
 	isLongPoll bool
 }
 
@@ -39,40 +39,42 @@ type reply struct {
 	body   []byte
 }
 
-// getJSON asks on a kept connection if the client keeps any.
-func (c *Client) getJSON(ctx context.Context, peer Peer, q getRequest, into any) error {
+// getJSON sends a GET request and decodes the response. It uses a kept connection if the client keeps any.
+func (c *Client) getJSON(ctx context.Context, peer Peer, request getRequest, into any) error {
 	if c.Kept == nil {
-		return c.callOnNewConn(ctx, peer, http.MethodGet, q.target, nil, into)
+		return c.callOnNewConn(ctx, peer, http.MethodGet, request.target, nil, into)
 	}
 
-	r, err := c.getWithPool(ctx, peer, q)
+	response, err := c.getWithPool(ctx, peer, request)
 	if err == nil {
-		err = r.decodeInto(into)
+		err = response.decodeInto(into)
 	}
 
-	return wrapRequestError(peer, q.target, err)
+	return wrapRequestError(peer, request.target, err)
 }
 
-// getWithPool replaces a kept connection once if it fails or is silent. The result is then that of a new connection.
-func (c *Client) getWithPool(ctx context.Context, peer Peer, q getRequest) (reply, error) {
+// getWithPool sends the request on a kept connection, if there is one. If that connection fails or does not respond in
+// time, it sends the request once more on a new connection.
+func (c *Client) getWithPool(ctx context.Context, peer Peer, request getRequest) (reply, error) {
 	if err := ctx.Err(); err != nil {
 		return reply{}, err
 	}
 
-	m, err := c.Credentials.Load()
+	material, err := c.Credentials.Load()
 	if err != nil {
 		return reply{}, err
 	}
 
-	if kept := c.Kept.takeIdle(peer, m.Roots); kept != nil {
-		patience := kept.responseTimeout
-		if q.isLongPoll {
-			patience = 0
+	if kept := c.Kept.takeIdle(peer, material.Roots); kept != nil {
+		timeout := kept.responseTimeout
+		if request.isLongPoll {
+			timeout = 0
 		}
 
-		r, err := c.getOnConn(ctx, peer, kept, q, patience)
-		if err == nil || q.isLongPoll || ctx.Err() != nil {
-			return r, err
+		response, err := c.getOnConn(ctx, peer, kept, request, timeout)
+		// A failed long poll is not repeated, because its caller must learn that the connection has ended.
+		if err == nil || request.isLongPoll || ctx.Err() != nil {
+			return response, err
 		}
 	}
 
@@ -83,26 +85,26 @@ func (c *Client) getWithPool(ctx context.Context, peer Peer, q getRequest) (repl
 		return reply{}, err
 	}
 
-	return c.getOnConn(ctx, peer, newConn(fresh, m.Roots, began), q, 0)
+	return c.getOnConn(ctx, peer, newConn(fresh, material.Roots, began), request, 0)
 }
 
-// getOnConn sends one request, and then keeps or closes the connection.
+// getOnConn sends one request, and then keeps or closes the connection. See sendGet for timeout.
 func (c *Client) getOnConn(
 	ctx context.Context,
 	peer Peer,
-	on *conn,
-	q getRequest,
-	patience time.Duration,
+	connection *conn,
+	request getRequest,
+	timeout time.Duration,
 ) (reply, error) {
-	r, err := on.sendGet(ctx, peer, q.target, patience)
+	response, err := connection.sendGet(ctx, peer, request.target, timeout)
 	switch {
 	case err == nil:
-		c.Kept.putIdle(peer, on)
-		return r, nil
-	case q.isLongPoll && errors.Is(err, errNoResponse) && errors.Is(ctx.Err(), context.Canceled):
-		go c.Kept.drainAndKeep(peer, on)
+		c.Kept.putIdle(peer, connection)
+		return response, nil
+	case request.isLongPoll && errors.Is(err, errNoResponse) && errors.Is(ctx.Err(), context.Canceled):
+		go c.Kept.drainAndKeep(peer, connection)
 	default:
-		on.close()
+		connection.close()
 		c.Kept.closeIdle(peer)
 	}
 
@@ -113,15 +115,16 @@ func (c *Client) getOnConn(
 	return reply{}, err
 }
 
-// drainAndKeep reads the answer to a canceled glance, which saves the handshake for another connection.
-func (k *Kept) drainAndKeep(peer Peer, c *conn) {
-	_ = c.tls.SetDeadline(time.Now().Add(ag.ChangePollTimeout)) // if this fails, so does the read
-	if _, err := c.readResponse(); err != nil {
-		c.close()
+// drainAndKeep reads the response to a canceled change poll and keeps the connection, which saves the handshake for a
+// new one.
+func (k *Kept) drainAndKeep(peer Peer, connection *conn) {
+	_ = connection.tls.SetDeadline(time.Now().Add(ag.ChangePollTimeout)) // if this fails, so does the read
+	if _, err := connection.readResponse(); err != nil {
+		connection.close()
 		return
 	}
 
-	k.putIdle(peer, c)
+	k.putIdle(peer, connection)
 }
 
 // conn is a connection that carries one request after the other.
@@ -131,27 +134,28 @@ type conn struct {
 	// roots verified the manager's certificate.
 	roots           *x509.CertPool
 	responseTimeout time.Duration
-	// lastUsed is the end of its last request, until the end of its life.
+	// lastUsed is when its last request ended, and expiresAt is the end of its lifetime.
 	lastUsed, expiresAt time.Time
-	// mustClose: it cannot carry another request.
+	// mustClose is true if it cannot carry another request.
 	mustClose bool
 }
 
 // errNoResponse means that a request was sent, and the wait ended before the first byte of its response.
 var errNoResponse = fmt.Errorf("no response: %w", os.ErrDeadlineExceeded)
 
-func newConn(c *tls.Conn, roots *x509.CertPool, began time.Time) *conn {
-	until := began.Add(maxConnLifetime - rand.N(maxConnLifetime/5)) //nolint:gosec // only spreads load
-	if expiry := c.ConnectionState().PeerCertificates[0].NotAfter; expiry.Before(until) {
-		until = expiry
+// newConn wraps a connection whose handshake began at dialedAt. It expires no later than the peer's certificate.
+func newConn(tlsConn *tls.Conn, roots *x509.CertPool, dialedAt time.Time) *conn {
+	expiresAt := dialedAt.Add(maxConnLifetime - rand.N(maxConnLifetime/5)) //nolint:gosec // only spreads load
+	if expiry := tlsConn.ConnectionState().PeerCertificates[0].NotAfter; expiry.Before(expiresAt) {
+		expiresAt = expiry
 	}
 
 	return &conn{
-		tls:             c,
-		reader:          bufio.NewReaderSize(c, 512),
+		tls:             tlsConn,
+		reader:          bufio.NewReaderSize(tlsConn, 512),
 		roots:           roots,
-		responseTimeout: max(minResponseTimeout, time.Since(began)),
-		expiresAt:       until,
+		responseTimeout: max(minResponseTimeout, time.Since(dialedAt)),
+		expiresAt:       expiresAt,
 	}
 }
 
@@ -159,20 +163,22 @@ func (c *conn) isUsable(now time.Time) bool {
 	return now.Before(c.expiresAt) && now.Sub(c.lastUsed) < maxIdleTime
 }
 
-// close does not wait for the other side, which may be gone.
+// close closes the socket without a TLS shutdown, so that it does not wait for a peer that may be gone.
 func (c *conn) close() { _ = c.tls.NetConn().Close() }
 
-// sendGet waits for the first byte of the response no longer than patience, unless that is 0.
-func (c *conn) sendGet(ctx context.Context, peer Peer, target string, patience time.Duration) (reply, error) {
-	var first time.Time
-	if patience > 0 {
-		first = time.Now().Add(patience)
+// sendGet sends a GET request and reads the response. It waits at most timeout for the first byte, or without a limit
+// if timeout is 0.
+func (c *conn) sendGet(ctx context.Context, peer Peer, target string, timeout time.Duration) (reply, error) {
+	var firstByteDeadline time.Time
+	if timeout > 0 {
+		firstByteDeadline = time.Now().Add(timeout)
 	}
 
-	if err := c.tls.SetDeadline(first); err != nil {
+	if err := c.tls.SetDeadline(firstByteDeadline); err != nil {
 		return reply{}, err
 	}
 
+	// When ctx ends, a deadline in the past interrupts the read or write.
 	stop := context.AfterFunc(ctx, func() { _ = c.tls.SetDeadline(time.Unix(1, 0)) })
 	defer stop()
 
@@ -188,17 +194,17 @@ func (c *conn) sendGet(ctx context.Context, peer Peer, target string, patience t
 		return reply{}, err
 	}
 
-	if patience > 0 {
-		// This can undo the interruption by a context that has ended.
+	if timeout > 0 {
+		// Clearing the deadline can undo the interruption by a context that has just ended, so check ctx afterward.
 		if err := errors.Join(c.tls.SetDeadline(time.Time{}), ctx.Err()); err != nil {
 			return reply{}, err
 		}
 	}
 
-	r, err := c.readResponse()
+	response, err := c.readResponse()
 	c.mustClose = c.mustClose || !stop() // the interruption may still come, and hit the next request
 
-	return r, err
+	return response, err
 }
 
 func (c *conn) readResponse() (reply, error) {
@@ -210,7 +216,7 @@ func (c *conn) readResponse() (reply, error) {
 	c.mustClose = resp.Close
 	body, err := readBoundedBody(resp.Body)
 	if err != nil {
-		c.close() // or closing the body reads the rest of it
+		c.close() // otherwise closing the body reads the rest of it
 	}
 
 	_ = resp.Body.Close()

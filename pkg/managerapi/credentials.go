@@ -49,56 +49,57 @@ func (f Files) Load() (Material, error) {
 	return Material{Certificate: cert, Roots: roots}, nil
 }
 
-// serverConfig demands a client certificate of the same authority.
+// serverConfig returns a TLS configuration that requires a client certificate from the group's certificate authority.
 func serverConfig(creds Credentials) *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13,
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
-			m, err := creds.Load()
+			material, err := creds.Load()
 			if err != nil {
 				return nil, err
 			}
 
 			return &tls.Config{
 				MinVersion:   tls.VersionTLS13,
-				Certificates: []tls.Certificate{m.Certificate},
+				Certificates: []tls.Certificate{material.Certificate},
 				ClientAuth:   tls.RequireAndVerifyClientCert,
-				ClientCAs:    m.Roots,
+				ClientCAs:    material.Roots,
 			}, nil
 		},
 	}
 }
 
-// clientConfig trusts exactly one name of the same authority.
+// clientConfig returns a TLS configuration that accepts only a certificate from the group's certificate authority whose
+// common name is peer.
 func clientConfig(creds Credentials, peer string) (*tls.Config, error) {
-	m, err := creds.Load()
+	material, err := creds.Load()
 	if err != nil {
 		return nil, err
 	}
 
 	return &tls.Config{
 		MinVersion:   tls.VersionTLS13,
-		Certificates: []tls.Certificate{m.Certificate},
+		Certificates: []tls.Certificate{material.Certificate},
 		// The chain is verified below against our own authority, and the name
 		// against the common name: pod addresses are in no certificate.
 		InsecureSkipVerify: true, //nolint:gosec // replaced by VerifyConnection
 		VerifyConnection: func(s tls.ConnectionState) error {
-			return verifyPeer(s, m.Roots, peer)
+			return verifyPeer(s, material.Roots, peer)
 		},
 	}, nil
 }
 
-func verifyPeer(s tls.ConnectionState, roots *x509.CertPool, peer string) error {
-	if len(s.PeerCertificates) == 0 {
+func verifyPeer(state tls.ConnectionState, roots *x509.CertPool, peer string) error {
+	if len(state.PeerCertificates) == 0 {
 		return errors.New("the instance manager sent no certificate")
 	}
 
 	intermediates := x509.NewCertPool()
-	for _, c := range s.PeerCertificates[1:] {
+	for _, c := range state.PeerCertificates[1:] {
 		intermediates.AddCert(c)
 	}
 
-	leaf := s.PeerCertificates[0]
+	leaf := state.PeerCertificates[0]
 	if _, err := leaf.Verify(x509.VerifyOptions{
 		Roots:         roots,
 		Intermediates: intermediates,

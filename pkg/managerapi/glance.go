@@ -11,26 +11,27 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// changeParameter turns a request for the status into a glance. Its value is the number that the caller knows.
+// changeParameter turns a request for the status into a change poll. Its value is the count of changes that the caller
+// knows.
 const changeParameter = "change"
 
-// PollChanges waits until the manager's number differs from change, its reading is stale, or
-// [ag.GlanceHold] has passed.
-// The deadline should be [ag.GlanceTimeout]. Compare the answer with [ag.Glance.Unchanged]. A manager that counts
-// no changes answers at once, with Change 0.
+// PollChanges waits until the manager's count of changes differs from change, its last reading of the server is stale,
+// or [ag.ChangePollHold] has passed. The deadline should be [ag.ChangePollTimeout]. Compare the response with
+// [ag.ChangePoll.Unchanged]. A manager that counts no changes responds at once, with Change 0.
 //
-// A connection that fails is not replaced: its end is news for the caller. A canceled glance costs no connection.
+// A connection that fails is not replaced, because the caller must learn of the failure. Canceling a poll does not
+// close its connection.
 func (c *Client) PollChanges(ctx context.Context, peer Peer, change int64) (ag.ChangePoll, error) {
-	var g ag.ChangePoll
+	var poll ag.ChangePoll
 	err := c.getJSON(ctx, peer, getRequest{
 		target:     PathStatus + "?" + changeParameter + "=" + strconv.FormatInt(change, 10),
 		isLongPoll: true,
-	}, &g)
+	}, &poll)
 
-	return g, err
+	return poll, err
 }
 
-// handleStatus answers with the whole status, or with a glance.
+// handleStatus responds with the whole status or, if the request has changeParameter, to a change poll.
 func (s *Server) handleStatus(w http.ResponseWriter, r *http.Request) {
 	if s.authorizeCaller(w, r) == "" {
 		return
@@ -51,7 +52,7 @@ func (s *Server) handleStatus(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, s.Handler.PollChanges(r.Context(), change))
 }
 
-// Counter is the number of changes behind [Handler.Glance]. It begins at 1.
+// Counter counts the changes for [Handler.PollChanges], and lets callers wait for the next one. It begins at 1.
 type Counter struct {
 	nonce string
 	now   func() time.Duration
@@ -63,7 +64,8 @@ type Counter struct {
 	wakeUp chan struct{}
 }
 
-// NewCounter returns the counter of the run nonce, whose monotonic clock is now. Its reading is stale until Measured.
+// NewCounter returns a counter for the run of the instance manager that nonce identifies. now is a monotonic clock. The
+// reading counts as stale until Measured is called.
 func NewCounter(nonce string, now func() time.Duration) *Counter {
 	return &Counter{
 		nonce:      nonce,
@@ -74,7 +76,7 @@ func NewCounter(nonce string, now func() time.Duration) *Counter {
 	}
 }
 
-// Raise counts a change, and ends the glances that wait.
+// Raise counts a change, and ends the change polls that wait.
 func (c *Counter) Raise() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -95,35 +97,41 @@ func (c *Counter) Measured(at time.Duration) {
 	c.wakeWaiters()
 }
 
-// Now returns the number without waiting.
+// Now returns the current count without waiting.
 func (c *Counter) Now() ag.ChangePoll {
 	g, _ := c.readState()
 	return g
 }
 
-func (c *Counter) readState() (_ ag.ChangePoll, news <-chan struct{}) {
+// readState returns the current count, and a channel that is closed at the next change or reading.
+func (c *Counter) readState() (_ ag.ChangePoll, wakeUp <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
 	return ag.ChangePoll{Nonce: c.nonce, Change: c.change, MeasuredAgo: c.now() - c.measuredAt}, c.wakeUp
 }
 
-// Wait does what [Handler.Glance] promises. A reading in the second half of the hold ends it, so that the answers leave
-// right after the readings, when the process is awake anyway.
+// Wait blocks as [Handler.PollChanges] describes. A reading in the second half of ag.ChangePollHold also ends the wait,
+// so that responses are sent right after the readings, when the process is awake anyway.
 func (c *Counter) Wait(ctx context.Context, change int64) ag.ChangePoll {
-	for began := c.now(); ; {
-		g, news := c.readState()
+	began := c.now()
+	for {
+		poll, wakeUp := c.readState()
 
-		held := c.now() - began
-		wait := min(ag.ChangePollHold-held, ag.ChangePollMaxAge-g.MeasuredAgo)
-		if g.Change != change || wait <= 0 || held-g.MeasuredAgo >= ag.ChangePollHold/2 || ctx.Err() != nil {
-			return g
+		waited := c.now() - began
+		remaining := min(ag.ChangePollHold-waited, ag.ChangePollMaxAge-poll.MeasuredAgo)
+		changed := poll.Change != change
+
+		measuredInSecondHalf := waited-poll.MeasuredAgo >= ag.ChangePollHold/2
+		isDue := remaining <= 0 || measuredInSecondHalf
+		if changed || isDue || ctx.Err() != nil {
+			return poll
 		}
 
-		timer := time.NewTimer(wait)
+		timer := time.NewTimer(remaining)
 		select {
 		case <-timer.C:
-		case <-news:
+		case <-wakeUp:
 		case <-ctx.Done():
 		}
 

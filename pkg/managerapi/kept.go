@@ -10,9 +10,10 @@ import (
 const (
 	// idleTimeout is how long a manager keeps a connection without a request. Releases before 0.3.0 keep it for 30 s.
 	idleTimeout = 2 * time.Minute
-	// maxIdleTime is how long the client relies on that. It exceeds the time between two passes over a resting group.
+	// maxIdleTime is how long the client keeps an idle connection. It is shorter than idleTimeout, and longer than the
+	// time between two passes over an idle group.
 	maxIdleTime = 100 * time.Second
-	// maxIdlePerPod: one connection for glances, and one for a pass that begins while a glance is held.
+	// maxIdlePerPod allows one connection for change polls, and one for a pass that begins while a poll is waiting.
 	maxIdlePerPod = 2
 )
 
@@ -26,33 +27,35 @@ type Kept struct {
 	closed  bool
 }
 
-// takeIdle returns the connection that was used last, or nil. One that was verified with other roots is not used again.
+// takeIdle removes and returns the most recently used connection to peer, or nil. It closes those that have expired or
+// were verified with other root certificates.
 func (k *Kept) takeIdle(peer Peer, roots *x509.CertPool) *conn {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
 	for list := k.idle[peer]; len(list) > 0; {
-		c := list[len(list)-1]
+		connection := list[len(list)-1]
 		list = slices.Delete(list, len(list)-1, len(list))
 		k.idle[peer] = list
 
-		if c.isUsable(time.Now()) && (c.roots == roots || c.roots.Equal(roots)) {
-			c.roots = roots
-			return c
+		if connection.isUsable(time.Now()) && (connection.roots == roots || connection.roots.Equal(roots)) {
+			connection.roots = roots
+			return connection
 		}
 
-		c.close()
+		connection.close()
 	}
 
 	return nil
 }
 
-func (k *Kept) putIdle(peer Peer, c *conn) {
+// putIdle keeps a connection for reuse, or closes it if it cannot be reused or enough are kept.
+func (k *Kept) putIdle(peer Peer, connection *conn) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	if k.closed || c.mustClose || len(k.idle[peer]) >= maxIdlePerPod {
-		c.close()
+	if k.closed || connection.mustClose || len(k.idle[peer]) >= maxIdlePerPod {
+		connection.close()
 		return
 	}
 
@@ -60,9 +63,9 @@ func (k *Kept) putIdle(peer Peer, c *conn) {
 		k.idle = map[Peer][]*conn{}
 	}
 
-	c.lastUsed = time.Now()
+	connection.lastUsed = time.Now()
 
-	k.idle[peer] = append(k.idle[peer], c)
+	k.idle[peer] = append(k.idle[peer], connection)
 	if k.sweeper == nil {
 		k.sweeper = time.AfterFunc(maxIdleTime, k.closeExpired)
 	}
@@ -79,7 +82,8 @@ func (k *Kept) closeIdle(peer Peer) {
 	k.closeIf(peer, func(*conn) bool { return true })
 }
 
-// closeExpired closes the connections to pods that are no longer asked.
+// closeExpired closes the connections that are too old or were idle for too long, such as those to pods that are no
+// longer asked. It schedules itself again while any remain.
 func (k *Kept) closeExpired() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -95,9 +99,10 @@ func (k *Kept) closeExpired() {
 	}
 }
 
-func (k *Kept) closeIf(peer Peer, done func(*conn) bool) {
+// closeIf closes and removes the idle connections to peer that shouldClose selects. The caller must hold k.mu.
+func (k *Kept) closeIf(peer Peer, shouldClose func(*conn) bool) {
 	list := slices.DeleteFunc(k.idle[peer], func(c *conn) bool {
-		if !done(c) {
+		if !shouldClose(c) {
 			return false
 		}
 

@@ -8,45 +8,47 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// maxProblem bounds a text that may be about each of hundreds of databases. An operator of release 0.1.0 takes a
-// manager for silent whose answer is longer than 64 KiB, and a condition has room for 32.
+// maxProblem limits a text that may mention each of hundreds of databases. An operator of release 0.1.0 treats a
+// manager as unreachable if its response is longer than 64 KiB, and a condition has room for 32 KiB.
 const maxProblem = 4000
 
-// truncateStatus is a status that every release can read.
-func truncateStatus(m ag.ManagerStatus) ag.ManagerStatus {
-	m.Archive = truncateBackupProblems(m.Archive)
-	if m.Objects == nil || len(m.Objects.Problem) <= maxProblem {
-		return m
+// truncateStatus shortens the problems in a status, so that the operator of every release can read it.
+func truncateStatus(status ag.ManagerStatus) ag.ManagerStatus {
+	status.Archive = truncateBackupProblems(status.Archive)
+	if status.Objects == nil || len(status.Objects.Problem) <= maxProblem {
+		return status
 	}
 
-	objects := *m.Objects
+	objects := *status.Objects
 	objects.Problem = strings.ToValidUTF8(objects.Problem[:maxProblem], "") + " …"
-	m.Objects = &objects
+	status.Objects = &objects
 
-	return m
+	return status
 }
 
 // maxBackupProblems bounds the problems of backups as JSON, in which each character of a name can take six bytes.
 const maxBackupProblems = 16 << 10
 
-// truncateBackupProblems counts, instead of listing, the problems that do not fit.
-func truncateBackupProblems(s *backup.Summary) *backup.Summary {
-	if s == nil {
+// truncateBackupProblems returns the summary with only as many problems as fit into maxBackupProblems, but at least
+// one. It counts the others in MoreProblems, and does not change its argument.
+func truncateBackupProblems(summary *backup.Summary) *backup.Summary {
+	if summary == nil {
 		return nil
 	}
 
 	size := 0
-	for i, p := range s.Problems {
-		text, _ := json.Marshal(p) // cannot fail
+	for i, problem := range summary.Problems {
+		text, _ := json.Marshal(problem) // cannot fail
 
 		size += len(text)
 		if size > maxBackupProblems && i > 0 {
-			short := *s
-			short.Problems, short.MoreProblems = s.Problems[:i], s.MoreProblems+len(s.Problems)-i
+			short := *summary
+			short.Problems = summary.Problems[:i]
+			short.MoreProblems = summary.MoreProblems + len(summary.Problems) - i
 
 			return &short
 		}
 	}
 
-	return s
+	return summary
 }

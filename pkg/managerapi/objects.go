@@ -18,24 +18,25 @@ const PathObjects = "/v1/objects"
 // maxObjects bounds that list.
 const maxObjects = 16 << 20
 
-// ObjectsRequest asks for a list that is newer than the one at hand.
+// ObjectsRequest asks for a list that is newer than the one that the caller has.
 type ObjectsRequest struct {
-	// Epoch is the highest one that the speaker knows.
+	// Epoch is the highest one that the caller knows.
 	Epoch int64
-	// Revision of the list that it has carried out; empty when there is none.
+	// Revision is that of the list which the caller has applied, or empty if there is none.
 	Revision string
 	// Fresh asks for a list that is read now.
 	Fresh bool
 }
 
-// handleObjects answers a replica. The list holds password hashes: not even the controller gets it.
+// handleObjects sends the list of server objects to a replica. The list holds password hashes, so not even the
+// controller gets it.
 func (s *Server) handleObjects(w http.ResponseWriter, r *http.Request) {
-	who := s.authorizeCaller(w, r)
-	if who == "" {
+	caller := s.authorizeCaller(w, r)
+	if caller == "" {
 		return
 	}
 
-	if who == ControllerName {
+	if caller == ControllerName {
 		writeError(w, http.StatusForbidden, errors.New("only replicas of the group may ask for its server objects"))
 		return
 	}
@@ -46,7 +47,7 @@ func (s *Server) handleObjects(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	list, err := s.Handler.Objects(r.Context(), who, ObjectsRequest{
+	list, err := s.Handler.Objects(r.Context(), caller, ObjectsRequest{
 		Epoch:    epoch,
 		Revision: r.URL.Query().Get("revision"),
 		Fresh:    r.URL.Query().Has("fresh"),
@@ -62,7 +63,7 @@ func (s *Server) handleObjects(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// Follower asks one manager again and again, on one connection. It is not for concurrent use.
+// Follower repeatedly requests the server objects of one manager, on one connection. It is not safe for concurrent use.
 type Follower struct {
 	Client    *Client
 	peer      Peer
@@ -77,14 +78,16 @@ func (f *Follower) Close() {
 	}
 }
 
-// Objects gives the manager's list, or nil when it is still that of r. After an error the next call connects again.
-func (f *Follower) Objects(ctx context.Context, peer Peer, r ObjectsRequest) (list []byte, err error) {
+// Objects returns the manager's list, or nil if request.Revision is still current. After an error the next call
+// connects again.
+func (f *Follower) Objects(ctx context.Context, peer Peer, request ObjectsRequest) (list []byte, err error) {
 	if f.transport == nil || f.peer != peer {
 		f.Close()
-		f.peer, f.transport = peer, &http.Transport{MaxIdleConns: 1, DialTLSContext: f.Client.newDialer(peer)}
+		f.peer = peer
+		f.transport = &http.Transport{MaxIdleConns: 1, DialTLSContext: f.Client.newDialer(peer)}
 	}
 
-	list, err = f.requestObjects(ctx, peer, r)
+	list, err = f.requestObjects(ctx, peer, request)
 	if err != nil {
 		f.Close()
 		return nil, fmt.Errorf("ask the manager of %s (%s): %w", peer.Name, PathObjects, err)
@@ -93,9 +96,9 @@ func (f *Follower) Objects(ctx context.Context, peer Peer, r ObjectsRequest) (li
 	return list, nil
 }
 
-func (f *Follower) requestObjects(ctx context.Context, peer Peer, r ObjectsRequest) ([]byte, error) {
-	query := url.Values{"epoch": {strconv.FormatInt(r.Epoch, 10)}, "revision": {r.Revision}}
-	if r.Fresh {
+func (f *Follower) requestObjects(ctx context.Context, peer Peer, request ObjectsRequest) ([]byte, error) {
+	query := url.Values{"epoch": {strconv.FormatInt(request.Epoch, 10)}, "revision": {request.Revision}}
+	if request.Fresh {
 		query.Set("fresh", "true")
 	}
 
@@ -113,22 +116,22 @@ func (f *Follower) requestObjects(ctx context.Context, peer Peer, r ObjectsReque
 
 	defer func() { _ = resp.Body.Close() }()
 
-	b, err := io.ReadAll(io.LimitReader(resp.Body, maxObjects+1))
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxObjects+1))
 	switch {
 	case err != nil:
 		return nil, err
-	case len(b) > maxObjects:
+	case len(body) > maxObjects:
 		return nil, fmt.Errorf("the list is longer than %d bytes", maxObjects)
 	case resp.StatusCode == http.StatusNoContent:
 		return nil, nil
 	case resp.StatusCode == http.StatusOK:
-		return b, nil
+		return body, nil
 	}
 
-	var no errorBody
-	if json.Unmarshal(bytes.TrimSpace(b), &no) != nil || no.Error == "" {
-		no.Error = "no reason given"
+	var failure errorBody
+	if json.Unmarshal(bytes.TrimSpace(body), &failure) != nil || failure.Error == "" {
+		failure.Error = "no reason given"
 	}
 
-	return nil, &StatusError{Status: resp.StatusCode, Message: no.Error}
+	return nil, &StatusError{Status: resp.StatusCode, Message: failure.Error}
 }

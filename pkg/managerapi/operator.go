@@ -8,19 +8,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// levelHeader is on every question: the level of the instance managers that the speaker's release puts into new
-// pods. Release 0.1.0 does not send it.
+// levelHeader is sent with every request. It has the level of the instance managers that the caller's release puts into
+// new pods. Release 0.1.0 does not send it.
 const levelHeader = "Kubectl-Mssql-Manager-Level"
 
-// recordOperatorLevel remembers what the next pods get, by the newest question of the operator: after a return to
-// release 0.1.0 its instance managers follow those of later ones.
+// recordOperatorLevel remembers, from the operator's latest request, which instance manager new pods get. After a
+// downgrade to release 0.1.0, that release's instance managers replace those of later releases.
 func (s *Server) recordOperatorLevel(r *http.Request) {
 	level, err := strconv.Atoi(r.Header.Get(levelHeader))
 	s.nextPodsAreOld.Store(err != nil || ag.Level(level) < ag.LevelTasks)
 }
 
-// refuseStepAside refuses a replica that is about to stop. The next manager on its volume would not know that its
-// databases were suspended for the stop, and they would stay so until a person resumes them.
+// refuseStepAside returns the answer that keeps a stopping replica synchronous when its next pod gets an old instance
+// manager. That manager would not know that the databases were suspended for the stop, so they would stay suspended
+// until a user resumes them.
 func refuseStepAside(replica string) ag.TaskAnswer {
 	return ag.TaskAnswer{
 		State: ag.TaskRefused,

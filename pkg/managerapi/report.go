@@ -29,10 +29,10 @@ const PathRestorePlan = "/restore-plan"
 // null, never zero.
 type Report struct {
 	Replica string `json:"replica"`
-	// Version and Level of the manager, as in ag.Manager; absent at level 0.
+	// Version and Level of the manager, as in ag.ManagerStatus; absent at level 0.
 	Version string   `json:"version,omitempty"`
 	Level   ag.Level `json:"level,omitempty"`
-	// Server as the supervisor sees the process; see ag.Manager.
+	// Server is the state of the process as the supervisor sees it; see ag.ManagerStatus.
 	Server string `json:"server"`
 	// Product is absent until it was read, and below level 3.
 	Product *ag.Product `json:"product,omitempty"`
@@ -43,7 +43,7 @@ type Report struct {
 	Follows          string `json:"follows"`
 	Sequence         int64  `json:"sequence"`
 	RequiredToCommit *int32 `json:"requiredToCommit"`
-	// Holder: this run holds the Lease. Epoch is the highest that it has seen.
+	// Holder is true if this run holds the Lease. Epoch is the highest that it has seen.
 	Holder                bool     `json:"holder"`
 	Epoch                 int64    `json:"epoch"`
 	LeaseRemainingSeconds *float64 `json:"leaseRemainingSeconds"`
@@ -67,7 +67,7 @@ type Report struct {
 	Volumes []ag.VolumeUse `json:"volumes,omitempty"`
 	// Backups is absent below level 3.
 	Backups *backup.Summary `json:"backups,omitempty"`
-	// Uploading is as in ag.Manager.
+	// Uploading is as in ag.ManagerStatus.
 	Uploading bool `json:"uploading,omitempty"`
 	// KeyVersion is the newest one in the pod's keytab. It is absent without a keytab.
 	KeyVersion int64 `json:"keyVersion,omitempty"`
@@ -100,7 +100,7 @@ type Copy struct {
 type Seeding struct {
 	Replica  string `json:"replica"`
 	Database string `json:"database"`
-	// Source: this server sends.
+	// Source is true if this server sends the database.
 	Source bool `json:"source"`
 	// State in SQL Server's words: CHECK_IF_SEEDING_NEEDED, SEEDING, CATCHUP, COMPLETED, FAILED.
 	State       string     `json:"state"`
@@ -108,52 +108,52 @@ type Seeding struct {
 	Attempts    int64      `json:"attempts"`
 	StartedAt   *time.Time `json:"startedAt"`
 	CompletedAt *time.Time `json:"completedAt"`
-	// Of a stream that runs now; null otherwise.
+	// The remaining fields describe a transfer that is in progress, and are null otherwise.
 	TransferredBytes *int64     `json:"transferredBytes"`
 	SizeBytes        *int64     `json:"sizeBytes"`
 	BytesPerSecond   *int64     `json:"bytesPerSecond"`
 	EstimatedAt      *time.Time `json:"estimatedAt"`
 }
 
-// Lag is how far the named replica is behind by this server's words, with the function
-// that bounds the loss of a forced failover.
+// Lag returns how far a replica is behind, as this server reports it. It uses the same function that bounds the data
+// loss of a forced failover.
 func (r Report) Lag(replica string) (seconds int64, known bool) {
 	var copies []ag.Database
-	for _, c := range r.CopiesOf(replica) {
-		d := ag.Database{Name: c.Database, LagUnknown: c.LagSeconds == nil}
-		if c.LagSeconds != nil {
-			d.LagSeconds = *c.LagSeconds
+	for _, databaseCopy := range r.CopiesOf(replica) {
+		database := ag.Database{Name: databaseCopy.Database, LagUnknown: databaseCopy.LagSeconds == nil}
+		if databaseCopy.LagSeconds != nil {
+			database.LagSeconds = *databaseCopy.LagSeconds
 		}
 
-		copies = append(copies, d)
+		copies = append(copies, database)
 	}
 
 	return ag.WorstLag(copies)
 }
 
-// Outage estimates a move from this server, the primary, to the target.
+// Outage estimates the downtime of a switchover from this server, the primary, to the target.
 func (r Report) Outage(target string) ag.Outage {
 	var copies []ag.Database
-	for _, c := range r.CopiesOf(target) {
-		d := ag.Database{RedoRateKB: c.RedoRate >> 10, RedoUnknown: c.RedoQueue == nil}
-		if c.RedoQueue != nil {
-			d.RedoQueueKB = *c.RedoQueue >> 10
+	for _, databaseCopy := range r.CopiesOf(target) {
+		database := ag.Database{RedoRateKB: databaseCopy.RedoRate >> 10, RedoUnknown: databaseCopy.RedoQueue == nil}
+		if databaseCopy.RedoQueue != nil {
+			database.RedoQueueKB = *databaseCopy.RedoQueue >> 10
 		}
 
-		copies = append(copies, d)
+		copies = append(copies, database)
 	}
 
 	return ag.EstimateOutage(target, copies, r.Backlog)
 }
 
-// CopiesOf are the copies on one replica.
+// CopiesOf returns the databases of one replica.
 func (r Report) CopiesOf(replica string) []Copy {
-	var out []Copy
+	var copies []Copy
 	for _, c := range r.Copies {
 		if c.Replica == replica {
-			out = append(out, c)
+			copies = append(copies, c)
 		}
 	}
 
-	return out
+	return copies
 }

@@ -38,53 +38,65 @@ func (q PlanQuery) Values() url.Values {
 const maxName = 4 * 128
 
 // ParsePlanQuery is the reverse of [PlanQuery.Values].
-func ParsePlanQuery(v url.Values) (PlanQuery, error) {
-	q := PlanQuery{Archive: v.Get("archive"), Database: v.Get("database"), Name: v.Get("name"), Backup: v.Get("backup")}
-	if q.Database == "" || max(len(q.Archive), len(q.Database), len(q.Name), len(q.Backup)) > maxName {
-		return q, errors.New("expected a database, and names of at most 128 characters")
+func ParsePlanQuery(values url.Values) (PlanQuery, error) {
+	query := PlanQuery{
+		Archive:  values.Get("archive"),
+		Database: values.Get("database"),
+		Name:     values.Get("name"),
+		Backup:   values.Get("backup"),
+	}
+	if query.Database == "" ||
+		max(len(query.Archive), len(query.Database), len(query.Name), len(query.Backup)) > maxName {
+		return query, errors.New("expected a database, and names of at most 128 characters")
 	}
 
-	if at := v.Get("at"); at != "" {
+	if at := values.Get("at"); at != "" {
 		var err error
-		if q.At, err = time.Parse(time.RFC3339, at); err != nil {
-			return q, fmt.Errorf("expected a time in RFC 3339, got %.40q", at)
+		if query.At, err = time.Parse(time.RFC3339, at); err != nil {
+			return query, fmt.Errorf("expected a time in RFC 3339, got %.40q", at)
 		}
 	}
 
-	return q, nil
+	return query, nil
 }
 
-func validateRestore(t *ag.RestoreTask) error {
+func validateRestore(task *ag.RestoreTask) error {
 	switch {
-	case t == nil || t.Identity == "":
+	case task == nil || task.Identity == "":
 		return errors.New("task: restore.identity is required")
-	case t.Cancel:
+	case task.Cancel:
 		return nil
-	case t.Import != nil &&
-		(t.Name == "" || t.Outcome != ag.RestoreOrdinary || (t.Import.Follow && t.Source.Store == nil)):
-		return errors.New("task: restore.import needs restore.name, the outcome Ordinary, and a store to follow")
-	case t.Import != nil:
-		return nil
-	case t.Name == "" || t.Source.Database == "":
+	case task.Import != nil:
+		return validateImport(task)
+	case task.Name == "" || task.Source.Database == "":
 		return errors.New("task: restore.name and restore.source.database are required")
-	case t.Outcome != ag.RestoreBeside && t.Outcome != ag.RestoreOrdinary && t.Outcome != ag.RestoreCopy:
-		return fmt.Errorf("task: restore.outcome %q is unknown", t.Outcome)
-	case t.Source.Store != nil && t.Source.Archive == "":
+	case task.Outcome != ag.RestoreBeside && task.Outcome != ag.RestoreOrdinary && task.Outcome != ag.RestoreCopy:
+		return fmt.Errorf("task: restore.outcome %q is unknown", task.Outcome)
+	case task.Source.Store != nil && task.Source.Archive == "":
 		return errors.New("task: restore.source.archive is required with a store")
 	}
 
 	return nil
 }
 
-func validateRecover(t *ag.RecoverTask) error {
+func validateImport(task *ag.RestoreTask) error {
+	followsWithoutStore := task.Import.Follow && task.Source.Store == nil
+	if task.Name == "" || task.Outcome != ag.RestoreOrdinary || followsWithoutStore {
+		return errors.New("task: restore.import needs restore.name, the outcome Ordinary, and a store to follow")
+	}
+
+	return nil
+}
+
+func validateRecover(task *ag.RecoverTask) error {
 	switch {
-	case t == nil:
+	case task == nil:
 		return errors.New("task: recover.step is required")
-	case t.Step == ag.RecoverCheck, t.Step == ag.RecoverFinish:
+	case task.Step == ag.RecoverCheck, task.Step == ag.RecoverFinish:
 		return nil
-	case t.Step != ag.RecoverRestore && t.Step != ag.RecoverCertificates:
-		return fmt.Errorf("task: recover.step %q is unknown", t.Step)
-	case t.Store == nil || (t.From.Archive == "") == (t.From.Server == ""):
+	case task.Step != ag.RecoverRestore && task.Step != ag.RecoverCertificates:
+		return fmt.Errorf("task: recover.step %q is unknown", task.Step)
+	case task.Store == nil || (task.From.Archive == "") == (task.From.Server == ""):
 		return errors.New("task: recover.store and one of recover.from.archive and recover.from.server are required")
 	}
 

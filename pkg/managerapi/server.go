@@ -19,27 +19,27 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Handler is the manager behind the protocol. Answers must be given from
-// memory or the local disk: a caller waits about a second.
+// Handler is the instance manager behind the protocol. It must respond from memory or the local disk, because a caller
+// waits only about a second.
 type Handler interface {
 	Status(ctx context.Context) ag.ManagerStatus
-	// PollChanges is the one answer that is held back: until the number of changes differs from change, the reading is
-	// stale, ctx ends, or ag.GlanceHold has passed. See [Counter].
+	// PollChanges is the only call that delays its response. It waits until the count of changes differs from change,
+	// the last reading is stale, ctx ends, or ag.ChangePollHold has passed. See [Counter].
 	PollChanges(ctx context.Context, change int64) ag.ChangePoll
 	Seal(ctx context.Context, r SealRequest) (SealAnswer, error)
 	Failsafe(ctx context.Context, r FailsafeRequest) (FailsafeAnswer, error)
 	Seen(ctx context.Context, s Seen) error
-	// Task begins a task, or tells how far it is.
+	// Task begins a task, or reports its progress.
 	Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error)
-	// Databases are those that it remembers.
+	// Databases returns the stored record of the group's databases.
 	Databases(ctx context.Context) ag.DatabaseRecord
-	// Database asks the server itself.
+	// Database queries SQL Server for what it has under a name.
 	Database(ctx context.Context, r DatabaseRequest) (ag.PeerDatabase, error)
-	// BackupFacts asks the server itself, too.
+	// BackupFacts queries SQL Server for its databases and other software's backups of them.
 	BackupFacts(ctx context.Context) (BackupFacts, error)
-	// StrayFiles asks the server itself, and renews the list in the status.
+	// StrayFiles queries SQL Server for files outside the volumes, and updates the list in the status.
 	StrayFiles(ctx context.Context) (StrayFiles, error)
-	// Objects gives a replica the list of server objects as JSON, or nil when it has that one.
+	// Objects gives a replica the list of server objects as JSON, or nil if its own list is current.
 	Objects(ctx context.Context, replica string, r ObjectsRequest) ([]byte, error)
 }
 
@@ -48,21 +48,21 @@ type errorBody struct {
 	Error string `json:"error"`
 }
 
-// Server answers until its context ends.
+// Server serves the protocol to the controller and the other replicas.
 type Server struct {
 	Handler     Handler
 	Credentials Credentials
-	// Replicas are the names that may speak besides the controller, and with them those of replicas that
-	// are added later: a manager keeps running when its group grows.
+	// Replicas are the names that may call besides the controller. The same names with other ordinals may call too,
+	// because a manager keeps running when its group grows.
 	Replicas []string
 	Log      *slog.Logger
 
-	// nextPodsAreOld: the next pods get the instance manager of release 0.1.0; see note.
+	// nextPodsAreOld is true if new pods get the instance manager of release 0.1.0. See recordOperatorLevel.
 	nextPodsAreOld atomic.Bool
 }
 
-// Serve accepts on l, which it closes, until ctx ends.
-func (s *Server) Serve(ctx context.Context, l net.Listener) error {
+// Serve accepts connections until ctx ends, and then closes the listener.
+func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	srv := &http.Server{
 		Handler:           s.newMux(),
 		ReadHeaderTimeout: 2 * time.Second,
@@ -76,7 +76,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	stop := context.AfterFunc(ctx, func() { _ = srv.Close() })
 	defer stop()
 
-	err := srv.Serve(tls.NewListener(l, serverConfig(s.Credentials)))
+	err := srv.Serve(tls.NewListener(listener, serverConfig(s.Credentials)))
 	if errors.Is(err, http.ErrServerClosed) && ctx.Err() != nil {
 		return nil
 	}
@@ -87,89 +87,105 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 func (s *Server) newMux() *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+PathStatus, s.handleStatus)
-	mux.HandleFunc("GET "+PathDatabases, func(w http.ResponseWriter, r *http.Request) {
-		if s.authorizeCaller(w, r) != "" {
-			writeJSON(w, s.Handler.Databases(r.Context()))
-		}
-	})
-	mux.HandleFunc("POST "+PathDatabase, func(w http.ResponseWriter, r *http.Request) {
-		if s.authorizeCaller(w, r) != "" {
-			serveJSON(w, r, s.Handler.Database)
-		}
-	})
-	mux.HandleFunc("POST "+PathSeal, func(w http.ResponseWriter, r *http.Request) {
-		who := s.authorizeCaller(w, r)
-		if who == "" {
-			return
-		}
-
-		if who != ControllerName {
-			writeError(w, http.StatusForbidden,
-				fmt.Errorf("only %s can stop the support for a primary, not %s", ControllerName, who))
-
-			return
-		}
-
-		serveJSON(w, r, func(ctx context.Context, q SealRequest) (SealAnswer, error) {
-			a, err := s.Handler.Seal(ctx, q)
-			a.Manager = truncateStatus(a.Manager)
-
-			return a, err
-		})
-	})
-	mux.HandleFunc("POST "+PathFailsafe, func(w http.ResponseWriter, r *http.Request) {
-		who := s.authorizeCaller(w, r)
-		if who == "" {
-			return
-		}
-
-		serveJSON(w, r, func(ctx context.Context, q FailsafeRequest) (FailsafeAnswer, error) {
-			if who != q.Holder.Replica {
-				return FailsafeAnswer{}, forbiddenError(
-					fmt.Sprintf("%s is not allowed to ask for %s", who, q.Holder.Replica),
-				)
-			}
-
-			return s.Handler.Failsafe(ctx, q)
-		})
-	})
-	mux.HandleFunc("POST "+PathSeen, func(w http.ResponseWriter, r *http.Request) {
-		if s.authorizeCaller(w, r) == "" {
-			return
-		}
-
-		serveJSON(w, r, func(ctx context.Context, q Seen) (struct{}, error) {
-			return struct{}{}, s.Handler.Seen(ctx, q)
-		})
-	})
+	mux.HandleFunc("GET "+PathDatabases, s.handleDatabases)
+	mux.HandleFunc("POST "+PathDatabase, s.handleDatabase)
+	mux.HandleFunc("POST "+PathSeal, s.handleSeal)
+	mux.HandleFunc("POST "+PathFailsafe, s.handleFailsafe)
+	mux.HandleFunc("POST "+PathSeen, s.handleSeen)
 	mux.HandleFunc("GET "+PathBackupFacts, s.handleBackupFacts)
 	mux.HandleFunc("GET "+PathStrayFiles, s.handleStrayFiles)
 	mux.HandleFunc("GET "+PathObjects, s.handleObjects)
-	mux.HandleFunc("POST "+PathTask, func(w http.ResponseWriter, r *http.Request) {
-		who := s.authorizeCaller(w, r)
-		if who == "" {
-			return
-		}
-
-		serveJSON(w, r, func(ctx context.Context, q taskRequest) (ag.TaskAnswer, error) {
-			if who != ControllerName && (q.Kind != ag.TaskStepAside || who != q.Aside.Replica) {
-				return ag.TaskAnswer{}, forbiddenError(
-					fmt.Sprintf("only %s is allowed to ask for %s, not %s", ControllerName, q.Kind, who),
-				)
-			}
-
-			if who != ControllerName && s.nextPodsAreOld.Load() {
-				return refuseStepAside(who), nil
-			}
-
-			return s.Handler.Task(ctx, ag.Task(q))
-		})
-	})
+	mux.HandleFunc("POST "+PathTask, s.handleTask)
 
 	return mux
 }
 
-// authorizeCaller returns the name of who asks, or answers 403 and returns "".
+func (s *Server) handleDatabases(w http.ResponseWriter, r *http.Request) {
+	if s.authorizeCaller(w, r) != "" {
+		writeJSON(w, s.Handler.Databases(r.Context()))
+	}
+}
+
+func (s *Server) handleDatabase(w http.ResponseWriter, r *http.Request) {
+	if s.authorizeCaller(w, r) != "" {
+		serveJSON(w, r, s.Handler.Database)
+	}
+}
+
+// handleSeal serves a [SealRequest], which only the controller may send.
+func (s *Server) handleSeal(w http.ResponseWriter, r *http.Request) {
+	caller := s.authorizeCaller(w, r)
+	if caller == "" {
+		return
+	}
+
+	if caller != ControllerName {
+		writeError(w, http.StatusForbidden,
+			fmt.Errorf("only %s can stop the support for a primary, not %s", ControllerName, caller))
+
+		return
+	}
+
+	serveJSON(w, r, func(ctx context.Context, request SealRequest) (SealAnswer, error) {
+		answer, err := s.Handler.Seal(ctx, request)
+		answer.Manager = truncateStatus(answer.Manager)
+
+		return answer, err
+	})
+}
+
+// handleFailsafe serves a [FailsafeRequest], which a replica may send only on its own behalf.
+func (s *Server) handleFailsafe(w http.ResponseWriter, r *http.Request) {
+	caller := s.authorizeCaller(w, r)
+	if caller == "" {
+		return
+	}
+
+	serveJSON(w, r, func(ctx context.Context, request FailsafeRequest) (FailsafeAnswer, error) {
+		if caller != request.Holder.Replica {
+			return FailsafeAnswer{}, forbiddenError(
+				fmt.Sprintf("%s is not allowed to ask for %s", caller, request.Holder.Replica),
+			)
+		}
+
+		return s.Handler.Failsafe(ctx, request)
+	})
+}
+
+func (s *Server) handleSeen(w http.ResponseWriter, r *http.Request) {
+	if s.authorizeCaller(w, r) == "" {
+		return
+	}
+
+	serveJSON(w, r, func(ctx context.Context, seen Seen) (struct{}, error) {
+		return struct{}{}, s.Handler.Seen(ctx, seen)
+	})
+}
+
+// handleTask serves a task. The controller may request any task, and a replica only that it steps aside itself.
+func (s *Server) handleTask(w http.ResponseWriter, r *http.Request) {
+	caller := s.authorizeCaller(w, r)
+	if caller == "" {
+		return
+	}
+
+	serveJSON(w, r, func(ctx context.Context, task taskRequest) (ag.TaskAnswer, error) {
+		if caller != ControllerName && (task.Kind != ag.TaskStepAside || caller != task.Aside.Replica) {
+			return ag.TaskAnswer{}, forbiddenError(
+				fmt.Sprintf("only %s is allowed to ask for %s, not %s", ControllerName, task.Kind, caller),
+			)
+		}
+
+		if caller != ControllerName && s.nextPodsAreOld.Load() {
+			return refuseStepAside(caller), nil
+		}
+
+		return s.Handler.Task(ctx, ag.Task(task))
+	})
+}
+
+// authorizeCaller returns the caller's name from its client certificate. If the caller is neither the controller nor a
+// replica, it responds with 403 and returns "".
 func (s *Server) authorizeCaller(w http.ResponseWriter, r *http.Request) string {
 	if r.TLS == nil || len(r.TLS.PeerCertificates) == 0 {
 		writeError(w, http.StatusForbidden, errors.New("a client certificate is required"))
@@ -191,17 +207,18 @@ func (s *Server) authorizeCaller(w http.ResponseWriter, r *http.Request) string 
 	return ""
 }
 
-// isReplica tells whether a name differs from that of a known replica in its ordinal at most. The certificate
-// is of the group's own authority, which signs for replicas that exist.
+// isReplica reports whether name is that of a known replica, or differs from one only in its ordinal. That is enough
+// because the group's certificate authority signs only for replicas that exist.
 func (s *Server) isReplica(name string) bool {
-	resource, ordinal := splitOrdinal(name)
+	resource, hasOrdinal := splitOrdinal(name)
 
 	return slices.ContainsFunc(s.Replicas, func(known string) bool {
-		of, _ := splitOrdinal(known)
-		return name == known || (ordinal && of == resource)
+		knownResource, _ := splitOrdinal(known)
+		return name == known || (hasOrdinal && knownResource == resource)
 	})
 }
 
+// splitOrdinal returns "demo" for "demo-1". ok is false if the name does not end in an ordinal.
 func splitOrdinal(replica string) (resource string, ok bool) {
 	i := strings.LastIndexByte(replica, '-')
 	if i < 0 {
@@ -213,41 +230,42 @@ func splitOrdinal(replica string) (resource string, ok bool) {
 	return replica[:i], err == nil
 }
 
+// forbiddenError is an error that serveJSON sends with status 403.
 type forbiddenError string
 
 func (f forbiddenError) Error() string { return string(f) }
 
-// serveJSON decodes one request, asks the handler and writes its answer.
+// serveJSON decodes and validates one request, passes it to handle, and writes the response.
 func serveJSON[Q interface{ Validate() error }, A any](w http.ResponseWriter, r *http.Request,
 	handle func(context.Context, Q) (A, error),
 ) {
-	var q Q
+	var request Q
 
 	limit := int64(maxBody)
 	if r.URL.Path == PathTask {
 		limit = maxTask
 	}
 
-	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, limit))
-	if err := dec.Decode(&q); err != nil {
+	decoder := json.NewDecoder(http.MaxBytesReader(w, r.Body, limit))
+	if err := decoder.Decode(&request); err != nil {
 		writeError(w, http.StatusBadRequest, fmt.Errorf("read the request: %w", err))
 		return
 	}
 
-	if err := q.Validate(); err != nil {
+	if err := request.Validate(); err != nil {
 		writeError(w, http.StatusBadRequest, err)
 		return
 	}
 
-	a, err := handle(r.Context(), q)
-	var no forbiddenError
+	response, err := handle(r.Context(), request)
+	var forbidden forbiddenError
 	switch {
-	case errors.As(err, &no):
+	case errors.As(err, &forbidden):
 		writeError(w, http.StatusForbidden, err)
 	case err != nil:
 		writeError(w, http.StatusInternalServerError, err)
 	default:
-		writeJSON(w, a)
+		writeJSON(w, response)
 	}
 }
 
@@ -262,7 +280,7 @@ func writeError(w http.ResponseWriter, status int, err error) {
 	_ = json.NewEncoder(w).Encode(errorBody{Error: err.Error()})
 }
 
-// readBoundedBody reads a bounded body.
+// readBoundedBody reads a response's body, and fails if it is longer than maxRecord.
 func readBoundedBody(r io.Reader) ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(r, maxRecord+1))
 	if err != nil {

@@ -44,13 +44,13 @@ type Peer struct {
 	PodUID string
 }
 
-// SealRequest asks a manager to refuse failsafe answers to holders below Epoch
-// (safety rule R22). The seal names the Lease version on which the swap is made.
+// SealRequest asks a manager to refuse failsafe requests from Lease holders below Epoch (safety rule R22). It names the
+// version of the Lease that the controller is about to replace.
 type SealRequest struct {
 	AGUID string `json:"agUID"`
 	Epoch int64  `json:"epoch"`
-	// Version is the Lease's resourceVersion: the seal falls when another version with
-	// an epoch below Epoch is seen.
+	// Version is the Lease's resourceVersion. The seal ends when the manager sees another version with an epoch below
+	// Epoch.
 	Version string `json:"version"`
 }
 
@@ -64,8 +64,8 @@ type SealAnswer struct {
 	Manager ag.ManagerStatus `json:"manager"`
 }
 
-// FailsafeRequest asks another replica's manager whether Holder may go on as
-// primary although the API server does not answer.
+// FailsafeRequest asks another replica's manager whether Holder may stay the primary although the API server does not
+// respond.
 type FailsafeRequest struct {
 	AGUID   string `json:"agUID"`
 	GroupID string `json:"groupID"`
@@ -75,7 +75,7 @@ type FailsafeRequest struct {
 	Lag *ag.LagReport `json:"lag,omitempty"`
 }
 
-// FailsafeAnswer counts as one piece of proof when Granted.
+// FailsafeAnswer counts, if Granted is true, as one replica's confirmation that the holder may stay the primary.
 type FailsafeAnswer struct {
 	Granted bool   `json:"granted"`
 	Reason  string `json:"reason,omitempty"`
@@ -85,13 +85,13 @@ type FailsafeAnswer struct {
 	Later *Seen `json:"later,omitempty"`
 }
 
-// Seen tells the highest epoch and rule number that the speaker knows (R4).
+// Seen carries the highest epoch and rule number that the caller knows (R4).
 type Seen struct {
 	AGUID string `json:"agUID"`
 	Epoch int64  `json:"epoch"`
 	Rule  int64  `json:"rule"`
 	Swaps int64  `json:"swaps,omitempty"`
-	// Holder of that epoch.
+	// Holder is the run that holds the Lease in that epoch.
 	Holder ag.Run `json:"holder"`
 }
 
@@ -102,7 +102,7 @@ type DatabaseRequest struct {
 	Joins bool `json:"joins,omitempty"`
 }
 
-// Validate refuses what no well-meaning peer sends.
+// Validate returns an error if a required field is missing or invalid.
 func (r DatabaseRequest) Validate() error {
 	if r.Name == "" {
 		return fmt.Errorf("database: name is required")
@@ -111,7 +111,7 @@ func (r DatabaseRequest) Validate() error {
 	return nil
 }
 
-// Validate refuses what no well-meaning peer sends.
+// Validate returns an error if a required field is missing or invalid.
 func (r SealRequest) Validate() error {
 	switch {
 	case r.AGUID == "":
@@ -125,7 +125,7 @@ func (r SealRequest) Validate() error {
 	return nil
 }
 
-// Validate refuses what no well-meaning peer sends.
+// Validate returns an error if a required field is missing or invalid.
 func (r FailsafeRequest) Validate() error {
 	switch {
 	case r.AGUID == "":
@@ -139,7 +139,7 @@ func (r FailsafeRequest) Validate() error {
 	return nil
 }
 
-// Validate refuses what no well-meaning peer sends.
+// Validate returns an error if a required field is missing or invalid.
 func (s Seen) Validate() error {
 	if s.AGUID == "" || s.Epoch < 0 || s.Rule < 0 {
 		return fmt.Errorf("seen: agUID, epoch and rule are required")
@@ -148,88 +148,112 @@ func (s Seen) Validate() error {
 	return nil
 }
 
-// collationPattern is written into statements without quotes.
+// collationPattern matches the names of collations. It is strict because a name is written into statements without
+// quotes.
 var collationPattern = regexp.MustCompile(`^[A-Za-z0-9_]*$`)
 
 // taskRequest is a task as a request.
 type taskRequest ag.Task
 
-// Validate refuses what no well-meaning peer sends. A kind that is not known is refused by the manager.
+// Validate returns an error if a required field is missing or invalid. A kind that is not known is
+// refused by the manager.
 func (t taskRequest) Validate() error {
 	if t.ID == "" || t.Kind == "" || t.AGUID == "" {
 		return fmt.Errorf("task: id, kind and agUID are required")
 	}
 
-	if t.Kind == ag.TaskMember && (t.Member == nil || t.Member.Group == "" || t.Member.Replica.Server == "") {
-		return fmt.Errorf("task: member.group and member.replica.server are required")
+	switch t.Kind {
+	case ag.TaskMember:
+		if t.Member == nil || t.Member.Group == "" || t.Member.Replica.Server == "" {
+			return fmt.Errorf("task: member.group and member.replica.server are required")
+		}
+	case ag.TaskDatabase:
+		return t.validateDatabase()
+	case ag.TaskInit, ag.TaskInitWithKey:
+		return t.validateInit()
+	case ag.TaskMasterKey:
+		if t.MasterKey == nil || t.MasterKey.Database == "" || t.MasterKey.Password == "" {
+			return fmt.Errorf("task: masterKey.database and masterKey.password are required")
+		}
+	case ag.TaskLogin, ag.TaskWindowsLogin:
+		if t.Login == nil || t.Login.Name == "" {
+			return fmt.Errorf("task: login.name is required")
+		}
+	case ag.TaskMonitoringLogin:
+		return t.validateMonitoringLogin()
+	case ag.TaskCertificate:
+		if t.Certificate == nil || len(t.Certificate.Certificate) == 0 || len(t.Certificate.PrivateKey) == 0 {
+			return fmt.Errorf("task: certificate.certificate and certificate.privateKey are required")
+		}
+	case ag.TaskExportCertificate:
+		if t.Export == nil || t.Export.Thumbprint == "" {
+			return fmt.Errorf("task: export.thumbprint is required")
+		}
+	case ag.TaskRestore:
+		return validateRestore(t.Restore)
+	case ag.TaskReplace:
+		return t.validateReplace()
+	case ag.TaskRecover:
+		return validateRecover(t.Recover)
+	case ag.TaskProof:
+		if t.Proof == nil || (t.Proof.Step != ag.ProofList && t.Proof.Marker == "") {
+			return fmt.Errorf("task: proof.step and proof.marker are required")
+		}
+	case ag.TaskReconnect:
+		if t.Reconnect == nil || t.Reconnect.Endpoint == "" {
+			return fmt.Errorf("task: reconnect.endpoint is required")
+		}
+	case ag.TaskStepAside:
+		if t.Aside == nil || t.Aside.Replica == "" {
+			return fmt.Errorf("task: aside.replica is required")
+		}
+	default:
 	}
 
-	if t.Kind == ag.TaskDatabase && (t.Database == nil || t.Database.Name == "") {
+	return nil
+}
+
+func (t taskRequest) validateDatabase() error {
+	if t.Database == nil || t.Database.Name == "" {
 		return fmt.Errorf("task: database.name is required")
 	}
 
-	if t.Kind == ag.TaskDatabase && !collationPattern.MatchString(t.Database.Collation) {
+	if !collationPattern.MatchString(t.Database.Collation) {
 		return fmt.Errorf("task: database.collation %q is not the name of a collation", t.Database.Collation)
 	}
 
-	if (t.Kind == ag.TaskInit || t.Kind == ag.TaskInitWithKey) &&
-		(t.Init == nil ||
-			t.Init.Run == "" ||
-			t.Database == nil ||
-			t.Database.Name == "" ||
-			!collationPattern.MatchString(t.Database.Collation)) {
+	return nil
+}
+
+func (t taskRequest) validateInit() error {
+	hasRun := t.Init != nil && t.Init.Run != ""
+	hasDatabase := t.Database != nil && t.Database.Name != ""
+	if !hasRun || !hasDatabase || !collationPattern.MatchString(t.Database.Collation) {
 		return fmt.Errorf(
 			"task: init.run and database.name are required, and database.collation must be the name of a collation",
 		)
 	}
 
-	if k := t.MasterKey; t.Kind == ag.TaskMasterKey && (k == nil || k.Database == "" || k.Password == "") {
-		return fmt.Errorf("task: masterKey.database and masterKey.password are required")
-	}
+	return nil
+}
 
-	if (t.Kind == ag.TaskLogin || t.Kind == ag.TaskWindowsLogin) && (t.Login == nil || t.Login.Name == "") {
-		return fmt.Errorf("task: login.name is required")
-	}
-
-	if l := t.Login; t.Kind == ag.TaskMonitoringLogin &&
-		(l == nil || (!l.Delete && (l.Name == "" || l.Password == ""))) {
+func (t taskRequest) validateMonitoringLogin() error {
+	deletes := t.Login != nil && t.Login.Delete
+	hasCredentials := t.Login != nil && t.Login.Name != "" && t.Login.Password != ""
+	if !deletes && !hasCredentials {
 		return fmt.Errorf("task: login.delete, or login.name and login.password are required")
 	}
 
-	if c := t.Certificate; t.Kind == ag.TaskCertificate &&
-		(c == nil || len(c.Certificate) == 0 || len(c.PrivateKey) == 0) {
-		return fmt.Errorf("task: certificate.certificate and certificate.privateKey are required")
-	}
+	return nil
+}
 
-	if t.Kind == ag.TaskExportCertificate && (t.Export == nil || t.Export.Thumbprint == "") {
-		return fmt.Errorf("task: export.thumbprint is required")
-	}
-
-	if t.Kind == ag.TaskRestore {
-		return validateRestore(t.Restore)
-	}
-
-	if r := t.Replace; t.Kind == ag.TaskReplace &&
-		(r == nil || r.Identity == "" || r.Source.Database == "" || r.Source.Store != nil || r.Live.GUID == "") {
+func (t taskRequest) validateReplace() error {
+	replace := t.Replace
+	isIdentified := replace != nil && replace.Identity != "" && replace.Live.GUID != ""
+	if !isIdentified || replace.Source.Database == "" || replace.Source.Store != nil {
 		return fmt.Errorf(
 			"task: replace needs identity, source.database and live.guid, and reads only the server's own store",
 		)
-	}
-
-	if t.Kind == ag.TaskRecover {
-		return validateRecover(t.Recover)
-	}
-
-	if t.Kind == ag.TaskProof && (t.Proof == nil || (t.Proof.Step != ag.ProofList && t.Proof.Marker == "")) {
-		return fmt.Errorf("task: proof.step and proof.marker are required")
-	}
-
-	if t.Kind == ag.TaskReconnect && (t.Reconnect == nil || t.Reconnect.Endpoint == "") {
-		return fmt.Errorf("task: reconnect.endpoint is required")
-	}
-
-	if t.Kind == ag.TaskStepAside && (t.Aside == nil || t.Aside.Replica == "") {
-		return fmt.Errorf("task: aside.replica is required")
 	}
 
 	return nil
