@@ -22,150 +22,155 @@ type Problem struct {
 	Topic, Fallback string
 }
 
-// test reports whether a condition is a problem.
-type test func(View, *metav1.Condition) bool
+// problemTest reports whether a condition is a problem.
+type problemTest func(View, *metav1.Condition) bool
 
 // problemRows says which conditions are problems, the worst first. A row names the reasons that are none,
 // so a new reason is shown.
 var problemRows = []struct {
 	condition       string
-	bad             test
+	isProblem       problemTest
 	topic, fallback string
 }{
-	{condition: v1alpha1.ConditionImageReady, bad: isFalse(), topic: "image", fallback: v1alpha1.ReasonImagePullFailed},
-	{condition: v1alpha1.ConditionConfigured, bad: isFalse(), topic: "servers", fallback: "NotConfigured"},
+	{
+		condition: v1alpha1.ConditionImageReady,
+		isProblem: isFalse(),
+		topic:     "image",
+		fallback:  v1alpha1.ReasonImagePullFailed,
+	},
+	{condition: v1alpha1.ConditionConfigured, isProblem: isFalse(), topic: "servers", fallback: "NotConfigured"},
 	{
 		condition: v1alpha1.ConditionBootstrapFailed,
-		bad:       isTrue(),
+		isProblem: isTrue(),
 		topic:     "creation",
 		fallback:  v1alpha1.ReasonBootstrapAttemptsUsedUp,
 	},
 	{
 		condition: v1alpha1.ConditionRestored,
-		bad:       isFalse(restoreInOrder...),
+		isProblem: isFalse(normalRestoreReasons...),
 		topic:     "restore",
 		fallback:  v1alpha1.ReasonServerRestoreBlocked,
 	},
-	{condition: v1alpha1.ConditionAvailable, bad: unavailable, topic: "writes", fallback: ""},
+	{condition: v1alpha1.ConditionAvailable, isProblem: isUnavailable, topic: "writes", fallback: ""},
 	{
 		condition: v1alpha1.ConditionFailoverBlocked,
-		bad:       isTrue(),
+		isProblem: isTrue(),
 		topic:     "blocked failover",
 		fallback:  v1alpha1.ReasonNoSafeCandidate,
 	},
 	{
 		condition: v1alpha1.ConditionPrimaryCutOff,
-		bad:       isTrue(),
+		isProblem: isTrue(),
 		topic:     "primary",
 		fallback:  v1alpha1.ConditionPrimaryCutOff,
 	},
 	{
 		condition: v1alpha1.ConditionConfigurationCommitPending,
-		bad:       isTrue(),
+		isProblem: isTrue(),
 		topic:     "quorum",
 		fallback:  v1alpha1.ConditionConfigurationCommitPending,
 	},
 	{
 		condition: v1alpha1.ConditionRecoveryBlocked,
-		bad:       isTrue(),
+		isProblem: isTrue(),
 		topic:     "repair",
 		fallback:  v1alpha1.ReasonAttemptsUsedUp,
 	},
-	{condition: v1alpha1.ConditionFailoverReady, bad: noSuccessor, topic: "failover", fallback: ""},
+	{condition: v1alpha1.ConditionFailoverReady, isProblem: lacksFailoverTarget, topic: "failover", fallback: ""},
 	{
 		condition: v1alpha1.ConditionMoveReady,
-		bad:       isFalse(v1alpha1.ReasonPaused),
+		isProblem: isFalse(v1alpha1.ReasonPaused),
 		topic:     "node loss",
 		fallback:  v1alpha1.ReasonMoveBlocked,
 	},
 	{
 		condition: v1alpha1.ConditionEncrypted,
-		bad:       isFalse(v1alpha1.ReasonEncrypting),
+		isProblem: isFalse(v1alpha1.ReasonEncrypting),
 		topic:     "encryption",
 		fallback:  v1alpha1.ReasonEncryptionBlocked,
 	},
 	{
 		condition: v1alpha1.ConditionBackupsHealthy,
-		bad:       isFalse(),
+		isProblem: isFalse(),
 		topic:     "backup health",
 		fallback:  v1alpha1.ReasonBackupsFailing,
 	},
-	{condition: v1alpha1.ConditionLogsBackedUp, bad: isFalse(), topic: "transaction logs", fallback: "LogHeld"},
+	{condition: v1alpha1.ConditionLogsBackedUp, isProblem: isFalse(), topic: "transaction logs", fallback: "LogHeld"},
 	{
 		condition: v1alpha1.ConditionEncryptionKeysInSync,
-		bad:       isFalse(),
+		isProblem: isFalse(),
 		topic:     "encryption keys",
 		fallback:  v1alpha1.ReasonCertificateMissing,
 	},
 	{
 		condition: v1alpha1.ConditionCertificatesCurrent,
-		bad:       isFalse(),
+		isProblem: isFalse(),
 		topic:     "certificates in use",
 		fallback:  v1alpha1.ReasonCertificateExpires,
 	},
 	{
 		condition: v1alpha1.ConditionStoragePressure,
-		bad:       isTrue(),
+		isProblem: isTrue(),
 		topic:     "free space",
 		fallback:  v1alpha1.ReasonVolumeFilling,
 	},
 	{
 		condition: v1alpha1.ConditionUsersHaveLogins,
-		bad:       isFalse(),
+		isProblem: isFalse(),
 		topic:     "database users",
 		fallback:  v1alpha1.ReasonOrphanedUsers,
 	},
 	{
 		condition: v1alpha1.ConditionStorageResizing,
-		bad:       isFalse(v1alpha1.ReasonResizeComplete),
+		isProblem: isFalse(v1alpha1.ReasonResizeComplete),
 		topic:     "expansion",
 		fallback:  v1alpha1.ReasonExpansionUnsupported,
 	},
 	{
 		condition: v1alpha1.ConditionDatabasesJoined,
-		bad:       isFalse(v1alpha1.ReasonJoining),
+		isProblem: isFalse(v1alpha1.ReasonJoining),
 		topic:     "databases",
 		fallback:  v1alpha1.ReasonDatabasesMissing,
 	},
 	{
 		condition: v1alpha1.ConditionDatabasesReady,
-		bad:       lacksDatabases,
+		isProblem: lacksDatabases,
 		topic:     "spec.databases",
 		fallback:  v1alpha1.ReasonDatabasesMissing,
 	},
 	{
 		condition: v1alpha1.ConditionServerObjectsInSync,
-		bad:       isFalse(),
+		isProblem: isFalse(),
 		topic:     "logins and jobs",
 		fallback:  v1alpha1.ReasonLoginsDiffer,
 	},
 	{
 		condition: v1alpha1.ConditionMonitoringLoginReady,
-		bad:       isFalse(),
+		isProblem: isFalse(),
 		topic:     "monitoring login",
 		fallback:  v1alpha1.ReasonMonitoringLoginBlocked,
 	},
 	{
 		condition: v1alpha1.ConditionConfigured,
-		bad:       hasFlawedPassword,
+		isProblem: hasFlawedPassword,
 		topic:     "password of sa",
 		fallback:  v1alpha1.ReasonInvisibleCharacter,
 	},
 	{
 		condition: v1alpha1.ConditionMonitoringLoginReady,
-		bad:       hasFlawedPassword,
+		isProblem: hasFlawedPassword,
 		topic:     "monitoring login",
 		fallback:  v1alpha1.ReasonInvisibleCharacter,
 	},
 	{
 		condition: v1alpha1.ConditionDirectoryConfigured,
-		bad:       isFalse(),
+		isProblem: isFalse(),
 		topic:     "keytab",
 		fallback:  v1alpha1.ReasonKeytabUnusable,
 	},
 	{
 		condition: v1alpha1.ConditionRollingChange,
-		bad: isTrue(
+		isProblem: isTrue(
 			v1alpha1.ReasonRolloutInProgress, v1alpha1.ReasonScalingInProgress, v1alpha1.ReasonRestartScheduled,
 		),
 		topic:    "rollout",
@@ -173,34 +178,34 @@ var problemRows = []struct {
 	},
 	{
 		condition: v1alpha1.ConditionDefinitionOutdated,
-		bad:       isTrue(),
+		isProblem: isTrue(),
 		topic:     "CRD",
 		fallback:  v1alpha1.ReasonDefinitionOutdated,
 	},
 	{
 		condition: v1alpha1.ConditionSettingsIgnored,
-		bad:       isTrue(),
+		isProblem: isTrue(),
 		topic:     "settings",
 		fallback:  v1alpha1.ReasonSettingsIgnored,
 	},
 	// last, because it mostly repeats another row
-	{condition: v1alpha1.ConditionDegraded, bad: isTrue(), topic: "health", fallback: ""},
+	{condition: v1alpha1.ConditionDegraded, isProblem: isTrue(), topic: "health", fallback: ""},
 }
 
-// restoreInOrder are the reasons of the condition Restored that need no person.
-var restoreInOrder = []string{v1alpha1.ReasonRestoringServer, v1alpha1.ReasonStandby, v1alpha1.ReasonCuttingOver}
+// normalRestoreReasons are the reasons of the condition Restored that need no person.
+var normalRestoreReasons = []string{v1alpha1.ReasonRestoringServer, v1alpha1.ReasonStandby, v1alpha1.ReasonCuttingOver}
 
-func isTrue(except ...string) test  { return is(metav1.ConditionTrue, except) }
-func isFalse(except ...string) test { return is(metav1.ConditionFalse, except) }
+func isTrue(except ...string) problemTest  { return hasStatus(metav1.ConditionTrue, except) }
+func isFalse(except ...string) problemTest { return hasStatus(metav1.ConditionFalse, except) }
 
-func is(status metav1.ConditionStatus, except []string) test {
+func hasStatus(status metav1.ConditionStatus, except []string) problemTest {
 	return func(_ View, c *metav1.Condition) bool {
 		return c.Status == status && !slices.Contains(except, c.Reason)
 	}
 }
 
-// unavailable leaves out starts and role changes. Degraded reports those that follow a failure.
-func unavailable(v View, c *metav1.Condition) bool {
+// isUnavailable leaves out starts and role changes. Degraded reports those that follow a failure.
+func isUnavailable(v View, c *metav1.Condition) bool {
 	if slices.Contains([]v1alpha1.Phase{
 		v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver, v1alpha1.PhaseBlocked,
 	}, v.Status().Phase) {
@@ -209,12 +214,12 @@ func unavailable(v View, c *metav1.Condition) bool {
 
 	starting := append([]string{
 		v1alpha1.ReasonStarting, v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized,
-	}, restoreInOrder...)
+	}, normalRestoreReasons...)
 
 	return isFalse(starting...)(v, c) || c.Reason == v1alpha1.ReasonCommitsSlow
 }
 
-func noSuccessor(v View, c *metav1.Condition) bool {
+func lacksFailoverTarget(v View, c *metav1.Condition) bool {
 	_, paused := v1alpha1.Paused(v.Meta().Annotations)
 
 	return isFalse(v1alpha1.ReasonAutomaticFailoverOff)(v, c) &&
@@ -236,7 +241,9 @@ func (v View) Problems() []Problem {
 	all := v.databaseProblems()
 	for _, row := range problemRows {
 		c := meta.FindStatusCondition(v.Status().Conditions, row.condition)
-		if c == nil || !row.bad(v, c) || slices.ContainsFunc(all, func(p Problem) bool { return p.covers(c) }) {
+		if c == nil ||
+			!row.isProblem(v, c) ||
+			slices.ContainsFunc(all, func(p Problem) bool { return p.isRepeatedBy(c) }) {
 			continue
 		}
 
@@ -262,7 +269,7 @@ func (v View) Problems() []Problem {
 		all = append(all, Problem{Reason: "ServicePrincipalMissing", Message: text, Topic: "service principal names"})
 	}
 
-	return append(all, v.differentBuilds()...)
+	return append(all, v.findDifferentBuilds()...)
 }
 
 // ForeignKeytab reports whether the keytab has service principal names, and none of them leads to this server.
@@ -279,8 +286,8 @@ func (v View) ForeignKeytab() bool {
 	})
 }
 
-// covers reports whether a condition only repeats the problem.
-func (p Problem) covers(c *metav1.Condition) bool {
+// isRepeatedBy reports whether a condition only repeats the problem.
+func (p Problem) isRepeatedBy(c *metav1.Condition) bool {
 	if c.Type == v1alpha1.ConditionDegraded &&
 		(p.Reason == c.Reason ||
 			(p.Condition == v1alpha1.ConditionFailoverReady && c.Reason == v1alpha1.ReasonNoSafeCandidate)) {
@@ -312,7 +319,7 @@ func (v View) databaseProblems() (all []Problem) {
 	return all
 }
 
-func (v View) differentBuilds() []Problem {
+func (v View) findDifferentBuilds() []Problem {
 	s := v.Status()
 	if v.Group == nil ||
 		s.Version == "" ||

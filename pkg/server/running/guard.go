@@ -71,24 +71,24 @@ const PauseLimit = 10 * time.Minute
 // start of the wait.
 const rolloutLimit = 6 * time.Hour
 
-type row struct {
-	// stops: as a change, it stops servers or moves the primary.
-	stops bool
+type kindRules struct {
+	// stopsServers: as a change, it stops servers or moves the primary.
+	stopsServers bool
 	// loss says what such a change does to this work. A rollout waits to avoid that.
 	loss string
 	// refuses lists the changes that cannot begin during this work.
 	refuses []Kind
 }
 
-var table = map[Kind]row{
-	Failover:       {stops: true},
-	Switchover:     {stops: true},
+var rulesByKind = map[Kind]kindRules{
+	Failover:       {stopsServers: true},
+	Switchover:     {stopsServers: true},
 	RoleChange:     {refuses: []Kind{Failover, Switchover, Restart, Fence, Pause}},
-	Rollout:        {stops: true},
-	Restart:        {stops: true},
+	Rollout:        {stopsServers: true},
+	Restart:        {stopsServers: true},
 	PodReplacement: {},
-	Scaling:        {stops: true},
-	Fence:          {stops: true},
+	Scaling:        {stopsServers: true},
+	Fence:          {stopsServers: true},
 	Pause:          {},
 	Rotation:       {},
 	OtherRequest:   {},
@@ -104,7 +104,7 @@ var table = map[Kind]row{
 
 // Guard says what happens to a change that meets running work.
 func Guard(w Work, c Change) Verdict {
-	work := table[w.Kind]
+	work := rulesByKind[w.Kind]
 	bothRequests := w.Request && c.Request
 	switch {
 	case bothRequests &&
@@ -123,7 +123,7 @@ func Guard(w Work, c Change) Verdict {
 		}
 
 		return Verdict{Outcome: Waits, Reason: loss, Limit: PauseLimit}
-	case work.loss == "" || !table[c.Kind].stops || !reaches(c, w):
+	case work.loss == "" || !rulesByKind[c.Kind].stopsServers || !affectsWork(c, w):
 		return Verdict{}
 	case c.Kind == Rollout && !w.Idle:
 		return Verdict{Outcome: Waits, Reason: work.loss, Limit: rolloutLimit}
@@ -132,8 +132,8 @@ func Guard(w Work, c Change) Verdict {
 	return Verdict{Outcome: Interrupts, Reason: work.loss}
 }
 
-// reaches reports whether a change stops or demotes a server that the work needs. Seeding needs the primary too.
-func reaches(c Change, w Work) bool {
+// affectsWork reports whether a change stops or demotes a server that the work needs. Seeding needs the primary too.
+func affectsWork(c Change, w Work) bool {
 	return c.Replicas == nil || w.Replica == "" || slices.Contains(c.Replicas, w.Replica) ||
 		(w.Kind == Seeding && (c.Kind == Failover || c.Kind == Switchover))
 }

@@ -23,8 +23,8 @@ func kinds(t *testing.T) (all []Kind) {
 		all = append(all, Kind(m[1]))
 	}
 
-	if len(all) != len(table) {
-		t.Fatalf("the table has %d rows for the kinds %v", len(table), all)
+	if len(all) != len(rulesByKind) {
+		t.Fatalf("the table has %d rows for the kinds %v", len(rulesByKind), all)
 	}
 
 	return all
@@ -41,7 +41,7 @@ func eachPair(t *testing.T, check func(Work, Change, Verdict)) {
 					w := Work{
 						Kind:    work,
 						Replica: "a",
-						Idle:    bits&1 != 0 && table[work].loss != "",
+						Idle:    bits&1 != 0 && rulesByKind[work].loss != "",
 						Request: bits&2 != 0,
 					}
 					c := Change{Kind: change, Replicas: replicas, Request: bits&4 != 0, Overrides: bits&8 != 0}

@@ -52,13 +52,13 @@ type Facts struct {
 
 // Now returns the running work in a stable order, the pending request first.
 func Now(f Facts) []Work {
-	all := slices.Concat(ofRequest(f.Server), ofServer(f.Server), ofReplicas(f))
+	all := slices.Concat(workOfRequest(f.Server), workOfServer(f.Server), workOfReplicas(f))
 
 	primary, _ := f.Server.Grant()
 	var databases []Work
 	for i := range f.Databases {
 		if d := &f.Databases[i]; d.Spec.ServerRef.Name == f.Server.Meta().Name {
-			databases = append(databases, ofDatabase(d, primary, f.Awaited)...)
+			databases = append(databases, workOfDatabase(d, primary, f.Awaited)...)
 		}
 	}
 
@@ -67,7 +67,7 @@ func Now(f Facts) []Work {
 	return append(all, databases...)
 }
 
-func ofRequest(v server.View) []Work {
+func workOfRequest(v server.View) []Work {
 	q := v.Pending()
 	if q == nil {
 		return nil
@@ -103,7 +103,7 @@ func ofRequest(v server.View) []Work {
 	return []Work{w}
 }
 
-func ofServer(v server.View) (all []Work) {
+func workOfServer(v server.View) (all []Work) {
 	s := v.Status()
 	if g := v.Group; g != nil && g.Status.Authority != nil && g.Status.Authority.Operation != nil {
 		op := g.Status.Authority.Operation
@@ -114,7 +114,7 @@ func ofServer(v server.View) (all []Work) {
 		})
 	}
 
-	switch c := condition(s.Conditions, v1alpha1.ConditionRollingChange); {
+	switch c := conditionOrZero(s.Conditions, v1alpha1.ConditionRollingChange); {
 	case !v1alpha1.RollingOut(c):
 	case c.Reason == v1alpha1.ReasonRestartScheduled:
 		all = append(all, Work{Kind: Rollout, Message: c.Message, Idle: true})
@@ -136,7 +136,8 @@ func ofServer(v server.View) (all []Work) {
 		all = append(all, Work{Kind: Rotation, Message: "the operator's password is being rotated"})
 	}
 
-	if condition(s.Conditions, v1alpha1.ConditionCertificatesCurrent).Reason == v1alpha1.ReasonRotatingCertificates {
+	if conditionOrZero(s.Conditions,
+		v1alpha1.ConditionCertificatesCurrent).Reason == v1alpha1.ReasonRotatingCertificates {
 		all = append(all, Work{Kind: Rotation, Message: "certificates are being rotated"})
 	}
 
@@ -153,7 +154,7 @@ func ofServer(v server.View) (all []Work) {
 	return all
 }
 
-func ofReplicas(f Facts) (all []Work) {
+func workOfReplicas(f Facts) (all []Work) {
 	states := map[string]string{}
 	if g := f.Server.Group; g != nil {
 		for _, r := range g.Status.ReplicaStatuses {
@@ -216,9 +217,9 @@ func ofReplicas(f Facts) (all []Work) {
 	return all
 }
 
-// ofDatabase returns the work of one database's object.
-func ofDatabase(d *v1alpha1.SQLServerDatabase, primary string, awaited bool) []Work {
-	s, reason := &d.Status, condition(d.Status.Conditions, v1alpha1.ConditionReady).Reason
+// workOfDatabase returns the work of one database's object.
+func workOfDatabase(d *v1alpha1.SQLServerDatabase, primary string, awaited bool) []Work {
+	s, reason := &d.Status, conditionOrZero(d.Status.Conditions, v1alpha1.ConditionReady).Reason
 
 	unanswered := awaited && reason == v1alpha1.ReasonServerUnavailable
 	work := func(kind Kind, noun, id, replica string, active ...string) []Work {
@@ -248,7 +249,7 @@ func ofDatabase(d *v1alpha1.SQLServerDatabase, primary string, awaited bool) []W
 	return nil
 }
 
-func condition(all []metav1.Condition, kind string) metav1.Condition {
+func conditionOrZero(all []metav1.Condition, kind string) metav1.Condition {
 	return *cmp.Or(meta.FindStatusCondition(all, kind), &metav1.Condition{})
 }
 
