@@ -10,15 +10,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// BeyondEdition says which CPU and memory of a spec its edition does not use, or returns "". Without a version, the tag
-// of the image stands in.
+// BeyondEdition describes the CPU and memory of a spec that its edition cannot use, or returns "". If version is empty,
+// it is taken from the tag of the image.
 func BeyondEdition(spec *v1alpha1.ServerSpec, version string) string {
 	if version == "" {
 		version = ag.VersionOfTag(spec.Image)
 	}
 
-	e := ag.EditionOf(string(spec.Edition), version)
-	if e.Name == "Enterprise" && spec.ProductKeySecretRef != nil {
+	edition := ag.EditionOf(string(spec.Edition), version)
+	if edition.Name == "Enterprise" && spec.ProductKeySecretRef != nil {
 		return "" // the key can be one of EnterpriseCore
 	}
 
@@ -29,9 +29,9 @@ func BeyondEdition(spec *v1alpha1.ServerSpec, version string) string {
 		cpu = spec.Resources.Requests.Cpu()
 	}
 
-	if e.Cores > 0 && cpu.CmpInt64(e.Cores) > 0 {
+	if edition.Cores > 0 && cpu.CmpInt64(edition.Cores) > 0 {
 		texts = append(texts,
-			fmt.Sprintf("%s uses at most %d cores, and each server gets %s CPUs", e.Name, e.Cores, cpu))
+			fmt.Sprintf("%s uses at most %d cores, and each server gets %s CPUs", edition.Name, edition.Cores, cpu))
 	}
 
 	megabytes, err := strconv.ParseInt(spec.MSSQLConf["memory.memorylimitmb"], 10, 32)
@@ -40,9 +40,9 @@ func BeyondEdition(spec *v1alpha1.ServerSpec, version string) string {
 	}
 
 	// Columnstore and memory-optimized data can each take about another quarter.
-	if memory := megabytes << 20; e.BufferPool > 0 && memory > e.BufferPool*3/2 {
+	if memory := megabytes << 20; edition.BufferPool > 0 && memory > edition.BufferPool*3/2 {
 		texts = append(texts, fmt.Sprintf("%s uses at most %s for its buffer pool, and SQL Server gets %s of memory",
-			e.Name, humanize.Size(e.BufferPool), humanize.Size(memory)))
+			edition.Name, humanize.Size(edition.BufferPool), humanize.Size(memory)))
 	}
 
 	return strings.Join(texts, "; ")

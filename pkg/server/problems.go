@@ -18,15 +18,15 @@ type Problem struct {
 	// Condition is the type of the condition that reports it, or "".
 	Condition       string
 	Reason, Message string
-	// Topic names its row in check. Fallback stands for a reason that has no code.
+	// Topic names its row in the output of the check command. Fallback is the reason code to use if Reason has none.
 	Topic, Fallback string
 }
 
 // problemTest reports whether a condition is a problem.
 type problemTest func(View, *metav1.Condition) bool
 
-// problemRows says which conditions are problems, the worst first. A row names the reasons that are none,
-// so a new reason is shown.
+// problemRows says which conditions are problems, the worst first. A row lists the reasons that are not problems, so
+// that a new reason is shown by default.
 var problemRows = []struct {
 	condition       string
 	isProblem       problemTest
@@ -192,87 +192,100 @@ var problemRows = []struct {
 	{condition: v1alpha1.ConditionDegraded, isProblem: isTrue(), topic: "health", fallback: ""},
 }
 
-// normalRestoreReasons are the reasons of the condition Restored that need no person.
+// normalRestoreReasons are the reasons of the condition Restored that need no action from a user.
 var normalRestoreReasons = []string{v1alpha1.ReasonRestoringServer, v1alpha1.ReasonStandby, v1alpha1.ReasonCuttingOver}
 
 func isTrue(except ...string) problemTest  { return hasStatus(metav1.ConditionTrue, except) }
 func isFalse(except ...string) problemTest { return hasStatus(metav1.ConditionFalse, except) }
 
+// hasStatus returns a test for a condition that has the status, and a reason that is not in except.
 func hasStatus(status metav1.ConditionStatus, except []string) problemTest {
 	return func(_ View, c *metav1.Condition) bool {
 		return c.Status == status && !slices.Contains(except, c.Reason)
 	}
 }
 
-// isUnavailable leaves out starts and role changes. Degraded reports those that follow a failure.
-func isUnavailable(v View, c *metav1.Condition) bool {
+// isUnavailable reports whether the condition Available shows a problem. It leaves out starts and role changes, because
+// the condition Degraded reports those that follow a failure.
+func isUnavailable(view View, condition *metav1.Condition) bool {
 	if slices.Contains([]v1alpha1.Phase{
 		v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver, v1alpha1.PhaseBlocked,
-	}, v.Status().Phase) {
-		return c.Reason == v1alpha1.ReasonClosedForCutover
+	}, view.Status().Phase) {
+		return condition.Reason == v1alpha1.ReasonClosedForCutover
 	}
 
+	// These reasons are part of a normal start or restore.
 	starting := append([]string{
 		v1alpha1.ReasonStarting, v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized,
 	}, normalRestoreReasons...)
 
-	return isFalse(starting...)(v, c) || c.Reason == v1alpha1.ReasonCommitsSlow
+	return isFalse(starting...)(view, condition) || condition.Reason == v1alpha1.ReasonCommitsSlow
 }
 
-func lacksFailoverTarget(v View, c *metav1.Condition) bool {
-	_, paused := v1alpha1.Paused(v.Meta().Annotations)
+// lacksFailoverTarget reports whether the condition FailoverReady shows a problem. It does only for an available group
+// with several replicas that is not paused and has automatic failover on.
+func lacksFailoverTarget(view View, condition *metav1.Condition) bool {
+	_, paused := v1alpha1.Paused(view.Meta().Annotations)
 
-	return isFalse(v1alpha1.ReasonAutomaticFailoverOff)(v, c) &&
-		!paused &&
-		len(v.ReplicaNames()) > 1 &&
-		meta.IsStatusConditionTrue(v.Status().Conditions, v1alpha1.ConditionAvailable)
+	if paused || !isFalse(v1alpha1.ReasonAutomaticFailoverOff)(view, condition) {
+		return false
+	}
+
+	return len(view.ReplicaNames()) > 1 &&
+		meta.IsStatusConditionTrue(view.Status().Conditions, v1alpha1.ConditionAvailable)
 }
 
 func hasFlawedPassword(_ View, c *metav1.Condition) bool {
 	return c.Reason == v1alpha1.ReasonInvisibleCharacter
 }
 
-func lacksDatabases(v View, c *metav1.Condition) bool {
-	return isFalse()(v, c) && (v.Group == nil || v.Group.Status.InitializationComplete)
+// lacksDatabases reports whether declared databases are missing. That is normal while a group is being created.
+func lacksDatabases(view View, condition *metav1.Condition) bool {
+	return isFalse()(view, condition) && (view.Group == nil || view.Group.Status.InitializationComplete)
 }
 
 // Problems returns the problems in the status, the worst first.
 func (v View) Problems() []Problem {
-	all := v.databaseProblems()
+	problems := v.databaseProblems()
 	for _, row := range problemRows {
-		c := meta.FindStatusCondition(v.Status().Conditions, row.condition)
-		if c == nil ||
-			!row.isProblem(v, c) ||
-			slices.ContainsFunc(all, func(p Problem) bool { return p.isRepeatedBy(c) }) {
+		condition := meta.FindStatusCondition(v.Status().Conditions, row.condition)
+		if condition == nil ||
+			!row.isProblem(v, condition) ||
+			slices.ContainsFunc(problems, func(problem Problem) bool { return problem.isRepeatedBy(condition) }) {
 			continue
 		}
 
-		p := Problem{
-			Condition: c.Type,
-			Reason:    cmp.Or(c.Reason, row.fallback),
-			Message:   c.Message,
+		problem := Problem{
+			Condition: condition.Type,
+			Reason:    cmp.Or(condition.Reason, row.fallback),
+			Message:   condition.Message,
 			Topic:     row.topic,
 			Fallback:  row.fallback,
 		}
-		if c.Type == v1alpha1.ConditionFailoverReady {
-			p.Reason = "NotFailoverReady"
-			p.Message = "if the primary fails now, writes stop: " + c.Message
+		if condition.Type == v1alpha1.ConditionFailoverReady {
+			problem.Reason = "NotFailoverReady"
+			problem.Message = "if the primary fails now, writes stop: " + condition.Message
 		}
 
-		all = append(all, p)
+		problems = append(problems, problem)
 	}
 
 	if v.ForeignKeytab() {
 		names := strings.Join((*v.StatusFields().ActiveDirectory).ServicePrincipals, ", ")
 		text := "the keytab has " + names + ", and no name of a Service of this server or of tls.dnsNames. " +
 			"Check that it is the right keytab, or add a name that clients use to tls.dnsNames"
-		all = append(all, Problem{Reason: "ServicePrincipalMissing", Message: text, Topic: "service principal names"})
+		problems = append(problems, Problem{
+			Reason:  "ServicePrincipalMissing",
+			Message: text,
+			Topic:   "service principal names",
+		})
 	}
 
-	return append(all, v.findDifferentBuilds()...)
+	return append(problems, v.findDifferentBuilds()...)
 }
 
-// ForeignKeytab reports whether the keytab has service principal names, and none of them leads to this server.
+// ForeignKeytab reports whether the keytab has service principal names, and none of them is for a host name of this
+// server.
 func (v View) ForeignKeytab() bool {
 	names := cmp.Or(*v.StatusFields().ActiveDirectory, &v1alpha1.ActiveDirectoryStatus{}).ServicePrincipals
 
@@ -280,21 +293,25 @@ func (v View) ForeignKeytab() bool {
 		host, _, _ := strings.Cut(strings.TrimPrefix(name, directory.Service), ":")
 		service, _, _ := strings.Cut(host, ".")
 
-		return service == v.Meta().Name ||
-			strings.HasPrefix(service, v.Meta().Name+"-") ||
-			slices.Contains(cmp.Or(v.ServerSpec().TLS, &v1alpha1.TLSSpec{}).DNSNames, host)
+		if service == v.Meta().Name || strings.HasPrefix(service, v.Meta().Name+"-") {
+			return true
+		}
+
+		tls := v.ServerSpec().TLS
+
+		return tls != nil && slices.Contains(tls.DNSNames, host)
 	})
 }
 
 // isRepeatedBy reports whether a condition only repeats the problem.
-func (p Problem) isRepeatedBy(c *metav1.Condition) bool {
-	if c.Type == v1alpha1.ConditionDegraded &&
-		(p.Reason == c.Reason ||
-			(p.Condition == v1alpha1.ConditionFailoverReady && c.Reason == v1alpha1.ReasonNoSafeCandidate)) {
+func (p Problem) isRepeatedBy(condition *metav1.Condition) bool {
+	bothLackCandidate := p.Condition == v1alpha1.ConditionFailoverReady &&
+		condition.Reason == v1alpha1.ReasonNoSafeCandidate
+	if condition.Type == v1alpha1.ConditionDegraded && (p.Reason == condition.Reason || bothLackCandidate) {
 		return true
 	}
 
-	return p.Message == c.Message
+	return p.Message == condition.Message
 }
 
 // UnavailableDatabases returns the databases that clients cannot open, the worst first.
@@ -306,31 +323,37 @@ func (v View) UnavailableDatabases() []v1alpha1.UnavailableDatabase {
 	return v.Group.Status.UnavailableDatabases
 }
 
-// databaseProblems has one problem for each reason.
-func (v View) databaseProblems() (all []Problem) {
-	for _, d := range v.UnavailableDatabases() {
-		if i := slices.IndexFunc(all, func(p Problem) bool { return p.Reason == d.Reason }); i >= 0 {
-			all[i].Message += "; " + d.Message()
+// databaseProblems returns the problems of unavailable databases. Databases with the same reason share one problem.
+func (v View) databaseProblems() (problems []Problem) {
+	for _, database := range v.UnavailableDatabases() {
+		if i := slices.IndexFunc(problems, func(p Problem) bool { return p.Reason == database.Reason }); i >= 0 {
+			problems[i].Message += "; " + database.Message()
 		} else {
-			all = append(all, Problem{Reason: d.Reason, Message: d.Message(), Topic: "database states"})
+			problems = append(problems, Problem{
+				Reason:  database.Reason,
+				Message: database.Message(),
+				Topic:   "database states",
+			})
 		}
 	}
 
-	return all
+	return problems
 }
 
+// findDifferentBuilds returns a problem if a replica runs another build of SQL Server than the primary while no rollout
+// is in progress.
 func (v View) findDifferentBuilds() []Problem {
-	s := v.Status()
+	status := v.Status()
 	if v.Group == nil ||
-		s.Version == "" ||
-		!meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionRollingChange) {
+		status.Version == "" ||
+		!meta.IsStatusConditionFalse(status.Conditions, v1alpha1.ConditionRollingChange) {
 		return nil
 	}
 
 	var others []string
-	for _, r := range v.Group.Status.ReplicaStatuses {
-		if r.Version != "" && r.Version != s.Version {
-			others = append(others, r.Name+" runs "+r.Version)
+	for _, replica := range v.Group.Status.ReplicaStatuses {
+		if replica.Version != "" && replica.Version != status.Version {
+			others = append(others, replica.Name+" runs "+replica.Version)
 		}
 	}
 
@@ -338,7 +361,7 @@ func (v View) findDifferentBuilds() []Problem {
 		return nil
 	}
 
-	text := "the primary runs SQL Server " + s.Version + ", but " + strings.Join(others, ", ") +
+	text := "the primary runs SQL Server " + status.Version + ", but " + strings.Join(others, ", ") +
 		". Set spec.image to a tag that does not move"
 
 	return []Problem{{Reason: "DifferentBuilds", Message: text, Topic: "builds"}}
@@ -347,24 +370,24 @@ func (v View) findDifferentBuilds() []Problem {
 // NoteProblems sets or removes the condition ProblemFound, which kubectl get shows. The rest of the
 // status must be complete.
 func (v View) NoteProblems(now time.Time) {
-	var names []string
+	var reasons []string
 	for _, p := range v.Problems() {
-		if !slices.Contains(names, p.Reason) {
-			names = append(names, p.Reason)
+		if !slices.Contains(reasons, p.Reason) {
+			reasons = append(reasons, p.Reason)
 		}
 	}
 
-	list := v.StatusFields().Conditions
-	if len(names) == 0 {
-		meta.RemoveStatusCondition(list, v1alpha1.ConditionProblemFound)
+	conditions := v.StatusFields().Conditions
+	if len(reasons) == 0 {
+		meta.RemoveStatusCondition(conditions, v1alpha1.ConditionProblemFound)
 		return
 	}
 
-	meta.SetStatusCondition(list, metav1.Condition{
+	meta.SetStatusCondition(conditions, metav1.Condition{
 		Type:               v1alpha1.ConditionProblemFound,
 		Status:             metav1.ConditionTrue,
-		Reason:             names[0],
-		Message:            strings.Join(names, ","),
+		Reason:             reasons[0],
+		Message:            strings.Join(reasons, ","),
 		ObservedGeneration: v.Status().ObservedGeneration,
 		LastTransitionTime: metav1.NewTime(now),
 	})

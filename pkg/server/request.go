@@ -13,23 +13,28 @@ func Request(o metav1.Object) *v1alpha1.Request {
 	return q
 }
 
-// Unanswered returns q, or nil if last is its final result.
-func Unanswered(q *v1alpha1.Request, last *v1alpha1.LastRequestStatus) *v1alpha1.Request {
-	if q != nil && last != nil && last.ID == q.ID && last.Result != v1alpha1.RequestRunning {
+// Unanswered returns request, or nil if last is its final result.
+func Unanswered(request *v1alpha1.Request, last *v1alpha1.LastRequestStatus) *v1alpha1.Request {
+	isAboutRequest := request != nil && last != nil && last.ID == request.ID
+	if isAboutRequest && last.Result != v1alpha1.RequestRunning {
 		return nil
 	}
 
-	return q
+	return request
 }
 
 // Pending returns the server's request if it has no final result yet, or nil.
 func (v View) Pending() *v1alpha1.Request {
-	q := Unanswered(Request(v.Object()), v.Status().LastRequest)
-	if g := v.Group; q != nil && g != nil && g.Status.Memory != nil && g.Status.Memory.HandledRequest == q.ID {
+	request := Unanswered(Request(v.Object()), v.Status().LastRequest)
+	if request == nil || v.Group == nil {
+		return request
+	}
+
+	if memory := v.Group.Status.Memory; memory != nil && memory.HandledRequest == request.ID {
 		return nil
 	}
 
-	return q
+	return request
 }
 
 // Answer returns the operator's answer to a request, or nil if there is none yet.

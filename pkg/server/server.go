@@ -1,5 +1,5 @@
 // Package server gives the operator and the plugin one view of an availability group or a standalone
-// instance. It makes no calls.
+// instance. It does no I/O. Begin reading at [View].
 package server
 
 import (
@@ -69,7 +69,8 @@ func (v View) ReplicaNames() []string {
 	return v.Group.ReplicaNames()
 }
 
-// Grant returns the primary according to the status, or "", and its epoch. An instance's server has the epoch 0.
+// Grant returns the primary according to the status, or "", and its epoch. For an instance it returns the only server
+// and epoch 0.
 func (v View) Grant() (primary string, epoch int64) {
 	if v.Instance != nil {
 		return v.Instance.ReplicaName(), 0

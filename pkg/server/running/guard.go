@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Kind is a kind of running work, of change, or of both. Each has a row in the table.
+// Kind is a kind of running work, of change, or of both. Each has an entry in rulesByKind.
 type Kind string
 
 const (
@@ -67,14 +67,15 @@ type Verdict struct {
 // PauseLimit is how long after the deletion of a pod a pause still waits for its replica.
 const PauseLimit = 10 * time.Minute
 
-// rolloutLimit is how long a rollout keeps one pod. All kinds of work share it, because they share the
-// start of the wait.
+// rolloutLimit is how long a rollout delays the replacement of one pod. All kinds of work share this limit, because
+// their waits start at the same time.
 const rolloutLimit = 6 * time.Hour
 
+// kindRules says how a kind behaves as a change and as running work.
 type kindRules struct {
-	// stopsServers: as a change, it stops servers or moves the primary.
+	// stopsServers is true if a change of this kind stops servers or moves the primary.
 	stopsServers bool
-	// loss says what such a change does to this work. A rollout waits to avoid that.
+	// loss says what a change that stops servers does to work of this kind. A rollout waits to avoid that.
 	loss string
 	// refuses lists the changes that cannot begin during this work.
 	refuses []Kind
@@ -103,47 +104,63 @@ var rulesByKind = map[Kind]kindRules{
 }
 
 // Guard says what happens to a change that meets running work.
-func Guard(w Work, c Change) Verdict {
-	work := rulesByKind[w.Kind]
-	bothRequests := w.Request && c.Request
+func Guard(work Work, change Change) Verdict {
+	rules := rulesByKind[work.Kind]
+	bothRequests := work.Request && change.Request
+	restartsAll := change.Kind == Restart && change.Replicas == nil
+
 	switch {
-	case bothRequests &&
-		(c.Overrides || (c.Kind == Failover && w.Kind != Switchover) || (c.Kind == Switchover && w.Kind == Backup)):
+	case bothRequests && replacesRequest(change, work):
 		return Verdict{Outcome: Interrupts, Reason: "the request is canceled"}
 	case bothRequests:
 		return Verdict{Outcome: Refused, Reason: "a server takes one request at a time"}
-	case slices.Contains(work.refuses, c.Kind):
+	case slices.Contains(rules.refuses, change.Kind):
 		return Verdict{Outcome: Refused, Reason: "it must end first"}
-	case c.Kind == Restart && c.Replicas == nil && (w.Kind == Rollout || w.Kind == Scaling):
+	case restartsAll && (work.Kind == Rollout || work.Kind == Scaling):
 		return Verdict{Outcome: Refused, Reason: "until that has ended, replicas can be restarted only by name"}
-	case c.Kind == Pause && w.Kind == PodReplacement:
+	case change.Kind == Pause && work.Kind == PodReplacement:
 		const loss = "the replica stays down until you resume, and so do writes that need it"
-		if c.Overrides {
+		if change.Overrides {
 			return Verdict{Outcome: Interrupts, Reason: loss}
 		}
 
 		return Verdict{Outcome: Waits, Reason: loss, Limit: PauseLimit}
-	case work.loss == "" || !rulesByKind[c.Kind].stopsServers || !affectsWork(c, w):
-		return Verdict{}
-	case c.Kind == Rollout && !w.Idle:
-		return Verdict{Outcome: Waits, Reason: work.loss, Limit: rolloutLimit}
+	case rules.loss == "" || !rulesByKind[change.Kind].stopsServers || !affectsWork(change, work):
+		return Verdict{} // the change does not disturb the work
+	case change.Kind == Rollout && !work.Idle:
+		return Verdict{Outcome: Waits, Reason: rules.loss, Limit: rolloutLimit}
 	}
 
-	return Verdict{Outcome: Interrupts, Reason: work.loss}
+	return Verdict{Outcome: Interrupts, Reason: rules.loss}
+}
+
+// replacesRequest reports whether the request of a change cancels the pending request of the work. A failover cancels
+// any request but a switchover, and a switchover cancels only a backup.
+func replacesRequest(change Change, work Work) bool {
+	failoverWins := change.Kind == Failover && work.Kind != Switchover
+	switchoverWins := change.Kind == Switchover && work.Kind == Backup
+
+	return change.Overrides || failoverWins || switchoverWins
 }
 
 // affectsWork reports whether a change stops or demotes a server that the work needs. Seeding needs the primary too.
-func affectsWork(c Change, w Work) bool {
-	return c.Replicas == nil || w.Replica == "" || slices.Contains(c.Replicas, w.Replica) ||
-		(w.Kind == Seeding && (c.Kind == Failover || c.Kind == Switchover))
+func affectsWork(change Change, work Work) bool {
+	if change.Replicas == nil || work.Replica == "" || slices.Contains(change.Replicas, work.Replica) {
+		return true
+	}
+
+	movesPrimary := change.Kind == Failover || change.Kind == Switchover
+
+	return work.Kind == Seeding && movesPrimary
 }
 
-// Hold returns the work for which a change waits longest, and that limit. The limit is 0 if it waits for none.
-func Hold(all []Work, c Change) (work Work, limit time.Duration) {
-	for _, w := range all {
-		if v := Guard(w, c); v.Limit > limit {
-			work = w
-			limit = v.Limit
+// Hold returns the work for which a change waits longest, and the limit of that wait. The limit is 0 if the change
+// waits for nothing.
+func Hold(running []Work, change Change) (work Work, limit time.Duration) {
+	for _, candidate := range running {
+		if verdict := Guard(candidate, change); verdict.Limit > limit {
+			work = candidate
+			limit = verdict.Limit
 		}
 	}
 

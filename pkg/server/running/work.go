@@ -1,5 +1,5 @@
 // Package running says what runs on a group or an instance now, and what that means for a new change. The operator and
-// the plugin both ask it. It makes no calls.
+// the plugin both use it. It does no I/O. Begin reading at [Now] and [Guard].
 package running
 
 import (
@@ -18,7 +18,7 @@ import (
 // Work is one thing that has begun and not ended.
 type Work struct {
 	Kind Kind `json:"kind"`
-	// ID is what the verb cancel takes, if it can cancel the work.
+	// ID is the argument for the cancel command, if that can cancel the work.
 	ID string `json:"id,omitempty"`
 	// Replica is empty if the work is not bound to one.
 	Replica string `json:"replica,omitempty"`
@@ -43,22 +43,22 @@ type Facts struct {
 	Upgrading []string
 	// Recovering names a replica that recovers databases.
 	Recovering string
-	// Awaited is true if work was seen before on a server that is still up. A lost answer then does not
-	// count as its end.
+	// Awaited is true if work was seen before on a server that is still up. A missing response then does not
+	// count as the end of that work.
 	Awaited bool
 	// Silent names a replica whose instance manager has not responded.
 	Silent string
 }
 
 // Now returns the running work in a stable order, the pending request first.
-func Now(f Facts) []Work {
-	all := slices.Concat(workOfRequest(f.Server), workOfServer(f.Server), workOfReplicas(f))
+func Now(facts Facts) []Work {
+	all := slices.Concat(workOfRequest(facts.Server), workOfServer(facts.Server), workOfReplicas(facts))
 
-	primary, _ := f.Server.Grant()
+	primary, _ := facts.Server.Grant()
 	var databases []Work
-	for i := range f.Databases {
-		if d := &f.Databases[i]; d.Spec.ServerRef.Name == f.Server.Meta().Name {
-			databases = append(databases, workOfDatabase(d, primary, f.Awaited)...)
+	for i := range facts.Databases {
+		if database := &facts.Databases[i]; database.Spec.ServerRef.Name == facts.Server.Meta().Name {
+			databases = append(databases, workOfDatabase(database, primary, facts.Awaited)...)
 		}
 	}
 
@@ -67,64 +67,67 @@ func Now(f Facts) []Work {
 	return append(all, databases...)
 }
 
-func workOfRequest(v server.View) []Work {
-	q := v.Pending()
-	if q == nil {
+// workOfRequest returns the server's pending request as work, or nil if there is none.
+func workOfRequest(view server.View) []Work {
+	request := view.Pending()
+	if request == nil {
 		return nil
 	}
 
-	w := Work{Kind: OtherRequest, ID: q.ID, Request: true, Idle: v.Answer(q.ID) == nil}
-	target := "of " + cmp.Or(q.Target, "all replicas")
-	switch q.Kind {
+	work := Work{Kind: OtherRequest, ID: request.ID, Request: true, Idle: view.Answer(request.ID) == nil}
+	target := "of " + cmp.Or(request.Target, "all replicas")
+	switch request.Kind {
 	case v1alpha1.RequestFailover:
-		w.Kind = Switchover
-		target = "to " + cmp.Or(q.Target, "the best candidate")
+		work.Kind = Switchover
+		target = "to " + cmp.Or(request.Target, "the best candidate")
 	case v1alpha1.RequestRestart:
-		w.Kind = Restart
+		work.Kind = Restart
 	case v1alpha1.RequestCutover:
-		w.Kind = Cutover
-		w.Idle = false
+		work.Kind = Cutover
+		work.Idle = false
 	case v1alpha1.RequestRotatePassword:
-		w.Kind = Rotation
+		work.Kind = Rotation
 	case v1alpha1.RequestRotateCertificates: // it continues without its request, and may be waiting for the next one
-		w.Kind = Rotation
-		w.Request = false
+		work.Kind = Rotation
+		work.Request = false
 	case v1alpha1.RequestBackup, v1alpha1.RequestNamedBackup, v1alpha1.RequestReleaseBackup:
-		w.Kind = Backup
-		target = "of " + cmp.Or(q.Target, "all databases")
-		w.Replica, _ = v.Grant()
-		w.Idle = w.Idle || meta.IsStatusConditionFalse(v.Status().Conditions, v1alpha1.ConditionBackupsHealthy)
+		work.Kind = Backup
+		target = "of " + cmp.Or(request.Target, "all databases")
+		work.Replica, _ = view.Grant()
+		work.Idle = work.Idle || meta.IsStatusConditionFalse(view.Status().Conditions, v1alpha1.ConditionBackupsHealthy)
 	default:
 	}
 
-	w.Message = fmt.Sprintf("a %s %s requested by %s is still in progress (%s)",
-		q.Kind, target, cmp.Or(q.By, "an unknown user"), q.ID)
+	work.Message = fmt.Sprintf("a %s %s requested by %s is still in progress (%s)",
+		request.Kind, target, cmp.Or(request.By, "an unknown user"), request.ID)
 
-	return []Work{w}
+	return []Work{work}
 }
 
-func workOfServer(v server.View) (all []Work) {
-	s := v.Status()
-	if g := v.Group; g != nil && g.Status.Authority != nil && g.Status.Authority.Operation != nil {
-		op := g.Status.Authority.Operation
+// workOfServer returns the work that the server's own status and annotations show, such as a role change, a rollout or
+// a rotation.
+func workOfServer(view server.View) (all []Work) {
+	status := view.Status()
+	if group := view.Group; group != nil && group.Status.Authority != nil && group.Status.Authority.Operation != nil {
+		operation := group.Status.Authority.Operation
 		all = append(all, Work{
 			Kind: RoleChange,
 			Message: fmt.Sprintf("a %s from %s to %s is in progress (%s)",
-				op.Kind, cmp.Or(op.From, "none"), cmp.Or(op.Target, "none"), op.ID),
+				operation.Kind, cmp.Or(operation.From, "none"), cmp.Or(operation.Target, "none"), operation.ID),
 		})
 	}
 
-	switch c := conditionOrZero(s.Conditions, v1alpha1.ConditionRollingChange); {
-	case !v1alpha1.RollingOut(c):
-	case c.Reason == v1alpha1.ReasonRestartScheduled:
-		all = append(all, Work{Kind: Rollout, Message: c.Message, Idle: true})
-	case c.Reason == v1alpha1.ReasonScalingInProgress, c.Reason == v1alpha1.ReasonScalingWaits:
+	switch rollingChange := conditionOrZero(status.Conditions, v1alpha1.ConditionRollingChange); {
+	case !v1alpha1.RollingOut(rollingChange): // nothing to add
+	case rollingChange.Reason == v1alpha1.ReasonRestartScheduled:
+		all = append(all, Work{Kind: Rollout, Message: rollingChange.Message, Idle: true})
+	case rollingChange.Reason == v1alpha1.ReasonScalingInProgress, rollingChange.Reason == v1alpha1.ReasonScalingWaits:
 		all = append(all, Work{Kind: Scaling, Message: "replicas are being added or removed"})
 	default:
 		all = append(all, Work{Kind: Rollout, Message: "a rollout is in progress"})
 	}
 
-	if name := Replaced(v); name != "" {
+	if name := Replaced(view); name != "" {
 		all = append(all, Work{
 			Kind:    PodReplacement,
 			Replica: name,
@@ -132,38 +135,40 @@ func workOfServer(v server.View) (all []Work) {
 		})
 	}
 
-	if s.PasswordRotation != nil {
+	if status.PasswordRotation != nil {
 		all = append(all, Work{Kind: Rotation, Message: "the operator's password is being rotated"})
 	}
 
-	if conditionOrZero(s.Conditions,
+	if conditionOrZero(status.Conditions,
 		v1alpha1.ConditionCertificatesCurrent).Reason == v1alpha1.ReasonRotatingCertificates {
 		all = append(all, Work{Kind: Rotation, Message: "certificates are being rotated"})
 	}
 
-	if r := s.Restore; r != nil &&
-		r.Phase == v1alpha1.ServerRestoreRunning &&
-		r.Reason == v1alpha1.ReasonRestoringServer {
+	if restore := status.Restore; restore != nil &&
+		restore.Phase == v1alpha1.ServerRestoreRunning &&
+		restore.Reason == v1alpha1.ReasonRestoringServer {
 		all = append(all, Work{Kind: Restore, Message: "the server is being restored"})
 	}
 
-	if c := v1alpha1.Closed(v.Meta().Annotations); c != nil && c.Stage != v1alpha1.ClosureHandedOver {
+	if rollingChange := v1alpha1.Closed(view.Meta().Annotations); rollingChange != nil &&
+		rollingChange.Stage != v1alpha1.ClosureHandedOver {
 		all = append(all, Work{Kind: Cutover, Message: "the server is closed for a cutover"})
 	}
 
 	return all
 }
 
-func workOfReplicas(f Facts) (all []Work) {
+// workOfReplicas returns the work that runs on single replicas, such as an upgrade, seeding or a backup.
+func workOfReplicas(facts Facts) (all []Work) {
 	states := map[string]string{}
-	if g := f.Server.Group; g != nil {
-		for _, r := range g.Status.ReplicaStatuses {
+	if group := facts.Server.Group; group != nil {
+		for _, r := range group.Status.ReplicaStatuses {
 			states[r.Name] = r.State
 		}
 	}
 
-	for _, name := range f.Server.ReplicaNames() {
-		if states[name] == "upgrading" || slices.Contains(f.Upgrading, name) {
+	for _, name := range facts.Server.ReplicaNames() {
+		if states[name] == "upgrading" || slices.Contains(facts.Upgrading, name) {
 			all = append(all, Work{
 				Kind:    Upgrade,
 				Replica: name,
@@ -171,7 +176,7 @@ func workOfReplicas(f Facts) (all []Work) {
 			})
 		}
 
-		if name == f.Recovering {
+		if name == facts.Recovering {
 			all = append(all, Work{
 				Kind:    Recovery,
 				Replica: name,
@@ -184,11 +189,13 @@ func workOfReplicas(f Facts) (all []Work) {
 				Kind:    Seeding,
 				Replica: name,
 				Message: name + " is being seeded",
-				Idle:    meta.IsStatusConditionTrue(f.Server.Status().Conditions, v1alpha1.ConditionRecoveryBlocked),
+				Idle: meta.IsStatusConditionTrue(
+					facts.Server.Status().Conditions, v1alpha1.ConditionRecoveryBlocked,
+				),
 			})
 		}
 
-		if f.Awaited && name == f.Silent {
+		if facts.Awaited && name == facts.Silent {
 			all = append(all, Work{
 				Kind:    Backup,
 				Replica: name,
@@ -196,7 +203,7 @@ func workOfReplicas(f Facts) (all []Work) {
 			})
 		}
 
-		if f.Uploading[name] {
+		if facts.Uploading[name] {
 			all = append(all, Work{
 				Kind:    Import,
 				Replica: name,
@@ -204,12 +211,12 @@ func workOfReplicas(f Facts) (all []Work) {
 			})
 		}
 
-		if b := f.Backups[name]; b != nil && b.Running != nil {
+		if backups := facts.Backups[name]; backups != nil && backups.Running != nil {
 			all = append(all, Work{
 				Kind:    Backup,
 				Replica: name,
-				Message: "a backup of database " + b.Running.Database + " is in progress on " + name,
-				Idle:    !b.NextTry.IsZero(),
+				Message: "a backup of database " + backups.Running.Database + " is in progress on " + name,
+				Idle:    !backups.NextTry.IsZero(),
 			})
 		}
 	}
@@ -217,50 +224,63 @@ func workOfReplicas(f Facts) (all []Work) {
 	return all
 }
 
-// workOfDatabase returns the work of one database's object.
-func workOfDatabase(d *v1alpha1.SQLServerDatabase, primary string, awaited bool) []Work {
-	s, reason := &d.Status, conditionOrZero(d.Status.Conditions, v1alpha1.ConditionReady).Reason
+// workOfDatabase returns the replacement, import, restore or run of init scripts that is in progress for one
+// SQLServerDatabase. See [Facts] for awaited.
+func workOfDatabase(database *v1alpha1.SQLServerDatabase, primary string, awaited bool) []Work {
+	status := &database.Status
+	reason := conditionOrZero(status.Conditions, v1alpha1.ConditionReady).Reason
 
-	unanswered := awaited && reason == v1alpha1.ReasonServerUnavailable
-	work := func(kind Kind, noun, id, replica string, active ...string) []Work {
+	serverUnreachable := awaited && reason == v1alpha1.ReasonServerUnavailable
+	// The work counts as idle unless the reason of the condition Ready is one of active.
+	newWork := func(kind Kind, noun, id, replica string, activeReasons ...string) []Work {
 		text := fmt.Sprintf("%s of database %s is in progress on %s",
-			noun, d.DatabaseName(), cmp.Or(replica, "the primary"))
+			noun, database.DatabaseName(), cmp.Or(replica, "the primary"))
 		if id != "" {
 			text += " (" + id + ")"
 		}
 
 		// A stalled restore can be in the middle of its next attempt.
-		isActive := slices.Contains(active, reason) || reason == v1alpha1.ReasonRestoreStalled
+		isActive := slices.Contains(activeReasons, reason) || reason == v1alpha1.ReasonRestoreStalled
 
-		return []Work{{Kind: kind, ID: id, Replica: replica, Message: text, Idle: !unanswered && !isActive}}
+		return []Work{{Kind: kind, ID: id, Replica: replica, Message: text, Idle: !serverUnreachable && !isActive}}
 	}
+	initRunning := status.Init != nil && status.Init.Phase == v1alpha1.InitRunning
+
 	switch {
-	case d.Replacing():
-		return work(Restore, "a replacement", s.Replacement.ID, primary, v1alpha1.ReasonReplacing)
-	case d.Restoring() && d.Import() != nil:
-		return work(Import, "an import", s.Restore.ID, s.Restore.Replica, v1alpha1.ReasonImporting,
+	case database.Replacing():
+		return newWork(Restore, "a replacement", status.Replacement.ID, primary, v1alpha1.ReasonReplacing)
+	case database.Restoring() && database.Import() != nil:
+		return newWork(Import, "an import", status.Restore.ID, status.Restore.Replica, v1alpha1.ReasonImporting,
 			v1alpha1.ReasonWaitingForUpload, v1alpha1.ReasonWaitingForLastBackup)
-	case d.Restoring():
-		return work(Restore, "a restore", s.Restore.ID, s.Restore.Replica, v1alpha1.ReasonRestoring)
-	case s.Init != nil && s.Init.Phase == v1alpha1.InitRunning && (unanswered || reason == v1alpha1.ReasonInitializing):
-		return work(InitScript, "a run of the init scripts", "", s.Init.Replica, reason)
+	case database.Restoring():
+		return newWork(Restore, "a restore", status.Restore.ID, status.Restore.Replica, v1alpha1.ReasonRestoring)
+	case initRunning && (serverUnreachable || reason == v1alpha1.ReasonInitializing):
+		return newWork(InitScript, "a run of the init scripts", "", status.Init.Replica, reason)
 	}
 
 	return nil
 }
 
 func conditionOrZero(all []metav1.Condition, kind string) metav1.Condition {
-	return *cmp.Or(meta.FindStatusCondition(all, kind), &metav1.Condition{})
+	if found := meta.FindStatusCondition(all, kind); found != nil {
+		return *found
+	}
+
+	return metav1.Condition{}
 }
 
 // Replaced returns the replica whose pod a rollout has deleted and that is not back yet, or "".
 func Replaced(v server.View) string {
-	return cmp.Or(v.Status().Rollout, &v1alpha1.RolloutStatus{}).Replica
+	if rollout := v.Status().Rollout; rollout != nil {
+		return rollout.Replica
+	}
+
+	return ""
 }
 
-// Paused reports whether a pause is in force. A restarted replica does not rejoin its group without the operator, so a
-// pause waits for it. The operator ends that wait by removing status.rollout.
-func Paused(v server.View) bool {
-	note, asked := v1alpha1.Paused(v.Meta().Annotations)
-	return asked && (note.Now || Replaced(v) == "")
+// Paused reports whether a pause is in effect. A restarted replica does not rejoin its group without the operator, so a
+// pause waits for that replica. The operator ends the wait by removing status.rollout.
+func Paused(view server.View) bool {
+	pause, requested := v1alpha1.Paused(view.Meta().Annotations)
+	return requested && (pause.Now || Replaced(view) == "")
 }
