@@ -21,7 +21,9 @@ func (s *survey) readDamage(ctx context.Context, c mssql.Conn) {
 	}
 
 	rows, err := mssql.Rows(c.Query(ctx, tsql.DamagedPages()))
-	if s.maintainer.LogOnce("damaged pages", err); err != nil {
+	s.maintainer.LogOnce("damaged pages", err)
+
+	if err != nil {
 		return
 	}
 

@@ -35,9 +35,10 @@ func (m *Maintainer) Others(ctx context.Context, name string) []objectsync.Elsew
 			return strings.EqualFold(member.Server, replica.Name)
 		})
 
+		isBeingSeeded := database.Copy != nil && database.Copy.Begun
+
 		switch {
-		case err == nil &&
-			(objectsync.WasDeleted(record{m}.load(), database) || (database.Copy != nil && database.Copy.Begun)):
+		case err == nil && (objectsync.WasDeleted(record{m}.load(), database) || isBeingSeeded):
 			// Neither the leftover of a deleted database nor a copy that is being seeded occupies the name.
 			replicaReport.Name = ""
 		case managerapi.Unsupported(err):

@@ -52,55 +52,8 @@ func (k *recordUpdater) restoreSettings(ctx context.Context, databases []objects
 			continue
 		}
 
-		conn := conn // replaced for this database if its owner is a login that exists only inside a contained group
-
-		var batches []string
-		loginMissing := false
-		if database.Was.Owner != database.Now.Owner && database.Was.Owner != "" {
-			owner, err := local.PrincipalName(ctx, conn, database.Was.Owner)
-			if errors.Is(err, local.ErrNoLogin) && k.maintainer.Config.Contained {
-				var insideConn mssql.Conn
-				if insideConn, err = inside.Open(ctx); err == nil {
-					conn = insideConn
-					owner, err = local.PrincipalName(ctx, conn, database.Was.Owner)
-				}
-			}
-
-			blocked := false
-			if err == nil {
-				blocked, err = k.blocked.checkTrigger(ctx, conn, database, owner, now)
-			}
-
-			loginMissing = errors.Is(err, local.ErrNoLogin)
-			if err != nil {
-				errs = append(errs, fmt.Errorf("give database %s back to its owner: %w", database.Name, err))
-			}
-
-			if blocked || err != nil {
-				// Do not turn these options on under the current owner: they can give the database's code
-				// more rights than it had.
-				database.Was.Trustworthy = database.Was.Trustworthy && database.Now.Trustworthy
-				database.Was.Chaining = database.Was.Chaining && database.Now.Chaining
-			} else {
-				batches = append(batches, tsql.OwnDatabase(database.Name, owner))
-				ownerless = false // the login now exists, so apply the settings that were postponed
-			}
-		}
-
-		if !ownerless && database.Was.Trustworthy != database.Now.Trustworthy {
-			batches = append(batches, tsql.SetTrustworthy(database.Name, database.Was.Trustworthy))
-		}
-
-		if !ownerless && database.Was.Chaining != database.Now.Chaining {
-			batches = append(batches, tsql.SetChaining(database.Name, database.Was.Chaining))
-		}
-
-		for _, batch := range batches {
-			if err := conn.Exec(ctx, batch); err != nil {
-				loginMissing = false
-				errs = append(errs, fmt.Errorf("restore the settings of database %s: %w", database.Name, err))
-			}
-		}
+		loginMissing, databaseErrs := k.restoreDatabase(ctx, conn, inside, database, now)
+		errs = append(errs, databaseErrs...)
 
 		if loginMissing && !ownerless {
 			if k.ownerless == nil {
@@ -112,4 +65,66 @@ func (k *recordUpdater) restoreSettings(ctx context.Context, databases []objects
 	}
 
 	return errors.Join(errs...)
+}
+
+// restoreDatabase restores the owner, TRUSTWORTHY and DB_CHAINING of one database. loginMissing is true if the only
+// failure is that the owner's login does not exist here.
+func (k *recordUpdater) restoreDatabase(
+	ctx context.Context,
+	conn mssql.Conn,
+	inside *local.SysadminSession,
+	database objectsync.Restore,
+	now time.Duration,
+) (loginMissing bool, errs []error) {
+	_, waitsForLogin := k.ownerless[database.Name]
+
+	var batches []string
+	if database.Was.Owner != database.Now.Owner && database.Was.Owner != "" {
+		owner, err := local.PrincipalName(ctx, conn, database.Was.Owner)
+		if errors.Is(err, local.ErrNoLogin) && k.maintainer.Config.Contained {
+			// The owner can be a login that exists only inside a contained group. The statements then run there.
+			var insideConn mssql.Conn
+			if insideConn, err = inside.Open(ctx); err == nil {
+				conn = insideConn
+				owner, err = local.PrincipalName(ctx, conn, database.Was.Owner)
+			}
+		}
+
+		blocked := false
+		if err == nil {
+			blocked, err = k.blocked.checkTrigger(ctx, conn, database, owner, now)
+		}
+
+		loginMissing = errors.Is(err, local.ErrNoLogin)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("give database %s back to its owner: %w", database.Name, err))
+		}
+
+		if blocked || err != nil {
+			// Do not turn these options on under the current owner: they can give the database's code
+			// more rights than it had.
+			database.Was.Trustworthy = database.Was.Trustworthy && database.Now.Trustworthy
+			database.Was.Chaining = database.Was.Chaining && database.Now.Chaining
+		} else {
+			batches = append(batches, tsql.OwnDatabase(database.Name, owner))
+			waitsForLogin = false // the login now exists, so apply the settings that were postponed
+		}
+	}
+
+	if !waitsForLogin && database.Was.Trustworthy != database.Now.Trustworthy {
+		batches = append(batches, tsql.SetTrustworthy(database.Name, database.Was.Trustworthy))
+	}
+
+	if !waitsForLogin && database.Was.Chaining != database.Now.Chaining {
+		batches = append(batches, tsql.SetChaining(database.Name, database.Was.Chaining))
+	}
+
+	for _, batch := range batches {
+		if err := conn.Exec(ctx, batch); err != nil {
+			loginMissing = false
+			errs = append(errs, fmt.Errorf("restore the settings of database %s: %w", database.Name, err))
+		}
+	}
+
+	return loginMissing, errs
 }

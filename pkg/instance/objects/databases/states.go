@@ -29,7 +29,9 @@ func (s *survey) readStates(ctx context.Context) {
 		rows, err = mssql.Rows(conn.Query(ctx, tsql.DatabasesNotOnline()))
 	}
 
-	if s.maintainer.LogOnce("states of the databases", err); err != nil {
+	s.maintainer.LogOnce("states of the databases", err)
+
+	if err != nil {
 		s.session.Close()
 		return
 	}

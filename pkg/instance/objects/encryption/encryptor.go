@@ -134,7 +134,9 @@ func (e *Encryptor) Loop(ctx context.Context) {
 			err = e.runRound(ctx, conn, *policy, config.IgnoredDatabases, config.Paused, result)
 		}
 
-		if e.LogOnce("encryption", err); err != nil {
+		e.LogOnce("encryption", err)
+
+		if err != nil {
 			result.Error = humanize.Shorten(err.Error(), maxText)
 			session.Close()
 		}
@@ -142,7 +144,8 @@ func (e *Encryptor) Loop(ctx context.Context) {
 		e.last.Store(result)
 
 		nextRound = e.Clock.Now().Mono + idleEvery
-		if err != nil || slices.ContainsFunc(result.Pending, func(d ag.PendingDatabase) bool { return !d.Blocked }) {
+		isInProgress := func(database ag.PendingDatabase) bool { return !database.Blocked }
+		if err != nil || slices.ContainsFunc(result.Pending, isInProgress) {
 			nextRound = 0
 			pause = busyEvery
 		}
@@ -203,7 +206,7 @@ func (e *Encryptor) runRound(
 		case plan.Why == "" && !e.cleanedUp[plan.Name] && due:
 			lastFailure = failure{at: e.Clock.Now().Mono, err: e.cleanUpAfterStep(ctx, conn, plan.Name)}
 		case plan.Step == objectsync.NoTDEStep && (plan.Why != "" || e.cleanedUp[plan.Name]):
-			lastFailure.err = nil
+			lastFailure.err = nil // nothing is left to retry
 		}
 
 		delete(e.failed, plan.Name)
@@ -217,20 +220,25 @@ func (e *Encryptor) runRound(
 
 	result.Plain = new(e.countPlain(result.Pending, databases))
 
-	slices.SortFunc(result.Pending, func(a, b ag.PendingDatabase) int {
+	result.truncatePending()
+
+	unmatched := objectsync.UnmatchedPatterns(policy, databases)
+	result.UnmatchedPatterns = unmatched[:min(len(unmatched), maxPending)]
+
+	return nil
+}
+
+// truncatePending keeps the maxPending most important pending databases, and counts the others.
+func (r *reading) truncatePending() {
+	slices.SortFunc(r.Pending, func(a, b ag.PendingDatabase) int {
 		return cmp.Or(
 			cmp.Compare(statusPriority(a), statusPriority(b)),
 			cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)),
 			cmp.Compare(a.Name, b.Name),
 		)
 	})
-	result.MorePending = max(len(result.Pending)-maxPending, 0)
-	result.Pending = result.Pending[:len(result.Pending)-result.MorePending]
-
-	unmatched := objectsync.UnmatchedPatterns(policy, databases)
-	result.UnmatchedPatterns = unmatched[:min(len(unmatched), maxPending)]
-
-	return nil
+	r.MorePending = max(len(r.Pending)-maxPending, 0)
+	r.Pending = r.Pending[:len(r.Pending)-r.MorePending]
 }
 
 // countPlain counts the pending databases that are known to be unencrypted, or whose newest full backup is.

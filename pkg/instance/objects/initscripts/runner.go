@@ -84,7 +84,9 @@ func (r *Runner) Loop(ctx context.Context) {
 		serving := v.Accepted && v.Serving()
 		if serving && (r.needsSweep.Swap(false) || sweptStart != start) {
 			err := r.Sweep(ctx)
-			if r.LogOnce("temporary logins of init scripts", err); err != nil {
+			r.LogOnce("temporary logins of init scripts", err)
+
+			if err != nil {
 				r.needsSweep.Store(true)
 			}
 

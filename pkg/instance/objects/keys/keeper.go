@@ -151,6 +151,7 @@ func (k *Reader) readKeys(ctx context.Context, conn mssql.Conn, keep ...string) 
 		keep = append(keep, need.Thumbprint)
 	}
 
+	// Of the certificates that the server has, keep those that are needed now or were needed before.
 	kept := slices.DeleteFunc(slices.Clone(keys.Held), func(thumbprint string) bool {
 		return !slices.Contains(keep, thumbprint) && !slices.Contains(keptBefore, thumbprint)
 	})
@@ -169,19 +170,24 @@ func (k *Reader) readKeys(ctx context.Context, conn mssql.Conn, keep ...string) 
 		kept = append(slices.Clip(kept), thumbprint)
 	}
 
-	// The needed certificates come first, so that they survive the truncation of the list.
-	keys.Held = slices.Concat(kept, slices.DeleteFunc(keys.Held, func(t string) bool {
-		return slices.Contains(kept, t)
-	}))
+	truncateKeys(&keys, kept)
+	k.last.Store(&keys)
+
+	return names, err
+}
+
+// truncateKeys limits each list to maxKeys entries. It puts the certificates in needed first, so that they stay listed.
+func truncateKeys(keys *ag.Keys, needed []string) {
+	others := slices.DeleteFunc(keys.Held, func(thumbprint string) bool { return slices.Contains(needed, thumbprint) })
+	keys.Held = slices.Concat(needed, others)
+
 	keys.CertificatesCut = max(len(keys.Held), len(keys.Needed)) > maxKeys
 	keys.MasterKeysCut = max(len(keys.MasterKeys), len(keys.Passwords)) > maxKeys
+
 	keys.Held = truncateList(keys.Held)
 	keys.Needed = truncateList(keys.Needed)
 	keys.MasterKeys = truncateList(keys.MasterKeys)
 	keys.Passwords = truncateList(keys.Passwords)
-	k.last.Store(&keys)
-
-	return names, err
 }
 
 func findNewestCertificate(

@@ -144,7 +144,9 @@ func (jc *jobCopier) watchJobs(
 
 		state.problem = problem
 		uncopied, err := readUncopied(ctx, conn, seen.master)
-		if jc.LogOnce("objects that are not copied", err); err == nil {
+		jc.LogOnce("objects that are not copied", err)
+
+		if err == nil {
 			state.uncopied = uncopied
 		}
 	}
@@ -322,19 +324,38 @@ func (jc *jobCopier) followJobs(
 		jobDiffs = append(jobDiffs, d.Login+" "+d.What)
 	}
 
-	if lacks := objectsync.Lacking(list.Master, seen.master); len(lacks) > 0 && len(seen.master) < tsql.MaxInMaster {
-		jobDiffs = append(jobDiffs, "master lacks "+objectsync.Some(lacks)+", which jobs use")
-	}
-
-	if len(list.Uncopied) > 0 || list.Inventory.Known {
-		here, readErr := readUncopied(ctx, conn, seen.master)
-		if jc.LogOnce("objects that are not copied", readErr); readErr == nil {
-			jobDiffs = append(jobDiffs,
-				here.Differences(objectsync.Uncopied{Names: list.Uncopied, Inventory: list.Inventory}, list.Master)...)
-		}
-	}
+	jobDiffs = append(jobDiffs, jc.compareUncopied(ctx, conn, list, seen)...)
 
 	return messageDiffs, jobDiffs, err
+}
+
+// compareUncopied describes how this server differs from the primary in the objects that are not copied, such as those
+// in master that jobs use.
+func (jc *jobCopier) compareUncopied(
+	ctx context.Context,
+	conn mssql.Conn,
+	primaryList objectsync.List,
+	seen serverJobs,
+) (differences []string) {
+	lacks := objectsync.Lacking(primaryList.Master, seen.master)
+	if len(lacks) > 0 && len(seen.master) < tsql.MaxInMaster { // at that limit, the local list may be incomplete
+		differences = append(differences, "master lacks "+objectsync.Some(lacks)+", which jobs use")
+	}
+
+	if len(primaryList.Uncopied) == 0 && !primaryList.Inventory.Known {
+		return differences
+	}
+
+	here, err := readUncopied(ctx, conn, seen.master)
+	jc.LogOnce("objects that are not copied", err)
+
+	if err != nil {
+		return differences
+	}
+
+	onPrimary := objectsync.Uncopied{Names: primaryList.Uncopied, Inventory: primaryList.Inventory}
+
+	return append(differences, here.Differences(onPrimary, primaryList.Master)...)
 }
 
 func writeMessage(ctx context.Context, conn mssql.Conn, change objectsync.Change[ag.UserMessage]) error {

@@ -24,8 +24,8 @@ type serverJobs struct {
 	jobs     []ag.Job
 	enabled  map[string]bool
 	messages []ag.UserMessage
-	// running names the running jobs, and long names the copied jobs that have run for at least
-	// longRunningSeconds seconds.
+	// running names the running jobs, and longRunning the copied jobs that have run for at least
+	// longRunningSeconds.
 	running, longRunning []string
 	// idle lists the jobs that back up only on the preferred backup replica, if that replica is not the primary.
 	idle []string

@@ -21,9 +21,13 @@ type verifiedPasswords struct {
 	digests map[string][]byte
 }
 
-// isPasswordOf reports whether password is the login's. It calls verify unless the same password has already matched
-// the same hash.
-func (v *verifiedPasswords) isPasswordOf(login ag.Login, p ag.Password, verify func(password string) bool) bool {
+// isPasswordOf reports whether candidate is the password of the login. It calls verify unless the same password has
+// already matched the same hash.
+func (v *verifiedPasswords) isPasswordOf(
+	login ag.Login,
+	candidate ag.Password,
+	verify func(password string) bool,
+) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
@@ -35,14 +39,14 @@ func (v *verifiedPasswords) isPasswordOf(login ag.Login, p ag.Password, verify f
 	mac := hmac.New(sha256.New, []byte(v.key))
 	hash := sha256.Sum256(login.Hash)
 	mac.Write(hash[:])
-	mac.Write([]byte(p))
+	mac.Write([]byte(candidate))
 
 	digest := mac.Sum(nil)
 	if hmac.Equal(digest, v.digests[login.SID]) {
 		return true
 	}
 
-	if !verify(string(p)) {
+	if !verify(string(candidate)) {
 		return false
 	}
 
