@@ -18,19 +18,19 @@ import (
 )
 
 const (
-	// keptLife bounds the use of one connection, so that rotated certificates count. Each gets up to a fifth less, so
-	// that connections which were opened together do not end together.
-	keptLife = 10 * time.Minute
-	// leastTimeout is how long a kept connection may be silent before a new one is tried. On a slow path it gets as
-	// long as its handshake took.
-	leastTimeout = 100 * time.Millisecond
+	// maxConnLifetime limits how long one connection is used, so that rotated certificates take effect. Each connection
+	// gets up to a fifth less, so that connections which were opened together do not end together.
+	maxConnLifetime = 10 * time.Minute
+	// minResponseTimeout is how long the client waits for a response on a kept connection before it tries a new one. On
+	// a slow network it waits as long as the connection's handshake took.
+	minResponseTimeout = 100 * time.Millisecond
 )
 
-// question is a GET request. It changes nothing, so it can be repeated.
-type question struct {
+// getRequest is a GET request. It changes nothing, so it can be repeated.
+type getRequest struct {
 	target string
-	// held: the manager holds the answer back, so silence means nothing.
-	held bool
+	// isLongPoll is true if the manager delays the response on purpose, so that a delay is no sign of a failure.
+	isLongPoll bool
 }
 
 // reply is a response that was read to its end.
@@ -39,40 +39,42 @@ type reply struct {
 	body   []byte
 }
 
-// get asks on a kept connection if the client keeps any.
-func (c *Client) get(ctx context.Context, peer Peer, q question, into any) error {
+// getJSON sends a GET request and decodes the response. It uses a kept connection if the client keeps any.
+func (c *Client) getJSON(ctx context.Context, peer Peer, request getRequest, into any) error {
 	if c.Kept == nil {
-		return c.call(ctx, peer, http.MethodGet, q.target, nil, into)
+		return c.callOnNewConn(ctx, peer, http.MethodGet, request.target, nil, into)
 	}
 
-	r, err := c.askKept(ctx, peer, q)
+	response, err := c.getWithPool(ctx, peer, request)
 	if err == nil {
-		err = r.decode(into)
+		err = response.decodeInto(into)
 	}
 
-	return asking(peer, q.target, err)
+	return wrapRequestError(peer, request.target, err)
 }
 
-// askKept replaces a kept connection once if it fails or is silent. The result is then that of a new connection.
-func (c *Client) askKept(ctx context.Context, peer Peer, q question) (reply, error) {
+// getWithPool sends the request on a kept connection, if there is one. If that connection fails or does not respond in
+// time, it sends the request once more on a new connection.
+func (c *Client) getWithPool(ctx context.Context, peer Peer, request getRequest) (reply, error) {
 	if err := ctx.Err(); err != nil {
 		return reply{}, err
 	}
 
-	m, err := c.Credentials.Load()
+	material, err := c.Credentials.Load()
 	if err != nil {
 		return reply{}, err
 	}
 
-	if kept := c.Kept.take(peer, m.Roots); kept != nil {
-		patience := kept.patience
-		if q.held {
-			patience = 0
+	if kept := c.Kept.takeIdle(peer, material.Roots); kept != nil {
+		timeout := kept.responseTimeout
+		if request.isLongPoll {
+			timeout = 0
 		}
 
-		r, err := c.askOn(ctx, peer, kept, q, patience)
-		if err == nil || q.held || ctx.Err() != nil {
-			return r, err
+		response, err := c.getOnConn(ctx, peer, kept, request, timeout)
+		// A failed long poll is not repeated, because its caller must learn that the connection has ended.
+		if err == nil || request.isLongPoll || ctx.Err() != nil {
+			return response, err
 		}
 	}
 
@@ -83,21 +85,27 @@ func (c *Client) askKept(ctx context.Context, peer Peer, q question) (reply, err
 		return reply{}, err
 	}
 
-	return c.askOn(ctx, peer, newConn(fresh, m.Roots, began), q, 0)
+	return c.getOnConn(ctx, peer, newConn(fresh, material.Roots, began), request, 0)
 }
 
-// askOn sends one request, and then keeps or closes the connection.
-func (c *Client) askOn(ctx context.Context, peer Peer, on *conn, q question, patience time.Duration) (reply, error) {
-	r, err := on.ask(ctx, peer, q.target, patience)
+// getOnConn sends one request, and then keeps or closes the connection. See sendGet for timeout.
+func (c *Client) getOnConn(
+	ctx context.Context,
+	peer Peer,
+	connection *conn,
+	request getRequest,
+	timeout time.Duration,
+) (reply, error) {
+	response, err := connection.sendGet(ctx, peer, request.target, timeout)
 	switch {
 	case err == nil:
-		c.Kept.put(peer, on)
-		return r, nil
-	case q.held && errors.Is(err, errUnanswered) && errors.Is(ctx.Err(), context.Canceled):
-		go c.Kept.finish(peer, on)
+		c.Kept.putIdle(peer, connection)
+		return response, nil
+	case request.isLongPoll && errors.Is(err, errNoResponse) && errors.Is(ctx.Err(), context.Canceled):
+		go c.Kept.drainAndKeep(peer, connection)
 	default:
-		on.close()
-		c.Kept.forget(peer)
+		connection.close()
+		c.Kept.closeIdle(peer)
 	}
 
 	if ctx.Err() != nil {
@@ -107,15 +115,16 @@ func (c *Client) askOn(ctx context.Context, peer Peer, on *conn, q question, pat
 	return reply{}, err
 }
 
-// finish reads the answer to a canceled glance, which saves the handshake for another connection.
-func (k *Kept) finish(peer Peer, c *conn) {
-	_ = c.tls.SetDeadline(time.Now().Add(ag.ChangePollTimeout)) // if this fails, so does the read
-	if _, err := c.read(); err != nil {
-		c.close()
+// drainAndKeep reads the response to a canceled change poll and keeps the connection, which saves the handshake for a
+// new one.
+func (k *Kept) drainAndKeep(peer Peer, connection *conn) {
+	_ = connection.tls.SetDeadline(time.Now().Add(ag.ChangePollTimeout)) // if this fails, so does the read
+	if _, err := connection.readResponse(); err != nil {
+		connection.close()
 		return
 	}
 
-	k.put(peer, c)
+	k.putIdle(peer, connection)
 }
 
 // conn is a connection that carries one request after the other.
@@ -123,48 +132,53 @@ type conn struct {
 	tls    *tls.Conn
 	reader *bufio.Reader
 	// roots verified the manager's certificate.
-	roots    *x509.CertPool
-	patience time.Duration
-	// used is the end of its last request, until the end of its life.
-	used, until time.Time
-	// spent: it cannot carry another request.
-	spent bool
+	roots           *x509.CertPool
+	responseTimeout time.Duration
+	// lastUsed is when its last request ended, and expiresAt is the end of its lifetime.
+	lastUsed, expiresAt time.Time
+	// mustClose is true if it cannot carry another request.
+	mustClose bool
 }
 
-// errUnanswered means that a request was sent, and the wait ended before the first byte of its response.
-var errUnanswered = fmt.Errorf("no response: %w", os.ErrDeadlineExceeded)
+// errNoResponse means that a request was sent, and the wait ended before the first byte of its response.
+var errNoResponse = fmt.Errorf("no response: %w", os.ErrDeadlineExceeded)
 
-func newConn(c *tls.Conn, roots *x509.CertPool, began time.Time) *conn {
-	until := began.Add(keptLife - rand.N(keptLife/5)) //nolint:gosec // only spreads load
-	if expiry := c.ConnectionState().PeerCertificates[0].NotAfter; expiry.Before(until) {
-		until = expiry
+// newConn wraps a connection whose handshake began at dialedAt. It expires no later than the peer's certificate.
+func newConn(tlsConn *tls.Conn, roots *x509.CertPool, dialedAt time.Time) *conn {
+	expiresAt := dialedAt.Add(maxConnLifetime - rand.N(maxConnLifetime/5)) //nolint:gosec // only spreads load
+	if expiry := tlsConn.ConnectionState().PeerCertificates[0].NotAfter; expiry.Before(expiresAt) {
+		expiresAt = expiry
 	}
 
 	return &conn{
-		tls:      c,
-		reader:   bufio.NewReaderSize(c, 512),
-		roots:    roots,
-		patience: max(leastTimeout, time.Since(began)),
-		until:    until,
+		tls:             tlsConn,
+		reader:          bufio.NewReaderSize(tlsConn, 512),
+		roots:           roots,
+		responseTimeout: max(minResponseTimeout, time.Since(dialedAt)),
+		expiresAt:       expiresAt,
 	}
 }
 
-func (c *conn) usable(now time.Time) bool { return now.Before(c.until) && now.Sub(c.used) < keptIdle }
+func (c *conn) isUsable(now time.Time) bool {
+	return now.Before(c.expiresAt) && now.Sub(c.lastUsed) < maxIdleTime
+}
 
-// close does not wait for the other side, which may be gone.
+// close closes the socket without a TLS shutdown, so that it does not wait for a peer that may be gone.
 func (c *conn) close() { _ = c.tls.NetConn().Close() }
 
-// ask waits for the first byte of the response no longer than patience, unless that is 0.
-func (c *conn) ask(ctx context.Context, peer Peer, target string, patience time.Duration) (reply, error) {
-	var first time.Time
-	if patience > 0 {
-		first = time.Now().Add(patience)
+// sendGet sends a GET request and reads the response. It waits at most timeout for the first byte, or without a limit
+// if timeout is 0.
+func (c *conn) sendGet(ctx context.Context, peer Peer, target string, timeout time.Duration) (reply, error) {
+	var firstByteDeadline time.Time
+	if timeout > 0 {
+		firstByteDeadline = time.Now().Add(timeout)
 	}
 
-	if err := c.tls.SetDeadline(first); err != nil {
+	if err := c.tls.SetDeadline(firstByteDeadline); err != nil {
 		return reply{}, err
 	}
 
+	// When ctx ends, a deadline in the past interrupts the read or write.
 	stop := context.AfterFunc(ctx, func() { _ = c.tls.SetDeadline(time.Unix(1, 0)) })
 	defer stop()
 
@@ -175,34 +189,34 @@ func (c *conn) ask(ctx context.Context, peer Peer, target string, patience time.
 	}
 
 	if _, err := c.reader.Peek(1); errors.Is(err, os.ErrDeadlineExceeded) {
-		return reply{}, errUnanswered
+		return reply{}, errNoResponse
 	} else if err != nil {
 		return reply{}, err
 	}
 
-	if patience > 0 {
-		// This can undo the interruption by a context that has ended.
+	if timeout > 0 {
+		// Clearing the deadline can undo the interruption by a context that has just ended, so check ctx afterward.
 		if err := errors.Join(c.tls.SetDeadline(time.Time{}), ctx.Err()); err != nil {
 			return reply{}, err
 		}
 	}
 
-	r, err := c.read()
-	c.spent = c.spent || !stop() // the interruption may still come, and hit the next request
+	response, err := c.readResponse()
+	c.mustClose = c.mustClose || !stop() // the interruption may still come, and hit the next request
 
-	return r, err
+	return response, err
 }
 
-func (c *conn) read() (reply, error) {
+func (c *conn) readResponse() (reply, error) {
 	resp, err := http.ReadResponse(c.reader, nil)
 	if err != nil {
 		return reply{}, err
 	}
 
-	c.spent = resp.Close
-	body, err := readAll(resp.Body)
+	c.mustClose = resp.Close
+	body, err := readBoundedBody(resp.Body)
 	if err != nil {
-		c.close() // or closing the body reads the rest of it
+		c.close() // otherwise closing the body reads the rest of it
 	}
 
 	_ = resp.Body.Close()

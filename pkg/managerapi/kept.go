@@ -10,10 +10,11 @@ import (
 const (
 	// idleTimeout is how long a manager keeps a connection without a request. Releases before 0.3.0 keep it for 30 s.
 	idleTimeout = 2 * time.Minute
-	// keptIdle is how long the client relies on that. It exceeds the time between two passes over a resting group.
-	keptIdle = 100 * time.Second
-	// keptPerPod: one connection for glances, and one for a pass that begins while a glance is held.
-	keptPerPod = 2
+	// maxIdleTime is how long the client keeps an idle connection. It is shorter than idleTimeout, and longer than the
+	// time between two passes over an idle group.
+	maxIdleTime = 100 * time.Second
+	// maxIdlePerPod allows one connection for change polls, and one for a pass that begins while a poll is waiting.
+	maxIdlePerPod = 2
 )
 
 // Kept holds idle connections to managers, by name, address and pod UID. It is safe for concurrent use, and its zero
@@ -26,33 +27,35 @@ type Kept struct {
 	closed  bool
 }
 
-// take returns the connection that was used last, or nil. One that was verified with other roots is not used again.
-func (k *Kept) take(peer Peer, roots *x509.CertPool) *conn {
+// takeIdle removes and returns the most recently used connection to peer, or nil. It closes those that have expired or
+// were verified with other root certificates.
+func (k *Kept) takeIdle(peer Peer, roots *x509.CertPool) *conn {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
 	for list := k.idle[peer]; len(list) > 0; {
-		c := list[len(list)-1]
+		connection := list[len(list)-1]
 		list = slices.Delete(list, len(list)-1, len(list))
 		k.idle[peer] = list
 
-		if c.usable(time.Now()) && (c.roots == roots || c.roots.Equal(roots)) {
-			c.roots = roots
-			return c
+		if connection.isUsable(time.Now()) && (connection.roots == roots || connection.roots.Equal(roots)) {
+			connection.roots = roots
+			return connection
 		}
 
-		c.close()
+		connection.close()
 	}
 
 	return nil
 }
 
-func (k *Kept) put(peer Peer, c *conn) {
+// putIdle keeps a connection for reuse, or closes it if it cannot be reused or enough are kept.
+func (k *Kept) putIdle(peer Peer, connection *conn) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	if k.closed || c.spent || len(k.idle[peer]) >= keptPerPod {
-		c.close()
+	if k.closed || connection.mustClose || len(k.idle[peer]) >= maxIdlePerPod {
+		connection.close()
 		return
 	}
 
@@ -60,16 +63,16 @@ func (k *Kept) put(peer Peer, c *conn) {
 		k.idle = map[Peer][]*conn{}
 	}
 
-	c.used = time.Now()
+	connection.lastUsed = time.Now()
 
-	k.idle[peer] = append(k.idle[peer], c)
+	k.idle[peer] = append(k.idle[peer], connection)
 	if k.sweeper == nil {
-		k.sweeper = time.AfterFunc(keptIdle, k.sweep)
+		k.sweeper = time.AfterFunc(maxIdleTime, k.closeExpired)
 	}
 }
 
-// forget closes the idle connections to a manager. k may be nil.
-func (k *Kept) forget(peer Peer) {
+// closeIdle closes the idle connections to a manager. k may be nil.
+func (k *Kept) closeIdle(peer Peer) {
 	if k == nil {
 		return
 	}
@@ -79,25 +82,27 @@ func (k *Kept) forget(peer Peer) {
 	k.closeIf(peer, func(*conn) bool { return true })
 }
 
-// sweep closes the connections to pods that are no longer asked.
-func (k *Kept) sweep() {
+// closeExpired closes the connections that are too old or were idle for too long, such as those to pods that are no
+// longer asked. It schedules itself again while any remain.
+func (k *Kept) closeExpired() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
 	now := time.Now()
 	for peer := range k.idle {
-		k.closeIf(peer, func(c *conn) bool { return !c.usable(now) })
+		k.closeIf(peer, func(c *conn) bool { return !c.isUsable(now) })
 	}
 
 	k.sweeper = nil
 	if len(k.idle) > 0 {
-		k.sweeper = time.AfterFunc(keptIdle, k.sweep)
+		k.sweeper = time.AfterFunc(maxIdleTime, k.closeExpired)
 	}
 }
 
-func (k *Kept) closeIf(peer Peer, done func(*conn) bool) {
+// closeIf closes and removes the idle connections to peer that shouldClose selects. The caller must hold k.mu.
+func (k *Kept) closeIf(peer Peer, shouldClose func(*conn) bool) {
 	list := slices.DeleteFunc(k.idle[peer], func(c *conn) bool {
-		if !done(c) {
+		if !shouldClose(c) {
 			return false
 		}
 

@@ -24,72 +24,75 @@ import (
 // manager updates it from its server, and the secondaries copy it, so that each has the record when it is promoted.
 
 const (
-	// askEvery is the number of rounds between two reads of the databases, or between two requests to other instance
-	// managers. A newly promoted primary reads in every round.
-	askEvery = 5
+	// roundsPerRead is the number of rounds between two reads of the databases, or between two requests to other
+	// instance managers. A newly promoted primary reads in every round.
+	roundsPerRead = 5
 	// recordTimeout bounds one round.
 	recordTimeout = 10 * time.Second
 	// LogsEvery is the interval between two measurements of the transaction logs.
 	LogsEvery = time.Minute
-	// restoreAgain is the delay before settings that were not applied are tried again.
-	restoreAgain = time.Minute
+	// restoreRetryDelay is the delay before settings that were not applied are tried again.
+	restoreRetryDelay = time.Minute
 )
 
 // record implements agops.DatabaseRecord.
-type record struct{ m *Maintainer }
+type record struct{ maintainer *Maintainer }
 
-func (r record) get() ag.DatabaseRecord {
-	known := r.m.Objects.Get().Databases
-	if known.AGUID != r.m.Config.UID { // the record belongs to another custom resource
-		return ag.DatabaseRecord{AGUID: r.m.Config.UID}
+// load returns the stored record, or an empty one if the stored one belongs to another resource.
+func (r record) load() ag.DatabaseRecord {
+	known := r.maintainer.Objects.Get().Databases
+	if known.AGUID != r.maintainer.Config.UID { // the record belongs to another custom resource
+		return ag.DatabaseRecord{AGUID: r.maintainer.Config.UID}
 	}
 
 	return known
 }
 
-// change applies next to the record and returns once the result is on disk. It may call next twice.
-func (r record) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) error {
-	now := r.get()
-	if reflect.DeepEqual(next(now), now) {
+// applyChange applies change to the record and returns once the result is on disk. It may call change twice.
+func (r record) applyChange(change func(ag.DatabaseRecord) ag.DatabaseRecord) error {
+	current := r.load()
+	if reflect.DeepEqual(change(current), current) {
 		return nil
 	}
 
-	return r.m.Objects.Update(func(o *volume.Objects) {
-		if o.Databases.AGUID != r.m.Config.UID {
-			o.Databases = ag.DatabaseRecord{AGUID: r.m.Config.UID}
+	return r.maintainer.Objects.Update(func(o *volume.Objects) {
+		if o.Databases.AGUID != r.maintainer.Config.UID {
+			o.Databases = ag.DatabaseRecord{AGUID: r.maintainer.Config.UID}
 		}
 
-		o.Databases = next(o.Databases)
+		o.Databases = change(o.Databases)
 	})
 }
 
 // Lookup implements agops.DatabaseRecord. The record of a standalone server always counts as complete.
 func (r record) Lookup(name, family string) objectsync.Found {
-	f := objectsync.Lookup(r.get(), name, family)
-	f.Complete = f.Complete || r.m.Config.Group == ""
+	f := objectsync.Lookup(r.load(), name, family)
+	f.Complete = f.Complete || r.maintainer.Config.Group == ""
 
 	return f
 }
 
 // Enter implements agops.DatabaseRecord.
 func (r record) Enter(d ag.RecordedDatabase) error {
-	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Enter(x, d) })
+	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Enter(x, d) })
 }
 
 // Leave implements agops.DatabaseRecord.
 func (r record) Leave(name, family string) error {
-	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Leave(x, name, family) })
+	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Leave(x, name, family) })
 }
 
 // Delete implements agops.DatabaseRecord.
 func (r record) Delete(name, family string) error {
-	now := r.m.Clock.Now().Wall
-	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Delete(x, name, family, now) })
+	now := r.maintainer.Clock.Now().Wall
+	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Delete(x, name, family, now) })
 }
 
 // Restored records a database that the operator has just restored, so that it can join like a new one.
 func (m *Maintainer) Restored(name, family string) error {
-	return record{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Restored(x, name, family) })
+	return record{m}.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
+		return objectsync.Restored(x, name, family)
+	})
 }
 
 // Lost records a database that existed and could not be restored, so that no empty one is created in its place.
@@ -99,73 +102,73 @@ func (m *Maintainer) Lost(name, family string) error {
 
 // BeginRecord marks the record as complete, as it is for a group that was just created.
 func (m *Maintainer) BeginRecord() error {
-	return record{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
+	return record{m}.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
 }
 
 // recordUpdater holds the state of the RecordLoop loop.
 type recordUpdater struct {
-	m      *Maintainer
-	s      *local.Session
-	record record
+	maintainer *Maintainer
+	session    *local.Session
+	record     record
 	// restoreAt is when settings that could not be applied are tried again.
 	restoreAt time.Duration
-	// ownerless holds the databases whose previous owner has no login here, each with the time since
-	// which only that login is missing.
+	// ownerless holds the databases whose previous owner has no login here. The value is the time since which that
+	// login is all that is missing.
 	ownerless map[string]time.Duration
-	held      heldOwners
-	// own is the epoch of a primary without a Lease.
-	own int64
+	blocked   blockedOwners
+	// epochWithoutLease is the epoch of a primary without a Lease.
+	epochWithoutLease int64
 	// logsAt is when the logs are measured next.
 	logsAt time.Duration
 }
 
-// epoch returns the number that orders this primary among its predecessors. Without a Lease, it is the
+// currentEpoch returns the number that orders this primary among its predecessors. Without a Lease, it is the
 // record's epoch plus one.
-func (k *recordUpdater) epoch() int64 {
-	if k.m.HasLease() {
-		return k.m.deps.LeaseState().GrantedEpoch
+func (k *recordUpdater) currentEpoch() int64 {
+	if k.maintainer.HasLease() {
+		return k.maintainer.deps.LeaseState().GrantedEpoch
 	}
 
-	if k.own == 0 {
-		k.own = k.record.get().Epoch + 1
+	if k.epochWithoutLease == 0 {
+		k.epochWithoutLease = k.record.load().Epoch + 1
 	}
 
-	return k.own
+	return k.epochWithoutLease
 }
 
 // RecordLoop updates the record of databases on the primary, and copies it on a secondary, until ctx ends.
 func (m *Maintainer) RecordLoop(ctx context.Context) {
-	k := &recordUpdater{m: m, s: m.NewSession(), record: record{m}, held: heldOwners{}}
-	defer k.s.Close()
+	updater := &recordUpdater{maintainer: m, session: m.NewSession(), record: record{m}, blocked: blockedOwners{}}
+	defer updater.session.Close()
 
 	for round := 0; m.Pause(ctx, m.Timing().Renew); round++ {
-		err := k.round(ctx, round%askEvery == 0)
+		err := updater.runRound(ctx, round%roundsPerRead == 0)
 		m.LogOnce("record of databases", err)
 
 		if err != nil {
-			k.s.Close()
+			updater.session.Close()
 		}
 	}
 }
 
-// round updates the record from the local server on the primary, and from the primary on a secondary. The argument ask
-// is true in every askEvery-th round.
-func (k *recordUpdater) round(ctx context.Context, ask bool) error {
-	v := k.m.View.Snapshot()
-	if !v.Accepted || !v.Serving() || !v.LocalKnown {
-		k.s.Close()
+// runRound updates the record from the local server on the primary, and from the primary on a secondary. readDue is
+// true once in roundsPerRead rounds.
+func (k *recordUpdater) runRound(ctx context.Context, readDue bool) error {
+	view := k.maintainer.View.Snapshot()
+	if !view.Accepted || !view.Serving() || !view.LocalKnown {
+		k.session.Close()
 		return nil
 	}
 
-	if v.Local.Role != ag.RolePrimary {
-		k.own = 0
+	if view.Local.Role != ag.RolePrimary {
+		k.epochWithoutLease = 0
 		k.logsAt = 0
 		k.ownerless = nil
-		clear(k.held)
-		k.m.View.Update(func(v *local.View) {
-			v.UnsavedLogs = nil
-			v.NotJoined = nil
-			v.OwnersHeld = nil
+		clear(k.blocked)
+		k.maintainer.View.Update(func(view *local.View) {
+			view.UnsavedLogs = nil
+			view.NotJoined = nil
+			view.OwnersHeld = nil
 		})
 	}
 
@@ -173,91 +176,101 @@ func (k *recordUpdater) round(ctx context.Context, ask bool) error {
 	defer cancel()
 
 	switch {
-	case v.Local.Role == ag.RolePrimary && (k.m.deps.Holds() || !k.m.HasLease()):
-		if ask && !k.record.get().Complete {
-			if err := k.collect(ctx); err != nil {
-				return err
-			}
-		}
-
-		now := k.m.Clock.Now().Mono
-		fresh := v.PrimaryKnown && now-v.PrimaryAt < local.NewPrimaryFor
-		if ask || fresh {
-			if err := k.look(ctx); err != nil {
-				return err
-			}
-		}
-
-		if now >= k.logsAt && !fresh {
-			k.logsAt = now + LogsEvery
-			c, err := k.s.Open(ctx)
-			if err == nil {
-				err = k.m.measureLogs(ctx, c)
-			}
-
-			k.m.LogOnce("size of transaction logs", err)
-		}
-	case v.Local.Role == ag.RoleSecondary && ask:
-		return k.follow(ctx, v.Local.Primary)
+	case view.Local.Role == ag.RolePrimary && (k.maintainer.deps.Holds() || !k.maintainer.HasLease()):
+		return k.runPrimaryRound(ctx, view, readDue)
+	case view.Local.Role == ag.RoleSecondary && readDue:
+		return k.copyFromPrimary(ctx, view.Local.Primary)
 	}
 
 	return nil
 }
 
-// look records the databases that are in the group and restores their settings. It skips those with a running task,
-// which may remove them from the group again.
-func (k *recordUpdater) look(ctx context.Context) error {
-	busy := k.m.deps.Busy()
+// runPrimaryRound completes the record from the other replicas if necessary, updates it from the local server, and
+// measures the transaction logs when that is due.
+func (k *recordUpdater) runPrimaryRound(ctx context.Context, view local.Facts, readDue bool) error {
+	if readDue && !k.record.load().Complete {
+		if err := k.mergePeerRecords(ctx); err != nil {
+			return err
+		}
+	}
 
-	seen, err := k.see(ctx)
+	now := k.maintainer.Clock.Now().Mono
+	isNewPrimary := view.PrimaryKnown && now-view.PrimaryAt < local.NewPrimaryFor
+	if readDue || isNewPrimary {
+		if err := k.updateFromServer(ctx); err != nil {
+			return err
+		}
+	}
+
+	if now >= k.logsAt && !isNewPrimary {
+		k.logsAt = now + LogsEvery
+		conn, err := k.session.Open(ctx)
+		if err == nil {
+			err = k.maintainer.measureLogs(ctx, conn)
+		}
+
+		k.maintainer.LogOnce("size of transaction logs", err)
+	}
+
+	return nil
+}
+
+// updateFromServer records the databases that are in the group and restores their settings. It skips those with a
+// running task, which may remove them from the group again.
+func (k *recordUpdater) updateFromServer(ctx context.Context) error {
+	busy := k.maintainer.deps.Busy()
+
+	seen, err := k.readDatabases(ctx)
 	if err != nil {
 		return err
 	}
 
-	busy = append(busy, k.m.deps.Busy()...)
-	epoch := k.epoch()
-	var restore []objectsync.Restore
-	err = k.record.change(func(r ag.DatabaseRecord) ag.DatabaseRecord {
-		r, restore = objectsync.Look(r, epoch, seen, busy)
+	// A task may have begun or ended during the query, so the tasks from before and after it both count.
+	busy = append(busy, k.maintainer.deps.Busy()...)
+	epoch := k.currentEpoch()
+	var toRestore []objectsync.Restore
+	err = k.record.applyChange(func(r ag.DatabaseRecord) ag.DatabaseRecord {
+		r, toRestore = objectsync.Look(r, epoch, seen, busy)
 		return r
 	})
-	removed := objectsync.Removed(k.record.get(), seen)
-	notJoined := objectsync.NotJoined(seen, k.m.CurrentConfig().IgnoredDatabases)
-	k.m.View.Update(func(v *local.View) {
+	removed := objectsync.Removed(k.record.load(), seen)
+	notJoined := objectsync.NotJoined(seen, k.maintainer.CurrentConfig().IgnoredDatabases)
+	k.maintainer.View.Update(func(v *local.View) {
 		v.Removed = removed
 		v.NotJoined = &notJoined
 	})
-	restore = k.held.due(restore, k.m.Clock.Now().Mono)
-	defer k.m.View.Update(func(v *local.View) { v.OwnersHeld = k.held.problems() })
+	toRestore = k.blocked.filterDue(toRestore, k.maintainer.Clock.Now().Mono)
+	defer k.maintainer.View.Update(func(v *local.View) { v.OwnersHeld = k.blocked.listProblems() })
 
-	if err != nil || len(restore) == 0 || k.m.Clock.Now().Mono < k.restoreAt {
+	if err != nil || len(toRestore) == 0 || k.maintainer.Clock.Now().Mono < k.restoreAt {
 		return err
 	}
 
-	if err = k.restoreSettings(ctx, restore, epoch); err != nil && !local.InsideUnavailable(err) {
-		k.restoreAt = k.m.Clock.Now().Mono + restoreAgain
+	if err = k.restoreSettings(ctx, toRestore, epoch); err != nil && !local.InsideUnavailable(err) {
+		k.restoreAt = k.maintainer.Clock.Now().Mono + restoreRetryDelay
 	}
 
 	return err
 }
 
-// see returns the user databases, without those that belong to a restore: they are neither leftovers nor meant to join.
-func (k *recordUpdater) see(ctx context.Context) ([]ag.SeenDatabase, error) {
-	c, err := k.s.Open(ctx)
+// readDatabases returns the user databases, without those that belong to a restore: they are neither
+// leftovers nor meant to join.
+func (k *recordUpdater) readDatabases(ctx context.Context) ([]ag.SeenDatabase, error) {
+	conn, err := k.session.Open(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	rows, err := mssql.Rows(c.Query(ctx, tsql.UserDatabases()))
+	rows, err := mssql.Rows(conn.Query(ctx, tsql.UserDatabases()))
 	if err != nil {
 		return nil, err
 	}
 
 	var seen []ag.SeenDatabase
-	restores := k.m.Objects.Get().Apart()
+	restores := k.maintainer.Objects.Get().Apart()
 	for _, row := range rows {
-		if (!row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName))) ||
-			k.m.Config.Containment().System(row.Text(tsql.DatabaseName)) {
+		belongsToRestore := !row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName))
+		if belongsToRestore || k.maintainer.Config.Containment().System(row.Text(tsql.DatabaseName)) {
 			continue
 		}
 
@@ -276,69 +289,74 @@ func (k *recordUpdater) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 	return seen, nil
 }
 
-// collect merges the records of the other instance managers into this one, and marks it complete if all
+// mergePeerRecords merges the records of the other instance managers into this one, and marks it complete if all
 // of them responded.
-func (k *recordUpdater) collect(ctx context.Context) error {
-	var silent []string
-	for _, r := range k.m.Replicas() {
-		if r.Name == k.m.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
+func (k *recordUpdater) mergePeerRecords(ctx context.Context) error {
+	var unreachable []string
+	for _, replica := range k.maintainer.Replicas() {
+		if replica.Name == k.maintainer.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 
-		other, err := k.m.Peers.Databases(ctx, k.m.Peer(r.Name))
+		peerRecord, err := k.maintainer.Peers.Databases(ctx, k.maintainer.Peer(replica.Name))
 		if err != nil && !managerapi.Unsupported(err) {
-			silent = append(silent, r.Name)
+			unreachable = append(unreachable, replica.Name)
 			continue
 		}
 
-		if err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-			return objectsync.Merge(x, other)
+		if err = k.record.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
+			return objectsync.Merge(x, peerRecord)
 		}); err != nil {
 			return err
 		}
 	}
 
-	if len(silent) > 0 {
+	if len(unreachable) > 0 {
 		return fmt.Errorf("%s did not tell which databases there were: new ones are created only when a person asks",
-			strings.Join(silent, ", "))
+			strings.Join(unreachable, ", "))
 	}
 
-	return k.m.BeginRecord()
+	return k.maintainer.BeginRecord()
 }
 
-// follow copies the primary's record, and drops the local copies of databases that the operator has deleted.
-func (k *recordUpdater) follow(ctx context.Context, primary string) error {
-	p := k.m.Peer(primary)
-	if p.Name == "" {
+// copyFromPrimary copies the primary's record, and drops the local copies of databases that the operator has deleted.
+func (k *recordUpdater) copyFromPrimary(ctx context.Context, primary string) error {
+	peer := k.maintainer.Peer(primary)
+	if peer.Name == "" {
 		return nil
 	}
 
-	theirs, err := k.m.Peers.Databases(ctx, p)
+	primaryRecord, err := k.maintainer.Peers.Databases(ctx, peer)
 	if err != nil {
 		return err
 	}
 
-	if k.m.Hear != nil && theirs.AGUID == k.m.Config.UID {
-		k.m.Hear(theirs.Wanted)
+	if k.maintainer.Hear != nil && primaryRecord.AGUID == k.maintainer.Config.UID {
+		k.maintainer.Hear(primaryRecord.Wanted)
 	}
 
-	theirs.Wanted = nil
+	primaryRecord.Wanted = nil
 
-	err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-		// without a Lease, accept the record of the current primary even if the local epoch is higher
-		if !k.m.HasLease() {
-			x.Epoch = min(x.Epoch, theirs.Epoch)
+	err = k.record.applyChange(func(current ag.DatabaseRecord) ag.DatabaseRecord {
+		// Without a Lease, accept the record of the current primary even if the local epoch is higher.
+		if !k.maintainer.HasLease() {
+			current.Epoch = min(current.Epoch, primaryRecord.Epoch)
 		}
 
-		return objectsync.Follow(x, theirs)
+		return objectsync.Follow(current, primaryRecord)
 	})
 	if err != nil {
 		return err
 	}
 
+	return k.dropDeletedCopies(ctx, primaryRecord)
+}
+
+// dropDeletedCopies drops the local copies of the databases that the primary's record marks as deleted.
+func (k *recordUpdater) dropDeletedCopies(ctx context.Context, primaryRecord ag.DatabaseRecord) error {
 	var deleted []ag.RecordedDatabase
-	for _, d := range theirs.Databases {
-		if d.Deleted && theirs.AGUID == k.m.Config.UID {
+	for _, d := range primaryRecord.Databases {
+		if d.Deleted && primaryRecord.AGUID == k.maintainer.Config.UID {
 			deleted = append(deleted, d)
 		}
 	}
@@ -347,7 +365,7 @@ func (k *recordUpdater) follow(ctx context.Context, primary string) error {
 		return nil
 	}
 
-	seen, err := k.see(ctx)
+	seen, err := k.readDatabases(ctx)
 	if err != nil {
 		return err
 	}
@@ -356,7 +374,7 @@ func (k *recordUpdater) follow(ctx context.Context, primary string) error {
 	for _, s := range seen {
 		for _, d := range deleted {
 			if !s.Grouped && s.Family == d.Family && strings.EqualFold(s.Name, d.Name) {
-				errs = append(errs, k.m.dropLeft(ctx, d))
+				errs = append(errs, k.maintainer.dropLeftoverCopy(ctx, d))
 			}
 		}
 	}
@@ -364,24 +382,25 @@ func (k *recordUpdater) follow(ctx context.Context, primary string) error {
 	return errors.Join(errs...)
 }
 
-func (m *Maintainer) dropLeft(ctx context.Context, d ag.RecordedDatabase) error {
-	c, _, err := m.DialStrongest(ctx)
+// dropLeftoverCopy drops this secondary's copy of a database that was deleted on the primary.
+func (m *Maintainer) dropLeftoverCopy(ctx context.Context, database ag.RecordedDatabase) error {
+	conn, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	err = mssql.ExecGuarded(ctx, c, tsql.DropLeftCopy(m.Config.Group, d))
+	err = mssql.ExecGuarded(ctx, conn, tsql.DropLeftCopy(m.Config.Group, database))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrGuard {
 		return nil // the guard failed, so the database is not the operator's to drop
 	}
 
 	if err != nil {
-		return fmt.Errorf("drop the copy of the deleted database %s: %w", d.Name, err)
+		return fmt.Errorf("drop the copy of the deleted database %s: %w", database.Name, err)
 	}
 
-	m.Log.Info("Copy of a deleted database was dropped", "database", d.Name)
+	m.Log.Info("Copy of a deleted database was dropped", "database", database.Name)
 
 	return nil
 }

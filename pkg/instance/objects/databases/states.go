@@ -13,40 +13,42 @@ import (
 )
 
 const (
-	// statesAgain is the pause between two readings while a database is not online. Otherwise each survey has one.
-	statesAgain = 10 * time.Second
+	// statesInterval is the pause between two readings while a database is not online. Otherwise each survey has one.
+	statesInterval = 10 * time.Second
 	// maxNotOnline is the maximum number of such databases that are reported.
 	maxNotOnline = 50
 )
 
 // readStates reads which databases clients cannot open, the worst first. After an error the previous result stays.
 func (s *survey) readStates(ctx context.Context) {
-	s.nextStates = s.m.Clock.Now().Mono + statesAgain
+	s.nextStates = s.maintainer.Clock.Now().Mono + statesInterval
 
 	var rows []mssql.Row
-	c, err := s.session.Open(ctx)
+	conn, err := s.session.Open(ctx)
 	if err == nil {
-		rows, err = mssql.Rows(c.Query(ctx, tsql.DatabasesNotOnline()))
+		rows, err = mssql.Rows(conn.Query(ctx, tsql.DatabasesNotOnline()))
 	}
 
-	if s.m.LogOnce("states of the databases", err); err != nil {
+	s.maintainer.LogOnce("states of the databases", err)
+
+	if err != nil {
 		s.session.Close()
 		return
 	}
 
-	var all []ag.NotOnline
+	var notOnline []ag.NotOnline
 	for _, state := range []ag.DatabaseState{
 		ag.DatabaseSuspect, ag.DatabaseRecoveryPending, ag.DatabaseEmergency, ag.DatabaseRecovering, ag.DatabaseOffline,
 	} {
 		for _, row := range rows {
-			if mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == state && len(all) < maxNotOnline {
-				all = append(all, ag.NotOnline{Name: row.Text(tsql.DatabaseName), State: state})
+			if mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == state && len(notOnline) < maxNotOnline {
+				notOnline = append(notOnline, ag.NotOnline{Name: row.Text(tsql.DatabaseName), State: state})
 			}
 		}
 	}
 
-	s.m.View.Update(func(v *local.View) {
-		v.NotOnline = all
+	s.maintainer.View.Update(func(v *local.View) {
+		v.NotOnline = notOnline
 		v.StatesRead = true
 	})
 }

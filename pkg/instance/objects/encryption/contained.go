@@ -20,15 +20,16 @@ const (
 	msgNotPermitted       = 15247
 )
 
-// isShutOut reports whether a step has failed because a contained group admits no login of the instance.
-func (e *Encryptor) isShutOut(err error) bool {
+// isRefusedByContainedGroup reports whether a step has failed because a contained group admits no login
+// of the instance.
+func (e *Encryptor) isRefusedByContainedGroup(err error) bool {
 	return e.Config.Contained && err != nil && mssql.AsError(err).Has(msgNoAccessToDatabase)
 }
 
 // runWithoutLogin carries out a step in a database that the temporary login cannot enter.
 //
-// Running it as sysadmin after a check for DDL triggers would not do, because a trigger can be created between the two.
-// A confined session needs no such check: whenever a trigger appears, it has no rights outside of its database.
+// It is not safe to check for DDL triggers and then run the step as sysadmin, because a trigger can be created in
+// between. A confined session needs no such check, because a trigger has no rights outside its database there.
 func (e *Encryptor) runWithoutLogin(
 	ctx context.Context, admin mssql.Conn, plan objectsync.TDEPlan, certificate string,
 ) error {

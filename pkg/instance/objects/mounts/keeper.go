@@ -28,7 +28,7 @@ const (
 	uploadTimeout = 2 * time.Minute
 )
 
-// Deps holds what a Keeper needs from the rest of the instance manager.
+// Deps holds what a Reconciler needs from the rest of the instance manager.
 type Deps struct {
 	// Spool is nil if the pod has no backup volume.
 	Spool *spool.Split
@@ -36,7 +36,7 @@ type Deps struct {
 	Waiting func(spool.Disk) (int, error)
 }
 
-// Reconciler follows spec.storage.volumes for one run. A nil Keeper reports nothing.
+// Reconciler follows spec.storage.volumes for one run. A nil Reconciler reports nothing.
 type Reconciler struct {
 	*local.Server
 	deps   Deps
@@ -46,15 +46,16 @@ type Reconciler struct {
 	mu sync.Mutex
 	// wanted are the volumes in the spec.
 	wanted []v1alpha1.VolumeKind
-	// tried is the last attempt to place tempdb, or nil.
-	tried *attempt
-	// elsewhere is true if the running server has created files of tempdb outside its volume.
-	elsewhere bool
-	// old are the files of tempdb before the restart that the Keeper asked for, in the start restartedIn.
-	old         []tempFile
+	// lastAttempt is the last attempt to place tempdb, or nil.
+	lastAttempt *attempt
+	// tempDBOffVolume is true if the running server has created files of tempdb outside its volume.
+	tempDBOffVolume bool
+	// oldFiles are the files that tempdb had before the restart that AtStart asked for. restartedIn is the number
+	// of the server start in which it asked, or 0.
+	oldFiles    []tempFile
 	restartedIn int64
-	// spoolLeft is when new backups began to avoid the backup volume, or nil.
-	spoolLeft *time.Duration
+	// spoolLeftAt is when new backups began to avoid the backup volume, or nil.
+	spoolLeftAt *time.Duration
 }
 
 type attempt struct {
@@ -65,14 +66,14 @@ type attempt struct {
 
 type report struct{ released, problems []string }
 
-// New returns a keeper whose loop the caller starts.
+// New returns a Reconciler whose loop the caller starts.
 func New(server *local.Server, deps Deps) *Reconciler {
-	k := &Reconciler{Server: server, deps: deps, wanted: server.Config.Volumes}
+	reconciler := &Reconciler{Server: server, deps: deps, wanted: server.Config.Volumes}
 	if deps.Spool != nil {
-		deps.Spool.SetLeaving(!k.wants(v1alpha1.VolumeBackup))
+		deps.Spool.SetLeaving(!reconciler.wantsVolume(v1alpha1.VolumeBackup))
 	}
 
-	return k
+	return reconciler
 }
 
 // Status returns the kinds of the removed volumes that the server no longer needs, and what a person must solve.
@@ -88,8 +89,8 @@ func (k *Reconciler) Status() (released, problems []string) {
 	return nil, nil
 }
 
-// wants reports whether the pod has a volume and is to keep it.
-func (k *Reconciler) wants(kind v1alpha1.VolumeKind) bool {
+// wantsVolume reports whether the pod has a volume and is to keep it.
+func (k *Reconciler) wantsVolume(kind v1alpha1.VolumeKind) bool {
 	return k.Options.Mounts(kind) && slices.Contains(k.wanted, kind)
 }
 
@@ -105,37 +106,42 @@ func (k *Reconciler) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
 	}
 
 	// Without the volume, the folder has files only if the server has just created them there.
-	if inFolder, _ := os.ReadDir(k.Options.VolumeDir(v1alpha1.VolumeTempDB)); !mounted && len(inFolder) == 0 {
+	inFolder, _ := os.ReadDir(k.Options.VolumeDir(v1alpha1.VolumeTempDB))
+	if !mounted && len(inFolder) == 0 {
 		return false
 	}
 
-	files, moved := k.tryTempDB(ctx, c)
-	k.elsewhere = slices.ContainsFunc(files, func(f tempFile) bool {
+	files, moved := k.tryPlaceTempDB(ctx, c)
+	k.tempDBOffVolume = slices.ContainsFunc(files, func(f tempFile) bool {
 		return !isBelow(k.Options.VolumeDir(v1alpha1.VolumeTempDB), f.path)
 	})
 	if files != nil {
-		k.removeOld(files)
+		k.removeOldFiles(files)
 	}
 
-	// With a volume that is leaving, the operator restarts the pod.
-	if len(moved) == 0 || k.restartedIn > 0 || (mounted && !k.wants(v1alpha1.VolumeTempDB)) {
+	// If the volume was removed from the spec, the operator restarts the pod.
+	volumeRemoved := mounted && !k.wantsVolume(v1alpha1.VolumeTempDB)
+	if len(moved) == 0 || k.restartedIn > 0 || volumeRemoved {
 		return false
 	}
 
-	k.old, k.restartedIn = moved, k.Starts.Load()
+	k.oldFiles = moved
+	k.restartedIn = k.Starts.Load()
 
 	return true
 }
 
-func (k *Reconciler) tryTempDB(ctx context.Context, c mssql.Conn) (files, moved []tempFile) {
+// tryPlaceTempDB calls placeTempDB for the volume that the spec wants, and stores the outcome as the last attempt.
+func (k *Reconciler) tryPlaceTempDB(ctx context.Context, conn mssql.Conn) (files, moved []tempFile) {
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
-	a := &attempt{onVolume: k.wants(v1alpha1.VolumeTempDB), at: k.Clock.Now().Mono}
+	result := &attempt{onVolume: k.wantsVolume(v1alpha1.VolumeTempDB), at: k.Clock.Now().Mono}
 
-	files, moved, a.err = k.placeTempDB(ctx, c, a.onVolume)
-	k.tried = a
+	files, moved, result.err = k.placeTempDB(ctx, conn, result.onVolume)
+	k.lastAttempt = result
 	if len(moved) > 0 {
-		k.Log.Info("Files of tempdb were moved, from the next start on", "files", len(moved), "onItsVolume", a.onVolume)
+		k.Log.Info("Files of tempdb were moved, from the next start on",
+			"files", len(moved), "onItsVolume", result.onVolume)
 	}
 
 	return files, moved
@@ -144,83 +150,90 @@ func (k *Reconciler) tryTempDB(ctx context.Context, c mssql.Conn) (files, moved 
 // Loop follows the configuration file until ctx ends.
 func (k *Reconciler) Loop(ctx context.Context) {
 	for k.Pause(ctx, roundEvery) {
-		k.round(ctx)
+		k.runRound(ctx)
 	}
 }
 
-func (k *Reconciler) round(ctx context.Context) {
+// runRound rereads which volumes the spec wants, acts on that, and publishes the status.
+func (k *Reconciler) runRound(ctx context.Context) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	if len(k.Options.Volumes) == 0 && k.tried == nil {
+	if len(k.Options.Volumes) == 0 && k.lastAttempt == nil {
 		return
 	}
 
 	// A file that cannot be read must not bring back the volumes from the start of the container.
-	if now, err := k.LoadConfig(); err == nil {
-		k.wanted = now.Volumes
+	if config, err := k.LoadConfig(); err == nil {
+		k.wanted = config.Volumes
 	}
 
-	var r report
-	k.followTempDB(ctx, &r)
-	k.followSpool(&r)
-	k.report.Store(&r)
+	var status report
+	k.reconcileTempDB(ctx, &status)
+	k.reconcileSpool(&status)
+	k.report.Store(&status)
 }
 
-func (k *Reconciler) followTempDB(ctx context.Context, r *report) {
+// reconcileTempDB moves tempdb to or from its volume when an attempt is due, and adds the outcome to status.
+func (k *Reconciler) reconcileTempDB(ctx context.Context, status *report) {
 	mounted := k.Options.Mounts(v1alpha1.VolumeTempDB)
-	onVolume := k.wants(v1alpha1.VolumeTempDB)
-	if !mounted && k.tried == nil {
+	onVolume := k.wantsVolume(v1alpha1.VolumeTempDB)
+	if !mounted && k.lastAttempt == nil {
 		return
 	}
 
 	now := k.Clock.Now().Mono
-	due := k.tried == nil || k.tried.onVolume != onVolume || (k.tried.err != nil && now-k.tried.at >= retryEvery)
+
+	untried := k.lastAttempt == nil || k.lastAttempt.onVolume != onVolume
+	due := untried || (k.lastAttempt.err != nil && now-k.lastAttempt.at >= retryEvery)
 	if v := k.View.Snapshot(); due && v.Accepted && v.Serving() {
-		if c, err := k.DialSysadmin(ctx); err != nil {
-			k.tried = &attempt{onVolume: onVolume, at: now, err: err}
+		if conn, err := k.DialSysadmin(ctx); err != nil {
+			k.lastAttempt = &attempt{onVolume: onVolume, at: now, err: err}
 		} else {
-			k.tryTempDB(ctx, c)
-			_ = c.Close()
+			k.tryPlaceTempDB(ctx, conn)
+			_ = conn.Close()
 		}
 	}
 
-	switch a := k.tried; {
-	case a == nil || a.onVolume != onVolume:
-	case a.err != nil:
-		r.problems = append(r.problems, "tempdb cannot be moved: "+a.err.Error())
-	case onVolume && k.elsewhere:
-		r.problems = append(r.problems,
+	switch last := k.lastAttempt; {
+	case last == nil || last.onVolume != onVolume: // nothing to report before the first attempt
+	case last.err != nil:
+		status.problems = append(status.problems, "tempdb cannot be moved: "+last.err.Error())
+	case onVolume && k.tempDBOffVolume:
+		status.problems = append(status.problems,
 			"tempdb uses its volume after the next restart: "+
 				advice.For(k.Config.Namespace, k.Config.Name).RestartReplica(k.Identity.Pod))
 	case mounted && !onVolume:
-		r.released = append(r.released, string(v1alpha1.VolumeTempDB))
+		status.released = append(status.released, string(v1alpha1.VolumeTempDB))
 	}
 }
 
-func (k *Reconciler) followSpool(r *report) {
+// reconcileSpool directs new backups away from a backup volume that was removed from the spec. It adds the volume to
+// status as released once no backup on it waits for its upload.
+func (k *Reconciler) reconcileSpool(status *report) {
 	if k.deps.Spool == nil {
 		return
 	}
 
-	leaving, now := !k.wants(v1alpha1.VolumeBackup), k.Clock.Now().Mono
+	leaving := !k.wantsVolume(v1alpha1.VolumeBackup)
+	now := k.Clock.Now().Mono
 	k.deps.Spool.SetLeaving(leaving)
 
 	if !leaving {
-		k.spoolLeft = nil
+		k.spoolLeftAt = nil
 		return
 	}
 
-	if k.spoolLeft == nil {
-		k.spoolLeft = &now
+	if k.spoolLeftAt == nil {
+		k.spoolLeftAt = &now
 		return // a backup that has just chosen the volume is seen in the next round
 	}
 
-	switch n, err := k.deps.Waiting(k.deps.Spool.OnBackupVolume()); {
-	case n == 0 && err == nil:
-		r.released = append(r.released, string(v1alpha1.VolumeBackup))
-	case now-*k.spoolLeft >= uploadTimeout:
-		r.problems = append(r.problems,
+	switch waiting, err := k.deps.Waiting(k.deps.Spool.OnBackupVolume()); {
+	case waiting == 0 && err == nil:
+		status.released = append(status.released, string(v1alpha1.VolumeBackup))
+	case now-*k.spoolLeftAt >= uploadTimeout:
+		status.problems = append(status.problems,
 			"the backup volume stays mounted, because backups on it may not be in the store yet. "+
 				"Repair the uploads or, to give those backups up: "+advice.On(k.Config.Namespace, "pvc",
 				v1alpha1.VolumeBackup.ClaimName(k.Identity.Pod)).Confirm(v1alpha1.AnnotationReleased))

@@ -14,9 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// longRunning is the run time in seconds from which a job is reported as running. Shorter runs are too
+// longRunningSeconds is the run time in seconds from which a job is reported as running. Shorter runs are too
 // frequent to report.
-const longRunning = 60
+const longRunningSeconds = 60
 
 // serverJobs holds the SQL Server Agent jobs and user-defined messages of one server.
 type serverJobs struct {
@@ -24,8 +24,9 @@ type serverJobs struct {
 	jobs     []ag.Job
 	enabled  map[string]bool
 	messages []ag.UserMessage
-	// running names the running jobs, and long names the copied jobs that have run for at least longRunning seconds.
-	running, long []string
+	// running names the running jobs, and longRunning the copied jobs that have run for at least
+	// longRunningSeconds.
+	running, longRunning []string
 	// idle lists the jobs that back up only on the preferred backup replica, if that replica is not the primary.
 	idle []string
 	// captured names the group's databases that use change data capture. It omits published databases,
@@ -35,12 +36,14 @@ type serverJobs struct {
 	capture []ag.CaptureJob
 	// master lists the user-created objects in the master database, as schema.name.
 	master []string
-	// closed names the group's databases that are not online yet.
-	closed []string
+	// notOnline names the group's databases that are not online yet.
+	notOnline []string
 }
 
-func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
-	results, err := c.Query(ctx, tsql.ServerJobs())
+// readJobs reads the server's jobs with their steps, schedules and activity, its messages, and what change data capture
+// needs. The result sets are those of tsql.ServerJobs, in order.
+func readJobs(ctx context.Context, conn mssql.Conn) (serverJobs, error) {
+	results, err := conn.Query(ctx, tsql.ServerJobs())
 	if err != nil {
 		return serverJobs{}, fmt.Errorf("read the jobs: %w", err)
 	}
@@ -50,17 +53,17 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 			len(results), tsql.ServerJobsSets)
 	}
 
-	s := serverJobs{enabled: map[string]bool{}}
+	server := serverJobs{enabled: map[string]bool{}}
 	index := map[string]int{}
 	for _, row := range results[0].All() {
 		name := row.Text("name")
-		s.enabled[name] = row.Bool("enabled")
+		server.enabled[name] = row.Bool("enabled")
 		if !objectsync.CopiedJob(name) {
 			continue
 		}
 
-		index[row.Text("job_id")] = len(s.jobs)
-		s.jobs = append(s.jobs, ag.Job{
+		index[row.Text("job_id")] = len(server.jobs)
+		server.jobs = append(server.jobs, ag.Job{
 			Name:           name,
 			Enabled:        row.Bool("enabled"),
 			Description:    row.Text("description"),
@@ -82,25 +85,25 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 
 	for _, row := range results[1].All() {
 		if i, ok := index[row.Text("job_id")]; ok {
-			s.jobs[i].Steps = append(s.jobs[i].Steps, jobStep(row))
+			server.jobs[i].Steps = append(server.jobs[i].Steps, parseJobStep(row))
 		}
 	}
 
 	for _, row := range results[2].All() {
 		if i, ok := index[row.Text("job_id")]; ok {
-			s.jobs[i].Schedules = append(s.jobs[i].Schedules, jobSchedule(row))
+			server.jobs[i].Schedules = append(server.jobs[i].Schedules, parseJobSchedule(row))
 		}
 	}
 
 	for _, row := range results[3].All() {
-		s.running = append(s.running, row.Text("name"))
-		if row.Int("seconds") >= longRunning && objectsync.CopiedJob(row.Text("name")) {
-			s.long = append(s.long, row.Text("name"))
+		server.running = append(server.running, row.Text("name"))
+		if row.Int("seconds") >= longRunningSeconds && objectsync.CopiedJob(row.Text("name")) {
+			server.longRunning = append(server.longRunning, row.Text("name"))
 		}
 	}
 
 	for _, row := range results[4].All() {
-		s.messages = append(s.messages, ag.UserMessage{
+		server.messages = append(server.messages, ag.UserMessage{
 			Number:   row.Int("message_id"),
 			Language: row.Text("language"),
 			Severity: row.Int("severity"),
@@ -110,25 +113,25 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 	}
 
 	if len(results[6].Rows) > 0 {
-		s.idle = objectsync.AskForBackups(s.jobs)
+		server.idle = objectsync.AskForBackups(server.jobs)
 	}
 
 	for _, row := range results[5].All() {
 		switch {
 		case row.Int("state") != 0:
-			s.closed = append(s.closed, row.Text("name"))
+			server.notOnline = append(server.notOnline, row.Text("name"))
 		case !row.Bool("is_published"):
-			s.captured = append(s.captured, row.Text("name"))
+			server.captured = append(server.captured, row.Text("name"))
 		}
 	}
 
 	for _, row := range results[7].All() {
-		s.master = append(s.master, row.Text("schema_name")+"."+row.Text("name"))
+		server.master = append(server.master, row.Text("schema_name")+"."+row.Text("name"))
 	}
 
 	for _, r := range results[tsql.ServerJobsSets:] {
 		for _, row := range r.All() {
-			s.capture = append(s.capture, ag.CaptureJob{
+			server.capture = append(server.capture, ag.CaptureJob{
 				Database:        row.Text("name"),
 				Kind:            row.Text("job_type"),
 				Disabled:        !row.Bool("enabled"),
@@ -142,10 +145,10 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 		}
 	}
 
-	return s, nil
+	return server, nil
 }
 
-func jobStep(row mssql.Row) ag.JobStep {
+func parseJobStep(row mssql.Row) ag.JobStep {
 	return ag.JobStep{
 		Name:          row.Text("step_name"),
 		Subsystem:     row.Text("subsystem"),
@@ -163,7 +166,7 @@ func jobStep(row mssql.Row) ag.JobStep {
 	}
 }
 
-func jobSchedule(row mssql.Row) ag.JobSchedule {
+func parseJobSchedule(row mssql.Row) ag.JobSchedule {
 	return ag.JobSchedule{
 		Name:       row.Text("name"),
 		Enabled:    row.Bool("enabled"),

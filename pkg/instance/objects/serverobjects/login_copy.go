@@ -27,20 +27,22 @@ const (
 	// secondaries request them.
 	watchInterval = 3 * time.Second
 	askInterval   = 2 * time.Second
-	// restOfReading is the minimum pause after reading the logins, as a multiple of the time that the read took. It
+	// recentRequestWindow is how long a replica counts as responding after it has requested the list.
+	recentRequestWindow = 5 * askInterval
+	// readPauseFactor is the minimum pause after reading the logins, as a multiple of the time that the read took. It
 	// limits the load on a server that has many logins and frequent changes.
-	restOfReading = 10
-	// comparedAgain is how often a secondary is compared even if the primary has no changes, to find local changes and
-	// to retry what was refused.
-	comparedAgain = time.Minute
-	// askTimeout limits one request to another instance manager, and loginWork the statements for one login.
-	askTimeout = 2 * time.Second
-	loginWork  = 10 * time.Second
-	// firstPass is how long a new replica waits for its logins before it joins the group without them.
-	firstPass     = 30 * time.Second
-	firstPassPoll = 100 * time.Millisecond
-	// toldAtMost is the maximum length of each list of differences or jobs in the status.
-	toldAtMost = 50
+	readPauseFactor = 10
+	// recompareInterval is how often a secondary is compared even if the primary has no changes, to find local changes
+	// and to retry what was refused.
+	recompareInterval = time.Minute
+	// askTimeout limits one request to another instance manager, and loginTimeout the statements for one login.
+	askTimeout   = 2 * time.Second
+	loginTimeout = 10 * time.Second
+	// firstCopyTimeout is how long a new replica waits for its logins before it joins the group without them.
+	firstCopyTimeout = 30 * time.Second
+	firstCopyPoll    = 100 * time.Millisecond
+	// maxStatusEntries is the maximum length of each list of differences or jobs in the status.
+	maxStatusEntries = 50
 )
 
 // Lister requests the list of logins and jobs from another instance manager.
@@ -58,29 +60,29 @@ type loginCopies struct {
 	// logins holds the logins in list, and since is the time when this server began to publish as the primary.
 	logins []ag.Login
 	since  time.Duration
-	// carried holds, for each replica, the revision that it last confirmed as applied and the time of
+	// confirmations holds, for each replica, the revision that it last confirmed as applied and the time of
 	// that confirmation.
-	carried map[string]confirmation
-	seen    ag.ServerObjects
-	seenAt  time.Duration
-	// problem is the error of the last round, and failing is the time when the consecutive failures began.
-	problem string
-	failing time.Duration
-	// passed is true once the logins were compared with the primary's since the server started, or the
+	confirmations map[string]confirmation
+	seen          ag.ServerObjects
+	seenAt        time.Duration
+	// problem is the error of the last round, and failingSince is the time when the consecutive failures began.
+	problem      string
+	failingSince time.Duration
+	// comparedSinceStart is true once the logins were compared with the primary's since the server started, or the
 	// primary is too old to send them.
-	passed bool
+	comparedSinceStart bool
 
-	// Only the copy loop uses the remaining fields. before, digest and told come from the last reading as
+	// Only the copy loop uses the remaining fields. before, digest and published come from the last reading as
 	// primary, at readAt.
-	before  []ag.Login
-	digest  string
-	readAt  time.Duration
-	took    time.Duration // duration of the read in the last round, or 0 if there was none
-	told    objectsync.List
-	started int64
-	source  objectsync.List
-	tried   time.Duration
-	creator loginCreator
+	before       []ag.Login
+	digest       string
+	readAt       time.Duration
+	readDuration time.Duration // duration of the read in the last round, or 0 if there was none
+	published    objectsync.List
+	serverStart  int64
+	appliedList  objectsync.List
+	appliedAt    time.Duration
+	creator      loginCreator
 }
 
 type confirmation struct {
@@ -91,12 +93,12 @@ type confirmation struct {
 // CopyLoop runs the copy loop until ctx ends. The primary publishes its logins, jobs and messages, and
 // a secondary applies them.
 func (cp *Copier) CopyLoop(ctx context.Context) {
-	s := cp.NewSysadminSession()
-	defer s.Close()
+	session := cp.NewSysadminSession()
+	defer session.Close()
 
 	var asked chan struct{}
 	for {
-		wait, err := cp.copyLogins(ctx, s, asked != nil)
+		wait, err := cp.copyLogins(ctx, session, asked != nil)
 		if asked != nil {
 			close(asked)
 		}
@@ -108,14 +110,14 @@ func (cp *Copier) CopyLoop(ctx context.Context) {
 		cp.LogOnce("logins of the group", err)
 
 		if err != nil {
-			s.Close()
+			session.Close()
 		}
 
 		asked = cp.awaitRound(ctx, wait)
 	}
 }
 
-func (l *loginCopies) with(f func(*loginCopies)) {
+func (l *loginCopies) withLock(f func(*loginCopies)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	f(l)
@@ -123,18 +125,18 @@ func (l *loginCopies) with(f func(*loginCopies)) {
 
 // copyLogins runs one round, records its error, and returns the pause before the next round. If fresh is true, the
 // round reads the primary's current state instead of a cached one.
-func (cp *Copier) copyLogins(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
-	cp.logins.creator.retry(cp.Clock.Now().Mono)
-	wait, err := cp.copyOnce(ctx, s, fresh)
+func (cp *Copier) copyLogins(ctx context.Context, session *local.SysadminSession, fresh bool) (time.Duration, error) {
+	cp.logins.creator.endPauseIfOver(cp.Clock.Now().Mono)
+	wait, err := cp.copyOnce(ctx, session, fresh)
 	now := cp.Clock.Now().Mono
-	cp.logins.with(func(l *loginCopies) {
+	cp.logins.withLock(func(l *loginCopies) {
 		if err == nil {
 			l.problem = ""
 			return
 		}
 
 		if l.problem == "" {
-			l.failing = now
+			l.failingSince = now
 		}
 
 		l.problem = err.Error()
@@ -143,89 +145,93 @@ func (cp *Copier) copyLogins(ctx context.Context, s *local.SysadminSession, fres
 	return wait, err
 }
 
-func (cp *Copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
-	v := cp.View.Snapshot()
-	if !v.Accepted || !v.Serving() || !v.LocalKnown {
-		s.Close()
+// copyOnce does the work of one round. A primary publishes its objects. Any other replica disables the jobs that run
+// only on the primary, and applies the primary's objects. It returns the pause before the next round.
+func (cp *Copier) copyOnce(ctx context.Context, session *local.SysadminSession, fresh bool) (time.Duration, error) {
+	view := cp.View.Snapshot()
+	if !view.Accepted || !view.Serving() || !view.LocalKnown {
+		session.Close()
 		return askInterval, nil
 	}
 
-	if cp.logins.started != cp.Starts.Load() {
-		cp.logins.started = cp.Starts.Load()
+	if cp.logins.serverStart != cp.Starts.Load() { // SQL Server has restarted
+		cp.logins.serverStart = cp.Starts.Load()
 		cp.logins.before = nil
 		cp.jobs.state = jobCopies{}
-		cp.logins.with(func(l *loginCopies) { l.passed = false })
+		cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = false })
 	}
 
-	if v.Local.Role == ag.RolePrimary {
+	if view.Local.Role == ag.RolePrimary {
 		if cp.HasLease() && cp.leaseState().GrantedEpoch == 0 {
 			return askInterval, nil
 		}
 
-		return cp.watchLogins(ctx, s, fresh)
+		return cp.watchLogins(ctx, session, fresh)
 	}
 
 	cp.logins.before = nil
 	cp.jobs.state.known = false
 
-	cp.logins.told = objectsync.List{}
-	var jobs error
-	if !cp.jobs.state.rested && v.Local.Role != ag.RoleNone {
-		jobs = cp.jobs.restJobs(ctx, s) // an error here does not stop the logins from being copied
+	cp.logins.published = objectsync.List{}
+	var jobsErr error
+	if !cp.jobs.state.primaryJobsDisabled && view.Local.Role != ag.RoleNone {
+		// an error here does not stop the logins from being copied
+		jobsErr = cp.jobs.disablePrimaryOnlyJobs(ctx, session)
 	}
 
-	return askInterval, errors.Join(jobs, cp.followLogins(ctx, s, v.Local.Primary, fresh))
+	return askInterval, errors.Join(jobsErr, cp.followLogins(ctx, session, view.Local.Primary, fresh))
 }
 
-// remember stores the record if it has changed. It must succeed before the record is acted on.
-func (cp *Copier) remember(r objectsync.Record) error {
-	if o := cp.Objects.Get(); o.Group == cp.Config.UID && reflect.DeepEqual(o.Logins, r) {
+// saveLoginRecord stores the record if it has changed. It must succeed before the record is acted on.
+func (cp *Copier) saveLoginRecord(record objectsync.Record) error {
+	if o := cp.Objects.Get(); o.Group == cp.Config.UID && reflect.DeepEqual(o.Logins, record) {
 		return nil
 	}
 
 	return cp.Objects.Update(func(o *volume.Objects) {
 		o.BelongTo(cp.Config.UID)
-		o.Logins = r
+		o.Logins = record
 	})
 }
 
-// publish computes the revision of l and stores l as the list that other replicas receive.
-func (cp *Copier) publish(l objectsync.List) {
-	l.AGUID = cp.Config.UID
+// publishList computes the list's revision, and stores it as the list that other replicas receive.
+func (cp *Copier) publishList(list objectsync.List) {
+	list.AGUID = cp.Config.UID
 
-	text, err := json.Marshal(l)
+	text, err := json.Marshal(list)
 	if err != nil {
 		return // cannot happen: every field of a List can be marshaled
 	}
 
 	sum := sha256.Sum256(text)
-	l.Revision = hex.EncodeToString(sum[:12])
-	if text, err = json.Marshal(l); err != nil {
+	list.Revision = hex.EncodeToString(sum[:12])
+	if text, err = json.Marshal(list); err != nil {
 		return
 	}
 
 	now := cp.Clock.Now().Mono
-	cp.logins.with(func(c *loginCopies) {
-		if !c.primary {
-			c.since = now
+	cp.logins.withLock(func(state *loginCopies) {
+		if !state.primary {
+			state.since = now
 		}
 
-		c.list = text
-		c.revision = l.Revision
-		c.primary = l.Primary
-		c.logins = l.Logins
+		state.list = text
+		state.revision = list.Revision
+		state.primary = list.Primary
+		state.logins = list.Logins
 	})
 }
 
-func (cp *Copier) sawLogins(n int, complete bool, differences []ag.LoginDifference, jobs []string) {
+// recordStatus stores the result of a comparison for Status to report.
+func (cp *Copier) recordStatus(loginCount int, complete bool, differences []ag.LoginDifference, jobs []string) {
 	now := cp.Clock.Now().Mono
-	cp.logins.with(func(l *loginCopies) {
+	cp.logins.withLock(func(l *loginCopies) {
 		l.seen = ag.ServerObjects{
-			Logins:      n,
+			Logins:      loginCount,
 			Complete:    complete,
-			Differences: differences[:min(len(differences), toldAtMost)],
+			Differences: differences[:min(len(differences), maxStatusEntries)],
 			Count:       len(differences),
-			Jobs:        jobs[:min(len(jobs), toldAtMost)],
+			Jobs:        jobs[:min(len(jobs), maxStatusEntries)],
 			JobCount:    len(jobs),
 		}
 		l.seenAt = now

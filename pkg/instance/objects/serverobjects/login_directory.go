@@ -12,55 +12,58 @@ import (
 )
 
 const (
-	// directoryWork limits the copy of a login that SQL Server looks up in a directory.
-	directoryWork = 5 * time.Second
-	// directoryPause is how long no other one is tried after that time has run out.
+	// directoryTimeout limits the copy of a login that SQL Server looks up in a directory.
+	directoryTimeout = 5 * time.Second
+	// directoryPause is how long no such login is tried after a timeout.
 	directoryPause = 45 * time.Second
 )
 
-// errDirectorySilent has the kind of a refusal, so that it names the login and stops nothing else.
-var errDirectorySilent = &ag.Error{Kind: ag.ErrMsg, Message: "the directory does not respond"}
+// errDirectoryUnreachable has the kind of a refusal by SQL Server, so that it is reported for the one login and does
+// not stop the others.
+var errDirectoryUnreachable = &ag.Error{Kind: ag.ErrMsg, Message: "the directory does not respond"}
 
 // loginCreator creates copies of logins. Those from a directory get a session of their own, which a timeout can end.
 type loginCreator struct {
-	silent bool
-	since  time.Duration
+	directoryUnreachable bool
+	since                time.Duration
 }
 
-// retry ends the pause after a timeout, if that is over.
-func (lc *loginCreator) retry(now time.Duration) {
-	if !lc.silent || now-lc.since >= directoryPause {
-		lc.silent = false
+// endPauseIfOver allows logins from the directory again once directoryPause has passed since the round with the
+// timeout.
+func (lc *loginCreator) endPauseIfOver(now time.Duration) {
+	if !lc.directoryUnreachable || now-lc.since >= directoryPause {
+		lc.directoryUnreachable = false
 		lc.since = now
 	}
 }
 
-func (lc *loginCreator) create(
+// createLogin creates a login. One that SQL Server must look up in a directory gets its own session and a timeout.
+func (lc *loginCreator) createLogin(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 	dial func(context.Context) (mssql.Conn, error),
-	l ag.Login,
+	login ag.Login,
 ) error {
 	switch {
-	case !l.InDirectory():
-		return execSecret(ctx, c, tsql.CreateLogin(l))
-	case lc.silent:
-		return errDirectorySilent
+	case !login.InDirectory():
+		return execSecret(ctx, conn, tsql.CreateLogin(login))
+	case lc.directoryUnreachable:
+		return errDirectoryUnreachable
 	}
 
-	own, err := dial(ctx)
+	ownConn, err := dial(ctx)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = own.Close() }()
-	limited, cancel := context.WithTimeout(ctx, directoryWork)
+	defer func() { _ = ownConn.Close() }()
+	limited, cancel := context.WithTimeout(ctx, directoryTimeout)
 	defer cancel()
-	err = execSecret(limited, own, tsql.CreateLogin(l))
+	err = execSecret(limited, ownConn, tsql.CreateLogin(login))
 
-	lc.silent = err != nil && limited.Err() != nil && ctx.Err() == nil
-	if lc.silent {
-		return errDirectorySilent
+	lc.directoryUnreachable = err != nil && limited.Err() != nil && ctx.Err() == nil
+	if lc.directoryUnreachable {
+		return errDirectoryUnreachable
 	}
 
 	return err

@@ -21,14 +21,14 @@ import (
 )
 
 // followLogins makes the logins of this server equal to the primary's.
-func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, primary string, fresh bool) error {
+func (cp *Copier) followLogins(ctx context.Context, session *local.SysadminSession, primary string, fresh bool) error {
 	if cp.HasLease() {
-		a := cp.leaseState()
-		if a.Record == nil || a.GrantedEpoch > 0 {
+		leaseState := cp.leaseState()
+		if leaseState.Record == nil || leaseState.GrantedEpoch > 0 {
 			return nil
 		}
 
-		primary = a.Record.Holder.Replica
+		primary = leaseState.Record.Holder.Replica
 	}
 
 	if primary == "" || strings.EqualFold(primary, cp.Identity.Pod) {
@@ -38,53 +38,55 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 	now := cp.Clock.Now().Mono
 
 	record := cp.LoginRecord()
-	list, err := cp.askFor(ctx, primary, managerapi.ObjectsRequest{
+	list, err := cp.requestList(ctx, primary, managerapi.ObjectsRequest{
 		Epoch:    record.Epoch,
-		Revision: cp.logins.source.Revision,
+		Revision: cp.logins.appliedList.Revision,
 		Fresh:    fresh,
 	})
 	switch {
 	case managerapi.Unsupported(err):
-		cp.logins.with(func(l *loginCopies) { l.passed = true })
+		cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = true })
 
 		return fmt.Errorf("%s runs an older instance manager, which does not tell its logins: restart that replica",
 			primary)
 	case err != nil:
 		return err
-	case list.Revision == "" && now-cp.logins.tried < comparedAgain && !fresh:
+		// An empty revision means that the primary's list has not changed.
+	case list.Revision == "" && now-cp.logins.appliedAt < recompareInterval && !fresh:
 		return nil
 	case list.Revision != "" && (!list.Primary || list.Epoch < record.Epoch):
 		return nil // the sender is not the primary yet, or is a former primary
 	case list.Revision == "":
-		list = cp.logins.source
+		list = cp.logins.appliedList
 	}
 
 	// Store the revision only after the list is applied: the next request sends it to the primary as a confirmation.
-	if err := cp.makeEqual(ctx, s, list); err != nil {
+	if err := cp.applyPrimaryList(ctx, session, list); err != nil {
 		return err
 	}
 
-	cp.logins.source = list
-	cp.logins.tried = now
+	cp.logins.appliedList = list
+	cp.logins.appliedAt = now
 
 	return nil
 }
 
-// makeEqual applies the plan and compares again until no action is left, because two logins may have to
+// applyPrimaryList applies the plan and compares again until no action is left, because two logins may have to
 // swap their names.
-func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list objectsync.List) error {
-	c, err := s.Open(ctx)
+func (cp *Copier) applyPrimaryList(ctx context.Context, session *local.SysadminSession, list objectsync.List) error {
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return err
 	}
 
-	t := tries{
-		done:     map[string]objectsync.Action{},
-		failed:   map[string]ag.LoginDifference{},
-		happened: map[string][]string{},
+	results := actionResults{
+		attempted: map[string]objectsync.Action{},
+		failed:    map[string]ag.LoginDifference{},
+		notices:   map[string][]string{},
 	}
-	for range 6 {
-		here, err := readLogins(ctx, c)
+	const maxPasses = 6
+	for range maxPasses {
+		here, err := readLogins(ctx, conn)
 		if err != nil {
 			return err
 		}
@@ -92,7 +94,7 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		record := cp.LoginRecord()
 		mode := cp.LoginMode()
 		if !record.Begun {
-			cp.sameSA(list.Logins, here.Logins)
+			cp.alignSAHash(list.Logins, here.Logins)
 
 			if v := cp.View.Snapshot(); mode == objectsync.Sync && v.Local.Role == ag.RoleNone {
 				mode = objectsync.Overwrite // on a new replica, all existing logins were created by SQL Server
@@ -104,24 +106,24 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		if len(plan.Lost) > 0 {
 			cp.Log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary",
 				"logins", plan.Lost)
-			t.happened[ag.NoticeChangeLost] = plan.Lost
+			results.notices[ag.NoticeChangeLost] = plan.Lost
 		}
 
-		for _, reason := range slices.Sorted(maps.Keys(t.happened)) {
-			plan.Record = plan.Record.Tell(cp.Clock.Now().Wall, reason, t.happened[reason])
+		for _, reason := range slices.Sorted(maps.Keys(results.notices)) {
+			plan.Record = plan.Record.Tell(cp.Clock.Now().Wall, reason, results.notices[reason])
 		}
 
-		clear(t.happened)
+		clear(results.notices)
 
-		if err := cp.remember(plan.Record); err != nil {
+		if err := cp.saveLoginRecord(plan.Record); err != nil {
 			return err
 		}
 
 		todo := slices.DeleteFunc(plan.Actions, func(a objectsync.Action) bool {
-			_, known := t.failed[key(a)]
+			_, known := results.failed[actionKey(a)]
 			return known
 		})
-		if err := cp.carryOutAll(ctx, c, todo, t); err != nil {
+		if err := cp.applyActions(ctx, conn, todo, results); err != nil {
 			return err
 		}
 
@@ -130,81 +132,100 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		}
 
 		plan.Record.Complete = list.Complete
-		if err := cp.remember(plan.Record); err != nil {
+		if err := cp.saveLoginRecord(plan.Record); err != nil {
 			return err
 		}
 
-		for _, f := range t.failed {
+		for _, f := range results.failed {
 			plan.Differences = append(plan.Differences, f)
 		}
 
-		slices.SortFunc(plan.Differences, func(a, b ag.LoginDifference) int {
-			return strings.Compare(a.Login+a.What, b.Login+b.What)
-		})
-
-		known := map[string]bool{}
-		for _, k := range plan.Record.Known {
-			known[k.SID+k.Role] = true
-		}
-
-		own := slices.DeleteFunc(here.Logins, func(l ag.Login) bool {
-			return !known[l.SID] && (l.Kind != ag.LoginRole || !known[strings.ToLower(l.Name)])
-		})
-		told := objectsync.List{
-			Epoch:    plan.Record.Epoch,
-			Complete: plan.Record.Complete,
-			Logins:   plan.Record.AtHome(own),
-			Dropped:  plan.Record.Dropped,
-		}
-
-		messages, jobs, err := cp.jobs.followJobs(ctx, c, list, here.Logins, &told)
-		if err != nil {
-			return err
-		}
-
-		cp.publish(told)
-		cp.NoteSASecret(here.Logins)
-		cp.sawLogins(len(own), plan.Record.Complete, append(plan.Differences, messages...), jobs)
-		cp.logins.with(func(l *loginCopies) { l.passed = true })
-
-		return nil
+		return cp.finishComparison(ctx, conn, list, here, plan.Record, plan.Differences)
 	}
 
 	return errors.New("the logins do not become equal to the primary's: another client changes them")
 }
 
-// tries holds the attempted and the failed actions of one comparison, by action key.
-type tries struct {
-	done   map[string]objectsync.Action
-	failed map[string]ag.LoginDifference
-	// happened holds the login names to report to the user, by notice reason.
-	happened map[string][]string
+// finishComparison runs once no action on logins is left. It applies the primary's jobs and messages, publishes this
+// server's own list, and records the remaining differences in the status.
+func (cp *Copier) finishComparison(
+	ctx context.Context,
+	conn mssql.Conn,
+	primaryList objectsync.List,
+	here objectsync.Server,
+	record objectsync.Record,
+	differences []ag.LoginDifference,
+) error {
+	slices.SortFunc(differences, func(a, b ag.LoginDifference) int {
+		return strings.Compare(a.Login+a.What, b.Login+b.What)
+	})
+
+	// The record knows a login by its SID, and a role by its name.
+	known := map[string]bool{}
+	for _, k := range record.Known {
+		known[k.SID+k.Role] = true
+	}
+
+	knownLogins := slices.DeleteFunc(here.Logins, func(l ag.Login) bool {
+		return !known[l.SID] && (l.Kind != ag.LoginRole || !known[strings.ToLower(l.Name)])
+	})
+	ownList := objectsync.List{
+		Epoch:    record.Epoch,
+		Complete: record.Complete,
+		Logins:   record.AtHome(knownLogins),
+		Dropped:  record.Dropped,
+	}
+
+	messages, jobs, err := cp.jobs.followJobs(ctx, conn, primaryList, here.Logins, &ownList)
+	if err != nil {
+		return err
+	}
+
+	cp.publishList(ownList)
+	cp.NoteSASecret(here.Logins)
+	cp.recordStatus(len(knownLogins), record.Complete, append(differences, messages...), jobs)
+	cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = true })
+
+	return nil
 }
 
-// carryOutAll applies the actions and records in t those that SQL Server rejects. It returns early, with an error, only
-// if the session fails or the server has become the primary.
-func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []objectsync.Action, t tries) error {
-	for _, a := range todo {
+// actionResults holds the attempted and the failed actions of one comparison, by action key.
+type actionResults struct {
+	attempted map[string]objectsync.Action
+	failed    map[string]ag.LoginDifference
+	// notices holds the login names to report to the user, by notice reason.
+	notices map[string][]string
+}
+
+// applyActions applies the actions, and records in results those that SQL Server rejects. It returns early, with an
+// error, only if the session fails or the server has become the primary.
+func (cp *Copier) applyActions(
+	ctx context.Context,
+	conn mssql.Conn,
+	todo []objectsync.Action,
+	results actionResults,
+) error {
+	for _, action := range todo {
 		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary {
 			return errors.New("the server has become the primary")
 		}
 
-		k := key(a)
-		name := cmp.Or(a.Login.Name, a.Local.Name)
-		if reflect.DeepEqual(t.done[k], a) {
-			t.failed[k] = ag.LoginDifference{
+		key := actionKey(action)
+		name := cmp.Or(action.Login.Name, action.Local.Name)
+		if reflect.DeepEqual(results.attempted[key], action) { // it was applied in an earlier pass, without effect
+			results.failed[key] = ag.LoginDifference{
 				Login: name,
-				What: "differs in " + strings.Join(objectsync.Differences(a.Local, a.Login), ", ") +
+				What: "differs in " + strings.Join(objectsync.Differences(action.Local, action.Login), ", ") +
 					": SQL Server accepts the change and does not make it",
 			}
 
 			continue
 		}
 
-		t.done[k] = a
-		reason, told, err := cp.carryOut(ctx, c, a)
+		results.attempted[key] = action
+		reason, noticeName, err := cp.applyAction(ctx, conn, action)
 		if reason != "" {
-			t.happened[reason] = append(t.happened[reason], told)
+			results.notices[reason] = append(results.notices[reason], noticeName)
 		}
 
 		if err != nil {
@@ -212,20 +233,23 @@ func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []objectsy
 				return err
 			}
 
-			t.failed[k] = ag.LoginDifference{Login: name, What: "cannot " + string(a.Do) + ": " + err.Error()}
+			results.failed[key] = ag.LoginDifference{
+				Login: name,
+				What:  "cannot " + string(action.Do) + ": " + err.Error(),
+			}
 		}
 	}
 
 	return nil
 }
 
-func key(a objectsync.Action) string {
+func actionKey(a objectsync.Action) string {
 	return string(a.Do) + a.Login.SID + a.Login.Name + "/" + a.Local.SID + a.Local.Name
 }
 
-// sameSA copies the primary's hash of the sa password into ours if both hashes match the password in the Secret. Each
-// server salts its own hash, so the first comparison otherwise finds a false difference.
-func (cp *Copier) sameSA(theirs, ours []ag.Login) {
+// alignSAHash copies the primary's hash of the sa password into ours if both hashes match the password in the Secret.
+// Each server salts its own hash, so the first comparison otherwise finds a false difference.
+func (cp *Copier) alignSAHash(theirs, ours []ag.Login) {
 	ofSA := func(l ag.Login) bool { return l.SID == ag.SIDOfSA }
 
 	i := slices.IndexFunc(theirs, ofSA)
@@ -243,7 +267,7 @@ func (cp *Copier) sameSA(theirs, ours []ag.Login) {
 // execSecret runs a statement that contains a password or its hash. It replaces an error message that may
 // quote the hash.
 func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error {
-	ctx, cancel := context.WithTimeout(ctx, loginWork)
+	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
 	err := c.Exec(ctx, statement.Text())
@@ -264,8 +288,8 @@ const msgMustChange = 15128
 
 // alterLogin applies an Alter action. If MUST_CHANGE on the local login blocks the change, it clears that
 // option and tries again.
-func alterLogin(ctx context.Context, c mssql.Conn, a objectsync.Action) error {
-	err := execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
+func alterLogin(ctx context.Context, conn mssql.Conn, action objectsync.Action) error {
+	err := execSecret(ctx, conn, tsql.ChangeLogin(action.Local, action.Login))
 	if !mssql.AsError(err).Has(msgMustChange) {
 		return err
 	}
@@ -275,63 +299,67 @@ func alterLogin(ctx context.Context, c mssql.Conn, a objectsync.Action) error {
 		return err
 	}
 
-	if err := execSecret(ctx, c, tsql.SetLoginPassword(a.Local.Name, password)); err != nil {
+	if err := execSecret(ctx, conn, tsql.SetLoginPassword(action.Local.Name, password)); err != nil {
 		return err
 	}
 
-	a.Local.Hash = nil
+	action.Local.Hash = nil
 
-	return execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
+	return execSecret(ctx, conn, tsql.ChangeLogin(action.Local, action.Login))
 }
 
-// carryOut applies one action. If the user must be notified, it returns the notice reason and the login's name.
-func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a objectsync.Action) (reason, name string, err error) {
+// applyAction applies one action. If the user must be notified, it returns the notice reason and the login's name.
+func (cp *Copier) applyAction(
+	ctx context.Context,
+	conn mssql.Conn,
+	action objectsync.Action,
+) (reason, name string, err error) {
 	exec := func(batch string) error {
-		ctx, cancel := context.WithTimeout(ctx, loginWork)
+		ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 		defer cancel()
 
-		return c.Exec(ctx, batch)
+		return conn.Exec(ctx, batch)
 	}
-	switch a.Do {
+	switch action.Do {
 	case objectsync.Create:
-		return "", "", cp.logins.creator.create(ctx, c, cp.DialSysadmin, a.Login)
+		return "", "", cp.logins.creator.createLogin(ctx, conn, cp.DialSysadmin, action.Login)
 	case objectsync.Alter:
-		return "", "", alterLogin(ctx, c, a)
+		return "", "", alterLogin(ctx, conn, action)
 	case objectsync.Drop:
-		err := exec(tsql.DropLogin(a.Local))
-		if err != nil && !a.Local.Disabled && a.Local.Kind != ag.LoginRole {
-			err = errors.Join(err, exec(tsql.DisableLogin(a.Local.Name)))
+		err := exec(tsql.DropLogin(action.Local))
+		if err != nil && !action.Local.Disabled && action.Local.Kind != ag.LoginRole {
+			err = errors.Join(err, exec(tsql.DisableLogin(action.Local.Name)))
 		}
 
 		if err != nil {
 			return "", "", err
 		}
 
-		cp.Log.Info("LoginDropped: a person has dropped it on the primary", "login", a.Local.Name)
+		cp.Log.Info("LoginDropped: a person has dropped it on the primary", "login", action.Local.Name)
 
-		return ag.NoticeDropped, a.Local.Name, nil
+		return ag.NoticeDropped, action.Local.Name, nil
 	case objectsync.Aside:
-		if a.MayDrop && exec(tsql.DropLogin(a.Local)) == nil {
+		if action.MayDrop && exec(tsql.DropLogin(action.Local)) == nil {
 			return "", "", nil
 		}
 
-		free := objectsync.AsideName(a.Local)
-		if err := exec(tsql.RenameLogin(a.Local, free)); err != nil {
+		asideName := objectsync.AsideName(action.Local)
+		if err := exec(tsql.RenameLogin(action.Local, asideName)); err != nil {
 			return "", "", err
 		}
 
-		if !a.Disable {
+		if !action.Disable {
 			return "", "", nil // a later action gives the login the name that it has on the primary
 		}
 
 		cp.Log.Warn("LoginReplaced: the login had another SID than the primary's",
-			"login", a.Local.Name, "renamed", free)
+			"login", action.Local.Name, "renamed", asideName)
 
-		if a.Local.Kind != ag.LoginRole {
-			err = exec(tsql.DisableLogin(free))
+		if action.Local.Kind != ag.LoginRole {
+			err = exec(tsql.DisableLogin(asideName))
 		}
 
-		return ag.NoticeReplaced, free, err
+		return ag.NoticeReplaced, asideName, err
 	}
 
 	return "", "", nil

@@ -14,56 +14,56 @@ import (
 
 // ListFor returns the list of logins and jobs for another replica, or nil if that replica has the current revision. The
 // list contains password hashes and must not be logged.
-func (cp *Copier) ListFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
-	if r.Fresh {
-		cp.askRound(ctx, freshReading)
+func (cp *Copier) ListFor(ctx context.Context, replica string, request managerapi.ObjectsRequest) ([]byte, error) {
+	if request.Fresh {
+		cp.requestRound(ctx, freshReadTimeout)
 	}
 
 	now := cp.Clock.Now().Mono
-	v := cp.View.Snapshot()
-	l := &cp.logins
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	view := cp.View.Snapshot()
+	state := &cp.logins
+	state.mu.Lock()
+	defer state.mu.Unlock()
 
 	switch {
-	case l.revision == "":
+	case state.revision == "":
 		return nil, fmt.Errorf("the logins of %s were not read yet", cp.Identity.Pod)
-	case l.primary && (!v.LocalKnown || v.Local.Role != ag.RolePrimary):
+	case state.primary && (!view.LocalKnown || view.Local.Role != ag.RolePrimary):
 		return nil, fmt.Errorf("%s is not the primary any more", cp.Identity.Pod)
 	}
 
-	if l.carried == nil {
-		l.carried = map[string]confirmation{}
+	if state.confirmations == nil {
+		state.confirmations = map[string]confirmation{}
 	}
 
-	l.carried[replica] = confirmation{revision: r.Revision, at: now}
-	if r.Revision == l.revision {
+	state.confirmations[replica] = confirmation{revision: request.Revision, at: now}
+	if request.Revision == state.revision {
 		return nil, nil
 	}
 
-	return l.list, nil
+	return state.list, nil
 }
 
-// AwaitLogins delays a joining replica, for up to firstPass, until it has the primary's logins, which it needs if it is
-// promoted.
+// AwaitLogins delays a joining replica, for up to firstCopyTimeout, until it has the primary's logins,
+// which it needs if it is promoted.
 func (cp *Copier) AwaitLogins(ctx context.Context, progress func(step string, percent int)) {
-	if cp.lists == nil {
+	if cp.lister == nil {
 		return
 	}
 
 	progress("copying the logins of the primary", 0)
-	ctx, cancel := context.WithTimeout(ctx, firstPass)
+	ctx, cancel := context.WithTimeout(ctx, firstCopyTimeout)
 	defer cancel()
 
 	for {
 		passed := false
-		cp.logins.with(func(l *loginCopies) { passed = l.passed })
+		cp.logins.withLock(func(l *loginCopies) { passed = l.comparedSinceStart })
 
 		if passed {
 			return
 		}
 
-		if !local.Sleep(ctx, firstPassPoll) {
+		if !local.Sleep(ctx, firstCopyPoll) {
 			cp.Log.Warn("Replica joins its group before the logins of the primary are here")
 			return
 		}
@@ -86,29 +86,29 @@ func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
 
-	seen := cp.logins.seen
+	status := cp.logins.seen
 	if cp.logins.problem != "" {
-		seen.Problem = cp.logins.problem
-		seen.ProblemFor = now.Mono - cp.logins.failing
+		status.Problem = cp.logins.problem
+		status.ProblemFor = now.Mono - cp.logins.failingSince
 	}
 
 	if problem != "" {
-		seen.Problem = problem
+		status.Problem = problem
 	}
 
 	for _, n := range notices {
 		if n.Reason == ag.NoticeChangeLost {
-			seen.Lost = append(seen.Lost, n.Names...)
+			status.Lost = append(status.Lost, n.Names...)
 		} else {
-			seen.Notices = append(seen.Notices, n)
+			status.Notices = append(status.Notices, n)
 		}
 	}
 
-	if cp.logins.revision == "" && seen.Problem == "" && len(notices) == 0 {
+	if cp.logins.revision == "" && status.Problem == "" && len(notices) == 0 {
 		return nil
 	}
 
-	seen.SyncedAgo = now.Mono - cp.logins.seenAt
+	status.SyncedAgo = now.Mono - cp.logins.seenAt
 
-	return &seen
+	return &status
 }

@@ -21,8 +21,13 @@ type verifiedPasswords struct {
 	digests map[string][]byte
 }
 
-// match reports whether p is the password of the login. It calls verify unless it has already found that of this hash.
-func (v *verifiedPasswords) match(l ag.Login, p ag.Password, verify func(password string) bool) bool {
+// isPasswordOf reports whether candidate is the password of the login. It calls verify unless the same password has
+// already matched the same hash.
+func (v *verifiedPasswords) isPasswordOf(
+	login ag.Login,
+	candidate ag.Password,
+	verify func(password string) bool,
+) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
@@ -32,20 +37,20 @@ func (v *verifiedPasswords) match(l ag.Login, p ag.Password, verify func(passwor
 	}
 
 	mac := hmac.New(sha256.New, []byte(v.key))
-	hash := sha256.Sum256(l.Hash)
+	hash := sha256.Sum256(login.Hash)
 	mac.Write(hash[:])
-	mac.Write([]byte(p))
+	mac.Write([]byte(candidate))
 
 	digest := mac.Sum(nil)
-	if hmac.Equal(digest, v.digests[l.SID]) {
+	if hmac.Equal(digest, v.digests[login.SID]) {
 		return true
 	}
 
-	if !verify(string(p)) {
+	if !verify(string(candidate)) {
 		return false
 	}
 
-	v.digests[l.SID] = digest
+	v.digests[login.SID] = digest
 
 	return true
 }
