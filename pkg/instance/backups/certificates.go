@@ -14,24 +14,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// certificates is the watch over the certificates without which backups cannot be restored.
-type certificates struct {
-	certify backgroundJob
-	// unsaved has, by thumbprint, why the archive lacks a certificate, or nil if it has it.
-	unsaved map[string]error
+// certificateState is the watch over the certificates without which backups cannot be restored.
+type certificateState struct {
+	saveCertificatesJob backgroundJob
+	// saveResults has, by thumbprint, why the archive lacks a certificate, or nil if it has it.
+	saveResults map[string]error
 	// archived is what all server sets of the archive had when they were last read.
 	archived archive.SavedCertificates
 
-	inspect backgroundJob
-	server  serverCertificates
+	inspectJob backgroundJob
+	onServer   serverCertificates
 	// inspected has the thumbprints that the last run of inspect has asked for.
 	inspected []string
 	// droppedAt has, by thumbprint, when the server was first seen to lack a certificate that backups need.
 	droppedAt map[string]time.Time
 }
 
-// thumbprints returns those that the sets need. A set can be nil.
-func thumbprints(sets ...*chain.Set) (all []string) {
+// thumbprintsOf returns those that the sets need. A set can be nil.
+func thumbprintsOf(sets ...*chain.Set) (all []string) {
 	for _, s := range sets {
 		for _, t := range cmp.Or(s, &chain.Set{}).Certificates() {
 			if !slices.Contains(all, t) {
@@ -43,50 +43,50 @@ func thumbprints(sets ...*chain.Set) (all []string) {
 	return all
 }
 
-func (db *database) thumbprints() []string {
-	if db.tail == nil || db.skipped != "" {
+func (db *database) tailThumbprints() []string {
+	if db.tail == nil || db.skipReason != "" {
 		return nil
 	}
 
-	return thumbprints(db.tail.Full, db.tail.Differential, db.tail.Log)
+	return thumbprintsOf(db.tail.Full, db.tail.Differential, db.tail.Log)
 }
 
-// untried returns the certificates that this server must save, and has not tried to.
-func (d *archiver) untried(needed []string) []string {
+// untriedCertificates returns the certificates that this server must save, and has not tried to.
+func (a *archiver) untriedCertificates(needed []string) []string {
 	return slices.DeleteFunc(needed, func(thumbprint string) bool {
-		_, tried := d.unsaved[thumbprint]
-		return tried || !d.leads() || d.isDropped(thumbprint)
+		_, tried := a.saveResults[thumbprint]
+		return tried || !a.ownsArchive() || a.isDropped(thumbprint)
 	})
 }
 
 // expectCertificates covers the backups that another run has taken.
-func (d *archiver) expectCertificates(db *database) {
+func (a *archiver) expectCertificates(db *database) {
 	for _, set := range []*chain.Set{db.tail.Full, db.tail.Differential, db.tail.Log} {
 		if set != nil {
-			db.uses.Add(*set)
+			db.certificateUses.Add(*set)
 		}
 	}
 
-	if len(d.untried(db.neededCertificates())) > 0 {
-		d.certify.next = 0
+	if len(a.untriedCertificates(db.neededCertificates())) > 0 {
+		a.saveCertificatesJob.next = 0
 	}
 }
 
-// saveCertificates returns the work for a worker.
-func (d *archiver) saveCertificates(needed []string) func(context.Context) (then func()) {
+// saveCertificatesWork returns the work for a worker.
+func (a *archiver) saveCertificatesWork(needed []string) func(context.Context) (then func()) {
 	if len(needed) == 0 {
 		return func(context.Context) func() { return func() {} }
 	}
 
-	own := d.own
-	inspect := d.inspectCertificates(needed)
-	anyIsNew := slices.ContainsFunc(needed, func(thumbprint string) bool { return !d.server.held[thumbprint] })
+	own := a.own
+	inspect := a.inspectCertificatesWork(needed)
+	anyIsNew := slices.ContainsFunc(needed, func(thumbprint string) bool { return !a.onServer.held[thumbprint] })
 
 	return func(ctx context.Context) func() {
 		results := map[string]error{}
 		failed := false
 		for _, thumbprint := range needed {
-			results[thumbprint] = d.SaveCertificate(ctx, own, thumbprint)
+			results[thumbprint] = a.SaveCertificate(ctx, own, thumbprint)
 			failed = failed || results[thumbprint] != nil
 		}
 
@@ -99,39 +99,42 @@ func (d *archiver) saveCertificates(needed []string) func(context.Context) (then
 		return func() {
 			inspected()
 
-			if d.unsaved == nil {
-				d.unsaved = map[string]error{}
+			if a.saveResults == nil {
+				a.saveResults = map[string]error{}
 			}
 
-			if own.Policy.Recipient == d.policy.Recipient {
-				maps.Copy(d.unsaved, results)
+			if own.Policy.Recipient == a.policy.Recipient {
+				maps.Copy(a.saveResults, results)
 			}
 		}
 	}
 }
 
-func (d *archiver) saveCertificatesIfDue() {
+func (a *archiver) saveCertificatesIfDue() {
 	var needed []string
-	if newest := d.newestCertificate(); newest != "" {
+	if newest := a.newestCertificate(); newest != "" {
 		needed = append(needed, newest)
 	}
 
-	if d.certify.busy || (!d.isDue(&d.certify) && len(d.untried(slices.Clone(needed))) == 0) {
+	if a.saveCertificatesJob.busy ||
+		(!a.isDue(&a.saveCertificatesJob) && len(a.untriedCertificates(slices.Clone(needed))) == 0) {
 		return
 	}
 
-	needed = slices.DeleteFunc(append(needed, d.neededCertificates()...), d.isDropped)
+	needed = slices.DeleteFunc(append(needed, a.neededCertificates()...), a.isDropped)
 	slices.Sort(needed)
 
-	d.certify.next = d.mono() + time.Minute
+	a.saveCertificatesJob.next = a.monotonicNow() + time.Minute
 	if len(needed) > 0 {
-		d.start(&d.certify, time.Minute, time.Hour, d.saveCertificates(slices.Compact(needed)))
+		a.startBackgroundJob(
+			&a.saveCertificatesJob, time.Minute, time.Hour, a.saveCertificatesWork(slices.Compact(needed)),
+		)
 	}
 }
 
-func (d *archiver) certificateProblems() (problems []backup.Problem) {
-	for _, db := range d.databases {
-		for _, thumbprint := range slices.DeleteFunc(db.neededCertificates(), d.isDropped) {
+func (a *archiver) certificateProblems() (problems []backup.Problem) {
+	for _, db := range a.databases {
+		for _, thumbprint := range slices.DeleteFunc(db.neededCertificates(), a.isDropped) {
 			p := backup.Problem{
 				Severity: backup.SeverityFailing,
 				Reason:   "CertificateNotSaved",
@@ -139,12 +142,12 @@ func (d *archiver) certificateProblems() (problems []backup.Problem) {
 				Message:  "the backups of " + db.Name + " need the certificate with the thumbprint 0x" + thumbprint,
 				Remedy:   "until the archive has it, keep a copy of your own with BACKUP CERTIFICATE",
 			}
-			switch err := d.unsaved[thumbprint]; {
+			switch err := a.saveResults[thumbprint]; {
 			// with declared encryption the primary has them all
-			case !d.leads() && !db.Grouped && d.newestCertificate() == "":
+			case !a.ownsArchive() && !db.Grouped && a.newestCertificate() == "":
 				p.Severity = backup.SeverityNote
 				p.Message = p.Message + ", which is saved only if the primary has it too"
-			case d.leads() && err != nil:
+			case a.ownsArchive() && err != nil:
 				p.Message += ", which is not saved in the archive: " + withRemedy(err).Error()
 			default:
 				continue
@@ -154,5 +157,5 @@ func (d *archiver) certificateProblems() (problems []backup.Problem) {
 		}
 	}
 
-	return append(problems, d.droppedCertificateProblems()...)
+	return append(problems, a.droppedCertificateProblems()...)
 }

@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	// inspectEvery bounds how long a rotation or a dropped certificate goes unnoticed.
-	inspectEvery = 30 * time.Second
+	// inspectInterval bounds how long a rotation or a dropped certificate goes unnoticed.
+	inspectInterval = 30 * time.Second
 	// maxNamedDatabases bounds the databases that the problem of one certificate names.
 	maxNamedDatabases = 3
 )
@@ -39,9 +39,9 @@ type serverCertificates struct {
 }
 
 // neededCertificates returns the thumbprints of those that the backups of all databases need.
-func (d *archiver) neededCertificates() []string {
+func (a *archiver) neededCertificates() []string {
 	var needed []string
-	for _, db := range d.databases {
+	for _, db := range a.databases {
 		needed = append(needed, db.neededCertificates()...)
 	}
 
@@ -52,66 +52,66 @@ func (d *archiver) neededCertificates() []string {
 
 // neededCertificates returns the thumbprints of those that any backup of the database in the archive needs.
 func (db *database) neededCertificates() []string {
-	if db.tail == nil || db.skipped != "" {
+	if db.tail == nil || db.skipReason != "" {
 		return nil
 	}
 
-	return db.uses.Thumbprints()
+	return db.certificateUses.Thumbprints()
 }
 
 // inspectCertificatesIfDue asks the server at intervals, and at once for a certificate that has become needed.
-func (d *archiver) inspectCertificatesIfDue() {
-	needed := d.neededCertificates()
+func (a *archiver) inspectCertificatesIfDue() {
+	needed := a.neededCertificates()
 	if len(needed) == 0 {
 		// What a secondary knows from its time as the primary must not count after its next promotion.
-		d.server = serverCertificates{}
-		d.inspected = nil
+		a.onServer = serverCertificates{}
+		a.inspected = nil
 
 		return
 	}
 
-	if d.isDue(&d.inspect) || (!d.inspect.busy && !slices.Equal(needed, d.inspected)) {
-		d.inspected = needed
-		d.start(&d.inspect, inspectEvery, storeTimeout, d.inspectCertificates(nil))
+	if a.isDue(&a.inspectJob) || (!a.inspectJob.busy && !slices.Equal(needed, a.inspected)) {
+		a.inspected = needed
+		a.startBackgroundJob(&a.inspectJob, inspectInterval, storeTimeout, a.inspectCertificatesWork(nil))
 	}
 }
 
-// inspectCertificates returns work that asks the server for the needed certificates, and for some more. If it lacks
+// inspectCertificatesWork returns work that asks the server for the needed certificates, and for some more. If it lacks
 // one, the work also finds out whether the archive has that.
-func (d *archiver) inspectCertificates(more []string) func(context.Context) (then func()) {
-	asked := slices.Concat(d.neededCertificates(), more)
-	a := d.archive
-	archived := d.archived
+func (a *archiver) inspectCertificatesWork(more []string) func(context.Context) (then func()) {
+	asked := slices.Concat(a.neededCertificates(), more)
+	arch := a.archive
+	archived := a.archived
 
 	return func(ctx context.Context) func() {
-		reading, err := d.readServerCertificates(ctx, asked)
-		d.LogOnce("backups: certificates of the server", err)
+		reading, err := a.readServerCertificates(ctx, asked)
+		a.LogOnce("backups: certificates of the server", err)
 
 		if err != nil {
 			return func() {}
 		}
 
 		lacksOne := slices.Contains(slices.Collect(maps.Values(reading.held)), false)
-		if a == nil || !lacksOne {
-			return func() { d.enterServerCertificates(reading) }
+		if arch == nil || !lacksOne {
+			return func() { a.recordServerCertificates(reading) }
 		}
 
-		archived, err = a.SavedCertificates(ctx, archived)
-		d.LogOnce("backups: certificates in the archive", err)
+		archived, err = arch.SavedCertificates(ctx, archived)
+		a.LogOnce("backups: certificates in the archive", err)
 
 		return func() {
-			d.archived = archived
-			d.enterServerCertificates(reading)
+			a.archived = archived
+			a.recordServerCertificates(reading)
 		}
 	}
 }
 
-func (d *archiver) readServerCertificates(ctx context.Context, asked []string) (serverCertificates, error) {
-	reading := serverCertificates{readAt: d.now(), held: map[string]bool{}, tde: map[string]string{}}
+func (a *archiver) readServerCertificates(ctx context.Context, asked []string) (serverCertificates, error) {
+	reading := serverCertificates{readAt: a.now(), held: map[string]bool{}, tde: map[string]string{}}
 
 	var results []mssql.Result
 
-	err := d.WithSysadmin(ctx, func(c mssql.Conn) (err error) {
+	err := a.WithSysadmin(ctx, func(c mssql.Conn) (err error) {
 		results, err = c.Query(ctx, tsql.Keys())
 		return err
 	})
@@ -142,68 +142,68 @@ func (d *archiver) readServerCertificates(ctx context.Context, asked []string) (
 	return reading, nil
 }
 
-func (d *archiver) enterServerCertificates(reading serverCertificates) {
-	if reading.readAt.Before(d.server.readAt) && !d.server.readAt.After(d.now()) {
+func (a *archiver) recordServerCertificates(reading serverCertificates) {
+	if reading.readAt.Before(a.onServer.readAt) && !a.onServer.readAt.After(a.now()) {
 		return // a later reading has overtaken it
 	}
 
 	droppedAt := map[string]time.Time{}
 
 	for thumbprint, held := range reading.held {
-		since, wasDropped := d.droppedAt[thumbprint]
+		since, wasDropped := a.droppedAt[thumbprint]
 
 		switch {
 		case !held:
 			droppedAt[thumbprint] = cmp.Or(since, reading.readAt)
 		case wasDropped:
 			// It is back, so it is saved again.
-			delete(d.unsaved, thumbprint)
-			d.certify.next = 0
+			delete(a.saveResults, thumbprint)
+			a.saveCertificatesJob.next = 0
 		}
 	}
 
-	if !maps.EqualFunc(droppedAt, d.droppedAt, time.Time.Equal) {
-		d.timeline.lose()
+	if !maps.EqualFunc(droppedAt, a.droppedAt, time.Time.Equal) {
+		a.timeline.dropAfterLoss()
 	}
 
-	d.server = reading
-	d.droppedAt = droppedAt
+	a.onServer = reading
+	a.droppedAt = droppedAt
 }
 
-func (d *archiver) isDropped(thumbprint string) bool {
-	_, dropped := d.droppedAt[thumbprint]
+func (a *archiver) isDropped(thumbprint string) bool {
+	_, dropped := a.droppedAt[thumbprint]
 
 	return dropped
 }
 
 // isUsable reports whether a restore on this server and a recovery from the archive are both known to have a
 // certificate. Only the primary saves certificates, so a secondary has a note about its own instead.
-func (d *archiver) isUsable(thumbprint string) bool {
-	if !d.server.held[thumbprint] {
+func (a *archiver) isUsable(thumbprint string) bool {
+	if !a.onServer.held[thumbprint] {
 		return false
 	}
 
-	err, tried := d.unsaved[thumbprint]
+	err, tried := a.saveResults[thumbprint]
 	savedNow := tried && err == nil
-	savedBefore := d.archived.Recipient(thumbprint) == d.policy.Recipient
+	savedBefore := a.archived.Recipient(thumbprint) == a.policy.Recipient
 
-	return savedNow || savedBefore || !d.leads()
+	return savedNow || savedBefore || !a.ownsArchive()
 }
 
 // judgeCertificates tells the rules what the certificates mean for each database.
-func (d *archiver) judgeCertificates() {
-	for _, db := range d.databases {
-		verdict := rules.Certificates{OwesFull: d.wasRotated(db)}
+func (a *archiver) judgeCertificates() {
+	for _, db := range a.databases {
+		verdict := rules.Certificates{OwesFull: a.wasRotated(db)}
 
 		for _, thumbprint := range db.neededCertificates() {
-			if d.isUsable(thumbprint) {
+			if a.isUsable(thumbprint) {
 				continue
 			}
 
-			switch from, free := db.uses.FreeFrom(thumbprint); {
+			switch from, free := db.certificateUses.FreeFrom(thumbprint); {
 			case !free:
 				verdict.NewestUnusable = true
-				verdict.OwesFull = verdict.OwesFull || d.wasDroppedSinceFull(db, thumbprint)
+				verdict.OwesFull = verdict.OwesFull || a.wasDroppedSinceFull(db, thumbprint)
 			case from.After(verdict.UsableFrom):
 				verdict.UsableFrom = from
 			}
@@ -214,44 +214,44 @@ func (d *archiver) judgeCertificates() {
 }
 
 // wasRotated reports whether a certificate of the database's newest full backup has been replaced since.
-func (d *archiver) wasRotated(db *database) bool {
+func (a *archiver) wasRotated(db *database) bool {
 	if db.tail == nil || db.tail.Full == nil {
 		return false
 	}
 
 	full := db.tail.Full
-	current := rules.Protection{Encryptor: strings.ToLower(d.policy.Encryptor), TDE: full.TDE}
+	current := rules.Protection{Encryptor: strings.ToLower(a.policy.Encryptor), TDE: full.TDE}
 
-	if full.Start.Before(d.server.readAt) {
-		current.TDE = d.server.tde[db.Name]
+	if full.Start.Before(a.onServer.readAt) {
+		current.TDE = a.onServer.tde[db.Name]
 	}
 
 	return current.Replaces(rules.Protection{Encryptor: full.Encryptor, TDE: full.TDE})
 }
 
 // wasDroppedSinceFull is false for the certificate that is to encrypt new backups, because none can be taken then.
-func (d *archiver) wasDroppedSinceFull(db *database, thumbprint string) bool {
-	encryptor, _ := d.encryptor()
+func (a *archiver) wasDroppedSinceFull(db *database, thumbprint string) bool {
+	encryptor, _ := a.currentEncryptor()
 
-	return db.tail.Full != nil && db.tail.Full.Start.Before(d.droppedAt[thumbprint]) && thumbprint != encryptor
+	return db.tail.Full != nil && db.tail.Full.Start.Before(a.droppedAt[thumbprint]) && thumbprint != encryptor
 }
 
 // droppedCertificateProblems has one for each certificate that backups need and the server lacks. It is a failure
 // while the newest backups need the certificate, and a note until retention has deleted the older ones.
-func (d *archiver) droppedCertificateProblems() []backup.Problem {
+func (a *archiver) droppedCertificateProblems() []backup.Problem {
 	var problems []backup.Problem
 
-	for _, thumbprint := range slices.Sorted(maps.Keys(d.droppedAt)) {
-		newest, older := d.databasesThatNeed(thumbprint)
+	for _, thumbprint := range slices.Sorted(maps.Keys(a.droppedAt)) {
+		newest, older := a.databasesThatNeed(thumbprint)
 		problem := backup.Problem{
 			Severity: backup.SeverityNote,
 			Reason:   rules.ReasonCertificateDropped,
-			Remedy:   d.archived.Remedy(thumbprint),
+			Remedy:   a.archived.Remedy(thumbprint),
 		}
 		backups := "older backups of " + humanize.Some(older, maxNamedDatabases)
 
 		if len(newest) > 0 {
-			backUp := advice.For(d.Config.Namespace, d.Config.Name).BackUp()
+			backUp := advice.For(a.Config.Namespace, a.Config.Name).BackUp()
 			backups = "the newest backups of " + humanize.Some(newest, maxNamedDatabases)
 			problem.Severity = backup.SeverityFailing
 			problem.Remedy += "; wait for the new full backup, or take one: " + backUp
@@ -259,9 +259,9 @@ func (d *archiver) droppedCertificateProblems() []backup.Problem {
 
 		if len(newest)+len(older) > 0 {
 			problem.Message = fmt.Sprintf("%s cannot be restored on %s, which lacks their certificate 0x%s",
-				backups, d.Identity.Pod, thumbprint)
+				backups, a.Identity.Pod, thumbprint)
 			if len(newest) == 0 {
-				problem.Message += d.limitWithout(thumbprint)
+				problem.Message += a.describeRestoreLimit(thumbprint)
 			}
 
 			problems = append(problems, problem)
@@ -271,16 +271,17 @@ func (d *archiver) droppedCertificateProblems() []backup.Problem {
 	return problems
 }
 
-// limitWithout ends a sentence with the time before which the user's databases need a certificate, or returns "".
-func (d *archiver) limitWithout(thumbprint string) string {
+// describeRestoreLimit ends a sentence with the time before which the user's databases need a
+// certificate, or returns "".
+func (a *archiver) describeRestoreLimit(thumbprint string) string {
 	var limit time.Time
 
-	for _, db := range d.databases {
+	for _, db := range a.databases {
 		if db.System || !slices.Contains(db.neededCertificates(), thumbprint) {
 			continue
 		}
 
-		if from, _ := db.uses.FreeFrom(thumbprint); from.After(limit) {
+		if from, _ := db.certificateUses.FreeFrom(thumbprint); from.After(limit) {
 			limit = from
 		}
 	}
@@ -296,15 +297,15 @@ func (d *archiver) limitWithout(thumbprint string) string {
 
 // databasesThatNeed returns the names of the databases whose newest backups need a certificate, and of those of which
 // only older ones do.
-func (d *archiver) databasesThatNeed(thumbprint string) (newest, older []string) {
+func (a *archiver) databasesThatNeed(thumbprint string) (newest, older []string) {
 	// A message names only the first few, so the user's databases come before those of the system.
 	for _, system := range []bool{false, true} {
-		for _, db := range d.databases {
+		for _, db := range a.databases {
 			if db.System != system || !slices.Contains(db.neededCertificates(), thumbprint) {
 				continue
 			}
 
-			if _, free := db.uses.FreeFrom(thumbprint); free {
+			if _, free := db.certificateUses.FreeFrom(thumbprint); free {
 				older = append(older, db.Name)
 			} else {
 				newest = append(newest, db.Name)
@@ -315,23 +316,23 @@ func (d *archiver) databasesThatNeed(thumbprint string) (newest, older []string)
 	return newest, older
 }
 
-// readCertificateUses returns work that reads which certificates the whole history of a database needs.
-func (d *archiver) readCertificateUses(db *database) func(context.Context) (then func(), _ error) {
-	a := d.archive
-	id := d.inArchive(db)
-	archived := d.archived
-	savesCertificates := d.policy.Recipient != ""
-	knownToNeedOne := len(db.uses.Thumbprints()) > 0
+// readCertificateUsesWork returns work that reads which certificates the whole history of a database needs.
+func (a *archiver) readCertificateUsesWork(db *database) func(context.Context) (then func(), _ error) {
+	arch := a.archive
+	id := a.archiveIdentityOf(db)
+	archived := a.archived
+	savesCertificates := a.policy.Recipient != ""
+	knownToNeedOne := len(db.certificateUses.Thumbprints()) > 0
 
 	return func(ctx context.Context) (then func(), err error) {
 		if savesCertificates {
-			archived, err = a.SavedCertificates(ctx, archived)
+			archived, err = arch.SavedCertificates(ctx, archived)
 		}
 
 		// A server that has never had a certificate is spared a request for each full backup.
 		var uses archive.CertificateUses
 		if err == nil && (archived.Any() || knownToNeedOne) {
-			uses, err = a.CertificateUses(ctx, id)
+			uses, err = arch.CertificateUses(ctx, id)
 		}
 
 		if err != nil {
@@ -339,8 +340,8 @@ func (d *archiver) readCertificateUses(db *database) func(context.Context) (then
 		}
 
 		return func() {
-			d.archived = archived
-			db.uses = uses
+			a.archived = archived
+			db.certificateUses = uses
 		}, nil
 	}
 }

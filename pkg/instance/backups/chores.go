@@ -14,33 +14,33 @@ import (
 
 const (
 	daily = 24 * time.Hour
-	// longestHookPause keeps a long log interval from leaving a new login out of the store for that long.
-	longestHookPause = 5 * time.Minute
-	// afterStart is how long the daily work waits after a start or a promotion.
-	afterStart = 10 * time.Minute
+	// maxHookInterval keeps a long log interval from leaving a new login out of the store for that long.
+	maxHookInterval = 5 * time.Minute
+	// startupDelay is how long the daily work waits after a start or a promotion.
+	startupDelay = 10 * time.Minute
 )
 
 // backgroundJobs is the work beside the backups.
 type backgroundJobs struct {
-	// replicas has other software's backups. They were read after the survey foreignSeen, and foreignPlanned is true
+	// replicas has other software's backups. They were read after the survey foreignSurvey, and foreignPlanned is true
 	// once the plan has considered them.
-	foreign        backgroundJob
-	replicas       []replicaFacts
-	foreignSeen    int
-	foreignAs      viewpoint
-	foreignAt      time.Duration
-	foreignPlanned bool
+	foreignJob      backgroundJob
+	factsOfReplicas []replicaFacts
+	foreignSurvey   int
+	foreignScope    surveyScope
+	foreignAt       time.Duration
+	foreignPlanned  bool
 
-	quiet, history, round, retention, unrestored backgroundJob
-	// quietIn is the start of sqlservr that has the trace flag.
-	quietIn int64
+	traceFlagJob, historyJob, hooksJob, retentionJob, unrestoredJob backgroundJob
+	// traceFlagSetAtStart is the start of sqlservr that has the trace flag.
+	traceFlagSetAtStart int64
 	// deletedUntil is the end of the last slice of history that was deleted from msdb.
 	deletedUntil time.Time
 	// fullTaken is true if a full backup has reached the store since the hooks last ran.
 	fullTaken bool
 
-	certificates
-	rights
+	certificateState
+	storeRights
 }
 
 // hook is work that belongs to each round of full backups.
@@ -52,25 +52,25 @@ type hook struct {
 // OnRound registers work for the instance manager of an instance or of the primary. It runs when that takes over, after
 // each round of full backups, and at each log interval. A failure is shown with the reason as "cannot WHAT: …", and is
 // tried again. Call OnRound before Rounds.
-func (k *Scheduler) OnRound(reason, what string, run func(context.Context, spool.Own) error) {
-	k.hooks = append(k.hooks, hook{reason: reason, what: what, run: run})
+func (s *Scheduler) OnRound(reason, what string, run func(context.Context, spool.Own) error) {
+	s.hooks = append(s.hooks, hook{reason: reason, what: what, run: run})
 }
 
-func (d *archiver) startBackgroundJobs() {
-	d.checkRightsIfDue()
+func (a *archiver) startBackgroundJobs() {
+	a.checkRightsIfDue()
 
-	if d.seen == 0 || d.standing.trouble != "" {
+	if a.currentSurvey == 0 || a.serverState.disruption != "" {
 		return
 	}
 
-	if d.isDue(&d.foreign) && len(d.active) > 0 {
-		d.readForeign()
+	if a.isDue(&a.foreignJob) && len(a.active) > 0 {
+		a.readForeign()
 	}
 
-	if starts := d.Starts.Load(); starts != d.quietIn && d.isDue(&d.quiet) {
-		d.quietIn = starts
-		d.start(&d.quiet, 0, time.Hour, func(ctx context.Context) func() {
-			d.LogOnce("backups: trace flag 3226", d.WithSysadmin(ctx, func(c mssql.Conn) error {
+	if starts := a.Starts.Load(); starts != a.traceFlagSetAtStart && a.isDue(&a.traceFlagJob) {
+		a.traceFlagSetAtStart = starts
+		a.startBackgroundJob(&a.traceFlagJob, 0, time.Hour, func(ctx context.Context) func() {
+			a.LogOnce("backups: trace flag 3226", a.WithSysadmin(ctx, func(c mssql.Conn) error {
 				return c.Exec(ctx, tsql.QuietBackups())
 			}))
 
@@ -78,42 +78,43 @@ func (d *archiver) startBackgroundJobs() {
 		})
 	}
 
-	if d.history.next == 0 {
-		d.history.next = d.mono() + afterStart
+	if a.historyJob.next == 0 {
+		a.historyJob.next = a.monotonicNow() + startupDelay
 	}
 
-	if d.isDue(&d.history) {
-		d.deleteHistory()
+	if a.isDue(&a.historyJob) {
+		a.deleteHistory()
 	}
 
-	d.inspectCertificatesIfDue()
+	a.inspectCertificatesIfDue()
 
-	if d.managed() && d.leads() && d.storeIsOurs() {
-		d.noteUnrestored(&d.unrestored)
-		d.runHooks()
-		d.saveCertificatesIfDue()
-		d.expireIfDue()
+	if a.isManaged() && a.ownsArchive() && a.isStoreReady() {
+		a.noteUnrestored(&a.unrestoredJob)
+		a.runHooks()
+		a.saveCertificatesIfDue()
+		a.expireIfDue()
 	}
 }
 
-func (d *archiver) runHooks() {
-	roundEnded := d.fullTaken && len(d.wantedData) == 0 && d.dataJob() == nil && d.dataEntry() == nil
-	if len(d.hooks) == 0 || d.round.busy || (!roundEnded && !d.isDue(&d.round)) {
+func (a *archiver) runHooks() {
+	roundEnded := a.fullTaken && len(a.wantedData) == 0 && a.dataJob() == nil && a.dataEntry() == nil
+	if len(a.hooks) == 0 || a.hooksJob.busy || (!roundEnded && !a.isDue(&a.hooksJob)) {
 		return
 	}
 
-	d.fullTaken = false
-	own := d.own
-	d.start(&d.round, min(d.policy.LogInterval(), longestHookPause), time.Hour, func(ctx context.Context) func() {
-		failures := make([]error, len(d.hooks))
-		for i, h := range d.hooks {
-			failures[i] = h.run(ctx, own)
-		}
-
-		return func() {
-			for i, h := range d.hooks {
-				d.trouble(h.reason, backup.SeverityNote, "cannot "+h.what, "", failures[i])
+	a.fullTaken = false
+	own := a.own
+	a.startBackgroundJob(&a.hooksJob, min(a.policy.LogInterval(), maxHookInterval), time.Hour,
+		func(ctx context.Context) func() {
+			failures := make([]error, len(a.hooks))
+			for i, h := range a.hooks {
+				failures[i] = h.run(ctx, own)
 			}
-		}
-	})
+
+			return func() {
+				for i, h := range a.hooks {
+					a.recordProblem(h.reason, backup.SeverityNote, "cannot "+h.what, "", failures[i])
+				}
+			}
+		})
 }

@@ -34,15 +34,15 @@ func serverClock(zoneName string, at time.Time, ahead time.Duration) (clock *tim
 }
 
 // noteClock reports a clock that disagrees with the zone of the schedules.
-func (d *archiver) noteClock(found surveyed) {
+func (a *archiver) noteClock(found surveyResult) {
 	var differs error
-	if clock, agrees := serverClock(d.policy.Zone, found.at, found.ahead); !agrees && d.managed() {
+	if clock, agrees := serverClock(a.policy.Zone, found.at, found.utcOffset); !agrees && a.isManaged() {
 		differs = fmt.Errorf("it shows UTC%s; restores allow for that, and schedules follow the zone",
 			found.at.In(clock).Format("-07:00"))
 	}
 
-	d.trouble(reasonClock, backup.SeverityNote,
-		"the clock of SQL Server disagrees with the time zone "+cmp.Or(d.policy.Zone, "UTC"),
+	a.recordProblem(reasonClock, backup.SeverityNote,
+		"the clock of SQL Server disagrees with the time zone "+cmp.Or(a.policy.Zone, "UTC"),
 		"set spec.timezone to a zone with the offset that you want, or update the image", differs)
 }
 

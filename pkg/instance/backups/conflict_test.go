@@ -116,7 +116,7 @@ func TestOtherCluster_GetsNoMixedChain(t *testing.T) {
 				n := w.ready("orders")
 				time.Sleep(time.Minute)
 				w.cloneWrites(w.sets("orders")[0])
-				w.problem(afterStart, backup.SeverityConflict, reasonConflict, "clone")
+				w.problem(startupDelay, backup.SeverityConflict, reasonConflict, "clone")
 				keys := len(w.store.Keys())
 				w.writeFor(time.Minute, "orders")
 
@@ -127,7 +127,7 @@ func TestOtherCluster_GetsNoMixedChain(t *testing.T) {
 				}
 
 				w.change(func() { w.policy.Archive = "ag1-second" })
-				time.Sleep(policyEvery + time.Second)
+				time.Sleep(policyInterval + time.Second)
 				w.wantData("orders", "F")
 				w.problem(0, backup.SeverityConflict, reasonConflict)
 
@@ -274,12 +274,12 @@ func TestOtherSoftware_AReplacementIsNoAllClear(t *testing.T) {
 			"DROP DATABASE [orders]",
 		} {
 			n.sql(step)
-			time.Sleep(2 * surveyEvery)
+			time.Sleep(2 * surveyInterval)
 			w.problem(0, backup.SeverityConflict, rules.ReasonForeignLogs)
 		}
 
 		record()
-		time.Sleep(2 * surveyEvery)
+		time.Sleep(2 * surveyInterval)
 		w.noProblem()
 	})
 }

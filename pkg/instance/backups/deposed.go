@@ -13,32 +13,32 @@ import (
 // forgetGroupIfDeposed drops what only a primary backs up from an inventory that no survey can replace. Its last
 // state would otherwise stay in the report and the metrics. A primary that has only stopped keeps it, because nobody
 // else says that its backups are late.
-func (d *archiver) forgetGroupIfDeposed() {
-	if d.seen != 0 || !d.seenAs.primary || !slices.ContainsFunc(d.databases, (*database).needsPrimary) {
+func (a *archiver) forgetGroupIfDeposed() {
+	if a.currentSurvey != 0 || !a.surveyedScope.primary || !slices.ContainsFunc(a.databases, (*database).needsPrimary) {
 		return
 	}
 
-	if !d.isFencedOrDeposed() {
+	if !a.isFencedOrDeposed() {
 		return
 	}
 
-	d.databases = slices.DeleteFunc(slices.Clone(d.databases), (*database).needsPrimary)
-	d.byName = maps.Clone(d.byName)
-	maps.DeleteFunc(d.byName, func(_ string, db *database) bool { return db.needsPrimary() })
-	d.active = slices.DeleteFunc(slices.Clone(d.active), func(db *rules.Database) bool {
-		return d.byName[db.Name] == nil
+	a.databases = slices.DeleteFunc(slices.Clone(a.databases), (*database).needsPrimary)
+	a.byName = maps.Clone(a.byName)
+	maps.DeleteFunc(a.byName, func(_ string, db *database) bool { return db.needsPrimary() })
+	a.active = slices.DeleteFunc(slices.Clone(a.active), func(db *rules.Database) bool {
+		return a.byName[db.Name] == nil
 	})
-	d.changed = true
+	a.needsReplan = true
 }
 
 func (db *database) needsPrimary() bool { return db.Grouped || db.System }
 
-func (d *archiver) isFencedOrDeposed() bool {
-	if d.View.Snapshot().Phase == local.PhaseFenced {
+func (a *archiver) isFencedOrDeposed() bool {
+	if a.View.Snapshot().Phase == local.PhaseFenced {
 		return true
 	}
 
-	record := d.deps.LeaseState().Record
+	record := a.deps.LeaseState().Record
 
-	return record != nil && record.LastPrimary != "" && record.LastPrimary != d.Identity.Pod && !d.standing.serving
+	return record != nil && record.LastPrimary != "" && record.LastPrimary != a.Identity.Pod && !a.serverState.serving
 }

@@ -20,11 +20,12 @@ import (
 // errUnfinished means that neither msdb nor the file proves that a backup has ended.
 var errUnfinished = errors.New("the backup did not finish")
 
-// finish completes the manifest of an entry from msdb, or from the file if byHeader allows that, and makes it durable.
-func (d *archiver) finish(ctx context.Context, c mssql.Conn, e *entry, byHeader bool) error {
-	found, err := rows(ctx, c, tsql.BackupRecord(e.set.ID))
+// completeManifest completes the manifest of an entry from msdb, or from the file if byHeader allows
+// that, and makes it durable.
+func (a *archiver) completeManifest(ctx context.Context, c mssql.Conn, e *entry, byHeader bool) error {
+	found, err := queryRows(ctx, c, tsql.BackupRecord(e.set.ID))
 	if len(found) == 0 && byHeader {
-		found, err = d.header(ctx, c, e.set)
+		found, err = a.readHeader(ctx, c, e.set)
 	}
 
 	if len(found) == 0 {
@@ -32,25 +33,25 @@ func (d *archiver) finish(ctx context.Context, c mssql.Conn, e *entry, byHeader 
 	}
 
 	set := e.set
-	if err := describe(&set, found[0]); err != nil {
+	if err := fillManifest(&set, found[0]); err != nil {
 		return err
 	}
 
 	e.bytes = backupheader.Number(found[0], "CompressedBackupSize")
 	if e.bytes != set.RawBytes {
-		set.Compression = algorithm(ctx, c, set.ID, found[0])
+		set.Compression = readCompressionAlgorithm(ctx, c, set.ID, found[0])
 	}
 
 	e.set = set
 	// If this fails, a later run finds the draft and completes it again.
-	d.LogOnce("backups: manifests in the spool", d.save(set))
+	a.LogOnce("backups: manifests in the spool", a.saveManifest(set))
 
 	return nil
 }
 
-// header reads the header of a complete file. A file that SQL Server refuses gives errUnfinished.
-func (d *archiver) header(ctx context.Context, c mssql.Conn, set chain.Set) ([]mssql.Row, error) {
-	results, err := c.Query(ctx, tsql.BackupHeader(d.site.Disk.Path(d.dataFile(set))))
+// readHeader reads the header of a complete file. A file that SQL Server refuses gives errUnfinished.
+func (a *archiver) readHeader(ctx context.Context, c mssql.Conn, set chain.Set) ([]mssql.Row, error) {
+	results, err := c.Query(ctx, tsql.BackupHeader(a.site.Disk.Path(a.dataFile(set))))
 	if err != nil && mssql.AsError(err).Kind == ag.ErrMsg {
 		return nil, fmt.Errorf("%w: %w", errUnfinished, err)
 	}
@@ -58,22 +59,23 @@ func (d *archiver) header(ctx context.Context, c mssql.Conn, set chain.Set) ([]m
 	return mssql.Rows(results, err)
 }
 
-// algorithm names the compression of a backup. Before SQL Server 2025 all that restores anywhere is MS_XPRESS.
-func algorithm(ctx context.Context, c mssql.Conn, id string, row mssql.Row) string {
+// readCompressionAlgorithm names the compression of a backup. Before SQL Server 2025 all that restores
+// anywhere is MS_XPRESS.
+func readCompressionAlgorithm(ctx context.Context, c mssql.Conn, id string, row mssql.Row) string {
 	if row.Int("SoftwareVersionMajor") < 17 {
 		return "MS_XPRESS"
 	}
 
-	if found, _ := rows(ctx, c, tsql.BackupAlgorithm(id)); len(found) > 0 { // it stays unknown otherwise
+	if found, _ := queryRows(ctx, c, tsql.BackupAlgorithm(id)); len(found) > 0 { // it stays unknown otherwise
 		return found[0].Text("algorithm")
 	}
 
 	return ""
 }
 
-// describe enters a row of tsql.BackupRecord or tsql.BackupHeader into a draft. The row decides which database it is,
-// because a name can have passed to another one since the survey.
-func describe(s *chain.Set, row mssql.Row) error {
+// fillManifest enters a row of tsql.BackupRecord or tsql.BackupHeader into a draft. The row decides which database it
+// is, because a name can have passed to another one since the survey.
+func fillManifest(s *chain.Set, row mssql.Row) error {
 	if !backupheader.Describe(s, row) || s.Kind == "" {
 		return fmt.Errorf("%w: its header is incomplete", errUnfinished)
 	}

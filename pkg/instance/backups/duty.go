@@ -22,131 +22,131 @@ type archiver struct {
 	*Scheduler
 	ctx    context.Context
 	cancel context.CancelFunc
-	// running counts the workers whose result the loop has not seen yet.
-	running int
+	// pendingWorkers counts the workers whose result the loop has not seen yet.
+	pendingWorkers int
 	// policy is the newest one with this duty's mode, store and archive. folder is the archive's folder in the spool.
 	policy   backup.Policy
 	folder   string
 	schedule rules.Schedule
-	// changed is true if the plan and the report are out of date, and plannedAt is when they were made.
-	changed   bool
-	plannedAt time.Duration
-	// troubles are the problems that concern no single database, by reason.
-	troubles map[string]backup.Problem
+	// needsReplan is true if the plan and the report are out of date, and plannedAt is when they were made.
+	needsReplan bool
+	plannedAt   time.Duration
+	// problemsByReason are the problems that concern no single database, by reason.
+	problemsByReason map[string]backup.Problem
 
 	inventory
-	lanes
+	jobQueue
 	outbox
-	catalog
+	storeState
 	backgroundJobs
 	requests []*request
 }
 
 func newArchiver(ctx context.Context, k *Scheduler) *archiver {
 	d := &archiver{
-		Scheduler: k,
-		policy:    k.policy,
-		folder:    path.Join(outFolder, k.policy.Archive),
-		troubles:  map[string]backup.Problem{},
-		changed:   true,
+		Scheduler:        k,
+		policy:           k.policy,
+		folder:           path.Join(outFolder, k.policy.Archive),
+		problemsByReason: map[string]backup.Problem{},
+		needsReplan:      true,
 	}
 	d.ctx, d.cancel = context.WithCancel(ctx)
 
 	return d
 }
 
-func (d *archiver) managed() bool { return d.policy.Mode == backup.ModeManaged }
+func (a *archiver) isManaged() bool { return a.policy.Mode == backup.ModeManaged }
 
-// end cancels all work. What is in the spool stays there.
-func (d *archiver) end() {
-	d.cancel()
-	d.timeline.use(nil)
-	d.failRequests(errPolicyChanged)
-	d.published.Store(&report{Summary: backup.Summary{Mode: d.Scheduler.policy.Mode, SpoolFiles: len(d.entries)}})
+// shutDown cancels all work. What is in the spool stays there.
+func (a *archiver) shutDown() {
+	a.cancel()
+	a.timeline.setArchive(nil)
+	a.failRequests(errPolicyChanged)
+	a.published.Store(&report{Summary: backup.Summary{Mode: a.Scheduler.policy.Mode, SpoolFiles: len(a.entries)}})
 }
 
-// follow takes over the settings that can change within a duty.
-func (d *archiver) follow(p backup.Policy) {
-	if !reflect.DeepEqual(p, d.policy) {
-		d.survey.next = 0
+// applyPolicy takes over the settings that can change within a duty.
+func (a *archiver) applyPolicy(p backup.Policy) {
+	if !reflect.DeepEqual(p, a.policy) {
+		a.surveyJob.next = 0
 	}
 
-	if first := d.schedule == (rules.Schedule{}); d.managed() && (first || d.survey.next == 0) {
+	if first := a.schedule == (rules.Schedule{}); a.isManaged() && (first || a.surveyJob.next == 0) {
 		var err error
-		d.schedule, err = rules.NewSchedule(p)
-		d.trouble("InvalidSchedule", backup.SeverityFailing, "cannot read the schedule of backups",
+		a.schedule, err = rules.NewSchedule(p)
+		a.recordProblem("InvalidSchedule", backup.SeverityFailing, "cannot read the schedule of backups",
 			"correct spec.backup", err)
 	}
 
-	if p.Recipient != d.policy.Recipient { // the certificates must be saved for the new recovery key
-		d.unsaved = nil
-		d.certify.next = 0
+	if p.Recipient != a.policy.Recipient { // the certificates must be saved for the new recovery key
+		a.saveResults = nil
+		a.saveCertificatesJob.next = 0
 	}
 
-	d.policy = p
-	if d.managed() {
-		d.connect()
+	a.policy = p
+	if a.isManaged() {
+		a.refreshCredentials()
 	}
 }
 
-// step starts the work that is due, and returns the pause before the next step.
-func (d *archiver) step() time.Duration {
-	if d.ctx.Err() != nil {
+// startDueWork starts the work that is due, and returns the pause before the next step.
+func (a *archiver) startDueWork() time.Duration {
+	if a.ctx.Err() != nil {
 		return busyTick
 	}
 
-	d.watchJobs()
-	d.watchRequests()
-	d.surveyIfDue()
-	d.forgetGroupIfDeposed()
-	d.scanIfDue()
+	a.cancelJobsThatMustYield()
+	a.closeStalledRequests()
+	a.surveyIfDue()
+	a.forgetGroupIfDeposed()
+	a.scanIfDue()
 
-	if d.managed() {
-		d.beginTerm()
-		d.useStore()
-		d.recoverEntries()
+	if a.isManaged() {
+		a.beginTerm()
+		a.startStoreWork()
+		a.recoverEntries()
 	}
 
 	// Both take time in proportion to the number of databases, and so does the number of events.
-	if n := len(d.databases); d.changed && (n < manyDatabases || d.mono()-d.plannedAt >= idleTick) {
-		d.changed, d.plannedAt = false, d.mono()
-		d.judgeCertificates()
-		d.plan()
-		d.publish()
+	if n := len(a.databases); a.needsReplan && (n < manyDatabases || a.monotonicNow()-a.plannedAt >= shortPause) {
+		a.needsReplan, a.plannedAt = false, a.monotonicNow()
+		a.judgeCertificates()
+		a.planBackups()
+		a.publishReport()
 	}
 
-	if d.policy.Mode == backup.ModeExternal {
-		return policyEvery
+	if a.policy.Mode == backup.ModeExternal {
+		return policyInterval
 	}
 
-	d.beginJobs()
-	d.startBackgroundJobs()
+	a.beginJobs()
+	a.startBackgroundJobs()
 
-	if len(d.jobs) > 0 {
+	if len(a.jobs) > 0 {
 		return busyTick
 	}
 
-	return restTick
+	return idleTick
 }
 
 const manyDatabases = 100
 
-// spawn runs work in a worker. The loop then calls the function that work returns, unless the duty has ended.
-func (d *archiver) spawn(limit time.Duration, work func(context.Context) (then func())) {
-	d.running++
-	d.spawned++
-	id := d.spawned
+// startWorker runs work in a worker. The loop then calls the function that work returns, unless the duty has ended.
+func (a *archiver) startWorker(limit time.Duration, work func(context.Context) (then func())) {
+	a.pendingWorkers++
+	a.workerCount++
+	id := a.workerCount
 
-	d.workers.Go(func() {
-		d.Stagger(id)
+	a.workers.Go(func() {
+		a.Stagger(id)
 
-		ctx, cancel := context.WithTimeout(d.ctx, limit)
+		ctx, cancel := context.WithTimeout(a.ctx, limit)
 		defer cancel()
 		then := work(ctx)
-		d.post(func() {
-			d.running--
-			d.changed = true
-			if d.ctx.Err() == nil {
+		a.postToLoop(func() {
+			a.pendingWorkers--
+			a.needsReplan = true
+			if a.ctx.Err() == nil {
 				then()
 			}
 		})
@@ -160,12 +160,16 @@ type backgroundJob struct {
 	next time.Duration
 }
 
-func (d *archiver) isDue(c *backgroundJob) bool { return !c.busy && d.mono() >= c.next }
+func (a *archiver) isDue(c *backgroundJob) bool { return !c.busy && a.monotonicNow() >= c.next }
 
-// start runs a chore, and allows its next run after the pause, unless the result sets another time.
-func (d *archiver) start(c *backgroundJob, pause, limit time.Duration, work func(context.Context) (then func())) {
-	c.busy, c.next = true, d.mono()+pause
-	d.spawn(limit, func(ctx context.Context) func() {
+// startBackgroundJob runs a chore, and allows its next run after the pause, unless the result sets another time.
+func (a *archiver) startBackgroundJob(
+	c *backgroundJob,
+	pause, limit time.Duration,
+	work func(context.Context) (then func()),
+) {
+	c.busy, c.next = true, a.monotonicNow()+pause
+	a.startWorker(limit, func(ctx context.Context) func() {
 		then := work(ctx)
 
 		return func() {
@@ -175,21 +179,21 @@ func (d *archiver) start(c *backgroundJob, pause, limit time.Duration, work func
 	})
 }
 
-// trouble records the failure of work that concerns no single database, or its end if err is nil.
-func (d *archiver) trouble(reason string, severity backup.Severity, what, remedy string, err error) {
-	d.LogOnce("backups: "+reason, err)
+// recordProblem records the failure of work that concerns no single database, or its end if err is nil.
+func (a *archiver) recordProblem(reason string, severity backup.Severity, what, remedy string, err error) {
+	a.LogOnce("backups: "+reason, err)
 
-	old, known := d.troubles[reason]
+	old, known := a.problemsByReason[reason]
 	if err == nil {
-		delete(d.troubles, reason)
+		delete(a.problemsByReason, reason)
 		return
 	}
 
 	if !known {
-		old.Since = d.now()
+		old.Since = a.now()
 	}
 
-	d.troubles[reason] = backup.Problem{
+	a.problemsByReason[reason] = backup.Problem{
 		Severity: severity,
 		Reason:   reason,
 		Message:  what + ": " + err.Error(),
@@ -198,25 +202,25 @@ func (d *archiver) trouble(reason string, severity backup.Severity, what, remedy
 	}
 }
 
-// situation is the input of the rules.
-func (d *archiver) situation() rules.Situation {
-	room := d.space.Of(v1alpha1.VolumeBackup)
-	certificate, held := d.encryptor()
+// currentSituation is the input of the rules.
+func (a *archiver) currentSituation() rules.Situation {
+	room := a.space.Of(v1alpha1.VolumeBackup)
+	certificate, held := a.currentEncryptor()
 
 	return rules.Situation{
-		Free:       d.space.Of(v1alpha1.VolumeLog).Free,
+		Free:       a.space.Of(v1alpha1.VolumeLog).Free,
 		SpoolFree:  room.Free,
 		SpoolTotal: room.Total,
-		Backlog:    d.backlog() > d.slots.Interval,
-		Conflict:   d.conflicted(),
-		Now:        d.now(),
-		Mode:       d.policy.Mode,
-		Commands:   advice.For(d.Config.Namespace, d.Config.Name),
-		Slots:      d.slots,
-		Epoch:      d.term.Epoch,
-		Store:      d.storeFailure,
-		Forced:     d.forced,
-		Omits:      d.Omit.Has,
+		Backlog:    a.logBacklog() > a.slots.Interval,
+		Conflict:   a.hasConflict(),
+		Now:        a.now(),
+		Mode:       a.policy.Mode,
+		Commands:   advice.For(a.Config.Namespace, a.Config.Name),
+		Slots:      a.slots,
+		Epoch:      a.term.Epoch,
+		Store:      a.storeFailure,
+		Forced:     a.lastForcedTerm,
+		Omits:      a.Omit.Has,
 		Encrypts:   certificate != "",
 		Held:       held,
 	}

@@ -19,15 +19,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// encryptor returns the thumbprint of the certificate for new backups, or "". Until the operator names one, an archive
-// continues as it was, and a new one is held: it gets no backups.
-func (d *archiver) encryptor() (thumbprint string, held bool) {
-	if !d.policy.Encrypt || d.policy.Encryptor != "" {
-		return strings.ToLower(d.policy.Encryptor), false
+// currentEncryptor returns the thumbprint of the certificate for new backups, or "". Until the operator names one, an
+// archive continues as it was, and a new one is held: it gets no backups.
+func (a *archiver) currentEncryptor() (thumbprint string, held bool) {
+	if !a.policy.Encrypt || a.policy.Encryptor != "" {
+		return strings.ToLower(a.policy.Encryptor), false
 	}
 
 	held = true
-	for _, db := range d.databases {
+	for _, db := range a.databases {
 		if db.tail != nil && db.tail.Full != nil {
 			thumbprint = cmp.Or(thumbprint, db.tail.Full.Encryptor)
 			held = false
@@ -37,9 +37,10 @@ func (d *archiver) encryptor() (thumbprint string, held bool) {
 	return thumbprint, held
 }
 
-// heldProblem is zero unless the archive is known to be held. One that was not read yet may turn out to have backups.
-func (d *archiver) heldProblem(s rules.Situation) backup.Problem {
-	unread := slices.ContainsFunc(d.active, func(db *rules.Database) bool {
+// awaitsEncryptionProblem is zero unless the archive is known to be held. One that was not read yet may
+// turn out to have backups.
+func (a *archiver) awaitsEncryptionProblem(s rules.Situation) backup.Problem {
+	unread := slices.ContainsFunc(a.active, func(db *rules.Database) bool {
 		return db.History == nil && db.State == ""
 	})
 	if !s.Held || (unread && !s.Store.Failing()) {
@@ -55,16 +56,16 @@ func (d *archiver) heldProblem(s rules.Situation) backup.Problem {
 }
 
 // newestCertificate is saved before its first use.
-func (d *archiver) newestCertificate() string {
-	return strings.ToLower(cmp.Or(d.Keys(), &ag.Keys{}).Newest.Thumbprint)
+func (a *archiver) newestCertificate() string {
+	return strings.ToLower(cmp.Or(a.Keys(), &ag.Keys{}).Newest.Thumbprint)
 }
 
-func (d *archiver) encryptionReport(s rules.Situation) (e backup.Encryption) {
-	certificate, _ := d.encryptor()
+func (a *archiver) encryptionReport(s rules.Situation) (e backup.Encryption) {
+	certificate, _ := a.currentEncryptor()
 
 	e.Certificate = strings.ToUpper(certificate)
 	e.Held = s.Held
-	for _, db := range d.active {
+	for _, db := range a.active {
 		switch h := db.History; {
 		case !s.Encrypts || db.State != "":
 		case h == nil:
@@ -79,12 +80,12 @@ func (d *archiver) encryptionReport(s rules.Situation) (e backup.Encryption) {
 		}
 	}
 
-	newest := d.newestCertificate()
-	switch err, tried := d.unsaved[newest]; {
-	case newest == "" || !d.leads():
+	newest := a.newestCertificate()
+	switch err, tried := a.saveResults[newest]; {
+	case newest == "" || !a.ownsArchive():
 	case tried && err == nil:
 		e.Saved = strings.ToUpper(newest)
-		e.Recipient = d.policy.Recipient
+		e.Recipient = a.policy.Recipient
 	case tried:
 		e.Unsaved = withRemedy(err).Error()
 	case s.Store.Failing():
@@ -96,28 +97,28 @@ func (d *archiver) encryptionReport(s rules.Situation) (e backup.Encryption) {
 
 // OwesFullWithTDE reports, from memory, whether the store may have a full backup of a database, and none
 // from after TDE has encrypted it.
-func (k *Scheduler) OwesFullWithTDE(database string) bool {
-	r := cmp.Or(k.published.Load(), &report{Summary: backup.Summary{Mode: backup.ModeManaged}})
+func (s *Scheduler) OwesFullWithTDE(database string) bool {
+	r := cmp.Or(s.published.Load(), &report{Summary: backup.Summary{Mode: backup.ModeManaged}})
 	i := slices.IndexFunc(r.databases, func(db databaseReport) bool { return db.name == database })
 	if r.Mode != backup.ModeManaged || i < 0 {
-		return r.Mode == backup.ModeManaged && !cmp.Or(k.Summary(), &r.Summary).Known
+		return r.Mode == backup.ModeManaged && !cmp.Or(s.Summary(), &r.Summary).Known
 	}
 
 	return !r.databases[i].fullHasTDE
 }
 
 // HasFullWithoutTDE reports, from memory, whether the newest full backup of a database is known to be from before TDE.
-func (k *Scheduler) HasFullWithoutTDE(database string) bool {
-	return slices.ContainsFunc(cmp.Or(k.published.Load(), &report{}).databases, func(db databaseReport) bool {
+func (s *Scheduler) HasFullWithoutTDE(database string) bool {
+	return slices.ContainsFunc(cmp.Or(s.published.Load(), &report{}).databases, func(db databaseReport) bool {
 		return db.name == database && !db.full.IsZero() && !db.fullHasTDE
 	})
 }
 
 // readEncryption adds the certificate of TDE to the draft, and finds the name of the one for the backup itself.
-func (d *archiver) readEncryption(ctx context.Context, c mssql.Conn, j *job) error {
-	if j.facts.Encrypted || (j.keyed && !j.facts.System) {
-		keys, err := rows(ctx, c, tsql.EncryptorOf(j.facts.Name))
-		if d.LogOnce("backups: certificates of TDE", err); err != nil && j.Why == rules.Encryption {
+func (a *archiver) readEncryption(ctx context.Context, c mssql.Conn, j *job) error {
+	if j.facts.Encrypted || (j.mayHaveNewKey && !j.facts.System) {
+		keys, err := queryRows(ctx, c, tsql.EncryptorOf(j.facts.Name))
+		if a.LogOnce("backups: certificates of TDE", err); err != nil && j.Why == rules.Encryption {
 			return err // the backup would not count, and be taken again at once
 		}
 
@@ -131,7 +132,7 @@ func (d *archiver) readEncryption(ctx context.Context, c mssql.Conn, j *job) err
 		return nil
 	}
 
-	certificates, err := rows(ctx, c, tsql.KeyedCertificates())
+	certificates, err := queryRows(ctx, c, tsql.KeyedCertificates())
 	for _, row := range certificates {
 		if hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)) == j.set.Encryptor {
 			j.certificate = row.Text(tsql.CertificateName)
@@ -139,11 +140,11 @@ func (d *archiver) readEncryption(ctx context.Context, c mssql.Conn, j *job) err
 		}
 	}
 
-	return cmp.Or(err, error(&refusal{
+	return cmp.Or(err, error(&explainedError{
 		reason: rules.ReasonBackupFailed,
 		message: fmt.Sprintf("%s cannot be encrypted: %s lacks the certificate 0x%s",
-			j, d.Identity.Pod, strings.ToUpper(j.set.Encryptor)),
+			j, a.Identity.Pod, strings.ToUpper(j.set.Encryptor)),
 		remedy: "if no other replica has it, create a new one: " +
-			advice.For(d.Config.Namespace, d.Config.Name).RotateEncryption(),
+			advice.For(a.Config.Namespace, a.Config.Name).RotateEncryption(),
 	}))
 }

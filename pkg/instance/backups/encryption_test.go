@@ -267,7 +267,7 @@ func TestEncryptedBackups_ANewArchiveWaitsForItsCertificate(t *testing.T) {
 				w.begin()
 				w.problem(time.Minute, backup.SeverityFailing, backup.ReasonAwaitsEncryption)
 				n.fill(9)
-				w.until("the log is discarded", 3*surveyEvery, func() bool {
+				w.until("the log is discarded", 3*surveyInterval, func() bool {
 					return n.sent("BACKUP LOG [orders] TO DISK = N'NUL'") == 1
 				})
 

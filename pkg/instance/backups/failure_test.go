@@ -60,7 +60,7 @@ func TestStoreAway_LogsWaitInTheSpool(t *testing.T) {
 		}
 
 		n.free.Store(9 << 30)
-		time.Sleep(surveyEvery)
+		time.Sleep(surveyInterval)
 
 		logs := n.sent("BACKUP LOG")
 		moments = append(moments, w.writeFor(2*time.Minute, "orders")...)
@@ -70,7 +70,7 @@ func TestStoreAway_LogsWaitInTheSpool(t *testing.T) {
 
 		w.store.SetFaults(storetest.Faults{})
 		w.change(func() { w.credentials.AccessKeyID = "corrected" })
-		w.until("the spool is empty", policyEvery+2*time.Second, func() bool { return n.summary().SpoolFiles == 0 })
+		w.until("the spool is empty", policyInterval+2*time.Second, func() bool { return n.summary().SpoolFiles == 0 })
 		w.caughtUp(2 * time.Minute)
 		w.noProblem()
 		w.wantData("orders", long.Pick("F", "FD")) // six hours include a slot

@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	// foreignEvery is the pause between two readings of other software's backups while no backup depends on them.
-	foreignEvery = 15 * time.Minute
+	// foreignInterval is the pause between two readings of other software's backups while no backup depends on them.
+	foreignInterval = 15 * time.Minute
 	// peerTimeout limits one request to another instance manager, which queries its server.
 	peerTimeout = 4 * time.Second
 	// maxDetails is how many entries of an answer name login and file, so that its size stays within the
@@ -36,12 +36,12 @@ type replicaFacts struct {
 }
 
 // Facts reports this server's databases and other software's backups of them.
-func (k *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, err error) {
+func (s *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, err error) {
 	identity := func(row mssql.Row) ag.DatabaseIdentity {
 		return ag.DatabaseIdentity{Name: row.Text("name"), Family: backupheader.GUID(row, "family")}
 	}
-	err = k.WithSysadmin(ctx, func(c mssql.Conn) error {
-		databases, err := rows(ctx, c, tsql.UserDatabases())
+	err = s.WithSysadmin(ctx, func(c mssql.Conn) error {
+		databases, err := queryRows(ctx, c, tsql.UserDatabases())
 		if err != nil {
 			return err
 		}
@@ -50,7 +50,7 @@ func (k *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, er
 			facts.Databases = append(facts.Databases, identity(row))
 		}
 
-		backups, err := rows(ctx, c, tsql.ForeignBackups(local.ManagerLogin))
+		backups, err := queryRows(ctx, c, tsql.ForeignBackups(local.ManagerLogin))
 		for i, row := range backups {
 			f := managerapi.ForeignBackups{
 				DatabaseIdentity: identity(row),
@@ -73,20 +73,20 @@ func (k *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, er
 }
 
 // askReplicas returns the facts of this server and, if all is true, those of the other replicas that answer.
-func (k *Scheduler) askReplicas(ctx context.Context, all bool) (answers []replicaFacts, silent []string, own error) {
-	at := k.now()
-	facts, own := k.Facts(ctx)
+func (s *Scheduler) askReplicas(ctx context.Context, all bool) (answers []replicaFacts, silent []string, own error) {
+	at := s.now()
+	facts, own := s.Facts(ctx)
 	if own == nil {
-		answers = append(answers, replicaFacts{BackupFacts: facts, replica: k.Identity.Pod, at: at})
+		answers = append(answers, replicaFacts{BackupFacts: facts, replica: s.Identity.Pod, at: at})
 	}
 
-	for _, r := range k.Replicas() {
-		if !all || r.Name == k.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
+	for _, r := range s.Replicas() {
+		if !all || r.Name == s.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 
 		ctx, cancel := context.WithTimeout(ctx, peerTimeout)
-		facts, err := k.Peers.BackupFacts(ctx, k.Peer(r.Name))
+		facts, err := s.Peers.BackupFacts(ctx, s.Peer(r.Name))
 		cancel()
 
 		if err != nil {
@@ -99,38 +99,41 @@ func (k *Scheduler) askReplicas(ctx context.Context, all bool) (answers []replic
 	return answers, silent, own
 }
 
-// knowsForeign reports whether the knowledge about other software's backups is new enough for a backup
+// ensureForeignIsCurrent reports whether the knowledge about other software's backups is new enough for a backup
 // (B7), and asks if it is not.
-func (d *archiver) knowsForeign(db *database, kind chain.Kind) bool {
-	known := d.foreignSeen >= d.seen || (!db.Surprised() && d.foreignSeen > 0)
+func (a *archiver) ensureForeignIsCurrent(db *database, kind chain.Kind) bool {
+	known := a.foreignSurvey >= a.currentSurvey || (!db.Surprised() && a.foreignSurvey > 0)
 	if kind != chain.Log {
-		known = d.foreignSeen > 0 && d.foreignAs == d.seenAs && d.mono()-d.foreignAt < rules.ForeignAge
+		known = a.foreignSurvey > 0 &&
+			a.foreignScope == a.surveyedScope &&
+			a.monotonicNow()-a.foreignAt < rules.ForeignAge
 	}
 
 	if !known {
-		d.readForeign()
+		a.readForeign()
 	}
 
-	return known && d.foreignPlanned
+	return known && a.foreignPlanned
 }
 
 // readForeign asks all replicas. One that is silent counts with its last answer: no backup waits for it.
-func (d *archiver) readForeign() {
-	if d.foreign.busy {
+func (a *archiver) readForeign() {
+	if a.foreignJob.busy {
 		return
 	}
 
-	seen := d.seen
-	as := d.seenAs
-	d.start(&d.foreign, foreignEvery, 3*statementTimeout, func(ctx context.Context) func() {
-		answers, _, err := d.askReplicas(ctx, as.primary)
+	seen := a.currentSurvey
+	as := a.surveyedScope
+	a.startBackgroundJob(&a.foreignJob, foreignInterval, 3*statementTimeout, func(ctx context.Context) func() {
+		answers, _, err := a.askReplicas(ctx, as.primary)
 
 		return func() {
-			d.trouble("HistoryUnreadable", backup.SeverityNote, "cannot check msdb for the backups of other software",
+			a.recordProblem("HistoryUnreadable", backup.SeverityNote,
+				"cannot check msdb for the backups of other software",
 				"", err)
 
-			for _, old := range d.replicas {
-				if !slices.ContainsFunc(answers, func(a replicaFacts) bool { return a.replica == old.replica }) {
+			for _, old := range a.factsOfReplicas {
+				if !slices.ContainsFunc(answers, func(arch replicaFacts) bool { return arch.replica == old.replica }) {
 					answers = append(answers, old)
 				}
 			}
@@ -139,23 +142,24 @@ func (d *archiver) readForeign() {
 				answers[i].Databases = nil
 			}
 
-			d.replicas, d.foreignSeen, d.foreignAs, d.foreignAt, d.foreignPlanned = answers, seen, as, d.mono(), false
-			d.enterForeign()
+			a.factsOfReplicas, a.foreignSurvey, a.foreignScope, a.foreignAt, a.foreignPlanned = answers, seen, as,
+				a.monotonicNow(), false
+			a.assignForeignBackups()
 		}
 	})
 }
 
-func (d *archiver) enterForeign() {
-	for _, db := range d.databases {
+func (a *archiver) assignForeignBackups() {
+	for _, db := range a.databases {
 		db.Foreign = rules.Foreign{}
 	}
 
-	for _, r := range d.replicas {
+	for _, r := range a.factsOfReplicas {
 		for _, f := range r.Foreign {
-			db := d.byName[f.Name]
+			db := a.byName[f.Name]
 			kind := chain.Differential
 
-			if db == nil || db.Family != f.Family || (!db.Grouped && r.replica != d.Identity.Pod) {
+			if db == nil || db.Family != f.Family || (!db.Grouped && r.replica != a.Identity.Pod) {
 				continue
 			}
 

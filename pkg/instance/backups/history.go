@@ -16,11 +16,11 @@ import (
 const historyDays = 36
 
 // deleteHistory deletes the oldest hour of msdb's expired history. While more is left, it works for half of the time.
-func (d *archiver) deleteHistory() {
-	began := d.mono()
-	d.start(&d.history, daily, time.Hour, func(ctx context.Context) func() {
+func (a *archiver) deleteHistory() {
+	began := a.monotonicNow()
+	a.startBackgroundJob(&a.historyJob, daily, time.Hour, func(ctx context.Context) func() {
 		var more []mssql.Row
-		err := d.WithSysadmin(ctx, func(c mssql.Conn) (err error) {
+		err := a.WithSysadmin(ctx, func(c mssql.Conn) (err error) {
 			more, err = mssql.Rows(c.Query(ctx, tsql.DeleteBackupHistory(historyDays)))
 			return err
 		})
@@ -28,18 +28,18 @@ func (d *archiver) deleteHistory() {
 		return func() {
 			if len(more) > 0 {
 				until := more[0].Time(tsql.BackupFinish)
-				if until.Equal(d.deletedUntil) {
+				if until.Equal(a.deletedUntil) {
 					err = errors.New("sp_delete_backuphistory has left the oldest rows")
 				}
 
-				d.deletedUntil, d.history.next = until, 2*d.mono()-began
+				a.deletedUntil, a.historyJob.next = until, 2*a.monotonicNow()-began
 			}
 
 			if err != nil {
-				d.history.next = d.mono() + afterStart
+				a.historyJob.next = a.monotonicNow() + startupDelay
 			}
 
-			d.trouble("HistoryNotDeleted", backup.SeverityNote, "cannot delete old backup history from msdb",
+			a.recordProblem("HistoryNotDeleted", backup.SeverityNote, "cannot delete old backup history from msdb",
 				"check that msdb has space, and that no session blocks it", err)
 		}
 	})

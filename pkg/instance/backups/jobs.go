@@ -16,13 +16,13 @@ import (
 )
 
 const (
-	// longestLog and longestData end a backup that hangs.
-	longestLog  = 12 * time.Hour
-	longestData = 72 * time.Hour
+	// logBackupTimeout and dataBackupTimeout end a backup that hangs.
+	logBackupTimeout  = 12 * time.Hour
+	dataBackupTimeout = 72 * time.Hour
 )
 
-// lanes holds the backups that run, and those that wait.
-type lanes struct {
+// jobQueue holds the backups that run, and those that wait.
+type jobQueue struct {
 	jobs []*job
 	// wanted are the scheduled backups, the most urgent first.
 	wantedLogs, wantedData []rules.Choice
@@ -37,11 +37,11 @@ type job struct {
 	// set is the manifest as far as it is known before the statement.
 	set   chain.Set
 	epoch int64
-	// keyed is true if the database may have got an encryption key since the survey. certificate names
+	// mayHaveNewKey is true if the database may have got an encryption key since the survey. certificate names
 	// the one for the backup.
-	keyed       bool
-	certificate string
-	budget
+	mayHaveNewKey bool
+	certificate   string
+	spaceBudget
 	request *request
 	began   time.Duration
 	percent int
@@ -50,85 +50,85 @@ type job struct {
 
 func (j *job) String() string { return "the " + kindLabel(j.Kind) + " backup of " + j.facts.Name }
 
-// plan chooses the scheduled backups. It passes over a database whose facts are older than its last backup.
-func (d *archiver) plan() {
-	d.wantedLogs = nil
+// planBackups chooses the scheduled backups. It passes over a database whose facts are older than its last backup.
+func (a *archiver) planBackups() {
+	a.wantedLogs = nil
 
-	d.wantedData = nil
-	d.foreignPlanned = true
-	if d.seen == 0 || d.policy.Mode == backup.ModeExternal {
+	a.wantedData = nil
+	a.foreignPlanned = true
+	if a.currentSurvey == 0 || a.policy.Mode == backup.ModeExternal {
 		return
 	}
 
-	s := d.situation()
-	d.noteUnderway()
+	s := a.currentSituation()
+	a.markDataBackupsUnderway()
 
-	for _, db := range d.databases {
-		if db.skipped != "" {
+	for _, db := range a.databases {
+		if db.skipReason != "" {
 			continue
 		}
 
-		db.DeclaredTDE = d.DeclaredTDE(db.Name)
-		if c, ok := db.NextLogBackup(s); ok && d.seen >= db.logFrom && !d.disturbsCopies(c) {
-			d.wantedLogs = append(d.wantedLogs, c)
+		db.DeclaredTDE = a.DeclaredTDE(db.Name)
+		if c, ok := db.NextLogBackup(s); ok && a.currentSurvey >= db.nextLogFromSurvey && !a.wouldDisturbCopies(c) {
+			a.wantedLogs = append(a.wantedLogs, c)
 		}
 
-		if c, ok := db.NextDataBackup(s); ok && d.seen >= db.dataFrom && !d.disturbsCopies(c) {
-			d.wantedData = append(d.wantedData, c)
+		if c, ok := db.NextDataBackup(s); ok && a.currentSurvey >= db.nextDataFromSurvey && !a.wouldDisturbCopies(c) {
+			a.wantedData = append(a.wantedData, c)
 		} else if f := &db.DataFailure; !ok && f.Reason == rules.ReasonCanceled && !f.Waits(s.Now) && !db.DataUnderway {
 			*f = rules.Failure{} // it is not needed any more
 		}
 	}
 
-	rules.Order(d.wantedLogs, s.Free)
-	rules.Order(d.wantedData, s.Free)
+	rules.Order(a.wantedLogs, s.Free)
+	rules.Order(a.wantedData, s.Free)
 }
 
-// disturbsCopies reports whether a scheduled backup must wait for the secondaries that restore its
+// wouldDisturbCopies reports whether a scheduled backup must wait for the secondaries that restore its
 // database. After a newer data backup they would start again, and a log backup in the group takes log
 // that one still needs to join (1478).
-func (d *archiver) disturbsCopies(c rules.Choice) bool {
+func (a *archiver) wouldDisturbCopies(c rules.Choice) bool {
 	return c.Why == rules.Scheduled &&
 		(c.Kind == chain.Log) == c.Database.Grouped &&
-		d.Copying != nil &&
-		d.Copying(c.Database.Name)
+		a.Copying != nil &&
+		a.Copying(c.Database.Name)
 }
 
-func (d *archiver) noteUnderway() {
-	for _, db := range d.databases {
+func (a *archiver) markDataBackupsUnderway() {
+	for _, db := range a.databases {
 		db.DataUnderway = false
 	}
 
-	for _, j := range d.jobs {
+	for _, j := range a.jobs {
 		j.db.DataUnderway = j.db.DataUnderway || j.Kind != chain.Log
 	}
 
-	for _, e := range d.entries {
-		if db := d.databaseOf(e.set); db != nil && e.set.Kind != chain.Log {
+	for _, e := range a.entries {
+		if db := a.databaseOf(e.set); db != nil && e.set.Kind != chain.Log {
 			db.DataUnderway = true
 		}
 	}
 }
 
-func (d *archiver) dataJob() *job {
-	if i := slices.IndexFunc(d.jobs, func(j *job) bool { return j.Kind != chain.Log }); i >= 0 {
-		return d.jobs[i]
+func (a *archiver) dataJob() *job {
+	if i := slices.IndexFunc(a.jobs, func(j *job) bool { return j.Kind != chain.Log }); i >= 0 {
+		return a.jobs[i]
 	}
 
 	return nil
 }
 
 // beginJobs fills the lanes: requests first.
-func (d *archiver) beginJobs() {
-	if d.seen == 0 || !d.scanned {
+func (a *archiver) beginJobs() {
+	if a.currentSurvey == 0 || !a.scanned {
 		return
 	}
 
-	d.beginRequests()
+	a.beginRequests()
 
-	for _, wanted := range []*[]rules.Choice{&d.wantedLogs, &d.wantedData} {
-		for i := 0; i < len(*wanted) && d.hasRoom((*wanted)[i].Kind, 0); {
-			if c := (*wanted)[i]; d.hasRoom(c.Kind, c.Database.DataBytes) && d.begin(c, nil) {
+	for _, wanted := range []*[]rules.Choice{&a.wantedLogs, &a.wantedData} {
+		for i := 0; i < len(*wanted) && a.hasCapacityFor((*wanted)[i].Kind, 0); {
+			if c := (*wanted)[i]; a.hasCapacityFor(c.Kind, c.Database.DataBytes) && a.tryBeginJob(c, nil) {
 				*wanted = slices.Delete(*wanted, i, i+1)
 			} else {
 				i++
@@ -137,20 +137,22 @@ func (d *archiver) beginJobs() {
 	}
 }
 
-// begin starts a backup, unless it has to wait.
-func (d *archiver) begin(c rules.Choice, r *request) bool {
-	db := d.byName[c.Database.Name]
+// tryBeginJob starts a backup, unless it has to wait.
+func (a *archiver) tryBeginJob(c rules.Choice, r *request) bool {
+	db := a.byName[c.Database.Name]
 
 	isLog := c.Kind == chain.Log
-	certificate, held := d.encryptor()
+	certificate, held := a.currentEncryptor()
 	switch {
 	case db == nil || &db.Database != c.Database,
-		!d.mayBegin(c.Kind, db.Grouped),
+		!a.mayBegin(c.Kind, db.Grouped),
 		held && (!isLog || r != nil || !db.NeedsNoLog()):
 		return false
-	case d.managed() && db.Grouped && d.term.Epoch != d.standing.office.Epoch:
+	case a.isManaged() && db.Grouped && a.term.Epoch != a.serverState.primaryTerm.Epoch:
 		return false
-	case isLog && db.logFrom == running, !isLog && db.dataFrom == running, !d.knowsForeign(db, c.Kind):
+	case isLog && db.nextLogFromSurvey == backupInProgress,
+		!isLog && db.nextDataFromSurvey == backupInProgress,
+		!a.ensureForeignIsCurrent(db, c.Kind):
 		return false
 	}
 
@@ -158,134 +160,134 @@ func (d *archiver) begin(c rules.Choice, r *request) bool {
 		Choice:  c,
 		db:      db,
 		facts:   db.Facts,
-		epoch:   d.standing.office.Epoch,
+		epoch:   a.serverState.primaryTerm.Epoch,
 		request: r,
-		began:   d.mono(),
-		set:     d.draft(db, c),
+		began:   a.monotonicNow(),
+		set:     a.draftManifest(db, c),
 	}
-	j.set.Encryptor, j.keyed = certificate, d.newestCertificate() != ""
-	if d.Omit.Has("quiet") {
+	j.set.Encryptor, j.mayHaveNewKey = certificate, a.newestCertificate() != ""
+	if a.Omit.Has("quiet") {
 		j.facts.Quiet = chain.Quiet{}
 	}
 
 	if r != nil && r.forGroup && !db.Grouped {
-		inTerm(&j.set, d.term)
+		copyTermInto(&j.set, a.term)
 		j.set.Server = ""
 	}
 
-	limit := longestLog
+	limit := logBackupTimeout
 	if isLog {
-		db.logFrom = running
+		db.nextLogFromSurvey = backupInProgress
 	} else {
-		db.dataFrom = running
-		limit = longestData
+		db.nextDataFromSurvey = backupInProgress
+		limit = dataBackupTimeout
 		j.forecast, j.reserve = db.Forecast(c.Kind, r != nil && r.scheduled),
-			rules.Reserve(d.space.Of(v1alpha1.VolumeBackup).Total, d.active)
-		d.Log.Info("Backup was started", "database", db.Name, "kind", string(c.Kind), "copyOnly", c.CopyOnly, "why",
+			rules.Reserve(a.space.Of(v1alpha1.VolumeBackup).Total, a.active)
+		a.Log.Info("Backup was started", "database", db.Name, "kind", string(c.Kind), "copyOnly", c.CopyOnly, "why",
 			c.Why.String())
 	}
 
 	var statement context.Context
-	statement, j.cancel = context.WithCancelCause(d.ctx)
-	d.jobs = append(d.jobs, j)
-	d.changed = true
-	managed := d.managed() && !held
-	d.spawn(limit, func(ctx context.Context) func() {
+	statement, j.cancel = context.WithCancelCause(a.ctx)
+	a.jobs = append(a.jobs, j)
+	a.needsReplan = true
+	managed := a.isManaged() && !held
+	a.startWorker(limit, func(ctx context.Context) func() {
 		defer j.cancel(nil)
 		defer context.AfterFunc(ctx, func() { j.cancel(ctx.Err()) })()
 
 		if !managed {
-			err := d.discard(statement, j)
-			return func() { d.ended(j, nil, err) }
+			err := a.discardLog(statement, j)
+			return func() { a.recordJobResult(j, nil, err) }
 		}
 
-		e, err := d.take(ctx, statement, j)
+		e, err := a.takeBackup(ctx, statement, j)
 
-		return func() { d.ended(j, e, err) }
+		return func() { a.recordJobResult(j, e, err) }
 	})
 
 	return true
 }
 
-// running is the value of logFrom and dataFrom during a backup.
-const running = math.MaxInt
+// backupInProgress is the value of nextLogFromSurvey and nextDataFromSurvey during a backup.
+const backupInProgress = math.MaxInt
 
-// draft returns what is known of a manifest before the statement.
-func (d *archiver) draft(db *database, c rules.Choice) chain.Set {
+// draftManifest returns what is known of a manifest before the statement.
+func (a *archiver) draftManifest(db *database, c rules.Choice) chain.Set {
 	s := chain.Set{
-		ID:            d.newID(),
+		ID:            a.newID(),
 		Kind:          c.Kind,
 		Database:      db.Name,
 		Family:        db.Family,
-		Server:        d.serverOf(db),
+		Server:        a.serverOf(db),
 		CopyOnly:      c.CopyOnly,
-		Zone:          d.policy.Zone,
-		Replica:       d.Identity.Pod,
-		Run:           d.Run.Nonce,
+		Zone:          a.policy.Zone,
+		Replica:       a.Identity.Pod,
+		Run:           a.Run.Nonce,
 		DatabaseBytes: db.DataBytes + db.Log.Size,
 		LogBytes:      db.Log.Size,
 	}
 	if db.Grouped {
-		inTerm(&s, d.term)
+		copyTermInto(&s, a.term)
 	}
 
 	return s
 }
 
 // serverOf names the server of a database outside the group. The databases of an instance have none.
-func (d *archiver) serverOf(db *database) string {
-	if db.Grouped || d.Config.Group == "" {
+func (a *archiver) serverOf(db *database) string {
+	if db.Grouped || a.Config.Group == "" {
 		return ""
 	}
 
-	return d.Identity.Pod
+	return a.Identity.Pod
 }
 
 // databaseOf returns the database of a set, if this server has it.
-func (d *archiver) databaseOf(s chain.Set) *database {
-	if db := d.byName[s.Database]; db != nil && db.Family == s.Family && d.serverOf(db) == s.Server {
+func (a *archiver) databaseOf(s chain.Set) *database {
+	if db := a.byName[s.Database]; db != nil && db.Family == s.Family && a.serverOf(db) == s.Server {
 		return db
 	}
 
 	return nil
 }
 
-// canceled is the cause of a backup that gave way.
-type canceled string
+// canceledError is the cause of a backup that gave way.
+type canceledError string
 
-func (c canceled) Error() string { return "the backup was canceled because " + string(c) }
+func (c canceledError) Error() string { return "the backup was canceled because " + string(c) }
 
-// watchJobs cancels the backups that must give way.
-func (d *archiver) watchJobs() {
-	for _, j := range d.jobs {
-		if why := d.mustEnd(j); why != "" {
-			j.cancel(canceled(why))
+// cancelJobsThatMustYield cancels the backups that must give way.
+func (a *archiver) cancelJobsThatMustYield() {
+	for _, j := range a.jobs {
+		if why := a.whyMustCancel(j); why != "" {
+			j.cancel(canceledError(why))
 		}
 	}
 
-	d.watchSpace()
+	a.watchSpace()
 }
 
-// ended enters the result of a job. e is what it has left in the spool, or nil.
-func (d *archiver) ended(j *job, e *entry, err error) {
-	d.jobs = slices.DeleteFunc(d.jobs, func(x *job) bool { return x == j })
+// recordJobResult enters the result of a job. e is what it has left in the spool, or nil.
+func (a *archiver) recordJobResult(j *job, e *entry, err error) {
+	a.jobs = slices.DeleteFunc(a.jobs, func(x *job) bool { return x == j })
 
-	from := &j.db.logFrom
+	from := &j.db.nextLogFromSurvey
 	failure := &j.db.LogFailure
 	if j.Kind != chain.Log {
-		from = &j.db.dataFrom
+		from = &j.db.nextDataFromSurvey
 		failure = &j.db.DataFailure
-		j.db.sizes = j.sizes
+		j.db.neededSizes = j.sizes
 	}
 
-	*from = d.surveys + 1
+	*from = a.surveysBegun + 1
 	if e != nil {
-		d.add(e)
+		a.addEntry(e)
 	}
 
 	switch {
 	case err == nil && e == nil:
-		j.db.Took(j.Choice, chain.Set{Start: d.now()}, chain.LSN{})
+		j.db.Took(j.Choice, chain.Set{Start: a.now()}, chain.LSN{})
 		return
 	case err == nil:
 		e.request = j.request
@@ -294,25 +296,25 @@ func (d *archiver) ended(j *job, e *entry, err error) {
 		return
 	case errors.Is(err, errRestoredCopy):
 		j.db.restored = true
-	case givesWay(err):
-		d.Log.Info("Backup is postponed", "database", j.facts.Name, "kind", string(j.Kind), "err", err.Error())
+	case isPostponed(err):
+		a.Log.Info("Backup is postponed", "database", j.facts.Name, "kind", string(j.Kind), "err", err.Error())
 	default:
-		r := d.explain(j, err)
+		r := a.explainFailure(j, err)
 		// Msg 3202 can also mean a failing disk, so it raises the estimate only up to the size of the database.
-		if j.took.Takes > 0 ||
-			(j.Kind != chain.Log && has(err, msgCannotWrite) && j.expected.File < j.facts.DataBytes) {
-			j.db.GaveWay(j.Kind, j.expected, j.took)
+		if j.costAtCancel.Takes > 0 ||
+			(j.Kind != chain.Log && hasMessage(err, msgCannotWrite) && j.expected.File < j.facts.DataBytes) {
+			j.db.GaveWay(j.Kind, j.expected, j.costAtCancel)
 		}
 
 		if r.reason != rules.ReasonCanceled ||
 			(j.Kind != chain.Log && j.request == nil && failure.Reason != rules.ReasonDamagedPages) {
-			failure.Record(d.now(), r.reason, r.message, r.remedy)
+			failure.Record(a.now(), r.reason, r.message, r.remedy)
 		}
 
-		d.failures.WithLabelValues(kindLabel(j.Kind), r.reason).Inc()
-		d.Log.Warn("Backup failed", "database", j.facts.Name, "kind", string(j.Kind), "err", err.Error())
+		a.failures.WithLabelValues(kindLabel(j.Kind), r.reason).Inc()
+		a.Log.Warn("Backup failed", "database", j.facts.Name, "kind", string(j.Kind), "err", err.Error())
 		err = r
 	}
 
-	d.answer(j.request, chain.Set{}, err)
+	a.recordRequestResult(j.request, chain.Set{}, err)
 }

@@ -15,12 +15,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// checkEvery is the pause between two checks of the files of a database's newest chain. It leaves three
+// fileCheckInterval is the pause between two checks of the files of a database's newest chain. It leaves three
 // of 15 minutes for the work.
-const checkEvery = 12 * time.Minute
+const fileCheckInterval = 12 * time.Minute
 
-// losses is the watch over the files of one database in the store.
-type losses struct {
+// lossState is the watch over the files of one database in the store.
+type lossState struct {
 	nextCheck time.Duration
 	// damaged has the objects that a restore could not download.
 	damaged []*archive.Problem
@@ -30,56 +30,56 @@ type losses struct {
 
 // checkFiles has the tail read again unless the store still has its chain. A failure of the store shows
 // in that reading.
-func (d *archiver) checkFiles(db *database) {
-	a := d.archive
+func (a *archiver) checkFiles(db *database) {
+	arch := a.archive
 	census := db.tail.Census
-	d.readings++
-	db.nextCheck = d.mono() + checkEvery
-	d.start(&db.read, 0, storeTimeout, func(ctx context.Context) func() {
-		unchanged := a.Unchanged(ctx, census)
+	a.runningReadings++
+	db.nextCheck = a.monotonicNow() + fileCheckInterval
+	a.startBackgroundJob(&db.readJob, 0, storeTimeout, func(ctx context.Context) func() {
+		unchanged := arch.Unchanged(ctx, census)
 
 		return func() {
-			d.readings--
+			a.runningReadings--
 			db.outdated = db.outdated || !unchanged
-			db.meanwhile = nil
+			db.storedDuringRead = nil
 		}
 	})
 }
 
 // Recheck has the files of all databases checked now. It does not wait.
-func (k *Scheduler) Recheck() {
-	k.post(func() {
-		for _, db := range k.archiver.databases {
+func (s *Scheduler) Recheck() {
+	s.postToLoop(func() {
+		for _, db := range s.archiver.databases {
 			db.nextCheck = 0
 		}
 	})
 }
 
-// recheck has the database of a key read again now. damage is the failure to download that object, or nil.
-func (d *archiver) recheck(key string, damage error) {
-	folder := d.archive.FolderOf(key)
+// recheckDatabaseOf has the database of a key read again now. damage is the failure to download that object, or nil.
+func (a *archiver) recheckDatabaseOf(key string, damage error) {
+	folder := a.archive.FolderOf(key)
 
-	i := slices.IndexFunc(d.databases, func(db *database) bool {
-		return folder != "" && d.inArchive(db).Folder() == folder
+	i := slices.IndexFunc(a.databases, func(db *database) bool {
+		return folder != "" && a.archiveIdentityOf(db).Folder() == folder
 	})
 	if i < 0 {
 		return
 	}
 
-	db := d.databases[i]
+	db := a.databases[i]
 
 	db.outdated = true
-	db.read.next = 0
+	db.readJob.next = 0
 	if damage != nil && !slices.ContainsFunc(db.damaged, func(p *archive.Problem) bool { return p.Key == key }) {
 		db.damaged = append(db.damaged, &archive.Problem{Key: key, Err: damage})
 	}
 }
 
-// compare looks for a loss in a new reading. One that it finds is answered with a data backup, also if the last hole
+// detectLoss looks for a loss in a new reading. One that it finds is answered with a data backup, also if the last hole
 // was closed less than an hour ago.
-func (d *archiver) compare(db *database, tail *archive.CheckedTail) {
+func (a *archiver) detectLoss(db *database, tail *archive.CheckedTail) {
 	switch old := db.tail; {
-	case d.Omit.Has("file checks"):
+	case a.Omit.Has("file checks"):
 		return
 	case tail.Lost != nil && (old == nil || old.Lost == nil || old.Lost.Key != tail.Lost.Key):
 		db.loss = tail.Lost
@@ -94,26 +94,26 @@ func (d *archiver) compare(db *database, tail *archive.CheckedTail) {
 	}
 
 	// The last log backup may be the lost one, so it no longer proves that an idle database is in the store.
-	db.Lost = d.now()
+	db.Lost = a.now()
 	db.Bridged = time.Time{}
 	db.LastLog = rules.TakenLog{}
 	db.span.Span = archive.Span{}
-	d.noteLost(db.loss)
+	a.noteLost(db.loss)
 }
 
 // noteLost shows an unusable object, or that there is none, until the next retention has listed the archive.
-func (d *archiver) noteLost(lost error) {
-	d.timeline.lose()
-	d.trouble("ObjectsLost", backup.SeverityNote, "the archive has holes",
+func (a *archiver) noteLost(lost error) {
+	a.timeline.dropAfterLoss()
+	a.recordProblem("ObjectsLost", backup.SeverityNote, "the archive has holes",
 		"check the bucket for a rule that deletes or archives objects; "+
-			advice.For(d.Config.Namespace, d.Config.Name).ListBackups()+" shows what can be restored", lost)
+			advice.For(a.Config.Namespace, a.Config.Name).ListBackups()+" shows what can be restored", lost)
 }
 
 // lossProblems has one for each database that has had no data backup since a loss.
-func (d *archiver) lossProblems() (problems []backup.Problem) {
-	for _, db := range d.databases {
+func (a *archiver) lossProblems() (problems []backup.Problem) {
+	for _, db := range a.databases {
 		if h := db.History; db.loss != nil &&
-			db.skipped == "" &&
+			db.skipReason == "" &&
 			!db.System &&
 			h.Full.Start.Before(db.Lost) &&
 			h.Differential.Start.Before(db.Lost) {
@@ -124,7 +124,7 @@ func (d *archiver) lossProblems() (problems []backup.Problem) {
 				Since:    db.Lost,
 				Message:  "the newest backups of " + db.Name + " are incomplete: " + db.loss.Error(),
 				Remedy: cmp.Or(db.DataFailure.Remedy,
-					"wait for the new backup, or take one: "+advice.For(d.Config.Namespace, d.Config.Name).BackUp()),
+					"wait for the new backup, or take one: "+advice.For(a.Config.Namespace, a.Config.Name).BackUp()),
 			})
 		}
 	}

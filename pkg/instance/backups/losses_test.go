@@ -78,7 +78,7 @@ func TestLoss_IsFoundWithin15MinutesAndHealed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, setup{}, func(w *world) {
 				n := w.ready("orders")
-				w.writeFor(afterStart+5*time.Minute, "orders") // the daily retention has run
+				w.writeFor(startupDelay+5*time.Minute, "orders") // the daily retention has run
 				time.Sleep(3 * time.Minute)
 				sets := w.ofKind(c.kind)
 				lost := sets[len(sets)-c.back]
@@ -129,7 +129,7 @@ func TestLoss_IsReportedAtOnceByWhatMeetsIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, setup{}, func(w *world) {
 				n := w.ready("orders")
-				w.writeFor(afterStart+5*time.Minute, "orders")
+				w.writeFor(startupDelay+5*time.Minute, "orders")
 				w.slowData()
 				meet(w, n, w.ofKind(chain.Full)[0])
 				w.problem(2*time.Second, backup.SeverityFailing, "BackupLost")
@@ -143,7 +143,7 @@ func TestLoss_OfTheBaseOfADifferentialIsHealedWithinTheSameHour(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		w.policy.Differential = backup.Never
 		w.ready("orders")
-		w.writeFor(afterStart+5*time.Minute, "orders")
+		w.writeFor(startupDelay+5*time.Minute, "orders")
 		w.slowData()
 
 		for _, lost := range []chain.Set{w.ofKind(chain.Log)[2], w.ofKind(chain.Full)[0]} {

@@ -10,12 +10,12 @@ import (
 )
 
 // manifestKey returns the key for new manifests, which is empty if they get no MAC.
-func (d *archiver) manifestKey() backup.ManifestKey {
-	if d.Omit.Has(backup.WriteMAC) {
+func (a *archiver) manifestKey() backup.ManifestKey {
+	if a.Omit.Has(backup.WriteMAC) {
 		return ""
 	}
 
-	return d.own.ManifestKey
+	return a.own.ManifestKey
 }
 
 // macOf returns the MAC for a set in the spool. Only a backup that a replica has taken gets one. An adopted file names
@@ -30,13 +30,13 @@ func macOf(a *archive.Archive, key backup.ManifestKey, set chain.Set) string {
 
 // lacksProvenFull reports whether secondaries would restore a database from the store, but must refuse its newest full
 // backup. That is so after an upgrade from 0.4.0, and after the key was lost.
-func (d *archiver) lacksProvenFull(db *database) bool {
-	key := d.manifestKey()
-	isCopiedFromStore := d.Config.Group != "" && !db.System && db.DataBytes > agops.JoinsAtOnce
+func (a *archiver) lacksProvenFull(db *database) bool {
+	key := a.manifestKey()
+	isCopiedFromStore := a.Config.Group != "" && !db.System && db.DataBytes > agops.JoinsAtOnce
 
 	if key == "" || !isCopiedFromStore || db.tail.Full == nil {
 		return false
 	}
 
-	return d.archive.Authenticate(key, *db.tail.Full) != nil
+	return a.archive.Authenticate(key, *db.tail.Full) != nil
 }

@@ -74,7 +74,7 @@ func TestHistory_IsDeleted(t *testing.T) {
 				n := w.ready("orders")
 				n.declareHistory(37 * daily)
 				n.server.View.Update(func(v *local.View) { v.Backups = &c.known })
-				time.Sleep(afterStart + 6*time.Minute)
+				time.Sleep(startupDelay + 6*time.Minute)
 
 				want := int64(keptSets)
 				if c.deleteOne > 0 {
@@ -96,8 +96,8 @@ func TestHistory_IsDeleted(t *testing.T) {
 func TestHistory_AFailedCleanupIsShownAndRepeated(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		w.ready("orders").once("sp_delete_backuphistory", func(error) error { return errLost })
-		w.problem(afterStart+time.Minute, backup.SeverityNote, "HistoryNotDeleted")
-		time.Sleep(afterStart + time.Minute)
+		w.problem(startupDelay+time.Minute, backup.SeverityNote, "HistoryNotDeleted")
+		time.Sleep(startupDelay + time.Minute)
 		w.noProblem()
 	})
 }

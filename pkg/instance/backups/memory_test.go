@@ -48,7 +48,7 @@ func TestMemory_DoesNotGrowWithTheArchive(t *testing.T) {
 		n := w.ready("orders")
 		answer := httptest.NewRecorder()
 		n.ServeTimeline(answer, httptest.NewRequestWithContext(w.t.Context(), http.MethodGet, "/", nil))
-		w.writeFor(afterStart+5*time.Minute, "orders")
+		w.writeFor(startupDelay+5*time.Minute, "orders")
 
 		if !strings.Contains(answer.Body.String(), `"db9"`) || w.store.Requests().Abort == filled.Abort {
 			w.t.Fatalf("the timeline or the retention has not run: %s", answer.Body)

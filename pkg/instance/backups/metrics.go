@@ -17,13 +17,13 @@ func newFailures() *prometheus.CounterVec {
 }
 
 // Collectors returns the metrics of backups, for the caller to register.
-func (k *Scheduler) Collectors() []prometheus.Collector {
+func (s *Scheduler) Collectors() []prometheus.Collector {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, labels, nil)
 	}
 
-	return []prometheus.Collector{k.failures, &collector{
-		published: &k.published,
+	return []prometheus.Collector{s.failures, &collector{
+		published: &s.published,
 		newest: desc("mssql_backup_timestamp_seconds",
 			"When the newest backup in the store finished, as a Unix time; 0 if there is none.", "database", "type"),
 		restorable: desc("mssql_backup_restorable_timestamp_seconds",
@@ -77,17 +77,17 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 			continue
 		}
 
-		emit(c.newest, unix(db.full), db.name, "full")
-		emit(c.newest, unix(db.differential), db.name, "differential")
+		emit(c.newest, unixSeconds(db.full), db.name, "full")
+		emit(c.newest, unixSeconds(db.differential), db.name, "differential")
 
 		if db.hasLogs {
-			emit(c.newest, unix(db.log), db.name, "log")
+			emit(c.newest, unixSeconds(db.log), db.name, "log")
 		}
 
 		if db.hasLogs || db.until.IsZero() {
-			emit(c.restorable, unix(db.until), db.name)
+			emit(c.restorable, unixSeconds(db.until), db.name)
 		}
 	}
 }
 
-func unix(t time.Time) float64 { return float64(max(0, t.Unix())) }
+func unixSeconds(t time.Time) float64 { return float64(max(0, t.Unix())) }

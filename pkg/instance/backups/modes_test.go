@@ -51,7 +51,9 @@ func TestExternal_WatchesForALogThatNoSoftwareBacksUp(t *testing.T) {
 
 		n.fill(1)
 
-		p := w.problem(watchEvery+policyEvery, backup.SeverityMissing, rules.ReasonLogNotBackedUp, "orders")
+		p := w.problem(
+			externalSurveyInterval+policyInterval, backup.SeverityMissing, rules.ReasonLogNotBackedUp, "orders",
+		)
 		if p.LogPercent == 0 ||
 			!p.LogFullAt.After(time.Now()) ||
 			n.metric("mssql_log_until_full_seconds", "orders") <= 0 {
@@ -59,7 +61,7 @@ func TestExternal_WatchesForALogThatNoSoftwareBacksUp(t *testing.T) {
 		}
 
 		w.theirLog(n)
-		time.Sleep(watchEvery + policyEvery)
+		time.Sleep(externalSurveyInterval + policyInterval)
 		w.noProblem()
 
 		if _, err := os.Stat(filepath.Join(n.dir, "spool")); err == nil ||
@@ -84,7 +86,7 @@ func TestDiscardLog_AboveHalfOfTheLog(t *testing.T) {
 		}
 
 		n.fill(9)
-		time.Sleep(3 * surveyEvery)
+		time.Sleep(3 * surveyInterval)
 
 		if discarded := n.sent("BACKUP LOG [orders] TO DISK = N'NUL'"); discarded != 1 ||
 			w.store.Requests().Total() > 0 {
@@ -114,7 +116,7 @@ func TestDiscardLog_BesideADatabaseThatItsSingleUserHolds(t *testing.T) {
 
 		w.begin()
 		n.fill(9)
-		w.until("the log is discarded", 3*surveyEvery, func() bool {
+		w.until("the log is discarded", 3*surveyInterval, func() bool {
 			return n.sent("BACKUP LOG [orders] TO DISK = N'NUL'") > 0
 		})
 	})
@@ -129,7 +131,7 @@ func TestFillingLog_DoesNotWaitForItsSlot(t *testing.T) {
 		n.limitLog()
 		logs := len(w.sets("orders"))
 		n.fill(20)
-		time.Sleep(surveyEvery + time.Second)
+		time.Sleep(surveyInterval + time.Second)
 
 		if len(w.sets("orders")) != logs+1 {
 			w.t.Error("no log backup was taken")
@@ -152,7 +154,7 @@ func expire(w *world, before func()) {
 	before()
 	w.write("orders")
 	w.skipTo(12, 2)
-	time.Sleep(afterStart + 2*time.Minute)
+	time.Sleep(startupDelay + 2*time.Minute)
 }
 
 func TestRetention_DeletesWhatNoRestoreNeeds(t *testing.T) {
@@ -238,7 +240,7 @@ func TestRetention_NeedsProof(t *testing.T) {
 				w.oldFull("dropped", "6F9619FF-8B86-D011-B42D-00C04FC964FF", 20)
 				w.ready()
 				c.doubt(w)
-				time.Sleep(afterStart + 2*time.Minute)
+				time.Sleep(startupDelay + 2*time.Minute)
 				w.wantData("orders", c.orders+"F")
 				w.wantData("dropped", c.dropped)
 			})

@@ -10,18 +10,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// askNamed takes the backups of a request and names them, or releases a name. The store sets the
+// runNamedTask takes the backups of a request and names them, or releases a name. The store sets the
 // deadlines of its calls.
-func (k *Scheduler) askNamed(ctx context.Context, r *request, t ag.NamedBackupTask) error {
-	k.timeline.mu.Lock()
-	a := k.timeline.archive
-	k.timeline.mu.Unlock()
+func (s *Scheduler) runNamedTask(ctx context.Context, r *request, t ag.NamedBackupTask) error {
+	s.timeline.mu.Lock()
+	a := s.timeline.archive
+	s.timeline.mu.Unlock()
 
 	if a == nil {
-		return errors.New(k.whyNoArchive())
+		return errors.New(s.whyNoArchive())
 	}
 
-	defer k.timeline.discard()
+	defer s.timeline.allowImmediateListing()
 
 	if t.Release {
 		err := a.ReleaseNamed(ctx, t.Name)
@@ -41,7 +41,7 @@ func (k *Scheduler) askNamed(ctx context.Context, r *request, t ag.NamedBackupTa
 	}
 
 	r.named = true
-	if _, err := k.ask(r); err != nil {
+	if _, err := s.submitAndWait(r); err != nil {
 		return err
 	}
 

@@ -29,13 +29,13 @@ const (
 
 // outbox is what waits in the spool for the store.
 type outbox struct {
-	scan    backgroundJob
+	scanJob backgroundJob
 	scanned bool
 	// entries are in the order in which they were taken.
 	entries []*entry
-	// terms go to the store before any set.
-	terms    []chain.Term
-	recovery backgroundJob
+	// pendingTerms go to the store before any set.
+	pendingTerms []chain.Term
+	recoveryJob  backgroundJob
 }
 
 // entry is a backup in the spool.
@@ -53,31 +53,31 @@ type entry struct {
 	stopUpload context.CancelFunc
 }
 
-func (e *entry) finished() bool { return !e.set.LastLSN.IsZero() }
+func (e *entry) isFinished() bool { return !e.set.LastLSN.IsZero() }
 
-func (e *entry) isFinishedLog() bool { return e.finished() && e.set.Kind == chain.Log }
+func (e *entry) isFinishedLog() bool { return e.isFinished() && e.set.Kind == chain.Log }
 
-func (d *archiver) dataFile(s chain.Set) string {
+func (a *archiver) dataFile(s chain.Set) string {
 	if s.Kind == chain.Log {
-		return path.Join(d.folder, s.ID+".trn")
+		return path.Join(a.folder, s.ID+".trn")
 	}
 
-	return path.Join(d.folder, s.ID+".bak")
+	return path.Join(a.folder, s.ID+".bak")
 }
 
-func (d *archiver) manifestFile(s chain.Set) string { return path.Join(d.folder, s.ID+manifestSuffix) }
+func (a *archiver) manifestFile(s chain.Set) string { return path.Join(a.folder, s.ID+manifestSuffix) }
 
-func (d *archiver) termFile(t chain.Term) string {
-	return path.Join(d.folder, strconv.FormatInt(t.Epoch, 10)+termSuffix)
+func (a *archiver) termFile(t chain.Term) string {
+	return path.Join(a.folder, strconv.FormatInt(t.Epoch, 10)+termSuffix)
 }
 
-// save keeps a manifest beside its file, so that any later run can complete the set (B1).
-func (d *archiver) save(s chain.Set) error {
-	if d.Omit.Has("B1") {
-		return d.site.Disk.Prepare(d.folder)
+// saveManifest keeps a manifest beside its file, so that any later run can complete the set (B1).
+func (a *archiver) saveManifest(s chain.Set) error {
+	if a.Omit.Has("B1") {
+		return a.site.Disk.Prepare(a.folder)
 	}
 
-	return saveJSON(d.site.Disk, d.manifestFile(s), s)
+	return saveJSON(a.site.Disk, a.manifestFile(s), s)
 }
 
 func saveJSON[T chain.Set | chain.Term | int64](disk spool.Disk, name string, value T) error {
@@ -93,66 +93,66 @@ func saveJSON[T chain.Set | chain.Term | int64](disk spool.Disk, name string, va
 	return err
 }
 
-// remove deletes the manifest last, so that no file stays behind without one.
-func (d *archiver) remove(s chain.Set) {
-	err := d.site.Disk.Remove(d.dataFile(s))
+// removeFromSpool deletes the manifest last, so that no file stays behind without one.
+func (a *archiver) removeFromSpool(s chain.Set) {
+	err := a.site.Disk.Remove(a.dataFile(s))
 	if err == nil {
-		err = d.site.Disk.Remove(d.manifestFile(s))
+		err = a.site.Disk.Remove(a.manifestFile(s))
 	}
 
-	d.LogOnce("backups: deleting from the spool", err)
+	a.LogOnce("backups: deleting from the spool", err)
 }
 
-func (d *archiver) add(e *entry) { d.entries = append(d.entries, e) }
+func (a *archiver) addEntry(e *entry) { a.entries = append(a.entries, e) }
 
-func (d *archiver) drop(e *entry) {
-	if i := slices.Index(d.entries, e); i >= 0 {
-		d.entries = slices.Delete(d.entries, i, i+1)
+func (a *archiver) dropEntry(e *entry) {
+	if i := slices.Index(a.entries, e); i >= 0 {
+		a.entries = slices.Delete(a.entries, i, i+1)
 	}
 }
 
-func (d *archiver) dataEntry() *entry {
-	if i := slices.IndexFunc(d.entries, func(e *entry) bool { return e.set.Kind != chain.Log }); i >= 0 {
-		return d.entries[i]
+func (a *archiver) dataEntry() *entry {
+	if i := slices.IndexFunc(a.entries, func(e *entry) bool { return e.set.Kind != chain.Log }); i >= 0 {
+		return a.entries[i]
 	}
 
 	return nil
 }
 
-// backlog is for how long the oldest log backup has waited for the store.
-func (d *archiver) backlog() time.Duration {
-	if i := slices.IndexFunc(d.entries, (*entry).isFinishedLog); i >= 0 {
-		return d.now().Sub(d.entries[i].set.Finish)
+// logBacklog is for how long the oldest log backup has waited for the store.
+func (a *archiver) logBacklog() time.Duration {
+	if i := slices.IndexFunc(a.entries, (*entry).isFinishedLog); i >= 0 {
+		return a.now().Sub(a.entries[i].set.Finish)
 	}
 
 	return 0
 }
 
 // scanIfDue reads what earlier runs have left in the spool, and later looks for the folders of other archives again.
-func (d *archiver) scanIfDue() {
-	if _, others := d.troubles[reasonOtherArchive]; (d.scanned && !others) || !d.isDue(&d.scan) {
+func (a *archiver) scanIfDue() {
+	if _, others := a.problemsByReason[reasonOtherArchive]; (a.scanned && !others) || !a.isDue(&a.scanJob) {
 		return
 	}
 
-	own := d.managed() && !d.scanned
-	d.start(&d.scan, time.Minute, time.Hour, func(context.Context) func() {
+	own := a.isManaged() && !a.scanned
+	a.startBackgroundJob(&a.scanJob, time.Minute, time.Hour, func(context.Context) func() {
 		var left outbox
-		others, err := d.otherArchives()
+		others, err := a.findFolderOfOtherArchive()
 		if err == nil && own {
-			left, err = d.readSpool()
+			left, err = a.readSpool()
 		}
 
 		return func() {
-			d.trouble("SpoolUnreadable", backup.SeverityFailing, "cannot read the spool",
-				"check the volume of "+d.Identity.Pod, err)
-			d.trouble(reasonOtherArchive, backup.SeverityNote,
-				d.Identity.Pod+" has backups that never reached the store, and are not for this archive",
+			a.recordProblem("SpoolUnreadable", backup.SeverityFailing, "cannot read the spool",
+				"check the volume of "+a.Identity.Pod, err)
+			a.recordProblem(reasonOtherArchive, backup.SeverityNote,
+				a.Identity.Pod+" has backups that never reached the store, and are not for this archive",
 				"copy them elsewhere if you need them, then delete that folder", others)
 
-			if err == nil && !d.scanned {
-				d.scanned = true
-				d.entries = left.entries
-				d.terms = left.terms
+			if err == nil && !a.scanned {
+				a.scanned = true
+				a.entries = left.entries
+				a.pendingTerms = left.pendingTerms
 			}
 		}
 	})
@@ -160,12 +160,12 @@ func (d *archiver) scanIfDue() {
 
 const reasonOtherArchive = "SpoolOfOtherArchive"
 
-// otherArchives names the first folder of another archive that has backups.
-func (d *archiver) otherArchives() (found, err error) {
-	folders, err := d.site.Disk.List(outFolder)
+// findFolderOfOtherArchive names the first folder of another archive that has backups.
+func (a *archiver) findFolderOfOtherArchive() (found, err error) {
+	folders, err := a.site.Disk.List(outFolder)
 	for _, f := range folders {
-		if name := path.Join(outFolder, f.Name); f.Folder && name != d.folder {
-			files, err := d.site.Disk.List(name)
+		if name := path.Join(outFolder, f.Name); f.Folder && name != a.folder {
+			files, err := a.site.Disk.List(name)
 			if err != nil {
 				return nil, err
 			}
@@ -173,7 +173,7 @@ func (d *archiver) otherArchives() (found, err error) {
 			if slices.ContainsFunc(files, func(f spool.File) bool {
 				return strings.HasSuffix(f.Name, manifestSuffix)
 			}) {
-				return errors.New(d.site.Disk.Path(name)), nil
+				return errors.New(a.site.Disk.Path(name)), nil
 			}
 		}
 	}
@@ -197,22 +197,22 @@ func Waiting(disk spool.Disk, p *backup.Policy) (n int, _ error) {
 	return n, err
 }
 
-func (d *archiver) readSpool() (left outbox, err error) {
-	files, err := d.site.Disk.List(d.folder)
+func (a *archiver) readSpool() (left outbox, err error) {
+	files, err := a.site.Disk.List(a.folder)
 	sizes := map[string]int64{}
 	for _, f := range files {
-		sizes[path.Join(d.folder, f.Name)] = f.Bytes
+		sizes[path.Join(a.folder, f.Name)] = f.Bytes
 	}
 
 	for _, f := range files {
-		name := path.Join(d.folder, f.Name)
+		name := path.Join(a.folder, f.Name)
 
 		suffix := path.Ext(f.Name)
 		if suffix != manifestSuffix && suffix != termSuffix {
 			continue
 		}
 
-		text, err := d.site.Disk.Read(name)
+		text, err := a.site.Disk.Read(name)
 		if err != nil {
 			return left, err
 		}
@@ -220,49 +220,49 @@ func (d *archiver) readSpool() (left outbox, err error) {
 		var e entry
 		var term chain.Term
 		switch {
-		case suffix == termSuffix && json.Unmarshal(text, &term) == nil && d.termFile(term) == name:
-			left.terms = append(left.terms, term)
-		case json.Unmarshal(text, &e.set) == nil && d.manifestFile(e.set) == name:
-			e.bytes = sizes[d.dataFile(e.set)]
+		case suffix == termSuffix && json.Unmarshal(text, &term) == nil && a.termFile(term) == name:
+			left.pendingTerms = append(left.pendingTerms, term)
+		case json.Unmarshal(text, &e.set) == nil && a.manifestFile(e.set) == name:
+			e.bytes = sizes[a.dataFile(e.set)]
 			left.entries = append(left.entries, &e)
 		default:
-			d.Log.Warn("A file in the spool is damaged and stays there", "file", d.site.Disk.Path(name))
+			a.Log.Warn("A file in the spool is damaged and stays there", "file", a.site.Disk.Path(name))
 		}
 	}
 
-	slices.SortStableFunc(left.entries, func(a, b *entry) int { return a.set.Start.Compare(b.set.Start) })
+	slices.SortStableFunc(left.entries, func(arch, b *entry) int { return arch.set.Start.Compare(b.set.Start) })
 
 	return left, err
 }
 
-// unfinishedLogFor is how long a log backup of unknown outcome stays in the spool. SQL Server can still be writing it,
-// and it can be the only copy of its log.
-const unfinishedLogFor = 24 * time.Hour
+// unfinishedLogRetention is how long a log backup of unknown outcome stays in the spool. SQL Server can still be
+// writing it, and it can be the only copy of its log.
+const unfinishedLogRetention = 24 * time.Hour
 
 // recoverEntries finds out what became of a backup whose end was not seen.
-func (d *archiver) recoverEntries() {
-	if !d.standing.serving || d.standing.stopping || !d.isDue(&d.recovery) {
+func (a *archiver) recoverEntries() {
+	if !a.serverState.serving || a.serverState.stopping || !a.isDue(&a.recoveryJob) {
 		return
 	}
 
-	now := d.now()
+	now := a.now()
 
-	i := slices.IndexFunc(d.entries, func(e *entry) bool { return !e.finished() && !e.busy && !e.failure.Waits(now) })
+	i := slices.IndexFunc(a.entries, func(e *entry) bool { return !e.isFinished() && !e.busy && !e.failure.Waits(now) })
 	if i < 0 {
 		return
 	}
 
-	e := d.entries[i]
+	e := a.entries[i]
 	result := entry{set: e.set}
 	isLog := e.set.Kind == chain.Log
-	d.start(&d.recovery, 0, longestLog, func(ctx context.Context) func() {
-		err := d.WithSysadmin(ctx, func(c mssql.Conn) error { return d.finish(ctx, c, &result, isLog) })
+	a.startBackgroundJob(&a.recoveryJob, 0, logBackupTimeout, func(ctx context.Context) func() {
+		err := a.WithSysadmin(ctx, func(c mssql.Conn) error { return a.completeManifest(ctx, c, &result, isLog) })
 
 		age := now.Sub(result.set.Start)
 		lost := errors.Is(err, errUnfinished) &&
-			(!isLog || age > unfinishedLogFor || (age > rules.HoleGracePeriod && has(err, msgCannotOpen)))
+			(!isLog || age > unfinishedLogRetention || (age > rules.HoleGracePeriod && hasMessage(err, msgCannotOpen)))
 		if lost {
-			d.remove(result.set)
+			a.removeFromSpool(result.set)
 		}
 
 		return func() {
@@ -272,9 +272,9 @@ func (d *archiver) recoverEntries() {
 				e.bytes = result.bytes
 				e.failure = rules.Failure{}
 			case lost:
-				d.drop(e)
+				a.dropEntry(e)
 			default:
-				e.failure.Record(d.now(), "", "", "")
+				e.failure.Record(a.now(), "", "", "")
 			}
 		}
 	})

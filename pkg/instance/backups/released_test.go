@@ -28,7 +28,7 @@ func TestReleased_TheSpoolIsReadWhole(t *testing.T) {
 		}
 
 		for _, file := range r.Glob("volume/*/spool/term/last") {
-			r.KeepRead("term/last", r.Read(file), schedulerOn(r.Spool(file)).lastTerm(), nil)
+			r.KeepRead("term/last", r.Read(file), schedulerOn(r.Spool(file)).readLastEpoch(), nil)
 		}
 	})
 }
@@ -44,7 +44,7 @@ func schedulerOn(dir string) *Scheduler {
 func keepWaiting(r *released.Release, file string) {
 	d := &archiver{Scheduler: schedulerOn(r.Spool(file)), folder: path.Join(outFolder, path.Base(path.Dir(file)))}
 	left, err := d.readSpool()
-	for _, term := range left.terms {
+	for _, term := range left.pendingTerms {
 		if strings.HasSuffix(file, d.termFile(term)) {
 			r.KeepRead("term", r.Read(file), term, err)
 			return

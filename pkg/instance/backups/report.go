@@ -21,8 +21,8 @@ type report struct {
 	primary   bool
 	tolerance time.Duration
 	databases []databaseReport
-	// all counts the user databases, with or without backups.
-	all int
+	// userDatabaseCount counts the user databases, with or without backups.
+	userDatabaseCount int
 }
 
 // databaseReport has the values of one database's metrics.
@@ -41,81 +41,86 @@ type databaseReport struct {
 }
 
 // Summary returns the state of the backups from memory, or nil before the loop has run.
-func (k *Scheduler) Summary() *backup.Summary {
-	r := k.published.Load()
+func (s *Scheduler) Summary() *backup.Summary {
+	r := s.published.Load()
 	if r == nil {
 		return nil
 	}
 
-	s := r.Summary
-	if v := k.View.Snapshot(); r.primary != (v.LastRole == ag.RolePrimary) {
-		s.Known = false
+	current := r.Summary
+	if v := s.View.Snapshot(); r.primary != (v.LastRole == ag.RolePrimary) {
+		current.Known = false
 	}
 
-	return &s
+	return &current
 }
 
-func (d *archiver) publish() {
-	d.noteUnderway()
+func (a *archiver) publishReport() {
+	a.markDataBackupsUnderway()
 
-	s := d.situation()
-	if i := slices.IndexFunc(d.entries, func(e *entry) bool { return e.finished() && e.failure.Failing() }); i >= 0 &&
+	s := a.currentSituation()
+	if i := slices.IndexFunc(a.entries, func(e *entry) bool { return e.isFinished() && e.failure.Failing() }); i >= 0 &&
 		!s.Store.Failing() {
-		s.Store = d.entries[i].failure
+		s.Store = a.entries[i].failure
 	}
 
-	problems := slices.Concat(d.generalProblems(s), d.lossProblems(), d.certificateProblems(), d.rightsProblems())
-	held := d.heldProblem(s)
-	if held.Reason != "" && len(d.active) > 0 {
+	problems := slices.Concat(a.generalProblems(s), a.lossProblems(), a.certificateProblems(), a.rightsProblems())
+	held := a.awaitsEncryptionProblem(s)
+	if held.Reason != "" && len(a.active) > 0 {
 		problems = slices.Insert(problems, 0, held)
 	}
 
-	problems = d.withAway(problems)
-	r := &report{Summary: rules.Summarize(s, d.active, problems...), primary: d.seenAs.primary, seeds: d.seeds(s)}
+	problems = a.addProblemsOfTemporarilySkipped(problems)
+	r := &report{
+		Summary: rules.Summarize(s, a.active, problems...),
+		primary: a.surveyedScope.primary,
+		seeds:   a.computeSeeds(s),
+	}
 	// What was read of the archive stays true while the store fails.
-	r.Known = r.Known && d.seen != 0 && d.scanned && (!d.managed() || d.archive != nil)
-	if d.managed() {
-		r.Store, r.Place = d.policy.Store.Host(), d.policy.Store.Digest()
+	r.Known = r.Known && a.currentSurvey != 0 && a.scanned && (!a.isManaged() || a.archive != nil)
+	if a.isManaged() {
+		r.Store, r.Place = a.policy.Store.Host(), a.policy.Store.Digest()
 
-		r.Archive, r.NeedsNewArchive, r.Running = d.policy.Archive, d.needsNewArchive(), d.progress()
-		r.Access, r.NeededSizes, r.Encryption = new(d.access), d.neededSizes(s), d.encryptionReport(s)
+		r.Archive, r.NeedsNewArchive, r.Running = a.policy.Archive, a.needsNewArchive(), a.dataBackupProgress()
+		r.Access, r.NeededSizes, r.Encryption = new(a.access), a.neededSizes(s), a.encryptionReport(s)
 		if held.Reason != "" {
 			r.Obstacles = []backup.Problem{held}
 		}
 
-		r.tolerance = max(d.slots.Tolerance(), d.policy.Tolerance())
-		if !d.conflicted() {
+		r.tolerance = max(a.slots.Tolerance(), a.policy.Tolerance())
+		if !a.hasConflict() {
 			r.NextTry = s.Store.Retry
 		}
 	}
 
-	for _, e := range d.entries {
-		if e.finished() {
+	for _, e := range a.entries {
+		if e.isFinished() {
 			r.SpoolFiles = r.SpoolFiles + 1
 			r.SpoolBytes = r.SpoolBytes + e.bytes
 		}
 	}
 
-	for _, db := range d.active {
+	for _, db := range a.active {
 		if !db.System {
-			r.databases = append(r.databases, d.reportOn(db, s))
+			r.databases = append(r.databases, a.reportOn(db, s))
 		}
 	}
 
-	for _, db := range d.databases {
-		if !db.System && !db.restored && !d.Config.Containment().System(db.Name) {
-			r.all++
+	for _, db := range a.databases {
+		if !db.System && !db.restored && !a.Config.Containment().System(db.Name) {
+			r.userDatabaseCount++
 		}
 	}
 
-	d.published.Store(r)
+	a.published.Store(r)
 }
 
-// withAway adds the last problems of the databases that are away. A problem is not solved by being unchecked.
-func (d *archiver) withAway(problems []backup.Problem) []backup.Problem {
-	for _, p := range cmp.Or(d.published.Load(), &report{}).Problems {
+// addProblemsOfTemporarilySkipped adds the last problems of the databases that are away. A problem is not
+// solved by being unchecked.
+func (a *archiver) addProblemsOfTemporarilySkipped(problems []backup.Problem) []backup.Problem {
+	for _, p := range cmp.Or(a.published.Load(), &report{}).Problems {
 		same := func(x backup.Problem) bool { return x.Database == p.Database && x.Reason == p.Reason }
-		if d.names(d.away, p.Database) && !slices.ContainsFunc(problems, same) {
+		if a.containsName(a.temporarilySkipped, p.Database) && !slices.ContainsFunc(problems, same) {
 			problems = append(problems, p)
 		}
 	}
@@ -123,7 +128,7 @@ func (d *archiver) withAway(problems []backup.Problem) []backup.Problem {
 	return problems
 }
 
-func (d *archiver) reportOn(db *rules.Database, s rules.Situation) databaseReport {
+func (a *archiver) reportOn(db *rules.Database, s rules.Situation) databaseReport {
 	out := databaseReport{
 		name:    db.Name,
 		hasLogs: db.HasLogs(),
@@ -131,7 +136,7 @@ func (d *archiver) reportOn(db *rules.Database, s rules.Situation) databaseRepor
 		testable: backup.Testable{
 			Name:      db.Name,
 			Bytes:     db.DataBytes + db.Log.Size,
-			Encrypted: db.Encrypted || s.Encrypts || len(d.byName[db.Name].thumbprints()) > 0,
+			Encrypted: db.Encrypted || s.Encrypts || len(a.byName[db.Name].tailThumbprints()) > 0,
 			ReadOnly:  db.ReadOnly,
 			Logged:    db.HasLogs() && !db.NextLog.IsZero() && !db.LogsPaused(s),
 		},
@@ -142,7 +147,7 @@ func (d *archiver) reportOn(db *rules.Database, s rules.Situation) databaseRepor
 	}
 
 	switch h := db.History; {
-	case !d.managed() || db.State == rules.StateOffline:
+	case !a.isManaged() || db.State == rules.StateOffline:
 	case h == nil:
 		// A store that cannot be read proves no backup, and an alert must not depend on reading it.
 		out.known = s.Store.Failing()
@@ -160,24 +165,24 @@ func (d *archiver) reportOn(db *rules.Database, s rules.Situation) databaseRepor
 }
 
 // generalProblems are those that concern no single database.
-func (d *archiver) generalProblems(s rules.Situation) (problems []backup.Problem) {
-	if s.Store.Failing() && !d.conflicted() {
+func (a *archiver) generalProblems(s rules.Situation) (problems []backup.Problem) {
+	if s.Store.Failing() && !a.hasConflict() {
 		// The spool remembers how long that has lasted before this run.
 		severity := backup.SeverityNote
-		if s.Now.Sub(s.Store.Since) > d.policy.Tolerance() || d.backlog() > d.policy.Tolerance() {
+		if s.Now.Sub(s.Store.Since) > a.policy.Tolerance() || a.logBacklog() > a.policy.Tolerance() {
 			severity = backup.SeverityFailing
 		}
 
 		problems = append(problems, s.Store.Problem(severity))
 	}
 
-	if p, ok := d.conflict.problem(s.Now, d.conflicted()); ok {
+	if p, ok := a.conflict.asProblem(s.Now, a.hasConflict()); ok {
 		problems = append(problems, p)
 	}
 
-	for _, reason := range slices.Sorted(maps.Keys(d.troubles)) {
-		p := d.troubles[reason]
-		if reason == reasonSurvey && d.managed() && s.Now.Sub(p.Since) > d.policy.Tolerance() {
+	for _, reason := range slices.Sorted(maps.Keys(a.problemsByReason)) {
+		p := a.problemsByReason[reason]
+		if reason == reasonSurvey && a.isManaged() && s.Now.Sub(p.Since) > a.policy.Tolerance() {
 			p.Severity = backup.SeverityFailing
 		}
 
@@ -187,12 +192,12 @@ func (d *archiver) generalProblems(s rules.Situation) (problems []backup.Problem
 	return problems
 }
 
-func (d *archiver) progress() *backup.Progress {
-	if j := d.dataJob(); j != nil {
+func (a *archiver) dataBackupProgress() *backup.Progress {
+	if j := a.dataJob(); j != nil {
 		return &backup.Progress{Database: j.facts.Name, Step: kindLabel(j.Kind) + " backup", Percent: j.percent}
 	}
 
-	if e := d.dataEntry(); e != nil && e.busy {
+	if e := a.dataEntry(); e != nil && e.busy {
 		return &backup.Progress{
 			Database: e.set.Database,
 			Step:     "upload of the " + kindLabel(e.set.Kind) + " backup",

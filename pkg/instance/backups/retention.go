@@ -14,50 +14,51 @@ import (
 )
 
 // expireIfDue deletes, once a day, what the retention no longer needs (B10).
-func (d *archiver) expireIfDue() {
-	if d.retention.next == 0 {
-		d.retention.next = d.mono() + afterStart + time.Minute // after the first search for another writer
+func (a *archiver) expireIfDue() {
+	if a.retentionJob.next == 0 {
+		a.retentionJob.next = a.monotonicNow() + startupDelay + time.Minute // after the first search for another writer
 	}
 
-	if !d.isDue(&d.retention) || d.watch.busy {
+	if !a.isDue(&a.retentionJob) || a.writerSearch.busy {
 		return
 	}
 
-	a := d.archive
-	policy := d.policy
+	arch := a.archive
+	policy := a.policy
 
-	epoch := d.term.Epoch
+	epoch := a.term.Epoch
 	var waiting time.Duration
-	for _, e := range d.entries {
-		waiting = max(waiting, d.now().Sub(e.set.Start))
+	for _, e := range a.entries {
+		waiting = max(waiting, a.now().Sub(e.set.Start))
 	}
 
-	d.start(&d.retention, daily, daily/2, func(ctx context.Context) func() {
-		answers, silent, own := d.askReplicas(ctx, true)
+	a.startBackgroundJob(&a.retentionJob, daily, daily/2, func(ctx context.Context) func() {
+		answers, silent, own := a.askReplicas(ctx, true)
 		r := archive.Retention{
-			Now:     d.now(),
+			Now:     a.now(),
 			Days:    int(policy.RetentionDays),
 			Waiting: waiting,
 			Confirm: func(ctx context.Context) error {
-				if d.Omit.Has("B10") {
+				if a.Omit.Has("B10") {
 					return nil
 				}
 
-				return d.confirm(ctx, epoch, false)
+				return a.confirmAuthority(ctx, epoch, false)
 			},
 		}
-		if (own == nil && len(silent) == 0) || d.Omit.Has("B10") {
-			r.Gone = goneFrom(answers, policy.Excluded)
+		if (own == nil && len(silent) == 0) || a.Omit.Has("B10") {
+			r.Gone = newIsGoneCheck(answers, policy.Excluded)
 		}
 
-		pruned, err := a.Prune(ctx, r)
+		pruned, err := arch.Prune(ctx, r)
 
-		return func() { d.expired(pruned, err) }
+		return func() { a.recordRetentionResult(pruned, err) }
 	})
 }
 
-// goneFrom returns the test for a database that no replica has. In doubt about a name or a family, the database exists.
-func goneFrom(answers []replicaFacts, excluded []string) func(archive.Database) bool {
+// newIsGoneCheck returns the test for a database that no replica has. In doubt about a name or a family,
+// the database exists.
+func newIsGoneCheck(answers []replicaFacts, excluded []string) func(archive.Database) bool {
 	families := map[string][]string{"master": {""}, "model": {""}, "msdb": {""}}
 	for _, name := range excluded {
 		families[strings.ToLower(name)] = []string{""}
@@ -77,13 +78,13 @@ func goneFrom(answers []replicaFacts, excluded []string) func(archive.Database) 
 	}
 }
 
-func (d *archiver) expired(pruned archive.Pruned, err error) {
-	d.Log.Info("Retention has run", "sets", pruned.Sets, "objects", pruned.Objects, "bytes", pruned.Bytes, "notes",
+func (a *archiver) recordRetentionResult(pruned archive.Pruned, err error) {
+	a.Log.Info("Retention has run", "sets", pruned.Sets, "objects", pruned.Objects, "bytes", pruned.Bytes, "notes",
 		len(pruned.Notes),
-		"keptAsVersions", d.access.Versioned)
+		"keptAsVersions", a.access.Versioned)
 
 	if err != nil {
-		d.retention.next = d.mono() + time.Hour
+		a.retentionJob.next = a.monotonicNow() + time.Hour
 	}
 
 	var note, lost error
@@ -95,11 +96,11 @@ func (d *archiver) expired(pruned archive.Pruned, err error) {
 		lost = pruned.Problems[len(pruned.Problems)-1]
 	}
 
-	d.trouble("RetentionFailed", backup.SeverityNote, "cannot delete expired backups", "", err)
-	d.trouble("RetentionHeld", backup.SeverityNote, "not all expired backups were deleted", "", note)
-	d.noteLost(lost)
+	a.recordProblem("RetentionFailed", backup.SeverityNote, "cannot delete expired backups", "", err)
+	a.recordProblem("RetentionHeld", backup.SeverityNote, "not all expired backups were deleted", "", note)
+	a.noteLost(lost)
 
-	for _, db := range d.databases {
+	for _, db := range a.databases {
 		db.outdated = true
 	}
 }

@@ -394,7 +394,7 @@ func TestTimeline_BoundsWhatCallersCause(t *testing.T) {
 		}
 
 		w.change(func() { w.policy = nil })
-		time.Sleep(policyEvery + time.Second)
+		time.Sleep(policyInterval + time.Second)
 
 		if _, code := get(); code != http.StatusServiceUnavailable {
 			w.t.Errorf("without a store: %d", code)

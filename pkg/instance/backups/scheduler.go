@@ -25,12 +25,12 @@ import (
 )
 
 const (
-	// The loop looks at the server's standing every busyTick while a backup runs (B4), and otherwise every restTick.
-	busyTick = 200 * time.Millisecond
-	restTick = 2 * time.Second
-	idleTick = time.Second
-	// policyEvery is the pause between two readings of the policy and the credentials.
-	policyEvery = 5 * time.Second
+	// The loop looks at the server's standing every busyTick while a backup runs (B4), and otherwise every idleTick.
+	busyTick   = 200 * time.Millisecond
+	idleTick   = 2 * time.Second
+	shortPause = time.Second
+	// policyInterval is the pause between two readings of the policy and the credentials.
+	policyInterval = 5 * time.Second
 )
 
 // Deps holds what a Scheduler needs from the rest of the instance manager.
@@ -74,15 +74,15 @@ type Scheduler struct {
 	wake   local.Wake
 
 	// Only the loop uses the rest.
-	workers    sync.WaitGroup
-	policy     backup.Policy
-	nextPolicy time.Duration
-	standing   standing
-	archiver   *archiver
-	// sets counts the backups of this run.
-	sets int
-	// spawned counts the workers of this run.
-	spawned int
+	workers     sync.WaitGroup
+	policy      backup.Policy
+	nextPolicy  time.Duration
+	serverState serverState
+	archiver    *archiver
+	// setCount counts the backups of this run.
+	setCount int
+	// workerCount counts the workers of this run.
+	workerCount int
 	// conflict is when another cluster was last found to write to the archive (B2).
 	conflict conflict
 }
@@ -102,86 +102,86 @@ func NewScheduler(server *local.Server, site *spool.Site, deps Deps) *Scheduler 
 }
 
 // Loop schedules backups until ctx ends.
-func (k *Scheduler) Loop(ctx context.Context) {
-	defer k.keepSurveySession(nil)
-	defer k.workers.Wait()
-	timer := time.NewTimer(idleTick)
+func (s *Scheduler) Loop(ctx context.Context) {
+	defer s.keepSurveySession(nil)
+	defer s.workers.Wait()
+	timer := time.NewTimer(shortPause)
 	defer timer.Stop()
 
 	for ctx.Err() == nil {
-		timer.Reset(k.Until(k.step(ctx)))
+		timer.Reset(s.Until(s.runStep(ctx)))
 
 		select {
 		case <-ctx.Done():
 		case <-timer.C:
-		case <-k.wake:
+		case <-s.wake:
 		}
 	}
 }
 
-// post has the loop call f.
-func (k *Scheduler) post(f func()) {
-	k.mu.Lock()
-	k.posted = append(k.posted, f)
-	k.mu.Unlock()
-	k.wake.Signal()
+// postToLoop has the loop call f.
+func (s *Scheduler) postToLoop(f func()) {
+	s.mu.Lock()
+	s.posted = append(s.posted, f)
+	s.mu.Unlock()
+	s.wake.Signal()
 }
 
-// step does what is due, and returns the pause before the next step.
-func (k *Scheduler) step(ctx context.Context) time.Duration {
-	k.followPolicy(ctx)
-	k.look()
-	k.mu.Lock()
-	posted := k.posted
-	k.posted = nil
-	k.mu.Unlock()
+// runStep does what is due, and returns the pause before the next step.
+func (s *Scheduler) runStep(ctx context.Context) time.Duration {
+	s.followPolicy(ctx)
+	s.updateServerState()
+	s.mu.Lock()
+	posted := s.posted
+	s.posted = nil
+	s.mu.Unlock()
 
 	for _, f := range posted {
 		f()
 	}
 
-	return k.archiver.step()
+	return s.archiver.startDueWork()
 }
 
 // followPolicy begins a new duty when the mode, the store or the archive has changed. The old one ends first, so that
 // the two never work in one spool at the same time.
-func (k *Scheduler) followPolicy(ctx context.Context) {
-	read := k.mono() >= k.nextPolicy || k.archiver == nil
+func (s *Scheduler) followPolicy(ctx context.Context) {
+	read := s.monotonicNow() >= s.nextPolicy || s.archiver == nil
 	if read {
-		k.nextPolicy = k.mono() + policyEvery
-		k.policy = backup.Policy{Mode: backup.ModeExternal}
-		if p := k.site.Policy(); p != nil {
-			k.policy = *p
+		s.nextPolicy = s.monotonicNow() + policyInterval
+		s.policy = backup.Policy{Mode: backup.ModeExternal}
+		if p := s.site.Policy(); p != nil {
+			s.policy = *p
 		}
 	}
 
-	if d := k.archiver; d != nil &&
-		(d.policy.Mode != k.policy.Mode ||
-			d.policy.Archive != k.policy.Archive ||
-			!reflect.DeepEqual(d.policy.Store, k.policy.Store)) {
-		d.end()
+	if d := s.archiver; d != nil &&
+		(d.policy.Mode != s.policy.Mode ||
+			d.policy.Archive != s.policy.Archive ||
+			!reflect.DeepEqual(d.policy.Store, s.policy.Store)) {
+		d.shutDown()
 	}
 
-	if k.archiver == nil || (k.archiver.ctx.Err() != nil && k.archiver.running == 0) {
-		k.archiver = newArchiver(ctx, k)
+	if s.archiver == nil || (s.archiver.ctx.Err() != nil && s.archiver.pendingWorkers == 0) {
+		s.archiver = newArchiver(ctx, s)
 		read = true
 	}
 
-	if read && k.archiver.ctx.Err() == nil {
-		k.archiver.follow(k.policy)
+	if read && s.archiver.ctx.Err() == nil {
+		s.archiver.applyPolicy(s.policy)
 	}
 }
 
-func (k *Scheduler) mono() time.Duration { return k.Clock.Now().Mono }
+func (s *Scheduler) monotonicNow() time.Duration { return s.Clock.Now().Mono }
 
 // now is the wall clock, as exact as a manifest.
-func (k *Scheduler) now() time.Time { return k.Clock.Now().Wall.UTC().Truncate(time.Millisecond) }
+func (s *Scheduler) now() time.Time { return s.Clock.Now().Wall.UTC().Truncate(time.Millisecond) }
 
 // newID names a backup. The run's nonce makes it unique without a source of randomness, which the
 // simulation cannot replay.
-func (k *Scheduler) newID() string {
-	k.sets++
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%s/%d", k.Run.PodUID, k.Run.Nonce, k.sets))
+func (s *Scheduler) newID() string {
+	s.setCount++
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%s/%d", s.Run.PodUID, s.Run.Nonce, s.setCount))
 
 	return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10]))[:idLength]
 }
@@ -191,8 +191,8 @@ const idLength = 8
 // statementTimeout limits each statement besides BACKUP and RESTORE.
 const statementTimeout = 2 * time.Minute
 
-// rows runs a batch within the statement timeout, and returns the rows of its first result set.
-func rows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
+// queryRows runs a batch within the statement timeout, and returns the rows of its first result set.
+func queryRows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 

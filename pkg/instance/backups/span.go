@@ -14,33 +14,33 @@ import (
 // no backup waits for that, or fails with it.
 type spanReading struct {
 	archive.Span
-	read    backgroundJob
+	readJob backgroundJob
 	wanted  bool
 	failure rules.Failure
 }
 
-func (d *archiver) beginSpans() {
-	for _, db := range d.databases {
+func (a *archiver) beginSpans() {
+	for _, db := range a.databases {
 		if s := &db.span; s.wanted &&
-			d.readings < readingsAtOnce &&
+			a.runningReadings < maxParallelReadings &&
 			db.HasLogs() &&
-			!s.failure.Waits(d.now()) &&
-			d.isDue(&s.read) {
-			d.readSpan(db)
+			!s.failure.Waits(a.now()) &&
+			a.isDue(&s.readJob) {
+			a.readSpan(db)
 		}
 	}
 }
 
-func (d *archiver) readSpan(db *database) {
-	a, id, damaged, lost, s := d.archive, d.inArchive(db), db.damaged, db.Lost, &db.span
-	d.readings++
+func (a *archiver) readSpan(db *database) {
+	arch, id, damaged, lost, s := a.archive, a.archiveIdentityOf(db), db.damaged, db.Lost, &db.span
+	a.runningReadings++
 	s.wanted = false
-	readUses := d.readCertificateUses(db)
-	d.start(&s.read, 0, storeTimeout, func(ctx context.Context) func() {
-		span, err := a.Span(ctx, id, damaged)
+	readUses := a.readCertificateUsesWork(db)
+	a.startBackgroundJob(&s.readJob, 0, storeTimeout, func(ctx context.Context) func() {
+		span, err := arch.Span(ctx, id, damaged)
 		besideGroup := false
 		if err == nil {
-			besideGroup, err = a.BesideGroup(ctx, id, time.Time{})
+			besideGroup, err = arch.BesideGroup(ctx, id, time.Time{})
 		}
 
 		enterUses := func() {}
@@ -49,22 +49,22 @@ func (d *archiver) readSpan(db *database) {
 		}
 
 		return func() {
-			d.readings--
+			a.runningReadings--
 			enterUses()
-			d.LogOnce("backups: restorable time of "+id.Name, err)
+			a.LogOnce("backups: restorable time of "+id.Name, err)
 
 			switch {
 			case err != nil:
 				s.Span = archive.Span{}
 				s.wanted = true
-				s.failure.Record(d.now(), "", "", "")
+				s.failure.Record(a.now(), "", "", "")
 			case db.Lost.Equal(lost):
 				s.Span = span
-				db.BesideGroup = besideGroup && !d.standing.primary
+				db.BesideGroup = besideGroup && !a.serverState.primary
 				s.failure = rules.Failure{}
 			}
 
-			d.enterTail(db)
+			a.updateHistoryFromTail(db)
 		}
 	})
 }

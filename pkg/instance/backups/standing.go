@@ -13,77 +13,80 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// standing is what the server may do now.
-type standing struct {
+// serverState is what the server may do now.
+type serverState struct {
 	// serving is true if the server accepts logins, and stopping once it was told to stop.
 	serving, stopping bool
 	// primary is true if the server last said PRIMARY. authority is true if it may also begin backups of
 	// the group's databases.
-	primary, authority bool
-	// office is the term of this server as the primary, without its databases. Its epoch is zero if there is none.
-	office chain.Term
-	// officeAt is when the office was first seen.
-	officeAt time.Duration
-	// otherRole is when the server was last known not to be the primary, or zero once an office has begun after that.
-	otherRole time.Time
-	// trouble is why backups must give way (B4), and troubleAt is when that began.
-	trouble   string
-	troubleAt time.Duration
+	primary, hasAuthority bool
+	// primaryTerm is the term of this server as the primary, without its databases. Its epoch is zero if there is none.
+	primaryTerm chain.Term
+	// primaryTermSeenAt is when the office was first seen.
+	primaryTermSeenAt time.Duration
+	// lastNotPrimaryAt is when the server was last known not to be the primary, or zero once an office
+	// has begun after that.
+	lastNotPrimaryAt time.Time
+	// disruption is why backups must give way (B4), and disruptionBeganAt is when that began.
+	disruption        string
+	disruptionBeganAt time.Duration
 	// sick is true while health checks fail, and healthyAt is the last time before that.
 	healthyAt time.Duration
-	sick      bool
+	unhealthy bool
 	role      ag.Role
 }
 
 const (
 	// logGrace is how long a running log backup may finish when trouble begins.
 	logGrace = 2 * time.Second
-	// troubleTimeout is how long trouble holds up log backups. A failover that is blocked must not stop them for good.
-	troubleTimeout = time.Minute
+	// disruptionTimeout is how long trouble holds up log backups. A failover that is blocked must not
+	// stop them for good.
+	disruptionTimeout = time.Minute
 )
 
-// look updates the standing. It reads only memory, except once when the role changes.
-func (k *Scheduler) look() {
-	v := k.View.Snapshot()
-	state := k.deps.LeaseState()
-	now := k.Clock.Now()
-	s := &k.standing
-	s.serving = v.Accepted && v.Serving()
+// updateServerState updates the standing. It reads only memory, except once when the role changes.
+func (s *Scheduler) updateServerState() {
+	v := s.View.Snapshot()
+	state := s.deps.LeaseState()
+	now := s.Clock.Now()
+	current := &s.serverState
+	current.serving = v.Accepted && v.Serving()
 
-	s.stopping = v.Phase != local.PhaseRunning && v.Phase != local.PhaseStarting
-	s.primary = v.LastRole == ag.RolePrimary
-	if trouble := troubleOf(v, state); trouble != s.trouble {
-		s.trouble = trouble
-		s.troubleAt = now.Mono
+	current.stopping = v.Phase != local.PhaseRunning && v.Phase != local.PhaseStarting
+	current.primary = v.LastRole == ag.RolePrimary
+	if trouble := describeDisruption(v, state); trouble != current.disruption {
+		current.disruption = trouble
+		current.disruptionBeganAt = now.Mono
 	}
 
-	s.sick = v.DiagnosticsKnown && v.Diagnostics.Failures > 0
-	if !s.sick {
-		s.healthyAt = now.Mono
+	current.unhealthy = v.DiagnosticsKnown && v.Diagnostics.Failures > 0
+	if !current.unhealthy {
+		current.healthyAt = now.Mono
 	}
 
-	if v.LastRole != s.role && v.LastRole == ag.RoleSecondary && !k.HasLease() {
-		k.LogOnce("note of the last term", k.site.Disk.Remove(lastTermFile))
+	if v.LastRole != current.role && v.LastRole == ag.RoleSecondary && !s.HasLease() {
+		s.LogOnce("note of the last term", s.site.Disk.Remove(lastTermFile))
 	}
 
-	s.role = v.LastRole
+	current.role = v.LastRole
 	switch {
-	case s.primary:
-		k.enterOffice(state, now)
+	case current.primary:
+		s.updatePrimaryTerm(state, now)
 	case v.LocalKnown:
-		s.office, s.otherRole = chain.Term{}, now.Wall.Add(v.Local.Received-now.Mono-k.Timing().Q)
-	case s.office.Epoch != 0: // SQL Server starts again
-		s.office = chain.Term{}
-		s.otherRole = now.Wall.Add(-policyEvery)
+		current.primaryTerm, current.lastNotPrimaryAt = chain.Term{},
+			now.Wall.Add(v.Local.Received-now.Mono-s.Timing().Q)
+	case current.primaryTerm.Epoch != 0: // SQL Server starts again
+		current.primaryTerm = chain.Term{}
+		current.lastNotPrimaryAt = now.Wall.Add(-policyInterval)
 	}
 
 	fresh := state.Proof.Valid &&
-		k.policy.ArchiveEpoch(state.Proof.Epoch) == s.office.Epoch &&
+		s.policy.ArchiveEpoch(state.Proof.Epoch) == current.primaryTerm.Epoch &&
 		now.Mono-state.Proof.Sent <= state.Timing.A
-	s.authority = s.office.Epoch != 0 && v.LocalKnown && (fresh || !k.HasLease())
+	current.hasAuthority = current.primaryTerm.Epoch != 0 && v.LocalKnown && (fresh || !s.HasLease())
 }
 
-func troubleOf(v local.Facts, state lease.State) string {
+func describeDisruption(v local.Facts, state lease.State) string {
 	switch {
 	case v.Phase != local.PhaseRunning && v.Phase != local.PhaseStarting:
 		return "the server stops"
@@ -94,28 +97,28 @@ func troubleOf(v local.Facts, state lease.State) string {
 	return ""
 }
 
-// enterOffice names the term of a server that is the primary.
+// updatePrimaryTerm names the term of a server that is the primary.
 //
 // With a Lease, the previous epoch is the one before the grant. Every primary has a grant, so no other
 // can lie between the two.
-// fromRecord passes over the grants that are proven to have had no primary.
-func (k *Scheduler) enterOffice(state lease.State, now lease.Instant) {
-	s := &k.standing
-	next := chain.Term{Replica: k.Identity.Pod, Run: k.Run.Nonce, Since: s.otherRole}
+// completeTermFromLease passes over the grants that are proven to have had no primary.
+func (s *Scheduler) updatePrimaryTerm(state lease.State, now lease.Instant) {
+	current := &s.serverState
+	next := chain.Term{Replica: s.Identity.Pod, Run: s.Run.Nonce, Since: current.lastNotPrimaryAt}
 	switch {
-	case !k.HasLease() && s.office.Epoch != 0:
+	case !s.HasLease() && current.primaryTerm.Epoch != 0:
 		return
-	case !k.HasLease():
-		next.PreviousEpoch = k.lastTerm()
+	case !s.HasLease():
+		next.PreviousEpoch = s.readLastEpoch()
 		next.Epoch = max(now.Wall.Unix(), next.PreviousEpoch+1)
 	case state.GrantedEpoch == 0 || state.Record == nil:
-		s.office = chain.Term{}
+		current.primaryTerm = chain.Term{}
 		return
-	case k.policy.ArchiveEpoch(state.GrantedEpoch) == s.office.Epoch:
-		s.office.Forced = s.office.Forced || forced(state)
+	case s.policy.ArchiveEpoch(state.GrantedEpoch) == current.primaryTerm.Epoch:
+		current.primaryTerm.Forced = current.primaryTerm.Forced || isForcedGrant(state)
 		return
 	default:
-		next.Epoch, next.Forced = k.policy.ArchiveEpoch(state.GrantedEpoch), forced(state)
+		next.Epoch, next.Forced = s.policy.ArchiveEpoch(state.GrantedEpoch), isForcedGrant(state)
 		if state.GrantedEpoch > 1 {
 			next.PreviousEpoch = next.Epoch - 1
 		}
@@ -130,12 +133,12 @@ func (k *Scheduler) enterOffice(state lease.State, now lease.Instant) {
 	}
 
 	next.Since = next.Since.UTC().Truncate(time.Millisecond)
-	s.office = next
-	s.officeAt = now.Mono
-	s.otherRole = time.Time{}
+	current.primaryTerm = next
+	current.primaryTermSeenAt = now.Mono
+	current.lastNotPrimaryAt = time.Time{}
 }
 
-func forced(state lease.State) bool {
+func isForcedGrant(state lease.State) bool {
 	r := state.Record
 
 	return r.Epoch == state.GrantedEpoch &&
@@ -146,37 +149,41 @@ func forced(state lease.State) bool {
 // when the server follows another one. Without it, the term before a promotion is unknown.
 const lastTermFile = spool.TermFolder + "/last"
 
-func (k *Scheduler) lastTerm() int64 {
-	text, _ := k.site.Disk.Read(lastTermFile) // a missing or damaged note proves nothing
+func (s *Scheduler) readLastEpoch() int64 {
+	text, _ := s.site.Disk.Read(lastTermFile) // a missing or damaged note proves nothing
 	epoch, _ := strconv.ParseInt(string(text), 10, 64)
 
 	return max(epoch, 0)
 }
 
-// leads reports whether this instance manager is the one that looks after the whole archive.
-func (k *Scheduler) leads() bool { return k.Config.Group == "" || k.standing.office.Epoch != 0 }
-
-// mayBegin reports whether a backup can begin now.
-func (k *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
-	s := k.standing
-	calm := s.trouble == "" ||
-		k.Omit.Has("B4") ||
-		(kind == chain.Log && !s.stopping && k.mono()-s.troubleAt >= troubleTimeout)
-	// A failover may follow a failed health check. If none does, backups matter all the more.
-	settled := !s.sick || k.mono()-s.healthyAt >= troubleTimeout
-
-	return s.serving && calm && settled && (!grouped || s.authority)
+// ownsArchive reports whether this instance manager is the one that looks after the whole archive.
+func (s *Scheduler) ownsArchive() bool {
+	return s.Config.Group == "" || s.serverState.primaryTerm.Epoch != 0
 }
 
-// mustEnd says why a running backup is to be canceled, or "" (B4).
-func (k *Scheduler) mustEnd(j *job) string {
-	s, now := k.standing, k.mono()
+// mayBegin reports whether a backup can begin now.
+func (s *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
+	current := s.serverState
+	calm := current.disruption == "" ||
+		s.Omit.Has("B4") ||
+		(kind == chain.Log && !current.stopping && s.monotonicNow()-current.disruptionBeganAt >= disruptionTimeout)
+	// A failover may follow a failed health check. If none does, backups matter all the more.
+	settled := !current.unhealthy || s.monotonicNow()-current.healthyAt >= disruptionTimeout
+
+	return current.serving && calm && settled && (!grouped || current.hasAuthority)
+}
+
+// whyMustCancel says why a running backup is to be canceled, or "" (B4).
+func (s *Scheduler) whyMustCancel(j *job) string {
+	current, now := s.serverState, s.monotonicNow()
 	switch {
-	case k.Omit.Has("B4"):
+	case s.Omit.Has("B4"):
 		return ""
-	case s.trouble != "" && (j.Kind != chain.Log || (s.troubleAt >= j.began && now-s.troubleAt >= logGrace)):
-		return s.trouble
-	case j.facts.Grouped && (j.epoch != s.office.Epoch || (k.HasLease() && now > k.deps.LeaseState().ProvenUntil)):
+	case current.disruption != "" &&
+		(j.Kind != chain.Log || (current.disruptionBeganAt >= j.began && now-current.disruptionBeganAt >= logGrace)):
+		return current.disruption
+	case j.facts.Grouped &&
+		(j.epoch != current.primaryTerm.Epoch || (s.HasLease() && now > s.deps.LeaseState().ProvenUntil)):
 		return "the server is no longer the primary"
 	}
 

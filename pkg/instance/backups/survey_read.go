@@ -26,24 +26,24 @@ const (
 )
 
 // readServer runs a survey. It examines the databases outside the group that are not in ordinary.
-func (d *archiver) readServer(
+func (a *archiver) readServer(
 	ctx context.Context,
 	ask tsql.BackupSurvey,
 	ordinary map[string]string,
-) (found surveyed, err error) {
-	if found.space, err = d.site.Volumes(); err != nil {
+) (found surveyResult, err error) {
+	if found.space, err = a.site.Volumes(); err != nil {
 		return found, err
 	}
 
-	found.ignored, found.at = d.CurrentConfig().IgnoredDatabases, d.now()
-	err = d.withSurveySession(ctx, func(c mssql.Conn) error {
+	found.ignored, found.at = a.CurrentConfig().IgnoredDatabases, a.now()
+	err = a.withSurveySession(ctx, func(c mssql.Conn) error {
 		results, err := c.Query(ctx, tsql.SurveyForBackups(ask))
 		if len(results) < 2 || (err != nil && mssql.AsError(err).Kind != ag.ErrMsg) {
 			return cmp.Or(err, errors.New("the server returned too few result sets"))
 		}
 
-		d.LogOnce("backups: use of transaction logs", err)
-		found.read(append(results, mssql.Result{}, mssql.Result{}, mssql.Result{}), ask.Grouped)
+		a.LogOnce("backups: use of transaction logs", err)
+		found.parseResults(append(results, mssql.Result{}, mssql.Result{}, mssql.Result{}), ask.Grouped)
 
 		for i := range found.databases {
 			if f := &found.databases[i]; ask.Closed &&
@@ -64,9 +64,9 @@ func (d *archiver) readServer(
 
 // withSurveySession is WithSysadmin, but keeps the session where a login is costly. It calls f again, with a new
 // session, if f fails on a kept one.
-func (k *Scheduler) withSurveySession(ctx context.Context, f func(mssql.Conn) error) error {
-	if !k.View.Snapshot().LoginIsCostly() {
-		return k.WithSysadmin(ctx, f)
+func (s *Scheduler) withSurveySession(ctx context.Context, f func(mssql.Conn) error) error {
+	if !s.View.Snapshot().LoginIsCostly() {
+		return s.WithSysadmin(ctx, f)
 	}
 
 	use := func(c mssql.Conn) error {
@@ -75,15 +75,15 @@ func (k *Scheduler) withSurveySession(ctx context.Context, f func(mssql.Conn) er
 			return err
 		}
 
-		k.keepSurveySession(&c)
+		s.keepSurveySession(&c)
 
 		return nil
 	}
-	if kept := k.surveySession.Swap(nil); kept != nil && use(*kept) == nil {
+	if kept := s.surveySession.Swap(nil); kept != nil && use(*kept) == nil {
 		return nil
 	}
 
-	c, err := k.DialSysadmin(ctx)
+	c, err := s.DialSysadmin(ctx)
 	if err != nil {
 		return err
 	}
@@ -91,28 +91,28 @@ func (k *Scheduler) withSurveySession(ctx context.Context, f func(mssql.Conn) er
 	return use(c)
 }
 
-func (k *Scheduler) keepSurveySession(c *mssql.Conn) {
-	if old := k.surveySession.Swap(c); old != nil {
+func (s *Scheduler) keepSurveySession(c *mssql.Conn) {
+	if old := s.surveySession.Swap(c); old != nil {
 		_ = (*old).Close()
 	}
 }
 
 // isRestoredCopy also returns true for the copy that a database leaves on a secondary when it leaves the group.
 func isRestoredCopy(ctx context.Context, c mssql.Conn, name string) (bool, error) {
-	marks, err := rows(ctx, c, tsql.IsRestoredCopy(name))
-	if has(err, msgLeftOver) {
+	marks, err := queryRows(ctx, c, tsql.IsRestoredCopy(name))
+	if hasMessage(err, msgLeftOver) {
 		return true, nil
 	}
 
 	return len(marks) > 0, err
 }
 
-func (s *surveyed) read(results []mssql.Result, grouped bool) {
+func (s *surveyResult) parseResults(results []mssql.Result, grouped bool) {
 	s.databases = make([]surveyedDatabase, len(results[0].Rows))
 	byID := map[int64]*surveyedDatabase{}
 	for i, row := range results[0].All() {
 		s.databases[i], s.ignoresCase = readDatabase(row), row.Bool("ignores_case")
-		s.ahead = time.Duration(row.Int("utc_offset")) * time.Minute
+		s.utcOffset = time.Duration(row.Int("utc_offset")) * time.Minute
 		byID[s.databases[i].id] = &s.databases[i]
 	}
 

@@ -41,44 +41,44 @@ const (
 // before the end of the full backup (Msg 4335).
 const stopAtStep = 10 * time.Millisecond
 
-func has(err error, numbers ...int32) bool {
+func hasMessage(err error, numbers ...int32) bool {
 	return err != nil && slices.ContainsFunc(numbers, mssql.AsError(err).Has)
 }
 
 var errRestoredCopy = errors.New("the database is a restored copy")
 
-// take runs the backup of a job within statement, and describes it within ctx. It returns an entry if a file can be in
-// the spool, also with an error.
-func (d *archiver) take(ctx, statement context.Context, j *job) (e *entry, err error) {
-	err = d.WithSysadmin(statement, func(c mssql.Conn) error {
-		if err := d.check(statement, c, j); err != nil {
+// takeBackup runs the backup of a job within statement, and describes it within ctx. It returns an entry if a file can
+// be in the spool, also with an error.
+func (a *archiver) takeBackup(ctx, statement context.Context, j *job) (e *entry, err error) {
+	err = a.WithSysadmin(statement, func(c mssql.Conn) error {
+		if err := a.checkBeforeBackup(statement, c, j); err != nil {
 			return err
 		}
 
 		// The draft is durable before the statement, so that a later run knows whose file this is.
 		draft := &entry{set: j.set}
 
-		draft.set.Start = d.now()
+		draft.set.Start = a.now()
 		draft.set.Quiet = j.facts.Quiet
-		if err := d.save(draft.set); err != nil {
+		if err := a.saveManifest(draft.set); err != nil {
 			return err
 		}
 
 		e = draft
-		err := d.execute(statement, c, j, &e.set)
-		if err != nil && !has(err, msgNoHistory) {
+		err := a.executeBackup(statement, c, j, &e.set)
+		if err != nil && !hasMessage(err, msgNoHistory) {
 			// After any other failure, such as the end of the session, the backup can have finished.
-			if has(err, msgTerminated) || mssql.AsError(err).Kind == ag.ErrGuard {
-				d.remove(e.set)
+			if hasMessage(err, msgTerminated) || mssql.AsError(err).Kind == ag.ErrGuard {
+				a.removeFromSpool(e.set)
 				e = nil
 			}
 
 			return err
 		}
 
-		e.set.Finish = d.now().Truncate(stopAtStep).Add(stopAtStep)
+		e.set.Finish = a.now().Truncate(stopAtStep).Add(stopAtStep)
 
-		return d.finish(ctx, c, e, true)
+		return a.completeManifest(ctx, c, e, true)
 	})
 	if err != nil && statement.Err() != nil {
 		err = context.Cause(statement)
@@ -87,31 +87,31 @@ func (d *archiver) take(ctx, statement context.Context, j *job) (e *entry, err e
 	return e, err
 }
 
-func (d *archiver) groupOf(j *job) string {
+func (a *archiver) groupOf(j *job) string {
 	if j.facts.Grouped {
-		return d.Config.Group
+		return a.Config.Group
 	}
 
 	return ""
 }
 
-// execute sends the statement, and again without compression if the edition has none.
-func (d *archiver) execute(ctx context.Context, c mssql.Conn, j *job, set *chain.Set) error {
+// executeBackup sends the statement, and again without compression if the edition has none.
+func (a *archiver) executeBackup(ctx context.Context, c mssql.Conn, j *job, set *chain.Set) error {
 	b := tsql.Backup{
-		Group:        d.groupOf(j),
+		Group:        a.groupOf(j),
 		Database:     set.Database,
-		File:         d.site.Disk.Path(d.dataFile(*set)),
+		File:         a.site.Disk.Path(a.dataFile(*set)),
 		ID:           set.ID,
 		Log:          j.Kind == chain.Log,
 		Differential: j.Kind == chain.Differential,
 		CopyOnly:     j.CopyOnly,
-		Compress:     !d.uncompressed.Load(),
+		Compress:     !a.uncompressed.Load(),
 		Tail:         j.request != nil && j.request.tail,
 		Certificate:  j.certificate,
 	}
 	err := mssql.ExecGuarded(ctx, c, tsql.TakeBackup(b))
-	if has(err, msgNoCompression) && b.Compress {
-		d.uncompressed.Store(true)
+	if hasMessage(err, msgNoCompression) && b.Compress {
+		a.uncompressed.Store(true)
 		b.Compress = false
 		err = mssql.ExecGuarded(ctx, c, tsql.TakeBackup(b))
 	}
@@ -119,9 +119,9 @@ func (d *archiver) execute(ctx context.Context, c mssql.Conn, j *job, set *chain
 	return err
 }
 
-func (d *archiver) discard(ctx context.Context, j *job) error {
-	err := d.WithSysadmin(ctx, func(c mssql.Conn) error {
-		return mssql.ExecGuarded(ctx, c, tsql.DiscardLog(d.groupOf(j), j.facts.Name))
+func (a *archiver) discardLog(ctx context.Context, j *job) error {
+	err := a.WithSysadmin(ctx, func(c mssql.Conn) error {
+		return mssql.ExecGuarded(ctx, c, tsql.DiscardLog(a.groupOf(j), j.facts.Name))
 	})
 	if err != nil && ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -130,9 +130,9 @@ func (d *archiver) discard(ctx context.Context, j *job) error {
 	return err
 }
 
-// check refuses a data backup that must not begin, and adds the certificates to the draft.
-func (d *archiver) check(ctx context.Context, c mssql.Conn, j *job) error {
-	if err := d.readEncryption(ctx, c, j); err != nil || j.Kind == chain.Log {
+// checkBeforeBackup refuses a data backup that must not begin, and adds the certificates to the draft.
+func (a *archiver) checkBeforeBackup(ctx context.Context, c mssql.Conn, j *job) error {
+	if err := a.readEncryption(ctx, c, j); err != nil || j.Kind == chain.Log {
 		return err
 	}
 
@@ -143,63 +143,67 @@ func (d *archiver) check(ctx context.Context, c mssql.Conn, j *job) error {
 		}
 	}
 
-	return d.checkSpace(ctx, c, j)
+	return a.checkSpace(ctx, c, j)
 }
 
-// refusal is a failure with its sentences for the status.
-type refusal struct{ reason, message, remedy string }
+// explainedError is a failure with its sentences for the status.
+type explainedError struct{ reason, message, remedy string }
 
-func (r *refusal) Error() string { return r.message }
+func (r *explainedError) Error() string { return r.message }
 
-// resize returns the command that enlarges the volume for the files of a kind.
-func (d *archiver) resize(kind v1alpha1.VolumeKind) string {
-	volumes, _ := d.site.Volumes() // without them, the data volume is named
-	return advice.For(d.Config.Namespace, d.Config.Name).Resize(volumes.For(kind).SizeFlag(), "SIZE")
+// resizeCommand returns the command that enlarges the volume for the files of a kind.
+func (a *archiver) resizeCommand(kind v1alpha1.VolumeKind) string {
+	volumes, _ := a.site.Volumes() // without them, the data volume is named
+	return advice.For(a.Config.Namespace, a.Config.Name).Resize(volumes.For(kind).SizeFlag(), "SIZE")
 }
 
-// givesWay reports whether a backup is simply taken at the next turn: the next survey shows what to do instead.
-func givesWay(err error) bool {
-	return mssql.AsError(err).Kind == ag.ErrGuard || has(err, msgSerialized, msgNoBase, msgSimple, msgNoLogChain)
+// isPostponed reports whether a backup is simply taken at the next turn: the next survey shows what to do instead.
+func isPostponed(err error) bool {
+	return mssql.AsError(err).Kind == ag.ErrGuard || hasMessage(err, msgSerialized, msgNoBase, msgSimple, msgNoLogChain)
 }
 
-// explain turns a failure into sentences that stay the same while it lasts.
-func (d *archiver) explain(j *job, err error) *refusal {
-	var r *refusal
+// explainFailure turns a failure into sentences that stay the same while it lasts.
+func (a *archiver) explainFailure(j *job, err error) *explainedError {
+	var r *explainedError
 
-	var c canceled
+	var c canceledError
 	what := j.String()
 	switch {
 	case errors.As(err, &r):
 		return r
 	case errors.As(err, &c):
-		return &refusal{reason: rules.ReasonCanceled, message: what + " was canceled because " + string(c), remedy: ""}
-	case has(err, msgDamagedPage, msgDamagedLog):
-		return &refusal{
+		return &explainedError{
+			reason:  rules.ReasonCanceled,
+			message: what + " was canceled because " + string(c),
+			remedy:  "",
+		}
+	case hasMessage(err, msgDamagedPage, msgDamagedLog):
+		return &explainedError{
 			reason:  rules.ReasonDamagedPages,
 			message: j.facts.Name + " has damaged pages, so " + what + " fails",
 			remedy: "run DBCC CHECKDB, and restore the database from the backups before the damage: " +
-				advice.For(d.Config.Namespace, d.Config.Name).RestoreDatabase(j.facts.Name),
+				advice.For(a.Config.Namespace, a.Config.Name).RestoreDatabase(j.facts.Name),
 		}
-	case has(err, msgExpired):
-		return &refusal{
+	case hasMessage(err, msgExpired):
+		return &explainedError{
 			reason:  rules.ReasonBackupFailed,
 			message: what + " cannot be encrypted, because the certificate has expired",
 			remedy:  "put a valid one into the Secret of spec.encryption.certificateSecretRef",
 		}
-	case errors.Is(err, syscall.ENOSPC), has(err, msgCannotWrite):
-		return &refusal{
+	case errors.Is(err, syscall.ENOSPC), hasMessage(err, msgCannotWrite):
+		return &explainedError{
 			reason:  rules.ReasonNoSpace,
-			message: what + " cannot be written: the volume of " + d.Identity.Pod + " is full or fails",
-			remedy:  d.resize(v1alpha1.VolumeBackup),
+			message: what + " cannot be written: the volume of " + a.Identity.Pod + " is full or fails",
+			remedy:  a.resizeCommand(v1alpha1.VolumeBackup),
 		}
 	}
 
 	cause, _, _ := strings.Cut(strings.ReplaceAll(err.Error(), j.set.ID, "*"), " | ")
 
-	return &refusal{
+	return &explainedError{
 		reason:  rules.ReasonBackupFailed,
 		message: what + " fails: " + cause,
-		remedy:  "read the error log: " + advice.For(d.Config.Namespace, d.Config.Name).Logs(),
+		remedy:  "read the error log: " + advice.For(a.Config.Namespace, a.Config.Name).Logs(),
 	}
 }
 

@@ -24,50 +24,51 @@ const openTimeout = 30 * time.Second
 // beginTerm reads where the databases stood at the promotion, and puts the term document into the spool.
 // No backup of the group's databases begins before that. It does not need the store, because a later
 // reading could be from after another recovery.
-func (d *archiver) beginTerm() {
-	office := d.standing.office
+func (a *archiver) beginTerm() {
+	office := a.serverState.primaryTerm
 	if office.Epoch == 0 ||
-		office.Epoch == d.term.Epoch ||
-		!d.scanned ||
-		!d.mayBegin(chain.Log, true) ||
-		!d.isDue(&d.termStart) {
+		office.Epoch == a.term.Epoch ||
+		!a.scanned ||
+		!a.mayBegin(chain.Log, true) ||
+		!a.isDue(&a.termStartJob) {
 		return
 	}
 
-	patient := d.mono()-d.standing.officeAt < openTimeout
-	var a *archive.Archive
-	if d.opened && !d.storeFailure.Failing() && len(d.terms) == 0 {
-		a = d.archive
+	patient := a.monotonicNow()-a.serverState.primaryTermSeenAt < openTimeout
+	var arch *archive.Archive
+	if a.opened && !a.storeFailure.Failing() && len(a.pendingTerms) == 0 {
+		arch = a.archive
 	}
 
-	d.start(&d.termStart, idleTick, 2*statementTimeout, func(ctx context.Context) func() {
-		term, err := d.readTerm(ctx, office, a, patient)
+	a.startBackgroundJob(&a.termStartJob, shortPause, 2*statementTimeout, func(ctx context.Context) func() {
+		term, err := a.readTerm(ctx, office, arch, patient)
 
 		return func() {
 			if errors.Is(err, errNotReady) {
 				return
 			}
 
-			d.trouble("TermUnknown", backup.SeverityNote, "cannot read where the databases stood at the promotion",
+			a.recordProblem("TermUnknown", backup.SeverityNote,
+				"cannot read where the databases stood at the promotion",
 				"", err)
 
 			if err != nil {
-				d.termStart.next = d.mono() + rules.FirstPause
+				a.termStartJob.next = a.monotonicNow() + rules.FirstPause
 				return
 			}
 
-			if !slices.ContainsFunc(d.terms, func(t chain.Term) bool { return t.Epoch == term.Epoch }) {
-				d.terms = append(d.terms, term)
+			if !slices.ContainsFunc(a.pendingTerms, func(t chain.Term) bool { return t.Epoch == term.Epoch }) {
+				a.pendingTerms = append(a.pendingTerms, term)
 			}
 
-			d.term = term
-			d.survey.next = 0
-			d.round.next = 0
-			d.retention.next = 0
-			d.noteForced(term)
+			a.term = term
+			a.surveyJob.next = 0
+			a.hooksJob.next = 0
+			a.retentionJob.next = 0
+			a.noteForced(term)
 
 			for _, earlier := range term.Earlier {
-				d.noteForced(earlier)
+				a.noteForced(earlier)
 			}
 		}
 	})
@@ -76,16 +77,16 @@ func (d *archiver) beginTerm() {
 var errNotReady = errors.New("a database is not open yet, or the Lease does not show the promotion")
 
 // readTerm completes a term. a is nil while the store cannot be read.
-func (d *archiver) readTerm(
+func (a *archiver) readTerm(
 	ctx context.Context,
 	term chain.Term,
-	a *archive.Archive,
+	arch *archive.Archive,
 	patient bool,
 ) (chain.Term, error) {
 	var opened []rules.Opened
 
-	err := d.WithSysadmin(ctx, func(c mssql.Conn) error {
-		found, err := rows(ctx, c, tsql.TermStart())
+	err := a.WithSysadmin(ctx, func(c mssql.Conn) error {
+		found, err := queryRows(ctx, c, tsql.TermStart())
 		for _, row := range found {
 			db := rules.Opened{
 				Name:     row.Text("name"),
@@ -106,33 +107,33 @@ func (d *archiver) readTerm(
 		return term, err
 	}
 
-	if d.HasLease() {
-		record := d.deps.LeaseState().Record
+	if a.HasLease() {
+		record := a.deps.LeaseState().Record
 		if record == nil ||
 			record.Epoch != backup.LeaseEpoch(term.Epoch) ||
 			(patient && record.Operation != nil && record.Operation.Phase == ag.PhaseFencing) {
 			return term, errNotReady
 		}
 
-		if d.Omit.Has("succession") {
+		if a.Omit.Has("succession") {
 			record = &ag.Authority{Epoch: record.Epoch}
 		}
 
-		term = fromRecord(term, *record, opened)
+		term = completeTermFromLease(term, *record, opened)
 	} else {
-		term = d.fromArchive(ctx, term, a, opened)
-		err = saveJSON(d.site.Disk, lastTermFile, term.Epoch)
+		term = a.completeTermFromArchive(ctx, term, arch, opened)
+		err = saveJSON(a.site.Disk, lastTermFile, term.Epoch)
 	}
 
 	// Each manifest repeats its term, so a full volume need not stop the backups that free it.
-	d.LogOnce("backups: term in the spool", errors.Join(err, saveJSON(d.site.Disk, d.termFile(term), term)))
+	a.LogOnce("backups: term in the spool", errors.Join(err, saveJSON(a.site.Disk, a.termFile(term), term)))
 
 	return term, nil
 }
 
-// fromRecord completes a term with what the Lease has recorded before its promotion, and before the earlier ones. A
-// manual promotion or one by an older release has no such note.
-func fromRecord(term chain.Term, record ag.Authority, opened []rules.Opened) chain.Term {
+// completeTermFromLease completes a term with what the Lease has recorded before its promotion, and before the earlier
+// ones. A manual promotion or one by an older release has no such note.
+func completeTermFromLease(term chain.Term, record ag.Authority, opened []rules.Opened) chain.Term {
 	inArchive := func(epoch int64) int64 {
 		if epoch == 0 {
 			return 0
@@ -171,21 +172,21 @@ func fromRecord(term chain.Term, record ag.Authority, opened []rules.Opened) cha
 // lastTermTimeout bounds how long a slow store delays the first backups of a primary without a Lease.
 const lastTermTimeout = 5 * time.Second
 
-// fromArchive completes a term in a group without a Lease. Every promotion there is sent as FORCE, and the instance
-// manager cannot tell whether it lost commits. If it began a recovery fork, the first log backup shows which backups of
-// the last term it continues.
-func (d *archiver) fromArchive(
+// completeTermFromArchive completes a term in a group without a Lease. Every promotion there is sent as FORCE, and the
+// instance manager cannot tell whether it lost commits. If it began a recovery fork, the first log backup shows which
+// backups of the last term it continues.
+func (a *archiver) completeTermFromArchive(
 	ctx context.Context,
 	term chain.Term,
-	a *archive.Archive,
+	arch *archive.Archive,
 	opened []rules.Opened,
 ) chain.Term {
 	origin := rules.Origin{Again: term.PreviousEpoch != 0}
-	if !origin.Again && a != nil {
+	if !origin.Again && arch != nil {
 		ctx, cancel := context.WithTimeout(ctx, lastTermTimeout)
 		defer cancel()
-		last, err := a.LastTerm(ctx)
-		d.LogOnce("backups: the last term", err)
+		last, err := arch.LastTerm(ctx)
+		a.LogOnce("backups: the last term", err)
 
 		origin.Before = last.Databases
 		if last.Epoch < term.Epoch && slices.ContainsFunc(opened, origin.Forked) {
@@ -199,8 +200,8 @@ func (d *archiver) fromArchive(
 	return term
 }
 
-// inTerm repeats a term in a manifest.
-func inTerm(s *chain.Set, t chain.Term) {
+// copyTermInto repeats a term in a manifest.
+func copyTermInto(s *chain.Set, t chain.Term) {
 	s.Epoch = t.Epoch
 	s.PreviousEpoch = t.PreviousEpoch
 
@@ -215,8 +216,8 @@ func inTerm(s *chain.Set, t chain.Term) {
 }
 
 // noteForced remembers the newest forced failover.
-func (d *archiver) noteForced(t chain.Term) {
-	if t.Forced && (d.forced == nil || t.Epoch > d.forced.Epoch) {
-		d.forced = &chain.Term{Epoch: t.Epoch, Since: t.Since}
+func (a *archiver) noteForced(t chain.Term) {
+	if t.Forced && (a.lastForcedTerm == nil || t.Epoch > a.lastForcedTerm.Epoch) {
+		a.lastForcedTerm = &chain.Term{Epoch: t.Epoch, Since: t.Since}
 	}
 }

@@ -10,18 +10,18 @@ import (
 )
 
 // Testable returns, from memory, the online databases that get scheduled backups and have a full backup in the store.
-func (k *Scheduler) Testable() ([]backup.Testable, error) {
-	r := k.published.Load()
-	switch s := k.Summary(); {
-	case r == nil || s.Mode != backup.ModeManaged || !s.Known || !r.Known:
-		return nil, errors.New(k.Identity.Pod + " has not compared its databases with the store yet")
-	case k.Config.Group != "" && !r.primary:
-		return nil, errors.New(k.Identity.Pod + " is not the primary")
+func (s *Scheduler) Testable() ([]backup.Testable, error) {
+	r := s.published.Load()
+	switch current := s.Summary(); {
+	case r == nil || current.Mode != backup.ModeManaged || !current.Known || !r.Known:
+		return nil, errors.New(s.Identity.Pod + " has not compared its databases with the store yet")
+	case s.Config.Group != "" && !r.primary:
+		return nil, errors.New(s.Identity.Pod + " is not the primary")
 	}
 
 	var found []backup.Testable
 	for _, db := range r.databases {
-		if db.online && !db.full.IsZero() && !k.Config.Containment().System(db.name) {
+		if db.online && !db.full.IsZero() && !s.Config.Containment().System(db.name) {
 			found = append(found, db.testable)
 		}
 	}
@@ -30,4 +30,4 @@ func (k *Scheduler) Testable() ([]backup.Testable, error) {
 }
 
 // Databases returns, from memory, how many user databases the server has, without restored copies.
-func (k *Scheduler) Databases() int { return cmp.Or(k.published.Load(), &report{}).all }
+func (s *Scheduler) Databases() int { return cmp.Or(s.published.Load(), &report{}).userDatabaseCount }

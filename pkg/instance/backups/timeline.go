@@ -46,8 +46,8 @@ type timelineCache struct {
 	losses int
 }
 
-// use sets the archive, or nil if there is none.
-func (c *timelineCache) use(a *archive.Archive) {
+// setArchive sets the archive, or nil if there is none.
+func (c *timelineCache) setArchive(a *archive.Archive) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.archive = a
@@ -56,14 +56,14 @@ func (c *timelineCache) use(a *archive.Archive) {
 	c.stale = 0
 }
 
-func (c *timelineCache) outdate() {
+func (c *timelineCache) markStale() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.stale = 0
 }
 
-// lose drops the timeline and the one that is being listed, which can show a backup that is gone.
-func (c *timelineCache) lose() {
+// dropAfterLoss drops the timeline and the one that is being listed, which can show a backup that is gone.
+func (c *timelineCache) dropAfterLoss() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.text = nil
@@ -71,8 +71,8 @@ func (c *timelineCache) lose() {
 	c.losses = c.losses + 1
 }
 
-// discard lets the next caller begin a listing without a pause.
-func (c *timelineCache) discard() {
+// allowImmediateListing lets the next caller begin a listing without a pause.
+func (c *timelineCache) allowImmediateListing() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.stale = 0
@@ -80,9 +80,9 @@ func (c *timelineCache) discard() {
 }
 
 // ServeTimeline answers with the backup.Listing of the archive.
-func (k *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
+func (s *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 	database := r.URL.Query().Get("database")
-	if listing := k.listTimeline(database); listing != nil {
+	if listing := s.listTimeline(database); listing != nil {
 		timer := time.NewTimer(timelineWait)
 		defer timer.Stop()
 
@@ -93,13 +93,13 @@ func (k *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 
-	c := &k.timeline
+	c := &s.timeline
 	c.mu.Lock()
 	text := c.text
 
 	err := c.err
 	open := c.archive != nil
-	if c.database != database || k.mono() >= c.expires {
+	if c.database != database || s.monotonicNow() >= c.expires {
 		text = nil
 		err = nil
 	}
@@ -116,17 +116,17 @@ func (k *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 	case open:
 		http.Error(w, "the archive is being listed; "+advice.StillListing, http.StatusServiceUnavailable)
 	default:
-		http.Error(w, k.whyNoArchive(), http.StatusServiceUnavailable)
+		http.Error(w, s.whyNoArchive(), http.StatusServiceUnavailable)
 	}
 }
 
-func (k *Scheduler) whyNoArchive() string {
-	switch s := k.Summary(); {
-	case s != nil && s.Mode != backup.ModeManaged:
+func (s *Scheduler) whyNoArchive() string {
+	switch current := s.Summary(); {
+	case current != nil && current.Mode != backup.ModeManaged:
 		return spool.ErrNoStore.Error() +
 			", or the pod has not got it yet, which takes about a minute after a change or a recovery"
-	case s != nil && len(s.Problems) > 0:
-		return s.Problems[0].Message
+	case current != nil && len(current.Problems) > 0:
+		return current.Problems[0].Message
 	}
 
 	return "the instance manager has not opened the archive yet"
@@ -134,8 +134,8 @@ func (k *Scheduler) whyNoArchive() string {
 
 // listTimeline begins a listing if one is needed and allowed. It returns the channel of the one that is
 // underway, or nil.
-func (k *Scheduler) listTimeline(database string) <-chan struct{} {
-	c, began := &k.timeline, k.mono()
+func (s *Scheduler) listTimeline(database string) <-chan struct{} {
+	c, began := &s.timeline, s.monotonicNow()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -148,22 +148,23 @@ func (k *Scheduler) listTimeline(database string) <-chan struct{} {
 	done := make(chan struct{})
 	c.listing = done
 	c.stale = began + timelineAge
-	k.post(func() {
-		dropped := slices.Collect(maps.Keys(k.archiver.droppedAt))
-		k.archiver.spawn(time.Hour, func(ctx context.Context) func() {
+	s.postToLoop(func() {
+		dropped := slices.Collect(maps.Keys(s.archiver.droppedAt))
+		s.archiver.startWorker(time.Hour, func(ctx context.Context) func() {
 			timeline, _, err := a.Listing(ctx, database, dropped...)
 			text, _ := json.Marshal(timeline) // cannot fail
 			c.mu.Lock()
 			defer c.mu.Unlock()
 
 			if c.archive == a && c.losses == losses {
-				c.text, c.err, c.database, c.expires = text, err, database, k.mono()+timelineAge
+				c.text, c.err, c.database, c.expires = text, err, database, s.monotonicNow()+timelineAge
 			}
 
-			c.listing, c.next = nil, k.mono()+min(max(timelinePause, timelineShare*(k.mono()-began)), timelineAge)
+			c.listing, c.next = nil, s.monotonicNow()+
+				min(max(timelinePause, timelineShare*(s.monotonicNow()-began)), timelineAge)
 			close(done)
 
-			return k.Recheck
+			return s.Recheck
 		})
 	})
 

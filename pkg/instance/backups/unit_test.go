@@ -16,12 +16,12 @@ func TestNames_AreComparedAsTheServerDoes(t *testing.T) {
 	t.Parallel()
 
 	var d archiver
-	if d.names([]string{"Orders"}, "orders") || !d.names([]string{"Orders"}, "Orders") {
+	if d.containsName([]string{"Orders"}, "orders") || !d.containsName([]string{"Orders"}, "Orders") {
 		t.Error("with a case-sensitive collation, orders and Orders are two databases")
 	}
 
 	d.ignoresCase = true
-	if !d.names([]string{"Orders"}, "orders") {
+	if !d.containsName([]string{"Orders"}, "orders") {
 		t.Error("with a case-insensitive collation, they are one")
 	}
 }
@@ -73,7 +73,7 @@ func TestGoneFrom_InDoubtADatabaseExists(t *testing.T) {
 	var replica replicaFacts
 
 	replica.Databases = []ag.DatabaseIdentity{{Name: "orders", Family: "A"}, {Name: "Restoring"}}
-	gone := goneFrom([]replicaFacts{replica}, []string{"excluded"})
+	gone := newIsGoneCheck([]replicaFacts{replica}, []string{"excluded"})
 	for db, want := range map[archive.Database]bool{
 		{Name: "orders", Family: "a"}:    false,
 		{Name: "orders", Family: "B"}:    true,

@@ -12,40 +12,40 @@ import (
 
 const (
 	reasonUnrestored = "StartedEmpty"
-	// unrestoredFor is how long a new archive is compared with the earlier ones of its server's name.
-	unrestoredFor = 7 * daily
+	// unrestoredCheckPeriod is how long a new archive is compared with the earlier ones of its server's name.
+	unrestoredCheckPeriod = 7 * daily
 )
 
 // noteUnrestored tells when the server has started empty beside backups of its own name.
-func (d *archiver) noteUnrestored(c *backgroundJob) {
-	if !d.isDue(c) {
+func (a *archiver) noteUnrestored(c *backgroundJob) {
+	if !a.isDue(c) {
 		return
 	}
 
-	own := d.archive.Info()
-	s := d.own.Store
-	if d.now().Sub(own.Created) > unrestoredFor || len(d.policy.EarlierArchives) > 0 {
-		delete(d.troubles, reasonUnrestored)
+	own := a.archive.Info()
+	s := a.own.Store
+	if a.now().Sub(own.Created) > unrestoredCheckPeriod || len(a.policy.EarlierArchives) > 0 {
+		delete(a.problemsByReason, reasonUnrestored)
 		return
 	}
 
 	var families []string
-	for _, db := range d.databases {
+	for _, db := range a.databases {
 		families = append(families, db.Family)
 	}
 
-	d.start(c, daily, storeTimeout, func(ctx context.Context) func() {
+	a.startBackgroundJob(c, daily, storeTimeout, func(ctx context.Context) func() {
 		earlier, err := serverplan.Unrestored(ctx, s, own, families)
-		d.LogOnce("backups: earlier archives", err)
+		a.LogOnce("backups: earlier archives", err)
 
 		return func() {
 			switch {
 			case err != nil:
-				c.next = d.mono() + afterStart
+				c.next = a.monotonicNow() + startupDelay
 			case earlier == "":
-				delete(d.troubles, reasonUnrestored)
+				delete(a.problemsByReason, reasonUnrestored)
 			default:
-				d.trouble(reasonUnrestored, backup.SeverityNote,
+				a.recordProblem(reasonUnrestored, backup.SeverityNote,
 					own.Name+" has none of the databases that the store has from an earlier server of that name",
 					"if you need them, create a server with --restore-from and --restore-archive", errors.New(earlier))
 			}

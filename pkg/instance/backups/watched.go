@@ -14,14 +14,14 @@ import (
 
 // WatchedSite returns the site for plans and restores. When one of them lists the backups of a database or cannot use a
 // file, the scheduler reads that database again, so that the two cannot disagree.
-func (k *Scheduler) WatchedSite() *spool.Site {
-	ports := k.site.Ports
+func (s *Scheduler) WatchedSite() *spool.Site {
+	ports := s.site.Ports
 	ports.Connect = func(place backup.Location, c backup.Credentials) (spool.Remote, error) {
-		remote, err := k.site.Connect(place, c)
+		remote, err := s.site.Connect(place, c)
 		recheck := func(key string, damage error) {
-			k.post(func() {
-				if d := k.archiver; d.archive != nil && d.policy.Store.Digest() == place.Digest() {
-					d.recheck(key, damage)
+			s.postToLoop(func() {
+				if d := s.archiver; d.archive != nil && d.policy.Store.Digest() == place.Digest() {
+					d.recheckDatabaseOf(key, damage)
 				}
 			})
 		}
@@ -32,7 +32,7 @@ func (k *Scheduler) WatchedSite() *spool.Site {
 		}, err
 	}
 
-	return &spool.Site{Ports: ports, Commands: k.site.Commands}
+	return &spool.Site{Ports: ports, Commands: s.site.Commands}
 }
 
 type watchedStore struct {

@@ -483,7 +483,7 @@ func (w *world) failOver(to *node, epochs int64, forced bool) {
 	time.Sleep(5 * time.Second)
 }
 
-// termStart is what the controller reads on a replica before it promotes it.
+// termStartJob is what the controller reads on a replica before it promotes it.
 func (n *node) termStart(epoch, previous int64) ag.TermStart {
 	results, err := n.try("SELECT DB_NAME(database_id) AS name, " +
 		"last_hardened_lsn FROM sys.dm_hadr_database_replica_states WHERE is_local = 1")

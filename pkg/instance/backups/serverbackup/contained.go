@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// inside is the part of a set that comes from a contained group. The zero value has nothing.
-type inside struct {
+// containedPart is the part of a set that comes from a contained group. The zero value has nothing.
+type containedPart struct {
 	conn         mssql.Conn
 	certificates []serverset.Certificate
 }
@@ -28,26 +28,26 @@ func (s *Saver) readInside(
 	session *local.SysadminSession,
 	set *serverset.Set,
 	secrets *serverset.Secrets,
-) (inside, error) {
+) (containedPart, error) {
 	c, err := session.Open(ctx)
 	if err != nil {
-		return inside{}, err
+		return containedPart{}, err
 	}
 
 	own, sealed, err := serverobjects.ReadSet(ctx, c)
 	if err != nil {
-		return inside{}, fmt.Errorf("inside the contained group: %w", err)
+		return containedPart{}, fmt.Errorf("inside the contained group: %w", err)
 	}
 
 	key, err := os.ReadFile(volume.MachineKeyPath(s.Options, s.Config))
 	if err != nil {
-		return inside{}, fmt.Errorf("read the machine key: %w", err)
+		return containedPart{}, fmt.Errorf("read the machine key: %w", err)
 	}
 
 	set.Inside = &serverset.Inside{Logins: own.Logins, Messages: own.Messages}
 	secrets.Inside = serverset.InsideSecrets{Hashes: sealed.Hashes, Jobs: sealed.Jobs, MachineKey: key}
 
-	return inside{
+	return containedPart{
 		conn: c,
 		certificates: slices.DeleteFunc(sealed.Certificates, func(x serverset.Certificate) bool {
 			return slices.ContainsFunc(secrets.Certificates, func(has serverset.Certificate) bool {
@@ -57,8 +57,9 @@ func (s *Saver) readInside(
 	}, nil
 }
 
-// export returns the server's certificates and the group's, with their keys. The error names those that it leaves out.
-func (in inside) export(
+// exportCertificates returns the server's certificates and the group's, with their keys. The error names
+// those that it leaves out.
+func (in containedPart) exportCertificates(
 	ctx context.Context,
 	server mssql.Conn,
 	certificates []serverset.Certificate,

@@ -25,8 +25,8 @@ import (
 // saveTimeout bounds one call of [Saver.Save].
 const saveTimeout = 2 * time.Minute
 
-// checkEvery is the least time between two checks that the last set is still in the store.
-const checkEvery = 9 * time.Minute
+// checkInterval is the least time between two checks that the last set is still in the store.
+const checkInterval = 9 * time.Minute
 
 // Deps holds what a Saver needs from the rest of the instance manager.
 type Deps struct {
@@ -48,12 +48,12 @@ type Saver struct {
 	// saving is a lock that serializes Save. It is held during requests, when a mutex would stop the virtual time of
 	// tests.
 	saving chan struct{}
-	// turn is nil until the archive was opened.
-	turn *turn
+	// tenure is nil until the archive was opened.
+	tenure *tenure
 }
 
-// turn is a time in which no other server can have written a set.
-type turn struct {
+// tenure is a time in which no other server can have written a set.
+type tenure struct {
 	archive    *archive.Archive
 	generation int
 	epoch      int64
@@ -62,8 +62,8 @@ type turn struct {
 	objects map[string]string
 	// digest is that of the last set of this turn. Only the recovery key could tell whether an earlier set is the same.
 	digest [sha256.Size]byte
-	// lacking is the error for the certificates that this set does not have.
-	lacking error
+	// exportErr is the error for the certificates that this set does not have.
+	exportErr error
 	// key is that of the set, seenAt when the store last had it, and thumbprints are those of its certificates, which
 	// are encrypted for recipient.
 	key         string
@@ -77,7 +77,7 @@ func NewSaver(server *local.Server, deps Deps) *Saver {
 	return &Saver{Server: server, deps: deps, saving: make(chan struct{}, 1)}
 }
 
-func (s *Saver) lock() (unlock func()) {
+func (s *Saver) lockSaving() (unlock func()) {
 	s.saving <- struct{}{}
 	s.Stagger(0) // the previous holder continues first
 
@@ -87,11 +87,11 @@ func (s *Saver) lock() (unlock func()) {
 // SaveCertificate returns nil if the newest set has the certificate with a thumbprint. Otherwise it first writes a set.
 func (s *Saver) SaveCertificate(ctx context.Context, own spool.Own, thumbprint string) error {
 	saved := func() bool {
-		unlock := s.lock()
+		unlock := s.lockSaving()
 		defer unlock()
 
-		return s.turn.continues(own, s.deps.Epoch()) && s.turn.recipient == own.Policy.Recipient &&
-			slices.Contains(s.turn.thumbprints, strings.ToLower(thumbprint))
+		return s.tenure.isCurrent(own, s.deps.Epoch()) && s.tenure.recipient == own.Policy.Recipient &&
+			slices.Contains(s.tenure.thumbprints, strings.ToLower(thumbprint))
 	}
 	if own.Policy.Recipient == "" || saved() {
 		return nil
@@ -111,17 +111,17 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 		return nil // the operator gives out no such policy; a simulation does, to stay free of randomness
 	}
 
-	unlock := s.lock()
+	unlock := s.lockSaving()
 	defer unlock()
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
 
-	t, err := s.currentTurn(ctx, own)
+	t, err := s.currentTenure(ctx, own)
 	if err != nil {
 		return err
 	}
 
-	t.checkSet(ctx, own.Store)
+	t.forgetSetIfLost(ctx, own.Store)
 	session := s.NewSysadminSession()
 	defer session.Close()
 
@@ -137,7 +137,7 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 		return err
 	}
 
-	var in inside
+	var in containedPart
 	if s.Config.Contained {
 		session := s.NewInsideSession()
 		defer session.Close()
@@ -147,7 +147,7 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 		}
 	}
 
-	s.describe(&set, own.Policy, t.objects)
+	s.addOperatorFacts(&set, own.Policy, t.objects)
 
 	text, err := json.Marshal(struct {
 		Set     serverset.Set
@@ -159,12 +159,12 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 	}
 
 	digest := sha256.Sum256(text)
-	if digest == t.digest && t.lacking == nil {
+	if digest == t.digest && t.exportErr == nil {
 		return nil
 	}
 
 	var lacking error
-	secrets.Certificates, lacking = in.export(ctx, c, secrets.Certificates)
+	secrets.Certificates, lacking = in.exportCertificates(ctx, c, secrets.Certificates)
 	if digest == t.digest && lacking != nil {
 		return lacking
 	}
@@ -181,7 +181,7 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 
 	t.digest = digest
 	t.objects = set.Objects
-	t.lacking = lacking
+	t.exportErr = lacking
 	t.recipient = set.Recipient
 	t.key = t.archive.Key(stored.Key)
 
@@ -194,34 +194,34 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 	return lacking
 }
 
-// checkSet forgets the last set if the store no longer has it.
-func (t *turn) checkSet(ctx context.Context, in store.Store) {
-	if t.key == "" || t.checkedAt-t.seenAt < checkEvery {
+// forgetSetIfLost forgets the last set if the store no longer has it.
+func (t *tenure) forgetSetIfLost(ctx context.Context, in store.Store) {
+	if t.key == "" || t.checkedAt-t.seenAt < checkInterval {
 		return
 	}
 
 	if _, err := in.Stat(ctx, t.key); err == nil {
 		t.seenAt = t.checkedAt
-	} else if unusable(err) {
+	} else if isLostObject(err) {
 		t.key = ""
 		t.digest = [sha256.Size]byte{}
 		t.thumbprints = nil
 	}
 }
 
-func unusable(err error) bool {
+func isLostObject(err error) bool {
 	return errors.Is(err, store.ErrNotFound) || store.ReasonOf(err) == store.ReasonArchived
 }
 
-// continues reports whether archive, store and primary are still those of a turn, which can be nil.
-func (t *turn) continues(own spool.Own, epoch int64) bool {
+// isCurrent reports whether archive, store and primary are still those of a turn, which can be nil.
+func (t *tenure) isCurrent(own spool.Own, epoch int64) bool {
 	return t != nil && t.archive.Info().ID == own.Policy.Archive && t.generation == own.Generation && t.epoch == epoch
 }
 
-// currentTurn begins a new turn when the archive, the store or the primary may have changed.
-func (s *Saver) currentTurn(ctx context.Context, own spool.Own) (*turn, error) {
+// currentTenure begins a new turn when the archive, the store or the primary may have changed.
+func (s *Saver) currentTenure(ctx context.Context, own spool.Own) (*tenure, error) {
 	now, epoch := s.Clock.Now().Mono, s.deps.Epoch()
-	if t := s.turn; t.continues(own, epoch) && now-t.checkedAt < own.Policy.Tolerance() {
+	if t := s.tenure; t.isCurrent(own, epoch) && now-t.checkedAt < own.Policy.Tolerance() {
 		t.checkedAt = now
 		return t, nil
 	}
@@ -237,18 +237,18 @@ func (s *Saver) currentTurn(ctx context.Context, own spool.Own) (*turn, error) {
 		data, err = a.GetServer(ctx, newest)
 	}
 
-	if err != nil && !unusable(err) {
+	if err != nil && !isLostObject(err) {
 		return nil, err
 	}
 
 	before, _ := serverset.Decode(data) // a missing or damaged set passes nothing on
-	s.turn = &turn{archive: a, generation: own.Generation, epoch: epoch, checkedAt: now, objects: before.Objects}
+	s.tenure = &tenure{archive: a, generation: own.Generation, epoch: epoch, checkedAt: now, objects: before.Objects}
 
-	return s.turn, nil
+	return s.tenure, nil
 }
 
-// describe adds what SQL Server does not know.
-func (s *Saver) describe(set *serverset.Set, policy backup.Policy, before map[string]string) {
+// addOperatorFacts adds what SQL Server does not know.
+func (s *Saver) addOperatorFacts(set *serverset.Set, policy backup.Policy, before map[string]string) {
 	set.Group = s.Config.Group
 	set.Replica = s.Identity.Pod
 
