@@ -16,25 +16,27 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// containedPart is the part of a set that comes from a contained group. The zero value has nothing.
+// containedPart holds the certificates that exist only inside a contained group, and the connection through which they
+// are exported. The zero value has none.
 type containedPart struct {
 	conn         mssql.Conn
 	certificates []serverset.Certificate
 }
 
-// readInside adds what a contained group has.
+// readInside adds the logins, messages and jobs of a contained group to a set and its secrets. It returns the group's
+// certificates that the server does not have too.
 func (s *Saver) readInside(
 	ctx context.Context,
 	session *local.SysadminSession,
 	set *serverset.Set,
 	secrets *serverset.Secrets,
 ) (containedPart, error) {
-	c, err := session.Open(ctx)
+	insideConn, err := session.Open(ctx)
 	if err != nil {
 		return containedPart{}, err
 	}
 
-	own, sealed, err := serverobjects.ReadSet(ctx, c)
+	insideSet, insideSecrets, err := serverobjects.ReadSet(ctx, insideConn)
 	if err != nil {
 		return containedPart{}, fmt.Errorf("inside the contained group: %w", err)
 	}
@@ -44,28 +46,28 @@ func (s *Saver) readInside(
 		return containedPart{}, fmt.Errorf("read the machine key: %w", err)
 	}
 
-	set.Inside = &serverset.Inside{Logins: own.Logins, Messages: own.Messages}
-	secrets.Inside = serverset.InsideSecrets{Hashes: sealed.Hashes, Jobs: sealed.Jobs, MachineKey: key}
+	set.Inside = &serverset.Inside{Logins: insideSet.Logins, Messages: insideSet.Messages}
+	secrets.Inside = serverset.InsideSecrets{Hashes: insideSecrets.Hashes, Jobs: insideSecrets.Jobs, MachineKey: key}
 
 	return containedPart{
-		conn: c,
-		certificates: slices.DeleteFunc(sealed.Certificates, func(x serverset.Certificate) bool {
-			return slices.ContainsFunc(secrets.Certificates, func(has serverset.Certificate) bool {
-				return has.Thumbprint == x.Thumbprint
+		conn: insideConn,
+		certificates: slices.DeleteFunc(insideSecrets.Certificates, func(certificate serverset.Certificate) bool {
+			return slices.ContainsFunc(secrets.Certificates, func(onServer serverset.Certificate) bool {
+				return onServer.Thumbprint == certificate.Thumbprint
 			})
 		}),
 	}, nil
 }
 
-// exportCertificates returns the server's certificates and the group's, with their keys. The error names
-// those that it leaves out.
-func (in containedPart) exportCertificates(
+// exportCertificates returns the server's certificates and the contained group's, with their private keys. The error
+// names the certificates that it had to leave out.
+func (p containedPart) exportCertificates(
 	ctx context.Context,
 	server mssql.Conn,
 	certificates []serverset.Certificate,
 ) ([]serverset.Certificate, error) {
-	outer, lacking := serverobjects.ExportCertificates(ctx, server, certificates)
-	inner, lackingInside := serverobjects.ExportCertificates(ctx, in.conn, in.certificates)
+	outer, serverErr := serverobjects.ExportCertificates(ctx, server, certificates)
+	inner, containedErr := serverobjects.ExportCertificates(ctx, p.conn, p.certificates)
 
-	return append(outer, inner...), errors.Join(lacking, lackingInside)
+	return append(outer, inner...), errors.Join(serverErr, containedErr)
 }

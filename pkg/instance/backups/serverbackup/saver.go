@@ -30,7 +30,7 @@ const checkInterval = 9 * time.Minute
 
 // Deps holds what a Saver needs from the rest of the instance manager.
 type Deps struct {
-	// Epoch returns that of this server's grant to be the primary, or zero.
+	// Epoch returns the epoch of this server's grant to be the primary, or zero.
 	Epoch func() int64
 	// ObjectOf returns the name of the SQLServerLogin that declares the login with a SID, or "" if that is not known.
 	ObjectOf func(sid string) string
@@ -45,31 +45,34 @@ type Saver struct {
 	// Closing returns the last backups of a server that is closed, or nil. It is set before the first Save, if at all.
 	Closing func() *serverset.Closing
 
-	// saving is a lock that serializes Save. It is held during requests, when a mutex would stop the virtual time of
-	// tests.
+	// saving is a lock that serializes Save. It is a channel because it is held during requests, and waiting for a
+	// mutex would stop the virtual time of tests.
 	saving chan struct{}
 	// tenure is nil until the archive was opened.
 	tenure *tenure
 }
 
-// tenure is a time in which no other server can have written a set.
+// tenure is what the Saver knows during a time in which no other server can have written a set.
 type tenure struct {
 	archive    *archive.Archive
 	generation int
 	epoch      int64
-	checkedAt  time.Duration
-	// objects is that of the newest set. A login keeps its entry until the operator has asked this server about it.
+	// checkedAt is when Save last found that the tenure continues.
+	checkedAt time.Duration
+	// objects is the field Objects of the newest set. A login keeps its entry until the operator has asked this server
+	// about it.
 	objects map[string]string
-	// digest is that of the last set of this turn. Only the recovery key could tell whether an earlier set is the same.
+	// digest is the hash of the last set of this tenure. Only the recovery key could tell whether a set from before the
+	// tenure is the same.
 	digest [sha256.Size]byte
-	// exportErr is the error for the certificates that this set does not have.
+	// exportErr names the certificates that the last set lacks.
 	exportErr error
-	// key is that of the set, seenAt when the store last had it, and thumbprints are those of its certificates, which
-	// are encrypted for recipient.
-	key         string
-	recipient   string
-	seenAt      time.Duration
+	// key is the key of the last set in the store, and seenAt is when the store last had it.
+	key    string
+	seenAt time.Duration
+	// thumbprints identify the certificates of the last set, which are encrypted for recipient.
 	thumbprints []string
+	recipient   string
 }
 
 // NewSaver returns a saver for the caller to call at each log interval.
@@ -79,94 +82,101 @@ func NewSaver(server *local.Server, deps Deps) *Saver {
 
 func (s *Saver) lockSaving() (unlock func()) {
 	s.saving <- struct{}{}
-	s.Stagger(0) // the previous holder continues first
+	s.Stagger(0) // The previous holder of the lock continues first.
 
 	return func() { <-s.saving }
 }
 
-// SaveCertificate returns nil if the newest set has the certificate with a thumbprint. Otherwise it first writes a set.
+// SaveCertificate makes sure that the newest set has the certificate with a thumbprint, and writes a new set if needed.
 func (s *Saver) SaveCertificate(ctx context.Context, own spool.Own, thumbprint string) error {
-	saved := func() bool {
-		unlock := s.lockSaving()
-		defer unlock()
-
-		return s.tenure.isCurrent(own, s.deps.Epoch()) && s.tenure.recipient == own.Policy.Recipient &&
-			slices.Contains(s.tenure.thumbprints, strings.ToLower(thumbprint))
-	}
-	if own.Policy.Recipient == "" || saved() {
+	if own.Policy.Recipient == "" || s.hasSaved(own, thumbprint) {
 		return nil
 	}
 
-	if err := s.Save(ctx, own); !saved() {
-		return cmp.Or(err, errors.New("master has no such certificate whose private key its master key protects, "+
-			"or its name begins with kubectl_mssql"))
+	// Save can fail because of another certificate, and still have saved this one.
+	err := s.Save(ctx, own)
+	if s.hasSaved(own, thumbprint) {
+		return nil
 	}
 
-	return nil
+	return cmp.Or(err, errors.New("master has no such certificate whose private key its master key protects, "+
+		"or its name begins with kubectl_mssql"))
 }
 
-// Save writes a set if the server's objects differ from the last one, or if the store has lost that.
+// hasSaved reports whether the last set of the current tenure has a certificate, encrypted for the
+// current recovery key.
+func (s *Saver) hasSaved(own spool.Own, thumbprint string) bool {
+	unlock := s.lockSaving()
+	defer unlock()
+
+	return s.tenure.isCurrent(own, s.deps.Epoch()) &&
+		s.tenure.recipient == own.Policy.Recipient &&
+		slices.Contains(s.tenure.thumbprints, strings.ToLower(thumbprint))
+}
+
+// Save writes a set if the server's objects differ from the last set, or if the store has lost that set. If some
+// certificates cannot be exported, it writes the set without them and returns an error that names them.
 func (s *Saver) Save(ctx context.Context, own spool.Own) error {
+	// The operator gives out no policy without a recovery key. The simulation does, to stay free of randomness.
 	if own.Policy.Recipient == "" {
-		return nil // the operator gives out no such policy; a simulation does, to stay free of randomness
+		return nil
 	}
 
 	unlock := s.lockSaving()
 	defer unlock()
+
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
 
-	t, err := s.currentTenure(ctx, own)
+	tenure, err := s.currentTenure(ctx, own)
 	if err != nil {
 		return err
 	}
 
-	t.forgetSetIfLost(ctx, own.Store)
+	tenure.forgetSetIfLost(ctx, own.Store)
+
 	session := s.NewSysadminSession()
 	defer session.Close()
 
-	c, err := session.Open(ctx)
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return err
 	}
 
-	at := s.Clock.Now().Wall
+	readAt := s.Clock.Now().Wall
 
-	set, secrets, err := serverobjects.ReadSet(ctx, c)
+	set, secrets, err := serverobjects.ReadSet(ctx, conn)
 	if err != nil {
 		return err
 	}
 
-	var in containedPart
+	var contained containedPart
 	if s.Config.Contained {
-		session := s.NewInsideSession()
-		defer session.Close()
+		insideSession := s.NewInsideSession()
+		defer insideSession.Close()
 
-		if in, err = s.readInside(ctx, session, &set, &secrets); err != nil {
+		if contained, err = s.readInside(ctx, insideSession, &set, &secrets); err != nil {
 			return err
 		}
 	}
 
-	s.addOperatorFacts(&set, own.Policy, t.objects)
+	s.addOperatorFacts(&set, own.Policy, tenure.objects)
 
-	text, err := json.Marshal(struct {
-		Set     serverset.Set
-		Secrets serverset.Secrets
-		Inside  []serverset.Certificate
-	}{Set: set, Secrets: secrets, Inside: in.certificates})
+	digest, err := computeDigest(set, secrets, contained)
 	if err != nil {
 		return err
 	}
 
-	digest := sha256.Sum256(text)
-	if digest == t.digest && t.exportErr == nil {
+	isUnchanged := digest == tenure.digest
+	if isUnchanged && tenure.exportErr == nil {
 		return nil
 	}
 
-	var lacking error
-	secrets.Certificates, lacking = in.exportCertificates(ctx, c, secrets.Certificates)
-	if digest == t.digest && lacking != nil {
-		return lacking
+	// An unchanged set is written again only once all of its certificates can be exported.
+	var exportErr error
+	secrets.Certificates, exportErr = contained.exportCertificates(ctx, conn, secrets.Certificates)
+	if isUnchanged && exportErr != nil {
+		return exportErr
 	}
 
 	data, err := serverset.Encode(set, secrets)
@@ -174,33 +184,47 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 		return err
 	}
 
-	stored, err := t.archive.PutServer(ctx, at, data)
+	stored, err := tenure.archive.PutServer(ctx, readAt, data)
 	if err != nil {
 		return err
 	}
 
-	t.digest = digest
-	t.objects = set.Objects
-	t.exportErr = lacking
-	t.recipient = set.Recipient
-	t.key = t.archive.Key(stored.Key)
+	tenure.digest = digest
+	tenure.objects = set.Objects
+	tenure.exportErr = exportErr
+	tenure.recipient = set.Recipient
+	tenure.key = tenure.archive.Key(stored.Key)
+	tenure.seenAt = tenure.checkedAt
 
-	t.seenAt = t.checkedAt
-	t.thumbprints = nil
-	for _, x := range secrets.Certificates {
-		t.thumbprints = append(t.thumbprints, strings.ToLower(x.Thumbprint))
+	tenure.thumbprints = nil
+	for _, certificate := range secrets.Certificates {
+		tenure.thumbprints = append(tenure.thumbprints, strings.ToLower(certificate.Thumbprint))
 	}
 
-	return lacking
+	return exportErr
+}
+
+// computeDigest hashes all that a set would hold, so that Save can tell whether anything has changed.
+func computeDigest(set serverset.Set, secrets serverset.Secrets, contained containedPart) ([sha256.Size]byte, error) {
+	text, err := json.Marshal(struct {
+		Set     serverset.Set
+		Secrets serverset.Secrets
+		Inside  []serverset.Certificate
+	}{Set: set, Secrets: secrets, Inside: contained.certificates})
+	if err != nil {
+		return [sha256.Size]byte{}, err
+	}
+
+	return sha256.Sum256(text), nil
 }
 
 // forgetSetIfLost forgets the last set if the store no longer has it.
-func (t *tenure) forgetSetIfLost(ctx context.Context, in store.Store) {
+func (t *tenure) forgetSetIfLost(ctx context.Context, objectStore store.Store) {
 	if t.key == "" || t.checkedAt-t.seenAt < checkInterval {
 		return
 	}
 
-	if _, err := in.Stat(ctx, t.key); err == nil {
+	if _, err := objectStore.Stat(ctx, t.key); err == nil {
 		t.seenAt = t.checkedAt
 	} else if isLostObject(err) {
 		t.key = ""
@@ -213,42 +237,57 @@ func isLostObject(err error) bool {
 	return errors.Is(err, store.ErrNotFound) || store.ReasonOf(err) == store.ReasonArchived
 }
 
-// isCurrent reports whether archive, store and primary are still those of a turn, which can be nil.
+// isCurrent reports whether the archive, the credentials and the epoch are still those of the tenure, which can be nil.
 func (t *tenure) isCurrent(own spool.Own, epoch int64) bool {
-	return t != nil && t.archive.Info().ID == own.Policy.Archive && t.generation == own.Generation && t.epoch == epoch
-}
-
-// currentTenure begins a new turn when the archive, the store or the primary may have changed.
-func (s *Saver) currentTenure(ctx context.Context, own spool.Own) (*tenure, error) {
-	now, epoch := s.Clock.Now().Mono, s.deps.Epoch()
-	if t := s.tenure; t.isCurrent(own, epoch) && now-t.checkedAt < own.Policy.Tolerance() {
-		t.checkedAt = now
-		return t, nil
+	if t == nil {
+		return false
 	}
 
-	a, err := archive.Open(ctx, own.Store, own.Policy.Archive)
+	return t.archive.Info().ID == own.Policy.Archive && t.generation == own.Generation && t.epoch == epoch
+}
+
+// currentTenure returns the tenure. It begins a new one if the archive, the store or the primary may have changed,
+// which includes a long time without a call.
+func (s *Saver) currentTenure(ctx context.Context, own spool.Own) (*tenure, error) {
+	now := s.Clock.Now().Mono
+	epoch := s.deps.Epoch()
+
+	if s.tenure.isCurrent(own, epoch) && now-s.tenure.checkedAt < own.Policy.Tolerance() {
+		s.tenure.checkedAt = now
+		return s.tenure, nil
+	}
+
+	arch, err := archive.Open(ctx, own.Store, own.Policy.Archive)
 	if err != nil {
 		return nil, err
 	}
 
 	var data []byte
-	newest, err := a.ServerAt(ctx, time.Time{})
+
+	newest, err := arch.ServerAt(ctx, time.Time{})
 	if err == nil {
-		data, err = a.GetServer(ctx, newest)
+		data, err = arch.GetServer(ctx, newest)
 	}
 
 	if err != nil && !isLostObject(err) {
 		return nil, err
 	}
 
-	before, _ := serverset.Decode(data) // a missing or damaged set passes nothing on
-	s.tenure = &tenure{archive: a, generation: own.Generation, epoch: epoch, checkedAt: now, objects: before.Objects}
+	previous, _ := serverset.Decode(data) // A missing or damaged set passes nothing on.
+	s.tenure = &tenure{
+		archive:    arch,
+		generation: own.Generation,
+		epoch:      epoch,
+		checkedAt:  now,
+		objects:    previous.Objects,
+	}
 
 	return s.tenure, nil
 }
 
-// addOperatorFacts adds what SQL Server does not know.
-func (s *Saver) addOperatorFacts(set *serverset.Set, policy backup.Policy, before map[string]string) {
+// addOperatorFacts adds to a set what SQL Server does not know: the server's names, its policy, which object declares
+// each login, and which databases get no backups. previousObjects is the field Objects of the previous set.
+func (s *Saver) addOperatorFacts(set *serverset.Set, policy backup.Policy, previousObjects map[string]string) {
 	set.Group = s.Config.Group
 	set.Replica = s.Identity.Pod
 
@@ -259,16 +298,16 @@ func (s *Saver) addOperatorFacts(set *serverset.Set, policy backup.Policy, befor
 	}
 
 	set.Objects = map[string]string{}
-	for _, l := range slices.Concat(set.Logins, cmp.Or(set.Inside, &serverset.Inside{}).Logins) {
-		if name := cmp.Or(s.deps.ObjectOf(l.SID), before[l.SID]); name != "" {
-			set.Objects[l.SID] = name
+	for _, login := range slices.Concat(set.Logins, cmp.Or(set.Inside, &serverset.Inside{}).Logins) {
+		if name := cmp.Or(s.deps.ObjectOf(login.SID), previousObjects[login.SID]); name != "" {
+			set.Objects[login.SID] = name
 		}
 	}
 
 	restores := s.deps.Restores()
 	for i := range set.Databases {
-		d := &set.Databases[i]
-		d.Excluded = restores.Has(d.Name) ||
-			slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, d.Name) })
+		db := &set.Databases[i]
+		db.Excluded = restores.Has(db.Name) ||
+			slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, db.Name) })
 	}
 }
