@@ -3,7 +3,6 @@
 package backups
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -14,28 +13,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// certificateState is the watch over the certificates without which backups cannot be restored.
+// certificateState tracks the certificates without which backups cannot be restored.
 type certificateState struct {
 	saveCertificatesJob backgroundJob
-	// saveResults has, by thumbprint, why the archive lacks a certificate, or nil if it has it.
+	// saveResults has, by thumbprint, the result of the last attempt to save a certificate. nil means that the archive
+	// has the certificate.
 	saveResults map[string]error
-	// archived is what all server sets of the archive had when they were last read.
+	// archived has the certificates that the server sets of the archive held when they were last read.
 	archived archive.SavedCertificates
 
+	// inspectJob reads the server's certificates into onServer.
 	inspectJob backgroundJob
 	onServer   serverCertificates
-	// inspected has the thumbprints that the last run of inspect has asked for.
+	// inspected has the thumbprints that the last run of inspectJob asked for.
 	inspected []string
 	// droppedAt has, by thumbprint, when the server was first seen to lack a certificate that backups need.
 	droppedAt map[string]time.Time
 }
 
-// thumbprintsOf returns those that the sets need. A set can be nil.
-func thumbprintsOf(sets ...*chain.Set) (all []string) {
-	for _, s := range sets {
-		for _, t := range cmp.Or(s, &chain.Set{}).Certificates() {
-			if !slices.Contains(all, t) {
-				all = append(all, t)
+// thumbprintsOf returns the thumbprints of the certificates that the sets need, without duplicates. A set can be nil.
+func thumbprintsOf(sets ...*chain.Set) []string {
+	var all []string
+
+	for _, set := range sets {
+		if set == nil {
+			continue
+		}
+
+		for _, thumbprint := range set.Certificates() {
+			if !slices.Contains(all, thumbprint) {
+				all = append(all, thumbprint)
 			}
 		}
 	}
@@ -43,6 +50,7 @@ func thumbprintsOf(sets ...*chain.Set) (all []string) {
 	return all
 }
 
+// tailThumbprints returns the thumbprints of the certificates that the newest backups of the database need.
 func (db *database) tailThumbprints() []string {
 	if db.tail == nil || db.skipReason != "" {
 		return nil
@@ -51,7 +59,9 @@ func (db *database) tailThumbprints() []string {
 	return thumbprintsOf(db.tail.Full, db.tail.Differential, db.tail.Log)
 }
 
-// untriedCertificates returns the certificates that this server must save, and has not tried to.
+// untriedCertificates returns those of the needed certificates that this server must save and has not yet
+// tried to save.
+// It overwrites the slice needed.
 func (a *archiver) untriedCertificates(needed []string) []string {
 	return slices.DeleteFunc(needed, func(thumbprint string) bool {
 		_, tried := a.saveResults[thumbprint]
@@ -59,7 +69,9 @@ func (a *archiver) untriedCertificates(needed []string) []string {
 	})
 }
 
-// expectCertificates covers the backups that another run has taken.
+// expectCertificates records the certificates that the newest backups of a database need, and has new
+// ones saved at once.
+// This covers the backups that another run of an instance manager has taken.
 func (a *archiver) expectCertificates(db *database) {
 	for _, set := range []*chain.Set{db.tail.Full, db.tail.Differential, db.tail.Log} {
 		if set != nil {
@@ -72,7 +84,8 @@ func (a *archiver) expectCertificates(db *database) {
 	}
 }
 
-// saveCertificatesWork returns the work for a worker.
+// saveCertificatesWork returns the work, for a worker, that saves certificates in the archive and records the results.
+// The results are ignored if the recovery key has changed in the meantime.
 func (a *archiver) saveCertificatesWork(needed []string) func(context.Context) (then func()) {
 	if len(needed) == 0 {
 		return func(context.Context) func() { return func() {} }
@@ -91,13 +104,13 @@ func (a *archiver) saveCertificatesWork(needed []string) func(context.Context) (
 		}
 
 		// The advice for a failure, and the restorable time, depend on whether the server has the certificate.
-		inspected := func() {}
+		recordInspection := func() {}
 		if failed || anyIsNew {
-			inspected = inspect(ctx)
+			recordInspection = inspect(ctx)
 		}
 
 		return func() {
-			inspected()
+			recordInspection()
 
 			if a.saveResults == nil {
 				a.saveResults = map[string]error{}
@@ -110,6 +123,8 @@ func (a *archiver) saveCertificatesWork(needed []string) func(context.Context) (
 	}
 }
 
+// saveCertificatesIfDue saves the server's newest certificate and all that backups need. It does so every minute, and
+// at once when there is a new certificate.
 func (a *archiver) saveCertificatesIfDue() {
 	var needed []string
 	if newest := a.newestCertificate(); newest != "" {
@@ -132,28 +147,35 @@ func (a *archiver) saveCertificatesIfDue() {
 	}
 }
 
-func (a *archiver) certificateProblems() (problems []backup.Problem) {
+// certificateProblems returns the problems with certificates that backups need: those that the archive may lack, and
+// those that the server has dropped.
+func (a *archiver) certificateProblems() []backup.Problem {
+	var problems []backup.Problem
+
 	for _, db := range a.databases {
 		for _, thumbprint := range slices.DeleteFunc(db.neededCertificates(), a.isDropped) {
-			p := backup.Problem{
+			problem := backup.Problem{
 				Severity: backup.SeverityFailing,
 				Reason:   "CertificateNotSaved",
 				Database: db.Name,
 				Message:  "the backups of " + db.Name + " need the certificate with the thumbprint 0x" + thumbprint,
 				Remedy:   "until the archive has it, keep a copy of your own with BACKUP CERTIFICATE",
 			}
-			switch err := a.saveResults[thumbprint]; {
-			// with declared encryption the primary has them all
+			saveErr := a.saveResults[thumbprint]
+
+			switch {
 			case !a.ownsArchive() && !db.Grouped && a.newestCertificate() == "":
-				p.Severity = backup.SeverityNote
-				p.Message = p.Message + ", which is saved only if the primary has it too"
-			case a.ownsArchive() && err != nil:
-				p.Message += ", which is not saved in the archive: " + withRemedy(err).Error()
+				// Only the primary saves certificates. It is sure to have them all only if the spec
+				// declares encryption.
+				problem.Severity = backup.SeverityNote
+				problem.Message += ", which is saved only if the primary has it too"
+			case a.ownsArchive() && saveErr != nil:
+				problem.Message += ", which is not saved in the archive: " + withRemedy(saveErr).Error()
 			default:
 				continue
 			}
 
-			problems = append(problems, p)
+			problems = append(problems, problem)
 		}
 	}
 

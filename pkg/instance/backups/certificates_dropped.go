@@ -38,7 +38,7 @@ type serverCertificates struct {
 	tde map[string]string
 }
 
-// neededCertificates returns the thumbprints of those that the backups of all databases need.
+// neededCertificates returns the sorted thumbprints of the certificates that the backups of all databases need.
 func (a *archiver) neededCertificates() []string {
 	var needed []string
 	for _, db := range a.databases {
@@ -50,7 +50,7 @@ func (a *archiver) neededCertificates() []string {
 	return slices.Compact(needed)
 }
 
-// neededCertificates returns the thumbprints of those that any backup of the database in the archive needs.
+// neededCertificates returns the thumbprints of the certificates that any backup of the database in the archive needs.
 func (db *database) neededCertificates() []string {
 	if db.tail == nil || db.skipReason != "" {
 		return nil
@@ -59,7 +59,8 @@ func (db *database) neededCertificates() []string {
 	return db.certificateUses.Thumbprints()
 }
 
-// inspectCertificatesIfDue asks the server at intervals, and at once for a certificate that has become needed.
+// inspectCertificatesIfDue checks that the server still has the certificates that backups need. It does so at
+// intervals, and at once when the list of those has changed.
 func (a *archiver) inspectCertificatesIfDue() {
 	needed := a.neededCertificates()
 	if len(needed) == 0 {
@@ -76,8 +77,8 @@ func (a *archiver) inspectCertificatesIfDue() {
 	}
 }
 
-// inspectCertificatesWork returns work that asks the server for the needed certificates, and for some more. If it lacks
-// one, the work also finds out whether the archive has that.
+// inspectCertificatesWork returns the work, for a worker, that asks the server for the needed certificates and for
+// those in more. If the server lacks one, the work also reads which certificates the archive has.
 func (a *archiver) inspectCertificatesWork(more []string) func(context.Context) (then func()) {
 	asked := slices.Concat(a.neededCertificates(), more)
 	arch := a.archive
@@ -106,13 +107,15 @@ func (a *archiver) inspectCertificatesWork(more []string) func(context.Context) 
 	}
 }
 
+// readServerCertificates reads which of the asked thumbprints the server has, and which certificate protects each
+// database with TDE.
 func (a *archiver) readServerCertificates(ctx context.Context, asked []string) (serverCertificates, error) {
 	reading := serverCertificates{readAt: a.now(), held: map[string]bool{}, tde: map[string]string{}}
 
 	var results []mssql.Result
 
-	err := a.WithSysadmin(ctx, func(c mssql.Conn) (err error) {
-		results, err = c.Query(ctx, tsql.Keys())
+	err := a.WithSysadmin(ctx, func(conn mssql.Conn) (err error) {
+		results, err = conn.Query(ctx, tsql.Keys())
 		return err
 	})
 	if err != nil {
@@ -142,9 +145,10 @@ func (a *archiver) readServerCertificates(ctx context.Context, asked []string) (
 	return reading, nil
 }
 
+// recordServerCertificates keeps a reading of the server's certificates, and updates which of them count as dropped.
 func (a *archiver) recordServerCertificates(reading serverCertificates) {
 	if reading.readAt.Before(a.onServer.readAt) && !a.onServer.readAt.After(a.now()) {
-		return // a later reading has overtaken it
+		return // A later reading has overtaken this one, and the clock was not set back.
 	}
 
 	droppedAt := map[string]time.Time{}
@@ -156,7 +160,7 @@ func (a *archiver) recordServerCertificates(reading serverCertificates) {
 		case !held:
 			droppedAt[thumbprint] = cmp.Or(since, reading.readAt)
 		case wasDropped:
-			// It is back, so it is saved again.
+			// The certificate is back on the server, so it is saved again.
 			delete(a.saveResults, thumbprint)
 			a.saveCertificatesJob.next = 0
 		}
@@ -176,8 +180,8 @@ func (a *archiver) isDropped(thumbprint string) bool {
 	return dropped
 }
 
-// isUsable reports whether a restore on this server and a recovery from the archive are both known to have a
-// certificate. Only the primary saves certificates, so a secondary has a note about its own instead.
+// isUsable reports whether a certificate is known to be both on this server, for a restore, and in the archive, for a
+// recovery. On a secondary the first is enough: it saves no certificates, and certificateProblems adds a note instead.
 func (a *archiver) isUsable(thumbprint string) bool {
 	if !a.onServer.held[thumbprint] {
 		return false
@@ -190,7 +194,8 @@ func (a *archiver) isUsable(thumbprint string) bool {
 	return savedNow || savedBefore || !a.ownsArchive()
 }
 
-// judgeCertificates tells the rules what the certificates mean for each database.
+// judgeCertificates tells package rules, for each database, from when on its backups have usable certificates, and
+// whether it needs a new full backup because a certificate was replaced or dropped.
 func (a *archiver) judgeCertificates() {
 	for _, db := range a.databases {
 		verdict := rules.Certificates{OwesFull: a.wasRotated(db)}
@@ -229,15 +234,18 @@ func (a *archiver) wasRotated(db *database) bool {
 	return current.Replaces(rules.Protection{Encryptor: full.Encryptor, TDE: full.TDE})
 }
 
-// wasDroppedSinceFull is false for the certificate that is to encrypt new backups, because none can be taken then.
+// wasDroppedSinceFull reports whether the server has dropped a certificate since the database's newest
+// full backup began.
+// It is false for the certificate that encrypts new backups, because no new backup can be taken without that one.
 func (a *archiver) wasDroppedSinceFull(db *database, thumbprint string) bool {
 	encryptor, _ := a.currentEncryptor()
 
 	return db.tail.Full != nil && db.tail.Full.Start.Before(a.droppedAt[thumbprint]) && thumbprint != encryptor
 }
 
-// droppedCertificateProblems has one for each certificate that backups need and the server lacks. It is a failure
-// while the newest backups need the certificate, and a note until retention has deleted the older ones.
+// droppedCertificateProblems returns a problem for each certificate that backups need and the server
+// lacks. The problem is a failure while the newest backups need the certificate, and then a note until
+// retention has deleted the older ones.
 func (a *archiver) droppedCertificateProblems() []backup.Problem {
 	var problems []backup.Problem
 
@@ -271,8 +279,8 @@ func (a *archiver) droppedCertificateProblems() []backup.Problem {
 	return problems
 }
 
-// describeRestoreLimit ends a sentence with the time before which the user's databases need a
-// certificate, or returns "".
+// describeRestoreLimit returns the end of a message, which names the earliest time to which the user databases can be
+// restored without a certificate. It returns "" if there is no such limit.
 func (a *archiver) describeRestoreLimit(thumbprint string) string {
 	var limit time.Time
 
@@ -316,7 +324,8 @@ func (a *archiver) databasesThatNeed(thumbprint string) (newest, older []string)
 	return newest, older
 }
 
-// readCertificateUsesWork returns work that reads which certificates the whole history of a database needs.
+// readCertificateUsesWork returns the work, for a worker, that reads which certificates the whole history
+// of a database needs.
 func (a *archiver) readCertificateUsesWork(db *database) func(context.Context) (then func(), _ error) {
 	arch := a.archive
 	id := a.archiveIdentityOf(db)

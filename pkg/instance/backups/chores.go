@@ -20,19 +20,20 @@ const (
 	startupDelay = 10 * time.Minute
 )
 
-// backgroundJobs is the work beside the backups.
+// backgroundJobs is the state of the recurring work other than backups and uploads.
 type backgroundJobs struct {
-	// replicas has other software's backups. They were read after the survey foreignSurvey, and foreignPlanned is true
-	// once the plan has considered them.
+	// foreignJob reads the backups of other software from all replicas into factsOfReplicas.
 	foreignJob      backgroundJob
 	factsOfReplicas []replicaFacts
-	foreignSurvey   int
-	foreignScope    surveyScope
-	foreignAt       time.Duration
-	foreignPlanned  bool
+	// foreignSurvey and foreignScope are the number and the scope of the survey that preceded the last reading.
+	foreignSurvey int
+	foreignScope  surveyScope
+	// foreignAt is when that reading ended, and foreignPlanned is true once the plan has considered it.
+	foreignAt      time.Duration
+	foreignPlanned bool
 
 	traceFlagJob, historyJob, hooksJob, retentionJob, unrestoredJob backgroundJob
-	// traceFlagSetAtStart is the start of sqlservr that has the trace flag.
+	// traceFlagSetAtStart is the number of the start of sqlservr in which trace flag 3226 was set.
 	traceFlagSetAtStart int64
 	// deletedUntil is the end of the last slice of history that was deleted from msdb.
 	deletedUntil time.Time
@@ -43,19 +44,21 @@ type backgroundJobs struct {
 	storeRights
 }
 
-// hook is work that belongs to each round of full backups.
+// hook is work that another package has registered with [Scheduler.OnRound].
 type hook struct {
 	reason, what string
 	run          func(context.Context, spool.Own) error
 }
 
-// OnRound registers work for the instance manager of an instance or of the primary. It runs when that takes over, after
-// each round of full backups, and at each log interval. A failure is shown with the reason as "cannot WHAT: …", and is
-// tried again. Call OnRound before Rounds.
+// OnRound registers work for the instance manager of an instance or of the primary. The work runs when the server takes
+// over, after each round of full backups, and at each log interval. A failure is shown under the reason as
+// "cannot WHAT: …", and the work is tried again. Call OnRound before Loop.
 func (s *Scheduler) OnRound(reason, what string, run func(context.Context, spool.Own) error) {
 	s.hooks = append(s.hooks, hook{reason: reason, what: what, run: run})
 }
 
+// startBackgroundJobs starts the background jobs that are due. Most of them wait for a current survey, and do not start
+// during a shutdown or a change of the primary.
 func (a *archiver) startBackgroundJobs() {
 	a.checkRightsIfDue()
 
@@ -67,16 +70,7 @@ func (a *archiver) startBackgroundJobs() {
 		a.readForeign()
 	}
 
-	if starts := a.Starts.Load(); starts != a.traceFlagSetAtStart && a.isDue(&a.traceFlagJob) {
-		a.traceFlagSetAtStart = starts
-		a.startBackgroundJob(&a.traceFlagJob, 0, time.Hour, func(ctx context.Context) func() {
-			a.LogOnce("backups: trace flag 3226", a.WithSysadmin(ctx, func(c mssql.Conn) error {
-				return c.Exec(ctx, tsql.QuietBackups())
-			}))
-
-			return func() {}
-		})
-	}
+	a.setTraceFlagIfDue()
 
 	if a.historyJob.next == 0 {
 		a.historyJob.next = a.monotonicNow() + startupDelay
@@ -96,25 +90,51 @@ func (a *archiver) startBackgroundJobs() {
 	}
 }
 
+// setTraceFlagIfDue sets trace flag 3226 once after each start of sqlservr. The flag keeps successful
+// backups out of the error log.
+func (a *archiver) setTraceFlagIfDue() {
+	starts := a.Starts.Load()
+	if starts == a.traceFlagSetAtStart || !a.isDue(&a.traceFlagJob) {
+		return
+	}
+
+	a.traceFlagSetAtStart = starts
+	a.startBackgroundJob(&a.traceFlagJob, 0, time.Hour, func(ctx context.Context) func() {
+		err := a.WithSysadmin(ctx, func(conn mssql.Conn) error {
+			return conn.Exec(ctx, tsql.QuietBackups())
+		})
+		a.LogOnce("backups: trace flag 3226", err)
+
+		return func() {}
+	})
+}
+
+// runHooks runs the registered hooks when their interval has passed, or when a round of full backups has just ended.
 func (a *archiver) runHooks() {
-	roundEnded := a.fullTaken && len(a.wantedData) == 0 && a.dataJob() == nil && a.dataEntry() == nil
-	if len(a.hooks) == 0 || a.hooksJob.busy || (!roundEnded && !a.isDue(&a.hooksJob)) {
+	if len(a.hooks) == 0 || a.hooksJob.busy {
+		return
+	}
+
+	hasPendingDataBackup := len(a.wantedData) > 0 || a.dataJob() != nil || a.dataEntry() != nil
+	roundEnded := a.fullTaken && !hasPendingDataBackup
+	if !roundEnded && !a.isDue(&a.hooksJob) {
 		return
 	}
 
 	a.fullTaken = false
 	own := a.own
-	a.startBackgroundJob(&a.hooksJob, min(a.policy.LogInterval(), maxHookInterval), time.Hour,
-		func(ctx context.Context) func() {
-			failures := make([]error, len(a.hooks))
-			for i, h := range a.hooks {
-				failures[i] = h.run(ctx, own)
-			}
+	pause := min(a.policy.LogInterval(), maxHookInterval)
 
-			return func() {
-				for i, h := range a.hooks {
-					a.recordProblem(h.reason, backup.SeverityNote, "cannot "+h.what, "", failures[i])
-				}
+	a.startBackgroundJob(&a.hooksJob, pause, time.Hour, func(ctx context.Context) func() {
+		failures := make([]error, len(a.hooks))
+		for i, hook := range a.hooks {
+			failures[i] = hook.run(ctx, own)
+		}
+
+		return func() {
+			for i, hook := range a.hooks {
+				a.recordProblem(hook.reason, backup.SeverityNote, "cannot "+hook.what, "", failures[i])
 			}
-		})
+		}
+	})
 }

@@ -20,8 +20,8 @@ const (
 	reasonClock   = "ClockDiffers"
 )
 
-// serverClock returns the local time of a server whose clock was about so far ahead of UTC at a moment:
-// the named zone if that agrees.
+// serverClock returns the time zone of a server whose clock was about so far ahead of UTC at a moment. If the named
+// zone had that offset then, it returns that zone and true. Otherwise it returns a zone with the fixed offset.
 func serverClock(zoneName string, at time.Time, ahead time.Duration) (clock *time.Location, agrees bool) {
 	seconds := int(ahead.Round(offsetStep).Seconds())
 	if zone, err := cron.Zone(zoneName); err == nil {
@@ -33,7 +33,7 @@ func serverClock(zoneName string, at time.Time, ahead time.Duration) (clock *tim
 	return time.FixedZone("", seconds), false
 }
 
-// noteClock reports a clock that disagrees with the zone of the schedules.
+// noteClock records a problem if the clock of SQL Server disagrees with the time zone of the schedules.
 func (a *archiver) noteClock(found surveyResult) {
 	var differs error
 	if clock, agrees := serverClock(a.policy.Zone, found.at, found.utcOffset); !agrees && a.isManaged() {
@@ -46,17 +46,26 @@ func (a *archiver) noteClock(found surveyResult) {
 		"set spec.timezone to a zone with the offset that you want, or update the image", differs)
 }
 
-// notBefore returns the first moment from a time on at which the clocks of a zone show the digits of shown. If they do
-// not show them any more, it returns that time.
+// notBefore converts a local time to UTC. shown holds the digits that a clock in the zone showed, which are ambiguous
+// when daylight saving time ends. It returns the first matching moment that is not before from, or from
+// if there is none.
 func notBefore(from, shown time.Time, zone *time.Location) time.Time {
-	best := time.Time{}
+	var earliest time.Time
+
+	// The offsets of the day before and the day after cover both sides of a change of the clocks.
 	for _, near := range []time.Time{shown.Add(-24 * time.Hour), shown.Add(24 * time.Hour)} {
 		_, offset := near.In(zone).Zone()
-		at := shown.Add(-time.Duration(offset) * time.Second).UTC().Truncate(time.Millisecond)
-		if _, then := at.In(zone).Zone(); then == offset && !at.Before(from) && (best.IsZero() || at.Before(best)) {
-			best = at
+		candidate := shown.Add(-time.Duration(offset) * time.Second).UTC().Truncate(time.Millisecond)
+
+		_, offsetAtCandidate := candidate.In(zone).Zone()
+		if offsetAtCandidate != offset || candidate.Before(from) {
+			continue
+		}
+
+		if earliest.IsZero() || candidate.Before(earliest) {
+			earliest = candidate
 		}
 	}
 
-	return cmp.Or(best, from)
+	return cmp.Or(earliest, from)
 }

@@ -3,7 +3,6 @@
 package backups
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,46 +19,53 @@ import (
 
 const (
 	reasonConflict = "ArchiveConflict"
-	// writerSearchInterval is the pause between two searches for another writer. Each looks back twice as
-	// far, for late uploads.
+	// writerSearchInterval is the pause between two searches for another writer. Each search looks back two
+	// intervals, to cover late uploads.
 	writerSearchInterval = time.Hour
 )
 
-// writerSearch is the search for another cluster that writes to the archive (B2).
+// writerSearch is the state of the search for another cluster that writes to the archive. Only one server
+// may do so (B2).
 type writerSearch struct {
 	backgroundJob
-	// found is true if there is one, and epoch is the term in which it was found.
+	// found is true if another writer was found, and epoch is the epoch in which that happened.
 	found bool
 	epoch int64
 }
 
-// conflict outlives the archive in which it was found, so that people see why there is a new one.
+// conflict records that another writer was found. It outlives its archive, so that users see why there is a new one.
 type conflict struct {
 	at      time.Time
 	message string
 }
 
-func (c conflict) asProblem(now time.Time, active bool) (backup.Problem, bool) {
-	return backup.Problem{
+// asProblem returns the conflict as a problem, and whether to show it: while it is active, and for a day
+// after it was found.
+func (c conflict) asProblem(now time.Time, isActive bool) (backup.Problem, bool) {
+	problem := backup.Problem{
 		Severity: backup.SeverityConflict,
 		Reason:   reasonConflict,
 		Since:    c.at,
 		Message:  c.message,
 		Remedy: "if a copy of this cluster uses the same store, give it another prefix; " +
 			"the operator starts a new archive",
-	}, active || (!c.at.IsZero() && now.Sub(c.at) < daily)
+	}
+	isRecent := !c.at.IsZero() && now.Sub(c.at) < daily
+
+	return problem, isActive || isRecent
 }
 
 // otherWriterError is the error that names an object of another writer.
 type otherWriterError string
 
-func (i otherWriterError) Error() string { return string(i) }
+func (e otherWriterError) Error() string { return string(e) }
 
 var errNoAuthority = errors.New("this server cannot prove that it is still the primary")
 
 func (a *archiver) hasConflict() bool { return a.writerSearch.found }
 
-// endConflict lets a server that is no longer the primary upload what it has.
+// endConflict clears a conflict when the term in which it was found has ended. A server that is no longer the primary
+// can then upload what it has.
 func (a *archiver) endConflict() {
 	if a.writerSearch.found && a.writerSearch.epoch != a.serverState.primaryTerm.Epoch {
 		a.writerSearch.found = false
@@ -69,63 +75,75 @@ func (a *archiver) endConflict() {
 	}
 }
 
-// recordConflictCheck enters the result of work that has looked for another writer, and reports whether
-// that work has succeeded.
-func (a *archiver) recordConflictCheck(epoch int64, err error) bool {
-	other, found := errors.AsType[otherWriterError](err)
+// recordConflictCheck records the failure, if any, of work that has looked for another writer in an epoch. Finding one
+// stops all use of the store.
+func (a *archiver) recordConflictCheck(epoch int64, err error) {
+	evidence, foundWriter := errors.AsType[otherWriterError](err)
+
 	switch {
-	case found:
+	case foundWriter:
 		message := fmt.Sprintf("archive %s has backups of another history than this server's: %s",
-			a.policy.Archive, other)
-		a.writerSearch.found, a.writerSearch.epoch, a.conflict = true, epoch, conflict{at: a.now(), message: message}
+			a.policy.Archive, evidence)
+		a.writerSearch.found = true
+		a.writerSearch.epoch = epoch
+		a.conflict = conflict{at: a.now(), message: message}
 		a.storeFailure.Record(a.now(), reasonConflict, message, "wait for the operator to start a new archive")
-		a.Log.Warn("Another server writes to the archive", "archive", a.policy.Archive, "evidence", string(other))
+		a.Log.Warn("Another server writes to the archive", "archive", a.policy.Archive, "evidence", string(evidence))
 		a.failRequests(errors.New(message))
 	case errors.Is(err, errNoAuthority):
 		a.termUploadJob.next = a.monotonicNow() + shortPause
 	case err != nil:
 		a.recordStoreOutage("store", err)
 	}
-
-	return err == nil
 }
 
-// checkTerms fails if the archive contradicts a term. It does if another run had the same epoch, or one since the
-// previous epoch, as when a replaced primary returns in a group without a Lease. A later epoch contradicts only the
-// current term: it is then that of a clone.
-func (a *archiver) checkTerms(ctx context.Context, arch *archive.Archive, term chain.Term, current bool) error {
+// checkTerms returns an otherWriterError if a term in the archive contradicts the given one. isCurrent says whether the
+// given term is the one that this server is in now.
+func (a *archiver) checkTerms(ctx context.Context, arch *archive.Archive, term chain.Term, isCurrent bool) error {
 	if a.Omit.Has("B2") {
 		return nil
 	}
 
-	from := term.Epoch
+	firstEpoch := term.Epoch
 	if term.PreviousEpoch > 0 {
-		from = term.PreviousEpoch + 1
+		firstEpoch = term.PreviousEpoch + 1
 	}
 
-	terms, err := arch.Terms(ctx, from)
-	for _, t := range terms {
-		found := error(otherWriterError(fmt.Sprintf("%s was its primary in epoch %d", t.Replica, t.Epoch)))
-		switch {
-		case t.Run == term.Run, t.Run == "":
-		case t.Epoch <= term.Epoch:
-			return found
-		case current:
-			return cmp.Or(a.confirmAuthority(ctx, term.Epoch, true), found)
+	storedTerms, err := arch.Terms(ctx, firstEpoch)
+	for _, stored := range storedTerms {
+		if stored.Run == term.Run || stored.Run == "" {
+			continue
+		}
+
+		contradiction := otherWriterError(fmt.Sprintf("%s was its primary in epoch %d", stored.Replica, stored.Epoch))
+
+		// Another run had the same epoch, or one since the previous epoch. That happens when a replaced primary returns
+		// in a group without a Lease.
+		if stored.Epoch <= term.Epoch {
+			return contradiction
+		}
+
+		// A later epoch is normal after a past term. If this server is still the primary, it is the epoch of a clone.
+		if isCurrent {
+			if err := a.confirmAuthority(ctx, term.Epoch, acceptFailsafeProof); err != nil {
+				return err
+			}
+
+			return contradiction
 		}
 	}
 
 	return err
 }
 
-// withholdTerm keeps a past term that the archive contradicts, and its sets, out of the store. They stay in
-// the spool for people.
+// withholdTerm keeps the oldest pending term, which the archive contradicts, and its backups out of the store. The
+// backups stay in the spool, and a problem tells the user where. A term without backups is deleted.
 func (a *archiver) withholdTerm(term chain.Term, why error) {
 	a.pendingTerms = a.pendingTerms[1:]
 
-	n := len(a.entries)
+	countBefore := len(a.entries)
 	a.entries = slices.DeleteFunc(a.entries, func(e *entry) bool { return e.set.Epoch == term.Epoch && !e.busy })
-	if n == len(a.entries) {
+	if countBefore == len(a.entries) {
 		a.LogOnce("backups: deleting from the spool", a.site.Disk.Remove(a.termFile(term)))
 		return
 	}
@@ -135,70 +153,101 @@ func (a *archiver) withholdTerm(term chain.Term, why error) {
 		"they are in "+a.site.Disk.Path(a.folder)+"; copy them elsewhere if you need them, then delete them", why)
 }
 
-// needsNewArchive gives two primaries without a Lease some time, because the operator demotes one of them.
+// needsNewArchive reports whether a conflict requires the operator to start a new archive.
 func (a *archiver) needsNewArchive() bool {
-	return a.hasConflict() && (a.HasLease() || a.Config.Group == "" || a.now().Sub(a.conflict.at) >= startupDelay)
-}
-
-func (a *archiver) searchForOtherWriterIfDue() {
-	if a.writerSearch.next == 0 {
-		a.writerSearch.next = a.monotonicNow() + startupDelay
+	if !a.hasConflict() {
+		return false
 	}
 
-	if !a.ownsArchive() ||
-		!a.isStoreReady() ||
-		a.currentSurvey == 0 ||
-		!a.isDue(&a.writerSearch.backgroundJob) ||
-		a.Omit.Has("B2") {
+	// Without a Lease, the other writer can be a second primary of this group. The operator gets time to demote one.
+	mayHaveTwoPrimaries := !a.HasLease() && a.Config.Group != ""
+
+	return !mayHaveTwoPrimaries || a.now().Sub(a.conflict.at) >= startupDelay
+}
+
+// searchForOtherWriterIfDue looks, every hour, for objects that another server has recently written to
+// the archive (B2).
+func (a *archiver) searchForOtherWriterIfDue() {
+	search := &a.writerSearch.backgroundJob
+	if search.next == 0 {
+		search.next = a.monotonicNow() + startupDelay
+	}
+
+	canSearch := a.ownsArchive() && a.isStoreReady() && a.currentSurvey != 0
+	if !canSearch || !a.isDue(search) || a.Omit.Has("B2") {
 		return
 	}
 
-	arch, w := a.archive, archive.Writer{Run: a.Run.Nonce, Epoch: a.term.Epoch, Since: a.deps.LeaseState().StartedAt}
-	for _, t := range []time.Time{a.term.Since, a.now().Add(-2 * writerSearchInterval)} {
-		if t.After(w.Since) {
-			w.Since = t
+	arch := a.archive
+
+	// The search begins at the latest of three times: the start of this run, the start of the term, and
+	// two intervals ago.
+	self := archive.Writer{Run: a.Run.Nonce, Epoch: a.term.Epoch, Since: a.deps.LeaseState().StartedAt}
+	for _, since := range []time.Time{a.term.Since, a.now().Add(-2 * writerSearchInterval)} {
+		if since.After(self.Since) {
+			self.Since = since
 		}
 	}
 
 	for _, db := range a.databases {
 		if db.skipReason == "" && a.serverOf(db) == "" {
-			w.Databases = append(w.Databases, archive.Database{Name: db.Name, Family: db.Family})
+			self.Databases = append(self.Databases, archive.Database{Name: db.Name, Family: db.Family})
 		}
 	}
 
-	a.startBackgroundJob(&a.writerSearch.backgroundJob, writerSearchInterval, writerSearchInterval,
-		func(ctx context.Context) func() {
-			found, err := arch.Intruder(ctx, w)
-			if found != nil {
-				err = cmp.Or(a.confirmAuthority(ctx, w.Epoch, true), error(otherWriterError("it wrote "+found.Key)))
+	a.startBackgroundJob(search, writerSearchInterval, writerSearchInterval, func(ctx context.Context) func() {
+		object, err := arch.Intruder(ctx, self)
+		if object != nil {
+			err = a.confirmAuthority(ctx, self.Epoch, acceptFailsafeProof)
+			if err == nil {
+				err = otherWriterError("it wrote " + object.Key)
 			}
+		}
 
-			return func() { a.recordConflictCheck(w.Epoch, err) }
-		})
+		return func() { a.recordConflictCheck(self.Epoch, err) }
+	})
 }
 
-// confirmAuthority waits for a proof of authority in an epoch that was asked for after this call began. A successor's
-// objects look like those of another cluster, and only that proof tells them apart. failsafe says whether the word of
-// the other instance managers is enough.
-func (s *Scheduler) confirmAuthority(ctx context.Context, epoch int64, failsafe bool) error {
+// These are the values of the last parameter of confirmAuthority. A failsafe proof comes from the other instance
+// managers, not from the Lease.
+const (
+	acceptFailsafeProof = true
+	requireLeaseProof   = false
+)
+
+// confirmAuthority waits for a proof, newer than this call, that this server is still the primary in an epoch. It
+// returns errNoAuthority if none arrives. The objects of a successor look like those of another cluster, and only such
+// a proof tells them apart. A single instance needs no proof.
+func (s *Scheduler) confirmAuthority(ctx context.Context, epoch int64, acceptsFailsafe bool) error {
 	began := s.monotonicNow()
 	grant := backup.LeaseEpoch(epoch)
-	for s.Config.Group != "" {
-		state := s.deps.LeaseState()
 
-		v := s.View.Snapshot()
-		p := state.Proof
-		switch {
-		case v.LastRole != ag.RolePrimary,
-			s.HasLease() && state.GrantedEpoch != grant,
-			s.monotonicNow()-began > 2*state.Timing.A:
+	if s.Config.Group == "" {
+		return nil
+	}
+
+	for {
+		leaseState := s.deps.LeaseState()
+		facts := s.View.Snapshot()
+
+		hasLostRole := facts.LastRole != ag.RolePrimary || (s.HasLease() && leaseState.GrantedEpoch != grant)
+		if hasLostRole || s.monotonicNow()-began > 2*leaseState.Timing.A {
 			return errNoAuthority
-		case !s.HasLease() && v.LocalKnown, p.Valid && p.Epoch == grant && p.Sent >= began && (failsafe || !p.Failsafe):
+		}
+
+		// Without a Lease there is no better proof than the role that SQL Server reports.
+		if !s.HasLease() && facts.LocalKnown {
 			return nil
-		case !local.Sleep(ctx, busyTick):
+		}
+
+		proof := leaseState.Proof
+		isFresh := proof.Valid && proof.Epoch == grant && proof.Sent >= began
+		if isFresh && (acceptsFailsafe || !proof.Failsafe) {
+			return nil
+		}
+
+		if !local.Sleep(ctx, busyTick) {
 			return ctx.Err()
 		}
 	}
-
-	return nil
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 )
 
-// forgetGroupIfDeposed drops what only a primary backs up from an inventory that no survey can replace. Its last
-// state would otherwise stay in the report and the metrics. A primary that has only stopped keeps it, because nobody
-// else says that its backups are late.
+// forgetGroupIfDeposed removes the databases that only a primary backs up from the inventory of a former primary that
+// cannot be surveyed. Their last state would otherwise stay in the report and the metrics. A primary that has only
+// stopped keeps them, because no other replica reports that their backups are late.
 func (a *archiver) forgetGroupIfDeposed() {
 	if a.currentSurvey != 0 || !a.surveyedScope.primary || !slices.ContainsFunc(a.databases, (*database).needsPrimary) {
 		return
@@ -33,12 +33,14 @@ func (a *archiver) forgetGroupIfDeposed() {
 
 func (db *database) needsPrimary() bool { return db.Grouped || db.System }
 
+// isFencedOrDeposed reports whether the server is fenced, or is down while the Lease names another primary.
 func (a *archiver) isFencedOrDeposed() bool {
 	if a.View.Snapshot().Phase == local.PhaseFenced {
 		return true
 	}
 
 	record := a.deps.LeaseState().Record
+	hasOtherPrimary := record != nil && record.LastPrimary != "" && record.LastPrimary != a.Identity.Pod
 
-	return record != nil && record.LastPrimary != "" && record.LastPrimary != a.Identity.Pod && !a.serverState.serving
+	return hasOtherPrimary && !a.serverState.serving
 }

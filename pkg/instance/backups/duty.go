@@ -16,22 +16,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// archiver is the work under one mode, store and archive. Only the loop uses it, unless a method takes a context: those
-// run in workers and read nothing that changes.
+// archiver does the backup work for one combination of mode, store and archive. The Scheduler replaces it when one of
+// the three changes. Only the loop uses it, except that methods with a context run in workers and read no field that
+// changes.
 type archiver struct {
 	*Scheduler
 	ctx    context.Context
 	cancel context.CancelFunc
 	// pendingWorkers counts the workers whose result the loop has not seen yet.
 	pendingWorkers int
-	// policy is the newest one with this duty's mode, store and archive. folder is the archive's folder in the spool.
-	policy   backup.Policy
+	// policy is the newest policy that has this archiver's mode, store and archive.
+	policy backup.Policy
+	// folder is the archive's folder in the spool.
 	folder   string
 	schedule rules.Schedule
-	// needsReplan is true if the plan and the report are out of date, and plannedAt is when they were made.
+	// needsReplan is true if the plan and the report are out of date. plannedAt is when they were computed.
 	needsReplan bool
 	plannedAt   time.Duration
-	// problemsByReason are the problems that concern no single database, by reason.
+	// problemsByReason holds the problems that concern no single database.
 	problemsByReason map[string]backup.Problem
 
 	inventory
@@ -42,22 +44,22 @@ type archiver struct {
 	requests []*request
 }
 
-func newArchiver(ctx context.Context, k *Scheduler) *archiver {
-	d := &archiver{
-		Scheduler:        k,
-		policy:           k.policy,
-		folder:           path.Join(outFolder, k.policy.Archive),
+func newArchiver(ctx context.Context, scheduler *Scheduler) *archiver {
+	a := &archiver{
+		Scheduler:        scheduler,
+		policy:           scheduler.policy,
+		folder:           path.Join(outFolder, scheduler.policy.Archive),
 		problemsByReason: map[string]backup.Problem{},
 		needsReplan:      true,
 	}
-	d.ctx, d.cancel = context.WithCancel(ctx)
+	a.ctx, a.cancel = context.WithCancel(ctx)
 
-	return d
+	return a
 }
 
 func (a *archiver) isManaged() bool { return a.policy.Mode == backup.ModeManaged }
 
-// shutDown cancels all work. What is in the spool stays there.
+// shutDown cancels all work of the archiver and fails its requests. The files in the spool stay there.
 func (a *archiver) shutDown() {
 	a.cancel()
 	a.timeline.setArchive(nil)
@@ -65,31 +67,34 @@ func (a *archiver) shutDown() {
 	a.published.Store(&report{Summary: backup.Summary{Mode: a.Scheduler.policy.Mode, SpoolFiles: len(a.entries)}})
 }
 
-// applyPolicy takes over the settings that can change within a duty.
-func (a *archiver) applyPolicy(p backup.Policy) {
-	if !reflect.DeepEqual(p, a.policy) {
+// applyPolicy takes over the settings that can change without a new archiver.
+func (a *archiver) applyPolicy(policy backup.Policy) {
+	if !reflect.DeepEqual(policy, a.policy) {
 		a.surveyJob.next = 0
 	}
 
-	if first := a.schedule == (rules.Schedule{}); a.isManaged() && (first || a.surveyJob.next == 0) {
+	// A change of the policy has just made the survey due, so a due survey also renews the schedule.
+	hasNoSchedule := a.schedule == (rules.Schedule{})
+	if a.isManaged() && (hasNoSchedule || a.surveyJob.next == 0) {
 		var err error
-		a.schedule, err = rules.NewSchedule(p)
+		a.schedule, err = rules.NewSchedule(policy)
 		a.recordProblem("InvalidSchedule", backup.SeverityFailing, "cannot read the schedule of backups",
 			"correct spec.backup", err)
 	}
 
-	if p.Recipient != a.policy.Recipient { // the certificates must be saved for the new recovery key
+	// The certificates must be saved again for a new recovery key.
+	if policy.Recipient != a.policy.Recipient {
 		a.saveResults = nil
 		a.saveCertificatesJob.next = 0
 	}
 
-	a.policy = p
+	a.policy = policy
 	if a.isManaged() {
 		a.refreshCredentials()
 	}
 }
 
-// startDueWork starts the work that is due, and returns the pause before the next step.
+// startDueWork starts the work that is due, and returns the pause before the loop's next step.
 func (a *archiver) startDueWork() time.Duration {
 	if a.ctx.Err() != nil {
 		return busyTick
@@ -107,9 +112,12 @@ func (a *archiver) startDueWork() time.Duration {
 		a.recoverEntries()
 	}
 
-	// Both take time in proportion to the number of databases, and so does the number of events.
-	if n := len(a.databases); a.needsReplan && (n < manyDatabases || a.monotonicNow()-a.plannedAt >= shortPause) {
-		a.needsReplan, a.plannedAt = false, a.monotonicNow()
+	// Both the cost of a plan and the number of events that ask for one grow with the number of databases. A server
+	// with many databases therefore pauses between two plans.
+	hasFewDatabases := len(a.databases) < manyDatabases
+	if a.needsReplan && (hasFewDatabases || a.monotonicNow()-a.plannedAt >= shortPause) {
+		a.needsReplan = false
+		a.plannedAt = a.monotonicNow()
 		a.judgeCertificates()
 		a.planBackups()
 		a.publishReport()
@@ -131,8 +139,9 @@ func (a *archiver) startDueWork() time.Duration {
 
 const manyDatabases = 100
 
-// startWorker runs work in a worker. The loop then calls the function that work returns, unless the duty has ended.
-func (a *archiver) startWorker(limit time.Duration, work func(context.Context) (then func())) {
+// startWorker runs work in a new goroutine, with a timeout. The loop then calls the function that work returns, unless
+// the archiver was shut down in the meantime. Only that function may change the archiver's state.
+func (a *archiver) startWorker(timeout time.Duration, work func(context.Context) (then func())) {
 	a.pendingWorkers++
 	a.workerCount++
 	id := a.workerCount
@@ -140,7 +149,7 @@ func (a *archiver) startWorker(limit time.Duration, work func(context.Context) (
 	a.workers.Go(func() {
 		a.Stagger(id)
 
-		ctx, cancel := context.WithTimeout(a.ctx, limit)
+		ctx, cancel := context.WithTimeout(a.ctx, timeout)
 		defer cancel()
 		then := work(ctx)
 		a.postToLoop(func() {
@@ -153,44 +162,48 @@ func (a *archiver) startWorker(limit time.Duration, work func(context.Context) (
 	})
 }
 
-// backgroundJob is work of which one run is underway at a time.
+// backgroundJob is the state of recurring work that never runs twice at the same time.
 type backgroundJob struct {
 	busy bool
-	// next is the earliest time of its next run.
+	// next is the earliest monotonic time of the next run. Setting it to zero makes the job due at once.
 	next time.Duration
 }
 
-func (a *archiver) isDue(c *backgroundJob) bool { return !c.busy && a.monotonicNow() >= c.next }
+func (a *archiver) isDue(job *backgroundJob) bool { return !job.busy && a.monotonicNow() >= job.next }
 
-// startBackgroundJob runs a chore, and allows its next run after the pause, unless the result sets another time.
+// startBackgroundJob runs work in a worker, and marks the job as busy until the loop has the result. The job is due
+// again after the pause, unless the function that work returns sets another time.
 func (a *archiver) startBackgroundJob(
-	c *backgroundJob,
-	pause, limit time.Duration,
+	job *backgroundJob,
+	pause, timeout time.Duration,
 	work func(context.Context) (then func()),
 ) {
-	c.busy, c.next = true, a.monotonicNow()+pause
-	a.startWorker(limit, func(ctx context.Context) func() {
+	job.busy = true
+	job.next = a.monotonicNow() + pause
+
+	a.startWorker(timeout, func(ctx context.Context) func() {
 		then := work(ctx)
 
 		return func() {
-			c.busy = false
+			job.busy = false
 			then()
 		}
 	})
 }
 
-// recordProblem records the failure of work that concerns no single database, or its end if err is nil.
+// recordProblem records a problem that concerns no single database, with the message "WHAT: ERROR". If err is nil, it
+// clears the problem with that reason. A problem that persists keeps the time at which it began.
 func (a *archiver) recordProblem(reason string, severity backup.Severity, what, remedy string, err error) {
 	a.LogOnce("backups: "+reason, err)
 
-	old, known := a.problemsByReason[reason]
+	previous, existed := a.problemsByReason[reason]
 	if err == nil {
 		delete(a.problemsByReason, reason)
 		return
 	}
 
-	if !known {
-		old.Since = a.now()
+	if !existed {
+		previous.Since = a.now()
 	}
 
 	a.problemsByReason[reason] = backup.Problem{
@@ -198,19 +211,19 @@ func (a *archiver) recordProblem(reason string, severity backup.Severity, what, 
 		Reason:   reason,
 		Message:  what + ": " + err.Error(),
 		Remedy:   cmp.Or(store.RemedyOf(err), remedy),
-		Since:    old.Since,
+		Since:    previous.Since,
 	}
 }
 
-// currentSituation is the input of the rules.
+// currentSituation collects the facts about the server and the store that package rules decides on.
 func (a *archiver) currentSituation() rules.Situation {
-	room := a.space.Of(v1alpha1.VolumeBackup)
-	certificate, held := a.currentEncryptor()
+	spoolVolume := a.space.Of(v1alpha1.VolumeBackup)
+	certificate, awaitsCertificate := a.currentEncryptor()
 
 	return rules.Situation{
 		Free:       a.space.Of(v1alpha1.VolumeLog).Free,
-		SpoolFree:  room.Free,
-		SpoolTotal: room.Total,
+		SpoolFree:  spoolVolume.Free,
+		SpoolTotal: spoolVolume.Total,
 		Backlog:    a.logBacklog() > a.slots.Interval,
 		Conflict:   a.hasConflict(),
 		Now:        a.now(),
@@ -222,6 +235,6 @@ func (a *archiver) currentSituation() rules.Situation {
 		Forced:     a.lastForcedTerm,
 		Omits:      a.Omit.Has,
 		Encrypts:   certificate != "",
-		Held:       held,
+		Held:       awaitsCertificate,
 	}
 }

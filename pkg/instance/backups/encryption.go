@@ -19,31 +19,34 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// currentEncryptor returns the thumbprint of the certificate for new backups, or "". Until the operator names one, an
-// archive continues as it was, and a new one is held: it gets no backups.
-func (a *archiver) currentEncryptor() (thumbprint string, held bool) {
+// currentEncryptor returns the thumbprint of the certificate that encrypts new backups, or "" for none.
+//
+// The policy can ask for encryption before the operator has named a certificate. An archive with full backups then
+// continues as it was. For an archive without any, awaitsCertificate is true, and no backups are taken.
+func (a *archiver) currentEncryptor() (thumbprint string, awaitsCertificate bool) {
 	if !a.policy.Encrypt || a.policy.Encryptor != "" {
 		return strings.ToLower(a.policy.Encryptor), false
 	}
 
-	held = true
+	hasFullBackup := false
+
 	for _, db := range a.databases {
 		if db.tail != nil && db.tail.Full != nil {
 			thumbprint = cmp.Or(thumbprint, db.tail.Full.Encryptor)
-			held = false
+			hasFullBackup = true
 		}
 	}
 
-	return thumbprint, held
+	return thumbprint, !hasFullBackup
 }
 
-// awaitsEncryptionProblem is zero unless the archive is known to be held. One that was not read yet may
-// turn out to have backups.
-func (a *archiver) awaitsEncryptionProblem(s rules.Situation) backup.Problem {
-	unread := slices.ContainsFunc(a.active, func(db *rules.Database) bool {
+// awaitsEncryptionProblem returns the problem that no backups are taken until they can be encrypted, or the zero value.
+// It reports nothing while the archive is still being read, because that may turn out to have backups.
+func (a *archiver) awaitsEncryptionProblem(situation rules.Situation) backup.Problem {
+	hasUnreadDatabase := slices.ContainsFunc(a.active, func(db *rules.Database) bool {
 		return db.History == nil && db.State == ""
 	})
-	if !s.Held || (unread && !s.Store.Failing()) {
+	if !situation.Held || (hasUnreadDatabase && !situation.Store.Failing()) {
 		return backup.Problem{}
 	}
 
@@ -55,56 +58,74 @@ func (a *archiver) awaitsEncryptionProblem(s rules.Situation) backup.Problem {
 	}
 }
 
-// newestCertificate is saved before its first use.
+// newestCertificate returns the thumbprint of the newest certificate of the declared encryption, or "". That
+// certificate is saved in the archive before its first use.
 func (a *archiver) newestCertificate() string {
 	return strings.ToLower(cmp.Or(a.Keys(), &ag.Keys{}).Newest.Thumbprint)
 }
 
-func (a *archiver) encryptionReport(s rules.Situation) (e backup.Encryption) {
-	certificate, _ := a.currentEncryptor()
+// encryptionReport returns the state of backup encryption: how many databases still have an unencrypted newest full
+// backup, and whether the newest certificate is saved in the archive.
+func (a *archiver) encryptionReport(situation rules.Situation) backup.Encryption {
+	encryptor, _ := a.currentEncryptor()
+	result := backup.Encryption{Certificate: strings.ToUpper(encryptor), Held: situation.Held}
 
-	e.Certificate = strings.ToUpper(certificate)
-	e.Held = s.Held
 	for _, db := range a.active {
-		switch h := db.History; {
-		case !s.Encrypts || db.State != "":
-		case h == nil:
-			e.Plain++
-			e.Unread++
-		case !h.Empty() && !h.Full.Encrypted:
-			e.Plain++
+		if !situation.Encrypts || db.State != "" {
+			continue
+		}
 
-			if h.Full.Finish.After(e.NewestPlain) {
-				e.NewestPlain = h.Full.Finish
+		switch history := db.History; {
+		case history == nil:
+			result.Plain++
+			result.Unread++
+		case !history.Empty() && !history.Full.Encrypted:
+			result.Plain++
+
+			if history.Full.Finish.After(result.NewestPlain) {
+				result.NewestPlain = history.Full.Finish
 			}
 		}
 	}
 
 	newest := a.newestCertificate()
-	switch err, tried := a.saveResults[newest]; {
-	case newest == "" || !a.ownsArchive():
-	case tried && err == nil:
-		e.Saved = strings.ToUpper(newest)
-		e.Recipient = a.policy.Recipient
-	case tried:
-		e.Unsaved = withRemedy(err).Error()
-	case s.Store.Failing():
-		e.Unsaved = s.Store.Message
+	if newest == "" || !a.ownsArchive() {
+		return result
 	}
 
-	return e
+	switch err, tried := a.saveResults[newest]; {
+	case tried && err == nil:
+		result.Saved = strings.ToUpper(newest)
+		result.Recipient = a.policy.Recipient
+	case tried:
+		result.Unsaved = withRemedy(err).Error()
+	case situation.Store.Failing():
+		result.Unsaved = situation.Store.Message
+	}
+
+	return result
 }
 
-// OwesFullWithTDE reports, from memory, whether the store may have a full backup of a database, and none
-// from after TDE has encrypted it.
+// OwesFullWithTDE reports, from memory, whether a database needs a new full backup because its newest one in the store
+// may be from before TDE encrypted it. In doubt, it does.
 func (s *Scheduler) OwesFullWithTDE(database string) bool {
-	r := cmp.Or(s.published.Load(), &report{Summary: backup.Summary{Mode: backup.ModeManaged}})
-	i := slices.IndexFunc(r.databases, func(db databaseReport) bool { return db.name == database })
-	if r.Mode != backup.ModeManaged || i < 0 {
-		return r.Mode == backup.ModeManaged && !cmp.Or(s.Summary(), &r.Summary).Known
+	published := s.published.Load()
+	if published == nil {
+		published = &report{Summary: backup.Summary{Mode: backup.ModeManaged}}
 	}
 
-	return !r.databases[i].fullHasTDE
+	if published.Mode != backup.ModeManaged {
+		return false
+	}
+
+	i := slices.IndexFunc(published.databases, func(db databaseReport) bool { return db.name == database })
+	if i < 0 {
+		// A database that a complete report leaves out gets no backups.
+		summary := cmp.Or(s.Summary(), &published.Summary)
+		return !summary.Known
+	}
+
+	return !published.databases[i].fullHasTDE
 }
 
 // HasFullWithoutTDE reports, from memory, whether the newest full backup of a database is known to be from before TDE.
@@ -114,37 +135,45 @@ func (s *Scheduler) HasFullWithoutTDE(database string) bool {
 	})
 }
 
-// readEncryption adds the certificate of TDE to the draft, and finds the name of the one for the backup itself.
-func (a *archiver) readEncryption(ctx context.Context, c mssql.Conn, j *job) error {
-	if j.facts.Encrypted || (j.mayHaveNewKey && !j.facts.System) {
-		keys, err := queryRows(ctx, c, tsql.EncryptorOf(j.facts.Name))
-		if a.LogOnce("backups: certificates of TDE", err); err != nil && j.Why == rules.Encryption {
-			return err // the backup would not count, and be taken again at once
+// readEncryption adds the certificate of TDE to the job's draft manifest, and looks up the name of the certificate that
+// encrypts the backup itself. It fails if the server lacks the latter.
+func (a *archiver) readEncryption(ctx context.Context, conn mssql.Conn, job *job) error {
+	if job.facts.Encrypted || (job.mayHaveNewKey && !job.facts.System) {
+		keys, err := queryRows(ctx, conn, tsql.EncryptorOf(job.facts.Name))
+		a.LogOnce("backups: certificates of TDE", err)
+
+		// A backup that is taken because of TDE would not count without the certificate, and would be repeated at once.
+		if err != nil && job.Why == rules.Encryption {
+			return err
 		}
 
 		if len(keys) > 0 {
-			j.set.TDE = hex.EncodeToString(keys[0].Bytes(tsql.CertificateThumbprint))
-			j.set.PartlyTDE = keys[0].Int(tsql.EncryptionState) != objectsync.Encrypted
+			job.set.TDE = hex.EncodeToString(keys[0].Bytes(tsql.CertificateThumbprint))
+			job.set.PartlyTDE = keys[0].Int(tsql.EncryptionState) != objectsync.Encrypted
 		}
 	}
 
-	if j.set.Encryptor == "" {
+	if job.set.Encryptor == "" {
 		return nil
 	}
 
-	certificates, err := queryRows(ctx, c, tsql.KeyedCertificates())
+	certificates, err := queryRows(ctx, conn, tsql.KeyedCertificates())
 	for _, row := range certificates {
-		if hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)) == j.set.Encryptor {
-			j.certificate = row.Text(tsql.CertificateName)
+		if hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)) == job.set.Encryptor {
+			job.certificate = row.Text(tsql.CertificateName)
 			return nil
 		}
 	}
 
-	return cmp.Or(err, error(&explainedError{
+	if err != nil {
+		return err
+	}
+
+	return &explainedError{
 		reason: rules.ReasonBackupFailed,
 		message: fmt.Sprintf("%s cannot be encrypted: %s lacks the certificate 0x%s",
-			j, a.Identity.Pod, strings.ToUpper(j.set.Encryptor)),
+			job, a.Identity.Pod, strings.ToUpper(job.set.Encryptor)),
 		remedy: "if no other replica has it, create a new one: " +
 			advice.For(a.Config.Namespace, a.Config.Name).RotateEncryption(),
-	}))
+	}
 }

@@ -23,12 +23,12 @@ const (
 	foreignInterval = 15 * time.Minute
 	// peerTimeout limits one request to another instance manager, which queries its server.
 	peerTimeout = 4 * time.Second
-	// maxDetails is how many entries of an answer name login and file, so that its size stays within the
+	// maxDetails is how many entries of a response name login and file, so that its size stays within the
 	// protocol's limit.
 	maxDetails = 50
 )
 
-// replicaFacts is the last answer of one replica.
+// replicaFacts is what one replica last reported about its databases and about other software's backups of them.
 type replicaFacts struct {
 	managerapi.BackupFacts
 	replica string
@@ -37,33 +37,34 @@ type replicaFacts struct {
 
 // Facts reports this server's databases and other software's backups of them.
 func (s *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, err error) {
-	identity := func(row mssql.Row) ag.DatabaseIdentity {
+	identityOf := func(row mssql.Row) ag.DatabaseIdentity {
 		return ag.DatabaseIdentity{Name: row.Text("name"), Family: backupheader.GUID(row, "family")}
 	}
-	err = s.WithSysadmin(ctx, func(c mssql.Conn) error {
-		databases, err := queryRows(ctx, c, tsql.UserDatabases())
+	err = s.WithSysadmin(ctx, func(conn mssql.Conn) error {
+		databases, err := queryRows(ctx, conn, tsql.UserDatabases())
 		if err != nil {
 			return err
 		}
 
 		for _, row := range databases {
-			facts.Databases = append(facts.Databases, identity(row))
+			facts.Databases = append(facts.Databases, identityOf(row))
 		}
 
-		backups, err := queryRows(ctx, c, tsql.ForeignBackups(local.ManagerLogin))
+		backups, err := queryRows(ctx, conn, tsql.ForeignBackups(local.ManagerLogin))
 		for i, row := range backups {
-			f := managerapi.ForeignBackups{
-				DatabaseIdentity: identity(row),
+			foreign := managerapi.ForeignBackups{
+				DatabaseIdentity: identityOf(row),
 				Log:              row.Text("type") == "L",
 				Count:            int(row.Int("backups")),
 				OldestSeconds:    max(0, row.Int("oldest")),
 				NewestSeconds:    max(0, row.Int("newest")),
 			}
 			if i < maxDetails {
-				f.Login, f.File = row.Text("user_name"), row.Text("device")
+				foreign.Login = row.Text("user_name")
+				foreign.File = row.Text("device")
 			}
 
-			facts.Foreign = append(facts.Foreign, f)
+			facts.Foreign = append(facts.Foreign, foreign)
 		}
 
 		return err
@@ -72,109 +73,130 @@ func (s *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, er
 	return facts, err
 }
 
-// askReplicas returns the facts of this server and, if all is true, those of the other replicas that answer.
-func (s *Scheduler) askReplicas(ctx context.Context, all bool) (answers []replicaFacts, silent []string, own error) {
-	at := s.now()
-	facts, own := s.Facts(ctx)
-	if own == nil {
-		answers = append(answers, replicaFacts{BackupFacts: facts, replica: s.Identity.Pod, at: at})
+// askReplicas returns the facts of this server and, if includePeers is true, those of the other replicas. unreachable
+// names the other replicas that did not respond, and ownErr is the failure to read this server.
+func (s *Scheduler) askReplicas(
+	ctx context.Context,
+	includePeers bool,
+) (responses []replicaFacts, unreachable []string, ownErr error) {
+	askedAt := s.now()
+
+	ownFacts, ownErr := s.Facts(ctx)
+	if ownErr == nil {
+		responses = append(responses, replicaFacts{BackupFacts: ownFacts, replica: s.Identity.Pod, at: askedAt})
 	}
 
-	for _, r := range s.Replicas() {
-		if !all || r.Name == s.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
+	for _, replica := range s.Replicas() {
+		if !includePeers || replica.Name == s.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 
 		ctx, cancel := context.WithTimeout(ctx, peerTimeout)
-		facts, err := s.Peers.BackupFacts(ctx, s.Peer(r.Name))
+		facts, err := s.Peers.BackupFacts(ctx, s.Peer(replica.Name))
 		cancel()
 
 		if err != nil {
-			silent = append(silent, r.Name)
+			unreachable = append(unreachable, replica.Name)
 		} else {
-			answers = append(answers, replicaFacts{BackupFacts: facts, replica: r.Name, at: at})
+			responses = append(responses, replicaFacts{BackupFacts: facts, replica: replica.Name, at: askedAt})
 		}
 	}
 
-	return answers, silent, own
+	return responses, unreachable, ownErr
 }
 
-// ensureForeignIsCurrent reports whether the knowledge about other software's backups is new enough for a backup
-// (B7), and asks if it is not.
+// ensureForeignIsCurrent reports whether other software's backups were read recently enough for a backup to begin, and
+// the plan has considered them. If the reading is too old, it starts a new one. The operator's backups must not break
+// the backup chain of other software (B7).
 func (a *archiver) ensureForeignIsCurrent(db *database, kind chain.Kind) bool {
-	known := a.foreignSurvey >= a.currentSurvey || (!db.Surprised() && a.foreignSurvey > 0)
-	if kind != chain.Log {
-		known = a.foreignSurvey > 0 &&
-			a.foreignScope == a.surveyedScope &&
-			a.monotonicNow()-a.foreignAt < rules.ForeignAge
+	wasEverRead := a.foreignSurvey > 0
+
+	var isCurrent bool
+	if kind == chain.Log {
+		// Any earlier reading will do, unless the database shows a log backup that this server did not take.
+		wasReadSinceSurvey := a.foreignSurvey >= a.currentSurvey
+		isCurrent = wasReadSinceSurvey || (!db.Surprised() && wasEverRead)
+	} else {
+		isCurrent = wasEverRead && a.foreignScope == a.surveyedScope && a.monotonicNow()-a.foreignAt < rules.ForeignAge
 	}
 
-	if !known {
+	if !isCurrent {
 		a.readForeign()
 	}
 
-	return known && a.foreignPlanned
+	return isCurrent && a.foreignPlanned
 }
 
-// readForeign asks all replicas. One that is silent counts with its last answer: no backup waits for it.
+// readForeign reads other software's backups in a worker: on the primary from all replicas, and otherwise from this
+// server. A replica that is unreachable counts with its last response, so that no backup waits for it.
 func (a *archiver) readForeign() {
 	if a.foreignJob.busy {
 		return
 	}
 
-	seen := a.currentSurvey
-	as := a.surveyedScope
+	survey := a.currentSurvey
+	scope := a.surveyedScope
+
 	a.startBackgroundJob(&a.foreignJob, foreignInterval, 3*statementTimeout, func(ctx context.Context) func() {
-		answers, _, err := a.askReplicas(ctx, as.primary)
+		responses, _, err := a.askReplicas(ctx, scope.primary)
 
 		return func() {
 			a.recordProblem("HistoryUnreadable", backup.SeverityNote,
-				"cannot check msdb for the backups of other software",
-				"", err)
+				"cannot check msdb for the backups of other software", "", err)
 
-			for _, old := range a.factsOfReplicas {
-				if !slices.ContainsFunc(answers, func(arch replicaFacts) bool { return arch.replica == old.replica }) {
-					answers = append(answers, old)
+			for _, previous := range a.factsOfReplicas {
+				if !slices.ContainsFunc(responses, func(r replicaFacts) bool { return r.replica == previous.replica }) {
+					responses = append(responses, previous)
 				}
 			}
 
-			for i := range answers {
-				answers[i].Databases = nil
+			// Only retention needs the lists of databases, and it asks for them itself.
+			for i := range responses {
+				responses[i].Databases = nil
 			}
 
-			a.factsOfReplicas, a.foreignSurvey, a.foreignScope, a.foreignAt, a.foreignPlanned = answers, seen, as,
-				a.monotonicNow(), false
+			a.factsOfReplicas = responses
+			a.foreignSurvey = survey
+			a.foreignScope = scope
+			a.foreignAt = a.monotonicNow()
+			a.foreignPlanned = false
 			a.assignForeignBackups()
 		}
 	})
 }
 
+// assignForeignBackups sets, for each database, the backups that other software has taken of it on any replica.
 func (a *archiver) assignForeignBackups() {
 	for _, db := range a.databases {
 		db.Foreign = rules.Foreign{}
 	}
 
-	for _, r := range a.factsOfReplicas {
-		for _, f := range r.Foreign {
-			db := a.byName[f.Name]
-			kind := chain.Differential
+	for _, facts := range a.factsOfReplicas {
+		timeOf := func(secondsAgo int64) time.Time { return facts.at.Add(-time.Duration(secondsAgo) * time.Second) }
 
-			if db == nil || db.Family != f.Family || (!db.Grouped && r.replica != a.Identity.Pod) {
+		for _, foreign := range facts.Foreign {
+			db := a.byName[foreign.Name]
+			if db == nil || db.Family != foreign.Family {
 				continue
 			}
 
-			if f.Log {
+			// Outside the group, a database of the same name on another replica is a different database.
+			if !db.Grouped && facts.replica != a.Identity.Pod {
+				continue
+			}
+
+			kind := chain.Differential
+			if foreign.Log {
 				kind = chain.Log
 			}
 
-			ago := func(seconds int64) time.Time { return r.at.Add(-time.Duration(seconds) * time.Second) }
 			db.Foreign.Add(kind, rules.Series{
-				Count:   f.Count,
-				Oldest:  ago(f.OldestSeconds),
-				Newest:  ago(f.NewestSeconds),
-				Login:   f.Login,
-				File:    f.File,
-				Replica: r.replica,
+				Count:   foreign.Count,
+				Oldest:  timeOf(foreign.OldestSeconds),
+				Newest:  timeOf(foreign.NewestSeconds),
+				Login:   foreign.Login,
+				File:    foreign.File,
+				Replica: facts.replica,
 			})
 		}
 	}

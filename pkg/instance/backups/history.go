@@ -12,27 +12,34 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// historyDays is how long msdb keeps its history. B7 needs 14 days, and the condition DatabasesBackedUp 8.
+// historyDays is how long msdb keeps its backup history. Detecting the backups of other software needs 14 days (B7),
+// and the condition DatabasesBackedUp needs 8.
 const historyDays = 36
 
-// deleteHistory deletes the oldest hour of msdb's expired history. While more is left, it works for half of the time.
+// deleteHistory deletes the oldest hour of the expired backup history in msdb. It runs daily, and more often while
+// expired rows remain.
 func (a *archiver) deleteHistory() {
 	began := a.monotonicNow()
 	a.startBackgroundJob(&a.historyJob, daily, time.Hour, func(ctx context.Context) func() {
-		var more []mssql.Row
-		err := a.WithSysadmin(ctx, func(c mssql.Conn) (err error) {
-			more, err = mssql.Rows(c.Query(ctx, tsql.DeleteBackupHistory(historyDays)))
+		var rows []mssql.Row
+
+		err := a.WithSysadmin(ctx, func(conn mssql.Conn) (err error) {
+			rows, err = mssql.Rows(conn.Query(ctx, tsql.DeleteBackupHistory(historyDays)))
 			return err
 		})
 
 		return func() {
-			if len(more) > 0 {
-				until := more[0].Time(tsql.BackupFinish)
+			if mayHaveMore := len(rows) > 0; mayHaveMore {
+				until := rows[0].Time(tsql.BackupFinish)
 				if until.Equal(a.deletedUntil) {
 					err = errors.New("sp_delete_backuphistory has left the oldest rows")
 				}
 
-				a.deletedUntil, a.historyJob.next = until, 2*a.monotonicNow()-began
+				a.deletedUntil = until
+
+				// Pause for as long as this run took, so that msdb is busy for only half of the time.
+				now := a.monotonicNow()
+				a.historyJob.next = now + (now - began)
 			}
 
 			if err != nil {

@@ -16,32 +16,34 @@ import (
 )
 
 const (
-	// logBackupTimeout and dataBackupTimeout end a backup that hangs.
+	// logBackupTimeout and dataBackupTimeout cancel a backup that hangs.
 	logBackupTimeout  = 12 * time.Hour
 	dataBackupTimeout = 72 * time.Hour
 )
 
-// jobQueue holds the backups that run, and those that wait.
+// jobQueue holds the backups that are running and those that are due.
 type jobQueue struct {
 	jobs []*job
-	// wanted are the scheduled backups, the most urgent first.
+	// wantedLogs and wantedData are the scheduled backups that are due, the most urgent first. A data backup is a full
+	// or a differential one.
 	wantedLogs, wantedData []rules.Choice
 }
 
-// job is one BACKUP statement.
+// job is one running BACKUP statement.
 type job struct {
 	rules.Choice
 	db *database
-	// facts are those on which it was chosen.
+	// facts is the state of the database when the backup was chosen.
 	facts rules.Facts
 	// set is the manifest as far as it is known before the statement.
 	set   chain.Set
 	epoch int64
-	// mayHaveNewKey is true if the database may have got an encryption key since the survey. certificate names
-	// the one for the backup.
+	// mayHaveNewKey is true if the database may have received an encryption key since the survey.
 	mayHaveNewKey bool
-	certificate   string
+	// certificate is the name of the certificate that encrypts the backup.
+	certificate string
 	spaceBudget
+	// request is nil for a scheduled backup.
 	request *request
 	began   time.Duration
 	percent int
@@ -50,17 +52,18 @@ type job struct {
 
 func (j *job) String() string { return "the " + kindLabel(j.Kind) + " backup of " + j.facts.Name }
 
-// planBackups chooses the scheduled backups. It passes over a database whose facts are older than its last backup.
+// planBackups lists the scheduled backups that are due. It skips a database that has not been surveyed since its last
+// backup.
 func (a *archiver) planBackups() {
 	a.wantedLogs = nil
-
 	a.wantedData = nil
 	a.foreignPlanned = true
+
 	if a.currentSurvey == 0 || a.policy.Mode == backup.ModeExternal {
 		return
 	}
 
-	s := a.currentSituation()
+	situation := a.currentSituation()
 	a.markDataBackupsUnderway()
 
 	for _, db := range a.databases {
@@ -69,47 +72,62 @@ func (a *archiver) planBackups() {
 		}
 
 		db.DeclaredTDE = a.DeclaredTDE(db.Name)
-		if c, ok := db.NextLogBackup(s); ok && a.currentSurvey >= db.nextLogFromSurvey && !a.wouldDisturbCopies(c) {
-			a.wantedLogs = append(a.wantedLogs, c)
+
+		logBackup, logIsDue := db.NextLogBackup(situation)
+		if logIsDue && a.currentSurvey >= db.nextLogFromSurvey && !a.wouldDisturbCopies(logBackup) {
+			a.wantedLogs = append(a.wantedLogs, logBackup)
 		}
 
-		if c, ok := db.NextDataBackup(s); ok && a.currentSurvey >= db.nextDataFromSurvey && !a.wouldDisturbCopies(c) {
-			a.wantedData = append(a.wantedData, c)
-		} else if f := &db.DataFailure; !ok && f.Reason == rules.ReasonCanceled && !f.Waits(s.Now) && !db.DataUnderway {
-			*f = rules.Failure{} // it is not needed any more
+		dataBackup, dataIsDue := db.NextDataBackup(situation)
+		if dataIsDue && a.currentSurvey >= db.nextDataFromSurvey && !a.wouldDisturbCopies(dataBackup) {
+			a.wantedData = append(a.wantedData, dataBackup)
+		}
+
+		// A canceled backup stops counting as a failure once it is no longer needed.
+		needsNoDataBackup := !dataIsDue && !db.DataUnderway
+		if needsNoDataBackup && db.DataFailure.Reason == rules.ReasonCanceled && !db.DataFailure.Waits(situation.Now) {
+			db.DataFailure = rules.Failure{}
 		}
 	}
 
-	rules.Order(a.wantedLogs, s.Free)
-	rules.Order(a.wantedData, s.Free)
+	rules.Order(a.wantedLogs, situation.Free)
+	rules.Order(a.wantedData, situation.Free)
 }
 
-// wouldDisturbCopies reports whether a scheduled backup must wait for the secondaries that restore its
-// database. After a newer data backup they would start again, and a log backup in the group takes log
-// that one still needs to join (1478).
-func (a *archiver) wouldDisturbCopies(c rules.Choice) bool {
-	return c.Why == rules.Scheduled &&
-		(c.Kind == chain.Log) == c.Database.Grouped &&
-		a.Copying != nil &&
-		a.Copying(c.Database.Name)
+// wouldDisturbCopies reports whether a scheduled backup must wait for the secondaries that are restoring its database.
+func (a *archiver) wouldDisturbCopies(choice rules.Choice) bool {
+	if choice.Why != rules.Scheduled || a.Copying == nil {
+		return false
+	}
+
+	isLog := choice.Kind == chain.Log
+	// Before the database joins the group, a newer data backup makes the secondaries start again.
+	restartsCopies := !isLog && !choice.Database.Grouped
+	// In the group, a log backup takes away log that a copy still needs in order to join (Msg 1478).
+	takesNeededLog := isLog && choice.Database.Grouped
+
+	return (restartsCopies || takesNeededLog) && a.Copying(choice.Database.Name)
 }
 
+// markDataBackupsUnderway sets DataUnderway for each database whose full or differential backup is running or is still
+// in the spool.
 func (a *archiver) markDataBackupsUnderway() {
 	for _, db := range a.databases {
 		db.DataUnderway = false
 	}
 
-	for _, j := range a.jobs {
-		j.db.DataUnderway = j.db.DataUnderway || j.Kind != chain.Log
+	for _, job := range a.jobs {
+		job.db.DataUnderway = job.db.DataUnderway || job.Kind != chain.Log
 	}
 
-	for _, e := range a.entries {
-		if db := a.databaseOf(e.set); db != nil && e.set.Kind != chain.Log {
+	for _, entry := range a.entries {
+		if db := a.databaseOf(entry.set); db != nil && entry.set.Kind != chain.Log {
 			db.DataUnderway = true
 		}
 	}
 }
 
+// dataJob returns the oldest running full or differential backup, or nil.
 func (a *archiver) dataJob() *job {
 	if i := slices.IndexFunc(a.jobs, func(j *job) bool { return j.Kind != chain.Log }); i >= 0 {
 		return a.jobs[i]
@@ -118,109 +136,160 @@ func (a *archiver) dataJob() *job {
 	return nil
 }
 
-// beginJobs fills the lanes: requests first.
+// beginJobs starts as many backups as there is capacity for: first the requested ones, then the scheduled ones.
 func (a *archiver) beginJobs() {
 	if a.currentSurvey == 0 || !a.scanned {
 		return
 	}
 
 	a.beginRequests()
-
-	for _, wanted := range []*[]rules.Choice{&a.wantedLogs, &a.wantedData} {
-		for i := 0; i < len(*wanted) && a.hasCapacityFor((*wanted)[i].Kind, 0); {
-			if c := (*wanted)[i]; a.hasCapacityFor(c.Kind, c.Database.DataBytes) && a.tryBeginJob(c, nil) {
-				*wanted = slices.Delete(*wanted, i, i+1)
-			} else {
-				i++
-			}
-		}
-	}
+	a.wantedLogs = a.beginScheduled(a.wantedLogs)
+	a.wantedData = a.beginScheduled(a.wantedData)
 }
 
-// tryBeginJob starts a backup, unless it has to wait.
-func (a *archiver) tryBeginJob(c rules.Choice, r *request) bool {
-	db := a.byName[c.Database.Name]
+// beginScheduled starts those of the wanted backups that can begin now, and returns the others.
+func (a *archiver) beginScheduled(wanted []rules.Choice) []rules.Choice {
+	for i := 0; i < len(wanted); {
+		choice := wanted[i]
 
-	isLog := c.Kind == chain.Log
-	certificate, held := a.currentEncryptor()
-	switch {
-	case db == nil || &db.Database != c.Database,
-		!a.mayBegin(c.Kind, db.Grouped),
-		held && (!isLog || r != nil || !db.NeedsNoLog()):
+		// If not even an empty database fits, none of the remaining ones does.
+		if !a.hasCapacityFor(choice.Kind, 0) {
+			break
+		}
+
+		if a.hasCapacityFor(choice.Kind, choice.Database.DataBytes) && a.tryBeginJob(choice, nil) {
+			wanted = slices.Delete(wanted, i, i+1)
+		} else {
+			i++
+		}
+	}
+
+	return wanted
+}
+
+// tryBeginJob starts a backup, or returns false if the backup has to wait. req is nil for a scheduled backup.
+func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
+	db := a.byName[choice.Database.Name]
+	isLog := choice.Kind == chain.Log
+	encryptor, awaitsCertificate := a.currentEncryptor()
+
+	// A survey may have replaced the database since the backup was chosen.
+	if db == nil || &db.Database != choice.Database {
 		return false
-	case a.isManaged() && db.Grouped && a.term.Epoch != a.serverState.primaryTerm.Epoch:
-		return false
-	case isLog && db.nextLogFromSurvey == backupInProgress,
-		!isLog && db.nextDataFromSurvey == backupInProgress,
-		!a.ensureForeignIsCurrent(db, c.Kind):
+	}
+
+	if !a.mayBegin(choice.Kind, db.Grouped) {
 		return false
 	}
 
-	j := &job{
-		Choice:  c,
-		db:      db,
-		facts:   db.Facts,
-		epoch:   a.serverState.primaryTerm.Epoch,
-		request: r,
-		began:   a.monotonicNow(),
-		set:     a.draftManifest(db, c),
-	}
-	j.set.Encryptor, j.mayHaveNewKey = certificate, a.newestCertificate() != ""
-	if a.Omit.Has("quiet") {
-		j.facts.Quiet = chain.Quiet{}
+	// Until backups can be encrypted, the only one that runs is a scheduled log backup whose log can be discarded.
+	if awaitsCertificate {
+		canDiscardLog := isLog && req == nil && db.NeedsNoLog()
+		if !canDiscardLog {
+			return false
+		}
 	}
 
-	if r != nil && r.forGroup && !db.Grouped {
-		copyTermInto(&j.set, a.term)
-		j.set.Server = ""
+	if a.isManaged() && db.Grouped && !a.hasCurrentTerm() {
+		return false
 	}
 
-	limit := logBackupTimeout
+	if db.isBackupRunning(choice.Kind) || !a.ensureForeignIsCurrent(db, choice.Kind) {
+		return false
+	}
+
+	job := a.newJob(db, choice, req, encryptor)
+	timeout := logBackupTimeout
+
 	if isLog {
 		db.nextLogFromSurvey = backupInProgress
 	} else {
 		db.nextDataFromSurvey = backupInProgress
-		limit = dataBackupTimeout
-		j.forecast, j.reserve = db.Forecast(c.Kind, r != nil && r.scheduled),
-			rules.Reserve(a.space.Of(v1alpha1.VolumeBackup).Total, a.active)
-		a.Log.Info("Backup was started", "database", db.Name, "kind", string(c.Kind), "copyOnly", c.CopyOnly, "why",
-			c.Why.String())
+		timeout = dataBackupTimeout
+		job.forecast = db.Forecast(choice.Kind, req != nil && req.scheduled)
+		job.reserve = rules.Reserve(a.space.Of(v1alpha1.VolumeBackup).Total, a.active)
+		a.Log.Info("Backup was started", "database", db.Name, "kind", string(choice.Kind), "copyOnly", choice.CopyOnly,
+			"why", choice.Why.String())
 	}
 
-	var statement context.Context
-	statement, j.cancel = context.WithCancelCause(a.ctx)
-	a.jobs = append(a.jobs, j)
+	// Canceling the job cancels only the statement, so that the worker can still describe a backup that has finished.
+	var statementCtx context.Context
+	statementCtx, job.cancel = context.WithCancelCause(a.ctx)
+	a.jobs = append(a.jobs, job)
 	a.needsReplan = true
-	managed := a.isManaged() && !held
-	a.startWorker(limit, func(ctx context.Context) func() {
-		defer j.cancel(nil)
-		defer context.AfterFunc(ctx, func() { j.cancel(ctx.Err()) })()
+	keepsBackup := a.isManaged() && !awaitsCertificate
 
-		if !managed {
-			err := a.discardLog(statement, j)
-			return func() { a.recordJobResult(j, nil, err) }
+	a.startWorker(timeout, func(ctx context.Context) func() {
+		defer job.cancel(nil)
+
+		stopForwardingTimeout := context.AfterFunc(ctx, func() { job.cancel(ctx.Err()) })
+		defer stopForwardingTimeout()
+
+		if !keepsBackup {
+			err := a.discardLog(statementCtx, job)
+			return func() { a.recordJobResult(job, nil, err) }
 		}
 
-		e, err := a.takeBackup(ctx, statement, j)
+		entry, err := a.takeBackup(ctx, statementCtx, job)
 
-		return func() { a.recordJobResult(j, e, err) }
+		return func() { a.recordJobResult(job, entry, err) }
 	})
 
 	return true
 }
 
-// backupInProgress is the value of nextLogFromSurvey and nextDataFromSurvey during a backup.
+// hasCurrentTerm reports whether beginTerm has caught up with the server's role: it has read the current term, or the
+// server has never had one.
+func (a *archiver) hasCurrentTerm() bool { return a.term.Epoch == a.serverState.primaryTerm.Epoch }
+
+// isBackupRunning reports whether the database has a running log backup or, for any other kind, a running data backup.
+func (db *database) isBackupRunning(kind chain.Kind) bool {
+	if kind == chain.Log {
+		return db.nextLogFromSurvey == backupInProgress
+	}
+
+	return db.nextDataFromSurvey == backupInProgress
+}
+
+// newJob returns the job for a backup that begins now. encryptor is the thumbprint of the certificate for it, or "".
+func (a *archiver) newJob(db *database, choice rules.Choice, req *request, encryptor string) *job {
+	job := &job{
+		Choice:  choice,
+		db:      db,
+		facts:   db.Facts,
+		epoch:   a.serverState.primaryTerm.Epoch,
+		request: req,
+		began:   a.monotonicNow(),
+		set:     a.draftManifest(db, choice),
+	}
+	job.set.Encryptor = encryptor
+	job.mayHaveNewKey = a.newestCertificate() != ""
+
+	if a.Omit.Has("quiet") {
+		job.facts.Quiet = chain.Quiet{}
+	}
+
+	// The backup of a database that is about to join the group is filed with the group's backups.
+	if req != nil && req.forGroup && !db.Grouped {
+		copyTermInto(&job.set, a.term)
+		job.set.Server = ""
+	}
+
+	return job
+}
+
+// backupInProgress is the value of nextLogFromSurvey or nextDataFromSurvey during a backup. No survey reaches it.
 const backupInProgress = math.MaxInt
 
 // draftManifest returns what is known of a manifest before the statement.
-func (a *archiver) draftManifest(db *database, c rules.Choice) chain.Set {
-	s := chain.Set{
+func (a *archiver) draftManifest(db *database, choice rules.Choice) chain.Set {
+	set := chain.Set{
 		ID:            a.newID(),
-		Kind:          c.Kind,
+		Kind:          choice.Kind,
 		Database:      db.Name,
 		Family:        db.Family,
 		Server:        a.serverOf(db),
-		CopyOnly:      c.CopyOnly,
+		CopyOnly:      choice.CopyOnly,
 		Zone:          a.policy.Zone,
 		Replica:       a.Identity.Pod,
 		Run:           a.Run.Nonce,
@@ -228,13 +297,14 @@ func (a *archiver) draftManifest(db *database, c rules.Choice) chain.Set {
 		LogBytes:      db.Log.Size,
 	}
 	if db.Grouped {
-		copyTermInto(&s, a.term)
+		copyTermInto(&set, a.term)
 	}
 
-	return s
+	return set
 }
 
-// serverOf names the server of a database outside the group. The databases of an instance have none.
+// serverOf returns the server name under which the archive files a database: this pod for a replica's database outside
+// the group, and "" for a database of the group or of a single instance.
 func (a *archiver) serverOf(db *database) string {
 	if db.Grouped || a.Config.Group == "" {
 		return ""
@@ -243,78 +313,95 @@ func (a *archiver) serverOf(db *database) string {
 	return a.Identity.Pod
 }
 
-// databaseOf returns the database of a set, if this server has it.
-func (a *archiver) databaseOf(s chain.Set) *database {
-	if db := a.byName[s.Database]; db != nil && db.Family == s.Family && a.serverOf(db) == s.Server {
+// databaseOf returns the database that a set is a backup of, or nil if this server does not have it.
+func (a *archiver) databaseOf(set chain.Set) *database {
+	if db := a.byName[set.Database]; db != nil && db.Family == set.Family && a.serverOf(db) == set.Server {
 		return db
 	}
 
 	return nil
 }
 
-// canceledError is the cause of a backup that gave way.
+// canceledError is the cause of a backup that was canceled for a failover or a shutdown. Its value is the reason.
 type canceledError string
 
 func (c canceledError) Error() string { return "the backup was canceled because " + string(c) }
 
-// cancelJobsThatMustYield cancels the backups that must give way.
+// cancelJobsThatMustYield cancels the backups that would delay a failover or a shutdown, or fill a volume.
 func (a *archiver) cancelJobsThatMustYield() {
-	for _, j := range a.jobs {
-		if why := a.whyMustCancel(j); why != "" {
-			j.cancel(canceledError(why))
+	for _, job := range a.jobs {
+		if why := a.whyMustCancel(job); why != "" {
+			job.cancel(canceledError(why))
 		}
 	}
 
 	a.watchSpace()
 }
 
-// recordJobResult enters the result of a job. e is what it has left in the spool, or nil.
-func (a *archiver) recordJobResult(j *job, e *entry, err error) {
-	a.jobs = slices.DeleteFunc(a.jobs, func(x *job) bool { return x == j })
+// recordJobResult removes a job that has ended, and records its outcome. spooled is what the job has left in the spool,
+// or nil. After a success, the job's request stays open until the upload has ended.
+func (a *archiver) recordJobResult(ended *job, spooled *entry, err error) {
+	a.jobs = slices.DeleteFunc(a.jobs, func(j *job) bool { return j == ended })
 
-	from := &j.db.nextLogFromSurvey
-	failure := &j.db.LogFailure
-	if j.Kind != chain.Log {
-		from = &j.db.nextDataFromSurvey
-		failure = &j.db.DataFailure
-		j.db.neededSizes = j.sizes
+	db := ended.db
+	if ended.Kind == chain.Log {
+		db.nextLogFromSurvey = a.surveysBegun + 1
+	} else {
+		db.nextDataFromSurvey = a.surveysBegun + 1
+		db.neededSizes = ended.sizes
 	}
 
-	*from = a.surveysBegun + 1
-	if e != nil {
-		a.addEntry(e)
+	if spooled != nil {
+		a.addEntry(spooled)
 	}
 
 	switch {
-	case err == nil && e == nil:
-		j.db.Took(j.Choice, chain.Set{Start: a.now()}, chain.LSN{})
+	case err == nil && spooled == nil: // The log was discarded.
+		db.Took(ended.Choice, chain.Set{Start: a.now()}, chain.LSN{})
 		return
 	case err == nil:
-		e.request = j.request
-		j.db.Took(j.Choice, e.set, j.facts.Log.End)
+		spooled.request = ended.request
+		db.Took(ended.Choice, spooled.set, ended.facts.Log.End)
 
 		return
 	case errors.Is(err, errRestoredCopy):
-		j.db.restored = true
+		db.restored = true
 	case isPostponed(err):
-		a.Log.Info("Backup is postponed", "database", j.facts.Name, "kind", string(j.Kind), "err", err.Error())
+		a.Log.Info("Backup is postponed", "database", ended.facts.Name, "kind", string(ended.Kind), "err", err.Error())
 	default:
-		r := a.explainFailure(j, err)
-		// Msg 3202 can also mean a failing disk, so it raises the estimate only up to the size of the database.
-		if j.costAtCancel.Takes > 0 ||
-			(j.Kind != chain.Log && hasMessage(err, msgCannotWrite) && j.expected.File < j.facts.DataBytes) {
-			j.db.GaveWay(j.Kind, j.expected, j.costAtCancel)
-		}
-
-		if r.reason != rules.ReasonCanceled ||
-			(j.Kind != chain.Log && j.request == nil && failure.Reason != rules.ReasonDamagedPages) {
-			failure.Record(a.now(), r.reason, r.message, r.remedy)
-		}
-
-		a.failures.WithLabelValues(kindLabel(j.Kind), r.reason).Inc()
-		a.Log.Warn("Backup failed", "database", j.facts.Name, "kind", string(j.Kind), "err", err.Error())
-		err = r
+		err = a.recordJobFailure(ended, err)
 	}
 
-	a.recordRequestResult(j.request, chain.Set{}, err)
+	a.recordRequestResult(ended.request, chain.Set{}, err)
+}
+
+// recordJobFailure records a failed backup in the status, the metrics and the log. It returns the error in the words of
+// the status.
+func (a *archiver) recordJobFailure(job *job, err error) error {
+	explained := a.explainFailure(job, err)
+	isData := job.Kind != chain.Log
+
+	// A lack of space raises the estimate for the next attempt. Msg 3202 can also mean a failing disk, so it raises the
+	// estimate only up to the size of the database.
+	wasCanceledForSpace := job.costAtCancel.Takes > 0
+	mayHaveFilledVolume := isData && hasMessage(err, msgCannotWrite) && job.expected.File < job.facts.DataBytes
+	if wasCanceledForSpace || mayHaveFilledVolume {
+		job.db.GaveWay(job.Kind, job.expected, job.costAtCancel)
+	}
+
+	failure := &job.db.LogFailure
+	if isData {
+		failure = &job.db.DataFailure
+	}
+
+	// A cancellation is recorded only for a scheduled data backup, and never replaces the report of damaged pages.
+	recordsCancellation := isData && job.request == nil && failure.Reason != rules.ReasonDamagedPages
+	if explained.reason != rules.ReasonCanceled || recordsCancellation {
+		failure.Record(a.now(), explained.reason, explained.message, explained.remedy)
+	}
+
+	a.failures.WithLabelValues(kindLabel(job.Kind), explained.reason).Inc()
+	a.Log.Warn("Backup failed", "database", job.facts.Name, "kind", string(job.Kind), "err", err.Error())
+
+	return explained
 }

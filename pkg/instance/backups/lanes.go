@@ -13,34 +13,40 @@ const (
 	smallDatabase = 10 << 30
 )
 
-// hasCapacityFor reports whether a backup of a kind may run, of a database with so many bytes (B5). A
-// data backup waits until the last one has left the spool. Only a small one passes a large one, and
-// leaves it the space that it still needs.
-func (a *archiver) hasCapacityFor(kind chain.Kind, bytes int64) bool {
-	blocks := func(s *chain.Set) bool {
-		return s.Kind != chain.Log && (bytes > smallDatabase || s.DatabaseBytes-s.LogBytes <= smallDatabase)
+// hasCapacityFor reports whether another backup of a kind may run, for a database with so many bytes of data. The
+// limits leave the server its resources (B5).
+func (a *archiver) hasCapacityFor(kind chain.Kind, dataBytes int64) bool {
+	// A full or differential backup waits until the previous one has left the spool. The exception is that a small
+	// database may overtake a large one.
+	mustWaitFor := func(other *chain.Set) bool {
+		mayOvertake := dataBytes <= smallDatabase && other.DatabaseBytes-other.LogBytes > smallDatabase
+		return other.Kind != chain.Log && !mayOvertake
 	}
 
-	logs := 0
-	free := a.opened && !a.storeFailure.Failing()
-	for _, j := range a.jobs {
-		if j.Kind == chain.Log {
-			logs++
+	runningLogs := 0
+	dataMayBegin := a.opened && !a.storeFailure.Failing()
+
+	for _, job := range a.jobs {
+		if job.Kind == chain.Log {
+			runningLogs++
 			continue
 		}
 
-		cost := j.forecast.Cost(0, false)
-		left := (cost.File + cost.Log) / 100 * int64(100-j.percent)
-		free = free && !blocks(&j.set) && left+bytes <= a.space.Of(v1alpha1.VolumeBackup).Spare()
+		// The new backup must leave a running one the space that it still needs.
+		cost := job.forecast.Cost(0, false)
+		stillNeeded := (cost.File + cost.Log) / 100 * int64(100-job.percent)
+		dataMayBegin = dataMayBegin &&
+			!mustWaitFor(&job.set) &&
+			stillNeeded+dataBytes <= a.space.Of(v1alpha1.VolumeBackup).Spare()
 	}
 
 	if kind == chain.Log {
-		return logs < maxParallelLogBackups || a.Omit.Has("B5")
+		return runningLogs < maxParallelLogBackups || a.Omit.Has("B5")
 	}
 
-	for _, e := range a.entries {
-		free = free && !blocks(&e.set)
+	for _, entry := range a.entries {
+		dataMayBegin = dataMayBegin && !mustWaitFor(&entry.set)
 	}
 
-	return free || a.Omit.Has("B5")
+	return dataMayBegin || a.Omit.Has("B5")
 }

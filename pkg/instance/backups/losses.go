@@ -15,21 +15,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// fileCheckInterval is the pause between two checks of the files of a database's newest chain. It leaves three
-// of 15 minutes for the work.
+// fileCheckInterval is the pause between two checks of the files of a database's newest chain. A loss is to be found
+// within 15 minutes, and this leaves three of them for the work.
 const fileCheckInterval = 12 * time.Minute
 
-// lossState is the watch over the files of one database in the store.
+// lossState tracks whether the store has lost files of one database.
 type lossState struct {
 	nextCheck time.Duration
 	// damaged has the objects that a restore could not download.
 	damaged []*archive.Problem
-	// loss is what was found at the time Lost.
+	// loss is the last loss that was found. The database's field Lost has its time.
 	loss error
 }
 
-// checkFiles has the tail read again unless the store still has its chain. A failure of the store shows
-// in that reading.
+// checkFiles checks, in a worker, that the store still has the files of a database's newest chain. If it does not, or
+// if the check fails, the tail is read again, and that reading reports the cause.
 func (a *archiver) checkFiles(db *database) {
 	arch := a.archive
 	census := db.tail.Census
@@ -55,7 +55,8 @@ func (s *Scheduler) Recheck() {
 	})
 }
 
-// recheckDatabaseOf has the database of a key read again now. damage is the failure to download that object, or nil.
+// recheckDatabaseOf has the tail read again for the database to which a key in the store belongs. damage is the failure
+// to download that object, or nil.
 func (a *archiver) recheckDatabaseOf(key string, damage error) {
 	folder := a.archive.FolderOf(key)
 
@@ -75,33 +76,41 @@ func (a *archiver) recheckDatabaseOf(key string, damage error) {
 	}
 }
 
-// detectLoss looks for a loss in a new reading. One that it finds is answered with a data backup, also if the last hole
-// was closed less than an hour ago.
+// detectLoss compares a new reading of the tail with the previous one, and records a loss if the store lacks something.
+// A data backup follows each loss, even if the last hole was closed less than an hour ago.
 func (a *archiver) detectLoss(db *database, tail *archive.CheckedTail) {
-	switch old := db.tail; {
-	case a.Omit.Has("file checks"):
+	if a.Omit.Has("file checks") {
 		return
-	case tail.Lost != nil && (old == nil || old.Lost == nil || old.Lost.Key != tail.Lost.Key):
+	}
+
+	previous := db.tail
+	hadLostFile := previous != nil && previous.Lost != nil
+
+	switch {
+	case tail.Lost != nil && (!hadLostFile || previous.Lost.Key != tail.Lost.Key):
 		db.loss = tail.Lost
-	case old != nil && tail.Behind(old):
+	case previous != nil && tail.Behind(previous):
 		db.loss = errors.New("a manifest of " + db.Name + " or a term document is no longer in the store")
 	default:
-		if old != nil {
-			tail.Log = cmp.Or(tail.Log, old.Log) // a reading leaves out a log from before the last data backup
+		// Nothing new is lost. A reading leaves out a log backup from before the last data backup, so
+		// keep the known one.
+		if previous != nil {
+			tail.Log = cmp.Or(tail.Log, previous.Log)
 		}
 
 		return
 	}
 
-	// The last log backup may be the lost one, so it no longer proves that an idle database is in the store.
 	db.Lost = a.now()
 	db.Bridged = time.Time{}
+	// The last log backup may be the lost one, so it no longer proves that an idle database is in the store.
 	db.LastLog = rules.TakenLog{}
 	db.span.Span = archive.Span{}
 	a.noteLost(db.loss)
 }
 
-// noteLost shows an unusable object, or that there is none, until the next retention has listed the archive.
+// noteLost records the problem that an object in the archive is unusable, or clears it if lost is nil. The problem
+// stays until the next run of retention has listed the whole archive.
 func (a *archiver) noteLost(lost error) {
 	a.timeline.dropAfterLoss()
 	a.recordProblem("ObjectsLost", backup.SeverityNote, "the archive has holes",
@@ -109,24 +118,30 @@ func (a *archiver) noteLost(lost error) {
 			advice.For(a.Config.Namespace, a.Config.Name).ListBackups()+" shows what can be restored", lost)
 }
 
-// lossProblems has one for each database that has had no data backup since a loss.
-func (a *archiver) lossProblems() (problems []backup.Problem) {
+// lossProblems returns a problem for each user database that has had no data backup since the store lost
+// one of its files.
+func (a *archiver) lossProblems() []backup.Problem {
+	var problems []backup.Problem
+
 	for _, db := range a.databases {
-		if h := db.History; db.loss != nil &&
-			db.skipReason == "" &&
-			!db.System &&
-			h.Full.Start.Before(db.Lost) &&
-			h.Differential.Start.Before(db.Lost) {
-			problems = append(problems, backup.Problem{
-				Severity: backup.SeverityFailing,
-				Reason:   "BackupLost",
-				Database: db.Name,
-				Since:    db.Lost,
-				Message:  "the newest backups of " + db.Name + " are incomplete: " + db.loss.Error(),
-				Remedy: cmp.Or(db.DataFailure.Remedy,
-					"wait for the new backup, or take one: "+advice.For(a.Config.Namespace, a.Config.Name).BackUp()),
-			})
+		if db.loss == nil || db.skipReason != "" || db.System {
+			continue
 		}
+
+		isUnrepaired := db.History.Full.Start.Before(db.Lost) && db.History.Differential.Start.Before(db.Lost)
+		if !isUnrepaired {
+			continue
+		}
+
+		problems = append(problems, backup.Problem{
+			Severity: backup.SeverityFailing,
+			Reason:   "BackupLost",
+			Database: db.Name,
+			Since:    db.Lost,
+			Message:  "the newest backups of " + db.Name + " are incomplete: " + db.loss.Error(),
+			Remedy: cmp.Or(db.DataFailure.Remedy,
+				"wait for the new backup, or take one: "+advice.For(a.Config.Namespace, a.Config.Name).BackUp()),
+		})
 	}
 
 	return problems

@@ -52,23 +52,23 @@ func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (c *collector) Collect(ch chan<- prometheus.Metric) {
-	r := c.published.Load()
-	if r == nil {
+	published := c.published.Load()
+	if published == nil {
 		return
 	}
 
-	emit := func(d *prometheus.Desc, x float64, labels ...string) {
-		// a name can be invalid UTF-8
-		if m, err := prometheus.NewConstMetric(d, prometheus.GaugeValue, x, labels...); err == nil {
-			ch <- m
+	emit := func(desc *prometheus.Desc, value float64, labels ...string) {
+		// The metric is left out if the name of its database is invalid UTF-8.
+		if metric, err := prometheus.NewConstMetric(desc, prometheus.GaugeValue, value, labels...); err == nil {
+			ch <- metric
 		}
 	}
-	if r.tolerance > 0 {
-		emit(c.tolerance, r.tolerance.Seconds())
-		emit(c.spool, float64(r.SpoolBytes))
+	if published.tolerance > 0 {
+		emit(c.tolerance, published.tolerance.Seconds())
+		emit(c.spool, float64(published.SpoolBytes))
 	}
 
-	for _, db := range r.databases {
+	for _, db := range published.databases {
 		if db.untilFull > 0 {
 			emit(c.untilFull, db.untilFull.Seconds(), db.name)
 		}

@@ -10,42 +10,48 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// runNamedTask takes the backups of a request and names them, or releases a name. The store sets the
-// deadlines of its calls.
-func (s *Scheduler) runNamedTask(ctx context.Context, r *request, t ag.NamedBackupTask) error {
+// runNamedTask takes the backups of a request and gives them a name, or releases a name. It sets no timeout, because
+// the store sets the deadlines of its calls.
+func (s *Scheduler) runNamedTask(ctx context.Context, req *request, task ag.NamedBackupTask) error {
+	// This does not run in the loop, so it takes the archive from the cache, which has a lock.
 	s.timeline.mu.Lock()
-	a := s.timeline.archive
+	arch := s.timeline.archive
 	s.timeline.mu.Unlock()
 
-	if a == nil {
+	if arch == nil {
 		return errors.New(s.whyNoArchive())
 	}
 
 	defer s.timeline.allowImmediateListing()
 
-	if t.Release {
-		err := a.ReleaseNamed(ctx, t.Name)
-		if e, unknown := errors.AsType[*archive.NamedError](err); unknown {
-			return wrongRequest(e)
+	if task.Release {
+		err := arch.ReleaseNamed(ctx, task.Name)
+		if namedErr, isUnknownName := errors.AsType[*archive.NamedError](err); isUnknownName {
+			return wrongRequest(namedErr)
 		}
 
 		return err
 	}
 
-	if taken, err := a.NameTaken(ctx, t.Name, t.Request); taken || err != nil {
-		if other, e := a.Named(ctx, t.Name); err != nil && e == nil && other.Request != t.Request {
+	// A name that an earlier attempt of the same request has stored is a success. One of another request is refused.
+	isTaken, err := arch.NameTaken(ctx, task.Name, task.Request)
+	if isTaken || err != nil {
+		existing, readErr := arch.Named(ctx, task.Name)
+
+		belongsToOtherRequest := readErr == nil && existing.Request != task.Request
+		if err != nil && belongsToOtherRequest {
 			return wrongRequest(err)
 		}
 
 		return err
 	}
 
-	r.named = true
-	if _, err := s.submitAndWait(r); err != nil {
+	req.named = true
+	if _, err := s.submitAndWait(req); err != nil {
 		return err
 	}
 
-	return a.PutNamed(ctx, t.Name, t.Request, t.KeepUntil, r.sets)
+	return arch.PutNamed(ctx, task.Name, task.Request, task.KeepUntil, req.sets)
 }
 
 // wrongRequest marks a failure that no other primary would avoid, so that the operator refuses the request at once.

@@ -27,13 +27,14 @@ const (
 	termSuffix     = ".term"
 )
 
-// outbox is what waits in the spool for the store.
+// outbox holds what waits in the spool for its upload to the store.
 type outbox struct {
 	scanJob backgroundJob
+	// scanned is true once the files of earlier runs have been read.
 	scanned bool
-	// entries are in the order in which they were taken.
+	// entries are the backups, in the order in which they were taken.
 	entries []*entry
-	// pendingTerms go to the store before any set.
+	// pendingTerms are the term documents, which go to the store before any backup.
 	pendingTerms []chain.Term
 	recoveryJob  backgroundJob
 }
@@ -43,41 +44,45 @@ type entry struct {
 	// set is a draft until it has LSNs, and has files once the store has them.
 	set   chain.Set
 	bytes int64
-	// busy is true while a worker has it.
+	// busy is true while a worker uses the entry.
 	busy    bool
 	failure rules.Failure
 	percent int
 	request *request
-	// evicted is true if it is deleted to make room.
+	// evicted is true if the backup is being deleted to free its space.
 	evicted    bool
 	stopUpload context.CancelFunc
 }
 
+// isFinished reports whether the backup is known to have ended, so that its manifest is no longer a draft.
 func (e *entry) isFinished() bool { return !e.set.LastLSN.IsZero() }
 
 func (e *entry) isFinishedLog() bool { return e.isFinished() && e.set.Kind == chain.Log }
 
-func (a *archiver) dataFile(s chain.Set) string {
-	if s.Kind == chain.Log {
-		return path.Join(a.folder, s.ID+".trn")
+func (a *archiver) dataFile(set chain.Set) string {
+	if set.Kind == chain.Log {
+		return path.Join(a.folder, set.ID+".trn")
 	}
 
-	return path.Join(a.folder, s.ID+".bak")
+	return path.Join(a.folder, set.ID+".bak")
 }
 
-func (a *archiver) manifestFile(s chain.Set) string { return path.Join(a.folder, s.ID+manifestSuffix) }
+func (a *archiver) manifestFile(set chain.Set) string {
+	return path.Join(a.folder, set.ID+manifestSuffix)
+}
 
 func (a *archiver) termFile(t chain.Term) string {
 	return path.Join(a.folder, strconv.FormatInt(t.Epoch, 10)+termSuffix)
 }
 
-// saveManifest keeps a manifest beside its file, so that any later run can complete the set (B1).
-func (a *archiver) saveManifest(s chain.Set) error {
+// saveManifest writes a manifest beside its backup file in the spool. A backup counts only once its manifest is
+// uploaded (B1), and this file lets any later run do that.
+func (a *archiver) saveManifest(set chain.Set) error {
 	if a.Omit.Has("B1") {
 		return a.site.Disk.Prepare(a.folder)
 	}
 
-	return saveJSON(a.site.Disk, a.manifestFile(s), s)
+	return saveJSON(a.site.Disk, a.manifestFile(set), set)
 }
 
 func saveJSON[T chain.Set | chain.Term | int64](disk spool.Disk, name string, value T) error {
@@ -93,11 +98,12 @@ func saveJSON[T chain.Set | chain.Term | int64](disk spool.Disk, name string, va
 	return err
 }
 
-// removeFromSpool deletes the manifest last, so that no file stays behind without one.
-func (a *archiver) removeFromSpool(s chain.Set) {
-	err := a.site.Disk.Remove(a.dataFile(s))
+// removeFromSpool deletes the files of a backup. It deletes the manifest last, so that no backup file
+// stays without one.
+func (a *archiver) removeFromSpool(set chain.Set) {
+	err := a.site.Disk.Remove(a.dataFile(set))
 	if err == nil {
-		err = a.site.Disk.Remove(a.manifestFile(s))
+		err = a.site.Disk.Remove(a.manifestFile(set))
 	}
 
 	a.LogOnce("backups: deleting from the spool", err)
@@ -111,6 +117,7 @@ func (a *archiver) dropEntry(e *entry) {
 	}
 }
 
+// dataEntry returns the oldest full or differential backup in the spool, or nil.
 func (a *archiver) dataEntry() *entry {
 	if i := slices.IndexFunc(a.entries, func(e *entry) bool { return e.set.Kind != chain.Log }); i >= 0 {
 		return a.entries[i]
@@ -119,7 +126,7 @@ func (a *archiver) dataEntry() *entry {
 	return nil
 }
 
-// logBacklog is for how long the oldest log backup has waited for the store.
+// logBacklog returns how long the oldest log backup in the spool has waited for the store.
 func (a *archiver) logBacklog() time.Duration {
 	if i := slices.IndexFunc(a.entries, (*entry).isFinishedLog); i >= 0 {
 		return a.now().Sub(a.entries[i].set.Finish)
@@ -128,18 +135,21 @@ func (a *archiver) logBacklog() time.Duration {
 	return 0
 }
 
-// scanIfDue reads what earlier runs have left in the spool, and later looks for the folders of other archives again.
+// scanIfDue reads, once, what earlier runs have left in the spool. While the spool has backups for another archive, it
+// repeats the search for those every minute, so that the problem clears when they are deleted.
 func (a *archiver) scanIfDue() {
-	if _, others := a.problemsByReason[reasonOtherArchive]; (a.scanned && !others) || !a.isDue(&a.scanJob) {
+	_, hasOtherArchive := a.problemsByReason[reasonOtherArchive]
+	if (a.scanned && !hasOtherArchive) || !a.isDue(&a.scanJob) {
 		return
 	}
 
-	own := a.isManaged() && !a.scanned
+	readsOwnFolder := a.isManaged() && !a.scanned
 	a.startBackgroundJob(&a.scanJob, time.Minute, time.Hour, func(context.Context) func() {
-		var left outbox
-		others, err := a.findFolderOfOtherArchive()
-		if err == nil && own {
-			left, err = a.readSpool()
+		var leftOver outbox
+
+		otherFolder, err := a.findFolderOfOtherArchive()
+		if err == nil && readsOwnFolder {
+			leftOver, err = a.readSpool()
 		}
 
 		return func() {
@@ -147,12 +157,12 @@ func (a *archiver) scanIfDue() {
 				"check the volume of "+a.Identity.Pod, err)
 			a.recordProblem(reasonOtherArchive, backup.SeverityNote,
 				a.Identity.Pod+" has backups that never reached the store, and are not for this archive",
-				"copy them elsewhere if you need them, then delete that folder", others)
+				"copy them elsewhere if you need them, then delete that folder", otherFolder)
 
 			if err == nil && !a.scanned {
 				a.scanned = true
-				a.entries = left.entries
-				a.pendingTerms = left.pendingTerms
+				a.entries = leftOver.entries
+				a.pendingTerms = leftOver.pendingTerms
 			}
 		}
 	})
@@ -160,21 +170,25 @@ func (a *archiver) scanIfDue() {
 
 const reasonOtherArchive = "SpoolOfOtherArchive"
 
-// findFolderOfOtherArchive names the first folder of another archive that has backups.
+// findFolderOfOtherArchive looks for a folder in the spool that has backups for another archive. found is nil if there
+// is none. Otherwise its text is the path of the first one, in the form of an error that recordProblem takes.
 func (a *archiver) findFolderOfOtherArchive() (found, err error) {
-	folders, err := a.site.Disk.List(outFolder)
-	for _, f := range folders {
-		if name := path.Join(outFolder, f.Name); f.Folder && name != a.folder {
-			files, err := a.site.Disk.List(name)
-			if err != nil {
-				return nil, err
-			}
+	isManifest := func(file spool.File) bool { return strings.HasSuffix(file.Name, manifestSuffix) }
 
-			if slices.ContainsFunc(files, func(f spool.File) bool {
-				return strings.HasSuffix(f.Name, manifestSuffix)
-			}) {
-				return errors.New(a.site.Disk.Path(name)), nil
-			}
+	children, err := a.site.Disk.List(outFolder)
+	for _, child := range children {
+		folder := path.Join(outFolder, child.Name)
+		if !child.Folder || folder == a.folder {
+			continue
+		}
+
+		files, err := a.site.Disk.List(folder)
+		if err != nil {
+			return nil, err
+		}
+
+		if slices.ContainsFunc(files, isManifest) {
+			return errors.New(a.site.Disk.Path(folder)), nil
 		}
 	}
 
@@ -182,64 +196,66 @@ func (a *archiver) findFolderOfOtherArchive() (found, err error) {
 }
 
 // Waiting counts the files on a disk that are still to be uploaded under a policy, which can be nil.
-func Waiting(disk spool.Disk, p *backup.Policy) (n int, _ error) {
-	if p == nil || p.Mode != backup.ModeManaged {
+func Waiting(disk spool.Disk, policy *backup.Policy) (count int, _ error) {
+	if policy == nil || policy.Mode != backup.ModeManaged {
 		return 0, nil
 	}
 
-	files, err := disk.List(path.Join(outFolder, p.Archive))
-	for _, f := range files {
-		if slices.Contains([]string{manifestSuffix, termSuffix, ".bak", ".trn"}, path.Ext(f.Name)) {
-			n++
+	files, err := disk.List(path.Join(outFolder, policy.Archive))
+	for _, file := range files {
+		if slices.Contains([]string{manifestSuffix, termSuffix, ".bak", ".trn"}, path.Ext(file.Name)) {
+			count++
 		}
 	}
 
-	return n, err
+	return count, err
 }
 
-func (a *archiver) readSpool() (left outbox, err error) {
+// readSpool reads the term documents and the manifests in the archive's folder of the spool, the oldest backup first.
+func (a *archiver) readSpool() (leftOver outbox, err error) {
 	files, err := a.site.Disk.List(a.folder)
 	sizes := map[string]int64{}
-	for _, f := range files {
-		sizes[path.Join(a.folder, f.Name)] = f.Bytes
+	for _, file := range files {
+		sizes[path.Join(a.folder, file.Name)] = file.Bytes
 	}
 
-	for _, f := range files {
-		name := path.Join(a.folder, f.Name)
+	for _, file := range files {
+		name := path.Join(a.folder, file.Name)
 
-		suffix := path.Ext(f.Name)
+		suffix := path.Ext(file.Name)
 		if suffix != manifestSuffix && suffix != termSuffix {
 			continue
 		}
 
 		text, err := a.site.Disk.Read(name)
 		if err != nil {
-			return left, err
+			return leftOver, err
 		}
 
-		var e entry
+		var spooled entry
 		var term chain.Term
 		switch {
 		case suffix == termSuffix && json.Unmarshal(text, &term) == nil && a.termFile(term) == name:
-			left.pendingTerms = append(left.pendingTerms, term)
-		case json.Unmarshal(text, &e.set) == nil && a.manifestFile(e.set) == name:
-			e.bytes = sizes[a.dataFile(e.set)]
-			left.entries = append(left.entries, &e)
+			leftOver.pendingTerms = append(leftOver.pendingTerms, term)
+		case json.Unmarshal(text, &spooled.set) == nil && a.manifestFile(spooled.set) == name:
+			spooled.bytes = sizes[a.dataFile(spooled.set)]
+			leftOver.entries = append(leftOver.entries, &spooled)
 		default:
 			a.Log.Warn("A file in the spool is damaged and stays there", "file", a.site.Disk.Path(name))
 		}
 	}
 
-	slices.SortStableFunc(left.entries, func(arch, b *entry) int { return arch.set.Start.Compare(b.set.Start) })
+	slices.SortStableFunc(leftOver.entries, func(arch, b *entry) int { return arch.set.Start.Compare(b.set.Start) })
 
-	return left, err
+	return leftOver, err
 }
 
 // unfinishedLogRetention is how long a log backup of unknown outcome stays in the spool. SQL Server can still be
 // writing it, and it can be the only copy of its log.
 const unfinishedLogRetention = 24 * time.Hour
 
-// recoverEntries finds out what became of a backup whose end was not seen.
+// recoverEntries finds out what became of one backup whose end was not seen, as after a restart. It completes the
+// manifest if the backup finished, deletes the backup if it did not, and otherwise tries again later.
 func (a *archiver) recoverEntries() {
 	if !a.serverState.serving || a.serverState.stopping || !a.isDue(&a.recoveryJob) {
 		return
@@ -247,35 +263,44 @@ func (a *archiver) recoverEntries() {
 
 	now := a.now()
 
-	i := slices.IndexFunc(a.entries, func(e *entry) bool { return !e.isFinished() && !e.busy && !e.failure.Waits(now) })
+	i := slices.IndexFunc(a.entries, func(e *entry) bool { return !e.isFinished() && e.isAvailable(now) })
 	if i < 0 {
 		return
 	}
 
-	e := a.entries[i]
-	result := entry{set: e.set}
-	isLog := e.set.Kind == chain.Log
+	unfinished := a.entries[i]
+	result := entry{set: unfinished.set} // The worker changes only this copy.
+	isLog := unfinished.set.Kind == chain.Log
+
 	a.startBackgroundJob(&a.recoveryJob, 0, logBackupTimeout, func(ctx context.Context) func() {
-		err := a.WithSysadmin(ctx, func(c mssql.Conn) error { return a.completeManifest(ctx, c, &result, isLog) })
+		mayReadHeader := isLog
+		err := a.WithSysadmin(ctx, func(conn mssql.Conn) error {
+			return a.completeManifest(ctx, conn, &result, mayReadHeader)
+		})
 
 		age := now.Sub(result.set.Start)
-		lost := errors.Is(err, errUnfinished) &&
-			(!isLog || age > unfinishedLogRetention || (age > rules.HoleGracePeriod && hasMessage(err, msgCannotOpen)))
-		if lost {
+		fileIsMissing := age > rules.HoleGracePeriod && hasMessage(err, msgCannotOpen)
+		logMayStillFinish := isLog && age <= unfinishedLogRetention && !fileIsMissing
+
+		isLost := errors.Is(err, errUnfinished) && !logMayStillFinish
+		if isLost {
 			a.removeFromSpool(result.set)
 		}
 
 		return func() {
 			switch {
 			case err == nil:
-				e.set = result.set
-				e.bytes = result.bytes
-				e.failure = rules.Failure{}
-			case lost:
-				a.dropEntry(e)
+				unfinished.set = result.set
+				unfinished.bytes = result.bytes
+				unfinished.failure = rules.Failure{}
+			case isLost:
+				a.dropEntry(unfinished)
 			default:
-				e.failure.Record(a.now(), "", "", "")
+				unfinished.failure.Record(a.now(), "", "", "") // This only delays the next attempt.
 			}
 		}
 	})
 }
+
+// isAvailable reports whether a worker may take the entry: none has it, and the pause after its last failure is over.
+func (e *entry) isAvailable(now time.Time) bool { return !e.busy && !e.failure.Waits(now) }

@@ -15,37 +15,43 @@ import (
 
 const (
 	maxParallelReadings = 4
-	// A hole is looked at every holeCheckInterval while an upload can still close it, and then every
-	// rules.LongestPause.
+	// holeCheckInterval is the pause between two readings of a tail with a hole, while an upload can still close the
+	// hole. After that the pause is rules.LongestPause.
 	holeCheckInterval = 20 * time.Second
 )
 
-// archiveReading is what was read of one database in the archive.
+// archiveReading holds what was read from the archive about one database.
 type archiveReading struct {
 	readJob backgroundJob
-	tail    *archive.CheckedTail
-	// outdated asks for another reading, and meanwhile has the sets that were stored during one.
-	outdated         bool
+	// tail has the newest full, differential and log backup. It is nil until it has been read.
+	tail *archive.CheckedTail
+	// outdated is true if the tail must be read again.
+	outdated bool
+	// storedDuringRead has the backups that were uploaded during the running reading, which may miss them.
 	storedDuringRead []chain.Set
 	span             spanReading
 	certificateUses  archive.CertificateUses
 	lossState
 }
 
-// beginReadings reads the end of each history that is unknown or has a hole, and checks the files of the others.
+// beginReadings reads the tail of each database for which it is unknown, is outdated or has a hole. For the other
+// databases it checks, at intervals, that the store still has their files.
 func (a *archiver) beginReadings() {
 	for _, db := range a.databases {
 		if a.runningReadings >= maxParallelReadings {
 			return
 		}
 
-		wanted := db.tail == nil || db.outdated || !db.HoleSince.IsZero()
+		waitsForTerm := db.Grouped && !a.hasCurrentTerm()
+		getsBackups := db.skipReason == "" || db.skipReason == skippedAsNew || db.skipReason == skippedAsBusy
 
-		inTerm := !db.Grouped || a.term.Epoch == a.serverState.primaryTerm.Epoch
-		backedUp := db.skipReason == "" || db.skipReason == skippedAsNew || db.skipReason == skippedAsBusy
+		canRead := !waitsForTerm && getsBackups && db.Family != ""
+		if !canRead || !a.isDue(&db.readJob) {
+			continue
+		}
+
 		switch {
-		case !inTerm || !backedUp || db.Family == "" || !a.isDue(&db.readJob):
-		case wanted:
+		case db.tail == nil || db.outdated || !db.HoleSince.IsZero():
 			a.readTail(db)
 		case !db.System && a.monotonicNow() >= db.nextCheck && !a.Omit.Has("file checks"):
 			a.checkFiles(db)
@@ -57,13 +63,19 @@ func (a *archiver) archiveIdentityOf(db *database) archive.Database {
 	return archive.Database{Name: db.Name, Family: db.Family, Server: a.serverOf(db)}
 }
 
+// readTail reads, in a worker, the newest backups of a database in the archive. If they have a hole, it also looks for
+// log files without a manifest that could close it (B3).
 func (a *archiver) readTail(db *database) {
-	arch, id, damaged := a.archive, a.archiveIdentityOf(db), db.damaged
+	arch := a.archive
+	id := a.archiveIdentityOf(db)
+	damaged := db.damaged
 
 	var hole *chain.Hole
-	pause := time.Duration(0)
+	var pause time.Duration
+
 	if !db.HoleSince.IsZero() {
 		hole = db.History.Hole
+
 		pause = holeCheckInterval
 		if a.now().Sub(db.HoleSince) > rules.HoleGracePeriod {
 			pause = rules.LongestPause
@@ -71,7 +83,10 @@ func (a *archiver) readTail(db *database) {
 	}
 
 	a.runningReadings++
-	db.outdated, db.storedDuringRead, db.nextCheck = false, nil, a.monotonicNow()+fileCheckInterval
+	db.outdated = false
+	db.storedDuringRead = nil
+	db.nextCheck = a.monotonicNow() + fileCheckInterval
+
 	a.startBackgroundJob(&db.readJob, pause, storeTimeout, func(ctx context.Context) func() {
 		var strays []archive.Stray
 
@@ -85,55 +100,71 @@ func (a *archiver) readTail(db *database) {
 		}
 
 		return func() {
-			if a.runningReadings--; err != nil {
+			a.runningReadings--
+
+			if err != nil {
 				db.outdated = true
 				a.recordStoreOutage("store", err)
 
 				return
 			}
 
-			for _, set := range db.storedDuringRead {
-				tail.Add(set)
-			}
-
-			a.adoptStrayLogs(db, strays)
-			a.detectLoss(db, tail)
-			db.tail = tail
-			db.storedDuringRead = nil
-			db.span.wanted = true
-			a.updateHistoryFromTail(db)
-
-			if db.skipReason != "" && !db.History.Empty() {
-				a.surveyJob.next = 0 // it is not new
-			}
+			a.replaceTail(db, tail, strays)
 		}
 	})
 }
 
+// replaceTail records the result of a successful readTail.
+func (a *archiver) replaceTail(db *database, tail *archive.CheckedTail, strays []archive.Stray) {
+	for _, set := range db.storedDuringRead {
+		tail.Add(set)
+	}
+
+	a.adoptStrayLogs(db, strays)
+	a.detectLoss(db, tail)
+
+	db.tail = tail
+	db.storedDuringRead = nil
+	db.span.wanted = true
+	a.updateHistoryFromTail(db)
+
+	// A database with backups is not new, so the next survey stops skipping it.
+	if db.skipReason != "" && !db.History.Empty() {
+		a.surveyJob.next = 0
+	}
+}
+
+// updateHistoryFromTail passes the tail and the span of a database on to package rules. It also notes the certificates
+// and the forced failovers that the tail's manifests name.
 func (a *archiver) updateHistoryFromTail(db *database) {
-	t := db.tail
+	tail := db.tail
 	db.LacksProvenFull = a.lacksProvenFull(db)
 	db.SetHistory(rules.History{
-		From:         t.From,
-		Until:        t.Until(),
-		Full:         rules.MarkOf(t.Full),
-		Differential: rules.MarkOf(t.Differential),
-		Log:          rules.MarkOf(t.Log),
-		HasBase:      t.HasBase,
-		Hole:         t.Hole(),
-		Span:         rules.Span{From: db.span.From, Until: db.span.Until, Current: !db.span.Until.Before(t.Until())},
+		From:         tail.From,
+		Until:        tail.Until(),
+		Full:         rules.MarkOf(tail.Full),
+		Differential: rules.MarkOf(tail.Differential),
+		Log:          rules.MarkOf(tail.Log),
+		HasBase:      tail.HasBase,
+		Hole:         tail.Hole(),
+		Span: rules.Span{
+			From:    db.span.From,
+			Until:   db.span.Until,
+			Current: !db.span.Until.Before(tail.Until()),
+		},
 	}, a.now())
 	a.expectCertificates(db)
 
-	for _, s := range []*chain.Set{t.Differential, t.Log} {
-		if s != nil {
-			a.noteForced(chain.Term{Epoch: s.Epoch, Since: s.TermSince, Forced: s.TermForced})
+	for _, set := range []*chain.Set{tail.Differential, tail.Log} {
+		if set != nil {
+			a.noteForced(chain.Term{Epoch: set.Epoch, Since: set.TermSince, Forced: set.TermForced})
 		}
 	}
 }
 
-// adoptStrayLogs fetches log backups whose writer died between file and manifest (B3). In the spool they are backups of
-// unknown outcome, which get their manifest from their header.
+// adoptStrayLogs downloads the log backups whose writer died between the uploads of the file and the manifest, so that
+// they can close a hole (B3). In the spool they count as backups of unknown outcome, so recoverEntries builds their
+// manifests from their headers.
 func (a *archiver) adoptStrayLogs(db *database, strays []archive.Stray) {
 	for _, stray := range strays {
 		set := chain.Set{
@@ -148,39 +179,52 @@ func (a *archiver) adoptStrayLogs(db *database, strays []archive.Stray) {
 			Zone:     a.policy.Zone,
 			Files:    []chain.File{{Key: stray.Key, Bytes: stray.Bytes}},
 		}
-		known := func(s chain.Set) bool { return s.ID == set.ID }
-		if stray.ID == "" ||
-			archive.DataKey(set) != stray.Key ||
-			stray.Bytes > a.space.Of(v1alpha1.VolumeBackup).Spare() ||
-			slices.ContainsFunc(db.storedDuringRead, known) ||
-			slices.ContainsFunc(a.entries, func(e *entry) bool { return known(e.set) }) {
+
+		hasValidKey := stray.ID != "" && archive.DataKey(set) == stray.Key
+		if !hasValidKey || stray.Bytes > a.space.Of(v1alpha1.VolumeBackup).Spare() {
+			continue
+		}
+
+		wasJustStored := slices.ContainsFunc(db.storedDuringRead, func(s chain.Set) bool { return s.ID == set.ID })
+		isInSpool := slices.ContainsFunc(a.entries, func(e *entry) bool { return e.set.ID == set.ID })
+
+		if wasJustStored || isInSpool {
 			continue
 		}
 
 		if set.Epoch == a.term.Epoch {
 			copyTermInto(&set, a.term)
-			set.Run = a.Run.Nonce // any other would look like that of a second writer
+			set.Run = a.Run.Nonce // Any other run would look like a second writer.
 		}
 
-		e, mover, object := &entry{set: set, busy: true}, a.own.Mover,
-			chain.File{Key: a.archive.Key(stray.Key), Bytes: stray.Bytes}
-		a.addEntry(e)
-		a.startWorker(logBackupTimeout, func(ctx context.Context) func() {
-			err := a.saveManifest(set)
-			if err == nil {
-				err = mover.Download(ctx, object, a.site.Disk.Path(a.dataFile(set)), nil)
-			}
-
-			if a.LogOnce("backups: file without a manifest", err); err != nil {
-				a.removeFromSpool(set)
-			}
-
-			return func() {
-				e.busy = false
-				if err != nil {
-					a.dropEntry(e)
-				}
-			}
-		})
+		a.downloadStray(set, stray)
 	}
+}
+
+// downloadStray adds an entry with the draft manifest of a stray log file, and downloads the file in a worker.
+func (a *archiver) downloadStray(set chain.Set, stray archive.Stray) {
+	adopted := &entry{set: set, busy: true}
+	mover := a.own.Mover
+	object := chain.File{Key: a.archive.Key(stray.Key), Bytes: stray.Bytes}
+
+	a.addEntry(adopted)
+	a.startWorker(logBackupTimeout, func(ctx context.Context) func() {
+		err := a.saveManifest(set)
+		if err == nil {
+			err = mover.Download(ctx, object, a.site.Disk.Path(a.dataFile(set)), nil)
+		}
+
+		a.LogOnce("backups: file without a manifest", err)
+
+		if err != nil {
+			a.removeFromSpool(set)
+		}
+
+		return func() {
+			adopted.busy = false
+			if err != nil {
+				a.dropEntry(adopted)
+			}
+		}
+	})
 }

@@ -17,7 +17,7 @@ import (
 type report struct {
 	backup.Summary
 	seeds ag.Seeds
-	// primary is the role of which it is true.
+	// primary is true if the report was built while the server was the primary.
 	primary   bool
 	tolerance time.Duration
 	databases []databaseReport
@@ -31,7 +31,7 @@ type databaseReport struct {
 	// known is true if the archive was read. A zero time then means that there is no such backup.
 	known, hasLogs                 bool
 	full, differential, log, until time.Time
-	// untilFull is zero if the log does not grow.
+	// untilFull is the time until the transaction log is full. It is zero if the log does not grow.
 	untilFull time.Duration
 	// testable is what a restore test needs to know, if the database is online.
 	testable backup.Testable
@@ -42,166 +42,199 @@ type databaseReport struct {
 
 // Summary returns the state of the backups from memory, or nil before the loop has run.
 func (s *Scheduler) Summary() *backup.Summary {
-	r := s.published.Load()
-	if r == nil {
+	published := s.published.Load()
+	if published == nil {
 		return nil
 	}
 
-	current := r.Summary
-	if v := s.View.Snapshot(); r.primary != (v.LastRole == ag.RolePrimary) {
-		current.Known = false
+	summary := published.Summary
+	if facts := s.View.Snapshot(); published.primary != (facts.LastRole == ag.RolePrimary) {
+		summary.Known = false
 	}
 
-	return &current
+	return &summary
 }
 
+// publishReport builds the report from the current state, and makes it available to other goroutines.
 func (a *archiver) publishReport() {
 	a.markDataBackupsUnderway()
 
-	s := a.currentSituation()
-	if i := slices.IndexFunc(a.entries, func(e *entry) bool { return e.isFinished() && e.failure.Failing() }); i >= 0 &&
-		!s.Store.Failing() {
-		s.Store = a.entries[i].failure
+	// While the store as a whole works, the first upload that fails is shown as the store's failure.
+	situation := a.currentSituation()
+	failing := slices.IndexFunc(a.entries, func(e *entry) bool { return e.isFinished() && e.failure.Failing() })
+	if failing >= 0 && !situation.Store.Failing() {
+		situation.Store = a.entries[failing].failure
 	}
 
-	problems := slices.Concat(a.generalProblems(s), a.lossProblems(), a.certificateProblems(), a.rightsProblems())
-	held := a.awaitsEncryptionProblem(s)
-	if held.Reason != "" && len(a.active) > 0 {
-		problems = slices.Insert(problems, 0, held)
+	problems := slices.Concat(
+		a.generalProblems(situation), a.lossProblems(), a.certificateProblems(), a.rightsProblems(),
+	)
+
+	awaitsEncryption := a.awaitsEncryptionProblem(situation)
+	if awaitsEncryption.Reason != "" && len(a.active) > 0 {
+		problems = slices.Insert(problems, 0, awaitsEncryption)
 	}
 
 	problems = a.addProblemsOfTemporarilySkipped(problems)
-	r := &report{
-		Summary: rules.Summarize(s, a.active, problems...),
+	next := &report{
+		Summary: rules.Summarize(situation, a.active, problems...),
 		primary: a.surveyedScope.primary,
-		seeds:   a.computeSeeds(s),
+		seeds:   a.computeSeeds(situation),
 	}
-	// What was read of the archive stays true while the store fails.
-	r.Known = r.Known && a.currentSurvey != 0 && a.scanned && (!a.isManaged() || a.archive != nil)
+
+	// It is enough that the archive was opened once, because what was read of it stays true while the store fails.
+	knowsArchive := !a.isManaged() || a.archive != nil
+	knowsServer := a.currentSurvey != 0 && a.scanned
+	next.Known = next.Known && knowsServer && knowsArchive
+
 	if a.isManaged() {
-		r.Store, r.Place = a.policy.Store.Host(), a.policy.Store.Digest()
+		a.addStoreDetails(next, situation)
 
-		r.Archive, r.NeedsNewArchive, r.Running = a.policy.Archive, a.needsNewArchive(), a.dataBackupProgress()
-		r.Access, r.NeededSizes, r.Encryption = new(a.access), a.neededSizes(s), a.encryptionReport(s)
-		if held.Reason != "" {
-			r.Obstacles = []backup.Problem{held}
-		}
-
-		r.tolerance = max(a.slots.Tolerance(), a.policy.Tolerance())
-		if !a.hasConflict() {
-			r.NextTry = s.Store.Retry
+		if awaitsEncryption.Reason != "" {
+			next.Obstacles = []backup.Problem{awaitsEncryption}
 		}
 	}
 
-	for _, e := range a.entries {
-		if e.isFinished() {
-			r.SpoolFiles = r.SpoolFiles + 1
-			r.SpoolBytes = r.SpoolBytes + e.bytes
+	for _, entry := range a.entries {
+		if entry.isFinished() {
+			next.SpoolFiles++
+			next.SpoolBytes += entry.bytes
 		}
 	}
 
 	for _, db := range a.active {
 		if !db.System {
-			r.databases = append(r.databases, a.reportOn(db, s))
+			next.databases = append(next.databases, a.reportOn(db, situation))
 		}
 	}
 
 	for _, db := range a.databases {
 		if !db.System && !db.restored && !a.Config.Containment().System(db.Name) {
-			r.userDatabaseCount++
+			next.userDatabaseCount++
 		}
 	}
 
-	a.published.Store(r)
+	a.published.Store(next)
 }
 
-// addProblemsOfTemporarilySkipped adds the last problems of the databases that are away. A problem is not
-// solved by being unchecked.
+// addStoreDetails fills in the fields of a report that only the mode Managed has.
+func (a *archiver) addStoreDetails(next *report, situation rules.Situation) {
+	next.Store = a.policy.Store.Host()
+	next.Place = a.policy.Store.Digest()
+	next.Archive = a.policy.Archive
+	next.NeedsNewArchive = a.needsNewArchive()
+	next.Running = a.dataBackupProgress()
+	next.Access = new(a.access)
+	next.NeededSizes = a.neededSizes(situation)
+	next.Encryption = a.encryptionReport(situation)
+	next.tolerance = max(a.slots.Tolerance(), a.policy.Tolerance())
+
+	if !a.hasConflict() {
+		next.NextTry = situation.Store.Retry
+	}
+}
+
+// addProblemsOfTemporarilySkipped adds the problems that the last report had for databases that are skipped for a short
+// time. A problem is not solved merely because its database is not being checked.
 func (a *archiver) addProblemsOfTemporarilySkipped(problems []backup.Problem) []backup.Problem {
-	for _, p := range cmp.Or(a.published.Load(), &report{}).Problems {
-		same := func(x backup.Problem) bool { return x.Database == p.Database && x.Reason == p.Reason }
-		if a.containsName(a.temporarilySkipped, p.Database) && !slices.ContainsFunc(problems, same) {
-			problems = append(problems, p)
+	for _, previous := range cmp.Or(a.published.Load(), &report{}).Problems {
+		isSame := func(other backup.Problem) bool {
+			return other.Database == previous.Database && other.Reason == previous.Reason
+		}
+		if a.containsName(a.temporarilySkipped, previous.Database) && !slices.ContainsFunc(problems, isSame) {
+			problems = append(problems, previous)
 		}
 	}
 
 	return problems
 }
 
-func (a *archiver) reportOn(db *rules.Database, s rules.Situation) databaseReport {
-	out := databaseReport{
+// reportOn returns the part of the report about one database.
+func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) databaseReport {
+	result := databaseReport{
 		name:    db.Name,
 		hasLogs: db.HasLogs(),
 		online:  db.State == "",
 		testable: backup.Testable{
 			Name:      db.Name,
 			Bytes:     db.DataBytes + db.Log.Size,
-			Encrypted: db.Encrypted || s.Encrypts || len(a.byName[db.Name].tailThumbprints()) > 0,
+			Encrypted: db.Encrypted || situation.Encrypts || len(a.byName[db.Name].tailThumbprints()) > 0,
 			ReadOnly:  db.ReadOnly,
-			Logged:    db.HasLogs() && !db.NextLog.IsZero() && !db.LogsPaused(s),
+			Logged:    db.HasLogs() && !db.NextLog.IsZero() && !db.LogsPaused(situation),
 		},
 	}
-	out.fullHasTDE = db.History != nil && (db.History.Full.TDE || (db.History.Empty() && !db.DataUnderway))
-	if lasts, grows := db.UntilFull(s.Free); grows {
-		out.untilFull = max(lasts, time.Second)
+
+	history := db.History
+	if history != nil {
+		hasNoBackups := history.Empty() && !db.DataUnderway
+		result.fullHasTDE = history.Full.TDE || hasNoBackups
 	}
 
-	switch h := db.History; {
-	case !a.isManaged() || db.State == rules.StateOffline:
-	case h == nil:
-		// A store that cannot be read proves no backup, and an alert must not depend on reading it.
-		out.known = s.Store.Failing()
-	case h.Empty():
-		out.known = true
+	if remaining, grows := db.UntilFull(situation.Free); grows {
+		result.untilFull = max(remaining, time.Second)
+	}
+
+	if !a.isManaged() || db.State == rules.StateOffline {
+		return result
+	}
+
+	switch {
+	case history == nil:
+		// A store that cannot be read counts as one without backups, because an alert must not depend on reading it.
+		result.known = situation.Store.Failing()
+	case history.Empty():
+		result.known = true
 	default:
-		out.known = true
-		out.full = h.Full.Finish
-		out.differential = h.Differential.Finish
-		out.log = h.Log.Finish
-		out.until = h.Until
+		result.known = true
+		result.full = history.Full.Finish
+		result.differential = history.Differential.Finish
+		result.log = history.Log.Finish
+		result.until = history.Until
 	}
 
-	return out
+	return result
 }
 
-// generalProblems are those that concern no single database.
-func (a *archiver) generalProblems(s rules.Situation) (problems []backup.Problem) {
-	if s.Store.Failing() && !a.hasConflict() {
-		// The spool remembers how long that has lasted before this run.
+// generalProblems returns the problems that concern no single database. A failure of the store or of the survey begins
+// as a note, and counts as failing once it has lasted longer than the policy tolerates.
+func (a *archiver) generalProblems(situation rules.Situation) (problems []backup.Problem) {
+	if situation.Store.Failing() && !a.hasConflict() {
+		// The age of the backlog in the spool covers the part of the failure from before this run.
 		severity := backup.SeverityNote
-		if s.Now.Sub(s.Store.Since) > a.policy.Tolerance() || a.logBacklog() > a.policy.Tolerance() {
+		if situation.Now.Sub(situation.Store.Since) > a.policy.Tolerance() || a.logBacklog() > a.policy.Tolerance() {
 			severity = backup.SeverityFailing
 		}
 
-		problems = append(problems, s.Store.Problem(severity))
+		problems = append(problems, situation.Store.Problem(severity))
 	}
 
-	if p, ok := a.conflict.asProblem(s.Now, a.hasConflict()); ok {
-		problems = append(problems, p)
+	if problem, ok := a.conflict.asProblem(situation.Now, a.hasConflict()); ok {
+		problems = append(problems, problem)
 	}
 
 	for _, reason := range slices.Sorted(maps.Keys(a.problemsByReason)) {
-		p := a.problemsByReason[reason]
-		if reason == reasonSurvey && a.isManaged() && s.Now.Sub(p.Since) > a.policy.Tolerance() {
-			p.Severity = backup.SeverityFailing
+		problem := a.problemsByReason[reason]
+		if reason == reasonSurvey && a.isManaged() && situation.Now.Sub(problem.Since) > a.policy.Tolerance() {
+			problem.Severity = backup.SeverityFailing
 		}
 
-		problems = append(problems, p)
+		problems = append(problems, problem)
 	}
 
 	return problems
 }
 
+// dataBackupProgress returns the progress of the running full or differential backup or of its upload, or nil.
 func (a *archiver) dataBackupProgress() *backup.Progress {
-	if j := a.dataJob(); j != nil {
-		return &backup.Progress{Database: j.facts.Name, Step: kindLabel(j.Kind) + " backup", Percent: j.percent}
+	if job := a.dataJob(); job != nil {
+		return &backup.Progress{Database: job.facts.Name, Step: kindLabel(job.Kind) + " backup", Percent: job.percent}
 	}
 
-	if e := a.dataEntry(); e != nil && e.busy {
+	if entry := a.dataEntry(); entry != nil && entry.busy {
 		return &backup.Progress{
-			Database: e.set.Database,
-			Step:     "upload of the " + kindLabel(e.set.Kind) + " backup",
-			Percent:  e.percent,
+			Database: entry.set.Database,
+			Step:     "upload of the " + kindLabel(entry.set.Kind) + " backup",
+			Percent:  entry.percent,
 		}
 	}
 

@@ -23,30 +23,35 @@ var errPolicyChanged = errors.New("spec.backup has changed the mode, the store o
 // request asks for backups outside the schedule.
 type request struct {
 	ctx context.Context
-	// database is empty for all that get scheduled backups. With scheduled, a named one must be among those.
-	database  string
+	// database is the database to back up. If it is empty, the request covers all that get scheduled backups.
+	database string
+	// scheduled is true if the named database must be one that gets scheduled backups.
 	scheduled bool
 	kind      chain.Kind
 	copyOnly  bool
-	tail      bool
-	// isFinal takes a full backup of a user database that has no log chain.
+	// tail asks for a tail-log backup of a database that does not open.
+	tail bool
+	// isFinal asks for a full backup of each user database that has no log chain, in place of a log backup.
 	isFinal bool
 	// named is true if the backups get a name.
 	named bool
-	// forGroup files the backup of a database outside the group with those of the group, in the present term.
+	// forGroup files the backup of a database outside the group with those of the group, in the current term.
 	forGroup bool
 	progress func(step string, percent int)
 	done     chan struct{}
 
-	// firstSurvey is the first survey that began after it. waiting has the databases whose backup has not begun.
-	firstSurvey  int
-	waiting      []*database
+	// firstSurvey is the number of the first survey that began after the request.
+	firstSurvey int
+	// waiting has the databases whose backup has not begun.
+	waiting []*database
+	// total counts the backups of the request, and ended those that are in the store or have failed.
 	total, ended int
-	// possibleAt is when its next backup was last allowed to begin.
+	// possibleAt is the last time at which the request's next backup was allowed to begin.
 	possibleAt time.Duration
-	set        chain.Set
-	sets       []chain.Set
-	failures   []error
+	// set is the last backup that has ended. sets has all of them, but only for a final or a named request.
+	set      chain.Set
+	sets     []chain.Set
+	failures []error
 }
 
 func (r *request) kindFor(db *database) chain.Kind {
@@ -73,12 +78,12 @@ func (s *Scheduler) BackUp(ctx context.Context, database string, kind chain.Kind
 // BackUpLast returns when the store has all that was committed in the databases that get scheduled backups. It backs up
 // their logs, and takes a full backup of those without a log chain.
 func (s *Scheduler) BackUpLast(ctx context.Context) ([]chain.Set, error) {
-	r := &request{ctx: ctx, kind: chain.Log, isFinal: true}
-	if _, err := s.submitAndWait(r); err != nil {
+	req := &request{ctx: ctx, kind: chain.Log, isFinal: true}
+	if _, err := s.submitAndWait(req); err != nil {
 		return nil, err
 	}
 
-	return r.sets, nil
+	return req.sets, nil
 }
 
 // AskTask begins a task of the kind backup, or reports its progress.
@@ -88,7 +93,7 @@ func (s *Scheduler) AskTask(t ag.Task) ag.TaskAnswer { return s.tasks.Ask(t) }
 func (s *Scheduler) TaskLoop(ctx context.Context) {
 	s.tasks.Serve(ctx, func(_ context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		asked := *cmp.Or(t.Backup, &ag.BackupTask{})
-		r := &request{
+		req := &request{
 			ctx:       ctx,
 			database:  asked.Database,
 			scheduled: true,
@@ -97,65 +102,72 @@ func (s *Scheduler) TaskLoop(ctx context.Context) {
 			progress:  progress,
 		}
 		if asked.Named != nil {
-			return task.Finished(ag.TaskAnswer{}, s.runNamedTask(ctx, r, *asked.Named))
+			return task.Finished(ag.TaskAnswer{}, s.runNamedTask(ctx, req, *asked.Named))
 		}
 
 		if asked.Log {
-			r.kind = chain.Log
-			r.copyOnly = false
+			req.kind = chain.Log
+			req.copyOnly = false
 		}
 
-		_, err := s.submitAndWait(r)
+		_, err := s.submitAndWait(req)
 
 		return task.Finished(ag.TaskAnswer{}, err)
 	})
 }
 
-func (s *Scheduler) submitAndWait(r *request) (chain.Set, error) {
-	if p := s.site.Policy(); p == nil || p.Mode != backup.ModeManaged {
+// submitAndWait hands a request to the loop, and waits until all its backups are in the store or have failed. It
+// returns the last of them.
+func (s *Scheduler) submitAndWait(req *request) (chain.Set, error) {
+	if policy := s.site.Policy(); policy == nil || policy.Mode != backup.ModeManaged {
 		return chain.Set{}, spool.ErrNoStore
 	}
 
-	r.done = make(chan struct{})
-	s.postToLoop(func() { s.archiver.acceptRequest(r) })
+	req.done = make(chan struct{})
+	s.postToLoop(func() { s.archiver.acceptRequest(req) })
 
 	select {
-	case <-r.ctx.Done():
-		return chain.Set{}, r.ctx.Err()
-	case <-r.done:
+	case <-req.ctx.Done():
+		return chain.Set{}, req.ctx.Err()
+	case <-req.done:
 	}
 
-	if more := len(r.failures) - 1; more > 0 {
-		return r.set, fmt.Errorf("%w; %d more backups failed", r.failures[0], more)
+	if more := len(req.failures) - 1; more > 0 {
+		return req.set, fmt.Errorf("%w; %d more backups failed", req.failures[0], more)
 	}
 
-	return r.set, errors.Join(r.failures...)
+	return req.set, errors.Join(req.failures...)
 }
 
-func (a *archiver) acceptRequest(r *request) {
-	a.requests = append(a.requests, r)
-	r.firstSurvey, r.possibleAt, a.surveyJob.next = a.surveysBegun+1, a.monotonicNow(), 0
+// acceptRequest queues a request, or fails it at once if no backup can be taken. It also starts a survey and retries
+// failed uploads, so that the request does not wait for their pauses.
+func (a *archiver) acceptRequest(req *request) {
+	a.requests = append(a.requests, req)
+	req.firstSurvey = a.surveysBegun + 1
+	req.possibleAt = a.monotonicNow()
+	a.surveyJob.next = 0
 	a.retryNow()
 
 	switch {
 	case a.ctx.Err() != nil || !a.isManaged():
-		a.closeRequest(r, errors.New("spec.backup has just changed; try again in a few seconds"))
+		a.closeRequest(req, errors.New("spec.backup has just changed; try again in a few seconds"))
 	case !a.serverState.serving:
-		a.closeRequest(r, errors.New("SQL Server is not running on "+a.Identity.Pod))
+		a.closeRequest(req, errors.New("SQL Server is not running on "+a.Identity.Pod))
 	case a.hasConflict():
-		a.closeRequest(r, errors.New(a.storeFailure.Message))
+		a.closeRequest(req, errors.New(a.storeFailure.Message))
 	}
 }
 
-// closeRequest ends a request. Backups that it has begun continue.
-func (a *archiver) closeRequest(r *request, err error) {
-	if i := slices.Index(a.requests, r); i >= 0 {
+// closeRequest ends a request that is still open, with an error or nil, and wakes its caller. The backups that the
+// request has begun continue.
+func (a *archiver) closeRequest(req *request, err error) {
+	if i := slices.Index(a.requests, req); i >= 0 {
 		if err != nil {
-			r.failures = append(r.failures, err)
+			req.failures = append(req.failures, err)
 		}
 
 		a.requests = slices.Delete(a.requests, i, i+1)
-		close(r.done)
+		close(req.done)
 	}
 }
 
@@ -165,153 +177,213 @@ func (a *archiver) failRequests(err error) {
 	}
 }
 
-// recordRequestResult enters the result of one backup of a request, which can be nil.
-func (a *archiver) recordRequestResult(r *request, set chain.Set, err error) {
-	if !slices.Contains(a.requests, r) {
+// recordRequestResult records the outcome of one backup of a request, and closes the request after its last backup. It
+// does nothing if the request is nil or closed.
+func (a *archiver) recordRequestResult(req *request, set chain.Set, err error) {
+	if !slices.Contains(a.requests, req) {
 		return
 	}
 
-	if r.isFinal || r.named {
-		r.sets = append(r.sets, set)
+	if req.isFinal || req.named {
+		req.sets = append(req.sets, set)
 	}
 
-	r.set = set
+	req.set = set
 	if err != nil {
-		r.failures = append(r.failures, err)
+		req.failures = append(req.failures, err)
 	}
 
-	if r.ended++; r.ended == r.total {
-		a.publishReport()
-		a.closeRequest(r, nil)
+	req.ended++
+	if req.ended == req.total {
+		a.publishReport() // The caller then finds its backups in the status.
+		a.closeRequest(req, nil)
 	}
 }
 
 // requestTimeout is how long a request waits while no backup may begin.
 const requestTimeout = 2 * time.Minute
 
-// closeStalledRequests ends the requests whose caller has left, and those that cannot continue.
+// closeStalledRequests closes the requests whose caller has left, and those that could not begin a backup for
+// requestTimeout.
 func (a *archiver) closeStalledRequests() {
-	for _, r := range slices.Clone(a.requests) {
-		underway := r.total > 0 && len(r.waiting) == 0
+	for _, req := range slices.Clone(a.requests) {
 		switch {
-		case r.ctx.Err() != nil:
-			a.closeRequest(r, r.ctx.Err())
-		case underway, a.currentSurvey != 0 &&
-			a.scanned &&
-			a.mayBegin(r.kind, len(r.waiting) > 0 && r.waiting[0].Grouped):
-			r.possibleAt = a.monotonicNow()
-		case a.monotonicNow()-r.possibleAt > requestTimeout:
+		case req.ctx.Err() != nil:
+			a.closeRequest(req, req.ctx.Err())
+		case a.canAdvance(req):
+			req.possibleAt = a.monotonicNow()
+		case a.monotonicNow()-req.possibleAt > requestTimeout:
 			why := cmp.Or(a.serverState.disruption, a.problemsByReason[reasonSurvey].Message,
 				"the server is not running, or cannot prove that it is the primary")
-			a.closeRequest(r, fmt.Errorf("no backup can begin on %s: %s", a.Identity.Pod, why))
+			a.closeRequest(req, fmt.Errorf("no backup can begin on %s: %s", a.Identity.Pod, why))
 		}
 	}
 }
 
-// beginRequests starts the requested backups for which there is room.
+// canAdvance reports whether all backups of a request have begun, or the server's state allows the next one to begin.
+func (a *archiver) canAdvance(req *request) bool {
+	if req.total > 0 && len(req.waiting) == 0 {
+		return true
+	}
+
+	nextIsGrouped := len(req.waiting) > 0 && req.waiting[0].Grouped
+
+	return a.currentSurvey != 0 && a.scanned && a.mayBegin(req.kind, nextIsGrouped)
+}
+
+// beginRequests starts the requested backups for which there is capacity, those of each request in their order.
 func (a *archiver) beginRequests() {
-	for _, r := range slices.Clone(a.requests) {
-		switch {
-		case a.currentSurvey < r.firstSurvey:
-		case r.total == 0:
-			a.resolveDatabases(r)
+	for _, req := range slices.Clone(a.requests) {
+		if a.currentSurvey >= req.firstSurvey && req.total == 0 {
+			a.resolveDatabases(req)
 		}
 
-		for len(r.waiting) > 0 &&
-			slices.Contains(a.requests, r) &&
-			a.hasCapacityFor(r.kindFor(r.waiting[0]), r.waiting[0].DataBytes) &&
-			a.beginNext(r) {
-			r.waiting = r.waiting[1:]
-		}
-	}
-}
-
-// resolveDatabases finds the databases of a request.
-func (a *archiver) resolveDatabases(r *request) {
-	// Without this, a primary that has just lost its role would report that it has backed up all of its
-	// databases: none.
-	if role := a.serverState.role; a.Config.Group != "" &&
-		r.database == "" &&
-		role != ag.RolePrimary &&
-		role != ag.RoleSecondary &&
-		role != ag.RoleNone {
-		a.closeRequest(r, errors.New(a.Identity.Pod+" has no role in the group at the moment"))
-		return
-	}
-
-	// The name would stand for a backup without the group's databases.
-	if r.named && a.Config.Group != "" && r.database == "" && !a.surveyedScope.primary {
-		a.closeRequest(r, errors.New(a.Identity.Pod+" is not the primary"))
-		return
-	}
-
-	var skipped string
-	for _, db := range a.databases {
-		switch {
-		case r.database == "":
-			usable := db.State != rules.StateOffline &&
-				(r.kindFor(db) != chain.Log || db.HasLogs()) &&
-				!(r.isFinal && db.System)
-			if (db.skipReason == "" || db.skipReason == skippedAsNew) && usable {
-				r.waiting = append(r.waiting, db)
+		for len(req.waiting) > 0 && slices.Contains(a.requests, req) {
+			next := req.waiting[0]
+			if !a.hasCapacityFor(req.kindFor(next), next.DataBytes) || !a.beginNext(req) {
+				break
 			}
-		case !a.containsName([]string{r.database}, db.Name):
-		case r.scheduled && db.skipReason != "" && db.skipReason != skippedAsNew:
-			skipped = ": " + db.skipReason
-		default:
-			r.waiting = append(r.waiting, db)
-		}
-	}
 
-	r.total = len(r.waiting)
-	if r.total == 0 && r.database == "" {
-		a.closeRequest(r, nil)
-	} else if r.total == 0 {
-		err := fmt.Errorf("%s does not back up a database named %s%s", a.Identity.Pod, r.database, skipped)
-		// a former primary misses the group's databases
-		if r.named && (skipped != "" || a.Config.Group == "" || a.surveyedScope.primary) {
-			err = wrongRequest(err)
+			req.waiting = req.waiting[1:]
 		}
-
-		a.closeRequest(r, err)
 	}
 }
 
-// beginNext starts or refuses the next backup of a request. It returns false if that has to wait.
-func (a *archiver) beginNext(r *request) bool {
-	db, s := r.waiting[0], a.currentSituation()
+// resolveDatabases lists the databases that a request covers in its field waiting. It closes the request
+// if there are none.
+func (a *archiver) resolveDatabases(req *request) {
+	if req.database == "" {
+		a.resolveAllDatabases(req)
+	} else {
+		a.resolveOneDatabase(req)
+	}
+}
 
-	c := rules.Choice{Database: &db.Database, Kind: chain.Log}
-	kind := r.kindFor(db)
+// resolveAllDatabases is resolveDatabases for a request that names no database.
+func (a *archiver) resolveAllDatabases(req *request) {
+	isReplica := a.Config.Group != ""
+
+	// Without this check, a primary that has just lost its role would find no databases and report success.
+	role := a.serverState.role
+	hasSettledRole := role == ag.RolePrimary || role == ag.RoleSecondary || role == ag.RoleNone
+	if isReplica && !hasSettledRole {
+		a.closeRequest(req, errors.New(a.Identity.Pod+" has no role in the group at the moment"))
+		return
+	}
+
+	// On a secondary, the name would stand for a backup without the group's databases.
+	if req.named && isReplica && !a.surveyedScope.primary {
+		a.closeRequest(req, errors.New(a.Identity.Pod+" is not the primary"))
+		return
+	}
+
+	for _, db := range a.databases {
+		isPossible := db.State != rules.StateOffline && (req.kindFor(db) != chain.Log || db.HasLogs())
+		isLeftOut := req.isFinal && db.System
+
+		if db.isScheduledOrNew() && isPossible && !isLeftOut {
+			req.waiting = append(req.waiting, db)
+		}
+	}
+
+	req.total = len(req.waiting)
+	if req.total == 0 {
+		a.closeRequest(req, nil)
+	}
+}
+
+// resolveOneDatabase is resolveDatabases for a request that names its database.
+func (a *archiver) resolveOneDatabase(req *request) {
+	var whySkipped string
+
+	for _, db := range a.databases {
+		if !a.containsName([]string{req.database}, db.Name) {
+			continue
+		}
+
+		if req.scheduled && !db.isScheduledOrNew() {
+			whySkipped = ": " + db.skipReason
+			continue
+		}
+
+		req.waiting = append(req.waiting, db)
+	}
+
+	req.total = len(req.waiting)
+	if req.total > 0 {
+		return
+	}
+
+	err := fmt.Errorf("%s does not back up a database named %s%s", a.Identity.Pod, req.database, whySkipped)
+
+	// A former primary does not see the group's databases, so the new primary may still find this one.
+	seesAllDatabases := a.Config.Group == "" || a.surveyedScope.primary
+	if req.named && (whySkipped != "" || seesAllDatabases) {
+		err = wrongRequest(err)
+	}
+
+	a.closeRequest(req, err)
+}
+
+// isScheduledOrNew reports whether the database gets scheduled backups, or is skipped only because it is new.
+func (db *database) isScheduledOrNew() bool {
+	return db.skipReason == "" || db.skipReason == skippedAsNew
+}
+
+// beginNext starts the next backup of a request, or records why it is impossible. It returns false if the backup has to
+// wait.
+func (a *archiver) beginNext(req *request) bool {
+	db := req.waiting[0]
+	situation := a.currentSituation()
+	kind := req.kindFor(db)
+
+	choice := rules.Choice{Database: &db.Database, Kind: chain.Log}
 	if kind == chain.Full {
-		c = db.FullBackup(s, rules.Requested)
-		c.CopyOnly = c.CopyOnly || r.copyOnly
+		choice = db.FullBackup(situation, rules.Requested)
+		choice.CopyOnly = choice.CopyOnly || req.copyOnly
 	}
 
-	var why string
-	switch held := a.awaitsEncryptionProblem(s); {
-	case held.Reason != "":
-		why = held.Message + "; " + held.Remedy
-	case a.byName[db.Name] != db:
-		why = "it was dropped or renamed, or the primary has changed"
-	case db.State != "" && !r.tail:
-		why = "it is " + db.State
-	case kind == chain.Log && !db.HasLogs():
-		why = "it has no log chain, as in SIMPLE recovery"
-	case kind == chain.Log && !r.tail && db.LogsPaused(s):
-		why = "other software takes its log backups"
-	case r.forGroup && (!a.serverState.hasAuthority || a.term.Epoch != a.serverState.primaryTerm.Epoch):
-		return false
-	case !a.tryBeginJob(c, r):
-		return false
-	case r.progress != nil:
-		r.progress("backing up "+db.Name, 100*r.ended/r.total)
+	if why := a.whyImpossible(req, db, situation); why != "" {
+		err := fmt.Errorf("cannot take a %s backup of %s: %s", kindLabel(kind), db.Name, why)
+		a.recordRequestResult(req, chain.Set{}, err)
+
+		return true
 	}
 
-	if why != "" {
-		a.recordRequestResult(r, chain.Set{},
-			fmt.Errorf("cannot take a %s backup of %s: %s", kindLabel(kind), db.Name, why))
+	// A backup that is filed with the group's backups needs the primary's current term.
+	if req.forGroup && (!a.serverState.hasAuthority || !a.hasCurrentTerm()) {
+		return false
+	}
+
+	if !a.tryBeginJob(choice, req) {
+		return false
+	}
+
+	if req.progress != nil {
+		req.progress("backing up "+db.Name, 100*req.ended/req.total)
 	}
 
 	return true
+}
+
+// whyImpossible returns the reason why the requested backup of a database cannot be taken, or "".
+func (a *archiver) whyImpossible(req *request, db *database, situation rules.Situation) string {
+	if problem := a.awaitsEncryptionProblem(situation); problem.Reason != "" {
+		return problem.Message + "; " + problem.Remedy
+	}
+
+	isLog := req.kindFor(db) == chain.Log
+
+	switch {
+	case a.byName[db.Name] != db:
+		return "it was dropped or renamed, or the primary has changed"
+	case db.State != "" && !req.tail:
+		return "it is " + db.State
+	case isLog && !db.HasLogs():
+		return "it has no log chain, as in SIMPLE recovery"
+	case isLog && !req.tail && db.LogsPaused(situation):
+		return "other software takes its log backups"
+	}
+
+	return ""
 }

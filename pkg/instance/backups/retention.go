@@ -13,10 +13,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 )
 
-// expireIfDue deletes, once a day, what the retention no longer needs (B10).
+// expireIfDue deletes, once a day, the backups that are proven to be unneeded for the retention period (B10).
 func (a *archiver) expireIfDue() {
+	// The first run comes after the first search for another writer.
 	if a.retentionJob.next == 0 {
-		a.retentionJob.next = a.monotonicNow() + startupDelay + time.Minute // after the first search for another writer
+		a.retentionJob.next = a.monotonicNow() + startupDelay + time.Minute
 	}
 
 	if !a.isDue(&a.retentionJob) || a.writerSearch.busy {
@@ -25,59 +26,68 @@ func (a *archiver) expireIfDue() {
 
 	arch := a.archive
 	policy := a.policy
-
 	epoch := a.term.Epoch
-	var waiting time.Duration
-	for _, e := range a.entries {
-		waiting = max(waiting, a.now().Sub(e.set.Start))
+
+	var oldestInSpool time.Duration
+	for _, entry := range a.entries {
+		oldestInSpool = max(oldestInSpool, a.now().Sub(entry.set.Start))
 	}
 
 	a.startBackgroundJob(&a.retentionJob, daily, daily/2, func(ctx context.Context) func() {
-		answers, silent, own := a.askReplicas(ctx, true)
-		r := archive.Retention{
+		const includePeers = true
+
+		responses, unreachable, ownErr := a.askReplicas(ctx, includePeers)
+		retention := archive.Retention{
 			Now:     a.now(),
 			Days:    int(policy.RetentionDays),
-			Waiting: waiting,
+			Waiting: oldestInSpool,
 			Confirm: func(ctx context.Context) error {
 				if a.Omit.Has("B10") {
 					return nil
 				}
 
-				return a.confirmAuthority(ctx, epoch, false)
+				return a.confirmAuthority(ctx, epoch, requireLeaseProof)
 			},
 		}
-		if (own == nil && len(silent) == 0) || a.Omit.Has("B10") {
-			r.Gone = newIsGoneCheck(answers, policy.Excluded)
+
+		// A database is proven to be gone only if every replica has listed its databases.
+		allResponded := ownErr == nil && len(unreachable) == 0
+		if allResponded || a.Omit.Has("B10") {
+			retention.Gone = newIsGoneCheck(responses, policy.Excluded)
 		}
 
-		pruned, err := arch.Prune(ctx, r)
+		pruned, err := arch.Prune(ctx, retention)
 
 		return func() { a.recordRetentionResult(pruned, err) }
 	})
 }
 
-// newIsGoneCheck returns the test for a database that no replica has. In doubt about a name or a family,
-// the database exists.
-func newIsGoneCheck(answers []replicaFacts, excluded []string) func(archive.Database) bool {
-	families := map[string][]string{"master": {""}, "model": {""}, "msdb": {""}}
+// newIsGoneCheck returns a function that reports whether no replica has a database any more. In doubt about a name or a
+// family, the database counts as existing, and so do the system databases and the excluded ones.
+func newIsGoneCheck(responses []replicaFacts, excluded []string) func(archive.Database) bool {
+	const anyFamily = ""
+
+	familiesByName := map[string][]string{"master": {anyFamily}, "model": {anyFamily}, "msdb": {anyFamily}}
 	for _, name := range excluded {
-		families[strings.ToLower(name)] = []string{""}
+		familiesByName[strings.ToLower(name)] = []string{anyFamily}
 	}
 
-	for _, a := range answers {
-		for _, db := range a.Databases {
+	for _, response := range responses {
+		for _, db := range response.Databases {
 			name := strings.ToLower(db.Name)
-			families[name] = append(families[name], db.Family)
+			familiesByName[name] = append(familiesByName[name], db.Family)
 		}
 	}
 
 	return func(db archive.Database) bool {
-		return !slices.ContainsFunc(families[strings.ToLower(db.Name)], func(f string) bool {
-			return f == "" || strings.EqualFold(f, db.Family)
+		return !slices.ContainsFunc(familiesByName[strings.ToLower(db.Name)], func(family string) bool {
+			return family == anyFamily || strings.EqualFold(family, db.Family)
 		})
 	}
 }
 
+// recordRetentionResult logs a run of retention and records its problems. A failed run is repeated after an hour. The
+// tails of all databases are read again, because the run may have deleted some of their backups.
 func (a *archiver) recordRetentionResult(pruned archive.Pruned, err error) {
 	a.Log.Info("Retention has run", "sets", pruned.Sets, "objects", pruned.Objects, "bytes", pruned.Bytes, "notes",
 		len(pruned.Notes),

@@ -12,19 +12,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// storeRights is what the store allows the credentials.
+// storeRights holds what the credentials are allowed to do in the store.
 type storeRights struct {
 	rightsJob backgroundJob
-	// access is the answer for the credentials of the generation checked.
+	// access is the result of the last check, and checkedGeneration identifies the credentials that it used.
 	access            backup.Access
 	checkedGeneration int
 }
 
-// checkRightsIfDue tries each kind of request once for new credentials, and again only while one fails.
+// checkRightsIfDue tries each kind of store request once for new credentials. It repeats the check only while it fails.
 func (a *archiver) checkRightsIfDue() {
 	own := a.own
-	again := a.access.Problem != nil && a.isStoreReady() && a.isDue(&a.rightsJob)
-	if own.Store == nil || !a.ownsArchive() || a.rightsJob.busy || (own.Generation == a.checkedGeneration && !again) {
+	isRetryDue := a.access.Problem != nil && a.isStoreReady() && a.isDue(&a.rightsJob)
+
+	if own.Store == nil || !a.ownsArchive() || a.rightsJob.busy {
+		return
+	}
+
+	if own.Generation == a.checkedGeneration && !isRetryDue {
 		return
 	}
 
@@ -35,8 +40,9 @@ func (a *archiver) checkRightsIfDue() {
 			a.checkedGeneration = own.Generation
 			a.access = backup.Access{Checked: true, Origin: own.Origin, Versioned: versioned}
 
+			// An object lock is no lack of rights. It protects every new object, and expires.
 			reason := store.ReasonOf(err)
-			if err == nil || reason == store.ReasonLocked { // a lock protects every new object, and ends
+			if err == nil || reason == store.ReasonLocked {
 				return
 			}
 
@@ -47,13 +53,15 @@ func (a *archiver) checkRightsIfDue() {
 				Remedy:   store.RemedyOf(err),
 			}
 			if errors.Is(err, store.ErrCannotDelete) && reason == store.ReasonDenied {
-				a.access.Problem.Reason, a.rightsJob.next = backup.ReasonDeleteRefused, a.monotonicNow()+time.Hour
+				a.access.Problem.Reason = backup.ReasonDeleteRefused
+				a.rightsJob.next = a.monotonicNow() + time.Hour
 			}
 		}
 	})
 }
 
-// rightsProblems has the refusal to delete. Any other failure shows in the backups themselves.
+// rightsProblems returns the problem that the store refuses deletions, if it does. Any other missing right shows in the
+// failures of the backups themselves.
 func (a *archiver) rightsProblems() []backup.Problem {
 	if p := a.access.Problem; p != nil && p.Reason == backup.ReasonDeleteRefused && a.ownsArchive() {
 		return []backup.Problem{*p}

@@ -25,9 +25,11 @@ import (
 )
 
 const (
-	// The loop looks at the server's standing every busyTick while a backup runs (B4), and otherwise every idleTick.
-	busyTick   = 200 * time.Millisecond
-	idleTick   = 2 * time.Second
+	// The loop checks the server's state every busyTick while a backup runs, so that it can cancel the backup for a
+	// failover (B4). Otherwise it does so every idleTick.
+	busyTick = 200 * time.Millisecond
+	idleTick = 2 * time.Second
+	// shortPause separates two runs of work that would otherwise repeat at once.
 	shortPause = time.Second
 	// policyInterval is the pause between two readings of the policy and the credentials.
 	policyInterval = 5 * time.Second
@@ -36,7 +38,7 @@ const (
 // Deps holds what a Scheduler needs from the rest of the instance manager.
 type Deps struct {
 	LeaseState func() lease.State
-	// Busy returns the databases on which tasks are working. One of them gets no scheduled backup until
+	// Busy returns the databases on which tasks are working. Such a database gets no scheduled backup until
 	// it is in the group.
 	Busy func() []string
 }
@@ -45,14 +47,14 @@ type Deps struct {
 type Scheduler struct {
 	*local.Server
 	// Copying reports whether the secondaries are restoring a database that joins. It can be nil, and
-	// must be set before Rounds.
+	// must be set before Loop.
 	Copying func(database string) bool
-	// Joining, set like it, reports whether a restored copy is about to join.
+	// Joining reports whether a restored copy is about to join. It can be nil, and must be set before Loop.
 	Joining func(database string) bool
-	// SaveCertificate returns nil once the archive has the certificate with a thumbprint. It must be set before Rounds.
+	// SaveCertificate returns nil once the archive has the certificate with a thumbprint. It must be set before Loop.
 	SaveCertificate func(ctx context.Context, own spool.Own, thumbprint string) error
 	// DeclaredTDE reports whether a database is encrypted as the spec asks, and Keys returns the server's keys or nil.
-	// Both can be replaced before Rounds.
+	// Both can be replaced before Loop.
 	DeclaredTDE func(database string) bool
 	Keys        func() *ag.Keys
 
@@ -66,14 +68,14 @@ type Scheduler struct {
 	published atomic.Pointer[report]
 	// uncompressed is true once the edition has refused compression.
 	uncompressed atomic.Bool
-	// surveySession is idle between two surveys, if it is kept.
+	// surveySession is the session that is kept open between two surveys, or nil.
 	surveySession atomic.Pointer[mssql.Conn]
 
 	mu     sync.Mutex
 	posted []func()
 	wake   local.Wake
 
-	// Only the loop uses the rest.
+	// Only the loop uses the remaining fields.
 	workers     sync.WaitGroup
 	policy      backup.Policy
 	nextPolicy  time.Duration
@@ -119,7 +121,7 @@ func (s *Scheduler) Loop(ctx context.Context) {
 	}
 }
 
-// postToLoop has the loop call f.
+// postToLoop has the loop call f in its next step. Any goroutine may call it.
 func (s *Scheduler) postToLoop(f func()) {
 	s.mu.Lock()
 	s.posted = append(s.posted, f)
@@ -127,7 +129,7 @@ func (s *Scheduler) postToLoop(f func()) {
 	s.wake.Signal()
 }
 
-// runStep does what is due, and returns the pause before the next step.
+// runStep runs one iteration of the loop, and returns the pause before the next one.
 func (s *Scheduler) runStep(ctx context.Context) time.Duration {
 	s.followPolicy(ctx)
 	s.updateServerState()
@@ -143,42 +145,46 @@ func (s *Scheduler) runStep(ctx context.Context) time.Duration {
 	return s.archiver.startDueWork()
 }
 
-// followPolicy begins a new duty when the mode, the store or the archive has changed. The old one ends first, so that
-// the two never work in one spool at the same time.
+// followPolicy reads the backup policy at intervals, and replaces the archiver when the mode, the store or the archive
+// has changed. The workers of the old archiver finish first, so that two archivers never use the spool at
+// the same time.
 func (s *Scheduler) followPolicy(ctx context.Context) {
-	read := s.monotonicNow() >= s.nextPolicy || s.archiver == nil
-	if read {
+	mustApply := s.monotonicNow() >= s.nextPolicy || s.archiver == nil
+	if mustApply {
 		s.nextPolicy = s.monotonicNow() + policyInterval
 		s.policy = backup.Policy{Mode: backup.ModeExternal}
-		if p := s.site.Policy(); p != nil {
-			s.policy = *p
+
+		if policy := s.site.Policy(); policy != nil {
+			s.policy = *policy
 		}
 	}
 
-	if d := s.archiver; d != nil &&
-		(d.policy.Mode != s.policy.Mode ||
-			d.policy.Archive != s.policy.Archive ||
-			!reflect.DeepEqual(d.policy.Store, s.policy.Store)) {
-		d.shutDown()
+	if s.archiver != nil && !hasSameDestination(s.archiver.policy, s.policy) {
+		s.archiver.shutDown()
 	}
 
 	if s.archiver == nil || (s.archiver.ctx.Err() != nil && s.archiver.pendingWorkers == 0) {
 		s.archiver = newArchiver(ctx, s)
-		read = true
+		mustApply = true
 	}
 
-	if read && s.archiver.ctx.Err() == nil {
+	if mustApply && s.archiver.ctx.Err() == nil {
 		s.archiver.applyPolicy(s.policy)
 	}
 }
 
+// hasSameDestination reports whether two policies have the same mode, archive and store.
+func hasSameDestination(a, b backup.Policy) bool {
+	return a.Mode == b.Mode && a.Archive == b.Archive && reflect.DeepEqual(a.Store, b.Store)
+}
+
 func (s *Scheduler) monotonicNow() time.Duration { return s.Clock.Now().Mono }
 
-// now is the wall clock, as exact as a manifest.
+// now returns the wall clock in UTC, with the precision of a manifest.
 func (s *Scheduler) now() time.Time { return s.Clock.Now().Wall.UTC().Truncate(time.Millisecond) }
 
-// newID names a backup. The run's nonce makes it unique without a source of randomness, which the
-// simulation cannot replay.
+// newID returns the ID for a new backup. The nonce of this run of the instance manager makes it unique without a source
+// of randomness, which the simulation cannot replay.
 func (s *Scheduler) newID() string {
 	s.setCount++
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%s/%d", s.Run.PodUID, s.Run.Nonce, s.setCount))
@@ -192,9 +198,9 @@ const idLength = 8
 const statementTimeout = 2 * time.Minute
 
 // queryRows runs a batch within the statement timeout, and returns the rows of its first result set.
-func queryRows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
+func queryRows(ctx context.Context, conn mssql.Conn, batch string) ([]mssql.Row, error) {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
-	return mssql.Rows(c.Query(ctx, batch))
+	return mssql.Rows(conn.Query(ctx, batch))
 }

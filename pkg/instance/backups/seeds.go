@@ -16,23 +16,30 @@ const maxLarge = 50
 
 // Seeds says how other replicas are to get the databases of the group. It is empty on a secondary.
 func (s *Scheduler) Seeds() ag.Seeds {
-	if r := s.published.Load(); r != nil && r.primary {
-		return r.seeds
+	if published := s.published.Load(); published != nil && published.primary {
+		return published.seeds
 	}
 
 	return ag.Seeds{}
 }
 
-func (a *archiver) computeSeeds(s rules.Situation) (seeds ag.Seeds) {
-	for _, db := range slices.SortedStableFunc(slices.Values(a.databases), func(arch, b *database) int {
-		return cmp.Compare(b.DataBytes, arch.DataBytes)
-	}) {
-		if db.StopsSeeding(s) {
+// computeSeeds lists the databases whose seeding must stop, and the largest databases of the group, which secondaries
+// restore from the store.
+func (a *archiver) computeSeeds(situation rules.Situation) ag.Seeds {
+	largestFirst := slices.SortedStableFunc(slices.Values(a.databases), func(x, y *database) int {
+		return cmp.Compare(y.DataBytes, x.DataBytes)
+	})
+
+	var seeds ag.Seeds
+
+	for _, db := range largestFirst {
+		if db.StopsSeeding(situation) {
 			seeds.Stopped = append(seeds.Stopped, db.Name)
 		}
 
-		stored := a.isManaged() && db.skipReason == "" && db.Grouped && !a.Config.Containment().System(db.Name)
-		if stored && db.DataBytes > agops.JoinsAtOnce && len(seeds.Large) < maxLarge {
+		isBackedUp := a.isManaged() && db.skipReason == ""
+		isCandidate := isBackedUp && db.Grouped && !a.Config.Containment().System(db.Name)
+		if isCandidate && db.DataBytes > agops.JoinsAtOnce && len(seeds.Large) < maxLarge {
 			seeds.Large = append(seeds.Large, ag.WantedCopy{Name: db.Name, Family: db.Family})
 		}
 	}

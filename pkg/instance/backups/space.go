@@ -18,80 +18,92 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// spaceBudget is what a data backup knows about space (B5).
+// spaceBudget holds what a data backup needs on the volumes. Backups must leave the server the space for
+// its writes (B5).
 type spaceBudget struct {
 	forecast rules.Forecast
-	reserve  int64
-	// The worker sets expected, and sizes: what each volume that is too small would have to measure.
+	// reserve is the number of bytes that must stay free on the volume of the spool.
+	reserve int64
+	// expected is the estimate of checkSpace. The worker sets it.
 	expected rules.Cost
-	sizes    map[string]int64
-	// admitted is true once the check has passed. Until then there is nothing to cancel, or to learn from.
+	// sizes has, for each volume that is too small, the size that it would need. The worker sets it.
+	sizes map[string]int64
+	// admitted is true once checkSpace has passed. Until then there is nothing to cancel, or to learn from.
 	admitted atomic.Bool
-	// The loop sets took when it cancels the backup for lack of space.
+	// costAtCancel is set by the loop when it cancels the backup for lack of space.
 	costAtCancel rules.Cost
 }
 
-// checkSpace refuses a data backup for which a volume has no room.
-func (a *archiver) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused error) {
+// checkSpace estimates what a data backup needs, and returns an error if the transaction log or a volume is too small.
+func (a *archiver) checkSpace(ctx context.Context, conn mssql.Conn, job *job) error {
 	volumes, err := a.site.Volumes()
 	if err != nil {
 		return err
 	}
 
+	// If the pages cannot be counted, the estimate relies on the last backup.
 	var pages int64
-	if found, _ := queryRows(ctx, c, tsql.UsedPages(j.facts.Name)); len(found) > 0 { // otherwise the last backup counts
-		pages = found[0].Int("pages")
-		if j.Kind == chain.Differential {
-			pages = found[0].Int("modified")
+	if rows, _ := queryRows(ctx, conn, tsql.UsedPages(job.facts.Name)); len(rows) > 0 {
+		pages = rows[0].Int("pages")
+		if job.Kind == chain.Differential {
+			pages = rows[0].Int("modified")
 		}
 	}
 
-	j.expected = j.forecast.Cost(pages*pageBytes, a.willCompress(ctx, c, j))
-	j.sizes = map[string]int64{}
+	job.expected = job.forecast.Cost(pages*pageBytes, a.willCompress(ctx, conn, job))
+	job.sizes = map[string]int64{}
 
-	log := j.facts.Log
-	growth := min(j.expected.Log, max(0, log.Limit-log.Size))
-	if growth < j.expected.Log && j.forecast.Least.Takes > 0 {
-		refused = &explainedError{
+	var refusal error
+
+	// The transaction log cannot be truncated during the backup, so it must be able to grow.
+	log := job.facts.Log
+	logGrowth := min(job.expected.Log, max(0, log.Limit-log.Size))
+
+	if logGrowth < job.expected.Log && job.forecast.Least.Takes > 0 {
+		refusal = &explainedError{
 			reason: rules.ReasonLogFull,
 			message: fmt.Sprintf("during %s its transaction log needs about %s, and its files allow %s",
-				j, humanize.Size(log.Size+j.expected.Log), humanize.Size(log.Limit)),
+				job, humanize.Size(log.Size+job.expected.Log), humanize.Size(log.Limit)),
 			remedy: enlargeLog,
 		}
 	}
 
-	need := spool.Need{v1alpha1.VolumeBackup: j.expected.File, v1alpha1.VolumeLog: growth}
-	reserve := spool.Need{v1alpha1.VolumeBackup: j.reserve}
-	for _, kind := range []v1alpha1.VolumeKind{volumes.For(v1alpha1.VolumeLog), volumes.For(v1alpha1.VolumeBackup)} {
-		if bytes, room := need.On(volumes, kind), volumes[kind].Free-reserve.On(volumes, kind); bytes > room {
-			j.sizes[string(kind)] = volumes[kind].Total + bytes - room
-			refused = &explainedError{
+	need := spool.Need{v1alpha1.VolumeBackup: job.expected.File, v1alpha1.VolumeLog: logGrowth}
+	reserve := spool.Need{v1alpha1.VolumeBackup: job.reserve}
+
+	for _, volume := range []v1alpha1.VolumeKind{volumes.For(v1alpha1.VolumeLog), volumes.For(v1alpha1.VolumeBackup)} {
+		needed := need.On(volumes, volume)
+		available := volumes[volume].Free - reserve.On(volumes, volume)
+
+		if needed > available {
+			job.sizes[string(volume)] = volumes[volume].Total + needed - available
+			refusal = &explainedError{
 				reason: rules.ReasonNoSpace,
 				message: fmt.Sprintf("%s needs about %s on the %s volume of %s, which has %s to spare",
-					j, humanize.Size(bytes), kind, a.Identity.Pod, humanize.Size(max(0, room))),
-				remedy: a.resizeCommand(kind),
+					job, humanize.Size(needed), volume, a.Identity.Pod, humanize.Size(max(0, available))),
+				remedy: a.resizeCommand(volume),
 			}
 		}
 	}
 
-	j.admitted.Store(refused == nil)
+	job.admitted.Store(refusal == nil)
 
-	return refused
+	return refusal
 }
 
 // willCompress reports whether a backup can be expected to be smaller than its pages.
-func (a *archiver) willCompress(ctx context.Context, c mssql.Conn, j *job) bool {
+func (a *archiver) willCompress(ctx context.Context, conn mssql.Conn, job *job) bool {
 	if a.uncompressed.Load() {
 		return false
 	}
 
-	if !j.facts.Encrypted {
+	if !job.facts.Encrypted {
 		return true
 	}
 
-	found, _ := queryRows(ctx, c, tsql.ProductVersion()) // without the version, the full size is expected
+	rows, _ := queryRows(ctx, conn, tsql.ProductVersion()) // without the version, the full size is expected
 
-	return len(found) > 0 && compressesTDE(found[0].Text("product_version"))
+	return len(rows) > 0 && compressesTDE(rows[0].Text("product_version"))
 }
 
 // compressesTDE reports whether a version compresses the backups of a database with TDE without being given a
@@ -109,77 +121,86 @@ func compressesTDE(version string) bool {
 
 const enlargeLog = "enlarge the log file or its MAXSIZE, or schedule the backup for a time with fewer writes"
 
-// watchSpace gives up the data backups that take the space which writes need.
+// watchSpace cancels running data backups, and evicts those in the spool, when they take space that the
+// server needs for its writes.
 func (a *archiver) watchSpace() {
 	if a.dataJob() == nil && a.dataEntry() == nil {
 		return
 	}
 
 	space, err := a.site.Disk.Space()
-	s := a.currentSituation()
-	measured := err == nil && !a.Omit.Has("B5")
+	situation := a.currentSituation()
+	isMeasured := err == nil && !a.Omit.Has("B5")
+	situation.SpoolFree = space.Free
+	situation.SpoolTotal = space.Total
 
-	s.SpoolFree = space.Free
-	s.SpoolTotal = space.Total
-	for _, j := range a.jobs {
+	for _, job := range a.jobs {
+		isAlreadyCanceled := job.costAtCancel.Takes > 0
+		if !job.admitted.Load() || isAlreadyCanceled {
+			continue
+		}
+
 		switch {
-		case !j.admitted.Load(), j.costAtCancel.Takes > 0:
-		case measured && space.Free < rules.Reserve(space.Total, a.active):
-			a.cancelForLackOfSpace(j, &explainedError{
+		case isMeasured && space.Free < rules.Reserve(space.Total, a.active):
+			a.cancelForLackOfSpace(job, &explainedError{
 				reason:  rules.ReasonNoSpace,
-				message: j.String() + " was canceled before it filled the volume",
+				message: job.String() + " was canceled before it filled the volume",
 				remedy:  a.resizeCommand(v1alpha1.VolumeBackup),
 			})
-		case j.db.Starves(s):
-			a.cancelForLackOfSpace(j, &explainedError{
+		case job.db.Starves(situation):
+			a.cancelForLackOfSpace(job, &explainedError{
 				reason:  rules.ReasonLogFull,
-				message: j.String() + " was canceled because its transaction log was 90% full",
+				message: job.String() + " was canceled because its transaction log was 90% full",
 				remedy:  a.resizeCommand(v1alpha1.VolumeLog),
 			})
 		}
 	}
 
-	for _, e := range a.entries {
-		if e.set.Kind != chain.Log &&
-			e.isFinished() &&
-			(e.evicted || (measured && rules.Crowds(e.bytes, s, a.active))) {
-			a.evictEntry(e)
+	for _, entry := range a.entries {
+		if entry.set.Kind == chain.Log || !entry.isFinished() {
+			continue
+		}
+
+		if entry.evicted || (isMeasured && rules.Crowds(entry.bytes, situation, a.active)) {
+			a.evictEntry(entry)
 		}
 	}
 }
 
-// cancelForLackOfSpace cancels a backup, and notes how far it has come. Its size is not extrapolated, because SQL
-// Server allocates a compressed file ahead.
-func (a *archiver) cancelForLackOfSpace(j *job, why *explainedError) {
-	j.costAtCancel.Takes = (a.monotonicNow() - j.began) * 100 / time.Duration(max(j.percent, 10))
+// cancelForLackOfSpace cancels a backup, and records its cost for the next estimate. The duration is extrapolated from
+// the progress, which counts as at least 10%. The size is not, because SQL Server allocates a compressed
+// file in advance.
+func (a *archiver) cancelForLackOfSpace(job *job, why *explainedError) {
+	job.costAtCancel.Takes = (a.monotonicNow() - job.began) * 100 / time.Duration(max(job.percent, 10))
 	files, _ := a.site.Disk.List(a.folder) // without them, the estimate grows from the last one
-	for _, f := range files {
-		if f.Name == path.Base(a.dataFile(j.set)) {
-			j.costAtCancel.File = f.Bytes
+	for _, file := range files {
+		if file.Name == path.Base(a.dataFile(job.set)) {
+			job.costAtCancel.File = file.Bytes
 		}
 	}
 
-	j.cancel(why)
+	job.cancel(why)
 }
 
-// evictEntry ends the upload of a data backup, and at a later call deletes it. The log chain does not depend on it.
-func (a *archiver) evictEntry(e *entry) {
-	e.evicted = true
-	if e.stopUpload != nil {
-		e.stopUpload()
+// evictEntry deletes a data backup from the spool to free its space. The log chain does not depend on it. If the backup
+// is being uploaded, this call only cancels the upload, and a later call deletes the backup.
+func (a *archiver) evictEntry(entry *entry) {
+	entry.evicted = true
+	if entry.stopUpload != nil {
+		entry.stopUpload()
 	}
 
-	if e.busy {
+	if entry.busy {
 		return
 	}
 
-	e.busy = true
-	set := e.set
+	entry.busy = true
+	set := entry.set
 	a.startWorker(storeTimeout, func(context.Context) func() {
 		a.removeFromSpool(set)
 
 		return func() {
-			r := &explainedError{
+			explained := &explainedError{
 				reason: rules.ReasonNoSpace,
 				message: fmt.Sprintf(
 					"the %s backup of %s was deleted before the store had it, because writes needed its space",
@@ -188,29 +209,30 @@ func (a *archiver) evictEntry(e *entry) {
 				remedy: a.resizeCommand(v1alpha1.VolumeBackup),
 			}
 			if db := a.databaseOf(set); db != nil {
-				db.GaveWay(set.Kind, rules.Cost{}, rules.Cost{File: e.bytes})
-				db.DataFailure.Record(a.now(), r.reason, r.message, r.remedy)
+				db.GaveWay(set.Kind, rules.Cost{}, rules.Cost{File: entry.bytes})
+				db.DataFailure.Record(a.now(), explained.reason, explained.message, explained.remedy)
 			}
 
-			a.failures.WithLabelValues(kindLabel(set.Kind), r.reason).Inc()
+			a.failures.WithLabelValues(kindLabel(set.Kind), explained.reason).Inc()
 			a.Log.Warn("Backup was deleted from the spool to make room", "database", set.Database, "set", set.ID)
-			a.dropEntry(e)
-			a.recordRequestResult(e.request, chain.Set{}, r)
+			a.dropEntry(entry)
+			a.recordRequestResult(entry.request, chain.Set{}, explained)
 		}
 	})
 }
 
-// neededSizes is [backup.Summary.NeededSizes].
-func (a *archiver) neededSizes(s rules.Situation) map[string]int64 {
+// neededSizes returns, for each volume that is too small for the backups, the size that it would need. It is the value
+// of [backup.Summary.NeededSizes].
+func (a *archiver) neededSizes(situation rules.Situation) map[string]int64 {
 	sizes := map[string]int64{}
-	ofSpool := string(a.space.For(v1alpha1.VolumeBackup))
+	spoolVolume := string(a.space.For(v1alpha1.VolumeBackup))
 	for _, db := range a.databases {
 		for kind, size := range db.neededSizes {
 			sizes[kind] = max(sizes[kind], size)
 		}
 
-		if lacks := db.LogLacks(s); lacks > 0 && db.skipReason == "" {
-			sizes[ofSpool] = max(sizes[ofSpool], s.SpoolTotal+lacks)
+		if missingBytes := db.LogLacks(situation); missingBytes > 0 && db.skipReason == "" {
+			sizes[spoolVolume] = max(sizes[spoolVolume], situation.SpoolTotal+missingBytes)
 		}
 	}
 

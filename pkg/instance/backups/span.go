@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 )
 
-// spanReading is the time without a hole that the status shows of one database. Reading it lists the whole history, so
-// no backup waits for that, or fails with it.
+// spanReading holds the span of time without a hole to which one database can be restored, which the status shows.
+// Reading it lists the database's whole history, so no backup waits for the reading or fails with it.
 type spanReading struct {
 	archive.Span
 	readJob backgroundJob
@@ -19,49 +19,54 @@ type spanReading struct {
 	failure rules.Failure
 }
 
+// beginSpans starts reading the spans that are out of date.
 func (a *archiver) beginSpans() {
 	for _, db := range a.databases {
-		if s := &db.span; s.wanted &&
-			a.runningReadings < maxParallelReadings &&
-			db.HasLogs() &&
-			!s.failure.Waits(a.now()) &&
-			a.isDue(&s.readJob) {
+		canRead := db.span.wanted && a.runningReadings < maxParallelReadings && db.HasLogs()
+		if canRead && !db.span.failure.Waits(a.now()) && a.isDue(&db.span.readJob) {
 			a.readSpan(db)
 		}
 	}
 }
 
+// readSpan reads, in a worker, the restorable span of a database and the certificates that its history needs.
 func (a *archiver) readSpan(db *database) {
-	arch, id, damaged, lost, s := a.archive, a.archiveIdentityOf(db), db.damaged, db.Lost, &db.span
+	arch := a.archive
+	id := a.archiveIdentityOf(db)
+	damaged := db.damaged
+	lastLossAt := db.Lost
+
 	a.runningReadings++
-	s.wanted = false
+	db.span.wanted = false
 	readUses := a.readCertificateUsesWork(db)
-	a.startBackgroundJob(&s.readJob, 0, storeTimeout, func(ctx context.Context) func() {
+
+	a.startBackgroundJob(&db.span.readJob, 0, storeTimeout, func(ctx context.Context) func() {
 		span, err := arch.Span(ctx, id, damaged)
+
 		besideGroup := false
 		if err == nil {
 			besideGroup, err = arch.BesideGroup(ctx, id, time.Time{})
 		}
 
-		enterUses := func() {}
+		recordUses := func() {}
 		if err == nil {
-			enterUses, err = readUses(ctx)
+			recordUses, err = readUses(ctx)
 		}
 
 		return func() {
 			a.runningReadings--
-			enterUses()
+			recordUses()
 			a.LogOnce("backups: restorable time of "+id.Name, err)
 
 			switch {
 			case err != nil:
-				s.Span = archive.Span{}
-				s.wanted = true
-				s.failure.Record(a.now(), "", "", "")
-			case db.Lost.Equal(lost):
-				s.Span = span
+				db.span.Span = archive.Span{}
+				db.span.wanted = true
+				db.span.failure.Record(a.now(), "", "", "") // This only delays the next attempt.
+			case db.Lost.Equal(lastLossAt): // A loss that was found during the reading makes the result invalid.
+				db.span.Span = span
 				db.BesideGroup = besideGroup && !a.serverState.primary
-				s.failure = rules.Failure{}
+				db.span.failure = rules.Failure{}
 			}
 
 			a.updateHistoryFromTail(db)

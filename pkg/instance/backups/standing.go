@@ -13,142 +13,162 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// serverState is what the server may do now.
+// serverState holds the facts about the local server that decide whether backups may run.
 type serverState struct {
-	// serving is true if the server accepts logins, and stopping once it was told to stop.
+	// serving is true if the server accepts logins, and stopping is true once it was told to stop.
 	serving, stopping bool
-	// primary is true if the server last said PRIMARY. authority is true if it may also begin backups of
-	// the group's databases.
-	primary, hasAuthority bool
-	// primaryTerm is the term of this server as the primary, without its databases. Its epoch is zero if there is none.
-	primaryTerm chain.Term
-	// primaryTermSeenAt is when the office was first seen.
+	// primary is true if the server last reported the role PRIMARY.
+	primary bool
+	// hasAuthority is true if the server can also prove that it is the primary, and so may begin backups of the group's
+	// databases.
+	hasAuthority bool
+	// primaryTerm is this server's term as the primary, without its databases. Its epoch is zero if there is none.
+	primaryTerm       chain.Term
 	primaryTermSeenAt time.Duration
-	// lastNotPrimaryAt is when the server was last known not to be the primary, or zero once an office
-	// has begun after that.
+	// lastNotPrimaryAt is when the server was last known not to be the primary. It is zero once a term has begun.
 	lastNotPrimaryAt time.Time
-	// disruption is why backups must give way (B4), and disruptionBeganAt is when that began.
+	// disruption names the shutdown or the change of primary that backups must not delay (B4), or is empty.
 	disruption        string
 	disruptionBeganAt time.Duration
-	// sick is true while health checks fail, and healthyAt is the last time before that.
+	// unhealthy is true while health checks fail, and healthyAt is the last time at which none failed.
 	healthyAt time.Duration
 	unhealthy bool
 	role      ag.Role
 }
 
 const (
-	// logGrace is how long a running log backup may finish when trouble begins.
+	// logGrace is how long a running log backup may finish when a disruption begins.
 	logGrace = 2 * time.Second
-	// disruptionTimeout is how long trouble holds up log backups. A failover that is blocked must not
+	// disruptionTimeout is how long a disruption holds up log backups. A failover that is blocked must not
 	// stop them for good.
 	disruptionTimeout = time.Minute
 )
 
-// updateServerState updates the standing. It reads only memory, except once when the role changes.
+// updateServerState refreshes serverState from memory. It uses the disk only once, when the role changes.
 func (s *Scheduler) updateServerState() {
-	v := s.View.Snapshot()
-	state := s.deps.LeaseState()
+	facts := s.View.Snapshot()
+	leaseState := s.deps.LeaseState()
 	now := s.Clock.Now()
-	current := &s.serverState
-	current.serving = v.Accepted && v.Serving()
+	server := &s.serverState
 
-	current.stopping = v.Phase != local.PhaseRunning && v.Phase != local.PhaseStarting
-	current.primary = v.LastRole == ag.RolePrimary
-	if trouble := describeDisruption(v, state); trouble != current.disruption {
-		current.disruption = trouble
-		current.disruptionBeganAt = now.Mono
+	server.serving = facts.Accepted && facts.Serving()
+	server.stopping = facts.Phase != local.PhaseRunning && facts.Phase != local.PhaseStarting
+	server.primary = facts.LastRole == ag.RolePrimary
+
+	if disruption := describeDisruption(facts, leaseState); disruption != server.disruption {
+		server.disruption = disruption
+		server.disruptionBeganAt = now.Mono
 	}
 
-	current.unhealthy = v.DiagnosticsKnown && v.Diagnostics.Failures > 0
-	if !current.unhealthy {
-		current.healthyAt = now.Mono
+	server.unhealthy = facts.DiagnosticsKnown && facts.Diagnostics.Failures > 0
+	if !server.unhealthy {
+		server.healthyAt = now.Mono
 	}
 
-	if v.LastRole != current.role && v.LastRole == ag.RoleSecondary && !s.HasLease() {
+	becameSecondary := facts.LastRole != server.role && facts.LastRole == ag.RoleSecondary
+	if becameSecondary && !s.HasLease() {
 		s.LogOnce("note of the last term", s.site.Disk.Remove(lastTermFile))
 	}
 
-	current.role = v.LastRole
+	server.role = facts.LastRole
+
 	switch {
-	case current.primary:
-		s.updatePrimaryTerm(state, now)
-	case v.LocalKnown:
-		current.primaryTerm, current.lastNotPrimaryAt = chain.Term{},
-			now.Wall.Add(v.Local.Received-now.Mono-s.Timing().Q)
-	case current.primaryTerm.Epoch != 0: // SQL Server starts again
-		current.primaryTerm = chain.Term{}
-		current.lastNotPrimaryAt = now.Wall.Add(-policyInterval)
+	case server.primary:
+		s.updatePrimaryTerm(leaseState, now)
+	case facts.LocalKnown:
+		// The role was read at most one query timeout before its result was received.
+		server.primaryTerm = chain.Term{}
+		server.lastNotPrimaryAt = now.Wall.Add(facts.Local.Received - now.Mono - s.Timing().Q)
+	case server.primaryTerm.Epoch != 0: // SQL Server is restarting.
+		server.primaryTerm = chain.Term{}
+		server.lastNotPrimaryAt = now.Wall.Add(-policyInterval)
 	}
 
-	fresh := state.Proof.Valid &&
-		s.policy.ArchiveEpoch(state.Proof.Epoch) == current.primaryTerm.Epoch &&
-		now.Mono-state.Proof.Sent <= state.Timing.A
-	current.hasAuthority = current.primaryTerm.Epoch != 0 && v.LocalKnown && (fresh || !s.HasLease())
+	proof := leaseState.Proof
+	hasFreshProof := proof.Valid &&
+		s.policy.ArchiveEpoch(proof.Epoch) == server.primaryTerm.Epoch &&
+		now.Mono-proof.Sent <= leaseState.Timing.A
+	isKnownPrimary := server.primaryTerm.Epoch != 0 && facts.LocalKnown
+	server.hasAuthority = isKnownPrimary && (hasFreshProof || !s.HasLease())
 }
 
-func describeDisruption(v local.Facts, state lease.State) string {
+// describeDisruption names the shutdown or the change of primary that is in progress, or returns "".
+func describeDisruption(facts local.Facts, leaseState lease.State) string {
 	switch {
-	case v.Phase != local.PhaseRunning && v.Phase != local.PhaseStarting:
+	case facts.Phase != local.PhaseRunning && facts.Phase != local.PhaseStarting:
 		return "the server stops"
-	case state.Record != nil && state.Record.Operation != nil && state.Record.Operation.Phase != ag.PhasePublishing:
+	case leaseState.Record != nil &&
+		leaseState.Record.Operation != nil &&
+		leaseState.Record.Operation.Phase != ag.PhasePublishing:
 		return "the primary changes"
 	}
 
 	return ""
 }
 
-// updatePrimaryTerm names the term of a server that is the primary.
-//
-// With a Lease, the previous epoch is the one before the grant. Every primary has a grant, so no other
-// can lie between the two.
-// completeTermFromLease passes over the grants that are proven to have had no primary.
-func (s *Scheduler) updatePrimaryTerm(state lease.State, now lease.Instant) {
-	current := &s.serverState
-	next := chain.Term{Replica: s.Identity.Pod, Run: s.Run.Nonce, Since: current.lastNotPrimaryAt}
+// updatePrimaryTerm sets primaryTerm on a server that is the primary. It begins a new term after a promotion or a new
+// grant, and otherwise keeps the current one.
+func (s *Scheduler) updatePrimaryTerm(leaseState lease.State, now lease.Instant) {
+	server := &s.serverState
+	next := chain.Term{Replica: s.Identity.Pod, Run: s.Run.Nonce, Since: server.lastNotPrimaryAt}
+
 	switch {
-	case !s.HasLease() && current.primaryTerm.Epoch != 0:
+	case !s.HasLease() && server.primaryTerm.Epoch != 0:
 		return
 	case !s.HasLease():
+		// Without grants to count, the epoch is the Unix time of the promotion.
 		next.PreviousEpoch = s.readLastEpoch()
 		next.Epoch = max(now.Wall.Unix(), next.PreviousEpoch+1)
-	case state.GrantedEpoch == 0 || state.Record == nil:
-		current.primaryTerm = chain.Term{}
+	case leaseState.GrantedEpoch == 0 || leaseState.Record == nil:
+		server.primaryTerm = chain.Term{}
 		return
-	case s.policy.ArchiveEpoch(state.GrantedEpoch) == current.primaryTerm.Epoch:
-		current.primaryTerm.Forced = current.primaryTerm.Forced || isForcedGrant(state)
+	case s.policy.ArchiveEpoch(leaseState.GrantedEpoch) == server.primaryTerm.Epoch:
+		server.primaryTerm.Forced = server.primaryTerm.Forced || isForcedGrant(leaseState)
 		return
 	default:
-		next.Epoch, next.Forced = s.policy.ArchiveEpoch(state.GrantedEpoch), isForcedGrant(state)
-		if state.GrantedEpoch > 1 {
+		next.Epoch = s.policy.ArchiveEpoch(leaseState.GrantedEpoch)
+		next.Forced = isForcedGrant(leaseState)
+
+		// Every primary has a grant, so no other primary can lie between two consecutive epochs. Later,
+		// completeTermFromLease skips the grants that are proven to have had no primary.
+		if leaseState.GrantedEpoch > 1 {
 			next.PreviousEpoch = next.Epoch - 1
 		}
 
-		if next.Since.IsZero() { // the role has not changed since the last grant, or was not seen before this one
-			next.Since = now.Wall.Add(state.GrantedAt - now.Mono - state.Timing.A)
+		// The time is unknown if the role has not changed since the last grant, or was not seen before this grant.
+		if next.Since.IsZero() {
+			next.Since = now.Wall.Add(leaseState.GrantedAt - now.Mono - leaseState.Timing.A)
 		}
 	}
 
 	if next.Since.IsZero() {
-		next.Since = state.StartedAt
+		next.Since = leaseState.StartedAt
 	}
 
 	next.Since = next.Since.UTC().Truncate(time.Millisecond)
-	current.primaryTerm = next
-	current.primaryTermSeenAt = now.Mono
-	current.lastNotPrimaryAt = time.Time{}
+	server.primaryTerm = next
+	server.primaryTermSeenAt = now.Mono
+	server.lastNotPrimaryAt = time.Time{}
 }
 
-func isForcedGrant(state lease.State) bool {
-	r := state.Record
+// isForcedGrant reports whether the Lease shows that this server got its grant in a forced failover.
+func isForcedGrant(leaseState lease.State) bool {
+	record := leaseState.Record
+	if record.Epoch != leaseState.GrantedEpoch {
+		return false
+	}
 
-	return r.Epoch == state.GrantedEpoch &&
-		((r.Noted() && r.Notes.Term.Forced) || (r.Operation != nil && r.Operation.Kind == ag.OperationForced))
+	wasForced := record.Noted() && record.Notes.Term.Forced
+	isBeingForced := record.Operation != nil && record.Operation.Kind == ag.OperationForced
+
+	return wasForced || isBeingForced
 }
 
 // lastTermFile holds, in a group without a Lease, the epoch in which this server was last the primary. It is removed
 // when the server follows another one. Without it, the term before a promotion is unknown.
 const lastTermFile = spool.TermFolder + "/last"
 
+// readLastEpoch returns the epoch in lastTermFile, or zero.
 func (s *Scheduler) readLastEpoch() int64 {
 	text, _ := s.site.Disk.Read(lastTermFile) // a missing or damaged note proves nothing
 	epoch, _ := strconv.ParseInt(string(text), 10, 64)
@@ -156,34 +176,52 @@ func (s *Scheduler) readLastEpoch() int64 {
 	return max(epoch, 0)
 }
 
-// ownsArchive reports whether this instance manager is the one that looks after the whole archive.
+// ownsArchive reports whether this instance manager maintains the archive as a whole. That is the job of a single
+// instance, or of the primary of a group.
 func (s *Scheduler) ownsArchive() bool {
 	return s.Config.Group == "" || s.serverState.primaryTerm.Epoch != 0
 }
 
-// mayBegin reports whether a backup can begin now.
+// mayBegin reports whether the server's state allows a backup of a kind to begin now. grouped says whether the database
+// is in the availability group.
 func (s *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
-	current := s.serverState
-	calm := current.disruption == "" ||
-		s.Omit.Has("B4") ||
-		(kind == chain.Log && !current.stopping && s.monotonicNow()-current.disruptionBeganAt >= disruptionTimeout)
-	// A failover may follow a failed health check. If none does, backups matter all the more.
-	settled := !current.unhealthy || s.monotonicNow()-current.healthyAt >= disruptionTimeout
+	server := s.serverState
 
-	return current.serving && calm && settled && (!grouped || current.hasAuthority)
+	// A backup must not delay a failover or a shutdown (B4), but log backups resume if a failover is blocked.
+	isUndisrupted := server.disruption == "" || s.Omit.Has("B4")
+	if !isUndisrupted && kind == chain.Log && !server.stopping {
+		isUndisrupted = s.monotonicNow()-server.disruptionBeganAt >= disruptionTimeout
+	}
+
+	// A failover may follow a failed health check. If none does, backups matter all the more.
+	expectsNoFailover := !server.unhealthy || s.monotonicNow()-server.healthyAt >= disruptionTimeout
+	isAuthorized := !grouped || server.hasAuthority
+
+	return server.serving && isUndisrupted && expectsNoFailover && isAuthorized
 }
 
-// whyMustCancel says why a running backup is to be canceled, or "" (B4).
-func (s *Scheduler) whyMustCancel(j *job) string {
-	current, now := s.serverState, s.monotonicNow()
-	switch {
-	case s.Omit.Has("B4"):
+// whyMustCancel returns the reason to cancel a running backup, or "". A backup must not delay a failover or a shutdown
+// (B4), and only the primary may back up a database of the group.
+func (s *Scheduler) whyMustCancel(job *job) string {
+	server := s.serverState
+	now := s.monotonicNow()
+
+	if s.Omit.Has("B4") {
 		return ""
-	case current.disruption != "" &&
-		(j.Kind != chain.Log || (current.disruptionBeganAt >= j.began && now-current.disruptionBeganAt >= logGrace)):
-		return current.disruption
-	case j.facts.Grouped &&
-		(j.epoch != current.primaryTerm.Epoch || (s.HasLease() && now > s.deps.LeaseState().ProvenUntil)):
+	}
+
+	// A log backup gets a grace period. One that began during the disruption was allowed to, and continues.
+	logGraceHasEnded := server.disruptionBeganAt >= job.began && now-server.disruptionBeganAt >= logGrace
+	if server.disruption != "" && (job.Kind != chain.Log || logGraceHasEnded) {
+		return server.disruption
+	}
+
+	if !job.facts.Grouped {
+		return ""
+	}
+
+	termHasEnded := job.epoch != server.primaryTerm.Epoch
+	if termHasEnded || (s.HasLease() && now > s.deps.LeaseState().ProvenUntil) {
 		return "the server is no longer the primary"
 	}
 

@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	// surveyInterval is the longest pause between two surveys, and externalSurveyInterval that pause in
+	// surveyInterval is the longest pause between two surveys, and externalSurveyInterval is that pause in
 	// the mode External.
 	surveyInterval         = 30 * time.Second
 	externalSurveyInterval = 5 * time.Minute
-	// surveyShare keeps surveys of many databases to one part in so many of the time.
+	// surveyShare is the least ratio of the pause after a survey to the survey's duration.
 	surveyShare = 20
 	// joinTimeout is how long a new database outside the group waits for its first backup, because it
 	// may be about to join.
@@ -28,27 +28,29 @@ const (
 	reasonSurvey = "SurveyFailed"
 )
 
-// inventory is what the last survey has found.
+// inventory holds what the last survey has found. A survey is one reading of the server's databases.
 type inventory struct {
 	surveyJob backgroundJob
-	// surveysBegun counts those that were begun. seen is the number of the one that the rest is from, or 0 if
-	// that has failed.
-	surveysBegun, currentSurvey int
-	// surveyedScope is the standing in which it began.
+	// surveysBegun counts the surveys, and so numbers them from 1.
+	surveysBegun int
+	// currentSurvey is the number of the survey that the other fields are from. It is 0 while they are out of date.
+	currentSurvey int
+	// surveyedScope is the role in which that survey began.
 	surveyedScope surveyScope
-	// databases are in the server's order. active are those that get scheduled backups.
-	databases   []*database
-	byName      map[string]*database
+	// databases are in the server's order.
+	databases []*database
+	byName    map[string]*database
+	// active are the databases that get scheduled backups.
 	active      []*rules.Database
 	ignoresCase bool
 	slots       rules.Slots
 	space       spool.Volumes
-	// temporarilySkipped names the databases that are not active for a short time: they are being replaced, or are
-	// about to join the group.
+	// temporarilySkipped names the databases that are not active for a short time, because they are being replaced or
+	// are about to join the group.
 	temporarilySkipped []string
 }
 
-// surveyScope decides which databases a survey covers.
+// surveyScope is the server's role and epoch, which decide which databases a survey covers.
 type surveyScope struct {
 	primary bool
 	epoch   int64
@@ -58,18 +60,19 @@ func (s *Scheduler) currentScope() surveyScope {
 	return surveyScope{primary: s.serverState.primary, epoch: s.serverState.primaryTerm.Epoch}
 }
 
-// database is a database of this server. One that is renamed, joins the group or is created again is another one.
+// database is a database of this server. When a database is renamed, joins the group or is recreated, it
+// gets a new value.
 type database struct {
 	rules.Database
 	id int64
-	// skipReason is why it gets no scheduled backups, or "".
+	// skipReason says why the database gets no scheduled backups, or is empty.
 	skipReason string
-	// restored is true for a copy that was restored to look at, and examined once that is known.
+	// restored is true for a copy that was restored for inspection. examined is true once that has been checked.
 	restored, examined bool
-	// nextLogFromSurvey and nextDataFromSurvey are the first surveys that show the effect of its last
-	// backup of each kind.
+	// nextLogFromSurvey and nextDataFromSurvey are the numbers of the first surveys that show the effect of the last
+	// log backup and the last data backup. The next backup of that kind waits for that survey.
 	nextLogFromSurvey, nextDataFromSurvey int
-	// neededSizes are those in the [budget] of its last data backup.
+	// neededSizes has the sizes in the [spaceBudget] of the last data backup.
 	neededSizes map[string]int64
 	archiveReading
 }
@@ -92,32 +95,41 @@ type surveyedDatabase struct {
 	percent            int
 }
 
+// surveyIfDue starts a survey when one is due. It first marks the inventory as out of date if the server is down, or if
+// its role has changed.
 func (a *archiver) surveyIfDue() {
-	as := a.currentScope()
-	if !a.serverState.serving || (as != a.surveyedScope && a.currentSurvey != 0) {
+	scope := a.currentScope()
+
+	scopeHasChanged := scope != a.surveyedScope && a.currentSurvey != 0
+	if !a.serverState.serving || scopeHasChanged {
 		a.needsReplan = a.needsReplan || a.currentSurvey != 0
 		a.currentSurvey = 0
 		a.surveyJob.next = 0
 	}
 
-	if !a.mayBegin(chain.Log, false) || !a.isDue(&a.surveyJob) { // also a survey must not delay a promotion
+	// A survey must not delay a promotion either, so it waits whenever a log backup would.
+	if !a.mayBegin(chain.Log, false) || !a.isDue(&a.surveyJob) {
 		return
 	}
 
 	a.surveysBegun++
-	number, began, pause := a.surveysBegun, a.monotonicNow(), surveyInterval
+	number := a.surveysBegun
+	began := a.monotonicNow()
+
+	pause := surveyInterval
 	if a.policy.Mode == backup.ModeExternal {
 		pause = externalSurveyInterval
 	}
 
-	ask := tsql.BackupSurvey{
-		Grouped:  as.primary,
+	query := tsql.BackupSurvey{
+		Grouped:  scope.primary,
 		Closed:   a.policy.Mode != backup.ModeExternal,
 		Progress: a.dataJob() != nil,
 	}
 	ordinary := a.ordinaryDatabases()
+
 	a.startBackgroundJob(&a.surveyJob, pause, 2*statementTimeout, func(ctx context.Context) func() {
-		found, err := a.readServer(ctx, ask, ordinary)
+		result, err := a.readServer(ctx, query, ordinary)
 
 		return func() {
 			a.recordProblem(reasonSurvey, backup.SeverityNote, "cannot read which databases need backups", "", err)
@@ -128,17 +140,18 @@ func (a *archiver) surveyIfDue() {
 				return
 			}
 
-			a.replaceInventory(found, as)
+			a.replaceInventory(result, scope)
 			a.currentSurvey = number
-			a.surveyedScope = as
+			a.surveyedScope = scope
 			a.paceSurveys(a.monotonicNow() - began)
 		}
 	})
 }
 
-// paceSurveys moves the next survey to the next slot for log backups if that comes first.
+// paceSurveys sets the time of the next survey. It lengthens the pause after a slow survey, but never beyond the next
+// scheduled time for log backups.
 func (a *archiver) paceSurveys(took time.Duration) {
-	if a.surveyJob.next == 0 { // it was asked for meanwhile
+	if a.surveyJob.next == 0 { // Another survey was requested during this one.
 		return
 	}
 
@@ -160,76 +173,101 @@ func (a *archiver) ordinaryDatabases() map[string]string {
 	return families
 }
 
-// replaceInventory replaces the inventory.
-func (a *archiver) replaceInventory(found surveyResult, as surveyScope) {
-	before := a.byName
-	byID := map[int64]*database{}
+// replaceInventory rebuilds the inventory from the result of a survey. A database that is still the same
+// keeps its state.
+func (a *archiver) replaceInventory(result surveyResult, scope surveyScope) {
+	previousByName := a.byName
+
+	previousByID := map[int64]*database{}
 	for _, db := range a.databases {
-		byID[db.id] = db
+		previousByID[db.id] = db
 	}
 
 	a.databases = nil
 	a.byName = map[string]*database{}
 	a.active = nil
-	a.ignoresCase = found.ignoresCase
-
-	a.space = found.space
+	a.ignoresCase = result.ignoresCase
+	a.space = result.space
 	busy := a.deps.Busy()
-	for _, f := range found.databases {
-		db := before[f.Name]
-		if db != nil && f.Family == "" {
-			f.Family = db.Family // a database that is not open does not show it
+
+	for _, found := range result.databases {
+		db := previousByName[found.Name]
+		if db != nil && found.Family == "" {
+			found.Family = db.Family // A database that is not open does not show its family.
 		}
 
-		if db == nil || db.Family != f.Family || db.Grouped != f.Grouped || (f.Grouped && as != a.surveyedScope) {
-			old := byID[f.id]
+		isSameDatabase := db != nil && db.Family == found.Family && db.Grouped == found.Grouped
+		// After a change of the primary, what was known about a database of the group is out of date.
+		if !isSameDatabase || (found.Grouped && scope != a.surveyedScope) {
 			db = &database{}
-			db.Renamed = old != nil &&
-				old.Family == f.Family &&
-				old.History != nil &&
-				(old.Renamed || !old.History.Empty())
+			db.Renamed = hadBackupsBefore(previousByID[found.id], found.Family)
 		}
 
-		f.SeedingEnds = f.SeedingEnds || (a.Joining != nil && a.Joining(f.Name))
-
-		moved := db.NextLog != f.NextLog
-		db.id, db.Restored = f.id, a.Objects.Get().Restores.Recovered(f.Name)
-		if db.Observe(f.Facts, found.at); moved && db.Surprised() && db.nextLogFromSurvey <= a.surveysBegun {
-			a.foreignJob.next = 0
-		}
-
-		if f.examined {
-			db.restored = f.restored
-			db.examined = true
-		}
-
+		a.updateDatabase(db, found, result.at)
 		a.databases = append(a.databases, db)
+		a.byName[found.Name] = db
 
-		a.byName[f.Name] = db
-		db.skipReason = a.whySkipped(db, busy, found.ignored)
+		db.skipReason = a.whySkipped(db, busy, result.ignored)
 		if db.skipReason == "" {
 			a.active = append(a.active, &db.Database)
 		}
 
-		if j := a.dataJob(); j != nil && j.db == db {
-			j.percent = f.percent
+		if job := a.dataJob(); job != nil && job.db == db {
+			job.percent = found.percent
 		}
 	}
 
 	a.updateTemporarilySkipped()
 	a.assignForeignBackups()
-	a.noteClock(found)
+	a.noteClock(result)
 
 	if a.isManaged() {
-		a.slots = a.schedule.Slots(found.at, a.active)
+		a.slots = a.schedule.Slots(result.at, a.active)
 	}
 }
 
+// hadBackupsBefore reports whether a database that is new to the inventory has backups under an earlier identity.
+// previous is the database that had the same ID in the last survey, or nil.
+func hadBackupsBefore(previous *database, family string) bool {
+	if previous == nil || previous.Family != family || previous.History == nil {
+		return false
+	}
+
+	return previous.Renamed || !previous.History.Empty()
+}
+
+// updateDatabase copies what a survey has found into a database.
+func (a *archiver) updateDatabase(db *database, found surveyedDatabase, surveyedAt time.Time) {
+	found.SeedingEnds = found.SeedingEnds || (a.Joining != nil && a.Joining(found.Name))
+	logWasBackedUp := db.NextLog != found.NextLog
+
+	db.id = found.id
+	db.Restored = a.Objects.Get().Restores.Recovered(found.Name)
+	db.Observe(found.Facts, surveyedAt)
+
+	// A log backup that this server cannot account for may be one of other software, so msdb is read at once.
+	if logWasBackedUp && db.Surprised() && db.nextLogFromSurvey <= a.surveysBegun {
+		a.foreignJob.next = 0
+	}
+
+	if found.examined {
+		db.restored = found.restored
+		db.examined = true
+	}
+}
+
+// updateTemporarilySkipped lists the databases that get no backups while they are replaced, are new, or
+// are used by a task.
 func (a *archiver) updateTemporarilySkipped() {
 	a.temporarilySkipped = nil
-	for _, n := range a.Objects.Get().Replacements {
-		if db := a.byName[n.Task.Source.Database]; n.Ended.IsZero() && (db == nil || db.skipReason != "") {
-			a.temporarilySkipped = append(a.temporarilySkipped, n.Task.Source.Database)
+
+	for _, replacement := range a.Objects.Get().Replacements {
+		name := replacement.Task.Source.Database
+		db := a.byName[name]
+
+		isInactive := db == nil || db.skipReason != ""
+		if replacement.Ended.IsZero() && isInactive {
+			a.temporarilySkipped = append(a.temporarilySkipped, name)
 		}
 	}
 
@@ -240,6 +278,8 @@ func (a *archiver) updateTemporarilySkipped() {
 	}
 }
 
+// whySkipped returns the reason why a database gets no scheduled backups, or "". busy names the databases on which
+// tasks are working, and ignored those that never join the group.
 func (a *archiver) whySkipped(db *database, busy, ignored []string) string {
 	switch {
 	case db.System && (!a.isManaged() || !a.ownsArchive()):
@@ -263,13 +303,13 @@ func (a *archiver) whySkipped(db *database, busy, ignored []string) string {
 	return ""
 }
 
-// These keep a database outside the group from its first backup only.
+// These reasons only delay the first backup of a database outside the group.
 const (
 	skippedAsNew  = "it is new and may join the group"
 	skippedAsBusy = "a task is working on it"
 )
 
-// containsName reports whether a list has a name, compared as the server does.
+// containsName reports whether a list has a database name. It ignores case if the server does.
 func (a *archiver) containsName(list []string, name string) bool {
 	return slices.ContainsFunc(list, func(n string) bool {
 		return n == name || (a.ignoresCase && strings.EqualFold(n, name))

@@ -41,87 +41,96 @@ const (
 // before the end of the full backup (Msg 4335).
 const stopAtStep = 10 * time.Millisecond
 
+// hasMessage reports whether err carries a message of SQL Server with one of the numbers.
 func hasMessage(err error, numbers ...int32) bool {
 	return err != nil && slices.ContainsFunc(numbers, mssql.AsError(err).Has)
 }
 
 var errRestoredCopy = errors.New("the database is a restored copy")
 
-// takeBackup runs the backup of a job within statement, and describes it within ctx. It returns an entry if a file can
-// be in the spool, also with an error.
-func (a *archiver) takeBackup(ctx, statement context.Context, j *job) (e *entry, err error) {
-	err = a.WithSysadmin(statement, func(c mssql.Conn) error {
-		if err := a.checkBeforeBackup(statement, c, j); err != nil {
+// takeBackup runs the backup of a job under statementCtx, and then completes its manifest under ctx. It returns an
+// entry whenever a file may be in the spool, even together with an error.
+func (a *archiver) takeBackup(ctx, statementCtx context.Context, job *job) (*entry, error) {
+	var spooled *entry
+
+	err := a.WithSysadmin(statementCtx, func(conn mssql.Conn) error {
+		if err := a.checkBeforeBackup(statementCtx, conn, job); err != nil {
 			return err
 		}
 
 		// The draft is durable before the statement, so that a later run knows whose file this is.
-		draft := &entry{set: j.set}
-
+		draft := &entry{set: job.set}
 		draft.set.Start = a.now()
-		draft.set.Quiet = j.facts.Quiet
+		draft.set.Quiet = job.facts.Quiet
+
 		if err := a.saveManifest(draft.set); err != nil {
 			return err
 		}
 
-		e = draft
-		err := a.executeBackup(statement, c, j, &e.set)
+		spooled = draft
+
+		// A backup that only failed to write its history to msdb is complete.
+		err := a.executeBackup(statementCtx, conn, job, &spooled.set)
 		if err != nil && !hasMessage(err, msgNoHistory) {
-			// After any other failure, such as the end of the session, the backup can have finished.
-			if hasMessage(err, msgTerminated) || mssql.AsError(err).Kind == ag.ErrGuard {
-				a.removeFromSpool(e.set)
-				e = nil
+			// After any other failure, such as the end of the session, the backup may have finished.
+			hasCertainlyFailed := hasMessage(err, msgTerminated) || mssql.AsError(err).Kind == ag.ErrGuard
+			if hasCertainlyFailed {
+				a.removeFromSpool(spooled.set)
+				spooled = nil
 			}
 
 			return err
 		}
 
-		e.set.Finish = a.now().Truncate(stopAtStep).Add(stopAtStep)
+		spooled.set.Finish = a.now().Truncate(stopAtStep).Add(stopAtStep)
 
-		return a.completeManifest(ctx, c, e, true)
+		const mayReadHeader = true
+
+		return a.completeManifest(ctx, conn, spooled, mayReadHeader)
 	})
-	if err != nil && statement.Err() != nil {
-		err = context.Cause(statement)
+	if err != nil && statementCtx.Err() != nil {
+		err = context.Cause(statementCtx)
 	}
 
-	return e, err
+	return spooled, err
 }
 
-func (a *archiver) groupOf(j *job) string {
-	if j.facts.Grouped {
+func (a *archiver) groupOf(job *job) string {
+	if job.facts.Grouped {
 		return a.Config.Group
 	}
 
 	return ""
 }
 
-// executeBackup sends the statement, and again without compression if the edition has none.
-func (a *archiver) executeBackup(ctx context.Context, c mssql.Conn, j *job, set *chain.Set) error {
-	b := tsql.Backup{
-		Group:        a.groupOf(j),
+// executeBackup sends the BACKUP statement. If the edition has no compression, it sends the statement again without it.
+func (a *archiver) executeBackup(ctx context.Context, conn mssql.Conn, job *job, set *chain.Set) error {
+	statement := tsql.Backup{
+		Group:        a.groupOf(job),
 		Database:     set.Database,
 		File:         a.site.Disk.Path(a.dataFile(*set)),
 		ID:           set.ID,
-		Log:          j.Kind == chain.Log,
-		Differential: j.Kind == chain.Differential,
-		CopyOnly:     j.CopyOnly,
+		Log:          job.Kind == chain.Log,
+		Differential: job.Kind == chain.Differential,
+		CopyOnly:     job.CopyOnly,
 		Compress:     !a.uncompressed.Load(),
-		Tail:         j.request != nil && j.request.tail,
-		Certificate:  j.certificate,
+		Tail:         job.request != nil && job.request.tail,
+		Certificate:  job.certificate,
 	}
-	err := mssql.ExecGuarded(ctx, c, tsql.TakeBackup(b))
-	if hasMessage(err, msgNoCompression) && b.Compress {
+	err := mssql.ExecGuarded(ctx, conn, tsql.TakeBackup(statement))
+	if hasMessage(err, msgNoCompression) && statement.Compress {
 		a.uncompressed.Store(true)
-		b.Compress = false
-		err = mssql.ExecGuarded(ctx, c, tsql.TakeBackup(b))
+		statement.Compress = false
+		err = mssql.ExecGuarded(ctx, conn, tsql.TakeBackup(statement))
 	}
 
 	return err
 }
 
-func (a *archiver) discardLog(ctx context.Context, j *job) error {
-	err := a.WithSysadmin(ctx, func(c mssql.Conn) error {
-		return mssql.ExecGuarded(ctx, c, tsql.DiscardLog(a.groupOf(j), j.facts.Name))
+// discardLog backs up the transaction log without keeping the backup, so that SQL Server can reuse the log's space.
+func (a *archiver) discardLog(ctx context.Context, job *job) error {
+	err := a.WithSysadmin(ctx, func(conn mssql.Conn) error {
+		return mssql.ExecGuarded(ctx, conn, tsql.DiscardLog(a.groupOf(job), job.facts.Name))
 	})
 	if err != nil && ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -130,23 +139,28 @@ func (a *archiver) discardLog(ctx context.Context, j *job) error {
 	return err
 }
 
-// checkBeforeBackup refuses a data backup that must not begin, and adds the certificates to the draft.
-func (a *archiver) checkBeforeBackup(ctx context.Context, c mssql.Conn, j *job) error {
-	if err := a.readEncryption(ctx, c, j); err != nil || j.Kind == chain.Log {
+// checkBeforeBackup adds the certificates to the job's draft manifest. It refuses a data backup of a restored copy, and
+// one for which there is no space.
+func (a *archiver) checkBeforeBackup(ctx context.Context, conn mssql.Conn, job *job) error {
+	if err := a.readEncryption(ctx, conn, job); err != nil {
 		return err
 	}
 
-	// A restore sets the mark a moment after the database opens, so the survey can have missed it.
-	if j.request == nil && !j.facts.Grouped && !j.facts.System {
-		if restored, _ := isRestoredCopy(ctx, c, j.facts.Name); restored {
+	if job.Kind == chain.Log {
+		return nil
+	}
+
+	// A restore marks its copy a moment after the database opens, so the survey may have missed the mark.
+	if job.request == nil && !job.facts.Grouped && !job.facts.System {
+		if restored, _ := isRestoredCopy(ctx, conn, job.facts.Name); restored {
 			return errRestoredCopy
 		}
 	}
 
-	return a.checkSpace(ctx, c, j)
+	return a.checkSpace(ctx, conn, job)
 }
 
-// explainedError is a failure with its sentences for the status.
+// explainedError is a failure with the reason code, the message and the remedy that the status shows.
 type explainedError struct{ reason, message, remedy string }
 
 func (r *explainedError) Error() string { return r.message }
@@ -157,32 +171,34 @@ func (a *archiver) resizeCommand(kind v1alpha1.VolumeKind) string {
 	return advice.For(a.Config.Namespace, a.Config.Name).Resize(volumes.For(kind).SizeFlag(), "SIZE")
 }
 
-// isPostponed reports whether a backup is simply taken at the next turn: the next survey shows what to do instead.
+// isPostponed reports whether a backup failed only because the database's state has changed since the survey, or
+// another operation is using it. That does not count as a failure, because the next survey shows which backup to take.
 func isPostponed(err error) bool {
 	return mssql.AsError(err).Kind == ag.ErrGuard || hasMessage(err, msgSerialized, msgNoBase, msgSimple, msgNoLogChain)
 }
 
-// explainFailure turns a failure into sentences that stay the same while it lasts.
-func (a *archiver) explainFailure(j *job, err error) *explainedError {
-	var r *explainedError
+// explainFailure turns the error of a backup into a message and a remedy for the status. The text leaves out the
+// backup's ID, so that it stays the same while the failure repeats.
+func (a *archiver) explainFailure(job *job, err error) *explainedError {
+	var explained *explainedError
 
-	var c canceledError
-	what := j.String()
+	var canceled canceledError
+	what := job.String()
 	switch {
-	case errors.As(err, &r):
-		return r
-	case errors.As(err, &c):
+	case errors.As(err, &explained):
+		return explained
+	case errors.As(err, &canceled):
 		return &explainedError{
 			reason:  rules.ReasonCanceled,
-			message: what + " was canceled because " + string(c),
+			message: what + " was canceled because " + string(canceled),
 			remedy:  "",
 		}
 	case hasMessage(err, msgDamagedPage, msgDamagedLog):
 		return &explainedError{
 			reason:  rules.ReasonDamagedPages,
-			message: j.facts.Name + " has damaged pages, so " + what + " fails",
+			message: job.facts.Name + " has damaged pages, so " + what + " fails",
 			remedy: "run DBCC CHECKDB, and restore the database from the backups before the damage: " +
-				advice.For(a.Config.Namespace, a.Config.Name).RestoreDatabase(j.facts.Name),
+				advice.For(a.Config.Namespace, a.Config.Name).RestoreDatabase(job.facts.Name),
 		}
 	case hasMessage(err, msgExpired):
 		return &explainedError{
@@ -198,7 +214,7 @@ func (a *archiver) explainFailure(j *job, err error) *explainedError {
 		}
 	}
 
-	cause, _, _ := strings.Cut(strings.ReplaceAll(err.Error(), j.set.ID, "*"), " | ")
+	cause, _, _ := strings.Cut(strings.ReplaceAll(err.Error(), job.set.ID, "*"), " | ")
 
 	return &explainedError{
 		reason:  rules.ReasonBackupFailed,

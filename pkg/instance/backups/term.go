@@ -18,76 +18,85 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// openTimeout is how long a term waits for its databases to open. Only the manifests connect one that opens later.
+// openTimeout is how long a new term waits for its databases to open. A database that opens later has no start in the
+// term document, so only its manifests connect it to the previous term.
 const openTimeout = 30 * time.Second
 
-// beginTerm reads where the databases stood at the promotion, and puts the term document into the spool.
-// No backup of the group's databases begins before that. It does not need the store, because a later
-// reading could be from after another recovery.
+// beginTerm reads where the databases stood at the promotion, and puts the term document into the spool. No backup of
+// the group's databases begins before that. It does not wait for the store, because a later reading could be from after
+// another recovery.
 func (a *archiver) beginTerm() {
-	office := a.serverState.primaryTerm
-	if office.Epoch == 0 ||
-		office.Epoch == a.term.Epoch ||
-		!a.scanned ||
-		!a.mayBegin(chain.Log, true) ||
-		!a.isDue(&a.termStartJob) {
+	primaryTerm := a.serverState.primaryTerm
+	isNewTerm := primaryTerm.Epoch != 0 && primaryTerm.Epoch != a.term.Epoch
+	if !isNewTerm || !a.scanned {
 		return
 	}
 
-	patient := a.monotonicNow()-a.serverState.primaryTermSeenAt < openTimeout
+	if !a.mayBegin(chain.Log, true) || !a.isDue(&a.termStartJob) {
+		return
+	}
+
+	mayWait := a.monotonicNow()-a.serverState.primaryTermSeenAt < openTimeout
+
+	// The archive shows the last term only if it can be read and no term document is still in the spool.
 	var arch *archive.Archive
 	if a.opened && !a.storeFailure.Failing() && len(a.pendingTerms) == 0 {
 		arch = a.archive
 	}
 
 	a.startBackgroundJob(&a.termStartJob, shortPause, 2*statementTimeout, func(ctx context.Context) func() {
-		term, err := a.readTerm(ctx, office, arch, patient)
+		term, err := a.readTerm(ctx, primaryTerm, arch, mayWait)
 
-		return func() {
-			if errors.Is(err, errNotReady) {
-				return
-			}
-
-			a.recordProblem("TermUnknown", backup.SeverityNote,
-				"cannot read where the databases stood at the promotion",
-				"", err)
-
-			if err != nil {
-				a.termStartJob.next = a.monotonicNow() + rules.FirstPause
-				return
-			}
-
-			if !slices.ContainsFunc(a.pendingTerms, func(t chain.Term) bool { return t.Epoch == term.Epoch }) {
-				a.pendingTerms = append(a.pendingTerms, term)
-			}
-
-			a.term = term
-			a.surveyJob.next = 0
-			a.hooksJob.next = 0
-			a.retentionJob.next = 0
-			a.noteForced(term)
-
-			for _, earlier := range term.Earlier {
-				a.noteForced(earlier)
-			}
-		}
+		return func() { a.recordTermResult(term, err) }
 	})
+}
+
+// recordTermResult makes the term that readTerm has returned the current one, and queues its document for the store.
+// After a failure it schedules another attempt.
+func (a *archiver) recordTermResult(term chain.Term, err error) {
+	if errors.Is(err, errNotReady) {
+		return
+	}
+
+	a.recordProblem("TermUnknown", backup.SeverityNote, "cannot read where the databases stood at the promotion",
+		"", err)
+
+	if err != nil {
+		a.termStartJob.next = a.monotonicNow() + rules.FirstPause
+		return
+	}
+
+	if !slices.ContainsFunc(a.pendingTerms, func(t chain.Term) bool { return t.Epoch == term.Epoch }) {
+		a.pendingTerms = append(a.pendingTerms, term)
+	}
+
+	a.term = term
+	a.surveyJob.next = 0
+	a.hooksJob.next = 0
+	a.retentionJob.next = 0
+	a.noteForced(term)
+
+	for _, earlier := range term.Earlier {
+		a.noteForced(earlier)
+	}
 }
 
 var errNotReady = errors.New("a database is not open yet, or the Lease does not show the promotion")
 
-// readTerm completes a term. a is nil while the store cannot be read.
+// readTerm adds to a term where each database stood at the promotion, and saves the term document in the spool. arch is
+// nil while the store cannot be read. If mayWait is true, it returns errNotReady while a database is not open or the
+// previous primary is being fenced.
 func (a *archiver) readTerm(
 	ctx context.Context,
 	term chain.Term,
 	arch *archive.Archive,
-	patient bool,
+	mayWait bool,
 ) (chain.Term, error) {
 	var opened []rules.Opened
 
-	err := a.WithSysadmin(ctx, func(c mssql.Conn) error {
-		found, err := queryRows(ctx, c, tsql.TermStart())
-		for _, row := range found {
+	err := a.WithSysadmin(ctx, func(conn mssql.Conn) error {
+		rows, err := queryRows(ctx, conn, tsql.TermStart())
+		for _, row := range rows {
 			db := rules.Opened{
 				Name:     row.Text("name"),
 				Family:   backupheader.GUID(row, "family"),
@@ -96,7 +105,9 @@ func (a *archiver) readTerm(
 				NextLog:  backupheader.LSN(row, "next_log"),
 			}
 			opened = append(opened, db)
-			if db.Fork == "" && patient {
+
+			isOpen := db.Fork != ""
+			if !isOpen && mayWait {
 				return errNotReady
 			}
 		}
@@ -109,9 +120,12 @@ func (a *archiver) readTerm(
 
 	if a.HasLease() {
 		record := a.deps.LeaseState().Record
-		if record == nil ||
-			record.Epoch != backup.LeaseEpoch(term.Epoch) ||
-			(patient && record.Operation != nil && record.Operation.Phase == ag.PhaseFencing) {
+		if record == nil || record.Epoch != backup.LeaseEpoch(term.Epoch) {
+			return term, errNotReady
+		}
+
+		isFencing := record.Operation != nil && record.Operation.Phase == ag.PhaseFencing
+		if mayWait && isFencing {
 			return term, errNotReady
 		}
 
@@ -125,24 +139,28 @@ func (a *archiver) readTerm(
 		err = saveJSON(a.site.Disk, lastTermFile, term.Epoch)
 	}
 
-	// Each manifest repeats its term, so a full volume need not stop the backups that free it.
-	a.LogOnce("backups: term in the spool", errors.Join(err, saveJSON(a.site.Disk, a.termFile(term), term)))
+	// A failure to save is only logged. Each manifest repeats its term, so a full volume need not stop the backups that
+	// free it.
+	saveErr := saveJSON(a.site.Disk, a.termFile(term), term)
+	a.LogOnce("backups: term in the spool", errors.Join(err, saveErr))
 
 	return term, nil
 }
 
-// completeTermFromLease completes a term with what the Lease has recorded before its promotion, and before the earlier
-// ones. A manual promotion or one by an older release has no such note.
+// completeTermFromLease adds to a term the log positions that the Lease recorded before this promotion and before the
+// earlier ones. The Lease has none for a manual promotion, or for one by an older release.
 func completeTermFromLease(term chain.Term, record ag.Authority, opened []rules.Opened) chain.Term {
-	inArchive := func(epoch int64) int64 {
-		if epoch == 0 {
+	// The epochs of the archive differ from those of the Lease by a constant. Zero means "none" in both.
+	toArchiveEpoch := func(leaseEpoch int64) int64 {
+		if leaseEpoch == 0 {
 			return 0
 		}
 
-		return epoch + term.Epoch - record.Epoch
+		return leaseEpoch + term.Epoch - record.Epoch
 	}
 
-	var own rules.Origin
+	var ownOrigin rules.Origin
+
 	succession, _ := record.Succession()
 	for _, start := range succession.Starts {
 		origin := rules.Origin{Received: func(database string) chain.LSN {
@@ -150,13 +168,16 @@ func completeTermFromLease(term chain.Term, record ag.Authority, opened []rules.
 			return lsn
 		}}
 		if start.Epoch == record.Epoch {
-			own, own.Again, term.PreviousEpoch = origin, start.Again, inArchive(start.Previous)
+			ownOrigin = origin
+			ownOrigin.Again = start.Again
+			term.PreviousEpoch = toArchiveEpoch(start.Previous)
+
 			continue
 		}
 
 		term.Earlier = append(term.Earlier, chain.Term{
-			Epoch:         inArchive(start.Epoch),
-			PreviousEpoch: inArchive(start.Previous),
+			Epoch:         toArchiveEpoch(start.Epoch),
+			PreviousEpoch: toArchiveEpoch(start.Previous),
 			Since:         start.At,
 			Replica:       start.Replica,
 			Forced:        start.Forced,
@@ -164,7 +185,7 @@ func completeTermFromLease(term chain.Term, record ag.Authority, opened []rules.
 		})
 	}
 
-	term.Databases = own.Databases(opened)
+	term.Databases = ownOrigin.Databases(opened)
 
 	return term
 }
@@ -172,9 +193,10 @@ func completeTermFromLease(term chain.Term, record ag.Authority, opened []rules.
 // lastTermTimeout bounds how long a slow store delays the first backups of a primary without a Lease.
 const lastTermTimeout = 5 * time.Second
 
-// completeTermFromArchive completes a term in a group without a Lease. Every promotion there is sent as FORCE, and the
-// instance manager cannot tell whether it lost commits. If it began a recovery fork, the first log backup shows which
-// backups of the last term it continues.
+// completeTermFromArchive adds the starting points of the databases to a term, in a group without a Lease. Every
+// promotion there is sent as FORCE, and the instance manager cannot tell whether it lost commits. If the promotion
+// began a recovery fork, the term counts as a forced successor of the archive's last term. The first log backup then
+// shows which backups of that term it continues.
 func (a *archiver) completeTermFromArchive(
 	ctx context.Context,
 	term chain.Term,
@@ -200,24 +222,24 @@ func (a *archiver) completeTermFromArchive(
 	return term
 }
 
-// copyTermInto repeats a term in a manifest.
-func copyTermInto(s *chain.Set, t chain.Term) {
-	s.Epoch = t.Epoch
-	s.PreviousEpoch = t.PreviousEpoch
+// copyTermInto repeats in a manifest what the term document says about the manifest's database.
+func copyTermInto(set *chain.Set, term chain.Term) {
+	set.Epoch = term.Epoch
+	set.PreviousEpoch = term.PreviousEpoch
+	set.TermSince = term.Since
+	set.TermForced = term.Forced
 
-	s.TermSince = t.Since
-	s.TermForced = t.Forced
-	for _, db := range t.Databases {
-		if db.Database == s.Database && (db.Family == s.Family || db.Family == "") {
-			s.TermStartLSN = db.StartLSN
-			s.TermFork = db.Fork
+	for _, db := range term.Databases {
+		if db.Database == set.Database && (db.Family == set.Family || db.Family == "") {
+			set.TermStartLSN = db.StartLSN
+			set.TermFork = db.Fork
 		}
 	}
 }
 
-// noteForced remembers the newest forced failover.
-func (a *archiver) noteForced(t chain.Term) {
-	if t.Forced && (a.lastForcedTerm == nil || t.Epoch > a.lastForcedTerm.Epoch) {
-		a.lastForcedTerm = &chain.Term{Epoch: t.Epoch, Since: t.Since}
+// noteForced remembers a term if it began with the newest forced failover that is known.
+func (a *archiver) noteForced(term chain.Term) {
+	if term.Forced && (a.lastForcedTerm == nil || term.Epoch > a.lastForcedTerm.Epoch) {
+		a.lastForcedTerm = &chain.Term{Epoch: term.Epoch, Since: term.Since}
 	}
 }

@@ -11,16 +11,20 @@ import (
 
 // Testable returns, from memory, the online databases that get scheduled backups and have a full backup in the store.
 func (s *Scheduler) Testable() ([]backup.Testable, error) {
-	r := s.published.Load()
-	switch current := s.Summary(); {
-	case r == nil || current.Mode != backup.ModeManaged || !current.Known || !r.Known:
+	published := s.published.Load()
+	summary := s.Summary()
+
+	isManaged := published != nil && summary.Mode == backup.ModeManaged
+	if !isManaged || !summary.Known || !published.Known {
 		return nil, errors.New(s.Identity.Pod + " has not compared its databases with the store yet")
-	case s.Config.Group != "" && !r.primary:
+	}
+
+	if s.Config.Group != "" && !published.primary {
 		return nil, errors.New(s.Identity.Pod + " is not the primary")
 	}
 
 	var found []backup.Testable
-	for _, db := range r.databases {
+	for _, db := range published.databases {
 		if db.online && !db.full.IsZero() && !s.Config.Containment().System(db.name) {
 			found = append(found, db.testable)
 		}

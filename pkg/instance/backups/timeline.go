@@ -18,31 +18,33 @@ import (
 )
 
 const (
-	// timelinePause is the least time between two listings of the archive, and timelineShare keeps them
-	// to one part in so many of the time, up to a pause of timelineAge. The port has no authentication,
-	// so this bounds what callers can cause.
+	// timelinePause is the least time between two listings of the archive, and timelineShare is the least ratio of
+	// that pause to the listing's duration, up to a pause of timelineAge. The port has no authentication, so these
+	// bound the load that callers can cause.
 	timelinePause = 5 * time.Second
 	timelineShare = 10
-	// timelineAge is for how long a timeline answers. Only a new listing shows that a backup was deleted.
+	// timelineAge is how long a timeline is served. Only a new listing shows that a backup was deleted.
 	timelineAge = time.Minute
-	// timelineWait is how long a caller waits for a listing. It is below the server's limit for an answer.
+	// timelineWait is how long a caller waits for a listing. It is below the server's limit for a response.
 	timelineWait = 8 * time.Second
 )
 
-// timelineCache holds the last timeline. It is safe for concurrent use.
+// timelineCache holds the last listing of the archive, which is called the timeline. It is safe for concurrent use.
 type timelineCache struct {
 	mu      sync.Mutex
 	archive *archive.Archive
-	text    []byte
-	err     error
-	// listing is closed when the listing that is underway ends. None begins before next, and one is
-	// needed from stale on.
-	listing     chan struct{}
+	// text is the listing as JSON, and err is its failure.
+	text []byte
+	err  error
+	// listing is closed when the running listing ends. It is nil if none is running.
+	listing chan struct{}
+	// next is the earliest time for another listing, and stale is the time from which one is needed.
 	next, stale time.Duration
-	// database is the name for which text was listed, or empty for all, and expires is when it stops answering.
+	// database is the name for which text was listed, or empty for all.
 	database string
-	expires  time.Duration
-	// losses counts the calls of lose.
+	// expires is the time from which text is no longer served.
+	expires time.Duration
+	// losses counts the calls of dropAfterLoss.
 	losses int
 }
 
@@ -56,19 +58,20 @@ func (c *timelineCache) setArchive(a *archive.Archive) {
 	c.stale = 0
 }
 
+// markStale has the next caller start a new listing once the pause is over. Until then the old one is served.
 func (c *timelineCache) markStale() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.stale = 0
 }
 
-// dropAfterLoss drops the timeline and the one that is being listed, which can show a backup that is gone.
+// dropAfterLoss discards the timeline and the result of a running listing, because both can show a backup that is gone.
 func (c *timelineCache) dropAfterLoss() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.text = nil
 	c.stale = 0
-	c.losses = c.losses + 1
+	c.losses++
 }
 
 // allowImmediateListing lets the next caller begin a listing without a pause.
@@ -79,7 +82,8 @@ func (c *timelineCache) allowImmediateListing() {
 	c.next = 0
 }
 
-// ServeTimeline answers with the backup.Listing of the archive.
+// ServeTimeline responds with the backup.Listing of the archive. It waits a short time for a new listing, and responds
+// with status 503 if it has none by then.
 func (s *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 	database := r.URL.Query().Get("database")
 	if listing := s.listTimeline(database); listing != nil {
@@ -93,18 +97,18 @@ func (s *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 
-	c := &s.timeline
-	c.mu.Lock()
-	text := c.text
+	cache := &s.timeline
+	cache.mu.Lock()
+	text := cache.text
 
-	err := c.err
-	open := c.archive != nil
-	if c.database != database || s.monotonicNow() >= c.expires {
+	err := cache.err
+	isArchiveOpen := cache.archive != nil
+	if cache.database != database || s.monotonicNow() >= cache.expires {
 		text = nil
 		err = nil
 	}
 
-	c.mu.Unlock()
+	cache.mu.Unlock()
 	w.Header().Set("Cache-Control", "no-store")
 
 	switch {
@@ -113,7 +117,7 @@ func (s *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 	case text != nil:
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write(text) // this fails only if the connection is closed
-	case open:
+	case isArchiveOpen:
 		http.Error(w, "the archive is being listed; "+advice.StillListing, http.StatusServiceUnavailable)
 	default:
 		http.Error(w, s.whyNoArchive(), http.StatusServiceUnavailable)
@@ -121,49 +125,63 @@ func (s *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *Scheduler) whyNoArchive() string {
-	switch current := s.Summary(); {
-	case current != nil && current.Mode != backup.ModeManaged:
+	switch summary := s.Summary(); {
+	case summary != nil && summary.Mode != backup.ModeManaged:
 		return spool.ErrNoStore.Error() +
 			", or the pod has not got it yet, which takes about a minute after a change or a recovery"
-	case current != nil && len(current.Problems) > 0:
-		return current.Problems[0].Message
+	case summary != nil && len(summary.Problems) > 0:
+		return summary.Problems[0].Message
 	}
 
 	return "the instance manager has not opened the archive yet"
 }
 
-// listTimeline begins a listing if one is needed and allowed. It returns the channel of the one that is
-// underway, or nil.
+// listTimeline begins a listing of the archive if one is needed and allowed. It returns a channel that is closed when
+// the running listing ends, or nil if none is running.
 func (s *Scheduler) listTimeline(database string) <-chan struct{} {
-	c, began := &s.timeline, s.monotonicNow()
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	cache := &s.timeline
+	began := s.monotonicNow()
 
-	if c.listing != nil || c.archive == nil || began < c.next || (began < c.stale && c.database == database) {
-		return c.listing
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+
+	isAllowed := cache.listing == nil && cache.archive != nil && began >= cache.next
+	isCached := began < cache.stale && cache.database == database
+
+	if !isAllowed || isCached {
+		return cache.listing
 	}
 
-	a := c.archive
-	losses := c.losses
+	arch := cache.archive
+	lossesBefore := cache.losses
 	done := make(chan struct{})
-	c.listing = done
-	c.stale = began + timelineAge
-	s.postToLoop(func() {
-		dropped := slices.Collect(maps.Keys(s.archiver.droppedAt))
-		s.archiver.startWorker(time.Hour, func(ctx context.Context) func() {
-			timeline, _, err := a.Listing(ctx, database, dropped...)
-			text, _ := json.Marshal(timeline) // cannot fail
-			c.mu.Lock()
-			defer c.mu.Unlock()
+	cache.listing = done
+	cache.stale = began + timelineAge
 
-			if c.archive == a && c.losses == losses {
-				c.text, c.err, c.database, c.expires = text, err, database, s.monotonicNow()+timelineAge
+	s.postToLoop(func() {
+		droppedCertificates := slices.Collect(maps.Keys(s.archiver.droppedAt))
+		s.archiver.startWorker(time.Hour, func(ctx context.Context) func() {
+			timeline, _, err := arch.Listing(ctx, database, droppedCertificates...)
+			text, _ := json.Marshal(timeline) // cannot fail
+
+			cache.mu.Lock()
+			defer cache.mu.Unlock()
+
+			isStillValid := cache.archive == arch && cache.losses == lossesBefore
+			if isStillValid {
+				cache.text = text
+				cache.err = err
+				cache.database = database
+				cache.expires = s.monotonicNow() + timelineAge
 			}
 
-			c.listing, c.next = nil, s.monotonicNow()+
-				min(max(timelinePause, timelineShare*(s.monotonicNow()-began)), timelineAge)
+			now := s.monotonicNow()
+			pause := max(timelinePause, timelineShare*(s.monotonicNow()-began))
+			cache.next = now + min(pause, timelineAge)
+			cache.listing = nil
 			close(done)
 
+			// The listing may show a loss, and the status must not disagree with it.
 			return s.Recheck
 		})
 	})

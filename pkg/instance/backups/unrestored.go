@@ -16,15 +16,16 @@ const (
 	unrestoredCheckPeriod = 7 * daily
 )
 
-// noteUnrestored tells when the server has started empty beside backups of its own name.
-func (a *archiver) noteUnrestored(c *backgroundJob) {
-	if !a.isDue(c) {
+// noteUnrestored records a problem if the server has started empty although the store has backups of an earlier server
+// of the same name. It checks daily, during the first week of an archive that follows no earlier one.
+func (a *archiver) noteUnrestored(job *backgroundJob) {
+	if !a.isDue(job) {
 		return
 	}
 
-	own := a.archive.Info()
-	s := a.own.Store
-	if a.now().Sub(own.Created) > unrestoredCheckPeriod || len(a.policy.EarlierArchives) > 0 {
+	info := a.archive.Info()
+	ownStore := a.own.Store
+	if a.now().Sub(info.Created) > unrestoredCheckPeriod || len(a.policy.EarlierArchives) > 0 {
 		delete(a.problemsByReason, reasonUnrestored)
 		return
 	}
@@ -34,19 +35,19 @@ func (a *archiver) noteUnrestored(c *backgroundJob) {
 		families = append(families, db.Family)
 	}
 
-	a.startBackgroundJob(c, daily, storeTimeout, func(ctx context.Context) func() {
-		earlier, err := serverplan.Unrestored(ctx, s, own, families)
+	a.startBackgroundJob(job, daily, storeTimeout, func(ctx context.Context) func() {
+		earlier, err := serverplan.Unrestored(ctx, ownStore, info, families)
 		a.LogOnce("backups: earlier archives", err)
 
 		return func() {
 			switch {
 			case err != nil:
-				c.next = a.monotonicNow() + startupDelay
+				job.next = a.monotonicNow() + startupDelay
 			case earlier == "":
 				delete(a.problemsByReason, reasonUnrestored)
 			default:
 				a.recordProblem(reasonUnrestored, backup.SeverityNote,
-					own.Name+" has none of the databases that the store has from an earlier server of that name",
+					info.Name+" has none of the databases that the store has from an earlier server of that name",
 					"if you need them, create a server with --restore-from and --restore-archive", errors.New(earlier))
 			}
 		}

@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	// maxParallelLogUploads files of logs and those of the data backups go to the store at the same time, so a large
-	// one holds up no log.
+	// maxParallelLogUploads limits the uploads of log backups. Data backups are uploaded in addition, so that a
+	// large one holds up no log.
 	maxParallelLogUploads = 4
 	// storeTimeout limits work that consists of a few small requests.
 	storeTimeout = 5 * time.Minute
@@ -32,8 +32,9 @@ const (
 	uploadStallTimeout = 48 * time.Hour
 )
 
-// storeState is the state of the store.
+// storeState is the state of the connection to the store, and of the work with it.
 type storeState struct {
+	// own is the server's own store, with its credentials and policy.
 	own     spool.Own
 	archive *archive.Archive
 	// opened is true while no request has failed since the archive was opened.
@@ -41,9 +42,9 @@ type storeState struct {
 	storeFailure rules.Failure
 	openJob      backgroundJob
 
-	// term is the one in which the group's databases are backed up now, and forced the newest that began
-	// with a forced failover.
-	term                        chain.Term
+	// term is the term in which the group's databases are backed up now.
+	term chain.Term
+	// lastForcedTerm is the newest term that began with a forced failover, or nil.
 	lastForcedTerm              *chain.Term
 	termStartJob, termUploadJob backgroundJob
 
@@ -51,7 +52,8 @@ type storeState struct {
 	writerSearch                       writerSearch
 }
 
-// refreshCredentials follows the credentials. A change makes all that has failed try again at once (B9).
+// refreshCredentials connects to the store with the current credentials. When they have changed, the archive is opened
+// again and all that has failed is retried at once (B9).
 func (a *archiver) refreshCredentials() {
 	own, err := a.site.Of(&a.policy)
 	switch {
@@ -65,6 +67,7 @@ func (a *archiver) refreshCredentials() {
 	a.own = own
 }
 
+// retryNow ends the pauses that follow a failure of the store or of an upload.
 func (a *archiver) retryNow() {
 	a.storeFailure.Retry = time.Time{}
 	for _, e := range a.entries {
@@ -72,6 +75,8 @@ func (a *archiver) retryNow() {
 	}
 }
 
+// recordStoreOutage records that the store as a whole fails, and fails all requests. The archive must then be opened
+// again. kind is the label for the metric of failures.
 func (a *archiver) recordStoreOutage(kind string, err error) {
 	a.opened = false
 	a.needsReplan = true
@@ -82,13 +87,15 @@ func (a *archiver) recordStoreOutage(kind string, err error) {
 	a.failRequests(withRemedy(err))
 }
 
-func (a *archiver) recordStoreFailure(f *rules.Failure, kind string, err error) {
+// recordStoreFailure records an error of the store in failure, and logs it. The metric does not count errors that
+// arrive during the pause after an earlier one.
+func (a *archiver) recordStoreFailure(failure *rules.Failure, kind string, err error) {
 	reason := string(store.ReasonOf(err))
-	if !f.Waits(a.now()) {
+	if !failure.Waits(a.now()) {
 		a.failures.WithLabelValues(kind, reason).Inc()
 	}
 
-	f.Record(a.now(), reason, err.Error(), store.RemedyOf(err))
+	failure.Record(a.now(), reason, err.Error(), store.RemedyOf(err))
 	a.LogOnce("backups: store", err)
 }
 
@@ -100,6 +107,7 @@ func withRemedy(err error) error {
 	return err
 }
 
+// clearStoreFailure records that the store works again. A conflict with another writer stays recorded.
 func (a *archiver) clearStoreFailure() {
 	if !a.hasConflict() {
 		a.storeFailure = rules.Failure{}
@@ -107,38 +115,48 @@ func (a *archiver) clearStoreFailure() {
 	}
 }
 
-// isStoreReady reports whether the store works, has all terms, and shows no other writer.
+// isStoreReady reports whether the store works, has all term documents, and shows no other writer.
 func (a *archiver) isStoreReady() bool {
-	return a.opened &&
-		!a.storeFailure.Failing() &&
-		len(a.pendingTerms) == 0 &&
-		(a.Config.Group == "" || a.term.Epoch == a.serverState.primaryTerm.Epoch)
+	storeWorks := a.opened && !a.storeFailure.Failing()
+	hasAllTerms := len(a.pendingTerms) == 0 && (a.Config.Group == "" || a.hasCurrentTerm())
+
+	return storeWorks && hasAllTerms
 }
 
-// startStoreWork starts the work with the store, in its order: the archive, terms, and then sets.
+// startStoreWork starts the next work with the store. It first opens the archive, then uploads the term documents, and
+// only then uploads and reads backups.
 func (a *archiver) startStoreWork() {
 	a.endConflict()
 
-	switch {
-	case a.own.Store == nil, !a.scanned, a.hasConflict(), a.storeFailure.Waits(a.now()):
-	case !a.opened:
-		a.openArchive()
-	case len(a.pendingTerms) > 0:
-		a.putTerm()
-	default:
-		// A store can answer and still refuse writes, so what waits must arrive, or vanish, before the failure ends.
-		if a.storeFailure.Failing() && !slices.ContainsFunc(a.entries, (*entry).isFinishedLog) {
-			a.clearStoreFailure()
-			a.needsReplan = true
-		}
-
-		a.beginUploads()
-		a.beginReadings()
-		a.beginSpans()
-		a.searchForOtherWriterIfDue()
+	canUseStore := a.own.Store != nil && a.scanned && !a.hasConflict()
+	if !canUseStore || a.storeFailure.Waits(a.now()) {
+		return
 	}
+
+	if !a.opened {
+		a.openArchive()
+		return
+	}
+
+	if len(a.pendingTerms) > 0 {
+		a.putTerm()
+		return
+	}
+
+	// A store can respond and still refuse writes. So opening the archive ends a failure only if no log backup waits.
+	if a.storeFailure.Failing() && !slices.ContainsFunc(a.entries, (*entry).isFinishedLog) {
+		a.clearStoreFailure()
+		a.needsReplan = true
+	}
+
+	a.beginUploads()
+	a.beginReadings()
+	a.beginSpans()
+	a.searchForOtherWriterIfDue()
 }
 
+// openArchive opens the archive in a worker, and creates it if it does not exist. The result is ignored if the
+// credentials have changed in the meantime.
 func (a *archiver) openArchive() {
 	if !a.isDue(&a.openJob) {
 		return
@@ -157,12 +175,13 @@ func (a *archiver) openArchive() {
 	a.startBackgroundJob(&a.openJob, 0, storeTimeout, func(ctx context.Context) func() {
 		arch, err := archive.Create(ctx, own.Store, info)
 		if err == nil {
-			_, err = arch.Terms(ctx, math.MaxInt64) // proves the right to list
+			_, err = arch.Terms(ctx, math.MaxInt64) // This proves the right to list.
 		}
 
 		return func() {
 			switch {
 			case own.Generation != a.own.Generation:
+			// The credentials have changed, so the archive is opened again.
 			case err != nil:
 				a.recordStoreOutage("store", err)
 			default:
@@ -174,7 +193,8 @@ func (a *archiver) openArchive() {
 	})
 }
 
-// putTerm uploads the oldest term document. It first makes sure that the archive has no other history (B2).
+// putTerm uploads the oldest term document. Only one server may write to an archive (B2), so it first checks that no
+// term in the archive contradicts this one.
 func (a *archiver) putTerm() {
 	if !a.isDue(&a.termUploadJob) {
 		return
@@ -182,9 +202,10 @@ func (a *archiver) putTerm() {
 
 	term := a.pendingTerms[0]
 	arch := a.archive
-	own := term.Epoch == a.serverState.primaryTerm.Epoch && term.Run == a.Run.Nonce
+	isCurrent := term.Epoch == a.serverState.primaryTerm.Epoch && term.Run == a.Run.Nonce
+
 	a.startBackgroundJob(&a.termUploadJob, 0, storeTimeout, func(ctx context.Context) func() {
-		err := a.checkTerms(ctx, arch, term, own)
+		err := a.checkTerms(ctx, arch, term, isCurrent)
 		if err == nil {
 			err = arch.PutTerm(ctx, term)
 		}
@@ -194,9 +215,15 @@ func (a *archiver) putTerm() {
 		}
 
 		return func() {
-			if _, contradicted := errors.AsType[otherWriterError](err); contradicted && !own {
+			_, isContradicted := errors.AsType[otherWriterError](err)
+			if isContradicted && !isCurrent {
 				a.withholdTerm(term, err)
-			} else if a.recordConflictCheck(term.Epoch, err) {
+				return
+			}
+
+			a.recordConflictCheck(term.Epoch, err)
+
+			if err == nil {
 				a.pendingTerms = a.pendingTerms[1:]
 				a.clearStoreFailure()
 			}
@@ -204,91 +231,113 @@ func (a *archiver) putTerm() {
 	})
 }
 
-// beginUploads starts uploads, those of each database's logs in their order.
+// beginUploads starts the uploads of finished backups. The log backups of one database are uploaded one at a time, the
+// oldest first.
 func (a *archiver) beginUploads() {
 	now := a.now()
-	for _, e := range a.entries {
-		if e.set.Kind != chain.Log && e.isFinished() && !e.busy && !e.failure.Waits(now) {
-			a.startUpload(e)
+	for _, entry := range a.entries {
+		if entry.set.Kind != chain.Log && entry.isFinished() && entry.isAvailable(now) {
+			a.startUpload(entry)
 		}
 	}
 
-	taken := map[archive.Database]bool{}
-	for _, e := range a.entries {
+	hasOlderLog := map[archive.Database]bool{}
+
+	for _, entry := range a.entries {
 		if a.runningLogUploads >= maxParallelLogUploads {
 			return
 		}
 
-		if db := archive.DatabaseOf(e.set); e.isFinishedLog() && !taken[db] {
-			taken[db] = true
+		db := archive.DatabaseOf(entry.set)
+		if !entry.isFinishedLog() || hasOlderLog[db] {
+			continue
+		}
 
-			if !e.busy && !e.failure.Waits(now) {
-				a.runningLogUploads++
-				a.startUpload(e)
-			}
+		hasOlderLog[db] = true
+
+		if entry.isAvailable(now) {
+			a.runningLogUploads++
+			a.startUpload(entry)
 		}
 	}
 }
 
-func (a *archiver) startUpload(e *entry) {
-	e.busy = true
-	set := e.set
+// startUpload moves one backup to the archive in a worker. The upload has no timeout, but is canceled if it stalls or
+// if the entry is evicted.
+func (a *archiver) startUpload(entry *entry) {
+	entry.busy = true
+	set := entry.set
 	arch := a.archive
 	mover := a.own.Mover
-	size := e.bytes
-
 	manifestKey := a.manifestKey()
-	var progress store.Progress
-	if set.Kind != chain.Log && size > 0 {
-		progress = func(done int64) {
-			a.postToLoop(func() {
-				if percent := int(100 * done / size); percent != e.percent {
-					e.percent = percent
-					a.needsReplan = true
-				}
-			})
-		}
-	}
+	progress := a.newUploadProgress(entry)
 
-	var wanted context.Context
-	wanted, e.stopUpload = context.WithCancel(context.Background())
-	certify := a.saveCertificatesWork(a.untriedCertificates(thumbprintsOf(&set)))
+	var untilEvicted context.Context
+	untilEvicted, entry.stopUpload = context.WithCancel(context.Background())
+	saveCertificates := a.saveCertificatesWork(a.untriedCertificates(thumbprintsOf(&set)))
+
 	a.startWorker(math.MaxInt64, func(ctx context.Context) func() {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		stall := time.AfterFunc(uploadStallTimeout, cancel)
-		reached := int64(0)
-		defer stall.Stop()
-		defer context.AfterFunc(wanted, cancel)()
-		certified := certify(ctx) // before the manifest; a failure holds up no backup
+
+		stallTimer := time.AfterFunc(uploadStallTimeout, cancel)
+		defer stallTimer.Stop()
+
+		stopWatchingEviction := context.AfterFunc(untilEvicted, cancel)
+		defer stopWatchingEviction()
+
+		// The certificates reach the archive before the manifest that needs them. A failure holds up no backup.
+		recordCertificates := saveCertificates(ctx)
+
+		var uploadedBytes int64
 
 		err := a.moveToArchive(ctx, arch, mover, manifestKey, &set, func(done int64) {
-			if done > reached {
-				reached = done
-				stall.Reset(uploadStallTimeout)
+			if done > uploadedBytes {
+				uploadedBytes = done
+				stallTimer.Reset(uploadStallTimeout)
 				progress.Report(done)
 			}
 		})
-		if err != nil && !stall.Stop() {
+		if err != nil && !stallTimer.Stop() {
 			err = fmt.Errorf("the upload of a backup of %s has not advanced for %s; check the volume of %s",
 				set.Database, humanize.Age(uploadStallTimeout), a.Identity.Pod)
 		}
 
 		return func() {
-			certified()
-			e.set = set
-			e.busy = false
+			recordCertificates()
+			entry.set = set
+			entry.busy = false
 
 			if set.Kind == chain.Log {
 				a.runningLogUploads--
 			}
 
-			a.recordUploadResult(e, err)
+			a.recordUploadResult(entry, err)
 		}
 	})
 }
 
-// moveToArchive moves one set to the archive: the file, then the manifest (B1), and only then is the spool cleared.
+// newUploadProgress returns the callback that keeps the percentage of a data backup's upload current. It returns nil
+// for a log backup, and if the size is unknown.
+func (a *archiver) newUploadProgress(entry *entry) store.Progress {
+	size := entry.bytes
+	if entry.set.Kind == chain.Log || size <= 0 {
+		return nil
+	}
+
+	return func(done int64) {
+		a.postToLoop(func() {
+			if percent := int(100 * done / size); percent != entry.percent {
+				entry.percent = percent
+				a.needsReplan = true
+			}
+		})
+	}
+}
+
+// moveToArchive uploads the file of a backup, then its manifest, and only then deletes both from the
+// spool. The manifest comes last because it makes the backup count (B1). A file that an earlier attempt
+// has uploaded is not sent again.
 func (a *archiver) moveToArchive(
 	ctx context.Context, arch *archive.Archive, mover spool.Mover, manifestKey backup.ManifestKey, set *chain.Set,
 	progress store.Progress,
@@ -306,14 +355,15 @@ func (a *archiver) moveToArchive(
 
 		file.Key = key
 		set.Files = []chain.File{file}
-		// so that a later run does not write the object again
+
+		// Saving the manifest now keeps a later run from writing the object again.
 		a.LogOnce("backups: manifests in the spool", a.saveManifest(*set))
 	}
 
 	set.MAC = macOf(arch, manifestKey, *set)
 	err := arch.PutSet(ctx, *set)
 	if _, lacksFile := errors.AsType[*archive.Problem](err); lacksFile {
-		set.Files = nil // as after a change of the store
+		set.Files = nil // The file is uploaded again, as is needed after a change of the store.
 	}
 
 	if err == nil {
@@ -323,43 +373,49 @@ func (a *archiver) moveToArchive(
 	return err
 }
 
-func (a *archiver) recordUploadResult(e *entry, err error) {
-	_, ofStore := errors.AsType[*store.Error](err)
+// recordUploadResult records the outcome of an upload, and passes it to the requests that wait for it.
+func (a *archiver) recordUploadResult(entry *entry, err error) {
+	_, isStoreError := errors.AsType[*store.Error](err)
+	isLog := entry.set.Kind == chain.Log
+
 	switch {
 	case err == nil:
-		a.dropEntry(e)
+		a.dropEntry(entry)
 		a.clearStoreFailure()
-		a.recordStoredSet(e.set)
-		a.recordRequestResult(e.request, e.set, nil)
-	case e.evicted:
+		a.recordStoredSet(entry.set)
+		a.recordRequestResult(entry.request, entry.set, nil)
+	case entry.evicted:
+		// evictEntry has canceled the upload, and reports that itself.
 	case errors.Is(err, fs.ErrNotExist):
-		a.dropEntry(e)
-		a.failures.WithLabelValues(kindLabel(e.set.Kind), "SpoolFileLost").Inc()
-		a.Log.Warn("Backup has vanished from the spool", "database", e.set.Database, "set", e.set.ID)
-		a.recordRequestResult(e.request, chain.Set{},
-			fmt.Errorf("the backup of %s has vanished from the spool: %w", e.set.Database, err))
-	case ofStore && e.set.Kind == chain.Log:
-		a.recordStoreOutage(kindLabel(e.set.Kind), err)
+		a.dropEntry(entry)
+		a.failures.WithLabelValues(kindLabel(entry.set.Kind), "SpoolFileLost").Inc()
+		a.Log.Warn("Backup has vanished from the spool", "database", entry.set.Database, "set", entry.set.ID)
+		a.recordRequestResult(entry.request, chain.Set{},
+			fmt.Errorf("the backup of %s has vanished from the spool: %w", entry.set.Database, err))
+	case isStoreError && isLog:
+		a.recordStoreOutage(kindLabel(entry.set.Kind), err)
 	default:
-		// The failure is this file's. A store can refuse a large one and still take logs.
-		a.recordStoreFailure(&e.failure, kindLabel(e.set.Kind), err)
+		// The failure counts for this file only, because a store can refuse a large file and still take logs.
+		a.recordStoreFailure(&entry.failure, kindLabel(entry.set.Kind), err)
 
-		for _, r := range slices.Clone(a.requests) {
-			if r == e.request || (r.kind != chain.Log && e.set.Kind != chain.Log) {
-				a.closeRequest(r, withRemedy(err))
+		for _, req := range slices.Clone(a.requests) {
+			// Other data backups cannot begin while this one is in the spool.
+			isBlockedByEntry := req.kind != chain.Log && !isLog
+			if req == entry.request || isBlockedByEntry {
+				a.closeRequest(req, withRemedy(err))
 			}
 		}
 	}
 }
 
-// recordStoredSet enters a set that the store has.
+// recordStoredSet adds a backup that has reached the store to what is known about its database in the archive.
 func (a *archiver) recordStoredSet(set chain.Set) {
 	a.timeline.markStale()
 
 	if set.Kind != chain.Log {
 		a.fullTaken = a.fullTaken || set.Kind == chain.Full
-		a.Log.Info("Backup is in the store", "database", set.Database, "kind", string(set.Kind), "set", set.ID, "bytes",
-			set.Bytes())
+		a.Log.Info("Backup is in the store", "database", set.Database, "kind", string(set.Kind), "set", set.ID,
+			"bytes", set.Bytes())
 	}
 
 	db := a.databaseOf(set)
@@ -371,15 +427,25 @@ func (a *archiver) recordStoredSet(set chain.Set) {
 		db.storedDuringRead = append(db.storedDuringRead, set)
 	}
 
-	if db.tail != nil {
-		db.tail.Add(set)
-		db.certificateUses.Add(set)
-
-		if s := &db.span; (set.Kind == chain.Log && (!s.Extend(set) || s.readJob.busy)) ||
-			(db.tail.Log != nil && s.Until.Before(db.tail.Log.End)) {
-			s.wanted = true
-		}
-
-		a.updateHistoryFromTail(db)
+	if db.tail == nil {
+		return
 	}
+
+	db.tail.Add(set)
+	db.certificateUses.Add(set)
+
+	// The restorable span is read again if a log backup does not continue it, or if a running reading may
+	// miss that backup.
+	if set.Kind == chain.Log {
+		wasExtended := db.span.Extend(set)
+		if !wasExtended || db.span.readJob.busy {
+			db.span.wanted = true
+		}
+	}
+
+	if db.tail.Log != nil && db.span.Until.Before(db.tail.Log.End) {
+		db.span.wanted = true
+	}
+
+	a.updateHistoryFromTail(db)
 }

@@ -12,16 +12,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
-// WatchedSite returns the site for plans and restores. When one of them lists the backups of a database or cannot use a
-// file, the scheduler reads that database again, so that the two cannot disagree.
+// WatchedSite returns the site that restores and their plans use. When one of them lists the backups of a database or
+// cannot download a file, the scheduler reads that database again, so that the status cannot disagree with the restore.
 func (s *Scheduler) WatchedSite() *spool.Site {
 	ports := s.site.Ports
-	ports.Connect = func(place backup.Location, c backup.Credentials) (spool.Remote, error) {
-		remote, err := s.site.Connect(place, c)
+	ports.Connect = func(place backup.Location, credentials backup.Credentials) (spool.Remote, error) {
+		remote, err := s.site.Connect(place, credentials)
 		recheck := func(key string, damage error) {
 			s.postToLoop(func() {
-				if d := s.archiver; d.archive != nil && d.policy.Store.Digest() == place.Digest() {
-					d.recheckDatabaseOf(key, damage)
+				if a := s.archiver; a.archive != nil && a.policy.Store.Digest() == place.Digest() {
+					a.recheckDatabaseOf(key, damage)
 				}
 			})
 		}
@@ -35,6 +35,7 @@ func (s *Scheduler) WatchedSite() *spool.Site {
 	return &spool.Site{Ports: ports, Commands: s.site.Commands}
 }
 
+// watchedStore is a store that reports each listing to the scheduler.
 type watchedStore struct {
 	store.Store
 	recheck func(key string, damage error)
@@ -45,6 +46,7 @@ func (s watchedStore) List(ctx context.Context, q store.Query) iter.Seq2[store.O
 	return s.Store.List(ctx, q)
 }
 
+// watchedMover is a mover that reports each missing, damaged or archived object to the scheduler.
 type watchedMover struct {
 	spool.Mover
 	recheck func(key string, damage error)
@@ -52,7 +54,9 @@ type watchedMover struct {
 
 func (m watchedMover) Download(ctx context.Context, object chain.File, path string, progress store.Progress) error {
 	err := m.Mover.Download(ctx, object, path, progress)
-	if r := store.ReasonOf(err); r == store.ReasonNotFound || r == store.ReasonDamaged || r == store.ReasonArchived {
+	if reason := store.ReasonOf(err); reason == store.ReasonNotFound ||
+		reason == store.ReasonDamaged ||
+		reason == store.ReasonArchived {
 		m.recheck(object.Key, err)
 	}
 
