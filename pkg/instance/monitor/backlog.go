@@ -20,7 +20,7 @@ import (
 func (m *Monitor) refreshBacklog(ctx context.Context, s *local.Session, copies []managerapi.Copy, primary bool) {
 	busy := slices.DeleteFunc(slices.Clone(copies), func(c managerapi.Copy) bool {
 		return c.Replica != m.Identity.Pod ||
-			(!recovers(c) && (c.Suspended || c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing))
+			(!isRecovering(c) && (c.Suspended || c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing))
 	})
 	var read backlogRows
 	if primary || len(busy) > 0 {
@@ -48,9 +48,9 @@ func (m *Monitor) refreshBacklog(ctx context.Context, s *local.Session, copies [
 
 	now := m.Clock.Now().Mono
 
-	b := &ag.Backlog{Work: m.progress.next(read.positions(busy), now)}
+	b := &ag.Backlog{Work: m.progressTracker.recordReadings(read.positionsOf(busy), now)}
 	if primary {
-		b.Open = read.open()
+		b.Open = read.openTransactions()
 	}
 
 	m.View.Update(func(v *local.View) {
@@ -59,7 +59,7 @@ func (m *Monitor) refreshBacklog(ctx context.Context, s *local.Session, copies [
 	})
 }
 
-func recovers(c managerapi.Copy) bool {
+func isRecovering(c managerapi.Copy) bool {
 	return c.State == string(ag.DatabaseRecovering) || c.Sync == ag.SyncInitializing
 }
 
@@ -99,7 +99,7 @@ func readBacklog(ctx context.Context, s *local.Session, reverting bool) (out bac
 	return out, nil
 }
 
-func (b backlogRows) open() *ag.OpenTransactions {
+func (b backlogRows) openTransactions() *ag.OpenTransactions {
 	var o ag.OpenTransactions
 	for _, row := range b.transactions {
 		o.OldestSeconds = max(o.OldestSeconds, row.Int("oldest_seconds"))
@@ -112,7 +112,7 @@ func (b backlogRows) open() *ag.OpenTransactions {
 	return &o
 }
 
-func (b backlogRows) positions(copies []managerapi.Copy) (out []position) {
+func (b backlogRows) positionsOf(copies []managerapi.Copy) (out []position) {
 	for _, c := range copies {
 		find := func(rows []mssql.Row) (mssql.Row, bool) {
 			for _, row := range rows {
@@ -139,7 +139,7 @@ func (b backlogRows) positions(copies []managerapi.Copy) (out []position) {
 			if request.Bool("rolls_back") {
 				p.kind = ag.WorkRollingBack
 			}
-		case recovers(c):
+		case isRecovering(c):
 			p.kind = ag.WorkRecovering
 			p.redoQueue = c.RedoQueue
 		}

@@ -44,7 +44,7 @@ func TestBacklog_ARollbackAdvancesWhileOthersWait(t *testing.T) {
 INSERT dbo.transactions VALUES (1, GETDATE(), 1, 4000000000000000000000001), (1, GETDATE(), 2, 5000000000000000000000001), (1, GETDATE(), 3, 6000000000000000000000001)`)
 	second := after("UPDATE dbo.transactions SET database_transaction_next_undo_lsn = 5000000000000000000000000 " +
 		"WHERE database_transaction_log_bytes_used = 2")
-	if !second.after(first) {
+	if !second.isAheadOf(first) {
 		t.Errorf("no progress from %s to %s", first.undoLSN, second.undoLSN)
 	}
 }

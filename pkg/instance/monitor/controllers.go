@@ -16,9 +16,9 @@ type srvResolver interface {
 	LookupSRV(ctx context.Context, service, protocol, name string) (string, []*net.SRV, error)
 }
 
-// findControllers returns why Kerberos finds no domain controller from this pod, or "". Without named controllers it
-// needs an SRV record, which hostAliases cannot supply.
-func (m *Monitor) findControllers(ctx context.Context, d *directory.Domain) (problem string) {
+// whyNoDomainController returns why Kerberos finds no domain controller from this pod, or "". Without named controllers
+// it needs an SRV record, which hostAliases cannot supply.
+func (m *Monitor) whyNoDomainController(ctx context.Context, d *directory.Domain) (problem string) {
 	if len(d.Controllers) > 0 {
 		return ""
 	}

@@ -43,7 +43,7 @@ func TestFindControllers_NeedsANameOrAnSRVRecord(t *testing.T) {
 	} {
 		m := &Monitor{resolver: c.dns}
 
-		got := m.findControllers(t.Context(), &directory.Domain{Realm: "CORP.TEST", Controllers: c.controllers})
+		got := m.whyNoDomainController(t.Context(), &directory.Domain{Realm: "CORP.TEST", Controllers: c.controllers})
 
 		if (got == "") != (c.says == "") || !strings.Contains(got, c.says) {
 			t.Errorf("%s: got %q, want %q", name, got, c.says)

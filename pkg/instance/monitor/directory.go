@@ -15,13 +15,13 @@ import (
 
 const (
 	lookUpTimeout = 5 * time.Second
-	// lookUpKept is how long a result is served again. Everyone who reaches the pod can ask, and failed
+	// directoryCheckLifetime is how long a result is served again. Everyone who reaches the pod can ask, and failed
 	// logins can lock the account.
-	lookUpKept = 15 * time.Second
+	directoryCheckLifetime = 15 * time.Second
 )
 
-// lookUp is the last result of serveDirectory.
-type lookUp struct {
+// directoryCheck is the last result of serveDirectory.
+type directoryCheck struct {
 	mu      sync.Mutex
 	until   time.Duration
 	problem string
@@ -29,13 +29,13 @@ type lookUp struct {
 
 // serveDirectory has SQL Server look up its own account. Nothing does so periodically.
 func (m *Monitor) serveDirectory(w http.ResponseWriter, r *http.Request) {
-	l := &m.lookUp
+	l := &m.directoryCheck
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	if m.Clock.Now().Mono >= l.until {
 		l.problem = m.checkDirectory(context.WithoutCancel(r.Context()))
-		l.until = m.Clock.Now().Mono + lookUpKept
+		l.until = m.Clock.Now().Mono + directoryCheckLifetime
 	}
 
 	if l.problem != "" {
@@ -51,13 +51,13 @@ func (m *Monitor) checkDirectory(ctx context.Context) (problem string) {
 	}
 
 	ofControllers := make(chan string, 1)
-	go func() { ofControllers <- m.findControllers(ctx, d) }()
-	ofAccount := m.findAccount(ctx, d)
+	go func() { ofControllers <- m.whyNoDomainController(ctx, d) }()
+	ofAccount := m.whyAccountIsNotFound(ctx, d)
 
 	return cmp.Or(<-ofControllers, ofAccount)
 }
 
-func (m *Monitor) findAccount(ctx context.Context, d *directory.Domain) (problem string) {
+func (m *Monitor) whyAccountIsNotFound(ctx context.Context, d *directory.Domain) (problem string) {
 	name := d.AccountName()
 	rows, err := m.SysadminRows(ctx, lookUpTimeout, tsql.AccountSID(name))
 

@@ -58,22 +58,22 @@ func TestServeDirectory_RepeatsItsAnswerForAWhile(t *testing.T) {
 	answers("no keytab yet")
 	d := directory.Domain{Realm: "CORP.TEST", Account: "sqluser", KeyVersion: 3}
 	write(filepath.Join(server.Options.DirectoryDir, directory.FileDomain), d.Files(nil)[directory.FileDomain])
-	m.lookUp.until -= lookUpKept
+	m.directoryCheck.until -= directoryCheckLifetime
 	answers(`does not find CORP\sqluser`)
 	known.Store(true)
 	answers("does not find")
-	m.lookUp.until -= lookUpKept
+	m.directoryCheck.until -= directoryCheckLifetime
 	answers("")
 
-	if got := m.report().KeyVersion; got != 3 {
+	if got := m.buildReport().KeyVersion; got != 3 {
 		t.Errorf("the report has key version %d", got)
 	}
 
-	if !m.report().HasKeytab {
+	if !m.buildReport().HasKeytab {
 		t.Error("the report has no keytab")
 	}
 
 	m.resolver = fakeDNS{err: errNoRecord}
-	m.lookUp.until -= lookUpKept
+	m.directoryCheck.until -= directoryCheckLifetime
 	answers("spec.activeDirectory.domainControllers")
 }

@@ -22,12 +22,12 @@ type gauge struct {
 
 // viewCollector is a prometheus.Collector that computes its metrics from the view at each scrape.
 type viewCollector struct {
-	m      *Monitor
-	gauges []gauge
-	phase  *prometheus.Desc
-	role   *prometheus.Desc
-	diag   *prometheus.Desc
-	copies copyMetrics
+	monitor     *Monitor
+	gauges      []gauge
+	phase       *prometheus.Desc
+	role        *prometheus.Desc
+	diagnostics *prometheus.Desc
+	copies      copyMetrics
 	// synced and differences describe the metrics for copied logins and jobs.
 	synced, differences *prometheus.Desc
 }
@@ -51,21 +51,21 @@ func newViewCollector(m *Monitor) *viewCollector {
 	}
 
 	return &viewCollector{
-		m:      m,
-		copies: newCopyMetrics(),
+		monitor: m,
+		copies:  newCopyMetrics(),
 		synced: desc("mssql_server_objects_sync_timestamp_seconds",
 			"Time when the server's logins were last compared with the primary's, as a Unix time."),
 		differences: desc("mssql_server_objects_differences",
 			"Server objects that differ from the primary's and stay so.", "type"),
 		phase: desc("mssql_instance_phase", "1 for the current phase of the server.", "phase"),
 		role:  desc("mssql_replica_role", "1 for the role that the server reports.", "role"),
-		diag: desc("mssql_diagnostics_state",
+		diagnostics: desc("mssql_diagnostics_state",
 			"State of a component in sp_server_diagnostics: 0 unknown, 1 clean, 2 warning, 3 error.", "component"),
 		gauges: []gauge{
 			{
 				desc: desc("mssql_up", "1 if the last login and query succeeded."),
 				value: known(func(v local.Facts, m *Monitor) float64 {
-					return boolean(v.Accepted && m.Clock.Now().Mono-v.CheckedAt() <= local.ReadyAge)
+					return boolToFloat(v.Accepted && m.Clock.Now().Mono-v.CheckedAt() <= local.ReadyAge)
 				}),
 			},
 			{
@@ -82,7 +82,7 @@ func newViewCollector(m *Monitor) *viewCollector {
 				desc: desc("mssql_databases_unusable",
 					"Databases on this server that are SUSPECT, RECOVERY_PENDING or EMERGENCY, "+
 						"or OFFLINE in the group."),
-				value: unusable,
+				value: countUnusableDatabases,
 			},
 			{
 				desc: desc("mssql_databases_not_joined",
@@ -137,12 +137,12 @@ func newViewCollector(m *Monitor) *viewCollector {
 				desc: desc("mssql_write_lease_missing",
 					"1 if the group was created without a write lease, so that a failover needs proof that the old "+
 						"primary stopped."),
-				value: known(func(v local.Facts, _ *Monitor) float64 { return boolean(v.NoWriteLease) }),
+				value: known(func(v local.Facts, _ *Monitor) float64 { return boolToFloat(v.NoWriteLease) }),
 			},
 			{
 				desc: desc("mssql_lease_holder", "1 while this server holds the Lease."),
 				value: known(func(_ local.Facts, m *Monitor) float64 {
-					return boolean(m.leaseState().GrantedEpoch > 0)
+					return boolToFloat(m.leaseState().GrantedEpoch > 0)
 				}),
 			},
 			{
@@ -174,8 +174,8 @@ func newViewCollector(m *Monitor) *viewCollector {
 	}
 }
 
-// unusable counts such databases of the group, and the others that the survey has found.
-func unusable(v local.Facts, m *Monitor) (float64, bool) {
+// countUnusableDatabases counts such databases of the group, and the others that the survey has found.
+func countUnusableDatabases(v local.Facts, m *Monitor) (float64, bool) {
 	var all []string
 	fresh := v.LocalKnown && v.Local.Fresh(m.Clock.Now().Mono)
 	if fresh {
@@ -199,20 +199,20 @@ func (c *viewCollector) Describe(ch chan<- *prometheus.Desc) {
 
 	ch <- c.phase
 	ch <- c.role
-	ch <- c.diag
+	ch <- c.diagnostics
 	ch <- c.synced
 	ch <- c.differences
-	c.copies.describe(ch)
+	c.copies.describeAll(ch)
 }
 
 // Collect implements prometheus.Collector.
 func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
-	v := c.m.View.Snapshot()
+	v := c.monitor.View.Snapshot()
 	emit := func(d *prometheus.Desc, x float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, x, labels...)
 	}
 	for _, g := range c.gauges {
-		if x, ok := g.value(v, c.m); ok {
+		if x, ok := g.value(v, c.monitor); ok {
 			emit(g.desc, x)
 		}
 	}
@@ -221,7 +221,7 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 		local.PhasePreparing, local.PhaseStarting, local.PhaseRunning, local.PhaseHandover, local.PhaseStopping,
 		local.PhaseStopped, local.PhaseFenced,
 	} {
-		emit(c.phase, boolean(v.Phase == p), string(p))
+		emit(c.phase, boolToFloat(v.Phase == p), string(p))
 	}
 
 	role := ag.RoleUnknown
@@ -235,26 +235,26 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 			name = "unknown"
 		}
 
-		emit(c.role, boolean(role == r), name)
+		emit(c.role, boolToFloat(role == r), name)
 	}
 
 	if v.DiagnosticsKnown && v.Diagnostics.Error == "" {
-		emit(c.diag, float64(v.Diagnostics.System), "system")
-		emit(c.diag, float64(v.Diagnostics.Resource), "resource")
-		emit(c.diag, float64(v.Diagnostics.QueryProcessing), "query_processing")
+		emit(c.diagnostics, float64(v.Diagnostics.System), "system")
+		emit(c.diagnostics, float64(v.Diagnostics.Resource), "resource")
+		emit(c.diagnostics, float64(v.Diagnostics.QueryProcessing), "query_processing")
 	}
 
-	now := c.m.Clock.Now()
-	if o := c.m.serverObjects.Status(now, ""); o != nil && c.m.serverObjects.Compared() {
+	now := c.monitor.Clock.Now()
+	if o := c.monitor.serverObjects.Status(now, ""); o != nil && c.monitor.serverObjects.Compared() {
 		emit(c.synced, float64(now.Wall.Add(-o.SyncedAgo).Unix()))
 		emit(c.differences, float64(o.Count), "login")
 		emit(c.differences, float64(o.JobCount), "job")
 	}
 
-	c.copies.collect(v, now.Mono, emit)
+	c.copies.emitAll(v, now.Mono, emit)
 }
 
-func boolean(b bool) float64 {
+func boolToFloat(b bool) float64 {
 	if b {
 		return 1
 	}
@@ -288,13 +288,13 @@ func newCopyMetrics() copyMetrics {
 	}
 }
 
-func (c copyMetrics) describe(ch chan<- *prometheus.Desc) {
+func (c copyMetrics) describeAll(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{c.synchronized, c.suspended, c.send, c.redo, c.lag, c.cert, c.endpoint} {
 		ch <- d
 	}
 }
 
-func (c copyMetrics) collect(v local.Facts, now time.Duration, emit func(*prometheus.Desc, float64, ...string)) {
+func (c copyMetrics) emitAll(v local.Facts, now time.Duration, emit func(*prometheus.Desc, float64, ...string)) {
 	if !v.Copies.Known || now-v.Copies.At > CopiesAge {
 		return
 	}
@@ -306,8 +306,8 @@ func (c copyMetrics) collect(v local.Facts, now time.Duration, emit func(*promet
 	}
 	for _, d := range v.Copies.Copies {
 		if d.Sync != ag.SyncUnknown {
-			emit(c.synchronized, boolean(d.Sync == ag.SyncSynchronized), d.Database, d.Replica)
-			emit(c.suspended, boolean(d.Suspended), d.Database, d.Replica)
+			emit(c.synchronized, boolToFloat(d.Sync == ag.SyncSynchronized), d.Database, d.Replica)
+			emit(c.suspended, boolToFloat(d.Suspended), d.Database, d.Replica)
 		}
 
 		number(c.send, d.SendQueue, d.Database, d.Replica)
@@ -316,7 +316,7 @@ func (c copyMetrics) collect(v local.Facts, now time.Duration, emit func(*promet
 	}
 
 	if v.Copies.Endpoint {
-		emit(c.endpoint, boolean(v.Copies.EndpointUp))
+		emit(c.endpoint, boolToFloat(v.Copies.EndpointUp))
 
 		if !v.Copies.CertExpiry.IsZero() {
 			emit(c.cert, float64(v.Copies.CertExpiry.Unix()))

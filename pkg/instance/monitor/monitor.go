@@ -43,12 +43,12 @@ type Monitor struct {
 	Closing   func() *backup.Closing
 	// Registry holds all metrics. docs/reference/metrics.md lists them.
 	Registry *prometheus.Registry
-	// copiesAsked requests a reading now. The loop closes the channel that it receives when the reading is done.
-	copiesAsked chan chan struct{}
-	// progress belongs to QueueLoop.
-	progress progress
-	lookUp   lookUp
-	resolver srvResolver
+	// copiesRequests requests a reading now. The loop closes the channel that it receives when the reading is done.
+	copiesRequests chan chan struct{}
+	// progressTracker belongs to QueueLoop.
+	progressTracker progressTracker
+	directoryCheck  directoryCheck
+	resolver        srvResolver
 }
 
 // New returns a Monitor that serves its own metrics and those of the collectors in more.
@@ -59,11 +59,11 @@ func New(
 	more ...prometheus.Collector,
 ) *Monitor {
 	m := &Monitor{
-		Server:        server,
-		leaseState:    leaseState,
-		serverObjects: objects,
-		Registry:      prometheus.NewRegistry(),
-		copiesAsked:   make(chan chan struct{}),
+		Server:         server,
+		leaseState:     leaseState,
+		serverObjects:  objects,
+		Registry:       prometheus.NewRegistry(),
+		copiesRequests: make(chan chan struct{}),
 	}
 	m.resolver = net.DefaultResolver
 	m.Registry.MustRegister(more...)

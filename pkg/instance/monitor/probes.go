@@ -22,9 +22,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// startupState answers /startup, and checks only that sqlservr runs or the replica is fenced. A first start or an
+// checkStartup answers /startup, and checks only that sqlservr runs or the replica is fenced. A first start or an
 // upgrade can take many minutes, and the kubelet must not interrupt it.
-func startupState(v local.Facts) error {
+func checkStartup(v local.Facts) error {
 	if v.Phase == local.PhaseFenced || v.Alive {
 		return nil
 	}
@@ -32,9 +32,9 @@ func startupState(v local.Facts) error {
 	return fmt.Errorf("the server is %s", v.Phase)
 }
 
-// liveState answers /live, and fails only if the server has exited unexpectedly. Restarting the container does not help
-// with replication, storage or logins.
-func liveState(v local.Facts) error {
+// checkLiveness answers /live, and fails only if the server has exited unexpectedly. Restarting the container does not
+// help with replication, storage or logins.
+func checkLiveness(v local.Facts) error {
 	if v.Phase == local.PhaseStopped && !v.Alive {
 		return errors.New("SQL Server is not running")
 	}
@@ -85,8 +85,8 @@ func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 			_, _ = fmt.Fprintln(w, "ok")
 		}
 	}
-	mux.HandleFunc("GET /startup", probe(func() error { return startupState(m.View.Snapshot()) }))
-	mux.HandleFunc("GET /live", probe(func() error { return liveState(m.View.Snapshot()) }))
+	mux.HandleFunc("GET /startup", probe(func() error { return checkStartup(m.View.Snapshot()) }))
+	mux.HandleFunc("GET /live", probe(func() error { return checkLiveness(m.View.Snapshot()) }))
 	mux.HandleFunc("GET /ready", probe(func() error { return Ready(m.View.Snapshot(), m.Clock.Now().Mono) }))
 	mux.HandleFunc("GET "+managerapi.PathReport, m.ServeReport)
 	mux.HandleFunc("GET "+managerapi.PathDirectory, m.serveDirectory)

@@ -197,8 +197,8 @@ func TestProbes_EachStateOfAServer(t *testing.T) {
 				err  error
 				want string
 			}{
-				"/startup": {err: startupState(tt.v), want: tt.startup},
-				"/live":    {err: liveState(tt.v), want: tt.live},
+				"/startup": {err: checkStartup(tt.v), want: tt.startup},
+				"/live":    {err: checkLiveness(tt.v), want: tt.live},
 				"/ready":   {err: Ready(tt.v, now), want: tt.ready},
 			} {
 				switch {
@@ -231,7 +231,9 @@ func TestReleased_ASuspectDatabase(t *testing.T) {
 			r.Broken("one SUSPECT database makes the primary not ready", "it stays ready")
 		}
 
-		if n, _ := unusable(local.Facts{NotOnline: []ag.NotOnline{{State: ag.DatabaseSuspect}}}, nil); n > 0 {
+		if n, _ := countUnusableDatabases(local.Facts{
+			NotOnline: []ag.NotOnline{{State: ag.DatabaseSuspect}},
+		}, nil); n > 0 {
 			r.Broken("mssql_databases_unusable counts only databases of a group", "it counts all")
 		}
 	})

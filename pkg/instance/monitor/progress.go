@@ -24,39 +24,40 @@ type position struct {
 	redoQueue *int64
 }
 
-func (p position) after(o position) bool {
+func (p position) isAheadOf(o position) bool {
 	return p.done > o.done || (p.undoLSN != "" && ag.CompareLSN(p.undoLSN, o.undoLSN) < 0) ||
 		(p.redoQueue != nil && o.redoQueue != nil && *p.redoQueue < *o.redoQueue)
 }
 
-// course is the first and the last reading of one piece of work. It counts as advancing before until.
-type course struct {
-	first, last  position
-	began, until time.Duration
+// workHistory is the first and the last reading of one piece of work. It counts as advancing before until.
+type workHistory struct {
+	first, last           position
+	began, advancingUntil time.Duration
 }
 
-// progress derives the speed of work from consecutive readings, by database.
-type progress map[string]course
+// progressTracker derives the speed of work from consecutive readings, by database.
+type progressTracker map[string]workHistory
 
-func (all *progress) next(readings []position, now time.Duration) (out []ag.Work) {
+func (all *progressTracker) recordReadings(readings []position, now time.Duration) (out []ag.Work) {
 	before := *all
-	*all = progress{}
+	*all = progressTracker{}
 	for _, p := range readings {
 		c, seen := before[p.database]
 		switch {
 		case !seen || p.kind != c.last.kind || p.done < c.last.done || (p.done >= 0 && c.first.done < 0):
-			c = course{first: p, began: now, until: c.until} // the next phase counts from 0 again
-		case p.after(c.last):
-			c.until = now + ag.WorkGracePeriod
+			// the next phase counts from 0 again
+			c = workHistory{first: p, began: now, advancingUntil: c.advancingUntil}
+		case p.isAheadOf(c.last):
+			c.advancingUntil = now + ag.WorkGracePeriod
 		}
 
 		c.last = p
 		(*all)[p.database] = c
-		if p.kind == "" && (c.until == 0 || p.undoLSN == "") {
+		if p.kind == "" && (c.advancingUntil == 0 || p.undoLSN == "") {
 			continue
 		}
 
-		w := ag.Work{Database: p.database, Kind: cmp.Or(p.kind, ag.WorkRollingBack), Advancing: now < c.until}
+		w := ag.Work{Database: p.database, Kind: cmp.Or(p.kind, ag.WorkRollingBack), Advancing: now < c.advancingUntil}
 
 		gained := p.done - c.first.done
 		left := 1 - p.done

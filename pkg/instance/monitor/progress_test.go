@@ -44,11 +44,11 @@ func TestProgress(t *testing.T) {
 		"the rollback ended": {readings: []position{undo("10"), undo("9"), undo("")}, want: ""},
 		"redo is no undo":    {readings: []position{undo("9"), undo("10")}, want: ""},
 	} {
-		var all progress
+		var all progressTracker
 		got := ""
 		for i, p := range tt.readings {
 			got = ""
-			for _, w := range all.next([]position{p}, time.Duration(i)*3*time.Minute) {
+			for _, w := range all.recordReadings([]position{p}, time.Duration(i)*3*time.Minute) {
 				got = fmt.Sprintf(
 					"%s %d %d %t", w.Kind, ptr.Deref(w.Percent, -1), ptr.Deref(w.LeftSeconds, -1), w.Advancing,
 				)
@@ -70,16 +70,16 @@ func TestProgress_TheRedoQueueCountsWhileThePercentageStands(t *testing.T) {
 		}.All(),
 	}
 	read := func(queue int64) []position {
-		return rows.positions([]managerapi.Copy{{
+		return rows.positionsOf([]managerapi.Copy{{
 			Database:  "db",
 			State:     string(ag.DatabaseRecovering),
 			RedoQueue: &queue,
 		}})
 	}
-	var all progress
-	all.next(read(400), 0)
+	var all progressTracker
+	all.recordReadings(read(400), 0)
 
-	if w := all.next(read(300), time.Minute); !w[0].Advancing {
+	if w := all.recordReadings(read(300), time.Minute); !w[0].Advancing {
 		t.Errorf("%+v", w)
 	}
 }

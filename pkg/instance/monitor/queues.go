@@ -46,7 +46,7 @@ func (m *Monitor) QueueLoop(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-		case asked = <-m.copiesAsked:
+		case asked = <-m.copiesRequests:
 		}
 
 		limit = m.refreshCopies(ctx, s, limit)
@@ -98,15 +98,15 @@ func (m *Monitor) refreshCopies(ctx context.Context, s *local.Session, limit tim
 	return limit
 }
 
-// askForCopies requests a reading from QueueLoop and waits up to reportWait for it. After a timeout,
+// requestCopiesReading requests a reading from QueueLoop and waits up to reportWait for it. After a timeout,
 // the view keeps the last reading.
-func (m *Monitor) askForCopies(ctx context.Context) {
+func (m *Monitor) requestCopiesReading(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, reportWait)
 	defer cancel()
 
 	done := make(chan struct{})
 	select {
-	case m.copiesAsked <- done:
+	case m.copiesRequests <- done:
 	case <-ctx.Done():
 		return
 	}
@@ -160,10 +160,10 @@ func newCopy(row mssql.Row) managerapi.Copy {
 		Sync:          mssql.Word(row, "synchronization_state", ag.SyncStates),
 		Suspended:     row.Bool("is_suspended"),
 		SuspendReason: mssql.Word(row, "suspend_reason", ag.SuspendReasons),
-		SendQueue:     integer(row, "log_send_queue_size", kilobyte),
-		RedoQueue:     integer(row, "redo_queue_size", kilobyte),
+		SendQueue:     nullableInt(row, "log_send_queue_size", kilobyte),
+		RedoQueue:     nullableInt(row, "redo_queue_size", kilobyte),
 		RedoRate:      row.Int("redo_rate") * kilobyte,
-		LagSeconds:    integer(row, "secondary_lag_seconds", 1),
+		LagSeconds:    nullableInt(row, "secondary_lag_seconds", 1),
 		LogReuse:      row.Text("log_reuse"),
 	}
 	// SQL Server reports a lag of 0 for a suspended copy, however far behind it is.
@@ -174,7 +174,7 @@ func newCopy(row mssql.Row) managerapi.Copy {
 	return c
 }
 
-func integer(row mssql.Row, column string, unit int64) *int64 {
+func nullableInt(row mssql.Row, column string, unit int64) *int64 {
 	if row.Null(column) {
 		return nil
 	}
@@ -184,7 +184,7 @@ func integer(row mssql.Row, column string, unit int64) *int64 {
 	return &v
 }
 
-func instant(row mssql.Row, column string) *time.Time {
+func nullableTime(row mssql.Row, column string) *time.Time {
 	t := row.Time(column)
 	if row.Null(column) || t.IsZero() {
 		return nil
@@ -208,8 +208,8 @@ func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 			State:       row.Text("current_state"),
 			Failure:     row.Text("failure_state_desc"),
 			Attempts:    row.Int("number_of_attempts"),
-			StartedAt:   instant(row, "start_time"),
-			CompletedAt: instant(row, "completion_time"),
+			StartedAt:   nullableTime(row, "start_time"),
+			CompletedAt: nullableTime(row, "completion_time"),
 		}
 		key := s.Replica + "/" + s.Database
 		if s.Replica == "" || s.Database == "" || known[key] {
@@ -228,15 +228,15 @@ func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 
 		for _, row := range streams.All() {
 			if !strings.EqualFold(row.Text("local_database_name"), s.Database) ||
-				!names(row.Text("remote_machine_name"), s.Replica, urls[i]) {
+				!isReplicaMachine(row.Text("remote_machine_name"), s.Replica, urls[i]) {
 				continue
 			}
 
-			s.TransferredBytes = integer(row, "transferred_size_bytes", 1)
-			s.SizeBytes = integer(row, "database_size_bytes", 1)
+			s.TransferredBytes = nullableInt(row, "transferred_size_bytes", 1)
+			s.SizeBytes = nullableInt(row, "database_size_bytes", 1)
 
-			s.BytesPerSecond = integer(row, "transfer_rate_bytes_per_second", 1)
-			s.EstimatedAt = instant(row, "estimate_time_complete_utc")
+			s.BytesPerSecond = nullableInt(row, "transfer_rate_bytes_per_second", 1)
+			s.EstimatedAt = nullableTime(row, "estimate_time_complete_utc")
 			if text := row.Text("failure_message"); text != "" {
 				s.Failure = text
 			}
@@ -246,9 +246,9 @@ func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 	return out
 }
 
-// names reports whether machine, the remote end of a seeding stream, is the replica. The value is either an endpoint
-// URL, such as TCP://host:5022, or a host name whose first label is the replica's name.
-func names(machine, replica, url string) bool {
+// isReplicaMachine reports whether machine, the remote end of a seeding stream, is the replica. The value is either an
+// endpoint URL, such as TCP://host:5022, or a host name whose first label is the replica's name.
+func isReplicaMachine(machine, replica, url string) bool {
 	if strings.EqualFold(machine, url) {
 		return true
 	}

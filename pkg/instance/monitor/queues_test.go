@@ -13,7 +13,7 @@ func TestASlowReadingLeavesTimeToSendTheLastOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const pluginWaits = 2 * time.Second // in every release, for the API server's proxy
 		began := time.Now()
-		(&Monitor{}).askForCopies(t.Context())
+		(&Monitor{}).requestCopiesReading(t.Context())
 
 		if took := time.Since(began); took > pluginWaits/2 {
 			t.Errorf("the report waits for %s, and the plugin gives up after %s", took, pluginWaits)

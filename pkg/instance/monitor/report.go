@@ -19,17 +19,17 @@ import (
 // for a new reading.
 func (m *Monitor) ServeReport(w http.ResponseWriter, r *http.Request) {
 	if m.Config.Group != "" {
-		m.askForCopies(r.Context())
+		m.requestCopiesReading(r.Context())
 	}
 
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
-	_ = json.NewEncoder(w).Encode(m.report()) // this fails only if the connection is closed
+	_ = json.NewEncoder(w).Encode(m.buildReport()) // this fails only if the connection is closed
 }
 
-// report builds the status report from the view. It omits a reading older than CopiesAge, because stale
+// buildReport builds the status report from the view. It omits a reading older than CopiesAge, because stale
 // values look like a constant lag.
-func (m *Monitor) report() managerapi.Report {
+func (m *Monitor) buildReport() managerapi.Report {
 	now := m.Clock.Now().Mono
 	v := m.View.Snapshot()
 	a := m.leaseState()

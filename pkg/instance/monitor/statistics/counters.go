@@ -50,8 +50,8 @@ func countersOf(result mssql.Result) counters {
 	return c
 }
 
-// ofServer returns the samples that belong to no database.
-func (c counters) ofServer() []sample {
+// serverSamples returns the samples that belong to no database.
+func (c counters) serverSamples() []sample {
 	var out []sample
 	for m, key := range map[*metric]counterKey{
 		batchRequests:   {object: "SQL Statistics", name: batchCounter, instance: ""},
@@ -62,21 +62,22 @@ func (c counters) ofServer() []sample {
 		checkpointPages: {object: bufferManager, name: checkpointCounter, instance: ""},
 	} {
 		if value, ok := c[key]; ok {
-			out = append(out, m.of(value))
+			out = append(out, m.newSample(value))
 		}
 	}
 
 	hits, ok := c[counterKey{object: bufferManager, name: hitCounter, instance: ""}]
 	if base := c[counterKey{object: bufferManager, name: hitBaseCounter, instance: ""}]; ok && base > 0 {
-		out = append(out, cacheHits.of(100*min(hits/base, 1))) // the server does not read the two at the same moment
+		// the server does not read the two at the same moment
+		out = append(out, cacheHits.newSample(100*min(hits/base, 1)))
 	}
 
 	return out
 }
 
-// ofDatabase returns a counter of one database. The blanks that end a name cannot be told from the padding, and a
+// databaseCounter returns a counter of one database. The blanks that end a name cannot be told from the padding, and a
 // database that is named like the sum cannot be told from the sum.
-func (c counters) ofDatabase(counter, database string) (float64, bool) {
+func (c counters) databaseCounter(counter, database string) (float64, bool) {
 	instance := strings.TrimRight(database, " ")
 	value, ok := c[counterKey{object: databasesObject, name: counter, instance: instance}]
 

@@ -17,55 +17,56 @@ type sample struct {
 	labels []string
 }
 
-func (m *metric) of(value float64, labels ...string) sample {
+func (m *metric) newSample(value float64, labels ...string) sample {
 	return sample{metric: m, value: value, labels: labels}
 }
 
-func gauge(name, help string, labels ...string) *metric {
+func newGauge(name, help string, labels ...string) *metric {
 	return &metric{desc: prometheus.NewDesc(name, help, labels, nil), kind: prometheus.GaugeValue}
 }
 
-func counter(name, help string, labels ...string) *metric {
+func newCounter(name, help string, labels ...string) *metric {
 	return &metric{desc: prometheus.NewDesc(name, help, labels, nil), kind: prometheus.CounterValue}
 }
 
 var (
-	readAt = gauge("mssql_statistics_timestamp_seconds",
+	readAt = newGauge("mssql_statistics_timestamp_seconds",
 		"When SQL Server's statistics were last read, as a Unix time.")
-	info          = gauge("mssql_info", "1, with the version and the edition of SQL Server.", "version", "edition")
-	databaseState = gauge("mssql_database_state", "Databases of this name in this state.", "database", "state")
-	logReuseWait  = gauge("mssql_log_reuse_wait",
+	info          = newGauge("mssql_info", "1, with the version and the edition of SQL Server.", "version", "edition")
+	databaseState = newGauge("mssql_database_state", "Databases of this name in this state.", "database", "state")
+	logReuseWait  = newGauge("mssql_log_reuse_wait",
 		"Databases of this name whose transaction log waits for this before it is reused.", "database", "reason")
-	logSize      = gauge("mssql_log_size_bytes", "Size of the transaction log's files.", "database")
-	logUsed      = gauge("mssql_log_used_bytes", "Part of the transaction log's files that is in use.", "database")
-	logUsedRatio = gauge("mssql_log_used_ratio", "Part of the transaction log's files that is in use, from 0 to 1.",
+	logSize      = newGauge("mssql_log_size_bytes", "Size of the transaction log's files.", "database")
+	logUsed      = newGauge("mssql_log_used_bytes", "Part of the transaction log's files that is in use.", "database")
+	logUsedRatio = newGauge("mssql_log_used_ratio", "Part of the transaction log's files that is in use, from 0 to 1.",
 		"database")
-	ioOperations = counter("mssql_io_operations_total", "Reads and writes of the database's files.", "db", "operation")
+	ioOperations = newCounter("mssql_io_operations_total", "Reads and writes of the database's files.",
+		"db", "operation")
 )
 
 // These have the names and labels of sql_exporter's standard collector, also where Prometheus advises other names.
 var (
-	connections   = gauge("mssql_connections", "User sessions whose current database is this one.", "db")
-	batchRequests = counter("mssql_batch_requests", "Batches that SQL Server has received.")
-	deadlocks     = counter("mssql_deadlocks", "Lock requests that ended in a deadlock.")
-	userErrors    = counter("mssql_user_errors", "Errors of users.")
-	fatalErrors   = counter("mssql_kill_connection_errors", "Errors that ended the connection.")
-	pageLife      = gauge("mssql_page_life_expectancy_seconds",
+	connections   = newGauge("mssql_connections", "User sessions whose current database is this one.", "db")
+	batchRequests = newCounter("mssql_batch_requests", "Batches that SQL Server has received.")
+	deadlocks     = newCounter("mssql_deadlocks", "Lock requests that ended in a deadlock.")
+	userErrors    = newCounter("mssql_user_errors", "Errors of users.")
+	fatalErrors   = newCounter("mssql_kill_connection_errors", "Errors that ended the connection.")
+	pageLife      = newGauge("mssql_page_life_expectancy_seconds",
 		"How long a page stays in the buffer pool without being used.")
-	cacheHits       = gauge("mssql_buffer_cache_hit_ratio", "Pages that were found in the buffer pool, in percent.")
-	checkpointPages = counter("mssql_checkpoint_pages_sec", "Pages that checkpoints have written, in total.")
-	logGrowths      = counter("mssql_log_growths", "Times that the transaction log has grown.", "db")
-	ioStall         = counter("mssql_io_stall_seconds", "Time waited for reads or writes of the database's files.",
+	cacheHits       = newGauge("mssql_buffer_cache_hit_ratio", "Pages that were found in the buffer pool, in percent.")
+	checkpointPages = newCounter("mssql_checkpoint_pages_sec", "Pages that checkpoints have written, in total.")
+	logGrowths      = newCounter("mssql_log_growths", "Times that the transaction log has grown.", "db")
+	ioStall         = newCounter("mssql_io_stall_seconds", "Time waited for reads or writes of the database's files.",
 		"db", "operation")
-	ioStallTotal = counter("mssql_io_stall_total_seconds",
+	ioStallTotal = newCounter("mssql_io_stall_total_seconds",
 		"Time waited for reads and writes of the database's files.", "db")
-	residentMemory = gauge("mssql_resident_memory_bytes", "Memory that SQL Server uses.")
-	virtualMemory  = gauge("mssql_virtual_memory_bytes", "Virtual memory that SQL Server has committed.")
-	memoryResident = gauge("mssql_memory_utilization_percentage",
+	residentMemory = newGauge("mssql_resident_memory_bytes", "Memory that SQL Server uses.")
+	virtualMemory  = newGauge("mssql_virtual_memory_bytes", "Virtual memory that SQL Server has committed.")
+	memoryResident = newGauge("mssql_memory_utilization_percentage",
 		"Part of the committed memory that is resident, in percent.")
-	pageFaults     = counter("mssql_page_fault_count", "Page faults of SQL Server.")
-	systemMemory   = gauge("mssql_os_memory", "Bytes of the system's memory, as SQL Server sees it.", "state")
-	systemPageFile = gauge("mssql_os_page_file", "Bytes of the system's page file, as SQL Server sees it.", "state")
+	pageFaults     = newCounter("mssql_page_fault_count", "Page faults of SQL Server.")
+	systemMemory   = newGauge("mssql_os_memory", "Bytes of the system's memory, as SQL Server sees it.", "state")
+	systemPageFile = newGauge("mssql_os_page_file", "Bytes of the system's page file, as SQL Server sees it.", "state")
 )
 
 var metrics = []*metric{
@@ -92,7 +93,7 @@ func (r *Reader) Collect(ch chan<- prometheus.Metric) {
 
 	ch <- prometheus.MustNewConstMetric(readAt.desc, readAt.kind, float64(last.at.Wall.UnixMilli())/1000)
 
-	if r.srv.Clock.Now().Mono-last.at.Mono > maxAge || !r.srv.View.Snapshot().Alive {
+	if r.server.Clock.Now().Mono-last.at.Mono > maxAge || !r.server.View.Snapshot().Alive {
 		return
 	}
 

@@ -15,18 +15,18 @@ import (
 )
 
 const (
-	readEvery   = 30 * time.Second
-	readTimeout = 5 * time.Second
+	readInterval = 30 * time.Second
+	readTimeout  = 5 * time.Second
 	// maxAge is the age up to which a reading is served. Older values would look like a server without load.
-	maxAge = 3 * readEvery
-	// startCheck is the interval of checks whether a starting server accepts logins.
-	startCheck = 2 * time.Second
+	maxAge = 3 * readInterval
+	// startCheckInterval is the interval of checks whether a starting server accepts logins.
+	startCheckInterval = 2 * time.Second
 )
 
 // Reader reads the statistics of the local server. It is a prometheus.Collector.
 type Reader struct {
-	srv  *local.Server
-	last atomic.Pointer[reading]
+	server *local.Server
+	last   atomic.Pointer[reading]
 }
 
 // reading is the answer to one batch. It is not changed after it is stored.
@@ -36,47 +36,47 @@ type reading struct {
 }
 
 // New returns a Reader that has no reading until Rounds runs.
-func New(srv *local.Server) *Reader { return &Reader{srv: srv} }
+func New(srv *local.Server) *Reader { return &Reader{server: srv} }
 
 // Loop reads the statistics on a session of its own, until ctx ends.
 func (r *Reader) Loop(ctx context.Context) {
-	s := r.srv.NewSession()
+	s := r.server.NewSession()
 	defer s.Close()
 
 	question := tsql.Statistics(counterNames())
 	for {
-		wait := startCheck
-		if v := r.srv.View.Snapshot(); v.Accepted && v.Serving() {
-			wait = readEvery
+		wait := startCheckInterval
+		if v := r.server.View.Snapshot(); v.Accepted && v.Serving() {
+			wait = readInterval
 
-			err := r.read(ctx, s, question)
+			err := r.readStatistics(ctx, s, question)
 			if ctx.Err() != nil {
 				return
 			}
 
-			r.srv.LogOnce("statistics for the metrics", err)
+			r.server.LogOnce("statistics for the metrics", err)
 
-			if err != nil && !refused(err) {
+			if err != nil && !isServerMessage(err) {
 				s.Close()
 			}
 		} else {
 			s.Close()
 		}
 
-		if !r.srv.Pause(ctx, wait) {
+		if !r.server.Pause(ctx, wait) {
 			return
 		}
 	}
 }
 
-// refused reports whether the server has answered with an error. The session is kept then, because a
+// isServerMessage reports whether the server has answered with an error. The session is kept then, because a
 // login is expensive.
-func refused(err error) bool {
+func isServerMessage(err error) bool {
 	var e *ag.Error
 	return errors.As(err, &e) && e.Kind == ag.ErrMsg
 }
 
-func (r *Reader) read(ctx context.Context, s *local.Session, question string) error {
+func (r *Reader) readStatistics(ctx context.Context, s *local.Session, question string) error {
 	c, err := s.Open(ctx)
 	if err != nil {
 		return err
@@ -95,7 +95,7 @@ func (r *Reader) read(ctx context.Context, s *local.Session, question string) er
 		return err
 	}
 
-	r.last.Store(&reading{at: r.srv.Clock.Now(), samples: samples})
+	r.last.Store(&reading{at: r.server.Clock.Now(), samples: samples})
 
 	return nil
 }

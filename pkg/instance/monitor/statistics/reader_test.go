@@ -102,7 +102,7 @@ func TestReader_AHungServerDelaysNoScrapeAndItsValuesExpire(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, r *Reader, s *scripted) {
 		read := scrape(t, r)[readAtSeries]
 		s.locked(func() { s.hangs = true })
-		time.Sleep(readEvery) // the second batch hangs now
+		time.Sleep(readInterval) // the second batch hangs now
 		s.want(t, 1, 2)
 		began := time.Now()
 		scrape(t, r).has(t, scraped{shopSeries: 1, readAtSeries: read})
@@ -111,14 +111,14 @@ func TestReader_AHungServerDelaysNoScrapeAndItsValuesExpire(t *testing.T) {
 			t.Errorf("the scrape waited %s", d)
 		}
 
-		time.Sleep(maxAge - readEvery)
+		time.Sleep(maxAge - readInterval)
 
 		if got := scrape(t, r); len(got) != 1 || got[readAtSeries] != read {
 			t.Errorf("of an old reading only its time may be left: %v", got)
 		}
 
 		s.locked(func() { s.hangs = false })
-		time.Sleep(readEvery + readTimeout)
+		time.Sleep(readInterval + readTimeout)
 
 		if got := scrape(t, r); got[shopSeries] != 1 || got[readAtSeries] <= read {
 			t.Errorf("after the server has answered again: %v", got)
@@ -129,7 +129,7 @@ func TestReader_AHungServerDelaysNoScrapeAndItsValuesExpire(t *testing.T) {
 func TestReader_ARefusedBatchCostsNoLogin(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, r *Reader, s *scripted) {
 		s.locked(func() { s.refuses = true })
-		time.Sleep(4 * readEvery)
+		time.Sleep(4 * readInterval)
 
 		if s.want(t, 1, 5); len(scrape(t, r)) != 1 {
 			t.Error("old values are served")
@@ -139,7 +139,7 @@ func TestReader_ARefusedBatchCostsNoLogin(t *testing.T) {
 
 func TestReader_AStoppedServerHasNoValuesAndIsReadSoonAfterItsStart(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, r *Reader, s *scripted) {
-		r.srv.View.Update(func(v *local.View) {
+		r.server.View.Update(func(v *local.View) {
 			v.Phase = local.PhaseFenced
 			v.Alive = false
 		})
@@ -148,13 +148,13 @@ func TestReader_AStoppedServerHasNoValuesAndIsReadSoonAfterItsStart(t *testing.T
 			t.Errorf("a fenced server has %v", got)
 		}
 
-		time.Sleep(10 * readEvery)
+		time.Sleep(10 * readInterval)
 		s.want(t, 1, 1)
-		r.srv.View.Update(func(v *local.View) {
+		r.server.View.Update(func(v *local.View) {
 			v.Phase = local.PhaseRunning
 			v.Alive = true
 		})
-		time.Sleep(startCheck)
+		time.Sleep(startCheckInterval)
 		scrape(t, r).has(t, scraped{shopSeries: 1})
 	})
 }
@@ -201,7 +201,7 @@ func onSimulator(t *testing.T, n *simserver.Node) func() scraped {
 	return func() scraped {
 		t.Helper()
 
-		if err := r.read(t.Context(), s, tsql.Statistics(counterNames())); err != nil {
+		if err := r.readStatistics(t.Context(), s, tsql.Statistics(counterNames())); err != nil {
 			t.Fatal(err)
 		}
 

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// namedDatabases is the number of user databases that get series of their own. The rest has the name others.
-	namedDatabases = 100
-	others         = "(others)"
+	// maxNamedDatabases is the number of user databases that get series of their own. The rest has the name others.
+	maxNamedDatabases = 100
+	othersLabel       = "(others)"
 	// lastSystemDatabase is the ID of msdb.
 	lastSystemDatabase = 4
 	kilobyte           = 1024
@@ -30,35 +30,38 @@ func samplesOf(results []mssql.Result) ([]sample, error) {
 
 	c := countersOf(results[tsql.StatisticsCounters])
 
-	return merged(slices.Concat(ofMemory(results), c.ofServer(), ofDatabases(results, c))), nil
+	return mergeDuplicateSeries(slices.Concat(
+		memorySamples(results), c.serverSamples(), databaseSamples(results, c),
+	)), nil
 }
 
-func number(row mssql.Row, column string) float64 { return float64(row.Int(column)) }
+func floatColumn(row mssql.Row, column string) float64 { return float64(row.Int(column)) }
 
-func ofMemory(results []mssql.Result) []sample {
+func memorySamples(results []mssql.Result) []sample {
 	var out []sample
 	for _, row := range results[tsql.StatisticsProcess].All() {
 		out = append(out,
-			info.of(1, row.Text("version"), row.Text("edition")),
-			residentMemory.of(kilobyte*number(row, "physical_memory_in_use_kb")),
-			virtualMemory.of(kilobyte*number(row, "virtual_address_space_committed_kb")),
-			memoryResident.of(number(row, "memory_utilization_percentage")),
-			pageFaults.of(number(row, "page_fault_count")))
+			info.newSample(1, row.Text("version"), row.Text("edition")),
+			residentMemory.newSample(kilobyte*floatColumn(row, "physical_memory_in_use_kb")),
+			virtualMemory.newSample(kilobyte*floatColumn(row, "virtual_address_space_committed_kb")),
+			memoryResident.newSample(floatColumn(row, "memory_utilization_percentage")),
+			pageFaults.newSample(floatColumn(row, "page_fault_count")))
 	}
 
 	for _, row := range results[tsql.StatisticsMemory].All() {
 		for m, column := range map[*metric]string{systemMemory: "physical_memory_kb", systemPageFile: "page_file_kb"} {
-			total, available := kilobyte*number(row, "total_"+column), kilobyte*number(row, "available_"+column)
-			out = append(out, m.of(max(total-available, 0), "used"), m.of(available, "available"))
+			total, available := kilobyte*floatColumn(row, "total_"+column),
+				kilobyte*floatColumn(row, "available_"+column)
+			out = append(out, m.newSample(max(total-available, 0), "used"), m.newSample(available, "available"))
 		}
 	}
 
 	return out
 }
 
-func ofDatabases(results []mssql.Result, c counters) []sample {
-	sessions := byDatabase(results[tsql.StatisticsSessions])
-	files := byDatabase(results[tsql.StatisticsFiles])
+func databaseSamples(results []mssql.Result, c counters) []sample {
+	sessions := indexByDatabaseID(results[tsql.StatisticsSessions])
+	files := indexByDatabaseID(results[tsql.StatisticsFiles])
 
 	var out []sample
 	users := 0
@@ -71,31 +74,31 @@ func ofDatabases(results []mssql.Result, c counters) []sample {
 			users++
 		}
 
-		if users > namedDatabases {
-			label = others
+		if users > maxNamedDatabases {
+			label = othersLabel
 		}
 
-		out = append(out, connections.of(number(sessions[id], "sessions"), label))
+		out = append(out, connections.newSample(floatColumn(sessions[id], "sessions"), label))
 		for m, column := range map[*metric]string{databaseState: "state_desc", logReuseWait: "log_reuse_wait_desc"} {
 			if word := row.Text(column); word != "" {
-				out = append(out, m.of(1, label, word))
+				out = append(out, m.newSample(1, label, word))
 			}
 		}
 
-		out = append(out, ofLog(c, name, label)...)
+		out = append(out, logSamples(c, name, label)...)
 		if f, ok := files[id]; ok {
-			out = append(out, ofFiles(f, label)...)
+			out = append(out, fileSamples(f, label)...)
 		}
 	}
 
 	// A sum of counters falls when one of its databases is dropped, and Prometheus would take that for a
 	// burst after a restart.
 	return slices.DeleteFunc(out, func(s sample) bool {
-		return s.kind == prometheus.CounterValue && s.labels[0] == others
+		return s.kind == prometheus.CounterValue && s.labels[0] == othersLabel
 	})
 }
 
-func byDatabase(result mssql.Result) map[int64]mssql.Row {
+func indexByDatabaseID(result mssql.Result) map[int64]mssql.Row {
 	rows := map[int64]mssql.Row{}
 	for _, row := range result.All() {
 		rows[row.Int("database_id")] = row
@@ -104,41 +107,42 @@ func byDatabase(result mssql.Result) map[int64]mssql.Row {
 	return rows
 }
 
-func ofLog(c counters, name, label string) []sample {
+func logSamples(c counters, name, label string) []sample {
 	var out []sample
-	if growths, ok := c.ofDatabase(growthCounter, name); ok {
-		out = append(out, logGrowths.of(growths, label))
+	if growths, ok := c.databaseCounter(growthCounter, name); ok {
+		out = append(out, logGrowths.newSample(growths, label))
 	}
 
-	size, _ := c.ofDatabase(logSizeCounter, name)
-	if used, ok := c.ofDatabase(logUsedCounter, name); ok && size > 0 {
+	size, _ := c.databaseCounter(logSizeCounter, name)
+	if used, ok := c.databaseCounter(logUsedCounter, name); ok && size > 0 {
 		out = append(
 			out,
-			logSize.of(kilobyte*size, label),
-			logUsed.of(kilobyte*used, label),
-			logUsedRatio.of(min(used/size, 1), label),
+			logSize.newSample(kilobyte*size, label),
+			logUsed.newSample(kilobyte*used, label),
+			logUsedRatio.newSample(min(used/size, 1), label),
 		)
 	}
 
 	return out
 }
 
-func ofFiles(row mssql.Row, label string) []sample {
-	read := number(row, "io_stall_read_ms")
-	write := number(row, "io_stall_write_ms")
+func fileSamples(row mssql.Row, label string) []sample {
+	read := floatColumn(row, "io_stall_read_ms")
+	write := floatColumn(row, "io_stall_write_ms")
 
 	return []sample{
-		ioStall.of(read/1000, label, "read"),
-		ioStall.of(write/1000, label, "write"),
-		ioStallTotal.of((read+write)/1000, label),
-		ioOperations.of(number(row, "num_of_reads"), label, "read"),
-		ioOperations.of(number(row, "num_of_writes"), label, "write"),
+		ioStall.newSample(read/1000, label, "read"),
+		ioStall.newSample(write/1000, label, "write"),
+		ioStallTotal.newSample((read+write)/1000, label),
+		ioOperations.newSample(floatColumn(row, "num_of_reads"), label, "read"),
+		ioOperations.newSample(floatColumn(row, "num_of_writes"), label, "write"),
 	}
 }
 
-// merged returns one sample for each series: the sum, or the highest of ratios. Besides the others, databases share a
-// series if their names differ only in invalid characters. A series that appears twice would fail the whole scrape.
-func merged(samples []sample) []sample {
+// mergeDuplicateSeries returns one sample for each series: the sum, or the highest of ratios. Besides the
+// others, databases share a series if their names differ only in invalid characters. A series that
+// appears twice would fail the whole scrape.
+func mergeDuplicateSeries(samples []sample) []sample {
 	type series struct {
 		*metric
 		labels string

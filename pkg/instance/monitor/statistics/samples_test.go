@@ -86,7 +86,7 @@ func TestSamples_DatabasesBeyondTheLimitShareAName(t *testing.T) {
 	t.Parallel()
 
 	a := newAnswer()
-	for id := 1; id <= lastSystemDatabase+namedDatabases; id++ {
+	for id := 1; id <= lastSystemDatabase+maxNamedDatabases; id++ {
 		a.database(id, "db"+strconv.Itoa(id), "ONLINE", 250)
 	}
 
@@ -114,7 +114,7 @@ func TestSamples_DatabasesBeyondTheLimitShareAName(t *testing.T) {
 		t.Error("a counter is a sum that can fall")
 	}
 
-	if n := got.count("mssql_connections{"); n != lastSystemDatabase+namedDatabases+1 || got.count("late") > 0 {
+	if n := got.count("mssql_connections{"); n != lastSystemDatabase+maxNamedDatabases+1 || got.count("late") > 0 {
 		t.Errorf("%d databases have series, and %d series are of the late ones", n, got.count("late"))
 	}
 }
@@ -124,7 +124,7 @@ func TestSamples_OddNamesFailNoScrape(t *testing.T) {
 
 	a := newAnswer()
 	for i, name := range []string{
-		"a\"b\\c\nd", "Shop", "shop", "x:y ", "注文", "bad\xff", "bad\xfe", others, allInstances,
+		"a\"b\\c\nd", "Shop", "shop", "x:y ", "注文", "bad\xff", "bad\xfe", othersLabel, allInstances,
 	} {
 		a.database(5+i, name, "ONLINE", 100*(i+1))
 	}

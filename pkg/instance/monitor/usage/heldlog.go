@@ -13,17 +13,17 @@ import (
 )
 
 const (
-	heldEvery   = 20 * time.Second
-	heldTimeout = 10 * time.Second
-	// heldFrom is the use of the volume, in percent, from which the primary is asked. The answer only
+	heldLogInterval = 20 * time.Second
+	heldLogTimeout  = 10 * time.Second
+	// heldLogMinPercent is the use of the volume, in percent, from which the primary is asked. The answer only
 	// explains a volume that is almost full.
-	heldFrom = 75
+	heldLogMinPercent = 75
 )
 
 // HeldLogLoop measures, until ctx ends, how much transaction log a primary keeps for other replicas. The send queue
 // cannot tell that: it is NULL for a replica that is disconnected or suspended.
 func (m *Meter) HeldLogLoop(ctx context.Context) {
-	for m.Pause(ctx, heldEvery) {
+	for m.Pause(ctx, heldLogInterval) {
 		held, err := m.readHeldLog(ctx)
 		m.LogOnce("transaction log that waits for replicas", err)
 		m.mu.Lock()
@@ -34,12 +34,12 @@ func (m *Meter) HeldLogLoop(ctx context.Context) {
 
 func (m *Meter) readHeldLog(ctx context.Context) (int64, error) {
 	v := m.View.Snapshot()
-	high := func(u ag.VolumeUse) bool { return u.Kind == string(m.logVolume()) && u.Percent() >= heldFrom }
+	high := func(u ag.VolumeUse) bool { return u.Kind == string(m.logVolume()) && u.Percent() >= heldLogMinPercent }
 	if !v.Accepted || !v.Serving() || v.Local.Role != ag.RolePrimary || !slices.ContainsFunc(m.Volumes(), high) {
 		return 0, nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, heldTimeout)
+	ctx, cancel := context.WithTimeout(ctx, heldLogTimeout)
 	defer cancel()
 
 	c, _, err := m.DialStrongest(ctx)

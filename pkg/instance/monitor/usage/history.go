@@ -11,10 +11,11 @@ const (
 	shortestHistory = 30 * time.Second
 	// longestHistory has a whole day in each third, so that a workload which rests at night counts as steady.
 	longestHistory = 72 * time.Hour
-	// leastSamples must be in a window. Between two samples, a single step looks like steady growth.
-	leastSamples = 6
-	// reach is how many lengths of a window a forecast may look ahead: a busy minute says nothing about next week.
-	reach = 24
+	// minSamples must be in a window. Between two samples, a single step looks like steady growth.
+	minSamples = 6
+	// maxForecastWindows is how many lengths of a window a forecast may look ahead: a busy minute says
+	// nothing about next week.
+	maxForecastWindows = 24
 	// resolution is the age of a sample divided by the largest distance to its neighbors. It bounds a
 	// history to about 600 samples.
 	resolution = 32
@@ -28,8 +29,8 @@ type sample struct {
 // history holds the used bytes of one volume, oldest first. The zero value is empty.
 type history []sample
 
-// add appends a measurement, and thins out the older ones.
-func (h *history) add(at time.Duration, used int64) {
+// addSample appends a measurement, and thins out the older ones.
+func (h *history) addSample(at time.Duration, used int64) {
 	all := slices.Concat(*h, history{{at: at, used: used}})
 	for len(all) > 1 && at-all[1].at >= longestHistory {
 		all = all[1:]
@@ -58,9 +59,9 @@ func (h history) usedAt(t time.Duration) float64 {
 	return float64(a.used) + float64(b.used-a.used)*float64(t-a.at)/float64(b.at-a.at)
 }
 
-// rate returns how many bytes a second the volume gains, or 0 if it does not fill steadily. It uses the shortest window
-// that shows steady growth and is long enough for the resulting forecast.
-func (h history) rate(available int64) float64 {
+// growthRate returns how many bytes a second the volume gains, or 0 if it does not fill steadily. It uses the shortest
+// window that shows steady growth and is long enough for the resulting forecast.
+func (h history) growthRate(available int64) float64 {
 	if len(h) == 0 {
 		return 0
 	}
@@ -74,7 +75,8 @@ func (h history) rate(available int64) float64 {
 
 	for window := shortestHistory; ; window *= 2 {
 		window = min(window, known)
-		if rate := h.rateIn(now, window); rate > 0 && float64(available) <= rate*reach*window.Seconds() {
+		if rate := h.sustainedRate(now, window); rate > 0 &&
+			float64(available) <= rate*maxForecastWindows*window.Seconds() {
 			// A volume that has hardly grown for as long as it has left is no longer filling at that rate.
 			left := time.Duration(float64(available) / rate * float64(time.Second))
 			if left < window && h.usedAt(now)-h.usedAt(now-left) < float64(available)/10 {
@@ -90,10 +92,10 @@ func (h history) rate(available int64) float64 {
 	}
 }
 
-// rateIn returns the rate that the volume has sustained throughout a window. If its three thirds gained very different
-// amounts, only what each sixth gained counts: one large file, or a load that has ended, is no trend.
-func (h history) rateIn(now, window time.Duration) float64 {
-	if len(h) < leastSamples || now-h[len(h)-leastSamples].at > window {
+// sustainedRate returns the rate that the volume has sustained throughout a window. If its three thirds gained very
+// different amounts, only what each sixth gained counts: one large file, or a load that has ended, is no trend.
+func (h history) sustainedRate(now, window time.Duration) float64 {
+	if len(h) < minSamples || now-h[len(h)-minSamples].at > window {
 		return 0
 	}
 
@@ -111,11 +113,11 @@ func (h history) rateIn(now, window time.Duration) float64 {
 		return max(slices.Min(sixths[:]), 0) / part.Seconds()
 	}
 
-	return h.slope(now, window)
+	return h.fitSlope(now, window)
 }
 
-// slope fits a line by least squares, which also finds the mean rate of files that grow in steps.
-func (h history) slope(now, window time.Duration) float64 {
+// fitSlope fits a line by least squares, which also finds the mean rate of files that grow in steps.
+func (h history) fitSlope(now, window time.Duration) float64 {
 	const half = 30 // points on each side of the middle
 	var sum, squares float64
 	for i := -half; i <= half; i++ {

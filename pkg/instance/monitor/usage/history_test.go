@@ -40,10 +40,10 @@ func play(
 ) history {
 	var h history
 	for at := time.Duration(0); at <= end; at += every {
-		h.add(at, 5*gib+s(at))
+		h.addSample(at, 5*gib+s(at))
 
 		if at >= begin {
-			check(at, h.rate(available))
+			check(at, h.growthRate(available))
 		}
 	}
 

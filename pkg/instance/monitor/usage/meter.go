@@ -20,11 +20,12 @@ import (
 )
 
 const (
-	// measureEvery is short because a transaction log can fill a volume within minutes, and a measurement
+	// measureInterval is short because a transaction log can fill a volume within minutes, and a measurement
 	// costs microseconds.
-	measureEvery = 5 * time.Second
-	// validFor is the age from which a measurement is no longer reported, for example because the file system hangs.
-	validFor = time.Minute
+	measureInterval = 5 * time.Second
+	// maxMeasurementAge is the age from which a measurement is no longer reported, for example because
+	// the file system hangs.
+	maxMeasurementAge = time.Minute
 )
 
 // Meter measures the volumes of one server. It is safe for concurrent use.
@@ -56,19 +57,19 @@ func New(server *local.Server) *Meter {
 func (m *Meter) Loop(ctx context.Context) {
 	for {
 		for _, kind := range m.Options.Mounted() {
-			m.LogOnce("use of the "+string(kind)+" volume", m.measure(kind))
+			m.LogOnce("use of the "+string(kind)+" volume", m.measureVolume(kind))
 		}
 
-		if !m.Pause(ctx, measureEvery) {
+		if !m.Pause(ctx, measureInterval) {
 			return
 		}
 	}
 }
 
-func (m *Meter) measure(kind v1alpha1.VolumeKind) error {
+func (m *Meter) measureVolume(kind v1alpha1.VolumeKind) error {
 	dir := m.Options.VolumeDir(kind)
 
-	spooled := allocated(string(spool.In(dir)))
+	spooled := allocatedBytes(string(spool.In(dir)))
 	var s unix.Statfs_t
 	if err := unix.Statfs(dir, &s); err != nil {
 		return fmt.Errorf("measure the file system of %s: %w", dir, err)
@@ -79,7 +80,7 @@ func (m *Meter) measure(kind v1alpha1.VolumeKind) error {
 		return fmt.Errorf("the file system of %s reports no size", dir)
 	}
 
-	m.record(use, spooled)
+	m.recordMeasurement(use, spooled)
 
 	return nil
 }
@@ -96,22 +97,23 @@ func useOf(kind v1alpha1.VolumeKind, s unix.Statfs_t) ag.VolumeUse {
 	}
 }
 
-// record stores a measurement. Backups that wait for their upload come and go, so they count as used but not as growth.
-func (m *Meter) record(use ag.VolumeUse, spooled int64) {
+// recordMeasurement stores a measurement. Backups that wait for their upload come and go, so they count
+// as used but not as growth.
+func (m *Meter) recordMeasurement(use ag.VolumeUse, spooled int64) {
 	kind, now := v1alpha1.VolumeKind(use.Kind), m.Clock.Now().Mono
 	if m.histories[kind] == nil {
 		m.histories[kind] = &history{}
 	}
 
-	m.histories[kind].add(now, use.UsedBytes-spooled)
-	use.BytesPerSecond = m.histories[kind].rate(use.AvailableBytes)
+	m.histories[kind].addSample(now, use.UsedBytes-spooled)
+	use.BytesPerSecond = m.histories[kind].growthRate(use.AvailableBytes)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.last[kind] = measurement{VolumeUse: use, at: now}
 }
 
-// allocated returns the space that the files below dir take. It skips those that vanish or cannot be read.
-func allocated(dir string) int64 {
+// allocatedBytes returns the space that the files below dir take. It skips those that vanish or cannot be read.
+func allocatedBytes(dir string) int64 {
 	var sum int64
 	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, _ error) error {
 		if entry == nil {
@@ -140,7 +142,7 @@ func (m *Meter) Volumes() []ag.VolumeUse {
 	for _, kind := range m.Options.Mounted() {
 		last, measured := m.last[kind]
 		last.Ago = now - last.at
-		if !measured || last.Ago >= validFor {
+		if !measured || last.Ago >= maxMeasurementAge {
 			continue
 		}
 

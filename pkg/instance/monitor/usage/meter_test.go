@@ -47,7 +47,7 @@ func TestMeter_ReportsOnlyCurrentMeasurements(t *testing.T) {
 	}
 
 	for _, kind := range m.Options.Mounted() {
-		if err := m.measure(kind); (err != nil) != (kind == v1alpha1.VolumeBackup) {
+		if err := m.measureVolume(kind); (err != nil) != (kind == v1alpha1.VolumeBackup) {
 			t.Errorf("%s: %v", kind, err)
 		}
 	}
@@ -69,7 +69,7 @@ func TestMeter_ReportsOnlyCurrentMeasurements(t *testing.T) {
 		t.Errorf("%v, %v", got, err)
 	}
 
-	c.now += validFor
+	c.now += maxMeasurementAge
 
 	if v := m.Volumes(); v != nil {
 		t.Errorf("old measurements are reported: %+v", v)
@@ -80,10 +80,10 @@ func TestMeter_TheSpoolIsUsedSpaceButNoGrowth(t *testing.T) {
 	t.Parallel()
 
 	m, c := newMeter(t)
-	for ; c.now < 20*time.Minute; c.now += measureEvery {
+	for ; c.now < 20*time.Minute; c.now += measureInterval {
 		spooled := steady(60 * gib)(c.now % (5 * time.Minute))
 		used := 50*gib + spooled
-		m.record(ag.VolumeUse{Kind: "data", UsedBytes: used, AvailableBytes: 60*gib - used}, spooled)
+		m.recordMeasurement(ag.VolumeUse{Kind: "data", UsedBytes: used, AvailableBytes: 60*gib - used}, spooled)
 
 		if v := m.Volumes()[0]; v.BytesPerSecond != 0 || v.UsedBytes != used {
 			t.Fatalf("after %s: %+v", c.now, v)
@@ -91,7 +91,7 @@ func TestMeter_TheSpoolIsUsedSpaceButNoGrowth(t *testing.T) {
 	}
 
 	dir := filepath.Join(m.Options.DataDir, "spool")
-	if got := allocated(dir); got != 0 {
+	if got := allocatedBytes(dir); got != 0 {
 		t.Errorf("a spool that does not exist takes %d bytes", got)
 	}
 
@@ -103,7 +103,7 @@ func TestMeter_TheSpoolIsUsedSpaceButNoGrowth(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if got := allocated(dir); got < mib || got > 2*mib {
+	if got := allocatedBytes(dir); got < mib || got > 2*mib {
 		t.Errorf("a file of 1 MiB takes %d bytes", got)
 	}
 }
