@@ -187,18 +187,18 @@ func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Confi
 	c.Timing = NewTiming(f.Timing.Effective())
 	c.Health = Health{
 		Threshold: f.HealthThreshold,
-		Interval:  seconds(f.HealthCheckIntervalSeconds),
-		Timeout:   seconds(f.HealthCheckTimeoutSeconds),
+		Interval:  secondsToDuration(f.HealthCheckIntervalSeconds),
+		Timeout:   secondsToDuration(f.HealthCheckTimeoutSeconds),
 		Failures:  f.HealthCheckFailures,
 	}
 	c.HealthCheckOff = f.HealthCheck == v1alpha1.HealthCheckDisabled
 	p := g.Spec.PreStopFailover
 
-	c.PreStop = PreStop{Enabled: p.Enabled == nil || *p.Enabled, Timeout: seconds(p.TimeoutSeconds)}
+	c.PreStop = PreStop{Enabled: p.Enabled == nil || *p.Enabled, Timeout: secondsToDuration(p.TimeoutSeconds)}
 	c.Commit = Commit{
 		Required:   g.Spec.Durability == v1alpha1.DurabilityRequired,
 		K:          -1,
-		RelaxAfter: seconds(g.Spec.RelaxAfterSeconds),
+		RelaxAfter: secondsToDuration(g.Spec.RelaxAfterSeconds),
 	}
 	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil {
 		c.Commit.K = *k
@@ -210,7 +210,7 @@ func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Confi
 		c.ServerObjects = ServerObjects{Logins: string(o.Logins), Jobs: string(o.Jobs)}
 	}
 
-	c.fill()
+	c.applyDefaults()
 
 	return c
 }
@@ -224,7 +224,7 @@ func ForInstance(i *v1alpha1.SQLServerInstance, memoryLimitMB int64) Config {
 	c.UID = string(i.UID)
 	c.Commit.K, c.RestoreTest, c.Moves = -1, i.IsRestoreTest(), i.Spec.NodeLoss.Moves()
 	c.Encryption = EncryptionOf(server.Of(i))
-	c.fill()
+	c.applyDefaults()
 
 	return c
 }
@@ -265,7 +265,7 @@ func configForServer(s *v1alpha1.ServerSpec, memoryLimitMB int64) Config {
 	}
 }
 
-func seconds(n int32) metav1.Duration {
+func secondsToDuration(n int32) metav1.Duration {
 	return metav1.Duration{Duration: time.Duration(n) * time.Second}
 }
 
@@ -326,7 +326,7 @@ func Parse(b []byte) (Config, error) {
 		return Config{}, err
 	}
 
-	c.fill()
+	c.applyDefaults()
 
 	if err := c.Validate(); err != nil {
 		return Config{}, err
@@ -335,8 +335,8 @@ func Parse(b []byte) (Config, error) {
 	return c, nil
 }
 
-// fill sets omitted fields to the defaults of the resource.
-func (c *Config) fill() {
+// applyDefaults sets omitted fields to the defaults of the resource.
+func (c *Config) applyDefaults() {
 	if c.Timing == (Timing{}) {
 		c.Timing = NewTiming(v1alpha1.TimingSpec{}.Effective())
 	}

@@ -29,12 +29,12 @@ func Locations() []Location {
 // Mounts maps each mount point of a container to whether its files outlive the pod.
 type Mounts map[string]bool
 
-// drive matches the C: by which SQL Server on Linux also knows the root directory.
-var drive = regexp.MustCompile(`^[A-Za-z]:`)
+// drivePrefix matches the C: by which SQL Server on Linux also knows the root directory.
+var drivePrefix = regexp.MustCompile(`^[A-Za-z]:`)
 
 // Loses reports whether a file is lost with the pod. It returns false for a path that is not absolute, such as a URL.
 func (m Mounts) Loses(file string) bool {
-	file = strings.ReplaceAll(drive.ReplaceAllString(strings.TrimSpace(file), ""), `\`, "/")
+	file = strings.ReplaceAll(drivePrefix.ReplaceAllString(strings.TrimSpace(file), ""), `\`, "/")
 	if !path.IsAbs(file) {
 		return false
 	}

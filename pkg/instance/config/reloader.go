@@ -9,9 +9,9 @@ import (
 
 // Reloader reads the configuration file again and again, and parses it only when its text has changed. It is safe for
 // concurrent use, and its zero value is ready.
-type Reloader struct{ last atomic.Pointer[parsed] }
+type Reloader struct{ last atomic.Pointer[parsedFile] }
 
-type parsed struct {
+type parsedFile struct {
 	text   []byte
 	config Config
 }
@@ -32,7 +32,7 @@ func (r *Reloader) Load(path string) (Config, error) {
 		return Config{}, fmt.Errorf("read the configuration %s: %w", path, err)
 	}
 
-	r.last.Store(&parsed{text: text, config: c})
+	r.last.Store(&parsedFile{text: text, config: c})
 
 	return c, nil
 }

@@ -33,7 +33,7 @@ func UsableOptions(settings map[string]int32) (usable map[string]int64, leftOut 
 		key := OptionKey(name)
 
 		value := settings[name]
-		why := refuseOption(key, value)
+		why := whyOptionIsRefused(key, value)
 		for other, v := range settings {
 			if v != value && OptionKey(other) == key {
 				why = "the spec has this option twice, with different values"
@@ -54,16 +54,16 @@ func UsableOptions(settings map[string]int32) (usable map[string]int64, leftOut 
 const (
 	// longestOption is the length of sys.configurations.name.
 	longestOption = 35
-	// fewestConnections and lowestCost leave room for the sessions and the queries of operator and instance manager.
-	fewestConnections, lowestCost = 100, 100
+	// minConnections and minCostLimit leave room for the sessions and the queries of operator and instance manager.
+	minConnections, minCostLimit = 100, 100
 	// largestPacket is the largest packet of an encrypted connection, in bytes.
 	largestPacket = 16383
 	// implicitTransactions is the bit of SET IMPLICIT_TRANSACTIONS in the option "user options".
 	implicitTransactions = 2
 )
 
-// refuseOption returns why an option is not set, or "".
-func refuseOption(key string, value int32) string {
+// whyOptionIsRefused returns why an option is not set, or "".
+func whyOptionIsRefused(key string, value int32) string {
 	switch {
 	case len(key) > longestOption:
 		return "no option has such a long name"
@@ -76,8 +76,8 @@ func refuseOption(key string, value int32) string {
 		return "SQL Server Agent sets it. Use sqlagent.enabled in mssqlConf"
 	case value == 0: // turns off each of the following
 		return ""
-	case key == "user connections" && value < fewestConnections,
-		key == "query governor cost limit" && value < lowestCost:
+	case key == "user connections" && value < minConnections,
+		key == "query governor cost limit" && value < minCostLimit:
 		return "a value below 100 can lock out the operator. Use 0, or at least 100"
 	case key == "network packet size" && value > largestPacket:
 		return "encrypted connections fail with more than 16383 bytes"
@@ -86,12 +86,12 @@ func refuseOption(key string, value int32) string {
 			"Set it in the application's sessions"
 	}
 
-	return deprecatedOption(key)
+	return whyOptionIsDeprecated(key)
 }
 
-// deprecatedOption describes the deprecated options that can stop a server or do nothing, with their successors
+// whyOptionIsDeprecated describes the deprecated options that can stop a server or do nothing, with their successors
 // (docs/contributing/sqlserver-facts.md, section 7.9).
-func deprecatedOption(key string) string {
+func whyOptionIsDeprecated(key string) string {
 	switch key {
 	case "affinity mask", "affinity64 mask", "affinity i/o mask", "affinity64 i/o mask":
 		return "it is deprecated, and the next node may have other processors. Use resources.limits.cpu, " +

@@ -83,17 +83,17 @@ func checkAccess(key, value string) error {
 	return nil
 }
 
-// ownSuites returns the OpenSSL names of the TLS 1.2 cipher suites that crypto/tls offers by default and
+// supportedCipherSuites returns the OpenSSL names of the TLS 1.2 cipher suites that crypto/tls offers by default and
 // that work with an RSA certificate.
-func ownSuites() []string {
+func supportedCipherSuites() []string {
 	return []string{
 		"ECDHE-RSA-AES128-GCM-SHA256", "ECDHE-RSA-AES256-GCM-SHA384", "ECDHE-RSA-CHACHA20-POLY1305",
 		"ECDHE-RSA-AES128-SHA", "ECDHE-RSA-AES256-SHA",
 	}
 }
 
-// offersECDHE reports whether an OpenSSL cipher list enables one of ownSuites. A keyword without a hyphen, such as
-// HIGH, is assumed to include them.
+// offersECDHE reports whether an OpenSSL cipher list enables one of supportedCipherSuites. A keyword without a hyphen,
+// such as HIGH, is assumed to include them.
 func offersECDHE(list string) bool {
 	offers := false
 	for _, word := range strings.FieldsFunc(list, func(r rune) bool { return r == ':' || r == ',' || r == ' ' }) {
@@ -104,7 +104,7 @@ func offersECDHE(list string) bool {
 				return false
 			}
 		case strings.HasPrefix(name, "@"):
-		case slices.Contains(ownSuites(), name), !strings.Contains(name, "-"):
+		case slices.Contains(supportedCipherSuites(), name), !strings.Contains(name, "-"):
 			offers = true
 		}
 	}
