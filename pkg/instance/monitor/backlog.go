@@ -16,27 +16,37 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// refreshBacklog follows a reading of the copies. A secondary whose copies all follow is asked nothing.
-func (m *Monitor) refreshBacklog(ctx context.Context, s *local.Session, copies []managerapi.Copy, primary bool) {
+// refreshBacklog updates the backlog in the view after a reading of the copies. The backlog is the progress of the
+// local databases that are not usable yet, and on a primary the open transactions. A secondary whose databases all
+// replicate normally is not queried.
+func (m *Monitor) refreshBacklog(
+	ctx context.Context,
+	session *local.Session,
+	copies []managerapi.Copy,
+	isPrimary bool,
+) {
 	busy := slices.DeleteFunc(slices.Clone(copies), func(c managerapi.Copy) bool {
-		return c.Replica != m.Identity.Pod ||
-			(!isRecovering(c) && (c.Suspended || c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing))
+		return c.Replica != m.Identity.Pod || !mayBeBusy(c)
 	})
-	var read backlogRows
-	if primary || len(busy) > 0 {
+
+	var rows backlogRows
+
+	if isPrimary || len(busy) > 0 {
+		anyIsReverting := slices.ContainsFunc(busy, func(c managerapi.Copy) bool { return c.Sync == ag.SyncReverting })
+
 		var err error
 
-		read, err = readBacklog(ctx, s, slices.ContainsFunc(busy, func(c managerapi.Copy) bool {
-			return c.Sync == ag.SyncReverting
-		}))
+		rows, err = readBacklog(ctx, session, anyIsReverting)
 		if ctx.Err() != nil {
 			return
 		}
 
-		if m.LogOnce("open transactions and recoveries", err); err != nil {
-			s.Close()
+		m.LogOnce("open transactions and recoveries", err)
+
+		if err != nil {
+			session.Close()
 			m.View.Update(func(v *local.View) {
-				// the work counts until it expires, or one failed reading would let a repair interrupt it
+				// The known work counts until it expires. Otherwise one failed reading would let a repair interrupt it.
 				if v.Backlog != nil {
 					v.Backlog = &ag.Backlog{Work: v.Backlog.Work}
 				}
@@ -48,113 +58,134 @@ func (m *Monitor) refreshBacklog(ctx context.Context, s *local.Session, copies [
 
 	now := m.Clock.Now().Mono
 
-	b := &ag.Backlog{Work: m.progressTracker.recordReadings(read.positionsOf(busy), now)}
-	if primary {
-		b.Open = read.openTransactions()
+	backlog := &ag.Backlog{Work: m.progressTracker.recordReadings(rows.positionsOf(busy), now)}
+	if isPrimary {
+		backlog.Open = rows.openTransactions()
 	}
 
 	m.View.Update(func(v *local.View) {
-		v.Backlog = b
+		v.Backlog = backlog
 		v.BacklogAt = now
 	})
+}
+
+// mayBeBusy reports whether a copy is recovering, or does not replicate although it is not suspended.
+func mayBeBusy(c managerapi.Copy) bool {
+	replicates := c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing
+
+	return isRecovering(c) || (!c.Suspended && !replicates)
 }
 
 func isRecovering(c managerapi.Copy) bool {
 	return c.State == string(ag.DatabaseRecovering) || c.Sync == ag.SyncInitializing
 }
 
-// backlogRows are the answers to [tsql.Backlog] and [tsql.Reverting].
+// backlogRows are the results of [tsql.Backlog] and [tsql.Reverting].
 type backlogRows struct{ transactions, requests, reverts []mssql.Row }
 
-func readBacklog(ctx context.Context, s *local.Session, reverting bool) (out backlogRows, err error) {
+func readBacklog(ctx context.Context, session *local.Session, includeReverts bool) (rows backlogRows, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CopiesInterval)
 	defer cancel()
 
-	c, err := s.Open(ctx)
+	conn, err := session.Open(ctx)
 	if err != nil {
-		return out, err
+		return rows, err
 	}
 
 	batch := tsql.Backlog()
-	sets := tsql.BacklogSets
-	if reverting {
-		batch = batch + "\n" + tsql.Reverting()
-		sets = sets + 1
+	expectedSets := tsql.BacklogSets
+	if includeReverts {
+		batch += "\n" + tsql.Reverting()
+		expectedSets++
 	}
 
-	results, err := c.Query(ctx, batch)
+	results, err := conn.Query(ctx, batch)
 	if err != nil {
-		return out, err
+		return rows, err
 	}
 
-	if len(results) != sets {
-		return out, fmt.Errorf("the server returned %d result sets instead of %d", len(results), sets)
+	if len(results) != expectedSets {
+		return rows, fmt.Errorf("the server returned %d result sets instead of %d", len(results), expectedSets)
 	}
 
-	out.transactions, out.requests = results[0].All(), results[1].All()
-	if reverting {
-		out.reverts = results[2].All()
+	rows.transactions = results[0].All()
+	rows.requests = results[1].All()
+
+	if includeReverts {
+		rows.reverts = results[2].All()
 	}
 
-	return out, nil
+	return rows, nil
 }
 
+// openTransactions returns the age of the oldest open transaction, and the database whose open transactions have
+// written the most log.
 func (b backlogRows) openTransactions() *ag.OpenTransactions {
-	var o ag.OpenTransactions
+	var open ag.OpenTransactions
 	for _, row := range b.transactions {
-		o.OldestSeconds = max(o.OldestSeconds, row.Int("oldest_seconds"))
-		if n := row.Int("log_bytes"); n > o.LogBytes {
-			o.Database = row.Text("name")
-			o.LogBytes = n
+		open.OldestSeconds = max(open.OldestSeconds, row.Int("oldest_seconds"))
+		if logBytes := row.Int("log_bytes"); logBytes > open.LogBytes {
+			open.Database = row.Text("name")
+			open.LogBytes = logBytes
 		}
 	}
 
-	return &o
+	return &open
 }
 
-func (b backlogRows) positionsOf(copies []managerapi.Copy) (out []position) {
-	for _, c := range copies {
-		find := func(rows []mssql.Row) (mssql.Row, bool) {
-			for _, row := range rows {
-				if strings.EqualFold(strings.TrimRight(row.Text("name"), " "), c.Database) {
-					return row, true
-				}
-			}
+// positionsOf returns how far each of the copies has come in its recovery, rollback or revert.
+func (b backlogRows) positionsOf(copies []managerapi.Copy) []position {
+	var positions []position
 
-			return mssql.Row{}, false
-		}
-		p := position{database: c.Database, done: unknownShare}
-		if row, ok := find(b.transactions); ok {
-			p.undoLSN = row.Text("undo_lsn")
+	for _, dbCopy := range copies {
+		pos := position{database: dbCopy.Database, done: unknownShare}
+		if row, ok := findRowOf(dbCopy.Database, b.transactions); ok {
+			pos.undoLSN = row.Text("undo_lsn")
 		}
 
-		switch request, runs := find(b.requests); {
-		case c.Sync == ag.SyncReverting:
-			p.kind = ag.WorkReverting
-			if row, ok := find(b.reverts); ok && row.Int("total_kb") > 0 {
-				p.done = 1 - float64(row.Int("left_kb"))/float64(row.Int("total_kb"))
+		request, hasRequest := findRowOf(dbCopy.Database, b.requests)
+
+		switch {
+		case dbCopy.Sync == ag.SyncReverting:
+			pos.kind = ag.WorkReverting
+			if row, ok := findRowOf(dbCopy.Database, b.reverts); ok && row.Int("total_kb") > 0 {
+				pos.done = 1 - float64(row.Int("left_kb"))/float64(row.Int("total_kb"))
 			}
-		case runs:
-			p.kind, p.done, p.redoQueue = ag.WorkRecovering, float64(request.Int("millionths"))/1e6, c.RedoQueue
+		case hasRequest:
+			pos.kind = ag.WorkRecovering
 			if request.Bool("rolls_back") {
-				p.kind = ag.WorkRollingBack
+				pos.kind = ag.WorkRollingBack
 			}
-		case isRecovering(c):
-			p.kind = ag.WorkRecovering
-			p.redoQueue = c.RedoQueue
+
+			pos.done = float64(request.Int("millionths")) / 1e6
+			pos.redoQueue = dbCopy.RedoQueue
+		case isRecovering(dbCopy):
+			pos.kind = ag.WorkRecovering
+			pos.redoQueue = dbCopy.RedoQueue
 		}
 
-		out = append(out, p)
+		positions = append(positions, pos)
 	}
 
-	return out
+	return positions
+}
+
+// findRowOf returns the first row that names a database. It ignores case, and the blanks that pad the row's name.
+func findRowOf(database string, rows []mssql.Row) (mssql.Row, bool) {
+	for _, row := range rows {
+		if strings.EqualFold(strings.TrimRight(row.Text("name"), " "), database) {
+			return row, true
+		}
+	}
+
+	return mssql.Row{}, false
 }
 
 // Backlog returns the last backlog, or nil if there is no recent one.
-func Backlog(v *local.Facts, now time.Duration) *ag.Backlog {
-	if now-v.BacklogAt > ag.WorkGracePeriod {
+func Backlog(facts *local.Facts, now time.Duration) *ag.Backlog {
+	if now-facts.BacklogAt > ag.WorkGracePeriod {
 		return nil
 	}
 
-	return v.Backlog
+	return facts.Backlog
 }

@@ -18,8 +18,8 @@ type srvResolver interface {
 
 // whyNoDomainController returns why Kerberos finds no domain controller from this pod, or "". Without named controllers
 // it needs an SRV record, which hostAliases cannot supply.
-func (m *Monitor) whyNoDomainController(ctx context.Context, d *directory.Domain) (problem string) {
-	if len(d.Controllers) > 0 {
+func (m *Monitor) whyNoDomainController(ctx context.Context, domain *directory.Domain) (problem string) {
+	if len(domain.Controllers) > 0 {
 		return ""
 	}
 
@@ -30,7 +30,7 @@ func (m *Monitor) whyNoDomainController(ctx context.Context, d *directory.Domain
 
 	for _, protocol := range []string{"tcp", "udp"} {
 		// The final dot keeps the pod's search domains out of the question.
-		_, records, err := m.resolver.LookupSRV(ctx, "kerberos", protocol, d.Realm+".")
+		_, records, err := m.resolver.LookupSRV(ctx, "kerberos", protocol, domain.Realm+".")
 		if len(records) > 0 {
 			return ""
 		}
@@ -43,5 +43,5 @@ func (m *Monitor) whyNoDomainController(ctx context.Context, d *directory.Domain
 	}
 
 	return fmt.Sprintf("the pod finds no domain controller, because DNS has no SRV record _kerberos._tcp.%s; %s",
-		d.Realm, remedy)
+		domain.Realm, remedy)
 }

@@ -20,45 +20,48 @@ const (
 	directoryCheckLifetime = 15 * time.Second
 )
 
-// directoryCheck is the last result of serveDirectory.
+// directoryCheck caches the last result of checkDirectory.
 type directoryCheck struct {
 	mu      sync.Mutex
 	until   time.Duration
 	problem string
 }
 
-// serveDirectory has SQL Server look up its own account. Nothing does so periodically.
+// serveDirectory checks on request that Active Directory works, and responds with status 424 and the problem if it does
+// not. No loop runs this check.
 func (m *Monitor) serveDirectory(w http.ResponseWriter, r *http.Request) {
-	l := &m.directoryCheck
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	cached := &m.directoryCheck
+	cached.mu.Lock()
+	defer cached.mu.Unlock()
 
-	if m.Clock.Now().Mono >= l.until {
-		l.problem = m.checkDirectory(context.WithoutCancel(r.Context()))
-		l.until = m.Clock.Now().Mono + directoryCheckLifetime
+	if m.Clock.Now().Mono >= cached.until {
+		cached.problem = m.checkDirectory(context.WithoutCancel(r.Context()))
+		cached.until = m.Clock.Now().Mono + directoryCheckLifetime
 	}
 
-	if l.problem != "" {
-		http.Error(w, l.problem, http.StatusFailedDependency)
+	if cached.problem != "" {
+		http.Error(w, cached.problem, http.StatusFailedDependency)
 	}
 }
 
-// checkDirectory asks DNS and SQL Server at the same time, because the plugin waits little longer than either may take.
+// checkDirectory returns why Active Directory does not work from this pod, or "". It asks DNS and SQL Server at the
+// same time, because the plugin waits little longer than one of them may take.
 func (m *Monitor) checkDirectory(ctx context.Context) (problem string) {
-	d := directory.Mounted(m.Options.DirectoryDir)
-	if d == nil {
+	domain := directory.Mounted(m.Options.DirectoryDir)
+	if domain == nil {
 		return "the pod has no keytab yet"
 	}
 
-	ofControllers := make(chan string, 1)
-	go func() { ofControllers <- m.whyNoDomainController(ctx, d) }()
-	ofAccount := m.whyAccountIsNotFound(ctx, d)
+	controllerProblem := make(chan string, 1)
+	go func() { controllerProblem <- m.whyNoDomainController(ctx, domain) }()
+	accountProblem := m.whyAccountIsNotFound(ctx, domain)
 
-	return cmp.Or(<-ofControllers, ofAccount)
+	return cmp.Or(<-controllerProblem, accountProblem)
 }
 
-func (m *Monitor) whyAccountIsNotFound(ctx context.Context, d *directory.Domain) (problem string) {
-	name := d.AccountName()
+// whyAccountIsNotFound has SQL Server look up its own account in the domain. It returns why that fails, or "".
+func (m *Monitor) whyAccountIsNotFound(ctx context.Context, domain *directory.Domain) (problem string) {
+	name := domain.AccountName()
 	rows, err := m.SysadminRows(ctx, lookUpTimeout, tsql.AccountSID(name))
 
 	switch {
@@ -66,7 +69,7 @@ func (m *Monitor) whyAccountIsNotFound(ctx context.Context, d *directory.Domain)
 		return "SQL Server cannot look up " + name + ": " + err.Error()
 	case len(rows) > 0 && len(rows[0].Bytes("sid")) > 0:
 		return ""
-	case d.ShortName == "":
+	case domain.ShortName == "":
 		return "SQL Server does not find " + name +
 			"; if the domain has another short name, set spec.activeDirectory.shortName"
 	}

@@ -36,17 +36,19 @@ func newViewCollector(m *Monitor) *viewCollector {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, labels, nil)
 	}
-	known := func(f func(local.Facts, *Monitor) float64) func(local.Facts, *Monitor) (float64, bool) {
-		return func(v local.Facts, m *Monitor) (float64, bool) { return f(v, m), true }
+
+	// These three build the value of a gauge, and differ in when the value counts as known.
+	alwaysKnown := func(f func(local.Facts, *Monitor) float64) func(local.Facts, *Monitor) (float64, bool) {
+		return func(facts local.Facts, m *Monitor) (float64, bool) { return f(facts, m), true }
 	}
-	ofDatabases := func(f func(local.Databases) float64) func(local.Facts, *Monitor) (float64, bool) {
-		return func(v local.Facts, m *Monitor) (float64, bool) {
-			return f(v.Local.Databases), v.LocalKnown && v.Local.Fresh(m.Clock.Now().Mono)
+	fromFreshDatabases := func(f func(local.Databases) float64) func(local.Facts, *Monitor) (float64, bool) {
+		return func(facts local.Facts, m *Monitor) (float64, bool) {
+			return f(facts.Local.Databases), facts.LocalKnown && facts.Local.Fresh(m.Clock.Now().Mono)
 		}
 	}
-	group := func(f func(local.State) float64) func(local.Facts, *Monitor) (float64, bool) {
-		return func(v local.Facts, _ *Monitor) (float64, bool) {
-			return f(v.Local), v.LocalKnown && v.Local.Role != ag.RoleNone
+	fromGroupState := func(f func(local.State) float64) func(local.Facts, *Monitor) (float64, bool) {
+		return func(facts local.Facts, _ *Monitor) (float64, bool) {
+			return f(facts.Local), facts.LocalKnown && facts.Local.Role != ag.RoleNone
 		}
 	}
 
@@ -64,19 +66,19 @@ func newViewCollector(m *Monitor) *viewCollector {
 		gauges: []gauge{
 			{
 				desc: desc("mssql_up", "1 if the last login and query succeeded."),
-				value: known(func(v local.Facts, m *Monitor) float64 {
-					return boolToFloat(v.Accepted && m.Clock.Now().Mono-v.CheckedAt() <= local.ReadyAge)
+				value: alwaysKnown(func(facts local.Facts, m *Monitor) float64 {
+					return boolToFloat(facts.Accepted && m.Clock.Now().Mono-facts.CheckedAt() <= local.ReadyAge)
 				}),
 			},
 			{
 				desc: desc("mssql_server_starts_total", "Starts of sqlservr in this container."),
-				value: known(func(_ local.Facts, m *Monitor) float64 {
+				value: alwaysKnown(func(_ local.Facts, m *Monitor) float64 {
 					return float64(m.Starts.Load())
 				}),
 			},
 			{
 				desc:  desc("mssql_databases", "Databases of the group on this server."),
-				value: ofDatabases(func(d local.Databases) float64 { return float64(d.Count) }),
+				value: fromFreshDatabases(func(d local.Databases) float64 { return float64(d.Count) }),
 			},
 			{
 				desc: desc("mssql_databases_unusable",
@@ -88,107 +90,99 @@ func newViewCollector(m *Monitor) *viewCollector {
 				desc: desc("mssql_databases_not_joined",
 					"Databases on this primary that are not in the group, without those in spec.ignoredDatabases: "+
 						"after a failover they are missing."),
-				value: func(v local.Facts, _ *Monitor) (float64, bool) {
-					if v.NotJoined == nil {
+				value: func(facts local.Facts, _ *Monitor) (float64, bool) {
+					if facts.NotJoined == nil {
 						return 0, false
 					}
 
-					return float64(*v.NotJoined), true
+					return float64(*facts.NotJoined), true
 				},
 			},
 			{
 				desc: desc("mssql_required_synchronized_secondaries",
 					"Secondaries that each commit waits for (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT)."),
-				value: group(func(s local.State) float64 { return float64(s.K) }),
+				value: fromGroupState(func(s local.State) float64 { return float64(s.K) }),
 			},
 			{
 				desc: desc("mssql_synchronized_secondaries",
 					"Synchronous secondaries that this primary reports as SYNCHRONIZED in every database."),
-				value: func(v local.Facts, m *Monitor) (float64, bool) {
-					n := 0
-					for _, name := range v.Local.Synchronized {
-						if !strings.EqualFold(name, m.Identity.Pod) {
-							n++
-						}
-					}
-
-					return float64(n), v.LocalKnown &&
-						v.Local.Role == ag.RolePrimary &&
-						v.Local.Fresh(m.Clock.Now().Mono)
-				},
+				value: countSynchronizedSecondaries,
 			},
 			{
 				desc:  desc("mssql_sequence_number", "Sequence number of the group's configuration on this server."),
-				value: group(func(s local.State) float64 { return float64(s.Sequence) }),
+				value: fromGroupState(func(s local.State) float64 { return float64(s.Sequence) }),
 			},
 			{
 				desc: desc("mssql_configuration_commit_pending_seconds",
 					"Age of a configuration change that is waiting for a quorum; 0 if there is none."),
-				value: group(func(s local.State) float64 { return s.Pending.Seconds() }),
+				value: fromGroupState(func(s local.State) float64 { return s.Pending.Seconds() }),
 			},
 			{
 				desc: desc("mssql_write_lease_remaining_seconds", "Remaining validity of the write lease."),
-				value: func(v local.Facts, m *Monitor) (float64, bool) {
-					left, known := m.leaseState().WriteLeaseLeft(v.Local.LeaseTicks)
-					return left.Seconds(), known && v.LocalKnown && v.Local.LeaseKnown
+				value: func(facts local.Facts, m *Monitor) (float64, bool) {
+					left, known := m.leaseState().WriteLeaseLeft(facts.Local.LeaseTicks)
+					return left.Seconds(), known && facts.LocalKnown && facts.Local.LeaseKnown
 				},
 			},
 			{
 				desc: desc("mssql_write_lease_missing",
 					"1 if the group was created without a write lease, so that a failover needs proof that the old "+
 						"primary stopped."),
-				value: known(func(v local.Facts, _ *Monitor) float64 { return boolToFloat(v.NoWriteLease) }),
+				value: alwaysKnown(func(facts local.Facts, _ *Monitor) float64 {
+					return boolToFloat(facts.NoWriteLease)
+				}),
 			},
 			{
 				desc: desc("mssql_lease_holder", "1 while this server holds the Lease."),
-				value: known(func(_ local.Facts, m *Monitor) float64 {
+				value: alwaysKnown(func(_ local.Facts, m *Monitor) float64 {
 					return boolToFloat(m.leaseState().GrantedEpoch > 0)
 				}),
 			},
 			{
 				desc: desc("mssql_lease_epoch", "Highest number of a Lease grant that this instance manager has seen."),
-				value: known(func(_ local.Facts, m *Monitor) float64 {
+				value: alwaysKnown(func(_ local.Facts, m *Monitor) float64 {
 					return float64(m.leaseState().Persisted.Epoch)
 				}),
 			},
 			{
 				desc: desc("mssql_lease_proof_age_seconds", "Time since the holder of the Lease last confirmed it."),
 				value: func(_ local.Facts, m *Monitor) (float64, bool) {
-					p := m.leaseState().Proof
-					return (m.Clock.Now().Mono - p.Sent).Seconds(), p.Valid
+					proof := m.leaseState().Proof
+					return (m.Clock.Now().Mono - proof.Sent).Seconds(), proof.Valid
 				},
 			},
 			{
 				desc: desc("mssql_api_server_silence_seconds", "Time since the API server last responded."),
-				value: func(v local.Facts, m *Monitor) (float64, bool) {
-					return (m.Clock.Now().Mono - v.APIOK).Seconds(), v.APIKnown
+				value: func(facts local.Facts, m *Monitor) (float64, bool) {
+					return (m.Clock.Now().Mono - facts.APIOK).Seconds(), facts.APIKnown
 				},
 			},
 			{
 				desc: desc("mssql_diagnostics_failures", "Consecutive failed health checks (sp_server_diagnostics)."),
-				value: func(v local.Facts, _ *Monitor) (float64, bool) {
-					return float64(v.Diagnostics.Failures), v.DiagnosticsKnown
+				value: func(facts local.Facts, _ *Monitor) (float64, bool) {
+					return float64(facts.Diagnostics.Failures), facts.DiagnosticsKnown
 				},
 			},
 		},
 	}
 }
 
-// countUnusableDatabases counts such databases of the group, and the others that the survey has found.
-func countUnusableDatabases(v local.Facts, m *Monitor) (float64, bool) {
-	var all []string
-	fresh := v.LocalKnown && v.Local.Fresh(m.Clock.Now().Mono)
-	if fresh {
-		all = v.Local.Unusable()
+// countUnusableDatabases counts the unusable databases of the group, and the failed databases that the reading of all
+// database states has found. It returns false if neither reading is available.
+func countUnusableDatabases(facts local.Facts, m *Monitor) (float64, bool) {
+	var unusable []string
+	isFresh := facts.LocalKnown && facts.Local.Fresh(m.Clock.Now().Mono)
+	if isFresh {
+		unusable = facts.Local.Unusable()
 	}
 
-	for _, d := range v.NotOnline {
-		if text := d.Name + ": " + string(d.State); d.Failed() && !slices.Contains(all, text) {
-			all = append(all, text)
+	for _, db := range facts.NotOnline {
+		if text := db.Name + ": " + string(db.State); db.Failed() && !slices.Contains(unusable, text) {
+			unusable = append(unusable, text)
 		}
 	}
 
-	return float64(len(all)), fresh || v.StatesRead
+	return float64(len(unusable)), isFresh || facts.StatesRead
 }
 
 // Describe implements prometheus.Collector.
@@ -207,51 +201,53 @@ func (c *viewCollector) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
-	v := c.monitor.View.Snapshot()
-	emit := func(d *prometheus.Desc, x float64, labels ...string) {
-		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, x, labels...)
+	facts := c.monitor.View.Snapshot()
+	emit := func(desc *prometheus.Desc, value float64, labels ...string) {
+		ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
 	}
-	for _, g := range c.gauges {
-		if x, ok := g.value(v, c.monitor); ok {
-			emit(g.desc, x)
+	for _, gauge := range c.gauges {
+		if value, ok := gauge.value(facts, c.monitor); ok {
+			emit(gauge.desc, value)
 		}
 	}
 
-	for _, p := range []local.Phase{
+	for _, phase := range []local.Phase{
 		local.PhasePreparing, local.PhaseStarting, local.PhaseRunning, local.PhaseHandover, local.PhaseStopping,
 		local.PhaseStopped, local.PhaseFenced,
 	} {
-		emit(c.phase, boolToFloat(v.Phase == p), string(p))
+		emit(c.phase, boolToFloat(facts.Phase == phase), string(phase))
 	}
 
 	role := ag.RoleUnknown
-	if v.LocalKnown {
-		role = v.Local.Role
+	if facts.LocalKnown {
+		role = facts.Local.Role
 	}
 
-	for _, r := range []ag.Role{ag.RoleUnknown, ag.RolePrimary, ag.RoleSecondary, ag.RoleResolving, ag.RoleNone} {
-		name := strings.ToLower(string(r))
-		if r == ag.RoleUnknown {
+	for _, candidate := range []ag.Role{
+		ag.RoleUnknown, ag.RolePrimary, ag.RoleSecondary, ag.RoleResolving, ag.RoleNone,
+	} {
+		name := strings.ToLower(string(candidate))
+		if candidate == ag.RoleUnknown {
 			name = "unknown"
 		}
 
-		emit(c.role, boolToFloat(role == r), name)
+		emit(c.role, boolToFloat(role == candidate), name)
 	}
 
-	if v.DiagnosticsKnown && v.Diagnostics.Error == "" {
-		emit(c.diagnostics, float64(v.Diagnostics.System), "system")
-		emit(c.diagnostics, float64(v.Diagnostics.Resource), "resource")
-		emit(c.diagnostics, float64(v.Diagnostics.QueryProcessing), "query_processing")
+	if facts.DiagnosticsKnown && facts.Diagnostics.Error == "" {
+		emit(c.diagnostics, float64(facts.Diagnostics.System), "system")
+		emit(c.diagnostics, float64(facts.Diagnostics.Resource), "resource")
+		emit(c.diagnostics, float64(facts.Diagnostics.QueryProcessing), "query_processing")
 	}
 
 	now := c.monitor.Clock.Now()
-	if o := c.monitor.serverObjects.Status(now, ""); o != nil && c.monitor.serverObjects.Compared() {
-		emit(c.synced, float64(now.Wall.Add(-o.SyncedAgo).Unix()))
-		emit(c.differences, float64(o.Count), "login")
-		emit(c.differences, float64(o.JobCount), "job")
+	if objects := c.monitor.serverObjects.Status(now, ""); objects != nil && c.monitor.serverObjects.Compared() {
+		emit(c.synced, float64(now.Wall.Add(-objects.SyncedAgo).Unix()))
+		emit(c.differences, float64(objects.Count), "login")
+		emit(c.differences, float64(objects.JobCount), "job")
 	}
 
-	c.copies.emitAll(v, now.Mono, emit)
+	c.copies.emitAll(facts, now.Mono, emit)
 }
 
 func boolToFloat(b bool) float64 {
@@ -262,25 +258,26 @@ func boolToFloat(b bool) float64 {
 	return 0
 }
 
-// copyMetrics exports the last reading of the database copies and the mirroring endpoint.
+// copyMetrics exports the last reading of the database copies and the mirroring endpoint. A copy is one database on one
+// replica.
 type copyMetrics struct {
 	synchronized, suspended, send, redo, lag, cert, endpoint *prometheus.Desc
 }
 
 func newCopyMetrics() copyMetrics {
-	of := func(name, help string) *prometheus.Desc {
+	newCopyDesc := func(name, help string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, []string{"database", "target"}, nil)
 	}
 
 	return copyMetrics{
-		synchronized: of("mssql_database_synchronized",
+		synchronized: newCopyDesc("mssql_database_synchronized",
 			"1 if this server reports the database on the target replica as SYNCHRONIZED."),
-		suspended: of("mssql_database_suspended", "1 if data movement to the target replica is suspended."),
-		send: of("mssql_database_send_queue_bytes",
+		suspended: newCopyDesc("mssql_database_suspended", "1 if data movement to the target replica is suspended."),
+		send: newCopyDesc("mssql_database_send_queue_bytes",
 			"Transaction log that has not been sent to the target replica yet."),
-		redo: of("mssql_database_redo_queue_bytes",
+		redo: newCopyDesc("mssql_database_redo_queue_bytes",
 			"Transaction log on the target replica that has not been redone yet."),
-		lag: of("mssql_database_lag_seconds",
+		lag: newCopyDesc("mssql_database_lag_seconds",
 			"How far the database on the target replica is behind the primary."),
 		cert: prometheus.NewDesc("mssql_endpoint_certificate_expiry_timestamp_seconds",
 			"When the certificate of the mirroring endpoint expires, as a Unix time.", nil, nil),
@@ -294,32 +291,51 @@ func (c copyMetrics) describeAll(ch chan<- *prometheus.Desc) {
 	}
 }
 
-func (c copyMetrics) emitAll(v local.Facts, now time.Duration, emit func(*prometheus.Desc, float64, ...string)) {
-	if !v.Copies.Known || now-v.Copies.At > CopiesAge {
+// emitAll emits the metrics of the last reading, unless it is older than CopiesAge. It leaves out unknown values.
+func (c copyMetrics) emitAll(facts local.Facts, now time.Duration, emit func(*prometheus.Desc, float64, ...string)) {
+	reading := facts.Copies
+	if !reading.Known || now-reading.At > CopiesAge {
 		return
 	}
 
-	number := func(d *prometheus.Desc, value *int64, database, target string) {
-		if value != nil {
-			emit(d, float64(*value), database, target)
-		}
-	}
-	for _, d := range v.Copies.Copies {
-		if d.Sync != ag.SyncUnknown {
-			emit(c.synchronized, boolToFloat(d.Sync == ag.SyncSynchronized), d.Database, d.Replica)
-			emit(c.suspended, boolToFloat(d.Suspended), d.Database, d.Replica)
+	for _, dbCopy := range reading.Copies {
+		emitIfKnown := func(desc *prometheus.Desc, value *int64) {
+			if value != nil {
+				emit(desc, float64(*value), dbCopy.Database, dbCopy.Replica)
+			}
 		}
 
-		number(c.send, d.SendQueue, d.Database, d.Replica)
-		number(c.redo, d.RedoQueue, d.Database, d.Replica)
-		number(c.lag, d.LagSeconds, d.Database, d.Replica)
+		if dbCopy.Sync != ag.SyncUnknown {
+			emit(c.synchronized, boolToFloat(dbCopy.Sync == ag.SyncSynchronized), dbCopy.Database, dbCopy.Replica)
+			emit(c.suspended, boolToFloat(dbCopy.Suspended), dbCopy.Database, dbCopy.Replica)
+		}
+
+		emitIfKnown(c.send, dbCopy.SendQueue)
+		emitIfKnown(c.redo, dbCopy.RedoQueue)
+		emitIfKnown(c.lag, dbCopy.LagSeconds)
 	}
 
-	if v.Copies.Endpoint {
-		emit(c.endpoint, boolToFloat(v.Copies.EndpointUp))
+	if reading.Endpoint {
+		emit(c.endpoint, boolToFloat(reading.EndpointUp))
 
-		if !v.Copies.CertExpiry.IsZero() {
-			emit(c.cert, float64(v.Copies.CertExpiry.Unix()))
+		if !reading.CertExpiry.IsZero() {
+			emit(c.cert, float64(reading.CertExpiry.Unix()))
 		}
 	}
+}
+
+// countSynchronizedSecondaries counts the other replicas that the primary reports as synchronized. It returns false
+// unless a fresh reading shows this server as the primary.
+func countSynchronizedSecondaries(facts local.Facts, m *Monitor) (float64, bool) {
+	count := 0
+
+	for _, name := range facts.Local.Synchronized {
+		if !strings.EqualFold(name, m.Identity.Pod) {
+			count++
+		}
+	}
+
+	isPrimary := facts.LocalKnown && facts.Local.Role == ag.RolePrimary
+
+	return float64(count), isPrimary && facts.Local.Fresh(m.Clock.Now().Mono)
 }

@@ -37,7 +37,7 @@ type Monitor struct {
 	RestorePlans http.HandlerFunc
 	ImportPlans  http.Handler
 	Volumes      func() []ag.VolumeUse
-	// Uploading, Rebuilds and Closing are set like them.
+	// Uploading, Rebuilds and Closing are also set before Serve, if at all.
 	Uploading func() bool
 	Rebuilds  func() []ag.Rebuild
 	Closing   func() *backup.Closing
@@ -45,7 +45,7 @@ type Monitor struct {
 	Registry *prometheus.Registry
 	// copiesRequests requests a reading now. The loop closes the channel that it receives when the reading is done.
 	copiesRequests chan chan struct{}
-	// progressTracker belongs to QueueLoop.
+	// progressTracker is used only by QueueLoop.
 	progressTracker progressTracker
 	directoryCheck  directoryCheck
 	resolver        srvResolver

@@ -22,44 +22,55 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// checkStartup answers /startup, and checks only that sqlservr runs or the replica is fenced. A first start or an
+// checkStartup serves /startup, and checks only that sqlservr runs or the replica is fenced. A first start or an
 // upgrade can take many minutes, and the kubelet must not interrupt it.
-func checkStartup(v local.Facts) error {
-	if v.Phase == local.PhaseFenced || v.Alive {
+func checkStartup(facts local.Facts) error {
+	if facts.Phase == local.PhaseFenced || facts.Alive {
 		return nil
 	}
 
-	return fmt.Errorf("the server is %s", v.Phase)
+	return fmt.Errorf("the server is %s", facts.Phase)
 }
 
-// checkLiveness answers /live, and fails only if the server has exited unexpectedly. Restarting the container does not
+// checkLiveness serves /live, and fails only if the server has exited unexpectedly. Restarting the container does not
 // help with replication, storage or logins.
-func checkLiveness(v local.Facts) error {
-	if v.Phase == local.PhaseStopped && !v.Alive {
+func checkLiveness(facts local.Facts) error {
+	if facts.Phase == local.PhaseStopped && !facts.Alive {
 		return errors.New("SQL Server is not running")
 	}
 
 	return nil
 }
 
-// Ready answers /ready: it returns an error if clients must not be routed here. A secondary is ready too, because the
+// Ready serves /ready. It returns an error if clients must not be routed here. A secondary is ready too, because the
 // Services select by label.
-func Ready(v local.Facts, now time.Duration) error {
+func Ready(facts local.Facts, now time.Duration) error {
 	switch {
-	case v.Phase == local.PhaseFenced:
+	case facts.Phase == local.PhaseFenced:
 		return errors.New("this replica is fenced")
-	case v.Phase != local.PhaseRunning && v.Phase != local.PhaseHandover:
-		return fmt.Errorf("the server is %s", v.Phase)
-	case !v.Accepted:
-		return errors.New(cmp.Or(v.LoginProblem, "no login has succeeded yet"))
-	case now-max(v.CheckedAt(), v.ShutOutAt) > local.ReadyAge:
-		return fmt.Errorf("no login has succeeded for %s: %s", humanize.Age(now-v.AcceptedAt), v.LoginProblem)
-	case !v.LocalKnown || v.Local.Role != ag.RolePrimary || !v.Local.Fresh(now):
+	case facts.Phase != local.PhaseRunning && facts.Phase != local.PhaseHandover:
+		return fmt.Errorf("the server is %s", facts.Phase)
+	case !facts.Accepted:
+		return errors.New(cmp.Or(facts.LoginProblem, "no login has succeeded yet"))
+	case now-max(facts.CheckedAt(), facts.ShutOutAt) > local.ReadyAge:
+		return fmt.Errorf("no login has succeeded for %s: %s", humanize.Age(now-facts.AcceptedAt), facts.LoginProblem)
+	}
+
+	isPrimary := facts.LocalKnown && facts.Local.Role == ag.RolePrimary && facts.Local.Fresh(now)
+	if !isPrimary {
 		return nil
-	case len(v.Local.Unusable()) < v.Local.Count:
-		return nil // clients of the other databases need the pod
-	case len(v.Local.Sick) > 0, len(v.Local.Starting) > 0 && !(v.PrimaryKnown && now-v.PrimaryAt < startTimeout):
-		return fmt.Errorf("databases of this primary cannot be used: %s", strings.Join(v.Local.Unusable(), ", "))
+	}
+
+	// While any database is usable, its clients need the pod.
+	if len(facts.Local.Unusable()) < facts.Local.Count {
+		return nil
+	}
+
+	isNewPrimary := facts.PrimaryKnown && now-facts.PrimaryAt < startTimeout
+	isStuckStarting := len(facts.Local.Starting) > 0 && !isNewPrimary
+
+	if len(facts.Local.Sick) > 0 || isStuckStarting {
+		return fmt.Errorf("databases of this primary cannot be used: %s", strings.Join(facts.Local.Unusable(), ", "))
 	}
 
 	return nil
@@ -71,11 +82,11 @@ const startTimeout = 2 * time.Minute
 // Serve serves the probes, the metrics and the status report on l over plain HTTP until ctx ends.
 func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 	mux := http.NewServeMux()
-	probe := func(state func() error) http.HandlerFunc {
+	probe := func(check func() error) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 
-			if err := state(); err != nil {
+			if err := check(); err != nil {
 				w.WriteHeader(http.StatusServiceUnavailable)
 				_, _ = fmt.Fprintln(w, err)
 
@@ -103,7 +114,7 @@ func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 		mux.Handle("GET "+upload.PathPlan, m.ImportPlans)
 	}
 
-	// a compressor takes a MiB
+	// Compression is off because a compressor takes a MiB of memory.
 	mux.Handle("GET /metrics", promhttp.HandlerFor(m.Registry, promhttp.HandlerOpts{DisableCompression: true}))
 	srv := &http.Server{
 		Handler:           mux,

@@ -13,67 +13,101 @@ import (
 
 const unknownShare = -1
 
-// position is one reading of a copy that cannot be used yet.
+// position is one reading of how far a database copy that cannot be used yet has come in its recovery,
+// rollback or revert.
 type position struct {
 	database string
 	// kind is empty if the server names no work. A rollback may show in nothing but a falling undoLSN.
 	kind ag.WorkKind
-	// done is between 0 and 1, or unknownShare.
+	// done is the share of the work that is done, between 0 and 1, or unknownShare.
 	done      float64
 	undoLSN   string
 	redoQueue *int64
 }
 
-func (p position) isAheadOf(o position) bool {
-	return p.done > o.done || (p.undoLSN != "" && ag.CompareLSN(p.undoLSN, o.undoLSN) < 0) ||
-		(p.redoQueue != nil && o.redoQueue != nil && *p.redoQueue < *o.redoQueue)
+// isAheadOf reports whether any measure shows progress since an earlier reading.
+func (p position) isAheadOf(earlier position) bool {
+	hasUndoneMore := p.undoLSN != "" && ag.CompareLSN(p.undoLSN, earlier.undoLSN) < 0
+	hasRedoneMore := p.redoQueue != nil && earlier.redoQueue != nil && *p.redoQueue < *earlier.redoQueue
+
+	return p.done > earlier.done || hasUndoneMore || hasRedoneMore
 }
 
-// workHistory is the first and the last reading of one piece of work. It counts as advancing before until.
+// workHistory holds the first and the last reading of one phase of work on a database.
 type workHistory struct {
-	first, last           position
-	began, advancingUntil time.Duration
+	first, last position
+	// began is the time of the first reading.
+	began time.Duration
+	// advancingUntil is the time until which the work counts as advancing. It is zero until progress has been seen.
+	advancingUntil time.Duration
+}
+
+// isNewPhase reports whether a reading cannot be compared with the history: the kind of work has changed, its share has
+// started again from 0, or it has a share for the first time.
+func (h workHistory) isNewPhase(reading position) bool {
+	hasFirstShare := reading.done >= 0 && h.first.done < 0
+
+	return reading.kind != h.last.kind || reading.done < h.last.done || hasFirstShare
+}
+
+// describeWork returns the work of the last reading. If the work advances, it estimates the remaining time from the
+// progress since the first reading.
+func (h workHistory) describeWork(now time.Duration) ag.Work {
+	first := h.first
+	last := h.last
+	work := ag.Work{
+		Database:  last.database,
+		Kind:      cmp.Or(last.kind, ag.WorkRollingBack),
+		Advancing: now < h.advancingUntil,
+	}
+
+	// Progress is measured as a share if the server reports one, and otherwise in bytes of the redo queue.
+	gained := last.done - first.done
+	left := 1 - last.done
+
+	if last.done >= 0 {
+		work.Percent = ptr.To(int(100 * last.done))
+	} else if last.redoQueue != nil && first.redoQueue != nil {
+		gained = float64(*first.redoQueue - *last.redoQueue)
+		left = float64(*last.redoQueue)
+	}
+
+	if work.Advancing && gained > 0 && left > 0 {
+		work.LeftSeconds = ptr.To(max(1, int64(left/gained*(now-h.began).Seconds())))
+	}
+
+	return work
 }
 
 // progressTracker derives the speed of work from consecutive readings, by database.
 type progressTracker map[string]workHistory
 
-func (all *progressTracker) recordReadings(readings []position, now time.Duration) (out []ag.Work) {
-	before := *all
-	*all = progressTracker{}
-	for _, p := range readings {
-		c, seen := before[p.database]
+// recordReadings adds the newest readings, forgets the databases that have none, and returns the work in progress.
+func (t *progressTracker) recordReadings(readings []position, now time.Duration) []ag.Work {
+	previous := *t
+	*t = progressTracker{}
+
+	var inProgress []ag.Work
+
+	for _, reading := range readings {
+		history, seen := previous[reading.database]
+
 		switch {
-		case !seen || p.kind != c.last.kind || p.done < c.last.done || (p.done >= 0 && c.first.done < 0):
-			// the next phase counts from 0 again
-			c = workHistory{first: p, began: now, advancingUntil: c.advancingUntil}
-		case p.isAheadOf(c.last):
-			c.advancingUntil = now + ag.WorkGracePeriod
+		case !seen || history.isNewPhase(reading):
+			history = workHistory{first: reading, began: now, advancingUntil: history.advancingUntil}
+		case reading.isAheadOf(history.last):
+			history.advancingUntil = now + ag.WorkGracePeriod
 		}
 
-		c.last = p
-		(*all)[p.database] = c
-		if p.kind == "" && (c.advancingUntil == 0 || p.undoLSN == "") {
-			continue
+		history.last = reading
+		(*t)[reading.database] = history
+
+		// If the server names no work, only an undo LSN that has been seen to fall shows a rollback.
+		showsRollback := history.advancingUntil != 0 && reading.undoLSN != ""
+		if reading.kind != "" || showsRollback {
+			inProgress = append(inProgress, history.describeWork(now))
 		}
-
-		w := ag.Work{Database: p.database, Kind: cmp.Or(p.kind, ag.WorkRollingBack), Advancing: now < c.advancingUntil}
-
-		gained := p.done - c.first.done
-		left := 1 - p.done
-		if p.done >= 0 {
-			w.Percent = ptr.To(int(100 * p.done))
-		} else if p.redoQueue != nil && c.first.redoQueue != nil {
-			gained = float64(*c.first.redoQueue - *p.redoQueue)
-			left = float64(*p.redoQueue)
-		}
-
-		if w.Advancing && gained > 0 && left > 0 {
-			w.LeftSeconds = ptr.To(max(1, int64(left/gained*(now-c.began).Seconds())))
-		}
-
-		out = append(out, w)
 	}
 
-	return out
+	return inProgress
 }

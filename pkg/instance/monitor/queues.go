@@ -26,76 +26,79 @@ const (
 
 // CopiesFresh is the age up to which a status request uses the last reading, which limits the load that
 // requests can cause.
-// After that it waits up to reportWait for a new one, which must leave time to answer: the plugin gives up after 2 s.
+// After that it waits up to reportWait for a new one, which must leave time to respond within
+// the plugin's timeout of 2 s.
 const (
 	CopiesFresh = 2 * time.Second
 	reportWait  = time.Second
 )
 
-// QueueLoop polls the queue sizes and the backlog on its own session, until ctx ends.
+// QueueLoop reads the send and redo queues and the backlog on its own session, until ctx ends. It does so at intervals,
+// and when a status request asks for it.
 func (m *Monitor) QueueLoop(ctx context.Context) {
-	s := m.NewSession()
-	defer s.Close()
+	session := m.NewSession()
+	defer session.Close()
 	ticker := time.NewTicker(CopiesInterval)
 	defer ticker.Stop()
 
-	limit := copiesTimeout
+	timeout := copiesTimeout
 	for {
-		var asked chan struct{}
+		var done chan struct{}
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-		case asked = <-m.copiesRequests:
+		case done = <-m.copiesRequests:
 		}
 
-		limit = m.refreshCopies(ctx, s, limit)
+		timeout = m.refreshCopies(ctx, session, timeout)
 
-		if asked != nil {
-			close(asked)
+		if done != nil {
+			close(done)
 		}
 	}
 }
 
 // refreshCopies reads the state of the database copies into the view, unless the last reading is younger than
 // CopiesFresh. It returns the timeout for the next reading.
-func (m *Monitor) refreshCopies(ctx context.Context, s *local.Session, limit time.Duration) time.Duration {
-	v := m.View.Snapshot()
-	if !v.Accepted || !v.Serving() {
-		s.Close()
-		return limit
+func (m *Monitor) refreshCopies(ctx context.Context, session *local.Session, timeout time.Duration) time.Duration {
+	view := m.View.Snapshot()
+	if !view.Accepted || !view.Serving() {
+		session.Close()
+		return timeout
 	}
 
 	began := m.Clock.Now().Mono
-	if v.Copies.Known && began-v.Copies.At < CopiesFresh {
-		return limit
+	if view.Copies.Known && began-view.Copies.At < CopiesFresh {
+		return timeout
 	}
 
-	seen, err := m.readCopies(ctx, s, limit)
+	reading, err := m.readCopies(ctx, session, timeout)
 	if ctx.Err() != nil {
-		return limit
+		return timeout
 	}
 
 	m.LogOnce("metrics of databases", err)
 
 	if err != nil {
-		s.Close()
-		m.View.Update(func(v *local.View) { v.CopiesProblem = err.Error() })
+		session.Close()
+		m.View.Update(func(view *local.View) { view.CopiesProblem = err.Error() })
 
-		if m.Clock.Now().Mono-began >= limit {
-			limit = min(4*limit, local.LongestReading)
+		// A reading that has timed out gets more time in the next attempt.
+		if m.Clock.Now().Mono-began >= timeout {
+			timeout = min(4*timeout, local.LongestReading)
 		}
 
-		return limit
+		return timeout
 	}
 
-	m.View.Update(func(v *local.View) {
-		v.Copies = seen
-		v.CopiesProblem = ""
+	m.View.Update(func(view *local.View) {
+		view.Copies = reading
+		view.CopiesProblem = ""
 	})
-	m.refreshBacklog(ctx, s, seen.Copies, v.Local.Role == ag.RolePrimary)
+	m.refreshBacklog(ctx, session, reading.Copies, view.Local.Role == ag.RolePrimary)
 
-	return limit
+	return timeout
 }
 
 // requestCopiesReading requests a reading from QueueLoop and waits up to reportWait for it. After a timeout,
@@ -117,16 +120,17 @@ func (m *Monitor) requestCopiesReading(ctx context.Context) {
 	}
 }
 
-func (m *Monitor) readCopies(ctx context.Context, s *local.Session, limit time.Duration) (local.Copies, error) {
-	ctx, cancel := context.WithTimeout(ctx, limit)
+// readCopies reads the state of each database on each replica, the mirroring endpoint, and the seedings.
+func (m *Monitor) readCopies(ctx context.Context, session *local.Session, timeout time.Duration) (local.Copies, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	c, err := s.Open(ctx)
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return local.Copies{}, err
 	}
 
-	results, err := c.Query(ctx, tsql.ManagerCopies(m.Config.Group))
+	results, err := conn.Query(ctx, tsql.ManagerCopies(m.Config.Group))
 	if err != nil {
 		return local.Copies{}, err
 	}
@@ -136,24 +140,25 @@ func (m *Monitor) readCopies(ctx context.Context, s *local.Session, limit time.D
 			len(results), tsql.ManagerCopiesSets)
 	}
 
-	seen := local.Copies{Known: true, At: m.Clock.Now().Mono}
+	reading := local.Copies{Known: true, At: m.Clock.Now().Mono}
 	for _, row := range results[0].All() {
-		seen.Copies = append(seen.Copies, newCopy(row))
+		reading.Copies = append(reading.Copies, newCopy(row))
 	}
 
 	for _, row := range results[1].All() {
-		seen.Endpoint, seen.EndpointUp = true, mssql.Word(row, "state", ag.EndpointStates) == ag.EndpointStarted
-		seen.CertExpiry = row.Time("expiry_date")
+		reading.Endpoint = true
+		reading.EndpointUp = mssql.Word(row, "state", ag.EndpointStates) == ag.EndpointStarted
+		reading.CertExpiry = row.Time("expiry_date")
 	}
 
-	seen.Seeding = newSeedings(results[2], results[3])
+	reading.Seeding = newSeedings(results[2], results[3])
 
-	return seen, nil
+	return reading, nil
 }
 
 func newCopy(row mssql.Row) managerapi.Copy {
 	const kilobyte = 1024
-	c := managerapi.Copy{
+	dbCopy := managerapi.Copy{
 		Replica:       strings.ToLower(row.Text("replica_server_name")),
 		Database:      row.Text("database_name"),
 		State:         string(mssql.Word(row, "database_state", ag.DatabaseStates)),
@@ -167,13 +172,14 @@ func newCopy(row mssql.Row) managerapi.Copy {
 		LogReuse:      row.Text("log_reuse"),
 	}
 	// SQL Server reports a lag of 0 for a suspended copy, however far behind it is.
-	if c.Suspended || (c.Sync != ag.SyncSynchronized && c.Sync != ag.SyncSynchronizing) {
-		c.LagSeconds = nil
+	if dbCopy.Suspended || (dbCopy.Sync != ag.SyncSynchronized && dbCopy.Sync != ag.SyncSynchronizing) {
+		dbCopy.LagSeconds = nil
 	}
 
-	return c
+	return dbCopy
 }
 
+// nullableInt returns the value of a column multiplied by unit, or nil if it is NULL.
 func nullableInt(row mssql.Row, column string, unit int64) *int64 {
 	if row.Null(column) {
 		return nil
@@ -196,12 +202,12 @@ func nullableTime(row mssql.Row, column string) *time.Time {
 // newSeedings returns the latest seeding of each database and replica, with the progress of its running stream. The
 // rows of history must be sorted newest first.
 func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
-	var out []managerapi.Seeding
+	var seedings []managerapi.Seeding
 
-	var urls []string
-	known := map[string]bool{}
+	seen := map[string]bool{}
+
 	for _, row := range history.All() {
-		s := managerapi.Seeding{
+		seeding := managerapi.Seeding{
 			Replica:     strings.ToLower(row.Text("replica_server_name")),
 			Database:    row.Text("database_name"),
 			Source:      row.Bool("is_source"),
@@ -211,39 +217,41 @@ func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 			StartedAt:   nullableTime(row, "start_time"),
 			CompletedAt: nullableTime(row, "completion_time"),
 		}
-		key := s.Replica + "/" + s.Database
-		if s.Replica == "" || s.Database == "" || known[key] {
+
+		key := seeding.Replica + "/" + seeding.Database
+		if seeding.Replica == "" || seeding.Database == "" || seen[key] {
 			continue
 		}
 
-		known[key] = true
-		out, urls = append(out, s), append(urls, row.Text("endpoint_url"))
+		seen[key] = true
+
+		if seeding.CompletedAt == nil {
+			addStreamProgress(&seeding, row.Text("endpoint_url"), streams)
+		}
+
+		seedings = append(seedings, seeding)
 	}
 
-	for i := range out {
-		s := &out[i]
-		if s.CompletedAt != nil {
+	return seedings
+}
+
+// addStreamProgress copies the progress of a running seeding from the stream that belongs to its database and replica.
+func addStreamProgress(seeding *managerapi.Seeding, endpointURL string, streams mssql.Result) {
+	for _, row := range streams.All() {
+		isSameDatabase := strings.EqualFold(row.Text("local_database_name"), seeding.Database)
+		if !isSameDatabase || !isReplicaMachine(row.Text("remote_machine_name"), seeding.Replica, endpointURL) {
 			continue
 		}
 
-		for _, row := range streams.All() {
-			if !strings.EqualFold(row.Text("local_database_name"), s.Database) ||
-				!isReplicaMachine(row.Text("remote_machine_name"), s.Replica, urls[i]) {
-				continue
-			}
+		seeding.TransferredBytes = nullableInt(row, "transferred_size_bytes", 1)
+		seeding.SizeBytes = nullableInt(row, "database_size_bytes", 1)
+		seeding.BytesPerSecond = nullableInt(row, "transfer_rate_bytes_per_second", 1)
+		seeding.EstimatedAt = nullableTime(row, "estimate_time_complete_utc")
 
-			s.TransferredBytes = nullableInt(row, "transferred_size_bytes", 1)
-			s.SizeBytes = nullableInt(row, "database_size_bytes", 1)
-
-			s.BytesPerSecond = nullableInt(row, "transfer_rate_bytes_per_second", 1)
-			s.EstimatedAt = nullableTime(row, "estimate_time_complete_utc")
-			if text := row.Text("failure_message"); text != "" {
-				s.Failure = text
-			}
+		if message := row.Text("failure_message"); message != "" {
+			seeding.Failure = message
 		}
 	}
-
-	return out
 }
 
 // isReplicaMachine reports whether machine, the remote end of a seeding stream, is the replica. The value is either an

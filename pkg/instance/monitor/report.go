@@ -27,100 +27,115 @@ func (m *Monitor) ServeReport(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(m.buildReport()) // this fails only if the connection is closed
 }
 
-// buildReport builds the status report from the view. It omits a reading older than CopiesAge, because stale
-// values look like a constant lag.
+// buildReport builds the status report from the view.
 func (m *Monitor) buildReport() managerapi.Report {
 	now := m.Clock.Now().Mono
-	v := m.View.Snapshot()
-	a := m.leaseState()
+	facts := m.View.Snapshot()
+	leaseState := m.leaseState()
 
-	out := managerapi.Report{
+	report := managerapi.Report{
 		Replica:  m.Identity.Pod,
 		Version:  version.Get().Version,
 		Level:    ag.ManagerLevel,
-		Server:   string(v.Phase),
-		Problem:  v.LoginProblem,
-		Epoch:    a.Persisted.Epoch,
-		Holder:   a.GrantedEpoch > 0,
+		Server:   string(facts.Phase),
+		Problem:  facts.LoginProblem,
+		Epoch:    leaseState.Persisted.Epoch,
+		Holder:   leaseState.GrantedEpoch > 0,
 		Unusable: []string{},
 		Copies:   []managerapi.Copy{},
 		Seeding:  []managerapi.Seeding{},
-	}
-	out.Product, out.Backlog = v.Product, Backlog(&v, now)
-	if v.Accepted && now-v.CheckedAt() <= local.ReadyAge {
-		out.Problem = ""
+		Product:  facts.Product,
+		Backlog:  Backlog(&facts, now),
 	}
 
-	if d := directory.Mounted(m.Options.DirectoryDir); d != nil {
-		out.KeyVersion = d.KeyVersion
-		out.HasKeytab = true
+	hasRecentLogin := facts.Accepted && now-facts.CheckedAt() <= local.ReadyAge
+	if hasRecentLogin {
+		report.Problem = ""
 	}
 
+	if domain := directory.Mounted(m.Options.DirectoryDir); domain != nil {
+		report.KeyVersion = domain.KeyVersion
+		report.HasKeytab = true
+	}
+
+	m.addOptionalParts(&report)
+
+	if facts.APIKnown {
+		report.APISilenceSeconds = inSeconds(now - facts.APIOK)
+	}
+
+	if facts.LocalKnown {
+		report.Role = facts.Local.Role
+		report.Sequence = facts.Local.Sequence
+		report.Follows = facts.Local.Primary
+		report.CommitPendingSeconds = facts.Local.Pending.Seconds()
+
+		if facts.Local.Fresh(now) {
+			report.Unusable = append(report.Unusable, facts.Local.Unusable()...)
+		}
+
+		if facts.Local.Role != ag.RoleNone {
+			requiredSecondaries := facts.Local.K
+			report.RequiredToCommit = &requiredSecondaries
+		}
+
+		if left, known := leaseState.WriteLeaseLeft(facts.Local.LeaseTicks); known && facts.Local.LeaseKnown {
+			report.LeaseRemainingSeconds = inSeconds(left)
+		}
+	}
+
+	if m.Config.Group != "" {
+		addCopies(&report, &facts, now)
+	}
+
+	return report
+}
+
+// addOptionalParts adds to a report what the other parts of the instance manager supply, as far as they are set.
+func (m *Monitor) addOptionalParts(report *managerapi.Report) {
 	if m.Backups != nil {
-		out.Backups = m.Backups.Summary()
+		report.Backups = m.Backups.Summary()
 	}
 
-	out.Uploading = m.Uploading != nil && m.Uploading()
+	report.Uploading = m.Uploading != nil && m.Uploading()
+
 	if m.Rebuilds != nil {
-		out.Rebuilds = m.Rebuilds()
+		report.Rebuilds = m.Rebuilds()
 	}
 
 	if m.Closing != nil {
-		out.Closing = m.Closing()
+		report.Closing = m.Closing()
 	}
 
 	if m.Volumes != nil {
-		out.Volumes = m.Volumes()
+		report.Volumes = m.Volumes()
+	}
+}
+
+// addCopies adds the last reading of the database copies and the mirroring endpoint to a report. It omits a reading
+// older than CopiesAge, because stale values look like a constant lag.
+func addCopies(report *managerapi.Report, facts *local.Facts, now time.Duration) {
+	reading := facts.Copies
+	if !reading.Known || now-reading.At > CopiesAge {
+		report.MeasureProblem = cmp.Or(facts.CopiesProblem, report.Problem, "the server was not checked yet")
+		return
 	}
 
-	if v.APIKnown {
-		out.APISilenceSeconds = inSeconds(now - v.APIOK)
-	}
+	report.MeasuredAgoSeconds = inSeconds(now - reading.At)
+	report.MeasureProblem = facts.CopiesProblem
+	report.Copies = append(report.Copies, reading.Copies...)
+	report.Seeding = append(report.Seeding, reading.Seeding...)
 
-	if v.LocalKnown {
-		out.Role = v.Local.Role
-		out.Sequence = v.Local.Sequence
-
-		out.Follows = v.Local.Primary
-		out.CommitPendingSeconds = v.Local.Pending.Seconds()
-		if v.Local.Fresh(now) {
-			out.Unusable = append(out.Unusable, v.Local.Unusable()...)
-		}
-
-		if v.Local.Role != ag.RoleNone {
-			k := v.Local.K
-			out.RequiredToCommit = &k
-		}
-
-		if left, known := a.WriteLeaseLeft(v.Local.LeaseTicks); known && v.Local.LeaseKnown {
-			out.LeaseRemainingSeconds = inSeconds(left)
-		}
-	}
-
-	c := v.Copies
-	switch {
-	case m.Config.Group == "":
-	case !c.Known || now-c.At > CopiesAge:
-		out.MeasureProblem = cmp.Or(v.CopiesProblem, cmp.Or(out.Problem, "the server was not checked yet"))
-	default:
-		out.MeasuredAgoSeconds = inSeconds(now - c.At)
-		out.MeasureProblem = v.CopiesProblem
-
-		out.Copies = append(out.Copies, c.Copies...)
-		out.Seeding = append(out.Seeding, c.Seeding...)
-		if c.Endpoint {
-			out.Endpoint = "STOPPED"
-			if c.EndpointUp {
-				out.Endpoint = string(ag.EndpointStarted)
-			}
-		}
-
-		if !c.CertExpiry.IsZero() {
-			out.CertificateExpiry = &c.CertExpiry
+	if reading.Endpoint {
+		report.Endpoint = "STOPPED"
+		if reading.EndpointUp {
+			report.Endpoint = string(ag.EndpointStarted)
 		}
 	}
 
-	return out
+	if !reading.CertExpiry.IsZero() {
+		report.CertificateExpiry = &reading.CertExpiry
+	}
 }
 
 func inSeconds(d time.Duration) *float64 {

@@ -35,24 +35,24 @@ type counterKey struct{ object, name, instance string }
 type counters map[counterKey]float64
 
 func countersOf(result mssql.Result) counters {
-	c := counters{}
+	values := counters{}
 	for _, row := range result.All() {
 		// The prefix is "SQLServer:", or "MSSQL$NAME:" on a named instance.
 		object := row.Text("object_name")
 		object = object[strings.LastIndexByte(object, ':')+1:]
-		c[counterKey{
+		values[counterKey{
 			object:   object,
 			name:     row.Text("counter_name"),
 			instance: row.Text("instance_name"),
 		}] = float64(row.Int("cntr_value"))
 	}
 
-	return c
+	return values
 }
 
 // serverSamples returns the samples that belong to no database.
 func (c counters) serverSamples() []sample {
-	var out []sample
+	var samples []sample
 	for m, key := range map[*metric]counterKey{
 		batchRequests:   {object: "SQL Statistics", name: batchCounter, instance: ""},
 		deadlocks:       {object: "Locks", name: deadlockCounter, instance: allInstances},
@@ -62,21 +62,22 @@ func (c counters) serverSamples() []sample {
 		checkpointPages: {object: bufferManager, name: checkpointCounter, instance: ""},
 	} {
 		if value, ok := c[key]; ok {
-			out = append(out, m.newSample(value))
+			samples = append(samples, m.newSample(value))
 		}
 	}
 
 	hits, ok := c[counterKey{object: bufferManager, name: hitCounter, instance: ""}]
 	if base := c[counterKey{object: bufferManager, name: hitBaseCounter, instance: ""}]; ok && base > 0 {
-		// the server does not read the two at the same moment
-		out = append(out, cacheHits.newSample(100*min(hits/base, 1)))
+		// The ratio can exceed 1, because the server does not read the two counters at the same moment.
+		samples = append(samples, cacheHits.newSample(100*min(hits/base, 1)))
 	}
 
-	return out
+	return samples
 }
 
-// databaseCounter returns a counter of one database. The blanks that end a name cannot be told from the padding, and a
-// database that is named like the sum cannot be told from the sum.
+// databaseCounter returns a performance counter of one database, and whether it is known. Blanks at the
+// end of the name are ignored, because the server pads the names. A database named _Total has no
+// counters, because that name stands for the sum.
 func (c counters) databaseCounter(counter, database string) (float64, bool) {
 	instance := strings.TrimRight(database, " ")
 	value, ok := c[counterKey{object: databasesObject, name: counter, instance: instance}]

@@ -83,8 +83,8 @@ func (*Reader) Describe(ch chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector. Of a reading that is too old, or whose server has stopped, it
-// gives only the time.
+// Collect implements prometheus.Collector. If the last reading is too old or the server has stopped, it emits only the
+// time of that reading.
 func (r *Reader) Collect(ch chan<- prometheus.Metric) {
 	last := r.last.Load()
 	if last == nil {

@@ -29,38 +29,39 @@ type Reader struct {
 	last   atomic.Pointer[reading]
 }
 
-// reading is the answer to one batch. It is not changed after it is stored.
+// reading is the result of one query. It is not changed after it is stored.
 type reading struct {
 	at      lease.Instant
 	samples []sample
 }
 
-// New returns a Reader that has no reading until Rounds runs.
+// New returns a Reader that has no reading until Loop runs.
 func New(srv *local.Server) *Reader { return &Reader{server: srv} }
 
 // Loop reads the statistics on a session of its own, until ctx ends.
 func (r *Reader) Loop(ctx context.Context) {
-	s := r.server.NewSession()
-	defer s.Close()
+	session := r.server.NewSession()
+	defer session.Close()
 
-	question := tsql.Statistics(counterNames())
+	query := tsql.Statistics(counterNames())
 	for {
 		wait := startCheckInterval
-		if v := r.server.View.Snapshot(); v.Accepted && v.Serving() {
+		if facts := r.server.View.Snapshot(); facts.Accepted && facts.Serving() {
 			wait = readInterval
 
-			err := r.readStatistics(ctx, s, question)
+			err := r.readStatistics(ctx, session, query)
 			if ctx.Err() != nil {
 				return
 			}
 
 			r.server.LogOnce("statistics for the metrics", err)
 
+			// A session that still works is kept, because a login is expensive.
 			if err != nil && !isServerMessage(err) {
-				s.Close()
+				session.Close()
 			}
 		} else {
-			s.Close()
+			session.Close()
 		}
 
 		if !r.server.Pause(ctx, wait) {
@@ -69,15 +70,14 @@ func (r *Reader) Loop(ctx context.Context) {
 	}
 }
 
-// isServerMessage reports whether the server has answered with an error. The session is kept then, because a
-// login is expensive.
+// isServerMessage reports whether err is an error message of SQL Server, as opposed to a failure of the connection.
 func isServerMessage(err error) bool {
 	var e *ag.Error
 	return errors.As(err, &e) && e.Kind == ag.ErrMsg
 }
 
-func (r *Reader) readStatistics(ctx context.Context, s *local.Session, question string) error {
-	c, err := s.Open(ctx)
+func (r *Reader) readStatistics(ctx context.Context, session *local.Session, query string) error {
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (r *Reader) readStatistics(ctx context.Context, s *local.Session, question 
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
-	results, err := c.Query(ctx, question)
+	results, err := conn.Query(ctx, query)
 	if err != nil {
 		return err
 	}

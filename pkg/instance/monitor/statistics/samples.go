@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// maxNamedDatabases is the number of user databases that get series of their own. The rest has the name others.
+	// maxNamedDatabases is the number of user databases that get series of their own. The rest share othersLabel.
 	maxNamedDatabases = 100
 	othersLabel       = "(others)"
 	// lastSystemDatabase is the ID of msdb.
@@ -22,25 +22,25 @@ const (
 	kilobyte           = 1024
 )
 
-// samplesOf turns the answer to [tsql.Statistics] into samples. What the server does not report has none.
+// samplesOf turns the result of [tsql.Statistics] into samples. A value that the server does not report gets no sample.
 func samplesOf(results []mssql.Result) ([]sample, error) {
 	if len(results) != tsql.StatisticsSets {
 		return nil, fmt.Errorf("the server returned %d result sets instead of %d", len(results), tsql.StatisticsSets)
 	}
 
-	c := countersOf(results[tsql.StatisticsCounters])
+	values := countersOf(results[tsql.StatisticsCounters])
 
 	return mergeDuplicateSeries(slices.Concat(
-		memorySamples(results), c.serverSamples(), databaseSamples(results, c),
+		memorySamples(results), values.serverSamples(), databaseSamples(results, values),
 	)), nil
 }
 
 func floatColumn(row mssql.Row, column string) float64 { return float64(row.Int(column)) }
 
 func memorySamples(results []mssql.Result) []sample {
-	var out []sample
+	var samples []sample
 	for _, row := range results[tsql.StatisticsProcess].All() {
-		out = append(out,
+		samples = append(samples,
 			info.newSample(1, row.Text("version"), row.Text("edition")),
 			residentMemory.newSample(kilobyte*floatColumn(row, "physical_memory_in_use_kb")),
 			virtualMemory.newSample(kilobyte*floatColumn(row, "virtual_address_space_committed_kb")),
@@ -50,50 +50,51 @@ func memorySamples(results []mssql.Result) []sample {
 
 	for _, row := range results[tsql.StatisticsMemory].All() {
 		for m, column := range map[*metric]string{systemMemory: "physical_memory_kb", systemPageFile: "page_file_kb"} {
-			total, available := kilobyte*floatColumn(row, "total_"+column),
-				kilobyte*floatColumn(row, "available_"+column)
-			out = append(out, m.newSample(max(total-available, 0), "used"), m.newSample(available, "available"))
+			total := kilobyte * floatColumn(row, "total_"+column)
+			available := kilobyte * floatColumn(row, "available_"+column)
+			samples = append(samples, m.newSample(max(total-available, 0), "used"), m.newSample(available, "available"))
 		}
 	}
 
-	return out
+	return samples
 }
 
-func databaseSamples(results []mssql.Result, c counters) []sample {
+// databaseSamples returns the samples of each database. The user databases beyond maxNamedDatabases share one label.
+func databaseSamples(results []mssql.Result, values counters) []sample {
 	sessions := indexByDatabaseID(results[tsql.StatisticsSessions])
 	files := indexByDatabaseID(results[tsql.StatisticsFiles])
 
-	var out []sample
-	users := 0
+	var samples []sample
+	userDatabases := 0
 	for _, row := range results[tsql.StatisticsDatabases].All() {
 		id := row.Int("database_id")
 		name := row.Text("name")
 		label := strings.ToValidUTF8(name, "\uFFFD")
 
 		if id > lastSystemDatabase {
-			users++
+			userDatabases++
 		}
 
-		if users > maxNamedDatabases {
+		if userDatabases > maxNamedDatabases {
 			label = othersLabel
 		}
 
-		out = append(out, connections.newSample(floatColumn(sessions[id], "sessions"), label))
+		samples = append(samples, connections.newSample(floatColumn(sessions[id], "sessions"), label))
 		for m, column := range map[*metric]string{databaseState: "state_desc", logReuseWait: "log_reuse_wait_desc"} {
 			if word := row.Text(column); word != "" {
-				out = append(out, m.newSample(1, label, word))
+				samples = append(samples, m.newSample(1, label, word))
 			}
 		}
 
-		out = append(out, logSamples(c, name, label)...)
-		if f, ok := files[id]; ok {
-			out = append(out, fileSamples(f, label)...)
+		samples = append(samples, logSamples(values, name, label)...)
+		if fileRow, ok := files[id]; ok {
+			samples = append(samples, fileSamples(fileRow, label)...)
 		}
 	}
 
 	// A sum of counters falls when one of its databases is dropped, and Prometheus would take that for a
 	// burst after a restart.
-	return slices.DeleteFunc(out, func(s sample) bool {
+	return slices.DeleteFunc(samples, func(s sample) bool {
 		return s.kind == prometheus.CounterValue && s.labels[0] == othersLabel
 	})
 }
@@ -107,23 +108,23 @@ func indexByDatabaseID(result mssql.Result) map[int64]mssql.Row {
 	return rows
 }
 
-func logSamples(c counters, name, label string) []sample {
-	var out []sample
-	if growths, ok := c.databaseCounter(growthCounter, name); ok {
-		out = append(out, logGrowths.newSample(growths, label))
+func logSamples(values counters, name, label string) []sample {
+	var samples []sample
+	if growths, ok := values.databaseCounter(growthCounter, name); ok {
+		samples = append(samples, logGrowths.newSample(growths, label))
 	}
 
-	size, _ := c.databaseCounter(logSizeCounter, name)
-	if used, ok := c.databaseCounter(logUsedCounter, name); ok && size > 0 {
-		out = append(
-			out,
+	size, _ := values.databaseCounter(logSizeCounter, name)
+	if used, ok := values.databaseCounter(logUsedCounter, name); ok && size > 0 {
+		samples = append(
+			samples,
 			logSize.newSample(kilobyte*size, label),
 			logUsed.newSample(kilobyte*used, label),
 			logUsedRatio.newSample(min(used/size, 1), label),
 		)
 	}
 
-	return out
+	return samples
 }
 
 func fileSamples(row mssql.Row, label string) []sample {
@@ -139,28 +140,30 @@ func fileSamples(row mssql.Row, label string) []sample {
 	}
 }
 
-// mergeDuplicateSeries returns one sample for each series: the sum, or the highest of ratios. Besides the
-// others, databases share a series if their names differ only in invalid characters. A series that
-// appears twice would fail the whole scrape.
+// mergeDuplicateSeries returns one sample for each series, because a series that appears twice would fail
+// the whole scrape.
+// It adds up the values, except that it takes the highest of ratios. Databases share a series if they have othersLabel,
+// or if their names differ only in invalid characters.
 func mergeDuplicateSeries(samples []sample) []sample {
 	type series struct {
 		*metric
 		labels string
 	}
 
-	var out []sample
-	place := map[series]int{}
+	var merged []sample
+	indexOf := map[series]int{}
 	for _, s := range samples {
 		key := series{metric: s.metric, labels: strings.Join(s.labels, "\xff")}
-		switch i, seen := place[key]; {
+		switch i, seen := indexOf[key]; {
 		case !seen:
-			place[key], out = len(out), append(out, s)
+			indexOf[key] = len(merged)
+			merged = append(merged, s)
 		case s.metric == logUsedRatio:
-			out[i].value = max(out[i].value, s.value)
+			merged[i].value = max(merged[i].value, s.value)
 		default:
-			out[i].value += s.value
+			merged[i].value += s.value
 		}
 	}
 
-	return out
+	return merged
 }

@@ -15,7 +15,7 @@ import (
 const (
 	heldLogInterval = 20 * time.Second
 	heldLogTimeout  = 10 * time.Second
-	// heldLogMinPercent is the use of the volume, in percent, from which the primary is asked. The answer only
+	// heldLogMinPercent is the use of the volume, in percent, from which the primary is asked. The result only
 	// explains a volume that is almost full.
 	heldLogMinPercent = 75
 )
@@ -32,24 +32,30 @@ func (m *Meter) HeldLogLoop(ctx context.Context) {
 	}
 }
 
+// readHeldLog returns the bytes of transaction log that wait for other replicas. It returns 0 without a query unless
+// this server is the primary and its log volume is almost full.
 func (m *Meter) readHeldLog(ctx context.Context) (int64, error) {
-	v := m.View.Snapshot()
-	high := func(u ag.VolumeUse) bool { return u.Kind == string(m.logVolume()) && u.Percent() >= heldLogMinPercent }
-	if !v.Accepted || !v.Serving() || v.Local.Role != ag.RolePrimary || !slices.ContainsFunc(m.Volumes(), high) {
+	facts := m.View.Snapshot()
+	isAlmostFullLogVolume := func(u ag.VolumeUse) bool {
+		return u.Kind == string(m.logVolume()) && u.Percent() >= heldLogMinPercent
+	}
+	isServingPrimary := facts.Accepted && facts.Serving() && facts.Local.Role == ag.RolePrimary
+
+	if !isServingPrimary || !slices.ContainsFunc(m.Volumes(), isAlmostFullLogVolume) {
 		return 0, nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, heldLogTimeout)
 	defer cancel()
 
-	c, _, err := m.DialStrongest(ctx)
+	conn, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return 0, err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	rows, err := mssql.Rows(c.Query(ctx, tsql.HeldLogs()))
+	rows, err := mssql.Rows(conn.Query(ctx, tsql.HeldLogs()))
 	if err != nil {
 		return 0, err
 	}

@@ -9,9 +9,9 @@ import (
 const (
 	// shortestHistory is how long a volume must have been measured before it has a rate.
 	shortestHistory = 30 * time.Second
-	// longestHistory has a whole day in each third, so that a workload which rests at night counts as steady.
+	// longestHistory has a whole day in each third, so that a workload that pauses at night counts as steady.
 	longestHistory = 72 * time.Hour
-	// minSamples must be in a window. Between two samples, a single step looks like steady growth.
+	// minSamples is how many samples a window needs. Between two samples, a single step looks like steady growth.
 	minSamples = 6
 	// maxForecastWindows is how many lengths of a window a forecast may look ahead: a busy minute says
 	// nothing about next week.
@@ -29,38 +29,49 @@ type sample struct {
 // history holds the used bytes of one volume, oldest first. The zero value is empty.
 type history []sample
 
-// addSample appends a measurement, and thins out the older ones.
-func (h *history) addSample(at time.Duration, used int64) {
-	all := slices.Concat(*h, history{{at: at, used: used}})
-	for len(all) > 1 && at-all[1].at >= longestHistory {
+// addSample appends a measurement. It drops the samples beyond longestHistory and thins out the rest, so that the older
+// samples are, the farther apart they lie.
+func (h *history) addSample(now time.Duration, used int64) {
+	all := slices.Concat(*h, history{{at: now, used: used}})
+	for len(all) > 1 && now-all[1].at >= longestHistory {
 		all = all[1:]
 	}
 
+	// The first and the last sample always stay. Any other stays if dropping it would leave too large a gap.
 	kept := all[:1]
+
 	for i := 1; i < len(all); i++ {
-		if i == len(all)-1 || all[i+1].at-kept[len(kept)-1].at > (at-all[i+1].at)/resolution {
-			kept = append(kept, all[i])
+		if i < len(all)-1 {
+			next := all[i+1]
+
+			gapWithout := next.at - kept[len(kept)-1].at
+			if gapWithout <= (now-next.at)/resolution {
+				continue
+			}
 		}
+
+		kept = append(kept, all[i])
 	}
 
 	*h = kept
 }
 
-// usedAt interpolates between the samples.
+// usedAt returns the used bytes at a time, interpolated between the samples. Outside the history it uses
+// the nearest one.
 func (h history) usedAt(t time.Duration) float64 {
 	i, _ := slices.BinarySearchFunc(h, t, func(s sample, t time.Duration) int { return cmp.Compare(s.at, t) })
 	if i == 0 || i == len(h) {
 		return float64(h[min(i, len(h)-1)].used)
 	}
 
-	a := h[i-1]
-	b := h[i]
+	before := h[i-1]
+	after := h[i]
 
-	return float64(a.used) + float64(b.used-a.used)*float64(t-a.at)/float64(b.at-a.at)
+	return float64(before.used) + float64(after.used-before.used)*float64(t-before.at)/float64(after.at-before.at)
 }
 
 // growthRate returns how many bytes a second the volume gains, or 0 if it does not fill steadily. It uses the shortest
-// window that shows steady growth and is long enough for the resulting forecast.
+// window that shows steady growth and is long enough to forecast when the available bytes will be used up.
 func (h history) growthRate(available int64) float64 {
 	if len(h) == 0 {
 		return 0
@@ -68,32 +79,35 @@ func (h history) growthRate(available int64) float64 {
 
 	now := h[len(h)-1].at
 
-	known := min(now-h[0].at, longestHistory)
-	if known < shortestHistory {
+	longestWindow := min(now-h[0].at, longestHistory)
+	if longestWindow < shortestHistory {
 		return 0
 	}
 
 	for window := shortestHistory; ; window *= 2 {
-		window = min(window, known)
-		if rate := h.sustainedRate(now, window); rate > 0 &&
-			float64(available) <= rate*maxForecastWindows*window.Seconds() {
+		window = min(window, longestWindow)
+		rate := h.sustainedRate(now, window)
+
+		fillsWithinForecast := rate > 0 && float64(available) <= rate*maxForecastWindows*window.Seconds()
+		if fillsWithinForecast {
 			// A volume that has hardly grown for as long as it has left is no longer filling at that rate.
-			left := time.Duration(float64(available) / rate * float64(time.Second))
-			if left < window && h.usedAt(now)-h.usedAt(now-left) < float64(available)/10 {
+			timeLeft := time.Duration(float64(available) / rate * float64(time.Second))
+			if timeLeft < window && h.usedAt(now)-h.usedAt(now-timeLeft) < float64(available)/10 {
 				return 0
 			}
 
 			return rate
 		}
 
-		if window == known {
+		if window == longestWindow {
 			return 0
 		}
 	}
 }
 
-// sustainedRate returns the rate that the volume has sustained throughout a window. If its three thirds gained very
-// different amounts, only what each sixth gained counts: one large file, or a load that has ended, is no trend.
+// sustainedRate returns the bytes a second that the volume has gained throughout the window that ends now. If the
+// thirds of the window gained very different amounts, it returns the rate of the slowest sixth. One large file, or a
+// load that has ended, is thus no trend.
 func (h history) sustainedRate(now, window time.Duration) float64 {
 	if len(h) < minSamples || now-h[len(h)-minSamples].at > window {
 		return 0
@@ -109,14 +123,16 @@ func (h history) sustainedRate(now, window time.Duration) float64 {
 		thirds[i/2] += sixths[i]
 	}
 
-	if slices.Min(thirds[:]) <= slices.Max(thirds[:])/3 {
+	isUneven := slices.Min(thirds[:]) <= slices.Max(thirds[:])/3
+	if isUneven {
 		return max(slices.Min(sixths[:]), 0) / part.Seconds()
 	}
 
 	return h.fitSlope(now, window)
 }
 
-// fitSlope fits a line by least squares, which also finds the mean rate of files that grow in steps.
+// fitSlope returns the slope, in bytes a second, of a least-squares line through the window that ends now. That also
+// finds the mean rate of files that grow in steps.
 func (h history) fitSlope(now, window time.Duration) float64 {
 	const half = 30 // points on each side of the middle
 	var sum, squares float64

@@ -31,7 +31,7 @@ const (
 // Meter measures the volumes of one server. It is safe for concurrent use.
 type Meter struct {
 	*local.Server
-	// histories belongs to Rounds.
+	// histories is used only by Loop.
 	histories map[v1alpha1.VolumeKind]*history
 
 	mu      sync.Mutex
@@ -70,12 +70,12 @@ func (m *Meter) measureVolume(kind v1alpha1.VolumeKind) error {
 	dir := m.Options.VolumeDir(kind)
 
 	spooled := allocatedBytes(string(spool.In(dir)))
-	var s unix.Statfs_t
-	if err := unix.Statfs(dir, &s); err != nil {
+	var stat unix.Statfs_t
+	if err := unix.Statfs(dir, &stat); err != nil {
 		return fmt.Errorf("measure the file system of %s: %w", dir, err)
 	}
 
-	use := useOf(kind, s)
+	use := useOf(kind, stat)
 	if use.SizeBytes() <= 0 {
 		return fmt.Errorf("the file system of %s reports no size", dir)
 	}
@@ -86,21 +86,23 @@ func (m *Meter) measureVolume(kind v1alpha1.VolumeKind) error {
 }
 
 // useOf converts blocks to bytes. Blocks that are free but reserved for root are neither used nor available.
-func useOf(kind v1alpha1.VolumeKind, s unix.Statfs_t) ag.VolumeUse {
-	bytes := func(blocks uint64) int64 { return int64(blocks) * s.Frsize } //nolint:gosec // below 8 EiB
+func useOf(kind v1alpha1.VolumeKind, stat unix.Statfs_t) ag.VolumeUse {
+	bytes := func(blocks uint64) int64 { return int64(blocks) * stat.Frsize } //nolint:gosec // below 8 EiB
 
 	return ag.VolumeUse{
 		Kind:           string(kind),
-		TotalBytes:     bytes(s.Blocks),
-		UsedBytes:      bytes(s.Blocks) - bytes(s.Bfree),
-		AvailableBytes: bytes(s.Bavail),
+		TotalBytes:     bytes(stat.Blocks),
+		UsedBytes:      bytes(stat.Blocks) - bytes(stat.Bfree),
+		AvailableBytes: bytes(stat.Bavail),
 	}
 }
 
 // recordMeasurement stores a measurement. Backups that wait for their upload come and go, so they count
 // as used but not as growth.
 func (m *Meter) recordMeasurement(use ag.VolumeUse, spooled int64) {
-	kind, now := v1alpha1.VolumeKind(use.Kind), m.Clock.Now().Mono
+	kind := v1alpha1.VolumeKind(use.Kind)
+	now := m.Clock.Now().Mono
+
 	if m.histories[kind] == nil {
 		m.histories[kind] = &history{}
 	}
@@ -114,6 +116,8 @@ func (m *Meter) recordMeasurement(use ag.VolumeUse, spooled int64) {
 
 // allocatedBytes returns the space that the files below dir take. It skips those that vanish or cannot be read.
 func allocatedBytes(dir string) int64 {
+	const statBlockSize = 512
+
 	var sum int64
 	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, _ error) error {
 		if entry == nil {
@@ -122,7 +126,7 @@ func allocatedBytes(dir string) int64 {
 
 		if info, err := entry.Info(); err == nil {
 			if s, ok := info.Sys().(*syscall.Stat_t); ok {
-				sum += s.Blocks * 512
+				sum += s.Blocks * statBlockSize
 			}
 		}
 

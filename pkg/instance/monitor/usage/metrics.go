@@ -12,14 +12,15 @@ type collector struct {
 
 // Collector returns the metrics of the volumes.
 func (m *Meter) Collector() prometheus.Collector {
-	of := func(name, help string) *prometheus.Desc {
+	newVolumeDesc := func(name, help string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, []string{"volume"}, nil)
 	}
 
 	return collector{
-		meter:     m,
-		size:      of("mssql_volume_size_bytes", "Size of the volume's file system, without reserved blocks."),
-		available: of("mssql_volume_available_bytes", "Space that SQL Server can still use on the volume."),
+		meter: m,
+		size: newVolumeDesc("mssql_volume_size_bytes",
+			"Size of the volume's file system, without reserved blocks."),
+		available: newVolumeDesc("mssql_volume_available_bytes", "Space that SQL Server can still use on the volume."),
 	}
 }
 
