@@ -80,7 +80,7 @@ type Config struct {
 	// the file changes.
 	Paused bool `json:"paused,omitempty"`
 	// HealthCheckOff is true if failed health checks must not kill the primary. It is read again when the file changes,
-	// and is no member of Health, whose changes restart the pods.
+	// and is not a field of Health, because a change of Health restarts the pods.
 	HealthCheckOff bool `json:"healthCheckOff,omitempty"`
 	// Backup is the policy for backups. Nil means the mode External. It is read again when the file changes.
 	Backup *backup.Policy `json:"backup,omitempty"`
@@ -129,7 +129,7 @@ type PreStop struct {
 	Timeout metav1.Duration `json:"timeout"`
 }
 
-// Commit is the policy of the commit rule: how many secondaries each commit waits for.
+// Commit sets how many secondaries each commit waits for.
 type Commit struct {
 	// Required is true if the number of required secondaries must never be lowered. K is that number if
 	// the user has set it, or -1.
@@ -164,104 +164,112 @@ func (t Timing) AG() ag.Timing {
 }
 
 // ForGroup returns the configuration for the replicas of a group. memoryLimitMB is derived from the pod's memory limit.
-func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Config {
-	c := configForServer(&g.Spec.ServerSpec, memoryLimitMB)
-	c.Kind = KindAvailabilityGroup
-	c.Namespace = g.Namespace
-	c.Name = g.Name
-	c.UID = string(g.UID)
-	c.Group = g.TSQLName()
+func ForGroup(group *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Config {
+	cfg := configForServer(&group.Spec.ServerSpec, memoryLimitMB)
+	cfg.Kind = KindAvailabilityGroup
+	cfg.Namespace = group.Namespace
+	cfg.Name = group.Name
+	cfg.UID = string(group.UID)
+	cfg.Group = group.TSQLName()
 
-	c.Contained = g.Spec.Contained
-	c.External = g.Spec.ClusterType != v1alpha1.ClusterTypeNone
-	if c.External {
-		c.Lease = v1alpha1.LeaseName(g.Name)
+	cfg.Contained = group.Spec.Contained
+	cfg.External = group.Spec.ClusterType != v1alpha1.ClusterTypeNone
+	if cfg.External {
+		cfg.Lease = v1alpha1.LeaseName(group.Name)
 	}
 
-	c.EndpointPort = g.Spec.EndpointPort
-	for i, r := range g.Replicas() {
-		c.Replicas = append(c.Replicas, Replica{Name: g.ReplicaName(i), Mode: modeOf(r.AvailabilityMode)})
+	cfg.EndpointPort = group.Spec.EndpointPort
+	for i, replica := range group.Replicas() {
+		cfg.Replicas = append(cfg.Replicas, Replica{Name: group.ReplicaName(i), Mode: modeOf(replica.AvailabilityMode)})
 	}
 
-	f := g.Spec.AutomaticFailover
-	c.Timing = NewTiming(f.Timing.Effective())
-	c.Health = Health{
-		Threshold: f.HealthThreshold,
-		Interval:  secondsToDuration(f.HealthCheckIntervalSeconds),
-		Timeout:   secondsToDuration(f.HealthCheckTimeoutSeconds),
-		Failures:  f.HealthCheckFailures,
+	failover := group.Spec.AutomaticFailover
+	cfg.Timing = NewTiming(failover.Timing.Effective())
+	cfg.Health = Health{
+		Threshold: failover.HealthThreshold,
+		Interval:  secondsToDuration(failover.HealthCheckIntervalSeconds),
+		Timeout:   secondsToDuration(failover.HealthCheckTimeoutSeconds),
+		Failures:  failover.HealthCheckFailures,
 	}
-	c.HealthCheckOff = f.HealthCheck == v1alpha1.HealthCheckDisabled
-	p := g.Spec.PreStopFailover
+	cfg.HealthCheckOff = failover.HealthCheck == v1alpha1.HealthCheckDisabled
+	preStop := group.Spec.PreStopFailover
 
-	c.PreStop = PreStop{Enabled: p.Enabled == nil || *p.Enabled, Timeout: secondsToDuration(p.TimeoutSeconds)}
-	c.Commit = Commit{
-		Required:   g.Spec.Durability == v1alpha1.DurabilityRequired,
+	cfg.PreStop = PreStop{
+		Enabled: preStop.Enabled == nil || *preStop.Enabled,
+		Timeout: secondsToDuration(preStop.TimeoutSeconds),
+	}
+	cfg.Commit = Commit{
+		Required:   group.Spec.Durability == v1alpha1.DurabilityRequired,
 		K:          -1,
-		RelaxAfter: secondsToDuration(g.Spec.RelaxAfterSeconds),
+		RelaxAfter: secondsToDuration(group.Spec.RelaxAfterSeconds),
 	}
-	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil {
-		c.Commit.K = *k
-		c.Commit.Required = true
-	}
-
-	c.IgnoredDatabases, c.Encryption = g.Spec.IgnoredDatabases, EncryptionOf(server.Of(g))
-	if o := g.Spec.ServerObjects; o != nil {
-		c.ServerObjects = ServerObjects{Logins: string(o.Logins), Jobs: string(o.Jobs)}
+	if required := group.Spec.RequiredSynchronizedSecondariesToCommit; required != nil {
+		cfg.Commit.K = *required
+		cfg.Commit.Required = true
 	}
 
-	c.applyDefaults()
+	cfg.IgnoredDatabases = group.Spec.IgnoredDatabases
+	cfg.Encryption = EncryptionOf(server.Of(group))
 
-	return c
+	if objects := group.Spec.ServerObjects; objects != nil {
+		cfg.ServerObjects = ServerObjects{Logins: string(objects.Logins), Jobs: string(objects.Jobs)}
+	}
+
+	cfg.applyDefaults()
+
+	return cfg
 }
 
 // ForInstance returns the configuration for a standalone instance.
-func ForInstance(i *v1alpha1.SQLServerInstance, memoryLimitMB int64) Config {
-	c := configForServer(&i.Spec.ServerSpec, memoryLimitMB)
-	c.Kind = KindInstance
-	c.Namespace = i.Namespace
-	c.Name = i.Name
-	c.UID = string(i.UID)
-	c.Commit.K, c.RestoreTest, c.Moves = -1, i.IsRestoreTest(), i.Spec.NodeLoss.Moves()
-	c.Encryption = EncryptionOf(server.Of(i))
-	c.applyDefaults()
+func ForInstance(instance *v1alpha1.SQLServerInstance, memoryLimitMB int64) Config {
+	cfg := configForServer(&instance.Spec.ServerSpec, memoryLimitMB)
+	cfg.Kind = KindInstance
+	cfg.Namespace = instance.Namespace
+	cfg.Name = instance.Name
+	cfg.UID = string(instance.UID)
+	cfg.Commit.K = -1
+	cfg.RestoreTest = instance.IsRestoreTest()
+	cfg.Moves = instance.Spec.NodeLoss.Moves()
+	cfg.Encryption = EncryptionOf(server.Of(instance))
+	cfg.applyDefaults()
 
-	return c
+	return cfg
 }
 
-func configForServer(s *v1alpha1.ServerSpec, memoryLimitMB int64) Config {
-	settings, _ := UsableSettings(s.MSSQLConf)
+// configForServer returns the part of the configuration that groups and instances have in common.
+func configForServer(spec *v1alpha1.ServerSpec, memoryLimitMB int64) Config {
+	settings, _ := UsableSettings(spec.MSSQLConf)
 
 	var volumes []v1alpha1.VolumeKind
 	var limits map[v1alpha1.VolumeKind]int64
-	for _, v := range s.Storage.AllVolumes() {
-		if v.Kind != v1alpha1.VolumeData {
-			volumes = append(volumes, v.Kind)
+	for _, volume := range spec.Storage.AllVolumes() {
+		if volume.Kind != v1alpha1.VolumeData {
+			volumes = append(volumes, volume.Kind)
 		}
 
-		if v.MaxSize != nil {
+		if volume.MaxSize != nil {
 			if limits == nil {
 				limits = map[v1alpha1.VolumeKind]int64{}
 			}
 
-			limits[v.Kind] = v.MaxSize.Value()
+			limits[volume.Kind] = volume.MaxSize.Value()
 		}
 	}
 
 	options := map[string]int32{}
-	maps.Copy(options, s.ServerSettings)
+	maps.Copy(options, spec.ServerSettings)
 
 	return Config{
 		ServerSettings: options,
 
 		Volumes:       volumes,
 		MaxSizes:      limits,
-		Port:          s.Port,
-		Edition:       string(s.Edition),
-		AcceptEULA:    s.AcceptEula == "Y",
+		Port:          spec.Port,
+		Edition:       string(spec.Edition),
+		AcceptEULA:    spec.AcceptEula == "Y",
 		MemoryLimitMB: memoryLimitMB,
 		MSSQLConf:     settings,
-		StopTimeout:   metav1.Duration{Duration: time.Duration(s.TerminationGracePeriodSeconds) * time.Second},
+		StopTimeout:   metav1.Duration{Duration: time.Duration(spec.TerminationGracePeriodSeconds) * time.Second},
 	}
 }
 
@@ -306,12 +314,12 @@ func WithPaused(text string) (string, error) {
 
 	file["paused"] = json.RawMessage("true")
 
-	b, err := json.MarshalIndent(file, "", "  ")
+	encoded, err := json.MarshalIndent(file, "", "  ")
 	if err != nil {
 		return "", fmt.Errorf("encode %s: %w", Key, err)
 	}
 
-	return string(b) + "\n", nil
+	return string(encoded) + "\n", nil
 }
 
 // Load reads and checks the file.
@@ -319,20 +327,20 @@ func Load(path string) (Config, error) { return new(Reloader).Load(path) }
 
 // Parse decodes, fills in the defaults and validates. Unknown fields are
 // accepted: a newer controller may write for an older manager during an upgrade.
-func Parse(b []byte) (Config, error) {
-	var c Config
-	dec := json.NewDecoder(bytes.NewReader(b))
-	if err := dec.Decode(&c); err != nil {
+func Parse(text []byte) (Config, error) {
+	var cfg Config
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	if err := decoder.Decode(&cfg); err != nil {
 		return Config{}, err
 	}
 
-	c.applyDefaults()
+	cfg.applyDefaults()
 
-	if err := c.Validate(); err != nil {
+	if err := cfg.Validate(); err != nil {
 		return Config{}, err
 	}
 
-	return c, nil
+	return cfg, nil
 }
 
 // applyDefaults sets omitted fields to the defaults of the resource.
@@ -341,16 +349,16 @@ func (c *Config) applyDefaults() {
 		c.Timing = NewTiming(v1alpha1.TimingSpec{}.Effective())
 	}
 
-	def := func(d *metav1.Duration, v time.Duration) {
-		if d.Duration == 0 {
-			d.Duration = v
+	setIfZero := func(field *metav1.Duration, value time.Duration) {
+		if field.Duration == 0 {
+			field.Duration = value
 		}
 	}
-	def(&c.Health.Interval, 10*time.Second)
-	def(&c.Health.Timeout, 15*time.Second)
-	def(&c.PreStop.Timeout, 30*time.Second)
-	def(&c.Commit.RelaxAfter, 15*time.Second)
-	def(&c.StopTimeout, 60*time.Second)
+	setIfZero(&c.Health.Interval, 10*time.Second)
+	setIfZero(&c.Health.Timeout, 15*time.Second)
+	setIfZero(&c.PreStop.Timeout, 30*time.Second)
+	setIfZero(&c.Commit.RelaxAfter, 15*time.Second)
+	setIfZero(&c.StopTimeout, 60*time.Second)
 
 	if c.Health.Threshold == "" {
 		c.Health.Threshold = "system"
@@ -369,56 +377,56 @@ func (c *Config) applyDefaults() {
 func (c Config) Validate() error {
 	var errs []error
 
-	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
+	addProblem := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	switch c.Kind {
 	case KindAvailabilityGroup:
 		if c.Group == "" {
-			bad("group is empty: an availability group needs its name in SQL Server")
+			addProblem("group is empty: an availability group needs its name in SQL Server")
 		}
 
 		if len(c.Replicas) == 0 {
-			bad("replicas is empty")
+			addProblem("replicas is empty")
 		}
 
 		if c.External && c.Lease == "" {
-			bad("lease is empty: a group with clusterType EXTERNAL needs a Lease")
+			addProblem("lease is empty: a group with clusterType EXTERNAL needs a Lease")
 		}
 	case KindInstance:
 		if c.Lease != "" || c.Group != "" {
-			bad("a standalone instance must not have a lease or a group")
+			addProblem("a standalone instance must not have a lease or a group")
 		}
 	default:
-		bad("kind is %q; it must be %s or %s", c.Kind, KindAvailabilityGroup, KindInstance)
+		addProblem("kind is %q; it must be %s or %s", c.Kind, KindAvailabilityGroup, KindInstance)
 	}
 
 	if c.Namespace == "" || c.Name == "" || c.UID == "" {
-		bad("namespace, name and uid are required")
+		addProblem("namespace, name and uid are required")
 	}
 
 	if !c.AcceptEULA {
-		bad("acceptEULA is false: SQL Server starts only if you accept its license terms")
+		addProblem("acceptEULA is false: SQL Server starts only if you accept its license terms")
 	}
 
 	if c.Edition == "" {
-		bad("edition is empty")
+		addProblem("edition is empty")
 	}
 
 	if !slices.Contains([]string{"system", "resource", "query_processing"}, c.Health.Threshold) {
-		bad("health.threshold is %q; it must be system, resource or query_processing", c.Health.Threshold)
+		addProblem("health.threshold is %q; it must be system, resource or query_processing", c.Health.Threshold)
 	}
 
 	if c.Health.Timeout.Duration < 10*time.Second {
-		bad("health.timeout is %s: sp_server_diagnostics takes about 5 s on a healthy server, "+
+		addProblem("health.timeout is %s: sp_server_diagnostics takes about 5 s on a healthy server, "+
 			"so the timeout must be at least 10s", c.Health.Timeout.Duration)
 	}
 
 	if c.MemoryLimitMB != 0 && c.MemoryLimitMB < 1000 {
-		bad("memoryLimitMB is %d: SQL Server needs more memory to start", c.MemoryLimitMB)
+		addProblem("memoryLimitMB is %d: SQL Server needs more memory to start", c.MemoryLimitMB)
 	}
 
-	for _, p := range []int32{c.Port, c.EndpointPort} {
-		if p < 1 || p > 65535 {
-			bad("port %d is not between 1 and 65535", p)
+	for _, port := range []int32{c.Port, c.EndpointPort} {
+		if port < 1 || port > 65535 {
+			addProblem("port %d is not between 1 and 65535", port)
 		}
 	}
 

@@ -11,25 +11,26 @@ import (
 
 // EncryptionOf returns the policy for encryption, or nil. A server that is being restored has none yet, because its
 // certificates come with the restore.
-func EncryptionOf(v server.View) *ag.EncryptionPolicy {
-	spec := v.ServerSpec()
-	status := cmp.Or(v.Status().Encryption, &v1alpha1.EncryptionStatus{})
-	if !spec.Encrypts() || v.Restoring() {
+func EncryptionOf(view server.View) *ag.EncryptionPolicy {
+	spec := view.ServerSpec()
+	status := cmp.Or(view.Status().Encryption, &v1alpha1.EncryptionStatus{})
+
+	if !spec.Encrypts() || view.Restoring() {
 		return nil
 	}
 
-	p := &ag.EncryptionPolicy{
+	policy := &ag.EncryptionPolicy{
 		Databases:   spec.EncryptedDatabases(),
 		Certificate: status.Certificate,
 		FromSecret:  spec.EncryptionSecret() != "",
 	}
-	if p.FromSecret {
-		p.Brought = status.SecretCertificate
+	if policy.FromSecret {
+		policy.Brought = status.SecretCertificate
 	} else {
-		p.Replace = strings.TrimPrefix(
-			strings.ToUpper(strings.TrimSpace(v.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate])), "0X",
-		)
+		// The user may write the thumbprint in either case, and with or without 0x.
+		thumbprint := strings.TrimSpace(view.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate])
+		policy.Replace = strings.TrimPrefix(strings.ToUpper(thumbprint), "0X")
 	}
 
-	return p
+	return policy
 }

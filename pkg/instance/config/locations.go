@@ -14,7 +14,7 @@ type Location struct {
 	IsFile bool
 }
 
-// Locations lists those settings. Dumps and error logs are not data, and can go anywhere.
+// Locations returns every Location. Dumps and error logs are not among them, because they are not data.
 func Locations() []Location {
 	return []Location{
 		{Setting: "filelocation.defaultdatadir", Variable: "MSSQL_DATA_DIR", IsFile: false},
@@ -39,10 +39,11 @@ func (m Mounts) Loses(file string) bool {
 		return false
 	}
 
+	// The innermost mount point decides. A file outside all mount points is in the container's own file system.
 	for dir := path.Clean(file); dir != "/"; dir = path.Dir(dir) {
 		for _, name := range []string{dir, strings.ToLower(dir)} { // SQL Server ignores the case of paths
-			if lasts, isMount := m[name]; isMount {
-				return !lasts
+			if outlivesPod, isMount := m[name]; isMount {
+				return !outlivesPod
 			}
 		}
 	}

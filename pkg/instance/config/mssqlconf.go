@@ -22,6 +22,8 @@ func ownedSettings() map[string]bool {
 	}
 }
 
+// validateSetting returns an error if a setting of mssql.conf is malformed, or is one that only the
+// instance manager sets.
 func validateSetting(key, value string) error {
 	switch {
 	case !settingName.MatchString(key):
@@ -38,24 +40,25 @@ func validateSetting(key, value string) error {
 // RenderMSSQLConf returns the complete mssql.conf: the user's settings, overridden by the instance
 // manager's own. Sections and keys are sorted, so that equal input gives equal text. As in Microsoft's
 // file, only the section [EULA] is in capitals.
-func RenderMSSQLConf(c Config, tls TLSPaths) string {
+func RenderMSSQLConf(cfg Config, tls TLSPaths) string {
 	settings := map[string]string{}
-	for key, value := range c.MSSQLConf {
+	for key, value := range cfg.MSSQLConf {
 		settings[key] = value
 	}
 
 	settings["EULA.accepteula"] = "Y"
-	settings["network.tcpport"] = strconv.Itoa(int(c.Port))
-	if c.Kind == KindAvailabilityGroup {
+	settings["network.tcpport"] = strconv.Itoa(int(cfg.Port))
+	if cfg.Kind == KindAvailabilityGroup {
 		settings["hadr.hadrenabled"] = "1"
 	}
 
 	if tls.Cert != "" {
-		settings["network.tlscert"], settings["network.tlskey"] = tls.Cert, tls.Key
+		settings["network.tlscert"] = tls.Cert
+		settings["network.tlskey"] = tls.Key
 	}
 
-	if _, set := settings["memory.memorylimitmb"]; !set && c.MemoryLimitMB > 0 {
-		settings["memory.memorylimitmb"] = strconv.FormatInt(c.MemoryLimitMB, 10)
+	if _, isSet := settings["memory.memorylimitmb"]; !isSet && cfg.MemoryLimitMB > 0 {
+		settings["memory.memorylimitmb"] = strconv.FormatInt(cfg.MemoryLimitMB, 10)
 	}
 
 	// Core dumps are off by default: a dump can take minutes, which delays the detection of a crash, and
@@ -64,7 +67,7 @@ func RenderMSSQLConf(c Config, tls TLSPaths) string {
 		"telemetry.customerfeedback": "false",
 		"coredump.disablecoredump":   "true",
 	} {
-		if _, set := settings[key]; !set {
+		if _, isSet := settings[key]; !isSet {
 			settings[key] = value
 		}
 	}
@@ -75,22 +78,22 @@ func RenderMSSQLConf(c Config, tls TLSPaths) string {
 		sections[section] = append(sections[section], name+" = "+value)
 	}
 
-	names := make([]string, 0, len(sections))
+	sectionNames := make([]string, 0, len(sections))
 	for name := range sections {
-		names = append(names, name)
+		sectionNames = append(sectionNames, name)
 	}
 
-	sort.Strings(names)
-	var b strings.Builder
-	b.WriteString("# Written by kubectl-mssql at every start. Change spec.mssqlConf of the resource instead.\n")
+	sort.Strings(sectionNames)
+	var text strings.Builder
+	text.WriteString("# Written by kubectl-mssql at every start. Change spec.mssqlConf of the resource instead.\n")
 
-	for _, name := range names {
+	for _, name := range sectionNames {
 		lines := sections[name]
 		sort.Strings(lines)
-		fmt.Fprintf(&b, "[%s]\n%s\n", name, strings.Join(lines, "\n"))
+		fmt.Fprintf(&text, "[%s]\n%s\n", name, strings.Join(lines, "\n"))
 	}
 
-	return b.String()
+	return text.String()
 }
 
 // TLSPaths are the TDS certificate and key as sqlservr sees them; empty when there are none.

@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
-// Options are the paths and addresses of one container; the defaults are those of the pod that the controller makes.
+// Options are the paths and addresses of one container; the defaults are those of the pod that the controller creates.
 type Options struct {
 	ConfigFile           string
 	DataDir              string

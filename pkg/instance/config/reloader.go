@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 )
 
-// Reloader reads the configuration file again and again, and parses it only when its text has changed. It is safe for
+// Reloader reads the configuration file repeatedly, and parses it only when its text has changed. It is safe for
 // concurrent use, and its zero value is ready.
 type Reloader struct{ last atomic.Pointer[parsedFile] }
 
@@ -16,7 +16,8 @@ type parsedFile struct {
 	config Config
 }
 
-// Load is [Load]. Results share their slices, maps and pointers, so the caller must not change what these hold.
+// Load reads and checks the file. Results share their slices, maps and pointers, so the caller must not
+// change what these hold.
 func (r *Reloader) Load(path string) (Config, error) {
 	text, err := os.ReadFile(path) //nolint:gosec // a path of the pod
 	if err != nil {
@@ -27,12 +28,12 @@ func (r *Reloader) Load(path string) (Config, error) {
 		return last.config, nil
 	}
 
-	c, err := Parse(text)
+	cfg, err := Parse(text)
 	if err != nil {
 		return Config{}, fmt.Errorf("read the configuration %s: %w", path, err)
 	}
 
-	r.last.Store(&parsedFile{text: text, config: c})
+	r.last.Store(&parsedFile{text: text, config: cfg})
 
-	return c, nil
+	return cfg, nil
 }

@@ -24,9 +24,9 @@ func OptionKey(name string) string {
 	return key
 }
 
-// UsableOptions returns the values of spec.serverSettings that the instance managers set, by [OptionKey], and for each
-// other one the reason. It leaves out what the operator owns, and what can make a server unusable. Only a server knows
-// its names and ranges.
+// UsableOptions returns the values of spec.serverSettings that the instance managers set, by [OptionKey]. It leaves out
+// the options that the operator owns or that can make a server unusable, and returns the reason for each in leftOut. It
+// does not check that an option exists or that its value is in range, because only a server knows that.
 func UsableOptions(settings map[string]int32) (usable map[string]int64, leftOut []string) {
 	usable = map[string]int64{}
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
@@ -34,8 +34,8 @@ func UsableOptions(settings map[string]int32) (usable map[string]int64, leftOut 
 
 		value := settings[name]
 		why := whyOptionIsRefused(key, value)
-		for other, v := range settings {
-			if v != value && OptionKey(other) == key {
+		for otherName, otherValue := range settings {
+			if otherValue != value && OptionKey(otherName) == key {
 				why = "the spec has this option twice, with different values"
 			}
 		}
@@ -74,7 +74,7 @@ func whyOptionIsRefused(key string, value int32) string {
 		return "the instance manager turns it on when it needs it"
 	case key == "agent xps":
 		return "SQL Server Agent sets it. Use sqlagent.enabled in mssqlConf"
-	case value == 0: // turns off each of the following
+	case value == 0: // The value 0 turns off each of the options below, so it is always safe.
 		return ""
 	case key == "user connections" && value < minConnections,
 		key == "query governor cost limit" && value < minCostLimit:
@@ -89,15 +89,16 @@ func whyOptionIsRefused(key string, value int32) string {
 	return whyOptionIsDeprecated(key)
 }
 
-// whyOptionIsDeprecated describes the deprecated options that can stop a server or do nothing, with their successors
-// (docs/contributing/sqlserver-facts.md, section 7.9).
+// whyOptionIsDeprecated returns why a deprecated option is not set and what to use instead, or "" for any other option.
+// These options can stop a server or do nothing (docs/contributing/sqlserver-facts.md, section 7.9).
 func whyOptionIsDeprecated(key string) string {
 	switch key {
 	case "affinity mask", "affinity64 mask", "affinity i/o mask", "affinity64 i/o mask":
 		return "it is deprecated, and the next node may have other processors. Use resources.limits.cpu, " +
 			"or ALTER SERVER CONFIGURATION"
 	case "c2 audit mode":
-		return `it is deprecated, and stops the server when its volume is full. Its successor is "common criteria compliance enabled"`
+		return `it is deprecated, and stops the server when its volume is full. ` +
+			`Its successor is "common criteria compliance enabled"`
 	case "allow updates":
 		return "it is obsolete, and makes every RECONFIGURE fail"
 	case "locks", "open objects", "set working set size", "priority boost", "lightweight pooling":

@@ -15,28 +15,11 @@ const (
 	settingAddress   = "network.ipaddress"
 )
 
-// UsableSettings returns the settings of spec.mssqlConf that are applied, in lower case, and for each
-// other one the reason.
-// It leaves out settings that would stop the server or lock the operator out.
+// UsableSettings returns the settings of spec.mssqlConf that are applied, with their keys in lower case. It leaves out
+// the settings that would stop the server or lock the operator out, and returns the reason for each in leftOut.
 func UsableSettings(conf map[string]string) (usable map[string]string, leftOut []string) {
 	for _, key := range slices.Sorted(maps.Keys(conf)) {
-		value := conf[key]
-
-		lower := strings.ToLower(key)
-		err := validateSetting(key, value)
-		if _, twice := conf[lower]; err == nil && twice && lower != key {
-			err = fmt.Errorf("mssqlConf: %q is also set in lowercase", key)
-		}
-
-		if _, twice := usable[lower]; err == nil && twice {
-			err = fmt.Errorf("mssqlConf: %q is set twice", lower)
-		}
-
-		if err == nil {
-			err = checkAccess(lower, value)
-		}
-
-		if err != nil {
+		if err := checkUsable(key, conf, usable); err != nil {
 			leftOut = append(leftOut, err.Error())
 			continue
 		}
@@ -45,10 +28,29 @@ func UsableSettings(conf map[string]string) (usable map[string]string, leftOut [
 			usable = map[string]string{}
 		}
 
-		usable[lower] = value
+		usable[strings.ToLower(key)] = conf[key]
 	}
 
 	return usable, leftOut
+}
+
+// checkUsable returns an error if the setting with a key in conf must be left out. accepted has the settings that are
+// already applied. Of keys that differ only in case, the one in lower case wins, and otherwise the first.
+func checkUsable(key string, conf, accepted map[string]string) error {
+	if err := validateSetting(key, conf[key]); err != nil {
+		return err
+	}
+
+	lowerKey := strings.ToLower(key)
+	if _, hasLower := conf[lowerKey]; hasLower && lowerKey != key {
+		return fmt.Errorf("mssqlConf: %q is also set in lowercase", key)
+	}
+
+	if _, isAccepted := accepted[lowerKey]; isAccepted {
+		return fmt.Errorf("mssqlConf: %q is set twice", lowerKey)
+	}
+
+	return checkAccess(lowerKey, conf[key])
 }
 
 // checkAccess returns an error if a setting leaves the server no address, protocol or cipher suite that
@@ -66,8 +68,8 @@ func checkAccess(key, value string) error {
 				"so the operator could not log in", key, value)
 		}
 	case settingProtocols:
-		for _, p := range strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ' ' }) {
-			if p == "1.2" || p == "1.3" {
+		for _, protocol := range strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ' ' }) {
+			if protocol == "1.2" || protocol == "1.3" {
 				return nil
 			}
 		}
@@ -95,15 +97,20 @@ func supportedCipherSuites() []string {
 // offersECDHE reports whether an OpenSSL cipher list enables one of supportedCipherSuites. A keyword without a hyphen,
 // such as HIGH, is assumed to include them.
 func offersECDHE(list string) bool {
+	keywordsForAllSupported := []string{"ECDHE", "EECDH", "kECDHE", "kEECDH", "aRSA", "ALL"}
 	offers := false
+
 	for _, word := range strings.FieldsFunc(list, func(r rune) bool { return r == ':' || r == ',' || r == ' ' }) {
 		name := strings.TrimLeft(word, "!-+")
+
 		switch {
-		case name != word: // a prefix removes suites, or moves them to the end
-			if slices.Contains([]string{"ECDHE", "EECDH", "kECDHE", "kEECDH", "aRSA", "ALL"}, name) && word[0] != '+' {
+		case name != word:
+			// The prefixes ! and - remove suites. The prefix + only moves them to the end.
+			if word[0] != '+' && slices.Contains(keywordsForAllSupported, name) {
 				return false
 			}
 		case strings.HasPrefix(name, "@"):
+			// A command such as @STRENGTH enables no suite.
 		case slices.Contains(supportedCipherSuites(), name), !strings.Contains(name, "-"):
 			offers = true
 		}

@@ -52,7 +52,7 @@ func documentedSettings() map[string]string {
 // mssql.conf, because a newer SQL Server may support them.
 func UndocumentedSettings(conf map[string]string) []string {
 	documented := documentedSettings()
-	var out []string
+	var undocumented []string
 	for _, key := range slices.Sorted(maps.Keys(conf)) {
 		section, name, _ := strings.Cut(strings.ToLower(key), ".")
 		if section == "traceflag" && strings.HasPrefix(name, "traceflag") {
@@ -60,11 +60,11 @@ func UndocumentedSettings(conf map[string]string) []string {
 		}
 
 		if !slices.Contains(strings.Fields(documented[section]), name) {
-			out = append(out, key)
+			undocumented = append(undocumented, key)
 		}
 	}
 
-	return out
+	return undocumented
 }
 
 // Successor returns the present name of a setting that Microsoft has documented under another one, or "".

@@ -24,18 +24,18 @@ import (
 // accepts logins, and its files are in dir. Both passwords are "Secret-1234". The caller sets the dialer.
 func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 	t.Helper()
-	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Namespace = "prod"
-	g.Name = "ag1"
-	g.UID = "uid-1"
-	g.Spec.AcceptEula = "Y"
-	g.Spec.Edition = "Developer"
-	g.Spec.Port = 1433
-	g.Spec.EndpointPort = 5022
-	g.Spec.TerminationGracePeriodSeconds = 45
-	g.Spec.Replicas = slices.Repeat([]v1alpha1.AGReplicaSpec{{AvailabilityMode: v1alpha1.SynchronousCommit}}, 3)
-	g.Spec.MSSQLConf = map[string]string{"sqlagent.enabled": "true"}
-	cfg := config.ForGroup(g, 0)
+	group := &v1alpha1.SQLServerAvailabilityGroup{}
+	group.Namespace = "prod"
+	group.Name = "ag1"
+	group.UID = "uid-1"
+	group.Spec.AcceptEula = "Y"
+	group.Spec.Edition = "Developer"
+	group.Spec.Port = 1433
+	group.Spec.EndpointPort = 5022
+	group.Spec.TerminationGracePeriodSeconds = 45
+	group.Spec.Replicas = slices.Repeat([]v1alpha1.AGReplicaSpec{{AvailabilityMode: v1alpha1.SynchronousCommit}}, 3)
+	group.Spec.MSSQLConf = map[string]string{"sqlagent.enabled": "true"}
+	cfg := config.ForGroup(group, 0)
 	cfg.Health.Failures = 2
 	log := slog.New(slog.DiscardHandler)
 
@@ -44,27 +44,28 @@ func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 		t.Fatal(err)
 	}
 
-	o := config.Options{DataDir: dir, OperatorPasswordFile: dir + "/operator", SAPasswordFile: dir + "/sa"}
-	for _, path := range []string{o.OperatorPasswordFile, o.SAPasswordFile} {
+	options := config.Options{DataDir: dir, OperatorPasswordFile: dir + "/operator", SAPasswordFile: dir + "/sa"}
+	for _, path := range []string{options.OperatorPasswordFile, options.SAPasswordFile} {
 		if err := os.WriteFile(path, []byte("Secret-1234"), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	s := local.NewServer(o, cfg, config.Identity{Pod: "ag1-0", UID: "pod-0"}, files, log)
-	s.Run, s.Clock = ag.Run{
+	server := local.NewServer(options, cfg, config.Identity{Pod: "ag1-0", UID: "pod-0"}, files, log)
+	server.Run = ag.Run{
 		Replica: "ag1-0",
 		PodUID:  "pod-0",
 		Nonce:   "nonce-0",
 		BootID:  "boot-0",
-	}, &Clock{start: time.Now()} //nolint:forbidigo // the virtual time of the test
-	s.View.Reset(nil)
-	s.View.Update(func(v *local.View) {
+	}
+	server.Clock = &Clock{start: time.Now()} //nolint:forbidigo // the virtual time of the test
+	server.View.Reset(nil)
+	server.View.Update(func(v *local.View) {
 		v.Phase = local.PhaseRunning
 		v.Accepted = true
 	})
 
-	return s, files
+	return server, files
 }
 
 // Clock follows the time of the test. Its wall clock can jump.
@@ -90,36 +91,36 @@ func (c *Clock) JumpBy(d time.Duration) {
 	c.jump += d
 }
 
-// DiagnosticsResult returns an answer of sp_server_diagnostics: clean, or with an error in every component.
-func DiagnosticsResult(bad bool) mssql.Result {
+// DiagnosticsResult returns a result of sp_server_diagnostics: clean, or with an error in every component.
+func DiagnosticsResult(hasErrors bool) mssql.Result {
 	state := int64(1)
-	if bad {
+	if hasErrors {
 		state = 3
 	}
 
-	r := mssql.Result{
+	result := mssql.Result{
 		Columns: []string{"create_time", "component_type", "component_name", "state", "state_desc", "data"},
 	}
 	for _, name := range []string{"system", "resource", "query_processing", "io_subsystem", "events"} {
 		//nolint:forbidigo // the virtual time of the test
-		r.Rows = append(r.Rows, []any{time.Now(), "instance", name, state, "clean", "<x/>"})
+		result.Rows = append(result.Rows, []any{time.Now(), "instance", name, state, "clean", "<x/>"})
 	}
 
-	return r
+	return result
 }
 
-// InterruptFirstStart leaves a volume as a first start does in which sa has not logged in yet, with these files.
-// interrupt leaves the volume as an interrupted first start does: marked as pending, and with these files.
-func InterruptFirstStart(t *testing.T, o config.Options, files ...string) {
+// InterruptFirstStart sets up a volume as if its first start had been interrupted before sa logged in. It writes
+// the marker of a pending first start, and the given files.
+func InterruptFirstStart(t *testing.T, options config.Options, files ...string) {
 	t.Helper()
 
-	for _, f := range append(files, filepath.Join(filepath.Base(o.StateDir()), volume.FirstStartFileName)) {
-		path := filepath.Join(o.DataDir, f)
+	for _, file := range append(files, filepath.Join(filepath.Base(options.StateDir()), volume.FirstStartFileName)) {
+		path := filepath.Join(options.DataDir, file)
 		if err := os.MkdirAll(filepath.Dir(path), 0o770); err != nil {
 			t.Fatal(err)
 		}
 
-		if err := os.WriteFile(path, []byte(f), 0o600); err != nil {
+		if err := os.WriteFile(path, []byte(file), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -14,14 +14,14 @@ import (
 // Fit returns the wanted limit in megabytes, lowered to what this container allows. The container can
 // have less memory than the spec says: the pod may be older, or an autoscaler may have set its limit.
 // sqlservr does not see every limit itself.
-func Fit(wanted int64, read func(string) ([]byte, error)) int64 {
-	limit, ok := cgroup.MemoryLimit(read)
+func Fit(wanted int64, readFile func(string) ([]byte, error)) int64 {
+	limit, ok := cgroup.MemoryLimit(readFile)
 	if !ok {
 		return wanted
 	}
 
-	if own := v1alpha1.ServerMemoryMB(limit); own > 0 && (wanted == 0 || own < wanted) {
-		return own
+	if allowed := v1alpha1.ServerMemoryMB(limit); allowed > 0 && (wanted == 0 || allowed < wanted) {
+		return allowed
 	}
 
 	return wanted
@@ -32,48 +32,52 @@ const limitSetting = "memory.memorylimitmb"
 
 // DropExcessive removes a user's memory limit that exceeds the container's, and returns a problem that says so. With
 // such a limit the kernel would kill each primary once its cache is full.
-func DropExcessive(c config.Config, read func(string) ([]byte, error)) (config.Config, []string) {
-	text, set := c.MSSQLConf[limitSetting]
+func DropExcessive(cfg config.Config, readFile func(string) ([]byte, error)) (config.Config, []string) {
+	text, isSet := cfg.MSSQLConf[limitSetting]
+	containerBytes, isLimited := cgroup.MemoryLimit(readFile)
+	containerMB := containerBytes >> 20
 
-	limit, limited := cgroup.MemoryLimit(read)
-	wanted, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
-	if !set || !limited || err != nil || wanted <= limit>>20 {
-		return c, nil
+	wantedMB, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
+	hasUserLimit := isSet && err == nil
+
+	if !hasUserLimit || !isLimited || wantedMB <= containerMB {
+		return cfg, nil
 	}
 
-	c.MSSQLConf = maps.Clone(c.MSSQLConf)
-	delete(c.MSSQLConf, limitSetting)
+	cfg.MSSQLConf = maps.Clone(cfg.MSSQLConf)
+	delete(cfg.MSSQLConf, limitSetting)
 
-	return c, []string{
+	return cfg, []string{
 		fmt.Sprintf("mssqlConf: %s %d is ignored: the container has only %d MB, and the server would be killed "+
 			"for using more. "+
-			"Raise the memory limit in spec.resources, or remove the setting", limitSetting, wanted, limit>>20),
+			"Raise the memory limit in spec.resources, or remove the setting", limitSetting, wantedMB, containerMB),
 	}
 }
 
 // OfProcess returns the effective memory.memorylimitmb of sqlservr in megabytes, or 0 if there is none.
-func OfProcess(c config.Config, read func(string) ([]byte, error)) int64 {
-	c, _ = DropExcessive(c, read)
-	if text, set := c.MSSQLConf[limitSetting]; set {
-		n, _ := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
-		return n
+func OfProcess(cfg config.Config, readFile func(string) ([]byte, error)) int64 {
+	cfg, _ = DropExcessive(cfg, readFile)
+	if text, isSet := cfg.MSSQLConf[limitSetting]; isSet {
+		megabytes, _ := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
+		return megabytes
 	}
 
-	return Fit(c.MemoryLimitMB, read)
+	return Fit(cfg.MemoryLimitMB, readFile)
 }
 
 // noMaxMemory is the default of max server memory, which means unlimited.
 const noMaxMemory = 1<<31 - 1
 
-// MaxServerMemory returns the value to set, in megabytes. now is the current value and ours the last one that the
-// instance manager set; a value that a person has set stays.
-func MaxServerMemory(now, ours, limit int64) int64 {
+// MaxServerMemory returns the value for the option max server memory, in megabytes: 90% of the limit of the process.
+// current is the option's value now, and lastSet is the last value that the instance manager set. A value that a person
+// has set stays.
+func MaxServerMemory(current, lastSet, processLimit int64) int64 {
 	switch {
-	case now != noMaxMemory && now != ours:
-		return now
-	case limit <= 0:
+	case current != noMaxMemory && current != lastSet:
+		return current
+	case processLimit <= 0:
 		return noMaxMemory
 	}
 
-	return limit * 9 / 10
+	return processLimit * 9 / 10
 }
