@@ -195,9 +195,10 @@ func (s *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
 
 	// A failover may follow a failed health check. If none does, backups matter all the more.
 	expectsNoFailover := !server.unhealthy || s.monotonicNow()-server.healthyAt >= disruptionTimeout
+	isStable := isUndisrupted && expectsNoFailover
 	isAuthorized := !grouped || server.hasAuthority
 
-	return server.serving && isUndisrupted && expectsNoFailover && isAuthorized
+	return server.serving && isStable && isAuthorized
 }
 
 // whyMustCancel returns the reason to cancel a running backup, or "". A backup must not delay a failover or a shutdown
