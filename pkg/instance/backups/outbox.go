@@ -85,6 +85,7 @@ func (a *archiver) saveManifest(set chain.Set) error {
 	return saveJSON(a.site.Disk, a.manifestFile(set), set)
 }
 
+// saveJSON writes a value as a JSON file in the spool, and creates its folder if needed.
 func saveJSON[T chain.Set | chain.Term | int64](disk spool.Disk, name string, value T) error {
 	text, err := json.Marshal(value)
 	if err == nil {
@@ -245,7 +246,7 @@ func (a *archiver) readSpool() (leftOver outbox, err error) {
 		}
 	}
 
-	slices.SortStableFunc(leftOver.entries, func(arch, b *entry) int { return arch.set.Start.Compare(b.set.Start) })
+	slices.SortStableFunc(leftOver.entries, func(x, y *entry) int { return x.set.Start.Compare(y.set.Start) })
 
 	return leftOver, err
 }

@@ -54,6 +54,7 @@ type request struct {
 	failures []error
 }
 
+// kindFor returns the kind of backup that the request takes of a database.
 func (r *request) kindFor(db *database) chain.Kind {
 	if r.isFinal && !db.HasLogs() {
 		return chain.Full

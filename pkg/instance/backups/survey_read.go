@@ -172,6 +172,8 @@ const (
 	fileTypeLog          = 1
 )
 
+// readDatabase converts a row of the survey's first result set. The State stays empty for a database that
+// is online and open.
 func readDatabase(row mssql.Row) surveyedDatabase {
 	db := surveyedDatabase{
 		id: row.Int("database_id"),

@@ -95,6 +95,7 @@ func (a *archiver) takeBackup(ctx, statementCtx context.Context, job *job) (*ent
 	return spooled, err
 }
 
+// groupOf returns the name of the availability group if the job's database is in it, or "".
 func (a *archiver) groupOf(job *job) string {
 	if job.facts.Grouped {
 		return a.Config.Group

@@ -124,6 +124,7 @@ func (s *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// whyNoArchive tells a caller why no archive is open.
 func (s *Scheduler) whyNoArchive() string {
 	switch summary := s.Summary(); {
 	case summary != nil && summary.Mode != backup.ModeManaged:

@@ -99,6 +99,7 @@ func (a *archiver) recordStoreFailure(failure *rules.Failure, kind string, err e
 	a.LogOnce("backups: store", err)
 }
 
+// withRemedy appends to an error of the store the advice on how to fix it, if there is any.
 func withRemedy(err error) error {
 	if remedy := store.RemedyOf(err); remedy != "" {
 		return fmt.Errorf("%w; %s", err, remedy)

@@ -132,7 +132,7 @@ func (h history) sustainedRate(now, window time.Duration) float64 {
 }
 
 // fitSlope returns the slope, in bytes a second, of a least-squares line through the window that ends now. That also
-// finds the mean rate of files that grow in steps.
+// finds the mean rate of files that grow in large increments.
 func (h history) fitSlope(now, window time.Duration) float64 {
 	const half = 30 // points on each side of the middle
 	var sum, squares float64
