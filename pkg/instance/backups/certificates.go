@@ -3,7 +3,6 @@
 package backups
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -14,28 +13,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// certificates is the watch over the certificates without which backups cannot be restored.
-type certificates struct {
-	certify backgroundJob
-	// unsaved has, by thumbprint, why the archive lacks a certificate, or nil if it has it.
-	unsaved map[string]error
-	// archived is what all server sets of the archive had when they were last read.
+// certificateState tracks the certificates without which backups cannot be restored.
+type certificateState struct {
+	saveCertificatesJob backgroundJob
+	// saveResults has, by thumbprint, the result of the last attempt to save a certificate. nil means that the archive
+	// has the certificate.
+	saveResults map[string]error
+	// archived has the certificates that the server sets of the archive held when they were last read.
 	archived archive.SavedCertificates
 
-	inspect backgroundJob
-	server  serverCertificates
-	// inspected has the thumbprints that the last run of inspect has asked for.
+	// inspectJob reads the server's certificates into onServer.
+	inspectJob backgroundJob
+	onServer   serverCertificates
+	// inspected has the thumbprints that the last run of inspectJob asked for.
 	inspected []string
 	// droppedAt has, by thumbprint, when the server was first seen to lack a certificate that backups need.
 	droppedAt map[string]time.Time
 }
 
-// thumbprints returns those that the sets need. A set can be nil.
-func thumbprints(sets ...*chain.Set) (all []string) {
-	for _, s := range sets {
-		for _, t := range cmp.Or(s, &chain.Set{}).Certificates() {
-			if !slices.Contains(all, t) {
-				all = append(all, t)
+// thumbprintsOf returns the thumbprints of the certificates that the sets need, without duplicates. A set can be nil.
+func thumbprintsOf(sets ...*chain.Set) []string {
+	var all []string
+
+	for _, set := range sets {
+		if set == nil {
+			continue
+		}
+
+		for _, thumbprint := range set.Certificates() {
+			if !slices.Contains(all, thumbprint) {
+				all = append(all, thumbprint)
 			}
 		}
 	}
@@ -43,116 +50,134 @@ func thumbprints(sets ...*chain.Set) (all []string) {
 	return all
 }
 
-func (db *database) thumbprints() []string {
-	if db.tail == nil || db.skipped != "" {
+// tailThumbprints returns the thumbprints of the certificates that the newest backups of the database need.
+func (db *database) tailThumbprints() []string {
+	if db.tail == nil || db.skipReason != "" {
 		return nil
 	}
 
-	return thumbprints(db.tail.Full, db.tail.Differential, db.tail.Log)
+	return thumbprintsOf(db.tail.Full, db.tail.Differential, db.tail.Log)
 }
 
-// untried returns the certificates that this server must save, and has not tried to.
-func (d *archiver) untried(needed []string) []string {
+// untriedCertificates returns those of the needed certificates that this server must save and has not yet
+// tried to save.
+// It overwrites the slice needed.
+func (a *archiver) untriedCertificates(needed []string) []string {
 	return slices.DeleteFunc(needed, func(thumbprint string) bool {
-		_, tried := d.unsaved[thumbprint]
-		return tried || !d.leads() || d.isDropped(thumbprint)
+		_, tried := a.saveResults[thumbprint]
+		return tried || !a.ownsArchive() || a.isDropped(thumbprint)
 	})
 }
 
-// expectCertificates covers the backups that another run has taken.
-func (d *archiver) expectCertificates(db *database) {
+// expectCertificates records the certificates that the newest backups of a database need, and has new
+// ones saved at once.
+// This covers the backups that another run of an instance manager has taken.
+func (a *archiver) expectCertificates(db *database) {
 	for _, set := range []*chain.Set{db.tail.Full, db.tail.Differential, db.tail.Log} {
 		if set != nil {
-			db.uses.Add(*set)
+			db.certificateUses.Add(*set)
 		}
 	}
 
-	if len(d.untried(db.neededCertificates())) > 0 {
-		d.certify.next = 0
+	if len(a.untriedCertificates(db.neededCertificates())) > 0 {
+		a.saveCertificatesJob.next = 0
 	}
 }
 
-// saveCertificates returns the work for a worker.
-func (d *archiver) saveCertificates(needed []string) func(context.Context) (then func()) {
+// saveCertificatesWork returns the work, for a worker, that saves certificates in the archive and records the results.
+// The results are ignored if the recovery key has changed in the meantime.
+func (a *archiver) saveCertificatesWork(needed []string) func(context.Context) (then func()) {
 	if len(needed) == 0 {
 		return func(context.Context) func() { return func() {} }
 	}
 
-	own := d.own
-	inspect := d.inspectCertificates(needed)
-	anyIsNew := slices.ContainsFunc(needed, func(thumbprint string) bool { return !d.server.held[thumbprint] })
+	own := a.own
+	inspect := a.inspectCertificatesWork(needed)
+	anyIsNew := slices.ContainsFunc(needed, func(thumbprint string) bool { return !a.onServer.held[thumbprint] })
 
 	return func(ctx context.Context) func() {
 		results := map[string]error{}
 		failed := false
 		for _, thumbprint := range needed {
-			results[thumbprint] = d.SaveCertificate(ctx, own, thumbprint)
+			results[thumbprint] = a.SaveCertificate(ctx, own, thumbprint)
 			failed = failed || results[thumbprint] != nil
 		}
 
 		// The advice for a failure, and the restorable time, depend on whether the server has the certificate.
-		inspected := func() {}
+		recordInspection := func() {}
 		if failed || anyIsNew {
-			inspected = inspect(ctx)
+			recordInspection = inspect(ctx)
 		}
 
 		return func() {
-			inspected()
+			recordInspection()
 
-			if d.unsaved == nil {
-				d.unsaved = map[string]error{}
+			if a.saveResults == nil {
+				a.saveResults = map[string]error{}
 			}
 
-			if own.Policy.Recipient == d.policy.Recipient {
-				maps.Copy(d.unsaved, results)
+			if own.Policy.Recipient == a.policy.Recipient {
+				maps.Copy(a.saveResults, results)
 			}
 		}
 	}
 }
 
-func (d *archiver) saveCertificatesIfDue() {
+// saveCertificatesIfDue saves the server's newest certificate and all that backups need. It does so every minute, and
+// at once when there is a new certificate.
+func (a *archiver) saveCertificatesIfDue() {
 	var needed []string
-	if newest := d.newestCertificate(); newest != "" {
+	if newest := a.newestCertificate(); newest != "" {
 		needed = append(needed, newest)
 	}
 
-	if d.certify.busy || (!d.isDue(&d.certify) && len(d.untried(slices.Clone(needed))) == 0) {
+	if a.saveCertificatesJob.busy ||
+		(!a.isDue(&a.saveCertificatesJob) && len(a.untriedCertificates(slices.Clone(needed))) == 0) {
 		return
 	}
 
-	needed = slices.DeleteFunc(append(needed, d.neededCertificates()...), d.isDropped)
+	needed = slices.DeleteFunc(append(needed, a.neededCertificates()...), a.isDropped)
 	slices.Sort(needed)
 
-	d.certify.next = d.mono() + time.Minute
+	a.saveCertificatesJob.next = a.monotonicNow() + time.Minute
 	if len(needed) > 0 {
-		d.start(&d.certify, time.Minute, time.Hour, d.saveCertificates(slices.Compact(needed)))
+		a.startBackgroundJob(
+			&a.saveCertificatesJob, time.Minute, time.Hour, a.saveCertificatesWork(slices.Compact(needed)),
+		)
 	}
 }
 
-func (d *archiver) certificateProblems() (problems []backup.Problem) {
-	for _, db := range d.databases {
-		for _, thumbprint := range slices.DeleteFunc(db.neededCertificates(), d.isDropped) {
-			p := backup.Problem{
+// certificateProblems returns the problems with certificates that backups need: those that the archive may lack, and
+// those that the server has dropped.
+func (a *archiver) certificateProblems() []backup.Problem {
+	var problems []backup.Problem
+
+	for _, db := range a.databases {
+		for _, thumbprint := range slices.DeleteFunc(db.neededCertificates(), a.isDropped) {
+			problem := backup.Problem{
 				Severity: backup.SeverityFailing,
 				Reason:   "CertificateNotSaved",
 				Database: db.Name,
 				Message:  "the backups of " + db.Name + " need the certificate with the thumbprint 0x" + thumbprint,
 				Remedy:   "until the archive has it, keep a copy of your own with BACKUP CERTIFICATE",
 			}
-			switch err := d.unsaved[thumbprint]; {
-			// with declared encryption the primary has them all
-			case !d.leads() && !db.Grouped && d.newestCertificate() == "":
-				p.Severity = backup.SeverityNote
-				p.Message = p.Message + ", which is saved only if the primary has it too"
-			case d.leads() && err != nil:
-				p.Message += ", which is not saved in the archive: " + withRemedy(err).Error()
+			saveErr := a.saveResults[thumbprint]
+
+			switch {
+			case !a.ownsArchive() && !db.Grouped && a.newestCertificate() == "":
+				// Only the primary saves certificates. It is sure to have them all only if the spec
+				// declares encryption.
+				problem.Severity = backup.SeverityNote
+				problem.Message += ", which is saved only if the primary has it too"
+			case a.ownsArchive() && saveErr != nil:
+				problem.Message += ", which is not saved in the archive: " + withRemedy(saveErr).Error()
 			default:
 				continue
 			}
 
-			problems = append(problems, p)
+			problems = append(problems, problem)
 		}
 	}
 
-	return append(problems, d.droppedCertificateProblems()...)
+	return append(problems, a.droppedCertificateProblems()...)
 }

@@ -14,105 +14,126 @@ import (
 
 const (
 	daily = 24 * time.Hour
-	// longestHookPause keeps a long log interval from leaving a new login out of the store for that long.
-	longestHookPause = 5 * time.Minute
-	// afterStart is how long the daily work waits after a start or a promotion.
-	afterStart = 10 * time.Minute
+	// maxHookInterval keeps a long log interval from leaving a new login out of the store for that long.
+	maxHookInterval = 5 * time.Minute
+	// startupDelay is how long the daily work waits after a start or a promotion.
+	startupDelay = 10 * time.Minute
 )
 
-// backgroundJobs is the work beside the backups.
+// backgroundJobs is the state of the recurring work other than backups and uploads.
 type backgroundJobs struct {
-	// replicas has other software's backups. They were read after the survey foreignSeen, and foreignPlanned is true
-	// once the plan has considered them.
-	foreign        backgroundJob
-	replicas       []replicaFacts
-	foreignSeen    int
-	foreignAs      viewpoint
+	// foreignJob reads the backups of other software from all replicas into factsOfReplicas.
+	foreignJob      backgroundJob
+	factsOfReplicas []replicaFacts
+	// foreignSurvey and foreignScope are the number and the scope of the survey that preceded the last reading.
+	foreignSurvey int
+	foreignScope  surveyScope
+	// foreignAt is when that reading ended, and foreignPlanned is true once the plan has considered it.
 	foreignAt      time.Duration
 	foreignPlanned bool
 
-	quiet, history, round, retention, unrestored backgroundJob
-	// quietIn is the start of sqlservr that has the trace flag.
-	quietIn int64
+	traceFlagJob, historyJob, hooksJob, retentionJob, unrestoredJob backgroundJob
+	// traceFlagSetAtStart is the number of the start of sqlservr in which trace flag 3226 was set.
+	traceFlagSetAtStart int64
 	// deletedUntil is the end of the last slice of history that was deleted from msdb.
 	deletedUntil time.Time
 	// fullTaken is true if a full backup has reached the store since the hooks last ran.
 	fullTaken bool
 
-	certificates
-	rights
+	certificateState
+	storeRights
 }
 
-// hook is work that belongs to each round of full backups.
+// hook is work that another package has registered with [Scheduler.OnRound].
 type hook struct {
 	reason, what string
 	run          func(context.Context, spool.Own) error
 }
 
-// OnRound registers work for the instance manager of an instance or of the primary. It runs when that takes over, after
-// each round of full backups, and at each log interval. A failure is shown with the reason as "cannot WHAT: …", and is
-// tried again. Call OnRound before Rounds.
-func (k *Scheduler) OnRound(reason, what string, run func(context.Context, spool.Own) error) {
-	k.hooks = append(k.hooks, hook{reason: reason, what: what, run: run})
+// OnRound registers work for the instance manager of an instance or of the primary. The work runs when the server takes
+// over, after each round of full backups, and at each log interval. A failure is shown under the reason as
+// "cannot WHAT: …", and the work is tried again. Call OnRound before Loop.
+func (s *Scheduler) OnRound(reason, what string, run func(context.Context, spool.Own) error) {
+	s.hooks = append(s.hooks, hook{reason: reason, what: what, run: run})
 }
 
-func (d *archiver) startBackgroundJobs() {
-	d.checkRightsIfDue()
+// startBackgroundJobs starts the background jobs that are due. Most of them wait for a current survey, and do not start
+// during a shutdown or a change of the primary.
+func (a *archiver) startBackgroundJobs() {
+	a.checkRightsIfDue()
 
-	if d.seen == 0 || d.standing.trouble != "" {
+	if a.currentSurvey == 0 || a.serverState.disruption != "" {
 		return
 	}
 
-	if d.isDue(&d.foreign) && len(d.active) > 0 {
-		d.readForeign()
+	if a.isDue(&a.foreignJob) && len(a.active) > 0 {
+		a.readForeign()
 	}
 
-	if starts := d.Starts.Load(); starts != d.quietIn && d.isDue(&d.quiet) {
-		d.quietIn = starts
-		d.start(&d.quiet, 0, time.Hour, func(ctx context.Context) func() {
-			d.LogOnce("backups: trace flag 3226", d.WithSysadmin(ctx, func(c mssql.Conn) error {
-				return c.Exec(ctx, tsql.QuietBackups())
-			}))
+	a.setTraceFlagIfDue()
 
-			return func() {}
+	if a.historyJob.next == 0 {
+		a.historyJob.next = a.monotonicNow() + startupDelay
+	}
+
+	if a.isDue(&a.historyJob) {
+		a.deleteHistory()
+	}
+
+	a.inspectCertificatesIfDue()
+
+	if a.isManaged() && a.ownsArchive() && a.isStoreReady() {
+		a.noteUnrestored(&a.unrestoredJob)
+		a.runHooks()
+		a.saveCertificatesIfDue()
+		a.expireIfDue()
+	}
+}
+
+// setTraceFlagIfDue sets trace flag 3226 once after each start of sqlservr. The flag keeps successful
+// backups out of the error log.
+func (a *archiver) setTraceFlagIfDue() {
+	starts := a.Starts.Load()
+	if starts == a.traceFlagSetAtStart || !a.isDue(&a.traceFlagJob) {
+		return
+	}
+
+	a.traceFlagSetAtStart = starts
+	a.startBackgroundJob(&a.traceFlagJob, 0, time.Hour, func(ctx context.Context) func() {
+		err := a.WithSysadmin(ctx, func(conn mssql.Conn) error {
+			return conn.Exec(ctx, tsql.QuietBackups())
 		})
-	}
+		a.LogOnce("backups: trace flag 3226", err)
 
-	if d.history.next == 0 {
-		d.history.next = d.mono() + afterStart
-	}
-
-	if d.isDue(&d.history) {
-		d.deleteHistory()
-	}
-
-	d.inspectCertificatesIfDue()
-
-	if d.managed() && d.leads() && d.storeIsOurs() {
-		d.noteUnrestored(&d.unrestored)
-		d.runHooks()
-		d.saveCertificatesIfDue()
-		d.expireIfDue()
-	}
+		return func() {}
+	})
 }
 
-func (d *archiver) runHooks() {
-	roundEnded := d.fullTaken && len(d.wantedData) == 0 && d.dataJob() == nil && d.dataEntry() == nil
-	if len(d.hooks) == 0 || d.round.busy || (!roundEnded && !d.isDue(&d.round)) {
+// runHooks runs the registered hooks when their interval has passed, or when a round of full backups has just ended.
+func (a *archiver) runHooks() {
+	if len(a.hooks) == 0 || a.hooksJob.busy {
 		return
 	}
 
-	d.fullTaken = false
-	own := d.own
-	d.start(&d.round, min(d.policy.LogInterval(), longestHookPause), time.Hour, func(ctx context.Context) func() {
-		failures := make([]error, len(d.hooks))
-		for i, h := range d.hooks {
-			failures[i] = h.run(ctx, own)
+	hasPendingDataBackup := len(a.wantedData) > 0 || a.dataJob() != nil || a.dataEntry() != nil
+	roundEnded := a.fullTaken && !hasPendingDataBackup
+	if !roundEnded && !a.isDue(&a.hooksJob) {
+		return
+	}
+
+	a.fullTaken = false
+	own := a.own
+	pause := min(a.policy.LogInterval(), maxHookInterval)
+
+	a.startBackgroundJob(&a.hooksJob, pause, time.Hour, func(ctx context.Context) func() {
+		failures := make([]error, len(a.hooks))
+		for i, hook := range a.hooks {
+			failures[i] = hook.run(ctx, own)
 		}
 
 		return func() {
-			for i, h := range d.hooks {
-				d.trouble(h.reason, backup.SeverityNote, "cannot "+h.what, "", failures[i])
+			for i, hook := range a.hooks {
+				a.recordProblem(hook.reason, backup.SeverityNote, "cannot "+hook.what, "", failures[i])
 			}
 		}
 	})

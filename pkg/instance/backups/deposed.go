@@ -10,35 +10,37 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 )
 
-// forgetGroupIfDeposed drops what only a primary backs up from an inventory that no survey can replace. Its last
-// state would otherwise stay in the report and the metrics. A primary that has only stopped keeps it, because nobody
-// else says that its backups are late.
-func (d *archiver) forgetGroupIfDeposed() {
-	if d.seen != 0 || !d.seenAs.primary || !slices.ContainsFunc(d.databases, (*database).needsPrimary) {
+// forgetGroupIfDeposed removes the databases that only a primary backs up from the inventory of a former primary that
+// cannot be surveyed. Their last state would otherwise stay in the report and the metrics. A primary that has only
+// stopped keeps them, because no other replica reports that their backups are late.
+func (a *archiver) forgetGroupIfDeposed() {
+	if a.currentSurvey != 0 || !a.surveyedScope.primary || !slices.ContainsFunc(a.databases, (*database).needsPrimary) {
 		return
 	}
 
-	if !d.isFencedOrDeposed() {
+	if !a.isFencedOrDeposed() {
 		return
 	}
 
-	d.databases = slices.DeleteFunc(slices.Clone(d.databases), (*database).needsPrimary)
-	d.byName = maps.Clone(d.byName)
-	maps.DeleteFunc(d.byName, func(_ string, db *database) bool { return db.needsPrimary() })
-	d.active = slices.DeleteFunc(slices.Clone(d.active), func(db *rules.Database) bool {
-		return d.byName[db.Name] == nil
+	a.databases = slices.DeleteFunc(slices.Clone(a.databases), (*database).needsPrimary)
+	a.byName = maps.Clone(a.byName)
+	maps.DeleteFunc(a.byName, func(_ string, db *database) bool { return db.needsPrimary() })
+	a.active = slices.DeleteFunc(slices.Clone(a.active), func(db *rules.Database) bool {
+		return a.byName[db.Name] == nil
 	})
-	d.changed = true
+	a.needsReplan = true
 }
 
 func (db *database) needsPrimary() bool { return db.Grouped || db.System }
 
-func (d *archiver) isFencedOrDeposed() bool {
-	if d.View.Snapshot().Phase == local.PhaseFenced {
+// isFencedOrDeposed reports whether the server is fenced, or is down while the Lease names another primary.
+func (a *archiver) isFencedOrDeposed() bool {
+	if a.View.Snapshot().Phase == local.PhaseFenced {
 		return true
 	}
 
-	record := d.deps.LeaseState().Record
+	record := a.deps.LeaseState().Record
+	hasOtherPrimary := record != nil && record.LastPrimary != "" && record.LastPrimary != a.Identity.Pod
 
-	return record != nil && record.LastPrimary != "" && record.LastPrimary != d.Identity.Pod && !d.standing.serving
+	return hasOtherPrimary && !a.serverState.serving
 }

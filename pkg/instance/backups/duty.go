@@ -16,208 +16,225 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// archiver is the work under one mode, store and archive. Only the loop uses it, unless a method takes a context: those
-// run in workers and read nothing that changes.
+// archiver does the backup work for one combination of mode, store and archive. The Scheduler replaces it when one of
+// the three changes. Only the loop uses it, except that methods with a context run in workers and read no field that
+// changes.
 type archiver struct {
 	*Scheduler
 	ctx    context.Context
 	cancel context.CancelFunc
-	// running counts the workers whose result the loop has not seen yet.
-	running int
-	// policy is the newest one with this duty's mode, store and archive. folder is the archive's folder in the spool.
-	policy   backup.Policy
+	// pendingWorkers counts the workers whose result the loop has not seen yet.
+	pendingWorkers int
+	// policy is the newest policy that has this archiver's mode, store and archive.
+	policy backup.Policy
+	// folder is the archive's folder in the spool.
 	folder   string
 	schedule rules.Schedule
-	// changed is true if the plan and the report are out of date, and plannedAt is when they were made.
-	changed   bool
-	plannedAt time.Duration
-	// troubles are the problems that concern no single database, by reason.
-	troubles map[string]backup.Problem
+	// needsReplan is true if the plan and the report are out of date. plannedAt is when they were computed.
+	needsReplan bool
+	plannedAt   time.Duration
+	// problemsByReason holds the problems that concern no single database.
+	problemsByReason map[string]backup.Problem
 
 	inventory
-	lanes
+	jobQueue
 	outbox
-	catalog
+	storeState
 	backgroundJobs
 	requests []*request
 }
 
-func newArchiver(ctx context.Context, k *Scheduler) *archiver {
-	d := &archiver{
-		Scheduler: k,
-		policy:    k.policy,
-		folder:    path.Join(outFolder, k.policy.Archive),
-		troubles:  map[string]backup.Problem{},
-		changed:   true,
+func newArchiver(ctx context.Context, scheduler *Scheduler) *archiver {
+	a := &archiver{
+		Scheduler:        scheduler,
+		policy:           scheduler.policy,
+		folder:           path.Join(outFolder, scheduler.policy.Archive),
+		problemsByReason: map[string]backup.Problem{},
+		needsReplan:      true,
 	}
-	d.ctx, d.cancel = context.WithCancel(ctx)
+	a.ctx, a.cancel = context.WithCancel(ctx)
 
-	return d
+	return a
 }
 
-func (d *archiver) managed() bool { return d.policy.Mode == backup.ModeManaged }
+func (a *archiver) isManaged() bool { return a.policy.Mode == backup.ModeManaged }
 
-// end cancels all work. What is in the spool stays there.
-func (d *archiver) end() {
-	d.cancel()
-	d.timeline.use(nil)
-	d.failRequests(errPolicyChanged)
-	d.published.Store(&report{Summary: backup.Summary{Mode: d.Scheduler.policy.Mode, SpoolFiles: len(d.entries)}})
+// shutDown cancels all work of the archiver and fails its requests. The files in the spool stay there.
+func (a *archiver) shutDown() {
+	a.cancel()
+	a.timeline.setArchive(nil)
+	a.failRequests(errPolicyChanged)
+	a.published.Store(&report{Summary: backup.Summary{Mode: a.Scheduler.policy.Mode, SpoolFiles: len(a.entries)}})
 }
 
-// follow takes over the settings that can change within a duty.
-func (d *archiver) follow(p backup.Policy) {
-	if !reflect.DeepEqual(p, d.policy) {
-		d.survey.next = 0
+// applyPolicy takes over the settings that can change without a new archiver.
+func (a *archiver) applyPolicy(policy backup.Policy) {
+	if !reflect.DeepEqual(policy, a.policy) {
+		a.surveyJob.next = 0
 	}
 
-	if first := d.schedule == (rules.Schedule{}); d.managed() && (first || d.survey.next == 0) {
+	// A change of the policy has just made the survey due, so a due survey also renews the schedule.
+	hasNoSchedule := a.schedule == (rules.Schedule{})
+	if a.isManaged() && (hasNoSchedule || a.surveyJob.next == 0) {
 		var err error
-		d.schedule, err = rules.NewSchedule(p)
-		d.trouble("InvalidSchedule", backup.SeverityFailing, "cannot read the schedule of backups",
+		a.schedule, err = rules.NewSchedule(policy)
+		a.recordProblem("InvalidSchedule", backup.SeverityFailing, "cannot read the schedule of backups",
 			"correct spec.backup", err)
 	}
 
-	if p.Recipient != d.policy.Recipient { // the certificates must be saved for the new recovery key
-		d.unsaved = nil
-		d.certify.next = 0
+	// The certificates must be saved again for a new recovery key.
+	if policy.Recipient != a.policy.Recipient {
+		a.saveResults = nil
+		a.saveCertificatesJob.next = 0
 	}
 
-	d.policy = p
-	if d.managed() {
-		d.connect()
+	a.policy = policy
+	if a.isManaged() {
+		a.refreshCredentials()
 	}
 }
 
-// step starts the work that is due, and returns the pause before the next step.
-func (d *archiver) step() time.Duration {
-	if d.ctx.Err() != nil {
+// startDueWork starts the work that is due, and returns the pause before the loop's next step.
+func (a *archiver) startDueWork() time.Duration {
+	if a.ctx.Err() != nil {
 		return busyTick
 	}
 
-	d.watchJobs()
-	d.watchRequests()
-	d.surveyIfDue()
-	d.forgetGroupIfDeposed()
-	d.scanIfDue()
+	a.cancelJobsThatMustYield()
+	a.closeStalledRequests()
+	a.surveyIfDue()
+	a.forgetGroupIfDeposed()
+	a.scanIfDue()
 
-	if d.managed() {
-		d.beginTerm()
-		d.useStore()
-		d.recoverEntries()
+	if a.isManaged() {
+		a.beginTerm()
+		a.startStoreWork()
+		a.recoverEntries()
 	}
 
-	// Both take time in proportion to the number of databases, and so does the number of events.
-	if n := len(d.databases); d.changed && (n < manyDatabases || d.mono()-d.plannedAt >= idleTick) {
-		d.changed, d.plannedAt = false, d.mono()
-		d.judgeCertificates()
-		d.plan()
-		d.publish()
+	// Both the cost of a plan and the number of events that ask for one grow with the number of databases. A server
+	// with many databases therefore pauses between two plans.
+	hasFewDatabases := len(a.databases) < manyDatabases
+	if a.needsReplan && (hasFewDatabases || a.monotonicNow()-a.plannedAt >= shortPause) {
+		a.needsReplan = false
+		a.plannedAt = a.monotonicNow()
+		a.judgeCertificates()
+		a.planBackups()
+		a.publishReport()
 	}
 
-	if d.policy.Mode == backup.ModeExternal {
-		return policyEvery
+	if a.policy.Mode == backup.ModeExternal {
+		return policyInterval
 	}
 
-	d.beginJobs()
-	d.startBackgroundJobs()
+	a.beginJobs()
+	a.startBackgroundJobs()
 
-	if len(d.jobs) > 0 {
+	if len(a.jobs) > 0 {
 		return busyTick
 	}
 
-	return restTick
+	return idleTick
 }
 
 const manyDatabases = 100
 
-// spawn runs work in a worker. The loop then calls the function that work returns, unless the duty has ended.
-func (d *archiver) spawn(limit time.Duration, work func(context.Context) (then func())) {
-	d.running++
-	d.spawned++
-	id := d.spawned
+// startWorker runs work in a new goroutine, with a timeout. The loop then calls the function that work returns, unless
+// the archiver was shut down in the meantime. Only that function may change the archiver's state.
+func (a *archiver) startWorker(timeout time.Duration, work func(context.Context) (then func())) {
+	a.pendingWorkers++
+	a.workerCount++
+	id := a.workerCount
 
-	d.workers.Go(func() {
-		d.Stagger(id)
+	a.workers.Go(func() {
+		a.Stagger(id)
 
-		ctx, cancel := context.WithTimeout(d.ctx, limit)
+		ctx, cancel := context.WithTimeout(a.ctx, timeout)
 		defer cancel()
 		then := work(ctx)
-		d.post(func() {
-			d.running--
-			d.changed = true
-			if d.ctx.Err() == nil {
+		a.postToLoop(func() {
+			a.pendingWorkers--
+			a.needsReplan = true
+			if a.ctx.Err() == nil {
 				then()
 			}
 		})
 	})
 }
 
-// backgroundJob is work of which one run is underway at a time.
+// backgroundJob is the state of recurring work that never runs twice at the same time.
 type backgroundJob struct {
 	busy bool
-	// next is the earliest time of its next run.
+	// next is the earliest monotonic time of the next run. Setting it to zero makes the job due at once.
 	next time.Duration
 }
 
-func (d *archiver) isDue(c *backgroundJob) bool { return !c.busy && d.mono() >= c.next }
+func (a *archiver) isDue(job *backgroundJob) bool { return !job.busy && a.monotonicNow() >= job.next }
 
-// start runs a chore, and allows its next run after the pause, unless the result sets another time.
-func (d *archiver) start(c *backgroundJob, pause, limit time.Duration, work func(context.Context) (then func())) {
-	c.busy, c.next = true, d.mono()+pause
-	d.spawn(limit, func(ctx context.Context) func() {
+// startBackgroundJob runs work in a worker, and marks the job as busy until the loop has the result. The job is due
+// again after the pause, unless the function that work returns sets another time.
+func (a *archiver) startBackgroundJob(
+	job *backgroundJob,
+	pause, timeout time.Duration,
+	work func(context.Context) (then func()),
+) {
+	job.busy = true
+	job.next = a.monotonicNow() + pause
+
+	a.startWorker(timeout, func(ctx context.Context) func() {
 		then := work(ctx)
 
 		return func() {
-			c.busy = false
+			job.busy = false
 			then()
 		}
 	})
 }
 
-// trouble records the failure of work that concerns no single database, or its end if err is nil.
-func (d *archiver) trouble(reason string, severity backup.Severity, what, remedy string, err error) {
-	d.LogOnce("backups: "+reason, err)
+// recordProblem records a problem that concerns no single database, with the message "WHAT: ERROR". If err is nil, it
+// clears the problem with that reason. A problem that persists keeps the time at which it began.
+func (a *archiver) recordProblem(reason string, severity backup.Severity, what, remedy string, err error) {
+	a.LogOnce("backups: "+reason, err)
 
-	old, known := d.troubles[reason]
+	previous, existed := a.problemsByReason[reason]
 	if err == nil {
-		delete(d.troubles, reason)
+		delete(a.problemsByReason, reason)
 		return
 	}
 
-	if !known {
-		old.Since = d.now()
+	if !existed {
+		previous.Since = a.now()
 	}
 
-	d.troubles[reason] = backup.Problem{
+	a.problemsByReason[reason] = backup.Problem{
 		Severity: severity,
 		Reason:   reason,
 		Message:  what + ": " + err.Error(),
 		Remedy:   cmp.Or(store.RemedyOf(err), remedy),
-		Since:    old.Since,
+		Since:    previous.Since,
 	}
 }
 
-// situation is the input of the rules.
-func (d *archiver) situation() rules.Situation {
-	room := d.space.Of(v1alpha1.VolumeBackup)
-	certificate, held := d.encryptor()
+// currentSituation collects the facts about the server and the store that package rules decides on.
+func (a *archiver) currentSituation() rules.Situation {
+	spoolVolume := a.space.Of(v1alpha1.VolumeBackup)
+	certificate, awaitsCertificate := a.currentEncryptor()
 
 	return rules.Situation{
-		Free:       d.space.Of(v1alpha1.VolumeLog).Free,
-		SpoolFree:  room.Free,
-		SpoolTotal: room.Total,
-		Backlog:    d.backlog() > d.slots.Interval,
-		Conflict:   d.conflicted(),
-		Now:        d.now(),
-		Mode:       d.policy.Mode,
-		Commands:   advice.For(d.Config.Namespace, d.Config.Name),
-		Slots:      d.slots,
-		Epoch:      d.term.Epoch,
-		Store:      d.storeFailure,
-		Forced:     d.forced,
-		Omits:      d.Omit.Has,
+		Free:       a.space.Of(v1alpha1.VolumeLog).Free,
+		SpoolFree:  spoolVolume.Free,
+		SpoolTotal: spoolVolume.Total,
+		Backlog:    a.logBacklog() > a.slots.Interval,
+		Conflict:   a.hasConflict(),
+		Now:        a.now(),
+		Mode:       a.policy.Mode,
+		Commands:   advice.For(a.Config.Namespace, a.Config.Name),
+		Slots:      a.slots,
+		Epoch:      a.term.Epoch,
+		Store:      a.storeFailure,
+		Forced:     a.lastForcedTerm,
+		Omits:      a.Omit.Has,
 		Encrypts:   certificate != "",
-		Held:       held,
+		Held:       awaitsCertificate,
 	}
 }

@@ -16,32 +16,34 @@ import (
 )
 
 const (
-	// longestLog and longestData end a backup that hangs.
-	longestLog  = 12 * time.Hour
-	longestData = 72 * time.Hour
+	// logBackupTimeout and dataBackupTimeout cancel a backup that hangs.
+	logBackupTimeout  = 12 * time.Hour
+	dataBackupTimeout = 72 * time.Hour
 )
 
-// lanes holds the backups that run, and those that wait.
-type lanes struct {
+// jobQueue holds the backups that are running and those that are due.
+type jobQueue struct {
 	jobs []*job
-	// wanted are the scheduled backups, the most urgent first.
+	// wantedLogs and wantedData are the scheduled backups that are due, the most urgent first. A data backup is a full
+	// or a differential one.
 	wantedLogs, wantedData []rules.Choice
 }
 
-// job is one BACKUP statement.
+// job is one running BACKUP statement.
 type job struct {
 	rules.Choice
 	db *database
-	// facts are those on which it was chosen.
+	// facts is the state of the database when the backup was chosen.
 	facts rules.Facts
 	// set is the manifest as far as it is known before the statement.
 	set   chain.Set
 	epoch int64
-	// keyed is true if the database may have got an encryption key since the survey. certificate names
-	// the one for the backup.
-	keyed       bool
+	// mayHaveNewKey is true if the database may have received an encryption key since the survey.
+	mayHaveNewKey bool
+	// certificate is the name of the certificate that encrypts the backup.
 	certificate string
-	budget
+	spaceBudget
+	// request is nil for a scheduled backup.
 	request *request
 	began   time.Duration
 	percent int
@@ -50,269 +52,356 @@ type job struct {
 
 func (j *job) String() string { return "the " + kindLabel(j.Kind) + " backup of " + j.facts.Name }
 
-// plan chooses the scheduled backups. It passes over a database whose facts are older than its last backup.
-func (d *archiver) plan() {
-	d.wantedLogs = nil
+// planBackups lists the scheduled backups that are due. It skips a database that has not been surveyed since its last
+// backup.
+func (a *archiver) planBackups() {
+	a.wantedLogs = nil
+	a.wantedData = nil
+	a.foreignPlanned = true
 
-	d.wantedData = nil
-	d.foreignPlanned = true
-	if d.seen == 0 || d.policy.Mode == backup.ModeExternal {
+	if a.currentSurvey == 0 || a.policy.Mode == backup.ModeExternal {
 		return
 	}
 
-	s := d.situation()
-	d.noteUnderway()
+	situation := a.currentSituation()
+	a.markDataBackupsUnderway()
 
-	for _, db := range d.databases {
-		if db.skipped != "" {
+	for _, db := range a.databases {
+		if db.skipReason != "" {
 			continue
 		}
 
-		db.DeclaredTDE = d.DeclaredTDE(db.Name)
-		if c, ok := db.NextLogBackup(s); ok && d.seen >= db.logFrom && !d.disturbsCopies(c) {
-			d.wantedLogs = append(d.wantedLogs, c)
+		db.DeclaredTDE = a.DeclaredTDE(db.Name)
+
+		logBackup, logIsDue := db.NextLogBackup(situation)
+		if logIsDue && a.currentSurvey >= db.nextLogFromSurvey && !a.wouldDisturbCopies(logBackup) {
+			a.wantedLogs = append(a.wantedLogs, logBackup)
 		}
 
-		if c, ok := db.NextDataBackup(s); ok && d.seen >= db.dataFrom && !d.disturbsCopies(c) {
-			d.wantedData = append(d.wantedData, c)
-		} else if f := &db.DataFailure; !ok && f.Reason == rules.ReasonCanceled && !f.Waits(s.Now) && !db.DataUnderway {
-			*f = rules.Failure{} // it is not needed any more
+		dataBackup, dataIsDue := db.NextDataBackup(situation)
+		if dataIsDue && a.currentSurvey >= db.nextDataFromSurvey && !a.wouldDisturbCopies(dataBackup) {
+			a.wantedData = append(a.wantedData, dataBackup)
+		}
+
+		// A canceled backup stops counting as a failure once it is no longer needed.
+		needsNoDataBackup := !dataIsDue && !db.DataUnderway
+		if needsNoDataBackup && db.DataFailure.Reason == rules.ReasonCanceled && !db.DataFailure.Waits(situation.Now) {
+			db.DataFailure = rules.Failure{}
 		}
 	}
 
-	rules.Order(d.wantedLogs, s.Free)
-	rules.Order(d.wantedData, s.Free)
+	rules.Order(a.wantedLogs, situation.Free)
+	rules.Order(a.wantedData, situation.Free)
 }
 
-// disturbsCopies reports whether a scheduled backup must wait for the secondaries that restore its
-// database. After a newer data backup they would start again, and a log backup in the group takes log
-// that one still needs to join (1478).
-func (d *archiver) disturbsCopies(c rules.Choice) bool {
-	return c.Why == rules.Scheduled &&
-		(c.Kind == chain.Log) == c.Database.Grouped &&
-		d.Copying != nil &&
-		d.Copying(c.Database.Name)
+// wouldDisturbCopies reports whether a scheduled backup must wait for the secondaries that are restoring its database.
+func (a *archiver) wouldDisturbCopies(choice rules.Choice) bool {
+	if choice.Why != rules.Scheduled || a.Copying == nil {
+		return false
+	}
+
+	isLog := choice.Kind == chain.Log
+	// Before the database joins the group, a newer data backup makes the secondaries start again.
+	restartsCopies := !isLog && !choice.Database.Grouped
+	// In the group, a log backup takes away log that a copy still needs in order to join (Msg 1478).
+	takesNeededLog := isLog && choice.Database.Grouped
+
+	return (restartsCopies || takesNeededLog) && a.Copying(choice.Database.Name)
 }
 
-func (d *archiver) noteUnderway() {
-	for _, db := range d.databases {
+// markDataBackupsUnderway sets DataUnderway for each database whose full or differential backup is running or is still
+// in the spool.
+func (a *archiver) markDataBackupsUnderway() {
+	for _, db := range a.databases {
 		db.DataUnderway = false
 	}
 
-	for _, j := range d.jobs {
-		j.db.DataUnderway = j.db.DataUnderway || j.Kind != chain.Log
+	for _, job := range a.jobs {
+		job.db.DataUnderway = job.db.DataUnderway || job.Kind != chain.Log
 	}
 
-	for _, e := range d.entries {
-		if db := d.databaseOf(e.set); db != nil && e.set.Kind != chain.Log {
+	for _, entry := range a.entries {
+		if db := a.databaseOf(entry.set); db != nil && entry.set.Kind != chain.Log {
 			db.DataUnderway = true
 		}
 	}
 }
 
-func (d *archiver) dataJob() *job {
-	if i := slices.IndexFunc(d.jobs, func(j *job) bool { return j.Kind != chain.Log }); i >= 0 {
-		return d.jobs[i]
+// dataJob returns the oldest running full or differential backup, or nil.
+func (a *archiver) dataJob() *job {
+	if i := slices.IndexFunc(a.jobs, func(j *job) bool { return j.Kind != chain.Log }); i >= 0 {
+		return a.jobs[i]
 	}
 
 	return nil
 }
 
-// beginJobs fills the lanes: requests first.
-func (d *archiver) beginJobs() {
-	if d.seen == 0 || !d.scanned {
+// beginJobs starts as many backups as there is capacity for: first the requested ones, then the scheduled ones.
+func (a *archiver) beginJobs() {
+	if a.currentSurvey == 0 || !a.scanned {
 		return
 	}
 
-	d.beginRequests()
-
-	for _, wanted := range []*[]rules.Choice{&d.wantedLogs, &d.wantedData} {
-		for i := 0; i < len(*wanted) && d.hasRoom((*wanted)[i].Kind, 0); {
-			if c := (*wanted)[i]; d.hasRoom(c.Kind, c.Database.DataBytes) && d.begin(c, nil) {
-				*wanted = slices.Delete(*wanted, i, i+1)
-			} else {
-				i++
-			}
-		}
-	}
+	a.beginRequests()
+	a.wantedLogs = a.beginScheduled(a.wantedLogs)
+	a.wantedData = a.beginScheduled(a.wantedData)
 }
 
-// begin starts a backup, unless it has to wait.
-func (d *archiver) begin(c rules.Choice, r *request) bool {
-	db := d.byName[c.Database.Name]
+// beginScheduled starts those of the wanted backups that can begin now, and returns the others.
+func (a *archiver) beginScheduled(wanted []rules.Choice) []rules.Choice {
+	for i := 0; i < len(wanted); {
+		choice := wanted[i]
 
-	isLog := c.Kind == chain.Log
-	certificate, held := d.encryptor()
-	switch {
-	case db == nil || &db.Database != c.Database,
-		!d.mayBegin(c.Kind, db.Grouped),
-		held && (!isLog || r != nil || !db.NeedsNoLog()):
-		return false
-	case d.managed() && db.Grouped && d.term.Epoch != d.standing.office.Epoch:
-		return false
-	case isLog && db.logFrom == running, !isLog && db.dataFrom == running, !d.knowsForeign(db, c.Kind):
-		return false
-	}
-
-	j := &job{
-		Choice:  c,
-		db:      db,
-		facts:   db.Facts,
-		epoch:   d.standing.office.Epoch,
-		request: r,
-		began:   d.mono(),
-		set:     d.draft(db, c),
-	}
-	j.set.Encryptor, j.keyed = certificate, d.newestCertificate() != ""
-	if d.Omit.Has("quiet") {
-		j.facts.Quiet = chain.Quiet{}
-	}
-
-	if r != nil && r.forGroup && !db.Grouped {
-		inTerm(&j.set, d.term)
-		j.set.Server = ""
-	}
-
-	limit := longestLog
-	if isLog {
-		db.logFrom = running
-	} else {
-		db.dataFrom = running
-		limit = longestData
-		j.forecast, j.reserve = db.Forecast(c.Kind, r != nil && r.scheduled),
-			rules.Reserve(d.space.Of(v1alpha1.VolumeBackup).Total, d.active)
-		d.Log.Info("Backup was started", "database", db.Name, "kind", string(c.Kind), "copyOnly", c.CopyOnly, "why",
-			c.Why.String())
-	}
-
-	var statement context.Context
-	statement, j.cancel = context.WithCancelCause(d.ctx)
-	d.jobs = append(d.jobs, j)
-	d.changed = true
-	managed := d.managed() && !held
-	d.spawn(limit, func(ctx context.Context) func() {
-		defer j.cancel(nil)
-		defer context.AfterFunc(ctx, func() { j.cancel(ctx.Err()) })()
-
-		if !managed {
-			err := d.discard(statement, j)
-			return func() { d.ended(j, nil, err) }
+		// If not even an empty database fits, none of the remaining ones does.
+		if !a.hasCapacityFor(choice.Kind, 0) {
+			break
 		}
 
-		e, err := d.take(ctx, statement, j)
+		if a.hasCapacityFor(choice.Kind, choice.Database.DataBytes) && a.tryBeginJob(choice, nil) {
+			wanted = slices.Delete(wanted, i, i+1)
+		} else {
+			i++
+		}
+	}
 
-		return func() { d.ended(j, e, err) }
+	return wanted
+}
+
+// tryBeginJob starts a backup, or returns false if the backup has to wait. req is nil for a scheduled backup.
+func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
+	db := a.byName[choice.Database.Name]
+	isLog := choice.Kind == chain.Log
+	encryptor, awaitsCertificate := a.currentEncryptor()
+
+	// A survey may have replaced the database since the backup was chosen.
+	if db == nil || &db.Database != choice.Database {
+		return false
+	}
+
+	if !a.mayBegin(choice.Kind, db.Grouped) {
+		return false
+	}
+
+	// Until backups can be encrypted, the only one that runs is a scheduled log backup whose log can be discarded.
+	if awaitsCertificate {
+		canDiscardLog := isLog && req == nil && db.NeedsNoLog()
+		if !canDiscardLog {
+			return false
+		}
+	}
+
+	if a.isManaged() && db.Grouped && !a.hasCurrentTerm() {
+		return false
+	}
+
+	if db.isBackupRunning(choice.Kind) || !a.ensureForeignIsCurrent(db, choice.Kind) {
+		return false
+	}
+
+	job := a.newJob(db, choice, req, encryptor)
+	timeout := logBackupTimeout
+
+	if isLog {
+		db.nextLogFromSurvey = backupInProgress
+	} else {
+		db.nextDataFromSurvey = backupInProgress
+		timeout = dataBackupTimeout
+		job.forecast = db.Forecast(choice.Kind, req != nil && req.scheduled)
+		job.reserve = rules.Reserve(a.space.Of(v1alpha1.VolumeBackup).Total, a.active)
+		a.Log.Info("Backup was started", "database", db.Name, "kind", string(choice.Kind), "copyOnly", choice.CopyOnly,
+			"why", choice.Why.String())
+	}
+
+	// Canceling the job cancels only the statement, so that the worker can still describe a backup that has finished.
+	var statementCtx context.Context
+	statementCtx, job.cancel = context.WithCancelCause(a.ctx)
+	a.jobs = append(a.jobs, job)
+	a.needsReplan = true
+	keepsBackup := a.isManaged() && !awaitsCertificate
+
+	a.startWorker(timeout, func(ctx context.Context) func() {
+		defer job.cancel(nil)
+
+		stopForwardingTimeout := context.AfterFunc(ctx, func() { job.cancel(ctx.Err()) })
+		defer stopForwardingTimeout()
+
+		if !keepsBackup {
+			err := a.discardLog(statementCtx, job)
+			return func() { a.recordJobResult(job, nil, err) }
+		}
+
+		entry, err := a.takeBackup(ctx, statementCtx, job)
+
+		return func() { a.recordJobResult(job, entry, err) }
 	})
 
 	return true
 }
 
-// running is the value of logFrom and dataFrom during a backup.
-const running = math.MaxInt
+// hasCurrentTerm reports whether beginTerm has caught up with the server's role: it has read the current term, or the
+// server has never had one.
+func (a *archiver) hasCurrentTerm() bool { return a.term.Epoch == a.serverState.primaryTerm.Epoch }
 
-// draft returns what is known of a manifest before the statement.
-func (d *archiver) draft(db *database, c rules.Choice) chain.Set {
-	s := chain.Set{
-		ID:            d.newID(),
-		Kind:          c.Kind,
+// isBackupRunning reports whether the database has a running log backup or, for any other kind, a running data backup.
+func (db *database) isBackupRunning(kind chain.Kind) bool {
+	if kind == chain.Log {
+		return db.nextLogFromSurvey == backupInProgress
+	}
+
+	return db.nextDataFromSurvey == backupInProgress
+}
+
+// newJob returns the job for a backup that begins now. encryptor is the thumbprint of the certificate for it, or "".
+func (a *archiver) newJob(db *database, choice rules.Choice, req *request, encryptor string) *job {
+	job := &job{
+		Choice:  choice,
+		db:      db,
+		facts:   db.Facts,
+		epoch:   a.serverState.primaryTerm.Epoch,
+		request: req,
+		began:   a.monotonicNow(),
+		set:     a.draftManifest(db, choice),
+	}
+	job.set.Encryptor = encryptor
+	job.mayHaveNewKey = a.newestCertificate() != ""
+
+	if a.Omit.Has("quiet") {
+		job.facts.Quiet = chain.Quiet{}
+	}
+
+	// The backup of a database that is about to join the group is filed with the group's backups.
+	if req != nil && req.forGroup && !db.Grouped {
+		copyTermInto(&job.set, a.term)
+		job.set.Server = ""
+	}
+
+	return job
+}
+
+// backupInProgress is the value of nextLogFromSurvey or nextDataFromSurvey during a backup. No survey reaches it.
+const backupInProgress = math.MaxInt
+
+// draftManifest returns what is known of a manifest before the statement.
+func (a *archiver) draftManifest(db *database, choice rules.Choice) chain.Set {
+	set := chain.Set{
+		ID:            a.newID(),
+		Kind:          choice.Kind,
 		Database:      db.Name,
 		Family:        db.Family,
-		Server:        d.serverOf(db),
-		CopyOnly:      c.CopyOnly,
-		Zone:          d.policy.Zone,
-		Replica:       d.Identity.Pod,
-		Run:           d.Run.Nonce,
+		Server:        a.serverOf(db),
+		CopyOnly:      choice.CopyOnly,
+		Zone:          a.policy.Zone,
+		Replica:       a.Identity.Pod,
+		Run:           a.Run.Nonce,
 		DatabaseBytes: db.DataBytes + db.Log.Size,
 		LogBytes:      db.Log.Size,
 	}
 	if db.Grouped {
-		inTerm(&s, d.term)
+		copyTermInto(&set, a.term)
 	}
 
-	return s
+	return set
 }
 
-// serverOf names the server of a database outside the group. The databases of an instance have none.
-func (d *archiver) serverOf(db *database) string {
-	if db.Grouped || d.Config.Group == "" {
+// serverOf returns the server name under which the archive files a database: this pod for a replica's database outside
+// the group, and "" for a database of the group or of a single instance.
+func (a *archiver) serverOf(db *database) string {
+	if db.Grouped || a.Config.Group == "" {
 		return ""
 	}
 
-	return d.Identity.Pod
+	return a.Identity.Pod
 }
 
-// databaseOf returns the database of a set, if this server has it.
-func (d *archiver) databaseOf(s chain.Set) *database {
-	if db := d.byName[s.Database]; db != nil && db.Family == s.Family && d.serverOf(db) == s.Server {
+// databaseOf returns the database that a set is a backup of, or nil if this server does not have it.
+func (a *archiver) databaseOf(set chain.Set) *database {
+	if db := a.byName[set.Database]; db != nil && db.Family == set.Family && a.serverOf(db) == set.Server {
 		return db
 	}
 
 	return nil
 }
 
-// canceled is the cause of a backup that gave way.
-type canceled string
+// canceledError is the cause of a backup that was canceled for a failover or a shutdown. Its value is the reason.
+type canceledError string
 
-func (c canceled) Error() string { return "the backup was canceled because " + string(c) }
+func (c canceledError) Error() string { return "the backup was canceled because " + string(c) }
 
-// watchJobs cancels the backups that must give way.
-func (d *archiver) watchJobs() {
-	for _, j := range d.jobs {
-		if why := d.mustEnd(j); why != "" {
-			j.cancel(canceled(why))
+// cancelJobsThatMustYield cancels the backups that would delay a failover or a shutdown, or fill a volume.
+func (a *archiver) cancelJobsThatMustYield() {
+	for _, job := range a.jobs {
+		if why := a.whyMustCancel(job); why != "" {
+			job.cancel(canceledError(why))
 		}
 	}
 
-	d.watchSpace()
+	a.watchSpace()
 }
 
-// ended enters the result of a job. e is what it has left in the spool, or nil.
-func (d *archiver) ended(j *job, e *entry, err error) {
-	d.jobs = slices.DeleteFunc(d.jobs, func(x *job) bool { return x == j })
+// recordJobResult removes a job that has ended, and records its outcome. spooled is what the job has left in the spool,
+// or nil. After a success, the job's request stays open until the upload has ended.
+func (a *archiver) recordJobResult(ended *job, spooled *entry, err error) {
+	a.jobs = slices.DeleteFunc(a.jobs, func(j *job) bool { return j == ended })
 
-	from := &j.db.logFrom
-	failure := &j.db.LogFailure
-	if j.Kind != chain.Log {
-		from = &j.db.dataFrom
-		failure = &j.db.DataFailure
-		j.db.sizes = j.sizes
+	db := ended.db
+	if ended.Kind == chain.Log {
+		db.nextLogFromSurvey = a.surveysBegun + 1
+	} else {
+		db.nextDataFromSurvey = a.surveysBegun + 1
+		db.neededSizes = ended.sizes
 	}
 
-	*from = d.surveys + 1
-	if e != nil {
-		d.add(e)
+	if spooled != nil {
+		a.addEntry(spooled)
 	}
 
 	switch {
-	case err == nil && e == nil:
-		j.db.Took(j.Choice, chain.Set{Start: d.now()}, chain.LSN{})
+	case err == nil && spooled == nil: // The log was discarded.
+		db.Took(ended.Choice, chain.Set{Start: a.now()}, chain.LSN{})
 		return
 	case err == nil:
-		e.request = j.request
-		j.db.Took(j.Choice, e.set, j.facts.Log.End)
+		spooled.request = ended.request
+		db.Took(ended.Choice, spooled.set, ended.facts.Log.End)
 
 		return
 	case errors.Is(err, errRestoredCopy):
-		j.db.restored = true
-	case givesWay(err):
-		d.Log.Info("Backup is postponed", "database", j.facts.Name, "kind", string(j.Kind), "err", err.Error())
+		db.restored = true
+	case isPostponed(err):
+		a.Log.Info("Backup is postponed", "database", ended.facts.Name, "kind", string(ended.Kind), "err", err.Error())
 	default:
-		r := d.explain(j, err)
-		// Msg 3202 can also mean a failing disk, so it raises the estimate only up to the size of the database.
-		if j.took.Takes > 0 ||
-			(j.Kind != chain.Log && has(err, msgCannotWrite) && j.expected.File < j.facts.DataBytes) {
-			j.db.GaveWay(j.Kind, j.expected, j.took)
-		}
-
-		if r.reason != rules.ReasonCanceled ||
-			(j.Kind != chain.Log && j.request == nil && failure.Reason != rules.ReasonDamagedPages) {
-			failure.Record(d.now(), r.reason, r.message, r.remedy)
-		}
-
-		d.failures.WithLabelValues(kindLabel(j.Kind), r.reason).Inc()
-		d.Log.Warn("Backup failed", "database", j.facts.Name, "kind", string(j.Kind), "err", err.Error())
-		err = r
+		err = a.recordJobFailure(ended, err)
 	}
 
-	d.answer(j.request, chain.Set{}, err)
+	a.recordRequestResult(ended.request, chain.Set{}, err)
+}
+
+// recordJobFailure records a failed backup in the status, the metrics and the log. It returns the error in the words of
+// the status.
+func (a *archiver) recordJobFailure(job *job, err error) error {
+	explained := a.explainFailure(job, err)
+	isData := job.Kind != chain.Log
+
+	// A lack of space raises the estimate for the next attempt. Msg 3202 can also mean a failing disk, so it raises the
+	// estimate only up to the size of the database.
+	wasCanceledForSpace := job.costAtCancel.Takes > 0
+	mayHaveFilledVolume := isData && hasMessage(err, msgCannotWrite) && job.expected.File < job.facts.DataBytes
+	if wasCanceledForSpace || mayHaveFilledVolume {
+		job.db.GaveWay(job.Kind, job.expected, job.costAtCancel)
+	}
+
+	failure := &job.db.LogFailure
+	if isData {
+		failure = &job.db.DataFailure
+	}
+
+	// A cancellation is recorded only for a scheduled data backup, and never replaces the report of damaged pages.
+	recordsCancellation := isData && job.request == nil && failure.Reason != rules.ReasonDamagedPages
+	if explained.reason != rules.ReasonCanceled || recordsCancellation {
+		failure.Record(a.now(), explained.reason, explained.message, explained.remedy)
+	}
+
+	a.failures.WithLabelValues(kindLabel(job.Kind), explained.reason).Inc()
+	a.Log.Warn("Backup failed", "database", job.facts.Name, "kind", string(job.Kind), "err", err.Error())
+
+	return explained
 }

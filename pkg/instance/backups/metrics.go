@@ -17,13 +17,13 @@ func newFailures() *prometheus.CounterVec {
 }
 
 // Collectors returns the metrics of backups, for the caller to register.
-func (k *Scheduler) Collectors() []prometheus.Collector {
+func (s *Scheduler) Collectors() []prometheus.Collector {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, labels, nil)
 	}
 
-	return []prometheus.Collector{k.failures, &collector{
-		published: &k.published,
+	return []prometheus.Collector{s.failures, &collector{
+		published: &s.published,
 		newest: desc("mssql_backup_timestamp_seconds",
 			"When the newest backup in the store finished, as a Unix time; 0 if there is none.", "database", "type"),
 		restorable: desc("mssql_backup_restorable_timestamp_seconds",
@@ -52,23 +52,23 @@ func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (c *collector) Collect(ch chan<- prometheus.Metric) {
-	r := c.published.Load()
-	if r == nil {
+	published := c.published.Load()
+	if published == nil {
 		return
 	}
 
-	emit := func(d *prometheus.Desc, x float64, labels ...string) {
-		// a name can be invalid UTF-8
-		if m, err := prometheus.NewConstMetric(d, prometheus.GaugeValue, x, labels...); err == nil {
-			ch <- m
+	emit := func(desc *prometheus.Desc, value float64, labels ...string) {
+		// The metric is left out if the name of its database is invalid UTF-8.
+		if metric, err := prometheus.NewConstMetric(desc, prometheus.GaugeValue, value, labels...); err == nil {
+			ch <- metric
 		}
 	}
-	if r.tolerance > 0 {
-		emit(c.tolerance, r.tolerance.Seconds())
-		emit(c.spool, float64(r.SpoolBytes))
+	if published.tolerance > 0 {
+		emit(c.tolerance, published.tolerance.Seconds())
+		emit(c.spool, float64(published.SpoolBytes))
 	}
 
-	for _, db := range r.databases {
+	for _, db := range published.databases {
 		if db.untilFull > 0 {
 			emit(c.untilFull, db.untilFull.Seconds(), db.name)
 		}
@@ -77,17 +77,17 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 			continue
 		}
 
-		emit(c.newest, unix(db.full), db.name, "full")
-		emit(c.newest, unix(db.differential), db.name, "differential")
+		emit(c.newest, unixSeconds(db.full), db.name, "full")
+		emit(c.newest, unixSeconds(db.differential), db.name, "differential")
 
 		if db.hasLogs {
-			emit(c.newest, unix(db.log), db.name, "log")
+			emit(c.newest, unixSeconds(db.log), db.name, "log")
 		}
 
 		if db.hasLogs || db.until.IsZero() {
-			emit(c.restorable, unix(db.until), db.name)
+			emit(c.restorable, unixSeconds(db.until), db.name)
 		}
 	}
 }
 
-func unix(t time.Time) float64 { return float64(max(0, t.Unix())) }
+func unixSeconds(t time.Time) float64 { return float64(max(0, t.Unix())) }

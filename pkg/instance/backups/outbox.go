@@ -27,15 +27,16 @@ const (
 	termSuffix     = ".term"
 )
 
-// outbox is what waits in the spool for the store.
+// outbox holds what waits in the spool for its upload to the store.
 type outbox struct {
-	scan    backgroundJob
+	scanJob backgroundJob
+	// scanned is true once the files of earlier runs have been read.
 	scanned bool
-	// entries are in the order in which they were taken.
+	// entries are the backups, in the order in which they were taken.
 	entries []*entry
-	// terms go to the store before any set.
-	terms    []chain.Term
-	recovery backgroundJob
+	// pendingTerms are the term documents, which go to the store before any backup.
+	pendingTerms []chain.Term
+	recoveryJob  backgroundJob
 }
 
 // entry is a backup in the spool.
@@ -43,43 +44,48 @@ type entry struct {
 	// set is a draft until it has LSNs, and has files once the store has them.
 	set   chain.Set
 	bytes int64
-	// busy is true while a worker has it.
+	// busy is true while a worker uses the entry.
 	busy    bool
 	failure rules.Failure
 	percent int
 	request *request
-	// evicted is true if it is deleted to make room.
+	// evicted is true if the backup is being deleted to free its space.
 	evicted    bool
 	stopUpload context.CancelFunc
 }
 
-func (e *entry) finished() bool { return !e.set.LastLSN.IsZero() }
+// isFinished reports whether the backup is known to have ended, so that its manifest is no longer a draft.
+func (e *entry) isFinished() bool { return !e.set.LastLSN.IsZero() }
 
-func (e *entry) isFinishedLog() bool { return e.finished() && e.set.Kind == chain.Log }
+func (e *entry) isFinishedLog() bool { return e.isFinished() && e.set.Kind == chain.Log }
 
-func (d *archiver) dataFile(s chain.Set) string {
-	if s.Kind == chain.Log {
-		return path.Join(d.folder, s.ID+".trn")
+func (a *archiver) dataFile(set chain.Set) string {
+	if set.Kind == chain.Log {
+		return path.Join(a.folder, set.ID+".trn")
 	}
 
-	return path.Join(d.folder, s.ID+".bak")
+	return path.Join(a.folder, set.ID+".bak")
 }
 
-func (d *archiver) manifestFile(s chain.Set) string { return path.Join(d.folder, s.ID+manifestSuffix) }
-
-func (d *archiver) termFile(t chain.Term) string {
-	return path.Join(d.folder, strconv.FormatInt(t.Epoch, 10)+termSuffix)
+func (a *archiver) manifestFile(set chain.Set) string {
+	return path.Join(a.folder, set.ID+manifestSuffix)
 }
 
-// save keeps a manifest beside its file, so that any later run can complete the set (B1).
-func (d *archiver) save(s chain.Set) error {
-	if d.Omit.Has("B1") {
-		return d.site.Disk.Prepare(d.folder)
+func (a *archiver) termFile(t chain.Term) string {
+	return path.Join(a.folder, strconv.FormatInt(t.Epoch, 10)+termSuffix)
+}
+
+// saveManifest writes a manifest beside its backup file in the spool. A backup counts only once its manifest is
+// uploaded (B1), and this file lets any later run do that.
+func (a *archiver) saveManifest(set chain.Set) error {
+	if a.Omit.Has("B1") {
+		return a.site.Disk.Prepare(a.folder)
 	}
 
-	return saveJSON(d.site.Disk, d.manifestFile(s), s)
+	return saveJSON(a.site.Disk, a.manifestFile(set), set)
 }
 
+// saveJSON writes a value as a JSON file in the spool, and creates its folder if needed.
 func saveJSON[T chain.Set | chain.Term | int64](disk spool.Disk, name string, value T) error {
 	text, err := json.Marshal(value)
 	if err == nil {
@@ -93,66 +99,71 @@ func saveJSON[T chain.Set | chain.Term | int64](disk spool.Disk, name string, va
 	return err
 }
 
-// remove deletes the manifest last, so that no file stays behind without one.
-func (d *archiver) remove(s chain.Set) {
-	err := d.site.Disk.Remove(d.dataFile(s))
+// removeFromSpool deletes the files of a backup. It deletes the manifest last, so that no backup file
+// stays without one.
+func (a *archiver) removeFromSpool(set chain.Set) {
+	err := a.site.Disk.Remove(a.dataFile(set))
 	if err == nil {
-		err = d.site.Disk.Remove(d.manifestFile(s))
+		err = a.site.Disk.Remove(a.manifestFile(set))
 	}
 
-	d.LogOnce("backups: deleting from the spool", err)
+	a.LogOnce("backups: deleting from the spool", err)
 }
 
-func (d *archiver) add(e *entry) { d.entries = append(d.entries, e) }
+func (a *archiver) addEntry(e *entry) { a.entries = append(a.entries, e) }
 
-func (d *archiver) drop(e *entry) {
-	if i := slices.Index(d.entries, e); i >= 0 {
-		d.entries = slices.Delete(d.entries, i, i+1)
+func (a *archiver) dropEntry(e *entry) {
+	if i := slices.Index(a.entries, e); i >= 0 {
+		a.entries = slices.Delete(a.entries, i, i+1)
 	}
 }
 
-func (d *archiver) dataEntry() *entry {
-	if i := slices.IndexFunc(d.entries, func(e *entry) bool { return e.set.Kind != chain.Log }); i >= 0 {
-		return d.entries[i]
+// dataEntry returns the oldest full or differential backup in the spool, or nil.
+func (a *archiver) dataEntry() *entry {
+	if i := slices.IndexFunc(a.entries, func(e *entry) bool { return e.set.Kind != chain.Log }); i >= 0 {
+		return a.entries[i]
 	}
 
 	return nil
 }
 
-// backlog is for how long the oldest log backup has waited for the store.
-func (d *archiver) backlog() time.Duration {
-	if i := slices.IndexFunc(d.entries, (*entry).isFinishedLog); i >= 0 {
-		return d.now().Sub(d.entries[i].set.Finish)
+// logBacklog returns how long the oldest log backup in the spool has waited for the store.
+func (a *archiver) logBacklog() time.Duration {
+	if i := slices.IndexFunc(a.entries, (*entry).isFinishedLog); i >= 0 {
+		return a.now().Sub(a.entries[i].set.Finish)
 	}
 
 	return 0
 }
 
-// scanIfDue reads what earlier runs have left in the spool, and later looks for the folders of other archives again.
-func (d *archiver) scanIfDue() {
-	if _, others := d.troubles[reasonOtherArchive]; (d.scanned && !others) || !d.isDue(&d.scan) {
+// scanIfDue reads, once, what earlier runs have left in the spool. While the spool has backups for another archive, it
+// repeats the search for those every minute, so that the problem clears when they are deleted.
+func (a *archiver) scanIfDue() {
+	_, hasOtherArchive := a.problemsByReason[reasonOtherArchive]
+	if (a.scanned && !hasOtherArchive) || !a.isDue(&a.scanJob) {
 		return
 	}
 
-	own := d.managed() && !d.scanned
-	d.start(&d.scan, time.Minute, time.Hour, func(context.Context) func() {
-		var left outbox
-		others, err := d.otherArchives()
-		if err == nil && own {
-			left, err = d.readSpool()
+	readsOwnFolder := a.isManaged() && !a.scanned
+	a.startBackgroundJob(&a.scanJob, time.Minute, time.Hour, func(context.Context) func() {
+		var leftOver outbox
+
+		otherFolder, err := a.findFolderOfOtherArchive()
+		if err == nil && readsOwnFolder {
+			leftOver, err = a.readSpool()
 		}
 
 		return func() {
-			d.trouble("SpoolUnreadable", backup.SeverityFailing, "cannot read the spool",
-				"check the volume of "+d.Identity.Pod, err)
-			d.trouble(reasonOtherArchive, backup.SeverityNote,
-				d.Identity.Pod+" has backups that never reached the store, and are not for this archive",
-				"copy them elsewhere if you need them, then delete that folder", others)
+			a.recordProblem("SpoolUnreadable", backup.SeverityFailing, "cannot read the spool",
+				"check the volume of "+a.Identity.Pod, err)
+			a.recordProblem(reasonOtherArchive, backup.SeverityNote,
+				a.Identity.Pod+" has backups that never reached the store, and are not for this archive",
+				"copy them elsewhere if you need them, then delete that folder", otherFolder)
 
-			if err == nil && !d.scanned {
-				d.scanned = true
-				d.entries = left.entries
-				d.terms = left.terms
+			if err == nil && !a.scanned {
+				a.scanned = true
+				a.entries = leftOver.entries
+				a.pendingTerms = leftOver.pendingTerms
 			}
 		}
 	})
@@ -160,21 +171,25 @@ func (d *archiver) scanIfDue() {
 
 const reasonOtherArchive = "SpoolOfOtherArchive"
 
-// otherArchives names the first folder of another archive that has backups.
-func (d *archiver) otherArchives() (found, err error) {
-	folders, err := d.site.Disk.List(outFolder)
-	for _, f := range folders {
-		if name := path.Join(outFolder, f.Name); f.Folder && name != d.folder {
-			files, err := d.site.Disk.List(name)
-			if err != nil {
-				return nil, err
-			}
+// findFolderOfOtherArchive looks for a folder in the spool that has backups for another archive. found is nil if there
+// is none. Otherwise its text is the path of the first one, in the form of an error that recordProblem takes.
+func (a *archiver) findFolderOfOtherArchive() (found, err error) {
+	isManifest := func(file spool.File) bool { return strings.HasSuffix(file.Name, manifestSuffix) }
 
-			if slices.ContainsFunc(files, func(f spool.File) bool {
-				return strings.HasSuffix(f.Name, manifestSuffix)
-			}) {
-				return errors.New(d.site.Disk.Path(name)), nil
-			}
+	children, err := a.site.Disk.List(outFolder)
+	for _, child := range children {
+		folder := path.Join(outFolder, child.Name)
+		if !child.Folder || folder == a.folder {
+			continue
+		}
+
+		files, err := a.site.Disk.List(folder)
+		if err != nil {
+			return nil, err
+		}
+
+		if slices.ContainsFunc(files, isManifest) {
+			return errors.New(a.site.Disk.Path(folder)), nil
 		}
 	}
 
@@ -182,100 +197,111 @@ func (d *archiver) otherArchives() (found, err error) {
 }
 
 // Waiting counts the files on a disk that are still to be uploaded under a policy, which can be nil.
-func Waiting(disk spool.Disk, p *backup.Policy) (n int, _ error) {
-	if p == nil || p.Mode != backup.ModeManaged {
+func Waiting(disk spool.Disk, policy *backup.Policy) (count int, _ error) {
+	if policy == nil || policy.Mode != backup.ModeManaged {
 		return 0, nil
 	}
 
-	files, err := disk.List(path.Join(outFolder, p.Archive))
-	for _, f := range files {
-		if slices.Contains([]string{manifestSuffix, termSuffix, ".bak", ".trn"}, path.Ext(f.Name)) {
-			n++
+	files, err := disk.List(path.Join(outFolder, policy.Archive))
+	for _, file := range files {
+		if slices.Contains([]string{manifestSuffix, termSuffix, ".bak", ".trn"}, path.Ext(file.Name)) {
+			count++
 		}
 	}
 
-	return n, err
+	return count, err
 }
 
-func (d *archiver) readSpool() (left outbox, err error) {
-	files, err := d.site.Disk.List(d.folder)
+// readSpool reads the term documents and the manifests in the archive's folder of the spool, the oldest backup first.
+func (a *archiver) readSpool() (leftOver outbox, err error) {
+	files, err := a.site.Disk.List(a.folder)
 	sizes := map[string]int64{}
-	for _, f := range files {
-		sizes[path.Join(d.folder, f.Name)] = f.Bytes
+	for _, file := range files {
+		sizes[path.Join(a.folder, file.Name)] = file.Bytes
 	}
 
-	for _, f := range files {
-		name := path.Join(d.folder, f.Name)
+	for _, file := range files {
+		name := path.Join(a.folder, file.Name)
 
-		suffix := path.Ext(f.Name)
+		suffix := path.Ext(file.Name)
 		if suffix != manifestSuffix && suffix != termSuffix {
 			continue
 		}
 
-		text, err := d.site.Disk.Read(name)
+		text, err := a.site.Disk.Read(name)
 		if err != nil {
-			return left, err
+			return leftOver, err
 		}
 
-		var e entry
+		var spooled entry
 		var term chain.Term
 		switch {
-		case suffix == termSuffix && json.Unmarshal(text, &term) == nil && d.termFile(term) == name:
-			left.terms = append(left.terms, term)
-		case json.Unmarshal(text, &e.set) == nil && d.manifestFile(e.set) == name:
-			e.bytes = sizes[d.dataFile(e.set)]
-			left.entries = append(left.entries, &e)
+		case suffix == termSuffix && json.Unmarshal(text, &term) == nil && a.termFile(term) == name:
+			leftOver.pendingTerms = append(leftOver.pendingTerms, term)
+		case json.Unmarshal(text, &spooled.set) == nil && a.manifestFile(spooled.set) == name:
+			spooled.bytes = sizes[a.dataFile(spooled.set)]
+			leftOver.entries = append(leftOver.entries, &spooled)
 		default:
-			d.Log.Warn("A file in the spool is damaged and stays there", "file", d.site.Disk.Path(name))
+			a.Log.Warn("A file in the spool is damaged and stays there", "file", a.site.Disk.Path(name))
 		}
 	}
 
-	slices.SortStableFunc(left.entries, func(a, b *entry) int { return a.set.Start.Compare(b.set.Start) })
+	slices.SortStableFunc(leftOver.entries, func(x, y *entry) int { return x.set.Start.Compare(y.set.Start) })
 
-	return left, err
+	return leftOver, err
 }
 
-// unfinishedLogFor is how long a log backup of unknown outcome stays in the spool. SQL Server can still be writing it,
-// and it can be the only copy of its log.
-const unfinishedLogFor = 24 * time.Hour
+// unfinishedLogRetention is how long a log backup of unknown outcome stays in the spool. SQL Server can still be
+// writing it, and it can be the only copy of its log.
+const unfinishedLogRetention = 24 * time.Hour
 
-// recoverEntries finds out what became of a backup whose end was not seen.
-func (d *archiver) recoverEntries() {
-	if !d.standing.serving || d.standing.stopping || !d.isDue(&d.recovery) {
+// recoverEntries finds out what became of one backup whose end was not seen, as after a restart. It completes the
+// manifest if the backup finished, deletes the backup if it did not, and otherwise tries again later.
+func (a *archiver) recoverEntries() {
+	if !a.serverState.serving || a.serverState.stopping || !a.isDue(&a.recoveryJob) {
 		return
 	}
 
-	now := d.now()
+	now := a.now()
 
-	i := slices.IndexFunc(d.entries, func(e *entry) bool { return !e.finished() && !e.busy && !e.failure.Waits(now) })
+	i := slices.IndexFunc(a.entries, func(e *entry) bool { return !e.isFinished() && e.isAvailable(now) })
 	if i < 0 {
 		return
 	}
 
-	e := d.entries[i]
-	result := entry{set: e.set}
-	isLog := e.set.Kind == chain.Log
-	d.start(&d.recovery, 0, longestLog, func(ctx context.Context) func() {
-		err := d.WithSysadmin(ctx, func(c mssql.Conn) error { return d.finish(ctx, c, &result, isLog) })
+	unfinished := a.entries[i]
+	result := entry{set: unfinished.set} // The worker changes only this copy.
+	isLog := unfinished.set.Kind == chain.Log
+
+	a.startBackgroundJob(&a.recoveryJob, 0, logBackupTimeout, func(ctx context.Context) func() {
+		mayReadHeader := isLog
+		err := a.WithSysadmin(ctx, func(conn mssql.Conn) error {
+			return a.completeManifest(ctx, conn, &result, mayReadHeader)
+		})
 
 		age := now.Sub(result.set.Start)
-		lost := errors.Is(err, errUnfinished) &&
-			(!isLog || age > unfinishedLogFor || (age > rules.HoleGracePeriod && has(err, msgCannotOpen)))
-		if lost {
-			d.remove(result.set)
+		fileIsMissing := age > rules.HoleGracePeriod && hasMessage(err, msgCannotOpen)
+		logMayStillFinish := isLog && age <= unfinishedLogRetention && !fileIsMissing
+
+		isLost := errors.Is(err, errUnfinished) && !logMayStillFinish
+		if isLost {
+			a.removeFromSpool(result.set)
 		}
 
 		return func() {
 			switch {
 			case err == nil:
-				e.set = result.set
-				e.bytes = result.bytes
-				e.failure = rules.Failure{}
-			case lost:
-				d.drop(e)
+				unfinished.set = result.set
+				unfinished.bytes = result.bytes
+				unfinished.failure = rules.Failure{}
+			case isLost:
+				a.dropEntry(unfinished)
 			default:
-				e.failure.Record(d.now(), "", "", "")
+				unfinished.failure.Record(a.now(), "", "", "") // This only delays the next attempt.
 			}
 		}
 	})
 }
+
+// isAvailable reports whether a worker may take the entry: none has it, and the pause after its last failure is over.
+func (e *entry) isAvailable(now time.Time) bool { return !e.busy && !e.failure.Waits(now) }

@@ -14,172 +14,217 @@ import (
 )
 
 const (
-	readingsAtOnce = 4
-	// A hole is looked at every holeEvery while an upload can still close it, and then every rules.LongestPause.
-	holeEvery = 20 * time.Second
+	maxParallelReadings = 4
+	// holeCheckInterval is the pause between two readings of a tail with a hole, while an upload can still close the
+	// hole. After that the pause is rules.LongestPause.
+	holeCheckInterval = 20 * time.Second
 )
 
-// reading is what was read of one database in the archive.
-type reading struct {
-	read backgroundJob
+// archiveReading holds what was read from the archive about one database.
+type archiveReading struct {
+	readJob backgroundJob
+	// tail has the newest full, differential and log backup. It is nil until it has been read.
 	tail *archive.CheckedTail
-	// outdated asks for another reading, and meanwhile has the sets that were stored during one.
-	outdated  bool
-	meanwhile []chain.Set
-	span      spanReading
-	uses      archive.CertificateUses
-	losses
+	// outdated is true if the tail must be read again.
+	outdated bool
+	// storedDuringRead has the backups that were uploaded during the running reading, which may miss them.
+	storedDuringRead []chain.Set
+	span             spanReading
+	certificateUses  archive.CertificateUses
+	lossState
 }
 
-// beginReadings reads the end of each history that is unknown or has a hole, and checks the files of the others.
-func (d *archiver) beginReadings() {
-	for _, db := range d.databases {
-		if d.readings >= readingsAtOnce {
+// beginReadings reads the tail of each database for which it is unknown, is outdated or has a hole. For the other
+// databases it checks, at intervals, that the store still has their files.
+func (a *archiver) beginReadings() {
+	for _, db := range a.databases {
+		if a.runningReadings >= maxParallelReadings {
 			return
 		}
 
-		wanted := db.tail == nil || db.outdated || !db.HoleSince.IsZero()
+		waitsForTerm := db.Grouped && !a.hasCurrentTerm()
+		getsBackups := db.skipReason == "" || db.skipReason == skippedAsNew || db.skipReason == skippedAsBusy
 
-		inTerm := !db.Grouped || d.term.Epoch == d.standing.office.Epoch
-		backedUp := db.skipped == "" || db.skipped == skippedAsNew || db.skipped == skippedAsBusy
+		canRead := !waitsForTerm && getsBackups && db.Family != ""
+		if !canRead || !a.isDue(&db.readJob) {
+			continue
+		}
+
 		switch {
-		case !inTerm || !backedUp || db.Family == "" || !d.isDue(&db.read):
-		case wanted:
-			d.readTail(db)
-		case !db.System && d.mono() >= db.nextCheck && !d.Omit.Has("file checks"):
-			d.checkFiles(db)
+		case db.tail == nil || db.outdated || !db.HoleSince.IsZero():
+			a.readTail(db)
+		case !db.System && a.monotonicNow() >= db.nextCheck && !a.Omit.Has("file checks"):
+			a.checkFiles(db)
 		}
 	}
 }
 
-func (d *archiver) inArchive(db *database) archive.Database {
-	return archive.Database{Name: db.Name, Family: db.Family, Server: d.serverOf(db)}
+func (a *archiver) archiveIdentityOf(db *database) archive.Database {
+	return archive.Database{Name: db.Name, Family: db.Family, Server: a.serverOf(db)}
 }
 
-func (d *archiver) readTail(db *database) {
-	a, id, damaged := d.archive, d.inArchive(db), db.damaged
+// readTail reads, in a worker, the newest backups of a database in the archive. If they have a hole, it also looks for
+// log files without a manifest that could close it (B3).
+func (a *archiver) readTail(db *database) {
+	arch := a.archive
+	id := a.archiveIdentityOf(db)
+	damaged := db.damaged
 
 	var hole *chain.Hole
-	pause := time.Duration(0)
+	var pause time.Duration
+
 	if !db.HoleSince.IsZero() {
 		hole = db.History.Hole
-		pause = holeEvery
-		if d.now().Sub(db.HoleSince) > rules.HoleGracePeriod {
+
+		pause = holeCheckInterval
+		if a.now().Sub(db.HoleSince) > rules.HoleGracePeriod {
 			pause = rules.LongestPause
 		}
 	}
 
-	d.readings++
-	db.outdated, db.meanwhile, db.nextCheck = false, nil, d.mono()+checkEvery
-	d.start(&db.read, pause, storeTimeout, func(ctx context.Context) func() {
+	a.runningReadings++
+	db.outdated = false
+	db.storedDuringRead = nil
+	db.nextCheck = a.monotonicNow() + fileCheckInterval
+
+	a.startBackgroundJob(&db.readJob, pause, storeTimeout, func(ctx context.Context) func() {
 		var strays []archive.Stray
 
-		tail, err := a.CheckedTail(ctx, id, damaged)
-		if err == nil && d.Omit.Has("file checks") {
-			tail.Tail, err = a.Tail(ctx, id)
+		tail, err := arch.CheckedTail(ctx, id, damaged)
+		if err == nil && a.Omit.Has("file checks") {
+			tail.Tail, err = arch.Tail(ctx, id)
 		}
 
-		if err == nil && hole != nil && !d.Omit.Has("B3") {
-			strays, err = a.Strays(ctx, id, hole.From)
+		if err == nil && hole != nil && !a.Omit.Has("B3") {
+			strays, err = arch.Strays(ctx, id, hole.From)
 		}
 
 		return func() {
-			if d.readings--; err != nil {
+			a.runningReadings--
+
+			if err != nil {
 				db.outdated = true
-				d.storeFailed("store", err)
+				a.recordStoreOutage("store", err)
 
 				return
 			}
 
-			for _, set := range db.meanwhile {
-				tail.Add(set)
-			}
-
-			d.adopt(db, strays)
-			d.compare(db, tail)
-			db.tail = tail
-			db.meanwhile = nil
-			db.span.wanted = true
-			d.enterTail(db)
-
-			if db.skipped != "" && !db.History.Empty() {
-				d.survey.next = 0 // it is not new
-			}
+			a.replaceTail(db, tail, strays)
 		}
 	})
 }
 
-func (d *archiver) enterTail(db *database) {
-	t := db.tail
-	db.LacksProvenFull = d.lacksProvenFull(db)
-	db.SetHistory(rules.History{
-		From:         t.From,
-		Until:        t.Until(),
-		Full:         rules.MarkOf(t.Full),
-		Differential: rules.MarkOf(t.Differential),
-		Log:          rules.MarkOf(t.Log),
-		HasBase:      t.HasBase,
-		Hole:         t.Hole(),
-		Span:         rules.Span{From: db.span.From, Until: db.span.Until, Current: !db.span.Until.Before(t.Until())},
-	}, d.now())
-	d.expectCertificates(db)
+// replaceTail records the result of a successful readTail.
+func (a *archiver) replaceTail(db *database, tail *archive.CheckedTail, strays []archive.Stray) {
+	for _, set := range db.storedDuringRead {
+		tail.Add(set)
+	}
 
-	for _, s := range []*chain.Set{t.Differential, t.Log} {
-		if s != nil {
-			d.noteForced(chain.Term{Epoch: s.Epoch, Since: s.TermSince, Forced: s.TermForced})
+	a.adoptStrayLogs(db, strays)
+	a.detectLoss(db, tail)
+
+	db.tail = tail
+	db.storedDuringRead = nil
+	db.span.wanted = true
+	a.updateHistoryFromTail(db)
+
+	// A database with backups is not new, so the next survey stops skipping it.
+	if db.skipReason != "" && !db.History.Empty() {
+		a.surveyJob.next = 0
+	}
+}
+
+// updateHistoryFromTail passes the tail and the span of a database on to package rules. It also notes the certificates
+// and the forced failovers that the tail's manifests name.
+func (a *archiver) updateHistoryFromTail(db *database) {
+	tail := db.tail
+	db.LacksProvenFull = a.lacksProvenFull(db)
+	db.SetHistory(rules.History{
+		From:         tail.From,
+		Until:        tail.Until(),
+		Full:         rules.MarkOf(tail.Full),
+		Differential: rules.MarkOf(tail.Differential),
+		Log:          rules.MarkOf(tail.Log),
+		HasBase:      tail.HasBase,
+		Hole:         tail.Hole(),
+		Span: rules.Span{
+			From:    db.span.From,
+			Until:   db.span.Until,
+			Current: !db.span.Until.Before(tail.Until()),
+		},
+	}, a.now())
+	a.expectCertificates(db)
+
+	for _, set := range []*chain.Set{tail.Differential, tail.Log} {
+		if set != nil {
+			a.noteForced(chain.Term{Epoch: set.Epoch, Since: set.TermSince, Forced: set.TermForced})
 		}
 	}
 }
 
-// adopt fetches log backups whose writer died between file and manifest (B3). In the spool they are backups of unknown
-// outcome, which get their manifest from their header.
-func (d *archiver) adopt(db *database, strays []archive.Stray) {
+// adoptStrayLogs downloads the log backups whose writer died between the uploads of the file and the manifest, so that
+// they can close a hole (B3). In the spool they count as backups of unknown outcome, so recoverEntries builds their
+// manifests from their headers.
+func (a *archiver) adoptStrayLogs(db *database, strays []archive.Stray) {
 	for _, stray := range strays {
 		set := chain.Set{
 			ID:       stray.ID,
 			Kind:     chain.Log,
 			Database: db.Name,
 			Family:   db.Family,
-			Server:   d.serverOf(db),
+			Server:   a.serverOf(db),
 			Start:    stray.End,
 			End:      stray.End,
 			Epoch:    stray.Epoch,
-			Zone:     d.policy.Zone,
+			Zone:     a.policy.Zone,
 			Files:    []chain.File{{Key: stray.Key, Bytes: stray.Bytes}},
 		}
-		known := func(s chain.Set) bool { return s.ID == set.ID }
-		if stray.ID == "" ||
-			archive.DataKey(set) != stray.Key ||
-			stray.Bytes > d.space.Of(v1alpha1.VolumeBackup).Spare() ||
-			slices.ContainsFunc(db.meanwhile, known) ||
-			slices.ContainsFunc(d.entries, func(e *entry) bool { return known(e.set) }) {
+
+		hasValidKey := stray.ID != "" && archive.DataKey(set) == stray.Key
+		if !hasValidKey || stray.Bytes > a.space.Of(v1alpha1.VolumeBackup).Spare() {
 			continue
 		}
 
-		if set.Epoch == d.term.Epoch {
-			inTerm(&set, d.term)
-			set.Run = d.Run.Nonce // any other would look like that of a second writer
+		wasJustStored := slices.ContainsFunc(db.storedDuringRead, func(s chain.Set) bool { return s.ID == set.ID })
+		isInSpool := slices.ContainsFunc(a.entries, func(e *entry) bool { return e.set.ID == set.ID })
+
+		if wasJustStored || isInSpool {
+			continue
 		}
 
-		e, mover, object := &entry{set: set, busy: true}, d.own.Mover,
-			chain.File{Key: d.archive.Key(stray.Key), Bytes: stray.Bytes}
-		d.add(e)
-		d.spawn(longestLog, func(ctx context.Context) func() {
-			err := d.save(set)
-			if err == nil {
-				err = mover.Download(ctx, object, d.site.Disk.Path(d.dataFile(set)), nil)
-			}
+		if set.Epoch == a.term.Epoch {
+			copyTermInto(&set, a.term)
+			set.Run = a.Run.Nonce // Any other run would look like a second writer.
+		}
 
-			if d.LogOnce("backups: file without a manifest", err); err != nil {
-				d.remove(set)
-			}
-
-			return func() {
-				e.busy = false
-				if err != nil {
-					d.drop(e)
-				}
-			}
-		})
+		a.downloadStray(set, stray)
 	}
+}
+
+// downloadStray adds an entry with the draft manifest of a stray log file, and downloads the file in a worker.
+func (a *archiver) downloadStray(set chain.Set, stray archive.Stray) {
+	adopted := &entry{set: set, busy: true}
+	mover := a.own.Mover
+	object := chain.File{Key: a.archive.Key(stray.Key), Bytes: stray.Bytes}
+
+	a.addEntry(adopted)
+	a.startWorker(logBackupTimeout, func(ctx context.Context) func() {
+		err := a.saveManifest(set)
+		if err == nil {
+			err = mover.Download(ctx, object, a.site.Disk.Path(a.dataFile(set)), nil)
+		}
+
+		a.LogOnce("backups: file without a manifest", err)
+
+		if err != nil {
+			a.removeFromSpool(set)
+		}
+
+		return func() {
+			adopted.busy = false
+			if err != nil {
+				a.dropEntry(adopted)
+			}
+		}
+	})
 }

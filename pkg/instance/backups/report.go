@@ -17,12 +17,12 @@ import (
 type report struct {
 	backup.Summary
 	seeds ag.Seeds
-	// primary is the role of which it is true.
+	// primary is true if the report was built while the server was the primary.
 	primary   bool
 	tolerance time.Duration
 	databases []databaseReport
-	// all counts the user databases, with or without backups.
-	all int
+	// userDatabaseCount counts the user databases, with or without backups.
+	userDatabaseCount int
 }
 
 // databaseReport has the values of one database's metrics.
@@ -31,7 +31,7 @@ type databaseReport struct {
 	// known is true if the archive was read. A zero time then means that there is no such backup.
 	known, hasLogs                 bool
 	full, differential, log, until time.Time
-	// untilFull is zero if the log does not grow.
+	// untilFull is the time until the transaction log is full. It is zero if the log does not grow.
 	untilFull time.Duration
 	// testable is what a restore test needs to know, if the database is online.
 	testable backup.Testable
@@ -41,162 +41,200 @@ type databaseReport struct {
 }
 
 // Summary returns the state of the backups from memory, or nil before the loop has run.
-func (k *Scheduler) Summary() *backup.Summary {
-	r := k.published.Load()
-	if r == nil {
+func (s *Scheduler) Summary() *backup.Summary {
+	published := s.published.Load()
+	if published == nil {
 		return nil
 	}
 
-	s := r.Summary
-	if v := k.View.Snapshot(); r.primary != (v.LastRole == ag.RolePrimary) {
-		s.Known = false
+	summary := published.Summary
+	if facts := s.View.Snapshot(); published.primary != (facts.LastRole == ag.RolePrimary) {
+		summary.Known = false
 	}
 
-	return &s
+	return &summary
 }
 
-func (d *archiver) publish() {
-	d.noteUnderway()
+// publishReport builds the report from the current state, and makes it available to other goroutines.
+func (a *archiver) publishReport() {
+	a.markDataBackupsUnderway()
 
-	s := d.situation()
-	if i := slices.IndexFunc(d.entries, func(e *entry) bool { return e.finished() && e.failure.Failing() }); i >= 0 &&
-		!s.Store.Failing() {
-		s.Store = d.entries[i].failure
+	// While the store as a whole works, the first upload that fails is shown as the store's failure.
+	situation := a.currentSituation()
+	failing := slices.IndexFunc(a.entries, func(e *entry) bool { return e.isFinished() && e.failure.Failing() })
+	if failing >= 0 && !situation.Store.Failing() {
+		situation.Store = a.entries[failing].failure
 	}
 
-	problems := slices.Concat(d.generalProblems(s), d.lossProblems(), d.certificateProblems(), d.rightsProblems())
-	held := d.heldProblem(s)
-	if held.Reason != "" && len(d.active) > 0 {
-		problems = slices.Insert(problems, 0, held)
+	problems := slices.Concat(
+		a.generalProblems(situation), a.lossProblems(), a.certificateProblems(), a.rightsProblems(),
+	)
+
+	awaitsEncryption := a.awaitsEncryptionProblem(situation)
+	if awaitsEncryption.Reason != "" && len(a.active) > 0 {
+		problems = slices.Insert(problems, 0, awaitsEncryption)
 	}
 
-	problems = d.withAway(problems)
-	r := &report{Summary: rules.Summarize(s, d.active, problems...), primary: d.seenAs.primary, seeds: d.seeds(s)}
-	// What was read of the archive stays true while the store fails.
-	r.Known = r.Known && d.seen != 0 && d.scanned && (!d.managed() || d.archive != nil)
-	if d.managed() {
-		r.Store, r.Place = d.policy.Store.Host(), d.policy.Store.Digest()
+	problems = a.addProblemsOfTemporarilySkipped(problems)
+	next := &report{
+		Summary: rules.Summarize(situation, a.active, problems...),
+		primary: a.surveyedScope.primary,
+		seeds:   a.computeSeeds(situation),
+	}
 
-		r.Archive, r.NeedsNewArchive, r.Running = d.policy.Archive, d.needsNewArchive(), d.progress()
-		r.Access, r.NeededSizes, r.Encryption = new(d.access), d.neededSizes(s), d.encryptionReport(s)
-		if held.Reason != "" {
-			r.Obstacles = []backup.Problem{held}
+	// It is enough that the archive was opened once, because what was read of it stays true while the store fails.
+	knowsArchive := !a.isManaged() || a.archive != nil
+	knowsServer := a.currentSurvey != 0 && a.scanned
+	next.Known = next.Known && knowsServer && knowsArchive
+
+	if a.isManaged() {
+		a.addStoreDetails(next, situation)
+
+		if awaitsEncryption.Reason != "" {
+			next.Obstacles = []backup.Problem{awaitsEncryption}
 		}
+	}
 
-		r.tolerance = max(d.slots.Tolerance(), d.policy.Tolerance())
-		if !d.conflicted() {
-			r.NextTry = s.Store.Retry
+	for _, entry := range a.entries {
+		if entry.isFinished() {
+			next.SpoolFiles++
+			next.SpoolBytes += entry.bytes
 		}
 	}
 
-	for _, e := range d.entries {
-		if e.finished() {
-			r.SpoolFiles = r.SpoolFiles + 1
-			r.SpoolBytes = r.SpoolBytes + e.bytes
-		}
-	}
-
-	for _, db := range d.active {
+	for _, db := range a.active {
 		if !db.System {
-			r.databases = append(r.databases, d.reportOn(db, s))
+			next.databases = append(next.databases, a.reportOn(db, situation))
 		}
 	}
 
-	for _, db := range d.databases {
-		if !db.System && !db.restored && !d.Config.Containment().System(db.Name) {
-			r.all++
+	for _, db := range a.databases {
+		if !db.System && !db.restored && !a.Config.Containment().System(db.Name) {
+			next.userDatabaseCount++
 		}
 	}
 
-	d.published.Store(r)
+	a.published.Store(next)
 }
 
-// withAway adds the last problems of the databases that are away. A problem is not solved by being unchecked.
-func (d *archiver) withAway(problems []backup.Problem) []backup.Problem {
-	for _, p := range cmp.Or(d.published.Load(), &report{}).Problems {
-		same := func(x backup.Problem) bool { return x.Database == p.Database && x.Reason == p.Reason }
-		if d.names(d.away, p.Database) && !slices.ContainsFunc(problems, same) {
-			problems = append(problems, p)
+// addStoreDetails fills in the fields of a report that only the mode Managed has.
+func (a *archiver) addStoreDetails(next *report, situation rules.Situation) {
+	next.Store = a.policy.Store.Host()
+	next.Place = a.policy.Store.Digest()
+	next.Archive = a.policy.Archive
+	next.NeedsNewArchive = a.needsNewArchive()
+	next.Running = a.dataBackupProgress()
+	next.Access = new(a.access)
+	next.NeededSizes = a.neededSizes(situation)
+	next.Encryption = a.encryptionReport(situation)
+	next.tolerance = max(a.slots.Tolerance(), a.policy.Tolerance())
+
+	if !a.hasConflict() {
+		next.NextTry = situation.Store.Retry
+	}
+}
+
+// addProblemsOfTemporarilySkipped adds the problems that the last report had for databases that are skipped for a short
+// time. A problem is not solved merely because its database is not being checked.
+func (a *archiver) addProblemsOfTemporarilySkipped(problems []backup.Problem) []backup.Problem {
+	for _, previous := range cmp.Or(a.published.Load(), &report{}).Problems {
+		isSame := func(other backup.Problem) bool {
+			return other.Database == previous.Database && other.Reason == previous.Reason
+		}
+		if a.containsName(a.temporarilySkipped, previous.Database) && !slices.ContainsFunc(problems, isSame) {
+			problems = append(problems, previous)
 		}
 	}
 
 	return problems
 }
 
-func (d *archiver) reportOn(db *rules.Database, s rules.Situation) databaseReport {
-	out := databaseReport{
+// reportOn returns the part of the report about one database.
+func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) databaseReport {
+	result := databaseReport{
 		name:    db.Name,
 		hasLogs: db.HasLogs(),
 		online:  db.State == "",
 		testable: backup.Testable{
 			Name:      db.Name,
 			Bytes:     db.DataBytes + db.Log.Size,
-			Encrypted: db.Encrypted || s.Encrypts || len(d.byName[db.Name].thumbprints()) > 0,
+			Encrypted: db.Encrypted || situation.Encrypts || len(a.byName[db.Name].tailThumbprints()) > 0,
 			ReadOnly:  db.ReadOnly,
-			Logged:    db.HasLogs() && !db.NextLog.IsZero() && !db.LogsPaused(s),
+			Logged:    db.HasLogs() && !db.NextLog.IsZero() && !db.LogsPaused(situation),
 		},
 	}
-	out.fullHasTDE = db.History != nil && (db.History.Full.TDE || (db.History.Empty() && !db.DataUnderway))
-	if lasts, grows := db.UntilFull(s.Free); grows {
-		out.untilFull = max(lasts, time.Second)
+
+	history := db.History
+	if history != nil {
+		hasNoBackups := history.Empty() && !db.DataUnderway
+		result.fullHasTDE = history.Full.TDE || hasNoBackups
 	}
 
-	switch h := db.History; {
-	case !d.managed() || db.State == rules.StateOffline:
-	case h == nil:
-		// A store that cannot be read proves no backup, and an alert must not depend on reading it.
-		out.known = s.Store.Failing()
-	case h.Empty():
-		out.known = true
+	if remaining, grows := db.UntilFull(situation.Free); grows {
+		result.untilFull = max(remaining, time.Second)
+	}
+
+	if !a.isManaged() || db.State == rules.StateOffline {
+		return result
+	}
+
+	switch {
+	case history == nil:
+		// A store that cannot be read counts as one without backups, because an alert must not depend on reading it.
+		result.known = situation.Store.Failing()
+	case history.Empty():
+		result.known = true
 	default:
-		out.known = true
-		out.full = h.Full.Finish
-		out.differential = h.Differential.Finish
-		out.log = h.Log.Finish
-		out.until = h.Until
+		result.known = true
+		result.full = history.Full.Finish
+		result.differential = history.Differential.Finish
+		result.log = history.Log.Finish
+		result.until = history.Until
 	}
 
-	return out
+	return result
 }
 
-// generalProblems are those that concern no single database.
-func (d *archiver) generalProblems(s rules.Situation) (problems []backup.Problem) {
-	if s.Store.Failing() && !d.conflicted() {
-		// The spool remembers how long that has lasted before this run.
+// generalProblems returns the problems that concern no single database. A failure of the store or of the survey begins
+// as a note, and counts as failing once it has lasted longer than the policy tolerates.
+func (a *archiver) generalProblems(situation rules.Situation) (problems []backup.Problem) {
+	if situation.Store.Failing() && !a.hasConflict() {
+		// The age of the backlog in the spool covers the part of the failure from before this run.
 		severity := backup.SeverityNote
-		if s.Now.Sub(s.Store.Since) > d.policy.Tolerance() || d.backlog() > d.policy.Tolerance() {
+		if situation.Now.Sub(situation.Store.Since) > a.policy.Tolerance() || a.logBacklog() > a.policy.Tolerance() {
 			severity = backup.SeverityFailing
 		}
 
-		problems = append(problems, s.Store.Problem(severity))
+		problems = append(problems, situation.Store.Problem(severity))
 	}
 
-	if p, ok := d.conflict.problem(s.Now, d.conflicted()); ok {
-		problems = append(problems, p)
+	if problem, ok := a.conflict.asProblem(situation.Now, a.hasConflict()); ok {
+		problems = append(problems, problem)
 	}
 
-	for _, reason := range slices.Sorted(maps.Keys(d.troubles)) {
-		p := d.troubles[reason]
-		if reason == reasonSurvey && d.managed() && s.Now.Sub(p.Since) > d.policy.Tolerance() {
-			p.Severity = backup.SeverityFailing
+	for _, reason := range slices.Sorted(maps.Keys(a.problemsByReason)) {
+		problem := a.problemsByReason[reason]
+		if reason == reasonSurvey && a.isManaged() && situation.Now.Sub(problem.Since) > a.policy.Tolerance() {
+			problem.Severity = backup.SeverityFailing
 		}
 
-		problems = append(problems, p)
+		problems = append(problems, problem)
 	}
 
 	return problems
 }
 
-func (d *archiver) progress() *backup.Progress {
-	if j := d.dataJob(); j != nil {
-		return &backup.Progress{Database: j.facts.Name, Step: kindLabel(j.Kind) + " backup", Percent: j.percent}
+// dataBackupProgress returns the progress of the running full or differential backup or of its upload, or nil.
+func (a *archiver) dataBackupProgress() *backup.Progress {
+	if job := a.dataJob(); job != nil {
+		return &backup.Progress{Database: job.facts.Name, Step: kindLabel(job.Kind) + " backup", Percent: job.percent}
 	}
 
-	if e := d.dataEntry(); e != nil && e.busy {
+	if entry := a.dataEntry(); entry != nil && entry.busy {
 		return &backup.Progress{
-			Database: e.set.Database,
-			Step:     "upload of the " + kindLabel(e.set.Kind) + " backup",
-			Percent:  e.percent,
+			Database: entry.set.Database,
+			Step:     "upload of the " + kindLabel(entry.set.Kind) + " backup",
+			Percent:  entry.percent,
 		}
 	}
 

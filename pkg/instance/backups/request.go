@@ -23,34 +23,40 @@ var errPolicyChanged = errors.New("spec.backup has changed the mode, the store o
 // request asks for backups outside the schedule.
 type request struct {
 	ctx context.Context
-	// database is empty for all that get scheduled backups. With scheduled, a named one must be among those.
-	database  string
+	// database is the database to back up. If it is empty, the request covers all that get scheduled backups.
+	database string
+	// scheduled is true if the named database must be one that gets scheduled backups.
 	scheduled bool
 	kind      chain.Kind
 	copyOnly  bool
-	tail      bool
-	// last takes a full backup of a user database that has no log chain.
-	last bool
+	// tail asks for a tail-log backup of a database that does not open.
+	tail bool
+	// isFinal asks for a full backup of each user database that has no log chain, in place of a log backup.
+	isFinal bool
 	// named is true if the backups get a name.
 	named bool
-	// forGroup files the backup of a database outside the group with those of the group, in the present term.
+	// forGroup files the backup of a database outside the group with those of the group, in the current term.
 	forGroup bool
 	progress func(step string, percent int)
 	done     chan struct{}
 
-	// from is the first survey that began after it. waiting has the databases whose backup has not begun.
-	from         int
-	waiting      []*database
+	// firstSurvey is the number of the first survey that began after the request.
+	firstSurvey int
+	// waiting has the databases whose backup has not begun.
+	waiting []*database
+	// total counts the backups of the request, and ended those that are in the store or have failed.
 	total, ended int
-	// possibleAt is when its next backup was last allowed to begin.
+	// possibleAt is the last time at which the request's next backup was allowed to begin.
 	possibleAt time.Duration
-	set        chain.Set
-	sets       []chain.Set
-	failures   []error
+	// set is the last backup that has ended. sets has all of them, but only for a final or a named request.
+	set      chain.Set
+	sets     []chain.Set
+	failures []error
 }
 
+// kindFor returns the kind of backup that the request takes of a database.
 func (r *request) kindFor(db *database) chain.Kind {
-	if r.last && !db.HasLogs() {
+	if r.isFinal && !db.HasLogs() {
 		return chain.Full
 	}
 
@@ -59,36 +65,36 @@ func (r *request) kindFor(db *database) chain.Kind {
 
 // BackUpLog backs up the transaction log of one database now, and returns when the store has it and all earlier ones.
 // With damaged, it saves the tail of the log of a database that does not open.
-func (k *Scheduler) BackUpLog(ctx context.Context, database string, damaged bool) (chain.Set, error) {
-	return k.ask(&request{ctx: ctx, database: database, kind: chain.Log, tail: damaged})
+func (s *Scheduler) BackUpLog(ctx context.Context, database string, damaged bool) (chain.Set, error) {
+	return s.submitAndWait(&request{ctx: ctx, database: database, kind: chain.Log, tail: damaged})
 }
 
 // BackUp takes a backup of one database now, also of one that the schedule leaves out, and returns when
 // the store has it. With forGroup, the database is about to join the group, and the log backups that it
 // gets there continue this backup.
-func (k *Scheduler) BackUp(ctx context.Context, database string, kind chain.Kind, forGroup bool) (chain.Set, error) {
-	return k.ask(&request{ctx: ctx, database: database, kind: kind, forGroup: forGroup})
+func (s *Scheduler) BackUp(ctx context.Context, database string, kind chain.Kind, forGroup bool) (chain.Set, error) {
+	return s.submitAndWait(&request{ctx: ctx, database: database, kind: kind, forGroup: forGroup})
 }
 
 // BackUpLast returns when the store has all that was committed in the databases that get scheduled backups. It backs up
 // their logs, and takes a full backup of those without a log chain.
-func (k *Scheduler) BackUpLast(ctx context.Context) ([]chain.Set, error) {
-	r := &request{ctx: ctx, kind: chain.Log, last: true}
-	if _, err := k.ask(r); err != nil {
+func (s *Scheduler) BackUpLast(ctx context.Context) ([]chain.Set, error) {
+	req := &request{ctx: ctx, kind: chain.Log, isFinal: true}
+	if _, err := s.submitAndWait(req); err != nil {
 		return nil, err
 	}
 
-	return r.sets, nil
+	return req.sets, nil
 }
 
 // AskTask begins a task of the kind backup, or reports its progress.
-func (k *Scheduler) AskTask(t ag.Task) ag.TaskAnswer { return k.tasks.Ask(t) }
+func (s *Scheduler) AskTask(t ag.Task) ag.TaskAnswer { return s.tasks.Ask(t) }
 
 // TaskLoop carries out the tasks until ctx ends. They continue if no caller asks about them (B5).
-func (k *Scheduler) TaskLoop(ctx context.Context) {
-	k.tasks.Serve(ctx, func(_ context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
+func (s *Scheduler) TaskLoop(ctx context.Context) {
+	s.tasks.Serve(ctx, func(_ context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		asked := *cmp.Or(t.Backup, &ag.BackupTask{})
-		r := &request{
+		req := &request{
 			ctx:       ctx,
 			database:  asked.Database,
 			scheduled: true,
@@ -97,218 +103,288 @@ func (k *Scheduler) TaskLoop(ctx context.Context) {
 			progress:  progress,
 		}
 		if asked.Named != nil {
-			return task.Finished(ag.TaskAnswer{}, k.askNamed(ctx, r, *asked.Named))
+			return task.Finished(ag.TaskAnswer{}, s.runNamedTask(ctx, req, *asked.Named))
 		}
 
 		if asked.Log {
-			r.kind = chain.Log
-			r.copyOnly = false
+			req.kind = chain.Log
+			req.copyOnly = false
 		}
 
-		_, err := k.ask(r)
+		_, err := s.submitAndWait(req)
 
 		return task.Finished(ag.TaskAnswer{}, err)
 	})
 }
 
-func (k *Scheduler) ask(r *request) (chain.Set, error) {
-	if p := k.site.Policy(); p == nil || p.Mode != backup.ModeManaged {
+// submitAndWait hands a request to the loop, and waits until all its backups are in the store or have failed. It
+// returns the last of them.
+func (s *Scheduler) submitAndWait(req *request) (chain.Set, error) {
+	if policy := s.site.Policy(); policy == nil || policy.Mode != backup.ModeManaged {
 		return chain.Set{}, spool.ErrNoStore
 	}
 
-	r.done = make(chan struct{})
-	k.post(func() { k.archiver.accept(r) })
+	req.done = make(chan struct{})
+	s.postToLoop(func() { s.archiver.acceptRequest(req) })
 
 	select {
-	case <-r.ctx.Done():
-		return chain.Set{}, r.ctx.Err()
-	case <-r.done:
+	case <-req.ctx.Done():
+		return chain.Set{}, req.ctx.Err()
+	case <-req.done:
 	}
 
-	if more := len(r.failures) - 1; more > 0 {
-		return r.set, fmt.Errorf("%w; %d more backups failed", r.failures[0], more)
+	if more := len(req.failures) - 1; more > 0 {
+		return req.set, fmt.Errorf("%w; %d more backups failed", req.failures[0], more)
 	}
 
-	return r.set, errors.Join(r.failures...)
+	return req.set, errors.Join(req.failures...)
 }
 
-func (d *archiver) accept(r *request) {
-	d.requests = append(d.requests, r)
-	r.from, r.possibleAt, d.survey.next = d.surveys+1, d.mono(), 0
-	d.retryNow()
+// acceptRequest queues a request, or fails it at once if no backup can be taken. It also starts a survey and retries
+// failed uploads, so that the request does not wait for their pauses.
+func (a *archiver) acceptRequest(req *request) {
+	a.requests = append(a.requests, req)
+	req.firstSurvey = a.surveysBegun + 1
+	req.possibleAt = a.monotonicNow()
+	a.surveyJob.next = 0
+	a.retryNow()
 
 	switch {
-	case d.ctx.Err() != nil || !d.managed():
-		d.close(r, errors.New("spec.backup has just changed; try again in a few seconds"))
-	case !d.standing.serving:
-		d.close(r, errors.New("SQL Server is not running on "+d.Identity.Pod))
-	case d.conflicted():
-		d.close(r, errors.New(d.storeFailure.Message))
+	case a.ctx.Err() != nil || !a.isManaged():
+		a.closeRequest(req, errors.New("spec.backup has just changed; try again in a few seconds"))
+	case !a.serverState.serving:
+		a.closeRequest(req, errors.New("SQL Server is not running on "+a.Identity.Pod))
+	case a.hasConflict():
+		a.closeRequest(req, errors.New(a.storeFailure.Message))
 	}
 }
 
-// close ends a request. Backups that it has begun continue.
-func (d *archiver) close(r *request, err error) {
-	if i := slices.Index(d.requests, r); i >= 0 {
+// closeRequest ends a request that is still open, with an error or nil, and wakes its caller. The backups that the
+// request has begun continue.
+func (a *archiver) closeRequest(req *request, err error) {
+	if i := slices.Index(a.requests, req); i >= 0 {
 		if err != nil {
-			r.failures = append(r.failures, err)
+			req.failures = append(req.failures, err)
 		}
 
-		d.requests = slices.Delete(d.requests, i, i+1)
-		close(r.done)
+		a.requests = slices.Delete(a.requests, i, i+1)
+		close(req.done)
 	}
 }
 
-func (d *archiver) failRequests(err error) {
-	for len(d.requests) > 0 {
-		d.close(d.requests[0], err)
+func (a *archiver) failRequests(err error) {
+	for len(a.requests) > 0 {
+		a.closeRequest(a.requests[0], err)
 	}
 }
 
-// answer enters the result of one backup of a request, which can be nil.
-func (d *archiver) answer(r *request, set chain.Set, err error) {
-	if !slices.Contains(d.requests, r) {
+// recordRequestResult records the outcome of one backup of a request, and closes the request after its last backup. It
+// does nothing if the request is nil or closed.
+func (a *archiver) recordRequestResult(req *request, set chain.Set, err error) {
+	if !slices.Contains(a.requests, req) {
 		return
 	}
 
-	if r.last || r.named {
-		r.sets = append(r.sets, set)
+	if req.isFinal || req.named {
+		req.sets = append(req.sets, set)
 	}
 
-	r.set = set
+	req.set = set
 	if err != nil {
-		r.failures = append(r.failures, err)
+		req.failures = append(req.failures, err)
 	}
 
-	if r.ended++; r.ended == r.total {
-		d.publish()
-		d.close(r, nil)
+	req.ended++
+	if req.ended == req.total {
+		a.publishReport() // The caller then finds its backups in the status.
+		a.closeRequest(req, nil)
 	}
 }
 
 // requestTimeout is how long a request waits while no backup may begin.
 const requestTimeout = 2 * time.Minute
 
-// watchRequests ends the requests whose caller has left, and those that cannot continue.
-func (d *archiver) watchRequests() {
-	for _, r := range slices.Clone(d.requests) {
-		underway := r.total > 0 && len(r.waiting) == 0
+// closeStalledRequests closes the requests whose caller has left, and those that could not begin a backup for
+// requestTimeout.
+func (a *archiver) closeStalledRequests() {
+	for _, req := range slices.Clone(a.requests) {
 		switch {
-		case r.ctx.Err() != nil:
-			d.close(r, r.ctx.Err())
-		case underway, d.seen != 0 && d.scanned && d.mayBegin(r.kind, len(r.waiting) > 0 && r.waiting[0].Grouped):
-			r.possibleAt = d.mono()
-		case d.mono()-r.possibleAt > requestTimeout:
-			why := cmp.Or(d.standing.trouble, d.troubles[reasonSurvey].Message,
+		case req.ctx.Err() != nil:
+			a.closeRequest(req, req.ctx.Err())
+		case a.canAdvance(req):
+			req.possibleAt = a.monotonicNow()
+		case a.monotonicNow()-req.possibleAt > requestTimeout:
+			why := cmp.Or(a.serverState.disruption, a.problemsByReason[reasonSurvey].Message,
 				"the server is not running, or cannot prove that it is the primary")
-			d.close(r, fmt.Errorf("no backup can begin on %s: %s", d.Identity.Pod, why))
+			a.closeRequest(req, fmt.Errorf("no backup can begin on %s: %s", a.Identity.Pod, why))
 		}
 	}
 }
 
-// beginRequests starts the requested backups for which there is room.
-func (d *archiver) beginRequests() {
-	for _, r := range slices.Clone(d.requests) {
-		switch {
-		case d.seen < r.from:
-		case r.total == 0:
-			d.resolve(r)
-		}
-
-		for len(r.waiting) > 0 &&
-			slices.Contains(d.requests, r) &&
-			d.hasRoom(r.kindFor(r.waiting[0]), r.waiting[0].DataBytes) &&
-			d.beginNext(r) {
-			r.waiting = r.waiting[1:]
-		}
+// canAdvance reports whether all backups of a request have begun, or the server's state allows the next one to begin.
+func (a *archiver) canAdvance(req *request) bool {
+	if req.total > 0 && len(req.waiting) == 0 {
+		return true
 	}
+
+	nextIsGrouped := len(req.waiting) > 0 && req.waiting[0].Grouped
+
+	return a.currentSurvey != 0 && a.scanned && a.mayBegin(req.kind, nextIsGrouped)
 }
 
-// resolve finds the databases of a request.
-func (d *archiver) resolve(r *request) {
-	// Without this, a primary that has just lost its role would report that it has backed up all of its
-	// databases: none.
-	if role := d.standing.role; d.Config.Group != "" &&
-		r.database == "" &&
-		role != ag.RolePrimary &&
-		role != ag.RoleSecondary &&
-		role != ag.RoleNone {
-		d.close(r, errors.New(d.Identity.Pod+" has no role in the group at the moment"))
-		return
-	}
+// beginRequests starts the requested backups for which there is capacity, those of each request in their order.
+func (a *archiver) beginRequests() {
+	for _, req := range slices.Clone(a.requests) {
+		if a.currentSurvey >= req.firstSurvey && req.total == 0 {
+			a.resolveDatabases(req)
+		}
 
-	// The name would stand for a backup without the group's databases.
-	if r.named && d.Config.Group != "" && r.database == "" && !d.seenAs.primary {
-		d.close(r, errors.New(d.Identity.Pod+" is not the primary"))
-		return
-	}
-
-	var skipped string
-	for _, db := range d.databases {
-		switch {
-		case r.database == "":
-			usable := db.State != rules.StateOffline &&
-				(r.kindFor(db) != chain.Log || db.HasLogs()) &&
-				!(r.last && db.System)
-			if (db.skipped == "" || db.skipped == skippedAsNew) && usable {
-				r.waiting = append(r.waiting, db)
+		for len(req.waiting) > 0 && slices.Contains(a.requests, req) {
+			next := req.waiting[0]
+			if !a.hasCapacityFor(req.kindFor(next), next.DataBytes) || !a.beginNext(req) {
+				break
 			}
-		case !d.names([]string{r.database}, db.Name):
-		case r.scheduled && db.skipped != "" && db.skipped != skippedAsNew:
-			skipped = ": " + db.skipped
-		default:
-			r.waiting = append(r.waiting, db)
-		}
-	}
 
-	r.total = len(r.waiting)
-	if r.total == 0 && r.database == "" {
-		d.close(r, nil)
-	} else if r.total == 0 {
-		err := fmt.Errorf("%s does not back up a database named %s%s", d.Identity.Pod, r.database, skipped)
-		// a former primary misses the group's databases
-		if r.named && (skipped != "" || d.Config.Group == "" || d.seenAs.primary) {
-			err = wrongRequest(err)
+			req.waiting = req.waiting[1:]
 		}
-
-		d.close(r, err)
 	}
 }
 
-// beginNext starts or refuses the next backup of a request. It returns false if that has to wait.
-func (d *archiver) beginNext(r *request) bool {
-	db, s := r.waiting[0], d.situation()
+// resolveDatabases lists the databases that a request covers in its field waiting. It closes the request
+// if there are none.
+func (a *archiver) resolveDatabases(req *request) {
+	if req.database == "" {
+		a.resolveAllDatabases(req)
+	} else {
+		a.resolveOneDatabase(req)
+	}
+}
 
-	c := rules.Choice{Database: &db.Database, Kind: chain.Log}
-	kind := r.kindFor(db)
+// resolveAllDatabases is resolveDatabases for a request that names no database.
+func (a *archiver) resolveAllDatabases(req *request) {
+	isReplica := a.Config.Group != ""
+
+	// Without this check, a primary that has just lost its role would find no databases and report success.
+	role := a.serverState.role
+	hasSettledRole := role == ag.RolePrimary || role == ag.RoleSecondary || role == ag.RoleNone
+	if isReplica && !hasSettledRole {
+		a.closeRequest(req, errors.New(a.Identity.Pod+" has no role in the group at the moment"))
+		return
+	}
+
+	// On a secondary, the name would stand for a backup without the group's databases.
+	if req.named && isReplica && !a.surveyedScope.primary {
+		a.closeRequest(req, errors.New(a.Identity.Pod+" is not the primary"))
+		return
+	}
+
+	for _, db := range a.databases {
+		isPossible := db.State != rules.StateOffline && (req.kindFor(db) != chain.Log || db.HasLogs())
+		isLeftOut := req.isFinal && db.System
+
+		if db.isScheduledOrNew() && isPossible && !isLeftOut {
+			req.waiting = append(req.waiting, db)
+		}
+	}
+
+	req.total = len(req.waiting)
+	if req.total == 0 {
+		a.closeRequest(req, nil)
+	}
+}
+
+// resolveOneDatabase is resolveDatabases for a request that names its database.
+func (a *archiver) resolveOneDatabase(req *request) {
+	var whySkipped string
+
+	for _, db := range a.databases {
+		if !a.containsName([]string{req.database}, db.Name) {
+			continue
+		}
+
+		if req.scheduled && !db.isScheduledOrNew() {
+			whySkipped = ": " + db.skipReason
+			continue
+		}
+
+		req.waiting = append(req.waiting, db)
+	}
+
+	req.total = len(req.waiting)
+	if req.total > 0 {
+		return
+	}
+
+	err := fmt.Errorf("%s does not back up a database named %s%s", a.Identity.Pod, req.database, whySkipped)
+
+	// A former primary does not see the group's databases, so the new primary may still find this one.
+	seesAllDatabases := a.Config.Group == "" || a.surveyedScope.primary
+	if req.named && (whySkipped != "" || seesAllDatabases) {
+		err = wrongRequest(err)
+	}
+
+	a.closeRequest(req, err)
+}
+
+// isScheduledOrNew reports whether the database gets scheduled backups, or is skipped only because it is new.
+func (db *database) isScheduledOrNew() bool {
+	return db.skipReason == "" || db.skipReason == skippedAsNew
+}
+
+// beginNext starts the next backup of a request, or records why it is impossible. It returns false if the backup has to
+// wait.
+func (a *archiver) beginNext(req *request) bool {
+	db := req.waiting[0]
+	situation := a.currentSituation()
+	kind := req.kindFor(db)
+
+	choice := rules.Choice{Database: &db.Database, Kind: chain.Log}
 	if kind == chain.Full {
-		c = db.FullBackup(s, rules.Requested)
-		c.CopyOnly = c.CopyOnly || r.copyOnly
+		choice = db.FullBackup(situation, rules.Requested)
+		choice.CopyOnly = choice.CopyOnly || req.copyOnly
 	}
 
-	var why string
-	switch held := d.heldProblem(s); {
-	case held.Reason != "":
-		why = held.Message + "; " + held.Remedy
-	case d.byName[db.Name] != db:
-		why = "it was dropped or renamed, or the primary has changed"
-	case db.State != "" && !r.tail:
-		why = "it is " + db.State
-	case kind == chain.Log && !db.HasLogs():
-		why = "it has no log chain, as in SIMPLE recovery"
-	case kind == chain.Log && !r.tail && db.LogsPaused(s):
-		why = "other software takes its log backups"
-	case r.forGroup && (!d.standing.authority || d.term.Epoch != d.standing.office.Epoch):
-		return false
-	case !d.begin(c, r):
-		return false
-	case r.progress != nil:
-		r.progress("backing up "+db.Name, 100*r.ended/r.total)
+	if why := a.whyImpossible(req, db, situation); why != "" {
+		err := fmt.Errorf("cannot take a %s backup of %s: %s", kindLabel(kind), db.Name, why)
+		a.recordRequestResult(req, chain.Set{}, err)
+
+		return true
 	}
 
-	if why != "" {
-		d.answer(r, chain.Set{}, fmt.Errorf("cannot take a %s backup of %s: %s", kindLabel(kind), db.Name, why))
+	// A backup that is filed with the group's backups needs the primary's current term.
+	if req.forGroup && (!a.serverState.hasAuthority || !a.hasCurrentTerm()) {
+		return false
+	}
+
+	if !a.tryBeginJob(choice, req) {
+		return false
+	}
+
+	if req.progress != nil {
+		req.progress("backing up "+db.Name, 100*req.ended/req.total)
 	}
 
 	return true
+}
+
+// whyImpossible returns the reason why the requested backup of a database cannot be taken, or "".
+func (a *archiver) whyImpossible(req *request, db *database, situation rules.Situation) string {
+	if problem := a.awaitsEncryptionProblem(situation); problem.Reason != "" {
+		return problem.Message + "; " + problem.Remedy
+	}
+
+	isLog := req.kindFor(db) == chain.Log
+
+	switch {
+	case a.byName[db.Name] != db:
+		return "it was dropped or renamed, or the primary has changed"
+	case db.State != "" && !req.tail:
+		return "it is " + db.State
+	case isLog && !db.HasLogs():
+		return "it has no log chain, as in SIMPLE recovery"
+	case isLog && !req.tail && db.LogsPaused(situation):
+		return "other software takes its log backups"
+	}
+
+	return ""
 }

@@ -25,18 +25,20 @@ import (
 )
 
 const (
-	// The loop looks at the server's standing every busyTick while a backup runs (B4), and otherwise every restTick.
+	// The loop checks the server's state every busyTick while a backup runs, so that it can cancel the backup for a
+	// failover (B4). Otherwise it does so every idleTick.
 	busyTick = 200 * time.Millisecond
-	restTick = 2 * time.Second
-	idleTick = time.Second
-	// policyEvery is the pause between two readings of the policy and the credentials.
-	policyEvery = 5 * time.Second
+	idleTick = 2 * time.Second
+	// shortPause separates two runs of work that would otherwise repeat at once.
+	shortPause = time.Second
+	// policyInterval is the pause between two readings of the policy and the credentials.
+	policyInterval = 5 * time.Second
 )
 
 // Deps holds what a Scheduler needs from the rest of the instance manager.
 type Deps struct {
 	LeaseState func() lease.State
-	// Busy returns the databases on which tasks are working. One of them gets no scheduled backup until
+	// Busy returns the databases on which tasks are working. Such a database gets no scheduled backup until
 	// it is in the group.
 	Busy func() []string
 }
@@ -45,14 +47,14 @@ type Deps struct {
 type Scheduler struct {
 	*local.Server
 	// Copying reports whether the secondaries are restoring a database that joins. It can be nil, and
-	// must be set before Rounds.
+	// must be set before Loop.
 	Copying func(database string) bool
-	// Joining, set like it, reports whether a restored copy is about to join.
+	// Joining reports whether a restored copy is about to join. It can be nil, and must be set before Loop.
 	Joining func(database string) bool
-	// SaveCertificate returns nil once the archive has the certificate with a thumbprint. It must be set before Rounds.
+	// SaveCertificate returns nil once the archive has the certificate with a thumbprint. It must be set before Loop.
 	SaveCertificate func(ctx context.Context, own spool.Own, thumbprint string) error
 	// DeclaredTDE reports whether a database is encrypted as the spec asks, and Keys returns the server's keys or nil.
-	// Both can be replaced before Rounds.
+	// Both can be replaced before Loop.
 	DeclaredTDE func(database string) bool
 	Keys        func() *ag.Keys
 
@@ -66,23 +68,23 @@ type Scheduler struct {
 	published atomic.Pointer[report]
 	// uncompressed is true once the edition has refused compression.
 	uncompressed atomic.Bool
-	// surveySession is idle between two surveys, if it is kept.
+	// surveySession is the session that is kept open between two surveys, or nil.
 	surveySession atomic.Pointer[mssql.Conn]
 
 	mu     sync.Mutex
 	posted []func()
 	wake   local.Wake
 
-	// Only the loop uses the rest.
-	workers    sync.WaitGroup
-	policy     backup.Policy
-	nextPolicy time.Duration
-	standing   standing
-	archiver   *archiver
-	// sets counts the backups of this run.
-	sets int
-	// spawned counts the workers of this run.
-	spawned int
+	// Only the loop uses the remaining fields.
+	workers     sync.WaitGroup
+	policy      backup.Policy
+	nextPolicy  time.Duration
+	serverState serverState
+	archiver    *archiver
+	// setCount counts the backups of this run.
+	setCount int
+	// workerCount counts the workers of this run.
+	workerCount int
 	// conflict is when another cluster was last found to write to the archive (B2).
 	conflict conflict
 }
@@ -102,86 +104,90 @@ func NewScheduler(server *local.Server, site *spool.Site, deps Deps) *Scheduler 
 }
 
 // Loop schedules backups until ctx ends.
-func (k *Scheduler) Loop(ctx context.Context) {
-	defer k.keepSurveySession(nil)
-	defer k.workers.Wait()
-	timer := time.NewTimer(idleTick)
+func (s *Scheduler) Loop(ctx context.Context) {
+	defer s.keepSurveySession(nil)
+	defer s.workers.Wait()
+	timer := time.NewTimer(shortPause)
 	defer timer.Stop()
 
 	for ctx.Err() == nil {
-		timer.Reset(k.Until(k.step(ctx)))
+		timer.Reset(s.Until(s.runStep(ctx)))
 
 		select {
 		case <-ctx.Done():
 		case <-timer.C:
-		case <-k.wake:
+		case <-s.wake:
 		}
 	}
 }
 
-// post has the loop call f.
-func (k *Scheduler) post(f func()) {
-	k.mu.Lock()
-	k.posted = append(k.posted, f)
-	k.mu.Unlock()
-	k.wake.Signal()
+// postToLoop has the loop call f in its next step. Any goroutine may call it.
+func (s *Scheduler) postToLoop(f func()) {
+	s.mu.Lock()
+	s.posted = append(s.posted, f)
+	s.mu.Unlock()
+	s.wake.Signal()
 }
 
-// step does what is due, and returns the pause before the next step.
-func (k *Scheduler) step(ctx context.Context) time.Duration {
-	k.followPolicy(ctx)
-	k.look()
-	k.mu.Lock()
-	posted := k.posted
-	k.posted = nil
-	k.mu.Unlock()
+// runStep runs one iteration of the loop, and returns the pause before the next one.
+func (s *Scheduler) runStep(ctx context.Context) time.Duration {
+	s.followPolicy(ctx)
+	s.updateServerState()
+	s.mu.Lock()
+	posted := s.posted
+	s.posted = nil
+	s.mu.Unlock()
 
 	for _, f := range posted {
 		f()
 	}
 
-	return k.archiver.step()
+	return s.archiver.startDueWork()
 }
 
-// followPolicy begins a new duty when the mode, the store or the archive has changed. The old one ends first, so that
-// the two never work in one spool at the same time.
-func (k *Scheduler) followPolicy(ctx context.Context) {
-	read := k.mono() >= k.nextPolicy || k.archiver == nil
-	if read {
-		k.nextPolicy = k.mono() + policyEvery
-		k.policy = backup.Policy{Mode: backup.ModeExternal}
-		if p := k.site.Policy(); p != nil {
-			k.policy = *p
+// followPolicy reads the backup policy at intervals, and replaces the archiver when the mode, the store or the archive
+// has changed. The workers of the old archiver finish first, so that two archivers never use the spool at
+// the same time.
+func (s *Scheduler) followPolicy(ctx context.Context) {
+	mustApply := s.monotonicNow() >= s.nextPolicy || s.archiver == nil
+	if mustApply {
+		s.nextPolicy = s.monotonicNow() + policyInterval
+		s.policy = backup.Policy{Mode: backup.ModeExternal}
+
+		if policy := s.site.Policy(); policy != nil {
+			s.policy = *policy
 		}
 	}
 
-	if d := k.archiver; d != nil &&
-		(d.policy.Mode != k.policy.Mode ||
-			d.policy.Archive != k.policy.Archive ||
-			!reflect.DeepEqual(d.policy.Store, k.policy.Store)) {
-		d.end()
+	if s.archiver != nil && !hasSameDestination(s.archiver.policy, s.policy) {
+		s.archiver.shutDown()
 	}
 
-	if k.archiver == nil || (k.archiver.ctx.Err() != nil && k.archiver.running == 0) {
-		k.archiver = newArchiver(ctx, k)
-		read = true
+	if s.archiver == nil || (s.archiver.ctx.Err() != nil && s.archiver.pendingWorkers == 0) {
+		s.archiver = newArchiver(ctx, s)
+		mustApply = true
 	}
 
-	if read && k.archiver.ctx.Err() == nil {
-		k.archiver.follow(k.policy)
+	if mustApply && s.archiver.ctx.Err() == nil {
+		s.archiver.applyPolicy(s.policy)
 	}
 }
 
-func (k *Scheduler) mono() time.Duration { return k.Clock.Now().Mono }
+// hasSameDestination reports whether two policies have the same mode, archive and store.
+func hasSameDestination(a, b backup.Policy) bool {
+	return a.Mode == b.Mode && a.Archive == b.Archive && reflect.DeepEqual(a.Store, b.Store)
+}
 
-// now is the wall clock, as exact as a manifest.
-func (k *Scheduler) now() time.Time { return k.Clock.Now().Wall.UTC().Truncate(time.Millisecond) }
+func (s *Scheduler) monotonicNow() time.Duration { return s.Clock.Now().Mono }
 
-// newID names a backup. The run's nonce makes it unique without a source of randomness, which the
-// simulation cannot replay.
-func (k *Scheduler) newID() string {
-	k.sets++
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%s/%d", k.Run.PodUID, k.Run.Nonce, k.sets))
+// now returns the wall clock in UTC, with the precision of a manifest.
+func (s *Scheduler) now() time.Time { return s.Clock.Now().Wall.UTC().Truncate(time.Millisecond) }
+
+// newID returns the ID for a new backup. The nonce of this run of the instance manager makes it unique without a source
+// of randomness, which the simulation cannot replay.
+func (s *Scheduler) newID() string {
+	s.setCount++
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%s/%d", s.Run.PodUID, s.Run.Nonce, s.setCount))
 
 	return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10]))[:idLength]
 }
@@ -191,10 +197,10 @@ const idLength = 8
 // statementTimeout limits each statement besides BACKUP and RESTORE.
 const statementTimeout = 2 * time.Minute
 
-// rows runs a batch within the statement timeout, and returns the rows of its first result set.
-func rows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
+// queryRows runs a batch within the statement timeout, and returns the rows of its first result set.
+func queryRows(ctx context.Context, conn mssql.Conn, batch string) ([]mssql.Row, error) {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
-	return mssql.Rows(c.Query(ctx, batch))
+	return mssql.Rows(conn.Query(ctx, batch))
 }

@@ -15,24 +15,31 @@ import (
 const maxLarge = 50
 
 // Seeds says how other replicas are to get the databases of the group. It is empty on a secondary.
-func (k *Scheduler) Seeds() ag.Seeds {
-	if r := k.published.Load(); r != nil && r.primary {
-		return r.seeds
+func (s *Scheduler) Seeds() ag.Seeds {
+	if published := s.published.Load(); published != nil && published.primary {
+		return published.seeds
 	}
 
 	return ag.Seeds{}
 }
 
-func (d *archiver) seeds(s rules.Situation) (seeds ag.Seeds) {
-	for _, db := range slices.SortedStableFunc(slices.Values(d.databases), func(a, b *database) int {
-		return cmp.Compare(b.DataBytes, a.DataBytes)
-	}) {
-		if db.StopsSeeding(s) {
+// computeSeeds lists the databases whose seeding must stop, and the largest databases of the group, which secondaries
+// restore from the store.
+func (a *archiver) computeSeeds(situation rules.Situation) ag.Seeds {
+	largestFirst := slices.SortedStableFunc(slices.Values(a.databases), func(x, y *database) int {
+		return cmp.Compare(y.DataBytes, x.DataBytes)
+	})
+
+	var seeds ag.Seeds
+
+	for _, db := range largestFirst {
+		if db.StopsSeeding(situation) {
 			seeds.Stopped = append(seeds.Stopped, db.Name)
 		}
 
-		stored := d.managed() && db.skipped == "" && db.Grouped && !d.Config.Containment().System(db.Name)
-		if stored && db.DataBytes > agops.JoinsAtOnce && len(seeds.Large) < maxLarge {
+		isBackedUp := a.isManaged() && db.skipReason == ""
+		isCandidate := isBackedUp && db.Grouped && !a.Config.Containment().System(db.Name)
+		if isCandidate && db.DataBytes > agops.JoinsAtOnce && len(seeds.Large) < maxLarge {
 			seeds.Large = append(seeds.Large, ag.WantedCopy{Name: db.Name, Family: db.Family})
 		}
 	}

@@ -10,61 +10,66 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 )
 
-// spanReading is the time without a hole that the status shows of one database. Reading it lists the whole history, so
-// no backup waits for that, or fails with it.
+// spanReading holds the span of time without a hole to which one database can be restored, which the status shows.
+// Reading it lists the database's whole history, so no backup waits for the reading or fails with it.
 type spanReading struct {
 	archive.Span
-	read    backgroundJob
+	readJob backgroundJob
 	wanted  bool
 	failure rules.Failure
 }
 
-func (d *archiver) beginSpans() {
-	for _, db := range d.databases {
-		if s := &db.span; s.wanted &&
-			d.readings < readingsAtOnce &&
-			db.HasLogs() &&
-			!s.failure.Waits(d.now()) &&
-			d.isDue(&s.read) {
-			d.readSpan(db)
+// beginSpans starts reading the spans that are out of date.
+func (a *archiver) beginSpans() {
+	for _, db := range a.databases {
+		canRead := db.span.wanted && a.runningReadings < maxParallelReadings && db.HasLogs()
+		if canRead && !db.span.failure.Waits(a.now()) && a.isDue(&db.span.readJob) {
+			a.readSpan(db)
 		}
 	}
 }
 
-func (d *archiver) readSpan(db *database) {
-	a, id, damaged, lost, s := d.archive, d.inArchive(db), db.damaged, db.Lost, &db.span
-	d.readings++
-	s.wanted = false
-	readUses := d.readCertificateUses(db)
-	d.start(&s.read, 0, storeTimeout, func(ctx context.Context) func() {
-		span, err := a.Span(ctx, id, damaged)
+// readSpan reads, in a worker, the restorable span of a database and the certificates that its history needs.
+func (a *archiver) readSpan(db *database) {
+	arch := a.archive
+	id := a.archiveIdentityOf(db)
+	damaged := db.damaged
+	lastLossAt := db.Lost
+
+	a.runningReadings++
+	db.span.wanted = false
+	readUses := a.readCertificateUsesWork(db)
+
+	a.startBackgroundJob(&db.span.readJob, 0, storeTimeout, func(ctx context.Context) func() {
+		span, err := arch.Span(ctx, id, damaged)
+
 		besideGroup := false
 		if err == nil {
-			besideGroup, err = a.BesideGroup(ctx, id, time.Time{})
+			besideGroup, err = arch.BesideGroup(ctx, id, time.Time{})
 		}
 
-		enterUses := func() {}
+		recordUses := func() {}
 		if err == nil {
-			enterUses, err = readUses(ctx)
+			recordUses, err = readUses(ctx)
 		}
 
 		return func() {
-			d.readings--
-			enterUses()
-			d.LogOnce("backups: restorable time of "+id.Name, err)
+			a.runningReadings--
+			recordUses()
+			a.LogOnce("backups: restorable time of "+id.Name, err)
 
 			switch {
 			case err != nil:
-				s.Span = archive.Span{}
-				s.wanted = true
-				s.failure.Record(d.now(), "", "", "")
-			case db.Lost.Equal(lost):
-				s.Span = span
-				db.BesideGroup = besideGroup && !d.standing.primary
-				s.failure = rules.Failure{}
+				db.span.Span = archive.Span{}
+				db.span.wanted = true
+				db.span.failure.Record(a.now(), "", "", "") // This only delays the next attempt.
+			case db.Lost.Equal(lastLossAt): // A loss that was found during the reading makes the result invalid.
+				db.span.Span = span
+				db.BesideGroup = besideGroup && !a.serverState.primary
+				db.span.failure = rules.Failure{}
 			}
 
-			d.enterTail(db)
+			a.updateHistoryFromTail(db)
 		}
 	})
 }

@@ -13,170 +13,216 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// standing is what the server may do now.
-type standing struct {
-	// serving is true if the server accepts logins, and stopping once it was told to stop.
+// serverState holds the facts about the local server that decide whether backups may run.
+type serverState struct {
+	// serving is true if the server accepts logins, and stopping is true once it was told to stop.
 	serving, stopping bool
-	// primary is true if the server last said PRIMARY. authority is true if it may also begin backups of
-	// the group's databases.
-	primary, authority bool
-	// office is the term of this server as the primary, without its databases. Its epoch is zero if there is none.
-	office chain.Term
-	// officeAt is when the office was first seen.
-	officeAt time.Duration
-	// otherRole is when the server was last known not to be the primary, or zero once an office has begun after that.
-	otherRole time.Time
-	// trouble is why backups must give way (B4), and troubleAt is when that began.
-	trouble   string
-	troubleAt time.Duration
-	// sick is true while health checks fail, and healthyAt is the last time before that.
+	// primary is true if the server last reported the role PRIMARY.
+	primary bool
+	// hasAuthority is true if the server can also prove that it is the primary, and so may begin backups of the group's
+	// databases.
+	hasAuthority bool
+	// primaryTerm is this server's term as the primary, without its databases. Its epoch is zero if there is none.
+	primaryTerm       chain.Term
+	primaryTermSeenAt time.Duration
+	// lastNotPrimaryAt is when the server was last known not to be the primary. It is zero once a term has begun.
+	lastNotPrimaryAt time.Time
+	// disruption names the shutdown or the change of primary that backups must not delay (B4), or is empty.
+	disruption        string
+	disruptionBeganAt time.Duration
+	// unhealthy is true while health checks fail, and healthyAt is the last time at which none failed.
 	healthyAt time.Duration
-	sick      bool
+	unhealthy bool
 	role      ag.Role
 }
 
 const (
-	// logGrace is how long a running log backup may finish when trouble begins.
+	// logGrace is how long a running log backup may finish when a disruption begins.
 	logGrace = 2 * time.Second
-	// troubleTimeout is how long trouble holds up log backups. A failover that is blocked must not stop them for good.
-	troubleTimeout = time.Minute
+	// disruptionTimeout is how long a disruption holds up log backups. A failover that is blocked must not
+	// stop them for good.
+	disruptionTimeout = time.Minute
 )
 
-// look updates the standing. It reads only memory, except once when the role changes.
-func (k *Scheduler) look() {
-	v := k.View.Snapshot()
-	state := k.deps.LeaseState()
-	now := k.Clock.Now()
-	s := &k.standing
-	s.serving = v.Accepted && v.Serving()
+// updateServerState refreshes serverState from memory. It uses the disk only once, when the role changes.
+func (s *Scheduler) updateServerState() {
+	facts := s.View.Snapshot()
+	leaseState := s.deps.LeaseState()
+	now := s.Clock.Now()
+	server := &s.serverState
 
-	s.stopping = v.Phase != local.PhaseRunning && v.Phase != local.PhaseStarting
-	s.primary = v.LastRole == ag.RolePrimary
-	if trouble := troubleOf(v, state); trouble != s.trouble {
-		s.trouble = trouble
-		s.troubleAt = now.Mono
+	server.serving = facts.Accepted && facts.Serving()
+	server.stopping = facts.Phase != local.PhaseRunning && facts.Phase != local.PhaseStarting
+	server.primary = facts.LastRole == ag.RolePrimary
+
+	if disruption := describeDisruption(facts, leaseState); disruption != server.disruption {
+		server.disruption = disruption
+		server.disruptionBeganAt = now.Mono
 	}
 
-	s.sick = v.DiagnosticsKnown && v.Diagnostics.Failures > 0
-	if !s.sick {
-		s.healthyAt = now.Mono
+	server.unhealthy = facts.DiagnosticsKnown && facts.Diagnostics.Failures > 0
+	if !server.unhealthy {
+		server.healthyAt = now.Mono
 	}
 
-	if v.LastRole != s.role && v.LastRole == ag.RoleSecondary && !k.HasLease() {
-		k.LogOnce("note of the last term", k.site.Disk.Remove(lastTermFile))
+	becameSecondary := facts.LastRole != server.role && facts.LastRole == ag.RoleSecondary
+	if becameSecondary && !s.HasLease() {
+		s.LogOnce("note of the last term", s.site.Disk.Remove(lastTermFile))
 	}
 
-	s.role = v.LastRole
+	server.role = facts.LastRole
+
 	switch {
-	case s.primary:
-		k.enterOffice(state, now)
-	case v.LocalKnown:
-		s.office, s.otherRole = chain.Term{}, now.Wall.Add(v.Local.Received-now.Mono-k.Timing().Q)
-	case s.office.Epoch != 0: // SQL Server starts again
-		s.office = chain.Term{}
-		s.otherRole = now.Wall.Add(-policyEvery)
+	case server.primary:
+		s.updatePrimaryTerm(leaseState, now)
+	case facts.LocalKnown:
+		// The role was read at most one query timeout before its result was received.
+		server.primaryTerm = chain.Term{}
+		server.lastNotPrimaryAt = now.Wall.Add(facts.Local.Received - now.Mono - s.Timing().Q)
+	case server.primaryTerm.Epoch != 0: // SQL Server is restarting.
+		server.primaryTerm = chain.Term{}
+		server.lastNotPrimaryAt = now.Wall.Add(-policyInterval)
 	}
 
-	fresh := state.Proof.Valid &&
-		k.policy.ArchiveEpoch(state.Proof.Epoch) == s.office.Epoch &&
-		now.Mono-state.Proof.Sent <= state.Timing.A
-	s.authority = s.office.Epoch != 0 && v.LocalKnown && (fresh || !k.HasLease())
+	proof := leaseState.Proof
+	hasFreshProof := proof.Valid &&
+		s.policy.ArchiveEpoch(proof.Epoch) == server.primaryTerm.Epoch &&
+		now.Mono-proof.Sent <= leaseState.Timing.A
+	isKnownPrimary := server.primaryTerm.Epoch != 0 && facts.LocalKnown
+	server.hasAuthority = isKnownPrimary && (hasFreshProof || !s.HasLease())
 }
 
-func troubleOf(v local.Facts, state lease.State) string {
+// describeDisruption names the shutdown or the change of primary that is in progress, or returns "".
+func describeDisruption(facts local.Facts, leaseState lease.State) string {
 	switch {
-	case v.Phase != local.PhaseRunning && v.Phase != local.PhaseStarting:
+	case facts.Phase != local.PhaseRunning && facts.Phase != local.PhaseStarting:
 		return "the server stops"
-	case state.Record != nil && state.Record.Operation != nil && state.Record.Operation.Phase != ag.PhasePublishing:
+	case leaseState.Record != nil &&
+		leaseState.Record.Operation != nil &&
+		leaseState.Record.Operation.Phase != ag.PhasePublishing:
 		return "the primary changes"
 	}
 
 	return ""
 }
 
-// enterOffice names the term of a server that is the primary.
-//
-// With a Lease, the previous epoch is the one before the grant. Every primary has a grant, so no other
-// can lie between the two.
-// fromRecord passes over the grants that are proven to have had no primary.
-func (k *Scheduler) enterOffice(state lease.State, now lease.Instant) {
-	s := &k.standing
-	next := chain.Term{Replica: k.Identity.Pod, Run: k.Run.Nonce, Since: s.otherRole}
+// updatePrimaryTerm sets primaryTerm on a server that is the primary. It begins a new term after a promotion or a new
+// grant, and otherwise keeps the current one.
+func (s *Scheduler) updatePrimaryTerm(leaseState lease.State, now lease.Instant) {
+	server := &s.serverState
+	next := chain.Term{Replica: s.Identity.Pod, Run: s.Run.Nonce, Since: server.lastNotPrimaryAt}
+
 	switch {
-	case !k.HasLease() && s.office.Epoch != 0:
+	case !s.HasLease() && server.primaryTerm.Epoch != 0:
 		return
-	case !k.HasLease():
-		next.PreviousEpoch = k.lastTerm()
+	case !s.HasLease():
+		// Without grants to count, the epoch is the Unix time of the promotion.
+		next.PreviousEpoch = s.readLastEpoch()
 		next.Epoch = max(now.Wall.Unix(), next.PreviousEpoch+1)
-	case state.GrantedEpoch == 0 || state.Record == nil:
-		s.office = chain.Term{}
+	case leaseState.GrantedEpoch == 0 || leaseState.Record == nil:
+		server.primaryTerm = chain.Term{}
 		return
-	case k.policy.ArchiveEpoch(state.GrantedEpoch) == s.office.Epoch:
-		s.office.Forced = s.office.Forced || forced(state)
+	case s.policy.ArchiveEpoch(leaseState.GrantedEpoch) == server.primaryTerm.Epoch:
+		server.primaryTerm.Forced = server.primaryTerm.Forced || isForcedGrant(leaseState)
 		return
 	default:
-		next.Epoch, next.Forced = k.policy.ArchiveEpoch(state.GrantedEpoch), forced(state)
-		if state.GrantedEpoch > 1 {
+		next.Epoch = s.policy.ArchiveEpoch(leaseState.GrantedEpoch)
+		next.Forced = isForcedGrant(leaseState)
+
+		// Every primary has a grant, so no other primary can lie between two consecutive epochs. Later,
+		// completeTermFromLease skips the grants that are proven to have had no primary.
+		if leaseState.GrantedEpoch > 1 {
 			next.PreviousEpoch = next.Epoch - 1
 		}
 
-		if next.Since.IsZero() { // the role has not changed since the last grant, or was not seen before this one
-			next.Since = now.Wall.Add(state.GrantedAt - now.Mono - state.Timing.A)
+		// The time is unknown if the role has not changed since the last grant, or was not seen before this grant.
+		if next.Since.IsZero() {
+			next.Since = now.Wall.Add(leaseState.GrantedAt - now.Mono - leaseState.Timing.A)
 		}
 	}
 
 	if next.Since.IsZero() {
-		next.Since = state.StartedAt
+		next.Since = leaseState.StartedAt
 	}
 
 	next.Since = next.Since.UTC().Truncate(time.Millisecond)
-	s.office = next
-	s.officeAt = now.Mono
-	s.otherRole = time.Time{}
+	server.primaryTerm = next
+	server.primaryTermSeenAt = now.Mono
+	server.lastNotPrimaryAt = time.Time{}
 }
 
-func forced(state lease.State) bool {
-	r := state.Record
+// isForcedGrant reports whether the Lease shows that this server got its grant in a forced failover.
+func isForcedGrant(leaseState lease.State) bool {
+	record := leaseState.Record
+	if record.Epoch != leaseState.GrantedEpoch {
+		return false
+	}
 
-	return r.Epoch == state.GrantedEpoch &&
-		((r.Noted() && r.Notes.Term.Forced) || (r.Operation != nil && r.Operation.Kind == ag.OperationForced))
+	wasForced := record.Noted() && record.Notes.Term.Forced
+	isBeingForced := record.Operation != nil && record.Operation.Kind == ag.OperationForced
+
+	return wasForced || isBeingForced
 }
 
 // lastTermFile holds, in a group without a Lease, the epoch in which this server was last the primary. It is removed
 // when the server follows another one. Without it, the term before a promotion is unknown.
 const lastTermFile = spool.TermFolder + "/last"
 
-func (k *Scheduler) lastTerm() int64 {
-	text, _ := k.site.Disk.Read(lastTermFile) // a missing or damaged note proves nothing
+// readLastEpoch returns the epoch in lastTermFile, or zero.
+func (s *Scheduler) readLastEpoch() int64 {
+	text, _ := s.site.Disk.Read(lastTermFile) // a missing or damaged note proves nothing
 	epoch, _ := strconv.ParseInt(string(text), 10, 64)
 
 	return max(epoch, 0)
 }
 
-// leads reports whether this instance manager is the one that looks after the whole archive.
-func (k *Scheduler) leads() bool { return k.Config.Group == "" || k.standing.office.Epoch != 0 }
-
-// mayBegin reports whether a backup can begin now.
-func (k *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
-	s := k.standing
-	calm := s.trouble == "" ||
-		k.Omit.Has("B4") ||
-		(kind == chain.Log && !s.stopping && k.mono()-s.troubleAt >= troubleTimeout)
-	// A failover may follow a failed health check. If none does, backups matter all the more.
-	settled := !s.sick || k.mono()-s.healthyAt >= troubleTimeout
-
-	return s.serving && calm && settled && (!grouped || s.authority)
+// ownsArchive reports whether this instance manager maintains the archive as a whole. That is the job of a single
+// instance, or of the primary of a group.
+func (s *Scheduler) ownsArchive() bool {
+	return s.Config.Group == "" || s.serverState.primaryTerm.Epoch != 0
 }
 
-// mustEnd says why a running backup is to be canceled, or "" (B4).
-func (k *Scheduler) mustEnd(j *job) string {
-	s, now := k.standing, k.mono()
-	switch {
-	case k.Omit.Has("B4"):
+// mayBegin reports whether the server's state allows a backup of a kind to begin now. grouped says whether the database
+// is in the availability group.
+func (s *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
+	server := s.serverState
+
+	// A backup must not delay a failover or a shutdown (B4), but log backups resume if a failover is blocked.
+	isUndisrupted := server.disruption == "" || s.Omit.Has("B4")
+	if !isUndisrupted && kind == chain.Log && !server.stopping {
+		isUndisrupted = s.monotonicNow()-server.disruptionBeganAt >= disruptionTimeout
+	}
+
+	// A failover may follow a failed health check. If none does, backups matter all the more.
+	expectsNoFailover := !server.unhealthy || s.monotonicNow()-server.healthyAt >= disruptionTimeout
+	isStable := isUndisrupted && expectsNoFailover
+	isAuthorized := !grouped || server.hasAuthority
+
+	return server.serving && isStable && isAuthorized
+}
+
+// whyMustCancel returns the reason to cancel a running backup, or "". A backup must not delay a failover or a shutdown
+// (B4), and only the primary may back up a database of the group.
+func (s *Scheduler) whyMustCancel(job *job) string {
+	server := s.serverState
+	now := s.monotonicNow()
+
+	if s.Omit.Has("B4") {
 		return ""
-	case s.trouble != "" && (j.Kind != chain.Log || (s.troubleAt >= j.began && now-s.troubleAt >= logGrace)):
-		return s.trouble
-	case j.facts.Grouped && (j.epoch != s.office.Epoch || (k.HasLease() && now > k.deps.LeaseState().ProvenUntil)):
+	}
+
+	// A log backup gets a grace period. One that began during the disruption was allowed to, and continues.
+	logGraceHasEnded := server.disruptionBeganAt >= job.began && now-server.disruptionBeganAt >= logGrace
+	if server.disruption != "" && (job.Kind != chain.Log || logGraceHasEnded) {
+		return server.disruption
+	}
+
+	if !job.facts.Grouped {
+		return ""
+	}
+
+	termHasEnded := job.epoch != server.primaryTerm.Epoch
+	if termHasEnded || (s.HasLease() && now > s.deps.LeaseState().ProvenUntil) {
 		return "the server is no longer the primary"
 	}
 

@@ -16,10 +16,11 @@ import (
 )
 
 const (
-	// surveyEvery is the longest pause between two surveys, and watchEvery that pause in the mode External.
-	surveyEvery = 30 * time.Second
-	watchEvery  = 5 * time.Minute
-	// surveyShare keeps surveys of many databases to one part in so many of the time.
+	// surveyInterval is the longest pause between two surveys, and externalSurveyInterval is that pause in
+	// the mode External.
+	surveyInterval         = 30 * time.Second
+	externalSurveyInterval = 5 * time.Minute
+	// surveyShare is the least ratio of the pause after a survey to the survey's duration.
 	surveyShare = 20
 	// joinTimeout is how long a new database outside the group waits for its first backup, because it
 	// may be about to join.
@@ -27,60 +28,64 @@ const (
 	reasonSurvey = "SurveyFailed"
 )
 
-// inventory is what the last survey has found.
+// inventory holds what the last survey has found. A survey is one reading of the server's databases.
 type inventory struct {
-	survey backgroundJob
-	// surveys counts those that were begun. seen is the number of the one that the rest is from, or 0 if
-	// that has failed.
-	surveys, seen int
-	// seenAs is the standing in which it began.
-	seenAs viewpoint
-	// databases are in the server's order. active are those that get scheduled backups.
-	databases   []*database
-	byName      map[string]*database
+	surveyJob backgroundJob
+	// surveysBegun counts the surveys, and so numbers them from 1.
+	surveysBegun int
+	// currentSurvey is the number of the survey that the other fields are from. It is 0 while they are out of date.
+	currentSurvey int
+	// surveyedScope is the role in which that survey began.
+	surveyedScope surveyScope
+	// databases are in the server's order.
+	databases []*database
+	byName    map[string]*database
+	// active are the databases that get scheduled backups.
 	active      []*rules.Database
 	ignoresCase bool
 	slots       rules.Slots
 	space       spool.Volumes
-	// away names the databases that are not active for a short time: they are being replaced, or are
-	// about to join the group.
-	away []string
+	// temporarilySkipped names the databases that are not active for a short time, because they are being replaced or
+	// are about to join the group.
+	temporarilySkipped []string
 }
 
-// viewpoint decides which databases a survey covers.
-type viewpoint struct {
+// surveyScope is the server's role and epoch, which decide which databases a survey covers.
+type surveyScope struct {
 	primary bool
 	epoch   int64
 }
 
-func (k *Scheduler) viewpoint() viewpoint {
-	return viewpoint{primary: k.standing.primary, epoch: k.standing.office.Epoch}
+func (s *Scheduler) currentScope() surveyScope {
+	return surveyScope{primary: s.serverState.primary, epoch: s.serverState.primaryTerm.Epoch}
 }
 
-// database is a database of this server. One that is renamed, joins the group or is created again is another one.
+// database is a database of this server. When a database is renamed, joins the group or is recreated, it
+// gets a new value.
 type database struct {
 	rules.Database
 	id int64
-	// skipped is why it gets no scheduled backups, or "".
-	skipped string
-	// restored is true for a copy that was restored to look at, and examined once that is known.
+	// skipReason says why the database gets no scheduled backups, or is empty.
+	skipReason string
+	// restored is true for a copy that was restored for inspection. examined is true once that has been checked.
 	restored, examined bool
-	// logFrom and dataFrom are the first surveys that show the effect of its last backup of each kind.
-	logFrom, dataFrom int
-	// sizes are those in the [budget] of its last data backup.
-	sizes map[string]int64
-	reading
+	// nextLogFromSurvey and nextDataFromSurvey are the numbers of the first surveys that show the effect of the last
+	// log backup and the last data backup. The next backup of that kind waits for that survey.
+	nextLogFromSurvey, nextDataFromSurvey int
+	// neededSizes has the sizes in the [spaceBudget] of the last data backup.
+	neededSizes map[string]int64
+	archiveReading
 }
 
-// surveyed is the result of a survey.
-type surveyed struct {
+// surveyResult is the result of a survey.
+type surveyResult struct {
 	at          time.Time
 	databases   []surveyedDatabase
 	ignoresCase bool
 	space       spool.Volumes
 	ignored     []string
-	// ahead is how far the server's clock is ahead of UTC.
-	ahead time.Duration
+	// utcOffset is how far the server's clock is ahead of UTC.
+	utcOffset time.Duration
 }
 
 type surveyedDatabase struct {
@@ -90,66 +95,76 @@ type surveyedDatabase struct {
 	percent            int
 }
 
-func (d *archiver) surveyIfDue() {
-	as := d.viewpoint()
-	if !d.standing.serving || (as != d.seenAs && d.seen != 0) {
-		d.changed = d.changed || d.seen != 0
-		d.seen = 0
-		d.survey.next = 0
+// surveyIfDue starts a survey when one is due. It first marks the inventory as out of date if the server is down, or if
+// its role has changed.
+func (a *archiver) surveyIfDue() {
+	scope := a.currentScope()
+
+	scopeHasChanged := scope != a.surveyedScope && a.currentSurvey != 0
+	if !a.serverState.serving || scopeHasChanged {
+		a.needsReplan = a.needsReplan || a.currentSurvey != 0
+		a.currentSurvey = 0
+		a.surveyJob.next = 0
 	}
 
-	if !d.mayBegin(chain.Log, false) || !d.isDue(&d.survey) { // also a survey must not delay a promotion
+	// A survey must not delay a promotion either, so it waits whenever a log backup would.
+	if !a.mayBegin(chain.Log, false) || !a.isDue(&a.surveyJob) {
 		return
 	}
 
-	d.surveys++
-	number, began, pause := d.surveys, d.mono(), surveyEvery
-	if d.policy.Mode == backup.ModeExternal {
-		pause = watchEvery
+	a.surveysBegun++
+	number := a.surveysBegun
+	began := a.monotonicNow()
+
+	pause := surveyInterval
+	if a.policy.Mode == backup.ModeExternal {
+		pause = externalSurveyInterval
 	}
 
-	ask := tsql.BackupSurvey{
-		Grouped:  as.primary,
-		Closed:   d.policy.Mode != backup.ModeExternal,
-		Progress: d.dataJob() != nil,
+	query := tsql.BackupSurvey{
+		Grouped:  scope.primary,
+		Closed:   a.policy.Mode != backup.ModeExternal,
+		Progress: a.dataJob() != nil,
 	}
-	ordinary := d.ordinaryDatabases()
-	d.start(&d.survey, pause, 2*statementTimeout, func(ctx context.Context) func() {
-		found, err := d.readServer(ctx, ask, ordinary)
+	ordinary := a.ordinaryDatabases()
+
+	a.startBackgroundJob(&a.surveyJob, pause, 2*statementTimeout, func(ctx context.Context) func() {
+		result, err := a.readServer(ctx, query, ordinary)
 
 		return func() {
-			d.trouble(reasonSurvey, backup.SeverityNote, "cannot read which databases need backups", "", err)
+			a.recordProblem(reasonSurvey, backup.SeverityNote, "cannot read which databases need backups", "", err)
 
-			d.seen = 0
+			a.currentSurvey = 0
 			if err != nil {
-				d.survey.next = d.mono() + rules.FirstPause
+				a.surveyJob.next = a.monotonicNow() + rules.FirstPause
 				return
 			}
 
-			d.enter(found, as)
-			d.seen = number
-			d.seenAs = as
-			d.paceSurveys(d.mono() - began)
+			a.replaceInventory(result, scope)
+			a.currentSurvey = number
+			a.surveyedScope = scope
+			a.paceSurveys(a.monotonicNow() - began)
 		}
 	})
 }
 
-// paceSurveys moves the next survey to the next slot for log backups if that comes first.
-func (d *archiver) paceSurveys(took time.Duration) {
-	if d.survey.next == 0 { // it was asked for meanwhile
+// paceSurveys sets the time of the next survey. It lengthens the pause after a slow survey, but never beyond the next
+// scheduled time for log backups.
+func (a *archiver) paceSurveys(took time.Duration) {
+	if a.surveyJob.next == 0 { // Another survey was requested during this one.
 		return
 	}
 
-	d.survey.next = max(d.survey.next, d.mono()+surveyShare*took)
-	if d.managed() && !d.slots.Next.IsZero() {
-		d.survey.next = min(d.survey.next, d.mono()+d.slots.Next.Sub(d.now()))
+	a.surveyJob.next = max(a.surveyJob.next, a.monotonicNow()+surveyShare*took)
+	if a.isManaged() && !a.slots.Next.IsZero() {
+		a.surveyJob.next = min(a.surveyJob.next, a.monotonicNow()+a.slots.Next.Sub(a.now()))
 	}
 }
 
 // ordinaryDatabases returns the families of the databases that are known not to be restored copies, by name.
-func (d *archiver) ordinaryDatabases() map[string]string {
+func (a *archiver) ordinaryDatabases() map[string]string {
 	families := map[string]string{}
-	for _, db := range d.databases {
+	for _, db := range a.databases {
 		if db.examined && !db.restored {
 			families[db.Name] = db.Family
 		}
@@ -158,118 +173,145 @@ func (d *archiver) ordinaryDatabases() map[string]string {
 	return families
 }
 
-// enter replaces the inventory.
-func (d *archiver) enter(found surveyed, as viewpoint) {
-	before := d.byName
-	byID := map[int64]*database{}
-	for _, db := range d.databases {
-		byID[db.id] = db
+// replaceInventory rebuilds the inventory from the result of a survey. A database that is still the same
+// keeps its state.
+func (a *archiver) replaceInventory(result surveyResult, scope surveyScope) {
+	previousByName := a.byName
+
+	previousByID := map[int64]*database{}
+	for _, db := range a.databases {
+		previousByID[db.id] = db
 	}
 
-	d.databases = nil
-	d.byName = map[string]*database{}
-	d.active = nil
-	d.ignoresCase = found.ignoresCase
+	a.databases = nil
+	a.byName = map[string]*database{}
+	a.active = nil
+	a.ignoresCase = result.ignoresCase
+	a.space = result.space
+	busy := a.deps.Busy()
 
-	d.space = found.space
-	busy := d.deps.Busy()
-	for _, f := range found.databases {
-		db := before[f.Name]
-		if db != nil && f.Family == "" {
-			f.Family = db.Family // a database that is not open does not show it
+	for _, found := range result.databases {
+		db := previousByName[found.Name]
+		if db != nil && found.Family == "" {
+			found.Family = db.Family // A database that is not open does not show its family.
 		}
 
-		if db == nil || db.Family != f.Family || db.Grouped != f.Grouped || (f.Grouped && as != d.seenAs) {
-			old := byID[f.id]
+		isSameDatabase := db != nil && db.Family == found.Family && db.Grouped == found.Grouped
+		// After a change of the primary, what was known about a database of the group is out of date.
+		if !isSameDatabase || (found.Grouped && scope != a.surveyedScope) {
 			db = &database{}
-			db.Renamed = old != nil &&
-				old.Family == f.Family &&
-				old.History != nil &&
-				(old.Renamed || !old.History.Empty())
+			db.Renamed = hadBackupsBefore(previousByID[found.id], found.Family)
 		}
 
-		f.SeedingEnds = f.SeedingEnds || (d.Joining != nil && d.Joining(f.Name))
+		a.updateDatabase(db, found, result.at)
+		a.databases = append(a.databases, db)
+		a.byName[found.Name] = db
 
-		moved := db.NextLog != f.NextLog
-		db.id, db.Restored = f.id, d.Objects.Get().Restores.Recovered(f.Name)
-		if db.Observe(f.Facts, found.at); moved && db.Surprised() && db.logFrom <= d.surveys {
-			d.foreign.next = 0
+		db.skipReason = a.whySkipped(db, busy, result.ignored)
+		if db.skipReason == "" {
+			a.active = append(a.active, &db.Database)
 		}
 
-		if f.examined {
-			db.restored = f.restored
-			db.examined = true
-		}
-
-		d.databases = append(d.databases, db)
-
-		d.byName[f.Name] = db
-		db.skipped = d.whySkipped(db, busy, found.ignored)
-		if db.skipped == "" {
-			d.active = append(d.active, &db.Database)
-		}
-
-		if j := d.dataJob(); j != nil && j.db == db {
-			j.percent = f.percent
+		if job := a.dataJob(); job != nil && job.db == db {
+			job.percent = found.percent
 		}
 	}
 
-	d.noteAway()
-	d.enterForeign()
-	d.noteClock(found)
+	a.updateTemporarilySkipped()
+	a.assignForeignBackups()
+	a.noteClock(result)
 
-	if d.managed() {
-		d.slots = d.schedule.Slots(found.at, d.active)
+	if a.isManaged() {
+		a.slots = a.schedule.Slots(result.at, a.active)
 	}
 }
 
-func (d *archiver) noteAway() {
-	d.away = nil
-	for _, n := range d.Objects.Get().Replacements {
-		if db := d.byName[n.Task.Source.Database]; n.Ended.IsZero() && (db == nil || db.skipped != "") {
-			d.away = append(d.away, n.Task.Source.Database)
+// hadBackupsBefore reports whether a database that is new to the inventory has backups under an earlier identity.
+// previous is the database that had the same ID in the last survey, or nil.
+func hadBackupsBefore(previous *database, family string) bool {
+	if previous == nil || previous.Family != family || previous.History == nil {
+		return false
+	}
+
+	return previous.Renamed || !previous.History.Empty()
+}
+
+// updateDatabase copies what a survey has found into a database.
+func (a *archiver) updateDatabase(db *database, found surveyedDatabase, surveyedAt time.Time) {
+	found.SeedingEnds = found.SeedingEnds || (a.Joining != nil && a.Joining(found.Name))
+	logWasBackedUp := db.NextLog != found.NextLog
+
+	db.id = found.id
+	db.Restored = a.Objects.Get().Restores.Recovered(found.Name)
+	db.Observe(found.Facts, surveyedAt)
+
+	// A log backup that this server cannot account for may be one of other software, so msdb is read at once.
+	if logWasBackedUp && db.Surprised() && db.nextLogFromSurvey <= a.surveysBegun {
+		a.foreignJob.next = 0
+	}
+
+	if found.examined {
+		db.restored = found.restored
+		db.examined = true
+	}
+}
+
+// updateTemporarilySkipped lists the databases that get no backups while they are replaced, are new, or
+// are used by a task.
+func (a *archiver) updateTemporarilySkipped() {
+	a.temporarilySkipped = nil
+
+	for _, replacement := range a.Objects.Get().Replacements {
+		name := replacement.Task.Source.Database
+		db := a.byName[name]
+
+		isInactive := db == nil || db.skipReason != ""
+		if replacement.Ended.IsZero() && isInactive {
+			a.temporarilySkipped = append(a.temporarilySkipped, name)
 		}
 	}
 
-	for _, db := range d.databases {
-		if db.skipped == skippedAsNew || db.skipped == skippedAsBusy {
-			d.away = append(d.away, db.Name)
+	for _, db := range a.databases {
+		if db.skipReason == skippedAsNew || db.skipReason == skippedAsBusy {
+			a.temporarilySkipped = append(a.temporarilySkipped, db.Name)
 		}
 	}
 }
 
-func (d *archiver) whySkipped(db *database, busy, ignored []string) string {
+// whySkipped returns the reason why a database gets no scheduled backups, or "". busy names the databases on which
+// tasks are working, and ignored those that never join the group.
+func (a *archiver) whySkipped(db *database, busy, ignored []string) string {
 	switch {
-	case db.System && (!d.managed() || !d.leads()):
+	case db.System && (!a.isManaged() || !a.ownsArchive()):
 		return "it is a system database"
-	case d.names(d.policy.Excluded, db.Name):
+	case a.containsName(a.policy.Excluded, db.Name):
 		return "it is in spec.backup.excludedDatabases"
 	case db.State == stateRestoring, db.State == stateStandby:
 		return "it is " + db.State
-	case db.Grouped || db.System || !d.managed():
+	case db.Grouped || db.System || !a.isManaged():
 		return ""
-	case db.restored, d.Objects.Get().Apart().Has(db.Name):
+	case db.restored, a.Objects.Get().Apart().Has(db.Name):
 		return "it is a restored copy, or is left over from the group"
 	case db.History != nil && !db.History.Empty():
 		return ""
-	case d.names(busy, db.Name):
+	case a.containsName(busy, db.Name):
 		return skippedAsBusy
-	case d.standing.primary && !d.names(ignored, db.Name) && db.SeenAt.Sub(db.SeenSince) < joinTimeout:
+	case a.serverState.primary && !a.containsName(ignored, db.Name) && db.SeenAt.Sub(db.SeenSince) < joinTimeout:
 		return skippedAsNew
 	}
 
 	return ""
 }
 
-// These keep a database outside the group from its first backup only.
+// These reasons only delay the first backup of a database outside the group.
 const (
 	skippedAsNew  = "it is new and may join the group"
 	skippedAsBusy = "a task is working on it"
 )
 
-// names reports whether a list has a name, compared as the server does.
-func (d *archiver) names(list []string, name string) bool {
+// containsName reports whether a list has a database name. It ignores case if the server does.
+func (a *archiver) containsName(list []string, name string) bool {
 	return slices.ContainsFunc(list, func(n string) bool {
-		return n == name || (d.ignoresCase && strings.EqualFold(n, name))
+		return n == name || (a.ignoresCase && strings.EqualFold(n, name))
 	})
 }

@@ -12,41 +12,42 @@ import (
 
 const (
 	reasonUnrestored = "StartedEmpty"
-	// unrestoredFor is how long a new archive is compared with the earlier ones of its server's name.
-	unrestoredFor = 7 * daily
+	// unrestoredCheckPeriod is how long a new archive is compared with the earlier ones of its server's name.
+	unrestoredCheckPeriod = 7 * daily
 )
 
-// noteUnrestored tells when the server has started empty beside backups of its own name.
-func (d *archiver) noteUnrestored(c *backgroundJob) {
-	if !d.isDue(c) {
+// noteUnrestored records a problem if the server has started empty although the store has backups of an earlier server
+// of the same name. It checks daily, during the first week of an archive that follows no earlier one.
+func (a *archiver) noteUnrestored(job *backgroundJob) {
+	if !a.isDue(job) {
 		return
 	}
 
-	own := d.archive.Info()
-	s := d.own.Store
-	if d.now().Sub(own.Created) > unrestoredFor || len(d.policy.EarlierArchives) > 0 {
-		delete(d.troubles, reasonUnrestored)
+	info := a.archive.Info()
+	ownStore := a.own.Store
+	if a.now().Sub(info.Created) > unrestoredCheckPeriod || len(a.policy.EarlierArchives) > 0 {
+		delete(a.problemsByReason, reasonUnrestored)
 		return
 	}
 
 	var families []string
-	for _, db := range d.databases {
+	for _, db := range a.databases {
 		families = append(families, db.Family)
 	}
 
-	d.start(c, daily, storeTimeout, func(ctx context.Context) func() {
-		earlier, err := serverplan.Unrestored(ctx, s, own, families)
-		d.LogOnce("backups: earlier archives", err)
+	a.startBackgroundJob(job, daily, storeTimeout, func(ctx context.Context) func() {
+		earlier, err := serverplan.Unrestored(ctx, ownStore, info, families)
+		a.LogOnce("backups: earlier archives", err)
 
 		return func() {
 			switch {
 			case err != nil:
-				c.next = d.mono() + afterStart
+				job.next = a.monotonicNow() + startupDelay
 			case earlier == "":
-				delete(d.troubles, reasonUnrestored)
+				delete(a.problemsByReason, reasonUnrestored)
 			default:
-				d.trouble(reasonUnrestored, backup.SeverityNote,
-					own.Name+" has none of the databases that the store has from an earlier server of that name",
+				a.recordProblem(reasonUnrestored, backup.SeverityNote,
+					info.Name+" has none of the databases that the store has from an earlier server of that name",
 					"if you need them, create a server with --restore-from and --restore-archive", errors.New(earlier))
 			}
 		}

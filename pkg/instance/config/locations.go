@@ -14,7 +14,7 @@ type Location struct {
 	IsFile bool
 }
 
-// Locations lists those settings. Dumps and error logs are not data, and can go anywhere.
+// Locations returns every Location. Dumps and error logs are not among them, because they are not data.
 func Locations() []Location {
 	return []Location{
 		{Setting: "filelocation.defaultdatadir", Variable: "MSSQL_DATA_DIR", IsFile: false},
@@ -29,20 +29,21 @@ func Locations() []Location {
 // Mounts maps each mount point of a container to whether its files outlive the pod.
 type Mounts map[string]bool
 
-// drive matches the C: by which SQL Server on Linux also knows the root directory.
-var drive = regexp.MustCompile(`^[A-Za-z]:`)
+// drivePrefix matches the C: by which SQL Server on Linux also knows the root directory.
+var drivePrefix = regexp.MustCompile(`^[A-Za-z]:`)
 
 // Loses reports whether a file is lost with the pod. It returns false for a path that is not absolute, such as a URL.
 func (m Mounts) Loses(file string) bool {
-	file = strings.ReplaceAll(drive.ReplaceAllString(strings.TrimSpace(file), ""), `\`, "/")
+	file = strings.ReplaceAll(drivePrefix.ReplaceAllString(strings.TrimSpace(file), ""), `\`, "/")
 	if !path.IsAbs(file) {
 		return false
 	}
 
+	// The innermost mount point decides. A file outside all mount points is in the container's own file system.
 	for dir := path.Clean(file); dir != "/"; dir = path.Dir(dir) {
 		for _, name := range []string{dir, strings.ToLower(dir)} { // SQL Server ignores the case of paths
-			if lasts, isMount := m[name]; isMount {
-				return !lasts
+			if outlivesPod, isMount := m[name]; isMount {
+				return !outlivesPod
 			}
 		}
 	}

@@ -24,18 +24,18 @@ func OptionKey(name string) string {
 	return key
 }
 
-// UsableOptions returns the values of spec.serverSettings that the instance managers set, by [OptionKey], and for each
-// other one the reason. It leaves out what the operator owns, and what can make a server unusable. Only a server knows
-// its names and ranges.
+// UsableOptions returns the values of spec.serverSettings that the instance managers set, by [OptionKey]. It leaves out
+// the options that the operator owns or that can make a server unusable, and returns the reason for each in leftOut. It
+// does not check that an option exists or that its value is in range, because only a server knows that.
 func UsableOptions(settings map[string]int32) (usable map[string]int64, leftOut []string) {
 	usable = map[string]int64{}
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		key := OptionKey(name)
 
 		value := settings[name]
-		why := refuseOption(key, value)
-		for other, v := range settings {
-			if v != value && OptionKey(other) == key {
+		why := whyOptionIsRefused(key, value)
+		for otherName, otherValue := range settings {
+			if otherValue != value && OptionKey(otherName) == key {
 				why = "the spec has this option twice, with different values"
 			}
 		}
@@ -54,16 +54,16 @@ func UsableOptions(settings map[string]int32) (usable map[string]int64, leftOut 
 const (
 	// longestOption is the length of sys.configurations.name.
 	longestOption = 35
-	// fewestConnections and lowestCost leave room for the sessions and the queries of operator and instance manager.
-	fewestConnections, lowestCost = 100, 100
+	// minConnections and minCostLimit leave room for the sessions and the queries of operator and instance manager.
+	minConnections, minCostLimit = 100, 100
 	// largestPacket is the largest packet of an encrypted connection, in bytes.
 	largestPacket = 16383
 	// implicitTransactions is the bit of SET IMPLICIT_TRANSACTIONS in the option "user options".
 	implicitTransactions = 2
 )
 
-// refuseOption returns why an option is not set, or "".
-func refuseOption(key string, value int32) string {
+// whyOptionIsRefused returns why an option is not set, or "".
+func whyOptionIsRefused(key string, value int32) string {
 	switch {
 	case len(key) > longestOption:
 		return "no option has such a long name"
@@ -74,10 +74,10 @@ func refuseOption(key string, value int32) string {
 		return "the instance manager turns it on when it needs it"
 	case key == "agent xps":
 		return "SQL Server Agent sets it. Use sqlagent.enabled in mssqlConf"
-	case value == 0: // turns off each of the following
+	case value == 0: // The value 0 turns off each of the options below, so it is always safe.
 		return ""
-	case key == "user connections" && value < fewestConnections,
-		key == "query governor cost limit" && value < lowestCost:
+	case key == "user connections" && value < minConnections,
+		key == "query governor cost limit" && value < minCostLimit:
 		return "a value below 100 can lock out the operator. Use 0, or at least 100"
 	case key == "network packet size" && value > largestPacket:
 		return "encrypted connections fail with more than 16383 bytes"
@@ -86,18 +86,19 @@ func refuseOption(key string, value int32) string {
 			"Set it in the application's sessions"
 	}
 
-	return deprecatedOption(key)
+	return whyOptionIsDeprecated(key)
 }
 
-// deprecatedOption describes the deprecated options that can stop a server or do nothing, with their successors
-// (docs/contributing/sqlserver-facts.md, section 7.9).
-func deprecatedOption(key string) string {
+// whyOptionIsDeprecated returns why a deprecated option is not set and what to use instead, or "" for any other option.
+// These options can stop a server or do nothing (docs/contributing/sqlserver-facts.md, section 7.9).
+func whyOptionIsDeprecated(key string) string {
 	switch key {
 	case "affinity mask", "affinity64 mask", "affinity i/o mask", "affinity64 i/o mask":
 		return "it is deprecated, and the next node may have other processors. Use resources.limits.cpu, " +
 			"or ALTER SERVER CONFIGURATION"
 	case "c2 audit mode":
-		return `it is deprecated, and stops the server when its volume is full. Its successor is "common criteria compliance enabled"`
+		return `it is deprecated, and stops the server when its volume is full. ` +
+			`Its successor is "common criteria compliance enabled"`
 	case "allow updates":
 		return "it is obsolete, and makes every RECONFIGURE fail"
 	case "locks", "open objects", "set working set size", "priority boost", "lightweight pooling":

@@ -37,18 +37,18 @@ type Monitor struct {
 	RestorePlans http.HandlerFunc
 	ImportPlans  http.Handler
 	Volumes      func() []ag.VolumeUse
-	// Uploading, Rebuilds and Closing are set like them.
+	// Uploading, Rebuilds and Closing are also set before Serve, if at all.
 	Uploading func() bool
 	Rebuilds  func() []ag.Rebuild
 	Closing   func() *backup.Closing
 	// Registry holds all metrics. docs/reference/metrics.md lists them.
 	Registry *prometheus.Registry
-	// copiesAsked requests a reading now. The loop closes the channel that it receives when the reading is done.
-	copiesAsked chan chan struct{}
-	// progress belongs to QueueLoop.
-	progress progress
-	lookUp   lookUp
-	resolver srvResolver
+	// copiesRequests requests a reading now. The loop closes the channel that it receives when the reading is done.
+	copiesRequests chan chan struct{}
+	// progressTracker is used only by QueueLoop.
+	progressTracker progressTracker
+	directoryCheck  directoryCheck
+	resolver        srvResolver
 }
 
 // New returns a Monitor that serves its own metrics and those of the collectors in more.
@@ -59,11 +59,11 @@ func New(
 	more ...prometheus.Collector,
 ) *Monitor {
 	m := &Monitor{
-		Server:        server,
-		leaseState:    leaseState,
-		serverObjects: objects,
-		Registry:      prometheus.NewRegistry(),
-		copiesAsked:   make(chan chan struct{}),
+		Server:         server,
+		leaseState:     leaseState,
+		serverObjects:  objects,
+		Registry:       prometheus.NewRegistry(),
+		copiesRequests: make(chan chan struct{}),
 	}
 	m.resolver = net.DefaultResolver
 	m.Registry.MustRegister(more...)
