@@ -25,20 +25,20 @@ type stepError struct {
 	err  error
 }
 
-func (e *stepError) Error() string { return "cannot restore " + e.what + ": " + explain(e.err) }
+func (e *stepError) Error() string { return "cannot restore " + e.what + ": " + describeError(e.err) }
 func (e *stepError) Unwrap() error { return e.err }
 
-// avoidable reports whether the set is to blame, so that another way may lead to the same moment.
-func (e *stepError) avoidable() bool {
-	return unusable(e.err) ||
+// isCausedBySet reports whether the set is to blame, so that another way may lead to the same moment.
+func (e *stepError) isCausedBySet() bool {
+	return isObjectUnusable(e.err) ||
 		slices.ContainsFunc([]int32{
 			msgLogTooRecent, msgLogTooEarly, msgOtherFork, msgOtherBase,
 		}, mssql.AsError(e.err).Has)
 }
 
-// explain returns the text of an error. Of SQL Server's messages it gives the number of the first: the last one only
-// says that the statement has ended.
-func explain(err error) string {
+// describeError returns the text of an error. Of SQL Server's messages it gives the number of the first: the last one
+// only says that the statement has ended.
+func describeError(err error) string {
 	if e, is := err.(*ag.Error); is && len(e.All) > 0 { //nolint:errorlint // a wrapper has its own text
 		return fmt.Sprintf("%s (Msg %d)", e.Message, e.All[0])
 	}
@@ -46,7 +46,7 @@ func explain(err error) string {
 	return err.Error()
 }
 
-func digest(steps []chain.Step) string {
+func digestSteps(steps []chain.Step) string {
 	sum := sha256.New()
 	for i := range steps {
 		sum.Write([]byte(steps[i].Set.ID + "\x00"))
@@ -55,68 +55,68 @@ func digest(steps []chain.Step) string {
 	return hex.EncodeToString(sum.Sum(nil)[:16])
 }
 
-// sequence is one attempt at the RESTORE statements of a job.
-type sequence struct {
+// stepRunner is one attempt at the RESTORE statements of a job.
+type stepRunner struct {
 	*job
-	conn   mssql.Conn
-	steps  []chain.Step
-	files  *fetcher
-	layout *layout
+	conn    mssql.Conn
+	steps   []chain.Step
+	fetcher *fetcher
+	layout  *fileLayout
 }
 
-// apply applies steps from one on.
-func (j *job) apply(ctx context.Context, c mssql.Conn, steps []chain.Step, first int) error {
+// applySteps applies steps from one on.
+func (j *job) applySteps(ctx context.Context, c mssql.Conn, steps []chain.Step, first int) error {
 	places, err := newLayout(ctx, c, j.task.Name, j.tag, first > 0 || steps[0].Set.Kind != chain.Full)
 	if err != nil {
 		return err
 	}
 
-	s := sequence{
+	s := stepRunner{
 		job:    j,
 		conn:   c,
 		steps:  steps,
 		layout: places,
-		files: &fetcher{
-			backups:  j.backups,
-			disk:     j.deps.Site.Disk,
-			folder:   j.folder(),
-			steps:    steps,
-			meter:    &j.meter,
-			reserved: j.reservedInSpool,
-			inSpool:  j.inSpool,
+		fetcher: &fetcher{
+			backups:     j.backups,
+			disk:        j.deps.Site.Disk,
+			folder:      j.spoolFolder(),
+			steps:       steps,
+			meter:       &j.meter,
+			reserved:    j.reservedInSpool,
+			pathInSpool: j.pathInSpool,
 		},
 	}
-	if err := s.files.prepare(first); err != nil {
+	if err := s.fetcher.prepareFolder(first); err != nil {
 		return fmt.Errorf("cannot prepare the spool: %w", err)
 	}
 
-	j.noteBroker(steps)
-	j.meter.start(j.note.Report, steps, first)
-	defer s.files.start(ctx, first)()
+	j.recordBrokerSetting(steps)
+	j.meter.startAttempt(j.note.Report, steps, first)
+	defer s.fetcher.startDownloads(ctx, first)()
 
 	for i, reached := first, false; i < len(steps) && !reached; i++ {
-		reached, err = s.step(ctx, i)
+		reached, err = s.applyStep(ctx, i)
 		if i == first && i > 0 && mssql.AsError(err).Has(msgLogTooEarly) {
 			err = nil // it was applied just before the interruption
 		}
 
 		if err == nil {
-			err = s.files.release(i)
+			err = s.fetcher.releaseFiles(i)
 		}
 
 		if err != nil {
-			return &stepError{index: i, what: s.describe(i), err: err}
+			return &stepError{index: i, what: s.describeStep(i), err: err}
 		}
 
-		j.meter.progressed()
+		j.meter.clearRetries()
 	}
 
-	j.meter.at(len(steps), false, 0)
+	j.meter.recordStep(len(steps), false, 0)
 
 	return nil
 }
 
-func (s *sequence) describe(i int) string {
+func (s *stepRunner) describeStep(i int) string {
 	what := stepName(s.steps, i)
 	if files := s.steps[i].Set.Files; len(files) > 0 {
 		what += " (" + s.fileName(files[0]) + ")"
@@ -125,40 +125,40 @@ func (s *sequence) describe(i int) string {
 	return what
 }
 
-// step applies one set. reached is true if the moment lies in it, so that no later log may follow.
-func (s *sequence) step(ctx context.Context, i int) (reached bool, err error) {
+// applyStep applies one set. reached is true if the moment lies in it, so that no later log may follow.
+func (s *stepRunner) applyStep(ctx context.Context, i int) (reached bool, err error) {
 	step := &s.steps[i]
-	s.meter.at(i, false, 0)
+	s.meter.recordStep(i, false, 0)
 
-	devices, err := s.files.await(ctx, i)
+	devices, err := s.fetcher.awaitFiles(ctx, i)
 	if err != nil {
 		return false, err
 	}
 
-	s.meter.at(i, true, 0)
-	err = s.vetted(ctx, &step.Set, devices, func() (err error) {
-		reached, err = s.restore(ctx, i, devices)
+	s.meter.recordStep(i, true, 0)
+	err = s.runVetted(ctx, &step.Set, devices, func() (err error) {
+		reached, err = s.sendRestore(ctx, i, devices)
 		return err
 	})
 
 	return reached, err
 }
 
-// restore sends the statement of a step.
-func (s *sequence) restore(ctx context.Context, i int, devices []string) (reached bool, err error) {
+// sendRestore sends the statement of a step.
+func (s *stepRunner) sendRestore(ctx context.Context, i int, devices []string) (reached bool, err error) {
 	step := &s.steps[i]
 
-	moves, bytes, err := s.layout.moves(ctx, s.conn, devices, &step.Set)
+	moves, bytes, err := s.layout.planMoves(ctx, s.conn, devices, &step.Set)
 	creates := step.Set.Kind == chain.Full
 	if err == nil && creates {
-		err = s.claim(ctx, moves, bytes)
+		err = s.claimFiles(ctx, moves, bytes)
 	}
 
 	if err != nil {
 		return false, err
 	}
 
-	answer := listener{percent: func(percent int) { s.meter.at(i, true, percent) }}
+	answer := restoreListener{onPercent: func(percent int) { s.meter.recordStep(i, true, percent) }}
 
 	batch := tsql.Restore(tsql.RestoreStep{
 		Database:  s.task.Name,
@@ -170,39 +170,39 @@ func (s *sequence) restore(ctx context.Context, i int, devices []string) (reache
 		StopAt:    step.StopAt,
 		Position:  step.Set.Position,
 	})
-	err = s.tracked(&step.Set, func() error { return answer.run(ctx, s.conn, batch) })
+	err = s.runTrackingPosition(&step.Set, func() error { return answer.run(ctx, s.conn, batch) })
 	switch {
 	case err != nil:
 		return false, err
 	case step.Set.Kind != chain.Log:
-		s.reserve.Store(nil)
+		s.reservedSpace.Store(nil)
 		s.note.DataSteps = i + 1
 
-		return false, s.save(s.note)
+		return false, s.saveNote(s.note)
 	case step.StopAt == "" || answer.needsNext || i == len(s.steps)-1:
 		return false, nil
 	}
 
 	// A missing message alone must not end a restore early.
-	d, err := created(ctx, s.conn, s.note)
+	d, err := findCreatedDatabase(ctx, s.conn, s.note)
 
-	return d != nil && d.redo.Less(step.Set.LastLSN), err
+	return d != nil && d.redoStart.Less(step.Set.LastLSN), err
 }
 
-// claim checks the space again, now that the sizes of the files are known, and writes the note that makes
+// claimFiles checks the space again, now that the sizes of the files are known, and writes the note that makes
 // the database ours.
-func (s *sequence) claim(ctx context.Context, moves []tsql.Move, bytes spool.Need) error {
+func (s *stepRunner) claimFiles(ctx context.Context, moves []tsql.Move, bytes spool.Need) error {
 	if len(moves) == 0 {
 		return errors.New("the backup lists no files")
 	}
 
-	target, err := s.volume(s.task.Identity)
+	target, err := s.readTargetSpace(s.task.Identity)
 	if err != nil {
 		return err
 	}
 
-	if lacks := target.lacksSpace(bytes); s.awaitGrowth(ctx, lacks) {
-		return s.claim(ctx, moves, bytes)
+	if lacks := target.spaceObstacles(bytes); s.awaitGrowth(ctx, lacks) {
+		return s.claimFiles(ctx, moves, bytes)
 	} else if len(lacks) > 0 {
 		return errors.New(refusal(lacks).Error())
 	}
@@ -212,5 +212,5 @@ func (s *sequence) claim(ctx context.Context, moves []tsql.Move, bytes spool.Nee
 		s.note.Files = append(s.note.Files, m.Path)
 	}
 
-	return s.save(s.note)
+	return s.saveNote(s.note)
 }

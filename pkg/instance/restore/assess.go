@@ -30,17 +30,17 @@ const maxNamed = 10
 type assessment struct {
 	backup.RestorePlan
 	// backups is nil if the archive cannot be opened, and steps is empty if no way leads to the moment.
-	backups *stored
+	backups *archivedBackups
 	steps   []chain.Step
-	// running is the live database, if the restore can count on a new backup of it.
-	running *database
+	// liveDatabase is the live database, if the restore can count on a new backup of it.
+	liveDatabase *database
 }
 
-func (a *assessment) has(reason backup.ObstacleReason) bool {
+func (a *assessment) hasObstacle(reason backup.ObstacleReason) bool {
 	return slices.ContainsFunc(a.Obstacles, func(o backup.Obstacle) bool { return o.Reason == reason })
 }
 
-func (a *assessment) obstruct(reason backup.ObstacleReason, remedy, format string, args ...any) {
+func (a *assessment) addObstacle(reason backup.ObstacleReason, remedy, format string, args ...any) {
 	a.Obstacles = append(a.Obstacles, backup.Obstacle{
 		Reason:  reason,
 		Message: fmt.Sprintf(format, args...),
@@ -48,9 +48,14 @@ func (a *assessment) obstruct(reason backup.ObstacleReason, remedy, format strin
 	})
 }
 
-// assess makes all checks before the first byte, and changes nothing. With backUpFirst, it counts on a backup of the
-// live database where that is possible and needed. An error means that the local server cannot be asked.
-func (r *Restorer) assess(ctx context.Context, c mssql.Conn, t ag.RestoreTask, backUpFirst bool) (*assessment, error) {
+// assessRestore makes all checks before the first byte, and changes nothing. With backUpFirst, it counts on a backup of
+// the live database where that is possible and needed. An error means that the local server cannot be asked.
+func (r *Restorer) assessRestore(
+	ctx context.Context,
+	c mssql.Conn,
+	t ag.RestoreTask,
+	backUpFirst bool,
+) (*assessment, error) {
 	a := &assessment{
 		RestorePlan: backup.RestorePlan{
 			Replica:  r.Identity.Pod,
@@ -63,17 +68,17 @@ func (r *Restorer) assess(ctx context.Context, c mssql.Conn, t ag.RestoreTask, b
 	a.Backup = t.Source.Backup
 	// A copy would show jobs and logins to a user who may only declare databases.
 	if isSystem(t.Source.Database) || r.Config.Containment().System(t.Source.Database) {
-		return a.ofSystem(), nil
+		return a.refuseSystemDatabase(), nil
 	}
 
-	target, err := r.target(ctx, c, t.Identity)
+	target, err := r.readTarget(ctx, c, t.Identity)
 	if err != nil {
 		return nil, err
 	}
 
 	a.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
 
-	live, err := describe(ctx, c, t.Source.Database)
+	live, err := findDatabase(ctx, c, t.Source.Database)
 	if err != nil {
 		return nil, err
 	}
@@ -85,37 +90,37 @@ func (r *Restorer) assess(ctx context.Context, c mssql.Conn, t ag.RestoreTask, b
 		}
 	}
 
-	backups, err := r.openFor(ctx, t.Source, t.Outcome)
+	backups, err := r.openBackups(ctx, t.Source, t.Outcome)
 	if err != nil {
-		a.storeFailed(err)
+		a.addStoreObstacle(err)
 		return a, nil
 	}
 
-	switch system, err := backups.systemOfGroup(ctx); {
+	switch system, err := backups.isContainedSystemDatabase(ctx); {
 	case err != nil:
-		a.storeFailed(err)
+		a.addStoreObstacle(err)
 		return a, nil
 	case system:
-		return a.ofSystem(), nil
+		return a.refuseSystemDatabase(), nil
 	}
 
 	a.backups = backups
 	a.Archive = backups.source.Archive
-	if backUpFirst && a.Backup == "" && t.Outcome != ag.RestoreCopy && backups.current() {
-		if runs, err := r.runs(ctx, live); err != nil {
+	if backUpFirst && a.Backup == "" && t.Outcome != ag.RestoreCopy && backups.isCurrentArchive() {
+		if runs, err := r.canHaveNewCommits(ctx, live); err != nil {
 			return nil, err
 		} else if runs {
-			a.running = live
+			a.liveDatabase = live
 		}
 	}
 
-	if a.choose(ctx, t.Source); len(a.steps) > 0 {
+	if a.chooseSteps(ctx, t.Source); len(a.steps) > 0 {
 		a.Obstacles = append(a.Obstacles, a.checkSteps(ctx, target)...)
 	}
 
-	if name := a.spelling(t.Source, live); name != t.Source.Database {
+	if name := a.resolveSpelling(t.Source, live); name != t.Source.Database {
 		t.Source.Database = name
-		return r.assess(ctx, c, t, backUpFirst)
+		return r.assessRestore(ctx, c, t, backUpFirst)
 	}
 
 	return a, nil
@@ -135,15 +140,15 @@ func (a *assessment) checkSteps(ctx context.Context, target Target) []backup.Obs
 	return Check(a.steps, target)
 }
 
-// spelling returns the name that a request means. The server's collation decides for a database that it has. For
+// resolveSpelling returns the name that a request means. The server's collation decides for a database that it has. For
 // another one, the archive must have exactly one name that differs only in letter case.
-func (a *assessment) spelling(s backup.Source, live *database) string {
+func (a *assessment) resolveSpelling(s backup.Source, live *database) string {
 	alike := slices.DeleteFunc(slices.Clone(a.Databases), func(name string) bool {
 		return !strings.EqualFold(name, s.Database)
 	})
 	switch {
 	case s.Family != "":
-	case live != nil && ((a.running != nil && s.At.IsZero()) || slices.Contains(alike, live.name)):
+	case live != nil && ((a.liveDatabase != nil && s.At.IsZero()) || slices.Contains(alike, live.name)):
 		return live.name
 	case live == nil && len(alike) == 1:
 		return alike[0]
@@ -152,8 +157,8 @@ func (a *assessment) spelling(s backup.Source, live *database) string {
 	return s.Database
 }
 
-func (a *assessment) ofSystem() *assessment {
-	a.obstruct(backup.ObstacleDatabase,
+func (a *assessment) refuseSystemDatabase() *assessment {
+	a.addObstacle(backup.ObstacleDatabase,
 		"an administrator can restore its backup with T-SQL, as RESTORE.txt in the archive says",
 		"%s is a system database, which the operator does not restore", a.Database)
 
@@ -167,22 +172,22 @@ func isSystem(name string) bool {
 // checkName looks for databases that have the new name, here and on the other replicas.
 func (r *Restorer) checkName(ctx context.Context, c mssql.Conn, a *assessment, t ag.RestoreTask) error {
 	const other = "restore under " + advice.OtherName
-	switch d, err := describe(ctx, c, t.Name); {
+	switch d, err := findDatabase(ctx, c, t.Name); {
 	case err != nil:
 		return err
 	case isSystem(t.Name), r.Config.Containment().System(t.Name):
-		a.obstruct(backup.ObstacleName, other, "%s is a system database", t.Name)
+		a.addObstacle(backup.ObstacleName, other, "%s is a system database", t.Name)
 	case d != nil && d.state == ag.DatabaseRestoring:
 		drop := advice.For(r.Config.Namespace, r.Config.Name).Query(r.Identity.Pod, "DROP DATABASE "+tsql.Ident(d.name))
-		a.obstruct(backup.ObstacleName, other+"; or, if no restore is running and you need nothing in it: "+drop,
+		a.addObstacle(backup.ObstacleName, other+"; or, if no restore is running and you need nothing in it: "+drop,
 			"%s already has a database %s, which is RESTORING", r.Identity.Pod, d.name)
 	case d != nil:
-		a.obstruct(backup.ObstacleName, other, "%s already has a database %s, and a restore never overwrites one",
+		a.addObstacle(backup.ObstacleName, other, "%s already has a database %s, and a restore never overwrites one",
 			r.Identity.Pod, d.name)
 	case t.Outcome != ag.RestoreCopy:
 		for _, x := range r.deps.Others(ctx, t.Name) {
 			if x.Opens && !x.Empty {
-				a.obstruct(backup.ObstacleName, other, "%s has a database %s outside the group", x.Replica, x.Name)
+				a.addObstacle(backup.ObstacleName, other, "%s has a database %s outside the group", x.Replica, x.Name)
 			} else if x.Name != "" && !x.Empty {
 				a.Leftovers = append(a.Leftovers, x.Replica)
 			}
@@ -192,20 +197,20 @@ func (r *Restorer) checkName(ctx context.Context, c mssql.Conn, a *assessment, t
 	return nil
 }
 
-func (a *assessment) storeFailed(err error) {
+func (a *assessment) addStoreObstacle(err error) {
 	remedy := store.RemedyOf(err)
 	if errors.Is(err, spool.ErrNoStore) {
 		remedy = "only backups that the operator has taken can be restored"
 	}
 
-	a.obstruct(backup.ObstacleStore, remedy, "cannot read the backups: %v", err)
+	a.addObstacle(backup.ObstacleStore, remedy, "cannot read the backups: %v", err)
 }
 
-// choose finds the steps, or the obstacles in the archive.
-func (a *assessment) choose(ctx context.Context, s backup.Source) {
+// chooseSteps finds the steps, or the obstacles in the archive.
+func (a *assessment) chooseSteps(ctx context.Context, s backup.Source) {
 	at := s.At
 	if at.After(a.Now) && s.Backup == "" {
-		a.obstruct(backup.ObstacleTime, "check the time and its zone",
+		a.addObstacle(backup.ObstacleTime, "check the time and its zone",
 			"%s is in the future: it is %s on %s",
 			humanize.Exact(at), humanize.Exact(a.Now.Truncate(time.Minute)), a.Replica)
 
@@ -214,9 +219,9 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 
 	plan, err := a.backups.Plan(ctx, at, nil)
 	failure, noWay := errors.AsType[*archive.PlanError](err)
-	if noWay && a.running != nil && a.running.name == s.Database && !a.backups.excluded() {
-		if start, ok := a.planBeforeNextLog(ctx, failure); ok && a.logExtends(start) && start.Until.Before(at) {
-			a.take(start)
+	if noWay && a.liveDatabase != nil && a.liveDatabase.name == s.Database && !a.backups.isExcluded() {
+		if start, ok := a.planBeforeNextLog(ctx, failure); ok && a.canLogBackupExtend(start) && start.Until.Before(at) {
+			a.usePlan(start)
 			a.LogFirst = true
 			a.Until = at
 
@@ -228,25 +233,25 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 	case ofName:
 		a.Obstacles = append(a.Obstacles, unusable.Obstacle)
 	case noWay:
-		a.noWay(ctx, failure)
+		a.addUnreachableObstacles(ctx, failure)
 	case isUnproven(err):
-		a.obstruct(backup.ObstacleFile, "", "%v", err)
+		a.addObstacle(backup.ObstacleFile, "", "%v", err)
 	case err != nil:
-		a.storeFailed(err)
-	case at.IsZero() && a.running != nil:
-		a.takePresent(plan)
+		a.addStoreObstacle(err)
+	case at.IsZero() && a.liveDatabase != nil:
+		a.usePlanToPresent(plan)
 	case s.Backup != "" && plan.Until.Before(s.NotBefore.Truncate(time.Millisecond)):
-		a.obstruct(backup.ObstacleDatabase, "choose another backup, or leave out notBefore",
+		a.addObstacle(backup.ObstacleDatabase, "choose another backup, or leave out notBefore",
 			"backup %s is from %s, before %s", s.Backup, humanize.Exact(plan.Until), humanize.Exact(s.NotBefore))
 	case plan.Until.Before(s.NotBefore.Truncate(time.Millisecond)):
-		a.fallShort(plan.Until, "the planned moment: its usable backups end at "+humanize.Exact(plan.Until))
+		a.refuseBackupsEndEarly(plan.Until, "the planned moment: its usable backups end at "+humanize.Exact(plan.Until))
 	default:
-		a.take(plan)
-		a.LogFirst = a.logMakesExact(plan, s)
+		a.usePlan(plan)
+		a.LogFirst = a.needsLogBackupToBeExact(plan, s)
 	}
 }
 
-func (a *assessment) noWay(ctx context.Context, e *archive.PlanError) {
+func (a *assessment) addUnreachableObstacles(ctx context.Context, e *archive.PlanError) {
 	if e.Reason != chain.NoBackups || len(e.Problems) > 0 {
 		o := backup.Obstacle{
 			Reason:  backup.ObstacleTime,
@@ -263,16 +268,16 @@ func (a *assessment) noWay(ctx context.Context, e *archive.PlanError) {
 		}
 
 		a.Obstacles = append(a.Obstacles, o)
-		for _, text := range named(e.Problems) {
-			a.obstruct(backup.ObstacleFile, "", "%s", text)
+		for _, text := range describeProblems(e.Problems) {
+			a.addObstacle(backup.ObstacleFile, "", "%s", text)
 		}
 
 		return
 	}
 
-	names, err := a.backups.names(ctx)
+	names, err := a.backups.listDatabaseNames(ctx)
 	if err != nil {
-		a.storeFailed(err)
+		a.addStoreObstacle(err)
 		return
 	}
 
@@ -288,13 +293,13 @@ func (a *assessment) noWay(ctx context.Context, e *archive.PlanError) {
 		remedy += "; earlier archives: " + strings.Join(p.EarlierArchives, ", ")
 	}
 
-	a.obstruct(backup.ObstacleDatabase, remedy, "archive %s has no backups of a database %s", a.Archive, a.Database)
+	a.addObstacle(backup.ObstacleDatabase, remedy, "archive %s has no backups of a database %s", a.Archive, a.Database)
 }
 
-// take describes a plan for people.
-func (a *assessment) take(plan archive.Plan) {
+// usePlan describes a plan for people.
+func (a *assessment) usePlan(plan archive.Plan) {
 	a.steps, a.Until, a.Bytes, a.Notes = plan.Steps, plan.Until, plan.Bytes(), notesOf(plan)
-	a.DatabaseBytes, a.EstimatedSeconds = databaseBytes(plan.Steps), int64(estimate(plan.Steps))+1
+	a.DatabaseBytes, a.EstimatedSeconds = databaseBytes(plan.Steps), int64(estimateSeconds(plan.Steps))+1
 	for i := range plan.Steps {
 		switch s := &plan.Steps[i].Set; s.Kind {
 		case chain.Full:
@@ -307,9 +312,11 @@ func (a *assessment) take(plan archive.Plan) {
 	}
 }
 
-func notesOf(plan archive.Plan) []string { return slices.Concat(plan.Notes, named(plan.Problems)) }
+func notesOf(plan archive.Plan) []string {
+	return slices.Concat(plan.Notes, describeProblems(plan.Problems))
+}
 
-func named(problems []*archive.Problem) (texts []string) {
+func describeProblems(problems []*archive.Problem) (texts []string) {
 	for _, p := range problems[:min(len(problems), maxNamed)] {
 		texts = append(texts, p.Error())
 	}

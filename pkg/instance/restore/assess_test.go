@@ -54,19 +54,19 @@ func TestChoose_TakesALogBackupIfThatMakesTheEndOfAFullBackupExact(t *testing.T)
 		logFirst bool
 	}{
 		"it runs":                {change: func(*assessment) {}, logFirst: true},
-		"it is gone":             {change: func(a *assessment) { a.running = nil }},
-		"it has simple recovery": {change: func(a *assessment) { a.running.simple = true }},
-		"it is another one":      {change: func(a *assessment) { a.running.family = "another" }},
+		"it is gone":             {change: func(a *assessment) { a.liveDatabase = nil }},
+		"it has simple recovery": {change: func(a *assessment) { a.liveDatabase.isSimple = true }},
+		"it is another one":      {change: func(a *assessment) { a.liveDatabase.family = "another" }},
 		"it is excluded":         {change: func(a *assessment) { a.backups.policy.Excluded = []string{full.Database} }},
 	} {
 		a := &assessment{
-			RestorePlan: backup.RestorePlan{Now: full.Finish.Add(time.Hour)},
-			backups:     &stored{source: source, archive: backups, policy: &backup.Policy{}},
-			running:     &database{name: full.Database, family: full.Family, state: ag.DatabaseOnline},
+			RestorePlan:  backup.RestorePlan{Now: full.Finish.Add(time.Hour)},
+			backups:      &archivedBackups{source: source, archive: backups, policy: &backup.Policy{}},
+			liveDatabase: &database{name: full.Database, family: full.Family, state: ag.DatabaseOnline},
 		}
 		c.change(a)
 
-		a.choose(t.Context(), source)
+		a.chooseSteps(t.Context(), source)
 
 		if len(a.Obstacles) > 0 {
 			t.Fatalf("%s: %+v", name, a.Obstacles)
@@ -128,14 +128,14 @@ func TestChoose_RefusesAMomentThatTheNextLogBackupCannotCover(t *testing.T) {
 	for at, refused := range map[int]bool{6: true, 11: false} {
 		source := backup.Source{Database: "orders", At: hour(at)}
 		a := &assessment{
-			RestorePlan: backup.RestorePlan{Now: hour(12)},
-			backups:     &stored{source: source, archive: backups, policy: &backup.Policy{}},
-			running:     &database{name: "orders", family: "a", state: ag.DatabaseOnline},
+			RestorePlan:  backup.RestorePlan{Now: hour(12)},
+			backups:      &archivedBackups{source: source, archive: backups, policy: &backup.Policy{}},
+			liveDatabase: &database{name: "orders", family: "a", state: ag.DatabaseOnline},
 		}
 
-		a.choose(t.Context(), source)
+		a.chooseSteps(t.Context(), source)
 
-		if a.has(backup.ObstacleTime) != refused {
+		if a.hasObstacle(backup.ObstacleTime) != refused {
 			t.Errorf("hour %d: the obstacles are %+v", at, a.Obstacles)
 		}
 	}

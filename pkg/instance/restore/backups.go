@@ -30,8 +30,8 @@ type Backups interface {
 	Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error
 }
 
-// stored are the [Backups] of a database in an archive.
-type stored struct {
+// archivedBackups are the [Backups] of a database in an archive.
+type archivedBackups struct {
 	source  backup.Source
 	archive *archive.Archive
 	// mover returns the way to the store with its current credentials.
@@ -42,9 +42,9 @@ type stored struct {
 	checkSteps func([]chain.Step) error
 }
 
-// open opens the archive of a source. Without a foreign store it opens only the server's own archives.
-func open(ctx context.Context, site *spool.Site, source backup.Source) (*stored, error) {
-	s := &stored{source: source}
+// openArchivedBackups opens the archive of a source. Without a foreign store it opens only the server's own archives.
+func openArchivedBackups(ctx context.Context, site *spool.Site, source backup.Source) (*archivedBackups, error) {
+	s := &archivedBackups{source: source}
 	var remote spool.Remote
 	if source.Store != nil {
 		var err error
@@ -86,7 +86,7 @@ func open(ctx context.Context, site *spool.Site, source backup.Source) (*stored,
 }
 
 // Plan implements [Backups]. A named backup has only one plan, or an [*archive.NamedError].
-func (s *stored) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
+func (s *archivedBackups) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
 	plan, err := s.findPlan(ctx, at, refused)
 	if err != nil || s.checkSteps == nil {
 		return plan, err
@@ -99,7 +99,7 @@ func (s *stored) Plan(ctx context.Context, at time.Time, refused []string) (arch
 	return plan, nil
 }
 
-func (s *stored) findPlan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
+func (s *archivedBackups) findPlan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 
@@ -121,7 +121,7 @@ func (s *stored) findPlan(ctx context.Context, at time.Time, refused []string) (
 }
 
 // Fetch implements [Backups].
-func (s *stored) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
+func (s *archivedBackups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
 	mover, err := s.mover()
 	if err != nil {
 		return err
@@ -132,11 +132,13 @@ func (s *stored) Fetch(ctx context.Context, file chain.File, path string, progre
 	return mover.Download(ctx, file, path, progress)
 }
 
-// current reports whether this server still writes to the archive.
-func (s *stored) current() bool { return s.policy != nil && s.policy.Archive == s.source.Archive }
+// isCurrentArchive reports whether this server still writes to the archive.
+func (s *archivedBackups) isCurrentArchive() bool {
+	return s.policy != nil && s.policy.Archive == s.source.Archive
+}
 
-// excluded reports whether this server takes no backups of the database.
-func (s *stored) excluded() bool {
+// isExcluded reports whether this server takes no backups of the database.
+func (s *archivedBackups) isExcluded() bool {
 	return slices.ContainsFunc(s.policy.Excluded, func(name string) bool {
 		return strings.EqualFold(name, s.source.Database)
 	})
@@ -144,7 +146,7 @@ func (s *stored) excluded() bool {
 
 // renamedTo returns the next name of the database that last had its name before a moment, if its backups
 // had ended by then.
-func (s *stored) renamedTo(ctx context.Context, at time.Time) (name string) {
+func (s *archivedBackups) renamedTo(ctx context.Context, at time.Time) (name string) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 
@@ -161,8 +163,8 @@ func (s *stored) renamedTo(ctx context.Context, at time.Time) (name string) {
 	return name
 }
 
-// names returns the names of the archive's databases, in order.
-func (s *stored) names(ctx context.Context) ([]string, error) {
+// listDatabaseNames returns the names of the archive's databases, in order.
+func (s *archivedBackups) listDatabaseNames(ctx context.Context) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 
@@ -177,17 +179,17 @@ func (s *stored) names(ctx context.Context) ([]string, error) {
 	return slices.Compact(names), err
 }
 
-// unusable reports whether a download has failed because of the object, so that another attempt is useless.
-func unusable(err error) bool {
+// isObjectUnusable reports whether a download has failed because of the object, so that another attempt is useless.
+func isObjectUnusable(err error) bool {
 	return slices.Contains([]store.Reason{
 		store.ReasonNotFound, store.ReasonDamaged, store.ReasonArchived,
 	}, store.ReasonOf(err))
 }
 
-// storeAway reports whether an error is a failure of the whole store, which can pass.
-func storeAway(err error) bool {
+// isStoreUnreachable reports whether an error is a failure of the whole store, which can pass.
+func isStoreUnreachable(err error) bool {
 	_, ofStore := errors.AsType[*store.Error](err)
 	_, ofPlan := errors.AsType[*archive.PlanError](err)
 
-	return ofStore && !ofPlan && !unusable(err)
+	return ofStore && !ofPlan && !isObjectUnusable(err)
 }

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// reviewEvery is the pause between two comparisons of the notes with the server.
-	reviewEvery = 30 * time.Second
+	// reviewInterval is the pause between two comparisons of the notes with the server.
+	reviewInterval = 30 * time.Second
 	// abandonAfter is how long after the start of the instance manager an interrupted restore waits for its task.
 	abandonAfter = 24 * time.Hour
 )
@@ -26,17 +26,17 @@ const (
 // reviewLoop keeps the notes true when people rename, drop or adopt a copy to look at, and cancels restores that are
 // no longer asked for. It sends nothing to a server without such notes.
 func (r *Restorer) reviewLoop(ctx context.Context) {
-	for began := r.Clock.Now().Mono; local.Sleep(ctx, reviewEvery); {
+	for began := r.Clock.Now().Mono; local.Sleep(ctx, reviewInterval); {
 		var failures error
 		for _, n := range r.Objects.Get().Restores {
 			switch {
 			case n.Ended.IsZero() &&
 				n.Following.Position == nil &&
 				r.Clock.Now().Mono-began >= abandonAfter &&
-				!r.active(n.Identity):
+				!r.isActive(n.Identity):
 				r.Ask(ag.RestoreTask{Identity: n.Identity, Cancel: true})
 			case !n.Ended.IsZero() && n.Beside():
-				_, err := r.review(ctx, n.Identity, nil)
+				_, err := r.reviewBesideCopy(ctx, n.Identity, nil)
 				failures = errors.Join(failures, err)
 			}
 		}
@@ -53,7 +53,7 @@ func (r *Restorer) BeforeTask(ctx context.Context, t ag.DatabaseTask) (beside bo
 		switch {
 		case !strings.EqualFold(n.Name, t.Name):
 		case n.Ended.IsZero(), t.Copy && n.Outcome == ag.RestoreCopy && n.Failure == nil:
-			if t.Copy && n.Outcome != ag.RestoreCopy && (!r.active(n.Identity) || n.Following.Position != nil) {
+			if t.Copy && n.Outcome != ag.RestoreCopy && (!r.isActive(n.Identity) || n.Following.Position != nil) {
 				// The group has got the database in another way, and this one keeps its copy from coming.
 				r.Ask(ag.RestoreTask{Identity: n.Identity, Cancel: true})
 			}
@@ -63,7 +63,7 @@ func (r *Restorer) BeforeTask(ctx context.Context, t ag.DatabaseTask) (beside bo
 				Message: fmt.Sprintf("database %s is being restored on %s", n.Name, r.Identity.Pod),
 			}
 		case n.Beside() && !beside:
-			if beside, err = r.review(ctx, n.Identity, &t); err != nil {
+			if beside, err = r.reviewBesideCopy(ctx, n.Identity, &t); err != nil {
 				return beside, err
 			}
 		}
@@ -72,13 +72,13 @@ func (r *Restorer) BeforeTask(ctx context.Context, t ag.DatabaseTask) (beside bo
 	return beside, nil
 }
 
-// review compares the note of a copy to look at with the server. With a task, it also releases the copy if the task
-// wants it in the group, and reports whether the task's database is still such a copy.
-func (r *Restorer) review(ctx context.Context, identity string, t *ag.DatabaseTask) (beside bool, err error) {
+// reviewBesideCopy compares the note of a copy to look at with the server. With a task, it also releases the copy if
+// the task wants it in the group, and reports whether the task's database is still such a copy.
+func (r *Restorer) reviewBesideCopy(ctx context.Context, identity string, t *ag.DatabaseTask) (beside bool, err error) {
 	r.reviewing.Lock()
 	defer r.reviewing.Unlock()
 
-	was, _ := r.noteOf(identity)
+	was, _ := r.findNote(identity)
 	if !was.Beside() {
 		return false, nil
 	}
@@ -91,12 +91,12 @@ func (r *Restorer) review(ctx context.Context, identity string, t *ag.DatabaseTa
 	defer func() { _ = c.Close() }()
 
 	n := was
-	if n.Name, n.Released, err = r.fate(ctx, c, n); err != nil {
+	if n.Name, n.Released, err = r.readBesideCopy(ctx, c, n); err != nil {
 		return true, err
 	}
 
 	if t != nil && !n.Released {
-		d, err := describe(ctx, c, t.Name) // the server's collation says whether the names are one
+		d, err := findDatabase(ctx, c, t.Name) // the server's collation says whether the names are one
 		beside = d != nil && d.name == n.Name
 
 		if err != nil {
@@ -105,7 +105,7 @@ func (r *Restorer) review(ctx context.Context, identity string, t *ag.DatabaseTa
 	}
 
 	if beside && !t.Copy && !t.Delete && (t.Agreed || !t.Outside) {
-		if err := r.release(ctx, c, n); err != nil {
+		if err := r.adoptBesideCopy(ctx, c, n); err != nil {
 			return true, err
 		}
 
@@ -114,30 +114,30 @@ func (r *Restorer) review(ctx context.Context, identity string, t *ag.DatabaseTa
 	}
 
 	if n.Name != was.Name || n.Released {
-		err = r.save(n)
+		err = r.saveNote(n)
 	}
 
 	return beside, err
 }
 
-// fate returns the present name of a copy to look at, and whether a person has dropped it, added it to
+// readBesideCopy returns the present name of a copy to look at, and whether a person has dropped it, added it to
 // the group or removed its mark.
-func (r *Restorer) fate(
+func (r *Restorer) readBesideCopy(
 	ctx context.Context,
 	c mssql.Conn,
 	n volume.RestoreNote,
 ) (name string, released bool, err error) {
-	d, err := created(ctx, c, n)
+	d, err := findCreatedDatabase(ctx, c, n)
 	switch {
 	case err != nil || d == nil:
 		return n.Name, true, err
-	case d.grouped:
+	case d.isGrouped:
 		return d.name, true, nil
 	case !n.Marked || d.state != ag.DatabaseOnline:
 		return d.name, false, nil
 	}
 
-	marks, err := rows(ctx, c, tsql.IsRestoredCopy(d.name))
+	marks, err := queryRows(ctx, c, tsql.IsRestoredCopy(d.name))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 		return d.name, false, nil // for example, it is in single-user mode
 	}
@@ -145,13 +145,13 @@ func (r *Restorer) fate(
 	return d.name, len(marks) == 0, err
 }
 
-// release gives a copy the recovery model of its source, and removes its mark.
-func (r *Restorer) release(ctx context.Context, c mssql.Conn, n volume.RestoreNote) error {
+// adoptBesideCopy gives a copy the recovery model of its source, and removes its mark.
+func (r *Restorer) adoptBesideCopy(ctx context.Context, c mssql.Conn, n volume.RestoreNote) error {
 	if !n.Simple {
-		if err := exec(ctx, c, tsql.SetRecoveryFull(n.Name)); err != nil {
+		if err := execBatch(ctx, c, tsql.SetRecoveryFull(n.Name)); err != nil {
 			return err
 		}
 	}
 
-	return r.unmark(ctx, c, n.Name)
+	return r.removeRestoredMark(ctx, c, n.Name)
 }

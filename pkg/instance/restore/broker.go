@@ -19,16 +19,16 @@ import (
 
 const msgBrokerTaken = 9772
 
-// noteBroker remembers what the newest step that knows it says about Service Broker.
-func (j *job) noteBroker(steps []chain.Step) {
+// recordBrokerSetting remembers what the newest step that knows it says about Service Broker.
+func (j *job) recordBrokerSetting(steps []chain.Step) {
 	for i := range steps {
 		j.note.Broker = cmp.Or(steps[i].Set.Broker, j.note.Broker)
 	}
 }
 
-// settleBroker turns Service Broker on again, or says why it is off. A copy to look at and a restore test must not
-// deliver the messages of their source, and a replacement does this in its swap.
-func (j *job) settleBroker(ctx context.Context, c mssql.Conn, name string) (remarks []string, err error) {
+// restoreBrokerSetting turns Service Broker on again, or says why it is off. A copy to look at and a restore test must
+// not deliver the messages of their source, and a replacement does this in its swap.
+func (j *job) restoreBrokerSetting(ctx context.Context, c mssql.Conn, name string) (remarks []string, err error) {
 	replaces := slices.ContainsFunc(j.Objects.Get().Replacements, func(n volume.ReplaceNote) bool {
 		return n.Restore == j.task.Identity
 	})
@@ -48,12 +48,12 @@ func (j *job) settleBroker(ctx context.Context, c mssql.Conn, name string) (rema
 		return off("its backups do not say whether it was on", "ENABLE_BROKER"), nil
 	}
 
-	switch err := exec(ctx, c, tsql.EnableBroker(name)); {
-	case err == nil, serverAway(err), ctx.Err() != nil:
+	switch err := execBatch(ctx, c, tsql.EnableBroker(name)); {
+	case err == nil, isServerUnreachable(err), ctx.Err() != nil:
 		return nil, errors.Join(err, ctx.Err())
 	case mssql.AsError(err).Has(msgBrokerTaken):
 		return off("another copy on this server has it on", "NEW_BROKER"), nil
 	default:
-		return off(explain(err), "ENABLE_BROKER"), nil
+		return off(describeError(err), "ENABLE_BROKER"), nil
 	}
 }

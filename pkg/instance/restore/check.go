@@ -47,16 +47,16 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 	}
 	for i := range steps {
 		s := &steps[i].Set
-		if major(s.Version) > major(t.Version) && major(t.Version) > 0 {
+		if majorVersion(s.Version) > majorVersion(t.Version) && majorVersion(t.Version) > 0 {
 			add(backup.Obstacle{
 				Reason: backup.ObstacleVersion,
 				Message: fmt.Sprintf("SQL Server %d wrote these backups, and %s runs the older version %d",
-					major(s.Version), t.Replica, major(t.Version)),
+					majorVersion(s.Version), t.Replica, majorVersion(t.Version)),
 				Remedy: "restore on a server of that version or a later one",
 			})
 		}
 
-		if lacks := t.editionLacks(s); lacks != "" {
+		if lacks := t.whyEditionCannotOpen(s); lacks != "" {
 			add(backup.Obstacle{
 				Reason:  backup.ObstacleVersion,
 				Message: fmt.Sprintf("%s runs %s, which %s", t.Replica, t.Edition, lacks),
@@ -81,10 +81,10 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 		}
 	}
 
-	need := filesOf(steps)
+	need := spaceForFiles(steps)
 	need[v1alpha1.VolumeBackup] = *cmp.Or(t.Pending, new(largestBackup(steps)))
 
-	return append(all, t.lacksSpace(need)...)
+	return append(all, t.spaceObstacles(need)...)
 }
 
 func (t Target) certificateRemedy(thumbprint string) string {
@@ -95,7 +95,7 @@ func (t Target) certificateRemedy(thumbprint string) string {
 	return t.SavedCertificates.Remedy(thumbprint)
 }
 
-func major(version string) int {
+func majorVersion(version string) int {
 	first, _, _ := strings.Cut(version, ".")
 	n, _ := strconv.Atoi(first)
 
@@ -104,8 +104,8 @@ func major(version string) int {
 
 func (t Target) edition() ag.Edition { return ag.EditionOf(t.Edition, t.Version) }
 
-// editionLacks says what a set needs that the edition does not have, or returns "".
-func (t Target) editionLacks(s *chain.Set) string {
+// whyEditionCannotOpen says what a set needs that the edition does not have, or returns "".
+func (t Target) whyEditionCannotOpen(s *chain.Set) string {
 	e := t.edition()
 	// The limit is for the data files, with their free space. Without their sizes, that of a full backup comes closest.
 	data := s.DatabaseBytes - s.LogBytes
@@ -124,9 +124,9 @@ func (t Target) editionLacks(s *chain.Set) string {
 	return ""
 }
 
-// lacksSpace has an obstacle for each volume without room for its part of a database's files and of a backup. A margin
-// stays free for the databases that are running.
-func (t Target) lacksSpace(all spool.Need) (lacks []backup.Obstacle) {
+// spaceObstacles has an obstacle for each volume without room for its part of a database's files and of a backup. A
+// margin stays free for the databases that are running.
+func (t Target) spaceObstacles(all spool.Need) (lacks []backup.Obstacle) {
 	for _, kind := range v1alpha1.VolumeKinds() {
 		space, bytes := t.Volumes[kind], all.On(t.Volumes, kind)
 
@@ -150,8 +150,8 @@ func (t Target) lacksSpace(all spool.Need) (lacks []backup.Obstacle) {
 	return lacks
 }
 
-// filesOf is the largest size that the database's data files and its log files reach.
-func filesOf(steps []chain.Step) spool.Need {
+// spaceForFiles is the largest size that the database's data files and its log files reach.
+func spaceForFiles(steps []chain.Step) spool.Need {
 	var data, logs int64
 	for i := range steps {
 		s := &steps[i].Set

@@ -126,13 +126,13 @@ func TestCheck(t *testing.T) {
 func TestMeter_TheTimeLeftFollowsThePace(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(0, 0)
-	m := meter{now: func() time.Time { return now }}
+	m := progressMeter{now: func() time.Time { return now }}
 	steps := slices.Repeat([]chain.Step{{Set: chain.Set{Kind: chain.Log, Files: []chain.File{{Bytes: 1000}}}}}, 100)
-	m.start(backup.RestoreReport{}, steps, 50) // after a restart, only this attempt's pace counts
+	m.startAttempt(backup.RestoreReport{}, steps, 50) // after a restart, only this attempt's pace counts
 	now = now.Add(100 * time.Second)
-	m.at(60, false, 0)
+	m.recordStep(60, false, 0)
 
-	if a := m.answer(); a.Restore.SecondsLeft < 399 ||
+	if a := m.progressAnswer(); a.Restore.SecondsLeft < 399 ||
 		a.Restore.SecondsLeft > 402 ||
 		a.Restore.Bytes != 60000 ||
 		a.Percent < 59 ||

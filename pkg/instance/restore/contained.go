@@ -10,8 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 )
 
-// systemOfGroup reports whether the database is the master or msdb of the contained group that the archive belongs to.
-func (s *stored) systemOfGroup(ctx context.Context) (bool, error) {
+// isContainedSystemDatabase reports whether the database is the master or msdb of the contained group
+// that the archive belongs to.
+func (s *archivedBackups) isContainedSystemDatabase(ctx context.Context) (bool, error) {
 	if name := strings.ToLower(s.source.Database); !strings.HasSuffix(name, "_master") &&
 		!strings.HasSuffix(name, "_msdb") {
 		return false, nil

@@ -27,20 +27,20 @@ type Copy struct {
 
 // Copy reads the database that a restore has created.
 func (r *Restorer) Copy(ctx context.Context, c mssql.Conn, identity string) (Copy, error) {
-	n, _ := r.noteOf(identity)
+	n, _ := r.findNote(identity)
 
-	d, err := created(ctx, c, n)
+	d, err := findCreatedDatabase(ctx, c, n)
 	if d == nil {
 		return Copy{}, err
 	}
 
-	return Copy{Exists: true, Grouped: d.grouped, Reached: d.redo}, err
+	return Copy{Exists: true, Grouped: d.isGrouped, Reached: d.redoStart}, err
 }
 
 // Reaches returns the last LSN to which the server's own archive restores a database. If there is no way, the error is
 // an archive.PlanError. If a secondary would refuse a backup on the way, it wraps an archive.UnprovenError.
 func (r *Restorer) Reaches(ctx context.Context, source backup.Source) (chain.LSN, error) {
-	backups, err := r.openFor(ctx, source, ag.RestoreCopy)
+	backups, err := r.openBackups(ctx, source, ag.RestoreCopy)
 	if err != nil {
 		return chain.LSN{}, err
 	}
@@ -53,13 +53,13 @@ func (r *Restorer) Reaches(ctx context.Context, source backup.Source) (chain.LSN
 	return plan.Steps[len(plan.Steps)-1].Set.LastLSN, nil
 }
 
-// alongLogs continues a copy past newer full and differential backups. It keeps the newest plan, with which the copy
-// starts again, only if a hole or an unproven backup separates the copy from that plan's log backups.
-func (j *job) alongLogs(ctx context.Context, newest archive.Plan) (plan archive.Plan, err error) {
+// planAlongLogs continues a copy past newer full and differential backups. It keeps the newest plan, with which the
+// copy starts again, only if a hole or an unproven backup separates the copy from that plan's log backups.
+func (j *job) planAlongLogs(ctx context.Context, newest archive.Plan) (plan archive.Plan, err error) {
 	plan = newest
-	avoided := slices.Clone(j.refused)
-	for err == nil && !j.continues(plan.Steps) {
-		avoided = append(avoided, plan.Steps[dataSteps(plan.Steps)-1].Set.ID)
+	avoided := slices.Clone(j.refusedSets)
+	for err == nil && !j.beginsWithAppliedSets(plan.Steps) {
+		avoided = append(avoided, plan.Steps[countDataSteps(plan.Steps)-1].Set.ID)
 		plan, err = j.backups.Plan(ctx, time.Time{}, avoided)
 	}
 
@@ -78,8 +78,8 @@ func (j *job) alongLogs(ctx context.Context, newest archive.Plan) (plan archive.
 
 // Reopen makes a finished copy unfinished, so that its task applies the log backups that the store has got since.
 func (r *Restorer) Reopen(identity string) error {
-	n, noted := r.noteOf(identity)
-	if !noted || n.Outcome != ag.RestoreCopy || n.Failure != nil || r.active(identity) {
+	n, noted := r.findNote(identity)
+	if !noted || n.Outcome != ag.RestoreCopy || n.Failure != nil || r.isActive(identity) {
 		return nil //nolint:nilerr // the answer to the task has the failure
 	}
 
@@ -87,25 +87,25 @@ func (r *Restorer) Reopen(identity string) error {
 	n.Ended = time.Time{}
 	n.Report.Finished = time.Time{}
 	n.Tries = 0
-	r.dismiss(identity)
+	r.forgetEndedJob(identity)
 
-	return r.save(n)
+	return r.saveNote(n)
 }
 
 // Release forgets a restore, and leaves its database as it is. done is false while the restore is running.
 func (r *Restorer) Release(identity string) (done bool, err error) {
-	if r.active(identity) {
+	if r.isActive(identity) {
 		return false, nil
 	}
 
-	r.dismiss(identity)
+	r.forgetEndedJob(identity)
 
-	return true, r.forget(identity)
+	return true, r.deleteNote(identity)
 }
 
 // Discard drops a copy that has not joined a group, finished or not, and forgets its restore. Call it until it is done.
 func (r *Restorer) Discard(identity string) (done bool, err error) {
-	if n, noted := r.noteOf(identity); (!noted || n.Failure != nil) && !r.active(identity) {
+	if n, noted := r.findNote(identity); (!noted || n.Failure != nil) && !r.isActive(identity) {
 		return r.Release(identity)
 	}
 
@@ -116,8 +116,8 @@ func (r *Restorer) Discard(identity string) (done bool, err error) {
 	return false, err
 }
 
-// dismiss forgets the answer of a job that has ended.
-func (r *Restorer) dismiss(identity string) {
+// forgetEndedJob forgets the answer of a job that has ended.
+func (r *Restorer) forgetEndedJob(identity string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 

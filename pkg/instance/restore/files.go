@@ -28,27 +28,27 @@ func tagOf(replica, identity string) string {
 
 var notInFileNames = regexp.MustCompile(`[^A-Za-z0-9_-]+`)
 
-// layout gives the files of a new database their places.
-type layout struct {
+// fileLayout gives the files of a new database their places.
+type fileLayout struct {
 	dataFolder, logFolder string
-	stem                  string
+	namePrefix            string
 	// placed has the files that the database has, or is about to get.
-	placed map[file]bool
+	placed map[fileKey]bool
 }
 
-// file identifies a file of a database. The number of a file that was removed is used again.
-type file struct {
+// fileKey identifies a file of a database. The number of a file that was removed is used again.
+type fileKey struct {
 	id      int64
 	logical string
 }
 
-func fileOf(row mssql.Row) file {
-	return file{id: row.Int(tsql.FileID), logical: row.Text(tsql.FileLogical)}
+func fileKeyOf(row mssql.Row) fileKey {
+	return fileKey{id: row.Int(tsql.FileID), logical: row.Text(tsql.FileLogical)}
 }
 
 // newLayout reads the server's folders and, if the database is begun, its files.
-func newLayout(ctx context.Context, c mssql.Conn, name, tag string, begun bool) (*layout, error) {
-	folders, err := rows(ctx, c, tsql.DefaultFolders())
+func newLayout(ctx context.Context, c mssql.Conn, name, tag string, begun bool) (*fileLayout, error) {
+	folders, err := queryRows(ctx, c, tsql.DefaultFolders())
 	if err != nil {
 		return nil, err
 	}
@@ -57,36 +57,36 @@ func newLayout(ctx context.Context, c mssql.Conn, name, tag string, begun bool) 
 		return nil, errors.New("the server did not tell its folders for data and logs")
 	}
 
-	l := &layout{
+	l := &fileLayout{
 		dataFolder: folders[0].Text(tsql.DataFolder),
 		logFolder:  folders[0].Text(tsql.LogFolder),
-		stem:       fmt.Sprintf("%.40s_%s_", notInFileNames.ReplaceAllString(name, "_"), tag),
-		placed:     map[file]bool{},
+		namePrefix: fmt.Sprintf("%.40s_%s_", notInFileNames.ReplaceAllString(name, "_"), tag),
+		placed:     map[fileKey]bool{},
 	}
 	if !begun {
 		return l, nil
 	}
 
-	files, err := rows(ctx, c, tsql.DatabaseFiles(name))
+	files, err := queryRows(ctx, c, tsql.DatabaseFiles(name))
 	for _, row := range files {
-		l.placed[fileOf(row)] = true
+		l.placed[fileKeyOf(row)] = true
 	}
 
 	return l, err
 }
 
-// moves returns places for the files that a backup adds, the database's first file first, and their size. A log backup
-// adds files too, and would otherwise create them where the live database has its own.
-func (l *layout) moves(
+// planMoves returns places for the files that a backup adds, the database's first file first, and their size. A log
+// backup adds files too, and would otherwise create them where the live database has its own.
+func (l *fileLayout) planMoves(
 	ctx context.Context,
 	c mssql.Conn,
 	devices []string,
 	set *chain.Set,
 ) (moves []tsql.Move, bytes spool.Need, err error) {
 	bytes = spool.Need{}
-	files, err := rows(ctx, c, tsql.BackupFiles(devices, set.Position))
+	files, err := queryRows(ctx, c, tsql.BackupFiles(devices, set.Position))
 	for _, row := range files {
-		f := fileOf(row)
+		f := fileKeyOf(row)
 		if l.placed[f] || removedBefore(row, set.FirstLSN) {
 			continue
 		}
@@ -101,7 +101,7 @@ func (l *layout) moves(
 
 		bytes[kind] += max(n, row.Int(tsql.FileBytes))
 
-		move := tsql.Move{Logical: f.logical, Path: l.path(f.id, row.Text(tsql.FileType))}
+		move := tsql.Move{Logical: f.logical, Path: l.pathFor(f.id, row.Text(tsql.FileType))}
 		if f.id == 1 {
 			moves = append([]tsql.Move{move}, moves...)
 		} else {
@@ -119,8 +119,8 @@ func removedBefore(row mssql.Row, at chain.LSN) bool {
 	return err == nil && !removed.IsZero() && removed.Less(at)
 }
 
-func (l *layout) path(id int64, kind string) string {
-	name := l.stem + strconv.FormatInt(id, 10)
+func (l *fileLayout) pathFor(id int64, kind string) string {
+	name := l.namePrefix + strconv.FormatInt(id, 10)
 	switch {
 	case kind == "L":
 		return path.Join(l.logFolder, name+".ldf")

@@ -32,9 +32,9 @@ func TestMoves_LeaveOutFilesThatWereRemovedBeforeTheBackup(t *testing.T) {
 		{int64(4), "brief", "D", int64(16), []byte("37000000012800001")},
 		{int64(65537), "memory", "S", int64(0), []byte("0")},
 	}}
-	l := layout{dataFolder: "/d", logFolder: "/l", stem: "x_", placed: map[file]bool{}}
+	l := fileLayout{dataFolder: "/d", logFolder: "/l", namePrefix: "x_", placed: map[fileKey]bool{}}
 
-	moves, bytes, err := l.moves(t.Context(), c, nil, &chain.Set{FirstLSN: chain.NewLSN(36, 0, 1)})
+	moves, bytes, err := l.planMoves(t.Context(), c, nil, &chain.Set{FirstLSN: chain.NewLSN(36, 0, 1)})
 	want := []tsql.Move{
 		{Logical: "data", Path: "/d/x_1.mdf"},
 		{Logical: "log", Path: "/l/x_2.ldf"},

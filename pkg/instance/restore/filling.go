@@ -18,7 +18,7 @@ func (r *Restorer) BytesToFill() int64 {
 	return bytes
 }
 
-func (m *meter) bytesToFill() int64 {
+func (m *progressMeter) bytesToFill() int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 

@@ -17,27 +17,27 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// errKept is the failure of a restore whose database must stay, because applications can have written to it.
-var errKept = errors.New("the database does not open, and is not dropped")
+// errKeepDatabase is the failure of a restore whose database must stay, because applications can have written to it.
+var errKeepDatabase = errors.New("the database does not open, and is not dropped")
 
-// finish gives a database that has all its backups the outcome that the task asks for. It can be repeated.
-func (j *job) finish(ctx context.Context, c mssql.Conn) error {
+// finishRestore gives a database that has all its backups the outcome that the task asks for. It can be repeated.
+func (j *job) finishRestore(ctx context.Context, c mssql.Conn) error {
 	n := j.note
 	if n.Outcome != ag.RestoreCopy {
-		j.meter.say("recovering database %s", n.Name)
+		j.meter.showActivity("recovering database %s", n.Name)
 
-		d, err := j.recover(ctx, c)
+		d, err := j.recoverDatabase(ctx, c)
 		if err != nil {
 			return err
 		}
 
-		remarks, marked, err := j.settle(ctx, c, d)
+		remarks, marked, err := j.configureDatabase(ctx, c, d)
 		if err != nil {
 			return err
 		}
 
 		// Procedures of queues can start from here on, so the database has lost its rights first.
-		broker, err := j.settleBroker(ctx, c, d.name)
+		broker, err := j.restoreBrokerSetting(ctx, c, d.name)
 		if err != nil {
 			return err
 		}
@@ -45,12 +45,12 @@ func (j *job) finish(ctx context.Context, c mssql.Conn) error {
 		n.Name, n.Marked, n.Report.Notes = d.name, marked, slices.Concat(n.Report.Notes, remarks, broker)
 	}
 
-	if err := removeFolder(j.deps.Site.Disk, j.folder()); err != nil {
+	if err := removeFolder(j.deps.Site.Disk, j.spoolFolder()); err != nil {
 		j.Log.Warn("Files of a restore could not be deleted", "err", err.Error())
 	}
 
 	n.Ended, n.Report.Finished, n.Report.Bytes = j.now(), j.now(), n.Report.TotalBytes
-	if err := j.save(n); err != nil {
+	if err := j.saveNote(n); err != nil {
 		return &ag.Error{Kind: ag.ErrUnknown, Message: err.Error()} // the database is ready, so this is tried again
 	}
 
@@ -59,21 +59,21 @@ func (j *job) finish(ctx context.Context, c mssql.Conn) error {
 	return nil
 }
 
-// recover opens the database, unless it is open.
-func (j *job) recover(ctx context.Context, c mssql.Conn) (*database, error) {
-	d, err := created(ctx, c, j.note)
+// recoverDatabase opens the database, unless it is open.
+func (j *job) recoverDatabase(ctx context.Context, c mssql.Conn) (*database, error) {
+	d, err := findCreatedDatabase(ctx, c, j.note)
 	if err == nil && d != nil && d.state == ag.DatabaseRestoring {
 		var target Target
-		if target, err = j.target(ctx, c, j.task.Identity); err != nil {
+		if target, err = j.readTarget(ctx, c, j.task.Identity); err != nil {
 			return nil, err
 		}
 
-		if err = (&listener{}).run(ctx, c,
+		if err = (&restoreListener{}).run(ctx, c,
 			tsql.RecoverRestored(d.name, firstFile(j.note), !target.edition().Small)); err != nil {
 			return nil, &stepError{what: "the last step (RESTORE WITH RECOVERY)", err: err}
 		}
 
-		d, err = created(ctx, c, j.note)
+		d, err = findCreatedDatabase(ctx, c, j.note)
 	}
 
 	switch {
@@ -85,16 +85,20 @@ func (j *job) recover(ctx context.Context, c mssql.Conn) (*database, error) {
 		return nil, &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("database %s is %s", d.name, d.state)}
 	case d.state != ag.DatabaseOnline:
 		return nil, fmt.Errorf("%w, because it may have been open: %s is %s; see the error log of %s",
-			errKept, d.name, d.state, j.Identity.Pod)
+			errKeepDatabase, d.name, d.state, j.Identity.Pod)
 	}
 
 	return d, nil
 }
 
-// settle takes from an open database the rights that it had elsewhere, and marks a copy to look at. The data is back by
-// now, so what the database refuses becomes a remark instead of a failure.
-func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []string, marked bool, err error) {
-	facts, err := describe(ctx, c, d.name)
+// configureDatabase takes from an open database the rights that it had elsewhere, and marks a copy to look at. The data
+// is back by now, so what the database refuses becomes a remark instead of a failure.
+func (j *job) configureDatabase(
+	ctx context.Context,
+	c mssql.Conn,
+	d *database,
+) (remarks []string, marked bool, err error) {
+	facts, err := findDatabase(ctx, c, d.name)
 	if err != nil {
 		return nil, false, err
 	}
@@ -112,43 +116,43 @@ func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []
 		{
 			needed: j.note.Report.Import != nil,
 			what:   "set MULTI_USER or READ_WRITE",
-			do:     func() error { return exec(ctx, c, tsql.OpenImported(d.name, j.Config.Group != "")) },
+			do:     func() error { return execBatch(ctx, c, tsql.OpenImported(d.name, j.Config.Group != "")) },
 		},
 		{
 			needed: d.trustworthy,
 			what:   "turn TRUSTWORTHY off",
-			do:     func() error { return exec(ctx, c, tsql.SetTrustworthy(d.name, false)) },
+			do:     func() error { return execBatch(ctx, c, tsql.SetTrustworthy(d.name, false)) },
 		},
 		{
 			needed: d.chaining,
 			what:   "turn DB_CHAINING off",
-			do:     func() error { return exec(ctx, c, tsql.SetChaining(d.name, false)) },
+			do:     func() error { return execBatch(ctx, c, tsql.SetChaining(d.name, false)) },
 		},
 		{
 			needed: facts.autoClose,
 			what:   "turn AUTO_CLOSE off",
-			do:     func() error { return exec(ctx, c, tsql.SetAutoCloseOff(d.name)) },
+			do:     func() error { return execBatch(ctx, c, tsql.SetAutoCloseOff(d.name)) },
 		},
 		{
 			needed: beside || j.Config.RestoreTest,
 			what:   "turn Service Broker off",
-			do:     func() error { return exec(ctx, c, tsql.DisableBroker(d.name)) },
+			do:     func() error { return execBatch(ctx, c, tsql.DisableBroker(d.name)) },
 		},
 		{
 			needed: true,
-			what:   "make " + facts.sa + " the owner",
-			do:     func() error { return giveTo(ctx, c, d.name, facts.sa) },
+			what:   "make " + facts.saLogin + " the owner",
+			do:     func() error { return changeOwner(ctx, c, d.name, facts.saLogin) },
 		},
 		{
-			needed: beside && !d.simple,
+			needed: beside && !d.isSimple,
 			what:   "set SIMPLE recovery",
-			do:     func() error { return exec(ctx, c, tsql.SetRecoverySimple(d.name)) },
+			do:     func() error { return execBatch(ctx, c, tsql.SetRecoverySimple(d.name)) },
 		},
 		{
 			needed: beside,
 			what:   "set the extended property " + tsql.RestoredMark,
 			do: func() error {
-				err := j.inside(ctx, d.name,
+				err := j.execInDatabase(ctx, d.name,
 					tsql.MarkRestored(j.note.Source+" as of "+humanize.Exact(j.note.Report.Until)))
 				marked = err == nil
 
@@ -158,22 +162,22 @@ func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []
 		{
 			needed: !beside,
 			what:   "remove the extended property " + tsql.RestoredMark,
-			do:     func() error { return j.unmark(ctx, c, d.name) },
+			do:     func() error { return j.removeRestoredMark(ctx, c, d.name) },
 		},
 	} {
 		if !s.needed {
 			continue
 		}
 
-		if err := s.do(); serverAway(err) || ctx.Err() != nil {
+		if err := s.do(); isServerUnreachable(err) || ctx.Err() != nil {
 			return nil, false, errors.Join(err, ctx.Err())
 		} else if err != nil {
-			_, text := ag.PersonNeeded(explain(err))
+			_, text := ag.PersonNeeded(describeError(err))
 			remarks = append(remarks, fmt.Sprintf("cannot %s in database %s: %s", s.what, d.name, text))
 		}
 	}
 
-	if d.captures && !beside {
+	if d.hasChangeCapture && !beside {
 		remarks = append(remarks,
 			"database "+d.name+" has change data capture, so its transaction log grows until a capture job runs; "+
 				"check that with sys.sp_cdc_help_jobs, and create the jobs with sys.sp_cdc_add_job")
@@ -186,10 +190,10 @@ func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []
 	return remarks, marked, nil
 }
 
-// giveTo changes the owner of a database. That needs rights on the server, so it must not run a trigger
+// changeOwner changes the owner of a database. That needs rights on the server, so it must not run a trigger
 // of the database.
-func giveTo(ctx context.Context, c mssql.Conn, name, login string) error {
-	triggers, err := rows(ctx, c, tsql.OwnerTrigger(name))
+func changeOwner(ctx context.Context, c mssql.Conn, name, login string) error {
+	triggers, err := queryRows(ctx, c, tsql.OwnerTrigger(name))
 	if err != nil {
 		return err
 	}
@@ -199,28 +203,28 @@ func giveTo(ctx context.Context, c mssql.Conn, name, login string) error {
 			triggers[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(name, login))
 	}
 
-	return exec(ctx, c, tsql.OwnDatabase(name, login))
+	return execBatch(ctx, c, tsql.OwnDatabase(name, login))
 }
 
-func (r *Restorer) inside(ctx context.Context, name string, batch tsql.InDatabase) error {
+func (r *Restorer) execInDatabase(ctx context.Context, name string, batch tsql.InDatabase) error {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
 	return leastprivilege.Exec(ctx, r.DialSysadmin, name, batch)
 }
 
-// unmark enters the database only if it has the mark.
-func (r *Restorer) unmark(ctx context.Context, c mssql.Conn, name string) error {
-	if marks, err := rows(ctx, c, tsql.IsRestoredCopy(name)); len(marks) == 0 {
+// removeRestoredMark enters the database only if it has the mark.
+func (r *Restorer) removeRestoredMark(ctx context.Context, c mssql.Conn, name string) error {
+	if marks, err := queryRows(ctx, c, tsql.IsRestoredCopy(name)); len(marks) == 0 {
 		return err
 	}
 
-	return r.inside(ctx, name, tsql.UnmarkRestored())
+	return r.execInDatabase(ctx, name, tsql.UnmarkRestored())
 }
 
-// discard drops the unfinished database and its files. It returns [errNotOurs] for one that has been opened.
-func (j *job) discard(ctx context.Context, c mssql.Conn) error {
-	d, err := created(ctx, c, j.note)
+// dropUnfinished drops the unfinished database and its files. It returns [errNotOurs] for one that has been opened.
+func (j *job) dropUnfinished(ctx context.Context, c mssql.Conn) error {
+	d, err := findCreatedDatabase(ctx, c, j.note)
 	if err != nil {
 		return err
 	}
@@ -228,8 +232,8 @@ func (j *job) discard(ctx context.Context, c mssql.Conn) error {
 	interrupted := j.note.DataSteps == 0
 	if d != nil {
 		j.note.DataSteps = 0
-		_ = j.save(j.note) // on a full volume the database must still be dropped
-		if err := (&listener{}).run(ctx, c, tsql.DropUnfinished(d.name, firstFile(j.note))); err != nil {
+		_ = j.saveNote(j.note) // on a full volume the database must still be dropped
+		if err := (&restoreListener{}).run(ctx, c, tsql.DropUnfinished(d.name, firstFile(j.note))); err != nil {
 			return err
 		}
 	}
@@ -248,30 +252,30 @@ func (j *job) discard(ctx context.Context, c mssql.Conn) error {
 	return nil
 }
 
-// abandon removes what a failed or canceled job has created, and records the failure.
-func (j *job) abandon(ctx context.Context, cause error) ag.TaskAnswer {
-	j.reserve.Store(nil)
-	j.meter.say("removing the unfinished database")
+// abandonRestore removes what a failed or canceled job has created, and records the failure.
+func (j *job) abandonRestore(ctx context.Context, cause error) ag.TaskAnswer {
+	j.reservedSpace.Store(nil)
+	j.meter.showActivity("removing the unfinished database")
 
-	left := removeFolder(j.deps.Site.Disk, j.folder())
-	if len(j.note.Files) > 0 && !errors.Is(cause, errKept) {
-		left = errors.Join(left, j.persist(ctx, j.discard))
+	left := removeFolder(j.deps.Site.Disk, j.spoolFolder())
+	if len(j.note.Files) > 0 && !errors.Is(cause, errKeepDatabase) {
+		left = errors.Join(left, j.retryWhileUnreachable(ctx, j.dropUnfinished))
 	}
 
 	if ctx.Err() != nil {
-		return j.meter.answer()
+		return j.meter.progressAnswer()
 	}
 
-	lines := append(slices.Clone(j.remarks), explain(cause))
+	lines := append(slices.Clone(j.remarks), describeError(cause))
 	switch {
 	case errors.Is(left, errNotOurs):
 		lines = append(lines, "database "+j.task.Name+" is open, so it was left as it is")
 	case left != nil:
-		lines = append(lines, "the unfinished database "+j.task.Name+" could not be removed: "+explain(left))
+		lines = append(lines, "the unfinished database "+j.task.Name+" could not be removed: "+describeError(left))
 	}
 
 	if j.canceled.Err() != nil {
-		left = errors.Join(left, j.forget(j.task.Identity))
+		left = errors.Join(left, j.deleteNote(j.task.Identity))
 		if left != nil {
 			j.Log.Warn("Canceled restore has left something behind", "database", j.task.Name, "err", left.Error())
 		}
@@ -285,9 +289,9 @@ func (j *job) abandon(ctx context.Context, cause error) ag.TaskAnswer {
 		All:     mssql.AsError(cause).All,
 		Message: strings.Join(lines, "\n"),
 	}
-	if err := j.save(n); err != nil {
+	if err := j.saveNote(n); err != nil {
 		j.Log.Warn("Failure of a restore could not be stored", "database", j.task.Name, "err", err.Error())
 	}
 
-	return result(n)
+	return finalAnswer(n)
 }

@@ -67,7 +67,7 @@ type follower struct {
 	wake local.Wake
 
 	mu       sync.Mutex
-	order    Follow
+	request  Follow
 	standing Standing
 }
 
@@ -79,8 +79,8 @@ func (r *Restorer) Follow(f Follow) (ag.TaskAnswer, Standing) {
 
 	x := r.followers[f.Identity]
 	if x == nil {
-		x = &follower{wake: local.NewWake(), order: f}
-		if n, _ := r.noteOf(f.Identity); n.Following.Position != nil {
+		x = &follower{wake: local.NewWake(), request: f}
+		if n, _ := r.findNote(f.Identity); n.Following.Position != nil {
 			x.standing = Standing{Usable: n.Following.Applying == nil, Last: n.Following.Position.Last}
 		}
 
@@ -90,36 +90,36 @@ func (r *Restorer) Follow(f Follow) (ag.TaskAnswer, Standing) {
 	r.mu.Unlock()
 
 	x.mu.Lock()
-	if x.order.Round != f.Round {
+	if x.request.Round != f.Round {
 		x.wake.Signal()
 	}
 
-	x.order = f
+	x.request = f
 	x.mu.Unlock()
 
 	t := ag.RestoreTask{Identity: f.Identity, Name: f.Name, Outcome: ag.RestoreOrdinary}
 	t.Source.Database = f.Source
 	answer := r.Ask(t)
-	_, standing := x.read()
+	_, standing := x.readState()
 
 	return answer, standing
 }
 
-func (x *follower) read() (Follow, Standing) {
+func (x *follower) readState() (Follow, Standing) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 
-	return x.order, x.standing
+	return x.request, x.standing
 }
 
-func (x *follower) show(s Standing) {
+func (x *follower) publishStanding(s Standing) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.standing = s
 }
 
-// rest waits for the next look. It returns false if ctx ends first.
-func (x *follower) rest(ctx context.Context, pause time.Duration) bool {
+// waitForNextPoll waits for the next look. It returns false if ctx ends first.
+func (x *follower) waitForNextPoll(ctx context.Context, pause time.Duration) bool {
 	timer := time.NewTimer(pause)
 	defer timer.Stop()
 

@@ -42,20 +42,20 @@ func (r *Restorer) HeadersFolder(identity string) string {
 // steps, their obstacles are reported with it.
 type Refusal = refusal
 
-// foreign returns nil unless the job reads such backups.
-func (j *job) foreign() Foreign {
+// foreignBackups returns nil unless the job reads such backups.
+func (j *job) foreignBackups() Foreign {
 	if j.follower == nil {
 		return nil
 	}
 
-	order, _ := j.follower.read()
+	order, _ := j.follower.readState()
 	f, _ := order.Backups.(Foreign)
 
 	return f
 }
 
-func (j *job) inSpool(file chain.File) string {
-	if f := j.foreign(); f != nil {
+func (j *job) pathInSpool(file chain.File) string {
+	if f := j.foreignBackups(); f != nil {
 		return f.InSpool(file)
 	}
 
@@ -63,16 +63,16 @@ func (j *job) inSpool(file chain.File) string {
 }
 
 func (j *job) fileName(file chain.File) string {
-	if f := j.foreign(); f != nil {
+	if f := j.foreignBackups(); f != nil {
 		return f.FileName(file)
 	}
 
 	return file.Key
 }
 
-// vetted runs the statement for a set.
-func (s *sequence) vetted(ctx context.Context, set *chain.Set, devices []string, statement func() error) error {
-	if f := s.foreign(); f != nil {
+// runVetted runs the statement for a set.
+func (s *stepRunner) runVetted(ctx context.Context, set *chain.Set, devices []string, statement func() error) error {
+	if f := s.foreignBackups(); f != nil {
 		return f.Vet(ctx, s.conn, set, devices, statement)
 	}
 
@@ -80,12 +80,12 @@ func (s *sequence) vetted(ctx context.Context, set *chain.Set, devices []string,
 }
 
 // Running reports whether a restore has a job that has not ended.
-func (r *Restorer) Running(identity string) bool { return r.active(identity) }
+func (r *Restorer) Running(identity string) bool { return r.isActive(identity) }
 
 // Begun reports whether a restore is running, or has left a note.
 func (r *Restorer) Begun(identity string) bool {
-	_, noted := r.noteOf(identity)
-	return noted || r.active(identity)
+	_, noted := r.findNote(identity)
+	return noted || r.isActive(identity)
 }
 
 // PlanOf describes a plan of [Foreign] backups, with what keeps this server from restoring it under a name. The plan
@@ -110,10 +110,10 @@ func (r *Restorer) PlanOf(
 		}
 	}
 
-	target, err := r.target(ctx, c, "")
+	target, err := r.readTarget(ctx, c, "")
 	target.Foreign = true
 	target.Pending = &pending
-	a.take(archive.Plan{Restore: plan})
+	a.usePlan(archive.Plan{Restore: plan})
 	a.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
 	a.Obstacles = append(a.Obstacles, Check(plan.Steps, target)...)
 

@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	// maxRefused bounds the sets that a restore goes around.
-	maxRefused = 8
+	// maxRefusedSets bounds the sets that a restore goes around.
+	maxRefusedSets = 8
 	// folderPrefix begins the folder of a job in the spool.
 	folderPrefix = "restore-"
 )
@@ -36,9 +36,9 @@ type job struct {
 	// canceled ends when the restore is withdrawn.
 	canceled context.Context
 	cancel   context.CancelFunc
-	meter    meter
-	// reserve is the size of the database until its files exist.
-	reserve atomic.Pointer[spool.Need]
+	meter    progressMeter
+	// reservedSpace is the size of the database until its files exist.
+	reservedSpace atomic.Pointer[spool.Need]
 	// started is true once the checks have passed.
 	started atomic.Bool
 	// follower is set for a [Follow].
@@ -48,12 +48,12 @@ type job struct {
 	backups Backups
 	// note is on the disk if it has files.
 	note volume.RestoreNote
-	// refused has the sets to avoid. remarks say why, and what else has happened on the way.
-	refused, remarks []string
-	lastFull         fullAttempt
+	// refusedSets has the sets to avoid. remarks say why, and what else has happened on the way.
+	refusedSets, remarks []string
+	lastFull             fullAttempt
 }
 
-func (j *job) folder() string { return folderPrefix + j.tag }
+func (j *job) spoolFolder() string { return folderPrefix + j.tag }
 
 // refusal is the error of a restore that cannot start.
 type refusal []backup.Obstacle
@@ -69,14 +69,14 @@ func (r refusal) Error() string {
 
 // run carries out the job. When ctx ends first, the job stays as it is on the disk, and the answer is not final.
 func (j *job) run(ctx context.Context) ag.TaskAnswer {
-	if n, noted := j.noteOf(j.task.Identity); noted {
+	if n, noted := j.findNote(j.task.Identity); noted {
 		j.note = n
 		j.started.Store(true)
 	}
 
 	var err error
 	if !j.note.Complete {
-		err = j.load(ctx)
+		err = j.applyAllBackups(ctx)
 	}
 
 	if obstacles, refused := errors.AsType[refusal](err); refused {
@@ -88,26 +88,26 @@ func (j *job) run(ctx context.Context) ag.TaskAnswer {
 	}
 
 	if err == nil {
-		j.meter.progressed()
+		j.meter.clearRetries()
 
-		if err = j.persist(ctx, j.finish); err == nil {
-			return result(j.note)
+		if err = j.retryWhileUnreachable(ctx, j.finishRestore); err == nil {
+			return finalAnswer(j.note)
 		}
 
 		if j.follower != nil {
-			err = fmt.Errorf("%w: %w", errKept, err) // it can be the only copy that is left
+			err = fmt.Errorf("%w: %w", errKeepDatabase, err) // it can be the only copy that is left
 		}
 	}
 
 	if ctx.Err() != nil {
-		return j.meter.answer()
+		return j.meter.progressAnswer()
 	}
 
-	return j.abandon(ctx, err)
+	return j.abandonRestore(ctx, err)
 }
 
-// load applies all backups, unless the job is canceled.
-func (j *job) load(ctx context.Context) error {
+// applyAllBackups applies all backups, unless the job is canceled.
+func (j *job) applyAllBackups(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(j.canceled, cancel)()
@@ -117,7 +117,7 @@ func (j *job) load(ctx context.Context) error {
 	}
 
 	if j.follower != nil {
-		return j.follow(ctx)
+		return j.followBackups(ctx)
 	}
 
 	release, err := j.takeSlot(ctx)
@@ -127,11 +127,11 @@ func (j *job) load(ctx context.Context) error {
 	defer release()
 
 	for {
-		err := j.persist(ctx, j.attempt)
+		err := j.retryWhileUnreachable(ctx, j.planAndApply)
 		failure, ofStep := errors.AsType[*stepError](err)
 		if !ofStep ||
-			!failure.avoidable() ||
-			len(j.refused) > maxRefused ||
+			!failure.isCausedBySet() ||
+			len(j.refusedSets) > maxRefusedSets ||
 			j.task.Source.Backup != "" ||
 			ctx.Err() != nil {
 			return err
@@ -142,7 +142,7 @@ func (j *job) load(ctx context.Context) error {
 }
 
 func (j *job) takeSlot(ctx context.Context) (release func(), err error) {
-	j.meter.say("waiting for other restores to end")
+	j.meter.showActivity("waiting for other restores to end")
 
 	select {
 	case j.slots <- struct{}{}:
@@ -152,20 +152,20 @@ func (j *job) takeSlot(ctx context.Context) (release func(), err error) {
 	}
 }
 
-// persist calls work with a new session, and again for as long as the server or the store is away.
-func (j *job) persist(ctx context.Context, work func(context.Context, mssql.Conn) error) error {
-	for pause := firstPause; ; pause = min(2*pause, lastPause) {
+// retryWhileUnreachable calls work with a new session, and again for as long as the server or the store is away.
+func (j *job) retryWhileUnreachable(ctx context.Context, work func(context.Context, mssql.Conn) error) error {
+	for pause := minRetryPause; ; pause = min(2*pause, maxRetryPause) {
 		c, err := j.DialSysadmin(ctx)
 		if err == nil {
 			err = work(ctx, c)
 			_ = c.Close()
 
-			if !serverAway(err) && !storeAway(err) {
+			if !isServerUnreachable(err) && !isStoreUnreachable(err) {
 				return err
 			}
 		}
 
-		j.meter.retrying(err, pause)
+		j.meter.recordRetry(err, pause)
 
 		if !local.Sleep(ctx, pause) {
 			return ctx.Err()
@@ -173,33 +173,33 @@ func (j *job) persist(ctx context.Context, work func(context.Context, mssql.Conn
 	}
 }
 
-// attempt plans, and applies what the database does not have yet.
-func (j *job) attempt(ctx context.Context, c mssql.Conn) error {
+// planAndApply plans, and applies what the database does not have yet.
+func (j *job) planAndApply(ctx context.Context, c mssql.Conn) error {
 	var steps []chain.Step
 	var err error
 	if j.started.Load() {
 		steps, err = j.planAgain(ctx)
 	} else {
-		steps, err = j.plan(ctx, c)
+		steps, err = j.planFirstTime(ctx, c)
 	}
 
 	if err != nil {
 		return err
 	}
 
-	first, err := j.position(ctx, c, steps)
+	first, err := j.prepareResume(ctx, c, steps)
 	if err != nil {
 		return err
 	}
 
 	if first == 0 {
-		j.reserve.Store(new(filesOf(steps)))
+		j.reservedSpace.Store(new(spaceForFiles(steps)))
 	}
 
-	err = j.apply(ctx, c, steps, first)
-	if failure, ofStep := errors.AsType[*stepError](err); ofStep && failure.avoidable() {
-		j.refused = append(j.refused, steps[failure.index].Set.ID)
-		j.note.Steps, j.note.Digest, j.note.Tries = failure.index, digest(steps[:failure.index]), 0
+	err = j.applySteps(ctx, c, steps, first)
+	if failure, ofStep := errors.AsType[*stepError](err); ofStep && failure.isCausedBySet() {
+		j.refusedSets = append(j.refusedSets, steps[failure.index].Set.ID)
+		j.note.Steps, j.note.Digest, j.note.Tries = failure.index, digestSteps(steps[:failure.index]), 0
 	}
 
 	if err != nil {
@@ -208,24 +208,24 @@ func (j *job) attempt(ctx context.Context, c mssql.Conn) error {
 
 	next := j.note
 	next.Complete = true
-	if err = j.save(next); err == nil {
+	if err = j.saveNote(next); err == nil {
 		j.note = next
 	}
 
 	return err
 }
 
-// plan makes the checks before the first byte, and backs up the live database if the moment needs that.
-func (j *job) plan(ctx context.Context, c mssql.Conn) ([]chain.Step, error) {
-	j.meter.say("checking the backups")
+// planFirstTime makes the checks before the first byte, and backs up the live database if the moment needs that.
+func (j *job) planFirstTime(ctx context.Context, c mssql.Conn) ([]chain.Step, error) {
+	j.meter.showActivity("checking the backups")
 
-	a, err := j.assess(ctx, c, j.task, true)
+	a, err := j.assessRestore(ctx, c, j.task, true)
 	if err == nil && j.awaitGrowth(ctx, a.Obstacles) {
-		return j.plan(ctx, c)
+		return j.planFirstTime(ctx, c)
 	}
 
 	if err == nil && a.LogFirst && len(a.Obstacles) == 0 {
-		a, err = j.catchUp(ctx, c, a)
+		a, err = j.backUpAndReassess(ctx, c, a)
 	}
 
 	switch {
@@ -245,27 +245,27 @@ func (j *job) plan(ctx context.Context, c mssql.Conn) ([]chain.Step, error) {
 		Source:   a.Database,
 	}
 	j.note.Report.Archive = a.Archive
-	j.adopt(a.steps, a.Until, a.Notes)
+	j.recordPlan(a.steps, a.Until, a.Notes)
 	j.started.Store(true)
 
 	return a.steps, nil
 }
 
 func (j *job) awaitGrowth(ctx context.Context, all []backup.Obstacle) bool {
-	return j.deps.Site.AwaitGrowth(ctx, all, func(activity string) { j.meter.say("%s", activity) })
+	return j.deps.Site.AwaitGrowth(ctx, all, func(activity string) { j.meter.showActivity("%s", activity) })
 }
 
 // planAgain plans after an interruption, or without the refused sets. It keeps the moment of the first plan; only a
 // secondary's copy goes further.
 func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
-	j.meter.say("checking the backups")
+	j.meter.showActivity("checking the backups")
 
 	if j.backups == nil {
 		source := j.task.Source
 		source.Archive = j.note.Report.Archive
 		source.Database = j.note.Source
 
-		backups, err := j.openFor(ctx, source, j.task.Outcome)
+		backups, err := j.openBackups(ctx, source, j.task.Outcome)
 		if err != nil {
 			return nil, err
 		}
@@ -275,21 +275,24 @@ func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 
 	until := j.note.Report.Until
 
-	plan, err := j.backups.Plan(ctx, j.task.Source.At, j.refused)
+	plan, err := j.backups.Plan(ctx, j.task.Source.At, j.refusedSets)
 	later := plan.Until.After(until) && j.task.Outcome != ag.RestoreCopy
 	switch {
 	case err != nil:
 	case j.task.Source.Backup != "" && !plan.Until.Equal(until):
 		err = fmt.Errorf("the name %s was given to another backup during the restore", j.task.Source.Backup)
-	case later && j.note.Steps > 0 && j.continues(plan.Steps) && plan.Steps[j.note.Steps-1].Set.Reach().Equal(until):
+	case later &&
+		j.note.Steps > 0 &&
+		j.beginsWithAppliedSets(plan.Steps) &&
+		plan.Steps[j.note.Steps-1].Set.Reach().Equal(until):
 		plan = archive.Plan{Restore: chain.Restore{Steps: plan.Steps[:j.note.Steps], Until: until}}
 	case later:
-		plan, err = j.backups.Plan(ctx, until, j.refused)
+		plan, err = j.backups.Plan(ctx, until, j.refusedSets)
 	case j.task.Outcome == ag.RestoreCopy:
-		plan, err = j.alongLogs(ctx, plan)
-	case j.task.Source.At.IsZero() && !j.continues(plan.Steps):
+		plan, err = j.planAlongLogs(ctx, plan)
+	case j.task.Source.At.IsZero() && !j.beginsWithAppliedSets(plan.Steps):
 		// A newer full or differential backup is no reason to start again.
-		if same, e := j.backups.Plan(ctx, until, j.refused); e == nil && j.continues(same.Steps) {
+		if same, e := j.backups.Plan(ctx, until, j.refusedSets); e == nil && j.beginsWithAppliedSets(same.Steps) {
 			plan = same
 		}
 	}
@@ -310,12 +313,12 @@ func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 		return nil, err
 	}
 
-	j.adopt(plan.Steps, plan.Until, notesOf(plan))
+	j.recordPlan(plan.Steps, plan.Until, notesOf(plan))
 
 	return plan.Steps, nil
 }
 
-func (j *job) adopt(steps []chain.Step, until time.Time, notes []string) {
+func (j *job) recordPlan(steps []chain.Step, until time.Time, notes []string) {
 	r := &j.note.Report
 	r.Until, r.TotalBytes = until, chain.Restore{Steps: steps}.Bytes()
 	for _, text := range slices.Concat(notes, j.remarks) {
@@ -327,14 +330,15 @@ func (j *job) adopt(steps []chain.Step, until time.Time, notes []string) {
 	j.note.Simple = steps[len(steps)-1].Set.RecoveryModel == chain.Simple
 }
 
-// continues reports whether steps begin with all sets that the database can contain.
-func (j *job) continues(steps []chain.Step) bool {
-	return len(steps) >= j.note.Steps && digest(steps[:j.note.Steps]) == j.note.Digest
+// beginsWithAppliedSets reports whether steps begin with all sets that the database can contain.
+func (j *job) beginsWithAppliedSets(steps []chain.Step) bool {
+	return len(steps) >= j.note.Steps && digestSteps(steps[:j.note.Steps]) == j.note.Digest
 }
 
-// position returns the first step that the database does not have. It drops a database that cannot continue with steps.
-func (j *job) position(ctx context.Context, c mssql.Conn, steps []chain.Step) (first int, err error) {
-	d, err := created(ctx, c, j.note)
+// prepareResume returns the first step that the database does not have. It drops a database that cannot
+// continue with steps.
+func (j *job) prepareResume(ctx context.Context, c mssql.Conn, steps []chain.Step) (first int, err error) {
+	d, err := findCreatedDatabase(ctx, c, j.note)
 	switch {
 	case err != nil:
 		return 0, err
@@ -342,13 +346,13 @@ func (j *job) position(ctx context.Context, c mssql.Conn, steps []chain.Step) (f
 		return 0, fmt.Errorf("database %s was dropped while it was being restored", j.task.Name)
 	case d != nil && d.state == ag.DatabaseOnline:
 		return 0, fmt.Errorf("database %s was opened before its restore had ended, so it lacks data", d.name)
-	case d != nil && j.note.DataSteps > 0 && !d.redo.IsZero() && j.continues(steps):
+	case d != nil && j.note.DataSteps > 0 && !d.redoStart.IsZero() && j.beginsWithAppliedSets(steps):
 		first = j.note.DataSteps
-		for first >= dataSteps(steps) && first < len(steps) && !d.redo.Less(steps[first].Set.LastLSN) {
+		for first >= countDataSteps(steps) && first < len(steps) && !d.redoStart.Less(steps[first].Set.LastLSN) {
 			first++
 		}
 	default:
-		if err := j.discard(ctx, c); err != nil {
+		if err := j.dropUnfinished(ctx, c); err != nil {
 			return 0, err
 		}
 	}
@@ -365,10 +369,10 @@ func (j *job) position(ctx context.Context, c mssql.Conn, steps []chain.Step) (f
 			maxTries, stepName(steps, min(first, len(steps)-1)), j.Identity.Pod)
 	}
 
-	n.Steps, n.Digest = len(steps), digest(steps)
+	n.Steps, n.Digest = len(steps), digestSteps(steps)
 	if len(n.Files) == 0 {
 		return first, nil
 	}
 
-	return first, j.save(*n)
+	return first, j.saveNote(*n)
 }

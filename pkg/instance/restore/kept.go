@@ -13,11 +13,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
-// keepFor is how long the downloads of an earlier run of the instance manager wait for their restore.
-const keepFor = time.Hour
+// downloadRetention is how long the downloads of an earlier run of the instance manager wait for their restore.
+const downloadRetention = time.Hour
 
-// downloaded returns the bytes that a restore has in the spool.
-func (r *Restorer) downloaded(identity string) (bytes int64) {
+// downloadedBytes returns the bytes that a restore has in the spool.
+func (r *Restorer) downloadedBytes(identity string) (bytes int64) {
 	files, _ := r.deps.Site.Disk.List(folderPrefix + tagOf(r.Identity.Pod, identity)) // then none count
 	for _, f := range files {
 		bytes += f.Bytes

@@ -14,11 +14,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// rememberFor is how long the note of a restore that has ended is kept. Later, the database's name still
+// noteRetention is how long the note of a restore that has ended is kept. Later, the database's name still
 // prevents a repetition.
-const rememberFor = 30 * 24 * time.Hour
+const noteRetention = 30 * 24 * time.Hour
 
-func (r *Restorer) noteOf(identity string) (volume.RestoreNote, bool) {
+func (r *Restorer) findNote(identity string) (volume.RestoreNote, bool) {
 	for _, n := range r.Objects.Get().Restores {
 		if n.Identity == identity {
 			return n, true
@@ -28,32 +28,32 @@ func (r *Restorer) noteOf(identity string) (volume.RestoreNote, bool) {
 	return volume.RestoreNote{}, false
 }
 
-// save returns when the note is on the disk.
-func (r *Restorer) save(n volume.RestoreNote) error { return r.replace(n.Identity, n) }
+// saveNote returns when the note is on the disk.
+func (r *Restorer) saveNote(n volume.RestoreNote) error { return r.replaceNote(n.Identity, n) }
 
-// forget deletes a note, if there is one.
-func (r *Restorer) forget(identity string) error {
-	if _, noted := r.noteOf(identity); !noted {
+// deleteNote deletes a note, if there is one.
+func (r *Restorer) deleteNote(identity string) error {
+	if _, noted := r.findNote(identity); !noted {
 		return nil
 	}
 
-	return r.replace(identity)
+	return r.replaceNote(identity)
 }
 
-func (r *Restorer) replace(identity string, with ...volume.RestoreNote) error {
+func (r *Restorer) replaceNote(identity string, with ...volume.RestoreNote) error {
 	now := r.now()
 
 	return r.Objects.Update(func(o *volume.Objects) {
 		o.Restores = append(slices.DeleteFunc(slices.Clone(o.Restores), func(n volume.RestoreNote) bool {
-			return n.Identity == identity || (!n.Ended.IsZero() && !n.Beside() && now.Sub(n.Ended) > rememberFor)
+			return n.Identity == identity || (!n.Ended.IsZero() && !n.Beside() && now.Sub(n.Ended) > noteRetention)
 		}), with...)
 	})
 }
 
 func firstFile(n volume.RestoreNote) string { return path.Base(n.Files[0]) }
 
-// created returns the database that a restore has created, under whichever name, or nil.
-func created(ctx context.Context, c mssql.Conn, n volume.RestoreNote) (*database, error) {
+// findCreatedDatabase returns the database that a restore has created, under whichever name, or nil.
+func findCreatedDatabase(ctx context.Context, c mssql.Conn, n volume.RestoreNote) (*database, error) {
 	if len(n.Files) == 0 {
 		return nil, nil
 	}
@@ -61,8 +61,8 @@ func created(ctx context.Context, c mssql.Conn, n volume.RestoreNote) (*database
 	return readDatabase(ctx, c, tsql.RestoredDatabase(firstFile(n)))
 }
 
-// result is the answer about a restore that has ended.
-func result(n volume.RestoreNote) ag.TaskAnswer {
+// finalAnswer is the answer about a restore that has ended.
+func finalAnswer(n volume.RestoreNote) ag.TaskAnswer {
 	if n.Failure != nil {
 		return ag.TaskAnswer{State: ag.TaskFailed, Error: n.Failure, Restore: &n.Report}
 	}

@@ -7,9 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// tracked runs the statement for a set. For a job that follows, the set is on the disk first: after a crash the
-// database can contain any part of it, and a later failover of the source can leave that part behind.
-func (j *job) tracked(set *chain.Set, statement func() error) error {
+// runTrackingPosition runs the statement for a set. For a job that follows, the set is on the disk first: after a crash
+// the database can contain any part of it, and a later failover of the source can leave that part behind.
+func (j *job) runTrackingPosition(set *chain.Set, statement func() error) error {
 	if j.follower == nil {
 		return statement()
 	}
@@ -19,7 +19,7 @@ func (j *job) tracked(set *chain.Set, statement func() error) error {
 	if set.Kind != chain.Full && !repeated {
 		next := j.note
 		next.Following.Applying = set
-		if err := j.save(next); err != nil {
+		if err := j.saveNote(next); err != nil {
 			return err
 		}
 
@@ -29,17 +29,17 @@ func (j *job) tracked(set *chain.Set, statement func() error) error {
 	err := statement()
 	switch {
 	case err == nil, repeated && mssql.AsError(err).Has(msgLogTooEarly):
-		j.moveTo(set)
+		j.advancePosition(set)
 		return nil
-	case !repeated && (&stepError{err: err}).avoidable():
+	case !repeated && (&stepError{err: err}).isCausedBySet():
 		f.Applying = nil // SQL Server has refused the set before any change
 	}
 
 	return err
 }
 
-// moveTo notes in memory that the database contains a set.
-func (j *job) moveTo(set *chain.Set) {
+// advancePosition notes in memory that the database contains a set.
+func (j *job) advancePosition(set *chain.Set) {
 	at := chain.Position{Last: *set, Base: set.SetGUID}
 	if was := j.note.Following.Position; was != nil {
 		at.Base = was.Base

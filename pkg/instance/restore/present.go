@@ -28,14 +28,15 @@ const (
 	longestFullPause  = 24 * time.Hour
 )
 
-// runs reports whether a database can have commits that a new backup would save. A damaged one can, in its log.
-func (r *Restorer) runs(ctx context.Context, d *database) (bool, error) {
+// canHaveNewCommits reports whether a database can have commits that a new backup would save. A damaged
+// one can, in its log.
+func (r *Restorer) canHaveNewCommits(ctx context.Context, d *database) (bool, error) {
 	switch {
 	case d == nil || r.Objects.Get().Copies().Has(d.name):
 		return false, nil
 	case d.state != ag.DatabaseOnline:
 		return d.hasLog(), nil
-	case d.grouped || r.Config.Group == "":
+	case d.isGrouped || r.Config.Group == "":
 		return true, nil
 	}
 
@@ -47,16 +48,17 @@ func (r *Restorer) runs(ctx context.Context, d *database) (bool, error) {
 
 	defer func() { _ = c.Close() }()
 
-	if err = exec(ctx, c, tsql.Open(d.name)); serverAway(err) {
+	if err = execBatch(ctx, c, tsql.Open(d.name)); isServerUnreachable(err) {
 		return false, err
 	}
 
 	return err == nil || !mssql.AsError(err).Has(msgNotInRole), nil
 }
 
-// logExtends reports whether a log backup of the running database is expected to continue a plan for the latest moment.
-func (a *assessment) logExtends(latest archive.Plan) bool {
-	d := a.running
+// canLogBackupExtend reports whether a log backup of the running database is expected to continue a plan
+// for the latest moment.
+func (a *assessment) canLogBackupExtend(latest archive.Plan) bool {
+	d := a.liveDatabase
 
 	return d.hasLog() &&
 		latest.Newer.IsZero() &&
@@ -85,26 +87,26 @@ func (a *assessment) planBeforeNextLog(ctx context.Context, failure *archive.Pla
 	return before, err == nil
 }
 
-// logMakesExact reports whether a plan can lack commits that were made while its last backup ran, and a log backup of
-// the running database would add them.
-func (a *assessment) logMakesExact(plan archive.Plan, s backup.Source) bool {
-	if plan.UnprovenAfter.IsZero() || s.Backup != "" || a.running == nil {
+// needsLogBackupToBeExact reports whether a plan can lack commits that were made while its last backup ran, and a log
+// backup of the running database would add them.
+func (a *assessment) needsLogBackupToBeExact(plan archive.Plan, s backup.Source) bool {
+	if plan.UnprovenAfter.IsZero() || s.Backup != "" || a.liveDatabase == nil {
 		return false
 	}
 
-	return a.running.name == s.Database && !a.backups.excluded() && a.logExtends(plan)
+	return a.liveDatabase.name == s.Database && !a.backups.isExcluded() && a.canLogBackupExtend(plan)
 }
 
-// takePresent describes a restore to the present, from the plan for the latest moment of the archive.
-func (a *assessment) takePresent(latest archive.Plan) {
-	switch extends := a.logExtends(latest); {
-	case a.backups.excluded():
-		a.fallShort(latest.Until, "its present state: it is excluded from backups")
-	case !extends && a.running.state != ag.DatabaseOnline:
-		a.fallShort(latest.Until,
-			"its present state: it is "+string(a.running.state)+", and its log does not continue its backups")
+// usePlanToPresent describes a restore to the present, from the plan for the latest moment of the archive.
+func (a *assessment) usePlanToPresent(latest archive.Plan) {
+	switch extends := a.canLogBackupExtend(latest); {
+	case a.backups.isExcluded():
+		a.refuseBackupsEndEarly(latest.Until, "its present state: it is excluded from backups")
+	case !extends && a.liveDatabase.state != ag.DatabaseOnline:
+		a.refuseBackupsEndEarly(latest.Until,
+			"its present state: it is "+string(a.liveDatabase.state)+", and its log does not continue its backups")
 	default:
-		a.take(latest)
+		a.usePlan(latest)
 		a.LogFirst = true
 
 		a.FullFirst = !extends
@@ -115,8 +117,8 @@ func (a *assessment) takePresent(latest archive.Plan) {
 	}
 }
 
-// fallShort refuses a restore whose backups end before its goal.
-func (a *assessment) fallShort(until time.Time, goal string) {
+// refuseBackupsEndEarly refuses a restore whose backups end before its goal.
+func (a *assessment) refuseBackupsEndEarly(until time.Time, goal string) {
 	a.Obstacles = append(a.Obstacles, backup.Obstacle{
 		Reason:  backup.ObstacleTime,
 		Message: "cannot restore " + a.Database + " to " + goal,
@@ -126,20 +128,20 @@ func (a *assessment) fallShort(until time.Time, goal string) {
 	})
 }
 
-// catchUp takes the backups that an assessment counts on, and assesses again. Only the present can be
+// backUpAndReassess takes the backups that an assessment counts on, and assesses again. Only the present can be
 // reached with a full backup.
-func (j *job) catchUp(ctx context.Context, c mssql.Conn, promised *assessment) (a *assessment, err error) {
+func (j *job) backUpAndReassess(ctx context.Context, c mssql.Conn, promised *assessment) (a *assessment, err error) {
 	t := j.task
-	d := promised.running
+	d := promised.liveDatabase
 	t.Source.Database = d.name
 	t.Source.Family = d.family
 	var failure error
 	try := func(what string, limit time.Duration, backUp func(context.Context) error) {
-		j.meter.say("taking a %s backup of %s", what, d.name)
+		j.meter.showActivity("taking a %s backup of %s", what, d.name)
 		limited, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 		failure = backUp(limited)
-		a, err = j.assess(ctx, c, t, false)
+		a, err = j.assessRestore(ctx, c, t, false)
 	}
 	t.Source.NotBefore = slices.MaxFunc([]time.Time{t.Source.NotBefore, promised.Until}, time.Time.Compare)
 
@@ -149,7 +151,7 @@ func (j *job) catchUp(ctx context.Context, c mssql.Conn, promised *assessment) (
 			return err
 		})
 
-		if err != nil || len(a.steps) > 0 || a.has(backup.ObstacleStore) {
+		if err != nil || len(a.steps) > 0 || a.hasObstacle(backup.ObstacleStore) {
 			return a, err
 		}
 	}
@@ -157,13 +159,13 @@ func (j *job) catchUp(ctx context.Context, c mssql.Conn, promised *assessment) (
 	if !d.hasLog() ||
 		(t.Source.At.IsZero() &&
 			d.state == ag.DatabaseOnline &&
-			!storeAway(failure) &&
+			!isStoreUnreachable(failure) &&
 			!errors.Is(failure, context.DeadlineExceeded)) {
 		try("full", fullBackupTimeout, func(ctx context.Context) error { return j.backUpFull(ctx, d.name) })
 	}
 
 	if err == nil && len(a.steps) == 0 && failure != nil {
-		a.obstruct(backup.ObstacleTime, "",
+		a.addObstacle(backup.ObstacleTime, "",
 			"the newest commits of %s are not in the store, because its backup has failed: %v", d.name, failure)
 	}
 

@@ -16,37 +16,37 @@ import (
 // Assumed speeds, in bytes a second, and the assumed seconds for a statement. They are those of a link of 1 Gbit/s and
 // a network disk. While a restore runs, its own pace corrects them.
 const (
-	downloadRate = 100e6
-	dataRate     = 150e6
-	logRate      = 30e6
-	perStatement = 0.1
+	downloadRate        = 100e6
+	dataRate            = 150e6
+	logRate             = 30e6
+	secondsPerStatement = 0.1
 	// measuredAfter is how long a restore must have run before its pace counts.
 	measuredAfter = 5 * time.Second
 )
 
-// cost returns the assumed seconds that a restore waits for the download of a set, and then for its statement. Logs are
-// downloaded while earlier steps run.
-func cost(s *chain.Set) (download, apply float64) {
+// estimateSetSeconds returns the assumed seconds that a restore waits for the download of a set, and then for its
+// statement. Logs are downloaded while earlier steps run.
+func estimateSetSeconds(s *chain.Set) (download, apply float64) {
 	raw := float64(max(s.RawBytes, s.Bytes()))
 	if s.Kind == chain.Log {
-		return 0, perStatement + raw/logRate
+		return 0, secondsPerStatement + raw/logRate
 	}
 
-	return float64(s.Bytes()) / downloadRate, perStatement + raw/dataRate
+	return float64(s.Bytes()) / downloadRate, secondsPerStatement + raw/dataRate
 }
 
-// estimate returns the assumed seconds for steps.
-func estimate(steps []chain.Step) (seconds float64) {
+// estimateSeconds returns the assumed seconds for steps.
+func estimateSeconds(steps []chain.Step) (seconds float64) {
 	for i := range steps {
-		download, apply := cost(&steps[i].Set)
+		download, apply := estimateSetSeconds(&steps[i].Set)
 		seconds += download + apply
 	}
 
 	return seconds
 }
 
-// meter follows one restore. It is safe for concurrent use.
-type meter struct {
+// progressMeter follows one restore. It is safe for concurrent use.
+type progressMeter struct {
 	now func() time.Time
 	// isForeign is true for the backups of another server, which have other remedies.
 	isForeign bool
@@ -65,15 +65,15 @@ type meter struct {
 	retries        Retries
 }
 
-// say shows an activity instead of the current step. The empty text shows the step again.
-func (m *meter) say(format string, args ...any) {
+// showActivity shows an activity instead of the current step. The empty text shows the step again.
+func (m *progressMeter) showActivity(format string, args ...any) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.activity = fmt.Sprintf(format, args...)
 }
 
-// start begins an attempt at the step first.
-func (m *meter) start(report backup.RestoreReport, steps []chain.Step, first int) {
+// startAttempt begins an attempt at the step first.
+func (m *progressMeter) startAttempt(report backup.RestoreReport, steps []chain.Step, first int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.report = report
@@ -83,7 +83,7 @@ func (m *meter) start(report backup.RestoreReport, steps []chain.Step, first int
 	m.first, m.current, m.since, m.applying, m.applied = first, first, m.now(), false, 0
 }
 
-func (m *meter) fetching(step int, bytes int64) {
+func (m *progressMeter) recordDownload(step int, bytes int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -94,8 +94,8 @@ func (m *meter) fetching(step int, bytes int64) {
 	m.fetched[step] = bytes
 }
 
-// at records that a step waits for its files, or that a percentage of it is applied.
-func (m *meter) at(step int, applying bool, percent int) {
+// recordStep records that a step waits for its files, or that a percentage of it is applied.
+func (m *progressMeter) recordStep(step int, applying bool, percent int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.current = step
@@ -108,7 +108,7 @@ func (m *meter) at(step int, applying bool, percent int) {
 	}
 }
 
-func (m *meter) answer() ag.TaskAnswer {
+func (m *progressMeter) progressAnswer() ag.TaskAnswer {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	report := m.report
@@ -119,23 +119,23 @@ func (m *meter) answer() ag.TaskAnswer {
 		return a
 	}
 
-	done := estimate(m.steps[:m.current])
+	done := estimateSeconds(m.steps[:m.current])
 
-	total := estimate(m.steps)
+	total := estimateSeconds(m.steps)
 	report.Bytes = chain.Restore{Steps: m.steps[:m.current]}.Bytes()
 	if m.current < len(m.steps) {
 		s := &m.steps[m.current].Set
-		download, apply := cost(s)
+		download, apply := estimateSetSeconds(s)
 
 		done += download*float64(m.fetched[m.current])/float64(max(s.Bytes(), 1)) + apply*m.applied
 		report.Bytes += int64(float64(s.Bytes()) * m.applied)
 		if a.Step == "" {
-			a.Step = m.step()
+			a.Step = m.describeCurrentStep()
 		}
 	}
 
 	left := total - done
-	if measured, elapsed := done-estimate(m.steps[:m.first]), m.now().Sub(m.since); measured > 0 &&
+	if measured, elapsed := done-estimateSeconds(m.steps[:m.first]), m.now().Sub(m.since); measured > 0 &&
 		elapsed >= measuredAfter {
 		left *= elapsed.Seconds() / measured
 	}
@@ -149,7 +149,7 @@ func (m *meter) answer() ag.TaskAnswer {
 	return a
 }
 
-func (m *meter) step() string {
+func (m *progressMeter) describeCurrentStep() string {
 	if m.applying {
 		return advice.Restoring + stepName(m.steps, m.current)
 	}
@@ -159,7 +159,7 @@ func (m *meter) step() string {
 
 // stepName names a step for people.
 func stepName(steps []chain.Step, i int) string {
-	data := dataSteps(steps)
+	data := countDataSteps(steps)
 	switch {
 	case steps[i].Set.Kind == chain.Full:
 		return "the full backup"
@@ -170,8 +170,8 @@ func stepName(steps []chain.Step, i int) string {
 	return fmt.Sprintf("log backup %d of %d", i-data+1, len(steps)-data)
 }
 
-// dataSteps counts the steps before the first log.
-func dataSteps(steps []chain.Step) (n int) {
+// countDataSteps counts the steps before the first log.
+func countDataSteps(steps []chain.Step) (n int) {
 	for n < len(steps) && steps[n].Set.Kind != chain.Log {
 		n++
 	}

@@ -13,23 +13,27 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// openFor opens the backups for a restore with an outcome. A secondary's copy becomes production data without anyone
-// having asked for a restore, so it is made only from backups that the group is proven to have written.
-func (r *Restorer) openFor(ctx context.Context, source backup.Source, outcome ag.RestoreOutcome) (*stored, error) {
-	backups, err := open(ctx, r.deps.Site, source)
+// openBackups opens the backups for a restore with an outcome. A secondary's copy becomes production data without
+// anyone having asked for a restore, so it is made only from backups that the group is proven to have written.
+func (r *Restorer) openBackups(
+	ctx context.Context,
+	source backup.Source,
+	outcome ag.RestoreOutcome,
+) (*archivedBackups, error) {
+	backups, err := openArchivedBackups(ctx, r.deps.Site, source)
 	if err != nil {
 		return nil, err
 	}
 
 	if outcome == ag.RestoreCopy && !r.Omit.Has(backup.CheckMAC) {
-		backups.checkSteps = func(steps []chain.Step) error { return r.authenticate(backups.archive, steps) }
+		backups.checkSteps = func(steps []chain.Step) error { return r.authenticateSteps(backups.archive, steps) }
 	}
 
 	return backups, nil
 }
 
-// authenticate returns an error that wraps an [*archive.UnprovenError] unless each step has a right MAC.
-func (r *Restorer) authenticate(a *archive.Archive, steps []chain.Step) error {
+// authenticateSteps returns an error that wraps an [*archive.UnprovenError] unless each step has a right MAC.
+func (r *Restorer) authenticateSteps(a *archive.Archive, steps []chain.Step) error {
 	own, err := r.deps.Site.Own()
 	if err != nil {
 		return err

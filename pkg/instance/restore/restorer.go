@@ -17,12 +17,12 @@ import (
 )
 
 const (
-	// atOnce is how many restores work at the same time.
-	atOnce = 2
-	// checkAgainAfter is how long a refusal is repeated before the checks are made again.
-	checkAgainAfter = 20 * time.Second
-	// answerFor is how long the final answer of a job stays in memory.
-	answerFor = 10 * time.Minute
+	// maxConcurrentRestores is how many restores work at the same time.
+	maxConcurrentRestores = 2
+	// recheckRefusalAfter is how long a refusal is repeated before the checks are made again.
+	recheckRefusalAfter = 20 * time.Second
+	// answerRetention is how long the final answer of a job stays in memory.
+	answerRetention = 10 * time.Minute
 )
 
 // Deps holds what a Restorer needs from the rest of the instance manager.
@@ -56,8 +56,8 @@ type Restorer struct {
 	followers map[string]*follower
 
 	// reviewing serializes changes to the notes of restores that have ended.
-	reviewing sync.Mutex
-	planner   planner
+	reviewing   sync.Mutex
+	planLimiter planLimiter
 }
 
 // entry is a job in the queue.
@@ -73,7 +73,7 @@ func New(server *local.Server, deps Deps) *Restorer {
 	return &Restorer{
 		Server:    server,
 		deps:      deps,
-		slots:     make(chan struct{}, atOnce),
+		slots:     make(chan struct{}, maxConcurrentRestores),
 		wake:      local.NewWake(),
 		entries:   map[string]*entry{},
 		followers: map[string]*follower{},
@@ -88,7 +88,7 @@ func (r *Restorer) Ask(t ag.RestoreTask) ag.TaskAnswer {
 	defer r.mu.Unlock()
 	now := r.now()
 	maps.DeleteFunc(r.entries, func(_ string, e *entry) bool {
-		return !e.ended.IsZero() && now.Sub(e.ended) > answerFor
+		return !e.ended.IsZero() && now.Sub(e.ended) > answerRetention
 	})
 
 	if t.Cancel {
@@ -96,23 +96,23 @@ func (r *Restorer) Ask(t ag.RestoreTask) ag.TaskAnswer {
 	}
 
 	e := r.entries[t.Identity]
-	n, noted := r.noteOf(t.Identity)
+	n, noted := r.findNote(t.Identity)
 	switch {
 	case e != nil && e.ended.IsZero():
 	case noted && !n.Ended.IsZero() && (n.Failure == nil || !t.Cancel):
-		return result(n)
-	case t.Cancel && !noted && (e == nil || e.job.canceled.Err() == nil) && r.downloaded(t.Identity) > 0:
-		e = r.enqueue(t, ag.TaskAnswer{})
+		return finalAnswer(n)
+	case t.Cancel && !noted && (e == nil || e.job.canceled.Err() == nil) && r.downloadedBytes(t.Identity) > 0:
+		e = r.enqueueJob(t, ag.TaskAnswer{})
 	case t.Cancel && (!noted || !n.Ended.IsZero()):
 		return ag.TaskAnswer{State: ag.TaskDone}
 	case t.Cancel:
 		t.Name = n.Name
-		e = r.enqueue(t, ag.TaskAnswer{})
+		e = r.enqueueJob(t, ag.TaskAnswer{})
 	case e == nil || e.job.canceled.Err() != nil:
-		e = r.enqueue(t, ag.TaskAnswer{})
-	case e.answer.State == ag.TaskRefused && now.Sub(e.ended) >= checkAgainAfter:
+		e = r.enqueueJob(t, ag.TaskAnswer{})
+	case e.answer.State == ag.TaskRefused && now.Sub(e.ended) >= recheckRefusalAfter:
 		lastFull := e.job.lastFull
-		e = r.enqueue(t, e.answer)
+		e = r.enqueueJob(t, e.answer)
 		e.job.lastFull = lastFull
 	default:
 		return e.answer
@@ -124,19 +124,19 @@ func (r *Restorer) Ask(t ag.RestoreTask) ag.TaskAnswer {
 		return e.answer // so a status does not change with each round of checks
 	}
 
-	return e.job.meter.answer()
+	return e.job.meter.progressAnswer()
 }
 
-func (r *Restorer) enqueue(t ag.RestoreTask, previous ag.TaskAnswer) *entry {
+func (r *Restorer) enqueueJob(t ag.RestoreTask, previous ag.TaskAnswer) *entry {
 	j := &job{
 		Restorer: r,
 		task:     t,
 		tag:      tagOf(r.Identity.Pod, t.Identity),
-		meter:    meter{now: r.now, activity: "checking the backups"},
+		meter:    progressMeter{now: r.now, activity: "checking the backups"},
 	}
 	j.follower = r.followers[t.Identity]
 
-	j.meter.isForeign = j.foreign() != nil
+	j.meter.isForeign = j.foreignBackups() != nil
 	j.canceled, j.cancel = context.WithCancel(context.Background())
 	if t.Cancel {
 		j.cancel()
@@ -149,8 +149,8 @@ func (r *Restorer) enqueue(t ag.RestoreTask, previous ag.TaskAnswer) *entry {
 	return e
 }
 
-// active reports whether a restore has a job that has not ended.
-func (r *Restorer) active(identity string) bool {
+// isActive reports whether a restore has a job that has not ended.
+func (r *Restorer) isActive(identity string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	e := r.entries[identity]
@@ -158,14 +158,14 @@ func (r *Restorer) active(identity string) bool {
 	return e != nil && e.ended.IsZero()
 }
 
-// reserved returns the bytes that the databases of all restores but one are about to take.
-func (r *Restorer) reserved(except string) spool.Need {
+// reservedBytes returns the bytes that the databases of all restores but one are about to take.
+func (r *Restorer) reservedBytes(except string) spool.Need {
 	bytes := spool.Need{}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	for identity, e := range r.entries {
-		if need := e.job.reserve.Load(); need != nil && identity != except {
+		if need := e.job.reservedSpace.Load(); need != nil && identity != except {
 			for kind, n := range *need {
 				bytes[kind] += n
 			}
@@ -178,7 +178,7 @@ func (r *Restorer) reserved(except string) spool.Need {
 // Loop runs the restores until ctx ends, and then waits for them to stop.
 func (r *Restorer) Loop(ctx context.Context) {
 	kept := r.clearSpool()
-	sweep := time.NewTicker(keepFor)
+	sweep := time.NewTicker(downloadRetention)
 	defer sweep.Stop()
 	var working sync.WaitGroup
 	defer working.Wait()
@@ -195,7 +195,7 @@ func (r *Restorer) Loop(ctx context.Context) {
 
 		r.mu.Lock()
 		for _, e := range r.waiting {
-			working.Go(func() { r.work(ctx, e) })
+			working.Go(func() { r.runEntry(ctx, e) })
 		}
 
 		r.waiting = nil
@@ -203,7 +203,7 @@ func (r *Restorer) Loop(ctx context.Context) {
 	}
 }
 
-func (r *Restorer) work(ctx context.Context, e *entry) {
+func (r *Restorer) runEntry(ctx context.Context, e *entry) {
 	answer := e.job.run(ctx)
 	if answer.State != ag.TaskRefused {
 		r.Log.Info(

@@ -22,13 +22,13 @@ import (
 const (
 	// serveTimeout bounds one plan for a person.
 	serveTimeout = 2 * time.Minute
-	// leastRest is the shortest pause between two plans.
-	leastRest = 500 * time.Millisecond
+	// minPauseBetweenPlans is the shortest pause between two plans.
+	minPauseBetweenPlans = 500 * time.Millisecond
 )
 
-// planner limits the plans for callers that are not authenticated: one at a time, and after each a pause
+// planLimiter limits the plans for callers that are not authenticated: one at a time, and after each a pause
 // as long as it took.
-type planner struct {
+type planLimiter struct {
 	mu sync.Mutex
 	// next is the monotonic time before which no plan begins.
 	next time.Duration
@@ -42,13 +42,13 @@ func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 
-	locked := r.planner.mu.TryLock()
+	locked := r.planLimiter.mu.TryLock()
 	began := r.Clock.Now().Mono
 	if locked {
-		defer r.planner.mu.Unlock()
+		defer r.planLimiter.mu.Unlock()
 	}
 
-	if !locked || began < r.planner.next {
+	if !locked || began < r.planLimiter.next {
 		http.Error(w, "another plan was just requested", http.StatusTooManyRequests)
 		return
 	}
@@ -59,7 +59,7 @@ func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 	defer cancel()
 	plan, err := r.Plan(ctx, q)
 	now := r.Clock.Now().Mono
-	r.planner.next = now + max(now-began, leastRest)
+	r.planLimiter.next = now + max(now-began, minPauseBetweenPlans)
 
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
@@ -91,7 +91,7 @@ func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.Res
 
 	defer func() { _ = c.Close() }()
 
-	a, err := r.assess(ctx, c, ag.RestoreTask{
+	a, err := r.assessRestore(ctx, c, ag.RestoreTask{
 		Name:   q.Name,
 		Source: backup.Source{Archive: q.Archive, Database: q.Database, At: q.At, Backup: q.Backup},
 	}, true)
@@ -101,7 +101,7 @@ func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.Res
 
 	CountOnGrowth(&a.RestorePlan)
 
-	live, err := rows(ctx, c, tsql.Identities(a.Database))
+	live, err := queryRows(ctx, c, tsql.Identities(a.Database))
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
@@ -120,7 +120,7 @@ func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.Res
 	a.Zone = cmp.Or(a.backups.policy.Zone, "UTC")
 	timeline, _, err := a.backups.archive.TimelineOf(ctx, a.Database)
 	// A server that has the certificates can restore what the archive alone cannot.
-	if err == nil && a.has(backup.ObstacleCertificate) {
+	if err == nil && a.hasObstacle(backup.ObstacleCertificate) {
 		_, err = a.backups.archive.CutLostCertificates(ctx, &timeline)
 	}
 
@@ -132,7 +132,7 @@ func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.Res
 	slices.SortStableFunc(a.Windows, func(x, y backup.Window) int { return x.From.Compare(y.From) })
 
 	if err != nil && len(a.Obstacles) == 0 {
-		a.storeFailed(err)
+		a.addStoreObstacle(err)
 	}
 
 	return a.RestorePlan, nil

@@ -44,60 +44,63 @@ const modelSimple = 3
 
 // database is what the server says about one.
 type database struct {
-	name, family, sa                       string
-	state                                  ag.DatabaseState
-	simple, grouped, trustworthy, chaining bool
-	// captures is true with change data capture.
-	captures, autoClose bool
-	// redo is where the next log must continue.
-	redo chain.LSN
+	name, family, saLogin                      string
+	state                                      ag.DatabaseState
+	isSimple, isGrouped, trustworthy, chaining bool
+	// hasChangeCapture is true with change data capture.
+	hasChangeCapture, autoClose bool
+	// redoStart is where the next log must continue.
+	redoStart chain.LSN
 }
 
 // hasLog reports whether the database exists and can have a log backup. A damaged one can.
-func (d *database) hasLog() bool { return d != nil && !d.simple && d.state != ag.DatabaseRestoring }
+func (d *database) hasLog() bool { return d != nil && !d.isSimple && d.state != ag.DatabaseRestoring }
 
-// describe returns the database that has a name, or nil.
-func describe(ctx context.Context, c mssql.Conn, name string) (*database, error) {
+// findDatabase returns the database that has a name, or nil.
+func findDatabase(ctx context.Context, c mssql.Conn, name string) (*database, error) {
 	return readDatabase(ctx, c, tsql.DatabaseFacts(name))
 }
 
 // readDatabase leaves empty what the batch has no column for.
 func readDatabase(ctx context.Context, c mssql.Conn, batch string) (*database, error) {
-	all, err := rows(ctx, c, batch)
+	all, err := queryRows(ctx, c, batch)
 	if len(all) == 0 {
 		return nil, err
 	}
 
 	row := all[0]
 	d := &database{
-		name:        row.Text(tsql.DatabaseName),
-		family:      row.Text(tsql.DatabaseFamily),
-		sa:          row.Text(tsql.DatabaseSA),
-		state:       mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates),
-		simple:      row.Int(tsql.DatabaseModel) == modelSimple,
-		grouped:     row.Bool(tsql.DatabaseGrouped),
-		trustworthy: row.Bool(tsql.DatabaseTrustworthy),
-		chaining:    row.Bool(tsql.DatabaseChaining),
-		captures:    row.Bool(tsql.Captures),
-		autoClose:   row.Bool(tsql.DatabaseAutoClose),
+		name:             row.Text(tsql.DatabaseName),
+		family:           row.Text(tsql.DatabaseFamily),
+		saLogin:          row.Text(tsql.DatabaseSA),
+		state:            mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates),
+		isSimple:         row.Int(tsql.DatabaseModel) == modelSimple,
+		isGrouped:        row.Bool(tsql.DatabaseGrouped),
+		trustworthy:      row.Bool(tsql.DatabaseTrustworthy),
+		chaining:         row.Bool(tsql.DatabaseChaining),
+		hasChangeCapture: row.Bool(tsql.Captures),
+		autoClose:        row.Bool(tsql.DatabaseAutoClose),
 	}
 	if !row.Null(tsql.RedoStart) {
-		d.redo, err = chain.ParseLSN(row.Text(tsql.RedoStart))
+		d.redoStart, err = chain.ParseLSN(row.Text(tsql.RedoStart))
 	}
 
 	return d, err
 }
 
-// target reads the local server for [Check]. identity is the restore that asks.
-func (r *Restorer) target(ctx context.Context, c mssql.Conn, identity string) (Target, error) {
-	t, err := r.volume(identity)
+// readTarget reads the local server for [Check]. identity is the restore that asks.
+func (r *Restorer) readTarget(ctx context.Context, c mssql.Conn, identity string) (Target, error) {
+	t, err := r.readTargetSpace(identity)
 	if err != nil {
 		return t, err
 	}
 
 	// What the restore has downloaded is either used or deleted.
 	kind := t.Volumes.For(v1alpha1.VolumeBackup)
-	t.Volumes[kind] = spool.Space{Total: t.Volumes[kind].Total, Free: t.Volumes[kind].Free + r.downloaded(identity)}
+	t.Volumes[kind] = spool.Space{
+		Total: t.Volumes[kind].Total,
+		Free:  t.Volumes[kind].Free + r.downloadedBytes(identity),
+	}
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
@@ -118,10 +121,10 @@ func (r *Restorer) target(ctx context.Context, c mssql.Conn, identity string) (T
 	return t, nil
 }
 
-// volume returns a target of which only the names and the space are set.
-func (r *Restorer) volume(identity string) (Target, error) {
+// readTargetSpace returns a target of which only the names and the space are set.
+func (r *Restorer) readTargetSpace(identity string) (Target, error) {
 	volumes, err := r.deps.Site.Volumes()
-	reserved := r.reserved(identity)
+	reserved := r.reservedBytes(identity)
 	for kind, space := range volumes {
 		space.Free -= reserved.On(volumes, kind)
 		volumes[kind] = space
@@ -133,19 +136,19 @@ func (r *Restorer) volume(identity string) (Target, error) {
 // reservedInSpool returns the bytes that the files of databases are about to take on the volume of the spool.
 func (r *Restorer) reservedInSpool() int64 {
 	volumes, _ := r.deps.Site.Volumes() // without them, all files count
-	return r.reserved("").On(volumes, volumes.For(v1alpha1.VolumeBackup))
+	return r.reservedBytes("").On(volumes, volumes.For(v1alpha1.VolumeBackup))
 }
 
-// rows returns the first result set of a batch.
-func rows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
+// queryRows returns the first result set of a batch.
+func queryRows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
 	return mssql.Rows(c.Query(ctx, batch))
 }
 
-func exec(ctx context.Context, c mssql.Conn, batch string) error {
-	_, err := rows(ctx, c, batch)
+func execBatch(ctx context.Context, c mssql.Conn, batch string) error {
+	_, err := queryRows(ctx, c, batch)
 	return err
 }
 
@@ -154,15 +157,15 @@ var errNotOurs = errors.New(
 	"the database of that name is not the one that this restore has created, so it was not touched",
 )
 
-// listener reads the answer to a RESTORE statement.
-type listener struct {
-	percent func(int)
+// restoreListener reads the answer to a RESTORE statement.
+type restoreListener struct {
+	onPercent func(int)
 	// refused is true if the statement's guard did not hold, and needsNext if the log ended before its STOPAT.
 	refused, needsNext bool
 }
 
 // run sends a guarded statement that has no time limit.
-func (l *listener) run(ctx context.Context, c mssql.Conn, batch string) (err error) {
+func (l *restoreListener) run(ctx context.Context, c mssql.Conn, batch string) (err error) {
 	if s, streams := c.(mssql.Streamer); streams {
 		err = s.Stream(ctx, batch, l)
 	} else if err = mssql.ExecGuarded(ctx, c, batch); err != nil {
@@ -173,22 +176,22 @@ func (l *listener) run(ctx context.Context, c mssql.Conn, batch string) (err err
 		return errNotOurs
 	}
 
-	if err != nil && mssql.AsError(err).Has(msgNoHistory) && !serverAway(err) {
+	if err != nil && mssql.AsError(err).Has(msgNoHistory) && !isServerUnreachable(err) {
 		return nil // only the row in msdb is missing
 	}
 
 	return err
 }
 
-func (l *listener) Columns(columns []mssql.Column) error {
+func (l *restoreListener) Columns(columns []mssql.Column) error {
 	l.refused = l.refused || (len(columns) == 1 && columns[0].Name == tsql.RefusedColumn)
 	return nil
 }
 
-func (l *listener) Notice(n mssql.Notice) error {
+func (l *restoreListener) Notice(n mssql.Notice) error {
 	first, _, _ := strings.Cut(n.Text, " ")
-	if percent, err := strconv.Atoi(first); err == nil && n.Number == msgPercent && l.percent != nil {
-		l.percent(percent)
+	if percent, err := strconv.Atoi(first); err == nil && n.Number == msgPercent && l.onPercent != nil {
+		l.onPercent(percent)
 	}
 
 	l.needsNext = l.needsNext || n.Number == msgNeedsNextLog
@@ -196,13 +199,13 @@ func (l *listener) Notice(n mssql.Notice) error {
 	return nil
 }
 
-func (*listener) Row([]any) error      { return nil }
-func (*listener) End() error           { return nil }
-func (*listener) Affected(int64) error { return nil }
+func (*restoreListener) Row([]any) error      { return nil }
+func (*restoreListener) End() error           { return nil }
+func (*restoreListener) Affected(int64) error { return nil }
 
-// serverAway reports whether an error comes from the connection or from a server that is stopping, and
+// isServerUnreachable reports whether an error comes from the connection or from a server that is stopping, and
 // not from the restore.
-func serverAway(err error) bool {
+func isServerUnreachable(err error) bool {
 	e, ofServer := errors.AsType[*ag.Error](err)
 	switch {
 	case !ofServer || e.Kind == ag.ErrPerson:

@@ -31,7 +31,9 @@ func TestListener_ARestoreWithoutItsRowInMsdbHasSucceeded(t *testing.T) {
 		{numbers: []int32{3183, 3013}, fails: true},
 		{numbers: []int32{3009, msgSessionEnded}, fails: true},
 	} {
-		if err := (&listener{}).run(t.Context(), failing{numbers: c.numbers}, "RESTORE"); (err != nil) != c.fails {
+		if err := (&restoreListener{}).run(
+			t.Context(), failing{numbers: c.numbers}, "RESTORE",
+		); (err != nil) != c.fails {
 			t.Errorf("%v: got %v", c.numbers, err)
 		}
 	}

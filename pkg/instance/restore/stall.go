@@ -31,7 +31,7 @@ func (r Retries) After(err error, now time.Time, pause time.Duration, isForeign 
 		r.since = now
 	}
 
-	r.ofStore = storeAway(err)
+	r.ofStore = isStoreUnreachable(err)
 	r.Stall = nil
 
 	needsCertificate := lacksCertificate(err)
@@ -57,14 +57,14 @@ func withRemedy(err error, isForeign bool) string {
 	}
 
 	if remedy == "" {
-		return explain(err)
+		return describeError(err)
 	}
 
-	return explain(err) + "; " + remedy
+	return describeError(err) + "; " + remedy
 }
 
-// retrying shows that the restore has failed, and tries again after a pause.
-func (m *meter) retrying(err error, pause time.Duration) {
+// recordRetry shows that the restore has failed, and tries again after a pause.
+func (m *progressMeter) recordRetry(err error, pause time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -72,8 +72,8 @@ func (m *meter) retrying(err error, pause time.Duration) {
 	m.retries = m.retries.After(err, m.now(), pause, m.isForeign)
 }
 
-// progressed ends a stall.
-func (m *meter) progressed() {
+// clearRetries ends a stall.
+func (m *progressMeter) clearRetries() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 

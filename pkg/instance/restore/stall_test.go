@@ -20,9 +20,9 @@ var (
 )
 
 // meterAt returns the meter of a full backup and a log, whose clock shows what now points to.
-func meterAt(now *time.Time) *meter {
-	m := &meter{now: func() time.Time { return *now }}
-	m.start(backup.RestoreReport{}, []chain.Step{
+func meterAt(now *time.Time) *progressMeter {
+	m := &progressMeter{now: func() time.Time { return *now }}
+	m.startAttempt(backup.RestoreReport{}, []chain.Step{
 		{Set: chain.Set{Kind: chain.Full}},
 		{Set: chain.Set{Kind: chain.Log}},
 	}, 0)
@@ -36,16 +36,16 @@ func TestStall_IsReportedAfterAMinuteOfFailures(t *testing.T) {
 	now := time.Unix(1000, 0)
 	m := meterAt(&now)
 
-	m.retrying(errDenied, LookEvery)
+	m.recordRetry(errDenied, LookEvery)
 
-	if stall := m.answer().Restore.Stall; stall != nil {
+	if stall := m.progressAnswer().Restore.Stall; stall != nil {
 		t.Errorf("the first failure is a stall: %+v", stall)
 	}
 
 	now = now.Add(LookEvery)
-	m.retrying(errDenied, LookEvery)
+	m.recordRetry(errDenied, LookEvery)
 
-	if stall := m.answer().Restore.Stall; stall == nil || !strings.Contains(stall.Message, errDenied.Remedy) {
+	if stall := m.progressAnswer().Restore.Stall; stall == nil || !strings.Contains(stall.Message, errDenied.Remedy) {
 		t.Errorf("after a minute: %+v", stall)
 	}
 }
@@ -71,28 +71,28 @@ func TestStall_EndsOnlyWithProgressThatDisprovesIt(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		failure error
-		then    func(*meter)
+		then    func(*progressMeter)
 		ends    bool
 	}{
-		"a finished step": {failure: errOther, then: (*meter).progressed, ends: true},
+		"a finished step": {failure: errOther, then: (*progressMeter).clearRetries, ends: true},
 		"a download after the store's fault": {
 			failure: errDenied,
-			then:    func(m *meter) { m.fetching(0, 1) },
+			then:    func(m *progressMeter) { m.recordDownload(0, 1) },
 			ends:    true,
 		},
-		"a download after another fault": {failure: errOther, then: func(m *meter) { m.fetching(0, 1) }},
+		"a download after another fault": {failure: errOther, then: func(m *progressMeter) { m.recordDownload(0, 1) }},
 		"a part of the full backup": {
 			failure: errOther,
-			then:    func(m *meter) { m.at(0, true, 5) },
+			then:    func(m *progressMeter) { m.recordStep(0, true, 5) },
 			ends:    true,
 		},
-		"a part of a log": {failure: errOther, then: func(m *meter) { m.at(1, true, 5) }},
+		"a part of a log": {failure: errOther, then: func(m *progressMeter) { m.recordStep(1, true, 5) }},
 	} {
 		m := meterAt(new(time.Unix(1000, 0)))
-		m.retrying(c.failure, seldom)
+		m.recordRetry(c.failure, costlyRetryInterval)
 		c.then(m)
 
-		if hasEnded := m.answer().Restore.Stall == nil; hasEnded != c.ends {
+		if hasEnded := m.progressAnswer().Restore.Stall == nil; hasEnded != c.ends {
 			t.Errorf("%s: the stall has ended: %t", name, hasEnded)
 		}
 	}
