@@ -28,12 +28,21 @@ type stepError struct {
 func (e *stepError) Error() string { return "cannot restore " + e.what + ": " + describeError(e.err) }
 func (e *stepError) Unwrap() error { return e.err }
 
-// isCausedBySet reports whether the set is to blame, so that another way may lead to the same moment.
+// isCausedBySet reports whether the backup set is unusable or does not fit the database. Other sets may then lead to
+// the same point in time.
 func (e *stepError) isCausedBySet() bool {
-	return isObjectUnusable(e.err) ||
-		slices.ContainsFunc([]int32{
-			msgLogTooRecent, msgLogTooEarly, msgOtherFork, msgOtherBase,
-		}, mssql.AsError(e.err).Has)
+	doesNotFit := []int32{msgLogTooRecent, msgLogTooEarly, msgOtherFork, msgOtherBase}
+
+	return isObjectUnusable(e.err) || slices.ContainsFunc(doesNotFit, mssql.AsError(e.err).Has)
+}
+
+// asBadSetError returns the stepError in err if the step's backup set has caused it, or nil.
+func asBadSetError(err error) *stepError {
+	if failure, ok := errors.AsType[*stepError](err); ok && failure.isCausedBySet() {
+		return failure
+	}
+
+	return nil
 }
 
 // describeError returns the text of an error. Of SQL Server's messages it gives the number of the first: the last one
@@ -46,6 +55,7 @@ func describeError(err error) string {
 	return err.Error()
 }
 
+// digestSteps returns a hash of the IDs of the steps' sets, by which a later plan is compared with this one.
 func digestSteps(steps []chain.Step) string {
 	sum := sha256.New()
 	for i := range steps {
@@ -64,18 +74,20 @@ type stepRunner struct {
 	layout  *fileLayout
 }
 
-// applySteps applies steps from one on.
-func (j *job) applySteps(ctx context.Context, c mssql.Conn, steps []chain.Step, first int) error {
-	places, err := newLayout(ctx, c, j.task.Name, j.tag, first > 0 || steps[0].Set.Kind != chain.Full)
+// applySteps downloads and applies the steps, beginning at the index first.
+func (j *job) applySteps(ctx context.Context, conn mssql.Conn, steps []chain.Step, first int) error {
+	databaseExists := first > 0 || steps[0].Set.Kind != chain.Full
+
+	layout, err := newLayout(ctx, conn, j.task.Name, j.tag, databaseExists)
 	if err != nil {
 		return err
 	}
 
-	s := stepRunner{
+	runner := stepRunner{
 		job:    j,
-		conn:   c,
+		conn:   conn,
 		steps:  steps,
-		layout: places,
+		layout: layout,
 		fetcher: &fetcher{
 			backups:     j.backups,
 			disk:        j.deps.Site.Disk,
@@ -86,29 +98,37 @@ func (j *job) applySteps(ctx context.Context, c mssql.Conn, steps []chain.Step, 
 			pathInSpool: j.pathInSpool,
 		},
 	}
-	if err := s.fetcher.prepareFolder(first); err != nil {
+	if err := runner.fetcher.prepareFolder(first); err != nil {
 		return fmt.Errorf("cannot prepare the spool: %w", err)
 	}
 
 	j.recordBrokerSetting(steps)
 	j.meter.startAttempt(j.note.Report, steps, first)
-	defer s.fetcher.startDownloads(ctx, first)()
 
-	for i, reached := first, false; i < len(steps) && !reached; i++ {
-		reached, err = s.applyStep(ctx, i)
-		if i == first && i > 0 && mssql.AsError(err).Has(msgLogTooEarly) {
-			err = nil // it was applied just before the interruption
+	stopDownloads := runner.fetcher.startDownloads(ctx, first)
+	defer stopDownloads()
+
+	for i := first; i < len(steps); i++ {
+		reachedStopAt, err := runner.applyStep(ctx, i)
+
+		isResuming := i == first && i > 0
+		if isResuming && mssql.AsError(err).Has(msgLogTooEarly) {
+			err = nil // The set was applied just before the interruption.
 		}
 
 		if err == nil {
-			err = s.fetcher.releaseFiles(i)
+			err = runner.fetcher.releaseFiles(i)
 		}
 
 		if err != nil {
-			return &stepError{index: i, what: s.describeStep(i), err: err}
+			return &stepError{index: i, what: runner.describeStep(i), err: err}
 		}
 
 		j.meter.clearRetries()
+
+		if reachedStopAt {
+			break
+		}
 	}
 
 	j.meter.recordStep(len(steps), false, 0)
@@ -125,7 +145,8 @@ func (s *stepRunner) describeStep(i int) string {
 	return what
 }
 
-// applyStep applies one set. reached is true if the moment lies in it, so that no later log may follow.
+// applyStep waits for the files of step i and applies them. reached is true if the requested point in time lies in that
+// step, so that no later log backup may follow.
 func (s *stepRunner) applyStep(ctx context.Context, i int) (reached bool, err error) {
 	step := &s.steps[i]
 	s.meter.recordStep(i, false, 0)
@@ -144,53 +165,56 @@ func (s *stepRunner) applyStep(ctx context.Context, i int) (reached bool, err er
 	return reached, err
 }
 
-// sendRestore sends the statement of a step.
+// sendRestore sends the RESTORE statement of step i. It reports whether the requested point in time has been reached.
 func (s *stepRunner) sendRestore(ctx context.Context, i int, devices []string) (reached bool, err error) {
 	step := &s.steps[i]
 
 	moves, bytes, err := s.layout.planMoves(ctx, s.conn, devices, &step.Set)
-	creates := step.Set.Kind == chain.Full
-	if err == nil && creates {
-		err = s.claimFiles(ctx, moves, bytes)
-	}
-
 	if err != nil {
 		return false, err
 	}
 
-	answer := restoreListener{onPercent: func(percent int) { s.meter.recordStep(i, true, percent) }}
+	createsDatabase := step.Set.Kind == chain.Full
+	if createsDatabase {
+		if err := s.claimFiles(ctx, moves, bytes); err != nil {
+			return false, err
+		}
+	}
 
+	listener := restoreListener{onPercent: func(percent int) { s.meter.recordStep(i, true, percent) }}
 	batch := tsql.Restore(tsql.RestoreStep{
 		Database:  s.task.Name,
 		FirstFile: firstFile(s.note),
 		Devices:   devices,
-		Creates:   creates,
+		Creates:   createsDatabase,
 		Log:       step.Set.Kind == chain.Log,
 		Moves:     moves,
 		StopAt:    step.StopAt,
 		Position:  step.Set.Position,
 	})
-	err = s.runTrackingPosition(&step.Set, func() error { return answer.run(ctx, s.conn, batch) })
+
+	err = s.runTrackingPosition(&step.Set, func() error { return listener.run(ctx, s.conn, batch) })
 	switch {
 	case err != nil:
 		return false, err
 	case step.Set.Kind != chain.Log:
-		s.reservedSpace.Store(nil)
+		s.reservedSpace.Store(nil) // The database's files exist now.
 		s.note.DataSteps = i + 1
 
 		return false, s.saveNote(s.note)
-	case step.StopAt == "" || answer.needsNext || i == len(s.steps)-1:
+	case step.StopAt == "" || listener.needsNext || i == len(s.steps)-1:
 		return false, nil
 	}
 
-	// A missing message alone must not end a restore early.
-	d, err := findCreatedDatabase(ctx, s.conn, s.note)
+	// SQL Server has not asked for the next log backup. A missing message alone must not end a restore early, so the
+	// database's LSN must confirm that it stopped inside this backup.
+	db, err := findCreatedDatabase(ctx, s.conn, s.note)
 
-	return d != nil && d.redoStart.Less(step.Set.LastLSN), err
+	return db != nil && db.redoStart.Less(step.Set.LastLSN), err
 }
 
-// claimFiles checks the space again, now that the sizes of the files are known, and writes the note that makes
-// the database ours.
+// claimFiles checks the space again, now that the sizes of the files are known. Then it saves their paths in the note,
+// which marks the database as created by this job.
 func (s *stepRunner) claimFiles(ctx context.Context, moves []tsql.Move, bytes spool.Need) error {
 	if len(moves) == 0 {
 		return errors.New("the backup lists no files")
@@ -201,15 +225,19 @@ func (s *stepRunner) claimFiles(ctx context.Context, moves []tsql.Move, bytes sp
 		return err
 	}
 
-	if lacks := target.spaceObstacles(bytes); s.awaitGrowth(ctx, lacks) {
+	obstacles := target.spaceObstacles(bytes)
+	if s.awaitGrowth(ctx, obstacles) {
 		return s.claimFiles(ctx, moves, bytes)
-	} else if len(lacks) > 0 {
-		return errors.New(refusal(lacks).Error())
+	}
+
+	if len(obstacles) > 0 {
+		// The restore has started, so this is a failure and not a refusal.
+		return errors.New(refusal(obstacles).Error())
 	}
 
 	s.note.Files = nil
-	for _, m := range moves {
-		s.note.Files = append(s.note.Files, m.Path)
+	for _, move := range moves {
+		s.note.Files = append(s.note.Files, move.Path)
 	}
 
 	return s.saveNote(s.note)

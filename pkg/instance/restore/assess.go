@@ -23,6 +23,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
+// Values for the parameter backUpFirst of assessRestore.
+const (
+	mayBackUpFirst      = true
+	onlyExistingBackups = false
+)
+
 // maxNamed bounds the files and the databases that a message names.
 const maxNamed = 10
 
@@ -48,82 +54,91 @@ func (a *assessment) addObstacle(reason backup.ObstacleReason, remedy, format st
 	})
 }
 
-// assessRestore makes all checks before the first byte, and changes nothing. With backUpFirst, it counts on a backup of
-// the live database where that is possible and needed. An error means that the local server cannot be asked.
+// assessRestore runs all checks that precede a download, and changes nothing. With backUpFirst, the plan may count on a
+// new backup of the live database. An error means that the local server cannot be queried; everything else that keeps
+// the restore from starting is an obstacle in the result.
 func (r *Restorer) assessRestore(
 	ctx context.Context,
-	c mssql.Conn,
-	t ag.RestoreTask,
+	conn mssql.Conn,
+	task ag.RestoreTask,
 	backUpFirst bool,
 ) (*assessment, error) {
-	a := &assessment{
+	assessed := &assessment{
 		RestorePlan: backup.RestorePlan{
 			Replica:  r.Identity.Pod,
 			Now:      r.now(),
-			Archive:  t.Source.Archive,
-			Database: t.Source.Database,
+			Archive:  task.Source.Archive,
+			Database: task.Source.Database,
 			Binding:  true,
 		},
 	}
-	a.Backup = t.Source.Backup
+	assessed.Backup = task.Source.Backup
 	// A copy would show jobs and logins to a user who may only declare databases.
-	if isSystem(t.Source.Database) || r.Config.Containment().System(t.Source.Database) {
-		return a.refuseSystemDatabase(), nil
+	if isSystem(task.Source.Database) || r.Config.Containment().System(task.Source.Database) {
+		return assessed.refuseSystemDatabase(), nil
 	}
 
-	target, err := r.readTarget(ctx, c, t.Identity)
+	target, err := r.readTarget(ctx, conn, task.Identity)
 	if err != nil {
 		return nil, err
 	}
 
-	a.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
+	assessed.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
 
-	live, err := findDatabase(ctx, c, t.Source.Database)
+	live, err := findDatabase(ctx, conn, task.Source.Database)
 	if err != nil {
 		return nil, err
 	}
 
-	a.Live = live != nil
-	if t.Name != "" {
-		if err := r.checkName(ctx, c, a, t); err != nil {
+	assessed.Live = live != nil
+	if task.Name != "" {
+		if err := r.checkName(ctx, conn, assessed, task); err != nil {
 			return nil, err
 		}
 	}
 
-	backups, err := r.openBackups(ctx, t.Source, t.Outcome)
+	backups, err := r.openBackups(ctx, task.Source, task.Outcome)
 	if err != nil {
-		a.addStoreObstacle(err)
-		return a, nil
+		assessed.addStoreObstacle(err)
+		return assessed, nil
 	}
 
 	switch system, err := backups.isContainedSystemDatabase(ctx); {
 	case err != nil:
-		a.addStoreObstacle(err)
-		return a, nil
+		assessed.addStoreObstacle(err)
+		return assessed, nil
 	case system:
-		return a.refuseSystemDatabase(), nil
+		return assessed.refuseSystemDatabase(), nil
 	}
 
-	a.backups = backups
-	a.Archive = backups.source.Archive
-	if backUpFirst && a.Backup == "" && t.Outcome != ag.RestoreCopy && backups.isCurrentArchive() {
-		if runs, err := r.canHaveNewCommits(ctx, live); err != nil {
+	assessed.backups = backups
+	assessed.Archive = backups.source.Archive
+
+	// A named backup and a secondary's copy use only existing backups.
+	canUseNewBackup := backUpFirst && assessed.Backup == "" && task.Outcome != ag.RestoreCopy
+	if canUseNewBackup && backups.isCurrentArchive() {
+		hasNewCommits, err := r.canHaveNewCommits(ctx, live)
+		if err != nil {
 			return nil, err
-		} else if runs {
-			a.liveDatabase = live
+		}
+
+		if hasNewCommits {
+			assessed.liveDatabase = live
 		}
 	}
 
-	if a.chooseSteps(ctx, t.Source); len(a.steps) > 0 {
-		a.Obstacles = append(a.Obstacles, a.checkSteps(ctx, target)...)
+	assessed.chooseSteps(ctx, task.Source)
+
+	if len(assessed.steps) > 0 {
+		assessed.Obstacles = append(assessed.Obstacles, assessed.checkSteps(ctx, target)...)
 	}
 
-	if name := a.resolveSpelling(t.Source, live); name != t.Source.Database {
-		t.Source.Database = name
-		return r.assessRestore(ctx, c, t, backUpFirst)
+	if name := assessed.resolveSpelling(task.Source, live); name != task.Source.Database {
+		task.Source.Database = name
+		return r.assessRestore(ctx, conn, task, backUpFirst)
 	}
 
-	return a, nil
+	return assessed, nil
 }
 
 // checkSteps returns what keeps the server from restoring the steps. If it lacks a certificate, the remedy says
@@ -140,21 +155,23 @@ func (a *assessment) checkSteps(ctx context.Context, target Target) []backup.Obs
 	return Check(a.steps, target)
 }
 
-// resolveSpelling returns the name that a request means. The server's collation decides for a database that it has. For
-// another one, the archive must have exactly one name that differs only in letter case.
-func (a *assessment) resolveSpelling(s backup.Source, live *database) string {
+// resolveSpelling returns the database name that a request means, in its exact letter case. For a database that the
+// server has, the server's collation decides. Otherwise the archive must have exactly one name that
+// differs only in case.
+func (a *assessment) resolveSpelling(source backup.Source, live *database) string {
+	restoresToPresent := a.liveDatabase != nil && source.At.IsZero()
 	alike := slices.DeleteFunc(slices.Clone(a.Databases), func(name string) bool {
-		return !strings.EqualFold(name, s.Database)
+		return !strings.EqualFold(name, source.Database)
 	})
 	switch {
-	case s.Family != "":
-	case live != nil && ((a.liveDatabase != nil && s.At.IsZero()) || slices.Contains(alike, live.name)):
+	case source.Family != "": // The family identifies the database, so its name stays as it is.
+	case live != nil && (restoresToPresent || slices.Contains(alike, live.name)):
 		return live.name
 	case live == nil && len(alike) == 1:
 		return alike[0]
 	}
 
-	return s.Database
+	return source.Database
 }
 
 func (a *assessment) refuseSystemDatabase() *assessment {
@@ -169,27 +186,32 @@ func isSystem(name string) bool {
 	return slices.Contains([]string{"master", "model", "msdb", "tempdb"}, strings.ToLower(name))
 }
 
-// checkName looks for databases that have the new name, here and on the other replicas.
-func (r *Restorer) checkName(ctx context.Context, c mssql.Conn, a *assessment, t ag.RestoreTask) error {
-	const other = "restore under " + advice.OtherName
-	switch d, err := findDatabase(ctx, c, t.Name); {
+// checkName adds an obstacle if the new name is taken, on this server or on another replica. A copy on another replica
+// that does not open is only listed as a leftover.
+func (r *Restorer) checkName(ctx context.Context, conn mssql.Conn, assessed *assessment, task ag.RestoreTask) error {
+	const useOtherName = "restore under " + advice.OtherName
+	switch db, err := findDatabase(ctx, conn, task.Name); {
 	case err != nil:
 		return err
-	case isSystem(t.Name), r.Config.Containment().System(t.Name):
-		a.addObstacle(backup.ObstacleName, other, "%s is a system database", t.Name)
-	case d != nil && d.state == ag.DatabaseRestoring:
-		drop := advice.For(r.Config.Namespace, r.Config.Name).Query(r.Identity.Pod, "DROP DATABASE "+tsql.Ident(d.name))
-		a.addObstacle(backup.ObstacleName, other+"; or, if no restore is running and you need nothing in it: "+drop,
-			"%s already has a database %s, which is RESTORING", r.Identity.Pod, d.name)
-	case d != nil:
-		a.addObstacle(backup.ObstacleName, other, "%s already has a database %s, and a restore never overwrites one",
-			r.Identity.Pod, d.name)
-	case t.Outcome != ag.RestoreCopy:
-		for _, x := range r.deps.Others(ctx, t.Name) {
-			if x.Opens && !x.Empty {
-				a.addObstacle(backup.ObstacleName, other, "%s has a database %s outside the group", x.Replica, x.Name)
-			} else if x.Name != "" && !x.Empty {
-				a.Leftovers = append(a.Leftovers, x.Replica)
+	case isSystem(task.Name), r.Config.Containment().System(task.Name):
+		assessed.addObstacle(backup.ObstacleName, useOtherName, "%s is a system database", task.Name)
+	case db != nil && db.state == ag.DatabaseRestoring:
+		drop := advice.For(r.Config.Namespace, r.Config.Name).Query(r.Identity.Pod,
+			"DROP DATABASE "+tsql.Ident(db.name))
+		assessed.addObstacle(backup.ObstacleName,
+			useOtherName+"; or, if no restore is running and you need nothing in it: "+drop,
+			"%s already has a database %s, which is RESTORING", r.Identity.Pod, db.name)
+	case db != nil:
+		assessed.addObstacle(backup.ObstacleName, useOtherName,
+			"%s already has a database %s, and a restore never overwrites one",
+			r.Identity.Pod, db.name)
+	case task.Outcome != ag.RestoreCopy:
+		for _, elsewhere := range r.deps.Others(ctx, task.Name) {
+			if elsewhere.Opens && !elsewhere.Empty {
+				assessed.addObstacle(backup.ObstacleName, useOtherName, "%s has a database %s outside the group",
+					elsewhere.Replica, elsewhere.Name)
+			} else if elsewhere.Name != "" && !elsewhere.Empty {
+				assessed.Leftovers = append(assessed.Leftovers, elsewhere.Replica)
 			}
 		}
 	}
@@ -206,10 +228,10 @@ func (a *assessment) addStoreObstacle(err error) {
 	a.addObstacle(backup.ObstacleStore, remedy, "cannot read the backups: %v", err)
 }
 
-// chooseSteps finds the steps, or the obstacles in the archive.
-func (a *assessment) chooseSteps(ctx context.Context, s backup.Source) {
-	at := s.At
-	if at.After(a.Now) && s.Backup == "" {
+// chooseSteps finds the backup sets that lead to the requested time, or adds the obstacles that explain why none do.
+func (a *assessment) chooseSteps(ctx context.Context, source backup.Source) {
+	at := source.At
+	if at.After(a.Now) && source.Backup == "" {
 		a.addObstacle(backup.ObstacleTime, "check the time and its zone",
 			"%s is in the future: it is %s on %s",
 			humanize.Exact(at), humanize.Exact(a.Now.Truncate(time.Minute)), a.Replica)
@@ -218,8 +240,9 @@ func (a *assessment) chooseSteps(ctx context.Context, s backup.Source) {
 	}
 
 	plan, err := a.backups.Plan(ctx, at, nil)
-	failure, noWay := errors.AsType[*archive.PlanError](err)
-	if noWay && a.liveDatabase != nil && a.liveDatabase.name == s.Database && !a.backups.isExcluded() {
+	failure, noPlan := errors.AsType[*archive.PlanError](err)
+	if noPlan && a.canBackUpLive(source) {
+		// A new log backup may reach the time that the archive does not.
 		if start, ok := a.planBeforeNextLog(ctx, failure); ok && a.canLogBackupExtend(start) && start.Until.Before(at) {
 			a.usePlan(start)
 			a.LogFirst = true
@@ -229,10 +252,10 @@ func (a *assessment) chooseSteps(ctx context.Context, s backup.Source) {
 		}
 	}
 
-	switch unusable, ofName := errors.AsType[*archive.NamedError](err); {
-	case ofName:
-		a.Obstacles = append(a.Obstacles, unusable.Obstacle)
-	case noWay:
+	switch namedErr, isNamedErr := errors.AsType[*archive.NamedError](err); {
+	case isNamedErr:
+		a.Obstacles = append(a.Obstacles, namedErr.Obstacle)
+	case noPlan:
 		a.addUnreachableObstacles(ctx, failure)
 	case isUnproven(err):
 		a.addObstacle(backup.ObstacleFile, "", "%v", err)
@@ -240,35 +263,43 @@ func (a *assessment) chooseSteps(ctx context.Context, s backup.Source) {
 		a.addStoreObstacle(err)
 	case at.IsZero() && a.liveDatabase != nil:
 		a.usePlanToPresent(plan)
-	case s.Backup != "" && plan.Until.Before(s.NotBefore.Truncate(time.Millisecond)):
+	case source.Backup != "" && plan.Until.Before(source.NotBefore.Truncate(time.Millisecond)):
 		a.addObstacle(backup.ObstacleDatabase, "choose another backup, or leave out notBefore",
-			"backup %s is from %s, before %s", s.Backup, humanize.Exact(plan.Until), humanize.Exact(s.NotBefore))
-	case plan.Until.Before(s.NotBefore.Truncate(time.Millisecond)):
+			"backup %s is from %s, before %s",
+			source.Backup, humanize.Exact(plan.Until), humanize.Exact(source.NotBefore))
+	case plan.Until.Before(source.NotBefore.Truncate(time.Millisecond)):
 		a.refuseBackupsEndEarly(plan.Until, "the planned moment: its usable backups end at "+humanize.Exact(plan.Until))
 	default:
 		a.usePlan(plan)
-		a.LogFirst = a.needsLogBackupToBeExact(plan, s)
+		a.LogFirst = a.needsLogBackupToBeExact(plan, source)
 	}
 }
 
-func (a *assessment) addUnreachableObstacles(ctx context.Context, e *archive.PlanError) {
-	if e.Reason != chain.NoBackups || len(e.Problems) > 0 {
-		o := backup.Obstacle{
+// canBackUpLive reports whether the source is a live database of which this server takes backups.
+func (a *assessment) canBackUpLive(source backup.Source) bool {
+	return a.liveDatabase != nil && a.liveDatabase.name == source.Database && !a.backups.isExcluded()
+}
+
+// addUnreachableObstacles explains why no plan exists: either the backups do not reach the requested time, or the
+// archive has no backups of the database.
+func (a *assessment) addUnreachableObstacles(ctx context.Context, planErr *archive.PlanError) {
+	if planErr.Reason != chain.NoBackups || len(planErr.Problems) > 0 {
+		obstacle := backup.Obstacle{
 			Reason:  backup.ObstacleTime,
-			Message: e.Unreachable.Error(),
-			Before:  e.Before,
-			After:   e.After,
+			Message: planErr.Unreachable.Error(),
+			Before:  planErr.Before,
+			After:   planErr.After,
 		}
-		o.RenamedTo = a.backups.renamedTo(ctx, e.At)
-		if o.RenamedTo != "" {
-			o.Message += fmt.Sprintf(
+		obstacle.RenamedTo = a.backups.renamedTo(ctx, planErr.At)
+		if obstacle.RenamedTo != "" {
+			obstacle.Message += fmt.Sprintf(
 				"; %s was renamed to %s, and the time since its last backup before that is under the new name",
-				a.Database, o.RenamedTo,
+				a.Database, obstacle.RenamedTo,
 			)
 		}
 
-		a.Obstacles = append(a.Obstacles, o)
-		for _, text := range describeProblems(e.Problems) {
+		a.Obstacles = append(a.Obstacles, obstacle)
+		for _, text := range describeProblems(planErr.Problems) {
 			a.addObstacle(backup.ObstacleFile, "", "%s", text)
 		}
 
@@ -296,10 +327,15 @@ func (a *assessment) addUnreachableObstacles(ctx context.Context, e *archive.Pla
 	a.addObstacle(backup.ObstacleDatabase, remedy, "archive %s has no backups of a database %s", a.Archive, a.Database)
 }
 
-// usePlan describes a plan for people.
+// usePlan takes the steps of a plan, and fills in the summary that users see.
 func (a *assessment) usePlan(plan archive.Plan) {
-	a.steps, a.Until, a.Bytes, a.Notes = plan.Steps, plan.Until, plan.Bytes(), notesOf(plan)
-	a.DatabaseBytes, a.EstimatedSeconds = databaseBytes(plan.Steps), int64(estimateSeconds(plan.Steps))+1
+	a.steps = plan.Steps
+	a.Until = plan.Until
+	a.Bytes = plan.Bytes()
+	a.Notes = notesOf(plan)
+	a.DatabaseBytes = databaseBytes(plan.Steps)
+	a.EstimatedSeconds = int64(estimateSeconds(plan.Steps)) + 1
+
 	for i := range plan.Steps {
 		switch s := &plan.Steps[i].Set; s.Kind {
 		case chain.Full:
@@ -316,6 +352,7 @@ func notesOf(plan archive.Plan) []string {
 	return slices.Concat(plan.Notes, describeProblems(plan.Problems))
 }
 
+// describeProblems returns the texts of the first maxNamed problems, and a count of the others.
 func describeProblems(problems []*archive.Problem) (texts []string) {
 	for _, p := range problems[:min(len(problems), maxNamed)] {
 		texts = append(texts, p.Error())

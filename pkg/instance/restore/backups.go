@@ -34,7 +34,7 @@ type Backups interface {
 type archivedBackups struct {
 	source  backup.Source
 	archive *archive.Archive
-	// mover returns the way to the store with its current credentials.
+	// mover returns the client that downloads from the store, with its current credentials.
 	mover func() (spool.Mover, error)
 	// policy is set for the server's own store.
 	policy *backup.Policy
@@ -44,45 +44,48 @@ type archivedBackups struct {
 
 // openArchivedBackups opens the archive of a source. Without a foreign store it opens only the server's own archives.
 func openArchivedBackups(ctx context.Context, site *spool.Site, source backup.Source) (*archivedBackups, error) {
-	s := &archivedBackups{source: source}
+	backups := &archivedBackups{source: source}
 	var remote spool.Remote
 	if source.Store != nil {
+		credentials := cmp.Or(source.Credentials, &backup.Credentials{For: *source.Store})
+
 		var err error
-		if remote, err = site.Connect(*source.Store,
-			*cmp.Or(source.Credentials, &backup.Credentials{For: *source.Store})); err != nil {
+		remote, err = site.Connect(*source.Store, *credentials)
+		if err != nil {
 			return nil, err
 		}
 
-		s.mover = func() (spool.Mover, error) { return remote.Mover, nil }
+		backups.mover = func() (spool.Mover, error) { return remote.Mover, nil }
 	} else {
 		own, err := site.Own()
 		if err != nil {
 			return nil, err
 		}
 
-		all := append([]string{own.Policy.Archive}, own.Policy.EarlierArchives...)
-		s.source.Archive = cmp.Or(source.Archive, all[0])
-		if !slices.Contains(all, s.source.Archive) {
+		ownArchives := append([]string{own.Policy.Archive}, own.Policy.EarlierArchives...)
+		backups.source.Archive = cmp.Or(source.Archive, ownArchives[0])
+		if !slices.Contains(ownArchives, backups.source.Archive) {
 			return nil, &store.Error{
 				Reason:  store.ReasonInvalid,
 				Message: fmt.Sprintf("%.63q is not an archive of this server", source.Archive),
-				Remedy:  "choose one of: " + strings.Join(all, ", "),
+				Remedy:  "choose one of: " + strings.Join(ownArchives, ", "),
 			}
 		}
 
-		remote, s.policy = own.Remote, &own.Policy
-		s.mover = func() (spool.Mover, error) {
-			now, err := site.Own()
-			return now.Mover, err
+		remote = own.Remote
+		backups.policy = &own.Policy
+		backups.mover = func() (spool.Mover, error) {
+			current, err := site.Own()
+			return current.Mover, err
 		}
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 	var err error
-	s.archive, err = archive.Open(ctx, remote.Store, s.source.Archive)
+	backups.archive, err = archive.Open(ctx, remote.Store, backups.source.Archive)
 
-	return s, err
+	return backups, err
 }
 
 // Plan implements [Backups]. A named backup has only one plan, or an [*archive.NamedError].
@@ -144,18 +147,18 @@ func (s *archivedBackups) isExcluded() bool {
 	})
 }
 
-// renamedTo returns the next name of the database that last had its name before a moment, if its backups
-// had ended by then.
+// renamedTo finds the last database that had the source's name before the time at. If the backups under that name had
+// ended by then, it returns the name to which the database was renamed. Otherwise it returns "".
 func (s *archivedBackups) renamedTo(ctx context.Context, at time.Time) (name string) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 
 	all, _, _ := s.archive.Databases(ctx) // without them, a refusal only lacks this advice
-	for _, d := range all {
-		if d.Name == s.source.Database && d.First.Before(at) {
+	for _, db := range all {
+		if db.Name == s.source.Database && db.First.Before(at) {
 			name = ""
-			if d.Last.Before(at) {
-				name = d.RenamedTo
+			if db.Last.Before(at) {
+				name = db.RenamedTo
 			}
 		}
 	}

@@ -23,20 +23,18 @@ const (
 	abandonAfter = 24 * time.Hour
 )
 
-// reviewLoop keeps the notes true when people rename, drop or adopt a copy to look at, and cancels restores that are
+// reviewLoop keeps the notes true when people rename, drop or adopt a side-by-side copy, and cancels restores that are
 // no longer asked for. It sends nothing to a server without such notes.
 func (r *Restorer) reviewLoop(ctx context.Context) {
-	for began := r.Clock.Now().Mono; local.Sleep(ctx, reviewInterval); {
+	began := r.Clock.Now().Mono
+	for local.Sleep(ctx, reviewInterval) {
 		var failures error
-		for _, n := range r.Objects.Get().Restores {
+		for _, note := range r.Objects.Get().Restores {
 			switch {
-			case n.Ended.IsZero() &&
-				n.Following.Position == nil &&
-				r.Clock.Now().Mono-began >= abandonAfter &&
-				!r.isActive(n.Identity):
-				r.Ask(ag.RestoreTask{Identity: n.Identity, Cancel: true})
-			case !n.Ended.IsZero() && n.Beside():
-				_, err := r.reviewBesideCopy(ctx, n.Identity, nil)
+			case r.isAbandoned(note, began):
+				r.Ask(ag.RestoreTask{Identity: note.Identity, Cancel: true})
+			case !note.Ended.IsZero() && note.Beside():
+				_, err := r.reviewBesideCopy(ctx, note.Identity, nil)
 				failures = errors.Join(failures, err)
 			}
 		}
@@ -45,25 +43,39 @@ func (r *Restorer) reviewLoop(ctx context.Context) {
 	}
 }
 
+// isAbandoned reports whether a restore was interrupted, and has not been requested again for abandonAfter since
+// loopBegan. A database that follows its backups is never abandoned once it has a full backup.
+func (r *Restorer) isAbandoned(note volume.RestoreNote, loopBegan time.Duration) bool {
+	if !note.Ended.IsZero() || note.Following.Position != nil {
+		return false
+	}
+
+	return r.Clock.Now().Mono-loopBegan >= abandonAfter && !r.isActive(note.Identity)
+}
+
 // BeforeTask must be called before a database task. It fails while that database is being restored. It
-// turns a copy to look at into an ordinary database if the task wants it in the group, and otherwise
+// turns a side-by-side copy into an ordinary database if the task wants it in the group, and otherwise
 // reports whether the database is such a copy.
-func (r *Restorer) BeforeTask(ctx context.Context, t ag.DatabaseTask) (beside bool, err error) {
-	for _, n := range r.Objects.Get().Restores {
+func (r *Restorer) BeforeTask(ctx context.Context, task ag.DatabaseTask) (beside bool, err error) {
+	for _, note := range r.Objects.Get().Restores {
+		isCopyAwaitingJoin := task.Copy && note.Outcome == ag.RestoreCopy && note.Failure == nil
+
 		switch {
-		case !strings.EqualFold(n.Name, t.Name):
-		case n.Ended.IsZero(), t.Copy && n.Outcome == ag.RestoreCopy && n.Failure == nil:
-			if t.Copy && n.Outcome != ag.RestoreCopy && (!r.isActive(n.Identity) || n.Following.Position != nil) {
-				// The group has got the database in another way, and this one keeps its copy from coming.
-				r.Ask(ag.RestoreTask{Identity: n.Identity, Cancel: true})
+		case !strings.EqualFold(note.Name, task.Name):
+		// The note is about another database.
+		case note.Ended.IsZero(), isCopyAwaitingJoin:
+			blocksSeeding := task.Copy && note.Outcome != ag.RestoreCopy
+			if blocksSeeding && (!r.isActive(note.Identity) || note.Following.Position != nil) {
+				// The group has got the database in another way, and this restore keeps it from being seeded here.
+				r.Ask(ag.RestoreTask{Identity: note.Identity, Cancel: true})
 			}
 
 			return false, &ag.Error{
 				Kind:    ag.ErrUnreachable,
-				Message: fmt.Sprintf("database %s is being restored on %s", n.Name, r.Identity.Pod),
+				Message: fmt.Sprintf("database %s is being restored on %s", note.Name, r.Identity.Pod),
 			}
-		case n.Beside() && !beside:
-			if beside, err = r.reviewBesideCopy(ctx, n.Identity, &t); err != nil {
+		case note.Beside() && !beside:
+			if beside, err = r.reviewBesideCopy(ctx, note.Identity, &task); err != nil {
 				return beside, err
 			}
 		}
@@ -72,9 +84,13 @@ func (r *Restorer) BeforeTask(ctx context.Context, t ag.DatabaseTask) (beside bo
 	return beside, nil
 }
 
-// reviewBesideCopy compares the note of a copy to look at with the server. With a task, it also releases the copy if
+// reviewBesideCopy compares the note of a side-by-side copy with the server. With a task, it also releases the copy if
 // the task wants it in the group, and reports whether the task's database is still such a copy.
-func (r *Restorer) reviewBesideCopy(ctx context.Context, identity string, t *ag.DatabaseTask) (beside bool, err error) {
+func (r *Restorer) reviewBesideCopy(
+	ctx context.Context,
+	identity string,
+	task *ag.DatabaseTask,
+) (beside bool, err error) {
 	r.reviewing.Lock()
 	defer r.reviewing.Unlock()
 
@@ -83,75 +99,86 @@ func (r *Restorer) reviewBesideCopy(ctx context.Context, identity string, t *ag.
 		return false, nil
 	}
 
-	c, err := r.DialSysadmin(ctx)
+	conn, err := r.DialSysadmin(ctx)
 	if err != nil {
 		return true, err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	n := was
-	if n.Name, n.Released, err = r.readBesideCopy(ctx, c, n); err != nil {
+	note := was
+
+	note.Name, note.Released, err = r.readBesideCopy(ctx, conn, note)
+	if err != nil {
 		return true, err
 	}
 
-	if t != nil && !n.Released {
-		d, err := findDatabase(ctx, c, t.Name) // the server's collation says whether the names are one
-		beside = d != nil && d.name == n.Name
+	if task != nil && !note.Released {
+		db, err := findDatabase(ctx, conn, task.Name) // the server's collation says whether the names are one
+		beside = db != nil && db.name == note.Name
 
 		if err != nil {
 			return true, err
 		}
 	}
 
-	if beside && !t.Copy && !t.Delete && (t.Agreed || !t.Outside) {
-		if err := r.adoptBesideCopy(ctx, c, n); err != nil {
+	if beside && wantsDatabaseInGroup(task) {
+		if err := r.adoptBesideCopy(ctx, conn, note); err != nil {
 			return true, err
 		}
 
-		n.Released = true
+		note.Released = true
 		beside = false
 	}
 
-	if n.Name != was.Name || n.Released {
-		err = r.saveNote(n)
+	if note.Name != was.Name || note.Released {
+		err = r.saveNote(note)
 	}
 
 	return beside, err
 }
 
-// readBesideCopy returns the present name of a copy to look at, and whether a person has dropped it, added it to
+// wantsDatabaseInGroup reports whether a task is about to make its database an ordinary database of the group.
+func wantsDatabaseInGroup(task *ag.DatabaseTask) bool {
+	if task.Copy || task.Delete {
+		return false
+	}
+
+	return task.Agreed || !task.Outside
+}
+
+// readBesideCopy returns the present name of a side-by-side copy, and whether a user has dropped it, added it to
 // the group or removed its mark.
 func (r *Restorer) readBesideCopy(
 	ctx context.Context,
-	c mssql.Conn,
-	n volume.RestoreNote,
+	conn mssql.Conn,
+	note volume.RestoreNote,
 ) (name string, released bool, err error) {
-	d, err := findCreatedDatabase(ctx, c, n)
+	db, err := findCreatedDatabase(ctx, conn, note)
 	switch {
-	case err != nil || d == nil:
-		return n.Name, true, err
-	case d.isGrouped:
-		return d.name, true, nil
-	case !n.Marked || d.state != ag.DatabaseOnline:
-		return d.name, false, nil
+	case err != nil || db == nil:
+		return note.Name, true, err
+	case db.isGrouped:
+		return db.name, true, nil
+	case !note.Marked || db.state != ag.DatabaseOnline:
+		return db.name, false, nil
 	}
 
-	marks, err := queryRows(ctx, c, tsql.IsRestoredCopy(d.name))
+	marks, err := queryRows(ctx, conn, tsql.IsRestoredCopy(db.name))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
-		return d.name, false, nil // for example, it is in single-user mode
+		return db.name, false, nil // for example, it is in single-user mode
 	}
 
-	return d.name, len(marks) == 0, err
+	return db.name, len(marks) == 0, err
 }
 
 // adoptBesideCopy gives a copy the recovery model of its source, and removes its mark.
-func (r *Restorer) adoptBesideCopy(ctx context.Context, c mssql.Conn, n volume.RestoreNote) error {
-	if !n.Simple {
-		if err := execBatch(ctx, c, tsql.SetRecoveryFull(n.Name)); err != nil {
+func (r *Restorer) adoptBesideCopy(ctx context.Context, conn mssql.Conn, note volume.RestoreNote) error {
+	if !note.Simple {
+		if err := execBatch(ctx, conn, tsql.SetRecoveryFull(note.Name)); err != nil {
 			return err
 		}
 	}
 
-	return r.removeRestoredMark(ctx, c, n.Name)
+	return r.removeRestoredMark(ctx, conn, note.Name)
 }

@@ -3,7 +3,6 @@
 package restore
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -39,41 +38,43 @@ type Target struct {
 }
 
 // Check returns everything that keeps a server from restoring steps.
-func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
+func Check(steps []chain.Step, target Target) (obstacles []backup.Obstacle) {
 	add := func(o backup.Obstacle) {
-		if !slices.Contains(all, o) {
-			all = append(all, o)
+		if !slices.Contains(obstacles, o) {
+			obstacles = append(obstacles, o)
 		}
 	}
 	for i := range steps {
-		s := &steps[i].Set
-		if majorVersion(s.Version) > majorVersion(t.Version) && majorVersion(t.Version) > 0 {
+		set := &steps[i].Set
+		if majorVersion(set.Version) > majorVersion(target.Version) && majorVersion(target.Version) > 0 {
 			add(backup.Obstacle{
 				Reason: backup.ObstacleVersion,
 				Message: fmt.Sprintf("SQL Server %d wrote these backups, and %s runs the older version %d",
-					majorVersion(s.Version), t.Replica, majorVersion(t.Version)),
+					majorVersion(set.Version), target.Replica, majorVersion(target.Version)),
 				Remedy: "restore on a server of that version or a later one",
 			})
 		}
 
-		if lacks := t.whyEditionCannotOpen(s); lacks != "" {
+		if lacks := target.whyEditionCannotOpen(set); lacks != "" {
 			add(backup.Obstacle{
 				Reason:  backup.ObstacleVersion,
-				Message: fmt.Sprintf("%s runs %s, which %s", t.Replica, t.Edition, lacks),
+				Message: fmt.Sprintf("%s runs %s, which %s", target.Replica, target.Edition, lacks),
 				Remedy:  "restore on a server of a higher edition",
 			})
 		}
 
-		for _, thumbprint := range []string{s.TDE, s.Encryptor} {
+		for _, thumbprint := range []string{set.TDE, set.Encryptor} {
 			if thumbprint != "" &&
-				!slices.ContainsFunc(t.Certificates, func(c string) bool { return strings.EqualFold(c, thumbprint) }) {
+				!slices.ContainsFunc(target.Certificates, func(c string) bool {
+					return strings.EqualFold(c, thumbprint)
+				}) {
 				add(backup.Obstacle{
 					Reason: backup.ObstacleCertificate,
 					Message: fmt.Sprintf(
 						"the backups are encrypted, and %s lacks the certificate with the thumbprint 0x%s",
-						t.Replica, thumbprint,
+						target.Replica, thumbprint,
 					),
-					Remedy: t.certificateRemedy(thumbprint),
+					Remedy: target.certificateRemedy(thumbprint),
 
 					Thumbprint: thumbprint,
 				})
@@ -82,9 +83,12 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 	}
 
 	need := spaceForFiles(steps)
-	need[v1alpha1.VolumeBackup] = *cmp.Or(t.Pending, new(largestBackup(steps)))
+	need[v1alpha1.VolumeBackup] = largestBackup(steps)
+	if target.Pending != nil {
+		need[v1alpha1.VolumeBackup] = *target.Pending
+	}
 
-	return append(all, t.spaceObstacles(need)...)
+	return append(obstacles, target.spaceObstacles(need)...)
 }
 
 func (t Target) certificateRemedy(thumbprint string) string {
@@ -105,19 +109,19 @@ func majorVersion(version string) int {
 func (t Target) edition() ag.Edition { return ag.EditionOf(t.Edition, t.Version) }
 
 // whyEditionCannotOpen says what a set needs that the edition does not have, or returns "".
-func (t Target) whyEditionCannotOpen(s *chain.Set) string {
-	e := t.edition()
+func (t Target) whyEditionCannotOpen(set *chain.Set) string {
+	edition := t.edition()
 	// The limit is for the data files, with their free space. Without their sizes, that of a full backup comes closest.
-	data := s.DatabaseBytes - s.LogBytes
-	if s.DatabaseBytes == 0 && s.Kind == chain.Full {
-		data = s.RawBytes
+	data := set.DatabaseBytes - set.LogBytes
+	if set.DatabaseBytes == 0 && set.Kind == chain.Full {
+		data = set.RawBytes
 	}
 
 	switch {
-	case s.TDE != "" && e.Small:
+	case set.TDE != "" && edition.Small:
 		return "cannot open a database with TDE"
-	case e.DataFiles > 0 && data > e.DataFiles:
-		return "cannot open a database with more than " + humanize.Size(e.DataFiles) +
+	case edition.DataFiles > 0 && data > edition.DataFiles:
+		return "cannot open a database with more than " + humanize.Size(edition.DataFiles) +
 			" of data files, including their free space"
 	}
 
@@ -126,20 +130,21 @@ func (t Target) whyEditionCannotOpen(s *chain.Set) string {
 
 // spaceObstacles has an obstacle for each volume without room for its part of a database's files and of a backup. A
 // margin stays free for the databases that are running.
-func (t Target) spaceObstacles(all spool.Need) (lacks []backup.Obstacle) {
+func (t Target) spaceObstacles(needs spool.Need) (obstacles []backup.Obstacle) {
 	for _, kind := range v1alpha1.VolumeKinds() {
-		space, bytes := t.Volumes[kind], all.On(t.Volumes, kind)
+		space := t.Volumes[kind]
+		bytes := needs.On(t.Volumes, kind)
 
+		// The margin is a tenth of the bytes, and at least a tenth of the volume or 1 GiB, whichever is less.
 		margin := max(bytes/10, min(space.Total/10, 1<<30))
 		need := bytes + margin
 		if bytes == 0 || need <= space.Free {
 			continue
 		}
 
-		total, largest := space.Total+need-space.Free, spool.Need{
-			v1alpha1.VolumeBackup: all[v1alpha1.VolumeBackup],
-		}.On(t.Volumes, kind)
-		lacks = append(lacks, t.Site.NoSpace(kind, total, fmt.Sprintf(
+		total := space.Total + need - space.Free
+		largest := spool.Need{v1alpha1.VolumeBackup: needs[v1alpha1.VolumeBackup]}.On(t.Volumes, kind)
+		obstacles = append(obstacles, t.Site.NoSpace(kind, total, fmt.Sprintf(
 			"the restore needs %s on the %s volume of %s (%s for the database, %s for its largest backup, "+
 				"%s to spare), and %s are free",
 			humanize.Size(need), kind, t.Replica, humanize.Size(bytes-largest), humanize.Size(largest),
@@ -147,7 +152,7 @@ func (t Target) spaceObstacles(all spool.Need) (lacks []backup.Obstacle) {
 		)))
 	}
 
-	return lacks
+	return obstacles
 }
 
 // spaceForFiles is the largest size that the database's data files and its log files reach.

@@ -13,8 +13,8 @@ import (
 // isContainedSystemDatabase reports whether the database is the master or msdb of the contained group
 // that the archive belongs to.
 func (s *archivedBackups) isContainedSystemDatabase(ctx context.Context) (bool, error) {
-	if name := strings.ToLower(s.source.Database); !strings.HasSuffix(name, "_master") &&
-		!strings.HasSuffix(name, "_msdb") {
+	name := strings.ToLower(s.source.Database)
+	if !strings.HasSuffix(name, "_master") && !strings.HasSuffix(name, "_msdb") {
 		return false, nil
 	}
 

@@ -26,15 +26,15 @@ type Copy struct {
 }
 
 // Copy reads the database that a restore has created.
-func (r *Restorer) Copy(ctx context.Context, c mssql.Conn, identity string) (Copy, error) {
-	n, _ := r.findNote(identity)
+func (r *Restorer) Copy(ctx context.Context, conn mssql.Conn, identity string) (Copy, error) {
+	note, _ := r.findNote(identity)
 
-	d, err := findCreatedDatabase(ctx, c, n)
-	if d == nil {
+	db, err := findCreatedDatabase(ctx, conn, note)
+	if db == nil {
 		return Copy{}, err
 	}
 
-	return Copy{Exists: true, Grouped: d.isGrouped, Reached: d.redoStart}, err
+	return Copy{Exists: true, Grouped: db.isGrouped, Reached: db.redoStart}, err
 }
 
 // Reaches returns the last LSN to which the server's own archive restores a database. If there is no way, the error is
@@ -53,13 +53,15 @@ func (r *Restorer) Reaches(ctx context.Context, source backup.Source) (chain.LSN
 	return plan.Steps[len(plan.Steps)-1].Set.LastLSN, nil
 }
 
-// planAlongLogs continues a copy past newer full and differential backups. It keeps the newest plan, with which the
-// copy starts again, only if a hole or an unproven backup separates the copy from that plan's log backups.
+// planAlongLogs returns a plan that continues a secondary's copy with log backups, skipping newer full and differential
+// backups. It returns newest, with which the copy starts again, only if a gap in the log chain or an unauthenticated
+// backup separates the copy from the log backups of newest.
 func (j *job) planAlongLogs(ctx context.Context, newest archive.Plan) (plan archive.Plan, err error) {
 	plan = newest
 	avoided := slices.Clone(j.refusedSets)
 	for err == nil && !j.beginsWithAppliedSets(plan.Steps) {
-		avoided = append(avoided, plan.Steps[countDataSteps(plan.Steps)-1].Set.ID)
+		lastDataSet := plan.Steps[countDataSteps(plan.Steps)-1].Set
+		avoided = append(avoided, lastDataSet.ID)
 		plan, err = j.backups.Plan(ctx, time.Time{}, avoided)
 	}
 
@@ -68,8 +70,10 @@ func (j *job) planAlongLogs(ctx context.Context, newest archive.Plan) (plan arch
 	}
 
 	last := newest.Steps[len(newest.Steps)-1].Set
-	if _, noWay := errors.AsType[*archive.PlanError](err); noWay ||
-		(err == nil && last.Kind == chain.Log && plan.Until.Before(last.Start)) {
+
+	_, noPlan := errors.AsType[*archive.PlanError](err)
+	endsAtGap := err == nil && last.Kind == chain.Log && plan.Until.Before(last.Start)
+	if noPlan || endsAtGap {
 		return newest, nil
 	}
 
@@ -78,18 +82,19 @@ func (j *job) planAlongLogs(ctx context.Context, newest archive.Plan) (plan arch
 
 // Reopen makes a finished copy unfinished, so that its task applies the log backups that the store has got since.
 func (r *Restorer) Reopen(identity string) error {
-	n, noted := r.findNote(identity)
-	if !noted || n.Outcome != ag.RestoreCopy || n.Failure != nil || r.isActive(identity) {
+	note, noted := r.findNote(identity)
+	isCopy := noted && note.Outcome == ag.RestoreCopy
+	if !isCopy || note.Failure != nil || r.isActive(identity) {
 		return nil //nolint:nilerr // the answer to the task has the failure
 	}
 
-	n.Complete = false
-	n.Ended = time.Time{}
-	n.Report.Finished = time.Time{}
-	n.Tries = 0
+	note.Complete = false
+	note.Ended = time.Time{}
+	note.Report.Finished = time.Time{}
+	note.Tries = 0
 	r.forgetEndedJob(identity)
 
-	return r.saveNote(n)
+	return r.saveNote(note)
 }
 
 // Release forgets a restore, and leaves its database as it is. done is false while the restore is running.
@@ -105,7 +110,7 @@ func (r *Restorer) Release(identity string) (done bool, err error) {
 
 // Discard drops a copy that has not joined a group, finished or not, and forgets its restore. Call it until it is done.
 func (r *Restorer) Discard(identity string) (done bool, err error) {
-	if n, noted := r.findNote(identity); (!noted || n.Failure != nil) && !r.isActive(identity) {
+	if note, noted := r.findNote(identity); (!noted || note.Failure != nil) && !r.isActive(identity) {
 		return r.Release(identity)
 	}
 

@@ -43,7 +43,7 @@ type fetcher struct {
 	pathInSpool func(chain.File) string
 
 	// uses has the first and the last step that need each file. One file can hold several sets.
-	uses map[string][2]int
+	uses map[string]stepRange
 	// ready has the result of each step's download. released gets a value for each step whose files are deleted.
 	ready    []chan error
 	released chan struct{}
@@ -53,20 +53,27 @@ type fetcher struct {
 	stalled atomic.Int32
 }
 
-// prepareFolder leaves in the folder only what earlier attempts have downloaded for the steps from first on. It keeps
-// nothing beyond a step that has no file yet, which may need the room.
+// stepRange has the indexes of the first and the last step that need a file.
+type stepRange struct{ first, last int }
+
+// prepareFolder deletes all files from the job's folder, except those that earlier attempts have downloaded for the
+// steps from first on. It keeps nothing beyond a step that has no file yet, because that step may need the space.
 func (f *fetcher) prepareFolder(first int) error {
-	files, err := f.disk.List(f.folder)
-	for step, before := first, -1; step < len(f.steps) && len(files) != before; step++ {
-		before = len(files)
+	obsolete, err := f.disk.List(f.folder)
+	for step := first; step < len(f.steps); step++ {
+		countBefore := len(obsolete)
 		for i := range f.steps[step].Set.Files {
-			files = slices.DeleteFunc(files, func(file spool.File) bool {
+			obsolete = slices.DeleteFunc(obsolete, func(file spool.File) bool {
 				return strings.HasPrefix(f.folder+"/"+file.Name, f.spoolName(step, i))
 			})
 		}
+
+		if len(obsolete) == countBefore {
+			break
+		}
 	}
 
-	for _, file := range files {
+	for _, file := range obsolete {
 		err = errors.Join(err, f.disk.Remove(f.folder+"/"+file.Name))
 	}
 
@@ -81,15 +88,16 @@ func (f *fetcher) startDownloads(ctx context.Context, first int) (stop func()) {
 		f.ready[i] = make(chan error, 1)
 	}
 
-	f.uses = map[string][2]int{}
+	f.uses = map[string]stepRange{}
 	for i := first; i < len(f.steps); i++ {
 		for _, file := range f.steps[i].Set.Files {
 			use, known := f.uses[file.Key]
 			if !known {
-				use[0] = i
+				use.first = i
 			}
 
-			f.uses[file.Key] = [2]int{use[0], i}
+			use.last = i
+			f.uses[file.Key] = use
 		}
 	}
 
@@ -103,15 +111,17 @@ func (f *fetcher) startDownloads(ctx context.Context, first int) (stop func()) {
 	}
 }
 
-func (f *fetcher) dispatchDownloads(ctx context.Context, first int, all *sync.WaitGroup) {
+// dispatchDownloads starts the download of each step in order, as soon as the spool has room and a slot is free.
+func (f *fetcher) dispatchDownloads(ctx context.Context, first int, downloads *sync.WaitGroup) {
 	slots := make(chan struct{}, maxConcurrentDownloads)
-	held := 0
+	stepsInSpool := 0
 	for i := first; i < len(f.steps); i++ {
 		bytes := f.steps[i].Set.Bytes()
-		// The step that is needed next never waits for room: the checks have counted on it.
-		for ; held >= maxStepsAhead || (held > 0 && !f.hasRoomFor(bytes)); held-- {
+		// With an empty spool a step never waits for room, because the checks have counted on its size.
+		for stepsInSpool >= maxStepsAhead || (stepsInSpool > 0 && !f.hasRoomFor(bytes)) {
 			select {
 			case <-f.released:
+				stepsInSpool--
 			case <-ctx.Done():
 				return
 			}
@@ -123,9 +133,9 @@ func (f *fetcher) dispatchDownloads(ctx context.Context, first int, all *sync.Wa
 			return
 		}
 
-		held++
+		stepsInSpool++
 		f.bytesInFlight.Add(bytes)
-		all.Go(func() {
+		downloads.Go(func() {
 			err := f.downloadStep(ctx, i)
 			f.bytesInFlight.Add(-bytes)
 			<-slots
@@ -141,16 +151,17 @@ func (f *fetcher) hasRoomFor(bytes int64) bool {
 	return err == nil && bytes <= space.Spare()-underWay-f.reserved()
 }
 
-// spoolName is that of a file in the spool. It is the same in every plan, and has no text from a
-// manifest, which is input.
+// spoolName returns the name in the spool of a step's file. The name is the same in every plan, and contains no text
+// from a manifest, which is untrusted input.
 func (f *fetcher) spoolName(step, file int) string {
 	return fmt.Sprintf("%s/%.12x.bak", f.folder, sha256.Sum256([]byte(f.steps[step].Set.Files[file].Key)))
 }
 
+// downloadStep downloads the files of a step, except those that an earlier step fetches or that the spool has already.
 func (f *fetcher) downloadStep(ctx context.Context, step int) error {
 	var before int64
 	for i, file := range f.steps[step].Set.Files {
-		if f.uses[file.Key][0] < step || f.pathInSpool(file) != "" {
+		if f.uses[file.Key].first < step || f.pathInSpool(file) != "" {
 			continue
 		}
 
@@ -171,7 +182,7 @@ func (f *fetcher) downloadStep(ctx context.Context, step int) error {
 	return nil
 }
 
-// downloadWithRetries repeats a download for as long as the store is away, and a few times after other failures.
+// downloadWithRetries repeats a download for as long as the store is unreachable, and a few times after other failures.
 func (f *fetcher) downloadWithRetries(ctx context.Context, download func() error) error {
 	err := download()
 	if err == nil || isObjectUnusable(err) || ctx.Err() != nil {
@@ -185,9 +196,8 @@ func (f *fetcher) downloadWithRetries(ctx context.Context, download func() error
 		}
 	}()
 
-	for tries, pause := 1, minRetryPause; err != nil &&
-		!isObjectUnusable(err) &&
-		(isStoreUnreachable(err) || tries < maxTries); tries, pause = tries+1, min(2*pause, maxRetryPause) {
+	pause := minRetryPause
+	for tries := 1; shouldRetryDownload(err, tries); tries++ {
 		f.meter.recordRetry(err, pause)
 
 		if !local.Sleep(ctx, pause) {
@@ -195,9 +205,19 @@ func (f *fetcher) downloadWithRetries(ctx context.Context, download func() error
 		}
 
 		err = download()
+		pause = min(2*pause, maxRetryPause)
 	}
 
 	return err
+}
+
+// shouldRetryDownload reports whether a download that has ended with err after a number of tries is repeated.
+func shouldRetryDownload(err error, tries int) bool {
+	if err == nil || isObjectUnusable(err) {
+		return false
+	}
+
+	return isStoreUnreachable(err) || tries < maxTries
 }
 
 // awaitFiles returns the paths of a step's files once they are complete.
@@ -215,10 +235,10 @@ func (f *fetcher) awaitFiles(ctx context.Context, step int) (paths []string, err
 	return paths, err
 }
 
-// releaseFiles deletes the files of a step.
+// releaseFiles deletes the files of a step that no later step needs, and lets the next download start.
 func (f *fetcher) releaseFiles(step int) (err error) {
 	for i, file := range f.steps[step].Set.Files {
-		if f.uses[file.Key][1] == step {
+		if f.uses[file.Key].last == step {
 			err = errors.Join(err, f.disk.Remove(f.spoolName(step, i)))
 		}
 	}

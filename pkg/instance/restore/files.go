@@ -47,8 +47,8 @@ func fileKeyOf(row mssql.Row) fileKey {
 }
 
 // newLayout reads the server's folders and, if the database is begun, its files.
-func newLayout(ctx context.Context, c mssql.Conn, name, tag string, begun bool) (*fileLayout, error) {
-	folders, err := queryRows(ctx, c, tsql.DefaultFolders())
+func newLayout(ctx context.Context, conn mssql.Conn, name, tag string, databaseExists bool) (*fileLayout, error) {
+	folders, err := queryRows(ctx, conn, tsql.DefaultFolders())
 	if err != nil {
 		return nil, err
 	}
@@ -57,52 +57,53 @@ func newLayout(ctx context.Context, c mssql.Conn, name, tag string, begun bool) 
 		return nil, errors.New("the server did not tell its folders for data and logs")
 	}
 
-	l := &fileLayout{
+	layout := &fileLayout{
 		dataFolder: folders[0].Text(tsql.DataFolder),
 		logFolder:  folders[0].Text(tsql.LogFolder),
 		namePrefix: fmt.Sprintf("%.40s_%s_", notInFileNames.ReplaceAllString(name, "_"), tag),
 		placed:     map[fileKey]bool{},
 	}
-	if !begun {
-		return l, nil
+	if !databaseExists {
+		return layout, nil
 	}
 
-	files, err := queryRows(ctx, c, tsql.DatabaseFiles(name))
+	files, err := queryRows(ctx, conn, tsql.DatabaseFiles(name))
 	for _, row := range files {
-		l.placed[fileKeyOf(row)] = true
+		layout.placed[fileKeyOf(row)] = true
 	}
 
-	return l, err
+	return layout, err
 }
 
-// planMoves returns places for the files that a backup adds, the database's first file first, and their size. A log
-// backup adds files too, and would otherwise create them where the live database has its own.
+// planMoves returns the MOVE clauses for the files that a backup adds to the database, with the primary data file
+// first, and the size of those files. A log backup can add files too, and would otherwise create them where the live
+// database has its own.
 func (l *fileLayout) planMoves(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 	devices []string,
 	set *chain.Set,
 ) (moves []tsql.Move, bytes spool.Need, err error) {
 	bytes = spool.Need{}
-	files, err := queryRows(ctx, c, tsql.BackupFiles(devices, set.Position))
+	files, err := queryRows(ctx, conn, tsql.BackupFiles(devices, set.Position))
 	for _, row := range files {
-		f := fileKeyOf(row)
-		if l.placed[f] || removedBefore(row, set.FirstLSN) {
+		key := fileKeyOf(row)
+		if l.placed[key] || removedBefore(row, set.FirstLSN) {
 			continue
 		}
 
-		l.placed[f] = true
+		l.placed[key] = true
 
-		n, _ := strconv.ParseInt(row.Text(tsql.FileBytes), 10, 64) // a decimal column
+		size, _ := strconv.ParseInt(row.Text(tsql.FileBytes), 10, 64) // A decimal column arrives as text.
 		kind := v1alpha1.VolumeKind(v1alpha1.VolumeData)
 		if row.Text(tsql.FileType) == "L" {
 			kind = v1alpha1.VolumeLog
 		}
 
-		bytes[kind] += max(n, row.Int(tsql.FileBytes))
+		bytes[kind] += max(size, row.Int(tsql.FileBytes))
 
-		move := tsql.Move{Logical: f.logical, Path: l.pathFor(f.id, row.Text(tsql.FileType))}
-		if f.id == 1 {
+		move := tsql.Move{Logical: key.logical, Path: l.pathFor(key.id, row.Text(tsql.FileType))}
+		if key.id == 1 {
 			moves = append([]tsql.Move{move}, moves...)
 		} else {
 			moves = append(moves, move)
@@ -112,13 +113,14 @@ func (l *fileLayout) planMoves(
 	return moves, bytes, err
 }
 
-// removedBefore reports whether a row is that of a file that the database no longer had at an LSN. A later file can
-// have its number or its name. One that was removed after that LSN is still created on the way.
+// removedBefore reports whether a row of RESTORE FILELISTONLY describes a file that was dropped before an LSN. A later
+// file can have its number or its name. A file that was dropped after that LSN is still created during the restore.
 func removedBefore(row mssql.Row, at chain.LSN) bool {
 	removed, err := chain.ParseLSN(row.Text(tsql.FileDropped))
 	return err == nil && !removed.IsZero() && removed.Less(at)
 }
 
+// pathFor returns the path for the file with an ID. kind is its type in RESTORE FILELISTONLY: L for log, D for data.
 func (l *fileLayout) pathFor(id int64, kind string) string {
 	name := l.namePrefix + strconv.FormatInt(id, 10)
 	switch {

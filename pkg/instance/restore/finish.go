@@ -21,94 +21,100 @@ import (
 var errKeepDatabase = errors.New("the database does not open, and is not dropped")
 
 // finishRestore gives a database that has all its backups the outcome that the task asks for. It can be repeated.
-func (j *job) finishRestore(ctx context.Context, c mssql.Conn) error {
-	n := j.note
-	if n.Outcome != ag.RestoreCopy {
-		j.meter.showActivity("recovering database %s", n.Name)
+func (j *job) finishRestore(ctx context.Context, conn mssql.Conn) error {
+	note := j.note
+	if note.Outcome != ag.RestoreCopy {
+		j.meter.showActivity("recovering database %s", note.Name)
 
-		d, err := j.recoverDatabase(ctx, c)
+		db, err := j.recoverDatabase(ctx, conn)
 		if err != nil {
 			return err
 		}
 
-		remarks, marked, err := j.configureDatabase(ctx, c, d)
+		remarks, marked, err := j.configureDatabase(ctx, conn, db)
 		if err != nil {
 			return err
 		}
 
-		// Procedures of queues can start from here on, so the database has lost its rights first.
-		broker, err := j.restoreBrokerSetting(ctx, c, d.name)
+		// Service Broker can start the activation procedures of queues, so the database must lose its rights first.
+		broker, err := j.restoreBrokerSetting(ctx, conn, db.name)
 		if err != nil {
 			return err
 		}
 
-		n.Name, n.Marked, n.Report.Notes = d.name, marked, slices.Concat(n.Report.Notes, remarks, broker)
+		note.Name = db.name
+		note.Marked = marked
+		note.Report.Notes = slices.Concat(note.Report.Notes, remarks, broker)
 	}
 
 	if err := removeFolder(j.deps.Site.Disk, j.spoolFolder()); err != nil {
 		j.Log.Warn("Files of a restore could not be deleted", "err", err.Error())
 	}
 
-	n.Ended, n.Report.Finished, n.Report.Bytes = j.now(), j.now(), n.Report.TotalBytes
-	if err := j.saveNote(n); err != nil {
+	note.Ended = j.now()
+
+	note.Report.Finished = j.now()
+	note.Report.Bytes = note.Report.TotalBytes
+	if err := j.saveNote(note); err != nil {
 		return &ag.Error{Kind: ag.ErrUnknown, Message: err.Error()} // the database is ready, so this is tried again
 	}
 
-	j.note = n
+	j.note = note
 
 	return nil
 }
 
-// recoverDatabase opens the database, unless it is open.
-func (j *job) recoverDatabase(ctx context.Context, c mssql.Conn) (*database, error) {
-	d, err := findCreatedDatabase(ctx, c, j.note)
-	if err == nil && d != nil && d.state == ag.DatabaseRestoring {
+// recoverDatabase runs RESTORE WITH RECOVERY if the database is still RESTORING, and returns the database once it is
+// ONLINE. While SQL Server is recovering it, the error is a timeout, which the caller retries.
+func (j *job) recoverDatabase(ctx context.Context, conn mssql.Conn) (*database, error) {
+	db, err := findCreatedDatabase(ctx, conn, j.note)
+	if err == nil && db != nil && db.state == ag.DatabaseRestoring {
 		var target Target
-		if target, err = j.readTarget(ctx, c, j.task.Identity); err != nil {
+		if target, err = j.readTarget(ctx, conn, j.task.Identity); err != nil {
 			return nil, err
 		}
 
-		if err = (&restoreListener{}).run(ctx, c,
-			tsql.RecoverRestored(d.name, firstFile(j.note), !target.edition().Small)); err != nil {
+		if err = (&restoreListener{}).run(ctx, conn,
+			tsql.RecoverRestored(db.name, firstFile(j.note), !target.edition().Small)); err != nil {
 			return nil, &stepError{what: "the last step (RESTORE WITH RECOVERY)", err: err}
 		}
 
-		d, err = findCreatedDatabase(ctx, c, j.note)
+		db, err = findCreatedDatabase(ctx, conn, j.note)
 	}
 
 	switch {
 	case err != nil:
 		return nil, err
-	case d == nil:
+	case db == nil:
 		return nil, fmt.Errorf("database %s was dropped while it was being restored", j.note.Name)
-	case (d.state == ag.DatabaseRecovering || d.state == ag.DatabaseRecoveryPending) && j.canceled.Err() == nil:
-		return nil, &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("database %s is %s", d.name, d.state)}
-	case d.state != ag.DatabaseOnline:
+	case (db.state == ag.DatabaseRecovering || db.state == ag.DatabaseRecoveryPending) && j.canceled.Err() == nil:
+		return nil, &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("database %s is %s", db.name, db.state)}
+	case db.state != ag.DatabaseOnline:
 		return nil, fmt.Errorf("%w, because it may have been open: %s is %s; see the error log of %s",
-			errKeepDatabase, d.name, d.state, j.Identity.Pod)
+			errKeepDatabase, db.name, db.state, j.Identity.Pod)
 	}
 
-	return d, nil
+	return db, nil
 }
 
-// configureDatabase takes from an open database the rights that it had elsewhere, and marks a copy to look at. The data
-// is back by now, so what the database refuses becomes a remark instead of a failure.
+// configureDatabase removes the rights that a recovered database had on its source server, and marks a side-by-side
+// copy. The data is restored by now, so a setting that the database refuses becomes a remark instead of a failure.
 func (j *job) configureDatabase(
 	ctx context.Context,
-	c mssql.Conn,
-	d *database,
+	conn mssql.Conn,
+	db *database,
 ) (remarks []string, marked bool, err error) {
-	facts, err := findDatabase(ctx, c, d.name)
+	facts, err := findDatabase(ctx, conn, db.name)
 	if err != nil {
 		return nil, false, err
 	}
 
 	if facts == nil {
-		return nil, false, fmt.Errorf("database %s was dropped while it was being restored", d.name)
+		return nil, false, fmt.Errorf("database %s was dropped while it was being restored", db.name)
 	}
 
 	beside := j.note.Outcome == ag.RestoreBeside
-	for _, s := range []struct {
+	settings := []struct {
 		needed bool
 		what   string
 		do     func() error
@@ -116,43 +122,43 @@ func (j *job) configureDatabase(
 		{
 			needed: j.note.Report.Import != nil,
 			what:   "set MULTI_USER or READ_WRITE",
-			do:     func() error { return execBatch(ctx, c, tsql.OpenImported(d.name, j.Config.Group != "")) },
+			do:     func() error { return execBatch(ctx, conn, tsql.OpenImported(db.name, j.Config.Group != "")) },
 		},
 		{
-			needed: d.trustworthy,
+			needed: db.trustworthy,
 			what:   "turn TRUSTWORTHY off",
-			do:     func() error { return execBatch(ctx, c, tsql.SetTrustworthy(d.name, false)) },
+			do:     func() error { return execBatch(ctx, conn, tsql.SetTrustworthy(db.name, false)) },
 		},
 		{
-			needed: d.chaining,
+			needed: db.chaining,
 			what:   "turn DB_CHAINING off",
-			do:     func() error { return execBatch(ctx, c, tsql.SetChaining(d.name, false)) },
+			do:     func() error { return execBatch(ctx, conn, tsql.SetChaining(db.name, false)) },
 		},
 		{
 			needed: facts.autoClose,
 			what:   "turn AUTO_CLOSE off",
-			do:     func() error { return execBatch(ctx, c, tsql.SetAutoCloseOff(d.name)) },
+			do:     func() error { return execBatch(ctx, conn, tsql.SetAutoCloseOff(db.name)) },
 		},
 		{
 			needed: beside || j.Config.RestoreTest,
 			what:   "turn Service Broker off",
-			do:     func() error { return execBatch(ctx, c, tsql.DisableBroker(d.name)) },
+			do:     func() error { return execBatch(ctx, conn, tsql.DisableBroker(db.name)) },
 		},
 		{
 			needed: true,
 			what:   "make " + facts.saLogin + " the owner",
-			do:     func() error { return changeOwner(ctx, c, d.name, facts.saLogin) },
+			do:     func() error { return changeOwner(ctx, conn, db.name, facts.saLogin) },
 		},
 		{
-			needed: beside && !d.isSimple,
+			needed: beside && !db.isSimple,
 			what:   "set SIMPLE recovery",
-			do:     func() error { return execBatch(ctx, c, tsql.SetRecoverySimple(d.name)) },
+			do:     func() error { return execBatch(ctx, conn, tsql.SetRecoverySimple(db.name)) },
 		},
 		{
 			needed: beside,
 			what:   "set the extended property " + tsql.RestoredMark,
 			do: func() error {
-				err := j.execInDatabase(ctx, d.name,
+				err := j.execInDatabase(ctx, db.name,
 					tsql.MarkRestored(j.note.Source+" as of "+humanize.Exact(j.note.Report.Until)))
 				marked = err == nil
 
@@ -162,28 +168,33 @@ func (j *job) configureDatabase(
 		{
 			needed: !beside,
 			what:   "remove the extended property " + tsql.RestoredMark,
-			do:     func() error { return j.removeRestoredMark(ctx, c, d.name) },
+			do:     func() error { return j.removeRestoredMark(ctx, conn, db.name) },
 		},
-	} {
-		if !s.needed {
+	}
+
+	for _, setting := range settings {
+		if !setting.needed {
 			continue
 		}
 
-		if err := s.do(); isServerUnreachable(err) || ctx.Err() != nil {
+		err := setting.do()
+		if isServerUnreachable(err) || ctx.Err() != nil {
 			return nil, false, errors.Join(err, ctx.Err())
-		} else if err != nil {
+		}
+
+		if err != nil {
 			_, text := ag.PersonNeeded(describeError(err))
-			remarks = append(remarks, fmt.Sprintf("cannot %s in database %s: %s", s.what, d.name, text))
+			remarks = append(remarks, fmt.Sprintf("cannot %s in database %s: %s", setting.what, db.name, text))
 		}
 	}
 
-	if d.hasChangeCapture && !beside {
+	if db.hasChangeCapture && !beside {
 		remarks = append(remarks,
-			"database "+d.name+" has change data capture, so its transaction log grows until a capture job runs; "+
+			"database "+db.name+" has change data capture, so its transaction log grows until a capture job runs; "+
 				"check that with sys.sp_cdc_help_jobs, and create the jobs with sys.sp_cdc_add_job")
 	}
 
-	if err := j.deps.Restored(d.name, facts.family); err != nil {
+	if err := j.deps.Restored(db.name, facts.family); err != nil {
 		return nil, false, &ag.Error{Kind: ag.ErrUnknown, Message: err.Error()}
 	}
 
@@ -192,8 +203,8 @@ func (j *job) configureDatabase(
 
 // changeOwner changes the owner of a database. That needs rights on the server, so it must not run a trigger
 // of the database.
-func changeOwner(ctx context.Context, c mssql.Conn, name, login string) error {
-	triggers, err := queryRows(ctx, c, tsql.OwnerTrigger(name))
+func changeOwner(ctx context.Context, conn mssql.Conn, name, login string) error {
+	triggers, err := queryRows(ctx, conn, tsql.OwnerTrigger(name))
 	if err != nil {
 		return err
 	}
@@ -203,9 +214,10 @@ func changeOwner(ctx context.Context, c mssql.Conn, name, login string) error {
 			triggers[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(name, login))
 	}
 
-	return execBatch(ctx, c, tsql.OwnDatabase(name, login))
+	return execBatch(ctx, conn, tsql.OwnDatabase(name, login))
 }
 
+// execInDatabase runs a batch inside a database, without rights on the server.
 func (r *Restorer) execInDatabase(ctx context.Context, name string, batch tsql.InDatabase) error {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
@@ -213,9 +225,10 @@ func (r *Restorer) execInDatabase(ctx context.Context, name string, batch tsql.I
 	return leastprivilege.Exec(ctx, r.DialSysadmin, name, batch)
 }
 
-// removeRestoredMark enters the database only if it has the mark.
-func (r *Restorer) removeRestoredMark(ctx context.Context, c mssql.Conn, name string) error {
-	if marks, err := queryRows(ctx, c, tsql.IsRestoredCopy(name)); len(marks) == 0 {
+// removeRestoredMark removes the extended property that marks a side-by-side copy. It enters the database only if the
+// property exists.
+func (r *Restorer) removeRestoredMark(ctx context.Context, conn mssql.Conn, name string) error {
+	if marks, err := queryRows(ctx, conn, tsql.IsRestoredCopy(name)); len(marks) == 0 {
 		return err
 	}
 
@@ -223,17 +236,17 @@ func (r *Restorer) removeRestoredMark(ctx context.Context, c mssql.Conn, name st
 }
 
 // dropUnfinished drops the unfinished database and its files. It returns [errNotOurs] for one that has been opened.
-func (j *job) dropUnfinished(ctx context.Context, c mssql.Conn) error {
-	d, err := findCreatedDatabase(ctx, c, j.note)
+func (j *job) dropUnfinished(ctx context.Context, conn mssql.Conn) error {
+	db, err := findCreatedDatabase(ctx, conn, j.note)
 	if err != nil {
 		return err
 	}
 
 	interrupted := j.note.DataSteps == 0
-	if d != nil {
+	if db != nil {
 		j.note.DataSteps = 0
 		_ = j.saveNote(j.note) // on a full volume the database must still be dropped
-		if err := (&restoreListener{}).run(ctx, c, tsql.DropUnfinished(d.name, firstFile(j.note))); err != nil {
+		if err := (&restoreListener{}).run(ctx, conn, tsql.DropUnfinished(db.name, firstFile(j.note))); err != nil {
 			return err
 		}
 	}
@@ -257,9 +270,9 @@ func (j *job) abandonRestore(ctx context.Context, cause error) ag.TaskAnswer {
 	j.reservedSpace.Store(nil)
 	j.meter.showActivity("removing the unfinished database")
 
-	left := removeFolder(j.deps.Site.Disk, j.spoolFolder())
+	cleanupErr := removeFolder(j.deps.Site.Disk, j.spoolFolder())
 	if len(j.note.Files) > 0 && !errors.Is(cause, errKeepDatabase) {
-		left = errors.Join(left, j.retryWhileUnreachable(ctx, j.dropUnfinished))
+		cleanupErr = errors.Join(cleanupErr, j.retryWhileUnreachable(ctx, j.dropUnfinished))
 	}
 
 	if ctx.Err() != nil {
@@ -268,30 +281,34 @@ func (j *job) abandonRestore(ctx context.Context, cause error) ag.TaskAnswer {
 
 	lines := append(slices.Clone(j.remarks), describeError(cause))
 	switch {
-	case errors.Is(left, errNotOurs):
+	case errors.Is(cleanupErr, errNotOurs):
 		lines = append(lines, "database "+j.task.Name+" is open, so it was left as it is")
-	case left != nil:
-		lines = append(lines, "the unfinished database "+j.task.Name+" could not be removed: "+describeError(left))
+	case cleanupErr != nil:
+		lines = append(lines,
+			"the unfinished database "+j.task.Name+" could not be removed: "+describeError(cleanupErr))
 	}
 
 	if j.canceled.Err() != nil {
-		left = errors.Join(left, j.deleteNote(j.task.Identity))
-		if left != nil {
-			j.Log.Warn("Canceled restore has left something behind", "database", j.task.Name, "err", left.Error())
+		cleanupErr = errors.Join(cleanupErr, j.deleteNote(j.task.Identity))
+		if cleanupErr != nil {
+			j.Log.Warn("Canceled restore has left something behind", "database", j.task.Name, "err", cleanupErr.Error())
 		}
 
 		return ag.TaskAnswer{State: ag.TaskDone}
 	}
 
-	n := j.note
-	n.Identity, n.Ended, n.Failure = j.task.Identity, j.now(), &ag.Error{
+	note := j.note
+	note.Identity = j.task.Identity
+
+	note.Ended = j.now()
+	note.Failure = &ag.Error{
 		Kind:    mssql.AsError(cause).Kind,
 		All:     mssql.AsError(cause).All,
 		Message: strings.Join(lines, "\n"),
 	}
-	if err := j.saveNote(n); err != nil {
+	if err := j.saveNote(note); err != nil {
 		j.Log.Warn("Failure of a restore could not be stored", "database", j.task.Name, "err", err.Error())
 	}
 
-	return finalAnswer(n)
+	return finalAnswer(note)
 }

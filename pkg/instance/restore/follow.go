@@ -33,11 +33,11 @@ type Follow struct {
 	Backups                Followed
 	// EnableBroker turns Service Broker on after the recovery, whatever the backups say.
 	EnableBroker bool
-	// Round makes the job look at once whenever it changes. [Standing.Round] shows when that look has ended.
+	// Round makes the job poll at once whenever it changes. [Standing.Round] shows when that poll has ended.
 	Round string
-	// Ends is asked after each look that leaves the database usable, also after one that has failed. If
+	// Ends is asked after each poll that leaves the database usable, also after one that has failed. If
 	// it returns true, the database is recovered. It is called from another goroutine, and only with a
-	// look that began after it was given.
+	// poll that began after it was given.
 	Ends func(Standing) bool
 }
 
@@ -46,20 +46,22 @@ type Standing struct {
 	// Usable is true if the database can be recovered as it is. Last is then the newest set that it contains.
 	Usable bool
 	Last   chain.Set
-	// Looked is when the last look began, and Round is that of the [Follow] then. Both are zero until a
-	// look has ended in this run.
+	// Looked is when the last poll began, and Round is that of the [Follow] then. Both are zero until a
+	// poll has ended in this run.
 	Looked time.Time
 	Round  string
 	// Newer and Reason are those of a [chain.Continuation]: there are newer backups to which no way leads.
 	Newer  time.Time
 	Reason chain.Reason
-	// Problem says why the last look has failed.
+	// Problem says why the last poll has failed.
 	Problem string
 }
 
-// Current reports whether the database had all backups at the last look.
+// Current reports whether the database had all backups at the last poll.
 func (s Standing) Current() bool {
-	return s.Usable && !s.Looked.IsZero() && s.Newer.IsZero() && s.Problem == ""
+	lastPollSucceeded := !s.Looked.IsZero() && s.Problem == ""
+
+	return s.Usable && lastPollSucceeded && s.Newer.IsZero()
 }
 
 // follower is what a job that follows shares with its caller.
@@ -74,59 +76,66 @@ type follower struct {
 // Follow starts or continues a restore that follows its backups. It does not wait. The answer is as that of
 // [Restorer.Ask], and is Running until the database is recovered. After a restart of the instance manager, the restore
 // continues with the next call.
-func (r *Restorer) Follow(f Follow) (ag.TaskAnswer, Standing) {
-	r.mu.Lock()
+func (r *Restorer) Follow(request Follow) (ag.TaskAnswer, Standing) {
+	shared := r.findOrAddFollower(request)
 
-	x := r.followers[f.Identity]
-	if x == nil {
-		x = &follower{wake: local.NewWake(), request: f}
-		if n, _ := r.findNote(f.Identity); n.Following.Position != nil {
-			x.standing = Standing{Usable: n.Following.Applying == nil, Last: n.Following.Position.Last}
-		}
-
-		r.followers[f.Identity] = x
+	shared.mu.Lock()
+	if shared.request.Round != request.Round {
+		shared.wake.Signal()
 	}
 
-	r.mu.Unlock()
+	shared.request = request
+	shared.mu.Unlock()
 
-	x.mu.Lock()
-	if x.request.Round != f.Round {
-		x.wake.Signal()
-	}
-
-	x.request = f
-	x.mu.Unlock()
-
-	t := ag.RestoreTask{Identity: f.Identity, Name: f.Name, Outcome: ag.RestoreOrdinary}
-	t.Source.Database = f.Source
-	answer := r.Ask(t)
-	_, standing := x.readState()
+	task := ag.RestoreTask{Identity: request.Identity, Name: request.Name, Outcome: ag.RestoreOrdinary}
+	task.Source.Database = request.Source
+	answer := r.Ask(task)
+	_, standing := shared.readState()
 
 	return answer, standing
 }
 
-func (x *follower) readState() (Follow, Standing) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+// findOrAddFollower returns the follower of a request. A new one starts at the position that the note has.
+func (r *Restorer) findOrAddFollower(request Follow) *follower {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 
-	return x.request, x.standing
+	if known := r.followers[request.Identity]; known != nil {
+		return known
+	}
+
+	added := &follower{wake: local.NewWake(), request: request}
+	if note, _ := r.findNote(request.Identity); note.Following.Position != nil {
+		added.standing = Standing{Usable: note.Following.Applying == nil, Last: note.Following.Position.Last}
+	}
+
+	r.followers[request.Identity] = added
+
+	return added
 }
 
-func (x *follower) publishStanding(s Standing) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	x.standing = s
+func (f *follower) readState() (Follow, Standing) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	return f.request, f.standing
 }
 
-// waitForNextPoll waits for the next look. It returns false if ctx ends first.
-func (x *follower) waitForNextPoll(ctx context.Context, pause time.Duration) bool {
+func (f *follower) publishStanding(s Standing) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.standing = s
+}
+
+// waitForNextPoll waits for the next poll. It returns false if ctx ends first.
+func (f *follower) waitForNextPoll(ctx context.Context, pause time.Duration) bool {
 	timer := time.NewTimer(pause)
 	defer timer.Stop()
 
 	select {
 	case <-ctx.Done():
 		return false
-	case <-x.wake:
+	case <-f.wake:
 	case <-timer.C:
 	}
 

@@ -23,9 +23,9 @@ type Foreign interface {
 	// Vet runs the statement that restores a set from its devices. It reports a set that is to blame as
 	// damaged, as a download does.
 	Vet(ctx context.Context, c mssql.Conn, set *chain.Set, devices []string, statement func() error) error
-	// Tidy is called after each look, and deletes what that has put into the spool.
+	// Tidy is called after each poll, and deletes what that has put into the spool.
 	Tidy()
-	// Hopeless is asked after each look that does not end the restore. An error makes it fail, and
+	// Hopeless is asked after each poll that does not end the restore. An error makes it fail, and
 	// removes its database.
 	Hopeless(Standing) error
 	// Record adds to the report that is kept when the database has all its backups.
@@ -42,38 +42,38 @@ func (r *Restorer) HeadersFolder(identity string) string {
 // steps, their obstacles are reported with it.
 type Refusal = refusal
 
-// foreignBackups returns nil unless the job reads such backups.
+// foreignBackups returns the job's backups if they are those of another server, or nil.
 func (j *job) foreignBackups() Foreign {
 	if j.follower == nil {
 		return nil
 	}
 
 	order, _ := j.follower.readState()
-	f, _ := order.Backups.(Foreign)
+	foreign, _ := order.Backups.(Foreign)
 
-	return f
+	return foreign
 }
 
 func (j *job) pathInSpool(file chain.File) string {
-	if f := j.foreignBackups(); f != nil {
-		return f.InSpool(file)
+	if foreign := j.foreignBackups(); foreign != nil {
+		return foreign.InSpool(file)
 	}
 
 	return ""
 }
 
 func (j *job) fileName(file chain.File) string {
-	if f := j.foreignBackups(); f != nil {
-		return f.FileName(file)
+	if foreign := j.foreignBackups(); foreign != nil {
+		return foreign.FileName(file)
 	}
 
 	return file.Key
 }
 
-// runVetted runs the statement for a set.
+// runVetted runs the statement that restores a set. The backups of another server run it through [Foreign.Vet].
 func (s *stepRunner) runVetted(ctx context.Context, set *chain.Set, devices []string, statement func() error) error {
-	if f := s.foreignBackups(); f != nil {
-		return f.Vet(ctx, s.conn, set, devices, statement)
+	if foreign := s.foreignBackups(); foreign != nil {
+		return foreign.Vet(ctx, s.conn, set, devices, statement)
 	}
 
 	return statement()
@@ -96,26 +96,29 @@ func (r *Restorer) PlanOf(
 	plan chain.Restore,
 	pending int64,
 ) (backup.RestorePlan, error) {
-	a := &assessment{RestorePlan: backup.RestorePlan{Replica: r.Identity.Pod, Now: r.now()}}
-	c, err := r.DialSysadmin(ctx)
+	assessed := &assessment{RestorePlan: backup.RestorePlan{Replica: r.Identity.Pod, Now: r.now()}}
+	conn, err := r.DialSysadmin(ctx)
 	if err != nil {
-		return a.RestorePlan, err
+		return assessed.RestorePlan, err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
 	if name != "" {
-		if err := r.checkName(ctx, c, a, ag.RestoreTask{Name: name, Outcome: ag.RestoreOrdinary}); err != nil {
-			return a.RestorePlan, err
+		if err := r.checkName(ctx, conn, assessed, ag.RestoreTask{
+			Name:    name,
+			Outcome: ag.RestoreOrdinary,
+		}); err != nil {
+			return assessed.RestorePlan, err
 		}
 	}
 
-	target, err := r.readTarget(ctx, c, "")
+	target, err := r.readTarget(ctx, conn, "")
 	target.Foreign = true
 	target.Pending = &pending
-	a.usePlan(archive.Plan{Restore: plan})
-	a.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
-	a.Obstacles = append(a.Obstacles, Check(plan.Steps, target)...)
+	assessed.usePlan(archive.Plan{Restore: plan})
+	assessed.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
+	assessed.Obstacles = append(assessed.Obstacles, Check(plan.Steps, target)...)
 
-	return a.RestorePlan, err
+	return assessed.RestorePlan, err
 }

@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	// maxRefusedSets bounds the sets that a restore goes around.
+	// maxRefusedSets limits how many unusable backup sets a restore plans around.
 	maxRefusedSets = 8
 	// folderPrefix begins the folder of a job in the spool.
 	folderPrefix = "restore-"
@@ -32,25 +32,28 @@ const (
 type job struct {
 	*Restorer
 	task ag.RestoreTask
-	tag  string
-	// canceled ends when the restore is withdrawn.
+	// tag is part of the names of the job's files and of its folder in the spool.
+	tag string
+	// canceled is done once the restore is canceled.
 	canceled context.Context
 	cancel   context.CancelFunc
 	meter    progressMeter
-	// reservedSpace is the size of the database until its files exist.
+	// reservedSpace is the size of the database until its files exist. Other restores do not count on that space.
 	reservedSpace atomic.Pointer[spool.Need]
 	// started is true once the checks have passed.
 	started atomic.Bool
 	// follower is set for a [Follow].
 	follower *follower
 
-	// The other members belong to the job's goroutine.
+	// The remaining fields belong to the job's goroutine.
 	backups Backups
-	// note is on the disk if it has files.
+	// note is the job's progress. It is first written to the disk when it names the database's files.
 	note volume.RestoreNote
-	// refusedSets has the sets to avoid. remarks say why, and what else has happened on the way.
-	refusedSets, remarks []string
-	lastFull             fullAttempt
+	// refusedSets has the IDs of the backup sets that plans must avoid.
+	refusedSets []string
+	// remarks tell the user why those sets failed, and what else has happened.
+	remarks  []string
+	lastFull fullAttempt
 }
 
 func (j *job) spoolFolder() string { return folderPrefix + j.tag }
@@ -69,8 +72,8 @@ func (r refusal) Error() string {
 
 // run carries out the job. When ctx ends first, the job stays as it is on the disk, and the answer is not final.
 func (j *job) run(ctx context.Context) ag.TaskAnswer {
-	if n, noted := j.findNote(j.task.Identity); noted {
-		j.note = n
+	if note, found := j.findNote(j.task.Identity); found {
+		j.note = note
 		j.started.Store(true)
 	}
 
@@ -90,12 +93,14 @@ func (j *job) run(ctx context.Context) ag.TaskAnswer {
 	if err == nil {
 		j.meter.clearRetries()
 
-		if err = j.retryWhileUnreachable(ctx, j.finishRestore); err == nil {
+		err = j.retryWhileUnreachable(ctx, j.finishRestore)
+		if err == nil {
 			return finalAnswer(j.note)
 		}
 
 		if j.follower != nil {
-			err = fmt.Errorf("%w: %w", errKeepDatabase, err) // it can be the only copy that is left
+			// A database that followed another server can be the only copy that is left.
+			err = fmt.Errorf("%w: %w", errKeepDatabase, err)
 		}
 	}
 
@@ -106,11 +111,14 @@ func (j *job) run(ctx context.Context) ag.TaskAnswer {
 	return j.abandonRestore(ctx, err)
 }
 
-// applyAllBackups applies all backups, unless the job is canceled.
+// applyAllBackups applies all backups, unless the job is canceled. When a backup set turns out to be unusable, it
+// plans again without that set.
 func (j *job) applyAllBackups(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(j.canceled, cancel)()
+
+	stopWatching := context.AfterFunc(j.canceled, cancel)
+	defer stopWatching()
 
 	if err := j.canceled.Err(); err != nil {
 		return err
@@ -128,12 +136,15 @@ func (j *job) applyAllBackups(ctx context.Context) error {
 
 	for {
 		err := j.retryWhileUnreachable(ctx, j.planAndApply)
-		failure, ofStep := errors.AsType[*stepError](err)
-		if !ofStep ||
-			!failure.isCausedBySet() ||
-			len(j.refusedSets) > maxRefusedSets ||
-			j.task.Source.Backup != "" ||
-			ctx.Err() != nil {
+
+		failure := asBadSetError(err)
+		if failure == nil {
+			return err
+		}
+
+		// A named backup has only one plan.
+		canPlanAgain := len(j.refusedSets) <= maxRefusedSets && j.task.Source.Backup == ""
+		if !canPlanAgain || ctx.Err() != nil {
 			return err
 		}
 
@@ -141,6 +152,7 @@ func (j *job) applyAllBackups(ctx context.Context) error {
 	}
 }
 
+// takeSlot waits until fewer than maxConcurrentRestores are running. The caller must call release when it is done.
 func (j *job) takeSlot(ctx context.Context) (release func(), err error) {
 	j.meter.showActivity("waiting for other restores to end")
 
@@ -152,7 +164,8 @@ func (j *job) takeSlot(ctx context.Context) (release func(), err error) {
 	}
 }
 
-// retryWhileUnreachable calls work with a new session, and again for as long as the server or the store is away.
+// retryWhileUnreachable calls work with a new session, and repeats that with growing pauses for as long as SQL Server
+// or the store is unreachable.
 func (j *job) retryWhileUnreachable(ctx context.Context, work func(context.Context, mssql.Conn) error) error {
 	for pause := minRetryPause; ; pause = min(2*pause, maxRetryPause) {
 		c, err := j.DialSysadmin(ctx)
@@ -173,21 +186,22 @@ func (j *job) retryWhileUnreachable(ctx context.Context, work func(context.Conte
 	}
 }
 
-// planAndApply plans, and applies what the database does not have yet.
-func (j *job) planAndApply(ctx context.Context, c mssql.Conn) error {
+// planAndApply chooses the steps, and applies those that the database does not have yet. If a backup set makes a step
+// fail, the set is added to refusedSets, so that the next plan avoids it.
+func (j *job) planAndApply(ctx context.Context, conn mssql.Conn) error {
 	var steps []chain.Step
 	var err error
 	if j.started.Load() {
 		steps, err = j.planAgain(ctx)
 	} else {
-		steps, err = j.planFirstTime(ctx, c)
+		steps, err = j.planFirstTime(ctx, conn)
 	}
 
 	if err != nil {
 		return err
 	}
 
-	first, err := j.prepareResume(ctx, c, steps)
+	first, err := j.prepareResume(ctx, conn, steps)
 	if err != nil {
 		return err
 	}
@@ -196,36 +210,43 @@ func (j *job) planAndApply(ctx context.Context, c mssql.Conn) error {
 		j.reservedSpace.Store(new(spaceForFiles(steps)))
 	}
 
-	err = j.applySteps(ctx, c, steps, first)
-	if failure, ofStep := errors.AsType[*stepError](err); ofStep && failure.isCausedBySet() {
+	err = j.applySteps(ctx, conn, steps, first)
+	if failure := asBadSetError(err); failure != nil {
 		j.refusedSets = append(j.refusedSets, steps[failure.index].Set.ID)
-		j.note.Steps, j.note.Digest, j.note.Tries = failure.index, digestSteps(steps[:failure.index]), 0
+
+		// The database contains only the steps before the failed one.
+		j.note.Steps = failure.index
+		j.note.Digest = digestSteps(steps[:failure.index])
+		j.note.Tries = 0
 	}
 
 	if err != nil {
 		return err
 	}
 
-	next := j.note
-	next.Complete = true
-	if err = j.saveNote(next); err == nil {
-		j.note = next
+	completed := j.note
+	completed.Complete = true
+	if err := j.saveNote(completed); err != nil {
+		return err
 	}
 
-	return err
+	j.note = completed
+
+	return nil
 }
 
-// planFirstTime makes the checks before the first byte, and backs up the live database if the moment needs that.
-func (j *job) planFirstTime(ctx context.Context, c mssql.Conn) ([]chain.Step, error) {
+// planFirstTime runs the checks that precede any download, and returns the steps of the restore. It first backs up the
+// live database if the requested time is not in the archive yet.
+func (j *job) planFirstTime(ctx context.Context, conn mssql.Conn) ([]chain.Step, error) {
 	j.meter.showActivity("checking the backups")
 
-	a, err := j.assessRestore(ctx, c, j.task, true)
-	if err == nil && j.awaitGrowth(ctx, a.Obstacles) {
-		return j.planFirstTime(ctx, c)
+	assessed, err := j.assessRestore(ctx, conn, j.task, mayBackUpFirst)
+	if err == nil && j.awaitGrowth(ctx, assessed.Obstacles) {
+		return j.planFirstTime(ctx, conn)
 	}
 
-	if err == nil && a.LogFirst && len(a.Obstacles) == 0 {
-		a, err = j.backUpAndReassess(ctx, c, a)
+	if err == nil && assessed.LogFirst && len(assessed.Obstacles) == 0 {
+		assessed, err = j.backUpAndReassess(ctx, conn, assessed)
 	}
 
 	switch {
@@ -233,30 +254,32 @@ func (j *job) planFirstTime(ctx context.Context, c mssql.Conn) ([]chain.Step, er
 		return nil, ctx.Err()
 	case err != nil:
 		return nil, err
-	case len(a.Obstacles) > 0:
-		return nil, refusal(a.Obstacles)
+	case len(assessed.Obstacles) > 0:
+		return nil, refusal(assessed.Obstacles)
 	}
 
-	j.backups = a.backups
+	j.backups = assessed.backups
 	j.note = volume.RestoreNote{
 		Identity: j.task.Identity,
 		Name:     j.task.Name,
 		Outcome:  j.task.Outcome,
-		Source:   a.Database,
+		Source:   assessed.Database,
 	}
-	j.note.Report.Archive = a.Archive
-	j.recordPlan(a.steps, a.Until, a.Notes)
+	j.note.Report.Archive = assessed.Archive
+	j.recordPlan(assessed.steps, assessed.Until, assessed.Notes)
 	j.started.Store(true)
 
-	return a.steps, nil
+	return assessed.steps, nil
 }
 
-func (j *job) awaitGrowth(ctx context.Context, all []backup.Obstacle) bool {
-	return j.deps.Site.AwaitGrowth(ctx, all, func(activity string) { j.meter.showActivity("%s", activity) })
+// awaitGrowth waits for larger volumes if those would remove the obstacles. It reports whether the caller should check
+// again.
+func (j *job) awaitGrowth(ctx context.Context, obstacles []backup.Obstacle) bool {
+	return j.deps.Site.AwaitGrowth(ctx, obstacles, func(activity string) { j.meter.showActivity("%s", activity) })
 }
 
-// planAgain plans after an interruption, or without the refused sets. It keeps the moment of the first plan; only a
-// secondary's copy goes further.
+// planAgain plans after an interruption, or without the refused sets. It fails if the backups no longer reach the time
+// of the first plan.
 func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 	j.meter.showActivity("checking the backups")
 
@@ -275,30 +298,13 @@ func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 
 	until := j.note.Report.Until
 
-	plan, err := j.backups.Plan(ctx, j.task.Source.At, j.refusedSets)
-	later := plan.Until.After(until) && j.task.Outcome != ag.RestoreCopy
-	switch {
-	case err != nil:
-	case j.task.Source.Backup != "" && !plan.Until.Equal(until):
-		err = fmt.Errorf("the name %s was given to another backup during the restore", j.task.Source.Backup)
-	case later &&
-		j.note.Steps > 0 &&
-		j.beginsWithAppliedSets(plan.Steps) &&
-		plan.Steps[j.note.Steps-1].Set.Reach().Equal(until):
-		plan = archive.Plan{Restore: chain.Restore{Steps: plan.Steps[:j.note.Steps], Until: until}}
-	case later:
-		plan, err = j.backups.Plan(ctx, until, j.refusedSets)
-	case j.task.Outcome == ag.RestoreCopy:
-		plan, err = j.planAlongLogs(ctx, plan)
-	case j.task.Source.At.IsZero() && !j.beginsWithAppliedSets(plan.Steps):
-		// A newer full or differential backup is no reason to start again.
-		if same, e := j.backups.Plan(ctx, until, j.refusedSets); e == nil && j.beginsWithAppliedSets(same.Steps) {
-			plan = same
-		}
+	plan, err := j.planToSameTime(ctx, until)
+	if err != nil {
+		return nil, err
 	}
 
-	if err == nil && plan.Until.Before(until) {
-		err = &archive.PlanError{
+	if plan.Until.Before(until) {
+		return nil, &archive.PlanError{
 			Problems: plan.Problems,
 			Unreachable: &chain.Unreachable{
 				Database: j.note.Source,
@@ -309,21 +315,52 @@ func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 		}
 	}
 
-	if err != nil {
-		return nil, err
-	}
-
 	j.recordPlan(plan.Steps, plan.Until, notesOf(plan))
 
 	return plan.Steps, nil
 }
 
+// planToSameTime returns a plan that ends at until, the time of the first plan, even if the archive has newer backups
+// by now. Only a secondary's copy goes further. A plan that keeps the applied sets is preferred.
+func (j *job) planToSameTime(ctx context.Context, until time.Time) (archive.Plan, error) {
+	plan, err := j.backups.Plan(ctx, j.task.Source.At, j.refusedSets)
+	if err != nil {
+		return plan, err
+	}
+
+	switch {
+	case j.task.Source.Backup != "" && !plan.Until.Equal(until):
+		return plan, fmt.Errorf("the name %s was given to another backup during the restore", j.task.Source.Backup)
+	case j.task.Outcome == ag.RestoreCopy:
+		return j.planAlongLogs(ctx, plan)
+	case plan.Until.After(until):
+		count := j.note.Steps
+		extendsOldPlan := count > 0 && j.beginsWithAppliedSets(plan.Steps)
+		if extendsOldPlan && plan.Steps[count-1].Set.Reach().Equal(until) {
+			return archive.Plan{Restore: chain.Restore{Steps: plan.Steps[:count], Until: until}}, nil
+		}
+
+		return j.backups.Plan(ctx, until, j.refusedSets)
+	case j.task.Source.At.IsZero() && !j.beginsWithAppliedSets(plan.Steps):
+		// A newer full or differential backup is no reason to start again.
+		oldPlan, err := j.backups.Plan(ctx, until, j.refusedSets)
+		if err == nil && j.beginsWithAppliedSets(oldPlan.Steps) {
+			return oldPlan, nil
+		}
+	}
+
+	return plan, nil
+}
+
+// recordPlan puts the time, the size and the notes of a plan into the job's note, in memory only.
 func (j *job) recordPlan(steps []chain.Step, until time.Time, notes []string) {
-	r := &j.note.Report
-	r.Until, r.TotalBytes = until, chain.Restore{Steps: steps}.Bytes()
+	report := &j.note.Report
+	report.Until = until
+	report.TotalBytes = chain.Restore{Steps: steps}.Bytes()
+
 	for _, text := range slices.Concat(notes, j.remarks) {
-		if !slices.Contains(r.Notes, text) {
-			r.Notes = append(slices.Clip(r.Notes), text)
+		if !slices.Contains(report.Notes, text) {
+			report.Notes = append(slices.Clip(report.Notes), text)
 		}
 	}
 
@@ -335,44 +372,59 @@ func (j *job) beginsWithAppliedSets(steps []chain.Step) bool {
 	return len(steps) >= j.note.Steps && digestSteps(steps[:j.note.Steps]) == j.note.Digest
 }
 
-// prepareResume returns the first step that the database does not have. It drops a database that cannot
-// continue with steps.
-func (j *job) prepareResume(ctx context.Context, c mssql.Conn, steps []chain.Step) (first int, err error) {
-	d, err := findCreatedDatabase(ctx, c, j.note)
-	switch {
-	case err != nil:
+// prepareResume returns the index of the first step that the database does not have, and counts the attempt in the
+// job's note.
+func (j *job) prepareResume(ctx context.Context, conn mssql.Conn, steps []chain.Step) (int, error) {
+	first, err := j.findFirstStepOrDrop(ctx, conn, steps)
+	if err != nil {
 		return 0, err
-	case d == nil && j.note.DataSteps > 0:
-		return 0, fmt.Errorf("database %s was dropped while it was being restored", j.task.Name)
-	case d != nil && d.state == ag.DatabaseOnline:
-		return 0, fmt.Errorf("database %s was opened before its restore had ended, so it lacks data", d.name)
-	case d != nil && j.note.DataSteps > 0 && !d.redoStart.IsZero() && j.beginsWithAppliedSets(steps):
-		first = j.note.DataSteps
-		for first >= countDataSteps(steps) && first < len(steps) && !d.redoStart.Less(steps[first].Set.LastLSN) {
-			first++
-		}
-	default:
-		if err := j.dropUnfinished(ctx, c); err != nil {
-			return 0, err
-		}
 	}
 
-	n := &j.note
-	if n.Position != first {
-		n.Position = first
-		n.Tries = 0
+	note := &j.note
+	if note.Position != first {
+		note.Position = first
+		note.Tries = 0
 	}
 
 	// A statement that makes the server crash must not be repeated forever.
-	if n.Tries++; n.Tries > maxTries {
+	note.Tries++
+	if note.Tries > maxTries {
 		return 0, fmt.Errorf("the restore was interrupted %d times at %s; see the log of %s",
 			maxTries, stepName(steps, min(first, len(steps)-1)), j.Identity.Pod)
 	}
 
-	n.Steps, n.Digest = len(steps), digestSteps(steps)
-	if len(n.Files) == 0 {
+	note.Steps = len(steps)
+	note.Digest = digestSteps(steps)
+	if len(note.Files) == 0 {
 		return first, nil
 	}
 
-	return first, j.saveNote(*n)
+	return first, j.saveNote(*note)
+}
+
+// findFirstStepOrDrop returns the index of the first step that the database does not have. If the database cannot
+// continue with steps, it is dropped, and the index is 0.
+func (j *job) findFirstStepOrDrop(ctx context.Context, conn mssql.Conn, steps []chain.Step) (int, error) {
+	db, err := findCreatedDatabase(ctx, conn, j.note)
+	switch {
+	case err != nil:
+		return 0, err
+	case db == nil && j.note.DataSteps > 0:
+		return 0, fmt.Errorf("database %s was dropped while it was being restored", j.task.Name)
+	case db != nil && db.state == ag.DatabaseOnline:
+		return 0, fmt.Errorf("database %s was opened before its restore had ended, so it lacks data", db.name)
+	}
+
+	hasFullBackup := db != nil && j.note.DataSteps > 0 && !db.redoStart.IsZero()
+	if !hasFullBackup || !j.beginsWithAppliedSets(steps) {
+		return 0, j.dropUnfinished(ctx, conn)
+	}
+
+	// The note counts only full and differential backups. The database's LSN tells which log backups it has.
+	first := j.note.DataSteps
+	for first >= countDataSteps(steps) && first < len(steps) && !db.redoStart.Less(steps[first].Set.LastLSN) {
+		first++
+	}
+
+	return first, nil
 }

@@ -30,17 +30,19 @@ func (r *Restorer) downloadedBytes(identity string) (bytes int64) {
 func (r *Restorer) clearSpool() (kept []string) {
 	disk := r.deps.Site.Disk
 	folders, err := disk.List("")
-	for _, f := range folders {
-		if !f.Folder || !strings.HasPrefix(f.Name, folderPrefix) {
+	for _, folder := range folders {
+		if !folder.Folder || !strings.HasPrefix(folder.Name, folderPrefix) {
 			continue
 		}
 
-		if files, _ := disk.List(f.Name); slices.ContainsFunc(files, func(f spool.File) bool {
-			return strings.HasSuffix(f.Name, transfer.JournalSuffix)
-		}) {
-			kept = append(kept, f.Name)
+		files, _ := disk.List(folder.Name)
+		canResume := slices.ContainsFunc(files, func(file spool.File) bool {
+			return strings.HasSuffix(file.Name, transfer.JournalSuffix)
+		})
+		if canResume {
+			kept = append(kept, folder.Name)
 		} else {
-			err = errors.Join(err, removeFolder(disk, f.Name))
+			err = errors.Join(err, removeFolder(disk, folder.Name))
 		}
 	}
 
@@ -49,7 +51,8 @@ func (r *Restorer) clearSpool() (kept []string) {
 	return kept
 }
 
-// removeUnclaimed deletes a folder unless its restore runs. No job may start meanwhile.
+// removeUnclaimed deletes a folder of the spool unless its restore is running, and reports whether it did. The caller
+// must be Loop, so that no job starts meanwhile.
 func (r *Restorer) removeUnclaimed(folder string) (removed bool) {
 	r.mu.Lock()
 	claimed := slices.ContainsFunc(slices.Collect(maps.Values(r.entries)), func(e *entry) bool {

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// LookEvery is the pause between two looks of a restore that follows.
+	// LookEvery is the pause between two polls of a restore that follows its backups.
 	LookEvery = 30 * time.Second
 	// costlyRetryInterval is the pause before costly work is repeated: a plan from a full backup, or a
 	// statement that has failed.
@@ -30,146 +30,172 @@ const (
 // errDroppedOrOpened is the failure of a restore whose database a person has dropped or opened.
 var errDroppedOrOpened = errors.New("before its restore had ended")
 
-// poller is the state of a job that follows. Its pass reads the backups once, and applies what is new.
+// poller is the state of a job that follows its backups. Each poll reads the backups once, and applies what is new.
 type poller struct {
 	*job
 	source Followed
 	conn   mssql.Conn
-	// lastContinuation is what the last continuation could not reach. misfit is true if SQL Server has
-	// refused one of its sets.
+	// lastContinuation is what the last poll has found, including the newer backups that it could not reach.
 	lastContinuation chain.Continuation
-	logRejected      bool
-	// plannedForNewer is left.Newer at the time plannedAt of the last plan from a full backup.
+	// logRejected is true if SQL Server has refused a set of a continuation because it does not fit the database.
+	logRejected bool
+	// plannedAt is when a plan from a full backup last failed to lead further than the database. plannedForNewer was
+	// lastContinuation.Newer then.
 	plannedForNewer, plannedAt time.Time
 }
 
-// followBackups applies backups until the caller's rule ends that.
+// followBackups polls for new backups and applies them, until [Follow.Ends] asks for the recovery or an error is fatal.
 func (j *job) followBackups(ctx context.Context) error {
-	l := &poller{job: j}
+	poll := &poller{job: j}
 	for {
-		order, _ := j.follower.readState()
-		l.source = order.Backups
-		j.backups = order.Backups
+		request, _ := j.follower.readState()
+		poll.source = request.Backups
+		j.backups = request.Backups
+
 		began := j.now()
-		err := l.pollOnce(ctx)
-		// the next run resumes the downloads
-		if f := j.foreignBackups(); f != nil && (ctx.Err() == nil || j.canceled.Err() != nil) {
-			f.Tidy()
+		err := poll.pollOnce(ctx)
+
+		// When the instance manager stops, the downloads stay, so that its next run can resume them.
+		if foreign := j.foreignBackups(); foreign != nil && (ctx.Err() == nil || j.canceled.Err() != nil) {
+			foreign.Tidy()
 		}
 
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 
-		if l.isFatal(err) {
+		if poll.isFatal(err) {
 			return err
 		}
 
-		s := l.standingAfter(err)
-		s.Looked = began
-		s.Round = order.Round
-		j.follower.publishStanding(s)
+		standing := poll.standingAfter(err)
+		standing.Looked = began
+		standing.Round = request.Round
+		j.follower.publishStanding(standing)
 
-		if s.Usable && order.Ends(s) {
-			next := j.note
-			next.Complete = true
-			if order.EnableBroker {
-				next.Broker = new(true)
-			}
-
-			if f := j.foreignBackups(); f != nil {
-				f.Record(&next.Report)
-			}
-
-			if err = j.saveNote(next); err == nil {
-				j.note = next
+		if standing.Usable && request.Ends(standing) {
+			err = j.markFollowingComplete(request)
+			if err == nil {
 				return nil
 			}
 		}
 
-		if f := j.foreignBackups(); f != nil {
-			if err := f.Hopeless(s); err != nil {
+		if foreign := j.foreignBackups(); foreign != nil {
+			if err := foreign.Hopeless(standing); err != nil {
 				return err
 			}
 		}
 
-		if !j.follower.waitForNextPoll(ctx, l.announcePause(err)) {
+		if !j.follower.waitForNextPoll(ctx, poll.announcePause(err)) {
 			return ctx.Err()
 		}
 	}
 }
 
-// isFatal reports whether an error ends the job.
-func (l *poller) isFatal(err error) bool {
-	begun := l.note.Following.Position != nil || l.note.Following.Restarts > 0
-	_, refused := errors.AsType[refusal](err)
+// markFollowingComplete saves in the note that the database takes no more backups, and is to be recovered.
+func (j *job) markFollowingComplete(request Follow) error {
+	completed := j.note
+	completed.Complete = true
+	if request.EnableBroker {
+		completed.Broker = new(true)
+	}
 
-	return errors.Is(err, errDroppedOrOpened) ||
-		(err != nil &&
-			!begun &&
-			((refused && !l.started.Load()) || (!refused && !isServerUnreachable(err) && !isStoreUnreachable(err))))
+	if foreign := j.foreignBackups(); foreign != nil {
+		foreign.Record(&completed.Report)
+	}
+
+	if err := j.saveNote(completed); err != nil {
+		return err
+	}
+
+	j.note = completed
+
+	return nil
 }
 
-func (l *poller) standingAfter(err error) Standing {
-	f := l.note.Following
-	s := Standing{
-		Usable: f.Position != nil && f.Applying == nil,
-		Newer:  l.lastContinuation.Newer,
-		Reason: l.lastContinuation.Reason,
+// isFatal reports whether the error of a poll ends the job. Once the database has had a full backup, every error is
+// retried, unless a user has dropped or opened the database.
+func (p *poller) isFatal(err error) bool {
+	if errors.Is(err, errDroppedOrOpened) {
+		return true
 	}
-	if f.Position != nil {
-		s.Last = f.Position.Last
+
+	hadFullBackup := p.note.Following.Position != nil || p.note.Following.Restarts > 0
+	if err == nil || hadFullBackup {
+		return false
+	}
+
+	if _, refused := errors.AsType[refusal](err); refused {
+		return !p.started.Load()
+	}
+
+	return !isServerUnreachable(err) && !isStoreUnreachable(err)
+}
+
+// standingAfter returns how far the database has come after a poll that ended with err.
+func (p *poller) standingAfter(err error) Standing {
+	following := p.note.Following
+	standing := Standing{
+		Usable: following.Position != nil && following.Applying == nil,
+		Newer:  p.lastContinuation.Newer,
+		Reason: p.lastContinuation.Reason,
+	}
+	if following.Position != nil {
+		standing.Last = following.Position.Last
 	}
 
 	if err != nil {
-		s.Problem = withRemedy(err, l.meter.isForeign)
+		standing.Problem = withRemedy(err, p.meter.isForeign)
 	}
 
-	return s
+	return standing
 }
 
-// announcePause shows what the job waits for, and returns how long it does.
-func (l *poller) announcePause(err error) time.Duration {
-	l.reservedSpace.Store(nil)
-	l.meter.startAttempt(l.note.Report, nil, 0)
+// announcePause returns the pause after a poll that ended with err, and shows what the job waits for. The job reserves
+// no space while it waits.
+func (p *poller) announcePause(err error) time.Duration {
+	p.reservedSpace.Store(nil)
+	p.meter.startAttempt(p.note.Report, nil, 0)
 
 	if err == nil {
-		l.meter.clearRetries()
-		l.meter.showActivity("waiting for the next backup")
+		p.meter.clearRetries()
+		p.meter.showActivity("waiting for the next backup")
 
 		return LookEvery
 	}
 
-	pause := l.pauseBeforeRetry(err)
-	l.meter.recordRetry(err, pause)
+	pause := p.pauseBeforeRetry(err)
+	p.meter.recordRetry(err, pause)
 
 	return pause
 }
 
-func (l *poller) pauseBeforeRetry(err error) time.Duration {
+// pauseBeforeRetry returns how long to wait after a poll that has failed.
+func (p *poller) pauseBeforeRetry(err error) time.Duration {
 	if isServerUnreachable(err) {
 		return 2 * minRetryPause
 	}
 
-	if _, ofStep := errors.AsType[*stepError](err); ofStep &&
-		(l.note.Following.Position == nil || l.note.Following.Applying != nil) {
+	// Repeating a full backup or an interrupted statement is costly.
+	_, stepFailed := errors.AsType[*stepError](err)
+	if stepFailed && (p.note.Following.Position == nil || p.note.Following.Applying != nil) {
 		return costlyRetryInterval
 	}
 
 	return LookEvery
 }
 
-// pollOnce goes around the sets that cannot be used.
-func (l *poller) pollOnce(ctx context.Context) (err error) {
-	if l.conn, err = l.DialSysadmin(ctx); err != nil {
+// pollOnce opens a session and applies the new backups. When a set is unusable, it tries again without that set.
+func (p *poller) pollOnce(ctx context.Context) (err error) {
+	if p.conn, err = p.DialSysadmin(ctx); err != nil {
 		return err
 	}
 
-	defer func() { _ = l.conn.Close() }()
+	defer func() { _ = p.conn.Close() }()
 
 	for range maxRefusedSets {
-		err = l.applyNewBackups(ctx)
-		if failure, ofStep := errors.AsType[*stepError](err); !ofStep || !failure.isCausedBySet() || ctx.Err() != nil {
+		err = p.applyNewBackups(ctx)
+		if asBadSetError(err) == nil || ctx.Err() != nil {
 			break
 		}
 	}
@@ -177,140 +203,163 @@ func (l *poller) pollOnce(ctx context.Context) (err error) {
 	return err
 }
 
-func (l *poller) applyNewBackups(ctx context.Context) error {
-	f := &l.note.Following
-	switch d, err := findCreatedDatabase(ctx, l.conn, l.note); {
+// applyNewBackups creates the database if it has no full backup yet. Otherwise it applies the backups that continue
+// the database, and considers starting again if there are newer backups that do not.
+func (p *poller) applyNewBackups(ctx context.Context) error {
+	following := &p.note.Following
+
+	db, err := findCreatedDatabase(ctx, p.conn, p.note)
+	switch {
 	case err != nil:
 		return err
-	case d == nil && f.Position != nil:
-		return fmt.Errorf("database %s was dropped %w", l.task.Name, errDroppedOrOpened)
-	case d != nil && d.state == ag.DatabaseOnline:
-		return fmt.Errorf("database %s was opened %w, so it lacks data", d.name, errDroppedOrOpened)
-	case f.Position == nil:
-		return l.checkAndCreate(ctx)
+	case db == nil && following.Position != nil:
+		return fmt.Errorf("database %s was dropped %w", p.task.Name, errDroppedOrOpened)
+	case db != nil && db.state == ag.DatabaseOnline:
+		return fmt.Errorf("database %s was opened %w, so it lacks data", db.name, errDroppedOrOpened)
+	case following.Position == nil:
+		return p.checkAndCreate(ctx)
 	}
 
-	if f.Applying != nil {
-		if err := l.repeatInterruptedStep(ctx); err != nil {
+	if following.Applying != nil {
+		if err := p.repeatInterruptedStep(ctx); err != nil {
 			return err
 		}
 	}
 
-	next, err := l.source.Next(ctx, *f.Position, l.refusedSets)
+	next, err := p.source.Next(ctx, *following.Position, p.refusedSets)
 	if err != nil {
 		return err
 	}
 
-	if l.logRejected && len(next.Steps) > 0 {
-		next = chain.Continuation{Head: f.Position.Last, Newer: next.Head.Reach(), Reason: chain.BrokenLine}
+	if p.logRejected && len(next.Steps) > 0 {
+		// SQL Server has refused this chain before, so its backups count as unreachable.
+		next = chain.Continuation{Head: following.Position.Last, Newer: next.Head.Reach(), Reason: chain.BrokenLine}
 	}
 
-	l.lastContinuation = next
+	p.lastContinuation = next
 	if len(next.Steps) > 0 {
-		if err := l.checkAndApply(ctx, next.Steps); err != nil {
+		if err := p.checkAndApply(ctx, next.Steps); err != nil {
 			return err
 		}
 	}
 
-	if err := l.savePosition(next.Head); err != nil || next.Newer.IsZero() {
+	if err := p.savePosition(next.Head); err != nil {
 		return err
 	}
 
-	return l.restartIfFurther(ctx)
+	if next.Newer.IsZero() {
+		return nil
+	}
+
+	return p.restartIfFurther(ctx)
 }
 
-// checkAndCreate makes the checks before the first byte, and creates the database.
-func (l *poller) checkAndCreate(ctx context.Context) error {
-	a := &assessment{}
-	if !l.started.Load() {
-		if err := l.checkName(ctx, l.conn, a, l.task); err != nil {
+// checkAndCreate checks the name and the backups, and creates the database unless there is an obstacle.
+func (p *poller) checkAndCreate(ctx context.Context) error {
+	assessed := &assessment{}
+	if !p.started.Load() {
+		if err := p.checkName(ctx, p.conn, assessed, p.task); err != nil {
 			return err
 		}
 	}
 
-	plan, err := l.source.Plan(ctx, time.Time{}, l.refusedSets)
-	if _, noWay := errors.AsType[*archive.PlanError](err); noWay {
-		a.addObstacle(backup.ObstacleTime, "", "%v", err)
+	plan, err := p.source.Plan(ctx, time.Time{}, p.refusedSets)
+	if _, noPlan := errors.AsType[*archive.PlanError](err); noPlan {
+		assessed.addObstacle(backup.ObstacleTime, "", "%v", err)
 	} else if obstacles, refused := errors.AsType[refusal](err); refused {
-		a.Obstacles = append(a.Obstacles, obstacles...)
+		assessed.Obstacles = append(assessed.Obstacles, obstacles...)
 	} else if err != nil {
 		return err
 	}
 
-	if len(a.Obstacles) > 0 {
-		more, _ := errors.AsType[refusal](l.checkSteps(ctx, plan.Steps, len(plan.Steps) > 0))
-		return append(refusal(a.Obstacles), more...)
+	if len(assessed.Obstacles) > 0 {
+		// Report the obstacles of the steps too, so that the user sees all at once.
+		includeSpace := len(plan.Steps) > 0
+		more, _ := errors.AsType[refusal](p.checkSteps(ctx, plan.Steps, includeSpace))
+
+		return append(refusal(assessed.Obstacles), more...)
 	}
 
-	return l.createFromPlan(ctx, plan)
+	return p.createFromPlan(ctx, plan)
 }
 
 // createFromPlan restores a plan in the place of whatever the job has restored so far.
-func (l *poller) createFromPlan(ctx context.Context, plan archive.Plan) error {
-	if !l.started.Load() {
-		l.note = volume.RestoreNote{
-			Identity: l.task.Identity,
-			Name:     l.task.Name,
-			Outcome:  l.task.Outcome,
-			Source:   l.task.Source.Database,
+func (p *poller) createFromPlan(ctx context.Context, plan archive.Plan) error {
+	if !p.started.Load() {
+		p.note = volume.RestoreNote{
+			Identity: p.task.Identity,
+			Name:     p.task.Name,
+			Outcome:  p.task.Outcome,
+			Source:   p.task.Source.Database,
 		}
 	}
 
-	if err := l.dropUnfinished(ctx, l.conn); err != nil {
+	if err := p.dropUnfinished(ctx, p.conn); err != nil {
 		return err
 	}
 
-	l.lastContinuation = chain.Continuation{Newer: plan.Newer, Reason: chain.MissingLog}
-	l.logRejected = false
-	if err := l.checkAndApply(ctx, plan.Steps); err != nil {
+	p.lastContinuation = chain.Continuation{Newer: plan.Newer, Reason: chain.MissingLog}
+	p.logRejected = false
+	if err := p.checkAndApply(ctx, plan.Steps); err != nil {
 		return err
 	}
 
-	return l.saveNote(l.note)
+	return p.saveNote(p.note)
 }
 
-// repeatInterruptedStep sends the statement again that was interrupted. Only that set or a full backup
-// can make the database whole.
-func (l *poller) repeatInterruptedStep(ctx context.Context) error {
-	err := l.checkAndApply(ctx, []chain.Step{{Set: *l.note.Following.Applying}})
-	if failure, ofStep := errors.AsType[*stepError](err); ofStep && failure.isCausedBySet() {
-		return errors.Join(err, l.resetPosition("the restore of a backup was interrupted, and could not be repeated"))
+// repeatInterruptedStep applies the set again whose statement was interrupted. Only that set or a full backup can make
+// the database consistent, so the job starts again if the set is unusable.
+func (p *poller) repeatInterruptedStep(ctx context.Context) error {
+	err := p.checkAndApply(ctx, []chain.Step{{Set: *p.note.Following.Applying}})
+	if asBadSetError(err) != nil {
+		return errors.Join(err, p.resetPosition("the restore of a backup was interrupted, and could not be repeated"))
 	}
 
-	return errors.Join(err, l.saveNote(l.note))
+	return errors.Join(err, p.saveNote(p.note))
 }
 
-// restartIfFurther creates the database again if a full backup leads further than its position does.
-func (l *poller) restartIfFurther(ctx context.Context) error {
-	if l.plannedForNewer.Equal(l.lastContinuation.Newer) && l.now().Sub(l.plannedAt) < costlyRetryInterval {
+// restartIfFurther recreates the database if a plan from a full backup reaches a later time than the database has.
+func (p *poller) restartIfFurther(ctx context.Context) error {
+	plannedRecently := p.plannedForNewer.Equal(p.lastContinuation.Newer) &&
+		p.now().Sub(p.plannedAt) < costlyRetryInterval
+	if plannedRecently {
 		return nil
 	}
 
-	plan, err := l.source.Plan(ctx, time.Time{}, l.refusedSets)
-	if _, noWay := errors.AsType[*archive.PlanError](err); err != nil && !noWay {
+	plan, err := p.source.Plan(ctx, time.Time{}, p.refusedSets)
+	if _, noPlan := errors.AsType[*archive.PlanError](err); err != nil && !noPlan {
 		return err
 	}
 
-	at := *l.note.Following.Position
-	if err != nil || !plan.Until.After(at.Last.Reach()) {
-		l.plannedForNewer, l.plannedAt = l.lastContinuation.Newer, l.now()
+	position := *p.note.Following.Position
+	if err != nil || !plan.Until.After(position.Last.Reach()) {
+		p.plannedForNewer = p.lastContinuation.Newer
+		p.plannedAt = p.now()
+
 		return nil //nolint:nilerr // no full backup leads further
 	}
 
-	// The set that was missing can have arrived just before the plan.
-	if again, err := l.source.Next(ctx, at, l.refusedSets); err != nil || (!l.logRejected && len(again.Steps) > 0) {
+	// The set that was missing can have arrived just before the plan. Then the next poll applies it.
+	next, err := p.source.Next(ctx, position, p.refusedSets)
+	if err != nil {
 		return err
 	}
 
-	if err := l.checkSteps(ctx, plan.Steps, false); err != nil {
+	if !p.logRejected && len(next.Steps) > 0 {
+		return nil
+	}
+
+	// The space is checked later, when the present database has been dropped.
+	const includeSpace = false
+	if err := p.checkSteps(ctx, plan.Steps, includeSpace); err != nil {
 		return err
 	}
 
-	if err := l.resetPosition(describeRestartReason(l.lastContinuation.Reason, at.Last.Reach())); err != nil {
+	if err := p.resetPosition(describeRestartReason(p.lastContinuation.Reason, position.Last.Reach())); err != nil {
 		return err
 	}
 
-	return l.createFromPlan(ctx, plan)
+	return p.createFromPlan(ctx, plan)
 }
 
 func describeRestartReason(reason chain.Reason, at time.Time) string {
@@ -324,105 +373,113 @@ func describeRestartReason(reason chain.Reason, at time.Time) string {
 	return "a log backup after " + humanize.Exact(at) + " is missing"
 }
 
-// resetPosition forgets the position, so that the database is created again, and says why.
-func (l *poller) resetPosition(why string) error {
-	next := l.note
+// resetPosition forgets how far the database has come, so that it is recreated from a full backup. The reason goes into
+// the report and the log.
+func (p *poller) resetPosition(why string) error {
+	next := p.note
 
 	next.Following = volume.Following{Restarts: next.Following.Restarts + 1}
 	next.Report.Notes = []string{
 		fmt.Sprintf("%s started again from a full backup at %s, because %s",
-			next.Name, humanize.Exact(l.now().Truncate(time.Second)), why),
+			next.Name, humanize.Exact(p.now().Truncate(time.Second)), why),
 	}
-	if err := l.saveNote(next); err != nil {
+	if err := p.saveNote(next); err != nil {
 		return err
 	}
 
-	l.note = next
-	l.follower.publishStanding(Standing{})
-	l.Log.Warn("Restore starts again from a full backup", "database", next.Name, "reason", why)
+	p.note = next
+	p.follower.publishStanding(Standing{})
+	p.Log.Warn("Restore starts again from a full backup", "database", next.Name, "reason", why)
 
 	return nil
 }
 
-// checkSteps returns what keeps the server from restoring steps.
-func (l *poller) checkSteps(ctx context.Context, steps []chain.Step, space bool) error {
-	target, err := l.readTarget(ctx, l.conn, l.task.Identity)
+// checkSteps returns a refusal with the obstacles that keep the server from restoring steps, or nil if there are none.
+// A lack of space counts only with includeSpace.
+func (p *poller) checkSteps(ctx context.Context, steps []chain.Step, includeSpace bool) error {
+	target, err := p.readTarget(ctx, p.conn, p.task.Identity)
 	if err != nil {
 		return err
 	}
 
-	target.Foreign = l.foreignBackups() != nil
-	if len(steps) > 0 && l.pathInSpool(steps[0].Set.Files[0]) != "" {
-		target.Pending = new(int64)
+	target.Foreign = p.foreignBackups() != nil
+	if len(steps) > 0 && p.pathInSpool(steps[0].Set.Files[0]) != "" {
+		target.Pending = new(int64) // The files are in the spool already, and need no more space.
 	}
 
-	all := slices.DeleteFunc(Check(steps, target), func(o backup.Obstacle) bool {
-		return !space && o.Reason == backup.ObstacleSpace
+	obstacles := slices.DeleteFunc(Check(steps, target), func(o backup.Obstacle) bool {
+		return !includeSpace && o.Reason == backup.ObstacleSpace
 	})
-	if len(all) > 0 {
-		return refusal(all)
+	if len(obstacles) > 0 {
+		return refusal(obstacles)
 	}
 
 	return nil
 }
 
-// checkAndApply checks steps and applies them.
-func (l *poller) checkAndApply(ctx context.Context, steps []chain.Step) error {
-	creates := steps[0].Set.Kind == chain.Full
-	err := l.checkSteps(ctx, steps, creates)
-	if obstacles, _ := errors.AsType[refusal](err); l.awaitGrowth(ctx, obstacles) {
-		return l.checkAndApply(ctx, steps)
-	} else if err != nil {
+// checkAndApply checks steps and applies them. If a set makes a step fail, the next attempt avoids that set.
+func (p *poller) checkAndApply(ctx context.Context, steps []chain.Step) error {
+	createsDatabase := steps[0].Set.Kind == chain.Full
+
+	err := p.checkSteps(ctx, steps, createsDatabase)
+	obstacles, _ := errors.AsType[refusal](err)
+	if p.awaitGrowth(ctx, obstacles) {
+		return p.checkAndApply(ctx, steps)
+	}
+
+	if err != nil {
 		return err
 	}
 
-	l.started.Store(true)
+	p.started.Store(true)
 
-	l.backups = l.source
-	if creates {
-		l.note.Report.TotalBytes = chain.Restore{Steps: steps}.Bytes()
-		l.reservedSpace.Store(new(spaceForFiles(steps)))
-		// Logs need no slot, so that they do not wait for the full backups of other databases.
-		release, err := l.takeSlot(ctx)
+	p.backups = p.source
+	if createsDatabase {
+		p.note.Report.TotalBytes = chain.Restore{Steps: steps}.Bytes()
+		p.reservedSpace.Store(new(spaceForFiles(steps)))
+
+		// Only full backups need a slot, so that log backups do not wait for the full backups of other databases.
+		release, err := p.takeSlot(ctx)
 		if err != nil {
 			return err
 		}
 
 		defer release()
 	} else {
-		l.backups = failFastBackups{l.source}
+		p.backups = failFastBackups{p.source}
 	}
 
-	err = l.applySteps(ctx, l.conn, steps, 0)
-	if failure, ofStep := errors.AsType[*stepError](err); ofStep && failure.isCausedBySet() {
-		l.Log.Warn("Backup cannot be used", "database", l.task.Name, "err", err.Error())
+	err = p.applySteps(ctx, p.conn, steps, 0)
+	if failure := asBadSetError(err); failure != nil {
+		p.Log.Warn("Backup cannot be used", "database", p.task.Name, "err", err.Error())
 
-		if creates || isObjectUnusable(err) {
-			l.refusedSets = append(
-				l.refusedSets[max(len(l.refusedSets)-maxRefusedSets, 0):], steps[failure.index].Set.ID,
-			)
+		if createsDatabase || isObjectUnusable(err) {
+			p.refusedSets = p.refusedSets[max(len(p.refusedSets)-maxRefusedSets, 0):]
+			p.refusedSets = append(p.refusedSets, steps[failure.index].Set.ID)
 		} else {
-			l.logRejected = true
+			p.logRejected = true
 		}
 	}
 
 	return err
 }
 
-// savePosition records the position at the end of a continuation.
-func (l *poller) savePosition(head chain.Set) error {
-	if len(l.lastContinuation.Steps) == 0 && head.ID == l.note.Following.Position.Last.ID {
+// savePosition saves head, the last set of a continuation, as the database's position, unless nothing has changed.
+func (p *poller) savePosition(head chain.Set) error {
+	if len(p.lastContinuation.Steps) == 0 && head.ID == p.note.Following.Position.Last.ID {
 		return nil
 	}
 
-	l.advancePosition(&head)
+	p.advancePosition(&head)
 
-	return l.saveNote(l.note)
+	return p.saveNote(p.note)
 }
 
-// failFastBackups gives up a download while the store is away, so that a database can be recovered without the store.
+// failFastBackups are Backups whose downloads do not wait for an unreachable store, so that a database can be recovered
+// without the store.
 type failFastBackups struct{ Backups }
 
+// Fetch implements [Backups]. It hides the type of a store's error, because the fetcher would retry that forever.
 func (b failFastBackups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
 	err := b.Backups.Fetch(ctx, file, path, progress)
 	if isStoreUnreachable(err) {

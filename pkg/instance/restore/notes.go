@@ -19,17 +19,17 @@ import (
 const noteRetention = 30 * 24 * time.Hour
 
 func (r *Restorer) findNote(identity string) (volume.RestoreNote, bool) {
-	for _, n := range r.Objects.Get().Restores {
-		if n.Identity == identity {
-			return n, true
+	for _, note := range r.Objects.Get().Restores {
+		if note.Identity == identity {
+			return note, true
 		}
 	}
 
 	return volume.RestoreNote{}, false
 }
 
-// saveNote returns when the note is on the disk.
-func (r *Restorer) saveNote(n volume.RestoreNote) error { return r.replaceNote(n.Identity, n) }
+// saveNote stores a note, and returns when it is on the disk.
+func (r *Restorer) saveNote(note volume.RestoreNote) error { return r.replaceNote(note.Identity, note) }
 
 // deleteNote deletes a note, if there is one.
 func (r *Restorer) deleteNote(identity string) error {
@@ -40,32 +40,39 @@ func (r *Restorer) deleteNote(identity string) error {
 	return r.replaceNote(identity)
 }
 
-func (r *Restorer) replaceNote(identity string, with ...volume.RestoreNote) error {
+// replaceNote replaces the note of a restore, or deletes it if no replacement is given. It also deletes expired notes.
+func (r *Restorer) replaceNote(identity string, replacement ...volume.RestoreNote) error {
 	now := r.now()
+	isObsolete := func(note volume.RestoreNote) bool {
+		// The note of a side-by-side copy stays for as long as the copy does.
+		hasExpired := !note.Ended.IsZero() && !note.Beside() && now.Sub(note.Ended) > noteRetention
 
-	return r.Objects.Update(func(o *volume.Objects) {
-		o.Restores = append(slices.DeleteFunc(slices.Clone(o.Restores), func(n volume.RestoreNote) bool {
-			return n.Identity == identity || (!n.Ended.IsZero() && !n.Beside() && now.Sub(n.Ended) > noteRetention)
-		}), with...)
+		return note.Identity == identity || hasExpired
+	}
+
+	return r.Objects.Update(func(objects *volume.Objects) {
+		objects.Restores = slices.DeleteFunc(slices.Clone(objects.Restores), isObsolete)
+		objects.Restores = append(objects.Restores, replacement...)
 	})
 }
 
-func firstFile(n volume.RestoreNote) string { return path.Base(n.Files[0]) }
+// firstFile returns the name of the primary data file, which identifies the database that a restore has created.
+func firstFile(note volume.RestoreNote) string { return path.Base(note.Files[0]) }
 
 // findCreatedDatabase returns the database that a restore has created, under whichever name, or nil.
-func findCreatedDatabase(ctx context.Context, c mssql.Conn, n volume.RestoreNote) (*database, error) {
-	if len(n.Files) == 0 {
+func findCreatedDatabase(ctx context.Context, conn mssql.Conn, note volume.RestoreNote) (*database, error) {
+	if len(note.Files) == 0 {
 		return nil, nil
 	}
 
-	return readDatabase(ctx, c, tsql.RestoredDatabase(firstFile(n)))
+	return readDatabase(ctx, conn, tsql.RestoredDatabase(firstFile(note)))
 }
 
 // finalAnswer is the answer about a restore that has ended.
-func finalAnswer(n volume.RestoreNote) ag.TaskAnswer {
-	if n.Failure != nil {
-		return ag.TaskAnswer{State: ag.TaskFailed, Error: n.Failure, Restore: &n.Report}
+func finalAnswer(note volume.RestoreNote) ag.TaskAnswer {
+	if note.Failure != nil {
+		return ag.TaskAnswer{State: ag.TaskFailed, Error: note.Failure, Restore: &note.Report}
 	}
 
-	return ag.TaskAnswer{State: ag.TaskDone, Percent: 100, Restore: &n.Report}
+	return ag.TaskAnswer{State: ag.TaskDone, Percent: 100, Restore: &note.Report}
 }

@@ -7,16 +7,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// runTrackingPosition runs the statement for a set. For a job that follows, the set is on the disk first: after a crash
-// the database can contain any part of it, and a later failover of the source can leave that part behind.
+// runTrackingPosition runs the statement that restores a set, and updates the position of a job that follows.
+//
+// Such a job first saves in its note which set it is applying. After a crash the database can contain any part of that
+// set, and a later failover of the source can leave that part out of the source's history.
 func (j *job) runTrackingPosition(set *chain.Set, statement func() error) error {
 	if j.follower == nil {
 		return statement()
 	}
 
-	f := &j.note.Following
-	repeated := f.Applying != nil
-	if set.Kind != chain.Full && !repeated {
+	isRepetition := j.note.Following.Applying != nil
+	if set.Kind != chain.Full && !isRepetition {
 		next := j.note
 		next.Following.Applying = set
 		if err := j.saveNote(next); err != nil {
@@ -27,12 +28,15 @@ func (j *job) runTrackingPosition(set *chain.Set, statement func() error) error 
 	}
 
 	err := statement()
-	switch {
-	case err == nil, repeated && mssql.AsError(err).Has(msgLogTooEarly):
+	if err == nil || (isRepetition && mssql.AsError(err).Has(msgLogTooEarly)) {
+		// The set was applied, now or just before the interruption.
 		j.advancePosition(set)
 		return nil
-	case !repeated && (&stepError{err: err}).isCausedBySet():
-		f.Applying = nil // SQL Server has refused the set before any change
+	}
+
+	failure := &stepError{err: err}
+	if !isRepetition && failure.isCausedBySet() {
+		j.note.Following.Applying = nil // SQL Server has refused the set before any change.
 	}
 
 	return err

@@ -28,27 +28,27 @@ const (
 	longestFullPause  = 24 * time.Hour
 )
 
-// canHaveNewCommits reports whether a database can have commits that a new backup would save. A damaged
-// one can, in its log.
-func (r *Restorer) canHaveNewCommits(ctx context.Context, d *database) (bool, error) {
+// canHaveNewCommits reports whether a database can have commits that a new backup would save. A damaged database can,
+// in its transaction log. d is nil if the database does not exist.
+func (r *Restorer) canHaveNewCommits(ctx context.Context, db *database) (bool, error) {
 	switch {
-	case d == nil || r.Objects.Get().Copies().Has(d.name):
+	case db == nil || r.Objects.Get().Copies().Has(db.name):
 		return false, nil
-	case d.state != ag.DatabaseOnline:
-		return d.hasLog(), nil
-	case d.isGrouped || r.Config.Group == "":
+	case db.state != ag.DatabaseOnline:
+		return db.hasLog(), nil
+	case db.isGrouped || r.Config.Group == "":
 		return true, nil
 	}
 
 	// The copy that a database leaves behind when it is taken out of the group is ONLINE too.
-	c, err := r.DialSysadmin(ctx)
+	conn, err := r.DialSysadmin(ctx)
 	if err != nil {
 		return false, err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	if err = execBatch(ctx, c, tsql.Open(d.name)); isServerUnreachable(err) {
+	if err = execBatch(ctx, conn, tsql.Open(db.name)); isServerUnreachable(err) {
 		return false, err
 	}
 
@@ -58,15 +58,19 @@ func (r *Restorer) canHaveNewCommits(ctx context.Context, d *database) (bool, er
 // canLogBackupExtend reports whether a log backup of the running database is expected to continue a plan
 // for the latest moment.
 func (a *assessment) canLogBackupExtend(latest archive.Plan) bool {
-	d := a.liveDatabase
+	db := a.liveDatabase
 
-	return d.hasLog() &&
-		latest.Newer.IsZero() &&
-		(d.family == "" || strings.EqualFold(d.family, latest.Steps[0].Set.Family))
+	if !db.hasLog() || !latest.Newer.IsZero() {
+		return false
+	}
+
+	// A database that was recreated under the same name has another family.
+	return db.family == "" || strings.EqualFold(db.family, latest.Steps[0].Set.Family)
 }
 
-// planBeforeNextLog returns the plan that the next log backup would continue to a moment that has no plan yet. It
-// returns false if that moment lies before the newest log backup, or on a history that the database has left.
+// planBeforeNextLog is for a requested time that the archive does not reach. It returns the plan that a new log backup
+// would continue to that time. It returns false if the time lies before the newest log backup, or on a recovery fork
+// that the database has left.
 func (a *assessment) planBeforeNextLog(ctx context.Context, failure *archive.PlanError) (archive.Plan, bool) {
 	if failure.Passed || (failure.Reason != chain.TooLate && failure.Reason != chain.MissingLog) {
 		return archive.Plan{}, false
@@ -89,15 +93,16 @@ func (a *assessment) planBeforeNextLog(ctx context.Context, failure *archive.Pla
 
 // needsLogBackupToBeExact reports whether a plan can lack commits that were made while its last backup ran, and a log
 // backup of the running database would add them.
-func (a *assessment) needsLogBackupToBeExact(plan archive.Plan, s backup.Source) bool {
-	if plan.UnprovenAfter.IsZero() || s.Backup != "" || a.liveDatabase == nil {
+func (a *assessment) needsLogBackupToBeExact(plan archive.Plan, source backup.Source) bool {
+	if plan.UnprovenAfter.IsZero() || source.Backup != "" || a.liveDatabase == nil {
 		return false
 	}
 
-	return a.liveDatabase.name == s.Database && !a.backups.isExcluded() && a.canLogBackupExtend(plan)
+	return a.canBackUpLive(source) && a.canLogBackupExtend(plan)
 }
 
-// usePlanToPresent describes a restore to the present, from the plan for the latest moment of the archive.
+// usePlanToPresent describes a restore to the present: the plan for the archive's latest time, plus a new log backup,
+// or a new full backup if no log backup continues that plan. It adds an obstacle if neither can be taken.
 func (a *assessment) usePlanToPresent(latest archive.Plan) {
 	switch extends := a.canLogBackupExtend(latest); {
 	case a.backups.isExcluded():
@@ -128,48 +133,53 @@ func (a *assessment) refuseBackupsEndEarly(until time.Time, goal string) {
 	})
 }
 
-// backUpAndReassess takes the backups that an assessment counts on, and assesses again. Only the present can be
-// reached with a full backup.
-func (j *job) backUpAndReassess(ctx context.Context, c mssql.Conn, promised *assessment) (a *assessment, err error) {
-	t := j.task
-	d := promised.liveDatabase
-	t.Source.Database = d.name
-	t.Source.Family = d.family
-	var failure error
-	try := func(what string, limit time.Duration, backUp func(context.Context) error) {
-		j.meter.showActivity("taking a %s backup of %s", what, d.name)
-		limited, cancel := context.WithTimeout(ctx, limit)
-		defer cancel()
-		failure = backUp(limited)
-		a, err = j.assessRestore(ctx, c, t, false)
-	}
-	t.Source.NotBefore = slices.MaxFunc([]time.Time{t.Source.NotBefore, promised.Until}, time.Time.Compare)
+// backUpAndReassess takes the backups of the live database that an assessment counts on, and assesses again. It tries a
+// log backup first. A full backup helps only a restore to the present.
+func (j *job) backUpAndReassess(ctx context.Context, conn mssql.Conn, before *assessment) (*assessment, error) {
+	live := before.liveDatabase
+	task := j.task
+	task.Source.Database = live.name
+	task.Source.Family = live.family
+	// The new plan must reach at least the time that the first assessment has promised.
+	task.Source.NotBefore = slices.MaxFunc([]time.Time{task.Source.NotBefore, before.Until}, time.Time.Compare)
 
-	if d.hasLog() {
-		try("log", logBackupTimeout, func(ctx context.Context) error {
-			_, err := j.deps.BackUpLog(ctx, d.name, d.state != ag.DatabaseOnline)
+	var after *assessment
+	var err, backupErr error
+	tryBackup := func(kind string, timeout time.Duration, backUp func(context.Context) error) {
+		j.meter.showActivity("taking a %s backup of %s", kind, live.name)
+
+		limited, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+
+		backupErr = backUp(limited)
+		after, err = j.assessRestore(ctx, conn, task, onlyExistingBackups)
+	}
+
+	if live.hasLog() {
+		tryBackup("log", logBackupTimeout, func(ctx context.Context) error {
+			isDamaged := live.state != ag.DatabaseOnline
+			_, err := j.deps.BackUpLog(ctx, live.name, isDamaged)
+
 			return err
 		})
 
-		if err != nil || len(a.steps) > 0 || a.hasObstacle(backup.ObstacleStore) {
-			return a, err
+		if err != nil || len(after.steps) > 0 || after.hasObstacle(backup.ObstacleStore) {
+			return after, err
 		}
 	}
 
-	if !d.hasLog() ||
-		(t.Source.At.IsZero() &&
-			d.state == ag.DatabaseOnline &&
-			!isStoreUnreachable(failure) &&
-			!errors.Is(failure, context.DeadlineExceeded)) {
-		try("full", fullBackupTimeout, func(ctx context.Context) error { return j.backUpFull(ctx, d.name) })
+	fullCanHelp := task.Source.At.IsZero() && live.state == ag.DatabaseOnline
+	fullWouldFailToo := isStoreUnreachable(backupErr) || errors.Is(backupErr, context.DeadlineExceeded)
+	if !live.hasLog() || (fullCanHelp && !fullWouldFailToo) {
+		tryBackup("full", fullBackupTimeout, func(ctx context.Context) error { return j.backUpFull(ctx, live.name) })
 	}
 
-	if err == nil && len(a.steps) == 0 && failure != nil {
-		a.addObstacle(backup.ObstacleTime, "",
-			"the newest commits of %s are not in the store, because its backup has failed: %v", d.name, failure)
+	if err == nil && len(after.steps) == 0 && backupErr != nil {
+		after.addObstacle(backup.ObstacleTime, "",
+			"the newest commits of %s are not in the store, because its backup has failed: %v", live.name, backupErr)
 	}
 
-	return a, err
+	return after, err
 }
 
 // fullAttempt is the last full backup that a restore has asked for.
@@ -180,8 +190,8 @@ type fullAttempt struct {
 	pause time.Duration
 }
 
-// backUpFull keeps a restore that is refused again and again from loading the server with one full backup
-// after the other.
+// backUpFull takes a full backup, or returns the result of the last one if that was recent. The pause doubles each
+// time, so that a restore that is refused repeatedly does not load the server with full backups.
 func (j *job) backUpFull(ctx context.Context, name string) error {
 	if j.deps.BackUp != nil && j.now().Sub(j.lastFull.ended) >= j.lastFull.pause {
 		_, err := j.deps.BackUp(ctx, name, chain.Full, false)

@@ -45,7 +45,7 @@ func estimateSeconds(steps []chain.Step) (seconds float64) {
 	return seconds
 }
 
-// progressMeter follows one restore. It is safe for concurrent use.
+// progressMeter tracks the progress of one restore. It is safe for concurrent use.
 type progressMeter struct {
 	now func() time.Time
 	// isForeign is true for the backups of another server, which have other remedies.
@@ -56,13 +56,16 @@ type progressMeter struct {
 	// activity is shown if it is set. Otherwise the current step is.
 	activity string
 	steps    []chain.Step
-	// This attempt began with the step first at the time since. It is at the step current, of which applied is done.
+	// first is the step with which this attempt began, and current is the step in progress.
 	first, current int
-	since          time.Time
-	fetched        []int64
-	applying       bool
-	applied        float64
-	retries        Retries
+	// since is when this attempt began.
+	since time.Time
+	// fetched has the downloaded bytes of each step.
+	fetched []int64
+	// applying is true while the statement of the current step runs. applied is its progress, from 0 to 1.
+	applying bool
+	applied  float64
+	retries  Retries
 }
 
 // showActivity shows an activity instead of the current step. The empty text shows the step again.
@@ -72,17 +75,24 @@ func (m *progressMeter) showActivity(format string, args ...any) {
 	m.activity = fmt.Sprintf(format, args...)
 }
 
-// startAttempt begins an attempt at the step first.
+// startAttempt resets the meter for an attempt that begins at the step with the index first.
 func (m *progressMeter) startAttempt(report backup.RestoreReport, steps []chain.Step, first int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	m.report = report
 	m.activity = ""
 	m.steps = steps
 	m.fetched = make([]int64, len(steps))
-	m.first, m.current, m.since, m.applying, m.applied = first, first, m.now(), false, 0
+	m.first = first
+	m.current = first
+	m.since = m.now()
+	m.applying = false
+	m.applied = 0
 }
 
+// recordDownload records how many bytes of a step are downloaded. New bytes prove that the store responds again, so
+// they end a stall that the store has caused.
 func (m *progressMeter) recordDownload(step int, bytes int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -108,45 +118,51 @@ func (m *progressMeter) recordStep(step int, applying bool, percent int) {
 	}
 }
 
+// progressAnswer returns the answer for a running restore, with its step, its percentage and the time left.
 func (m *progressMeter) progressAnswer() ag.TaskAnswer {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	report := m.report
 
+	report := m.report
 	report.Stall = m.retries.Stall
-	a := ag.TaskAnswer{State: ag.TaskRunning, Step: m.activity, Restore: &report}
+
+	answer := ag.TaskAnswer{State: ag.TaskRunning, Step: m.activity, Restore: &report}
 	if len(m.steps) == 0 {
-		return a
+		return answer
 	}
 
+	// Work is measured in estimated seconds.
 	done := estimateSeconds(m.steps[:m.current])
-
 	total := estimateSeconds(m.steps)
 	report.Bytes = chain.Restore{Steps: m.steps[:m.current]}.Bytes()
-	if m.current < len(m.steps) {
-		s := &m.steps[m.current].Set
-		download, apply := estimateSetSeconds(s)
 
-		done += download*float64(m.fetched[m.current])/float64(max(s.Bytes(), 1)) + apply*m.applied
-		report.Bytes += int64(float64(s.Bytes()) * m.applied)
-		if a.Step == "" {
-			a.Step = m.describeCurrentStep()
+	if m.current < len(m.steps) {
+		set := &m.steps[m.current].Set
+		download, apply := estimateSetSeconds(set)
+
+		done += download*float64(m.fetched[m.current])/float64(max(set.Bytes(), 1)) + apply*m.applied
+		report.Bytes += int64(float64(set.Bytes()) * m.applied)
+		if answer.Step == "" {
+			answer.Step = m.describeCurrentStep()
 		}
 	}
 
-	left := total - done
-	if measured, elapsed := done-estimateSeconds(m.steps[:m.first]), m.now().Sub(m.since); measured > 0 &&
-		elapsed >= measuredAfter {
-		left *= elapsed.Seconds() / measured
+	// Correct the estimate by the speed that this attempt has had so far.
+	secondsLeft := total - done
+
+	doneInAttempt := done - estimateSeconds(m.steps[:m.first])
+	elapsed := m.now().Sub(m.since)
+	if doneInAttempt > 0 && elapsed >= measuredAfter {
+		secondsLeft *= elapsed.Seconds() / doneInAttempt
 	}
 
 	if m.activity == "" {
-		report.SecondsLeft = int64(left) + 1
+		report.SecondsLeft = int64(secondsLeft) + 1
 	}
 
-	a.Percent = min(int(100*done/total), 99)
+	answer.Percent = min(int(100*done/total), 99)
 
-	return a
+	return answer
 }
 
 func (m *progressMeter) describeCurrentStep() string {

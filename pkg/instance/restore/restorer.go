@@ -46,7 +46,7 @@ type Restorer struct {
 	*local.Server
 	deps  Deps
 	slots chan struct{}
-	// wake tells Rounds that a job is waiting.
+	// wake tells Loop that a job is waiting.
 	wake local.Wake
 
 	mu      sync.Mutex
@@ -68,7 +68,7 @@ type entry struct {
 	ended  time.Time
 }
 
-// New returns a Restorer. Restores make progress only while Rounds runs.
+// New returns a Restorer. Restores make progress only while Loop runs.
 func New(server *local.Server, deps Deps) *Restorer {
 	return &Restorer{
 		Server:    server,
@@ -82,71 +82,86 @@ func New(server *local.Server, deps Deps) *Restorer {
 
 func (r *Restorer) now() time.Time { return r.Clock.Now().Wall.UTC() }
 
-// Ask starts, continues or cancels a restore, and says how far it is. It does not wait.
-func (r *Restorer) Ask(t ag.RestoreTask) ag.TaskAnswer {
+// Ask starts, continues or cancels a restore, and returns its progress. It does not wait.
+func (r *Restorer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	now := r.now()
 	maps.DeleteFunc(r.entries, func(_ string, e *entry) bool {
 		return !e.ended.IsZero() && now.Sub(e.ended) > answerRetention
 	})
 
-	if t.Cancel {
-		delete(r.followers, t.Identity)
+	if task.Cancel {
+		delete(r.followers, task.Identity)
 	}
 
-	e := r.entries[t.Identity]
-	n, noted := r.findNote(t.Identity)
+	queued := r.entries[task.Identity]
+	note, hasNote := r.findNote(task.Identity)
+	hasEnded := hasNote && !note.Ended.IsZero()
+	wasCanceled := queued != nil && queued.job.canceled.Err() != nil
+
 	switch {
-	case e != nil && e.ended.IsZero():
-	case noted && !n.Ended.IsZero() && (n.Failure == nil || !t.Cancel):
-		return finalAnswer(n)
-	case t.Cancel && !noted && (e == nil || e.job.canceled.Err() == nil) && r.downloadedBytes(t.Identity) > 0:
-		e = r.enqueueJob(t, ag.TaskAnswer{})
-	case t.Cancel && (!noted || !n.Ended.IsZero()):
+	case queued != nil && queued.ended.IsZero():
+		// The job is still running.
+	case hasEnded && (note.Failure == nil || !task.Cancel):
+		return finalAnswer(note)
+	case task.Cancel && !hasNote:
+		if wasCanceled || r.downloadedBytes(task.Identity) <= 0 {
+			return ag.TaskAnswer{State: ag.TaskDone}
+		}
+
+		// There is no database yet, but a canceled job must delete the downloads.
+		queued = r.enqueueJob(task, ag.TaskAnswer{})
+	case task.Cancel && hasEnded:
 		return ag.TaskAnswer{State: ag.TaskDone}
-	case t.Cancel:
-		t.Name = n.Name
-		e = r.enqueueJob(t, ag.TaskAnswer{})
-	case e == nil || e.job.canceled.Err() != nil:
-		e = r.enqueueJob(t, ag.TaskAnswer{})
-	case e.answer.State == ag.TaskRefused && now.Sub(e.ended) >= recheckRefusalAfter:
-		lastFull := e.job.lastFull
-		e = r.enqueueJob(t, e.answer)
-		e.job.lastFull = lastFull
+	case task.Cancel:
+		// A canceled job drops the database of the interrupted restore.
+		task.Name = note.Name
+		queued = r.enqueueJob(task, ag.TaskAnswer{})
+	case queued == nil || wasCanceled:
+		queued = r.enqueueJob(task, ag.TaskAnswer{})
+	case queued.answer.State == ag.TaskRefused && now.Sub(queued.ended) >= recheckRefusalAfter:
+		lastFull := queued.job.lastFull
+		queued = r.enqueueJob(task, queued.answer)
+		queued.job.lastFull = lastFull
 	default:
-		return e.answer
+		return queued.answer
 	}
 
-	if t.Cancel {
-		e.job.cancel()
-	} else if e.answer.State == ag.TaskRefused && !e.job.started.Load() {
-		return e.answer // so a status does not change with each round of checks
+	if task.Cancel {
+		queued.job.cancel()
+	} else if queued.answer.State == ag.TaskRefused && !queued.job.started.Load() {
+		// Repeat the refusal while the checks run again, so that the status does not change each time.
+		return queued.answer
 	}
 
-	return e.job.meter.progressAnswer()
+	return queued.job.meter.progressAnswer()
 }
 
-func (r *Restorer) enqueueJob(t ag.RestoreTask, previous ag.TaskAnswer) *entry {
-	j := &job{
+// enqueueJob hands a new job for the task to Loop. previous is the refusal of the preceding job, or empty. The caller
+// must hold r.mu.
+func (r *Restorer) enqueueJob(task ag.RestoreTask, previous ag.TaskAnswer) *entry {
+	newJob := &job{
 		Restorer: r,
-		task:     t,
-		tag:      tagOf(r.Identity.Pod, t.Identity),
+		task:     task,
+		tag:      tagOf(r.Identity.Pod, task.Identity),
 		meter:    progressMeter{now: r.now, activity: "checking the backups"},
 	}
-	j.follower = r.followers[t.Identity]
+	newJob.follower = r.followers[task.Identity]
+	newJob.meter.isForeign = newJob.foreignBackups() != nil
 
-	j.meter.isForeign = j.foreignBackups() != nil
-	j.canceled, j.cancel = context.WithCancel(context.Background())
-	if t.Cancel {
-		j.cancel()
+	newJob.canceled, newJob.cancel = context.WithCancel(context.Background())
+	if task.Cancel {
+		newJob.cancel()
 	}
 
-	e := &entry{job: j, answer: previous}
-	r.entries[t.Identity], r.waiting = e, append(r.waiting, e)
+	queued := &entry{job: newJob, answer: previous}
+	r.entries[task.Identity] = queued
+	r.waiting = append(r.waiting, queued)
 	r.wake.Signal()
 
-	return e
+	return queued
 }
 
 // isActive reports whether a restore has a job that has not ended.
@@ -177,7 +192,7 @@ func (r *Restorer) reservedBytes(except string) spool.Need {
 
 // Loop runs the restores until ctx ends, and then waits for them to stop.
 func (r *Restorer) Loop(ctx context.Context) {
-	kept := r.clearSpool()
+	keptFolders := r.clearSpool()
 	sweep := time.NewTicker(downloadRetention)
 	defer sweep.Stop()
 	var working sync.WaitGroup
@@ -189,7 +204,7 @@ func (r *Restorer) Loop(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-sweep.C:
-			kept = slices.DeleteFunc(kept, r.removeUnclaimed)
+			keptFolders = slices.DeleteFunc(keptFolders, r.removeUnclaimed)
 		case <-r.wake:
 		}
 
@@ -203,15 +218,18 @@ func (r *Restorer) Loop(ctx context.Context) {
 	}
 }
 
-func (r *Restorer) runEntry(ctx context.Context, e *entry) {
-	answer := e.job.run(ctx)
+// runEntry runs the job of an entry to its end, and stores the answer in the entry.
+func (r *Restorer) runEntry(ctx context.Context, queued *entry) {
+	answer := queued.job.run(ctx)
 	if answer.State != ag.TaskRefused {
 		r.Log.Info(
-			"Restore has stopped", "database", e.job.task.Name, "state", string(answer.State), "err", answer.Error,
+			"Restore has stopped", "database", queued.job.task.Name, "state", string(answer.State), "err", answer.Error,
 		)
 	}
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	e.answer, e.ended = answer, r.now()
+
+	queued.answer = answer
+	queued.ended = r.now()
 }

@@ -36,7 +36,7 @@ type planLimiter struct {
 
 // ServePlan answers [managerapi.PathRestorePlan].
 func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
-	q, err := managerapi.ParsePlanQuery(req.URL.Query())
+	query, err := managerapi.ParsePlanQuery(req.URL.Query())
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
@@ -53,11 +53,11 @@ func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 
-	// without it, only a slow plan fails
+	// If the deadline cannot be extended, only a slow plan fails.
 	_ = http.NewResponseController(w).SetWriteDeadline(r.now().Add(serveTimeout + time.Minute))
 	ctx, cancel := context.WithTimeout(req.Context(), serveTimeout)
 	defer cancel()
-	plan, err := r.Plan(ctx, q)
+	plan, err := r.Plan(ctx, query)
 	now := r.Clock.Now().Mono
 	r.planLimiter.next = now + max(now-began, minPauseBetweenPlans)
 
@@ -70,70 +70,70 @@ func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 	_ = json.NewEncoder(w).Encode(plan) // the connection is gone when this fails
 }
 
-// CountOnGrowth makes notes of the obstacles of a plan, if the restore only waits for larger volumes.
-func CountOnGrowth(p *backup.RestorePlan) {
-	if spool.Grows(p.Obstacles) {
-		for _, o := range p.Obstacles {
-			p.Notes = append(slices.Clip(p.Notes),
+// CountOnGrowth turns the obstacles of a plan into notes if expanding the volumes removes them all.
+func CountOnGrowth(plan *backup.RestorePlan) {
+	if spool.Grows(plan.Obstacles) {
+		for _, o := range plan.Obstacles {
+			plan.Notes = append(slices.Clip(plan.Notes),
 				"the operator first expands the volumes, which cannot be undone: "+o.Message)
 		}
 
-		p.Obstacles = nil
+		plan.Obstacles = nil
 	}
 }
 
 // Plan says what a restore from one of the server's own archives would do. It changes nothing.
-func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.RestorePlan, error) {
-	c, err := r.DialSysadmin(ctx)
+func (r *Restorer) Plan(ctx context.Context, query managerapi.PlanQuery) (backup.RestorePlan, error) {
+	conn, err := r.DialSysadmin(ctx)
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	a, err := r.assessRestore(ctx, c, ag.RestoreTask{
-		Name:   q.Name,
-		Source: backup.Source{Archive: q.Archive, Database: q.Database, At: q.At, Backup: q.Backup},
-	}, true)
+	assessed, err := r.assessRestore(ctx, conn, ag.RestoreTask{
+		Name:   query.Name,
+		Source: backup.Source{Archive: query.Archive, Database: query.Database, At: query.At, Backup: query.Backup},
+	}, mayBackUpFirst)
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
 
-	CountOnGrowth(&a.RestorePlan)
+	CountOnGrowth(&assessed.RestorePlan)
 
-	live, err := queryRows(ctx, c, tsql.Identities(a.Database))
+	live, err := queryRows(ctx, conn, tsql.Identities(assessed.Database))
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
 
 	if len(live) > 0 && !live[0].Null(tsql.IdentityGUID) {
-		a.Replaces = &backup.LiveDatabase{
+		assessed.Replaces = &backup.LiveDatabase{
 			GUID:    strings.ToUpper(live[0].Text(tsql.IdentityShared)),
 			InGroup: live[0].Bool(tsql.DatabaseGrouped),
 		}
 	}
 
-	if a.backups == nil {
-		return a.RestorePlan, nil
+	if assessed.backups == nil {
+		return assessed.RestorePlan, nil
 	}
 
-	a.Zone = cmp.Or(a.backups.policy.Zone, "UTC")
-	timeline, _, err := a.backups.archive.TimelineOf(ctx, a.Database)
+	assessed.Zone = cmp.Or(assessed.backups.policy.Zone, "UTC")
+	timeline, _, err := assessed.backups.archive.TimelineOf(ctx, assessed.Database)
 	// A server that has the certificates can restore what the archive alone cannot.
-	if err == nil && a.hasObstacle(backup.ObstacleCertificate) {
-		_, err = a.backups.archive.CutLostCertificates(ctx, &timeline)
+	if err == nil && assessed.hasObstacle(backup.ObstacleCertificate) {
+		_, err = assessed.backups.archive.CutLostCertificates(ctx, &timeline)
 	}
 
 	for _, d := range timeline.Databases {
-		a.Windows = append(a.Windows, d.WindowsOfName()...)
-		a.ListedFrom = cmp.Or(d.ListedFrom, a.ListedFrom)
+		assessed.Windows = append(assessed.Windows, d.WindowsOfName()...)
+		assessed.ListedFrom = cmp.Or(d.ListedFrom, assessed.ListedFrom)
 	}
 
-	slices.SortStableFunc(a.Windows, func(x, y backup.Window) int { return x.From.Compare(y.From) })
+	slices.SortStableFunc(assessed.Windows, func(x, y backup.Window) int { return x.From.Compare(y.From) })
 
-	if err != nil && len(a.Obstacles) == 0 {
-		a.addStoreObstacle(err)
+	if err != nil && len(assessed.Obstacles) == 0 {
+		assessed.addStoreObstacle(err)
 	}
 
-	return a.RestorePlan, nil
+	return assessed.RestorePlan, nil
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -42,7 +43,7 @@ const (
 // modelSimple is the recovery_model of sys.databases for SIMPLE.
 const modelSimple = 3
 
-// database is what the server says about one.
+// database is the state of one database, as SQL Server reports it.
 type database struct {
 	name, family, saLogin                      string
 	state                                      ag.DatabaseState
@@ -57,19 +58,19 @@ type database struct {
 func (d *database) hasLog() bool { return d != nil && !d.isSimple && d.state != ag.DatabaseRestoring }
 
 // findDatabase returns the database that has a name, or nil.
-func findDatabase(ctx context.Context, c mssql.Conn, name string) (*database, error) {
-	return readDatabase(ctx, c, tsql.DatabaseFacts(name))
+func findDatabase(ctx context.Context, conn mssql.Conn, name string) (*database, error) {
+	return readDatabase(ctx, conn, tsql.DatabaseFacts(name))
 }
 
-// readDatabase leaves empty what the batch has no column for.
-func readDatabase(ctx context.Context, c mssql.Conn, batch string) (*database, error) {
-	all, err := queryRows(ctx, c, batch)
+// readDatabase returns the database in the first row of a batch, or nil. Fields without a column stay empty.
+func readDatabase(ctx context.Context, conn mssql.Conn, batch string) (*database, error) {
+	all, err := queryRows(ctx, conn, batch)
 	if len(all) == 0 {
 		return nil, err
 	}
 
 	row := all[0]
-	d := &database{
+	db := &database{
 		name:             row.Text(tsql.DatabaseName),
 		family:           row.Text(tsql.DatabaseFamily),
 		saLogin:          row.Text(tsql.DatabaseSA),
@@ -82,46 +83,50 @@ func readDatabase(ctx context.Context, c mssql.Conn, batch string) (*database, e
 		autoClose:        row.Bool(tsql.DatabaseAutoClose),
 	}
 	if !row.Null(tsql.RedoStart) {
-		d.redoStart, err = chain.ParseLSN(row.Text(tsql.RedoStart))
+		db.redoStart, err = chain.ParseLSN(row.Text(tsql.RedoStart))
 	}
 
-	return d, err
+	return db, err
 }
 
 // readTarget reads the local server for [Check]. identity is the restore that asks.
-func (r *Restorer) readTarget(ctx context.Context, c mssql.Conn, identity string) (Target, error) {
-	t, err := r.readTargetSpace(identity)
+func (r *Restorer) readTarget(ctx context.Context, conn mssql.Conn, identity string) (Target, error) {
+	target, err := r.readTargetSpace(identity)
 	if err != nil {
-		return t, err
+		return target, err
 	}
 
-	// What the restore has downloaded is either used or deleted.
-	kind := t.Volumes.For(v1alpha1.VolumeBackup)
-	t.Volumes[kind] = spool.Space{
-		Total: t.Volumes[kind].Total,
-		Free:  t.Volumes[kind].Free + r.downloadedBytes(identity),
+	// The restore's own downloads count as free space, because they are either used or deleted.
+	kind := target.Volumes.For(v1alpha1.VolumeBackup)
+	target.Volumes[kind] = spool.Space{
+		Total: target.Volumes[kind].Total,
+		Free:  target.Volumes[kind].Free + r.downloadedBytes(identity),
 	}
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
-	results, err := c.Query(ctx, tsql.RestoreTarget())
+	results, err := conn.Query(ctx, tsql.RestoreTarget())
 	if err != nil {
-		return t, err
+		return target, err
 	}
 
 	if len(results) != 2 || len(results[0].Rows) != 1 {
-		return t, errors.New("the server did not tell its version")
+		return target, errors.New("the server did not tell its version")
 	}
 
-	t.Version, t.Edition = results[0].Row(0).Text(tsql.TargetVersion), results[0].Row(0).Text(tsql.TargetEdition)
+	properties := results[0].Row(0)
+	target.Version = properties.Text(tsql.TargetVersion)
+	target.Edition = properties.Text(tsql.TargetEdition)
+
 	for _, row := range results[1].All() {
-		t.Certificates = append(t.Certificates, hex.EncodeToString(row.Bytes(tsql.TargetThumbprint)))
+		target.Certificates = append(target.Certificates, hex.EncodeToString(row.Bytes(tsql.TargetThumbprint)))
 	}
 
-	return t, nil
+	return target, nil
 }
 
-// readTargetSpace returns a target of which only the names and the space are set.
+// readTargetSpace returns a Target of which only the names and the space are set. The space that restores other than
+// identity have reserved does not count as free.
 func (r *Restorer) readTargetSpace(identity string) (Target, error) {
 	volumes, err := r.deps.Site.Volumes()
 	reserved := r.reservedBytes(identity)
@@ -140,15 +145,15 @@ func (r *Restorer) reservedInSpool() int64 {
 }
 
 // queryRows returns the first result set of a batch.
-func queryRows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
+func queryRows(ctx context.Context, conn mssql.Conn, batch string) ([]mssql.Row, error) {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
-	return mssql.Rows(c.Query(ctx, batch))
+	return mssql.Rows(conn.Query(ctx, batch))
 }
 
-func execBatch(ctx context.Context, c mssql.Conn, batch string) error {
-	_, err := queryRows(ctx, c, batch)
+func execBatch(ctx context.Context, conn mssql.Conn, batch string) error {
+	_, err := queryRows(ctx, conn, batch)
 	return err
 }
 
@@ -164,11 +169,11 @@ type restoreListener struct {
 	refused, needsNext bool
 }
 
-// run sends a guarded statement that has no time limit.
-func (l *restoreListener) run(ctx context.Context, c mssql.Conn, batch string) (err error) {
-	if s, streams := c.(mssql.Streamer); streams {
+// run sends a guarded statement that has no time limit. It returns errNotOurs if the guard has refused the statement.
+func (l *restoreListener) run(ctx context.Context, conn mssql.Conn, batch string) (err error) {
+	if s, streams := conn.(mssql.Streamer); streams {
 		err = s.Stream(ctx, batch, l)
-	} else if err = mssql.ExecGuarded(ctx, c, batch); err != nil {
+	} else if err = mssql.ExecGuarded(ctx, conn, batch); err != nil {
 		l.refused = mssql.AsError(err).Kind == ag.ErrGuard
 	}
 
@@ -183,11 +188,13 @@ func (l *restoreListener) run(ctx context.Context, c mssql.Conn, batch string) (
 	return err
 }
 
+// Columns detects the result set by which the statement's guard refuses it.
 func (l *restoreListener) Columns(columns []mssql.Column) error {
 	l.refused = l.refused || (len(columns) == 1 && columns[0].Name == tsql.RefusedColumn)
 	return nil
 }
 
+// Notice reads the progress of the statement, and whether SQL Server asks for the next log backup.
 func (l *restoreListener) Notice(n mssql.Notice) error {
 	first, _, _ := strings.Cut(n.Text, " ")
 	if percent, err := strconv.Atoi(first); err == nil && n.Number == msgPercent && l.onPercent != nil {
@@ -211,7 +218,7 @@ func isServerUnreachable(err error) bool {
 	case !ofServer || e.Kind == ag.ErrPerson:
 		return false
 	case e.Kind == ag.ErrMsg:
-		return e.Has(msgSessionEnded) || e.Has(msgShuttingDown) || e.Has(msgLockTimeout) || e.Has(msgDeadlock)
+		return slices.ContainsFunc([]int32{msgSessionEnded, msgShuttingDown, msgLockTimeout, msgDeadlock}, e.Has)
 	}
 
 	return true

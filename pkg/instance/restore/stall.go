@@ -25,7 +25,8 @@ type Retries struct {
 	Stall *backup.Stall
 }
 
-// After adds a failure, which is followed by a pause.
+// After returns r with one more failure, which is followed by a pause. It sets Stall if the failures will have lasted
+// for stallGracePeriod after that pause, or at once if a certificate is missing.
 func (r Retries) After(err error, now time.Time, pause time.Duration, isForeign bool) Retries {
 	if r.since.IsZero() {
 		r.since = now
