@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 )
 
-// sweepEvery is the pause between two searches for sessions.
-const sweepEvery = 250 * time.Millisecond
+// sessionCheckInterval is the pause between two searches for sessions.
+const sessionCheckInterval = 250 * time.Millisecond
 
 // Deps holds what a Closer needs from the rest of the instance manager.
 type Deps struct {
@@ -72,25 +72,30 @@ func (c *Closer) Loop(ctx context.Context) {
 
 		if closure := c.closure.Load(); closure != nil {
 			c.Log.Info("Server is closed for a cutover", "standby", closure.Standby, "by", closure.By)
-			c.keep(ctx, closure.ID)
+			c.keepClosed(ctx, closure.ID)
 		}
 	}
 }
 
-// keep returns when the closure with an ID has ended.
-func (c *Closer) keep(ctx context.Context, id string) {
-	w := watch{Closer: c, session: c.NewSysadminSession(), state: backup.Closing{ID: id}, working: &sync.WaitGroup{}}
+// keepClosed returns when the closure with an ID has ended.
+func (c *Closer) keepClosed(ctx context.Context, id string) {
+	w := activeClosure{
+		Closer:  c,
+		session: c.NewSysadminSession(),
+		state:   backup.Closing{ID: id},
+		working: &sync.WaitGroup{},
+	}
 	defer w.session.Close()
 
 	for closure := c.closure.Load(); ctx.Err() == nil &&
 		closure != nil &&
 		closure.ID == id; closure = c.closure.Load() {
-		w.step(ctx, closure.Stage)
+		w.advance(ctx, closure.Stage)
 		c.report.Store(new(w.state))
-		local.Sleep(ctx, sweepEvery)
+		local.Sleep(ctx, sessionCheckInterval)
 	}
 
-	w.startOver()
+	w.discardLastBackups()
 	c.report.Store(nil)
 
 	if ctx.Err() == nil {

@@ -19,35 +19,35 @@ import (
 )
 
 const (
-	// quietFor is how long no client may have been seen before the last backups begin. Nodes need a
+	// quietPeriod is how long no client may have been seen before the last backups begin. Nodes need a
 	// moment to stop routing.
-	quietFor = time.Second
-	// afterFailure is the pause before backups that have failed are tried again.
-	afterFailure = 5 * time.Second
+	quietPeriod = time.Second
+	// retryPause is the pause before backups that have failed are tried again.
+	retryPause = 5 * time.Second
 )
 
-// watch is the state of one closure in this run.
-type watch struct {
+// activeClosure is the state of one closure in this run.
+type activeClosure struct {
 	*Closer
 	session *local.SysadminSession
 	state   backup.Closing
 	// notBefore is the monotonic time from which on the last backups may begin.
 	notBefore time.Duration
-	// ended gets the result of the work in the background, which cancel stops. It is nil if there is none.
-	ended   chan error
-	cancel  context.CancelFunc
-	working *sync.WaitGroup
-	// ends is set once the last backups are in the store, and published once a set may name them.
-	ends      *serverset.Closing
-	published bool
+	// backgroundResult gets the result of the work in the background, which cancel stops. It is nil if there is none.
+	backgroundResult chan error
+	cancel           context.CancelFunc
+	working          *sync.WaitGroup
+	// lastBackups is set once the last backups are in the store, and published once a set may name them.
+	lastBackups *serverset.Closing
+	published   bool
 }
 
-// step ends the sessions of clients, and continues with the last backups if there was none.
-func (w *watch) step(ctx context.Context, stage v1alpha1.ClosureStage) {
+// advance ends the sessions of clients, and continues with the last backups if there was none.
+func (w *activeClosure) advance(ctx context.Context, stage v1alpha1.ClosureStage) {
 	// A result counts only if the search after it finds no client.
-	ended := len(w.ended) > 0
+	ended := len(w.backgroundResult) > 0
 
-	client, err := w.sweep(ctx)
+	client, err := w.killClientSessions(ctx)
 	finished := !w.state.Finished.IsZero()
 	if client != "" && w.published {
 		w.state.Late = client + " had a session at " + humanize.RFC3339(w.Clock.Now().Wall)
@@ -57,44 +57,44 @@ func (w *watch) step(ctx context.Context, stage v1alpha1.ClosureStage) {
 
 	switch {
 	case w.Config.Group != "" && w.View.Snapshot().LastRole != ag.RolePrimary:
-		w.wait("waiting to be the primary")
+		w.restartAndWait("waiting to be the primary")
 	case finished && (client == "" || stage == v1alpha1.ClosureHandedOver):
 	case err != nil:
-		w.wait("cannot end the sessions of clients: " + err.Error())
+		w.restartAndWait("cannot end the sessions of clients: " + err.Error())
 	case client != "":
-		w.wait("ending the sessions of " + client + "; if it connects again and again, stop it")
+		w.restartAndWait("ending the sessions of " + client + "; if it connects again and again, stop it")
 	case stage == v1alpha1.ClosureBegun:
-		w.wait("waiting for the Services to close")
+		w.restartAndWait("waiting for the Services to close")
 	case ended:
-		w.conclude(ctx, <-w.ended)
-	case w.ended == nil && w.Clock.Now().Mono >= w.notBefore:
-		w.backUp(ctx)
+		w.handleBackgroundResult(ctx, <-w.backgroundResult)
+	case w.backgroundResult == nil && w.Clock.Now().Mono >= w.notBefore:
+		w.startLastBackups(ctx)
 	}
 }
 
-// wait gives up the backups so far, because a client can have committed after them.
-func (w *watch) wait(step string) {
-	w.startOver()
-	w.state.Step, w.notBefore = step, w.Clock.Now().Mono+quietFor
+// restartAndWait gives up the backups so far, because a client can have committed after them.
+func (w *activeClosure) restartAndWait(step string) {
+	w.discardLastBackups()
+	w.state.Step, w.notBefore = step, w.Clock.Now().Mono+quietPeriod
 }
 
-func (w *watch) startOver() {
+func (w *activeClosure) discardLastBackups() {
 	if w.cancel != nil {
 		w.cancel()
 	}
 
 	w.working.Wait()
-	w.ended = nil
+	w.backgroundResult = nil
 	w.cancel = nil
-	w.ends = nil
+	w.lastBackups = nil
 	w.state.Finished = time.Time{}
 	w.closing.Store(nil)
 }
 
-func (w *watch) background(ctx context.Context, step string, work func(context.Context) error) {
+func (w *activeClosure) runInBackground(ctx context.Context, step string, work func(context.Context) error) {
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan error, 1)
-	w.ended = ended
+	w.backgroundResult = ended
 	w.cancel = cancel
 	w.state.Step = step
 	w.working.Go(func() {
@@ -103,10 +103,10 @@ func (w *watch) background(ctx context.Context, step string, work func(context.C
 	})
 }
 
-func (w *watch) backUp(ctx context.Context) {
+func (w *activeClosure) startLastBackups(ctx context.Context) {
 	ends := &serverset.Closing{ID: w.state.ID}
-	w.ends = ends
-	w.background(ctx, "taking the last backups", func(ctx context.Context) error {
+	w.lastBackups = ends
+	w.runInBackground(ctx, "taking the last backups", func(ctx context.Context) error {
 		sets, err := w.deps.BackUpLast(ctx)
 		for _, s := range sets {
 			if !w.Config.Containment().System(s.Database) { // a standby gets their logins and jobs from the set
@@ -118,23 +118,23 @@ func (w *watch) backUp(ctx context.Context) {
 	})
 }
 
-// conclude continues after the backups, and after the set that names them.
-func (w *watch) conclude(ctx context.Context, err error) {
+// handleBackgroundResult continues after the backups, and after the set that names them.
+func (w *activeClosure) handleBackgroundResult(ctx context.Context, err error) {
 	switch {
 	case err != nil:
-		w.wait("trying again: " + err.Error())
-		w.notBefore += afterFailure
-	case w.closing.Swap(w.ends) == nil:
+		w.restartAndWait("trying again: " + err.Error())
+		w.notBefore += retryPause
+	case w.closing.Swap(w.lastBackups) == nil:
 		w.published = true
-		w.background(ctx, "saving the logins and jobs", w.deps.Save)
+		w.runInBackground(ctx, "saving the logins and jobs", w.deps.Save)
 	default:
-		w.ended, w.state.Step, w.state.Finished = nil, "", w.Clock.Now().Wall.UTC()
-		w.Log.Info("Last backups are in the store", "databases", len(w.ends.Ends))
+		w.backgroundResult, w.state.Step, w.state.Finished = nil, "", w.Clock.Now().Wall.UTC()
+		w.Log.Info("Last backups are in the store", "databases", len(w.lastBackups.Ends))
 	}
 }
 
-// sweep ends all sessions of clients, and names one of these clients.
-func (w *watch) sweep(ctx context.Context) (client string, err error) {
+// killClientSessions ends all sessions of clients, and names one of these clients.
+func (w *activeClosure) killClientSessions(ctx context.Context) (client string, err error) {
 	defer func() {
 		if err != nil {
 			w.session.Close()
