@@ -19,22 +19,26 @@ import (
 // checkTimeout is the largest restoreTest.timeoutSeconds. The operator ends a test earlier, by deleting its server.
 const checkTimeout = 7 * 24 * time.Hour
 
-// check examines the restored databases. What SQL Server says about one is its failure. An error means
+// checkDatabases examines the restored databases. What SQL Server says about one is its failure. An error means
 // that there is no verdict.
-func (p *Tester) check(ctx context.Context, t ag.ProofTask, progress func(string, int)) ([]backup.Proof, error) {
+func (p *Tester) checkDatabases(
+	ctx context.Context,
+	t ag.ProofTask,
+	progress func(string, int),
+) ([]backup.Proof, error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	defer cancel()
-	watching.Go(func() { p.watch(ctx) })
+	watching.Go(func() { p.watchCheckProgress(ctx) })
 
 	proofs := make([]backup.Proof, len(t.Databases))
 	for i, d := range t.Databases {
 		progress(fmt.Sprintf("checking %s (%d of %d)", d.Name, i+1, len(proofs)), 100*i/len(proofs))
 
 		var err error
-		if d.Failure, err = p.checkOne(ctx, d, t); err != nil {
-			return nil, atStep(d.Name, "check", err)
+		if d.Failure, err = p.checkDatabase(ctx, d, t); err != nil {
+			return nil, errorAtStep(d.Name, "check", err)
 		}
 
 		proofs[i] = d
@@ -44,8 +48,8 @@ func (p *Tester) check(ctx context.Context, t ag.ProofTask, progress func(string
 	return proofs, nil
 }
 
-// watch counts each change of the running check's percentage, until ctx ends.
-func (p *Tester) watch(ctx context.Context) {
+// watchCheckProgress counts each change of the running check's percentage, until ctx ends.
+func (p *Tester) watchCheckProgress(ctx context.Context) {
 	for last := int64(0); local.Sleep(ctx, time.Minute); {
 		rows, err := p.SysadminRows(ctx, statementTimeout, tsql.CheckProgress())
 		if p.LogOnce("progress of DBCC CHECKDB", err); len(rows) > 0 && rows[0].Int("done") != last {
@@ -55,8 +59,8 @@ func (p *Tester) watch(ctx context.Context) {
 	}
 }
 
-// checkOne has a session for each database, because severe damage ends the session.
-func (p *Tester) checkOne(ctx context.Context, d backup.Proof, t ag.ProofTask) (failure string, err error) {
+// checkDatabase has a session for each database, because severe damage ends the session.
+func (p *Tester) checkDatabase(ctx context.Context, d backup.Proof, t ag.ProofTask) (failure string, err error) {
 	c, err := p.DialSysadmin(ctx)
 	if err != nil {
 		return "", err
@@ -65,7 +69,7 @@ func (p *Tester) checkOne(ctx context.Context, d backup.Proof, t ag.ProofTask) (
 	defer func() { _ = c.Close() }()
 
 	if err := c.Exec(ctx, tsql.CheckDatabase(d.Name, t.PhysicalOnly)); err != nil {
-		return verdict("DBCC CHECKDB", err)
+		return failureFrom("DBCC CHECKDB", err)
 	}
 
 	if !d.Marked {
@@ -74,7 +78,7 @@ func (p *Tester) checkOne(ctx context.Context, d backup.Proof, t ag.ProofTask) (
 
 	row, err := mssql.FirstRow(c.Query(ctx, tsql.ReadMarker(d.Name)))
 	if err != nil {
-		return verdict("marker", err)
+		return failureFrom("marker", err)
 	}
 
 	if row == nil || row.Text("marker") != t.Marker {
@@ -84,10 +88,10 @@ func (p *Tester) checkOne(ctx context.Context, d backup.Proof, t ag.ProofTask) (
 	return "", nil
 }
 
-// verdict turns an answer of SQL Server into a failure. It keeps only the first message, because later
+// failureFrom turns an answer of SQL Server into a failure. It keeps only the first message, because later
 // ones can quote rows.
-func verdict(step string, err error) (string, error) {
-	if !refusedByServer(err) {
+func failureFrom(step string, err error) (string, error) {
+	if !isRefusedByServer(err) {
 		return "", err
 	}
 

@@ -19,15 +19,15 @@ import (
 )
 
 const (
-	statementTimeout = time.Minute
-	logsAtOnce       = 4
-	// settle lies between the last marker and the first log backup. A restore stops all databases at the end of that
-	// backup, and the times of commits and of backups are rounded.
-	settle = time.Second
+	statementTimeout        = time.Minute
+	maxConcurrentLogBackups = 4
+	// pauseAfterMarkers lies between the last marker and the first log backup. A restore stops all databases at the end
+	// of that backup, and the times of commits and of backups are rounded.
+	pauseAfterMarkers = time.Second
 )
 
-// mark writes the marker into each database that can take it, and returns when the store has the logs of all.
-func (p *Tester) mark(ctx context.Context, t ag.ProofTask) ([]backup.Proof, error) {
+// markDatabases writes the marker into each database that can take it, and returns when the store has the logs of all.
+func (p *Tester) markDatabases(ctx context.Context, t ag.ProofTask) ([]backup.Proof, error) {
 	known, err := p.deps.Testable()
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func (p *Tester) mark(ctx context.Context, t ag.ProofTask) ([]backup.Proof, erro
 	for _, d := range t.Databases {
 		i := slices.IndexFunc(known, func(k backup.Testable) bool { return k.Name == d.Name })
 		if i < 0 {
-			return nil, atStep(d.Name, "marker", errors.New("it is no longer online, or is no longer backed up"))
+			return nil, errorAtStep(d.Name, "marker", errors.New("it is no longer online, or is no longer backed up"))
 		}
 
 		proof := backup.Proof{Name: d.Name}
@@ -48,14 +48,14 @@ func (p *Tester) mark(ctx context.Context, t ag.ProofTask) ([]backup.Proof, erro
 
 		if known[i].Logged && !known[i].ReadOnly {
 			if proof.Marked, err = p.setMarker(ctx, d.Name, t.Marker); err != nil {
-				return nil, atStep(d.Name, "marker", err)
+				return nil, errorAtStep(d.Name, "marker", err)
 			}
 		}
 
 		proofs = append(proofs, proof)
 	}
 
-	if !local.Sleep(ctx, settle) {
+	if !local.Sleep(ctx, pauseAfterMarkers) {
 		return nil, ctx.Err()
 	}
 
@@ -69,7 +69,7 @@ func (p *Tester) setMarker(ctx context.Context, database, marker string) (bool, 
 	defer cancel()
 
 	err := leastprivilege.Exec(ctx, p.DialFor(database), database, tsql.SetMarker(marker))
-	if refusedByServer(err) || (err != nil && mssql.AsError(err).Kind == ag.ErrPerson) {
+	if isRefusedByServer(err) || (err != nil && mssql.AsError(err).Kind == ag.ErrPerson) {
 		p.Log.Warn("Database is tested without a marker", "database", database, "err", err.Error())
 		return false, nil
 	}
@@ -77,16 +77,16 @@ func (p *Tester) setMarker(ctx context.Context, database, marker string) (bool, 
 	return err == nil, err
 }
 
-func refusedByServer(err error) bool { return err != nil && mssql.AsError(err).Kind == ag.ErrMsg }
+func isRefusedByServer(err error) bool { return err != nil && mssql.AsError(err).Kind == ag.ErrMsg }
 
 func (p *Tester) backUpLogs(ctx context.Context, databases []string) error {
 	all, ctx := errgroup.WithContext(ctx)
-	all.SetLimit(logsAtOnce)
+	all.SetLimit(maxConcurrentLogBackups)
 
 	for _, name := range databases {
 		all.Go(func() error {
 			if _, err := p.deps.BackUpLog(ctx, name, false); err != nil {
-				return atStep(name, "log backup", err)
+				return errorAtStep(name, "log backup", err)
 			}
 
 			return nil

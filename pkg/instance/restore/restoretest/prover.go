@@ -79,16 +79,16 @@ func (p *Tester) Loop(ctx context.Context) {
 		var answer ag.TaskAnswer
 		var err error
 		if t.Proof.Step == ag.ProofMark {
-			answer.Proofs, err = p.mark(ctx, *t.Proof)
+			answer.Proofs, err = p.markDatabases(ctx, *t.Proof)
 		} else {
-			answer.Proofs, err = p.check(ctx, *t.Proof, progress)
+			answer.Proofs, err = p.checkDatabases(ctx, *t.Proof, progress)
 		}
 
 		return task.Finished(answer, err)
 	})
 }
 
-// atStep returns an error that names its database and step, also after it has become an answer.
-func atStep(database, step string, err error) error {
+// errorAtStep returns an error that names its database and step, also after it has become an answer.
+func errorAtStep(database, step string, err error) error {
 	return &ag.Error{Kind: ag.ErrUnknown, Message: database + ": " + step + ": " + err.Error()}
 }
