@@ -55,11 +55,11 @@ func (u *Upload) Bytes() (received, total int64) {
 
 // Name returns the name in the spool of Files[i]; [spool.Disk.Path] gives its path for SQL Server. Others
 // only read the file.
-func (u *Upload) Name(i int) string { return fmt.Sprintf("%s/%d.bak", folder(u.ID), i) }
+func (u *Upload) Name(i int) string { return fmt.Sprintf("%s/%d.bak", folderName(u.ID), i) }
 
-func folder(id string) string { return folderPrefix + id }
+func folderName(id string) string { return folderPrefix + id }
 
-func indexName(id string) string { return folder(id) + "/index.json" }
+func indexName(id string) string { return folderName(id) + "/index.json" }
 
 // ByID returns an upload, or nil if there is none. The ID may be any text.
 func ByID(disk spool.Disk, id string) (*Upload, error) {
@@ -82,8 +82,8 @@ func ByID(disk spool.Disk, id string) (*Upload, error) {
 	return &u, nil
 }
 
-// ids returns the IDs of all folders, also of those without an index.
-func ids(disk spool.Disk) (found []string, _ error) {
+// listIDs returns the IDs of all folders, also of those without an index.
+func listIDs(disk spool.Disk) (found []string, _ error) {
 	entries, err := disk.List("")
 	for _, e := range entries {
 		if id, ok := strings.CutPrefix(e.Name, folderPrefix); ok && e.Folder && upload.ValidID(id) {
@@ -94,9 +94,9 @@ func ids(disk spool.Disk) (found []string, _ error) {
 	return found, err
 }
 
-// matching returns the uploads for which wanted is true.
-func matching(disk spool.Disk, wanted func(*Upload) bool) (found []*Upload, _ error) {
-	all, err := ids(disk)
+// findUploads returns the uploads for which wanted is true.
+func findUploads(disk spool.Disk, wanted func(*Upload) bool) (found []*Upload, _ error) {
+	all, err := listIDs(disk)
 	for _, id := range all {
 		u, failure := ByID(disk, id)
 		if err = errors.Join(err, failure); u != nil && wanted(u) {
@@ -109,7 +109,7 @@ func matching(disk spool.Disk, wanted func(*Upload) bool) (found []*Upload, _ er
 
 // OwnedBy returns the upload for the SQLServerDatabase with a UID, or nil if there is none. It may be incomplete.
 func OwnedBy(disk spool.Disk, owner string) (*Upload, error) {
-	found, err := matching(disk, func(u *Upload) bool { return owner != "" && u.Owner == owner })
+	found, err := findUploads(disk, func(u *Upload) bool { return owner != "" && u.Owner == owner })
 	if len(found) == 0 {
 		return nil, err
 	}
@@ -119,9 +119,9 @@ func OwnedBy(disk spool.Disk, owner string) (*Upload, error) {
 
 // RemoveOwnedBy deletes the upload for the SQLServerDatabase with a UID, if there is one.
 func RemoveOwnedBy(disk spool.Disk, owner string) error {
-	found, err := matching(disk, func(u *Upload) bool { return owner != "" && u.Owner == owner })
+	found, err := findUploads(disk, func(u *Upload) bool { return owner != "" && u.Owner == owner })
 	for _, u := range found {
-		err = errors.Join(err, remove(disk, u.ID))
+		err = errors.Join(err, removeUpload(disk, u.ID))
 	}
 
 	return err
@@ -135,10 +135,10 @@ func Keep(disk spool.Disk, u *Upload, now time.Time) error {
 
 	u.Used = now
 
-	return save(disk, u)
+	return saveIndex(disk, u)
 }
 
-func save(disk spool.Disk, u *Upload) error {
+func saveIndex(disk spool.Disk, u *Upload) error {
 	text, err := json.Marshal(u)
 	if err != nil {
 		return err
@@ -147,16 +147,16 @@ func save(disk spool.Disk, u *Upload) error {
 	return disk.Write(indexName(u.ID), text)
 }
 
-// remove deletes the index first, so that no reader sees an upload with missing files.
-func remove(disk spool.Disk, id string) error {
+// removeUpload deletes the index first, so that no reader sees an upload with missing files.
+func removeUpload(disk spool.Disk, id string) error {
 	if err := disk.Remove(indexName(id)); err != nil {
 		return err
 	}
 
-	files, err := disk.List(folder(id))
+	files, err := disk.List(folderName(id))
 	for _, f := range files {
-		err = errors.Join(err, disk.Remove(folder(id)+"/"+f.Name))
+		err = errors.Join(err, disk.Remove(folderName(id)+"/"+f.Name))
 	}
 
-	return errors.Join(err, disk.Remove(folder(id)))
+	return errors.Join(err, disk.Remove(folderName(id)))
 }

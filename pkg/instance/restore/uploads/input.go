@@ -12,31 +12,31 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
 )
 
-// errGone means that the connection has ended, or has been silent for too long.
-var errGone = errors.New("the sender is gone")
+// errSenderGone means that the connection has ended, or has been silent for too long.
+var errSenderGone = errors.New("the sender is gone")
 
-// input gives the reads of a pipe a deadline. A connection can break without the kubelet noticing, and the session must
-// then release its lock.
-type input struct {
+// timeoutReader gives the reads of a pipe a deadline. A connection can break without the kubelet noticing, and the
+// session must then release its lock.
+type timeoutReader struct {
 	done <-chan struct{}
 	// full has what was read, and empty the buffers to read into. last is the buffer of rest.
-	full, empty chan []byte
-	last, rest  []byte
+	full, empty     chan []byte
+	current, unread []byte
 }
 
-func newInput(ctx context.Context, r io.Reader) *bufio.Reader {
+func newTimeoutReader(ctx context.Context, r io.Reader) *bufio.Reader {
 	const buffers, bufferBytes = 4, 256 << 10
-	in := &input{done: ctx.Done(), full: make(chan []byte, buffers), empty: make(chan []byte, buffers)}
+	in := &timeoutReader{done: ctx.Done(), full: make(chan []byte, buffers), empty: make(chan []byte, buffers)}
 	for range buffers {
 		in.empty <- make([]byte, bufferBytes)
 	}
 
-	go in.fill(r)
+	go in.readAhead(r)
 
 	return bufio.NewReader(in)
 }
 
-func (in *input) fill(r io.Reader) {
+func (in *timeoutReader) readAhead(r io.Reader) {
 	defer close(in.full)
 
 	for {
@@ -55,30 +55,30 @@ func (in *input) fill(r io.Reader) {
 }
 
 // Read implements [io.Reader].
-func (in *input) Read(p []byte) (int, error) {
-	if len(in.rest) == 0 {
-		if in.last != nil {
-			in.empty <- in.last
+func (in *timeoutReader) Read(p []byte) (int, error) {
+	if len(in.unread) == 0 {
+		if in.current != nil {
+			in.empty <- in.current
 		}
 
-		in.last = nil
+		in.current = nil
 		silence := time.NewTimer(upload.Silence)
 		defer silence.Stop()
 
 		select {
-		case in.last = <-in.full:
+		case in.current = <-in.full:
 		case <-silence.C:
 		case <-in.done:
 		}
 
-		in.rest = in.last
-		if in.last == nil {
-			return 0, errGone
+		in.unread = in.current
+		if in.current == nil {
+			return 0, errSenderGone
 		}
 	}
 
-	n := copy(p, in.rest)
-	in.rest = in.rest[n:]
+	n := copy(p, in.unread)
+	in.unread = in.unread[n:]
 
 	return n, nil
 }

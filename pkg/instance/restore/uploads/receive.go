@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// checkpointEvery is how often the received bytes are made durable, and the sender hears of it.
-	checkpointEvery = time.Second
+	// checkpointInterval is how often the received bytes are made durable, and the sender hears of it.
+	checkpointInterval = time.Second
 	// maxLine bounds a message of the sender.
 	maxLine = 8 << 20
 )
@@ -42,10 +42,10 @@ func (r Receiver) Serve(ctx context.Context, in io.Reader, out io.Writer) error 
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 
-	err := r.serve(newInput(ctx, in), replies)
+	err := r.serveRequest(newTimeoutReader(ctx, in), replies)
 	refusal, is := errors.AsType[*upload.Refusal](err)
 	switch {
-	case errors.Is(err, errGone):
+	case errors.Is(err, errSenderGone):
 		return err
 	case err != nil && !is:
 		refusal = &upload.Refusal{Reason: upload.ReasonFailed, Message: err.Error()}
@@ -54,13 +54,13 @@ func (r Receiver) Serve(ctx context.Context, in io.Reader, out io.Writer) error 
 	return replies.Encode(upload.Reply{Done: err == nil, Refusal: refusal})
 }
 
-func (r Receiver) serve(in *bufio.Reader, replies *json.Encoder) error {
+func (r Receiver) serveRequest(in *bufio.Reader, replies *json.Encoder) error {
 	var q upload.Request
 	if err := readLine(in, &q); err != nil {
 		return err
 	}
 
-	if !upload.ValidID(q.ID) || (!q.Remove && !valid(q.Files)) {
+	if !upload.ValidID(q.ID) || (!q.Remove && !areFilesValid(q.Files)) {
 		return errors.New("expected the ID of an upload, and files that are not empty")
 	}
 
@@ -72,18 +72,18 @@ func (r Receiver) serve(in *bufio.Reader, replies *json.Encoder) error {
 		return removeIdle(r.Disk, q.ID)
 	}
 
-	if err := r.Disk.Prepare(folder(q.ID)); err != nil {
+	if err := r.Disk.Prepare(folderName(q.ID)); err != nil {
 		return err
 	}
 
-	unlock, err := lock(r.Disk, q.ID)
+	unlock, err := lockUpload(r.Disk, q.ID)
 	if err != nil {
 		return err
 	}
 
 	defer unlock()
 
-	t, err := r.admit(q)
+	t, err := r.admitUpload(q)
 	if err == nil {
 		err = t.run(in, replies)
 	} else if u, _ := ByID(r.Disk, q.ID); u != nil && u.Owner != "" {
@@ -91,13 +91,13 @@ func (r Receiver) serve(in *bufio.Reader, replies *json.Encoder) error {
 	}
 
 	if refusal, is := errors.AsType[*upload.Refusal](err); is && refusal.Reason == upload.ReasonNoRoom {
-		return errors.Join(err, remove(r.Disk, q.ID))
+		return errors.Join(err, removeUpload(r.Disk, q.ID))
 	}
 
 	return err
 }
 
-func valid(files []upload.File) bool {
+func areFilesValid(files []upload.File) bool {
 	const largest = 1 << 48
 
 	return len(files) > 0 &&
@@ -105,9 +105,9 @@ func valid(files []upload.File) bool {
 		!slices.ContainsFunc(files, func(f upload.File) bool { return f.Bytes <= 0 || f.Bytes > largest })
 }
 
-// admit finds what an earlier session has left, and checks that the rest fits beside the other uploads
+// admitUpload finds what an earlier session has left, and checks that the rest fits beside the other uploads
 // that are running.
-func (r Receiver) admit(q upload.Request) (*transfer, error) {
+func (r Receiver) admitUpload(q upload.Request) (*transfer, error) {
 	u := &Upload{ID: q.ID, Used: r.Now()}
 
 	before, err := ByID(r.Disk, q.ID)
@@ -127,30 +127,30 @@ func (r Receiver) admit(q upload.Request) (*transfer, error) {
 		}
 	}
 
-	promised, err := r.others(q)
+	promised, err := r.settleOtherUploads(q)
 	if err != nil {
 		return nil, err
 	}
 
 	received, total := u.Bytes()
-	if err := r.room(total-received, total-received, promised); err != nil {
+	if err := r.checkRoom(total-received, total-received, promised); err != nil {
 		return nil, err
 	}
 
-	return &transfer{Receiver: r, upload: u, owner: q.Owner}, save(r.Disk, u)
+	return &transfer{Receiver: r, upload: u, owner: q.Owner}, saveIndex(r.Disk, u)
 }
 
-// others returns what the other running uploads are still to write. It deletes an unfinished upload of
+// settleOtherUploads returns what the other running uploads are still to write. It deletes an unfinished upload of
 // other files for the same import.
-func (r Receiver) others(q upload.Request) (promised int64, _ error) {
-	all, err := matching(r.Disk, func(u *Upload) bool { return u.ID != q.ID })
+func (r Receiver) settleOtherUploads(q upload.Request) (promised int64, _ error) {
+	all, err := findUploads(r.Disk, func(u *Upload) bool { return u.ID != q.ID })
 	if err != nil {
 		return 0, err
 	}
 
 	for _, u := range all {
 		received, total := u.Bytes()
-		switch rival, running := q.Owner != "" && u.Owner == q.Owner, locked(r.Disk, u.ID); {
+		switch rival, running := q.Owner != "" && u.Owner == q.Owner, isLocked(r.Disk, u.ID); {
 		case rival && u.Complete():
 			return 0, &upload.Refusal{Reason: upload.ReasonTaken, Message: "the import has other files already"}
 		case rival:
@@ -165,8 +165,9 @@ func (r Receiver) others(q upload.Request) (promised int64, _ error) {
 	return promised, nil
 }
 
-// room refuses to write bytes if less than a tenth of the volume stays free then. rest is all that is still to come.
-func (r Receiver) room(bytes, rest, promised int64) error {
+// checkRoom refuses to write bytes if less than a tenth of the volume stays free then. rest is all that
+// is still to come.
+func (r Receiver) checkRoom(bytes, rest, promised int64) error {
 	space, err := r.Disk.Space()
 	if spare := space.Spare() - promised; err == nil && bytes > 0 && bytes > spare {
 		return &upload.Refusal{
@@ -185,7 +186,7 @@ func readLine[T upload.Request | upload.Start](in *bufio.Reader, into *T) error 
 	for more := true; more || len(line) == 0; {
 		part, prefix, err := in.ReadLine()
 		if err != nil {
-			return errGone
+			return errSenderGone
 		}
 
 		line = append(line, part...)
@@ -205,7 +206,7 @@ func readLine[T upload.Request | upload.Start](in *bufio.Reader, into *T) error 
 
 // removeIdle deletes an upload unless a session writes it.
 func removeIdle(disk spool.Disk, id string) error {
-	unlock, err := lock(disk, id)
+	unlock, err := lockUpload(disk, id)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	} else if err != nil {
@@ -214,5 +215,5 @@ func removeIdle(disk spool.Disk, id string) error {
 
 	defer unlock()
 
-	return remove(disk, id)
+	return removeUpload(disk, id)
 }

@@ -189,7 +189,7 @@ func TestUpload_ContinuesAfterABreakUnlessTheFileHasChanged(t *testing.T) {
 				t.Fatal("a broken connection counts as success")
 			}
 
-			if err := c.between(s.Files[0].Path, p.Path(folder(s.ID)+"/0.bak")); err != nil {
+			if err := c.between(s.Files[0].Path, p.Path(folderName(s.ID)+"/0.bak")); err != nil {
 				t.Fatal(err)
 			}
 
@@ -223,7 +223,7 @@ func TestUpload_StopsWhenTheFileChangesUnderIt(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 
-	for locked(p, s.ID) {
+	for isLocked(p, s.ID) {
 		<-time.After(time.Millisecond)
 	}
 }
@@ -311,7 +311,7 @@ func TestUpload_BothSidesGiveUpASilentConnection(t *testing.T) {
 			<-end
 			return io.ErrClosedPipe
 		}
-		if err := s.Send(t.Context(), p.at(piece/2, hang), "uid"); !errors.Is(err, errGone) || locked(p, s.ID) {
+		if err := s.Send(t.Context(), p.at(piece/2, hang), "uid"); !errors.Is(err, errSenderGone) || isLocked(p, s.ID) {
 			t.Errorf("the receiver ended with %v", err)
 		}
 
@@ -332,23 +332,23 @@ func TestSweep(t *testing.T) {
 	p.wantComplete(done, done.Send(t.Context(), p.exec, "uid"))
 	_ = half.Send(t.Context(), p.at(piece/2, func() error {
 		p.free.Store(0)
-		sweep(p, time.Now(), log)
+		removeStaleUploads(p, time.Now(), log)
 
 		return broken()
 	}), "another")
 	p.wantFolders(2)
 	p.free.Store(total)
-	sweep(p, time.Now().Add(keptFor/2), log)
+	removeStaleUploads(p, time.Now().Add(uploadRetention/2), log)
 	p.wantFolders(2)
 	p.free.Store(total / 25)
-	sweep(p, time.Now(), log)
+	removeStaleUploads(p, time.Now(), log)
 	p.wantFolders(1)
 
 	u, _ := ByID(p, done.ID)
-	_ = Keep(p, u, time.Now().Add(keptFor/2))
-	sweep(p, time.Now().Add(keptFor), log)
+	_ = Keep(p, u, time.Now().Add(uploadRetention/2))
+	removeStaleUploads(p, time.Now().Add(uploadRetention), log)
 	p.wantFolders(1)
-	sweep(p, time.Now().Add(2*keptFor), log)
+	removeStaleUploads(p, time.Now().Add(2*uploadRetention), log)
 	p.wantFolders(0)
 }
 
@@ -367,9 +367,9 @@ func TestPlanner_AnswersOnlyForAnUpload(t *testing.T) {
 		},
 	}
 	for id, want := range map[string]string{
-		s.ID:                         `"database":"abc"`,
-		strings.Repeat("0", 32):      "expected an upload",
-		s.ID + "/../" + folder(s.ID): "expected an upload",
+		s.ID:                             `"database":"abc"`,
+		strings.Repeat("0", 32):          "expected an upload",
+		s.ID + "/../" + folderName(s.ID): "expected an upload",
 	} {
 		w := httptest.NewRecorder()
 		planner.ServeHTTP(w, httptest.NewRequestWithContext(
@@ -398,7 +398,7 @@ func FuzzServe_WritesOnlyWhatWasOffered(f *testing.F) {
 		p := newPod(t)
 
 		_ = p.exec(t.Context(), strings.NewReader(in), io.Discard)
-		all, _ := matching(p, func(*Upload) bool { return true })
+		all, _ := findUploads(p, func(*Upload) bool { return true })
 		for _, u := range all {
 			for i, file := range u.Files {
 				if content, _ := p.Read(u.Name(i)); int64(len(content)) > file.Bytes {

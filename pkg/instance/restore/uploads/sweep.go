@@ -15,14 +15,14 @@ import (
 )
 
 const (
-	// keptFor is how long an upload stays without being used.
-	keptFor    = 24 * time.Hour
-	sweepEvery = time.Minute
+	// uploadRetention is how long an upload stays without being used.
+	uploadRetention = 24 * time.Hour
+	cleanupInterval = time.Minute
 )
 
-// lock takes the lock of an upload's folder. The kernel releases it when the process ends.
-func lock(disk spool.Disk, id string) (unlock func(), _ error) {
-	f, err := os.Open(disk.Path(folder(id)))
+// lockUpload takes the lock of an upload's folder. The kernel releases it when the process ends.
+func lockUpload(disk spool.Disk, id string) (unlock func(), _ error) {
+	f, err := os.Open(disk.Path(folderName(id)))
 	if err != nil {
 		return nil, err
 	}
@@ -44,8 +44,8 @@ func lock(disk spool.Disk, id string) (unlock func(), _ error) {
 	return nil, os.NewSyscallError("flock", err)
 }
 
-func locked(disk spool.Disk, id string) bool {
-	unlock, err := lock(disk, id)
+func isLocked(disk spool.Disk, id string) bool {
+	unlock, err := lockUpload(disk, id)
 	if err == nil {
 		unlock()
 	}
@@ -53,11 +53,11 @@ func locked(disk spool.Disk, id string) bool {
 	return err != nil
 }
 
-// sweep deletes the uploads that were not used for a day, and each interrupted one when less than a
+// removeStaleUploads deletes the uploads that were not used for a day, and each interrupted one when less than a
 // twentieth of the volume is free.
 // The next round repeats what fails.
-func sweep(disk spool.Disk, now time.Time, log *slog.Logger) {
-	all, _ := ids(disk)
+func removeStaleUploads(disk spool.Disk, now time.Time, log *slog.Logger) {
+	all, _ := listIDs(disk)
 	for _, id := range all {
 		u, err := ByID(disk, id)
 		if err != nil {
@@ -65,7 +65,7 @@ func sweep(disk spool.Disk, now time.Time, log *slog.Logger) {
 		}
 
 		why := "it was not used for a day"
-		if u != nil && now.Sub(u.Used) < keptFor {
+		if u != nil && now.Sub(u.Used) < uploadRetention {
 			if space, err := disk.Space(); err != nil ||
 				space.Free >= space.Total/20 ||
 				(u.Complete() && u.Owner != "") {

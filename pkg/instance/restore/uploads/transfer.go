@@ -43,14 +43,14 @@ func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 	}
 
 	if err := replies.Encode(upload.Reply{Held: held}); err != nil {
-		return errGone
+		return errSenderGone
 	}
 
 	t.written = map[int]upload.Mark{}
 	var checkpoints sync.WaitGroup
 	stop := make(chan struct{})
 	checkpoints.Go(func() {
-		tick := time.NewTicker(checkpointEvery)
+		tick := time.NewTicker(checkpointInterval)
 		defer tick.Stop()
 
 		for {
@@ -58,26 +58,26 @@ func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 			case <-stop:
 				return
 			case <-tick.C:
-				_ = replies.Encode(upload.Reply{Held: t.checkpoint()}) // a broken connection also ends the input
+				_ = replies.Encode(upload.Reply{Held: t.saveCheckpoint()}) // a broken connection also ends the input
 			}
 		}
 	})
 
-	files, err := t.start(in)
+	files, err := t.readStart(in)
 	if err == nil {
-		err = t.receive(in, files)
+		err = t.receivePieces(in, files)
 	}
 
 	close(stop)
 	checkpoints.Wait()
-	t.checkpoint()
+	t.saveCheckpoint()
 
 	return cmp.Or(err, t.failure)
 }
 
-// start forgets what the sender does not recognize. Only then does the upload get its owner, which can
+// readStart forgets what the sender does not recognize. Only then does the upload get its owner, which can
 // begin to read it at once.
-func (t *transfer) start(in *bufio.Reader) ([]File, error) {
+func (t *transfer) readStart(in *bufio.Reader) ([]File, error) {
 	var s upload.Start
 	if err := readLine(in, &s); err != nil {
 		return nil, err
@@ -99,15 +99,15 @@ func (t *transfer) start(in *bufio.Reader) ([]File, error) {
 
 	u.Owner = cmp.Or(t.owner, u.Owner)
 
-	return slices.Clone(u.Files), save(t.Disk, u)
+	return slices.Clone(u.Files), saveIndex(t.Disk, u)
 }
 
-func (t *transfer) receive(in io.Reader, files []File) error {
+func (t *transfer) receivePieces(in io.Reader, files []File) error {
 	received, total := (&Upload{Files: files}).Bytes()
 	buffer := make([]byte, upload.PieceBytes)
 	for {
 		if _, err := io.ReadFull(in, buffer[:upload.HeaderBytes]); err != nil {
-			return errGone
+			return errSenderGone
 		}
 
 		h := upload.HeaderIn(buffer)
@@ -122,7 +122,7 @@ func (t *transfer) receive(in io.Reader, files []File) error {
 
 		piece := buffer[:h.Bytes]
 		if _, err := io.ReadFull(in, piece); err != nil {
-			return errGone
+			return errSenderGone
 		}
 
 		after := files[i].Extend(piece)
@@ -133,11 +133,11 @@ func (t *transfer) receive(in io.Reader, files []File) error {
 			}
 		}
 
-		if err := t.room(int64(h.Bytes), total-received, 0); err != nil {
+		if err := t.checkRoom(int64(h.Bytes), total-received, 0); err != nil {
 			return err
 		}
 
-		if err := t.write(i, piece, after); err != nil {
+		if err := t.writePiece(i, piece, after); err != nil {
 			return err
 		}
 
@@ -146,8 +146,8 @@ func (t *transfer) receive(in io.Reader, files []File) error {
 	}
 }
 
-// write opens the file for each piece, so that it fails as soon as the instance manager has deleted the upload.
-func (t *transfer) write(i int, piece []byte, after upload.Mark) error {
+// writePiece opens the file for each piece, so that it fails as soon as the instance manager has deleted the upload.
+func (t *transfer) writePiece(i int, piece []byte, after upload.Mark) error {
 	offset := after.Received - int64(len(piece))
 	flags := os.O_WRONLY
 	if offset == 0 {
@@ -181,9 +181,9 @@ func (t *transfer) write(i int, piece []byte, after upload.Mark) error {
 	return t.failure
 }
 
-// checkpoint makes the written bytes durable, and returns their marks. After one failure nothing more is recorded,
+// saveCheckpoint makes the written bytes durable, and returns their marks. After one failure nothing more is recorded,
 // because the kernel reports a lost write only once.
-func (t *transfer) checkpoint() map[int]upload.Mark {
+func (t *transfer) saveCheckpoint() map[int]upload.Mark {
 	t.mu.Lock()
 	marks := t.written
 	err := t.failure
@@ -198,13 +198,13 @@ func (t *transfer) checkpoint() map[int]upload.Mark {
 	defer t.saving.Unlock()
 
 	for i, m := range marks {
-		err = errors.Join(err, flush(t.Disk.Path(t.upload.Name(i))))
+		err = errors.Join(err, flushFile(t.Disk.Path(t.upload.Name(i))))
 		t.upload.Files[i].Mark = m
 	}
 
 	t.upload.Used = t.Now()
 	if err == nil {
-		err = save(t.Disk, t.upload)
+		err = saveIndex(t.Disk, t.upload)
 	}
 
 	if err == nil {
@@ -218,8 +218,8 @@ func (t *transfer) checkpoint() map[int]upload.Mark {
 	return nil
 }
 
-// flush also drops the file from the page cache, which counts against the memory of SQL Server's container.
-func flush(path string) error {
+// flushFile also drops the file from the page cache, which counts against the memory of SQL Server's container.
+func flushFile(path string) error {
 	f, err := os.Open(path) //nolint:gosec // a path of the spool
 	if err != nil {
 		return err

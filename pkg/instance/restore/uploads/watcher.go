@@ -16,8 +16,8 @@ const (
 	// activeFor is how long after its last byte an upload counts as running. It covers a broken
 	// connection and the next attempt.
 	activeFor = 2 * upload.Silence
-	// activeEvery is the pause between two looks while an upload runs.
-	activeEvery = time.Second
+	// activePollInterval is the pause between two looks while an upload runs.
+	activePollInterval = time.Second
 )
 
 // Watcher deletes abandoned uploads, and knows of those that no SQLServerDatabase shows yet.
@@ -44,25 +44,25 @@ func (w *Watcher) Wake() {
 
 // Loop runs until ctx ends.
 func (w *Watcher) Loop(ctx context.Context, now func() time.Time, log *slog.Logger) {
-	tick := time.NewTicker(sweepEvery)
-	again := time.NewTimer(activeEvery)
+	tick := time.NewTicker(cleanupInterval)
+	again := time.NewTimer(activePollInterval)
 	defer tick.Stop()
 	defer again.Stop()
 
 	for {
 		// the next look repeats what fails
-		active, _ := matching(w.disk, func(u *Upload) bool { return u.Owner == "" && now().Sub(u.Used) < activeFor })
+		active, _ := findUploads(w.disk, func(u *Upload) bool { return u.Owner == "" && now().Sub(u.Used) < activeFor })
 		w.uploading.Store(len(active) > 0)
 
 		if len(active) > 0 {
-			again.Reset(activeEvery)
+			again.Reset(activePollInterval)
 		}
 
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
-			sweep(w.disk, now(), log)
+			removeStaleUploads(w.disk, now(), log)
 		case <-w.wake:
 		case <-again.C:
 		}

@@ -42,10 +42,10 @@ func TestWatcher_KnowsAnUploadUntilItHasAnObjectOrIsAbandoned(t *testing.T) {
 			}
 
 			p.wantComplete(s, s.Send(t.Context(), p.exec, "uid"))
-			after(activeEvery, false, "when the object shows the import")
+			after(activePollInterval, false, "when the object shows the import")
 		}
 
-		after(keptFor+2*sweepEvery, false, "a day later")
+		after(uploadRetention+2*cleanupInterval, false, "a day later")
 		p.wantFolders(0)
 	})
 }
