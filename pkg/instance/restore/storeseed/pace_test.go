@@ -22,29 +22,30 @@ func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 	} {
 		var p rebuildProgress
 		now := time.Second
-		f := facts{role: ag.RoleSecondary, listed: true, exists: true, refused: true}
-		p.saw(now, f, ag.TaskAnswer{})
+		f := facts{role: ag.RoleSecondary, isInGroup: true, exists: true, joinRefused: true}
+		p.observe(now, f, ag.TaskAnswer{})
 
 		for i, m := range c.minutes {
 			now = now + time.Duration(m)*time.Minute
 
-			f.restore = ag.TaskDone
+			f.restoreState = ag.TaskDone
 			f.reached, _ = chain.ParseLSN(strconv.Itoa(i + 1))
-			if !p.saw(now, f, ag.TaskAnswer{}) || p.next(now, f) != stepExtend {
+			if !p.observe(now, f, ag.TaskAnswer{}) || p.chooseStep(now, f) != stepExtend {
 				t.Fatalf("%+v", p)
 			}
 		}
 
-		if why := p.hopeless(now, 0, 0, ag.TaskAnswer{}); (why != "") != c.hopeless || p.closing(now) != c.closing {
-			t.Errorf("%d: %q, closing %t", c.minutes, why, p.closing(now))
+		if why := p.whyAbandon(now, 0, 0, ag.TaskAnswer{}); (why != "") != c.hopeless ||
+			p.isAboutToJoin(now) != c.closing {
+			t.Errorf("%d: %q, closing %t", c.minutes, why, p.isAboutToJoin(now))
 		}
 
-		if why := p.hopeless(now+time.Hour, time.Hour, 0, ag.TaskAnswer{}); (why != "") != c.hopeless {
+		if why := p.whyAbandon(now+time.Hour, time.Hour, 0, ag.TaskAnswer{}); (why != "") != c.hopeless {
 			t.Errorf("%d: after an hour without the store: %q", c.minutes, why)
 		}
 
 		f.role = ag.RolePrimary
-		if p.next(now, f) != stepRelease {
+		if p.chooseStep(now, f) != stepRelease {
 			t.Error("a replica that was forced to primary does not keep its copy")
 		}
 	}
@@ -55,19 +56,19 @@ func timeUntilSeeding(interval time.Duration) time.Duration {
 	var p rebuildProgress
 	var movedAt time.Duration
 
-	f := facts{role: ag.RoleSecondary, listed: true, exists: true, refused: true, restore: ag.TaskDone}
+	f := facts{role: ag.RoleSecondary, isInGroup: true, exists: true, joinRefused: true, restoreState: ag.TaskDone}
 
-	for now := askStoreEvery; now < 24*time.Hour; now += askStoreEvery {
+	for now := storePollInterval; now < 24*time.Hour; now += storePollInterval {
 		f.reached = chain.NewLSN(1, uint32(1+now/interval), 1)
-		if p.saw(now, f, ag.TaskAnswer{}) {
+		if p.observe(now, f, ag.TaskAnswer{}) {
 			movedAt = now
 		}
 
-		if p.hopeless(now, now-movedAt, 0, ag.TaskAnswer{}) != "" {
+		if p.whyAbandon(now, now-movedAt, 0, ag.TaskAnswer{}) != "" {
 			return now
 		}
 
-		p.next(now, f)
+		p.chooseStep(now, f)
 	}
 
 	return 0

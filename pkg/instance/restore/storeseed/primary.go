@@ -24,11 +24,11 @@ import (
 )
 
 const (
-	// wantedFor is how long a copy is wanted after the last task for its database.
-	wantedFor = 3 * time.Minute
-	// lastLogWithin is how long the copies may take for the last log backup. The log of that time is sent
+	// requestLifetime is how long a copy is wanted after the last task for its database.
+	requestLifetime = 3 * time.Minute
+	// lastLogTimeout is how long the copies may take for the last log backup. The log of that time is sent
 	// after the database has joined.
-	lastLogWithin = 20 * time.Second
+	lastLogTimeout = 20 * time.Second
 	// logBackupTimeout bounds the wait for a log backup, and peerTimeout a request to another instance manager.
 	logBackupTimeout = 10 * time.Minute
 	peerTimeout      = 3 * time.Second
@@ -50,54 +50,54 @@ type Seeder struct {
 	wake local.Wake
 
 	mu sync.Mutex
-	// wishes are by the names of the databases, and jobs by the identities of their restores.
-	wishes map[string]wish
-	jobs   map[string]*job
+	// requests are by the names of the databases, and jobs by the identities of their restores.
+	requests map[string]copyRequest
+	jobs     map[string]*job
 	// joining has, by database, until when log backups wait for a copy.
 	joining map[string]time.Duration
-	// failed has the rebuilds that were left to seeding, and movedAt is when any has last made progress:
+	// failed has the rebuilds that were left to seeding, and progressedAt is when any has last made progress:
 	// they wait for each other.
-	failed  map[string]failure
-	movedAt time.Duration
-	// bytesToFill is the largest size that the files of running restores have had since movedAt.
+	failed       map[string]rebuildFailure
+	progressedAt time.Duration
+	// bytesToFill is the largest size that the files of running restores have had since progressedAt.
 	bytesToFill int64
 }
 
-// wish is a copy that the primary wants.
-type wish struct {
+// copyRequest is a copy that the primary wants.
+type copyRequest struct {
 	family string
 	// target is the last log backup to which the store is known to lead, and taken the last one that was taken.
 	target, taken chain.LSN
 	// askedAt is when the target was set, and pass how long the copies took for the one before.
-	askedAt, pass, until time.Duration
+	askedAt, previousPass, expiresAt time.Duration
 }
 
 // New returns a Supplier. A secondary restores only while Rounds runs.
 func New(server *local.Server, deps Deps) *Seeder {
 	return &Seeder{
-		Server:  server,
-		deps:    deps,
-		wake:    local.NewWake(),
-		wishes:  map[string]wish{},
-		jobs:    map[string]*job{},
-		joining: map[string]time.Duration{},
-		failed:  map[string]failure{},
+		Server:   server,
+		deps:     deps,
+		wake:     local.NewWake(),
+		requests: map[string]copyRequest{},
+		jobs:     map[string]*job{},
+		joining:  map[string]time.Duration{},
+		failed:   map[string]rebuildFailure{},
 	}
 }
 
-// current returns the wishes that have not expired.
-func (s *Seeder) current() map[string]wish {
+// activeRequests returns the wishes that have not expired.
+func (s *Seeder) activeRequests() map[string]copyRequest {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.Clock.Now().Mono
-	maps.DeleteFunc(s.wishes, func(_ string, w wish) bool { return now > w.until })
+	maps.DeleteFunc(s.requests, func(_ string, w copyRequest) bool { return now > w.expiresAt })
 
-	return maps.Clone(s.wishes)
+	return maps.Clone(s.requests)
 }
 
 // Wanted returns the copies that the secondaries are to restore.
 func (s *Seeder) Wanted() (wanted []ag.WantedCopy) {
-	for name, w := range s.current() {
+	for name, w := range s.activeRequests() {
 		if !w.target.IsZero() {
 			wanted = append(wanted, ag.WantedCopy{Name: name, Family: w.family, Log: w.target.String()})
 		}
@@ -112,9 +112,9 @@ func (s *Seeder) Wanted() (wanted []ag.WantedCopy) {
 func (s *Seeder) Copying(name string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	w, wanted := s.wishes[name]
+	w, wanted := s.requests[name]
 
-	return wanted && s.Clock.Now().Mono <= w.until
+	return wanted && s.Clock.Now().Mono <= w.expiresAt
 }
 
 // Joins notes that a copy is about to join. That holds for half a minute.
@@ -129,9 +129,9 @@ func (s *Seeder) Joining(name string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.Clock.Now().Mono
-	w := s.wishes[name]
+	w := s.requests[name]
 
-	return now < s.joining[name] || (now < w.until && w.pass > 0 && w.pass <= closeWithin)
+	return now < s.joining[name] || (now < w.expiresAt && w.previousPass > 0 && w.previousPass <= maxFinalPass)
 }
 
 // Usable implements [agops.StoreCopies].
@@ -143,13 +143,13 @@ func (s *Seeder) Usable(ctx context.Context, name string) bool {
 		return false
 	}
 
-	all, older := s.secondaries(ctx, name)
+	all, older := s.querySecondaries(ctx, name)
 
 	return !older && slices.ContainsFunc(all, func(x secondary) bool { return x.synchronous })
 }
 
-// secondaries asks the other replicas about their copies. older is true if one of them does not know such copies.
-func (s *Seeder) secondaries(ctx context.Context, name string) (all []secondary, older bool) {
+// querySecondaries asks the other replicas about their copies. older is true if one of them does not know such copies.
+func (s *Seeder) querySecondaries(ctx context.Context, name string) (all []secondary, older bool) {
 	for _, r := range s.Replicas() {
 		if r.Name == s.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
@@ -172,53 +172,53 @@ func (s *Seeder) secondaries(ctx context.Context, name string) (all []secondary,
 // that arrives quickly, or in a few minutes and no faster than the one before. So little log is left to send, however
 // long the restores have taken.
 func (s *Seeder) CatchUp(ctx context.Context, name, family string) error {
-	w := s.current()[name]
+	w := s.activeRequests()[name]
 	if w.family != family {
-		w = wish{family: family}
+		w = copyRequest{family: family}
 	}
 
-	s.want(name, w)
+	s.renewRequest(name, w)
 
 	if w.target.IsZero() || w.target != w.taken {
-		if err := s.advance(ctx, name, &w); err != nil {
+		if err := s.advanceTarget(ctx, name, &w); err != nil {
 			return err
 		}
 	}
 
-	if now := s.standing(ctx, name, w); now.failure != "" || now.behind != "" {
-		return now.err()
+	if now := s.readCopies(ctx, name, w); now.failure != "" || now.behind != "" {
+		return now.asError()
 	}
 
 	pass := s.Clock.Now().Mono - w.askedAt
-	if pass <= closeWithin && !gains(pass, w.pass) {
+	if pass <= maxFinalPass && !isClearlyShorter(pass, w.previousPass) {
 		return nil
 	}
 
-	w.pass = pass
-	if err := s.advance(ctx, name, &w); err != nil {
+	w.previousPass = pass
+	if err := s.advanceTarget(ctx, name, &w); err != nil {
 		return err
 	}
 
-	for deadline := s.Clock.Now().Mono + lastLogWithin; ; {
-		now := s.standing(ctx, name, w)
+	for deadline := s.Clock.Now().Mono + lastLogTimeout; ; {
+		now := s.readCopies(ctx, name, w)
 		late := s.Clock.Now().Mono >= deadline
 		switch {
-		case now.enough && (now.behind == "" || late):
+		case now.syncCopyIsReady && (now.behind == "" || late):
 			return nil
 		case now.failure != "" || late:
-			return now.err()
+			return now.asError()
 		case !local.Sleep(ctx, s.Timing().Renew/4):
 			return ctx.Err()
 		}
 	}
 }
 
-func (s *Seeder) standing(ctx context.Context, name string, w wish) standing {
-	all, _ := s.secondaries(ctx, name)
-	return standingOf(all, w.target)
+func (s *Seeder) readCopies(ctx context.Context, name string, w copyRequest) copiesSummary {
+	all, _ := s.querySecondaries(ctx, name)
+	return summarizeCopies(all, w.target)
 }
 
-func (s standing) err() error {
+func (s copiesSummary) asError() error {
 	if s.failure != "" {
 		return errors.New(s.failure)
 	}
@@ -226,21 +226,21 @@ func (s standing) err() error {
 	return agops.Copying(s.behind)
 }
 
-func (s *Seeder) want(name string, w wish) {
+func (s *Seeder) renewRequest(name string, w copyRequest) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	w.until = s.Clock.Now().Mono + wantedFor
-	s.wishes[name] = w
+	w.expiresAt = s.Clock.Now().Mono + requestLifetime
+	s.requests[name] = w
 }
 
-// advance takes a log backup, and makes it the target if the store leads there. It takes no other one until then: the
-// scheduler takes a first full backup, and closes a hole, by itself.
-func (s *Seeder) advance(ctx context.Context, name string, w *wish) error {
+// advanceTarget takes a log backup, and makes it the target if the store leads there. It takes no other one until then:
+// the scheduler takes a first full backup, and closes a hole, by itself.
+func (s *Seeder) advanceTarget(ctx context.Context, name string, w *copyRequest) error {
 	if w.taken == w.target {
 		limited, cancel := context.WithTimeout(ctx, logBackupTimeout)
 		defer cancel()
 
-		if _, err := s.reaches(limited, name, w.family); err != nil {
+		if _, err := s.lastLSNInStore(limited, name, w.family); err != nil {
 			return err
 		}
 
@@ -252,7 +252,7 @@ func (s *Seeder) advance(ctx context.Context, name string, w *wish) error {
 		w.taken = set.LastLSN
 	}
 
-	reached, err := s.reaches(ctx, name, w.family)
+	reached, err := s.lastLSNInStore(ctx, name, w.family)
 	if err == nil && reached.Less(w.taken) {
 		err = agops.Copying("waiting for a backup that closes a hole in its log chain")
 	}
@@ -261,12 +261,12 @@ func (s *Seeder) advance(ctx context.Context, name string, w *wish) error {
 		w.target, w.askedAt = w.taken, s.Clock.Now().Mono
 	}
 
-	s.want(name, *w)
+	s.renewRequest(name, *w)
 
 	return err
 }
 
-func (s *Seeder) reaches(ctx context.Context, name, family string) (chain.LSN, error) {
+func (s *Seeder) lastLSNInStore(ctx context.Context, name, family string) (chain.LSN, error) {
 	reached, err := s.deps.Restorer.Reaches(ctx, backup.Source{Database: name, Family: family})
 	if _, noWay := errors.AsType[*archive.PlanError](err); noWay || store.ReasonOf(err) == store.ReasonNotFound {
 		err = agops.Copying("waiting for its first full backup")

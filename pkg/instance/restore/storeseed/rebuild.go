@@ -33,28 +33,28 @@ func (s *Seeder) Rebuild(ctx context.Context, c mssql.Conn, large []ag.WantedCop
 		busy := s.jobs[identityOf(w.Name, w.Family)] != nil
 		s.mu.Unlock()
 
-		if own != nil || busy || (known && s.Clock.Now().Mono-failed.at < keepFor) {
+		if own != nil || busy || (known && s.Clock.Now().Mono-failed.at < unwantedCopyRetention) {
 			continue
 		}
 
 		if err = s.Objects.Update(func(o *volume.Objects) {
-			o.Rebuilds = append(without(o.Rebuilds, w.Name), w)
+			o.Rebuilds = append(withoutDatabase(o.Rebuilds, w.Name), w)
 		}); err != nil {
 			return false, err
 		}
 
-		s.add(w.Name, w.Family)
+		s.addJob(w.Name, w.Family)
 	}
 
 	return len(s.Objects.Get().Rebuilds) > 0, nil
 }
 
-func without(all []ag.WantedCopy, name string) []ag.WantedCopy {
+func withoutDatabase(all []ag.WantedCopy, name string) []ag.WantedCopy {
 	return slices.DeleteFunc(slices.Clone(all), func(w ag.WantedCopy) bool { return w.Name == name })
 }
 
-// failure is why a database is left to seeding.
-type failure struct {
+// rebuildFailure is why a database is left to seeding.
+type rebuildFailure struct {
 	why string
 	at  time.Duration
 }
@@ -68,7 +68,7 @@ func (s *Seeder) Rebuilds() (all []ag.Rebuild) {
 	for _, w := range running {
 		x := ag.Rebuild{}
 		if j := s.jobs[identityOf(w.Name, w.Family)]; j != nil {
-			x = j.shown
+			x = j.rebuildStatus
 		}
 
 		x.Database = w.Name
@@ -76,7 +76,7 @@ func (s *Seeder) Rebuilds() (all []ag.Rebuild) {
 	}
 
 	for name, f := range s.failed {
-		if s.Clock.Now().Mono-f.at < 24*time.Hour && len(without(running, name)) == len(running) {
+		if s.Clock.Now().Mono-f.at < 24*time.Hour && len(withoutDatabase(running, name)) == len(running) {
 			all = append(all, ag.Rebuild{Database: name, Failure: f.why})
 		}
 	}
@@ -86,18 +86,22 @@ func (s *Seeder) Rebuilds() (all []ag.Rebuild) {
 	return all
 }
 
-func (j *job) rebuilds() bool {
+func (j *job) isRebuild() bool {
 	return slices.Contains(j.Objects.Get().Rebuilds, ag.WantedCopy{Name: j.name, Family: j.family})
 }
 
-// rebuildStep chooses the step for a copy of a database that is in the group. It gives a copy up only
+// chooseRebuildStep chooses the step for a copy of a database that is in the group. It gives a copy up only
 // while the primary has the database.
-func (j *job) rebuildStep(ctx context.Context, f facts, failed string) step {
+func (j *job) chooseRebuildStep(ctx context.Context, f facts, failed string) step {
 	now := j.Clock.Now().Mono
 
 	still, fillTime := j.noteProgress(now, f)
-	why := cmp.Or(failed, j.progress.hopeless(now, still, fillTime, j.answer))
-	if f.role == ag.RoleSecondary && f.listed && !f.grouped && !j.dropping && (why != "" || j.progress.closing(now)) {
+	why := cmp.Or(failed, j.progress.whyAbandon(now, still, fillTime, j.answer))
+	if f.role == ag.RoleSecondary &&
+		f.isInGroup &&
+		!f.hasJoined &&
+		!j.dropping &&
+		(why != "" || j.progress.isAboutToJoin(now)) {
 		ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 		defer cancel()
 
@@ -110,13 +114,13 @@ func (j *job) rebuildStep(ctx context.Context, f facts, failed string) step {
 				"database", j.name, "reason", why)
 			j.mu.Lock()
 			defer j.mu.Unlock()
-			j.failed[j.name] = failure{why: why, at: now}
+			j.failed[j.name] = rebuildFailure{why: why, at: now}
 
 			return stepDrop
 		}
 	}
 
-	return j.progress.next(now, f)
+	return j.progress.chooseStep(now, f)
 }
 
 // noteProgress takes a reading. It returns the time since any rebuild has made progress, and how much of that time SQL
@@ -127,8 +131,8 @@ func (j *job) noteProgress(now time.Duration, f facts) (still, fillTime time.Dur
 	j.mu.Lock()
 	defer j.mu.Unlock()
 
-	if j.progress.saw(now, f, j.answer) {
-		j.movedAt = now
+	if j.progress.observe(now, f, j.answer) {
+		j.progressedAt = now
 		j.bytesToFill = 0
 	}
 
@@ -137,11 +141,11 @@ func (j *job) noteProgress(now time.Duration, f facts) (still, fillTime time.Dur
 		j.bytesToFill = max(j.bytesToFill, bytesToFill)
 	}
 
-	return now - j.movedAt, backup.FillTime(j.bytesToFill)
+	return now - j.progressedAt, backup.FillTime(j.bytesToFill)
 }
 
-// allRestored reports whether seeding would find each large database in place.
-func (j *job) allRestored() bool {
+// areAllRebuildsRestored reports whether seeding would find each large database in place.
+func (j *job) areAllRebuildsRestored() bool {
 	return !slices.ContainsFunc(j.Objects.Get().Rebuilds, func(w ag.WantedCopy) bool {
 		return j.State(w.Name).Reached == ""
 	})
@@ -153,7 +157,7 @@ func (j *job) endRebuild(ctx context.Context, c mssql.Conn) error {
 	err := j.Objects.Update(func(o *volume.Objects) {
 		last = len(o.Rebuilds) == 1
 		if !last {
-			o.Rebuilds = without(o.Rebuilds, j.name)
+			o.Rebuilds = withoutDatabase(o.Rebuilds, j.name)
 		}
 	})
 	if err != nil || !last {
@@ -164,7 +168,7 @@ func (j *job) endRebuild(ctx context.Context, c mssql.Conn) error {
 		return err
 	}
 
-	return j.Objects.Update(func(o *volume.Objects) { o.Rebuilds = without(o.Rebuilds, j.name) })
+	return j.Objects.Update(func(o *volume.Objects) { o.Rebuilds = withoutDatabase(o.Rebuilds, j.name) })
 }
 
 func (j *job) allowSeeding(ctx context.Context, c mssql.Conn) error {

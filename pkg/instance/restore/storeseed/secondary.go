@@ -37,15 +37,15 @@ type job struct {
 	*Seeder
 	name, family string
 	// The lock of the Supplier guards these.
-	running bool
-	state   ag.CopyState
-	shown   ag.Rebuild
+	running       bool
+	state         ag.CopyState
+	rebuildStatus ag.Rebuild
 
 	// The others belong to the job's goroutine. activeAt is when the copy was last wanted and had not failed.
 	activeAt time.Duration
 	// extendedFrom is where the copy stood when more logs were last asked for.
-	extendedFrom                    chain.LSN
-	finishedOnce, refused, dropping bool
+	extendedFrom                        chain.LSN
+	finishedOnce, joinRefused, dropping bool
 	// answer is the last one about the restore.
 	answer   ag.TaskAnswer
 	progress rebuildProgress
@@ -53,21 +53,26 @@ type job struct {
 
 func identityOf(name, family string) string { return identityPrefix + family + "/" + name }
 
-func (j *job) identity() string { return identityOf(j.name, j.family) }
+func (j *job) restoreIdentity() string { return identityOf(j.name, j.family) }
 
 // Hear starts the copies that the primary wants. It does not wait.
 func (s *Seeder) Hear(wanted []ag.WantedCopy) {
 	for _, w := range wanted {
-		s.add(w.Name, w.Family)
+		s.addJob(w.Name, w.Family)
 	}
 }
 
-func (s *Seeder) add(name, family string) {
+func (s *Seeder) addJob(name, family string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if j := (&job{Seeder: s, name: name, family: family, activeAt: s.Clock.Now().Mono}); s.jobs[j.identity()] == nil {
-		s.jobs[j.identity()] = j
+	if j := (&job{
+		Seeder:   s,
+		name:     name,
+		family:   family,
+		activeAt: s.Clock.Now().Mono,
+	}); s.jobs[j.restoreIdentity()] == nil {
+		s.jobs[j.restoreIdentity()] = j
 		s.wake.Signal()
 	}
 }
@@ -97,7 +102,7 @@ func (s *Seeder) Loop(ctx context.Context) {
 	for _, n := range s.Objects.Get().Restores {
 		if rest, ours := strings.CutPrefix(n.Identity, identityPrefix); ours {
 			family, name, _ := strings.Cut(rest, "/")
-			s.add(name, family)
+			s.addJob(name, family)
 		}
 	}
 
@@ -132,10 +137,10 @@ func (j *job) run(ctx context.Context) {
 		limited, cancel := context.WithTimeout(ctx, roundTimeout)
 		c, err := session.Open(limited)
 		if err == nil {
-			done, err = j.round(limited, c)
+			done, err = j.runRound(limited, c)
 		}
 
-		if err == nil && done && j.rebuilds() {
+		if err == nil && done && j.isRebuild() {
 			err = j.endRebuild(limited, c)
 		}
 
@@ -149,21 +154,21 @@ func (j *job) run(ctx context.Context) {
 
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	delete(j.jobs, j.identity())
+	delete(j.jobs, j.restoreIdentity())
 }
 
-func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
-	f, state, err := j.look(ctx, c)
+func (j *job) runRound(ctx context.Context, c mssql.Conn) (done bool, err error) {
+	f, state, err := j.readFacts(ctx, c)
 	if err != nil {
 		return false, err
 	}
 
-	s := next(f)
-	if j.rebuilds() {
-		s = j.rebuildStep(ctx, f, state.Failure)
+	s := chooseStep(f)
+	if j.isRebuild() {
+		s = j.chooseRebuildStep(ctx, f, state.Failure)
 	}
 
-	j.dropping = (j.dropping && !f.grouped) || s == stepDrop
+	j.dropping = (j.dropping && !f.hasJoined) || s == stepDrop
 	if j.dropping {
 		s = stepDrop
 	}
@@ -178,38 +183,38 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 
 		j.state = state
 		if r := j.answer.Restore; r != nil && r.TotalBytes > 0 {
-			j.shown = ag.Rebuild{Bytes: r.Bytes, TotalBytes: r.TotalBytes, SecondsLeft: r.SecondsLeft}
+			j.rebuildStatus = ag.Rebuild{Bytes: r.Bytes, TotalBytes: r.TotalBytes, SecondsLeft: r.SecondsLeft}
 		}
 	}()
 
 	switch s {
 	case stepRelease:
-		return j.deps.Restorer.Release(j.identity())
+		return j.deps.Restorer.Release(j.restoreIdentity())
 	case stepLeave:
 		return false, j.endRebuild(ctx, c)
 	case stepDrop:
-		return j.deps.Restorer.Discard(j.identity())
+		return j.deps.Restorer.Discard(j.restoreIdentity())
 	case stepJoin:
 		err = mssql.ExecGuarded(ctx, c, tsql.JoinCopy(j.Config.Group, j.name))
-		j.refused = err != nil &&
+		j.joinRefused = err != nil &&
 			slices.ContainsFunc([]int32{msgNotFarEnough, msgLacksLog, msgLogTaken}, mssql.AsError(err).Has)
-		if err != nil && mssql.AsError(err).Has(msgMasterFirst) && j.rebuilds() && j.allRestored() {
+		if err != nil && mssql.AsError(err).Has(msgMasterFirst) && j.isRebuild() && j.areAllRebuildsRestored() {
 			return false, j.allowSeeding(ctx, c) // the master of a contained group can only be seeded
 		}
 
 		return false, err
 	case stepExtend:
-		if err := j.deps.Restorer.Reopen(j.identity()); err != nil {
+		if err := j.deps.Restorer.Reopen(j.restoreIdentity()); err != nil {
 			return false, err
 		}
 
 		j.extendedFrom = f.reached
-		j.refused = false
+		j.joinRefused = false
 
 		fallthrough
 	case stepRestore:
 		a := j.deps.Restorer.Ask(ag.RestoreTask{
-			Identity: j.identity(),
+			Identity: j.restoreIdentity(),
 			Name:     j.name,
 			Outcome:  ag.RestoreCopy,
 			Source:   backup.Source{Database: j.name, Family: j.family},
@@ -226,22 +231,22 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 	return false, nil
 }
 
-func (j *job) look(ctx context.Context, c mssql.Conn) (f facts, state ag.CopyState, err error) {
+func (j *job) readFacts(ctx context.Context, c mssql.Conn) (f facts, state ag.CopyState, err error) {
 	for _, n := range j.Objects.Get().Restores {
 		switch {
-		case n.Identity != j.identity():
+		case n.Identity != j.restoreIdentity():
 		case n.Failure != nil:
-			f.restore = ag.TaskFailed
+			f.restoreState = ag.TaskFailed
 			state.Failure = n.Failure.Message
 		case n.Ended.IsZero():
-			f.restore = ag.TaskRunning
+			f.restoreState = ag.TaskRunning
 		default:
-			f.restore = ag.TaskDone
+			f.restoreState = ag.TaskDone
 			j.finishedOnce = true
 		}
 	}
 
-	own, err := j.deps.Restorer.Copy(ctx, c, j.identity())
+	own, err := j.deps.Restorer.Copy(ctx, c, j.restoreIdentity())
 	if err != nil {
 		return f, state, err
 	}
@@ -251,28 +256,28 @@ func (j *job) look(ctx context.Context, c mssql.Conn) (f facts, state ag.CopySta
 		return f, state, err
 	}
 
-	f.listed = listed != nil
+	f.isInGroup = listed != nil
 	f.exists = own.Exists
-	f.grouped = own.Grouped
+	f.hasJoined = own.Grouped
 	f.reached = own.Reached
 
-	f.flowing = f.listed && listed.Int(tsql.FlowingColumn) > 0
-	f.finishedOnce, f.refused, f.stuck = j.finishedOnce, j.refused,
+	f.receivesLog = f.isInGroup && listed.Int(tsql.FlowingColumn) > 0
+	f.finishedOnce, f.joinRefused, f.noMoreLogs = j.finishedOnce, j.joinRefused,
 		!own.Reached.IsZero() && own.Reached == j.extendedFrom
-	if f.restore == ag.TaskDone && own.Exists {
+	if f.restoreState == ag.TaskDone && own.Exists {
 		state.Reached = own.Reached.String()
 		state.Percent = 100
 	}
 
 	if v := j.View.Snapshot(); v.LocalKnown {
-		f.role, f.wanted = v.Local.Role, j.rebuilds()
+		f.role, f.wanted = v.Local.Role, j.isRebuild()
 		if !f.wanted {
-			f.target, f.wanted = j.targetOf(ctx, v.Local.Primary)
+			f.target, f.wanted = j.askPrimaryForTarget(ctx, v.Local.Primary)
 		}
 	}
 
 	now := j.Clock.Now().Mono
-	if f.wanted && f.restore != ag.TaskFailed {
+	if f.wanted && f.restoreState != ag.TaskFailed {
 		j.activeAt = now
 	}
 
@@ -281,8 +286,8 @@ func (j *job) look(ctx context.Context, c mssql.Conn) (f facts, state ag.CopySta
 	return f, state, nil
 }
 
-// targetOf asks the primary up to which log it wants the copy. One that does not respond wants none.
-func (j *job) targetOf(ctx context.Context, primary string) (target chain.LSN, wanted bool) {
+// askPrimaryForTarget asks the primary up to which log it wants the copy. One that does not respond wants none.
+func (j *job) askPrimaryForTarget(ctx context.Context, primary string) (target chain.LSN, wanted bool) {
 	p := j.Peer(primary)
 	if p.Name == "" {
 		return target, false

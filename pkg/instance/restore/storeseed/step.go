@@ -9,8 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// keepFor is how long a secondary keeps a copy that no primary wants, or the failure of one. The primary may come back.
-const keepFor = time.Hour
+// unwantedCopyRetention is how long a secondary keeps a copy that no primary wants, or the failure of
+// one. The primary may come back.
+const unwantedCopyRetention = time.Hour
 
 // facts are all that a secondary's choice rests on.
 type facts struct {
@@ -20,19 +21,19 @@ type facts struct {
 	wanted bool
 	target chain.LSN
 	idle   time.Duration
-	// listed is true if the group has the database.
-	listed bool
+	// isInGroup is true if the group has the database.
+	isInGroup bool
 
-	// restore is the state of the restore, and empty before it has created anything. finishedOnce is true
+	// restoreState is the state of the restore, and empty before it has created anything. finishedOnce is true
 	// if only logs are missing.
-	restore      ag.TaskState
+	restoreState ag.TaskState
 	finishedOnce bool
 	// exists, grouped and reached describe the copy. flowing is true if it receives the primary's log.
-	exists, grouped, flowing bool
-	reached                  chain.LSN
-	// stuck is true if the last attempt to apply more logs has found none. refused is true if the copy
+	exists, hasJoined, receivesLog bool
+	reached                        chain.LSN
+	// noMoreLogs is true if the last attempt to apply more logs has found none. refused is true if the copy
 	// lacked log when it was to join.
-	stuck, refused bool
+	noMoreLogs, joinRefused bool
 }
 
 // step is one thing that a secondary does. Each can be repeated.
@@ -49,41 +50,41 @@ const (
 	stepDrop  step = "drop"
 )
 
-func next(f facts) step {
+func chooseStep(f facts) step {
 	switch {
-	case f.grouped && (f.flowing || f.role == ag.RolePrimary || f.idle >= keepFor):
+	case f.hasJoined && (f.receivesLog || f.role == ag.RolePrimary || f.idle >= unwantedCopyRetention):
 		return stepRelease
-	case f.grouped: // the server can take a copy by itself, and give it back when the primary finds that it lacks log
+	case f.hasJoined: // the server can take a copy by itself, and give it back when the primary finds that it lacks log
 		return stepWait
 	case f.role == ag.RolePrimary: // it lacks commits, and must not look like the database
 		return stepDrop
 	case f.role != ag.RoleSecondary:
 		return stepWait
-	case f.listed:
-		return nextInGroup(f)
-	case f.idle >= keepFor, f.restore == ag.TaskDone && !f.exists:
+	case f.isInGroup:
+		return chooseStepInGroup(f)
+	case f.idle >= unwantedCopyRetention, f.restoreState == ag.TaskDone && !f.exists:
 		return stepDrop
-	case !f.wanted || f.restore == ag.TaskFailed:
+	case !f.wanted || f.restoreState == ag.TaskFailed:
 		return stepWait
-	case f.restore != ag.TaskDone:
+	case f.restoreState != ag.TaskDone:
 		return stepRestore
 	case !f.reached.Less(f.target):
 		return stepWait
-	case f.stuck: // no log backup continues it
+	case f.noMoreLogs: // no log backup continues it
 		return stepDrop
 	}
 
 	return stepExtend
 }
 
-// nextInGroup joins the copy, or else makes way for seeding.
-func nextInGroup(f facts) step {
+// chooseStepInGroup joins the copy, or else makes way for seeding.
+func chooseStepInGroup(f facts) step {
 	switch {
-	case f.restore == ag.TaskRunning && f.finishedOnce:
+	case f.restoreState == ag.TaskRunning && f.finishedOnce:
 		return stepRestore
-	case f.restore != ag.TaskDone || !f.exists || (f.refused && f.stuck):
+	case f.restoreState != ag.TaskDone || !f.exists || (f.joinRefused && f.noMoreLogs):
 		return stepDrop
-	case f.refused:
+	case f.joinRefused:
 		return stepExtend
 	}
 
@@ -97,18 +98,18 @@ type secondary struct {
 	ag.CopyState
 }
 
-// standing sums up the copies.
-type standing struct {
-	// enough is true if a synchronous secondary has the log.
-	enough bool
+// copiesSummary sums up the copies.
+type copiesSummary struct {
+	// syncCopyIsReady is true if a synchronous secondary has the log.
+	syncCopyIsReady bool
 	// behind describes a copy that can still get it, or is empty.
 	behind string
 	// failure is set if no synchronous secondary can get it.
 	failure string
 }
 
-func standingOf(all []secondary, target chain.LSN) standing {
-	var s standing
+func summarizeCopies(all []secondary, target chain.LSN) copiesSummary {
+	var s copiesSummary
 	hope := false
 	for _, x := range all {
 		reached, _ := chain.ParseLSN(x.Reached) // an unknown one is behind
@@ -119,7 +120,7 @@ func standingOf(all []secondary, target chain.LSN) standing {
 		case reached.IsZero() || reached.Less(target):
 			s.behind = cmp.Or(s.behind, fmt.Sprintf("%s is restoring it (%d %%)", x.name, x.Percent))
 		default:
-			s.enough = s.enough || x.synchronous
+			s.syncCopyIsReady = s.syncCopyIsReady || x.synchronous
 		}
 
 		hope = hope || x.synchronous

@@ -21,82 +21,82 @@ func TestNext(t *testing.T) {
 		"behind without a way": {
 			change: func(f *facts) {
 				f.target = late
-				f.stuck = true
+				f.noMoreLogs = true
 			},
 			want: stepDrop,
 		},
 		"not wanted for a while": {
 			change: func(f *facts) {
 				f.wanted = false
-				f.idle = keepFor / 2
+				f.idle = unwantedCopyRetention / 2
 			},
 			want: stepWait,
 		},
 		"not wanted for long": {
 			change: func(f *facts) {
 				f.wanted = false
-				f.idle = keepFor
+				f.idle = unwantedCopyRetention
 			},
 			want: stepDrop,
 		},
-		"failed":   {change: func(f *facts) { f.restore = ag.TaskFailed }, want: stepWait},
+		"failed":   {change: func(f *facts) { f.restoreState = ag.TaskFailed }, want: stepWait},
 		"promoted": {change: func(f *facts) { f.role = ag.RolePrimary }, want: stepDrop},
 		"joined and promoted": {
 			change: func(f *facts) {
 				f.role = ag.RolePrimary
-				f.grouped = true
+				f.hasJoined = true
 			},
 			want: stepRelease,
 		},
 		"joining": {
 			change: func(f *facts) {
-				f.listed = true
-				f.grouped = true
+				f.isInGroup = true
+				f.hasJoined = true
 			},
 			want: stepWait,
 		},
 		"joined": {
 			change: func(f *facts) {
-				f.listed = true
-				f.grouped = true
-				f.flowing = true
+				f.isInGroup = true
+				f.hasJoined = true
+				f.receivesLog = true
 			},
 			want: stepRelease,
 		},
-		"added": {change: func(f *facts) { f.listed = true }, want: stepJoin},
+		"added": {change: func(f *facts) { f.isInGroup = true }, want: stepJoin},
 		"added too early": {
 			change: func(f *facts) {
-				f.listed = true
-				f.restore = ag.TaskRunning
+				f.isInGroup = true
+				f.restoreState = ag.TaskRunning
 			},
 			want: stepDrop,
 		},
 		"lacks log": {
 			change: func(f *facts) {
-				f.listed = true
-				f.refused = true
+				f.isInGroup = true
+				f.joinRefused = true
 			},
 			want: stepExtend,
 		},
 		"lacks log for good": {
 			change: func(f *facts) {
-				f.listed = true
-				f.refused = true
-				f.stuck = true
+				f.isInGroup = true
+				f.joinRefused = true
+				f.noMoreLogs = true
 			},
 			want: stepDrop,
 		},
 	} {
 		f := facts{
-			role:    ag.RoleSecondary,
-			wanted:  true,
-			target:  early,
-			restore: ag.TaskDone,
-			exists:  true,
-			reached: early,
+			role:         ag.RoleSecondary,
+			wanted:       true,
+			target:       early,
+			restoreState: ag.TaskDone,
+			exists:       true,
+			reached:      early,
 		}
-		if x.change(&f); next(f) != x.want {
-			t.Errorf("%s: got %q, want %q", name, next(f), x.want)
+		if x.change(&f); chooseStep(f) != x.want {
+			t.Errorf("%s: got %q, want %q", name, chooseStep(f), x.want)
 		}
 	}
 }
@@ -108,18 +108,18 @@ func TestStanding_NeedsASynchronousSecondary(t *testing.T) {
 	failed := ag.CopyState{Failure: "no space"}
 	for name, x := range map[string]struct {
 		synchronous, other ag.CopyState
-		want               standing
+		want               copiesSummary
 	}{
-		"both":                 {synchronous: ready, other: ready, want: standing{enough: true}},
-		"the other has failed": {synchronous: ready, other: failed, want: standing{enough: true}},
-		"it has failed":        {synchronous: failed, other: ready, want: standing{failure: "a: no space"}},
+		"both":                 {synchronous: ready, other: ready, want: copiesSummary{syncCopyIsReady: true}},
+		"the other has failed": {synchronous: ready, other: failed, want: copiesSummary{syncCopyIsReady: true}},
+		"it has failed":        {synchronous: failed, other: ready, want: copiesSummary{failure: "a: no space"}},
 		"it is behind": {
 			synchronous: ag.CopyState{Reached: early.String(), Percent: 40},
 			other:       ready,
-			want:        standing{behind: "a is restoring it (40 %)"},
+			want:        copiesSummary{behind: "a is restoring it (40 %)"},
 		},
 	} {
-		if got := standingOf([]secondary{
+		if got := summarizeCopies([]secondary{
 			{name: "a", synchronous: true, CopyState: x.synchronous},
 			{name: "b", synchronous: false, CopyState: x.other},
 		}, late); got != x.want {
