@@ -15,9 +15,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// patience is how long a step may keep failing before a replacement that has changed nothing is aborted, or one that
-// lacks only its last backup ends without it.
-const patience = 5 * time.Minute
+// failureGracePeriod is how long a step may keep failing before a replacement that has changed nothing is aborted, or
+// one that lacks only its last backup ends without it.
+const failureGracePeriod = 5 * time.Minute
 
 // job is one replacement in this run of the instance manager.
 type job struct {
@@ -32,21 +32,21 @@ type job struct {
 	note volume.ReplaceNote
 	// failingSince is when the steps began to fail, or zero.
 	failingSince time.Time
-	// heldSince is when old copies were first seen to keep the new database out of the group.
-	heldSince time.Time
+	// blockedSince is when old copies were first seen to keep the new database out of the group.
+	blockedSince time.Time
 }
 
 // errPending is the result of a step that has to wait, and has said for what.
 var errPending = errors.New("pending")
 
 func (j *job) run(ctx context.Context) {
-	t, _ := j.order()
-	if n, noted := j.noteOf(t.Identity); noted && (n.Ended.IsZero() || !n.Moved) {
+	t, _ := j.latestTask()
+	if n, noted := j.findNote(t.Identity); noted && (n.Ended.IsZero() || !n.Moved) {
 		j.note = n
 	}
 
 	for j.note.Ended.IsZero() {
-		err := j.round(ctx)
+		err := j.runRound(ctx)
 		switch {
 		case errors.Is(err, errNotAsked):
 			return
@@ -58,7 +58,7 @@ func (j *job) run(ctx context.Context) {
 			}
 
 			j.LogOnce("replacement of "+t.Source.Database, err)
-			j.say("trying again: %v", err)
+			j.showStep("trying again: %v", err)
 		}
 
 		if err != nil && !local.Sleep(ctx, j.Timing().Renew/4) {
@@ -73,27 +73,27 @@ func (j *job) run(ctx context.Context) {
 // errNotAsked ends a job that has begun nothing, and for which no task arrives.
 var errNotAsked = errors.New("not asked for")
 
-// order returns the last task, and whether it is recent enough to allow a stage.
-func (j *job) order() (t ag.ReplaceTask, recent bool) {
+// latestTask returns the last task, and whether it is recent enough to allow a stage.
+func (j *job) latestTask() (t ag.ReplaceTask, recent bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	t, age := j.task, j.Clock.Now().Mono-j.askedAt
 	t.Cancel = t.Cancel || age > abandonAfter
 
-	return t, j.asked && age <= allowedFor
+	return t, j.asked && age <= taskFreshness
 }
 
-func (j *job) impatient() bool {
-	return !j.failingSince.IsZero() && j.now().Sub(j.failingSince) >= patience
+func (j *job) hasFailedTooLong() bool {
+	return !j.failingSince.IsZero() && j.now().Sub(j.failingSince) >= failureGracePeriod
 }
 
-func (j *job) round(ctx context.Context) error {
-	t, recent := j.order()
+func (j *job) runRound(ctx context.Context) error {
+	t, recent := j.latestTask()
 	if j.note.Identity == "" && !recent {
 		return errNotAsked
 	}
 
-	f, err := j.look(ctx, t)
+	f, err := j.readFacts(ctx, t)
 	if err != nil {
 		return err
 	}
@@ -103,31 +103,31 @@ func (j *job) round(ctx context.Context) error {
 	}
 
 	if j.note.Identity == "" {
-		return j.begin(t, f)
+		return j.createNote(t, f)
 	}
 
-	if f.kept.is(j.note.Old) && f.kept.readOnly && f.kept.multiUser && !j.note.Keeps {
-		return j.save(func(n *volume.ReplaceNote) { n.Keeps = true })
+	if f.kept.hasGUID(j.note.Old) && f.kept.readOnly && f.kept.multiUser && !j.note.Keeps {
+		return j.updateNote(func(n *volume.ReplaceNote) { n.Keeps = true })
 	}
 
-	s, why := next(f)
-	if err = j.do(ctx, s, why, f); err != nil &&
+	s, why := chooseStep(f)
+	if err = j.executeStep(ctx, s, why, f); err != nil &&
 		!errors.Is(err, errPending) &&
 		(s == stepPrepare || s == stepSwap) &&
-		j.impatient() &&
-		f.untouched() &&
+		j.hasFailedTooLong() &&
+		f.isOldUntouched() &&
 		j.note.SwapUntil.Equal(f.note.SwapUntil) {
-		return j.abort(f, err.Error())
+		return j.recordAbort(f, err.Error())
 	}
 
 	return err
 }
 
-func (j *job) look(ctx context.Context, t ag.ReplaceTask) (facts, error) {
+func (j *job) readFacts(ctx context.Context, t ag.ReplaceTask) (facts, error) {
 	f := facts{note: j.note, now: j.now(), cancel: t.Cancel}
 
-	f.office, f.epoch = j.office()
-	found, err := j.read(ctx, t.Source.Database, t.StagedName(), t.KeptName())
+	f.role, f.epoch = j.currentRole()
+	found, err := j.readDatabases(ctx, t.Source.Database, t.StagedName(), t.KeptName())
 	if err != nil {
 		return f, err
 	}
@@ -136,8 +136,8 @@ func (j *job) look(ctx context.Context, t ag.ReplaceTask) (facts, error) {
 
 	f.staged = found[1]
 	f.kept = found[2]
-	if t.Live.InGroup && f.live.exists() && !f.live.grouped && !f.live.is(j.note.New) {
-		f.live.leftover, err = j.isLeftover(ctx, f.live.name)
+	if t.Live.InGroup && f.live.exists() && !f.live.inGroup && !f.live.hasGUID(j.note.New) {
+		f.live.isLeftover, err = j.isLeftover(ctx, f.live.name)
 	}
 
 	if err == nil {
@@ -147,12 +147,12 @@ func (j *job) look(ctx context.Context, t ag.ReplaceTask) (facts, error) {
 	return f, err
 }
 
-// begin writes the note of a replacement that this server does not know.
-func (j *job) begin(t ag.ReplaceTask, f facts) error {
+// createNote writes the note of a replacement that this server does not know.
+func (j *job) createNote(t ag.ReplaceTask, f facts) error {
 	from := originOf(t, f.live)
 	name := t.Source.Database
-	if f.office != leads || from == originUnknown {
-		return j.pending("waiting for %s to be the primary, with database %s online", j.Identity.Pod, name)
+	if f.role != rolePrimary || from == originUnknown {
+		return j.reportPending("waiting for %s to be the primary, with database %s online", j.Identity.Pod, name)
 	}
 
 	n := volume.ReplaceNote{
@@ -163,7 +163,7 @@ func (j *job) begin(t ag.ReplaceTask, f facts) error {
 
 	n.Task.Allowed = ""
 	n.Task.Cancel = false
-	if earlier, noted := j.noteOf(t.Identity); noted {
+	if earlier, noted := j.findNote(t.Identity); noted {
 		n.Keeps = earlier.Keeps
 	}
 
@@ -183,21 +183,21 @@ func (j *job) begin(t ag.ReplaceTask, f facts) error {
 			"the group, and %[2]s has no copy of it. "+
 			"The former primary may have it, with new commits, so it is not restored again. If that replica has it, "+
 			"switch over to it, make the database "+
-			"READ_WRITE and add it to the group; otherwise, %[3]s", name, j.Identity.Pod, j.wayBack(t, f))
+			"READ_WRITE and add it to the group; otherwise, %[3]s", name, j.Identity.Pod, j.recoveryAdvice(t, f))
 	case originOther, originUnknown:
 		n.Ended, n.Failure = j.now(), fmt.Sprintf("%s does not have the database %s that the request names, "+
 			"or it is not online, so nothing was changed there", j.Identity.Pod, name)
 	}
 
-	return j.save(func(note *volume.ReplaceNote) { *note = n })
+	return j.updateNote(func(note *volume.ReplaceNote) { *note = n })
 }
 
-// save returns when a change of the note is on the disk.
-func (j *job) save(change func(*volume.ReplaceNote)) error {
+// updateNote returns when a change of the note is on the disk.
+func (j *job) updateNote(change func(*volume.ReplaceNote)) error {
 	n := j.note
 	change(&n)
 
-	if err := j.store(n); err != nil {
+	if err := j.storeNote(n); err != nil {
 		return fmt.Errorf("cannot write to the data volume: %w", err)
 	}
 
@@ -206,7 +206,7 @@ func (j *job) save(change func(*volume.ReplaceNote)) error {
 	return nil
 }
 
-func (j *job) tell(a ag.TaskAnswer, needs ag.ReplaceStage) {
+func (j *job) publishAnswer(a ag.TaskAnswer, needs ag.ReplaceStage) {
 	report := j.note.Report
 	if a.Restore == nil {
 		a.Restore = &backup.RestoreReport{Until: report.Until, Notes: report.Notes}
@@ -219,26 +219,26 @@ func (j *job) tell(a ag.TaskAnswer, needs ag.ReplaceStage) {
 	j.answer = a
 }
 
-func (j *job) say(format string, args ...any) {
-	j.tell(ag.TaskAnswer{Step: fmt.Sprintf(format, args...)}, "")
+func (j *job) showStep(format string, args ...any) {
+	j.publishAnswer(ag.TaskAnswer{Step: fmt.Sprintf(format, args...)}, "")
 }
 
-func (j *job) pending(format string, args ...any) error {
-	j.say(format, args...)
+func (j *job) reportPending(format string, args ...any) error {
+	j.showStep(format, args...)
 	return errPending
 }
 
-func (j *job) need(stage ag.ReplaceStage) error {
-	j.tell(ag.TaskAnswer{Step: "waiting for the operator to record the next step"}, stage)
+func (j *job) requestStage(stage ag.ReplaceStage) error {
+	j.publishAnswer(ag.TaskAnswer{Step: "waiting for the operator to record the next step"}, stage)
 	return errPending
 }
 
-func (j *job) name() string { return j.note.Task.Source.Database }
+func (j *job) databaseName() string { return j.note.Task.Source.Database }
 
-func (j *job) statements() tsql.Replacement {
+func (j *job) buildStatements() tsql.Replacement {
 	t := j.note.Task
 	s := tsql.Replacement{
-		Name:   j.name(),
+		Name:   j.databaseName(),
 		Staged: t.StagedName(),
 		Kept:   t.KeptName(),
 		Old:    j.note.Old,

@@ -16,16 +16,16 @@ import (
 )
 
 const (
-	// allowedFor is how long a task allows its stage. An operator that has stopped asking may have
+	// taskFreshness is how long a task allows its stage. An operator that has stopped asking may have
 	// canceled it elsewhere.
-	allowedFor = 30 * time.Second
+	taskFreshness = 30 * time.Second
 	// abandonAfter is how long a replacement waits for its task before it counts as canceled.
 	abandonAfter = 24 * time.Hour
-	// reviewEvery is the pause between two looks at the replaced databases.
-	reviewEvery = 30 * time.Second
-	// rememberFor is how long the note of a replacement that has ended is kept. Later, the GUID still
+	// reviewInterval is the pause between two looks at the replaced databases.
+	reviewInterval = 30 * time.Second
+	// noteRetention is how long the note of a replacement that has ended is kept. Later, the GUID still
 	// prevents a repetition.
-	rememberFor = 30 * 24 * time.Hour
+	noteRetention = 30 * 24 * time.Hour
 )
 
 // Deps holds what a Replacer needs from the rest of the instance manager.
@@ -68,12 +68,12 @@ func (r *Replacer) Ask(t ag.ReplaceTask) ag.TaskAnswer {
 	defer r.mu.Unlock()
 
 	j := r.jobs[t.Identity]
-	if n, noted := r.noteOf(t.Identity); noted && !n.Ended.IsZero() && !n.Moved {
-		return result(n)
+	if n, noted := r.findNote(t.Identity); noted && !n.Ended.IsZero() && !n.Moved {
+		return finalAnswer(n)
 	}
 
 	if j == nil {
-		j = r.add(t)
+		j = r.addJob(t)
 	}
 
 	j.task, j.askedAt, j.asked = t, r.Clock.Now().Mono, true
@@ -81,8 +81,8 @@ func (r *Replacer) Ask(t ag.ReplaceTask) ag.TaskAnswer {
 	return j.answer
 }
 
-// add needs the lock.
-func (r *Replacer) add(t ag.ReplaceTask) *job {
+// addJob needs the lock.
+func (r *Replacer) addJob(t ag.ReplaceTask) *job {
 	j := &job{
 		Replacer: r,
 		task:     t,
@@ -100,21 +100,21 @@ func (r *Replacer) add(t ag.ReplaceTask) *job {
 func (r *Replacer) Loop(ctx context.Context) {
 	var working sync.WaitGroup
 	defer working.Wait()
-	review := time.NewTicker(reviewEvery)
+	review := time.NewTicker(reviewInterval)
 	defer review.Stop()
 
 	for {
 		r.mu.Lock()
 		for _, n := range r.Objects.Get().Replacements {
 			if n.Ended.IsZero() && r.jobs[n.Identity] == nil {
-				r.add(n.Task)
+				r.addJob(n.Task)
 			}
 		}
 
 		for identity, j := range r.jobs {
 			if !j.running {
 				j.running = true
-				working.Go(func() { r.work(ctx, identity, j) })
+				working.Go(func() { r.runJob(ctx, identity, j) })
 			}
 		}
 
@@ -125,33 +125,33 @@ func (r *Replacer) Loop(ctx context.Context) {
 			return
 		case <-r.wake:
 		case <-review.C:
-			r.LogOnce("replaced databases", r.review(ctx))
+			r.LogOnce("replaced databases", r.reviewKeptDatabases(ctx))
 		}
 	}
 }
 
-func (r *Replacer) work(ctx context.Context, identity string, j *job) {
+func (r *Replacer) runJob(ctx context.Context, identity string, j *job) {
 	j.run(ctx)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.jobs, identity)
 }
 
-// review releases a replaced database that a person has dropped, renamed or opened for writes. From then
+// reviewKeptDatabases releases a replaced database that a person has dropped, renamed or opened for writes. From then
 // on it is like any other.
-func (r *Replacer) review(ctx context.Context) error {
+func (r *Replacer) reviewKeptDatabases(ctx context.Context) error {
 	for _, n := range r.Objects.Get().Replacements {
 		if n.Ended.IsZero() || !n.Keeps {
 			continue
 		}
 
-		found, err := r.read(ctx, n.Task.KeptName())
+		found, err := r.readDatabases(ctx, n.Task.KeptName())
 		if err != nil {
 			return err
 		}
 
-		if d := found[0]; !d.starting() && (!d.exists() || !d.readOnly) {
-			if err := r.change(func(all []volume.ReplaceNote) []volume.ReplaceNote {
+		if d := found[0]; !d.isStarting() && (!d.exists() || !d.readOnly) {
+			if err := r.updateNotes(func(all []volume.ReplaceNote) []volume.ReplaceNote {
 				for i := range all {
 					all[i].Keeps = all[i].Keeps && all[i].Identity != n.Identity
 				}
@@ -166,7 +166,7 @@ func (r *Replacer) review(ctx context.Context) error {
 	return nil
 }
 
-func (r *Replacer) noteOf(identity string) (volume.ReplaceNote, bool) {
+func (r *Replacer) findNote(identity string) (volume.ReplaceNote, bool) {
 	for _, n := range r.Objects.Get().Replacements {
 		if n.Identity == identity {
 			return n, true
@@ -176,23 +176,23 @@ func (r *Replacer) noteOf(identity string) (volume.ReplaceNote, bool) {
 	return volume.ReplaceNote{}, false
 }
 
-// change returns when the notes are on the disk.
-func (r *Replacer) change(edit func([]volume.ReplaceNote) []volume.ReplaceNote) error {
+// updateNotes returns when the notes are on the disk.
+func (r *Replacer) updateNotes(edit func([]volume.ReplaceNote) []volume.ReplaceNote) error {
 	return r.Objects.Update(func(o *volume.Objects) { o.Replacements = edit(slices.Clone(o.Replacements)) })
 }
 
-func (r *Replacer) store(n volume.ReplaceNote) error {
+func (r *Replacer) storeNote(n volume.ReplaceNote) error {
 	now := r.now()
 
-	return r.change(func(all []volume.ReplaceNote) []volume.ReplaceNote {
+	return r.updateNotes(func(all []volume.ReplaceNote) []volume.ReplaceNote {
 		return append(slices.DeleteFunc(all, func(x volume.ReplaceNote) bool {
-			return x.Identity == n.Identity || (!x.Ended.IsZero() && !x.Keeps && now.Sub(x.Ended) > rememberFor)
+			return x.Identity == n.Identity || (!x.Ended.IsZero() && !x.Keeps && now.Sub(x.Ended) > noteRetention)
 		}), n)
 	})
 }
 
-// result is the answer about a replacement that has ended.
-func result(n volume.ReplaceNote) ag.TaskAnswer {
+// finalAnswer is the answer about a replacement that has ended.
+func finalAnswer(n volume.ReplaceNote) ag.TaskAnswer {
 	a := ag.TaskAnswer{
 		State:   ag.TaskDone,
 		Restore: &n.Report,

@@ -13,7 +13,7 @@ import (
 // readScans adds their unfinished encryption scans to the databases that are open on this server.
 func (r *Replacer) readScans(ctx context.Context, databases ...*database) error {
 	for _, d := range databases {
-		if !d.exists() || d.starting() || d.leftover {
+		if !d.exists() || d.isStarting() || d.isLeftover {
 			continue
 		}
 
@@ -34,10 +34,10 @@ func (r *Replacer) readScans(ctx context.Context, databases ...*database) error 
 func (j *job) awaitScan(databases ...database) error {
 	var scans []string
 	for _, d := range databases {
-		if d.scanning() {
+		if d.hasEncryptionScan() {
 			scans = append(scans, "database "+d.name+" "+d.scan)
 		}
 	}
 
-	return j.pending("waiting until SQL Server allows the next step: %s", strings.Join(scans, "; "))
+	return j.reportPending("waiting until SQL Server allows the next step: %s", strings.Join(scans, "; "))
 }

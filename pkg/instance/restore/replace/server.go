@@ -31,14 +31,14 @@ const (
 
 const modelSimple = 3
 
-func (r *Replacer) exec(ctx context.Context, batch string) error {
+func (r *Replacer) execBatch(ctx context.Context, batch string) error {
 	return r.WithSysadminFor(ctx, changeTimeout, func(ctx context.Context, c mssql.Conn) error {
 		return mssql.ExecGuarded(ctx, c, batch)
 	})
 }
 
-// expiry returns until when a batch that is decided on now may begin, by the server's clock.
-func (r *Replacer) expiry(ctx context.Context) (time.Time, error) {
+// batchDeadline returns until when a batch that is decided on now may begin, by the server's clock.
+func (r *Replacer) batchDeadline(ctx context.Context) (time.Time, error) {
 	rows, err := r.SysadminRows(ctx, readTimeout, tsql.ServerTime())
 	if err != nil || len(rows) == 0 {
 		return time.Time{}, errors.Join(errors.New("the server did not tell its time"), err)
@@ -47,24 +47,24 @@ func (r *Replacer) expiry(ctx context.Context) (time.Time, error) {
 	return rows[0].Time(tsql.ServerTimeColumn).Add(batchLife), nil
 }
 
-// read returns the databases that have some names, in that order.
-func (r *Replacer) read(ctx context.Context, names ...string) ([]database, error) {
+// readDatabases returns the databases that have some names, in that order.
+func (r *Replacer) readDatabases(ctx context.Context, names ...string) ([]database, error) {
 	rows, err := r.SysadminRows(ctx, readTimeout, tsql.Identities(names...))
 	found := make([]database, len(names))
 	for _, row := range rows {
 		if i := slices.Index(names, row.Text(tsql.IdentityAsked)); i >= 0 {
 			found[i] = database{
-				name:      row.Text(tsql.DatabaseName),
-				guid:      row.Text(tsql.IdentityGUID),
-				shared:    strings.ToUpper(row.Text(tsql.IdentityShared)),
-				family:    row.Text(tsql.DatabaseFamily),
-				owner:     hex.EncodeToString(row.Bytes(tsql.DatabaseOwner)),
-				grouped:   row.Bool(tsql.DatabaseGrouped),
-				readOnly:  row.Bool(tsql.IdentityReadOnly),
-				multiUser: row.Bool(tsql.IdentityMultiUser),
-				logChain:  row.Bool(tsql.DatabaseLogChain) && row.Int(tsql.DatabaseModel) != modelSimple,
-				broker:    row.Bool(tsql.BrokerOn),
-				trusted:   row.Bool(tsql.DatabaseTrustworthy) || row.Bool(tsql.DatabaseChaining),
+				name:       row.Text(tsql.DatabaseName),
+				guid:       row.Text(tsql.IdentityGUID),
+				sharedGUID: strings.ToUpper(row.Text(tsql.IdentityShared)),
+				family:     row.Text(tsql.DatabaseFamily),
+				owner:      hex.EncodeToString(row.Bytes(tsql.DatabaseOwner)),
+				inGroup:    row.Bool(tsql.DatabaseGrouped),
+				readOnly:   row.Bool(tsql.IdentityReadOnly),
+				multiUser:  row.Bool(tsql.IdentityMultiUser),
+				logChain:   row.Bool(tsql.DatabaseLogChain) && row.Int(tsql.DatabaseModel) != modelSimple,
+				broker:     row.Bool(tsql.BrokerOn),
+				trusted:    row.Bool(tsql.DatabaseTrustworthy) || row.Bool(tsql.DatabaseChaining),
 			}
 		}
 	}
@@ -83,26 +83,26 @@ func (r *Replacer) isLeftover(ctx context.Context, name string) (bool, error) {
 	return false, err
 }
 
-// office reads only memory.
-func (r *Replacer) office() (office, int64) {
+// currentRole reads only memory.
+func (r *Replacer) currentRole() (serverRole, int64) {
 	if r.Config.Group == "" {
-		return leads, 0
+		return rolePrimary, 0
 	}
 
 	v := r.View.Snapshot()
 	switch {
 	case !v.LocalKnown:
 	case v.Local.Role == ag.RoleSecondary:
-		return follows, 0
+		return roleSecondary, 0
 	case v.Local.Role == ag.RolePrimary && (!r.HasLease() || r.deps.Holds()):
-		return leads, r.deps.LeaseState().GrantedEpoch
+		return rolePrimary, r.deps.LeaseState().GrantedEpoch
 	}
 
-	return undecided, 0
+	return roleUndecided, 0
 }
 
-// hindrance returns why the group must not lose a database now, or nil.
-func (r *Replacer) hindrance() error {
+// checkSwapIsSafe returns why the group must not lose a database now, or nil.
+func (r *Replacer) checkSwapIsSafe() error {
 	switch a := r.deps.LeaseState().Record; {
 	case a == nil:
 	case a.Operation != nil:

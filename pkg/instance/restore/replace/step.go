@@ -13,39 +13,39 @@ import (
 type database struct {
 	name string
 	// guid is empty unless the database is online. shared is the GUID that a request names.
-	guid, shared, family, owner                    string
-	grouped, readOnly, multiUser, logChain, broker bool
+	guid, sharedGUID, family, owner                string
+	inGroup, readOnly, multiUser, logChain, broker bool
 	// trusted is true with TRUSTWORTHY or DB_CHAINING. leftover is true for what REMOVE DATABASE leaves on a secondary.
-	trusted, leftover bool
+	trusted, isLeftover bool
 	// scan describes its unfinished encryption scan, and is empty without one.
 	scan string
 }
 
-// scanning reports whether SQL Server would refuse to drop it or to make it read-only.
-func (d database) scanning() bool { return d.scan != "" }
+// hasEncryptionScan reports whether SQL Server would refuse to drop it or to make it read-only.
+func (d database) hasEncryptionScan() bool { return d.scan != "" }
 
 func (d database) exists() bool { return d.name != "" }
 
-func (d database) is(guid string) bool { return guid != "" && d.guid == guid && !d.leftover }
+func (d database) hasGUID(guid string) bool { return guid != "" && d.guid == guid && !d.isLeftover }
 
-// starting reports whether the server does not tell now which database it is.
-func (d database) starting() bool { return d.exists() && d.guid == "" && !d.leftover }
+// isStarting reports whether the server does not tell now which database it is.
+func (d database) isStarting() bool { return d.exists() && d.guid == "" && !d.isLeftover }
 
-// office is what the server is to the group. An instance leads.
-type office int
+// serverRole is what the server is to the group. An instance leads.
+type serverRole int
 
 const (
-	undecided office = iota
-	leads
-	follows
+	roleUndecided serverRole = iota
+	rolePrimary
+	roleSecondary
 )
 
 // facts are all that a choice rests on.
 type facts struct {
-	note   volume.ReplaceNote
-	now    time.Time
-	office office
-	epoch  int64
+	note  volume.ReplaceNote
+	now   time.Time
+	role  serverRole
+	epoch int64
 	// live, staged and kept are the databases under the three names.
 	live, staged, kept database
 	// allowed is from a recent task, and cancel from the last one.
@@ -74,55 +74,55 @@ const (
 	stepLeave   step = "leave"
 )
 
-// untouched reports whether the old database is where it was, and no batch that changes it can still arrive.
-func (f facts) untouched() bool {
+// isOldUntouched reports whether the old database is where it was, and no batch that changes it can still arrive.
+func (f facts) isOldUntouched() bool {
 	n := f.note
-	return n.SwapUntil.IsZero() || (f.now.After(n.SwapUntil) && f.oldInPlace())
+	return n.SwapUntil.IsZero() || (f.now.After(n.SwapUntil) && f.isOldInPlace())
 }
 
-func (f facts) oldInPlace() bool {
-	return f.live.is(f.note.Old) &&
-		f.live.shared == f.note.Task.Live.GUID &&
+func (f facts) isOldInPlace() bool {
+	return f.live.hasGUID(f.note.Old) &&
+		f.live.sharedGUID == f.note.Task.Live.GUID &&
 		(f.live.multiUser || f.note.SwapUntil.IsZero())
 }
 
-// next chooses the step for a replacement that has not ended. The text is the cause of stepAbort and stepLeave, and is
-// empty for a cancellation.
-func next(f facts) (step, string) {
+// chooseStep chooses the step for a replacement that has not ended. The text is the cause of stepAbort and stepLeave,
+// and is empty for a cancellation.
+func chooseStep(f facts) (step, string) {
 	n := f.note
 	inGroup := f.note.Task.Live.InGroup
 	switch {
 	case n.Failure != "" || n.Canceled || n.Moved:
 		return stepDiscard, ""
-	case f.office == follows && n.Opened:
+	case f.role == roleSecondary && n.Opened:
 		return stepLeave, ""
-	case f.office == follows && (inGroup || f.untouched()):
+	case f.role == roleSecondary && (inGroup || f.isOldUntouched()):
 		return stepAbort, ""
-	case f.office == undecided, f.office == follows && f.oldInPlace():
+	case f.role == roleUndecided, f.role == roleSecondary && f.isOldInPlace():
 		return stepWait, ""
-	case (n.SwapUntil.IsZero() && !n.Opened) || f.oldInPlace():
-		return beforeSwap(f)
+	case (n.SwapUntil.IsZero() && !n.Opened) || f.isOldInPlace():
+		return chooseStepBeforeSwap(f)
 	}
 
-	return afterSwap(f)
+	return chooseStepAfterSwap(f)
 }
 
-func beforeSwap(f facts) (step, string) {
+func chooseStepBeforeSwap(f facts) (step, string) {
 	n := f.note
 	switch {
-	case f.cancel && n.Old != "" && f.untouched():
+	case f.cancel && n.Old != "" && f.isOldUntouched():
 		return stepAbort, ""
-	case f.cancel && n.Old != "", f.live.starting(), n.New != "" && f.staged.starting():
+	case f.cancel && n.Old != "", f.live.isStarting(), n.New != "" && f.staged.isStarting():
 		return stepWait, ""
-	case n.Old != "" && !f.oldInPlace(), n.Old == "" && f.live.exists() && !f.live.leftover:
+	case n.Old != "" && !f.isOldInPlace(), n.Old == "" && f.live.exists() && !f.live.isLeftover:
 		return stepAbort, "database " + n.Task.Source.Database + " is no longer the one that the request names"
 	case n.Old != "" && f.kept.exists():
 		return stepAbort, "a database " + f.kept.name + " exists already"
 	case n.New == "":
 		return stepRestore, ""
-	case !f.staged.is(n.New) || f.staged.grouped:
+	case !f.staged.hasGUID(n.New) || f.staged.inGroup:
 		return stepAbort, "the restored database " + n.Task.StagedName() + " was dropped, renamed or added to the group"
-	case f.live.scanning(), f.staged.scanning():
+	case f.live.hasEncryptionScan(), f.staged.hasEncryptionScan():
 		return stepAwaitScan, ""
 	case !n.Prepared || n.Epoch != f.epoch:
 		return stepPrepare, ""
@@ -133,13 +133,14 @@ func beforeSwap(f facts) (step, string) {
 	return stepSwap, ""
 }
 
-// afterSwap only goes forward: the old database has left the group, so a cancellation cannot bring back what was.
-func afterSwap(f facts) (step, string) {
+// chooseStepAfterSwap only goes forward: the old database has left the group, so a cancellation cannot
+// bring back what was.
+func chooseStepAfterSwap(f facts) (step, string) {
 	n := f.note
 	inGroup := f.note.Task.Live.InGroup
-	oldIsUnsettled := f.kept.is(n.Old) && !(f.kept.readOnly && f.kept.multiUser) && !n.Keeps
-	nameCanBeTaken := !f.live.exists() || f.live.is(n.Old) || (f.live.leftover && n.Old == "")
-	swapIsUnfinished := f.staged.is(n.New) && nameCanBeTaken
+	oldIsUnsettled := f.kept.hasGUID(n.Old) && !(f.kept.readOnly && f.kept.multiUser) && !n.Keeps
+	nameCanBeTaken := !f.live.exists() || f.live.hasGUID(n.Old) || (f.live.isLeftover && n.Old == "")
+	swapIsUnfinished := f.staged.hasGUID(n.New) && nameCanBeTaken
 
 	// A scan of the old database holds up only the end, so that applications get the new one meanwhile.
 	finish := stepFinish
@@ -148,17 +149,17 @@ func afterSwap(f facts) (step, string) {
 	}
 
 	switch {
-	case f.live.starting(), f.staged.starting():
+	case f.live.isStarting(), f.staged.isStarting():
 		return stepWait, ""
-	case oldIsUnsettled && !f.kept.scanning():
+	case oldIsUnsettled && !f.kept.hasEncryptionScan():
 		return stepSettleOld, ""
-	case swapIsUnfinished && (f.live.scanning() || f.staged.scanning()):
+	case swapIsUnfinished && (f.live.hasEncryptionScan() || f.staged.hasEncryptionScan()):
 		return stepAwaitScan, ""
 	case swapIsUnfinished:
 		return stepSwap, ""
-	case !f.live.is(n.New):
+	case !f.live.hasGUID(n.New):
 		return stepLeave, "a database was dropped, renamed or created during the swap"
-	case f.live.grouped:
+	case f.live.inGroup:
 		return finish, ""
 	case n.Joined:
 		return stepLeave, "the restored database was taken out of the group again"
@@ -191,15 +192,15 @@ const (
 
 // originOf says where a task begins on a primary that has no note of it.
 func originOf(t ag.ReplaceTask, live database) origin {
-	gone := !live.exists() || live.leftover
+	gone := !live.exists() || live.isLeftover
 	switch {
-	case live.starting() && live.grouped:
+	case live.isStarting() && live.inGroup:
 		return originUnknown
-	case !gone && live.guid != "" && live.shared == t.Live.GUID && live.grouped == t.Live.InGroup:
+	case !gone && live.guid != "" && live.sharedGUID == t.Live.GUID && live.inGroup == t.Live.InGroup:
 		return originOld
 	case !t.Live.InGroup || t.Allowed == "":
 		return originOther
-	case t.Allowed == ag.ReplaceOpen && live.grouped:
+	case t.Allowed == ag.ReplaceOpen && live.inGroup:
 		return originJoined
 	case t.Allowed == ag.ReplaceOpen:
 		return originMayBeOpen

@@ -21,21 +21,21 @@ func anyFacts(r *rand.Rand) facts {
 		guid := pick(r, "old", "new", "other", "")
 		scan := pick(r, "", "", "", "has a scan")
 
-		return pick(r, database{}, database{name: "x", leftover: true},
+		return pick(r, database{}, database{name: "x", isLeftover: true},
 			database{
-				name:      "x",
-				guid:      guid,
-				shared:    guid,
-				grouped:   coin(),
-				readOnly:  coin(),
-				multiUser: coin(),
-				scan:      scan,
+				name:       "x",
+				guid:       guid,
+				sharedGUID: guid,
+				inGroup:    coin(),
+				readOnly:   coin(),
+				multiUser:  coin(),
+				scan:       scan,
 			})
 	}
 	now := time.Unix(1800000000, 0)
 	f := facts{
 		now:     now,
-		office:  pick(r, undecided, leads, follows),
+		role:    pick(r, roleUndecided, rolePrimary, roleSecondary),
 		live:    some(),
 		staged:  some(),
 		kept:    some(),
@@ -46,7 +46,7 @@ func anyFacts(r *rand.Rand) facts {
 	n.Task.Live, n.Old, n.New, n.Prepared = backup.LiveDatabase{GUID: "old", InGroup: coin()}, pick(r, "old", ""),
 		pick(r, "new", ""), coin()
 	n.SwapUntil = pick(r, time.Time{}, now.Add(-time.Second), now.Add(time.Second))
-	n.Opened = n.Task.Live.InGroup && n.New != "" && !n.SwapUntil.IsZero() && !f.live.is("old") && coin()
+	n.Opened = n.Task.Live.InGroup && n.New != "" && !n.SwapUntil.IsZero() && !f.live.hasGUID("old") && coin()
 
 	return f
 }
@@ -58,31 +58,31 @@ func TestNext_KeepsItsPromisesInAnyState(t *testing.T) {
 	seen := map[step]bool{}
 	for range 50_000 {
 		f := anyFacts(r)
-		s, why := next(f)
+		s, why := chooseStep(f)
 
 		seen[s] = true
-		n, begins := f.note, s == stepSwap && (f.note.SwapUntil.IsZero() || f.oldInPlace())
+		n, begins := f.note, s == stepSwap && (f.note.SwapUntil.IsZero() || f.isOldInPlace())
 		for promise, broken := range map[string]bool{
 			"a swap begins only on the primary, prepared and allowed": begins &&
-				(f.office != leads || !n.Prepared || f.allowed == ""),
+				(f.role != rolePrimary || !n.Prepared || f.allowed == ""),
 			"a canceled swap does not begin": begins && f.cancel && n.Old != "",
 			"no other database is swapped out": s == stepSwap &&
 				f.live.exists() &&
-				!f.live.is(n.Old) &&
-				!f.live.leftover,
-			"no other database is swapped in": s == stepSwap && !f.staged.is(n.New),
+				!f.live.hasGUID(n.Old) &&
+				!f.live.isLeftover,
+			"no other database is swapped in": s == stepSwap && !f.staged.hasGUID(n.New),
 			"no database is swapped during its encryption scan": s == stepSwap &&
-				(f.live.scanning() || f.staged.scanning()),
-			"the old database is not settled during its scan": s == stepSettleOld && f.kept.scanning(),
+				(f.live.hasEncryptionScan() || f.staged.hasEncryptionScan()),
+			"the old database is not settled during its scan": s == stepSettleOld && f.kept.hasEncryptionScan(),
 			"a database that was open is not given up":        s == stepAbort && n.Opened,
 			"a cancellation changes nothing": s == stepAbort &&
 				why == "" &&
-				f.office == leads &&
-				!f.untouched(),
+				f.role == rolePrimary &&
+				!f.isOldUntouched(),
 			"only the new database joins, from the primary": s == stepJoin &&
-				(!f.live.is(n.New) || f.office != leads),
+				(!f.live.hasGUID(n.New) || f.role != rolePrimary),
 			"success needs the group": s == stepFinish &&
-				(!f.live.is(n.New) || (n.Task.Live.InGroup && !f.live.grouped)),
+				(!f.live.hasGUID(n.New) || (n.Task.Live.InGroup && !f.live.inGroup)),
 		} {
 			if broken {
 				t.Fatalf("%s: got %q for %+v", promise, s, f)

@@ -21,40 +21,41 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// do carries out a step. After nil the next round follows at once.
-func (j *job) do(ctx context.Context, s step, why string, f facts) error {
+// executeStep carries out a step. After nil the next round follows at once.
+func (j *job) executeStep(ctx context.Context, s step, why string, f facts) error {
 	switch s {
 	case stepRestore:
-		return j.restore(ctx, f)
+		return j.restoreStaged(ctx, f)
 	case stepPrepare:
-		return j.prepare(ctx, f)
+		return j.prepareStaged(ctx, f)
 	case stepAwaitScan:
 		return j.awaitScan(f.live, f.staged, f.kept)
 	case stepAskSwap:
-		return j.need(ag.ReplaceSwap)
+		return j.requestStage(ag.ReplaceSwap)
 	case stepSwap:
-		return j.swap(ctx, f)
+		return j.swapDatabases(ctx, f)
 	case stepSettleOld:
-		return j.exec(ctx, j.statements().SettleOld())
+		return j.execBatch(ctx, j.buildStatements().SettleOld())
 	case stepSettleNew:
-		return j.exec(ctx, j.statements().SettleNew())
+		return j.execBatch(ctx, j.buildStatements().SettleNew())
 	case stepJoin:
-		return j.join(ctx, f)
+		return j.joinGroup(ctx, f)
 	case stepFinish:
-		return j.finish(ctx, f)
+		return j.finishReplacement(ctx, f)
 	case stepAbort:
-		return j.abort(f, why)
+		return j.recordAbort(f, why)
 	case stepDiscard:
-		return j.discard(ctx, f)
+		return j.discardNewDatabase(ctx, f)
 	case stepLeave:
-		return j.leave(why)
+		return j.endWithoutChanges(why)
 	case stepWait:
 	}
 
-	return j.pending("waiting for %s to be the primary, with database %s online", j.Identity.Pod, j.name())
+	return j.reportPending("waiting for %s to be the primary, with database %s online",
+		j.Identity.Pod, j.databaseName())
 }
 
-func (j *job) restore(ctx context.Context, f facts) error {
+func (j *job) restoreStaged(ctx context.Context, f facts) error {
 	t := j.note.Task
 	a := j.deps.Restore(ag.RestoreTask{
 		Identity: j.note.Restore,
@@ -64,30 +65,30 @@ func (j *job) restore(ctx context.Context, f facts) error {
 	})
 	switch {
 	case a.State == ag.TaskRunning:
-		j.tell(a, "")
+		j.publishAnswer(a, "")
 		return errPending
 	// only this restore gives the group its database back
 	case a.Error != nil && j.note.Old == "" && !f.cancel && lacksStore(a):
-		return j.pending("waiting for the store: %s", a.Error.Message)
+		return j.reportPending("waiting for the store: %s", a.Error.Message)
 	case a.Error != nil:
-		return j.abort(f, a.Error.Message)
+		return j.recordAbort(f, a.Error.Message)
 	}
 
-	found, err := j.read(ctx, t.StagedName())
+	found, err := j.readDatabases(ctx, t.StagedName())
 	switch {
 	case err != nil:
 		return err
 	case !found[0].exists():
-		return j.abort(f, "the restored database "+t.StagedName()+" was dropped or renamed")
-	case found[0].starting():
-		return j.pending("waiting for database %s to be online", t.StagedName())
+		return j.recordAbort(f, "the restored database "+t.StagedName()+" was dropped or renamed")
+	case found[0].isStarting():
+		return j.reportPending("waiting for database %s to be online", t.StagedName())
 	}
 
 	hadBroker := slices.ContainsFunc(j.Objects.Get().Restores, func(r volume.RestoreNote) bool {
 		return r.Identity == j.note.Restore && r.Broker != nil && *r.Broker
 	})
 
-	return j.save(func(n *volume.ReplaceNote) {
+	return j.updateNote(func(n *volume.ReplaceNote) {
 		if n.Old == "" {
 			n.Broker = hadBroker
 		}
@@ -105,16 +106,16 @@ func lacksStore(a ag.TaskAnswer) bool {
 		})
 }
 
-// prepare gives the new database its settings and its first full backup.
-func (j *job) prepare(ctx context.Context, f facts) error {
-	s := j.statements()
-	j.say("backing up the restored database %s", s.Staged)
+// prepareStaged gives the new database its settings and its first full backup.
+func (j *job) prepareStaged(ctx context.Context, f facts) error {
+	s := j.buildStatements()
+	j.showStep("backing up the restored database %s", s.Staged)
 
-	if err := j.exec(ctx, s.Prepare()); err != nil {
+	if err := j.execBatch(ctx, s.Prepare()); err != nil {
 		return err
 	}
 
-	remarks, err := j.inherit(ctx, f)
+	remarks, err := j.inheritOwner(ctx, f)
 	if err != nil {
 		return err
 	}
@@ -123,7 +124,7 @@ func (j *job) prepare(ctx context.Context, f facts) error {
 		return err
 	}
 
-	return j.save(func(n *volume.ReplaceNote) {
+	return j.updateNote(func(n *volume.ReplaceNote) {
 		if !n.Prepared {
 			n.Report.Notes = slices.Concat(n.Report.Notes, remarks)
 		}
@@ -133,12 +134,12 @@ func (j *job) prepare(ctx context.Context, f facts) error {
 	})
 }
 
-// inherit gives the new database the owner of the old one, whose application can depend on that. It leaves TRUSTWORTHY
-// and DB_CHAINING off, because the backup can have code that was removed since.
-func (j *job) inherit(ctx context.Context, f facts) (remarks []string, err error) {
+// inheritOwner gives the new database the owner of the old one, whose application can depend on that. It leaves
+// TRUSTWORTHY and DB_CHAINING off, because the backup can have code that was removed since.
+func (j *job) inheritOwner(ctx context.Context, f facts) (remarks []string, err error) {
 	if j.note.Old == "" {
 		return []string{
-			"check the owner, TRUSTWORTHY and DB_CHAINING of " + j.name() + ": they were not taken over",
+			"check the owner, TRUSTWORTHY and DB_CHAINING of " + j.databaseName() + ": they were not taken over",
 		}, nil
 	}
 
@@ -187,8 +188,8 @@ func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 		defer stop()
 
 		for local.Sleep(waiting, j.Timing().Renew) {
-			t, _ := j.order()
-			if now, _ := j.office(); now == follows || (t.Cancel && cancelable) {
+			t, _ := j.latestTask()
+			if now, _ := j.currentRole(); now == roleSecondary || (t.Cancel && cancelable) {
 				return
 			}
 		}
@@ -201,18 +202,18 @@ func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 	return nil
 }
 
-// swap first backs up both logs, because a log backup has the name that its database has at its end.
-func (j *job) swap(ctx context.Context, f facts) error {
-	first := f.oldInPlace() || j.note.SwapUntil.IsZero()
+// swapDatabases first backs up both logs, because a log backup has the name that its database has at its end.
+func (j *job) swapDatabases(ctx context.Context, f facts) error {
+	first := f.isOldInPlace() || j.note.SwapUntil.IsZero()
 	if first {
-		if err := j.hindrance(); err != nil && j.note.Task.Live.InGroup {
+		if err := j.checkSwapIsSafe(); err != nil && j.note.Task.Live.InGroup {
 			return err
 		}
 
-		j.say("backing up the transaction log of %s", j.name())
+		j.showStep("backing up the transaction log of %s", j.databaseName())
 
 		for _, d := range []database{f.live, f.staged} {
-			if d.logChain && !d.leftover {
+			if d.logChain && !d.isLeftover {
 				if err := j.backUp(ctx, d.name, chain.Log); err != nil {
 					return err
 				}
@@ -220,35 +221,35 @@ func (j *job) swap(ctx context.Context, f facts) error {
 		}
 	}
 
-	if f.live.leftover {
+	if f.live.isLeftover {
 		if err := j.dropLeftover(ctx, f); err != nil {
 			return err
 		}
 	}
 
-	until, err := j.expiry(ctx)
+	until, err := j.batchDeadline(ctx)
 	if err != nil {
 		return err
 	}
 
-	if t, recent := j.order(); first && j.note.Old != "" && (t.Cancel || !recent) {
+	if t, recent := j.latestTask(); first && j.note.Old != "" && (t.Cancel || !recent) {
 		return errPending
 	}
 
-	if err := j.save(func(n *volume.ReplaceNote) { n.SwapUntil = j.now().Add(batchLife) }); err != nil {
+	if err := j.updateNote(func(n *volume.ReplaceNote) { n.SwapUntil = j.now().Add(batchLife) }); err != nil {
 		return err
 	}
 
-	j.say("exchanging the names of %s and %s", j.name(), f.staged.name)
+	j.showStep("exchanging the names of %s and %s", j.databaseName(), f.staged.name)
 
-	return cmp.Or(j.exec(ctx, j.statements().Swap(until)), errPending)
+	return cmp.Or(j.execBatch(ctx, j.buildStatements().Swap(until)), errPending)
 }
 
 // dropLeftover drops the copy that the old database has left on this server while it was a secondary.
 func (j *job) dropLeftover(ctx context.Context, f facts) error {
 	entry, err := j.deps.Retire(f.live.name, f.staged.family)
 	if err == nil {
-		err = j.exec(ctx, tsql.DropLeftCopyOnPrimary(j.Config.Group, entry))
+		err = j.execBatch(ctx, tsql.DropLeftCopyOnPrimary(j.Config.Group, entry))
 	}
 
 	if err != nil {
@@ -258,11 +259,11 @@ func (j *job) dropLeftover(ctx context.Context, f facts) error {
 	return nil
 }
 
-// join adds the new database once no old copy keeps it from being seeded.
-func (j *job) join(ctx context.Context, f facts) error {
+// joinGroup adds the new database once no old copy keeps it from being seeded.
+func (j *job) joinGroup(ctx context.Context, f facts) error {
 	holding, known := j.deps.Holding(ctx, f.live.name)
 	if !known {
-		return j.pending("%s is read-only until another replica responds", f.live.name)
+		return j.reportPending("%s is read-only until another replica responds", f.live.name)
 	}
 
 	if len(holding) > 0 {
@@ -270,45 +271,46 @@ func (j *job) join(ctx context.Context, f facts) error {
 			return err
 		}
 
-		j.heldSince = cmp.Or(j.heldSince, f.now)
-		if f.now.Sub(j.heldSince) < time.Minute {
-			return j.pending("%s is read-only until its old copy on %s is dropped",
+		j.blockedSince = cmp.Or(j.blockedSince, f.now)
+		if f.now.Sub(j.blockedSince) < time.Minute {
+			return j.reportPending("%s is read-only until its old copy on %s is dropped",
 				f.live.name, strings.Join(holding, " and "))
 		}
 
-		return j.pending("%s is read-only until its old copy on %s is dropped; that has taken more than a minute, "+
+		return j.reportPending("%s is read-only until its old copy on %s is dropped; "+
+			"that has taken more than a minute, "+
 			"so check the copy and run: %s", f.live.name,
 			strings.Join(holding, " and "),
 			advice.For(j.Config.Namespace, j.Config.Name).Query(holding[0], "DROP DATABASE "+tsql.Ident(f.live.name)))
 	}
 
 	if !f.allowed.Includes(ag.ReplaceOpen) {
-		return j.need(ag.ReplaceOpen)
+		return j.requestStage(ag.ReplaceOpen)
 	}
 
-	if err := errors.Join(j.deps.Restored(f.live.name, f.live.family), j.save(func(n *volume.ReplaceNote) {
+	if err := errors.Join(j.deps.Restored(f.live.name, f.live.family), j.updateNote(func(n *volume.ReplaceNote) {
 		n.Opened = true
 	})); err != nil {
 		return err
 	}
 
-	j.say("adding database %s to group %s", f.live.name, j.Config.Group)
+	j.showStep("adding database %s to group %s", f.live.name, j.Config.Group)
 
-	until, err := j.expiry(ctx)
+	until, err := j.batchDeadline(ctx)
 	if err != nil {
 		return err
 	}
 
 	return j.WithSysadminFor(ctx, readTimeout, func(ctx context.Context, c mssql.Conn) error {
-		return mssql.ExecGuarded(ctx, c, j.statements().Join(until))
+		return mssql.ExecGuarded(ctx, c, j.buildStatements().Join(until))
 	})
 }
 
-// finish waits for a synchronized copy, and takes the first full backup under the database's own name.
-func (j *job) finish(ctx context.Context, f facts) error {
-	if f.live.grouped {
+// finishReplacement waits for a synchronized copy, and takes the first full backup under the database's own name.
+func (j *job) finishReplacement(ctx context.Context, f facts) error {
+	if f.live.inGroup {
 		if !j.note.Joined {
-			return j.save(func(n *volume.ReplaceNote) { n.Joined = true })
+			return j.updateNote(func(n *volume.ReplaceNote) { n.Joined = true })
 		}
 
 		rows, err := j.SysadminRows(ctx, readTimeout, tsql.FirstCopy(j.Config.Group, f.live.name))
@@ -317,7 +319,7 @@ func (j *job) finish(ctx context.Context, f facts) error {
 		}
 
 		if r := rows[0]; r.Int(tsql.CopySecondaries) > 0 && r.Int(tsql.CopySynchronized) == 0 {
-			j.tell(ag.TaskAnswer{
+			j.publishAnswer(ag.TaskAnswer{
 				Step: "copying database " + f.live.name +
 					" to the other replicas; the group cannot fail over until one has it",
 				Percent: int(100 * r.Int(tsql.CopyCopied) / max(r.Int(tsql.CopyTotal), 1)),
@@ -327,14 +329,14 @@ func (j *job) finish(ctx context.Context, f facts) error {
 		}
 	}
 
-	j.say("database %s is open; taking its first full backup", f.live.name)
+	j.showStep("database %s is open; taking its first full backup", f.live.name)
 
 	err := j.backUp(ctx, f.live.name, chain.Full)
-	if err != nil && !j.impatient() {
+	if err != nil && !j.hasFailedTooLong() {
 		return err
 	}
 
-	return j.save(func(n *volume.ReplaceNote) {
+	return j.updateNote(func(n *volume.ReplaceNote) {
 		if n.Broker && !f.live.broker {
 			n.Report.Notes = append(slices.Clip(n.Report.Notes),
 				"SQL Server has refused to turn Service Broker on in "+f.live.name+
@@ -349,17 +351,18 @@ func (j *job) finish(ctx context.Context, f facts) error {
 	})
 }
 
-// abort decides that the new database is dropped. Without a cause, the task was canceled or the primary has changed.
-func (j *job) abort(f facts, why string) error {
+// recordAbort decides that the new database is dropped. Without a cause, the task was canceled or the
+// primary has changed.
+func (j *job) recordAbort(f facts, why string) error {
 	inGroup := j.note.Task.Live.InGroup
 
-	return j.save(func(n *volume.ReplaceNote) {
+	return j.updateNote(func(n *volume.ReplaceNote) {
 		switch {
 		case why != "" && n.Old == "":
-			n.Failure = why + "\nthe group has no database " + j.name() + " now; " + j.wayBack(n.Task, f)
+			n.Failure = why + "\nthe group has no database " + j.databaseName() + " now; " + j.recoveryAdvice(n.Task, f)
 		case why != "":
-			n.Failure = why + "\nthe operator has not changed database " + j.name()
-		case f.office == follows && (inGroup || !f.cancel):
+			n.Failure = why + "\nthe operator has not changed database " + j.databaseName()
+		case f.role == roleSecondary && (inGroup || !f.cancel):
 			n.Moved = true
 		default:
 			n.Canceled = true
@@ -367,14 +370,14 @@ func (j *job) abort(f facts, why string) error {
 	})
 }
 
-// wayBack says how the group gets a database again that an earlier primary has swapped out.
-func (j *job) wayBack(t ag.ReplaceTask, f facts) string {
+// recoveryAdvice says how the group gets a database again that an earlier primary has swapped out.
+func (j *job) recoveryAdvice(t ag.ReplaceTask, f facts) string {
 	c := j.Config
 
 	name := t.Source.Database
 	text := "to restore its latest state in the store, or another with --at, run: " +
 		advice.For(c.Namespace, c.Name).RestoreDatabase(name)
-	if f.live.leftover {
+	if f.live.isLeftover {
 		text += "\nits old copy on " + j.Identity.Pod +
 			" has that name, and can have newer commits than the store; if you do not need them, first run: " +
 			advice.For(c.Namespace, c.Name).Query(j.Identity.Pod, "DROP DATABASE "+tsql.Ident(name))
@@ -383,55 +386,55 @@ func (j *job) wayBack(t ag.ReplaceTask, f facts) string {
 	return text + "\nthe former primary keeps the replaced database with all its commits, as " + t.KeptName()
 }
 
-// discard stops the restore and drops the new database. On a former primary it also frees the name for
+// discardNewDatabase stops the restore and drops the new database. On a former primary it also frees the name for
 // the group's database.
-func (j *job) discard(ctx context.Context, f facts) error {
-	j.say("removing the restored database")
+func (j *job) discardNewDatabase(ctx context.Context, f facts) error {
+	j.showStep("removing the restored database")
 
 	a := j.deps.Restore(ag.RestoreTask{Identity: j.note.Restore, Cancel: true})
 	switch finished := a.State == ag.TaskDone && a.Restore != nil && !a.Restore.Finished.IsZero(); {
 	case a.State == ag.TaskRunning,
-		finished && f.staged.starting(),
-		j.note.Moved && f.live.starting() && !f.live.grouped:
+		finished && f.staged.isStarting(),
+		j.note.Moved && f.live.isStarting() && !f.live.inGroup:
 		return errPending
 	case finished && j.note.New == "" && f.staged.exists():
-		return j.save(func(n *volume.ReplaceNote) { n.New = f.staged.guid })
+		return j.updateNote(func(n *volume.ReplaceNote) { n.New = f.staged.guid })
 	}
 
 	for _, d := range []database{f.staged, f.live} {
-		if d.is(j.note.New) && !d.grouped && !j.note.Opened {
-			if d.scanning() {
+		if d.hasGUID(j.note.New) && !d.inGroup && !j.note.Opened {
+			if d.hasEncryptionScan() {
 				return j.awaitScan(d)
 			}
 
-			return j.exec(ctx, j.statements().DropNew(d.name))
+			return j.execBatch(ctx, j.buildStatements().DropNew(d.name))
 		}
 	}
 
 	if !j.note.SwapUntil.IsZero() &&
 		j.note.Task.Live.InGroup &&
-		f.live.is(j.note.Old) &&
-		!f.live.grouped &&
+		f.live.hasGUID(j.note.Old) &&
+		!f.live.inGroup &&
 		!f.kept.exists() {
-		return cmp.Or(j.exec(ctx, j.statements().SetAside()), errPending)
+		return cmp.Or(j.execBatch(ctx, j.buildStatements().SetAside()), errPending)
 	}
 
-	if f.kept.is(j.note.Old) && !j.note.Keeps {
-		return cmp.Or(j.exec(ctx, j.statements().SettleOld()), errPending)
+	if f.kept.hasGUID(j.note.Old) && !j.note.Keeps {
+		return cmp.Or(j.execBatch(ctx, j.buildStatements().SettleOld()), errPending)
 	}
 
-	return j.save(func(n *volume.ReplaceNote) { n.Ended = j.now() })
+	return j.updateNote(func(n *volume.ReplaceNote) { n.Ended = j.now() })
 }
 
-// leave ends a replacement and changes no database. Without a cause, another primary finishes it.
-func (j *job) leave(why string) error {
-	return j.save(func(n *volume.ReplaceNote) {
+// endWithoutChanges ends a replacement and changes no database. Without a cause, another primary finishes it.
+func (j *job) endWithoutChanges(why string) error {
+	return j.updateNote(func(n *volume.ReplaceNote) {
 		n.Ended = j.now()
 		n.Moved = why == ""
 		if why != "" {
 			n.Failure = fmt.Sprintf(
 				"%s, so the replacement has stopped and nothing was dropped; check the databases %s, %s and %s on %s",
-				why, j.name(), n.Task.StagedName(), n.Task.KeptName(), j.Identity.Pod,
+				why, j.databaseName(), n.Task.StagedName(), n.Task.KeptName(), j.Identity.Pod,
 			)
 		}
 	})
