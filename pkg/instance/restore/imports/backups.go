@@ -23,27 +23,28 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// backups are the [restore.Foreign] backups of one import.
-type backups struct {
-	server *restore.Restorer
+// importBackups are the [restore.Foreign] backups of one import.
+type importBackups struct {
+	restorer *restore.Restorer
 	// task is the first one. Its store, credentials and cutover are not used: desk has the newest.
-	task ag.RestoreTask
-	desk desk
-	// fresh is false until the origin is listed, and again after a download has shown that the listing is out of date.
-	fresh atomic.Bool
+	task   ag.RestoreTask
+	shared sharedState
+	// listingIsFresh is false until the origin is listed, and again after a download has shown that the
+	// listing is out of date.
+	listingIsFresh atomic.Bool
 
 	// The other members belong to the goroutine of the restore.
 	library library
-	// at is where the database stands, once it has its full backup. tried is true once a statement was sent.
-	at    *chain.Position
-	tried bool
+	// position is where the database stands, once it has its full backup. tried is true once a statement was sent.
+	position      *chain.Position
+	sentStatement bool
 }
 
-var _ restore.Foreign = (*backups)(nil)
+var _ restore.Foreign = (*importBackups)(nil)
 
-func (b *backups) refresh(ctx context.Context) error {
-	return b.server.WithSysadmin(ctx, func(c mssql.Conn) error {
-		s := b.desk.read()
+func (b *importBackups) refreshLibrary(ctx context.Context) error {
+	return b.restorer.WithSysadmin(ctx, func(c mssql.Conn) error {
+		s := b.shared.snapshot()
 		q := foreign.Search{
 			Wanted:  b.task.Source.Database,
 			NewName: b.task.Name,
@@ -55,61 +56,65 @@ func (b *backups) refresh(ctx context.Context) error {
 		endsUnproven := s.cutover != nil && s.cutover.AllowDataLoss
 		q.Follow = b.task.Import.Follow && !endsUnproven
 
-		if b.at != nil {
-			q.Last = &b.at.Last
+		if b.position != nil {
+			q.Last = &b.position.Last
 		}
 
-		err := b.library.refresh(ctx, c, s.origin, q)
-		b.desk.change(func(s *state) { s.unread = b.library.note })
-		b.fresh.Store(err == nil)
+		err := b.library.refreshHeaders(ctx, c, s.origin, q)
+		b.shared.update(func(s *importState) { s.unreadNote = b.library.unreadNote })
+		b.listingIsFresh.Store(err == nil)
 
 		return err
 	})
 }
 
-// keepUp refreshes an import that has begun. One without follow takes only the files that were there at its start.
-func (b *backups) keepUp(ctx context.Context) error {
-	if !b.task.Import.Follow && b.fresh.Load() && (b.library.note == "" || !b.desk.read().readAll) {
+// refreshIfNeeded refreshes an import that has begun. One without follow takes only the files that were
+// there at its start.
+func (b *importBackups) refreshIfNeeded(ctx context.Context) error {
+	if !b.task.Import.Follow &&
+		b.listingIsFresh.Load() &&
+		(b.library.unreadNote == "" || !b.shared.snapshot().readAll) {
 		return nil
 	}
 
-	return b.refresh(ctx)
+	return b.refreshLibrary(ctx)
 }
 
-// database returns the backups of the database that the import has begun with, or else of the one that the task names.
-func (b *backups) database() (*foreign.Database, []backup.Obstacle) {
-	if b.at != nil {
-		return b.library.catalog().Continue(b.task.Source.Database, b.at.Last), nil
+// chooseDatabase returns the backups of the database that the import has begun with, or else of the one
+// that the task names.
+func (b *importBackups) chooseDatabase() (*foreign.Database, []backup.Obstacle) {
+	if b.position != nil {
+		return b.library.buildCatalog().Continue(b.task.Source.Database, b.position.Last), nil
 	}
 
-	return b.library.catalog().Choose(b.task.Source.Database, b.task.Name)
+	return b.library.buildCatalog().Choose(b.task.Source.Database, b.task.Name)
 }
 
 // Plan implements [restore.Backups]. The library, not the caller, knows which sets were refused.
-func (b *backups) Plan(ctx context.Context, _ time.Time, _ []string) (archive.Plan, error) {
-	if b.at != nil {
+func (b *importBackups) Plan(ctx context.Context, _ time.Time, _ []string) (archive.Plan, error) {
+	if b.position != nil {
 		return b.planAgain(ctx)
 	}
 
 	var plan chain.Restore
 
 	var obstacles []backup.Obstacle
-	err := b.refresh(ctx)
-	if failure, ofStore := errors.AsType[*store.Error](err); ofStore && !b.tried {
+	err := b.refreshLibrary(ctx)
+	if failure, ofStore := errors.AsType[*store.Error](err); ofStore && !b.sentStatement {
 		return archive.Plan{}, restore.Refusal{{
 			Reason:  backup.ObstacleStore,
 			Message: "cannot read the source: " + failure.Message,
 			Remedy:  failure.Remedy,
 		}}
 	} else if err == nil {
-		plan, obstacles, err = b.assess(ctx)
+		plan, obstacles, err = b.planAndCheck(ctx)
 	}
 
 	switch {
 	case err != nil:
 	case len(obstacles) == 0:
 		err = b.makeRoom(ctx, plan)
-	case b.tried:
+	case b.sentStatement:
 		err = errors.New(restore.Refusal(obstacles).Error()) // the unfinished database must go
 	default:
 		err = restore.Refusal(obstacles)
@@ -119,7 +124,7 @@ func (b *backups) Plan(ctx context.Context, _ time.Time, _ []string) (archive.Pl
 }
 
 // makeRoom deletes downloads if the database does not fit beside them. They are downloaded again when their turn comes.
-func (b *backups) makeRoom(ctx context.Context, plan chain.Restore) error {
+func (b *importBackups) makeRoom(ctx context.Context, plan chain.Restore) error {
 	var pending, largest int64
 	for _, step := range plan.Steps {
 		largest = max(largest, step.Set.Bytes())
@@ -128,7 +133,7 @@ func (b *backups) makeRoom(ctx context.Context, plan chain.Restore) error {
 		}
 	}
 
-	p, err := b.server.PlanOf(ctx, "", plan, pending)
+	p, err := b.restorer.PlanOf(ctx, "", plan, pending)
 	if err != nil ||
 		!slices.ContainsFunc(p.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleSpace }) {
 		return err
@@ -146,74 +151,74 @@ func (b *backups) makeRoom(ctx context.Context, plan chain.Restore) error {
 }
 
 // planAgain looks for a full backup that leads further than the database can continue.
-func (b *backups) planAgain(ctx context.Context) (archive.Plan, error) {
-	if err := b.keepUp(ctx); err != nil {
+func (b *importBackups) planAgain(ctx context.Context) (archive.Plan, error) {
+	if err := b.refreshIfNeeded(ctx); err != nil {
 		return archive.Plan{}, err
 	}
 
-	if d, _ := b.database(); d != nil {
+	if d, _ := b.chooseDatabase(); d != nil {
 		if plan, obstacles := d.Plan(); len(obstacles) == 0 {
 			return archive.Plan{Restore: plan}, b.makeRoom(ctx, plan)
 		}
 	}
 
 	return archive.Plan{}, &archive.PlanError{
-		Unreachable: &chain.Unreachable{Database: b.at.Last.Database, Reason: chain.NoFullBackup},
+		Unreachable: &chain.Unreachable{Database: b.position.Last.Database, Reason: chain.NoFullBackup},
 	}
 }
 
-// assess plans from the library, and makes the checks that are special to the files of another server.
-func (b *backups) assess(ctx context.Context) (plan chain.Restore, obstacles []backup.Obstacle, _ error) {
-	d, obstacles := b.database()
+// planAndCheck plans from the library, and makes the checks that are special to the files of another server.
+func (b *importBackups) planAndCheck(ctx context.Context) (plan chain.Restore, obstacles []backup.Obstacle, _ error) {
+	d, obstacles := b.chooseDatabase()
 	if d == nil {
 		return plan, obstacles, nil
 	}
 
 	plan, obstacles = d.Plan()
 	if len(obstacles) > 0 {
-		b.show(d, chain.Set{})
+		b.updateReport(d, chain.Set{})
 		return plan, obstacles, nil
 	}
 
 	last := plan.Steps[len(plan.Steps)-1].Set
-	if b.show(d, last); !b.task.Import.Follow {
+	if b.updateReport(d, last); !b.task.Import.Follow {
 		obstacles = d.Incomplete(last)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 
-	c, err := b.server.DialSysadmin(ctx)
+	c, err := b.restorer.DialSysadmin(ctx)
 	if err != nil {
 		return plan, nil, err
 	}
 
 	defer func() { _ = c.Close() }()
 
-	rows, err := query(ctx, c, tsql.ImportTarget())
+	rows, err := queryRows(ctx, c, tsql.ImportTarget())
 	if len(rows) == 0 {
 		return plan, nil, fmt.Errorf("cannot read the features of the server: %w", err)
 	}
 
 	features, notes := d.Features(plan.Steps, foreign.Target{
-		Replica:                 b.server.Identity.Pod,
-		Grouped:                 b.server.Config.Group != "",
+		Replica:                 b.restorer.Identity.Pod,
+		Grouped:                 b.restorer.Config.Group != "",
 		Follow:                  b.task.Import.Follow,
 		FullText:                rows[0].Bool(tsql.HasFullText),
 		ContainedAuthentication: rows[0].Bool(tsql.AllowsContained),
 	})
-	b.desk.change(func(s *state) { s.notes = notes })
+	b.shared.update(func(s *importState) { s.notes = notes })
 
 	return plan, append(obstacles, features...), nil
 }
 
-// show reports a database that has, or is about to get, a last set.
-func (b *backups) show(d *foreign.Database, last chain.Set) {
+// updateReport reports a database that has, or is about to get, a last set.
+func (b *importBackups) updateReport(d *foreign.Database, last chain.Set) {
 	report := backup.ImportReport{
 		Database: d.SourceName(),
 		LeftOut:  d.LeftOut(),
-		Last:     b.desk.read().report.Last,
-		Server:   b.desk.read().report.Server,
+		Last:     b.shared.snapshot().report.Last,
+		Server:   b.shared.snapshot().report.Server,
 	}
 	if x := d.Backup(last.ID); x != nil {
 		report.Last = x.Named()
@@ -225,17 +230,17 @@ func (b *backups) show(d *foreign.Database, last chain.Set) {
 		report.LeftOut = append(report.LeftOut[:most-1], fmt.Sprintf("%d more files are left out", more+1))
 	}
 
-	b.desk.change(func(s *state) { s.report = report })
+	b.shared.update(func(s *importState) { s.report = report })
 }
 
 // Next implements [restore.Followed].
-func (b *backups) Next(ctx context.Context, from chain.Position, _ []string) (chain.Continuation, error) {
-	b.at = &from
-	if err := b.keepUp(ctx); err != nil {
+func (b *importBackups) Next(ctx context.Context, from chain.Position, _ []string) (chain.Continuation, error) {
+	b.position = &from
+	if err := b.refreshIfNeeded(ctx); err != nil {
 		return chain.Continuation{}, err
 	}
 
-	d, _ := b.database()
+	d, _ := b.chooseDatabase()
 	if d == nil {
 		return chain.Continuation{Head: from.Last}, nil // the source has deleted its old backups
 	}
@@ -253,23 +258,23 @@ func (b *backups) Next(ctx context.Context, from chain.Position, _ []string) (ch
 }
 
 // Fetch implements [restore.Backups].
-func (b *backups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
-	err := b.desk.read().origin.fetch(ctx, file, path, progress)
+func (b *importBackups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
+	err := b.shared.snapshot().origin.fetchFile(ctx, file, path, progress)
 	if err != nil {
-		b.fresh.Store(false)
+		b.listingIsFresh.Store(false)
 	}
 
 	return err
 }
 
 // InSpool implements [restore.Foreign].
-func (b *backups) InSpool(file chain.File) string {
-	return cmp.Or(b.desk.read().origin.inSpool(file.Key), b.library.kept(file.Key))
+func (b *importBackups) InSpool(file chain.File) string {
+	return cmp.Or(b.shared.snapshot().origin.pathInSpool(file.Key), b.library.downloadedPath(file.Key))
 }
 
 // FileName implements [restore.Foreign].
-func (b *backups) FileName(file chain.File) string {
-	if known := b.library.file(file.Key); known != nil {
+func (b *importBackups) FileName(file chain.File) string {
+	if known := b.library.findFile(file.Key); known != nil {
 		return known.Name
 	}
 
@@ -277,21 +282,21 @@ func (b *backups) FileName(file chain.File) string {
 }
 
 // Tidy implements [restore.Foreign].
-func (b *backups) Tidy() {
-	b.server.LogOnce("downloads of an import",
+func (b *importBackups) Tidy() {
+	b.restorer.LogOnce("downloads of an import",
 		errors.Join(b.library.keepOnly(nil), b.library.disk.Remove(b.library.folder)))
 }
 
 // Vet implements [restore.Foreign]. A set that continues the database is verified first, because half of it would leave
 // the database unusable.
-func (b *backups) Vet(
+func (b *importBackups) Vet(
 	ctx context.Context,
 	c mssql.Conn,
 	set *chain.Set,
 	devices []string,
 	statement func() error,
 ) error {
-	b.tried = true
+	b.sentStatement = true
 
 	var err error
 	if set.Kind != chain.Full {
@@ -305,35 +310,36 @@ func (b *backups) Vet(
 	var why string
 	switch {
 	case err == nil:
-		return b.library.applied(set)
-	case hasAny(err, mediaErrors):
-		why = fmt.Sprintf("it is cut short or damaged (Msg %d)", number(err))
-	case hasAny(err, chainErrors):
-		why = fmt.Sprintf("it does not continue the other backups (Msg %d)", number(err))
+		return b.library.removeAppliedDownloads(set)
+	case hasAnyMessage(err, mediaErrors):
+		why = fmt.Sprintf("it is cut short or damaged (Msg %d)", firstMessageNumber(err))
+	case hasAnyMessage(err, chainErrors):
+		why = fmt.Sprintf("it does not continue the other backups (Msg %d)", firstMessageNumber(err))
 	default:
 		return err
 	}
 
-	b.library.refuse(set, why)
+	b.library.markRefused(set, why)
 
 	return &store.Error{Reason: store.ReasonDamaged, Message: why}
 }
 
-// judge says how the database stands to the files after a look. behind is true if it can take more of them at once.
-func (b *backups) judge(s restore.Standing) (d *foreign.Database, gap []backup.Obstacle, behind bool) {
-	if b.at == nil {
-		b.at = &chain.Position{}
+// compareWithFiles says how the database stands to the files after a look. behind is true if it can take
+// more of them at once.
+func (b *importBackups) compareWithFiles(s restore.Standing) (d *foreign.Database, gap []backup.Obstacle, behind bool) {
+	if b.position == nil {
+		b.position = &chain.Position{}
 	}
 
-	b.at.Last = s.Last
+	b.position.Last = s.Last
 
-	d, _ = b.database()
+	d, _ = b.chooseDatabase()
 	if d == nil {
 		return nil, nil, false
 	}
 
-	at := d.Locate(*b.at)
-	b.show(d, at.Last)
+	at := d.Locate(*b.position)
+	b.updateReport(d, at.Last)
 
 	behind = len(chain.Next(d.Archive(), at, nil).Steps) > 0
 	if !behind {
@@ -346,11 +352,11 @@ func (b *backups) judge(s restore.Standing) (d *foreign.Database, gap []backup.O
 	return d, gap, behind
 }
 
-// ends decides whether the database is recovered now.
-func (b *backups) ends(s restore.Standing) bool {
-	d, gap, behind := b.judge(s)
+// shouldRecover decides whether the database is recovered now.
+func (b *importBackups) shouldRecover(s restore.Standing) bool {
+	d, gap, behind := b.compareWithFiles(s)
 
-	cutover := b.desk.read().cutover
+	cutover := b.shared.snapshot().cutover
 	waits := s.Problem
 	switch {
 	case cutover == nil:
@@ -359,16 +365,16 @@ func (b *backups) ends(s restore.Standing) bool {
 	case d == nil:
 		waits = "the source has no backups of " + s.Last.Database
 	default:
-		waits = d.Awaits(cutover.BackupName, d.Locate(*b.at).Last)
+		waits = d.Awaits(cutover.BackupName, d.Locate(*b.position).Last)
 	}
 
 	var ends bool
-	b.desk.change(func(now *state) {
+	b.shared.update(func(now *importState) {
 		// Only a look that began after the request has seen all backups that the person knew of.
 		asked := cutover != nil &&
 			now.cutover != nil &&
 			*now.cutover == *cutover &&
-			strings.HasPrefix(s.Round, round(cutover))
+			strings.HasPrefix(s.Round, cutoverRoundPrefix(cutover))
 		if b.task.Import.Follow {
 			ends = asked && (waits == "" || (cutover.AllowDataLoss && (!behind || s.Problem != "")))
 		} else {
@@ -387,12 +393,12 @@ func (b *backups) ends(s restore.Standing) bool {
 
 // Hopeless implements [restore.Foreign]. An import without follow fails if a backup that the checks
 // counted on cannot be restored.
-func (b *backups) Hopeless(s restore.Standing) error {
+func (b *importBackups) Hopeless(s restore.Standing) error {
 	if b.task.Import.Follow || !s.Usable || s.Problem != "" {
 		return nil
 	}
 
-	switch d, gap, _ := b.judge(s); {
+	switch d, gap, _ := b.compareWithFiles(s); {
 	case d == nil:
 		return errors.New("the backups of " + s.Last.Database + " were removed during the import")
 	case len(gap) > 0:
@@ -403,7 +409,7 @@ func (b *backups) Hopeless(s restore.Standing) error {
 }
 
 // Record implements [restore.Foreign].
-func (b *backups) Record(r *backup.RestoreReport) {
-	s := b.desk.read()
-	r.Import, r.Notes = &s.report, slices.Concat(r.Notes, s.remarks())
+func (b *importBackups) Record(r *backup.RestoreReport) {
+	s := b.shared.snapshot()
+	r.Import, r.Notes = &s.report, slices.Concat(r.Notes, s.allNotes())
 }

@@ -39,17 +39,17 @@ var (
 	serverErrors = []int32{596, 701, 3201, 6005}
 )
 
-func hasAny(err error, numbers []int32) bool {
+func hasAnyMessage(err error, numbers []int32) bool {
 	return slices.ContainsFunc(numbers, mssql.AsError(err).Has)
 }
 
-// aboutFile reports whether SQL Server has refused a statement because of the file that it reads.
-func aboutFile(err error) bool {
-	return err != nil && mssql.AsError(err).Kind == ag.ErrMsg && !hasAny(err, serverErrors)
+// isAboutFile reports whether SQL Server has refused a statement because of the file that it reads.
+func isAboutFile(err error) bool {
+	return err != nil && mssql.AsError(err).Kind == ag.ErrMsg && !hasAnyMessage(err, serverErrors)
 }
 
-// number is that of SQL Server's first message. The last one only says that the statement has ended.
-func number(err error) int32 {
+// firstMessageNumber is that of SQL Server's first message. The last one only says that the statement has ended.
+func firstMessageNumber(err error) int32 {
 	if all := mssql.AsError(err).All; len(all) > 0 {
 		return all[0]
 	}
@@ -57,12 +57,12 @@ func number(err error) int32 {
 	return 0
 }
 
-func query(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
+func queryRows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
 	return mssql.Rows(c.Query(ctx, batch))
 }
 
 // readHeaders fills a file's label and headers, or its problem. Of a file that is not whole it reads the first set.
-func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened) error {
+func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file spooledFile) error {
 	ctx, cancel := context.WithTimeout(ctx, headerTimeout(f.Bytes))
 	defer cancel()
 	f.Headers = nil
@@ -71,19 +71,19 @@ func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened
 	f.Locked = ""
 
 	position := 1
-	if file.whole {
+	if file.isComplete {
 		position = 0
 	}
 
-	label, err := query(ctx, c, tsql.MediaLabel(file.path))
+	label, err := queryRows(ctx, c, tsql.MediaLabel(file.path))
 	var rows []mssql.Row
 	if err == nil && len(label) > 0 {
 		f.Stripe, f.Stripes = int(label[0].Int("FamilySequenceNumber")), int(label[0].Int("FamilyCount"))
-		rows, err = query(ctx, c, tsql.MediaHeaders(file.path, position))
+		rows, err = queryRows(ctx, c, tsql.MediaHeaders(file.path, position))
 	}
 
 	for i, row := range rows {
-		h, finished := header(row)
+		h, finished := parseHeader(row)
 		if !finished {
 			f.Problem = "has a backup without a readable header: it is cut short, still being written, " +
 				"of a newer SQL Server, or protected by a password"
@@ -102,16 +102,16 @@ func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened
 		f.Headers = append(f.Headers, h)
 	}
 
-	if err == nil && file.whole {
+	if err == nil && file.isComplete {
 		err = verifyShort(ctx, c, f, file.path)
 	}
 
 	switch {
-	case err != nil && !aboutFile(err):
+	case err != nil && !isAboutFile(err):
 		return err
 	case err == nil && len(rows) > 0:
-	case lacked(err) != "":
-		f.Headers, f.Doubtful, f.Locked = nil, true, lacked(err)
+	case missingThumbprint(err) != "":
+		f.Headers, f.Doubtful, f.Locked = nil, true, missingThumbprint(err)
 		f.Problem = "is encrypted, and the server lacks the certificate with the thumbprint 0x" + f.Locked
 	case file.kind == filekind.Unknown && len(label) == 0:
 		f.Headers = nil
@@ -120,7 +120,7 @@ func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened
 		f.Headers = nil
 		f.Doubtful = true
 		f.Problem = fmt.Sprintf("cannot be read (Msg %d): it is cut short, damaged, or of a newer SQL Server",
-			number(err))
+			firstMessageNumber(err))
 	}
 
 	return nil
@@ -131,9 +131,9 @@ func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened
 func verifyShort(ctx context.Context, c mssql.Conn, f *foreign.File, path string) error {
 	for i := range f.Headers {
 		if h := &f.Headers[i]; !h.Inexact && f.Short(h.Position) {
-			_, err := query(ctx, c, tsql.VerifyBackup([]string{path}, h.Position))
-			h.Inexact = err == nil || lacked(err) != ""
-			if err != nil && !aboutFile(err) {
+			_, err := queryRows(ctx, c, tsql.VerifyBackup([]string{path}, h.Position))
+			h.Inexact = err == nil || missingThumbprint(err) != ""
+			if err != nil && !isAboutFile(err) {
 				return err
 			}
 		}
@@ -142,27 +142,27 @@ func verifyShort(ctx context.Context, c mssql.Conn, f *foreign.File, path string
 	return nil
 }
 
-// header reads a row of RESTORE HEADERONLY. Only columns that SQL Server 2017 has are used.
-func header(row mssql.Row) (h foreign.Header, finished bool) {
+// parseHeader reads a row of RESTORE HEADERONLY. Only columns that SQL Server 2017 has are used.
+func parseHeader(row mssql.Row) (h foreign.Header, finished bool) {
 	finished = backupheader.Describe(&h.Set, row)
 	h.Position, h.Start, h.Finish = int(row.Int("Position")), row.Time("BackupStartDate").UTC(),
 		row.Time("BackupFinishDate").UTC()
 	h.Name, h.Source, h.Stored = row.Text("BackupName"), row.Text("ServerName"),
 		backupheader.Number(row, "CompressedBackupSize")
 	h.Offline, h.Contained, h.Encryptor = row.Bool("IsForceOffline"), row.Bool("Containment"),
-		thumbprint(row.Bytes("EncryptorThumbprint"))
+		formatThumbprint(row.Bytes("EncryptorThumbprint"))
 	h.ReadOnly, h.Inexact = row.Bool("IsReadOnly"), row.Bool("Compressed") || row.Bool("IsSnapshot")
 	h.Binding = backupheader.GUID(row, "BindingID")
 
 	return h, finished
 }
 
-func thumbprint(b []byte) string { return strings.ToUpper(hex.EncodeToString(b)) }
+func formatThumbprint(b []byte) string { return strings.ToUpper(hex.EncodeToString(b)) }
 
 var thumbprintInMessage = regexp.MustCompile(`0x([0-9A-Fa-f]{40})`)
 
-// lacked returns the thumbprint of the certificate that a statement has failed for, or "".
-func lacked(err error) string {
+// missingThumbprint returns the thumbprint of the certificate that a statement has failed for, or "".
+func missingThumbprint(err error) string {
 	if e := mssql.AsError(err); e.Has(msgNoCertificate) {
 		if m := thumbprintInMessage.FindStringSubmatch(e.Message); m != nil {
 			return strings.ToUpper(m[1])
@@ -176,7 +176,7 @@ func lacked(err error) string {
 // certificate from before a rotation, which only its restore shows.
 func readLogCertificate(ctx context.Context, c mssql.Conn, h *foreign.Header, path string) error {
 	withFiles := *h
-	if err := readFiles(ctx, c, &withFiles, path); err != nil && !aboutFile(err) {
+	if err := readFiles(ctx, c, &withFiles, path); err != nil && !isAboutFile(err) {
 		return err
 	}
 
@@ -188,9 +188,9 @@ func readLogCertificate(ctx context.Context, c mssql.Conn, h *foreign.Header, pa
 // readFiles adds what RESTORE FILELISTONLY tells. Without the certificate of an encrypted set, that is
 // only its thumbprint.
 func readFiles(ctx context.Context, c mssql.Conn, h *foreign.Header, path string) error {
-	rows, err := query(ctx, c, tsql.BackupFiles([]string{path}, h.Position))
+	rows, err := queryRows(ctx, c, tsql.BackupFiles([]string{path}, h.Position))
 	if mssql.AsError(err).Has(msgNoCertificate) {
-		if thumbprint := lacked(err); thumbprint != h.Encryptor {
+		if thumbprint := missingThumbprint(err); thumbprint != h.Encryptor {
 			h.TDE = thumbprint
 		}
 
@@ -201,7 +201,7 @@ func readFiles(ctx context.Context, c mssql.Conn, h *foreign.Header, path string
 		name := row.Text(tsql.FileLogical)
 
 		bytes := backupheader.Number(row, tsql.FileBytes)
-		h.DatabaseBytes, h.TDE = h.DatabaseBytes+bytes, cmp.Or(h.TDE, thumbprint(row.Bytes("TDEThumbprint")))
+		h.DatabaseBytes, h.TDE = h.DatabaseBytes+bytes, cmp.Or(h.TDE, formatThumbprint(row.Bytes("TDEThumbprint")))
 		switch row.Text(tsql.FileType) {
 		case "L":
 			h.LogBytes += bytes

@@ -36,7 +36,10 @@ func readAs(t *testing.T, name string, size int64, label, header columns) foreig
 
 	f := foreign.File{Key: name, Name: name, Bytes: size}
 	server := mssqltest.New(label.answers("LABELONLY"), header.answers("HEADERONLY"))
-	if err := readHeaders(t.Context(), server, &f, opened{path: "/spool/file", kind: filekind.Backup}); err != nil {
+	if err := readHeaders(t.Context(), server, &f, spooledFile{
+		path: "/spool/file",
+		kind: filekind.Backup,
+	}); err != nil {
 		t.Fatal(err)
 	}
 

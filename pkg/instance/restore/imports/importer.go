@@ -22,8 +22,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// rememberFor is how long the headers of an import that is not running stay in memory after its last task.
-const rememberFor = 10 * time.Minute
+// headerRetention is how long the headers of an import that is not running stay in memory after its last task.
+const headerRetention = 10 * time.Minute
 
 // Importer runs the imports of one server. It is safe for concurrent use.
 type Importer struct {
@@ -36,23 +36,23 @@ type Importer struct {
 
 // entry is an import that was asked for.
 type entry struct {
-	*backups
+	*importBackups
 	asked time.Time
 	// source has the store and the credentials that the origin was opened with.
 	source backup.Source
-	// hurried counts the looks that were asked for ahead of their time.
-	hurried int
-	// final is the answer that has ended an upload, whose files are gone.
-	final *ag.TaskAnswer
+	// extraPolls counts the looks that were asked for ahead of their time.
+	extraPolls int
+	// finalAnswer is the answer that has ended an upload, whose files are gone.
+	finalAnswer *ag.TaskAnswer
 }
 
-// desk is what the tasks and the restore of an import tell each other.
-type desk struct {
+// sharedState is what the tasks and the restore of an import tell each other.
+type sharedState struct {
 	mu    sync.Mutex
-	state state
+	state importState
 }
 
-type state struct {
+type importState struct {
 	origin  origin
 	cutover *ag.ImportCutover
 	// readAll and trustNames are those of the newest task.
@@ -62,28 +62,28 @@ type state struct {
 	notes    []string
 	activity string
 	stall    *backup.Stall
-	// unread counts the files that were not read.
-	unread string
+	// unreadNote counts the files that were not read.
+	unreadNote string
 	// ending is true once the recovery is decided, and behind while the next look has something to apply.
 	ending, behind bool
 }
 
-func (s *state) remarks() []string {
-	if s.unread == "" {
+func (s *importState) allNotes() []string {
+	if s.unreadNote == "" {
 		return s.notes
 	}
 
-	return append([]string{s.unread}, s.notes...)
+	return append([]string{s.unreadNote}, s.notes...)
 }
 
-func (d *desk) read() state {
+func (d *sharedState) snapshot() importState {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
 	return d.state
 }
 
-func (d *desk) change(f func(*state)) {
+func (d *sharedState) update(f func(*importState)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f(&d.state)
@@ -94,16 +94,16 @@ func New(restorer *restore.Restorer, site *spool.Site) *Importer {
 	return &Importer{restorer: restorer, site: site, entries: map[string]*entry{}}
 }
 
-func (m *Importer) newBackups(t ag.RestoreTask) *backups {
+func (m *Importer) newBackups(t ag.RestoreTask) *importBackups {
 	t.Source.Credentials = nil
-	b := &backups{server: m.restorer, task: t}
+	b := &importBackups{restorer: m.restorer, task: t}
 	b.library = library{
-		site:   m.site,
-		disk:   m.site.Disk,
-		folder: m.restorer.HeadersFolder(t.Identity),
-		say:    func(activity string) { b.desk.change(func(s *state) { s.activity = activity }) },
+		site:         m.site,
+		disk:         m.site.Disk,
+		folder:       m.restorer.HeadersFolder(t.Identity),
+		showActivity: func(activity string) { b.shared.update(func(s *importState) { s.activity = activity }) },
 
-		showStall: func(stall *backup.Stall) { b.desk.change(func(s *state) { s.stall = stall }) },
+		showStall: func(stall *backup.Stall) { b.shared.update(func(s *importState) { s.stall = stall }) },
 		now:       func() time.Time { return m.restorer.Clock.Now().Wall },
 	}
 
@@ -116,39 +116,39 @@ func (m *Importer) Ask(t ag.RestoreTask) ag.TaskAnswer {
 	defer m.mu.Unlock()
 	now := m.restorer.Clock.Now().Wall
 	maps.DeleteFunc(m.entries, func(identity string, e *entry) bool {
-		return now.Sub(e.asked) > rememberFor && !m.restorer.Running(identity)
+		return now.Sub(e.asked) > headerRetention && !m.restorer.Running(identity)
 	})
 
 	if t.Cancel {
 		delete(m.entries, t.Identity)
-		return m.tidy(t, m.restorer.Ask(t))
+		return m.removeUploadIfEnded(t, m.restorer.Ask(t))
 	}
 
 	e := m.entries[t.Identity]
 	if e == nil {
-		e = &entry{backups: m.newBackups(t)}
+		e = &entry{importBackups: m.newBackups(t)}
 		m.entries[t.Identity] = e
 	}
 
 	e.asked = now
-	if e.final != nil {
-		return *e.final
+	if e.finalAnswer != nil {
+		return *e.finalAnswer
 	}
 
-	if answer, waits := m.open(e, t); waits {
+	if answer, waits := m.openFile(e, t); waits {
 		return answer
 	}
 
-	a := m.follow(e, t)
+	a := m.askRestorer(e, t)
 	if t.Source.Store == nil && a.State != ag.TaskRunning {
-		e.final = &a
+		e.finalAnswer = &a
 	}
 
-	return m.tidy(t, a)
+	return m.removeUploadIfEnded(t, a)
 }
 
-// tidy deletes the upload of an import that has ended.
-func (m *Importer) tidy(t ag.RestoreTask, a ag.TaskAnswer) ag.TaskAnswer {
+// removeUploadIfEnded deletes the upload of an import that has ended.
+func (m *Importer) removeUploadIfEnded(t ag.RestoreTask, a ag.TaskAnswer) ag.TaskAnswer {
 	if a.State != ag.TaskRunning {
 		m.restorer.LogOnce("files of an upload", uploads.RemoveOwnedBy(m.site.Disk, t.Import.Owner))
 	}
@@ -156,8 +156,8 @@ func (m *Importer) tidy(t ag.RestoreTask, a ag.TaskAnswer) ag.TaskAnswer {
 	return a
 }
 
-// open gives an import its origin, or returns the answer of one that must wait for it.
-func (m *Importer) open(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, waits bool) {
+// openFile gives an import its origin, or returns the answer of one that must wait for it.
+func (m *Importer) openFile(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, waits bool) {
 	if t.Source.Store == nil {
 		return m.openUpload(e, t)
 	}
@@ -178,7 +178,7 @@ func (m *Importer) open(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, waits bool
 	}
 
 	e.source = t.Source
-	e.desk.change(func(s *state) { s.origin = folder{Remote: remote, site: m.site, path: t.Import.Path} })
+	e.shared.update(func(s *importState) { s.origin = storeOrigin{Remote: remote, site: m.site, path: t.Import.Path} })
 
 	return ag.TaskAnswer{}, false
 }
@@ -205,13 +205,13 @@ func (m *Importer) openUpload(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, wait
 		m.restorer.LogOnce("files of an upload", uploads.Keep(m.site.Disk, u, m.restorer.Clock.Now().Wall))
 	}
 
-	e.desk.change(func(s *state) { s.origin = uploaded{Upload: u, disk: m.site.Disk} })
+	e.shared.update(func(s *importState) { s.origin = uploadOrigin{Upload: u, disk: m.site.Disk} })
 
 	return ag.TaskAnswer{}, false
 }
 
-// round is what a look knows of the cutover.
-func round(c *ag.ImportCutover) string {
+// cutoverRoundPrefix is what a look knows of the cutover.
+func cutoverRoundPrefix(c *ag.ImportCutover) string {
 	if c == nil {
 		return "none/"
 	}
@@ -219,10 +219,10 @@ func round(c *ag.ImportCutover) string {
 	return fmt.Sprintf("%q %t/", c.BackupName, c.AllowDataLoss)
 }
 
-// follow hands the task to the restorer. While a cutover waits, each task causes a look, because the
+// askRestorer hands the task to the restorer. While a cutover waits, each task causes a look, because the
 // source is closed by then.
-func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
-	e.desk.change(func(s *state) {
+func (m *Importer) askRestorer(e *entry, t ag.RestoreTask) ag.TaskAnswer {
+	e.shared.update(func(s *importState) {
 		s.cutover = t.Import.Cutover
 		s.readAll = t.Import.ReadAll
 		s.trustNames = t.Import.TrustNames
@@ -232,16 +232,16 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 		Identity:     t.Identity,
 		Name:         t.Name,
 		Source:       cmp.Or(t.Source.Database, t.Name),
-		Backups:      e.backups,
-		Round:        fmt.Sprint(round(t.Import.Cutover), e.hurried, certificates),
-		Ends:         e.ends,
+		Backups:      e.importBackups,
+		Round:        fmt.Sprint(cutoverRoundPrefix(t.Import.Cutover), e.extraPolls, certificates),
+		Ends:         e.shouldRecover,
 		EnableBroker: t.Import.EnableBroker,
 	})
-	s := e.desk.read()
+	s := e.shared.snapshot()
 	report := *cmp.Or(a.Restore, &backup.RestoreReport{})
 
 	if standing.Usable && standing.Problem == "" && (s.cutover != nil || s.behind) {
-		e.hurried++
+		e.extraPolls++
 	}
 
 	// A failure from before the last certificate was installed says nothing until the next look has ended.
@@ -255,7 +255,7 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 	if report.Import == nil {
 		hasLooked := !standing.Looked.IsZero() && !isRetrying
 		s.report.Following = t.Import.Follow && standing.Usable && hasLooked && !s.ending
-		report.Import, report.Notes = &s.report, slices.Concat(report.Notes, s.remarks())
+		report.Import, report.Notes = &s.report, slices.Concat(report.Notes, s.allNotes())
 	}
 
 	a.Restore = &report
@@ -284,43 +284,43 @@ func (m *Importer) Plan(ctx context.Context, u *uploads.Upload, name, database s
 		Source:   backup.Source{Database: database},
 		Import:   &ag.ImportTask{},
 	})
-	b.desk.change(func(s *state) { s.origin = uploaded{Upload: u, disk: m.site.Disk} })
+	b.shared.update(func(s *importState) { s.origin = uploadOrigin{Upload: u, disk: m.site.Disk} })
 	defer b.Tidy()
 
-	if err := b.refresh(ctx); err != nil {
+	if err := b.refreshLibrary(ctx); err != nil {
 		return backup.RestorePlan{}, err
 	}
 
 	chosen := foreign.NameIn(database)
-	if d, _ := b.database(); d != nil {
+	if d, _ := b.chooseDatabase(); d != nil {
 		chosen = d.Name
 	}
 
-	if locked := b.library.catalog().Locked(); len(locked) > 0 {
+	if locked := b.library.buildCatalog().Locked(); len(locked) > 0 {
 		// All else is checked when the certificate is there. The caller's word for the database stands until then.
 		return backup.RestorePlan{Replica: m.restorer.Identity.Pod, Database: chosen, Obstacles: locked}, nil
 	}
 
-	if b.library.undecided() {
+	if b.library.hasDoubtfulIncompleteFile() {
 		return m.restorer.PlanOf(ctx, cmp.Or(name, foreign.NameIn(database)), chain.Restore{}, 0)
 	}
 
-	plan, obstacles, err := b.assess(ctx)
+	plan, obstacles, err := b.planAndCheck(ctx)
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
 
-	if b.library.unfinished() {
+	if b.library.hasIncompleteFiles() {
 		// What seems to be missing can be among the sets that have not arrived.
 		obstacles = slices.DeleteFunc(obstacles, func(o backup.Obstacle) bool {
 			return o.Reason == backup.ObstacleTime || (o.Reason == backup.ObstacleDatabase && database != "")
 		})
 	}
 
-	s := b.desk.read()
+	s := b.shared.snapshot()
 	received, total := u.Bytes()
 	p, err := m.restorer.PlanOf(ctx, cmp.Or(name, chosen), plan, total-received)
-	p.Database, p.Databases, p.Import = chosen, b.library.catalog().Databases(), &s.report
+	p.Database, p.Databases, p.Import = chosen, b.library.buildCatalog().Databases(), &s.report
 	p.Bytes = total
 	p.Notes = s.notes
 	p.Obstacles = append(obstacles, p.Obstacles...)

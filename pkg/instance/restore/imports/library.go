@@ -34,40 +34,40 @@ type library struct {
 	disk spool.Disk
 	// folder is the library's own in the spool. It has the downloads that may be restored, until the look
 	// at the origin ends.
-	folder string
-	say    func(activity string)
+	folder       string
+	showActivity func(activity string)
 	// showStall reports that a file cannot be read for long, or with nil that this has ended.
 	showStall func(*backup.Stall)
 	now       func() time.Time
 	files     []foreign.File
 	// index has the place of each key in files, and again the keys that must be read again, although they
 	// have not changed.
-	index map[string]int
-	again map[string]bool
-	// note counts the files that were not read.
-	note string
+	index     map[string]int
+	readAgain map[string]bool
+	// unreadNote counts the files that were not read.
+	unreadNote string
 }
 
 // batchBytes is how much is downloaded before the files that are not needed are deleted.
 const batchBytes = 1 << 30
 
-// refresh lists the origin, and reads what the search needs.
-func (l *library) refresh(ctx context.Context, c mssql.Conn, o origin, q foreign.Search) error {
-	listed, err := o.list(ctx)
+// refreshHeaders lists the origin, and reads what the search needs.
+func (l *library) refreshHeaders(ctx context.Context, c mssql.Conn, o origin, q foreign.Search) error {
+	listed, err := o.listFiles(ctx)
 	if err != nil {
 		return err
 	}
 
-	opens, err := certificates(ctx, c)
+	opens, err := readServerCertificates(ctx, c)
 	if err != nil {
 		return err
 	}
 
-	defer l.say("")
+	defer l.showActivity("")
 
-	for l.merge(listed, opens); ; {
+	for l.mergeListing(listed, opens); ; {
 		r := q.Step(l.files)
-		l.note = r.Note
+		l.unreadNote = r.Note
 		keep := map[string]bool{}
 		maps.Copy(keep, r.Useful)
 
@@ -85,30 +85,36 @@ func (l *library) refresh(ctx context.Context, c mssql.Conn, o origin, q foreign
 			f := r.Next[i]
 			bytes += f.Bytes
 			if q.Last == nil {
-				l.say(fmt.Sprintf("reading the headers of %s (%s)", f.Name, humanize.Size(f.Bytes)))
+				l.showActivity(fmt.Sprintf("reading the headers of %s (%s)", f.Name, humanize.Size(f.Bytes)))
 			}
 
-			if err := l.readPatiently(ctx, c, o, f, q.Last != nil); err != nil {
+			if err := l.readFileWithRetries(ctx, c, o, f, q.Last != nil); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-// readPatiently waits for a store that is away, because ending the look would delete the downloads. An import that has
-// begun does not wait, because it must be able to end without the store.
-func (l *library) readPatiently(ctx context.Context, c mssql.Conn, o origin, f *foreign.File, hasBegun bool) error {
+// readFileWithRetries waits for a store that is away, because ending the look would delete the downloads. An import
+// that has begun does not wait, because it must be able to end without the store.
+func (l *library) readFileWithRetries(
+	ctx context.Context,
+	c mssql.Conn,
+	o origin,
+	f *foreign.File,
+	hasBegun bool,
+) error {
 	defer l.showStall(nil)
 
 	var retries restore.Retries
 	for pause := time.Second; ; pause = min(2*pause, restore.LookEvery) {
-		err := l.read(ctx, c, o, f)
-		if hasBegun || !passing(err) {
+		err := l.readFile(ctx, c, o, f)
+		if hasBegun || !isTransient(err) {
 			return err
 		}
 
 		retries = retries.After(err, l.now(), pause, true)
-		l.say("trying again: " + err.Error())
+		l.showActivity("trying again: " + err.Error())
 		l.showStall(retries.Stall)
 
 		if !local.Sleep(ctx, pause) {
@@ -117,24 +123,24 @@ func (l *library) readPatiently(ctx context.Context, c mssql.Conn, o origin, f *
 	}
 }
 
-// passing reports whether a failure of the store can end without a change of the source or its credentials.
-func passing(err error) bool {
+// isTransient reports whether a failure of the store can end without a change of the source or its credentials.
+func isTransient(err error) bool {
 	return slices.Contains([]store.Reason{
 		store.ReasonUnavailable, store.ReasonUnreachable, store.ReasonTimeout, store.ReasonDNS,
 	}, store.ReasonOf(err))
 }
 
-// merge takes a listing, with what is known of the files that have not changed.
-func (l *library) merge(listed []foreign.File, opens []string) {
+// mergeListing takes a listing, with what is known of the files that have not changed.
+func (l *library) mergeListing(listed []foreign.File, opens []string) {
 	index := make(map[string]int, len(listed))
 	for i := range listed {
 		f := &listed[i]
 		index[f.Key] = i
-		if old := l.file(f.Key); old != nil &&
-			!l.again[f.Key] &&
+		if old := l.findFile(f.Key); old != nil &&
+			!l.readAgain[f.Key] &&
 			old.Bytes == f.Bytes &&
 			old.Modified.Equal(f.Modified) &&
-			!unlocked(old, opens) {
+			!canDecryptNow(old, opens) {
 			*f = *old
 		} else {
 			f.Hint = foreign.HintOf(f.Name)
@@ -145,10 +151,10 @@ func (l *library) merge(listed []foreign.File, opens []string) {
 
 	l.files = listed
 	l.index = index
-	l.again = map[string]bool{}
+	l.readAgain = map[string]bool{}
 }
 
-func (l *library) file(key string) *foreign.File {
+func (l *library) findFile(key string) *foreign.File {
 	if i, known := l.index[key]; known {
 		return &l.files[i]
 	}
@@ -156,14 +162,14 @@ func (l *library) file(key string) *foreign.File {
 	return nil
 }
 
-// name is that of a download in the spool.
-func (l *library) name(key string) string {
+// spoolName is that of a download in the spool.
+func (l *library) spoolName(key string) string {
 	return fmt.Sprintf("%s/%.16x.bak", l.folder, sha256.Sum256([]byte(key)))
 }
 
-// kept returns the path of a file that was downloaded for its headers, or "".
-func (l *library) kept(key string) string {
-	path := l.disk.Path(l.name(key))
+// downloadedPath returns the path of a file that was downloaded for its headers, or "".
+func (l *library) downloadedPath(key string) string {
+	path := l.disk.Path(l.spoolName(key))
 	if _, err := os.Stat(path); err != nil {
 		return ""
 	}
@@ -175,7 +181,7 @@ func (l *library) kept(key string) string {
 func (l *library) keepOnly(keys map[string]bool) error {
 	names := map[string]bool{}
 	for key := range keys {
-		names[l.name(key)] = true
+		names[l.spoolName(key)] = true
 	}
 
 	files, err := l.disk.List(l.folder)
@@ -188,34 +194,34 @@ func (l *library) keepOnly(keys map[string]bool) error {
 	return err
 }
 
-// applied deletes the downloads of a set, unless they have later ones.
-func (l *library) applied(set *chain.Set) (err error) {
+// removeAppliedDownloads deletes the downloads of a set, unless they have later ones.
+func (l *library) removeAppliedDownloads(set *chain.Set) (err error) {
 	for _, part := range set.Files {
-		if f := l.file(part.Key); f != nil && len(f.Headers) <= set.Position {
-			err = errors.Join(err, l.disk.Remove(l.name(f.Key)))
+		if f := l.findFile(part.Key); f != nil && len(f.Headers) <= set.Position {
+			err = errors.Join(err, l.disk.Remove(l.spoolName(f.Key)))
 		}
 	}
 
 	return err
 }
 
-// certificates returns the thumbprints of those whose private keys the server has.
-func certificates(ctx context.Context, c mssql.Conn) (all []string, _ error) {
+// readServerCertificates returns the thumbprints of those whose private keys the server has.
+func readServerCertificates(ctx context.Context, c mssql.Conn) (all []string, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 
 	results, err := c.Query(ctx, tsql.RestoreTarget())
 	if err == nil && len(results) > 1 {
 		for _, row := range results[1].All() {
-			all = append(all, thumbprint(row.Bytes(tsql.TargetThumbprint)))
+			all = append(all, formatThumbprint(row.Bytes(tsql.TargetThumbprint)))
 		}
 	}
 
 	return all, err
 }
 
-// unlocked reports whether the headers or the list of a set's files could not be read, and can be now.
-func unlocked(v *foreign.File, opens []string) bool {
+// canDecryptNow reports whether the headers or the list of a set's files could not be read, and can be now.
+func canDecryptNow(v *foreign.File, opens []string) bool {
 	return (v.Locked != "" && slices.Contains(opens, v.Locked)) ||
 		slices.ContainsFunc(v.Headers, func(h foreign.Header) bool {
 			has := func(thumbprint string) bool { return thumbprint == "" || slices.Contains(opens, thumbprint) }
@@ -228,27 +234,27 @@ func unlocked(v *foreign.File, opens []string) bool {
 		})
 }
 
-// read fills a file. After an error it stays unread.
-func (l *library) read(ctx context.Context, c mssql.Conn, o origin, f *foreign.File) error {
+// readFile fills a file. After an error it stays unread.
+func (l *library) readFile(ctx context.Context, c mssql.Conn, o origin, f *foreign.File) error {
 	if err := l.disk.Prepare(l.folder); err != nil {
 		return fmt.Errorf("cannot prepare the spool: %w", err)
 	}
 
-	v, path := *f, l.disk.Path(l.name(f.Key))
-	file, err := o.open(ctx, v, path)
+	v, path := *f, l.disk.Path(l.spoolName(f.Key))
+	file, err := o.openFile(ctx, v, path)
 
-	var lacks noRoom
-	_, full := errors.AsType[noRoom](err)
+	var lacks noRoomError
+	_, full := errors.AsType[noRoomError](err)
 	for again := full &&
-		l.keepOnly(map[string]bool{f.Key: true}) == nil; again; again = l.site.AwaitGrowth(ctx, lacks, l.say) {
-		file, err = o.open(ctx, v, path)
-		lacks, full = errors.AsType[noRoom](err)
+		l.keepOnly(map[string]bool{f.Key: true}) == nil; again; again = l.site.AwaitGrowth(ctx, lacks, l.showActivity) {
+		file, err = o.openFile(ctx, v, path)
+		lacks, full = errors.AsType[noRoomError](err)
 	}
 
 	if problem := file.kind.Problem(); err == nil && problem != "" {
 		v.Problem = problem
 		v.Doubtful = file.kind == filekind.Empty
-		file.whole = true
+		file.isComplete = true
 	} else if err == nil {
 		err = readHeaders(ctx, c, &v, file)
 	}
@@ -267,8 +273,8 @@ func (l *library) read(ctx context.Context, c mssql.Conn, o origin, f *foreign.F
 		return err
 	}
 
-	if !file.whole && v.Locked == "" && (v.Doubtful || (len(v.Headers) > 0 && !v.Explained())) {
-		l.again[v.Key] = true
+	if !file.isComplete && v.Locked == "" && (v.Doubtful || (len(v.Headers) > 0 && !v.Explained())) {
+		l.readAgain[v.Key] = true
 	}
 
 	v.Unread = false
@@ -277,11 +283,11 @@ func (l *library) read(ctx context.Context, c mssql.Conn, o origin, f *foreign.F
 	return nil
 }
 
-// refuse marks a set in the files that it was read from. Another copy of it, or a new version of the
+// markRefused marks a set in the files that it was read from. Another copy of it, or a new version of the
 // file, can still be used.
-func (l *library) refuse(set *chain.Set, why string) {
+func (l *library) markRefused(set *chain.Set, why string) {
 	for _, f := range set.Files {
-		if v := l.file(f.Key); v != nil {
+		if v := l.findFile(f.Key); v != nil {
 			for i := range v.Headers {
 				if v.Headers[i].SetGUID == set.SetGUID {
 					v.Headers[i].Refused = why
@@ -291,12 +297,12 @@ func (l *library) refuse(set *chain.Set, why string) {
 	}
 }
 
-// unfinished reports whether a file must be read again.
-func (l *library) unfinished() bool { return len(l.again) > 0 }
+// hasIncompleteFiles reports whether a file must be read again.
+func (l *library) hasIncompleteFiles() bool { return len(l.readAgain) > 0 }
 
-// undecided reports whether SQL Server has refused a file that is still arriving, which proves nothing.
-func (l *library) undecided() bool {
-	return slices.ContainsFunc(l.files, func(f foreign.File) bool { return l.again[f.Key] && f.Doubtful })
+// hasDoubtfulIncompleteFile reports whether SQL Server has refused a file that is still arriving, which proves nothing.
+func (l *library) hasDoubtfulIncompleteFile() bool {
+	return slices.ContainsFunc(l.files, func(f foreign.File) bool { return l.readAgain[f.Key] && f.Doubtful })
 }
 
-func (l *library) catalog() *foreign.Catalog { return foreign.NewCatalog(l.files) }
+func (l *library) buildCatalog() *foreign.Catalog { return foreign.NewCatalog(l.files) }

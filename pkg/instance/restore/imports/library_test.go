@@ -21,12 +21,12 @@ type unavailableOrigin struct {
 	until time.Time
 }
 
-func (o unavailableOrigin) open(context.Context, foreign.File, string) (opened, error) {
+func (o unavailableOrigin) openFile(context.Context, foreign.File, string) (spooledFile, error) {
 	if time.Now().Before(o.until) {
-		return opened{}, &store.Error{Reason: store.ReasonUnavailable, Message: "503"}
+		return spooledFile{}, &store.Error{Reason: store.ReasonUnavailable, Message: "503"}
 	}
 
-	return opened{kind: filekind.Empty}, nil
+	return spooledFile{kind: filekind.Empty}, nil
 }
 
 func TestLibrary_ReportsALongOutageWhileItReadsHeaders(t *testing.T) {
@@ -37,14 +37,14 @@ func TestLibrary_ReportsALongOutageWhileItReadsHeaders(t *testing.T) {
 			var last *backup.Stall
 			var hasStalled bool
 
-			l := library{disk: spool.In(t.TempDir()), folder: "headers", say: func(string) {}, now: time.Now}
+			l := library{disk: spool.In(t.TempDir()), folder: "headers", showActivity: func(string) {}, now: time.Now}
 			l.showStall = func(stall *backup.Stall) {
 				last = stall
 				hasStalled = hasStalled || stall != nil
 			}
 
 			source := unavailableOrigin{until: time.Now().Add(outage)}
-			if err := l.readPatiently(t.Context(), nil, source, &foreign.File{}, false); err != nil {
+			if err := l.readFileWithRetries(t.Context(), nil, source, &foreign.File{}, false); err != nil {
 				t.Fatal(err)
 			}
 

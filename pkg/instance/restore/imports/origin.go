@@ -26,42 +26,42 @@ const listTimeout = 5 * time.Minute
 
 // origin is where the files of an import are.
 type origin interface {
-	// list returns the files with their keys, names, sizes and times.
-	list(ctx context.Context) ([]foreign.File, error)
-	// open shows SQL Server a file, or as much of it as has arrived. It may download it to a path.
-	open(ctx context.Context, f foreign.File, path string) (opened, error)
-	fetch(ctx context.Context, f chain.File, path string, progress store.Progress) error
-	// inSpool returns the path of a file that needs no download, or "".
-	inSpool(key string) string
+	// listFiles returns the files with their keys, names, sizes and times.
+	listFiles(ctx context.Context) ([]foreign.File, error)
+	// openFile shows SQL Server a file, or as much of it as has arrived. It may download it to a path.
+	openFile(ctx context.Context, f foreign.File, path string) (spooledFile, error)
+	fetchFile(ctx context.Context, f chain.File, path string, progress store.Progress) error
+	// pathInSpool returns the path of a file that needs no download, or "".
+	pathInSpool(key string) string
 }
 
-// opened is a file in the spool.
-type opened struct {
-	path  string
-	whole bool
-	kind  filekind.Kind
+// spooledFile is a file in the spool.
+type spooledFile struct {
+	path       string
+	isComplete bool
+	kind       filekind.Kind
 }
 
-// folder is a folder or one file in a store.
-type folder struct {
+// storeOrigin is a folder or one file in a store.
+type storeOrigin struct {
 	spool.Remote
 	site *spool.Site
 	path string
 }
 
-func (o folder) list(ctx context.Context) ([]foreign.File, error) {
+func (o storeOrigin) listFiles(ctx context.Context) ([]foreign.File, error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 
 	return foreign.List(ctx, o.Store, o.path)
 }
 
-// noRoom is the failure to read a whole file. It can pass.
-type noRoom []backup.Obstacle
+// noRoomError is the failure to read a whole file. It can pass.
+type noRoomError []backup.Obstacle
 
-func (e noRoom) Error() string { return e[0].String() }
+func (e noRoomError) Error() string { return e[0].String() }
 
-func (o folder) open(ctx context.Context, f foreign.File, path string) (opened, error) {
+func (o storeOrigin) openFile(ctx context.Context, f foreign.File, path string) (spooledFile, error) {
 	missing := f.Bytes
 	for _, name := range []string{path, path + transfer.PartialSuffix} {
 		if info, err := os.Stat(name); err == nil && (name != path || info.Size() == f.Bytes) {
@@ -73,32 +73,32 @@ func (o folder) open(ctx context.Context, f foreign.File, path string) (opened, 
 	if space := volumes.Of(v1alpha1.VolumeBackup); err == nil && missing > max(space.Spare(), upload.HeadBytes) {
 		kind := volumes.For(v1alpha1.VolumeBackup)
 
-		return opened{}, noRoom{
+		return spooledFile{}, noRoomError{
 			o.site.NoSpace(kind, space.SizeFor(missing),
 				fmt.Sprintf("the %s volume has no room for a file of %s", kind, humanize.Size(f.Bytes))),
 		}
 	}
 
-	if err := o.fetch(ctx, chain.File{Key: f.Key, Bytes: f.Bytes}, path, nil); err != nil {
-		return opened{}, err
+	if err := o.fetchFile(ctx, chain.File{Key: f.Key, Bytes: f.Bytes}, path, nil); err != nil {
+		return spooledFile{}, err
 	}
 
-	return withKind(opened{path: path, whole: true})
+	return withKind(spooledFile{path: path, isComplete: true})
 }
 
-func (o folder) fetch(ctx context.Context, f chain.File, path string, progress store.Progress) error {
+func (o storeOrigin) fetchFile(ctx context.Context, f chain.File, path string, progress store.Progress) error {
 	return o.Mover.Download(ctx, f, path, progress)
 }
 
-func (folder) inSpool(string) string { return "" }
+func (storeOrigin) pathInSpool(string) string { return "" }
 
-// uploaded are the files that the plugin has sent. A key is a name in the spool.
-type uploaded struct {
+// uploadOrigin are the files that the plugin has sent. A key is a name in the spool.
+type uploadOrigin struct {
 	*uploads.Upload
 	disk spool.Disk
 }
 
-func (o uploaded) list(context.Context) (files []foreign.File, _ error) {
+func (o uploadOrigin) listFiles(context.Context) (files []foreign.File, _ error) {
 	for i, f := range o.Files {
 		files = append(files, foreign.File{Key: o.Name(i), Name: f.Name, Bytes: f.Bytes})
 	}
@@ -106,16 +106,16 @@ func (o uploaded) list(context.Context) (files []foreign.File, _ error) {
 	return files, nil
 }
 
-func (o uploaded) open(_ context.Context, f foreign.File, _ string) (opened, error) {
-	file := opened{path: o.disk.Path(f.Key)}
+func (o uploadOrigin) openFile(_ context.Context, f foreign.File, _ string) (spooledFile, error) {
+	file := spooledFile{path: o.disk.Path(f.Key)}
 	for i := range o.Files {
-		file.whole = file.whole || (o.Name(i) == f.Key && o.Files[i].Complete())
+		file.isComplete = file.isComplete || (o.Name(i) == f.Key && o.Files[i].Complete())
 	}
 
 	return withKind(file)
 }
 
-func withKind(file opened) (opened, error) {
+func withKind(file spooledFile) (spooledFile, error) {
 	in, err := os.Open(file.path)
 	if err != nil {
 		return file, err
@@ -128,8 +128,8 @@ func withKind(file opened) (opened, error) {
 	return file, err
 }
 
-func (uploaded) fetch(_ context.Context, f chain.File, _ string, _ store.Progress) error {
+func (uploadOrigin) fetchFile(_ context.Context, f chain.File, _ string, _ store.Progress) error {
 	return store.NotFound("the upload", f.Key)
 }
 
-func (o uploaded) inSpool(key string) string { return o.disk.Path(key) }
+func (o uploadOrigin) pathInSpool(key string) string { return o.disk.Path(key) }
