@@ -21,30 +21,30 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// block returns the error for what a person must correct.
-func block(reason backup.ObstacleReason, remedy, format string, args ...any) error {
+// newObstacle returns the error for what a person must correct.
+func newObstacle(reason backup.ObstacleReason, remedy, format string, args ...any) error {
 	return &serverplan.Refusal{
 		Obstacle: backup.Obstacle{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy},
 	}
 }
 
-// ofStore makes an error of the store an obstacle too.
-func ofStore(err error) error {
+// asStoreObstacle makes an error of the store an obstacle too.
+func asStoreObstacle(err error) error {
 	if _, refused := errors.AsType[*serverplan.Refusal](err); refused || err == nil {
 		return err
 	}
 
-	return block(backup.ObstacleStore, store.RemedyOf(err), "%v", err)
+	return newObstacle(backup.ObstacleStore, store.RemedyOf(err), "%v", err)
 }
 
-// check finds out whether the server has data of its own: a group, or a user database.
-func (r *Recoverer) check(ctx context.Context) (backup.RecoveryReport, error) {
-	if rec := r.record.Load(); rec != nil && rec.open() {
-		return r.describe(), nil
+// checkForData finds out whether the server has data of its own: a group, or a user database.
+func (r *Recoverer) checkForData(ctx context.Context) (backup.RecoveryReport, error) {
+	if rec := r.record.Load(); rec != nil && rec.isRestoring() {
+		return r.buildReport(), nil
 	}
 
 	var databases []serverset.Database
-	_, err := r.write(ctx, func(w *serverobjects.SetWriter) (err error) {
+	_, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) (err error) {
 		databases, err = serverobjects.ReadDatabases(ctx, w.Conn)
 		return err
 	})
@@ -55,19 +55,19 @@ func (r *Recoverer) check(ctx context.Context) (backup.RecoveryReport, error) {
 	return backup.RecoveryReport{Stage: backup.RecoveryEmpty}, err
 }
 
-// begin makes the plan and records it, unless the server has data.
-func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, error) {
-	if r.unreadable != nil {
-		return backup.RecoveryReport{}, block(backup.ObstacleVolume, "", "%v", r.unreadable)
+// beginRecovery makes the plan and records it, unless the server has data.
+func (r *Recoverer) beginRecovery(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, error) {
+	if r.recordErr != nil {
+		return backup.RecoveryReport{}, newObstacle(backup.ObstacleVolume, "", "%v", r.recordErr)
 	}
 
-	if report, err := r.check(ctx); err != nil || report.Stage == backup.RecoveryHasData {
+	if report, err := r.checkForData(ctx); err != nil || report.Stage == backup.RecoveryHasData {
 		return report, err
 	}
 
-	plan, objects, err := r.plan(ctx, t)
+	plan, objects, err := r.buildPlan(ctx, t)
 	if err == nil {
-		err = r.fits(ctx, plan)
+		err = r.checkSpace(ctx, plan)
 	}
 
 	if err != nil {
@@ -80,7 +80,7 @@ func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.Recover
 		Stage:        backup.RecoveryRestoring,
 		Started:      r.Clock.Now().Wall.UTC(),
 		Plan:         plan,
-		Results:      make([]result, len(plan.Databases)),
+		Results:      make([]databaseResult, len(plan.Databases)),
 		Objects:      objects.Set.Objects,
 		Certificates: len(objects.Secrets.Certificates),
 	}
@@ -88,7 +88,7 @@ func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.Recover
 		rec.numberSlots()
 	}
 
-	if err := r.store(rec); err != nil {
+	if err := r.storeRecord(rec); err != nil {
 		return backup.RecoveryReport{}, err
 	}
 
@@ -96,10 +96,10 @@ func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.Recover
 	r.Log.Info("Restore of the server was started",
 		"archive", plan.Archive, "until", plan.Until, "databases", len(plan.Databases))
 
-	return r.describe(), nil
+	return r.buildReport(), nil
 }
 
-func (r *Recoverer) plan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan, serverplan.Objects, error) {
+func (r *Recoverer) buildPlan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan, serverplan.Objects, error) {
 	request := serverplan.Request{
 		Recovery:  t.From,
 		Namespace: r.Config.Namespace,
@@ -107,10 +107,10 @@ func (r *Recoverer) plan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan
 		Contained: r.Config.Containment(),
 	}
 
-	from, key, err := r.open(t)
+	from, key, err := r.openSourceStore(t)
 	request.Key = key
 	if err == nil && t.Own != nil {
-		request.Own, err = r.connect(*t.Own)
+		request.Own, err = r.connectStore(*t.Own)
 	}
 
 	if err == nil && key != nil {
@@ -123,29 +123,29 @@ func (r *Recoverer) plan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan
 
 	plan, objects, err := serverplan.Make(ctx, from, request)
 
-	return plan, objects, ofStore(err)
+	return plan, objects, asStoreObstacle(err)
 }
 
-// open returns the store of a task, and its key or nil.
-func (r *Recoverer) open(t ag.RecoverTask) (from store.Store, key serverset.Key, err error) {
+// openSourceStore returns the store of a task, and its key or nil.
+func (r *Recoverer) openSourceStore(t ag.RecoverTask) (from store.Store, key serverset.Key, err error) {
 	if t.Key != "" {
 		if key, err = serverset.ParseKey(string(t.Key)); err != nil {
-			return nil, nil, block(backup.ObstacleKey, "", "cannot use the recovery key: %v", err)
+			return nil, nil, newObstacle(backup.ObstacleKey, "", "cannot use the recovery key: %v", err)
 		}
 	}
 
-	from, err = r.connect(*t.Store)
+	from, err = r.connectStore(*t.Store)
 
 	return from, key, err
 }
 
-func (r *Recoverer) connect(c backup.Credentials) (store.Store, error) {
+func (r *Recoverer) connectStore(c backup.Credentials) (store.Store, error) {
 	remote, err := r.deps.Site.Connect(c.For, c)
-	return remote.Store, ofStore(err)
+	return remote.Store, asStoreObstacle(err)
 }
 
-// fits refuses a plan whose databases do not fit on the volumes together, unless those grow.
-func (r *Recoverer) fits(ctx context.Context, plan serverplan.Plan) error {
+// checkSpace refuses a plan whose databases do not fit on the volumes together, unless those grow.
+func (r *Recoverer) checkSpace(ctx context.Context, plan serverplan.Plan) error {
 	volumes, err := r.deps.Site.Volumes()
 	if err != nil {
 		return err
@@ -167,8 +167,8 @@ func (r *Recoverer) fits(ctx context.Context, plan serverplan.Plan) error {
 		return nil
 	}
 
-	if r.deps.Site.AwaitGrowth(ctx, lacks, r.say) {
-		return r.fits(ctx, plan)
+	if r.deps.Site.AwaitGrowth(ctx, lacks, r.showActivity) {
+		return r.checkSpace(ctx, plan)
 	}
 
 	// one that cannot grow
@@ -177,13 +177,13 @@ func (r *Recoverer) fits(ctx context.Context, plan serverplan.Plan) error {
 	}
 }
 
-// say shows what a long step does, unless an obstacle is shown.
-func (r *Recoverer) say(activity string) {
+// showActivity shows what a long step does, unless an obstacle is shown.
+func (r *Recoverer) showActivity(activity string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	if activity != "" && len(r.report.Obstacles) == 0 {
-		r.answered, r.answeredSet, r.report = r.task.Step, r.task.Set, waiting(activity)
+		r.reportedStep, r.reportedSet, r.report = r.task.Step, r.task.Set, planningReport(activity)
 	}
 }
 
@@ -194,19 +194,19 @@ func (r *Recoverer) readObjects(
 	id string,
 	read func(*archive.Archive, serverset.Key) (serverplan.Objects, error),
 ) (serverplan.Objects, error) {
-	from, key, err := r.open(t)
+	from, key, err := r.openSourceStore(t)
 	if err != nil {
 		return serverplan.Objects{}, err
 	}
 
 	a, err := archive.Open(ctx, from, id)
 	if err != nil {
-		return serverplan.Objects{}, ofStore(err)
+		return serverplan.Objects{}, asStoreObstacle(err)
 	}
 
 	objects, err := read(a, key)
 
-	return objects, ofStore(err)
+	return objects, asStoreObstacle(err)
 }
 
 // installCertificates prepares another replica for its copies of databases with TDE.
@@ -219,7 +219,7 @@ func (r *Recoverer) installCertificates(ctx context.Context, t ag.RecoverTask) (
 		return backup.RecoveryReport{}, err
 	}
 
-	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
+	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
 		return w.Certificates(ctx, objects.Secrets.Certificates)
 	})
 

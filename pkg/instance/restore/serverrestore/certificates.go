@@ -18,7 +18,7 @@ import (
 func (r *Recoverer) heldCertificates(ctx context.Context) ([]string, error) {
 	var thumbprints []string
 
-	_, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
+	_, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
 		rows, err := mssql.Rows(w.Conn.Query(ctx, tsql.KeyedCertificates()))
 		for _, row := range rows {
 			thumbprints = append(thumbprints, hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)))

@@ -17,12 +17,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// insideFile has what a contained group gets. The group exists only after the recovery key is no longer sent, so this
-// waits on the volume, which is about to have the same in the group's master and msdb.
-const insideFile = recordFolder + "/inside.json"
+// containedObjectsFile has what a contained group gets. The group exists only after the recovery key is no longer sent,
+// so this waits on the volume, which is about to have the same in the group's master and msdb.
+const containedObjectsFile = recordFolder + "/inside.json"
 
-// insideObjects is the content of insideFile.
-type insideObjects struct {
+// containedObjects is the content of containedObjectsFile.
+type containedObjects struct {
 	Logins   []ag.Login        `json:"logins,omitempty"`
 	Hashes   map[string]string `json:"hashes,omitempty"`
 	Jobs     []ag.Job          `json:"jobs,omitempty"`
@@ -31,13 +31,13 @@ type insideObjects struct {
 	Enable []string `json:"enable,omitempty"`
 }
 
-// keepInside saves the objects that wait for the contained group.
-func (r *Recoverer) keepInside(o serverplan.Objects, enableJobs bool) error {
+// saveContainedObjects saves the objects that wait for the contained group.
+func (r *Recoverer) saveContainedObjects(o serverplan.Objects, enableJobs bool) error {
 	if o.Inside == nil {
 		return nil
 	}
 
-	in := insideObjects{
+	in := containedObjects{
 		Logins:   o.Inside.Logins,
 		Messages: o.Inside.Messages,
 		Hashes:   o.Secrets.Inside.Hashes,
@@ -54,30 +54,30 @@ func (r *Recoverer) keepInside(o serverplan.Objects, enableJobs bool) error {
 		return err
 	}
 
-	return r.deps.Site.Disk.Write(insideFile, text)
+	return r.deps.Site.Disk.Write(containedObjectsFile, text)
 }
 
-// keptInside returns nil if nothing waits.
-func (r *Recoverer) keptInside() (*insideObjects, error) {
-	text, err := r.deps.Site.Disk.Read(insideFile)
+// readContainedObjects returns nil if nothing waits.
+func (r *Recoverer) readContainedObjects() (*containedObjects, error) {
+	text, err := r.deps.Site.Disk.Read(containedObjectsFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 
-	var in insideObjects
+	var in containedObjects
 	if err == nil && json.Unmarshal(text, &in) != nil {
 		err = errors.New("it is damaged") // the decoder's error can quote a secret
 	}
 
 	if err != nil {
-		return nil, fmt.Errorf("cannot read %s: %w", r.deps.Site.Disk.Path(insideFile), err)
+		return nil, fmt.Errorf("cannot read %s: %w", r.deps.Site.Disk.Path(containedObjectsFile), err)
 	}
 
 	return &in, nil
 }
 
-// ownedInside reports whether a database gets its owner only inside the contained group.
-func ownedInside(o serverplan.Objects, d serverplan.Database) bool {
+// isOwnedByContainedLogin reports whether a database gets its owner only inside the contained group.
+func isOwnedByContainedLogin(o serverplan.Objects, d serverplan.Database) bool {
 	return o.Inside != nil &&
 		!d.Outside &&
 		slices.ContainsFunc(o.Inside.Logins, func(l ag.Login) bool { return l.SID == d.Owner })
@@ -90,29 +90,29 @@ func (r *Recoverer) AwaitsLogins() bool {
 	return r.Config.Contained && rec != nil && rec.Stage == backup.RecoveryJoining && !rec.LoginsInside
 }
 
-// fillInside gives the contained group its logins, and once the databases have joined what names those.
+// restoreContainedObjects gives the contained group its logins, and once the databases have joined what names those.
 // It reports whether all is done.
 // The objects are nowhere else on the new servers, so it waits for as long as another replica is the primary.
-func (r *Recoverer) fillInside(ctx context.Context, role ag.Role) (done bool, err error) {
+func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (done bool, err error) {
 	if !r.Config.Contained {
 		return true, nil
 	}
 
 	rec := r.record.Load()
 
-	in, err := r.keptInside()
+	in, err := r.readContainedObjects()
 	away := "the primary changed before the contained group had its logins and jobs. To finish: " +
 		advice.For(r.Config.Namespace, r.Config.Name).FailoverTo(r.Identity.Pod)
 	switch {
 	case err != nil:
 		return false, err
 	case in == nil && !rec.LoginsInside:
-		return false, r.change(func(next *record) { next.LoginsInside = true })
+		return false, r.updateRecord(func(next *record) { next.LoginsInside = true })
 	case in == nil:
 		return true, nil
 	case role != ag.RolePrimary && !slices.Contains(rec.Notes, away):
-		return false, r.change(func(next *record) { next.Notes = slices.Insert(next.Notes, 0, away) })
-	case role != ag.RolePrimary, rec.LoginsInside && len(rec.toJoin()) > 0:
+		return false, r.updateRecord(func(next *record) { next.Notes = slices.Insert(next.Notes, 0, away) })
+	case role != ag.RolePrimary, rec.LoginsInside && len(rec.indexesToJoin()) > 0:
 		return false, nil
 	}
 
@@ -125,7 +125,7 @@ func (r *Recoverer) fillInside(ctx context.Context, role ag.Role) (done bool, er
 	}
 
 	if rec.LoginsInside {
-		err = finishInside(ctx, &w, in, rec)
+		err = restoreContainedDependents(ctx, &w, in, rec)
 	} else {
 		err = w.Logins(ctx, in.Logins, in.Hashes)
 	}
@@ -134,7 +134,7 @@ func (r *Recoverer) fillInside(ctx context.Context, role ag.Role) (done bool, er
 		return false, err
 	}
 
-	err = r.change(func(next *record) {
+	err = r.updateRecord(func(next *record) {
 		next.LoginsInside, next.Notes = true, slices.DeleteFunc(next.Notes, func(note string) bool {
 			return note == away || slices.Contains(w.Refused, note)
 		})
@@ -144,16 +144,21 @@ func (r *Recoverer) fillInside(ctx context.Context, role ag.Role) (done bool, er
 		return false, err
 	}
 
-	return true, r.deps.Site.Disk.Remove(insideFile)
+	return true, r.deps.Site.Disk.Remove(containedObjectsFile)
 }
 
-// finishInside restores default databases, owners and jobs. Clients have had the logins for a while, so
+// restoreContainedDependents restores default databases, owners and jobs. Clients have had the logins for a while, so
 // nothing else of them is changed.
-func finishInside(ctx context.Context, w *serverobjects.SetWriter, in *insideObjects, rec *record) error {
+func restoreContainedDependents(
+	ctx context.Context,
+	w *serverobjects.SetWriter,
+	in *containedObjects,
+	rec *record,
+) error {
 	err := w.DefaultDatabases(ctx, in.Logins)
 	for i, d := range rec.Plan.Databases {
 		owned := slices.ContainsFunc(in.Logins, func(l ag.Login) bool { return l.SID == d.Owner })
-		if err == nil && owned && rec.Results[i].restored() && !d.Outside {
+		if err == nil && owned && rec.Results[i].isRestored() && !d.Outside {
 			err = w.Owner(ctx, d.Name, d.Owner)
 		}
 	}

@@ -14,11 +14,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// A cutover without data loss reads the store every hurriedPause, because the source is closed meanwhile. After
-// hurryFor, a person is unlikely to be waiting.
+// A cutover without data loss reads the store every cutoverPollInterval, because the source is closed meanwhile. After
+// fastPollDuration, a person is unlikely to be waiting.
 const (
-	hurriedPause = 500 * time.Millisecond
-	hurryFor     = 15 * time.Minute
+	cutoverPollInterval = 500 * time.Millisecond
+	fastPollDuration    = 15 * time.Minute
 )
 
 // cutover is the request that a standby works on.
@@ -44,30 +44,30 @@ func (c *cutover) update(request *backup.Cutover, now time.Time) {
 
 	c.request = request
 	c.round = request.ID
-	if age := now.Sub(c.since); !request.AllowDataLoss && age < hurryFor {
-		c.round = fmt.Sprint(request.ID, "-", int64(age/hurriedPause))
+	if age := now.Sub(c.since); !request.AllowDataLoss && age < fastPollDuration {
+		c.round = fmt.Sprint(request.ID, "-", int64(age/cutoverPollInterval))
 	}
 }
 
-// cutOver records the opening once nothing is waited for.
-func (r *Recoverer) cutOver() error {
+// openIfReady records the opening once nothing is waited for.
+func (r *Recoverer) openIfReady() error {
 	c := &r.follower.cutover
 	if c.request == nil {
 		return nil
 	}
 
 	rec := r.record.Load()
-	if len(r.follower.leftBehind(rec)) > 0 {
+	if len(r.follower.databasesLeftBehind(rec)) > 0 {
 		return nil
 	}
 
-	c.waiting = r.follower.awaited(rec)
+	c.waiting = r.follower.whyNotOpen(rec)
 	if c.waiting != "" || c.request.Hold {
 		return nil
 	}
 
-	until := r.follower.until(rec)
-	err := r.change(func(next *record) {
+	until := r.follower.dataTime(rec)
+	err := r.updateRecord(func(next *record) {
 		next.Standby.Opened = true
 		next.Plan.Until = until
 		if !c.request.AllowDataLoss {
@@ -96,27 +96,27 @@ func (r *Recoverer) cutOver() error {
 	return err
 }
 
-// openAll recovers the databases of a standby after its cutover, which needs no store. Canceling them
+// recoverStandbyDatabases recovers the databases of a standby after its cutover, which needs no store. Canceling them
 // would drop the data.
-func (r *Recoverer) openAll() (done bool, err error) {
+func (r *Recoverer) recoverStandbyDatabases() (done bool, err error) {
 	if !r.record.Load().From.Follow {
 		return true, nil
 	}
 
-	if done, err = r.discardGone(); err != nil || !done {
+	if done, err = r.dropGoneDatabases(); err != nil || !done {
 		return false, err
 	}
 
-	running, err := r.askAll(ag.RecoverTask{})
+	running, err := r.driveRestores(ag.RecoverTask{})
 
 	return running == 0, err
 }
 
-// awaited says what keeps the databases from being opened, or returns "".
-func (f *follower) awaited(rec *record) string {
+// whyNotOpen says what keeps the databases from being opened, or returns "".
+func (f *follower) whyNotOpen(rec *record) string {
 	q := f.cutover.request
 	if !q.AllowDataLoss {
-		if why := f.awaitedOfSource(rec); why != "" {
+		if why := f.whySourceNotReady(rec); why != "" {
 			return why
 		}
 	}
@@ -135,16 +135,16 @@ func (f *follower) awaited(rec *record) string {
 			return "the source's primary has taken no last backup of " + d.Name +
 				"; to give it up, run the cutover again with --without"
 		case !slices.ContainsFunc(f.closing.Ends, func(e serverset.End) bool { return e.Within(s.Last) }):
-			return d.Name + " does not have its last backup yet" + prefixed(": ", lacks(s))
+			return d.Name + " does not have its last backup yet" + withPrefix(": ", whyBehind(s))
 		}
 	}
 
 	return ""
 }
 
-// awaitedOfSource returns "" if the newest set names the last backups of the request's closure, and each
+// whySourceNotReady returns "" if the newest set names the last backups of the request's closure, and each
 // is that of a known database.
-func (f *follower) awaitedOfSource(rec *record) string {
+func (f *follower) whySourceNotReady(rec *record) string {
 	q := f.cutover.request
 	switch {
 	case f.problem != "":
@@ -154,7 +154,7 @@ func (f *follower) awaitedOfSource(rec *record) string {
 	}
 
 	for _, e := range f.closing.Ends {
-		if rec.index(e.Database) < 0 && len(rec.From.Databases) == 0 && !slices.Contains(q.Without, e.Database) {
+		if rec.indexOf(e.Database) < 0 && len(rec.From.Databases) == 0 && !slices.Contains(q.Without, e.Database) {
 			return "the standby does not have database " + e.Database + " yet"
 		}
 	}
@@ -162,7 +162,7 @@ func (f *follower) awaitedOfSource(rec *record) string {
 	return ""
 }
 
-func prefixed(prefix, text string) string {
+func withPrefix(prefix, text string) string {
 	if text == "" {
 		return ""
 	}

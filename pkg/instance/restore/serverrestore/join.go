@@ -16,49 +16,49 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// follow waits until the restored databases are in the group, and then enables the jobs and ends the recovery.
-func (r *Recoverer) follow(ctx context.Context) error {
+// finishAfterJoin waits until the restored databases are in the group, and then enables the jobs and ends the recovery.
+func (r *Recoverer) finishAfterJoin(ctx context.Context) error {
 	if r.Config.Group != "" {
 		role := r.View.Snapshot().Local.Role
 		if role != ag.RolePrimary && role != ag.RoleSecondary {
 			return nil
 		}
 
-		if err := r.notePlaced(ctx); err != nil {
+		if err := r.recordPlacedDatabases(ctx); err != nil {
 			return err
 		}
 
-		if done, err := r.fillInside(ctx, role); !done || err != nil {
+		if done, err := r.restoreContainedObjects(ctx, role); !done || err != nil {
 			return err
 		}
 
 		if role == ag.RoleSecondary {
-			return r.end(r.leftBehind())
+			return r.markDone(r.describeUnfinishedWork())
 		}
 
-		if len(r.record.Load().toJoin()) > 0 {
+		if len(r.record.Load().indexesToJoin()) > 0 {
 			return nil
 		}
 	}
 
 	jobs := r.record.Load().Jobs
 	if len(jobs) == 0 {
-		return r.end(nil)
+		return r.markDone(nil)
 	}
 
-	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error { return w.EnableJobs(ctx, jobs) })
+	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error { return w.EnableJobs(ctx, jobs) })
 	if err != nil {
 		return err
 	}
 
-	return r.end(refused)
+	return r.markDone(refused)
 }
 
-// notePlaced records the databases that have joined, are gone, or are to stay outside.
-func (r *Recoverer) notePlaced(ctx context.Context) error {
+// recordPlacedDatabases records the databases that have joined, are gone, or are to stay outside.
+func (r *Recoverer) recordPlacedDatabases(ctx context.Context) error {
 	var here []serverset.Database
 
-	_, err := r.write(ctx, func(w *serverobjects.SetWriter) (err error) {
+	_, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) (err error) {
 		here, err = serverobjects.ReadDatabases(ctx, w.Conn)
 		return err
 	})
@@ -67,12 +67,12 @@ func (r *Recoverer) notePlaced(ctx context.Context) error {
 	}
 
 	r.mu.Lock()
-	apart := slices.Clone(r.apart)
+	apart := slices.Clone(r.keptOutside)
 	r.mu.Unlock()
 	rec := r.record.Load()
 	ignored := r.CurrentConfig().IgnoredDatabases
 
-	placed := slices.DeleteFunc(rec.toJoin(), func(i int) bool {
+	placed := slices.DeleteFunc(rec.indexesToJoin(), func(i int) bool {
 		name := rec.Plan.Databases[i].Name
 
 		return slices.ContainsFunc(here, func(d serverset.Database) bool { return d.Name == name && !d.Grouped }) &&
@@ -83,18 +83,18 @@ func (r *Recoverer) notePlaced(ctx context.Context) error {
 		return nil
 	}
 
-	return r.change(func(next *record) {
+	return r.updateRecord(func(next *record) {
 		for _, i := range placed {
 			next.Results[i].Placed = true
 		}
 	})
 }
 
-// leftBehind says what is not done when another replica has become the primary.
-func (r *Recoverer) leftBehind() (notes []string) {
+// describeUnfinishedWork says what is not done when another replica has become the primary.
+func (r *Recoverer) describeUnfinishedWork() (notes []string) {
 	rec := r.record.Load()
 	var names []string
-	for _, i := range rec.toJoin() {
+	for _, i := range rec.indexesToJoin() {
 		names = append(names, rec.Plan.Databases[i].Name)
 	}
 
@@ -113,8 +113,8 @@ func (r *Recoverer) leftBehind() (notes []string) {
 	return notes
 }
 
-func (r *Recoverer) end(notes []string) error {
-	return r.change(func(next *record) {
+func (r *Recoverer) markDone(notes []string) error {
+	return r.updateRecord(func(next *record) {
 		next.Stage = backup.RecoveryDone
 		next.Notes = append(notes, next.Notes...)
 	})

@@ -24,9 +24,10 @@ func userDatabasesOf(set serverset.Set) []string {
 	return names
 }
 
-// leftBehind returns the databases of the source that the standby does not get, and that the cutover has not given up.
+// databasesLeftBehind returns the databases of the source that the standby does not get, and that the
+// cutover has not given up.
 // A cutover with allowDataLoss gives up whatever the standby lacks.
-func (f *follower) leftBehind(rec *record) []string {
+func (f *follower) databasesLeftBehind(rec *record) []string {
 	request := f.cutover.request
 	if request == nil || request.AllowDataLoss {
 		return nil
@@ -34,7 +35,7 @@ func (f *follower) leftBehind(rec *record) []string {
 
 	var left []string
 	for _, name := range f.sourceDatabases {
-		isFollowed := rec.index(name) >= 0
+		isFollowed := rec.indexOf(name) >= 0
 		isUnlisted := len(rec.From.Databases) > 0 && !slices.Contains(rec.From.Databases, name)
 
 		// The plugin can have the name from spec.backup.excludedDatabases, where its letter case does not count.

@@ -30,7 +30,7 @@ type record struct {
 	Started time.Time            `json:"started"`
 	Plan    serverplan.Plan      `json:"plan"`
 	// Results has one entry for each database of the plan.
-	Results []result `json:"results"`
+	Results []databaseResult `json:"results"`
 	// Objects has the names of SQLServerLogin objects by SID.
 	Objects      map[string]string `json:"objects,omitempty"`
 	Certificates int               `json:"certificates,omitempty"`
@@ -45,8 +45,8 @@ type record struct {
 	Standby standby `json:"standby,omitzero"`
 }
 
-// result is what has become of one database.
-type result struct {
+// databaseResult is what has become of one database.
+type databaseResult struct {
 	// Until is set once it is restored.
 	Until time.Time `json:"until,omitzero"`
 	// Notes are those of its restore.
@@ -62,13 +62,13 @@ type result struct {
 	Gone bool `json:"gone,omitempty"`
 }
 
-func (x result) restored() bool { return !x.Until.IsZero() }
+func (x databaseResult) isRestored() bool { return !x.Until.IsZero() }
 
-// open reports whether databases can still be restored.
-func (r *record) open() bool { return r.Stage == backup.RecoveryRestoring }
+// isRestoring reports whether databases can still be restored.
+func (r *record) isRestoring() bool { return r.Stage == backup.RecoveryRestoring }
 
-// serves reports whether the record is that of a request.
-func (r *record) serves(from backup.Recovery) bool {
+// matchesRequest reports whether the record is that of a request.
+func (r *record) matchesRequest(from backup.Recovery) bool {
 	was := r.From
 
 	return (from.Archive == r.Plan.Archive || (from.Archive == "" && from.Server == was.Server)) &&
@@ -77,13 +77,13 @@ func (r *record) serves(from backup.Recovery) bool {
 		from.Follow == was.Follow
 }
 
-// identity names the current attempt to restore a database.
-func (r *record) identity(i int) string {
+// restoreIdentity names the current attempt to restore a database.
+func (r *record) restoreIdentity(i int) string {
 	return fmt.Sprintf("recovery-%d-%d-%d", r.Started.UnixMilli(), cmp.Or(r.Results[i].Slot, i), r.Results[i].Failures)
 }
 
-// copy returns a record whose databases, results and notes can be changed.
-func (r *record) copy() *record {
+// clone returns a record whose databases, results and notes can be changed.
+func (r *record) clone() *record {
 	next := *r
 	next.Plan.Databases = slices.Clone(r.Plan.Databases)
 	next.Results = slices.Clone(r.Results)
@@ -92,10 +92,10 @@ func (r *record) copy() *record {
 	return &next
 }
 
-// toJoin returns the indexes of the databases that have yet to join the group.
-func (r *record) toJoin() (all []int) {
+// indexesToJoin returns the indexes of the databases that have yet to join the group.
+func (r *record) indexesToJoin() (all []int) {
 	for i, x := range r.Results {
-		if r.Stage == backup.RecoveryJoining && x.restored() && !x.Placed && !r.Plan.Databases[i].Outside {
+		if r.Stage == backup.RecoveryJoining && x.isRestored() && !x.Placed && !r.Plan.Databases[i].Outside {
 			all = append(all, i)
 		}
 	}

@@ -25,9 +25,9 @@ import (
 const (
 	// The pauses between two steps: while databases are restored, while the server or the group is waited
 	// for, and after an obstacle.
-	whileWorking  = 250 * time.Millisecond
-	whileWaiting  = 2 * time.Second
-	afterObstacle = 20 * time.Second
+	pauseWhileRestoring = 250 * time.Millisecond
+	pauseWhileWaiting   = 2 * time.Second
+	pauseAfterObstacle  = 20 * time.Second
 	// stepTimeout bounds one step. The longest is the plan for thousands of databases.
 	stepTimeout = 30 * time.Minute
 	// maxToJoin bounds [Recoverer.ToJoin].
@@ -56,21 +56,21 @@ type Recoverer struct {
 
 	mu sync.Mutex
 	// task is the newest one. report is the result of the last step, which was for a task of the kind answered.
-	task     ag.RecoverTask
-	answered ag.RecoverStep
-	// answeredSet is the Set of that task.
-	answeredSet string
+	task         ag.RecoverTask
+	reportedStep ag.RecoverStep
+	// reportedSet is the Set of that task.
+	reportedSet string
 	report      backup.RecoveryReport
-	// apart has the databases whose declarations keep them outside the group.
-	apart []string
+	// keptOutside has the databases whose declarations keep them outside the group.
+	keptOutside []string
 
 	// Only the loop uses the rest.
-	unreadable error
+	recordErr error
 	// objects is nil until they were read in this run, and again when they are no longer needed.
 	objects *serverplan.Objects
 	// prepared is true once this run has restored the certificates and logins, and settled once it has
 	// done the rest of the objects.
-	prepared, settled bool
+	prepared, dependentsRestored bool
 	// progress has, by index, the last answer about each database that this run has asked for.
 	progress map[int]*ag.TaskAnswer
 	follower follower
@@ -83,7 +83,7 @@ func New(server *local.Server, deps Deps) *Recoverer {
 	if deps.Site.Disk != nil {
 		found, err := readRecord(deps.Site.Disk)
 		r.record.Store(found)
-		r.unreadable = err
+		r.recordErr = err
 	}
 
 	return r
@@ -95,8 +95,8 @@ func (r *Recoverer) Ask(t ag.RecoverTask) ag.TaskAnswer {
 	defer r.mu.Unlock()
 
 	installed := t.Step == ag.RecoverCertificates &&
-		r.answered == t.Step &&
-		r.answeredSet == t.Set &&
+		r.reportedStep == t.Step &&
+		r.reportedSet == t.Set &&
 		r.report.Stage == backup.RecoveryDone
 	if t.Step == ag.RecoverCheck || (!installed && !reflect.DeepEqual(t, r.task)) {
 		r.task = t
@@ -104,8 +104,8 @@ func (r *Recoverer) Ask(t ag.RecoverTask) ag.TaskAnswer {
 	}
 
 	report := r.report
-	if r.answered != t.Step || r.answeredSet != t.Set {
-		report = waiting("reading the backups")
+	if r.reportedStep != t.Step || r.reportedSet != t.Set {
+		report = planningReport("reading the backups")
 	}
 
 	return ag.TaskAnswer{State: ag.TaskRunning, Step: report.Step, Recovery: &report}
@@ -118,12 +118,12 @@ func (r *Recoverer) Loop(ctx context.Context) {
 		t := r.task
 		r.mu.Unlock()
 		limited, cancel := context.WithTimeout(ctx, stepTimeout)
-		report, pause := r.step(limited, t)
+		report, pause := r.runStep(limited, t)
 		cancel()
 		r.mu.Lock()
-		r.answered = t.Step
+		r.reportedStep = t.Step
 
-		r.answeredSet = t.Set
+		r.reportedSet = t.Set
 		r.report = report
 		if t.Step == ag.RecoverCertificates &&
 			r.task.Step == t.Step &&
@@ -148,89 +148,89 @@ func (r *Recoverer) Loop(ctx context.Context) {
 	}
 }
 
-// step does what is due. It returns the pause before the next step, or zero to wait for another task.
-func (r *Recoverer) step(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, time.Duration) {
+// runStep does what is due. It returns the pause before the next step, or zero to wait for another task.
+func (r *Recoverer) runStep(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, time.Duration) {
 	rec := r.record.Load()
 	if t.Step == "" && (rec == nil || rec.Stage != backup.RecoveryJoining) {
 		return backup.RecoveryReport{}, 0
 	}
 
 	if v := r.View.Snapshot(); !v.Accepted || !v.Serving() || (r.Config.Group != "" && !v.LocalKnown) {
-		return waiting("waiting for SQL Server on " + r.Identity.Pod), whileWaiting
+		return planningReport("waiting for SQL Server on " + r.Identity.Pod), pauseWhileWaiting
 	}
 
-	report, err := r.dispatch(ctx, t, rec)
+	report, err := r.dispatchTask(ctx, t, rec)
 	r.LogOnce("restore of the server", err)
 
 	if refusal, ok := errors.AsType[*serverplan.Refusal](err); ok {
 		// With a newer archive, the report names that one.
-		report = r.describe()
+		report = r.buildReport()
 		report.Obstacles = []backup.Obstacle{refusal.Obstacle}
 		report.Archive = cmp.Or(report.Archive, refusal.Newer)
 
-		return report, afterObstacle
+		return report, pauseAfterObstacle
 	}
 
 	if err != nil {
-		report = r.describe()
+		report = r.buildReport()
 		report.Step = "trying again after an error: " + err.Error()
 
-		return report, whileWaiting
+		return report, pauseWhileWaiting
 	}
 
 	rec = r.record.Load()
-	if rec != nil && rec.UID != r.Config.UID && !rec.open() && t.Step == ag.RecoverRestore {
+	if rec != nil && rec.UID != r.Config.UID && !rec.isRestoring() && t.Step == ag.RecoverRestore {
 		report = backup.RecoveryReport{Stage: backup.RecoveryHasData}
 	}
 
 	switch {
 	case rec == nil,
 		rec.Stage == backup.RecoveryDone,
-		rec.open() && t.Step != ag.RecoverRestore && t.Step != ag.RecoverFinish:
+		rec.isRestoring() && t.Step != ag.RecoverRestore && t.Step != ag.RecoverFinish:
 		return report, 0
 	case report.Stage == backup.RecoveryRestoring &&
-		(!rec.following() || t.Cutover != nil || report.Standby.State == backup.StandbyLoading):
-		return report, whileWorking
+		(!rec.isFollowing() || t.Cutover != nil || report.Standby.State == backup.StandbyLoading):
+		return report, pauseWhileRestoring
 	}
 
-	return report, whileWaiting
+	return report, pauseWhileWaiting
 }
 
-func (r *Recoverer) dispatch(ctx context.Context, t ag.RecoverTask, rec *record) (backup.RecoveryReport, error) {
+func (r *Recoverer) dispatchTask(ctx context.Context, t ag.RecoverTask, rec *record) (backup.RecoveryReport, error) {
 	var err error
 	switch {
 	case t.Step == ag.RecoverCheck:
-		return r.check(ctx)
+		return r.checkForData(ctx)
 	case t.Step == ag.RecoverCertificates:
 		return r.installCertificates(ctx, t)
 	case rec == nil && t.Step == ag.RecoverFinish:
 		return backup.RecoveryReport{Stage: backup.RecoveryEmpty}, nil
 	case rec == nil:
-		return r.begin(ctx, t)
+		return r.beginRecovery(ctx, t)
 	case rec.Stage == backup.RecoveryJoining:
-		err = r.follow(ctx)
-	case !rec.open():
-	case t.Step == ag.RecoverFinish && rec.following():
-		err = block(backup.ObstacleVolume, "",
+		err = r.finishAfterJoin(ctx)
+	case !rec.isRestoring():
+	case t.Step == ag.RecoverFinish && rec.isFollowing():
+		err = newObstacle(backup.ObstacleVolume, "",
 			"the data volume of %s is that of a standby, which opens only with a cutover", r.Identity.Pod)
 	case t.Step == ag.RecoverFinish:
-		err = r.withdraw(ctx)
+		err = r.cancelUnfinished(ctx)
 	default:
-		err = r.advance(ctx, t)
+		err = r.advanceRestore(ctx, t)
 	}
 
-	return r.describe(), err
+	return r.buildReport(), err
 }
 
-// change stores a changed copy of the record.
-func (r *Recoverer) change(f func(*record)) error {
-	next := r.record.Load().copy()
+// updateRecord stores a changed copy of the record.
+func (r *Recoverer) updateRecord(f func(*record)) error {
+	next := r.record.Load().clone()
 	f(next)
 
-	return r.store(next)
+	return r.storeRecord(next)
 }
 
-func (r *Recoverer) store(rec *record) error {
+func (r *Recoverer) storeRecord(rec *record) error {
 	err := writeRecord(r.deps.Site.Disk, rec)
 	if err == nil {
 		r.record.Store(rec)
@@ -239,8 +239,11 @@ func (r *Recoverer) store(rec *record) error {
 	return err
 }
 
-// write calls f with a session, and returns what SQL Server has refused.
-func (r *Recoverer) write(ctx context.Context, f func(*serverobjects.SetWriter) error) (refused []string, err error) {
+// withSetWriter calls f with a session, and returns what SQL Server has refused.
+func (r *Recoverer) withSetWriter(
+	ctx context.Context,
+	f func(*serverobjects.SetWriter) error,
+) (refused []string, err error) {
 	session := r.NewSysadminSession()
 	defer session.Close()
 
@@ -258,7 +261,7 @@ func (r *Recoverer) write(ctx context.Context, f func(*serverobjects.SetWriter) 
 // ToJoin returns the next restored databases that are to join the group.
 func (r *Recoverer) ToJoin() (names []string) {
 	if rec := r.record.Load(); rec != nil {
-		all := rec.toJoin()
+		all := rec.indexesToJoin()
 		for _, i := range all[:min(len(all), maxToJoin)] {
 			names = append(names, rec.Plan.Databases[i].Name)
 		}
@@ -272,7 +275,7 @@ func (r *Recoverer) ToJoin() (names []string) {
 func (r *Recoverer) Consents(t ag.DatabaseTask) bool {
 	rec := r.record.Load()
 	if rec == nil ||
-		!slices.ContainsFunc(rec.toJoin(), func(i int) bool {
+		!slices.ContainsFunc(rec.indexesToJoin(), func(i int) bool {
 			return strings.EqualFold(rec.Plan.Databases[i].Name, t.Name)
 		}) {
 		return false
@@ -281,7 +284,7 @@ func (r *Recoverer) Consents(t ag.DatabaseTask) bool {
 	if t.Outside && !t.Agreed {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.apart = append(r.apart, t.Name)
+		r.keptOutside = append(r.keptOutside, t.Name)
 	}
 
 	return !t.Outside

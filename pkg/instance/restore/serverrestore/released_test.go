@@ -14,12 +14,12 @@ func TestReleased_RecoveriesAndStandbysAreReadWhole(t *testing.T) {
 	t.Parallel()
 	released.CheckSince(t, "0.3.0", "recovery", func(_ *testing.T, r *released.Release) {
 		r.Keep("keys/record.json.txt", released.Keys("record.json", record{}))
-		r.Keep("keys/inside.json.txt", released.Keys("inside.json", insideObjects{}))
+		r.Keep("keys/inside.json.txt", released.Keys("inside.json", containedObjects{}))
 
 		for name, read := range map[string]func(spool.Disk) (any, error){
 			"record.json": func(disk spool.Disk) (any, error) { return readRecord(disk) },
 			"inside.json": func(disk spool.Disk) (any, error) {
-				return (&Recoverer{deps: Deps{Site: spool.NewSite(spool.Ports{Disk: disk})}}).keptInside()
+				return (&Recoverer{deps: Deps{Site: spool.NewSite(spool.Ports{Disk: disk})}}).readContainedObjects()
 			},
 			"server.json": func(disk spool.Disk) (any, error) {
 				text, err := disk.Read(setFile)

@@ -21,16 +21,16 @@ var shownFirst = []backup.DatabaseState{
 	backup.DatabaseFailed, backup.DatabaseRestoring, backup.DatabaseWaiting, backup.DatabaseRestored,
 }
 
-// waiting is the report while nothing is known.
-func waiting(step string) backup.RecoveryReport {
+// planningReport is the report while nothing is known.
+func planningReport(step string) backup.RecoveryReport {
 	return backup.RecoveryReport{Stage: backup.RecoveryPlanning, Step: step}
 }
 
-// describe returns the report of the record.
-func (r *Recoverer) describe() backup.RecoveryReport {
+// buildReport returns the report of the record.
+func (r *Recoverer) buildReport() backup.RecoveryReport {
 	rec := r.record.Load()
 	if rec == nil {
-		return waiting("")
+		return planningReport("")
 	}
 
 	report := backup.RecoveryReport{
@@ -44,7 +44,7 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 	}
 	failed := 0
 	for i, d := range rec.Plan.Databases {
-		one := r.database(rec, i)
+		one := r.describeDatabase(rec, i)
 
 		report.TotalBytes = report.TotalBytes + d.Bytes
 		report.Bytes = report.Bytes + d.Bytes*int64(one.Percent)/100
@@ -58,7 +58,7 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 
 		report.Databases = append(report.Databases, one)
 		report.Notes = append(report.Notes, rec.Results[i].Notes...)
-		if p := r.progress[i]; rec.following() && p != nil && p.Restore != nil {
+		if p := r.progress[i]; rec.isFollowing() && p != nil && p.Restore != nil {
 			report.Notes = append(report.Notes, p.Restore.Notes...)
 		}
 
@@ -71,13 +71,13 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 		r.describeStandby(rec, &report)
 	}
 
-	if rec.open() && r.settled && failed > 0 && report.Restored+failed == report.Total {
+	if rec.isRestoring() && r.dependentsRestored && failed > 0 && report.Restored+failed == report.Total {
 		report.Stage = backup.RecoveryIncomplete
 	}
 
 	slices.SortStableFunc(report.Databases, func(a, b backup.RecoveredDatabase) int {
 		if order := slices.Index(shownFirst, a.State) - slices.Index(shownFirst, b.State); order != 0 ||
-			!rec.following() {
+			!rec.isFollowing() {
 			return order
 		}
 
@@ -110,9 +110,9 @@ func stallOf(answer *ag.TaskAnswer) *backup.Stall {
 	return answer.Restore.Stall
 }
 
-func (r *Recoverer) database(rec *record, i int) backup.RecoveredDatabase {
-	if rec.following() {
-		return r.standbyDatabase(rec, i)
+func (r *Recoverer) describeDatabase(rec *record, i int) backup.RecoveredDatabase {
+	if rec.isFollowing() {
+		return r.describeStandbyDatabase(rec, i)
 	}
 
 	planned := rec.Plan.Databases[i]
@@ -121,11 +121,11 @@ func (r *Recoverer) database(rec *record, i int) backup.RecoveredDatabase {
 	p := r.progress[i]
 	d := backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseFailed}
 	switch {
-	case x.restored():
+	case x.isRestored():
 		d.State = backup.DatabaseRestored
 		d.Percent = 100
 		d.Until = x.Until
-	case planned.Failure != "" || !rec.open():
+	case planned.Failure != "" || !rec.isRestoring():
 		d.Message = cmp.Or(planned.Failure, x.Failure, "its restore was canceled")
 	case p == nil:
 		d.State = backup.DatabaseWaiting

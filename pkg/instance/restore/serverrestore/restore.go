@@ -18,52 +18,54 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// atOnce is how many databases are restored at the same time.
-const atOnce = 2
+// maxConcurrentRestores is how many databases are restored at the same time.
+const maxConcurrentRestores = 2
 
-// advance takes the recovery one step further: certificates and logins, then the databases, then what needs those.
-func (r *Recoverer) advance(ctx context.Context, t ag.RecoverTask) error {
+// advanceRestore takes the recovery one step further: certificates and logins, then the databases, then
+// what needs those.
+func (r *Recoverer) advanceRestore(ctx context.Context, t ag.RecoverTask) error {
 	rec := r.record.Load()
-	if !rec.serves(t.From) || t.From.Backup != rec.From.Backup {
-		return block(backup.ObstacleVolume, "", "the data volume of %s has a part of another restore, from archive %s",
+	if !rec.matchesRequest(t.From) || t.From.Backup != rec.From.Backup {
+		return newObstacle(backup.ObstacleVolume, "",
+			"the data volume of %s has a part of another restore, from archive %s",
 			r.Identity.Pod, rec.Plan.Archive)
 	}
 
 	if rec.From.Follow {
-		if ready, err := r.standBy(ctx, t); !ready {
+		if ready, err := r.advanceStandby(ctx, t); !ready {
 			return err
 		}
 	}
 
-	if err := r.prepare(ctx, t); err != nil {
+	if err := r.restorePrerequisites(ctx, t); err != nil {
 		return err
 	}
 
-	running, err := r.askAll(t)
+	running, err := r.driveRestores(t)
 	if err != nil || running > 0 {
 		return err
 	}
 
-	if err := r.settle(ctx); err != nil {
+	if err := r.restoreDependents(ctx); err != nil {
 		return err
 	}
 
-	if slices.ContainsFunc(r.record.Load().Results, func(x result) bool { return !x.restored() }) {
+	if slices.ContainsFunc(r.record.Load().Results, func(x databaseResult) bool { return !x.isRestored() }) {
 		return nil
 	}
 
-	return r.close(ctx)
+	return r.endRestoring(ctx)
 }
 
-// prepare restores what the databases need. Each run repeats it, because it can have been interrupted.
-func (r *Recoverer) prepare(ctx context.Context, t ag.RecoverTask) error {
+// restorePrerequisites restores what the databases need. Each run repeats it, because it can have been interrupted.
+func (r *Recoverer) restorePrerequisites(ctx context.Context, t ag.RecoverTask) error {
 	rec := r.record.Load()
 	if r.prepared {
 		return nil
 	}
 
 	if r.objects == nil && rec.From.Follow {
-		objects, err := r.keptObjects(t)
+		objects, err := r.readSavedObjects(t)
 		if err != nil {
 			return err
 		}
@@ -89,11 +91,11 @@ func (r *Recoverer) prepare(ctx context.Context, t ag.RecoverTask) error {
 	}
 
 	o := r.objects.For(r.Config.Contained)
-	if err := r.keepInside(o, t.EnableJobs); err != nil {
+	if err := r.saveContainedObjects(o, t.EnableJobs); err != nil {
 		return err
 	}
 
-	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
+	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
 		if err := errors.Join(w.Settings(ctx, o.Set), w.Certificates(ctx, o.Secrets.Certificates)); err != nil {
 			return err
 		}
@@ -104,7 +106,7 @@ func (r *Recoverer) prepare(ctx context.Context, t ag.RecoverTask) error {
 		return err
 	}
 
-	err = r.change(func(next *record) {
+	err = r.updateRecord(func(next *record) {
 		next.UID = r.Config.UID
 
 		next.Notes = refused
@@ -120,23 +122,23 @@ func (r *Recoverer) prepare(ctx context.Context, t ag.RecoverTask) error {
 	return err
 }
 
-// askAll follows the restores that were started, and starts the next ones. One that was refused is asked for again,
-// because its obstacle can go away. One that has failed is tried again only by the next run.
-func (r *Recoverer) askAll(t ag.RecoverTask) (running int, err error) {
+// driveRestores follows the restores that were started, and starts the next ones. One that was refused is asked for
+// again, because its obstacle can go away. One that has failed is tried again only by the next run.
+func (r *Recoverer) driveRestores(t ag.RecoverTask) (running int, err error) {
 	rec := r.record.Load()
 	for _, started := range []bool{true, false} {
 		for i, d := range rec.Plan.Databases {
 			p := r.progress[i]
-			if rec.Results[i].restored() ||
+			if rec.Results[i].isRestored() ||
 				d.Failure != "" ||
 				(p != nil) != started ||
 				(started && p.State == ag.TaskFailed) ||
-				(!started && running >= atOnce && !rec.From.Follow) {
+				(!started && running >= maxConcurrentRestores && !rec.From.Follow) {
 				continue
 			}
 
-			answer := r.askFor(t, rec, i)
-			if err := r.note(i, answer); err != nil {
+			answer := r.requestRestore(t, rec, i)
+			if err := r.recordAnswer(i, answer); err != nil {
 				return running, err
 			}
 
@@ -149,7 +151,7 @@ func (r *Recoverer) askAll(t ag.RecoverTask) (running int, err error) {
 	return running, nil
 }
 
-func (r *Recoverer) askFor(t ag.RecoverTask, rec *record, i int) ag.TaskAnswer {
+func (r *Recoverer) requestRestore(t ag.RecoverTask, rec *record, i int) ag.TaskAnswer {
 	if rec.From.Follow {
 		return r.askToFollow(rec, i)
 	}
@@ -157,7 +159,7 @@ func (r *Recoverer) askFor(t ag.RecoverTask, rec *record, i int) ag.TaskAnswer {
 	d := rec.Plan.Databases[i]
 
 	return r.deps.Restore(ag.RestoreTask{
-		Identity: rec.identity(i),
+		Identity: rec.restoreIdentity(i),
 		Name:     d.Name,
 		Outcome:  ag.RestoreOrdinary,
 		Source: backup.Source{
@@ -173,20 +175,20 @@ func (r *Recoverer) askFor(t ag.RecoverTask, rec *record, i int) ag.TaskAnswer {
 	})
 }
 
-// note keeps an answer, and records one that is final.
-func (r *Recoverer) note(i int, a ag.TaskAnswer) (err error) {
+// recordAnswer keeps an answer, and records one that is final.
+func (r *Recoverer) recordAnswer(i int, a ag.TaskAnswer) (err error) {
 	switch {
 	case a.State == ag.TaskDone && a.Restore != nil && !a.Restore.Finished.IsZero():
-		r.settled = false
-		err = r.change(func(next *record) {
-			next.Results[i] = result{
+		r.dependentsRestored = false
+		err = r.updateRecord(func(next *record) {
+			next.Results[i] = databaseResult{
 				Slot:  next.Results[i].Slot,
 				Until: cmp.Or(a.Restore.Until, next.Plan.Until),
 				Notes: a.Restore.Notes,
 			}
 		})
 	case a.State == ag.TaskFailed:
-		err = r.change(func(next *record) {
+		err = r.updateRecord(func(next *record) {
 			next.Results[i].Failures, next.Results[i].Failure = next.Results[i].Failures+1, a.Error.Error()
 		})
 	}
@@ -198,23 +200,27 @@ func (r *Recoverer) note(i int, a ag.TaskAnswer) (err error) {
 	return err
 }
 
-// settle restores what names databases: default databases, owners and jobs.
-func (r *Recoverer) settle(ctx context.Context) error {
-	if r.settled {
+// restoreDependents restores what names databases: default databases, owners and jobs.
+func (r *Recoverer) restoreDependents(ctx context.Context) error {
+	if r.dependentsRestored {
 		return nil
 	}
 
 	rec := r.record.Load()
 	o := cmp.Or(r.objects, &serverplan.Objects{}).For(r.Config.Contained)
 
-	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
+	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
 		err := errors.Join(
 			w.Settings(ctx, o.Set),
 			w.Certificates(ctx, o.Secrets.Certificates),
 			w.Logins(ctx, o.Logins, o.Secrets.Hashes),
 		)
 		for i, d := range rec.Plan.Databases {
-			if err == nil && rec.Results[i].restored() && d.Owner != "" && d.Owner != ag.SIDOfSA && !ownedInside(o, d) {
+			if err == nil &&
+				rec.Results[i].isRestored() &&
+				d.Owner != "" &&
+				d.Owner != ag.SIDOfSA &&
+				!isOwnedByContainedLogin(o, d) {
 				err = w.Owner(ctx, d.Name, d.Owner)
 			}
 		}
@@ -229,7 +235,7 @@ func (r *Recoverer) settle(ctx context.Context) error {
 		return err
 	}
 
-	err = r.change(func(next *record) {
+	err = r.updateRecord(func(next *record) {
 		switch {
 		case r.objects != nil:
 			next.Settled = true
@@ -244,29 +250,29 @@ func (r *Recoverer) settle(ctx context.Context) error {
 				"jobs, messages and default databases are not restored, because spec.restoreFrom was removed before")
 		}
 	})
-	r.settled = err == nil
+	r.dependentsRestored = err == nil
 
 	return err
 }
 
-// withdraw cancels the restores that have not finished, and ends the recovery without their databases.
-func (r *Recoverer) withdraw(ctx context.Context) error {
-	if done, err := r.openAll(); err != nil || !done {
+// cancelUnfinished cancels the restores that have not finished, and ends the recovery without their databases.
+func (r *Recoverer) cancelUnfinished(ctx context.Context) error {
+	if done, err := r.recoverStandbyDatabases(); err != nil || !done {
 		return err
 	}
 
 	rec := r.record.Load()
 	stopping := false
 	for i, x := range rec.Results {
-		if x.restored() {
+		if x.isRestored() {
 			continue
 		}
 
-		switch a := r.deps.Restore(ag.RestoreTask{Identity: rec.identity(i), Cancel: true}); {
+		switch a := r.deps.Restore(ag.RestoreTask{Identity: rec.restoreIdentity(i), Cancel: true}); {
 		case a.State == ag.TaskRunning:
 			stopping = true
 		case a.Restore != nil && !a.Restore.Finished.IsZero():
-			if err := r.note(i, a); err != nil {
+			if err := r.recordAnswer(i, a); err != nil {
 				return err
 			}
 		}
@@ -276,15 +282,15 @@ func (r *Recoverer) withdraw(ctx context.Context) error {
 		return nil
 	}
 
-	if err := r.settle(ctx); err != nil {
+	if err := r.restoreDependents(ctx); err != nil {
 		return err
 	}
 
-	return r.close(ctx)
+	return r.endRestoring(ctx)
 }
 
-// close ends the restoring, so that the server can open.
-func (r *Recoverer) close(ctx context.Context) error {
+// endRestoring ends the restoring, so that the server can open.
+func (r *Recoverer) endRestoring(ctx context.Context) error {
 	rec := r.record.Load()
 	var err error
 	for _, d := range rec.Plan.Excluded {
@@ -292,7 +298,7 @@ func (r *Recoverer) close(ctx context.Context) error {
 	}
 
 	for i, d := range rec.Plan.Databases {
-		if !rec.Results[i].restored() {
+		if !rec.Results[i].isRestored() {
 			err = errors.Join(err, r.deps.Lost(d.Name, d.Family))
 		}
 	}
@@ -301,7 +307,7 @@ func (r *Recoverer) close(ctx context.Context) error {
 		return err
 	}
 
-	err = r.change(func(next *record) {
+	err = r.updateRecord(func(next *record) {
 		next.UID = r.Config.UID
 		next.Stage = backup.RecoveryJoining
 		for i, p := range r.progress {
@@ -318,5 +324,5 @@ func (r *Recoverer) close(ctx context.Context) error {
 	clear(r.progress)
 	r.Log.Info("Data of the server is restored", "archive", rec.Plan.Archive)
 
-	return r.follow(ctx)
+	return r.finishAfterJoin(ctx)
 }

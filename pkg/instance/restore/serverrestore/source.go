@@ -40,8 +40,8 @@ type source struct {
 	opened *archive.Archive
 }
 
-// archive opens the archive on first use.
-func (s *source) archive(ctx context.Context) (*archive.Archive, error) {
+// openArchive opens the archive on first use.
+func (s *source) openArchive(ctx context.Context) (*archive.Archive, error) {
 	if s == nil {
 		return nil, errors.New("spec.restoreFrom was removed")
 	}
@@ -64,20 +64,20 @@ func (s *source) archive(ctx context.Context) (*archive.Archive, error) {
 	return a, err
 }
 
-// followed are the backups of one database of the source.
-type followed struct {
+// followedBackups are the backups of one database of the source.
+type followedBackups struct {
 	*source
 	database serverplan.Database
-	// ended reports whether the cutover has happened, after which the database takes nothing more.
-	ended func() bool
+	// isCutOver reports whether the cutover has happened, after which the database takes nothing more.
+	isCutOver func() bool
 }
 
 // Plan implements restore.Followed.
-func (f followed) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
+func (f followedBackups) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
-	a, err := f.archive(ctx)
+	a, err := f.openArchive(ctx)
 	if err != nil {
 		return archive.Plan{}, err
 	}
@@ -95,15 +95,15 @@ func (f followed) Plan(ctx context.Context, at time.Time, refused []string) (arc
 }
 
 // Next implements restore.Followed.
-func (f followed) Next(ctx context.Context, from chain.Position, refused []string) (chain.Continuation, error) {
-	if f.ended() {
+func (f followedBackups) Next(ctx context.Context, from chain.Position, refused []string) (chain.Continuation, error) {
+	if f.isCutOver() {
 		return chain.Continuation{Head: from.Last}, nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
-	a, err := f.archive(ctx)
+	a, err := f.openArchive(ctx)
 	if err != nil {
 		return chain.Continuation{}, err
 	}
@@ -115,8 +115,8 @@ func (f followed) Next(ctx context.Context, from chain.Position, refused []strin
 }
 
 // Fetch implements restore.Followed.
-func (f followed) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
-	a, err := f.archive(ctx)
+func (f followedBackups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
+	a, err := f.openArchive(ctx)
 	if err != nil {
 		return err
 	}
@@ -126,7 +126,7 @@ func (f followed) Fetch(ctx context.Context, file chain.File, path string, progr
 	return f.remote.Mover.Download(ctx, file, path, progress)
 }
 
-func (r *Recoverer) keepSet(set serverset.Set) error {
+func (r *Recoverer) saveServerSet(set serverset.Set) error {
 	text, err := json.Marshal(set)
 	if err == nil {
 		err = r.deps.Site.Disk.Write(setFile, text)
@@ -139,8 +139,8 @@ func (r *Recoverer) keepSet(set serverset.Set) error {
 	return nil
 }
 
-// keptObjects reads the copy of the source's newest set.
-func (r *Recoverer) keptObjects(t ag.RecoverTask) (o serverplan.Objects, err error) {
+// readSavedObjects reads the copy of the source's newest set.
+func (r *Recoverer) readSavedObjects(t ag.RecoverTask) (o serverplan.Objects, err error) {
 	text, err := r.deps.Site.Disk.Read(setFile)
 	if errors.Is(err, fs.ErrNotExist) && r.record.Load().Plan.Set == "" {
 		return o, nil
@@ -154,10 +154,10 @@ func (r *Recoverer) keptObjects(t ag.RecoverTask) (o serverplan.Objects, err err
 		return o, fmt.Errorf("cannot read %s: %w", r.deps.Site.Disk.Path(setFile), err)
 	}
 
-	_, key, err := r.open(t)
+	_, key, err := r.openSourceStore(t)
 	if err == nil && key != nil {
 		if o.Secrets, err = o.Open(key); err != nil {
-			err = block(backup.ObstacleKey, "use the key whose public half is "+o.Recipient,
+			err = newObstacle(backup.ObstacleKey, "use the key whose public half is "+o.Recipient,
 				"the recovery key does not open the logins of the source: %v", err)
 		}
 	}

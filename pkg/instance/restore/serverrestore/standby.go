@@ -18,9 +18,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// seldom is the pause between two surveys of a source whose set has not changed, and before a failed
+// costlyRetryInterval is the pause between two surveys of a source whose set has not changed, and before a failed
 // database is tried again.
-const seldom = 5 * time.Minute
+const costlyRetryInterval = 5 * time.Minute
 
 // standby is what a record has for spec.restoreFrom.follow.
 type standby struct {
@@ -42,18 +42,18 @@ func (r *record) numberSlots() {
 	r.Standby.Slots = len(r.Results)
 }
 
-// following reports whether the record is that of a standby before its cutover.
-func (r *record) following() bool { return r.From.Follow && !r.Standby.Opened }
+// isFollowing reports whether the record is that of a standby before its cutover.
+func (r *record) isFollowing() bool { return r.From.Follow && !r.Standby.Opened }
 
 // follower is what the loop knows about the source in this run.
 type follower struct {
 	source *source
-	// listed and surveyed are when the sets and the databases were last read. problem is why that has failed.
-	listed, surveyed time.Time
-	problem          string
-	// newest is the key of the newest set at that survey, and closing is from that set.
-	newest  string
-	closing *serverset.Closing
+	// listedAt and surveyed are when the sets and the databases were last read. problem is why that has failed.
+	listedAt, surveyedAt time.Time
+	problem              string
+	// newestSetKey is the key of the newest set at that survey, and closing is from that set.
+	newestSetKey string
+	closing      *serverset.Closing
 	// sourceDatabases names the user databases in that set.
 	sourceDatabases []string
 	// certificates has the thumbprints that the survey has looked for in all sets.
@@ -66,20 +66,20 @@ type follower struct {
 
 func (r *Recoverer) now() time.Time { return r.Clock.Now().Wall.UTC() }
 
-// standBy keeps a standby current, and opens it when a cutover allows that. ready is true once it is opened, and has
-// only the databases that are to be recovered.
-func (r *Recoverer) standBy(ctx context.Context, t ag.RecoverTask) (ready bool, err error) {
+// advanceStandby keeps a standby current, and opens it when a cutover allows that. ready is true once it is opened, and
+// has only the databases that are to be recovered.
+func (r *Recoverer) advanceStandby(ctx context.Context, t ag.RecoverTask) (ready bool, err error) {
 	if err := r.connectSource(t); err != nil {
 		return false, err
 	}
 
-	following := r.record.Load().following()
+	following := r.record.Load().isFollowing()
 	if following {
 		r.follower.cutover.update(t.Cutover, r.now())
 		r.watchSource(ctx, t)
 	}
 
-	if done, err := r.discardGone(); err != nil || !done || !following {
+	if done, err := r.dropGoneDatabases(); err != nil || !done || !following {
 		return done && err == nil, err
 	}
 
@@ -87,7 +87,7 @@ func (r *Recoverer) standBy(ctx context.Context, t ag.RecoverTask) (ready bool, 
 		return false, err
 	}
 
-	return false, r.cutOver()
+	return false, r.openIfReady()
 }
 
 func (r *Recoverer) connectSource(t ag.RecoverTask) error {
@@ -98,11 +98,11 @@ func (r *Recoverer) connectSource(t ag.RecoverTask) error {
 
 	remote, err := r.deps.Site.Connect(t.Store.For, *t.Store)
 	if err != nil {
-		return ofStore(err)
+		return asStoreObstacle(err)
 	}
 
 	f.source = &source{credentials: *t.Store, remote: remote, id: r.record.Load().Plan.Archive}
-	f.listed = time.Time{}
+	f.listedAt = time.Time{}
 
 	return nil
 }
@@ -111,15 +111,15 @@ func (r *Recoverer) connectSource(t ag.RecoverTask) error {
 // cutover with data loss.
 func (r *Recoverer) watchSource(ctx context.Context, t ag.RecoverTask) {
 	f := &r.follower
-	if r.now().Sub(f.listed) < restore.LookEvery && f.cutover.listedIn == f.cutover.round {
+	if r.now().Sub(f.listedAt) < restore.LookEvery && f.cutover.listedIn == f.cutover.round {
 		return
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	err := r.survey(ctx, t)
+	err := r.surveySource(ctx, t)
 	r.LogOnce("source of the standby", err)
-	f.listed = r.now()
+	f.listedAt = r.now()
 
 	f.problem = ""
 	f.cutover.listedIn = f.cutover.round
@@ -128,11 +128,11 @@ func (r *Recoverer) watchSource(ctx context.Context, t ag.RecoverTask) {
 	}
 }
 
-// survey finds the source's databases and objects, if they can have changed.
-func (r *Recoverer) survey(ctx context.Context, t ag.RecoverTask) error {
+// surveySource finds the source's databases and objects, if they can have changed.
+func (r *Recoverer) surveySource(ctx context.Context, t ag.RecoverTask) error {
 	f, rec := &r.follower, r.record.Load()
 
-	a, err := f.source.archive(ctx)
+	a, err := f.source.openArchive(ctx)
 	if err != nil {
 		return err
 	}
@@ -144,18 +144,21 @@ func (r *Recoverer) survey(ctx context.Context, t ag.RecoverTask) error {
 
 	awaited := slices.ContainsFunc(rec.Plan.Databases, func(d serverplan.Database) bool { return d.Failure != "" })
 	wanted := f.source.wanted.list()
-	if f.surveyed.IsZero() {
+	if f.surveyedAt.IsZero() {
 		wanted = append(wanted, rec.Plan.Certificates...)
 	}
 
-	unchanged := newest.Key == f.newest && !slices.ContainsFunc(wanted, func(thumbprint string) bool {
+	unchanged := newest.Key == f.newestSetKey && !slices.ContainsFunc(wanted, func(thumbprint string) bool {
 		return !slices.Contains(f.certificates, thumbprint)
 	})
-	if unchanged && r.now().Sub(f.surveyed) < seldom && !awaited && !f.surveyed.Before(f.cutover.since) {
+	if unchanged &&
+		r.now().Sub(f.surveyedAt) < costlyRetryInterval &&
+		!awaited &&
+		!f.surveyedAt.Before(f.cutover.since) {
 		return nil
 	}
 
-	_, key, err := r.open(t)
+	_, key, err := r.openSourceStore(t)
 	if err != nil {
 		return err
 	}
@@ -174,49 +177,49 @@ func (r *Recoverer) survey(ctx context.Context, t ag.RecoverTask) error {
 		return err
 	}
 
-	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
+	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
 		return errors.Join(w.Settings(ctx, o.Set), w.Certificates(ctx, o.Secrets.Certificates))
 	})
-	if err == nil && plan.Set != "" && (plan.Set != rec.Plan.Set || f.surveyed.IsZero()) {
-		err = r.keepSet(o.Set)
+	if err == nil && plan.Set != "" && (plan.Set != rec.Plan.Set || f.surveyedAt.IsZero()) {
+		err = r.saveServerSet(o.Set)
 	}
 
 	if err != nil {
 		return err
 	}
 
-	next := rec.merged(plan, o)
+	next := rec.withSurvey(plan, o)
 	next.Notes = refused
 	if info := a.Info(); info.Name != "" {
 		next.Standby.Source = info.Namespace + "/" + info.Name
 	}
 
 	if !reflect.DeepEqual(next, rec) {
-		if err := r.store(next); err != nil {
+		if err := r.storeRecord(next); err != nil {
 			return err
 		}
 	}
 
-	f.newest, f.closing, f.surveyed = newest.Key, o.Closing, r.now()
+	f.newestSetKey, f.closing, f.surveyedAt = newest.Key, o.Closing, r.now()
 	f.certificates = wanted
 	f.sourceDatabases = userDatabasesOf(o.Set)
 
 	return nil
 }
 
-// merged returns the record with what a survey has found.
-func (r *record) merged(found serverplan.Plan, o serverplan.Objects) *record {
-	next := r.copy()
+// withSurvey returns the record with what a survey has found.
+func (r *record) withSurvey(found serverplan.Plan, o serverplan.Objects) *record {
+	next := r.clone()
 	for i, was := range r.Plan.Databases {
 		now, gone := found.Fate(o, was)
 		next.Plan.Databases[i], next.Results[i].Gone = now, gone || r.Results[i].Gone
 	}
 
 	for _, d := range found.Databases {
-		if next.index(d.Name) < 0 {
+		if next.indexOf(d.Name) < 0 {
 			next.Standby.Slots++
 			next.Plan.Databases = append(next.Plan.Databases, d)
-			next.Results = append(next.Results, result{Slot: next.Standby.Slots})
+			next.Results = append(next.Results, databaseResult{Slot: next.Standby.Slots})
 		}
 	}
 
@@ -230,8 +233,8 @@ func (r *record) merged(found serverplan.Plan, o serverplan.Objects) *record {
 	return next
 }
 
-// index finds the database that has a name and is not gone, or returns -1.
-func (r *record) index(name string) int {
+// indexOf finds the database that has a name and is not gone, or returns -1.
+func (r *record) indexOf(name string) int {
 	for i, d := range r.Plan.Databases {
 		if d.Name == name && !r.Results[i].Gone {
 			return i
@@ -241,23 +244,23 @@ func (r *record) index(name string) int {
 	return -1
 }
 
-// discardGone drops the copies of databases that the source no longer has, or that a cutover has given up.
-func (r *Recoverer) discardGone() (done bool, err error) {
+// dropGoneDatabases drops the copies of databases that the source no longer has, or that a cutover has given up.
+func (r *Recoverer) dropGoneDatabases() (done bool, err error) {
 	for {
 		rec := r.record.Load()
 
-		i := slices.IndexFunc(rec.Results, func(x result) bool { return x.Gone })
+		i := slices.IndexFunc(rec.Results, func(x databaseResult) bool { return x.Gone })
 		if i < 0 {
 			return true, nil
 		}
 
-		if r.deps.Restore(ag.RestoreTask{Identity: rec.identity(i), Cancel: true}).State == ag.TaskRunning {
+		if r.deps.Restore(ag.RestoreTask{Identity: rec.restoreIdentity(i), Cancel: true}).State == ag.TaskRunning {
 			return false, nil
 		}
 
 		name := rec.Plan.Databases[i].Name
 
-		err := r.change(func(next *record) {
+		err := r.updateRecord(func(next *record) {
 			next.Plan.Databases, next.Results = slices.Delete(next.Plan.Databases, i, i+1),
 				slices.Delete(next.Results, i, i+1)
 		})
@@ -275,7 +278,7 @@ func (r *Recoverer) discardGone() (done bool, err error) {
 func (r *Recoverer) followAll() error {
 	f, rec := &r.follower, r.record.Load()
 	for i, d := range rec.Plan.Databases {
-		if d.Failure != "" || r.now().Sub(f.failedAt[d.Name]) < seldom {
+		if d.Failure != "" || r.now().Sub(f.failedAt[d.Name]) < costlyRetryInterval {
 			continue
 		}
 
@@ -284,7 +287,7 @@ func (r *Recoverer) followAll() error {
 			f.failedAt[d.Name] = r.now()
 		}
 
-		if err := r.note(i, answer); err != nil {
+		if err := r.recordAnswer(i, answer); err != nil {
 			return err
 		}
 	}
@@ -294,16 +297,16 @@ func (r *Recoverer) followAll() error {
 
 // askToFollow is the only place from which a standby's database can be recovered.
 func (r *Recoverer) askToFollow(rec *record, i int) ag.TaskAnswer {
-	f, d, identity := &r.follower, rec.Plan.Databases[i], rec.identity(i)
+	f, d, identity := &r.follower, rec.Plan.Databases[i], rec.restoreIdentity(i)
 	ended := func() bool {
 		now := r.record.Load()
 		if !now.Standby.Opened {
 			return false
 		}
 
-		at := now.index(d.Name)
+		at := now.indexOf(d.Name)
 
-		return at >= 0 && now.identity(at) == identity
+		return at >= 0 && now.restoreIdentity(at) == identity
 	}
 
 	round := f.cutover.round
@@ -316,7 +319,7 @@ func (r *Recoverer) askToFollow(rec *record, i int) ag.TaskAnswer {
 		Name:     d.Name,
 		Source:   d.Name,
 		Round:    round,
-		Backups:  followed{source: f.source, database: d, ended: ended},
+		Backups:  followedBackups{source: f.source, database: d, isCutOver: ended},
 		Ends:     func(restore.Standing) bool { return ended() },
 	})
 	if answer.State == ag.TaskFailed {

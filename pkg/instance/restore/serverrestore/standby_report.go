@@ -23,8 +23,8 @@ import (
 // idleLogEvery is how often a source backs up the log of a database that does not change.
 const idleLogEvery = time.Hour
 
-// lacks says why a database does not have all backups, or returns "".
-func lacks(s restore.Standing) string {
+// whyBehind says why a database does not have all backups, or returns "".
+func whyBehind(s restore.Standing) string {
 	if s.Problem != "" || s.Newer.IsZero() {
 		return s.Problem
 	}
@@ -37,8 +37,8 @@ func lacks(s restore.Standing) string {
 	return cause + ", and no full or differential backup leads further yet"
 }
 
-// remedy names the backup that leads across a broken chain. source is NAMESPACE/NAME, or empty.
-func remedy(source, database string, s restore.Standing) string {
+// backupRemedy names the backup that leads across a broken chain. source is NAMESPACE/NAME, or empty.
+func backupRemedy(source, database string, s restore.Standing) string {
 	if s.Problem != "" {
 		return ""
 	}
@@ -48,8 +48,8 @@ func remedy(source, database string, s restore.Standing) string {
 	return "; to take one now, run in the source's cluster: " + advice.For(namespace, name).BackUpDatabase(database)
 }
 
-// standbyDatabase describes a database before the cutover.
-func (r *Recoverer) standbyDatabase(rec *record, i int) backup.RecoveredDatabase {
+// describeStandbyDatabase describes a database before the cutover.
+func (r *Recoverer) describeStandbyDatabase(rec *record, i int) backup.RecoveredDatabase {
 	planned := rec.Plan.Databases[i]
 	p := r.progress[i]
 
@@ -60,7 +60,7 @@ func (r *Recoverer) standbyDatabase(rec *record, i int) backup.RecoveredDatabase
 	case p.State != ag.TaskRunning:
 		d.State, d.Message = backup.DatabaseFailed, p.Error.Error()
 	case s.Usable:
-		d.State, d.Percent, d.Until, d.Message = backup.DatabaseRestored, 100, s.Last.Reach(), lacks(s)
+		d.State, d.Percent, d.Until, d.Message = backup.DatabaseRestored, 100, s.Last.Reach(), whyBehind(s)
 	default:
 		d.State = backup.DatabaseRestoring
 		d.Percent = p.Percent
@@ -70,9 +70,9 @@ func (r *Recoverer) standbyDatabase(rec *record, i int) backup.RecoveredDatabase
 	return d
 }
 
-// until is the moment of a standby's data. While all databases have all backups, it is that of the newest, because an
-// idle one has only one an hour. Otherwise it is that of the oldest one that lacks some.
-func (f *follower) until(rec *record) time.Time {
+// dataTime is the moment of a standby's data. While all databases have all backups, it is that of the newest, because
+// an idle one has only one an hour. Otherwise it is that of the oldest one that lacks some.
+func (f *follower) dataTime(rec *record) time.Time {
 	var newest, lagging time.Time
 	for _, d := range rec.Plan.Databases {
 		s := f.standings[d.Name]
@@ -109,7 +109,7 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 		return
 	}
 
-	if left := f.leftBehind(rec); len(left) > 0 {
+	if left := f.databasesLeftBehind(rec); len(left) > 0 {
 		s.NeedsConsent = true
 		s.Waiting = r.askForConsent(left)
 	} else if q := f.cutover.request; q != nil {
@@ -117,7 +117,7 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 		s.Waiting = f.cutover.waiting
 	}
 
-	report.Until = f.until(rec)
+	report.Until = f.dataTime(rec)
 	var oldestLook time.Time
 
 	s.State, s.Problem, oldestLook = r.standbyState(rec)
@@ -139,21 +139,21 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, problem string, oldestLook time.Time) {
 	f := &r.follower
 	patience := idleLogEvery + backup.Policy{LogIntervalSeconds: rec.Standby.LogIntervalSeconds}.Tolerance()
-	behind := prefixed("cannot read the backups: ", f.problem)
+	behind := withPrefix("cannot read the backups: ", f.problem)
 	silent := ""
 
-	loading := f.listed.IsZero()
-	oldestLook = f.listed
+	loading := f.listedAt.IsZero()
+	oldestLook = f.listedAt
 	for i, planned := range rec.Plan.Databases {
-		d := r.standbyDatabase(rec, i)
+		d := r.describeStandbyDatabase(rec, i)
 		s := f.standings[planned.Name]
 		switch {
 		case planned.Failure != "":
 			continue
 		case d.State == backup.DatabaseFailed:
 			behind = cmp.Or(behind, d.Name+": "+d.Message)
-		case lacks(s) != "":
-			behind = cmp.Or(behind, d.Name+": "+lacks(s)+remedy(rec.Standby.Source, d.Name, s))
+		case whyBehind(s) != "":
+			behind = cmp.Or(behind, d.Name+": "+whyBehind(s)+backupRemedy(rec.Standby.Source, d.Name, s))
 		case !s.Current():
 			loading = true
 		case s.Last.RecoveryModel != chain.Simple && s.Looked.Sub(d.Until) > patience:
@@ -192,7 +192,7 @@ func (r *Recoverer) Collector() prometheus.Collector {
 	return collector{
 		all: []*prometheus.Desc{restored, synced},
 		collect: func(ch chan<- prometheus.Metric) {
-			if rec := r.record.Load(); rec == nil || !rec.following() {
+			if rec := r.record.Load(); rec == nil || !rec.isFollowing() {
 				return
 			}
 

@@ -24,10 +24,10 @@ func TestRecovery_SaysThatARestoreIsStalled(t *testing.T) {
 	r.record.Store(&record{
 		Stage:   backup.RecoveryRestoring,
 		Plan:    serverplan.Plan{Databases: []serverplan.Database{{Name: "orders"}}},
-		Results: make([]result, 1),
+		Results: make([]databaseResult, 1),
 	})
 
-	if step := r.describe().Step; !strings.Contains(step, stalled.Stall.Message) {
+	if step := r.buildReport().Step; !strings.Contains(step, stalled.Stall.Message) {
 		t.Errorf("the step is %q", step)
 	}
 }
@@ -55,7 +55,7 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 		r := &Recoverer{
 			progress: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning}},
 			follower: follower{
-				listed: now,
+				listedAt: now,
 				standings: map[string]restore.Standing{
 					"orders": {Usable: true, Last: last, Looked: now, Newer: c.newer},
 				},
@@ -70,15 +70,15 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 			From:    backup.Recovery{Follow: true},
 			Standby: standby{Source: "data/demo", LogIntervalSeconds: 300},
 			Plan:    serverplan.Plan{Databases: databases},
-			Results: make([]result, len(databases)),
+			Results: make([]databaseResult, len(databases)),
 		})
 
-		if p := r.describe().Standby.Problem; strings.HasSuffix(p,
+		if p := r.buildReport().Standby.Problem; strings.HasSuffix(p,
 			"backup create demo -n data --database orders") == c.newer.IsZero() {
 			t.Errorf("%s: %q", name, p)
 		}
 
-		state, registry := r.describe().Standby.State, prometheus.NewPedanticRegistry()
+		state, registry := r.buildReport().Standby.State, prometheus.NewPedanticRegistry()
 		registry.MustRegister(r.Collector())
 
 		metrics, err := registry.Gather()
@@ -103,10 +103,10 @@ func TestRecovery_ReportsANoteOnce(t *testing.T) {
 	r := &Recoverer{}
 	r.record.Store(&record{
 		Plan:    serverplan.Plan{Databases: []serverplan.Database{{Name: "orders"}}, Notes: notes},
-		Results: []result{{Notes: notes}},
+		Results: []databaseResult{{Notes: notes}},
 	})
 
-	if reported := r.describe().Notes; len(reported) != 1 {
+	if reported := r.buildReport().Notes; len(reported) != 1 {
 		t.Errorf("the notes are %q", reported)
 	}
 }
