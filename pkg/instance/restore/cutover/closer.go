@@ -37,14 +37,16 @@ type Closer struct {
 	report  atomic.Pointer[backup.Closing]
 }
 
-// New returns a Closer that acts only while Rounds runs.
+// New returns a Closer that acts only while Loop runs.
 func New(server *local.Server, deps Deps) *Closer {
 	return &Closer{Server: server, deps: deps, wake: local.NewWake()}
 }
 
-// Set closes the server, or opens it for nil.
+// Set closes the server to clients, or opens it if closure is nil.
 func (c *Closer) Set(closure *v1alpha1.Closure) {
-	if c.closure.Store(closure); closure != nil {
+	c.closure.Store(closure)
+
+	if closure != nil {
 		c.wake.Signal()
 	}
 }
@@ -77,32 +79,37 @@ func (c *Closer) Loop(ctx context.Context) {
 	}
 }
 
-// keepClosed returns when the closure with an ID has ended.
+// keepClosed keeps clients out until the closure with an ID is removed or replaced, or ctx ends.
 func (c *Closer) keepClosed(ctx context.Context, id string) {
-	w := activeClosure{
+	active := activeClosure{
 		Closer:  c,
 		session: c.NewSysadminSession(),
 		state:   backup.Closing{ID: id},
 		working: &sync.WaitGroup{},
 	}
-	defer w.session.Close()
+	defer active.session.Close()
 
-	for closure := c.closure.Load(); ctx.Err() == nil &&
-		closure != nil &&
-		closure.ID == id; closure = c.closure.Load() {
-		w.advance(ctx, closure.Stage)
-		c.report.Store(new(w.state))
+	for {
+		closure := c.closure.Load()
+		if ctx.Err() != nil || closure == nil || closure.ID != id {
+			break
+		}
+
+		active.advance(ctx, closure.Stage)
+		c.report.Store(new(active.state))
 		local.Sleep(ctx, sessionCheckInterval)
 	}
 
-	w.discardLastBackups()
+	active.discardLastBackups()
 	c.report.Store(nil)
 
 	if ctx.Err() == nil {
 		c.Log.Info("Server is open again")
 
-		if w.published {
-			c.LogOnce("withdraw the last backups", c.deps.Save(ctx)) // the next log interval tries again
+		// The store must no longer call those backups the last ones. After a failure, the next log
+		// interval tries again.
+		if active.published {
+			c.LogOnce("withdraw the last backups", c.deps.Save(ctx))
 		}
 	}
 }

@@ -26,91 +26,97 @@ const (
 	retryPause = 5 * time.Second
 )
 
-// activeClosure is the state of one closure in this run.
+// activeClosure is the state of one closure in this run of the instance manager.
 type activeClosure struct {
 	*Closer
 	session *local.SysadminSession
 	state   backup.Closing
 	// notBefore is the monotonic time from which on the last backups may begin.
 	notBefore time.Duration
-	// backgroundResult gets the result of the work in the background, which cancel stops. It is nil if there is none.
+	// backgroundResult receives the result of the background work, which cancel stops. It is nil if there is none.
 	backgroundResult chan error
 	cancel           context.CancelFunc
 	working          *sync.WaitGroup
-	// lastBackups is set once the last backups are in the store, and published once a set may name them.
+	// lastBackups is filled by the background work that takes them.
 	lastBackups *serverset.Closing
-	published   bool
+	// published is true once the saved logins and jobs in the store may name the last backups.
+	published bool
 }
 
 // advance ends the sessions of clients, and continues with the last backups if there was none.
-func (w *activeClosure) advance(ctx context.Context, stage v1alpha1.ClosureStage) {
+func (a *activeClosure) advance(ctx context.Context, stage v1alpha1.ClosureStage) {
 	// A result counts only if the search after it finds no client.
-	ended := len(w.backgroundResult) > 0
+	hasResult := len(a.backgroundResult) > 0
 
-	client, err := w.killClientSessions(ctx)
-	finished := !w.state.Finished.IsZero()
-	if client != "" && w.published {
-		w.state.Late = client + " had a session at " + humanize.RFC3339(w.Clock.Now().Wall)
-		w.LogOnce("session on a closed server",
+	client, err := a.killClientSessions(ctx)
+	finished := !a.state.Finished.IsZero()
+	if client != "" && a.published {
+		a.state.Late = client + " had a session at " + humanize.RFC3339(a.Clock.Now().Wall)
+		a.LogOnce("session on a closed server",
 			fmt.Errorf("%s has connected after the last backups, and may have committed", client))
 	}
 
 	switch {
-	case w.Config.Group != "" && w.View.Snapshot().LastRole != ag.RolePrimary:
-		w.restartAndWait("waiting to be the primary")
+	case a.Config.Group != "" && a.View.Snapshot().LastRole != ag.RolePrimary:
+		a.restartAndWait("waiting to be the primary")
 	case finished && (client == "" || stage == v1alpha1.ClosureHandedOver):
+		// The last backups stay valid, or the standby has taken over and they cannot be repeated.
 	case err != nil:
-		w.restartAndWait("cannot end the sessions of clients: " + err.Error())
+		a.restartAndWait("cannot end the sessions of clients: " + err.Error())
 	case client != "":
-		w.restartAndWait("ending the sessions of " + client + "; if it connects again and again, stop it")
+		a.restartAndWait("ending the sessions of " + client + "; if it connects again and again, stop it")
 	case stage == v1alpha1.ClosureBegun:
-		w.restartAndWait("waiting for the Services to close")
-	case ended:
-		w.handleBackgroundResult(ctx, <-w.backgroundResult)
-	case w.backgroundResult == nil && w.Clock.Now().Mono >= w.notBefore:
-		w.startLastBackups(ctx)
+		a.restartAndWait("waiting for the Services to close")
+	case hasResult:
+		a.handleBackgroundResult(ctx, <-a.backgroundResult)
+	case a.backgroundResult == nil && a.Clock.Now().Mono >= a.notBefore:
+		a.startLastBackups(ctx)
 	}
 }
 
-// restartAndWait gives up the backups so far, because a client can have committed after them.
-func (w *activeClosure) restartAndWait(step string) {
-	w.discardLastBackups()
-	w.state.Step, w.notBefore = step, w.Clock.Now().Mono+quietPeriod
+// restartAndWait discards the last backups, because a client can have committed after them. New ones may begin after
+// quietPeriod. step is shown meanwhile.
+func (a *activeClosure) restartAndWait(step string) {
+	a.discardLastBackups()
+	a.state.Step = step
+	a.notBefore = a.Clock.Now().Mono + quietPeriod
 }
 
-func (w *activeClosure) discardLastBackups() {
-	if w.cancel != nil {
-		w.cancel()
+// discardLastBackups stops the background work, and forgets the backups that it has taken. They stay in the store.
+func (a *activeClosure) discardLastBackups() {
+	if a.cancel != nil {
+		a.cancel()
 	}
 
-	w.working.Wait()
-	w.backgroundResult = nil
-	w.cancel = nil
-	w.lastBackups = nil
-	w.state.Finished = time.Time{}
-	w.closing.Store(nil)
+	a.working.Wait()
+	a.backgroundResult = nil
+	a.cancel = nil
+	a.lastBackups = nil
+	a.state.Finished = time.Time{}
+	a.closing.Store(nil)
 }
 
-func (w *activeClosure) runInBackground(ctx context.Context, step string, work func(context.Context) error) {
+// runInBackground starts work in a goroutine, and shows step while it runs. The result goes to backgroundResult.
+func (a *activeClosure) runInBackground(ctx context.Context, step string, work func(context.Context) error) {
 	ctx, cancel := context.WithCancel(ctx)
-	ended := make(chan error, 1)
-	w.backgroundResult = ended
-	w.cancel = cancel
-	w.state.Step = step
-	w.working.Go(func() {
+	result := make(chan error, 1)
+	a.backgroundResult = result
+	a.cancel = cancel
+	a.state.Step = step
+	a.working.Go(func() {
 		defer cancel()
-		ended <- work(ctx)
+		result <- work(ctx)
 	})
 }
 
-func (w *activeClosure) startLastBackups(ctx context.Context) {
-	ends := &serverset.Closing{ID: w.state.ID}
-	w.lastBackups = ends
-	w.runInBackground(ctx, "taking the last backups", func(ctx context.Context) error {
-		sets, err := w.deps.BackUpLast(ctx)
-		for _, s := range sets {
-			if !w.Config.Containment().System(s.Database) { // a standby gets their logins and jobs from the set
-				ends.Ends = append(ends.Ends, serverset.EndOf(s))
+func (a *activeClosure) startLastBackups(ctx context.Context) {
+	ends := &serverset.Closing{ID: a.state.ID}
+	a.lastBackups = ends
+	a.runInBackground(ctx, "taking the last backups", func(ctx context.Context) error {
+		sets, err := a.deps.BackUpLast(ctx)
+		for _, set := range sets {
+			if !a.Config.Containment().System(set.Database) { // a standby gets their logins and jobs from the set
+				ends.Ends = append(ends.Ends, serverset.EndOf(set))
 			}
 		}
 
@@ -118,44 +124,55 @@ func (w *activeClosure) startLastBackups(ctx context.Context) {
 	})
 }
 
-// handleBackgroundResult continues after the backups, and after the set that names them.
-func (w *activeClosure) handleBackgroundResult(ctx context.Context, err error) {
-	switch {
-	case err != nil:
-		w.restartAndWait("trying again: " + err.Error())
-		w.notBefore += retryPause
-	case w.closing.Swap(w.lastBackups) == nil:
-		w.published = true
-		w.runInBackground(ctx, "saving the logins and jobs", w.deps.Save)
-	default:
-		w.backgroundResult, w.state.Step, w.state.Finished = nil, "", w.Clock.Now().Wall.UTC()
-		w.Log.Info("Last backups are in the store", "databases", len(w.lastBackups.Ends))
+// handleBackgroundResult continues after one of the two pieces of background work: first the last backups, and then the
+// saving of the logins and jobs, which names those backups.
+func (a *activeClosure) handleBackgroundResult(ctx context.Context, err error) {
+	if err != nil {
+		a.restartAndWait("trying again: " + err.Error())
+		a.notBefore += retryPause
+
+		return
 	}
+
+	backupsJustEnded := a.closing.Swap(a.lastBackups) == nil
+	if backupsJustEnded {
+		a.published = true
+		a.runInBackground(ctx, "saving the logins and jobs", a.deps.Save)
+
+		return
+	}
+
+	a.backgroundResult = nil
+	a.state.Step = ""
+	a.state.Finished = a.Clock.Now().Wall.UTC()
+	a.Log.Info("Last backups are in the store", "databases", len(a.lastBackups.Ends))
 }
 
-// killClientSessions ends all sessions of clients, and names one of these clients.
-func (w *activeClosure) killClientSessions(ctx context.Context) (client string, err error) {
+// killClientSessions ends all sessions of clients. It returns a description of one of the clients, or "" if there was
+// none.
+func (a *activeClosure) killClientSessions(ctx context.Context) (client string, err error) {
 	defer func() {
 		if err != nil {
-			w.session.Close()
+			a.session.Close()
 		}
 	}()
 
-	c, err := w.session.Open(ctx)
+	conn, err := a.session.Open(ctx)
 	if err != nil {
 		return "", err
 	}
 
-	rows, err := mssql.Rows(c.Query(ctx, tsql.ClientSessions()))
+	rows, err := mssql.Rows(conn.Query(ctx, tsql.ClientSessions()))
 	if err != nil {
 		return "", err
 	}
 
 	for _, row := range rows {
 		client = fmt.Sprintf("login %q from host %q", row.Text(tsql.SessionLogin), row.Text(tsql.SessionHost))
-		// A session that has just ended gives a message.
-		if err := c.Exec(ctx, tsql.EndSession(row.Int(tsql.SessionID))); err != nil &&
-			mssql.AsError(err).Kind != ag.ErrMsg {
+
+		// SQL Server refuses to kill a session that has just ended, which is no failure.
+		err := conn.Exec(ctx, tsql.EndSession(row.Int(tsql.SessionID)))
+		if err != nil && mssql.AsError(err).Kind != ag.ErrMsg {
 			return client, err
 		}
 	}
