@@ -19,11 +19,11 @@ import (
 // checkTimeout is the largest restoreTest.timeoutSeconds. The operator ends a test earlier, by deleting its server.
 const checkTimeout = 7 * 24 * time.Hour
 
-// checkDatabases examines the restored databases. What SQL Server says about one is its failure. An error means
-// that there is no verdict.
+// checkDatabases checks each restored database. An error that SQL Server reports about a database becomes the Failure
+// of its proof. A returned error means that the test has no result.
 func (p *Tester) checkDatabases(
 	ctx context.Context,
-	t ag.ProofTask,
+	task ag.ProofTask,
 	progress func(string, int),
 ) ([]backup.Proof, error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
@@ -32,75 +32,80 @@ func (p *Tester) checkDatabases(
 	defer cancel()
 	watching.Go(func() { p.watchCheckProgress(ctx) })
 
-	proofs := make([]backup.Proof, len(t.Databases))
-	for i, d := range t.Databases {
-		progress(fmt.Sprintf("checking %s (%d of %d)", d.Name, i+1, len(proofs)), 100*i/len(proofs))
+	proofs := make([]backup.Proof, len(task.Databases))
+	for i, proof := range task.Databases {
+		progress(fmt.Sprintf("checking %s (%d of %d)", proof.Name, i+1, len(proofs)), 100*i/len(proofs))
 
 		var err error
-		if d.Failure, err = p.checkDatabase(ctx, d, t); err != nil {
-			return nil, errorAtStep(d.Name, "check", err)
+		if proof.Failure, err = p.checkDatabase(ctx, proof, task); err != nil {
+			return nil, errorAtStep(proof.Name, "check", err)
 		}
 
-		proofs[i] = d
+		proofs[i] = proof
 		p.advances.Add(1)
 	}
 
 	return proofs, nil
 }
 
-// watchCheckProgress counts each change of the running check's percentage, until ctx ends.
+// watchCheckProgress reads the percentage of the running DBCC CHECKDB each minute, and counts each change as progress.
+// It returns when ctx ends.
 func (p *Tester) watchCheckProgress(ctx context.Context) {
-	for last := int64(0); local.Sleep(ctx, time.Minute); {
+	var lastDone int64
+	for local.Sleep(ctx, time.Minute) {
 		rows, err := p.SysadminRows(ctx, statementTimeout, tsql.CheckProgress())
-		if p.LogOnce("progress of DBCC CHECKDB", err); len(rows) > 0 && rows[0].Int("done") != last {
-			last = rows[0].Int("done")
+		p.LogOnce("progress of DBCC CHECKDB", err)
+
+		if len(rows) > 0 && rows[0].Int("done") != lastDone {
+			lastDone = rows[0].Int("done")
 			p.advances.Add(1)
 		}
 	}
 }
 
-// checkDatabase has a session for each database, because severe damage ends the session.
-func (p *Tester) checkDatabase(ctx context.Context, d backup.Proof, t ag.ProofTask) (failure string, err error) {
-	c, err := p.DialSysadmin(ctx)
+// checkDatabase runs DBCC CHECKDB, and compares the marker. failure is empty if the database passes. Each database gets
+// its own session, because severe damage ends the session.
+func (p *Tester) checkDatabase(ctx context.Context, proof backup.Proof, task ag.ProofTask) (failure string, err error) {
+	conn, err := p.DialSysadmin(ctx)
 	if err != nil {
 		return "", err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	if err := c.Exec(ctx, tsql.CheckDatabase(d.Name, t.PhysicalOnly)); err != nil {
+	if err := conn.Exec(ctx, tsql.CheckDatabase(proof.Name, task.PhysicalOnly)); err != nil {
 		return failureFrom("DBCC CHECKDB", err)
 	}
 
-	if !d.Marked {
+	if !proof.Marked {
 		return "", nil
 	}
 
-	row, err := mssql.FirstRow(c.Query(ctx, tsql.ReadMarker(d.Name)))
+	row, err := mssql.FirstRow(conn.Query(ctx, tsql.ReadMarker(proof.Name)))
 	if err != nil {
 		return failureFrom("marker", err)
 	}
 
-	if row == nil || row.Text("marker") != t.Marker {
+	if row == nil || row.Text("marker") != task.Marker {
 		return "marker: the restored database lacks the commit that this test made before its log backup", nil
 	}
 
 	return "", nil
 }
 
-// failureFrom turns an answer of SQL Server into a failure. It keeps only the first message, because later
-// ones can quote rows.
+// failureFrom turns an error message of SQL Server into the text of a failed test, and returns any other error as it
+// is. It keeps only the first message, because later ones can quote rows.
 func failureFrom(step string, err error) (string, error) {
 	if !isRefusedByServer(err) {
 		return "", err
 	}
 
-	e := mssql.AsError(err)
+	sqlErr := mssql.AsError(err)
 
-	first, _, _ := strings.Cut(e.Message, " | ")
-	number := e.Number
-	if len(e.All) > 0 {
-		number = e.All[0]
+	first, _, _ := strings.Cut(sqlErr.Message, " | ")
+	number := sqlErr.Number
+	if len(sqlErr.All) > 0 {
+		number = sqlErr.All[0]
 	}
 
 	return fmt.Sprintf("%s: Msg %d: %.400s", step, number, first), nil

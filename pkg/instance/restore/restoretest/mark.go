@@ -27,28 +27,28 @@ const (
 )
 
 // markDatabases writes the marker into each database that can take it, and returns when the store has the logs of all.
-func (p *Tester) markDatabases(ctx context.Context, t ag.ProofTask) ([]backup.Proof, error) {
-	known, err := p.deps.Testable()
+func (p *Tester) markDatabases(ctx context.Context, task ag.ProofTask) ([]backup.Proof, error) {
+	testable, err := p.deps.Testable()
 	if err != nil {
 		return nil, err
 	}
 
 	var proofs []backup.Proof
 	var logged []string
-	for _, d := range t.Databases {
-		i := slices.IndexFunc(known, func(k backup.Testable) bool { return k.Name == d.Name })
+	for _, db := range task.Databases {
+		i := slices.IndexFunc(testable, func(k backup.Testable) bool { return k.Name == db.Name })
 		if i < 0 {
-			return nil, errorAtStep(d.Name, "marker", errors.New("it is no longer online, or is no longer backed up"))
+			return nil, errorAtStep(db.Name, "marker", errors.New("it is no longer online, or is no longer backed up"))
 		}
 
-		proof := backup.Proof{Name: d.Name}
-		if known[i].Logged {
-			logged = append(logged, d.Name)
+		proof := backup.Proof{Name: db.Name}
+		if testable[i].Logged {
+			logged = append(logged, db.Name)
 		}
 
-		if known[i].Logged && !known[i].ReadOnly {
-			if proof.Marked, err = p.setMarker(ctx, d.Name, t.Marker); err != nil {
-				return nil, errorAtStep(d.Name, "marker", err)
+		if testable[i].Logged && !testable[i].ReadOnly {
+			if proof.Marked, err = p.setMarker(ctx, db.Name, task.Marker); err != nil {
+				return nil, errorAtStep(db.Name, "marker", err)
 			}
 		}
 

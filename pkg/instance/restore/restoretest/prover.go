@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Deps are the parts of the backups that a [Prover] needs.
+// Deps are the parts of the backups that a [Tester] needs.
 type Deps struct {
 	Testable  func() ([]backup.Testable, error)
 	Databases func() int
@@ -36,14 +36,14 @@ type Tester struct {
 	doneID string
 }
 
-// New returns a Prover. Its tasks make progress only while [Prover.Rounds] runs.
+// New returns a Tester. Its tasks make progress only while [Tester.Loop] runs.
 func New(server *local.Server, deps Deps) *Tester {
 	return &Tester{Server: server, deps: deps, tasks: task.NewQueue()}
 }
 
 // Ask begins a task of the kind proof, or reports its progress.
-func (p *Tester) Ask(t ag.Task) ag.TaskAnswer {
-	switch t.Proof.Step {
+func (p *Tester) Ask(request ag.Task) ag.TaskAnswer {
+	switch request.Proof.Step {
 	case ag.ProofList:
 		found, err := p.deps.Testable()
 		return task.Finished(ag.TaskAnswer{Testable: found, TotalDatabases: p.deps.Databases()}, err)
@@ -53,20 +53,20 @@ func (p *Tester) Ask(t ag.Task) ag.TaskAnswer {
 	case ag.ProofMark, ag.ProofCheck:
 	default:
 		return task.Refused("the instance manager of %s does not know the step %q of a restore test",
-			p.Identity.Pod, t.Proof.Step)
+			p.Identity.Pod, request.Proof.Step)
 	}
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if p.doneID == t.ID {
+	if p.doneID == request.ID {
 		return p.done
 	}
 
-	answer := p.tasks.Ask(t)
+	answer := p.tasks.Ask(request)
 	answer.Advances = p.advances.Load()
 	if answer.State == ag.TaskDone {
-		p.doneID = t.ID
+		p.doneID = request.ID
 		p.done = answer
 	}
 
@@ -75,13 +75,13 @@ func (p *Tester) Ask(t ag.Task) ag.TaskAnswer {
 
 // Loop carries out the tasks until ctx ends.
 func (p *Tester) Loop(ctx context.Context) {
-	p.tasks.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
+	p.tasks.Serve(ctx, func(ctx context.Context, request ag.Task, progress func(string, int)) ag.TaskAnswer {
 		var answer ag.TaskAnswer
 		var err error
-		if t.Proof.Step == ag.ProofMark {
-			answer.Proofs, err = p.markDatabases(ctx, *t.Proof)
+		if request.Proof.Step == ag.ProofMark {
+			answer.Proofs, err = p.markDatabases(ctx, *request.Proof)
 		} else {
-			answer.Proofs, err = p.checkDatabases(ctx, *t.Proof, progress)
+			answer.Proofs, err = p.checkDatabases(ctx, *request.Proof, progress)
 		}
 
 		return task.Finished(answer, err)
