@@ -46,8 +46,8 @@ func (u *Upload) Complete() bool {
 // Bytes returns how much has arrived, and the size of all files.
 func (u *Upload) Bytes() (received, total int64) {
 	for _, f := range u.Files {
-		received = received + f.Received
-		total = total + f.Bytes
+		received += f.Received
+		total += f.Bytes
 	}
 
 	return received, total
@@ -147,7 +147,8 @@ func saveIndex(disk spool.Disk, u *Upload) error {
 	return disk.Write(indexName(u.ID), text)
 }
 
-// removeUpload deletes the index first, so that no reader sees an upload with missing files.
+// removeUpload deletes an upload's folder. It deletes the index first, so that no reader sees an upload with missing
+// files.
 func removeUpload(disk spool.Disk, id string) error {
 	if err := disk.Remove(indexName(id)); err != nil {
 		return err

@@ -12,15 +12,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
 )
 
-// errSenderGone means that the connection has ended, or has been silent for too long.
+// errSenderGone means that the connection has ended, or has delivered nothing for too long.
 var errSenderGone = errors.New("the sender is gone")
 
 // timeoutReader gives the reads of a pipe a deadline. A connection can break without the kubelet noticing, and the
 // session must then release its lock.
 type timeoutReader struct {
 	done <-chan struct{}
-	// full has what was read, and empty the buffers to read into. last is the buffer of rest.
-	full, empty     chan []byte
+	// full has the buffers that were read into, and empty has those that are free.
+	full, empty chan []byte
+	// current is the buffer that Read is handing out, and unread is what is left of it.
 	current, unread []byte
 }
 
@@ -36,6 +37,7 @@ func newTimeoutReader(ctx context.Context, r io.Reader) *bufio.Reader {
 	return bufio.NewReader(in)
 }
 
+// readAhead fills free buffers from r, until r fails or the session ends.
 func (in *timeoutReader) readAhead(r io.Reader) {
 	defer close(in.full)
 
@@ -54,7 +56,7 @@ func (in *timeoutReader) readAhead(r io.Reader) {
 	}
 }
 
-// Read implements [io.Reader].
+// Read implements [io.Reader]. It returns errSenderGone if the input has ended, or nothing arrives for upload.Silence.
 func (in *timeoutReader) Read(p []byte) (int, error) {
 	if len(in.unread) == 0 {
 		if in.current != nil {

@@ -27,11 +27,11 @@ type Planner struct {
 
 // ServeHTTP implements [http.Handler].
 func (p *Planner) ServeHTTP(w http.ResponseWriter, req *http.Request) {
-	const mostName = 4 * 128
+	const maxNameBytes = 4 * 128
 
-	q := upload.PlanQueryIn(req.URL.Query())
-	u, _ := ByID(p.Disk, q.ID)
-	if u == nil || max(len(q.Name), len(q.Database)) > mostName {
+	query := upload.PlanQueryIn(req.URL.Query())
+	found, _ := ByID(p.Disk, query.ID)
+	if found == nil || max(len(query.Name), len(query.Database)) > maxNameBytes {
 		http.Error(w, "expected an upload of this pod, and names of at most 128 characters", http.StatusBadRequest)
 		return
 	}
@@ -48,8 +48,9 @@ func (p *Planner) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	defer cancel()
 	deadline, _ := ctx.Deadline()
 
-	_ = http.NewResponseController(w).SetWriteDeadline(deadline.Add(time.Minute)) // without it, only a slow plan fails
-	plan, err := p.Plan(ctx, u, q.Name, q.Database)
+	// If this fails, only a slow plan fails.
+	_ = http.NewResponseController(w).SetWriteDeadline(deadline.Add(time.Minute))
+	plan, err := p.Plan(ctx, found, query.Name, query.Database)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return

@@ -36,128 +36,145 @@ type Receiver struct {
 }
 
 // Serve runs a session. It tells the sender of every failure, and returns an error only if it cannot. If the sender
-// falls silent, a read of in stays blocked, so the caller must then close in or exit.
+// stops responding, a read of in stays blocked, so the caller must then close in or exit.
 func (r Receiver) Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	replies := json.NewEncoder(out)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 
 	err := r.serveRequest(newTimeoutReader(ctx, in), replies)
-	refusal, is := errors.AsType[*upload.Refusal](err)
+	refusal, refused := errors.AsType[*upload.Refusal](err)
 	switch {
 	case errors.Is(err, errSenderGone):
 		return err
-	case err != nil && !is:
+	case err != nil && !refused:
 		refusal = &upload.Refusal{Reason: upload.ReasonFailed, Message: err.Error()}
 	}
 
 	return replies.Encode(upload.Reply{Done: err == nil, Refusal: refusal})
 }
 
+// serveRequest reads the sender's request, and then removes the upload or receives its files.
 func (r Receiver) serveRequest(in *bufio.Reader, replies *json.Encoder) error {
-	var q upload.Request
-	if err := readLine(in, &q); err != nil {
+	var request upload.Request
+	if err := readLine(in, &request); err != nil {
 		return err
 	}
 
-	if !upload.ValidID(q.ID) || (!q.Remove && !areFilesValid(q.Files)) {
+	if !upload.ValidID(request.ID) || (!request.Remove && !areFilesValid(request.Files)) {
 		return errors.New("expected the ID of an upload, and files that are not empty")
 	}
 
-	if q.Remove {
-		if u, err := ByID(r.Disk, q.ID); err != nil || (u != nil && u.Owner != "" && u.Owner != q.Owner) {
-			return err
-		}
-
-		return removeIdle(r.Disk, q.ID)
+	if request.Remove {
+		return r.removeOnRequest(request)
 	}
 
-	if err := r.Disk.Prepare(folderName(q.ID)); err != nil {
+	if err := r.Disk.Prepare(folderName(request.ID)); err != nil {
 		return err
 	}
 
-	unlock, err := lockUpload(r.Disk, q.ID)
+	unlock, err := lockUpload(r.Disk, request.ID)
 	if err != nil {
 		return err
 	}
 
 	defer unlock()
 
-	t, err := r.admitUpload(q)
+	admitted, err := r.admitUpload(request)
 	if err == nil {
-		err = t.run(in, replies)
-	} else if u, _ := ByID(r.Disk, q.ID); u != nil && u.Owner != "" {
-		return err // it can continue on a larger volume
+		err = admitted.run(in, replies)
+	} else if earlier, _ := ByID(r.Disk, request.ID); earlier != nil && earlier.Owner != "" {
+		return err // An upload that an import waits for stays, so that it can continue on a larger volume.
 	}
 
-	if refusal, is := errors.AsType[*upload.Refusal](err); is && refusal.Reason == upload.ReasonNoRoom {
-		return errors.Join(err, removeUpload(r.Disk, q.ID))
+	if refusal, refused := errors.AsType[*upload.Refusal](err); refused && refusal.Reason == upload.ReasonNoRoom {
+		return errors.Join(err, removeUpload(r.Disk, request.ID))
 	}
 
 	return err
 }
 
-func areFilesValid(files []upload.File) bool {
-	const largest = 1 << 48
+// removeOnRequest deletes the upload that a request names, unless it belongs to another import.
+func (r Receiver) removeOnRequest(request upload.Request) error {
+	existing, err := ByID(r.Disk, request.ID)
+	if err != nil {
+		return err
+	}
 
-	return len(files) > 0 &&
-		len(files) <= upload.MaxFiles &&
-		!slices.ContainsFunc(files, func(f upload.File) bool { return f.Bytes <= 0 || f.Bytes > largest })
+	if existing != nil && existing.Owner != "" && existing.Owner != request.Owner {
+		return nil
+	}
+
+	return removeIdle(r.Disk, request.ID)
+}
+
+// areFilesValid reports whether a request has an acceptable number of files, each with a plausible size.
+func areFilesValid(files []upload.File) bool {
+	const maxBytes = 1 << 48
+
+	if len(files) == 0 || len(files) > upload.MaxFiles {
+		return false
+	}
+
+	return !slices.ContainsFunc(files, func(f upload.File) bool { return f.Bytes <= 0 || f.Bytes > maxBytes })
 }
 
 // admitUpload finds what an earlier session has left, and checks that the rest fits beside the other uploads
 // that are running.
-func (r Receiver) admitUpload(q upload.Request) (*transfer, error) {
-	u := &Upload{ID: q.ID, Used: r.Now()}
+func (r Receiver) admitUpload(request upload.Request) (*transfer, error) {
+	admitted := &Upload{ID: request.ID, Used: r.Now()}
 
-	before, err := ByID(r.Disk, q.ID)
+	earlier, err := ByID(r.Disk, request.ID)
 	if err != nil {
 		return nil, err
 	}
 
-	for i, f := range q.Files {
-		u.Files = append(u.Files, File{File: f})
-		if before == nil || len(before.Files) != len(q.Files) || before.Files[i].Bytes != f.Bytes {
+	for i, file := range request.Files {
+		admitted.Files = append(admitted.Files, File{File: file})
+		if earlier == nil || len(earlier.Files) != len(request.Files) || earlier.Files[i].Bytes != file.Bytes {
 			continue
 		}
 
-		u.Owner = before.Owner
-		if info, err := os.Stat(r.Disk.Path(u.Name(i))); err == nil && info.Size() >= before.Files[i].Received {
-			u.Files[i].Mark = before.Files[i].Mark
+		admitted.Owner = earlier.Owner
+		if info, err := os.Stat(r.Disk.Path(admitted.Name(i))); err == nil && info.Size() >= earlier.Files[i].Received {
+			admitted.Files[i].Mark = earlier.Files[i].Mark
 		}
 	}
 
-	promised, err := r.settleOtherUploads(q)
+	promised, err := r.settleOtherUploads(request)
 	if err != nil {
 		return nil, err
 	}
 
-	received, total := u.Bytes()
+	received, total := admitted.Bytes()
 	if err := r.checkRoom(total-received, total-received, promised); err != nil {
 		return nil, err
 	}
 
-	return &transfer{Receiver: r, upload: u, owner: q.Owner}, saveIndex(r.Disk, u)
+	return &transfer{Receiver: r, upload: admitted, owner: request.Owner}, saveIndex(r.Disk, admitted)
 }
 
-// settleOtherUploads returns what the other running uploads are still to write. It deletes an unfinished upload of
-// other files for the same import.
-func (r Receiver) settleOtherUploads(q upload.Request) (promised int64, _ error) {
-	all, err := findUploads(r.Disk, func(u *Upload) bool { return u.ID != q.ID })
+// settleOtherUploads returns how many bytes the other running uploads are still to write. It deletes an unfinished
+// upload of other files for the same import, and refuses the request if that upload is complete.
+func (r Receiver) settleOtherUploads(request upload.Request) (promised int64, _ error) {
+	others, err := findUploads(r.Disk, func(u *Upload) bool { return u.ID != request.ID })
 	if err != nil {
 		return 0, err
 	}
 
-	for _, u := range all {
-		received, total := u.Bytes()
-		switch rival, running := q.Owner != "" && u.Owner == q.Owner, isLocked(r.Disk, u.ID); {
-		case rival && u.Complete():
+	for _, other := range others {
+		received, total := other.Bytes()
+		isForSameImport := request.Owner != "" && other.Owner == request.Owner
+		isRunning := isLocked(r.Disk, other.ID)
+
+		switch {
+		case isForSameImport && other.Complete():
 			return 0, &upload.Refusal{Reason: upload.ReasonTaken, Message: "the import has other files already"}
-		case rival:
-			if err := removeIdle(r.Disk, u.ID); err != nil {
+		case isForSameImport:
+			if err := removeIdle(r.Disk, other.ID); err != nil {
 				return 0, err
 			}
-		case running:
+		case isRunning:
 			promised += total - received
 		}
 	}
@@ -165,22 +182,22 @@ func (r Receiver) settleOtherUploads(q upload.Request) (promised int64, _ error)
 	return promised, nil
 }
 
-// checkRoom refuses to write bytes if less than a tenth of the volume stays free then. rest is all that
-// is still to come.
-func (r Receiver) checkRoom(bytes, rest, promised int64) error {
+// checkRoom returns a refusal if writing bytes would leave less than a tenth of the volume free. promised is what other
+// uploads are still to write. remaining is what this upload is still to write, and only goes into the refusal.
+func (r Receiver) checkRoom(bytes, remaining, promised int64) error {
 	space, err := r.Disk.Space()
 	if spare := space.Spare() - promised; err == nil && bytes > 0 && bytes > spare {
 		return &upload.Refusal{
 			Reason:  upload.ReasonNoRoom,
 			Message: "the files do not fit on the volume",
-			Room:    &upload.Room{Volume: string(r.Volume), Total: space.Total, Spare: spare, Needed: rest},
+			Room:    &upload.Room{Volume: string(r.Volume), Total: space.Total, Spare: spare, Needed: remaining},
 		}
 	}
 
 	return err
 }
 
-// readLine skips empty lines.
+// readLine decodes the next line that is not empty as JSON.
 func readLine[T upload.Request | upload.Start](in *bufio.Reader, into *T) error {
 	var line []byte
 	for more := true; more || len(line) == 0; {

@@ -44,6 +44,7 @@ func lockUpload(disk spool.Disk, id string) (unlock func(), _ error) {
 	return nil, os.NewSyscallError("flock", err)
 }
 
+// isLocked reports whether the lock of an upload cannot be taken, usually because a session is writing the upload.
 func isLocked(disk spool.Disk, id string) bool {
 	unlock, err := lockUpload(disk, id)
 	if err == nil {
@@ -53,32 +54,40 @@ func isLocked(disk spool.Disk, id string) bool {
 	return err != nil
 }
 
-// removeStaleUploads deletes the uploads that were not used for a day, and each interrupted one when less than a
-// twentieth of the volume is free.
-// The next round repeats what fails.
+// removeStaleUploads deletes the uploads for which whyStale has a reason. The next call repeats what fails.
 func removeStaleUploads(disk spool.Disk, now time.Time, log *slog.Logger) {
-	all, _ := listIDs(disk)
-	for _, id := range all {
-		u, err := ByID(disk, id)
+	ids, _ := listIDs(disk)
+	for _, id := range ids {
+		found, err := ByID(disk, id)
 		if err != nil {
 			continue
 		}
 
-		why := "it was not used for a day"
-		if u != nil && now.Sub(u.Used) < uploadRetention {
-			if space, err := disk.Space(); err != nil ||
-				space.Free >= space.Total/20 ||
-				(u.Complete() && u.Owner != "") {
-				continue
-			}
-
-			why = "the volume is nearly full"
-		} else if u == nil {
-			why = "it has no index"
-		}
-
-		if removeIdle(disk, id) == nil {
+		why := whyStale(disk, found, now)
+		if why != "" && removeIdle(disk, id) == nil {
 			log.Info("Upload was deleted", "why", why)
 		}
 	}
+}
+
+// whyStale returns why an upload should be deleted, or "". When less than a twentieth of the volume is free, only
+// complete uploads that belong to an import stay. found is nil for a folder without an index.
+func whyStale(disk spool.Disk, found *Upload, now time.Time) string {
+	if found == nil {
+		return "it has no index"
+	}
+
+	if now.Sub(found.Used) >= uploadRetention {
+		return "it was not used for a day"
+	}
+
+	space, err := disk.Space()
+
+	isNearlyFull := err == nil && space.Free < space.Total/20
+	isBeingImported := found.Complete() && found.Owner != ""
+	if isNearlyFull && !isBeingImported {
+		return "the volume is nearly full"
+	}
+
+	return ""
 }

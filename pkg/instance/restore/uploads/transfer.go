@@ -36,6 +36,8 @@ type transfer struct {
 	failure error
 }
 
+// run tells the sender what the pod already has of each file, and receives the rest. Meanwhile a goroutine saves a
+// checkpoint at each checkpointInterval, and reports it to the sender.
 func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 	held := map[int]upload.Mark{}
 	for i, f := range t.upload.Files {
@@ -75,33 +77,35 @@ func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 	return cmp.Or(err, t.failure)
 }
 
-// readStart forgets what the sender does not recognize. Only then does the upload get its owner, which can
-// begin to read it at once.
+// readStart reads the offsets at which the sender resumes, and returns the files. A file whose offset differs from what
+// the pod has is received from its beginning. Only then does the upload get its owner, because the import can begin to
+// read it at once.
 func (t *transfer) readStart(in *bufio.Reader) ([]File, error) {
-	var s upload.Start
-	if err := readLine(in, &s); err != nil {
+	var start upload.Start
+	if err := readLine(in, &start); err != nil {
 		return nil, err
 	}
 
 	t.saving.Lock()
 	defer t.saving.Unlock()
 
-	u := t.upload
-	if len(s.From) != len(u.Files) {
-		return nil, fmt.Errorf("expected %d offsets, got %d", len(u.Files), len(s.From))
+	index := t.upload
+	if len(start.From) != len(index.Files) {
+		return nil, fmt.Errorf("expected %d offsets, got %d", len(index.Files), len(start.From))
 	}
 
-	for i, from := range s.From {
-		if from != u.Files[i].Received {
-			u.Files[i].Mark = upload.Mark{}
+	for i, from := range start.From {
+		if from != index.Files[i].Received {
+			index.Files[i].Mark = upload.Mark{}
 		}
 	}
 
-	u.Owner = cmp.Or(t.owner, u.Owner)
+	index.Owner = cmp.Or(t.owner, index.Owner)
 
-	return slices.Clone(u.Files), saveIndex(t.Disk, u)
+	return slices.Clone(index.Files), saveIndex(t.Disk, index)
 }
 
+// receivePieces reads, verifies and writes pieces of files, until a header without bytes ends the stream.
 func (t *transfer) receivePieces(in io.Reader, files []File) error {
 	received, total := (&Upload{Files: files}).Bytes()
 	buffer := make([]byte, upload.PieceBytes)
@@ -110,30 +114,32 @@ func (t *transfer) receivePieces(in io.Reader, files []File) error {
 			return errSenderGone
 		}
 
-		h := upload.HeaderIn(buffer)
-		if h.Bytes == 0 {
+		header := upload.HeaderIn(buffer)
+		if header.Bytes == 0 {
 			return nil
 		}
 
-		i := int(h.File)
-		if i >= len(files) || h.Bytes > upload.PieceBytes || int64(h.Bytes) > files[i].Bytes-files[i].Received {
+		i := int(header.File)
+		if i >= len(files) ||
+			header.Bytes > upload.PieceBytes ||
+			int64(header.Bytes) > files[i].Bytes-files[i].Received {
 			return &upload.Refusal{Reason: upload.ReasonDamaged, Message: "a piece belongs to no file"}
 		}
 
-		piece := buffer[:h.Bytes]
+		piece := buffer[:header.Bytes]
 		if _, err := io.ReadFull(in, piece); err != nil {
 			return errSenderGone
 		}
 
 		after := files[i].Extend(piece)
-		if after.CRC != h.CRC {
+		if after.CRC != header.CRC {
 			return &upload.Refusal{
 				Reason:  upload.ReasonDamaged,
 				Message: "a piece of " + files[i].Name + " has a wrong checksum",
 			}
 		}
 
-		if err := t.checkRoom(int64(h.Bytes), total-received, 0); err != nil {
+		if err := t.checkRoom(int64(header.Bytes), total-received, 0); err != nil {
 			return err
 		}
 
@@ -142,11 +148,12 @@ func (t *transfer) receivePieces(in io.Reader, files []File) error {
 		}
 
 		files[i].Mark = after
-		received = received + int64(h.Bytes)
+		received += int64(header.Bytes)
 	}
 }
 
-// writePiece opens the file for each piece, so that it fails as soon as the instance manager has deleted the upload.
+// writePiece writes a piece of file i, whose mark is after once it has the piece. It opens the file for each piece, so
+// that it fails as soon as the instance manager has deleted the upload.
 func (t *transfer) writePiece(i int, piece []byte, after upload.Mark) error {
 	offset := after.Received - int64(len(piece))
 	flags := os.O_WRONLY
@@ -154,22 +161,16 @@ func (t *transfer) writePiece(i int, piece []byte, after upload.Mark) error {
 		flags |= os.O_CREATE | os.O_TRUNC
 	}
 
-	f, err := os.OpenFile(
-		t.Disk.Path(t.upload.Name(i)),
-		flags,
-		0o660,
-	) //nolint:gosec // as the other files of the volume
+	path := t.Disk.Path(t.upload.Name(i))
+
+	f, err := os.OpenFile(path, flags, 0o660) //nolint:gosec // as the other files of the volume
 	if err != nil {
 		return err
 	}
 
 	_, err = f.WriteAt(piece, offset)
-	_ = unix.SyncFileRange(
-		int(f.Fd()),
-		offset,
-		int64(len(piece)),
-		unix.SYNC_FILE_RANGE_WRITE,
-	) //nolint:gosec // only starts the writing early
+	//nolint:gosec // only starts the writing early
+	_ = unix.SyncFileRange(int(f.Fd()), offset, int64(len(piece)), unix.SYNC_FILE_RANGE_WRITE)
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
@@ -218,7 +219,8 @@ func (t *transfer) saveCheckpoint() map[int]upload.Mark {
 	return nil
 }
 
-// flushFile also drops the file from the page cache, which counts against the memory of SQL Server's container.
+// flushFile makes a file durable. It also drops the file from the page cache, which counts against the memory of SQL
+// Server's container.
 func flushFile(path string) error {
 	f, err := os.Open(path) //nolint:gosec // a path of the spool
 	if err != nil {

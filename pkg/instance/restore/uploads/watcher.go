@@ -16,7 +16,7 @@ const (
 	// activeFor is how long after its last byte an upload counts as running. It covers a broken
 	// connection and the next attempt.
 	activeFor = 2 * upload.Silence
-	// activePollInterval is the pause between two looks while an upload runs.
+	// activePollInterval is the pause between two checks while an upload runs.
 	activePollInterval = time.Second
 )
 
@@ -27,13 +27,13 @@ type Watcher struct {
 	uploading atomic.Bool
 }
 
-// NewWatcher returns a Watcher. The caller runs Rounds.
+// NewWatcher returns a Watcher. The caller runs Loop.
 func NewWatcher(disk spool.Disk) *Watcher { return &Watcher{disk: disk, wake: make(chan struct{}, 1)} }
 
 // Uploading reports, from memory, whether files arrive for an import that has no object yet.
 func (w *Watcher) Uploading() bool { return w.uploading.Load() }
 
-// Wake makes Rounds look now. Another process receives the files, so a request for a plan is the first
+// Wake makes Loop check the uploads now. Another process receives the files, so a request for a plan is the first
 // sign of an upload.
 func (w *Watcher) Wake() {
 	select {
@@ -42,29 +42,29 @@ func (w *Watcher) Wake() {
 	}
 }
 
-// Loop runs until ctx ends.
+// Loop keeps Uploading current and deletes stale uploads, until ctx ends.
 func (w *Watcher) Loop(ctx context.Context, now func() time.Time, log *slog.Logger) {
-	tick := time.NewTicker(cleanupInterval)
-	again := time.NewTimer(activePollInterval)
-	defer tick.Stop()
-	defer again.Stop()
+	cleanup := time.NewTicker(cleanupInterval)
+	recheck := time.NewTimer(activePollInterval)
+	defer cleanup.Stop()
+	defer recheck.Stop()
 
 	for {
-		// the next look repeats what fails
+		// After a failure, the next round tries again.
 		active, _ := findUploads(w.disk, func(u *Upload) bool { return u.Owner == "" && now().Sub(u.Used) < activeFor })
 		w.uploading.Store(len(active) > 0)
 
 		if len(active) > 0 {
-			again.Reset(activePollInterval)
+			recheck.Reset(activePollInterval)
 		}
 
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-cleanup.C:
 			removeStaleUploads(w.disk, now(), log)
 		case <-w.wake:
-		case <-again.C:
+		case <-recheck.C:
 		}
 	}
 }
