@@ -12,4 +12,6 @@
 // A replica that lacks a large database of the group rebuilds its copy in the same way. The operator
 // names the databases, the replica notes them on its volume, and the group may create no database there
 // until each has joined or was left to seeding.
+//
+// Begin reading at [Seeder.CatchUp] for the primary, and at job.runRound for a secondary.
 package storeseed

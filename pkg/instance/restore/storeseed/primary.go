@@ -34,7 +34,7 @@ const (
 	peerTimeout      = 3 * time.Second
 )
 
-// Deps holds what a Supplier needs from the rest of the instance manager.
+// Deps holds what a Seeder needs from the rest of the instance manager.
 type Deps struct {
 	// Policy returns nil if there is none.
 	Policy    func() *backup.Policy
@@ -63,16 +63,20 @@ type Seeder struct {
 	bytesToFill int64
 }
 
-// copyRequest is a copy that the primary wants.
+// copyRequest is a copy that the primary wants the secondaries to restore. Its times are monotonic.
 type copyRequest struct {
 	family string
-	// target is the last log backup to which the store is known to lead, and taken the last one that was taken.
+	// target is the LSN of the last log backup that the store is known to reach. taken is that of the last one that was
+	// taken.
 	target, taken chain.LSN
-	// askedAt is when the target was set, and pass how long the copies took for the one before.
-	askedAt, previousPass, expiresAt time.Duration
+	// askedAt is when the target was set.
+	askedAt time.Duration
+	// previousPass is how long the copies took to reach the preceding target.
+	previousPass time.Duration
+	expiresAt    time.Duration
 }
 
-// New returns a Supplier. A secondary restores only while Rounds runs.
+// New returns a Seeder. A secondary restores only while Loop runs.
 func New(server *local.Server, deps Deps) *Seeder {
 	return &Seeder{
 		Server:   server,
@@ -85,21 +89,21 @@ func New(server *local.Server, deps Deps) *Seeder {
 	}
 }
 
-// activeRequests returns the wishes that have not expired.
+// activeRequests deletes the requests that have expired, and returns a copy of the others.
 func (s *Seeder) activeRequests() map[string]copyRequest {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.Clock.Now().Mono
-	maps.DeleteFunc(s.requests, func(_ string, w copyRequest) bool { return now > w.expiresAt })
+	maps.DeleteFunc(s.requests, func(_ string, request copyRequest) bool { return now > request.expiresAt })
 
 	return maps.Clone(s.requests)
 }
 
 // Wanted returns the copies that the secondaries are to restore.
 func (s *Seeder) Wanted() (wanted []ag.WantedCopy) {
-	for name, w := range s.activeRequests() {
-		if !w.target.IsZero() {
-			wanted = append(wanted, ag.WantedCopy{Name: name, Family: w.family, Log: w.target.String()})
+	for name, request := range s.activeRequests() {
+		if !request.target.IsZero() {
+			wanted = append(wanted, ag.WantedCopy{Name: name, Family: request.family, Log: request.target.String()})
 		}
 	}
 
@@ -112,9 +116,9 @@ func (s *Seeder) Wanted() (wanted []ag.WantedCopy) {
 func (s *Seeder) Copying(name string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	w, wanted := s.requests[name]
+	request, wanted := s.requests[name]
 
-	return wanted && s.Clock.Now().Mono <= w.expiresAt
+	return wanted && s.Clock.Now().Mono <= request.expiresAt
 }
 
 // Joins notes that a copy is about to join. That holds for half a minute.
@@ -124,98 +128,126 @@ func (s *Seeder) Joins(name string) {
 	s.joining[name] = s.Clock.Now().Mono + 30*time.Second
 }
 
-// Joining reports whether a scheduled log backup would take log that a copy needs to join in a moment (1478).
+// Joining reports whether a copy is about to join. A scheduled log backup must then wait, because it would truncate
+// transaction log that the copy needs (1478).
 func (s *Seeder) Joining(name string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now := s.Clock.Now().Mono
-	w := s.requests[name]
 
-	return now < s.joining[name] || (now < w.expiresAt && w.previousPass > 0 && w.previousPass <= maxFinalPass)
+	now := s.Clock.Now().Mono
+	if now < s.joining[name] {
+		return true
+	}
+
+	request := s.requests[name]
+	nextPassCanBeLast := request.previousPass > 0 && request.previousPass <= maxFinalPass
+
+	return now < request.expiresAt && nextPassCanBeLast
 }
 
-// Usable implements [agops.StoreCopies].
+// Usable implements [agops.StoreCopies]. It reports whether a database can be seeded through the store: the operator
+// must back it up, a synchronous secondary must respond, and no replica may be too old to restore such a copy.
 func (s *Seeder) Usable(ctx context.Context, name string) bool {
-	p := s.deps.Policy()
-	if p == nil ||
-		p.Mode != backup.ModeManaged ||
-		slices.ContainsFunc(p.Excluded, func(x string) bool { return strings.EqualFold(x, name) }) {
+	policy := s.deps.Policy()
+	if policy == nil || policy.Mode != backup.ModeManaged {
 		return false
 	}
 
-	all, older := s.querySecondaries(ctx, name)
+	if slices.ContainsFunc(policy.Excluded, func(excluded string) bool { return strings.EqualFold(excluded, name) }) {
+		return false
+	}
 
-	return !older && slices.ContainsFunc(all, func(x secondary) bool { return x.synchronous })
+	secondaries, anyUnsupported := s.querySecondaries(ctx, name)
+
+	return !anyUnsupported && slices.ContainsFunc(secondaries, func(x secondary) bool { return x.synchronous })
 }
 
-// querySecondaries asks the other replicas about their copies. older is true if one of them does not know such copies.
-func (s *Seeder) querySecondaries(ctx context.Context, name string) (all []secondary, older bool) {
-	for _, r := range s.Replicas() {
-		if r.Name == s.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
+// querySecondaries asks the other replicas about their copies of a database, and returns those that respond.
+// anyUnsupported is true if one of them runs an instance manager that is too old to restore such copies.
+func (s *Seeder) querySecondaries(ctx context.Context, name string) (secondaries []secondary, anyUnsupported bool) {
+	for _, replica := range s.Replicas() {
+		if replica.Name == s.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 
 		limited, cancel := context.WithTimeout(ctx, peerTimeout)
-		d, err := s.Peers.Database(limited, s.Peer(r.Name), managerapi.DatabaseRequest{Name: name})
+		reply, err := s.Peers.Database(limited, s.Peer(replica.Name), managerapi.DatabaseRequest{Name: name})
 		cancel()
 
-		older = older || managerapi.Unsupported(err) || (err == nil && d.Copy == nil)
-		if err == nil && d.Copy != nil {
-			all = append(all, secondary{name: r.Name, synchronous: r.Mode == ag.ModeSynchronous, CopyState: *d.Copy})
+		switch {
+		case err == nil && reply.Copy != nil:
+			secondaries = append(secondaries, secondary{
+				name:        replica.Name,
+				synchronous: replica.Mode == ag.ModeSynchronous,
+				CopyState:   *reply.Copy,
+			})
+		case err == nil, managerapi.Unsupported(err):
+			anyUnsupported = true
 		}
 	}
 
-	return all, older
+	return secondaries, anyUnsupported
 }
 
-// CatchUp implements [agops.StoreCopies]. When all copies have the last log backup, it takes one more, and succeeds if
-// that arrives quickly, or in a few minutes and no faster than the one before. So little log is left to send, however
-// long the restores have taken.
+// CatchUp implements [agops.StoreCopies]. It returns nil when the database may be added to the group.
+//
+// Each time all copies have the last log backup, it takes one more. It succeeds if the copies apply that one within
+// lastLogTimeout, or within maxFinalPass and not clearly faster than the one before. So little transaction log is left
+// to send, however long the restores have taken.
 func (s *Seeder) CatchUp(ctx context.Context, name, family string) error {
-	w := s.activeRequests()[name]
-	if w.family != family {
-		w = copyRequest{family: family}
+	request := s.activeRequests()[name]
+	if request.family != family {
+		request = copyRequest{family: family}
 	}
 
-	s.renewRequest(name, w)
+	s.renewRequest(name, request)
 
-	if w.target.IsZero() || w.target != w.taken {
-		if err := s.advanceTarget(ctx, name, &w); err != nil {
+	if request.target.IsZero() || request.target != request.taken {
+		if err := s.advanceTarget(ctx, name, &request); err != nil {
 			return err
 		}
 	}
 
-	if now := s.readCopies(ctx, name, w); now.failure != "" || now.behind != "" {
-		return now.asError()
+	if copies := s.readCopies(ctx, name, request); copies.failure != "" || copies.behind != "" {
+		return copies.asError()
 	}
 
-	pass := s.Clock.Now().Mono - w.askedAt
-	if pass <= maxFinalPass && !isClearlyShorter(pass, w.previousPass) {
-		return nil
+	pass := s.Clock.Now().Mono - request.askedAt
+	if pass <= maxFinalPass && !isClearlyShorter(pass, request.previousPass) {
+		return nil // Another pass would gain nothing.
 	}
 
-	w.previousPass = pass
-	if err := s.advanceTarget(ctx, name, &w); err != nil {
+	request.previousPass = pass
+	if err := s.advanceTarget(ctx, name, &request); err != nil {
 		return err
 	}
 
-	for deadline := s.Clock.Now().Mono + lastLogTimeout; ; {
-		now := s.readCopies(ctx, name, w)
-		late := s.Clock.Now().Mono >= deadline
+	return s.awaitLastLog(ctx, name, request)
+}
+
+// awaitLastLog waits up to lastLogTimeout for all copies to reach the request's target. After that time, one
+// synchronous copy is enough.
+func (s *Seeder) awaitLastLog(ctx context.Context, name string, request copyRequest) error {
+	deadline := s.Clock.Now().Mono + lastLogTimeout
+	for {
+		copies := s.readCopies(ctx, name, request)
+		timedOut := s.Clock.Now().Mono >= deadline
 		switch {
-		case now.syncCopyIsReady && (now.behind == "" || late):
+		case copies.syncCopyIsReady && (copies.behind == "" || timedOut):
 			return nil
-		case now.failure != "" || late:
-			return now.asError()
-		case !local.Sleep(ctx, s.Timing().Renew/4):
+		case copies.failure != "" || timedOut:
+			return copies.asError()
+		}
+
+		if !local.Sleep(ctx, s.Timing().Renew/4) {
 			return ctx.Err()
 		}
 	}
 }
 
-func (s *Seeder) readCopies(ctx context.Context, name string, w copyRequest) copiesSummary {
+func (s *Seeder) readCopies(ctx context.Context, name string, request copyRequest) copiesSummary {
 	all, _ := s.querySecondaries(ctx, name)
-	return summarizeCopies(all, w.target)
+	return summarizeCopies(all, request.target)
 }
 
 func (s copiesSummary) asError() error {
@@ -226,21 +258,23 @@ func (s copiesSummary) asError() error {
 	return agops.Copying(s.behind)
 }
 
-func (s *Seeder) renewRequest(name string, w copyRequest) {
+// renewRequest stores a request, which then lasts for requestLifetime.
+func (s *Seeder) renewRequest(name string, request copyRequest) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	w.expiresAt = s.Clock.Now().Mono + requestLifetime
-	s.requests[name] = w
+	request.expiresAt = s.Clock.Now().Mono + requestLifetime
+	s.requests[name] = request
 }
 
-// advanceTarget takes a log backup, and makes it the target if the store leads there. It takes no other one until then:
-// the scheduler takes a first full backup, and closes a hole, by itself.
-func (s *Seeder) advanceTarget(ctx context.Context, name string, w *copyRequest) error {
-	if w.taken == w.target {
+// advanceTarget takes a log backup, and makes it the request's target once the store has an unbroken chain up to it.
+// Until then it takes no further log backup, because the scheduler takes a first full backup, and closes a gap in the
+// log chain, by itself.
+func (s *Seeder) advanceTarget(ctx context.Context, name string, request *copyRequest) error {
+	if request.taken == request.target {
 		limited, cancel := context.WithTimeout(ctx, logBackupTimeout)
 		defer cancel()
 
-		if _, err := s.lastLSNInStore(limited, name, w.family); err != nil {
+		if _, err := s.lastLSNInStore(limited, name, request.family); err != nil {
 			return err
 		}
 
@@ -249,31 +283,38 @@ func (s *Seeder) advanceTarget(ctx context.Context, name string, w *copyRequest)
 			return err
 		}
 
-		w.taken = set.LastLSN
+		request.taken = set.LastLSN
 	}
 
-	reached, err := s.lastLSNInStore(ctx, name, w.family)
-	if err == nil && reached.Less(w.taken) {
+	reached, err := s.lastLSNInStore(ctx, name, request.family)
+	if err == nil && reached.Less(request.taken) {
 		err = agops.Copying("waiting for a backup that closes a hole in its log chain")
 	}
 
 	if err == nil {
-		w.target, w.askedAt = w.taken, s.Clock.Now().Mono
+		request.target = request.taken
+		request.askedAt = s.Clock.Now().Mono
 	}
 
-	s.renewRequest(name, *w)
+	s.renewRequest(name, *request)
 
 	return err
 }
 
+// lastLSNInStore returns the LSN up to which the store can restore a database. If the store has no usable full backup,
+// the error says that one is awaited, or names the problem that keeps it from being taken.
 func (s *Seeder) lastLSNInStore(ctx context.Context, name, family string) (chain.LSN, error) {
 	reached, err := s.deps.Restorer.Reaches(ctx, backup.Source{Database: name, Family: family})
-	if _, noWay := errors.AsType[*archive.PlanError](err); noWay || store.ReasonOf(err) == store.ReasonNotFound {
+
+	_, noPlan := errors.AsType[*archive.PlanError](err)
+	if noPlan || store.ReasonOf(err) == store.ReasonNotFound {
 		err = agops.Copying("waiting for its first full backup")
-		for _, p := range cmp.Or(s.deps.Backups(), &backup.Summary{}).Problems {
-			if (p.Database == name && p.Severity == backup.SeverityFailing) ||
-				p.Reason == backup.ReasonAwaitsEncryption {
-				err = errors.New(p.Message)
+
+		summary := cmp.Or(s.deps.Backups(), &backup.Summary{})
+		for _, problem := range summary.Problems {
+			backupIsFailing := problem.Database == name && problem.Severity == backup.SeverityFailing
+			if backupIsFailing || problem.Reason == backup.ReasonAwaitsEncryption {
+				err = errors.New(problem.Message)
 			}
 		}
 	}

@@ -19,31 +19,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Rebuild starts to restore those of the group's databases that this server lacks, unless that has just failed. It
-// reports whether seeding must wait. The last copy allows it again.
-func (s *Seeder) Rebuild(ctx context.Context, c mssql.Conn, large []ag.WantedCopy) (wait bool, err error) {
-	for _, w := range large {
-		own, err := mssql.FirstRow(c.Query(ctx, tsql.SpelledName(w.Name)))
+// Rebuild starts to restore each of the group's large databases that this server lacks, unless that has failed
+// recently. It reports whether automatic seeding must wait. The last rebuild that ends allows seeding again.
+func (s *Seeder) Rebuild(ctx context.Context, conn mssql.Conn, large []ag.WantedCopy) (wait bool, err error) {
+	for _, wanted := range large {
+		localRow, err := mssql.FirstRow(conn.Query(ctx, tsql.SpelledName(wanted.Name)))
 		if err != nil {
 			return false, err
 		}
 
 		s.mu.Lock()
-		failed, known := s.failed[w.Name]
-		busy := s.jobs[identityOf(w.Name, w.Family)] != nil
+		failed, hasFailed := s.failed[wanted.Name]
+		hasJob := s.jobs[identityOf(wanted.Name, wanted.Family)] != nil
 		s.mu.Unlock()
 
-		if own != nil || busy || (known && s.Clock.Now().Mono-failed.at < unwantedCopyRetention) {
+		if localRow != nil || hasJob {
 			continue
 		}
 
-		if err = s.Objects.Update(func(o *volume.Objects) {
-			o.Rebuilds = append(withoutDatabase(o.Rebuilds, w.Name), w)
-		}); err != nil {
+		if hasFailed && s.Clock.Now().Mono-failed.at < unwantedCopyRetention {
+			continue
+		}
+
+		err = s.Objects.Update(func(o *volume.Objects) {
+			o.Rebuilds = append(withoutDatabase(o.Rebuilds, wanted.Name), wanted)
+		})
+		if err != nil {
 			return false, err
 		}
 
-		s.addJob(w.Name, w.Family)
+		s.addJob(wanted.Name, wanted.Family)
 	}
 
 	return len(s.Objects.Get().Rebuilds) > 0, nil
@@ -65,19 +70,20 @@ func (s *Seeder) Rebuilds() (all []ag.Rebuild) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	for _, w := range running {
-		x := ag.Rebuild{}
-		if j := s.jobs[identityOf(w.Name, w.Family)]; j != nil {
-			x = j.rebuildStatus
+	for _, wanted := range running {
+		status := ag.Rebuild{}
+		if j := s.jobs[identityOf(wanted.Name, wanted.Family)]; j != nil {
+			status = j.rebuildStatus
 		}
 
-		x.Database = w.Name
-		all = append(all, x)
+		status.Database = wanted.Name
+		all = append(all, status)
 	}
 
-	for name, f := range s.failed {
-		if s.Clock.Now().Mono-f.at < 24*time.Hour && len(withoutDatabase(running, name)) == len(running) {
-			all = append(all, ag.Rebuild{Database: name, Failure: f.why})
+	for name, failure := range s.failed {
+		isRunningAgain := slices.ContainsFunc(running, func(wanted ag.WantedCopy) bool { return wanted.Name == name })
+		if s.Clock.Now().Mono-failure.at < 24*time.Hour && !isRunningAgain {
+			all = append(all, ag.Rebuild{Database: name, Failure: failure.why})
 		}
 	}
 
@@ -90,48 +96,47 @@ func (j *job) isRebuild() bool {
 	return slices.Contains(j.Objects.Get().Rebuilds, ag.WantedCopy{Name: j.name, Family: j.family})
 }
 
-// chooseRebuildStep chooses the step for a copy of a database that is in the group. It gives a copy up only
-// while the primary has the database.
-func (j *job) chooseRebuildStep(ctx context.Context, f facts, failed string) step {
+// chooseRebuildStep chooses the step for a copy of a database that is in the group. restoreFailure is the error of its
+// restore, or empty. A rebuild is abandoned only while the primary has the database, so that it can be seeded.
+func (j *job) chooseRebuildStep(ctx context.Context, state facts, restoreFailure string) step {
 	now := j.Clock.Now().Mono
 
-	still, fillTime := j.noteProgress(now, f)
-	why := cmp.Or(failed, j.progress.whyAbandon(now, still, fillTime, j.answer))
-	if f.role == ag.RoleSecondary &&
-		f.isInGroup &&
-		!f.hasJoined &&
-		!j.dropping &&
-		(why != "" || j.progress.isAboutToJoin(now)) {
+	stalledFor, fillTime := j.noteProgress(now, state)
+	whyAbandon := cmp.Or(restoreFailure, j.progress.whyAbandon(now, stalledFor, fillTime, j.answer))
+	wantsToAbandon := whyAbandon != ""
+
+	awaitsJoin := state.role == ag.RoleSecondary && state.isInGroup && !state.hasJoined
+	if awaitsJoin && !j.dropping && (wantsToAbandon || j.progress.isAboutToJoin(now)) {
 		ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 		defer cancel()
 
-		d, err := j.Peers.Database(ctx, j.Peer(j.View.Snapshot().Local.Primary), managerapi.DatabaseRequest{
-			Name:  j.name,
-			Joins: why == "",
-		})
-		if why != "" && err == nil && d.Name != "" {
+		// With Joins, the request also makes the primary postpone its scheduled log backups.
+		primary := j.Peer(j.View.Snapshot().Local.Primary)
+		reply, err := j.Peers.Database(ctx, primary, managerapi.DatabaseRequest{Name: j.name, Joins: !wantsToAbandon})
+
+		if wantsToAbandon && err == nil && reply.Name != "" {
 			j.Log.Warn("Database cannot be restored from the backup store, and is seeded",
-				"database", j.name, "reason", why)
+				"database", j.name, "reason", whyAbandon)
 			j.mu.Lock()
 			defer j.mu.Unlock()
-			j.failed[j.name] = rebuildFailure{why: why, at: now}
+			j.failed[j.name] = rebuildFailure{why: whyAbandon, at: now}
 
 			return stepDrop
 		}
 	}
 
-	return j.progress.chooseStep(now, f)
+	return j.progress.chooseStep(now, state)
 }
 
 // noteProgress takes a reading. It returns the time since any rebuild has made progress, and how much of that time SQL
 // Server may need to fill files with zeros. The files of all restores count, because they share disks and slots.
-func (j *job) noteProgress(now time.Duration, f facts) (still, fillTime time.Duration) {
+func (j *job) noteProgress(now time.Duration, state facts) (stalledFor, fillTime time.Duration) {
 	bytesToFill := j.deps.Restorer.BytesToFill()
 
 	j.mu.Lock()
 	defer j.mu.Unlock()
 
-	if j.progress.observe(now, f, j.answer) {
+	if j.progress.observe(now, state, j.answer) {
 		j.progressedAt = now
 		j.bytesToFill = 0
 	}
@@ -151,8 +156,9 @@ func (j *job) areAllRebuildsRestored() bool {
 	})
 }
 
-// endRebuild allows seeding after the last copy. That comes first, so that a crash cannot leave it out.
-func (j *job) endRebuild(ctx context.Context, c mssql.Conn) error {
+// endRebuild removes the database from the list of rebuilds. If it is the last one, endRebuild first allows automatic
+// seeding, so that a crash between the two cannot leave seeding forbidden.
+func (j *job) endRebuild(ctx context.Context, conn mssql.Conn) error {
 	var last bool
 	err := j.Objects.Update(func(o *volume.Objects) {
 		last = len(o.Rebuilds) == 1
@@ -164,13 +170,13 @@ func (j *job) endRebuild(ctx context.Context, c mssql.Conn) error {
 		return err
 	}
 
-	if err := j.allowSeeding(ctx, c); err != nil {
+	if err := j.allowSeeding(ctx, conn); err != nil {
 		return err
 	}
 
 	return j.Objects.Update(func(o *volume.Objects) { o.Rebuilds = withoutDatabase(o.Rebuilds, j.name) })
 }
 
-func (j *job) allowSeeding(ctx context.Context, c mssql.Conn) error {
-	return agops.AllowSeeding(ctx, c, clock.RealClock{}, j.Config.Group, true)
+func (j *job) allowSeeding(ctx context.Context, conn mssql.Conn) error {
+	return agops.AllowSeeding(ctx, conn, clock.RealClock{}, j.Config.Group, true)
 }

@@ -36,7 +36,7 @@ const (
 type job struct {
 	*Seeder
 	name, family string
-	// The lock of the Supplier guards these.
+	// The lock of the Seeder guards these.
 	running       bool
 	state         ag.CopyState
 	rebuildStatus ag.Rebuild
@@ -62,17 +62,14 @@ func (s *Seeder) Hear(wanted []ag.WantedCopy) {
 	}
 }
 
+// addJob creates the job for a copy and wakes Loop, unless the job exists.
 func (s *Seeder) addJob(name, family string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if j := (&job{
-		Seeder:   s,
-		name:     name,
-		family:   family,
-		activeAt: s.Clock.Now().Mono,
-	}); s.jobs[j.restoreIdentity()] == nil {
-		s.jobs[j.restoreIdentity()] = j
+	added := &job{Seeder: s, name: name, family: family, activeAt: s.Clock.Now().Mono}
+	if s.jobs[added.restoreIdentity()] == nil {
+		s.jobs[added.restoreIdentity()] = added
 		s.wake.Signal()
 	}
 }
@@ -89,9 +86,10 @@ func (s *Seeder) State(name string) *ag.CopyState {
 		}
 	}
 
-	for _, n := range s.Objects.Get().Restores {
-		state.Begun = state.Begun ||
-			(n.Name == name && strings.HasPrefix(n.Identity, identityPrefix) && n.Failure == nil)
+	for _, note := range s.Objects.Get().Restores {
+		if note.Name == name && strings.HasPrefix(note.Identity, identityPrefix) && note.Failure == nil {
+			state.Begun = true
+		}
 	}
 
 	return &state
@@ -99,8 +97,8 @@ func (s *Seeder) State(name string) *ag.CopyState {
 
 // Loop works on the copies until ctx ends, also on those that an earlier run has begun. Without any, it does nothing.
 func (s *Seeder) Loop(ctx context.Context) {
-	for _, n := range s.Objects.Get().Restores {
-		if rest, ours := strings.CutPrefix(n.Identity, identityPrefix); ours {
+	for _, note := range s.Objects.Get().Restores {
+		if rest, ours := strings.CutPrefix(note.Identity, identityPrefix); ours {
 			family, name, _ := strings.Cut(rest, "/")
 			s.addJob(name, family)
 		}
@@ -129,24 +127,27 @@ func (s *Seeder) Loop(ctx context.Context) {
 	}
 }
 
+// run repeats rounds until the copy has joined or was dropped, or ctx ends. Then it removes the job.
 func (j *job) run(ctx context.Context) {
 	session := j.NewSysadminSession()
 	defer session.Close()
 
-	for done := false; !done && local.Sleep(ctx, j.Timing().Renew/2); {
+	done := false
+	for !done && local.Sleep(ctx, j.Timing().Renew/2) {
 		limited, cancel := context.WithTimeout(ctx, roundTimeout)
-		c, err := session.Open(limited)
+		conn, err := session.Open(limited)
 		if err == nil {
-			done, err = j.runRound(limited, c)
+			done, err = j.runRound(limited, conn)
 		}
 
 		if err == nil && done && j.isRebuild() {
-			err = j.endRebuild(limited, c)
+			err = j.endRebuild(limited, conn)
 		}
 
 		cancel()
+		j.LogOnce("copy of database "+j.name, err)
 
-		if j.LogOnce("copy of database "+j.name, err); err != nil {
+		if err != nil {
 			done = false
 			session.Close()
 		}
@@ -157,73 +158,61 @@ func (j *job) run(ctx context.Context) {
 	delete(j.jobs, j.restoreIdentity())
 }
 
-func (j *job) runRound(ctx context.Context, c mssql.Conn) (done bool, err error) {
-	f, state, err := j.readFacts(ctx, c)
+// runRound reads the state of the copy, carries out one step, and publishes the state. done is true when the job has
+// nothing more to do.
+func (j *job) runRound(ctx context.Context, conn mssql.Conn) (done bool, err error) {
+	seen, state, err := j.readFacts(ctx, conn)
 	if err != nil {
 		return false, err
 	}
 
-	s := chooseStep(f)
+	next := chooseStep(seen)
 	if j.isRebuild() {
-		s = j.chooseRebuildStep(ctx, f, state.Failure)
+		next = j.chooseRebuildStep(ctx, seen, state.Failure)
 	}
 
-	j.dropping = (j.dropping && !f.hasJoined) || s == stepDrop
+	// A drop takes several rounds. Once begun, it continues unless the copy has joined meanwhile.
+	j.dropping = (j.dropping && !seen.hasJoined) || next == stepDrop
 	if j.dropping {
-		s = stepDrop
+		next = stepDrop
 	}
 
-	if s != stepWait && s != stepJoin {
+	// The primary must not count on a copy that is about to change.
+	if next != stepWait && next != stepJoin {
 		state.Reached = ""
 	}
 
-	defer func() {
-		j.mu.Lock()
-		defer j.mu.Unlock()
+	defer func() { j.publishState(state) }()
 
-		j.state = state
-		if r := j.answer.Restore; r != nil && r.TotalBytes > 0 {
-			j.rebuildStatus = ag.Rebuild{Bytes: r.Bytes, TotalBytes: r.TotalBytes, SecondsLeft: r.SecondsLeft}
-		}
-	}()
-
-	switch s {
+	switch next {
 	case stepRelease:
 		return j.deps.Restorer.Release(j.restoreIdentity())
 	case stepLeave:
-		return false, j.endRebuild(ctx, c)
+		return false, j.endRebuild(ctx, conn)
 	case stepDrop:
 		return j.deps.Restorer.Discard(j.restoreIdentity())
 	case stepJoin:
-		err = mssql.ExecGuarded(ctx, c, tsql.JoinCopy(j.Config.Group, j.name))
-		j.joinRefused = err != nil &&
-			slices.ContainsFunc([]int32{msgNotFarEnough, msgLacksLog, msgLogTaken}, mssql.AsError(err).Has)
-		if err != nil && mssql.AsError(err).Has(msgMasterFirst) && j.isRebuild() && j.areAllRebuildsRestored() {
-			return false, j.allowSeeding(ctx, c) // the master of a contained group can only be seeded
-		}
-
-		return false, err
+		return false, j.joinCopy(ctx, conn)
 	case stepExtend:
 		if err := j.deps.Restorer.Reopen(j.restoreIdentity()); err != nil {
 			return false, err
 		}
 
-		j.extendedFrom = f.reached
+		j.extendedFrom = seen.reached
 		j.joinRefused = false
 
 		fallthrough
 	case stepRestore:
-		a := j.deps.Restorer.Ask(ag.RestoreTask{
+		j.answer = j.deps.Restorer.Ask(ag.RestoreTask{
 			Identity: j.restoreIdentity(),
 			Name:     j.name,
 			Outcome:  ag.RestoreCopy,
 			Source:   backup.Source{Database: j.name, Family: j.family},
 		})
 
-		j.answer = a
-		state.Percent = a.Percent
-		if a.Error != nil {
-			state.Failure = a.Error.Message
+		state.Percent = j.answer.Percent
+		if j.answer.Error != nil {
+			state.Failure = j.answer.Error.Message
 		}
 	case stepWait:
 	}
@@ -231,75 +220,115 @@ func (j *job) runRound(ctx context.Context, c mssql.Conn) (done bool, err error)
 	return false, nil
 }
 
-func (j *job) readFacts(ctx context.Context, c mssql.Conn) (f facts, state ag.CopyState, err error) {
-	for _, n := range j.Objects.Get().Restores {
+// publishState sets what [Seeder.State] and [Seeder.Rebuilds] report about the copy.
+func (j *job) publishState(state ag.CopyState) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+
+	j.state = state
+	if report := j.answer.Restore; report != nil && report.TotalBytes > 0 {
+		j.rebuildStatus = ag.Rebuild{
+			Bytes:       report.Bytes,
+			TotalBytes:  report.TotalBytes,
+			SecondsLeft: report.SecondsLeft,
+		}
+	}
+}
+
+// joinCopy joins the copy to the group, and records whether SQL Server has refused it for lack of transaction log.
+func (j *job) joinCopy(ctx context.Context, conn mssql.Conn) error {
+	err := mssql.ExecGuarded(ctx, conn, tsql.JoinCopy(j.Config.Group, j.name))
+	if err == nil {
+		j.joinRefused = false
+		return nil
+	}
+
+	sqlErr := mssql.AsError(err)
+	j.joinRefused = slices.ContainsFunc([]int32{msgNotFarEnough, msgLacksLog, msgLogTaken}, sqlErr.Has)
+
+	// The master of a contained group must join first, and it can only be seeded.
+	if sqlErr.Has(msgMasterFirst) && j.isRebuild() && j.areAllRebuildsRestored() {
+		return j.allowSeeding(ctx, conn)
+	}
+
+	return err
+}
+
+// readFacts reads the restore's note, the local copy, and what the primary wants. It returns the facts for choosing a
+// step, and the state to report to the primary.
+func (j *job) readFacts(ctx context.Context, conn mssql.Conn) (seen facts, state ag.CopyState, err error) {
+	for _, note := range j.Objects.Get().Restores {
 		switch {
-		case n.Identity != j.restoreIdentity():
-		case n.Failure != nil:
-			f.restoreState = ag.TaskFailed
-			state.Failure = n.Failure.Message
-		case n.Ended.IsZero():
-			f.restoreState = ag.TaskRunning
+		case note.Identity != j.restoreIdentity():
+		case note.Failure != nil:
+			seen.restoreState = ag.TaskFailed
+			state.Failure = note.Failure.Message
+		case note.Ended.IsZero():
+			seen.restoreState = ag.TaskRunning
 		default:
-			f.restoreState = ag.TaskDone
+			seen.restoreState = ag.TaskDone
 			j.finishedOnce = true
 		}
 	}
 
-	own, err := j.deps.Restorer.Copy(ctx, c, j.restoreIdentity())
+	localCopy, err := j.deps.Restorer.Copy(ctx, conn, j.restoreIdentity())
 	if err != nil {
-		return f, state, err
+		return seen, state, err
 	}
 
-	listed, err := mssql.FirstRow(c.Query(ctx, tsql.GroupHas(j.Config.Group, j.name)))
+	groupRow, err := mssql.FirstRow(conn.Query(ctx, tsql.GroupHas(j.Config.Group, j.name)))
 	if err != nil {
-		return f, state, err
+		return seen, state, err
 	}
 
-	f.isInGroup = listed != nil
-	f.exists = own.Exists
-	f.hasJoined = own.Grouped
-	f.reached = own.Reached
+	seen.isInGroup = groupRow != nil
+	seen.exists = localCopy.Exists
+	seen.hasJoined = localCopy.Grouped
+	seen.reached = localCopy.Reached
 
-	f.receivesLog = f.isInGroup && listed.Int(tsql.FlowingColumn) > 0
-	f.finishedOnce, f.joinRefused, f.noMoreLogs = j.finishedOnce, j.joinRefused,
-		!own.Reached.IsZero() && own.Reached == j.extendedFrom
-	if f.restoreState == ag.TaskDone && own.Exists {
-		state.Reached = own.Reached.String()
+	seen.receivesLog = seen.isInGroup && groupRow.Int(tsql.FlowingColumn) > 0
+	seen.finishedOnce = j.finishedOnce
+	seen.joinRefused = j.joinRefused
+	seen.noMoreLogs = !localCopy.Reached.IsZero() && localCopy.Reached == j.extendedFrom
+
+	if seen.restoreState == ag.TaskDone && localCopy.Exists {
+		state.Reached = localCopy.Reached.String()
 		state.Percent = 100
 	}
 
-	if v := j.View.Snapshot(); v.LocalKnown {
-		f.role, f.wanted = v.Local.Role, j.isRebuild()
-		if !f.wanted {
-			f.target, f.wanted = j.askPrimaryForTarget(ctx, v.Local.Primary)
+	if view := j.View.Snapshot(); view.LocalKnown {
+		seen.role = view.Local.Role
+		seen.wanted = j.isRebuild()
+		if !seen.wanted {
+			seen.target, seen.wanted = j.askPrimaryForTarget(ctx, view.Local.Primary)
 		}
 	}
 
 	now := j.Clock.Now().Mono
-	if f.wanted && f.restoreState != ag.TaskFailed {
+	if seen.wanted && seen.restoreState != ag.TaskFailed {
 		j.activeAt = now
 	}
 
-	f.idle = now - j.activeAt
+	seen.idle = now - j.activeAt
 
-	return f, state, nil
+	return seen, state, nil
 }
 
-// askPrimaryForTarget asks the primary up to which log it wants the copy. One that does not respond wants none.
+// askPrimaryForTarget asks the primary up to which LSN it wants the copy. If the primary does not respond, the copy
+// counts as not wanted.
 func (j *job) askPrimaryForTarget(ctx context.Context, primary string) (target chain.LSN, wanted bool) {
-	p := j.Peer(primary)
-	if p.Name == "" {
+	peer := j.Peer(primary)
+	if peer.Name == "" {
 		return target, false
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 
-	record, _ := j.Peers.Databases(ctx, p)
-	for _, w := range record.Wanted {
-		if w.Name == j.name && w.Family == j.family {
-			target, err := chain.ParseLSN(w.Log)
+	record, _ := j.Peers.Databases(ctx, peer)
+	for _, request := range record.Wanted {
+		if request.Name == j.name && request.Family == j.family {
+			target, err := chain.ParseLSN(request.Log)
 			return target, err == nil
 		}
 	}

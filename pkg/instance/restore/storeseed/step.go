@@ -13,27 +13,28 @@ import (
 // one. The primary may come back.
 const unwantedCopyRetention = time.Hour
 
-// facts are all that a secondary's choice rests on.
+// facts are everything that a secondary's choice of a step rests on.
 type facts struct {
 	role ag.Role
-	// wanted is true if the primary wants the copy up to target. idle is how long it has not, or how long
-	// ago the restore failed.
+	// wanted is true if the primary wants the copy restored up to the LSN target.
 	wanted bool
 	target chain.LSN
-	idle   time.Duration
+	// idle is how long the copy has not been wanted, or how long ago its restore failed.
+	idle time.Duration
 	// isInGroup is true if the group has the database.
 	isInGroup bool
 
-	// restoreState is the state of the restore, and empty before it has created anything. finishedOnce is true
-	// if only logs are missing.
+	// restoreState is empty before the restore has created anything.
 	restoreState ag.TaskState
+	// finishedOnce is true if the restore has finished before, so that only log backups can be missing.
 	finishedOnce bool
-	// exists, grouped and reached describe the copy. flowing is true if it receives the primary's log.
+	// exists, hasJoined and receivesLog describe the local copy. reached is the LSN up to which it is restored.
 	exists, hasJoined, receivesLog bool
 	reached                        chain.LSN
-	// noMoreLogs is true if the last attempt to apply more logs has found none. refused is true if the copy
-	// lacked log when it was to join.
-	noMoreLogs, joinRefused bool
+	// noMoreLogs is true if the last attempt to apply more log backups has found none.
+	noMoreLogs bool
+	// joinRefused is true if SQL Server has refused to join the copy because it lacks transaction log.
+	joinRefused bool
 }
 
 // step is one thing that a secondary does. Each can be repeated.
@@ -50,41 +51,51 @@ const (
 	stepDrop  step = "drop"
 )
 
-func chooseStep(f facts) step {
+// chooseStep chooses the next step for a copy that is not a rebuild.
+func chooseStep(state facts) step {
+	if state.hasJoined {
+		if state.receivesLog || state.role == ag.RolePrimary || state.idle >= unwantedCopyRetention {
+			return stepRelease
+		}
+
+		// SQL Server can join a copy by itself, and undo that when the primary finds that the copy lacks log.
+		return stepWait
+	}
+
 	switch {
-	case f.hasJoined && (f.receivesLog || f.role == ag.RolePrimary || f.idle >= unwantedCopyRetention):
-		return stepRelease
-	case f.hasJoined: // the server can take a copy by itself, and give it back when the primary finds that it lacks log
-		return stepWait
-	case f.role == ag.RolePrimary: // it lacks commits, and must not look like the database
+	case state.role == ag.RolePrimary: // The copy lacks commits, and must not be mistaken for the database.
 		return stepDrop
-	case f.role != ag.RoleSecondary:
+	case state.role != ag.RoleSecondary:
 		return stepWait
-	case f.isInGroup:
-		return chooseStepInGroup(f)
-	case f.idle >= unwantedCopyRetention, f.restoreState == ag.TaskDone && !f.exists:
+	case state.isInGroup:
+		return chooseStepInGroup(state)
+	case state.idle >= unwantedCopyRetention, state.restoreState == ag.TaskDone && !state.exists:
 		return stepDrop
-	case !f.wanted || f.restoreState == ag.TaskFailed:
+	case !state.wanted || state.restoreState == ag.TaskFailed:
 		return stepWait
-	case f.restoreState != ag.TaskDone:
+	case state.restoreState != ag.TaskDone:
 		return stepRestore
-	case !f.reached.Less(f.target):
+	case !state.reached.Less(state.target):
 		return stepWait
-	case f.noMoreLogs: // no log backup continues it
+	case state.noMoreLogs: // No log backup continues the copy, so it must start again.
 		return stepDrop
 	}
 
 	return stepExtend
 }
 
-// chooseStepInGroup joins the copy, or else makes way for seeding.
-func chooseStepInGroup(f facts) step {
+// chooseStepInGroup chooses the step once the group has the database. A copy that cannot join is dropped, so that
+// automatic seeding can create the database.
+func chooseStepInGroup(state facts) step {
+	isRestored := state.restoreState == ag.TaskDone && state.exists
+	cannotCatchUp := state.joinRefused && state.noMoreLogs
+
 	switch {
-	case f.restoreState == ag.TaskRunning && f.finishedOnce:
+	case state.restoreState == ag.TaskRunning && state.finishedOnce:
 		return stepRestore
-	case f.restoreState != ag.TaskDone || !f.exists || (f.joinRefused && f.noMoreLogs):
+	case !isRestored || cannotCatchUp:
 		return stepDrop
-	case f.joinRefused:
+	case state.joinRefused:
 		return stepExtend
 	}
 
@@ -98,38 +109,41 @@ type secondary struct {
 	ag.CopyState
 }
 
-// copiesSummary sums up the copies.
+// copiesSummary says how far the secondaries' copies are from a target LSN.
 type copiesSummary struct {
-	// syncCopyIsReady is true if a synchronous secondary has the log.
+	// syncCopyIsReady is true if a synchronous secondary has reached the target.
 	syncCopyIsReady bool
-	// behind describes a copy that can still get it, or is empty.
+	// behind describes a copy that can still reach the target, or is empty.
 	behind string
-	// failure is set if no synchronous secondary can get it.
+	// failure is set if no synchronous secondary can reach the target.
 	failure string
 }
 
-func summarizeCopies(all []secondary, target chain.LSN) copiesSummary {
-	var s copiesSummary
-	hope := false
-	for _, x := range all {
-		reached, _ := chain.ParseLSN(x.Reached) // an unknown one is behind
+// summarizeCopies compares the copies of the responding secondaries with the target LSN.
+func summarizeCopies(secondaries []secondary, target chain.LSN) copiesSummary {
+	var summary copiesSummary
+	hasWorkingSyncCopy := false
+	for _, replica := range secondaries {
+		reached, _ := chain.ParseLSN(replica.Reached) // A copy whose LSN is unknown counts as behind.
 		switch {
-		case x.Failure != "":
-			s.failure = x.name + ": " + x.Failure
+		case replica.Failure != "":
+			summary.failure = replica.name + ": " + replica.Failure
 			continue
 		case reached.IsZero() || reached.Less(target):
-			s.behind = cmp.Or(s.behind, fmt.Sprintf("%s is restoring it (%d %%)", x.name, x.Percent))
+			summary.behind = cmp.Or(summary.behind,
+				fmt.Sprintf("%s is restoring it (%d %%)", replica.name, replica.Percent))
 		default:
-			s.syncCopyIsReady = s.syncCopyIsReady || x.synchronous
+			summary.syncCopyIsReady = summary.syncCopyIsReady || replica.synchronous
 		}
 
-		hope = hope || x.synchronous
+		hasWorkingSyncCopy = hasWorkingSyncCopy || replica.synchronous
 	}
 
-	s.failure = cmp.Or(s.failure, "no synchronous secondary responds")
-	if hope {
-		s.failure = ""
+	if hasWorkingSyncCopy {
+		summary.failure = ""
+	} else if summary.failure == "" {
+		summary.failure = "no synchronous secondary responds"
 	}
 
-	return s
+	return summary
 }
