@@ -39,10 +39,12 @@ type job struct {
 // errPending is the result of a step that has to wait, and has said for what.
 var errPending = errors.New("pending")
 
+// run repeats rounds until the replacement has ended or ctx ends. It pauses only after a round that has
+// failed or waits.
 func (j *job) run(ctx context.Context) {
-	t, _ := j.latestTask()
-	if n, noted := j.findNote(t.Identity); noted && (n.Ended.IsZero() || !n.Moved) {
-		j.note = n
+	task, _ := j.latestTask()
+	if note, noted := j.findNote(task.Identity); noted && (note.Ended.IsZero() || !note.Moved) {
+		j.note = note
 	}
 
 	for j.note.Ended.IsZero() {
@@ -57,7 +59,7 @@ func (j *job) run(ctx context.Context) {
 				j.failingSince = j.now()
 			}
 
-			j.LogOnce("replacement of "+t.Source.Database, err)
+			j.LogOnce("replacement of "+task.Source.Database, err)
 			j.showStep("trying again: %v", err)
 		}
 
@@ -67,167 +69,186 @@ func (j *job) run(ctx context.Context) {
 	}
 
 	j.Log.Info("Replacement of a database has ended",
-		"database", t.Source.Database, "failure", j.note.Failure, "canceled", j.note.Canceled, "moved", j.note.Moved)
+		"database", task.Source.Database, "failure", j.note.Failure, "canceled", j.note.Canceled, "moved", j.note.Moved)
 }
 
 // errNotAsked ends a job that has begun nothing, and for which no task arrives.
 var errNotAsked = errors.New("not asked for")
 
-// latestTask returns the last task, and whether it is recent enough to allow a stage.
-func (j *job) latestTask() (t ag.ReplaceTask, recent bool) {
+// latestTask returns the last task, and whether it is recent enough to allow a stage. A task that has not been repeated
+// for abandonAfter counts as canceled.
+func (j *job) latestTask() (task ag.ReplaceTask, recent bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	t, age := j.task, j.Clock.Now().Mono-j.askedAt
-	t.Cancel = t.Cancel || age > abandonAfter
 
-	return t, j.asked && age <= taskFreshness
+	age := j.Clock.Now().Mono - j.askedAt
+	task = j.task
+	task.Cancel = task.Cancel || age > abandonAfter
+
+	return task, j.asked && age <= taskFreshness
 }
 
 func (j *job) hasFailedTooLong() bool {
 	return !j.failingSince.IsZero() && j.now().Sub(j.failingSince) >= failureGracePeriod
 }
 
+// runRound reads the server, and carries out one step.
 func (j *job) runRound(ctx context.Context) error {
-	t, recent := j.latestTask()
+	task, recent := j.latestTask()
 	if j.note.Identity == "" && !recent {
 		return errNotAsked
 	}
 
-	f, err := j.readFacts(ctx, t)
+	state, err := j.readFacts(ctx, task)
 	if err != nil {
 		return err
 	}
 
 	if recent {
-		f.allowed = t.Allowed
+		state.allowed = task.Allowed
 	}
 
 	if j.note.Identity == "" {
-		return j.createNote(t, f)
+		return j.createNote(task, state)
 	}
 
-	if f.kept.hasGUID(j.note.Old) && f.kept.readOnly && f.kept.multiUser && !j.note.Keeps {
-		return j.updateNote(func(n *volume.ReplaceNote) { n.Keeps = true })
+	oldIsSetAside := state.kept.hasGUID(j.note.Old) && state.kept.readOnly && state.kept.multiUser
+	if oldIsSetAside && !j.note.Keeps {
+		return j.updateNote(func(note *volume.ReplaceNote) { note.Keeps = true })
 	}
 
-	s, why := chooseStep(f)
-	if err = j.executeStep(ctx, s, why, f); err != nil &&
-		!errors.Is(err, errPending) &&
-		(s == stepPrepare || s == stepSwap) &&
-		j.hasFailedTooLong() &&
-		f.isOldUntouched() &&
-		j.note.SwapUntil.Equal(f.note.SwapUntil) {
-		return j.recordAbort(f, err.Error())
+	next, why := chooseStep(state)
+
+	err = j.executeStep(ctx, next, why, state)
+	if err == nil || errors.Is(err, errPending) {
+		return err
+	}
+
+	// A step that keeps failing aborts the replacement, but only if no swap can have changed the old database.
+	keepsFailing := (next == stepPrepare || next == stepSwap) && j.hasFailedTooLong()
+	sentSwapInThisRound := !j.note.SwapUntil.Equal(state.note.SwapUntil)
+	if keepsFailing && state.isOldUntouched() && !sentSwapInThisRound {
+		return j.recordAbort(state, err.Error())
 	}
 
 	return err
 }
 
-func (j *job) readFacts(ctx context.Context, t ag.ReplaceTask) (facts, error) {
-	f := facts{note: j.note, now: j.now(), cancel: t.Cancel}
+// readFacts reads this server's role, and the databases under the live, staged and kept names.
+func (j *job) readFacts(ctx context.Context, task ag.ReplaceTask) (facts, error) {
+	state := facts{note: j.note, now: j.now(), cancel: task.Cancel}
 
-	f.role, f.epoch = j.currentRole()
-	found, err := j.readDatabases(ctx, t.Source.Database, t.StagedName(), t.KeptName())
+	state.role, state.epoch = j.currentRole()
+	found, err := j.readDatabases(ctx, task.Source.Database, task.StagedName(), task.KeptName())
 	if err != nil {
-		return f, err
+		return state, err
 	}
 
-	f.live = found[0]
+	state.live = found[0]
 
-	f.staged = found[1]
-	f.kept = found[2]
-	if t.Live.InGroup && f.live.exists() && !f.live.inGroup && !f.live.hasGUID(j.note.New) {
-		f.live.isLeftover, err = j.isLeftover(ctx, f.live.name)
+	state.staged = found[1]
+	state.kept = found[2]
+
+	// A database of the group that is outside the group here can be the copy from this server's time as a secondary.
+	hasLeftGroup := task.Live.InGroup && state.live.exists() && !state.live.inGroup
+	if hasLeftGroup && !state.live.hasGUID(j.note.New) {
+		state.live.isLeftover, err = j.isLeftover(ctx, state.live.name)
 	}
 
 	if err == nil {
-		err = j.readScans(ctx, &f.live, &f.staged, &f.kept)
+		err = j.readScans(ctx, &state.live, &state.staged, &state.kept)
 	}
 
-	return f, err
+	return state, err
 }
 
 // createNote writes the note of a replacement that this server does not know.
-func (j *job) createNote(t ag.ReplaceTask, f facts) error {
-	from := originOf(t, f.live)
-	name := t.Source.Database
-	if f.role != rolePrimary || from == originUnknown {
+func (j *job) createNote(task ag.ReplaceTask, state facts) error {
+	from := originOf(task, state.live)
+	name := task.Source.Database
+	if state.role != rolePrimary || from == originUnknown {
 		return j.reportPending("waiting for %s to be the primary, with database %s online", j.Identity.Pod, name)
 	}
 
-	n := volume.ReplaceNote{
-		Identity: t.Identity,
-		Task:     t,
-		Restore:  fmt.Sprintf("%s/%d", t.Identity, j.now().UnixNano()),
+	note := volume.ReplaceNote{
+		Identity: task.Identity,
+		Task:     task,
+		Restore:  fmt.Sprintf("%s/%d", task.Identity, j.now().UnixNano()),
 	}
 
-	n.Task.Allowed = ""
-	n.Task.Cancel = false
-	if earlier, noted := j.findNote(t.Identity); noted {
-		n.Keeps = earlier.Keeps
+	note.Task.Allowed = ""
+	note.Task.Cancel = false
+	if earlier, noted := j.findNote(task.Identity); noted {
+		note.Keeps = earlier.Keeps
 	}
 
 	switch from {
 	case originOld:
-		n.Old = f.live.guid
-		n.Broker = f.live.broker
+		note.Old = state.live.guid
+		note.Broker = state.live.broker
 	case originSwapped:
-		n.Report.Notes = []string{
+		note.Report.Notes = []string{
 			"the primary changed during the swap, so " + j.Identity.Pod + " has restored the database again",
 		}
 	case originJoined:
-		n.New = f.live.guid
-		n.Opened = true
+		note.New = state.live.guid
+		note.Opened = true
 	case originMayBeOpen:
-		n.Ended, n.Failure = j.now(), fmt.Sprintf("the primary changed while the restored database %[1]s was joining "+
+		note.Ended = j.now()
+		note.Failure = fmt.Sprintf("the primary changed while the restored database %[1]s was joining "+
 			"the group, and %[2]s has no copy of it. "+
 			"The former primary may have it, with new commits, so it is not restored again. If that replica has it, "+
 			"switch over to it, make the database "+
-			"READ_WRITE and add it to the group; otherwise, %[3]s", name, j.Identity.Pod, j.recoveryAdvice(t, f))
+			"READ_WRITE and add it to the group; otherwise, %[3]s", name, j.Identity.Pod, j.recoveryAdvice(task, state))
 	case originOther, originUnknown:
-		n.Ended, n.Failure = j.now(), fmt.Sprintf("%s does not have the database %s that the request names, "+
+		note.Ended = j.now()
+		note.Failure = fmt.Sprintf("%s does not have the database %s that the request names, "+
 			"or it is not online, so nothing was changed there", j.Identity.Pod, name)
 	}
 
-	return j.updateNote(func(note *volume.ReplaceNote) { *note = n })
+	return j.updateNote(func(stored *volume.ReplaceNote) { *stored = note })
 }
 
-// updateNote returns when a change of the note is on the disk.
+// updateNote applies a change to the job's note, and returns when the note is on the disk.
 func (j *job) updateNote(change func(*volume.ReplaceNote)) error {
-	n := j.note
-	change(&n)
+	note := j.note
+	change(&note)
 
-	if err := j.storeNote(n); err != nil {
+	if err := j.storeNote(note); err != nil {
 		return fmt.Errorf("cannot write to the data volume: %w", err)
 	}
 
-	j.note = n
+	j.note = note
 
 	return nil
 }
 
-func (j *job) publishAnswer(a ag.TaskAnswer, needs ag.ReplaceStage) {
+// publishAnswer sets the answer that Ask returns while the job runs. needs is the stage that the operator must allow
+// next, or empty.
+func (j *job) publishAnswer(answer ag.TaskAnswer, needs ag.ReplaceStage) {
 	report := j.note.Report
-	if a.Restore == nil {
-		a.Restore = &backup.RestoreReport{Until: report.Until, Notes: report.Notes}
+	if answer.Restore == nil {
+		answer.Restore = &backup.RestoreReport{Until: report.Until, Notes: report.Notes}
 	}
 
-	a.State = ag.TaskRunning
-	a.Replace = &ag.ReplaceReport{Needs: needs, Kept: j.note.Keeps}
+	answer.State = ag.TaskRunning
+	answer.Replace = &ag.ReplaceReport{Needs: needs, Kept: j.note.Keeps}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.answer = a
+	j.answer = answer
 }
 
 func (j *job) showStep(format string, args ...any) {
 	j.publishAnswer(ag.TaskAnswer{Step: fmt.Sprintf(format, args...)}, "")
 }
 
+// reportPending shows what the job waits for, and returns errPending.
 func (j *job) reportPending(format string, args ...any) error {
 	j.showStep(format, args...)
 	return errPending
 }
 
+// requestStage asks the operator to allow a stage, and returns errPending.
 func (j *job) requestStage(stage ag.ReplaceStage) error {
 	j.publishAnswer(ag.TaskAnswer{Step: "waiting for the operator to record the next step"}, stage)
 	return errPending
@@ -236,18 +257,18 @@ func (j *job) requestStage(stage ag.ReplaceStage) error {
 func (j *job) databaseName() string { return j.note.Task.Source.Database }
 
 func (j *job) buildStatements() tsql.Replacement {
-	t := j.note.Task
-	s := tsql.Replacement{
+	task := j.note.Task
+	statements := tsql.Replacement{
 		Name:   j.databaseName(),
-		Staged: t.StagedName(),
-		Kept:   t.KeptName(),
+		Staged: task.StagedName(),
+		Kept:   task.KeptName(),
 		Old:    j.note.Old,
 		New:    j.note.New,
 		Broker: j.note.Broker,
 	}
-	if t.Live.InGroup {
-		s.Group = j.Config.Group
+	if task.Live.InGroup {
+		statements.Group = j.Config.Group
 	}
 
-	return s
+	return statements
 }

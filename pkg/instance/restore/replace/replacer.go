@@ -21,7 +21,7 @@ const (
 	taskFreshness = 30 * time.Second
 	// abandonAfter is how long a replacement waits for its task before it counts as canceled.
 	abandonAfter = 24 * time.Hour
-	// reviewInterval is the pause between two looks at the replaced databases.
+	// reviewInterval is the pause between two checks of the replaced databases.
 	reviewInterval = 30 * time.Second
 	// noteRetention is how long the note of a replacement that has ended is kept. Later, the GUID still
 	// prevents a repetition.
@@ -55,7 +55,7 @@ type Replacer struct {
 	jobs map[string]*job
 }
 
-// New returns a Replacer. Replacements make progress only while Rounds runs.
+// New returns a Replacer. Replacements make progress only while Loop runs.
 func New(server *local.Server, deps Deps) *Replacer {
 	return &Replacer{Server: server, deps: deps, wake: local.NewWake(), jobs: map[string]*job{}}
 }
@@ -63,33 +63,35 @@ func New(server *local.Server, deps Deps) *Replacer {
 func (r *Replacer) now() time.Time { return r.Clock.Now().Wall.UTC() }
 
 // Ask starts, continues or cancels a replacement, and says how far it is. It does not wait.
-func (r *Replacer) Ask(t ag.ReplaceTask) ag.TaskAnswer {
+func (r *Replacer) Ask(task ag.ReplaceTask) ag.TaskAnswer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	j := r.jobs[t.Identity]
-	if n, noted := r.findNote(t.Identity); noted && !n.Ended.IsZero() && !n.Moved {
-		return finalAnswer(n)
+	j := r.jobs[task.Identity]
+	if note, noted := r.findNote(task.Identity); noted && !note.Ended.IsZero() && !note.Moved {
+		return finalAnswer(note)
 	}
 
 	if j == nil {
-		j = r.addJob(t)
+		j = r.addJob(task)
 	}
 
-	j.task, j.askedAt, j.asked = t, r.Clock.Now().Mono, true
+	j.task = task
+	j.askedAt = r.Clock.Now().Mono
+	j.asked = true
 
 	return j.answer
 }
 
-// addJob needs the lock.
-func (r *Replacer) addJob(t ag.ReplaceTask) *job {
+// addJob creates the job for a task, and wakes Loop. The caller must hold r.mu.
+func (r *Replacer) addJob(task ag.ReplaceTask) *job {
 	j := &job{
 		Replacer: r,
-		task:     t,
+		task:     task,
 		askedAt:  r.Clock.Now().Mono,
 		answer:   ag.TaskAnswer{State: ag.TaskRunning, Step: "checking the database"},
 	}
-	r.jobs[t.Identity] = j
+	r.jobs[task.Identity] = j
 	r.wake.Signal()
 
 	return j
@@ -105,9 +107,9 @@ func (r *Replacer) Loop(ctx context.Context) {
 
 	for {
 		r.mu.Lock()
-		for _, n := range r.Objects.Get().Replacements {
-			if n.Ended.IsZero() && r.jobs[n.Identity] == nil {
-				r.addJob(n.Task)
+		for _, note := range r.Objects.Get().Replacements {
+			if note.Ended.IsZero() && r.jobs[note.Identity] == nil {
+				r.addJob(note.Task)
 			}
 		}
 
@@ -137,29 +139,35 @@ func (r *Replacer) runJob(ctx context.Context, identity string, j *job) {
 	delete(r.jobs, identity)
 }
 
-// reviewKeptDatabases releases a replaced database that a person has dropped, renamed or opened for writes. From then
-// on it is like any other.
+// reviewKeptDatabases stops tracking each replaced database that a user has dropped, renamed or opened for writes. From
+// then on it is an ordinary database.
 func (r *Replacer) reviewKeptDatabases(ctx context.Context) error {
-	for _, n := range r.Objects.Get().Replacements {
-		if n.Ended.IsZero() || !n.Keeps {
+	for _, note := range r.Objects.Get().Replacements {
+		if note.Ended.IsZero() || !note.Keeps {
 			continue
 		}
 
-		found, err := r.readDatabases(ctx, n.Task.KeptName())
+		found, err := r.readDatabases(ctx, note.Task.KeptName())
 		if err != nil {
 			return err
 		}
 
-		if d := found[0]; !d.isStarting() && (!d.exists() || !d.readOnly) {
-			if err := r.updateNotes(func(all []volume.ReplaceNote) []volume.ReplaceNote {
-				for i := range all {
-					all[i].Keeps = all[i].Keeps && all[i].Identity != n.Identity
-				}
+		kept := found[0]
+		if kept.isStarting() || (kept.exists() && kept.readOnly) {
+			continue
+		}
 
-				return all
-			}); err != nil {
-				return err
+		err = r.updateNotes(func(notes []volume.ReplaceNote) []volume.ReplaceNote {
+			for i := range notes {
+				if notes[i].Identity == note.Identity {
+					notes[i].Keeps = false
+				}
 			}
+
+			return notes
+		})
+		if err != nil {
+			return err
 		}
 	}
 
@@ -167,41 +175,45 @@ func (r *Replacer) reviewKeptDatabases(ctx context.Context) error {
 }
 
 func (r *Replacer) findNote(identity string) (volume.ReplaceNote, bool) {
-	for _, n := range r.Objects.Get().Replacements {
-		if n.Identity == identity {
-			return n, true
+	for _, note := range r.Objects.Get().Replacements {
+		if note.Identity == identity {
+			return note, true
 		}
 	}
 
 	return volume.ReplaceNote{}, false
 }
 
-// updateNotes returns when the notes are on the disk.
+// updateNotes edits the notes of all replacements, and returns when they are on the disk.
 func (r *Replacer) updateNotes(edit func([]volume.ReplaceNote) []volume.ReplaceNote) error {
 	return r.Objects.Update(func(o *volume.Objects) { o.Replacements = edit(slices.Clone(o.Replacements)) })
 }
 
-func (r *Replacer) storeNote(n volume.ReplaceNote) error {
+// storeNote adds a note or replaces its earlier version. It also deletes expired notes.
+func (r *Replacer) storeNote(note volume.ReplaceNote) error {
 	now := r.now()
+	isObsolete := func(other volume.ReplaceNote) bool {
+		hasExpired := !other.Ended.IsZero() && !other.Keeps && now.Sub(other.Ended) > noteRetention
 
-	return r.updateNotes(func(all []volume.ReplaceNote) []volume.ReplaceNote {
-		return append(slices.DeleteFunc(all, func(x volume.ReplaceNote) bool {
-			return x.Identity == n.Identity || (!x.Ended.IsZero() && !x.Keeps && now.Sub(x.Ended) > noteRetention)
-		}), n)
+		return other.Identity == note.Identity || hasExpired
+	}
+
+	return r.updateNotes(func(notes []volume.ReplaceNote) []volume.ReplaceNote {
+		return append(slices.DeleteFunc(notes, isObsolete), note)
 	})
 }
 
 // finalAnswer is the answer about a replacement that has ended.
-func finalAnswer(n volume.ReplaceNote) ag.TaskAnswer {
-	a := ag.TaskAnswer{
+func finalAnswer(note volume.ReplaceNote) ag.TaskAnswer {
+	answer := ag.TaskAnswer{
 		State:   ag.TaskDone,
-		Restore: &n.Report,
-		Replace: &ag.ReplaceReport{Kept: n.Keeps, Canceled: n.Canceled},
+		Restore: &note.Report,
+		Replace: &ag.ReplaceReport{Kept: note.Keeps, Canceled: note.Canceled},
 	}
-	if n.Failure != "" {
-		a.State = ag.TaskFailed
-		a.Error = &ag.Error{Kind: ag.ErrConflict, Message: n.Failure}
+	if note.Failure != "" {
+		answer.State = ag.TaskFailed
+		answer.Error = &ag.Error{Kind: ag.ErrConflict, Message: note.Failure}
 	}
 
-	return a
+	return answer
 }

@@ -12,18 +12,18 @@ import (
 
 // readScans adds their unfinished encryption scans to the databases that are open on this server.
 func (r *Replacer) readScans(ctx context.Context, databases ...*database) error {
-	for _, d := range databases {
-		if !d.exists() || d.isStarting() || d.isLeftover {
+	for _, db := range databases {
+		if !db.exists() || db.isStarting() || db.isLeftover {
 			continue
 		}
 
-		scans, err := r.SysadminRows(ctx, readTimeout, tsql.UnfinishedScan(d.name))
+		scans, err := r.SysadminRows(ctx, readTimeout, tsql.UnfinishedScan(db.name))
 		if err != nil {
 			return err
 		}
 
 		if len(scans) > 0 {
-			d.scan = encryptionscan.Describe(d.name, scans[0])
+			db.scan = encryptionscan.Describe(db.name, scans[0])
 		}
 	}
 
@@ -33,9 +33,9 @@ func (r *Replacer) readScans(ctx context.Context, databases ...*database) error 
 // awaitScan says which scans the replacement waits for. That is no failure, however long it takes.
 func (j *job) awaitScan(databases ...database) error {
 	var scans []string
-	for _, d := range databases {
-		if d.hasEncryptionScan() {
-			scans = append(scans, "database "+d.name+" "+d.scan)
+	for _, db := range databases {
+		if db.hasEncryptionScan() {
+			scans = append(scans, "database "+db.name+" "+db.scan)
 		}
 	}
 

@@ -37,7 +37,7 @@ func (r *Replacer) execBatch(ctx context.Context, batch string) error {
 	})
 }
 
-// batchDeadline returns until when a batch that is decided on now may begin, by the server's clock.
+// batchDeadline returns the time, by the server's clock, after which a batch that is decided on now must not begin.
 func (r *Replacer) batchDeadline(ctx context.Context) (time.Time, error) {
 	rows, err := r.SysadminRows(ctx, readTimeout, tsql.ServerTime())
 	if err != nil || len(rows) == 0 {
@@ -47,7 +47,7 @@ func (r *Replacer) batchDeadline(ctx context.Context) (time.Time, error) {
 	return rows[0].Time(tsql.ServerTimeColumn).Add(batchLife), nil
 }
 
-// readDatabases returns the databases that have some names, in that order.
+// readDatabases returns one database for each name, in the same order. A name that no database has gets the zero value.
 func (r *Replacer) readDatabases(ctx context.Context, names ...string) ([]database, error) {
 	rows, err := r.SysadminRows(ctx, readTimeout, tsql.Identities(names...))
 	found := make([]database, len(names))
@@ -83,32 +83,34 @@ func (r *Replacer) isLeftover(ctx context.Context, name string) (bool, error) {
 	return false, err
 }
 
-// currentRole reads only memory.
+// currentRole returns this server's role and, for a primary, its epoch. Where a Lease is used, a primary that does not
+// hold it is undecided. currentRole reads only memory.
 func (r *Replacer) currentRole() (serverRole, int64) {
 	if r.Config.Group == "" {
 		return rolePrimary, 0
 	}
 
-	v := r.View.Snapshot()
+	view := r.View.Snapshot()
 	switch {
-	case !v.LocalKnown:
-	case v.Local.Role == ag.RoleSecondary:
+	case !view.LocalKnown:
+	case view.Local.Role == ag.RoleSecondary:
 		return roleSecondary, 0
-	case v.Local.Role == ag.RolePrimary && (!r.HasLease() || r.deps.Holds()):
+	case view.Local.Role == ag.RolePrimary && (!r.HasLease() || r.deps.Holds()):
 		return rolePrimary, r.deps.LeaseState().GrantedEpoch
 	}
 
 	return roleUndecided, 0
 }
 
-// checkSwapIsSafe returns why the group must not lose a database now, or nil.
+// checkSwapIsSafe returns an error that says why no database may be taken out of the group now, or nil.
 func (r *Replacer) checkSwapIsSafe() error {
-	switch a := r.deps.LeaseState().Record; {
-	case a == nil:
-	case a.Operation != nil:
+	switch record := r.deps.LeaseState().Record; {
+	case record == nil:
+	case record.Operation != nil:
 		return errors.New("the primary is changing")
-	case a.Notes != nil && len(a.Notes.MayHoldMore) > 0:
-		return errors.New(strings.Join(a.Notes.MayHoldMore, ", ") + " may have commits that a forced failover lost, " +
+	case record.Notes != nil && len(record.Notes.MayHoldMore) > 0:
+		return errors.New(strings.Join(record.Notes.MayHoldMore, ", ") +
+			" may have commits that a forced failover lost, " +
 			"and the swap drops the copy there; first resume or rebuild that replica")
 	}
 

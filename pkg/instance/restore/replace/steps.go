@@ -21,31 +21,31 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// executeStep carries out a step. After nil the next round follows at once.
-func (j *job) executeStep(ctx context.Context, s step, why string, f facts) error {
-	switch s {
+// executeStep carries out a step. If it returns nil, the next round follows at once.
+func (j *job) executeStep(ctx context.Context, next step, why string, state facts) error {
+	switch next {
 	case stepRestore:
-		return j.restoreStaged(ctx, f)
+		return j.restoreStaged(ctx, state)
 	case stepPrepare:
-		return j.prepareStaged(ctx, f)
+		return j.prepareStaged(ctx, state)
 	case stepAwaitScan:
-		return j.awaitScan(f.live, f.staged, f.kept)
+		return j.awaitScan(state.live, state.staged, state.kept)
 	case stepAskSwap:
 		return j.requestStage(ag.ReplaceSwap)
 	case stepSwap:
-		return j.swapDatabases(ctx, f)
+		return j.swapDatabases(ctx, state)
 	case stepSettleOld:
 		return j.execBatch(ctx, j.buildStatements().SettleOld())
 	case stepSettleNew:
 		return j.execBatch(ctx, j.buildStatements().SettleNew())
 	case stepJoin:
-		return j.joinGroup(ctx, f)
+		return j.joinGroup(ctx, state)
 	case stepFinish:
-		return j.finishReplacement(ctx, f)
+		return j.finishReplacement(ctx, state)
 	case stepAbort:
-		return j.recordAbort(f, why)
+		return j.recordAbort(state, why)
 	case stepDiscard:
-		return j.discardNewDatabase(ctx, f)
+		return j.discardNewDatabase(ctx, state)
 	case stepLeave:
 		return j.endWithoutChanges(why)
 	case stepWait:
@@ -55,131 +55,138 @@ func (j *job) executeStep(ctx context.Context, s step, why string, f facts) erro
 		j.Identity.Pod, j.databaseName())
 }
 
-func (j *job) restoreStaged(ctx context.Context, f facts) error {
-	t := j.note.Task
-	a := j.deps.Restore(ag.RestoreTask{
+// restoreStaged starts or polls the restore under the staged name. Once that has finished, it records the new
+// database's GUID in the note.
+func (j *job) restoreStaged(ctx context.Context, state facts) error {
+	task := j.note.Task
+	answer := j.deps.Restore(ag.RestoreTask{
 		Identity: j.note.Restore,
-		Source:   t.Source,
-		Name:     t.StagedName(),
+		Source:   task.Source,
+		Name:     task.StagedName(),
 		Outcome:  ag.RestoreOrdinary,
 	})
+
+	// If an earlier primary has swapped out the old database, only this restore gives the group its database back.
+	mustNotAbort := j.note.Old == "" && !state.cancel
+
 	switch {
-	case a.State == ag.TaskRunning:
-		j.publishAnswer(a, "")
+	case answer.State == ag.TaskRunning:
+		j.publishAnswer(answer, "")
 		return errPending
-	// only this restore gives the group its database back
-	case a.Error != nil && j.note.Old == "" && !f.cancel && lacksStore(a):
-		return j.reportPending("waiting for the store: %s", a.Error.Message)
-	case a.Error != nil:
-		return j.recordAbort(f, a.Error.Message)
+	case answer.Error != nil && mustNotAbort && lacksStore(answer):
+		return j.reportPending("waiting for the store: %s", answer.Error.Message)
+	case answer.Error != nil:
+		return j.recordAbort(state, answer.Error.Message)
 	}
 
-	found, err := j.readDatabases(ctx, t.StagedName())
+	found, err := j.readDatabases(ctx, task.StagedName())
 	switch {
 	case err != nil:
 		return err
 	case !found[0].exists():
-		return j.recordAbort(f, "the restored database "+t.StagedName()+" was dropped or renamed")
+		return j.recordAbort(state, "the restored database "+task.StagedName()+" was dropped or renamed")
 	case found[0].isStarting():
-		return j.reportPending("waiting for database %s to be online", t.StagedName())
+		return j.reportPending("waiting for database %s to be online", task.StagedName())
 	}
 
 	hadBroker := slices.ContainsFunc(j.Objects.Get().Restores, func(r volume.RestoreNote) bool {
 		return r.Identity == j.note.Restore && r.Broker != nil && *r.Broker
 	})
 
-	return j.updateNote(func(n *volume.ReplaceNote) {
-		if n.Old == "" {
-			n.Broker = hadBroker
+	return j.updateNote(func(note *volume.ReplaceNote) {
+		if note.Old == "" {
+			note.Broker = hadBroker
 		}
 
-		notes := slices.Concat(n.Report.Notes, a.Restore.Notes)
-		n.New, n.Report = found[0].guid, *a.Restore
-		n.Report.Notes = notes
+		notes := slices.Concat(note.Report.Notes, answer.Restore.Notes)
+		note.New = found[0].guid
+		note.Report = *answer.Restore
+		note.Report.Notes = notes
 	})
 }
 
-func lacksStore(a ag.TaskAnswer) bool {
-	return a.Restore != nil &&
-		slices.ContainsFunc(a.Restore.Obstacles, func(o backup.Obstacle) bool {
+func lacksStore(answer ag.TaskAnswer) bool {
+	return answer.Restore != nil &&
+		slices.ContainsFunc(answer.Restore.Obstacles, func(o backup.Obstacle) bool {
 			return o.Reason == backup.ObstacleStore
 		})
 }
 
 // prepareStaged gives the new database its settings and its first full backup.
-func (j *job) prepareStaged(ctx context.Context, f facts) error {
-	s := j.buildStatements()
-	j.showStep("backing up the restored database %s", s.Staged)
+func (j *job) prepareStaged(ctx context.Context, state facts) error {
+	statements := j.buildStatements()
+	j.showStep("backing up the restored database %s", statements.Staged)
 
-	if err := j.execBatch(ctx, s.Prepare()); err != nil {
+	if err := j.execBatch(ctx, statements.Prepare()); err != nil {
 		return err
 	}
 
-	remarks, err := j.inheritOwner(ctx, f)
+	remarks, err := j.inheritOwner(ctx, state)
 	if err != nil {
 		return err
 	}
 
-	if err := j.backUp(ctx, s.Staged, chain.Full); err != nil {
+	if err := j.backUp(ctx, statements.Staged, chain.Full); err != nil {
 		return err
 	}
 
-	return j.updateNote(func(n *volume.ReplaceNote) {
-		if !n.Prepared {
-			n.Report.Notes = slices.Concat(n.Report.Notes, remarks)
+	return j.updateNote(func(note *volume.ReplaceNote) {
+		if !note.Prepared {
+			note.Report.Notes = slices.Concat(note.Report.Notes, remarks)
 		}
 
-		n.Prepared = true
-		n.Epoch = f.epoch
+		note.Prepared = true
+		note.Epoch = state.epoch
 	})
 }
 
 // inheritOwner gives the new database the owner of the old one, whose application can depend on that. It leaves
 // TRUSTWORTHY and DB_CHAINING off, because the backup can have code that was removed since.
-func (j *job) inheritOwner(ctx context.Context, f facts) (remarks []string, err error) {
+func (j *job) inheritOwner(ctx context.Context, state facts) (remarks []string, err error) {
 	if j.note.Old == "" {
 		return []string{
 			"check the owner, TRUSTWORTHY and DB_CHAINING of " + j.databaseName() + ": they were not taken over",
 		}, nil
 	}
 
-	if f.live.trusted {
+	if state.live.trusted {
 		remarks = append(remarks,
 			"the replaced database has TRUSTWORTHY or DB_CHAINING on, and the restored one has both off; "+
 				"turn on what you still need")
 	}
 
-	if f.live.owner == f.staged.owner {
+	if state.live.owner == state.staged.owner {
 		return remarks, nil
 	}
 
-	triggers, err := j.SysadminRows(ctx, readTimeout, tsql.OwnerTrigger(f.staged.name))
+	triggers, err := j.SysadminRows(ctx, readTimeout, tsql.OwnerTrigger(state.staged.name))
 	if err != nil {
 		return nil, err
 	}
 
-	const other = "the restored database has another owner than the replaced one: "
+	const otherOwner = "the restored database has another owner than the replaced one: "
 	if len(triggers) > 0 && !triggers[0].Null(tsql.EnteredTrigger) {
 		return append(remarks,
-			other+"a change runs its DDL trigger "+triggers[0].Text(tsql.EnteredTrigger)+" as sysadmin"), nil
+			otherOwner+"a change runs its DDL trigger "+triggers[0].Text(tsql.EnteredTrigger)+" as sysadmin"), nil
 	}
 
 	err = j.WithSysadminFor(ctx, readTimeout, func(ctx context.Context, c mssql.Conn) error {
-		login, err := local.PrincipalName(ctx, c, f.live.owner)
+		login, err := local.PrincipalName(ctx, c, state.live.owner)
 		if err != nil {
 			return err
 		}
 
-		return c.Exec(ctx, tsql.OwnDatabase(f.staged.name, login))
+		return c.Exec(ctx, tsql.OwnDatabase(state.staged.name, login))
 	})
 	if err != nil && (errors.Is(err, local.ErrNoLogin) || mssql.AsError(err).Kind == ag.ErrMsg) {
-		return append(remarks, other+err.Error()), nil
+		return append(remarks, otherOwner+err.Error()), nil
 	}
 
 	return remarks, err
 }
 
-// backUp stops waiting when the replacement is canceled in time, or the server no longer leads.
+// backUp takes a backup and waits for it. It stops waiting when the server becomes a secondary, or when the replacement
+// is canceled before its swap.
 func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 	waiting, stop := context.WithCancel(ctx)
 	defer stop()
@@ -188,8 +195,8 @@ func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 		defer stop()
 
 		for local.Sleep(waiting, j.Timing().Renew) {
-			t, _ := j.latestTask()
-			if now, _ := j.currentRole(); now == roleSecondary || (t.Cancel && cancelable) {
+			task, _ := j.latestTask()
+			if role, _ := j.currentRole(); role == roleSecondary || (task.Cancel && cancelable) {
 				return
 			}
 		}
@@ -202,27 +209,29 @@ func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 	return nil
 }
 
-// swapDatabases first backs up both logs, because a log backup has the name that its database has at its end.
-func (j *job) swapDatabases(ctx context.Context, f facts) error {
-	first := f.isOldInPlace() || j.note.SwapUntil.IsZero()
-	if first {
+// swapDatabases sends the batch that gives the new database the live name. It first backs up both transaction logs,
+// because a log backup is filed under the name that its database has when the backup is taken. The next round reads
+// what the batch has done.
+func (j *job) swapDatabases(ctx context.Context, state facts) error {
+	isFirstAttempt := state.isOldInPlace() || j.note.SwapUntil.IsZero()
+	if isFirstAttempt {
 		if err := j.checkSwapIsSafe(); err != nil && j.note.Task.Live.InGroup {
 			return err
 		}
 
 		j.showStep("backing up the transaction log of %s", j.databaseName())
 
-		for _, d := range []database{f.live, f.staged} {
-			if d.logChain && !d.isLeftover {
-				if err := j.backUp(ctx, d.name, chain.Log); err != nil {
+		for _, db := range []database{state.live, state.staged} {
+			if db.logChain && !db.isLeftover {
+				if err := j.backUp(ctx, db.name, chain.Log); err != nil {
 					return err
 				}
 			}
 		}
 	}
 
-	if f.live.isLeftover {
-		if err := j.dropLeftover(ctx, f); err != nil {
+	if state.live.isLeftover {
+		if err := j.dropLeftover(ctx, state); err != nil {
 			return err
 		}
 	}
@@ -232,69 +241,74 @@ func (j *job) swapDatabases(ctx context.Context, f facts) error {
 		return err
 	}
 
-	if t, recent := j.latestTask(); first && j.note.Old != "" && (t.Cancel || !recent) {
+	// The backups can have taken long, so check again that the swap is still wanted.
+	task, recent := j.latestTask()
+	canStillCancel := isFirstAttempt && j.note.Old != ""
+	if canStillCancel && (task.Cancel || !recent) {
 		return errPending
 	}
 
-	if err := j.updateNote(func(n *volume.ReplaceNote) { n.SwapUntil = j.now().Add(batchLife) }); err != nil {
+	if err := j.updateNote(func(note *volume.ReplaceNote) { note.SwapUntil = j.now().Add(batchLife) }); err != nil {
 		return err
 	}
 
-	j.showStep("exchanging the names of %s and %s", j.databaseName(), f.staged.name)
+	j.showStep("exchanging the names of %s and %s", j.databaseName(), state.staged.name)
 
-	return cmp.Or(j.execBatch(ctx, j.buildStatements().Swap(until)), errPending)
+	return j.execThenPause(ctx, j.buildStatements().Swap(until))
 }
 
 // dropLeftover drops the copy that the old database has left on this server while it was a secondary.
-func (j *job) dropLeftover(ctx context.Context, f facts) error {
-	entry, err := j.deps.Retire(f.live.name, f.staged.family)
+func (j *job) dropLeftover(ctx context.Context, state facts) error {
+	entry, err := j.deps.Retire(state.live.name, state.staged.family)
 	if err == nil {
 		err = j.execBatch(ctx, tsql.DropLeftCopyOnPrimary(j.Config.Group, entry))
 	}
 
 	if err != nil {
-		return fmt.Errorf("cannot drop the old copy of %s on %s: %w", f.live.name, j.Identity.Pod, err)
+		return fmt.Errorf("cannot drop the old copy of %s on %s: %w", state.live.name, j.Identity.Pod, err)
 	}
 
 	return nil
 }
 
 // joinGroup adds the new database once no old copy keeps it from being seeded.
-func (j *job) joinGroup(ctx context.Context, f facts) error {
-	holding, known := j.deps.Holding(ctx, f.live.name)
+func (j *job) joinGroup(ctx context.Context, state facts) error {
+	holding, known := j.deps.Holding(ctx, state.live.name)
 	if !known {
-		return j.reportPending("%s is read-only until another replica responds", f.live.name)
+		return j.reportPending("%s is read-only until another replica responds", state.live.name)
 	}
 
 	if len(holding) > 0 {
-		if _, err := j.deps.Retire(f.live.name, cmp.Or(f.kept.family, f.live.family)); err != nil {
+		if _, err := j.deps.Retire(state.live.name, cmp.Or(state.kept.family, state.live.family)); err != nil {
 			return err
 		}
 
-		j.blockedSince = cmp.Or(j.blockedSince, f.now)
-		if f.now.Sub(j.blockedSince) < time.Minute {
+		j.blockedSince = cmp.Or(j.blockedSince, state.now)
+		if state.now.Sub(j.blockedSince) < time.Minute {
 			return j.reportPending("%s is read-only until its old copy on %s is dropped",
-				f.live.name, strings.Join(holding, " and "))
+				state.live.name, strings.Join(holding, " and "))
 		}
 
 		return j.reportPending("%s is read-only until its old copy on %s is dropped; "+
 			"that has taken more than a minute, "+
-			"so check the copy and run: %s", f.live.name,
+			"so check the copy and run: %s", state.live.name,
 			strings.Join(holding, " and "),
-			advice.For(j.Config.Namespace, j.Config.Name).Query(holding[0], "DROP DATABASE "+tsql.Ident(f.live.name)))
+			advice.For(j.Config.Namespace, j.Config.Name).Query(holding[0],
+				"DROP DATABASE "+tsql.Ident(state.live.name)))
 	}
 
-	if !f.allowed.Includes(ag.ReplaceOpen) {
+	if !state.allowed.Includes(ag.ReplaceOpen) {
 		return j.requestStage(ag.ReplaceOpen)
 	}
 
-	if err := errors.Join(j.deps.Restored(f.live.name, f.live.family), j.updateNote(func(n *volume.ReplaceNote) {
-		n.Opened = true
-	})); err != nil {
+	// From here on applications can write to the new database, so it must never be dropped.
+	restoredErr := j.deps.Restored(state.live.name, state.live.family)
+	noteErr := j.updateNote(func(note *volume.ReplaceNote) { note.Opened = true })
+	if err := errors.Join(restoredErr, noteErr); err != nil {
 		return err
 	}
 
-	j.showStep("adding database %s to group %s", f.live.name, j.Config.Group)
+	j.showStep("adding database %s to group %s", state.live.name, j.Config.Group)
 
 	until, err := j.batchDeadline(ctx)
 	if err != nil {
@@ -307,134 +321,146 @@ func (j *job) joinGroup(ctx context.Context, f facts) error {
 }
 
 // finishReplacement waits for a synchronized copy, and takes the first full backup under the database's own name.
-func (j *job) finishReplacement(ctx context.Context, f facts) error {
-	if f.live.inGroup {
+func (j *job) finishReplacement(ctx context.Context, state facts) error {
+	if state.live.inGroup {
 		if !j.note.Joined {
-			return j.updateNote(func(n *volume.ReplaceNote) { n.Joined = true })
+			return j.updateNote(func(note *volume.ReplaceNote) { note.Joined = true })
 		}
 
-		rows, err := j.SysadminRows(ctx, readTimeout, tsql.FirstCopy(j.Config.Group, f.live.name))
+		rows, err := j.SysadminRows(ctx, readTimeout, tsql.FirstCopy(j.Config.Group, state.live.name))
 		if err != nil || len(rows) == 0 {
 			return cmp.Or(err, errPending)
 		}
 
-		if r := rows[0]; r.Int(tsql.CopySecondaries) > 0 && r.Int(tsql.CopySynchronized) == 0 {
+		seeding := rows[0]
+		if seeding.Int(tsql.CopySecondaries) > 0 && seeding.Int(tsql.CopySynchronized) == 0 {
 			j.publishAnswer(ag.TaskAnswer{
-				Step: "copying database " + f.live.name +
+				Step: "copying database " + state.live.name +
 					" to the other replicas; the group cannot fail over until one has it",
-				Percent: int(100 * r.Int(tsql.CopyCopied) / max(r.Int(tsql.CopyTotal), 1)),
+				Percent: int(100 * seeding.Int(tsql.CopyCopied) / max(seeding.Int(tsql.CopyTotal), 1)),
 			}, "")
 
 			return errPending
 		}
 	}
 
-	j.showStep("database %s is open; taking its first full backup", f.live.name)
+	j.showStep("database %s is open; taking its first full backup", state.live.name)
 
-	err := j.backUp(ctx, f.live.name, chain.Full)
+	err := j.backUp(ctx, state.live.name, chain.Full)
 	if err != nil && !j.hasFailedTooLong() {
 		return err
 	}
 
-	return j.updateNote(func(n *volume.ReplaceNote) {
-		if n.Broker && !f.live.broker {
-			n.Report.Notes = append(slices.Clip(n.Report.Notes),
-				"SQL Server has refused to turn Service Broker on in "+f.live.name+
+	return j.updateNote(func(note *volume.ReplaceNote) {
+		if note.Broker && !state.live.broker {
+			note.Report.Notes = append(slices.Clip(note.Report.Notes),
+				"SQL Server has refused to turn Service Broker on in "+state.live.name+
 					"; turn it off in other copies on this server, and set ENABLE_BROKER while the database "+
 					"is in no group")
 		}
 
-		n.Ended = j.now()
+		note.Ended = j.now()
 		if err != nil {
-			n.Report.Notes = append(slices.Clip(n.Report.Notes), err.Error())
+			note.Report.Notes = append(slices.Clip(note.Report.Notes), err.Error())
 		}
 	})
 }
 
-// recordAbort decides that the new database is dropped. Without a cause, the task was canceled or the
-// primary has changed.
-func (j *job) recordAbort(f facts, why string) error {
+// recordAbort records in the note that the replacement is aborted, so that the next round drops the new database. An
+// empty why means that the task was canceled or that the primary has changed.
+func (j *job) recordAbort(state facts, why string) error {
 	inGroup := j.note.Task.Live.InGroup
 
-	return j.updateNote(func(n *volume.ReplaceNote) {
+	return j.updateNote(func(note *volume.ReplaceNote) {
 		switch {
-		case why != "" && n.Old == "":
-			n.Failure = why + "\nthe group has no database " + j.databaseName() + " now; " + j.recoveryAdvice(n.Task, f)
+		case why != "" && note.Old == "":
+			note.Failure = why + "\nthe group has no database " + j.databaseName() + " now; " +
+				j.recoveryAdvice(note.Task, state)
 		case why != "":
-			n.Failure = why + "\nthe operator has not changed database " + j.databaseName()
-		case f.role == roleSecondary && (inGroup || !f.cancel):
-			n.Moved = true
+			note.Failure = why + "\nthe operator has not changed database " + j.databaseName()
+		case state.role == roleSecondary && (inGroup || !state.cancel):
+			note.Moved = true
 		default:
-			n.Canceled = true
+			note.Canceled = true
 		}
 	})
 }
 
 // recoveryAdvice says how the group gets a database again that an earlier primary has swapped out.
-func (j *job) recoveryAdvice(t ag.ReplaceTask, f facts) string {
-	c := j.Config
+func (j *job) recoveryAdvice(task ag.ReplaceTask, state facts) string {
+	config := j.Config
 
-	name := t.Source.Database
+	name := task.Source.Database
 	text := "to restore its latest state in the store, or another with --at, run: " +
-		advice.For(c.Namespace, c.Name).RestoreDatabase(name)
-	if f.live.isLeftover {
+		advice.For(config.Namespace, config.Name).RestoreDatabase(name)
+	if state.live.isLeftover {
 		text += "\nits old copy on " + j.Identity.Pod +
 			" has that name, and can have newer commits than the store; if you do not need them, first run: " +
-			advice.For(c.Namespace, c.Name).Query(j.Identity.Pod, "DROP DATABASE "+tsql.Ident(name))
+			advice.For(config.Namespace, config.Name).Query(j.Identity.Pod, "DROP DATABASE "+tsql.Ident(name))
 	}
 
-	return text + "\nthe former primary keeps the replaced database with all its commits, as " + t.KeptName()
+	return text + "\nthe former primary keeps the replaced database with all its commits, as " + task.KeptName()
 }
 
-// discardNewDatabase stops the restore and drops the new database. On a former primary it also frees the name for
-// the group's database.
-func (j *job) discardNewDatabase(ctx context.Context, f facts) error {
+// discardNewDatabase stops the restore and drops the new database, one action in each round. On a former primary it
+// also frees the live name for the group's database.
+func (j *job) discardNewDatabase(ctx context.Context, state facts) error {
 	j.showStep("removing the restored database")
 
-	a := j.deps.Restore(ag.RestoreTask{Identity: j.note.Restore, Cancel: true})
-	switch finished := a.State == ag.TaskDone && a.Restore != nil && !a.Restore.Finished.IsZero(); {
-	case a.State == ag.TaskRunning,
-		finished && f.staged.isStarting(),
-		j.note.Moved && f.live.isStarting() && !f.live.inGroup:
+	answer := j.deps.Restore(ag.RestoreTask{Identity: j.note.Restore, Cancel: true})
+	restoreFinished := answer.State == ag.TaskDone && answer.Restore != nil && !answer.Restore.Finished.IsZero()
+	switch {
+	case answer.State == ag.TaskRunning,
+		restoreFinished && state.staged.isStarting(),
+		j.note.Moved && state.live.isStarting() && !state.live.inGroup:
 		return errPending
-	case finished && j.note.New == "" && f.staged.exists():
-		return j.updateNote(func(n *volume.ReplaceNote) { n.New = f.staged.guid })
+	case restoreFinished && j.note.New == "" && state.staged.exists():
+		// The restore finished before it could be canceled. Only a database with the noted GUID is dropped.
+		return j.updateNote(func(note *volume.ReplaceNote) { note.New = state.staged.guid })
 	}
 
-	for _, d := range []database{f.staged, f.live} {
-		if d.hasGUID(j.note.New) && !d.inGroup && !j.note.Opened {
-			if d.hasEncryptionScan() {
-				return j.awaitScan(d)
+	for _, db := range []database{state.staged, state.live} {
+		if db.hasGUID(j.note.New) && !db.inGroup && !j.note.Opened {
+			if db.hasEncryptionScan() {
+				return j.awaitScan(db)
 			}
 
-			return j.execBatch(ctx, j.buildStatements().DropNew(d.name))
+			return j.execBatch(ctx, j.buildStatements().DropNew(db.name))
 		}
 	}
 
-	if !j.note.SwapUntil.IsZero() &&
-		j.note.Task.Live.InGroup &&
-		f.live.hasGUID(j.note.Old) &&
-		!f.live.inGroup &&
-		!f.kept.exists() {
-		return cmp.Or(j.execBatch(ctx, j.buildStatements().SetAside()), errPending)
+	// An interrupted swap can have taken the old database out of the group without renaming it.
+	swapWasSentInGroup := !j.note.SwapUntil.IsZero() && j.note.Task.Live.InGroup
+	oldBlocksLiveName := state.live.hasGUID(j.note.Old) && !state.live.inGroup
+	if swapWasSentInGroup && oldBlocksLiveName && !state.kept.exists() {
+		return j.execThenPause(ctx, j.buildStatements().SetAside())
 	}
 
-	if f.kept.hasGUID(j.note.Old) && !j.note.Keeps {
-		return cmp.Or(j.execBatch(ctx, j.buildStatements().SettleOld()), errPending)
+	if state.kept.hasGUID(j.note.Old) && !j.note.Keeps {
+		return j.execThenPause(ctx, j.buildStatements().SettleOld())
 	}
 
-	return j.updateNote(func(n *volume.ReplaceNote) { n.Ended = j.now() })
+	return j.updateNote(func(note *volume.ReplaceNote) { note.Ended = j.now() })
 }
 
-// endWithoutChanges ends a replacement and changes no database. Without a cause, another primary finishes it.
+// execThenPause runs a batch, and returns errPending if it succeeds, so that a pause precedes the next round.
+func (j *job) execThenPause(ctx context.Context, batch string) error {
+	if err := j.execBatch(ctx, batch); err != nil {
+		return err
+	}
+
+	return errPending
+}
+
+// endWithoutChanges ends a replacement and changes no database. An empty why means that another primary finishes it.
 func (j *job) endWithoutChanges(why string) error {
-	return j.updateNote(func(n *volume.ReplaceNote) {
-		n.Ended = j.now()
-		n.Moved = why == ""
+	return j.updateNote(func(note *volume.ReplaceNote) {
+		note.Ended = j.now()
+		note.Moved = why == ""
 		if why != "" {
-			n.Failure = fmt.Sprintf(
+			note.Failure = fmt.Sprintf(
 				"%s, so the replacement has stopped and nothing was dropped; check the databases %s, %s and %s on %s",
-				why, j.databaseName(), n.Task.StagedName(), n.Task.KeptName(), j.Identity.Pod,
+				why, j.databaseName(), note.Task.StagedName(), note.Task.KeptName(), j.Identity.Pod,
 			)
 		}
 	})
