@@ -26,41 +26,43 @@ import (
 // importBackups are the [restore.Foreign] backups of one import.
 type importBackups struct {
 	restorer *restore.Restorer
-	// task is the first one. Its store, credentials and cutover are not used: desk has the newest.
+	// task is the first one. Its store, credentials and cutover are not used, because shared has the newest.
 	task   ag.RestoreTask
 	shared sharedState
-	// listingIsFresh is false until the origin is listed, and again after a download has shown that the
-	// listing is out of date.
+	// listingIsFresh is false until the origin is listed, and again after a download has shown that the listing is out
+	// of date.
 	listingIsFresh atomic.Bool
 
-	// The other members belong to the goroutine of the restore.
+	// The remaining fields belong to the goroutine of the restore.
 	library library
-	// position is where the database stands, once it has its full backup. tried is true once a statement was sent.
-	position      *chain.Position
+	// position is how far the database is restored. It is nil until the database has its full backup.
+	position *chain.Position
+	// sentStatement is true once a backup set was handed to SQL Server, so that an unfinished database can exist.
 	sentStatement bool
 }
 
 var _ restore.Foreign = (*importBackups)(nil)
 
+// refreshLibrary lists the origin, and reads the headers of the files that the import may need.
 func (b *importBackups) refreshLibrary(ctx context.Context) error {
-	return b.restorer.WithSysadmin(ctx, func(c mssql.Conn) error {
+	return b.restorer.WithSysadmin(ctx, func(conn mssql.Conn) error {
 		s := b.shared.snapshot()
-		q := foreign.Search{
+		search := foreign.Search{
 			Wanted:  b.task.Source.Database,
 			NewName: b.task.Name,
 			All:     s.readAll || b.task.Source.Store == nil,
 		}
-		q.TrustNames = s.trustNames
+		search.TrustNames = s.trustNames
 
 		// A cutover with data loss has no last backup that would show a missing one, so it must read all newer files.
 		endsUnproven := s.cutover != nil && s.cutover.AllowDataLoss
-		q.Follow = b.task.Import.Follow && !endsUnproven
+		search.Follow = b.task.Import.Follow && !endsUnproven
 
 		if b.position != nil {
-			q.Last = &b.position.Last
+			search.Last = &b.position.Last
 		}
 
-		err := b.library.refreshHeaders(ctx, c, s.origin, q)
+		err := b.library.refreshHeaders(ctx, conn, s.origin, search)
 		b.shared.update(func(s *importState) { s.unreadNote = b.library.unreadNote })
 		b.listingIsFresh.Store(err == nil)
 
@@ -68,16 +70,18 @@ func (b *importBackups) refreshLibrary(ctx context.Context) error {
 	})
 }
 
-// refreshIfNeeded refreshes an import that has begun. One without follow takes only the files that were
-// there at its start.
+// refreshIfNeeded refreshes the library of an import that has begun. An import without follow takes only the files that
+// were there at its start, unless its listing is out of date, or the task now asks for the files that were not read.
 func (b *importBackups) refreshIfNeeded(ctx context.Context) error {
-	if !b.task.Import.Follow &&
-		b.listingIsFresh.Load() &&
-		(b.library.unreadNote == "" || !b.shared.snapshot().readAll) {
-		return nil
+	if b.task.Import.Follow || !b.listingIsFresh.Load() {
+		return b.refreshLibrary(ctx)
 	}
 
-	return b.refreshLibrary(ctx)
+	if b.library.unreadNote != "" && b.shared.snapshot().readAll {
+		return b.refreshLibrary(ctx)
+	}
+
+	return nil
 }
 
 // chooseDatabase returns the backups of the database that the import has begun with, or else of the one
@@ -99,6 +103,7 @@ func (b *importBackups) Plan(ctx context.Context, _ time.Time, _ []string) (arch
 	var plan chain.Restore
 
 	var obstacles []backup.Obstacle
+
 	err := b.refreshLibrary(ctx)
 	if failure, ofStore := errors.AsType[*store.Error](err); ofStore && !b.sentStatement {
 		return archive.Plan{}, restore.Refusal{{
@@ -106,7 +111,9 @@ func (b *importBackups) Plan(ctx context.Context, _ time.Time, _ []string) (arch
 			Message: "cannot read the source: " + failure.Message,
 			Remedy:  failure.Remedy,
 		}}
-	} else if err == nil {
+	}
+
+	if err == nil {
 		plan, obstacles, err = b.planAndCheck(ctx)
 	}
 
@@ -115,7 +122,8 @@ func (b *importBackups) Plan(ctx context.Context, _ time.Time, _ []string) (arch
 	case len(obstacles) == 0:
 		err = b.makeRoom(ctx, plan)
 	case b.sentStatement:
-		err = errors.New(restore.Refusal(obstacles).Error()) // the unfinished database must go
+		// Unlike a refusal, a failure makes the restore drop its unfinished database.
+		err = errors.New(restore.Refusal(obstacles).Error())
 	default:
 		err = restore.Refusal(obstacles)
 	}
@@ -133,13 +141,15 @@ func (b *importBackups) makeRoom(ctx context.Context, plan chain.Restore) error 
 		}
 	}
 
-	p, err := b.restorer.PlanOf(ctx, "", plan, pending)
+	checked, err := b.restorer.PlanOf(ctx, "", plan, pending)
 	if err != nil ||
-		!slices.ContainsFunc(p.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleSpace }) {
+		!slices.ContainsFunc(checked.Obstacles, func(o backup.Obstacle) bool {
+			return o.Reason == backup.ObstacleSpace
+		}) {
 		return err
 	}
 
-	// The checks count on the room of the largest backup.
+	// The checks count on room for the largest backup. If that is the full backup and it is downloaded, it can stay.
 	keep := map[string]bool{}
 	if full := &plan.Steps[0].Set; full.Bytes() == largest && pending < largest {
 		for _, f := range full.Files {
@@ -156,8 +166,8 @@ func (b *importBackups) planAgain(ctx context.Context) (archive.Plan, error) {
 		return archive.Plan{}, err
 	}
 
-	if d, _ := b.chooseDatabase(); d != nil {
-		if plan, obstacles := d.Plan(); len(obstacles) == 0 {
+	if source, _ := b.chooseDatabase(); source != nil {
+		if plan, obstacles := source.Plan(); len(obstacles) == 0 {
 			return archive.Plan{Restore: plan}, b.makeRoom(ctx, plan)
 		}
 	}
@@ -169,38 +179,40 @@ func (b *importBackups) planAgain(ctx context.Context) (archive.Plan, error) {
 
 // planAndCheck plans from the library, and makes the checks that are special to the files of another server.
 func (b *importBackups) planAndCheck(ctx context.Context) (plan chain.Restore, obstacles []backup.Obstacle, _ error) {
-	d, obstacles := b.chooseDatabase()
-	if d == nil {
+	source, obstacles := b.chooseDatabase()
+	if source == nil {
 		return plan, obstacles, nil
 	}
 
-	plan, obstacles = d.Plan()
+	plan, obstacles = source.Plan()
 	if len(obstacles) > 0 {
-		b.updateReport(d, chain.Set{})
+		b.updateReport(source, chain.Set{})
 		return plan, obstacles, nil
 	}
 
 	last := plan.Steps[len(plan.Steps)-1].Set
-	if b.updateReport(d, last); !b.task.Import.Follow {
-		obstacles = d.Incomplete(last)
+	b.updateReport(source, last)
+
+	if !b.task.Import.Follow {
+		obstacles = source.Incomplete(last)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 
-	c, err := b.restorer.DialSysadmin(ctx)
+	conn, err := b.restorer.DialSysadmin(ctx)
 	if err != nil {
 		return plan, nil, err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	rows, err := queryRows(ctx, c, tsql.ImportTarget())
+	rows, err := queryRows(ctx, conn, tsql.ImportTarget())
 	if len(rows) == 0 {
 		return plan, nil, fmt.Errorf("cannot read the features of the server: %w", err)
 	}
 
-	features, notes := d.Features(plan.Steps, foreign.Target{
+	features, notes := source.Features(plan.Steps, foreign.Target{
 		Replica:                 b.restorer.Identity.Pod,
 		Grouped:                 b.restorer.Config.Group != "",
 		Follow:                  b.task.Import.Follow,
@@ -212,22 +224,23 @@ func (b *importBackups) planAndCheck(ctx context.Context) (plan chain.Restore, o
 	return plan, append(obstacles, features...), nil
 }
 
-// updateReport reports a database that has, or is about to get, a last set.
-func (b *importBackups) updateReport(d *foreign.Database, last chain.Set) {
+// updateReport publishes the source database and the last set that the import has restored, or is about to restore. If
+// the files do not have that set, the previous one stays in the report.
+func (b *importBackups) updateReport(source *foreign.Database, last chain.Set) {
 	report := backup.ImportReport{
-		Database: d.SourceName(),
-		LeftOut:  d.LeftOut(),
+		Database: source.SourceName(),
+		LeftOut:  source.LeftOut(),
 		Last:     b.shared.snapshot().report.Last,
 		Server:   b.shared.snapshot().report.Server,
 	}
-	if x := d.Backup(last.ID); x != nil {
-		report.Last = x.Named()
-		report.Server = x.Source
+	if found := source.Backup(last.ID); found != nil {
+		report.Last = found.Named()
+		report.Server = found.Source
 	}
 
-	const most = 20
-	if more := len(report.LeftOut) - most; more > 0 {
-		report.LeftOut = append(report.LeftOut[:most-1], fmt.Sprintf("%d more files are left out", more+1))
+	const maxLeftOut = 20
+	if more := len(report.LeftOut) - maxLeftOut; more > 0 {
+		report.LeftOut = append(report.LeftOut[:maxLeftOut-1], fmt.Sprintf("%d more files are left out", more+1))
 	}
 
 	b.shared.update(func(s *importState) { s.report = report })
@@ -240,14 +253,14 @@ func (b *importBackups) Next(ctx context.Context, from chain.Position, _ []strin
 		return chain.Continuation{}, err
 	}
 
-	d, _ := b.chooseDatabase()
-	if d == nil {
+	source, _ := b.chooseDatabase()
+	if source == nil {
 		return chain.Continuation{Head: from.Last}, nil // the source has deleted its old backups
 	}
 
 	// A missing certificate would refuse all steps. Left to SQL Server, it stops only the log that needs it, so that a
 	// cutover with data loss gets those before.
-	next := chain.Next(d.Archive(), d.Locate(from), nil)
+	next := chain.Next(source.Archive(), source.Locate(from), nil)
 	for i := range next.Steps {
 		if set := &next.Steps[i].Set; set.Kind == chain.Log {
 			set.TDE = ""
@@ -291,7 +304,7 @@ func (b *importBackups) Tidy() {
 // the database unusable.
 func (b *importBackups) Vet(
 	ctx context.Context,
-	c mssql.Conn,
+	conn mssql.Conn,
 	set *chain.Set,
 	devices []string,
 	statement func() error,
@@ -300,7 +313,7 @@ func (b *importBackups) Vet(
 
 	var err error
 	if set.Kind != chain.Full {
-		_, err = c.Query(ctx, tsql.VerifyBackup(devices, set.Position)) // takes as long as the set is large
+		_, err = conn.Query(ctx, tsql.VerifyBackup(devices, set.Position)) // takes as long as the set is large
 	}
 
 	if err == nil {
@@ -324,83 +337,89 @@ func (b *importBackups) Vet(
 	return &store.Error{Reason: store.ReasonDamaged, Message: why}
 }
 
-// compareWithFiles says how the database stands to the files after a look. behind is true if it can take
-// more of them at once.
-func (b *importBackups) compareWithFiles(s restore.Standing) (d *foreign.Database, gap []backup.Obstacle, behind bool) {
+// compareWithFiles compares the restored database with the files after a poll, and updates the position and the report.
+// source is nil if the files have no backups of the database. behind is true if more backups can be applied at once.
+// Otherwise gap says why newer backups cannot be applied, if there are any.
+func (b *importBackups) compareWithFiles(
+	standing restore.Standing,
+) (source *foreign.Database, gap []backup.Obstacle, behind bool) {
 	if b.position == nil {
 		b.position = &chain.Position{}
 	}
 
-	b.position.Last = s.Last
+	b.position.Last = standing.Last
 
-	d, _ = b.chooseDatabase()
-	if d == nil {
+	source, _ = b.chooseDatabase()
+	if source == nil {
 		return nil, nil, false
 	}
 
-	at := d.Locate(*b.position)
-	b.updateReport(d, at.Last)
+	position := source.Locate(*b.position)
+	b.updateReport(source, position.Last)
 
-	behind = len(chain.Next(d.Archive(), at, nil).Steps) > 0
+	behind = len(chain.Next(source.Archive(), position, nil).Steps) > 0
 	if !behind {
-		gap = d.Gap(at.Last)
+		gap = source.Gap(position.Last)
 		if !b.task.Import.Follow {
-			gap = d.Incomplete(at.Last)
+			gap = source.Incomplete(position.Last)
 		}
 	}
 
-	return d, gap, behind
+	return source, gap, behind
 }
 
-// shouldRecover decides whether the database is recovered now.
-func (b *importBackups) shouldRecover(s restore.Standing) bool {
-	d, gap, behind := b.compareWithFiles(s)
+// shouldRecover reports whether the database is recovered now, and publishes what a cutover still waits for. It is the
+// import's [restore.Follow.Ends].
+func (b *importBackups) shouldRecover(standing restore.Standing) bool {
+	source, gap, behind := b.compareWithFiles(standing)
+	pollFailed := standing.Problem != ""
 
 	cutover := b.shared.snapshot().cutover
-	waits := s.Problem
+	var waitsFor string
 	switch {
 	case cutover == nil:
-		waits = ""
-	case waits != "":
-	case d == nil:
-		waits = "the source has no backups of " + s.Last.Database
+	case pollFailed:
+		waitsFor = standing.Problem
+	case source == nil:
+		waitsFor = "the source has no backups of " + standing.Last.Database
 	default:
-		waits = d.Awaits(cutover.BackupName, d.Locate(*b.position).Last)
+		waitsFor = source.Awaits(cutover.BackupName, source.Locate(*b.position).Last)
 	}
 
-	var ends bool
-	b.shared.update(func(now *importState) {
-		// Only a look that began after the request has seen all backups that the person knew of.
-		asked := cutover != nil &&
-			now.cutover != nil &&
-			*now.cutover == *cutover &&
-			strings.HasPrefix(s.Round, cutoverRoundPrefix(cutover))
+	var recovers bool
+	b.shared.update(func(state *importState) {
+		// Only a poll that began after the request has seen all backups that the user knew of.
+		isStillRequested := cutover != nil && state.cutover != nil && *state.cutover == *cutover
+		isCutoverDue := isStillRequested && strings.HasPrefix(standing.Round, cutoverRoundPrefix(cutover))
+		canApplyMore := behind && !pollFailed
+
 		if b.task.Import.Follow {
-			ends = asked && (waits == "" || (cutover.AllowDataLoss && (!behind || s.Problem != "")))
+			recovers = isCutoverDue && (waitsFor == "" || (cutover.AllowDataLoss && !canApplyMore))
 		} else {
-			ends = d != nil && s.Problem == "" && len(gap) == 0 && !behind
+			hasAllBackups := source != nil && len(gap) == 0 && !behind
+			recovers = hasAllBackups && !pollFailed
 		}
 
-		now.report.Gap = restore.Refusal(gap).Error()
-		now.report.Waits = waits
-		now.report.Complete = ends && asked && waits == ""
-		now.ending = ends
-		now.behind = behind && s.Problem == ""
+		state.report.Gap = restore.Refusal(gap).Error()
+		state.report.Waits = waitsFor
+		state.report.Complete = recovers && isCutoverDue && waitsFor == ""
+		state.ending = recovers
+		state.behind = canApplyMore
 	})
 
-	return ends
+	return recovers
 }
 
 // Hopeless implements [restore.Foreign]. An import without follow fails if a backup that the checks
 // counted on cannot be restored.
-func (b *importBackups) Hopeless(s restore.Standing) error {
-	if b.task.Import.Follow || !s.Usable || s.Problem != "" {
+func (b *importBackups) Hopeless(standing restore.Standing) error {
+	if b.task.Import.Follow || !standing.Usable || standing.Problem != "" {
 		return nil
 	}
 
-	switch d, gap, _ := b.compareWithFiles(s); {
-	case d == nil:
-		return errors.New("the backups of " + s.Last.Database + " were removed during the import")
+	switch source, gap, _ := b.compareWithFiles(standing); {
+	case source == nil:
+		return errors.New("the backups of " + standing.Last.Database + " were removed during the import")
 	case len(gap) > 0:
 		return errors.New(restore.Refusal(gap).Error())
 	}
@@ -411,5 +430,6 @@ func (b *importBackups) Hopeless(s restore.Standing) error {
 // Record implements [restore.Foreign].
 func (b *importBackups) Record(r *backup.RestoreReport) {
 	s := b.shared.snapshot()
-	r.Import, r.Notes = &s.report, slices.Concat(r.Notes, s.allNotes())
+	r.Import = &s.report
+	r.Notes = slices.Concat(r.Notes, s.allNotes())
 }

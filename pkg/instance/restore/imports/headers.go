@@ -48,7 +48,8 @@ func isAboutFile(err error) bool {
 	return err != nil && mssql.AsError(err).Kind == ag.ErrMsg && !hasAnyMessage(err, serverErrors)
 }
 
-// firstMessageNumber is that of SQL Server's first message. The last one only says that the statement has ended.
+// firstMessageNumber returns the number of SQL Server's first message, or 0. The last message only says that the
+// statement has ended.
 func firstMessageNumber(err error) int32 {
 	if all := mssql.AsError(err).All; len(all) > 0 {
 		return all[0]
@@ -57,82 +58,88 @@ func firstMessageNumber(err error) int32 {
 	return 0
 }
 
-func queryRows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
-	return mssql.Rows(c.Query(ctx, batch))
+func queryRows(ctx context.Context, conn mssql.Conn, batch string) ([]mssql.Row, error) {
+	return mssql.Rows(conn.Query(ctx, batch))
 }
 
-// readHeaders fills a file's label and headers, or its problem. Of a file that is not whole it reads the first set.
-func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file spooledFile) error {
-	ctx, cancel := context.WithTimeout(ctx, headerTimeout(f.Bytes))
+// readHeaders fills in a file's stripe and headers, or its problem. Of an incomplete file it reads only the first set.
+// It returns an error only for a failure that is not the file's fault.
+func readHeaders(ctx context.Context, conn mssql.Conn, file *foreign.File, spooled spooledFile) error {
+	ctx, cancel := context.WithTimeout(ctx, headerTimeout(file.Bytes))
 	defer cancel()
-	f.Headers = nil
-	f.Problem = ""
-	f.Doubtful = false
-	f.Locked = ""
+	file.Headers = nil
+	file.Problem = ""
+	file.Doubtful = false
+	file.Locked = ""
 
 	position := 1
-	if file.isComplete {
-		position = 0
+	if spooled.isComplete {
+		position = 0 // All sets are listed.
 	}
 
-	label, err := queryRows(ctx, c, tsql.MediaLabel(file.path))
+	label, err := queryRows(ctx, conn, tsql.MediaLabel(spooled.path))
 	var rows []mssql.Row
 	if err == nil && len(label) > 0 {
-		f.Stripe, f.Stripes = int(label[0].Int("FamilySequenceNumber")), int(label[0].Int("FamilyCount"))
-		rows, err = queryRows(ctx, c, tsql.MediaHeaders(file.path, position))
+		file.Stripe = int(label[0].Int("FamilySequenceNumber"))
+		file.Stripes = int(label[0].Int("FamilyCount"))
+		rows, err = queryRows(ctx, conn, tsql.MediaHeaders(spooled.path, position))
 	}
 
 	for i, row := range rows {
-		h, finished := parseHeader(row)
+		header, finished := parseHeader(row)
 		if !finished {
-			f.Problem = "has a backup without a readable header: it is cut short, still being written, " +
+			file.Problem = "has a backup without a readable header: it is cut short, still being written, " +
 				"of a newer SQL Server, or protected by a password"
-			f.Doubtful = true
+			file.Doubtful = true
 
 			continue
 		}
 
-		// A file can have thousands of logs, and SQL Server may read through it for each. The last shows a rotation.
-		if h.Kind != chain.Log {
-			err = cmp.Or(err, readFiles(ctx, c, &h, file.path))
+		// A file can have thousands of log backups, and SQL Server may read through the file for each. So only the last
+		// one is asked for its certificate, which shows whether the certificate was rotated.
+		if header.Kind != chain.Log {
+			err = cmp.Or(err, readFiles(ctx, conn, &header, spooled.path))
 		} else if i == len(rows)-1 {
-			err = cmp.Or(err, readLogCertificate(ctx, c, &h, file.path))
+			err = cmp.Or(err, readLogCertificate(ctx, conn, &header, spooled.path))
 		}
 
-		f.Headers = append(f.Headers, h)
+		file.Headers = append(file.Headers, header)
 	}
 
-	if err == nil && file.isComplete {
-		err = verifyShort(ctx, c, f, file.path)
+	if err == nil && spooled.isComplete {
+		err = verifyShort(ctx, conn, file, spooled.path)
 	}
 
 	switch {
 	case err != nil && !isAboutFile(err):
 		return err
-	case err == nil && len(rows) > 0:
+	case err == nil && len(rows) > 0: // The headers were read.
 	case missingThumbprint(err) != "":
-		f.Headers, f.Doubtful, f.Locked = nil, true, missingThumbprint(err)
-		f.Problem = "is encrypted, and the server lacks the certificate with the thumbprint 0x" + f.Locked
-	case file.kind == filekind.Unknown && len(label) == 0:
-		f.Headers = nil
-		f.Problem = "is not a SQL Server backup"
+		file.Headers = nil
+		file.Doubtful = true
+		file.Locked = missingThumbprint(err)
+		file.Problem = "is encrypted, and the server lacks the certificate with the thumbprint 0x" + file.Locked
+	case spooled.kind == filekind.Unknown && len(label) == 0:
+		file.Headers = nil
+		file.Problem = "is not a SQL Server backup"
 	default:
-		f.Headers = nil
-		f.Doubtful = true
-		f.Problem = fmt.Sprintf("cannot be read (Msg %d): it is cut short, damaged, or of a newer SQL Server",
+		file.Headers = nil
+		file.Doubtful = true
+		file.Problem = fmt.Sprintf("cannot be read (Msg %d): it is cut short, damaged, or of a newer SQL Server",
 			firstMessageNumber(err))
 	}
 
 	return nil
 }
 
-// verifyShort lets SQL Server decide about the sets that state more bytes than a whole file has. Without a set's
-// certificate it cannot, and the certificate is then the obstacle.
-func verifyShort(ctx context.Context, c mssql.Conn, f *foreign.File, path string) error {
-	for i := range f.Headers {
-		if h := &f.Headers[i]; !h.Inexact && f.Short(h.Position) {
-			_, err := queryRows(ctx, c, tsql.VerifyBackup([]string{path}, h.Position))
-			h.Inexact = err == nil || missingThumbprint(err) != ""
+// verifyShort runs RESTORE VERIFYONLY for each set whose header states more bytes than the complete file has. If the
+// set is sound, its size is marked as inexact. The same holds if its certificate is missing, which is
+// then the obstacle.
+func verifyShort(ctx context.Context, conn mssql.Conn, file *foreign.File, path string) error {
+	for i := range file.Headers {
+		if header := &file.Headers[i]; !header.Inexact && file.Short(header.Position) {
+			_, err := queryRows(ctx, conn, tsql.VerifyBackup([]string{path}, header.Position))
+			header.Inexact = err == nil || missingThumbprint(err) != ""
 			if err != nil && !isAboutFile(err) {
 				return err
 			}
@@ -143,18 +150,23 @@ func verifyShort(ctx context.Context, c mssql.Conn, f *foreign.File, path string
 }
 
 // parseHeader reads a row of RESTORE HEADERONLY. Only columns that SQL Server 2017 has are used.
-func parseHeader(row mssql.Row) (h foreign.Header, finished bool) {
-	finished = backupheader.Describe(&h.Set, row)
-	h.Position, h.Start, h.Finish = int(row.Int("Position")), row.Time("BackupStartDate").UTC(),
-		row.Time("BackupFinishDate").UTC()
-	h.Name, h.Source, h.Stored = row.Text("BackupName"), row.Text("ServerName"),
-		backupheader.Number(row, "CompressedBackupSize")
-	h.Offline, h.Contained, h.Encryptor = row.Bool("IsForceOffline"), row.Bool("Containment"),
-		formatThumbprint(row.Bytes("EncryptorThumbprint"))
-	h.ReadOnly, h.Inexact = row.Bool("IsReadOnly"), row.Bool("Compressed") || row.Bool("IsSnapshot")
-	h.Binding = backupheader.GUID(row, "BindingID")
+func parseHeader(row mssql.Row) (header foreign.Header, finished bool) {
+	finished = backupheader.Describe(&header.Set, row)
 
-	return h, finished
+	header.Position = int(row.Int("Position"))
+	header.Start = row.Time("BackupStartDate").UTC()
+	header.Finish = row.Time("BackupFinishDate").UTC()
+	header.Name = row.Text("BackupName")
+	header.Source = row.Text("ServerName")
+	header.Stored = backupheader.Number(row, "CompressedBackupSize")
+	header.Offline = row.Bool("IsForceOffline")
+	header.Contained = row.Bool("Containment")
+	header.Encryptor = formatThumbprint(row.Bytes("EncryptorThumbprint"))
+	header.ReadOnly = row.Bool("IsReadOnly")
+	header.Inexact = row.Bool("Compressed") || row.Bool("IsSnapshot")
+	header.Binding = backupheader.GUID(row, "BindingID")
+
+	return header, finished
 }
 
 func formatThumbprint(b []byte) string { return strings.ToUpper(hex.EncodeToString(b)) }
@@ -174,24 +186,24 @@ func missingThumbprint(err error) string {
 
 // readLogCertificate adds the TDE certificate of a log backup, if SQL Server tells it. The log can also need the
 // certificate from before a rotation, which only its restore shows.
-func readLogCertificate(ctx context.Context, c mssql.Conn, h *foreign.Header, path string) error {
-	withFiles := *h
-	if err := readFiles(ctx, c, &withFiles, path); err != nil && !isAboutFile(err) {
+func readLogCertificate(ctx context.Context, conn mssql.Conn, header *foreign.Header, path string) error {
+	withFiles := *header
+	if err := readFiles(ctx, conn, &withFiles, path); err != nil && !isAboutFile(err) {
 		return err
 	}
 
-	h.TDE = withFiles.TDE
+	header.TDE = withFiles.TDE
 
 	return nil
 }
 
 // readFiles adds what RESTORE FILELISTONLY tells. Without the certificate of an encrypted set, that is
 // only its thumbprint.
-func readFiles(ctx context.Context, c mssql.Conn, h *foreign.Header, path string) error {
-	rows, err := queryRows(ctx, c, tsql.BackupFiles([]string{path}, h.Position))
+func readFiles(ctx context.Context, conn mssql.Conn, header *foreign.Header, path string) error {
+	rows, err := queryRows(ctx, conn, tsql.BackupFiles([]string{path}, header.Position))
 	if mssql.AsError(err).Has(msgNoCertificate) {
-		if thumbprint := missingThumbprint(err); thumbprint != h.Encryptor {
-			h.TDE = thumbprint
+		if thumbprint := missingThumbprint(err); thumbprint != header.Encryptor {
+			header.TDE = thumbprint
 		}
 
 		return nil
@@ -201,14 +213,16 @@ func readFiles(ctx context.Context, c mssql.Conn, h *foreign.Header, path string
 		name := row.Text(tsql.FileLogical)
 
 		bytes := backupheader.Number(row, tsql.FileBytes)
-		h.DatabaseBytes, h.TDE = h.DatabaseBytes+bytes, cmp.Or(h.TDE, formatThumbprint(row.Bytes("TDEThumbprint")))
+		header.DatabaseBytes += bytes
+		header.TDE = cmp.Or(header.TDE, formatThumbprint(row.Bytes("TDEThumbprint")))
+
 		switch row.Text(tsql.FileType) {
-		case "L":
-			h.LogBytes += bytes
-		case "S":
-			h.Containers = append(h.Containers, name)
-		case "F":
-			h.Catalogs = append(h.Catalogs, name)
+		case "L": // a transaction log file
+			header.LogBytes += bytes
+		case "S": // a FILESTREAM or memory-optimized container
+			header.Containers = append(header.Containers, name)
+		case "F": // a full-text catalog
+			header.Catalogs = append(header.Catalogs, name)
 		}
 	}
 

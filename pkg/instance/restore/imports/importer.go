@@ -37,34 +37,37 @@ type Importer struct {
 // entry is an import that was asked for.
 type entry struct {
 	*importBackups
+	// asked is when the last task arrived.
 	asked time.Time
 	// source has the store and the credentials that the origin was opened with.
 	source backup.Source
-	// extraPolls counts the looks that were asked for ahead of their time.
+	// extraPolls counts the polls that were requested ahead of their time. Each increase wakes the restore.
 	extraPolls int
-	// finalAnswer is the answer that has ended an upload, whose files are gone.
+	// finalAnswer is the answer that has ended the import of an upload, whose files are gone.
 	finalAnswer *ag.TaskAnswer
 }
 
-// sharedState is what the tasks and the restore of an import tell each other.
+// sharedState guards the state that the tasks of an import and the goroutine of its restore share.
 type sharedState struct {
 	mu    sync.Mutex
 	state importState
 }
 
+// importState is what the tasks and the restore of an import tell each other.
 type importState struct {
-	origin  origin
-	cutover *ag.ImportCutover
-	// readAll and trustNames are those of the newest task.
+	// These fields come from the newest task.
+	origin              origin
+	cutover             *ag.ImportCutover
 	readAll, trustNames bool
 
+	// These fields come from the restore.
 	report   backup.ImportReport
 	notes    []string
 	activity string
 	stall    *backup.Stall
-	// unreadNote counts the files that were not read.
+	// unreadNote tells the user how many files were not read.
 	unreadNote string
-	// ending is true once the recovery is decided, and behind while the next look has something to apply.
+	// ending is true once the recovery is decided, and behind while the next poll has something to apply.
 	ending, behind bool
 }
 
@@ -94,97 +97,102 @@ func New(restorer *restore.Restorer, site *spool.Site) *Importer {
 	return &Importer{restorer: restorer, site: site, entries: map[string]*entry{}}
 }
 
-func (m *Importer) newBackups(t ag.RestoreTask) *importBackups {
-	t.Source.Credentials = nil
-	b := &importBackups{restorer: m.restorer, task: t}
-	b.library = library{
+// newBackups returns the backups for an import. They have no origin yet, and keep none of the task's credentials.
+func (m *Importer) newBackups(task ag.RestoreTask) *importBackups {
+	task.Source.Credentials = nil
+	backups := &importBackups{restorer: m.restorer, task: task}
+	backups.library = library{
 		site:         m.site,
 		disk:         m.site.Disk,
-		folder:       m.restorer.HeadersFolder(t.Identity),
-		showActivity: func(activity string) { b.shared.update(func(s *importState) { s.activity = activity }) },
+		folder:       m.restorer.HeadersFolder(task.Identity),
+		showActivity: func(activity string) { backups.shared.update(func(s *importState) { s.activity = activity }) },
 
-		showStall: func(stall *backup.Stall) { b.shared.update(func(s *importState) { s.stall = stall }) },
+		showStall: func(stall *backup.Stall) { backups.shared.update(func(s *importState) { s.stall = stall }) },
 		now:       func() time.Time { return m.restorer.Clock.Now().Wall },
 	}
 
-	return b
+	return backups
 }
 
 // Ask starts, continues or cancels an import, as [restore.Restorer.Ask] does. It does not wait.
-func (m *Importer) Ask(t ag.RestoreTask) ag.TaskAnswer {
+func (m *Importer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := m.restorer.Clock.Now().Wall
-	maps.DeleteFunc(m.entries, func(identity string, e *entry) bool {
-		return now.Sub(e.asked) > headerRetention && !m.restorer.Running(identity)
+	maps.DeleteFunc(m.entries, func(identity string, imported *entry) bool {
+		return now.Sub(imported.asked) > headerRetention && !m.restorer.Running(identity)
 	})
 
-	if t.Cancel {
-		delete(m.entries, t.Identity)
-		return m.removeUploadIfEnded(t, m.restorer.Ask(t))
+	if task.Cancel {
+		delete(m.entries, task.Identity)
+		return m.removeUploadIfEnded(task, m.restorer.Ask(task))
 	}
 
-	e := m.entries[t.Identity]
-	if e == nil {
-		e = &entry{importBackups: m.newBackups(t)}
-		m.entries[t.Identity] = e
+	imported := m.entries[task.Identity]
+	if imported == nil {
+		imported = &entry{importBackups: m.newBackups(task)}
+		m.entries[task.Identity] = imported
 	}
 
-	e.asked = now
-	if e.finalAnswer != nil {
-		return *e.finalAnswer
+	imported.asked = now
+	if imported.finalAnswer != nil {
+		return *imported.finalAnswer
 	}
 
-	if answer, waits := m.openFile(e, t); waits {
+	if answer, waits := m.openOrigin(imported, task); waits {
 		return answer
 	}
 
-	a := m.askRestorer(e, t)
-	if t.Source.Store == nil && a.State != ag.TaskRunning {
-		e.finalAnswer = &a
+	answer := m.askRestorer(imported, task)
+	if task.Source.Store == nil && answer.State != ag.TaskRunning {
+		imported.finalAnswer = &answer
 	}
 
-	return m.removeUploadIfEnded(t, a)
+	return m.removeUploadIfEnded(task, answer)
 }
 
 // removeUploadIfEnded deletes the upload of an import that has ended.
-func (m *Importer) removeUploadIfEnded(t ag.RestoreTask, a ag.TaskAnswer) ag.TaskAnswer {
-	if a.State != ag.TaskRunning {
-		m.restorer.LogOnce("files of an upload", uploads.RemoveOwnedBy(m.site.Disk, t.Import.Owner))
+func (m *Importer) removeUploadIfEnded(task ag.RestoreTask, answer ag.TaskAnswer) ag.TaskAnswer {
+	if answer.State != ag.TaskRunning {
+		m.restorer.LogOnce("files of an upload", uploads.RemoveOwnedBy(m.site.Disk, task.Import.Owner))
 	}
 
-	return a
+	return answer
 }
 
-// openFile gives an import its origin, or returns the answer of one that must wait for it.
-func (m *Importer) openFile(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, waits bool) {
-	if t.Source.Store == nil {
-		return m.openUpload(e, t)
+// openOrigin connects an import to its store or its upload. If the import cannot proceed, waits is true, and the answer
+// says why.
+func (m *Importer) openOrigin(imported *entry, task ag.RestoreTask) (_ ag.TaskAnswer, waits bool) {
+	if task.Source.Store == nil {
+		return m.openUpload(imported, task)
 	}
 
-	if reflect.DeepEqual(e.source, t.Source) {
+	if reflect.DeepEqual(imported.source, task.Source) {
 		return ag.TaskAnswer{}, false
 	}
 
-	remote, err := m.site.Connect(*t.Source.Store,
-		*cmp.Or(t.Source.Credentials, &backup.Credentials{For: *t.Source.Store}))
+	remote, err := m.site.Connect(*task.Source.Store,
+		*cmp.Or(task.Source.Credentials, &backup.Credentials{For: *task.Source.Store}))
 	if err != nil {
-		o := backup.Obstacle{Reason: backup.ObstacleStore, Message: "cannot read the source: " + err.Error()}
+		obstacle := backup.Obstacle{Reason: backup.ObstacleStore, Message: "cannot read the source: " + err.Error()}
 
 		return ag.TaskAnswer{
 			State:   ag.TaskRefused,
-			Restore: &backup.RestoreReport{Obstacles: []backup.Obstacle{o}},
+			Restore: &backup.RestoreReport{Obstacles: []backup.Obstacle{obstacle}},
 		}, true
 	}
 
-	e.source = t.Source
-	e.shared.update(func(s *importState) { s.origin = storeOrigin{Remote: remote, site: m.site, path: t.Import.Path} })
+	imported.source = task.Source
+	imported.shared.update(func(s *importState) {
+		s.origin = storeOrigin{Remote: remote, site: m.site, path: task.Import.Path}
+	})
 
 	return ag.TaskAnswer{}, false
 }
 
-func (m *Importer) openUpload(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, waits bool) {
-	u, err := uploads.OwnedBy(m.site.Disk, t.Import.Owner)
+// openUpload is openOrigin for uploaded files. An import that has not begun waits until its upload is complete.
+func (m *Importer) openUpload(imported *entry, task ag.RestoreTask) (_ ag.TaskAnswer, waits bool) {
+	upload, err := uploads.OwnedBy(m.site.Disk, task.Import.Owner)
 	if err != nil {
 		stall := &backup.Stall{Message: "cannot read the upload: " + err.Error()}
 
@@ -195,22 +203,23 @@ func (m *Importer) openUpload(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, wait
 		}, true
 	}
 
-	u = cmp.Or(u, &uploads.Upload{})
-	if (len(u.Files) == 0 || !u.Complete()) && !m.restorer.Begun(t.Identity) {
+	upload = cmp.Or(upload, &uploads.Upload{})
+	if (len(upload.Files) == 0 || !upload.Complete()) && !m.restorer.Begun(task.Identity) {
 		report := &backup.RestoreReport{Import: &backup.ImportReport{AwaitsFiles: true}}
 		return ag.TaskAnswer{State: ag.TaskRunning, Step: "waiting for the files", Restore: report}, true
 	}
 
-	if len(u.Files) > 0 {
-		m.restorer.LogOnce("files of an upload", uploads.Keep(m.site.Disk, u, m.restorer.Clock.Now().Wall))
+	if len(upload.Files) > 0 {
+		m.restorer.LogOnce("files of an upload", uploads.Keep(m.site.Disk, upload, m.restorer.Clock.Now().Wall))
 	}
 
-	e.shared.update(func(s *importState) { s.origin = uploadOrigin{Upload: u, disk: m.site.Disk} })
+	imported.shared.update(func(s *importState) { s.origin = uploadOrigin{Upload: upload, disk: m.site.Disk} })
 
 	return ag.TaskAnswer{}, false
 }
 
-// cutoverRoundPrefix is what a look knows of the cutover.
+// cutoverRoundPrefix returns the start of [restore.Follow.Round], which encodes the cutover request. A poll's Round
+// thus shows which request was known when the poll began.
 func cutoverRoundPrefix(c *ag.ImportCutover) string {
 	if c == nil {
 		return "none/"
@@ -219,112 +228,125 @@ func cutoverRoundPrefix(c *ag.ImportCutover) string {
 	return fmt.Sprintf("%q %t/", c.BackupName, c.AllowDataLoss)
 }
 
-// askRestorer hands the task to the restorer. While a cutover waits, each task causes a look, because the
-// source is closed by then.
-func (m *Importer) askRestorer(e *entry, t ag.RestoreTask) ag.TaskAnswer {
-	e.shared.update(func(s *importState) {
-		s.cutover = t.Import.Cutover
-		s.readAll = t.Import.ReadAll
-		s.trustNames = t.Import.TrustNames
+// askRestorer hands the task to the restorer, and returns its answer with the import's own report added.
+func (m *Importer) askRestorer(imported *entry, task ag.RestoreTask) ag.TaskAnswer {
+	imported.shared.update(func(s *importState) {
+		s.cutover = task.Import.Cutover
+		s.readAll = task.Import.ReadAll
+		s.trustNames = task.Import.TrustNames
 	})
-	certificates := fmt.Sprint(t.Import.Certificates)
-	a, standing := m.restorer.Follow(restore.Follow{
-		Identity:     t.Identity,
-		Name:         t.Name,
-		Source:       cmp.Or(t.Source.Database, t.Name),
-		Backups:      e.importBackups,
-		Round:        fmt.Sprint(cutoverRoundPrefix(t.Import.Cutover), e.extraPolls, certificates),
-		Ends:         e.shouldRecover,
-		EnableBroker: t.Import.EnableBroker,
-	})
-	s := e.shared.snapshot()
-	report := *cmp.Or(a.Restore, &backup.RestoreReport{})
 
-	if standing.Usable && standing.Problem == "" && (s.cutover != nil || s.behind) {
-		e.extraPolls++
+	// The restore polls at once whenever Round changes, so also when a certificate has been installed.
+	certificates := fmt.Sprint(task.Import.Certificates)
+	answer, standing := m.restorer.Follow(restore.Follow{
+		Identity:     task.Identity,
+		Name:         task.Name,
+		Source:       cmp.Or(task.Source.Database, task.Name),
+		Backups:      imported.importBackups,
+		Round:        fmt.Sprint(cutoverRoundPrefix(task.Import.Cutover), imported.extraPolls, certificates),
+		Ends:         imported.shouldRecover,
+		EnableBroker: task.Import.EnableBroker,
+	})
+	state := imported.shared.snapshot()
+	report := *cmp.Or(answer.Restore, &backup.RestoreReport{})
+
+	// While a cutover waits, each task causes a poll, because the source is closed to its clients by then.
+	isUrgent := state.cutover != nil || state.behind
+	if standing.Usable && standing.Problem == "" && isUrgent {
+		imported.extraPolls++
 	}
 
-	// A failure from before the last certificate was installed says nothing until the next look has ended.
+	// A failure from before the last certificate was installed says nothing until the next poll has ended.
 	isRetrying := standing.Problem != "" && !strings.HasSuffix(standing.Round, certificates)
-	if report.Stall != nil && report.Stall.NeedsCertificate && (isRetrying || standing.Problem == "") {
+	stalledOnCertificate := report.Stall != nil && report.Stall.NeedsCertificate
+	if stalledOnCertificate && (isRetrying || standing.Problem == "") {
 		report.Stall = nil
 	}
 
-	report.Stall = cmp.Or(s.stall, report.Stall)
+	report.Stall = cmp.Or(state.stall, report.Stall)
 
 	if report.Import == nil {
-		hasLooked := !standing.Looked.IsZero() && !isRetrying
-		s.report.Following = t.Import.Follow && standing.Usable && hasLooked && !s.ending
-		report.Import, report.Notes = &s.report, slices.Concat(report.Notes, s.allNotes())
+		hasPolled := !standing.Looked.IsZero() && !isRetrying
+		isKeepingUp := standing.Usable && hasPolled && !state.ending
+		state.report.Following = task.Import.Follow && isKeepingUp
+		report.Import = &state.report
+		report.Notes = slices.Concat(report.Notes, state.allNotes())
 	}
 
-	a.Restore = &report
-	if a.State != ag.TaskRunning {
-		return a
+	answer.Restore = &report
+	if answer.State != ag.TaskRunning {
+		return answer
 	}
 
-	a.Step = cmp.Or(s.activity, a.Step)
+	answer.Step = cmp.Or(state.activity, answer.Step)
 
 	if report.Import.Following {
 		report.Import.Problem = standing.Problem
 	}
 
-	return a
+	return answer
 }
 
-// Plan says what the import of an upload would do, and changes nothing. It needs only the start of each
-// file. name is that of the new database, and database that in the files; both can be empty. While files
-// are arriving, their further sets are not known.
-// If SQL Server cannot read the start of a backup, the plan has no database, and only the name is checked.
-// The certificates of importFrom are not installed yet, so a caller passes over the obstacles of those that it has.
-func (m *Importer) Plan(ctx context.Context, u *uploads.Upload, name, database string) (backup.RestorePlan, error) {
-	b := m.newBackups(ag.RestoreTask{
-		Identity: u.ID,
+// Plan says what the import of an upload would do, and changes nothing. name is that of the new database, and database
+// is the name in the files; both can be empty.
+//
+// Plan needs only the start of each file, so it does not know the later sets of a file that is still arriving. If SQL
+// Server cannot read the start of a backup, the plan has no database, and only the name is checked. The certificates of
+// importFrom are not installed yet, so a caller must ignore the obstacles about certificates that it has.
+func (m *Importer) Plan(
+	ctx context.Context,
+	upload *uploads.Upload,
+	name, database string,
+) (backup.RestorePlan, error) {
+	backups := m.newBackups(ag.RestoreTask{
+		Identity: upload.ID,
 		Name:     name,
 		Source:   backup.Source{Database: database},
 		Import:   &ag.ImportTask{},
 	})
-	b.shared.update(func(s *importState) { s.origin = uploadOrigin{Upload: u, disk: m.site.Disk} })
-	defer b.Tidy()
+	backups.shared.update(func(state *importState) { state.origin = uploadOrigin{Upload: upload, disk: m.site.Disk} })
+	defer backups.Tidy()
 
-	if err := b.refreshLibrary(ctx); err != nil {
+	if err := backups.refreshLibrary(ctx); err != nil {
 		return backup.RestorePlan{}, err
 	}
 
 	chosen := foreign.NameIn(database)
-	if d, _ := b.chooseDatabase(); d != nil {
-		chosen = d.Name
+	if source, _ := backups.chooseDatabase(); source != nil {
+		chosen = source.Name
 	}
 
-	if locked := b.library.buildCatalog().Locked(); len(locked) > 0 {
-		// All else is checked when the certificate is there. The caller's word for the database stands until then.
+	if locked := backups.library.buildCatalog().Locked(); len(locked) > 0 {
+		// All else is checked when the certificate is there. Until then the caller's name for the database is trusted.
 		return backup.RestorePlan{Replica: m.restorer.Identity.Pod, Database: chosen, Obstacles: locked}, nil
 	}
 
-	if b.library.hasDoubtfulIncompleteFile() {
+	if backups.library.hasDoubtfulIncompleteFile() {
 		return m.restorer.PlanOf(ctx, cmp.Or(name, foreign.NameIn(database)), chain.Restore{}, 0)
 	}
 
-	plan, obstacles, err := b.planAndCheck(ctx)
+	plan, obstacles, err := backups.planAndCheck(ctx)
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
 
-	if b.library.hasIncompleteFiles() {
+	if backups.library.hasIncompleteFiles() {
 		// What seems to be missing can be among the sets that have not arrived.
 		obstacles = slices.DeleteFunc(obstacles, func(o backup.Obstacle) bool {
 			return o.Reason == backup.ObstacleTime || (o.Reason == backup.ObstacleDatabase && database != "")
 		})
 	}
 
-	s := b.shared.snapshot()
-	received, total := u.Bytes()
-	p, err := m.restorer.PlanOf(ctx, cmp.Or(name, chosen), plan, total-received)
-	p.Database, p.Databases, p.Import = chosen, b.library.buildCatalog().Databases(), &s.report
-	p.Bytes = total
-	p.Notes = s.notes
-	p.Obstacles = append(obstacles, p.Obstacles...)
-	restore.CountOnGrowth(&p)
+	state := backups.shared.snapshot()
+	received, total := upload.Bytes()
+	result, err := m.restorer.PlanOf(ctx, cmp.Or(name, chosen), plan, total-received)
+	result.Database = chosen
+	result.Databases = backups.library.buildCatalog().Databases()
+	result.Import = &state.report
+	result.Bytes = total
+	result.Notes = state.notes
+	result.Obstacles = append(obstacles, result.Obstacles...)
+	restore.CountOnGrowth(&result)
 
-	return p, err
+	return result, err
 }

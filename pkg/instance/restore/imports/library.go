@@ -27,88 +27,98 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// library remembers the headers of an origin's files. It reads those that a [foreign.Search] asks for, and again when
-// they have changed. One goroutine uses it at a time, except for the method kept.
+// library remembers the headers of an origin's files. It reads the files that a [foreign.Search] asks for, and reads
+// them again when they have changed. One goroutine uses it at a time, except for the method downloadedPath.
 type library struct {
 	site *spool.Site
 	disk spool.Disk
-	// folder is the library's own in the spool. It has the downloads that may be restored, until the look
-	// at the origin ends.
+	// folder is the library's own in the spool. It has the downloads that may be restored, until the poll ends.
 	folder       string
 	showActivity func(activity string)
-	// showStall reports that a file cannot be read for long, or with nil that this has ended.
+	// showStall reports that a file has been unreadable for long, or with nil that this has ended.
 	showStall func(*backup.Stall)
 	now       func() time.Time
 	files     []foreign.File
-	// index has the place of each key in files, and again the keys that must be read again, although they
-	// have not changed.
-	index     map[string]int
+	// index has the position of each key in files.
+	index map[string]int
+	// readAgain has the keys of the files that were incomplete, and must be read again even if their
+	// listing is the same.
 	readAgain map[string]bool
-	// unreadNote counts the files that were not read.
+	// unreadNote tells the user how many files were not read.
 	unreadNote string
 }
 
 // batchBytes is how much is downloaded before the files that are not needed are deleted.
 const batchBytes = 1 << 30
 
-// refreshHeaders lists the origin, and reads what the search needs.
-func (l *library) refreshHeaders(ctx context.Context, c mssql.Conn, o origin, q foreign.Search) error {
-	listed, err := o.listFiles(ctx)
+// refreshHeaders lists the origin, and reads batches of files until the search asks for no more. After each batch it
+// deletes the downloads that the restore will not need.
+func (l *library) refreshHeaders(ctx context.Context, conn mssql.Conn, from origin, search foreign.Search) error {
+	listed, err := from.listFiles(ctx)
 	if err != nil {
 		return err
 	}
 
-	opens, err := readServerCertificates(ctx, c)
+	certificates, err := readServerCertificates(ctx, conn)
 	if err != nil {
 		return err
 	}
 
 	defer l.showActivity("")
 
-	for l.mergeListing(listed, opens); ; {
-		r := q.Step(l.files)
-		l.unreadNote = r.Note
+	l.mergeListing(listed, certificates)
+
+	for {
+		result := search.Step(l.files)
+		l.unreadNote = result.Note
+
 		keep := map[string]bool{}
-		maps.Copy(keep, r.Useful)
+		maps.Copy(keep, result.Useful)
 
 		for i := range l.files {
-			if f := &l.files[i]; f.Unread && f.Bytes > store.PartBytes && len(r.Next) > 0 {
-				keep[f.Key] = true // an earlier run may have begun its download
+			file := &l.files[i]
+			if file.Unread && file.Bytes > store.PartBytes && len(result.Next) > 0 {
+				keep[file.Key] = true // An earlier run may have begun its download.
 			}
 		}
 
-		if err := l.keepOnly(keep); err != nil || len(r.Next) == 0 {
+		if err := l.keepOnly(keep); err != nil || len(result.Next) == 0 {
 			return err
 		}
 
-		for i, bytes := 0, int64(0); i < len(r.Next) && bytes < batchBytes; i++ {
-			f := r.Next[i]
-			bytes += f.Bytes
-			if q.Last == nil {
-				l.showActivity(fmt.Sprintf("reading the headers of %s (%s)", f.Name, humanize.Size(f.Bytes)))
+		hasBegun := search.Last != nil
+		var bytes int64
+		for _, file := range result.Next {
+			if bytes >= batchBytes {
+				break
 			}
 
-			if err := l.readFileWithRetries(ctx, c, o, f, q.Last != nil); err != nil {
+			bytes += file.Bytes
+			if !hasBegun {
+				l.showActivity(fmt.Sprintf("reading the headers of %s (%s)", file.Name, humanize.Size(file.Bytes)))
+			}
+
+			if err := l.readFileWithRetries(ctx, conn, from, file, hasBegun); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-// readFileWithRetries waits for a store that is away, because ending the look would delete the downloads. An import
-// that has begun does not wait, because it must be able to end without the store.
+// readFileWithRetries reads a file, and retries while the store is unreachable, because ending the poll would delete
+// the downloads. An import that has begun does not retry, because it must be able to end without the store.
 func (l *library) readFileWithRetries(
 	ctx context.Context,
-	c mssql.Conn,
-	o origin,
-	f *foreign.File,
+	conn mssql.Conn,
+	from origin,
+	file *foreign.File,
 	hasBegun bool,
 ) error {
 	defer l.showStall(nil)
 
 	var retries restore.Retries
 	for pause := time.Second; ; pause = min(2*pause, restore.LookEvery) {
-		err := l.readFile(ctx, c, o, f)
+		err := l.readFile(ctx, conn, from, file)
 		if hasBegun || !isTransient(err) {
 			return err
 		}
@@ -130,22 +140,22 @@ func isTransient(err error) bool {
 	}, store.ReasonOf(err))
 }
 
-// mergeListing takes a listing, with what is known of the files that have not changed.
-func (l *library) mergeListing(listed []foreign.File, opens []string) {
+// mergeListing replaces the files with a new listing, and keeps the headers of those that need not be read again.
+// certificates has the thumbprints of the server's certificates.
+func (l *library) mergeListing(listed []foreign.File, certificates []string) {
 	index := make(map[string]int, len(listed))
 	for i := range listed {
-		f := &listed[i]
-		index[f.Key] = i
-		if old := l.findFile(f.Key); old != nil &&
-			!l.readAgain[f.Key] &&
-			old.Bytes == f.Bytes &&
-			old.Modified.Equal(f.Modified) &&
-			!canDecryptNow(old, opens) {
-			*f = *old
+		file := &listed[i]
+		index[file.Key] = i
+
+		old := l.findFile(file.Key)
+		isUnchanged := old != nil && old.Bytes == file.Bytes && old.Modified.Equal(file.Modified)
+		if isUnchanged && !l.readAgain[file.Key] && !canDecryptNow(old, certificates) {
+			*file = *old
 		} else {
-			f.Hint = foreign.HintOf(f.Name)
-			f.Unread = true
-			f.Late = len(l.files) > 0
+			file.Hint = foreign.HintOf(file.Name)
+			file.Unread = true
+			file.Late = len(l.files) > 0
 		}
 	}
 
@@ -162,7 +172,7 @@ func (l *library) findFile(key string) *foreign.File {
 	return nil
 }
 
-// spoolName is that of a download in the spool.
+// spoolName returns the name in the spool for the download of a key.
 func (l *library) spoolName(key string) string {
 	return fmt.Sprintf("%s/%.16x.bak", l.folder, sha256.Sum256([]byte(key)))
 }
@@ -177,7 +187,7 @@ func (l *library) downloadedPath(key string) string {
 	return path
 }
 
-// keepOnly deletes all downloads but those of some keys, finished or not.
+// keepOnly deletes all downloads except those of the given keys, which stay even if they are unfinished.
 func (l *library) keepOnly(keys map[string]bool) error {
 	names := map[string]bool{}
 	for key := range keys {
@@ -194,7 +204,7 @@ func (l *library) keepOnly(keys map[string]bool) error {
 	return err
 }
 
-// removeAppliedDownloads deletes the downloads of a set, unless they have later ones.
+// removeAppliedDownloads deletes the downloaded files of a set that was restored, unless they contain later sets.
 func (l *library) removeAppliedDownloads(set *chain.Set) (err error) {
 	for _, part := range set.Files {
 		if f := l.findFile(part.Key); f != nil && len(f.Headers) <= set.Position {
@@ -205,12 +215,12 @@ func (l *library) removeAppliedDownloads(set *chain.Set) (err error) {
 	return err
 }
 
-// readServerCertificates returns the thumbprints of those whose private keys the server has.
-func readServerCertificates(ctx context.Context, c mssql.Conn) (all []string, _ error) {
+// readServerCertificates returns the thumbprints of the certificates whose private keys the server has.
+func readServerCertificates(ctx context.Context, conn mssql.Conn) (all []string, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 
-	results, err := c.Query(ctx, tsql.RestoreTarget())
+	results, err := conn.Query(ctx, tsql.RestoreTarget())
 	if err == nil && len(results) > 1 {
 		for _, row := range results[1].All() {
 			all = append(all, formatThumbprint(row.Bytes(tsql.TargetThumbprint)))
@@ -220,77 +230,101 @@ func readServerCertificates(ctx context.Context, c mssql.Conn) (all []string, _ 
 	return all, err
 }
 
-// canDecryptNow reports whether the headers or the list of a set's files could not be read, and can be now.
-func canDecryptNow(v *foreign.File, opens []string) bool {
-	return (v.Locked != "" && slices.Contains(opens, v.Locked)) ||
-		slices.ContainsFunc(v.Headers, func(h foreign.Header) bool {
-			has := func(thumbprint string) bool { return thumbprint == "" || slices.Contains(opens, thumbprint) }
+// canDecryptNow reports whether a missing certificate kept SQL Server from reading a file's headers or the file list of
+// one of its sets, and is among certificates now.
+func canDecryptNow(file *foreign.File, certificates []string) bool {
+	if file.Locked != "" && slices.Contains(certificates, file.Locked) {
+		return true
+	}
 
-			return h.Kind != chain.Log &&
-				h.DatabaseBytes == 0 &&
-				h.TDE+h.Encryptor != "" &&
-				has(h.TDE) &&
-				has(h.Encryptor)
-		})
+	isAvailable := func(thumbprint string) bool { return thumbprint == "" || slices.Contains(certificates, thumbprint) }
+
+	return slices.ContainsFunc(file.Headers, func(header foreign.Header) bool {
+		lacksFileList := header.Kind != chain.Log && header.DatabaseBytes == 0
+		isEncrypted := header.TDE != "" || header.Encryptor != ""
+		hasCertificates := isAvailable(header.TDE) && isAvailable(header.Encryptor)
+
+		return lacksFileList && isEncrypted && hasCertificates
+	})
 }
 
-// readFile fills a file. After an error it stays unread.
-func (l *library) readFile(ctx context.Context, c mssql.Conn, o origin, f *foreign.File) error {
+// readFile fills in the headers of a file, or the problem that makes it unusable. After an error the file stays unread.
+func (l *library) readFile(ctx context.Context, conn mssql.Conn, from origin, file *foreign.File) error {
 	if err := l.disk.Prepare(l.folder); err != nil {
 		return fmt.Errorf("cannot prepare the spool: %w", err)
 	}
 
-	v, path := *f, l.disk.Path(l.spoolName(f.Key))
-	file, err := o.openFile(ctx, v, path)
+	updated := *file
+	spooled, err := l.openMakingRoom(ctx, from, updated)
+	_, volumeIsFull := errors.AsType[noRoomError](err)
 
-	var lacks noRoomError
-	_, full := errors.AsType[noRoomError](err)
-	for again := full &&
-		l.keepOnly(map[string]bool{f.Key: true}) == nil; again; again = l.site.AwaitGrowth(ctx, lacks, l.showActivity) {
-		file, err = o.openFile(ctx, v, path)
-		lacks, full = errors.AsType[noRoomError](err)
-	}
-
-	if problem := file.kind.Problem(); err == nil && problem != "" {
-		v.Problem = problem
-		v.Doubtful = file.kind == filekind.Empty
-		file.isComplete = true
+	if problem := spooled.kind.Problem(); err == nil && problem != "" {
+		updated.Problem = problem
+		updated.Doubtful = spooled.kind == filekind.Empty
+		spooled.isComplete = true // More bytes would not make it a backup.
 	} else if err == nil {
-		err = readHeaders(ctx, c, &v, file)
+		err = readHeaders(ctx, conn, &updated, spooled)
 	}
 
 	switch reason := store.ReasonOf(err); {
-	case full:
-		v.Problem = "cannot be read: " + err.Error()
-		v.Doubtful = true
+	case volumeIsFull:
+		updated.Problem = "cannot be read: " + err.Error()
+		updated.Doubtful = true
 	case reason == store.ReasonNotFound, reason == store.ReasonDamaged:
-		v.Problem = "changed while it was read"
-		v.Doubtful = true
+		updated.Problem = "changed while it was read"
+		updated.Doubtful = true
 	case reason == store.ReasonArchived, reason == store.ReasonInvalid:
-		v.Problem = "cannot be downloaded: " + err.Error()
-		v.Doubtful = true
+		updated.Problem = "cannot be downloaded: " + err.Error()
+		updated.Doubtful = true
 	case err != nil:
 		return err
 	}
 
-	if !file.isComplete && v.Locked == "" && (v.Doubtful || (len(v.Headers) > 0 && !v.Explained())) {
-		l.readAgain[v.Key] = true
+	if !spooled.isComplete && updated.Locked == "" {
+		mayHaveMoreSets := len(updated.Headers) > 0 && !updated.Explained()
+		if updated.Doubtful || mayHaveMoreSets {
+			l.readAgain[updated.Key] = true
+		}
 	}
 
-	v.Unread = false
-	*f = v
+	updated.Unread = false
+	*file = updated
 
 	return nil
+}
+
+// openMakingRoom makes a file available in the spool. If the volume has no room, it deletes the other downloads, and
+// then tries again for as long as the volume grows.
+func (l *library) openMakingRoom(ctx context.Context, from origin, file foreign.File) (spooledFile, error) {
+	path := l.disk.Path(l.spoolName(file.Key))
+
+	spooled, err := from.openFile(ctx, file, path)
+	if _, volumeIsFull := errors.AsType[noRoomError](err); !volumeIsFull {
+		return spooled, err
+	}
+
+	if l.keepOnly(map[string]bool{file.Key: true}) != nil {
+		return spooled, err
+	}
+
+	for {
+		spooled, err = from.openFile(ctx, file, path)
+
+		obstacles, _ := errors.AsType[noRoomError](err)
+		if !l.site.AwaitGrowth(ctx, obstacles, l.showActivity) {
+			return spooled, err
+		}
+	}
 }
 
 // markRefused marks a set in the files that it was read from. Another copy of it, or a new version of the
 // file, can still be used.
 func (l *library) markRefused(set *chain.Set, why string) {
-	for _, f := range set.Files {
-		if v := l.findFile(f.Key); v != nil {
-			for i := range v.Headers {
-				if v.Headers[i].SetGUID == set.SetGUID {
-					v.Headers[i].Refused = why
+	for _, part := range set.Files {
+		if file := l.findFile(part.Key); file != nil {
+			for i := range file.Headers {
+				if file.Headers[i].SetGUID == set.SetGUID {
+					file.Headers[i].Refused = why
 				}
 			}
 		}

@@ -24,11 +24,11 @@ import (
 
 const listTimeout = 5 * time.Minute
 
-// origin is where the files of an import are.
+// origin is where the files of an import are: a store, or an upload.
 type origin interface {
 	// listFiles returns the files with their keys, names, sizes and times.
 	listFiles(ctx context.Context) ([]foreign.File, error)
-	// openFile shows SQL Server a file, or as much of it as has arrived. It may download it to a path.
+	// openOrigin makes a file, or as much of it as has arrived, readable for SQL Server. It may download it to path.
 	openFile(ctx context.Context, f foreign.File, path string) (spooledFile, error)
 	fetchFile(ctx context.Context, f chain.File, path string, progress store.Progress) error
 	// pathInSpool returns the path of a file that needs no download, or "".
@@ -56,25 +56,26 @@ func (o storeOrigin) listFiles(ctx context.Context) ([]foreign.File, error) {
 	return foreign.List(ctx, o.Store, o.path)
 }
 
-// noRoomError is the failure to read a whole file. It can pass.
+// noRoomError says that the volume has no room for a file. A later attempt can succeed.
 type noRoomError []backup.Obstacle
 
 func (e noRoomError) Error() string { return e[0].String() }
 
+// openOrigin downloads a file to path. It returns a noRoomError if the part that is not downloaded yet does not fit.
 func (o storeOrigin) openFile(ctx context.Context, f foreign.File, path string) (spooledFile, error) {
-	missing := f.Bytes
+	missingBytes := f.Bytes
 	for _, name := range []string{path, path + transfer.PartialSuffix} {
 		if info, err := os.Stat(name); err == nil && (name != path || info.Size() == f.Bytes) {
-			missing = f.Bytes - info.Size()
+			missingBytes = f.Bytes - info.Size()
 		}
 	}
 
 	volumes, err := o.site.Volumes()
-	if space := volumes.Of(v1alpha1.VolumeBackup); err == nil && missing > max(space.Spare(), upload.HeadBytes) {
+	if space := volumes.Of(v1alpha1.VolumeBackup); err == nil && missingBytes > max(space.Spare(), upload.HeadBytes) {
 		kind := volumes.For(v1alpha1.VolumeBackup)
 
 		return spooledFile{}, noRoomError{
-			o.site.NoSpace(kind, space.SizeFor(missing),
+			o.site.NoSpace(kind, space.SizeFor(missingBytes),
 				fmt.Sprintf("the %s volume has no room for a file of %s", kind, humanize.Size(f.Bytes))),
 		}
 	}
@@ -92,7 +93,7 @@ func (o storeOrigin) fetchFile(ctx context.Context, f chain.File, path string, p
 
 func (storeOrigin) pathInSpool(string) string { return "" }
 
-// uploadOrigin are the files that the plugin has sent. A key is a name in the spool.
+// uploadOrigin has the files that the plugin has sent. A key is a name in the spool.
 type uploadOrigin struct {
 	*uploads.Upload
 	disk spool.Disk
@@ -115,6 +116,7 @@ func (o uploadOrigin) openFile(_ context.Context, f foreign.File, _ string) (spo
 	return withKind(file)
 }
 
+// withKind returns file with its kind, which the first bytes show.
 func withKind(file spooledFile) (spooledFile, error) {
 	in, err := os.Open(file.path)
 	if err != nil {
