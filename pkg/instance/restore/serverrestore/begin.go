@@ -21,14 +21,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// newObstacle returns the error for what a person must correct.
+// newObstacle returns the error for something that a user must correct.
 func newObstacle(reason backup.ObstacleReason, remedy, format string, args ...any) error {
 	return &serverplan.Refusal{
 		Obstacle: backup.Obstacle{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy},
 	}
 }
 
-// asStoreObstacle makes an error of the store an obstacle too.
+// asStoreObstacle turns an error of the store into an obstacle. It returns nil and other obstacles as they are.
 func asStoreObstacle(err error) error {
 	if _, refused := errors.AsType[*serverplan.Refusal](err); refused || err == nil {
 		return err
@@ -56,7 +56,7 @@ func (r *Recoverer) checkForData(ctx context.Context) (backup.RecoveryReport, er
 }
 
 // beginRecovery makes the plan and records it, unless the server has data.
-func (r *Recoverer) beginRecovery(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, error) {
+func (r *Recoverer) beginRecovery(ctx context.Context, task ag.RecoverTask) (backup.RecoveryReport, error) {
 	if r.recordErr != nil {
 		return backup.RecoveryReport{}, newObstacle(backup.ObstacleVolume, "", "%v", r.recordErr)
 	}
@@ -65,7 +65,7 @@ func (r *Recoverer) beginRecovery(ctx context.Context, t ag.RecoverTask) (backup
 		return report, err
 	}
 
-	plan, objects, err := r.buildPlan(ctx, t)
+	plan, objects, err := r.buildPlan(ctx, task)
 	if err == nil {
 		err = r.checkSpace(ctx, plan)
 	}
@@ -76,7 +76,7 @@ func (r *Recoverer) beginRecovery(ctx context.Context, t ag.RecoverTask) (backup
 
 	rec := &record{
 		UID:          r.Config.UID,
-		From:         t.From,
+		From:         task.From,
 		Stage:        backup.RecoveryRestoring,
 		Started:      r.Clock.Now().Wall.UTC(),
 		Plan:         plan,
@@ -84,7 +84,7 @@ func (r *Recoverer) beginRecovery(ctx context.Context, t ag.RecoverTask) (backup
 		Objects:      objects.Set.Objects,
 		Certificates: len(objects.Secrets.Certificates),
 	}
-	if t.From.Follow {
+	if task.From.Follow {
 		rec.numberSlots()
 	}
 
@@ -99,18 +99,19 @@ func (r *Recoverer) beginRecovery(ctx context.Context, t ag.RecoverTask) (backup
 	return r.buildReport(), nil
 }
 
-func (r *Recoverer) buildPlan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan, serverplan.Objects, error) {
+// buildPlan connects to the stores, and plans which databases and server objects to restore.
+func (r *Recoverer) buildPlan(ctx context.Context, task ag.RecoverTask) (serverplan.Plan, serverplan.Objects, error) {
 	request := serverplan.Request{
-		Recovery:  t.From,
+		Recovery:  task.From,
 		Namespace: r.Config.Namespace,
 		Name:      r.Config.Name,
 		Contained: r.Config.Containment(),
 	}
 
-	from, key, err := r.openSourceStore(t)
+	from, key, err := r.openSourceStore(task)
 	request.Key = key
-	if err == nil && t.Own != nil {
-		request.Own, err = r.connectStore(*t.Own)
+	if err == nil && task.Own != nil {
+		request.Own, err = r.connectStore(*task.Own)
 	}
 
 	if err == nil && key != nil {
@@ -126,15 +127,15 @@ func (r *Recoverer) buildPlan(ctx context.Context, t ag.RecoverTask) (serverplan
 	return plan, objects, asStoreObstacle(err)
 }
 
-// openSourceStore returns the store of a task, and its key or nil.
-func (r *Recoverer) openSourceStore(t ag.RecoverTask) (from store.Store, key serverset.Key, err error) {
-	if t.Key != "" {
-		if key, err = serverset.ParseKey(string(t.Key)); err != nil {
+// openSourceStore connects to the store of a task, and parses its recovery key. The key is nil if the task has none.
+func (r *Recoverer) openSourceStore(task ag.RecoverTask) (from store.Store, key serverset.Key, err error) {
+	if task.Key != "" {
+		if key, err = serverset.ParseKey(string(task.Key)); err != nil {
 			return nil, nil, newObstacle(backup.ObstacleKey, "", "cannot use the recovery key: %v", err)
 		}
 	}
 
-	from, err = r.connectStore(*t.Store)
+	from, err = r.connectStore(*task.Store)
 
 	return from, key, err
 }
@@ -154,26 +155,30 @@ func (r *Recoverer) checkSpace(ctx context.Context, plan serverplan.Plan) error 
 	_, files := plan.Bytes()
 
 	need := spool.Need{v1alpha1.VolumeData: files - plan.LogBytes(), v1alpha1.VolumeLog: plan.LogBytes()}
-	var lacks []backup.Obstacle
+	var obstacles []backup.Obstacle
 	for _, kind := range v1alpha1.VolumeKinds() {
-		if bytes, space := need.On(volumes, kind), volumes[kind]; bytes > max(space.Spare(), 0) {
-			lacks = append(lacks, r.deps.Site.NoSpace(kind, space.SizeFor(bytes),
+		bytes := need.On(volumes, kind)
+		space := volumes[kind]
+		if bytes > max(space.Spare(), 0) {
+			obstacles = append(obstacles, r.deps.Site.NoSpace(kind, space.SizeFor(bytes),
 				fmt.Sprintf("the databases need %s, and the %s volume of %s has room for %s",
 					humanize.Size(bytes), kind, r.Identity.Pod, humanize.Size(max(space.Spare(), 0)))))
 		}
 	}
 
-	if len(lacks) == 0 {
+	if len(obstacles) == 0 {
 		return nil
 	}
 
-	if r.deps.Site.AwaitGrowth(ctx, lacks, r.showActivity) {
+	if r.deps.Site.AwaitGrowth(ctx, obstacles, r.showActivity) {
 		return r.checkSpace(ctx, plan)
 	}
 
-	// one that cannot grow
+	// Report a volume that cannot grow, which has the smallest GrowsTo.
 	return &serverplan.Refusal{
-		Obstacle: slices.MinFunc(lacks, func(a, b backup.Obstacle) int { return cmp.Compare(a.GrowsTo, b.GrowsTo) }),
+		Obstacle: slices.MinFunc(obstacles, func(a, b backup.Obstacle) int {
+			return cmp.Compare(a.GrowsTo, b.GrowsTo)
+		}),
 	}
 }
 
@@ -183,18 +188,20 @@ func (r *Recoverer) showActivity(activity string) {
 	defer r.mu.Unlock()
 
 	if activity != "" && len(r.report.Obstacles) == 0 {
-		r.reportedStep, r.reportedSet, r.report = r.task.Step, r.task.Set, planningReport(activity)
+		r.reportedStep = r.task.Step
+		r.reportedSet = r.task.Set
+		r.report = planningReport(activity)
 	}
 }
 
-// readObjects opens an archive for reading a set.
+// readObjects opens the archive with an ID in the task's store, and calls read with it and the recovery key.
 func (r *Recoverer) readObjects(
 	ctx context.Context,
-	t ag.RecoverTask,
+	task ag.RecoverTask,
 	id string,
 	read func(*archive.Archive, serverset.Key) (serverplan.Objects, error),
 ) (serverplan.Objects, error) {
-	from, key, err := r.openSourceStore(t)
+	from, key, err := r.openSourceStore(task)
 	if err != nil {
 		return serverplan.Objects{}, err
 	}
@@ -210,10 +217,10 @@ func (r *Recoverer) readObjects(
 }
 
 // installCertificates prepares another replica for its copies of databases with TDE.
-func (r *Recoverer) installCertificates(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, error) {
-	objects, err := r.readObjects(ctx, t, t.From.Archive,
+func (r *Recoverer) installCertificates(ctx context.Context, task ag.RecoverTask) (backup.RecoveryReport, error) {
+	objects, err := r.readObjects(ctx, task, task.From.Archive,
 		func(a *archive.Archive, key serverset.Key) (serverplan.Objects, error) {
-			return serverplan.ObjectsAt(ctx, a, t.From.At, key)
+			return serverplan.ObjectsAt(ctx, a, task.From.At, key)
 		})
 	if err != nil {
 		return backup.RecoveryReport{}, err

@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// containedObjectsFile has what a contained group gets. The group exists only after the recovery key is no longer sent,
-// so this waits on the volume, which is about to have the same in the group's master and msdb.
+// containedObjectsFile has the logins and jobs for a contained group. The group exists only after the recovery key is
+// no longer sent, so they wait on the volume, which is about to have the same secrets in the group's master and msdb.
 const containedObjectsFile = recordFolder + "/inside.json"
 
 // containedObjects is the content of containedObjectsFile.
@@ -32,24 +32,24 @@ type containedObjects struct {
 }
 
 // saveContainedObjects saves the objects that wait for the contained group.
-func (r *Recoverer) saveContainedObjects(o serverplan.Objects, enableJobs bool) error {
-	if o.Inside == nil {
+func (r *Recoverer) saveContainedObjects(objects serverplan.Objects, enableJobs bool) error {
+	if objects.Inside == nil {
 		return nil
 	}
 
-	in := containedObjects{
-		Logins:   o.Inside.Logins,
-		Messages: o.Inside.Messages,
-		Hashes:   o.Secrets.Inside.Hashes,
-		Jobs:     o.Secrets.Inside.Jobs,
+	saved := containedObjects{
+		Logins:   objects.Inside.Logins,
+		Messages: objects.Inside.Messages,
+		Hashes:   objects.Secrets.Inside.Hashes,
+		Jobs:     objects.Secrets.Inside.Jobs,
 	}
-	for _, j := range in.Jobs {
+	for _, j := range saved.Jobs {
 		if j.Enabled && enableJobs {
-			in.Enable = append(in.Enable, j.Name)
+			saved.Enable = append(saved.Enable, j.Name)
 		}
 	}
 
-	text, err := json.Marshal(in)
+	text, err := json.Marshal(saved)
 	if err != nil {
 		return err
 	}
@@ -57,15 +57,15 @@ func (r *Recoverer) saveContainedObjects(o serverplan.Objects, enableJobs bool) 
 	return r.deps.Site.Disk.Write(containedObjectsFile, text)
 }
 
-// readContainedObjects returns nil if nothing waits.
+// readContainedObjects returns the objects that wait for the contained group, or nil if there are none.
 func (r *Recoverer) readContainedObjects() (*containedObjects, error) {
 	text, err := r.deps.Site.Disk.Read(containedObjectsFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 
-	var in containedObjects
-	if err == nil && json.Unmarshal(text, &in) != nil {
+	var saved containedObjects
+	if err == nil && json.Unmarshal(text, &saved) != nil {
 		err = errors.New("it is damaged") // the decoder's error can quote a secret
 	}
 
@@ -73,26 +73,28 @@ func (r *Recoverer) readContainedObjects() (*containedObjects, error) {
 		return nil, fmt.Errorf("cannot read %s: %w", r.deps.Site.Disk.Path(containedObjectsFile), err)
 	}
 
-	return &in, nil
+	return &saved, nil
 }
 
 // isOwnedByContainedLogin reports whether a database gets its owner only inside the contained group.
-func isOwnedByContainedLogin(o serverplan.Objects, d serverplan.Database) bool {
-	return o.Inside != nil &&
-		!d.Outside &&
-		slices.ContainsFunc(o.Inside.Logins, func(l ag.Login) bool { return l.SID == d.Owner })
+func isOwnedByContainedLogin(objects serverplan.Objects, db serverplan.Database) bool {
+	return objects.Inside != nil &&
+		!db.Outside &&
+		slices.ContainsFunc(objects.Inside.Logins, func(l ag.Login) bool { return l.SID == db.Owner })
 }
 
 // AwaitsLogins reports whether the contained group has yet to get its logins. Until then no other login
 // may take their names.
 func (r *Recoverer) AwaitsLogins() bool {
 	rec := r.record.Load()
-	return r.Config.Contained && rec != nil && rec.Stage == backup.RecoveryJoining && !rec.LoginsInside
+	isJoining := rec != nil && rec.Stage == backup.RecoveryJoining
+
+	return r.Config.Contained && isJoining && !rec.LoginsInside
 }
 
-// restoreContainedObjects gives the contained group its logins, and once the databases have joined what names those.
-// It reports whether all is done.
-// The objects are nowhere else on the new servers, so it waits for as long as another replica is the primary.
+// restoreContainedObjects fills a contained group in two steps: first its logins, and, once the databases have joined,
+// the objects that refer to databases. It reports whether both are done. No other new server has the objects, so it
+// waits for as long as another replica is the primary.
 func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (done bool, err error) {
 	if !r.Config.Contained {
 		return true, nil
@@ -100,18 +102,20 @@ func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (
 
 	rec := r.record.Load()
 
-	in, err := r.readContainedObjects()
-	away := "the primary changed before the contained group had its logins and jobs. To finish: " +
+	saved, err := r.readContainedObjects()
+	primaryChangedNote := "the primary changed before the contained group had its logins and jobs. To finish: " +
 		advice.For(r.Config.Namespace, r.Config.Name).FailoverTo(r.Identity.Pod)
 	switch {
 	case err != nil:
 		return false, err
-	case in == nil && !rec.LoginsInside:
+	case saved == nil && !rec.LoginsInside:
 		return false, r.updateRecord(func(next *record) { next.LoginsInside = true })
-	case in == nil:
+	case saved == nil:
 		return true, nil
-	case role != ag.RolePrimary && !slices.Contains(rec.Notes, away):
-		return false, r.updateRecord(func(next *record) { next.Notes = slices.Insert(next.Notes, 0, away) })
+	case role != ag.RolePrimary && !slices.Contains(rec.Notes, primaryChangedNote):
+		return false, r.updateRecord(func(next *record) {
+			next.Notes = slices.Insert(next.Notes, 0, primaryChangedNote)
+		})
 	case role != ag.RolePrimary, rec.LoginsInside && len(rec.indexesToJoin()) > 0:
 		return false, nil
 	}
@@ -125,9 +129,9 @@ func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (
 	}
 
 	if rec.LoginsInside {
-		err = restoreContainedDependents(ctx, &w, in, rec)
+		err = restoreContainedDependents(ctx, &w, saved, rec)
 	} else {
-		err = w.Logins(ctx, in.Logins, in.Hashes)
+		err = w.Logins(ctx, saved.Logins, saved.Hashes)
 	}
 
 	if err != nil {
@@ -135,8 +139,9 @@ func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (
 	}
 
 	err = r.updateRecord(func(next *record) {
-		next.LoginsInside, next.Notes = true, slices.DeleteFunc(next.Notes, func(note string) bool {
-			return note == away || slices.Contains(w.Refused, note)
+		next.LoginsInside = true
+		next.Notes = slices.DeleteFunc(next.Notes, func(note string) bool {
+			return note == primaryChangedNote || slices.Contains(w.Refused, note)
 		})
 		next.Notes = append(w.Refused, next.Notes...)
 	})
@@ -152,24 +157,25 @@ func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (
 func restoreContainedDependents(
 	ctx context.Context,
 	w *serverobjects.SetWriter,
-	in *containedObjects,
+	saved *containedObjects,
 	rec *record,
 ) error {
-	err := w.DefaultDatabases(ctx, in.Logins)
-	for i, d := range rec.Plan.Databases {
-		owned := slices.ContainsFunc(in.Logins, func(l ag.Login) bool { return l.SID == d.Owner })
-		if err == nil && owned && rec.Results[i].isRestored() && !d.Outside {
-			err = w.Owner(ctx, d.Name, d.Owner)
+	err := w.DefaultDatabases(ctx, saved.Logins)
+	for i, db := range rec.Plan.Databases {
+		ownerIsInside := slices.ContainsFunc(saved.Logins, func(l ag.Login) bool { return l.SID == db.Owner })
+		isInGroup := rec.Results[i].isRestored() && !db.Outside
+		if err == nil && ownerIsInside && isInGroup {
+			err = w.Owner(ctx, db.Name, db.Owner)
 		}
 	}
 
 	if err == nil {
-		err = w.Jobs(ctx, in.Jobs, in.Messages)
+		err = w.Jobs(ctx, saved.Jobs, saved.Messages)
 	}
 
 	if err != nil {
 		return err
 	}
 
-	return w.EnableJobs(ctx, in.Enable)
+	return w.EnableJobs(ctx, saved.Enable)
 }

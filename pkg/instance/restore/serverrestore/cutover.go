@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -26,11 +27,13 @@ type cutover struct {
 	// request is nil if there is none. since is when this run first saw it.
 	request *backup.Cutover
 	since   time.Time
-	// round makes the databases look at once when it changes. listedIn is the round in which the sets were last listed.
+	// round makes the databases poll at once when it changes. listedIn is the round in which the sets were last listed.
 	round, listedIn string
 	waiting         string
 }
 
+// update takes the newest cutover request, or nil. For a cutover without data loss, it changes round at each
+// cutoverPollInterval, which makes the standby poll the store that often.
 func (c *cutover) update(request *backup.Cutover, now time.Time) {
 	if request == nil {
 		*c = cutover{}
@@ -49,10 +52,11 @@ func (c *cutover) update(request *backup.Cutover, now time.Time) {
 	}
 }
 
-// openIfReady records the opening once nothing is waited for.
+// openIfReady records that the standby is opened, if a cutover is requested and nothing keeps it waiting. The databases
+// are recovered in later steps.
 func (r *Recoverer) openIfReady() error {
-	c := &r.follower.cutover
-	if c.request == nil {
+	cutover := &r.follower.cutover
+	if cutover.request == nil {
 		return nil
 	}
 
@@ -61,8 +65,8 @@ func (r *Recoverer) openIfReady() error {
 		return nil
 	}
 
-	c.waiting = r.follower.whyNotOpen(rec)
-	if c.waiting != "" || c.request.Hold {
+	cutover.waiting = r.follower.whyNotOpen(rec)
+	if cutover.waiting != "" || cutover.request.Hold {
 		return nil
 	}
 
@@ -70,18 +74,18 @@ func (r *Recoverer) openIfReady() error {
 	err := r.updateRecord(func(next *record) {
 		next.Standby.Opened = true
 		next.Plan.Until = until
-		if !c.request.AllowDataLoss {
-			next.Standby.Closure = c.request.Closure
+		if !cutover.request.AllowDataLoss {
+			next.Standby.Closure = cutover.request.Closure
 		}
 
-		for i, d := range next.Plan.Databases {
-			if slices.Contains(c.request.Without, d.Name) {
+		for i, db := range next.Plan.Databases {
+			if slices.Contains(cutover.request.Without, db.Name) {
 				next.Results[i].Gone = true
 				next.Plan.Excluded = append(slices.Clip(next.Plan.Excluded), archive.Database{
-					Name:   d.Name,
-					Family: d.Family,
+					Name:   db.Name,
+					Family: db.Family,
 				})
-				next.Plan.Notes = append(slices.Clip(next.Plan.Notes), "the cutover has given up database "+d.Name)
+				next.Plan.Notes = append(slices.Clip(next.Plan.Notes), "the cutover has given up database "+db.Name)
 			}
 		}
 	})
@@ -89,15 +93,16 @@ func (r *Recoverer) openIfReady() error {
 		r.objects = nil
 		clear(r.progress)
 		r.Log.Info(
-			"Standby is opening", "request", c.request.ID, "allowDataLoss", c.request.AllowDataLoss, "until", until,
+			"Standby is opening", "request", cutover.request.ID, "allowDataLoss", cutover.request.AllowDataLoss,
+			"until", until,
 		)
 	}
 
 	return err
 }
 
-// recoverStandbyDatabases recovers the databases of a standby after its cutover, which needs no store. Canceling them
-// would drop the data.
+// recoverStandbyDatabases recovers the databases of a standby after its cutover, which needs no store. Canceling their
+// restores would drop the data. For a server that is no standby, it is done at once.
 func (r *Recoverer) recoverStandbyDatabases() (done bool, err error) {
 	if !r.record.Load().From.Follow {
 		return true, nil
@@ -112,56 +117,81 @@ func (r *Recoverer) recoverStandbyDatabases() (done bool, err error) {
 	return running == 0, err
 }
 
-// whyNotOpen says what keeps the databases from being opened, or returns "".
+// whyNotOpen returns what keeps the cutover from opening the databases, or "".
 func (f *follower) whyNotOpen(rec *record) string {
-	q := f.cutover.request
-	if !q.AllowDataLoss {
+	request := f.cutover.request
+	if !request.AllowDataLoss {
 		if why := f.whySourceNotReady(rec); why != "" {
 			return why
 		}
 	}
 
-	for _, d := range rec.Plan.Databases {
-		s := f.standings[d.Name]
-		switch {
-		case slices.Contains(q.Without, d.Name):
-		case !s.Usable:
-			return fmt.Sprintf("%s cannot be opened yet: %s",
-				d.Name, cmp.Or(d.Failure, s.Problem, "its full backup is not restored"))
-		case q.AllowDataLoss && s.Round != f.cutover.round:
-			return d.Name + " is taking the newest backups"
-		case q.AllowDataLoss:
-		case !slices.ContainsFunc(f.closing.Ends, func(e serverset.End) bool { return e.Database == d.Name }):
-			return "the source's primary has taken no last backup of " + d.Name +
-				"; to give it up, run the cutover again with --without"
-		case !slices.ContainsFunc(f.closing.Ends, func(e serverset.End) bool { return e.Within(s.Last) }):
-			return d.Name + " does not have its last backup yet" + withPrefix(": ", whyBehind(s))
+	for _, db := range rec.Plan.Databases {
+		if slices.Contains(request.Without, db.Name) {
+			continue
+		}
+
+		if why := f.whyDatabaseNotReady(db); why != "" {
+			return why
 		}
 	}
 
 	return ""
 }
 
-// whySourceNotReady returns "" if the newest set names the last backups of the request's closure, and each
-// is that of a known database.
+// whyDatabaseNotReady returns what keeps the cutover from opening one database, or "".
+func (f *follower) whyDatabaseNotReady(db serverplan.Database) string {
+	standing := f.standings[db.Name]
+	if !standing.Usable {
+		return fmt.Sprintf("%s cannot be opened yet: %s",
+			db.Name, cmp.Or(db.Failure, standing.Problem, "its full backup is not restored"))
+	}
+
+	// With data loss, one poll after the request is enough.
+	if f.cutover.request.AllowDataLoss {
+		if standing.Round != f.cutover.round {
+			return db.Name + " is taking the newest backups"
+		}
+
+		return ""
+	}
+
+	lastBackups := f.closing.Ends
+	if !slices.ContainsFunc(lastBackups, func(end serverset.End) bool { return end.Database == db.Name }) {
+		return "the source's primary has taken no last backup of " + db.Name +
+			"; to give it up, run the cutover again with --without"
+	}
+
+	if !slices.ContainsFunc(lastBackups, func(end serverset.End) bool { return end.Within(standing.Last) }) {
+		return db.Name + " does not have its last backup yet" + withPrefix(": ", whyBehind(standing))
+	}
+
+	return ""
+}
+
+// whySourceNotReady returns what a cutover without data loss still needs from the source, or "". The newest server set
+// must name the last backups of the request's closure, and the standby must know each of their databases.
 func (f *follower) whySourceNotReady(rec *record) string {
-	q := f.cutover.request
+	request := f.cutover.request
 	switch {
 	case f.problem != "":
 		return "cannot read the backups: " + f.problem
-	case q.Closure == "" || f.closing == nil || f.closing.ID != q.Closure:
+	case request.Closure == "" || f.closing == nil || f.closing.ID != request.Closure:
 		return "the source has not taken its last backups"
 	}
 
-	for _, e := range f.closing.Ends {
-		if rec.indexOf(e.Database) < 0 && len(rec.From.Databases) == 0 && !slices.Contains(q.Without, e.Database) {
-			return "the standby does not have database " + e.Database + " yet"
+	for _, end := range f.closing.Ends {
+		if rec.indexOf(end.Database) < 0 &&
+			len(rec.From.Databases) == 0 &&
+			!slices.Contains(request.Without, end.Database) {
+			return "the standby does not have database " + end.Database + " yet"
 		}
 	}
 
 	return ""
 }
 
+// withPrefix returns prefix and text, or "" if text is empty.
 func withPrefix(prefix, text string) string {
 	if text == "" {
 		return ""

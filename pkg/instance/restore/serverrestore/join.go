@@ -56,10 +56,10 @@ func (r *Recoverer) finishAfterJoin(ctx context.Context) error {
 
 // recordPlacedDatabases records the databases that have joined, are gone, or are to stay outside.
 func (r *Recoverer) recordPlacedDatabases(ctx context.Context) error {
-	var here []serverset.Database
+	var localDatabases []serverset.Database
 
 	_, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) (err error) {
-		here, err = serverobjects.ReadDatabases(ctx, w.Conn)
+		localDatabases, err = serverobjects.ReadDatabases(ctx, w.Conn)
 		return err
 	})
 	if err != nil {
@@ -67,7 +67,7 @@ func (r *Recoverer) recordPlacedDatabases(ctx context.Context) error {
 	}
 
 	r.mu.Lock()
-	apart := slices.Clone(r.keptOutside)
+	keptOutside := slices.Clone(r.keptOutside)
 	r.mu.Unlock()
 	rec := r.record.Load()
 	ignored := r.CurrentConfig().IgnoredDatabases
@@ -75,9 +75,14 @@ func (r *Recoverer) recordPlacedDatabases(ctx context.Context) error {
 	placed := slices.DeleteFunc(rec.indexesToJoin(), func(i int) bool {
 		name := rec.Plan.Databases[i].Name
 
-		return slices.ContainsFunc(here, func(d serverset.Database) bool { return d.Name == name && !d.Grouped }) &&
-			!objectsync.Ignored(ignored, name) &&
-			!slices.ContainsFunc(apart, func(x string) bool { return strings.EqualFold(x, name) })
+		isStillOutside := slices.ContainsFunc(localDatabases, func(d serverset.Database) bool {
+			return d.Name == name && !d.Grouped
+		})
+		mustStayOutside := objectsync.Ignored(ignored, name) ||
+			slices.ContainsFunc(keptOutside, func(other string) bool { return strings.EqualFold(other, name) })
+
+		// A database that has yet to join is not placed.
+		return isStillOutside && !mustStayOutside
 	})
 	if len(placed) == 0 {
 		return nil
@@ -90,7 +95,7 @@ func (r *Recoverer) recordPlacedDatabases(ctx context.Context) error {
 	})
 }
 
-// describeUnfinishedWork says what is not done when another replica has become the primary.
+// describeUnfinishedWork returns notes about what is left undone because another replica has become the primary.
 func (r *Recoverer) describeUnfinishedWork() (notes []string) {
 	rec := r.record.Load()
 	var names []string
@@ -113,6 +118,7 @@ func (r *Recoverer) describeUnfinishedWork() (notes []string) {
 	return notes
 }
 
+// markDone records that the recovery has ended, and puts notes before the record's other notes.
 func (r *Recoverer) markDone(notes []string) error {
 	return r.updateRecord(func(next *record) {
 		next.Stage = backup.RecoveryDone

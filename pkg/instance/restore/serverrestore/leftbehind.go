@@ -24,9 +24,8 @@ func userDatabasesOf(set serverset.Set) []string {
 	return names
 }
 
-// databasesLeftBehind returns the databases of the source that the standby does not get, and that the
-// cutover has not given up.
-// A cutover with allowDataLoss gives up whatever the standby lacks.
+// databasesLeftBehind returns the databases of the source that the standby does not get, and that the cutover request
+// has not agreed to leave out. A cutover with allowDataLoss agrees to leave out whatever the standby lacks.
 func (f *follower) databasesLeftBehind(rec *record) []string {
 	request := f.cutover.request
 	if request == nil || request.AllowDataLoss {
@@ -40,9 +39,9 @@ func (f *follower) databasesLeftBehind(rec *record) []string {
 
 		// The plugin can have the name from spec.backup.excludedDatabases, where its letter case does not count.
 		isNamed := slices.ContainsFunc(request.Without, func(n string) bool { return strings.EqualFold(n, name) })
-		isGivenUp := isNamed || (isUnlisted && request.WithoutUnlisted)
+		isLeftOut := isNamed || (isUnlisted && request.WithoutUnlisted)
 
-		if !isFollowed && !isGivenUp {
+		if !isFollowed && !isLeftOut {
 			left = append(left, name)
 		}
 	}

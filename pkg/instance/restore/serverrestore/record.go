@@ -67,14 +67,13 @@ func (x databaseResult) isRestored() bool { return !x.Until.IsZero() }
 // isRestoring reports whether databases can still be restored.
 func (r *record) isRestoring() bool { return r.Stage == backup.RecoveryRestoring }
 
-// matchesRequest reports whether the record is that of a request.
+// matchesRequest reports whether the record is that of a request for the same source, time and databases.
 func (r *record) matchesRequest(from backup.Recovery) bool {
-	was := r.From
+	recorded := r.From
+	isSameSource := from.Archive == r.Plan.Archive || (from.Archive == "" && from.Server == recorded.Server)
+	isSameSelection := from.At.Equal(recorded.At) && slices.Equal(from.Databases, recorded.Databases)
 
-	return (from.Archive == r.Plan.Archive || (from.Archive == "" && from.Server == was.Server)) &&
-		from.At.Equal(was.At) &&
-		slices.Equal(from.Databases, was.Databases) &&
-		from.Follow == was.Follow
+	return isSameSource && isSameSelection && from.Follow == recorded.Follow
 }
 
 // restoreIdentity names the current attempt to restore a database.
@@ -93,17 +92,21 @@ func (r *record) clone() *record {
 }
 
 // indexesToJoin returns the indexes of the databases that have yet to join the group.
-func (r *record) indexesToJoin() (all []int) {
-	for i, x := range r.Results {
-		if r.Stage == backup.RecoveryJoining && x.isRestored() && !x.Placed && !r.Plan.Databases[i].Outside {
-			all = append(all, i)
+func (r *record) indexesToJoin() (indexes []int) {
+	if r.Stage != backup.RecoveryJoining {
+		return nil
+	}
+
+	for i, result := range r.Results {
+		if result.isRestored() && !result.Placed && !r.Plan.Databases[i].Outside {
+			indexes = append(indexes, i)
 		}
 	}
 
-	return all
+	return indexes
 }
 
-// readRecord returns nil if the volume has none.
+// readRecord returns the record on the volume, or nil if there is none.
 func readRecord(disk spool.Disk) (*record, error) {
 	text, err := disk.Read(recordFile)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -50,33 +50,34 @@ type Recoverer struct {
 	*local.Server
 	deps Deps
 	wake local.Wake
-	// record is nil unless the volume has one. A record is not changed once it is here.
+	// record is nil unless the volume has one. A record is not changed once it is stored here.
 	record atomic.Pointer[record]
 	times  atomic.Pointer[standbyTimes]
 
 	mu sync.Mutex
-	// task is the newest one. report is the result of the last step, which was for a task of the kind answered.
-	task         ag.RecoverTask
+	// task is the newest one.
+	task ag.RecoverTask
+	// report is the result of the last step. reportedStep and reportedSet are the Step and the Set of the task that the
+	// step has worked on.
+	report       backup.RecoveryReport
 	reportedStep ag.RecoverStep
-	// reportedSet is the Set of that task.
-	reportedSet string
-	report      backup.RecoveryReport
+	reportedSet  string
 	// keptOutside has the databases whose declarations keep them outside the group.
 	keptOutside []string
 
-	// Only the loop uses the rest.
+	// Only the loop uses the remaining fields. recordErr is why the volume's record could not be read.
 	recordErr error
 	// objects is nil until they were read in this run, and again when they are no longer needed.
 	objects *serverplan.Objects
-	// prepared is true once this run has restored the certificates and logins, and settled once it has
-	// done the rest of the objects.
+	// prepared is true once this run has restored the certificates and logins, and dependentsRestored once it has
+	// restored the objects that refer to databases.
 	prepared, dependentsRestored bool
 	// progress has, by index, the last answer about each database that this run has asked for.
 	progress map[int]*ag.TaskAnswer
 	follower follower
 }
 
-// New returns a Recoverer that makes progress only while Rounds runs.
+// New returns a Recoverer that makes progress only while Loop runs.
 func New(server *local.Server, deps Deps) *Recoverer {
 	r := &Recoverer{Server: server, deps: deps, wake: local.NewWake(), progress: map[int]*ag.TaskAnswer{}}
 	r.follower = follower{standings: map[string]restore.Standing{}, failedAt: map[string]time.Time{}}
@@ -90,21 +91,20 @@ func New(server *local.Server, deps Deps) *Recoverer {
 }
 
 // Ask passes a task to the loop, and returns the newest report. It does not wait.
-func (r *Recoverer) Ask(t ag.RecoverTask) ag.TaskAnswer {
+func (r *Recoverer) Ask(task ag.RecoverTask) ag.TaskAnswer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	installed := t.Step == ag.RecoverCertificates &&
-		r.reportedStep == t.Step &&
-		r.reportedSet == t.Set &&
+	reportIsForTask := r.reportedStep == task.Step && r.reportedSet == task.Set
+	certificatesInstalled := task.Step == ag.RecoverCertificates && reportIsForTask &&
 		r.report.Stage == backup.RecoveryDone
-	if t.Step == ag.RecoverCheck || (!installed && !reflect.DeepEqual(t, r.task)) {
-		r.task = t
+	if task.Step == ag.RecoverCheck || (!certificatesInstalled && !reflect.DeepEqual(task, r.task)) {
+		r.task = task
 		r.wake.Signal()
 	}
 
 	report := r.report
-	if r.reportedStep != t.Step || r.reportedSet != t.Set {
+	if !reportIsForTask {
 		report = planningReport("reading the backups")
 	}
 
@@ -115,57 +115,65 @@ func (r *Recoverer) Ask(t ag.RecoverTask) ag.TaskAnswer {
 func (r *Recoverer) Loop(ctx context.Context) {
 	for {
 		r.mu.Lock()
-		t := r.task
+		task := r.task
 		r.mu.Unlock()
+
 		limited, cancel := context.WithTimeout(ctx, stepTimeout)
-		report, pause := r.runStep(limited, t)
+		report, pause := r.runStep(limited, task)
 		cancel()
-		r.mu.Lock()
-		r.reportedStep = t.Step
 
-		r.reportedSet = t.Set
-		r.report = report
-		if t.Step == ag.RecoverCertificates &&
-			r.task.Step == t.Step &&
-			r.task.Set == t.Set &&
-			report.Stage == backup.RecoveryDone {
-			r.task = ag.RecoverTask{} // the key is no longer needed
-		}
+		r.publishReport(task, report)
 
-		r.mu.Unlock()
-
-		again := time.NewTimer(pause)
+		nextStep := time.NewTimer(pause)
 		if pause == 0 {
-			again.Stop()
+			nextStep.Stop() // Only a new task causes another step.
 		}
 
 		select {
 		case <-ctx.Done():
 			return
 		case <-r.wake:
-		case <-again.C:
+		case <-nextStep.C:
 		}
 	}
 }
 
+// publishReport makes the result of a step available to Ask.
+func (r *Recoverer) publishReport(task ag.RecoverTask, report backup.RecoveryReport) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	r.reportedStep = task.Step
+	r.reportedSet = task.Set
+	r.report = report
+
+	isStillNewest := r.task.Step == task.Step && r.task.Set == task.Set
+	if task.Step == ag.RecoverCertificates && isStillNewest && report.Stage == backup.RecoveryDone {
+		r.task = ag.RecoverTask{} // The recovery key in the task is no longer needed.
+	}
+}
+
 // runStep does what is due. It returns the pause before the next step, or zero to wait for another task.
-func (r *Recoverer) runStep(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, time.Duration) {
+func (r *Recoverer) runStep(ctx context.Context, task ag.RecoverTask) (backup.RecoveryReport, time.Duration) {
+	// Only the last stage, in which the databases join the group, continues without a task.
 	rec := r.record.Load()
-	if t.Step == "" && (rec == nil || rec.Stage != backup.RecoveryJoining) {
+	if task.Step == "" && (rec == nil || rec.Stage != backup.RecoveryJoining) {
 		return backup.RecoveryReport{}, 0
 	}
 
-	if v := r.View.Snapshot(); !v.Accepted || !v.Serving() || (r.Config.Group != "" && !v.LocalKnown) {
+	view := r.View.Snapshot()
+	roleIsUnknown := r.Config.Group != "" && !view.LocalKnown
+	if !view.Accepted || !view.Serving() || roleIsUnknown {
 		return planningReport("waiting for SQL Server on " + r.Identity.Pod), pauseWhileWaiting
 	}
 
-	report, err := r.dispatchTask(ctx, t, rec)
+	report, err := r.dispatchTask(ctx, task, rec)
 	r.LogOnce("restore of the server", err)
 
 	if refusal, ok := errors.AsType[*serverplan.Refusal](err); ok {
-		// With a newer archive, the report names that one.
 		report = r.buildReport()
 		report.Obstacles = []backup.Obstacle{refusal.Obstacle}
+		// If the refusal is about a newer archive, the report names that archive.
 		report.Archive = cmp.Or(report.Archive, refusal.Newer)
 
 		return report, pauseAfterObstacle
@@ -178,45 +186,64 @@ func (r *Recoverer) runStep(ctx context.Context, t ag.RecoverTask) (backup.Recov
 		return report, pauseWhileWaiting
 	}
 
+	// To a new resource, the data that a deleted one has restored on this volume is existing data.
 	rec = r.record.Load()
-	if rec != nil && rec.UID != r.Config.UID && !rec.isRestoring() && t.Step == ag.RecoverRestore {
+
+	restoredForOtherResource := rec != nil && rec.UID != r.Config.UID && !rec.isRestoring()
+	if restoredForOtherResource && task.Step == ag.RecoverRestore {
 		report = backup.RecoveryReport{Stage: backup.RecoveryHasData}
 	}
 
-	switch {
-	case rec == nil,
-		rec.Stage == backup.RecoveryDone,
-		rec.isRestoring() && t.Step != ag.RecoverRestore && t.Step != ag.RecoverFinish:
-		return report, 0
-	case report.Stage == backup.RecoveryRestoring &&
-		(!rec.isFollowing() || t.Cutover != nil || report.Standby.State == backup.StandbyLoading):
-		return report, pauseWhileRestoring
-	}
-
-	return report, pauseWhileWaiting
+	return report, pauseAfterStep(rec, task, report)
 }
 
-func (r *Recoverer) dispatchTask(ctx context.Context, t ag.RecoverTask, rec *record) (backup.RecoveryReport, error) {
+// pauseAfterStep returns the pause after a step that has succeeded, or zero to wait for another task.
+func pauseAfterStep(rec *record, task ag.RecoverTask, report backup.RecoveryReport) time.Duration {
+	if rec == nil || rec.Stage == backup.RecoveryDone {
+		return 0
+	}
+
+	taskDrivesRestores := task.Step == ag.RecoverRestore || task.Step == ag.RecoverFinish
+	if rec.isRestoring() && !taskDrivesRestores {
+		return 0
+	}
+
+	if report.Stage != backup.RecoveryRestoring {
+		return pauseWhileWaiting
+	}
+
+	// A standby that has loaded its databases only waits for new backups, until its cutover.
+	isIdleStandby := rec.isFollowing() && task.Cutover == nil && report.Standby.State != backup.StandbyLoading
+	if isIdleStandby {
+		return pauseWhileWaiting
+	}
+
+	return pauseWhileRestoring
+}
+
+// dispatchTask chooses the work for a task by its step and the stage of the record, and does it. rec is nil if no
+// recovery has begun on this volume.
+func (r *Recoverer) dispatchTask(ctx context.Context, task ag.RecoverTask, rec *record) (backup.RecoveryReport, error) {
 	var err error
 	switch {
-	case t.Step == ag.RecoverCheck:
+	case task.Step == ag.RecoverCheck:
 		return r.checkForData(ctx)
-	case t.Step == ag.RecoverCertificates:
-		return r.installCertificates(ctx, t)
-	case rec == nil && t.Step == ag.RecoverFinish:
+	case task.Step == ag.RecoverCertificates:
+		return r.installCertificates(ctx, task)
+	case rec == nil && task.Step == ag.RecoverFinish:
 		return backup.RecoveryReport{Stage: backup.RecoveryEmpty}, nil
 	case rec == nil:
-		return r.beginRecovery(ctx, t)
+		return r.beginRecovery(ctx, task)
 	case rec.Stage == backup.RecoveryJoining:
 		err = r.finishAfterJoin(ctx)
-	case !rec.isRestoring():
-	case t.Step == ag.RecoverFinish && rec.isFollowing():
+	case !rec.isRestoring(): // The recovery is done.
+	case task.Step == ag.RecoverFinish && rec.isFollowing():
 		err = newObstacle(backup.ObstacleVolume, "",
 			"the data volume of %s is that of a standby, which opens only with a cutover", r.Identity.Pod)
-	case t.Step == ag.RecoverFinish:
+	case task.Step == ag.RecoverFinish:
 		err = r.cancelUnfinished(ctx)
 	default:
-		err = r.advanceRestore(ctx, t)
+		err = r.advanceRestore(ctx, task)
 	}
 
 	return r.buildReport(), err
@@ -239,7 +266,7 @@ func (r *Recoverer) storeRecord(rec *record) error {
 	return err
 }
 
-// withSetWriter calls f with a session, and returns what SQL Server has refused.
+// withSetWriter calls f with a writer of server objects on a new session, and returns what SQL Server has refused.
 func (r *Recoverer) withSetWriter(
 	ctx context.Context,
 	f func(*serverobjects.SetWriter) error,
@@ -270,24 +297,28 @@ func (r *Recoverer) ToJoin() (names []string) {
 	return names
 }
 
-// Consents reports whether the task is about a restored database that may join whatever its size: the person who asked
-// for the recovery has asked for that. It notes a declaration that keeps the database outside.
-func (r *Recoverer) Consents(t ag.DatabaseTask) bool {
+// Consents reports whether the task is about a restored database that may join the group whatever its size, because the
+// user who asked for the recovery has asked for that. If the task keeps the database outside, Consents records that.
+func (r *Recoverer) Consents(task ag.DatabaseTask) bool {
 	rec := r.record.Load()
-	if rec == nil ||
-		!slices.ContainsFunc(rec.indexesToJoin(), func(i int) bool {
-			return strings.EqualFold(rec.Plan.Databases[i].Name, t.Name)
-		}) {
+	if rec == nil {
 		return false
 	}
 
-	if t.Outside && !t.Agreed {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.keptOutside = append(r.keptOutside, t.Name)
+	awaitsJoin := slices.ContainsFunc(rec.indexesToJoin(), func(i int) bool {
+		return strings.EqualFold(rec.Plan.Databases[i].Name, task.Name)
+	})
+	if !awaitsJoin {
+		return false
 	}
 
-	return !t.Outside
+	if task.Outside && !task.Agreed {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.keptOutside = append(r.keptOutside, task.Name)
+	}
+
+	return !task.Outside
 }
 
 // ObjectOf returns the name of the SQLServerLogin that had a restored login, or "".

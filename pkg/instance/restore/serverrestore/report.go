@@ -26,7 +26,7 @@ func planningReport(step string) backup.RecoveryReport {
 	return backup.RecoveryReport{Stage: backup.RecoveryPlanning, Step: step}
 }
 
-// buildReport returns the report of the record.
+// buildReport returns the progress of the recovery, from the record and the last answers about the databases.
 func (r *Recoverer) buildReport() backup.RecoveryReport {
 	rec := r.record.Load()
 	if rec == nil {
@@ -43,27 +43,27 @@ func (r *Recoverer) buildReport() backup.RecoveryReport {
 		Notes:        slices.Concat(rec.Notes, rec.Plan.Notes),
 	}
 	failed := 0
-	for i, d := range rec.Plan.Databases {
-		one := r.describeDatabase(rec, i)
+	for i, db := range rec.Plan.Databases {
+		described := r.describeDatabase(rec, i)
 
-		report.TotalBytes = report.TotalBytes + d.Bytes
-		report.Bytes = report.Bytes + d.Bytes*int64(one.Percent)/100
-		if one.State == backup.DatabaseRestored {
+		report.TotalBytes += db.Bytes
+		report.Bytes += db.Bytes * int64(described.Percent) / 100
+		if described.State == backup.DatabaseRestored {
 			report.Restored++
 		}
 
-		if one.State == backup.DatabaseFailed {
+		if described.State == backup.DatabaseFailed {
 			failed++
 		}
 
-		report.Databases = append(report.Databases, one)
+		report.Databases = append(report.Databases, described)
 		report.Notes = append(report.Notes, rec.Results[i].Notes...)
-		if p := r.progress[i]; rec.isFollowing() && p != nil && p.Restore != nil {
-			report.Notes = append(report.Notes, p.Restore.Notes...)
+		if answer := r.progress[i]; rec.isFollowing() && answer != nil && answer.Restore != nil {
+			report.Notes = append(report.Notes, answer.Restore.Notes...)
 		}
 
 		if stall := stallOf(r.progress[i]); stall != nil && !rec.From.Follow {
-			report.Step = "the restore of database " + d.Name + " makes no progress: " + stall.Message
+			report.Step = "the restore of database " + db.Name + " makes no progress: " + stall.Message
 		}
 	}
 
@@ -71,13 +71,14 @@ func (r *Recoverer) buildReport() backup.RecoveryReport {
 		r.describeStandby(rec, &report)
 	}
 
-	if rec.isRestoring() && r.dependentsRestored && failed > 0 && report.Restored+failed == report.Total {
+	restIsFailed := failed > 0 && report.Restored+failed == report.Total
+	if rec.isRestoring() && r.dependentsRestored && restIsFailed {
 		report.Stage = backup.RecoveryIncomplete
 	}
 
 	slices.SortStableFunc(report.Databases, func(a, b backup.RecoveredDatabase) int {
-		if order := slices.Index(shownFirst, a.State) - slices.Index(shownFirst, b.State); order != 0 ||
-			!rec.isFollowing() {
+		order := slices.Index(shownFirst, a.State) - slices.Index(shownFirst, b.State)
+		if order != 0 || !rec.isFollowing() {
 			return order
 		}
 
@@ -101,7 +102,7 @@ func withoutRepeats(notes []string) (distinct []string) {
 	return distinct
 }
 
-// stallOf returns nil unless a restore keeps failing. answer is nil for one that has not begun.
+// stallOf returns the stall of a restore that keeps failing, or nil. answer is nil for a restore that has not begun.
 func stallOf(answer *ag.TaskAnswer) *backup.Stall {
 	if answer == nil || answer.Restore == nil {
 		return nil
@@ -110,32 +111,33 @@ func stallOf(answer *ag.TaskAnswer) *backup.Stall {
 	return answer.Restore.Stall
 }
 
+// describeDatabase returns the state of the plan's database i for the report.
 func (r *Recoverer) describeDatabase(rec *record, i int) backup.RecoveredDatabase {
 	if rec.isFollowing() {
 		return r.describeStandbyDatabase(rec, i)
 	}
 
 	planned := rec.Plan.Databases[i]
-	x := rec.Results[i]
+	result := rec.Results[i]
 
-	p := r.progress[i]
-	d := backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseFailed}
+	answer := r.progress[i]
+	described := backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseFailed}
 	switch {
-	case x.isRestored():
-		d.State = backup.DatabaseRestored
-		d.Percent = 100
-		d.Until = x.Until
+	case result.isRestored():
+		described.State = backup.DatabaseRestored
+		described.Percent = 100
+		described.Until = result.Until
 	case planned.Failure != "" || !rec.isRestoring():
-		d.Message = cmp.Or(planned.Failure, x.Failure, "its restore was canceled")
-	case p == nil:
-		d.State = backup.DatabaseWaiting
-	case p.State == ag.TaskRunning:
-		d.State = backup.DatabaseRestoring
-		d.Percent = p.Percent
-		d.Message = p.Step
+		described.Message = cmp.Or(planned.Failure, result.Failure, "its restore was canceled")
+	case answer == nil:
+		described.State = backup.DatabaseWaiting
+	case answer.State == ag.TaskRunning:
+		described.State = backup.DatabaseRestoring
+		described.Percent = answer.Percent
+		described.Message = answer.Step
 	default:
-		d.Message = p.Error.Error()
+		described.Message = answer.Error.Error()
 	}
 
-	return d
+	return described
 }

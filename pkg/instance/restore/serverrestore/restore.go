@@ -21,27 +21,27 @@ import (
 // maxConcurrentRestores is how many databases are restored at the same time.
 const maxConcurrentRestores = 2
 
-// advanceRestore takes the recovery one step further: certificates and logins, then the databases, then
-// what needs those.
-func (r *Recoverer) advanceRestore(ctx context.Context, t ag.RecoverTask) error {
+// advanceRestore takes the recovery one step further: first the certificates and logins, then the databases, and then
+// the objects that refer to databases. The recovery stays in this stage until every database is restored.
+func (r *Recoverer) advanceRestore(ctx context.Context, task ag.RecoverTask) error {
 	rec := r.record.Load()
-	if !rec.matchesRequest(t.From) || t.From.Backup != rec.From.Backup {
+	if !rec.matchesRequest(task.From) || task.From.Backup != rec.From.Backup {
 		return newObstacle(backup.ObstacleVolume, "",
 			"the data volume of %s has a part of another restore, from archive %s",
 			r.Identity.Pod, rec.Plan.Archive)
 	}
 
 	if rec.From.Follow {
-		if ready, err := r.advanceStandby(ctx, t); !ready {
+		if ready, err := r.advanceStandby(ctx, task); !ready {
 			return err
 		}
 	}
 
-	if err := r.restorePrerequisites(ctx, t); err != nil {
+	if err := r.restorePrerequisites(ctx, task); err != nil {
 		return err
 	}
 
-	running, err := r.driveRestores(t)
+	running, err := r.driveRestores(task)
 	if err != nil || running > 0 {
 		return err
 	}
@@ -50,57 +50,42 @@ func (r *Recoverer) advanceRestore(ctx context.Context, t ag.RecoverTask) error 
 		return err
 	}
 
-	if slices.ContainsFunc(r.record.Load().Results, func(x databaseResult) bool { return !x.isRestored() }) {
+	if slices.ContainsFunc(r.record.Load().Results, func(result databaseResult) bool { return !result.isRestored() }) {
 		return nil
 	}
 
 	return r.endRestoring(ctx)
 }
 
-// restorePrerequisites restores what the databases need. Each run repeats it, because it can have been interrupted.
-func (r *Recoverer) restorePrerequisites(ctx context.Context, t ag.RecoverTask) error {
+// restorePrerequisites restores the settings, certificates and logins, which the databases need. Each run of the
+// instance manager repeats it once, because it can have been interrupted.
+func (r *Recoverer) restorePrerequisites(ctx context.Context, task ag.RecoverTask) error {
 	rec := r.record.Load()
 	if r.prepared {
 		return nil
 	}
 
-	if r.objects == nil && rec.From.Follow {
-		objects, err := r.readSavedObjects(t)
-		if err != nil {
-			return err
-		}
-
-		r.objects = &objects
-	}
-
 	if r.objects == nil {
-		objects, err := r.readObjects(ctx, t, rec.Plan.Archive,
-			func(a *archive.Archive, key serverset.Key) (serverplan.Objects, error) {
-				objects, err := serverplan.ReadObjects(ctx, a, rec.Plan.Set, key)
-				if err == nil {
-					err = objects.AddCertificates(ctx, a, key, rec.Plan.Certificates)
-				}
-
-				return objects, err
-			})
+		loaded, err := r.loadObjects(ctx, task, rec)
 		if err != nil {
 			return err
 		}
 
-		r.objects = &objects
+		r.objects = &loaded
 	}
 
-	o := r.objects.For(r.Config.Contained)
-	if err := r.saveContainedObjects(o, t.EnableJobs); err != nil {
+	objects := r.objects.For(r.Config.Contained)
+	if err := r.saveContainedObjects(objects, task.EnableJobs); err != nil {
 		return err
 	}
 
 	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
-		if err := errors.Join(w.Settings(ctx, o.Set), w.Certificates(ctx, o.Secrets.Certificates)); err != nil {
+		err := errors.Join(w.Settings(ctx, objects.Set), w.Certificates(ctx, objects.Secrets.Certificates))
+		if err != nil {
 			return err
 		}
 
-		return w.Logins(ctx, o.Logins, o.Secrets.Hashes)
+		return w.Logins(ctx, objects.Logins, objects.Secrets.Hashes)
 	})
 	if err != nil {
 		return err
@@ -108,12 +93,12 @@ func (r *Recoverer) restorePrerequisites(ctx context.Context, t ag.RecoverTask) 
 
 	err = r.updateRecord(func(next *record) {
 		next.UID = r.Config.UID
-
 		next.Notes = refused
+
 		next.Jobs = nil
-		for _, j := range o.Secrets.Jobs {
-			if j.Enabled && t.EnableJobs {
-				next.Jobs = append(next.Jobs, j.Name)
+		for _, job := range objects.Secrets.Jobs {
+			if job.Enabled && task.EnableJobs {
+				next.Jobs = append(next.Jobs, job.Name)
 			}
 		}
 	})
@@ -122,22 +107,45 @@ func (r *Recoverer) restorePrerequisites(ctx context.Context, t ag.RecoverTask) 
 	return err
 }
 
-// driveRestores follows the restores that were started, and starts the next ones. One that was refused is asked for
-// again, because its obstacle can go away. One that has failed is tried again only by the next run.
-func (r *Recoverer) driveRestores(t ag.RecoverTask) (running int, err error) {
+// loadObjects reads the server set of the plan. A standby reads its copy on the volume, so that it needs no store.
+func (r *Recoverer) loadObjects(ctx context.Context, task ag.RecoverTask, rec *record) (serverplan.Objects, error) {
+	if rec.From.Follow {
+		return r.readSavedObjects(task)
+	}
+
+	readPlannedSet := func(source *archive.Archive, key serverset.Key) (serverplan.Objects, error) {
+		objects, err := serverplan.ReadObjects(ctx, source, rec.Plan.Set, key)
+		if err == nil {
+			err = objects.AddCertificates(ctx, source, key, rec.Plan.Certificates)
+		}
+
+		return objects, err
+	}
+
+	return r.readObjects(ctx, task, rec.Plan.Archive, readPlannedSet)
+}
+
+// driveRestores polls the restores that were started, starts the next ones, and returns how many are running. A restore
+// that was refused is requested again, because its obstacle can disappear. One that has failed is tried again only by
+// the next run of the instance manager.
+func (r *Recoverer) driveRestores(task ag.RecoverTask) (running int, err error) {
 	rec := r.record.Load()
-	for _, started := range []bool{true, false} {
-		for i, d := range rec.Plan.Databases {
-			p := r.progress[i]
-			if rec.Results[i].isRestored() ||
-				d.Failure != "" ||
-				(p != nil) != started ||
-				(started && p.State == ag.TaskFailed) ||
-				(!started && running >= maxConcurrentRestores && !rec.From.Follow) {
+	// The started restores come first, so that they are counted before a new one begins.
+	for _, wantStarted := range []bool{true, false} {
+		for i, db := range rec.Plan.Databases {
+			previous := r.progress[i]
+			isStarted := previous != nil
+			if isStarted != wantStarted || rec.Results[i].isRestored() || db.Failure != "" {
 				continue
 			}
 
-			answer := r.requestRestore(t, rec, i)
+			hasFailed := isStarted && previous.State == ag.TaskFailed
+			mustQueue := !isStarted && running >= maxConcurrentRestores && !rec.From.Follow
+			if hasFailed || mustQueue {
+				continue
+			}
+
+			answer := r.requestRestore(task, rec, i)
 			if err := r.recordAnswer(i, answer); err != nil {
 				return running, err
 			}
@@ -151,77 +159,78 @@ func (r *Recoverer) driveRestores(t ag.RecoverTask) (running int, err error) {
 	return running, nil
 }
 
-func (r *Recoverer) requestRestore(t ag.RecoverTask, rec *record, i int) ag.TaskAnswer {
+// requestRestore starts or polls the restore of the plan's database i. It does not wait.
+func (r *Recoverer) requestRestore(task ag.RecoverTask, rec *record, i int) ag.TaskAnswer {
 	if rec.From.Follow {
 		return r.askToFollow(rec, i)
 	}
 
-	d := rec.Plan.Databases[i]
+	db := rec.Plan.Databases[i]
 
 	return r.deps.Restore(ag.RestoreTask{
 		Identity: rec.restoreIdentity(i),
-		Name:     d.Name,
+		Name:     db.Name,
 		Outcome:  ag.RestoreOrdinary,
 		Source: backup.Source{
-			Store:       &t.Store.For,
-			Credentials: t.Store,
+			Store:       &task.Store.For,
+			Credentials: task.Store,
 			Archive:     rec.Plan.Archive,
-			Database:    d.Name,
-			Family:      d.Family,
-			At:          d.At,
+			Database:    db.Name,
+			Family:      db.Family,
+			At:          db.At,
 			Backup:      rec.From.Backup,
-			NotBefore:   d.Until,
+			NotBefore:   db.Until,
 		},
 	})
 }
 
-// recordAnswer keeps an answer, and records one that is final.
-func (r *Recoverer) recordAnswer(i int, a ag.TaskAnswer) (err error) {
+// recordAnswer remembers the answer about the plan's database i. A final answer also goes into the record on the disk.
+func (r *Recoverer) recordAnswer(i int, answer ag.TaskAnswer) (err error) {
 	switch {
-	case a.State == ag.TaskDone && a.Restore != nil && !a.Restore.Finished.IsZero():
+	case answer.State == ag.TaskDone && answer.Restore != nil && !answer.Restore.Finished.IsZero():
 		r.dependentsRestored = false
 		err = r.updateRecord(func(next *record) {
 			next.Results[i] = databaseResult{
 				Slot:  next.Results[i].Slot,
-				Until: cmp.Or(a.Restore.Until, next.Plan.Until),
-				Notes: a.Restore.Notes,
+				Until: cmp.Or(answer.Restore.Until, next.Plan.Until),
+				Notes: answer.Restore.Notes,
 			}
 		})
-	case a.State == ag.TaskFailed:
+	case answer.State == ag.TaskFailed:
 		err = r.updateRecord(func(next *record) {
-			next.Results[i].Failures, next.Results[i].Failure = next.Results[i].Failures+1, a.Error.Error()
+			next.Results[i].Failures++
+			next.Results[i].Failure = answer.Error.Error()
 		})
 	}
 
 	if err == nil {
-		r.progress[i] = &a
+		r.progress[i] = &answer
 	}
 
 	return err
 }
 
-// restoreDependents restores what names databases: default databases, owners and jobs.
+// restoreDependents restores the objects that refer to databases: the default databases of logins, the owners of
+// databases, and the jobs.
 func (r *Recoverer) restoreDependents(ctx context.Context) error {
 	if r.dependentsRestored {
 		return nil
 	}
 
 	rec := r.record.Load()
-	o := cmp.Or(r.objects, &serverplan.Objects{}).For(r.Config.Contained)
+	objects := cmp.Or(r.objects, &serverplan.Objects{}).For(r.Config.Contained)
 
 	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
 		err := errors.Join(
-			w.Settings(ctx, o.Set),
-			w.Certificates(ctx, o.Secrets.Certificates),
-			w.Logins(ctx, o.Logins, o.Secrets.Hashes),
+			w.Settings(ctx, objects.Set),
+			w.Certificates(ctx, objects.Secrets.Certificates),
+			w.Logins(ctx, objects.Logins, objects.Secrets.Hashes),
 		)
-		for i, d := range rec.Plan.Databases {
-			if err == nil &&
-				rec.Results[i].isRestored() &&
-				d.Owner != "" &&
-				d.Owner != ag.SIDOfSA &&
-				!isOwnedByContainedLogin(o, d) {
-				err = w.Owner(ctx, d.Name, d.Owner)
+		for i, db := range rec.Plan.Databases {
+			hasOtherOwner := db.Owner != "" && db.Owner != ag.SIDOfSA
+			needsOwner := rec.Results[i].isRestored() && hasOtherOwner && !isOwnedByContainedLogin(objects, db)
+			if err == nil && needsOwner {
+				err = w.Owner(ctx, db.Name, db.Owner)
 			}
 		}
 
@@ -229,7 +238,7 @@ func (r *Recoverer) restoreDependents(ctx context.Context) error {
 			return err
 		}
 
-		return w.Jobs(ctx, o.Secrets.Jobs, o.Messages)
+		return w.Jobs(ctx, objects.Secrets.Jobs, objects.Messages)
 	})
 	if err != nil {
 		return err
@@ -240,7 +249,7 @@ func (r *Recoverer) restoreDependents(ctx context.Context) error {
 		case r.objects != nil:
 			next.Settled = true
 			next.Notes = refused
-			if o.ContainedAuthentication && r.Config.Group != "" {
+			if objects.ContainedAuthentication && r.Config.Group != "" {
 				next.Notes = append(next.Notes,
 					"a contained database joins the group only after you run this on the other replicas: "+
 						strings.Join(strings.Fields(tsql.EnableContainedAuthentication()), " "))
@@ -263,16 +272,16 @@ func (r *Recoverer) cancelUnfinished(ctx context.Context) error {
 
 	rec := r.record.Load()
 	stopping := false
-	for i, x := range rec.Results {
-		if x.isRestored() {
+	for i, result := range rec.Results {
+		if result.isRestored() {
 			continue
 		}
 
-		switch a := r.deps.Restore(ag.RestoreTask{Identity: rec.restoreIdentity(i), Cancel: true}); {
-		case a.State == ag.TaskRunning:
+		switch answer := r.deps.Restore(ag.RestoreTask{Identity: rec.restoreIdentity(i), Cancel: true}); {
+		case answer.State == ag.TaskRunning:
 			stopping = true
-		case a.Restore != nil && !a.Restore.Finished.IsZero():
-			if err := r.recordAnswer(i, a); err != nil {
+		case answer.Restore != nil && !answer.Restore.Finished.IsZero():
+			if err := r.recordAnswer(i, answer); err != nil {
 				return err
 			}
 		}
@@ -289,17 +298,18 @@ func (r *Recoverer) cancelUnfinished(ctx context.Context) error {
 	return r.endRestoring(ctx)
 }
 
-// endRestoring ends the restoring, so that the server can open.
+// endRestoring moves the recovery to the stage in which the databases join the group, so that the server can open. It
+// first records each database that is not restored as lost, so that no empty one is created in its place.
 func (r *Recoverer) endRestoring(ctx context.Context) error {
 	rec := r.record.Load()
 	var err error
-	for _, d := range rec.Plan.Excluded {
-		err = errors.Join(err, r.deps.Lost(d.Name, d.Family))
+	for _, db := range rec.Plan.Excluded {
+		err = errors.Join(err, r.deps.Lost(db.Name, db.Family))
 	}
 
-	for i, d := range rec.Plan.Databases {
+	for i, db := range rec.Plan.Databases {
 		if !rec.Results[i].isRestored() {
-			err = errors.Join(err, r.deps.Lost(d.Name, d.Family))
+			err = errors.Join(err, r.deps.Lost(db.Name, db.Family))
 		}
 	}
 
@@ -310,9 +320,9 @@ func (r *Recoverer) endRestoring(ctx context.Context) error {
 	err = r.updateRecord(func(next *record) {
 		next.UID = r.Config.UID
 		next.Stage = backup.RecoveryJoining
-		for i, p := range r.progress {
-			if p.State == ag.TaskRefused {
-				next.Results[i].Failure = p.Error.Error()
+		for i, answer := range r.progress {
+			if answer.State == ag.TaskRefused {
+				next.Results[i].Failure = answer.Error.Error()
 			}
 		}
 	})

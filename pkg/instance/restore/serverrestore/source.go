@@ -47,21 +47,21 @@ func (s *source) openArchive(ctx context.Context) (*archive.Archive, error) {
 	}
 
 	s.mu.Lock()
-	a := s.opened
+	opened := s.opened
 	s.mu.Unlock()
 
-	if a != nil {
-		return a, nil
+	if opened != nil {
+		return opened, nil
 	}
 
-	a, err := archive.Open(ctx, s.remote.Store, s.id)
+	opened, err := archive.Open(ctx, s.remote.Store, s.id)
 	if err == nil {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.opened = a
+		s.opened = opened
 	}
 
-	return a, err
+	return opened, err
 }
 
 // followedBackups are the backups of one database of the source.
@@ -77,12 +77,12 @@ func (f followedBackups) Plan(ctx context.Context, at time.Time, refused []strin
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
-	a, err := f.openArchive(ctx)
+	opened, err := f.openArchive(ctx)
 	if err != nil {
 		return archive.Plan{}, err
 	}
 
-	plan, err := a.Plan(ctx, archive.Request{
+	plan, err := opened.Plan(ctx, archive.Request{
 		Database: f.database.Name,
 		Family:   f.database.Family,
 		Server:   f.database.Server,
@@ -103,12 +103,12 @@ func (f followedBackups) Next(ctx context.Context, from chain.Position, refused 
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
-	a, err := f.openArchive(ctx)
+	opened, err := f.openArchive(ctx)
 	if err != nil {
 		return chain.Continuation{}, err
 	}
 
-	next, err := a.Next(ctx, from, refused)
+	next, err := opened.Next(ctx, from, refused)
 	f.wanted.add(next.Steps)
 
 	return next, err
@@ -116,16 +116,17 @@ func (f followedBackups) Next(ctx context.Context, from chain.Position, refused 
 
 // Fetch implements restore.Followed.
 func (f followedBackups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
-	a, err := f.openArchive(ctx)
+	opened, err := f.openArchive(ctx)
 	if err != nil {
 		return err
 	}
 
-	file.Key = a.Key(file.Key)
+	file.Key = opened.Key(file.Key)
 
 	return f.remote.Mover.Download(ctx, file, path, progress)
 }
 
+// saveServerSet writes a copy of the source's server set to the volume, so that the standby can open without the store.
 func (r *Recoverer) saveServerSet(set serverset.Set) error {
 	text, err := json.Marshal(set)
 	if err == nil {
@@ -139,28 +140,29 @@ func (r *Recoverer) saveServerSet(set serverset.Set) error {
 	return nil
 }
 
-// readSavedObjects reads the copy of the source's newest set.
-func (r *Recoverer) readSavedObjects(t ag.RecoverTask) (o serverplan.Objects, err error) {
+// readSavedObjects reads the copy of the source's newest server set, and decrypts its secrets if the task has the
+// recovery key.
+func (r *Recoverer) readSavedObjects(task ag.RecoverTask) (objects serverplan.Objects, err error) {
 	text, err := r.deps.Site.Disk.Read(setFile)
 	if errors.Is(err, fs.ErrNotExist) && r.record.Load().Plan.Set == "" {
-		return o, nil
+		return objects, nil
 	}
 
 	if err == nil {
-		o.Set, err = serverset.Decode(text)
+		objects.Set, err = serverset.Decode(text)
 	}
 
 	if err != nil {
-		return o, fmt.Errorf("cannot read %s: %w", r.deps.Site.Disk.Path(setFile), err)
+		return objects, fmt.Errorf("cannot read %s: %w", r.deps.Site.Disk.Path(setFile), err)
 	}
 
-	_, key, err := r.openSourceStore(t)
+	_, key, err := r.openSourceStore(task)
 	if err == nil && key != nil {
-		if o.Secrets, err = o.Open(key); err != nil {
-			err = newObstacle(backup.ObstacleKey, "use the key whose public half is "+o.Recipient,
+		if objects.Secrets, err = objects.Open(key); err != nil {
+			err = newObstacle(backup.ObstacleKey, "use the key whose public half is "+objects.Recipient,
 				"the recovery key does not open the logins of the source: %v", err)
 		}
 	}
 
-	return o, err
+	return objects, err
 }

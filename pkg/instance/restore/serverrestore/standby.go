@@ -22,7 +22,7 @@ import (
 // database is tried again.
 const costlyRetryInterval = 5 * time.Minute
 
-// standby is what a record has for spec.restoreFrom.follow.
+// standby is the part of a record that exists only with spec.restoreFrom.follow.
 type standby struct {
 	Source             string `json:"source,omitempty"`
 	LogIntervalSeconds int32  `json:"logIntervalSeconds,omitempty"`
@@ -33,7 +33,7 @@ type standby struct {
 	Closure string `json:"closure,omitempty"`
 }
 
-// numberSlots gives the databases of a standby's first plan their slots.
+// numberSlots gives each database of a standby's first plan its slot: a number that, unlike its index, never changes.
 func (r *record) numberSlots() {
 	for i := range r.Results {
 		r.Results[i].Slot = i + 1
@@ -45,20 +45,22 @@ func (r *record) numberSlots() {
 // isFollowing reports whether the record is that of a standby before its cutover.
 func (r *record) isFollowing() bool { return r.From.Follow && !r.Standby.Opened }
 
-// follower is what the loop knows about the source in this run.
+// follower is what the loop of a standby knows about the source in this run.
 type follower struct {
 	source *source
-	// listedAt and surveyed are when the sets and the databases were last read. problem is why that has failed.
+	// listedAt is when the server sets were last listed, and surveyedAt when the source's databases were last read.
 	listedAt, surveyedAt time.Time
-	problem              string
-	// newestSetKey is the key of the newest set at that survey, and closing is from that set.
+	// problem is why the last reading has failed, or empty.
+	problem string
+	// newestSetKey is the key of the newest server set at the last survey.
 	newestSetKey string
-	closing      *serverset.Closing
-	// sourceDatabases names the user databases in that set.
+	// closing names the last backups of a closed source, and sourceDatabases its user databases. Both are
+	// from that set.
+	closing         *serverset.Closing
 	sourceDatabases []string
-	// certificates has the thumbprints that the survey has looked for in all sets.
+	// certificates has the thumbprints that the survey has searched all sets for.
 	certificates []string
-	// standings and failedAt are by the name of a database.
+	// standings and failedAt are keyed by the name of a database.
 	standings map[string]restore.Standing
 	failedAt  map[string]time.Time
 	cutover   cutover
@@ -66,21 +68,25 @@ type follower struct {
 
 func (r *Recoverer) now() time.Time { return r.Clock.Now().Wall.UTC() }
 
-// advanceStandby keeps a standby current, and opens it when a cutover allows that. ready is true once it is opened, and
-// has only the databases that are to be recovered.
-func (r *Recoverer) advanceStandby(ctx context.Context, t ag.RecoverTask) (ready bool, err error) {
-	if err := r.connectSource(t); err != nil {
+// advanceStandby keeps a standby current, and opens it when a cutover allows that. ready is true once the standby is
+// opened, and has only the databases that are to be recovered.
+func (r *Recoverer) advanceStandby(ctx context.Context, task ag.RecoverTask) (ready bool, err error) {
+	if err := r.connectSource(task); err != nil {
 		return false, err
 	}
 
-	following := r.record.Load().isFollowing()
-	if following {
-		r.follower.cutover.update(t.Cutover, r.now())
-		r.watchSource(ctx, t)
+	isFollowing := r.record.Load().isFollowing()
+	if isFollowing {
+		r.follower.cutover.update(task.Cutover, r.now())
+		r.watchSource(ctx, task)
 	}
 
-	if done, err := r.dropGoneDatabases(); err != nil || !done || !following {
-		return done && err == nil, err
+	if done, err := r.dropGoneDatabases(); err != nil || !done {
+		return false, err
+	}
+
+	if !isFollowing {
+		return true, nil
 	}
 
 	if err := r.followAll(); err != nil {
@@ -90,107 +96,105 @@ func (r *Recoverer) advanceStandby(ctx context.Context, t ag.RecoverTask) (ready
 	return false, r.openIfReady()
 }
 
-func (r *Recoverer) connectSource(t ag.RecoverTask) error {
-	f := &r.follower
-	if f.source != nil && reflect.DeepEqual(f.source.credentials, *t.Store) {
+// connectSource connects to the source's store, unless it is connected with the task's credentials already.
+func (r *Recoverer) connectSource(task ag.RecoverTask) error {
+	follower := &r.follower
+	if follower.source != nil && reflect.DeepEqual(follower.source.credentials, *task.Store) {
 		return nil
 	}
 
-	remote, err := r.deps.Site.Connect(t.Store.For, *t.Store)
+	remote, err := r.deps.Site.Connect(task.Store.For, *task.Store)
 	if err != nil {
 		return asStoreObstacle(err)
 	}
 
-	f.source = &source{credentials: *t.Store, remote: remote, id: r.record.Load().Plan.Archive}
-	f.listedAt = time.Time{}
+	follower.source = &source{credentials: *task.Store, remote: remote, id: r.record.Load().Plan.Archive}
+	follower.listedAt = time.Time{}
 
 	return nil
 }
 
-// watchSource reads the list of sets when that is due. A failure does not stop the databases, or a
-// cutover with data loss.
-func (r *Recoverer) watchSource(ctx context.Context, t ag.RecoverTask) {
-	f := &r.follower
-	if r.now().Sub(f.listedAt) < restore.LookEvery && f.cutover.listedIn == f.cutover.round {
+// watchSource surveys the source at each poll interval, and in each round of a cutover. A failure is only recorded,
+// because it must stop neither the databases nor a cutover with data loss.
+func (r *Recoverer) watchSource(ctx context.Context, task ag.RecoverTask) {
+	follower := &r.follower
+	if r.now().Sub(follower.listedAt) < restore.LookEvery && follower.cutover.listedIn == follower.cutover.round {
 		return
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	err := r.surveySource(ctx, t)
+	err := r.surveySource(ctx, task)
 	r.LogOnce("source of the standby", err)
-	f.listedAt = r.now()
+	follower.listedAt = r.now()
 
-	f.problem = ""
-	f.cutover.listedIn = f.cutover.round
+	follower.problem = ""
+	follower.cutover.listedIn = follower.cutover.round
 	if err != nil {
-		f.problem = backup.Obstacle{Message: err.Error(), Remedy: store.RemedyOf(err)}.String()
+		follower.problem = backup.Obstacle{Message: err.Error(), Remedy: store.RemedyOf(err)}.String()
 	}
 }
 
-// surveySource finds the source's databases and objects, if they can have changed.
-func (r *Recoverer) surveySource(ctx context.Context, t ag.RecoverTask) error {
-	f, rec := &r.follower, r.record.Load()
+// surveySource updates the record with the source's databases, and installs the source's settings and certificates. It
+// only lists the server sets if nothing can have changed.
+func (r *Recoverer) surveySource(ctx context.Context, task ag.RecoverTask) error {
+	follower := &r.follower
+	rec := r.record.Load()
 
-	a, err := f.source.openArchive(ctx)
+	source, err := follower.source.openArchive(ctx)
 	if err != nil {
 		return err
 	}
 
-	newest, err := a.ServerAt(ctx, time.Time{})
+	newest, err := source.ServerAt(ctx, time.Time{})
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
 
-	awaited := slices.ContainsFunc(rec.Plan.Databases, func(d serverplan.Database) bool { return d.Failure != "" })
-	wanted := f.source.wanted.list()
-	if f.surveyedAt.IsZero() {
-		wanted = append(wanted, rec.Plan.Certificates...)
+	thumbprints := follower.source.wanted.list()
+	if follower.surveyedAt.IsZero() {
+		thumbprints = append(thumbprints, rec.Plan.Certificates...)
 	}
 
-	unchanged := newest.Key == f.newestSetKey && !slices.ContainsFunc(wanted, func(thumbprint string) bool {
-		return !slices.Contains(f.certificates, thumbprint)
-	})
-	if unchanged &&
-		r.now().Sub(f.surveyedAt) < costlyRetryInterval &&
-		!awaited &&
-		!f.surveyedAt.Before(f.cutover.since) {
+	if !r.isSurveyDue(rec, newest.Key, thumbprints) {
 		return nil
 	}
 
-	_, key, err := r.openSourceStore(t)
+	_, key, err := r.openSourceStore(task)
 	if err != nil {
 		return err
 	}
 
-	plan, o, err := serverplan.Survey(ctx, a, serverplan.Request{
-		Recovery:  t.From,
+	plan, objects, err := serverplan.Survey(ctx, source, serverplan.Request{
+		Recovery:  task.From,
 		Name:      r.Config.Name,
 		Contained: r.Config.Containment(),
 		Key:       key,
 	})
-	if err == nil {
-		err = o.AddCertificates(ctx, a, key, wanted)
+	if err != nil {
+		return err
 	}
 
-	if err != nil {
+	if err := objects.AddCertificates(ctx, source, key, thumbprints); err != nil {
 		return err
 	}
 
 	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
-		return errors.Join(w.Settings(ctx, o.Set), w.Certificates(ctx, o.Secrets.Certificates))
+		return errors.Join(w.Settings(ctx, objects.Set), w.Certificates(ctx, objects.Secrets.Certificates))
 	})
-	if err == nil && plan.Set != "" && (plan.Set != rec.Plan.Set || f.surveyedAt.IsZero()) {
-		err = r.saveServerSet(o.Set)
-	}
-
 	if err != nil {
 		return err
 	}
 
-	next := rec.withSurvey(plan, o)
+	if plan.Set != "" && (plan.Set != rec.Plan.Set || follower.surveyedAt.IsZero()) {
+		if err := r.saveServerSet(objects.Set); err != nil {
+			return err
+		}
+	}
+
+	next := rec.withSurvey(plan, objects)
 	next.Notes = refused
-	if info := a.Info(); info.Name != "" {
+	if info := source.Info(); info.Name != "" {
 		next.Standby.Source = info.Namespace + "/" + info.Name
 	}
 
@@ -200,25 +204,50 @@ func (r *Recoverer) surveySource(ctx context.Context, t ag.RecoverTask) error {
 		}
 	}
 
-	f.newestSetKey, f.closing, f.surveyedAt = newest.Key, o.Closing, r.now()
-	f.certificates = wanted
-	f.sourceDatabases = userDatabasesOf(o.Set)
+	follower.newestSetKey = newest.Key
+	follower.closing = objects.Closing
+	follower.surveyedAt = r.now()
+	follower.certificates = thumbprints
+	follower.sourceDatabases = userDatabasesOf(objects.Set)
 
 	return nil
 }
 
-// withSurvey returns the record with what a survey has found.
-func (r *record) withSurvey(found serverplan.Plan, o serverplan.Objects) *record {
-	next := r.clone()
-	for i, was := range r.Plan.Databases {
-		now, gone := found.Fate(o, was)
-		next.Plan.Databases[i], next.Results[i].Gone = now, gone || r.Results[i].Gone
+// isSurveyDue reports whether the source's databases and objects must be read again. thumbprints are those of the
+// certificates that the backups need.
+func (r *Recoverer) isSurveyDue(rec *record, newestSetKey string, thumbprints []string) bool {
+	follower := &r.follower
+
+	needsNewCertificate := slices.ContainsFunc(thumbprints, func(thumbprint string) bool {
+		return !slices.Contains(follower.certificates, thumbprint)
+	})
+	if newestSetKey != follower.newestSetKey || needsNewCertificate {
+		return true
 	}
 
-	for _, d := range found.Databases {
-		if next.indexOf(d.Name) < 0 {
+	isOld := r.now().Sub(follower.surveyedAt) >= costlyRetryInterval
+	awaitsBackup := slices.ContainsFunc(rec.Plan.Databases, func(db serverplan.Database) bool {
+		return db.Failure != ""
+	})
+	predatesCutover := follower.surveyedAt.Before(follower.cutover.since)
+
+	return isOld || awaitsBackup || predatesCutover
+}
+
+// withSurvey returns a copy of the record with what a survey has found. New databases are added, and those that the
+// source no longer has are marked as gone.
+func (r *record) withSurvey(found serverplan.Plan, objects serverplan.Objects) *record {
+	next := r.clone()
+	for i, before := range r.Plan.Databases {
+		after, gone := found.Fate(objects, before)
+		next.Plan.Databases[i] = after
+		next.Results[i].Gone = gone || r.Results[i].Gone
+	}
+
+	for _, db := range found.Databases {
+		if next.indexOf(db.Name) < 0 {
 			next.Standby.Slots++
-			next.Plan.Databases = append(next.Plan.Databases, d)
+			next.Plan.Databases = append(next.Plan.Databases, db)
 			next.Results = append(next.Results, databaseResult{Slot: next.Standby.Slots})
 		}
 	}
@@ -226,17 +255,17 @@ func (r *record) withSurvey(found serverplan.Plan, o serverplan.Objects) *record
 	next.Plan.Set = found.Set
 	next.Plan.Excluded = found.Excluded
 	next.Plan.Notes = found.Notes
-	next.Objects = o.Set.Objects
-	next.Certificates = len(o.Secrets.Certificates)
-	next.Standby.LogIntervalSeconds = o.LogIntervalSeconds
+	next.Objects = objects.Set.Objects
+	next.Certificates = len(objects.Secrets.Certificates)
+	next.Standby.LogIntervalSeconds = objects.LogIntervalSeconds
 
 	return next
 }
 
 // indexOf finds the database that has a name and is not gone, or returns -1.
 func (r *record) indexOf(name string) int {
-	for i, d := range r.Plan.Databases {
-		if d.Name == name && !r.Results[i].Gone {
+	for i, db := range r.Plan.Databases {
+		if db.Name == name && !r.Results[i].Gone {
 			return i
 		}
 	}
@@ -244,7 +273,8 @@ func (r *record) indexOf(name string) int {
 	return -1
 }
 
-// dropGoneDatabases drops the copies of databases that the source no longer has, or that a cutover has given up.
+// dropGoneDatabases drops the copies of databases that the source no longer has, or that a cutover has left out. done
+// is false while a drop is in progress.
 func (r *Recoverer) dropGoneDatabases() (done bool, err error) {
 	for {
 		rec := r.record.Load()
@@ -261,8 +291,8 @@ func (r *Recoverer) dropGoneDatabases() (done bool, err error) {
 		name := rec.Plan.Databases[i].Name
 
 		err := r.updateRecord(func(next *record) {
-			next.Plan.Databases, next.Results = slices.Delete(next.Plan.Databases, i, i+1),
-				slices.Delete(next.Results, i, i+1)
+			next.Plan.Databases = slices.Delete(next.Plan.Databases, i, i+1)
+			next.Results = slices.Delete(next.Results, i, i+1)
 		})
 		if err != nil {
 			return false, err
@@ -276,15 +306,16 @@ func (r *Recoverer) dropGoneDatabases() (done bool, err error) {
 
 // followAll starts or continues the restore of each database that has a backup.
 func (r *Recoverer) followAll() error {
-	f, rec := &r.follower, r.record.Load()
-	for i, d := range rec.Plan.Databases {
-		if d.Failure != "" || r.now().Sub(f.failedAt[d.Name]) < costlyRetryInterval {
+	follower := &r.follower
+	rec := r.record.Load()
+	for i, db := range rec.Plan.Databases {
+		if db.Failure != "" || r.now().Sub(follower.failedAt[db.Name]) < costlyRetryInterval {
 			continue
 		}
 
 		answer := r.askToFollow(rec, i)
 		if answer.State == ag.TaskFailed {
-			f.failedAt[d.Name] = r.now()
+			follower.failedAt[db.Name] = r.now()
 		}
 
 		if err := r.recordAnswer(i, answer); err != nil {
@@ -295,38 +326,43 @@ func (r *Recoverer) followAll() error {
 	return nil
 }
 
-// askToFollow is the only place from which a standby's database can be recovered.
+// askToFollow starts or polls the restore of the standby's database i. It is the only place from which such a database
+// can be recovered, and it allows that only once the record says that the standby is opened.
 func (r *Recoverer) askToFollow(rec *record, i int) ag.TaskAnswer {
-	f, d, identity := &r.follower, rec.Plan.Databases[i], rec.restoreIdentity(i)
-	ended := func() bool {
-		now := r.record.Load()
-		if !now.Standby.Opened {
+	follower := &r.follower
+	db := rec.Plan.Databases[i]
+	identity := rec.restoreIdentity(i)
+
+	// The restore calls this later, from its own goroutine, so it must load the record again.
+	isOpened := func() bool {
+		current := r.record.Load()
+		if !current.Standby.Opened {
 			return false
 		}
 
-		at := now.indexOf(d.Name)
+		index := current.indexOf(db.Name)
 
-		return at >= 0 && now.restoreIdentity(at) == identity
+		return index >= 0 && current.restoreIdentity(index) == identity
 	}
 
-	round := f.cutover.round
+	round := follower.cutover.round
 	if rec.Standby.Opened {
 		round = "opened"
 	}
 
 	answer, standing := r.deps.Follow(restore.Follow{
 		Identity: identity,
-		Name:     d.Name,
-		Source:   d.Name,
+		Name:     db.Name,
+		Source:   db.Name,
 		Round:    round,
-		Backups:  followedBackups{source: f.source, database: d, isCutOver: ended},
-		Ends:     func(restore.Standing) bool { return ended() },
+		Backups:  followedBackups{source: follower.source, database: db, isCutOver: isOpened},
+		Ends:     func(restore.Standing) bool { return isOpened() },
 	})
 	if answer.State == ag.TaskFailed {
 		standing = restore.Standing{}
 	}
 
-	f.standings[d.Name] = standing
+	follower.standings[db.Name] = standing
 
 	return answer
 }

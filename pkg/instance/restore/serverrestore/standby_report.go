@@ -24,22 +24,23 @@ import (
 const idleLogEvery = time.Hour
 
 // whyBehind says why a database does not have all backups, or returns "".
-func whyBehind(s restore.Standing) string {
-	if s.Problem != "" || s.Newer.IsZero() {
-		return s.Problem
+func whyBehind(standing restore.Standing) string {
+	if standing.Problem != "" || standing.Newer.IsZero() {
+		return standing.Problem
 	}
 
-	cause := s.Reason.Cause()
-	if s.Reason == chain.NoLogs {
+	cause := standing.Reason.Cause()
+	if standing.Reason == chain.NoLogs {
 		cause = "it has no log backups"
 	}
 
 	return cause + ", and no full or differential backup leads further yet"
 }
 
-// backupRemedy names the backup that leads across a broken chain. source is NAMESPACE/NAME, or empty.
-func backupRemedy(source, database string, s restore.Standing) string {
-	if s.Problem != "" {
+// backupRemedy returns the advice to take a backup that bridges a gap in the log chain, or "" if the database is behind
+// because of a failure. source is NAMESPACE/NAME, or empty.
+func backupRemedy(source, database string, standing restore.Standing) string {
+	if standing.Problem != "" {
 		return ""
 	}
 
@@ -51,34 +52,39 @@ func backupRemedy(source, database string, s restore.Standing) string {
 // describeStandbyDatabase describes a database before the cutover.
 func (r *Recoverer) describeStandbyDatabase(rec *record, i int) backup.RecoveredDatabase {
 	planned := rec.Plan.Databases[i]
-	p := r.progress[i]
+	answer := r.progress[i]
 
-	s := r.follower.standings[planned.Name]
-	d := backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseWaiting, Message: planned.Failure}
+	standing := r.follower.standings[planned.Name]
+	described := backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseWaiting, Message: planned.Failure}
 	switch {
-	case p == nil:
-	case p.State != ag.TaskRunning:
-		d.State, d.Message = backup.DatabaseFailed, p.Error.Error()
-	case s.Usable:
-		d.State, d.Percent, d.Until, d.Message = backup.DatabaseRestored, 100, s.Last.Reach(), whyBehind(s)
+	case answer == nil:
+	case answer.State != ag.TaskRunning:
+		described.State = backup.DatabaseFailed
+		described.Message = answer.Error.Error()
+	case standing.Usable:
+		described.State = backup.DatabaseRestored
+		described.Percent = 100
+		described.Until = standing.Last.Reach()
+		described.Message = whyBehind(standing)
 	default:
-		d.State = backup.DatabaseRestoring
-		d.Percent = p.Percent
-		d.Message = p.Step
+		described.State = backup.DatabaseRestoring
+		described.Percent = answer.Percent
+		described.Message = answer.Step
 	}
 
-	return d
+	return described
 }
 
-// dataTime is the moment of a standby's data. While all databases have all backups, it is that of the newest, because
-// an idle one has only one an hour. Otherwise it is that of the oldest one that lacks some.
+// dataTime returns the time up to which the standby has the source's data. While all databases have all backups, that
+// is the time of the newest backup, because an idle database gets only one an hour. Otherwise it is the time of the
+// oldest database that lacks backups.
 func (f *follower) dataTime(rec *record) time.Time {
 	var newest, lagging time.Time
-	for _, d := range rec.Plan.Databases {
-		s := f.standings[d.Name]
-		switch reach := s.Last.Reach(); {
-		case !s.Usable:
-		case !s.Newer.IsZero() && (lagging.IsZero() || reach.Before(lagging)):
+	for _, db := range rec.Plan.Databases {
+		standing := f.standings[db.Name]
+		switch reach := standing.Last.Reach(); {
+		case !standing.Usable:
+		case !standing.Newer.IsZero() && (lagging.IsZero() || reach.Before(lagging)):
 			lagging = reach
 		case reach.After(newest):
 			newest = reach
@@ -92,11 +98,11 @@ func (f *follower) dataTime(rec *record) time.Time {
 	return lagging
 }
 
-// describeStandby completes the report of a record that follows, or has followed.
+// describeStandby adds the state of a standby to its report. Before the cutover, it also updates the metrics.
 func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) {
-	f := &r.follower
+	follower := &r.follower
 
-	s := &backup.StandbyReport{
+	standby := &backup.StandbyReport{
 		Source:             rec.Standby.Source,
 		LogIntervalSeconds: rec.Standby.LogIntervalSeconds,
 		State:              backup.StandbyFollowing,
@@ -104,78 +110,82 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 		Closure:            rec.Standby.Closure,
 		Set:                rec.Plan.Set,
 	}
-	report.Standby = s
-	if s.Opened {
+	report.Standby = standby
+	if standby.Opened {
 		return
 	}
 
-	if left := f.databasesLeftBehind(rec); len(left) > 0 {
-		s.NeedsConsent = true
-		s.Waiting = r.askForConsent(left)
-	} else if q := f.cutover.request; q != nil {
-		s.Request = q.ID
-		s.Waiting = f.cutover.waiting
+	if left := follower.databasesLeftBehind(rec); len(left) > 0 {
+		standby.NeedsConsent = true
+		standby.Waiting = r.askForConsent(left)
+	} else if request := follower.cutover.request; request != nil {
+		standby.Request = request.ID
+		standby.Waiting = follower.cutover.waiting
 	}
 
-	report.Until = f.dataTime(rec)
-	var oldestLook time.Time
+	report.Until = follower.dataTime(rec)
+	var oldestPoll time.Time
 
-	s.State, s.Problem, oldestLook = r.standbyState(rec)
+	standby.State, standby.Problem, oldestPoll = r.standbyState(rec)
 	times := standbyTimes{restored: report.Until}
 	if before := r.times.Load(); before != nil {
 		times.synced = before.synced
 	}
 
-	if s.State == backup.StandbyFollowing &&
-		!slices.ContainsFunc(rec.Plan.Databases, func(d serverplan.Database) bool { return d.Failure != "" }) {
-		times.synced = oldestLook
+	awaitsBackup := slices.ContainsFunc(rec.Plan.Databases, func(db serverplan.Database) bool {
+		return db.Failure != ""
+	})
+	if standby.State == backup.StandbyFollowing && !awaitsBackup {
+		times.synced = oldestPoll
 	}
 
 	r.times.Store(&times)
 }
 
-// standbyState returns the worst state of a database with its explanation, and when the oldest of their
-// last looks began.
-func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, problem string, oldestLook time.Time) {
-	f := &r.follower
-	patience := idleLogEvery + backup.Policy{LogIntervalSeconds: rec.Standby.LogIntervalSeconds}.Tolerance()
-	behind := withPrefix("cannot read the backups: ", f.problem)
-	silent := ""
+// standbyState returns the worst state among the databases, with its explanation. oldestPoll is the earliest start
+// among their last polls.
+func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, problem string, oldestPoll time.Time) {
+	follower := &r.follower
+	maxBackupAge := idleLogEvery + backup.Policy{LogIntervalSeconds: rec.Standby.LogIntervalSeconds}.Tolerance()
+	behind := withPrefix("cannot read the backups: ", follower.problem)
+	staleArchive := ""
 
-	loading := f.listedAt.IsZero()
-	oldestLook = f.listedAt
+	loading := follower.listedAt.IsZero()
+	oldestPoll = follower.listedAt
 	for i, planned := range rec.Plan.Databases {
-		d := r.describeStandbyDatabase(rec, i)
-		s := f.standings[planned.Name]
+		described := r.describeStandbyDatabase(rec, i)
+		standing := follower.standings[planned.Name]
 		switch {
 		case planned.Failure != "":
 			continue
-		case d.State == backup.DatabaseFailed:
-			behind = cmp.Or(behind, d.Name+": "+d.Message)
-		case whyBehind(s) != "":
-			behind = cmp.Or(behind, d.Name+": "+whyBehind(s)+backupRemedy(rec.Standby.Source, d.Name, s))
-		case !s.Current():
+		case described.State == backup.DatabaseFailed:
+			behind = cmp.Or(behind, described.Name+": "+described.Message)
+		case whyBehind(standing) != "":
+			behind = cmp.Or(behind,
+				described.Name+": "+whyBehind(standing)+backupRemedy(rec.Standby.Source, described.Name, standing))
+		case !standing.Current():
 			loading = true
-		case s.Last.RecoveryModel != chain.Simple && s.Looked.Sub(d.Until) > patience:
-			silent = cmp.Or(silent,
-				fmt.Sprintf("the archive has no backup of %s since %s", d.Name, humanize.RFC3339(d.Until)))
+		case standing.Last.RecoveryModel != chain.Simple && standing.Looked.Sub(described.Until) > maxBackupAge:
+			staleArchive = cmp.Or(staleArchive,
+				fmt.Sprintf("the archive has no backup of %s since %s",
+					described.Name, humanize.RFC3339(described.Until)))
 		}
 
-		if s.Looked.Before(oldestLook) {
-			oldestLook = s.Looked
+		if standing.Looked.Before(oldestPoll) {
+			oldestPoll = standing.Looked
 		}
 	}
 
 	switch {
 	case behind != "":
-		return backup.StandbyBehind, behind, oldestLook
+		return backup.StandbyBehind, behind, oldestPoll
 	case loading:
-		return backup.StandbyLoading, "", oldestLook
-	case silent != "":
-		return backup.StandbySilent, silent, oldestLook
+		return backup.StandbyLoading, "", oldestPoll
+	case staleArchive != "":
+		return backup.StandbySilent, staleArchive, oldestPoll
 	}
 
-	return backup.StandbyFollowing, "", oldestLook
+	return backup.StandbyFollowing, "", oldestPoll
 }
 
 // standbyTimes are the values of the metrics.
@@ -210,8 +220,8 @@ type collector struct {
 
 // Describe implements prometheus.Collector.
 func (c collector) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range c.all {
-		ch <- d
+	for _, db := range c.all {
+		ch <- db
 	}
 }
 
