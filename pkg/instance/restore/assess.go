@@ -73,7 +73,8 @@ func (r *Restorer) assessRestore(
 		},
 	}
 	assessed.Backup = task.Source.Backup
-	// A copy would show jobs and logins to a user who may only declare databases.
+
+	// A copy of a system database would show jobs and logins to a user who may only declare databases.
 	if isSystem(task.Source.Database) || r.Config.Containment().System(task.Source.Database) {
 		return assessed.refuseSystemDatabase(), nil
 	}
@@ -133,6 +134,7 @@ func (r *Restorer) assessRestore(
 		assessed.Obstacles = append(assessed.Obstacles, assessed.checkSteps(ctx, target)...)
 	}
 
+	// If the request spells the database differently from the archive, start again with the exact name.
 	if name := assessed.resolveSpelling(task.Source, live); name != task.Source.Database {
 		task.Source.Database = name
 		return r.assessRestore(ctx, conn, task, backUpFirst)
@@ -149,7 +151,7 @@ func (a *assessment) checkSteps(ctx context.Context, target Target) []backup.Obs
 		return obstacles
 	}
 
-	// After a failure, the remedy says only that the archive may have it.
+	// If the list cannot be read, the remedy says only that the archive may have the certificate.
 	target.SavedCertificates, _ = a.backups.archive.SavedCertificates(ctx, archive.SavedCertificates{})
 
 	return Check(a.steps, target)
@@ -243,7 +245,8 @@ func (a *assessment) chooseSteps(ctx context.Context, source backup.Source) {
 	failure, noPlan := errors.AsType[*archive.PlanError](err)
 	if noPlan && a.canBackUpLive(source) {
 		// A new log backup may reach the time that the archive does not.
-		if start, ok := a.planBeforeNextLog(ctx, failure); ok && a.canLogBackupExtend(start) && start.Until.Before(at) {
+		start, ok := a.planBeforeNextLog(ctx, failure)
+		if ok && a.canLogBackupExtend(start) && start.Until.Before(at) {
 			a.usePlan(start)
 			a.LogFirst = true
 			a.Until = at

@@ -102,6 +102,7 @@ func (s *archivedBackups) Plan(ctx context.Context, at time.Time, refused []stri
 	return plan, nil
 }
 
+// findPlan returns the plan for the named backup of the source, or else for the time at.
 func (s *archivedBackups) findPlan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()

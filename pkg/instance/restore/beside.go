@@ -61,8 +61,7 @@ func (r *Restorer) BeforeTask(ctx context.Context, task ag.DatabaseTask) (beside
 		isCopyAwaitingJoin := task.Copy && note.Outcome == ag.RestoreCopy && note.Failure == nil
 
 		switch {
-		case !strings.EqualFold(note.Name, task.Name):
-		// The note is about another database.
+		case !strings.EqualFold(note.Name, task.Name): // The note is about another database.
 		case note.Ended.IsZero(), isCopyAwaitingJoin:
 			blocksSeeding := task.Copy && note.Outcome != ag.RestoreCopy
 			if blocksSeeding && (!r.isActive(note.Identity) || note.Following.Position != nil) {
@@ -114,7 +113,8 @@ func (r *Restorer) reviewBesideCopy(
 	}
 
 	if task != nil && !note.Released {
-		db, err := findDatabase(ctx, conn, task.Name) // the server's collation says whether the names are one
+		// Only the server's collation can tell whether both names mean the same database.
+		db, err := findDatabase(ctx, conn, task.Name)
 		beside = db != nil && db.name == note.Name
 
 		if err != nil {

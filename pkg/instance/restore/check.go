@@ -128,7 +128,7 @@ func (t Target) whyEditionCannotOpen(set *chain.Set) string {
 	return ""
 }
 
-// spaceObstacles has an obstacle for each volume without room for its part of a database's files and of a backup. A
+// spaceObstacles returns an obstacle for each volume that has no room for its part of the database and of a backup. A
 // margin stays free for the databases that are running.
 func (t Target) spaceObstacles(needs spool.Need) (obstacles []backup.Obstacle) {
 	for _, kind := range v1alpha1.VolumeKinds() {

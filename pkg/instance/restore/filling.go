@@ -18,6 +18,7 @@ func (r *Restorer) BytesToFill() int64 {
 	return bytes
 }
 
+// bytesToFill returns the size of the database while a RESTORE statement is running, and otherwise 0.
 func (m *progressMeter) bytesToFill() int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -27,7 +27,7 @@ const (
 	costlyRetryInterval = 5 * time.Minute
 )
 
-// errDroppedOrOpened is the failure of a restore whose database a person has dropped or opened.
+// errDroppedOrOpened is the failure of a restore whose database a user has dropped or opened.
 var errDroppedOrOpened = errors.New("before its restore had ended")
 
 // poller is the state of a job that follows its backups. Each poll reads the backups once, and applies what is new.
@@ -362,6 +362,7 @@ func (p *poller) restartIfFurther(ctx context.Context) error {
 	return p.createFromPlan(ctx, plan)
 }
 
+// describeRestartReason tells the user why a database cannot continue from its backup of the time at.
 func describeRestartReason(reason chain.Reason, at time.Time) string {
 	switch reason { //nolint:exhaustive // a continuation has only three reasons
 	case chain.BrokenLine:

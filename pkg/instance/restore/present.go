@@ -29,7 +29,7 @@ const (
 )
 
 // canHaveNewCommits reports whether a database can have commits that a new backup would save. A damaged database can,
-// in its transaction log. d is nil if the database does not exist.
+// in its transaction log. db is nil if the database does not exist.
 func (r *Restorer) canHaveNewCommits(ctx context.Context, db *database) (bool, error) {
 	switch {
 	case db == nil || r.Objects.Get().Copies().Has(db.name):
@@ -40,7 +40,7 @@ func (r *Restorer) canHaveNewCommits(ctx context.Context, db *database) (bool, e
 		return true, nil
 	}
 
-	// The copy that a database leaves behind when it is taken out of the group is ONLINE too.
+	// The copy that stays behind when a database is taken out of the group is ONLINE too, but refuses to open.
 	conn, err := r.DialSysadmin(ctx)
 	if err != nil {
 		return false, err

@@ -48,6 +48,7 @@ func (r *Restorer) authenticateSteps(a *archive.Archive, steps []chain.Step) err
 	return nil
 }
 
+// remedyForUnproven returns what a user can do about a backup whose manifest could not be authenticated.
 func (r *Restorer) remedyForUnproven(err error) string {
 	backUp := "take a full backup: " + r.deps.Site.Commands.BackUp()
 

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// serveTimeout bounds one plan for a person.
+	// serveTimeout bounds one plan for a user.
 	serveTimeout = 2 * time.Minute
 	// minPauseBetweenPlans is the shortest pause between two plans.
 	minPauseBetweenPlans = 500 * time.Millisecond
@@ -101,6 +101,7 @@ func (r *Restorer) Plan(ctx context.Context, query managerapi.PlanQuery) (backup
 
 	CountOnGrowth(&assessed.RestorePlan)
 
+	// Name the live database that a replacement would replace.
 	live, err := queryRows(ctx, conn, tsql.Identities(assessed.Database))
 	if err != nil {
 		return backup.RestorePlan{}, err
@@ -117,6 +118,7 @@ func (r *Restorer) Plan(ctx context.Context, query managerapi.PlanQuery) (backup
 		return assessed.RestorePlan, nil
 	}
 
+	// Add the time ranges to which the database can be restored.
 	assessed.Zone = cmp.Or(assessed.backups.policy.Zone, "UTC")
 	timeline, _, err := assessed.backups.archive.TimelineOf(ctx, assessed.Database)
 	// A server that has the certificates can restore what the archive alone cannot.

@@ -13,7 +13,7 @@ import (
 )
 
 // stallGracePeriod is how long a restore tries again before it reports a stall. A restart of SQL Server or a short
-// outage of the store needs no person.
+// outage of the store needs no intervention.
 const stallGracePeriod = time.Minute
 
 // Retries are the failures of a restore since it last made progress. The zero value has none.
@@ -50,7 +50,7 @@ func lacksCertificate(err error) bool {
 	return slices.ContainsFunc(obstacles, isOfCertificate) || mssql.AsError(err).Has(msgNoCertificate)
 }
 
-// withRemedy returns the text of a failure, with what a person can do about it if that is known.
+// withRemedy returns the text of a failure, with what a user can do about it if that is known.
 func withRemedy(err error, isForeign bool) string {
 	remedy := store.RemedyOf(err)
 	if mssql.AsError(err).Has(msgNoCertificate) {

@@ -60,7 +60,7 @@ func (c *Closer) InProgress() bool {
 // Closing returns the last backups, or nil.
 func (c *Closer) Closing() *serverset.Closing { return c.closing.Load() }
 
-// Report returns nil unless the server is closed.
+// Report returns the progress of the closure, or nil if the server is open.
 func (c *Closer) Report() *backup.Closing { return c.report.Load() }
 
 // Loop works until ctx ends. It sends nothing to a server that is open.

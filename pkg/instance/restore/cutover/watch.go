@@ -109,6 +109,7 @@ func (a *activeClosure) runInBackground(ctx context.Context, step string, work f
 	})
 }
 
+// startLastBackups backs up all databases in the background, and collects in lastBackups where each backup ends.
 func (a *activeClosure) startLastBackups(ctx context.Context) {
 	ends := &serverset.Closing{ID: a.state.ID}
 	a.lastBackups = ends

@@ -142,10 +142,10 @@ func (b *importBackups) makeRoom(ctx context.Context, plan chain.Restore) error 
 	}
 
 	checked, err := b.restorer.PlanOf(ctx, "", plan, pending)
-	if err != nil ||
-		!slices.ContainsFunc(checked.Obstacles, func(o backup.Obstacle) bool {
-			return o.Reason == backup.ObstacleSpace
-		}) {
+	lacksSpace := slices.ContainsFunc(checked.Obstacles, func(o backup.Obstacle) bool {
+		return o.Reason == backup.ObstacleSpace
+	})
+	if err != nil || !lacksSpace {
 		return err
 	}
 

@@ -61,7 +61,7 @@ type noRoomError []backup.Obstacle
 
 func (e noRoomError) Error() string { return e[0].String() }
 
-// openOrigin downloads a file to path. It returns a noRoomError if the part that is not downloaded yet does not fit.
+// openFile downloads a file to path. It returns a noRoomError if the part that is not downloaded yet does not fit.
 func (o storeOrigin) openFile(ctx context.Context, f foreign.File, path string) (spooledFile, error) {
 	missingBytes := f.Bytes
 	for _, name := range []string{path, path + transfer.PartialSuffix} {
@@ -107,6 +107,7 @@ func (o uploadOrigin) listFiles(context.Context) (files []foreign.File, _ error)
 	return files, nil
 }
 
+// openFile returns an uploaded file where it is. The file can be incomplete.
 func (o uploadOrigin) openFile(_ context.Context, f foreign.File, _ string) (spooledFile, error) {
 	file := spooledFile{path: o.disk.Path(f.Key)}
 	for i := range o.Files {

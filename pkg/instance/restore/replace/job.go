@@ -256,6 +256,7 @@ func (j *job) requestStage(stage ag.ReplaceStage) error {
 
 func (j *job) databaseName() string { return j.note.Task.Source.Database }
 
+// buildStatements returns the builder of the T-SQL batches for this replacement, with the names and GUIDs in its note.
 func (j *job) buildStatements() tsql.Replacement {
 	task := j.note.Task
 	statements := tsql.Replacement{

@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// heldCertificates returns the thumbprints of the certificates that a person has created on the new server.
+// heldCertificates returns the thumbprints of the certificates that a user has created on the new server.
 func (r *Recoverer) heldCertificates(ctx context.Context) ([]string, error) {
 	var thumbprints []string
 
@@ -37,6 +37,7 @@ type wantedCertificates struct {
 	thumbprints []string
 }
 
+// add remembers the certificates that the backup sets of steps are encrypted with.
 func (w *wantedCertificates) add(steps []chain.Step) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

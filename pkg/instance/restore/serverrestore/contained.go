@@ -108,7 +108,7 @@ func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (
 	switch {
 	case err != nil:
 		return false, err
-	case saved == nil && !rec.LoginsInside:
+	case saved == nil && !rec.LoginsInside: // There is nothing to restore, so the first step is only recorded.
 		return false, r.updateRecord(func(next *record) { next.LoginsInside = true })
 	case saved == nil:
 		return true, nil
@@ -116,7 +116,9 @@ func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (
 		return false, r.updateRecord(func(next *record) {
 			next.Notes = slices.Insert(next.Notes, 0, primaryChangedNote)
 		})
-	case role != ag.RolePrimary, rec.LoginsInside && len(rec.indexesToJoin()) > 0:
+	case role != ag.RolePrimary:
+		return false, nil
+	case rec.LoginsInside && len(rec.indexesToJoin()) > 0: // The second step waits for the databases.
 		return false, nil
 	}
 

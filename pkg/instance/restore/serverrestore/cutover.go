@@ -16,7 +16,7 @@ import (
 )
 
 // A cutover without data loss reads the store every cutoverPollInterval, because the source is closed meanwhile. After
-// fastPollDuration, a person is unlikely to be waiting.
+// fastPollDuration, a user is unlikely to be waiting.
 const (
 	cutoverPollInterval = 500 * time.Millisecond
 	fastPollDuration    = 15 * time.Minute

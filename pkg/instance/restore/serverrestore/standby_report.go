@@ -220,8 +220,8 @@ type collector struct {
 
 // Describe implements prometheus.Collector.
 func (c collector) Describe(ch chan<- *prometheus.Desc) {
-	for _, db := range c.all {
-		ch <- db
+	for _, desc := range c.all {
+		ch <- desc
 	}
 }
 

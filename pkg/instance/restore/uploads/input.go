@@ -25,6 +25,7 @@ type timeoutReader struct {
 	current, unread []byte
 }
 
+// newTimeoutReader returns a buffered timeoutReader for r. Its goroutine reads ahead until r fails or ctx ends.
 func newTimeoutReader(ctx context.Context, r io.Reader) *bufio.Reader {
 	const buffers, bufferBytes = 4, 256 << 10
 	in := &timeoutReader{done: ctx.Done(), full: make(chan []byte, buffers), empty: make(chan []byte, buffers)}
