@@ -28,7 +28,7 @@ const listTimeout = 5 * time.Minute
 type origin interface {
 	// listFiles returns the files with their keys, names, sizes and times.
 	listFiles(ctx context.Context) ([]foreign.File, error)
-	// openOrigin makes a file, or as much of it as has arrived, readable for SQL Server. It may download it to path.
+	// openFile makes a file, or as much of it as has arrived, readable for SQL Server. It may download it to path.
 	openFile(ctx context.Context, f foreign.File, path string) (spooledFile, error)
 	fetchFile(ctx context.Context, f chain.File, path string, progress store.Progress) error
 	// pathInSpool returns the path of a file that needs no download, or "".
