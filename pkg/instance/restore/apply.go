@@ -25,20 +25,29 @@ type stepError struct {
 	err  error
 }
 
-func (e *stepError) Error() string { return "cannot restore " + e.what + ": " + explain(e.err) }
+func (e *stepError) Error() string { return "cannot restore " + e.what + ": " + describeError(e.err) }
 func (e *stepError) Unwrap() error { return e.err }
 
-// avoidable reports whether the set is to blame, so that another way may lead to the same moment.
-func (e *stepError) avoidable() bool {
-	return unusable(e.err) ||
-		slices.ContainsFunc([]int32{
-			msgLogTooRecent, msgLogTooEarly, msgOtherFork, msgOtherBase,
-		}, mssql.AsError(e.err).Has)
+// isCausedBySet reports whether the backup set is unusable or does not fit the database. Other sets may then lead to
+// the same point in time.
+func (e *stepError) isCausedBySet() bool {
+	doesNotFit := []int32{msgLogTooRecent, msgLogTooEarly, msgOtherFork, msgOtherBase}
+
+	return isObjectUnusable(e.err) || slices.ContainsFunc(doesNotFit, mssql.AsError(e.err).Has)
 }
 
-// explain returns the text of an error. Of SQL Server's messages it gives the number of the first: the last one only
-// says that the statement has ended.
-func explain(err error) string {
+// asBadSetError returns the stepError in err if the step's backup set has caused it, or nil.
+func asBadSetError(err error) *stepError {
+	if failure, ok := errors.AsType[*stepError](err); ok && failure.isCausedBySet() {
+		return failure
+	}
+
+	return nil
+}
+
+// describeError returns the text of an error. Of SQL Server's messages it gives the number of the first: the last one
+// only says that the statement has ended.
+func describeError(err error) string {
 	if e, is := err.(*ag.Error); is && len(e.All) > 0 { //nolint:errorlint // a wrapper has its own text
 		return fmt.Sprintf("%s (Msg %d)", e.Message, e.All[0])
 	}
@@ -46,7 +55,8 @@ func explain(err error) string {
 	return err.Error()
 }
 
-func digest(steps []chain.Step) string {
+// digestSteps returns a hash of the IDs of the steps' sets, by which a later plan is compared with this one.
+func digestSteps(steps []chain.Step) string {
 	sum := sha256.New()
 	for i := range steps {
 		sum.Write([]byte(steps[i].Set.ID + "\x00"))
@@ -55,68 +65,78 @@ func digest(steps []chain.Step) string {
 	return hex.EncodeToString(sum.Sum(nil)[:16])
 }
 
-// sequence is one attempt at the RESTORE statements of a job.
-type sequence struct {
+// stepRunner is one attempt at the RESTORE statements of a job.
+type stepRunner struct {
 	*job
-	conn   mssql.Conn
-	steps  []chain.Step
-	files  *fetcher
-	layout *layout
+	conn    mssql.Conn
+	steps   []chain.Step
+	fetcher *fetcher
+	layout  *fileLayout
 }
 
-// apply applies steps from one on.
-func (j *job) apply(ctx context.Context, c mssql.Conn, steps []chain.Step, first int) error {
-	places, err := newLayout(ctx, c, j.task.Name, j.tag, first > 0 || steps[0].Set.Kind != chain.Full)
+// applySteps downloads and applies the steps, beginning at the index first.
+func (j *job) applySteps(ctx context.Context, conn mssql.Conn, steps []chain.Step, first int) error {
+	databaseExists := first > 0 || steps[0].Set.Kind != chain.Full
+
+	layout, err := newLayout(ctx, conn, j.task.Name, j.tag, databaseExists)
 	if err != nil {
 		return err
 	}
 
-	s := sequence{
+	runner := stepRunner{
 		job:    j,
-		conn:   c,
+		conn:   conn,
 		steps:  steps,
-		layout: places,
-		files: &fetcher{
-			backups:  j.backups,
-			disk:     j.deps.Site.Disk,
-			folder:   j.folder(),
-			steps:    steps,
-			meter:    &j.meter,
-			reserved: j.reservedInSpool,
-			inSpool:  j.inSpool,
+		layout: layout,
+		fetcher: &fetcher{
+			backups:     j.backups,
+			disk:        j.deps.Site.Disk,
+			folder:      j.spoolFolder(),
+			steps:       steps,
+			meter:       &j.meter,
+			reserved:    j.reservedInSpool,
+			pathInSpool: j.pathInSpool,
 		},
 	}
-	if err := s.files.prepare(first); err != nil {
+	if err := runner.fetcher.prepareFolder(first); err != nil {
 		return fmt.Errorf("cannot prepare the spool: %w", err)
 	}
 
-	j.noteBroker(steps)
-	j.meter.start(j.note.Report, steps, first)
-	defer s.files.start(ctx, first)()
+	j.recordBrokerSetting(steps)
+	j.meter.startAttempt(j.note.Report, steps, first)
 
-	for i, reached := first, false; i < len(steps) && !reached; i++ {
-		reached, err = s.step(ctx, i)
-		if i == first && i > 0 && mssql.AsError(err).Has(msgLogTooEarly) {
-			err = nil // it was applied just before the interruption
+	stopDownloads := runner.fetcher.startDownloads(ctx, first)
+	defer stopDownloads()
+
+	for i := first; i < len(steps); i++ {
+		reachedStopAt, err := runner.applyStep(ctx, i)
+
+		isResuming := i == first && i > 0
+		if isResuming && mssql.AsError(err).Has(msgLogTooEarly) {
+			err = nil // The set was applied just before the interruption.
 		}
 
 		if err == nil {
-			err = s.files.release(i)
+			err = runner.fetcher.releaseFiles(i)
 		}
 
 		if err != nil {
-			return &stepError{index: i, what: s.describe(i), err: err}
+			return &stepError{index: i, what: runner.describeStep(i), err: err}
 		}
 
-		j.meter.progressed()
+		j.meter.clearRetries()
+
+		if reachedStopAt {
+			break
+		}
 	}
 
-	j.meter.at(len(steps), false, 0)
+	j.meter.recordStep(len(steps), false, 0)
 
 	return nil
 }
 
-func (s *sequence) describe(i int) string {
+func (s *stepRunner) describeStep(i int) string {
 	what := stepName(s.steps, i)
 	if files := s.steps[i].Set.Files; len(files) > 0 {
 		what += " (" + s.fileName(files[0]) + ")"
@@ -125,92 +145,100 @@ func (s *sequence) describe(i int) string {
 	return what
 }
 
-// step applies one set. reached is true if the moment lies in it, so that no later log may follow.
-func (s *sequence) step(ctx context.Context, i int) (reached bool, err error) {
+// applyStep waits for the files of step i and applies them. reached is true if the requested point in time lies in that
+// step, so that no later log backup may follow.
+func (s *stepRunner) applyStep(ctx context.Context, i int) (reached bool, err error) {
 	step := &s.steps[i]
-	s.meter.at(i, false, 0)
+	s.meter.recordStep(i, false, 0)
 
-	devices, err := s.files.await(ctx, i)
+	devices, err := s.fetcher.awaitFiles(ctx, i)
 	if err != nil {
 		return false, err
 	}
 
-	s.meter.at(i, true, 0)
-	err = s.vetted(ctx, &step.Set, devices, func() (err error) {
-		reached, err = s.restore(ctx, i, devices)
+	s.meter.recordStep(i, true, 0)
+	err = s.runVetted(ctx, &step.Set, devices, func() (err error) {
+		reached, err = s.sendRestore(ctx, i, devices)
 		return err
 	})
 
 	return reached, err
 }
 
-// restore sends the statement of a step.
-func (s *sequence) restore(ctx context.Context, i int, devices []string) (reached bool, err error) {
+// sendRestore sends the RESTORE statement of step i. It reports whether the requested point in time has been reached.
+func (s *stepRunner) sendRestore(ctx context.Context, i int, devices []string) (reached bool, err error) {
 	step := &s.steps[i]
 
-	moves, bytes, err := s.layout.moves(ctx, s.conn, devices, &step.Set)
-	creates := step.Set.Kind == chain.Full
-	if err == nil && creates {
-		err = s.claim(ctx, moves, bytes)
-	}
-
+	moves, bytes, err := s.layout.planMoves(ctx, s.conn, devices, &step.Set)
 	if err != nil {
 		return false, err
 	}
 
-	answer := listener{percent: func(percent int) { s.meter.at(i, true, percent) }}
+	createsDatabase := step.Set.Kind == chain.Full
+	if createsDatabase {
+		if err := s.claimFiles(ctx, moves, bytes); err != nil {
+			return false, err
+		}
+	}
 
+	listener := restoreListener{onPercent: func(percent int) { s.meter.recordStep(i, true, percent) }}
 	batch := tsql.Restore(tsql.RestoreStep{
 		Database:  s.task.Name,
 		FirstFile: firstFile(s.note),
 		Devices:   devices,
-		Creates:   creates,
+		Creates:   createsDatabase,
 		Log:       step.Set.Kind == chain.Log,
 		Moves:     moves,
 		StopAt:    step.StopAt,
 		Position:  step.Set.Position,
 	})
-	err = s.tracked(&step.Set, func() error { return answer.run(ctx, s.conn, batch) })
+
+	err = s.runTrackingPosition(&step.Set, func() error { return listener.run(ctx, s.conn, batch) })
 	switch {
 	case err != nil:
 		return false, err
 	case step.Set.Kind != chain.Log:
-		s.reserve.Store(nil)
+		s.reservedSpace.Store(nil) // The database's files exist now.
 		s.note.DataSteps = i + 1
 
-		return false, s.save(s.note)
-	case step.StopAt == "" || answer.needsNext || i == len(s.steps)-1:
+		return false, s.saveNote(s.note)
+	case step.StopAt == "" || listener.needsNext || i == len(s.steps)-1:
 		return false, nil
 	}
 
-	// A missing message alone must not end a restore early.
-	d, err := created(ctx, s.conn, s.note)
+	// SQL Server has not asked for the next log backup. A missing message alone must not end a restore early, so the
+	// database's LSN must confirm that it stopped inside this backup.
+	db, err := findCreatedDatabase(ctx, s.conn, s.note)
 
-	return d != nil && d.redo.Less(step.Set.LastLSN), err
+	return db != nil && db.redoStart.Less(step.Set.LastLSN), err
 }
 
-// claim checks the space again, now that the sizes of the files are known, and writes the note that makes
-// the database ours.
-func (s *sequence) claim(ctx context.Context, moves []tsql.Move, bytes spool.Need) error {
+// claimFiles checks the space again, now that the sizes of the files are known. Then it saves their paths in the note,
+// which marks the database as created by this job.
+func (s *stepRunner) claimFiles(ctx context.Context, moves []tsql.Move, bytes spool.Need) error {
 	if len(moves) == 0 {
 		return errors.New("the backup lists no files")
 	}
 
-	target, err := s.volume(s.task.Identity)
+	target, err := s.readTargetSpace(s.task.Identity)
 	if err != nil {
 		return err
 	}
 
-	if lacks := target.lacksSpace(bytes); s.awaitGrowth(ctx, lacks) {
-		return s.claim(ctx, moves, bytes)
-	} else if len(lacks) > 0 {
-		return errors.New(refusal(lacks).Error())
+	obstacles := target.spaceObstacles(bytes)
+	if s.awaitGrowth(ctx, obstacles) {
+		return s.claimFiles(ctx, moves, bytes)
+	}
+
+	if len(obstacles) > 0 {
+		// The restore has started, so this is a failure and not a refusal.
+		return errors.New(refusal(obstacles).Error())
 	}
 
 	s.note.Files = nil
-	for _, m := range moves {
-		s.note.Files = append(s.note.Files, m.Path)
+	for _, move := range moves {
+		s.note.Files = append(s.note.Files, move.Path)
 	}
 
-	return s.save(s.note)
+	return s.saveNote(s.note)
 }

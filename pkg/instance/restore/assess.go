@@ -23,6 +23,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
+// Values for the parameter backUpFirst of assessRestore.
+const (
+	mayBackUpFirst      = true
+	onlyExistingBackups = false
+)
+
 // maxNamed bounds the files and the databases that a message names.
 const maxNamed = 10
 
@@ -30,17 +36,17 @@ const maxNamed = 10
 type assessment struct {
 	backup.RestorePlan
 	// backups is nil if the archive cannot be opened, and steps is empty if no way leads to the moment.
-	backups *stored
+	backups *archivedBackups
 	steps   []chain.Step
-	// running is the live database, if the restore can count on a new backup of it.
-	running *database
+	// liveDatabase is the live database, if the restore can count on a new backup of it.
+	liveDatabase *database
 }
 
-func (a *assessment) has(reason backup.ObstacleReason) bool {
+func (a *assessment) hasObstacle(reason backup.ObstacleReason) bool {
 	return slices.ContainsFunc(a.Obstacles, func(o backup.Obstacle) bool { return o.Reason == reason })
 }
 
-func (a *assessment) obstruct(reason backup.ObstacleReason, remedy, format string, args ...any) {
+func (a *assessment) addObstacle(reason backup.ObstacleReason, remedy, format string, args ...any) {
 	a.Obstacles = append(a.Obstacles, backup.Obstacle{
 		Reason:  reason,
 		Message: fmt.Sprintf(format, args...),
@@ -48,77 +54,93 @@ func (a *assessment) obstruct(reason backup.ObstacleReason, remedy, format strin
 	})
 }
 
-// assess makes all checks before the first byte, and changes nothing. With backUpFirst, it counts on a backup of the
-// live database where that is possible and needed. An error means that the local server cannot be asked.
-func (r *Restorer) assess(ctx context.Context, c mssql.Conn, t ag.RestoreTask, backUpFirst bool) (*assessment, error) {
-	a := &assessment{
+// assessRestore runs all checks that precede a download, and changes nothing. With backUpFirst, the plan may count on a
+// new backup of the live database. An error means that the local server cannot be queried; everything else that keeps
+// the restore from starting is an obstacle in the result.
+func (r *Restorer) assessRestore(
+	ctx context.Context,
+	conn mssql.Conn,
+	task ag.RestoreTask,
+	backUpFirst bool,
+) (*assessment, error) {
+	assessed := &assessment{
 		RestorePlan: backup.RestorePlan{
 			Replica:  r.Identity.Pod,
 			Now:      r.now(),
-			Archive:  t.Source.Archive,
-			Database: t.Source.Database,
+			Archive:  task.Source.Archive,
+			Database: task.Source.Database,
 			Binding:  true,
 		},
 	}
-	a.Backup = t.Source.Backup
-	// A copy would show jobs and logins to a user who may only declare databases.
-	if isSystem(t.Source.Database) || r.Config.Containment().System(t.Source.Database) {
-		return a.ofSystem(), nil
+	assessed.Backup = task.Source.Backup
+
+	// A copy of a system database would show jobs and logins to a user who may only declare databases.
+	if isSystem(task.Source.Database) || r.Config.Containment().System(task.Source.Database) {
+		return assessed.refuseSystemDatabase(), nil
 	}
 
-	target, err := r.target(ctx, c, t.Identity)
+	target, err := r.readTarget(ctx, conn, task.Identity)
 	if err != nil {
 		return nil, err
 	}
 
-	a.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
+	assessed.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
 
-	live, err := describe(ctx, c, t.Source.Database)
+	live, err := findDatabase(ctx, conn, task.Source.Database)
 	if err != nil {
 		return nil, err
 	}
 
-	a.Live = live != nil
-	if t.Name != "" {
-		if err := r.checkName(ctx, c, a, t); err != nil {
+	assessed.Live = live != nil
+	if task.Name != "" {
+		if err := r.checkName(ctx, conn, assessed, task); err != nil {
 			return nil, err
 		}
 	}
 
-	backups, err := r.openFor(ctx, t.Source, t.Outcome)
+	backups, err := r.openBackups(ctx, task.Source, task.Outcome)
 	if err != nil {
-		a.storeFailed(err)
-		return a, nil
+		assessed.addStoreObstacle(err)
+		return assessed, nil
 	}
 
-	switch system, err := backups.systemOfGroup(ctx); {
+	switch system, err := backups.isContainedSystemDatabase(ctx); {
 	case err != nil:
-		a.storeFailed(err)
-		return a, nil
+		assessed.addStoreObstacle(err)
+		return assessed, nil
 	case system:
-		return a.ofSystem(), nil
+		return assessed.refuseSystemDatabase(), nil
 	}
 
-	a.backups = backups
-	a.Archive = backups.source.Archive
-	if backUpFirst && a.Backup == "" && t.Outcome != ag.RestoreCopy && backups.current() {
-		if runs, err := r.runs(ctx, live); err != nil {
+	assessed.backups = backups
+	assessed.Archive = backups.source.Archive
+
+	// A named backup and a secondary's copy use only existing backups.
+	canUseNewBackup := backUpFirst && assessed.Backup == "" && task.Outcome != ag.RestoreCopy
+	if canUseNewBackup && backups.isCurrentArchive() {
+		hasNewCommits, err := r.canHaveNewCommits(ctx, live)
+		if err != nil {
 			return nil, err
-		} else if runs {
-			a.running = live
+		}
+
+		if hasNewCommits {
+			assessed.liveDatabase = live
 		}
 	}
 
-	if a.choose(ctx, t.Source); len(a.steps) > 0 {
-		a.Obstacles = append(a.Obstacles, a.checkSteps(ctx, target)...)
+	assessed.chooseSteps(ctx, task.Source)
+
+	if len(assessed.steps) > 0 {
+		assessed.Obstacles = append(assessed.Obstacles, assessed.checkSteps(ctx, target)...)
 	}
 
-	if name := a.spelling(t.Source, live); name != t.Source.Database {
-		t.Source.Database = name
-		return r.assess(ctx, c, t, backUpFirst)
+	// If the request spells the database differently from the archive, start again with the exact name.
+	if name := assessed.resolveSpelling(task.Source, live); name != task.Source.Database {
+		task.Source.Database = name
+		return r.assessRestore(ctx, conn, task, backUpFirst)
 	}
 
-	return a, nil
+	return assessed, nil
 }
 
 // checkSteps returns what keeps the server from restoring the steps. If it lacks a certificate, the remedy says
@@ -129,31 +151,33 @@ func (a *assessment) checkSteps(ctx context.Context, target Target) []backup.Obs
 		return obstacles
 	}
 
-	// After a failure, the remedy says only that the archive may have it.
+	// If the list cannot be read, the remedy says only that the archive may have the certificate.
 	target.SavedCertificates, _ = a.backups.archive.SavedCertificates(ctx, archive.SavedCertificates{})
 
 	return Check(a.steps, target)
 }
 
-// spelling returns the name that a request means. The server's collation decides for a database that it has. For
-// another one, the archive must have exactly one name that differs only in letter case.
-func (a *assessment) spelling(s backup.Source, live *database) string {
+// resolveSpelling returns the database name that a request means, in its exact letter case. For a database that the
+// server has, the server's collation decides. Otherwise the archive must have exactly one name that
+// differs only in case.
+func (a *assessment) resolveSpelling(source backup.Source, live *database) string {
+	restoresToPresent := a.liveDatabase != nil && source.At.IsZero()
 	alike := slices.DeleteFunc(slices.Clone(a.Databases), func(name string) bool {
-		return !strings.EqualFold(name, s.Database)
+		return !strings.EqualFold(name, source.Database)
 	})
 	switch {
-	case s.Family != "":
-	case live != nil && ((a.running != nil && s.At.IsZero()) || slices.Contains(alike, live.name)):
+	case source.Family != "": // The family identifies the database, so its name stays as it is.
+	case live != nil && (restoresToPresent || slices.Contains(alike, live.name)):
 		return live.name
 	case live == nil && len(alike) == 1:
 		return alike[0]
 	}
 
-	return s.Database
+	return source.Database
 }
 
-func (a *assessment) ofSystem() *assessment {
-	a.obstruct(backup.ObstacleDatabase,
+func (a *assessment) refuseSystemDatabase() *assessment {
+	a.addObstacle(backup.ObstacleDatabase,
 		"an administrator can restore its backup with T-SQL, as RESTORE.txt in the archive says",
 		"%s is a system database, which the operator does not restore", a.Database)
 
@@ -164,27 +188,32 @@ func isSystem(name string) bool {
 	return slices.Contains([]string{"master", "model", "msdb", "tempdb"}, strings.ToLower(name))
 }
 
-// checkName looks for databases that have the new name, here and on the other replicas.
-func (r *Restorer) checkName(ctx context.Context, c mssql.Conn, a *assessment, t ag.RestoreTask) error {
-	const other = "restore under " + advice.OtherName
-	switch d, err := describe(ctx, c, t.Name); {
+// checkName adds an obstacle if the new name is taken, on this server or on another replica. A copy on another replica
+// that does not open is only listed as a leftover.
+func (r *Restorer) checkName(ctx context.Context, conn mssql.Conn, assessed *assessment, task ag.RestoreTask) error {
+	const useOtherName = "restore under " + advice.OtherName
+	switch db, err := findDatabase(ctx, conn, task.Name); {
 	case err != nil:
 		return err
-	case isSystem(t.Name), r.Config.Containment().System(t.Name):
-		a.obstruct(backup.ObstacleName, other, "%s is a system database", t.Name)
-	case d != nil && d.state == ag.DatabaseRestoring:
-		drop := advice.For(r.Config.Namespace, r.Config.Name).Query(r.Identity.Pod, "DROP DATABASE "+tsql.Ident(d.name))
-		a.obstruct(backup.ObstacleName, other+"; or, if no restore is running and you need nothing in it: "+drop,
-			"%s already has a database %s, which is RESTORING", r.Identity.Pod, d.name)
-	case d != nil:
-		a.obstruct(backup.ObstacleName, other, "%s already has a database %s, and a restore never overwrites one",
-			r.Identity.Pod, d.name)
-	case t.Outcome != ag.RestoreCopy:
-		for _, x := range r.deps.Others(ctx, t.Name) {
-			if x.Opens && !x.Empty {
-				a.obstruct(backup.ObstacleName, other, "%s has a database %s outside the group", x.Replica, x.Name)
-			} else if x.Name != "" && !x.Empty {
-				a.Leftovers = append(a.Leftovers, x.Replica)
+	case isSystem(task.Name), r.Config.Containment().System(task.Name):
+		assessed.addObstacle(backup.ObstacleName, useOtherName, "%s is a system database", task.Name)
+	case db != nil && db.state == ag.DatabaseRestoring:
+		drop := advice.For(r.Config.Namespace, r.Config.Name).Query(r.Identity.Pod,
+			"DROP DATABASE "+tsql.Ident(db.name))
+		assessed.addObstacle(backup.ObstacleName,
+			useOtherName+"; or, if no restore is running and you need nothing in it: "+drop,
+			"%s already has a database %s, which is RESTORING", r.Identity.Pod, db.name)
+	case db != nil:
+		assessed.addObstacle(backup.ObstacleName, useOtherName,
+			"%s already has a database %s, and a restore never overwrites one",
+			r.Identity.Pod, db.name)
+	case task.Outcome != ag.RestoreCopy:
+		for _, elsewhere := range r.deps.Others(ctx, task.Name) {
+			if elsewhere.Opens && !elsewhere.Empty {
+				assessed.addObstacle(backup.ObstacleName, useOtherName, "%s has a database %s outside the group",
+					elsewhere.Replica, elsewhere.Name)
+			} else if elsewhere.Name != "" && !elsewhere.Empty {
+				assessed.Leftovers = append(assessed.Leftovers, elsewhere.Replica)
 			}
 		}
 	}
@@ -192,20 +221,20 @@ func (r *Restorer) checkName(ctx context.Context, c mssql.Conn, a *assessment, t
 	return nil
 }
 
-func (a *assessment) storeFailed(err error) {
+func (a *assessment) addStoreObstacle(err error) {
 	remedy := store.RemedyOf(err)
 	if errors.Is(err, spool.ErrNoStore) {
 		remedy = "only backups that the operator has taken can be restored"
 	}
 
-	a.obstruct(backup.ObstacleStore, remedy, "cannot read the backups: %v", err)
+	a.addObstacle(backup.ObstacleStore, remedy, "cannot read the backups: %v", err)
 }
 
-// choose finds the steps, or the obstacles in the archive.
-func (a *assessment) choose(ctx context.Context, s backup.Source) {
-	at := s.At
-	if at.After(a.Now) && s.Backup == "" {
-		a.obstruct(backup.ObstacleTime, "check the time and its zone",
+// chooseSteps finds the backup sets that lead to the requested time, or adds the obstacles that explain why none do.
+func (a *assessment) chooseSteps(ctx context.Context, source backup.Source) {
+	at := source.At
+	if at.After(a.Now) && source.Backup == "" {
+		a.addObstacle(backup.ObstacleTime, "check the time and its zone",
 			"%s is in the future: it is %s on %s",
 			humanize.Exact(at), humanize.Exact(a.Now.Truncate(time.Minute)), a.Replica)
 
@@ -213,10 +242,12 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 	}
 
 	plan, err := a.backups.Plan(ctx, at, nil)
-	failure, noWay := errors.AsType[*archive.PlanError](err)
-	if noWay && a.running != nil && a.running.name == s.Database && !a.backups.excluded() {
-		if start, ok := a.planBeforeNextLog(ctx, failure); ok && a.logExtends(start) && start.Until.Before(at) {
-			a.take(start)
+	failure, noPlan := errors.AsType[*archive.PlanError](err)
+	if noPlan && a.canBackUpLive(source) {
+		// A new log backup may reach the time that the archive does not.
+		start, ok := a.planBeforeNextLog(ctx, failure)
+		if ok && a.canLogBackupExtend(start) && start.Until.Before(at) {
+			a.usePlan(start)
 			a.LogFirst = true
 			a.Until = at
 
@@ -224,55 +255,63 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 		}
 	}
 
-	switch unusable, ofName := errors.AsType[*archive.NamedError](err); {
-	case ofName:
-		a.Obstacles = append(a.Obstacles, unusable.Obstacle)
-	case noWay:
-		a.noWay(ctx, failure)
+	switch namedErr, isNamedErr := errors.AsType[*archive.NamedError](err); {
+	case isNamedErr:
+		a.Obstacles = append(a.Obstacles, namedErr.Obstacle)
+	case noPlan:
+		a.addUnreachableObstacles(ctx, failure)
 	case isUnproven(err):
-		a.obstruct(backup.ObstacleFile, "", "%v", err)
+		a.addObstacle(backup.ObstacleFile, "", "%v", err)
 	case err != nil:
-		a.storeFailed(err)
-	case at.IsZero() && a.running != nil:
-		a.takePresent(plan)
-	case s.Backup != "" && plan.Until.Before(s.NotBefore.Truncate(time.Millisecond)):
-		a.obstruct(backup.ObstacleDatabase, "choose another backup, or leave out notBefore",
-			"backup %s is from %s, before %s", s.Backup, humanize.Exact(plan.Until), humanize.Exact(s.NotBefore))
-	case plan.Until.Before(s.NotBefore.Truncate(time.Millisecond)):
-		a.fallShort(plan.Until, "the planned moment: its usable backups end at "+humanize.Exact(plan.Until))
+		a.addStoreObstacle(err)
+	case at.IsZero() && a.liveDatabase != nil:
+		a.usePlanToPresent(plan)
+	case source.Backup != "" && plan.Until.Before(source.NotBefore.Truncate(time.Millisecond)):
+		a.addObstacle(backup.ObstacleDatabase, "choose another backup, or leave out notBefore",
+			"backup %s is from %s, before %s",
+			source.Backup, humanize.Exact(plan.Until), humanize.Exact(source.NotBefore))
+	case plan.Until.Before(source.NotBefore.Truncate(time.Millisecond)):
+		a.refuseBackupsEndEarly(plan.Until, "the planned moment: its usable backups end at "+humanize.Exact(plan.Until))
 	default:
-		a.take(plan)
-		a.LogFirst = a.logMakesExact(plan, s)
+		a.usePlan(plan)
+		a.LogFirst = a.needsLogBackupToBeExact(plan, source)
 	}
 }
 
-func (a *assessment) noWay(ctx context.Context, e *archive.PlanError) {
-	if e.Reason != chain.NoBackups || len(e.Problems) > 0 {
-		o := backup.Obstacle{
+// canBackUpLive reports whether the source is a live database of which this server takes backups.
+func (a *assessment) canBackUpLive(source backup.Source) bool {
+	return a.liveDatabase != nil && a.liveDatabase.name == source.Database && !a.backups.isExcluded()
+}
+
+// addUnreachableObstacles explains why no plan exists: either the backups do not reach the requested time, or the
+// archive has no backups of the database.
+func (a *assessment) addUnreachableObstacles(ctx context.Context, planErr *archive.PlanError) {
+	if planErr.Reason != chain.NoBackups || len(planErr.Problems) > 0 {
+		obstacle := backup.Obstacle{
 			Reason:  backup.ObstacleTime,
-			Message: e.Unreachable.Error(),
-			Before:  e.Before,
-			After:   e.After,
+			Message: planErr.Unreachable.Error(),
+			Before:  planErr.Before,
+			After:   planErr.After,
 		}
-		o.RenamedTo = a.backups.renamedTo(ctx, e.At)
-		if o.RenamedTo != "" {
-			o.Message += fmt.Sprintf(
+		obstacle.RenamedTo = a.backups.renamedTo(ctx, planErr.At)
+		if obstacle.RenamedTo != "" {
+			obstacle.Message += fmt.Sprintf(
 				"; %s was renamed to %s, and the time since its last backup before that is under the new name",
-				a.Database, o.RenamedTo,
+				a.Database, obstacle.RenamedTo,
 			)
 		}
 
-		a.Obstacles = append(a.Obstacles, o)
-		for _, text := range named(e.Problems) {
-			a.obstruct(backup.ObstacleFile, "", "%s", text)
+		a.Obstacles = append(a.Obstacles, obstacle)
+		for _, text := range describeProblems(planErr.Problems) {
+			a.addObstacle(backup.ObstacleFile, "", "%s", text)
 		}
 
 		return
 	}
 
-	names, err := a.backups.names(ctx)
+	names, err := a.backups.listDatabaseNames(ctx)
 	if err != nil {
-		a.storeFailed(err)
+		a.addStoreObstacle(err)
 		return
 	}
 
@@ -288,13 +327,18 @@ func (a *assessment) noWay(ctx context.Context, e *archive.PlanError) {
 		remedy += "; earlier archives: " + strings.Join(p.EarlierArchives, ", ")
 	}
 
-	a.obstruct(backup.ObstacleDatabase, remedy, "archive %s has no backups of a database %s", a.Archive, a.Database)
+	a.addObstacle(backup.ObstacleDatabase, remedy, "archive %s has no backups of a database %s", a.Archive, a.Database)
 }
 
-// take describes a plan for people.
-func (a *assessment) take(plan archive.Plan) {
-	a.steps, a.Until, a.Bytes, a.Notes = plan.Steps, plan.Until, plan.Bytes(), notesOf(plan)
-	a.DatabaseBytes, a.EstimatedSeconds = databaseBytes(plan.Steps), int64(estimate(plan.Steps))+1
+// usePlan takes the steps of a plan, and fills in the summary that users see.
+func (a *assessment) usePlan(plan archive.Plan) {
+	a.steps = plan.Steps
+	a.Until = plan.Until
+	a.Bytes = plan.Bytes()
+	a.Notes = notesOf(plan)
+	a.DatabaseBytes = databaseBytes(plan.Steps)
+	a.EstimatedSeconds = int64(estimateSeconds(plan.Steps)) + 1
+
 	for i := range plan.Steps {
 		switch s := &plan.Steps[i].Set; s.Kind {
 		case chain.Full:
@@ -307,9 +351,12 @@ func (a *assessment) take(plan archive.Plan) {
 	}
 }
 
-func notesOf(plan archive.Plan) []string { return slices.Concat(plan.Notes, named(plan.Problems)) }
+func notesOf(plan archive.Plan) []string {
+	return slices.Concat(plan.Notes, describeProblems(plan.Problems))
+}
 
-func named(problems []*archive.Problem) (texts []string) {
+// describeProblems returns the texts of the first maxNamed problems, and a count of the others.
+func describeProblems(problems []*archive.Problem) (texts []string) {
 	for _, p := range problems[:min(len(problems), maxNamed)] {
 		texts = append(texts, p.Error())
 	}

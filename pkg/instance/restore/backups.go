@@ -30,11 +30,11 @@ type Backups interface {
 	Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error
 }
 
-// stored are the [Backups] of a database in an archive.
-type stored struct {
+// archivedBackups are the [Backups] of a database in an archive.
+type archivedBackups struct {
 	source  backup.Source
 	archive *archive.Archive
-	// mover returns the way to the store with its current credentials.
+	// mover returns the client that downloads from the store, with its current credentials.
 	mover func() (spool.Mover, error)
 	// policy is set for the server's own store.
 	policy *backup.Policy
@@ -42,51 +42,54 @@ type stored struct {
 	checkSteps func([]chain.Step) error
 }
 
-// open opens the archive of a source. Without a foreign store it opens only the server's own archives.
-func open(ctx context.Context, site *spool.Site, source backup.Source) (*stored, error) {
-	s := &stored{source: source}
+// openArchivedBackups opens the archive of a source. Without a foreign store it opens only the server's own archives.
+func openArchivedBackups(ctx context.Context, site *spool.Site, source backup.Source) (*archivedBackups, error) {
+	backups := &archivedBackups{source: source}
 	var remote spool.Remote
 	if source.Store != nil {
+		credentials := cmp.Or(source.Credentials, &backup.Credentials{For: *source.Store})
+
 		var err error
-		if remote, err = site.Connect(*source.Store,
-			*cmp.Or(source.Credentials, &backup.Credentials{For: *source.Store})); err != nil {
+		remote, err = site.Connect(*source.Store, *credentials)
+		if err != nil {
 			return nil, err
 		}
 
-		s.mover = func() (spool.Mover, error) { return remote.Mover, nil }
+		backups.mover = func() (spool.Mover, error) { return remote.Mover, nil }
 	} else {
 		own, err := site.Own()
 		if err != nil {
 			return nil, err
 		}
 
-		all := append([]string{own.Policy.Archive}, own.Policy.EarlierArchives...)
-		s.source.Archive = cmp.Or(source.Archive, all[0])
-		if !slices.Contains(all, s.source.Archive) {
+		ownArchives := append([]string{own.Policy.Archive}, own.Policy.EarlierArchives...)
+		backups.source.Archive = cmp.Or(source.Archive, ownArchives[0])
+		if !slices.Contains(ownArchives, backups.source.Archive) {
 			return nil, &store.Error{
 				Reason:  store.ReasonInvalid,
 				Message: fmt.Sprintf("%.63q is not an archive of this server", source.Archive),
-				Remedy:  "choose one of: " + strings.Join(all, ", "),
+				Remedy:  "choose one of: " + strings.Join(ownArchives, ", "),
 			}
 		}
 
-		remote, s.policy = own.Remote, &own.Policy
-		s.mover = func() (spool.Mover, error) {
-			now, err := site.Own()
-			return now.Mover, err
+		remote = own.Remote
+		backups.policy = &own.Policy
+		backups.mover = func() (spool.Mover, error) {
+			current, err := site.Own()
+			return current.Mover, err
 		}
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 	var err error
-	s.archive, err = archive.Open(ctx, remote.Store, s.source.Archive)
+	backups.archive, err = archive.Open(ctx, remote.Store, backups.source.Archive)
 
-	return s, err
+	return backups, err
 }
 
 // Plan implements [Backups]. A named backup has only one plan, or an [*archive.NamedError].
-func (s *stored) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
+func (s *archivedBackups) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
 	plan, err := s.findPlan(ctx, at, refused)
 	if err != nil || s.checkSteps == nil {
 		return plan, err
@@ -99,7 +102,8 @@ func (s *stored) Plan(ctx context.Context, at time.Time, refused []string) (arch
 	return plan, nil
 }
 
-func (s *stored) findPlan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
+// findPlan returns the plan for the named backup of the source, or else for the time at.
+func (s *archivedBackups) findPlan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 
@@ -121,7 +125,7 @@ func (s *stored) findPlan(ctx context.Context, at time.Time, refused []string) (
 }
 
 // Fetch implements [Backups].
-func (s *stored) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
+func (s *archivedBackups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
 	mover, err := s.mover()
 	if err != nil {
 		return err
@@ -132,28 +136,30 @@ func (s *stored) Fetch(ctx context.Context, file chain.File, path string, progre
 	return mover.Download(ctx, file, path, progress)
 }
 
-// current reports whether this server still writes to the archive.
-func (s *stored) current() bool { return s.policy != nil && s.policy.Archive == s.source.Archive }
+// isCurrentArchive reports whether this server still writes to the archive.
+func (s *archivedBackups) isCurrentArchive() bool {
+	return s.policy != nil && s.policy.Archive == s.source.Archive
+}
 
-// excluded reports whether this server takes no backups of the database.
-func (s *stored) excluded() bool {
+// isExcluded reports whether this server takes no backups of the database.
+func (s *archivedBackups) isExcluded() bool {
 	return slices.ContainsFunc(s.policy.Excluded, func(name string) bool {
 		return strings.EqualFold(name, s.source.Database)
 	})
 }
 
-// renamedTo returns the next name of the database that last had its name before a moment, if its backups
-// had ended by then.
-func (s *stored) renamedTo(ctx context.Context, at time.Time) (name string) {
+// renamedTo finds the last database that had the source's name before the time at. If the backups under that name had
+// ended by then, it returns the name to which the database was renamed. Otherwise it returns "".
+func (s *archivedBackups) renamedTo(ctx context.Context, at time.Time) (name string) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 
 	all, _, _ := s.archive.Databases(ctx) // without them, a refusal only lacks this advice
-	for _, d := range all {
-		if d.Name == s.source.Database && d.First.Before(at) {
+	for _, db := range all {
+		if db.Name == s.source.Database && db.First.Before(at) {
 			name = ""
-			if d.Last.Before(at) {
-				name = d.RenamedTo
+			if db.Last.Before(at) {
+				name = db.RenamedTo
 			}
 		}
 	}
@@ -161,8 +167,8 @@ func (s *stored) renamedTo(ctx context.Context, at time.Time) (name string) {
 	return name
 }
 
-// names returns the names of the archive's databases, in order.
-func (s *stored) names(ctx context.Context) ([]string, error) {
+// listDatabaseNames returns the names of the archive's databases, in order.
+func (s *archivedBackups) listDatabaseNames(ctx context.Context) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 
@@ -177,17 +183,17 @@ func (s *stored) names(ctx context.Context) ([]string, error) {
 	return slices.Compact(names), err
 }
 
-// unusable reports whether a download has failed because of the object, so that another attempt is useless.
-func unusable(err error) bool {
+// isObjectUnusable reports whether a download has failed because of the object, so that another attempt is useless.
+func isObjectUnusable(err error) bool {
 	return slices.Contains([]store.Reason{
 		store.ReasonNotFound, store.ReasonDamaged, store.ReasonArchived,
 	}, store.ReasonOf(err))
 }
 
-// storeAway reports whether an error is a failure of the whole store, which can pass.
-func storeAway(err error) bool {
+// isStoreUnreachable reports whether an error is a failure of the whole store, which can pass.
+func isStoreUnreachable(err error) bool {
 	_, ofStore := errors.AsType[*store.Error](err)
 	_, ofPlan := errors.AsType[*archive.PlanError](err)
 
-	return ofStore && !ofPlan && !unusable(err)
+	return ofStore && !ofPlan && !isObjectUnusable(err)
 }

@@ -18,7 +18,8 @@ func (r *Restorer) BytesToFill() int64 {
 	return bytes
 }
 
-func (m *meter) bytesToFill() int64 {
+// bytesToFill returns the size of the database while a RESTORE statement is running, and otherwise 0.
+func (m *progressMeter) bytesToFill() int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 

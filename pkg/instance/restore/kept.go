@@ -13,11 +13,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
-// keepFor is how long the downloads of an earlier run of the instance manager wait for their restore.
-const keepFor = time.Hour
+// downloadRetention is how long the downloads of an earlier run of the instance manager wait for their restore.
+const downloadRetention = time.Hour
 
-// downloaded returns the bytes that a restore has in the spool.
-func (r *Restorer) downloaded(identity string) (bytes int64) {
+// downloadedBytes returns the bytes that a restore has in the spool.
+func (r *Restorer) downloadedBytes(identity string) (bytes int64) {
 	files, _ := r.deps.Site.Disk.List(folderPrefix + tagOf(r.Identity.Pod, identity)) // then none count
 	for _, f := range files {
 		bytes += f.Bytes
@@ -30,17 +30,19 @@ func (r *Restorer) downloaded(identity string) (bytes int64) {
 func (r *Restorer) clearSpool() (kept []string) {
 	disk := r.deps.Site.Disk
 	folders, err := disk.List("")
-	for _, f := range folders {
-		if !f.Folder || !strings.HasPrefix(f.Name, folderPrefix) {
+	for _, folder := range folders {
+		if !folder.Folder || !strings.HasPrefix(folder.Name, folderPrefix) {
 			continue
 		}
 
-		if files, _ := disk.List(f.Name); slices.ContainsFunc(files, func(f spool.File) bool {
-			return strings.HasSuffix(f.Name, transfer.JournalSuffix)
-		}) {
-			kept = append(kept, f.Name)
+		files, _ := disk.List(folder.Name)
+		canResume := slices.ContainsFunc(files, func(file spool.File) bool {
+			return strings.HasSuffix(file.Name, transfer.JournalSuffix)
+		})
+		if canResume {
+			kept = append(kept, folder.Name)
 		} else {
-			err = errors.Join(err, removeFolder(disk, f.Name))
+			err = errors.Join(err, removeFolder(disk, folder.Name))
 		}
 	}
 
@@ -49,7 +51,8 @@ func (r *Restorer) clearSpool() (kept []string) {
 	return kept
 }
 
-// removeUnclaimed deletes a folder unless its restore runs. No job may start meanwhile.
+// removeUnclaimed deletes a folder of the spool unless its restore is running, and reports whether it did. The caller
+// must be Loop, so that no job starts meanwhile.
 func (r *Restorer) removeUnclaimed(folder string) (removed bool) {
 	r.mu.Lock()
 	claimed := slices.ContainsFunc(slices.Collect(maps.Values(r.entries)), func(e *entry) bool {

@@ -20,148 +20,182 @@ import (
 )
 
 const (
-	// LookEvery is the pause between two looks of a restore that follows.
+	// LookEvery is the pause between two polls of a restore that follows its backups.
 	LookEvery = 30 * time.Second
-	// seldom is the pause before costly work is repeated: a plan from a full backup, or a statement that has failed.
-	seldom = 5 * time.Minute
+	// costlyRetryInterval is the pause before costly work is repeated: a plan from a full backup, or a
+	// statement that has failed.
+	costlyRetryInterval = 5 * time.Minute
 )
 
-// errTaken is the failure of a restore whose database a person has dropped or opened.
-var errTaken = errors.New("before its restore had ended")
+// errDroppedOrOpened is the failure of a restore whose database a user has dropped or opened.
+var errDroppedOrOpened = errors.New("before its restore had ended")
 
-// look is the state of a job that follows. Its pass reads the backups once, and applies what is new.
-type look struct {
+// poller is the state of a job that follows its backups. Each poll reads the backups once, and applies what is new.
+type poller struct {
 	*job
 	source Followed
 	conn   mssql.Conn
-	// left is what the last continuation could not reach. misfit is true if SQL Server has refused one of its sets.
-	left   chain.Continuation
-	misfit bool
-	// plannedFor is left.Newer at the time plannedAt of the last plan from a full backup.
-	plannedFor, plannedAt time.Time
+	// lastContinuation is what the last poll has found, including the newer backups that it could not reach.
+	lastContinuation chain.Continuation
+	// logRejected is true if SQL Server has refused a set of a continuation because it does not fit the database.
+	logRejected bool
+	// plannedAt is when a plan from a full backup last failed to lead further than the database. plannedForNewer was
+	// lastContinuation.Newer then.
+	plannedForNewer, plannedAt time.Time
 }
 
-// follow applies backups until the caller's rule ends that.
-func (j *job) follow(ctx context.Context) error {
-	l := &look{job: j}
+// followBackups polls for new backups and applies them, until [Follow.Ends] asks for the recovery or an error is fatal.
+func (j *job) followBackups(ctx context.Context) error {
+	poll := &poller{job: j}
 	for {
-		order, _ := j.follower.read()
-		l.source = order.Backups
-		j.backups = order.Backups
+		request, _ := j.follower.readState()
+		poll.source = request.Backups
+		j.backups = request.Backups
+
 		began := j.now()
-		err := l.pass(ctx)
-		// the next run resumes the downloads
-		if f := j.foreign(); f != nil && (ctx.Err() == nil || j.canceled.Err() != nil) {
-			f.Tidy()
+		err := poll.pollOnce(ctx)
+
+		// When the instance manager stops, the downloads stay, so that its next run can resume them.
+		if foreign := j.foreignBackups(); foreign != nil && (ctx.Err() == nil || j.canceled.Err() != nil) {
+			foreign.Tidy()
 		}
 
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 
-		if l.fatal(err) {
+		if poll.isFatal(err) {
 			return err
 		}
 
-		s := l.standing(err)
-		s.Looked = began
-		s.Round = order.Round
-		j.follower.show(s)
+		standing := poll.standingAfter(err)
+		standing.Looked = began
+		standing.Round = request.Round
+		j.follower.publishStanding(standing)
 
-		if s.Usable && order.Ends(s) {
-			next := j.note
-			next.Complete = true
-			if order.EnableBroker {
-				next.Broker = new(true)
-			}
-
-			if f := j.foreign(); f != nil {
-				f.Record(&next.Report)
-			}
-
-			if err = j.save(next); err == nil {
-				j.note = next
+		if standing.Usable && request.Ends(standing) {
+			err = j.markFollowingComplete(request)
+			if err == nil {
 				return nil
 			}
 		}
 
-		if f := j.foreign(); f != nil {
-			if err := f.Hopeless(s); err != nil {
+		if foreign := j.foreignBackups(); foreign != nil {
+			if err := foreign.Hopeless(standing); err != nil {
 				return err
 			}
 		}
 
-		if !j.follower.rest(ctx, l.pauseAfter(err)) {
+		if !j.follower.waitForNextPoll(ctx, poll.announcePause(err)) {
 			return ctx.Err()
 		}
 	}
 }
 
-// fatal reports whether an error ends the job.
-func (l *look) fatal(err error) bool {
-	begun := l.note.Following.Position != nil || l.note.Following.Restarts > 0
-	_, refused := errors.AsType[refusal](err)
+// markFollowingComplete saves in the note that the database takes no more backups, and is to be recovered.
+func (j *job) markFollowingComplete(request Follow) error {
+	completed := j.note
+	completed.Complete = true
+	if request.EnableBroker {
+		completed.Broker = new(true)
+	}
 
-	return errors.Is(err, errTaken) ||
-		(err != nil && !begun && ((refused && !l.started.Load()) || (!refused && !serverAway(err) && !storeAway(err))))
+	if foreign := j.foreignBackups(); foreign != nil {
+		foreign.Record(&completed.Report)
+	}
+
+	if err := j.saveNote(completed); err != nil {
+		return err
+	}
+
+	j.note = completed
+
+	return nil
 }
 
-func (l *look) standing(err error) Standing {
-	f := l.note.Following
-	s := Standing{Usable: f.Position != nil && f.Applying == nil, Newer: l.left.Newer, Reason: l.left.Reason}
-	if f.Position != nil {
-		s.Last = f.Position.Last
+// isFatal reports whether the error of a poll ends the job. Once the database has had a full backup, every error is
+// retried, unless a user has dropped or opened the database.
+func (p *poller) isFatal(err error) bool {
+	if errors.Is(err, errDroppedOrOpened) {
+		return true
+	}
+
+	hadFullBackup := p.note.Following.Position != nil || p.note.Following.Restarts > 0
+	if err == nil || hadFullBackup {
+		return false
+	}
+
+	if _, refused := errors.AsType[refusal](err); refused {
+		return !p.started.Load()
+	}
+
+	return !isServerUnreachable(err) && !isStoreUnreachable(err)
+}
+
+// standingAfter returns how far the database has come after a poll that ended with err.
+func (p *poller) standingAfter(err error) Standing {
+	following := p.note.Following
+	standing := Standing{
+		Usable: following.Position != nil && following.Applying == nil,
+		Newer:  p.lastContinuation.Newer,
+		Reason: p.lastContinuation.Reason,
+	}
+	if following.Position != nil {
+		standing.Last = following.Position.Last
 	}
 
 	if err != nil {
-		s.Problem = withRemedy(err, l.meter.isForeign)
+		standing.Problem = withRemedy(err, p.meter.isForeign)
 	}
 
-	return s
+	return standing
 }
 
-// pauseAfter shows what the job waits for, and returns how long it does.
-func (l *look) pauseAfter(err error) time.Duration {
-	l.reserve.Store(nil)
-	l.meter.start(l.note.Report, nil, 0)
+// announcePause returns the pause after a poll that ended with err, and shows what the job waits for. The job reserves
+// no space while it waits.
+func (p *poller) announcePause(err error) time.Duration {
+	p.reservedSpace.Store(nil)
+	p.meter.startAttempt(p.note.Report, nil, 0)
 
 	if err == nil {
-		l.meter.progressed()
-		l.meter.say("waiting for the next backup")
+		p.meter.clearRetries()
+		p.meter.showActivity("waiting for the next backup")
 
 		return LookEvery
 	}
 
-	pause := l.pauseBeforeRetry(err)
-	l.meter.retrying(err, pause)
+	pause := p.pauseBeforeRetry(err)
+	p.meter.recordRetry(err, pause)
 
 	return pause
 }
 
-func (l *look) pauseBeforeRetry(err error) time.Duration {
-	if serverAway(err) {
-		return 2 * firstPause
+// pauseBeforeRetry returns how long to wait after a poll that has failed.
+func (p *poller) pauseBeforeRetry(err error) time.Duration {
+	if isServerUnreachable(err) {
+		return 2 * minRetryPause
 	}
 
-	if _, ofStep := errors.AsType[*stepError](err); ofStep &&
-		(l.note.Following.Position == nil || l.note.Following.Applying != nil) {
-		return seldom
+	// Repeating a full backup or an interrupted statement is costly.
+	_, stepFailed := errors.AsType[*stepError](err)
+	if stepFailed && (p.note.Following.Position == nil || p.note.Following.Applying != nil) {
+		return costlyRetryInterval
 	}
 
 	return LookEvery
 }
 
-// pass goes around the sets that cannot be used.
-func (l *look) pass(ctx context.Context) (err error) {
-	if l.conn, err = l.DialSysadmin(ctx); err != nil {
+// pollOnce opens a session and applies the new backups. When a set is unusable, it tries again without that set.
+func (p *poller) pollOnce(ctx context.Context) (err error) {
+	if p.conn, err = p.DialSysadmin(ctx); err != nil {
 		return err
 	}
 
-	defer func() { _ = l.conn.Close() }()
+	defer func() { _ = p.conn.Close() }()
 
-	for range maxRefused {
-		err = l.attempt(ctx)
-		if failure, ofStep := errors.AsType[*stepError](err); !ofStep || !failure.avoidable() || ctx.Err() != nil {
+	for range maxRefusedSets {
+		err = p.applyNewBackups(ctx)
+		if asBadSetError(err) == nil || ctx.Err() != nil {
 			break
 		}
 	}
@@ -169,142 +203,167 @@ func (l *look) pass(ctx context.Context) (err error) {
 	return err
 }
 
-func (l *look) attempt(ctx context.Context) error {
-	f := &l.note.Following
-	switch d, err := created(ctx, l.conn, l.note); {
+// applyNewBackups creates the database if it has no full backup yet. Otherwise it applies the backups that continue
+// the database, and considers starting again if there are newer backups that do not.
+func (p *poller) applyNewBackups(ctx context.Context) error {
+	following := &p.note.Following
+
+	db, err := findCreatedDatabase(ctx, p.conn, p.note)
+	switch {
 	case err != nil:
 		return err
-	case d == nil && f.Position != nil:
-		return fmt.Errorf("database %s was dropped %w", l.task.Name, errTaken)
-	case d != nil && d.state == ag.DatabaseOnline:
-		return fmt.Errorf("database %s was opened %w, so it lacks data", d.name, errTaken)
-	case f.Position == nil:
-		return l.begin(ctx)
+	case db == nil && following.Position != nil:
+		return fmt.Errorf("database %s was dropped %w", p.task.Name, errDroppedOrOpened)
+	case db != nil && db.state == ag.DatabaseOnline:
+		return fmt.Errorf("database %s was opened %w, so it lacks data", db.name, errDroppedOrOpened)
+	case following.Position == nil:
+		return p.checkAndCreate(ctx)
 	}
 
-	if f.Applying != nil {
-		if err := l.repeat(ctx); err != nil {
+	if following.Applying != nil {
+		if err := p.repeatInterruptedStep(ctx); err != nil {
 			return err
 		}
 	}
 
-	next, err := l.source.Next(ctx, *f.Position, l.refused)
+	next, err := p.source.Next(ctx, *following.Position, p.refusedSets)
 	if err != nil {
 		return err
 	}
 
-	if l.misfit && len(next.Steps) > 0 {
-		next = chain.Continuation{Head: f.Position.Last, Newer: next.Head.Reach(), Reason: chain.BrokenLine}
+	if p.logRejected && len(next.Steps) > 0 {
+		// SQL Server has refused this chain before, so its backups count as unreachable.
+		next = chain.Continuation{Head: following.Position.Last, Newer: next.Head.Reach(), Reason: chain.BrokenLine}
 	}
 
-	l.left = next
+	p.lastContinuation = next
 	if len(next.Steps) > 0 {
-		if err := l.take(ctx, next.Steps); err != nil {
+		if err := p.checkAndApply(ctx, next.Steps); err != nil {
 			return err
 		}
 	}
 
-	if err := l.arrive(next.Head); err != nil || next.Newer.IsZero() {
+	if err := p.savePosition(next.Head); err != nil {
 		return err
 	}
 
-	return l.restartIfFurther(ctx)
+	if next.Newer.IsZero() {
+		return nil
+	}
+
+	return p.restartIfFurther(ctx)
 }
 
-// begin makes the checks before the first byte, and creates the database.
-func (l *look) begin(ctx context.Context) error {
-	a := &assessment{}
-	if !l.started.Load() {
-		if err := l.checkName(ctx, l.conn, a, l.task); err != nil {
+// checkAndCreate checks the name and the backups, and creates the database unless there is an obstacle.
+func (p *poller) checkAndCreate(ctx context.Context) error {
+	assessed := &assessment{}
+	if !p.started.Load() {
+		if err := p.checkName(ctx, p.conn, assessed, p.task); err != nil {
 			return err
 		}
 	}
 
-	plan, err := l.source.Plan(ctx, time.Time{}, l.refused)
-	if _, noWay := errors.AsType[*archive.PlanError](err); noWay {
-		a.obstruct(backup.ObstacleTime, "", "%v", err)
+	plan, err := p.source.Plan(ctx, time.Time{}, p.refusedSets)
+	if _, noPlan := errors.AsType[*archive.PlanError](err); noPlan {
+		assessed.addObstacle(backup.ObstacleTime, "", "%v", err)
 	} else if obstacles, refused := errors.AsType[refusal](err); refused {
-		a.Obstacles = append(a.Obstacles, obstacles...)
+		assessed.Obstacles = append(assessed.Obstacles, obstacles...)
 	} else if err != nil {
 		return err
 	}
 
-	if len(a.Obstacles) > 0 {
-		more, _ := errors.AsType[refusal](l.check(ctx, plan.Steps, len(plan.Steps) > 0))
-		return append(refusal(a.Obstacles), more...)
+	if len(assessed.Obstacles) > 0 {
+		// Report the obstacles of the steps too, so that the user sees all at once.
+		includeSpace := len(plan.Steps) > 0
+		more, _ := errors.AsType[refusal](p.checkSteps(ctx, plan.Steps, includeSpace))
+
+		return append(refusal(assessed.Obstacles), more...)
 	}
 
-	return l.create(ctx, plan)
+	return p.createFromPlan(ctx, plan)
 }
 
-// create restores a plan in the place of whatever the job has restored so far.
-func (l *look) create(ctx context.Context, plan archive.Plan) error {
-	if !l.started.Load() {
-		l.note = volume.RestoreNote{
-			Identity: l.task.Identity,
-			Name:     l.task.Name,
-			Outcome:  l.task.Outcome,
-			Source:   l.task.Source.Database,
+// createFromPlan restores a plan in the place of whatever the job has restored so far.
+func (p *poller) createFromPlan(ctx context.Context, plan archive.Plan) error {
+	if !p.started.Load() {
+		p.note = volume.RestoreNote{
+			Identity: p.task.Identity,
+			Name:     p.task.Name,
+			Outcome:  p.task.Outcome,
+			Source:   p.task.Source.Database,
 		}
 	}
 
-	if err := l.discard(ctx, l.conn); err != nil {
+	if err := p.dropUnfinished(ctx, p.conn); err != nil {
 		return err
 	}
 
-	l.left = chain.Continuation{Newer: plan.Newer, Reason: chain.MissingLog}
-	l.misfit = false
-	if err := l.take(ctx, plan.Steps); err != nil {
+	p.lastContinuation = chain.Continuation{Newer: plan.Newer, Reason: chain.MissingLog}
+	p.logRejected = false
+	if err := p.checkAndApply(ctx, plan.Steps); err != nil {
 		return err
 	}
 
-	return l.save(l.note)
+	return p.saveNote(p.note)
 }
 
-// repeat sends the statement again that was interrupted. Only that set or a full backup can make the database whole.
-func (l *look) repeat(ctx context.Context) error {
-	err := l.take(ctx, []chain.Step{{Set: *l.note.Following.Applying}})
-	if failure, ofStep := errors.AsType[*stepError](err); ofStep && failure.avoidable() {
-		return errors.Join(err, l.giveUp("the restore of a backup was interrupted, and could not be repeated"))
+// repeatInterruptedStep applies the set again whose statement was interrupted. Only that set or a full backup can make
+// the database consistent, so the job starts again if the set is unusable.
+func (p *poller) repeatInterruptedStep(ctx context.Context) error {
+	err := p.checkAndApply(ctx, []chain.Step{{Set: *p.note.Following.Applying}})
+	if asBadSetError(err) != nil {
+		return errors.Join(err, p.resetPosition("the restore of a backup was interrupted, and could not be repeated"))
 	}
 
-	return errors.Join(err, l.save(l.note))
+	return errors.Join(err, p.saveNote(p.note))
 }
 
-// restartIfFurther creates the database again if a full backup leads further than its position does.
-func (l *look) restartIfFurther(ctx context.Context) error {
-	if l.plannedFor.Equal(l.left.Newer) && l.now().Sub(l.plannedAt) < seldom {
+// restartIfFurther recreates the database if a plan from a full backup reaches a later time than the database has.
+func (p *poller) restartIfFurther(ctx context.Context) error {
+	plannedRecently := p.plannedForNewer.Equal(p.lastContinuation.Newer) &&
+		p.now().Sub(p.plannedAt) < costlyRetryInterval
+	if plannedRecently {
 		return nil
 	}
 
-	plan, err := l.source.Plan(ctx, time.Time{}, l.refused)
-	if _, noWay := errors.AsType[*archive.PlanError](err); err != nil && !noWay {
+	plan, err := p.source.Plan(ctx, time.Time{}, p.refusedSets)
+	if _, noPlan := errors.AsType[*archive.PlanError](err); err != nil && !noPlan {
 		return err
 	}
 
-	at := *l.note.Following.Position
-	if err != nil || !plan.Until.After(at.Last.Reach()) {
-		l.plannedFor, l.plannedAt = l.left.Newer, l.now()
+	position := *p.note.Following.Position
+	if err != nil || !plan.Until.After(position.Last.Reach()) {
+		p.plannedForNewer = p.lastContinuation.Newer
+		p.plannedAt = p.now()
+
 		return nil //nolint:nilerr // no full backup leads further
 	}
 
-	// The set that was missing can have arrived just before the plan.
-	if again, err := l.source.Next(ctx, at, l.refused); err != nil || (!l.misfit && len(again.Steps) > 0) {
+	// The set that was missing can have arrived just before the plan. Then the next poll applies it.
+	next, err := p.source.Next(ctx, position, p.refusedSets)
+	if err != nil {
 		return err
 	}
 
-	if err := l.check(ctx, plan.Steps, false); err != nil {
+	if !p.logRejected && len(next.Steps) > 0 {
+		return nil
+	}
+
+	// The space is checked later, when the present database has been dropped.
+	const includeSpace = false
+	if err := p.checkSteps(ctx, plan.Steps, includeSpace); err != nil {
 		return err
 	}
 
-	if err := l.giveUp(whyRestart(l.left.Reason, at.Last.Reach())); err != nil {
+	if err := p.resetPosition(describeRestartReason(p.lastContinuation.Reason, position.Last.Reach())); err != nil {
 		return err
 	}
 
-	return l.create(ctx, plan)
+	return p.createFromPlan(ctx, plan)
 }
 
-func whyRestart(reason chain.Reason, at time.Time) string {
+// describeRestartReason tells the user why a database cannot continue from its backup of the time at.
+func describeRestartReason(reason chain.Reason, at time.Time) string {
 	switch reason { //nolint:exhaustive // a continuation has only three reasons
 	case chain.BrokenLine:
 		return "after a failover or a restore, the source did not continue the backup of " + humanize.Exact(at)
@@ -315,106 +374,116 @@ func whyRestart(reason chain.Reason, at time.Time) string {
 	return "a log backup after " + humanize.Exact(at) + " is missing"
 }
 
-// giveUp forgets the position, so that the database is created again, and says why.
-func (l *look) giveUp(why string) error {
-	next := l.note
+// resetPosition forgets how far the database has come, so that it is recreated from a full backup. The reason goes into
+// the report and the log.
+func (p *poller) resetPosition(why string) error {
+	next := p.note
 
 	next.Following = volume.Following{Restarts: next.Following.Restarts + 1}
 	next.Report.Notes = []string{
 		fmt.Sprintf("%s started again from a full backup at %s, because %s",
-			next.Name, humanize.Exact(l.now().Truncate(time.Second)), why),
+			next.Name, humanize.Exact(p.now().Truncate(time.Second)), why),
 	}
-	if err := l.save(next); err != nil {
+	if err := p.saveNote(next); err != nil {
 		return err
 	}
 
-	l.note = next
-	l.follower.show(Standing{})
-	l.Log.Warn("Restore starts again from a full backup", "database", next.Name, "reason", why)
+	p.note = next
+	p.follower.publishStanding(Standing{})
+	p.Log.Warn("Restore starts again from a full backup", "database", next.Name, "reason", why)
 
 	return nil
 }
 
-// check returns what keeps the server from restoring steps.
-func (l *look) check(ctx context.Context, steps []chain.Step, space bool) error {
-	target, err := l.target(ctx, l.conn, l.task.Identity)
+// checkSteps returns a refusal with the obstacles that keep the server from restoring steps, or nil if there are none.
+// A lack of space counts only with includeSpace.
+func (p *poller) checkSteps(ctx context.Context, steps []chain.Step, includeSpace bool) error {
+	target, err := p.readTarget(ctx, p.conn, p.task.Identity)
 	if err != nil {
 		return err
 	}
 
-	target.Foreign = l.foreign() != nil
-	if len(steps) > 0 && l.inSpool(steps[0].Set.Files[0]) != "" {
-		target.Pending = new(int64)
+	target.Foreign = p.foreignBackups() != nil
+	if len(steps) > 0 && p.pathInSpool(steps[0].Set.Files[0]) != "" {
+		target.Pending = new(int64) // The files are in the spool already, and need no more space.
 	}
 
-	all := slices.DeleteFunc(Check(steps, target), func(o backup.Obstacle) bool {
-		return !space && o.Reason == backup.ObstacleSpace
+	obstacles := slices.DeleteFunc(Check(steps, target), func(o backup.Obstacle) bool {
+		return !includeSpace && o.Reason == backup.ObstacleSpace
 	})
-	if len(all) > 0 {
-		return refusal(all)
+	if len(obstacles) > 0 {
+		return refusal(obstacles)
 	}
 
 	return nil
 }
 
-// take checks steps and applies them.
-func (l *look) take(ctx context.Context, steps []chain.Step) error {
-	creates := steps[0].Set.Kind == chain.Full
-	err := l.check(ctx, steps, creates)
-	if obstacles, _ := errors.AsType[refusal](err); l.awaitGrowth(ctx, obstacles) {
-		return l.take(ctx, steps)
-	} else if err != nil {
+// checkAndApply checks steps and applies them. If a set makes a step fail, the next attempt avoids that set.
+func (p *poller) checkAndApply(ctx context.Context, steps []chain.Step) error {
+	createsDatabase := steps[0].Set.Kind == chain.Full
+
+	err := p.checkSteps(ctx, steps, createsDatabase)
+	obstacles, _ := errors.AsType[refusal](err)
+	if p.awaitGrowth(ctx, obstacles) {
+		return p.checkAndApply(ctx, steps)
+	}
+
+	if err != nil {
 		return err
 	}
 
-	l.started.Store(true)
+	p.started.Store(true)
 
-	l.backups = l.source
-	if creates {
-		l.note.Report.TotalBytes = chain.Restore{Steps: steps}.Bytes()
-		l.reserve.Store(new(filesOf(steps)))
-		// Logs need no slot, so that they do not wait for the full backups of other databases.
-		release, err := l.takeSlot(ctx)
+	p.backups = p.source
+	if createsDatabase {
+		p.note.Report.TotalBytes = chain.Restore{Steps: steps}.Bytes()
+		p.reservedSpace.Store(new(spaceForFiles(steps)))
+
+		// Only full backups need a slot, so that log backups do not wait for the full backups of other databases.
+		release, err := p.takeSlot(ctx)
 		if err != nil {
 			return err
 		}
 
 		defer release()
 	} else {
-		l.backups = impatient{l.source}
+		p.backups = failFastBackups{p.source}
 	}
 
-	err = l.apply(ctx, l.conn, steps, 0)
-	if failure, ofStep := errors.AsType[*stepError](err); ofStep && failure.avoidable() {
-		l.Log.Warn("Backup cannot be used", "database", l.task.Name, "err", err.Error())
+	err = p.applySteps(ctx, p.conn, steps, 0)
+	if failure := asBadSetError(err); failure != nil {
+		p.Log.Warn("Backup cannot be used", "database", p.task.Name, "err", err.Error())
 
-		if creates || unusable(err) {
-			l.refused = append(l.refused[max(len(l.refused)-maxRefused, 0):], steps[failure.index].Set.ID)
+		if createsDatabase || isObjectUnusable(err) {
+			p.refusedSets = p.refusedSets[max(len(p.refusedSets)-maxRefusedSets, 0):]
+			p.refusedSets = append(p.refusedSets, steps[failure.index].Set.ID)
 		} else {
-			l.misfit = true
+			p.logRejected = true
 		}
 	}
 
 	return err
 }
 
-// arrive records the position at the end of a continuation.
-func (l *look) arrive(head chain.Set) error {
-	if len(l.left.Steps) == 0 && head.ID == l.note.Following.Position.Last.ID {
+// savePosition saves head, the last set of a continuation, as the database's position, unless nothing has changed.
+func (p *poller) savePosition(head chain.Set) error {
+	if len(p.lastContinuation.Steps) == 0 && head.ID == p.note.Following.Position.Last.ID {
 		return nil
 	}
 
-	l.moveTo(&head)
+	p.advancePosition(&head)
 
-	return l.save(l.note)
+	return p.saveNote(p.note)
 }
 
-// impatient gives up a download while the store is away, so that a database can be recovered without the store.
-type impatient struct{ Backups }
+// failFastBackups are Backups whose downloads do not wait for an unreachable store, so that a database can be recovered
+// without the store.
+type failFastBackups struct{ Backups }
 
-func (b impatient) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
+// Fetch implements [Backups]. It hides the type of a store's error, because the fetcher would retry that forever.
+func (b failFastBackups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
 	err := b.Backups.Fetch(ctx, file, path, progress)
-	if storeAway(err) {
+	if isStoreUnreachable(err) {
 		return errors.New(err.Error())
 	}
 

@@ -16,37 +16,37 @@ import (
 // Assumed speeds, in bytes a second, and the assumed seconds for a statement. They are those of a link of 1 Gbit/s and
 // a network disk. While a restore runs, its own pace corrects them.
 const (
-	downloadRate = 100e6
-	dataRate     = 150e6
-	logRate      = 30e6
-	perStatement = 0.1
+	downloadRate        = 100e6
+	dataRate            = 150e6
+	logRate             = 30e6
+	secondsPerStatement = 0.1
 	// measuredAfter is how long a restore must have run before its pace counts.
 	measuredAfter = 5 * time.Second
 )
 
-// cost returns the assumed seconds that a restore waits for the download of a set, and then for its statement. Logs are
-// downloaded while earlier steps run.
-func cost(s *chain.Set) (download, apply float64) {
+// estimateSetSeconds returns the assumed seconds that a restore waits for the download of a set, and then for its
+// statement. Logs are downloaded while earlier steps run.
+func estimateSetSeconds(s *chain.Set) (download, apply float64) {
 	raw := float64(max(s.RawBytes, s.Bytes()))
 	if s.Kind == chain.Log {
-		return 0, perStatement + raw/logRate
+		return 0, secondsPerStatement + raw/logRate
 	}
 
-	return float64(s.Bytes()) / downloadRate, perStatement + raw/dataRate
+	return float64(s.Bytes()) / downloadRate, secondsPerStatement + raw/dataRate
 }
 
-// estimate returns the assumed seconds for steps.
-func estimate(steps []chain.Step) (seconds float64) {
+// estimateSeconds returns the assumed seconds for steps.
+func estimateSeconds(steps []chain.Step) (seconds float64) {
 	for i := range steps {
-		download, apply := cost(&steps[i].Set)
+		download, apply := estimateSetSeconds(&steps[i].Set)
 		seconds += download + apply
 	}
 
 	return seconds
 }
 
-// meter follows one restore. It is safe for concurrent use.
-type meter struct {
+// progressMeter tracks the progress of one restore. It is safe for concurrent use.
+type progressMeter struct {
 	now func() time.Time
 	// isForeign is true for the backups of another server, which have other remedies.
 	isForeign bool
@@ -56,34 +56,44 @@ type meter struct {
 	// activity is shown if it is set. Otherwise the current step is.
 	activity string
 	steps    []chain.Step
-	// This attempt began with the step first at the time since. It is at the step current, of which applied is done.
+	// first is the step with which this attempt began, and current is the step in progress.
 	first, current int
-	since          time.Time
-	fetched        []int64
-	applying       bool
-	applied        float64
-	retries        Retries
+	// since is when this attempt began.
+	since time.Time
+	// fetched has the downloaded bytes of each step.
+	fetched []int64
+	// applying is true while the statement of the current step runs. applied is its progress, from 0 to 1.
+	applying bool
+	applied  float64
+	retries  Retries
 }
 
-// say shows an activity instead of the current step. The empty text shows the step again.
-func (m *meter) say(format string, args ...any) {
+// showActivity shows an activity instead of the current step. The empty text shows the step again.
+func (m *progressMeter) showActivity(format string, args ...any) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.activity = fmt.Sprintf(format, args...)
 }
 
-// start begins an attempt at the step first.
-func (m *meter) start(report backup.RestoreReport, steps []chain.Step, first int) {
+// startAttempt resets the meter for an attempt that begins at the step with the index first.
+func (m *progressMeter) startAttempt(report backup.RestoreReport, steps []chain.Step, first int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	m.report = report
 	m.activity = ""
 	m.steps = steps
 	m.fetched = make([]int64, len(steps))
-	m.first, m.current, m.since, m.applying, m.applied = first, first, m.now(), false, 0
+	m.first = first
+	m.current = first
+	m.since = m.now()
+	m.applying = false
+	m.applied = 0
 }
 
-func (m *meter) fetching(step int, bytes int64) {
+// recordDownload records how many bytes of a step are downloaded. New bytes prove that the store responds again, so
+// they end a stall that the store has caused.
+func (m *progressMeter) recordDownload(step int, bytes int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -94,8 +104,8 @@ func (m *meter) fetching(step int, bytes int64) {
 	m.fetched[step] = bytes
 }
 
-// at records that a step waits for its files, or that a percentage of it is applied.
-func (m *meter) at(step int, applying bool, percent int) {
+// recordStep records that a step waits for its files, or that a percentage of it is applied.
+func (m *progressMeter) recordStep(step int, applying bool, percent int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.current = step
@@ -108,48 +118,54 @@ func (m *meter) at(step int, applying bool, percent int) {
 	}
 }
 
-func (m *meter) answer() ag.TaskAnswer {
+// progressAnswer returns the answer for a running restore, with its step, its percentage and the time left.
+func (m *progressMeter) progressAnswer() ag.TaskAnswer {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	report := m.report
 
+	report := m.report
 	report.Stall = m.retries.Stall
-	a := ag.TaskAnswer{State: ag.TaskRunning, Step: m.activity, Restore: &report}
+
+	answer := ag.TaskAnswer{State: ag.TaskRunning, Step: m.activity, Restore: &report}
 	if len(m.steps) == 0 {
-		return a
+		return answer
 	}
 
-	done := estimate(m.steps[:m.current])
-
-	total := estimate(m.steps)
+	// Work is measured in estimated seconds.
+	done := estimateSeconds(m.steps[:m.current])
+	total := estimateSeconds(m.steps)
 	report.Bytes = chain.Restore{Steps: m.steps[:m.current]}.Bytes()
-	if m.current < len(m.steps) {
-		s := &m.steps[m.current].Set
-		download, apply := cost(s)
 
-		done += download*float64(m.fetched[m.current])/float64(max(s.Bytes(), 1)) + apply*m.applied
-		report.Bytes += int64(float64(s.Bytes()) * m.applied)
-		if a.Step == "" {
-			a.Step = m.step()
+	if m.current < len(m.steps) {
+		set := &m.steps[m.current].Set
+		download, apply := estimateSetSeconds(set)
+
+		done += download*float64(m.fetched[m.current])/float64(max(set.Bytes(), 1)) + apply*m.applied
+		report.Bytes += int64(float64(set.Bytes()) * m.applied)
+		if answer.Step == "" {
+			answer.Step = m.describeCurrentStep()
 		}
 	}
 
-	left := total - done
-	if measured, elapsed := done-estimate(m.steps[:m.first]), m.now().Sub(m.since); measured > 0 &&
-		elapsed >= measuredAfter {
-		left *= elapsed.Seconds() / measured
+	// Correct the estimate by the speed that this attempt has had so far.
+	secondsLeft := total - done
+
+	doneInAttempt := done - estimateSeconds(m.steps[:m.first])
+	elapsed := m.now().Sub(m.since)
+	if doneInAttempt > 0 && elapsed >= measuredAfter {
+		secondsLeft *= elapsed.Seconds() / doneInAttempt
 	}
 
 	if m.activity == "" {
-		report.SecondsLeft = int64(left) + 1
+		report.SecondsLeft = int64(secondsLeft) + 1
 	}
 
-	a.Percent = min(int(100*done/total), 99)
+	answer.Percent = min(int(100*done/total), 99)
 
-	return a
+	return answer
 }
 
-func (m *meter) step() string {
+func (m *progressMeter) describeCurrentStep() string {
 	if m.applying {
 		return advice.Restoring + stepName(m.steps, m.current)
 	}
@@ -159,7 +175,7 @@ func (m *meter) step() string {
 
 // stepName names a step for people.
 func stepName(steps []chain.Step, i int) string {
-	data := dataSteps(steps)
+	data := countDataSteps(steps)
 	switch {
 	case steps[i].Set.Kind == chain.Full:
 		return "the full backup"
@@ -170,8 +186,8 @@ func stepName(steps []chain.Step, i int) string {
 	return fmt.Sprintf("log backup %d of %d", i-data+1, len(steps)-data)
 }
 
-// dataSteps counts the steps before the first log.
-func dataSteps(steps []chain.Step) (n int) {
+// countDataSteps counts the steps before the first log.
+func countDataSteps(steps []chain.Step) (n int) {
 	for n < len(steps) && steps[n].Set.Kind != chain.Log {
 		n++
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // stallGracePeriod is how long a restore tries again before it reports a stall. A restart of SQL Server or a short
-// outage of the store needs no person.
+// outage of the store needs no intervention.
 const stallGracePeriod = time.Minute
 
 // Retries are the failures of a restore since it last made progress. The zero value has none.
@@ -25,13 +25,14 @@ type Retries struct {
 	Stall *backup.Stall
 }
 
-// After adds a failure, which is followed by a pause.
+// After returns r with one more failure, which is followed by a pause. It sets Stall if the failures will have lasted
+// for stallGracePeriod after that pause, or at once if a certificate is missing.
 func (r Retries) After(err error, now time.Time, pause time.Duration, isForeign bool) Retries {
 	if r.since.IsZero() {
 		r.since = now
 	}
 
-	r.ofStore = storeAway(err)
+	r.ofStore = isStoreUnreachable(err)
 	r.Stall = nil
 
 	needsCertificate := lacksCertificate(err)
@@ -49,7 +50,7 @@ func lacksCertificate(err error) bool {
 	return slices.ContainsFunc(obstacles, isOfCertificate) || mssql.AsError(err).Has(msgNoCertificate)
 }
 
-// withRemedy returns the text of a failure, with what a person can do about it if that is known.
+// withRemedy returns the text of a failure, with what a user can do about it if that is known.
 func withRemedy(err error, isForeign bool) string {
 	remedy := store.RemedyOf(err)
 	if mssql.AsError(err).Has(msgNoCertificate) {
@@ -57,14 +58,14 @@ func withRemedy(err error, isForeign bool) string {
 	}
 
 	if remedy == "" {
-		return explain(err)
+		return describeError(err)
 	}
 
-	return explain(err) + "; " + remedy
+	return describeError(err) + "; " + remedy
 }
 
-// retrying shows that the restore has failed, and tries again after a pause.
-func (m *meter) retrying(err error, pause time.Duration) {
+// recordRetry shows that the restore has failed, and tries again after a pause.
+func (m *progressMeter) recordRetry(err error, pause time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -72,8 +73,8 @@ func (m *meter) retrying(err error, pause time.Duration) {
 	m.retries = m.retries.After(err, m.now(), pause, m.isForeign)
 }
 
-// progressed ends a stall.
-func (m *meter) progressed() {
+// clearRetries ends a stall.
+func (m *progressMeter) clearRetries() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 

@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 )
 
-// sweepEvery is the pause between two searches for sessions.
-const sweepEvery = 250 * time.Millisecond
+// sessionCheckInterval is the pause between two searches for sessions.
+const sessionCheckInterval = 250 * time.Millisecond
 
 // Deps holds what a Closer needs from the rest of the instance manager.
 type Deps struct {
@@ -37,14 +37,16 @@ type Closer struct {
 	report  atomic.Pointer[backup.Closing]
 }
 
-// New returns a Closer that acts only while Rounds runs.
+// New returns a Closer that acts only while Loop runs.
 func New(server *local.Server, deps Deps) *Closer {
 	return &Closer{Server: server, deps: deps, wake: local.NewWake()}
 }
 
-// Set closes the server, or opens it for nil.
+// Set closes the server to clients, or opens it if closure is nil.
 func (c *Closer) Set(closure *v1alpha1.Closure) {
-	if c.closure.Store(closure); closure != nil {
+	c.closure.Store(closure)
+
+	if closure != nil {
 		c.wake.Signal()
 	}
 }
@@ -58,7 +60,7 @@ func (c *Closer) InProgress() bool {
 // Closing returns the last backups, or nil.
 func (c *Closer) Closing() *serverset.Closing { return c.closing.Load() }
 
-// Report returns nil unless the server is closed.
+// Report returns the progress of the closure, or nil if the server is open.
 func (c *Closer) Report() *backup.Closing { return c.report.Load() }
 
 // Loop works until ctx ends. It sends nothing to a server that is open.
@@ -72,32 +74,42 @@ func (c *Closer) Loop(ctx context.Context) {
 
 		if closure := c.closure.Load(); closure != nil {
 			c.Log.Info("Server is closed for a cutover", "standby", closure.Standby, "by", closure.By)
-			c.keep(ctx, closure.ID)
+			c.keepClosed(ctx, closure.ID)
 		}
 	}
 }
 
-// keep returns when the closure with an ID has ended.
-func (c *Closer) keep(ctx context.Context, id string) {
-	w := watch{Closer: c, session: c.NewSysadminSession(), state: backup.Closing{ID: id}, working: &sync.WaitGroup{}}
-	defer w.session.Close()
+// keepClosed keeps clients out until the closure with an ID is removed or replaced, or ctx ends.
+func (c *Closer) keepClosed(ctx context.Context, id string) {
+	active := activeClosure{
+		Closer:  c,
+		session: c.NewSysadminSession(),
+		state:   backup.Closing{ID: id},
+		working: &sync.WaitGroup{},
+	}
+	defer active.session.Close()
 
-	for closure := c.closure.Load(); ctx.Err() == nil &&
-		closure != nil &&
-		closure.ID == id; closure = c.closure.Load() {
-		w.step(ctx, closure.Stage)
-		c.report.Store(new(w.state))
-		local.Sleep(ctx, sweepEvery)
+	for {
+		closure := c.closure.Load()
+		if ctx.Err() != nil || closure == nil || closure.ID != id {
+			break
+		}
+
+		active.advance(ctx, closure.Stage)
+		c.report.Store(new(active.state))
+		local.Sleep(ctx, sessionCheckInterval)
 	}
 
-	w.startOver()
+	active.discardLastBackups()
 	c.report.Store(nil)
 
 	if ctx.Err() == nil {
 		c.Log.Info("Server is open again")
 
-		if w.published {
-			c.LogOnce("withdraw the last backups", c.deps.Save(ctx)) // the next log interval tries again
+		// The store must no longer call those backups the last ones. After a failure, the next log
+		// interval tries again.
+		if active.published {
+			c.LogOnce("withdraw the last backups", c.deps.Save(ctx))
 		}
 	}
 }

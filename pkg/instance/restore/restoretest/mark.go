@@ -19,43 +19,43 @@ import (
 )
 
 const (
-	statementTimeout = time.Minute
-	logsAtOnce       = 4
-	// settle lies between the last marker and the first log backup. A restore stops all databases at the end of that
-	// backup, and the times of commits and of backups are rounded.
-	settle = time.Second
+	statementTimeout        = time.Minute
+	maxConcurrentLogBackups = 4
+	// pauseAfterMarkers lies between the last marker and the first log backup. A restore stops all databases at the end
+	// of that backup, and the times of commits and of backups are rounded.
+	pauseAfterMarkers = time.Second
 )
 
-// mark writes the marker into each database that can take it, and returns when the store has the logs of all.
-func (p *Tester) mark(ctx context.Context, t ag.ProofTask) ([]backup.Proof, error) {
-	known, err := p.deps.Testable()
+// markDatabases writes the marker into each database that can take it, and returns when the store has the logs of all.
+func (p *Tester) markDatabases(ctx context.Context, task ag.ProofTask) ([]backup.Proof, error) {
+	testable, err := p.deps.Testable()
 	if err != nil {
 		return nil, err
 	}
 
 	var proofs []backup.Proof
 	var logged []string
-	for _, d := range t.Databases {
-		i := slices.IndexFunc(known, func(k backup.Testable) bool { return k.Name == d.Name })
+	for _, db := range task.Databases {
+		i := slices.IndexFunc(testable, func(k backup.Testable) bool { return k.Name == db.Name })
 		if i < 0 {
-			return nil, atStep(d.Name, "marker", errors.New("it is no longer online, or is no longer backed up"))
+			return nil, errorAtStep(db.Name, "marker", errors.New("it is no longer online, or is no longer backed up"))
 		}
 
-		proof := backup.Proof{Name: d.Name}
-		if known[i].Logged {
-			logged = append(logged, d.Name)
+		proof := backup.Proof{Name: db.Name}
+		if testable[i].Logged {
+			logged = append(logged, db.Name)
 		}
 
-		if known[i].Logged && !known[i].ReadOnly {
-			if proof.Marked, err = p.setMarker(ctx, d.Name, t.Marker); err != nil {
-				return nil, atStep(d.Name, "marker", err)
+		if testable[i].Logged && !testable[i].ReadOnly {
+			if proof.Marked, err = p.setMarker(ctx, db.Name, task.Marker); err != nil {
+				return nil, errorAtStep(db.Name, "marker", err)
 			}
 		}
 
 		proofs = append(proofs, proof)
 	}
 
-	if !local.Sleep(ctx, settle) {
+	if !local.Sleep(ctx, pauseAfterMarkers) {
 		return nil, ctx.Err()
 	}
 
@@ -69,7 +69,7 @@ func (p *Tester) setMarker(ctx context.Context, database, marker string) (bool, 
 	defer cancel()
 
 	err := leastprivilege.Exec(ctx, p.DialFor(database), database, tsql.SetMarker(marker))
-	if refusedByServer(err) || (err != nil && mssql.AsError(err).Kind == ag.ErrPerson) {
+	if isRefusedByServer(err) || (err != nil && mssql.AsError(err).Kind == ag.ErrPerson) {
 		p.Log.Warn("Database is tested without a marker", "database", database, "err", err.Error())
 		return false, nil
 	}
@@ -77,16 +77,16 @@ func (p *Tester) setMarker(ctx context.Context, database, marker string) (bool, 
 	return err == nil, err
 }
 
-func refusedByServer(err error) bool { return err != nil && mssql.AsError(err).Kind == ag.ErrMsg }
+func isRefusedByServer(err error) bool { return err != nil && mssql.AsError(err).Kind == ag.ErrMsg }
 
 func (p *Tester) backUpLogs(ctx context.Context, databases []string) error {
 	all, ctx := errgroup.WithContext(ctx)
-	all.SetLimit(logsAtOnce)
+	all.SetLimit(maxConcurrentLogBackups)
 
 	for _, name := range databases {
 		all.Go(func() error {
 			if _, err := p.deps.BackUpLog(ctx, name, false); err != nil {
-				return atStep(name, "log backup", err)
+				return errorAtStep(name, "log backup", err)
 			}
 
 			return nil

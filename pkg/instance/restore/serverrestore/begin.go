@@ -21,30 +21,30 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// block returns the error for what a person must correct.
-func block(reason backup.ObstacleReason, remedy, format string, args ...any) error {
+// newObstacle returns the error for something that a user must correct.
+func newObstacle(reason backup.ObstacleReason, remedy, format string, args ...any) error {
 	return &serverplan.Refusal{
 		Obstacle: backup.Obstacle{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy},
 	}
 }
 
-// ofStore makes an error of the store an obstacle too.
-func ofStore(err error) error {
+// asStoreObstacle turns an error of the store into an obstacle. It returns nil and other obstacles as they are.
+func asStoreObstacle(err error) error {
 	if _, refused := errors.AsType[*serverplan.Refusal](err); refused || err == nil {
 		return err
 	}
 
-	return block(backup.ObstacleStore, store.RemedyOf(err), "%v", err)
+	return newObstacle(backup.ObstacleStore, store.RemedyOf(err), "%v", err)
 }
 
-// check finds out whether the server has data of its own: a group, or a user database.
-func (r *Recoverer) check(ctx context.Context) (backup.RecoveryReport, error) {
-	if rec := r.record.Load(); rec != nil && rec.open() {
-		return r.describe(), nil
+// checkForData finds out whether the server has data of its own: a group, or a user database.
+func (r *Recoverer) checkForData(ctx context.Context) (backup.RecoveryReport, error) {
+	if rec := r.record.Load(); rec != nil && rec.isRestoring() {
+		return r.buildReport(), nil
 	}
 
 	var databases []serverset.Database
-	_, err := r.write(ctx, func(w *serverobjects.SetWriter) (err error) {
+	_, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) (err error) {
 		databases, err = serverobjects.ReadDatabases(ctx, w.Conn)
 		return err
 	})
@@ -55,19 +55,19 @@ func (r *Recoverer) check(ctx context.Context) (backup.RecoveryReport, error) {
 	return backup.RecoveryReport{Stage: backup.RecoveryEmpty}, err
 }
 
-// begin makes the plan and records it, unless the server has data.
-func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, error) {
-	if r.unreadable != nil {
-		return backup.RecoveryReport{}, block(backup.ObstacleVolume, "", "%v", r.unreadable)
+// beginRecovery makes the plan and records it, unless the server has data.
+func (r *Recoverer) beginRecovery(ctx context.Context, task ag.RecoverTask) (backup.RecoveryReport, error) {
+	if r.recordErr != nil {
+		return backup.RecoveryReport{}, newObstacle(backup.ObstacleVolume, "", "%v", r.recordErr)
 	}
 
-	if report, err := r.check(ctx); err != nil || report.Stage == backup.RecoveryHasData {
+	if report, err := r.checkForData(ctx); err != nil || report.Stage == backup.RecoveryHasData {
 		return report, err
 	}
 
-	plan, objects, err := r.plan(ctx, t)
+	plan, objects, err := r.buildPlan(ctx, task)
 	if err == nil {
-		err = r.fits(ctx, plan)
+		err = r.checkSpace(ctx, plan)
 	}
 
 	if err != nil {
@@ -76,19 +76,19 @@ func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.Recover
 
 	rec := &record{
 		UID:          r.Config.UID,
-		From:         t.From,
+		From:         task.From,
 		Stage:        backup.RecoveryRestoring,
 		Started:      r.Clock.Now().Wall.UTC(),
 		Plan:         plan,
-		Results:      make([]result, len(plan.Databases)),
+		Results:      make([]databaseResult, len(plan.Databases)),
 		Objects:      objects.Set.Objects,
 		Certificates: len(objects.Secrets.Certificates),
 	}
-	if t.From.Follow {
+	if task.From.Follow {
 		rec.numberSlots()
 	}
 
-	if err := r.store(rec); err != nil {
+	if err := r.storeRecord(rec); err != nil {
 		return backup.RecoveryReport{}, err
 	}
 
@@ -96,21 +96,22 @@ func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.Recover
 	r.Log.Info("Restore of the server was started",
 		"archive", plan.Archive, "until", plan.Until, "databases", len(plan.Databases))
 
-	return r.describe(), nil
+	return r.buildReport(), nil
 }
 
-func (r *Recoverer) plan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan, serverplan.Objects, error) {
+// buildPlan connects to the stores, and plans which databases and server objects to restore.
+func (r *Recoverer) buildPlan(ctx context.Context, task ag.RecoverTask) (serverplan.Plan, serverplan.Objects, error) {
 	request := serverplan.Request{
-		Recovery:  t.From,
+		Recovery:  task.From,
 		Namespace: r.Config.Namespace,
 		Name:      r.Config.Name,
 		Contained: r.Config.Containment(),
 	}
 
-	from, key, err := r.open(t)
+	from, key, err := r.openSourceStore(task)
 	request.Key = key
-	if err == nil && t.Own != nil {
-		request.Own, err = r.connect(*t.Own)
+	if err == nil && task.Own != nil {
+		request.Own, err = r.connectStore(*task.Own)
 	}
 
 	if err == nil && key != nil {
@@ -123,29 +124,29 @@ func (r *Recoverer) plan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan
 
 	plan, objects, err := serverplan.Make(ctx, from, request)
 
-	return plan, objects, ofStore(err)
+	return plan, objects, asStoreObstacle(err)
 }
 
-// open returns the store of a task, and its key or nil.
-func (r *Recoverer) open(t ag.RecoverTask) (from store.Store, key serverset.Key, err error) {
-	if t.Key != "" {
-		if key, err = serverset.ParseKey(string(t.Key)); err != nil {
-			return nil, nil, block(backup.ObstacleKey, "", "cannot use the recovery key: %v", err)
+// openSourceStore connects to the store of a task, and parses its recovery key. The key is nil if the task has none.
+func (r *Recoverer) openSourceStore(task ag.RecoverTask) (from store.Store, key serverset.Key, err error) {
+	if task.Key != "" {
+		if key, err = serverset.ParseKey(string(task.Key)); err != nil {
+			return nil, nil, newObstacle(backup.ObstacleKey, "", "cannot use the recovery key: %v", err)
 		}
 	}
 
-	from, err = r.connect(*t.Store)
+	from, err = r.connectStore(*task.Store)
 
 	return from, key, err
 }
 
-func (r *Recoverer) connect(c backup.Credentials) (store.Store, error) {
+func (r *Recoverer) connectStore(c backup.Credentials) (store.Store, error) {
 	remote, err := r.deps.Site.Connect(c.For, c)
-	return remote.Store, ofStore(err)
+	return remote.Store, asStoreObstacle(err)
 }
 
-// fits refuses a plan whose databases do not fit on the volumes together, unless those grow.
-func (r *Recoverer) fits(ctx context.Context, plan serverplan.Plan) error {
+// checkSpace refuses a plan whose databases do not fit on the volumes together, unless those grow.
+func (r *Recoverer) checkSpace(ctx context.Context, plan serverplan.Plan) error {
 	volumes, err := r.deps.Site.Volumes()
 	if err != nil {
 		return err
@@ -154,72 +155,78 @@ func (r *Recoverer) fits(ctx context.Context, plan serverplan.Plan) error {
 	_, files := plan.Bytes()
 
 	need := spool.Need{v1alpha1.VolumeData: files - plan.LogBytes(), v1alpha1.VolumeLog: plan.LogBytes()}
-	var lacks []backup.Obstacle
+	var obstacles []backup.Obstacle
 	for _, kind := range v1alpha1.VolumeKinds() {
-		if bytes, space := need.On(volumes, kind), volumes[kind]; bytes > max(space.Spare(), 0) {
-			lacks = append(lacks, r.deps.Site.NoSpace(kind, space.SizeFor(bytes),
+		bytes := need.On(volumes, kind)
+		space := volumes[kind]
+		if bytes > max(space.Spare(), 0) {
+			obstacles = append(obstacles, r.deps.Site.NoSpace(kind, space.SizeFor(bytes),
 				fmt.Sprintf("the databases need %s, and the %s volume of %s has room for %s",
 					humanize.Size(bytes), kind, r.Identity.Pod, humanize.Size(max(space.Spare(), 0)))))
 		}
 	}
 
-	if len(lacks) == 0 {
+	if len(obstacles) == 0 {
 		return nil
 	}
 
-	if r.deps.Site.AwaitGrowth(ctx, lacks, r.say) {
-		return r.fits(ctx, plan)
+	if r.deps.Site.AwaitGrowth(ctx, obstacles, r.showActivity) {
+		return r.checkSpace(ctx, plan)
 	}
 
-	// one that cannot grow
+	// Report a volume that cannot grow, which has the smallest GrowsTo.
 	return &serverplan.Refusal{
-		Obstacle: slices.MinFunc(lacks, func(a, b backup.Obstacle) int { return cmp.Compare(a.GrowsTo, b.GrowsTo) }),
+		Obstacle: slices.MinFunc(obstacles, func(a, b backup.Obstacle) int {
+			return cmp.Compare(a.GrowsTo, b.GrowsTo)
+		}),
 	}
 }
 
-// say shows what a long step does, unless an obstacle is shown.
-func (r *Recoverer) say(activity string) {
+// showActivity shows what a long step does, unless an obstacle is shown.
+func (r *Recoverer) showActivity(activity string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	if activity != "" && len(r.report.Obstacles) == 0 {
-		r.answered, r.answeredSet, r.report = r.task.Step, r.task.Set, waiting(activity)
+		r.reportedStep = r.task.Step
+		r.reportedSet = r.task.Set
+		r.report = planningReport(activity)
 	}
 }
 
-// readObjects opens an archive for reading a set.
+// readObjects opens the archive with an ID in the task's store, and calls read with it and the recovery key.
 func (r *Recoverer) readObjects(
 	ctx context.Context,
-	t ag.RecoverTask,
+	task ag.RecoverTask,
 	id string,
 	read func(*archive.Archive, serverset.Key) (serverplan.Objects, error),
 ) (serverplan.Objects, error) {
-	from, key, err := r.open(t)
+	from, key, err := r.openSourceStore(task)
 	if err != nil {
 		return serverplan.Objects{}, err
 	}
 
 	a, err := archive.Open(ctx, from, id)
 	if err != nil {
-		return serverplan.Objects{}, ofStore(err)
+		return serverplan.Objects{}, asStoreObstacle(err)
 	}
 
 	objects, err := read(a, key)
 
-	return objects, ofStore(err)
+	return objects, asStoreObstacle(err)
 }
 
 // installCertificates prepares another replica for its copies of databases with TDE.
-func (r *Recoverer) installCertificates(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, error) {
-	objects, err := r.readObjects(ctx, t, t.From.Archive,
+func (r *Recoverer) installCertificates(ctx context.Context, task ag.RecoverTask) (backup.RecoveryReport, error) {
+	objects, err := r.readObjects(ctx, task, task.From.Archive,
 		func(a *archive.Archive, key serverset.Key) (serverplan.Objects, error) {
-			return serverplan.ObjectsAt(ctx, a, t.From.At, key)
+			return serverplan.ObjectsAt(ctx, a, task.From.At, key)
 		})
 	if err != nil {
 		return backup.RecoveryReport{}, err
 	}
 
-	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
+	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
 		return w.Certificates(ctx, objects.Secrets.Certificates)
 	})
 

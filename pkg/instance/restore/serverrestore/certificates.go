@@ -14,11 +14,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// heldCertificates returns the thumbprints of the certificates that a person has created on the new server.
+// heldCertificates returns the thumbprints of the certificates that a user has created on the new server.
 func (r *Recoverer) heldCertificates(ctx context.Context) ([]string, error) {
 	var thumbprints []string
 
-	_, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
+	_, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
 		rows, err := mssql.Rows(w.Conn.Query(ctx, tsql.KeyedCertificates()))
 		for _, row := range rows {
 			thumbprints = append(thumbprints, hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)))
@@ -37,6 +37,7 @@ type wantedCertificates struct {
 	thumbprints []string
 }
 
+// add remembers the certificates that the backup sets of steps are encrypted with.
 func (w *wantedCertificates) add(steps []chain.Step) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

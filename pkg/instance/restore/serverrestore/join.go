@@ -16,50 +16,50 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// follow waits until the restored databases are in the group, and then enables the jobs and ends the recovery.
-func (r *Recoverer) follow(ctx context.Context) error {
+// finishAfterJoin waits until the restored databases are in the group, and then enables the jobs and ends the recovery.
+func (r *Recoverer) finishAfterJoin(ctx context.Context) error {
 	if r.Config.Group != "" {
 		role := r.View.Snapshot().Local.Role
 		if role != ag.RolePrimary && role != ag.RoleSecondary {
 			return nil
 		}
 
-		if err := r.notePlaced(ctx); err != nil {
+		if err := r.recordPlacedDatabases(ctx); err != nil {
 			return err
 		}
 
-		if done, err := r.fillInside(ctx, role); !done || err != nil {
+		if done, err := r.restoreContainedObjects(ctx, role); !done || err != nil {
 			return err
 		}
 
 		if role == ag.RoleSecondary {
-			return r.end(r.leftBehind())
+			return r.markDone(r.describeUnfinishedWork())
 		}
 
-		if len(r.record.Load().toJoin()) > 0 {
+		if len(r.record.Load().indexesToJoin()) > 0 {
 			return nil
 		}
 	}
 
 	jobs := r.record.Load().Jobs
 	if len(jobs) == 0 {
-		return r.end(nil)
+		return r.markDone(nil)
 	}
 
-	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error { return w.EnableJobs(ctx, jobs) })
+	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error { return w.EnableJobs(ctx, jobs) })
 	if err != nil {
 		return err
 	}
 
-	return r.end(refused)
+	return r.markDone(refused)
 }
 
-// notePlaced records the databases that have joined, are gone, or are to stay outside.
-func (r *Recoverer) notePlaced(ctx context.Context) error {
-	var here []serverset.Database
+// recordPlacedDatabases records the databases that have joined, are gone, or are to stay outside.
+func (r *Recoverer) recordPlacedDatabases(ctx context.Context) error {
+	var localDatabases []serverset.Database
 
-	_, err := r.write(ctx, func(w *serverobjects.SetWriter) (err error) {
-		here, err = serverobjects.ReadDatabases(ctx, w.Conn)
+	_, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) (err error) {
+		localDatabases, err = serverobjects.ReadDatabases(ctx, w.Conn)
 		return err
 	})
 	if err != nil {
@@ -67,34 +67,39 @@ func (r *Recoverer) notePlaced(ctx context.Context) error {
 	}
 
 	r.mu.Lock()
-	apart := slices.Clone(r.apart)
+	keptOutside := slices.Clone(r.keptOutside)
 	r.mu.Unlock()
 	rec := r.record.Load()
 	ignored := r.CurrentConfig().IgnoredDatabases
 
-	placed := slices.DeleteFunc(rec.toJoin(), func(i int) bool {
+	placed := slices.DeleteFunc(rec.indexesToJoin(), func(i int) bool {
 		name := rec.Plan.Databases[i].Name
 
-		return slices.ContainsFunc(here, func(d serverset.Database) bool { return d.Name == name && !d.Grouped }) &&
-			!objectsync.Ignored(ignored, name) &&
-			!slices.ContainsFunc(apart, func(x string) bool { return strings.EqualFold(x, name) })
+		isStillOutside := slices.ContainsFunc(localDatabases, func(d serverset.Database) bool {
+			return d.Name == name && !d.Grouped
+		})
+		mustStayOutside := objectsync.Ignored(ignored, name) ||
+			slices.ContainsFunc(keptOutside, func(other string) bool { return strings.EqualFold(other, name) })
+
+		// A database that has yet to join is not placed.
+		return isStillOutside && !mustStayOutside
 	})
 	if len(placed) == 0 {
 		return nil
 	}
 
-	return r.change(func(next *record) {
+	return r.updateRecord(func(next *record) {
 		for _, i := range placed {
 			next.Results[i].Placed = true
 		}
 	})
 }
 
-// leftBehind says what is not done when another replica has become the primary.
-func (r *Recoverer) leftBehind() (notes []string) {
+// describeUnfinishedWork returns notes about what is left undone because another replica has become the primary.
+func (r *Recoverer) describeUnfinishedWork() (notes []string) {
 	rec := r.record.Load()
 	var names []string
-	for _, i := range rec.toJoin() {
+	for _, i := range rec.indexesToJoin() {
 		names = append(names, rec.Plan.Databases[i].Name)
 	}
 
@@ -113,8 +118,9 @@ func (r *Recoverer) leftBehind() (notes []string) {
 	return notes
 }
 
-func (r *Recoverer) end(notes []string) error {
-	return r.change(func(next *record) {
+// markDone records that the recovery has ended, and puts notes before the record's other notes.
+func (r *Recoverer) markDone(notes []string) error {
+	return r.updateRecord(func(next *record) {
 		next.Stage = backup.RecoveryDone
 		next.Notes = append(notes, next.Notes...)
 	})

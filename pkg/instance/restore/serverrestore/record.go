@@ -30,7 +30,7 @@ type record struct {
 	Started time.Time            `json:"started"`
 	Plan    serverplan.Plan      `json:"plan"`
 	// Results has one entry for each database of the plan.
-	Results []result `json:"results"`
+	Results []databaseResult `json:"results"`
 	// Objects has the names of SQLServerLogin objects by SID.
 	Objects      map[string]string `json:"objects,omitempty"`
 	Certificates int               `json:"certificates,omitempty"`
@@ -45,8 +45,8 @@ type record struct {
 	Standby standby `json:"standby,omitzero"`
 }
 
-// result is what has become of one database.
-type result struct {
+// databaseResult is what has become of one database.
+type databaseResult struct {
 	// Until is set once it is restored.
 	Until time.Time `json:"until,omitzero"`
 	// Notes are those of its restore.
@@ -62,28 +62,27 @@ type result struct {
 	Gone bool `json:"gone,omitempty"`
 }
 
-func (x result) restored() bool { return !x.Until.IsZero() }
+func (x databaseResult) isRestored() bool { return !x.Until.IsZero() }
 
-// open reports whether databases can still be restored.
-func (r *record) open() bool { return r.Stage == backup.RecoveryRestoring }
+// isRestoring reports whether databases can still be restored.
+func (r *record) isRestoring() bool { return r.Stage == backup.RecoveryRestoring }
 
-// serves reports whether the record is that of a request.
-func (r *record) serves(from backup.Recovery) bool {
-	was := r.From
+// matchesRequest reports whether the record is that of a request for the same source, time and databases.
+func (r *record) matchesRequest(from backup.Recovery) bool {
+	recorded := r.From
+	isSameSource := from.Archive == r.Plan.Archive || (from.Archive == "" && from.Server == recorded.Server)
+	isSameSelection := from.At.Equal(recorded.At) && slices.Equal(from.Databases, recorded.Databases)
 
-	return (from.Archive == r.Plan.Archive || (from.Archive == "" && from.Server == was.Server)) &&
-		from.At.Equal(was.At) &&
-		slices.Equal(from.Databases, was.Databases) &&
-		from.Follow == was.Follow
+	return isSameSource && isSameSelection && from.Follow == recorded.Follow
 }
 
-// identity names the current attempt to restore a database.
-func (r *record) identity(i int) string {
+// restoreIdentity names the current attempt to restore a database.
+func (r *record) restoreIdentity(i int) string {
 	return fmt.Sprintf("recovery-%d-%d-%d", r.Started.UnixMilli(), cmp.Or(r.Results[i].Slot, i), r.Results[i].Failures)
 }
 
-// copy returns a record whose databases, results and notes can be changed.
-func (r *record) copy() *record {
+// clone returns a record whose databases, results and notes can be changed.
+func (r *record) clone() *record {
 	next := *r
 	next.Plan.Databases = slices.Clone(r.Plan.Databases)
 	next.Results = slices.Clone(r.Results)
@@ -92,18 +91,22 @@ func (r *record) copy() *record {
 	return &next
 }
 
-// toJoin returns the indexes of the databases that have yet to join the group.
-func (r *record) toJoin() (all []int) {
-	for i, x := range r.Results {
-		if r.Stage == backup.RecoveryJoining && x.restored() && !x.Placed && !r.Plan.Databases[i].Outside {
-			all = append(all, i)
+// indexesToJoin returns the indexes of the databases that have yet to join the group.
+func (r *record) indexesToJoin() (indexes []int) {
+	if r.Stage != backup.RecoveryJoining {
+		return nil
+	}
+
+	for i, result := range r.Results {
+		if result.isRestored() && !result.Placed && !r.Plan.Databases[i].Outside {
+			indexes = append(indexes, i)
 		}
 	}
 
-	return all
+	return indexes
 }
 
-// readRecord returns nil if the volume has none.
+// readRecord returns the record on the volume, or nil if there is none.
 func readRecord(disk spool.Disk) (*record, error) {
 	text, err := disk.Read(recordFile)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -40,49 +40,49 @@ type source struct {
 	opened *archive.Archive
 }
 
-// archive opens the archive on first use.
-func (s *source) archive(ctx context.Context) (*archive.Archive, error) {
+// openArchive opens the archive on first use.
+func (s *source) openArchive(ctx context.Context) (*archive.Archive, error) {
 	if s == nil {
 		return nil, errors.New("spec.restoreFrom was removed")
 	}
 
 	s.mu.Lock()
-	a := s.opened
+	opened := s.opened
 	s.mu.Unlock()
 
-	if a != nil {
-		return a, nil
+	if opened != nil {
+		return opened, nil
 	}
 
-	a, err := archive.Open(ctx, s.remote.Store, s.id)
+	opened, err := archive.Open(ctx, s.remote.Store, s.id)
 	if err == nil {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.opened = a
+		s.opened = opened
 	}
 
-	return a, err
+	return opened, err
 }
 
-// followed are the backups of one database of the source.
-type followed struct {
+// followedBackups are the backups of one database of the source.
+type followedBackups struct {
 	*source
 	database serverplan.Database
-	// ended reports whether the cutover has happened, after which the database takes nothing more.
-	ended func() bool
+	// isCutOver reports whether the cutover has happened, after which the database takes nothing more.
+	isCutOver func() bool
 }
 
 // Plan implements restore.Followed.
-func (f followed) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
+func (f followedBackups) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
-	a, err := f.archive(ctx)
+	opened, err := f.openArchive(ctx)
 	if err != nil {
 		return archive.Plan{}, err
 	}
 
-	plan, err := a.Plan(ctx, archive.Request{
+	plan, err := opened.Plan(ctx, archive.Request{
 		Database: f.database.Name,
 		Family:   f.database.Family,
 		Server:   f.database.Server,
@@ -95,38 +95,39 @@ func (f followed) Plan(ctx context.Context, at time.Time, refused []string) (arc
 }
 
 // Next implements restore.Followed.
-func (f followed) Next(ctx context.Context, from chain.Position, refused []string) (chain.Continuation, error) {
-	if f.ended() {
+func (f followedBackups) Next(ctx context.Context, from chain.Position, refused []string) (chain.Continuation, error) {
+	if f.isCutOver() {
 		return chain.Continuation{Head: from.Last}, nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
-	a, err := f.archive(ctx)
+	opened, err := f.openArchive(ctx)
 	if err != nil {
 		return chain.Continuation{}, err
 	}
 
-	next, err := a.Next(ctx, from, refused)
+	next, err := opened.Next(ctx, from, refused)
 	f.wanted.add(next.Steps)
 
 	return next, err
 }
 
 // Fetch implements restore.Followed.
-func (f followed) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
-	a, err := f.archive(ctx)
+func (f followedBackups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
+	opened, err := f.openArchive(ctx)
 	if err != nil {
 		return err
 	}
 
-	file.Key = a.Key(file.Key)
+	file.Key = opened.Key(file.Key)
 
 	return f.remote.Mover.Download(ctx, file, path, progress)
 }
 
-func (r *Recoverer) keepSet(set serverset.Set) error {
+// saveServerSet writes a copy of the source's server set to the volume, so that the standby can open without the store.
+func (r *Recoverer) saveServerSet(set serverset.Set) error {
 	text, err := json.Marshal(set)
 	if err == nil {
 		err = r.deps.Site.Disk.Write(setFile, text)
@@ -139,28 +140,29 @@ func (r *Recoverer) keepSet(set serverset.Set) error {
 	return nil
 }
 
-// keptObjects reads the copy of the source's newest set.
-func (r *Recoverer) keptObjects(t ag.RecoverTask) (o serverplan.Objects, err error) {
+// readSavedObjects reads the copy of the source's newest server set, and decrypts its secrets if the task has the
+// recovery key.
+func (r *Recoverer) readSavedObjects(task ag.RecoverTask) (objects serverplan.Objects, err error) {
 	text, err := r.deps.Site.Disk.Read(setFile)
 	if errors.Is(err, fs.ErrNotExist) && r.record.Load().Plan.Set == "" {
-		return o, nil
+		return objects, nil
 	}
 
 	if err == nil {
-		o.Set, err = serverset.Decode(text)
+		objects.Set, err = serverset.Decode(text)
 	}
 
 	if err != nil {
-		return o, fmt.Errorf("cannot read %s: %w", r.deps.Site.Disk.Path(setFile), err)
+		return objects, fmt.Errorf("cannot read %s: %w", r.deps.Site.Disk.Path(setFile), err)
 	}
 
-	_, key, err := r.open(t)
+	_, key, err := r.openSourceStore(task)
 	if err == nil && key != nil {
-		if o.Secrets, err = o.Open(key); err != nil {
-			err = block(backup.ObstacleKey, "use the key whose public half is "+o.Recipient,
+		if objects.Secrets, err = objects.Open(key); err != nil {
+			err = newObstacle(backup.ObstacleKey, "use the key whose public half is "+objects.Recipient,
 				"the recovery key does not open the logins of the source: %v", err)
 		}
 	}
 
-	return o, err
+	return objects, err
 }

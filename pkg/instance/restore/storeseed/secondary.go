@@ -36,16 +36,16 @@ const (
 type job struct {
 	*Seeder
 	name, family string
-	// The lock of the Supplier guards these.
-	running bool
-	state   ag.CopyState
-	shown   ag.Rebuild
+	// The lock of the Seeder guards these.
+	running       bool
+	state         ag.CopyState
+	rebuildStatus ag.Rebuild
 
 	// The others belong to the job's goroutine. activeAt is when the copy was last wanted and had not failed.
 	activeAt time.Duration
 	// extendedFrom is where the copy stood when more logs were last asked for.
-	extendedFrom                    chain.LSN
-	finishedOnce, refused, dropping bool
+	extendedFrom                        chain.LSN
+	finishedOnce, joinRefused, dropping bool
 	// answer is the last one about the restore.
 	answer   ag.TaskAnswer
 	progress rebuildProgress
@@ -53,21 +53,23 @@ type job struct {
 
 func identityOf(name, family string) string { return identityPrefix + family + "/" + name }
 
-func (j *job) identity() string { return identityOf(j.name, j.family) }
+func (j *job) restoreIdentity() string { return identityOf(j.name, j.family) }
 
 // Hear starts the copies that the primary wants. It does not wait.
 func (s *Seeder) Hear(wanted []ag.WantedCopy) {
 	for _, w := range wanted {
-		s.add(w.Name, w.Family)
+		s.addJob(w.Name, w.Family)
 	}
 }
 
-func (s *Seeder) add(name, family string) {
+// addJob creates the job for a copy and wakes Loop, unless the job exists.
+func (s *Seeder) addJob(name, family string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if j := (&job{Seeder: s, name: name, family: family, activeAt: s.Clock.Now().Mono}); s.jobs[j.identity()] == nil {
-		s.jobs[j.identity()] = j
+	added := &job{Seeder: s, name: name, family: family, activeAt: s.Clock.Now().Mono}
+	if s.jobs[added.restoreIdentity()] == nil {
+		s.jobs[added.restoreIdentity()] = added
 		s.wake.Signal()
 	}
 }
@@ -84,9 +86,10 @@ func (s *Seeder) State(name string) *ag.CopyState {
 		}
 	}
 
-	for _, n := range s.Objects.Get().Restores {
-		state.Begun = state.Begun ||
-			(n.Name == name && strings.HasPrefix(n.Identity, identityPrefix) && n.Failure == nil)
+	for _, note := range s.Objects.Get().Restores {
+		if note.Name == name && strings.HasPrefix(note.Identity, identityPrefix) && note.Failure == nil {
+			state.Begun = true
+		}
 	}
 
 	return &state
@@ -94,10 +97,10 @@ func (s *Seeder) State(name string) *ag.CopyState {
 
 // Loop works on the copies until ctx ends, also on those that an earlier run has begun. Without any, it does nothing.
 func (s *Seeder) Loop(ctx context.Context) {
-	for _, n := range s.Objects.Get().Restores {
-		if rest, ours := strings.CutPrefix(n.Identity, identityPrefix); ours {
+	for _, note := range s.Objects.Get().Restores {
+		if rest, ours := strings.CutPrefix(note.Identity, identityPrefix); ours {
 			family, name, _ := strings.Cut(rest, "/")
-			s.add(name, family)
+			s.addJob(name, family)
 		}
 	}
 
@@ -124,24 +127,27 @@ func (s *Seeder) Loop(ctx context.Context) {
 	}
 }
 
+// run repeats rounds until the copy has joined or was dropped, or ctx ends. Then it removes the job.
 func (j *job) run(ctx context.Context) {
 	session := j.NewSysadminSession()
 	defer session.Close()
 
-	for done := false; !done && local.Sleep(ctx, j.Timing().Renew/2); {
+	done := false
+	for !done && local.Sleep(ctx, j.Timing().Renew/2) {
 		limited, cancel := context.WithTimeout(ctx, roundTimeout)
-		c, err := session.Open(limited)
+		conn, err := session.Open(limited)
 		if err == nil {
-			done, err = j.round(limited, c)
+			done, err = j.runRound(limited, conn)
 		}
 
-		if err == nil && done && j.rebuilds() {
-			err = j.endRebuild(limited, c)
+		if err == nil && done && j.isRebuild() {
+			err = j.endRebuild(limited, conn)
 		}
 
 		cancel()
+		j.LogOnce("copy of database "+j.name, err)
 
-		if j.LogOnce("copy of database "+j.name, err); err != nil {
+		if err != nil {
 			done = false
 			session.Close()
 		}
@@ -149,76 +155,64 @@ func (j *job) run(ctx context.Context) {
 
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	delete(j.jobs, j.identity())
+	delete(j.jobs, j.restoreIdentity())
 }
 
-func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
-	f, state, err := j.look(ctx, c)
+// runRound reads the state of the copy, carries out one step, and publishes the state. done is true when the job has
+// nothing more to do.
+func (j *job) runRound(ctx context.Context, conn mssql.Conn) (done bool, err error) {
+	seen, state, err := j.readFacts(ctx, conn)
 	if err != nil {
 		return false, err
 	}
 
-	s := next(f)
-	if j.rebuilds() {
-		s = j.rebuildStep(ctx, f, state.Failure)
+	next := chooseStep(seen)
+	if j.isRebuild() {
+		next = j.chooseRebuildStep(ctx, seen, state.Failure)
 	}
 
-	j.dropping = (j.dropping && !f.grouped) || s == stepDrop
+	// A drop takes several rounds. Once begun, it continues unless the copy has joined meanwhile.
+	j.dropping = (j.dropping && !seen.hasJoined) || next == stepDrop
 	if j.dropping {
-		s = stepDrop
+		next = stepDrop
 	}
 
-	if s != stepWait && s != stepJoin {
+	// The primary must not count on a copy that is about to change.
+	if next != stepWait && next != stepJoin {
 		state.Reached = ""
 	}
 
-	defer func() {
-		j.mu.Lock()
-		defer j.mu.Unlock()
+	defer func() { j.publishState(state) }()
 
-		j.state = state
-		if r := j.answer.Restore; r != nil && r.TotalBytes > 0 {
-			j.shown = ag.Rebuild{Bytes: r.Bytes, TotalBytes: r.TotalBytes, SecondsLeft: r.SecondsLeft}
-		}
-	}()
-
-	switch s {
+	switch next {
 	case stepRelease:
-		return j.deps.Restorer.Release(j.identity())
+		return j.deps.Restorer.Release(j.restoreIdentity())
 	case stepLeave:
-		return false, j.endRebuild(ctx, c)
+		return false, j.endRebuild(ctx, conn)
 	case stepDrop:
-		return j.deps.Restorer.Discard(j.identity())
+		return j.deps.Restorer.Discard(j.restoreIdentity())
 	case stepJoin:
-		err = mssql.ExecGuarded(ctx, c, tsql.JoinCopy(j.Config.Group, j.name))
-		j.refused = err != nil &&
-			slices.ContainsFunc([]int32{msgNotFarEnough, msgLacksLog, msgLogTaken}, mssql.AsError(err).Has)
-		if err != nil && mssql.AsError(err).Has(msgMasterFirst) && j.rebuilds() && j.allRestored() {
-			return false, j.allowSeeding(ctx, c) // the master of a contained group can only be seeded
-		}
-
-		return false, err
+		return false, j.joinCopy(ctx, conn)
 	case stepExtend:
-		if err := j.deps.Restorer.Reopen(j.identity()); err != nil {
+		if err := j.deps.Restorer.Reopen(j.restoreIdentity()); err != nil {
 			return false, err
 		}
 
-		j.extendedFrom = f.reached
-		j.refused = false
+		j.extendedFrom = seen.reached
+		j.joinRefused = false
 
 		fallthrough
 	case stepRestore:
-		a := j.deps.Restorer.Ask(ag.RestoreTask{
-			Identity: j.identity(),
+		j.answer = j.deps.Restorer.Ask(ag.RestoreTask{
+			Identity: j.restoreIdentity(),
 			Name:     j.name,
 			Outcome:  ag.RestoreCopy,
 			Source:   backup.Source{Database: j.name, Family: j.family},
 		})
 
-		j.answer = a
-		state.Percent = a.Percent
-		if a.Error != nil {
-			state.Failure = a.Error.Message
+		state.Percent = j.answer.Percent
+		if j.answer.Error != nil {
+			state.Failure = j.answer.Error.Message
 		}
 	case stepWait:
 	}
@@ -226,75 +220,115 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 	return false, nil
 }
 
-func (j *job) look(ctx context.Context, c mssql.Conn) (f facts, state ag.CopyState, err error) {
-	for _, n := range j.Objects.Get().Restores {
+// publishState sets what [Seeder.State] and [Seeder.Rebuilds] report about the copy.
+func (j *job) publishState(state ag.CopyState) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+
+	j.state = state
+	if report := j.answer.Restore; report != nil && report.TotalBytes > 0 {
+		j.rebuildStatus = ag.Rebuild{
+			Bytes:       report.Bytes,
+			TotalBytes:  report.TotalBytes,
+			SecondsLeft: report.SecondsLeft,
+		}
+	}
+}
+
+// joinCopy joins the copy to the group, and records whether SQL Server has refused it for lack of transaction log.
+func (j *job) joinCopy(ctx context.Context, conn mssql.Conn) error {
+	err := mssql.ExecGuarded(ctx, conn, tsql.JoinCopy(j.Config.Group, j.name))
+	if err == nil {
+		j.joinRefused = false
+		return nil
+	}
+
+	sqlErr := mssql.AsError(err)
+	j.joinRefused = slices.ContainsFunc([]int32{msgNotFarEnough, msgLacksLog, msgLogTaken}, sqlErr.Has)
+
+	// The master of a contained group must join first, and it can only be seeded.
+	if sqlErr.Has(msgMasterFirst) && j.isRebuild() && j.areAllRebuildsRestored() {
+		return j.allowSeeding(ctx, conn)
+	}
+
+	return err
+}
+
+// readFacts reads the restore's note, the local copy, and what the primary wants. It returns the facts for choosing a
+// step, and the state to report to the primary.
+func (j *job) readFacts(ctx context.Context, conn mssql.Conn) (seen facts, state ag.CopyState, err error) {
+	for _, note := range j.Objects.Get().Restores {
 		switch {
-		case n.Identity != j.identity():
-		case n.Failure != nil:
-			f.restore = ag.TaskFailed
-			state.Failure = n.Failure.Message
-		case n.Ended.IsZero():
-			f.restore = ag.TaskRunning
+		case note.Identity != j.restoreIdentity():
+		case note.Failure != nil:
+			seen.restoreState = ag.TaskFailed
+			state.Failure = note.Failure.Message
+		case note.Ended.IsZero():
+			seen.restoreState = ag.TaskRunning
 		default:
-			f.restore = ag.TaskDone
+			seen.restoreState = ag.TaskDone
 			j.finishedOnce = true
 		}
 	}
 
-	own, err := j.deps.Restorer.Copy(ctx, c, j.identity())
+	localCopy, err := j.deps.Restorer.Copy(ctx, conn, j.restoreIdentity())
 	if err != nil {
-		return f, state, err
+		return seen, state, err
 	}
 
-	listed, err := mssql.FirstRow(c.Query(ctx, tsql.GroupHas(j.Config.Group, j.name)))
+	groupRow, err := mssql.FirstRow(conn.Query(ctx, tsql.GroupHas(j.Config.Group, j.name)))
 	if err != nil {
-		return f, state, err
+		return seen, state, err
 	}
 
-	f.listed = listed != nil
-	f.exists = own.Exists
-	f.grouped = own.Grouped
-	f.reached = own.Reached
+	seen.isInGroup = groupRow != nil
+	seen.exists = localCopy.Exists
+	seen.hasJoined = localCopy.Grouped
+	seen.reached = localCopy.Reached
 
-	f.flowing = f.listed && listed.Int(tsql.FlowingColumn) > 0
-	f.finishedOnce, f.refused, f.stuck = j.finishedOnce, j.refused,
-		!own.Reached.IsZero() && own.Reached == j.extendedFrom
-	if f.restore == ag.TaskDone && own.Exists {
-		state.Reached = own.Reached.String()
+	seen.receivesLog = seen.isInGroup && groupRow.Int(tsql.FlowingColumn) > 0
+	seen.finishedOnce = j.finishedOnce
+	seen.joinRefused = j.joinRefused
+	seen.noMoreLogs = !localCopy.Reached.IsZero() && localCopy.Reached == j.extendedFrom
+
+	if seen.restoreState == ag.TaskDone && localCopy.Exists {
+		state.Reached = localCopy.Reached.String()
 		state.Percent = 100
 	}
 
-	if v := j.View.Snapshot(); v.LocalKnown {
-		f.role, f.wanted = v.Local.Role, j.rebuilds()
-		if !f.wanted {
-			f.target, f.wanted = j.targetOf(ctx, v.Local.Primary)
+	if view := j.View.Snapshot(); view.LocalKnown {
+		seen.role = view.Local.Role
+		seen.wanted = j.isRebuild()
+		if !seen.wanted {
+			seen.target, seen.wanted = j.askPrimaryForTarget(ctx, view.Local.Primary)
 		}
 	}
 
 	now := j.Clock.Now().Mono
-	if f.wanted && f.restore != ag.TaskFailed {
+	if seen.wanted && seen.restoreState != ag.TaskFailed {
 		j.activeAt = now
 	}
 
-	f.idle = now - j.activeAt
+	seen.idle = now - j.activeAt
 
-	return f, state, nil
+	return seen, state, nil
 }
 
-// targetOf asks the primary up to which log it wants the copy. One that does not respond wants none.
-func (j *job) targetOf(ctx context.Context, primary string) (target chain.LSN, wanted bool) {
-	p := j.Peer(primary)
-	if p.Name == "" {
+// askPrimaryForTarget asks the primary up to which LSN it wants the copy. If the primary does not respond, the copy
+// counts as not wanted.
+func (j *job) askPrimaryForTarget(ctx context.Context, primary string) (target chain.LSN, wanted bool) {
+	peer := j.Peer(primary)
+	if peer.Name == "" {
 		return target, false
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 
-	record, _ := j.Peers.Databases(ctx, p)
-	for _, w := range record.Wanted {
-		if w.Name == j.name && w.Family == j.family {
-			target, err := chain.ParseLSN(w.Log)
+	record, _ := j.Peers.Databases(ctx, peer)
+	for _, request := range record.Wanted {
+		if request.Name == j.name && request.Family == j.family {
+			target, err := chain.ParseLSN(request.Log)
 			return target, err == nil
 		}
 	}

@@ -15,14 +15,14 @@ import (
 )
 
 const (
-	// keptFor is how long an upload stays without being used.
-	keptFor    = 24 * time.Hour
-	sweepEvery = time.Minute
+	// uploadRetention is how long an upload stays without being used.
+	uploadRetention = 24 * time.Hour
+	cleanupInterval = time.Minute
 )
 
-// lock takes the lock of an upload's folder. The kernel releases it when the process ends.
-func lock(disk spool.Disk, id string) (unlock func(), _ error) {
-	f, err := os.Open(disk.Path(folder(id)))
+// lockUpload takes the lock of an upload's folder. The kernel releases it when the process ends.
+func lockUpload(disk spool.Disk, id string) (unlock func(), _ error) {
+	f, err := os.Open(disk.Path(folderName(id)))
 	if err != nil {
 		return nil, err
 	}
@@ -44,8 +44,9 @@ func lock(disk spool.Disk, id string) (unlock func(), _ error) {
 	return nil, os.NewSyscallError("flock", err)
 }
 
-func locked(disk spool.Disk, id string) bool {
-	unlock, err := lock(disk, id)
+// isLocked reports whether the lock of an upload cannot be taken, usually because a session is writing the upload.
+func isLocked(disk spool.Disk, id string) bool {
+	unlock, err := lockUpload(disk, id)
 	if err == nil {
 		unlock()
 	}
@@ -53,32 +54,40 @@ func locked(disk spool.Disk, id string) bool {
 	return err != nil
 }
 
-// sweep deletes the uploads that were not used for a day, and each interrupted one when less than a
-// twentieth of the volume is free.
-// The next round repeats what fails.
-func sweep(disk spool.Disk, now time.Time, log *slog.Logger) {
-	all, _ := ids(disk)
-	for _, id := range all {
-		u, err := ByID(disk, id)
+// removeStaleUploads deletes the uploads for which whyStale has a reason. The next call repeats what fails.
+func removeStaleUploads(disk spool.Disk, now time.Time, log *slog.Logger) {
+	ids, _ := listIDs(disk)
+	for _, id := range ids {
+		found, err := ByID(disk, id)
 		if err != nil {
 			continue
 		}
 
-		why := "it was not used for a day"
-		if u != nil && now.Sub(u.Used) < keptFor {
-			if space, err := disk.Space(); err != nil ||
-				space.Free >= space.Total/20 ||
-				(u.Complete() && u.Owner != "") {
-				continue
-			}
-
-			why = "the volume is nearly full"
-		} else if u == nil {
-			why = "it has no index"
-		}
-
-		if removeIdle(disk, id) == nil {
+		why := whyStale(disk, found, now)
+		if why != "" && removeIdle(disk, id) == nil {
 			log.Info("Upload was deleted", "why", why)
 		}
 	}
+}
+
+// whyStale returns why an upload should be deleted, or "". When less than a twentieth of the volume is free, only
+// complete uploads that belong to an import stay. found is nil for a folder without an index.
+func whyStale(disk spool.Disk, found *Upload, now time.Time) string {
+	if found == nil {
+		return "it has no index"
+	}
+
+	if now.Sub(found.Used) >= uploadRetention {
+		return "it was not used for a day"
+	}
+
+	space, err := disk.Space()
+
+	isNearlyFull := err == nil && space.Free < space.Total/20
+	isBeingImported := found.Complete() && found.Owner != ""
+	if isNearlyFull && !isBeingImported {
+		return "the volume is nearly full"
+	}
+
+	return ""
 }

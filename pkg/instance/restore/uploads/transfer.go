@@ -36,6 +36,8 @@ type transfer struct {
 	failure error
 }
 
+// run tells the sender what the pod already has of each file, and receives the rest. Meanwhile a goroutine saves a
+// checkpoint at each checkpointInterval, and reports it to the sender.
 func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 	held := map[int]upload.Mark{}
 	for i, f := range t.upload.Files {
@@ -43,14 +45,14 @@ func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 	}
 
 	if err := replies.Encode(upload.Reply{Held: held}); err != nil {
-		return errGone
+		return errSenderGone
 	}
 
 	t.written = map[int]upload.Mark{}
 	var checkpoints sync.WaitGroup
 	stop := make(chan struct{})
 	checkpoints.Go(func() {
-		tick := time.NewTicker(checkpointEvery)
+		tick := time.NewTicker(checkpointInterval)
 		defer tick.Stop()
 
 		for {
@@ -58,118 +60,117 @@ func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 			case <-stop:
 				return
 			case <-tick.C:
-				_ = replies.Encode(upload.Reply{Held: t.checkpoint()}) // a broken connection also ends the input
+				_ = replies.Encode(upload.Reply{Held: t.saveCheckpoint()}) // a broken connection also ends the input
 			}
 		}
 	})
 
-	files, err := t.start(in)
+	files, err := t.readStart(in)
 	if err == nil {
-		err = t.receive(in, files)
+		err = t.receivePieces(in, files)
 	}
 
 	close(stop)
 	checkpoints.Wait()
-	t.checkpoint()
+	t.saveCheckpoint()
 
 	return cmp.Or(err, t.failure)
 }
 
-// start forgets what the sender does not recognize. Only then does the upload get its owner, which can
-// begin to read it at once.
-func (t *transfer) start(in *bufio.Reader) ([]File, error) {
-	var s upload.Start
-	if err := readLine(in, &s); err != nil {
+// readStart reads the offsets at which the sender resumes, and returns the files. A file whose offset differs from what
+// the pod has is received from its beginning. Only then does the upload get its owner, because the import can begin to
+// read it at once.
+func (t *transfer) readStart(in *bufio.Reader) ([]File, error) {
+	var start upload.Start
+	if err := readLine(in, &start); err != nil {
 		return nil, err
 	}
 
 	t.saving.Lock()
 	defer t.saving.Unlock()
 
-	u := t.upload
-	if len(s.From) != len(u.Files) {
-		return nil, fmt.Errorf("expected %d offsets, got %d", len(u.Files), len(s.From))
+	index := t.upload
+	if len(start.From) != len(index.Files) {
+		return nil, fmt.Errorf("expected %d offsets, got %d", len(index.Files), len(start.From))
 	}
 
-	for i, from := range s.From {
-		if from != u.Files[i].Received {
-			u.Files[i].Mark = upload.Mark{}
+	for i, from := range start.From {
+		if from != index.Files[i].Received {
+			index.Files[i].Mark = upload.Mark{}
 		}
 	}
 
-	u.Owner = cmp.Or(t.owner, u.Owner)
+	index.Owner = cmp.Or(t.owner, index.Owner)
 
-	return slices.Clone(u.Files), save(t.Disk, u)
+	return slices.Clone(index.Files), saveIndex(t.Disk, index)
 }
 
-func (t *transfer) receive(in io.Reader, files []File) error {
+// receivePieces reads, verifies and writes pieces of files, until a header without bytes ends the stream.
+func (t *transfer) receivePieces(in io.Reader, files []File) error {
 	received, total := (&Upload{Files: files}).Bytes()
 	buffer := make([]byte, upload.PieceBytes)
 	for {
 		if _, err := io.ReadFull(in, buffer[:upload.HeaderBytes]); err != nil {
-			return errGone
+			return errSenderGone
 		}
 
-		h := upload.HeaderIn(buffer)
-		if h.Bytes == 0 {
+		header := upload.HeaderIn(buffer)
+		if header.Bytes == 0 {
 			return nil
 		}
 
-		i := int(h.File)
-		if i >= len(files) || h.Bytes > upload.PieceBytes || int64(h.Bytes) > files[i].Bytes-files[i].Received {
+		i := int(header.File)
+		if i >= len(files) ||
+			header.Bytes > upload.PieceBytes ||
+			int64(header.Bytes) > files[i].Bytes-files[i].Received {
 			return &upload.Refusal{Reason: upload.ReasonDamaged, Message: "a piece belongs to no file"}
 		}
 
-		piece := buffer[:h.Bytes]
+		piece := buffer[:header.Bytes]
 		if _, err := io.ReadFull(in, piece); err != nil {
-			return errGone
+			return errSenderGone
 		}
 
 		after := files[i].Extend(piece)
-		if after.CRC != h.CRC {
+		if after.CRC != header.CRC {
 			return &upload.Refusal{
 				Reason:  upload.ReasonDamaged,
 				Message: "a piece of " + files[i].Name + " has a wrong checksum",
 			}
 		}
 
-		if err := t.room(int64(h.Bytes), total-received, 0); err != nil {
+		if err := t.checkRoom(int64(header.Bytes), total-received, 0); err != nil {
 			return err
 		}
 
-		if err := t.write(i, piece, after); err != nil {
+		if err := t.writePiece(i, piece, after); err != nil {
 			return err
 		}
 
 		files[i].Mark = after
-		received = received + int64(h.Bytes)
+		received += int64(header.Bytes)
 	}
 }
 
-// write opens the file for each piece, so that it fails as soon as the instance manager has deleted the upload.
-func (t *transfer) write(i int, piece []byte, after upload.Mark) error {
+// writePiece writes a piece of file i, whose mark is after once it has the piece. It opens the file for each piece, so
+// that it fails as soon as the instance manager has deleted the upload.
+func (t *transfer) writePiece(i int, piece []byte, after upload.Mark) error {
 	offset := after.Received - int64(len(piece))
 	flags := os.O_WRONLY
 	if offset == 0 {
 		flags |= os.O_CREATE | os.O_TRUNC
 	}
 
-	f, err := os.OpenFile(
-		t.Disk.Path(t.upload.Name(i)),
-		flags,
-		0o660,
-	) //nolint:gosec // as the other files of the volume
+	path := t.Disk.Path(t.upload.Name(i))
+
+	f, err := os.OpenFile(path, flags, 0o660) //nolint:gosec // as the other files of the volume
 	if err != nil {
 		return err
 	}
 
 	_, err = f.WriteAt(piece, offset)
-	_ = unix.SyncFileRange(
-		int(f.Fd()),
-		offset,
-		int64(len(piece)),
-		unix.SYNC_FILE_RANGE_WRITE,
-	) //nolint:gosec // only starts the writing early
+	//nolint:gosec // only starts the writing early
+	_ = unix.SyncFileRange(int(f.Fd()), offset, int64(len(piece)), unix.SYNC_FILE_RANGE_WRITE)
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
@@ -181,9 +182,9 @@ func (t *transfer) write(i int, piece []byte, after upload.Mark) error {
 	return t.failure
 }
 
-// checkpoint makes the written bytes durable, and returns their marks. After one failure nothing more is recorded,
+// saveCheckpoint makes the written bytes durable, and returns their marks. After one failure nothing more is recorded,
 // because the kernel reports a lost write only once.
-func (t *transfer) checkpoint() map[int]upload.Mark {
+func (t *transfer) saveCheckpoint() map[int]upload.Mark {
 	t.mu.Lock()
 	marks := t.written
 	err := t.failure
@@ -198,13 +199,13 @@ func (t *transfer) checkpoint() map[int]upload.Mark {
 	defer t.saving.Unlock()
 
 	for i, m := range marks {
-		err = errors.Join(err, flush(t.Disk.Path(t.upload.Name(i))))
+		err = errors.Join(err, flushFile(t.Disk.Path(t.upload.Name(i))))
 		t.upload.Files[i].Mark = m
 	}
 
 	t.upload.Used = t.Now()
 	if err == nil {
-		err = save(t.Disk, t.upload)
+		err = saveIndex(t.Disk, t.upload)
 	}
 
 	if err == nil {
@@ -218,8 +219,9 @@ func (t *transfer) checkpoint() map[int]upload.Mark {
 	return nil
 }
 
-// flush also drops the file from the page cache, which counts against the memory of SQL Server's container.
-func flush(path string) error {
+// flushFile makes a file durable. It also drops the file from the page cache, which counts against the memory of SQL
+// Server's container.
+func flushFile(path string) error {
 	f, err := os.Open(path) //nolint:gosec // a path of the spool
 	if err != nil {
 		return err
