@@ -56,7 +56,7 @@ func (s *Scope) RestartDigest(replica string) string { return s.ConfigDigest + s
 func (s *Scope) NoteCertificate(replica string, server, authority []byte) {
 	s.Certificates[replica] = certificateDigest(s.Server.Spec.TLS, server, authority)
 	if cert, err := certs.ParseCertificate(server); err == nil {
-		s.issued[replica] = certs.Issued(cert)
+		s.certificateIssuedAt[replica] = certs.Issued(cert)
 	}
 }
 

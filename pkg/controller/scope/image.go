@@ -50,7 +50,7 @@ func (s *Scope) ServerFor(replica string) desired.Server {
 	switch previous := s.Image.Image.Previous; {
 	case previous == "":
 		return s.Server
-	case replica != r.Primary && s.unused(replica):
+	case replica != r.Primary && s.hasUnusedDataVolume(replica):
 		// SQL Server does not support a new replica with a newer major version. The rollout upgrades it
 		// after its seeding.
 		return withImage(s.Server, previous)
@@ -68,8 +68,8 @@ func (s *Scope) ManualMajorVersion() bool {
 	return s.Server.Group == nil || s.Server.Group.ManualMajorVersion()
 }
 
-// unused reports whether no pod has had the replica's data volume.
-func (s *Scope) unused(replica string) bool {
+// hasUnusedDataVolume reports whether no pod has had the replica's data volume.
+func (s *Scope) hasUnusedDataVolume(replica string) bool {
 	claim := s.Claims[replica]
 	return claim != nil && claim.Annotations[v1alpha1.AnnotationLastPod] == ""
 }
@@ -82,9 +82,9 @@ func withImage(server desired.Server, image string) desired.Server {
 	return server
 }
 
-// despiteImage returns those of the replicas that can be replaced while spec.image is not accepted. Other changes wait
+// replaceableDespiteImage returns those of the replicas that can be replaced while spec.image is not accepted. Other changes wait
 // for it, so that no server restarts for half of a manifest. If that leaves none, it sets Waits.
-func (s *Scope) despiteImage(outdated []string) []string {
+func (s *Scope) replaceableDespiteImage(outdated []string) []string {
 	if !s.Image.Holds() {
 		return outdated
 	}

@@ -54,9 +54,9 @@ func (s *Scope) Withholds(replica string, kind v1alpha1.VolumeKind) bool {
 		(kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog)
 }
 
-// withoutLost returns the replicas that have no lost volume. Deleting the pod of another one would complete the
+// withoutLostVolumes returns the replicas that have no lost volume. Deleting the pod of another one would complete the
 // deletion of its PVC. If none is left, it sets Waits.
-func (s *Scope) withoutLost(replicas []string) []string {
+func (s *Scope) withoutLostVolumes(replicas []string) []string {
 	rest := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool { return s.Lost[name] != nil })
 	if len(rest) == 0 && len(replicas) > 0 {
 		s.Waits = "the volume of " + replicas[0] + " is lost or being deleted"
@@ -65,8 +65,8 @@ func (s *Scope) withoutLost(replicas []string) []string {
 	return rest
 }
 
-// explainedByLoss reports whether a pod's fault only follows from the loss of its volume, so that its
+// isExplainedByVolumeLoss reports whether a pod's fault only follows from the loss of its volume, so that its
 // remedy would mislead.
-func (s *Scope) explainedByLoss(replica, reason string) bool {
+func (s *Scope) isExplainedByVolumeLoss(replica, reason string) bool {
 	return s.Lost[replica] != nil && (reason == v1alpha1.ReasonVolumePending || reason == v1alpha1.ReasonUnschedulable)
 }

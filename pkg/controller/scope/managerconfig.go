@@ -38,7 +38,7 @@ func useConfig(c config.Config, sc *Scope) error {
 		})
 	}
 
-	if own := variables(sc.Server.Spec.AdditionalEnvVars, desired.IsIdentity); len(own) > 0 {
+	if own := matchingVariableNames(sc.Server.Spec.AdditionalEnvVars, desired.IsIdentity); len(own) > 0 {
 		sc.AddProblem(Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
 			Message: "additionalEnvVars cannot set " + strings.Join(own, ", ") +
@@ -46,7 +46,7 @@ func useConfig(c config.Config, sc *Scope) error {
 		})
 	}
 
-	if unread := variables(sc.Server.Spec.AdditionalEnvVars, ofEntryPoint); len(unread) > 0 {
+	if unread := matchingVariableNames(sc.Server.Spec.AdditionalEnvVars, isEntryPointVariable); len(unread) > 0 {
 		sc.AddProblem(Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
 			Message: "additionalEnvVars: " + strings.Join(unread, ", ") +
@@ -85,8 +85,8 @@ func (s *Scope) TimingOutdated(pod *corev1.Pod) bool {
 		want.Longest(r.Manager.Timing) == want
 }
 
-// variables returns the names of the environment variables that match.
-func variables(env []corev1.EnvVar, match func(string) bool) []string {
+// matchingVariableNames returns the names of the environment variables that match.
+func matchingVariableNames(env []corev1.EnvVar, match func(string) bool) []string {
 	var names []string
 	for _, e := range env {
 		if match(e.Name) {
@@ -97,7 +97,7 @@ func variables(env []corev1.EnvVar, match func(string) bool) []string {
 	return names
 }
 
-// ofEntryPoint reports whether the image's entry point uses this variable to create a database and its login.
-func ofEntryPoint(name string) bool {
+// isEntryPointVariable reports whether the image's entry point uses this variable to create a database and its login.
+func isEntryPointVariable(name string) bool {
 	return slices.Contains([]string{"MSSQL_DB", "MSSQL_USER", "MSSQL_PASSWORD"}, name)
 }

@@ -17,7 +17,7 @@ func (s *Scope) NoteManager(replica string, m ag.ManagerStatus) {
 	}
 
 	s.collations[replica], s.managers[replica] = m.Collation, m
-	if text := s.strayFiles(replica, m); text != "" {
+	if text := s.describeStrayFiles(replica, m); text != "" {
 		// Data at risk comes first: the first problem gives the condition its reason, and a long message is cut.
 		s.Problems = slices.Insert(s.Problems, 0, Problem{
 			Reason:  v1alpha1.ReasonFilesOutsideVolumes,

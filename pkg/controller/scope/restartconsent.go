@@ -49,7 +49,7 @@ func (s *Scope) MayLoseFiles(replica string) bool {
 // does not respond, the condition counts, by which the plugin also decides whether it asks for the consent.
 func (s *Scope) lastKnownStrayFiles(replica string, m ag.ManagerStatus) string {
 	if m.Reach == ag.ReachOK {
-		return s.strayFiles(replica, m)
+		return s.describeStrayFiles(replica, m)
 	}
 
 	configured := meta.FindStatusCondition(s.Server.Status().Conditions, v1alpha1.ConditionConfigured)

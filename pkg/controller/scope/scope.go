@@ -41,8 +41,8 @@ type Scope struct {
 	Certificates map[string]string
 	// Expiries holds the dates of the certificates in the Secrets.
 	Expiries Expiries
-	// issued holds when each replica's certificate was issued, and Services when each Service was created.
-	issued, Services map[string]time.Time
+	// certificateIssuedAt holds when each replica's certificate was issued, and Services when each Service was created.
+	certificateIssuedAt, Services map[string]time.Time
 	// Measured has the status of the instance managers from before the phases, for the use of the
 	// volumes. It may be empty.
 	Measured ag.Snapshot
@@ -121,17 +121,17 @@ type Scope struct {
 // New returns an empty Scope for one pass over the resource.
 func New(s desired.Server, obj server.Object) *Scope {
 	return &Scope{
-		Server:       s,
-		Resource:     obj,
-		Paused:       running.Paused(server.Of(obj)),
-		PauseAsked:   obj.GetAnnotations()[v1alpha1.AnnotationPaused] == "true",
-		Certificates: map[string]string{},
-		issued:       map[string]time.Time{},
-		Services:     map[string]time.Time{},
-		Pods:         map[string]*corev1.Pod{},
-		Claims:       map[string]*corev1.PersistentVolumeClaim{},
-		VolumeNotes:  map[string]string{},
-		Lost:         map[string]*LostVolume{},
+		Server:              s,
+		Resource:            obj,
+		Paused:              running.Paused(server.Of(obj)),
+		PauseAsked:          obj.GetAnnotations()[v1alpha1.AnnotationPaused] == "true",
+		Certificates:        map[string]string{},
+		certificateIssuedAt: map[string]time.Time{},
+		Services:            map[string]time.Time{},
+		Pods:                map[string]*corev1.Pod{},
+		Claims:              map[string]*corev1.PersistentVolumeClaim{},
+		VolumeNotes:         map[string]string{},
+		Lost:                map[string]*LostVolume{},
 	}
 }
 
@@ -156,7 +156,7 @@ func (s *Scope) AddProblem(p Problem) { s.Problems = append(s.Problems, p) }
 
 // AddTrouble records why a replica's pod does not run. It does nothing if t is nil.
 func (s *Scope) AddTrouble(replica string, t *workload.Trouble) {
-	if t != nil && !s.explainedByLoss(replica, t.Reason) {
+	if t != nil && !s.isExplainedByVolumeLoss(replica, t.Reason) {
 		s.AddProblem(Problem{Reason: t.Reason, Replica: replica, Message: t.Message})
 	}
 }
@@ -177,9 +177,9 @@ func (s *Scope) AddGrowing(name, how string) {
 // ready pods hold the last copies of the password, so they are replaced only if a person has requested
 // their restart. If that leaves none, it sets Waits.
 func (s *Scope) Replaceable() []string {
-	outdated := s.withoutLastKeytabs(s.despiteImage(s.Outdated))
+	outdated := s.withoutLastKeytabs(s.replaceableDespiteImage(s.Outdated))
 	if s.LostSecret == "" {
-		return s.withoutLost(outdated)
+		return s.withoutLostVolumes(outdated)
 	}
 
 	names := slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
@@ -189,7 +189,7 @@ func (s *Scope) Replaceable() []string {
 		s.Waits = "Secret " + s.LostSecret + " does not have the password of sa"
 	}
 
-	return s.withoutLost(names)
+	return s.withoutLostVolumes(names)
 }
 
 // Running returns what the servers currently run with, from which package ignoredsettings finds the
@@ -199,7 +199,7 @@ func (s *Scope) Running() ignoredsettings.Running {
 		Server:     s.Server,
 		Pods:       s.Pods,
 		Outdated:   s.Outdated,
-		Issued:     s.issued,
+		Issued:     s.certificateIssuedAt,
 		Services:   s.Services,
 		Collations: s.collations,
 		Editions:   s.editions,

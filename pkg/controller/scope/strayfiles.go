@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// strayFiles describes the files of databases that a replica loses with its pod, or returns "". An older instance
+// describeStrayFiles describes the files of databases that a replica loses with its pod, or returns "". An older instance
 // manager lists none, and passes on every setting, so there the spec decides.
-func (s *Scope) strayFiles(replica string, m ag.ManagerStatus) string {
+func (s *Scope) describeStrayFiles(replica string, m ag.ManagerStatus) string {
 	const shown = 5
 	if files := m.StrayFiles; len(files) > 0 {
 		text := strings.Join(files[:min(len(files), shown)], ", ")
@@ -67,7 +67,7 @@ func mountsOf(pod *corev1.Pod) config.Mounts {
 // person has given up. manager returns the status of a replica's instance manager. If that leaves none, it sets Waits.
 func (s *Scope) SparingFiles(replicas []string, manager func(replica string) ag.ManagerStatus) []string {
 	left := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool {
-		return !s.MayLoseFiles(name) && s.strayFiles(name, manager(name)) != ""
+		return !s.MayLoseFiles(name) && s.describeStrayFiles(name, manager(name)) != ""
 	})
 	if len(left) == 0 && len(replicas) > 0 {
 		s.Waits = fmt.Sprintf("files outside the volumes are lost with the pod of %s; see the condition Configured. "+
