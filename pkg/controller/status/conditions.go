@@ -30,15 +30,15 @@ type Verdict struct {
 	message string
 }
 
-func yes(reason, message string) Verdict {
+func trueVerdict(reason, message string) Verdict {
 	return Verdict{status: metav1.ConditionTrue, reason: reason, message: message}
 }
 
-func no(reason, message string) Verdict {
+func falseVerdict(reason, message string) Verdict {
 	return Verdict{status: metav1.ConditionFalse, reason: reason, message: message}
 }
 
-func unsure(reason, message string) Verdict {
+func unknownVerdict(reason, message string) Verdict {
 	return Verdict{status: metav1.ConditionUnknown, reason: reason, message: message}
 }
 
@@ -46,17 +46,17 @@ func unsure(reason, message string) Verdict {
 // value, except that withdrawUnchecked turns some from True to Unknown.
 func groupConditions(f GroupFacts) map[string]Verdict {
 	out := map[string]Verdict{
-		v1alpha1.ConditionConfigured:      configured(f.Scope, f.Err),
-		v1alpha1.ConditionStorageResizing: resizing(f.Scope),
-		v1alpha1.ConditionRollingChange:   rolling(f),
+		v1alpha1.ConditionConfigured:      judgeConfigured(f.Scope, f.Err),
+		v1alpha1.ConditionStorageResizing: judgeStorageResizing(f.Scope),
+		v1alpha1.ConditionRollingChange:   judgeRollingChange(f),
 	}
 	addImage(out, f.Scope, f.Group.Status.Conditions)
 
-	if v, told := definitionOutdated(f.Scope, f.Group.Status.Conditions); told {
+	if v, told := judgeDefinitionOutdated(f.Scope, f.Group.Status.Conditions); told {
 		out[v1alpha1.ConditionDefinitionOutdated] = v
 	}
 
-	if v, told := settingsIgnored(append(
+	if v, told := judgeSettingsIgnored(append(
 		ignoredsettings.OfGroup(f.Group, f.Scope.Running()), healthCheckStaysOn(f)...,
 	)); told {
 		out[v1alpha1.ConditionSettingsIgnored] = v
@@ -65,12 +65,12 @@ func groupConditions(f GroupFacts) map[string]Verdict {
 	if f.Report == nil {
 		if f.Initialized() {
 			if meta.IsStatusConditionTrue(f.Group.Status.Conditions, v1alpha1.ConditionAvailable) {
-				out[v1alpha1.ConditionAvailable] = available(f) // Available must not stay True without a check
+				out[v1alpha1.ConditionAvailable] = judgeAvailable(f) // Available must not stay True without a check
 			}
 
 			if f.fencesUnreadable() {
-				out[v1alpha1.ConditionHealthy] = unsure(v1alpha1.ReasonNotChecked, notChecked(f.Err))
-				out[v1alpha1.ConditionFailoverReady] = no(v1alpha1.ReasonInvalidAnnotation,
+				out[v1alpha1.ConditionHealthy] = unknownVerdict(v1alpha1.ReasonNotChecked, notCheckedText(f.Err))
+				out[v1alpha1.ConditionFailoverReady] = falseVerdict(v1alpha1.ReasonInvalidAnnotation,
 					"no replica is promoted until the annotation "+v1alpha1.AnnotationFenced+" is readable")
 			}
 
@@ -84,67 +84,67 @@ func groupConditions(f GroupFacts) map[string]Verdict {
 		for _, t := range []string{
 			v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady,
 		} {
-			out[t] = no(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
+			out[t] = falseVerdict(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
 		}
 
 		for _, t := range []string{
 			v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionRecoveryBlocked, v1alpha1.ConditionBootstrapFailed,
 			v1alpha1.ConditionPrimaryCutOff, v1alpha1.ConditionConfigurationCommitPending,
 		} {
-			out[t] = no(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
+			out[t] = falseVerdict(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
 		}
 
-		out[v1alpha1.ConditionDatabasesReady] = databasesReady(f)
+		out[v1alpha1.ConditionDatabasesReady] = judgeDatabasesReady(f)
 
 		return out
 	}
 
-	out[v1alpha1.ConditionBootstrapFailed] = bootstrapFailed(f)
-	out[v1alpha1.ConditionAvailable] = available(f)
-	out[v1alpha1.ConditionHealthy] = withLagging(f, healthy(f))
-	out[v1alpha1.ConditionFailoverReady] = failoverReady(f)
-	out[v1alpha1.ConditionFailoverBlocked] = withMissingCopies(f, failoverBlocked(f))
-	out[v1alpha1.ConditionRecoveryBlocked] = withVolumes(f, recoveryBlocked(f))
+	out[v1alpha1.ConditionBootstrapFailed] = judgeBootstrapFailed(f)
+	out[v1alpha1.ConditionAvailable] = judgeAvailable(f)
+	out[v1alpha1.ConditionHealthy] = withLagging(f, judgeHealthy(f))
+	out[v1alpha1.ConditionFailoverReady] = judgeFailoverReady(f)
+	out[v1alpha1.ConditionFailoverBlocked] = withMissingCopies(f, judgeFailoverBlocked(f))
+	out[v1alpha1.ConditionRecoveryBlocked] = withVolumes(f, judgeRecoveryBlocked(f))
 
-	out[v1alpha1.ConditionPrimaryCutOff] = primaryCutOff(f)
-	out[v1alpha1.ConditionConfigurationCommitPending] = commitPending(f)
-	if v, known := databasesReadyNow(f); known {
+	out[v1alpha1.ConditionPrimaryCutOff] = judgePrimaryCutOff(f)
+	out[v1alpha1.ConditionConfigurationCommitPending] = judgeCommitPending(f)
+	if v, known := judgeDatabasesReadyIfKnown(f); known {
 		out[v1alpha1.ConditionDatabasesReady] = v
 	}
 
-	if v, known := databasesJoined(f); known {
+	if v, known := judgeDatabasesJoined(f); known {
 		out[v1alpha1.ConditionDatabasesJoined] = v
 	}
 
-	if v, known := logsBackedUp(f); known {
+	if v, known := judgeLogsBackedUp(f); known {
 		out[v1alpha1.ConditionLogsBackedUp] = v
 	}
 
-	if v, known := databasesBackedUp(f); known {
+	if v, known := judgeDatabasesBackedUp(f); known {
 		out[v1alpha1.ConditionDatabasesBackedUp] = v
 	}
 
-	if v, known := usersHaveLogins(f); known {
+	if v, known := judgeUsersHaveLogins(f); known {
 		out[v1alpha1.ConditionUsersHaveLogins] = v
 	}
 
-	if v, told := encryptionKeysInSync(f); told {
+	if v, told := judgeEncryptionKeysInSync(f); told {
 		out[v1alpha1.ConditionEncryptionKeysInSync] = v
 	}
 
-	if v, known := serverObjectsInSync(f); known && f.Initialized() && !differenceStands(f, v, out) {
+	if v, known := judgeServerObjectsInSync(f); known && f.Initialized() && !mustKeepDifference(f, v, out) {
 		out[v1alpha1.ConditionServerObjectsInSync] = v
 	}
 
-	withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, notReported(f.Holder()), primaryConditions()...)
+	withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, notReportedText(f.Holder()), primaryConditions()...)
 
 	return out
 }
 
-// databasesReadyNow returns the verdict for DatabasesReady, and whether it is known. A True condition does not turn
+// judgeDatabasesReadyIfKnown returns the verdict for DatabasesReady, and whether it is known. A True condition does not turn
 // False while a replica is unreachable, because its databases cannot be checked.
-func databasesReadyNow(f GroupFacts) (Verdict, bool) {
-	v := databasesReady(f)
+func judgeDatabasesReadyIfKnown(f GroupFacts) (Verdict, bool) {
+	v := judgeDatabasesReady(f)
 	was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionDatabasesReady).Status
 	if v.status == metav1.ConditionTrue || was != metav1.ConditionTrue {
 		return v, true
@@ -159,89 +159,89 @@ func databasesReadyNow(f GroupFacts) (Verdict, bool) {
 	return v, true
 }
 
-// settingsIgnored returns the verdict that lists the settings without effect. If there are none it returns false, and
+// judgeSettingsIgnored returns the verdict that lists the settings without effect. If there are none it returns false, and
 // the resource does not have the condition.
-func settingsIgnored(settings []string) (Verdict, bool) {
-	return yes(v1alpha1.ReasonSettingsIgnored, strings.Join(settings, "; ")), len(settings) > 0
+func judgeSettingsIgnored(settings []string) (Verdict, bool) {
+	return trueVerdict(v1alpha1.ReasonSettingsIgnored, strings.Join(settings, "; ")), len(settings) > 0
 }
 
-func configured(sc *scope.Scope, err error) Verdict {
+func judgeConfigured(sc *scope.Scope, err error) Verdict {
 	if len(sc.Problems) > 0 {
 		problems := sc.Problems
 		if err != nil {
 			problems = append(slices.Clone(problems), scope.Problem{Message: err.Error()})
 		}
 
-		return no(problems[0].Reason, scope.ProblemText(problems))
+		return falseVerdict(problems[0].Reason, scope.ProblemText(problems))
 	}
 
 	if err != nil {
-		return no(v1alpha1.ReasonControllerError, scope.ProblemText([]scope.Problem{{Message: err.Error()}}))
+		return falseVerdict(v1alpha1.ReasonControllerError, scope.ProblemText([]scope.Problem{{Message: err.Error()}}))
 	}
 
 	if sc.SAPasswordFlaw != "" {
-		return yes(v1alpha1.ReasonInvisibleCharacter, sc.SAPasswordFlaw)
+		return trueVerdict(v1alpha1.ReasonInvisibleCharacter, sc.SAPasswordFlaw)
 	}
 
-	return yes(v1alpha1.ReasonAsExpected, "all objects and settings in the spec are available")
+	return trueVerdict(v1alpha1.ReasonAsExpected, "all objects and settings in the spec are available")
 }
 
-func resizing(sc *scope.Scope) Verdict {
+func judgeStorageResizing(sc *scope.Scope) Verdict {
 	switch {
 	case len(sc.CannotGrow) > 0 && sc.CannotGrow[0].Reason == v1alpha1.ReasonExpansionUnsupported:
-		return no(v1alpha1.ReasonExpansionUnsupported, scope.ProblemText(sc.CannotGrow))
+		return falseVerdict(v1alpha1.ReasonExpansionUnsupported, scope.ProblemText(sc.CannotGrow))
 	case len(sc.Remount) > 0 && sc.Window.Scheduled != "":
-		return yes(v1alpha1.ReasonRestartScheduled, sc.Window.Scheduled)
+		return trueVerdict(v1alpha1.ReasonRestartScheduled, sc.Window.Scheduled)
 	case len(sc.Growing) > 0:
 		message := "volumes are growing: " + strings.Join(sc.Growing, ", ")
 		if len(sc.CannotGrow) > 0 {
 			message += "; " + scope.ProblemText(sc.CannotGrow)
 		}
 
-		return yes(v1alpha1.ReasonResizeInProgress, message)
+		return trueVerdict(v1alpha1.ReasonResizeInProgress, message)
 	}
 
-	return no(v1alpha1.ReasonResizeComplete,
+	return falseVerdict(v1alpha1.ReasonResizeComplete,
 		cmp.Or(strings.Join(sc.VolumeRemarks, "; "), "every volume has the size in the spec"))
 }
 
-// rolling returns the verdict for RollingChange. A rollout lasts until all pods are updated and the group
+// judgeRollingChange returns the verdict for RollingChange. A rollout lasts until all pods are updated and the group
 // is healthy again.
-func rolling(f GroupFacts) Verdict {
-	if v, scaling := scalingChange(f); scaling {
+func judgeRollingChange(f GroupFacts) Verdict {
+	if v, scaling := judgeScaling(f); scaling {
 		return v
 	}
 
 	if len(f.Scope.Outdated) == 0 {
 		if v1alpha1.RollingOut(FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)) &&
 			f.Report != nil {
-			if v := healthy(f); v.reason != v1alpha1.ReasonAllGood {
-				return yes(v1alpha1.ReasonRolloutInProgress, "all pods are updated; waiting because "+v.message)
+			if v := judgeHealthy(f); v.reason != v1alpha1.ReasonAllGood {
+				return trueVerdict(v1alpha1.ReasonRolloutInProgress, "all pods are updated; waiting because "+v.message)
 			}
 		}
 
-		return no(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec")
+		return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec")
 	}
 
 	message := fmt.Sprintf("%d of %d pods updated; remaining: %s", len(f.Scope.Server.Replicas)-len(f.Scope.Outdated),
-		len(f.Scope.Server.Replicas), strings.Join(f.Scope.Outdated, ", ")) + blockedWrites(f.Group)
+		len(f.Scope.Server.Replicas), strings.Join(f.Scope.Outdated, ", ")) + blockedWritesWarning(f.Group)
 	switch {
 	case f.Scope.Paused:
-		return yes(v1alpha1.ReasonRolloutWaits, message+"; the group is paused")
+		return trueVerdict(v1alpha1.ReasonRolloutWaits, message+"; the group is paused")
 	case f.Scope.PauseAsked:
-		return yes(v1alpha1.ReasonRolloutInProgress, message+"; the pause begins when the stopped replica is back")
+		return trueVerdict(v1alpha1.ReasonRolloutInProgress, message+"; the pause begins when the stopped replica is back")
 	case f.Scope.Next != "":
-		return yes(v1alpha1.ReasonRolloutInProgress, message+"; "+f.Scope.Next+" is being replaced")
+		return trueVerdict(v1alpha1.ReasonRolloutInProgress, message+"; "+f.Scope.Next+" is being replaced")
 	case f.Scope.Waits != "":
-		return yes(v1alpha1.ReasonRolloutWaits, message+"; waiting because "+f.Scope.Waits)
+		return trueVerdict(v1alpha1.ReasonRolloutWaits, message+"; waiting because "+f.Scope.Waits)
 	}
 
-	return yes(v1alpha1.ReasonRolloutInProgress, message)
+	return trueVerdict(v1alpha1.ReasonRolloutInProgress, message)
 }
 
-func bootstrapFailed(f GroupFacts) Verdict {
+func judgeBootstrapFailed(f GroupFacts) Verdict {
 	if s := f.bootstrapFailure(); s != nil {
-		return yes(v1alpha1.ReasonBootstrapAttemptsUsedUp, fmt.Sprintf(
+		return trueVerdict(v1alpha1.ReasonBootstrapAttemptsUsedUp, fmt.Sprintf(
 			"%s failed %d times, the last time with: %s. Remove the cause, then start again: %s",
 			s.Step, s.Attempts, s.LastError,
 			advice.On(f.Group.Namespace, "sqlag", f.Group.Name).Request(
@@ -249,57 +249,57 @@ func bootstrapFailed(f GroupFacts) Verdict {
 			)))
 	}
 
-	if v, failed := notJoined(f); failed {
+	if v, failed := judgeFailedJoins(f); failed {
 		return v
 	}
 
-	return no(v1alpha1.ReasonAsExpected, "creating the availability group has not failed")
+	return falseVerdict(v1alpha1.ReasonAsExpected, "creating the availability group has not failed")
 }
 
-// creating returns the verdict for a group that is not initialized yet. It names anything that blocks the
+// creationVerdict returns the verdict for a group that is not initialized yet. It names anything that blocks the
 // creation until a person acts.
-func creating(f GroupFacts) Verdict {
+func creationVerdict(f GroupFacts) Verdict {
 	if blocks := f.setupBlocks(); len(blocks) > 0 && f.bootstrapFailure() == nil {
-		return no(
+		return falseVerdict(
 			cmp.Or(f.Report.Setup.Blocks[0].Reason, v1alpha1.ReasonInitializing),
 			cannotCreate+strings.Join(blocks, "; "),
 		)
 	}
 
-	return no(v1alpha1.ReasonInitializing, "creating the availability group")
+	return falseVerdict(v1alpha1.ReasonInitializing, "creating the availability group")
 }
 
 // cannotCreate is the prefix of messages about a creation that is blocked until a person acts.
 const cannotCreate = "the availability group cannot be created: "
 
-func available(f GroupFacts) Verdict {
+func judgeAvailable(f GroupFacts) Verdict {
 	if !f.Initialized() {
-		return creating(f)
+		return creationVerdict(f)
 	}
 
 	switch w := f.Writes(); {
 	case w.State == ag.WritesOK:
-		return yes(v1alpha1.ReasonAsExpected, w.Why+"; clients connect through Service "+f.Group.ListenerName())
+		return trueVerdict(v1alpha1.ReasonAsExpected, w.Why+"; clients connect through Service "+f.Group.ListenerName())
 	case w.Down():
-		return no(writesReason(w), w.Why)
+		return falseVerdict(writesReason(w), w.Why)
 	default:
-		return unsure(writesReason(w), w.Why)
+		return unknownVerdict(writesReason(w), w.Why)
 	}
 }
 
-func healthy(f GroupFacts) Verdict {
+func judgeHealthy(f GroupFacts) Verdict {
 	if !f.Initialized() {
-		return creating(f)
+		return creationVerdict(f)
 	}
 
 	if w := f.Writes(); w.State != ag.WritesOK {
-		return no(writesReason(w), w.Why)
+		return falseVerdict(writesReason(w), w.Why)
 	}
 
 	var missing, behind []string
 	for i := range f.Report.Snapshot.Replicas {
 		r := &f.Report.Snapshot.Replicas[i]
-		ok, why := replicaInStep(f, r)
+		ok, why := isReplicaCaughtUp(f, r)
 		switch {
 		case ok:
 		case f.Scope.Pods[r.Name] == nil || r.Local.Reach != ag.ReachOK:
@@ -311,20 +311,20 @@ func healthy(f GroupFacts) Verdict {
 
 	switch {
 	case len(missing) > 0:
-		return no(v1alpha1.ReasonReplicasMissing, strings.Join(slices.Concat(missing, behind, f.setupBlocks()), "; "))
+		return falseVerdict(v1alpha1.ReasonReplicasMissing, strings.Join(slices.Concat(missing, behind, f.setupBlocks()), "; "))
 	case len(behind) > 0:
-		return no(v1alpha1.ReasonReplicasBehind, strings.Join(append(behind, f.setupBlocks()...), "; "))
+		return falseVerdict(v1alpha1.ReasonReplicasBehind, strings.Join(append(behind, f.setupBlocks()...), "; "))
 	}
 
-	if v, known := databasesReadyNow(f); known && v.status != metav1.ConditionTrue {
-		return no(v.reason, v.message)
+	if v, known := judgeDatabasesReadyIfKnown(f); known && v.status != metav1.ConditionTrue {
+		return falseVerdict(v.reason, v.message)
 	}
 
-	if fr := failoverReady(f); wantsFailoverReady(f.Group) && fr.status != metav1.ConditionTrue {
-		return no(fr.reason, "all replicas are synchronized, but "+fr.message)
+	if fr := judgeFailoverReady(f); wantsFailoverReady(f.Group) && fr.status != metav1.ConditionTrue {
+		return falseVerdict(fr.reason, "all replicas are synchronized, but "+fr.message)
 	}
 
-	return yes(v1alpha1.ReasonAllGood,
+	return trueVerdict(v1alpha1.ReasonAllGood,
 		fmt.Sprintf("%s is the primary, all %d replicas are synchronized", f.Holder(), len(f.Group.Replicas())))
 }
 
@@ -346,9 +346,9 @@ func wantsFailoverReady(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	return g.AutomaticFailoverEnabled() && candidates > 1
 }
 
-func failoverReady(f GroupFacts) Verdict {
+func judgeFailoverReady(f GroupFacts) Verdict {
 	if !f.Initialized() {
-		return creating(f)
+		return creationVerdict(f)
 	}
 
 	var ready []string
@@ -357,29 +357,29 @@ func failoverReady(f GroupFacts) Verdict {
 		if r.Ready {
 			ready = append(ready, r.Replica)
 		} else if r.Replica != f.Holder() {
-			refused.add(r.Replica, r.Rule, r.Message)
+			refused.addRefusal(r.Replica, r.Rule, r.Message)
 		}
 	}
 
 	if len(ready) > 0 && !f.Group.AutomaticFailoverEnabled() {
-		return no(v1alpha1.ReasonAutomaticFailoverOff,
+		return falseVerdict(v1alpha1.ReasonAutomaticFailoverOff,
 			advice.AutomaticFailoverOff+"; on request, these replicas can be promoted without data loss: "+
 				strings.Join(ready, ", "))
 	}
 
-	return safeTargets(ready, refused)
+	return safeTargetsVerdict(ready, refused)
 }
 
-func failoverBlocked(f GroupFacts) Verdict {
+func judgeFailoverBlocked(f GroupFacts) Verdict {
 	if !f.Initialized() ||
 		(f.Writes().State != ag.WritesNoPrimary && !f.commitsBlocked()) ||
 		len(f.Report.Decision.Blocks) == 0 {
-		return no(v1alpha1.ReasonNotBlocked, "no failover is blocked")
+		return falseVerdict(v1alpha1.ReasonNotBlocked, "no failover is blocked")
 	}
 
 	b := f.Report.Decision.Blocks
 
-	return yes(cmp.Or(b[0].Reason, v1alpha1.ReasonNoSafeCandidate), blocksText(b))
+	return trueVerdict(cmp.Or(b[0].Reason, v1alpha1.ReasonNoSafeCandidate), blocksText(b))
 }
 
 func blocksText(blocks []ag.Block) string {
@@ -396,7 +396,7 @@ func blocksText(blocks []ag.Block) string {
 	return scope.ProblemText(problems)
 }
 
-func recoveryBlocked(f GroupFacts) Verdict {
+func judgeRecoveryBlocked(f GroupFacts) Verdict {
 	var stuck []string
 	for _, r := range f.Report.Memory.Recoveries {
 		if r.Rung == ag.RungBlocked {
@@ -412,52 +412,52 @@ func recoveryBlocked(f GroupFacts) Verdict {
 	}
 
 	if len(stuck) > 0 {
-		return yes(v1alpha1.ReasonAttemptsUsedUp, strings.Join(stuck, "; "))
+		return trueVerdict(v1alpha1.ReasonAttemptsUsedUp, strings.Join(stuck, "; "))
 	}
 
-	if v, blocked := retainedInTheWay(f); blocked {
+	if v, blocked := judgeRetainedCopies(f); blocked {
 		return v
 	}
 
-	return no(v1alpha1.ReasonNotBlocked, "no replica needs to be repaired")
+	return falseVerdict(v1alpha1.ReasonNotBlocked, "no replica needs to be repaired")
 }
 
-// primaryCutOff returns the verdict for PrimaryCutOff, from the engine's block with that reason.
-func primaryCutOff(f GroupFacts) Verdict {
+// judgePrimaryCutOff returns the verdict for PrimaryCutOff, from the engine's block with that reason.
+func judgePrimaryCutOff(f GroupFacts) Verdict {
 	for _, b := range f.Report.Decision.Blocks {
 		if b.Reason == v1alpha1.ConditionPrimaryCutOff {
-			return yes(v1alpha1.ConditionPrimaryCutOff, b.Message)
+			return trueVerdict(v1alpha1.ConditionPrimaryCutOff, b.Message)
 		}
 	}
 
-	return no(v1alpha1.ReasonAsExpected, "no primary is known to be cut off from the API server")
+	return falseVerdict(v1alpha1.ReasonAsExpected, "no primary is known to be cut off from the API server")
 }
 
-func commitPending(f GroupFacts) Verdict {
+func judgeCommitPending(f GroupFacts) Verdict {
 	for _, b := range f.Report.Decision.Blocks {
 		if b.Reason == v1alpha1.ConditionConfigurationCommitPending {
-			return yes(b.Reason, b.Replica+": "+b.Message)
+			return trueVerdict(b.Reason, b.Replica+": "+b.Message)
 		}
 	}
 
 	for _, r := range f.Report.Snapshot.Replicas {
 		if r.Local.Role == ag.RolePrimary && r.Local.CommitPendingFor > commitPendingLimit {
-			return yes(v1alpha1.ConditionConfigurationCommitPending, fmt.Sprintf(
+			return trueVerdict(v1alpha1.ConditionConfigurationCommitPending, fmt.Sprintf(
 				"commits on primary %s are blocked: a configuration change is waiting for enough "+
 					"synchronous secondaries", r.Name))
 		}
 	}
 
-	return no(v1alpha1.ReasonAsExpected, "no configuration change is waiting for a quorum")
+	return falseVerdict(v1alpha1.ReasonAsExpected, "no configuration change is waiting for a quorum")
 }
 
-func databasesReady(f GroupFacts) Verdict {
+func judgeDatabasesReady(f GroupFacts) Verdict {
 	if len(f.Group.Spec.Databases) == 0 {
-		return yes(v1alpha1.ReasonAsExpected, "the spec lists no databases")
+		return trueVerdict(v1alpha1.ReasonAsExpected, "the spec lists no databases")
 	}
 
 	if f.Report == nil || !f.Initialized() {
-		return creating(f)
+		return creationVerdict(f)
 	}
 
 	var missing []string
@@ -483,7 +483,7 @@ func databasesReady(f GroupFacts) Verdict {
 
 	if len(missing) == 0 {
 		there := []string{"every database in the spec is in the group on every replica"}
-		return yes(v1alpha1.ReasonAsExpected, strings.Join(append(there, agops.KeptBackups(f.Report.Memory)...), "; "))
+		return trueVerdict(v1alpha1.ReasonAsExpected, strings.Join(append(there, agops.KeptBackups(f.Report.Memory)...), "; "))
 	}
 
 	message := "databases not yet in the group: " + strings.Join(missing, ", ")
@@ -515,7 +515,7 @@ func databasesReady(f GroupFacts) Verdict {
 		message += "; " + s.Step + ": " + text
 	}
 
-	return no(reason, scope.ProblemText([]scope.Problem{{Message: message}}))
+	return falseVerdict(reason, scope.ProblemText([]scope.Problem{{Message: message}}))
 }
 
 // setConditions merges verdicts into a list of conditions. A transition time changes only with the status.
@@ -535,7 +535,7 @@ func setConditions(list *[]metav1.Condition, generation int64, now time.Time, ve
 			Type:               t,
 			Status:             v.status,
 			Reason:             v.reason,
-			Message:            withinCondition(v.message),
+			Message:            truncateMessage(v.message),
 			ObservedGeneration: generation,
 			LastTransitionTime: metav1.NewTime(now),
 		})
@@ -553,9 +553,9 @@ func setConditions(list *[]metav1.Condition, generation int64, now time.Time, ve
 	}
 }
 
-// withinCondition truncates a message to fit the API server's limit of 32768 bytes. A longer one, such as a list of
+// truncateMessage truncates a message to fit the API server's limit of 32768 bytes. A longer one, such as a list of
 // hundreds of databases, would make the whole status update fail.
-func withinCondition(message string) string { return humanize.Shorten(message, 30000) }
+func truncateMessage(message string) string { return humanize.Shorten(message, 30000) }
 
 // FindCondition returns the condition of type t. If the list has none, the result has the status Unknown and no reason.
 func FindCondition(list []metav1.Condition, t string) metav1.Condition {
@@ -566,19 +566,19 @@ func FindCondition(list []metav1.Condition, t string) metav1.Condition {
 	return metav1.Condition{Type: t, Status: metav1.ConditionUnknown}
 }
 
-// definitionOutdated returns the verdict for DefinitionOutdated, and whether to set it. A resource whose CRD was never
+// judgeDefinitionOutdated returns the verdict for DefinitionOutdated, and whether to set it. A resource whose CRD was never
 // outdated does not get the condition, which saves a write.
-func definitionOutdated(sc *scope.Scope, before []metav1.Condition) (Verdict, bool) {
+func judgeDefinitionOutdated(sc *scope.Scope, before []metav1.Condition) (Verdict, bool) {
 	switch {
 	case !sc.DefinitionKnown:
 		return Verdict{}, false
 	case len(sc.MissingFields) > 0:
-		return yes(v1alpha1.ReasonDefinitionOutdated,
+		return trueVerdict(v1alpha1.ReasonDefinitionOutdated,
 			"the CRD is older than the operator; the API server drops these fields: "+
 				humanize.Some(sc.MissingFields, maxFields)), true
 	}
 
-	return no(v1alpha1.ReasonAsExpected, "the CRD has every field that the operator uses"),
+	return falseVerdict(v1alpha1.ReasonAsExpected, "the CRD has every field that the operator uses"),
 		FindCondition(before, v1alpha1.ConditionDefinitionOutdated).Status != metav1.ConditionUnknown
 }
 

@@ -136,7 +136,7 @@ func TestALongMessageFitsIntoACondition(t *testing.T) {
 	t.Parallel()
 	var list []metav1.Condition
 	setConditions(&list, 1, time.Unix(1800000000, 0), map[string]Verdict{
-		"Healthy": no("Any", strings.Repeat("база, ", 20000)),
+		"Healthy": falseVerdict("Any", strings.Repeat("база, ", 20000)),
 	})
 
 	if got := list[0].Message; len(got) > 32768 || !utf8.ValidString(got) || !strings.HasPrefix(got, "база, база") {

@@ -25,7 +25,7 @@ func TestASettingThatLocksTheOperatorOutIsLeftOutAndSaid(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	v := configured(sc, nil)
+	v := judgeConfigured(sc, nil)
 	if sc.Fatal || v.reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(v.message, "network.tlsciphers") {
 		t.Errorf("fatal %v, %+v", sc.Fatal, v)
 	}
@@ -53,7 +53,7 @@ func TestVariablesWithoutEffectAreNamed(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if v := configured(sc, nil); sc.Fatal ||
+		if v := judgeConfigured(sc, nil); sc.Fatal ||
 			v.reason != v1alpha1.ReasonInvalidSpec ||
 			!strings.Contains(v.message, want) {
 			t.Errorf("%s: fatal %v, %+v", variable, sc.Fatal, v)

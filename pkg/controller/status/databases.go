@@ -57,7 +57,7 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 		}
 
 		if !d.Grouped {
-			others := strays.replicas(d.Name)
+			others := strays.replicasWith(d.Name)
 			x.Replicas = append([]string{primary.Name}, others...)
 			if x.Message == "" && len(others) > 0 {
 				x.Message = "a database of that name is also outside the group on " + strings.Join(others, ", ")
@@ -68,7 +68,7 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	}
 
 	for i := range outside {
-		noteInit(f, &outside[i])
+		correctForInitScripts(f, &outside[i])
 	}
 
 	return outside, total, true
@@ -80,8 +80,8 @@ func (f GroupFacts) AnyOutside() bool {
 	return len(outside) > 0
 }
 
-// noteInit corrects the reason of a database that is outside the group because its init scripts have not finished.
-func noteInit(f GroupFacts, x *v1alpha1.OutsideDatabase) {
+// correctForInitScripts corrects the reason of a database that is outside the group because its init scripts have not finished.
+func correctForInitScripts(f GroupFacts, x *v1alpha1.OutsideDatabase) {
 	for i := range f.Databases {
 		switch d := &f.Databases[i]; {
 		case !d.InitUnfinished() ||
@@ -98,10 +98,10 @@ func noteInit(f GroupFacts, x *v1alpha1.OutsideDatabase) {
 	}
 }
 
-// databasesJoined returns the verdict for DatabasesJoined, and whether it is known. The message lists all
+// judgeDatabasesJoined returns the verdict for DatabasesJoined, and whether it is known. The message lists all
 // databases that the primary lacks, and the most urgent kind of those that a failover would lose. The
 // reason is that of the first kind listed.
-func databasesJoined(f GroupFacts) (Verdict, bool) {
+func judgeDatabasesJoined(f GroupFacts) (Verdict, bool) {
 	outside, total, known := outsideDatabases(f)
 	if !known {
 		return Verdict{}, false
@@ -150,33 +150,33 @@ func databasesJoined(f GroupFacts) (Verdict, bool) {
 		}
 
 		reason, parts = cmp.Or(reason, x.reason), append(parts,
-			ofDatabases(len(names), total)+x.text+humanize.Some(names, maxNamed))
+			countOfDatabasesText(len(names), total)+x.text+humanize.Some(names, maxNamed))
 		if !x.absent {
 			break
 		}
 	}
 
 	if reason != "" {
-		return no(reason, strings.Join(parts, "; ")), true
+		return falseVerdict(reason, strings.Join(parts, "; ")), true
 	}
 
-	return yes(v1alpha1.ReasonAsExpected, "every database on "+f.Holder()+" is in the group and on every replica"), true
+	return trueVerdict(v1alpha1.ReasonAsExpected, "every database on "+f.Holder()+" is in the group and on every replica"), true
 }
 
-// logsBackedUp returns the verdict for LogsBackedUp of a group, from its primary, and whether it is known.
-func logsBackedUp(f GroupFacts) (Verdict, bool) {
+// judgeLogsBackedUp returns the verdict for LogsBackedUp of a group, from its primary, and whether it is known.
+func judgeLogsBackedUp(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	if !f.Initialized() || primary == nil {
 		return Verdict{}, false
 	}
 
-	return unsavedLogs(primary.Name, primary.Manager)
+	return judgeServerLogsBackedUp(primary.Name, primary.Manager)
 }
 
-// unsavedLogs returns the verdict that names a server's transaction logs that are filling the volume for
+// judgeServerLogsBackedUp returns the verdict that names a server's transaction logs that are filling the volume for
 // lack of log backups.
 // It returns false if the instance manager does not respond.
-func unsavedLogs(server string, m ag.ManagerStatus) (Verdict, bool) {
+func judgeServerLogsBackedUp(server string, m ag.ManagerStatus) (Verdict, bool) {
 	if m.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
@@ -187,11 +187,11 @@ func unsavedLogs(server string, m ag.ManagerStatus) (Verdict, bool) {
 	}
 
 	if len(logs) == 0 {
-		return yes(v1alpha1.ReasonAsExpected,
+		return trueVerdict(v1alpha1.ReasonAsExpected,
 			"no transaction log fills much of the volume for want of a log backup"), true
 	}
 
-	return no(v1alpha1.ReasonLogBackupMissing,
+	return falseVerdict(v1alpha1.ReasonLogBackupMissing,
 		"transaction logs fill the volume of "+server+", because only a log backup truncates them: "+
 			humanize.Some(logs, maxNamed)), true
 }
@@ -206,7 +206,7 @@ func lacksCopy(f GroupFacts, name string) bool {
 	})
 }
 
-func ofDatabases(n, total int) string {
+func countOfDatabasesText(n, total int) string {
 	if n == 1 {
 		return fmt.Sprintf("1 of %d databases is", total)
 	}

@@ -46,8 +46,8 @@ func strayDatabases(f GroupFacts) strays {
 	return out
 }
 
-// replicas returns the replicas that have a stray database of that name.
-func (s strays) replicas(database string) []string {
+// replicasWith returns the replicas that have a stray database of that name.
+func (s strays) replicasWith(database string) []string {
 	var out []string
 	for _, x := range s {
 		if strings.EqualFold(x.database, database) && !slices.Contains(out, x.replica) {
@@ -74,7 +74,7 @@ func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1al
 		}
 	}
 	for _, s := range elsewhere {
-		replicas := elsewhere.replicas(s.database)
+		replicas := elsewhere.replicasWith(s.database)
 		add(v1alpha1.OutsideDatabase{
 			Name:     s.database,
 			Reason:   v1alpha1.ReasonStranded,

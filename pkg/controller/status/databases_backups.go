@@ -11,17 +11,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// databasesBackedUp returns the verdict that names the primary's databases for which no replica records a
+// judgeDatabasesBackedUp returns the verdict that names the primary's databases for which no replica records a
 // recent full backup.
 // It returns false unless the primary responds.
-func databasesBackedUp(f GroupFacts) (Verdict, bool) {
+func judgeDatabasesBackedUp(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	if !f.Initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Local.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
 
-	if why := historyUnknown(primary.Name, primary.Manager); why != "" {
-		return unsure(v1alpha1.ReasonBackupsUnknown, why), true
+	if why := whyBackupHistoryUnknown(primary.Name, primary.Manager); why != "" {
+		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, why), true
 	}
 
 	b := backupFacts{primary: *primary.Manager.Backups}
@@ -33,16 +33,16 @@ func databasesBackedUp(f GroupFacts) (Verdict, bool) {
 	}
 
 	for _, r := range f.Report.Snapshot.Replicas {
-		switch why := historyUnknown(r.Name, r.Manager); {
+		switch why := whyBackupHistoryUnknown(r.Name, r.Manager); {
 		case r.Name == primary.Name, r.Mode == ag.ModeConfigurationOnly:
 		case why != "":
-			b.unknown = append(b.unknown, why)
+			b.whyUnknown = append(b.whyUnknown, why)
 		default:
 			b.others = append(b.others, *r.Manager.Backups)
 		}
 	}
 
-	return b.verdict(f.Now), true
+	return b.judgeBackedUp(f.Now), true
 }
 
 // withBackups adds the conditions about backups to the verdicts.
@@ -54,14 +54,14 @@ func withBackups(verdicts map[string]Verdict, r scope.BackupReport) map[string]V
 	return verdicts
 }
 
-// instanceBackedUp is databasesBackedUp for a standalone server.
-func instanceBackedUp(server string, m ag.ManagerStatus, now time.Time) (Verdict, bool) {
+// judgeInstanceBackedUp is judgeDatabasesBackedUp for a standalone server.
+func judgeInstanceBackedUp(server string, m ag.ManagerStatus, now time.Time) (Verdict, bool) {
 	if m.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
 
-	if why := historyUnknown(server, m); why != "" {
-		return unsure(v1alpha1.ReasonBackupsUnknown, why), true
+	if why := whyBackupHistoryUnknown(server, m); why != "" {
+		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, why), true
 	}
 
 	b := backupFacts{primary: *m.Backups}
@@ -71,11 +71,11 @@ func instanceBackedUp(server string, m ag.ManagerStatus, now time.Time) (Verdict
 		}
 	}
 
-	return b.verdict(now), true
+	return b.judgeBackedUp(now), true
 }
 
-// historyUnknown returns why a server's backup history is unknown, or "" if it is known.
-func historyUnknown(server string, m ag.ManagerStatus) string {
+// whyBackupHistoryUnknown returns why a server's backup history is unknown, or "" if it is known.
+func whyBackupHistoryUnknown(server string, m ag.ManagerStatus) string {
 	switch {
 	case m.Reach != ag.ReachOK:
 		return server + " does not respond"
@@ -94,15 +94,15 @@ type backupFacts struct {
 	databases []string
 	primary   ag.BackupHistory
 	others    []ag.BackupHistory
-	// unknown has one explanation for each replica whose history is unknown.
-	unknown []string
+	// whyUnknown has one explanation for each replica whose history is unknown.
+	whyUnknown []string
 }
 
-// verdict returns the verdict for DatabasesBackedUp. Its message has dates instead of ages, so that the
+// judgeBackedUp returns the verdict for DatabasesBackedUp. Its message has dates instead of ages, so that the
 // status does not change at rest.
-func (b backupFacts) verdict(now time.Time) Verdict {
+func (b backupFacts) judgeBackedUp(now time.Time) Verdict {
 	if len(b.databases) == 0 {
-		return unsure(v1alpha1.ReasonBackupsUnknown, "there is no user database yet")
+		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, "there is no user database yet")
 	}
 
 	var missing []string
@@ -118,13 +118,13 @@ func (b backupFacts) verdict(now time.Time) Verdict {
 	recent := "full backup from the last " + humanize.Age(objectsync.RecentBackup)
 	switch {
 	case len(missing) == 0:
-		return yes(v1alpha1.ReasonAsExpected, "msdb records a "+recent+" of every database")
-	case len(b.unknown) > 0:
-		return unsure(v1alpha1.ReasonBackupsUnknown,
-			strings.Join(b.unknown, "; ")+"; the other replicas record no "+recent+" of "+
+		return trueVerdict(v1alpha1.ReasonAsExpected, "msdb records a "+recent+" of every database")
+	case len(b.whyUnknown) > 0:
+		return unknownVerdict(v1alpha1.ReasonBackupsUnknown,
+			strings.Join(b.whyUnknown, "; ")+"; the other replicas record no "+recent+" of "+
 				humanize.Some(missing, maxNamed))
 	}
 
-	return no(v1alpha1.ReasonFullBackupMissing,
-		ofDatabases(len(missing), len(b.databases))+" without a "+recent+": "+humanize.Some(missing, maxNamed))
+	return falseVerdict(v1alpha1.ReasonFullBackupMissing,
+		countOfDatabasesText(len(missing), len(b.databases))+" without a "+recent+": "+humanize.Some(missing, maxNamed))
 }

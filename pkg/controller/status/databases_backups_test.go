@@ -107,7 +107,7 @@ func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 		replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}, {Name: "tmp_1"}}
 		tc.change(replicas)
 
-		if v, known := databasesBackedUp(f); !known || v.status != tc.status || !strings.Contains(v.message, tc.says) {
+		if v, known := judgeDatabasesBackedUp(f); !known || v.status != tc.status || !strings.Contains(v.message, tc.says) {
 			t.Errorf("%s: got %+v, %t", name, v, known)
 		}
 	}
@@ -147,13 +147,13 @@ func TestDatabasesBackedUp_OfAnInstance(t *testing.T) {
 			Full:      []ag.FullBackup{{DatabaseIdentity: ag.DatabaseIdentity{Name: "closed", Family: "F1"}, At: now}},
 		},
 	}
-	if v, known := instanceBackedUp("one-0", m, now); !known ||
+	if v, known := judgeInstanceBackedUp("one-0", m, now); !known ||
 		v.status != metav1.ConditionFalse ||
 		!strings.HasSuffix(v.message, "8d: crm (none recorded)") {
 		t.Errorf("got %+v, %t", v, known)
 	}
 
-	if v, known := instanceBackedUp("one-0", ag.ManagerStatus{Reach: ag.ReachOK}, now); !known ||
+	if v, known := judgeInstanceBackedUp("one-0", ag.ManagerStatus{Reach: ag.ReachOK}, now); !known ||
 		v.status != metav1.ConditionUnknown {
 		t.Errorf("an old instance manager: got %+v, %t", v, known)
 	}

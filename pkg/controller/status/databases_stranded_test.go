@@ -13,7 +13,7 @@ import (
 func wantJoined(t *testing.T, f GroupFacts, when, reason, says string) {
 	t.Helper()
 
-	if v, known := databasesJoined(f); !known || v.reason != reason || !strings.Contains(v.message, says) {
+	if v, known := judgeDatabasesJoined(f); !known || v.reason != reason || !strings.Contains(v.message, says) {
 		t.Errorf("%s: got %+v, want %s and %q", when, v, reason, says)
 	}
 

@@ -18,7 +18,7 @@ func TestDatabasesReady_NamesWhatAPersonHasToDo(t *testing.T) {
 
 	const kept = "keep /var/opt/mssql/data/orders.bak on shop-0 until there is a newer full backup of database orders"
 	f.Report.Memory.Setup = []ag.SetupStep{{Step: kept}}
-	if v := databasesReady(f); v.reason != v1alpha1.ReasonAsExpected || !strings.Contains(v.message, kept) {
+	if v := judgeDatabasesReady(f); v.reason != v1alpha1.ReasonAsExpected || !strings.Contains(v.message, kept) {
 		t.Errorf("all there: %+v", v)
 	}
 
@@ -29,7 +29,7 @@ func TestDatabasesReady_NamesWhatAPersonHasToDo(t *testing.T) {
 		Step:      "add database archive",
 		LastError: ag.NeedPerson(ag.ReasonJoinNeedsConsent, "run %s", "ALTER").Error(),
 	}}
-	if v := databasesReady(f); v.reason != v1alpha1.ReasonJoinNeedsConsent ||
+	if v := judgeDatabasesReady(f); v.reason != v1alpha1.ReasonJoinNeedsConsent ||
 		!strings.Contains(v.message, "add database archive: run ALTER") {
 		t.Errorf("a large one waits: %+v", v)
 	}
@@ -44,7 +44,7 @@ func TestDatabasesJoined_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 	check := func(reason, message string) {
 		t.Helper()
 
-		if v, known := databasesJoined(f); !known || v.reason != reason || v.message != message {
+		if v, known := judgeDatabasesJoined(f); !known || v.reason != reason || v.message != message {
 			t.Errorf("got %+v, want %s %q", v, reason, message)
 		}
 	}
@@ -65,7 +65,7 @@ func TestDatabasesJoined_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 
 	primary.Local.Reach = ag.ReachTimeout
 
-	if v, known := databasesJoined(f); known {
+	if v, known := judgeDatabasesJoined(f); known {
 		t.Errorf("without an answer of the primary: %+v", v)
 	}
 }
@@ -76,7 +76,7 @@ func TestDatabasesReady_AnObjectSpeaksForItself(t *testing.T) {
 
 	f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "Apart"}}
 	f.Report.Policy.OwnObjects = []string{"apart"}
-	if v := databasesReady(f); v.reason != v1alpha1.ReasonAsExpected {
+	if v := judgeDatabasesReady(f); v.reason != v1alpha1.ReasonAsExpected {
 		t.Errorf("joinMode Manual keeps it outside: %+v", v)
 	}
 }
@@ -103,13 +103,13 @@ func TestLogsBackedUp_WarnsBeforeTheVolumeIsFull(t *testing.T) {
 	primary := &f.Report.Snapshot.Replicas[0]
 	primary.Manager.Reach = ag.ReachOK
 
-	if v, known := logsBackedUp(f); !known || v.reason != v1alpha1.ReasonAsExpected {
+	if v, known := judgeLogsBackedUp(f); !known || v.reason != v1alpha1.ReasonAsExpected {
 		t.Errorf("got %+v, %t", v, known)
 	}
 
 	primary.Manager.UnsavedLogs = []ag.UnsavedLog{{Database: "orders", Percent: 30}}
 
-	if v, known := logsBackedUp(f); !known ||
+	if v, known := judgeLogsBackedUp(f); !known ||
 		v.reason != v1alpha1.ReasonLogBackupMissing ||
 		!strings.Contains(v.message, "volume of shop-0") ||
 		!strings.Contains(v.message, "orders (30 %)") {
@@ -118,7 +118,7 @@ func TestLogsBackedUp_WarnsBeforeTheVolumeIsFull(t *testing.T) {
 
 	primary.Manager.Reach = ag.ReachTimeout
 
-	if v, known := logsBackedUp(f); known {
+	if v, known := judgeLogsBackedUp(f); known {
 		t.Errorf("a manager that does not answer tells nothing: %+v", v)
 	}
 }
@@ -165,7 +165,7 @@ func TestDatabasesJoined_NamesWhatIsInTheWay(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 
-	if v, _ := databasesJoined(f); v.reason != v1alpha1.ReasonCopyInTheWay ||
+	if v, _ := judgeDatabasesJoined(f); v.reason != v1alpha1.ReasonCopyInTheWay ||
 		!strings.Contains(v.message, "my crm (on shop-1, drop it or rename it)") {
 		t.Errorf("got %+v", v)
 	}
@@ -187,7 +187,7 @@ func TestDatabasesJoined_IgnoresCopiesToLookAtAndNamesRunningRestores(t *testing
 
 	replicas[0].Manager.Restores = ag.Restores{Running: []string{"copy"}}
 
-	if v, _ := databasesJoined(f); v.reason != v1alpha1.ReasonJoining ||
+	if v, _ := judgeDatabasesJoined(f); v.reason != v1alpha1.ReasonJoining ||
 		!strings.Contains(v.message, "copy (it is being restored)") {
 		t.Errorf("got %+v", v)
 	}

@@ -66,8 +66,8 @@ func drainStatus(
 	return s
 }
 
-// staysOnNode returns why a replica of a group cannot leave its node, or "" if it can.
-func (f GroupFacts) staysOnNode(replica string) string {
+// whyStaysOnNode returns why a replica of a group cannot leave its node, or "" if it can.
+func (f GroupFacts) whyStaysOnNode(replica string) string {
 	switch {
 	case len(f.Scope.Server.Replicas) == 1:
 		return ""
@@ -92,7 +92,7 @@ func withDrain(verdicts map[string]Verdict, drain *v1alpha1.DrainStatus) map[str
 	if drain != nil &&
 		drain.Reason == v1alpha1.ReasonDrainWaits &&
 		verdicts[v1alpha1.ConditionRollingChange].status != metav1.ConditionTrue {
-		verdicts[v1alpha1.ConditionRollingChange] = yes(drain.Reason, drain.Message)
+		verdicts[v1alpha1.ConditionRollingChange] = trueVerdict(drain.Reason, drain.Message)
 	}
 
 	return verdicts

@@ -106,7 +106,7 @@ func (f GroupFacts) Overtaken() bool {
 
 // Unhealthy returns why the group is not healthy, or "" if it is. It requires a Report.
 func (f GroupFacts) Unhealthy() string {
-	if v := healthy(f); v.reason != v1alpha1.ReasonAllGood {
+	if v := judgeHealthy(f); v.reason != v1alpha1.ReasonAllGood {
 		return v.message
 	}
 
@@ -124,7 +124,7 @@ func (f GroupFacts) Back(pod *corev1.Pod) bool {
 		return false
 	}
 
-	inStep, _ := replicaInStep(f, r)
+	inStep, _ := isReplicaCaughtUp(f, r)
 
 	return inStep || r.Fenced
 }

@@ -19,9 +19,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// groupStatus writes the facts into the status. It does not change the fields that the engine writes: its memory and
+// fillGroupStatus writes the facts into the status. It does not change the fields that the engine writes: its memory and
 // the history. Package requests writes the results of requests.
-func groupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+func fillGroupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	s.ObservedGeneration = f.Group.Generation
 	s.ReplicaStatuses = replicaStatuses(f)
 	s.ReadyReplicas = fmt.Sprintf("%d/%d", f.Scope.ReadyPods(), len(f.Group.Replicas()))
@@ -40,18 +40,18 @@ func groupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 		primary = cmp.Or(f.Report.Snapshot.Find(f.Holder()), primary)
 	}
 
-	s.Integrity = integrity(s.Integrity, primary.Manager, s.RestoreTest, f.Now,
+	s.Integrity = integrityStatus(s.Integrity, primary.Manager, s.RestoreTest, f.Now,
 		expectedDatabases(primary.Local.UserDatabases, s.Restore, f.Now)...)
 	if !f.Unchecked {
-		s.Drain = drainStatus(f.Scope, s.Drain, f.Now, f.staysOnNode)
+		s.Drain = drainStatus(f.Scope, s.Drain, f.Now, f.whyStaysOnNode)
 		s.SharedNodes = f.Scope.SharedNodes
 	}
 
-	restoring := restore{from: f.Group.Spec.RestoreFrom, status: s.Restore}
+	restoring := serverRestore{from: f.Group.Spec.RestoreFrom, status: s.Restore}
 	setConditions(&s.Conditions, f.Group.Generation, f.Now,
-		restoring.over(withBackups(withDrain(groupConditions(f), s.Drain), f.Backups)))
+		restoring.overrideVerdicts(withBackups(withDrain(groupConditions(f), s.Drain), f.Backups)))
 
-	s.Phase, s.Reason = restoring.phase(groupPhase(f, s.Conditions))
+	s.Phase, s.Reason = restoring.overridePhase(groupPhase(f, s.Conditions))
 	if f.Report != nil {
 		fillProgress(f, s)
 	} else {
@@ -101,13 +101,13 @@ func fillAuthority(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 
 	s.CommitRule = &v1alpha1.CommitRuleStatus{K: a.Rule.K, Set: a.Rule.Names(), Number: a.Rule.Number}
 	if f.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone {
-		s.CommitRule = serversRule(f, ruleBefore)
+		s.CommitRule = commitRuleOfPrimary(f, ruleBefore)
 	}
 
 	s.Authority = &v1alpha1.AuthorityStatus{
 		Holder:    a.Holder.Replica,
 		Epoch:     a.Epoch,
-		Stale:     present(f, a.Stale),
+		Stale:     onlyCurrentReplicas(f, a.Stale),
 		Operation: operationStatus(a.Operation),
 	}
 	if a.Notes != nil {
@@ -174,10 +174,10 @@ func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, st
 		// The servers were not checked in this pass.
 		if f.Group.Status.Phase == v1alpha1.PhaseHealthy &&
 			condition(v1alpha1.ConditionHealthy).Reason == v1alpha1.ReasonNotChecked {
-			return v1alpha1.PhaseDegraded, notChecked(f.Err)
+			return v1alpha1.PhaseDegraded, notCheckedText(f.Err)
 		}
 
-		return cmp.Or(f.Group.Status.Phase, v1alpha1.PhaseDegraded), notChecked(f.Err)
+		return cmp.Or(f.Group.Status.Phase, v1alpha1.PhaseDegraded), notCheckedText(f.Err)
 	}
 
 	if op := f.Operation(); op != nil &&
@@ -296,7 +296,7 @@ func (f GroupFacts) Fill(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 		}
 	}
 
-	groupStatus(f, s)
+	fillGroupStatus(f, s)
 	f.fillStorage(before, s)
 
 	if f.Unchecked {
@@ -304,7 +304,7 @@ func (f GroupFacts) Fill(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 
 	if f.CutOff != nil {
-		f.CutOff.overrule(f, before, s)
+		f.CutOff.overrideStatus(f, before, s)
 	}
 
 	s.UnavailableDatabases = unavailableDatabases(

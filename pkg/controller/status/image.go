@@ -36,9 +36,9 @@ func addImage(verdicts map[string]Verdict, sc *scope.Scope, before []metav1.Cond
 	switch {
 	case !image.Holds() || len(sc.Outdated) > 0:
 	case image.Status == metav1.ConditionUnknown:
-		verdicts[v1alpha1.ConditionRollingChange] = yes(v1alpha1.ReasonRolloutInProgress, image.Message)
+		verdicts[v1alpha1.ConditionRollingChange] = trueVerdict(v1alpha1.ReasonRolloutInProgress, image.Message)
 	default:
-		verdicts[v1alpha1.ConditionRollingChange] = yes(v1alpha1.ReasonRolloutWaits, image.Message)
+		verdicts[v1alpha1.ConditionRollingChange] = trueVerdict(v1alpha1.ReasonRolloutWaits, image.Message)
 	}
 }
 
@@ -61,8 +61,8 @@ func fillVersion(s *v1alpha1.ReplicaStatus, f GroupFacts, r *ag.Replica) {
 	}
 }
 
-// blockedWrites warns of a rollout that blocks writes, or returns "".
-func blockedWrites(g *v1alpha1.SQLServerAvailabilityGroup) string {
+// blockedWritesWarning warns of a rollout that blocks writes, or returns "".
+func blockedWritesWarning(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if !g.NeedsEverySecondary() {
 		return ""
 	}

@@ -43,23 +43,23 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	}
 
 	s.Endpoint = fmt.Sprintf("%s.%s.svc:%d", f.Instance.ServiceName(), f.Instance.Namespace, port)
-	configured := configured(f.Scope, f.Err)
+	configured := judgeConfigured(f.Scope, f.Err)
 
 	up := f.Scope.ReadyPods() > 0
-	available := no(v1alpha1.ReasonStarting, notReadyText(f))
+	available := falseVerdict(v1alpha1.ReasonStarting, notReadyText(f))
 	switch {
 	case f.Scope.Move.Step != "":
 		up = false
-		available = no(v1alpha1.ReasonMoving, f.Scope.Move.Step)
+		available = falseVerdict(v1alpha1.ReasonMoving, f.Scope.Move.Step)
 	case up:
-		available = yes(v1alpha1.ReasonAsExpected, "the server accepts logins; clients connect to "+s.Endpoint)
+		available = trueVerdict(v1alpha1.ReasonAsExpected, "the server accepts logins; clients connect to "+s.Endpoint)
 	case len(f.Scope.NodesDown) > 0 && configured.reason != v1alpha1.ReasonEndNotProven: // which has the same advice
 		node := f.Scope.NodesDown[0]
-		available = no(v1alpha1.ReasonNodeNotReady,
+		available = falseVerdict(v1alpha1.ReasonNodeNotReady,
 			"node "+node+" is not Ready, and the server stays down until it returns. "+
 				"If the machine is certainly powered off, confirm it: "+advice.TaintOutOfService(node))
 	case configured.status != "True":
-		available = no(configured.reason, configured.message)
+		available = falseVerdict(configured.reason, configured.message)
 	}
 
 	if f.CutOff != nil {
@@ -69,11 +69,11 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	verdicts := map[string]Verdict{
 		v1alpha1.ConditionConfigured:      configured,
 		v1alpha1.ConditionAvailable:       available,
-		v1alpha1.ConditionStorageResizing: resizing(f.Scope),
-		v1alpha1.ConditionRollingChange:   instanceRolling(f),
+		v1alpha1.ConditionStorageResizing: judgeStorageResizing(f.Scope),
+		v1alpha1.ConditionRollingChange:   judgeInstanceRollingChange(f),
 	}
 	if f.Instance.Spec.NodeLoss.Moves() {
-		verdicts[v1alpha1.ConditionMoveReady] = moveReady(f.Scope)
+		verdicts[v1alpha1.ConditionMoveReady] = judgeMoveReady(f.Scope)
 	} else {
 		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionMoveReady)
 	}
@@ -81,34 +81,34 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	addImage(verdicts, f.Scope, s.Conditions)
 	fillImage(f.Scope, &s.Image)
 
-	if v, known := unsavedLogs(f.Instance.ReplicaName(), f.Manager); known {
+	if v, known := judgeServerLogsBackedUp(f.Instance.ReplicaName(), f.Manager); known {
 		verdicts[v1alpha1.ConditionLogsBackedUp] = v
 	}
 
-	if v, known := instanceBackedUp(f.Instance.ReplicaName(), f.Manager, f.Now); known {
+	if v, known := judgeInstanceBackedUp(f.Instance.ReplicaName(), f.Manager, f.Now); known {
 		verdicts[v1alpha1.ConditionDatabasesBackedUp] = v
 	}
 
 	if f.Manager.Users != nil {
-		verdicts[v1alpha1.ConditionUsersHaveLogins] = orphanedUsers(*f.Manager.Users, nil)
+		verdicts[v1alpha1.ConditionUsersHaveLogins] = judgeOrphanedUsers(*f.Manager.Users, nil)
 	}
 
-	withdrawUnchecked(verdicts, s.Conditions, f.Now, notReported(f.Instance.ReplicaName()), primaryConditions()...)
+	withdrawUnchecked(verdicts, s.Conditions, f.Now, notReportedText(f.Instance.ReplicaName()), primaryConditions()...)
 
-	if v, told := definitionOutdated(f.Scope, s.Conditions); told {
+	if v, told := judgeDefinitionOutdated(f.Scope, s.Conditions); told {
 		verdicts[v1alpha1.ConditionDefinitionOutdated] = v
 	}
 
-	if v, told := settingsIgnored(ignoredsettings.OfInstance(f.Instance, f.Scope.Running())); told {
+	if v, told := judgeSettingsIgnored(ignoredsettings.OfInstance(f.Instance, f.Scope.Running())); told {
 		verdicts[v1alpha1.ConditionSettingsIgnored] = v
 	}
 
-	restoring := restore{from: f.Instance.Spec.RestoreFrom, status: s.Restore}
-	setConditions(&s.Conditions, f.Instance.Generation, f.Now, restoring.over(withBackups(verdicts, f.Backups)))
+	restoring := serverRestore{from: f.Instance.Spec.RestoreFrom, status: s.Restore}
+	setConditions(&s.Conditions, f.Instance.Generation, f.Now, restoring.overrideVerdicts(withBackups(verdicts, f.Backups)))
 
 	s.Backup = f.Backups.Status.DeepCopy()
 	if !f.Instance.IsRestoreTest() {
-		s.Integrity = integrity(
+		s.Integrity = integrityStatus(
 			s.Integrity, f.Manager, s.RestoreTest, f.Now, expectedDatabases(nil, s.Restore, f.Now)...,
 		)
 	}
@@ -147,7 +147,7 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 		s.Reason = configured.message
 	}
 
-	s.Phase, s.Reason = restoring.phase(s.Phase, s.Reason)
+	s.Phase, s.Reason = restoring.overridePhase(s.Phase, s.Reason)
 	s.UnavailableDatabases = unavailableDatabases(f.Scope, f.Instance.ReplicaName(), &f.Manager, s.UnavailableDatabases)
 	conditions.Instance(s, f.Instance.ReplicaName(), before.Conditions, f.Now)
 }
@@ -169,35 +169,35 @@ func notReadyText(f InstanceFacts) string {
 	return "the server does not accept logins yet"
 }
 
-// instanceRolling returns the verdict for RollingChange of an instance. It stays True until the new pod is ready.
-func instanceRolling(f InstanceFacts) Verdict {
+// judgeInstanceRollingChange returns the verdict for RollingChange of an instance. It stays True until the new pod is ready.
+func judgeInstanceRollingChange(f InstanceFacts) Verdict {
 	name := f.Instance.ReplicaName()
 	was := FindCondition(f.Instance.Status.Conditions, v1alpha1.ConditionRollingChange)
 	switch {
 	case len(f.Scope.Outdated) > 0 && f.Scope.Paused:
-		return yes(v1alpha1.ReasonRolloutWaits, name+" must be replaced; the instance is paused")
+		return trueVerdict(v1alpha1.ReasonRolloutWaits, name+" must be replaced; the instance is paused")
 	case f.Scope.Window.Scheduled != "":
-		return yes(v1alpha1.ReasonRestartScheduled, f.Scope.Window.Scheduled)
+		return trueVerdict(v1alpha1.ReasonRestartScheduled, f.Scope.Window.Scheduled)
 	case len(f.Scope.Outdated) > 0 && f.Scope.Waits != "":
-		return yes(v1alpha1.ReasonRolloutWaits, name+" must be replaced; waiting because "+f.Scope.Waits)
+		return trueVerdict(v1alpha1.ReasonRolloutWaits, name+" must be replaced; waiting because "+f.Scope.Waits)
 	// the pass has not looked at the window
 	case was.Reason == v1alpha1.ReasonRestartScheduled && f.Err != nil && f.Scope.Next == "":
-		return yes(was.Reason, was.Message)
+		return trueVerdict(was.Reason, was.Message)
 	case len(f.Scope.Outdated) > 0:
-		return yes(v1alpha1.ReasonRolloutInProgress, name+" is being replaced")
+		return trueVerdict(v1alpha1.ReasonRolloutInProgress, name+" is being replaced")
 	case f.Scope.ReadyPods() == 0 && was.Status == metav1.ConditionTrue:
-		return yes(v1alpha1.ReasonRolloutInProgress, "the new pod of "+name+" is not ready yet")
+		return trueVerdict(v1alpha1.ReasonRolloutInProgress, "the new pod of "+name+" is not ready yet")
 	}
 
-	return no(v1alpha1.ReasonRolloutComplete, "the pod is up to date with the spec")
+	return falseVerdict(v1alpha1.ReasonRolloutComplete, "the pod is up to date with the spec")
 }
 
-func moveReady(sc *scope.Scope) Verdict {
+func judgeMoveReady(sc *scope.Scope) Verdict {
 	switch {
 	case sc.PauseAsked:
-		return no(v1alpha1.ReasonPaused, "the instance does not move while it is paused")
+		return falseVerdict(v1alpha1.ReasonPaused, "the instance does not move while it is paused")
 	case sc.Move.Obstacle != "":
-		return no(v1alpha1.ReasonMoveBlocked, "the instance cannot leave a lost node: "+sc.Move.Obstacle)
+		return falseVerdict(v1alpha1.ReasonMoveBlocked, "the instance cannot leave a lost node: "+sc.Move.Obstacle)
 	case !sc.Move.Recorded:
 		return Verdict{
 			status:  metav1.ConditionUnknown,
@@ -206,5 +206,5 @@ func moveReady(sc *scope.Scope) Verdict {
 		}
 	}
 
-	return yes(v1alpha1.ReasonAsExpected, "if its node is lost, the instance moves to another with its volumes")
+	return trueVerdict(v1alpha1.ReasonAsExpected, "if its node is lost, the instance moves to another with its volumes")
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// integrity names the databases of a primary that no recent check covers. While it does not report, the last names
+// integrityStatus names the databases of a primary that no recent check covers. While it does not report, the last names
 // stay, and the others are unknown. A server that has never answered has no status. Its report can be a minute old, so
 // the result is also unknown while that has no database, or lacks one of expected.
-func integrity(
+func integrityStatus(
 	was *v1alpha1.IntegrityStatus,
 	m ag.ManagerStatus,
 	tests *v1alpha1.RestoreTestStatus,
@@ -24,7 +24,7 @@ func integrity(
 		return nil
 	}
 
-	if historyUnknown("", m) != "" {
+	if whyBackupHistoryUnknown("", m) != "" {
 		last := *cmp.Or(was, &v1alpha1.IntegrityStatus{})
 		last.Unknown = true
 

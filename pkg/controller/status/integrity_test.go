@@ -32,7 +32,7 @@ func TestIntegrity_NamesWhatNeitherCheckCovers(t *testing.T) {
 		13: "{2 [failed never] false}",
 		15: "{4 [checked proven failed never] false}",
 	} {
-		s := integrity(nil, m, tests, at.AddDate(0, 0, days))
+		s := integrityStatus(nil, m, tests, at.AddDate(0, 0, days))
 		if fmt.Sprint(*s) != want {
 			t.Errorf("after %d days: %v", days, s)
 		}
@@ -46,18 +46,18 @@ func TestIntegrity_IsUnknownWhileThePrimaryDoesNotReport(t *testing.T) {
 	was := &v1alpha1.IntegrityStatus{UncheckedCount: 1, Unchecked: []string{"hr"}}
 	unreadable := ag.ManagerStatus{Reach: ag.ReachOK, Backups: &ag.BackupHistory{Problem: "timeout"}}
 	for _, m := range []ag.ManagerStatus{{}, {Reach: ag.ReachOK}, unreadable} {
-		if s := integrity(was, m, nil, now); fmt.Sprint(*s) != "{1 [hr] true}" || was.Unknown {
+		if s := integrityStatus(was, m, nil, now); fmt.Sprint(*s) != "{1 [hr] true}" || was.Unknown {
 			t.Errorf("%+v: %v", m, s)
 		}
 	}
 
-	if s := integrity(nil, unreadable, nil, now); s == nil ||
+	if s := integrityStatus(nil, unreadable, nil, now); s == nil ||
 		!s.Unknown ||
-		integrity(nil, ag.ManagerStatus{}, nil, now) != nil {
+		integrityStatus(nil, ag.ManagerStatus{}, nil, now) != nil {
 		t.Errorf("without an earlier status: %v", s)
 	}
 
-	if s := integrity(&v1alpha1.IntegrityStatus{Unknown: true}, ag.ManagerStatus{
+	if s := integrityStatus(&v1alpha1.IntegrityStatus{Unknown: true}, ag.ManagerStatus{
 		Reach:   ag.ReachOK,
 		Backups: &ag.BackupHistory{Databases: []ag.DatabaseIdentity{{Name: "hr"}}},
 	}, nil, now); s.Unknown {
@@ -108,7 +108,7 @@ func TestIntegrity_IsUnknownWhileTheHistoryLacksDatabases(t *testing.T) {
 
 		p.Local.UserDatabases = c.seen
 		s := &v1alpha1.SQLServerAvailabilityGroupStatus{Restore: c.restore}
-		if groupStatus(f, s); s.Integrity.Unknown != c.unknown {
+		if fillGroupStatus(f, s); s.Integrity.Unknown != c.unknown {
 			t.Errorf("%s: got %+v", name, s.Integrity)
 		}
 	}

@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// notJoined returns the verdict for BootstrapFailed of a group that exists, and whether a secondary keeps
+// judgeFailedJoins returns the verdict for BootstrapFailed of a group that exists, and whether a secondary keeps
 // failing to join it.
-func notJoined(f GroupFacts) (Verdict, bool) {
+func judgeFailedJoins(f GroupFacts) (Verdict, bool) {
 	var failed []string
 	for _, s := range agops.JoinRefusals(f.Report.Memory) {
 		if s.Attempts >= bootstrapLimit {
@@ -19,6 +19,6 @@ func notJoined(f GroupFacts) (Verdict, bool) {
 		}
 	}
 
-	return yes(v1alpha1.ReasonReplicaNotJoined,
+	return trueVerdict(v1alpha1.ReasonReplicaNotJoined,
 		strings.Join(failed, "; ")+". The operator keeps trying"), len(failed) > 0
 }

@@ -14,9 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// encryptionKeysInSync returns the verdict for EncryptionKeysInSync, and whether to set it. It is True only if every
+// judgeEncryptionKeysInSync returns the verdict for EncryptionKeysInSync, and whether to set it. It is True only if every
 // data replica has reported, and stays False until then.
-func encryptionKeysInSync(f GroupFacts) (Verdict, bool) {
+func judgeEncryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 	r := f.Report
 
 	replicas := slices.DeleteFunc(slices.Clone(r.Snapshot.Replicas), func(x ag.Replica) bool {
@@ -32,18 +32,18 @@ func encryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 
 	keys := masterKeys(replicas, r.Policy)
 
-	closed, now := closedMasterKeys(replicas, keys, successor(f))
+	closed, now := describeMissingKeyPasswords(replicas, keys, primaryWithInheritedDatabases(f))
 	was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync)
 	switch {
 	case len(now) > 0:
 		text := fmt.Sprintf("the master key of database %s may not open on the primary %s now",
 			humanize.Some(now, maxNamed), f.Holder())
 
-		return no(v1alpha1.ReasonMasterKeyMayNotOpen, text+"; "+firstSentences(append(closed, missing...))), true
+		return falseVerdict(v1alpha1.ReasonMasterKeyMayNotOpen, text+"; "+joinFirstSentences(append(closed, missing...))), true
 	case len(missing) > 0:
-		return no(v1alpha1.ReasonCertificateMissing, firstSentences(append(missing, closed...))), true
+		return falseVerdict(v1alpha1.ReasonCertificateMissing, joinFirstSentences(append(missing, closed...))), true
 	case len(closed) > 0:
-		return no(v1alpha1.ReasonMasterKeyPasswordMissing, firstSentences(closed)), true
+		return falseVerdict(v1alpha1.ReasonMasterKeyPasswordMissing, joinFirstSentences(closed)), true
 	case was.Reason == "" && len(keys)+len(r.Memory.Certificates) == 0:
 		return Verdict{}, false
 	}
@@ -52,18 +52,18 @@ func encryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 		older, command := ag.OlderManager(&x, ag.LevelKeys, r.Policy.Commands())
 		switch k := x.Manager.Keys; {
 		case older != "":
-			return unsure(v1alpha1.ReasonManagerOutdated,
+			return unknownVerdict(v1alpha1.ReasonManagerOutdated,
 				older+", so its certificates are neither checked nor copied. To update it: "+command), true
 		case k == nil:
-			return unsure(v1alpha1.ReasonNotChecked, notReported(x.Name)), was.Status != metav1.ConditionFalse
+			return unknownVerdict(v1alpha1.ReasonNotChecked, notReportedText(x.Name)), was.Status != metav1.ConditionFalse
 		case k.CertificatesCut || k.MasterKeysCut:
-			return unsure(v1alpha1.ReasonNotChecked,
+			return unknownVerdict(v1alpha1.ReasonNotChecked,
 				x.Name+" has too many certificates or master keys to report, so you must keep them equal "+
 					"on all replicas"), true
 		}
 	}
 
-	return yes(v1alpha1.ReasonAsExpected,
+	return trueVerdict(v1alpha1.ReasonAsExpected,
 		"every data replica has the certificates and the passwords of master keys that the databases need"), true
 }
 
@@ -83,10 +83,10 @@ func masterKeys(replicas []ag.Replica, p ag.Policy) (all []ag.MasterKey) {
 	return slices.Compact(all)
 }
 
-// closedMasterKeys has a sentence for each key whose password a replica lacks. The primary needs it too:
+// describeMissingKeyPasswords has a sentence for each key whose password a replica lacks. The primary needs it too:
 // once another replica has opened the key, that one's service master key encrypts it. onPrimary are the
 // databases whose password primary lacks.
-func closedMasterKeys(replicas []ag.Replica, keys []ag.MasterKey, primary string) (texts, onPrimary []string) {
+func describeMissingKeyPasswords(replicas []ag.Replica, keys []ag.MasterKey, primary string) (texts, onPrimary []string) {
 	for _, key := range keys {
 		var lacking []string
 		for _, x := range replicas {
@@ -111,9 +111,9 @@ func closedMasterKeys(replicas []ag.Replica, keys []ag.MasterKey, primary string
 	return texts, onPrimary
 }
 
-// successor returns the primary if its databases may come from another server, or "". The first one opens
+// primaryWithInheritedDatabases returns the primary if its databases may come from another server, or "". The first one opens
 // its keys without passwords.
-func successor(f GroupFacts) string {
+func primaryWithInheritedDatabases(f GroupFacts) string {
 	moved := func(c ag.RoleChange) bool {
 		return c.Result == ag.ChangeDone && c.Kind != ag.ChangeBootstrap && c.From != c.To
 	}
@@ -124,9 +124,9 @@ func successor(f GroupFacts) string {
 	return f.Holder()
 }
 
-func firstSentences(texts []string) string {
-	if more := len(texts) - namedDifferences; more > 0 {
-		texts = append(texts[:namedDifferences], fmt.Sprintf("%d more are not named here", more))
+func joinFirstSentences(texts []string) string {
+	if more := len(texts) - maxNamedDifferences; more > 0 {
+		texts = append(texts[:maxNamedDifferences], fmt.Sprintf("%d more are not named here", more))
 	}
 
 	return strings.Join(texts, ". Also, ")

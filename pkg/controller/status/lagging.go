@@ -26,7 +26,7 @@ func withLagging(f GroupFacts, v Verdict) Verdict {
 	case len(lagging) == 0:
 		return v
 	case v.status == metav1.ConditionTrue:
-		return no(v1alpha1.ReasonReplicasBehind, strings.Join(lagging, "; "))
+		return falseVerdict(v1alpha1.ReasonReplicasBehind, strings.Join(lagging, "; "))
 	}
 
 	v.message += "; " + strings.Join(lagging, "; ")
@@ -48,7 +48,7 @@ func lagText(f GroupFacts, r *ag.Replica) string {
 		return ""
 	}
 
-	if ok, _ := replicaInStep(f, r); !ok || pod.Labels[v1alpha1.LabelServesReads] == "true" {
+	if ok, _ := isReplicaCaughtUp(f, r); !ok || pod.Labels[v1alpha1.LabelServesReads] == "true" {
 		return ""
 	}
 

@@ -23,11 +23,11 @@ func volumeMessage(f GroupFacts, replica string) string {
 		return ""
 	}
 
-	return damage(f, f.Report.Snapshot.Find(replica))
+	return describeDamage(f, f.Report.Snapshot.Find(replica))
 }
 
-// damage describes the databases of a secondary that are SUSPECT or have damaged pages, or returns "". r may be nil.
-func damage(f GroupFacts, r *ag.Replica) string {
+// describeDamage describes the databases of a secondary that are SUSPECT or have damaged pages, or returns "". r may be nil.
+func describeDamage(f GroupFacts, r *ag.Replica) string {
 	if r == nil || r.Local.Role != ag.RoleSecondary || !f.Writes().PrimaryUp() {
 		return ""
 	}
@@ -76,7 +76,7 @@ func withVolumes(f GroupFacts, others Verdict) Verdict {
 		// Until the first upkeep of this process nothing is known about lost volumes.
 		if was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRecoveryBlocked); f.Unchecked &&
 			was.Reason == v1alpha1.ReasonVolumeLost {
-			return yes(was.Reason, was.Message)
+			return trueVerdict(was.Reason, was.Message)
 		}
 
 		return others
@@ -86,7 +86,7 @@ func withVolumes(f GroupFacts, others Verdict) Verdict {
 		all = append(all, scope.Problem{Message: others.message})
 	}
 
-	return yes(all[0].Reason, scope.ProblemText(all))
+	return trueVerdict(all[0].Reason, scope.ProblemText(all))
 }
 
 // withMissingCopies corrects the verdict for FailoverBlocked of a group without a primary whose replicas
@@ -101,7 +101,7 @@ func withMissingCopies(f GroupFacts, v Verdict) Verdict {
 	for i := range f.Report.Snapshot.Replicas {
 		switch r := &f.Report.Snapshot.Replicas[i]; {
 		case r.Mode == ag.ModeConfigurationOnly:
-		case !withoutCopy(r):
+		case !hasNoDatabases(r):
 			copies++
 		case f.Report.Authority.Rule.Has(r.Name):
 			missing = append(missing, r.Name)
@@ -110,7 +110,7 @@ func withMissingCopies(f GroupFacts, v Verdict) Verdict {
 
 	switch {
 	case copies == 0:
-		return yes(v1alpha1.ReasonVolumeLost, fmt.Sprintf(
+		return trueVerdict(v1alpha1.ReasonVolumeLost, fmt.Sprintf(
 			"no copy of %s is left: every replica has lost its volume. %s",
 			f.Group.Name, scope.RestoreAdvice(f.Scope.Server),
 		))
@@ -122,9 +122,9 @@ func withMissingCopies(f GroupFacts, v Verdict) Verdict {
 	return v
 }
 
-// withoutCopy reports whether a replica is known to have no databases: its server is blank, or its volume
+// hasNoDatabases reports whether a replica is known to have no databases: its server is blank, or its volume
 // is gone and no server responds.
-func withoutCopy(r *ag.Replica) bool {
+func hasNoDatabases(r *ag.Replica) bool {
 	held := r.Pod.VolumeLoss == ag.VolumeDeleting && r.Pod.Node != "" && !r.Pod.Terminating
 	return agops.Blank(r) || (r.Pod.VolumeLoss != ag.VolumePresent && r.Local.Reach != ag.ReachOK && !held)
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// serversRule returns the commit rule of a group with clusterType NONE as its primary has it, or else as it was last
+// commitRuleOfPrimary returns the commit rule of a group with clusterType NONE as its primary has it, or else as it was last
 // seen. The Lease does not know it: no instance manager keeps it there.
-func serversRule(f GroupFacts, before *v1alpha1.CommitRuleStatus) *v1alpha1.CommitRuleStatus {
+func commitRuleOfPrimary(f GroupFacts, before *v1alpha1.CommitRuleStatus) *v1alpha1.CommitRuleStatus {
 	p := f.Report.Snapshot.Find(f.Holder())
 	if p == nil || p.Local.Role != ag.RolePrimary {
 		return before

@@ -10,9 +10,9 @@ import (
 func TestConfigured_StaysTrueAndNamesAFlawOfThePassword(t *testing.T) {
 	t.Parallel()
 
-	got := configured(&scope.Scope{SAPasswordFlaw: "it has a mark"}, nil)
+	got := judgeConfigured(&scope.Scope{SAPasswordFlaw: "it has a mark"}, nil)
 
-	if want := yes(v1alpha1.ReasonInvisibleCharacter, "it has a mark"); got != want {
+	if want := trueVerdict(v1alpha1.ReasonInvisibleCharacter, "it has a mark"); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

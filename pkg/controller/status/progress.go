@@ -14,9 +14,9 @@ const (
 	maxFindings = 16
 	// shortWait is the longest wait that the status shows without a deadline.
 	shortWait = time.Second
-	// sameInstant is the largest difference between two deadlines that count as the same. Deadlines vary between
+	// deadlineTolerance is the largest difference between two deadlines that count as the same. Deadlines vary between
 	// passes, because waits are counted in whole seconds from the start of a pass.
-	sameInstant = 3 * time.Second
+	deadlineTolerance = 3 * time.Second
 )
 
 // fillProgress writes which replica would be promoted, what the engine is waiting for, and its findings. A healthy,
@@ -24,7 +24,7 @@ const (
 // that the status does not change while nothing happens.
 func fillProgress(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	d := f.Report.Decision
-	s.Elected = elected(f)
+	s.Elected = electedReplica(f)
 	before := s.Waiting
 
 	s.Waiting = nil
@@ -46,9 +46,9 @@ func fillProgress(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 }
 
-// elected returns the replica that would be promoted: the target of the current operation once fencing is over, and
+// electedReplica returns the replica that would be promoted: the target of the current operation once fencing is over, and
 // otherwise the engine's choice.
-func elected(f GroupFacts) string {
+func electedReplica(f GroupFacts) string {
 	if op := f.Operation(); op != nil && op.Target != "" && op.Phase != ag.PhaseFencing {
 		return op.Target
 	}
@@ -63,7 +63,7 @@ func waitStatus(before *v1alpha1.WaitStatus, w ag.Wait, now time.Time) *v1alpha1
 	}
 
 	until := metav1.NewTime(w.Until)
-	if before != nil && before.For == w.For && before.Until != nil && before.Until.Sub(w.Until).Abs() <= sameInstant {
+	if before != nil && before.For == w.For && before.Until != nil && before.Until.Sub(w.Until).Abs() <= deadlineTolerance {
 		until = *before.Until
 	}
 

@@ -14,7 +14,7 @@ type refusal struct {
 	replicas []string
 }
 
-func (rs *refusals) add(replica string, rule ag.Rule, why string) {
+func (rs *refusals) addRefusal(replica string, rule ag.Rule, why string) {
 	if rule != "" {
 		why += " [" + string(rule) + "]"
 	}

@@ -5,9 +5,9 @@ import "testing"
 func TestRefusals_OneReasonIsSaidOnce(t *testing.T) {
 	t.Parallel()
 	var rs refusals
-	rs.add("demo-1", "R13", "no quorum")
-	rs.add("demo-2", "R13", "no quorum")
-	rs.add("demo-3", "", "it is paused")
+	rs.addRefusal("demo-1", "R13", "no quorum")
+	rs.addRefusal("demo-2", "R13", "no quorum")
+	rs.addRefusal("demo-3", "", "it is paused")
 
 	if got, want := rs.String(), "demo-1, demo-2: no quorum [R13]; demo-3: it is paused"; got != want {
 		t.Errorf("got %q, want %q", got, want)

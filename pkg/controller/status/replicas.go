@@ -61,7 +61,7 @@ func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 				s.ForceRefusal = ag.RefusalText(rd.ForceRule, rd.ForceMessage)
 			}
 		} else if f.Initialized() {
-			keepSeen(&s, f)
+			keepLastKnownState(&s, f)
 		}
 
 		if s.State == "" {
@@ -78,10 +78,10 @@ func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 	return out
 }
 
-// keepSeen copies the previous status of a replica that this pass could not check, and says in the message that it is
+// keepLastKnownState copies the previous status of a replica that this pass could not check, and says in the message that it is
 // the last known state. It copies only if the pod was ready then and is ready now.
-func keepSeen(s *v1alpha1.ReplicaStatus, f GroupFacts) {
-	why := notChecked(f.Err)
+func keepLastKnownState(s *v1alpha1.ReplicaStatus, f GroupFacts) {
+	why := notCheckedText(f.Err)
 
 	if s.Ready {
 		s.State = "unknown"
@@ -111,8 +111,8 @@ func keepSeen(s *v1alpha1.ReplicaStatus, f GroupFacts) {
 	}
 }
 
-// notChecked returns the message for servers that could not be checked, with the first line of the error.
-func notChecked(err error) string {
+// notCheckedText returns the message for servers that could not be checked, with the first line of the error.
+func notCheckedText(err error) string {
 	text := "the servers could not be checked"
 	if err != nil {
 		text += ": " + firstLine(err.Error())
@@ -312,15 +312,15 @@ func replicaMessage(f GroupFacts, r *ag.Replica) string {
 	return strings.TrimPrefix(lagText(f, r), r.Name+" ")
 }
 
-// replicaInStep reports whether a replica is ready, joined, connected and caught up, and if not, why.
-func replicaInStep(f GroupFacts, r *ag.Replica) (bool, string) {
+// isReplicaCaughtUp reports whether a replica is ready, joined, connected and caught up, and if not, why.
+func isReplicaCaughtUp(f GroupFacts, r *ag.Replica) (bool, string) {
 	pod := f.Scope.Pods[r.Name]
 	switch {
 	case r.Fenced:
 		return false, "is fenced"
 	case f.Scope.Lost[r.Name] != nil:
 		return false, lossText(f.Scope.Lost[r.Name])
-	case damage(f, r) != "":
+	case describeDamage(f, r) != "":
 		return false, "has a damaged database"
 	case pod == nil:
 		return false, "has no pod"

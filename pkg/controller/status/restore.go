@@ -6,61 +6,61 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// restore is spec.restoreFrom of a server with its status. Both are nil on a server that never had that field.
-type restore struct {
+// serverRestore is spec.restoreFrom of a server with its status. Both are nil on a server that never had that field.
+type serverRestore struct {
 	from   *v1alpha1.ServerRestoreFrom
 	status *v1alpha1.ServerRestoreStatus
 }
 
-func (r restore) verdict() Verdict {
+func (r serverRestore) judgeRestored() Verdict {
 	s := cmp.Or(r.status, &v1alpha1.ServerRestoreStatus{
 		Reason:  v1alpha1.ReasonRestoringServer,
 		Message: "waiting for the servers to start",
 	})
 	switch {
 	case !v1alpha1.Restoring(r.from, r.status):
-		return yes(s.Reason, s.Message)
+		return trueVerdict(s.Reason, s.Message)
 	// status.restore keeps its reason: a planned cutover backs that database up
 	case s.Reason == v1alpha1.ReasonStandby && s.Lacking() > 0:
-		return no(v1alpha1.ReasonStandbyBehind, s.Message)
+		return falseVerdict(v1alpha1.ReasonStandbyBehind, s.Message)
 	}
 
-	return no(s.Reason, s.Message)
+	return falseVerdict(s.Reason, s.Message)
 }
 
-// over adds the condition Restored to the verdicts. Until the data is back, the server is neither
+// overrideVerdicts adds the condition Restored to the verdicts. Until the data is back, the server is neither
 // available nor healthy.
-func (r restore) over(verdicts map[string]Verdict) map[string]Verdict {
+func (r serverRestore) overrideVerdicts(verdicts map[string]Verdict) map[string]Verdict {
 	if r.from == nil && r.status == nil {
 		return verdicts
 	}
 
-	verdicts[v1alpha1.ConditionRestored] = r.verdict()
+	verdicts[v1alpha1.ConditionRestored] = r.judgeRestored()
 	for _, t := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy} {
 		if _, has := verdicts[t]; has && v1alpha1.Restoring(r.from, r.status) {
-			verdicts[t] = r.verdict()
+			verdicts[t] = r.judgeRestored()
 		}
 	}
 
-	if v := r.verdict(); v.reason == v1alpha1.ReasonStandby { // it is as its manifest wants it
-		verdicts[v1alpha1.ConditionReady] = yes(v.reason, v.message)
+	if v := r.judgeRestored(); v.reason == v1alpha1.ReasonStandby { // it is as its manifest wants it
+		verdicts[v1alpha1.ConditionReady] = trueVerdict(v.reason, v.message)
 		if _, has := verdicts[v1alpha1.ConditionHealthy]; has {
-			verdicts[v1alpha1.ConditionHealthy] = yes(v.reason, v.message)
+			verdicts[v1alpha1.ConditionHealthy] = trueVerdict(v.reason, v.message)
 		}
 	}
 
 	return verdicts
 }
 
-// phase replaces the phase of a server that would otherwise be said to run, or to create its group.
-func (r restore) phase(phase v1alpha1.Phase, reason string) (v1alpha1.Phase, string) {
-	v := r.verdict()
+// overridePhase replaces the phase of a server that would otherwise be said to run, or to create its group.
+func (r serverRestore) overridePhase(phase v1alpha1.Phase, reason string) (v1alpha1.Phase, string) {
+	v := r.judgeRestored()
 	starting := phase == v1alpha1.PhaseStarting
 	switch {
 	case !v1alpha1.Restoring(r.from, r.status),
 		!starting && phase != v1alpha1.PhaseRunning && phase != v1alpha1.PhaseBootstrapping:
 		return phase, reason
-	case standsBy(v.reason):
+	case isStandbyReason(v.reason):
 		return v1alpha1.PhaseStandby, v.message
 	case v.reason != v1alpha1.ReasonRestoringServer && v.reason != v1alpha1.ReasonCuttingOver:
 		return v1alpha1.PhasePending, v.message

@@ -47,7 +47,7 @@ func CheckSelector(name string, service *corev1.Service, err error, pod *corev1.
 
 // NotRouted returns the verdict for a Service that does not route to the pod.
 func NotRouted(service, pod, why string) *Verdict {
-	v := no(v1alpha1.ReasonServiceLeadsElsewhere,
+	v := falseVerdict(v1alpha1.ReasonServiceLeadsElsewhere,
 		fmt.Sprintf("clients cannot reach %s through Service %s: %s", pod, service, why))
 
 	return &v
@@ -55,15 +55,15 @@ func NotRouted(service, pod, why string) *Verdict {
 
 // RouteUnknown returns the verdict for a Service whose route cannot be read.
 func RouteUnknown(service string, err error) *Verdict {
-	v := unsure(v1alpha1.ReasonServiceLeadsElsewhere,
+	v := unknownVerdict(v1alpha1.ReasonServiceLeadsElsewhere,
 		fmt.Sprintf("cannot tell where Service %s leads: %v", service, err))
 
 	return &v
 }
 
-// overrule corrects the conditions and the phase for a primary that clients cannot reach. Right after a failover or the
+// overrideStatus corrects the conditions and the phase for a primary that clients cannot reach. Right after a failover or the
 // creation of a group, the Service needs a moment to route; during that time, the previous reason and phase stay.
-func (c CutOff) overrule(f GroupFacts, before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+func (c CutOff) overrideStatus(f GroupFacts, before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	reason := c.reason
 	phase := v1alpha1.PhaseDegraded
 	if was := FindCondition(before.Conditions, v1alpha1.ConditionAvailable); c.Recent &&
@@ -78,7 +78,7 @@ func (c CutOff) overrule(f GroupFacts, before, s *v1alpha1.SQLServerAvailability
 			Type:               kind,
 			Status:             c.status,
 			Reason:             reason,
-			Message:            withinCondition(c.message),
+			Message:            truncateMessage(c.message),
 			ObservedGeneration: f.Group.Generation,
 			LastTransitionTime: metav1.NewTime(f.Now),
 		})

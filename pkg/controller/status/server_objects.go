@@ -13,16 +13,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// namedDifferences is the number of differences that a condition names.
-const namedDifferences = 5
+// maxNamedDifferences is the number of differences that a condition names.
+const maxNamedDifferences = 5
 
-// lastingProblem is how long an instance manager must fail to copy before the condition reports it. SQL Server Agent
+// copyFailureGracePeriod is how long an instance manager must fail to copy before the condition reports it. SQL Server Agent
 // refuses changes of jobs for up to three minutes after each start of a server.
-const lastingProblem = 3 * time.Minute
+const copyFailureGracePeriod = 3 * time.Minute
 
-// serverObjectsInSync returns the verdict for ServerObjectsInSync from the instance managers' reports on logins and
+// judgeServerObjectsInSync returns the verdict for ServerObjectsInSync from the instance managers' reports on logins and
 // jobs, and whether it is known. It is never True unless the primary's instance manager has reported.
-func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
+func judgeServerObjectsInSync(f GroupFacts) (Verdict, bool) {
 	var failed, differ, outdated, lost, idle, jobs []string
 	logins := 0
 	replicas := 0
@@ -44,12 +44,12 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 		case o == nil:
 			continue
 		case strings.HasPrefix(o.Problem, advice.OwnLoginFailed):
-			return no(v1alpha1.ReasonManagerLoginFailed,
+			return falseVerdict(v1alpha1.ReasonManagerLoginFailed,
 				r.Name+": "+strings.TrimPrefix(o.Problem, advice.OwnLoginFailed)), true
 		case r.Name == f.Holder() && !o.Complete && o.Problem != "":
-			return no(v1alpha1.ReasonSourceIncomplete, r.Name+": "+o.Problem), true
-		case o.Problem != "" && o.ProblemFor >= lastingProblem:
-			failed = append(failed, r.Name+": "+inShort(o.Problem))
+			return falseVerdict(v1alpha1.ReasonSourceIncomplete, r.Name+": "+o.Problem), true
+		case o.Problem != "" && o.ProblemFor >= copyFailureGracePeriod:
+			failed = append(failed, r.Name+": "+shortenToOneLine(o.Problem))
 		}
 
 		for _, name := range o.Lost {
@@ -78,48 +78,48 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 	switch {
 	// copying is expected to fail while the primary is down or a manager is too old
 	case len(failed) > 0 && source && len(outdated) == 0:
-		return no(v1alpha1.ReasonCopyingFailed, "logins or jobs are not copied. "+strings.Join(failed, "; ")), true
+		return falseVerdict(v1alpha1.ReasonCopyingFailed, "logins or jobs are not copied. "+strings.Join(failed, "; ")), true
 	case len(lost) > 0:
-		return no(v1alpha1.ReasonLoginChangeLost,
+		return falseVerdict(v1alpha1.ReasonLoginChangeLost,
 			"changed too late before the failover, so that the new primary lacks the change: "+
 				strings.Join(lost, ", ")), true
 	case len(idle) > 0:
-		return no(v1alpha1.ReasonBackupJobsIdle, fmt.Sprintf("these jobs make no backup: %s. "+
+		return falseVerdict(v1alpha1.ReasonBackupJobsIdle, fmt.Sprintf("these jobs make no backup: %s. "+
 			"They are enabled on the primary only, and the group prefers another replica for backups. "+
 			"Run on the primary: %s",
-			strings.Join(idle[:min(len(idle), namedDifferences)], ", "),
+			strings.Join(idle[:min(len(idle), maxNamedDifferences)], ", "),
 			tsql.PreferPrimaryForBackups(f.Group.TSQLName()))), true
 	case count > 0:
 		more := ""
-		if len(differ) > namedDifferences {
-			differ, more = differ[:namedDifferences], fmt.Sprintf(" and %d more", count-namedDifferences)
+		if len(differ) > maxNamedDifferences {
+			differ, more = differ[:maxNamedDifferences], fmt.Sprintf(" and %d more", count-maxNamedDifferences)
 		}
 
 		if jobCount > 0 {
 			more += ". Also, " + otherDifferences(jobs, jobCount)
 		}
 
-		return no(v1alpha1.ReasonLoginsDiffer, fmt.Sprintf("%d of %d logins not in sync: %s%s",
+		return falseVerdict(v1alpha1.ReasonLoginsDiffer, fmt.Sprintf("%d of %d logins not in sync: %s%s",
 			count, max(logins, count), strings.Join(differ, "; "), more+copyHint(f))), true
 	case jobCount > 0:
-		return no(v1alpha1.ReasonJobsDiffer, otherDifferences(jobs, jobCount)), true
+		return falseVerdict(v1alpha1.ReasonJobsDiffer, otherDifferences(jobs, jobCount)), true
 	case len(outdated) > 0:
-		return unsure(v1alpha1.ReasonManagerOutdated, fmt.Sprintf(
+		return unknownVerdict(v1alpha1.ReasonManagerOutdated, fmt.Sprintf(
 			"logins are not copied to %s, which runs an older instance manager", strings.Join(outdated, ", "),
 		)), true
 	case !source:
 		return Verdict{}, false
 	}
 
-	return yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d logins are the same on %d replicas", logins, replicas)), true
+	return trueVerdict(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d logins are the same on %d replicas", logins, replicas)), true
 }
 
-// comparedWithin is the time that replicas need to compare their logins and jobs with those of a new primary.
-const comparedWithin = 15 * time.Second
+// comparisonGracePeriod is the time that replicas need to compare their logins and jobs with those of a new primary.
+const comparisonGracePeriod = 15 * time.Second
 
-// differenceStands reports whether ServerObjectsInSync must keep showing a difference, because not every replica has
+// mustKeepDifference reports whether ServerObjectsInSync must keep showing a difference, because not every replica has
 // compared itself with the primary yet. After a failover, only the former primary can tell what the new one lacks.
-func differenceStands(f GroupFacts, v Verdict, verdicts map[string]Verdict) bool {
+func mustKeepDifference(f GroupFacts, v Verdict, verdicts map[string]Verdict) bool {
 	before := f.Group.Status.Conditions
 
 	was := FindCondition(before, v1alpha1.ConditionServerObjectsInSync).Reason
@@ -128,7 +128,7 @@ func differenceStands(f GroupFacts, v Verdict, verdicts map[string]Verdict) bool
 		return false
 	}
 
-	return availableChanged(verdicts, before, f.Now, comparedWithin) ||
+	return hasAvailableChanged(verdicts, before, f.Now, comparisonGracePeriod) ||
 		slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
 			return r.Mode != ag.ModeConfigurationOnly && (r.Manager.Reach != ag.ReachOK || r.Manager.Objects == nil)
 		})
@@ -157,15 +157,15 @@ func copyHint(f GroupFacts) string {
 // otherDifferences returns the text that lists the jobs and other server objects that differ between replicas.
 func otherDifferences(names []string, count int) string {
 	more := ""
-	if len(names) > namedDifferences {
-		names, more = names[:namedDifferences], fmt.Sprintf(" and %d more", count-namedDifferences)
+	if len(names) > maxNamedDifferences {
+		names, more = names[:maxNamedDifferences], fmt.Sprintf(" and %d more", count-maxNamedDifferences)
 	}
 
 	return "jobs or other objects differ: " + strings.Join(names, "; ") + more
 }
 
-// inShort joins the lines of an error, which may have one for each job or database, and truncates the result.
-func inShort(problem string) string {
+// shortenToOneLine joins the lines of an error, which may have one for each job or database, and truncates the result.
+func shortenToOneLine(problem string) string {
 	const most = 1000
 	problem = strings.ReplaceAll(problem, "\n", "; ")
 	if len(problem) > most {

@@ -119,7 +119,7 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 				{Name: "ag1-1", Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: x.level, Objects: x.second}},
 				{Name: "ag1-2", Manager: ag.ManagerStatus{Reach: ag.ReachTimeout}},
 			}
-			v, known := serverObjectsInSync(f)
+			v, known := judgeServerObjectsInSync(f)
 			if !known || v.status != x.status || v.reason != x.reason || !strings.Contains(v.message, x.says) {
 				t.Errorf("got %+v, %t", v, known)
 			}
@@ -138,14 +138,14 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 		},
 	}}
 
-	v, _ := serverObjectsInSync(f)
+	v, _ := judgeServerObjectsInSync(f)
 	if v.reason != v1alpha1.ReasonBackupJobsIdle ||
 		!strings.Contains(v.message, "nightly") ||
 		!strings.HasSuffix(v.message, "ALTER AVAILABILITY GROUP [sales] SET (AUTOMATED_BACKUP_PREFERENCE = PRIMARY)") {
 		t.Errorf("backup jobs that make none: %+v", v)
 	}
 
-	if _, known := serverObjectsInSync(GroupFacts{
+	if _, known := judgeServerObjectsInSync(GroupFacts{
 		Group:  &v1alpha1.SQLServerAvailabilityGroup{},
 		Report: &agops.Report{},
 	}); known {

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// standsBy reports whether a reason of the condition Restored is that of a standby that has its first backups.
-func standsBy(reason string) bool {
+// isStandbyReason reports whether a reason of the condition Restored is that of a standby that has its first backups.
+func isStandbyReason(reason string) bool {
 	return slices.Contains([]string{
 		v1alpha1.ReasonStandby, v1alpha1.ReasonStandbyBehind, v1alpha1.ReasonSourceSilent,
 	}, reason)
@@ -31,5 +31,5 @@ func closedVerdict(o metav1.Object, cut Verdict) *Verdict {
 		text = "closed, because " + standby + " has taken over. Only if that one takes no writes"
 	}
 
-	return new(no(v1alpha1.ReasonClosedForCutover, text+": "+advice.For(o.GetNamespace(), o.GetName()).Reopen()))
+	return new(falseVerdict(v1alpha1.ReasonClosedForCutover, text+": "+advice.For(o.GetNamespace(), o.GetName()).Reopen()))
 }

@@ -16,14 +16,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// storage holds the inputs for the use of volumes and for the condition StoragePressure.
-type storage struct {
+// storageFacts holds the inputs for the use of volumes and for the condition StoragePressure.
+type storageFacts struct {
 	scope    *scope.Scope
 	measured ag.Snapshot
 	now      time.Time
 	// before and after find the status of a volume, or nil.
 	before, after volumeFinder
-	// nearLimit names the databases that are close to the size that the edition allows, or is "".
+	// nearLimitText names the databases that are close to the size that the edition allows, or is "".
 	nearLimit string
 }
 
@@ -66,12 +66,12 @@ func (f GroupFacts) fillStorage(before, s *v1alpha1.SQLServerAvailabilityGroupSt
 		}
 	}
 
-	st := storage{scope: f.Scope, now: f.Now, before: of(before.ReplicaStatuses), after: of(s.ReplicaStatuses)}
+	st := storageFacts{scope: f.Scope, now: f.Now, before: of(before.ReplicaStatuses), after: of(s.ReplicaStatuses)}
 	if f.Report != nil {
 		st.measured = f.Report.Snapshot
 	}
 
-	st.fill(&s.Conditions, f.Group.Generation)
+	st.fillUseAndPressure(&s.Conditions, f.Group.Generation)
 }
 
 // fillStorage adds the use of the volumes to s, which has their sizes already.
@@ -82,19 +82,19 @@ func (f InstanceFacts) fillStorage(before, s *v1alpha1.SQLServerInstanceStatus) 
 		}
 	}
 	measured := ag.Snapshot{Replicas: []ag.Replica{{Name: f.Instance.ReplicaName(), Manager: f.Manager}}}
-	storage{
+	storageFacts{
 		scope:     f.Scope,
 		measured:  measured,
 		now:       f.Now,
 		before:    of(before),
 		after:     of(s),
-		nearLimit: nearLimit(f.Manager.Product, before.Conditions),
+		nearLimit: nearLimitText(f.Manager.Product, before.Conditions),
 	}.
-		fill(&s.Conditions, f.Instance.Generation)
+		fillUseAndPressure(&s.Conditions, f.Instance.Generation)
 }
 
-// nearLimit keeps the last finding while the server has not reported. It has no sizes, so that growth writes no status.
-func nearLimit(p *ag.Product, before []metav1.Condition) string {
+// nearLimitText keeps the last finding while the server has not reported. It has no sizes, so that growth writes no status.
+func nearLimitText(p *ag.Product, before []metav1.Condition) string {
 	switch was := FindCondition(before, v1alpha1.ConditionStoragePressure); {
 	case p == nil && was.Reason == v1alpha1.ReasonDatabaseNearLimit:
 		return was.Message
@@ -110,7 +110,7 @@ func nearLimit(p *ag.Product, before []metav1.Condition) string {
 		humanize.Some(p.NearLimit, named), ag.NearLimitPercent, humanize.Size(e.DataFiles), e.Name)
 }
 
-func (st storage) fill(conditions *[]metav1.Condition, generation int64) {
+func (st storageFacts) fillUseAndPressure(conditions *[]metav1.Condition, generation int64) {
 	was := FindCondition(*conditions, v1alpha1.ConditionStoragePressure)
 
 	server := disks.Server{
@@ -155,13 +155,13 @@ func (st storage) fill(conditions *[]metav1.Condition, generation int64) {
 		Type:               v1alpha1.ConditionStoragePressure,
 		Status:             status,
 		Reason:             reason,
-		Message:            withinCondition(message),
+		Message:            truncateMessage(message),
 		ObservedGeneration: generation,
 		LastTransitionTime: metav1.NewTime(st.now),
 	})
 }
 
-func (st storage) whyUnmeasured(replica string) string {
+func (st storageFacts) whyUnmeasured(replica string) string {
 	if r := st.measured.Find(replica); r != nil {
 		if older, hint := ag.OlderManager(r, ag.LevelDayTwo,
 			advice.For(st.scope.Server.Namespace, st.scope.Server.Name)); older != "" {

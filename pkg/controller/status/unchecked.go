@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// uncheckedFor is how long a True condition may stay unchecked after Available has changed. A switchover or a restart
+// uncheckedGracePeriod is how long a True condition may stay unchecked after Available has changed. A switchover or a restart
 // takes less time, so it does not disturb the other conditions.
-const uncheckedFor = time.Minute
+const uncheckedGracePeriod = time.Minute
 
 // withdrawUnchecked sets those of the given conditions to Unknown that are True and have no verdict in this pass. A
 // False condition stays, because a problem is not solved by being unchecked.
@@ -21,7 +21,7 @@ func withdrawUnchecked(
 	why string,
 	types ...string,
 ) {
-	if availableChanged(verdicts, before, now, uncheckedFor) {
+	if hasAvailableChanged(verdicts, before, now, uncheckedGracePeriod) {
 		return
 	}
 
@@ -35,14 +35,14 @@ func withdrawUnchecked(
 			reason = v1alpha1.ReasonBackupsUnknown
 		}
 
-		verdicts[t] = unsure(reason, why)
+		verdicts[t] = unknownVerdict(reason, why)
 	}
 }
 
 // withdrawSafeTargets stops showing replicas as able to take over when a group cannot be checked, at the time when
 // withdrawUnchecked withdraws the conditions. s must have the conditions of this pass.
 func withdrawSafeTargets(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	if !f.Initialized() || (!f.fencesUnreadable() && availableChanged(nil, s.Conditions, f.Now, uncheckedFor)) {
+	if !f.Initialized() || (!f.fencesUnreadable() && hasAvailableChanged(nil, s.Conditions, f.Now, uncheckedGracePeriod)) {
 		return
 	}
 
@@ -60,8 +60,8 @@ func (f GroupFacts) fencesUnreadable() bool {
 	return err != nil
 }
 
-// availableChanged reports whether the condition Available changes in this pass, or has changed within the given time.
-func availableChanged(
+// hasAvailableChanged reports whether the condition Available changes in this pass, or has changed within the given time.
+func hasAvailableChanged(
 	verdicts map[string]Verdict,
 	before []metav1.Condition,
 	now time.Time,
@@ -81,8 +81,8 @@ func primaryConditions() []string {
 	}
 }
 
-// notReported returns the message for a condition that cannot be checked because the server has not reported.
-func notReported(server string) string {
+// notReportedText returns the message for a condition that cannot be checked because the server has not reported.
+func notReportedText(server string) string {
 	if server == "" {
 		return "this cannot be checked, because there is no primary"
 	}

@@ -210,7 +210,7 @@ func TestStatus_RefusalsThatPromiseNoLossAreWithdrawnToo(t *testing.T) {
 			}
 
 			f.Group.Status = *next
-			f.Now = f.Now.Add(uncheckedFor)
+			f.Now = f.Now.Add(uncheckedGracePeriod)
 		}
 	}
 }

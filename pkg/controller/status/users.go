@@ -10,23 +10,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// namedOrphans is the number of orphaned users that the condition names.
-const namedOrphans = 5
+// maxNamedOrphans is the number of orphaned users that the condition names.
+const maxNamedOrphans = 5
 
-// usersHaveLogins returns the verdict for UsersHaveLogins from the report of the primary's instance
+// judgeUsersHaveLogins returns the verdict for UsersHaveLogins from the report of the primary's instance
 // manager, and whether it is known.
-func usersHaveLogins(f GroupFacts) (Verdict, bool) {
+func judgeUsersHaveLogins(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	if !f.Initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Manager.Users == nil {
 		return Verdict{}, false
 	}
 
-	return orphanedUsers(*primary.Manager.Users, f.Report.Policy.IgnoredDatabases), true
+	return judgeOrphanedUsers(*primary.Manager.Users, f.Report.Policy.IgnoredDatabases), true
 }
 
-// orphanedUsers returns the verdict that names the database users without a login, each with the
+// judgeOrphanedUsers returns the verdict that names the database users without a login, each with the
 // statement that fixes it.
-func orphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
+func judgeOrphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 	var texts []string
 	count := 0
 	for _, d := range users.Orphans {
@@ -35,7 +35,7 @@ func orphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 		}
 
 		count += d.Count
-		for _, u := range d.Users[:min(len(d.Users), namedOrphans-len(texts))] {
+		for _, u := range d.Users[:min(len(d.Users), maxNamedOrphans-len(texts))] {
 			texts = append(texts, orphanText(d.Database, u))
 		}
 	}
@@ -46,12 +46,12 @@ func orphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 
 	switch {
 	case count > 0:
-		return no(v1alpha1.ReasonOrphanedUsers, "some database users have no login. "+strings.Join(texts, ". "))
+		return falseVerdict(v1alpha1.ReasonOrphanedUsers, "some database users have no login. "+strings.Join(texts, ". "))
 	case users.Problem != "":
-		return unsure(v1alpha1.ReasonNotChecked, inShort(users.Problem))
+		return unknownVerdict(v1alpha1.ReasonNotChecked, shortenToOneLine(users.Problem))
 	}
 
-	return yes(v1alpha1.ReasonAsExpected,
+	return trueVerdict(v1alpha1.ReasonAsExpected,
 		"every user of a SQL login has that login; databases with AUTO_CLOSE, "+
 			"or that are not open to all, are not read")
 }

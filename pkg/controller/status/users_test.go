@@ -105,12 +105,12 @@ func TestServerObjects_ALoginOnASecondaryComesWithTheCommandThatCopiesIt(t *test
 		Count:       1,
 	}
 	command := "kubectl mssql failover shop --to shop-1 -n " + f.Group.Namespace
-	if v, _ := serverObjectsInSync(f); !strings.Contains(v.message, command) {
+	if v, _ := judgeServerObjectsInSync(f); !strings.Contains(v.message, command) {
 		t.Errorf("got %+v", v)
 	}
 
 	f.Group.Spec.ServerObjects = &v1alpha1.ServerObjectsSpec{Logins: "Report"}
-	if v, _ := serverObjectsInSync(f); strings.Contains(v.message, command) {
+	if v, _ := judgeServerObjectsInSync(f); strings.Contains(v.message, command) {
 		t.Errorf("nothing would be copied: %+v", v)
 	}
 }

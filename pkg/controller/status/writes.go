@@ -21,7 +21,7 @@ const maxOutages = 10
 // Writes returns whether an application can commit through the write Service now, and why.
 func (f GroupFacts) Writes() ag.Writes {
 	if f.Report == nil {
-		return ag.Writes{State: ag.WritesUnknown, Why: notChecked(f.Err)}
+		return ag.Writes{State: ag.WritesUnknown, Why: notCheckedText(f.Err)}
 	}
 
 	w := f.Report.Writes()
@@ -87,8 +87,8 @@ func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 // The replicas in unready no longer count as safe targets.
 func MarkDoubtful(s *v1alpha1.SQLServerAvailabilityGroupStatus, w ag.Writes, now time.Time, unready ...ag.Readiness) {
 	verdicts := map[string]Verdict{
-		v1alpha1.ConditionAvailable: unsure(writesReason(w), w.Why),
-		v1alpha1.ConditionHealthy:   no(writesReason(w), w.Why),
+		v1alpha1.ConditionAvailable: unknownVerdict(writesReason(w), w.Why),
+		v1alpha1.ConditionHealthy:   falseVerdict(writesReason(w), w.Why),
 	}
 	if len(unready) > 0 {
 		verdicts[v1alpha1.ConditionFailoverReady] = withdrawReadiness(s, unready)
@@ -118,7 +118,7 @@ func withdrawReadiness(s *v1alpha1.SQLServerAvailabilityGroupStatus, unready []a
 		if j := slices.IndexFunc(unready, func(x ag.Readiness) bool { return x.Replica == r.Name }); j >= 0 {
 			x := unready[j]
 			r.FailoverReady, r.FailoverRefusal = false, ag.RefusalText(x.Rule, x.Message)
-			refused.add(x.Replica, x.Rule, x.Message)
+			refused.addRefusal(x.Replica, x.Rule, x.Message)
 		}
 
 		if r.FailoverReady {
@@ -128,20 +128,20 @@ func withdrawReadiness(s *v1alpha1.SQLServerAvailabilityGroupStatus, unready []a
 
 	s.SafeTargets = strconv.Itoa(len(ready))
 	if was := FindCondition(s.Conditions, v1alpha1.ConditionFailoverReady); was.Status == metav1.ConditionFalse {
-		return no(was.Reason, was.Message)
+		return falseVerdict(was.Reason, was.Message)
 	}
 
-	return safeTargets(ready, refused)
+	return safeTargetsVerdict(ready, refused)
 }
 
-// safeTargets is the condition FailoverReady of a group with these ready and refused replicas.
-func safeTargets(ready []string, refused refusals) Verdict {
+// safeTargetsVerdict is the condition FailoverReady of a group with these ready and refused replicas.
+func safeTargetsVerdict(ready []string, refused refusals) Verdict {
 	switch {
 	case len(ready) > 0:
-		return yes(v1alpha1.ReasonAsExpected, "can be promoted now without data loss: "+strings.Join(ready, ", "))
+		return trueVerdict(v1alpha1.ReasonAsExpected, "can be promoted now without data loss: "+strings.Join(ready, ", "))
 	case len(refused) == 0:
-		return no(v1alpha1.ReasonNoSafeCandidate, "there is no other replica that can be promoted")
+		return falseVerdict(v1alpha1.ReasonNoSafeCandidate, "there is no other replica that can be promoted")
 	}
 
-	return no(v1alpha1.ReasonNoSafeCandidate, "no replica can be promoted without data loss: "+refused.String())
+	return falseVerdict(v1alpha1.ReasonNoSafeCandidate, "no replica can be promoted without data loss: "+refused.String())
 }
