@@ -12,9 +12,9 @@ import (
 
 // Backup is what a pass has found out about the backup policy.
 type Backup struct {
-	// Policy is the one in force, or nil.
+	// Policy is the policy that applies, or nil.
 	Policy *backup.Policy
-	// Rejected says why the policy of the spec is not in force, or is "".
+	// Rejected says why the policy of the spec does not apply, or is "".
 	Rejected string
 	// Earlier lists the server's earlier archives, the newest first.
 	Earlier []string
@@ -28,24 +28,30 @@ type Backup struct {
 type Encryption struct {
 	// Condition has no type if nothing was checked.
 	Condition metav1.Condition
-	// Approved is a certificate that may be used from now on, or zero. Brought is the thumbprint in the
-	// user's Secret, or "".
+	// Approved is a certificate that may be used from now on, or zero.
 	Approved ag.NewestCertificate
-	Brought  string
-	// Plain is true if something unencrypted was written after status.encryption.since. AllBackups is true if every new
-	// backup and every newest full backup is encrypted, with or without TDE.
-	Plain, AllBackups bool
-	// CertificateUse is for the field of that name in status.encryption.
+	// Brought is the thumbprint of the certificate in the user's Secret, or "".
+	Brought string
+	// Plain is true if something unencrypted was written after status.encryption.since.
+	Plain bool
+	// AllBackups is true if every new backup and every newest full backup is encrypted, with or without TDE.
+	AllBackups bool
+	// CertificateUse is the value for status.encryption.certificateUse.
 	CertificateUse string
 }
 
-// UseBackup records the findings, and puts their policy into the configuration file. No pod's digest depends on it.
-func (s *Scope) UseBackup(b Backup) (err error) {
-	s.Backup = &b
-	if b.Policy != nil && s.Config != "" {
-		s.settings.Backup = b.Policy
-		s.Config, err = s.settings.Encode()
+// UseBackup records the findings about backups, and puts their policy into the configuration file. No pod's digest
+// depends on the policy, so a change restarts nothing.
+func (s *Scope) UseBackup(found Backup) error {
+	s.Backup = &found
+	if found.Policy == nil || s.Config == "" {
+		return nil
 	}
+
+	s.settings.Backup = found.Policy
+
+	var err error
+	s.Config, err = s.settings.Encode()
 
 	return err
 }

@@ -52,44 +52,46 @@ func (s *Scope) PodDigest(replica string) string {
 // manager's startup settings and the certificate.
 func (s *Scope) RestartDigest(replica string) string { return s.ConfigDigest + s.Certificates[replica] }
 
-// NoteCertificate records a replica's server certificate, on which its pod's digest depends. Both arguments are PEM.
-func (s *Scope) NoteCertificate(replica string, server, authority []byte) {
-	s.Certificates[replica] = certificateDigest(s.Server.Spec.TLS, server, authority)
-	if cert, err := certs.ParseCertificate(server); err == nil {
+// NoteCertificate records a replica's server certificate, on which its pod's digest depends.
+func (s *Scope) NoteCertificate(replica string, serverPEM, authorityPEM []byte) {
+	s.Certificates[replica] = certificateDigest(s.Server.Spec.TLS, serverPEM, authorityPEM)
+	if cert, err := certs.ParseCertificate(serverPEM); err == nil {
 		s.certificateIssuedAt[replica] = certs.Issued(cert)
 	}
 }
 
-// certificateDigest returns a value that changes when SQL Server must restart to load its certificate: for each new
-// certificate from a user, for a new name or key of a user's authority, and for new names in spec.tls.dnsNames. The
-// renewal of an operator-issued certificate does not change it, because that happens long before expiry and any later
-// restart is soon enough. Without a user's certificate or names it is "", as for servers of earlier releases.
-func certificateDigest(spec *v1alpha1.TLSSpec, server, authority []byte) string {
-	cert, err := certs.ParseCertificate(server)
+// certificateDigest returns a value that changes when SQL Server must restart to load its certificate. The renewal of a
+// certificate that the operator issued does not change the value, because it happens long before the expiry and any
+// later restart is soon enough.
+func certificateDigest(spec *v1alpha1.TLSSpec, serverPEM, authorityPEM []byte) string {
+	cert, err := certs.ParseCertificate(serverPEM)
 	if err != nil {
 		return ""
 	}
 
-	ca, err := certs.ParseCertificate(authority)
+	authority, err := certs.ParseCertificate(authorityPEM)
 	if err != nil {
 		return ""
 	}
 
-	if !certs.SignedBy(cert, ca) && !certs.OfUsersAuthority(cert) {
-		return desired.DigestOf(server)
+	// Each new certificate from a user needs a restart.
+	if !certs.SignedBy(cert, authority) && !certs.OfUsersAuthority(cert) {
+		return desired.DigestOf(serverPEM)
 	}
 
+	// A new name in spec.tls.dnsNames needs a restart, once the certificate has that name.
 	var names []string
 	if spec != nil {
-		names = slices.DeleteFunc(slices.Sorted(slices.Values(spec.DNSNames)), func(n string) bool {
-			return !slices.Contains(cert.DNSNames, n)
-		})
+		names = slices.Sorted(slices.Values(spec.DNSNames))
+		names = slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(cert.DNSNames, name) })
 	}
 
+	// A new name or key of a user's authority needs a restart too.
 	if certs.OfUsersAuthority(cert) {
 		return desired.DigestOf([]any{cert.RawIssuer, cert.AuthorityKeyId, names})
 	}
 
+	// The pods of earlier releases have "" here, and must not restart.
 	if len(names) == 0 {
 		return ""
 	}

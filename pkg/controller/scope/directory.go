@@ -21,12 +21,13 @@ type DirectoryReport struct {
 	Fault string
 }
 
-// Fill updates status.activeDirectory and the condition DirectoryConfigured. r is nil if the pass has not looked.
-func (r *DirectoryReport) Fill(v server.View, now time.Time) {
-	s := v.StatusFields()
-	if v.ServerSpec().ActiveDirectory == nil {
-		*s.ActiveDirectory = nil
-		meta.RemoveStatusCondition(s.Conditions, v1alpha1.ConditionDirectoryConfigured)
+// Fill updates status.activeDirectory and the condition DirectoryConfigured. r is nil if the pass has not
+// checked the keytab.
+func (r *DirectoryReport) Fill(view server.View, now time.Time) {
+	fields := view.StatusFields()
+	if view.ServerSpec().ActiveDirectory == nil {
+		*fields.ActiveDirectory = nil
+		meta.RemoveStatusCondition(fields.Conditions, v1alpha1.ConditionDirectoryConfigured)
 
 		return
 	}
@@ -35,39 +36,40 @@ func (r *DirectoryReport) Fill(v server.View, now time.Time) {
 		return
 	}
 
-	c := metav1.Condition{
+	condition := metav1.Condition{
 		Type:               v1alpha1.ConditionDirectoryConfigured,
-		ObservedGeneration: v.Meta().Generation,
+		ObservedGeneration: view.Meta().Generation,
 		LastTransitionTime: metav1.NewTime(now),
 		Status:             metav1.ConditionTrue,
 		Reason:             v1alpha1.ReasonAsExpected,
 		Message:            fmt.Sprintf("the pods get the keytab with key version %d", r.Status.KeyVersion),
 	}
 	if r.Fault != "" {
-		c.Status = metav1.ConditionFalse
-		c.Reason = v1alpha1.ReasonKeytabUnusable
-		c.Message = "the servers stay as they are, because " + r.Fault
+		condition.Status = metav1.ConditionFalse
+		condition.Reason = v1alpha1.ReasonKeytabUnusable
+		condition.Message = "the servers stay as they are, because " + r.Fault
 	}
 
-	*s.ActiveDirectory = r.Status.DeepCopy()
-	meta.SetStatusCondition(s.Conditions, c)
+	*fields.ActiveDirectory = r.Status.DeepCopy()
+	meta.SetStatusCondition(fields.Conditions, condition)
 }
 
-// withoutLastKeytabs leaves out the ready pods that hold the last copies of a keytab, unless a person has
-// requested their restart.
-func (s *Scope) withoutLastKeytabs(names []string) []string {
+// withoutLastKeytabs leaves out the replicas whose ready pods hold the last copies of a keytab, unless a person has
+// requested their restart. That applies while the spec asks for Active Directory but a new pod would get no keytab. If
+// it leaves no replica, it sets Waits.
+func (s *Scope) withoutLastKeytabs(replicas []string) []string {
 	if s.Server.Spec.ActiveDirectory == nil || s.Server.Directory != nil {
-		return names
+		return replicas
 	}
 
-	left := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+	replaceable := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool {
 		return workload.Ready(s.Pods[name]) &&
 			desired.MountsDirectory(s.Pods[name]) &&
 			!slices.Contains(s.Restarts, name)
 	})
-	if len(left) == 0 && len(names) > 0 {
+	if len(replaceable) == 0 && len(replicas) > 0 {
 		s.Waits = "a new pod would have no keytab"
 	}
 
-	return left
+	return replaceable
 }

@@ -7,22 +7,22 @@ import (
 
 // Disks returns the volumes that have a PVC, with what the instance managers of the replicas have measured on them.
 func (s *Scope) Disks(measured ag.Snapshot) []disks.Volume {
-	var all []disks.Volume
+	var volumes []disks.Volume
 	for _, replica := range s.Server.Replicas {
 		for _, spec := range s.Server.Volumes(replica) {
-			v := disks.Volume{Replica: replica, Spec: spec, Claim: s.Claim(replica, spec.Kind)}
-			if r := measured.Find(replica); r != nil {
-				v.Use = disks.UseOf(r.Manager, spec.Kind)
-				if a := r.Manager.Archive; a != nil {
-					v.Needed = a.NeededSizes[string(spec.Kind)]
+			volume := disks.Volume{Replica: replica, Spec: spec, Claim: s.Claim(replica, spec.Kind)}
+			if observed := measured.Find(replica); observed != nil {
+				volume.Use = disks.UseOf(observed.Manager, spec.Kind)
+				if archive := observed.Manager.Archive; archive != nil {
+					volume.Needed = archive.NeededSizes[string(spec.Kind)]
 				}
 			}
 
-			if v.Claim != nil {
-				all = append(all, v)
+			if volume.Claim != nil {
+				volumes = append(volumes, volume)
 			}
 		}
 	}
 
-	return all
+	return volumes
 }

@@ -9,7 +9,7 @@ import (
 
 // Expiries are the dates of the certificates in the Secrets of a resource.
 type Expiries struct {
-	// Secrets holds them by replica.
+	// Secrets holds the dates of each replica's Secret, by replica.
 	Secrets map[string]SecretDates
 	// Previous is when the authority's certificate before the last renewal expires. It is nil if the pass has not read
 	// the authority, and zero if there is none.
@@ -26,27 +26,29 @@ type Expiries struct {
 type SecretDates struct {
 	// TDS, Manager and Authority are when the certificates expire.
 	TDS, Manager, Authority time.Time
-	// Issued is when the operator issued the older one of the TDS and the manager certificate. A user's does not count.
+	// Issued is when the operator issued the older one of the TDS and the manager certificate. A user's
+	// certificate does not count.
 	Issued time.Time
 }
 
 // NoteSecret records the certificates of a replica: their dates, and what the digest of its pod depends on.
-func (s *Scope) NoteSecret(replica string, t desired.ReplicaTLS) {
-	s.NoteCertificate(replica, t.ServerCert, t.CA)
+func (s *Scope) NoteSecret(replica string, secret desired.ReplicaTLS) {
+	s.NoteCertificate(replica, secret.ServerCert, secret.CA)
 
-	var d SecretDates
-	if c, err := certs.ParseCertificate(t.CA); err == nil {
-		d.Authority = c.NotAfter
+	var dates SecretDates
+	if cert, err := certs.ParseCertificate(secret.CA); err == nil {
+		dates.Authority = cert.NotAfter
 	}
 
-	if c, err := certs.ParseCertificate(t.ManagerCert); err == nil {
-		d.Manager, d.Issued = c.NotAfter, certs.Issued(c)
+	if cert, err := certs.ParseCertificate(secret.ManagerCert); err == nil {
+		dates.Manager = cert.NotAfter
+		dates.Issued = certs.Issued(cert)
 	}
 
-	if c, err := certs.ParseCertificate(t.ServerCert); err == nil {
-		d.TDS = c.NotAfter
-		if !s.Server.HasOwnCertificate() && certs.Issued(c).Before(d.Issued) {
-			d.Issued = certs.Issued(c)
+	if cert, err := certs.ParseCertificate(secret.ServerCert); err == nil {
+		dates.TDS = cert.NotAfter
+		if !s.Server.HasOwnCertificate() && certs.Issued(cert).Before(dates.Issued) {
+			dates.Issued = certs.Issued(cert)
 		}
 	}
 
@@ -54,10 +56,11 @@ func (s *Scope) NoteSecret(replica string, t desired.ReplicaTLS) {
 		s.Expiries.Secrets = map[string]SecretDates{}
 	}
 
-	s.Expiries.Secrets[replica] = d
+	s.Expiries.Secrets[replica] = dates
 }
 
-// NotePreviousAuthority records the text of the annotation previous-expiry. One that is no time counts as removed.
+// NotePreviousAuthority records when the authority's previous certificate expires, from the text of the annotation
+// previous-expiry. A text that is not a time counts as a removed annotation.
 func (s *Scope) NotePreviousAuthority(annotation string) {
 	at, _ := time.Parse(time.RFC3339, annotation)
 	s.Expiries.Previous = &at

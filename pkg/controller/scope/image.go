@@ -23,44 +23,47 @@ type Recorded struct {
 
 // Recorded returns the part of the stored status that concerns the image.
 func (s *Scope) Recorded() Recorded {
-	shown := s.Server.Status()
+	stored := s.Server.Status()
 
-	r := Recorded{
-		Image:      *cmp.Or(shown.Image, &v1alpha1.ImageStatus{}),
-		Version:    shown.Version,
-		Conditions: shown.Conditions,
+	recorded := Recorded{
+		Image:      *cmp.Or(stored.Image, &v1alpha1.ImageStatus{}),
+		Version:    stored.Version,
+		Conditions: stored.Conditions,
 	}
-	r.Primary, _ = s.Server.Grant()
-	if g := s.Server.Group; g != nil {
-		r.Primary = images.LastPrimary(&g.Status)
+	recorded.Primary, _ = s.Server.Grant()
+	if group := s.Server.Group; group != nil {
+		recorded.Primary = images.LastPrimary(&group.Status)
 	}
 
-	return r
+	return recorded
 }
 
-// NoteImage records the verdict on spec.image. From here on, Server has the accepted image instead.
-func (s *Scope) NoteImage(v images.Verdict) {
-	s.Image = v
-	s.Server = withImage(s.Server, v.Image.Accepted)
+// NoteImage records the verdict on spec.image. From here on, s.Server has the accepted image in place of spec.image.
+func (s *Scope) NoteImage(verdict images.Verdict) {
+	s.Image = verdict
+	s.Server = withImage(s.Server, verdict.Image.Accepted)
 }
 
-// ServerFor returns the Server from which a new pod of the replica is built.
+// ServerFor returns the Server from which a new pod of the replica is built. It differs from s.Server only in the
+// image, and only during an upgrade to a newer major version.
 func (s *Scope) ServerFor(replica string) desired.Server {
-	r := s.Recorded()
-	switch previous := s.Image.Image.Previous; {
-	case previous == "":
+	primary := s.Recorded().Primary
+
+	previousImage := s.Image.Image.Previous
+	switch {
+	case previousImage == "":
 		return s.Server
-	case replica != r.Primary && s.hasUnusedDataVolume(replica):
-		// SQL Server does not support a new replica with a newer major version. The rollout upgrades it
-		// after its seeding.
-		return withImage(s.Server, previous)
-	case replica != r.Primary:
+	case replica != primary && s.hasUnusedDataVolume(replica):
+		// SQL Server does not support a new replica with a newer major version. The rollout upgrades the replica after
+		// it is seeded.
+		return withImage(s.Server, previousImage)
+	case replica != primary:
 		return s.Server
 	}
 
-	restart := server.Unanswered(s.Restart, s.Server.Status().LastRequest)
+	pendingRestart := server.Unanswered(s.Restart, s.Server.Status().LastRequest)
 
-	return withImage(s.Server, images.ForPrimary(s.Image.Image, s.ManualMajorVersion(), restart))
+	return withImage(s.Server, images.ForPrimary(s.Image.Image, s.ManualMajorVersion(), pendingRestart))
 }
 
 // ManualMajorVersion reports whether only a person starts an upgrade to a newer major version.
@@ -68,7 +71,7 @@ func (s *Scope) ManualMajorVersion() bool {
 	return s.Server.Group == nil || s.Server.Group.ManualMajorVersion()
 }
 
-// hasUnusedDataVolume reports whether no pod has had the replica's data volume.
+// hasUnusedDataVolume reports whether the replica has a data PVC that no pod has used yet.
 func (s *Scope) hasUnusedDataVolume(replica string) bool {
 	claim := s.Claims[replica]
 	return claim != nil && claim.Annotations[v1alpha1.AnnotationLastPod] == ""
@@ -82,8 +85,9 @@ func withImage(server desired.Server, image string) desired.Server {
 	return server
 }
 
-// replaceableDespiteImage returns those of the replicas that can be replaced while spec.image is not accepted. Other changes wait
-// for it, so that no server restarts for half of a manifest. If that leaves none, it sets Waits.
+// replaceableDespiteImage returns the outdated replicas that the verdict on spec.image does not block. While the image
+// is not accepted, other changes wait too, so that no server restarts for half of a manifest. A pod is then replaced
+// only if it is not ready, must be remounted or has a restart request. If that leaves no replica, it sets Waits.
 func (s *Scope) replaceableDespiteImage(outdated []string) []string {
 	if !s.Image.Holds() {
 		return outdated
@@ -99,6 +103,6 @@ func (s *Scope) replaceableDespiteImage(outdated []string) []string {
 	return names
 }
 
-// StoresImage reports whether the CRD has status.image and the versions of replicas. If not, writing them would be
-// repeated in every pass.
+// StoresImage reports whether the CRD has status.image and the versions of replicas. If not, the API server drops these
+// fields, and every pass would write them again.
 func (s *Scope) StoresImage() bool { return !slices.Contains(s.MissingFields, "status.image") }

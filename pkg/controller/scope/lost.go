@@ -23,7 +23,7 @@ type LostVolume struct {
 	Blocked bool
 }
 
-// Loss returns the cause.
+// Loss returns the way in which the volume was lost.
 func (l *LostVolume) Loss() ag.VolumeLoss { return ag.VolumeLoss(l.Cause) }
 
 // Message says what is lost and what happens next.
@@ -49,20 +49,19 @@ func (l *LostVolume) Message() string {
 // Withholds reports whether a missing PVC of this kind must not be created now. Once a server has run, an empty data or
 // log volume needs the explicit finding that the replica may start empty.
 func (s *Scope) Withholds(replica string, kind v1alpha1.VolumeKind) bool {
-	return Started(s.Server) &&
-		!slices.Contains(s.StartsEmpty, replica) &&
-		(kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog)
+	holdsDatabases := kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog
+	return holdsDatabases && Started(s.Server) && !slices.Contains(s.StartsEmpty, replica)
 }
 
-// withoutLostVolumes returns the replicas that have no lost volume. Deleting the pod of another one would complete the
-// deletion of its PVC. If none is left, it sets Waits.
+// withoutLostVolumes leaves out the replicas that have a lost volume, because deleting such a replica's pod would
+// complete the deletion of its PVC. If that leaves no replica, it sets Waits.
 func (s *Scope) withoutLostVolumes(replicas []string) []string {
-	rest := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool { return s.Lost[name] != nil })
-	if len(rest) == 0 && len(replicas) > 0 {
+	intact := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool { return s.Lost[name] != nil })
+	if len(intact) == 0 && len(replicas) > 0 {
 		s.Waits = "the volume of " + replicas[0] + " is lost or being deleted"
 	}
 
-	return rest
+	return intact
 }
 
 // isExplainedByVolumeLoss reports whether a pod's fault only follows from the loss of its volume, so that its

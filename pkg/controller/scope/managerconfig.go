@@ -30,7 +30,34 @@ func LoadInstanceConfig(i *v1alpha1.SQLServerInstance, sc *Scope) error {
 	return useConfig(config.ForInstance(i, sc.Server.MemoryLimitMB()), sc)
 }
 
-func useConfig(c config.Config, sc *Scope) error {
+// useConfig validates the settings, and stores them in the scope with their text and their digest.
+func useConfig(settings config.Config, sc *Scope) error {
+	reportIneffectiveSettings(sc)
+
+	text, err := settings.Encode()
+	if err != nil {
+		sc.Fatal = true
+		return err
+	}
+
+	if err := settings.Validate(); err != nil {
+		// Report it in the resource's status instead of letting the container crash repeatedly.
+		sc.Refuse(v1alpha1.ReasonInvalidSpec, "the settings of the servers contradict each other: "+err.Error())
+	}
+
+	sc.Config = text
+	sc.settings = settings
+	sc.ConfigDigest = desired.DigestOf(restartSettings{
+		Health:  settings.Health,
+		PreStop: settings.PreStop,
+		Commit:  settings.Commit,
+	})
+
+	return nil
+}
+
+// reportIneffectiveSettings adds a problem for the entries of mssqlConf and additionalEnvVars that have no effect.
+func reportIneffectiveSettings(sc *Scope) {
 	if _, leftOut := config.UsableSettings(sc.Server.Spec.MSSQLConf); len(leftOut) > 0 {
 		sc.AddProblem(Problem{
 			Reason:  v1alpha1.ReasonInvalidSpec,
@@ -38,10 +65,10 @@ func useConfig(c config.Config, sc *Scope) error {
 		})
 	}
 
-	if own := matchingVariableNames(sc.Server.Spec.AdditionalEnvVars, desired.IsIdentity); len(own) > 0 {
+	if reserved := matchingVariableNames(sc.Server.Spec.AdditionalEnvVars, desired.IsIdentity); len(reserved) > 0 {
 		sc.AddProblem(Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
-			Message: "additionalEnvVars cannot set " + strings.Join(own, ", ") +
+			Message: "additionalEnvVars cannot set " + strings.Join(reserved, ", ") +
 				": the operator sets the variables that identify a pod. Remove them, or choose other names",
 		})
 	}
@@ -54,35 +81,20 @@ func useConfig(c config.Config, sc *Scope) error {
 				"List databases in spec.databases, and create logins with T-SQL",
 		})
 	}
-
-	text, err := c.Encode()
-	if err != nil {
-		sc.Fatal = true
-		return err
-	}
-
-	if err := c.Validate(); err != nil {
-		// Report it in the resource's status instead of letting the container crash repeatedly.
-		sc.Refuse(v1alpha1.ReasonInvalidSpec, "the settings of the servers contradict each other: "+err.Error())
-	}
-
-	sc.Config = text
-	sc.settings = c
-	sc.ConfigDigest = desired.DigestOf(restartSettings{Health: c.Health, PreStop: c.PreStop, Commit: c.Commit})
-
-	return nil
 }
 
 // TimingOutdated reports whether the pod's instance manager must restart to get the timing of the spec. The pod's
-// digest cannot tell: a container that restarts reads the file again, and a new pod may still find the old one.
+// digest cannot tell: a container that restarts reads the configuration file again, and a new pod may still find the
+// old file.
 func (s *Scope) TimingOutdated(pod *corev1.Pod) bool {
-	r := s.Measured.Find(pod.Name)
+	replica := s.Measured.Find(pod.Name)
+	if replica == nil || replica.Manager.PodUID != string(pod.UID) {
+		return false
+	}
+
 	want := s.settings.Timing.AG()
-	// A manager with a longer timing knows a later spec than this pass does.
-	return r != nil &&
-		r.Manager.PodUID == string(pod.UID) &&
-		r.Manager.OtherTiming(want) &&
-		want.Longest(r.Manager.Timing) == want
+	// A manager with a longer timing knows a later spec than this pass does, so it is not outdated.
+	return replica.Manager.OtherTiming(want) && want.Longest(replica.Manager.Timing) == want
 }
 
 // matchingVariableNames returns the names of the environment variables that match.

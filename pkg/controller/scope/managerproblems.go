@@ -9,15 +9,17 @@ import (
 
 // NoteManager records the collation and edition of a server, and the problems with its settings or node that its
 // instance manager reports.
-func (s *Scope) NoteManager(replica string, m ag.ManagerStatus) {
+func (s *Scope) NoteManager(replica string, manager ag.ManagerStatus) {
 	if s.collations == nil {
 		s.collations = map[string]string{}
 		s.editions = map[string]string{}
 		s.managers = map[string]ag.ManagerStatus{}
 	}
 
-	s.collations[replica], s.managers[replica] = m.Collation, m
-	if text := s.describeStrayFiles(replica, m); text != "" {
+	s.collations[replica] = manager.Collation
+	s.managers[replica] = manager
+
+	if text := s.describeStrayFiles(replica, manager); text != "" {
 		// Data at risk comes first: the first problem gives the condition its reason, and a long message is cut.
 		s.Problems = slices.Insert(s.Problems, 0, Problem{
 			Reason:  v1alpha1.ReasonFilesOutsideVolumes,
@@ -26,11 +28,11 @@ func (s *Scope) NoteManager(replica string, m ag.ManagerStatus) {
 		})
 	}
 
-	if m.Product != nil {
-		s.editions[replica] = m.Product.Edition
+	if manager.Product != nil {
+		s.editions[replica] = manager.Product.Edition
 	}
 
-	for _, text := range m.Problems {
+	for _, text := range manager.Problems {
 		s.AddProblem(Problem{Reason: v1alpha1.ReasonServerHindered, Replica: replica, Message: text})
 	}
 }

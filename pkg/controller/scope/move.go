@@ -14,10 +14,11 @@ type Move struct {
 	Obstacle, Step string
 }
 
-// NoteMove records the state. While a move is in progress, no person needs to confirm that the old server has stopped.
-func (s *Scope) NoteMove(m Move) {
-	s.Move = m
+// NoteMove records the state of the move. While a move is in progress, it removes the problem that asks a person to
+// confirm that the old server has stopped, because the move does not need that.
+func (s *Scope) NoteMove(move Move) {
+	s.Move = move
 	s.Problems = slices.DeleteFunc(s.Problems, func(p Problem) bool {
-		return m.Step != "" && p.Reason == v1alpha1.ReasonEndNotProven
+		return move.Step != "" && p.Reason == v1alpha1.ReasonEndNotProven
 	})
 }

@@ -7,7 +7,7 @@ import (
 
 // PasswordReport is what a pass has found out about a rotation of the operator's password.
 type PasswordReport struct {
-	// Rotation is the one in progress, or nil. It is valid only if Known is true.
+	// Rotation is the rotation in progress, or nil. It is valid only if Known is true.
 	Rotation *v1alpha1.PasswordRotationStatus
 	Known    bool
 	// Answer is the result of the request, or nil.

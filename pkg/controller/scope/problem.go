@@ -19,28 +19,28 @@ type Problem struct {
 // ProblemText joins the messages of the problems for a condition. Each message appears once, after the names of the
 // affected replicas. The text is truncated after 1024 bytes.
 func ProblemText(problems []Problem) string {
-	const most = 1024
+	const maxBytes = 1024
 
 	var messages []string
-	about := map[string][]string{}
-	for _, p := range problems {
-		if !slices.Contains(messages, p.Message) {
-			messages = append(messages, p.Message)
+	replicasByMessage := map[string][]string{}
+	for _, problem := range problems {
+		if !slices.Contains(messages, problem.Message) {
+			messages = append(messages, problem.Message)
 		}
 
-		if p.Replica != "" && !slices.Contains(about[p.Message], p.Replica) {
-			about[p.Message] = append(about[p.Message], p.Replica)
+		if problem.Replica != "" && !slices.Contains(replicasByMessage[problem.Message], problem.Replica) {
+			replicasByMessage[problem.Message] = append(replicasByMessage[problem.Message], problem.Replica)
 		}
 	}
 
 	var parts []string
-	for _, m := range messages {
-		if names := humanize.Names(about[m]); names != "" {
-			m = names + ": " + m
+	for _, message := range messages {
+		if names := humanize.Names(replicasByMessage[message]); names != "" {
+			message = names + ": " + message
 		}
 
-		parts = append(parts, m)
+		parts = append(parts, message)
 	}
 
-	return humanize.Shorten(strings.Join(parts, "\n"), most)
+	return humanize.Shorten(strings.Join(parts, "\n"), maxBytes)
 }

@@ -12,14 +12,14 @@ import (
 )
 
 // RefuseRestartThatLosesFiles refuses a restart request without allowDataLoss if a pod that it has yet to replace has
-// files of databases outside its volumes. manager returns the status of a replica's instance manager.
-func (s *Scope) RefuseRestartThatLosesFiles(manager func(replica string) ag.ManagerStatus) {
+// files of databases outside its volumes. managerOf returns the status of a replica's instance manager.
+func (s *Scope) RefuseRestartThatLosesFiles(managerOf func(replica string) ag.ManagerStatus) {
 	for _, replica := range s.Restarts {
 		if s.MayLoseFiles(replica) || s.Pods[replica].DeletionTimestamp != nil {
 			continue
 		}
 
-		files := s.lastKnownStrayFiles(replica, manager(replica))
+		files := s.lastKnownStrayFiles(replica, managerOf(replica))
 		if files == "" {
 			continue
 		}
@@ -32,7 +32,7 @@ func (s *Scope) RefuseRestartThatLosesFiles(manager func(replica string) ag.Mana
 				replica, files, advice.For(s.Server.Namespace, s.Server.Name).RestartReplica(replica)),
 		}
 
-		// The next pass finds those again that are also outdated for another reason.
+		// If one of these replicas is also outdated for another reason, the next pass finds it again.
 		s.Outdated = slices.DeleteFunc(s.Outdated, func(name string) bool { return slices.Contains(s.Restarts, name) })
 		s.Restarts = nil
 
@@ -46,10 +46,11 @@ func (s *Scope) MayLoseFiles(replica string) bool {
 }
 
 // lastKnownStrayFiles describes the files that a replica loses with its pod, or returns "". If its instance manager
-// does not respond, the condition counts, by which the plugin also decides whether it asks for the consent.
-func (s *Scope) lastKnownStrayFiles(replica string, m ag.ManagerStatus) string {
-	if m.Reach == ag.ReachOK {
-		return s.describeStrayFiles(replica, m)
+// does not respond, the stored condition Configured decides. The plugin uses the same condition to decide whether it
+// asks for consent.
+func (s *Scope) lastKnownStrayFiles(replica string, manager ag.ManagerStatus) string {
+	if manager.Reach == ag.ReachOK {
+		return s.describeStrayFiles(replica, manager)
 	}
 
 	configured := meta.FindStatusCondition(s.Server.Status().Conditions, v1alpha1.ConditionConfigured)

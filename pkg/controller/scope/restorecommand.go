@@ -12,84 +12,96 @@ import (
 // RestoreAdvice says how a resource of which no copy is left gets its data back. The command creates another resource
 // beside it, so that running it destroys nothing.
 func RestoreAdvice(s desired.Server) string {
-	more := "Other ways, such as a retained PersistentVolume or an empty start: " +
+	otherWays := "Other ways, such as a retained PersistentVolume or an empty start: " +
 		advice.Explain(v1alpha1.ReasonVolumeLost)
 	if !s.Spec.Backup.Managed() || s.Spec.Backup.Store == nil {
-		return "The operator has taken no backups of it; restore your own into a new server. " + more
+		return "The operator has taken no backups of it; restore your own into a new server. " + otherWays
 	}
 
 	// The flag is not part of the command, because the plugin of 0.3.0 does not know it.
 	return "Restore a backup: " + restoreCommand(s) + "\nTo back it up to the same store, add --backup-same-store. " +
-		more
+		otherWays
 }
 
-func restoreCommand(s desired.Server) string {
-	// A group's name has at most 13 characters, and an instance's 50.
+// restoreCommand returns the command that creates a server like source from the backups of source.
+func restoreCommand(source desired.Server) string {
+	const maxGroupName, maxInstanceName = 13, 50
+
 	kind := "instance"
-
-	longest := 50
-	shown := s.Status().Backup
-	if s.Group != nil {
+	maxName := maxInstanceName
+	if source.Group != nil {
 		kind = "ag"
-		longest = 13
+		maxName = maxGroupName
 	}
 
-	const suffix = "-new"
-	name := strings.TrimRight(s.Name[:min(len(s.Name), longest-len(suffix))], "-") + suffix
-	if name == s.Name {
-		name = strings.TrimSuffix(name, suffix) + "-two"
-	}
-
-	var b strings.Builder
-	b.WriteString(advice.For(s.Namespace, name).Create(kind))
-	flag := func(name, value string) {
+	var command strings.Builder
+	command.WriteString(advice.For(source.Namespace, nameForRestored(source.Name, maxName)).Create(kind))
+	addFlag := func(name, value string) {
 		if value != "" {
-			fmt.Fprintf(&b, " --%s %s", name, value)
+			fmt.Fprintf(&command, " --%s %s", name, value)
 		}
 	}
 
-	if s.Group.Contained() != "" {
-		b.WriteString(" --contained")
+	if source.Group.Contained() != "" {
+		command.WriteString(" --contained")
 	}
 
-	flag("edition", string(s.Spec.Edition))
-	flag("image", s.Spec.Image)
+	addFlag("edition", string(source.Spec.Edition))
+	addFlag("image", source.Spec.Image)
 
-	for _, v := range s.Spec.Storage.AllVolumes() {
-		flag(v.Kind.SizeFlag(), v.Size.String())
+	for _, volume := range source.Spec.Storage.AllVolumes() {
+		addFlag(volume.Kind.SizeFlag(), volume.Size.String())
 	}
 
-	store := s.Spec.Backup.Store
+	store := source.Spec.Backup.Store
 	switch {
 	case store.S3 != nil:
-		flag("restore-from", strings.TrimRight("s3://"+store.S3.Bucket+"/"+strings.Trim(store.S3.Prefix, "/"), "/"))
-		flag("restore-endpoint", store.S3.Endpoint)
-		flag("restore-region", store.S3.Region)
-		flag("restore-addressing-style", store.S3.AddressingStyle)
+		addFlag("restore-from", joinURLPrefix("s3://"+store.S3.Bucket, store.S3.Prefix))
+		addFlag("restore-endpoint", store.S3.Endpoint)
+		addFlag("restore-region", store.S3.Region)
+		addFlag("restore-addressing-style", store.S3.AddressingStyle)
 	case store.Azure != nil:
-		flag("restore-from", strings.TrimRight(
-			strings.TrimRight(store.Azure.ContainerURL, "/")+"/"+strings.Trim(store.Azure.Prefix, "/"), "/",
-		))
+		addFlag("restore-from", joinURLPrefix(strings.TrimRight(store.Azure.ContainerURL, "/"), store.Azure.Prefix))
 	}
 
 	secret, ca := store.References()
 	if secret != nil {
-		flag("restore-secret", secret.Name)
+		addFlag("restore-secret", secret.Name)
 	}
 
 	if ca != nil {
-		flag("restore-ca-configmap", ca.Name+"/"+ca.Key)
+		addFlag("restore-ca-configmap", ca.Name+"/"+ca.Key)
 	}
 
-	if shown != nil && shown.Archive != "" && shown.LastFullTime != nil {
-		flag("restore-archive", shown.Archive)
+	backups := source.Status().Backup
+	if backups != nil && backups.Archive != "" && backups.LastFullTime != nil {
+		addFlag("restore-archive", backups.Archive)
 	} else {
-		flag("restore-server", s.Name)
+		addFlag("restore-server", source.Name)
 	}
 
-	if s.Spec.Backup.RecoveryPublicKey == "" {
-		flag("recovery-key-secret", v1alpha1.RecoverySecretName(s.Name))
+	if source.Spec.Backup.RecoveryPublicKey == "" {
+		addFlag("recovery-key-secret", v1alpha1.RecoverySecretName(source.Name))
 	}
 
-	return b.String()
+	return command.String()
+}
+
+// nameForRestored returns a name of at most maxLength characters that resembles sourceName but differs from it.
+func nameForRestored(sourceName string, maxLength int) string {
+	const suffix = "-new"
+
+	stem := sourceName[:min(len(sourceName), maxLength-len(suffix))]
+
+	name := strings.TrimRight(stem, "-") + suffix
+	if name == sourceName {
+		return strings.TrimSuffix(name, suffix) + "-two"
+	}
+
+	return name
+}
+
+// joinURLPrefix appends a store's prefix, which may be empty, to its URL. The result has no trailing slash.
+func joinURLPrefix(url, prefix string) string {
+	return strings.TrimRight(url+"/"+strings.Trim(prefix, "/"), "/")
 }

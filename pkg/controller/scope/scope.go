@@ -19,103 +19,148 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Scope holds the findings of one pass over one resource, and when to run the next pass. It is not safe
-// for concurrent use.
+// Scope holds the findings of one pass over one resource, and when to run the next pass. The fields are grouped by the
+// code that fills them, so a field is zero until that code has run. A Scope is not safe for concurrent use.
 type Scope struct {
-	Server   desired.Server
+	// Set by New.
+
+	// Server describes the objects that the resource must have. NoteImage replaces its image with the accepted one.
+	Server desired.Server
+	// Resource is the availability group or the instance.
 	Resource server.Object
-	// collations and editions hold what each server has reported, by replica.
-	collations, editions map[string]string
-	// managers holds the status of each instance manager.
-	managers map[string]ag.ManagerStatus
-	// Config is the instance manager's configuration file, or "" if that cannot be built. ConfigDigest is a hash of the
-	// settings in it that require a restart.
-	Config       string
-	ConfigDigest string
-	// settings is what Config holds.
-	settings config.Config
-	// Backup is nil until the backup policy has been determined.
-	Backup     *Backup
-	Encryption Encryption
-	// Certificates holds the certificateDigest of each replica.
-	Certificates map[string]string
-	// Expiries holds the dates of the certificates in the Secrets.
-	Expiries Expiries
-	// certificateIssuedAt holds when each replica's certificate was issued, and Services when each Service was created.
-	certificateIssuedAt, Services map[string]time.Time
-	// Measured has the status of the instance managers from before the phases, for the use of the
-	// volumes. It may be empty.
-	Measured ag.Snapshot
 	// Paused is true if the resource is paused: the pass reads its objects but does not change them.
-	// PauseAsked is also true while the pause waits for a replica to come back.
-	Paused, PauseAsked bool
-	// Problems lists the faults that a person must fix. Fatal is true if a problem or an error blocks the
-	// creation of pods.
-	Problems []Problem
-	Fatal    bool
-	// HasPassword is true if a server may already have a password of sa. GenerateSA is true if none has, and the
-	// operator must generate one.
-	HasPassword, GenerateSA bool
-	// SAPasswordFlaw is the message for a password of sa that works only with an invisible character, or "".
-	SAPasswordFlaw string
-	// Password is the state of a rotation of the operator's password.
-	Password PasswordReport
-	// Directory is nil without spec.activeDirectory, and while the resource is paused.
-	Directory *DirectoryReport
-	// LostSecret is the name of the Secret of sa if it is missing or lacks its key while the servers have a password.
-	LostSecret string
-	// Pods and Claims hold the existing pods and data PVCs, by replica.
-	Pods   map[string]*corev1.Pod
-	Claims map[string]*corev1.PersistentVolumeClaim
-	// Lost holds the replicas whose volumes are lost. Releasing lists those whose pods hold a tempdb or
-	// backup PVC that is being deleted.
-	Lost      map[string]*LostVolume
-	Releasing []string
-	// StartsEmpty lists the replicas that may get empty volumes, because they are seeded from another replica.
-	StartsEmpty []string
-	// Retiring holds the pods of replicas that the group no longer has.
-	Retiring []*corev1.Pod
-	// Growing describes the PVCs that are being expanded, and CannotGrow those whose expansion is refused or failing.
-	Growing    []string
-	CannotGrow []Problem
-	// otherClaims holds the other PVCs, by name; see Claim.
-	otherClaims map[string]*corev1.PersistentVolumeClaim
-	// VolumeRemarks describes the PVCs that are larger than the spec asks, and those of volumes that were
-	// removed from it.
-	VolumeRemarks []string
-	// VolumeNotes holds, by VolumeName, why a volume cannot grow or what the expansion is waiting for.
-	VolumeNotes map[string]string
-	// Image is the verdict on spec.image.
-	Image images.Verdict
-	// Outdated lists the replicas whose pods must be replaced, for example for new settings or a requested restart.
-	Outdated []string
-	// Restart is the restart request, or nil. Restarts lists the replicas whose pods it has yet to replace.
-	Restart  *v1alpha1.Request
-	Restarts []string
-	// RestartRefused is why the restart request is refused, or nil.
+	Paused bool
+	// PauseAsked is true if a pause is requested, even while the pause still waits for a replica to come back.
+	PauseAsked bool
+
+	// Set by the reconciler, before the phases run.
+
+	// Measured holds the status of the instance managers from before the phases, which tells how full the volumes are.
+	// It may be empty.
+	Measured ag.Snapshot
+	// Restart is the restart request, or nil.
+	Restart *v1alpha1.Request
+	// RestartRefused is why the restart request is refused, or nil. RefuseRestartThatLosesFiles can set it later.
 	RestartRefused *Problem
-	// Next is the replica whose pod is being replaced. Waits is why no outdated pod can be replaced now.
-	Next, Waits string
-	Window      RestartWindow
-	// Remount lists the replicas whose file system grows only when the volume is mounted again.
-	Remount []string
-	// NodesDown lists the nodes of pods that are neither Ready nor marked out of service.
-	NodesDown []string
-	Move      Move
-	// Draining lists the nodes of the pods that are being drained, and SharedNodes those that run several replicas.
-	Draining    []string
-	SharedNodes []v1alpha1.SharedNode
-	// EvictionsBlocked is why the disruption budget allows no eviction, or "".
-	EvictionsBlocked string
+	// Window is the state of an instance's restart window.
+	Window RestartWindow
 	// ReadersLabeled is true once the label serves-reads has been maintained long enough for a Service to select by it.
 	ReadersLabeled bool
 	// MissingFields lists the fields that the installed CRD lacks. It is valid only if DefinitionKnown is true.
 	MissingFields   []string
 	DefinitionKnown bool
 
-	// RequeueAfter is the shortest delay passed to Requeue or Poll, and Due the shortest passed to
-	// Requeue. Without one, they are zero.
-	RequeueAfter, Due time.Duration
+	// Set by LoadGroupConfig or LoadInstanceConfig.
+
+	// Config is the instance manager's configuration file, or "" if that cannot be built. UseBackup adds to it.
+	Config string
+	// ConfigDigest is a hash of the settings in Config that require a restart.
+	ConfigDigest string
+	// settings is Config before it is encoded.
+	settings config.Config
+
+	// Set by the phases in package secrets.
+
+	// HasPassword is true if a server may already have a password of sa.
+	HasPassword bool
+	// GenerateSA is true if no server has a password of sa, and the operator must generate one.
+	GenerateSA bool
+	// SAPasswordFlaw is the message for a password of sa that works only with an invisible character, or "".
+	SAPasswordFlaw string
+	// LostSecret is the name of the Secret of sa if it is missing or lacks its key while the servers have a password.
+	LostSecret string
+	// Password is the state of a rotation of the operator's password.
+	Password PasswordReport
+	// Certificates holds the certificateDigest of each replica.
+	Certificates map[string]string
+	// certificateIssuedAt holds when each replica's certificate was issued.
+	certificateIssuedAt map[string]time.Time
+	// Expiries holds the dates of the certificates in the Secrets.
+	Expiries Expiries
+	// Directory is nil without spec.activeDirectory, and while the resource is paused.
+	Directory *DirectoryReport
+
+	// Set by the phases for backups, encryption, the image and the network, one field each.
+
+	// Backup is nil until the backup policy has been determined.
+	Backup     *Backup
+	Encryption Encryption
+	// Image is the verdict on spec.image.
+	Image images.Verdict
+	// Services holds when each Service was created, by name.
+	Services map[string]time.Time
+
+	// Set by the phase in package lostvolumes.
+
+	// Lost holds the replicas whose volumes are lost.
+	Lost map[string]*LostVolume
+	// Releasing lists the replicas whose pods hold a tempdb or backup PVC that is being deleted.
+	Releasing []string
+	// StartsEmpty lists the replicas that may get empty volumes, because they are seeded from another replica.
+	StartsEmpty []string
+
+	// Set by the storage phases.
+
+	// Claims holds the existing data PVCs, by replica.
+	Claims map[string]*corev1.PersistentVolumeClaim
+	// otherClaims holds the other PVCs, by name; see Claim.
+	otherClaims map[string]*corev1.PersistentVolumeClaim
+	// Growing describes the PVCs that are being expanded.
+	Growing []string
+	// CannotGrow describes the PVCs whose expansion is refused or failing.
+	CannotGrow []Problem
+	// VolumeRemarks describes the PVCs that are larger than the spec asks, and those of volumes that were removed from
+	// the spec.
+	VolumeRemarks []string
+	// VolumeNotes holds, by VolumeName, why a volume cannot grow or what the expansion is waiting for.
+	VolumeNotes map[string]string
+
+	// Set by the phases for pods and their nodes.
+
+	// Pods holds the existing pods, by replica.
+	Pods map[string]*corev1.Pod
+	// Retiring holds the pods of replicas that the group no longer has.
+	Retiring []*corev1.Pod
+	// Outdated lists the replicas whose pods must be replaced, for example for new settings or a requested restart.
+	Outdated []string
+	// Restarts lists the replicas whose pods the restart request has yet to replace.
+	Restarts []string
+	// Remount lists the replicas whose file system grows only when the volume is mounted again.
+	Remount []string
+	// NodesDown lists the nodes of pods that are neither Ready nor marked out of service.
+	NodesDown []string
+	// Draining lists the nodes of pods that are being drained.
+	Draining []string
+	// SharedNodes lists the nodes that run several replicas.
+	SharedNodes []v1alpha1.SharedNode
+	// Move is the state of an instance that moves when its node is lost.
+	Move Move
+
+	// Set by NoteManager. Each map holds what the instance managers have reported, by replica.
+
+	managers   map[string]ag.ManagerStatus
+	collations map[string]string
+	editions   map[string]string
+
+	// Set by the reconciler when it decides on the rollout and on the disruption budget.
+
+	// Next is the replica whose pod is being replaced, or "".
+	Next string
+	// Waits is why no outdated pod can be replaced now, or "". Every check that blocks a rollout sets it.
+	Waits string
+	// EvictionsBlocked is why the disruption budget allows no eviction, or "".
+	EvictionsBlocked string
+
+	// Set by any part of the pass, mostly through AddProblem, Refuse, Requeue and Poll.
+
+	// Problems lists the faults that a person must fix.
+	Problems []Problem
+	// Fatal is true if a problem or an error blocks the creation of pods.
+	Fatal bool
+	// RequeueAfter is the shortest delay passed to Requeue or Poll, or zero if there was none.
+	RequeueAfter time.Duration
+	// Due is the shortest delay passed to Requeue, or zero if there was none.
+	Due time.Duration
 }
 
 // New returns an empty Scope for one pass over the resource.
@@ -144,7 +189,7 @@ func (s *Scope) Requeue(d time.Duration) {
 	}
 }
 
-// Poll asks for another pass after d, for a routine check that can wait while a group rests.
+// Poll asks for another pass after d, for a routine check that can be put off while a group is idle.
 func (s *Scope) Poll(d time.Duration) {
 	if d > 0 && (s.RequeueAfter == 0 || d < s.RequeueAfter) {
 		s.RequeueAfter = d
@@ -154,10 +199,11 @@ func (s *Scope) Poll(d time.Duration) {
 // AddProblem records a fault that a person must fix. It does not block the creation of pods.
 func (s *Scope) AddProblem(p Problem) { s.Problems = append(s.Problems, p) }
 
-// AddTrouble records why a replica's pod does not run. It does nothing if t is nil.
-func (s *Scope) AddTrouble(replica string, t *workload.Trouble) {
-	if t != nil && !s.isExplainedByVolumeLoss(replica, t.Reason) {
-		s.AddProblem(Problem{Reason: t.Reason, Replica: replica, Message: t.Message})
+// AddTrouble records why a replica's pod does not run. It does nothing if trouble is nil, or only follows from the loss
+// of the replica's volume.
+func (s *Scope) AddTrouble(replica string, trouble *workload.Trouble) {
+	if trouble != nil && !s.isExplainedByVolumeLoss(replica, trouble.Reason) {
+		s.AddProblem(Problem{Reason: trouble.Reason, Replica: replica, Message: trouble.Message})
 	}
 }
 
@@ -167,29 +213,32 @@ func (s *Scope) Refuse(reason, message string) {
 	s.AddProblem(Problem{Reason: reason, Message: message})
 }
 
-// AddGrowing records that a volume is being expanded, and how far it is. name is its VolumeName.
-func (s *Scope) AddGrowing(name, how string) {
-	s.VolumeNotes[name] = how
-	s.Growing = append(s.Growing, name+" "+how)
+// AddGrowing records that a volume is being expanded, and the progress of that. name is the volume's VolumeName.
+func (s *Scope) AddGrowing(name, progress string) {
+	s.VolumeNotes[name] = progress
+	s.Growing = append(s.Growing, name+" "+progress)
 }
 
-// Replaceable returns the outdated replicas whose pods may be replaced. While the Secret of sa is lost,
-// ready pods hold the last copies of the password, so they are replaced only if a person has requested
-// their restart. If that leaves none, it sets Waits.
+// Replaceable returns the outdated replicas whose pods may be replaced now. If one of its checks leaves none, that
+// check sets Waits.
 func (s *Scope) Replaceable() []string {
-	outdated := s.withoutLastKeytabs(s.replaceableDespiteImage(s.Outdated))
+	outdated := s.replaceableDespiteImage(s.Outdated)
+	outdated = s.withoutLastKeytabs(outdated)
+
 	if s.LostSecret == "" {
 		return s.withoutLostVolumes(outdated)
 	}
 
-	names := slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
+	// While the Secret of sa is lost, ready pods hold the last copies of the password. They are replaced only if a
+	// person has requested their restart.
+	replaceable := slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
 		return workload.Ready(s.Pods[name]) && !slices.Contains(s.Restarts, name)
 	})
-	if len(names) == 0 && len(s.Outdated) > 0 {
+	if len(replaceable) == 0 && len(s.Outdated) > 0 {
 		s.Waits = "Secret " + s.LostSecret + " does not have the password of sa"
 	}
 
-	return s.withoutLostVolumes(names)
+	return s.withoutLostVolumes(replaceable)
 }
 
 // Running returns what the servers currently run with, from which package ignoredsettings finds the
@@ -270,6 +319,8 @@ func (s *Scope) NoteLostPassword(reason, secret, what, remedy string) {
 
 // Started reports whether a server of the resource has ever run successfully.
 func Started(s desired.Server) bool {
-	return (s.Group != nil && s.Group.Status.InitializationComplete) ||
-		(s.Instance != nil && s.Instance.Status.Version != "")
+	groupStarted := s.Group != nil && s.Group.Status.InitializationComplete
+	instanceStarted := s.Instance != nil && s.Instance.Status.Version != ""
+
+	return groupStarted || instanceStarted
 }

@@ -13,13 +13,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// describeStrayFiles describes the files of databases that a replica loses with its pod, or returns "". An older instance
-// manager lists none, and passes on every setting, so there the spec decides.
-func (s *Scope) describeStrayFiles(replica string, m ag.ManagerStatus) string {
-	const shown = 5
-	if files := m.StrayFiles; len(files) > 0 {
-		text := strings.Join(files[:min(len(files), shown)], ", ")
-		if len(files) > shown {
+// describeStrayFiles describes the files of databases that a replica loses with its pod, or returns "".
+func (s *Scope) describeStrayFiles(replica string, manager ag.ManagerStatus) string {
+	const maxNamed = 5
+	if files := manager.StrayFiles; len(files) > 0 {
+		text := strings.Join(files[:min(len(files), maxNamed)], ", ")
+		if len(files) > maxNamed {
 			text += " and others"
 		}
 
@@ -28,34 +27,35 @@ func (s *Scope) describeStrayFiles(replica string, m ag.ManagerStatus) string {
 	}
 
 	pod := s.Pods[replica]
-	if pod == nil || m.Reach != ag.ReachOK || m.Level >= ag.LevelDayTwo {
+	if pod == nil || manager.Reach != ag.ReachOK || manager.Level >= ag.LevelDayTwo {
 		return ""
 	}
 
+	// An older instance manager lists no files, and passes every setting on to SQL Server, so the spec must tell.
 	settings, _ := config.UsableSettings(s.Server.Spec.MSSQLConf)
-	for _, l := range config.Locations() {
-		if path := settings[l.Setting]; mountsOf(pod).Loses(path) {
+	for _, location := range config.Locations() {
+		if path := settings[location.Setting]; mountsOf(pod).Loses(path) {
 			return fmt.Sprintf("%s in mssqlConf is %s, which is on no persistent volume. "+
 				"Move the files that are there before you remove the setting, because they are lost with the pod. "+
 				"The view sys.master_files lists those of databases",
-				l.Setting, path)
+				location.Setting, path)
 		}
 	}
 
 	return ""
 }
 
-// mountsOf returns the mounts of the container of SQL Server.
+// mountsOf returns the mount paths of SQL Server's container, and for each whether its volume outlives the pod.
 func mountsOf(pod *corev1.Pod) config.Mounts {
 	mounts := config.Mounts{}
-	for _, c := range pod.Spec.Containers {
-		if c.Name != v1alpha1.ContainerName {
+	for _, container := range pod.Spec.Containers {
+		if container.Name != v1alpha1.ContainerName {
 			continue
 		}
 
-		for _, m := range c.VolumeMounts {
-			mounts[m.MountPath] = !slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
-				return v.Name == m.Name && v.EmptyDir != nil
+		for _, mount := range container.VolumeMounts {
+			mounts[mount.MountPath] = !slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+				return v.Name == mount.Name && v.EmptyDir != nil
 			})
 		}
 	}
@@ -63,18 +63,18 @@ func mountsOf(pod *corev1.Pod) config.Mounts {
 	return mounts
 }
 
-// SparingFiles returns the replicas whose pods can be replaced without the loss of files, and those whose files a
-// person has given up. manager returns the status of a replica's instance manager. If that leaves none, it sets Waits.
-func (s *Scope) SparingFiles(replicas []string, manager func(replica string) ag.ManagerStatus) []string {
-	left := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool {
-		return !s.MayLoseFiles(name) && s.describeStrayFiles(name, manager(name)) != ""
+// SparingFiles returns the replicas whose pods can be replaced without the loss of files, or for which a person has
+// accepted that loss. If there are none, it sets Waits. managerOf returns the status of a replica's instance manager.
+func (s *Scope) SparingFiles(replicas []string, managerOf func(replica string) ag.ManagerStatus) []string {
+	replaceable := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool {
+		return !s.MayLoseFiles(name) && s.describeStrayFiles(name, managerOf(name)) != ""
 	})
-	if len(left) == 0 && len(replicas) > 0 {
+	if len(replaceable) == 0 && len(replicas) > 0 {
 		s.Waits = fmt.Sprintf("files outside the volumes are lost with the pod of %s; see the condition Configured. "+
 			"To restart anyway: %s",
 			strings.Join(replicas, ", "),
 			advice.For(s.Server.Namespace, s.Server.Name).RestartReplica(replicas[len(replicas)-1]))
 	}
 
-	return left
+	return replaceable
 }

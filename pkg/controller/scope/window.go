@@ -20,7 +20,7 @@ type RestartWindow struct {
 	// spec is Invalid.
 	This, Following cron.Window
 	Invalid         bool
-	// Scheduled says which restart waits for This, or is "".
+	// Scheduled is the message about the restart that waits for the next window, or "".
 	Scheduled string
 }
 
@@ -31,7 +31,7 @@ func (s *Scope) NoteWindow(now time.Time) {
 		return
 	}
 
-	all, err := cron.ParseWindows(spec.Schedule, s.Server.Spec.Timezone, spec.Duration())
+	windows, err := cron.ParseWindows(spec.Schedule, s.Server.Spec.Timezone, spec.Duration())
 	s.Window.Invalid = err != nil
 	if s.Window.Invalid {
 		s.AddProblem(Problem{
@@ -43,51 +43,69 @@ func (s *Scope) NoteWindow(now time.Time) {
 		return
 	}
 
-	s.Window.This = all.At(now)
-	s.Window.Following = all.At(s.Window.This.End)
+	s.Window.This = windows.At(now)
+	s.Window.Following = windows.At(s.Window.This.End)
 }
 
 // AwaitsWindow reports whether an outdated pod must stay until the restart window opens, and records why. expires is
 // when the certificate that its server presents expires, or zero if a restart would not bring a later one.
 func (s *Scope) AwaitsWindow(replica string, expires, now time.Time) bool {
-	w := &s.Window
+	window := &s.Window
+	if *window == (RestartWindow{}) || window.This.Open(now) {
+		return false
+	}
+
+	// A requested restart does not wait, and a pod that is not ready has no clients to disturb.
+	if slices.Contains(s.Restarts, replica) || !workload.Ready(s.Pods[replica]) {
+		return false
+	}
 
 	needsSpace := slices.Contains(s.Remount, replica) &&
 		meta.IsStatusConditionTrue(s.Server.Status().Conditions, v1alpha1.ConditionStoragePressure)
-	restart := advice.For(s.Server.Namespace, s.Server.Name).Restart()
-	switch {
-	case *w == RestartWindow{},
-		w.This.Open(now),
-		slices.Contains(s.Restarts, replica),
-		!workload.Ready(s.Pods[replica]),
-		needsSpace:
+	if needsSpace || window.isTooLateForCertificate(expires, now) {
 		return false
-	case !expires.IsZero() && w.Invalid && expires.Before(now.Add(RestartAhead)),
-		!expires.IsZero() && !expires.After(w.This.End):
-		return false
-	case w.Invalid:
-		s.Waits = "spec.restartWindow is invalid. To restart now: " + restart
+	}
+
+	restartCommand := advice.For(s.Server.Namespace, s.Server.Name).Restart()
+	if window.Invalid {
+		s.Waits = "spec.restartWindow is invalid. To restart now: " + restartCommand
 		return true
 	}
 
-	w.Scheduled = fmt.Sprintf(
+	window.Scheduled = fmt.Sprintf(
 		"a change is not applied yet: %s restarts in the window that opens at %s, because %s. To restart now: %s",
-		replica, humanize.RFC3339(w.This.Start), s.ReplaceReason(replica), restart,
+		replica, humanize.RFC3339(window.This.Start), s.ReplaceReason(replica), restartCommand,
 	)
-	s.Requeue(w.This.Start.Sub(now))
+	s.Requeue(window.This.Start.Sub(now))
 
 	return true
+}
+
+// isTooLateForCertificate reports whether the certificate could expire if its server waited for the window. An invalid
+// window never opens, so the limit is then RestartAhead. It is false if expires is zero.
+func (w RestartWindow) isTooLateForCertificate(expires, now time.Time) bool {
+	if expires.IsZero() {
+		return false
+	}
+
+	if w.Invalid && expires.Before(now.Add(RestartAhead)) {
+		return true
+	}
+
+	return !expires.After(w.This.End)
 }
 
 // RestartAhead is how long before the expiry of its TDS certificate a server restarts to serve the renewed one.
 const RestartAhead = 7 * 24 * time.Hour
 
-// WorkDeadline returns until when a rollout waits for running work, if that wait began at since and may last limit.
-// Work can make a restart miss one window. In the next it has until the middle, so that a backup on the same schedule
-// cannot hold a change forever.
+// WorkDeadline returns until when a rollout waits for running work, such as a backup. The wait began at since and may
+// last for limit.
 func (w RestartWindow) WorkDeadline(since, now time.Time, limit time.Duration) time.Time {
+	// Work can make a restart miss one window. In the next window the work has only until the middle, so that a backup
+	// on the same schedule cannot block a change forever.
 	if w.This.Open(now) && since.Before(w.This.Start) {
-		return w.This.Start.Add(min(limit, w.This.End.Sub(w.This.Start)/2))
+		halfWindow := w.This.End.Sub(w.This.Start) / 2
+		return w.This.Start.Add(min(limit, halfWindow))
 	}
 
 	return since.Add(limit)
