@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -45,126 +46,134 @@ func unknownVerdict(reason, message string) Verdict {
 // groupConditions returns the verdicts for a group, by condition type. A condition without a verdict keeps its previous
 // value, except that withdrawUnchecked turns some from True to Unknown.
 func groupConditions(f GroupFacts) map[string]Verdict {
-	out := map[string]Verdict{
+	verdicts := map[string]Verdict{
 		v1alpha1.ConditionConfigured:      judgeConfigured(f.Scope, f.Err),
 		v1alpha1.ConditionStorageResizing: judgeStorageResizing(f.Scope),
 		v1alpha1.ConditionRollingChange:   judgeRollingChange(f),
 	}
-	addImage(out, f.Scope, f.Group.Status.Conditions)
+	addImage(verdicts, f.Scope, f.Group.Status.Conditions)
 
-	if v, told := judgeDefinitionOutdated(f.Scope, f.Group.Status.Conditions); told {
-		out[v1alpha1.ConditionDefinitionOutdated] = v
+	if verdict, ok := judgeDefinitionOutdated(f.Scope, f.Group.Status.Conditions); ok {
+		verdicts[v1alpha1.ConditionDefinitionOutdated] = verdict
 	}
 
-	if v, told := judgeSettingsIgnored(append(
-		ignoredsettings.OfGroup(f.Group, f.Scope.Running()), healthCheckStaysOn(f)...,
-	)); told {
-		out[v1alpha1.ConditionSettingsIgnored] = v
+	ignored := append(ignoredsettings.OfGroup(f.Group, f.Scope.Running()), healthCheckStaysOn(f)...)
+	if verdict, ok := judgeSettingsIgnored(ignored); ok {
+		verdicts[v1alpha1.ConditionSettingsIgnored] = verdict
 	}
 
-	if f.Report == nil {
-		if f.Initialized() {
-			if meta.IsStatusConditionTrue(f.Group.Status.Conditions, v1alpha1.ConditionAvailable) {
-				out[v1alpha1.ConditionAvailable] = judgeAvailable(f) // Available must not stay True without a check
-			}
-
-			if f.fencesUnreadable() {
-				out[v1alpha1.ConditionHealthy] = unknownVerdict(v1alpha1.ReasonNotChecked, notCheckedText(f.Err))
-				out[v1alpha1.ConditionFailoverReady] = falseVerdict(v1alpha1.ReasonInvalidAnnotation,
-					"no replica is promoted until the annotation "+v1alpha1.AnnotationFenced+" is readable")
-			}
-
-			withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, "the servers could not be checked",
-				append(primaryConditions(), v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady,
-					v1alpha1.ConditionEncryptionKeysInSync)...)
-
-			return out
-		}
-
-		for _, t := range []string{
-			v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady,
-		} {
-			out[t] = falseVerdict(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
-		}
-
-		for _, t := range []string{
-			v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionRecoveryBlocked, v1alpha1.ConditionBootstrapFailed,
-			v1alpha1.ConditionPrimaryCutOff, v1alpha1.ConditionConfigurationCommitPending,
-		} {
-			out[t] = falseVerdict(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
-		}
-
-		out[v1alpha1.ConditionDatabasesReady] = judgeDatabasesReady(f)
-
-		return out
+	switch {
+	case f.Report != nil:
+		addVerdictsFromReport(verdicts, f)
+	case f.Initialized():
+		addVerdictsWithoutReport(verdicts, f)
+	default:
+		addVerdictsBeforeCreation(verdicts, f)
 	}
 
-	out[v1alpha1.ConditionBootstrapFailed] = judgeBootstrapFailed(f)
-	out[v1alpha1.ConditionAvailable] = judgeAvailable(f)
-	out[v1alpha1.ConditionHealthy] = withLagging(f, judgeHealthy(f))
-	out[v1alpha1.ConditionFailoverReady] = judgeFailoverReady(f)
-	out[v1alpha1.ConditionFailoverBlocked] = withMissingCopies(f, judgeFailoverBlocked(f))
-	out[v1alpha1.ConditionRecoveryBlocked] = withVolumes(f, judgeRecoveryBlocked(f))
-
-	out[v1alpha1.ConditionPrimaryCutOff] = judgePrimaryCutOff(f)
-	out[v1alpha1.ConditionConfigurationCommitPending] = judgeCommitPending(f)
-	if v, known := judgeDatabasesReadyIfKnown(f); known {
-		out[v1alpha1.ConditionDatabasesReady] = v
-	}
-
-	if v, known := judgeDatabasesJoined(f); known {
-		out[v1alpha1.ConditionDatabasesJoined] = v
-	}
-
-	if v, known := judgeLogsBackedUp(f); known {
-		out[v1alpha1.ConditionLogsBackedUp] = v
-	}
-
-	if v, known := judgeDatabasesBackedUp(f); known {
-		out[v1alpha1.ConditionDatabasesBackedUp] = v
-	}
-
-	if v, known := judgeUsersHaveLogins(f); known {
-		out[v1alpha1.ConditionUsersHaveLogins] = v
-	}
-
-	if v, told := judgeEncryptionKeysInSync(f); told {
-		out[v1alpha1.ConditionEncryptionKeysInSync] = v
-	}
-
-	if v, known := judgeServerObjectsInSync(f); known && f.Initialized() && !mustKeepDifference(f, v, out) {
-		out[v1alpha1.ConditionServerObjectsInSync] = v
-	}
-
-	withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, notReportedText(f.Holder()), primaryConditions()...)
-
-	return out
+	return verdicts
 }
 
-// judgeDatabasesReadyIfKnown returns the verdict for DatabasesReady, and whether it is known. A True condition does not turn
-// False while a replica is unreachable, because its databases cannot be checked.
+// addVerdictsFromReport adds the verdicts about the servers of a group that the engine has checked in this pass.
+func addVerdictsFromReport(verdicts map[string]Verdict, f GroupFacts) {
+	verdicts[v1alpha1.ConditionBootstrapFailed] = judgeBootstrapFailed(f)
+	verdicts[v1alpha1.ConditionAvailable] = judgeAvailable(f)
+	verdicts[v1alpha1.ConditionHealthy] = withLagging(f, judgeHealthy(f))
+	verdicts[v1alpha1.ConditionFailoverReady] = judgeFailoverReady(f)
+	verdicts[v1alpha1.ConditionFailoverBlocked] = withMissingCopies(f, judgeFailoverBlocked(f))
+	verdicts[v1alpha1.ConditionRecoveryBlocked] = withVolumes(f, judgeRecoveryBlocked(f))
+	verdicts[v1alpha1.ConditionPrimaryCutOff] = judgePrimaryCutOff(f)
+	verdicts[v1alpha1.ConditionConfigurationCommitPending] = judgeCommitPending(f)
+
+	if verdict, known := judgeDatabasesReadyIfKnown(f); known {
+		verdicts[v1alpha1.ConditionDatabasesReady] = verdict
+	}
+
+	if verdict, known := judgeDatabasesJoined(f); known {
+		verdicts[v1alpha1.ConditionDatabasesJoined] = verdict
+	}
+
+	if verdict, known := judgeLogsBackedUp(f); known {
+		verdicts[v1alpha1.ConditionLogsBackedUp] = verdict
+	}
+
+	if verdict, known := judgeDatabasesBackedUp(f); known {
+		verdicts[v1alpha1.ConditionDatabasesBackedUp] = verdict
+	}
+
+	if verdict, known := judgeUsersHaveLogins(f); known {
+		verdicts[v1alpha1.ConditionUsersHaveLogins] = verdict
+	}
+
+	if verdict, ok := judgeEncryptionKeysInSync(f); ok {
+		verdicts[v1alpha1.ConditionEncryptionKeysInSync] = verdict
+	}
+
+	verdict, known := judgeServerObjectsInSync(f)
+	if known && f.Initialized() && !mustKeepDifference(f, verdict, verdicts) {
+		verdicts[v1alpha1.ConditionServerObjectsInSync] = verdict
+	}
+
+	withdrawUnchecked(verdicts, f.Group.Status.Conditions, f.Now, notReportedText(f.Holder()), primaryConditions()...)
+}
+
+// addVerdictsWithoutReport adds the verdicts for an existing group whose servers this pass could not check.
+func addVerdictsWithoutReport(verdicts map[string]Verdict, f GroupFacts) {
+	// Available must not stay True without a check.
+	if meta.IsStatusConditionTrue(f.Group.Status.Conditions, v1alpha1.ConditionAvailable) {
+		verdicts[v1alpha1.ConditionAvailable] = judgeAvailable(f)
+	}
+
+	if f.fencesUnreadable() {
+		verdicts[v1alpha1.ConditionHealthy] = unknownVerdict(v1alpha1.ReasonNotChecked, notCheckedText(f.Err))
+		verdicts[v1alpha1.ConditionFailoverReady] = falseVerdict(v1alpha1.ReasonInvalidAnnotation,
+			"no replica is promoted until the annotation "+v1alpha1.AnnotationFenced+" is readable")
+	}
+
+	unchecked := append(primaryConditions(),
+		v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady, v1alpha1.ConditionEncryptionKeysInSync)
+	withdrawUnchecked(verdicts, f.Group.Status.Conditions, f.Now, "the servers could not be checked", unchecked...)
+}
+
+// addVerdictsBeforeCreation adds the verdicts for a group that has no report and does not exist in SQL Server yet.
+func addVerdictsBeforeCreation(verdicts map[string]Verdict, f GroupFacts) {
+	notCreated := falseVerdict(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
+	for _, conditionType := range []string{
+		v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady,
+		v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionRecoveryBlocked, v1alpha1.ConditionBootstrapFailed,
+		v1alpha1.ConditionPrimaryCutOff, v1alpha1.ConditionConfigurationCommitPending,
+	} {
+		verdicts[conditionType] = notCreated
+	}
+
+	verdicts[v1alpha1.ConditionDatabasesReady] = judgeDatabasesReady(f)
+}
+
+// judgeDatabasesReadyIfKnown returns the verdict for DatabasesReady, and whether it is known. A True condition does not
+// turn False while a replica is unreachable, because its databases cannot be checked.
 func judgeDatabasesReadyIfKnown(f GroupFacts) (Verdict, bool) {
-	v := judgeDatabasesReady(f)
-	was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionDatabasesReady).Status
-	if v.status == metav1.ConditionTrue || was != metav1.ConditionTrue {
-		return v, true
+	verdict := judgeDatabasesReady(f)
+	stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionDatabasesReady).Status
+	if verdict.status == metav1.ConditionTrue || stored != metav1.ConditionTrue {
+		return verdict, true
 	}
 
-	for _, r := range f.Report.Snapshot.Replicas {
-		if r.Local.Reach != ag.ReachOK {
-			return v, false
+	for _, replica := range f.Report.Snapshot.Replicas {
+		if replica.Local.Reach != ag.ReachOK {
+			return verdict, false
 		}
 	}
 
-	return v, true
+	return verdict, true
 }
 
-// judgeSettingsIgnored returns the verdict that lists the settings without effect. If there are none it returns false, and
-// the resource does not have the condition.
+// judgeSettingsIgnored returns the verdict that lists the settings without effect. If there are none it returns false,
+// and the resource does not have the condition.
 func judgeSettingsIgnored(settings []string) (Verdict, bool) {
 	return trueVerdict(v1alpha1.ReasonSettingsIgnored, strings.Join(settings, "; ")), len(settings) > 0
 }
 
+// judgeConfigured returns the verdict for Configured: False if the pass has found a problem or has failed with err.
 func judgeConfigured(sc *scope.Scope, err error) Verdict {
 	if len(sc.Problems) > 0 {
 		problems := sc.Problems
@@ -186,6 +195,7 @@ func judgeConfigured(sc *scope.Scope, err error) Verdict {
 	return trueVerdict(v1alpha1.ReasonAsExpected, "all objects and settings in the spec are available")
 }
 
+// judgeStorageResizing returns the verdict for StorageResizing, which is True while a volume is being expanded.
 func judgeStorageResizing(sc *scope.Scope) Verdict {
 	switch {
 	case len(sc.CannotGrow) > 0 && sc.CannotGrow[0].Reason == v1alpha1.ReasonExpansionUnsupported:
@@ -205,31 +215,36 @@ func judgeStorageResizing(sc *scope.Scope) Verdict {
 		cmp.Or(strings.Join(sc.VolumeRemarks, "; "), "every volume has the size in the spec"))
 }
 
-// judgeRollingChange returns the verdict for RollingChange. A rollout lasts until all pods are updated and the group
-// is healthy again.
+// judgeRollingChange returns the verdict for RollingChange of a group, which is True during scaling and during a
+// rollout. A rollout lasts until all pods are updated and the group is healthy again.
 func judgeRollingChange(f GroupFacts) Verdict {
-	if v, scaling := judgeScaling(f); scaling {
-		return v
+	if verdict, scaling := judgeScaling(f); scaling {
+		return verdict
 	}
 
 	if len(f.Scope.Outdated) == 0 {
-		if v1alpha1.RollingOut(FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)) &&
-			f.Report != nil {
-			if v := judgeHealthy(f); v.reason != v1alpha1.ReasonAllGood {
-				return trueVerdict(v1alpha1.ReasonRolloutInProgress, "all pods are updated; waiting because "+v.message)
+		stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)
+		if v1alpha1.RollingOut(stored) && f.Report != nil {
+			if health := judgeHealthy(f); health.reason != v1alpha1.ReasonAllGood {
+				return trueVerdict(v1alpha1.ReasonRolloutInProgress,
+					"all pods are updated; waiting because "+health.message)
 			}
 		}
 
 		return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec")
 	}
 
-	message := fmt.Sprintf("%d of %d pods updated; remaining: %s", len(f.Scope.Server.Replicas)-len(f.Scope.Outdated),
-		len(f.Scope.Server.Replicas), strings.Join(f.Scope.Outdated, ", ")) + blockedWritesWarning(f.Group)
+	total := len(f.Scope.Server.Replicas)
+	updated := total - len(f.Scope.Outdated)
+	message := fmt.Sprintf("%d of %d pods updated; remaining: %s", updated, total, strings.Join(f.Scope.Outdated, ", "))
+	message += blockedWritesWarning(f.Group)
+
 	switch {
 	case f.Scope.Paused:
 		return trueVerdict(v1alpha1.ReasonRolloutWaits, message+"; the group is paused")
 	case f.Scope.PauseAsked:
-		return trueVerdict(v1alpha1.ReasonRolloutInProgress, message+"; the pause begins when the stopped replica is back")
+		return trueVerdict(v1alpha1.ReasonRolloutInProgress,
+			message+"; the pause begins when the stopped replica is back")
 	case f.Scope.Next != "":
 		return trueVerdict(v1alpha1.ReasonRolloutInProgress, message+"; "+f.Scope.Next+" is being replaced")
 	case f.Scope.Waits != "":
@@ -239,18 +254,20 @@ func judgeRollingChange(f GroupFacts) Verdict {
 	return trueVerdict(v1alpha1.ReasonRolloutInProgress, message)
 }
 
+// judgeBootstrapFailed returns the verdict for BootstrapFailed, which is True if a step of the group's creation, or the
+// joining of a secondary, keeps failing.
 func judgeBootstrapFailed(f GroupFacts) Verdict {
-	if s := f.bootstrapFailure(); s != nil {
+	if step := f.bootstrapFailure(); step != nil {
+		retryCommand := advice.On(f.Group.Namespace, "sqlag", f.Group.Name).
+			Request(v1alpha1.AnnotationRequest, "again-1", string(v1alpha1.RequestRebootstrap))
+
 		return trueVerdict(v1alpha1.ReasonBootstrapAttemptsUsedUp, fmt.Sprintf(
 			"%s failed %d times, the last time with: %s. Remove the cause, then start again: %s",
-			s.Step, s.Attempts, s.LastError,
-			advice.On(f.Group.Namespace, "sqlag", f.Group.Name).Request(
-				v1alpha1.AnnotationRequest, "again-1", string(v1alpha1.RequestRebootstrap),
-			)))
+			step.Step, step.Attempts, step.LastError, retryCommand))
 	}
 
-	if v, failed := judgeFailedJoins(f); failed {
-		return v
+	if verdict, failed := judgeFailedJoins(f); failed {
+		return verdict
 	}
 
 	return falseVerdict(v1alpha1.ReasonAsExpected, "creating the availability group has not failed")
@@ -272,56 +289,65 @@ func creationVerdict(f GroupFacts) Verdict {
 // cannotCreate is the prefix of messages about a creation that is blocked until a person acts.
 const cannotCreate = "the availability group cannot be created: "
 
+// judgeAvailable returns the verdict for Available of a group, which says whether clients can commit.
 func judgeAvailable(f GroupFacts) Verdict {
 	if !f.Initialized() {
 		return creationVerdict(f)
 	}
 
-	switch w := f.Writes(); {
-	case w.State == ag.WritesOK:
-		return trueVerdict(v1alpha1.ReasonAsExpected, w.Why+"; clients connect through Service "+f.Group.ListenerName())
-	case w.Down():
-		return falseVerdict(writesReason(w), w.Why)
+	switch writes := f.Writes(); {
+	case writes.State == ag.WritesOK:
+		return trueVerdict(v1alpha1.ReasonAsExpected,
+			writes.Why+"; clients connect through Service "+f.Group.ListenerName())
+	case writes.Down():
+		return falseVerdict(writesReason(writes), writes.Why)
 	default:
-		return unknownVerdict(writesReason(w), w.Why)
+		return unknownVerdict(writesReason(writes), writes.Why)
 	}
 }
 
+// judgeHealthy returns the verdict for Healthy. A group is healthy if clients can commit, every replica has caught up,
+// the databases of the spec are ready, and a replica can take over if the spec asks for that.
 func judgeHealthy(f GroupFacts) Verdict {
 	if !f.Initialized() {
 		return creationVerdict(f)
 	}
 
-	if w := f.Writes(); w.State != ag.WritesOK {
-		return falseVerdict(writesReason(w), w.Why)
+	if writes := f.Writes(); writes.State != ag.WritesOK {
+		return falseVerdict(writesReason(writes), writes.Why)
 	}
 
 	var missing, behind []string
 	for i := range f.Report.Snapshot.Replicas {
-		r := &f.Report.Snapshot.Replicas[i]
-		ok, why := isReplicaCaughtUp(f, r)
-		switch {
-		case ok:
-		case f.Scope.Pods[r.Name] == nil || r.Local.Reach != ag.ReachOK:
-			missing = append(missing, r.Name+" "+why)
-		default:
-			behind = append(behind, r.Name+" "+why)
+		replica := &f.Report.Snapshot.Replicas[i]
+
+		caughtUp, why := isReplicaCaughtUp(f, replica)
+		if caughtUp {
+			continue
+		}
+
+		if f.Scope.Pods[replica.Name] == nil || replica.Local.Reach != ag.ReachOK {
+			missing = append(missing, replica.Name+" "+why)
+		} else {
+			behind = append(behind, replica.Name+" "+why)
 		}
 	}
 
 	switch {
 	case len(missing) > 0:
-		return falseVerdict(v1alpha1.ReasonReplicasMissing, strings.Join(slices.Concat(missing, behind, f.setupBlocks()), "; "))
+		causes := slices.Concat(missing, behind, f.setupBlocks())
+		return falseVerdict(v1alpha1.ReasonReplicasMissing, strings.Join(causes, "; "))
 	case len(behind) > 0:
-		return falseVerdict(v1alpha1.ReasonReplicasBehind, strings.Join(append(behind, f.setupBlocks()...), "; "))
+		causes := slices.Concat(behind, f.setupBlocks())
+		return falseVerdict(v1alpha1.ReasonReplicasBehind, strings.Join(causes, "; "))
 	}
 
-	if v, known := judgeDatabasesReadyIfKnown(f); known && v.status != metav1.ConditionTrue {
-		return falseVerdict(v.reason, v.message)
+	if databases, known := judgeDatabasesReadyIfKnown(f); known && databases.status != metav1.ConditionTrue {
+		return falseVerdict(databases.reason, databases.message)
 	}
 
-	if fr := judgeFailoverReady(f); wantsFailoverReady(f.Group) && fr.status != metav1.ConditionTrue {
-		return falseVerdict(fr.reason, "all replicas are synchronized, but "+fr.message)
+	if failover := judgeFailoverReady(f); wantsFailoverReady(f.Group) && failover.status != metav1.ConditionTrue {
+		return falseVerdict(failover.reason, "all replicas are synchronized, but "+failover.message)
 	}
 
 	return trueVerdict(v1alpha1.ReasonAllGood,
@@ -331,21 +357,23 @@ func judgeHealthy(f GroupFacts) Verdict {
 // wantsFailoverReady reports whether the group counts as healthy only while a replica can take over. That is not
 // required if automatic failover is off, if fewer than two replicas are candidates for it, or if the spec sets the
 // required secondaries to 0.
-func wantsFailoverReady(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil && *k == 0 {
+func wantsFailoverReady(group *v1alpha1.SQLServerAvailabilityGroup) bool {
+	if required := group.Spec.RequiredSynchronizedSecondariesToCommit; required != nil && *required == 0 {
 		return false
 	}
 
 	candidates := 0
-	for _, r := range g.Replicas() {
-		if r.AvailabilityMode == v1alpha1.SynchronousCommit && r.FailoverMode != v1alpha1.FailoverManual {
+	for _, replica := range group.Replicas() {
+		if replica.AvailabilityMode == v1alpha1.SynchronousCommit && replica.FailoverMode != v1alpha1.FailoverManual {
 			candidates++
 		}
 	}
 
-	return g.AutomaticFailoverEnabled() && candidates > 1
+	return group.AutomaticFailoverEnabled() && candidates > 1
 }
 
+// judgeFailoverReady returns the verdict for FailoverReady, which is True if a secondary can be promoted automatically
+// and without data loss.
 func judgeFailoverReady(f GroupFacts) Verdict {
 	if !f.Initialized() {
 		return creationVerdict(f)
@@ -353,11 +381,11 @@ func judgeFailoverReady(f GroupFacts) Verdict {
 
 	var ready []string
 	var refused refusals
-	for _, r := range f.Report.Decision.Readiness {
-		if r.Ready {
-			ready = append(ready, r.Replica)
-		} else if r.Replica != f.Holder() {
-			refused.addRefusal(r.Replica, r.Rule, r.Message)
+	for _, readiness := range f.Report.Decision.Readiness {
+		if readiness.Ready {
+			ready = append(ready, readiness.Replica)
+		} else if readiness.Replica != f.Holder() {
+			refused.addRefusal(readiness.Replica, readiness.Rule, readiness.Message)
 		}
 	}
 
@@ -370,53 +398,59 @@ func judgeFailoverReady(f GroupFacts) Verdict {
 	return safeTargetsVerdict(ready, refused)
 }
 
+// judgeFailoverBlocked returns the verdict for FailoverBlocked, which is True if the group needs a new primary and the
+// engine reports why it promotes none.
 func judgeFailoverBlocked(f GroupFacts) Verdict {
-	if !f.Initialized() ||
-		(f.Writes().State != ag.WritesNoPrimary && !f.commitsBlocked()) ||
-		len(f.Report.Decision.Blocks) == 0 {
+	needsFailover := f.Initialized() && (f.Writes().State == ag.WritesNoPrimary || f.commitsBlocked())
+	if !needsFailover || len(f.Report.Decision.Blocks) == 0 {
 		return falseVerdict(v1alpha1.ReasonNotBlocked, "no failover is blocked")
 	}
 
-	b := f.Report.Decision.Blocks
+	blocks := f.Report.Decision.Blocks
 
-	return trueVerdict(cmp.Or(b[0].Reason, v1alpha1.ReasonNoSafeCandidate), blocksText(b))
+	return trueVerdict(cmp.Or(blocks[0].Reason, v1alpha1.ReasonNoSafeCandidate), blocksText(blocks))
 }
 
+// blocksText joins the engine's reasons for not acting into one message, each with the rule that it follows from.
 func blocksText(blocks []ag.Block) string {
 	var problems []scope.Problem
-	for _, b := range blocks {
-		m := b.Message
-		if b.Rule != "" {
-			m += " (" + string(b.Rule) + ")"
+	for _, block := range blocks {
+		message := block.Message
+		if block.Rule != "" {
+			message += " (" + string(block.Rule) + ")"
 		}
 
-		problems = append(problems, scope.Problem{Replica: b.Replica, Message: m})
+		problems = append(problems, scope.Problem{Replica: block.Replica, Message: message})
 	}
 
 	return scope.ProblemText(problems)
 }
 
+// judgeRecoveryBlocked returns the verdict for RecoveryBlocked, which is True if the operator has stopped trying to
+// repair a replica, or if an old copy of a database keeps a replica from joining.
 func judgeRecoveryBlocked(f GroupFacts) Verdict {
 	var stuck []string
-	for _, r := range f.Report.Memory.Recoveries {
-		if r.Rung == ag.RungBlocked {
-			why := fmt.Sprintf("%s after %d attempts", r.Symptom, r.Attempts)
-			for _, b := range f.Report.Decision.Blocks {
-				if b.Replica == r.Replica && b.Reason == ag.ReasonAttemptsUsedUp {
-					why = b.Message
-				}
-			}
-
-			stuck = append(stuck, fmt.Sprintf("the operator cannot bring %s back (%s)", r.Replica, why))
+	for _, recovery := range f.Report.Memory.Recoveries {
+		if recovery.Rung != ag.RungBlocked {
+			continue
 		}
+
+		why := fmt.Sprintf("%s after %d attempts", recovery.Symptom, recovery.Attempts)
+		for _, block := range f.Report.Decision.Blocks {
+			if block.Replica == recovery.Replica && block.Reason == ag.ReasonAttemptsUsedUp {
+				why = block.Message
+			}
+		}
+
+		stuck = append(stuck, fmt.Sprintf("the operator cannot bring %s back (%s)", recovery.Replica, why))
 	}
 
 	if len(stuck) > 0 {
 		return trueVerdict(v1alpha1.ReasonAttemptsUsedUp, strings.Join(stuck, "; "))
 	}
 
-	if v, blocked := judgeRetainedCopies(f); blocked {
-		return v
+	if verdict, blocked := judgeRetainedCopies(f); blocked {
+		return verdict
 	}
 
 	return falseVerdict(v1alpha1.ReasonNotBlocked, "no replica needs to be repaired")
@@ -433,24 +467,28 @@ func judgePrimaryCutOff(f GroupFacts) Verdict {
 	return falseVerdict(v1alpha1.ReasonAsExpected, "no primary is known to be cut off from the API server")
 }
 
+// judgeCommitPending returns the verdict for ConfigurationCommitPending, which is True if the engine reports that a
+// change of the group's configuration waits for its quorum, or if one has waited for longer than commitPendingLimit.
 func judgeCommitPending(f GroupFacts) Verdict {
-	for _, b := range f.Report.Decision.Blocks {
-		if b.Reason == v1alpha1.ConditionConfigurationCommitPending {
-			return trueVerdict(b.Reason, b.Replica+": "+b.Message)
+	for _, block := range f.Report.Decision.Blocks {
+		if block.Reason == v1alpha1.ConditionConfigurationCommitPending {
+			return trueVerdict(block.Reason, block.Replica+": "+block.Message)
 		}
 	}
 
-	for _, r := range f.Report.Snapshot.Replicas {
-		if r.Local.Role == ag.RolePrimary && r.Local.CommitPendingFor > commitPendingLimit {
+	for _, replica := range f.Report.Snapshot.Replicas {
+		if replica.Local.Role == ag.RolePrimary && replica.Local.CommitPendingFor > commitPendingLimit {
 			return trueVerdict(v1alpha1.ConditionConfigurationCommitPending, fmt.Sprintf(
 				"commits on primary %s are blocked: a configuration change is waiting for enough "+
-					"synchronous secondaries", r.Name))
+					"synchronous secondaries", replica.Name))
 		}
 	}
 
 	return falseVerdict(v1alpha1.ReasonAsExpected, "no configuration change is waiting for a quorum")
 }
 
+// judgeDatabasesReady returns the verdict for DatabasesReady, which is True if every data replica has every database of
+// spec.databases.
 func judgeDatabasesReady(f GroupFacts) Verdict {
 	if len(f.Group.Spec.Databases) == 0 {
 		return trueVerdict(v1alpha1.ReasonAsExpected, "the spec lists no databases")
@@ -460,82 +498,87 @@ func judgeDatabasesReady(f GroupFacts) Verdict {
 		return creationVerdict(f)
 	}
 
+	if missing := listMissingCopies(f); len(missing) > 0 {
+		return missingCopiesVerdict(f, missing)
+	}
+
+	parts := []string{"every database in the spec is in the group on every replica"}
+	parts = append(parts, agops.KeptBackups(f.Report.Memory)...)
+
+	return trueVerdict(v1alpha1.ReasonAsExpected, strings.Join(parts, "; "))
+}
+
+// listMissingCopies returns "DATABASE on REPLICA" for each database of the spec that a data replica does not have yet.
+func listMissingCopies(f GroupFacts) []string {
 	var missing []string
-	for _, d := range f.Group.Spec.Databases {
-		if objectsync.HasObject(f.Report.Policy, d.Name) {
+	for _, wanted := range f.Group.Spec.Databases {
+		if objectsync.HasObject(f.Report.Policy, wanted.Name) {
 			continue // its SQLServerDatabase object reports on it
 		}
 
+		isSeededCopy := func(db ag.Database) bool {
+			return strings.EqualFold(db.Name, wanted.Name) &&
+				db.Sync != ag.SyncUnknown &&
+				db.Sync != ag.SyncInitializing
+		}
 		for i := range f.Report.Snapshot.Replicas {
-			r := &f.Report.Snapshot.Replicas[i]
-			if r.Mode == ag.ModeConfigurationOnly {
-				continue
-			}
-
-			has := slices.ContainsFunc(databaseViews(r), func(x ag.Database) bool {
-				return strings.EqualFold(x.Name, d.Name) && x.Sync != ag.SyncUnknown && x.Sync != ag.SyncInitializing
-			})
-			if !has {
-				missing = append(missing, fmt.Sprintf("%s on %s", d.Name, r.Name))
+			replica := &f.Report.Snapshot.Replicas[i]
+			if replica.Mode != ag.ModeConfigurationOnly && !slices.ContainsFunc(databaseViews(replica), isSeededCopy) {
+				missing = append(missing, fmt.Sprintf("%s on %s", wanted.Name, replica.Name))
 			}
 		}
 	}
 
-	if len(missing) == 0 {
-		there := []string{"every database in the spec is in the group on every replica"}
-		return trueVerdict(v1alpha1.ReasonAsExpected, strings.Join(append(there, agops.KeptBackups(f.Report.Memory)...), "; "))
-	}
+	return missing
+}
 
+// missingCopiesVerdict returns a False verdict that names the missing copies, and the failures that may explain them.
+func missingCopiesVerdict(f GroupFacts, missing []string) Verdict {
 	message := "databases not yet in the group: " + strings.Join(missing, ", ")
 	reason := v1alpha1.ReasonDatabasesMissing
-	for _, r := range f.Report.Snapshot.Replicas {
-		for _, x := range r.Manager.Rebuilds {
-			if x.Failure != "" {
+
+	for _, replica := range f.Report.Snapshot.Replicas {
+		for _, rebuild := range replica.Manager.Rebuilds {
+			if rebuild.Failure != "" {
 				message += fmt.Sprintf("; %s cannot restore %s from the backup store: %s",
-					r.Name, x.Database, x.Failure)
+					replica.Name, rebuild.Database, rebuild.Failure)
 			}
 		}
 
-		if r.Remote != nil && len(r.Remote.SeedingFailed) > 0 && !r.Rebuilding() {
+		if replica.Remote != nil && len(replica.Remote.SeedingFailed) > 0 && !replica.Rebuilding() {
 			reason = v1alpha1.ReasonSeedingFailed
-			message += fmt.Sprintf("; seeding to %s failed: %s", r.Name, strings.Join(r.Remote.SeedingFailed, ", "))
+			message += fmt.Sprintf("; seeding to %s failed: %s",
+				replica.Name, strings.Join(replica.Remote.SeedingFailed, ", "))
 		}
 	}
 
-	for _, s := range f.Report.Memory.Setup {
-		if s.LastError == "" {
+	for _, step := range f.Report.Memory.Setup {
+		if step.LastError == "" {
 			continue
 		}
 
-		person, text := ag.PersonNeeded(s.LastError)
-		if person != "" { // a person must act, so this reason takes precedence
-			reason = person
+		reasonForPerson, text := ag.PersonNeeded(step.LastError)
+		if reasonForPerson != "" { // a person must act, so this reason takes precedence
+			reason = reasonForPerson
 		}
 
-		message += "; " + s.Step + ": " + text
+		message += "; " + step.Step + ": " + text
 	}
 
 	return falseVerdict(reason, scope.ProblemText([]scope.Problem{{Message: message}}))
 }
 
 // setConditions merges verdicts into a list of conditions. A transition time changes only with the status.
-// SettingsIgnored is removed unless it has a verdict. Ready is a copy of Available, because kubectl wait and GitOps
-// tools expect that name.
+// SettingsIgnored is removed unless it has a verdict. Ready is a copy of Available unless it has a verdict of its own,
+// because kubectl wait and GitOps tools expect that name.
 func setConditions(list *[]metav1.Condition, generation int64, now time.Time, verdicts map[string]Verdict) {
-	types := make([]string, 0, len(verdicts))
-	for t := range verdicts {
-		types = append(types, t)
-	}
-
-	slices.Sort(types)
-
-	for _, t := range types {
-		v := verdicts[t]
+	for _, conditionType := range slices.Sorted(maps.Keys(verdicts)) {
+		verdict := verdicts[conditionType]
 		meta.SetStatusCondition(list, metav1.Condition{
-			Type:               t,
-			Status:             v.status,
-			Reason:             v.reason,
-			Message:            truncateMessage(v.message),
+			Type:               conditionType,
+			Status:             verdict.status,
+			Reason:             verdict.reason,
+			Message:            truncateMessage(verdict.message),
 			ObservedGeneration: generation,
 			LastTransitionTime: metav1.NewTime(now),
 		})
@@ -545,8 +588,8 @@ func setConditions(list *[]metav1.Condition, generation int64, now time.Time, ve
 		meta.RemoveStatusCondition(list, v1alpha1.ConditionSettingsIgnored)
 	}
 
-	_, own := verdicts[v1alpha1.ConditionReady]
-	if available := meta.FindStatusCondition(*list, v1alpha1.ConditionAvailable); available != nil && !own {
+	_, readyHasVerdict := verdicts[v1alpha1.ConditionReady]
+	if available := meta.FindStatusCondition(*list, v1alpha1.ConditionAvailable); available != nil && !readyHasVerdict {
 		ready := *available
 		ready.Type = v1alpha1.ConditionReady
 		meta.SetStatusCondition(list, ready)
@@ -555,31 +598,38 @@ func setConditions(list *[]metav1.Condition, generation int64, now time.Time, ve
 
 // truncateMessage truncates a message to fit the API server's limit of 32768 bytes. A longer one, such as a list of
 // hundreds of databases, would make the whole status update fail.
-func truncateMessage(message string) string { return humanize.Shorten(message, 30000) }
+func truncateMessage(message string) string {
+	const maxBytes = 30000
+	return humanize.Shorten(message, maxBytes)
+}
 
-// FindCondition returns the condition of type t. If the list has none, the result has the status Unknown and no reason.
-func FindCondition(list []metav1.Condition, t string) metav1.Condition {
-	if c := meta.FindStatusCondition(list, t); c != nil {
+// FindCondition returns the condition of that type. If the list has none, the result has the status
+// Unknown and no reason.
+func FindCondition(list []metav1.Condition, conditionType string) metav1.Condition {
+	if c := meta.FindStatusCondition(list, conditionType); c != nil {
 		return *c
 	}
 
-	return metav1.Condition{Type: t, Status: metav1.ConditionUnknown}
+	return metav1.Condition{Type: conditionType, Status: metav1.ConditionUnknown}
 }
 
-// judgeDefinitionOutdated returns the verdict for DefinitionOutdated, and whether to set it. A resource whose CRD was never
-// outdated does not get the condition, which saves a write.
+// judgeDefinitionOutdated returns the verdict for DefinitionOutdated, and whether to set it. A resource whose CRD was
+// never outdated does not get the condition, which saves a write.
 func judgeDefinitionOutdated(sc *scope.Scope, before []metav1.Condition) (Verdict, bool) {
-	switch {
-	case !sc.DefinitionKnown:
+	if !sc.DefinitionKnown {
 		return Verdict{}, false
-	case len(sc.MissingFields) > 0:
-		return trueVerdict(v1alpha1.ReasonDefinitionOutdated,
-			"the CRD is older than the operator; the API server drops these fields: "+
-				humanize.Some(sc.MissingFields, maxFields)), true
 	}
 
-	return falseVerdict(v1alpha1.ReasonAsExpected, "the CRD has every field that the operator uses"),
-		FindCondition(before, v1alpha1.ConditionDefinitionOutdated).Status != metav1.ConditionUnknown
+	if len(sc.MissingFields) > 0 {
+		message := "the CRD is older than the operator; the API server drops these fields: " +
+			humanize.Some(sc.MissingFields, maxFields)
+
+		return trueVerdict(v1alpha1.ReasonDefinitionOutdated, message), true
+	}
+
+	hasCondition := FindCondition(before, v1alpha1.ConditionDefinitionOutdated).Status != metav1.ConditionUnknown
+
+	return falseVerdict(v1alpha1.ReasonAsExpected, "the CRD has every field that the operator uses"), hasCondition
 }
 
 // maxFields is the number of missing fields that the condition DefinitionOutdated names.

@@ -13,58 +13,61 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// maxOutside is the number of databases that the status lists, and maxNamed the number that a condition names.
-const maxOutside, maxNamed = 50, 20
+const (
+	// maxOutside is the number of databases outside the group that the status lists.
+	maxOutside = 50
+	// maxNamed is the number of databases that the message of a condition names.
+	maxNamed = 20
+)
 
-// outsideDatabases returns the databases that the primary lacks, followed by those that would be missing
-// after a failover.
-// total counts all databases that belong in the group. known is false unless a primary responds.
+// outsideDatabases returns the databases that the primary lacks, followed by those that would be missing after a
+// failover. total counts all databases that belong in the group. known is false unless a primary responds.
 func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total int, known bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
-	if !f.Initialized() || primary == nil || primary.Local.Reach != ag.ReachOK || primary.Local.Role != ag.RolePrimary {
+
+	primaryResponds := primary != nil && primary.Local.Reach == ag.ReachOK && primary.Local.Role == ag.RolePrimary
+	if !f.Initialized() || !primaryResponds {
 		return nil, 0, false
 	}
 
 	strays := strayDatabases(f)
 	outside = absentDatabases(f, primary, strays)
-
 	total = len(outside)
+
 	undeclared := objectsync.Undeclared(f.Report.Policy, primary)
-	for _, d := range primary.Local.UserDatabases {
-		if !d.Grouped &&
-			(objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) ||
-				slices.Contains(primary.Manager.Restores.Beside, d.Name)) {
+	for _, db := range primary.Local.UserDatabases {
+		if !belongsInGroup(f, primary, db) {
 			continue
 		}
 
 		total++
 
-		x := v1alpha1.OutsideDatabase{Name: d.Name, Reason: v1alpha1.ReasonJoining}
+		entry := v1alpha1.OutsideDatabase{Name: db.Name, Reason: v1alpha1.ReasonJoining}
 		switch {
-		case !d.Grouped && primary.Manager.Restores.Has(d.Name):
-			x.Message = "it is being restored"
-		case !d.Grouped && slices.Contains(primary.Manager.Removed, d.Name):
-			x.Reason = v1alpha1.ReasonRemoved
-		case slices.Contains(undeclared, d) && !objectsync.JoinsUndeclared(f.Report.Policy, d):
-			x.Reason = v1alpha1.ReasonOnPrimaryOnly
-		case !d.Grouped, lacksCopy(f, d.Name):
-			if replica, reason, why := agops.KeptFrom(f.Report.Memory, d.Name); replica != "" {
-				x.Reason = cmp.Or(reason, x.Reason)
-				x.Message = "on " + replica + ", " + why
+		case !db.Grouped && primary.Manager.Restores.Has(db.Name):
+			entry.Message = "it is being restored"
+		case !db.Grouped && slices.Contains(primary.Manager.Removed, db.Name):
+			entry.Reason = v1alpha1.ReasonRemoved
+		case slices.Contains(undeclared, db) && !objectsync.JoinsUndeclared(f.Report.Policy, db):
+			entry.Reason = v1alpha1.ReasonOnPrimaryOnly
+		case !db.Grouped, lacksCopy(f, db.Name):
+			if replica, reason, why := agops.KeptFrom(f.Report.Memory, db.Name); replica != "" {
+				entry.Reason = cmp.Or(reason, entry.Reason)
+				entry.Message = "on " + replica + ", " + why
 			}
 		default:
-			continue
+			continue // the database is in the group, and every connected replica has it
 		}
 
-		if !d.Grouped {
-			others := strays.replicasWith(d.Name)
-			x.Replicas = append([]string{primary.Name}, others...)
-			if x.Message == "" && len(others) > 0 {
-				x.Message = "a database of that name is also outside the group on " + strings.Join(others, ", ")
+		if !db.Grouped {
+			others := strays.replicasWith(db.Name)
+			entry.Replicas = append([]string{primary.Name}, others...)
+			if entry.Message == "" && len(others) > 0 {
+				entry.Message = "a database of that name is also outside the group on " + strings.Join(others, ", ")
 			}
 		}
 
-		outside = append(outside, x)
+		outside = append(outside, entry)
 	}
 
 	for i := range outside {
@@ -74,33 +77,52 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	return outside, total, true
 }
 
+// belongsInGroup reports whether a database of the primary is in the group or is expected to join it. An ignored
+// database is not expected to join, and neither is a copy that was restored only for inspection.
+func belongsInGroup(f GroupFacts, primary *ag.Replica, db ag.UserDatabase) bool {
+	if db.Grouped {
+		return true
+	}
+
+	return !objectsync.Ignored(f.Report.Policy.IgnoredDatabases, db.Name) &&
+		!slices.Contains(primary.Manager.Restores.Beside, db.Name)
+}
+
 // AnyOutside reports whether a database is missing on a replica.
 func (f GroupFacts) AnyOutside() bool {
 	outside, _, _ := outsideDatabases(f)
 	return len(outside) > 0
 }
 
-// correctForInitScripts corrects the reason of a database that is outside the group because its init scripts have not finished.
-func correctForInitScripts(f GroupFacts, x *v1alpha1.OutsideDatabase) {
+// correctForInitScripts corrects the reason of a database that is outside the group because its init scripts have not
+// finished.
+func correctForInitScripts(f GroupFacts, entry *v1alpha1.OutsideDatabase) {
 	for i := range f.Databases {
-		switch d := &f.Databases[i]; {
-		case !d.InitUnfinished() ||
-			!strings.EqualFold(d.DatabaseName(), x.Name) ||
-			!slices.Contains(x.Replicas, d.Status.Init.Replica):
-		case d.Status.Init.Phase == v1alpha1.InitFailed,
-			FindCondition(d.Status.Conditions, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonInitFailed:
-			x.Reason = v1alpha1.ReasonInitFailed
-			x.Message = "on " + d.Status.Init.Replica
-		case x.Reason == v1alpha1.ReasonOnPrimaryOnly:
-			x.Reason = v1alpha1.ReasonJoining
-			x.Message = "its init scripts are running"
+		object := &f.Databases[i]
+
+		awaitsScripts := object.InitUnfinished() &&
+			strings.EqualFold(object.DatabaseName(), entry.Name) &&
+			slices.Contains(entry.Replicas, object.Status.Init.Replica)
+		if !awaitsScripts {
+			continue
+		}
+
+		failed := object.Status.Init.Phase == v1alpha1.InitFailed ||
+			FindCondition(object.Status.Conditions, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonInitFailed
+		switch {
+		case failed:
+			entry.Reason = v1alpha1.ReasonInitFailed
+			entry.Message = "on " + object.Status.Init.Replica
+		case entry.Reason == v1alpha1.ReasonOnPrimaryOnly:
+			entry.Reason = v1alpha1.ReasonJoining
+			entry.Message = "its init scripts are running"
 		}
 	}
 }
 
 // judgeDatabasesJoined returns the verdict for DatabasesJoined, and whether it is known. The message lists all
-// databases that the primary lacks, and the most urgent kind of those that a failover would lose. The
-// reason is that of the first kind listed.
+// databases that the primary lacks, and the most urgent kind of those that a failover would lose. The reason is that of
+// the first kind listed.
 func judgeDatabasesJoined(f GroupFacts) (Verdict, bool) {
 	outside, total, known := outsideDatabases(f)
 	if !known {
@@ -109,49 +131,18 @@ func judgeDatabasesJoined(f GroupFacts) (Verdict, bool) {
 
 	var reason string
 	var parts []string
-	for _, x := range []struct {
-		reason, text string
-		absent       bool
-	}{
-		{reason: v1alpha1.ReasonStranded, text: " not on the primary " + f.Holder() + ": ", absent: true},
-		{reason: v1alpha1.ReasonDropped, text: " declared, but dropped or left behind: ", absent: true},
-		{
-			reason: v1alpha1.ReasonHistoryUnknown,
-			text:   " declared, but missing on " + f.Holder() + ", which is probably new: ",
-			absent: true,
-		},
-		{reason: v1alpha1.ReasonInitFailed, text: " left unfinished by init scripts: ", absent: true},
-		{reason: v1alpha1.ReasonOnPrimaryOnly, text: " on " + f.Holder() + " only: ", absent: false},
-		{
-			reason: v1alpha1.ReasonRemoved,
-			text:   " on " + f.Holder() + " only, taken out of the group by a person: ",
-			absent: false,
-		},
-		{
-			reason: v1alpha1.ReasonCopyInTheWay,
-			text:   " kept off a replica by another database of that name: ",
-			absent: false,
-		},
-		{reason: v1alpha1.ReasonJoining, text: " joining the group: ", absent: false},
-	} {
-		var names []string
-		for _, d := range outside {
-			switch {
-			case d.Reason != x.reason:
-			case d.Message != "":
-				names = append(names, d.Name+" ("+d.Message+")")
-			default:
-				names = append(names, d.Name)
-			}
-		}
-
+	for _, kind := range outsideKinds(f.Holder()) {
+		names := namesWithReason(outside, kind.reason)
 		if len(names) == 0 {
 			continue
 		}
 
-		reason, parts = cmp.Or(reason, x.reason), append(parts,
-			countOfDatabasesText(len(names), total)+x.text+humanize.Some(names, maxNamed))
-		if !x.absent {
+		if reason == "" {
+			reason = kind.reason
+		}
+
+		parts = append(parts, countOfDatabasesText(len(names), total)+kind.text+humanize.Some(names, maxNamed))
+		if !kind.absent {
 			break
 		}
 	}
@@ -160,7 +151,54 @@ func judgeDatabasesJoined(f GroupFacts) (Verdict, bool) {
 		return falseVerdict(reason, strings.Join(parts, "; ")), true
 	}
 
-	return trueVerdict(v1alpha1.ReasonAsExpected, "every database on "+f.Holder()+" is in the group and on every replica"), true
+	return trueVerdict(v1alpha1.ReasonAsExpected,
+		"every database on "+f.Holder()+" is in the group and on every replica"), true
+}
+
+// outsideKind is one reason for which a database can be outside the group.
+type outsideKind struct {
+	reason string
+	// text stands between the number of such databases and their names.
+	text string
+	// absent is true if the primary lacks a usable database, and false if only a failover would lose it.
+	absent bool
+}
+
+// outsideKinds returns the kinds of databases outside the group, the most urgent first.
+func outsideKinds(primary string) []outsideKind {
+	return []outsideKind{
+		{reason: v1alpha1.ReasonStranded, text: " not on the primary " + primary + ": ", absent: true},
+		{reason: v1alpha1.ReasonDropped, text: " declared, but dropped or left behind: ", absent: true},
+		{
+			reason: v1alpha1.ReasonHistoryUnknown,
+			text:   " declared, but missing on " + primary + ", which is probably new: ",
+			absent: true,
+		},
+		{reason: v1alpha1.ReasonInitFailed, text: " left unfinished by init scripts: ", absent: true},
+		{reason: v1alpha1.ReasonOnPrimaryOnly, text: " on " + primary + " only: "},
+		{reason: v1alpha1.ReasonRemoved, text: " on " + primary + " only, taken out of the group by a person: "},
+		{reason: v1alpha1.ReasonCopyInTheWay, text: " kept off a replica by another database of that name: "},
+		{reason: v1alpha1.ReasonJoining, text: " joining the group: "},
+	}
+}
+
+// namesWithReason returns the names of the databases that have the reason, each with its message in parentheses.
+func namesWithReason(outside []v1alpha1.OutsideDatabase, reason string) []string {
+	var names []string
+	for _, db := range outside {
+		if db.Reason != reason {
+			continue
+		}
+
+		name := db.Name
+		if db.Message != "" {
+			name += " (" + db.Message + ")"
+		}
+
+		names = append(names, name)
+	}
+
+	return names
 }
 
 // judgeLogsBackedUp returns the verdict for LogsBackedUp of a group, from its primary, and whether it is known.
@@ -176,14 +214,14 @@ func judgeLogsBackedUp(f GroupFacts) (Verdict, bool) {
 // judgeServerLogsBackedUp returns the verdict that names a server's transaction logs that are filling the volume for
 // lack of log backups.
 // It returns false if the instance manager does not respond.
-func judgeServerLogsBackedUp(server string, m ag.ManagerStatus) (Verdict, bool) {
-	if m.Reach != ag.ReachOK {
+func judgeServerLogsBackedUp(server string, manager ag.ManagerStatus) (Verdict, bool) {
+	if manager.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
 
 	var logs []string
-	for _, l := range m.UnsavedLogs {
-		logs = append(logs, fmt.Sprintf("%s (%d %%)", l.Database, l.Percent))
+	for _, log := range manager.UnsavedLogs {
+		logs = append(logs, fmt.Sprintf("%s (%d %%)", log.Database, log.Percent))
 	}
 
 	if len(logs) == 0 {
@@ -197,12 +235,14 @@ func judgeServerLogsBackedUp(server string, m ag.ManagerStatus) (Verdict, bool) 
 }
 
 // lacksCopy reports whether a connected data replica does not yet have a joined copy of the database.
-func lacksCopy(f GroupFacts, name string) bool {
+func lacksCopy(f GroupFacts, database string) bool {
+	isJoinedCopy := func(db ag.Database) bool {
+		return db.Name == database && db.Joined && db.Sync != ag.SyncInitializing
+	}
+
 	return slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
-		return r.Mode != ag.ModeConfigurationOnly && r.Remote != nil && r.Remote.Connected &&
-			!slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool {
-				return x.Name == name && x.Joined && x.Sync != ag.SyncInitializing
-			})
+		isConnectedDataReplica := r.Mode != ag.ModeConfigurationOnly && r.Remote != nil && r.Remote.Connected
+		return isConnectedDataReplica && !slices.ContainsFunc(r.Remote.Databases, isJoinedCopy)
 	})
 }
 

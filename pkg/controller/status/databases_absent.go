@@ -18,32 +18,32 @@ type strays []stray
 // keeps the entries of the previous status: after a failover, the replica with the stranded database is
 // usually the one that is down.
 func strayDatabases(f GroupFacts) strays {
-	var out strays
+	var found strays
 
 	add := func(database, replica string) {
 		if !objectsync.Ignored(f.Report.Policy.IgnoredDatabases, database) {
-			out = append(out, stray{database: database, replica: replica})
+			found = append(found, stray{database: database, replica: replica})
 		}
 	}
-	for _, r := range f.Report.Snapshot.Replicas {
+	for _, replica := range f.Report.Snapshot.Replicas {
 		switch {
-		case r.Name == f.Holder():
-		case r.Local.Reach == ag.ReachOK:
-			for _, d := range r.Local.UserDatabases {
-				if !d.Grouped && !r.Manager.Restores.Has(d.Name) {
-					add(d.Name, r.Name)
+		case replica.Name == f.Holder():
+		case replica.Local.Reach == ag.ReachOK:
+			for _, db := range replica.Local.UserDatabases {
+				if !db.Grouped && !replica.Manager.Restores.Has(db.Name) {
+					add(db.Name, replica.Name)
 				}
 			}
 		default:
-			for _, d := range f.Group.Status.OutsideDatabases {
-				if slices.Contains(d.Replicas, r.Name) {
-					add(d.Name, r.Name)
+			for _, db := range f.Group.Status.OutsideDatabases {
+				if slices.Contains(db.Replicas, replica.Name) {
+					add(db.Name, replica.Name)
 				}
 			}
 		}
 	}
 
-	return out
+	return found
 }
 
 // replicasWith returns the replicas that have a stray database of that name.
@@ -61,22 +61,23 @@ func (s strays) replicasWith(database string) []string {
 // absentDatabases returns the databases that the primary lacks although another replica has them, or although a
 // SQLServerDatabase object declares them and they are reported missing.
 func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1alpha1.OutsideDatabase {
-	var out []v1alpha1.OutsideDatabase
+	var absent []v1alpha1.OutsideDatabase
 
-	add := func(x v1alpha1.OutsideDatabase) {
-		if !slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool {
-			return strings.EqualFold(d.Name, x.Name)
-		}) &&
-			!slices.ContainsFunc(out, func(d v1alpha1.OutsideDatabase) bool {
-				return strings.EqualFold(d.Name, x.Name)
-			}) {
-			out = append(out, x)
+	addIfAbsent := func(entry v1alpha1.OutsideDatabase) {
+		onPrimary := slices.ContainsFunc(primary.Local.UserDatabases, func(db ag.UserDatabase) bool {
+			return strings.EqualFold(db.Name, entry.Name)
+		})
+		listed := slices.ContainsFunc(absent, func(db v1alpha1.OutsideDatabase) bool {
+			return strings.EqualFold(db.Name, entry.Name)
+		})
+		if !onPrimary && !listed {
+			absent = append(absent, entry)
 		}
 	}
-	for _, s := range elsewhere {
-		replicas := elsewhere.replicasWith(s.database)
-		add(v1alpha1.OutsideDatabase{
-			Name:     s.database,
+	for _, found := range elsewhere {
+		replicas := elsewhere.replicasWith(found.database)
+		addIfAbsent(v1alpha1.OutsideDatabase{
+			Name:     found.database,
 			Reason:   v1alpha1.ReasonStranded,
 			Replicas: replicas,
 			Message:  "outside the group on " + strings.Join(replicas, ", "),
@@ -94,11 +95,11 @@ func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1al
 
 	for _, d := range missing {
 		if objectsync.HasObject(f.Report.Policy, d.Name) {
-			add(v1alpha1.OutsideDatabase{Name: d.Name, Reason: d.Reason})
+			addIfAbsent(v1alpha1.OutsideDatabase{Name: d.Name, Reason: d.Reason})
 		}
 	}
 
-	slices.SortFunc(out, func(a, b v1alpha1.OutsideDatabase) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(absent, func(a, b v1alpha1.OutsideDatabase) int { return strings.Compare(a.Name, b.Name) })
 
-	return out
+	return absent
 }

@@ -16,7 +16,8 @@ import (
 // It returns false unless the primary responds.
 func judgeDatabasesBackedUp(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
-	if !f.Initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Local.Reach != ag.ReachOK {
+	primaryResponds := primary != nil && primary.Manager.Reach == ag.ReachOK && primary.Local.Reach == ag.ReachOK
+	if !f.Initialized() || !primaryResponds {
 		return Verdict{}, false
 	}
 
@@ -24,30 +25,33 @@ func judgeDatabasesBackedUp(f GroupFacts) (Verdict, bool) {
 		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, why), true
 	}
 
-	b := backupFacts{primary: *primary.Manager.Backups}
-	for _, d := range primary.Local.UserDatabases {
-		if d.Grouped ||
-			(!objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) && !primary.Manager.Restores.Has(d.Name)) {
-			b.databases = append(b.databases, d.Name)
+	backups := backupFacts{primary: *primary.Manager.Backups}
+	for _, db := range primary.Local.UserDatabases {
+		needsBackup := db.Grouped ||
+			(!objectsync.Ignored(f.Report.Policy.IgnoredDatabases, db.Name) && !primary.Manager.Restores.Has(db.Name))
+		if needsBackup {
+			backups.databases = append(backups.databases, db.Name)
 		}
 	}
 
-	for _, r := range f.Report.Snapshot.Replicas {
-		switch why := whyBackupHistoryUnknown(r.Name, r.Manager); {
-		case r.Name == primary.Name, r.Mode == ag.ModeConfigurationOnly:
-		case why != "":
-			b.whyUnknown = append(b.whyUnknown, why)
-		default:
-			b.others = append(b.others, *r.Manager.Backups)
+	for _, replica := range f.Report.Snapshot.Replicas {
+		if replica.Name == primary.Name || replica.Mode == ag.ModeConfigurationOnly {
+			continue
+		}
+
+		if why := whyBackupHistoryUnknown(replica.Name, replica.Manager); why != "" {
+			backups.whyUnknown = append(backups.whyUnknown, why)
+		} else {
+			backups.others = append(backups.others, *replica.Manager.Backups)
 		}
 	}
 
-	return b.judgeBackedUp(f.Now), true
+	return backups.judgeBackedUp(f.Now), true
 }
 
 // withBackups adds the conditions about backups to the verdicts.
-func withBackups(verdicts map[string]Verdict, r scope.BackupReport) map[string]Verdict {
-	for _, c := range r.Conditions {
+func withBackups(verdicts map[string]Verdict, report scope.BackupReport) map[string]Verdict {
+	for _, c := range report.Conditions {
 		verdicts[c.Type] = Verdict{status: c.Status, reason: c.Reason, message: c.Message}
 	}
 
@@ -55,35 +59,35 @@ func withBackups(verdicts map[string]Verdict, r scope.BackupReport) map[string]V
 }
 
 // judgeInstanceBackedUp is judgeDatabasesBackedUp for a standalone server.
-func judgeInstanceBackedUp(server string, m ag.ManagerStatus, now time.Time) (Verdict, bool) {
-	if m.Reach != ag.ReachOK {
+func judgeInstanceBackedUp(server string, manager ag.ManagerStatus, now time.Time) (Verdict, bool) {
+	if manager.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
 
-	if why := whyBackupHistoryUnknown(server, m); why != "" {
+	if why := whyBackupHistoryUnknown(server, manager); why != "" {
 		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, why), true
 	}
 
-	b := backupFacts{primary: *m.Backups}
-	for _, d := range m.Backups.Databases {
-		if !m.Restores.Has(d.Name) {
-			b.databases = append(b.databases, d.Name)
+	backups := backupFacts{primary: *manager.Backups}
+	for _, db := range manager.Backups.Databases {
+		if !manager.Restores.Has(db.Name) {
+			backups.databases = append(backups.databases, db.Name)
 		}
 	}
 
-	return b.judgeBackedUp(now), true
+	return backups.judgeBackedUp(now), true
 }
 
 // whyBackupHistoryUnknown returns why a server's backup history is unknown, or "" if it is known.
-func whyBackupHistoryUnknown(server string, m ag.ManagerStatus) string {
+func whyBackupHistoryUnknown(server string, manager ag.ManagerStatus) string {
 	switch {
-	case m.Reach != ag.ReachOK:
+	case manager.Reach != ag.ReachOK:
 		return server + " does not respond"
-	case m.Backups == nil:
+	case manager.Backups == nil:
 		return server + " has not reported its backup history, because it is starting or its instance manager is " +
 			"older than 0.3.0"
-	case m.Backups.Problem != "":
-		return "the backup history of " + server + " cannot be read: " + m.Backups.Problem
+	case manager.Backups.Problem != "":
+		return "the backup history of " + server + " cannot be read: " + manager.Backups.Problem
 	}
 
 	return ""
@@ -99,7 +103,7 @@ type backupFacts struct {
 }
 
 // judgeBackedUp returns the verdict for DatabasesBackedUp. Its message has dates instead of ages, so that the
-// status does not change at rest.
+// status does not change as time passes.
 func (b backupFacts) judgeBackedUp(now time.Time) Verdict {
 	if len(b.databases) == 0 {
 		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, "there is no user database yet")

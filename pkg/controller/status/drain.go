@@ -17,15 +17,15 @@ import (
 // several nodes is blocked for a moment, while the last evicted replica catches up.
 const drainTimeout = 5 * time.Minute
 
-// drainStatus describes the pods on nodes that are being drained, or returns nil if there are none. stays returns why a
-// replica cannot leave its node, or "".
+// drainStatus describes the pods on nodes that are being drained, or returns nil if there are none. whyStays returns
+// why a replica cannot leave its node, or "".
 func drainStatus(
 	sc *scope.Scope,
 	before *v1alpha1.DrainStatus,
 	now time.Time,
-	stays func(replica string) string,
+	whyStays func(replica string) string,
 ) *v1alpha1.DrainStatus {
-	s := &v1alpha1.DrainStatus{Reason: v1alpha1.ReasonNodeDraining}
+	drain := &v1alpha1.DrainStatus{Reason: v1alpha1.ReasonNodeDraining}
 	var texts []string
 	for _, name := range sc.Server.Replicas {
 		if !sc.Drained(name) {
@@ -33,17 +33,17 @@ func drainStatus(
 		}
 
 		node := sc.Pods[name].Spec.NodeName
-		if !slices.Contains(s.Nodes, node) {
-			s.Nodes = append(s.Nodes, node)
+		if !slices.Contains(drain.Nodes, node) {
+			drain.Nodes = append(drain.Nodes, node)
 		}
 
 		text := fmt.Sprintf("%s is on node %s, which is being drained", name, node)
-		switch why := stays(name); {
+		switch why := whyStays(name); {
 		case sc.Pods[name].DeletionTimestamp != nil:
 			text += ", and is stopping"
 		case why != "":
 			text = fmt.Sprintf("%s stays on node %s, which is being drained: %s", name, node, why)
-			s.BlockedSince = &metav1.Time{Time: now}
+			drain.BlockedSince = &metav1.Time{Time: now}
 		case len(sc.Server.Replicas) == 1:
 			text += ": writes stop when its pod is evicted, until SQL Server has started again"
 		}
@@ -55,15 +55,15 @@ func drainStatus(
 		return nil
 	}
 
-	s.Message = strings.Join(texts, ". ")
-	if s.BlockedSince != nil && before != nil && before.BlockedSince != nil {
-		s.BlockedSince = before.BlockedSince
-		if now.Sub(s.BlockedSince.Time) >= drainTimeout {
-			s.Reason = v1alpha1.ReasonDrainWaits
+	drain.Message = strings.Join(texts, ". ")
+	if drain.BlockedSince != nil && before != nil && before.BlockedSince != nil {
+		drain.BlockedSince = before.BlockedSince
+		if now.Sub(drain.BlockedSince.Time) >= drainTimeout {
+			drain.Reason = v1alpha1.ReasonDrainWaits
 		}
 	}
 
-	return s
+	return drain
 }
 
 // whyStaysOnNode returns why a replica of a group cannot leave its node, or "" if it can.
@@ -89,9 +89,8 @@ func (f GroupFacts) whyStaysOnNode(replica string) string {
 
 // withDrain makes RollingChange report a drain that has been blocked for long, unless it reports another change.
 func withDrain(verdicts map[string]Verdict, drain *v1alpha1.DrainStatus) map[string]Verdict {
-	if drain != nil &&
-		drain.Reason == v1alpha1.ReasonDrainWaits &&
-		verdicts[v1alpha1.ConditionRollingChange].status != metav1.ConditionTrue {
+	blockedForLong := drain != nil && drain.Reason == v1alpha1.ReasonDrainWaits
+	if blockedForLong && verdicts[v1alpha1.ConditionRollingChange].status != metav1.ConditionTrue {
 		verdicts[v1alpha1.ConditionRollingChange] = trueVerdict(drain.Reason, drain.Message)
 	}
 

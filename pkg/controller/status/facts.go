@@ -16,7 +16,7 @@ const bootstrapLimit = 3
 
 // GroupFacts holds all inputs of a group's status.
 type GroupFacts struct {
-	// Databases holds the objects of the databases while AnyOutside is true.
+	// Databases holds the group's SQLServerDatabase objects. The caller reads them only if AnyOutside is true.
 	Databases []v1alpha1.SQLServerDatabase
 
 	Group *v1alpha1.SQLServerAvailabilityGroup
@@ -26,7 +26,7 @@ type GroupFacts struct {
 	Now    time.Time
 	// Err joins all errors of this pass.
 	Err error
-	// Unchecked is true until this process has finished one upkeep of the group's objects. Until then, Scope has no
+	// Unchecked is true until this process has run the phases for the group once. Until then, Scope has no
 	// findings of the phases.
 	Unchecked bool
 	// CutOff is set while a primary is up but the write Service is not known to route to it.
@@ -73,8 +73,8 @@ func roleText(r ag.Role) string {
 func (f GroupFacts) SafeTargets() int {
 	n := 0
 	if f.Report != nil {
-		for _, r := range f.Report.Decision.Readiness {
-			if r.Ready {
+		for _, readiness := range f.Report.Decision.Readiness {
+			if readiness.Ready {
 				n++
 			}
 		}
@@ -89,8 +89,8 @@ func (f GroupFacts) bootstrapFailure() *ag.SetupStep {
 		return nil
 	}
 
-	for i, s := range f.Report.Memory.Setup {
-		if s.Attempts >= bootstrapLimit && s.LastError != "" {
+	for i, step := range f.Report.Memory.Setup {
+		if step.Attempts >= bootstrapLimit && step.LastError != "" {
 			return &f.Report.Memory.Setup[i]
 		}
 	}
@@ -113,18 +113,23 @@ func (f GroupFacts) Unhealthy() string {
 	return ""
 }
 
-// Back reports whether the server in a new pod has its place in the group again.
+// Back reports whether the server in a new pod has rejoined the group and caught up, or is fenced and so never will.
+// It is false while an operation, such as a failover, is in progress.
 func (f GroupFacts) Back(pod *corev1.Pod) bool {
 	if f.Report == nil || f.Operation() != nil {
 		return false
 	}
 
-	r := f.Report.Snapshot.Find(pod.Name)
-	if r == nil || (r.Pod.Exists && r.Pod.UID != string(pod.UID)) {
+	replica := f.Report.Snapshot.Find(pod.Name)
+	if replica == nil {
 		return false
 	}
 
-	inStep, _ := isReplicaCaughtUp(f, r)
+	if replica.Pod.Exists && replica.Pod.UID != string(pod.UID) {
+		return false // the engine has observed another pod of this replica
+	}
 
-	return inStep || r.Fenced
+	caughtUp, _ := isReplicaCaughtUp(f, replica)
+
+	return caughtUp || replica.Fenced
 }

@@ -19,116 +19,137 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// fillGroupStatus writes the facts into the status. It does not change the fields that the engine writes: its memory and
-// the history. Package requests writes the results of requests.
-func fillGroupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	s.ObservedGeneration = f.Group.Generation
-	s.ReplicaStatuses = replicaStatuses(f)
-	s.ReadyReplicas = fmt.Sprintf("%d/%d", f.Scope.ReadyPods(), len(f.Group.Replicas()))
-	fillImage(f.Scope, &s.Image)
-	fillOutages(f, s)
+// fillGroupStatus writes the facts into the status. It does not change the fields that the engine writes: its memory
+// and the history. Package requests writes the results of requests.
+func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	status.ObservedGeneration = f.Group.Generation
+	status.ReplicaStatuses = replicaStatuses(f)
+	status.ReadyReplicas = fmt.Sprintf("%d/%d", f.Scope.ReadyPods(), len(f.Group.Replicas()))
+	fillImage(f.Scope, &status.Image)
+	fillOutages(f, status)
 
 	if f.Report != nil {
-		fillAuthority(f, s)
+		fillAuthority(f, status)
 	}
 
-	s.PrimaryHealth = primaryHealth(f, s)
+	status.PrimaryHealth = primaryHealth(f, status)
 
-	s.Backup = f.Backups.Status.DeepCopy()
+	status.Backup = f.Backups.Status.DeepCopy()
 	primary := &ag.Replica{}
 	if f.Report != nil {
 		primary = cmp.Or(f.Report.Snapshot.Find(f.Holder()), primary)
 	}
 
-	s.Integrity = integrityStatus(s.Integrity, primary.Manager, s.RestoreTest, f.Now,
-		expectedDatabases(primary.Local.UserDatabases, s.Restore, f.Now)...)
+	expected := expectedDatabases(primary.Local.UserDatabases, status.Restore, f.Now)
+	status.Integrity = integrityStatus(status.Integrity, primary.Manager, status.RestoreTest, f.Now, expected...)
+
 	if !f.Unchecked {
-		s.Drain = drainStatus(f.Scope, s.Drain, f.Now, f.whyStaysOnNode)
-		s.SharedNodes = f.Scope.SharedNodes
+		status.Drain = drainStatus(f.Scope, status.Drain, f.Now, f.whyStaysOnNode)
+		status.SharedNodes = f.Scope.SharedNodes
 	}
 
-	restoring := serverRestore{from: f.Group.Spec.RestoreFrom, status: s.Restore}
-	setConditions(&s.Conditions, f.Group.Generation, f.Now,
-		restoring.overrideVerdicts(withBackups(withDrain(groupConditions(f), s.Drain), f.Backups)))
+	restore := serverRestore{from: f.Group.Spec.RestoreFrom, status: status.Restore}
+	verdicts := groupConditions(f)
+	verdicts = withDrain(verdicts, status.Drain)
+	verdicts = withBackups(verdicts, f.Backups)
+	verdicts = restore.overrideVerdicts(verdicts)
+	setConditions(&status.Conditions, f.Group.Generation, f.Now, verdicts)
 
-	s.Phase, s.Reason = restoring.overridePhase(groupPhase(f, s.Conditions))
+	status.Phase, status.Reason = restore.overridePhase(groupPhase(f, status.Conditions))
 	if f.Report != nil {
-		fillProgress(f, s)
+		fillProgress(f, status)
 	} else {
-		withdrawSafeTargets(f, s)
+		withdrawSafeTargets(f, status)
 	}
 }
 
-func fillAuthority(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	a := f.Report.Authority
+// fillAuthority writes the fields that follow from the engine's report: the databases outside the group, the primary,
+// and what the Lease records. It requires a Report.
+func fillAuthority(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	if outside, _, known := outsideDatabases(f); known {
-		s.OutsideDatabases = outside[:min(len(outside), maxOutside)]
+		status.OutsideDatabases = outside[:min(len(outside), maxOutside)]
 		undeclared := objectsync.NotDeclared(f.Report.Policy, f.Report.Snapshot.Find(f.Holder()))
-		s.UndeclaredDatabases = undeclared[:min(len(undeclared), maxOutside)]
+		status.UndeclaredDatabases = undeclared[:min(len(undeclared), maxOutside)]
 	}
 
-	s.LoginNotices = events.LoginNotices(s.LoginNotices, f.Report.Snapshot, f.Now)
-	switch w := f.Writes(); {
-	case w.PrimaryUp():
-		s.PrimaryReplica = f.Holder()
-		if v := f.Report.Snapshot.Find(s.PrimaryReplica).Local.Version; v != "" {
-			s.Version = v
+	status.LoginNotices = events.LoginNotices(status.LoginNotices, f.Report.Snapshot, f.Now)
+	fillPrimary(f, status)
+	status.RunningJobs = events.RunningJobs(status.RunningJobs, f.Report.Snapshot, status.PrimaryReplica)
+
+	status.TargetPrimary = ""
+	if operation := f.Report.Authority.Operation; operation != nil {
+		status.TargetPrimary = operation.Target
+	}
+
+	status.SafeTargets = strconv.Itoa(f.SafeTargets())
+	if id := groupID(f.Report); id != "" {
+		status.AGID = id
+	}
+
+	fillLeaseRecord(f, status)
+}
+
+// fillPrimary writes the primary and its version, or clears the primary if the group is known to have none.
+func fillPrimary(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	switch writes := f.Writes(); {
+	case writes.PrimaryUp():
+		status.PrimaryReplica = f.Holder()
+		if version := f.Report.Snapshot.Find(status.PrimaryReplica).Local.Version; version != "" {
+			status.Version = version
 		}
-	case w.Down() && !f.commitsBlocked():
-		s.PrimaryReplica = ""
+	case writes.Down() && !f.commitsBlocked():
+		status.PrimaryReplica = ""
 	default:
 		// One failed check proves nothing, so the status keeps its primary.
 	}
+}
 
-	s.RunningJobs = events.RunningJobs(s.RunningJobs, f.Report.Snapshot, s.PrimaryReplica)
-	s.TargetPrimary = ""
-	if a.Operation != nil {
-		s.TargetPrimary = a.Operation.Target
-	}
+// fillLeaseRecord writes status.commitRule and status.authority. Both are nil while the Lease has no record.
+func fillLeaseRecord(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	record := f.Report.Authority
+	if !record.Exists {
+		status.CommitRule = nil
+		status.Authority = nil
 
-	s.SafeTargets = strconv.Itoa(f.SafeTargets())
-	if id := groupID(f.Report); id != "" {
-		s.AGID = id
-	}
-
-	ruleBefore := s.CommitRule
-	s.CommitRule = nil
-	s.Authority = nil
-
-	if !a.Exists {
 		return
 	}
 
-	s.CommitRule = &v1alpha1.CommitRuleStatus{K: a.Rule.K, Set: a.Rule.Names(), Number: a.Rule.Number}
 	if f.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone {
-		s.CommitRule = commitRuleOfPrimary(f, ruleBefore)
+		status.CommitRule = commitRuleOfPrimary(f, status.CommitRule)
+	} else {
+		status.CommitRule = &v1alpha1.CommitRuleStatus{
+			K:      record.Rule.K,
+			Set:    record.Rule.Names(),
+			Number: record.Rule.Number,
+		}
 	}
 
-	s.Authority = &v1alpha1.AuthorityStatus{
-		Holder:    a.Holder.Replica,
-		Epoch:     a.Epoch,
-		Stale:     onlyCurrentReplicas(f, a.Stale),
-		Operation: operationStatus(a.Operation),
+	status.Authority = &v1alpha1.AuthorityStatus{
+		Holder:    record.Holder.Replica,
+		Epoch:     record.Epoch,
+		Stale:     onlyCurrentReplicas(f, record.Stale),
+		Operation: operationStatus(record.Operation),
 	}
-	if a.Notes != nil {
-		s.Authority.MayHoldMore = slices.Clone(a.Notes.MayHoldMore)
+	if record.Notes != nil {
+		status.Authority.MayHoldMore = slices.Clone(record.Notes.MayHoldMore)
 	}
 
-	for _, u := range a.Unfenced {
-		if !slices.Contains(s.Authority.Unfenced, u.Run.Replica) {
-			s.Authority.Unfenced = append(s.Authority.Unfenced, u.Run.Replica)
+	for _, unfenced := range record.Unfenced {
+		if !slices.Contains(status.Authority.Unfenced, unfenced.Run.Replica) {
+			status.Authority.Unfenced = append(status.Authority.Unfenced, unfenced.Run.Replica)
 		}
 	}
 }
 
-func groupID(r *agops.Report) string {
-	if r.Authority.GroupID != "" {
-		return r.Authority.GroupID
+// groupID returns SQL Server's ID of the availability group, from the Lease or else from a replica, or "".
+func groupID(report *agops.Report) string {
+	if report.Authority.GroupID != "" {
+		return report.Authority.GroupID
 	}
 
-	for _, x := range r.Snapshot.Replicas {
-		if x.Local.GroupID != "" {
-			return x.Local.GroupID
+	for _, replica := range report.Snapshot.Replicas {
+		if replica.Local.GroupID != "" {
+			return replica.Local.GroupID
 		}
 	}
 
@@ -140,7 +161,7 @@ func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 		return nil
 	}
 
-	out := &v1alpha1.OperationStatus{
+	status := &v1alpha1.OperationStatus{
 		ID:        op.ID,
 		Kind:      string(op.Kind),
 		Phase:     string(op.Phase),
@@ -149,16 +170,16 @@ func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 		StartedAt: metav1.NewTime(op.StartedAt),
 		Deadline:  metav1.NewTime(op.Deadline),
 	}
-	for _, s := range op.Steps {
-		out.Steps = append(out.Steps, v1alpha1.TimelineEntry{At: metav1.NewTime(s.At), What: s.What})
+	for _, step := range op.Steps {
+		status.Steps = append(status.Steps, v1alpha1.TimelineEntry{At: metav1.NewTime(step.At), What: step.What})
 	}
 
-	return out
+	return status
 }
 
 // groupPhase derives the phase and its explanation from the conditions.
 func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, string) {
-	condition := func(t string) metav1.Condition { return FindCondition(conditions, t) }
+	condition := func(conditionType string) metav1.Condition { return FindCondition(conditions, conditionType) }
 	configured := condition(v1alpha1.ConditionConfigured)
 
 	if f.Scope.Paused {
@@ -180,8 +201,9 @@ func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, st
 		return cmp.Or(f.Group.Status.Phase, v1alpha1.PhaseDegraded), notCheckedText(f.Err)
 	}
 
-	if op := f.Operation(); op != nil &&
-		condition(v1alpha1.ConditionFailoverBlocked).Reason != ag.ReasonPromotionRefused {
+	// An operation whose promotion was refused shows as Blocked, not as in progress.
+	blocked := condition(v1alpha1.ConditionFailoverBlocked)
+	if op := f.Operation(); op != nil && blocked.Reason != ag.ReasonPromotionRefused {
 		text := fmt.Sprintf("%s to %s: %s", OperationName(op.Kind), cmp.Or(op.Target, "unknown"), op.Phase)
 		switch op.Kind {
 		case ag.OperationSwitchover, ag.OperationHandover:
@@ -192,27 +214,30 @@ func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, st
 		}
 	}
 
-	if b := condition(v1alpha1.ConditionFailoverBlocked); b.Status == metav1.ConditionTrue {
-		return v1alpha1.PhaseBlocked, b.Message
+	if blocked.Status == metav1.ConditionTrue {
+		return v1alpha1.PhaseBlocked, blocked.Message
 	}
 
-	w := f.Writes()
+	writes := f.Writes()
 	switch healthy := condition(v1alpha1.ConditionHealthy); {
 	case healthy.Status == metav1.ConditionTrue:
 		return v1alpha1.PhaseHealthy, healthy.Message
-	case w.State != ag.WritesNoPrimary:
+	case writes.State != ag.WritesNoPrimary:
 		return v1alpha1.PhaseDegraded, healthy.Message
 	}
 
-	for _, x := range f.Report.Decision.Findings {
-		if x.Replica == f.Holder() && x.Replica != "" {
-			return v1alpha1.PhaseFailingOver, x.Replica + ": " + x.Message
+	// There is no primary. A finding about the last primary is the best explanation.
+	for _, finding := range f.Report.Decision.Findings {
+		if finding.Replica == f.Holder() && finding.Replica != "" {
+			return v1alpha1.PhaseFailingOver, finding.Replica + ": " + finding.Message
 		}
 	}
 
-	return v1alpha1.PhaseFailingOver, w.Why
+	return v1alpha1.PhaseFailingOver, writes.Why
 }
 
+// startingPhase returns the phase and its explanation for a group that does not exist in SQL Server yet. failed and
+// configured are the conditions BootstrapFailed and Configured.
 func startingPhase(f GroupFacts, failed, configured metav1.Condition) (v1alpha1.Phase, string) {
 	total := len(f.Group.Replicas())
 	switch {
@@ -261,20 +286,23 @@ func (f GroupFacts) setupBlocks() []string {
 	return messages
 }
 
+// setupText returns the error of the first step of the group's creation that has one, as the end of a message, or "".
 func setupText(f GroupFacts) string {
 	if f.Report == nil {
 		return ""
 	}
 
-	for _, s := range f.Report.Memory.Setup {
-		_, text := ag.PersonNeeded(s.LastError)
-		switch {
-		case text == "":
-		case s.Attempts == 0: // the step is waiting and has not failed
-			return fmt.Sprintf(": %s: %s", s.Step, text)
-		default:
-			return fmt.Sprintf(": %s, attempt %d: %s", s.Step, s.Attempts, text)
+	for _, step := range f.Report.Memory.Setup {
+		_, text := ag.PersonNeeded(step.LastError)
+		if text == "" {
+			continue
 		}
+
+		if step.Attempts == 0 { // the step is waiting and has not failed
+			return fmt.Sprintf(": %s: %s", step.Step, text)
+		}
+
+		return fmt.Sprintf(": %s, attempt %d: %s", step.Step, step.Attempts, text)
 	}
 
 	return ""
@@ -285,58 +313,62 @@ func firstLine(s string) string {
 	return line
 }
 
-// Fill updates s from the facts. s must hold the previous status, because transition times and unchecked
+// Fill updates status from the facts. status must hold the previous status, because transition times and unchecked
 // values carry over.
-func (f GroupFacts) Fill(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	before := s.DeepCopy()
+func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	before := status.DeepCopy()
 
+	// A group that is closed for a cutover has no route on purpose, and the status must say so.
 	if f.CutOff != nil {
 		if closed := closedVerdict(f.Group, f.CutOff.Verdict); closed != nil {
 			f.CutOff = &CutOff{Verdict: *closed}
 		}
 	}
 
-	fillGroupStatus(f, s)
-	f.fillStorage(before, s)
+	fillGroupStatus(f, status)
+	f.fillStorage(before, status)
 
 	if f.Unchecked {
-		keepUnchecked(before, s)
+		keepUnchecked(before, status)
 	}
 
 	if f.CutOff != nil {
-		f.CutOff.overrideStatus(f, before, s)
+		f.CutOff.overrideStatus(f, before, status)
 	}
 
-	s.UnavailableDatabases = unavailableDatabases(
-		f.Scope, s.PrimaryReplica, f.managerOf(s.PrimaryReplica), s.UnavailableDatabases,
+	status.UnavailableDatabases = unavailableDatabases(
+		f.Scope, status.PrimaryReplica, f.managerOf(status.PrimaryReplica), status.UnavailableDatabases,
 	)
-	conditions.Group(s, before.Conditions, f.Now)
+	conditions.Group(status, before.Conditions, f.Now)
 }
 
 // keepUnchecked restores the previous values of the conditions and fields that depend on the findings of the phases.
-func keepUnchecked(before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	for _, kind := range []string{
+func keepUnchecked(before, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	for _, conditionType := range []string{
 		v1alpha1.ConditionConfigured, v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange,
 		v1alpha1.ConditionSettingsIgnored,
 	} {
-		restoreCondition(before.Conditions, &s.Conditions, kind)
+		restoreCondition(before.Conditions, &status.Conditions, conditionType)
 	}
 
-	for i := range min(len(before.ReplicaStatuses), len(s.ReplicaStatuses)) {
-		s.ReplicaStatuses[i].Outdated, s.ReplicaStatuses[i].Volume = before.ReplicaStatuses[i].Outdated,
-			before.ReplicaStatuses[i].Volume
+	for i := range min(len(before.ReplicaStatuses), len(status.ReplicaStatuses)) {
+		status.ReplicaStatuses[i].Outdated = before.ReplicaStatuses[i].Outdated
+		status.ReplicaStatuses[i].Volume = before.ReplicaStatuses[i].Volume
 	}
 }
 
 // restoreCondition resets a condition to its previous value, including its transition time.
-func restoreCondition(before []metav1.Condition, list *[]metav1.Condition, kind string) {
-	switch was, is := meta.FindStatusCondition(before, kind), meta.FindStatusCondition(*list, kind); {
-	case was == nil:
-		meta.RemoveStatusCondition(list, kind)
-	case is == nil:
-		*list = append(*list, *was)
+func restoreCondition(before []metav1.Condition, list *[]metav1.Condition, conditionType string) {
+	previous := meta.FindStatusCondition(before, conditionType)
+	current := meta.FindStatusCondition(*list, conditionType)
+
+	switch {
+	case previous == nil:
+		meta.RemoveStatusCondition(list, conditionType)
+	case current == nil:
+		*list = append(*list, *previous)
 	default:
-		*is = *was
+		*current = *previous
 	}
 }
 

@@ -11,35 +11,35 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// primaryHealth returns the result of the newest health check of the primary that s names, or nil if there is none. It
-// has no value that changes while the result stays the same.
-func primaryHealth(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) *v1alpha1.PrimaryHealthStatus {
-	if s.PrimaryReplica == "" {
+// primaryHealth returns the result of the newest health check of the primary that the status names, or nil if there is
+// none. It has no value that changes while the result stays the same.
+func primaryHealth(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) *v1alpha1.PrimaryHealthStatus {
+	if status.PrimaryReplica == "" {
 		return nil
 	}
 
-	h := &v1alpha1.PrimaryHealthStatus{
-		Replica: s.PrimaryReplica,
+	health := &v1alpha1.PrimaryHealthStatus{
+		Replica: status.PrimaryReplica,
 		State:   v1alpha1.HealthUnknown,
 		Since:   metav1.NewTime(f.Now),
 	}
-	before := s.PrimaryHealth
+	before := status.PrimaryHealth
 
-	same := before != nil && before.Replica == h.Replica
-	h.Disabled = same && before.Disabled
-	if m := f.managerOf(h.Replica); m != nil {
-		h.Disabled = m.HealthCheckOff
-		fillDiagnostics(h, m.Diagnostics, f.Group.Spec.AutomaticFailover)
+	samePrimary := before != nil && before.Replica == health.Replica
+	health.Disabled = samePrimary && before.Disabled
+	if manager := f.managerOf(health.Replica); manager != nil {
+		health.Disabled = manager.HealthCheckOff
+		fillDiagnostics(health, manager.Diagnostics, f.Group.Spec.AutomaticFailover)
 	}
 
-	if same && before.State == h.State && before.Component == h.Component {
-		h.Since = before.Since
+	if samePrimary && before.State == health.State && before.Component == health.Component {
+		health.Since = before.Since
 	}
 
-	return h
+	return health
 }
 
-// managerOf returns what the replica's instance manager has answered in this pass, or nil.
+// managerOf returns what the replica's instance manager has reported in this pass, or nil.
 func (f GroupFacts) managerOf(replica string) *ag.ManagerStatus {
 	if f.Report == nil {
 		return nil
@@ -52,60 +52,64 @@ func (f GroupFacts) managerOf(replica string) *ag.ManagerStatus {
 	return nil
 }
 
-func fillDiagnostics(h *v1alpha1.PrimaryHealthStatus, d *ag.Diagnostics, spec v1alpha1.AutomaticFailoverSpec) {
+// fillDiagnostics writes the state of the newest health check, and the component that caused a warning or an error. The
+// state stays Unknown if the check has failed to run or is older than two rounds of checks.
+func fillDiagnostics(health *v1alpha1.PrimaryHealthStatus, check *ag.Diagnostics, spec v1alpha1.AutomaticFailoverSpec) {
 	round := time.Duration(spec.HealthCheckIntervalSeconds+spec.HealthCheckTimeoutSeconds) * time.Second
-	if d == nil || d.Ago > 2*round {
+	if check == nil || check.Ago > 2*round {
 		return
 	}
 
-	// The number keeps rising on a server that is not killed.
-	h.Failures = int32(min(d.Failures, int(spec.HealthCheckFailures))) //nolint:gosec // at most an int32
+	// The count is capped, because it keeps rising on a server that is not killed, and each change would
+	// write the status.
+	health.Failures = int32(min(check.Failures, int(spec.HealthCheckFailures))) //nolint:gosec // at most an int32
 	// These are the states of sp_server_diagnostics; 0 is unknown.
 	const clean, warning, failed = 1, 2, 3
-	worst := max(d.System, d.Resource, d.QueryProcessing)
+	worst := max(check.System, check.Resource, check.QueryProcessing)
 	switch {
-	case d.Error != "":
+	case check.Error != "":
 		return
 	case worst >= failed:
-		h.State = v1alpha1.HealthError
+		health.State = v1alpha1.HealthError
 	case worst == warning:
-		h.State = v1alpha1.HealthWarning
-	case min(d.System, d.Resource, d.QueryProcessing) == clean:
-		h.State = v1alpha1.HealthClean
+		health.State = v1alpha1.HealthWarning
+	case min(check.System, check.Resource, check.QueryProcessing) == clean:
+		health.State = v1alpha1.HealthClean
 		return
 	default:
 		return
 	}
 
 	switch worst {
-	case d.System:
-		h.Component = "system"
-	case d.Resource:
-		h.Component = "resource"
+	case check.System:
+		health.Component = "system"
+	case check.Resource:
+		health.Component = "resource"
 	default:
-		h.Component = "query_processing"
+		health.Component = "query_processing"
 	}
 }
 
-// healthCheckStaysOn names the replicas whose instance managers do not know healthCheck: Disabled.
+// healthCheckStaysOn returns a message for each data replica that ignores healthCheck: Disabled, because its instance
+// manager is too old to know that setting.
 func healthCheckStaysOn(f GroupFacts) []string {
-	g := f.Group
+	group := f.Group
 	if f.Report == nil ||
-		g.Spec.AutomaticFailover.HealthCheck != v1alpha1.HealthCheckDisabled ||
-		g.Spec.ClusterType == v1alpha1.ClusterTypeNone {
+		group.Spec.AutomaticFailover.HealthCheck != v1alpha1.HealthCheckDisabled ||
+		group.Spec.ClusterType == v1alpha1.ClusterTypeNone {
 		return nil
 	}
 
-	var out []string
+	var messages []string
 	for i := range f.Report.Snapshot.Replicas {
-		r := &f.Report.Snapshot.Replicas[i]
-		if older, hint := ag.OlderManager(r, ag.LevelDayTwo, advice.For(g.Namespace, g.Name)); older != "" &&
-			r.Mode != ag.ModeConfigurationOnly {
-			out = append(out, fmt.Sprintf("automaticFailover.healthCheck is Disabled, but %s, "+
+		replica := &f.Report.Snapshot.Replicas[i]
+		older, hint := ag.OlderManager(replica, ag.LevelDayTwo, advice.For(group.Namespace, group.Name))
+		if older != "" && replica.Mode != ag.ModeConfigurationOnly {
+			messages = append(messages, fmt.Sprintf("automaticFailover.healthCheck is Disabled, but %s, "+
 				"which still kills a primary after failed checks. To update it: %s",
 				older, hint))
 		}
 	}
 
-	return out
+	return messages
 }

@@ -25,38 +25,44 @@ func addImage(verdicts map[string]Verdict, sc *scope.Scope, before []metav1.Cond
 	}
 
 	// The kubelet alternates between two messages while it retries a pull, and only the first has the cause.
-	if was := meta.FindStatusCondition(before, v1alpha1.ConditionImageReady); was != nil &&
-		image.Reason == v1alpha1.ReasonImagePullFailed &&
-		was.Reason == image.Reason &&
-		was.ObservedGeneration == sc.Resource.GetGeneration() {
-		image.Message = was.Message
+	stored := meta.FindStatusCondition(before, v1alpha1.ConditionImageReady)
+
+	pullStillFails := stored != nil && image.Reason == v1alpha1.ReasonImagePullFailed && stored.Reason == image.Reason
+	if pullStillFails && stored.ObservedGeneration == sc.Resource.GetGeneration() {
+		image.Message = stored.Message
 	}
 
 	verdicts[v1alpha1.ConditionImageReady] = Verdict{status: image.Status, reason: image.Reason, message: image.Message}
-	switch {
-	case !image.Holds() || len(sc.Outdated) > 0:
-	case image.Status == metav1.ConditionUnknown:
+	if !image.Holds() || len(sc.Outdated) > 0 {
+		return
+	}
+
+	if image.Status == metav1.ConditionUnknown { // the image is still being checked
 		verdicts[v1alpha1.ConditionRollingChange] = trueVerdict(v1alpha1.ReasonRolloutInProgress, image.Message)
-	default:
+	} else {
 		verdicts[v1alpha1.ConditionRollingChange] = trueVerdict(v1alpha1.ReasonRolloutWaits, image.Message)
 	}
 }
 
-// fillVersion adds a replica's version, and what follows from it.
-func fillVersion(s *v1alpha1.ReplicaStatus, f GroupFacts, r *ag.Replica) {
+// fillVersion adds a replica's version to its status, and says if the replica is upgrading or is too old
+// for the primary.
+func fillVersion(status *v1alpha1.ReplicaStatus, f GroupFacts, replica *ag.Replica) {
 	if f.Scope.StoresImage() {
-		s.Version = images.VersionOf(r)
+		status.Version = images.VersionOf(replica)
+	}
+
+	if replica.Local.Err != nil && replica.Local.Err.Has(ag.MsgUpgradeScripts) {
+		status.State = "upgrading"
+		return
+	}
+
+	if status.Message != "" || replica.Mode == ag.ModeConfigurationOnly {
+		return
 	}
 
 	primary := f.Report.Snapshot.Find(f.Holder())
-	switch {
-	case r.Local.Err != nil && r.Local.Err.Has(ag.MsgUpgradeScripts):
-		s.State = "upgrading"
-	case s.Message == "" &&
-		r.Mode != ag.ModeConfigurationOnly &&
-		primary.Upgrades(r) &&
-		primary.Local.Role == ag.RolePrimary:
-		s.Message = "it runs " + ag.ProductName(r.Local.Version) +
+	if primary.Upgrades(replica) && primary.Local.Role == ag.RolePrimary {
+		status.Message = "it runs " + ag.ProductName(replica.Local.Version) +
 			", and gets no commits from the newer primary until it is upgraded"
 	}
 }

@@ -21,50 +21,98 @@ import (
 type InstanceFacts struct {
 	Instance *v1alpha1.SQLServerInstance
 	Scope    *scope.Scope
-	Manager  ag.ManagerStatus
-	Version  string
-	Err      error
-	Now      time.Time
+	// Manager is the status that the instance manager has reported in this pass.
+	Manager ag.ManagerStatus
+	// Version is the version of SQL Server.
+	Version string
+	// Err joins all errors of this pass.
+	Err error
+	Now time.Time
 	// CutOff is set while the Service for clients is not known to select the ready pod.
 	CutOff  *Verdict
 	Backups scope.BackupReport
 }
 
-// Fill updates s from the facts. s must hold the previous status, because transition times and unchecked
+// Fill updates status from the facts. status must hold the previous status, because transition times and unchecked
 // values carry over.
-func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
-	before := s.DeepCopy()
-	s.ObservedGeneration = f.Instance.Generation
-	s.Version = f.Version
+func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
+	before := status.DeepCopy()
+	replica := f.Instance.ReplicaName()
 
-	port := f.Instance.Spec.Service.Port
-	if port == 0 {
-		port = v1alpha1.PortTDS
+	status.ObservedGeneration = f.Instance.Generation
+	status.Version = f.Version
+	port := cmp.Or(f.Instance.Spec.Service.Port, v1alpha1.PortTDS)
+	status.Endpoint = fmt.Sprintf("%s.%s.svc:%d", f.Instance.ServiceName(), f.Instance.Namespace, port)
+	fillImage(f.Scope, &status.Image)
+
+	if !f.Instance.Spec.NodeLoss.Moves() {
+		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionMoveReady)
 	}
 
-	s.Endpoint = fmt.Sprintf("%s.%s.svc:%d", f.Instance.ServiceName(), f.Instance.Namespace, port)
 	configured := judgeConfigured(f.Scope, f.Err)
+	available := f.judgeAvailable(configured, status.Endpoint)
+	verdicts := withBackups(f.judgeConditions(configured, available, status.Conditions), f.Backups)
+	restore := serverRestore{from: f.Instance.Spec.RestoreFrom, status: status.Restore}
+	setConditions(&status.Conditions, f.Instance.Generation, f.Now, restore.overrideVerdicts(verdicts))
 
-	up := f.Scope.ReadyPods() > 0
-	available := falseVerdict(v1alpha1.ReasonStarting, notReadyText(f))
+	status.Backup = f.Backups.Status.DeepCopy()
+	if !f.Instance.IsRestoreTest() {
+		expected := expectedDatabases(nil, status.Restore, f.Now)
+		status.Integrity = integrityStatus(status.Integrity, f.Manager, status.RestoreTest, f.Now, expected...)
+	}
+
+	if product := f.Manager.Product; product != nil {
+		status.AutoCloseDatabases = product.AutoClose
+	}
+
+	status.Volume = volumeStatus(f.Scope, replica, v1alpha1.VolumeData)
+	status.Volumes = otherVolumes(f.Scope, replica)
+	neverStays := func(string) string { return "" }
+	status.Drain = drainStatus(f.Scope, status.Drain, f.Now, neverStays)
+	f.fillStorage(before, status)
+
+	status.Phase, status.Reason = restore.overridePhase(f.derivePhase(configured, available))
+	status.UnavailableDatabases = unavailableDatabases(f.Scope, replica, &f.Manager, status.UnavailableDatabases)
+	conditions.Instance(status, replica, before.Conditions, f.Now)
+}
+
+// isUp reports whether the instance's pod is ready, and the instance is not moving away from a lost node.
+func (f InstanceFacts) isUp() bool {
+	return f.Scope.ReadyPods() > 0 && f.Scope.Move.Step == ""
+}
+
+// judgeAvailable returns the verdict for Available of an instance, whose clients connect to endpoint.
+func (f InstanceFacts) judgeAvailable(configured Verdict, endpoint string) Verdict {
+	if f.CutOff != nil {
+		if closed := closedVerdict(f.Instance, *f.CutOff); closed != nil {
+			return *closed
+		}
+
+		return *f.CutOff
+	}
+
 	switch {
 	case f.Scope.Move.Step != "":
-		up = false
-		available = falseVerdict(v1alpha1.ReasonMoving, f.Scope.Move.Step)
-	case up:
-		available = trueVerdict(v1alpha1.ReasonAsExpected, "the server accepts logins; clients connect to "+s.Endpoint)
-	case len(f.Scope.NodesDown) > 0 && configured.reason != v1alpha1.ReasonEndNotProven: // which has the same advice
+		return falseVerdict(v1alpha1.ReasonMoving, f.Scope.Move.Step)
+	case f.isUp():
+		return trueVerdict(v1alpha1.ReasonAsExpected, "the server accepts logins; clients connect to "+endpoint)
+	// The message for EndNotProven already has the same advice.
+	case len(f.Scope.NodesDown) > 0 && configured.reason != v1alpha1.ReasonEndNotProven:
 		node := f.Scope.NodesDown[0]
-		available = falseVerdict(v1alpha1.ReasonNodeNotReady,
+
+		return falseVerdict(v1alpha1.ReasonNodeNotReady,
 			"node "+node+" is not Ready, and the server stays down until it returns. "+
 				"If the machine is certainly powered off, confirm it: "+advice.TaintOutOfService(node))
-	case configured.status != "True":
-		available = falseVerdict(configured.reason, configured.message)
+	case configured.status != metav1.ConditionTrue:
+		return falseVerdict(configured.reason, configured.message)
 	}
 
-	if f.CutOff != nil {
-		available = *cmp.Or(closedVerdict(f.Instance, *f.CutOff), f.CutOff)
-	}
+	return falseVerdict(v1alpha1.ReasonStarting, notReadyText(f))
+}
+
+// judgeConditions returns the verdicts for an instance, by condition type. stored holds the previous conditions.
+func (f InstanceFacts) judgeConditions(configured, available Verdict, stored []metav1.Condition) map[string]Verdict {
+	replica := f.Instance.ReplicaName()
 
 	verdicts := map[string]Verdict{
 		v1alpha1.ConditionConfigured:      configured,
@@ -74,82 +122,55 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	}
 	if f.Instance.Spec.NodeLoss.Moves() {
 		verdicts[v1alpha1.ConditionMoveReady] = judgeMoveReady(f.Scope)
-	} else {
-		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionMoveReady)
 	}
 
-	addImage(verdicts, f.Scope, s.Conditions)
-	fillImage(f.Scope, &s.Image)
+	addImage(verdicts, f.Scope, stored)
 
-	if v, known := judgeServerLogsBackedUp(f.Instance.ReplicaName(), f.Manager); known {
-		verdicts[v1alpha1.ConditionLogsBackedUp] = v
+	if verdict, known := judgeServerLogsBackedUp(replica, f.Manager); known {
+		verdicts[v1alpha1.ConditionLogsBackedUp] = verdict
 	}
 
-	if v, known := judgeInstanceBackedUp(f.Instance.ReplicaName(), f.Manager, f.Now); known {
-		verdicts[v1alpha1.ConditionDatabasesBackedUp] = v
+	if verdict, known := judgeInstanceBackedUp(replica, f.Manager, f.Now); known {
+		verdicts[v1alpha1.ConditionDatabasesBackedUp] = verdict
 	}
 
 	if f.Manager.Users != nil {
 		verdicts[v1alpha1.ConditionUsersHaveLogins] = judgeOrphanedUsers(*f.Manager.Users, nil)
 	}
 
-	withdrawUnchecked(verdicts, s.Conditions, f.Now, notReportedText(f.Instance.ReplicaName()), primaryConditions()...)
+	withdrawUnchecked(verdicts, stored, f.Now, notReportedText(replica), primaryConditions()...)
 
-	if v, told := judgeDefinitionOutdated(f.Scope, s.Conditions); told {
-		verdicts[v1alpha1.ConditionDefinitionOutdated] = v
+	if verdict, ok := judgeDefinitionOutdated(f.Scope, stored); ok {
+		verdicts[v1alpha1.ConditionDefinitionOutdated] = verdict
 	}
 
-	if v, told := judgeSettingsIgnored(ignoredsettings.OfInstance(f.Instance, f.Scope.Running())); told {
-		verdicts[v1alpha1.ConditionSettingsIgnored] = v
+	if verdict, ok := judgeSettingsIgnored(ignoredsettings.OfInstance(f.Instance, f.Scope.Running())); ok {
+		verdicts[v1alpha1.ConditionSettingsIgnored] = verdict
 	}
 
-	restoring := serverRestore{from: f.Instance.Spec.RestoreFrom, status: s.Restore}
-	setConditions(&s.Conditions, f.Instance.Generation, f.Now, restoring.overrideVerdicts(withBackups(verdicts, f.Backups)))
+	return verdicts
+}
 
-	s.Backup = f.Backups.Status.DeepCopy()
-	if !f.Instance.IsRestoreTest() {
-		s.Integrity = integrityStatus(
-			s.Integrity, f.Manager, s.RestoreTest, f.Now, expectedDatabases(nil, s.Restore, f.Now)...,
-		)
-	}
-
-	if p := f.Manager.Product; p != nil {
-		s.AutoCloseDatabases = p.AutoClose
-	}
-
-	s.Volume, s.Volumes = volumeStatus(f.Scope, f.Instance.ReplicaName(), v1alpha1.VolumeData),
-		otherVolumes(f.Scope, f.Instance.ReplicaName())
-	s.Drain = drainStatus(f.Scope, s.Drain, f.Now, func(string) string { return "" })
-	f.fillStorage(before, s)
-
+// derivePhase returns the phase of an instance and its explanation, from the verdicts for Configured and Available.
+func (f InstanceFacts) derivePhase(configured, available Verdict) (v1alpha1.Phase, string) {
 	switch {
 	case f.Scope.Paused:
-		s.Phase = v1alpha1.PhasePaused
-		s.Reason = "the annotation " + v1alpha1.AnnotationPaused + " stops all changes; the server keeps running"
+		return v1alpha1.PhasePaused,
+			"the annotation " + v1alpha1.AnnotationPaused + " stops all changes; the server keeps running"
 	case available.reason == v1alpha1.ReasonClosedForCutover:
-		s.Phase = v1alpha1.PhaseClosed
-		s.Reason = available.message
-	case up:
-		s.Phase = v1alpha1.PhaseRunning
-		s.Reason = available.message
+		return v1alpha1.PhaseClosed, available.message
+	case f.isUp():
+		return v1alpha1.PhaseRunning, available.message
 	case available.reason == v1alpha1.ReasonNodeNotReady, available.reason == v1alpha1.ReasonMoving:
-		s.Phase = v1alpha1.PhasePending
-		s.Reason = available.message
-	case configured.status == "True":
-		s.Phase = v1alpha1.PhaseStarting
-		s.Reason = available.message
+		return v1alpha1.PhasePending, available.message
+	case configured.status == metav1.ConditionTrue:
+		return v1alpha1.PhaseStarting, available.message
 	case configured.reason == v1alpha1.ReasonServerDoesNotStart,
 		configured.reason == v1alpha1.ReasonVolumeLost && len(f.Scope.Lost) > 0:
-		s.Phase = v1alpha1.PhaseFailed
-		s.Reason = configured.message
-	default:
-		s.Phase = v1alpha1.PhasePending
-		s.Reason = configured.message
+		return v1alpha1.PhaseFailed, configured.message
 	}
 
-	s.Phase, s.Reason = restoring.overridePhase(s.Phase, s.Reason)
-	s.UnavailableDatabases = unavailableDatabases(f.Scope, f.Instance.ReplicaName(), &f.Manager, s.UnavailableDatabases)
-	conditions.Instance(s, f.Instance.ReplicaName(), before.Conditions, f.Now)
+	return v1alpha1.PhasePending, configured.message
 }
 
 // notReadyText returns why the server is not ready, judging by its pod.
@@ -169,10 +190,11 @@ func notReadyText(f InstanceFacts) string {
 	return "the server does not accept logins yet"
 }
 
-// judgeInstanceRollingChange returns the verdict for RollingChange of an instance. It stays True until the new pod is ready.
+// judgeInstanceRollingChange returns the verdict for RollingChange of an instance. It stays True until
+// the new pod is ready.
 func judgeInstanceRollingChange(f InstanceFacts) Verdict {
 	name := f.Instance.ReplicaName()
-	was := FindCondition(f.Instance.Status.Conditions, v1alpha1.ConditionRollingChange)
+	stored := FindCondition(f.Instance.Status.Conditions, v1alpha1.ConditionRollingChange)
 	switch {
 	case len(f.Scope.Outdated) > 0 && f.Scope.Paused:
 		return trueVerdict(v1alpha1.ReasonRolloutWaits, name+" must be replaced; the instance is paused")
@@ -180,18 +202,19 @@ func judgeInstanceRollingChange(f InstanceFacts) Verdict {
 		return trueVerdict(v1alpha1.ReasonRestartScheduled, f.Scope.Window.Scheduled)
 	case len(f.Scope.Outdated) > 0 && f.Scope.Waits != "":
 		return trueVerdict(v1alpha1.ReasonRolloutWaits, name+" must be replaced; waiting because "+f.Scope.Waits)
-	// the pass has not looked at the window
-	case was.Reason == v1alpha1.ReasonRestartScheduled && f.Err != nil && f.Scope.Next == "":
-		return trueVerdict(was.Reason, was.Message)
+	// The pass has failed before it checked the restart window, so the stored verdict stays.
+	case stored.Reason == v1alpha1.ReasonRestartScheduled && f.Err != nil && f.Scope.Next == "":
+		return trueVerdict(stored.Reason, stored.Message)
 	case len(f.Scope.Outdated) > 0:
 		return trueVerdict(v1alpha1.ReasonRolloutInProgress, name+" is being replaced")
-	case f.Scope.ReadyPods() == 0 && was.Status == metav1.ConditionTrue:
+	case f.Scope.ReadyPods() == 0 && stored.Status == metav1.ConditionTrue:
 		return trueVerdict(v1alpha1.ReasonRolloutInProgress, "the new pod of "+name+" is not ready yet")
 	}
 
 	return falseVerdict(v1alpha1.ReasonRolloutComplete, "the pod is up to date with the spec")
 }
 
+// judgeMoveReady returns the verdict for MoveReady, which says whether an instance can move if its node is lost.
 func judgeMoveReady(sc *scope.Scope) Verdict {
 	switch {
 	case sc.PauseAsked:
@@ -199,11 +222,7 @@ func judgeMoveReady(sc *scope.Scope) Verdict {
 	case sc.Move.Obstacle != "":
 		return falseVerdict(v1alpha1.ReasonMoveBlocked, "the instance cannot leave a lost node: "+sc.Move.Obstacle)
 	case !sc.Move.Recorded:
-		return Verdict{
-			status:  metav1.ConditionUnknown,
-			reason:  v1alpha1.ReasonStarting,
-			message: "the volumes are checked when the pod has started",
-		}
+		return unknownVerdict(v1alpha1.ReasonStarting, "the volumes are checked when the pod has started")
 	}
 
 	return trueVerdict(v1alpha1.ReasonAsExpected, "if its node is lost, the instance moves to another with its volumes")

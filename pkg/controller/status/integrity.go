@@ -10,22 +10,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// integrityStatus names the databases of a primary that no recent check covers. While it does not report, the last names
-// stay, and the others are unknown. A server that has never answered has no status. Its report can be a minute old, so
-// the result is also unknown while that has no database, or lacks one of expected.
+// integrityStatus returns status.integrity, which names the primary's databases that neither a recent integrity check
+// nor a recent restore test covers. It returns nil for a server that has never reported. While the server does not
+// report, the previous names stay and the result is marked Unknown. expected lists databases that are known to exist.
 func integrityStatus(
-	was *v1alpha1.IntegrityStatus,
-	m ag.ManagerStatus,
+	before *v1alpha1.IntegrityStatus,
+	manager ag.ManagerStatus,
 	tests *v1alpha1.RestoreTestStatus,
 	now time.Time,
 	expected ...string,
 ) *v1alpha1.IntegrityStatus {
-	if was == nil && m.Backups == nil {
+	if before == nil && manager.Backups == nil {
 		return nil
 	}
 
-	if whyBackupHistoryUnknown("", m) != "" {
-		last := *cmp.Or(was, &v1alpha1.IntegrityStatus{})
+	if whyBackupHistoryUnknown("", manager) != "" {
+		last := *cmp.Or(before, &v1alpha1.IntegrityStatus{})
 		last.Unknown = true
 
 		return &last
@@ -33,45 +33,48 @@ func integrityStatus(
 
 	since := now.Add(-v1alpha1.CheckedWithin)
 	proven := map[string]bool{}
-	for _, d := range tests.Proofs() {
-		proven[d.Name] = d.Failure == "" && d.ProvenAt != nil && d.ProvenAt.After(since)
+	for _, db := range tests.Proofs() {
+		proven[db.Name] = db.Failure == "" && db.ProvenAt != nil && db.ProvenAt.After(since)
 	}
 
-	s := &v1alpha1.IntegrityStatus{}
+	status := &v1alpha1.IntegrityStatus{}
 	seen := map[string]bool{}
-	for _, d := range m.Backups.Databases {
-		if m.Restores.Has(d.Name) {
+	for _, db := range manager.Backups.Databases {
+		if manager.Restores.Has(db.Name) {
 			continue
 		}
 
-		seen[strings.ToLower(d.Name)] = true
-		if proven[d.Name] || m.Backups.Checked[d.Name].After(since) {
+		seen[strings.ToLower(db.Name)] = true
+		if proven[db.Name] || manager.Backups.Checked[db.Name].After(since) {
 			continue
 		}
 
-		if s.UncheckedCount++; len(s.Unchecked) < v1alpha1.MostProvenDatabases {
-			s.Unchecked = append(s.Unchecked, d.Name)
+		status.UncheckedCount++
+		if len(status.Unchecked) < v1alpha1.MostProvenDatabases {
+			status.Unchecked = append(status.Unchecked, db.Name)
 		}
 	}
 
-	s.Unknown = len(seen) == 0 ||
-		slices.ContainsFunc(expected, func(name string) bool {
-			return !seen[strings.ToLower(name)] && !m.Restores.Has(name)
-		})
+	// The report can be a minute old, so it may have no database yet, or lack a new one.
+	isUnreported := func(name string) bool { return !seen[strings.ToLower(name)] && !manager.Restores.Has(name) }
+	status.Unknown = len(seen) == 0 || slices.ContainsFunc(expected, isUnreported)
 
-	return s
+	return status
 }
 
-// expectedDatabases are those that this pass has seen on a server, and those of a recovery that ended
-// less than five minutes ago.
-func expectedDatabases(seen []ag.UserDatabase, r *v1alpha1.ServerRestoreStatus, now time.Time) (names []string) {
-	for _, d := range seen {
-		names = append(names, d.Name)
+// recentRestore is how long after the end of a server's restore its databases are expected in the integrity status.
+const recentRestore = 5 * time.Minute
+
+// expectedDatabases returns the names of the databases that this pass has seen on a server, and those of a restore that
+// is running or has just ended.
+func expectedDatabases(seen []ag.UserDatabase, restore *v1alpha1.ServerRestoreStatus, now time.Time) (names []string) {
+	for _, db := range seen {
+		names = append(names, db.Name)
 	}
 
-	if r != nil && (r.CompletedAt == nil || now.Sub(r.CompletedAt.Time) < 5*time.Minute) {
-		for _, d := range r.Databases {
-			names = append(names, d.Name)
+	if restore != nil && (restore.CompletedAt == nil || now.Sub(restore.CompletedAt.Time) < recentRestore) {
+		for _, db := range restore.Databases {
+			names = append(names, db.Name)
 		}
 	}
 

@@ -12,13 +12,15 @@ import (
 // failing to join it.
 func judgeFailedJoins(f GroupFacts) (Verdict, bool) {
 	var failed []string
-	for _, s := range agops.JoinRefusals(f.Report.Memory) {
-		if s.Attempts >= bootstrapLimit {
+	for _, step := range agops.JoinRefusals(f.Report.Memory) {
+		if step.Attempts >= bootstrapLimit {
 			failed = append(failed,
-				fmt.Sprintf("%s failed at least %d times, the last time with: %s", s.Step, bootstrapLimit, s.LastError))
+				fmt.Sprintf("%s failed at least %d times, the last time with: %s",
+					step.Step, bootstrapLimit, step.LastError))
 		}
 	}
 
-	return trueVerdict(v1alpha1.ReasonReplicaNotJoined,
-		strings.Join(failed, "; ")+". The operator keeps trying"), len(failed) > 0
+	message := strings.Join(failed, "; ") + ". The operator keeps trying"
+
+	return trueVerdict(v1alpha1.ReasonReplicaNotJoined, message), len(failed) > 0
 }

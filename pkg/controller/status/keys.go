@@ -10,55 +10,55 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// judgeEncryptionKeysInSync returns the verdict for EncryptionKeysInSync, and whether to set it. It is True only if every
-// data replica has reported, and stays False until then.
+// judgeEncryptionKeysInSync returns the verdict for EncryptionKeysInSync, and whether to set it. It is True only if
+// every data replica has reported, and stays False until then.
 func judgeEncryptionKeysInSync(f GroupFacts) (Verdict, bool) {
-	r := f.Report
+	report := f.Report
 
-	replicas := slices.DeleteFunc(slices.Clone(r.Snapshot.Replicas), func(x ag.Replica) bool {
-		return x.Mode == ag.ModeConfigurationOnly
+	replicas := slices.DeleteFunc(slices.Clone(report.Snapshot.Replicas), func(replica ag.Replica) bool {
+		return replica.Mode == ag.ModeConfigurationOnly
 	})
-	var missing []string
-	for _, c := range r.Memory.Certificates {
-		if lacking := c.Lacking(r.Snapshot); len(lacking) > 0 {
-			missing = append(missing,
-				fmt.Sprintf("missing on %s: %s; %s", strings.Join(lacking, ", "), c, c.Progress()))
-		}
-	}
+	missingCertificates := describeMissingCertificates(report)
 
-	keys := masterKeys(replicas, r.Policy)
+	keys := masterKeys(replicas, report.Policy)
 
-	closed, now := describeMissingKeyPasswords(replicas, keys, primaryWithInheritedDatabases(f))
-	was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync)
+	missingPasswords, affectedOnPrimary := describeMissingKeyPasswords(replicas, keys, primaryWithInheritedDatabases(f))
+	stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync)
 	switch {
-	case len(now) > 0:
+	case len(affectedOnPrimary) > 0:
 		text := fmt.Sprintf("the master key of database %s may not open on the primary %s now",
-			humanize.Some(now, maxNamed), f.Holder())
+			humanize.Some(affectedOnPrimary, maxNamed), f.Holder())
 
-		return falseVerdict(v1alpha1.ReasonMasterKeyMayNotOpen, text+"; "+joinFirstSentences(append(closed, missing...))), true
-	case len(missing) > 0:
-		return falseVerdict(v1alpha1.ReasonCertificateMissing, joinFirstSentences(append(missing, closed...))), true
-	case len(closed) > 0:
-		return falseVerdict(v1alpha1.ReasonMasterKeyPasswordMissing, joinFirstSentences(closed)), true
-	case was.Reason == "" && len(keys)+len(r.Memory.Certificates) == 0:
-		return Verdict{}, false
+		return falseVerdict(v1alpha1.ReasonMasterKeyMayNotOpen,
+			text+"; "+joinFirstSentences(append(missingPasswords, missingCertificates...))), true
+	case len(missingCertificates) > 0:
+		return falseVerdict(v1alpha1.ReasonCertificateMissing,
+			joinFirstSentences(append(missingCertificates, missingPasswords...))), true
+	case len(missingPasswords) > 0:
+		return falseVerdict(v1alpha1.ReasonMasterKeyPasswordMissing, joinFirstSentences(missingPasswords)), true
+	case stored.Reason == "" && len(keys)+len(report.Memory.Certificates) == 0:
+		return Verdict{}, false // a group that has never used keys does not get the condition
 	}
 
-	for _, x := range replicas {
-		older, command := ag.OlderManager(&x, ag.LevelKeys, r.Policy.Commands())
-		switch k := x.Manager.Keys; {
+	// Nothing is known to be missing, but that proves little unless every replica has a complete report.
+	for _, replica := range replicas {
+		older, command := ag.OlderManager(&replica, ag.LevelKeys, report.Policy.Commands())
+		switch reported := replica.Manager.Keys; {
 		case older != "":
 			return unknownVerdict(v1alpha1.ReasonManagerOutdated,
 				older+", so its certificates are neither checked nor copied. To update it: "+command), true
-		case k == nil:
-			return unknownVerdict(v1alpha1.ReasonNotChecked, notReportedText(x.Name)), was.Status != metav1.ConditionFalse
-		case k.CertificatesCut || k.MasterKeysCut:
+		case reported == nil:
+			return unknownVerdict(
+				v1alpha1.ReasonNotChecked, notReportedText(replica.Name),
+			), stored.Status != metav1.ConditionFalse
+		case reported.CertificatesCut || reported.MasterKeysCut:
 			return unknownVerdict(v1alpha1.ReasonNotChecked,
-				x.Name+" has too many certificates or master keys to report, so you must keep them equal "+
+				replica.Name+" has too many certificates or master keys to report, so you must keep them equal "+
 					"on all replicas"), true
 		}
 	}
@@ -67,15 +67,29 @@ func judgeEncryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 		"every data replica has the certificates and the passwords of master keys that the databases need"), true
 }
 
-// masterKeys returns those that any replica reports, because a new primary may not show a key that it cannot open. The
-// replicas of a contained group share one service master key.
-func masterKeys(replicas []ag.Replica, p ag.Policy) (all []ag.MasterKey) {
-	if p.Contained || len(replicas) < 2 {
+// describeMissingCertificates returns a sentence for each certificate that a replica lacks.
+func describeMissingCertificates(report *agops.Report) []string {
+	var texts []string
+	for _, certificate := range report.Memory.Certificates {
+		if lacking := certificate.Lacking(report.Snapshot); len(lacking) > 0 {
+			texts = append(texts,
+				fmt.Sprintf("missing on %s: %s; %s", strings.Join(lacking, ", "), certificate, certificate.Progress()))
+		}
+	}
+
+	return texts
+}
+
+// masterKeys returns the database master keys whose passwords every replica needs. It takes them from the reports of
+// all replicas, because a new primary may not show a key that it cannot open. A contained group needs no passwords,
+// because its replicas share one service master key.
+func masterKeys(replicas []ag.Replica, policy ag.Policy) (all []ag.MasterKey) {
+	if policy.Contained || len(replicas) < 2 {
 		return nil
 	}
 
-	for _, x := range replicas {
-		all = append(all, cmp.Or(x.Manager.Keys, &ag.Keys{}).MasterKeys...)
+	for _, replica := range replicas {
+		all = append(all, cmp.Or(replica.Manager.Keys, &ag.Keys{}).MasterKeys...)
 	}
 
 	slices.SortFunc(all, func(a, b ag.MasterKey) int { return strings.Compare(a.Database, b.Database) })
@@ -83,15 +97,21 @@ func masterKeys(replicas []ag.Replica, p ag.Policy) (all []ag.MasterKey) {
 	return slices.Compact(all)
 }
 
-// describeMissingKeyPasswords has a sentence for each key whose password a replica lacks. The primary needs it too:
-// once another replica has opened the key, that one's service master key encrypts it. onPrimary are the
-// databases whose password primary lacks.
-func describeMissingKeyPasswords(replicas []ag.Replica, keys []ag.MasterKey, primary string) (texts, onPrimary []string) {
+// describeMissingKeyPasswords returns a sentence for each master key whose password a replica lacks, and the databases
+// whose password the given primary lacks. A primary needs the password too: once another replica has opened the key,
+// the service master key of that replica encrypts it.
+func describeMissingKeyPasswords(
+	replicas []ag.Replica,
+	keys []ag.MasterKey,
+	primary string,
+) (texts, onPrimary []string) {
 	for _, key := range keys {
 		var lacking []string
-		for _, x := range replicas {
-			if k := x.Manager.Keys; k != nil && !k.MasterKeysCut && !slices.Contains(k.Passwords, key.Family) {
-				lacking = append(lacking, x.Name)
+		for _, replica := range replicas {
+			if reported := replica.Manager.Keys; reported != nil &&
+				!reported.MasterKeysCut &&
+				!slices.Contains(reported.Passwords, key.Family) {
+				lacking = append(lacking, replica.Name)
 			}
 		}
 
@@ -111,8 +131,8 @@ func describeMissingKeyPasswords(replicas []ag.Replica, keys []ag.MasterKey, pri
 	return texts, onPrimary
 }
 
-// primaryWithInheritedDatabases returns the primary if its databases may come from another server, or "". The first one opens
-// its keys without passwords.
+// primaryWithInheritedDatabases returns the primary if its databases may come from another server, or "". The first
+// primary of a group that was not restored opens its master keys without passwords.
 func primaryWithInheritedDatabases(f GroupFacts) string {
 	moved := func(c ag.RoleChange) bool {
 		return c.Result == ag.ChangeDone && c.Kind != ag.ChangeBootstrap && c.From != c.To
@@ -124,6 +144,7 @@ func primaryWithInheritedDatabases(f GroupFacts) string {
 	return f.Holder()
 }
 
+// joinFirstSentences joins at most maxNamedDifferences texts, and says how many it leaves out.
 func joinFirstSentences(texts []string) string {
 	if more := len(texts) - maxNamedDifferences; more > 0 {
 		texts = append(texts[:maxNamedDifferences], fmt.Sprintf("%d more are not named here", more))

@@ -11,72 +11,72 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// withLagging adds to the verdict for Healthy the replicas that get no readers because of their lag. It is no part of
-// healthy, because a rollout or a drain must not wait for them.
-func withLagging(f GroupFacts, v Verdict) Verdict {
+// withLagging adds to the verdict for Healthy the replicas that get no readers because of their lag. That is separate
+// from judgeHealthy, because a rollout or a drain must not wait for these replicas.
+func withLagging(f GroupFacts, healthy Verdict) Verdict {
 	var lagging []string
 	for i := range f.Report.Snapshot.Replicas {
-		r := &f.Report.Snapshot.Replicas[i]
-		if text := lagText(f, r); text != "" {
+		replica := &f.Report.Snapshot.Replicas[i]
+		if text := lagText(f, replica); text != "" {
 			lagging = append(lagging, text)
 		}
 	}
 
 	switch {
 	case len(lagging) == 0:
-		return v
-	case v.status == metav1.ConditionTrue:
+		return healthy
+	case healthy.status == metav1.ConditionTrue:
 		return falseVerdict(v1alpha1.ReasonReplicasBehind, strings.Join(lagging, "; "))
 	}
 
-	v.message += "; " + strings.Join(lagging, "; ")
+	healthy.message += "; " + strings.Join(lagging, "; ")
 
-	return v
+	return healthy
 }
 
-// lagText says that a replica is out of the read Service for its lag, or is "". The figure is the limit, doubled as
-// often as the lag allows. It stays until it is wrong or far too low, so that a lag that wavers writes no status.
-func lagText(f GroupFacts, r *ag.Replica) string {
+// lagText returns the message for a secondary that the read Service leaves out because of its lag, or "".
+func lagText(f GroupFacts, replica *ag.Replica) string {
 	limit := f.Group.Spec.ReadOnlyListener.MaxLagSeconds
-	pod := f.Scope.Pods[r.Name]
-	if limit == nil ||
-		*limit <= 0 ||
-		!f.Group.ReadOnlyListenerEnabled() ||
-		!r.Readable ||
-		r.Remote == nil ||
-		r.Local.Role != ag.RoleSecondary {
+	pod := f.Scope.Pods[replica.Name]
+
+	lagIsLimited := limit != nil && *limit > 0 && f.Group.ReadOnlyListenerEnabled()
+	isReadableSecondary := replica.Readable && replica.Remote != nil && replica.Local.Role == ag.RoleSecondary
+	if !lagIsLimited || !isReadableSecondary {
 		return ""
 	}
 
-	if ok, _ := isReplicaCaughtUp(f, r); !ok || pod.Labels[v1alpha1.LabelServesReads] == "true" {
+	if caughtUp, _ := isReplicaCaughtUp(f, replica); !caughtUp || pod.Labels[v1alpha1.LabelServesReads] == "true" {
 		return ""
 	}
 
 	text := func(seconds int64) string {
 		return fmt.Sprintf(
 			"%s"+advice.FellBehind+"%ds behind, and Service %s does not route to it (maxLagSeconds is %d)",
-			r.Name, seconds, f.Group.ReadOnlyListenerName(), *limit,
+			replica.Name, seconds, f.Group.ReadOnlyListenerName(), *limit,
 		)
 	}
-	before := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionHealthy).Message
+	storedMessage := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionHealthy).Message
 
-	lag, _ := ag.WorstLag(r.Remote.Databases)
-	shown := int64(*limit)
-	if lag <= shown {
-		if strings.Contains(before, r.Name+advice.FellBehind) { // the Service takes it back a little later
-			return text(shown)
+	lag, _ := ag.WorstLag(replica.Remote.Databases)
+	shownSeconds := int64(*limit)
+	if lag <= shownSeconds {
+		// The replica has caught up, but the Service routes to it again only a little later.
+		if strings.Contains(storedMessage, replica.Name+advice.FellBehind) {
+			return text(shownSeconds)
 		}
 
 		return ""
 	}
 
-	for 2*shown < lag {
-		shown *= 2
+	// The message shows the limit, doubled as often as the lag allows. A figure stays until it is wrong or far too low,
+	// so that a fluctuating lag does not write the status again and again.
+	for 2*shownSeconds < lag {
+		shownSeconds *= 2
 	}
 
-	if strings.Contains(before, text(shown/2)) {
-		return text(shown / 2)
+	if strings.Contains(storedMessage, text(shownSeconds/2)) {
+		return text(shownSeconds / 2)
 	}
 
-	return text(shown)
+	return text(shownSeconds)
 }

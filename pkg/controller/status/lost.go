@@ -26,23 +26,24 @@ func volumeMessage(f GroupFacts, replica string) string {
 	return describeDamage(f, f.Report.Snapshot.Find(replica))
 }
 
-// describeDamage describes the databases of a secondary that are SUSPECT or have damaged pages, or returns "". r may be nil.
-func describeDamage(f GroupFacts, r *ag.Replica) string {
-	if r == nil || r.Local.Role != ag.RoleSecondary || !f.Writes().PrimaryUp() {
+// describeDamage describes the databases of a secondary that are SUSPECT or have damaged pages, or
+// returns "". replica may be nil.
+func describeDamage(f GroupFacts, replica *ag.Replica) string {
+	if replica == nil || replica.Local.Role != ag.RoleSecondary || !f.Writes().PrimaryUp() {
 		return ""
 	}
 
 	var found []string
-	for _, d := range r.Local.Databases {
-		i := slices.IndexFunc(r.Manager.Damaged, func(x ag.DamagedDatabase) bool {
-			return strings.EqualFold(x.Name, d.Name)
+	for _, db := range replica.Local.Databases {
+		hasDamagedPages := slices.ContainsFunc(replica.Manager.Damaged, func(x ag.DamagedDatabase) bool {
+			return strings.EqualFold(x.Name, db.Name)
 		})
 		switch {
-		case len(found) == maxDamaged:
-		case d.State == ag.DatabaseSuspect:
-			found = append(found, "database "+d.Name+" is SUSPECT")
-		case i >= 0:
-			found = append(found, "database "+d.Name+" has damaged pages (msdb.dbo.suspect_pages)")
+		case len(found) == maxDamaged: // the message names no more
+		case db.State == ag.DatabaseSuspect:
+			found = append(found, "database "+db.Name+" is SUSPECT")
+		case hasDamagedPages:
+			found = append(found, "database "+db.Name+" has damaged pages (msdb.dbo.suspect_pages)")
 		}
 	}
 
@@ -52,7 +53,7 @@ func describeDamage(f GroupFacts, r *ag.Replica) string {
 
 	return fmt.Sprintf(
 		"%s. Check the disk, and that the primary's copy is intact. Then rebuild the replica on a new volume: %s",
-		strings.Join(found, ", "), advice.For(f.Group.Namespace, f.Group.Name).Reinit(r.Name),
+		strings.Join(found, ", "), advice.For(f.Group.Namespace, f.Group.Name).Reinit(replica.Name),
 	)
 }
 
@@ -63,73 +64,83 @@ const maxDamaged = 3
 func withVolumes(f GroupFacts, others Verdict) Verdict {
 	var lost, damaged []scope.Problem
 	for _, name := range f.Scope.Server.Replicas {
-		switch l, text := f.Scope.Lost[name], volumeMessage(f, name); {
-		case l != nil && l.Blocked:
+		loss := f.Scope.Lost[name]
+		text := volumeMessage(f, name)
+
+		switch {
+		case loss != nil && loss.Blocked:
 			lost = append(lost, scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Replica: name, Message: text})
-		case l == nil && text != "":
+		case loss == nil && text != "":
 			damaged = append(damaged, scope.Problem{Reason: v1alpha1.ReasonVolumeDamaged, Replica: name, Message: text})
 		}
 	}
 
-	all := slices.Concat(lost, damaged)
-	if len(all) == 0 {
-		// Until the first upkeep of this process nothing is known about lost volumes.
-		if was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRecoveryBlocked); f.Unchecked &&
-			was.Reason == v1alpha1.ReasonVolumeLost {
-			return trueVerdict(was.Reason, was.Message)
+	problems := slices.Concat(lost, damaged)
+	if len(problems) == 0 {
+		// Nothing is known about lost volumes until this process has run the phases, so the stored verdict stays.
+		stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRecoveryBlocked)
+		if f.Unchecked && stored.Reason == v1alpha1.ReasonVolumeLost {
+			return trueVerdict(stored.Reason, stored.Message)
 		}
 
 		return others
 	}
 
 	if others.reason != v1alpha1.ReasonNotBlocked {
-		all = append(all, scope.Problem{Message: others.message})
+		problems = append(problems, scope.Problem{Message: others.message})
 	}
 
-	return trueVerdict(all[0].Reason, scope.ProblemText(all))
+	return trueVerdict(problems[0].Reason, scope.ProblemText(problems))
 }
 
 // withMissingCopies corrects the verdict for FailoverBlocked of a group without a primary whose replicas
 // have lost their volumes.
-func withMissingCopies(f GroupFacts, v Verdict) Verdict {
+func withMissingCopies(f GroupFacts, verdict Verdict) Verdict {
 	if !f.Initialized() || f.Writes().PrimaryUp() {
-		return v
+		return verdict
 	}
 
 	var missing []string
-	copies := 0
+	replicasWithData := 0
 	for i := range f.Report.Snapshot.Replicas {
-		switch r := &f.Report.Snapshot.Replicas[i]; {
-		case r.Mode == ag.ModeConfigurationOnly:
-		case !hasNoDatabases(r):
-			copies++
-		case f.Report.Authority.Rule.Has(r.Name):
-			missing = append(missing, r.Name)
+		switch replica := &f.Report.Snapshot.Replicas[i]; {
+		case replica.Mode == ag.ModeConfigurationOnly: // a witness never has databases
+		case !hasNoDatabases(replica):
+			replicasWithData++
+		case f.Report.Authority.Rule.Has(replica.Name):
+			missing = append(missing, replica.Name)
 		}
 	}
 
 	switch {
-	case copies == 0:
+	case replicasWithData == 0:
 		return trueVerdict(v1alpha1.ReasonVolumeLost, fmt.Sprintf(
 			"no copy of %s is left: every replica has lost its volume. %s",
 			f.Group.Name, scope.RestoreAdvice(f.Scope.Server),
 		))
-	case len(missing) > 0 && v.reason == v1alpha1.ReasonNotEnoughAnswers:
-		v.message = fmt.Sprintf("the volume of %s is missing and may hold newer commits; %s",
-			humanize.Names(missing), v.message)
+	case len(missing) > 0 && verdict.reason == v1alpha1.ReasonNotEnoughAnswers:
+		verdict.message = fmt.Sprintf("the volume of %s is missing and may hold newer commits; %s",
+			humanize.Names(missing), verdict.message)
 	}
 
-	return v
+	return verdict
 }
 
 // hasNoDatabases reports whether a replica is known to have no databases: its server is blank, or its volume
 // is gone and no server responds.
-func hasNoDatabases(r *ag.Replica) bool {
-	held := r.Pod.VolumeLoss == ag.VolumeDeleting && r.Pod.Node != "" && !r.Pod.Terminating
-	return agops.Blank(r) || (r.Pod.VolumeLoss != ag.VolumePresent && r.Local.Reach != ag.ReachOK && !held)
+func hasNoDatabases(replica *ag.Replica) bool {
+	if agops.Blank(replica) {
+		return true
+	}
+
+	// A PVC that is being deleted stays as long as a pod on a node holds it.
+	stillMounted := replica.Pod.VolumeLoss == ag.VolumeDeleting && replica.Pod.Node != "" && !replica.Pod.Terminating
+	volumeGone := replica.Pod.VolumeLoss != ag.VolumePresent && !stillMounted
+
+	return volumeGone && replica.Local.Reach != ag.ReachOK
 }
 
-// lossText is the predicate of a sentence about a replica with a lost volume.
+// lossText returns the words that follow the name of a replica with a lost volume in a message.
 func lossText(l *scope.LostVolume) string {
 	if l.Loss() == ag.VolumeDeleting {
 		return "has a volume that is being deleted"

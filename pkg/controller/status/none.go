@@ -7,18 +7,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// commitRuleOfPrimary returns the commit rule of a group with clusterType NONE as its primary has it, or else as it was last
-// seen. The Lease does not know it: no instance manager keeps it there.
+// commitRuleOfPrimary returns the required secondaries and the synchronous replicas as the primary reports them, or
+// before if there is no primary. A group with clusterType NONE needs this, because no instance manager records its
+// commit rule in the Lease.
 func commitRuleOfPrimary(f GroupFacts, before *v1alpha1.CommitRuleStatus) *v1alpha1.CommitRuleStatus {
-	p := f.Report.Snapshot.Find(f.Holder())
-	if p == nil || p.Local.Role != ag.RolePrimary {
+	primary := f.Report.Snapshot.Find(f.Holder())
+	if primary == nil || primary.Local.Role != ag.RolePrimary {
 		return before
 	}
 
-	rule := &v1alpha1.CommitRuleStatus{K: p.Local.RequiredToCommit}
-	for _, c := range p.Local.Configured {
-		if c.Mode == ag.ModeSynchronous {
-			rule.Set = append(rule.Set, strings.ToLower(c.Server))
+	rule := &v1alpha1.CommitRuleStatus{K: primary.Local.RequiredToCommit}
+	for _, member := range primary.Local.Configured {
+		if member.Mode == ag.ModeSynchronous {
+			rule.Set = append(rule.Set, strings.ToLower(member.Server))
 		}
 	}
 

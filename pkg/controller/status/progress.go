@@ -22,32 +22,35 @@ const (
 // fillProgress writes which replica would be promoted, what the engine is waiting for, and its findings. A healthy,
 // paused or uninitialized group shows no wait and no findings. A wait has a deadline instead of a remaining time, so
 // that the status does not change while nothing happens.
-func fillProgress(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	d := f.Report.Decision
-	s.Elected = electedReplica(f)
-	before := s.Waiting
+func fillProgress(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	decision := f.Report.Decision
+	status.Elected = electedReplica(f)
+	before := status.Waiting
 
-	s.Waiting = nil
-	s.Findings = nil
-	if s.Phase == v1alpha1.PhaseHealthy || s.Phase == v1alpha1.PhasePaused || !f.Initialized() {
+	status.Waiting = nil
+	status.Findings = nil
+	if status.Phase == v1alpha1.PhaseHealthy || status.Phase == v1alpha1.PhasePaused || !f.Initialized() {
 		return
 	}
 
-	if w := d.Wait; w != nil {
-		s.Waiting = waitStatus(before, *w, f.Report.Now)
+	if wait := decision.Wait; wait != nil {
+		status.Waiting = waitStatus(before, *wait, f.Report.Now)
 	}
 
-	for _, x := range d.Findings {
-		if len(s.Findings) == maxFindings {
+	for _, finding := range decision.Findings {
+		if len(status.Findings) == maxFindings {
 			break
 		}
 
-		s.Findings = append(s.Findings, v1alpha1.FindingStatus{Replica: x.Replica, Message: x.Message})
+		status.Findings = append(status.Findings, v1alpha1.FindingStatus{
+			Replica: finding.Replica,
+			Message: finding.Message,
+		})
 	}
 }
 
-// electedReplica returns the replica that would be promoted: the target of the current operation once fencing is over, and
-// otherwise the engine's choice.
+// electedReplica returns the replica that would be promoted: the target of the current operation once fencing is over,
+// and otherwise the engine's choice.
 func electedReplica(f GroupFacts) string {
 	if op := f.Operation(); op != nil && op.Target != "" && op.Phase != ag.PhaseFencing {
 		return op.Target
@@ -56,18 +59,21 @@ func electedReplica(f GroupFacts) string {
 	return f.Report.Decision.Elected
 }
 
-func waitStatus(before *v1alpha1.WaitStatus, w ag.Wait, now time.Time) *v1alpha1.WaitStatus {
-	out := &v1alpha1.WaitStatus{For: w.For}
-	if w.Until.Sub(now) <= shortWait {
-		return out
+// waitStatus returns status.waiting. It keeps the stored deadline of the same wait if the new one differs only
+// slightly, so that the status is not written in every pass.
+func waitStatus(before *v1alpha1.WaitStatus, wait ag.Wait, now time.Time) *v1alpha1.WaitStatus {
+	status := &v1alpha1.WaitStatus{For: wait.For}
+	if wait.Until.Sub(now) <= shortWait {
+		return status
 	}
 
-	until := metav1.NewTime(w.Until)
-	if before != nil && before.For == w.For && before.Until != nil && before.Until.Sub(w.Until).Abs() <= deadlineTolerance {
+	until := metav1.NewTime(wait.Until)
+	sameWait := before != nil && before.For == wait.For && before.Until != nil
+	if sameWait && before.Until.Sub(wait.Until).Abs() <= deadlineTolerance {
 		until = *before.Until
 	}
 
-	out.Until = &until
+	status.Until = &until
 
-	return out
+	return status
 }

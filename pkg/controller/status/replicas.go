@@ -19,95 +19,107 @@ import (
 // maxDatabases is the number of databases that the status lists for one replica.
 const maxDatabases = 20
 
-// replicaStatuses returns the status of every replica. It contains no ages or queue sizes, so that it
-// does not change at rest.
+// replicaStatuses returns the status of every replica. It contains no ages or queue sizes, so that it does not change
+// while the group is idle.
 func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
-	readiness := map[string]ag.Readiness{}
-	if f.Report != nil {
-		for _, r := range f.Report.Decision.Readiness {
-			readiness[r.Replica] = r
-		}
-	}
-
 	// The inputs phase reports an annotation that cannot be parsed.
 	fenced, _ := v1alpha1.ParseFenced(f.Group.Annotations[v1alpha1.AnnotationFenced])
-	out := make([]v1alpha1.ReplicaStatus, 0, len(f.Group.Replicas()))
+
+	statuses := make([]v1alpha1.ReplicaStatus, 0, len(f.Group.Replicas()))
 	for i, spec := range f.Group.Replicas() {
 		name := f.Group.ReplicaName(i)
-		s := v1alpha1.ReplicaStatus{Name: name, DisplayName: spec.Name, AvailabilityMode: spec.AvailabilityMode}
-		if pod := f.Scope.Pods[name]; pod != nil {
-			s.Ready = workload.Ready(pod)
-			s.Node = pod.Spec.NodeName
-		}
+		status := v1alpha1.ReplicaStatus{Name: name, DisplayName: spec.Name, AvailabilityMode: spec.AvailabilityMode}
+		fillReplicaFromScope(&status, f)
 
-		s.Message = cmp.Or(problemOf(f.Scope.Problems, name), volumeMessage(f, name))
-		s.Outdated = slices.Contains(f.Scope.Outdated, name)
-		s.Volume, s.Volumes = volumeStatus(f.Scope, name, v1alpha1.VolumeData), otherVolumes(f.Scope, name)
+		status.Fence = fenceOf(fenced, name)
+		status.Fenced = status.Fence != nil
 
-		s.Fence = fenceOf(fenced, name)
-		s.Fenced = s.Fence != nil
 		if f.Report != nil {
-			if r := f.Report.Snapshot.Find(name); r != nil {
-				fillReplica(&s, f, r)
-				fillVersion(&s, f, r)
-			}
-
-			if rd, ok := readiness[name]; ok {
-				s.FailoverReady = rd.Ready
-				if !rd.Ready {
-					s.FailoverRefusal = ag.RefusalText(rd.Rule, rd.Message)
-				}
-
-				s.ForceRefusal = ag.RefusalText(rd.ForceRule, rd.ForceMessage)
-			}
+			fillReplicaFromReport(&status, f)
 		} else if f.Initialized() {
-			keepLastKnownState(&s, f)
+			keepLastKnownState(&status, f)
 		}
 
-		if s.State == "" {
-			s.State = podState(f, name)
+		if status.State == "" {
+			status.State = podState(f, name)
 		}
 
-		if s.Fence != nil && s.Message == "" {
-			s.Message = events.FencedText(s.Fence)
+		if status.Fence != nil && status.Message == "" {
+			status.Message = events.FencedText(status.Fence)
 		}
 
-		out = append(out, s)
+		statuses = append(statuses, status)
 	}
 
-	return out
+	return statuses
 }
 
-// keepLastKnownState copies the previous status of a replica that this pass could not check, and says in the message that it is
-// the last known state. It copies only if the pod was ready then and is ready now.
-func keepLastKnownState(s *v1alpha1.ReplicaStatus, f GroupFacts) {
-	why := notCheckedText(f.Err)
-
-	if s.Ready {
-		s.State = "unknown"
+// fillReplicaFromScope writes what the phases have found about a replica's pod and volumes.
+func fillReplicaFromScope(status *v1alpha1.ReplicaStatus, f GroupFacts) {
+	name := status.Name
+	if pod := f.Scope.Pods[name]; pod != nil {
+		status.Ready = workload.Ready(pod)
+		status.Node = pod.Spec.NodeName
 	}
 
-	for _, was := range f.Group.Status.ReplicaStatuses {
-		if was.Name != s.Name || !was.Ready || !s.Ready {
+	status.Message = cmp.Or(problemOf(f.Scope.Problems, name), volumeMessage(f, name))
+	status.Outdated = slices.Contains(f.Scope.Outdated, name)
+	status.Volume = volumeStatus(f.Scope, name, v1alpha1.VolumeData)
+	status.Volumes = otherVolumes(f.Scope, name)
+}
+
+// fillReplicaFromReport writes what the engine has observed of a replica, and whether the replica can be promoted.
+func fillReplicaFromReport(status *v1alpha1.ReplicaStatus, f GroupFacts) {
+	if replica := f.Report.Snapshot.Find(status.Name); replica != nil {
+		fillReplica(status, f, replica)
+		fillVersion(status, f, replica)
+	}
+
+	readinessByReplica := map[string]ag.Readiness{}
+	for _, readiness := range f.Report.Decision.Readiness {
+		readinessByReplica[readiness.Replica] = readiness
+	}
+
+	if readiness, ok := readinessByReplica[status.Name]; ok {
+		status.FailoverReady = readiness.Ready
+		if !readiness.Ready {
+			status.FailoverRefusal = ag.RefusalText(readiness.Rule, readiness.Message)
+		}
+
+		status.ForceRefusal = ag.RefusalText(readiness.ForceRule, readiness.ForceMessage)
+	}
+}
+
+// keepLastKnownState copies the previous status of a replica that this pass could not check, and says in the message
+// that it is the last known state. It copies only if the pod was ready then and is ready now.
+func keepLastKnownState(status *v1alpha1.ReplicaStatus, f GroupFacts) {
+	why := notCheckedText(f.Err)
+
+	if status.Ready {
+		status.State = "unknown"
+	}
+
+	for _, previous := range f.Group.Status.ReplicaStatuses {
+		if previous.Name != status.Name || !previous.Ready || !status.Ready {
 			continue
 		}
 
-		s.Role = was.Role
-		s.State = was.State
-		s.Reachable = was.Reachable
-		s.Connected = was.Connected
-		s.SynchronizationState = was.SynchronizationState
-		s.SequenceNumber = was.SequenceNumber
-		s.Databases = was.Databases
-		s.FailoverReady = was.FailoverReady
-		s.FailoverRefusal = was.FailoverRefusal
-		s.ForceRefusal = was.ForceRefusal
-		s.Version = was.Version
+		status.Role = previous.Role
+		status.State = previous.State
+		status.Reachable = previous.Reachable
+		status.Connected = previous.Connected
+		status.SynchronizationState = previous.SynchronizationState
+		status.SequenceNumber = previous.SequenceNumber
+		status.Databases = previous.Databases
+		status.FailoverReady = previous.FailoverReady
+		status.FailoverRefusal = previous.FailoverRefusal
+		status.ForceRefusal = previous.ForceRefusal
+		status.Version = previous.Version
 		why = "last known state, because " + why
 	}
 
-	if s.Message == "" {
-		s.Message = why
+	if status.Message == "" {
+		status.Message = why
 	}
 }
 
@@ -121,16 +133,18 @@ func notCheckedText(err error) string {
 	return text
 }
 
+// fenceOf returns who has fenced the replica and why, or nil if it is not fenced.
 func fenceOf(fenced []v1alpha1.FencedReplica, replica string) *v1alpha1.FenceStatus {
-	for _, x := range fenced {
-		if x.Replica == replica {
-			return &v1alpha1.FenceStatus{By: x.By, Reason: x.Reason, Since: x.Since}
+	for _, fence := range fenced {
+		if fence.Replica == replica {
+			return &v1alpha1.FenceStatus{By: fence.By, Reason: fence.Reason, Since: fence.Since}
 		}
 	}
 
 	return nil
 }
 
+// problemOf returns the message of the first problem that concerns the replica, or "".
 func problemOf(problems []scope.Problem, replica string) string {
 	for _, p := range problems {
 		if p.Replica == replica {
@@ -141,130 +155,135 @@ func problemOf(problems []scope.Problem, replica string) string {
 	return ""
 }
 
-func fillReplica(s *v1alpha1.ReplicaStatus, f GroupFacts, r *ag.Replica) {
-	s.Reachable = r.Local.Reach == ag.ReachOK
-	if s.Reachable && r.Local.Role != ag.RoleNone {
-		s.Role = string(r.Local.Role)
-		s.SequenceNumber = r.Local.Sequence
+// fillReplica writes the role, the connection and the synchronization state of a replica's server.
+func fillReplica(status *v1alpha1.ReplicaStatus, f GroupFacts, replica *ag.Replica) {
+	status.Reachable = replica.Local.Reach == ag.ReachOK
+	if status.Reachable && replica.Local.Role != ag.RoleNone {
+		status.Role = string(replica.Local.Role)
+		status.SequenceNumber = replica.Local.Sequence
 	}
 
-	if r.Remote != nil {
-		s.Connected = r.Remote.Connected
+	if replica.Remote != nil {
+		status.Connected = replica.Remote.Connected
 	}
 
-	if r.Local.Role == ag.RolePrimary {
-		s.Connected = true
+	if replica.Local.Role == ag.RolePrimary {
+		status.Connected = true
 	}
 
-	s.SynchronizationState = string(worstSync(r))
+	status.SynchronizationState = string(worstSync(replica))
 
-	s.Databases = troubledDatabases(r)
-	s.State = replicaState(f, r)
-	if s.Message == "" {
-		s.Message = replicaMessage(f, r)
+	status.Databases = troubledDatabases(replica)
+	status.State = replicaState(f, replica)
+	if status.Message == "" {
+		status.Message = replicaMessage(f, replica)
 	}
 }
 
 // databaseViews returns the state of a replica's databases. For a secondary it prefers the primary's view
 // to the secondary's own.
-func databaseViews(r *ag.Replica) []ag.Database {
-	if r.Local.Role != ag.RolePrimary && r.Remote != nil && len(r.Remote.Databases) > 0 {
-		return r.Remote.Databases
+func databaseViews(replica *ag.Replica) []ag.Database {
+	if replica.Local.Role != ag.RolePrimary && replica.Remote != nil && len(replica.Remote.Databases) > 0 {
+		return replica.Remote.Databases
 	}
 
-	return r.Local.Databases
+	return replica.Local.Databases
 }
 
 // worstSync returns the worst synchronization state of the replica's databases, or ag.SyncUnknown if none was observed.
-func worstSync(r *ag.Replica) ag.SyncState {
-	order := []ag.SyncState{
+func worstSync(replica *ag.Replica) ag.SyncState {
+	worstFirst := []ag.SyncState{
 		ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, ag.SyncSynchronizing, ag.SyncSynchronized,
 	}
 
 	seen := map[ag.SyncState]bool{}
-	for _, d := range databaseViews(r) {
-		seen[d.Sync] = true
+	for _, db := range databaseViews(replica) {
+		seen[db.Sync] = true
 	}
 
-	for _, s := range order {
-		if seen[s] {
-			return s
+	for _, state := range worstFirst {
+		if seen[state] {
+			return state
 		}
 	}
 
 	return ag.SyncUnknown
 }
 
-func troubledDatabases(r *ag.Replica) []v1alpha1.ReplicaDatabaseStatus {
-	var out []v1alpha1.ReplicaDatabaseStatus
-	for _, d := range databaseViews(r) {
-		if len(out) == maxDatabases {
+// troubledDatabases returns the status of the replica's databases that have not caught up, at most maxDatabases.
+func troubledDatabases(replica *ag.Replica) []v1alpha1.ReplicaDatabaseStatus {
+	var troubled []v1alpha1.ReplicaDatabaseStatus
+	for _, db := range databaseViews(replica) {
+		if len(troubled) == maxDatabases {
 			break
 		}
 
-		if DatabaseCaughtUp(r, d) {
+		if DatabaseCaughtUp(replica, db) {
 			continue
 		}
 
-		s := v1alpha1.ReplicaDatabaseStatus{
-			Name:                 d.Name,
-			State:                string(d.State),
-			SynchronizationState: string(d.Sync),
-			Suspended:            d.Suspended,
+		status := v1alpha1.ReplicaDatabaseStatus{
+			Name:                 db.Name,
+			State:                string(db.State),
+			SynchronizationState: string(db.Sync),
+			Suspended:            db.Suspended,
 		}
-		if d.Suspended {
-			s.Message = "suspended: " + d.SuspendReason
+		if db.Suspended {
+			status.Message = "suspended: " + db.SuspendReason
 		}
 
-		out = append(out, s)
+		troubled = append(troubled, status)
 	}
 
-	return out
+	return troubled
 }
 
 // DatabaseCaughtUp reports whether a database is not suspended and is SYNCHRONIZED or, on an asynchronous
 // replica, at least SYNCHRONIZING.
-func DatabaseCaughtUp(r *ag.Replica, d ag.Database) bool {
-	if d.Suspended {
+func DatabaseCaughtUp(replica *ag.Replica, db ag.Database) bool {
+	if db.Suspended {
 		return false
 	}
 
-	if r.Mode == ag.ModeAsynchronous {
-		return d.Sync == ag.SyncSynchronizing || d.Sync == ag.SyncSynchronized
+	if replica.Mode == ag.ModeAsynchronous {
+		return db.Sync == ag.SyncSynchronizing || db.Sync == ag.SyncSynchronized
 	}
 
-	return d.Sync == ag.SyncSynchronized
+	return db.Sync == ag.SyncSynchronized
 }
 
-func replicaState(f GroupFacts, r *ag.Replica) string {
+// replicaState returns the short state that the status shows for a replica, such as "online" or "seeding".
+func replicaState(f GroupFacts, replica *ag.Replica) string {
 	op := f.Operation()
+	isTarget := op != nil && op.Target == replica.Name
+
 	switch {
-	case r.Fenced && r.Local.Reach != ag.ReachOK:
+	case replica.Fenced && replica.Local.Reach != ag.ReachOK:
 		return ag.StateFenced
-	case r.Fenced:
+	case replica.Fenced:
 		return "fencing" // its server still responds
-	case op != nil && op.Target == r.Name && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhaseFencing):
+	case isTarget && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhaseFencing):
 		return "promoting"
-	case r.Local.Reach != ag.ReachOK:
-		return podState(f, r.Name)
-	case r.Local.Role == ag.RolePrimary:
+	case replica.Local.Reach != ag.ReachOK:
+		return podState(f, replica.Name)
+	case replica.Local.Role == ag.RolePrimary:
 		return "online"
-	case r.Local.Role == ag.RoleNone:
+	case replica.Local.Role == ag.RoleNone:
 		return "not joined"
-	case r.Local.Role == ag.RoleResolving:
+	case replica.Local.Role == ag.RoleResolving:
 		return "resolving"
-	case r.Remote != nil && r.Remote.Seeding, r.Rebuilding():
+	case replica.Remote != nil && replica.Remote.Seeding, replica.Rebuilding():
 		return "seeding"
-	case r.Remote != nil && !r.Remote.Connected:
+	case replica.Remote != nil && !replica.Remote.Connected:
 		return "disconnected"
 	}
 
-	if r.Mode == ag.ModeConfigurationOnly {
+	if replica.Mode == ag.ModeConfigurationOnly {
 		return "witness"
 	}
 
-	if s := worstSync(r); s != ag.SyncUnknown {
-		return strings.ToLower(string(s))
+	if state := worstSync(replica); state != ag.SyncUnknown {
+		return strings.ToLower(string(state))
 	}
 
 	return "connected"
@@ -289,60 +308,66 @@ func podState(f GroupFacts, name string) string {
 	return "starting"
 }
 
-func replicaMessage(f GroupFacts, r *ag.Replica) string {
-	for _, rec := range f.Report.Memory.Recoveries {
-		if rec.Replica == r.Name && rec.Symptom == ag.SymptomRecovering {
+// replicaMessage explains what is wrong with a replica: its repair, its last connection error or its lag. It returns ""
+// if nothing is.
+func replicaMessage(f GroupFacts, replica *ag.Replica) string {
+	for _, recovery := range f.Report.Memory.Recoveries {
+		if recovery.Replica != replica.Name {
+			continue
+		}
+
+		if recovery.Symptom == ag.SymptomRecovering {
 			return "SQL Server is recovering its databases"
 		}
 
-		if rec.Replica == r.Name {
-			return repair.Describe(rec)
-		}
+		return repair.Describe(recovery)
 	}
 
-	if r.Local.Reach != ag.ReachOK && r.Local.Err != nil && r.Pod.Ready {
-		return r.Local.Err.Message
+	if replica.Local.Reach != ag.ReachOK && replica.Local.Err != nil && replica.Pod.Ready {
+		return replica.Local.Err.Message
 	}
 
-	if r.Remote != nil && !r.Remote.Connected && r.Remote.LastConnectText != "" && r.Local.Role != ag.RolePrimary {
+	disconnected := replica.Remote != nil && !replica.Remote.Connected
+	if disconnected && replica.Remote.LastConnectText != "" && replica.Local.Role != ag.RolePrimary {
 		return fmt.Sprintf("the last connection failed with error %d: %s",
-			r.Remote.LastConnectError, r.Remote.LastConnectText)
+			replica.Remote.LastConnectError, replica.Remote.LastConnectText)
 	}
 
-	return strings.TrimPrefix(lagText(f, r), r.Name+" ")
+	return strings.TrimPrefix(lagText(f, replica), replica.Name+" ")
 }
 
-// isReplicaCaughtUp reports whether a replica is ready, joined, connected and caught up, and if not, why.
-func isReplicaCaughtUp(f GroupFacts, r *ag.Replica) (bool, string) {
-	pod := f.Scope.Pods[r.Name]
+// isReplicaCaughtUp reports whether a replica is ready, joined, connected and caught up, and if not, why. The reason is
+// meant to follow the replica's name in a message.
+func isReplicaCaughtUp(f GroupFacts, replica *ag.Replica) (bool, string) {
+	pod := f.Scope.Pods[replica.Name]
 	switch {
-	case r.Fenced:
+	case replica.Fenced:
 		return false, "is fenced"
-	case f.Scope.Lost[r.Name] != nil:
-		return false, lossText(f.Scope.Lost[r.Name])
-	case describeDamage(f, r) != "":
+	case f.Scope.Lost[replica.Name] != nil:
+		return false, lossText(f.Scope.Lost[replica.Name])
+	case describeDamage(f, replica) != "":
 		return false, "has a damaged database"
 	case pod == nil:
 		return false, "has no pod"
 	case !workload.Ready(pod):
 		return false, "is not ready"
-	case r.Local.Reach != ag.ReachOK:
+	case replica.Local.Reach != ag.ReachOK:
 		return false, "does not respond"
-	case r.Local.Role == ag.RoleNone:
+	case replica.Local.Role == ag.RoleNone:
 		return false, "has not joined the group"
-	case r.Local.Role != ag.RolePrimary && r.Local.Role != ag.RoleSecondary:
-		return false, "is " + roleText(r.Local.Role)
-	case r.Local.Role == ag.RolePrimary:
+	case replica.Local.Role != ag.RolePrimary && replica.Local.Role != ag.RoleSecondary:
+		return false, "is " + roleText(replica.Local.Role)
+	case replica.Local.Role == ag.RolePrimary:
 		return true, ""
-	case r.Remote == nil || !r.Remote.Connected:
+	case replica.Remote == nil || !replica.Remote.Connected:
 		return false, "is not connected to the primary"
-	case r.Mode == ag.ModeConfigurationOnly:
+	case replica.Mode == ag.ModeConfigurationOnly:
 		return true, ""
 	}
 
-	for _, d := range databaseViews(r) {
-		if !DatabaseCaughtUp(r, d) {
-			return false, fmt.Sprintf("database %s is %s", d.Name, cmp.Or(string(d.Sync), "unknown"))
+	for _, db := range databaseViews(replica) {
+		if !DatabaseCaughtUp(replica, db) {
+			return false, fmt.Sprintf("database %s is %s", db.Name, cmp.Or(string(db.Sync), "unknown"))
 		}
 	}
 
@@ -351,9 +376,9 @@ func isReplicaCaughtUp(f GroupFacts, r *ag.Replica) (bool, string) {
 
 // otherVolumes returns the status of a replica's volumes besides the data volume.
 func otherVolumes(sc *scope.Scope, replica string) (all []v1alpha1.NamedVolumeStatus) {
-	for _, v := range sc.Server.Volumes(replica)[1:] {
-		if s := volumeStatus(sc, replica, v.Kind); s != nil {
-			all = append(all, v1alpha1.NamedVolumeStatus{Name: v.Kind, VolumeStatus: *s})
+	for _, volume := range sc.Server.Volumes(replica)[1:] {
+		if status := volumeStatus(sc, replica, volume.Kind); status != nil {
+			all = append(all, v1alpha1.NamedVolumeStatus{Name: volume.Kind, VolumeStatus: *status})
 		}
 	}
 
@@ -367,18 +392,18 @@ func volumeStatus(sc *scope.Scope, replica string, kind v1alpha1.VolumeKind) *v1
 		return nil
 	}
 
-	s := &v1alpha1.VolumeStatus{Message: sc.VolumeNotes[scope.VolumeName(replica, kind)]}
-	if q, ok := claim.Spec.Resources.Requests[corev1.ResourceStorage]; ok {
-		s.Requested = q.String()
+	status := &v1alpha1.VolumeStatus{Message: sc.VolumeNotes[scope.VolumeName(replica, kind)]}
+	if size, ok := claim.Spec.Resources.Requests[corev1.ResourceStorage]; ok {
+		status.Requested = size.String()
 	}
 
-	if q, ok := claim.Status.Capacity[corev1.ResourceStorage]; ok {
-		s.Capacity = q.String()
+	if size, ok := claim.Status.Capacity[corev1.ResourceStorage]; ok {
+		status.Capacity = size.String()
 	}
 
-	if why := workload.ResizeError(claim); why != "" && s.Message != "" {
-		s.Message += ": " + events.Shorten(why)
+	if why := workload.ResizeError(claim); why != "" && status.Message != "" {
+		status.Message += ": " + events.Shorten(why)
 	}
 
-	return s
+	return status
 }

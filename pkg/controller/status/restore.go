@@ -12,20 +12,22 @@ type serverRestore struct {
 	status *v1alpha1.ServerRestoreStatus
 }
 
+// judgeRestored returns the verdict for Restored, which is False while the server is being restored or is a standby.
 func (r serverRestore) judgeRestored() Verdict {
-	s := cmp.Or(r.status, &v1alpha1.ServerRestoreStatus{
+	progress := cmp.Or(r.status, &v1alpha1.ServerRestoreStatus{
 		Reason:  v1alpha1.ReasonRestoringServer,
 		Message: "waiting for the servers to start",
 	})
 	switch {
 	case !v1alpha1.Restoring(r.from, r.status):
-		return trueVerdict(s.Reason, s.Message)
-	// status.restore keeps its reason: a planned cutover backs that database up
-	case s.Reason == v1alpha1.ReasonStandby && s.Lacking() > 0:
-		return falseVerdict(v1alpha1.ReasonStandbyBehind, s.Message)
+		return trueVerdict(progress.Reason, progress.Message)
+	// The standby lacks a database. Only the condition says so, and status.restore keeps the reason Standby, because a
+	// planned cutover backs that database up.
+	case progress.Reason == v1alpha1.ReasonStandby && progress.Lacking() > 0:
+		return falseVerdict(v1alpha1.ReasonStandbyBehind, progress.Message)
 	}
 
-	return falseVerdict(s.Reason, s.Message)
+	return falseVerdict(progress.Reason, progress.Message)
 }
 
 // overrideVerdicts adds the condition Restored to the verdicts. Until the data is back, the server is neither
@@ -36,37 +38,40 @@ func (r serverRestore) overrideVerdicts(verdicts map[string]Verdict) map[string]
 	}
 
 	verdicts[v1alpha1.ConditionRestored] = r.judgeRestored()
-	for _, t := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy} {
-		if _, has := verdicts[t]; has && v1alpha1.Restoring(r.from, r.status) {
-			verdicts[t] = r.judgeRestored()
+	for _, conditionType := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy} {
+		if _, has := verdicts[conditionType]; has && v1alpha1.Restoring(r.from, r.status) {
+			verdicts[conditionType] = r.judgeRestored()
 		}
 	}
 
-	if v := r.judgeRestored(); v.reason == v1alpha1.ReasonStandby { // it is as its manifest wants it
-		verdicts[v1alpha1.ConditionReady] = trueVerdict(v.reason, v.message)
+	// A standby is what its manifest asks for, so it is ready and healthy although it is not available.
+	if restored := r.judgeRestored(); restored.reason == v1alpha1.ReasonStandby {
+		verdicts[v1alpha1.ConditionReady] = trueVerdict(restored.reason, restored.message)
 		if _, has := verdicts[v1alpha1.ConditionHealthy]; has {
-			verdicts[v1alpha1.ConditionHealthy] = trueVerdict(v.reason, v.message)
+			verdicts[v1alpha1.ConditionHealthy] = trueVerdict(restored.reason, restored.message)
 		}
 	}
 
 	return verdicts
 }
 
-// overridePhase replaces the phase of a server that would otherwise be said to run, or to create its group.
+// overridePhase returns the phase and its explanation for a server that may still be restoring. It replaces only the
+// phases Starting, Running and Bootstrapping, which would hide the restore.
 func (r serverRestore) overridePhase(phase v1alpha1.Phase, reason string) (v1alpha1.Phase, string) {
-	v := r.judgeRestored()
+	restored := r.judgeRestored()
 	starting := phase == v1alpha1.PhaseStarting
+	replaceable := starting || phase == v1alpha1.PhaseRunning || phase == v1alpha1.PhaseBootstrapping
+
 	switch {
-	case !v1alpha1.Restoring(r.from, r.status),
-		!starting && phase != v1alpha1.PhaseRunning && phase != v1alpha1.PhaseBootstrapping:
+	case !v1alpha1.Restoring(r.from, r.status) || !replaceable:
 		return phase, reason
-	case isStandbyReason(v.reason):
-		return v1alpha1.PhaseStandby, v.message
-	case v.reason != v1alpha1.ReasonRestoringServer && v.reason != v1alpha1.ReasonCuttingOver:
-		return v1alpha1.PhasePending, v.message
+	case isStandbyReason(restored.reason):
+		return v1alpha1.PhaseStandby, restored.message
+	case restored.reason != v1alpha1.ReasonRestoringServer && restored.reason != v1alpha1.ReasonCuttingOver:
+		return v1alpha1.PhasePending, restored.message // the restore makes no progress
 	case starting:
 		return phase, reason
 	}
 
-	return v1alpha1.PhaseRestoring, v.message
+	return v1alpha1.PhaseRestoring, restored.message
 }

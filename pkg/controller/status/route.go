@@ -61,21 +61,26 @@ func RouteUnknown(service string, err error) *Verdict {
 	return &v
 }
 
-// overrideStatus corrects the conditions and the phase for a primary that clients cannot reach. Right after a failover or the
-// creation of a group, the Service needs a moment to route; during that time, the previous reason and phase stay.
-func (c CutOff) overrideStatus(f GroupFacts, before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+// overrideStatus corrects the conditions and the phase for a primary that clients cannot reach. Right
+// after a failover or the creation of a group, the Service needs a moment to route; during that time, the
+// previous reason and phase stay.
+func (c CutOff) overrideStatus(f GroupFacts, before, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	reason := c.reason
+
 	phase := v1alpha1.PhaseDegraded
-	if was := FindCondition(before.Conditions, v1alpha1.ConditionAvailable); c.Recent &&
-		was.Status == metav1.ConditionFalse {
-		reason = was.Reason
+	stored := FindCondition(before.Conditions, v1alpha1.ConditionAvailable)
+	if c.Recent && stored.Status == metav1.ConditionFalse {
+		reason = stored.Reason
 		phase = before.Phase
 	}
 
-	for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionHealthy} {
-		restoreCondition(before.Conditions, &s.Conditions, kind)
-		meta.SetStatusCondition(&s.Conditions, metav1.Condition{
-			Type:               kind,
+	for _, conditionType := range []string{
+		v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionHealthy,
+	} {
+		// Undo the verdict of this pass first, so that the transition time follows from the stored condition.
+		restoreCondition(before.Conditions, &status.Conditions, conditionType)
+		meta.SetStatusCondition(&status.Conditions, metav1.Condition{
+			Type:               conditionType,
 			Status:             c.status,
 			Reason:             reason,
 			Message:            truncateMessage(c.message),
@@ -84,7 +89,7 @@ func (c CutOff) overrideStatus(f GroupFacts, before, s *v1alpha1.SQLServerAvaila
 		})
 	}
 
-	if s.Phase == v1alpha1.PhaseHealthy || s.Phase == v1alpha1.PhaseDegraded {
+	if status.Phase == v1alpha1.PhaseHealthy || status.Phase == v1alpha1.PhaseDegraded {
 		if phase == v1alpha1.PhasePaused {
 			phase = v1alpha1.PhaseDegraded
 		}
@@ -93,7 +98,7 @@ func (c CutOff) overrideStatus(f GroupFacts, before, s *v1alpha1.SQLServerAvaila
 			phase = v1alpha1.PhaseClosed
 		}
 
-		s.Phase = phase
-		s.Reason = c.message
+		status.Phase = phase
+		status.Reason = c.message
 	}
 }

@@ -14,22 +14,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
 )
 
-// judgeScaling returns the verdict for RollingChange while replicas are removed or added, and whether that is so.
+// judgeScaling returns the verdict for RollingChange while replicas are removed or added, and whether
+// that verdict applies.
 func judgeScaling(f GroupFacts) (Verdict, bool) {
-	was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)
-	scaled := was.Status == metav1.ConditionTrue &&
-		(was.Reason == v1alpha1.ReasonScalingInProgress || was.Reason == v1alpha1.ReasonScalingWaits)
+	stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)
+	wasScaling := stored.Status == metav1.ConditionTrue &&
+		(stored.Reason == v1alpha1.ReasonScalingInProgress || stored.Reason == v1alpha1.ReasonScalingWaits)
 	if f.Report == nil || !f.Initialized() {
-		return trueVerdict(was.Reason, was.Message), scaled
+		return trueVerdict(stored.Reason, stored.Message), wasScaling
 	}
 
-	g := f.Report.Scaling()
-	if x := g.Next(); x.Replica != "" {
-		return judgeRemoval(f, x), true
+	progress := f.Report.Scaling()
+	if removal := progress.Next(); removal.Replica != "" {
+		return judgeRemoval(f, removal), true
 	}
 
-	if n := len(f.Report.Policy.Replicas); len(f.Scope.Server.Replicas) > n {
-		return trueVerdict(was.Reason, was.Message), scaled // the upkeep has not seen the removal yet
+	if len(f.Scope.Server.Replicas) > len(f.Report.Policy.Replicas) {
+		return trueVerdict(stored.Reason, stored.Message), wasScaling // the phases have not seen the removal yet
 	}
 
 	for _, pod := range f.Scope.Retiring {
@@ -44,48 +45,55 @@ func judgeScaling(f GroupFacts) (Verdict, bool) {
 		return Verdict{}, false
 	}
 
-	if name := g.Adding(); name != "" || (scaled && strings.HasPrefix(was.Message, advice.Adding)) {
+	wasAdding := wasScaling && strings.HasPrefix(stored.Message, advice.Adding)
+	if progress.Adding() != "" || wasAdding {
 		return judgeAddition(f)
 	}
 
-	return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec"), scaled
+	return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec"), wasScaling
 }
 
-func judgeRemoval(f GroupFacts, x scaling.Removal) Verdict {
-	for _, found := range f.Report.Decision.Findings {
-		if x.Step == scaling.SwitchOver && found.NoSuccessor {
-			x.Text = found.Message
-			x.Blocked = true
+// judgeRemoval returns the verdict for RollingChange while a replica is being removed. The removal counts as blocked
+// also if no replica can take over from a primary that must go, or if its current step has failed.
+func judgeRemoval(f GroupFacts, removal scaling.Removal) Verdict {
+	for _, finding := range f.Report.Decision.Findings {
+		if removal.Step == scaling.SwitchOver && finding.NoSuccessor {
+			removal.Text = finding.Message
+			removal.Blocked = true
 		}
 	}
 
-	if why := agops.RemovalFailure(f.Report.Memory, x.Replica); why != "" && x.Step != scaling.Wait {
-		x.Text = x.Text + " has failed and is tried again: " + why
-		x.Blocked = true
+	if why := agops.RemovalFailure(f.Report.Memory, removal.Replica); why != "" && removal.Step != scaling.Wait {
+		removal.Text = removal.Text + " has failed and is tried again: " + why
+		removal.Blocked = true
 	}
 
-	if x.Blocked {
-		return trueVerdict(v1alpha1.ReasonScalingWaits, "removing "+x.Replica+": "+x.Text)
+	if removal.Blocked {
+		return trueVerdict(v1alpha1.ReasonScalingWaits, "removing "+removal.Replica+": "+removal.Text)
 	}
 
-	return trueVerdict(v1alpha1.ReasonScalingInProgress, "removing "+x.Replica+": "+x.Text)
+	return trueVerdict(v1alpha1.ReasonScalingInProgress, "removing "+removal.Replica+": "+removal.Text)
 }
 
-// judgeAddition returns the verdict about the lowest replica that has not caught up, and whether there is one.
+// judgeAddition returns the verdict for RollingChange that names the first new replica that has not caught up. If all
+// have, the verdict is that the change is complete. The second result is always true.
 func judgeAddition(f GroupFacts) (Verdict, bool) {
 	for i := range f.Report.Snapshot.Replicas {
-		r := &f.Report.Snapshot.Replicas[i]
-		member := r.Mode == ag.ModeSynchronous && f.Report.Authority.Rule.Has(r.Name)
-		if ok, why := isReplicaCaughtUp(f, r); !ok && (!member || i == len(f.Report.Snapshot.Replicas)-1) {
+		replica := &f.Report.Snapshot.Replicas[i]
+		// A replica that already counts for commits is not new, unless it is the last one.
+		countsForCommits := replica.Mode == ag.ModeSynchronous && f.Report.Authority.Rule.Has(replica.Name)
+		mayBeNew := !countsForCommits || i == len(f.Report.Snapshot.Replicas)-1
+
+		if caughtUp, why := isReplicaCaughtUp(f, replica); !caughtUp && mayBeNew {
 			return trueVerdict(v1alpha1.ReasonScalingInProgress,
-				fmt.Sprintf(advice.Adding+"%s: %s", r.Name, asClause(why))), true
+				fmt.Sprintf(advice.Adding+"%s: %s", replica.Name, asClause(why))), true
 		}
 	}
 
 	return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec"), true
 }
 
-// asClause gives a text of isReplicaCaughtUp its subject.
+// asClause turns a reason from isReplicaCaughtUp, such as "is fenced", into a clause with a subject.
 func asClause(why string) string {
 	if strings.HasPrefix(why, "database ") {
 		return why
@@ -102,13 +110,13 @@ func judgeRetainedCopies(f GroupFacts) (Verdict, bool) {
 		return Verdict{}, false
 	}
 
-	for _, d := range primary.Local.Databases {
-		if replica, reason, _ := agops.KeptFrom(f.Report.Memory, d.Name); reason == ag.ReasonCopyInTheWay &&
-			f.Report.Memory.Returning(replica) {
+	for _, db := range primary.Local.Databases {
+		replica, reason, _ := agops.KeptFrom(f.Report.Memory, db.Name)
+		if reason == ag.ReasonCopyInTheWay && f.Report.Memory.Returning(replica) {
 			return trueVerdict(v1alpha1.ReasonCopyInTheWay, fmt.Sprintf("the volume of %s is from before its removal, "+
 				"and its copy of database %s cannot follow the primary. "+
 				"If you need nothing on that volume: %s",
-				replica, d.Name, advice.For(f.Group.Namespace, f.Group.Name).Reinit(replica))), true
+				replica, db.Name, advice.For(f.Group.Namespace, f.Group.Name).Reinit(replica))), true
 		}
 	}
 

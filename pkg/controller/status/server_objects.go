@@ -16,122 +16,113 @@ import (
 // maxNamedDifferences is the number of differences that a condition names.
 const maxNamedDifferences = 5
 
-// copyFailureGracePeriod is how long an instance manager must fail to copy before the condition reports it. SQL Server Agent
-// refuses changes of jobs for up to three minutes after each start of a server.
+// copyFailureGracePeriod is how long an instance manager must fail to copy before the condition reports it. SQL Server
+// Agent refuses changes of jobs for up to three minutes after each start of a server.
 const copyFailureGracePeriod = 3 * time.Minute
 
-// judgeServerObjectsInSync returns the verdict for ServerObjectsInSync from the instance managers' reports on logins and
-// jobs, and whether it is known. It is never True unless the primary's instance manager has reported.
+// judgeServerObjectsInSync returns the verdict for ServerObjectsInSync from the instance managers' reports on logins
+// and jobs, and whether it is known. It is never True unless the primary's instance manager has reported.
 func judgeServerObjectsInSync(f GroupFacts) (Verdict, bool) {
-	var failed, differ, outdated, lost, idle, jobs []string
-	logins := 0
-	replicas := 0
-	count := 0
-
-	jobCount := 0
-	source := false
+	var sum objectReports
 	for i := range f.Report.Snapshot.Replicas {
-		r := &f.Report.Snapshot.Replicas[i]
-		if r.Mode == ag.ModeConfigurationOnly || r.Manager.Reach != ag.ReachOK {
+		replica := &f.Report.Snapshot.Replicas[i]
+		if replica.Mode == ag.ModeConfigurationOnly || replica.Manager.Reach != ag.ReachOK {
 			continue
 		}
 
-		o := r.Manager.Objects
+		report := replica.Manager.Objects
 		switch {
-		case r.Manager.Level < ag.LevelLogins:
-			outdated = append(outdated, r.Name)
-			continue
-		case o == nil:
-			continue
-		case strings.HasPrefix(o.Problem, advice.OwnLoginFailed):
+		case replica.Manager.Level < ag.LevelLogins:
+			sum.outdatedManagers = append(sum.outdatedManagers, replica.Name)
+		case report == nil:
+			// The instance manager has not compared the objects yet.
+		case strings.HasPrefix(report.Problem, advice.OwnLoginFailed):
 			return falseVerdict(v1alpha1.ReasonManagerLoginFailed,
-				r.Name+": "+strings.TrimPrefix(o.Problem, advice.OwnLoginFailed)), true
-		case r.Name == f.Holder() && !o.Complete && o.Problem != "":
-			return falseVerdict(v1alpha1.ReasonSourceIncomplete, r.Name+": "+o.Problem), true
-		case o.Problem != "" && o.ProblemFor >= copyFailureGracePeriod:
-			failed = append(failed, r.Name+": "+shortenToOneLine(o.Problem))
-		}
-
-		for _, name := range o.Lost {
-			lost = append(lost, name+" on "+r.Name)
-		}
-
-		if r.Name == f.Holder() {
-			source = true
-			idle = o.Idle
-		}
-
-		replicas++
-		logins = max(logins, o.Logins)
-
-		count += o.Count
-		jobCount += o.JobCount
-		for _, j := range o.Jobs {
-			jobs = append(jobs, r.Name+": "+j)
-		}
-
-		for _, d := range o.Differences {
-			differ = append(differ, fmt.Sprintf("%s on %s %s", d.Login, r.Name, d.What))
+				replica.Name+": "+strings.TrimPrefix(report.Problem, advice.OwnLoginFailed)), true
+		case replica.Name == f.Holder() && !report.Complete && report.Problem != "":
+			return falseVerdict(v1alpha1.ReasonSourceIncomplete, replica.Name+": "+report.Problem), true
+		default:
+			sum.addReport(replica, f.Holder())
 		}
 	}
 
+	return judgeObjectReports(f, sum)
+}
+
+// judgeObjectReports returns the verdict about the most serious finding in the reports, and whether it is known.
+func judgeObjectReports(f GroupFacts, sum objectReports) (Verdict, bool) {
+	// Copying is expected to fail while the primary is down or an instance manager is too old.
+	canCopy := sum.primaryReported && len(sum.outdatedManagers) == 0
+
 	switch {
-	// copying is expected to fail while the primary is down or a manager is too old
-	case len(failed) > 0 && source && len(outdated) == 0:
-		return falseVerdict(v1alpha1.ReasonCopyingFailed, "logins or jobs are not copied. "+strings.Join(failed, "; ")), true
-	case len(lost) > 0:
+	case len(sum.copyFailures) > 0 && canCopy:
+		return falseVerdict(v1alpha1.ReasonCopyingFailed,
+			"logins or jobs are not copied. "+strings.Join(sum.copyFailures, "; ")), true
+	case len(sum.lostChanges) > 0:
 		return falseVerdict(v1alpha1.ReasonLoginChangeLost,
 			"changed too late before the failover, so that the new primary lacks the change: "+
-				strings.Join(lost, ", ")), true
-	case len(idle) > 0:
+				strings.Join(sum.lostChanges, ", ")), true
+	case len(sum.idleBackupJobs) > 0:
+		named := sum.idleBackupJobs[:min(len(sum.idleBackupJobs), maxNamedDifferences)]
+
 		return falseVerdict(v1alpha1.ReasonBackupJobsIdle, fmt.Sprintf("these jobs make no backup: %s. "+
 			"They are enabled on the primary only, and the group prefers another replica for backups. "+
 			"Run on the primary: %s",
-			strings.Join(idle[:min(len(idle), maxNamedDifferences)], ", "),
-			tsql.PreferPrimaryForBackups(f.Group.TSQLName()))), true
-	case count > 0:
-		more := ""
-		if len(differ) > maxNamedDifferences {
-			differ, more = differ[:maxNamedDifferences], fmt.Sprintf(" and %d more", count-maxNamedDifferences)
-		}
-
-		if jobCount > 0 {
-			more += ". Also, " + otherDifferences(jobs, jobCount)
-		}
-
-		return falseVerdict(v1alpha1.ReasonLoginsDiffer, fmt.Sprintf("%d of %d logins not in sync: %s%s",
-			count, max(logins, count), strings.Join(differ, "; "), more+copyHint(f))), true
-	case jobCount > 0:
-		return falseVerdict(v1alpha1.ReasonJobsDiffer, otherDifferences(jobs, jobCount)), true
-	case len(outdated) > 0:
+			strings.Join(named, ", "), tsql.PreferPrimaryForBackups(f.Group.TSQLName()))), true
+	case sum.loginDifferenceCount > 0:
+		return falseVerdict(v1alpha1.ReasonLoginsDiffer, sum.loginDifferencesText()+copyHint(f)), true
+	case sum.jobDifferenceCount > 0:
+		return falseVerdict(v1alpha1.ReasonJobsDiffer,
+			otherDifferences(sum.jobDifferences, sum.jobDifferenceCount)), true
+	case len(sum.outdatedManagers) > 0:
 		return unknownVerdict(v1alpha1.ReasonManagerOutdated, fmt.Sprintf(
-			"logins are not copied to %s, which runs an older instance manager", strings.Join(outdated, ", "),
-		)), true
-	case !source:
+			"logins are not copied to %s, which runs an older instance manager",
+			strings.Join(sum.outdatedManagers, ", "))), true
+	case !sum.primaryReported:
 		return Verdict{}, false
 	}
 
-	return trueVerdict(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d logins are the same on %d replicas", logins, replicas)), true
+	return trueVerdict(v1alpha1.ReasonAsExpected,
+		fmt.Sprintf("%d logins are the same on %d replicas", sum.loginCount, sum.replicaCount)), true
+}
+
+// loginDifferencesText lists the logins that differ between replicas, followed by any other objects that differ.
+func (sum *objectReports) loginDifferencesText() string {
+	count := sum.loginDifferenceCount
+
+	text := fmt.Sprintf("%d of %d logins not in sync: %s",
+		count, max(sum.loginCount, count), joinFirstDifferences(sum.loginDifferences, count))
+	if sum.jobDifferenceCount > 0 {
+		text += ". Also, " + otherDifferences(sum.jobDifferences, sum.jobDifferenceCount)
+	}
+
+	return text
 }
 
 // comparisonGracePeriod is the time that replicas need to compare their logins and jobs with those of a new primary.
 const comparisonGracePeriod = 15 * time.Second
 
-// mustKeepDifference reports whether ServerObjectsInSync must keep showing a difference, because not every replica has
-// compared itself with the primary yet. After a failover, only the former primary can tell what the new one lacks.
-func mustKeepDifference(f GroupFacts, v Verdict, verdicts map[string]Verdict) bool {
+// mustKeepDifference reports whether ServerObjectsInSync must keep showing a difference in spite of a good verdict,
+// because not every replica has compared itself with the primary yet. After a failover, only the former primary can
+// tell what the new primary lacks.
+func mustKeepDifference(f GroupFacts, verdict Verdict, verdicts map[string]Verdict) bool {
 	before := f.Group.Status.Conditions
+	storedReason := FindCondition(before, v1alpha1.ConditionServerObjectsInSync).Reason
 
-	was := FindCondition(before, v1alpha1.ConditionServerObjectsInSync).Reason
-	if v.reason != v1alpha1.ReasonAsExpected ||
-		(was != v1alpha1.ReasonLoginsDiffer && was != v1alpha1.ReasonJobsDiffer) {
+	showsDifference := storedReason == v1alpha1.ReasonLoginsDiffer || storedReason == v1alpha1.ReasonJobsDiffer
+	if verdict.reason != v1alpha1.ReasonAsExpected || !showsDifference {
 		return false
 	}
 
-	return hasAvailableChanged(verdicts, before, f.Now, comparisonGracePeriod) ||
-		slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
-			return r.Mode != ag.ModeConfigurationOnly && (r.Manager.Reach != ag.ReachOK || r.Manager.Objects == nil)
-		})
+	if hasAvailableChanged(verdicts, before, f.Now, comparisonGracePeriod) {
+		return true
+	}
+
+	hasNotReported := func(r ag.Replica) bool {
+		return r.Mode != ag.ModeConfigurationOnly && (r.Manager.Reach != ag.ReachOK || r.Manager.Objects == nil)
+	}
+
+	return slices.ContainsFunc(f.Report.Snapshot.Replicas, hasNotReported)
 }
 
 // copyHint returns advice for a login that exists only on a secondary, or "". Logins are copied only from the primary.
@@ -140,14 +131,12 @@ func copyHint(f GroupFacts) string {
 		return ""
 	}
 
-	for _, r := range f.Report.Snapshot.Replicas {
-		if o := r.Manager.Objects; o != nil &&
-			slices.ContainsFunc(o.Differences, func(d ag.LoginDifference) bool {
-				return d.What == objectsync.OnlyHere
-			}) {
+	isOnlyHere := func(d ag.LoginDifference) bool { return d.What == objectsync.OnlyHere }
+	for _, replica := range f.Report.Snapshot.Replicas {
+		if report := replica.Manager.Objects; report != nil && slices.ContainsFunc(report.Differences, isOnlyHere) {
 			return fmt.Sprintf(". A login that is only on %s fails on the primary (Msg 18456). "+
 				"To copy such logins to every replica, make %s the primary: %s",
-				r.Name, r.Name, advice.For(f.Group.Namespace, f.Group.Name).FailoverTo(r.Name))
+				replica.Name, replica.Name, advice.For(f.Group.Namespace, f.Group.Name).FailoverTo(replica.Name))
 		}
 	}
 
@@ -156,21 +145,76 @@ func copyHint(f GroupFacts) string {
 
 // otherDifferences returns the text that lists the jobs and other server objects that differ between replicas.
 func otherDifferences(names []string, count int) string {
-	more := ""
-	if len(names) > maxNamedDifferences {
-		names, more = names[:maxNamedDifferences], fmt.Sprintf(" and %d more", count-maxNamedDifferences)
+	return "jobs or other objects differ: " + joinFirstDifferences(names, count)
+}
+
+// joinFirstDifferences joins at most maxNamedDifferences texts. If it leaves some out, it says how many of the total
+// are not named.
+func joinFirstDifferences(texts []string, total int) string {
+	if len(texts) <= maxNamedDifferences {
+		return strings.Join(texts, "; ")
 	}
 
-	return "jobs or other objects differ: " + strings.Join(names, "; ") + more
+	return strings.Join(texts[:maxNamedDifferences], "; ") + fmt.Sprintf(" and %d more", total-maxNamedDifferences)
 }
 
 // shortenToOneLine joins the lines of an error, which may have one for each job or database, and truncates the result.
 func shortenToOneLine(problem string) string {
-	const most = 1000
+	const maxBytes = 1000
 	problem = strings.ReplaceAll(problem, "\n", "; ")
-	if len(problem) > most {
-		problem = strings.ToValidUTF8(problem[:most], "") + "…"
+	if len(problem) > maxBytes {
+		problem = strings.ToValidUTF8(problem[:maxBytes], "") + "…"
 	}
 
 	return problem
+}
+
+// objectReports is the sum of the instance managers' reports on logins and jobs.
+type objectReports struct {
+	// primaryReported is true if the primary, from which the objects are copied, has a report.
+	primaryReported bool
+	// replicaCount is the number of replicas that have a report, and loginCount the most logins that one of them has.
+	replicaCount, loginCount int
+	// outdatedManagers lists the replicas whose instance managers are too old to copy logins.
+	outdatedManagers []string
+	// copyFailures describes the failures to copy that have lasted for copyFailureGracePeriod.
+	copyFailures []string
+	// lostChanges names the objects that were changed too late before a failover to reach the new primary.
+	lostChanges []string
+	// idleBackupJobs names the primary's backup jobs that take no backup.
+	idleBackupJobs []string
+	// loginDifferences and jobDifferences describe how replicas differ from the primary. A report may not name every
+	// difference, so the counts can be higher than the lengths.
+	loginDifferences, jobDifferences         []string
+	loginDifferenceCount, jobDifferenceCount int
+}
+
+// addReport adds the report of a replica, which must have one.
+func (sum *objectReports) addReport(replica *ag.Replica, primary string) {
+	report := replica.Manager.Objects
+	if report.Problem != "" && report.ProblemFor >= copyFailureGracePeriod {
+		sum.copyFailures = append(sum.copyFailures, replica.Name+": "+shortenToOneLine(report.Problem))
+	}
+
+	for _, name := range report.Lost {
+		sum.lostChanges = append(sum.lostChanges, name+" on "+replica.Name)
+	}
+
+	if replica.Name == primary {
+		sum.primaryReported = true
+		sum.idleBackupJobs = report.Idle
+	}
+
+	sum.replicaCount++
+	sum.loginCount = max(sum.loginCount, report.Logins)
+	sum.loginDifferenceCount += report.Count
+	sum.jobDifferenceCount += report.JobCount
+
+	for _, job := range report.Jobs {
+		sum.jobDifferences = append(sum.jobDifferences, replica.Name+": "+job)
+	}
+
+	for _, d := range report.Differences {
+		sum.loginDifferences = append(sum.loginDifferences, fmt.Sprintf("%s on %s %s", d.Login, replica.Name, d.What))
+	}
 }

@@ -17,19 +17,20 @@ func isStandbyReason(reason string) bool {
 	}, reason)
 }
 
-// closedVerdict explains why no Service routes to a server that is closed for a cutover. It returns nil
-// for any other server or cause.
-func closedVerdict(o metav1.Object, cut Verdict) *Verdict {
-	c := v1alpha1.Closed(o.GetAnnotations())
-	if c == nil || cut.status != metav1.ConditionFalse {
+// closedVerdict returns the verdict that replaces cutOff if no Service routes to the server because it is closed for a
+// cutover. It returns nil if the server is not closed, or if the route is only unknown.
+func closedVerdict(resource metav1.Object, cutOff Verdict) *Verdict {
+	closure := v1alpha1.Closed(resource.GetAnnotations())
+	if closure == nil || cutOff.status != metav1.ConditionFalse {
 		return nil
 	}
 
-	standby := cmp.Or(c.Standby, "a standby")
+	standby := cmp.Or(closure.Standby, "a standby")
 	text := "closed for a cutover to " + standby + ", which has not opened. To undo that"
-	if c.Stage == v1alpha1.ClosureHandedOver {
+	if closure.Stage == v1alpha1.ClosureHandedOver {
 		text = "closed, because " + standby + " has taken over. Only if that one takes no writes"
 	}
 
-	return new(falseVerdict(v1alpha1.ReasonClosedForCutover, text+": "+advice.For(o.GetNamespace(), o.GetName()).Reopen()))
+	return new(falseVerdict(v1alpha1.ReasonClosedForCutover,
+		text+": "+advice.For(resource.GetNamespace(), resource.GetName()).Reopen()))
 }

@@ -21,14 +21,16 @@ type storageFacts struct {
 	scope    *scope.Scope
 	measured ag.Snapshot
 	now      time.Time
-	// before and after find the status of a volume, or nil.
+	// before finds a volume in the stored status, and after finds it in the status that is being written.
 	before, after volumeFinder
 	// nearLimitText names the databases that are close to the size that the edition allows, or is "".
 	nearLimit string
 }
 
+// volumeFinder returns the status of a replica's volume of a kind, or nil.
 type volumeFinder func(replica string, kind v1alpha1.VolumeKind) *v1alpha1.VolumeStatus
 
+// volumeIn returns the status of the volume of a kind among a replica's data volume and its other volumes, or nil.
 func volumeIn(
 	data *v1alpha1.VolumeStatus,
 	others []v1alpha1.NamedVolumeStatus,
@@ -56,7 +58,7 @@ func (f GroupFacts) fillStorage(before, s *v1alpha1.SQLServerAvailabilityGroupSt
 		return
 	}
 
-	of := func(all []v1alpha1.ReplicaStatus) volumeFinder {
+	finderFor := func(all []v1alpha1.ReplicaStatus) volumeFinder {
 		return func(replica string, kind v1alpha1.VolumeKind) *v1alpha1.VolumeStatus {
 			if i := slices.IndexFunc(all, func(r v1alpha1.ReplicaStatus) bool { return r.Name == replica }); i >= 0 {
 				return volumeIn(all[i].Volume, all[i].Volumes, kind)
@@ -66,80 +68,88 @@ func (f GroupFacts) fillStorage(before, s *v1alpha1.SQLServerAvailabilityGroupSt
 		}
 	}
 
-	st := storageFacts{scope: f.Scope, now: f.Now, before: of(before.ReplicaStatuses), after: of(s.ReplicaStatuses)}
+	storage := storageFacts{
+		scope:  f.Scope,
+		now:    f.Now,
+		before: finderFor(before.ReplicaStatuses),
+		after:  finderFor(s.ReplicaStatuses),
+	}
 	if f.Report != nil {
-		st.measured = f.Report.Snapshot
+		storage.measured = f.Report.Snapshot
 	}
 
-	st.fillUseAndPressure(&s.Conditions, f.Group.Generation)
+	storage.fillUseAndPressure(&s.Conditions, f.Group.Generation)
 }
 
 // fillStorage adds the use of the volumes to s, which has their sizes already.
 func (f InstanceFacts) fillStorage(before, s *v1alpha1.SQLServerInstanceStatus) {
-	of := func(s *v1alpha1.SQLServerInstanceStatus) volumeFinder {
+	finderFor := func(s *v1alpha1.SQLServerInstanceStatus) volumeFinder {
 		return func(_ string, kind v1alpha1.VolumeKind) *v1alpha1.VolumeStatus {
 			return volumeIn(s.Volume, s.Volumes, kind)
 		}
 	}
 	measured := ag.Snapshot{Replicas: []ag.Replica{{Name: f.Instance.ReplicaName(), Manager: f.Manager}}}
-	storageFacts{
+	storage := storageFacts{
 		scope:     f.Scope,
 		measured:  measured,
 		now:       f.Now,
-		before:    of(before),
-		after:     of(s),
+		before:    finderFor(before),
+		after:     finderFor(s),
 		nearLimit: nearLimitText(f.Manager.Product, before.Conditions),
-	}.
-		fillUseAndPressure(&s.Conditions, f.Instance.Generation)
+	}
+	storage.fillUseAndPressure(&s.Conditions, f.Instance.Generation)
 }
 
-// nearLimitText keeps the last finding while the server has not reported. It has no sizes, so that growth writes no status.
-func nearLimitText(p *ag.Product, before []metav1.Condition) string {
-	switch was := FindCondition(before, v1alpha1.ConditionStoragePressure); {
-	case p == nil && was.Reason == v1alpha1.ReasonDatabaseNearLimit:
-		return was.Message
-	case p == nil || len(p.NearLimit) == 0:
+// nearLimitText returns the message about databases that are close to the size that the edition allows, or "". The
+// stored message stays while the server has not reported. It has no current sizes, so that growth writes no status.
+func nearLimitText(product *ag.Product, before []metav1.Condition) string {
+	switch stored := FindCondition(before, v1alpha1.ConditionStoragePressure); {
+	case product == nil && stored.Reason == v1alpha1.ReasonDatabaseNearLimit:
+		return stored.Message
+	case product == nil || len(product.NearLimit) == 0:
 		return ""
 	}
 
-	const named = 5
-	e := ag.EditionOf(p.Edition, p.Version)
+	const maxNamedNearLimit = 5
+	edition := ag.EditionOf(product.Edition, product.Version)
 
 	return fmt.Sprintf("the data files of %s have at least %d%% of the %s that %s allows for a database: "+
 		"at that limit, writes fail as soon as a file must grow",
-		humanize.Some(p.NearLimit, named), ag.NearLimitPercent, humanize.Size(e.DataFiles), e.Name)
+		humanize.Some(product.NearLimit, maxNamedNearLimit), ag.NearLimitPercent, humanize.Size(edition.DataFiles),
+		edition.Name)
 }
 
+// fillUseAndPressure writes how full each volume is, and sets the condition StoragePressure.
 func (st storageFacts) fillUseAndPressure(conditions *[]metav1.Condition, generation int64) {
-	was := FindCondition(*conditions, v1alpha1.ConditionStoragePressure)
+	stored := FindCondition(*conditions, v1alpha1.ConditionStoragePressure)
 
 	server := disks.Server{
 		Namespace: st.scope.Server.Namespace,
 		Name:      st.scope.Server.Name,
 		Paused:    st.scope.Paused,
-		Pressed:   was.Status == metav1.ConditionTrue && was.Reason != v1alpha1.ReasonDatabaseNearLimit,
+		Pressed:   stored.Status == metav1.ConditionTrue && stored.Reason != v1alpha1.ReasonDatabaseNearLimit,
 	}
-	measured := map[string]int{}
-	for _, v := range st.scope.Disks(st.measured) {
-		shown := st.after(v.Replica, v.Spec.Kind)
+	measuredCount := map[string]int{}
+	for _, volume := range st.scope.Disks(st.measured) {
+		shown := st.after(volume.Replica, volume.Spec.Kind)
 		if shown == nil {
 			continue
 		}
 
-		disks.ShowUse(shown, st.before(v.Replica, v.Spec.Kind), v.Use, st.now)
+		disks.ShowUse(shown, st.before(volume.Replica, volume.Spec.Kind), volume.Use, st.now)
 
 		server.Volumes = append(server.Volumes, disks.Seen{
-			Volume:      v,
+			Volume:      volume,
 			Status:      *shown,
-			LogWaitsFor: logWaitsFor(st.measured, v.Replica),
+			LogWaitsFor: logWaitsFor(st.measured, volume.Replica),
 		})
-		if v.Use != nil {
-			measured[v.Replica]++
+		if volume.Use != nil {
+			measuredCount[volume.Replica]++
 		}
 	}
 
 	for _, replica := range st.scope.Server.Replicas {
-		if measured[replica] < len(st.scope.Server.Volumes(replica)) {
+		if measuredCount[replica] < len(st.scope.Server.Volumes(replica)) {
 			server.Unmeasured = append(server.Unmeasured, st.whyUnmeasured(replica))
 		}
 	}
@@ -161,10 +171,11 @@ func (st storageFacts) fillUseAndPressure(conditions *[]metav1.Condition, genera
 	})
 }
 
+// whyUnmeasured returns why the use of a replica's volumes is unknown.
 func (st storageFacts) whyUnmeasured(replica string) string {
-	if r := st.measured.Find(replica); r != nil {
-		if older, hint := ag.OlderManager(r, ag.LevelDayTwo,
-			advice.For(st.scope.Server.Namespace, st.scope.Server.Name)); older != "" {
+	if observed := st.measured.Find(replica); observed != nil {
+		commands := advice.For(st.scope.Server.Namespace, st.scope.Server.Name)
+		if older, hint := ag.OlderManager(observed, ag.LevelDayTwo, commands); older != "" {
 			return older + ", which does not measure them (" + hint + ")"
 		}
 	}
@@ -172,10 +183,10 @@ func (st storageFacts) whyUnmeasured(replica string) string {
 	return replica + " does not respond or has not measured them"
 }
 
-// logWaitsFor returns the replicas that do not receive the transaction log of a primary. It is empty for
-// another replica.
-func logWaitsFor(s ag.Snapshot, primary string) []string {
-	if p := s.Find(primary); p == nil || p.Local.Role != ag.RolePrimary {
+// logWaitsFor returns the secondaries that do not receive the primary's transaction log, and so keep it from being
+// truncated. It returns nil if the named replica is not the primary.
+func logWaitsFor(snapshot ag.Snapshot, primary string) []string {
+	if p := snapshot.Find(primary); p == nil || p.Local.Role != ag.RolePrimary {
 		return nil
 	}
 
@@ -183,11 +194,16 @@ func logWaitsFor(s ag.Snapshot, primary string) []string {
 		return d.Suspended || (d.Sync != ag.SyncSynchronized && d.Sync != ag.SyncSynchronizing)
 	}
 	var names []string
-	for i := range s.Replicas {
-		r := &s.Replicas[i]
-		if r.Name != primary && r.Mode != ag.ModeConfigurationOnly && r.Remote != nil &&
-			(!r.Remote.Connected || r.Remote.Seeding || slices.ContainsFunc(r.Remote.Databases, stalled)) {
-			names = append(names, r.Name)
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Name == primary || replica.Mode == ag.ModeConfigurationOnly || replica.Remote == nil {
+			continue
+		}
+
+		if !replica.Remote.Connected ||
+			replica.Remote.Seeding ||
+			slices.ContainsFunc(replica.Remote.Databases, stalled) {
+			names = append(names, replica.Name)
 		}
 	}
 

@@ -8,37 +8,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// unavailableDatabases returns status.unavailableDatabases from the report of the primary or the
-// standalone server, which may be nil.
-// Without a reading, what is known of that replica stays.
+// unavailableDatabases returns status.unavailableDatabases from the report of the primary or the standalone server.
+// manager may be nil. Without a report of the databases' states, the previous entries of that replica stay.
 func unavailableDatabases(
 	sc *scope.Scope,
 	replica string,
-	m *ag.ManagerStatus,
+	manager *ag.ManagerStatus,
 	before []v1alpha1.UnavailableDatabase,
 ) (all []v1alpha1.UnavailableDatabase) {
 	if slices.Contains(sc.MissingFields, "status.unavailableDatabases") {
 		return nil
 	}
 
-	if m == nil || m.Reach != ag.ReachOK || m.StatesUnread {
-		return slices.DeleteFunc(slices.Clone(before), func(d v1alpha1.UnavailableDatabase) bool {
-			return d.Replica != replica
+	if manager == nil || manager.Reach != ag.ReachOK || manager.StatesUnread {
+		return slices.DeleteFunc(slices.Clone(before), func(db v1alpha1.UnavailableDatabase) bool {
+			return db.Replica != replica
 		})
 	}
 
-	for _, d := range m.NotOnline {
+	for _, db := range manager.NotOnline {
 		reason := v1alpha1.ReasonDatabaseRecovering
 		switch {
-		case d.Failed():
+		case db.Failed():
 			reason = v1alpha1.ReasonDatabaseUnusable
-		case d.State == ag.DatabaseOffline:
+		case db.State == ag.DatabaseOffline:
 			reason = v1alpha1.ReasonDatabaseOffline
 		}
 
 		all = append(all, v1alpha1.UnavailableDatabase{
-			Name:    d.Name,
-			State:   string(d.State),
+			Name:    db.Name,
+			State:   string(db.State),
 			Reason:  reason,
 			Replica: replica,
 		})

@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// uncheckedGracePeriod is how long a True condition may stay unchecked after Available has changed. A switchover or a restart
-// takes less time, so it does not disturb the other conditions.
+// uncheckedGracePeriod is how long a True condition may stay unchecked after Available has changed. A switchover or a
+// restart takes less time, so it does not disturb the other conditions.
 const uncheckedGracePeriod = time.Minute
 
 // withdrawUnchecked sets those of the given conditions to Unknown that are True and have no verdict in this pass. A
@@ -25,31 +25,39 @@ func withdrawUnchecked(
 		return
 	}
 
-	for _, t := range types {
-		if _, checked := verdicts[t]; checked || FindCondition(before, t).Status != metav1.ConditionTrue {
+	for _, conditionType := range types {
+		if _, checked := verdicts[conditionType]; checked ||
+			FindCondition(before, conditionType).Status != metav1.ConditionTrue {
 			continue
 		}
 
 		reason := v1alpha1.ReasonNotChecked
-		if t == v1alpha1.ConditionDatabasesBackedUp {
+		if conditionType == v1alpha1.ConditionDatabasesBackedUp {
 			reason = v1alpha1.ReasonBackupsUnknown
 		}
 
-		verdicts[t] = unknownVerdict(reason, why)
+		verdicts[conditionType] = unknownVerdict(reason, why)
 	}
 }
 
 // withdrawSafeTargets stops showing replicas as able to take over when a group cannot be checked, at the time when
 // withdrawUnchecked withdraws the conditions. s must have the conditions of this pass.
 func withdrawSafeTargets(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	if !f.Initialized() || (!f.fencesUnreadable() && hasAvailableChanged(nil, s.Conditions, f.Now, uncheckedGracePeriod)) {
+	if !f.Initialized() {
+		return
+	}
+
+	// There is no grace period if the fences are unreadable, because waiting does not help then.
+	if !f.fencesUnreadable() && hasAvailableChanged(nil, s.Conditions, f.Now, uncheckedGracePeriod) {
 		return
 	}
 
 	s.SafeTargets = "0"
 	for i := range s.ReplicaStatuses {
-		// Refusals go too, because some say that a person may promote the replica without data loss.
-		s.ReplicaStatuses[i].FailoverReady, s.ReplicaStatuses[i].FailoverRefusal = false, ""
+		s.ReplicaStatuses[i].FailoverReady = false
+		// The refusal is removed too, because some refusals say that a person may promote the replica
+		// without data loss.
+		s.ReplicaStatuses[i].FailoverRefusal = ""
 	}
 }
 
@@ -60,17 +68,18 @@ func (f GroupFacts) fencesUnreadable() bool {
 	return err != nil
 }
 
-// hasAvailableChanged reports whether the condition Available changes in this pass, or has changed within the given time.
+// hasAvailableChanged reports whether the condition Available changes in this pass, or has changed within
+// the given time.
 func hasAvailableChanged(
 	verdicts map[string]Verdict,
 	before []metav1.Condition,
 	now time.Time,
 	within time.Duration,
 ) bool {
-	was := FindCondition(before, v1alpha1.ConditionAvailable)
-	is, judged := verdicts[v1alpha1.ConditionAvailable]
+	stored := FindCondition(before, v1alpha1.ConditionAvailable)
+	current, judged := verdicts[v1alpha1.ConditionAvailable]
 
-	return (judged && is.status != was.Status) || now.Sub(was.LastTransitionTime.Time) < within
+	return (judged && current.status != stored.Status) || now.Sub(stored.LastTransitionTime.Time) < within
 }
 
 // primaryConditions returns the condition types that only a responding primary or standalone server can confirm.

@@ -17,7 +17,8 @@ const maxNamedOrphans = 5
 // manager, and whether it is known.
 func judgeUsersHaveLogins(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
-	if !f.Initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Manager.Users == nil {
+	primaryReported := primary != nil && primary.Manager.Reach == ag.ReachOK && primary.Manager.Users != nil
+	if !f.Initialized() || !primaryReported {
 		return Verdict{}, false
 	}
 
@@ -29,14 +30,15 @@ func judgeUsersHaveLogins(f GroupFacts) (Verdict, bool) {
 func judgeOrphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 	var texts []string
 	count := 0
-	for _, d := range users.Orphans {
-		if objectsync.Ignored(ignoredDatabases, d.Database) {
+	for _, db := range users.Orphans {
+		if objectsync.Ignored(ignoredDatabases, db.Database) {
 			continue
 		}
 
-		count += d.Count
-		for _, u := range d.Users[:min(len(d.Users), maxNamedOrphans-len(texts))] {
-			texts = append(texts, orphanText(d.Database, u))
+		count += db.Count
+		room := maxNamedOrphans - len(texts)
+		for _, orphan := range db.Users[:min(len(db.Users), room)] {
+			texts = append(texts, orphanText(db.Database, orphan))
 		}
 	}
 
@@ -46,7 +48,8 @@ func judgeOrphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 
 	switch {
 	case count > 0:
-		return falseVerdict(v1alpha1.ReasonOrphanedUsers, "some database users have no login. "+strings.Join(texts, ". "))
+		return falseVerdict(v1alpha1.ReasonOrphanedUsers,
+			"some database users have no login. "+strings.Join(texts, ". "))
 	case users.Problem != "":
 		return unknownVerdict(v1alpha1.ReasonNotChecked, shortenToOneLine(users.Problem))
 	}
@@ -56,12 +59,13 @@ func judgeOrphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 			"or that are not open to all, are not read")
 }
 
-func orphanText(database string, u ag.Orphan) string {
-	if u.Login == "" {
+// orphanText describes a database user without a matching login, with the statement that fixes it.
+func orphanText(database string, orphan ag.Orphan) string {
+	if orphan.Login == "" {
 		return fmt.Sprintf("User %s of %s has none; map it to a login, or run in that database: %s",
-			u.User, database, tsql.DropUserManually(u.User))
+			orphan.User, database, tsql.DropUserManually(orphan.User))
 	}
 
 	return fmt.Sprintf("User %s of %s has another SID than login %s, which gets Msg 916; run in that database: %s",
-		u.User, database, u.Login, tsql.MapUserManually(u.User, u.Login))
+		orphan.User, database, orphan.Login, tsql.MapUserManually(orphan.User, orphan.Login))
 }

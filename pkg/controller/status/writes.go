@@ -24,12 +24,13 @@ func (f GroupFacts) Writes() ag.Writes {
 		return ag.Writes{State: ag.WritesUnknown, Why: notCheckedText(f.Err)}
 	}
 
-	w := f.Report.Writes()
-	if c := f.CutOff; c != nil && c.status == metav1.ConditionFalse && !c.Recent {
-		return ag.Writes{State: ag.WritesNotRouted, Since: f.Now.Add(-RouteGrace), Why: c.message}
+	writes := f.Report.Writes()
+	// A missing route counts only if it is certain and has lasted for RouteGrace.
+	if cutOff := f.CutOff; cutOff != nil && cutOff.status == metav1.ConditionFalse && !cutOff.Recent {
+		return ag.Writes{State: ag.WritesNotRouted, Since: f.Now.Add(-RouteGrace), Why: cutOff.message}
 	}
 
-	return w
+	return writes
 }
 
 // commitsBlocked reports whether the engine has found that commits on the primary are blocked and that
@@ -57,27 +58,29 @@ func writesReason(w ag.Writes) string {
 // fillOutages opens an outage when commits are known to fail, and closes it only when they are known to work. Call it
 // while s still has the conditions of the previous pass.
 func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	w := f.Writes()
+	writes := f.Writes()
 	ongoing := s.OngoingOutage()
 	before := FindCondition(s.Conditions, v1alpha1.ConditionAvailable)
 	// Available is False as soon as the route is lost, but writes count as down only after RouteGrace.
 	wasUp := (before.Reason != "" && before.Status != metav1.ConditionFalse) ||
 		before.Reason == v1alpha1.ReasonServiceLeadsElsewhere
-	begins := w.Down() && wasUp && f.Initialized()
+	begins := writes.Down() && wasUp && f.Initialized()
 	switch {
-	case ongoing != nil && w.State == ag.WritesOK && f.CutOff == nil:
+	case ongoing != nil && writes.State == ag.WritesOK && f.CutOff == nil:
 		ongoing.EndedAt = &metav1.Time{Time: f.Now}
 	case ongoing == nil && begins:
-		since := w.Since
+		since := writes.Since
+		// If commits were slow before they failed, the outage began when they became slow.
 		if before.Reason == v1alpha1.ReasonCommitsSlow && before.LastTransitionTime.Time.Before(since) {
 			since = before.LastTransitionTime.Time
 		}
 
+		// Outages do not overlap. The list has the newest first.
 		if len(s.Outages) > 0 && s.Outages[0].EndedAt != nil && since.Before(s.Outages[0].EndedAt.Time) {
 			since = s.Outages[0].EndedAt.Time
 		}
 
-		outage := v1alpha1.Outage{StartedAt: metav1.NewTime(since), Cause: events.Shorten(w.Why)}
+		outage := v1alpha1.Outage{StartedAt: metav1.NewTime(since), Cause: events.Shorten(writes.Why)}
 		s.Outages = append([]v1alpha1.Outage{outage}, s.Outages[:min(len(s.Outages), maxOutages-1)]...)
 	}
 }
@@ -85,63 +88,74 @@ func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 // MarkDoubtful sets Available to Unknown and Healthy to False, because writes may be failing. Conditions that do not
 // follow from these stay.
 // The replicas in unready no longer count as safe targets.
-func MarkDoubtful(s *v1alpha1.SQLServerAvailabilityGroupStatus, w ag.Writes, now time.Time, unready ...ag.Readiness) {
+func MarkDoubtful(
+	status *v1alpha1.SQLServerAvailabilityGroupStatus,
+	writes ag.Writes,
+	now time.Time,
+	unready ...ag.Readiness,
+) {
 	verdicts := map[string]Verdict{
-		v1alpha1.ConditionAvailable: unknownVerdict(writesReason(w), w.Why),
-		v1alpha1.ConditionHealthy:   falseVerdict(writesReason(w), w.Why),
+		v1alpha1.ConditionAvailable: unknownVerdict(writesReason(writes), writes.Why),
+		v1alpha1.ConditionHealthy:   falseVerdict(writesReason(writes), writes.Why),
 	}
 	if len(unready) > 0 {
-		verdicts[v1alpha1.ConditionFailoverReady] = withdrawReadiness(s, unready)
+		verdicts[v1alpha1.ConditionFailoverReady] = withdrawReadiness(status, unready)
 	}
 
-	if was := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored); was != nil {
+	if stored := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionSettingsIgnored); stored != nil {
 		// setConditions removes this condition unless it has a verdict
-		verdicts[was.Type] = Verdict{status: was.Status, reason: was.Reason, message: was.Message}
+		verdicts[stored.Type] = Verdict{status: stored.Status, reason: stored.Reason, message: stored.Message}
 	}
 
-	setConditions(&s.Conditions, s.ObservedGeneration, now, verdicts)
+	setConditions(&status.Conditions, status.ObservedGeneration, now, verdicts)
 
-	if p := s.Phase; p == v1alpha1.PhaseHealthy || p == v1alpha1.PhaseDegraded {
-		s.Phase = v1alpha1.PhaseDegraded
-		s.Reason = w.Why
+	if phase := status.Phase; phase == v1alpha1.PhaseHealthy || phase == v1alpha1.PhaseDegraded {
+		status.Phase = v1alpha1.PhaseDegraded
+		status.Reason = writes.Why
 	}
 
-	conditions.Group(s, s.Conditions, now)
+	conditions.Group(status, status.Conditions, now)
 }
 
 // withdrawReadiness records why these replicas cannot take over, and returns the condition FailoverReady that follows.
-func withdrawReadiness(s *v1alpha1.SQLServerAvailabilityGroupStatus, unready []ag.Readiness) Verdict {
+func withdrawReadiness(status *v1alpha1.SQLServerAvailabilityGroupStatus, unready []ag.Readiness) Verdict {
 	var ready []string
 	var refused refusals
-	for i := range s.ReplicaStatuses {
-		r := &s.ReplicaStatuses[i]
-		if j := slices.IndexFunc(unready, func(x ag.Readiness) bool { return x.Replica == r.Name }); j >= 0 {
-			x := unready[j]
-			r.FailoverReady, r.FailoverRefusal = false, ag.RefusalText(x.Rule, x.Message)
-			refused.addRefusal(x.Replica, x.Rule, x.Message)
+	for i := range status.ReplicaStatuses {
+		replica := &status.ReplicaStatuses[i]
+		if j := slices.IndexFunc(unready, func(readiness ag.Readiness) bool {
+			return readiness.Replica == replica.Name
+		}); j >= 0 {
+			readiness := unready[j]
+			replica.FailoverReady = false
+			replica.FailoverRefusal = ag.RefusalText(readiness.Rule, readiness.Message)
+			refused.addRefusal(readiness.Replica, readiness.Rule, readiness.Message)
 		}
 
-		if r.FailoverReady {
-			ready = append(ready, r.Name)
+		if replica.FailoverReady {
+			ready = append(ready, replica.Name)
 		}
 	}
 
-	s.SafeTargets = strconv.Itoa(len(ready))
-	if was := FindCondition(s.Conditions, v1alpha1.ConditionFailoverReady); was.Status == metav1.ConditionFalse {
-		return falseVerdict(was.Reason, was.Message)
+	status.SafeTargets = strconv.Itoa(len(ready))
+	if stored := FindCondition(status.Conditions,
+		v1alpha1.ConditionFailoverReady); stored.Status == metav1.ConditionFalse {
+		return falseVerdict(stored.Reason, stored.Message)
 	}
 
 	return safeTargetsVerdict(ready, refused)
 }
 
-// safeTargetsVerdict is the condition FailoverReady of a group with these ready and refused replicas.
+// safeTargetsVerdict returns the verdict for FailoverReady of a group with these ready and refused replicas.
 func safeTargetsVerdict(ready []string, refused refusals) Verdict {
 	switch {
 	case len(ready) > 0:
-		return trueVerdict(v1alpha1.ReasonAsExpected, "can be promoted now without data loss: "+strings.Join(ready, ", "))
+		return trueVerdict(v1alpha1.ReasonAsExpected,
+			"can be promoted now without data loss: "+strings.Join(ready, ", "))
 	case len(refused) == 0:
 		return falseVerdict(v1alpha1.ReasonNoSafeCandidate, "there is no other replica that can be promoted")
 	}
 
-	return falseVerdict(v1alpha1.ReasonNoSafeCandidate, "no replica can be promoted without data loss: "+refused.String())
+	return falseVerdict(v1alpha1.ReasonNoSafeCandidate,
+		"no replica can be promoted without data loss: "+refused.String())
 }
