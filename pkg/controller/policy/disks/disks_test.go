@@ -483,7 +483,7 @@ func TestRecheck(t *testing.T) {
 		Recheck(ag.ManagerStatus{}, true),
 		Recheck(of(volume(9, 10)), false),
 		Recheck(of(volume(9, 10)), true),
-		Recheck(of(volume(9, 10).fullIn(lead)), false),
+		Recheck(of(volume(9, 10).fullIn(expansionLeadTime)), false),
 	}
 	if got != [...]time.Duration{0, time.Minute, 15 * time.Second, 5 * time.Second} {
 		t.Error(got)

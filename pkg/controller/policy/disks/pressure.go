@@ -40,14 +40,14 @@ type Server struct {
 func (s Server) Pressure() (status metav1.ConditionStatus, reason, message string) {
 	var high []Seen
 	for _, v := range s.Volumes {
-		if v.percent() >= highPercent || (s.Pressed && v.percent() >= lowPercent) {
+		if v.usedPercent() >= highPercent || (s.Pressed && v.usedPercent() >= lowPercent) {
 			high = append(high, v)
 		}
 	}
 
 	switch {
 	case len(high) > 0:
-		reason, message = s.describe(high)
+		reason, message = s.describePressure(high)
 		return metav1.ConditionTrue, reason, message
 	case len(s.Unmeasured) > 0:
 		return metav1.ConditionUnknown, v1alpha1.ReasonNotChecked, "the use of some volumes is unknown: " +
@@ -58,8 +58,8 @@ func (s Server) Pressure() (status metav1.ConditionStatus, reason, message strin
 		highPercent)
 }
 
-// percent is the measured use, or the last known one: a full volume is not solved by a server that no longer responds.
-func (v Seen) percent() float64 {
+// usedPercent is the measured use, or the last known one: a full volume is not solved by a server that no longer responds.
+func (v Seen) usedPercent() float64 {
 	if v.Use != nil {
 		return v.Use.Percent()
 	}
@@ -67,22 +67,22 @@ func (v Seen) percent() float64 {
 	return float64(ptr.Deref(v.Status.UsedPercent, 0))
 }
 
-// describe tells about one volume, and names the others. It prefers one that needs a person, and then the fullest.
-func (s Server) describe(high []Seen) (reason, message string) {
+// describePressure tells about one volume, and names the others. It prefers one that needs a person, and then the fullest.
+func (s Server) describePressure(high []Seen) (reason, message string) {
 	rank := func(v Seen) int32 {
-		if s.outlook(v).automatic {
+		if s.outlookFor(v).automatic {
 			return ptr.Deref(v.Status.UsedPercent, 0)
 		}
 
 		return ptr.Deref(v.Status.UsedPercent, 0) + 100
 	}
 	worst := slices.MaxFunc(high, func(a, b Seen) int { return cmp.Compare(rank(a), rank(b)) })
-	next := s.outlook(worst)
+	next := s.outlookFor(worst)
 
-	parts := []string{worst.state(), next.text}
+	parts := []string{worst.describeUse(), next.text}
 	var others []string
 	for _, v := range high {
-		parts = append(parts, v.heldLog()...)
+		parts = append(parts, v.describeHeldLog()...)
 		if v.Claim.Name != worst.Claim.Name {
 			others = append(others, v.Claim.Name)
 		}
@@ -99,7 +99,7 @@ func (s Server) describe(high []Seen) (reason, message string) {
 	return next.reason, strings.Join(parts, "; ")
 }
 
-func (v Seen) state() string {
+func (v Seen) describeUse() string {
 	text := fmt.Sprintf("the %s volume of %s (%s) ", v.Spec.Kind, v.Replica, v.Status.Capacity)
 	switch percent := ptr.Deref(v.Status.UsedPercent, 0); {
 	case v.Use == nil:
@@ -114,8 +114,8 @@ func (v Seen) state() string {
 	}
 }
 
-// heldLog returns a sentence if transaction log on the volume waits for other replicas. The amount is in steps of 10%.
-func (v Seen) heldLog() []string {
+// describeHeldLog returns a sentence if transaction log on the volume waits for other replicas. The amount is in steps of 10%.
+func (v Seen) describeHeldLog() []string {
 	if v.Use == nil || v.Use.HeldLogBytes == 0 || len(v.LogWaitsFor) == 0 {
 		return nil
 	}
@@ -136,31 +136,31 @@ type outlook struct {
 	automatic bool
 }
 
-func (s Server) outlook(v Seen) outlook {
+func (s Server) outlookFor(v Seen) outlook {
 	const filling, unsupported = v1alpha1.ReasonVolumeFilling, v1alpha1.ReasonExpansionUnsupported
 	kind := v.Spec.Kind
 
 	limit := v.Spec.MaxSize
 	resize := func(flag string) string {
-		size := resource.NewQuantity(wholeGiB(1.5*float64(v.size())), resource.BinarySI)
+		size := resource.NewQuantity(roundUpToGiB(1.5*float64(v.sizeBytes())), resource.BinarySI)
 		return advice.For(s.Namespace, s.Name).Resize(flag, size.String())
 	}
 	switch failure := workload.ResizeError(v.Claim); {
-	case v.shared():
+	case v.sharesFileSystem():
 		return outlook{
 			reason: unsupported,
 			text:   "it shares a file system that is larger than its PVC, so only free space on that file system helps",
 		}
-	case !v.expanding() && v.Status.Message != "":
+	case !v.isExpanding() && v.Status.Message != "":
 		return outlook{reason: unsupported, text: "it cannot be expanded: " + v.Status.Message}
-	case v.expanding() && failure != "":
+	case v.isExpanding() && failure != "":
 		return outlook{
 			reason: filling,
 			text:   "its expansion to " + v.Status.Requested + " failed, and Kubernetes tries again: " + failure,
 		}
-	case v.expanding():
+	case v.isExpanding():
 		return outlook{reason: filling, text: "it is being expanded to " + v.Status.Requested, automatic: true}
-	case v.undersized():
+	case v.isUndersized():
 		return outlook{
 			reason: filling,
 			text: "its file system is smaller than its PVC: either an expansion has just finished, " +
@@ -172,7 +172,7 @@ func (s Server) outlook(v Seen) outlook {
 			text:   "it does not grow automatically, because " + kind.MaxSizeField() + " is not set",
 			hint:   resize(kind.SizeFlag()),
 		}
-	case v.size() >= limit.Value():
+	case v.sizeBytes() >= limit.Value():
 		return outlook{
 			reason: v1alpha1.ReasonGrowthLimitReached,
 			text:   "it has reached the " + limit.String() + " of " + kind.MaxSizeField(),

@@ -8,9 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// The pause after a refusal doubles from firstPause to longestPause. It stays short because the volume keeps filling
+// The pause after a refusal doubles from minBackoff to maxBackoff. It stays short because the volume keeps filling
 // after a person has raised the quota.
-const firstPause, longestPause = 30 * time.Second, 5 * time.Minute
+const minBackoff, maxBackoff = 30 * time.Second, 5 * time.Minute
 
 // Refusals remembers the automatic expansions that the API server has refused, by PVC. The zero value is ready, and it
 // is safe for concurrent use.
@@ -23,7 +23,7 @@ type refusal struct {
 	err        error
 	generation int64
 	until      time.Time
-	pause      time.Duration
+	backoff    time.Duration
 }
 
 // Standing returns the last refusal for a PVC until it is time for the next attempt or the spec has
@@ -48,7 +48,7 @@ func (r *Refusals) Add(claim types.UID, generation int64, now time.Time, err err
 		r.last = map[types.UID]refusal{}
 	}
 
-	maps.DeleteFunc(r.last, func(_ types.UID, old refusal) bool { return now.Sub(old.until) > longestPause })
-	pause := min(max(2*r.last[claim].pause, firstPause), longestPause)
-	r.last[claim] = refusal{err: err, generation: generation, until: now.Add(pause), pause: pause}
+	maps.DeleteFunc(r.last, func(_ types.UID, old refusal) bool { return now.Sub(old.until) > maxBackoff })
+	pause := min(max(2*r.last[claim].backoff, minBackoff), maxBackoff)
+	r.last[claim] = refusal{err: err, generation: generation, until: now.Add(pause), backoff: pause}
 }

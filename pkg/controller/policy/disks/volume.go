@@ -30,19 +30,23 @@ func UseOf(m ag.ManagerStatus, kind v1alpha1.VolumeKind) *ag.VolumeUse {
 	return nil
 }
 
-func (v Volume) requested() int64 { return v.Claim.Spec.Resources.Requests.Storage().Value() }
+func (v Volume) requestedBytes() int64 { return v.Claim.Spec.Resources.Requests.Storage().Value() }
 
-// capacity is 0 while the PVC is not bound.
-func (v Volume) capacity() int64 { return v.Claim.Status.Capacity.Storage().Value() }
+// capacityBytes is 0 while the PVC is not bound.
+func (v Volume) capacityBytes() int64 { return v.Claim.Status.Capacity.Storage().Value() }
 
-func (v Volume) size() int64 { return max(v.requested(), v.capacity()) }
+func (v Volume) sizeBytes() int64 { return max(v.requestedBytes(), v.capacityBytes()) }
 
-func (v Volume) expanding() bool { return v.capacity() < v.requested() }
+func (v Volume) isExpanding() bool { return v.capacityBytes() < v.requestedBytes() }
 
-// shared reports whether the file system is much larger than the PVC. Provisioners such as local-path hand out
+// sharesFileSystem reports whether the file system is much larger than the PVC. Provisioners such as local-path hand out
 // directories of the node's file system, which no expansion enlarges.
-func (v Volume) shared() bool { return v.Use != nil && v.Use.TotalBytes > v.size()+v.size()/10 }
+func (v Volume) sharesFileSystem() bool {
+	return v.Use != nil && v.Use.TotalBytes > v.sizeBytes()+v.sizeBytes()/10
+}
 
-// undersized reports whether the file system is smaller than its own metadata can explain, which takes up to 7%. Either
+// isUndersized reports whether the file system is smaller than its own metadata can explain, which takes up to 7%. Either
 // the measurement is older than an expansion, or the provisioner has promised more than the node has.
-func (v Volume) undersized() bool { return v.Use != nil && v.Use.TotalBytes < v.capacity()/100*87 }
+func (v Volume) isUndersized() bool {
+	return v.Use != nil && v.Use.TotalBytes < v.capacityBytes()/100*87
+}

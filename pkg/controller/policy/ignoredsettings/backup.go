@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// ofBackup reports the fields of spec.backup that its mode does not use.
-func ofBackup(b *v1alpha1.BackupSpec) []string {
+// checkBackupMode reports the fields of spec.backup that its mode does not use.
+func checkBackupMode(b *v1alpha1.BackupSpec) []string {
 	if b == nil || b.Managed() {
 		return nil
 	}

@@ -16,7 +16,7 @@ func TestBackupFieldsThatTheModeDoesNotUseAreNamed(t *testing.T) {
 		v1alpha1.BackupExternal: "with backup.mode External these settings have no effect: backup.retentionDays, " +
 			"backup.excludedDatabases",
 	} {
-		if got := strings.Join(ofBackup(&v1alpha1.BackupSpec{
+		if got := strings.Join(checkBackupMode(&v1alpha1.BackupSpec{
 			Mode:              mode,
 			RetentionDays:     7,
 			ExcludedDatabases: []string{"x"},

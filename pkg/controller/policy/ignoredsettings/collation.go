@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// otherCollation reports servers whose collation differs from the spec. SQL Server reads MSSQL_COLLATION only when it
+// checkCollation reports servers whose collation differs from the spec. SQL Server reads MSSQL_COLLATION only when it
 // creates its system databases.
-func otherCollation(r Running) []string {
+func checkCollation(r Running) []string {
 	want := ""
 	for _, e := range r.Server.Spec.AdditionalEnvVars {
 		if e.Name == "MSSQL_COLLATION" {

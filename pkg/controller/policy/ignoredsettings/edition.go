@@ -7,9 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// otherEdition reports servers whose edition differs from the spec. A server can keep the edition of its first start,
+// checkEdition reports servers whose edition differs from the spec. A server can keep the edition of its first start,
 // and a product key selects its own.
-func otherEdition(r Running) []string {
+func checkEdition(r Running) []string {
 	want := r.Server.Spec.Edition
 	var others []string
 	for _, replica := range r.Server.Replicas {

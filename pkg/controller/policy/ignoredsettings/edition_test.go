@@ -29,7 +29,7 @@ func TestOtherEdition(t *testing.T) {
 			Server:   desired.Server{Spec: &v1alpha1.ServerSpec{Edition: c.spec}, Replicas: []string{"db-0"}},
 			Editions: map[string]string{"db-0": c.runs},
 		}
-		if got := otherEdition(r); len(got) > 0 != c.differs {
+		if got := checkEdition(r); len(got) > 0 != c.differs {
 			t.Errorf("%s and %q: %q", c.spec, c.runs, got)
 		}
 	}

@@ -17,24 +17,24 @@ import (
 
 // OfGroup returns the ignored settings of a group, as one sentence for each cause.
 func OfGroup(g *v1alpha1.SQLServerAvailabilityGroup, r Running) []string {
-	return slices.Concat(ofPause(g.Annotations), byNone(g), whileOff(g), preference(g), cappedThresholds(g),
-		ofService("listener", g.Spec.Listener), ofService("readOnlyListener", g.Spec.ReadOnlyListener),
-		ofAdditional(g.Spec.AdditionalServices), ofBackup(g.Spec.Backup), byServers(r))
+	return slices.Concat(checkPauseAnnotation(g.Annotations), checkClusterTypeNone(g), checkDisabledFailover(g), checkPreferredPrimaries(g), checkFailoverThresholds(g),
+		checkService("listener", g.Spec.Listener), checkService("readOnlyListener", g.Spec.ReadOnlyListener),
+		checkAdditionalServices(g.Spec.AdditionalServices), checkBackupMode(g.Spec.Backup), checkRunningServers(r))
 }
 
 // OfInstance is OfGroup for a standalone instance.
 func OfInstance(i *v1alpha1.SQLServerInstance, r Running) []string {
 	return slices.Concat(
-		ofPause(i.Annotations),
-		byServers(r),
-		ofService("service", i.Spec.Service),
-		ofAdditional(i.Spec.AdditionalServices),
-		ofBackup(i.Spec.Backup),
+		checkPauseAnnotation(i.Annotations),
+		checkRunningServers(r),
+		checkService("service", i.Spec.Service),
+		checkAdditionalServices(i.Spec.AdditionalServices),
+		checkBackupMode(i.Spec.Backup),
 	)
 }
 
-// ofPause reports an annotation that looks like a pause and is none.
-func ofPause(annotations map[string]string) []string {
+// checkPauseAnnotation reports an annotation that looks like a pause and is none.
+func checkPauseAnnotation(annotations map[string]string) []string {
 	value := annotations[v1alpha1.AnnotationPaused]
 	if value == "" || value == "true" || value == "false" {
 		return nil
@@ -46,17 +46,17 @@ func ofPause(annotations map[string]string) []string {
 	}
 }
 
-func ofAdditional(services []v1alpha1.AdditionalServiceSpec) []string {
+func checkAdditionalServices(services []v1alpha1.AdditionalServiceSpec) []string {
 	var ignored []string
 	for _, a := range services {
-		ignored = append(ignored, ofService("additionalServices "+a.Name, a.Service())...)
+		ignored = append(ignored, checkService("additionalServices "+a.Name, a.Service())...)
 	}
 
 	return ignored
 }
 
-// ofService reports the fields that a Service of the chosen type does not support.
-func ofService(field string, spec v1alpha1.ServiceSpec) []string {
+// checkService reports the fields that a Service of the chosen type does not support.
+func checkService(field string, spec v1alpha1.ServiceSpec) []string {
 	unused := desired.UnusedServiceFields(spec)
 	if len(unused) == 0 {
 		return nil
@@ -77,16 +77,16 @@ func ofService(field string, spec v1alpha1.ServiceSpec) []string {
 	}
 }
 
-// changed reports whether a field is set to a value other than its default. Admission fills in defaults,
+// differsFromDefault reports whether a field is set to a value other than its default. Admission fills in defaults,
 // so being set is not enough.
-func changed[T comparable](value, byDefault T) bool {
+func differsFromDefault[T comparable](value, byDefault T) bool {
 	var unset T
 	return value != unset && value != byDefault
 }
 
-// byNone reports the settings that clusterType NONE ignores, because such a group has no automatic failover and its
+// checkClusterTypeNone reports the settings that clusterType NONE ignores, because such a group has no automatic failover and its
 // commits are not monitored.
-func byNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
+func checkClusterTypeNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
 		return nil
 	}
@@ -99,18 +99,18 @@ func byNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 		name string
 		set  bool
 	}{
-		{name: "automaticFailover.failoverThresholdSeconds", set: changed(a.FailoverThresholdSeconds, 30)},
-		{name: "automaticFailover.minTimeBetweenFailoversSeconds", set: changed(a.MinTimeBetweenFailoversSeconds, 60)},
+		{name: "automaticFailover.failoverThresholdSeconds", set: differsFromDefault(a.FailoverThresholdSeconds, 30)},
+		{name: "automaticFailover.minTimeBetweenFailoversSeconds", set: differsFromDefault(a.MinTimeBetweenFailoversSeconds, 60)},
 		{name: "automaticFailover.crashLoopDelaySeconds", set: a.CrashLoopDelaySeconds > 0},
-		{name: "automaticFailover.failsafeHoldOffSeconds", set: changed(a.FailsafeHoldOffSeconds, 300)},
-		{name: "automaticFailover.primaryStabilityWindowSeconds", set: changed(a.PrimaryStabilityWindowSeconds, 300)},
-		{name: "automaticFailover.healthCheck", set: changed(a.HealthCheck, v1alpha1.HealthCheckEnabled)},
-		{name: "automaticFailover.healthThreshold", set: changed(a.HealthThreshold, "system")},
-		{name: "automaticFailover.healthCheckFailures", set: changed(a.HealthCheckFailures, 2)},
+		{name: "automaticFailover.failsafeHoldOffSeconds", set: differsFromDefault(a.FailsafeHoldOffSeconds, 300)},
+		{name: "automaticFailover.primaryStabilityWindowSeconds", set: differsFromDefault(a.PrimaryStabilityWindowSeconds, 300)},
+		{name: "automaticFailover.healthCheck", set: differsFromDefault(a.HealthCheck, v1alpha1.HealthCheckEnabled)},
+		{name: "automaticFailover.healthThreshold", set: differsFromDefault(a.HealthThreshold, "system")},
+		{name: "automaticFailover.healthCheckFailures", set: differsFromDefault(a.HealthCheckFailures, 2)},
 		{name: "automaticFailover.allowDataLoss", set: a.AllowDataLoss},
-		{name: "preStopFailover.timeoutSeconds", set: changed(g.Spec.PreStopFailover.TimeoutSeconds, 30)},
+		{name: "preStopFailover.timeoutSeconds", set: differsFromDefault(g.Spec.PreStopFailover.TimeoutSeconds, 30)},
 		{name: "durability", set: g.Spec.Durability == v1alpha1.DurabilityRequired && !fixed},
-		{name: "relaxAfterSeconds", set: changed(g.Spec.RelaxAfterSeconds, 15)},
+		{name: "relaxAfterSeconds", set: differsFromDefault(g.Spec.RelaxAfterSeconds, 15)},
 		{name: "preferredPrimary", set: g.Spec.PreferredPrimary != ""},
 		{name: "preferredPrimaries", set: len(g.Spec.PreferredPrimaries) > 0},
 	} {
@@ -126,8 +126,8 @@ func byNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	return []string{"with clusterType NONE these settings have no effect: " + strings.Join(fields, ", ")}
 }
 
-// whileOff reports the settings that have no effect while automatic failover is disabled.
-func whileOff(g *v1alpha1.SQLServerAvailabilityGroup) []string {
+// checkDisabledFailover reports the settings that have no effect while automatic failover is disabled.
+func checkDisabledFailover(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if g.Spec.ClusterType == v1alpha1.ClusterTypeNone || g.AutomaticFailoverEnabled() {
 		return nil
 	}
@@ -149,9 +149,9 @@ func whileOff(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	return out
 }
 
-// preference reports preferred replicas that are not synchronous. The operator switches over automatically only to a
+// checkPreferredPrimaries reports preferred replicas that are not synchronous. The operator switches over automatically only to a
 // replica that has every commit.
-func preference(g *v1alpha1.SQLServerAvailabilityGroup) []string {
+func checkPreferredPrimaries(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	preferred, field := g.Spec.Preference()
 	if !g.AutomaticFailoverEnabled() {
 		return nil
@@ -164,7 +164,7 @@ func preference(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	var out []string
 	for i, r := range g.Replicas() {
 		if name := g.ReplicaName(i); slices.Contains(preferred, name) &&
-			changed(r.AvailabilityMode, v1alpha1.SynchronousCommit) {
+			differsFromDefault(r.AvailabilityMode, v1alpha1.SynchronousCommit) {
 			out = append(out, fmt.Sprintf(
 				"%s has no effect: %s is %s, and only a SynchronousCommit replica can take over without data loss",
 				field, name, r.AvailabilityMode,
@@ -175,9 +175,9 @@ func preference(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	return out
 }
 
-// cappedThresholds reports thresholds that are longer than the write lease. An unresponsive primary is replaced once
+// checkFailoverThresholds reports thresholds that are longer than the write lease. An unresponsive primary is replaced once
 // its write lease has expired, whatever they say.
-func cappedThresholds(g *v1alpha1.SQLServerAvailabilityGroup) []string {
+func checkFailoverThresholds(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if !g.AutomaticFailoverEnabled() {
 		return nil
 	}
@@ -203,7 +203,7 @@ func cappedThresholds(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 		{name: "failoverThresholdSeconds", value: a.FailoverThresholdSeconds, byDefault: 30},
 		{name: "minTimeBetweenFailoversSeconds", value: a.MinTimeBetweenFailoversSeconds, byDefault: 60},
 	} {
-		if changed(f.value, f.byDefault) && time.Duration(f.value)*time.Second > limit {
+		if differsFromDefault(f.value, f.byDefault) && time.Duration(f.value)*time.Second > limit {
 			out = append(out, fmt.Sprintf("automaticFailover.%s is %d, but a primary that does not respond is "+
 				"replaced after about %s, when its write lease has expired",
 				f.name, f.value, humanize.Age(limit)))

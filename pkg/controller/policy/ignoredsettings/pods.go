@@ -29,10 +29,10 @@ type Running struct {
 	Managers map[string]ag.ManagerStatus
 }
 
-// byServers reports the settings, common to groups and instances, that the running servers do not have.
-func byServers(r Running) []string {
+// checkRunningServers reports the settings, common to groups and instances, that the running servers do not have.
+func checkRunningServers(r Running) []string {
 	out := slices.Concat(
-		otherCollation(r), unknownTimezone(r.Server.Spec.Timezone), otherEdition(r), ofServerSettings(r),
+		checkCollation(r), checkTimezone(r.Server.Spec.Timezone), checkEdition(r), checkServerSettings(r),
 	)
 	var unknown []string
 	for _, key := range config.UndocumentedSettings(r.Server.Spec.MSSQLConf) {
@@ -50,24 +50,24 @@ func byServers(r Running) []string {
 			strings.Join(unknown, ", ")))
 	}
 
-	if fields, replicas := waitForNewPods(r); len(fields) > 0 {
+	if fields, replicas := fieldsAwaitingNewPods(r); len(fields) > 0 {
 		out = append(out,
 			fmt.Sprintf("%s: a change applies to new pods only, and the pods of %s are older. To replace them: %s",
-				strings.Join(fields, ", "), strings.Join(replicas, ", "), newPods(r.Server, replicas)))
+				strings.Join(fields, ", "), strings.Join(replicas, ", "), replacePodsCommand(r.Server, replicas)))
 	}
 
-	if services, replicas := unknownToServers(r); len(services) > 0 {
+	if services, replicas := servicesMissingFromCertificates(r); len(services) > 0 {
 		out = append(out, fmt.Sprintf("SQL Server reads its certificate when it starts: "+
 			"the one of %s does not have the name of Service %s yet. To restart: %s",
-			strings.Join(replicas, ", "), strings.Join(services, ", "), newPods(r.Server, replicas)))
+			strings.Join(replicas, ", "), strings.Join(services, ", "), replacePodsCommand(r.Server, replicas)))
 	}
 
 	return out
 }
 
-// newPods returns the command that replaces the pods of these replicas. A group cannot be restarted until it is
+// replacePodsCommand returns the command that replaces the pods of these replicas. A group cannot be restarted until it is
 // initialized, so it needs a different command then.
-func newPods(s desired.Server, replicas []string) string {
+func replacePodsCommand(s desired.Server, replicas []string) string {
 	if s.Group != nil && !s.Group.Status.InitializationComplete {
 		return advice.On(s.Namespace, "pod", strings.Join(replicas, " ")).Delete()
 	}
@@ -75,9 +75,9 @@ func newPods(s desired.Server, replicas []string) string {
 	return advice.For(s.Namespace, s.Name).Restart()
 }
 
-// unknownToServers returns the Services that are newer than the certificate with which a server started,
+// servicesMissingFromCertificates returns the Services that are newer than the certificate with which a server started,
 // and the affected replicas.
-func unknownToServers(r Running) (services, replicas []string) {
+func servicesMissingFromCertificates(r Running) (services, replicas []string) {
 	for _, replica := range r.Server.Replicas {
 		pod := r.Pods[replica]
 		if pod == nil || pod.DeletionTimestamp != nil || slices.Contains(r.Outdated, replica) {
@@ -121,8 +121,8 @@ func startOf(pod *corev1.Pod) time.Time {
 	return started
 }
 
-// waitForNewPods returns the changed fields that trigger no rollout, and the replicas whose pods do not have them yet.
-func waitForNewPods(r Running) (fields, replicas []string) {
+// fieldsAwaitingNewPods returns the changed fields that trigger no rollout, and the replicas whose pods do not have them yet.
+func fieldsAwaitingNewPods(r Running) (fields, replicas []string) {
 	spec := r.Server.Spec
 	for _, replica := range r.Server.Replicas {
 		pod := r.Pods[replica]
@@ -136,8 +136,8 @@ func waitForNewPods(r Running) (fields, replicas []string) {
 			name  string
 			waits bool
 		}{
-			{name: "podLabels", waits: differ(spec.PodLabels, want.Labels, pod.Labels)},
-			{name: "podAnnotations", waits: differ(spec.PodAnnotations, want.Annotations, pod.Annotations)},
+			{name: "podLabels", waits: lacksUserValue(spec.PodLabels, want.Labels, pod.Labels)},
+			{name: "podAnnotations", waits: lacksUserValue(spec.PodAnnotations, want.Annotations, pod.Annotations)},
 			{
 				name: "imagePullPolicy",
 				waits: spec.ImagePullPolicy != "" &&
@@ -171,8 +171,8 @@ func waitForNewPods(r Running) (fields, replicas []string) {
 	return fields, replicas
 }
 
-// differ reports whether a pod lacks one of the user's values that a new pod would get.
-func differ(users, want, have map[string]string) bool {
+// lacksUserValue reports whether a pod lacks one of the user's values that a new pod would get.
+func lacksUserValue(users, want, have map[string]string) bool {
 	for key := range users {
 		if value, ok := have[key]; !ok || value != want[key] {
 			return true

@@ -13,9 +13,9 @@ import (
 // maxFindings bounds the findings about spec.serverSettings in one message.
 const maxFindings = 12
 
-// ofServerSettings reports the values of spec.serverSettings that are not in use, once for all replicas
+// checkServerSettings reports the values of spec.serverSettings that are not in use, once for all replicas
 // with the same cause.
-func ofServerSettings(r Running) []string {
+func checkServerSettings(r Running) []string {
 	spec := r.Server.Spec.ServerSettings
 	_, out := config.UsableOptions(spec)
 	var older, behind []string
@@ -40,7 +40,7 @@ func ofServerSettings(r Running) []string {
 	}
 
 	for _, s := range findings {
-		out = append(out, describe(r, s, replicas[s]))
+		out = append(out, describeIgnoredSetting(r, s, replicas[s]))
 	}
 
 	if more := len(out) - maxFindings; more > 0 {
@@ -49,7 +49,7 @@ func ofServerSettings(r Running) []string {
 
 	if len(older) > 0 {
 		out = append(out, fmt.Sprintf("the instance manager of %s is older and sets none. To replace it: %s",
-			strings.Join(older, ", "), newPods(r.Server, older)))
+			strings.Join(older, ", "), replacePodsCommand(r.Server, older)))
 	}
 
 	if len(behind) > 0 {
@@ -66,7 +66,7 @@ func ofServerSettings(r Running) []string {
 	return out
 }
 
-func describe(r Running, s ag.IgnoredSetting, replicas []string) string {
+func describeIgnoredSetting(r Running, s ag.IgnoredSetting, replicas []string) string {
 	on := strings.Join(replicas, ", ")
 	switch s.Cause {
 	case ag.SettingUnknown:
@@ -78,7 +78,7 @@ func describe(r Running, s ag.IgnoredSetting, replicas []string) string {
 	case ag.SettingOutOfRange:
 		return fmt.Sprintf("%q must be from %d to %d, and stays %d on %s", s.Name, s.Min, s.Max, s.Value, on)
 	case ag.SettingNeedsRestart:
-		return fmt.Sprintf("%q stays %d on %s until SQL Server restarts: %s", s.Name, s.Value, on, restart(r, replicas))
+		return fmt.Sprintf("%q stays %d on %s until SQL Server restarts: %s", s.Name, s.Value, on, restartCommand(r, replicas))
 	case ag.SettingChanged:
 		return fmt.Sprintf("%q was changed to %d on %s with sp_configure, and stays so. "+
 			"Put that value into the spec, or set the spec's value with sp_configure", s.Name, s.Value, on)
@@ -96,11 +96,11 @@ func describe(r Running, s ag.IgnoredSetting, replicas []string) string {
 	return fmt.Sprintf("%q stays %d on %s, which refuses the new value: %s", s.Name, s.Value, on, s.Detail)
 }
 
-// restart returns the command that restarts these replicas, and no other if there is only one.
-func restart(r Running, replicas []string) string {
+// restartCommand returns the command that restarts these replicas, and no other if there is only one.
+func restartCommand(r Running, replicas []string) string {
 	if g := r.Server.Group; g != nil && g.Status.InitializationComplete && len(replicas) == 1 {
 		return advice.For(g.Namespace, g.Name).RestartReplica(replicas[0])
 	}
 
-	return newPods(r.Server, replicas)
+	return replacePodsCommand(r.Server, replicas)
 }

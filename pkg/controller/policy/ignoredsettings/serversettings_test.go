@@ -30,7 +30,7 @@ func TestServerSettings_NameTheReplicasAndTheNextStep(t *testing.T) {
 		with(ag.IgnoredSetting{Name: "stale", Cause: ag.SettingUnknown})
 	behind.Settings.Digest = ""
 
-	got := strings.Join(byServers(Running{
+	got := strings.Join(checkRunningServers(Running{
 		Server: desired.For(g),
 		Managers: map[string]ag.ManagerStatus{
 			"demo-0": with(unknown, ag.IgnoredSetting{

@@ -6,9 +6,9 @@ import (
 	_ "time/tzdata" // The operator's image may have no zone database.
 )
 
-// unknownTimezone reports a misspelled zone. The C library takes UTC for a name that it does not know,
+// checkTimezone reports a misspelled zone. The C library takes UTC for a name that it does not know,
 // without an error.
-func unknownTimezone(name string) []string {
+func checkTimezone(name string) []string {
 	if _, err := time.LoadLocation(name); err == nil && name != "Local" {
 		return nil
 	}

@@ -63,7 +63,7 @@ func Check(f Facts) Verdict {
 	v := Verdict{Image: f.Recorded}
 
 	s := &v.Image
-	s.Accepted = cmp.Or(s.Accepted, f.inUse())
+	s.Accepted = cmp.Or(s.Accepted, f.guessImageInUse())
 	if p := f.Primary; p.Ready &&
 		p.Image != s.Accepted &&
 		(p.Image == f.Wanted || ag.NewerMajor(p.Version, s.Version)) {
@@ -84,12 +84,12 @@ func Check(f Facts) Verdict {
 
 	switch {
 	case s.Accepted == f.Wanted:
-		v.accepted(f)
+		v.markAccepted(f)
 	case s.Refused != "":
-		v.judge(f, Finding{Done: true, Version: s.RefusedVersion, NoServer: s.RefusedVersion == ""})
+		v.applyFinding(f, Finding{Done: true, Version: s.RefusedVersion, NoServer: s.RefusedVersion == ""})
 	default:
 		v.NeedsProbe = true
-		v.judge(f, f.Probe)
+		v.applyFinding(f, f.Probe)
 	}
 
 	unknown := f.Manual && s.Version == "" && s.Previous != "" // it may be a newer major version
@@ -103,8 +103,8 @@ func Check(f Facts) Verdict {
 	return v
 }
 
-// inUse returns the image of a server for which none is recorded: its operator or its CRD was older.
-func (f Facts) inUse() string {
+// guessImageInUse returns the image of a server for which none is recorded: its operator or its CRD was older.
+func (f Facts) guessImageInUse() string {
 	switch {
 	case f.RolledOut || slices.Contains(f.Ready, f.Wanted):
 		return f.Wanted
@@ -117,7 +117,7 @@ func (f Facts) inUse() string {
 	return f.Wanted
 }
 
-func (v *Verdict) judge(f Facts, found Finding) {
+func (v *Verdict) applyFinding(f Facts, found Finding) {
 	s := &v.Image
 	version := cmp.Or(found.Version, ag.VersionOfTag(f.Wanted))
 
@@ -125,7 +125,7 @@ func (v *Verdict) judge(f Facts, found Finding) {
 	s.RefusedVersion = ""
 	switch {
 	case found.PullFailure != "":
-		v.refuse(v1alpha1.ReasonImagePullFailed, found.PullFailure)
+		v.markRefused(v1alpha1.ReasonImagePullFailed, found.PullFailure)
 	case !found.Done && found.Pod == "":
 		v.Status = metav1.ConditionUnknown
 		v.Reason = v1alpha1.ReasonCheckingImage
@@ -136,26 +136,26 @@ func (v *Verdict) judge(f Facts, found Finding) {
 		v.Message = fmt.Sprintf("pod %s is pulling and checking image %s", found.Pod, f.Wanted)
 	case found.NoServer:
 		s.Refused = f.Wanted
-		v.refuse(v1alpha1.ReasonNotSQLServer,
+		v.markRefused(v1alpha1.ReasonNotSQLServer,
 			fmt.Sprintf("image %s does not contain SQL Server. Correct spec.image", f.Wanted))
 	case ag.NewerMajor(f.Primary.Version, version):
 		s.Refused = f.Wanted
 		s.RefusedVersion = version
-		v.refuse(v1alpha1.ReasonDowngrade,
+		v.markRefused(v1alpha1.ReasonDowngrade,
 			fmt.Sprintf("image %s has %s, which cannot open the databases of %s. Set spec.image to %s or a newer one",
 				f.Wanted, ag.ProductName(version), ag.ProductName(f.Primary.Version), s.Accepted))
 	// what runs still gets updates
 	case ag.EditionOf(string(f.Edition), version).Absent && ag.Major(version) != ag.Major(f.Primary.Version):
 		s.Refused = f.Wanted
 		s.RefusedVersion = version
-		v.refuse(v1alpha1.ReasonEditionNotInVersion,
+		v.markRefused(v1alpha1.ReasonEditionNotInVersion,
 			fmt.Sprintf("image %s has %s, which has no edition %s. Set spec.image back, or change the edition first",
 				f.Wanted, ag.ProductName(version), f.Edition))
 	default:
 		s.Previous = cmp.Or(s.Previous, s.Accepted)
 		s.Accepted = f.Wanted
 		s.Version = version
-		v.accepted(f)
+		v.markAccepted(f)
 
 		if found.Version == "" {
 			v.Message = fmt.Sprintf("image %s is accepted without a check: %s", f.Wanted, found.Unchecked)
@@ -163,13 +163,13 @@ func (v *Verdict) judge(f Facts, found Finding) {
 	}
 }
 
-func (v *Verdict) refuse(reason, why string) {
+func (v *Verdict) markRefused(reason, why string) {
 	v.Status = metav1.ConditionFalse
 	v.Reason = reason
 	v.Message = why + "; the servers keep " + v.Image.Accepted
 }
 
-func (v *Verdict) accepted(f Facts) {
+func (v *Verdict) markAccepted(f Facts) {
 	v.Status = metav1.ConditionTrue
 
 	v.Reason = v1alpha1.ReasonAsExpected

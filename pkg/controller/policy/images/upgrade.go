@@ -80,21 +80,21 @@ func (u Upgrade) Apply(f workload.RolloutFacts, outdated []string) workload.Roll
 	}
 
 	if !u.Operation {
-		f.Stranded = u.stranded(outdated)
+		f.Stranded = u.olderThanPrimary(outdated)
 	}
 
 	// A new replica starts with the primary's image, and is not ready until it is seeded.
 	f.Broken = slices.DeleteFunc(slices.Clone(f.Broken), func(name string) bool {
 		return u.Image.Previous != "" && u.Images[name] == u.Image.Previous && !slices.Contains(u.Failing, name)
 	})
-	f.Kept = u.kept(f)
+	f.Kept = u.awaitingPerson(f)
 
 	return f
 }
 
-// stranded returns those of the outdated replicas that run an older major version than the primary. They get no commits
+// olderThanPrimary returns those of the outdated replicas that run an older major version than the primary. They get no commits
 // from it, so commits may be waiting for their upgrade.
-func (u Upgrade) stranded(outdated []string) []string {
+func (u Upgrade) olderThanPrimary(outdated []string) []string {
 	return slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
 		r := u.Snapshot.Find(name)
 
@@ -103,8 +103,8 @@ func (u Upgrade) stranded(outdated []string) []string {
 	})
 }
 
-// kept returns the outdated replicas whose pods wait for a person, each with the reason and the command.
-func (u Upgrade) kept(f workload.RolloutFacts) map[string]string {
+// awaitingPerson returns the outdated replicas whose pods wait for a person, each with the reason and the command.
+func (u Upgrade) awaitingPerson(f workload.RolloutFacts) map[string]string {
 	g := u.Group
 	kept := map[string]string{}
 	for _, name := range f.Outdated {

@@ -41,10 +41,10 @@ type Budget struct {
 
 // Timers is the memory behind the budget of one group. A new process starts with the zero value.
 type Timers struct {
-	// held is since when all evictions are blocked, and stuck since when a drain is blocked by so many
+	// evictionsBlockedSince is since when all evictions are blocked, and stuck since when a drain is blocked by so many
 	// missing replicas.
-	held, stuck time.Time
-	missing     int
+	evictionsBlockedSince, drainBlockedSince time.Time
+	missingCount                             int
 	// position is the last Rebuild.Position.
 	position string
 }
@@ -54,9 +54,9 @@ type Timers struct {
 // node upgrade would evict the primary before any replica can take over. A drain that a missing replica
 // has blocked for HoldLimit gets one more eviction.
 func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
-	holding := t.holding(f, now)
+	holding := t.shouldBlockEvictions(f, now)
 
-	relaxing := t.relaxing(f, now)
+	relaxing := t.shouldAllowExtraEviction(f, now)
 	b := Budget{MinAvailable: f.Replicas - 1}
 	switch {
 	case relaxing:
@@ -88,45 +88,45 @@ func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 	return b
 }
 
-// holding reports whether there is a cause to block all evictions that has not used up its time. The time runs only
+// shouldBlockEvictions reports whether there is a cause to block all evictions that has not used up its time. The time runs only
 // while all pods are ready, because otherwise the usual budget allows no eviction either.
-func (t *Timers) holding(f BudgetFacts, now time.Time) bool {
+func (t *Timers) shouldBlockEvictions(f BudgetFacts, now time.Time) bool {
 	if len(f.Behind)+len(f.Rebuild.Replicas) == 0 && f.Operation == "" && !f.Unknown {
-		t.held = time.Time{}
+		t.evictionsBlockedSince = time.Time{}
 		return false
 	}
 
 	if p := f.Rebuild.Position; p != "" && p != t.position {
-		t.held = now
+		t.evictionsBlockedSince = now
 		t.position = p
 	}
 
-	if len(f.Missing) > 0 || t.held.IsZero() || f.Rebuild.Busy {
-		t.held = now
+	if len(f.Missing) > 0 || t.evictionsBlockedSince.IsZero() || f.Rebuild.Busy {
+		t.evictionsBlockedSince = now
 	}
 
-	return now.Sub(t.held) < HoldLimit
+	return now.Sub(t.evictionsBlockedSince) < HoldLimit
 }
 
-// relaxing reports whether missing replicas have blocked a drain for HoldLimit. Each further missing replica starts the
+// shouldAllowExtraEviction reports whether missing replicas have blocked a drain for HoldLimit. Each further missing replica starts the
 // time again, so that a drain cannot take one pod after the other.
-func (t *Timers) relaxing(f BudgetFacts, now time.Time) bool {
-	if !f.Drained || len(f.Missing) == 0 || !f.canSpare() {
-		t.stuck = time.Time{}
+func (t *Timers) shouldAllowExtraEviction(f BudgetFacts, now time.Time) bool {
+	if !f.Drained || len(f.Missing) == 0 || !f.canSpareReplica() {
+		t.drainBlockedSince = time.Time{}
 		return false
 	}
 
-	if t.stuck.IsZero() || len(f.Missing) > t.missing {
-		t.stuck = now
+	if t.drainBlockedSince.IsZero() || len(f.Missing) > t.missingCount {
+		t.drainBlockedSince = now
 	}
 
-	t.missing = len(f.Missing)
+	t.missingCount = len(f.Missing)
 
-	return now.Sub(t.stuck) >= HoldLimit && f.Operation == ""
+	return now.Sub(t.drainBlockedSince) >= HoldLimit && f.Operation == ""
 }
 
-// canSpare reports whether a synchronized replica still runs after one more eviction.
-func (f BudgetFacts) canSpare() bool { return !f.Last && f.Replicas-len(f.Missing) > 1 }
+// canSpareReplica reports whether a synchronized replica still runs after one more eviction.
+func (f BudgetFacts) canSpareReplica() bool { return !f.Last && f.Replicas-len(f.Missing) > 1 }
 
 func missingText(f BudgetFacts) string {
 	text := humanize.Names(f.Missing) + " is not ready"
@@ -134,7 +134,7 @@ func missingText(f BudgetFacts) string {
 		text = humanize.Names(f.Missing) + " are not ready"
 	}
 
-	if !f.canSpare() {
+	if !f.canSpareReplica() {
 		return text + ", and the operator never allows the eviction of the last synchronized replica"
 	}
 

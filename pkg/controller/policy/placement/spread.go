@@ -70,7 +70,7 @@ func (l Layout) whyStays(replica string) string {
 	next.Affinity = l.Spec.Affinity // the present pod may be pinned to its node
 	var free []*corev1.Node
 	for i := range l.Nodes {
-		if n := &l.Nodes[i]; l.free(n) && Accepts(n, next) {
+		if n := &l.Nodes[i]; l.isFreeNode(n) && Accepts(n, next) {
 			free = append(free, n)
 		}
 	}
@@ -91,8 +91,8 @@ func (l Layout) whyStays(replica string) string {
 	return ""
 }
 
-// free reports whether a node takes new pods and runs no replica.
-func (l Layout) free(n *corev1.Node) bool {
+// isFreeNode reports whether a node takes new pods and runs no replica.
+func (l Layout) isFreeNode(n *corev1.Node) bool {
 	for _, p := range l.Pods {
 		if p.Spec.NodeName == n.Name {
 			return false

@@ -43,24 +43,24 @@ const (
 	copiesStale
 )
 
-// fit reports whether the replica is a secondary that can serve reads. Without a primary, a replica that already serves
+// canServeReads reports whether the replica is a secondary that can serve reads. Without a primary, a replica that already serves
 // continues, because no writes occur that it could miss.
-func (r replica) fit() bool {
+func (r replica) canServeReads() bool {
 	return r.Ready && r.Readable && (r.Copies == copiesCurrent || (r.Copies == copiesUnknown && r.Serves))
 }
 
-// choose returns the replicas that the read-only Service must route to. A secondary that becomes unfit is removed at
+// chooseReaders returns the replicas that the read-only Service must route to. A secondary that becomes unfit is removed at
 // once. It is added again after ReturnsAfter, or earlier if no other replica serves. Without a limit on the lag, stale
 // secondaries are the last resort, as in release 0.1.0.
-func choose(f facts) map[string]bool {
-	fit := func(r replica) bool { return r.fit() }
+func chooseReaders(f facts) map[string]bool {
+	fit := func(r replica) bool { return r.canServeReads() }
 	for _, choice := range []struct {
 		allowed bool
 		take    func(replica) bool
 	}{
 		{
 			allowed: true,
-			take:    func(r replica) bool { return r.fit() && (r.Serves || f.Now.Sub(r.Unfit) >= ReturnsAfter) },
+			take:    func(r replica) bool { return r.canServeReads() && (r.Serves || f.Now.Sub(r.Unfit) >= ReturnsAfter) },
 		},
 		{allowed: f.Fallback, take: func(r replica) bool { return r.Ready && r.Primary }},
 		{allowed: true, take: fit},

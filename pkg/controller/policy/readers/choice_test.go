@@ -144,7 +144,7 @@ func TestReadersAreLedToSecondariesThatFollow(t *testing.T) {
 			want:     "a",
 		},
 	} {
-		got := choose(facts{Replicas: c.replicas, Fallback: c.fallback, Limited: c.limited, Now: now})
+		got := chooseReaders(facts{Replicas: c.replicas, Fallback: c.fallback, Limited: c.limited, Now: now})
 		if text := strings.Join(slices.Sorted(maps.Keys(got)), " "); text != c.want {
 			t.Errorf("%s: readers go to %q, want %q", name, text, c.want)
 		}

@@ -18,13 +18,13 @@ import (
 // first would briefly have no endpoints.
 const LabelsSettle = 5 * time.Second
 
-// known is the routing history of one group. A new operator process has none: it keeps the replicas that serve, and
+// history is the routing history of one group. A new operator process has none: it keeps the replicas that serve, and
 // treats the other secondaries as unfit until that moment.
-type known struct {
-	// unfit holds when each pod was last seen unable to serve reads. It is nil before the first pass.
-	unfit map[types.UID]time.Time
-	// labeled is when the pods first had the chosen labels, or zero.
-	labeled time.Time
+type history struct {
+	// unfitAt holds when each pod was last seen unable to serve reads. It is nil before the first pass.
+	unfitAt map[types.UID]time.Time
+	// labeledAt is when the pods first had the chosen labels, or zero.
+	labeledAt time.Time
 	// returning is true if a secondary is fit again, and waits for ReturnsAfter.
 	returning bool
 }
@@ -33,22 +33,22 @@ type known struct {
 // different groups.
 type Memory struct {
 	mu     sync.Mutex
-	groups map[types.UID]known
+	groups map[types.UID]history
 }
 
-func (m *Memory) of(group types.UID) known {
+func (m *Memory) historyOf(group types.UID) history {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
 	return m.groups[group]
 }
 
-func (m *Memory) keep(group types.UID, k known) {
+func (m *Memory) storeHistory(group types.UID, k history) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
 	if m.groups == nil {
-		m.groups = map[types.UID]known{}
+		m.groups = map[types.UID]history{}
 	}
 
 	m.groups[group] = k
@@ -63,12 +63,12 @@ func (m *Memory) Forget(group types.UID) {
 
 // Settled reports whether Services can select by the label serves-reads.
 func (m *Memory) Settled(group types.UID, now time.Time) bool {
-	labeled := m.of(group).labeled
+	labeled := m.historyOf(group).labeledAt
 	return !labeled.IsZero() && now.Sub(labeled) >= LabelsSettle
 }
 
 // Returning reports whether the result of Lead is going to change with time alone.
-func (m *Memory) Returning(group types.UID) bool { return m.of(group).returning }
+func (m *Memory) Returning(group types.UID) bool { return m.historyOf(group).returning }
 
 // Mark is an instruction to set or remove a label on a replica's pod.
 type Mark struct {
@@ -84,19 +84,19 @@ func (m *Memory) Lead(
 	snap ag.Snapshot,
 	now time.Time,
 ) []Mark {
-	k := m.of(group.UID)
+	k := m.historyOf(group.UID)
 
-	f := seen(group.Spec.ReadOnlyListener, pods, snap, k, now)
-	next := known{unfit: map[types.UID]time.Time{}, labeled: k.labeled}
+	f := gatherFacts(group.Spec.ReadOnlyListener, pods, snap, k, now)
+	next := history{unfitAt: map[types.UID]time.Time{}, labeledAt: k.labeledAt}
 	for _, x := range f.Replicas {
 		if !x.Unfit.IsZero() {
-			next.unfit[pods[x.Name].UID] = x.Unfit
+			next.unfitAt[pods[x.Name].UID] = x.Unfit
 		}
 	}
 
-	chosen := choose(f)
-	next.returning = slices.ContainsFunc(f.Replicas, func(x replica) bool { return x.fit() && !chosen[x.Name] })
-	m.keep(group.UID, next)
+	chosen := chooseReaders(f)
+	next.returning = slices.ContainsFunc(f.Replicas, func(x replica) bool { return x.canServeReads() && !chosen[x.Name] })
+	m.storeHistory(group.UID, next)
 
 	var marks []Mark
 	for _, on := range []bool{true, false} {
@@ -112,14 +112,14 @@ func (m *Memory) Lead(
 
 // Led records that the pods have the labels that Lead chose.
 func (m *Memory) Led(group types.UID, now time.Time) {
-	if k := m.of(group); k.labeled.IsZero() {
-		k.labeled = now
-		m.keep(group, k)
+	if k := m.historyOf(group); k.labeledAt.IsZero() {
+		k.labeledAt = now
+		m.storeHistory(group, k)
 	}
 }
 
-// seen builds the facts for the data replicas that have a pod.
-func seen(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapshot, k known, now time.Time) facts {
+// gatherFacts builds the facts for the data replicas that have a pod.
+func gatherFacts(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapshot, k history, now time.Time) facts {
 	f := facts{Fallback: spec.Fallback == v1alpha1.ReadFallbackPrimary, Limited: spec.MaxLagSeconds != nil, Now: now}
 	for i := range snap.Replicas {
 		r := &snap.Replicas[i]
@@ -137,9 +137,9 @@ func seen(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapsh
 			Readable: role == v1alpha1.RoleSecondary && pod.Labels[v1alpha1.LabelReadable] == "true",
 			Copies:   copiesOf(r.Remote, spec.MaxLagSeconds),
 			Serves:   pod.Labels[v1alpha1.LabelServesReads] == "true",
-			Unfit:    k.unfit[pod.UID],
+			Unfit:    k.unfitAt[pod.UID],
 		}
-		if !x.Primary && !x.fit() && x.Copies != copiesUnknown {
+		if !x.Primary && !x.canServeReads() && x.Copies != copiesUnknown {
 			x.Unfit = now
 		}
 
@@ -147,7 +147,7 @@ func seen(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapsh
 	}
 
 	// If no replica has the label yet, the group is new or from an earlier release, and no secondary has to wait.
-	if k.unfit == nil && slices.ContainsFunc(f.Replicas, func(x replica) bool { return x.Serves }) {
+	if k.unfitAt == nil && slices.ContainsFunc(f.Replicas, func(x replica) bool { return x.Serves }) {
 		for i := range f.Replicas {
 			if x := &f.Replicas[i]; !x.Serves && !x.Primary {
 				x.Unfit = now

@@ -25,7 +25,7 @@ func Readable(pods map[string]*corev1.Pod, snap ag.Snapshot) []Mark {
 		labelled := pod.Labels[v1alpha1.LabelReadable] == "true"
 		// Add the label only once the server accepts readers, but remove it before the server refuses them.
 		readable := r.Readable && !awaitsUpgrade(snap, r, labelled)
-		if labelled == readable || (!labelled && !letsReadersIn(snap, r.Name)) {
+		if labelled == readable || (!labelled && !isConfiguredReadable(snap, r.Name)) {
 			continue
 		}
 
@@ -44,8 +44,8 @@ func awaitsUpgrade(snap ag.Snapshot, r *ag.Replica, labelled bool) bool {
 	})
 }
 
-// letsReadersIn reports whether the primary's configuration has the replica as a readable secondary.
-func letsReadersIn(snap ag.Snapshot, replica string) bool {
+// isConfiguredReadable reports whether the primary's configuration has the replica as a readable secondary.
+func isConfiguredReadable(snap ag.Snapshot, replica string) bool {
 	for _, name := range snap.Primaries() {
 		for _, c := range snap.Find(name).Local.Configured {
 			if strings.EqualFold(c.Server, replica) {

@@ -37,8 +37,8 @@ func Diagnose(pod *corev1.Pod) *Trouble {
 	return nil
 }
 
-// volumePending describes a pod with an unbound PVC. The scheduler does not say which one it is.
-func volumePending(pod *corev1.Pod) *Trouble {
+// pendingVolumeTrouble describes a pod with an unbound PVC. The scheduler does not say which one it is.
+func pendingVolumeTrouble(pod *corev1.Pod) *Trouble {
 	var claims []string
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim != nil {
@@ -71,7 +71,7 @@ func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 			c.Status == corev1.ConditionFalse &&
 			c.Reason == corev1.PodReasonUnschedulable {
 			if withoutVolume(c.Message) {
-				return volumePending(pod)
+				return pendingVolumeTrouble(pod)
 			}
 
 			remedy := "Add nodes, or change resources, nodeSelector, tolerations or affinity"
@@ -137,24 +137,24 @@ func diagnoseContainer(pod *corev1.Pod, c corev1.ContainerStatus, init bool) *Tr
 		return problem(v1alpha1.ReasonImagePullFailed,
 			"image %s cannot be pulled: %s. Check %s, and that spec.imagePullSecrets names a Secret in namespace %s "+
 				"with access to it",
-			image(pod, c.Name), strings.TrimSuffix(orReason(w), "."), field, pod.Namespace)
+			imageOfContainer(pod, c.Name), strings.TrimSuffix(messageOrReason(w), "."), field, pod.Namespace)
 	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
-		return problem(v1alpha1.ReasonContainerConfigError, "the container cannot be created: %s", orReason(w))
+		return problem(v1alpha1.ReasonContainerConfigError, "the container cannot be created: %s", messageOrReason(w))
 	case "CrashLoopBackOff":
 		last := c.LastTerminationState.Terminated
 		if last == nil {
-			return problem(v1alpha1.ReasonServerDoesNotStart, "the container keeps exiting: %s", orReason(w))
+			return problem(v1alpha1.ReasonServerDoesNotStart, "the container keeps exiting: %s", messageOrReason(w))
 		}
 
 		return problem(v1alpha1.ReasonServerDoesNotStart,
 			"the container has exited %d times, the last time with %s: %s",
-			c.RestartCount, exitText(last), lastWords(last.Message))
+			c.RestartCount, exitText(last), explainExit(last.Message))
 	}
 
 	return nil
 }
 
-func orReason(w *corev1.ContainerStateWaiting) string {
+func messageOrReason(w *corev1.ContainerStateWaiting) string {
 	if w.Message == "" {
 		return w.Reason
 	}
@@ -162,7 +162,7 @@ func orReason(w *corev1.ContainerStateWaiting) string {
 	return w.Message
 }
 
-func image(pod *corev1.Pod, container string) string {
+func imageOfContainer(pod *corev1.Pod, container string) string {
 	for _, list := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
 		for _, c := range list {
 			if c.Name == container {

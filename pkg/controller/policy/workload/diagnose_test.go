@@ -233,7 +233,7 @@ func TestWhyAServerDoesNotStartIsShownInItsOwnWords(t *testing.T) {
 func TestLastWordsAreShortHoweverLongTheLog(t *testing.T) {
 	t.Parallel()
 
-	if got := lastWords(strings.Repeat("a long line ü\n", 1000)); len(got) > 420 {
+	if got := explainExit(strings.Repeat("a long line ü\n", 1000)); len(got) > 420 {
 		t.Errorf("%d bytes", len(got))
 	}
 }

@@ -77,29 +77,29 @@ func SetLastPod(claim *corev1.PersistentVolumeClaim, l LastPod) error {
 type End int
 
 const (
-	endOpen End = iota
+	endUnproven End = iota
 	// endUnlessStarted means that the kubelet has terminated the pod but does not know the state of a container. It
 	// also reports that for a container that never started, so this is proof only for a pod recorded as Unstarted.
 	endUnlessStarted
 	endCertain
 )
 
-// howEnded returns what a pod's status proves. It requires a final phase, because until then a terminated container may
+// endFromStatus returns what a pod's status proves. It requires a final phase, because until then a terminated container may
 // be restarted. A pod that was never scheduled has certainly stopped once it is deleted.
-func howEnded(pod *corev1.Pod) End {
+func endFromStatus(pod *corev1.Pod) End {
 	final := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 	switch {
 	case pod.Spec.NodeName == "":
 		return endCertain
-	case !final || collected(pod):
-		return endOpen
+	case !final || wasGarbageCollected(pod):
+		return endUnproven
 	}
 
 	end := endCertain
 	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		switch {
 		case c.State.Running != nil:
-			return endOpen
+			return endUnproven
 		case c.State.Terminated != nil && c.State.Terminated.Reason == reasonStatusUnknown:
 			end = endUnlessStarted
 		}
@@ -108,9 +108,9 @@ func howEnded(pod *corev1.Pod) End {
 	return end
 }
 
-// collected reports whether the pod garbage collector set the pod's phase because its node is gone. Such a phase does
+// wasGarbageCollected reports whether the pod garbage collector set the pod's phase because its node is gone. Such a phase does
 // not come from the kubelet, and proves nothing.
-func collected(pod *corev1.Pod) bool {
+func wasGarbageCollected(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.DisruptionTarget && c.Reason == reasonCollected
 	})

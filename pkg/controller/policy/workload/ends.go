@@ -27,15 +27,15 @@ func (e *Ends) Vanished(pod *corev1.Pod) {
 		return
 	}
 
-	end := howEnded(pod)
-	if end == endOpen {
+	end := endFromStatus(pod)
+	if end == endUnproven {
 		return
 	}
 
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	if e.seen[pod.UID] != endOpen {
+	if e.seen[pod.UID] != endUnproven {
 		return
 	}
 

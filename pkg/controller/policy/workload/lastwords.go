@@ -16,21 +16,21 @@ var remedies = []struct{ text, remedy string }{
 	},
 }
 
-// lastWords returns why a container exited, from the last lines of its log. If SQL Server exited by itself, its output
+// explainExit returns why a container exited, from the last lines of its log. If SQL Server exited by itself, its output
 // takes precedence over that of the instance manager, which logs JSON and finishes with a line "error: …".
-func lastWords(message string) string {
-	server, manager := speakers(message)
+func explainExit(message string) string {
+	server, manager := splitLogByProcess(message)
 	end, cause, _ := strings.Cut(manager, ": ")
 	switch {
 	case manager != "" && !strings.HasPrefix(end, "sqlservr "+advice.Exited):
-		return shortEnd([]string{manager}) // the instance manager stopped the server, or never started it
+		return joinLastLines([]string{manager}) // the instance manager stopped the server, or never started it
 	case len(server) == 0 && manager == "":
 		return "it left no message; see the log of the pod"
 	case len(server) == 0:
-		return shortEnd([]string{manager})
+		return joinLastLines([]string{manager})
 	}
 
-	said := shortEnd(server)
+	said := joinLastLines(server)
 	for _, r := range remedies {
 		if strings.Contains(said, r.text) {
 			cause = r.remedy
@@ -44,8 +44,8 @@ func lastWords(message string) string {
 	return said
 }
 
-// speakers splits a log into the lines of SQL Server and the instance manager's final error.
-func speakers(message string) (server []string, manager string) {
+// splitLogByProcess splits a log into the lines of SQL Server and the instance manager's final error.
+func splitLogByProcess(message string) (server []string, manager string) {
 	lines := strings.Split(strings.TrimSpace(message), "\n")
 	for i, line := range lines {
 		line = strings.TrimSpace(line)
@@ -64,8 +64,8 @@ func speakers(message string) (server []string, manager string) {
 	return server, ""
 }
 
-// shortEnd keeps the last lines, as many as a condition can show.
-func shortEnd(lines []string) string {
+// joinLastLines keeps the last lines, as many as a condition can show.
+func joinLastLines(lines []string) string {
 	const mostLines, mostBytes = 4, 400
 	s := strings.Join(lines[max(0, len(lines)-mostLines):], " | ")
 	if len(s) > mostBytes {

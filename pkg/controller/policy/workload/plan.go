@@ -47,7 +47,7 @@ type PodPlan struct {
 // node, where the instance manager's lock on the data volume prevents two servers from running.
 func PlanPod(f PodFacts) PodPlan {
 	if f.Pod != nil {
-		return planPresent(f)
+		return planExistingPod(f)
 	}
 
 	if f.Claim == nil && f.Hold {
@@ -81,13 +81,13 @@ func PlanPod(f PodFacts) PodPlan {
 		plan.Create = true
 		plan.Node = f.Last.Node
 	default:
-		plan.Trouble = &Trouble{Reason: v1alpha1.ReasonEndNotProven, Message: endNotProven(f)}
+		plan.Trouble = &Trouble{Reason: v1alpha1.ReasonEndNotProven, Message: endNotProvenText(f)}
 	}
 
 	return plan
 }
 
-func endNotProven(f PodFacts) string {
+func endNotProvenText(f PodFacts) string {
 	if f.Node.Ready {
 		return "the previous pod is gone, but node " + f.Last.Node +
 			" may still have its volumes mounted. If this lasts, restart the node"
@@ -106,7 +106,7 @@ func endNotProven(f PodFacts) string {
 		advice.On(f.Claim.Namespace, "pvc", f.Claim.Name).RemoveAnnotation(v1alpha1.AnnotationLastPod))
 }
 
-func planPresent(f PodFacts) PodPlan {
+func planExistingPod(f PodFacts) PodPlan {
 	pod := f.Pod
 	next := f.Last
 	if next.UID != pod.UID {
@@ -127,7 +127,7 @@ func planPresent(f PodFacts) PodPlan {
 
 	final := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 	if next.Ended == "" && next.Node != "" && (final || pod.DeletionTimestamp != nil) {
-		next.Ended = endProof(next, f.Node, howEnded(pod))
+		next.Ended = endProof(next, f.Node, endFromStatus(pod))
 	}
 
 	var plan PodPlan
@@ -136,7 +136,7 @@ func planPresent(f PodFacts) PodPlan {
 	}
 
 	// An evicted pod remains as an object, and blocks its name.
-	plan.Release = gated(pod) && (plan.Record != nil || f.Last.UID == pod.UID) && pod.DeletionTimestamp == nil
+	plan.Release = hasSchedulingGate(pod) && (plan.Record != nil || f.Last.UID == pod.UID) && pod.DeletionTimestamp == nil
 	plan.Remove = final && pod.DeletionTimestamp == nil && (next.Ended != "" || pod.Spec.NodeName == "") && !f.Hold
 
 	return plan
@@ -194,7 +194,7 @@ func Runs(pod *corev1.Pod) bool {
 // group's other pods were placed.
 const Gate = v1alpha1.Group + "/recorded"
 
-func gated(pod *corev1.Pod) bool {
+func hasSchedulingGate(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool {
 		return g.Name == Gate
 	})

@@ -83,15 +83,15 @@ func TestAPodHasEndedOnlyWhenItsKubeletSaysSoOfEveryContainer(t *testing.T) {
 		want End
 	}{
 		"never given to a node":                 {pod: testPod("a", ""), want: endCertain},
-		"given to a node that reported nothing": {pod: testPod("a", "n", deleting), want: endOpen},
-		"running":                               {pod: testPod("a", "n", running), want: endOpen},
+		"given to a node that reported nothing": {pod: testPod("a", "n", deleting), want: endUnproven},
+		"running":                               {pod: testPod("a", "n", running), want: endUnproven},
 		"running and told to stop": {
 			pod:  testPod("a", "n", running, deleting),
-			want: endOpen,
+			want: endUnproven,
 		},
 		"terminated and told to stop, and may start again": {
 			pod:  testPod("a", "n", terminated("Error"), deleting),
-			want: endOpen,
+			want: endUnproven,
 		},
 		"terminated and told to stop": {
 			pod:  testPod("a", "n", terminated("Completed"), deleting, inPhase(corev1.PodSucceeded)),
@@ -99,11 +99,11 @@ func TestAPodHasEndedOnlyWhenItsKubeletSaysSoOfEveryContainer(t *testing.T) {
 		},
 		"terminated, and about to be started again": {
 			pod:  testPod("a", "n", terminated("Error")),
-			want: endOpen,
+			want: endUnproven,
 		},
 		"terminated, status unknown": {
 			pod:  testPod("a", "n", terminated(reasonStatusUnknown), deleting),
-			want: endOpen,
+			want: endUnproven,
 		},
 		"ended, and a container is not known": {
 			pod:  testPod("a", "n", terminated(reasonStatusUnknown), deleting, failed),
@@ -113,23 +113,23 @@ func TestAPodHasEndedOnlyWhenItsKubeletSaysSoOfEveryContainer(t *testing.T) {
 			pod:  testPod("a", "n", terminated("Error"), failed),
 			want: endCertain,
 		},
-		"failed, but a container is said to run": {pod: testPod("a", "n", running, failed), want: endOpen},
+		"failed, but a container is said to run": {pod: testPod("a", "n", running, failed), want: endUnproven},
 		"between two starts and told to stop": {
 			pod:  testPod("a", "n", waiting, deleting),
-			want: endOpen,
+			want: endUnproven,
 		},
 		"between two starts, phase final": {
 			pod:  testPod("a", "n", waiting, deleting, failed),
 			want: endCertain,
 		},
 		"rejected by its node before anything began":      {pod: testPod("a", "n", failed), want: endCertain},
-		"its node is gone, and it was between two starts": {pod: testPod("a", "n", waiting, byGC), want: endOpen},
+		"its node is gone, and it was between two starts": {pod: testPod("a", "n", waiting, byGC), want: endUnproven},
 		"its node is gone, and its last container had ended": {
 			pod:  testPod("a", "n", terminated("Error"), byGC),
-			want: endOpen,
+			want: endUnproven,
 		},
 	} {
-		if got := howEnded(c.pod); got != c.want {
+		if got := endFromStatus(c.pod); got != c.want {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -78,7 +78,7 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 		return "", f.Busy
 	}
 
-	secondaries, kept := f.secondaries()
+	secondaries, kept := f.replaceableSecondaries()
 	for _, r := range secondaries {
 		if slices.Contains(f.Broken, r) || r == f.Ordered {
 			return r, ""
@@ -109,9 +109,9 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 	return "", "no replica can take over from " + f.Holder + " without data loss"
 }
 
-// secondaries returns the outdated secondaries that can be replaced, in order, and why the first of the
+// replaceableSecondaries returns the outdated secondaries that can be replaced, in order, and why the first of the
 // other pods is kept.
-func (f RolloutFacts) secondaries() (names []string, kept string) {
+func (f RolloutFacts) replaceableSecondaries() (names []string, kept string) {
 	for _, asynchronous := range []bool{true, false} {
 		for _, r := range slices.Backward(f.Replicas) {
 			switch {

@@ -13,27 +13,27 @@ import (
 // cause is why a condition is True. The zero value means that it is not.
 type cause struct{ reason, message string }
 
-func (c cause) holds() bool { return c.reason != "" }
+func (c cause) isSet() bool { return c.reason != "" }
 
-// state is what a status amounts to.
-type state struct {
+// summary is what a status amounts to.
+type summary struct {
 	// change is what the operator is carrying out, and held what it would carry out without a pause.
-	change, held cause
+	change, postponed cause
 	// fault is what is wrong, and stall a fault that only a person can end.
 	fault, stall cause
-	// idle replaces the usual reason and message of Progressing False.
-	idle cause
+	// whyIdle replaces the usual reason and message of Progressing False.
+	whyIdle cause
 }
 
-// write sets the four conditions. Reconciling and Stalled exclude each other and are absent unless True,
+// writeConditions sets the four conditions. Reconciling and Stalled exclude each other and are absent unless True,
 // as kstatus asks.
-func (s state) write(list *[]metav1.Condition, generation int64, now time.Time) {
+func (s summary) writeConditions(list *[]metav1.Condition, generation int64, now time.Time) {
 	s.fault = cmp.Or(s.stall, s.fault)
-	reconciling := cmp.Or(s.change, s.fault, s.held)
-	if s.stall.holds() {
+	reconciling := cmp.Or(s.change, s.fault, s.postponed)
+	if s.stall.isSet() {
 		s.change = cause{}
 		reconciling = cause{}
-		s.idle = cause{
+		s.whyIdle = cause{
 			reason:  s.stall.reason,
 			message: "the operator cannot continue: see the condition " + v1alpha1.ConditionDegraded,
 		}
@@ -41,12 +41,12 @@ func (s state) write(list *[]metav1.Condition, generation int64, now time.Time) 
 
 	set := func(kind string, c, otherwise cause) {
 		status := metav1.ConditionTrue
-		if !c.holds() {
+		if !c.isSet() {
 			status = metav1.ConditionFalse
 			c = otherwise
 		}
 
-		if !c.holds() {
+		if !c.isSet() {
 			meta.RemoveStatusCondition(list, kind)
 			return
 		}
@@ -60,7 +60,7 @@ func (s state) write(list *[]metav1.Condition, generation int64, now time.Time) 
 			LastTransitionTime: metav1.NewTime(now),
 		})
 	}
-	set(v1alpha1.ConditionProgressing, s.change, cmp.Or(s.idle, cause{
+	set(v1alpha1.ConditionProgressing, s.change, cmp.Or(s.whyIdle, cause{
 		reason:  v1alpha1.ReasonAsExpected,
 		message: "no change is in progress",
 	}))
@@ -83,8 +83,8 @@ func Has(conditionType string) bool {
 // conditions are those that the others are derived from.
 type conditions []metav1.Condition
 
-// with returns the reason and the message of a condition if it has that status.
-func (l conditions) with(kind string, status metav1.ConditionStatus) cause {
+// causeWithStatus returns the reason and the message of a condition if it has that status.
+func (l conditions) causeWithStatus(kind string, status metav1.ConditionStatus) cause {
 	if c := meta.FindStatusCondition(l, kind); c != nil && c.Status == status {
 		return cause{reason: c.Reason, message: c.Message}
 	}
@@ -92,9 +92,13 @@ func (l conditions) with(kind string, status metav1.ConditionStatus) cause {
 	return cause{}
 }
 
-func (l conditions) isTrue(kind string) cause  { return l.with(kind, metav1.ConditionTrue) }
-func (l conditions) isFalse(kind string) cause { return l.with(kind, metav1.ConditionFalse) }
+func (l conditions) causeIfTrue(kind string) cause {
+	return l.causeWithStatus(kind, metav1.ConditionTrue)
+}
+func (l conditions) causeIfFalse(kind string) cause {
+	return l.causeWithStatus(kind, metav1.ConditionFalse)
+}
 
-func (l conditions) notTrue(kind string) cause {
-	return cmp.Or(l.isFalse(kind), l.with(kind, metav1.ConditionUnknown))
+func (l conditions) causeUnlessTrue(kind string) cause {
+	return cmp.Or(l.causeIfFalse(kind), l.causeWithStatus(kind, metav1.ConditionUnknown))
 }

@@ -12,10 +12,10 @@ import (
 // Declared sums up the status of a database or a login, from its condition Ready.
 func Declared(d v1alpha1.Declaration, now time.Time) {
 	l := conditions(*d.Conditions)
-	not := l.isFalse(v1alpha1.ConditionReady)
-	state{
-		change: cmp.Or(l.with(v1alpha1.ConditionReady, metav1.ConditionUnknown), not.only(working()...)),
-		fault:  not.except(working()...),
-		stall:  not.final(),
-	}.write(d.Conditions, *d.ObservedGeneration, now)
+	not := l.causeIfFalse(v1alpha1.ConditionReady)
+	summary{
+		change: cmp.Or(l.causeWithStatus(v1alpha1.ConditionReady, metav1.ConditionUnknown), not.onlyIf(inProgressReasons()...)),
+		fault:  not.exceptIf(inProgressReasons()...),
+		stall:  not.onlyIfPermanent(),
+	}.writeConditions(d.Conditions, *d.ObservedGeneration, now)
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// only returns the cause if it has one of the reasons, and except if it has none of them.
-func (c cause) only(reasons ...string) cause {
+// onlyIf returns the cause if it has one of the reasons, and except if it has none of them.
+func (c cause) onlyIf(reasons ...string) cause {
 	if slices.Contains(reasons, c.reason) {
 		return c
 	}
@@ -15,17 +15,17 @@ func (c cause) only(reasons ...string) cause {
 	return cause{}
 }
 
-func (c cause) except(reasons ...string) cause {
-	if c.only(reasons...).holds() {
+func (c cause) exceptIf(reasons ...string) cause {
+	if c.onlyIf(reasons...).isSet() {
 		return cause{}
 	}
 
 	return c
 }
 
-// awaited are the reasons for something that a new resource commonly waits for, because another controller or a later
+// dependencyReasons are the reasons for something that a new resource commonly waits for, because another controller or a later
 // part of the same manifests provides it.
-func awaited() []string {
+func dependencyReasons() []string {
 	return []string{
 		v1alpha1.ReasonSecretMissing, v1alpha1.ReasonSecretKeyMissing, v1alpha1.ReasonObjectMissing,
 		v1alpha1.ReasonVolumePending,
@@ -33,9 +33,9 @@ func awaited() []string {
 	}
 }
 
-// working are the reasons with which a database or a login is on its way to Ready.
-func working() []string {
-	return append(awaited(),
+// inProgressReasons are the reasons with which a database or a login is on its way to Ready.
+func inProgressReasons() []string {
+	return append(dependencyReasons(),
 		v1alpha1.ReasonServerUnavailable, v1alpha1.ReasonJoining, v1alpha1.ReasonRestoring, v1alpha1.ReasonReplacing,
 		v1alpha1.ReasonInitializing,
 		v1alpha1.ReasonWaitingForUpload, v1alpha1.ReasonImporting, v1alpha1.ReasonFollowing,
@@ -43,10 +43,10 @@ func working() []string {
 		v1alpha1.ReasonLoginInProgress, v1alpha1.ReasonWaitingForDatabase, v1alpha1.ReasonDatabaseRecovering)
 }
 
-// final returns the cause if waiting does not end it. Flux gives up on such a resource, and may roll a Helm release
+// onlyIfPermanent returns the cause if waiting does not end it. Flux gives up on such a resource, and may roll a Helm release
 // back, so a reason that is not listed here counts as one that can pass.
-func (c cause) final() cause {
-	return c.only(
+func (c cause) onlyIfPermanent() cause {
+	return c.onlyIf(
 		v1alpha1.ReasonInvalidSpec, v1alpha1.ReasonWeakPassword, v1alpha1.ReasonNameTaken,
 		v1alpha1.ReasonScaleDownNotConfirmed,
 		v1alpha1.ReasonReplicasReordered, v1alpha1.ReasonDowngrade, v1alpha1.ReasonNotSQLServer,

@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// fullVolume names the first full volume of a replica.
-func fullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) cause {
+// firstFullVolume names the first full volume of a replica.
+func firstFullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) cause {
 	all := others
 	if data != nil {
 		all = append([]v1alpha1.NamedVolumeStatus{{Name: v1alpha1.VolumeData, VolumeStatus: *data}}, others...)
@@ -30,19 +30,19 @@ func fullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.N
 	return cause{}
 }
 
-// forWrites does the same for the volumes that a commit needs.
-func forWrites(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) cause {
-	return fullVolume(replica, data, slices.DeleteFunc(slices.Clone(others), func(v v1alpha1.NamedVolumeStatus) bool {
+// fullVolumeForWrites does the same for the volumes that a commit needs.
+func fullVolumeForWrites(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) cause {
+	return firstFullVolume(replica, data, slices.DeleteFunc(slices.Clone(others), func(v v1alpha1.NamedVolumeStatus) bool {
 		return v.Name == v1alpha1.VolumeBackup
 	}))
 }
 
-// doubtReady turns Ready from True to Unknown because of a full volume: writes succeed only while the
+// markReadyUnknownIfFull turns Ready from True to Unknown because of a full volume: writes succeed only while the
 // files have room inside. Each pass has set Ready from Available before, so the time of the transition
 // comes from the stored conditions.
-func doubtReady(list, before conditions, full cause, now time.Time) {
+func markReadyUnknownIfFull(list, before conditions, full cause, now time.Time) {
 	ready := meta.FindStatusCondition(list, v1alpha1.ConditionReady)
-	if !full.holds() || ready == nil || ready.Status != metav1.ConditionTrue {
+	if !full.isSet() || ready == nil || ready.Status != metav1.ConditionTrue {
 		return
 	}
 

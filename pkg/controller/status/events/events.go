@@ -19,7 +19,7 @@ import (
 // replaced it, so that each event is recorded once, whichever process wrote the status.
 func OfGroup(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
 	return slices.Concat(
-		orders(before, after, restart),
+		requestEvents(before, after, restart),
 		loginEvents(before.LoginNotices, after.LoginNotices),
 		interruptedJobs(before, after),
 		drainEvents(before.Drain, after.Drain),
@@ -33,8 +33,8 @@ type Event struct {
 	Kind, Reason, Note string
 }
 
-// badWhenTrue reports whether True is the unhealthy status of a condition type.
-func badWhenTrue(conditionType string) bool {
+// isBadWhenTrue reports whether True is the unhealthy status of a condition type.
+func isBadWhenTrue(conditionType string) bool {
 	switch conditionType {
 	case v1alpha1.ConditionBootstrapFailed, v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionRecoveryBlocked,
 		v1alpha1.ConditionPrimaryCutOff, v1alpha1.ConditionConfigurationCommitPending,
@@ -46,8 +46,8 @@ func badWhenTrue(conditionType string) bool {
 	return false
 }
 
-// aboutInput reports whether a condition type concerns the resource's spec or its CRD, not its servers.
-func aboutInput(conditionType string) bool {
+// isAboutInput reports whether a condition type concerns the resource's spec or its CRD, not its servers.
+func isAboutInput(conditionType string) bool {
 	switch conditionType {
 	case v1alpha1.ConditionConfigured, v1alpha1.ConditionDefinitionOutdated, v1alpha1.ConditionSettingsIgnored:
 		return true
@@ -56,9 +56,9 @@ func aboutInput(conditionType string) bool {
 	return false
 }
 
-// toldElsewhere reports whether a condition type needs no events: the engine records its own for a blocked failover,
+// isReportedElsewhere reports whether a condition type needs no events: the engine records its own for a blocked failover,
 // and Ready and the summaries only repeat other conditions.
-func toldElsewhere(conditionType string) bool {
+func isReportedElsewhere(conditionType string) bool {
 	return conditionType == v1alpha1.ConditionFailoverBlocked || conditionType == v1alpha1.ConditionReady ||
 		conditionType == v1alpha1.ConditionProblemFound || conditions.Has(conditionType)
 }
@@ -68,13 +68,13 @@ func toldElsewhere(conditionType string) bool {
 func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.Phase, reason string) []Event {
 	var out []Event
 	for _, c := range after {
-		if toldElsewhere(c.Type) {
+		if isReportedElsewhere(c.Type) {
 			continue
 		}
 
 		old := meta.FindStatusCondition(before, c.Type)
 		bad := c.Status == metav1.ConditionTrue
-		if !badWhenTrue(c.Type) {
+		if !isBadWhenTrue(c.Type) {
 			bad = c.Status == metav1.ConditionFalse
 		}
 
@@ -82,7 +82,7 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 		case c.Status == metav1.ConditionUnknown:
 		case old == nil:
 			// The condition is new. Report it only if it shows a fault in the spec, the CRD or the backups.
-			if bad && (aboutInput(c.Type) || c.Type == v1alpha1.ConditionBackupsHealthy) {
+			if bad && (isAboutInput(c.Type) || c.Type == v1alpha1.ConditionBackupsHealthy) {
 				out = append(out, Event{Kind: corev1.EventTypeWarning, Reason: c.Reason, Note: c.Message})
 			}
 		case c.Type == v1alpha1.ConditionRollingChange:
@@ -101,7 +101,7 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 
 				out = append(out, Event{Kind: kind, Reason: c.Reason, Note: c.Message})
 			}
-		case bad && (old.Status != c.Status || old.Reason != c.Reason) && !starting(c.Reason):
+		case bad && (old.Status != c.Status || old.Reason != c.Reason) && !isStartupReason(c.Reason):
 			out = append(out, Event{
 				Kind:   corev1.EventTypeWarning,
 				Reason: c.Reason,
@@ -134,9 +134,9 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 	return out
 }
 
-// orders returns the events for what people have requested: replicas that were fenced or unfenced, and
+// requestEvents returns the events for what people have requested: replicas that were fenced or unfenced, and
 // restarts that began or finished.
-func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
+func requestEvents(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
 	var out []Event
 
 	fenced := map[string]bool{}
@@ -202,8 +202,8 @@ func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1
 	return out
 }
 
-// starting reports whether a reason describes a normal startup instead of a fault.
-func starting(reason string) bool {
+// isStartupReason reports whether a reason describes a normal startup instead of a fault.
+func isStartupReason(reason string) bool {
 	switch reason {
 	case v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized, v1alpha1.ReasonStarting,
 		v1alpha1.ReasonRestoringServer:

@@ -89,7 +89,7 @@ func TestWhatPeopleOrderIsToldOnceWithWhoAndWhy(t *testing.T) {
 			want:   nil,
 		},
 	} {
-		if diff := cmp.Diff(c.want, orders(c.before, c.after, restart)); diff != "" {
+		if diff := cmp.Diff(c.want, requestEvents(c.before, c.after, restart)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}

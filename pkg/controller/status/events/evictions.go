@@ -15,32 +15,32 @@ import (
 
 const (
 	eventPrimaryMovesOften = "PrimaryMovesOften"
-	// oftenCount switchovers within oftenWindow are a pattern. A rollout needs one.
-	oftenCount  = 3
-	oftenWindow = time.Hour
+	// frequentEvictionCount switchovers within frequentEvictionWindow are a pattern. A rollout needs one.
+	frequentEvictionCount  = 3
+	frequentEvictionWindow = time.Hour
 )
 
 // repeatedEvictions returns a warning for each switchover that continues a series which the end of the
 // primary's pod has caused.
 // The history has the newest change first.
 func repeatedEvictions(before, after []v1alpha1.RoleChange) []Event {
-	if len(after) == 0 || !podEnded(after[0]) {
+	if len(after) == 0 || !wasCausedByEviction(after[0]) {
 		return nil
 	}
 
 	newest := after[0]
-	if slices.ContainsFunc(before, func(c v1alpha1.RoleChange) bool { return c.Epoch == newest.Epoch && podEnded(c) }) {
+	if slices.ContainsFunc(before, func(c v1alpha1.RoleChange) bool { return c.Epoch == newest.Epoch && wasCausedByEviction(c) }) {
 		return nil
 	}
 
 	n := 0
 	for _, c := range after {
-		if podEnded(c) && newest.StartedAt.Sub(c.StartedAt.Time) <= oftenWindow {
+		if wasCausedByEviction(c) && newest.StartedAt.Sub(c.StartedAt.Time) <= frequentEvictionWindow {
 			n++
 		}
 	}
 
-	if n < oftenCount {
+	if n < frequentEvictionCount {
 		return nil
 	}
 
@@ -54,8 +54,8 @@ func repeatedEvictions(before, after []v1alpha1.RoleChange) []Event {
 	}}
 }
 
-// podEnded reports whether someone other than the operator has caused a switchover by ending the primary's pod.
-func podEnded(c v1alpha1.RoleChange) bool {
+// wasCausedByEviction reports whether someone other than the operator has caused a switchover by ending the primary's pod.
+func wasCausedByEviction(c v1alpha1.RoleChange) bool {
 	return c.Result == ag.ChangeDone &&
 		strings.Contains(c.Cause, advice.PodTerminating(c.From)) &&
 		!strings.Contains(c.Cause, advice.EndedByOperator)

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// noticeKept is how long a notice stays in the status. It is longer than an instance manager repeats one, so that a
+	// noticeRetention is how long a notice stays in the status. It is longer than an instance manager repeats one, so that a
 	// removed notice is not added again.
-	noticeKept = 15 * time.Minute
+	noticeRetention = 15 * time.Minute
 	// maxLoginNotices is the maximum length of status.loginNotices.
 	maxLoginNotices = 50
 )
@@ -25,7 +25,7 @@ const (
 func LoginNotices(known []v1alpha1.LoginNotice, snap ag.Snapshot, now time.Time) []v1alpha1.LoginNotice {
 	var out []v1alpha1.LoginNotice
 	for _, n := range known {
-		if now.Sub(n.At.Time).Abs() < noticeKept {
+		if now.Sub(n.At.Time).Abs() < noticeRetention {
 			out = append(out, n)
 		}
 	}
@@ -38,7 +38,7 @@ func LoginNotices(known []v1alpha1.LoginNotice, snap ag.Snapshot, now time.Time)
 
 		for _, n := range r.Manager.Objects.Notices {
 			one := v1alpha1.LoginNotice{Reason: n.Reason, Replica: r.Name, Names: n.Names, At: metav1.NewTime(n.At)}
-			if now.Sub(n.At).Abs() < noticeKept && !hasNotice(out, one) {
+			if now.Sub(n.At).Abs() < noticeRetention && !hasNotice(out, one) {
 				out = append(out, one)
 			}
 		}

@@ -28,7 +28,7 @@ func OfUpgrade(before v1alpha1.SQLServerAvailabilityGroupStatus, g *v1alpha1.SQL
 		})
 	}
 
-	if from, unasked := unaskedMove(g); unasked &&
+	if from, unasked := lastPrimaryChange(g); unasked &&
 		from != s.PrimaryReplica &&
 		ag.NewerMajor(s.Version, before.Version) {
 		out = append(out, Event{
@@ -44,10 +44,10 @@ func OfUpgrade(before v1alpha1.SQLServerAvailabilityGroupStatus, g *v1alpha1.SQL
 	return out
 }
 
-// unaskedMove returns the old primary of the newest change of the primary, and whether a failure or a
+// lastPrimaryChange returns the old primary of the newest change of the primary, and whether a failure or a
 // stop caused that change.
 // The stop of a rollout with majorVersion Automatic does not count.
-func unaskedMove(g *v1alpha1.SQLServerAvailabilityGroup) (from string, unasked bool) {
+func lastPrimaryChange(g *v1alpha1.SQLServerAvailabilityGroup) (from string, unasked bool) {
 	if a := g.Status.Authority; a != nil && a.Operation != nil {
 		kind := ag.OperationKind(a.Operation.Kind)
 

@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// condition returns CertificatesCurrent without its type and times. It reports false if the stored one must stay,
+// judgeCertificatesCurrent returns CertificatesCurrent without its type and times. It reports false if the stored one must stay,
 // because the pass has not checked a rotation that it reports.
-func (f Facts) condition(list []v1alpha1.CertificateExpiry, stored *metav1.Condition) (metav1.Condition, bool) {
+func (f Facts) judgeCertificatesCurrent(list []v1alpha1.CertificateExpiry, stored *metav1.Condition) (metav1.Condition, bool) {
 	unchecked := f.Scope.Server.Group != nil && (f.Report == nil || !f.Report.Rotation.Known)
 	if len(list) == 0 || (unchecked && stored != nil && stored.Reason != v1alpha1.ReasonAsExpected) {
 		return metav1.Condition{}, false
@@ -31,19 +31,19 @@ func (f Facts) condition(list []v1alpha1.CertificateExpiry, stored *metav1.Condi
 		return metav1.Condition{
 			Status:  metav1.ConditionFalse,
 			Reason:  v1alpha1.ReasonCertificateExpires,
-			Message: f.warning(soon),
+			Message: f.expiryWarning(soon),
 		}, true
-	case f.failure() != "":
+	case f.rotationFailureText() != "":
 		return metav1.Condition{
 			Status:  metav1.ConditionFalse,
 			Reason:  v1alpha1.ReasonCertificateRotationFailed,
-			Message: f.failure(),
+			Message: f.rotationFailureText(),
 		}, true
-	case f.rotating():
+	case f.isRotating():
 		return metav1.Condition{
 			Status:  metav1.ConditionTrue,
 			Reason:  v1alpha1.ReasonRotatingCertificates,
-			Message: f.progress(),
+			Message: f.rotationProgressText(),
 		}, true
 	}
 
@@ -54,8 +54,8 @@ func (f Facts) condition(list []v1alpha1.CertificateExpiry, stored *metav1.Condi
 	}, true
 }
 
-// failure describes the last attempt to rotate endpoint certificates, if that has failed.
-func (f Facts) failure() string {
+// rotationFailureText describes the last attempt to rotate endpoint certificates, if that has failed.
+func (f Facts) rotationFailureText() string {
 	if f.Report == nil || f.Report.Memory.Rotation.FailedAt.IsZero() {
 		return ""
 	}
@@ -66,14 +66,14 @@ func (f Facts) failure() string {
 		r.Error, humanize.RFC3339(r.FailedAt.Add(rotation.RetryAfter)))
 }
 
-func (f Facts) rotating() bool {
+func (f Facts) isRotating() bool {
 	return f.Report != nil &&
 		f.Report.Memory.Rotation.Leftovers &&
 		f.Report.Memory.Rotation.ConnectedAt.IsZero() &&
 		len(f.Report.Rotation.Pending) > 0
 }
 
-func (f Facts) progress() string {
+func (f Facts) rotationProgressText() string {
 	all := len(f.Report.Snapshot.Replicas)
 
 	return fmt.Sprintf("%s (%d of %d endpoints done)",
@@ -81,23 +81,23 @@ func (f Facts) progress() string {
 		all-len(f.Report.Rotation.Pending), all)
 }
 
-// warning names the certificate that expires first, and what to do.
-func (f Facts) warning(soon []v1alpha1.CertificateExpiry) string {
+// expiryWarning names the certificate that expires first, and what to do.
+func (f Facts) expiryWarning(soon []v1alpha1.CertificateExpiry) string {
 	e := soon[0]
 	verb := "expires"
 	if !e.Expires.After(f.Now) {
 		verb = "expired"
 	}
 
-	text := fmt.Sprintf("%s %s on %s", subject(e), verb, humanize.RFC3339(e.Expires.Time))
+	text := fmt.Sprintf("%s %s on %s", describeCertificate(e), verb, humanize.RFC3339(e.Expires.Time))
 	if len(soon) > 1 {
 		text += fmt.Sprintf(" (%d certificates within 30 days)", len(soon))
 	}
 
-	return text + ": " + f.remedy(e)
+	return text + ": " + f.remedyFor(e)
 }
 
-func subject(e v1alpha1.CertificateExpiry) string {
+func describeCertificate(e v1alpha1.CertificateExpiry) string {
 	switch e.Kind {
 	case v1alpha1.CertificateEndpoint:
 		return "the endpoint certificate of " + e.Name
@@ -113,7 +113,7 @@ func subject(e v1alpha1.CertificateExpiry) string {
 	return "the certificate authority in Secret " + e.Name
 }
 
-func (f Facts) remedy(e v1alpha1.CertificateExpiry) string {
+func (f Facts) remedyFor(e v1alpha1.CertificateExpiry) string {
 	s := f.Scope.Server
 	switch {
 	case e.Kind == v1alpha1.CertificatePreviousAuthority:
@@ -147,7 +147,7 @@ func (f Facts) remedy(e v1alpha1.CertificateExpiry) string {
 }
 
 func (f Facts) endpointRemedy(replica string) string {
-	r := f.replica(replica)
+	r := f.observedReplica(replica)
 	if !rotation.Responds(&r) {
 		return "the operator replaces it when " + replica + " responds"
 	}
@@ -157,5 +157,5 @@ func (f Facts) endpointRemedy(replica string) string {
 			", and does not replace it. Replace it manually"
 	}
 
-	return cmp.Or(f.failure(), f.Report.Rotation.Doing, "the operator is replacing it")
+	return cmp.Or(f.rotationFailureText(), f.Report.Rotation.Doing, "the operator is replacing it")
 }

@@ -28,7 +28,7 @@ type Facts struct {
 // Fill updates status.certificates and the condition CertificatesCurrent.
 func (f Facts) Fill(v server.View) {
 	s := v.StatusFields()
-	next := v1alpha1.CertificatesStatus{Expiries: f.expiries(*s.Certificates)}
+	next := v1alpha1.CertificatesStatus{Expiries: f.listExpiries(*s.Certificates)}
 	if stored := *s.Certificates; stored != nil {
 		next.RequestedAt = stored.RequestedAt
 	}
@@ -39,7 +39,7 @@ func (f Facts) Fill(v server.View) {
 	}
 
 	*s.Certificates = &next
-	if c, known := f.condition(next.Expiries,
+	if c, known := f.judgeCertificatesCurrent(next.Expiries,
 		meta.FindStatusCondition(*s.Conditions, v1alpha1.ConditionCertificatesCurrent)); known {
 		c.Type, c.ObservedGeneration, c.LastTransitionTime = v1alpha1.ConditionCertificatesCurrent,
 			f.Scope.Resource.GetGeneration(), metav1.NewTime(f.Now)
@@ -47,8 +47,8 @@ func (f Facts) Fill(v server.View) {
 	}
 }
 
-// replica returns what the pass has seen of a replica, which may be nothing.
-func (f Facts) replica(name string) ag.Replica {
+// observedReplica returns what the pass has seen of a replica, which may be nothing.
+func (f Facts) observedReplica(name string) ag.Replica {
 	if f.Report != nil {
 		if r := f.Report.Snapshot.Find(name); r != nil {
 			return *r
@@ -58,8 +58,8 @@ func (f Facts) replica(name string) ag.Replica {
 	return ag.Replica{Name: name, Manager: f.Manager}
 }
 
-// expiries lists the certificates in use. A date that this pass has not seen stays as it is stored.
-func (f Facts) expiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.CertificateExpiry {
+// listExpiries lists the certificates in use. A date that this pass has not seen stays as it is stored.
+func (f Facts) listExpiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.CertificateExpiry {
 	var list []v1alpha1.CertificateExpiry
 
 	add := func(kind v1alpha1.CertificateKind, name string, seen, guess time.Time) {
@@ -73,7 +73,7 @@ func (f Facts) expiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.Certific
 	}
 	var authority time.Time
 	for _, name := range f.Scope.Server.Replicas {
-		r := f.replica(name)
+		r := f.observedReplica(name)
 		secret := f.Scope.Expiries.Secrets[name]
 		add(v1alpha1.CertificateEndpoint, name, r.Local.EndpointCertExpiry, time.Time{})
 		// An older instance manager does not report what its server serves. That is the first date that
@@ -133,7 +133,7 @@ func (f Facts) MarkRestarts() bool {
 	}
 
 	for _, name := range sc.Server.Replicas {
-		pod, m := sc.Pods[name], f.replica(name).Manager
+		pod, m := sc.Pods[name], f.observedReplica(name).Manager
 		if pod == nil || m.Reach != ag.ReachOK || m.PodUID != string(pod.UID) || slices.Contains(sc.Outdated, name) {
 			continue
 		}
@@ -155,7 +155,7 @@ func (f Facts) MarkRestarts() bool {
 // Superseded returns when the TDS certificate that a server presents expires, or zero unless its Secret
 // has one that lasts longer.
 func (f Facts) Superseded(name string) time.Time {
-	served := firstKnown(f.replica(name).Manager.ServesUntil,
+	served := firstKnown(f.observedReplica(name).Manager.ServesUntil,
 		expiryOf(f.Scope.Server.Status().Certificates, v1alpha1.CertificateTDS, name))
 	if !f.Scope.Expiries.Secrets[name].TDS.After(served) {
 		return time.Time{}

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/rotation"
 )
 
-const kind = string(v1alpha1.RequestRotateCertificates)
+const requestKind = string(v1alpha1.RequestRotateCertificates)
 
 // Answer returns the progress or the result of an open request. It accepts the request by storing its time in the
 // status: from then on, the rotation follows from the certificates that are older, and continues if another request
@@ -20,12 +20,12 @@ const kind = string(v1alpha1.RequestRotateCertificates)
 func (f Facts) Answer(v server.View, id string) *v1alpha1.LastRequestStatus {
 	s := cmp.Or(v.Status().Certificates, &v1alpha1.CertificatesStatus{})
 	if v.Answer(id) == nil || s.RequestedAt == nil {
-		s.RequestedAt = f.now()
+		s.RequestedAt = f.statusTime()
 	}
 
 	*v.StatusFields().Certificates = s
 
-	return f.state(id, s)
+	return f.requestProgress(id, s)
 }
 
 // Withdraw ends the rotation unless its request was replaced by another, and returns the request's last message.
@@ -41,23 +41,23 @@ func Withdraw(v server.View, replaced bool) string {
 	return "canceled; certificates that were replaced stay in use"
 }
 
-func (f Facts) now() *metav1.Time { return new(metav1.NewTime(f.Now).Rfc3339Copy()) }
+func (f Facts) statusTime() *metav1.Time { return new(metav1.NewTime(f.Now).Rfc3339Copy()) }
 
-func (f Facts) end(id, result, reason, message string) *v1alpha1.LastRequestStatus {
+func (f Facts) finalResult(id, result, reason, message string) *v1alpha1.LastRequestStatus {
 	return &v1alpha1.LastRequestStatus{
 		ID:          id,
-		Kind:        kind,
+		Kind:        requestKind,
 		Result:      result,
 		Reason:      reason,
 		Message:     message,
-		CompletedAt: f.now(),
+		CompletedAt: f.statusTime(),
 	}
 }
 
-// state returns the progress or the result of the accepted request.
-func (f Facts) state(id string, s *v1alpha1.CertificatesStatus) *v1alpha1.LastRequestStatus {
+// requestProgress returns the progress or the result of the accepted request.
+func (f Facts) requestProgress(id string, s *v1alpha1.CertificatesStatus) *v1alpha1.LastRequestStatus {
 	waiting := func(message string) *v1alpha1.LastRequestStatus {
-		return &v1alpha1.LastRequestStatus{ID: id, Kind: kind, Result: v1alpha1.RequestRunning, Message: message}
+		return &v1alpha1.LastRequestStatus{ID: id, Kind: requestKind, Result: v1alpha1.RequestRunning, Message: message}
 	}
 
 	server, since := f.Scope.Server, s.Since()
@@ -68,7 +68,7 @@ func (f Facts) state(id string, s *v1alpha1.CertificatesStatus) *v1alpha1.LastRe
 	case f.Scope.Paused:
 		return waiting(server.Name + " is paused")
 	case issuing && f.Scope.Expiries.AuthorityProblem != "":
-		return f.end(id, v1alpha1.RequestFailed, v1alpha1.ReasonCertificateRotationFailed,
+		return f.finalResult(id, v1alpha1.RequestFailed, v1alpha1.ReasonCertificateRotationFailed,
 			"the TDS certificates stay until the CA can sign: "+f.Scope.Expiries.AuthorityProblem)
 	case issuing:
 		return waiting("issuing the TDS and instance manager certificates")
@@ -77,23 +77,23 @@ func (f Facts) state(id string, s *v1alpha1.CertificatesStatus) *v1alpha1.LastRe
 		return waiting("checking the endpoint certificates")
 	case len(f.Report.Rotation.Pending) == 0:
 	case !f.Report.Memory.Rotation.FailedAt.Before(since):
-		return f.end(id, v1alpha1.RequestFailed, v1alpha1.ReasonCertificateRotationFailed, f.failure())
+		return f.finalResult(id, v1alpha1.RequestFailed, v1alpha1.ReasonCertificateRotationFailed, f.rotationFailureText())
 	default:
-		return waiting(f.progress())
+		return waiting(f.rotationProgressText())
 	}
 
-	return f.end(id, v1alpha1.RequestDone, "", f.summary())
+	return f.finalResult(id, v1alpha1.RequestDone, "", f.rotationSummary())
 }
 
-// summary says what a finished rotation has replaced, and what it has not.
-func (f Facts) summary() string {
+// rotationSummary says what a finished rotation has replaced, and what it has not.
+func (f Facts) rotationSummary() string {
 	parts := []string{"certificates rotated", "clients get the new TDS certificate after the next restart"}
 	if s := f.Scope.Server; s.HasOwnCertificate() {
 		parts[1] = "the TDS certificate in Secret " + s.Spec.TLS.SecretName + " stays"
 	}
 
 	for _, name := range f.Scope.Server.Replicas {
-		offered := f.replica(name).Local.EndpointCertificate
+		offered := f.observedReplica(name).Local.EndpointCertificate
 		if _, ours := rotation.Created(offered, name); offered != "" && !ours {
 			parts = append(parts,
 				name+" keeps the endpoint certificate "+offered+", which the operator has not created")

@@ -12,19 +12,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func reply(q *v1alpha1.Request, result, reason, message string) *answer {
-	return &answer{ID: q.ID, Kind: string(q.Kind), Target: q.Target, Result: result, Reason: reason, Message: message}
+func newResult(q *v1alpha1.Request, result, reason, message string) *requestStatus {
+	return &requestStatus{ID: q.ID, Kind: string(q.Kind), Target: q.Target, Result: result, Reason: reason, Message: message}
 }
 
-// restart is done when every pod that the request names has been recreated for it and is ready.
-func restart(w write, q *v1alpha1.Request) *answer {
+// restartResult is done when every pod that the request names has been recreated for it and is ready.
+func restartResult(w statusUpdate, q *v1alpha1.Request) *requestStatus {
 	sc := w.Scope
 	if seen := server.Request(sc.Resource); seen == nil || seen.ID != q.ID {
 		return nil // the findings are about another request
 	}
 
 	if w.Instance != nil {
-		return restartInstance(w, q)
+		return instanceRestartResult(w, q)
 	}
 
 	if sc.Restart == nil {
@@ -39,36 +39,36 @@ func restart(w write, q *v1alpha1.Request) *answer {
 	}
 
 	if sc.RestartRefused == nil && len(waits) > 0 {
-		return reply(q, v1alpha1.RequestRunning, "", "waiting to restart: "+strings.Join(waits, ", "))
+		return newResult(q, v1alpha1.RequestRunning, "", "waiting to restart: "+strings.Join(waits, ", "))
 	}
 
 	w.Group.Status.Memory = cmp.Or(w.Group.Status.Memory, &v1alpha1.MemoryStatus{})
 
 	w.Group.Status.Memory.HandledRequest = q.ID
 	if p := sc.RestartRefused; p != nil {
-		return reply(q, v1alpha1.RequestRefused, p.Reason, p.Message)
+		return newResult(q, v1alpha1.RequestRefused, p.Reason, p.Message)
 	}
 
-	return reply(q, v1alpha1.RequestDone, "", "restarted")
+	return newResult(q, v1alpha1.RequestDone, "", "restarted")
 }
 
-func restartInstance(w write, q *v1alpha1.Request) *answer {
+func instanceRestartResult(w statusUpdate, q *v1alpha1.Request) *requestStatus {
 	name := w.Instance.ReplicaName()
 	switch pod := w.Scope.Pods[name]; {
 	case w.Scope.Restart == nil:
-		return reply(q, v1alpha1.RequestRefused, ag.ReasonUnknownReplica, "the only server is "+name)
+		return newResult(q, v1alpha1.RequestRefused, ag.ReasonUnknownReplica, "the only server is "+name)
 	case w.Scope.RestartRefused != nil:
-		return reply(q, v1alpha1.RequestRefused, w.Scope.RestartRefused.Reason, w.Scope.RestartRefused.Message)
+		return newResult(q, v1alpha1.RequestRefused, w.Scope.RestartRefused.Reason, w.Scope.RestartRefused.Message)
 	case pod == nil || scope.RestartDue(q, pod) || !workload.Ready(pod):
-		return reply(q, v1alpha1.RequestRunning, "", "waiting to restart: "+name)
+		return newResult(q, v1alpha1.RequestRunning, "", "waiting to restart: "+name)
 	}
 
-	return reply(q, v1alpha1.RequestDone, "", "restarted")
+	return newResult(q, v1alpha1.RequestDone, "", "restarted")
 }
 
-// cutover has no answer while the standby is waiting: status.restore.standby shows that.
-func cutover(w write, q *v1alpha1.Request) *answer {
-	a := &answer{
+// cutoverResult has no answer while the standby is waiting: status.restore.standby shows that.
+func cutoverResult(w statusUpdate, q *v1alpha1.Request) *requestStatus {
+	a := &requestStatus{
 		ID:     q.ID,
 		Kind:   string(q.Kind),
 		Result: v1alpha1.RequestRefused,

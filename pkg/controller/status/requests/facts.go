@@ -25,35 +25,35 @@ type Facts struct {
 	Now     time.Time
 }
 
-func (f Facts) certificates() expiry.Facts {
+func (f Facts) certificateFacts() expiry.Facts {
 	return expiry.Facts{Scope: f.Scope, Report: f.Report, Manager: f.Manager, Now: f.Now}
 }
 
-// write is one update of a status. The resource in View can be newer than the scope's.
-type write struct {
+// statusUpdate is one update of a status. The resource in View can be newer than the scope's.
+type statusUpdate struct {
 	Facts
 	server.View
 }
 
 // Fill updates status.lastRequest, and the other fields that belong to requests.
 func (f Facts) Fill(v server.View) {
-	w := write{Facts: f, View: v}
+	w := statusUpdate{Facts: f, View: v}
 	// For a group, the condition Configured names an unsupported kind.
 	if q := server.Unanswered(server.Request(f.Scope.Resource), v.Status().LastRequest); q != nil &&
 		v.Instance != nil &&
 		!Supported(v, q.Kind) {
-		w.store(reply(q, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
-			"an instance supports only requests of the kinds "+strings.Join(supported(v), ", ")))
+		w.storeResult(newResult(q, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
+			"an instance supports only requests of the kinds "+strings.Join(supportedKinds(v), ", ")))
 	}
 
-	for _, r := range table {
-		if w.advance(r); r.status != nil {
-			r.status(w)
+	for _, r := range handlers {
+		if w.advanceRequest(r); r.fillStatus != nil {
+			r.fillStatus(w)
 		}
 	}
 }
 
-func (w write) advance(r row) {
+func (w statusUpdate) advanceRequest(r handler) {
 	// The annotation was read with the status, so the answer to a replaced request cannot overwrite that
 	// of its successor.
 	q, err := v1alpha1.ParseRequest(w.Meta().Annotations[v1alpha1.AnnotationRequest])
@@ -73,16 +73,16 @@ func (w write) advance(r row) {
 	}
 
 	switch {
-	case r.answer == nil || q == nil || !slices.Contains(r.kinds, q.Kind):
-	case r.yields && running == v1alpha1.RequestFailover && (w.Report == nil || w.Report.Authority.Operation != nil):
+	case r.result == nil || q == nil || !slices.Contains(r.kinds, q.Kind):
+	case r.yieldsToFailover && running == v1alpha1.RequestFailover && (w.Report == nil || w.Report.Authority.Operation != nil):
 	case server.Unanswered(q, last) != nil:
-		if a := r.answer(w, q); a != nil && a.ID == q.ID {
-			w.store(a.DeepCopy())
+		if a := r.result(w, q); a != nil && a.ID == q.ID {
+			w.storeResult(a.DeepCopy())
 		}
 	}
 }
 
-func (w write) store(a *answer) {
+func (w statusUpdate) storeResult(a *requestStatus) {
 	if a.Result != v1alpha1.RequestRunning && a.CompletedAt == nil {
 		a.CompletedAt = new(metav1.NewTime(w.Now))
 	}
@@ -92,7 +92,7 @@ func (w write) store(a *answer) {
 
 // Events returns the events for the requests that have begun or ended with a write of the status.
 func Events(before, after server.View) (list []events.Event) {
-	for _, r := range table {
+	for _, r := range handlers {
 		if r.events != nil {
 			list = append(list,
 				r.events(before.Status().LastRequest, after.Status().LastRequest, server.Request(before.Object()))...)
