@@ -10,17 +10,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// cause is why a condition is True. The zero value means that it is not.
+// cause is the reason and the message of a condition. The zero value means that there is none, so cmp.Or picks the
+// first cause that is set.
+// summary holds the causes from which the four conditions of this package follow.
 type cause struct{ reason, message string }
 
 func (c cause) isSet() bool { return c.reason != "" }
 
 // summary is what a status amounts to.
 type summary struct {
-	// change is what the operator is carrying out, and held what it would carry out without a pause.
-	change, postponed cause
-	// fault is what is wrong, and stall a fault that only a person can end.
-	fault, stall cause
+	// change is what the operator is carrying out.
+	change cause
+	// postponed is the change that the operator would carry out if the resource were not paused or closed.
+	postponed cause
+	// fault is what is wrong.
+	fault cause
+	// stall is a fault that only a person can end.
+	stall cause
 	// whyIdle replaces the usual reason and message of Progressing False.
 	whyIdle cause
 }
@@ -39,20 +45,21 @@ func (s summary) writeConditions(list *[]metav1.Condition, generation int64, now
 		}
 	}
 
-	set := func(kind string, c, otherwise cause) {
+	// set makes a condition True if c is set. If not, it is False with whenFalse, or absent if that is not set either.
+	set := func(conditionType string, c, whenFalse cause) {
 		status := metav1.ConditionTrue
 		if !c.isSet() {
 			status = metav1.ConditionFalse
-			c = otherwise
+			c = whenFalse
 		}
 
 		if !c.isSet() {
-			meta.RemoveStatusCondition(list, kind)
+			meta.RemoveStatusCondition(list, conditionType)
 			return
 		}
 
 		meta.SetStatusCondition(list, metav1.Condition{
-			Type:               kind,
+			Type:               conditionType,
 			Status:             status,
 			Reason:             c.reason,
 			Message:            c.message,
@@ -80,10 +87,10 @@ func Has(conditionType string) bool {
 	return false
 }
 
-// conditions are those that the others are derived from.
+// conditions holds a resource's existing conditions, from which this package derives its own.
 type conditions []metav1.Condition
 
-// causeWithStatus returns the reason and the message of a condition if it has that status.
+// causeWithStatus returns the reason and the message of a condition if it has that status, or else the zero cause.
 func (l conditions) causeWithStatus(kind string, status metav1.ConditionStatus) cause {
 	if c := meta.FindStatusCondition(l, kind); c != nil && c.Status == status {
 		return cause{reason: c.Reason, message: c.Message}
@@ -95,6 +102,7 @@ func (l conditions) causeWithStatus(kind string, status metav1.ConditionStatus) 
 func (l conditions) causeIfTrue(kind string) cause {
 	return l.causeWithStatus(kind, metav1.ConditionTrue)
 }
+
 func (l conditions) causeIfFalse(kind string) cause {
 	return l.causeWithStatus(kind, metav1.ConditionFalse)
 }

@@ -9,13 +9,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Declared sums up the status of a database or a login, from its condition Ready.
-func Declared(d v1alpha1.Declaration, now time.Time) {
-	l := conditions(*d.Conditions)
-	not := l.causeIfFalse(v1alpha1.ConditionReady)
-	summary{
-		change: cmp.Or(l.causeWithStatus(v1alpha1.ConditionReady, metav1.ConditionUnknown), not.onlyIf(inProgressReasons()...)),
-		fault:  not.exceptIf(inProgressReasons()...),
-		stall:  not.onlyIfPermanent(),
-	}.writeConditions(d.Conditions, *d.ObservedGeneration, now)
+// Declared sets Progressing, Degraded, Reconciling and Stalled of a database or a login, from its condition Ready.
+func Declared(declaration v1alpha1.Declaration, now time.Time) {
+	existing := conditions(*declaration.Conditions)
+	notReady := existing.causeIfFalse(v1alpha1.ConditionReady)
+	readyUnknown := existing.causeWithStatus(v1alpha1.ConditionReady, metav1.ConditionUnknown)
+
+	result := summary{
+		change: cmp.Or(readyUnknown, notReady.onlyIf(inProgressReasons()...)),
+		fault:  notReady.exceptIf(inProgressReasons()...),
+		stall:  notReady.onlyIfPermanent(),
+	}
+	result.writeConditions(declaration.Conditions, *declaration.ObservedGeneration, now)
 }

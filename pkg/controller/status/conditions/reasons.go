@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// onlyIf returns the cause if it has one of the reasons, and except if it has none of them.
+// onlyIf returns the cause if it has one of the reasons, or else the zero cause.
 func (c cause) onlyIf(reasons ...string) cause {
 	if slices.Contains(reasons, c.reason) {
 		return c
@@ -15,6 +15,7 @@ func (c cause) onlyIf(reasons ...string) cause {
 	return cause{}
 }
 
+// exceptIf returns the cause if it has none of the reasons, or else the zero cause.
 func (c cause) exceptIf(reasons ...string) cause {
 	if c.onlyIf(reasons...).isSet() {
 		return cause{}
@@ -23,8 +24,8 @@ func (c cause) exceptIf(reasons ...string) cause {
 	return c
 }
 
-// dependencyReasons are the reasons for something that a new resource commonly waits for, because another controller or a later
-// part of the same manifests provides it.
+// dependencyReasons returns the reasons for something that a new resource commonly waits for, because another
+// controller or a later part of the same manifests provides it.
 func dependencyReasons() []string {
 	return []string{
 		v1alpha1.ReasonSecretMissing, v1alpha1.ReasonSecretKeyMissing, v1alpha1.ReasonObjectMissing,
@@ -33,7 +34,7 @@ func dependencyReasons() []string {
 	}
 }
 
-// inProgressReasons are the reasons with which a database or a login is on its way to Ready.
+// inProgressReasons returns the reasons with which a database or a login is on its way to Ready.
 func inProgressReasons() []string {
 	return append(dependencyReasons(),
 		v1alpha1.ReasonServerUnavailable, v1alpha1.ReasonJoining, v1alpha1.ReasonRestoring, v1alpha1.ReasonReplacing,
@@ -43,8 +44,8 @@ func inProgressReasons() []string {
 		v1alpha1.ReasonLoginInProgress, v1alpha1.ReasonWaitingForDatabase, v1alpha1.ReasonDatabaseRecovering)
 }
 
-// onlyIfPermanent returns the cause if waiting does not end it. Flux gives up on such a resource, and may roll a Helm release
-// back, so a reason that is not listed here counts as one that can pass.
+// onlyIfPermanent returns the cause if waiting does not end it, or else the zero cause. Flux stops waiting for such a
+// resource, and may roll a Helm release back, so a reason that is not listed here counts as temporary.
 func (c cause) onlyIfPermanent() cause {
 	return c.onlyIf(
 		v1alpha1.ReasonInvalidSpec, v1alpha1.ReasonWeakPassword, v1alpha1.ReasonNameTaken,

@@ -13,13 +13,15 @@ import (
 
 // firstFullVolume names the first full volume of a replica.
 func firstFullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) cause {
+	const fullPercent = 100
+
 	all := others
 	if data != nil {
 		all = append([]v1alpha1.NamedVolumeStatus{{Name: v1alpha1.VolumeData, VolumeStatus: *data}}, others...)
 	}
 
 	for _, v := range all {
-		if v.UsedPercent != nil && *v.UsedPercent == 100 {
+		if v.UsedPercent != nil && *v.UsedPercent == fullPercent {
 			return cause{
 				reason:  v1alpha1.ReasonVolumeFull,
 				message: fmt.Sprintf("the %s volume of %s is full", v.Name, replica),
@@ -30,11 +32,12 @@ func firstFullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alp
 	return cause{}
 }
 
-// fullVolumeForWrites does the same for the volumes that a commit needs.
+// fullVolumeForWrites names the first full volume among those that a commit needs, which are all but the backup volume.
 func fullVolumeForWrites(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) cause {
-	return firstFullVolume(replica, data, slices.DeleteFunc(slices.Clone(others), func(v v1alpha1.NamedVolumeStatus) bool {
-		return v.Name == v1alpha1.VolumeBackup
-	}))
+	return firstFullVolume(replica, data,
+		slices.DeleteFunc(slices.Clone(others), func(v v1alpha1.NamedVolumeStatus) bool {
+			return v.Name == v1alpha1.VolumeBackup
+		}))
 }
 
 // markReadyUnknownIfFull turns Ready from True to Unknown because of a full volume: writes succeed only while the

@@ -8,8 +8,8 @@ import (
 
 // drainEvents returns the warning for a drain that has just become overdue.
 func drainEvents(before, after *v1alpha1.DrainStatus) []Event {
-	waits := func(s *v1alpha1.DrainStatus) bool { return s != nil && s.Reason == v1alpha1.ReasonDrainWaits }
-	if waits(before) || !waits(after) {
+	isOverdue := func(s *v1alpha1.DrainStatus) bool { return s != nil && s.Reason == v1alpha1.ReasonDrainWaits }
+	if isOverdue(before) || !isOverdue(after) {
 		return nil
 	}
 

@@ -56,63 +56,28 @@ func isAboutInput(conditionType string) bool {
 	return false
 }
 
-// isReportedElsewhere reports whether a condition type needs no events: the engine records its own for a blocked failover,
-// and Ready and the summaries only repeat other conditions.
+// isReportedElsewhere reports whether a condition type needs no events: the engine records its own for a blocked
+// failover, and Ready and the summaries only repeat other conditions.
 func isReportedElsewhere(conditionType string) bool {
-	return conditionType == v1alpha1.ConditionFailoverBlocked || conditionType == v1alpha1.ConditionReady ||
-		conditionType == v1alpha1.ConditionProblemFound || conditions.Has(conditionType)
+	switch conditionType {
+	case v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionReady, v1alpha1.ConditionProblemFound:
+		return true
+	}
+
+	return conditions.Has(conditionType)
 }
 
 // Transitions returns the events for conditions whose status changed, for faults whose cause changed, and for a new
 // phase. Pass the stored values and those that have just replaced them, so that each event is recorded once.
 func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.Phase, reason string) []Event {
-	var out []Event
-	for _, c := range after {
-		if isReportedElsewhere(c.Type) {
+	var events []Event
+	for _, current := range after {
+		if isReportedElsewhere(current.Type) || current.Status == metav1.ConditionUnknown {
 			continue
 		}
 
-		old := meta.FindStatusCondition(before, c.Type)
-		bad := c.Status == metav1.ConditionTrue
-		if !isBadWhenTrue(c.Type) {
-			bad = c.Status == metav1.ConditionFalse
-		}
-
-		switch {
-		case c.Status == metav1.ConditionUnknown:
-		case old == nil:
-			// The condition is new. Report it only if it shows a fault in the spec, the CRD or the backups.
-			if bad && (isAboutInput(c.Type) || c.Type == v1alpha1.ConditionBackupsHealthy) {
-				out = append(out, Event{Kind: corev1.EventTypeWarning, Reason: c.Reason, Note: c.Message})
-			}
-		case c.Type == v1alpha1.ConditionRollingChange:
-			// The reason alternates for each pod of a rollout, so report only the start and the end.
-			windowed := (old.Reason == v1alpha1.ReasonRestartScheduled) != (c.Reason == v1alpha1.ReasonRestartScheduled)
-			if (windowed || v1alpha1.RollingOut(*old) != v1alpha1.RollingOut(c)) &&
-				c.Reason != v1alpha1.ReasonDrainWaits {
-				out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: c.Reason, Note: c.Message})
-			}
-		case c.Type == v1alpha1.ConditionStorageResizing:
-			if old.Status != c.Status || old.Reason != c.Reason {
-				kind := corev1.EventTypeNormal
-				if c.Reason == v1alpha1.ReasonExpansionUnsupported {
-					kind = corev1.EventTypeWarning
-				}
-
-				out = append(out, Event{Kind: kind, Reason: c.Reason, Note: c.Message})
-			}
-		case bad && (old.Status != c.Status || old.Reason != c.Reason) && !isStartupReason(c.Reason):
-			out = append(out, Event{
-				Kind:   corev1.EventTypeWarning,
-				Reason: c.Reason,
-				Note:   c.Type + " is " + string(c.Status) + ": " + c.Message,
-			})
-		case !bad && old.Status != c.Status && old.Status != metav1.ConditionUnknown:
-			out = append(out, Event{
-				Kind:   corev1.EventTypeNormal,
-				Reason: c.Reason,
-				Note:   c.Type + " is " + string(c.Status) + ": " + c.Message,
-			})
+		if event, ok := conditionEvent(meta.FindStatusCondition(before, current.Type), current); ok {
+			events = append(events, event)
 		}
 	}
 
@@ -124,82 +89,148 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 			kind = corev1.EventTypeWarning
 		}
 
-		out = append(out, Event{
+		events = append(events, Event{
 			Kind:   kind,
 			Reason: v1alpha1.EventPhaseChanged,
 			Note:   cmp.Or(string(oldPhase), "unknown") + " → " + string(newPhase) + ": " + reason,
 		})
 	}
 
-	return out
+	return events
 }
 
-// requestEvents returns the events for what people have requested: replicas that were fenced or unfenced, and
-// restarts that began or finished.
-func requestEvents(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
-	var out []Event
+// conditionEvent returns the event for a condition, and whether to record it. old is nil if the condition is new.
+func conditionEvent(old *metav1.Condition, current metav1.Condition) (Event, bool) {
+	event := Event{Kind: corev1.EventTypeNormal, Reason: current.Reason, Note: current.Message}
 
-	fenced := map[string]bool{}
-	for _, r := range before.ReplicaStatuses {
-		fenced[r.Name] = r.Fenced
+	// A new condition is reported only if it shows a fault in the spec, the CRD or the backups.
+	if old == nil {
+		event.Kind = corev1.EventTypeWarning
+		reportable := isAboutInput(current.Type) || current.Type == v1alpha1.ConditionBackupsHealthy
+
+		return event, reportable && showsFault(current)
 	}
 
-	for _, r := range after.ReplicaStatuses {
-		was, known := fenced[r.Name]
-		switch {
-		case !known || was == r.Fenced:
-		case r.Fenced:
-			out = append(out, Event{
+	changed := old.Status != current.Status || old.Reason != current.Reason
+	switch current.Type {
+	case v1alpha1.ConditionRollingChange:
+		return event, isRolloutStartOrEnd(*old, current)
+	case v1alpha1.ConditionStorageResizing:
+		if current.Reason == v1alpha1.ReasonExpansionUnsupported {
+			event.Kind = corev1.EventTypeWarning
+		}
+
+		return event, changed
+	}
+
+	event.Note = current.Type + " is " + string(current.Status) + ": " + current.Message
+	if showsFault(current) {
+		event.Kind = corev1.EventTypeWarning
+		return event, changed && !isStartupReason(current.Reason)
+	}
+
+	faultEnded := old.Status != current.Status && old.Status != metav1.ConditionUnknown
+
+	return event, faultEnded
+}
+
+// showsFault reports whether a condition has the unhealthy status of its type.
+func showsFault(condition metav1.Condition) bool {
+	if isBadWhenTrue(condition.Type) {
+		return condition.Status == metav1.ConditionTrue
+	}
+
+	return condition.Status == metav1.ConditionFalse
+}
+
+// isRolloutStartOrEnd reports whether a change of RollingChange begins or ends a rollout, or the wait for a restart
+// window. Other changes get no event, because the reason alternates for each pod of a rollout.
+func isRolloutStartOrEnd(old, current metav1.Condition) bool {
+	if current.Reason == v1alpha1.ReasonDrainWaits {
+		return false // drainEvents reports that
+	}
+
+	wasScheduled := old.Reason == v1alpha1.ReasonRestartScheduled
+	isScheduled := current.Reason == v1alpha1.ReasonRestartScheduled
+
+	return wasScheduled != isScheduled || v1alpha1.RollingOut(old) != v1alpha1.RollingOut(current)
+}
+
+// requestEvents returns the events for what people have requested: replicas that were fenced or unfenced, and restarts
+// that began or finished.
+func requestEvents(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
+	events := fenceEvents(before.ReplicaStatuses, after.ReplicaStatuses)
+	return append(events, restartEvents(before.LastRequest, after.LastRequest, restart)...)
+}
+
+// fenceEvents returns an event for each replica that was fenced or unfenced.
+func fenceEvents(before, after []v1alpha1.ReplicaStatus) []Event {
+	fencedBefore := map[string]bool{}
+	for _, replica := range before {
+		fencedBefore[replica.Name] = replica.Fenced
+	}
+
+	var events []Event
+	for _, replica := range after {
+		wasFenced, known := fencedBefore[replica.Name]
+		if !known || wasFenced == replica.Fenced {
+			continue
+		}
+
+		if replica.Fenced {
+			events = append(events, Event{
 				Kind:   corev1.EventTypeWarning,
 				Reason: v1alpha1.EventReplicaFenced,
-				Note:   r.Name + " is " + FencedText(r.Fence),
+				Note:   replica.Name + " is " + FencedText(replica.Fence),
 			})
-		default:
-			out = append(out, Event{
+		} else {
+			events = append(events, Event{
 				Kind:   corev1.EventTypeNormal,
 				Reason: v1alpha1.EventReplicaUnfenced,
-				Note:   r.Name + " is no longer fenced",
+				Note:   replica.Name + " is no longer fenced",
 			})
 		}
 	}
 
-	if last := after.LastRequest; last != nil &&
-		last.Kind == string(v1alpha1.RequestRestart) &&
-		restart != nil &&
-		last.ID == restart.ID {
-		old := before.LastRequest
+	return events
+}
 
-		what := "all replicas"
-		if last.Target != "" {
-			what = last.Target
-		}
-
-		if old == nil || old.ID != last.ID {
-			note := "A restart of " + what + " was requested by " + cmp.Or(restart.By, "unknown")
-			if restart.Reason != "" {
-				note += ": " + restart.Reason
-			}
-
-			out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventRestartRequested, Note: note})
-		}
-
-		if last.Result != v1alpha1.RequestRunning && (old == nil || old.ID != last.ID || old.Result != last.Result) {
-			kind := corev1.EventTypeNormal
-			reason := v1alpha1.EventRestarted
-			if last.Result != v1alpha1.RequestDone {
-				kind = corev1.EventTypeWarning
-				reason = v1alpha1.EventRefused
-			}
-
-			out = append(out, Event{
-				Kind:   kind,
-				Reason: reason,
-				Note:   "The restart of " + what + " (" + last.ID + "): " + last.Message,
-			})
-		}
+// restartEvents returns the events for a restart request that has begun or ended. Each argument may be nil.
+func restartEvents(before, after *v1alpha1.LastRequestStatus, request *v1alpha1.Request) []Event {
+	isRestart := after != nil && after.Kind == string(v1alpha1.RequestRestart)
+	if !isRestart || request == nil || after.ID != request.ID {
+		return nil
 	}
 
-	return out
+	var events []Event
+	target := cmp.Or(after.Target, "all replicas")
+
+	begun := before == nil || before.ID != after.ID
+	if begun {
+		note := "A restart of " + target + " was requested by " + cmp.Or(request.By, "unknown")
+		if request.Reason != "" {
+			note += ": " + request.Reason
+		}
+
+		events = append(events, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventRestartRequested, Note: note})
+	}
+
+	ended := after.Result != v1alpha1.RequestRunning && (begun || before.Result != after.Result)
+	if ended {
+		event := Event{
+			Kind:   corev1.EventTypeNormal,
+			Reason: v1alpha1.EventRestarted,
+			Note:   "The restart of " + target + " (" + after.ID + "): " + after.Message,
+		}
+		if after.Result != v1alpha1.RequestDone {
+			event.Kind = corev1.EventTypeWarning
+			event.Reason = v1alpha1.EventRefused
+		}
+
+		events = append(events, event)
+	}
+
+	return events
 }
 
 // isStartupReason reports whether a reason describes a normal startup instead of a fault.

@@ -20,27 +20,28 @@ const (
 	frequentEvictionWindow = time.Hour
 )
 
-// repeatedEvictions returns a warning for each switchover that continues a series which the end of the
-// primary's pod has caused.
-// The history has the newest change first.
+// repeatedEvictions returns a warning if the newest switchover is new, and is one of several within a short time that
+// an eviction or deletion of the primary's pod has caused. Both histories have the newest change first.
 func repeatedEvictions(before, after []v1alpha1.RoleChange) []Event {
 	if len(after) == 0 || !wasCausedByEviction(after[0]) {
 		return nil
 	}
 
 	newest := after[0]
-	if slices.ContainsFunc(before, func(c v1alpha1.RoleChange) bool { return c.Epoch == newest.Epoch && wasCausedByEviction(c) }) {
-		return nil
+
+	isNewest := func(c v1alpha1.RoleChange) bool { return c.Epoch == newest.Epoch && wasCausedByEviction(c) }
+	if slices.ContainsFunc(before, isNewest) {
+		return nil // an earlier pass has seen this switchover
 	}
 
-	n := 0
+	count := 0
 	for _, c := range after {
 		if wasCausedByEviction(c) && newest.StartedAt.Sub(c.StartedAt.Time) <= frequentEvictionWindow {
-			n++
+			count++
 		}
 	}
 
-	if n < frequentEvictionCount {
+	if count < frequentEvictionCount {
 		return nil
 	}
 
@@ -49,12 +50,14 @@ func repeatedEvictions(before, after []v1alpha1.RoleChange) []Event {
 		Reason: eventPrimaryMovesOften,
 		Note: fmt.Sprintf("the primary's pod was evicted or deleted %d times within an hour, "+
 			"and each switchover interrupted writes. "+
-			`If an autoscaler or a descheduler evicts it, exempt the pods in spec.podAnnotations, for example with cluster-autoscaler.kubernetes.io/safe-to-evict: "false" `+
-			`or karpenter.sh/do-not-disrupt: "true"`, n),
+			`If an autoscaler or a descheduler evicts it, exempt the pods in spec.podAnnotations, `+
+			`for example with cluster-autoscaler.kubernetes.io/safe-to-evict: "false" `+
+			`or karpenter.sh/do-not-disrupt: "true"`, count),
 	}}
 }
 
-// wasCausedByEviction reports whether someone other than the operator has caused a switchover by ending the primary's pod.
+// wasCausedByEviction reports whether someone other than the operator has caused a switchover by evicting
+// or deleting the primary's pod.
 func wasCausedByEviction(c v1alpha1.RoleChange) bool {
 	return c.Result == ag.ChangeDone &&
 		strings.Contains(c.Cause, advice.PodTerminating(c.From)) &&

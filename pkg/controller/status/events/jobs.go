@@ -13,21 +13,21 @@ import (
 // RunningJobs returns the SQL Server Agent jobs that are running on the primary. If there is no primary or its instance
 // manager does not respond, it returns known, so that an event can name the interrupted jobs after a failover.
 func RunningJobs(known *v1alpha1.RunningJobs, snap ag.Snapshot, primary string) *v1alpha1.RunningJobs {
-	r := snap.Find(primary)
+	replica := snap.Find(primary)
 	switch {
 	case primary == "":
 		return known
-	case r == nil || r.Manager.Objects == nil:
+	case replica == nil || replica.Manager.Objects == nil:
 		if known != nil && known.Replica != primary {
 			return nil
 		}
 
 		return known
-	case len(r.Manager.Objects.Running) == 0:
+	case len(replica.Manager.Objects.Running) == 0:
 		return nil
 	}
 
-	return &v1alpha1.RunningJobs{Replica: primary, Names: slices.Clone(r.Manager.Objects.Running)}
+	return &v1alpha1.RunningJobs{Replica: primary, Names: slices.Clone(replica.Manager.Objects.Running)}
 }
 
 // interruptedJobs returns the event for the jobs that were running on the old primary, once another

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// noticeRetention is how long a notice stays in the status. It is longer than an instance manager repeats one, so that a
-	// removed notice is not added again.
+	// noticeRetention is how long a notice stays in the status. It is longer than an instance manager repeats one, so
+	// that a removed notice is not added again.
 	noticeRetention = 15 * time.Minute
 	// maxLoginNotices is the maximum length of status.loginNotices.
 	maxLoginNotices = 50
@@ -23,60 +23,67 @@ const (
 
 // LoginNotices merges the instance managers' notices into the known ones. A manager that does not respond removes none.
 func LoginNotices(known []v1alpha1.LoginNotice, snap ag.Snapshot, now time.Time) []v1alpha1.LoginNotice {
-	var out []v1alpha1.LoginNotice
-	for _, n := range known {
-		if now.Sub(n.At.Time).Abs() < noticeRetention {
-			out = append(out, n)
+	var notices []v1alpha1.LoginNotice
+	for _, notice := range known {
+		if now.Sub(notice.At.Time).Abs() < noticeRetention {
+			notices = append(notices, notice)
 		}
 	}
 
 	for i := range snap.Replicas {
-		r := &snap.Replicas[i]
-		if r.Manager.Objects == nil {
+		replica := &snap.Replicas[i]
+		if replica.Manager.Objects == nil {
 			continue
 		}
 
-		for _, n := range r.Manager.Objects.Notices {
-			one := v1alpha1.LoginNotice{Reason: n.Reason, Replica: r.Name, Names: n.Names, At: metav1.NewTime(n.At)}
-			if now.Sub(n.At).Abs() < noticeRetention && !hasNotice(out, one) {
-				out = append(out, one)
+		for _, notice := range replica.Manager.Objects.Notices {
+			entry := v1alpha1.LoginNotice{
+				Reason:  notice.Reason,
+				Replica: replica.Name,
+				Names:   notice.Names,
+				At:      metav1.NewTime(notice.At),
+			}
+			if now.Sub(notice.At).Abs() < noticeRetention && !hasNotice(notices, entry) {
+				notices = append(notices, entry)
 			}
 		}
 	}
 
-	return out[max(0, len(out)-maxLoginNotices):]
+	return notices[max(0, len(notices)-maxLoginNotices):]
 }
 
-func hasNotice(l []v1alpha1.LoginNotice, n v1alpha1.LoginNotice) bool {
-	return slices.ContainsFunc(l, func(o v1alpha1.LoginNotice) bool { return equality.Semantic.DeepEqual(o, n) })
+func hasNotice(notices []v1alpha1.LoginNotice, notice v1alpha1.LoginNotice) bool {
+	return slices.ContainsFunc(notices, func(o v1alpha1.LoginNotice) bool {
+		return equality.Semantic.DeepEqual(o, notice)
+	})
 }
 
 // loginEvents returns one event for each notice that is new in the status.
 func loginEvents(before, after []v1alpha1.LoginNotice) []Event {
-	var out []Event
-	for _, n := range after {
-		if hasNotice(before, n) {
+	var events []Event
+	for _, notice := range after {
+		if hasNotice(before, notice) {
 			continue
 		}
 
-		names := strings.Join(n.Names, ", ")
-		switch n.Reason {
+		names := strings.Join(notice.Names, ", ")
+		switch notice.Reason {
 		case v1alpha1.EventLoginDropped:
-			out = append(out, Event{
+			events = append(events, Event{
 				Kind:   corev1.EventTypeNormal,
-				Reason: n.Reason,
-				Note:   "dropped on " + n.Replica + ", as on the primary: " + names,
+				Reason: notice.Reason,
+				Note:   "dropped on " + notice.Replica + ", as on the primary: " + names,
 			})
 		case v1alpha1.EventLoginReplaced:
-			out = append(out, Event{
+			events = append(events, Event{
 				Kind:   corev1.EventTypeWarning,
-				Reason: n.Reason,
-				Note: "renamed and disabled on " + n.Replica +
+				Reason: notice.Reason,
+				Note: "renamed and disabled on " + notice.Replica +
 					", because the login of that name on the primary has another SID: " + names +
 					". Drop them if no application needs them",
 			})
 		}
 	}
 
-	return out
+	return events
 }

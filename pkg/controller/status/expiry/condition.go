@@ -13,25 +13,31 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// judgeCertificatesCurrent returns CertificatesCurrent without its type and times. It reports false if the stored one must stay,
-// because the pass has not checked a rotation that it reports.
-func (f Facts) judgeCertificatesCurrent(list []v1alpha1.CertificateExpiry, stored *metav1.Condition) (metav1.Condition, bool) {
-	unchecked := f.Scope.Server.Group != nil && (f.Report == nil || !f.Report.Rotation.Known)
-	if len(list) == 0 || (unchecked && stored != nil && stored.Reason != v1alpha1.ReasonAsExpected) {
+// judgeCertificatesCurrent returns CertificatesCurrent without its type and times. It reports false if the stored one
+// must stay, because the pass has not checked a rotation that it reports.
+func (f Facts) judgeCertificatesCurrent(
+	expiries []v1alpha1.CertificateExpiry,
+	stored *metav1.Condition,
+) (metav1.Condition, bool) {
+	rotationUnchecked := f.Scope.Server.Group != nil && (f.Report == nil || !f.Report.Rotation.Known)
+	storedIsUnusual := stored != nil && stored.Reason != v1alpha1.ReasonAsExpected
+	if len(expiries) == 0 || (rotationUnchecked && storedIsUnusual) {
 		return metav1.Condition{}, false
 	}
 
-	soon := slices.DeleteFunc(slices.Clone(list), func(e v1alpha1.CertificateExpiry) bool {
+	expiringSoon := slices.DeleteFunc(slices.Clone(expiries), func(e v1alpha1.CertificateExpiry) bool {
 		return e.Expires.Sub(f.Now) >= v1alpha1.CertificateWarning
 	})
-	slices.SortStableFunc(soon, func(a, b v1alpha1.CertificateExpiry) int { return a.Expires.Compare(b.Expires.Time) })
+	slices.SortStableFunc(expiringSoon, func(a, b v1alpha1.CertificateExpiry) int {
+		return a.Expires.Compare(b.Expires.Time)
+	})
 
 	switch {
-	case len(soon) > 0:
+	case len(expiringSoon) > 0:
 		return metav1.Condition{
 			Status:  metav1.ConditionFalse,
 			Reason:  v1alpha1.ReasonCertificateExpires,
-			Message: f.expiryWarning(soon),
+			Message: f.expiryWarning(expiringSoon),
 		}, true
 	case f.rotationFailureText() != "":
 		return metav1.Condition{
@@ -66,94 +72,106 @@ func (f Facts) rotationFailureText() string {
 		r.Error, humanize.RFC3339(r.FailedAt.Add(rotation.RetryAfter)))
 }
 
+// isRotating reports whether a rotation of the endpoint certificates has begun and has replicas left to do.
 func (f Facts) isRotating() bool {
-	return f.Report != nil &&
-		f.Report.Memory.Rotation.Leftovers &&
-		f.Report.Memory.Rotation.ConnectedAt.IsZero() &&
-		len(f.Report.Rotation.Pending) > 0
+	if f.Report == nil {
+		return false
+	}
+
+	memory := f.Report.Memory.Rotation
+
+	return memory.Leftovers && memory.ConnectedAt.IsZero() && len(f.Report.Rotation.Pending) > 0
 }
 
+// rotationProgressText says what a rotation is doing, and how many endpoints are done. A replica must be pending.
 func (f Facts) rotationProgressText() string {
-	all := len(f.Report.Snapshot.Replicas)
+	total := len(f.Report.Snapshot.Replicas)
+	pending := f.Report.Rotation.Pending
+	activity := cmp.Or(f.Report.Rotation.Doing, "waiting for "+pending[0]+" to respond")
 
-	return fmt.Sprintf("%s (%d of %d endpoints done)",
-		cmp.Or(f.Report.Rotation.Doing, "waiting for "+f.Report.Rotation.Pending[0]+" to respond"),
-		all-len(f.Report.Rotation.Pending), all)
+	return fmt.Sprintf("%s (%d of %d endpoints done)", activity, total-len(pending), total)
 }
 
 // expiryWarning names the certificate that expires first, and what to do.
 func (f Facts) expiryWarning(soon []v1alpha1.CertificateExpiry) string {
-	e := soon[0]
+	first := soon[0]
 	verb := "expires"
-	if !e.Expires.After(f.Now) {
+	if !first.Expires.After(f.Now) {
 		verb = "expired"
 	}
 
-	text := fmt.Sprintf("%s %s on %s", describeCertificate(e), verb, humanize.RFC3339(e.Expires.Time))
+	text := fmt.Sprintf("%s %s on %s", describeCertificate(first), verb, humanize.RFC3339(first.Expires.Time))
 	if len(soon) > 1 {
 		text += fmt.Sprintf(" (%d certificates within 30 days)", len(soon))
 	}
 
-	return text + ": " + f.remedyFor(e)
+	return text + ": " + f.remedyFor(first)
 }
 
-func describeCertificate(e v1alpha1.CertificateExpiry) string {
-	switch e.Kind {
+func describeCertificate(cert v1alpha1.CertificateExpiry) string {
+	switch cert.Kind {
 	case v1alpha1.CertificateEndpoint:
-		return "the endpoint certificate of " + e.Name
+		return "the endpoint certificate of " + cert.Name
 	case v1alpha1.CertificateTDS:
-		return "the TDS certificate of " + e.Name
+		return "the TDS certificate of " + cert.Name
 	case v1alpha1.CertificateManager:
-		return "the instance manager's certificate of " + e.Name
+		return "the instance manager's certificate of " + cert.Name
 	case v1alpha1.CertificatePreviousAuthority:
 		return "the previous certificate of the certificate authority"
 	case v1alpha1.CertificateAuthority, v1alpha1.CertificateServerAuthority:
 	}
 
-	return "the certificate authority in Secret " + e.Name
+	return "the certificate authority in Secret " + cert.Name
 }
 
-func (f Facts) remedyFor(e v1alpha1.CertificateExpiry) string {
-	s := f.Scope.Server
+// remedyFor says how a certificate that expires soon gets replaced, and what a person must do for that.
+func (f Facts) remedyFor(cert v1alpha1.CertificateExpiry) string {
+	server := f.Scope.Server
 	switch {
-	case e.Kind == v1alpha1.CertificatePreviousAuthority:
+	case cert.Kind == v1alpha1.CertificatePreviousAuthority:
 		return fmt.Sprintf("clients with an old copy of ca.crt need the one in ConfigMap %s. When all have it: %s",
-			v1alpha1.CAConfigMapName(s.Name),
-			advice.On(s.Namespace, "secret", e.Name).RemoveAnnotation(v1alpha1.AnnotationPreviousExpiry))
+			v1alpha1.CAConfigMapName(server.Name),
+			advice.On(server.Namespace, "secret", cert.Name).RemoveAnnotation(v1alpha1.AnnotationPreviousExpiry))
 	case f.Scope.Paused:
-		return "the operator renews nothing during a pause. To end it: " + advice.For(s.Namespace, s.Name).Resume()
-	case e.Kind == v1alpha1.CertificateEndpoint:
-		return f.endpointRemedy(e.Name)
-	case e.Kind == v1alpha1.CertificateTDS &&
-		!f.Superseded(e.Name).IsZero() &&
-		e.Expires.After(f.Scope.Window.This.End) &&
-		!f.Scope.Window.This.End.IsZero():
+		return "the operator renews nothing during a pause. To end it: " +
+			advice.For(server.Namespace, server.Name).Resume()
+	case cert.Kind == v1alpha1.CertificateEndpoint:
+		return f.endpointRemedy(cert.Name)
+	case cert.Kind == v1alpha1.CertificateTDS && f.isRenewedInWindow(cert):
 		return "the renewed one is served after a restart, which the operator begins in a restart window before " +
-			"that. To choose the time: " + advice.For(s.Namespace, s.Name).Restart()
-	case e.Kind == v1alpha1.CertificateTDS && f.Scope.Expiries.Secrets[e.Name].TDS.After(e.Expires.Time):
+			"that. To choose the time: " + advice.For(server.Namespace, server.Name).Restart()
+	case cert.Kind == v1alpha1.CertificateTDS && f.Scope.Expiries.Secrets[cert.Name].TDS.After(cert.Expires.Time):
 		return "the renewed one is served after a restart, which the operator begins 7 days before. " +
-			"To choose the time: " + advice.For(s.Namespace, s.Name).Restart()
-	case e.Kind == v1alpha1.CertificateTDS && s.HasOwnCertificate():
-		return "put a renewed one into Secret " + s.Spec.TLS.SecretName
-	case e.Kind == v1alpha1.CertificateServerAuthority,
-		e.Kind == v1alpha1.CertificateTDS && s.Spec.AuthoritySecretName() != "":
+			"To choose the time: " + advice.For(server.Namespace, server.Name).Restart()
+	case cert.Kind == v1alpha1.CertificateTDS && server.HasOwnCertificate():
+		return "put a renewed one into Secret " + server.Spec.TLS.SecretName
+	case cert.Kind == v1alpha1.CertificateServerAuthority,
+		cert.Kind == v1alpha1.CertificateTDS && server.Spec.AuthoritySecretName() != "":
 		return cmp.Or(f.Scope.Expiries.AuthorityProblem,
-			"no certificate outlasts its CA. Put a renewed CA into Secret "+s.Spec.AuthoritySecretName())
-	case e.Kind == v1alpha1.CertificateAuthority:
+			"no certificate outlasts its CA. Put a renewed CA into Secret "+server.Spec.AuthoritySecretName())
+	case cert.Kind == v1alpha1.CertificateAuthority:
 		return "the operator renews only an authority that it has created. Put a renewed one into the Secret"
 	}
 
 	return "the operator has not renewed it. The condition Configured or the operator's log says why"
 }
 
+// isRenewedInWindow reports whether a server has a renewed TDS certificate in its Secret, and its next restart window
+// ends before the certificate that it serves expires.
+func (f Facts) isRenewedInWindow(served v1alpha1.CertificateExpiry) bool {
+	windowEnd := f.Scope.Window.This.End
+	return !f.Superseded(served.Name).IsZero() && served.Expires.After(windowEnd) && !windowEnd.IsZero()
+}
+
+// endpointRemedy says how the endpoint certificate of a replica gets replaced.
 func (f Facts) endpointRemedy(replica string) string {
-	r := f.observedReplica(replica)
-	if !rotation.Responds(&r) {
+	observed := f.observedReplica(replica)
+	if !rotation.Responds(&observed) {
 		return "the operator replaces it when " + replica + " responds"
 	}
 
-	if _, ours := rotation.Created(r.Local.EndpointCertificate, replica); !ours {
-		return "the operator has not created " + r.Local.EndpointCertificate +
+	if _, ours := rotation.Created(observed.Local.EndpointCertificate, replica); !ours {
+		return "the operator has not created " + observed.Local.EndpointCertificate +
 			", and does not replace it. Replace it manually"
 	}
 

@@ -18,32 +18,33 @@ import (
 // Facts is what one pass knows about the certificates.
 type Facts struct {
 	Scope *scope.Scope
-	// Report is the engine's, for a group whose servers were checked.
+	// Report is the engine's report on a group whose servers were checked, or nil.
 	Report *agops.Report
-	// Manager is the answer of the instance manager of a standalone instance.
+	// Manager is the status of the instance manager of a standalone instance.
 	Manager ag.ManagerStatus
 	Now     time.Time
 }
 
 // Fill updates status.certificates and the condition CertificatesCurrent.
-func (f Facts) Fill(v server.View) {
-	s := v.StatusFields()
-	next := v1alpha1.CertificatesStatus{Expiries: f.listExpiries(*s.Certificates)}
-	if stored := *s.Certificates; stored != nil {
+func (f Facts) Fill(view server.View) {
+	fields := view.StatusFields()
+	next := v1alpha1.CertificatesStatus{Expiries: f.listExpiries(*fields.Certificates)}
+	if stored := *fields.Certificates; stored != nil {
 		next.RequestedAt = stored.RequestedAt
 	}
 
 	if next.RequestedAt == nil && len(next.Expiries) == 0 {
-		*s.Certificates = nil
+		*fields.Certificates = nil
 		return
 	}
 
-	*s.Certificates = &next
-	if c, known := f.judgeCertificatesCurrent(next.Expiries,
-		meta.FindStatusCondition(*s.Conditions, v1alpha1.ConditionCertificatesCurrent)); known {
-		c.Type, c.ObservedGeneration, c.LastTransitionTime = v1alpha1.ConditionCertificatesCurrent,
-			f.Scope.Resource.GetGeneration(), metav1.NewTime(f.Now)
-		meta.SetStatusCondition(s.Conditions, c)
+	*fields.Certificates = &next
+	storedCondition := meta.FindStatusCondition(*fields.Conditions, v1alpha1.ConditionCertificatesCurrent)
+	if condition, known := f.judgeCertificatesCurrent(next.Expiries, storedCondition); known {
+		condition.Type = v1alpha1.ConditionCertificatesCurrent
+		condition.ObservedGeneration = f.Scope.Resource.GetGeneration()
+		condition.LastTransitionTime = metav1.NewTime(f.Now)
+		meta.SetStatusCondition(fields.Conditions, condition)
 	}
 }
 
@@ -62,6 +63,7 @@ func (f Facts) observedReplica(name string) ag.Replica {
 func (f Facts) listExpiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.CertificateExpiry {
 	var list []v1alpha1.CertificateExpiry
 
+	// add lists a certificate with the date that this pass has seen, or else the stored date, or else the guess.
 	add := func(kind v1alpha1.CertificateKind, name string, seen, guess time.Time) {
 		if at := firstKnown(seen, expiryOf(stored, kind, name), guess); !at.IsZero() {
 			list = append(list, v1alpha1.CertificateExpiry{
@@ -73,18 +75,18 @@ func (f Facts) listExpiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.Cert
 	}
 	var authority time.Time
 	for _, name := range f.Scope.Server.Replicas {
-		r := f.observedReplica(name)
+		replica := f.observedReplica(name)
 		secret := f.Scope.Expiries.Secrets[name]
-		add(v1alpha1.CertificateEndpoint, name, r.Local.EndpointCertExpiry, time.Time{})
-		// An older instance manager does not report what its server serves. That is the first date that
-		// was seen in the Secret.
-		add(v1alpha1.CertificateTDS, name, r.Manager.ServesUntil, secret.TDS)
+		add(v1alpha1.CertificateEndpoint, name, replica.Local.EndpointCertExpiry, time.Time{})
+		// An older instance manager does not report which certificate its server serves. The first date that was
+		// seen in the Secret then counts.
+		add(v1alpha1.CertificateTDS, name, replica.Manager.ServesUntil, secret.TDS)
 		add(v1alpha1.CertificateManager, name, secret.Manager, time.Time{})
 		authority = firstKnown(authority, secret.Authority)
 	}
 
-	if users := f.Scope.Server.Spec.AuthoritySecretName(); users != "" {
-		add(v1alpha1.CertificateServerAuthority, users, f.Scope.Expiries.ServerAuthority, time.Time{})
+	if usersSecret := f.Scope.Server.Spec.AuthoritySecretName(); usersSecret != "" {
+		add(v1alpha1.CertificateServerAuthority, usersSecret, f.Scope.Expiries.ServerAuthority, time.Time{})
 	}
 
 	name := v1alpha1.CASecretName(f.Scope.Server.Name)
@@ -112,6 +114,7 @@ func firstKnown(times ...time.Time) time.Time {
 	return time.Time{}
 }
 
+// expiryOf returns the date that the status, which may be nil, has for a certificate, or zero.
 func expiryOf(s *v1alpha1.CertificatesStatus, kind v1alpha1.CertificateKind, name string) time.Time {
 	for _, e := range cmp.Or(s, &v1alpha1.CertificatesStatus{}).Expiries {
 		if e.Kind == kind && e.Name == name {
@@ -127,23 +130,26 @@ func expiryOf(s *v1alpha1.CertificatesStatus, kind v1alpha1.CertificateKind, nam
 func (f Facts) MarkRestarts() bool {
 	sc := f.Scope
 	limit := f.Now.Add(scope.RestartAhead)
-	// this may be the last window before the expiry
-	if w := sc.Window; w.This.Open(f.Now) && w.Following.End.After(limit) {
-		limit = w.Following.End
+	// An open window may be the last chance to restart before the expiry, so look ahead to the end of the next window.
+	if window := sc.Window; window.This.Open(f.Now) && window.Following.End.After(limit) {
+		limit = window.Following.End
 	}
 
 	for _, name := range sc.Server.Replicas {
-		pod, m := sc.Pods[name], f.observedReplica(name).Manager
-		if pod == nil || m.Reach != ag.ReachOK || m.PodUID != string(pod.UID) || slices.Contains(sc.Outdated, name) {
+		pod := sc.Pods[name]
+		manager := f.observedReplica(name).Manager
+
+		podResponds := pod != nil && manager.Reach == ag.ReachOK && manager.PodUID == string(pod.UID)
+		if !podResponds || slices.Contains(sc.Outdated, name) {
 			continue
 		}
 
-		served := m.ServesUntil
-		if m.Level < ag.LevelDayTwo {
-			served = expiryOf(sc.Server.Status().Certificates, v1alpha1.CertificateTDS, name)
+		servedUntil := manager.ServesUntil
+		if manager.Level < ag.LevelDayTwo {
+			servedUntil = expiryOf(sc.Server.Status().Certificates, v1alpha1.CertificateTDS, name)
 		}
 
-		if !served.IsZero() && served.Before(limit) && sc.Expiries.Secrets[name].TDS.After(limit) {
+		if !servedUntil.IsZero() && servedUntil.Before(limit) && sc.Expiries.Secrets[name].TDS.After(limit) {
 			sc.Outdated = append(sc.Outdated, name)
 			sc.Expiries.Restarts = append(sc.Expiries.Restarts, name)
 		}

@@ -15,32 +15,33 @@ import (
 const requestKind = string(v1alpha1.RequestRotateCertificates)
 
 // Answer returns the progress or the result of an open request. It accepts the request by storing its time in the
-// status: from then on, the rotation follows from the certificates that are older, and continues if another request
-// takes the annotation.
-func (f Facts) Answer(v server.View, id string) *v1alpha1.LastRequestStatus {
-	s := cmp.Or(v.Status().Certificates, &v1alpha1.CertificatesStatus{})
-	if v.Answer(id) == nil || s.RequestedAt == nil {
-		s.RequestedAt = f.statusTime()
+// status: from then on, every certificate older than that time is rotated, even if another request
+// replaces this one in the annotation.
+func (f Facts) Answer(view server.View, id string) *v1alpha1.LastRequestStatus {
+	certificates := cmp.Or(view.Status().Certificates, &v1alpha1.CertificatesStatus{})
+	if view.Answer(id) == nil || certificates.RequestedAt == nil {
+		certificates.RequestedAt = f.statusTime()
 	}
 
-	*v.StatusFields().Certificates = s
+	*view.StatusFields().Certificates = certificates
 
-	return f.requestProgress(id, s)
+	return f.requestProgress(id, certificates)
 }
 
 // Withdraw ends the rotation unless its request was replaced by another, and returns the request's last message.
-func Withdraw(v server.View, replaced bool) string {
+func Withdraw(view server.View, replaced bool) string {
 	if replaced {
 		return "replaced by another request; the rotation continues"
 	}
 
-	if s := v.Status().Certificates; s != nil {
-		s.RequestedAt = nil
+	if certificates := view.Status().Certificates; certificates != nil {
+		certificates.RequestedAt = nil
 	}
 
 	return "canceled; certificates that were replaced stay in use"
 }
 
+// statusTime returns the time of this pass in whole seconds, as the status stores it.
 func (f Facts) statusTime() *metav1.Time { return new(metav1.NewTime(f.Now).Rfc3339Copy()) }
 
 func (f Facts) finalResult(id, result, reason, message string) *v1alpha1.LastRequestStatus {
@@ -55,14 +56,16 @@ func (f Facts) finalResult(id, result, reason, message string) *v1alpha1.LastReq
 }
 
 // requestProgress returns the progress or the result of the accepted request.
-func (f Facts) requestProgress(id string, s *v1alpha1.CertificatesStatus) *v1alpha1.LastRequestStatus {
+func (f Facts) requestProgress(id string, certificates *v1alpha1.CertificatesStatus) *v1alpha1.LastRequestStatus {
 	waiting := func(message string) *v1alpha1.LastRequestStatus {
 		return &v1alpha1.LastRequestStatus{ID: id, Kind: requestKind, Result: v1alpha1.RequestRunning, Message: message}
 	}
 
-	server, since := f.Scope.Server, s.Since()
+	server := f.Scope.Server
+
+	requestedAt := certificates.Since()
 	issuing := slices.ContainsFunc(server.Replicas, func(name string) bool {
-		return f.Scope.Expiries.Secrets[name].Issued.Before(since)
+		return f.Scope.Expiries.Secrets[name].Issued.Before(requestedAt)
 	})
 	switch {
 	case f.Scope.Paused:
@@ -73,11 +76,15 @@ func (f Facts) requestProgress(id string, s *v1alpha1.CertificatesStatus) *v1alp
 	case issuing:
 		return waiting("issuing the TDS and instance manager certificates")
 	case server.Group == nil:
-	case f.Report == nil || !f.Report.Rotation.Known || !f.Report.Policy.RotateBefore.Equal(since):
+		// An instance has no endpoint certificate, so it is done.
+	case f.Report == nil || !f.Report.Rotation.Known || !f.Report.Policy.RotateBefore.Equal(requestedAt):
 		return waiting("checking the endpoint certificates")
 	case len(f.Report.Rotation.Pending) == 0:
-	case !f.Report.Memory.Rotation.FailedAt.Before(since):
-		return f.finalResult(id, v1alpha1.RequestFailed, v1alpha1.ReasonCertificateRotationFailed, f.rotationFailureText())
+		// Every endpoint has its new certificate.
+	case !f.Report.Memory.Rotation.FailedAt.Before(requestedAt):
+		return f.finalResult(
+			id, v1alpha1.RequestFailed, v1alpha1.ReasonCertificateRotationFailed, f.rotationFailureText(),
+		)
 	default:
 		return waiting(f.rotationProgressText())
 	}

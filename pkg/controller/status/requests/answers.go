@@ -12,84 +12,102 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func newResult(q *v1alpha1.Request, result, reason, message string) *requestStatus {
-	return &requestStatus{ID: q.ID, Kind: string(q.Kind), Target: q.Target, Result: result, Reason: reason, Message: message}
+func newResult(request *v1alpha1.Request, result, reason, message string) *requestStatus {
+	return &requestStatus{
+		ID:      request.ID,
+		Kind:    string(request.Kind),
+		Target:  request.Target,
+		Result:  result,
+		Reason:  reason,
+		Message: message,
+	}
 }
 
-// restartResult is done when every pod that the request names has been recreated for it and is ready.
-func restartResult(w statusUpdate, q *v1alpha1.Request) *requestStatus {
-	sc := w.Scope
-	if seen := server.Request(sc.Resource); seen == nil || seen.ID != q.ID {
+// restartResult returns the progress or the result of a restart request, or nil if this pass knows nothing about it. A
+// restart is done when every pod that the request names has been recreated for it and is ready.
+func restartResult(update statusUpdate, request *v1alpha1.Request) *requestStatus {
+	sc := update.Scope
+	if seen := server.Request(sc.Resource); seen == nil || seen.ID != request.ID {
 		return nil // the findings are about another request
 	}
 
-	if w.Instance != nil {
-		return instanceRestartResult(w, q)
+	if update.Instance != nil {
+		return instanceRestartResult(update, request)
 	}
 
 	if sc.Restart == nil {
 		return nil
 	}
 
-	waits := slices.Clone(sc.Restarts)
+	pending := slices.Clone(sc.Restarts)
 	for _, name := range sc.Server.Replicas {
-		if (q.Target == "" || q.Target == name) && !slices.Contains(waits, name) && !workload.Ready(sc.Pods[name]) {
-			waits = append(waits, name)
+		isTarget := request.Target == "" || request.Target == name
+		if isTarget && !slices.Contains(pending, name) && !workload.Ready(sc.Pods[name]) {
+			pending = append(pending, name)
 		}
 	}
 
-	if sc.RestartRefused == nil && len(waits) > 0 {
-		return newResult(q, v1alpha1.RequestRunning, "", "waiting to restart: "+strings.Join(waits, ", "))
+	if sc.RestartRefused == nil && len(pending) > 0 {
+		return newResult(request, v1alpha1.RequestRunning, "", "waiting to restart: "+strings.Join(pending, ", "))
 	}
 
-	w.Group.Status.Memory = cmp.Or(w.Group.Status.Memory, &v1alpha1.MemoryStatus{})
+	// The request has ended, so the engine's memory records it as handled.
+	update.Group.Status.Memory = cmp.Or(update.Group.Status.Memory, &v1alpha1.MemoryStatus{})
+	update.Group.Status.Memory.HandledRequest = request.ID
 
-	w.Group.Status.Memory.HandledRequest = q.ID
-	if p := sc.RestartRefused; p != nil {
-		return newResult(q, v1alpha1.RequestRefused, p.Reason, p.Message)
+	if refusal := sc.RestartRefused; refusal != nil {
+		return newResult(request, v1alpha1.RequestRefused, refusal.Reason, refusal.Message)
 	}
 
-	return newResult(q, v1alpha1.RequestDone, "", "restarted")
+	return newResult(request, v1alpha1.RequestDone, "", "restarted")
 }
 
-func instanceRestartResult(w statusUpdate, q *v1alpha1.Request) *requestStatus {
-	name := w.Instance.ReplicaName()
-	switch pod := w.Scope.Pods[name]; {
-	case w.Scope.Restart == nil:
-		return newResult(q, v1alpha1.RequestRefused, ag.ReasonUnknownReplica, "the only server is "+name)
-	case w.Scope.RestartRefused != nil:
-		return newResult(q, v1alpha1.RequestRefused, w.Scope.RestartRefused.Reason, w.Scope.RestartRefused.Message)
-	case pod == nil || scope.RestartDue(q, pod) || !workload.Ready(pod):
-		return newResult(q, v1alpha1.RequestRunning, "", "waiting to restart: "+name)
+// instanceRestartResult returns the progress or the result of a restart request for a standalone instance.
+func instanceRestartResult(update statusUpdate, request *v1alpha1.Request) *requestStatus {
+	name := update.Instance.ReplicaName()
+	switch pod := update.Scope.Pods[name]; {
+	case update.Scope.Restart == nil:
+		return newResult(request, v1alpha1.RequestRefused, ag.ReasonUnknownReplica, "the only server is "+name)
+	case update.Scope.RestartRefused != nil:
+		return newResult(
+			request, v1alpha1.RequestRefused, update.Scope.RestartRefused.Reason, update.Scope.RestartRefused.Message,
+		)
+	case pod == nil || scope.RestartDue(request, pod) || !workload.Ready(pod):
+		return newResult(request, v1alpha1.RequestRunning, "", "waiting to restart: "+name)
 	}
 
-	return newResult(q, v1alpha1.RequestDone, "", "restarted")
+	return newResult(request, v1alpha1.RequestDone, "", "restarted")
 }
 
-// cutoverResult has no answer while the standby is waiting: status.restore.standby shows that.
-func cutoverResult(w statusUpdate, q *v1alpha1.Request) *requestStatus {
-	a := &requestStatus{
-		ID:     q.ID,
-		Kind:   string(q.Kind),
+// cutoverResult returns the result of a cutover request: refused, or done once the standby no longer follows its
+// source. It returns nil if the request already has a result, and while the standby still follows, because
+// status.restore.standby shows that progress.
+func cutoverResult(update statusUpdate, request *v1alpha1.Request) *requestStatus {
+	result := &requestStatus{
+		ID:     request.ID,
+		Kind:   string(request.Kind),
 		Result: v1alpha1.RequestRefused,
 		Reason: v1alpha1.ReasonInvalidAnnotation,
 	}
-	switch s, restore := w.Scope.Server, w.Status().Restore; {
-	case w.Answer(q.ID) != nil:
+	standby := update.Scope.Server
+	restore := update.Status().Restore
+
+	switch {
+	case update.Answer(request.ID) != nil:
 		return nil
-	case q.Cutover == nil || q.Cutover.UID != string(s.UID):
-		a.Message = "the cutover was requested for another resource"
-	case q.Cutover.Closure == "" && !q.AllowDataLoss:
-		a.Message = "a cutover needs a closed source, or allowDataLoss"
-	case v1alpha1.Following(s.Spec.RestoreFrom, restore):
+	case request.Cutover == nil || request.Cutover.UID != string(standby.UID):
+		result.Message = "the cutover was requested for another resource"
+	case request.Cutover.Closure == "" && !request.AllowDataLoss:
+		result.Message = "a cutover needs a closed source, or allowDataLoss"
+	case v1alpha1.Following(standby.Spec.RestoreFrom, restore):
 		return nil
 	case restore == nil || restore.Standby == nil:
-		a.Message = s.Name + " is not a standby"
+		result.Message = standby.Name + " is not a standby"
 	default:
-		a.Result = v1alpha1.RequestDone
-		a.Reason = ""
-		a.Message = "the databases are no longer following"
+		result.Result = v1alpha1.RequestDone
+		result.Reason = ""
+		result.Message = "the databases are no longer following"
 	}
 
-	return a
+	return result
 }

@@ -16,13 +16,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// Facts is what one pass has found. Report is a group's and may be nil, Manager is an instance's.
+// Facts is what one pass has found.
 type Facts struct {
-	Scope   *scope.Scope
-	Report  *agops.Report
+	Scope *scope.Scope
+	// Report is the engine's report on a group, or nil.
+	Report *agops.Report
+	// Manager is the status of a standalone instance's instance manager.
 	Manager ag.ManagerStatus
-	Backup  *v1alpha1.LastRequestStatus
-	Now     time.Time
+	// Backup is the progress or the result of a backup request, or nil.
+	Backup *v1alpha1.LastRequestStatus
+	Now    time.Time
 }
 
 func (f Facts) certificateFacts() expiry.Facts {
@@ -36,66 +39,83 @@ type statusUpdate struct {
 }
 
 // Fill updates status.lastRequest, and the other fields that belong to requests.
-func (f Facts) Fill(v server.View) {
-	w := statusUpdate{Facts: f, View: v}
-	// For a group, the condition Configured names an unsupported kind.
-	if q := server.Unanswered(server.Request(f.Scope.Resource), v.Status().LastRequest); q != nil &&
-		v.Instance != nil &&
-		!Supported(v, q.Kind) {
-		w.storeResult(newResult(q, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
-			"an instance supports only requests of the kinds "+strings.Join(supportedKinds(v), ", ")))
+func (f Facts) Fill(view server.View) {
+	update := statusUpdate{Facts: f, View: view}
+
+	// Only an instance refuses an unsupported kind here. For a group, the condition Configured names it.
+	request := server.Unanswered(server.Request(f.Scope.Resource), view.Status().LastRequest)
+	if request != nil && view.Instance != nil && !Supported(view, request.Kind) {
+		update.storeResult(newResult(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
+			"an instance supports only requests of the kinds "+strings.Join(supportedKinds(view), ", ")))
 	}
 
-	for _, r := range handlers {
-		if w.advanceRequest(r); r.fillStatus != nil {
-			r.fillStatus(w)
+	for _, h := range handlers {
+		update.advanceRequest(h)
+
+		if h.fillStatus != nil {
+			h.fillStatus(update)
 		}
 	}
 }
 
-func (w statusUpdate) advanceRequest(r handler) {
-	// The annotation was read with the status, so the answer to a replaced request cannot overwrite that
-	// of its successor.
-	q, err := v1alpha1.ParseRequest(w.Meta().Annotations[v1alpha1.AnnotationRequest])
+// advanceRequest updates status.lastRequest for the kinds of one handler. It cancels a running request that is no
+// longer in the annotation, and then records the progress or the result of the request that is there.
+func (u statusUpdate) advanceRequest(h handler) {
+	// The annotation was read together with the status, so the result of a replaced request cannot overwrite that of
+	// its successor.
+	request, err := v1alpha1.ParseRequest(u.Meta().Annotations[v1alpha1.AnnotationRequest])
 	if err != nil {
 		return // it may still be the running request
 	}
 
-	last := w.Status().LastRequest
-	var running v1alpha1.RequestKind
+	last := u.Status().LastRequest
+	var runningKind v1alpha1.RequestKind
 	if last != nil && last.Result == v1alpha1.RequestRunning {
-		running = v1alpha1.RequestKind(last.Kind)
+		runningKind = v1alpha1.RequestKind(last.Kind)
 	}
 
-	if r.withdraw != nil && slices.Contains(r.kinds, running) && (q == nil || q.ID != last.ID) {
-		last.Result, last.Message, last.CompletedAt = v1alpha1.RequestCancelled, r.withdraw(w, q != nil),
-			new(metav1.NewTime(w.Now))
+	canWithdraw := h.withdraw != nil && slices.Contains(h.kinds, runningKind)
+	if canWithdraw && (request == nil || request.ID != last.ID) {
+		replaced := request != nil
+		last.Message = h.withdraw(u, replaced)
+		last.Result = v1alpha1.RequestCancelled
+		last.CompletedAt = new(metav1.NewTime(u.Now))
 	}
 
-	switch {
-	case r.result == nil || q == nil || !slices.Contains(r.kinds, q.Kind):
-	case r.yieldsToFailover && running == v1alpha1.RequestFailover && (w.Report == nil || w.Report.Authority.Operation != nil):
-	case server.Unanswered(q, last) != nil:
-		if a := r.result(w, q); a != nil && a.ID == q.ID {
-			w.storeResult(a.DeepCopy())
-		}
+	if h.result == nil || request == nil || !slices.Contains(h.kinds, request.Kind) {
+		return
+	}
+
+	failoverMayBeRunning := runningKind == v1alpha1.RequestFailover &&
+		(u.Report == nil || u.Report.Authority.Operation != nil)
+	if h.yieldsToFailover && failoverMayBeRunning {
+		return
+	}
+
+	if server.Unanswered(request, last) == nil {
+		return // the request has its final result
+	}
+
+	if result := h.result(u, request); result != nil && result.ID == request.ID {
+		u.storeResult(result.DeepCopy())
 	}
 }
 
-func (w statusUpdate) storeResult(a *requestStatus) {
-	if a.Result != v1alpha1.RequestRunning && a.CompletedAt == nil {
-		a.CompletedAt = new(metav1.NewTime(w.Now))
+// storeResult writes status.lastRequest. A final result without a time of completion gets the time of this pass.
+func (u statusUpdate) storeResult(result *requestStatus) {
+	if result.Result != v1alpha1.RequestRunning && result.CompletedAt == nil {
+		result.CompletedAt = new(metav1.NewTime(u.Now))
 	}
 
-	*w.StatusFields().LastRequest = a
+	*u.StatusFields().LastRequest = result
 }
 
 // Events returns the events for the requests that have begun or ended with a write of the status.
 func Events(before, after server.View) (list []events.Event) {
-	for _, r := range handlers {
-		if r.events != nil {
+	for _, h := range handlers {
+		if h.events != nil {
 			list = append(list,
-				r.events(before.Status().LastRequest, after.Status().LastRequest, server.Request(before.Object()))...)
+				h.events(before.Status().LastRequest, after.Status().LastRequest, server.Request(before.Object()))...)
 		}
 	}
 

@@ -16,66 +16,72 @@ type (
 	requestStatus = v1alpha1.LastRequestStatus
 )
 
-// handler is the life cycle of some kinds of requests. Each function may be nil.
+// handler holds the functions that report on some kinds of requests. Each function may be nil.
 type handler struct {
 	kinds      kinds
 	groupsOnly bool
-	// yieldsToFailover: the request is not accepted while a failover still needs status.lastRequest.
+	// yieldsToFailover is true if the request is not accepted while a failover still needs status.lastRequest.
 	yieldsToFailover bool
 	// withdraw returns the message for a running request that was removed or replaced.
-	withdraw func(w statusUpdate, replaced bool) string
+	withdraw func(update statusUpdate, replaced bool) string
 	// result returns the progress or the result of an open request, or nil if there is none yet.
 	result func(statusUpdate, *v1alpha1.Request) *requestStatus
 	// fillStatus updates the fields that outlast the request.
 	fillStatus func(statusUpdate)
-	events     func(before, after *requestStatus, q *v1alpha1.Request) []events.Event
+	events     func(before, after *requestStatus, request *v1alpha1.Request) []events.Event
 }
 
-// handlers is applied in order.
+// handlers has a handler for every kind of request. Fill applies them in this order.
 var handlers = []handler{
 	{kinds: kinds{v1alpha1.RequestFailover, v1alpha1.RequestRebootstrap}, groupsOnly: true}, // the engine answers them
 	{
 		kinds:            kinds{v1alpha1.RequestRestart},
 		yieldsToFailover: true,
 		result:           restartResult,
-		withdraw:         func(w statusUpdate, _ bool) string { return "canceled; " + w.Status().LastRequest.Message },
+		withdraw: func(update statusUpdate, _ bool) string {
+			return "canceled; " + update.Status().LastRequest.Message
+		},
 	},
 	{kinds: kinds{v1alpha1.RequestCutover}, yieldsToFailover: true, result: cutoverResult},
 	{ // package backups yields to a failover itself, before it sends a task
 		kinds:    kinds{v1alpha1.RequestBackup, v1alpha1.RequestNamedBackup, v1alpha1.RequestReleaseBackup},
 		withdraw: func(statusUpdate, bool) string { return "canceled; backups that have begun can still finish" },
-		result:   func(w statusUpdate, _ *v1alpha1.Request) *requestStatus { return w.Backup },
+		result:   func(update statusUpdate, _ *v1alpha1.Request) *requestStatus { return update.Backup },
 		events:   events.OfBackupRequest,
 	},
 	{
-		kinds:      kinds{v1alpha1.RequestRotatePassword},
-		result:     func(w statusUpdate, _ *v1alpha1.Request) *requestStatus { return w.Scope.Password.Answer },
-		fillStatus: func(w statusUpdate) { w.Scope.Password.Fill(w.View) },
+		kinds: kinds{v1alpha1.RequestRotatePassword},
+		result: func(update statusUpdate, _ *v1alpha1.Request) *requestStatus {
+			return update.Scope.Password.Answer
+		},
+		fillStatus: func(update statusUpdate) { update.Scope.Password.Fill(update.View) },
 	},
 	{
 		kinds:            kinds{v1alpha1.RequestRotateCertificates},
 		yieldsToFailover: true,
-		withdraw:         func(w statusUpdate, replaced bool) string { return expiry.Withdraw(w.View, replaced) },
-		result: func(w statusUpdate, q *v1alpha1.Request) *requestStatus {
-			return w.certificateFacts().Answer(w.View, q.ID)
+		withdraw: func(update statusUpdate, replaced bool) string {
+			return expiry.Withdraw(update.View, replaced)
 		},
-		fillStatus: func(w statusUpdate) { w.certificateFacts().Fill(w.View) },
+		result: func(update statusUpdate, request *v1alpha1.Request) *requestStatus {
+			return update.certificateFacts().Answer(update.View, request.ID)
+		},
+		fillStatus: func(update statusUpdate) { update.certificateFacts().Fill(update.View) },
 		events:     events.OfRotation,
 	},
 }
 
 // Supported reports whether the server takes requests of a kind.
-func Supported(v server.View, kind v1alpha1.RequestKind) bool {
-	return slices.ContainsFunc(handlers, func(r handler) bool {
-		return slices.Contains(r.kinds, kind) && (v.Group != nil || !r.groupsOnly)
+func Supported(view server.View, kind v1alpha1.RequestKind) bool {
+	return slices.ContainsFunc(handlers, func(h handler) bool {
+		return slices.Contains(h.kinds, kind) && (view.Group != nil || !h.groupsOnly)
 	})
 }
 
 // supportedKinds lists the kinds of requests that the server takes.
-func supportedKinds(v server.View) (names []string) {
-	for _, r := range handlers {
-		for _, kind := range r.kinds {
-			if Supported(v, kind) {
+func supportedKinds(view server.View) (names []string) {
+	for _, h := range handlers {
+		for _, kind := range h.kinds {
+			if Supported(view, kind) {
 				names = append(names, string(kind))
 			}
 		}
