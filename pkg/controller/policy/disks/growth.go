@@ -14,13 +14,14 @@ import (
 const (
 	// highPercent starts an expansion and raises StoragePressure, which ends below lowPercent.
 	highPercent, lowPercent = 85, 80
-	// From earlyPercent on, a volume is also expanded if it is full within lead: the time that a slow CSI
-	// driver may need.
+	// From earlyPercent on, a volume is also expanded if it would be full within expansionLeadTime, which is the time
+	// that a slow CSI driver may need.
 	earlyPercent      = 50
 	expansionLeadTime = 10 * time.Minute
-	// An expansion leaves the volume targetUsedShare full. It multiplies the size by minFactor to maxFactor: clouds allow
-	// few changes a day, and none can be undone.
-	targetUsedShare      = 0.65
+	// targetUsedShare is how full an expansion aims to leave the volume.
+	targetUsedShare = 0.65
+	// An expansion multiplies the size by a factor between minFactor and maxFactor. Clouds allow few changes a day, so
+	// a step must not be small, and none can be undone, so it must not be large.
 	minFactor, maxFactor = 1.2, 2
 
 	gib = 1 << 30
@@ -34,19 +35,19 @@ func Wanted(spec v1alpha1.Volume, volumes []Volume) resource.Quantity {
 	}
 
 	var largest int64
-	same := slices.DeleteFunc(slices.Clone(volumes), func(v Volume) bool {
-		return v.Spec.Kind != spec.Kind || v.Claim.DeletionTimestamp != nil
+	sameKind := slices.DeleteFunc(slices.Clone(volumes), func(volume Volume) bool {
+		return volume.Spec.Kind != spec.Kind || volume.Claim.DeletionTimestamp != nil
 	})
-	for _, v := range same {
-		largest = max(largest, v.requestedBytes())
+	for _, volume := range sameKind {
+		largest = max(largest, volume.requestedBytes())
 	}
 
 	size := largest
-	for _, v := range same {
+	for _, volume := range sameKind {
 		// A volume that is behind the others catches up first. Expansions of other volumes do not delay this one,
-		// because that of a replica which is down may never end.
-		if v.requestedBytes() == largest && v.needsExpansion() {
-			size = max(size, v.nextSize())
+		// because the expansion for a replica that is down may never end.
+		if volume.requestedBytes() == largest && volume.needsExpansion() {
+			size = max(size, volume.nextSize())
 		}
 	}
 
@@ -60,46 +61,65 @@ func Wanted(spec v1alpha1.Volume, volumes []Volume) resource.Quantity {
 
 // needsExpansion reports whether the volume needs an expansion now, and would gain from it.
 func (v Volume) needsExpansion() bool {
-	if v.Use == nil || v.isExpanding() || v.sharesFileSystem() || v.isUndersized() {
+	if v.Use == nil || v.isExpanding() {
 		return false
 	}
 
-	return max(v.Needed, v.Use.AwaitedBytes) > v.Use.TotalBytes ||
-		v.Use.Percent() >= highPercent ||
-		(v.Use.Percent() >= earlyPercent && isFullWithin(*v.Use, expansionLeadTime))
+	// A larger PVC does not help if the size of the file system does not follow it.
+	if v.sharesFileSystem() || v.isUndersized() {
+		return false
+	}
+
+	workAwaitsSpace := max(v.Needed, v.Use.AwaitedBytes) > v.Use.TotalBytes
+	almostFull := v.Use.Percent() >= highPercent
+	fillsFast := v.Use.Percent() >= earlyPercent && isFullWithin(*v.Use, expansionLeadTime)
+
+	return workAwaitsSpace || almostFull || fillsFast
 }
 
-// nextSize returns the size after one expansion. It leaves room beside a backup, whose file would otherwise start the next
-// one. A restore knows its size, so it gets all of it at once.
+// nextSize returns the size of the volume after one expansion, in bytes.
 func (v Volume) nextSize() int64 {
 	size := float64(v.sizeBytes())
-	need := float64(v.Use.UsedBytes) + v.Use.BytesPerSecond*expansionLeadTime.Seconds()
-	step := min(max(need/targetUsedShare, float64(v.Needed)*100/lowPercent, size*minFactor), size*maxFactor)
+	expectedUse := float64(v.Use.UsedBytes) + v.Use.BytesPerSecond*expansionLeadTime.Seconds()
+	forGrowth := expectedUse / targetUsedShare
+	// A backup gets room to spare, because its file would otherwise start the next expansion.
+	forBackup := float64(v.Needed) * 100 / lowPercent
+	limited := min(max(forGrowth, forBackup, size*minFactor), size*maxFactor)
 
-	return roundUpToGiB(max(step, float64(v.Use.AwaitedBytes)*100/lowPercent))
+	// A restore knows its size, so it gets all of it at once, even beyond maxFactor.
+	forRestore := float64(v.Use.AwaitedBytes) * 100 / lowPercent
+
+	return roundUpToGiB(max(limited, forRestore))
 }
 
-func isFullWithin(u ag.VolumeUse, d time.Duration) bool {
-	left, known := u.FullIn()
-	return known && left < d
+func isFullWithin(use ag.VolumeUse, limit time.Duration) bool {
+	left, known := use.FullIn()
+	return known && left < limit
 }
 
 func roundUpToGiB(bytes float64) int64 { return int64(math.Ceil(bytes/gib)) * gib }
 
 // Recheck returns how soon a server should be asked for its measurements again, or 0 if it has none. grows is true if
 // one of its volumes has a maxSize.
-func Recheck(m ag.ManagerStatus, grows bool) time.Duration {
-	var again time.Duration
-	for _, u := range m.Volumes {
+func Recheck(manager ag.ManagerStatus, grows bool) time.Duration {
+	const (
+		soon            = 3 * expansionLeadTime
+		urgentInterval  = 5 * time.Second
+		closeInterval   = 15 * time.Second
+		routineInterval = time.Minute
+	)
+
+	var interval time.Duration
+	for _, use := range manager.Volumes {
 		switch {
-		case isFullWithin(u, 3*expansionLeadTime):
-			return 5 * time.Second
-		case grows || u.Percent() >= lowPercent:
-			again = 15 * time.Second
-		case again == 0:
-			again = time.Minute
+		case isFullWithin(use, soon):
+			return urgentInterval
+		case grows || use.Percent() >= lowPercent:
+			interval = closeInterval
+		case interval == 0:
+			interval = routineInterval
 		}
 	}
 
-	return again
+	return interval
 }

@@ -16,10 +16,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Seen is a volume with all that the condition StoragePressure says about it.
+// Seen is a volume with the facts that the message of the condition StoragePressure needs.
 type Seen struct {
 	Volume
-	// Status has been through ShowUse. The message takes its numbers from there, so that it changes no more often.
+	// Status is the volume's status after ShowUse. The message takes its numbers from there, so that it does not change
+	// more often than the status.
 	Status v1alpha1.VolumeStatus
 	// LogWaitsFor lists the replicas that do not receive this server's transaction log.
 	LogWaitsFor []string
@@ -38,16 +39,16 @@ type Server struct {
 
 // Pressure returns the status, reason and message of the condition StoragePressure.
 func (s Server) Pressure() (status metav1.ConditionStatus, reason, message string) {
-	var high []Seen
-	for _, v := range s.Volumes {
-		if v.usedPercent() >= highPercent || (s.Pressed && v.usedPercent() >= lowPercent) {
-			high = append(high, v)
+	var almostFull []Seen
+	for _, volume := range s.Volumes {
+		if volume.usedPercent() >= highPercent || (s.Pressed && volume.usedPercent() >= lowPercent) {
+			almostFull = append(almostFull, volume)
 		}
 	}
 
 	switch {
-	case len(high) > 0:
-		reason, message = s.describePressure(high)
+	case len(almostFull) > 0:
+		reason, message = s.describePressure(almostFull)
 		return metav1.ConditionTrue, reason, message
 	case len(s.Unmeasured) > 0:
 		return metav1.ConditionUnknown, v1alpha1.ReasonNotChecked, "the use of some volumes is unknown: " +
@@ -58,7 +59,8 @@ func (s Server) Pressure() (status metav1.ConditionStatus, reason, message strin
 		highPercent)
 }
 
-// usedPercent is the measured use, or the last known one: a full volume is not solved by a server that no longer responds.
+// usedPercent returns the measured use, or the last known use, because a full volume is not solved by a
+// server that no longer responds.
 func (v Seen) usedPercent() float64 {
 	if v.Use != nil {
 		return v.Use.Percent()
@@ -67,24 +69,25 @@ func (v Seen) usedPercent() float64 {
 	return float64(ptr.Deref(v.Status.UsedPercent, 0))
 }
 
-// describePressure tells about one volume, and names the others. It prefers one that needs a person, and then the fullest.
-func (s Server) describePressure(high []Seen) (reason, message string) {
-	rank := func(v Seen) int32 {
-		if s.outlookFor(v).automatic {
-			return ptr.Deref(v.Status.UsedPercent, 0)
+// describePressure describes one of the volumes that are almost full, and names the others. It prefers a volume that
+// needs a person, and then the fullest.
+func (s Server) describePressure(almostFull []Seen) (reason, message string) {
+	rank := func(volume Seen) int32 {
+		if s.outlookFor(volume).automatic {
+			return ptr.Deref(volume.Status.UsedPercent, 0)
 		}
 
-		return ptr.Deref(v.Status.UsedPercent, 0) + 100
+		return ptr.Deref(volume.Status.UsedPercent, 0) + 100 // outranks every volume that grows automatically
 	}
-	worst := slices.MaxFunc(high, func(a, b Seen) int { return cmp.Compare(rank(a), rank(b)) })
+	worst := slices.MaxFunc(almostFull, func(a, b Seen) int { return cmp.Compare(rank(a), rank(b)) })
 	next := s.outlookFor(worst)
 
 	parts := []string{worst.describeUse(), next.text}
 	var others []string
-	for _, v := range high {
-		parts = append(parts, v.describeHeldLog()...)
-		if v.Claim.Name != worst.Claim.Name {
-			others = append(others, v.Claim.Name)
+	for _, volume := range almostFull {
+		parts = append(parts, volume.describeHeldLog()...)
+		if volume.Claim.Name != worst.Claim.Name {
+			others = append(others, volume.Claim.Name)
 		}
 	}
 
@@ -99,6 +102,7 @@ func (s Server) describePressure(high []Seen) (reason, message string) {
 	return next.reason, strings.Join(parts, "; ")
 }
 
+// describeUse says how full the volume is, and when it will be full if that is known.
 func (v Seen) describeUse() string {
 	text := fmt.Sprintf("the %s volume of %s (%s) ", v.Spec.Kind, v.Replica, v.Status.Capacity)
 	switch percent := ptr.Deref(v.Status.UsedPercent, 0); {
@@ -114,7 +118,8 @@ func (v Seen) describeUse() string {
 	}
 }
 
-// describeHeldLog returns a sentence if transaction log on the volume waits for other replicas. The amount is in steps of 10%.
+// describeHeldLog returns a sentence if transaction log on the volume waits for other replicas. The
+// amount is in steps of 10%.
 func (v Seen) describeHeldLog() []string {
 	if v.Use == nil || v.Use.HeldLogBytes == 0 || len(v.LogWaitsFor) == 0 {
 		return nil
@@ -136,31 +141,37 @@ type outlook struct {
 	automatic bool
 }
 
-func (s Server) outlookFor(v Seen) outlook {
-	const filling, unsupported = v1alpha1.ReasonVolumeFilling, v1alpha1.ReasonExpansionUnsupported
-	kind := v.Spec.Kind
+// outlookFor returns whether a volume that is almost full will grow, and if not, why and what a person can do.
+func (s Server) outlookFor(volume Seen) outlook {
+	const (
+		filling         = v1alpha1.ReasonVolumeFilling
+		unsupported     = v1alpha1.ReasonExpansionUnsupported
+		suggestedFactor = 1.5
+	)
 
-	limit := v.Spec.MaxSize
-	resize := func(flag string) string {
-		size := resource.NewQuantity(roundUpToGiB(1.5*float64(v.sizeBytes())), resource.BinarySI)
+	kind := volume.Spec.Kind
+
+	limit := volume.Spec.MaxSize
+	resizeCommand := func(flag string) string {
+		size := resource.NewQuantity(roundUpToGiB(suggestedFactor*float64(volume.sizeBytes())), resource.BinarySI)
 		return advice.For(s.Namespace, s.Name).Resize(flag, size.String())
 	}
-	switch failure := workload.ResizeError(v.Claim); {
-	case v.sharesFileSystem():
+	switch failure := workload.ResizeError(volume.Claim); {
+	case volume.sharesFileSystem():
 		return outlook{
 			reason: unsupported,
 			text:   "it shares a file system that is larger than its PVC, so only free space on that file system helps",
 		}
-	case !v.isExpanding() && v.Status.Message != "":
-		return outlook{reason: unsupported, text: "it cannot be expanded: " + v.Status.Message}
-	case v.isExpanding() && failure != "":
+	case !volume.isExpanding() && volume.Status.Message != "":
+		return outlook{reason: unsupported, text: "it cannot be expanded: " + volume.Status.Message}
+	case volume.isExpanding() && failure != "":
 		return outlook{
 			reason: filling,
-			text:   "its expansion to " + v.Status.Requested + " failed, and Kubernetes tries again: " + failure,
+			text:   "its expansion to " + volume.Status.Requested + " failed, and Kubernetes tries again: " + failure,
 		}
-	case v.isExpanding():
-		return outlook{reason: filling, text: "it is being expanded to " + v.Status.Requested, automatic: true}
-	case v.isUndersized():
+	case volume.isExpanding():
+		return outlook{reason: filling, text: "it is being expanded to " + volume.Status.Requested, automatic: true}
+	case volume.isUndersized():
 		return outlook{
 			reason: filling,
 			text: "its file system is smaller than its PVC: either an expansion has just finished, " +
@@ -170,13 +181,13 @@ func (s Server) outlookFor(v Seen) outlook {
 		return outlook{
 			reason: filling,
 			text:   "it does not grow automatically, because " + kind.MaxSizeField() + " is not set",
-			hint:   resize(kind.SizeFlag()),
+			hint:   resizeCommand(kind.SizeFlag()),
 		}
-	case v.sizeBytes() >= limit.Value():
+	case volume.sizeBytes() >= limit.Value():
 		return outlook{
 			reason: v1alpha1.ReasonGrowthLimitReached,
 			text:   "it has reached the " + limit.String() + " of " + kind.MaxSizeField(),
-			hint:   resize(kind.MaxSizeFlag()),
+			hint:   resizeCommand(kind.MaxSizeFlag()),
 		}
 	case s.Paused:
 		return outlook{
@@ -184,11 +195,11 @@ func (s Server) outlookFor(v Seen) outlook {
 			text:   "it does not grow while " + s.Name + " is paused",
 			hint:   advice.For(s.Namespace, s.Name).Resume(),
 		}
-	case v.Use == nil:
+	case volume.Use == nil:
 		return outlook{
 			reason: filling,
 			text:   "it does not grow automatically without a new measurement",
-			hint:   resize(kind.SizeFlag()),
+			hint:   resizeCommand(kind.SizeFlag()),
 		}
 	}
 

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// The pause after a refusal doubles from minBackoff to maxBackoff. It stays short because the volume keeps filling
+// The wait after a refusal doubles from minBackoff to maxBackoff. It stays short because the volume keeps filling
 // after a person has raised the quota.
 const minBackoff, maxBackoff = 30 * time.Second, 5 * time.Minute
 
@@ -26,8 +26,8 @@ type refusal struct {
 	backoff    time.Duration
 }
 
-// Standing returns the last refusal for a PVC until it is time for the next attempt or the spec has
-// another generation, and then nil.
+// Standing returns the error of the last refusal for a PVC while no new attempt is due. It returns nil once the backoff
+// has passed or the spec has another generation.
 func (r *Refusals) Standing(claim types.UID, generation int64, now time.Time) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -39,7 +39,7 @@ func (r *Refusals) Standing(claim types.UID, generation int64, now time.Time) er
 	return nil
 }
 
-// Add records a refusal. Earlier ones that were not repeated are forgotten.
+// Add records a refusal. It forgets the refusals whose backoff ended long ago.
 func (r *Refusals) Add(claim types.UID, generation int64, now time.Time, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -49,6 +49,6 @@ func (r *Refusals) Add(claim types.UID, generation int64, now time.Time, err err
 	}
 
 	maps.DeleteFunc(r.last, func(_ types.UID, old refusal) bool { return now.Sub(old.until) > maxBackoff })
-	pause := min(max(2*r.last[claim].backoff, minBackoff), maxBackoff)
-	r.last[claim] = refusal{err: err, generation: generation, until: now.Add(pause), backoff: pause}
+	backoff := min(max(2*r.last[claim].backoff, minBackoff), maxBackoff)
+	r.last[claim] = refusal{err: err, generation: generation, until: now.Add(backoff), backoff: backoff}
 }

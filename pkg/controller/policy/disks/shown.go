@@ -16,24 +16,27 @@ const (
 	percentSlack = 2
 )
 
-// ShowUse sets the use and the forecast in s. It keeps those of before, which may be nil, while they are close enough,
-// so that a measurement rarely causes a write. A volume that is not measured keeps its last use until its size changes.
-func ShowUse(s, before *v1alpha1.VolumeStatus, use *ag.VolumeUse, now time.Time) {
-	if before == nil || before.Capacity != s.Capacity {
+// ShowUse sets the use and the forecast in status. It keeps the values of before, which may be nil, while
+// they are close enough, so that a measurement rarely causes a write. A volume that is not measured keeps
+// its last use until its size changes.
+func ShowUse(status, before *v1alpha1.VolumeStatus, use *ag.VolumeUse, now time.Time) {
+	if before == nil || before.Capacity != status.Capacity {
 		before = &v1alpha1.VolumeStatus{}
 	}
 
 	if use == nil {
-		s.UsedPercent = before.UsedPercent
+		status.UsedPercent = before.UsedPercent
 		return
 	}
 
-	s.UsedPercent = ptr.To(shownPercent(*use, ptr.Deref(before.UsedPercent, 0)))
-	if left, known := use.FullIn(); known && *s.UsedPercent >= highPercent && *s.UsedPercent < 100 {
-		s.FullAt = shownTime(now, left, before.FullAt)
+	status.UsedPercent = ptr.To(shownPercent(*use, ptr.Deref(before.UsedPercent, 0)))
+	if left, known := use.FullIn(); known && *status.UsedPercent >= highPercent && *status.UsedPercent < 100 {
+		status.FullAt = shownTime(now, left, before.FullAt)
 	}
 }
 
+// shownPercent returns the use, rounded down to percentStep. It keeps the previous value while the use is only slightly
+// below that, so that a use near a step does not write the status again and again.
 func shownPercent(use ag.VolumeUse, before int32) int32 {
 	percent := use.Percent()
 	shown := int32(percent) / percentStep * percentStep
@@ -47,7 +50,8 @@ func shownPercent(use ag.VolumeUse, before int32) int32 {
 	return shown
 }
 
-// shownTime returns now plus left, or before if that is off by no more than an eighth of left.
+// shownTime returns when the volume will be full, rounded more the further away that is. It keeps the previous time
+// if that is off by no more than an eighth of the time left, or by ten seconds.
 func shownTime(now time.Time, left time.Duration, before *metav1.Time) *metav1.Time {
 	at := now.Add(left)
 	if before != nil && at.Sub(before.Time).Abs() <= max(left/8, 10*time.Second) {

@@ -39,14 +39,15 @@ func (v Volume) sizeBytes() int64 { return max(v.requestedBytes(), v.capacityByt
 
 func (v Volume) isExpanding() bool { return v.capacityBytes() < v.requestedBytes() }
 
-// sharesFileSystem reports whether the file system is much larger than the PVC. Provisioners such as local-path hand out
-// directories of the node's file system, which no expansion enlarges.
+// sharesFileSystem reports whether the file system is over 10% larger than the PVC. Provisioners such as local-path
+// hand out directories of the node's file system, which no expansion enlarges.
 func (v Volume) sharesFileSystem() bool {
 	return v.Use != nil && v.Use.TotalBytes > v.sizeBytes()+v.sizeBytes()/10
 }
 
-// isUndersized reports whether the file system is smaller than its own metadata can explain, which takes up to 7%. Either
-// the measurement is older than an expansion, or the provisioner has promised more than the node has.
+// isUndersized reports whether the file system is smaller than its own metadata can explain, which takes up to 7%.
+// Either the measurement is older than an expansion, or the provisioner has promised more than the node has.
 func (v Volume) isUndersized() bool {
-	return v.Use != nil && v.Use.TotalBytes < v.capacityBytes()/100*87
+	const minPercentOfCapacity = 87
+	return v.Use != nil && v.Use.TotalBytes < v.capacityBytes()/100*minPercentOfCapacity
 }

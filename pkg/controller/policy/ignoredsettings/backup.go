@@ -8,28 +8,28 @@ import (
 )
 
 // checkBackupMode reports the fields of spec.backup that its mode does not use.
-func checkBackupMode(b *v1alpha1.BackupSpec) []string {
-	if b == nil || b.Managed() {
+func checkBackupMode(spec *v1alpha1.BackupSpec) []string {
+	if spec == nil || spec.Managed() {
 		return nil
 	}
 
 	var fields []string
-	for _, f := range []struct {
+	for _, field := range []struct {
 		name string
 		set  bool
 	}{
-		{name: "fullSchedule", set: b.FullSchedule != ""},
-		{name: "differentialSchedule", set: b.DifferentialSchedule != ""},
-		{name: "logIntervalSeconds", set: b.LogIntervalSeconds != 0},
-		{name: "maxLogBackupsPerDay", set: b.MaxLogBackupsPerDay != 0},
-		{name: "retentionDays", set: b.RetentionDays != 0},
-		{name: "recoveryPublicKey", set: b.RecoveryPublicKey != ""},
-		{name: "restoreTest", set: b.RestoreTest != nil},
+		{name: "fullSchedule", set: spec.FullSchedule != ""},
+		{name: "differentialSchedule", set: spec.DifferentialSchedule != ""},
+		{name: "logIntervalSeconds", set: spec.LogIntervalSeconds != 0},
+		{name: "maxLogBackupsPerDay", set: spec.MaxLogBackupsPerDay != 0},
+		{name: "retentionDays", set: spec.RetentionDays != 0},
+		{name: "recoveryPublicKey", set: spec.RecoveryPublicKey != ""},
+		{name: "restoreTest", set: spec.RestoreTest != nil},
 		// With DiscardLog, the transaction log of an excluded database is kept.
-		{name: "excludedDatabases", set: len(b.ExcludedDatabases) > 0 && b.Mode == v1alpha1.BackupExternal},
+		{name: "excludedDatabases", set: len(spec.ExcludedDatabases) > 0 && spec.Mode == v1alpha1.BackupExternal},
 	} {
-		if f.set {
-			fields = append(fields, "backup."+f.name)
+		if field.set {
+			fields = append(fields, "backup."+field.name)
 		}
 	}
 
@@ -38,6 +38,6 @@ func checkBackupMode(b *v1alpha1.BackupSpec) []string {
 	}
 
 	return []string{
-		fmt.Sprintf("with backup.mode %s these settings have no effect: %s", b.Mode, strings.Join(fields, ", ")),
+		fmt.Sprintf("with backup.mode %s these settings have no effect: %s", spec.Mode, strings.Join(fields, ", ")),
 	}
 }

@@ -7,18 +7,18 @@ import (
 
 // checkCollation reports servers whose collation differs from the spec. SQL Server reads MSSQL_COLLATION only when it
 // creates its system databases.
-func checkCollation(r Running) []string {
+func checkCollation(running Running) []string {
 	want := ""
-	for _, e := range r.Server.Spec.AdditionalEnvVars {
-		if e.Name == "MSSQL_COLLATION" {
-			want = e.Value
+	for _, variable := range running.Server.Spec.AdditionalEnvVars {
+		if variable.Name == "MSSQL_COLLATION" {
+			want = variable.Value
 		}
 	}
 
 	var others []string
-	for _, replica := range r.Server.Replicas {
-		if has := r.Collations[replica]; has != "" && !strings.EqualFold(has, want) {
-			others = append(others, replica+" has "+has)
+	for _, replica := range running.Server.Replicas {
+		if actual := running.Collations[replica]; actual != "" && !strings.EqualFold(actual, want) {
+			others = append(others, replica+" has "+actual)
 		}
 	}
 

@@ -9,12 +9,14 @@ import (
 
 // checkEdition reports servers whose edition differs from the spec. A server can keep the edition of its first start,
 // and a product key selects its own.
-func checkEdition(r Running) []string {
-	want := r.Server.Spec.Edition
+func checkEdition(running Running) []string {
+	want := running.Server.Spec.Edition
 	var others []string
-	for _, replica := range r.Server.Replicas {
-		if has := editionOf(r.Editions[replica]); has != "" && want != "" && has != editionOf(string(want)) {
-			others = append(others, replica+" runs "+r.Editions[replica])
+	for _, replica := range running.Server.Replicas {
+		if actual := editionOf(running.Editions[replica]); actual != "" &&
+			want != "" &&
+			actual != editionOf(string(want)) {
+			others = append(others, replica+" runs "+running.Editions[replica])
 		}
 	}
 

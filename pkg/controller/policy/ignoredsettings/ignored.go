@@ -1,5 +1,6 @@
 // Package ignoredsettings finds the settings in a spec that have no effect, for now or permanently. Its results become
-// the condition SettingsIgnored.
+// the condition SettingsIgnored. Start at OfGroup and OfInstance. Each function whose name begins with "check" returns
+// one sentence for each cause that it finds.
 package ignoredsettings
 
 import (
@@ -16,20 +17,29 @@ import (
 )
 
 // OfGroup returns the ignored settings of a group, as one sentence for each cause.
-func OfGroup(g *v1alpha1.SQLServerAvailabilityGroup, r Running) []string {
-	return slices.Concat(checkPauseAnnotation(g.Annotations), checkClusterTypeNone(g), checkDisabledFailover(g), checkPreferredPrimaries(g), checkFailoverThresholds(g),
-		checkService("listener", g.Spec.Listener), checkService("readOnlyListener", g.Spec.ReadOnlyListener),
-		checkAdditionalServices(g.Spec.AdditionalServices), checkBackupMode(g.Spec.Backup), checkRunningServers(r))
+func OfGroup(group *v1alpha1.SQLServerAvailabilityGroup, running Running) []string {
+	return slices.Concat(
+		checkPauseAnnotation(group.Annotations),
+		checkClusterTypeNone(group),
+		checkDisabledFailover(group),
+		checkPreferredPrimaries(group),
+		checkFailoverThresholds(group),
+		checkService("listener", group.Spec.Listener),
+		checkService("readOnlyListener", group.Spec.ReadOnlyListener),
+		checkAdditionalServices(group.Spec.AdditionalServices),
+		checkBackupMode(group.Spec.Backup),
+		checkRunningServers(running),
+	)
 }
 
 // OfInstance is OfGroup for a standalone instance.
-func OfInstance(i *v1alpha1.SQLServerInstance, r Running) []string {
+func OfInstance(instance *v1alpha1.SQLServerInstance, running Running) []string {
 	return slices.Concat(
-		checkPauseAnnotation(i.Annotations),
-		checkRunningServers(r),
-		checkService("service", i.Spec.Service),
-		checkAdditionalServices(i.Spec.AdditionalServices),
-		checkBackupMode(i.Spec.Backup),
+		checkPauseAnnotation(instance.Annotations),
+		checkRunningServers(running),
+		checkService("service", instance.Spec.Service),
+		checkAdditionalServices(instance.Spec.AdditionalServices),
+		checkBackupMode(instance.Spec.Backup),
 	)
 }
 
@@ -84,38 +94,56 @@ func differsFromDefault[T comparable](value, byDefault T) bool {
 	return value != unset && value != byDefault
 }
 
-// checkClusterTypeNone reports the settings that clusterType NONE ignores, because such a group has no automatic failover and its
-// commits are not monitored.
-func checkClusterTypeNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
-	if g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
+// checkClusterTypeNone reports the settings that clusterType NONE ignores, because such a group has no automatic
+// failover and its commits are not monitored.
+func checkClusterTypeNone(group *v1alpha1.SQLServerAvailabilityGroup) []string {
+	if group.Spec.ClusterType != v1alpha1.ClusterTypeNone {
 		return nil
 	}
 
-	a := g.Spec.AutomaticFailover
+	failover := group.Spec.AutomaticFailover
 
-	fixed := g.Spec.RequiredSynchronizedSecondariesToCommit != nil
+	hasFixedRequiredSecondaries := group.Spec.RequiredSynchronizedSecondariesToCommit != nil
 	var fields []string
-	for _, f := range []struct {
+	for _, field := range []struct {
 		name string
 		set  bool
 	}{
-		{name: "automaticFailover.failoverThresholdSeconds", set: differsFromDefault(a.FailoverThresholdSeconds, 30)},
-		{name: "automaticFailover.minTimeBetweenFailoversSeconds", set: differsFromDefault(a.MinTimeBetweenFailoversSeconds, 60)},
-		{name: "automaticFailover.crashLoopDelaySeconds", set: a.CrashLoopDelaySeconds > 0},
-		{name: "automaticFailover.failsafeHoldOffSeconds", set: differsFromDefault(a.FailsafeHoldOffSeconds, 300)},
-		{name: "automaticFailover.primaryStabilityWindowSeconds", set: differsFromDefault(a.PrimaryStabilityWindowSeconds, 300)},
-		{name: "automaticFailover.healthCheck", set: differsFromDefault(a.HealthCheck, v1alpha1.HealthCheckEnabled)},
-		{name: "automaticFailover.healthThreshold", set: differsFromDefault(a.HealthThreshold, "system")},
-		{name: "automaticFailover.healthCheckFailures", set: differsFromDefault(a.HealthCheckFailures, 2)},
-		{name: "automaticFailover.allowDataLoss", set: a.AllowDataLoss},
-		{name: "preStopFailover.timeoutSeconds", set: differsFromDefault(g.Spec.PreStopFailover.TimeoutSeconds, 30)},
-		{name: "durability", set: g.Spec.Durability == v1alpha1.DurabilityRequired && !fixed},
-		{name: "relaxAfterSeconds", set: differsFromDefault(g.Spec.RelaxAfterSeconds, 15)},
-		{name: "preferredPrimary", set: g.Spec.PreferredPrimary != ""},
-		{name: "preferredPrimaries", set: len(g.Spec.PreferredPrimaries) > 0},
+		{
+			name: "automaticFailover.failoverThresholdSeconds",
+			set:  differsFromDefault(failover.FailoverThresholdSeconds, 30),
+		},
+		{
+			name: "automaticFailover.minTimeBetweenFailoversSeconds",
+			set:  differsFromDefault(failover.MinTimeBetweenFailoversSeconds, 60),
+		},
+		{name: "automaticFailover.crashLoopDelaySeconds", set: failover.CrashLoopDelaySeconds > 0},
+		{
+			name: "automaticFailover.failsafeHoldOffSeconds",
+			set:  differsFromDefault(failover.FailsafeHoldOffSeconds, 300),
+		},
+		{
+			name: "automaticFailover.primaryStabilityWindowSeconds",
+			set:  differsFromDefault(failover.PrimaryStabilityWindowSeconds, 300),
+		},
+		{
+			name: "automaticFailover.healthCheck",
+			set:  differsFromDefault(failover.HealthCheck, v1alpha1.HealthCheckEnabled),
+		},
+		{name: "automaticFailover.healthThreshold", set: differsFromDefault(failover.HealthThreshold, "system")},
+		{name: "automaticFailover.healthCheckFailures", set: differsFromDefault(failover.HealthCheckFailures, 2)},
+		{name: "automaticFailover.allowDataLoss", set: failover.AllowDataLoss},
+		{
+			name: "preStopFailover.timeoutSeconds",
+			set:  differsFromDefault(group.Spec.PreStopFailover.TimeoutSeconds, 30),
+		},
+		{name: "durability", set: group.Spec.Durability == v1alpha1.DurabilityRequired && !hasFixedRequiredSecondaries},
+		{name: "relaxAfterSeconds", set: differsFromDefault(group.Spec.RelaxAfterSeconds, 15)},
+		{name: "preferredPrimary", set: group.Spec.PreferredPrimary != ""},
+		{name: "preferredPrimaries", set: len(group.Spec.PreferredPrimaries) > 0},
 	} {
-		if f.set {
-			fields = append(fields, f.name)
+		if field.set {
+			fields = append(fields, field.name)
 		}
 	}
 
@@ -127,33 +155,34 @@ func checkClusterTypeNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 }
 
 // checkDisabledFailover reports the settings that have no effect while automatic failover is disabled.
-func checkDisabledFailover(g *v1alpha1.SQLServerAvailabilityGroup) []string {
-	if g.Spec.ClusterType == v1alpha1.ClusterTypeNone || g.AutomaticFailoverEnabled() {
+func checkDisabledFailover(group *v1alpha1.SQLServerAvailabilityGroup) []string {
+	if group.Spec.ClusterType == v1alpha1.ClusterTypeNone || group.AutomaticFailoverEnabled() {
 		return nil
 	}
 
-	var out []string
-	if preferred, field := g.Spec.Preference(); len(preferred) > 0 {
-		out = append(out, field+" has no effect while automaticFailover.enabled is false")
+	var ignored []string
+	if preferred, field := group.Spec.Preference(); len(preferred) > 0 {
+		ignored = append(ignored, field+" has no effect while automaticFailover.enabled is false")
 	}
 
-	if g.Spec.AutomaticFailover.CrashLoopDelaySeconds > 0 {
-		out = append(out,
+	if group.Spec.AutomaticFailover.CrashLoopDelaySeconds > 0 {
+		ignored = append(ignored,
 			"automaticFailover.crashLoopDelaySeconds has no effect while automaticFailover.enabled is false")
 	}
 
-	if g.Spec.AutomaticFailover.AllowDataLoss {
-		out = append(out, "automaticFailover.allowDataLoss has no effect while automaticFailover.enabled is false")
+	if group.Spec.AutomaticFailover.AllowDataLoss {
+		ignored = append(ignored,
+			"automaticFailover.allowDataLoss has no effect while automaticFailover.enabled is false")
 	}
 
-	return out
+	return ignored
 }
 
-// checkPreferredPrimaries reports preferred replicas that are not synchronous. The operator switches over automatically only to a
-// replica that has every commit.
-func checkPreferredPrimaries(g *v1alpha1.SQLServerAvailabilityGroup) []string {
-	preferred, field := g.Spec.Preference()
-	if !g.AutomaticFailoverEnabled() {
+// checkPreferredPrimaries reports preferred replicas that are not synchronous. The operator switches over automatically
+// only to a replica that has every commit.
+func checkPreferredPrimaries(group *v1alpha1.SQLServerAvailabilityGroup) []string {
+	preferred, field := group.Spec.Preference()
+	if !group.AutomaticFailoverEnabled() {
 		return nil
 	}
 
@@ -161,54 +190,55 @@ func checkPreferredPrimaries(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 		field = "an entry of " + field
 	}
 
-	var out []string
-	for i, r := range g.Replicas() {
-		if name := g.ReplicaName(i); slices.Contains(preferred, name) &&
-			differsFromDefault(r.AvailabilityMode, v1alpha1.SynchronousCommit) {
-			out = append(out, fmt.Sprintf(
+	var ignored []string
+	for i, replica := range group.Replicas() {
+		name := group.ReplicaName(i)
+		if slices.Contains(preferred, name) &&
+			differsFromDefault(replica.AvailabilityMode, v1alpha1.SynchronousCommit) {
+			ignored = append(ignored, fmt.Sprintf(
 				"%s has no effect: %s is %s, and only a SynchronousCommit replica can take over without data loss",
-				field, name, r.AvailabilityMode,
+				field, name, replica.AvailabilityMode,
 			))
 		}
 	}
 
-	return out
+	return ignored
 }
 
-// checkFailoverThresholds reports thresholds that are longer than the write lease. An unresponsive primary is replaced once
-// its write lease has expired, whatever they say.
-func checkFailoverThresholds(g *v1alpha1.SQLServerAvailabilityGroup) []string {
-	if !g.AutomaticFailoverEnabled() {
+// checkFailoverThresholds reports thresholds that are longer than the write lease. An unresponsive primary is replaced
+// once its write lease has expired, whatever they say.
+func checkFailoverThresholds(group *v1alpha1.SQLServerAvailabilityGroup) []string {
+	if !group.AutomaticFailoverEnabled() {
 		return nil
 	}
 
-	a := g.Spec.AutomaticFailover
-	t := a.Timing.Effective()
-	limit := t.A + t.L
+	failover := group.Spec.AutomaticFailover
+	timing := failover.Timing.Effective()
+	leaseExpiry := timing.A + timing.L
 
-	var out []string
-	if a.CrashLoopDelaySeconds > 0 {
-		if a.MinTimeBetweenFailoversSeconds == 0 {
-			out = append(out,
+	var ignored []string
+	if failover.CrashLoopDelaySeconds > 0 {
+		if failover.MinTimeBetweenFailoversSeconds == 0 {
+			ignored = append(ignored,
 				"automaticFailover.crashLoopDelaySeconds has no effect while minTimeBetweenFailoversSeconds is 0")
 		}
 
-		a.MinTimeBetweenFailoversSeconds = 0 // the delay uses all of it
+		failover.MinTimeBetweenFailoversSeconds = 0 // not reported below, because the crash loop delay uses all of it
 	}
 
-	for _, f := range []struct {
+	for _, field := range []struct {
 		name             string
 		value, byDefault int32
 	}{
-		{name: "failoverThresholdSeconds", value: a.FailoverThresholdSeconds, byDefault: 30},
-		{name: "minTimeBetweenFailoversSeconds", value: a.MinTimeBetweenFailoversSeconds, byDefault: 60},
+		{name: "failoverThresholdSeconds", value: failover.FailoverThresholdSeconds, byDefault: 30},
+		{name: "minTimeBetweenFailoversSeconds", value: failover.MinTimeBetweenFailoversSeconds, byDefault: 60},
 	} {
-		if differsFromDefault(f.value, f.byDefault) && time.Duration(f.value)*time.Second > limit {
-			out = append(out, fmt.Sprintf("automaticFailover.%s is %d, but a primary that does not respond is "+
+		if differsFromDefault(field.value, field.byDefault) && time.Duration(field.value)*time.Second > leaseExpiry {
+			ignored = append(ignored, fmt.Sprintf("automaticFailover.%s is %d, but a primary that does not respond is "+
 				"replaced after about %s, when its write lease has expired",
-				f.name, f.value, humanize.Age(limit)))
+				field.name, field.value, humanize.Age(leaseExpiry)))
 		}
 	}
 
-	return out
+	return ignored
 }

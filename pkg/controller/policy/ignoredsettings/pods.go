@@ -29,44 +29,54 @@ type Running struct {
 	Managers map[string]ag.ManagerStatus
 }
 
-// checkRunningServers reports the settings, common to groups and instances, that the running servers do not have.
-func checkRunningServers(r Running) []string {
-	out := slices.Concat(
-		checkCollation(r), checkTimezone(r.Server.Spec.Timezone), checkEdition(r), checkServerSettings(r),
+// checkRunningServers returns the settings, common to groups and instances, that the running servers do not have.
+func checkRunningServers(running Running) []string {
+	ignored := slices.Concat(
+		checkCollation(running),
+		checkTimezone(running.Server.Spec.Timezone),
+		checkEdition(running),
+		checkServerSettings(running),
+		checkMSSQLConf(running),
 	)
-	var unknown []string
-	for _, key := range config.UndocumentedSettings(r.Server.Spec.MSSQLConf) {
-		if now := config.Successor(key); now != "" {
-			out = append(out,
-				fmt.Sprintf("mssqlConf has %s, which Microsoft no longer documents. Its successor is %s", key, now))
+
+	if fields, replicas := fieldsAwaitingNewPods(running); len(fields) > 0 {
+		ignored = append(ignored,
+			fmt.Sprintf("%s: a change applies to new pods only, and the pods of %s are older. To replace them: %s",
+				strings.Join(fields, ", "), strings.Join(replicas, ", "), replacePodsCommand(running.Server, replicas)))
+	}
+
+	if services, replicas := servicesMissingFromCertificates(running); len(services) > 0 {
+		ignored = append(ignored, fmt.Sprintf("SQL Server reads its certificate when it starts: "+
+			"the one of %s does not have the name of Service %s yet. To restart: %s",
+			strings.Join(replicas, ", "), strings.Join(services, ", "), replacePodsCommand(running.Server, replicas)))
+	}
+
+	return ignored
+}
+
+// checkMSSQLConf reports the keys of spec.mssqlConf that Microsoft does not document, or no longer does.
+func checkMSSQLConf(running Running) []string {
+	var ignored, unknown []string
+	for _, key := range config.UndocumentedSettings(running.Server.Spec.MSSQLConf) {
+		if successor := config.Successor(key); successor != "" {
+			ignored = append(ignored, fmt.Sprintf(
+				"mssqlConf has %s, which Microsoft no longer documents. Its successor is %s", key, successor))
 		} else {
 			unknown = append(unknown, key)
 		}
 	}
 
 	if len(unknown) > 0 {
-		out = append(out, fmt.Sprintf("mssqlConf has settings that Microsoft does not document: %s. "+
+		ignored = append(ignored, fmt.Sprintf("mssqlConf has settings that Microsoft does not document: %s. "+
 			"SQL Server ignores names that it does not know: check the spelling",
 			strings.Join(unknown, ", ")))
 	}
 
-	if fields, replicas := fieldsAwaitingNewPods(r); len(fields) > 0 {
-		out = append(out,
-			fmt.Sprintf("%s: a change applies to new pods only, and the pods of %s are older. To replace them: %s",
-				strings.Join(fields, ", "), strings.Join(replicas, ", "), replacePodsCommand(r.Server, replicas)))
-	}
-
-	if services, replicas := servicesMissingFromCertificates(r); len(services) > 0 {
-		out = append(out, fmt.Sprintf("SQL Server reads its certificate when it starts: "+
-			"the one of %s does not have the name of Service %s yet. To restart: %s",
-			strings.Join(replicas, ", "), strings.Join(services, ", "), replacePodsCommand(r.Server, replicas)))
-	}
-
-	return out
+	return ignored
 }
 
-// replacePodsCommand returns the command that replaces the pods of these replicas. A group cannot be restarted until it is
-// initialized, so it needs a different command then.
+// replacePodsCommand returns the command that replaces the pods of these replicas. A group cannot be restarted until it
+// is initialized, so it needs a different command then.
 func replacePodsCommand(s desired.Server, replicas []string) string {
 	if s.Group != nil && !s.Group.Status.InitializationComplete {
 		return advice.On(s.Namespace, "pod", strings.Join(replicas, " ")).Delete()
@@ -75,25 +85,26 @@ func replacePodsCommand(s desired.Server, replicas []string) string {
 	return advice.For(s.Namespace, s.Name).Restart()
 }
 
-// servicesMissingFromCertificates returns the Services that are newer than the certificate with which a server started,
-// and the affected replicas.
-func servicesMissingFromCertificates(r Running) (services, replicas []string) {
-	for _, replica := range r.Server.Replicas {
-		pod := r.Pods[replica]
-		if pod == nil || pod.DeletionTimestamp != nil || slices.Contains(r.Outdated, replica) {
+// servicesMissingFromCertificates returns the Services that were created after a server started, so that the
+// certificate that it has loaded lacks their names. It also returns the affected replicas.
+func servicesMissingFromCertificates(running Running) (services, replicas []string) {
+	for _, replica := range running.Server.Replicas {
+		pod := running.Pods[replica]
+		if pod == nil || pod.DeletionTimestamp != nil || slices.Contains(running.Outdated, replica) {
 			continue
 		}
 
 		started := startOf(pod)
-		older := false
-
-		if !r.Issued[replica].After(started) {
-			continue
+		if !running.Issued[replica].After(started) {
+			continue // the server has loaded the current certificate
 		}
 
-		for _, service := range r.Server.Services()[1:] { // the first is the headless Service, which clients do not use
-			if r.Services[service.Name].After(started) {
-				older = true
+		lacksName := false
+
+		// the first is the headless Service, which clients do not use
+		for _, service := range running.Server.Services()[1:] {
+			if running.Services[service.Name].After(started) {
+				lacksName = true
 
 				if !slices.Contains(services, service.Name) {
 					services = append(services, service.Name)
@@ -101,7 +112,7 @@ func servicesMissingFromCertificates(r Running) (services, replicas []string) {
 			}
 		}
 
-		if older {
+		if lacksName {
 			replicas = append(replicas, replica)
 		}
 	}
@@ -121,59 +132,68 @@ func startOf(pod *corev1.Pod) time.Time {
 	return started
 }
 
-// fieldsAwaitingNewPods returns the changed fields that trigger no rollout, and the replicas whose pods do not have them yet.
-func fieldsAwaitingNewPods(r Running) (fields, replicas []string) {
-	spec := r.Server.Spec
-	for _, replica := range r.Server.Replicas {
-		pod := r.Pods[replica]
-		if pod == nil || pod.DeletionTimestamp != nil || slices.Contains(r.Outdated, replica) {
+// fieldsAwaitingNewPods returns the changed fields that trigger no rollout, and the replicas whose pods do not have
+// them yet.
+func fieldsAwaitingNewPods(running Running) (fields, replicas []string) {
+	for _, replica := range running.Server.Replicas {
+		pod := running.Pods[replica]
+		if pod == nil || pod.DeletionTimestamp != nil || slices.Contains(running.Outdated, replica) {
 			continue
 		}
 
-		want := r.Server.Pod(replica, desired.PodOptions{})
-		older := false
-		for _, f := range []struct {
-			name  string
-			waits bool
-		}{
-			{name: "podLabels", waits: lacksUserValue(spec.PodLabels, want.Labels, pod.Labels)},
-			{name: "podAnnotations", waits: lacksUserValue(spec.PodAnnotations, want.Annotations, pod.Annotations)},
-			{
-				name: "imagePullPolicy",
-				waits: spec.ImagePullPolicy != "" &&
-					slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
-						return c.Name == v1alpha1.ContainerName && c.ImagePullPolicy != spec.ImagePullPolicy
-					}),
-			},
-			{
-				name:  "the cloud identity in serviceAccount",
-				waits: pod.Annotations[v1alpha1.AnnotationAccountDigest] != r.Server.AccountDigest(),
-			},
-			{
-				name: "imagePullSecrets",
-				waits: slices.ContainsFunc(spec.ImagePullSecrets, func(s corev1.LocalObjectReference) bool {
-					return !slices.Contains(pod.Spec.ImagePullSecrets, s)
-				}),
-			},
-		} {
-			if f.waits && !slices.Contains(fields, f.name) {
-				fields = append(fields, f.name)
-			}
-
-			older = older || f.waits
+		lacking := fieldsLackingInPod(running.Server, replica, pod)
+		if len(lacking) > 0 {
+			replicas = append(replicas, replica)
 		}
 
-		if older {
-			replicas = append(replicas, replica)
+		for _, field := range lacking {
+			if !slices.Contains(fields, field) {
+				fields = append(fields, field)
+			}
 		}
 	}
 
 	return fields, replicas
 }
 
+// fieldsLackingInPod returns the fields of the spec that trigger no rollout, and whose values the pod does not have.
+func fieldsLackingInPod(server desired.Server, replica string, pod *corev1.Pod) []string {
+	spec := server.Spec
+	want := server.Pod(replica, desired.PodOptions{})
+
+	var fields []string
+	if lacksUserValue(spec.PodLabels, want.Labels, pod.Labels) {
+		fields = append(fields, "podLabels")
+	}
+
+	if lacksUserValue(spec.PodAnnotations, want.Annotations, pod.Annotations) {
+		fields = append(fields, "podAnnotations")
+	}
+
+	hasOtherPullPolicy := func(c corev1.Container) bool {
+		return c.Name == v1alpha1.ContainerName && c.ImagePullPolicy != spec.ImagePullPolicy
+	}
+	if spec.ImagePullPolicy != "" && slices.ContainsFunc(pod.Spec.Containers, hasOtherPullPolicy) {
+		fields = append(fields, "imagePullPolicy")
+	}
+
+	if pod.Annotations[v1alpha1.AnnotationAccountDigest] != server.AccountDigest() {
+		fields = append(fields, "the cloud identity in serviceAccount")
+	}
+
+	isMissingFromPod := func(secret corev1.LocalObjectReference) bool {
+		return !slices.Contains(pod.Spec.ImagePullSecrets, secret)
+	}
+	if slices.ContainsFunc(spec.ImagePullSecrets, isMissingFromPod) {
+		fields = append(fields, "imagePullSecrets")
+	}
+
+	return fields
+}
+
 // lacksUserValue reports whether a pod lacks one of the user's values that a new pod would get.
-func lacksUserValue(users, want, have map[string]string) bool {
-	for key := range users {
+func lacksUserValue(userValues, want, have map[string]string) bool {
+	for key := range userValues {
 		if value, ok := have[key]; !ok || value != want[key] {
 			return true
 		}

@@ -49,7 +49,7 @@ type Verdict struct {
 	Reason, Message string
 }
 
-// Holds reports whether spec.image is not accepted, or not yet.
+// Holds reports whether the verdict blocks a rollout, because spec.image is refused or is still being checked.
 func (v Verdict) Holds() bool {
 	return v.Status == metav1.ConditionFalse || v.Status == metav1.ConditionUnknown
 }
@@ -60,50 +60,76 @@ func Check(f Facts) Verdict {
 		return Verdict{Image: v1alpha1.ImageStatus{Accepted: f.Wanted}}
 	}
 
-	v := Verdict{Image: f.Recorded}
-
-	s := &v.Image
-	s.Accepted = cmp.Or(s.Accepted, f.guessImageInUse())
-	if p := f.Primary; p.Ready &&
-		p.Image != s.Accepted &&
-		(p.Image == f.Wanted || ag.NewerMajor(p.Version, s.Version)) {
-		// The change was taken back, or a failover has upgraded the databases beyond the accepted image.
-		if p.Image != f.Wanted {
-			s.Refused = s.Accepted
-			s.RefusedVersion = s.Version
-		}
-
-		s.Accepted = p.Image
-		s.Version = p.Version
+	verdict := Verdict{Image: f.Recorded}
+	image := &verdict.Image
+	if image.Accepted == "" {
+		image.Accepted = f.guessImageInUse()
 	}
 
-	if s.Refused != f.Wanted || s.Accepted == f.Wanted {
-		s.Refused = ""
-		s.RefusedVersion = ""
+	adoptImageOfPrimary(image, f)
+
+	// A refusal is remembered only while spec.image asks for the refused image.
+	if image.Refused != f.Wanted || image.Accepted == f.Wanted {
+		image.Refused = ""
+		image.RefusedVersion = ""
 	}
 
 	switch {
-	case s.Accepted == f.Wanted:
-		v.markAccepted(f)
-	case s.Refused != "":
-		v.applyFinding(f, Finding{Done: true, Version: s.RefusedVersion, NoServer: s.RefusedVersion == ""})
+	case image.Accepted == f.Wanted:
+		verdict.markAccepted(f)
+	case image.Refused != "":
+		// The status has the result of the earlier probe, so no new probe pod is needed.
+		earlier := Finding{Done: true, Version: image.RefusedVersion, NoServer: image.RefusedVersion == ""}
+		verdict.applyFinding(f, earlier)
 	default:
-		v.NeedsProbe = true
-		v.applyFinding(f, f.Probe)
+		verdict.NeedsProbe = true
+		verdict.applyFinding(f, f.Probe)
 	}
 
-	unknown := f.Manual && s.Version == "" && s.Previous != "" // it may be a newer major version
-	switch p := f.Primary; {
-	case p.Image == s.Accepted || (!unknown && !ag.NewerMajor(s.Version, p.Version)):
-		s.Previous = ""
-	case p.Image != "":
-		s.Previous = p.Image
-	}
+	updatePreviousImage(image, f)
 
-	return v
+	return verdict
 }
 
-// guessImageInUse returns the image of a server for which none is recorded: its operator or its CRD was older.
+// adoptImageOfPrimary accepts the image of a ready primary without a probe in two cases: spec.image was set back to
+// that image, or a failover has upgraded the databases beyond the accepted image.
+func adoptImageOfPrimary(image *v1alpha1.ImageStatus, f Facts) {
+	primary := f.Primary
+	if !primary.Ready || primary.Image == image.Accepted {
+		return
+	}
+
+	if primary.Image != f.Wanted {
+		if !ag.NewerMajor(primary.Version, image.Version) {
+			return
+		}
+
+		// The image that was accepted can no longer open the databases.
+		image.Refused = image.Accepted
+		image.RefusedVersion = image.Version
+	}
+
+	image.Accepted = primary.Image
+	image.Version = primary.Version
+}
+
+// updatePreviousImage keeps the primary's image in Previous while the primary has yet to be upgraded to a newer major
+// version, and clears Previous otherwise.
+func updatePreviousImage(image *v1alpha1.ImageStatus, f Facts) {
+	// If a person must start an upgrade, an image of unknown version is treated as a newer major version.
+	mayBeNewerMajor := f.Manual && image.Version == "" && image.Previous != ""
+	isUpgrade := mayBeNewerMajor || ag.NewerMajor(image.Version, f.Primary.Version)
+
+	switch {
+	case f.Primary.Image == image.Accepted || !isUpgrade:
+		image.Previous = ""
+	case f.Primary.Image != "":
+		image.Previous = f.Primary.Image
+	}
+}
+
+// guessImageInUse returns the image that the servers run, for a status that records none because the operator or the
+// CRD was older.
 func (f Facts) guessImageInUse() string {
 	switch {
 	case f.RolledOut || slices.Contains(f.Ready, f.Wanted):
@@ -117,12 +143,14 @@ func (f Facts) guessImageInUse() string {
 	return f.Wanted
 }
 
+// applyFinding accepts or refuses spec.image by what the probe has found. While the probe has no result, the verdict is
+// Unknown.
 func (v *Verdict) applyFinding(f Facts, found Finding) {
-	s := &v.Image
+	image := &v.Image
 	version := cmp.Or(found.Version, ag.VersionOfTag(f.Wanted))
 
-	s.Refused = ""
-	s.RefusedVersion = ""
+	image.Refused = ""
+	image.RefusedVersion = ""
 	switch {
 	case found.PullFailure != "":
 		v.markRefused(v1alpha1.ReasonImagePullFailed, found.PullFailure)
@@ -135,26 +163,26 @@ func (v *Verdict) applyFinding(f Facts, found Finding) {
 		v.Reason = v1alpha1.ReasonCheckingImage
 		v.Message = fmt.Sprintf("pod %s is pulling and checking image %s", found.Pod, f.Wanted)
 	case found.NoServer:
-		s.Refused = f.Wanted
+		image.Refused = f.Wanted
 		v.markRefused(v1alpha1.ReasonNotSQLServer,
 			fmt.Sprintf("image %s does not contain SQL Server. Correct spec.image", f.Wanted))
 	case ag.NewerMajor(f.Primary.Version, version):
-		s.Refused = f.Wanted
-		s.RefusedVersion = version
+		image.Refused = f.Wanted
+		image.RefusedVersion = version
 		v.markRefused(v1alpha1.ReasonDowngrade,
 			fmt.Sprintf("image %s has %s, which cannot open the databases of %s. Set spec.image to %s or a newer one",
-				f.Wanted, ag.ProductName(version), ag.ProductName(f.Primary.Version), s.Accepted))
-	// what runs still gets updates
+				f.Wanted, ag.ProductName(version), ag.ProductName(f.Primary.Version), image.Accepted))
+	// A missing edition is refused only for another major version, so that the version that runs still gets updates.
 	case ag.EditionOf(string(f.Edition), version).Absent && ag.Major(version) != ag.Major(f.Primary.Version):
-		s.Refused = f.Wanted
-		s.RefusedVersion = version
+		image.Refused = f.Wanted
+		image.RefusedVersion = version
 		v.markRefused(v1alpha1.ReasonEditionNotInVersion,
 			fmt.Sprintf("image %s has %s, which has no edition %s. Set spec.image back, or change the edition first",
 				f.Wanted, ag.ProductName(version), f.Edition))
 	default:
-		s.Previous = cmp.Or(s.Previous, s.Accepted)
-		s.Accepted = f.Wanted
-		s.Version = version
+		image.Previous = cmp.Or(image.Previous, image.Accepted)
+		image.Accepted = f.Wanted
+		image.Version = version
 		v.markAccepted(f)
 
 		if found.Version == "" {

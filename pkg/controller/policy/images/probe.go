@@ -34,36 +34,37 @@ var productVersion = regexp.MustCompile(`^\d+(\.\d+){3}$`)
 
 // Read returns what the probe pod has found out so far.
 func Read(pod *corev1.Pod, now time.Time) Finding {
-	f := Finding{Pod: pod.Name}
-	said := ""
-	for _, c := range pod.Status.ContainerStatuses {
-		if t := c.State.Terminated; t != nil && c.Name == v1alpha1.ContainerName {
-			f.Done = true
-			said = strings.TrimSpace(t.Message)
+	finding := Finding{Pod: pod.Name}
+	exitMessage := ""
+	for _, container := range pod.Status.ContainerStatuses {
+		if terminated := container.State.Terminated; terminated != nil && container.Name == v1alpha1.ContainerName {
+			finding.Done = true
+			exitMessage = strings.TrimSpace(terminated.Message)
 		}
 	}
 
 	trouble := workload.Diagnose(pod)
 	switch {
-	case productVersion.MatchString(said):
-		f.Version = said
-	case said == config.NoServer:
-		f.NoServer = true
-	case f.Done || pod.Status.Phase == corev1.PodFailed:
-		f.Done = true
-		f.Unchecked = "its version cannot be read"
+	case productVersion.MatchString(exitMessage):
+		finding.Version = exitMessage
+	case exitMessage == config.NoServer:
+		finding.NoServer = true
+	case finding.Done || pod.Status.Phase == corev1.PodFailed:
+		finding.Done = true
+		finding.Unchecked = "its version cannot be read"
 	case trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed:
-		f.PullFailure = trouble.Message
+		finding.PullFailure = trouble.Message
 	case now.Sub(pod.CreationTimestamp.Time) < schedulingTimeout:
+		// The pod may still start.
 	case pod.Spec.NodeName == "":
-		f.Done = true
-		f.Unchecked = "no node has room for pod " + pod.Name
+		finding.Done = true
+		finding.Unchecked = "no node has room for pod " + pod.Name
 	case trouble != nil:
-		f.Done = true
-		f.Unchecked = trouble.Message
+		finding.Done = true
+		finding.Unchecked = trouble.Message
 	}
 
-	return f
+	return finding
 }
 
 // Of returns the image that the operator has asked for in a pod, or "" for nil.

@@ -11,14 +11,14 @@ import (
 )
 
 // LastPrimary returns the replica that is the primary, or was last.
-func LastPrimary(s *v1alpha1.SQLServerAvailabilityGroupStatus) string {
-	if s.PrimaryReplica != "" {
-		return s.PrimaryReplica
+func LastPrimary(status *v1alpha1.SQLServerAvailabilityGroupStatus) string {
+	if status.PrimaryReplica != "" {
+		return status.PrimaryReplica
 	}
 
-	for _, h := range s.History {
-		if h.Result == ag.ChangeDone {
-			return h.To
+	for _, change := range status.History {
+		if change.Result == ag.ChangeDone {
+			return change.To
 		}
 	}
 
@@ -35,26 +35,28 @@ func VersionOf(r *ag.Replica) string {
 	return r.Local.Version
 }
 
-// ForPrimary returns the image for a new pod of the last primary, or of an instance. A crash or an eviction must not
-// take the step that waits for a person. restart is the restart request in progress for that pod, or nil.
-func ForPrimary(s v1alpha1.ImageStatus, manual bool, restart *v1alpha1.Request) string {
-	if s.Previous != "" && manual && (restart == nil || !restart.Upgrade) {
-		return s.Previous
+// ForPrimary returns the image for a new pod of the last primary, or of an instance. With manual upgrades, that stays
+// the previous image until a restart request asks for the upgrade, so that a crash or an eviction upgrades nothing.
+// restart is the restart request in progress for that pod, or nil.
+func ForPrimary(image v1alpha1.ImageStatus, manual bool, restart *v1alpha1.Request) string {
+	upgradeRequested := restart != nil && restart.Upgrade
+	if image.Previous != "" && manual && !upgradeRequested {
+		return image.Previous
 	}
 
-	return s.Accepted
+	return image.Accepted
 }
 
-// AwaitsRestart says that a server without a replica to take over is upgraded only on request.
-func AwaitsRestart(s v1alpha1.ImageStatus, namespace, name string) string {
-	if s.Version == "" {
+// AwaitsRestart returns the message that a server without a replica to take over is upgraded only on request.
+func AwaitsRestart(image v1alpha1.ImageStatus, namespace, name string) string {
+	if image.Version == "" {
 		return fmt.Sprintf("the version in image %s could not be checked, and an upgrade to a newer major version "+
 			"cannot be undone. "+
-			"To start that image: %s", s.Accepted, advice.For(namespace, name).Restart())
+			"To start that image: %s", image.Accepted, advice.For(namespace, name).Restart())
 	}
 
 	return fmt.Sprintf("the upgrade to %s cannot be undone. To start it: %s",
-		ag.ProductName(s.Version), advice.For(namespace, name).Restart())
+		ag.ProductName(image.Version), advice.For(namespace, name).Restart())
 }
 
 // Upgrade is what the versions in a group mean for its rollout.
@@ -66,72 +68,81 @@ type Upgrade struct {
 	Snapshot ag.Snapshot
 	// Failing lists the replicas whose pods have a diagnosed fault.
 	Failing []string
-	// Operation is true while the primary changes. It needs the votes of all replicas.
+	// Operation is true while the primary changes. That change needs the votes of all replicas, so none is replaced.
 	Operation bool
 }
 
-// Apply completes the facts of a rollout. outdated lists all outdated replicas, also those that wait for
-// something else.
-func (u Upgrade) Apply(f workload.RolloutFacts, outdated []string) workload.RolloutFacts {
+// Apply returns the facts of a rollout with what follows from the versions of the replicas. outdated lists all outdated
+// replicas, also those that wait for something else.
+func (u Upgrade) Apply(rollout workload.RolloutFacts, outdated []string) workload.RolloutFacts {
 	for i := range u.Snapshot.Replicas {
 		if r := &u.Snapshot.Replicas[i]; r.Mode == ag.ModeAsynchronous {
-			f.Asynchronous = append(f.Asynchronous, r.Name)
+			rollout.Asynchronous = append(rollout.Asynchronous, r.Name)
 		}
 	}
 
 	if !u.Operation {
-		f.Stranded = u.olderThanPrimary(outdated)
+		rollout.Stranded = u.olderThanPrimary(outdated)
 	}
 
-	// A new replica starts with the primary's image, and is not ready until it is seeded.
-	f.Broken = slices.DeleteFunc(slices.Clone(f.Broken), func(name string) bool {
+	// A new replica starts with the primary's image, and is not ready until it is seeded. That does not make it broken.
+	rollout.Broken = slices.DeleteFunc(slices.Clone(rollout.Broken), func(name string) bool {
 		return u.Image.Previous != "" && u.Images[name] == u.Image.Previous && !slices.Contains(u.Failing, name)
 	})
-	f.Kept = u.awaitingPerson(f)
+	rollout.Kept = u.awaitingPerson(rollout)
 
-	return f
+	return rollout
 }
 
-// olderThanPrimary returns those of the outdated replicas that run an older major version than the primary. They get no commits
-// from it, so commits may be waiting for their upgrade.
+// olderThanPrimary returns those of the outdated replicas that run an older major version than the primary. They get no
+// commits from the primary, so commits may be waiting for their upgrade.
 func (u Upgrade) olderThanPrimary(outdated []string) []string {
 	return slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
-		r := u.Snapshot.Find(name)
+		replica := u.Snapshot.Find(name)
 
-		return r == nil || r.Mode == ag.ModeConfigurationOnly || r.Pod.Terminating || r.Local.Role == ag.RolePrimary ||
-			u.Images[name] == u.Image.Accepted || !ag.NewerMajor(u.Group.Status.Version, r.Local.Version)
+		isDataSecondary := replica != nil && replica.Mode != ag.ModeConfigurationOnly &&
+			replica.Local.Role != ag.RolePrimary
+		if !isDataSecondary {
+			return true
+		}
+
+		upgradeHasBegun := replica.Pod.Terminating || u.Images[name] == u.Image.Accepted
+
+		return upgradeHasBegun || !ag.NewerMajor(u.Group.Status.Version, replica.Local.Version)
 	})
 }
 
 // awaitingPerson returns the outdated replicas whose pods wait for a person, each with the reason and the command.
-func (u Upgrade) awaitingPerson(f workload.RolloutFacts) map[string]string {
-	g := u.Group
+func (u Upgrade) awaitingPerson(rollout workload.RolloutFacts) map[string]string {
+	group := u.Group
 	kept := map[string]string{}
-	for _, name := range f.Outdated {
-		if r := u.Snapshot.Find(name); r != nil &&
-			name != f.Holder &&
-			u.Images[name] != u.Image.Accepted &&
-			ag.NewerMajor(VersionOf(r), u.Image.Version) {
+	for _, name := range rollout.Outdated {
+		replica := u.Snapshot.Find(name)
+		if replica == nil || name == rollout.Holder {
+			continue
+		}
+
+		if u.Images[name] != u.Image.Accepted && ag.NewerMajor(VersionOf(replica), u.Image.Version) {
 			kept[name] = fmt.Sprintf(
 				"the volume of %s was upgraded to %s, and %s cannot open it. To rebuild the replica: %s",
-				name, ag.ProductName(VersionOf(r)), ag.ProductName(u.Image.Version),
-				advice.For(g.Namespace, g.Name).Reinit(name),
+				name, ag.ProductName(VersionOf(replica)), ag.ProductName(u.Image.Version),
+				advice.For(group.Namespace, group.Name).Reinit(name),
 			)
 		}
 	}
 
-	if !g.ManualMajorVersion() || !slices.Contains(f.Outdated, f.Holder) {
+	if !group.ManualMajorVersion() || !slices.Contains(rollout.Outdated, rollout.Holder) {
 		return kept
 	}
 
-	switch next := u.Snapshot.Find(f.Successor); {
-	case next.Upgrades(u.Snapshot.Find(f.Holder)):
-		kept[f.Holder] = fmt.Sprintf(
+	switch successor := u.Snapshot.Find(rollout.Successor); {
+	case successor.Upgrades(u.Snapshot.Find(rollout.Holder)):
+		kept[rollout.Holder] = fmt.Sprintf(
 			"the switchover to %s cannot be undone, and spec.rollout.majorVersion is Manual. To switch over: %s",
-			ag.ProductName(next.Local.Version), advice.For(g.Namespace, g.Name).Failover(),
+			ag.ProductName(successor.Local.Version), advice.For(group.Namespace, group.Name).Failover(),
 		)
-	case f.Alone && u.Image.Previous != "" && !f.Allowed:
-		kept[f.Holder] = AwaitsRestart(u.Image, g.Namespace, g.Name)
+	case rollout.Alone && u.Image.Previous != "" && !rollout.Allowed:
+		kept[rollout.Holder] = AwaitsRestart(u.Image, group.Namespace, group.Name)
 	}
 
 	return kept

@@ -39,66 +39,72 @@ type Budget struct {
 	Blocked string
 }
 
-// Timers is the memory behind the budget of one group. A new process starts with the zero value.
+// Timers holds what the budget of one group remembers between passes. A new process starts with the zero value.
 type Timers struct {
-	// evictionsBlockedSince is since when all evictions are blocked, and stuck since when a drain is blocked by so many
-	// missing replicas.
-	evictionsBlockedSince, drainBlockedSince time.Time
-	missingCount                             int
+	// evictionsBlockedSince is when the time limit for blocking all evictions last started, or zero.
+	evictionsBlockedSince time.Time
+	// drainBlockedSince is since when missingCount missing replicas have blocked a drain, or zero.
+	drainBlockedSince time.Time
+	missingCount      int
 	// position is the last Rebuild.Position.
 	position string
 }
 
-// Budget allows one eviction at a time, and none during a role change or while a synchronous replica is
-// catching up. Readiness alone is not enough: a pod is ready as soon as SQL Server accepts logins, so a
-// node upgrade would evict the primary before any replica can take over. A drain that a missing replica
-// has blocked for HoldLimit gets one more eviction.
+// Budget returns the group's disruption budget. It allows one eviction at a time, and none during a role change or
+// while a synchronous replica is catching up. Readiness alone is not enough: a pod is ready as soon as SQL Server
+// accepts logins, so a node upgrade would evict the primary before any replica can take over. A drain that a missing
+// replica has blocked for HoldLimit gets one more eviction.
 func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
-	holding := t.shouldBlockEvictions(f, now)
+	// Both calls advance their timers, so both are always made.
+	blockEvictions := t.shouldBlockEvictions(f, now)
+	allowExtraEviction := t.shouldAllowExtraEviction(f, now)
 
-	relaxing := t.shouldAllowExtraEviction(f, now)
-	b := Budget{MinAvailable: f.Replicas - 1}
+	budget := Budget{MinAvailable: f.Replicas - 1}
 	switch {
-	case relaxing:
+	case allowExtraEviction:
 		return Budget{MinAvailable: f.Replicas - len(f.Missing) - 1}
-	case !holding:
+	case !blockEvictions:
+		// The usual budget of one eviction applies.
 	case f.Operation != "":
-		b.MinAvailable = f.Replicas
-		b.Held = "the operator holds evictions during the " + f.Operation
+		budget.MinAvailable = f.Replicas
+		budget.Held = "the operator holds evictions during the " + f.Operation
 	case f.Unknown:
-		b.Keep = true
-		b.Blocked = "no primary reports the state of the replicas, so the disruption budget stays as it is"
+		budget.Keep = true
+		budget.Blocked = "no primary reports the state of the replicas, so the disruption budget stays as it is"
 	case len(f.Rebuild.Replicas) > 0:
-		b.MinAvailable, b.Held = f.Replicas, fmt.Sprintf("only one replica is synchronized: "+
+		budget.MinAvailable = f.Replicas
+		budget.Held = fmt.Sprintf("only one replica is synchronized: "+
 			"the operator holds evictions for the copies on %s, "+
 			"until they catch up or make no progress for %s",
 			humanize.Names(f.Rebuild.Replicas), humanize.Duration(HoldLimit))
 	default:
-		b.MinAvailable, b.Held = f.Replicas, fmt.Sprintf(
+		budget.MinAvailable = f.Replicas
+		budget.Held = fmt.Sprintf(
 			"the operator holds evictions until %s can take over, for at most %s after all pods are ready",
 			humanize.Names(f.Behind), humanize.Age(HoldLimit))
 	}
 
 	if len(f.Missing) > 0 {
-		b.Blocked = missingText(f)
-	} else if b.Held != "" {
-		b.Blocked = b.Held
+		budget.Blocked = missingText(f)
+	} else if budget.Held != "" {
+		budget.Blocked = budget.Held
 	}
 
-	return b
+	return budget
 }
 
-// shouldBlockEvictions reports whether there is a cause to block all evictions that has not used up its time. The time runs only
-// while all pods are ready, because otherwise the usual budget allows no eviction either.
+// shouldBlockEvictions reports whether there is a cause to block all evictions that has not used up its time. The time
+// runs only while all pods are ready, because otherwise the usual budget allows no eviction either.
 func (t *Timers) shouldBlockEvictions(f BudgetFacts, now time.Time) bool {
 	if len(f.Behind)+len(f.Rebuild.Replicas) == 0 && f.Operation == "" && !f.Unknown {
 		t.evictionsBlockedSince = time.Time{}
 		return false
 	}
 
-	if p := f.Rebuild.Position; p != "" && p != t.position {
+	// Each progress of a rebuild starts the time again.
+	if position := f.Rebuild.Position; position != "" && position != t.position {
 		t.evictionsBlockedSince = now
-		t.position = p
+		t.position = position
 	}
 
 	if len(f.Missing) > 0 || t.evictionsBlockedSince.IsZero() || f.Rebuild.Busy {
@@ -108,8 +114,8 @@ func (t *Timers) shouldBlockEvictions(f BudgetFacts, now time.Time) bool {
 	return now.Sub(t.evictionsBlockedSince) < HoldLimit
 }
 
-// shouldAllowExtraEviction reports whether missing replicas have blocked a drain for HoldLimit. Each further missing replica starts the
-// time again, so that a drain cannot take one pod after the other.
+// shouldAllowExtraEviction reports whether missing replicas have blocked a drain for HoldLimit. Each further missing
+// replica starts the time again, so that a drain cannot take one pod after the other.
 func (t *Timers) shouldAllowExtraEviction(f BudgetFacts, now time.Time) bool {
 	if !f.Drained || len(f.Missing) == 0 || !f.canSpareReplica() {
 		t.drainBlockedSince = time.Time{}
@@ -128,6 +134,7 @@ func (t *Timers) shouldAllowExtraEviction(f BudgetFacts, now time.Time) bool {
 // canSpareReplica reports whether a synchronized replica still runs after one more eviction.
 func (f BudgetFacts) canSpareReplica() bool { return !f.Last && f.Replicas-len(f.Missing) > 1 }
 
+// missingText explains that missing replicas block evictions, and whether that ends by itself.
 func missingText(f BudgetFacts) string {
 	text := humanize.Names(f.Missing) + " is not ready"
 	if len(f.Missing) > 1 {

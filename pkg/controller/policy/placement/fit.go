@@ -22,21 +22,23 @@ func (v Volumes) usableOn(n *corev1.Node) bool {
 }
 
 // Selects applies the scheduler's rule for the node affinity of a volume. A nil selector matches every node.
-func Selects(s *corev1.NodeSelector, n *corev1.Node) bool {
-	if s == nil {
+func Selects(selector *corev1.NodeSelector, node *corev1.Node) bool {
+	if selector == nil {
 		return true
 	}
 
-	matches, _ := scheduling.MatchNodeSelectorTerms(n, s) // an invalid term matches no node
+	matches, _ := scheduling.MatchNodeSelectorTerms(node, selector) // an invalid term matches no node
 
 	return matches
 }
 
 // Accepts reports whether the name, labels and taints of a node allow a pod.
-func Accepts(n *corev1.Node, pod corev1.PodSpec) bool {
-	matches, _ := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: pod}).Match(n)
-	repels := func(t *corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule }
-	_, tainted := scheduling.FindMatchingUntoleratedTaint(logr.Discard(), n.Spec.Taints, pod.Tolerations, repels, true)
+func Accepts(node *corev1.Node, pod corev1.PodSpec) bool {
+	matches, _ := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: pod}).Match(node)
+	preventsScheduling := func(t *corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule }
+	_, tainted := scheduling.FindMatchingUntoleratedTaint(
+		logr.Discard(), node.Spec.Taints, pod.Tolerations, preventsScheduling, true,
+	)
 
 	return matches && !tainted
 }

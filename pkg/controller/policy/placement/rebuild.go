@@ -15,23 +15,32 @@ type Rebuild struct {
 	Busy bool
 }
 
-// Add counts a secondary that the primary reports. behind are its copies that have not caught up.
-func (b *Rebuild) Add(r *ag.Replica, behind []ag.Database) {
-	backlog := r.Manager.Backlog
-	works := backlog.Advancing() || r.Rebuilding()
-	if !works && (!r.Remote.Connected || (!r.Remote.Seeding && len(behind) == 0)) {
+// Add includes a secondary in the rebuild if it is being seeded, recovers or catches up. The primary must report on
+// the secondary, and behind holds its databases that have not caught up.
+func (b *Rebuild) Add(replica *ag.Replica, behind []ag.Database) {
+	backlog := replica.Manager.Backlog
+	worksLocally := backlog.Advancing() || replica.Rebuilding()
+	if !worksLocally && !isReceiving(replica.Remote, behind) {
 		return
 	}
 
-	b.Replicas = append(b.Replicas, r.Name)
+	b.Replicas = append(b.Replicas, replica.Name)
 
-	position := fmt.Appendln(nil, r.Remote.SeededBytes)
-	for _, d := range behind {
-		position = fmt.Appendln(position, d.HardenedLSN, d.RedoQueueKB)
+	position := fmt.Appendln(nil, replica.Remote.SeededBytes)
+	for _, db := range behind {
+		position = fmt.Appendln(position, db.HardenedLSN, db.RedoQueueKB)
 	}
 
 	b.Position += string(position)
 	// No data flows until the files have their full size, and an older instance manager does not measure a revert.
-	createsFiles := r.Remote.SeedingSize > 0 && r.Remote.SeededBytes == 0
-	b.Busy = b.Busy || works || createsFiles || (backlog == nil && r.Reverting())
+	createsFiles := replica.Remote.SeedingSize > 0 && replica.Remote.SeededBytes == 0
+	revertsUnmeasured := backlog == nil && replica.Reverting()
+	if worksLocally || createsFiles || revertsUnmeasured {
+		b.Busy = true
+	}
+}
+
+// isReceiving reports whether a secondary is connected, and is being seeded or has databases that must catch up.
+func isReceiving(remote *ag.Remote, behind []ag.Database) bool {
+	return remote.Connected && (remote.Seeding || len(behind) > 0)
 }

@@ -26,16 +26,16 @@ type Layout struct {
 
 // Sharing returns the replicas of each node that runs several.
 func Sharing(pods map[string]*corev1.Pod) map[string][]string {
-	on := map[string][]string{}
+	replicasByNode := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(pods)) {
-		if p := pods[name]; p.Spec.NodeName != "" && p.DeletionTimestamp == nil {
-			on[p.Spec.NodeName] = append(on[p.Spec.NodeName], name)
+		if pod := pods[name]; pod.Spec.NodeName != "" && pod.DeletionTimestamp == nil {
+			replicasByNode[pod.Spec.NodeName] = append(replicasByNode[pod.Spec.NodeName], name)
 		}
 	}
 
-	maps.DeleteFunc(on, func(_ string, replicas []string) bool { return len(replicas) < 2 })
+	maps.DeleteFunc(replicasByNode, func(_ string, replicas []string) bool { return len(replicas) < 2 })
 
-	return on
+	return replicasByNode
 }
 
 // SharedNodes returns the nodes that run several replicas, each with a replica that a restart moves away, or with the
@@ -44,20 +44,20 @@ func (l Layout) SharedNodes() []v1alpha1.SharedNode {
 	var out []v1alpha1.SharedNode
 	sharing := Sharing(l.Pods)
 	for _, node := range slices.Sorted(maps.Keys(sharing)) {
-		s := v1alpha1.SharedNode{Name: node, Replicas: sharing[node]}
-		for _, name := range slices.Backward(s.Replicas) {
+		shared := v1alpha1.SharedNode{Name: node, Replicas: sharing[node]}
+		for _, name := range slices.Backward(shared.Replicas) {
 			if l.Pods[name].Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary {
 				continue // its restart would interrupt writes
 			}
 
-			s.Message = l.whyStays(name)
-			if s.Message == "" {
-				s.Movable = name
+			shared.Message = l.whyStays(name)
+			if shared.Message == "" {
+				shared.Movable = name
 				break
 			}
 		}
 
-		out = append(out, s)
+		out = append(out, shared)
 	}
 
 	return out
@@ -65,24 +65,24 @@ func (l Layout) SharedNodes() []v1alpha1.SharedNode {
 
 // whyStays returns why the next pod of a replica would not get a node of its own, or "".
 func (l Layout) whyStays(replica string) string {
-	next := l.Pods[replica].Spec
+	nextPod := l.Pods[replica].Spec
 
-	next.Affinity = l.Spec.Affinity // the present pod may be pinned to its node
-	var free []*corev1.Node
+	nextPod.Affinity = l.Spec.Affinity // the present pod may be pinned to its node
+	var freeNodes []*corev1.Node
 	for i := range l.Nodes {
-		if n := &l.Nodes[i]; l.isFreeNode(n) && Accepts(n, next) {
-			free = append(free, n)
+		if node := &l.Nodes[i]; l.isFreeNode(node) && Accepts(node, nextPod) {
+			freeNodes = append(freeNodes, node)
 		}
 	}
 
 	volumes := l.Volumes[replica]
 	affinity := l.Spec.Affinity
 	switch {
-	case len(free) == 0:
+	case len(freeNodes) == 0:
 		return "no other node is free for them"
 	case !volumes.Known:
 		return "the operator cannot tell on which nodes the volume of " + replica + " can be used"
-	case !slices.ContainsFunc(free, volumes.usableOn):
+	case !slices.ContainsFunc(freeNodes, volumes.usableOn):
 		return "the volume of " + replica + " cannot be used on a free node"
 	case affinity != nil && affinity.PodAntiAffinity == nil && len(l.Spec.TopologySpreadConstraints) == 0:
 		return "spec.affinity has no podAntiAffinity, so the scheduler does not spread them"
@@ -92,14 +92,14 @@ func (l Layout) whyStays(replica string) string {
 }
 
 // isFreeNode reports whether a node takes new pods and runs no replica.
-func (l Layout) isFreeNode(n *corev1.Node) bool {
-	for _, p := range l.Pods {
-		if p.Spec.NodeName == n.Name {
+func (l Layout) isFreeNode(node *corev1.Node) bool {
+	for _, pod := range l.Pods {
+		if pod.Spec.NodeName == node.Name {
 			return false
 		}
 	}
 
-	return workload.ViewNode(n).Ready && !kubestore.Draining(n)
+	return workload.ViewNode(node).Ready && !kubestore.Draining(node)
 }
 
 // AwaitedNode explains a pod that is pending because its volumes can be used only on nodes that are being drained. It
@@ -108,12 +108,12 @@ func (l Layout) AwaitedNode(replica string) string {
 	volumes := l.Volumes[replica]
 	var nodes []string
 	for i := range l.Nodes {
-		if n := &l.Nodes[i]; volumes.usableOn(n) {
-			if !kubestore.Draining(n) {
+		if node := &l.Nodes[i]; volumes.usableOn(node) {
+			if !kubestore.Draining(node) {
 				return ""
 			}
 
-			nodes = append(nodes, n.Name)
+			nodes = append(nodes, node.Name)
 		}
 	}
 

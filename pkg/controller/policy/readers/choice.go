@@ -11,7 +11,7 @@ import (
 // ReturnsAfter is how long a secondary must be able to serve reads again before the Service routes to it again.
 const ReturnsAfter = 10 * time.Second
 
-// facts holds the inputs of choose.
+// facts holds the inputs of chooseReaders.
 type facts struct {
 	Replicas []replica
 	// Fallback is true if the primary serves reads when no secondary can.
@@ -43,32 +43,28 @@ const (
 	copiesStale
 )
 
-// canServeReads reports whether the replica is a secondary that can serve reads. Without a primary, a replica that already serves
-// continues, because no writes occur that it could miss.
+// canServeReads reports whether the replica is a ready, readable secondary with current databases. Without a primary, a
+// replica that already serves continues, because no writes occur that it could miss.
 func (r replica) canServeReads() bool {
-	return r.Ready && r.Readable && (r.Copies == copiesCurrent || (r.Copies == copiesUnknown && r.Serves))
+	isCurrent := r.Copies == copiesCurrent || (r.Copies == copiesUnknown && r.Serves)
+	return r.Ready && r.Readable && isCurrent
 }
 
-// chooseReaders returns the replicas that the read-only Service must route to. A secondary that becomes unfit is removed at
-// once. It is added again after ReturnsAfter, or earlier if no other replica serves. Without a limit on the lag, stale
-// secondaries are the last resort, as in release 0.1.0.
+// chooseReaders returns the replicas that the read-only Service must route to, or nil. It tries four choices in order,
+// and takes the first that has a replica.
 func chooseReaders(f facts) map[string]bool {
-	fit := func(r replica) bool { return r.canServeReads() }
-	for _, choice := range []struct {
-		allowed bool
-		take    func(replica) bool
-	}{
-		{
-			allowed: true,
-			take:    func(r replica) bool { return r.canServeReads() && (r.Serves || f.Now.Sub(r.Unfit) >= ReturnsAfter) },
-		},
-		{allowed: f.Fallback, take: func(r replica) bool { return r.Ready && r.Primary }},
-		{allowed: true, take: fit},
-		{allowed: !f.Limited, take: func(r replica) bool { return r.Ready && r.Readable }},
-	} {
+	// A secondary that cannot serve reads is removed at once, and added again only after ReturnsAfter.
+	isStable := func(r replica) bool { return r.canServeReads() && (r.Serves || f.Now.Sub(r.Unfit) >= ReturnsAfter) }
+	isFallbackPrimary := func(r replica) bool { return f.Fallback && r.Ready && r.Primary }
+	// If no other replica serves, a secondary need not wait for ReturnsAfter.
+	isRecovered := replica.canServeReads
+	// Without a limit on the lag, secondaries that are behind are the last resort, as in release 0.1.0.
+	isLastResort := func(r replica) bool { return !f.Limited && r.Ready && r.Readable }
+
+	for _, qualifies := range []func(replica) bool{isStable, isFallbackPrimary, isRecovered, isLastResort} {
 		chosen := map[string]bool{}
 		for _, r := range f.Replicas {
-			if choice.allowed && choice.take(r) {
+			if qualifies(r) {
 				chosen[r.Name] = true
 			}
 		}
@@ -92,10 +88,10 @@ func copiesOf(remote *ag.Remote, maxLag *int32) copyState {
 		return copiesStale
 	}
 
-	for _, d := range remote.Databases {
-		moves := !d.Suspended && (d.Sync == ag.SyncSynchronized || d.Sync == ag.SyncSynchronizing)
-		late := maxLag != nil && (d.LagUnknown || d.LagSeconds > int64(*maxLag))
-		if d.Joined && (!moves || late) {
+	for _, db := range remote.Databases {
+		receivesLog := !db.Suspended && (db.Sync == ag.SyncSynchronized || db.Sync == ag.SyncSynchronizing)
+		lagsTooMuch := maxLag != nil && (db.LagUnknown || db.LagSeconds > int64(*maxLag))
+		if db.Joined && (!receivesLog || lagsTooMuch) {
 			return copiesStale
 		}
 	}

@@ -43,7 +43,7 @@ func (m *Memory) historyOf(group types.UID) history {
 	return m.groups[group]
 }
 
-func (m *Memory) storeHistory(group types.UID, k history) {
+func (m *Memory) storeHistory(group types.UID, current history) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -51,7 +51,7 @@ func (m *Memory) storeHistory(group types.UID, k history) {
 		m.groups = map[types.UID]history{}
 	}
 
-	m.groups[group] = k
+	m.groups[group] = current
 }
 
 // Forget drops the history of a deleted group.
@@ -67,7 +67,8 @@ func (m *Memory) Settled(group types.UID, now time.Time) bool {
 	return !labeled.IsZero() && now.Sub(labeled) >= LabelsSettle
 }
 
-// Returning reports whether the result of Lead is going to change with time alone.
+// Returning reports whether the result of Lead is going to change with time alone, because a secondary
+// waits for ReturnsAfter.
 func (m *Memory) Returning(group types.UID) bool { return m.historyOf(group).returning }
 
 // Mark is an instruction to set or remove a label on a replica's pod.
@@ -84,25 +85,28 @@ func (m *Memory) Lead(
 	snap ag.Snapshot,
 	now time.Time,
 ) []Mark {
-	k := m.historyOf(group.UID)
+	previous := m.historyOf(group.UID)
 
-	f := gatherFacts(group.Spec.ReadOnlyListener, pods, snap, k, now)
-	next := history{unfitAt: map[types.UID]time.Time{}, labeledAt: k.labeledAt}
-	for _, x := range f.Replicas {
-		if !x.Unfit.IsZero() {
-			next.unfitAt[pods[x.Name].UID] = x.Unfit
+	f := gatherFacts(group.Spec.ReadOnlyListener, pods, snap, previous, now)
+	next := history{unfitAt: map[types.UID]time.Time{}, labeledAt: previous.labeledAt}
+	for _, candidate := range f.Replicas {
+		if !candidate.Unfit.IsZero() {
+			next.unfitAt[pods[candidate.Name].UID] = candidate.Unfit
 		}
 	}
 
 	chosen := chooseReaders(f)
-	next.returning = slices.ContainsFunc(f.Replicas, func(x replica) bool { return x.canServeReads() && !chosen[x.Name] })
+	next.returning = slices.ContainsFunc(f.Replicas, func(candidate replica) bool {
+		return candidate.canServeReads() && !chosen[candidate.Name]
+	})
 	m.storeHistory(group.UID, next)
 
+	// The first round adds labels, and the second removes them.
 	var marks []Mark
 	for _, on := range []bool{true, false} {
-		for _, x := range f.Replicas {
-			if chosen[x.Name] == on && x.Serves != on {
-				marks = append(marks, Mark{Replica: x.Name, On: on})
+		for _, candidate := range f.Replicas {
+			if chosen[candidate.Name] == on && candidate.Serves != on {
+				marks = append(marks, Mark{Replica: candidate.Name, On: on})
 			}
 		}
 	}
@@ -112,45 +116,53 @@ func (m *Memory) Lead(
 
 // Led records that the pods have the labels that Lead chose.
 func (m *Memory) Led(group types.UID, now time.Time) {
-	if k := m.historyOf(group); k.labeledAt.IsZero() {
-		k.labeledAt = now
-		m.storeHistory(group, k)
+	if current := m.historyOf(group); current.labeledAt.IsZero() {
+		current.labeledAt = now
+		m.storeHistory(group, current)
 	}
 }
 
 // gatherFacts builds the facts for the data replicas that have a pod.
-func gatherFacts(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapshot, k history, now time.Time) facts {
+func gatherFacts(
+	spec v1alpha1.ServiceSpec,
+	pods map[string]*corev1.Pod,
+	snap ag.Snapshot,
+	previous history,
+	now time.Time,
+) facts {
 	f := facts{Fallback: spec.Fallback == v1alpha1.ReadFallbackPrimary, Limited: spec.MaxLagSeconds != nil, Now: now}
 	for i := range snap.Replicas {
-		r := &snap.Replicas[i]
-		pod := pods[r.Name]
-		if pod == nil || r.Mode == ag.ModeConfigurationOnly {
+		observed := &snap.Replicas[i]
+		pod := pods[observed.Name]
+		if pod == nil || observed.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 
 		role := pod.Labels[v1alpha1.LabelRole]
 
-		x := replica{
-			Name:     r.Name,
+		candidate := replica{
+			Name:     observed.Name,
 			Ready:    workload.Ready(pod),
 			Primary:  role == v1alpha1.RolePrimary,
 			Readable: role == v1alpha1.RoleSecondary && pod.Labels[v1alpha1.LabelReadable] == "true",
-			Copies:   copiesOf(r.Remote, spec.MaxLagSeconds),
+			Copies:   copiesOf(observed.Remote, spec.MaxLagSeconds),
 			Serves:   pod.Labels[v1alpha1.LabelServesReads] == "true",
-			Unfit:    k.unfitAt[pod.UID],
+			Unfit:    previous.unfitAt[pod.UID],
 		}
-		if !x.Primary && !x.canServeReads() && x.Copies != copiesUnknown {
-			x.Unfit = now
+		if !candidate.Primary && !candidate.canServeReads() && candidate.Copies != copiesUnknown {
+			candidate.Unfit = now
 		}
 
-		f.Replicas = append(f.Replicas, x)
+		f.Replicas = append(f.Replicas, candidate)
 	}
 
-	// If no replica has the label yet, the group is new or from an earlier release, and no secondary has to wait.
-	if k.unfitAt == nil && slices.ContainsFunc(f.Replicas, func(x replica) bool { return x.Serves }) {
+	// A new process has no history, so a secondary that does not serve waits for ReturnsAfter from now on. But if no
+	// replica has the label yet, the group is new or from an earlier release, and no secondary has to wait.
+	if previous.unfitAt == nil &&
+		slices.ContainsFunc(f.Replicas, func(candidate replica) bool { return candidate.Serves }) {
 		for i := range f.Replicas {
-			if x := &f.Replicas[i]; !x.Serves && !x.Primary {
-				x.Unfit = now
+			if candidate := &f.Replicas[i]; !candidate.Serves && !candidate.Primary {
+				candidate.Unfit = now
 			}
 		}
 	}

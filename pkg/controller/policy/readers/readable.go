@@ -15,32 +15,37 @@ import (
 func Readable(pods map[string]*corev1.Pod, snap ag.Snapshot) []Mark {
 	var marks []Mark
 	for i := range snap.Replicas {
-		r := &snap.Replicas[i]
+		secondary := &snap.Replicas[i]
 
-		pod := pods[r.Name]
+		pod := pods[secondary.Name]
 		if pod == nil || pod.DeletionTimestamp != nil || pod.Labels[v1alpha1.LabelRole] != v1alpha1.RoleSecondary {
 			continue
 		}
 
-		labelled := pod.Labels[v1alpha1.LabelReadable] == "true"
+		labeled := pod.Labels[v1alpha1.LabelReadable] == "true"
 		// Add the label only once the server accepts readers, but remove it before the server refuses them.
-		readable := r.Readable && !awaitsUpgrade(snap, r, labelled)
-		if labelled == readable || (!labelled && !isConfiguredReadable(snap, r.Name)) {
+		readable := secondary.Readable && !awaitsUpgrade(snap, secondary, labeled)
+		if labeled == readable || (!labeled && !isConfiguredReadable(snap, secondary.Name)) {
 			continue
 		}
 
-		marks = append(marks, Mark{Replica: r.Name, On: readable})
+		marks = append(marks, Mark{Replica: secondary.Name, On: readable})
 	}
 
 	return marks
 }
 
-// awaitsUpgrade reports whether the replica has a newer major version than the primary. It cannot open its databases
-// until a primary has upgraded them. While its version is unknown, a replica without the label stays without.
-func awaitsUpgrade(snap ag.Snapshot, r *ag.Replica, labelled bool) bool {
+// awaitsUpgrade reports whether the replica has a newer major version than the primary. Such a replica cannot open its
+// databases until a primary has upgraded them. labeled is true if its pod has the label readable.
+func awaitsUpgrade(snap ag.Snapshot, secondary *ag.Replica, labeled bool) bool {
 	return slices.ContainsFunc(snap.Primaries(), func(name string) bool {
-		p := snap.Find(name)
-		return r.Upgrades(p) || (!labelled && r.Local.Version == "" && p.Local.Version != "")
+		primary := snap.Find(name)
+		if secondary.Upgrades(primary) {
+			return true
+		}
+
+		// A replica of unknown version may be newer, so it does not get the label if it lacks it.
+		return !labeled && secondary.Local.Version == "" && primary.Local.Version != ""
 	})
 }
 

@@ -44,12 +44,13 @@ func ResizeError(claim *corev1.PersistentVolumeClaim) string {
 	return ""
 }
 
+// claimCondition returns the PVC's condition of that type if it is True, or nil.
 func claimCondition(
 	claim *corev1.PersistentVolumeClaim,
-	t corev1.PersistentVolumeClaimConditionType,
+	conditionType corev1.PersistentVolumeClaimConditionType,
 ) *corev1.PersistentVolumeClaimCondition {
 	for i := range claim.Status.Conditions {
-		if c := &claim.Status.Conditions[i]; c.Type == t && c.Status == corev1.ConditionTrue {
+		if c := &claim.Status.Conditions[i]; c.Type == conditionType && c.Status == corev1.ConditionTrue {
 			return c
 		}
 	}
@@ -59,12 +60,12 @@ func claimCondition(
 
 // NeedsRemount reports whether a pod must be replaced so that its file system grows: the volume was expanded at least
 // RemountAfter ago, and the file system was not. A pod is replaced once for each size. While RemountAfter is still
-// running, again is the remaining time.
+// running, recheckAfter is the remaining time.
 func NeedsRemount(
 	claim *corev1.PersistentVolumeClaim,
 	pod *corev1.Pod,
 	now time.Time,
-) (remount bool, again time.Duration) {
+) (remount bool, recheckAfter time.Duration) {
 	if claim == nil || pod == nil {
 		return false, 0
 	}
@@ -91,6 +92,8 @@ func NoteSize(pod *corev1.Pod, claim *corev1.PersistentVolumeClaim) {
 	}
 }
 
+// sizeAnnotation returns the name of the pod's annotation that holds the size that this PVC had when the
+// pod was created.
 func sizeAnnotation(claim *corev1.PersistentVolumeClaim) string {
 	if kind := claim.Labels[v1alpha1.LabelVolume]; kind != "" {
 		return v1alpha1.AnnotationVolumeSize + "-" + kind

@@ -14,23 +14,24 @@ import (
 // Diagnose returns why a pod does not start, with a remedy, or nil if it finds no fault. It quotes the messages of the
 // kubelet and the scheduler.
 func Diagnose(pod *corev1.Pod) *Trouble {
-	if p := diagnoseScheduling(pod); p != nil {
-		return p
+	if trouble := diagnoseScheduling(pod); trouble != nil {
+		return trouble
 	}
 
-	for _, c := range pod.Status.InitContainerStatuses {
-		if p := diagnoseContainer(pod, c, true); p != nil {
-			return p
+	const initImageSource = "the operator's image (flag --operator-image of the controller)"
+	for _, container := range pod.Status.InitContainerStatuses {
+		if trouble := diagnoseContainer(pod, container, initImageSource); trouble != nil {
+			return trouble
 		}
 	}
 
-	for _, c := range pod.Status.ContainerStatuses {
-		if c.Name != v1alpha1.ContainerName {
+	for _, container := range pod.Status.ContainerStatuses {
+		if container.Name != v1alpha1.ContainerName {
 			continue
 		}
 
-		if p := diagnoseContainer(pod, c, false); p != nil {
-			return p
+		if trouble := diagnoseContainer(pod, container, "spec.image"); trouble != nil {
+			return trouble
 		}
 	}
 
@@ -61,16 +62,17 @@ func pendingVolumeTrouble(pod *corev1.Pod) *Trouble {
 	}
 }
 
+// diagnoseScheduling returns why the scheduler finds no node for the pod, or nil.
 func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 	if pod.Spec.NodeName != "" {
 		return nil
 	}
 
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodScheduled &&
-			c.Status == corev1.ConditionFalse &&
-			c.Reason == corev1.PodReasonUnschedulable {
-			if withoutVolume(c.Message) {
+	for _, condition := range pod.Status.Conditions {
+		if condition.Type == corev1.PodScheduled &&
+			condition.Status == corev1.ConditionFalse &&
+			condition.Reason == corev1.PodReasonUnschedulable {
+			if withoutVolume(condition.Message) {
 				return pendingVolumeTrouble(pod)
 			}
 
@@ -85,7 +87,7 @@ func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 			return &Trouble{
 				Reason: v1alpha1.ReasonUnschedulable,
 				Message: fmt.Sprintf(
-					"no node fits: %s. %s", strings.TrimSuffix(c.Message, "."), remedy),
+					"no node fits: %s. %s", strings.TrimSuffix(condition.Message, "."), remedy),
 			}
 		}
 	}
@@ -100,15 +102,19 @@ func withoutVolume(scheduler string) bool {
 
 // PinnedTo returns the only node on which the pod may run, or "" if it is not pinned.
 func PinnedTo(pod *corev1.Pod) string {
-	a := pod.Spec.Affinity
-	if a == nil || a.NodeAffinity == nil || a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
+	affinity := pod.Spec.Affinity
+	if affinity == nil ||
+		affinity.NodeAffinity == nil ||
+		affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
 		return ""
 	}
 
-	for _, t := range a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
-		for _, f := range t.MatchFields {
-			if f.Key == metav1.ObjectNameField && f.Operator == corev1.NodeSelectorOpIn && len(f.Values) == 1 {
-				return f.Values[0]
+	for _, term := range affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
+		for _, field := range term.MatchFields {
+			if field.Key == metav1.ObjectNameField &&
+				field.Operator == corev1.NodeSelectorOpIn &&
+				len(field.Values) == 1 {
+				return field.Values[0]
 			}
 		}
 	}
@@ -116,39 +122,39 @@ func PinnedTo(pod *corev1.Pod) string {
 	return ""
 }
 
-func diagnoseContainer(pod *corev1.Pod, c corev1.ContainerStatus, init bool) *Trouble {
-	w := c.State.Waiting
-	if w == nil {
+// diagnoseContainer returns why a container waits instead of running, or nil. imageSource names the setting that its
+// image comes from.
+func diagnoseContainer(pod *corev1.Pod, container corev1.ContainerStatus, imageSource string) *Trouble {
+	waiting := container.State.Waiting
+	if waiting == nil {
 		return nil
 	}
 
-	problem := func(reason, format string, args ...any) *Trouble {
+	newTrouble := func(reason, format string, args ...any) *Trouble {
 		return &Trouble{Reason: reason, Message: fmt.Sprintf(format, args...)}
 	}
 
-	field := "spec.image"
-	if init {
-		field = "the operator's image (flag --operator-image of the controller)"
-	}
-
-	switch w.Reason {
+	switch waiting.Reason {
 	case "ImagePullBackOff", "ErrImagePull", "ErrImageNeverPull", "InvalidImageName", "RegistryUnavailable",
 		"ImageInspectError":
-		return problem(v1alpha1.ReasonImagePullFailed,
+		return newTrouble(v1alpha1.ReasonImagePullFailed,
 			"image %s cannot be pulled: %s. Check %s, and that spec.imagePullSecrets names a Secret in namespace %s "+
 				"with access to it",
-			imageOfContainer(pod, c.Name), strings.TrimSuffix(messageOrReason(w), "."), field, pod.Namespace)
+			imageOfContainer(pod, container.Name), strings.TrimSuffix(messageOrReason(waiting), "."), imageSource,
+			pod.Namespace)
 	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
-		return problem(v1alpha1.ReasonContainerConfigError, "the container cannot be created: %s", messageOrReason(w))
+		return newTrouble(v1alpha1.ReasonContainerConfigError, "the container cannot be created: %s",
+			messageOrReason(waiting))
 	case "CrashLoopBackOff":
-		last := c.LastTerminationState.Terminated
+		last := container.LastTerminationState.Terminated
 		if last == nil {
-			return problem(v1alpha1.ReasonServerDoesNotStart, "the container keeps exiting: %s", messageOrReason(w))
+			return newTrouble(v1alpha1.ReasonServerDoesNotStart, "the container keeps exiting: %s",
+				messageOrReason(waiting))
 		}
 
-		return problem(v1alpha1.ReasonServerDoesNotStart,
+		return newTrouble(v1alpha1.ReasonServerDoesNotStart,
 			"the container has exited %d times, the last time with %s: %s",
-			c.RestartCount, exitText(last), explainExit(last.Message))
+			container.RestartCount, exitText(last), explainExit(last.Message))
 	}
 
 	return nil
@@ -174,14 +180,14 @@ func imageOfContainer(pod *corev1.Pod, container string) string {
 	return ""
 }
 
-func exitText(t *corev1.ContainerStateTerminated) string {
-	if t.Reason == "OOMKilled" {
+func exitText(exit *corev1.ContainerStateTerminated) string {
+	if exit.Reason == "OOMKilled" {
 		return "OOMKilled (raise resources.limits.memory)"
 	}
 
-	if t.Signal != 0 {
-		return fmt.Sprintf("signal %d", t.Signal)
+	if exit.Signal != 0 {
+		return fmt.Sprintf("signal %d", exit.Signal)
 	}
 
-	return fmt.Sprintf("exit code %d", t.ExitCode)
+	return fmt.Sprintf("exit code %d", exit.ExitCode)
 }

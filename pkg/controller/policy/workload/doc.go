@@ -1,6 +1,6 @@
 // Package workload decides what happens to the pods and volumes of replicas: whether a new pod may be created, which
 // one is replaced next, and why one does not start or its volume does not grow. It neither reads nor writes objects:
-// the caller gathers the facts and executes the plan.
+// the caller gathers the facts and executes the plan. Start at PlanPod and NextRollout.
 package workload
 
 // Trouble is a fault that keeps a pod from running. The message says what is wrong and what to do.

@@ -52,18 +52,18 @@ func ParseLastPod(claim *corev1.PersistentVolumeClaim) (LastPod, error) {
 		return LastPod{}, nil
 	}
 
-	var l LastPod
-	if err := json.Unmarshal([]byte(text), &l); err != nil {
+	var record LastPod
+	if err := json.Unmarshal([]byte(text), &record); err != nil {
 		return LastPod{}, fmt.Errorf("PVC %s: annotation %s is unreadable: %w",
 			claim.Name, v1alpha1.AnnotationLastPod, err)
 	}
 
-	return l, nil
+	return record, nil
 }
 
-// SetLastPod stores l in the PVC's annotation. The caller writes the PVC.
-func SetLastPod(claim *corev1.PersistentVolumeClaim, l LastPod) error {
-	text, err := jsonmerge.Marshal(claim.Annotations[v1alpha1.AnnotationLastPod], l)
+// SetLastPod stores the record in the PVC's annotation. The caller writes the PVC.
+func SetLastPod(claim *corev1.PersistentVolumeClaim, record LastPod) error {
+	text, err := jsonmerge.Marshal(claim.Annotations[v1alpha1.AnnotationLastPod], record)
 	if err != nil {
 		return err
 	}
@@ -77,21 +77,22 @@ func SetLastPod(claim *corev1.PersistentVolumeClaim, l LastPod) error {
 type End int
 
 const (
+	// endUnproven means that a container may still be running.
 	endUnproven End = iota
 	// endUnlessStarted means that the kubelet has terminated the pod but does not know the state of a container. It
 	// also reports that for a container that never started, so this is proof only for a pod recorded as Unstarted.
 	endUnlessStarted
+	// endCertain means that every container has stopped.
 	endCertain
 )
 
-// endFromStatus returns what a pod's status proves. It requires a final phase, because until then a terminated container may
-// be restarted. A pod that was never scheduled has certainly stopped once it is deleted.
+// endFromStatus returns what a pod's status proves. It requires a final phase, because until then a terminated
+// container may be restarted. A pod that was never scheduled has certainly stopped once it is deleted.
 func endFromStatus(pod *corev1.Pod) End {
-	final := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 	switch {
 	case pod.Spec.NodeName == "":
 		return endCertain
-	case !final || wasGarbageCollected(pod):
+	case !hasFinalPhase(pod) || wasGarbageCollected(pod):
 		return endUnproven
 	}
 
@@ -108,8 +109,8 @@ func endFromStatus(pod *corev1.Pod) End {
 	return end
 }
 
-// wasGarbageCollected reports whether the pod garbage collector set the pod's phase because its node is gone. Such a phase does
-// not come from the kubelet, and proves nothing.
+// wasGarbageCollected reports whether the pod garbage collector set the pod's phase because its node is gone. Such a
+// phase does not come from the kubelet, and proves nothing.
 func wasGarbageCollected(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.DisruptionTarget && c.Reason == reasonCollected
@@ -119,11 +120,11 @@ func wasGarbageCollected(pod *corev1.Pod) bool {
 // everStarted reports whether a container of the pod has ever run.
 func everStarted(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
-		return c.State.Running != nil ||
-			c.RestartCount > 0 ||
-			c.ContainerID != "" ||
-			c.LastTerminationState.Terminated != nil ||
-			(c.State.Terminated != nil && c.State.Terminated.Reason != reasonStatusUnknown)
+		exists := c.State.Running != nil || c.ContainerID != ""
+		ranBefore := c.RestartCount > 0 || c.LastTerminationState.Terminated != nil
+		exited := c.State.Terminated != nil && c.State.Terminated.Reason != reasonStatusUnknown
+
+		return exists || ranBefore || exited
 	})
 }
 
@@ -136,54 +137,66 @@ type NodeView struct {
 }
 
 // ViewNode returns the NodeView of a node, which may be nil.
-func ViewNode(n *corev1.Node) NodeView {
-	if n == nil {
+func ViewNode(node *corev1.Node) NodeView {
+	if node == nil {
 		return NodeView{}
 	}
 
-	v := NodeView{Exists: true, BootID: n.Status.NodeInfo.BootID}
-	for _, c := range n.Status.Conditions {
-		if c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue {
-			v.Ready = true
-			v.ReadySince = max(0, c.LastTransitionTime.Unix())
+	view := NodeView{Exists: true, BootID: node.Status.NodeInfo.BootID}
+	for _, condition := range node.Status.Conditions {
+		if condition.Type == corev1.NodeReady && condition.Status == corev1.ConditionTrue {
+			view.Ready = true
+			view.ReadySince = max(0, condition.LastTransitionTime.Unix())
 		}
 	}
 
-	for _, t := range n.Spec.Taints {
-		if t.Key == corev1.TaintNodeOutOfService {
-			v.OutOfService = true
+	for _, taint := range node.Spec.Taints {
+		if taint.Key == corev1.TaintNodeOutOfService {
+			view.OutOfService = true
 		}
 	}
 
-	return v
+	return view
 }
 
-// CouldProve reports whether the node has the out-of-service taint or a boot ID other than the recorded
-// one. Either can prove that the recorded pod has stopped, now or once it is recorded, so the caller must
-// not trust a cached copy of such a node.
+// CouldProve reports whether the node has the out-of-service taint or a boot ID other than the recorded one. Either can
+// prove that the recorded pod has stopped, now or once it is recorded, so the caller must not trust a cached copy of
+// such a node.
 func (n NodeView) CouldProve(f PodFacts) bool {
-	recorded := f.Last.BootID
-	if f.Pod != nil && (f.Pod.UID != f.Last.UID || f.Pod.Spec.NodeName != f.Last.Node) {
-		recorded = ""
+	if n.OutOfService {
+		return true
 	}
 
-	return n.OutOfService || (n.BootID != recorded && (recorded != "" || (f.Pod != nil && Runs(f.Pod))))
+	recordedBootID := f.Last.BootID
+	if f.Pod != nil && (f.Pod.UID != f.Last.UID || f.Pod.Spec.NodeName != f.Last.Node) {
+		recordedBootID = "" // the record describes another pod or another node
+	}
+
+	if n.BootID == recordedBootID {
+		return false
+	}
+
+	// Without a recorded boot ID, that of the node matters only if a pod runs, because it is then about to be recorded.
+	return recordedBootID != "" || (f.Pod != nil && Runs(f.Pod))
 }
 
-// endProof returns the proof that the recorded pod has stopped, or "" if there is none (safety rule R8).
-func endProof(l LastPod, node NodeView, end End) string {
+// endProof returns the proof that the recorded pod has stopped, or "" if there is none. A volume must not get a new pod
+// on another node without such a proof (safety rule R8).
+func endProof(last LastPod, node NodeView, end End) string {
+	bothBootIDsKnown := node.Exists && node.BootID != "" && last.BootID != ""
+
 	switch {
-	case l.UID == "":
+	case last.UID == "":
 		return "no pod has used the volume"
-	case l.Ended != "":
-		return l.Ended
-	case l.Node == "":
+	case last.Ended != "":
+		return last.Ended
+	case last.Node == "":
 		return "it was never given to a node"
-	case end == endCertain || (end == endUnlessStarted && l.Unstarted):
+	case end == endCertain || (end == endUnlessStarted && last.Unstarted):
 		return "its node reported the end of its containers"
 	case node.OutOfService && !node.Ready:
 		return "its node is marked out of service"
-	case node.Exists && node.BootID != "" && l.BootID != "" && node.BootID != l.BootID:
+	case bothBootIDsKnown && node.BootID != last.BootID:
 		return "its node has restarted since"
 	}
 

@@ -16,61 +16,62 @@ var remedies = []struct{ text, remedy string }{
 	},
 }
 
-// explainExit returns why a container exited, from the last lines of its log. If SQL Server exited by itself, its output
-// takes precedence over that of the instance manager, which logs JSON and finishes with a line "error: …".
+// explainExit returns why a container exited, from the last lines of its log. If SQL Server exited by itself, its
+// output takes precedence over that of the instance manager, which logs JSON and finishes with a line "error: …".
 func explainExit(message string) string {
-	server, manager := splitLogByProcess(message)
-	end, cause, _ := strings.Cut(manager, ": ")
+	serverLines, managerError := splitLogByProcess(message)
+	errorPrefix, cause, _ := strings.Cut(managerError, ": ")
 	switch {
-	case manager != "" && !strings.HasPrefix(end, "sqlservr "+advice.Exited):
-		return joinLastLines([]string{manager}) // the instance manager stopped the server, or never started it
-	case len(server) == 0 && manager == "":
+	case managerError != "" && !strings.HasPrefix(errorPrefix, "sqlservr "+advice.Exited):
+		return joinLastLines([]string{managerError}) // the instance manager stopped the server, or never started it
+	case len(serverLines) == 0 && managerError == "":
 		return "it left no message; see the log of the pod"
-	case len(server) == 0:
-		return joinLastLines([]string{manager})
+	case len(serverLines) == 0:
+		return joinLastLines([]string{managerError})
 	}
 
-	said := joinLastLines(server)
-	for _, r := range remedies {
-		if strings.Contains(said, r.text) {
-			cause = r.remedy
+	explanation := joinLastLines(serverLines)
+	for _, known := range remedies {
+		if strings.Contains(explanation, known.text) {
+			cause = known.remedy
 		}
 	}
 
 	if cause != "" {
-		said = strings.TrimSuffix(said, ".") + ". " + cause
+		explanation = strings.TrimSuffix(explanation, ".") + ". " + cause
 	}
 
-	return said
+	return explanation
 }
 
 // splitLogByProcess splits a log into the lines of SQL Server and the instance manager's final error.
-func splitLogByProcess(message string) (server []string, manager string) {
+func splitLogByProcess(message string) (serverLines []string, managerError string) {
 	lines := strings.Split(strings.TrimSpace(message), "\n")
 	for i, line := range lines {
 		line = strings.TrimSpace(line)
 		if text, ok := strings.CutPrefix(line, "error: "); ok {
-			return server, strings.Join(append([]string{text}, lines[i+1:]...), " ")
+			return serverLines, strings.Join(append([]string{text}, lines[i+1:]...), " ")
 		}
 
-		// The first line may be the rest of a longer one.
-		if line == "" || strings.HasPrefix(line, `{"time":`) || (i == 0 && strings.HasSuffix(line, "}")) {
+		// The instance manager logs JSON. The first line may be only the end of such a line, because the log is cut.
+		isManagerLog := strings.HasPrefix(line, `{"time":`) || (i == 0 && strings.HasSuffix(line, "}"))
+		if line == "" || isManagerLog {
 			continue
 		}
 
-		server = append(server, line)
+		serverLines = append(serverLines, line)
 	}
 
-	return server, ""
+	return serverLines, ""
 }
 
-// joinLastLines keeps the last lines, as many as a condition can show.
+// joinLastLines joins the last lines into one, as many as a condition can show.
 func joinLastLines(lines []string) string {
-	const mostLines, mostBytes = 4, 400
-	s := strings.Join(lines[max(0, len(lines)-mostLines):], " | ")
-	if len(s) > mostBytes {
-		s = "… " + strings.ToValidUTF8(s[len(s)-mostBytes:], "")
+	const maxLines, maxBytes = 4, 400
+	text := strings.Join(lines[max(0, len(lines)-maxLines):], " | ")
+	if len(text) > maxBytes {
+		text = "… " + strings.ToValidUTF8(text[len(text)-maxBytes:], "")
 	}
 
-	return s
+	return text
 }

@@ -13,24 +13,33 @@ const restartTime = time.Minute
 // CannotMount reports whether a pod runs no container because it requires a Secret that is missing. A kubelet keeps a
 // mounted Secret, but must mount it again after a restart of the node or of the kubelet.
 func CannotMount(pod *corev1.Pod, secret string, now time.Time) bool {
-	if pod == nil ||
-		pod.DeletionTimestamp != nil ||
-		Runs(pod) ||
-		!slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
-			return v.Secret != nil && v.Secret.SecretName == secret && (v.Secret.Optional == nil || !*v.Secret.Optional)
-		}) {
+	if pod == nil || pod.DeletionTimestamp != nil {
 		return false
 	}
 
-	mounted := false
-	long := false
-	for _, c := range pod.Status.Conditions {
-		mounted = mounted || (c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue)
-		long = long ||
-			(c.Type == corev1.PodReady &&
-				c.Status != corev1.ConditionTrue &&
-				now.Sub(c.LastTransitionTime.Time) >= restartTime)
+	if Runs(pod) || !requiresSecret(pod, secret) {
+		return false
 	}
 
-	return !mounted || long
+	mounted := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue
+	})
+	downLongerThanRestart := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		notReady := c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue
+		return notReady && now.Sub(c.LastTransitionTime.Time) >= restartTime
+	})
+
+	return !mounted || downLongerThanRestart
+}
+
+// requiresSecret reports whether the pod has a volume from the Secret that is not optional.
+func requiresSecret(pod *corev1.Pod, secret string) bool {
+	return slices.ContainsFunc(pod.Spec.Volumes, func(volume corev1.Volume) bool {
+		source := volume.Secret
+		if source == nil || source.SecretName != secret {
+			return false
+		}
+
+		return source.Optional == nil || !*source.Optional
+	})
 }

@@ -34,13 +34,14 @@ func ParseMounts(claim *corev1.PersistentVolumeClaim) (all []Mount, err error) {
 	return all, nil
 }
 
-// Rebooted reports whether the mount has ended with the node's kernel.
+// Rebooted reports whether the node has restarted since the record, which ends every mount on it.
 func (m Mount) Rebooted(n NodeView) bool {
 	return n.BootID != "" && m.BootID != "" && n.BootID != m.BootID
 }
 
 // Stale reports whether the volumes may have been detached without an unmount. Kubernetes does that only to a node that
 // is NotReady or out of service.
-func (m Mount) Stale(n NodeView) bool {
-	return !m.Rebooted(n) && (!n.Ready || n.OutOfService || n.ReadySince != m.ReadySince)
+func (m Mount) Stale(node NodeView) bool {
+	wasReadyThroughout := node.Ready && node.ReadySince == m.ReadySince
+	return !m.Rebooted(node) && (!wasReadyThroughout || node.OutOfService)
 }

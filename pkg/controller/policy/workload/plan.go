@@ -74,9 +74,11 @@ func PlanPod(f PodFacts) PodPlan {
 
 	switch {
 	case f.Hold:
+		// No pod may be created now.
 	case proof != "":
 		plan.Create = true
-	// else the detach is awaited
+	// Without a proof, the new pod can only run on the same node. If the volumes have recorded attachments or a stale
+	// mount there, the operator waits for their detach instead.
 	case f.Node.Ready && len(f.Last.Attachments) == 0 && !slices.Contains(f.Avoid, f.Last.Node):
 		plan.Create = true
 		plan.Node = f.Last.Node
@@ -87,6 +89,8 @@ func PlanPod(f PodFacts) PodPlan {
 	return plan
 }
 
+// endNotProvenText explains why no new pod is created while the previous one may still use the volume, and what a
+// person can do.
 func endNotProvenText(f PodFacts) string {
 	if f.Node.Ready {
 		return "the previous pod is gone, but node " + f.Last.Node +
@@ -106,50 +110,71 @@ func endNotProvenText(f PodFacts) string {
 		advice.On(f.Claim.Namespace, "pvc", f.Claim.Name).RemoveAnnotation(v1alpha1.AnnotationLastPod))
 }
 
+// planExistingPod returns the plan for a replica that has a pod. It keeps the pod's record on the PVC up to date, lets
+// a recorded pod be scheduled, and removes a pod that has terminated.
 func planExistingPod(f PodFacts) PodPlan {
 	pod := f.Pod
-	next := f.Last
-	if next.UID != pod.UID {
-		next = LastPod{UID: pod.UID, Unstarted: true}
+	record := updatedRecord(f)
+
+	var plan PodPlan
+	if !record.Equal(f.Last) && f.Claim != nil {
+		plan.Record = &record
 	}
 
-	next.Unstarted = next.Unstarted && !everStarted(pod)
-	if next.Node != pod.Spec.NodeName {
-		next.Node = pod.Spec.NodeName
-		next.BootID = ""
+	if pod.DeletionTimestamp != nil {
+		return plan
+	}
+
+	isRecorded := plan.Record != nil || f.Last.UID == pod.UID
+	plan.Release = hasSchedulingGate(pod) && isRecorded
+
+	// An evicted pod remains as an object, and blocks its name.
+	hasStopped := record.Ended != "" || pod.Spec.NodeName == ""
+	plan.Remove = hasFinalPhase(pod) && hasStopped && !f.Hold
+
+	return plan
+}
+
+// updatedRecord returns the LastPod that describes the existing pod now.
+func updatedRecord(f PodFacts) LastPod {
+	pod := f.Pod
+
+	record := f.Last
+	if record.UID != pod.UID {
+		record = LastPod{UID: pod.UID, Unstarted: true}
+	}
+
+	record.Unstarted = record.Unstarted && !everStarted(pod)
+	if record.Node != pod.Spec.NodeName {
+		record.Node = pod.Spec.NodeName
+		record.BootID = ""
 	}
 
 	// A pod survives a reboot of its node. Record the latest boot ID under which it was seen running, because only a
 	// later reboot proves that it has stopped.
-	if next.Node != "" && f.Node.BootID != "" && Runs(pod) {
-		next.BootID = f.Node.BootID
+	if record.Node != "" && f.Node.BootID != "" && Runs(pod) {
+		record.BootID = f.Node.BootID
 	}
 
-	final := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
-	if next.Ended == "" && next.Node != "" && (final || pod.DeletionTimestamp != nil) {
-		next.Ended = endProof(next, f.Node, endFromStatus(pod))
+	isStopping := hasFinalPhase(pod) || pod.DeletionTimestamp != nil
+	if record.Ended == "" && record.Node != "" && isStopping {
+		record.Ended = endProof(record, f.Node, endFromStatus(pod))
 	}
 
-	var plan PodPlan
-	if !next.Equal(f.Last) && f.Claim != nil {
-		plan.Record = &next
-	}
+	return record
+}
 
-	// An evicted pod remains as an object, and blocks its name.
-	plan.Release = hasSchedulingGate(pod) && (plan.Record != nil || f.Last.UID == pod.UID) && pod.DeletionTimestamp == nil
-	plan.Remove = final && pod.DeletionTimestamp == nil && (next.Ended != "" || pod.Spec.NodeName == "") && !f.Hold
-
-	return plan
+// hasFinalPhase reports whether the pod has failed or succeeded, so that its containers are not restarted.
+func hasFinalPhase(pod *corev1.Pod) bool {
+	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 }
 
 // CannotStop returns the fault of a pod that outlasts its grace period because its node does not respond, which blocks
 // its replacement. It returns nil if the node responds or a person has marked it out of service.
 func CannotStop(pod *corev1.Pod, node NodeView, now time.Time) *Trouble {
-	if pod.DeletionTimestamp == nil ||
-		now.Before(pod.DeletionTimestamp.Time) ||
-		!node.Exists ||
-		node.Ready ||
-		node.OutOfService {
+	overdue := pod.DeletionTimestamp != nil && !now.Before(pod.DeletionTimestamp.Time)
+	nodeUnreachable := node.Exists && !node.Ready && !node.OutOfService
+	if !overdue || !nodeUnreachable {
 		return nil
 	}
 
@@ -164,12 +189,12 @@ func CannotStop(pod *corev1.Pod, node NodeView, now time.Time) *Trouble {
 }
 
 // Ready reports whether the pod is ready and is not being deleted.
-func Ready(p *corev1.Pod) bool {
-	if p == nil || p.DeletionTimestamp != nil {
+func Ready(pod *corev1.Pod) bool {
+	if pod == nil || pod.DeletionTimestamp != nil {
 		return false
 	}
 
-	for _, c := range p.Status.Conditions {
+	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodReady {
 			return c.Status == corev1.ConditionTrue
 		}

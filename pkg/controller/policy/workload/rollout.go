@@ -17,9 +17,11 @@ const firstStartTime = time.Minute
 // FirstStart returns how much of firstStartTime remains for a server that is running but not ready. It returns 0 once
 // the container has restarted, because new settings may be what the server needs.
 func FirstStart(pod *corev1.Pod, now time.Time) time.Duration {
-	for _, c := range pod.Status.ContainerStatuses {
-		if c.Name == v1alpha1.ContainerName && c.State.Running != nil && c.RestartCount == 0 && !Ready(pod) {
-			return min(max(firstStartTime-now.Sub(c.State.Running.StartedAt.Time), 0), firstStartTime)
+	for _, container := range pod.Status.ContainerStatuses {
+		isFirstRun := container.State.Running != nil && container.RestartCount == 0
+		if container.Name == v1alpha1.ContainerName && isFirstRun && !Ready(pod) {
+			remaining := firstStartTime - now.Sub(container.State.Running.StartedAt.Time)
+			return min(max(remaining, 0), firstStartTime)
 		}
 	}
 
@@ -78,14 +80,14 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 		return "", f.Busy
 	}
 
-	secondaries, kept := f.replaceableSecondaries()
-	for _, r := range secondaries {
-		if slices.Contains(f.Broken, r) || r == f.Ordered {
-			return r, ""
+	secondaries, whyKept := f.replaceableSecondaries()
+	for _, name := range secondaries {
+		if slices.Contains(f.Broken, name) || name == f.Ordered {
+			return name, ""
 		}
 	}
 
-	if f.Alone && slices.Contains(f.Outdated, f.Holder) && kept == "" {
+	if f.Alone && slices.Contains(f.Outdated, f.Holder) && whyKept == "" {
 		return f.Holder, ""
 	}
 
@@ -96,8 +98,8 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 		return "", "the operator is bringing a replica back"
 	case len(secondaries) > 0:
 		return secondaries[0], ""
-	case kept != "":
-		return "", kept
+	case whyKept != "":
+		return "", whyKept
 	case !slices.Contains(f.Outdated, f.Holder):
 		return "", "the primary is not known"
 	case f.Successor != "", f.InPlace != "" && f.Allowed:
@@ -109,20 +111,23 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 	return "", "no replica can take over from " + f.Holder + " without data loss"
 }
 
-// replaceableSecondaries returns the outdated secondaries that can be replaced, in order, and why the first of the
-// other pods is kept.
-func (f RolloutFacts) replaceableSecondaries() (names []string, kept string) {
+// replaceableSecondaries returns the outdated secondaries that can be replaced, in the order of the rollout. whyKept is
+// the reason of the first pod that waits for a person, counting the primary last, or "".
+func (f RolloutFacts) replaceableSecondaries() (names []string, whyKept string) {
 	for _, asynchronous := range []bool{true, false} {
-		for _, r := range slices.Backward(f.Replicas) {
-			switch {
-			case r == f.Holder || !slices.Contains(f.Outdated, r) || slices.Contains(f.Asynchronous, r) != asynchronous:
-			case f.Kept[r] == "":
-				names = append(names, r)
-			case kept == "":
-				kept = f.Kept[r]
+		for _, name := range slices.Backward(f.Replicas) {
+			isOutdatedSecondary := name != f.Holder && slices.Contains(f.Outdated, name)
+			if !isOutdatedSecondary || slices.Contains(f.Asynchronous, name) != asynchronous {
+				continue
+			}
+
+			if f.Kept[name] == "" {
+				names = append(names, name)
+			} else if whyKept == "" {
+				whyKept = f.Kept[name]
 			}
 		}
 	}
 
-	return names, cmp.Or(kept, f.Kept[f.Holder])
+	return names, cmp.Or(whyKept, f.Kept[f.Holder])
 }
