@@ -11,79 +11,83 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// databasesBackedUp returns the verdict that names the primary's databases for which no replica records a
+// judgeDatabasesBackedUp returns the verdict that names the primary's databases for which no replica records a
 // recent full backup.
 // It returns false unless the primary responds.
-func databasesBackedUp(f GroupFacts) (Verdict, bool) {
+func judgeDatabasesBackedUp(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
-	if !f.Initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Local.Reach != ag.ReachOK {
+	primaryResponds := primary != nil && primary.Manager.Reach == ag.ReachOK && primary.Local.Reach == ag.ReachOK
+	if !f.Initialized() || !primaryResponds {
 		return Verdict{}, false
 	}
 
-	if why := historyUnknown(primary.Name, primary.Manager); why != "" {
-		return unsure(v1alpha1.ReasonBackupsUnknown, why), true
+	if why := whyBackupHistoryUnknown(primary.Name, primary.Manager); why != "" {
+		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, why), true
 	}
 
-	b := backupFacts{primary: *primary.Manager.Backups}
-	for _, d := range primary.Local.UserDatabases {
-		if d.Grouped ||
-			(!objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) && !primary.Manager.Restores.Has(d.Name)) {
-			b.databases = append(b.databases, d.Name)
+	backups := backupFacts{primary: *primary.Manager.Backups}
+	for _, db := range primary.Local.UserDatabases {
+		needsBackup := db.Grouped ||
+			(!objectsync.Ignored(f.Report.Policy.IgnoredDatabases, db.Name) && !primary.Manager.Restores.Has(db.Name))
+		if needsBackup {
+			backups.databases = append(backups.databases, db.Name)
 		}
 	}
 
-	for _, r := range f.Report.Snapshot.Replicas {
-		switch why := historyUnknown(r.Name, r.Manager); {
-		case r.Name == primary.Name, r.Mode == ag.ModeConfigurationOnly:
-		case why != "":
-			b.unknown = append(b.unknown, why)
-		default:
-			b.others = append(b.others, *r.Manager.Backups)
+	for _, replica := range f.Report.Snapshot.Replicas {
+		if replica.Name == primary.Name || replica.Mode == ag.ModeConfigurationOnly {
+			continue
+		}
+
+		if why := whyBackupHistoryUnknown(replica.Name, replica.Manager); why != "" {
+			backups.whyUnknown = append(backups.whyUnknown, why)
+		} else {
+			backups.others = append(backups.others, *replica.Manager.Backups)
 		}
 	}
 
-	return b.verdict(f.Now), true
+	return backups.judgeBackedUp(f.Now), true
 }
 
 // withBackups adds the conditions about backups to the verdicts.
-func withBackups(verdicts map[string]Verdict, r scope.BackupReport) map[string]Verdict {
-	for _, c := range r.Conditions {
+func withBackups(verdicts map[string]Verdict, report scope.BackupReport) map[string]Verdict {
+	for _, c := range report.Conditions {
 		verdicts[c.Type] = Verdict{status: c.Status, reason: c.Reason, message: c.Message}
 	}
 
 	return verdicts
 }
 
-// instanceBackedUp is databasesBackedUp for a standalone server.
-func instanceBackedUp(server string, m ag.ManagerStatus, now time.Time) (Verdict, bool) {
-	if m.Reach != ag.ReachOK {
+// judgeInstanceBackedUp is judgeDatabasesBackedUp for a standalone server.
+func judgeInstanceBackedUp(server string, manager ag.ManagerStatus, now time.Time) (Verdict, bool) {
+	if manager.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
 
-	if why := historyUnknown(server, m); why != "" {
-		return unsure(v1alpha1.ReasonBackupsUnknown, why), true
+	if why := whyBackupHistoryUnknown(server, manager); why != "" {
+		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, why), true
 	}
 
-	b := backupFacts{primary: *m.Backups}
-	for _, d := range m.Backups.Databases {
-		if !m.Restores.Has(d.Name) {
-			b.databases = append(b.databases, d.Name)
+	backups := backupFacts{primary: *manager.Backups}
+	for _, db := range manager.Backups.Databases {
+		if !manager.Restores.Has(db.Name) {
+			backups.databases = append(backups.databases, db.Name)
 		}
 	}
 
-	return b.verdict(now), true
+	return backups.judgeBackedUp(now), true
 }
 
-// historyUnknown returns why a server's backup history is unknown, or "" if it is known.
-func historyUnknown(server string, m ag.ManagerStatus) string {
+// whyBackupHistoryUnknown returns why a server's backup history is unknown, or "" if it is known.
+func whyBackupHistoryUnknown(server string, manager ag.ManagerStatus) string {
 	switch {
-	case m.Reach != ag.ReachOK:
+	case manager.Reach != ag.ReachOK:
 		return server + " does not respond"
-	case m.Backups == nil:
+	case manager.Backups == nil:
 		return server + " has not reported its backup history, because it is starting or its instance manager is " +
 			"older than 0.3.0"
-	case m.Backups.Problem != "":
-		return "the backup history of " + server + " cannot be read: " + m.Backups.Problem
+	case manager.Backups.Problem != "":
+		return "the backup history of " + server + " cannot be read: " + manager.Backups.Problem
 	}
 
 	return ""
@@ -94,15 +98,15 @@ type backupFacts struct {
 	databases []string
 	primary   ag.BackupHistory
 	others    []ag.BackupHistory
-	// unknown has one explanation for each replica whose history is unknown.
-	unknown []string
+	// whyUnknown has one explanation for each replica whose history is unknown.
+	whyUnknown []string
 }
 
-// verdict returns the verdict for DatabasesBackedUp. Its message has dates instead of ages, so that the
-// status does not change at rest.
-func (b backupFacts) verdict(now time.Time) Verdict {
+// judgeBackedUp returns the verdict for DatabasesBackedUp. Its message has dates instead of ages, so that the
+// status does not change as time passes.
+func (b backupFacts) judgeBackedUp(now time.Time) Verdict {
 	if len(b.databases) == 0 {
-		return unsure(v1alpha1.ReasonBackupsUnknown, "there is no user database yet")
+		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, "there is no user database yet")
 	}
 
 	var missing []string
@@ -118,13 +122,13 @@ func (b backupFacts) verdict(now time.Time) Verdict {
 	recent := "full backup from the last " + humanize.Age(objectsync.RecentBackup)
 	switch {
 	case len(missing) == 0:
-		return yes(v1alpha1.ReasonAsExpected, "msdb records a "+recent+" of every database")
-	case len(b.unknown) > 0:
-		return unsure(v1alpha1.ReasonBackupsUnknown,
-			strings.Join(b.unknown, "; ")+"; the other replicas record no "+recent+" of "+
+		return trueVerdict(v1alpha1.ReasonAsExpected, "msdb records a "+recent+" of every database")
+	case len(b.whyUnknown) > 0:
+		return unknownVerdict(v1alpha1.ReasonBackupsUnknown,
+			strings.Join(b.whyUnknown, "; ")+"; the other replicas record no "+recent+" of "+
 				humanize.Some(missing, maxNamed))
 	}
 
-	return no(v1alpha1.ReasonFullBackupMissing,
-		ofDatabases(len(missing), len(b.databases))+" without a "+recent+": "+humanize.Some(missing, maxNamed))
+	return falseVerdict(v1alpha1.ReasonFullBackupMissing,
+		countOfDatabasesText(len(missing), len(b.databases))+" without a "+recent+": "+humanize.Some(missing, maxNamed))
 }

@@ -47,7 +47,7 @@ func CheckSelector(name string, service *corev1.Service, err error, pod *corev1.
 
 // NotRouted returns the verdict for a Service that does not route to the pod.
 func NotRouted(service, pod, why string) *Verdict {
-	v := no(v1alpha1.ReasonServiceLeadsElsewhere,
+	v := falseVerdict(v1alpha1.ReasonServiceLeadsElsewhere,
 		fmt.Sprintf("clients cannot reach %s through Service %s: %s", pod, service, why))
 
 	return &v
@@ -55,36 +55,41 @@ func NotRouted(service, pod, why string) *Verdict {
 
 // RouteUnknown returns the verdict for a Service whose route cannot be read.
 func RouteUnknown(service string, err error) *Verdict {
-	v := unsure(v1alpha1.ReasonServiceLeadsElsewhere,
+	v := unknownVerdict(v1alpha1.ReasonServiceLeadsElsewhere,
 		fmt.Sprintf("cannot tell where Service %s leads: %v", service, err))
 
 	return &v
 }
 
-// overrule corrects the conditions and the phase for a primary that clients cannot reach. Right after a failover or the
-// creation of a group, the Service needs a moment to route; during that time, the previous reason and phase stay.
-func (c CutOff) overrule(f GroupFacts, before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+// overrideStatus corrects the conditions and the phase for a primary that clients cannot reach. Right
+// after a failover or the creation of a group, the Service needs a moment to route; during that time, the
+// previous reason and phase stay.
+func (c CutOff) overrideStatus(f GroupFacts, before, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	reason := c.reason
+
 	phase := v1alpha1.PhaseDegraded
-	if was := FindCondition(before.Conditions, v1alpha1.ConditionAvailable); c.Recent &&
-		was.Status == metav1.ConditionFalse {
-		reason = was.Reason
+	stored := FindCondition(before.Conditions, v1alpha1.ConditionAvailable)
+	if c.Recent && stored.Status == metav1.ConditionFalse {
+		reason = stored.Reason
 		phase = before.Phase
 	}
 
-	for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionHealthy} {
-		restoreCondition(before.Conditions, &s.Conditions, kind)
-		meta.SetStatusCondition(&s.Conditions, metav1.Condition{
-			Type:               kind,
+	for _, conditionType := range []string{
+		v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionHealthy,
+	} {
+		// Undo the verdict of this pass first, so that the transition time follows from the stored condition.
+		restoreCondition(before.Conditions, &status.Conditions, conditionType)
+		meta.SetStatusCondition(&status.Conditions, metav1.Condition{
+			Type:               conditionType,
 			Status:             c.status,
 			Reason:             reason,
-			Message:            withinCondition(c.message),
+			Message:            truncateMessage(c.message),
 			ObservedGeneration: f.Group.Generation,
 			LastTransitionTime: metav1.NewTime(f.Now),
 		})
 	}
 
-	if s.Phase == v1alpha1.PhaseHealthy || s.Phase == v1alpha1.PhaseDegraded {
+	if status.Phase == v1alpha1.PhaseHealthy || status.Phase == v1alpha1.PhaseDegraded {
 		if phase == v1alpha1.PhasePaused {
 			phase = v1alpha1.PhaseDegraded
 		}
@@ -93,7 +98,7 @@ func (c CutOff) overrule(f GroupFacts, before, s *v1alpha1.SQLServerAvailability
 			phase = v1alpha1.PhaseClosed
 		}
 
-		s.Phase = phase
-		s.Reason = c.message
+		status.Phase = phase
+		status.Reason = c.message
 	}
 }
