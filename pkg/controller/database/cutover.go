@@ -19,18 +19,18 @@ import (
 // not recover the database.
 // So without one in the status, no replica can have opened the database of an import that follows.
 
-// whileCuttingOver is the delay between polls while the source may be closed.
-const whileCuttingOver = time.Second
+// cutoverPollInterval is the delay between polls while the source may be closed.
+const cutoverPollInterval = time.Second
 
 // cutover is one pass over the cutover of a running import.
 type cutover struct {
-	pursuit
+	restorePass
 	// request is nil unless a cutover is asked for and has no final result.
 	request *v1alpha1.Request
 }
 
-func newCutover(p pursuit) cutover {
-	c := cutover{pursuit: p}
+func newCutover(p restorePass) cutover {
+	c := cutover{restorePass: p}
 	if q, _ := declared.Request(p.db); q != nil && q.Kind == v1alpha1.RequestCutover {
 		c.request = q
 	}
@@ -45,19 +45,19 @@ func refuseCutover(db *v1alpha1.SQLServerDatabase, q *v1alpha1.Request) *v1alpha
 			db.DatabaseName()))
 }
 
-func (c cutover) follows() bool { return !c.withdrawn() && c.db.Spec.ImportFrom.Follow }
+func (c cutover) followsSource() bool { return !c.isWithdrawn() && c.db.Spec.ImportFrom.Follow }
 
-// impossible reports whether no replica can have recovered the database. A request counts too, because
+// cannotHaveRecovered reports whether no replica can have recovered the database. A request counts too, because
 // the status can be out of date.
-func (c cutover) impossible() bool {
-	return c.follows() && c.request == nil && c.status.Import.Cutover == nil
+func (c cutover) cannotHaveRecovered() bool {
+	return c.followsSource() && c.request == nil && c.status.Import.Cutover == nil
 }
 
-// begin writes the statement for the source. That closes the source, so it is given only once the copy keeps up.
-func (c cutover) begin() (_ outcome, begins bool) {
+// beginIfReady writes the statement for the source. That closes the source, so it is given only once the copy keeps up.
+func (c cutover) beginIfReady() (_ outcome, begins bool) {
 	i := c.status.Import
-	if c.request == nil || !c.follows() || i.Cutover != nil || i.Stage != v1alpha1.ImportFollowing ||
-		(current(c.db).Reason != v1alpha1.ReasonFollowing && !c.request.AllowDataLoss) {
+	if c.request == nil || !c.followsSource() || i.Cutover != nil || i.Stage != v1alpha1.ImportFollowing ||
+		(storedReadyCondition(c.db).Reason != v1alpha1.ReasonFollowing && !c.request.AllowDataLoss) {
 		return outcome{}, false
 	}
 
@@ -69,14 +69,17 @@ func (c cutover) begin() (_ outcome, begins bool) {
 		Undo:        tsql.OpenSourceManually(c.status.Database),
 		Statement:   tsql.CloseSourceManually(c.status.Database, name, "cutover_"+tag+".trn"),
 	}
-	o := c.answer(outcome{restore: c.status, ready: current(c.db)}, &backup.ImportReport{Following: true})
-	o.again = atOnce
+	o := c.addToOutcome(outcome{
+		restore: c.status,
+		ready:   storedReadyCondition(c.db),
+	}, &backup.ImportReport{Following: true})
+	o.requeueAfter = nextStepDelay
 
 	return o, true
 }
 
-// task is nil unless the status has a cutover that is still asked for.
-func (c cutover) task() *ag.ImportCutover {
+// buildCutoverTask is nil unless the status has a cutover that is still asked for.
+func (c cutover) buildCutoverTask() *ag.ImportCutover {
 	if c.request == nil || c.status.Import.Cutover == nil {
 		return nil
 	}
@@ -84,36 +87,36 @@ func (c cutover) task() *ag.ImportCutover {
 	return &ag.ImportCutover{BackupName: c.status.Import.Cutover.BackupName, AllowDataLoss: c.request.AllowDataLoss}
 }
 
-// answer adds the state of the cutover to an outcome. report is nil if the replica was not asked.
-func (c cutover) answer(o outcome, report *backup.ImportReport) outcome {
+// addToOutcome adds the state of the cutover to an outcome. report is nil if the replica was not asked.
+func (c cutover) addToOutcome(o outcome, report *backup.ImportReport) outcome {
 	report = cmp.Or(report, &backup.ImportReport{})
 	i := c.status.Import
 	switch {
 	case c.request == nil:
-		return c.settle(o, report)
+		return c.endWithoutRequest(o, report)
 	case c.status.Phase == v1alpha1.RestoreDone && i.Cutover != nil:
 		o.request = declared.Answer(c.request, v1alpha1.RequestDone, "", o.ready.Message)
-	case !c.follows() && !c.withdrawn():
+	case !c.followsSource() && !c.isWithdrawn():
 		o.request = refuseCutover(c.db, c.request)
 	case c.status.Phase != v1alpha1.RestoreRunning:
 		o.request = declared.Answer(c.request, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
 	case i.Cutover == nil:
 		o.request = declared.Answer(c.request, v1alpha1.RequestRunning, o.ready.Reason,
 			"the cutover begins when the copy keeps up with its source: "+o.ready.Message)
-		o.again = min(o.again, whileWorking)
+		o.requeueAfter = min(o.requeueAfter, taskPollInterval)
 	default:
 		if report.Following {
-			o.ready = declared.No(v1alpha1.ReasonWaitingForLastBackup, c.waiting(report))
+			o.ready = declared.No(v1alpha1.ReasonWaitingForLastBackup, c.waitingMessage(report))
 		}
 
 		o.request = declared.Answer(c.request, v1alpha1.RequestRunning, o.ready.Reason, o.ready.Message)
-		o.again = min(o.again, whileCuttingOver)
+		o.requeueAfter = min(o.requeueAfter, cutoverPollInterval)
 	}
 
 	return o
 }
 
-func (c cutover) waiting(report *backup.ImportReport) string {
+func (c cutover) waitingMessage(report *backup.ImportReport) string {
 	if c.request.AllowDataLoss {
 		return "the database is opened once it has the backups that it can reach"
 	}
@@ -124,8 +127,8 @@ func (c cutover) waiting(report *backup.ImportReport) string {
 		cmp.Or(report.Waits, foreign.NoTail(x.BackupName)), x.Statement)
 }
 
-// settle ends a cutover whose request was removed.
-func (c cutover) settle(o outcome, report *backup.ImportReport) outcome {
+// endWithoutRequest ends a cutover whose request was removed.
+func (c cutover) endWithoutRequest(o outcome, report *backup.ImportReport) outcome {
 	i := c.status.Import
 	last := c.db.Status.LastRequest
 

@@ -22,9 +22,9 @@ import (
 
 // An import is a restore, and shares its status and its rules. This file has what differs.
 
-// whileFollowing is the delay between polls of a copy that waits for the next backup, and of an import
+// followPollInterval is the delay between polls of a copy that waits for the next backup, and of an import
 // that waits for a file.
-const whileFollowing = 10 * time.Second
+const followPollInterval = 10 * time.Second
 
 // beginImport returns the status of an import that is about to start.
 func (r *Reconciler) beginImport(db *v1alpha1.SQLServerDatabase, s declared.Server) outcome {
@@ -44,10 +44,10 @@ func (r *Reconciler) beginImport(db *v1alpha1.SQLServerDatabase, s declared.Serv
 	}
 }
 
-// pursueImport asks the replica of a running import about it, or cancels it there.
-func (r *Reconciler) pursueImport(ctx context.Context, p pursuit, there declared.Server) (outcome, error) {
+// pollImport asks the replica of a running import about it, or cancels it there.
+func (r *Reconciler) pollImport(ctx context.Context, p restorePass, there declared.Server) (outcome, error) {
 	c := newCutover(p)
-	if o, begins := c.begin(); begins {
+	if o, begins := c.beginIfReady(); begins {
 		return o, nil
 	}
 
@@ -55,42 +55,42 @@ func (r *Reconciler) pursueImport(ctx context.Context, p pursuit, there declared
 		Identity: p.status.ID,
 		Name:     p.db.DatabaseName(),
 		Outcome:  ag.RestoreOrdinary,
-		Cancel:   p.withdrawn() || p.moved(),
+		Cancel:   p.isWithdrawn() || p.hasPrimaryChanged(),
 		Import:   &ag.ImportTask{Owner: string(p.db.UID)},
 	}
 	if c.request == nil {
-		r.clearFormer(ctx, p, t)
+		r.cleanUpFormerReplica(ctx, p, t)
 	}
 
 	var certificateFaults []string
 	if !t.Cancel {
 		err := r.prepareImport(ctx, p, &t)
 		if err == nil {
-			certificateFaults, err = r.certifyImport(ctx, p, t.Import)
+			certificateFaults, err = r.installImportCertificates(ctx, p, t.Import)
 		}
 
 		if fault, is := errors.AsType[backups.SpecError](err); is {
-			return c.answer(p.blocked(string(fault)), nil), nil
+			return c.addToOutcome(p.blockedOutcome(string(fault)), nil), nil
 		} else if err != nil {
 			return outcome{}, err
 		}
 
-		t.Import.Cutover = c.task()
+		t.Import.Cutover = c.buildCutoverTask()
 	}
 
-	a, err := r.ask(ctx, p.db, there, t)
-	if err != nil && p.moved() && !p.withdrawn() && c.impossible() {
+	a, err := r.sendRestoreTask(ctx, p.db, there, t)
+	if err != nil && p.hasPrimaryChanged() && !p.isWithdrawn() && c.cannotHaveRecovered() {
 		p.status.Import.FormerReplica = p.status.Replica
-		return c.answer(p.stopped(""), nil), nil
+		return c.addToOutcome(p.stoppedOutcome(""), nil), nil
 	}
 
 	report := cmp.Or(cmp.Or(a.Restore, &backup.RestoreReport{}).Import, &backup.ImportReport{})
-	o := p.told(t.Cancel, a, err)
+	o := p.outcomeOfAnswer(t.Cancel, a, err)
 	if err == nil && a.State == ag.TaskRunning && !t.Cancel {
-		o = p.importing(o, report)
+		o = p.refineRunningImport(o, report)
 	}
 
-	o = c.answer(o, report)
+	o = c.addToOutcome(o, report)
 	if len(certificateFaults) > 0 && p.status.Phase == v1alpha1.RestoreRunning {
 		o.ready.Message += "\n" + strings.Join(certificateFaults, "\n")
 	}
@@ -99,7 +99,7 @@ func (r *Reconciler) pursueImport(ctx context.Context, p pursuit, there declared
 }
 
 // prepareImport completes the task. An error is a [backups.SpecError], unless the API server has failed.
-func (r *Reconciler) prepareImport(ctx context.Context, p pursuit, t *ag.RestoreTask) error {
+func (r *Reconciler) prepareImport(ctx context.Context, p restorePass, t *ag.RestoreTask) error {
 	from := p.db.Spec.ImportFrom
 	t.Source.Database = from.Database
 	t.Import.Path = from.Path
@@ -130,12 +130,16 @@ func (r *Reconciler) prepareImport(ctx context.Context, p pursuit, t *ag.Restore
 	return nil
 }
 
-// certifyImport gives the certificates to the replica of an import. The other replicas need them only when the database
-// joins. It runs in each pass, so that a Secret that is added or corrected takes effect.
+// installImportCertificates gives the certificates to the replica of an import. The other replicas need them only when
+// the database joins. It runs in each pass, so that a Secret that is added or corrected takes effect.
 //
 // Before the import has begun, a fault is a [backups.SpecError]. Later it is only returned, because the import may not
 // need that Secret any more.
-func (r *Reconciler) certifyImport(ctx context.Context, p pursuit, t *ag.ImportTask) (faults []string, _ error) {
+func (r *Reconciler) installImportCertificates(
+	ctx context.Context,
+	p restorePass,
+	t *ag.ImportTask,
+) (faults []string, _ error) {
 	installed, err := r.installCertificates(ctx, p.db, p.server, []string{p.status.Replica})
 	if err != nil {
 		return nil, err
@@ -153,8 +157,8 @@ func (r *Reconciler) certifyImport(ctx context.Context, p pursuit, t *ag.ImportT
 	return installed.faults, nil
 }
 
-// clearFormer removes the unfinished copy from a replica that did not respond when the import left it.
-func (r *Reconciler) clearFormer(ctx context.Context, p pursuit, t ag.RestoreTask) {
+// cleanUpFormerReplica removes the unfinished copy from a replica that did not respond when the import left it.
+func (r *Reconciler) cleanUpFormerReplica(ctx context.Context, p restorePass, t ag.RestoreTask) {
 	former := &p.status.Import.FormerReplica
 	if *former == "" || *former == p.status.Replica {
 		*former = ""
@@ -167,7 +171,7 @@ func (r *Reconciler) clearFormer(ctx context.Context, p pursuit, t ag.RestoreTas
 	}
 
 	t.Cancel = true
-	if a, err := r.ask(ctx, p.db, there, t); err == nil && a.State == ag.TaskDone {
+	if a, err := r.sendRestoreTask(ctx, p.db, there, t); err == nil && a.State == ag.TaskDone {
 		*former = ""
 	}
 }
@@ -176,7 +180,7 @@ const trustNamesIgnored = "newer files are read in spite of importFrom.trustName
 	"sets that for --yes. To skip them, give the object the annotation " + v1alpha1.AnnotationTrustNames + "=true"
 
 // recordImport enters what the replica reports about the files. Their times are not in UTC, so restoredTo stays empty.
-func (p pursuit) recordImport(report *backup.ImportReport) {
+func (p restorePass) recordImport(report *backup.ImportReport) {
 	report = cmp.Or(report, &backup.ImportReport{})
 	s := p.status
 	i := p.status.Import
@@ -197,8 +201,8 @@ func (p pursuit) recordImport(report *backup.ImportReport) {
 	}
 }
 
-// reach says how far the database reaches.
-func (p pursuit) reach() string {
+// describeLastBackup says how far the database reaches.
+func (p restorePass) describeLastBackup() string {
 	i := p.status.Import
 	if i.LastBackup == nil {
 		return "its last backup"
@@ -208,8 +212,8 @@ func (p pursuit) reach() string {
 		i.LastBackup.File, i.Server, i.LastBackup.FinishedAt)
 }
 
-// importing refines the outcome of an import that is running.
-func (p pursuit) importing(o outcome, report *backup.ImportReport) outcome {
+// refineRunningImport refines the outcome of an import that is running.
+func (p restorePass) refineRunningImport(o outcome, report *backup.ImportReport) outcome {
 	i, name := p.status.Import, p.db.DatabaseName()
 	switch {
 	case report.AwaitsFiles:
@@ -221,11 +225,11 @@ func (p pursuit) importing(o outcome, report *backup.ImportReport) outcome {
 		i.Stage = v1alpha1.ImportFollowing
 		o.step = ""
 		o.percent = 0
-		o.again = whileFollowing
+		o.requeueAfter = followPollInterval
 		p.status.Bytes = p.status.TotalBytes
 		p.status.SecondsLeft = 0
 
-		has := fmt.Sprintf("database %s on %s has the backups up to %s", name, p.status.Replica, p.reach())
+		has := fmt.Sprintf("database %s on %s has the backups up to %s", name, p.status.Replica, p.describeLastBackup())
 		o.ready = declared.No(v1alpha1.ReasonFollowing,
 			has+"; to open it: "+advice.For(p.db.Namespace, p.server.Key.Name).CutOverDatabase(name))
 		if why := cmp.Or(report.Problem, report.Gap); why != "" {
@@ -240,25 +244,26 @@ func (p pursuit) importing(o outcome, report *backup.ImportReport) outcome {
 	return o
 }
 
-// imported is the outcome of an import that has finished.
-func (p pursuit) imported(report *backup.ImportReport) outcome {
-	message := fmt.Sprintf("imported database %s on %s, up to %s", p.db.DatabaseName(), p.status.Replica, p.reach())
+// importedOutcome is the outcome of an import that has finished.
+func (p restorePass) importedOutcome(report *backup.ImportReport) outcome {
+	message := fmt.Sprintf("imported database %s on %s, up to %s",
+		p.db.DatabaseName(), p.status.Replica, p.describeLastBackup())
 	if c := p.status.Import.Cutover; c != nil && report != nil {
 		c.Complete = report.Complete
 		if !c.Complete {
 			loss := "the database was opened without the last backup of its source, " +
-				"so it lacks what was committed there after " + p.reach()
+				"so it lacks what was committed there after " + p.describeLastBackup()
 			p.status.Notes = append([]string{loss}, p.status.Notes[:min(len(p.status.Notes), 19)]...)
 			message += ", without the last backup of its source"
 		}
 	}
 
 	return outcome{
-		ready:   declared.No(v1alpha1.ReasonJoining, message),
-		restore: p.status,
-		found:   true,
-		again:   atOnce,
-		event:   event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseImported, message: message},
+		ready:        declared.No(v1alpha1.ReasonJoining, message),
+		restore:      p.status,
+		found:        true,
+		requeueAfter: nextStepDelay,
+		event:        event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseImported, message: message},
 	}
 }
 

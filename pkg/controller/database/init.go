@@ -22,15 +22,15 @@ import (
 // answered that there is no such database.
 
 const (
-	// whileLooking is the delay until the result of a look is fetched.
-	whileLooking = 500 * time.Millisecond
-	// silentReplicaTimeout is how long a request waits for a former primary that has the unfinished database.
-	silentReplicaTimeout = 2 * time.Minute
+	// inspectionPollInterval is the delay until the result of a look is fetched.
+	inspectionPollInterval = 500 * time.Millisecond
+	// unreachableReplicaTimeout is how long a request waits for a former primary that has the unfinished database.
+	unreachableReplicaTimeout = 2 * time.Minute
 )
 
-// initDue reports whether the init scripts come before the database task, which would create an empty database.
-func initDue(db *v1alpha1.SQLServerDatabase, s declared.Server, q *v1alpha1.Request) bool {
-	if _, is := held(db, s, q); is {
+// isInitDue reports whether the init scripts come before the database task, which would create an empty database.
+func isInitDue(db *v1alpha1.SQLServerDatabase, s declared.Server, q *v1alpha1.Request) bool {
+	if _, is := outcomeIfHeldByRestore(db, s, q); is {
 		return false
 	}
 
@@ -39,82 +39,84 @@ func initDue(db *v1alpha1.SQLServerDatabase, s declared.Server, q *v1alpha1.Requ
 	return db.InitUnfinished() || (q != nil && q.Kind == v1alpha1.RequestInit) ||
 		(len(db.Spec.InitScripts) > 0 &&
 			((status == nil && !db.Status.Found && db.Status.Restore == nil) ||
-				(joinAsked(q) && (status == nil || status.ID != q.ID))))
+				(isJoinRequest(q) && (status == nil || status.ID != q.ID))))
 }
 
-func joinAsked(q *v1alpha1.Request) bool { return q != nil && q.Kind == v1alpha1.RequestJoin }
+func isJoinRequest(q *v1alpha1.Request) bool { return q != nil && q.Kind == v1alpha1.RequestJoin }
 
 // initPass is one pass over the init scripts of a database.
 type initPass struct {
-	r       *Reconciler
-	db      *v1alpha1.SQLServerDatabase
-	server  declared.Server
-	request *v1alpha1.Request
+	reconciler *Reconciler
+	db         *v1alpha1.SQLServerDatabase
+	server     declared.Server
+	request    *v1alpha1.Request
 	// status is a copy, which becomes part of the outcome.
 	status v1alpha1.DatabaseInitStatus
 }
 
-// initialize takes spec.initScripts one step further.
-func (r *Reconciler) initialize(
+// reconcileInit takes spec.initScripts one step further.
+func (r *Reconciler) reconcileInit(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 	s declared.Server,
 	q *v1alpha1.Request,
 ) (time.Duration, error) {
-	p := &initPass{r: r, db: db, server: s, request: q}
+	p := &initPass{reconciler: r, db: db, server: s, request: q}
 
-	o, hindered := hindrance(db, s)
+	o, hindered := outcomeIfBlocked(db, s)
 	var err error
 	switch {
 	case hindered:
 	case q != nil && q.Kind == v1alpha1.RequestInit:
-		o, err = p.again(ctx)
+		o, err = p.dropAndRerun(ctx)
 	case !db.InitUnfinished():
-		o = p.begin(string(db.UID))
-		if joinAsked(q) {
-			o = p.begin(q.ID)
+		o = p.beginRun(string(db.UID))
+		if isJoinRequest(q) {
+			o = p.beginRun(q.ID)
 		}
-	case joinAsked(q) &&
+	case isJoinRequest(q) &&
 		q.ID != db.Status.Init.ID &&
 		db.Status.Init.Phase == v1alpha1.InitRunning &&
-		needsPerson(current(db)):
-		o = p.begin(q.ID) // the consent to create the database
+		needsPerson(storedReadyCondition(db)):
+		o = p.beginRun(q.ID) // the consent to create the database
 	default:
 		p.status = *db.Status.Init
-		o, err = p.pursue(ctx)
+		o, err = p.pollRun(ctx)
 	}
 
 	if err != nil {
 		return 0, err
 	}
 
-	if joinAsked(q) {
-		o.request = requestAnswer(q, outcome{ready: o.ready, step: o.step})
+	if isJoinRequest(q) {
+		o.request = joinRequestResult(q, outcome{ready: o.ready, step: o.step})
 		if o.ready.Reason == v1alpha1.ReasonInitFailed || o.ready.Reason == v1alpha1.ReasonInitBlocked {
 			o.request = declared.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
 		}
 	}
 
-	return r.write(ctx, db, s, o)
+	return r.writeOutcome(ctx, db, s, o)
 }
 
-// begin returns the status of a run on the primary. Any other ID than the object's UID is that of a person's request.
-func (p *initPass) begin(id string) outcome {
+// beginRun returns the status of a run on the primary. Any other ID than the object's UID is that of a
+// person's request.
+func (p *initPass) beginRun(id string) outcome {
 	p.status = v1alpha1.DatabaseInitStatus{ID: id, Phase: v1alpha1.InitRunning, Replica: p.server.Primary}
 
-	return p.outcome(v1alpha1.ReasonInitializing, "looking for database "+p.db.DatabaseName()+" on "+p.server.Primary,
-		atOnce)
+	return p.notReadyOutcome(v1alpha1.ReasonInitializing,
+		"looking for database "+p.db.DatabaseName()+" on "+p.server.Primary,
+		nextStepDelay)
 }
 
-func (p *initPass) outcome(reason, message string, again time.Duration) outcome {
-	return outcome{ready: declared.No(reason, message), init: &p.status, again: again}
+func (p *initPass) notReadyOutcome(reason, message string, again time.Duration) outcome {
+	return outcome{ready: declared.No(reason, message), init: &p.status, requeueAfter: again}
 }
 
-func (p *initPass) moved() bool { return p.status.Replica != p.server.Primary }
+func (p *initPass) hasPrimaryChanged() bool { return p.status.Replica != p.server.Primary }
 
-// ask sends a task to the replica of the run, or polls it.
-func (p *initPass) ask(ctx context.Context, init ag.InitTask) (ag.TaskAnswer, error) {
-	there, err := p.server.On(ctx, p.r.Client, p.status.Replica)
+// sendTask sends a task to the replica of the run, or polls it.
+func (p *initPass) sendTask(ctx context.Context, init ag.InitTask) (ag.TaskAnswer, error) {
+	there, err := p.server.On(ctx, p.reconciler.Client, p.status.Replica)
 	if err != nil {
 		return ag.TaskAnswer{}, err
 	}
@@ -123,7 +125,7 @@ func (p *initPass) ask(ctx context.Context, init ag.InitTask) (ag.TaskAnswer, er
 		return ag.TaskAnswer{}, errors.New(there.Why)
 	}
 
-	t := task(p.db, p.server)
+	t := newDatabaseTask(p.db, p.server)
 	t.Collation = p.db.Spec.Collation
 	t.Outside = p.db.Spec.JoinMode == v1alpha1.JoinManual
 	t.Seen = p.db.Status.Found
@@ -135,30 +137,33 @@ func (p *initPass) ask(ctx context.Context, init ag.InitTask) (ag.TaskAnswer, er
 		kind = ag.TaskInitWithKey
 	}
 
-	return there.Ask(ctx, p.r.Tasks, p.db, fmt.Sprintf("/init/%s/%t", init.Run, init.Drop), ag.Task{
+	return there.Ask(ctx, p.reconciler.Tasks, p.db, fmt.Sprintf("/init/%s/%t", init.Run, init.Drop), ag.Task{
 		Kind:     kind,
 		Database: &t,
 		Init:     &init,
 	})
 }
 
-// pursue asks how far the run is, and starts it if it has not begun.
-func (p *initPass) pursue(ctx context.Context) (outcome, error) {
+// pollRun asks how far the run is, and starts it if it has not begun.
+func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 	withdrawn := len(p.db.Spec.InitScripts) == 0
-	if p.moved() && p.db.Status.Found && p.status.ID == string(p.db.UID) && p.status.Phase == v1alpha1.InitRunning {
+	if p.hasPrimaryChanged() &&
+		p.db.Status.Found &&
+		p.status.ID == string(p.db.UID) &&
+		p.status.Phase == v1alpha1.InitRunning {
 		// the database existed, so no script was sent; and a secondary may not be readable
-		return p.begin(p.status.ID), nil
+		return p.beginRun(p.status.ID), nil
 	}
 
-	a, err := p.ask(ctx, ag.InitTask{Stop: withdrawn})
+	a, err := p.sendTask(ctx, ag.InitTask{Stop: withdrawn})
 	report := cmp.Or(a.Init, &ag.InitReport{})
 	switch {
-	case withdrawn && (report.State != "" || tasks.TooOld(a, err) || (err != nil && p.moved())):
-		return p.end(v1alpha1.InitSkipped, false, "spec.initScripts was removed"), nil
+	case withdrawn && (report.State != "" || tasks.TooOld(a, err) || (err != nil && p.hasPrimaryChanged())):
+		return p.endRun(v1alpha1.InitSkipped, false, "spec.initScripts was removed"), nil
 	case report.State == ag.InitFinished:
-		o := p.end(v1alpha1.InitDone, true,
+		o := p.endRun(v1alpha1.InitDone, true,
 			fmt.Sprintf("the init scripts of database %s have ended on %s", p.db.DatabaseName(), p.status.Replica))
-		if current(p.db).Reason == v1alpha1.ReasonInitializing && report.Run == p.status.ID {
+		if storedReadyCondition(p.db).Reason == v1alpha1.ReasonInitializing && report.Run == p.status.ID {
 			o.event = event{
 				kind:    corev1.EventTypeNormal,
 				reason:  v1alpha1.EventDatabaseInitialized,
@@ -167,8 +172,8 @@ func (p *initPass) pursue(ctx context.Context) (outcome, error) {
 		}
 
 		return o, nil
-	case report.State == ag.InitForeign && report.Empty && declares(p.server, p.db.DatabaseName()):
-		o := p.outcome(v1alpha1.ReasonInitBlocked,
+	case report.State == ag.InitForeign && report.Empty && isListedInGroupSpec(p.server, p.db.DatabaseName()):
+		o := p.notReadyOutcome(v1alpha1.ReasonInitBlocked,
 			fmt.Sprintf("database %s is empty, and its init scripts cannot run: spec.databases of %s lists it, "+
 				"so it was created before this object. Run the scripts in it yourself, or remove spec.initScripts to "+
 				"use it as it is",
@@ -177,31 +182,35 @@ func (p *initPass) pursue(ctx context.Context) (outcome, error) {
 
 		return o, nil
 	case report.State == ag.InitForeign, report.State == ag.InitKept:
-		return p.end(v1alpha1.InitSkipped, true, "database "+p.db.DatabaseName()+" exists, so no init script runs"), nil
+		return p.endRun(v1alpha1.InitSkipped, true,
+			"database "+p.db.DatabaseName()+" exists, so no init script runs"), nil
 	case report.State == ag.InitUnfinished:
 		p.status.ID = cmp.Or(report.Run, p.status.ID)
 
-		return p.failed(failure(p.db, *report, p.r.changed(ctx, p.db, report, report.Started-1)) + " on " +
+		return p.failRun(describeInitFailure(p.db, *report,
+			p.reconciler.hasScriptChanged(ctx, p.db, report, report.Started-1)) + " on " +
 			p.status.Replica), nil
 	case report.State == ag.InitAbsent && p.status.Phase == v1alpha1.InitFailed:
-		return p.failed("the init scripts did not finish, and " + p.status.Replica + " no longer has the database"), nil
-	case report.State == ag.InitAbsent && p.moved():
-		return p.begin(p.status.ID), nil
+		return p.failRun(
+			"the init scripts did not finish, and " + p.status.Replica + " no longer has the database",
+		), nil
+	case report.State == ag.InitAbsent && p.hasPrimaryChanged():
+		return p.beginRun(p.status.ID), nil
 	case report.State == ag.InitAbsent:
-		init, why, err := p.r.initTask(ctx, p.db)
+		init, why, err := p.reconciler.buildInitTask(ctx, p.db)
 		if err != nil || why != "" {
-			return p.outcome(v1alpha1.ReasonInitBlocked, why, declared.AfterFailure), err
+			return p.notReadyOutcome(v1alpha1.ReasonInitBlocked, why, declared.AfterFailure), err
 		}
 
-		return p.waiting(p.ask(ctx, init)), nil
+		return p.outcomeWithoutReport(p.sendTask(ctx, init)), nil
 	}
 
-	return p.waiting(a, err), nil
+	return p.outcomeWithoutReport(a, err), nil
 }
 
-// waiting is the outcome of an answer that has no report.
-func (p *initPass) waiting(a ag.TaskAnswer, err error) outcome {
-	c := current(p.db)
+// outcomeWithoutReport is the outcome of an answer that has no report.
+func (p *initPass) outcomeWithoutReport(a ag.TaskAnswer, err error) outcome {
+	c := storedReadyCondition(p.db)
 	switch {
 	case tasks.TooOld(a, err):
 		what := "run init scripts"
@@ -209,33 +218,34 @@ func (p *initPass) waiting(a ag.TaskAnswer, err error) outcome {
 			what = "create a master key before init scripts"
 		}
 
-		return p.outcome(v1alpha1.ReasonInitBlocked,
+		return p.notReadyOutcome(v1alpha1.ReasonInitBlocked,
 			fmt.Sprintf("%s runs an older instance manager, which cannot %s; to update it: %s",
 				p.status.Replica, what, advice.For(p.db.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)),
 			declared.AfterFailure)
-	case err != nil && p.moved():
-		return p.outcome(v1alpha1.ReasonInitFailed,
+	case err != nil && p.hasPrimaryChanged():
+		return p.notReadyOutcome(v1alpha1.ReasonInitFailed,
 			fmt.Sprintf("the init scripts were sent to %s, which is no longer the primary and does not respond, "+
 				"so it is not known how far they came. %s",
-				p.status.Replica, wayOut(p.db, p.moved())), 3*whileWorking)
+				p.status.Replica, initFailureAdvice(p.db, p.hasPrimaryChanged())), 3*taskPollInterval)
 	case err == nil && a.State == ag.TaskRunning && a.Step == ag.StepBeginning:
 		// Every look starts as a running task, so keep the condition until there is a result.
-		return outcome{ready: c, step: p.db.Status.Step, again: whileLooking, stale: true}
+		return outcome{ready: c, step: p.db.Status.Step, requeueAfter: inspectionPollInterval, stale: true}
 	case err == nil && a.State == ag.TaskRunning:
-		o := p.outcome(v1alpha1.ReasonInitializing, "running the init scripts on "+p.status.Replica, whileWorking)
+		o := p.notReadyOutcome(v1alpha1.ReasonInitializing, "running the init scripts on "+p.status.Replica,
+			taskPollInterval)
 		o.step = a.Step
 		o.percent = a.Percent
 
 		return o
 	case err == nil && a.State == ag.TaskDone: // the next look has the result
-		return p.outcome(v1alpha1.ReasonInitializing,
-			"looking for database "+p.db.DatabaseName()+" on "+p.status.Replica, whileLooking)
+		return p.notReadyOutcome(v1alpha1.ReasonInitializing,
+			"looking for database "+p.db.DatabaseName()+" on "+p.status.Replica, inspectionPollInterval)
 	}
 
-	o := told(a, err, p.server, task(p.db, p.server))
+	o := databaseTaskOutcome(a, err, p.server, newDatabaseTask(p.db, p.server))
 	o.found = false
 	if !needsPerson(o.ready) {
-		o.again = 3 * whileWorking
+		o.requeueAfter = 3 * taskPollInterval
 		if o.ready.Status == metav1.ConditionFalse {
 			o.ready.Reason = v1alpha1.ReasonInitializing
 		}
@@ -244,21 +254,23 @@ func (p *initPass) waiting(a ag.TaskAnswer, err error) outcome {
 	return o
 }
 
-func (p *initPass) end(phase v1alpha1.InitPhase, found bool, message string) outcome {
+func (p *initPass) endRun(phase v1alpha1.InitPhase, found bool, message string) outcome {
 	p.status.Phase = phase
-	if joinAsked(p.request) {
+	if isJoinRequest(p.request) {
 		p.status.ID = p.request.ID // so that the request now reaches the database task
 	}
 
-	o := p.outcome(v1alpha1.ReasonJoining, message, atOnce)
+	o := p.notReadyOutcome(v1alpha1.ReasonJoining, message, nextStepDelay)
 	o.found = found
 
 	return o
 }
 
-func (p *initPass) failed(what string) outcome {
+func (p *initPass) failRun(what string) outcome {
 	p.status.Phase = v1alpha1.InitFailed
-	o := p.outcome(v1alpha1.ReasonInitFailed, what+". "+wayOut(p.db, p.moved()), declared.ForPerson)
+	o := p.notReadyOutcome(
+		v1alpha1.ReasonInitFailed, what+". "+initFailureAdvice(p.db, p.hasPrimaryChanged()), declared.ForPerson,
+	)
 	if p.db.Status.Init.Phase != v1alpha1.InitFailed {
 		o.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.ReasonInitFailed, message: o.ready.Message}
 	}
@@ -266,15 +278,15 @@ func (p *initPass) failed(what string) outcome {
 	return o
 }
 
-// again carries out a request of the kind init.
-func (p *initPass) again(ctx context.Context) (outcome, error) {
+// dropAndRerun carries out a request of the kind init.
+func (p *initPass) dropAndRerun(ctx context.Context) (outcome, error) {
 	q, name := p.request, p.db.DatabaseName()
 	answer := func(result, message string) outcome {
 		return outcome{
-			ready:   current(p.db),
-			again:   whileLooking,
-			stale:   true,
-			request: declared.Answer(q, result, "", message),
+			ready:        storedReadyCondition(p.db),
+			requeueAfter: inspectionPollInterval,
+			stale:        true,
+			request:      declared.Answer(q, result, "", message),
 		}
 	}
 	if !p.db.InitUnfinished() || q.Target != p.db.Status.Init.ID || len(p.db.Spec.InitScripts) == 0 {
@@ -282,16 +294,18 @@ func (p *initPass) again(ctx context.Context) (outcome, error) {
 			"the request does not name an unfinished run of init scripts, so database "+name+" was not dropped"), nil
 	}
 
-	if _, why, err := p.r.initTask(ctx, p.db); err != nil || why != "" {
+	if _, why, err := p.reconciler.buildInitTask(ctx, p.db); err != nil || why != "" {
 		return answer(v1alpha1.RequestRefused, why), err
 	}
 
 	p.status = *p.db.Status.Init
 
-	a, err := p.ask(ctx, ag.InitTask{Drop: true})
+	a, err := p.sendTask(ctx, ag.InitTask{Drop: true})
 	message := "the unfinished database " + name + " is gone from " + p.status.Replica
 	switch {
-	case err != nil && p.moved() && (q.At == nil || p.r.Clock.Since(q.At.Time) >= silentReplicaTimeout):
+	case err != nil &&
+		p.hasPrimaryChanged() &&
+		(q.At == nil || p.reconciler.Clock.Since(q.At.Time) >= unreachableReplicaTimeout):
 		message = fmt.Sprintf("%s does not respond, and may still have the unfinished database %s",
 			p.status.Replica, name)
 	case err != nil:
@@ -308,7 +322,7 @@ func (p *initPass) again(ctx context.Context) (outcome, error) {
 			"database "+name+" is not the unfinished one any more, so it was not dropped"), nil
 	}
 
-	o := p.begin(q.ID)
+	o := p.beginRun(q.ID)
 	message += "; the init scripts start again on " + p.server.Primary
 	o.request = declared.Answer(q, v1alpha1.RequestDone, "", message)
 	o.event = event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseDropped, message: message}

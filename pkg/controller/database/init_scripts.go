@@ -21,7 +21,7 @@ type script struct {
 	digest  string
 }
 
-func contents(scripts []script) (all []ag.InitScript) {
+func scriptContents(scripts []script) (all []ag.InitScript) {
 	for _, s := range scripts {
 		all = append(all, s.content)
 	}
@@ -29,13 +29,13 @@ func contents(scripts []script) (all []ag.InitScript) {
 	return all
 }
 
-// initTask returns the task that runs the scripts. why says what keeps them from running.
-func (r *Reconciler) initTask(
+// buildInitTask returns the task that runs the scripts. why says what keeps them from running.
+func (r *Reconciler) buildInitTask(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 ) (t ag.InitTask, why string, err error) {
-	scripts, why, err := r.scripts(ctx, db)
-	t.Scripts = contents(scripts)
+	scripts, why, err := r.readScripts(ctx, db)
+	t.Scripts = scriptContents(scripts)
 	if err == nil && why == "" && db.Spec.MasterKeyPasswordSecretRef != nil {
 		t.MasterKey, _, why, err = r.masterKeyPassword(ctx, db)
 	}
@@ -43,14 +43,14 @@ func (r *Reconciler) initTask(
 	return t, why, err
 }
 
-// scripts reads and checks all init scripts. why says what keeps them from running.
-func (r *Reconciler) scripts(
+// readScripts reads and checks all init scripts. why says what keeps them from running.
+func (r *Reconciler) readScripts(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 ) (all []script, why string, err error) {
 	size := 0
 	for i, ref := range db.Spec.InitScripts {
-		content, why, err := r.content(ctx, db.Namespace, ref)
+		content, why, err := r.readScript(ctx, db.Namespace, ref)
 		if err != nil || why != "" {
 			return nil, "cannot read " + scriptName(db, i) + ": " + why, err
 		}
@@ -72,8 +72,8 @@ func (r *Reconciler) scripts(
 	return all, "", nil
 }
 
-// content reads a script from the API server: the cache has only the operator's own objects.
-func (r *Reconciler) content(
+// readScript reads a script from the API server: the cache has only the operator's own objects.
+func (r *Reconciler) readScript(
 	ctx context.Context,
 	namespace string,
 	ref v1alpha1.InitScript,
@@ -122,8 +122,8 @@ func scriptName(db *v1alpha1.SQLServerDatabase, i int) string {
 	return fmt.Sprintf("%s (key %s of %s %s)", name, key.Key, kind, key.Name)
 }
 
-// meanings explain frequent messages of SQL Server, whose own texts can quote the script.
-var meanings = map[int32]string{
+// messageMeanings explain frequent messages of SQL Server, whose own texts can quote the script.
+var messageMeanings = map[int32]string{
 	102:                "incorrect syntax",
 	105:                "unclosed quotation mark",
 	111:                "the statement must be the first of its batch; add GO",
@@ -144,8 +144,9 @@ var meanings = map[int32]string{
 
 const noRights = "init scripts have no rights outside of their database"
 
-// failure says how an unfinished run has ended. changed is true if its last script is not the one in the spec.
-func failure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) string {
+// describeInitFailure says how an unfinished run has ended. changed is true if its last script is not the
+// one in the spec.
+func describeInitFailure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) string {
 	if r.Failure == nil && r.Started == 0 { // the record can also be lost
 		return "the init scripts were interrupted"
 	}
@@ -165,7 +166,7 @@ func failure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) stri
 	}
 
 	msg := fmt.Sprintf("Msg %d", f.Msg)
-	if meaning := meanings[f.Msg]; meaning != "" {
+	if meaning := messageMeanings[f.Msg]; meaning != "" {
 		msg += " (" + meaning + ")"
 	}
 
@@ -187,9 +188,9 @@ func failure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) stri
 	return fmt.Sprintf("%s failed at line %d with %s", name, f.Line, msg)
 }
 
-// wayOut says what a person can do. After the primary has moved, the database is on a replica from which
+// initFailureAdvice says what a person can do. After the primary has moved, the database is on a replica from which
 // it cannot join.
-func wayOut(db *v1alpha1.SQLServerDatabase, moved bool) string {
+func initFailureAdvice(db *v1alpha1.SQLServerDatabase, moved bool) string {
 	keep := "To use the database as it is, remove spec.initScripts."
 	if moved {
 		keep = "The database is not on the primary."
@@ -230,7 +231,7 @@ func (r *Reconciler) initDifferences(
 			continue
 		}
 
-		if r.changed(ctx, db, report, i) {
+		if r.hasScriptChanged(ctx, db, report, i) {
 			differences = append(differences, scriptName(db, i)+" has changed since it ran, and does not run again")
 		}
 	}
@@ -238,13 +239,18 @@ func (r *Reconciler) initDifferences(
 	return differences
 }
 
-// changed reports whether a script of the spec is known to differ from the one that the run had at that index.
-func (r *Reconciler) changed(ctx context.Context, db *v1alpha1.SQLServerDatabase, report *ag.InitReport, i int) bool {
+// hasScriptChanged reports whether a script of the spec is known to differ from the one that the run had at that index.
+func (r *Reconciler) hasScriptChanged(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	report *ag.InitReport,
+	i int,
+) bool {
 	if i < 0 || i >= min(len(report.Digests), len(db.Spec.InitScripts)) {
 		return false
 	}
 
-	content, why, err := r.content(ctx, db.Namespace, db.Spec.InitScripts[i])
+	content, why, err := r.readScript(ctx, db.Namespace, db.Spec.InitScripts[i])
 	s, _ := initscript.Read(db.DatabaseName(), content)
 
 	return err == nil && why == "" && s.Digest != report.Digests[i]

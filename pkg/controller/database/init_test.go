@@ -185,7 +185,7 @@ func TestInit_AnEmptyDatabaseOfTheGroupsListIsNotReady(t *testing.T) {
 	w.wants(w.reports(empty), "False", "InitBlocked", "spec.databases")
 	d := w.step()
 	released.CheckSince(t, "0.3.0", "init scripts", func(_ *testing.T, r *released.Release) {
-		if c := current(d); c.Status != metav1.ConditionTrue {
+		if c := storedReadyCondition(d); c.Status != metav1.ConditionTrue {
 			r.Broken("an empty database of spec.databases", "it is "+c.Reason)
 		}
 	})
@@ -207,7 +207,7 @@ func TestInit_ADatabaseOnAFormerPrimaryCannotBeUsedAsItIs(t *testing.T) {
 	p := initPass{db: database("orders", failedRun(nil)), status: v1alpha1.DatabaseInitStatus{Replica: "demo-0"}}
 	for primary, want := range map[string]bool{"demo-0": true, "demo-1": false} {
 		p.server.Primary = primary
-		if text := p.failed("stopped").ready.Message; strings.Contains(text, "as it is") != want {
+		if text := p.failRun("stopped").ready.Message; strings.Contains(text, "as it is") != want {
 			t.Errorf("primary %s: %s", primary, text)
 		}
 	}

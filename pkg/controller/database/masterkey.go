@@ -60,7 +60,7 @@ func (r *Reconciler) withMasterKey(
 		return o
 	}
 
-	key, err := r.masterKey(ctx, db, s, seen)
+	key, err := r.ensureMasterKey(ctx, db, s, seen)
 	if err != nil {
 		key.ready = declared.Unknown(v1alpha1.ReasonNotChecked, err.Error())
 	}
@@ -68,18 +68,18 @@ func (r *Reconciler) withMasterKey(
 	switch o.key = &key; key.ready.Status {
 	case metav1.ConditionFalse:
 		o.differences = slices.Insert(o.differences, 0, key.ready.Message)
-		o.again = min(o.again, declared.ForPerson)
+		o.requeueAfter = min(o.requeueAfter, declared.ForPerson)
 	case metav1.ConditionUnknown:
-		o.again = min(o.again, declared.AfterFailure)
+		o.requeueAfter = min(o.requeueAfter, declared.AfterFailure)
 	case metav1.ConditionTrue:
 	}
 
 	return o
 }
 
-// masterKey has the primary prove the password, and only then gives it to the secondaries. It sends no task while
+// ensureMasterKey has the primary prove the password, and only then gives it to the secondaries. It sends no task while
 // nothing has changed since that last succeeded.
-func (r *Reconciler) masterKey(
+func (r *Reconciler) ensureMasterKey(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 	s declared.Server,

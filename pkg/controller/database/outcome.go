@@ -36,16 +36,16 @@ type outcome struct {
 	// stale: ready is the stored condition, which says nothing new about this generation.
 	stale bool
 	// replacement does the same for status.replacement.
-	replacement *v1alpha1.DatabaseReplacementStatus
-	event       event
-	again       time.Duration
+	replacement  *v1alpha1.DatabaseReplacementStatus
+	event        event
+	requeueAfter time.Duration
 }
 
 // event is recorded when the outcome has changed the status. The zero value is none.
 type event struct{ kind, reason, message string }
 
-// current returns the object's stored condition Ready.
-func current(db *v1alpha1.SQLServerDatabase) metav1.Condition {
+// storedReadyCondition returns the object's stored condition Ready.
+func storedReadyCondition(db *v1alpha1.SQLServerDatabase) metav1.Condition {
 	return declared.Current(db,
 		declared.Unknown(v1alpha1.ReasonJoining, "the operator has not checked the database yet"))
 }
@@ -55,93 +55,97 @@ func needsPerson(c metav1.Condition) bool {
 	return ag.NeedsPerson(c.Reason) && c.Status == metav1.ConditionFalse
 }
 
-// told converts the instance manager's response to a task into an outcome.
-func told(a ag.TaskAnswer, err error, s declared.Server, t ag.DatabaseTask) outcome {
+// databaseTaskOutcome converts the instance manager's response to a task into an outcome.
+func databaseTaskOutcome(a ag.TaskAnswer, err error, s declared.Server, t ag.DatabaseTask) outcome {
 	switch {
 	case managerapi.Unsupported(err):
 		return outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
 				"%s runs an older instance manager, which does not know databases: %s",
 				s.Primary, advice.For(s.Key.Namespace, s.Key.Name).RestartReplica(s.Primary))),
-			again: declared.ForPerson,
+			requeueAfter: declared.ForPerson,
 		}
 	case err != nil:
 		return outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
 				fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)),
-			again: declared.AfterFailure,
+			requeueAfter: declared.AfterFailure,
 		}
 	case a.State == ag.TaskRunning:
 		return outcome{
-			ready:   declared.No(v1alpha1.ReasonJoining, "in progress on "+s.Primary),
-			step:    a.Step,
-			percent: a.Percent,
-			again:   whileWorking,
+			ready:        declared.No(v1alpha1.ReasonJoining, "in progress on "+s.Primary),
+			step:         a.Step,
+			percent:      a.Percent,
+			requeueAfter: taskPollInterval,
 		}
 	case a.State == ag.TaskDone:
-		return done(s, t)
+		return succeededOutcome(s, t)
 	case a.Error == nil:
 		return outcome{
-			ready: declared.No(v1alpha1.ReasonDatabasesMissing, s.Primary+" gave no reason"),
-			again: declared.AfterFailure,
+			ready:        declared.No(v1alpha1.ReasonDatabasesMissing, s.Primary+" gave no reason"),
+			requeueAfter: declared.AfterFailure,
 		}
 	}
 
 	reason, message := ag.PersonNeeded(a.Error.Message)
 	switch {
 	case reason != "":
-		o := outcome{ready: declared.No(reason, message), again: declared.ForPerson}
+		o := outcome{ready: declared.No(reason, message), requeueAfter: declared.ForPerson}
 		switch reason {
 		case v1alpha1.ReasonHistoryUnknown, v1alpha1.ReasonOnAnotherReplica:
-			o.again = declared.AfterFailure // this depends on another replica, whose state may change soon
+			o.requeueAfter = declared.AfterFailure // this depends on another replica, whose state may change soon
 		default:
 			o.found = reason != v1alpha1.ReasonDropped
 		}
 
 		return o
 	case a.State == ag.TaskRefused || a.Error.Kind == ag.ErrUnreachable:
-		return outcome{ready: declared.No(v1alpha1.ReasonJoining, a.Error.Message), again: declared.AfterFailure}
+		return outcome{ready: declared.No(v1alpha1.ReasonJoining, a.Error.Message), requeueAfter: declared.AfterFailure}
 	}
 
-	return outcome{ready: declared.No(v1alpha1.ReasonDatabasesMissing, a.Error.Error()), again: declared.AfterFailure}
+	return outcome{
+		ready:        declared.No(v1alpha1.ReasonDatabasesMissing, a.Error.Error()),
+		requeueAfter: declared.AfterFailure,
+	}
 }
 
-// done returns the outcome of a task that has succeeded on the primary. Other replicas may still lack the database.
-func done(s declared.Server, t ag.DatabaseTask) outcome {
-	o := outcome{found: true, again: declared.AtRest}
+// succeededOutcome returns the outcome of a task that has succeeded on the primary. Other replicas may
+// still lack the database.
+func succeededOutcome(s declared.Server, t ag.DatabaseTask) outcome {
+	o := outcome{found: true, requeueAfter: declared.AtRest}
 	o.ready = declared.Yes(fmt.Sprintf("database %s is in availability group %s", t.Name, s.Key.Name))
 	if t.Group == "" {
 		o.ready.Message = fmt.Sprintf("database %s is on %s", t.Name, s.Primary)
 	}
 
-	for _, x := range outside(s) {
+	for _, x := range outsideDatabases(s) {
 		switch {
 		case !strings.EqualFold(x.Name, t.Name):
 		// Replicas are named only for a database outside the group. After a join, such an entry is out of date.
 		case t.Outside && len(x.Replicas) > 0 && t.Agreed:
 			o.step = "waiting for the group to report the database"
 			o.ready = declared.No(v1alpha1.ReasonJoining, o.step)
-			o.again = whileWorking
+			o.requeueAfter = taskPollInterval
 		case t.Outside && len(x.Replicas) > 0:
 			o.ready.Message = fmt.Sprintf("database %s is on %s only, as joinMode Manual says", t.Name, s.Primary)
 		case x.Reason == v1alpha1.ReasonCopyInTheWay:
 			o.ready = declared.No(x.Reason, x.Message)
-			o.again = declared.ForPerson
+			o.requeueAfter = declared.ForPerson
 		case x.Message != "":
 			o.ready = declared.No(v1alpha1.ReasonJoining, "not on every replica yet: "+x.Message)
-			o.again = whileWorking
+			o.requeueAfter = taskPollInterval
 		default:
 			o.ready = declared.No(v1alpha1.ReasonJoining, "not on every replica yet")
-			o.again = whileWorking
+			o.requeueAfter = taskPollInterval
 		}
 	}
 
 	return o
 }
 
-// requestAnswer returns the result of a join request. The request keeps running unless it has succeeded or another
+// joinRequestResult returns the result of a join request. The request keeps running unless it has succeeded or another
 // database is in the way.
-func requestAnswer(q *v1alpha1.Request, o outcome) *v1alpha1.LastRequestStatus {
+func joinRequestResult(q *v1alpha1.Request, o outcome) *v1alpha1.LastRequestStatus {
 	switch {
 	case o.found &&
 		o.step == "" &&
@@ -159,8 +163,8 @@ func requestAnswer(q *v1alpha1.Request, o outcome) *v1alpha1.LastRequestStatus {
 	return declared.Answer(q, v1alpha1.RequestRunning, "", message)
 }
 
-// fill writes the outcome into the status.
-func (o outcome) fill(db *v1alpha1.SQLServerDatabase, now time.Time) {
+// fillStatus writes the outcome into the status.
+func (o outcome) fillStatus(db *v1alpha1.SQLServerDatabase, now time.Time) {
 	s := &db.Status
 	s.Found = s.Found || o.found
 

@@ -22,8 +22,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// whileWorking is the delay between polls of a running task.
-const whileWorking = 2 * time.Second
+// taskPollInterval is the delay between polls of a running task.
+const taskPollInterval = 2 * time.Second
 
 // Reconciler reconciles databases.
 type Reconciler struct {
@@ -37,19 +37,21 @@ type Reconciler struct {
 	Start *declared.Start
 }
 
-func list() client.ObjectList { return &v1alpha1.SQLServerDatabaseList{} }
+func newList() client.ObjectList { return &v1alpha1.SQLServerDatabaseList{} }
 
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	return declared.Queue(mgr, &v1alpha1.SQLServerDatabase{}, list).Complete(leader.Only(r))
+	return declared.Queue(mgr, &v1alpha1.SQLServerDatabase{}, newList).Complete(leader.Only(r))
 }
 
 // Reconcile runs one pass over one database.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	return declared.Over(ctx, r.Client, req, &v1alpha1.SQLServerDatabase{}, list(), r.look, r.drop)
+	return declared.Over(
+		ctx, r.Client, req, &v1alpha1.SQLServerDatabase{}, newList(), r.reconcileDatabase, r.finalizeDatabase,
+	)
 }
 
-func (r *Reconciler) look(
+func (r *Reconciler) reconcileDatabase(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 	s declared.Server,
@@ -58,80 +60,87 @@ func (r *Reconciler) look(
 		return delay, nil
 	}
 
-	if system(s, db.DatabaseName()) {
+	if isSystemDatabase(s, db.DatabaseName()) {
 		why := db.DatabaseName() +
 			" is a system database of the contained group, and no object can declare it. Delete this object"
 
-		return r.write(ctx, db, s, outcome{ready: declared.No(v1alpha1.ReasonConflict, why), again: declared.AtRest})
+		return r.writeOutcome(ctx, db, s, outcome{
+			ready:        declared.No(v1alpha1.ReasonConflict, why),
+			requeueAfter: declared.AtRest,
+		})
 	}
 
-	if db.Replacing() || replaceAsked(db) != nil {
-		return r.replace(ctx, db, s)
+	if db.Replacing() || pendingReplaceRequest(db) != nil {
+		return r.reconcileReplacement(ctx, db, s)
 	}
 
 	if db.RestoreAsked() || db.ImportAsked() || db.Restoring() {
-		return r.restore(ctx, db, s)
+		return r.reconcileRestore(ctx, db, s)
 	}
 
-	if q, err := declared.Request(db); err == nil && initDue(db, s, q) {
-		return r.initialize(ctx, db, s, q)
+	if q, err := declared.Request(db); err == nil && isInitDue(db, s, q) {
+		return r.reconcileInit(ctx, db, s, q)
 	}
 
-	return r.write(ctx, db, s, r.outcome(ctx, db, s))
+	return r.writeOutcome(ctx, db, s, r.ensureDatabase(ctx, db, s))
 }
 
-// hindrance returns the outcome for an object that cannot send a task now.
-func hindrance(db *v1alpha1.SQLServerDatabase, s declared.Server) (outcome, bool) {
+// outcomeIfBlocked returns the outcome for an object that cannot send a task now.
+func outcomeIfBlocked(db *v1alpha1.SQLServerDatabase, s declared.Server) (outcome, bool) {
 	switch {
 	case s.Older != "":
 		return outcome{
 			ready: declared.No(v1alpha1.ReasonConflict,
 				fmt.Sprintf("the object %s is older and declares database %s too", s.Older, db.DatabaseName())),
-			again: declared.AtRest,
+			requeueAfter: declared.AtRest,
 		}, true
 	case s.Why != "":
 		return outcome{
-			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
-			again: declared.AfterFailure,
+			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+			requeueAfter: declared.AfterFailure,
 		}, true
 	}
 
 	return outcome{}, false
 }
 
-// outcome sends the task to the primary, unless something prevents that, and returns the result for the status.
-func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) outcome {
+// ensureDatabase sends the task to the primary, unless something prevents that, and returns the result for the status.
+func (r *Reconciler) ensureDatabase(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) outcome {
 	request, err := declared.Request(db)
 	switch {
 	case err != nil:
-		return outcome{ready: declared.No(v1alpha1.ReasonInvalidAnnotation, err.Error()), again: declared.AtRest}
+		return outcome{ready: declared.No(v1alpha1.ReasonInvalidAnnotation, err.Error()), requeueAfter: declared.AtRest}
 	case request != nil && request.Kind == v1alpha1.RequestCutover:
-		return outcome{ready: current(db), again: whileWorking, request: refuseCutover(db, request)}
+		return outcome{
+			ready:        storedReadyCondition(db),
+			requeueAfter: taskPollInterval,
+			request:      refuseCutover(db, request),
+		}
 	case request != nil && request.Kind != v1alpha1.RequestJoin:
 		return outcome{
-			ready: current(db),
-			again: whileWorking,
+			ready:        storedReadyCondition(db),
+			requeueAfter: taskPollInterval,
 			request: declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
 				fmt.Sprintf("a database has no request %q; it has %q and %q",
 					request.Kind, v1alpha1.RequestJoin, v1alpha1.RequestRestore)),
 		}
 	}
 
-	if o, is := held(db, s, request); is {
+	if o, is := outcomeIfHeldByRestore(db, s, request); is {
 		return o
 	}
 
-	if o, hindered := hindrance(db, s); hindered {
+	if o, hindered := outcomeIfBlocked(db, s); hindered {
 		return o
 	}
 
 	for _, d := range s.UnavailableDatabases() {
 		if request == nil && strings.EqualFold(d.Name, db.DatabaseName()) {
-			return outcome{ready: declared.No(d.Reason, d.Message()), found: true, again: declared.AtRest}
+			return outcome{ready: declared.No(d.Reason, d.Message()), found: true, requeueAfter: declared.AtRest}
 		}
 	}
 
-	t := task(db, s)
+	t := newDatabaseTask(db, s)
 	suffix := ""
 	t.Collation = db.Spec.Collation
 	t.Outside = db.Spec.JoinMode == v1alpha1.JoinManual
@@ -148,17 +157,18 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 	}
 
 	a, err := s.Ask(ctx, r.Tasks, db, suffix, ag.Task{Kind: ag.TaskDatabase, Database: &t})
-	if c := current(db); err == nil &&
+	if c := storedReadyCondition(db); err == nil &&
 		a.State == ag.TaskRunning &&
 		request == nil &&
 		c.ObservedGeneration == db.Generation &&
-		((c.Status == metav1.ConditionTrue && !lacks(s, t.Name)) || (needsPerson(c) && a.Step == ag.StepBeginning)) {
+		((c.Status == metav1.ConditionTrue && !isMissingOnSomeReplica(s, t.Name)) ||
+			(needsPerson(c) && a.Step == ag.StepBeginning)) {
 		// Every check starts as a running task, even if nothing has changed, so keep the condition until
 		// there is a result.
-		return outcome{ready: c, again: whileWorking}
+		return outcome{ready: c, requeueAfter: taskPollInterval}
 	}
 
-	o := afterRestore(told(a, err, s, t), db, s, a)
+	o := applyPastRestore(databaseTaskOutcome(a, err, s, t), db, s, a)
 	o.backup = a.Backup
 	o.ended = a.State == ag.TaskDone || a.State == ag.TaskFailed
 
@@ -166,7 +176,7 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 	o.differences = append(r.initDifferences(ctx, db, a.Init), o.differences...)
 	if len(uncertified) > 0 {
 		o.differences = append(uncertified, o.differences...)
-		o.again = min(o.again, declared.ForPerson)
+		o.requeueAfter = min(o.requeueAfter, declared.ForPerson)
 	}
 
 	if t.Keyed && o.ended {
@@ -174,42 +184,43 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 	}
 
 	if request != nil {
-		o.request = requestAnswer(request, o)
+		o.request = joinRequestResult(request, o)
 	}
 
 	return o
 }
 
-// drop cancels the restore of a deleted object, or drops its database. It does nothing if the server is gone, if the
-// group lists the database in spec.databases, or if the object never managed it.
-func (r *Reconciler) drop(
+// finalizeDatabase cancels the restore of a deleted object, or drops its database. It does nothing if the server is
+// gone, if the group lists the database in spec.databases, or if the object never managed it.
+func (r *Reconciler) finalizeDatabase(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 	s declared.Server,
 ) (time.Duration, error) {
 	switch {
 	case db.Replacing() && !s.Gone:
-		return r.replace(ctx, db, s)
+		return r.reconcileReplacement(ctx, db, s)
 	case db.Restoring() && !s.Gone:
-		return r.restore(ctx, db, s)
-	case s.Gone, system(s, db.DatabaseName()), declares(s, db.DatabaseName()), !had(db), notOurs(db, s):
+		return r.reconcileRestore(ctx, db, s)
+	case s.Gone, isSystemDatabase(s, db.DatabaseName()), isListedInGroupSpec(s, db.DatabaseName()),
+		!hasManagedDatabase(db), isForeignDatabase(db, s):
 		return 0, nil
 	case s.Why != "":
-		return r.write(ctx, db, s, outcome{
-			ready: declared.No(v1alpha1.ReasonServerUnavailable, s.Why),
-			again: declared.AfterFailure,
+		return r.writeOutcome(ctx, db, s, outcome{
+			ready:        declared.No(v1alpha1.ReasonServerUnavailable, s.Why),
+			requeueAfter: declared.AfterFailure,
 		})
 	}
 
-	t := task(db, s)
+	t := newDatabaseTask(db, s)
 
 	t.Delete = true
 	a, err := s.Ask(ctx, r.Tasks, db, "/delete", ag.Task{Kind: ag.TaskDatabase, Database: &t})
 	if err != nil || a.State != ag.TaskDone {
-		o := told(a, err, s, t)
+		o := databaseTaskOutcome(a, err, s, t)
 		o.ready.Status = metav1.ConditionFalse // with Unknown, had could return false in the next pass
 
-		return r.write(ctx, db, s, o)
+		return r.writeOutcome(ctx, db, s, o)
 	}
 
 	message := fmt.Sprintf("dropped database %s on %s", db.DatabaseName(), s.Key.Name)
@@ -222,10 +233,10 @@ func (r *Reconciler) drop(
 	return 0, nil
 }
 
-// had reports whether the object has managed its database: the primary has responded to a task for it. An object in
-// conflict with an older one has not.
-func had(db *v1alpha1.SQLServerDatabase) bool {
-	c := current(db)
+// hasManagedDatabase reports whether the object has managed its database: the primary has responded to a task for it.
+// An object in conflict with an older one has not.
+func hasManagedDatabase(db *v1alpha1.SQLServerDatabase) bool {
+	c := storedReadyCondition(db)
 
 	return db.Status.Found ||
 		(c.Status == metav1.ConditionFalse &&
@@ -233,14 +244,14 @@ func had(db *v1alpha1.SQLServerDatabase) bool {
 			c.Reason != v1alpha1.ReasonInvalidAnnotation)
 }
 
-func (r *Reconciler) write(
+func (r *Reconciler) writeOutcome(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 	s declared.Server,
 	o outcome,
 ) (time.Duration, error) {
 	was := db.DeepCopy()
-	o.fill(db, r.Clock.Now())
+	o.fillStatus(db, r.Clock.Now())
 
 	written, err := declared.Write(ctx, r.Client, was, db)
 	if e := o.event; written && e.reason != "" {
@@ -263,5 +274,5 @@ func (r *Reconciler) write(
 		}
 	}
 
-	return o.again, err
+	return o.requeueAfter, err
 }

@@ -481,7 +481,7 @@ func TestADatabaseThatCannotBeOpenedIsNotReady(t *testing.T) {
 	s.Instance = i
 	for name, degraded := range map[string]bool{"orders": true, "crm": false} {
 		d := database(name)
-		w.outcome(t.Context(), d, s).fill(d, w.Clock.Now())
+		w.ensureDatabase(t.Context(), d, s).fillStatus(d, w.Clock.Now())
 
 		if meta.IsStatusConditionTrue(d.Status.Conditions, v1alpha1.ConditionDegraded) != degraded ||
 			meta.IsStatusConditionFalse(d.Status.Conditions, v1alpha1.ConditionReady) != degraded {
@@ -491,7 +491,7 @@ func TestADatabaseThatCannotBeOpenedIsNotReady(t *testing.T) {
 
 	released.CheckSince(t, "0.2.0", "declared databases", func(t *testing.T, r *released.Release) {
 		d := database("orders")
-		if w.outcome(t.Context(), d, s).fill(d, w.Clock.Now()); meta.IsStatusConditionFalse(
+		if w.ensureDatabase(t.Context(), d, s).fillStatus(d, w.Clock.Now()); meta.IsStatusConditionFalse(
 			d.Status.Conditions, v1alpha1.ConditionReady,
 		) {
 			r.Broken("one that is not ONLINE can be Ready", "it is not")

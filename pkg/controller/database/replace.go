@@ -20,11 +20,11 @@ import (
 // A task is built from the stored status only. So the primary hears of a stage after the status has it, and each later
 // primary hears of it too.
 
-// whileSwapping is the delay between polls while the database may be unavailable.
-const whileSwapping = 500 * time.Millisecond
+// swapPollInterval is the delay between polls while the database may be unavailable.
+const swapPollInterval = 500 * time.Millisecond
 
-// replaceAsked returns the object's request of the kind restore if it has no final result, or nil.
-func replaceAsked(db *v1alpha1.SQLServerDatabase) *v1alpha1.Request {
+// pendingReplaceRequest returns the object's request of the kind restore if it has no final result, or nil.
+func pendingReplaceRequest(db *v1alpha1.SQLServerDatabase) *v1alpha1.Request {
 	if q, _ := declared.Request(db); q != nil && q.Kind == v1alpha1.RequestRestore {
 		return q
 	}
@@ -32,20 +32,20 @@ func replaceAsked(db *v1alpha1.SQLServerDatabase) *v1alpha1.Request {
 	return nil
 }
 
-// replace takes a request of the kind restore one step further.
-func (r *Reconciler) replace(
+// reconcileReplacement takes a request of the kind restore one step further.
+func (r *Reconciler) reconcileReplacement(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 	s declared.Server,
 ) (time.Duration, error) {
 	if !db.Replacing() {
-		return r.write(ctx, db, s, r.acceptReplacement(db, s, replaceAsked(db)))
+		return r.writeOutcome(ctx, db, s, r.acceptReplacement(db, s, pendingReplaceRequest(db)))
 	}
 
 	if s.Why != "" {
-		return r.write(ctx, db, s, outcome{
-			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
-			again: whileWorking,
+		return r.writeOutcome(ctx, db, s, outcome{
+			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+			requeueAfter: taskPollInterval,
 		})
 	}
 
@@ -56,7 +56,7 @@ func (r *Reconciler) replace(
 
 	a, err := s.Ask(ctx, r.Tasks, db, "/replace", ag.Task{Kind: ag.TaskReplace, Replace: &t})
 
-	return r.write(ctx, db, s, replacementTold(db, s, t, a, err))
+	return r.writeOutcome(ctx, db, s, replacementOutcome(db, s, t, a, err))
 }
 
 // acceptReplacement returns the status of a replacement that is about to start, or the refusal of its request.
@@ -70,11 +70,11 @@ func (r *Reconciler) acceptReplacement(db *v1alpha1.SQLServerDatabase, s declare
 	}
 
 	if err == nil {
-		_, err = sourceOf(archive, db.DatabaseName(), asked.PointInTime, asked.NotBefore)
+		_, err = parseSource(archive, db.DatabaseName(), asked.PointInTime, asked.NotBefore)
 	}
 
 	var why string
-	switch o, hindered := hindrance(db, s); {
+	switch o, hindered := outcomeIfBlocked(db, s); {
 	case asked.ObjectUID != string(db.UID) || asked.DatabaseGUID == "":
 		why = "the request must name the UID of this object and the GUID of its database; use " +
 			advice.For(db.Namespace, db.Spec.ServerRef.Name).ReplaceDatabase(db.DatabaseName())
@@ -90,9 +90,9 @@ func (r *Reconciler) acceptReplacement(db *v1alpha1.SQLServerDatabase, s declare
 
 	if why != "" {
 		return outcome{
-			ready:   current(db),
-			again:   atOnce,
-			request: declared.Answer(q, v1alpha1.RequestRefused, v1alpha1.ReasonRestoreBlocked, why),
+			ready:        storedReadyCondition(db),
+			requeueAfter: nextStepDelay,
+			request:      declared.Answer(q, v1alpha1.RequestRefused, v1alpha1.ReasonRestoreBlocked, why),
 		}
 	}
 
@@ -101,10 +101,10 @@ func (r *Reconciler) acceptReplacement(db *v1alpha1.SQLServerDatabase, s declare
 
 	return outcome{
 		// With found, no empty database ever takes the place of one that was lost in between.
-		ready:   declared.No(v1alpha1.ReasonReplacing, message),
-		found:   true,
-		again:   atOnce,
-		request: declared.Answer(q, v1alpha1.RequestRunning, "", message),
+		ready:        declared.No(v1alpha1.ReasonReplacing, message),
+		found:        true,
+		requeueAfter: nextStepDelay,
+		request:      declared.Answer(q, v1alpha1.RequestRunning, "", message),
 		replacement: &v1alpha1.DatabaseReplacementStatus{
 			ID:          q.ID,
 			Phase:       v1alpha1.RestoreRunning,
@@ -115,8 +115,8 @@ func (r *Reconciler) acceptReplacement(db *v1alpha1.SQLServerDatabase, s declare
 }
 
 func replaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
-	status, q := db.Status.Replacement, replaceAsked(db)
-	source, err := sourceOf(
+	status, q := db.Status.Replacement, pendingReplaceRequest(db)
+	source, err := parseSource(
 		status.Request.Archive, db.DatabaseName(), status.Request.PointInTime, status.Request.NotBefore,
 	)
 
@@ -130,8 +130,8 @@ func replaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
 	}, err
 }
 
-// replacementTold converts the primary's answer into an outcome.
-func replacementTold(
+// replacementOutcome converts the primary's answer into an outcome.
+func replacementOutcome(
 	db *v1alpha1.SQLServerDatabase,
 	s declared.Server,
 	t ag.ReplaceTask,
@@ -152,9 +152,9 @@ func replacementTold(
 		status.KeptOn = s.Primary
 	}
 
-	o := outcome{replacement: status, again: whileWorking}
+	o := outcome{replacement: status, requeueAfter: taskPollInterval}
 	if status.Stage != "" {
-		o.again = whileSwapping
+		o.requeueAfter = swapPollInterval
 	}
 
 	end := func(phase v1alpha1.RestorePhase, result, reason, message string) outcome {
@@ -162,7 +162,7 @@ func replacementTold(
 			message += fmt.Sprintf("; the replaced database is %s on %s, read-only", status.KeptAs, status.KeptOn)
 		}
 
-		status.Phase, o.again, o.ready = phase, atOnce, declared.No(v1alpha1.ReasonJoining, message)
+		status.Phase, o.requeueAfter, o.ready = phase, nextStepDelay, declared.No(v1alpha1.ReasonJoining, message)
 
 		o.request = declared.Answer(&v1alpha1.Request{
 			ID:   status.ID,
@@ -202,7 +202,7 @@ func replacementTold(
 		o.ready = unlessStalled(o.ready, a.Restore)
 		if report.Needs != "" && !t.Allowed.Includes(report.Needs) {
 			status.Stage = string(report.Needs)
-			o.again = atOnce
+			o.requeueAfter = nextStepDelay
 		}
 	}
 

@@ -23,33 +23,33 @@ import (
 // The status names a restore and its replica before that replica hears of it, and only that replica is asked about it.
 // So a restore that has finished is never repeated, whichever replica is the primary by then.
 
-// atOnce is the delay after a step that only changes the status.
-const atOnce = 100 * time.Millisecond
+// nextStepDelay is the delay after a step that only changes the status.
+const nextStepDelay = 100 * time.Millisecond
 
-// restore takes spec.restoreFrom one step further.
-func (r *Reconciler) restore(
+// reconcileRestore takes spec.restoreFrom one step further.
+func (r *Reconciler) reconcileRestore(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 	s declared.Server,
 ) (time.Duration, error) {
 	if !db.Restoring() {
-		o, begun := r.begin(db, s)
-		if again, err := r.write(ctx, db, s, o); err != nil || !begun {
+		o, begun := r.beginRestore(db, s)
+		if again, err := r.writeOutcome(ctx, db, s, o); err != nil || !begun {
 			return again, err
 		}
 	}
 
-	o, err := r.pursue(ctx, db, s)
+	o, err := r.pollRestore(ctx, db, s)
 	if err != nil {
 		return 0, err
 	}
 
-	return r.write(ctx, db, s, o)
+	return r.writeOutcome(ctx, db, s, o)
 }
 
-// begin returns the status of a restore that is about to start, or why none can.
-func (r *Reconciler) begin(db *v1alpha1.SQLServerDatabase, s declared.Server) (o outcome, begun bool) {
-	if o, hindered := hindrance(db, s); hindered {
+// beginRestore returns the status of a restore that is about to start, or why none can.
+func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, s declared.Server) (o outcome, begun bool) {
+	if o, hindered := outcomeIfBlocked(db, s); hindered {
 		return o, false
 	}
 
@@ -60,13 +60,13 @@ func (r *Reconciler) begin(db *v1alpha1.SQLServerDatabase, s declared.Server) (o
 	from := db.Spec.RestoreFrom
 	archive, err := ownArchive(s, from.Archive)
 	if err == nil {
-		_, err = sourceOf(archive, from.Database, from.PointInTime, from.NotBefore)
+		_, err = parseSource(archive, from.Database, from.PointInTime, from.NotBefore)
 	}
 
 	if err != nil {
 		return outcome{
-			ready: declared.No(v1alpha1.ReasonRestoreBlocked, err.Error()),
-			again: declared.AfterFailure,
+			ready:        declared.No(v1alpha1.ReasonRestoreBlocked, err.Error()),
+			requeueAfter: declared.AfterFailure,
 		}, false
 	}
 
@@ -103,9 +103,9 @@ func ownArchive(s declared.Server, asked string) (string, error) {
 	return cmp.Or(asked, status.Archive), nil
 }
 
-// sourceOf parses the moments of a request.
-func sourceOf(archive, database, pointInTime, notBefore string) (backup.Source, error) {
-	earliest, err := moment("notBefore", notBefore)
+// parseSource parses the moments of a request.
+func parseSource(archive, database, pointInTime, notBefore string) (backup.Source, error) {
+	earliest, err := parseTime("notBefore", notBefore)
 	if name, named := strings.CutPrefix(pointInTime, backup.NamePrefix); named {
 		return backup.Source{
 			Archive:   archive,
@@ -116,13 +116,13 @@ func sourceOf(archive, database, pointInTime, notBefore string) (backup.Source, 
 		}, cmp.Or(backup.CheckName(name), err)
 	}
 
-	at, errAt := moment("pointInTime", pointInTime)
+	at, errAt := parseTime("pointInTime", pointInTime)
 
 	return backup.Source{Archive: archive, Database: database, At: at, NotBefore: earliest}, cmp.Or(errAt, err)
 }
 
-// moment returns zero for an empty field.
-func moment(field, text string) (time.Time, error) {
+// parseTime returns zero for an empty field.
+func parseTime(field, text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}
@@ -135,13 +135,17 @@ func moment(field, text string) (time.Time, error) {
 	return at, nil
 }
 
-// pursue asks the replica of a running restore about it, or cancels it there.
-func (r *Reconciler) pursue(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) (outcome, error) {
-	p := pursuit{db: db, server: s, status: db.Status.Restore.DeepCopy(), now: metav1.NewTime(r.Clock.Now())}
+// pollRestore asks the replica of a running restore about it, or cancels it there.
+func (r *Reconciler) pollRestore(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+) (outcome, error) {
+	p := restorePass{db: db, server: s, status: db.Status.Restore.DeepCopy(), now: metav1.NewTime(r.Clock.Now())}
 	if s.Why != "" {
 		return outcome{
-			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
-			again: declared.AfterFailure,
+			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+			requeueAfter: declared.AfterFailure,
 		}, nil
 	}
 
@@ -151,20 +155,20 @@ func (r *Reconciler) pursue(ctx context.Context, db *v1alpha1.SQLServerDatabase,
 	}
 
 	if p.status.Import != nil {
-		return r.pursueImport(ctx, p, there)
+		return r.pollImport(ctx, p, there)
 	}
 
-	t, err := p.task()
+	t, err := p.buildTask()
 	if err != nil {
 		return outcome{}, err
 	}
 
-	a, err := r.ask(ctx, db, there, t)
+	a, err := r.sendRestoreTask(ctx, db, there, t)
 
-	return p.told(t.Cancel, a, err), nil
+	return p.outcomeOfAnswer(t.Cancel, a, err), nil
 }
 
-func (r *Reconciler) ask(
+func (r *Reconciler) sendRestoreTask(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 	there declared.Server,
@@ -177,8 +181,8 @@ func (r *Reconciler) ask(
 	return there.Ask(ctx, r.Tasks, db, "/restore", ag.Task{Kind: ag.TaskRestore, Restore: &t})
 }
 
-// pursuit is one pass over a running restore.
-type pursuit struct {
+// restorePass is one pass over a running restore.
+type restorePass struct {
 	db     *v1alpha1.SQLServerDatabase
 	server declared.Server
 	// status is a copy, which becomes part of the outcome.
@@ -186,12 +190,12 @@ type pursuit struct {
 	now    metav1.Time
 }
 
-// words are those in which the status speaks of a restore or of an import.
-type words struct{ noun, doing, field, running, blocked, failed string }
+// wording are those in which the status speaks of a restore or of an import.
+type wording struct{ noun, doing, field, running, blocked, failed string }
 
-func (p pursuit) words() words {
+func (p restorePass) statusWording() wording {
 	if p.status.Import != nil {
-		return words{
+		return wording{
 			noun:    "import",
 			doing:   "importing",
 			field:   "importFrom",
@@ -201,7 +205,7 @@ func (p pursuit) words() words {
 		}
 	}
 
-	return words{
+	return wording{
 		noun:    "restore",
 		doing:   "restoring",
 		field:   "restoreFrom",
@@ -211,8 +215,8 @@ func (p pursuit) words() words {
 	}
 }
 
-// withdrawn reports whether the object no longer asks for this restore.
-func (p pursuit) withdrawn() bool {
+// isWithdrawn reports whether the object no longer asks for this restore.
+func (p restorePass) isWithdrawn() bool {
 	if p.status.Import != nil {
 		return p.db.DeletionTimestamp != nil || p.db.Spec.ImportFrom == nil || p.db.ImportAsked()
 	}
@@ -220,12 +224,12 @@ func (p pursuit) withdrawn() bool {
 	return p.db.DeletionTimestamp != nil || p.db.Spec.RestoreFrom == nil || p.db.RestoreAsked()
 }
 
-func (p pursuit) moved() bool { return p.status.Replica != p.server.Primary }
+func (p restorePass) hasPrimaryChanged() bool { return p.status.Replica != p.server.Primary }
 
-func (p pursuit) task() (ag.RestoreTask, error) {
+func (p restorePass) buildTask() (ag.RestoreTask, error) {
 	t := ag.RestoreTask{Identity: p.status.ID, Name: p.db.DatabaseName(), Outcome: ag.RestoreOrdinary}
 	// A database can join the group only from the primary. A copy to look at is as useful on a secondary.
-	t.Cancel = p.withdrawn() || (p.moved() && !p.status.Beside)
+	t.Cancel = p.isWithdrawn() || (p.hasPrimaryChanged() && !p.status.Beside)
 	if t.Cancel {
 		return t, nil
 	}
@@ -235,65 +239,75 @@ func (p pursuit) task() (ag.RestoreTask, error) {
 	}
 
 	var err error
-	t.Source, err = sourceOf(
+	t.Source, err = parseSource(
 		p.status.Archive, p.status.Database, p.status.Request.PointInTime, p.status.Request.NotBefore,
 	)
 
 	return t, err
 }
 
-// told converts the answer of the restore's replica into an outcome.
-func (p pursuit) told(canceling bool, a ag.TaskAnswer, err error) outcome {
+// outcomeOfAnswer converts the answer of the restore's replica into an outcome.
+func (p restorePass) outcomeOfAnswer(canceling bool, a ag.TaskAnswer, err error) outcome {
 	report := cmp.Or(a.Restore, &backup.RestoreReport{})
 	switch {
 	case tasks.TooOld(a, err) && canceling:
-		return p.stopped("")
+		return p.stoppedOutcome("")
 	case tasks.TooOld(a, err):
-		return p.blocked(fmt.Sprintf("%s runs an older instance manager, which cannot restore; to update it: %s",
+		return p.blockedOutcome(fmt.Sprintf("%s runs an older instance manager, which cannot restore; to update it: %s",
 			p.status.Replica, advice.For(p.server.Key.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)))
 	case err != nil:
-		return p.silent(err)
+		return p.unreachableOutcome(err)
 	case a.State == ag.TaskRunning:
-		p.record(report)
-		message := fmt.Sprintf("%s database %s on %s", p.words().doing, p.db.DatabaseName(), p.status.Replica)
-		ready := unlessStalled(declared.No(p.words().running, message), report)
+		p.recordProgress(report)
+		message := fmt.Sprintf("%s database %s on %s", p.statusWording().doing, p.db.DatabaseName(), p.status.Replica)
+		ready := unlessStalled(declared.No(p.statusWording().running, message), report)
 
-		return outcome{ready: ready, restore: p.status, step: a.Step, percent: a.Percent, again: whileWorking}
+		return outcome{
+			ready:        ready,
+			restore:      p.status,
+			step:         a.Step,
+			percent:      a.Percent,
+			requeueAfter: taskPollInterval,
+		}
 	case a.State == ag.TaskDone && !report.Finished.IsZero():
-		return p.finished(report)
+		return p.finishedOutcome(report)
 	case a.State == ag.TaskDone && canceling:
-		return p.stopped("")
+		return p.stoppedOutcome("")
 	case len(report.Obstacles) > 0:
-		return p.obstructed(report.Obstacles)
+		return p.obstructedOutcome(report.Obstacles)
 	}
 
 	why := cmp.Or(a.Error, &ag.Error{Message: p.status.Replica + " gave no reason"}).Error()
 	if a.State == ag.TaskFailed && !canceling {
-		return p.failed(p.words().failed, why)
+		return p.failedOutcome(p.statusWording().failed, why)
 	}
 
-	return outcome{ready: declared.No(p.words().running, why), again: whileWorking}
+	return outcome{ready: declared.No(p.statusWording().running, why), requeueAfter: taskPollInterval}
 }
 
-// silent is the outcome when the restore's replica does not respond. A person who has withdrawn the restore does not
-// wait for a replica that is no longer the primary.
-func (p pursuit) silent(err error) outcome {
+// unreachableOutcome is the outcome when the restore's replica does not respond. A person who has withdrawn the restore
+// does not wait for a replica that is no longer the primary.
+func (p restorePass) unreachableOutcome(err error) outcome {
 	name := p.db.DatabaseName()
 	message := fmt.Sprintf("the instance manager of %s does not respond: %v", p.status.Replica, err)
 	switch {
-	case p.moved() && p.withdrawn():
-		return p.stopped(fmt.Sprintf("; %s does not respond, and may still have a database %s", p.status.Replica, name))
-	case p.moved():
+	case p.hasPrimaryChanged() && p.isWithdrawn():
+		return p.stoppedOutcome(fmt.Sprintf("; %s does not respond, and may still have a database %s",
+			p.status.Replica, name))
+	case p.hasPrimaryChanged():
 		message = fmt.Sprintf("the %s started on %s, which is no longer the primary and does not respond, "+
 			"so it is not known whether it has finished. "+
-			"To stop waiting: %s", p.words().noun, p.status.Replica,
-			advice.On(p.db.Namespace, "sqldb", p.db.Name).RemoveField(p.words().field))
+			"To stop waiting: %s", p.statusWording().noun, p.status.Replica,
+			advice.On(p.db.Namespace, "sqldb", p.db.Name).RemoveField(p.statusWording().field))
 	}
 
-	return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, message), again: 3 * whileWorking}
+	return outcome{
+		ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, message),
+		requeueAfter: 3 * taskPollInterval,
+	}
 }
 
-func (p pursuit) record(report *backup.RestoreReport) {
+func (p restorePass) recordProgress(report *backup.RestoreReport) {
 	s := p.status
 	s.Bytes = report.Bytes
 	s.TotalBytes = report.TotalBytes
@@ -309,7 +323,7 @@ func (p pursuit) record(report *backup.RestoreReport) {
 	}
 }
 
-func (p pursuit) end(phase v1alpha1.RestorePhase) {
+func (p restorePass) markEnded(phase v1alpha1.RestorePhase) {
 	p.status.Phase = phase
 
 	p.status.CompletedAt = &p.now
@@ -324,35 +338,36 @@ func (p pursuit) end(phase v1alpha1.RestorePhase) {
 	}
 }
 
-func (p pursuit) finished(report *backup.RestoreReport) outcome {
-	p.record(report)
-	p.end(v1alpha1.RestoreDone)
+func (p restorePass) finishedOutcome(report *backup.RestoreReport) outcome {
+	p.recordProgress(report)
+	p.markEnded(v1alpha1.RestoreDone)
 
 	if p.status.Import != nil {
-		return p.imported(report.Import)
+		return p.importedOutcome(report.Import)
 	}
 
 	message := fmt.Sprintf("restored database %s on %s from the backups of %s, to %s",
 		p.db.DatabaseName(), p.status.Replica, p.status.Database, p.status.RestoredTo)
 
 	return outcome{
-		ready:   declared.No(v1alpha1.ReasonJoining, message),
-		restore: p.status,
-		found:   true,
-		again:   atOnce,
-		event:   event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseRestored, message: message},
+		ready:        declared.No(v1alpha1.ReasonJoining, message),
+		restore:      p.status,
+		found:        true,
+		requeueAfter: nextStepDelay,
+		event:        event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseRestored, message: message},
 	}
 }
 
-// stopped is the outcome when the restore's replica has nothing of it any more. It starts again on the
+// stoppedOutcome is the outcome when the restore's replica has nothing of it any more. It starts again on the
 // primary, unless it was withdrawn.
-func (p pursuit) stopped(caveat string) outcome {
-	p.record(&backup.RestoreReport{})
+func (p restorePass) stoppedOutcome(caveat string) outcome {
+	p.recordProgress(&backup.RestoreReport{})
 
-	o := outcome{restore: p.status, again: atOnce}
-	message := fmt.Sprintf("the %s of database %s on %s ", p.words().noun, p.db.DatabaseName(), p.status.Replica)
-	if p.withdrawn() {
-		p.end(v1alpha1.RestoreCanceled)
+	o := outcome{restore: p.status, requeueAfter: nextStepDelay}
+	message := fmt.Sprintf("the %s of database %s on %s ",
+		p.statusWording().noun, p.db.DatabaseName(), p.status.Replica)
+	if p.isWithdrawn() {
+		p.markEnded(v1alpha1.RestoreCanceled)
 
 		p.status.Request = nil
 		if p.status.Import != nil {
@@ -360,12 +375,12 @@ func (p pursuit) stopped(caveat string) outcome {
 		}
 
 		message += "was canceled" + caveat
-		o.ready = declared.No(p.words().failed, message)
+		o.ready = declared.No(p.statusWording().failed, message)
 	} else {
 		p.status.Replica = p.server.Primary
 		p.status.RestoredTo = ""
 		message += "had not finished when the primary changed, and starts again on " + p.server.Primary
-		o.ready = declared.No(p.words().running, message)
+		o.ready = declared.No(p.statusWording().running, message)
 	}
 
 	o.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}
@@ -373,9 +388,9 @@ func (p pursuit) stopped(caveat string) outcome {
 	return o
 }
 
-// obstructed is the outcome of a restore that was refused before its first byte. A name that is taken ends it:
+// obstructedOutcome is the outcome of a restore that was refused before its first byte. A name that is taken ends it:
 // otherwise it waits, perhaps for months, and then brings back old data when a person drops that database.
-func (p pursuit) obstructed(obstacles []backup.Obstacle) outcome {
+func (p restorePass) obstructedOutcome(obstacles []backup.Obstacle) outcome {
 	var texts []string
 	for _, o := range obstacles {
 		// see backup.NoMoment
@@ -391,41 +406,45 @@ func (p pursuit) obstructed(obstacles []backup.Obstacle) outcome {
 
 	message := strings.Join(texts, "\n")
 	if slices.ContainsFunc(obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleName }) {
-		return p.failed(v1alpha1.ReasonDatabaseExists,
-			message+"\nTo use that database as it is, remove spec."+p.words().field)
+		return p.failedOutcome(v1alpha1.ReasonDatabaseExists,
+			message+"\nTo use that database as it is, remove spec."+p.statusWording().field)
 	}
 
-	if p.status.Import != nil && !p.withdrawn() && p.db.Spec.ImportFrom.Upload != nil {
-		return p.failed(v1alpha1.ReasonImportFailed, message) // its files are deleted
+	if p.status.Import != nil && !p.isWithdrawn() && p.db.Spec.ImportFrom.Upload != nil {
+		return p.failedOutcome(v1alpha1.ReasonImportFailed, message) // its files are deleted
 	}
 
-	return p.blocked(message)
+	return p.blockedOutcome(message)
 }
 
-func (p pursuit) blocked(message string) outcome {
-	if p.moved() {
-		return p.stopped("")
+func (p restorePass) blockedOutcome(message string) outcome {
+	if p.hasPrimaryChanged() {
+		return p.stoppedOutcome("")
 	}
 
-	p.record(&backup.RestoreReport{})
+	p.recordProgress(&backup.RestoreReport{})
 
 	p.status.RestoredTo = ""
-	o := outcome{ready: declared.No(p.words().blocked, message), restore: p.status, again: declared.AfterFailure}
+	o := outcome{
+		ready:        declared.No(p.statusWording().blocked, message),
+		restore:      p.status,
+		requeueAfter: declared.AfterFailure,
+	}
 	if p.status.Import != nil {
 		p.status.Import.Stage = v1alpha1.ImportBlocked
-		o.again = whileFollowing
+		o.requeueAfter = followPollInterval
 	}
 
 	return o
 }
 
-func (p pursuit) failed(reason, message string) outcome {
-	p.end(v1alpha1.RestoreFailed)
+func (p restorePass) failedOutcome(reason, message string) outcome {
+	p.markEnded(v1alpha1.RestoreFailed)
 
 	return outcome{
-		ready:   declared.No(reason, message),
-		restore: p.status,
-		again:   atOnce,
-		event:   event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message},
+		ready:        declared.No(reason, message),
+		restore:      p.status,
+		requeueAfter: nextStepDelay,
+		event:        event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message},
 	}
 }

@@ -11,15 +11,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// held returns the outcome for an object whose past restore keeps the primary from working on its database.
-func held(db *v1alpha1.SQLServerDatabase, s declared.Server, request *v1alpha1.Request) (outcome, bool) {
-	o := outcome{again: declared.AtRest}
+// outcomeIfHeldByRestore returns the outcome for an object whose past restore keeps the primary from
+// working on its database.
+func outcomeIfHeldByRestore(
+	db *v1alpha1.SQLServerDatabase,
+	s declared.Server,
+	request *v1alpha1.Request,
+) (outcome, bool) {
+	o := outcome{requeueAfter: declared.AtRest}
 	switch r := db.Status.Restore; {
 	case r == nil:
 		return o, false
-	case r.Phase == v1alpha1.RestoreFailed && fromBackups(db):
-		o.ready = current(db)
-	case leftBehind(db, s):
+	case r.Phase == v1alpha1.RestoreFailed && hasBackupSource(db):
+		o.ready = storedReadyCondition(db)
+	case isCopyOnFormerPrimary(db, s):
 		o.ready = declared.No(v1alpha1.ReasonOnAnotherReplica,
 			fmt.Sprintf("database %s was restored on %s, which is no longer the primary. It stays there, and is not "+
 				"restored again. To query it: %s; to add it to the group, first run: %s",
@@ -36,9 +41,9 @@ func held(db *v1alpha1.SQLServerDatabase, s declared.Server, request *v1alpha1.R
 	return o, true
 }
 
-// leftBehind reports whether the database is a copy to look at on a replica that is not the primary. After a request to
-// add it, it may be in the group, and only the primary can tell.
-func leftBehind(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
+// isCopyOnFormerPrimary reports whether the database is a copy to look at on a replica that is not the primary. After a
+// request to add it, it may be in the group, and only the primary can tell.
+func isCopyOnFormerPrimary(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
 	r := db.Status.Restore
 	last := db.Status.LastRequest
 
@@ -50,8 +55,8 @@ func leftBehind(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
 		(last == nil || last.Result != v1alpha1.RequestRunning)
 }
 
-// afterRestore adds to the outcome of a database task what follows from the object's past restore.
-func afterRestore(o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, a ag.TaskAnswer) outcome {
+// applyPastRestore adds to the outcome of a database task what follows from the object's past restore.
+func applyPastRestore(o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, a ag.TaskAnswer) outcome {
 	if db.Status.Restore == nil {
 		return o
 	}
@@ -85,14 +90,15 @@ func afterRestore(o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, 
 	return o
 }
 
-// notOurs reports whether the primary's database of that name, if there is one, did not come from the object's restore.
-func notOurs(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
+// isForeignDatabase reports whether the primary's database of that name, if there is one, did not come
+// from the object's restore.
+func isForeignDatabase(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
 	r := db.Status.Restore
 
-	return db.RestoreAsked() || db.ImportAsked() || leftBehind(db, s) ||
-		(r != nil && r.Phase != v1alpha1.RestoreDone && (fromBackups(db) || !db.Status.Found))
+	return db.RestoreAsked() || db.ImportAsked() || isCopyOnFormerPrimary(db, s) ||
+		(r != nil && r.Phase != v1alpha1.RestoreDone && (hasBackupSource(db) || !db.Status.Found))
 }
 
-func fromBackups(db *v1alpha1.SQLServerDatabase) bool {
+func hasBackupSource(db *v1alpha1.SQLServerDatabase) bool {
 	return db.Spec.RestoreFrom != nil || db.Spec.ImportFrom != nil
 }

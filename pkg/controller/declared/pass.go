@@ -81,7 +81,7 @@ func Over[T interface {
 		return ctrl.Result{}, err
 	}
 
-	others := same(o, all)
+	others := findDuplicates(o, all)
 	for _, x := range others {
 		if c := x.GetCreationTimestamp().Compare(o.GetCreationTimestamp().Time); s.Older == "" &&
 			(c < 0 || (c == 0 && x.GetName() < o.GetName())) {
@@ -116,7 +116,7 @@ func Over[T interface {
 			client.FieldOwner(finalizerOwner),
 		)
 		if apierrors.IsConflict(err) {
-			return ctrl.Result{RequeueAfter: firstRetry}, nil // the conflicting change may not trigger a pass
+			return ctrl.Result{RequeueAfter: minRetryDelay}, nil // the conflicting change may not trigger a pass
 		}
 
 		if err != nil || was.GetDeletionTimestamp() != nil {
@@ -127,30 +127,30 @@ func Over[T interface {
 	// Continue now, because a change of finalizers triggers no pass.
 	again, err := look(ctx, o, s)
 
-	return ctrl.Result{RequeueAfter: spread(again, o.GetUID())}, err
+	return ctrl.Result{RequeueAfter: addJitter(again, o.GetUID())}, err
 }
 
-// spread shortens the delay AtRest by up to a tenth, so that the objects of a fleet are not all checked
+// addJitter shortens the delay AtRest by up to a tenth, so that the objects of a fleet are not all checked
 // at the same moment.
-func spread(again time.Duration, uid types.UID) time.Duration {
+func addJitter(again time.Duration, uid types.UID) time.Duration {
 	if again != AtRest {
 		return again
 	}
 
-	return again - share(again/10, uid)
+	return again - stableFraction(again/10, uid)
 }
 
-// share returns a part of d that is always the same for one object.
-func share(d time.Duration, uid types.UID) time.Duration {
+// stableFraction returns a part of d that is always the same for one object.
+func stableFraction(d time.Duration, uid types.UID) time.Duration {
 	const steps = 1000
 	return d / steps * time.Duration(crc32.ChecksumIEEE([]byte(uid))%steps)
 }
 
-// same returns the other objects that declare the same name on the same server and are not being deleted.
-func same(o Object, all client.ObjectList) []Object {
+// findDuplicates returns the other objects that declare the same name on the same server and are not being deleted.
+func findDuplicates(o Object, all client.ObjectList) []Object {
 	var out []Object
 	d := o.Declaration()
-	for _, x := range of(d.Server, all) {
+	for _, x := range objectsOfServer(d.Server, all) {
 		if x.GetUID() != o.GetUID() &&
 			x.GetDeletionTimestamp() == nil &&
 			strings.EqualFold(x.Declaration().Name, d.Name) {
@@ -161,8 +161,8 @@ func same(o Object, all client.ObjectList) []Object {
 	return out
 }
 
-// of returns the objects that belong to a server.
-func of(server string, all client.ObjectList) []Object {
+// objectsOfServer returns the objects that belong to a server.
+func objectsOfServer(server string, all client.ObjectList) []Object {
 	var out []Object
 	_ = meta.EachListItem(all, func(x runtime.Object) error {
 		if o, ok := x.(Object); ok && o.Declaration().Server == server {

@@ -15,12 +15,12 @@ func TestSpread_ChecksAtRestComeApartAndNeverLate(t *testing.T) {
 	inSecond := map[time.Duration]int{}
 	for i := range 300 {
 		uid := types.UID("uid-" + strconv.Itoa(i))
-		again := spread(AtRest, uid)
+		again := addJitter(AtRest, uid)
 		if inSecond[again/time.Second]++; again > AtRest || again < AtRest*9/10 || inSecond[again/time.Second] > 20 {
 			t.Fatalf("%s is checked after %s, with %d others", uid, again, inSecond[again/time.Second])
 		}
 
-		if spread(ForPerson, uid) != ForPerson {
+		if addJitter(ForPerson, uid) != ForPerson {
 			t.Fatal("another delay has changed")
 		}
 	}

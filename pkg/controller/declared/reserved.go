@@ -41,7 +41,7 @@ func ReservedIn(ctx context.Context, from client.Reader, namespace string) (Rese
 		r.addServer(g.Name, &g.Spec.ServerSpec, reflect.ValueOf(&g.Spec))
 
 		if g.Spec.Contained {
-			r.add(g.Name, v1alpha1.MachineKeySecretName(g.Name))
+			r.reserveKeys(g.Name, v1alpha1.MachineKeySecretName(g.Name))
 		}
 	}
 
@@ -70,7 +70,7 @@ func IsRecoveryKey(value []byte) bool {
 	return strings.Contains(strings.ToUpper(textfile.SecretASCII(value)), "AGE-SECRET-KEY-")
 }
 
-func (r *Reserved) add(server, secret string, keys ...string) {
+func (r *Reserved) reserveKeys(server, secret string, keys ...string) {
 	if secret != "" {
 		*r = append(*r, reservation{server: server, secret: secret, keys: keys})
 	}
@@ -78,16 +78,16 @@ func (r *Reserved) add(server, secret string, keys ...string) {
 
 func (r *Reserved) addServer(server string, shared *v1alpha1.ServerSpec, spec reflect.Value) {
 	// A person may have restored these without the operator's label.
-	r.add(server, v1alpha1.OperatorSecretName(server))
-	r.add(server, v1alpha1.CASecretName(server))
-	r.add(server, v1alpha1.RecoverySecretName(server), v1alpha1.RecoveryKeyPrivate)
+	r.reserveKeys(server, v1alpha1.OperatorSecretName(server))
+	r.reserveKeys(server, v1alpha1.CASecretName(server))
+	r.reserveKeys(server, v1alpha1.RecoverySecretName(server), v1alpha1.RecoveryKeyPrivate)
 
 	if shared.ActiveDirectory != nil {
-		r.add(server, v1alpha1.DirectorySecretName(server))
+		r.reserveKeys(server, v1alpha1.DirectorySecretName(server))
 	}
 
 	sa, key := shared.SAPasswordSecret(server)
-	r.add(server, sa, key)
+	r.reserveKeys(server, sa, key)
 	r.addFields(server, "", spec)
 }
 
@@ -101,7 +101,7 @@ func (r *Reserved) addFields(server, field string, v reflect.Value) {
 			r.addFields(server, field, item)
 		}
 	case strings.Contains(field, "Secret"):
-		r.add(server, secretName(v), usedKeys(field, v)...)
+		r.reserveKeys(server, secretName(v), usedKeys(field, v)...)
 	case v.Kind() == reflect.Struct:
 		for f, value := range v.Fields() {
 			r.addFields(server, f.Name, value)

@@ -66,14 +66,14 @@ func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Ser
 	s.UID, s.Gone = string(s.Meta().UID), s.Meta().DeletionTimestamp != nil
 
 	s.Primary, s.Epoch = s.Grant()
-	s.Why = s.hindrance(s.Meta().Annotations)
+	s.Why = s.whyNoTasks(s.Meta().Annotations)
 	if s.Why != "" {
 		return s, nil
 	}
 
 	s.Pod.Port = s.ServerSpec().Port
 
-	return s.at(ctx, c)
+	return s.withPod(ctx, c)
 }
 
 // On returns a server whose tasks go to a given replica instead of the primary.
@@ -84,11 +84,11 @@ func (s Server) On(ctx context.Context, c client.Reader, replica string) (Server
 
 	s.Primary = replica
 
-	return s.at(ctx, c)
+	return s.withPod(ctx, c)
 }
 
-// at finds the pod that receives the tasks.
-func (s Server) at(ctx context.Context, c client.Reader) (Server, error) {
+// withPod finds the pod that receives the tasks.
+func (s Server) withPod(ctx context.Context, c client.Reader) (Server, error) {
 	to, err := tasks.Find(ctx, c, s.Key, s.Primary, s.Pod.Port)
 	if err != nil {
 		return s, fmt.Errorf("read pod %s: %w", s.Primary, err)
@@ -102,7 +102,7 @@ func (s Server) at(ctx context.Context, c client.Reader) (Server, error) {
 	return s, nil
 }
 
-func (s Server) hindrance(annotations map[string]string) string {
+func (s Server) whyNoTasks(annotations map[string]string) string {
 	_, paused := v1alpha1.Paused(annotations)
 	switch {
 	case s.Gone:
@@ -120,8 +120,8 @@ func (s Server) hindrance(annotations map[string]string) string {
 	return ""
 }
 
-// concerns reports whether an update of a group or an instance may affect its databases and logins.
-func concerns(e event.UpdateEvent) bool {
+// affectsDeclaredObjects reports whether an update of a group or an instance may affect its databases and logins.
+func affectsDeclaredObjects(e event.UpdateEvent) bool {
 	before := server.Of(e.ObjectOld)
 	after := server.Of(e.ObjectNew)
 	if before.Meta().Generation != after.Meta().Generation ||
@@ -134,7 +134,7 @@ func concerns(e event.UpdateEvent) bool {
 
 	return now != nil && (was.Status.PrimaryReplica != now.Status.PrimaryReplica ||
 		!equality.Semantic.DeepEqual(was.Status.OutsideDatabases, now.Status.OutsideDatabases) ||
-		configuration(was) != configuration(now) || MissingPasswords(was) != MissingPasswords(now))
+		primarySequenceNumber(was) != primarySequenceNumber(now) || MissingPasswords(was) != MissingPasswords(now))
 }
 
 // MissingPasswords returns a text that changes when a replica is found to lack the password of a master
@@ -152,8 +152,9 @@ func MissingPasswords(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	return ""
 }
 
-// configuration returns the sequence number on the group's primary. It changes when a database is added or removed.
-func configuration(g *v1alpha1.SQLServerAvailabilityGroup) int64 {
+// primarySequenceNumber returns the sequence number on the group's primary. It changes when a database is
+// added or removed.
+func primarySequenceNumber(g *v1alpha1.SQLServerAvailabilityGroup) int64 {
 	for _, r := range g.Status.ReplicaStatuses {
 		if r.Name == g.Status.PrimaryReplica {
 			return r.SequenceNumber

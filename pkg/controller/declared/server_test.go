@@ -57,7 +57,7 @@ func TestConcerns_ADatabaseThatLeavesTheGroup(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			if got := concerns(event.UpdateEvent{
+			if got := affectsDeclaredObjects(event.UpdateEvent{
 				ObjectOld: group(func(*v1alpha1.SQLServerAvailabilityGroupStatus) {}),
 				ObjectNew: group(tt.change),
 			}); got != tt.want {

@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// latestFirstCheck is how long a new operator may postpone the check of an object.
-const latestFirstCheck = time.Minute
+// maxFirstCheckDelay is how long a new operator may postpone the check of an object.
+const maxFirstCheckDelay = time.Minute
 
 // Start lets a new operator check all groups before the databases and logins that need nothing. It is
 // safe for concurrent use.
@@ -43,21 +43,21 @@ func (t *Start) Delay(o Object, s Server) time.Duration {
 		t.seen = map[types.UID]bool{}
 	}
 
-	left := latestFirstCheck - share(latestFirstCheck/2, o.GetUID()) - t.Clock.Since(t.began)
+	left := maxFirstCheckDelay - stableFraction(maxFirstCheckDelay/2, o.GetUID()) - t.Clock.Since(t.began)
 	if left <= 0 || t.seen[o.GetUID()] {
 		return 0
 	}
 
 	t.seen[o.GetUID()] = true
-	if !settled(o, s) || !t.GroupsWait() {
+	if !isSettled(o, s) || !t.GroupsWait() {
 		return 0
 	}
 
 	return left
 }
 
-// settled reports whether an object was ready when it was last checked, and neither it nor its server shows a change.
-func settled(o Object, s Server) bool {
+// isSettled reports whether an object was ready when it was last checked, and neither it nor its server shows a change.
+func isSettled(o Object, s Server) bool {
 	ready := Current(o, metav1.Condition{})
 	request, err := Request(o)
 

@@ -23,10 +23,10 @@ import (
 )
 
 const (
-	workers               = 8
-	firstRetry, lastRetry = time.Second, 30 * time.Second
-	// passLimit is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
-	passLimit = 2 * time.Minute
+	workers                      = 8
+	minRetryDelay, maxRetryDelay = time.Second, 30 * time.Second
+	// passTimeout is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
+	passTimeout = 2 * time.Minute
 )
 
 // Queue returns a controller builder that watches the objects of one kind and their servers. Each kind has its own
@@ -43,7 +43,7 @@ func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.B
 		}
 
 		var out []reconcile.Request
-		for _, x := range of(server.GetName(), all) {
+		for _, x := range objectsOfServer(server.GetName(), all) {
 			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(x)})
 		}
 
@@ -58,10 +58,12 @@ func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.B
 		Watches(
 			&v1alpha1.SQLServerAvailabilityGroup{},
 			ofServer,
-			builder.WithPredicates(predicate.Funcs{UpdateFunc: concerns}),
+			builder.WithPredicates(predicate.Funcs{UpdateFunc: affectsDeclaredObjects}),
 		).
-		Watches(&v1alpha1.SQLServerInstance{}, ofServer, builder.WithPredicates(predicate.Funcs{UpdateFunc: concerns})).
-		WithOptions(options())
+		Watches(&v1alpha1.SQLServerInstance{}, ofServer, builder.WithPredicates(predicate.Funcs{
+			UpdateFunc: affectsDeclaredObjects,
+		})).
+		WithOptions(controllerOptions())
 }
 
 // ServerQueue returns a controller builder for something that groups and instances declare in their own specs. It also
@@ -71,22 +73,22 @@ func ServerQueue(mgr ctrl.Manager, name, condition string) *builder.Builder {
 		return meta.FindStatusCondition(server.Of(o).Status().Conditions, condition)
 	}
 	changed := builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return concerns(e) || !equality.Semantic.DeepEqual(of(e.ObjectOld), of(e.ObjectNew))
+		return affectsDeclaredObjects(e) || !equality.Semantic.DeepEqual(of(e.ObjectOld), of(e.ObjectNew))
 	}})
 
 	return ctrl.NewControllerManagedBy(mgr).Named(name).
 		Watches(&v1alpha1.SQLServerAvailabilityGroup{}, &handler.EnqueueRequestForObject{}, changed).
 		Watches(&v1alpha1.SQLServerInstance{}, &handler.EnqueueRequestForObject{}, changed).
-		WithOptions(options())
+		WithOptions(controllerOptions())
 }
 
-func options() controller.Options {
+func controllerOptions() controller.Options {
 	return controller.Options{
 		MaxConcurrentReconciles: workers,
-		ReconciliationTimeout:   passLimit,
+		ReconciliationTimeout:   passTimeout,
 		NewQueue:                queues.New,
 		RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](
-			firstRetry, lastRetry,
+			minRetryDelay, maxRetryDelay,
 		),
 	}
 }
