@@ -20,9 +20,10 @@ type installation struct {
 	faults []string
 }
 
-// installCertificates gives replicas the certificates that importFrom names. An error is one of the API server.
+// installCertificates gives replicas the certificates that importFrom names. It returns an error only if the API server
+// fails. Other problems are in the faults of the result.
 func (r *Reconciler) installCertificates(
-	ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server, replicas []string,
+	ctx context.Context, db *v1alpha1.SQLServerDatabase, server declared.Server, replicas []string,
 ) (installation, error) {
 	var result installation
 	if db.Spec.ImportFrom == nil {
@@ -42,12 +43,12 @@ func (r *Reconciler) installCertificates(
 
 		faultsBefore := len(result.faults)
 		for _, replica := range replicas {
-			there, err := s.On(ctx, r.Client, replica)
+			replicaServer, err := server.On(ctx, r.Client, replica)
 			if err != nil {
 				return result, err
 			}
 
-			if err := r.sendCertificate(ctx, db, there, task); err != nil {
+			if err := r.sendCertificate(ctx, db, replicaServer, task); err != nil {
 				fault := fmt.Sprintf("cannot install the certificate of Secret %s on %s: %v", secret, replica, err)
 				result.faults = append(result.faults, fault)
 			}
@@ -61,7 +62,8 @@ func (r *Reconciler) installCertificates(
 	return result, nil
 }
 
-// readCertificate returns the task for a Secret, or why there is none. An error is one of the API server.
+// readCertificate returns the task that installs the certificate in a Secret, or why the Secret cannot be used. It
+// returns an error only if the API server fails.
 func (r *Reconciler) readCertificate(
 	ctx context.Context, namespace, secret string,
 ) (_ ag.CertificateTask, why string, _ error) {
@@ -79,6 +81,7 @@ func (r *Reconciler) readCertificate(
 	return task, why, nil
 }
 
+// fieldOfSecret returns the field of the spec that names a Secret, for use in a message.
 func fieldOfSecret(from *v1alpha1.DatabaseImportFrom, secret string) string {
 	if secret == from.CertificateSecret() {
 		return "importFrom.certificateSecretRef"
@@ -87,36 +90,40 @@ func fieldOfSecret(from *v1alpha1.DatabaseImportFrom, secret string) string {
 	return "importFrom.additionalCertificateSecretRefs"
 }
 
+// sendCertificate has one replica install a certificate. It returns nil only if the replica has done so.
 func (r *Reconciler) sendCertificate(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	there declared.Server,
-	t ag.CertificateTask,
+	replicaServer declared.Server,
+	task ag.CertificateTask,
 ) error {
-	if there.Why != "" {
-		return errors.New(there.Why)
+	if replicaServer.Why != "" {
+		return errors.New(replicaServer.Why)
 	}
 
-	a, err := there.Ask(ctx, r.Tasks, db, "/certificate", ag.Task{Kind: ag.TaskCertificate, Certificate: &t})
-	if err == nil && a.State != ag.TaskDone {
-		return cmp.Or(a.Error, &ag.Error{Message: "it gave no reason"})
+	answer, err := replicaServer.Ask(ctx, r.Tasks, db, "/certificate", ag.Task{
+		Kind:        ag.TaskCertificate,
+		Certificate: &task,
+	})
+	if err == nil && answer.State != ag.TaskDone {
+		return cmp.Or(answer.Error, &ag.Error{Message: "it gave no reason"})
 	}
 
 	return err
 }
 
 // spreadCertificate keeps the certificates of a finished import on every replica, also on those that are added
-// later. It returns differences.
+// later. It returns the problems as entries for status.differences.
 func (r *Reconciler) spreadCertificate(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
+	server declared.Server,
 ) []string {
-	if !wasImported(db) || s.Group == nil {
+	if !wasImported(db) || server.Group == nil {
 		return nil
 	}
 
-	installed, err := r.installCertificates(ctx, db, s, dataReplicas(s.Group))
+	installed, err := r.installCertificates(ctx, db, server, dataReplicas(server.Group))
 	if err != nil {
 		return []string{"whether every replica has the certificate of the import is unknown: " + err.Error()}
 	}
@@ -124,10 +131,11 @@ func (r *Reconciler) spreadCertificate(
 	return installed.faults
 }
 
-func dataReplicas(g *v1alpha1.SQLServerAvailabilityGroup) (names []string) {
-	all := g.ReplicaNames()
-	for i, r := range g.Replicas() {
-		if r.AvailabilityMode != v1alpha1.ConfigurationOnly {
+// dataReplicas returns the names of the replicas that hold databases, which excludes configuration-only ones.
+func dataReplicas(group *v1alpha1.SQLServerAvailabilityGroup) (names []string) {
+	all := group.ReplicaNames()
+	for i, replica := range group.Replicas() {
+		if replica.AvailabilityMode != v1alpha1.ConfigurationOnly {
 			names = append(names, all[i])
 		}
 	}

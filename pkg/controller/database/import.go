@@ -27,16 +27,16 @@ import (
 const followPollInterval = 10 * time.Second
 
 // beginImport returns the status of an import that is about to start.
-func (r *Reconciler) beginImport(db *v1alpha1.SQLServerDatabase, s declared.Server) outcome {
+func (r *Reconciler) beginImport(db *v1alpha1.SQLServerDatabase, server declared.Server) outcome {
 	now := metav1.NewTime(r.Clock.Now())
 	from := db.Spec.ImportFrom
 
 	return outcome{
-		ready: declared.No(v1alpha1.ReasonImporting, "the import is starting on "+s.Primary),
+		ready: declared.No(v1alpha1.ReasonImporting, "the import is starting on "+server.Primary),
 		restore: &v1alpha1.DatabaseRestoreStatus{
 			ID:        fmt.Sprintf("%s-%d", db.UID, db.Generation),
 			Phase:     v1alpha1.RestoreRunning,
-			Replica:   s.Primary,
+			Replica:   server.Primary,
 			Database:  from.Database,
 			StartedAt: &now,
 			Import:    &v1alpha1.DatabaseImportStatus{Request: from.DeepCopy()},
@@ -45,86 +45,97 @@ func (r *Reconciler) beginImport(db *v1alpha1.SQLServerDatabase, s declared.Serv
 }
 
 // pollImport asks the replica of a running import about it, or cancels it there.
-func (r *Reconciler) pollImport(ctx context.Context, p restorePass, there declared.Server) (outcome, error) {
-	c := newCutover(p)
-	if o, begins := c.beginIfReady(); begins {
-		return o, nil
+func (r *Reconciler) pollImport(ctx context.Context, pass restorePass, replicaServer declared.Server) (outcome, error) {
+	cutoverPass := newCutover(pass)
+	if result, begins := cutoverPass.beginIfReady(); begins {
+		return result, nil
 	}
 
-	t := ag.RestoreTask{
-		Identity: p.status.ID,
-		Name:     p.db.DatabaseName(),
+	task := ag.RestoreTask{
+		Identity: pass.status.ID,
+		Name:     pass.db.DatabaseName(),
 		Outcome:  ag.RestoreOrdinary,
-		Cancel:   p.isWithdrawn() || p.hasPrimaryChanged(),
-		Import:   &ag.ImportTask{Owner: string(p.db.UID)},
+		Cancel:   pass.isWithdrawn() || pass.hasPrimaryChanged(),
+		Import:   &ag.ImportTask{Owner: string(pass.db.UID)},
 	}
-	if c.request == nil {
-		r.cleanUpFormerReplica(ctx, p, t)
+	if cutoverPass.request == nil {
+		r.cleanUpFormerReplica(ctx, pass, task)
 	}
 
 	var certificateFaults []string
-	if !t.Cancel {
-		err := r.prepareImport(ctx, p, &t)
+	if !task.Cancel {
+		err := r.prepareImport(ctx, pass, &task)
 		if err == nil {
-			certificateFaults, err = r.installImportCertificates(ctx, p, t.Import)
+			certificateFaults, err = r.installImportCertificates(ctx, pass, task.Import)
 		}
 
 		if fault, is := errors.AsType[backups.SpecError](err); is {
-			return c.addToOutcome(p.blockedOutcome(string(fault)), nil), nil
+			return cutoverPass.addToOutcome(pass.blockedOutcome(string(fault)), nil), nil
 		} else if err != nil {
 			return outcome{}, err
 		}
 
-		t.Import.Cutover = c.buildCutoverTask()
+		task.Import.Cutover = cutoverPass.buildCutoverTask()
 	}
 
-	a, err := r.sendRestoreTask(ctx, p.db, there, t)
-	if err != nil && p.hasPrimaryChanged() && !p.isWithdrawn() && c.cannotHaveRecovered() {
-		p.status.Import.FormerReplica = p.status.Replica
-		return c.addToOutcome(p.stoppedOutcome(""), nil), nil
+	answer, err := r.sendRestoreTask(ctx, pass.db, replicaServer, task)
+
+	// The import need not wait for an unreachable former primary that cannot have opened the database.
+	formerPrimaryUnreachable := err != nil && pass.hasPrimaryChanged()
+	if formerPrimaryUnreachable && !pass.isWithdrawn() && cutoverPass.cannotHaveRecovered() {
+		pass.status.Import.FormerReplica = pass.status.Replica
+		return cutoverPass.addToOutcome(pass.stoppedOutcome(""), nil), nil
 	}
 
-	report := cmp.Or(cmp.Or(a.Restore, &backup.RestoreReport{}).Import, &backup.ImportReport{})
-	o := p.outcomeOfAnswer(t.Cancel, a, err)
-	if err == nil && a.State == ag.TaskRunning && !t.Cancel {
-		o = p.refineRunningImport(o, report)
+	report := &backup.ImportReport{}
+	if answer.Restore != nil && answer.Restore.Import != nil {
+		report = answer.Restore.Import
 	}
 
-	o = c.addToOutcome(o, report)
-	if len(certificateFaults) > 0 && p.status.Phase == v1alpha1.RestoreRunning {
-		o.ready.Message += "\n" + strings.Join(certificateFaults, "\n")
+	result := pass.outcomeOfAnswer(task.Cancel, answer, err)
+	if err == nil && answer.State == ag.TaskRunning && !task.Cancel {
+		result = pass.refineRunningImport(result, report)
 	}
 
-	return o, nil
+	result = cutoverPass.addToOutcome(result, report)
+	if len(certificateFaults) > 0 && pass.status.Phase == v1alpha1.RestoreRunning {
+		result.ready.Message += "\n" + strings.Join(certificateFaults, "\n")
+	}
+
+	return result, nil
 }
 
-// prepareImport completes the task. An error is a [backups.SpecError], unless the API server has failed.
-func (r *Reconciler) prepareImport(ctx context.Context, p restorePass, t *ag.RestoreTask) error {
-	from := p.db.Spec.ImportFrom
-	t.Source.Database = from.Database
-	t.Import.Path = from.Path
+// prepareImport adds to the task what spec.importFrom says, and the credentials of its source. An error is a
+// [backups.SpecError], unless the API server has failed.
+func (r *Reconciler) prepareImport(ctx context.Context, pass restorePass, task *ag.RestoreTask) error {
+	from := pass.db.Spec.ImportFrom
+	task.Source.Database = from.Database
+	task.Import.Path = from.Path
 
-	t.Import.Follow = from.Follow
-	t.Import.EnableBroker, t.Import.ReadAll, t.Import.TrustNames = from.EnableBroker, from.ReadAll, p.db.TrustsNames()
+	task.Import.Follow = from.Follow
+	task.Import.EnableBroker = from.EnableBroker
+
+	task.Import.ReadAll = from.ReadAll
+	task.Import.TrustNames = pass.db.TrustsNames()
 	if from.Source != "" {
-		sources := p.server.ServerSpec().Sources
+		sources := pass.server.ServerSpec().Sources
 		i := slices.IndexFunc(sources, func(s v1alpha1.SourceSpec) bool { return s.Name == from.Source })
 		if i < 0 {
 			return backups.SpecError(fmt.Sprintf(
 				"%s has no source %s; its administrator can add that store to spec.sources",
-				p.server.Key.Name, from.Source,
+				pass.server.Key.Name, from.Source,
 			))
 		}
 
 		credentials, err := backups.ResolveStore(
-			ctx, r.Live, p.db.Namespace, "source "+from.Source, &sources[i].StoreSpec,
+			ctx, r.Live, pass.db.Namespace, "source "+from.Source, &sources[i].StoreSpec,
 		)
 		if err != nil {
 			return err
 		}
 
-		t.Source.Store = &credentials.For
-		t.Source.Credentials = &credentials
+		task.Source.Store = &credentials.For
+		task.Source.Credentials = &credentials
 	}
 
 	return nil
@@ -137,41 +148,42 @@ func (r *Reconciler) prepareImport(ctx context.Context, p restorePass, t *ag.Res
 // need that Secret any more.
 func (r *Reconciler) installImportCertificates(
 	ctx context.Context,
-	p restorePass,
-	t *ag.ImportTask,
+	pass restorePass,
+	task *ag.ImportTask,
 ) (faults []string, _ error) {
-	installed, err := r.installCertificates(ctx, p.db, p.server, []string{p.status.Replica})
+	installed, err := r.installCertificates(ctx, pass.db, pass.server, []string{pass.status.Replica})
 	if err != nil {
 		return nil, err
 	}
 
-	stage := p.status.Import.Stage
+	stage := pass.status.Import.Stage
 
 	hasBegun := stage != "" && stage != v1alpha1.ImportBlocked
 	if !hasBegun && len(installed.faults) > 0 {
 		return nil, backups.SpecError(strings.Join(installed.faults, "\n"))
 	}
 
-	t.Certificates = installed.thumbprints
+	task.Certificates = installed.thumbprints
 
 	return installed.faults, nil
 }
 
-// cleanUpFormerReplica removes the unfinished copy from a replica that did not respond when the import left it.
-func (r *Reconciler) cleanUpFormerReplica(ctx context.Context, p restorePass, t ag.RestoreTask) {
-	former := &p.status.Import.FormerReplica
-	if *former == "" || *former == p.status.Replica {
+// cleanUpFormerReplica removes the unfinished copy from a replica that did not respond when the import moved to a new
+// primary. The status names that replica until it confirms the removal, so a later pass tries again after an error.
+func (r *Reconciler) cleanUpFormerReplica(ctx context.Context, pass restorePass, task ag.RestoreTask) {
+	former := &pass.status.Import.FormerReplica
+	if *former == "" || *former == pass.status.Replica {
 		*former = ""
 		return
 	}
 
-	there, err := p.server.On(ctx, r.Client, *former)
+	replicaServer, err := pass.server.On(ctx, r.Client, *former)
 	if err != nil {
 		return
 	}
 
-	t.Cancel = true
-	if a, err := r.sendRestoreTask(ctx, p.db, there, t); err == nil && a.State == ag.TaskDone {
+	task.Cancel = true
+	if answer, err := r.sendRestoreTask(ctx, pass.db, replicaServer, task); err == nil && answer.State == ag.TaskDone {
 		*former = ""
 	}
 }
@@ -179,81 +191,85 @@ func (r *Reconciler) cleanUpFormerReplica(ctx context.Context, p restorePass, t 
 const trustNamesIgnored = "newer files are read in spite of importFrom.trustNames, because the plugin of 0.4.0 " +
 	"sets that for --yes. To skip them, give the object the annotation " + v1alpha1.AnnotationTrustNames + "=true"
 
-// recordImport enters what the replica reports about the files. Their times are not in UTC, so restoredTo stays empty.
+// recordImport copies into the status what the replica reports about the backup files. Their times are not in UTC, so
+// restoredTo stays empty.
 func (p restorePass) recordImport(report *backup.ImportReport) {
 	report = cmp.Or(report, &backup.ImportReport{})
-	s := p.status
-	i := p.status.Import
-	s.Database = cmp.Or(report.Database, s.Database)
-	s.RestoredTo = ""
-	i.Stage = ""
-	i.Server = report.Server
-	i.LeftOut = report.LeftOut[:min(len(report.LeftOut), 20)]
+	status := p.status
+	importStatus := p.status.Import
+	status.Database = cmp.Or(report.Database, status.Database)
+	status.RestoredTo = ""
+	importStatus.Stage = ""
+	importStatus.Server = report.Server
+	importStatus.LeftOut = report.LeftOut[:min(len(report.LeftOut), maxNotes)]
 
-	i.Gap = report.Gap
-	i.LastBackup = nil
+	importStatus.Gap = report.Gap
+	importStatus.LastBackup = nil
 	if last := report.Last; last.File != "" {
-		i.LastBackup = &v1alpha1.ImportedBackup{File: last.File, FinishedAt: last.Finished, LSN: last.LSN}
+		importStatus.LastBackup = &v1alpha1.ImportedBackup{File: last.File, FinishedAt: last.Finished, LSN: last.LSN}
 	}
 
 	if from := p.db.Spec.ImportFrom; from != nil && from.TrustNames && !p.db.TrustsNames() {
-		s.Notes = append([]string{trustNamesIgnored}, s.Notes[:min(len(s.Notes), 19)]...)
+		status.Notes = append([]string{trustNamesIgnored}, status.Notes[:min(len(status.Notes), maxNotes-1)]...)
 	}
 }
 
-// describeLastBackup says how far the database reaches.
+// describeLastBackup names the last backup that the import has restored, for use in a message.
 func (p restorePass) describeLastBackup() string {
-	i := p.status.Import
-	if i.LastBackup == nil {
+	importStatus := p.status.Import
+	if importStatus.LastBackup == nil {
 		return "its last backup"
 	}
 
 	return fmt.Sprintf("%s, which %s finished at %s by its own clock",
-		i.LastBackup.File, i.Server, i.LastBackup.FinishedAt)
+		importStatus.LastBackup.File, importStatus.Server, importStatus.LastBackup.FinishedAt)
 }
 
-// refineRunningImport refines the outcome of an import that is running.
-func (p restorePass) refineRunningImport(o outcome, report *backup.ImportReport) outcome {
-	i, name := p.status.Import, p.db.DatabaseName()
+// refineRunningImport sets the stage of a running import. If the import waits for files or for the next backup, it also
+// replaces the outcome's condition with one that says so.
+func (p restorePass) refineRunningImport(result outcome, report *backup.ImportReport) outcome {
+	importStatus := p.status.Import
+	name := p.db.DatabaseName()
 	switch {
 	case report.AwaitsFiles:
-		i.Stage = v1alpha1.ImportWaitingForFiles
-		o.ready = declared.No(v1alpha1.ReasonWaitingForUpload,
+		importStatus.Stage = v1alpha1.ImportWaitingForFiles
+		result.ready = declared.No(v1alpha1.ReasonWaitingForUpload,
 			fmt.Sprintf("%s waits for the backup files of database %s; to send them: %s",
 				p.status.Replica, name, advice.For(p.db.Namespace, p.server.Key.Name).ImportDatabase()))
 	case report.Following:
-		i.Stage = v1alpha1.ImportFollowing
-		o.step = ""
-		o.percent = 0
-		o.requeueAfter = followPollInterval
+		importStatus.Stage = v1alpha1.ImportFollowing
+		result.step = ""
+		result.percent = 0
+		result.requeueAfter = followPollInterval
 		p.status.Bytes = p.status.TotalBytes
 		p.status.SecondsLeft = 0
 
 		has := fmt.Sprintf("database %s on %s has the backups up to %s", name, p.status.Replica, p.describeLastBackup())
-		o.ready = declared.No(v1alpha1.ReasonFollowing,
+		result.ready = declared.No(v1alpha1.ReasonFollowing,
 			has+"; to open it: "+advice.For(p.db.Namespace, p.server.Key.Name).CutOverDatabase(name))
 		if why := cmp.Or(report.Problem, report.Gap); why != "" {
-			o.ready = declared.No(v1alpha1.ReasonImportGap, has+", and cannot continue: "+why)
+			result.ready = declared.No(v1alpha1.ReasonImportGap, has+", and cannot continue: "+why)
 		}
 	case p.status.TotalBytes > 0:
-		i.Stage = v1alpha1.ImportRestoring
+		importStatus.Stage = v1alpha1.ImportRestoring
 	default:
-		i.Stage = v1alpha1.ImportChecking
+		importStatus.Stage = v1alpha1.ImportChecking
 	}
 
-	return o
+	return result
 }
 
-// importedOutcome is the outcome of an import that has finished.
+// importedOutcome returns the outcome of an import that has finished. It notes the data loss of a cutover that opened
+// the database without the source's last backup.
 func (p restorePass) importedOutcome(report *backup.ImportReport) outcome {
 	message := fmt.Sprintf("imported database %s on %s, up to %s",
 		p.db.DatabaseName(), p.status.Replica, p.describeLastBackup())
-	if c := p.status.Import.Cutover; c != nil && report != nil {
-		c.Complete = report.Complete
-		if !c.Complete {
+	if cutoverStatus := p.status.Import.Cutover; cutoverStatus != nil && report != nil {
+		cutoverStatus.Complete = report.Complete
+		if !cutoverStatus.Complete {
 			loss := "the database was opened without the last backup of its source, " +
 				"so it lacks what was committed there after " + p.describeLastBackup()
-			p.status.Notes = append([]string{loss}, p.status.Notes[:min(len(p.status.Notes), 19)]...)
+			p.status.Notes = append([]string{loss}, p.status.Notes[:min(len(p.status.Notes), maxNotes-1)]...)
 			message += ", without the last backup of its source"
 		}
 	}

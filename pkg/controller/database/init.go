@@ -18,31 +18,41 @@ import (
 )
 
 // The status names a run and its replica before that replica gets the scripts, and only that replica is
-// asked about it. A task without scripts only looks, so the scripts are sent once: when the replica has
-// answered that there is no such database.
+// asked about it. A task without scripts only inspects the database, so the scripts are sent once: when the replica
+// has reported that there is no such database.
 
 const (
-	// inspectionPollInterval is the delay until the result of a look is fetched.
+	// inspectionPollInterval is the delay until the result of an inspection is fetched.
 	inspectionPollInterval = 500 * time.Millisecond
 	// unreachableReplicaTimeout is how long a request waits for a former primary that has the unfinished database.
 	unreachableReplicaTimeout = 2 * time.Minute
 )
 
-// isInitDue reports whether the init scripts come before the database task, which would create an empty database.
-func isInitDue(db *v1alpha1.SQLServerDatabase, s declared.Server, q *v1alpha1.Request) bool {
-	if _, is := outcomeIfHeldByRestore(db, s, q); is {
+// isInitDue reports whether the init scripts must be handled before the database task, which would create an empty
+// database. request can be nil.
+func isInitDue(db *v1alpha1.SQLServerDatabase, server declared.Server, request *v1alpha1.Request) bool {
+	if _, held := outcomeIfHeldByRestore(db, server, request); held {
 		return false
 	}
 
-	status := db.Status.Init
+	if db.InitUnfinished() || (request != nil && request.Kind == v1alpha1.RequestInit) {
+		return true
+	}
 
-	return db.InitUnfinished() || (q != nil && q.Kind == v1alpha1.RequestInit) ||
-		(len(db.Spec.InitScripts) > 0 &&
-			((status == nil && !db.Status.Found && db.Status.Restore == nil) ||
-				(isJoinRequest(q) && (status == nil || status.ID != q.ID))))
+	if len(db.Spec.InitScripts) == 0 {
+		return false
+	}
+
+	lastRun := db.Status.Init
+	isNewDatabase := lastRun == nil && !db.Status.Found && db.Status.Restore == nil
+	isNewJoinRequest := isJoinRequest(request) && (lastRun == nil || lastRun.ID != request.ID)
+
+	return isNewDatabase || isNewJoinRequest
 }
 
-func isJoinRequest(q *v1alpha1.Request) bool { return q != nil && q.Kind == v1alpha1.RequestJoin }
+func isJoinRequest(request *v1alpha1.Request) bool {
+	return request != nil && request.Kind == v1alpha1.RequestJoin
+}
 
 // initPass is one pass over the init scripts of a database.
 type initPass struct {
@@ -54,52 +64,64 @@ type initPass struct {
 	status v1alpha1.DatabaseInitStatus
 }
 
-// reconcileInit takes spec.initScripts one step further.
+// reconcileInit advances spec.initScripts by one step. request can be nil.
 func (r *Reconciler) reconcileInit(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
-	q *v1alpha1.Request,
+	server declared.Server,
+	request *v1alpha1.Request,
 ) (time.Duration, error) {
-	p := &initPass{reconciler: r, db: db, server: s, request: q}
+	pass := &initPass{reconciler: r, db: db, server: server, request: request}
 
-	o, hindered := outcomeIfBlocked(db, s)
-	var err error
-	switch {
-	case hindered:
-	case q != nil && q.Kind == v1alpha1.RequestInit:
-		o, err = p.dropAndRerun(ctx)
-	case !db.InitUnfinished():
-		o = p.beginRun(string(db.UID))
-		if isJoinRequest(q) {
-			o = p.beginRun(q.ID)
-		}
-	case isJoinRequest(q) &&
-		q.ID != db.Status.Init.ID &&
-		db.Status.Init.Phase == v1alpha1.InitRunning &&
-		needsPerson(storedReadyCondition(db)):
-		o = p.beginRun(q.ID) // the consent to create the database
-	default:
-		p.status = *db.Status.Init
-		o, err = p.pollRun(ctx)
-	}
-
+	result, err := pass.advanceRun(ctx)
 	if err != nil {
 		return 0, err
 	}
 
-	if isJoinRequest(q) {
-		o.request = joinRequestResult(q, outcome{ready: o.ready, step: o.step})
-		if o.ready.Reason == v1alpha1.ReasonInitFailed || o.ready.Reason == v1alpha1.ReasonInitBlocked {
-			o.request = declared.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
+	if isJoinRequest(request) {
+		ready := result.ready
+		if ready.Reason == v1alpha1.ReasonInitFailed || ready.Reason == v1alpha1.ReasonInitBlocked {
+			result.request = declared.Answer(request, v1alpha1.RequestFailed, ready.Reason, ready.Message)
+		} else {
+			result.request = joinRequestResult(request, outcome{ready: ready, step: result.step})
 		}
 	}
 
-	return r.writeOutcome(ctx, db, s, o)
+	return r.writeOutcome(ctx, db, server, result)
 }
 
-// beginRun returns the status of a run on the primary. Any other ID than the object's UID is that of a
-// person's request.
+// advanceRun begins a run of the init scripts, or polls the unfinished one.
+func (p *initPass) advanceRun(ctx context.Context) (outcome, error) {
+	if result, blocked := outcomeIfBlocked(p.db, p.server); blocked {
+		return result, nil
+	}
+
+	if p.request != nil && p.request.Kind == v1alpha1.RequestInit {
+		return p.dropAndRerun(ctx)
+	}
+
+	if !p.db.InitUnfinished() {
+		if isJoinRequest(p.request) {
+			return p.beginRun(p.request.ID), nil
+		}
+
+		return p.beginRun(string(p.db.UID)), nil
+	}
+
+	// A new join request is the consent to create the database, for which the run may be waiting.
+	run := p.db.Status.Init
+	isNewJoinRequest := isJoinRequest(p.request) && p.request.ID != run.ID
+	if isNewJoinRequest && run.Phase == v1alpha1.InitRunning && needsPerson(storedReadyCondition(p.db)) {
+		return p.beginRun(p.request.ID), nil
+	}
+
+	p.status = *run
+
+	return p.pollRun(ctx)
+}
+
+// beginRun returns the outcome that records a new run on the primary in the status. id is the object's UID for the
+// automatic first run, and otherwise the ID of a user's request.
 func (p *initPass) beginRun(id string) outcome {
 	p.status = v1alpha1.DatabaseInitStatus{ID: id, Phase: v1alpha1.InitRunning, Replica: p.server.Primary}
 
@@ -112,24 +134,25 @@ func (p *initPass) notReadyOutcome(reason, message string, again time.Duration) 
 	return outcome{ready: declared.No(reason, message), init: &p.status, requeueAfter: again}
 }
 
+// hasPrimaryChanged reports whether the replica of the run is no longer the primary.
 func (p *initPass) hasPrimaryChanged() bool { return p.status.Replica != p.server.Primary }
 
 // sendTask sends a task to the replica of the run, or polls it.
 func (p *initPass) sendTask(ctx context.Context, init ag.InitTask) (ag.TaskAnswer, error) {
-	there, err := p.server.On(ctx, p.reconciler.Client, p.status.Replica)
+	replicaServer, err := p.server.On(ctx, p.reconciler.Client, p.status.Replica)
 	if err != nil {
 		return ag.TaskAnswer{}, err
 	}
 
-	if there.Why != "" {
-		return ag.TaskAnswer{}, errors.New(there.Why)
+	if replicaServer.Why != "" {
+		return ag.TaskAnswer{}, errors.New(replicaServer.Why)
 	}
 
-	t := newDatabaseTask(p.db, p.server)
-	t.Collation = p.db.Spec.Collation
-	t.Outside = p.db.Spec.JoinMode == v1alpha1.JoinManual
-	t.Seen = p.db.Status.Found
-	t.Agreed = p.status.ID != string(p.db.UID)
+	task := newDatabaseTask(p.db, p.server)
+	task.Collation = p.db.Spec.Collation
+	task.Outside = p.db.Spec.JoinMode == v1alpha1.JoinManual
+	task.Seen = p.db.Status.Found
+	task.Agreed = p.status.ID != string(p.db.UID)
 
 	init.Run = p.status.ID
 	kind := ag.TaskInit
@@ -137,59 +160,62 @@ func (p *initPass) sendTask(ctx context.Context, init ag.InitTask) (ag.TaskAnswe
 		kind = ag.TaskInitWithKey
 	}
 
-	return there.Ask(ctx, p.reconciler.Tasks, p.db, fmt.Sprintf("/init/%s/%t", init.Run, init.Drop), ag.Task{
+	return replicaServer.Ask(ctx, p.reconciler.Tasks, p.db, fmt.Sprintf("/init/%s/%t", init.Run, init.Drop), ag.Task{
 		Kind:     kind,
-		Database: &t,
+		Database: &task,
 		Init:     &init,
 	})
 }
 
-// pollRun asks how far the run is, and starts it if it has not begun.
+// pollRun asks the replica of the run for the state of the database, and sends the scripts if there is no database yet.
 func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 	withdrawn := len(p.db.Spec.InitScripts) == 0
-	if p.hasPrimaryChanged() &&
-		p.db.Status.Found &&
-		p.status.ID == string(p.db.UID) &&
-		p.status.Phase == v1alpha1.InitRunning {
-		// the database existed, so no script was sent; and a secondary may not be readable
+
+	isAutomaticRun := p.status.ID == string(p.db.UID) && p.status.Phase == v1alpha1.InitRunning
+	if p.hasPrimaryChanged() && p.db.Status.Found && isAutomaticRun {
+		// The database existed, so no script was sent. Ask the new primary, because a secondary may not be readable.
 		return p.beginRun(p.status.ID), nil
 	}
 
-	a, err := p.sendTask(ctx, ag.InitTask{Stop: withdrawn})
-	report := cmp.Or(a.Init, &ag.InitReport{})
+	answer, err := p.sendTask(ctx, ag.InitTask{Stop: withdrawn})
+	report := cmp.Or(answer.Init, &ag.InitReport{})
+	formerPrimaryUnreachable := err != nil && p.hasPrimaryChanged()
+	nothingLeftToStop := report.State != "" || tasks.TooOld(answer, err) || formerPrimaryUnreachable
+
 	switch {
-	case withdrawn && (report.State != "" || tasks.TooOld(a, err) || (err != nil && p.hasPrimaryChanged())):
+	case withdrawn && nothingLeftToStop:
 		return p.endRun(v1alpha1.InitSkipped, false, "spec.initScripts was removed"), nil
 	case report.State == ag.InitFinished:
-		o := p.endRun(v1alpha1.InitDone, true,
+		result := p.endRun(v1alpha1.InitDone, true,
 			fmt.Sprintf("the init scripts of database %s have ended on %s", p.db.DatabaseName(), p.status.Replica))
 		if storedReadyCondition(p.db).Reason == v1alpha1.ReasonInitializing && report.Run == p.status.ID {
-			o.event = event{
+			result.event = event{
 				kind:    corev1.EventTypeNormal,
 				reason:  v1alpha1.EventDatabaseInitialized,
-				message: o.ready.Message,
+				message: result.ready.Message,
 			}
 		}
 
-		return o, nil
+		return result, nil
 	case report.State == ag.InitForeign && report.Empty && isListedInGroupSpec(p.server, p.db.DatabaseName()):
-		o := p.notReadyOutcome(v1alpha1.ReasonInitBlocked,
+		result := p.notReadyOutcome(v1alpha1.ReasonInitBlocked,
 			fmt.Sprintf("database %s is empty, and its init scripts cannot run: spec.databases of %s lists it, "+
 				"so it was created before this object. Run the scripts in it yourself, or remove spec.initScripts to "+
 				"use it as it is",
 				p.db.DatabaseName(), p.server.Key.Name), declared.AfterFailure)
-		o.found = true
+		result.found = true
 
-		return o, nil
+		return result, nil
 	case report.State == ag.InitForeign, report.State == ag.InitKept:
 		return p.endRun(v1alpha1.InitSkipped, true,
 			"database "+p.db.DatabaseName()+" exists, so no init script runs"), nil
 	case report.State == ag.InitUnfinished:
 		p.status.ID = cmp.Or(report.Run, p.status.ID)
 
-		return p.failRun(describeInitFailure(p.db, *report,
-			p.reconciler.hasScriptChanged(ctx, p.db, report, report.Started-1)) + " on " +
-			p.status.Replica), nil
+		lastScriptChanged := p.reconciler.hasScriptChanged(ctx, p.db, report, report.Started-1)
+		failure := describeInitFailure(p.db, *report, lastScriptChanged)
+
+		return p.failRun(failure + " on " + p.status.Replica), nil
 	case report.State == ag.InitAbsent && p.status.Phase == v1alpha1.InitFailed:
 		return p.failRun(
 			"the init scripts did not finish, and " + p.status.Replica + " no longer has the database",
@@ -205,14 +231,14 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 		return p.outcomeWithoutReport(p.sendTask(ctx, init)), nil
 	}
 
-	return p.outcomeWithoutReport(a, err), nil
+	return p.outcomeWithoutReport(answer, err), nil
 }
 
-// outcomeWithoutReport is the outcome of an answer that has no report.
-func (p *initPass) outcomeWithoutReport(a ag.TaskAnswer, err error) outcome {
-	c := storedReadyCondition(p.db)
+// outcomeWithoutReport returns the outcome of a response that does not yet say what state the database is in.
+func (p *initPass) outcomeWithoutReport(answer ag.TaskAnswer, err error) outcome {
+	ready := storedReadyCondition(p.db)
 	switch {
-	case tasks.TooOld(a, err):
+	case tasks.TooOld(answer, err):
 		what := "run init scripts"
 		if p.db.Spec.MasterKeyPasswordSecretRef != nil {
 			what = "create a master key before init scripts"
@@ -227,104 +253,115 @@ func (p *initPass) outcomeWithoutReport(a ag.TaskAnswer, err error) outcome {
 			fmt.Sprintf("the init scripts were sent to %s, which is no longer the primary and does not respond, "+
 				"so it is not known how far they came. %s",
 				p.status.Replica, initFailureAdvice(p.db, p.hasPrimaryChanged())), 3*taskPollInterval)
-	case err == nil && a.State == ag.TaskRunning && a.Step == ag.StepBeginning:
-		// Every look starts as a running task, so keep the condition until there is a result.
-		return outcome{ready: c, step: p.db.Status.Step, requeueAfter: inspectionPollInterval, stale: true}
-	case err == nil && a.State == ag.TaskRunning:
-		o := p.notReadyOutcome(v1alpha1.ReasonInitializing, "running the init scripts on "+p.status.Replica,
+	case err == nil && answer.State == ag.TaskRunning && answer.Step == ag.StepBeginning:
+		// Every inspection starts as a running task, so keep the condition until there is a result.
+		return outcome{ready: ready, step: p.db.Status.Step, requeueAfter: inspectionPollInterval, stale: true}
+	case err == nil && answer.State == ag.TaskRunning:
+		result := p.notReadyOutcome(v1alpha1.ReasonInitializing, "running the init scripts on "+p.status.Replica,
 			taskPollInterval)
-		o.step = a.Step
-		o.percent = a.Percent
+		result.step = answer.Step
+		result.percent = answer.Percent
 
-		return o
-	case err == nil && a.State == ag.TaskDone: // the next look has the result
+		return result
+	case err == nil && answer.State == ag.TaskDone: // the next inspection has the result
 		return p.notReadyOutcome(v1alpha1.ReasonInitializing,
 			"looking for database "+p.db.DatabaseName()+" on "+p.status.Replica, inspectionPollInterval)
 	}
 
-	o := databaseTaskOutcome(a, err, p.server, newDatabaseTask(p.db, p.server))
-	o.found = false
-	if !needsPerson(o.ready) {
-		o.requeueAfter = 3 * taskPollInterval
-		if o.ready.Status == metav1.ConditionFalse {
-			o.ready.Reason = v1alpha1.ReasonInitializing
+	result := databaseTaskOutcome(answer, err, p.server, newDatabaseTask(p.db, p.server))
+	result.found = false
+	if !needsPerson(result.ready) {
+		result.requeueAfter = 3 * taskPollInterval
+		if result.ready.Status == metav1.ConditionFalse {
+			result.ready.Reason = v1alpha1.ReasonInitializing
 		}
 	}
 
-	return o
+	return result
 }
 
+// endRun sets the final phase of the run, so that the next pass sends the ordinary database task. found is true if the
+// database exists.
 func (p *initPass) endRun(phase v1alpha1.InitPhase, found bool, message string) outcome {
 	p.status.Phase = phase
 	if isJoinRequest(p.request) {
 		p.status.ID = p.request.ID // so that the request now reaches the database task
 	}
 
-	o := p.notReadyOutcome(v1alpha1.ReasonJoining, message, nextStepDelay)
-	o.found = found
+	result := p.notReadyOutcome(v1alpha1.ReasonJoining, message, nextStepDelay)
+	result.found = found
 
-	return o
+	return result
 }
 
+// failRun marks the run as failed, and returns an outcome that says what has happened and what the user can do.
 func (p *initPass) failRun(what string) outcome {
 	p.status.Phase = v1alpha1.InitFailed
-	o := p.notReadyOutcome(
+	result := p.notReadyOutcome(
 		v1alpha1.ReasonInitFailed, what+". "+initFailureAdvice(p.db, p.hasPrimaryChanged()), declared.ForPerson,
 	)
 	if p.db.Status.Init.Phase != v1alpha1.InitFailed {
-		o.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.ReasonInitFailed, message: o.ready.Message}
+		result.event = event{
+			kind:    corev1.EventTypeWarning,
+			reason:  v1alpha1.ReasonInitFailed,
+			message: result.ready.Message,
+		}
 	}
 
-	return o
+	return result
 }
 
-// dropAndRerun carries out a request of the kind init.
+// dropAndRerun carries out a request of the kind init: it drops the database whose scripts did not finish, and begins a
+// new run. It drops nothing unless the request names that run and the scripts can be read.
 func (p *initPass) dropAndRerun(ctx context.Context) (outcome, error) {
-	q, name := p.request, p.db.DatabaseName()
-	answer := func(result, message string) outcome {
+	request := p.request
+
+	name := p.db.DatabaseName()
+	respond := func(result, message string) outcome {
 		return outcome{
 			ready:        storedReadyCondition(p.db),
 			requeueAfter: inspectionPollInterval,
 			stale:        true,
-			request:      declared.Answer(q, result, "", message),
+			request:      declared.Answer(request, result, "", message),
 		}
 	}
-	if !p.db.InitUnfinished() || q.Target != p.db.Status.Init.ID || len(p.db.Spec.InitScripts) == 0 {
-		return answer(v1alpha1.RequestRefused,
+	if !p.db.InitUnfinished() || request.Target != p.db.Status.Init.ID || len(p.db.Spec.InitScripts) == 0 {
+		return respond(v1alpha1.RequestRefused,
 			"the request does not name an unfinished run of init scripts, so database "+name+" was not dropped"), nil
 	}
 
 	if _, why, err := p.reconciler.buildInitTask(ctx, p.db); err != nil || why != "" {
-		return answer(v1alpha1.RequestRefused, why), err
+		return respond(v1alpha1.RequestRefused, why), err
 	}
 
 	p.status = *p.db.Status.Init
 
-	a, err := p.sendTask(ctx, ag.InitTask{Drop: true})
+	answer, err := p.sendTask(ctx, ag.InitTask{Drop: true})
 	message := "the unfinished database " + name + " is gone from " + p.status.Replica
+	formerPrimaryUnreachable := err != nil && p.hasPrimaryChanged()
+
 	switch {
-	case err != nil &&
-		p.hasPrimaryChanged() &&
-		(q.At == nil || p.reconciler.Clock.Since(q.At.Time) >= unreachableReplicaTimeout):
+	case formerPrimaryUnreachable &&
+		(request.At == nil || p.reconciler.Clock.Since(request.At.Time) >= unreachableReplicaTimeout):
 		message = fmt.Sprintf("%s does not respond, and may still have the unfinished database %s",
 			p.status.Replica, name)
 	case err != nil:
 		//nolint:nilerr // the answer tells it
-		return answer(v1alpha1.RequestRunning, "waiting for "+p.status.Replica+" to respond"), nil
-	case a.State == ag.TaskRunning, a.State == ag.TaskRefused && !tasks.TooOld(a, nil):
-		return answer(v1alpha1.RequestRunning, "dropping the unfinished database "+name+" on "+p.status.Replica), nil
-	case a.Error != nil:
-		_, why := ag.PersonNeeded(a.Error.Error())
-		return answer(v1alpha1.RequestFailed, why), nil //nolint:nilerr // the answer tells it
-	// the run of this request: the cache was behind
-	case a.Init == nil || (a.Init.State != ag.InitAbsent && a.Init.Run != q.ID):
-		return answer(v1alpha1.RequestRefused,
+		return respond(v1alpha1.RequestRunning, "waiting for "+p.status.Replica+" to respond"), nil
+	case answer.State == ag.TaskRunning, answer.State == ag.TaskRefused && !tasks.TooOld(answer, nil):
+		return respond(v1alpha1.RequestRunning, "dropping the unfinished database "+name+" on "+p.status.Replica), nil
+	case answer.Error != nil:
+		_, why := ag.PersonNeeded(answer.Error.Error())
+		return respond(v1alpha1.RequestFailed, why), nil //nolint:nilerr // the answer tells it
+	// A database from this request's own run is accepted: the cache was behind, and the drop has already happened.
+	case answer.Init == nil || (answer.Init.State != ag.InitAbsent && answer.Init.Run != request.ID):
+		return respond(v1alpha1.RequestRefused,
 			"database "+name+" is not the unfinished one any more, so it was not dropped"), nil
 	}
 
-	o := p.beginRun(q.ID)
+	o := p.beginRun(request.ID)
 	message += "; the init scripts start again on " + p.server.Primary
-	o.request = declared.Answer(q, v1alpha1.RequestDone, "", message)
+	o.request = declared.Answer(request, v1alpha1.RequestDone, "", message)
 	o.event = event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseDropped, message: message}
 
 	return o, nil

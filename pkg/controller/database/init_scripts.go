@@ -33,14 +33,14 @@ func scriptContents(scripts []script) (all []ag.InitScript) {
 func (r *Reconciler) buildInitTask(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-) (t ag.InitTask, why string, err error) {
+) (task ag.InitTask, why string, err error) {
 	scripts, why, err := r.readScripts(ctx, db)
-	t.Scripts = scriptContents(scripts)
+	task.Scripts = scriptContents(scripts)
 	if err == nil && why == "" && db.Spec.MasterKeyPasswordSecretRef != nil {
-		t.MasterKey, _, why, err = r.masterKeyPassword(ctx, db)
+		task.MasterKey, _, why, err = r.masterKeyPassword(ctx, db)
 	}
 
-	return t, why, err
+	return task, why, err
 }
 
 // readScripts reads and checks all init scripts. why says what keeps them from running.
@@ -61,18 +61,19 @@ func (r *Reconciler) readScripts(
 				humanize.Size(initscript.MaxBytes)), nil
 		}
 
-		s, refusal := initscript.Read(db.DatabaseName(), content)
+		parsed, refusal := initscript.Read(db.DatabaseName(), content)
 		if refusal != nil {
 			return nil, fmt.Sprintf("cannot run %s: %v", scriptName(db, i), refusal), nil
 		}
 
-		all = append(all, script{content: content, digest: s.Digest})
+		all = append(all, script{content: content, digest: parsed.Digest})
 	}
 
 	return all, "", nil
 }
 
-// readScript reads a script from the API server: the cache has only the operator's own objects.
+// readScript returns a script from its Secret or ConfigMap, or why it cannot be read. It asks the API server, because
+// the cache has only the operator's own objects.
 func (r *Reconciler) readScript(
 	ctx context.Context,
 	namespace string,
@@ -90,22 +91,23 @@ func (r *Reconciler) readScript(
 	}
 
 	key := ref.ConfigMapKeyRef
-	m := &corev1.ConfigMap{}
-	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: key.Name}, m); err != nil {
+	configMap := &corev1.ConfigMap{}
+	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: key.Name}, configMap); err != nil {
 		return nil, "there is no such ConfigMap", client.IgnoreNotFound(err)
 	}
 
-	if text, ok := m.Data[key.Key]; ok {
+	if text, ok := configMap.Data[key.Key]; ok {
 		return []byte(text), "", nil
 	}
 
-	if content, ok := m.BinaryData[key.Key]; ok {
+	if content, ok := configMap.BinaryData[key.Key]; ok {
 		return content, "", nil
 	}
 
 	return nil, noKey, nil
 }
 
+// scriptName describes the script at index i for a message, with its source if the spec still has it.
 func scriptName(db *v1alpha1.SQLServerDatabase, i int) string {
 	name := fmt.Sprintf("init script %d", i+1)
 	if i >= len(db.Spec.InitScripts) {
@@ -146,37 +148,37 @@ const noRights = "init scripts have no rights outside of their database"
 
 // describeInitFailure says how an unfinished run has ended. changed is true if its last script is not the
 // one in the spec.
-func describeInitFailure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) string {
-	if r.Failure == nil && r.Started == 0 { // the record can also be lost
+func describeInitFailure(db *v1alpha1.SQLServerDatabase, report ag.InitReport, changed bool) string {
+	if report.Failure == nil && report.Started == 0 { // the record can also be lost
 		return "the init scripts were interrupted"
 	}
 
-	if r.Failure == nil && r.Started == r.Ended {
-		return "the init scripts were interrupted before " + scriptName(db, r.Started)
+	if report.Failure == nil && report.Started == report.Ended {
+		return "the init scripts were interrupted before " + scriptName(db, report.Started)
 	}
 
-	name := scriptName(db, max(r.Started-1, 0))
-	f := r.Failure
+	name := scriptName(db, max(report.Started-1, 0))
+	failure := report.Failure
 	if changed {
-		name = fmt.Sprintf("init script %d (as it was before it was changed)", r.Started)
+		name = fmt.Sprintf("init script %d (as it was before it was changed)", report.Started)
 	}
 
-	if f == nil {
+	if failure == nil {
 		return name + " was interrupted"
 	}
 
-	msg := fmt.Sprintf("Msg %d", f.Msg)
-	if meaning := messageMeanings[f.Msg]; meaning != "" {
+	msg := fmt.Sprintf("Msg %d", failure.Msg)
+	if meaning := messageMeanings[failure.Msg]; meaning != "" {
 		msg += " (" + meaning + ")"
 	}
 
-	switch f.Cause {
+	switch failure.Cause {
 	case ag.InitOpenTransaction:
 		return name + " ended without COMMIT, so its transaction was rolled back"
 	case ag.InitNotExecuted:
 		return name + " ended with SET NOEXEC ON or PARSEONLY ON, so a part of it did not run"
 	case ag.InitTimeout:
-		return fmt.Sprintf("%s was stopped after an hour, in the batch at line %d", name, f.Line)
+		return fmt.Sprintf("%s was stopped after an hour, in the batch at line %d", name, failure.Line)
 	case ag.InitUnrecorded:
 		return fmt.Sprintf("%s has ended, but the operator cannot record that in the database, "+
 			"which may be read-only or have a DDL trigger that refuses it: %s", name, msg)
@@ -185,14 +187,14 @@ func describeInitFailure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, change
 	case ag.InitError:
 	}
 
-	return fmt.Sprintf("%s failed at line %d with %s", name, f.Line, msg)
+	return fmt.Sprintf("%s failed at line %d with %s", name, failure.Line, msg)
 }
 
-// initFailureAdvice says what a person can do. After the primary has moved, the database is on a replica from which
-// it cannot join.
-func initFailureAdvice(db *v1alpha1.SQLServerDatabase, moved bool) string {
+// initFailureAdvice says what a user can do about a failed run. After the primary has changed, the database cannot be
+// used as it is, because it is on a replica from which it cannot join the group.
+func initFailureAdvice(db *v1alpha1.SQLServerDatabase, primaryChanged bool) string {
 	keep := "To use the database as it is, remove spec.initScripts."
-	if moved {
+	if primaryChanged {
 		keep = "The database is not on the primary."
 	}
 
@@ -200,8 +202,8 @@ func initFailureAdvice(db *v1alpha1.SQLServerDatabase, moved bool) string {
 		advice.For(db.Namespace, db.Spec.ServerRef.Name).InitAgain(db.DatabaseName())
 }
 
-// initDifferences compares the scripts with those that the database has recorded. A script that cannot be read is none:
-// it is not needed any more.
+// initDifferences compares the scripts with those that the database has recorded, and returns entries for
+// status.differences. A script that cannot be read is not a difference, because it is no longer needed.
 func (r *Reconciler) initDifferences(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
@@ -251,7 +253,7 @@ func (r *Reconciler) hasScriptChanged(
 	}
 
 	content, why, err := r.readScript(ctx, db.Namespace, db.Spec.InitScripts[i])
-	s, _ := initscript.Read(db.DatabaseName(), content)
+	parsed, _ := initscript.Read(db.DatabaseName(), content)
 
-	return err == nil && why == "" && s.Digest != report.Digests[i]
+	return err == nil && why == "" && parsed.Digest != report.Digests[i]
 }

@@ -26,7 +26,8 @@ type keyOutcome struct {
 	checked string
 }
 
-// masterKeyPassword reads the Secret of the spec. version changes with it, and why says what keeps it from being used.
+// masterKeyPassword returns the password from spec.masterKeyPasswordSecretRef, or why the Secret cannot be used.
+// version changes whenever the Secret does.
 func (r *Reconciler) masterKeyPassword(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
@@ -50,39 +51,42 @@ func (r *Reconciler) masterKeyPassword(
 // withMasterKey adds the master key to the outcome of a database task that has ended. seen is that task's report.
 func (r *Reconciler) withMasterKey(
 	ctx context.Context,
-	o outcome,
+	result outcome,
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
+	server declared.Server,
 	seen *ag.MasterKeyReport,
 ) outcome {
-	o.key = (&keyOutcome{})
-	if !o.found {
-		return o
+	result.key = &keyOutcome{}
+	if !result.found {
+		return result
 	}
 
-	key, err := r.ensureMasterKey(ctx, db, s, seen)
+	key, err := r.ensureMasterKey(ctx, db, server, seen)
 	if err != nil {
 		key.ready = declared.Unknown(v1alpha1.ReasonNotChecked, err.Error())
 	}
 
-	switch o.key = &key; key.ready.Status {
+	result.key = &key
+
+	switch key.ready.Status {
 	case metav1.ConditionFalse:
-		o.differences = slices.Insert(o.differences, 0, key.ready.Message)
-		o.requeueAfter = min(o.requeueAfter, declared.ForPerson)
+		result.differences = slices.Insert(result.differences, 0, key.ready.Message)
+		result.requeueAfter = min(result.requeueAfter, declared.ForPerson)
 	case metav1.ConditionUnknown:
-		o.requeueAfter = min(o.requeueAfter, declared.AfterFailure)
+		result.requeueAfter = min(result.requeueAfter, declared.AfterFailure)
 	case metav1.ConditionTrue:
 	}
 
-	return o
+	return result
 }
 
-// ensureMasterKey has the primary prove the password, and only then gives it to the secondaries. It sends no task while
-// nothing has changed since that last succeeded.
+// ensureMasterKey has the primary verify the password of the master key, and only then gives it to the secondaries. It
+// sends no task while nothing has changed since that last succeeded. status.masterKeyChecked holds a digest of the
+// inputs for that purpose. seen is what the database task has reported about the key, or nil.
 func (r *Reconciler) ensureMasterKey(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
+	server declared.Server,
 	seen *ag.MasterKeyReport,
 ) (keyOutcome, error) {
 	password, version, why, err := r.masterKeyPassword(ctx, db)
@@ -93,40 +97,50 @@ func (r *Reconciler) ensureMasterKey(
 	}
 
 	var secondaries []declared.Server
-	state := []string{version, s.Primary, s.Pod.UID, fmt.Sprint(s.Epoch), declared.MissingPasswords(s.Group)}
-	if s.Group != nil {
-		for _, replica := range slices.DeleteFunc(dataReplicas(s.Group), func(name string) bool {
-			return name == s.Primary
-		}) {
-			there, err := s.On(ctx, r.Client, replica)
+	inputs := []string{
+		version,
+		server.Primary,
+		server.Pod.UID,
+		fmt.Sprint(server.Epoch),
+		declared.MissingPasswords(server.Group),
+	}
+	if server.Group != nil {
+		for _, replica := range dataReplicas(server.Group) {
+			if replica == server.Primary {
+				continue
+			}
+
+			replicaServer, err := server.On(ctx, r.Client, replica)
 			if err != nil {
 				return keyOutcome{}, err
 			}
 
-			// an empty volume comes with a new pod
-			secondaries = append(secondaries, there)
-			state = append(state, there.Pod.UID)
+			// The pod's UID is an input, because a new pod may have an empty volume.
+			secondaries = append(secondaries, replicaServer)
+			inputs = append(inputs, replicaServer.Pod.UID)
 		}
 	}
 
-	good := func(key *ag.MasterKeyReport) keyOutcome {
-		sum := sha256.Sum256(fmt.Appendf(nil, "%q %v", state, key))
+	readyOutcome := func(key *ag.MasterKeyReport) keyOutcome {
+		sum := sha256.Sum256(fmt.Appendf(nil, "%q %v", inputs, key))
 		message := "the password opens the master key, and is stored on every server that has the database"
 
 		return keyOutcome{ready: declared.Yes(message + flawNote(password)), checked: hex.EncodeToString(sum[:8])}
 	}
-	if o := good(seen); seen != nil && o.checked == db.Status.MasterKeyChecked {
+	if o := readyOutcome(seen); seen != nil && o.checked == db.Status.MasterKeyChecked {
 		return o, nil
 	}
 
-	t := ag.MasterKeyTask{Database: db.DatabaseName(), Password: password}
+	task := ag.MasterKeyTask{Database: db.DatabaseName(), Password: password}
 
-	key, fault := r.sendMasterKey(ctx, db, s, t)
-	t.Copy = true
+	key, fault := r.sendMasterKey(ctx, db, server, task)
+	task.Copy = true
 	if fault == nil && key != nil && key.Grouped {
-		for _, there := range secondaries {
-			_, f := r.sendMasterKey(ctx, db, there, t)
-			fault = cmp.Or(fault, f)
+		for _, replicaServer := range secondaries {
+			_, secondaryFault := r.sendMasterKey(ctx, db, replicaServer, task)
+			if fault == nil {
+				fault = secondaryFault
+			}
 		}
 	}
 
@@ -135,7 +149,7 @@ func (r *Reconciler) ensureMasterKey(
 		return keyOutcome{ready: *fault}, nil
 	}
 
-	return good(key), nil
+	return readyOutcome(key), nil
 }
 
 // flawNote names invisible characters in a password, for the end of a message. They stay part of the password, because
@@ -149,50 +163,53 @@ func flawNote(password ag.Password) string {
 	return "; the password in the Secret " + flaw + ", which counts as part of it"
 }
 
+// sendMasterKey has one replica store the password of the master key. It returns the replica's report, or else the
+// condition MasterKeyReady that describes the failure.
 func (r *Reconciler) sendMasterKey(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	there declared.Server,
-	t ag.MasterKeyTask,
+	replicaServer declared.Server,
+	task ag.MasterKeyTask,
 ) (_ *ag.MasterKeyReport, fault *metav1.Condition) {
-	cannot := "cannot store the password of the master key on " + there.Primary + ": "
-	if there.Why != "" {
-		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+there.Why))
+	cannot := "cannot store the password of the master key on " + replicaServer.Primary + ": "
+	if replicaServer.Why != "" {
+		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+replicaServer.Why))
 	}
 
-	a, err := there.Ask(ctx, r.Tasks, db, "/master-key", ag.Task{Kind: ag.TaskMasterKey, MasterKey: &t})
-	switch e := cmp.Or(a.Error, &ag.Error{Message: "it gave no reason"}); {
-	case tasks.TooOld(a, err):
+	answer, err := replicaServer.Ask(ctx, r.Tasks, db, "/master-key", ag.Task{Kind: ag.TaskMasterKey, MasterKey: &task})
+	switch taskErr := cmp.Or(answer.Error, &ag.Error{Message: "it gave no reason"}); {
+	case tasks.TooOld(answer, err):
 		return nil, new(declared.No(v1alpha1.ReasonManagerOutdated,
 			fmt.Sprintf("%s runs an older instance manager, which does not know master keys; to update it: %s",
-				there.Primary, advice.For(db.Namespace, there.Key.Name).RestartReplica(there.Primary))))
+				replicaServer.Primary,
+				advice.For(db.Namespace, replicaServer.Key.Name).RestartReplica(replicaServer.Primary))))
 	case err != nil:
 		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+err.Error()))
-	case a.State == ag.TaskDone:
-		return a.MasterKey, nil
-	case e.Kind == ag.ErrPerson:
-		_, message := ag.PersonNeeded(e.Message)
+	case answer.State == ag.TaskDone:
+		return answer.MasterKey, nil
+	case taskErr.Kind == ag.ErrPerson:
+		_, message := ag.PersonNeeded(taskErr.Message)
 		return nil, new(declared.No(v1alpha1.ReasonMasterKeyBlocked, message))
-	case e.Kind == ag.ErrMsg:
+	case taskErr.Kind == ag.ErrMsg:
 		return nil, new(declared.No(v1alpha1.ReasonMasterKeyPasswordMissing,
-			cannot+e.Error()+"; the operator tries again every minute, and after a failover"))
+			cannot+taskErr.Error()+"; the operator tries again every minute, and after a failover"))
 	default:
-		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+e.Error()))
+		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+taskErr.Error()))
 	}
 }
 
-// fillMasterKey writes key into the status. Nil keeps what is there, unless the spec no longer has the field.
+// fillMasterKey writes key into the status. A nil key keeps what is there, unless the spec no longer names a password.
 func fillMasterKey(db *v1alpha1.SQLServerDatabase, key *keyOutcome, now metav1.Time) {
-	switch s := &db.Status; {
+	switch status := &db.Status; {
 	case db.Spec.MasterKeyPasswordSecretRef == nil, key != nil && key.ready.Status == "":
-		s.MasterKeyChecked = ""
-		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionMasterKeyReady)
+		status.MasterKeyChecked = ""
+		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionMasterKeyReady)
 	case key != nil:
-		c := key.ready
-		c.Type = v1alpha1.ConditionMasterKeyReady
-		c.ObservedGeneration = db.Generation
-		c.LastTransitionTime = now
-		s.MasterKeyChecked = key.checked
-		meta.SetStatusCondition(&s.Conditions, c)
+		ready := key.ready
+		ready.Type = v1alpha1.ConditionMasterKeyReady
+		ready.ObservedGeneration = db.Generation
+		ready.LastTransitionTime = now
+		status.MasterKeyChecked = key.checked
+		meta.SetStatusCondition(&status.Conditions, ready)
 	}
 }

@@ -18,25 +18,26 @@ import (
 
 // outcome is the result of one pass, from which the status is filled.
 type outcome struct {
-	ready   metav1.Condition
+	ready metav1.Condition
+	// stale is true if ready is the stored condition, which says nothing new about this generation.
+	stale bool
+	// found is true if the database is known to exist.
 	found   bool
 	step    string
 	percent int
-	backup  string
+	// backup names a backup that the task has taken and that the user must keep.
+	backup string
 	// ended is true when the task has finished. Only then is differences valid.
 	ended       bool
 	differences []string
+
+	// Each of these replaces its part of the status, unless it is nil.
 	request     *v1alpha1.LastRequestStatus
-	// restore replaces status.restore unless it is nil.
-	restore *v1alpha1.DatabaseRestoreStatus
-	// init does the same for status.init.
-	init *v1alpha1.DatabaseInitStatus
-	// key does the same for what the status says about the master key.
-	key *keyOutcome
-	// stale: ready is the stored condition, which says nothing new about this generation.
-	stale bool
-	// replacement does the same for status.replacement.
-	replacement  *v1alpha1.DatabaseReplacementStatus
+	restore     *v1alpha1.DatabaseRestoreStatus
+	init        *v1alpha1.DatabaseInitStatus
+	key         *keyOutcome
+	replacement *v1alpha1.DatabaseReplacementStatus
+
 	event        event
 	requeueAfter time.Duration
 }
@@ -56,139 +57,148 @@ func needsPerson(c metav1.Condition) bool {
 }
 
 // databaseTaskOutcome converts the instance manager's response to a task into an outcome.
-func databaseTaskOutcome(a ag.TaskAnswer, err error, s declared.Server, t ag.DatabaseTask) outcome {
+func databaseTaskOutcome(answer ag.TaskAnswer, err error, server declared.Server, task ag.DatabaseTask) outcome {
 	switch {
 	case managerapi.Unsupported(err):
 		return outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
 				"%s runs an older instance manager, which does not know databases: %s",
-				s.Primary, advice.For(s.Key.Namespace, s.Key.Name).RestartReplica(s.Primary))),
+				server.Primary, advice.For(server.Key.Namespace, server.Key.Name).RestartReplica(server.Primary))),
 			requeueAfter: declared.ForPerson,
 		}
 	case err != nil:
 		return outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
-				fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)),
+				fmt.Sprintf("the instance manager of %s does not respond: %v", server.Primary, err)),
 			requeueAfter: declared.AfterFailure,
 		}
-	case a.State == ag.TaskRunning:
+	case answer.State == ag.TaskRunning:
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonJoining, "in progress on "+s.Primary),
-			step:         a.Step,
-			percent:      a.Percent,
+			ready:        declared.No(v1alpha1.ReasonJoining, "in progress on "+server.Primary),
+			step:         answer.Step,
+			percent:      answer.Percent,
 			requeueAfter: taskPollInterval,
 		}
-	case a.State == ag.TaskDone:
-		return succeededOutcome(s, t)
-	case a.Error == nil:
+	case answer.State == ag.TaskDone:
+		return succeededOutcome(server, task)
+	case answer.Error == nil:
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonDatabasesMissing, s.Primary+" gave no reason"),
+			ready:        declared.No(v1alpha1.ReasonDatabasesMissing, server.Primary+" gave no reason"),
 			requeueAfter: declared.AfterFailure,
 		}
 	}
 
-	reason, message := ag.PersonNeeded(a.Error.Message)
+	reason, message := ag.PersonNeeded(answer.Error.Message)
 	switch {
 	case reason != "":
-		o := outcome{ready: declared.No(reason, message), requeueAfter: declared.ForPerson}
+		result := outcome{ready: declared.No(reason, message), requeueAfter: declared.ForPerson}
 		switch reason {
 		case v1alpha1.ReasonHistoryUnknown, v1alpha1.ReasonOnAnotherReplica:
-			o.requeueAfter = declared.AfterFailure // this depends on another replica, whose state may change soon
+			result.requeueAfter = declared.AfterFailure // this depends on another replica, whose state may change soon
 		default:
-			o.found = reason != v1alpha1.ReasonDropped
+			result.found = reason != v1alpha1.ReasonDropped
 		}
 
-		return o
-	case a.State == ag.TaskRefused || a.Error.Kind == ag.ErrUnreachable:
-		return outcome{ready: declared.No(v1alpha1.ReasonJoining, a.Error.Message), requeueAfter: declared.AfterFailure}
+		return result
+	case answer.State == ag.TaskRefused || answer.Error.Kind == ag.ErrUnreachable:
+		return outcome{
+			ready:        declared.No(v1alpha1.ReasonJoining, answer.Error.Message),
+			requeueAfter: declared.AfterFailure,
+		}
 	}
 
 	return outcome{
-		ready:        declared.No(v1alpha1.ReasonDatabasesMissing, a.Error.Error()),
+		ready:        declared.No(v1alpha1.ReasonDatabasesMissing, answer.Error.Error()),
 		requeueAfter: declared.AfterFailure,
 	}
 }
 
 // succeededOutcome returns the outcome of a task that has succeeded on the primary. Other replicas may
 // still lack the database.
-func succeededOutcome(s declared.Server, t ag.DatabaseTask) outcome {
-	o := outcome{found: true, requeueAfter: declared.AtRest}
-	o.ready = declared.Yes(fmt.Sprintf("database %s is in availability group %s", t.Name, s.Key.Name))
-	if t.Group == "" {
-		o.ready.Message = fmt.Sprintf("database %s is on %s", t.Name, s.Primary)
+func succeededOutcome(server declared.Server, task ag.DatabaseTask) outcome {
+	result := outcome{found: true, requeueAfter: declared.AtRest}
+	result.ready = declared.Yes(fmt.Sprintf("database %s is in availability group %s", task.Name, server.Key.Name))
+	if task.Group == "" {
+		result.ready.Message = fmt.Sprintf("database %s is on %s", task.Name, server.Primary)
 	}
 
-	for _, x := range outsideDatabases(s) {
+	for _, outside := range outsideDatabases(server) {
 		switch {
-		case !strings.EqualFold(x.Name, t.Name):
+		case !strings.EqualFold(outside.Name, task.Name):
 		// Replicas are named only for a database outside the group. After a join, such an entry is out of date.
-		case t.Outside && len(x.Replicas) > 0 && t.Agreed:
-			o.step = "waiting for the group to report the database"
-			o.ready = declared.No(v1alpha1.ReasonJoining, o.step)
-			o.requeueAfter = taskPollInterval
-		case t.Outside && len(x.Replicas) > 0:
-			o.ready.Message = fmt.Sprintf("database %s is on %s only, as joinMode Manual says", t.Name, s.Primary)
-		case x.Reason == v1alpha1.ReasonCopyInTheWay:
-			o.ready = declared.No(x.Reason, x.Message)
-			o.requeueAfter = declared.ForPerson
-		case x.Message != "":
-			o.ready = declared.No(v1alpha1.ReasonJoining, "not on every replica yet: "+x.Message)
-			o.requeueAfter = taskPollInterval
+		case task.Outside && len(outside.Replicas) > 0 && task.Agreed:
+			result.step = "waiting for the group to report the database"
+			result.ready = declared.No(v1alpha1.ReasonJoining, result.step)
+			result.requeueAfter = taskPollInterval
+		case task.Outside && len(outside.Replicas) > 0:
+			result.ready.Message = fmt.Sprintf("database %s is on %s only, as joinMode Manual says",
+				task.Name, server.Primary)
+		case outside.Reason == v1alpha1.ReasonCopyInTheWay:
+			result.ready = declared.No(outside.Reason, outside.Message)
+			result.requeueAfter = declared.ForPerson
+		case outside.Message != "":
+			result.ready = declared.No(v1alpha1.ReasonJoining, "not on every replica yet: "+outside.Message)
+			result.requeueAfter = taskPollInterval
 		default:
-			o.ready = declared.No(v1alpha1.ReasonJoining, "not on every replica yet")
-			o.requeueAfter = taskPollInterval
+			result.ready = declared.No(v1alpha1.ReasonJoining, "not on every replica yet")
+			result.requeueAfter = taskPollInterval
 		}
 	}
 
-	return o
+	return result
 }
 
 // joinRequestResult returns the result of a join request. The request keeps running unless it has succeeded or another
 // database is in the way.
-func joinRequestResult(q *v1alpha1.Request, o outcome) *v1alpha1.LastRequestStatus {
+func joinRequestResult(request *v1alpha1.Request, result outcome) *v1alpha1.LastRequestStatus {
+	ready := result.ready
+
+	// After the primary's task has ended, the reason Joining only means that some secondaries are still being seeded.
+	isReadyOrSeeding := ready.Status == metav1.ConditionTrue || ready.Reason == v1alpha1.ReasonJoining
 	switch {
-	case o.found &&
-		o.step == "" &&
-		(o.ready.Status == metav1.ConditionTrue || o.ready.Reason == v1alpha1.ReasonJoining):
-		return declared.Answer(q, v1alpha1.RequestDone, "", "the database is in the group")
-	case o.ready.Reason == v1alpha1.ReasonCopyInTheWay, o.ready.Reason == v1alpha1.ReasonOnAnotherReplica:
-		return declared.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
+	case result.found && result.step == "" && isReadyOrSeeding:
+		return declared.Answer(request, v1alpha1.RequestDone, "", "the database is in the group")
+	case ready.Reason == v1alpha1.ReasonCopyInTheWay, ready.Reason == v1alpha1.ReasonOnAnotherReplica:
+		return declared.Answer(request, v1alpha1.RequestFailed, ready.Reason, ready.Message)
 	}
 
-	message := o.ready.Message
-	if o.step != "" {
-		message = o.step
+	message := ready.Message
+	if result.step != "" {
+		message = result.step
 	}
 
-	return declared.Answer(q, v1alpha1.RequestRunning, "", message)
+	return declared.Answer(request, v1alpha1.RequestRunning, "", message)
 }
 
 // fillStatus writes the outcome into the status.
 func (o outcome) fillStatus(db *v1alpha1.SQLServerDatabase, now time.Time) {
-	s := &db.Status
-	s.Found = s.Found || o.found
+	status := &db.Status
+	status.Found = status.Found || o.found
 
-	s.Step, s.ProgressPercent = o.step, int32(min(o.percent, 100)) //nolint:gosec // at most 100
-	s.JoinBackup = cmp.Or(o.backup, s.JoinBackup)
+	status.Step = o.step
+
+	status.ProgressPercent = int32(min(o.percent, 100)) //nolint:gosec // at most 100
+	status.JoinBackup = cmp.Or(o.backup, status.JoinBackup)
 	if o.ended {
-		s.Differences = o.differences
+		status.Differences = o.differences
 	}
 
-	s.Restore = cmp.Or(o.restore, s.Restore)
-	s.Replacement = cmp.Or(o.replacement, s.Replacement)
-	if s.Restore != nil && db.Spec.RestoreFrom == nil {
-		s.Restore.Request = nil // so the same request counts as a new one when it is added again
+	status.Restore = cmp.Or(o.restore, status.Restore)
+	status.Replacement = cmp.Or(o.replacement, status.Replacement)
+	if status.Restore != nil && db.Spec.RestoreFrom == nil {
+		status.Restore.Request = nil // so the same request counts as a new one when it is added again
 	}
 
 	if i := db.Import(); i != nil && db.Spec.ImportFrom == nil {
 		i.Request = nil
 	}
 
-	s.Init = cmp.Or(o.init, s.Init)
+	status.Init = cmp.Or(o.init, status.Init)
 	fillMasterKey(db, o.key, metav1.NewTime(now))
 	declared.Fill(db, o.ready, o.request, now)
 
-	if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionReady); o.stale {
-		c.ObservedGeneration = o.ready.ObservedGeneration
+	if o.stale {
+		ready := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady)
+		ready.ObservedGeneration = o.ready.ObservedGeneration
 	}
 }

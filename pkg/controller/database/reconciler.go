@@ -1,5 +1,7 @@
 // Package database reconciles SQLServerDatabase objects. The primary's instance manager does the work on the server;
 // this package sends it the task and reports the result in the status.
+//
+// Begin reading at reconcileDatabase, which chooses the work of a pass.
 package database
 
 import (
@@ -51,52 +53,53 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	)
 }
 
+// reconcileDatabase chooses the work that is due for an object that is not being deleted: a replacement, a restore or
+// import, the init scripts, or the ordinary database task. It returns the delay until the next pass.
 func (r *Reconciler) reconcileDatabase(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
+	server declared.Server,
 ) (time.Duration, error) {
-	if delay := r.Start.Delay(db, s); delay > 0 {
+	if delay := r.Start.Delay(db, server); delay > 0 {
 		return delay, nil
 	}
 
-	if isSystemDatabase(s, db.DatabaseName()) {
+	if isSystemDatabase(server, db.DatabaseName()) {
 		why := db.DatabaseName() +
 			" is a system database of the contained group, and no object can declare it. Delete this object"
+		conflict := outcome{ready: declared.No(v1alpha1.ReasonConflict, why), requeueAfter: declared.AtRest}
 
-		return r.writeOutcome(ctx, db, s, outcome{
-			ready:        declared.No(v1alpha1.ReasonConflict, why),
-			requeueAfter: declared.AtRest,
-		})
+		return r.writeOutcome(ctx, db, server, conflict)
 	}
 
 	if db.Replacing() || pendingReplaceRequest(db) != nil {
-		return r.reconcileReplacement(ctx, db, s)
+		return r.reconcileReplacement(ctx, db, server)
 	}
 
 	if db.RestoreAsked() || db.ImportAsked() || db.Restoring() {
-		return r.reconcileRestore(ctx, db, s)
+		return r.reconcileRestore(ctx, db, server)
 	}
 
-	if q, err := declared.Request(db); err == nil && isInitDue(db, s, q) {
-		return r.reconcileInit(ctx, db, s, q)
+	if request, err := declared.Request(db); err == nil && isInitDue(db, server, request) {
+		return r.reconcileInit(ctx, db, server, request)
 	}
 
-	return r.writeOutcome(ctx, db, s, r.ensureDatabase(ctx, db, s))
+	return r.writeOutcome(ctx, db, server, r.ensureDatabase(ctx, db, server))
 }
 
-// outcomeIfBlocked returns the outcome for an object that cannot send a task now.
-func outcomeIfBlocked(db *v1alpha1.SQLServerDatabase, s declared.Server) (outcome, bool) {
+// outcomeIfBlocked returns an outcome and true if the object cannot send a task now, because an older object declares
+// the same database or the server is unavailable.
+func outcomeIfBlocked(db *v1alpha1.SQLServerDatabase, server declared.Server) (outcome, bool) {
 	switch {
-	case s.Older != "":
+	case server.Older != "":
 		return outcome{
 			ready: declared.No(v1alpha1.ReasonConflict,
-				fmt.Sprintf("the object %s is older and declares database %s too", s.Older, db.DatabaseName())),
+				fmt.Sprintf("the object %s is older and declares database %s too", server.Older, db.DatabaseName())),
 			requeueAfter: declared.AtRest,
 		}, true
-	case s.Why != "":
+	case server.Why != "":
 		return outcome{
-			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, server.Why),
 			requeueAfter: declared.AfterFailure,
 		}, true
 	}
@@ -104,8 +107,13 @@ func outcomeIfBlocked(db *v1alpha1.SQLServerDatabase, s declared.Server) (outcom
 	return outcome{}, false
 }
 
-// ensureDatabase sends the task to the primary, unless something prevents that, and returns the result for the status.
-func (r *Reconciler) ensureDatabase(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) outcome {
+// ensureDatabase has the primary create or check the database, unless something prevents that, and returns the result
+// for the status. The only request that it accepts is a join, which is the user's consent to add the database.
+func (r *Reconciler) ensureDatabase(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	server declared.Server,
+) outcome {
 	request, err := declared.Request(db)
 	switch {
 	case err != nil:
@@ -126,106 +134,133 @@ func (r *Reconciler) ensureDatabase(ctx context.Context, db *v1alpha1.SQLServerD
 		}
 	}
 
-	if o, is := outcomeIfHeldByRestore(db, s, request); is {
-		return o
+	if result, held := outcomeIfHeldByRestore(db, server, request); held {
+		return result
 	}
 
-	if o, hindered := outcomeIfBlocked(db, s); hindered {
-		return o
+	if result, blocked := outcomeIfBlocked(db, server); blocked {
+		return result
 	}
 
-	for _, d := range s.UnavailableDatabases() {
-		if request == nil && strings.EqualFold(d.Name, db.DatabaseName()) {
-			return outcome{ready: declared.No(d.Reason, d.Message()), found: true, requeueAfter: declared.AtRest}
+	for _, unavailable := range server.UnavailableDatabases() {
+		if request == nil && strings.EqualFold(unavailable.Name, db.DatabaseName()) {
+			return outcome{
+				ready:        declared.No(unavailable.Reason, unavailable.Message()),
+				found:        true,
+				requeueAfter: declared.AtRest,
+			}
 		}
 	}
 
-	t := newDatabaseTask(db, s)
-	suffix := ""
-	t.Collation = db.Spec.Collation
-	t.Outside = db.Spec.JoinMode == v1alpha1.JoinManual
-	// no empty database takes the place of one that was to be restored
-	t.Seen = db.Status.Found || db.Status.Restore != nil
-	t.Imported = wasImported(db)
-	t.Object = true
-	t.Keyed = db.Spec.MasterKeyPasswordSecretRef != nil
-	uncertified := r.spreadCertificate(ctx, db, s)
+	return r.runDatabaseTask(ctx, db, server, request)
+}
 
-	if request != nil {
-		t.Agreed = true
-		suffix = "/" + request.ID
+// runDatabaseTask sends the database task to the primary or polls it, and converts the response into an outcome.
+// joinRequest can be nil.
+func (r *Reconciler) runDatabaseTask(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	server declared.Server,
+	joinRequest *v1alpha1.Request,
+) outcome {
+	task := newDatabaseTask(db, server)
+	task.Collation = db.Spec.Collation
+	task.Outside = db.Spec.JoinMode == v1alpha1.JoinManual
+	// A database that was to be restored counts as seen, so that no empty database takes its place.
+	task.Seen = db.Status.Found || db.Status.Restore != nil
+	task.Imported = wasImported(db)
+	task.Object = true
+	task.Keyed = db.Spec.MasterKeyPasswordSecretRef != nil
+
+	certificateFaults := r.spreadCertificate(ctx, db, server)
+
+	idSuffix := ""
+	if joinRequest != nil {
+		task.Agreed = true
+		idSuffix = "/" + joinRequest.ID
 	}
 
-	a, err := s.Ask(ctx, r.Tasks, db, suffix, ag.Task{Kind: ag.TaskDatabase, Database: &t})
-	if c := storedReadyCondition(db); err == nil &&
-		a.State == ag.TaskRunning &&
-		request == nil &&
-		c.ObservedGeneration == db.Generation &&
-		((c.Status == metav1.ConditionTrue && !isMissingOnSomeReplica(s, t.Name)) ||
-			(needsPerson(c) && a.Step == ag.StepBeginning)) {
-		// Every check starts as a running task, even if nothing has changed, so keep the condition until
-		// there is a result.
-		return outcome{ready: c, requeueAfter: taskPollInterval}
+	answer, err := server.Ask(ctx, r.Tasks, db, idSuffix, ag.Task{Kind: ag.TaskDatabase, Database: &task})
+
+	// Every check starts as a running task, even if nothing has changed, so keep the condition until there is a result.
+	isRoutineCheck := err == nil && answer.State == ag.TaskRunning && joinRequest == nil
+	if isRoutineCheck && isStoredConditionValid(db, server, answer.Step) {
+		return outcome{ready: storedReadyCondition(db), requeueAfter: taskPollInterval}
 	}
 
-	o := applyPastRestore(databaseTaskOutcome(a, err, s, t), db, s, a)
-	o.backup = a.Backup
-	o.ended = a.State == ag.TaskDone || a.State == ag.TaskFailed
+	result := databaseTaskOutcome(answer, err, server, task)
+	result = applyPastRestore(result, db, server, answer)
+	result.backup = answer.Backup
+	result.ended = answer.State == ag.TaskDone || answer.State == ag.TaskFailed
 
-	o.differences = a.Differences
-	o.differences = append(r.initDifferences(ctx, db, a.Init), o.differences...)
-	if len(uncertified) > 0 {
-		o.differences = append(uncertified, o.differences...)
-		o.requeueAfter = min(o.requeueAfter, declared.ForPerson)
+	result.differences = append(r.initDifferences(ctx, db, answer.Init), answer.Differences...)
+	if len(certificateFaults) > 0 {
+		result.differences = append(certificateFaults, result.differences...)
+		result.requeueAfter = min(result.requeueAfter, declared.ForPerson)
 	}
 
-	if t.Keyed && o.ended {
-		o = r.withMasterKey(ctx, o, db, s, a.MasterKey)
+	if task.Keyed && result.ended {
+		result = r.withMasterKey(ctx, result, db, server, answer.MasterKey)
 	}
 
-	if request != nil {
-		o.request = joinRequestResult(request, o)
+	if joinRequest != nil {
+		result.request = joinRequestResult(joinRequest, result)
 	}
 
-	return o
+	return result
+}
+
+// isStoredConditionValid reports whether the stored condition Ready can stay while a check runs at the given step.
+func isStoredConditionValid(db *v1alpha1.SQLServerDatabase, server declared.Server, step string) bool {
+	ready := storedReadyCondition(db)
+	if ready.ObservedGeneration != db.Generation {
+		return false
+	}
+
+	if ready.Status == metav1.ConditionTrue {
+		return !isMissingOnSomeReplica(server, db.DatabaseName())
+	}
+
+	return needsPerson(ready) && step == ag.StepBeginning
 }
 
 // finalizeDatabase cancels the restore of a deleted object, or drops its database. It does nothing if the server is
-// gone, if the group lists the database in spec.databases, or if the object never managed it.
+// gone, if the group lists the database in spec.databases, or if the object never managed it. A delay of 0 without an
+// error lets the caller remove the finalizer.
 func (r *Reconciler) finalizeDatabase(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
+	server declared.Server,
 ) (time.Duration, error) {
 	switch {
-	case db.Replacing() && !s.Gone:
-		return r.reconcileReplacement(ctx, db, s)
-	case db.Restoring() && !s.Gone:
-		return r.reconcileRestore(ctx, db, s)
-	case s.Gone, isSystemDatabase(s, db.DatabaseName()), isListedInGroupSpec(s, db.DatabaseName()),
-		!hasManagedDatabase(db), isForeignDatabase(db, s):
+	case db.Replacing() && !server.Gone:
+		return r.reconcileReplacement(ctx, db, server)
+	case db.Restoring() && !server.Gone:
+		return r.reconcileRestore(ctx, db, server)
+	case server.Gone, isSystemDatabase(server, db.DatabaseName()), isListedInGroupSpec(server, db.DatabaseName()),
+		!hasManagedDatabase(db), isForeignDatabase(db, server):
 		return 0, nil
-	case s.Why != "":
-		return r.writeOutcome(ctx, db, s, outcome{
-			ready:        declared.No(v1alpha1.ReasonServerUnavailable, s.Why),
+	case server.Why != "":
+		return r.writeOutcome(ctx, db, server, outcome{
+			ready:        declared.No(v1alpha1.ReasonServerUnavailable, server.Why),
 			requeueAfter: declared.AfterFailure,
 		})
 	}
 
-	t := newDatabaseTask(db, s)
+	task := newDatabaseTask(db, server)
 
-	t.Delete = true
-	a, err := s.Ask(ctx, r.Tasks, db, "/delete", ag.Task{Kind: ag.TaskDatabase, Database: &t})
-	if err != nil || a.State != ag.TaskDone {
-		o := databaseTaskOutcome(a, err, s, t)
-		o.ready.Status = metav1.ConditionFalse // with Unknown, had could return false in the next pass
+	task.Delete = true
+	answer, err := server.Ask(ctx, r.Tasks, db, "/delete", ag.Task{Kind: ag.TaskDatabase, Database: &task})
+	if err != nil || answer.State != ag.TaskDone {
+		result := databaseTaskOutcome(answer, err, server, task)
+		result.ready.Status = metav1.ConditionFalse // with Unknown, hasManagedDatabase could be false next time
 
-		return r.writeOutcome(ctx, db, s, o)
+		return r.writeOutcome(ctx, db, server, result)
 	}
 
-	message := fmt.Sprintf("dropped database %s on %s", db.DatabaseName(), s.Key.Name)
-	if a.Backup != "" {
-		message += "; its last log backup is " + a.Backup + " on " + s.Primary
+	message := fmt.Sprintf("dropped database %s on %s", db.DatabaseName(), server.Key.Name)
+	if answer.Backup != "" {
+		message += "; its last log backup is " + answer.Backup + " on " + server.Primary
 	}
 
 	r.Recorder.Eventf(db, nil, corev1.EventTypeNormal, v1alpha1.EventDatabaseDropped, "Reconcile", "%s", message)
@@ -233,46 +268,50 @@ func (r *Reconciler) finalizeDatabase(
 	return 0, nil
 }
 
-// hasManagedDatabase reports whether the object has managed its database: the primary has responded to a task for it.
-// An object in conflict with an older one has not.
+// hasManagedDatabase reports whether the object has managed its database, which means that the primary has responded
+// to a task for it. An object in conflict with an older one, or with an invalid annotation, has sent no task.
 func hasManagedDatabase(db *v1alpha1.SQLServerDatabase) bool {
-	c := storedReadyCondition(db)
+	if db.Status.Found {
+		return true
+	}
 
-	return db.Status.Found ||
-		(c.Status == metav1.ConditionFalse &&
-			c.Reason != v1alpha1.ReasonConflict &&
-			c.Reason != v1alpha1.ReasonInvalidAnnotation)
+	ready := storedReadyCondition(db)
+	sentNoTask := ready.Reason == v1alpha1.ReasonConflict || ready.Reason == v1alpha1.ReasonInvalidAnnotation
+
+	return ready.Status == metav1.ConditionFalse && !sentNoTask
 }
 
+// writeOutcome stores an outcome in the status, and returns the delay until the next pass. It records events only if
+// the status has changed, so that repeated passes do not repeat them.
 func (r *Reconciler) writeOutcome(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
-	o outcome,
+	server declared.Server,
+	result outcome,
 ) (time.Duration, error) {
-	was := db.DeepCopy()
-	o.fillStatus(db, r.Clock.Now())
+	before := db.DeepCopy()
+	result.fillStatus(db, r.Clock.Now())
 
-	written, err := declared.Write(ctx, r.Client, was, db)
-	if e := o.event; written && e.reason != "" {
-		message := fmt.Sprintf("%.900s", e.message) // the API server refuses longer ones
-		r.Recorder.Eventf(db, nil, e.kind, e.reason, "Reconcile", "%s", message)
+	written, err := declared.Write(ctx, r.Client, before, db)
+	if event := result.event; written && event.reason != "" {
+		message := fmt.Sprintf("%.900s", event.message) // the API server refuses longer ones
+		r.Recorder.Eventf(db, nil, event.kind, event.reason, "Reconcile", "%s", message)
 
-		if s.Group != nil {
-			r.Recorder.Eventf(s.Group, db, e.kind, e.reason, "Reconcile", "%s", message)
+		if server.Group != nil {
+			r.Recorder.Eventf(server.Group, db, event.kind, event.reason, "Reconcile", "%s", message)
 		}
 	}
 
-	if written && o.backup != "" {
+	if written && result.backup != "" {
 		const keep = "keep %s on %s until there is a newer full backup of database %s"
-		r.Recorder.Eventf(db, nil, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep, o.backup,
-			s.Primary, db.DatabaseName())
+		r.Recorder.Eventf(db, nil, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep, result.backup,
+			server.Primary, db.DatabaseName())
 
-		if s.Group != nil { // `kubectl mssql events` shows the events of the group
-			r.Recorder.Eventf(s.Group, db, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep,
-				o.backup, s.Primary, db.DatabaseName())
+		if server.Group != nil { // `kubectl mssql events` shows the events of the group
+			r.Recorder.Eventf(server.Group, db, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep,
+				result.backup, server.Primary, db.DatabaseName())
 		}
 	}
 
-	return o.requeueAfter, err
+	return result.requeueAfter, err
 }

@@ -17,73 +17,81 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// A task is built from the stored status only. So the primary hears of a stage after the status has it, and each later
-// primary hears of it too.
+// A replace task is built from the stored status only. So the status has a stage before the primary learns of it, and
+// each later primary learns of it too.
 
 // swapPollInterval is the delay between polls while the database may be unavailable.
 const swapPollInterval = 500 * time.Millisecond
 
-// pendingReplaceRequest returns the object's request of the kind restore if it has no final result, or nil.
+// pendingReplaceRequest returns the object's request to replace its database with an earlier state (the request kind
+// "restore"). It returns nil if there is no such request, or if the request has a final result.
 func pendingReplaceRequest(db *v1alpha1.SQLServerDatabase) *v1alpha1.Request {
-	if q, _ := declared.Request(db); q != nil && q.Kind == v1alpha1.RequestRestore {
-		return q
+	if request, _ := declared.Request(db); request != nil && request.Kind == v1alpha1.RequestRestore {
+		return request
 	}
 
 	return nil
 }
 
-// reconcileReplacement takes a request of the kind restore one step further.
+// reconcileReplacement advances the replacement of a database with an earlier state by one step. The first pass only
+// accepts or refuses the request, and later passes send the task to the primary.
 func (r *Reconciler) reconcileReplacement(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
+	server declared.Server,
 ) (time.Duration, error) {
 	if !db.Replacing() {
-		return r.writeOutcome(ctx, db, s, r.acceptReplacement(db, s, pendingReplaceRequest(db)))
+		return r.writeOutcome(ctx, db, server, r.acceptReplacement(db, server, pendingReplaceRequest(db)))
 	}
 
-	if s.Why != "" {
-		return r.writeOutcome(ctx, db, s, outcome{
-			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+	if server.Why != "" {
+		return r.writeOutcome(ctx, db, server, outcome{
+			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, server.Why),
 			requeueAfter: taskPollInterval,
 		})
 	}
 
-	t, err := replaceTask(db)
+	task, err := replaceTask(db)
 	if err != nil {
 		return 0, err
 	}
 
-	a, err := s.Ask(ctx, r.Tasks, db, "/replace", ag.Task{Kind: ag.TaskReplace, Replace: &t})
+	answer, err := server.Ask(ctx, r.Tasks, db, "/replace", ag.Task{Kind: ag.TaskReplace, Replace: &task})
 
-	return r.writeOutcome(ctx, db, s, replacementOutcome(db, s, t, a, err))
+	return r.writeOutcome(ctx, db, server, replacementOutcome(db, server, task, answer, err))
 }
 
 // acceptReplacement returns the status of a replacement that is about to start, or the refusal of its request.
-func (r *Reconciler) acceptReplacement(db *v1alpha1.SQLServerDatabase, s declared.Server, q *v1alpha1.Request) outcome {
-	asked := q.Replace
+func (r *Reconciler) acceptReplacement(
+	db *v1alpha1.SQLServerDatabase,
+	server declared.Server,
+	request *v1alpha1.Request,
+) outcome {
+	asked := request.Replace
 
 	var archive string
 	var err error
-	if !s.Gone {
-		archive, err = ownArchive(s, asked.Archive)
+	if !server.Gone {
+		archive, err = ownArchive(server, asked.Archive)
 	}
 
 	if err == nil {
 		_, err = parseSource(archive, db.DatabaseName(), asked.PointInTime, asked.NotBefore)
 	}
 
+	blockedOutcome, blocked := outcomeIfBlocked(db, server)
+
 	var why string
-	switch o, hindered := outcomeIfBlocked(db, s); {
+	switch {
 	case asked.ObjectUID != string(db.UID) || asked.DatabaseGUID == "":
 		why = "the request must name the UID of this object and the GUID of its database; use " +
 			advice.For(db.Namespace, db.Spec.ServerRef.Name).ReplaceDatabase(db.DatabaseName())
-	case db.Status.Replacement != nil && db.Status.Replacement.ID == q.ID:
+	case db.Status.Replacement != nil && db.Status.Replacement.ID == request.ID:
 		why = "this request has been carried out before"
 	case db.RestoreAsked() || db.ImportAsked() || db.Restoring():
 		why = "the object has a restore that has not ended"
-	case hindered:
-		why = o.ready.Message
+	case blocked:
+		why = blockedOutcome.ready.Message
 	case err != nil:
 		why = err.Error()
 	}
@@ -92,30 +100,32 @@ func (r *Reconciler) acceptReplacement(db *v1alpha1.SQLServerDatabase, s declare
 		return outcome{
 			ready:        storedReadyCondition(db),
 			requeueAfter: nextStepDelay,
-			request:      declared.Answer(q, v1alpha1.RequestRefused, v1alpha1.ReasonRestoreBlocked, why),
+			request:      declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonRestoreBlocked, why),
 		}
 	}
 
 	asked.Archive = archive
-	message := "the replacement is starting on " + s.Primary
+	message := "the replacement is starting on " + server.Primary
 
 	return outcome{
 		// With found, no empty database ever takes the place of one that was lost in between.
 		ready:        declared.No(v1alpha1.ReasonReplacing, message),
 		found:        true,
 		requeueAfter: nextStepDelay,
-		request:      declared.Answer(q, v1alpha1.RequestRunning, "", message),
+		request:      declared.Answer(request, v1alpha1.RequestRunning, "", message),
 		replacement: &v1alpha1.DatabaseReplacementStatus{
-			ID:          q.ID,
+			ID:          request.ID,
 			Phase:       v1alpha1.RestoreRunning,
 			Request:     asked,
-			RequestedAt: *cmp.Or(q.At, &metav1.Time{Time: r.Clock.Now()}),
+			RequestedAt: *cmp.Or(request.At, &metav1.Time{Time: r.Clock.Now()}),
 		},
 	}
 }
 
+// replaceTask builds the task of a running replacement from the stored status.
 func replaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
-	status, q := db.Status.Replacement, pendingReplaceRequest(db)
+	status := db.Status.Replacement
+	request := pendingReplaceRequest(db)
 	source, err := parseSource(
 		status.Request.Archive, db.DatabaseName(), status.Request.PointInTime, status.Request.NotBefore,
 	)
@@ -126,85 +136,97 @@ func replaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
 		Allowed:  ag.ReplaceStage(status.Stage),
 		Source:   source,
 		Live:     backup.LiveDatabase{GUID: status.Request.DatabaseGUID, InGroup: status.Request.InGroup},
-		Cancel:   db.DeletionTimestamp != nil || q == nil || q.ID != status.ID,
+		Cancel:   db.DeletionTimestamp != nil || request == nil || request.ID != status.ID,
 	}, err
 }
 
-// replacementOutcome converts the primary's answer into an outcome.
+// replacementOutcome converts the primary's response to a replace task into an outcome.
 func replacementOutcome(
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
-	t ag.ReplaceTask,
-	a ag.TaskAnswer,
+	server declared.Server,
+	task ag.ReplaceTask,
+	answer ag.TaskAnswer,
 	err error,
 ) outcome {
 	status := db.Status.Replacement.DeepCopy()
 	name := db.DatabaseName()
 
-	report := cmp.Or(a.Replace, &ag.ReplaceReport{})
-	if r := a.Restore; r != nil && !r.Until.IsZero() {
-		status.RestoredTo = r.Until.UTC().Format(time.RFC3339Nano)
-		status.Notes = r.Notes[:min(len(r.Notes), 20)]
+	if restore := answer.Restore; restore != nil && !restore.Until.IsZero() {
+		status.RestoredTo = restore.Until.UTC().Format(time.RFC3339Nano)
+		status.Notes = restore.Notes[:min(len(restore.Notes), maxNotes)]
 	}
 
+	report := cmp.Or(answer.Replace, &ag.ReplaceReport{})
 	if report.Kept {
-		status.KeptAs = t.KeptName()
-		status.KeptOn = s.Primary
+		status.KeptAs = task.KeptName()
+		status.KeptOn = server.Primary
 	}
 
-	o := outcome{replacement: status, requeueAfter: taskPollInterval}
+	result := outcome{replacement: status, requeueAfter: taskPollInterval}
 	if status.Stage != "" {
-		o.requeueAfter = swapPollInterval
+		result.requeueAfter = swapPollInterval
 	}
 
-	end := func(phase v1alpha1.RestorePhase, result, reason, message string) outcome {
-		if status.KeptAs != "" {
-			message += fmt.Sprintf("; the replaced database is %s on %s, read-only", status.KeptAs, status.KeptOn)
-		}
-
-		status.Phase, o.requeueAfter, o.ready = phase, nextStepDelay, declared.No(v1alpha1.ReasonJoining, message)
-
-		o.request = declared.Answer(&v1alpha1.Request{
-			ID:   status.ID,
-			Kind: v1alpha1.RequestRestore,
-		}, result, reason, message)
-		o.event = (event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message})
-		if phase == v1alpha1.RestoreDone {
-			o.event.kind = corev1.EventTypeNormal
-			o.event.reason = v1alpha1.EventDatabaseReplaced
-		}
-
-		return o
-	}
 	switch {
-	case tasks.TooOld(a, err) && status.Stage == "":
-		return end(v1alpha1.RestoreFailed, v1alpha1.RequestFailed, v1alpha1.ReasonRestoreBlocked,
+	case tasks.TooOld(answer, err) && status.Stage == "":
+		return endReplacement(status, v1alpha1.RestoreFailed, v1alpha1.RequestFailed, v1alpha1.ReasonRestoreBlocked,
 			fmt.Sprintf("%s runs an older instance manager, so nothing was changed; to update it: %s",
-				s.Primary, advice.For(s.Key.Namespace, s.Key.Name).RestartReplica(s.Primary)))
+				server.Primary, advice.For(server.Key.Namespace, server.Key.Name).RestartReplica(server.Primary)))
 	case err != nil:
-		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable,
-			fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err))
-	case a.State == ag.TaskDone && report.Canceled:
-		return end(v1alpha1.RestoreCanceled, v1alpha1.RequestCancelled, "",
+		result.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable,
+			fmt.Sprintf("the instance manager of %s does not respond: %v", server.Primary, err))
+	case answer.State == ag.TaskDone && report.Canceled:
+		return endReplacement(status, v1alpha1.RestoreCanceled, v1alpha1.RequestCancelled, "",
 			"the replacement was canceled, and database "+name+" was not changed")
-	case a.State == ag.TaskDone:
-		return end(v1alpha1.RestoreDone, v1alpha1.RequestDone, "",
+	case answer.State == ag.TaskDone:
+		return endReplacement(status, v1alpha1.RestoreDone, v1alpha1.RequestDone, "",
 			fmt.Sprintf("replaced database %s with its state of %s", name, status.RestoredTo))
-	case a.State == ag.TaskFailed && a.Error != nil:
-		return end(v1alpha1.RestoreFailed, v1alpha1.RequestFailed, v1alpha1.ReasonRestoreFailed, a.Error.Message)
-	case a.Error != nil:
-		o.ready = declared.No(v1alpha1.ReasonReplacing, a.Error.Message)
+	case answer.State == ag.TaskFailed && answer.Error != nil:
+		return endReplacement(
+			status, v1alpha1.RestoreFailed, v1alpha1.RequestFailed, v1alpha1.ReasonRestoreFailed, answer.Error.Message,
+		)
+	case answer.Error != nil:
+		result.ready = declared.No(v1alpha1.ReasonReplacing, answer.Error.Message)
 	default:
-		o.ready = declared.No(v1alpha1.ReasonReplacing, "replacing database "+name+" on "+s.Primary)
-		o.step = a.Step
+		running := declared.No(v1alpha1.ReasonReplacing, "replacing database "+name+" on "+server.Primary)
+		result.ready = unlessStalled(running, answer.Restore)
+		result.step = answer.Step
+		result.percent = answer.Percent
 
-		o.percent = a.Percent
-		o.ready = unlessStalled(o.ready, a.Restore)
-		if report.Needs != "" && !t.Allowed.Includes(report.Needs) {
+		// The primary waits for permission to enter its next stage. Store the stage, so that the next task allows it.
+		if report.Needs != "" && !task.Allowed.Includes(report.Needs) {
 			status.Stage = string(report.Needs)
-			o.requeueAfter = nextStepDelay
+			result.requeueAfter = nextStepDelay
 		}
 	}
 
-	return o
+	return result
+}
+
+// endReplacement sets the final phase of a replacement, and returns the outcome with the result of its request.
+func endReplacement(
+	status *v1alpha1.DatabaseReplacementStatus,
+	phase v1alpha1.RestorePhase,
+	requestResult, reason, message string,
+) outcome {
+	status.Phase = phase
+	if status.KeptAs != "" {
+		message += fmt.Sprintf("; the replaced database is %s on %s, read-only", status.KeptAs, status.KeptOn)
+	}
+
+	endEvent := event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}
+	if phase == v1alpha1.RestoreDone {
+		endEvent.kind = corev1.EventTypeNormal
+		endEvent.reason = v1alpha1.EventDatabaseReplaced
+	}
+
+	request := &v1alpha1.Request{ID: status.ID, Kind: v1alpha1.RequestRestore}
+
+	return outcome{
+		ready:        declared.No(v1alpha1.ReasonJoining, message),
+		replacement:  status,
+		request:      declared.Answer(request, requestResult, reason, message),
+		event:        endEvent,
+		requeueAfter: nextStepDelay,
+	}
 }

@@ -20,45 +20,50 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The status names a restore and its replica before that replica hears of it, and only that replica is asked about it.
+// The status names a restore and its replica before that replica learns of it, and only that replica is asked about it.
 // So a restore that has finished is never repeated, whichever replica is the primary by then.
 
 // nextStepDelay is the delay after a step that only changes the status.
 const nextStepDelay = 100 * time.Millisecond
 
-// reconcileRestore takes spec.restoreFrom one step further.
+// maxNotes is the maximum length of the lists of notes and of omitted files in the status.
+const maxNotes = 20
+
+// reconcileRestore advances spec.restoreFrom or spec.importFrom by one step. A new restore is stored in the status
+// before its replica gets the task.
 func (r *Reconciler) reconcileRestore(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
+	server declared.Server,
 ) (time.Duration, error) {
 	if !db.Restoring() {
-		o, begun := r.beginRestore(db, s)
-		if again, err := r.writeOutcome(ctx, db, s, o); err != nil || !begun {
+		result, begun := r.beginRestore(db, server)
+		if again, err := r.writeOutcome(ctx, db, server, result); err != nil || !begun {
 			return again, err
 		}
 	}
 
-	o, err := r.pollRestore(ctx, db, s)
+	result, err := r.pollRestore(ctx, db, server)
 	if err != nil {
 		return 0, err
 	}
 
-	return r.writeOutcome(ctx, db, s, o)
+	return r.writeOutcome(ctx, db, server, result)
 }
 
-// beginRestore returns the status of a restore that is about to start, or why none can.
-func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, s declared.Server) (o outcome, begun bool) {
-	if o, hindered := outcomeIfBlocked(db, s); hindered {
+// beginRestore returns the outcome that records a new restore or import in the status. If none can start now, begun is
+// false and the outcome says why.
+func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, server declared.Server) (o outcome, begun bool) {
+	if o, blocked := outcomeIfBlocked(db, server); blocked {
 		return o, false
 	}
 
 	if db.Spec.ImportFrom != nil {
-		return r.beginImport(db, s), true
+		return r.beginImport(db, server), true
 	}
 
 	from := db.Spec.RestoreFrom
-	archive, err := ownArchive(s, from.Archive)
+	archive, err := ownArchive(server, from.Archive)
 	if err == nil {
 		_, err = parseSource(archive, from.Database, from.PointInTime, from.NotBefore)
 	}
@@ -73,12 +78,12 @@ func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, s declared.Ser
 	now := metav1.NewTime(r.Clock.Now())
 
 	return outcome{
-		ready: declared.No(v1alpha1.ReasonRestoring, "the restore is starting on "+s.Primary),
+		ready: declared.No(v1alpha1.ReasonRestoring, "the restore is starting on "+server.Primary),
 		restore: &v1alpha1.DatabaseRestoreStatus{
 			ID:        fmt.Sprintf("%s-%d", db.UID, db.Generation),
 			Phase:     v1alpha1.RestoreRunning,
 			Request:   from.DeepCopy(),
-			Replica:   s.Primary,
+			Replica:   server.Primary,
 			Database:  from.Database,
 			Archive:   archive,
 			Beside:    db.Spec.JoinMode == v1alpha1.JoinManual,
@@ -89,39 +94,44 @@ func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, s declared.Ser
 
 // ownArchive returns the archive to read. Other servers can share the store, and the author of a database object must
 // not reach their backups.
-func ownArchive(s declared.Server, asked string) (string, error) {
-	status := s.Status().Backup
+func ownArchive(server declared.Server, asked string) (string, error) {
+	status := server.Status().Backup
 	if status == nil || status.Archive == "" {
-		return "", fmt.Errorf("%s has no archive to restore from; set spec.backup.store there", s.Key.Name)
+		return "", fmt.Errorf("%s has no archive to restore from; set spec.backup.store there", server.Key.Name)
 	}
 
 	own := append([]string{status.Archive}, status.EarlierArchives...)
 	if asked != "" && !slices.Contains(own, asked) {
-		return "", fmt.Errorf("%s is not an archive of %s, which has %s", asked, s.Key.Name, strings.Join(own, ", "))
+		return "", fmt.Errorf("%s is not an archive of %s, which has %s",
+			asked, server.Key.Name, strings.Join(own, ", "))
 	}
 
 	return cmp.Or(asked, status.Archive), nil
 }
 
-// parseSource parses the moments of a request.
+// parseSource returns what a restore reads. pointInTime is a time, the name of a backup after [backup.NamePrefix], or
+// empty.
 func parseSource(archive, database, pointInTime, notBefore string) (backup.Source, error) {
-	earliest, err := parseTime("notBefore", notBefore)
+	earliest, notBeforeErr := parseTime("notBefore", notBefore)
+	source := backup.Source{Archive: archive, Database: database, NotBefore: earliest}
+
+	var pointErr error
 	if name, named := strings.CutPrefix(pointInTime, backup.NamePrefix); named {
-		return backup.Source{
-			Archive:   archive,
-			Database:  database,
-			Backup:    name,
-			At:        backup.NoMoment(),
-			NotBefore: earliest,
-		}, cmp.Or(backup.CheckName(name), err)
+		source.Backup = name
+		source.At = backup.NoMoment()
+		pointErr = backup.CheckName(name)
+	} else {
+		source.At, pointErr = parseTime("pointInTime", pointInTime)
 	}
 
-	at, errAt := parseTime("pointInTime", pointInTime)
+	if pointErr != nil {
+		return source, pointErr
+	}
 
-	return backup.Source{Archive: archive, Database: database, At: at, NotBefore: earliest}, cmp.Or(errAt, err)
+	return source, notBeforeErr
 }
 
-// parseTime returns zero for an empty field.
+// parseTime parses a field of restoreFrom as an RFC 3339 time. It returns the zero time for an empty field.
 func parseTime(field, text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
@@ -139,46 +149,51 @@ func parseTime(field, text string) (time.Time, error) {
 func (r *Reconciler) pollRestore(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
+	server declared.Server,
 ) (outcome, error) {
-	p := restorePass{db: db, server: s, status: db.Status.Restore.DeepCopy(), now: metav1.NewTime(r.Clock.Now())}
-	if s.Why != "" {
+	pass := restorePass{
+		db:     db,
+		server: server,
+		status: db.Status.Restore.DeepCopy(),
+		now:    metav1.NewTime(r.Clock.Now()),
+	}
+	if server.Why != "" {
 		return outcome{
-			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, server.Why),
 			requeueAfter: declared.AfterFailure,
 		}, nil
 	}
 
-	there, err := s.On(ctx, r.Client, p.status.Replica)
+	replicaServer, err := server.On(ctx, r.Client, pass.status.Replica)
 	if err != nil {
 		return outcome{}, err
 	}
 
-	if p.status.Import != nil {
-		return r.pollImport(ctx, p, there)
+	if pass.status.Import != nil {
+		return r.pollImport(ctx, pass, replicaServer)
 	}
 
-	t, err := p.buildTask()
+	task, err := pass.buildTask()
 	if err != nil {
 		return outcome{}, err
 	}
 
-	a, err := r.sendRestoreTask(ctx, db, there, t)
+	answer, err := r.sendRestoreTask(ctx, db, replicaServer, task)
 
-	return p.outcomeOfAnswer(t.Cancel, a, err), nil
+	return pass.outcomeOfAnswer(task.Cancel, answer, err), nil
 }
 
 func (r *Reconciler) sendRestoreTask(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	there declared.Server,
-	t ag.RestoreTask,
+	replicaServer declared.Server,
+	task ag.RestoreTask,
 ) (ag.TaskAnswer, error) {
-	if there.Why != "" {
-		return ag.TaskAnswer{}, errors.New(there.Why)
+	if replicaServer.Why != "" {
+		return ag.TaskAnswer{}, errors.New(replicaServer.Why)
 	}
 
-	return there.Ask(ctx, r.Tasks, db, "/restore", ag.Task{Kind: ag.TaskRestore, Restore: &t})
+	return replicaServer.Ask(ctx, r.Tasks, db, "/restore", ag.Task{Kind: ag.TaskRestore, Restore: &task})
 }
 
 // restorePass is one pass over a running restore.
@@ -190,7 +205,7 @@ type restorePass struct {
 	now    metav1.Time
 }
 
-// wording are those in which the status speaks of a restore or of an import.
+// wording holds the words and the reason codes in which the status of a restore differs from that of an import.
 type wording struct{ noun, doing, field, running, blocked, failed string }
 
 func (p restorePass) statusWording() wording {
@@ -224,40 +239,43 @@ func (p restorePass) isWithdrawn() bool {
 	return p.db.DeletionTimestamp != nil || p.db.Spec.RestoreFrom == nil || p.db.RestoreAsked()
 }
 
+// hasPrimaryChanged reports whether the replica that runs the restore is no longer the primary.
 func (p restorePass) hasPrimaryChanged() bool { return p.status.Replica != p.server.Primary }
 
+// buildTask returns the task for the restore's replica. The task cancels the restore if that is no longer useful.
 func (p restorePass) buildTask() (ag.RestoreTask, error) {
-	t := ag.RestoreTask{Identity: p.status.ID, Name: p.db.DatabaseName(), Outcome: ag.RestoreOrdinary}
-	// A database can join the group only from the primary. A copy to look at is as useful on a secondary.
-	t.Cancel = p.isWithdrawn() || (p.hasPrimaryChanged() && !p.status.Beside)
-	if t.Cancel {
-		return t, nil
+	task := ag.RestoreTask{Identity: p.status.ID, Name: p.db.DatabaseName(), Outcome: ag.RestoreOrdinary}
+	// A database can join the group only from the primary. A copy outside the group is as useful on a secondary.
+	task.Cancel = p.isWithdrawn() || (p.hasPrimaryChanged() && !p.status.Beside)
+	if task.Cancel {
+		return task, nil
 	}
 
 	if p.status.Beside {
-		t.Outcome = ag.RestoreBeside
+		task.Outcome = ag.RestoreBeside
 	}
 
 	var err error
-	t.Source, err = parseSource(
+	task.Source, err = parseSource(
 		p.status.Archive, p.status.Database, p.status.Request.PointInTime, p.status.Request.NotBefore,
 	)
 
-	return t, err
+	return task, err
 }
 
-// outcomeOfAnswer converts the answer of the restore's replica into an outcome.
-func (p restorePass) outcomeOfAnswer(canceling bool, a ag.TaskAnswer, err error) outcome {
-	report := cmp.Or(a.Restore, &backup.RestoreReport{})
+// outcomeOfAnswer converts the response of the restore's replica into an outcome. canceling is true if the task asked
+// the replica to cancel the restore.
+func (p restorePass) outcomeOfAnswer(canceling bool, answer ag.TaskAnswer, err error) outcome {
+	report := cmp.Or(answer.Restore, &backup.RestoreReport{})
 	switch {
-	case tasks.TooOld(a, err) && canceling:
+	case tasks.TooOld(answer, err) && canceling:
 		return p.stoppedOutcome("")
-	case tasks.TooOld(a, err):
+	case tasks.TooOld(answer, err):
 		return p.blockedOutcome(fmt.Sprintf("%s runs an older instance manager, which cannot restore; to update it: %s",
 			p.status.Replica, advice.For(p.server.Key.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)))
 	case err != nil:
 		return p.unreachableOutcome(err)
-	case a.State == ag.TaskRunning:
+	case answer.State == ag.TaskRunning:
 		p.recordProgress(report)
 		message := fmt.Sprintf("%s database %s on %s", p.statusWording().doing, p.db.DatabaseName(), p.status.Replica)
 		ready := unlessStalled(declared.No(p.statusWording().running, message), report)
@@ -265,28 +283,28 @@ func (p restorePass) outcomeOfAnswer(canceling bool, a ag.TaskAnswer, err error)
 		return outcome{
 			ready:        ready,
 			restore:      p.status,
-			step:         a.Step,
-			percent:      a.Percent,
+			step:         answer.Step,
+			percent:      answer.Percent,
 			requeueAfter: taskPollInterval,
 		}
-	case a.State == ag.TaskDone && !report.Finished.IsZero():
+	case answer.State == ag.TaskDone && !report.Finished.IsZero():
 		return p.finishedOutcome(report)
-	case a.State == ag.TaskDone && canceling:
+	case answer.State == ag.TaskDone && canceling:
 		return p.stoppedOutcome("")
 	case len(report.Obstacles) > 0:
 		return p.obstructedOutcome(report.Obstacles)
 	}
 
-	why := cmp.Or(a.Error, &ag.Error{Message: p.status.Replica + " gave no reason"}).Error()
-	if a.State == ag.TaskFailed && !canceling {
+	why := cmp.Or(answer.Error, &ag.Error{Message: p.status.Replica + " gave no reason"}).Error()
+	if answer.State == ag.TaskFailed && !canceling {
 		return p.failedOutcome(p.statusWording().failed, why)
 	}
 
 	return outcome{ready: declared.No(p.statusWording().running, why), requeueAfter: taskPollInterval}
 }
 
-// unreachableOutcome is the outcome when the restore's replica does not respond. A person who has withdrawn the restore
-// does not wait for a replica that is no longer the primary.
+// unreachableOutcome returns the outcome when the restore's replica does not respond. A user who has withdrawn the
+// restore does not have to wait for a replica that is no longer the primary.
 func (p restorePass) unreachableOutcome(err error) outcome {
 	name := p.db.DatabaseName()
 	message := fmt.Sprintf("the instance manager of %s does not respond: %v", p.status.Replica, err)
@@ -307,18 +325,19 @@ func (p restorePass) unreachableOutcome(err error) outcome {
 	}
 }
 
+// recordProgress copies a replica's report into the status. An empty report resets the progress.
 func (p restorePass) recordProgress(report *backup.RestoreReport) {
-	s := p.status
-	s.Bytes = report.Bytes
-	s.TotalBytes = report.TotalBytes
+	status := p.status
+	status.Bytes = report.Bytes
+	status.TotalBytes = report.TotalBytes
 
-	s.SecondsLeft = report.SecondsLeft
-	s.Notes = report.Notes[:min(len(report.Notes), 20)]
+	status.SecondsLeft = report.SecondsLeft
+	status.Notes = report.Notes[:min(len(report.Notes), maxNotes)]
 	if !report.Until.IsZero() {
-		s.RestoredTo = report.Until.UTC().Format(time.RFC3339Nano)
+		status.RestoredTo = report.Until.UTC().Format(time.RFC3339Nano)
 	}
 
-	if s.Import != nil {
+	if status.Import != nil {
 		p.recordImport(report.Import)
 	}
 }
@@ -338,6 +357,7 @@ func (p restorePass) markEnded(phase v1alpha1.RestorePhase) {
 	}
 }
 
+// finishedOutcome marks the restore or import as done, and returns its outcome.
 func (p restorePass) finishedOutcome(report *backup.RestoreReport) outcome {
 	p.recordProgress(report)
 	p.markEnded(v1alpha1.RestoreDone)
@@ -358,12 +378,12 @@ func (p restorePass) finishedOutcome(report *backup.RestoreReport) outcome {
 	}
 }
 
-// stoppedOutcome is the outcome when the restore's replica has nothing of it any more. It starts again on the
-// primary, unless it was withdrawn.
+// stoppedOutcome returns the outcome when the restore no longer runs on its replica. A withdrawn restore ends as
+// canceled, with caveat appended to the message. Any other restore starts again on the primary.
 func (p restorePass) stoppedOutcome(caveat string) outcome {
 	p.recordProgress(&backup.RestoreReport{})
 
-	o := outcome{restore: p.status, requeueAfter: nextStepDelay}
+	result := outcome{restore: p.status, requeueAfter: nextStepDelay}
 	message := fmt.Sprintf("the %s of database %s on %s ",
 		p.statusWording().noun, p.db.DatabaseName(), p.status.Replica)
 	if p.isWithdrawn() {
@@ -375,48 +395,55 @@ func (p restorePass) stoppedOutcome(caveat string) outcome {
 		}
 
 		message += "was canceled" + caveat
-		o.ready = declared.No(p.statusWording().failed, message)
+		result.ready = declared.No(p.statusWording().failed, message)
 	} else {
 		p.status.Replica = p.server.Primary
 		p.status.RestoredTo = ""
 		message += "had not finished when the primary changed, and starts again on " + p.server.Primary
-		o.ready = declared.No(p.statusWording().running, message)
+		result.ready = declared.No(p.statusWording().running, message)
 	}
 
-	o.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}
+	result.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}
 
-	return o
+	return result
 }
 
-// obstructedOutcome is the outcome of a restore that was refused before its first byte. A name that is taken ends it:
-// otherwise it waits, perhaps for months, and then brings back old data when a person drops that database.
+// obstructedOutcome returns the outcome of a restore that the replica refused before reading any data. Most obstacles
+// only block the restore. If the database name is taken, the restore fails: otherwise it would wait, perhaps for
+// months, and then bring back old data when a user drops that database.
 func (p restorePass) obstructedOutcome(obstacles []backup.Obstacle) outcome {
 	var texts []string
-	for _, o := range obstacles {
-		// see backup.NoMoment
-		if q := p.status.Request; o.Reason == backup.ObstacleTime &&
-			q != nil &&
-			strings.HasPrefix(q.PointInTime, backup.NamePrefix) {
-			o.Message = p.status.Replica + " runs an older instance manager, which cannot restore a named backup"
-			o.Remedy = "to update it: " + advice.For(p.db.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)
+	for _, obstacle := range obstacles {
+		// For a named backup the task has a time that an older instance manager refuses (see backup.NoMoment).
+		request := p.status.Request
+		namesBackup := request != nil && strings.HasPrefix(request.PointInTime, backup.NamePrefix)
+		if obstacle.Reason == backup.ObstacleTime && namesBackup {
+			obstacle.Message = p.status.Replica + " runs an older instance manager, which cannot restore a named backup"
+			obstacle.Remedy = "to update it: " +
+				advice.For(p.db.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)
 		}
 
-		texts = append(texts, o.String())
+		texts = append(texts, obstacle.String())
 	}
 
 	message := strings.Join(texts, "\n")
-	if slices.ContainsFunc(obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleName }) {
+	if slices.ContainsFunc(obstacles, func(obstacle backup.Obstacle) bool {
+		return obstacle.Reason == backup.ObstacleName
+	}) {
 		return p.failedOutcome(v1alpha1.ReasonDatabaseExists,
 			message+"\nTo use that database as it is, remove spec."+p.statusWording().field)
 	}
 
 	if p.status.Import != nil && !p.isWithdrawn() && p.db.Spec.ImportFrom.Upload != nil {
-		return p.failedOutcome(v1alpha1.ReasonImportFailed, message) // its files are deleted
+		// the uploaded files are deleted, so a retry cannot succeed
+		return p.failedOutcome(v1alpha1.ReasonImportFailed, message)
 	}
 
 	return p.blockedOutcome(message)
 }
 
+// blockedOutcome returns the outcome of a restore that cannot start now and is tried again later. If the primary has
+// changed in the meantime, the restore moves to the new primary.
 func (p restorePass) blockedOutcome(message string) outcome {
 	if p.hasPrimaryChanged() {
 		return p.stoppedOutcome("")
@@ -425,19 +452,20 @@ func (p restorePass) blockedOutcome(message string) outcome {
 	p.recordProgress(&backup.RestoreReport{})
 
 	p.status.RestoredTo = ""
-	o := outcome{
+	result := outcome{
 		ready:        declared.No(p.statusWording().blocked, message),
 		restore:      p.status,
 		requeueAfter: declared.AfterFailure,
 	}
 	if p.status.Import != nil {
 		p.status.Import.Stage = v1alpha1.ImportBlocked
-		o.requeueAfter = followPollInterval
+		result.requeueAfter = followPollInterval
 	}
 
-	return o
+	return result
 }
 
+// failedOutcome marks the restore as failed, so that it is not tried again, and returns its outcome.
 func (p restorePass) failedOutcome(reason, message string) outcome {
 	p.markEnded(v1alpha1.RestoreFailed)
 

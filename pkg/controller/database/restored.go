@@ -11,92 +11,109 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// outcomeIfHeldByRestore returns the outcome for an object whose past restore keeps the primary from
-// working on its database.
+// outcomeIfHeldByRestore returns an outcome and true if the object's past restore keeps the primary from working on the
+// database: the restore has failed, or its copy is on a former primary. A request, if there is one, is refused.
 func outcomeIfHeldByRestore(
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
+	server declared.Server,
 	request *v1alpha1.Request,
 ) (outcome, bool) {
-	o := outcome{requeueAfter: declared.AtRest}
-	switch r := db.Status.Restore; {
-	case r == nil:
-		return o, false
-	case r.Phase == v1alpha1.RestoreFailed && hasBackupSource(db):
-		o.ready = storedReadyCondition(db)
-	case isCopyOnFormerPrimary(db, s):
-		o.ready = declared.No(v1alpha1.ReasonOnAnotherReplica,
+	result := outcome{requeueAfter: declared.AtRest}
+	switch restore := db.Status.Restore; {
+	case restore == nil:
+		return result, false
+	case restore.Phase == v1alpha1.RestoreFailed && hasBackupSource(db):
+		result.ready = storedReadyCondition(db)
+	case isCopyOnFormerPrimary(db, server):
+		result.ready = declared.No(v1alpha1.ReasonOnAnotherReplica,
 			fmt.Sprintf("database %s was restored on %s, which is no longer the primary. It stays there, and is not "+
 				"restored again. To query it: %s; to add it to the group, first run: %s",
-				db.DatabaseName(), r.Replica, advice.For(s.Key.Namespace, s.Key.Name).SQL(r.Replica),
-				advice.For(s.Key.Namespace, s.Key.Name).FailoverTo(r.Replica)))
+				db.DatabaseName(), restore.Replica,
+				advice.For(server.Key.Namespace, server.Key.Name).SQL(restore.Replica),
+				advice.For(server.Key.Namespace, server.Key.Name).FailoverTo(restore.Replica)))
 	default:
-		return o, false
+		return result, false
 	}
 
 	if request != nil {
-		o.request = declared.Answer(request, v1alpha1.RequestRefused, o.ready.Reason, o.ready.Message)
+		result.request = declared.Answer(request, v1alpha1.RequestRefused, result.ready.Reason, result.ready.Message)
 	}
 
-	return o, true
+	return result, true
 }
 
-// isCopyOnFormerPrimary reports whether the database is a copy to look at on a replica that is not the primary. After a
-// request to add it, it may be in the group, and only the primary can tell.
-func isCopyOnFormerPrimary(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
-	r := db.Status.Restore
-	last := db.Status.LastRequest
+// isCopyOnFormerPrimary reports whether the database was restored outside the group (joinMode Manual), on a replica
+// that is no longer the primary.
+func isCopyOnFormerPrimary(db *v1alpha1.SQLServerDatabase, server declared.Server) bool {
+	restore := db.Status.Restore
 
-	return r != nil &&
-		r.Beside &&
-		s.Primary != "" &&
-		r.Replica != s.Primary &&
-		db.Spec.JoinMode == v1alpha1.JoinManual &&
-		(last == nil || last.Result != v1alpha1.RequestRunning)
+	isOutsideGroup := restore != nil && restore.Beside && db.Spec.JoinMode == v1alpha1.JoinManual
+	if !isOutsideGroup {
+		return false
+	}
+
+	// After a request to add the database, it may be in the group, and only the primary can tell.
+	lastRequest := db.Status.LastRequest
+	if lastRequest != nil && lastRequest.Result == v1alpha1.RequestRunning {
+		return false
+	}
+
+	return server.Primary != "" && restore.Replica != server.Primary
 }
 
 // applyPastRestore adds to the outcome of a database task what follows from the object's past restore.
-func applyPastRestore(o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, a ag.TaskAnswer) outcome {
+func applyPastRestore(
+	result outcome,
+	db *v1alpha1.SQLServerDatabase,
+	server declared.Server,
+	answer ag.TaskAnswer,
+) outcome {
 	if db.Status.Restore == nil {
-		return o
+		return result
 	}
 
-	r := db.Status.Restore.DeepCopy()
+	restore := db.Status.Restore.DeepCopy()
 	name := db.DatabaseName()
 
-	if a.State == ag.TaskDone || (a.State == ag.TaskFailed && o.found) {
-		r.Beside = a.Beside
-		o.restore = r
+	if answer.State == ag.TaskDone || (answer.State == ag.TaskFailed && result.found) {
+		restore.Beside = answer.Beside
+		result.restore = restore
 	}
 
-	missing := o.ready.Reason == v1alpha1.ReasonDropped || o.ready.Reason == v1alpha1.ReasonHistoryUnknown
+	missing := result.ready.Reason == v1alpha1.ReasonDropped || result.ready.Reason == v1alpha1.ReasonHistoryUnknown
 	switch {
-	case a.Beside && o.ready.Status == metav1.ConditionTrue:
-		o.ready.Message = fmt.Sprintf("database %s is a copy of %s as of %s, on %s only and without backups",
-			name, r.Database, r.RestoredTo, s.Primary)
-	case missing && r.Phase != v1alpha1.RestoreDone && !db.Status.Found:
-		o.ready.Message = fmt.Sprintf("the restore of database %s did not finish, and no empty one takes its place "+
+	case answer.Beside && result.ready.Status == metav1.ConditionTrue:
+		result.ready.Message = fmt.Sprintf("database %s is a copy of %s as of %s, on %s only and without backups",
+			name, restore.Database, restore.RestoredTo, server.Primary)
+	case missing && restore.Phase != v1alpha1.RestoreDone && !db.Status.Found:
+		result.ready.Message = fmt.Sprintf("the restore of database %s did not finish, "+
+			"and no empty one takes its place "+
 			"until a person asks for it: %s",
-			name, advice.For(s.Key.Namespace, s.Key.Name).AddDatabase(name))
-	case missing && wasImported(db) && r.Replica != s.Primary:
-		o.ready.Message = fmt.Sprintf("database %s was imported on %s and is not on the primary. "+
+			name, advice.For(server.Key.Namespace, server.Key.Name).AddDatabase(name))
+	case missing && wasImported(db) && restore.Replica != server.Primary:
+		result.ready.Message = fmt.Sprintf("database %s was imported on %s and is not on the primary. "+
 			"If it had not joined the group, switch back: %s; otherwise: %s",
-			name, r.Replica, advice.For(db.Namespace, s.Key.Name).FailoverTo(r.Replica), o.ready.Message)
-	case missing && r.Phase == v1alpha1.RestoreDone && r.Replica != s.Primary:
-		o.ready.Message = fmt.Sprintf("database %s was restored on %s, which may still have it; %s",
-			name, r.Replica, o.ready.Message)
+			name, restore.Replica, advice.For(db.Namespace, server.Key.Name).FailoverTo(restore.Replica),
+			result.ready.Message)
+	case missing && restore.Phase == v1alpha1.RestoreDone && restore.Replica != server.Primary:
+		result.ready.Message = fmt.Sprintf("database %s was restored on %s, which may still have it; %s",
+			name, restore.Replica, result.ready.Message)
 	}
 
-	return o
+	return result
 }
 
-// isForeignDatabase reports whether the primary's database of that name, if there is one, did not come
-// from the object's restore.
-func isForeignDatabase(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
-	r := db.Status.Restore
+// isForeignDatabase reports whether the primary's database of that name, if there is one, did not come from the
+// object's restore. Deleting the object must not drop such a database.
+func isForeignDatabase(db *v1alpha1.SQLServerDatabase, server declared.Server) bool {
+	if db.RestoreAsked() || db.ImportAsked() || isCopyOnFormerPrimary(db, server) {
+		return true
+	}
 
-	return db.RestoreAsked() || db.ImportAsked() || isCopyOnFormerPrimary(db, s) ||
-		(r != nil && r.Phase != v1alpha1.RestoreDone && (hasBackupSource(db) || !db.Status.Found))
+	restore := db.Status.Restore
+	didNotFinish := restore != nil && restore.Phase != v1alpha1.RestoreDone
+
+	return didNotFinish && (hasBackupSource(db) || !db.Status.Found)
 }
 
 func hasBackupSource(db *v1alpha1.SQLServerDatabase) bool {

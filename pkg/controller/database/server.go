@@ -10,40 +10,40 @@ import (
 )
 
 // newDatabaseTask returns a task with the names of the database and its group. For an instance, the group is empty.
-func newDatabaseTask(db *v1alpha1.SQLServerDatabase, s declared.Server) ag.DatabaseTask {
-	t := ag.DatabaseTask{Name: db.DatabaseName()}
-	if s.Group != nil {
-		t.Group = s.Group.TSQLName()
+func newDatabaseTask(db *v1alpha1.SQLServerDatabase, server declared.Server) ag.DatabaseTask {
+	task := ag.DatabaseTask{Name: db.DatabaseName()}
+	if server.Group != nil {
+		task.Group = server.Group.TSQLName()
 	}
 
-	return t
+	return task
 }
 
 // isListedInGroupSpec reports whether the group lists the database in spec.databases.
-func isListedInGroupSpec(s declared.Server, name string) bool {
-	return s.Group != nil &&
-		slices.ContainsFunc(s.Group.Spec.Databases, func(x v1alpha1.DatabaseSpec) bool {
-			return strings.EqualFold(x.Name, name)
+func isListedInGroupSpec(server declared.Server, name string) bool {
+	return server.Group != nil &&
+		slices.ContainsFunc(server.Group.Spec.Databases, func(database v1alpha1.DatabaseSpec) bool {
+			return strings.EqualFold(database.Name, name)
 		})
 }
 
 // outsideDatabases returns the group's status.outsideDatabases: the databases that are not on every replica.
-func outsideDatabases(s declared.Server) []v1alpha1.OutsideDatabase {
-	if s.Group == nil {
+func outsideDatabases(server declared.Server) []v1alpha1.OutsideDatabase {
+	if server.Group == nil {
 		return nil
 	}
 
-	return s.Group.Status.OutsideDatabases
+	return server.Group.Status.OutsideDatabases
 }
 
-// isMissingOnSomeReplica reports whether the database is among those that outside returns.
-func isMissingOnSomeReplica(s declared.Server, name string) bool {
-	return slices.ContainsFunc(outsideDatabases(s), func(x v1alpha1.OutsideDatabase) bool {
-		return strings.EqualFold(x.Name, name)
+// isMissingOnSomeReplica reports whether the group's status lists the database as not being on every replica.
+func isMissingOnSomeReplica(server declared.Server, name string) bool {
+	return slices.ContainsFunc(outsideDatabases(server), func(database v1alpha1.OutsideDatabase) bool {
+		return strings.EqualFold(database.Name, name)
 	})
 }
 
 // isSystemDatabase reports whether the database is the master or msdb of a contained group.
-func isSystemDatabase(s declared.Server, name string) bool {
-	return ag.Contained(s.Group.Contained()).System(name)
+func isSystemDatabase(server declared.Server, name string) bool {
+	return ag.Contained(server.Group.Contained()).System(name)
 }
