@@ -1,6 +1,8 @@
 // Package declared holds what the reconcilers of SQLServerDatabase and SQLServerLogin objects share. Each such object
 // declares something on a server. This package finds that server and its primary, handles finalizers and duplicates,
 // sends tasks to the instance manager, and writes the common part of the status.
+//
+// Begin reading at [Over], which runs one pass.
 package declared
 
 import (
@@ -27,10 +29,10 @@ import (
 const (
 	// AfterFailure applies after a server did not respond or a statement failed.
 	AfterFailure = 15 * time.Second
-	// ForPerson applies while a person must act, or while the object depends on something that is not watched. AtRest
-	// applies when any relevant change triggers a pass anyway.
+	// ForPerson applies while a person must act, or while the object depends on something that is not watched.
 	ForPerson = time.Minute
-	AtRest    = 10 * time.Minute
+	// AtRest applies to an idle object, for which any relevant change triggers a pass anyway.
+	AtRest = 10 * time.Minute
 )
 
 const (
@@ -51,11 +53,12 @@ type Object interface {
 // until the next pass.
 type Step[T Object] func(ctx context.Context, o T, s Server) (again time.Duration, err error)
 
-// Over runs one pass over the object that req names, using o and all as empty buffers. It maintains the finalizer, and
-// calls look unless the object is being deleted. The items of all are those of the cache, and must not be changed.
+// Over runs one pass over the object that req names, using object and all as empty buffers. It maintains the
+// finalizer, and calls reconcileObject unless the object is being deleted. The items of all are those of the cache, and
+// must not be changed.
 //
-// For a deleted object it calls drop, if deletionPolicy is Delete and no other object declares the same thing, or if
-// its work is unfinished. The finalizer stays until drop returns no delay and no error.
+// For a deleted object it calls finalize, if deletionPolicy is Delete and no other object declares the same thing, or
+// if its work is unfinished. The finalizer stays until finalize returns no delay and no error.
 func Over[T interface {
 	Object
 	DeepCopy() T
@@ -63,55 +66,52 @@ func Over[T interface {
 	ctx context.Context,
 	c client.Client,
 	req ctrl.Request,
-	o T,
+	object T,
 	all client.ObjectList,
-	look, drop Step[T],
+	reconcileObject, finalize Step[T],
 ) (ctrl.Result, error) {
-	if err := c.Get(ctx, req.NamespacedName, o); err != nil {
+	if err := c.Get(ctx, req.NamespacedName, object); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 
-	d := o.Declaration()
+	declaration := object.Declaration()
 	if err := c.List(ctx, all, client.InNamespace(req.Namespace), client.UnsafeDisableDeepCopy); err != nil {
-		return ctrl.Result{}, fmt.Errorf("list the %ss of namespace %s: %w", d.What, req.Namespace, err)
+		return ctrl.Result{}, fmt.Errorf("list the %ss of namespace %s: %w", declaration.What, req.Namespace, err)
 	}
 
-	s, err := FindServer(ctx, c, client.ObjectKey{Namespace: req.Namespace, Name: d.Server})
+	target, err := FindServer(ctx, c, client.ObjectKey{Namespace: req.Namespace, Name: declaration.Server})
 	if err != nil {
 		return ctrl.Result{}, err
 	}
 
-	others := findDuplicates(o, all)
-	for _, x := range others {
-		if c := x.GetCreationTimestamp().Compare(o.GetCreationTimestamp().Time); s.Older == "" &&
-			(c < 0 || (c == 0 && x.GetName() < o.GetName())) {
-			s.Older = x.GetName()
-		}
-	}
+	duplicates := findDuplicates(object, all)
+	target.Older = findOlder(object, duplicates)
 
-	was := o.DeepCopy()
+	was := object.DeepCopy()
 	changed := false
-	switch wanted := d.DeletionPolicy == v1alpha1.DeletionDelete; {
-	case o.GetDeletionTimestamp() == nil && (wanted || d.Unfinished):
-		changed = controllerutil.AddFinalizer(o, d.Finalizer)
-	case o.GetDeletionTimestamp() == nil:
-		changed = controllerutil.RemoveFinalizer(o, d.Finalizer)
-	case !controllerutil.ContainsFinalizer(o, d.Finalizer):
+	dropOnDelete := declaration.DeletionPolicy == v1alpha1.DeletionDelete
+
+	switch {
+	case object.GetDeletionTimestamp() == nil && (dropOnDelete || declaration.Unfinished):
+		changed = controllerutil.AddFinalizer(object, declaration.Finalizer)
+	case object.GetDeletionTimestamp() == nil:
+		changed = controllerutil.RemoveFinalizer(object, declaration.Finalizer)
+	case !controllerutil.ContainsFinalizer(object, declaration.Finalizer):
 		return ctrl.Result{}, nil
 	default:
-		if (wanted && len(others) == 0) || d.Unfinished {
-			if again, err := drop(ctx, o, s); again > 0 || err != nil {
-				return ctrl.Result{RequeueAfter: again}, err
+		if (dropOnDelete && len(duplicates) == 0) || declaration.Unfinished {
+			if delay, err := finalize(ctx, object, target); delay > 0 || err != nil {
+				return ctrl.Result{RequeueAfter: delay}, err
 			}
 		}
 
-		changed = controllerutil.RemoveFinalizer(o, d.Finalizer)
+		changed = controllerutil.RemoveFinalizer(object, declaration.Finalizer)
 	}
 
 	if changed {
 		err = c.Patch(
 			ctx,
-			o,
+			object,
 			client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{}),
 			client.FieldOwner(finalizerOwner),
 		)
@@ -125,48 +125,48 @@ func Over[T interface {
 	}
 
 	// Continue now, because a change of finalizers triggers no pass.
-	again, err := look(ctx, o, s)
+	delay, err := reconcileObject(ctx, object, target)
 
-	return ctrl.Result{RequeueAfter: addJitter(again, o.GetUID())}, err
+	return ctrl.Result{RequeueAfter: addJitter(delay, object.GetUID())}, err
 }
 
 // addJitter shortens the delay AtRest by up to a tenth, so that the objects of a fleet are not all checked
 // at the same moment.
-func addJitter(again time.Duration, uid types.UID) time.Duration {
-	if again != AtRest {
-		return again
+func addJitter(delay time.Duration, uid types.UID) time.Duration {
+	if delay != AtRest {
+		return delay
 	}
 
-	return again - stableFraction(again/10, uid)
+	return delay - stableFraction(delay/10, uid)
 }
 
-// stableFraction returns a part of d that is always the same for one object.
+// stableFraction returns a pseudo-random duration below d that is always the same for one object.
 func stableFraction(d time.Duration, uid types.UID) time.Duration {
 	const steps = 1000
 	return d / steps * time.Duration(crc32.ChecksumIEEE([]byte(uid))%steps)
 }
 
 // findDuplicates returns the other objects that declare the same name on the same server and are not being deleted.
-func findDuplicates(o Object, all client.ObjectList) []Object {
+func findDuplicates(object Object, all client.ObjectList) []Object {
 	var out []Object
-	d := o.Declaration()
-	for _, x := range objectsOfServer(d.Server, all) {
-		if x.GetUID() != o.GetUID() &&
-			x.GetDeletionTimestamp() == nil &&
-			strings.EqualFold(x.Declaration().Name, d.Name) {
-			out = append(out, x)
+	declaration := object.Declaration()
+	for _, other := range objectsOfServer(declaration.Server, all) {
+		if other.GetUID() != object.GetUID() &&
+			other.GetDeletionTimestamp() == nil &&
+			strings.EqualFold(other.Declaration().Name, declaration.Name) {
+			out = append(out, other)
 		}
 	}
 
 	return out
 }
 
-// objectsOfServer returns the objects that belong to a server.
+// objectsOfServer returns the items of the list that declare something on the named server.
 func objectsOfServer(server string, all client.ObjectList) []Object {
 	var out []Object
 	_ = meta.EachListItem(all, func(x runtime.Object) error {
-		if o, ok := x.(Object); ok && o.Declaration().Server == server {
-			out = append(out, o)
+		if object, ok := x.(Object); ok && object.Declaration().Server == server {
+			out = append(out, object)
 		}
 
 		return nil
@@ -177,12 +177,32 @@ func objectsOfServer(server string, all client.ObjectList) []Object {
 
 // Ask sends a task to the primary's instance manager, or polls it if it was already sent. Different tasks for the same
 // object and generation must have different suffixes.
-func (s Server) Ask(ctx context.Context, via tasks.Sender, o Object, suffix string, t ag.Task) (ag.TaskAnswer, error) {
-	t.ID = fmt.Sprintf(
-		"%s %s/%s/%d/%d%s", o.Declaration().What, o.GetName(), o.GetUID(), o.GetGeneration(), s.Epoch, suffix,
+func (s Server) Ask(
+	ctx context.Context,
+	sender tasks.Sender,
+	object Object,
+	suffix string,
+	task ag.Task,
+) (ag.TaskAnswer, error) {
+	task.ID = fmt.Sprintf(
+		"%s %s/%s/%d/%d%s", object.Declaration().What, object.GetName(), object.GetUID(), object.GetGeneration(),
+		s.Epoch, suffix,
 	)
-	t.AGUID = s.UID
-	t.Epoch = s.Epoch
+	task.AGUID = s.UID
+	task.Epoch = s.Epoch
 
-	return tasks.Ask(ctx, via, tasks.Target{Key: s.Key, Replica: s.Primary, Pod: s.Pod}, t)
+	return tasks.Ask(ctx, sender, tasks.Target{Key: s.Key, Replica: s.Primary, Pod: s.Pod}, task)
+}
+
+// findOlder returns the name of the first duplicate that takes precedence over the object, or "". The older object
+// takes precedence, and the name decides between two of the same age.
+func findOlder(object Object, duplicates []Object) string {
+	for _, other := range duplicates {
+		order := other.GetCreationTimestamp().Compare(object.GetCreationTimestamp().Time)
+		if order < 0 || (order == 0 && other.GetName() < object.GetName()) {
+			return other.GetName()
+		}
+	}
+
+	return ""
 }

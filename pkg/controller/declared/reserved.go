@@ -25,7 +25,8 @@ type reservation struct {
 	keys []string
 }
 
-// ReservedIn reads all servers of the namespace, because an object on one server must not publish the keys of another.
+// ReservedIn returns the keys of Secrets that any server of the namespace uses. It reads all servers, because an object
+// on one server must not publish the keys of another.
 func ReservedIn(ctx context.Context, from client.Reader, namespace string) (Reserved, error) {
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
@@ -35,37 +36,39 @@ func ReservedIn(ctx context.Context, from client.Reader, namespace string) (Rese
 		}
 	}
 
-	var r Reserved
+	var reserved Reserved
 	for i := range groups.Items {
-		g := &groups.Items[i]
-		r.addServer(g.Name, &g.Spec.ServerSpec, reflect.ValueOf(&g.Spec))
+		group := &groups.Items[i]
+		reserved.addServer(group.Name, &group.Spec.ServerSpec, reflect.ValueOf(&group.Spec))
 
-		if g.Spec.Contained {
-			r.reserveKeys(g.Name, v1alpha1.MachineKeySecretName(g.Name))
+		if group.Spec.Contained {
+			reserved.reserveKeys(group.Name, v1alpha1.MachineKeySecretName(group.Name))
 		}
 	}
 
 	for i := range instances.Items {
-		s := &instances.Items[i]
-		r.addServer(s.Name, &s.Spec.ServerSpec, reflect.ValueOf(&s.Spec))
+		instance := &instances.Items[i]
+		reserved.addServer(instance.Name, &instance.Spec.ServerSpec, reflect.ValueOf(&instance.Spec))
 	}
 
-	return r, nil
+	return reserved, nil
 }
 
 // Owner returns a server that uses the key, or with an empty key any part of the Secret. It returns "" if
 // there is none.
 func (r Reserved) Owner(secret, key string) string {
-	for _, x := range r {
-		if x.secret == secret && (key == "" || len(x.keys) == 0 || slices.Contains(x.keys, key)) {
-			return x.server
+	for _, reservation := range r {
+		if reservation.secret == secret &&
+			(key == "" || len(reservation.keys) == 0 || slices.Contains(reservation.keys, key)) {
+			return reservation.server
 		}
 	}
 
 	return ""
 }
 
-// IsRecoveryKey goes by the value, because a recovery key outlives its server and can be kept in a Secret of any name.
+// IsRecoveryKey reports whether a value contains a private recovery key. It checks the value and not the name, because
+// a recovery key outlives its server and can be kept in a Secret of any name.
 func IsRecoveryKey(value []byte) bool {
 	return strings.Contains(strings.ToUpper(textfile.SecretASCII(value)), "AGE-SECRET-KEY-")
 }
@@ -76,6 +79,7 @@ func (r *Reserved) reserveKeys(server, secret string, keys ...string) {
 	}
 }
 
+// addServer reserves the Secrets that the operator creates for a server, and those that the server's spec names.
 func (r *Reserved) addServer(server string, shared *v1alpha1.ServerSpec, spec reflect.Value) {
 	// A person may have restored these without the operator's label.
 	r.reserveKeys(server, v1alpha1.OperatorSecretName(server))
@@ -91,10 +95,12 @@ func (r *Reserved) addServer(server string, shared *v1alpha1.ServerSpec, spec re
 	r.addFields(server, "", spec)
 }
 
-// addFields finds the references below a field of the spec. By the conventions of Kubernetes their fields have Secret
-// in their names, so a new one is covered without a change here.
+// addFields reserves the Secrets that are referenced anywhere below a field of the spec. By the conventions of
+// Kubernetes such fields have "Secret" in their names, so a new one is covered without a change here.
 func (r *Reserved) addFields(server, field string, v reflect.Value) {
-	switch v = reflect.Indirect(v); {
+	v = reflect.Indirect(v)
+
+	switch {
 	case !v.IsValid() || !v.CanInterface() || v.IsZero():
 	case v.Kind() == reflect.Slice || v.Kind() == reflect.Map:
 		for _, item := range v.Seq2() {
@@ -109,6 +115,7 @@ func (r *Reserved) addFields(server, field string, v reflect.Value) {
 	}
 }
 
+// secretName returns the name of the Secret in a reference, which is either a string or a struct.
 func secretName(ref reflect.Value) string {
 	if ref.Kind() == reflect.Struct {
 		ref = ref.FieldByNameFunc(func(name string) bool { return name == "Name" || name == "SecretName" })
@@ -117,7 +124,8 @@ func secretName(ref reflect.Value) string {
 	return ref.String()
 }
 
-// usedKeys returns nil, which reserves the whole Secret, for a kind of reference that it does not know.
+// usedKeys returns the keys of a Secret that a reference in the named field uses. For a kind of reference that it does
+// not know it returns nil, which reserves the whole Secret.
 func usedKeys(field string, ref reflect.Value) (keys []string) {
 	switch field {
 	case "CredentialsSecretRef":

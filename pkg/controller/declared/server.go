@@ -37,43 +37,44 @@ type Server struct {
 
 // FindServer reads the group of that name or, if there is none, the instance, and finds the pod of its primary.
 func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Server, error) {
-	s := Server{Key: ag.Key{Namespace: key.Namespace, Name: key.Name}}
-	g := &v1alpha1.SQLServerAvailabilityGroup{}
+	target := Server{Key: ag.Key{Namespace: key.Namespace, Name: key.Name}}
+	group := &v1alpha1.SQLServerAvailabilityGroup{}
 
-	i := &v1alpha1.SQLServerInstance{}
-	err := c.Get(ctx, key, g)
+	instance := &v1alpha1.SQLServerInstance{}
+	err := c.Get(ctx, key, group)
 	switch {
 	case err == nil:
-		s.Group = g
+		target.Group = group
 	case !apierrors.IsNotFound(err):
-		return s, fmt.Errorf("read availability group %s: %w", key.Name, err)
+		return target, fmt.Errorf("read availability group %s: %w", key.Name, err)
 	default:
-		err = c.Get(ctx, key, i)
+		err = c.Get(ctx, key, instance)
 		if apierrors.IsNotFound(err) {
-			s.Gone = true
-			s.Why = "there is no availability group or instance " + key.Name
+			target.Gone = true
+			target.Why = "there is no availability group or instance " + key.Name
 
-			return s, nil
+			return target, nil
 		}
 
 		if err != nil {
-			return s, fmt.Errorf("read instance %s: %w", key.Name, err)
+			return target, fmt.Errorf("read instance %s: %w", key.Name, err)
 		}
 
-		s.Instance = i
+		target.Instance = instance
 	}
 
-	s.UID, s.Gone = string(s.Meta().UID), s.Meta().DeletionTimestamp != nil
+	target.UID = string(target.Meta().UID)
+	target.Gone = target.Meta().DeletionTimestamp != nil
 
-	s.Primary, s.Epoch = s.Grant()
-	s.Why = s.whyNoTasks(s.Meta().Annotations)
-	if s.Why != "" {
-		return s, nil
+	target.Primary, target.Epoch = target.Grant()
+	target.Why = target.whyNoTasks(target.Meta().Annotations)
+	if target.Why != "" {
+		return target, nil
 	}
 
-	s.Pod.Port = s.ServerSpec().Port
+	target.Pod.Port = target.ServerSpec().Port
 
-	return s.withPod(ctx, c)
+	return target.withPod(ctx, c)
 }
 
 // On returns a server whose tasks go to a given replica instead of the primary.
@@ -87,7 +88,7 @@ func (s Server) On(ctx context.Context, c client.Reader, replica string) (Server
 	return s.withPod(ctx, c)
 }
 
-// withPod finds the pod that receives the tasks.
+// withPod returns the server with the address of the pod that receives its tasks. It sets Why if the pod has none.
 func (s Server) withPod(ctx context.Context, c client.Reader) (Server, error) {
 	to, err := tasks.Find(ctx, c, s.Key, s.Primary, s.Pod.Port)
 	if err != nil {
@@ -102,6 +103,7 @@ func (s Server) withPod(ctx context.Context, c client.Reader) (Server, error) {
 	return s, nil
 }
 
+// whyNoTasks returns why the server cannot receive tasks now, or "".
 func (s Server) whyNoTasks(annotations map[string]string) string {
 	_, paused := v1alpha1.Paused(annotations)
 	switch {
@@ -129,22 +131,28 @@ func affectsDeclaredObjects(e event.UpdateEvent) bool {
 		return true
 	}
 
-	was := before.Group
-	now := after.Group
+	oldGroup := before.Group
+	newGroup := after.Group
 
-	return now != nil && (was.Status.PrimaryReplica != now.Status.PrimaryReplica ||
-		!equality.Semantic.DeepEqual(was.Status.OutsideDatabases, now.Status.OutsideDatabases) ||
-		primarySequenceNumber(was) != primarySequenceNumber(now) || MissingPasswords(was) != MissingPasswords(now))
+	if newGroup == nil {
+		return false
+	}
+
+	primaryChanged := oldGroup.Status.PrimaryReplica != newGroup.Status.PrimaryReplica
+	databasesChanged := !equality.Semantic.DeepEqual(oldGroup.Status.OutsideDatabases, newGroup.Status.OutsideDatabases) ||
+		primarySequenceNumber(oldGroup) != primarySequenceNumber(newGroup)
+
+	return primaryChanged || databasesChanged || MissingPasswords(oldGroup) != MissingPasswords(newGroup)
 }
 
 // MissingPasswords returns a text that changes when a replica is found to lack the password of a master
-// key. g can be nil.
-func MissingPasswords(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	if g == nil {
+// key. group can be nil.
+func MissingPasswords(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	if group == nil {
 		return ""
 	}
 
-	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync); c != nil &&
+	if c := meta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync); c != nil &&
 		(c.Reason == v1alpha1.ReasonMasterKeyPasswordMissing || c.Reason == v1alpha1.ReasonMasterKeyMayNotOpen) {
 		return c.Message
 	}
@@ -154,10 +162,10 @@ func MissingPasswords(g *v1alpha1.SQLServerAvailabilityGroup) string {
 
 // primarySequenceNumber returns the sequence number on the group's primary. It changes when a database is
 // added or removed.
-func primarySequenceNumber(g *v1alpha1.SQLServerAvailabilityGroup) int64 {
-	for _, r := range g.Status.ReplicaStatuses {
-		if r.Name == g.Status.PrimaryReplica {
-			return r.SequenceNumber
+func primarySequenceNumber(group *v1alpha1.SQLServerAvailabilityGroup) int64 {
+	for _, replica := range group.Status.ReplicaStatuses {
+		if replica.Name == group.Status.PrimaryReplica {
+			return replica.SequenceNumber
 		}
 	}
 

@@ -30,7 +30,7 @@ type Start struct {
 
 // Delay must be called in each pass. It returns by how long the object's check is postponed, or 0. Only the first pass
 // over an object is postponed, so any event ends the delay. A nil Start postpones nothing.
-func (t *Start) Delay(o Object, s Server) time.Duration {
+func (t *Start) Delay(object Object, target Server) time.Duration {
 	if t == nil {
 		return 0
 	}
@@ -43,13 +43,13 @@ func (t *Start) Delay(o Object, s Server) time.Duration {
 		t.seen = map[types.UID]bool{}
 	}
 
-	left := maxFirstCheckDelay - stableFraction(maxFirstCheckDelay/2, o.GetUID()) - t.Clock.Since(t.began)
-	if left <= 0 || t.seen[o.GetUID()] {
+	left := maxFirstCheckDelay - stableFraction(maxFirstCheckDelay/2, object.GetUID()) - t.Clock.Since(t.began)
+	if left <= 0 || t.seen[object.GetUID()] {
 		return 0
 	}
 
-	t.seen[o.GetUID()] = true
-	if !isSettled(o, s) || !t.GroupsWait() {
+	t.seen[object.GetUID()] = true
+	if !isSettled(object, target) || !t.GroupsWait() {
 		return 0
 	}
 
@@ -57,11 +57,14 @@ func (t *Start) Delay(o Object, s Server) time.Duration {
 }
 
 // isSettled reports whether an object was ready when it was last checked, and neither it nor its server shows a change.
-func isSettled(o Object, s Server) bool {
-	ready := Current(o, metav1.Condition{})
-	request, err := Request(o)
+func isSettled(object Object, server Server) bool {
+	ready := Current(object, metav1.Condition{})
+	request, err := Request(object)
 
-	return ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == o.GetGeneration() &&
-		request == nil && err == nil && !o.Declaration().Unfinished &&
-		s.Why == "" && s.Older == "" && s.Group != nil && s.Group.Status.Phase == v1alpha1.PhaseHealthy
+	wasReady := ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == object.GetGeneration()
+	hasWork := request != nil || err != nil || object.Declaration().Unfinished
+	canSendTasks := server.Why == "" && server.Older == ""
+	isHealthyGroup := server.Group != nil && server.Group.Status.Phase == v1alpha1.PhaseHealthy
+
+	return wasReady && !hasWork && canSendTasks && isHealthyGroup
 }

@@ -45,8 +45,8 @@ func Unknown(reason, message string) metav1.Condition {
 }
 
 // Current returns the object's stored condition Ready, or first if it has none yet.
-func Current(o Object, first metav1.Condition) metav1.Condition {
-	if c := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady); c != nil {
+func Current(object Object, first metav1.Condition) metav1.Condition {
+	if c := meta.FindStatusCondition(*object.Declaration().Conditions, v1alpha1.ConditionReady); c != nil {
 		return *c
 	}
 
@@ -54,44 +54,50 @@ func Current(o Object, first metav1.Condition) metav1.Condition {
 }
 
 // Request returns the request in the object's annotation, or nil if there is none or it has a final result.
-func Request(o Object) (*v1alpha1.Request, error) {
-	q, err := v1alpha1.ParseRequest(o.GetAnnotations()[v1alpha1.AnnotationRequest])
-	return server.Unanswered(q, *o.Declaration().LastRequest), err
+func Request(object Object) (*v1alpha1.Request, error) {
+	request, err := v1alpha1.ParseRequest(object.GetAnnotations()[v1alpha1.AnnotationRequest])
+	return server.Unanswered(request, *object.Declaration().LastRequest), err
 }
 
 // Answer returns the value of status.lastRequest for a request.
-func Answer(q *v1alpha1.Request, result, reason, message string) *v1alpha1.LastRequestStatus {
-	return &v1alpha1.LastRequestStatus{ID: q.ID, Kind: string(q.Kind), Result: result, Reason: reason, Message: message}
+func Answer(request *v1alpha1.Request, result, reason, message string) *v1alpha1.LastRequestStatus {
+	return &v1alpha1.LastRequestStatus{
+		ID:      request.ID,
+		Kind:    string(request.Kind),
+		Result:  result,
+		Reason:  reason,
+		Message: message,
+	}
 }
 
 // Fill sets the status fields that both kinds have: the conditions and, if answer is not nil, the result
 // of the request.
-func Fill(o Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, now time.Time) {
-	d := o.Declaration()
+func Fill(object Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, now time.Time) {
+	declaration := object.Declaration()
 
 	at := metav1.NewTime(now)
-	*d.ObservedGeneration = o.GetGeneration()
+	*declaration.ObservedGeneration = object.GetGeneration()
 	if answer != nil {
 		if answer.Result != v1alpha1.RequestRunning {
 			answer.CompletedAt = &at
 		}
 
-		*d.LastRequest = answer
+		*declaration.LastRequest = answer
 	}
 
-	ready.ObservedGeneration = o.GetGeneration()
+	ready.ObservedGeneration = object.GetGeneration()
 	ready.LastTransitionTime = at
-	meta.SetStatusCondition(d.Conditions, ready)
-	conditions.Declared(d, now)
+	meta.SetStatusCondition(declaration.Conditions, ready)
+	conditions.Declared(declaration, now)
 }
 
 // Write writes the status if it has changed. written is false if it has not, or if the object no longer exists.
-func Write(ctx context.Context, c client.Client, was, now client.Object) (written bool, err error) {
-	if equality.Semantic.DeepEqual(was, now) {
+func Write(ctx context.Context, c client.Client, before, after client.Object) (written bool, err error) {
+	if equality.Semantic.DeepEqual(before, after) {
 		return false, nil
 	}
 
-	err = c.Status().Patch(ctx, now, client.MergeFrom(was), client.FieldOwner(FieldOwner))
+	err = c.Status().Patch(ctx, after, client.MergeFrom(before), client.FieldOwner(FieldOwner))
 
 	return err == nil, client.IgnoreNotFound(err)
 }

@@ -23,16 +23,17 @@ import (
 )
 
 const (
-	workers                      = 8
-	minRetryDelay, maxRetryDelay = time.Second, 30 * time.Second
+	workers       = 8
+	minRetryDelay = time.Second
+	maxRetryDelay = 30 * time.Second
 	// passTimeout is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
 	passTimeout = 2 * time.Minute
 )
 
 // Queue returns a controller builder that watches the objects of one kind and their servers. Each kind has its own
 // queue, so that it cannot delay a failover. list must return an empty list of that kind.
-func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.Builder {
-	what := o.Declaration().What
+func Queue(mgr ctrl.Manager, object Object, list func() client.ObjectList) *builder.Builder {
+	what := object.Declaration().What
 	ofServer := handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, server client.Object) []reconcile.Request {
 		all := list()
 		if err := mgr.GetClient().List(
@@ -43,8 +44,8 @@ func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.B
 		}
 
 		var out []reconcile.Request
-		for _, x := range objectsOfServer(server.GetName(), all) {
-			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(x)})
+		for _, other := range objectsOfServer(server.GetName(), all) {
+			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(other)})
 		}
 
 		return out
@@ -52,7 +53,7 @@ func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.B
 
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(what).
-		For(o, builder.WithPredicates(predicate.Or[client.Object](
+		For(object, builder.WithPredicates(predicate.Or[client.Object](
 			predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{},
 		))).
 		Watches(
@@ -69,11 +70,12 @@ func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.B
 // ServerQueue returns a controller builder for something that groups and instances declare in their own specs. It also
 // watches the condition that reports on it, because the server's reconciler can overwrite that with an earlier value.
 func ServerQueue(mgr ctrl.Manager, name, condition string) *builder.Builder {
-	of := func(o client.Object) *metav1.Condition {
+	conditionOf := func(o client.Object) *metav1.Condition {
 		return meta.FindStatusCondition(server.Of(o).Status().Conditions, condition)
 	}
 	changed := builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return affectsDeclaredObjects(e) || !equality.Semantic.DeepEqual(of(e.ObjectOld), of(e.ObjectNew))
+		return affectsDeclaredObjects(e) ||
+			!equality.Semantic.DeepEqual(conditionOf(e.ObjectOld), conditionOf(e.ObjectNew))
 	}})
 
 	return ctrl.NewControllerManagedBy(mgr).Named(name).

@@ -121,11 +121,10 @@ func Wants(t *testing.T, o declared.Object, status metav1.ConditionStatus, reaso
 	t.Helper()
 
 	c := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady)
-	if c == nil ||
-		c.Status != status ||
-		c.Reason != reason ||
-		!strings.Contains(c.Message, text) ||
-		c.ObservedGeneration != o.GetGeneration() {
+
+	isCurrent := c != nil && c.ObservedGeneration == o.GetGeneration()
+	hasState := isCurrent && c.Status == status && c.Reason == reason
+	if !hasState || !strings.Contains(c.Message, text) {
 		t.Errorf("%s: got %+v, want %s %s %q", o.GetName(), c, status, reason, text)
 	}
 }

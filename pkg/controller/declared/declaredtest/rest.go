@@ -134,7 +134,8 @@ func Queue(t *testing.T, r reconcile.Reconciler, name string) (wait func(time.Du
 	woken := make(chan struct{}, 1)
 	due := time.NewTimer(0)
 	wait = func(d time.Duration) {
-		for end := time.NewTimer(d); ; {
+		end := time.NewTimer(d)
+		for {
 			select {
 			case <-end.C:
 				return
