@@ -9,25 +9,30 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
 )
 
-// bindings is the directory in which applications mount connection Secrets, by the convention of the Service Binding
+// bindingsDir is the directory in which applications mount connection Secrets, by the convention of the Service Binding
 // specification.
-const bindings = "/bindings/"
+const bindingsDir = "/bindings/"
 
-// binding returns the data of the connection Secret. All values are text, so that they can also be
+// connectionSecretData returns the data of the connection Secret. All values are text, so that they can also be
 // environment variables.
-func binding(l *v1alpha1.SQLServerLogin, s declared.Server, password string, ca []byte) (map[string][]byte, error) {
+func connectionSecretData(
+	l *v1alpha1.SQLServerLogin,
+	s declared.Server,
+	password string,
+	ca []byte,
+) (map[string][]byte, error) {
 	target := connstr.Target{
 		Database:   l.Spec.Connection.Database,
 		Login:      l.LoginName(),
 		Password:   password,
-		Dir:        bindings + l.ConnectionSecretName(),
+		Dir:        bindingsDir + l.ConnectionSecretName(),
 		Integrated: l.IsWindows(),
 	}
 	if target.Database == "" && len(l.Spec.Databases) > 0 {
 		target.Database = l.Spec.Databases[0].Name
 	}
 
-	target.Database = wayInside(s, target.Database)
+	target.Database = connectionDatabase(s, target.Database)
 
 	data := map[string][]byte{
 		"type":         []byte("sqlserver"),

@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// namesSystemDatabase returns why a login must not have a user in one of its databases, or "". Rights in the master or
-// msdb of a contained group are a way to sysadmin.
-func namesSystemDatabase(l *v1alpha1.SQLServerLogin, s declared.Server) string {
+// whySystemDatabaseRefused returns why a login must not have a user in one of its databases, or "". Rights in the
+// master or msdb of a contained group are a way to sysadmin.
+func whySystemDatabaseRefused(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	for _, d := range l.Spec.Databases {
 		if ag.Contained(s.Group.Contained()).System(d.Name) {
 			return d.Name + " is a system database of the contained group, in which no object can give rights. " +
@@ -21,9 +21,9 @@ func namesSystemDatabase(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	return ""
 }
 
-// wayInside returns the database for connection strings. A login of a contained group is known only if
+// connectionDatabase returns the database for connection strings. A login of a contained group is known only if
 // they name one of the group's.
-func wayInside(s declared.Server, database string) string {
+func connectionDatabase(s declared.Server, database string) string {
 	group := ag.Contained(s.Group.Contained())
 	switch name := strings.ToLower(database); {
 	case group == "":
@@ -36,8 +36,8 @@ func wayInside(s declared.Server, database string) string {
 	return database
 }
 
-// onServer says where a database of a login must be.
-func onServer(s declared.Server) string {
+// describeDatabaseLocation says where a database of a login must be.
+func describeDatabaseLocation(s declared.Server) string {
 	if s.Group.Contained() != "" {
 		return "in " + s.Key.Name + ": a login of a contained group can use only databases that have joined it"
 	}

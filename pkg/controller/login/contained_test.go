@@ -25,19 +25,19 @@ func TestInAContainedGroup_StringsLeadInsideAndSystemDatabasesAreRefused(t *test
 		"orders": "orders",
 	} {
 		l.Spec.Connection.Database = asked
-		data, err := binding(l, s, "Passw0rd", nil)
+		data, err := connectionSecretData(l, s, "Passw0rd", nil)
 		if err != nil || string(data["database"]) != want || !strings.Contains(string(data["dotnet"]), want) {
 			t.Errorf("%q: %v, database %s", asked, err, data["database"])
 		}
 	}
 
 	l.Spec.Databases = []v1alpha1.LoginDatabase{{Name: "MY_SHOP_master "}}
-	if namesSystemDatabase(l, s) == "" {
+	if whySystemDatabaseRefused(l, s) == "" {
 		t.Error("a login gets a user in the group's master")
 	}
 
 	s.Group.Spec.Contained = false
-	if namesSystemDatabase(l, s) != "" || wayInside(s, "") != "" {
+	if whySystemDatabaseRefused(l, s) != "" || connectionDatabase(s, "") != "" {
 		t.Error("an ordinary group has changed")
 	}
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// initializing returns a database of the login whose init scripts have not ended, or "". A login that has no connection
-// Secret yet waits for it, because the Secret lets applications start.
-func (r *Reconciler) initializing(ctx context.Context, l *v1alpha1.SQLServerLogin) (string, error) {
+// findInitializingDatabase returns a database of the login whose init scripts have not ended, or "". A login that has
+// no connection Secret yet waits for it, because the Secret lets applications start.
+func (r *Reconciler) findInitializingDatabase(ctx context.Context, l *v1alpha1.SQLServerLogin) (string, error) {
 	if l.Status.Binding != nil {
 		return "", nil
 	}
@@ -28,8 +28,8 @@ func (r *Reconciler) initializing(ctx context.Context, l *v1alpha1.SQLServerLogi
 
 	for i := range all.Items {
 		db := &all.Items[i]
-		if db.Spec.ServerRef == l.Spec.ServerRef && db.InitPending() && !conflicts(db) &&
-			slices.ContainsFunc(databases(l), func(d ag.LoginDatabase) bool {
+		if db.Spec.ServerRef == l.Spec.ServerRef && db.InitPending() && !hasConflict(db) &&
+			slices.ContainsFunc(taskDatabases(l), func(d ag.LoginDatabase) bool {
 				return strings.EqualFold(d.Name, db.DatabaseName())
 			}) {
 			return db.DatabaseName(), nil
@@ -39,8 +39,8 @@ func (r *Reconciler) initializing(ctx context.Context, l *v1alpha1.SQLServerLogi
 	return "", nil
 }
 
-// conflicts reports whether an older object declares the database, so that this one's scripts never run.
-func conflicts(db *v1alpha1.SQLServerDatabase) bool {
+// hasConflict reports whether an older object declares the database, so that this one's scripts never run.
+func hasConflict(db *v1alpha1.SQLServerDatabase) bool {
 	c := meta.FindStatusCondition(db.Status.Conditions, v1alpha1.ConditionReady)
 	return c != nil && c.Reason == v1alpha1.ReasonConflict
 }

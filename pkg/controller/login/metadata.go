@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// invalidMetadata returns why the connection Secret cannot have the labels and annotations of the spec, or "".
-func invalidMetadata(c v1alpha1.LoginConnection) string {
+// whyMetadataInvalid returns why the connection Secret cannot have the labels and annotations of the spec, or "".
+func whyMetadataInvalid(c v1alpha1.LoginConnection) string {
 	path := field.NewPath("spec", "connection")
 
 	errs := slices.Concat(
@@ -41,13 +41,13 @@ func invalidMetadata(c v1alpha1.LoginConnection) string {
 	return ""
 }
 
-// unsharable returns why the password in a user's Secret may not be published with the metadata of the spec, or "".
+// whyNotSharable returns why the password in a user's Secret may not be published with the metadata of the spec, or "".
 // Labels and annotations can tell another program to copy the connection Secret elsewhere, so the author of a login
 // could otherwise read any Secret of the namespace.
-func unsharable(l *v1alpha1.SQLServerLogin, password *corev1.Secret) string {
+func whyNotSharable(l *v1alpha1.SQLServerLogin, password *corev1.Secret) string {
 	c := l.Spec.Connection
 	if len(c.Labels)+len(c.Annotations) == 0 ||
-		origin(l, password) == "" ||
+		passwordOrigin(l, password) == "" ||
 		password.Labels[v1alpha1.LabelUsable] == "true" {
 		return ""
 	}
@@ -57,20 +57,20 @@ func unsharable(l *v1alpha1.SQLServerLogin, password *corev1.Secret) string {
 		password.Name, advice.On(l.Namespace, "secret", password.Name).Label(v1alpha1.LabelUsable, "true"))
 }
 
-// origin returns the name of the user's Secret that the password in a Secret has come from, or "". A login keeps its
-// password when passwordSecretRef is removed, so that can also be true of the operator's Secrets.
-func origin(l *v1alpha1.SQLServerLogin, secret *corev1.Secret) string {
+// passwordOrigin returns the name of the user's Secret that the password in a Secret has come from, or "". A login
+// keeps its password when passwordSecretRef is removed, so that can also be true of the operator's Secrets.
+func passwordOrigin(l *v1alpha1.SQLServerLogin, secret *corev1.Secret) string {
 	switch {
 	case secret == nil:
 		return ""
-	case owns(l, secret):
+	case ownsSecret(l, secret):
 		return secret.Annotations[v1alpha1.AnnotationPasswordFrom]
 	}
 
 	return secret.Name
 }
 
-func noteOrigin(o *metav1.ObjectMeta, name string) {
+func setPasswordOrigin(o *metav1.ObjectMeta, name string) {
 	delete(o.Annotations, v1alpha1.AnnotationPasswordFrom)
 
 	if name != "" {
@@ -78,9 +78,9 @@ func noteOrigin(o *metav1.ObjectMeta, name string) {
 	}
 }
 
-// declare gives the connection Secret the labels and annotations of the spec, and removes those that the spec had
-// before. What others have set stays.
-func declare(o *metav1.ObjectMeta, c v1alpha1.LoginConnection) {
+// applyDeclaredMetadata gives the connection Secret the labels and annotations of the spec, and removes those that the
+// spec had before. What others have set stays.
+func applyDeclaredMetadata(o *metav1.ObjectMeta, c v1alpha1.LoginConnection) {
 	for key := range strings.SplitSeq(o.Annotations[v1alpha1.AnnotationDeclaredLabels], ",") {
 		delete(o.Labels, key)
 	}

@@ -42,13 +42,13 @@ type Monitoring struct {
 // SetupWithManager registers the reconciler.
 func (r *Monitoring) SetupWithManager(mgr ctrl.Manager) error {
 	return declared.ServerQueue(mgr, "monitoring-login", v1alpha1.ConditionMonitoringLoginReady).
-		WatchesRawSource(r.secrets.source(r.Live)).
+		WatchesRawSource(r.secrets.asSource(r.Live)).
 		Complete(leader.Only(r))
 }
 
 // Reconcile runs one pass over one server.
 func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	r.secrets.remove(req.NamespacedName)
+	r.secrets.stopWatching(req.NamespacedName)
 
 	s, err := declared.FindServer(ctx, r.Client, req.NamespacedName)
 	if err != nil || s.Gone {
@@ -61,9 +61,9 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 
 	ready := declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the monitoring login yet")
-	again := whileWorking
+	again := taskPollInterval
 	if stored != nil && stored.ObservedGeneration == s.Meta().Generation {
-		if ready, again, err = r.check(ctx, s, *stored); err != nil {
+		if ready, again, err = r.ensureLogin(ctx, s, *stored); err != nil {
 			return ctrl.Result{}, err
 		}
 	}
@@ -92,19 +92,19 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		client.FieldOwner(declared.FieldOwner),
 	)
 	if apierrors.IsConflict(err) {
-		return ctrl.Result{RequeueAfter: whileWorking}, nil
+		return ctrl.Result{RequeueAfter: taskPollInterval}, nil
 	}
 
 	return ctrl.Result{RequeueAfter: again}, client.IgnoreNotFound(err)
 }
 
-func blocked(format string, args ...any) (metav1.Condition, time.Duration, error) {
+func monitoringBlocked(format string, args ...any) (metav1.Condition, time.Duration, error) {
 	return declared.No(v1alpha1.ReasonMonitoringLoginBlocked, fmt.Sprintf(format, args...)), declared.ForPerson, nil
 }
 
-// check sends the task, and returns the condition and the delay until the next pass. Both are zero once
+// ensureLogin sends the task, and returns the condition and the delay until the next pass. Both are zero once
 // the login is dropped.
-func (r *Monitoring) check(
+func (r *Monitoring) ensureLogin(
 	ctx context.Context,
 	s declared.Server,
 	stored metav1.Condition,
@@ -116,21 +116,21 @@ func (r *Monitoring) check(
 	failed := "cannot drop the monitoring login: "
 	var flaw *passwordflaw.Flaw
 	if spec != nil {
-		secret, why, err := r.secret(ctx, s, spec)
+		secret, why, err := r.readPasswordSecret(ctx, s, spec)
 		if err != nil {
 			return stored, 0, err
 		}
 
 		failed = "cannot apply spec.monitoringLogin: "
 		if why != "" {
-			return blocked("%s%s", failed, why)
+			return monitoringBlocked("%s%s", failed, why)
 		}
 
 		key := spec.PasswordSecretRef.Key
 		t = ag.LoginTask{Name: spec.Name, Password: ag.Password(textfile.SharedPassword(secret.Data[key]))}
 		version = secret.ResourceVersion
 		flaw = passwordflaw.InSecret(s.Key.Namespace, secret.Name, key, secret.Data[key])
-		r.secrets.add(client.ObjectKeyFromObject(s.Object()), seenSecret{name: secret.Name, version: version})
+		r.secrets.watchSecret(client.ObjectKeyFromObject(s.Object()), seenSecret{name: secret.Name, version: version})
 	}
 
 	unavailable := func(why string) (metav1.Condition, time.Duration, error) {
@@ -150,20 +150,21 @@ func (r *Monitoring) check(
 	})
 	switch {
 	case tasks.TooOld(a, err):
-		return blocked("%s%s runs an older instance manager. To update it: %s",
+		return monitoringBlocked("%s%s runs an older instance manager. To update it: %s",
 			failed, s.Primary, advice.For(s.Key.Namespace, s.Key.Name).RestartReplica(s.Primary))
 	case err != nil:
 		return unavailable("the instance manager of " + s.Primary + " does not respond")
 	case a.Error != nil && (a.Error.Kind == ag.ErrPerson || a.Error.Kind == ag.ErrMsg):
 		_, message := ag.PersonNeeded(a.Error.Message)
-		return blocked("%s%s", failed, message)
+		return monitoringBlocked("%s%s", failed, message)
 	case a.Error != nil:
 		return unavailable(a.Error.Message)
 	case a.State != ag.TaskDone || a.Login == nil: // every check starts as a running task
-		return stored, whileWorking, nil
+		return stored, taskPollInterval, nil
 	case len(a.Login.Behind) > 0:
 		return declared.Unknown(v1alpha1.ReasonLoginInProgress,
-			"waiting for "+strings.Join(a.Login.Behind, ", ")+" to copy the monitoring login"), forDatabase, nil
+			"waiting for "+strings.Join(a.Login.Behind, ", ")+
+				" to copy the monitoring login"), databaseWaitInterval, nil
 	case spec == nil:
 		return metav1.Condition{}, 0, nil
 	}
@@ -175,11 +176,11 @@ func (r *Monitoring) check(
 		again = declared.ForPerson
 	}
 
-	return readyWith(message, flaw), again, nil
+	return usableCondition(message, flaw), again, nil
 }
 
-// secret returns the Secret with the password, or why the spec cannot be applied.
-func (r *Monitoring) secret(
+// readPasswordSecret returns the Secret with the password, or why the spec cannot be applied.
+func (r *Monitoring) readPasswordSecret(
 	ctx context.Context,
 	s declared.Server,
 	spec *v1alpha1.MonitoringLoginSpec,

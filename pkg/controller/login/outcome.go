@@ -24,71 +24,77 @@ type outcome struct {
 	usable, refused bool
 	// published is true if the connection Secret has the login's password.
 	published bool
-	// result is the task's result, or nil. applied is true if everything that the spec declares was applied.
-	result  *ag.LoginResult
-	applied bool
-	step    string
-	request *v1alpha1.LastRequestStatus
-	again   time.Duration
+	// taskResult is the task's result, or nil. applied is true if everything that the spec declares was applied.
+	taskResult   *ag.LoginResult
+	applied      bool
+	step         string
+	request      *v1alpha1.LastRequestStatus
+	requeueAfter time.Duration
 }
 
-// current returns the object's stored condition Ready.
-func current(l *v1alpha1.SQLServerLogin) metav1.Condition {
+// storedReadyCondition returns the object's stored condition Ready.
+func storedReadyCondition(l *v1alpha1.SQLServerLogin) metav1.Condition {
 	return declared.Current(l,
 		declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the login yet"))
 }
 
-// told converts the instance manager's response to a task into an outcome.
-func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s declared.Server, p passwords) outcome {
+// loginTaskOutcome converts the instance manager's response to a task into an outcome.
+func loginTaskOutcome(
+	a ag.TaskAnswer,
+	err error,
+	l *v1alpha1.SQLServerLogin,
+	s declared.Server,
+	p passwordState,
+) outcome {
 	switch {
 	case l.IsWindows() && tasks.TooOld(a, err):
 		return outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
 				s.Primary+" has yet to restart with spec.activeDirectory"),
-			again: declared.AfterFailure,
+			requeueAfter: declared.AfterFailure,
 		}
 	case managerapi.Unsupported(err):
 		return outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
 				"%s runs an older instance manager, which does not know logins: %s",
 				s.Primary, advice.For(l.Namespace, s.Key.Name).RestartReplica(s.Primary))),
-			again: declared.ForPerson,
+			requeueAfter: declared.ForPerson,
 		}
 	case err != nil:
 		return outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
 				fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)),
-			again: declared.AfterFailure,
+			requeueAfter: declared.AfterFailure,
 		}
 	case a.State == ag.TaskRunning:
 		// Every check starts as a running task, even if nothing has changed, so keep the condition until
 		// there is a result.
-		if c := current(l); c.ObservedGeneration == l.Generation &&
-			(c.Status != metav1.ConditionTrue || p.published()) {
-			return outcome{ready: c, step: l.Status.Step, again: whileWorking}
+		if c := storedReadyCondition(l); c.ObservedGeneration == l.Generation &&
+			(c.Status != metav1.ConditionTrue || p.isPublished()) {
+			return outcome{ready: c, step: l.Status.Step, requeueAfter: taskPollInterval}
 		}
 
 		return outcome{
-			ready: declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary),
-			step:  a.Step,
-			again: whileWorking,
+			ready:        declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary),
+			step:         a.Step,
+			requeueAfter: taskPollInterval,
 		}
 	case a.State == ag.TaskDone && a.Login != nil:
-		return done(*a.Login, l, s, p)
+		return succeededOutcome(*a.Login, l, s, p)
 	case a.Error == nil:
 		return outcome{
-			ready: declared.No(v1alpha1.ReasonStatementFailed, s.Primary+" gave no reason"),
-			again: declared.AfterFailure,
+			ready:        declared.No(v1alpha1.ReasonStatementFailed, s.Primary+" gave no reason"),
+			requeueAfter: declared.AfterFailure,
 		}
 	}
 
-	o := outcome{result: a.Login, again: declared.AfterFailure}
+	o := outcome{taskResult: a.Login, requeueAfter: declared.AfterFailure}
 	reason, message := ag.PersonNeeded(a.Error.Message)
 	switch {
 	case reason != "":
-		o.ready = declared.No(reason, message+remedy(reason, l, s))
+		o.ready = declared.No(reason, message+remedyFor(reason, l, s))
 		o.refused = a.Login == nil
-		o.again = declared.ForPerson
+		o.requeueAfter = declared.ForPerson
 	case a.Error.Kind == ag.ErrMsg:
 		o.ready = declared.No(v1alpha1.ReasonStatementFailed, a.Error.Error())
 	default:
@@ -98,8 +104,8 @@ func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s declared.Ser
 	return o
 }
 
-// remedy returns the advice to append to the message for a reason that requires a person to act, or "".
-func remedy(reason string, l *v1alpha1.SQLServerLogin, s declared.Server) string {
+// remedyFor returns the advice to append to the message for a reason that requires a person to act, or "".
+func remedyFor(reason string, l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	secret, key, ours := l.PasswordSecret()
 	rotate := advice.For(l.Namespace, s.Key.Name).RotatePassword(l.LoginName())
 	switch {
@@ -120,39 +126,39 @@ func remedy(reason string, l *v1alpha1.SQLServerLogin, s declared.Server) string
 	return ""
 }
 
-// done returns the outcome of a task that has succeeded on the primary.
-func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p passwords) outcome {
-	o := outcome{result: &r, applied: true, again: declared.AtRest}
+// succeededOutcome returns the outcome of a task that has succeeded on the primary.
+func succeededOutcome(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p passwordState) outcome {
+	o := outcome{taskResult: &r, applied: true, requeueAfter: declared.AtRest}
 	switch {
 	case r.LookedUp:
 		return outcome{
-			result: &r,
-			ready:  declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary),
-			again:  whileWorking,
+			taskResult:   &r,
+			ready:        declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary),
+			requeueAfter: taskPollInterval,
 		}
 	case len(r.Missing) > 0:
 		o.ready = declared.No(v1alpha1.ReasonWaitingForDatabase,
-			fmt.Sprintf("waiting for database %s %s", strings.Join(r.Missing, ", "), onServer(s)))
-		o.again = forDatabase
+			fmt.Sprintf("waiting for database %s %s", strings.Join(r.Missing, ", "), describeDatabaseLocation(s)))
+		o.requeueAfter = databaseWaitInterval
 
 		return o
-	case p.waitFor(r.Behind):
+	case p.mustWaitFor(r.Behind):
 		o.ready = declared.No(v1alpha1.ReasonLoginInProgress,
 			"waiting for "+strings.Join(r.Behind, ", ")+" to copy the login")
-		o.again = whileWorking
+		o.requeueAfter = taskPollInterval
 
 		return o
 	case len(r.Silent) > 0:
-		o.again = declared.ForPerson
+		o.requeueAfter = declared.ForPerson
 	}
 
 	o.usable = true
-	if r.Rights == nil && unrevoked(l) {
+	if r.Rights == nil && hasUnrevokedGrants(l) {
 		o.ready = declared.No(v1alpha1.ReasonManagerOutdated,
 			fmt.Sprintf("login %s keeps roles that are no longer declared, because %s runs an older instance manager, "+
 				"which revokes nothing: %s",
 				l.LoginName(), s.Primary, advice.For(l.Namespace, s.Key.Name).RestartReplica(s.Primary)))
-		o.again = declared.ForPerson
+		o.requeueAfter = declared.ForPerson
 
 		return o
 	}
@@ -177,13 +183,13 @@ func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p pas
 			l.LoginName(), s.Primary, s.Key.Name)
 	}
 
-	o.ready = readyWith(message, p.flaw)
+	o.ready = usableCondition(message, p.flaw)
 
 	return o
 }
 
-// readyWith returns the condition for a login that can be used. flaw is that of its password, or nil.
-func readyWith(message string, flaw *passwordflaw.Flaw) metav1.Condition {
+// usableCondition returns the condition for a login that can be used. flaw is that of its password, or nil.
+func usableCondition(message string, flaw *passwordflaw.Flaw) metav1.Condition {
 	if flaw == nil {
 		return declared.Yes(message)
 	}
@@ -194,47 +200,48 @@ func readyWith(message string, flaw *passwordflaw.Flaw) metav1.Condition {
 	return ready
 }
 
-// publishes reports whether to write the password to the connection Secret now. The first write waits until the login
-// is usable, including its databases. Later writes follow the login's password, whatever the state of the databases.
-func (o *outcome) publishes(p passwords) bool {
+// shouldPublish reports whether to write the password to the connection Secret now. The first write waits
+// until the login is usable, including its databases. Later writes follow the login's password, whatever
+// the state of the databases.
+func (o *outcome) shouldPublish(p passwordState) bool {
 	switch {
-	case o.result == nil, o.result.LookedUp, !o.usable && p.connection == nil:
+	case o.taskResult == nil, o.taskResult.LookedUp, !o.usable && p.connection == nil:
 		return false
-	case p.waitFor(o.result.Behind):
-		o.again = whileWorking
+	case p.mustWaitFor(o.taskResult.Behind):
+		o.requeueAfter = taskPollInterval
 		return false
 	}
 
 	return true
 }
 
-// answers adds the result of a rotate request, if there is one. The request keeps running until the new password is
-// published or the login is refused.
-func (o outcome) answers(q *v1alpha1.Request, p passwords) outcome {
+// withRequestResult adds the result of a rotate request, if there is one. The request keeps running until the new
+// password is published or the login is refused.
+func (o outcome) withRequestResult(q *v1alpha1.Request, p passwordState) outcome {
 	switch {
 	case q == nil:
-	case o.published && rotated(p.own, q):
+	case o.published && hasRotationBegun(p.passwordSecret, q):
 		o.request = declared.Answer(q, v1alpha1.RequestDone, "", "the login and its Secrets have the new password")
 	case o.refused:
 		o.request = declared.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
 	default:
 		o.request = declared.Answer(q, v1alpha1.RequestRunning, "", o.ready.Message)
 		if o.published {
-			o.again = whileWorking // the login was adopted in this pass; the next one rotates its password
+			o.requeueAfter = taskPollInterval // the login was adopted in this pass; the next one rotates its password
 		}
 	}
 
 	return o
 }
 
-// fill writes the outcome into the status.
-func (o outcome) fill(l *v1alpha1.SQLServerLogin, now time.Time) {
+// fillStatus writes the outcome into the status.
+func (o outcome) fillStatus(l *v1alpha1.SQLServerLogin, now time.Time) {
 	s := &l.Status
 	s.Step = o.step
-	if o.result != nil {
-		s.Rights = rightsStatus(l, o.result.Rights)
-		differences := append(domainNameWarnings(l), o.result.Differences...)
-		s.SID = o.result.SID
+	if o.taskResult != nil {
+		s.Rights = rightsStatus(l, o.taskResult.Rights)
+		differences := append(domainNameWarnings(l), o.taskResult.Differences...)
+		s.SID = o.taskResult.SID
 		s.Differences = differences[:min(len(differences), maxDifferences)]
 	}
 

@@ -28,14 +28,15 @@ import (
 
 // Delays until the next pass.
 const (
-	// whileWorking is the delay between polls of a running task.
-	whileWorking = time.Second
-	// forDatabase is the delay while a database of the login does not exist yet.
-	forDatabase = 5 * time.Second
+	// taskPollInterval is the delay between polls of a running task.
+	taskPollInterval = time.Second
+	// databaseWaitInterval is the delay while a database of the login does not exist yet.
+	databaseWaitInterval = 5 * time.Second
 )
 
-// copying is how long a new password is withheld from applications while a responding replica has not copied the login.
-const copying = 30 * time.Second
+// loginCopyTimeout is how long a new password is withheld from applications while a responding replica
+// has not copied the login.
+const loginCopyTimeout = 30 * time.Second
 
 // Event reasons for a deleted object: its login was dropped, or was kept although deletionPolicy is Delete.
 const (
@@ -59,18 +60,18 @@ type Reconciler struct {
 	secrets secretWatch
 }
 
-func list() client.ObjectList { return &v1alpha1.SQLServerLoginList{} }
+func newList() client.ObjectList { return &v1alpha1.SQLServerLoginList{} }
 
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	return declared.Queue(mgr, &v1alpha1.SQLServerLogin{}, list).
-		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(ofSecret)).
-		WatchesRawSource(r.secrets.source(r.Live)).
+	return declared.Queue(mgr, &v1alpha1.SQLServerLogin{}, newList).
+		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(loginOfSecret)).
+		WatchesRawSource(r.secrets.asSource(r.Live)).
 		Complete(leader.Only(r))
 }
 
-// ofSecret maps a Secret to the login for which the operator created it.
-func ofSecret(_ context.Context, o client.Object) []reconcile.Request {
+// loginOfSecret maps a Secret to the login for which the operator created it.
+func loginOfSecret(_ context.Context, o client.Object) []reconcile.Request {
 	name := o.GetAnnotations()[v1alpha1.AnnotationLogin]
 	if name == "" {
 		return nil
@@ -81,127 +82,142 @@ func ofSecret(_ context.Context, o client.Object) []reconcile.Request {
 
 // Reconcile runs one pass over one login.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	r.secrets.remove(req.NamespacedName)
-	return declared.Over(ctx, r.Client, req, &v1alpha1.SQLServerLogin{}, list(), r.look, r.drop)
+	r.secrets.stopWatching(req.NamespacedName)
+	return declared.Over(ctx, r.Client, req, &v1alpha1.SQLServerLogin{}, newList(), r.reconcileLogin, r.finalizeLogin)
 }
 
-func (r *Reconciler) look(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (time.Duration, error) {
+func (r *Reconciler) reconcileLogin(
+	ctx context.Context,
+	l *v1alpha1.SQLServerLogin,
+	s declared.Server,
+) (time.Duration, error) {
 	if delay := r.Start.Delay(l, s); delay > 0 && r.secretsAgree(ctx, l) {
 		return delay, nil
 	}
 
-	o, err := r.outcome(ctx, l, s)
+	o, err := r.ensureLogin(ctx, l, s)
 	if err != nil {
 		return 0, err
 	}
 
-	return r.write(ctx, l, o)
+	return r.writeOutcome(ctx, l, o)
 }
 
-// outcome validates the object, sends the task to the primary, updates the Secrets, and returns the
+// ensureLogin validates the object, sends the task to the primary, updates the Secrets, and returns the
 // result for the status.
-func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (outcome, error) {
+func (r *Reconciler) ensureLogin(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (outcome, error) {
 	request, err := declared.Request(l)
 	if err != nil {
-		return outcome{ready: declared.No(v1alpha1.ReasonInvalidAnnotation, err.Error()), again: declared.AtRest}, nil
+		return outcome{
+			ready:        declared.No(v1alpha1.ReasonInvalidAnnotation, err.Error()),
+			requeueAfter: declared.AtRest,
+		}, nil
 	}
 
-	if why := refuses(l, request); why != "" {
+	if why := whyRequestInvalid(l, request); why != "" {
 		return outcome{
-			ready:   current(l),
-			again:   whileWorking,
-			request: declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation, why),
+			ready:        storedReadyCondition(l),
+			requeueAfter: taskPollInterval,
+			request:      declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation, why),
 		}, nil
 	}
 
 	if why := cmp.Or(
-		reserved(l), lacksDirectory(l, s), namesMonitoringLogin(l, s), namesSystemDatabase(l, s),
+		whyReserved(l), whyDirectoryMissing(l, s), whyMonitoringNameTaken(l, s), whySystemDatabaseRefused(l, s),
 	); why != "" {
 		return outcome{
-			ready:   declared.No(v1alpha1.ReasonLoginRefused, why),
-			refused: true,
-			again:   declared.AtRest,
-		}.answers(request, passwords{}), nil
+			ready:        declared.No(v1alpha1.ReasonLoginRefused, why),
+			refused:      true,
+			requeueAfter: declared.AtRest,
+		}.withRequestResult(request, passwordState{}), nil
 	}
 
 	if s.Older != "" {
 		conflict := declared.No(v1alpha1.ReasonConflict,
 			fmt.Sprintf("the object %s is older and declares login %s too", s.Older, l.LoginName()))
 
-		return outcome{ready: conflict, refused: true, again: declared.AtRest}.answers(request, passwords{}), nil
+		return outcome{
+			ready:        conflict,
+			refused:      true,
+			requeueAfter: declared.AtRest,
+		}.withRequestResult(request, passwordState{}), nil
 	}
 
 	if s.Why != "" {
 		return outcome{
-			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
-			again: declared.AfterFailure,
+			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+			requeueAfter: declared.AfterFailure,
 		}, nil
 	}
 
-	if name, err := r.initializing(ctx, l); err != nil || name != "" {
+	if name, err := r.findInitializingDatabase(ctx, l); err != nil || name != "" {
 		return outcome{
-			ready: declared.No(v1alpha1.ReasonInitializing, "waiting for the init scripts of database "+name),
-			again: forDatabase,
+			ready:        declared.No(v1alpha1.ReasonInitializing, "waiting for the init scripts of database "+name),
+			requeueAfter: databaseWaitInterval,
 		}, err
 	}
 
-	p, problem, err := r.passwords(ctx, l, request)
+	p, problem, err := r.loadPasswords(ctx, l, request)
 	if err != nil {
 		return outcome{}, err
 	}
 
 	if problem != nil {
-		return outcome{ready: *problem, refused: true, again: declared.ForPerson}.answers(request, p), nil
+		return outcome{
+			ready:        *problem,
+			refused:      true,
+			requeueAfter: declared.ForPerson,
+		}.withRequestResult(request, p), nil
 	}
 
 	if name, _, ours := l.PasswordSecret(); !ours {
-		r.secrets.add(client.ObjectKeyFromObject(l), seenSecret{name: name, version: p.version})
+		r.secrets.watchSecret(client.ObjectKeyFromObject(l), seenSecret{name: name, version: p.version})
 	}
 
-	c := current(l)
+	c := storedReadyCondition(l)
 
-	p.late = c.Status == metav1.ConditionFalse &&
+	p.copyTimedOut = c.Status == metav1.ConditionFalse &&
 		c.Reason == v1alpha1.ReasonLoginInProgress &&
-		r.Clock.Since(c.LastTransitionTime.Time) >= copying
-	a, err := r.ask(ctx, l, s, p.version, ag.LoginTask{
+		r.Clock.Since(c.LastTransitionTime.Time) >= loginCopyTimeout
+	a, err := r.sendLoginTask(ctx, l, s, p.version, ag.LoginTask{
 		Name:       l.LoginName(),
 		Password:   p.wanted,
 		Earlier:    p.earlier,
 		SID:        l.Status.SID,
-		Asked:      p.next,
-		Unused:     p.own == nil && p.connection == nil && l.Status.Binding == nil,
+		Asked:      p.rotating,
+		Unused:     p.passwordSecret == nil && p.connection == nil && l.Status.Binding == nil,
 		Apply:      l.Status.AppliedGeneration != l.Generation,
-		Databases:  databases(l),
-		EarlierSID: p.sid(l, s),
-		Granted:    granted(l),
+		Databases:  taskDatabases(l),
+		EarlierSID: p.publishedSID(l, s),
+		Granted:    recordedGrants(l),
 		Exact:      l.Spec.Rights == v1alpha1.RightsExact,
 	})
 	if a.Login != nil && a.Login.SID == ag.SIDOfSA {
 		// An older instance manager has adopted sa under this name. Once its SID is in the status, later
 		// passes send no task.
 		return outcome{
-			ready:   declared.No(v1alpha1.ReasonLoginRefused, isSA(l)),
-			result:  a.Login,
-			refused: true,
-			again:   declared.AtRest,
-		}.answers(request, p), nil
+			ready:        declared.No(v1alpha1.ReasonLoginRefused, renamedSAMessage(l)),
+			taskResult:   a.Login,
+			refused:      true,
+			requeueAfter: declared.AtRest,
+		}.withRequestResult(request, p), nil
 	}
 
-	o := told(a, err, l, s, p)
+	o := loginTaskOutcome(a, err, l, s, p)
 	switch {
-	case o.refused && p.next:
-		err = r.giveUp(ctx, p)
-	case o.publishes(p):
-		err = r.publish(ctx, l, s, p, &o)
+	case o.refused && p.rotating:
+		err = r.abandonRotation(ctx, p)
+	case o.shouldPublish(p):
+		err = r.publishConnection(ctx, l, s, p, &o)
 	default:
 		err = nil
 	}
 
-	return o.answers(request, p), err
+	return o.withRequestResult(request, p), err
 }
 
-// refuses returns why a request is invalid for this login, or "".
-func refuses(l *v1alpha1.SQLServerLogin, q *v1alpha1.Request) string {
+// whyRequestInvalid returns why a request is invalid for this login, or "".
+func whyRequestInvalid(l *v1alpha1.SQLServerLogin, q *v1alpha1.Request) string {
 	secret, _, ours := l.PasswordSecret()
 	switch {
 	case q == nil:
@@ -217,9 +233,9 @@ func refuses(l *v1alpha1.SQLServerLogin, q *v1alpha1.Request) string {
 	return ""
 }
 
-// ask sends or polls a login task. version identifies the password, so that the result for one password
+// sendLoginTask sends or polls a login task. version identifies the password, so that the result for one password
 // is never taken for that of another.
-func (r *Reconciler) ask(
+func (r *Reconciler) sendLoginTask(
 	ctx context.Context,
 	l *v1alpha1.SQLServerLogin,
 	s declared.Server,
@@ -239,46 +255,50 @@ func (r *Reconciler) ask(
 	return s.Ask(ctx, r.Tasks, l, "/"+version, ag.Task{Kind: kind, Login: &t})
 }
 
-// drop drops the login of a deleted object, if its server still exists, and then deletes its Secrets. If the login is
-// kept, so are the Secrets.
-func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (time.Duration, error) {
+// finalizeLogin drops the login of a deleted object, if its server still exists, and then deletes its Secrets. If the
+// login is kept, so are the Secrets.
+func (r *Reconciler) finalizeLogin(
+	ctx context.Context,
+	l *v1alpha1.SQLServerLogin,
+	s declared.Server,
+) (time.Duration, error) {
 	switch {
-	case reserved(l) != "":
-		return 0, r.forget(ctx, l)
+	case whyReserved(l) != "":
+		return 0, r.deleteSecrets(ctx, l)
 	case l.Status.SID == "":
 		// This object never had a login. If its connection Secret exists, applications use the login of an earlier
 		// object, so keep the Secrets.
-		if connection, err := r.secret(ctx, l, l.ConnectionSecretName()); err != nil ||
-			(connection != nil && owns(l, connection)) {
+		if connection, err := r.readSecret(ctx, l, l.ConnectionSecretName()); err != nil ||
+			(connection != nil && ownsSecret(l, connection)) {
 			return 0, err
 		}
 
-		return 0, r.forget(ctx, l)
+		return 0, r.deleteSecrets(ctx, l)
 	case s.Gone:
-		r.kept(l, s.Why+", and the login stays on its volumes")
+		r.recordLoginKept(l, s.Why+", and the login stays on its volumes")
 		return 0, nil
 	case s.Why != "":
-		return r.write(ctx, l, outcome{
-			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
-			again: declared.AfterFailure,
+		return r.writeOutcome(ctx, l, outcome{
+			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+			requeueAfter: declared.AfterFailure,
 		})
 	}
 
-	a, err := r.ask(ctx, l, s, "delete", ag.LoginTask{
+	a, err := r.sendLoginTask(ctx, l, s, "delete", ag.LoginTask{
 		Name:      l.LoginName(),
 		SID:       l.Status.SID,
 		Delete:    true,
-		Databases: databases(l),
-		Granted:   granted(l),
+		Databases: taskDatabases(l),
+		Granted:   recordedGrants(l),
 	})
 	if err != nil || a.State != ag.TaskDone {
-		return r.write(ctx, l, told(a, err, l, s, passwords{}))
+		return r.writeOutcome(ctx, l, loginTaskOutcome(a, err, l, s, passwordState{}))
 	}
 
 	var left []string
 	switch {
 	case a.Login != nil && a.Login.Kept != "":
-		r.kept(l, a.Login.Kept)
+		r.recordLoginKept(l, a.Login.Kept)
 		return 0, nil
 	case a.Login != nil:
 		left = a.Login.Differences
@@ -298,19 +318,19 @@ func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s dec
 			l.LoginName(), s.Key.Name, strings.Join(left, "; "))
 	}
 
-	return 0, r.forget(ctx, l)
+	return 0, r.deleteSecrets(ctx, l)
 }
 
-func (r *Reconciler) kept(l *v1alpha1.SQLServerLogin, why string) {
+func (r *Reconciler) recordLoginKept(l *v1alpha1.SQLServerLogin, why string) {
 	r.Recorder.Eventf(l, nil, corev1.EventTypeWarning, eventKept, "Reconcile",
 		"did not drop login %s: %s. Its Secrets stay too, so that the object finds its login when it is applied again",
 		l.LoginName(), why)
 }
 
-func (r *Reconciler) write(ctx context.Context, l *v1alpha1.SQLServerLogin, o outcome) (time.Duration, error) {
+func (r *Reconciler) writeOutcome(ctx context.Context, l *v1alpha1.SQLServerLogin, o outcome) (time.Duration, error) {
 	was := l.DeepCopy()
-	o.fill(l, r.Clock.Now())
+	o.fillStatus(l, r.Clock.Now())
 	_, err := declared.Write(ctx, r.Client, was, l)
 
-	return o.again, err
+	return o.requeueAfter, err
 }

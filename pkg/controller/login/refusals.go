@@ -15,11 +15,11 @@ import (
 // The author of a SQLServerLogin may have no rights on Secrets or on the server. The operator therefore refuses
 // everything that it can detect itself, because a pod may run an older instance manager that lacks these checks.
 
-// reserved returns why no object may manage this login, or "".
-func reserved(l *v1alpha1.SQLServerLogin) string {
+// whyReserved returns why no object may manage this login, or "".
+func whyReserved(l *v1alpha1.SQLServerLogin) string {
 	switch {
 	case l.Status.SID == ag.SIDOfSA:
-		return isSA(l)
+		return renamedSAMessage(l)
 	case objectsync.ReservedLogin(l.LoginName()):
 		return fmt.Sprintf("SQL Server takes the name %s for sa, or for another login of its own or of the operator. "+
 			"Choose another name", l.LoginName())
@@ -28,9 +28,9 @@ func reserved(l *v1alpha1.SQLServerLogin) string {
 	return ""
 }
 
-// namesMonitoringLogin returns why an object must not have its name on this server, or "". Unlike a reserved one, such
-// an object can still drop the login that it has created.
-func namesMonitoringLogin(l *v1alpha1.SQLServerLogin, s declared.Server) string {
+// whyMonitoringNameTaken returns why an object must not have its name on this server, or "". Unlike a reserved one,
+// such an object can still drop the login that it has created.
+func whyMonitoringNameTaken(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	if s.Gone ||
 		s.ServerSpec().MonitoringLogin == nil ||
 		!objectsync.SameName(l.LoginName(), s.ServerSpec().MonitoringLogin.Name) {
@@ -41,8 +41,8 @@ func namesMonitoringLogin(l *v1alpha1.SQLServerLogin, s declared.Server) string 
 		s.Key.Name, l.LoginName())
 }
 
-// lacksDirectory returns why a Windows login cannot be on this server, or "".
-func lacksDirectory(l *v1alpha1.SQLServerLogin, s declared.Server) string {
+// whyDirectoryMissing returns why a Windows login cannot be on this server, or "".
+func whyDirectoryMissing(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	if !l.IsWindows() || s.Gone || s.ServerSpec().ActiveDirectory != nil {
 		return ""
 	}
@@ -50,13 +50,13 @@ func lacksDirectory(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	return "a Windows login needs a domain. Set spec.activeDirectory of " + s.Key.Name
 }
 
-func isSA(l *v1alpha1.SQLServerLogin) string {
+func renamedSAMessage(l *v1alpha1.SQLServerLogin) string {
 	return fmt.Sprintf("login %s is sa under another name, and no object can have it. "+
 		"Delete this object and Secret %s, and change the password of sa", l.LoginName(), l.ConnectionSecretName())
 }
 
-// namesServerSecret returns why the spec must not use one of the Secrets that it names, or "".
-func (r *Reconciler) namesServerSecret(ctx context.Context, l *v1alpha1.SQLServerLogin) (string, error) {
+// whySecretReserved returns why the spec must not use one of the Secrets that it names, or "".
+func (r *Reconciler) whySecretReserved(ctx context.Context, l *v1alpha1.SQLServerLogin) (string, error) {
 	used, err := declared.ReservedIn(ctx, r.Client, l.Namespace)
 	if err != nil {
 		return "", err
@@ -78,8 +78,9 @@ func (r *Reconciler) namesServerSecret(ctx context.Context, l *v1alpha1.SQLServe
 	return "", nil
 }
 
-// ofOperator reports whether passwordSecretRef names something that the operator has created for a purpose other than
-// this login's password.
-func ofOperator(l *v1alpha1.SQLServerLogin, secret *corev1.Secret, key string) bool {
-	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy && (!owns(l, secret) || key != keyPassword)
+// isOtherOperatorSecret reports whether passwordSecretRef names something that the operator has created for a purpose
+// other than this login's password.
+func isOtherOperatorSecret(l *v1alpha1.SQLServerLogin, secret *corev1.Secret, key string) bool {
+	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy &&
+		(!ownsSecret(l, secret) || key != keyPassword)
 }

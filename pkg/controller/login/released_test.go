@@ -17,7 +17,7 @@ func TestReleased_AConnectionSecretProvesItsWindowsLogin(t *testing.T) {
 		var server declared.Server
 		server.Key.Name = "demo"
 
-		if (passwords{connection: connection}).sid(login("ann", windows), server) == "" {
+		if (passwordState{connection: connection}).publishedSID(login("ann", windows), server) == "" {
 			r.Broken("annotation login-server", "the login counts as that of someone else")
 		}
 	})

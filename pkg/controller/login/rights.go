@@ -6,8 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// databases converts the databases in the spec for a task.
-func databases(l *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
+// taskDatabases converts the databases in the spec for a task.
+func taskDatabases(l *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
 	var out []ag.LoginDatabase
 	for _, d := range l.Spec.Databases {
 		x := ag.LoginDatabase{Name: d.Name}
@@ -21,9 +21,9 @@ func databases(l *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
 	return out
 }
 
-// granted returns the recorded grants of the operator. Release 0.2.0 kept no record, so the roles that it has applied
-// count as granted by the operator.
-func granted(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
+// recordedGrants returns the recorded grants of the operator. Release 0.2.0 kept no record, so the roles that it has
+// applied count as granted by the operator.
+func recordedGrants(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	if l.Status.Rights == nil {
 		if l.Status.SID != "" && l.Status.AppliedGeneration == l.Generation {
 			return declaredGrants(l)
@@ -42,7 +42,7 @@ func granted(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 
 func declaredGrants(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	var out []ag.LoginGrant
-	for _, d := range databases(l) {
+	for _, d := range taskDatabases(l) {
 		out = append(out, ag.LoginGrant{Database: d.Name, Roles: d.Roles})
 	}
 
@@ -53,7 +53,7 @@ func declaredGrants(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 // everything that is declared.
 func rightsStatus(l *v1alpha1.SQLServerLogin, told *ag.LoginRights) *v1alpha1.LoginRightsStatus {
 	if told == nil {
-		told = &ag.LoginRights{Granted: objectsync.JoinGrants(granted(l), declaredGrants(l))}
+		told = &ag.LoginRights{Granted: objectsync.JoinGrants(recordedGrants(l), declaredGrants(l))}
 	}
 
 	s := &v1alpha1.LoginRightsStatus{Known: told.Complete}
@@ -68,7 +68,7 @@ func rightsStatus(l *v1alpha1.SQLServerLogin, told *ag.LoginRights) *v1alpha1.Lo
 	return s
 }
 
-// unrevoked reports whether spec.rights is Exact and a recorded grant is no longer declared.
-func unrevoked(l *v1alpha1.SQLServerLogin) bool {
-	return l.Spec.Rights == v1alpha1.RightsExact && objectsync.AnyUndeclared(granted(l), databases(l))
+// hasUnrevokedGrants reports whether spec.rights is Exact and a recorded grant is no longer declared.
+func hasUnrevokedGrants(l *v1alpha1.SQLServerLogin) bool {
+	return l.Spec.Rights == v1alpha1.RightsExact && objectsync.AnyUndeclared(recordedGrants(l), taskDatabases(l))
 }

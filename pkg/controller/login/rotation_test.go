@@ -143,8 +143,8 @@ func TestReconcile_AReplicaThatCannotCopyIsWaitedForALittle(t *testing.T) {
 		password, answered string
 	}{
 		{after: 0, password: "Randomx", answered: v1alpha1.RequestRunning},
-		{after: copying - time.Second, password: "Randomx", answered: v1alpha1.RequestRunning},
-		{after: copying, password: "Randomxx", answered: v1alpha1.RequestDone},
+		{after: loginCopyTimeout - time.Second, password: "Randomx", answered: v1alpha1.RequestRunning},
+		{after: loginCopyTimeout, password: "Randomxx", answered: v1alpha1.RequestDone},
 	} {
 		clk.SetTime(now.Add(time.Hour + x.after))
 

@@ -35,33 +35,34 @@ const (
 // typeBinding is the type of the connection Secret in the Service Binding specification.
 const typeBinding corev1.SecretType = "servicebinding.io/sqlserver"
 
-// passwords is the state of a login's password in its Secrets.
-type passwords struct {
+// passwordState is the state of a login's password in its Secrets.
+type passwordState struct {
 	wanted  ag.Password
 	earlier []ag.Password
 	// flaw is nil unless wanted has an invisible character.
 	flaw *passwordflaw.Flaw
-	// next is true if wanted is a new password from a rotate request.
-	next bool
+	// rotating is true if wanted is a new password from a rotate request.
+	rotating bool
 	// version is the resourceVersion of the Secret that holds wanted.
 	version string
-	// from names the user's Secret that wanted has come from. It is empty if the operator has made the password.
-	from string
-	// late is true once the replicas have had the time copying to copy the login.
-	late bool
-	// own is the Secret with the password, if the operator created it. connection is the Secret that applications
-	// mount. Either may be nil.
-	own, connection *corev1.Secret
+	// originSecret names the user's Secret that wanted has come from. It is empty if the operator has
+	// made the password.
+	originSecret string
+	// copyTimedOut is true once the replicas have had the time copying to copy the login.
+	copyTimedOut bool
+	// passwordSecret is the Secret with the password, if the operator created it. connection is the Secret that
+	// applications mount. Either may be nil.
+	passwordSecret, connection *corev1.Secret
 }
 
-// published reports whether the connection Secret already has the wanted password.
-func (p passwords) published() bool {
+// isPublished reports whether the connection Secret already has the wanted password.
+func (p passwordState) isPublished() bool {
 	return p.connection != nil && string(p.connection.Data[keyPassword]) == string(p.wanted)
 }
 
-// sid returns the SID of the login that applications use, or "" if it is unknown. A Windows login has the same SID on
-// every server, so its Secret must be for this one.
-func (p passwords) sid(l *v1alpha1.SQLServerLogin, s declared.Server) string {
+// publishedSID returns the SID of the login that applications use, or "" if it is unknown. A Windows login has the same
+// SID on every server, so its Secret must be for this one.
+func (p passwordState) publishedSID(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	if p.connection == nil ||
 		(l.IsWindows() && p.connection.Annotations[v1alpha1.AnnotationLoginServer] != s.Key.Name) {
 		return ""
@@ -70,27 +71,27 @@ func (p passwords) sid(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	return p.connection.Annotations[v1alpha1.AnnotationLoginSID]
 }
 
-// waitFor reports whether publishing the password must wait for these replicas, which have not copied it yet.
-func (p passwords) waitFor(replicas []string) bool {
-	return len(replicas) > 0 && !p.published() && !p.late
+// mustWaitFor reports whether publishing the password must wait for these replicas, which have not copied it yet.
+func (p passwordState) mustWaitFor(replicas []string) bool {
+	return len(replicas) > 0 && !p.isPublished() && !p.copyTimedOut
 }
 
-// passwords reads the login's Secrets, and creates the one with the password if necessary. A non-nil problem is the
+// loadPasswords reads the login's Secrets, and creates the one with the password if necessary. A non-nil problem is the
 // condition Ready for a fault that a person must fix.
-func (r *Reconciler) passwords(
+func (r *Reconciler) loadPasswords(
 	ctx context.Context,
 	l *v1alpha1.SQLServerLogin,
 	request *v1alpha1.Request,
-) (p passwords, problem *metav1.Condition, err error) {
-	refuse := func(reason, format string, args ...any) (passwords, *metav1.Condition, error) {
+) (p passwordState, problem *metav1.Condition, err error) {
+	refuse := func(reason, format string, args ...any) (passwordState, *metav1.Condition, error) {
 		c := declared.No(reason, fmt.Sprintf(format, args...))
 		return p, &c, nil
 	}
-	if why := invalidMetadata(l.Spec.Connection); why != "" {
+	if why := whyMetadataInvalid(l.Spec.Connection); why != "" {
 		return refuse(v1alpha1.ReasonInvalidSpec, "%s", why)
 	}
 
-	why, err := r.namesServerSecret(ctx, l)
+	why, err := r.whySecretReserved(ctx, l)
 	if err != nil {
 		return p, nil, err
 	}
@@ -99,12 +100,12 @@ func (r *Reconciler) passwords(
 		return refuse(v1alpha1.ReasonSecretRefused, "%s", why)
 	}
 
-	connection, err := r.secret(ctx, l, l.ConnectionSecretName())
+	connection, err := r.readSecret(ctx, l, l.ConnectionSecretName())
 	if err != nil {
 		return p, nil, err
 	}
 
-	if connection != nil && !owns(l, connection) {
+	if connection != nil && !ownsSecret(l, connection) {
 		return refuse(v1alpha1.ReasonNameTaken,
 			"Secret %s exists and does not belong to this login: delete it, or create the object again with another "+
 				"connection.secretName", connection.Name)
@@ -116,7 +117,7 @@ func (r *Reconciler) passwords(
 	}
 
 	name, key, ours := l.PasswordSecret()
-	secret, err := r.secret(ctx, l, name)
+	secret, err := r.readSecret(ctx, l, name)
 	switch {
 	case err != nil:
 		return p, nil, err
@@ -128,8 +129,8 @@ func (r *Reconciler) passwords(
 			return p, nil, err
 		}
 
-		inherit := func(o *metav1.ObjectMeta) { noteOrigin(o, origin(l, connection)) }
-		if secret, err = r.keep(
+		inherit := func(o *metav1.ObjectMeta) { setPasswordOrigin(o, passwordOrigin(l, connection)) }
+		if secret, err = r.ensureSecret(
 			ctx, l, nil, name, corev1.SecretTypeOpaque, map[string][]byte{keyPassword: password}, inherit,
 		); err != nil {
 			return p, nil, err
@@ -144,18 +145,18 @@ func (r *Reconciler) passwords(
 		return refuse(v1alpha1.ReasonSecretRefused,
 			"the key %s of Secret %s holds the password of a master key. Name another Secret in spec.passwordSecretRef",
 			key, name)
-	case !ours && ofOperator(l, secret, key):
+	case !ours && isOtherOperatorSecret(l, secret, key):
 		return refuse(v1alpha1.ReasonSecretRefused,
 			"the operator has created Secret %s, and its key %s is not the password of this login. "+
 				"Name a Secret of your own in spec.passwordSecretRef", name, key)
-	case ours && !owns(l, secret):
+	case ours && !ownsSecret(l, secret):
 		return refuse(v1alpha1.ReasonNameTaken,
 			"Secret %s exists and does not belong to this login: name it in spec.passwordSecretRef if it has the "+
 				"password, or delete it", name)
 	}
 
-	p.from = origin(l, secret)
-	if why := unsharable(l, secret); why != "" {
+	p.originSecret = passwordOrigin(l, secret)
+	if why := whyNotSharable(l, secret); why != "" {
 		return refuse(v1alpha1.ReasonSecretRefused, "%s", why)
 	}
 
@@ -172,17 +173,17 @@ func (r *Reconciler) passwords(
 	}
 
 	if ours {
-		if secret, err = r.begin(ctx, l, secret, request); err != nil {
+		if secret, err = r.beginRotation(ctx, l, secret, request); err != nil {
 			return p, nil, err
 		}
 
-		p.own = secret
+		p.passwordSecret = secret
 	}
 
 	p.wanted = ag.Password(password)
 	p.version = secret.ResourceVersion
 	if next := secret.Data[keyNext]; ours && len(next) > 0 {
-		p.wanted, p.earlier, p.next, p.from = ag.Password(next), []ag.Password{p.wanted}, true, ""
+		p.wanted, p.earlier, p.rotating, p.originSecret = ag.Password(next), []ag.Password{p.wanted}, true, ""
 		p.flaw = nil
 	}
 
@@ -222,9 +223,10 @@ func (r *Reconciler) firstPassword(connection *corev1.Secret) ([]byte, error) {
 	return []byte(fresh), err
 }
 
-// begin stores the new password for a rotate request in the Secret, once for each request, before any server gets it.
+// beginRotation stores the new password for a rotate request in the Secret, once for each request, before
+// any server gets it.
 // It stores none until the object has a login.
-func (r *Reconciler) begin(
+func (r *Reconciler) beginRotation(
 	ctx context.Context,
 	l *v1alpha1.SQLServerLogin,
 	secret *corev1.Secret,
@@ -232,7 +234,7 @@ func (r *Reconciler) begin(
 ) (*corev1.Secret, error) {
 	data := maps.Clone(secret.Data)
 	next := secret.DeepCopy()
-	if request != nil && l.Status.SID != "" && !rotated(secret, request) {
+	if request != nil && l.Status.SID != "" && !hasRotationBegun(secret, request) {
 		fresh, err := r.NewPassword()
 		if err != nil {
 			return nil, err
@@ -242,21 +244,21 @@ func (r *Reconciler) begin(
 		metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationRotation, request.ID)
 	}
 
-	return r.change(ctx, secret, next, data)
+	return r.patchSecret(ctx, secret, next, data)
 }
 
-// rotated reports whether the new password for this request was already stored.
-func rotated(secret *corev1.Secret, request *v1alpha1.Request) bool {
+// hasRotationBegun reports whether the new password for this request was already stored.
+func hasRotationBegun(secret *corev1.Secret, request *v1alpha1.Request) bool {
 	return secret != nil && secret.Annotations[v1alpha1.AnnotationRotation] == request.ID
 }
 
-// publish writes the password and the connection details to the connection Secret. After a rotation, it then makes the
-// new password the current one in the password Secret.
-func (r *Reconciler) publish(
+// publishConnection writes the password and the connection details to the connection Secret. After a rotation, it then
+// makes the new password the current one in the password Secret.
+func (r *Reconciler) publishConnection(
 	ctx context.Context,
 	l *v1alpha1.SQLServerLogin,
 	s declared.Server,
-	p passwords,
+	p passwordState,
 	o *outcome,
 ) error {
 	ca := &corev1.ConfigMap{}
@@ -270,64 +272,66 @@ func (r *Reconciler) publish(
 	if ca.Data[connstr.FileCA] == "" {
 		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable,
 			"the certificate authority of "+s.Key.Name+" does not exist yet")
-		o.again = declared.AfterFailure
+		o.requeueAfter = declared.AfterFailure
 
 		return nil
 	}
 
-	data, err := binding(l, s, string(p.wanted), []byte(ca.Data[connstr.FileCA]))
+	data, err := connectionSecretData(l, s, string(p.wanted), []byte(ca.Data[connstr.FileCA]))
 	if err != nil {
 		return err
 	}
 
 	describe := func(meta *metav1.ObjectMeta) {
-		if o.result.SID != "" {
-			metav1.SetMetaDataAnnotation(meta, v1alpha1.AnnotationLoginSID, o.result.SID)
+		if o.taskResult.SID != "" {
+			metav1.SetMetaDataAnnotation(meta, v1alpha1.AnnotationLoginSID, o.taskResult.SID)
 		}
 
 		if l.IsWindows() {
 			metav1.SetMetaDataAnnotation(meta, v1alpha1.AnnotationLoginServer, s.Key.Name)
 		}
 
-		noteOrigin(meta, p.from)
-		declare(meta, l.Spec.Connection)
+		setPasswordOrigin(meta, p.originSecret)
+		applyDeclaredMetadata(meta, l.Spec.Connection)
 	}
-	if _, err = r.keep(ctx, l, p.connection, l.ConnectionSecretName(), typeBinding, data, describe); err != nil {
+	if _, err = r.ensureSecret(
+		ctx, l, p.connection, l.ConnectionSecretName(), typeBinding, data, describe,
+	); err != nil {
 		return err
 	}
 
 	o.published = true
 
-	if !p.next {
+	if !p.rotating {
 		return nil
 	}
 
-	return r.settle(ctx, p.own, []byte(p.wanted))
+	return r.endRotation(ctx, p.passwordSecret, []byte(p.wanted))
 }
 
-// giveUp removes the new password of a refused rotation from the Secret.
-func (r *Reconciler) giveUp(ctx context.Context, p passwords) error {
-	return r.settle(ctx, p.own, p.own.Data[keyPassword])
+// abandonRotation removes the new password of a refused rotation from the Secret.
+func (r *Reconciler) abandonRotation(ctx context.Context, p passwordState) error {
+	return r.endRotation(ctx, p.passwordSecret, p.passwordSecret.Data[keyPassword])
 }
 
-func (r *Reconciler) settle(ctx context.Context, secret *corev1.Secret, password []byte) error {
+func (r *Reconciler) endRotation(ctx context.Context, secret *corev1.Secret, password []byte) error {
 	data := maps.Clone(secret.Data)
 	data[keyPassword] = password
 	delete(data, keyNext)
 
 	next := secret.DeepCopy()
 	if !bytes.Equal(password, secret.Data[keyPassword]) {
-		noteOrigin(&next.ObjectMeta, "")
+		setPasswordOrigin(&next.ObjectMeta, "")
 	}
 
-	_, err := r.change(ctx, secret, next, data)
+	_, err := r.patchSecret(ctx, secret, next, data)
 
 	return err
 }
 
-// secret reads a Secret from the API server, so that one that is not yet cached is never overwritten. It
+// readSecret reads a Secret from the API server, so that one that is not yet cached is never overwritten. It
 // returns nil if there is none.
-func (r *Reconciler) secret(ctx context.Context, l *v1alpha1.SQLServerLogin, name string) (*corev1.Secret, error) {
+func (r *Reconciler) readSecret(ctx context.Context, l *v1alpha1.SQLServerLogin, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 
 	err := r.Live.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, secret)
@@ -342,14 +346,14 @@ func (r *Reconciler) secret(ctx context.Context, l *v1alpha1.SQLServerLogin, nam
 	return secret, nil
 }
 
-// owns reports whether the operator created the Secret for this object, or for an earlier one of the same name.
-func owns(l *v1alpha1.SQLServerLogin, secret *corev1.Secret) bool {
+// ownsSecret reports whether the operator created the Secret for this object, or for an earlier one of the same name.
+func ownsSecret(l *v1alpha1.SQLServerLogin, secret *corev1.Secret) bool {
 	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy &&
 		secret.Annotations[v1alpha1.AnnotationLogin] == l.Name
 }
 
-// keep creates a Secret, or updates have if it is not nil. describe adds to its metadata.
-func (r *Reconciler) keep(
+// ensureSecret creates a Secret, or updates have if it is not nil. describe adds to its metadata.
+func (r *Reconciler) ensureSecret(
 	ctx context.Context,
 	l *v1alpha1.SQLServerLogin,
 	have *corev1.Secret,
@@ -378,7 +382,7 @@ func (r *Reconciler) keep(
 	describe(&secret.ObjectMeta)
 
 	if have != nil {
-		return r.change(ctx, have, secret, data)
+		return r.patchSecret(ctx, have, secret, data)
 	}
 
 	desired.KeepFromPruning(&secret.ObjectMeta)
@@ -390,8 +394,8 @@ func (r *Reconciler) keep(
 	return secret, nil
 }
 
-// change patches a Secret if anything differs. The patch is conditional on the resourceVersion that was read.
-func (r *Reconciler) change(
+// patchSecret patches a Secret if anything differs. The patch is conditional on the resourceVersion that was read.
+func (r *Reconciler) patchSecret(
 	ctx context.Context,
 	have, next *corev1.Secret,
 	data map[string][]byte,
@@ -416,17 +420,17 @@ func (r *Reconciler) change(
 	return next, nil
 }
 
-// forget deletes the Secrets that the operator created for a login. They have no owner reference, because Kubernetes
-// could then delete them while the object is still waiting for its login to be dropped.
-func (r *Reconciler) forget(ctx context.Context, l *v1alpha1.SQLServerLogin) error {
+// deleteSecrets deletes the Secrets that the operator created for a login. They have no owner reference, because
+// Kubernetes could then delete them while the object is still waiting for its login to be dropped.
+func (r *Reconciler) deleteSecrets(ctx context.Context, l *v1alpha1.SQLServerLogin) error {
 	password, _, _ := l.PasswordSecret()
 	for _, name := range []string{l.ConnectionSecretName(), password} {
-		secret, err := r.secret(ctx, l, name)
+		secret, err := r.readSecret(ctx, l, name)
 		if err != nil {
 			return err
 		}
 
-		if secret == nil || !owns(l, secret) {
+		if secret == nil || !ownsSecret(l, secret) {
 			continue
 		}
 

@@ -359,7 +359,7 @@ func TestReconcile_NamesInvisibleEndsOfAPasswordAndKeepsThem(t *testing.T) {
 
 		w.wants(l, "True", reason, want)
 
-		if message := current(l).Message; strings.Contains(message, "password") != (want != "") ||
+		if message := storedReadyCondition(l).Message; strings.Contains(message, "password") != (want != "") ||
 			string(w.last().Password) != password {
 			t.Errorf("%q became %q: %s", password, string(w.last().Password), message)
 		}

@@ -14,8 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 )
 
-// pollEvery is the interval between checks of the users' Secrets. It leaves time to set a new password within a minute.
-const pollEvery = 50 * time.Second
+// secretPollInterval is the interval between checks of the users' Secrets. It leaves time to set a new
+// password within a minute.
+const secretPollInterval = 50 * time.Second
 
 // secretWatch notices changes of the Secrets that passwordSecretRef names. The cache does not hold those,
 // because the operator watches only its own Secrets. A check reads one Secret's metadata, whereas a pass
@@ -28,8 +29,8 @@ type secretWatch struct {
 // seenSecret is the Secret from which a login's last pass took the password.
 type seenSecret struct{ name, version string }
 
-// add watches a Secret for a login, until the login's next pass.
-func (w *secretWatch) add(login client.ObjectKey, s seenSecret) {
+// watchSecret watches a Secret for a login, until the login's next pass.
+func (w *secretWatch) watchSecret(login client.ObjectKey, s seenSecret) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -40,14 +41,14 @@ func (w *secretWatch) add(login client.ObjectKey, s seenSecret) {
 	w.seen[login] = s
 }
 
-func (w *secretWatch) remove(login client.ObjectKey) {
+func (w *secretWatch) stopWatching(login client.ObjectKey) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	delete(w.seen, login)
 }
 
-// source runs the watch for a controller's queue.
-func (w *secretWatch) source(live client.Reader) source.Source {
+// asSource runs the watch for a controller's queue.
+func (w *secretWatch) asSource(live client.Reader) source.Source {
 	return source.Func(func(ctx context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 		go w.run(ctx, live, q.Add)
 		return nil
@@ -56,7 +57,7 @@ func (w *secretWatch) source(live client.Reader) source.Source {
 
 // run calls wake for each login whose Secret has changed or is gone, until ctx ends.
 func (w *secretWatch) run(ctx context.Context, live client.Reader, wake func(reconcile.Request)) {
-	ticker := time.NewTicker(pollEvery)
+	ticker := time.NewTicker(secretPollInterval)
 	defer ticker.Stop()
 
 	for {
@@ -64,12 +65,12 @@ func (w *secretWatch) run(ctx context.Context, live client.Reader, wake func(rec
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-			w.poll(ctx, live, wake)
+			w.pollSecrets(ctx, live, wake)
 		}
 	}
 }
 
-func (w *secretWatch) poll(ctx context.Context, live client.Reader, wake func(reconcile.Request)) {
+func (w *secretWatch) pollSecrets(ctx context.Context, live client.Reader, wake func(reconcile.Request)) {
 	w.mu.Lock()
 	all := maps.Clone(w.seen)
 	w.mu.Unlock()

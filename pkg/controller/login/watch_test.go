@@ -68,7 +68,7 @@ func TestRest_CostOfAnHour(t *testing.T) {
 
 func TestRest_AUsersSecretIsFollowedWithinAMinute(t *testing.T) {
 	resting(t, login("web", withOwnSecret), func(w *world, _ *declaredtest.Meter, wait func(time.Duration)) {
-		wait(pollEvery - 10*time.Second) // the worst moment: just after a poll
+		wait(secretPollInterval - 10*time.Second) // the worst moment: just after a poll
 
 		mine := secret("mine", map[string]string{"password": "Second-1234"})
 		if err := w.Update(w.t.Context(), mine); err != nil {
@@ -101,7 +101,9 @@ func TestRest_TheSecretOfADeletedLoginIsNotRead(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, login("web", withOwnSecret), secret("mine", map[string]string{"password": "First-1234"}))
 	cost := &declaredtest.Meter{}
-	poll := func() { w.secrets.poll(t.Context(), cost.Live(w.Client), func(reconcile.Request) { t.Error("woken") }) }
+	poll := func() {
+		w.secrets.pollSecrets(t.Context(), cost.Live(w.Client), func(reconcile.Request) { t.Error("woken") })
+	}
 	l := w.pass("web")
 	poll()
 

@@ -86,8 +86,10 @@ func TestChoose(t *testing.T) {
 			omitted: "its backups need a certificate, and the private recovery key is not in the cluster",
 		},
 	} {
-		chosen, next := choose(found, c.known, c.limits)
-		if got := strings.Join(names(chosen), " "); got != c.want || len(next) != 3 || next[0].Omitted != c.omitted {
+		chosen, next := chooseTestDatabases(found, c.known, c.limits)
+		if got := strings.Join(databaseNames(chosen), " "); got != c.want ||
+			len(next) != 3 ||
+			next[0].Omitted != c.omitted {
 			t.Errorf("%s: chose %q, want %q; %+v", name, got, c.want, next)
 		}
 	}
@@ -106,17 +108,17 @@ func TestChoose_ProvesEightHundredDatabasesInFourTests(t *testing.T) {
 	for run := range 4 {
 		s.now = metav1.NewTime(saturday.AddDate(0, 0, run))
 		s.Current = &v1alpha1.RestoreTestRun{}
-		chosen, entries := choose(found, s.Proofs(), limits{maxBytes: gib, seed: fmt.Sprint(run)})
+		chosen, entries := chooseTestDatabases(found, s.Proofs(), limits{maxBytes: gib, seed: fmt.Sprint(run)})
 		s.Current.Databases = chosen
 		s.SetProofs(entries)
 
 		var proofs []backup.Proof
-		for _, name := range names(s.Current.Databases) {
+		for _, name := range databaseNames(s.Current.Databases) {
 			proofs = append(proofs, backup.Proof{Name: name})
 			reached[name] = true
 		}
 
-		if s.conclude(proofs, &v1alpha1.ServerRestoreStatus{}); len(proofs) != v1alpha1.MostTestedDatabases ||
+		if s.concludeTest(proofs, &v1alpha1.ServerRestoreStatus{}); len(proofs) != v1alpha1.MostTestedDatabases ||
 			len(s.Proofs()) != len(found) ||
 			len(s.Databases) > 200 {
 			t.Fatalf("%d tested, %d in the status", len(proofs), len(s.Databases))
@@ -144,7 +146,7 @@ func TestSchedule_Period(t *testing.T) {
 		"Never":       0,
 		"wrong":       0,
 	} {
-		if got := newSchedule(text, "Europe/Berlin").period(); got != want {
+		if got := newSchedule(text, "Europe/Berlin").longestInterval(); got != want {
 			t.Errorf("%s: %s, want %s", text, got, want)
 		}
 	}
@@ -192,7 +194,7 @@ func TestUnproven(t *testing.T) {
 			want: "2026-12-11T04:00:00Z failed: why",
 		},
 	} {
-		if got := unproven(&c.status, week, saturday); !strings.HasSuffix(got, c.want) ||
+		if got := whyUnproven(&c.status, week, saturday); !strings.HasSuffix(got, c.want) ||
 			(got == "") != (c.want == "") {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
@@ -218,7 +220,7 @@ func TestInstance_HasWhatARestoreNeedsAndNothingThatLeadsClientsToIt(t *testing.
 			{Name: "c", Bytes: 6 * gib},
 		},
 	}
-	i := sourceOf(g).instance(run, "low")
+	i := sourceOf(g).buildInstance(run, "low")
 	i.UID = "temporary"
 
 	s := desired.For(i)
@@ -253,7 +255,7 @@ func TestInstance_HasWhatARestoreNeedsAndNothingThatLeadsClientsToIt(t *testing.
 	}
 
 	run.Databases[0].Encrypted = true
-	if sourceOf(g).instance(run, "").Spec.RestoreFrom.RecoveryKeySecretRef.Name != g.Name+"-recovery" {
+	if sourceOf(g).buildInstance(run, "").Spec.RestoreFrom.RecoveryKeySecretRef.Name != g.Name+"-recovery" {
 		t.Error("a database with TDE needs the recovery key")
 	}
 

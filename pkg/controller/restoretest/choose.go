@@ -25,9 +25,9 @@ type limits struct {
 	now  metav1.Time
 }
 
-// choose returns the databases of the next test, and the new status.restoreTest.databases. Those that have failed go
-// first, and then those that are unproven for longest.
-func choose(
+// chooseTestDatabases returns the databases of the next test, and the new status.restoreTest.databases. Those that have
+// failed go first, and then those that are unproven for longest.
+func chooseTestDatabases(
 	found []backup.Testable,
 	known []v1alpha1.ProvenDatabase,
 	l limits,
@@ -45,7 +45,7 @@ func choose(
 		candidates[i] = candidate{Testable: d, entry: entries[d.Name], lot: string(lot[:])}
 
 		e := &candidates[i].entry
-		e.Name, e.Bytes, e.Omitted = d.Name, d.Bytes, l.omits(d)
+		e.Name, e.Bytes, e.Omitted = d.Name, d.Bytes, l.whyOmitted(d)
 		if e.ProvenAt == nil {
 			e.FoundAt = cmp.Or(e.FoundAt, &l.now)
 		}
@@ -53,7 +53,7 @@ func choose(
 
 	slices.SortFunc(candidates, func(a, b candidate) int {
 		return cmp.Or(
-			setFirst(a.entry.Failure, b.entry.Failure),
+			compareNonEmptyFirst(a.entry.Failure, b.entry.Failure),
 			provenAt(a.entry).Compare(provenAt(b.entry)),
 			strings.Compare(a.lot, b.lot),
 		)
@@ -72,11 +72,11 @@ func choose(
 
 	slices.SortFunc(chosen, func(a, b v1alpha1.TestedDatabase) int { return strings.Compare(a.Name, b.Name) })
 
-	return chosen, bounded(next)
+	return chosen, trimProofs(next)
 }
 
-// omits says why no test can take a database, or returns "".
-func (l limits) omits(d backup.Testable) string {
+// whyOmitted says why no test can take a database, or returns "".
+func (l limits) whyOmitted(d backup.Testable) string {
 	switch {
 	case d.Bytes > l.maxBytes:
 		return humanize.Size(d.Bytes) + " is above restoreTest.maxSize"
@@ -87,12 +87,12 @@ func (l limits) omits(d backup.Testable) string {
 	return ""
 }
 
-// bounded keeps the entries with problems, and then the newest proofs.
-func bounded(entries []v1alpha1.ProvenDatabase) []v1alpha1.ProvenDatabase {
+// trimProofs keeps the entries with problems, and then the newest proofs.
+func trimProofs(entries []v1alpha1.ProvenDatabase) []v1alpha1.ProvenDatabase {
 	slices.SortFunc(entries, func(a, b v1alpha1.ProvenDatabase) int {
 		return cmp.Or(
-			setFirst(a.Failure, b.Failure),
-			setFirst(a.Omitted, b.Omitted),
+			compareNonEmptyFirst(a.Failure, b.Failure),
+			compareNonEmptyFirst(a.Omitted, b.Omitted),
 			provenAt(b).Compare(provenAt(a)),
 			strings.Compare(a.Name, b.Name),
 		)
@@ -110,8 +110,8 @@ func byName(entries []v1alpha1.ProvenDatabase) map[string]v1alpha1.ProvenDatabas
 	return m
 }
 
-// setFirst orders a text that is set before an empty one.
-func setFirst(a, b string) int { return min(len(b), 1) - min(len(a), 1) }
+// compareNonEmptyFirst orders a text that is set before an empty one.
+func compareNonEmptyFirst(a, b string) int { return min(len(b), 1) - min(len(a), 1) }
 
 func provenAt(d v1alpha1.ProvenDatabase) time.Time {
 	if d.ProvenAt == nil {

@@ -11,17 +11,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// idle returns the delay until the next pass if the cache shows that there is nothing to do or to write,
+// delayIfIdle returns the delay until the next pass if the cache shows that there is nothing to do or to write,
 // and otherwise 0. So a source costs no call to the API server between its tests. A cache that lacks the
 // start of a test still shows that test as due.
-func (r *Reconciler) idle(ctx context.Context, name client.ObjectKey, empty client.Object) time.Duration {
+func (r *Reconciler) delayIfIdle(ctx context.Context, name client.ObjectKey, empty client.Object) time.Duration {
 	o, _ := empty.DeepCopyObject().(client.Object)
 	if r.Get(ctx, name, o) != nil || o.GetDeletionTimestamp() != nil {
 		return 0
 	}
 
 	p, was := r.newPass(sourceOf(o))
-	if was.Current != nil || !p.source.managed() {
+	if was.Current != nil || !p.source.hasManagedBackups() {
 		return 0
 	}
 
@@ -31,12 +31,12 @@ func (r *Reconciler) idle(ctx context.Context, name client.ObjectKey, empty clie
 	}
 
 	again := p.untilDue()
-	period := p.judge()
+	period := p.updateUnproven()
 	if again == 0 || !equality.Semantic.DeepEqual(was, p.RestoreTestStatus) {
 		return 0
 	}
 
-	r.release(sourceKey{kind: p.source.Kind, name: name})
+	r.releaseTestSlot(sourceKey{kind: p.source.Kind, name: name})
 	r.Metrics.ObserveRestoreTests(p.source.Kind, name, was, period)
 
 	return again

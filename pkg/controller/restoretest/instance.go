@@ -27,15 +27,15 @@ func (s source) instanceName() string {
 	return fmt.Sprintf("%s-test-%x", strings.TrimRight(s.Name[:min(len(s.Name), mostOfName)], "-"), sum[:4])
 }
 
-// owns reports whether a test of this source has created the instance.
-func (s source) owns(i *v1alpha1.SQLServerInstance) bool {
+// ownsInstance reports whether a test of this source has created the instance.
+func (s source) ownsInstance(i *v1alpha1.SQLServerInstance) bool {
 	return i.IsRestoreTest() && metav1.GetControllerOfNoCopy(i).UID == s.UID
 }
 
-// instance returns the temporary server of a test. It has what decides whether and where the databases
+// buildInstance returns the temporary server of a test. It has what decides whether and where the databases
 // can be restored. It lacks what could lead clients to it, such as the labels of the source's pods, and
 // the rules that keep the source's replicas apart.
-func (s source) instance(run *v1alpha1.RestoreTestRun, priorityClass string) *v1alpha1.SQLServerInstance {
+func (s source) buildInstance(run *v1alpha1.RestoreTestRun, priorityClass string) *v1alpha1.SQLServerInstance {
 	from := s.Spec.DeepCopy()
 	label := map[string]string{v1alpha1.LabelRestoreTestOf: s.Name}
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{
@@ -70,7 +70,7 @@ func (s source) instance(run *v1alpha1.RestoreTestRun, priorityClass string) *v1
 		RestoreFrom: &v1alpha1.ServerRestoreFrom{
 			Store:     *from.Backup.Store,
 			Archive:   s.backups.Archive,
-			Databases: names(run.Databases),
+			Databases: databaseNames(run.Databases),
 			Jobs:      v1alpha1.JobsDisabled,
 		},
 	}
@@ -159,7 +159,7 @@ func volumeSize(databases []v1alpha1.TestedDatabase) resource.Quantity {
 	return *resource.NewQuantity(((need+gib-1)/gib+2)*gib, resource.BinarySI)
 }
 
-func names(databases []v1alpha1.TestedDatabase) []string {
+func databaseNames(databases []v1alpha1.TestedDatabase) []string {
 	out := make([]string, len(databases))
 	for i, d := range databases {
 		out[i] = d.Name
@@ -168,8 +168,11 @@ func names(databases []v1alpha1.TestedDatabase) []string {
 	return out
 }
 
-// leftovers returns the objects that an instance of this name would take over, or be blocked by, if they existed.
-func leftovers(i *v1alpha1.SQLServerInstance) (*corev1.PersistentVolumeClaim, *corev1.Secret, *corev1.ServiceAccount) {
+// dependentObjects returns the objects that an instance of this name would take over, or be blocked by,
+// if they existed.
+func dependentObjects(
+	i *v1alpha1.SQLServerInstance,
+) (*corev1.PersistentVolumeClaim, *corev1.Secret, *corev1.ServiceAccount) {
 	s := desired.For(i)
 	return s.DataClaim(i.ReplicaName()), s.SASecret(""), s.ServiceAccount()
 }

@@ -17,9 +17,9 @@ import (
 
 // The delays until the next pass.
 const (
-	whileTesting = 2 * time.Second
-	whileWaiting = 15 * time.Second
-	atRest       = 5 * time.Minute
+	testPollInterval = 2 * time.Second
+	waitPollInterval = 15 * time.Second
+	idlePollInterval = 5 * time.Minute
 )
 
 // pass is one look at the tests of a source. Its state is a copy of the status, which becomes the result.
@@ -44,23 +44,23 @@ func (r *Reconciler) newPass(s source) (p *pass, was *v1alpha1.RestoreTestStatus
 	}, was
 }
 
-// judge sets whether the backups are unproven, and returns the period of the schedule.
-func (p *pass) judge() (period time.Duration) {
+// updateUnproven sets whether the backups are unproven, and returns the period of the schedule.
+func (p *pass) updateUnproven() (period time.Duration) {
 	if !p.schedule.slots.Never() {
-		period = p.period(p.source.policy.Schedule)
+		period = p.cachedPeriod(p.source.policy.Schedule)
 	}
 
 	p.Unproven = ""
 	if p.LastFailure != nil || p.source.backups.LastFullTime != nil {
-		p.Unproven = unproven(p.RestoreTestStatus, period, p.now.Time)
+		p.Unproven = whyUnproven(p.RestoreTestStatus, period, p.now.Time)
 	}
 
 	return period
 }
 
-// sweep reads the temporary instance, and deletes it unless the stored status still needs it. So a result
-// is always stored first.
-func (p *pass) sweep(ctx context.Context) error {
+// loadOrDeleteInstance reads the temporary instance, and deletes it unless the stored status still needs it. So a
+// result is always stored first.
+func (p *pass) loadOrDeleteInstance(ctx context.Context) error {
 	i := &v1alpha1.SQLServerInstance{}
 	if err := p.Live.Get(ctx, client.ObjectKey{
 		Namespace: p.source.Namespace,
@@ -70,7 +70,7 @@ func (p *pass) sweep(ctx context.Context) error {
 	}
 
 	p.instance = i
-	if !p.source.owns(i) || i.DeletionTimestamp != nil || p.inUse() {
+	if !p.source.ownsInstance(i) || i.DeletionTimestamp != nil || p.isInstanceInUse() {
 		return nil
 	}
 
@@ -85,24 +85,24 @@ func (p *pass) sweep(ctx context.Context) error {
 	return nil
 }
 
-// inUse reports whether the instance is that of the test in progress.
-func (p *pass) inUse() bool {
+// isInstanceInUse reports whether the instance is that of the test in progress.
+func (p *pass) isInstanceInUse() bool {
 	i := p.instance
 
 	return i != nil &&
 		p.Current != nil &&
-		p.source.owns(i) &&
+		p.source.ownsInstance(i) &&
 		i.DeletionTimestamp == nil &&
 		i.Annotations[v1alpha1.AnnotationRestoreTestRun] == p.Current.ID
 }
 
-// run changes the state, and returns the delay until the next pass.
-func (p *pass) run(ctx context.Context) (time.Duration, error) {
+// updateStatus changes the state, and returns the delay until the next pass.
+func (p *pass) updateStatus(ctx context.Context) (time.Duration, error) {
 	if p.Current != nil {
-		return whileTesting, p.advance(ctx)
+		return testPollInterval, p.advanceTest(ctx)
 	}
 
-	if !p.source.managed() {
+	if !p.source.hasManagedBackups() {
 		*p.RestoreTestStatus = v1alpha1.RestoreTestStatus{}
 		return 0, nil
 	}
@@ -111,7 +111,7 @@ func (p *pass) run(ctx context.Context) (time.Duration, error) {
 		return again, nil
 	}
 
-	return p.begin(ctx)
+	return p.beginTest(ctx)
 }
 
 // untilDue follows the policy while no test runs. It returns the delay until the next pass, or 0 if a test is due.
@@ -119,17 +119,17 @@ func (p *pass) untilDue() time.Duration {
 	p.followPolicy()
 
 	p.Waiting = ""
-	next := p.schedule.next(p.RestoreTestStatus)
+	next := p.schedule.nextSlot(p.RestoreTestStatus)
 	switch {
-	case p.source.request(p.RestoreTestStatus) != "", !next.IsZero() && !next.After(p.now.Time):
+	case p.source.pendingRequest(p.RestoreTestStatus) != "", !next.IsZero() && !next.After(p.now.Time):
 		return 0
 	case !next.IsZero():
-		return min(atRest, next.Sub(p.now.Time))
+		return min(idlePollInterval, next.Sub(p.now.Time))
 	case !p.schedule.slots.Never():
-		return whileWaiting // for the first full backups
+		return waitPollInterval // for the first full backups
 	}
 
-	return atRest
+	return idlePollInterval
 }
 
 // followPolicy forgets the proofs of an earlier archive, and lets the schedule count from the first full backups.
@@ -151,75 +151,75 @@ func (p *pass) archiveChanged() bool {
 	return p.Archive != "" && p.source.backups.Archive != "" && p.Archive != p.source.backups.Archive
 }
 
-// begin starts a test that is due, or says what it waits for.
-func (p *pass) begin(ctx context.Context) (time.Duration, error) {
-	p.Waiting = p.source.hindrance()
+// beginTest starts a test that is due, or says what it waits for.
+func (p *pass) beginTest(ctx context.Context) (time.Duration, error) {
+	p.Waiting = p.source.whyNotReady()
 	if p.Waiting != "" {
-		return whileWaiting, nil
+		return waitPollInterval, nil
 	}
 
-	switch free, err := p.reserve(ctx, p.source); {
+	switch free, err := p.reserveTestSlot(ctx, p.source); {
 	case err != nil:
 		return 0, err
 	case !free:
-		p.Waiting = fmt.Sprintf("waiting for other restore tests: the operator runs %d at a time", atOnce)
-		return whileWaiting, nil
+		p.Waiting = fmt.Sprintf("waiting for other restore tests: the operator runs %d at a time", maxConcurrentTests)
+		return waitPollInterval, nil
 	}
 
-	if asked := p.source.request(p.RestoreTestStatus); asked != "" {
+	if asked := p.source.pendingRequest(p.RestoreTestStatus); asked != "" {
 		p.Request = asked
 	}
 
 	p.Archive, p.Current = p.source.backups.Archive, &v1alpha1.RestoreTestRun{ID: rand.Text(), StartedAt: p.now}
-	p.enter(v1alpha1.RestoreTestPreparing, "choosing the databases")
+	p.enterPhase(v1alpha1.RestoreTestPreparing, "choosing the databases")
 
-	return whileTesting, nil
+	return testPollInterval, nil
 }
 
-// advance takes the test in progress a step further.
-func (p *pass) advance(ctx context.Context) error {
+// advanceTest takes the test in progress a step further.
+func (p *pass) advanceTest(ctx context.Context) error {
 	switch {
-	case !p.source.managed():
-		p.skip("the operator no longer takes the backups")
-	case p.source.paused():
-		p.skip(p.source.Name + " was paused")
+	case !p.source.hasManagedBackups():
+		p.skipTest("the operator no longer takes the backups")
+	case p.source.isPaused():
+		p.skipTest(p.source.Name + " was paused")
 	case p.archiveChanged():
-		p.skip("the backups go to another archive now")
+		p.skipTest("the backups go to another archive now")
 	case p.Current.Phase == v1alpha1.RestoreTestPreparing,
-		p.Current.Phase == v1alpha1.RestoreTestStarting && !p.inUse():
-		return p.prepare(ctx)
-	case !p.inUse():
-		p.skip("the temporary instance " + p.source.instanceName() + " was deleted")
+		p.Current.Phase == v1alpha1.RestoreTestStarting && !p.isInstanceInUse():
+		return p.prepareTest(ctx)
+	case !p.isInstanceInUse():
+		p.skipTest("the temporary instance " + p.source.instanceName() + " was deleted")
 	default:
-		return p.watch(ctx)
+		return p.followInstance(ctx)
 	}
 
 	return nil
 }
 
-func (p *pass) timeout() time.Duration {
+func (p *pass) testTimeout() time.Duration {
 	return time.Duration(p.source.policy.TimeoutSeconds) * time.Second
 }
 
-// wait says why the test cannot start its server, and skips it if that takes too long.
-func (p *pass) wait(why string) {
-	if limit := min(startWithin, p.timeout()); p.age() >= limit {
-		p.skip(fmt.Sprintf("no temporary server after %s: %s", humanize.Duration(limit), why))
+// waitOrSkip says why the test cannot start its server, and skips it if that takes too long.
+func (p *pass) waitOrSkip(why string) {
+	if limit := min(startTimeout, p.testTimeout()); p.testAge() >= limit {
+		p.skipTest(fmt.Sprintf("no temporary server after %s: %s", humanize.Duration(limit), why))
 		return
 	}
 
-	p.say("%s", why)
+	p.setMessage("%s", why)
 }
 
-// timedOut fails a test that has taken longer than the spec allows. If that has no limit, only the time
+// failIfTimedOut fails a test that has taken longer than the spec allows. If that has no limit, only the time
 // without progress counts.
-func (p *pass) timedOut() bool {
+func (p *pass) failIfTimedOut() bool {
 	since := cmp.Or(p.Current.ProgressAt, &p.Current.StartedAt)
 
 	format := "no progress for %s; last step: %s"
-	limit := p.timeout() + p.fillTime()
+	limit := p.testTimeout() + p.fillTime()
 	if t := p.source.Spec.Backup.RestoreTest; t != nil && t.TimeoutSeconds > 0 {
-		limit = p.timeout()
+		limit = p.testTimeout()
 		since = &p.Current.StartedAt
 		format = "no result within restoreTest.timeoutSeconds (%s); last step: %s"
 	}
@@ -228,7 +228,7 @@ func (p *pass) timedOut() bool {
 		return false
 	}
 
-	p.fail(fmt.Sprintf(format, humanize.Duration(limit), p.Current.Message))
+	p.failTest(fmt.Sprintf(format, humanize.Duration(limit), p.Current.Message))
 
 	return true
 }

@@ -323,7 +323,7 @@ func TestPass_FailsWithTheDatabaseAndTheStep(t *testing.T) {
 		w.after(0)
 		c.change(w)
 		w.after(0)
-		s := w.after(patience)
+		s := w.after(errorGracePeriod)
 		w.wantEnd(s, v1alpha1.RestoreTestFailed, says)
 
 		if entries := byName(s.Databases); (entries["hr"].ProvenAt != nil) != c.proven ||
@@ -343,7 +343,7 @@ func TestPass_AFailedLogBackupIsTriedAgainAndASuccessClearsIt(t *testing.T) {
 		t.Fatalf("failed at once: %+v", s.Last)
 	}
 
-	w.wantEnd(w.after(patience), v1alpha1.RestoreTestFailed, "orders: log backup: 403")
+	w.wantEnd(w.after(errorGracePeriod), v1alpha1.RestoreTestFailed, "orders: log backup: 403")
 	clear(w.answers)
 	w.after(day)
 	w.restoredAll()
@@ -473,7 +473,8 @@ func TestPass_RunsTwoTestsAtATime(t *testing.T) {
 	// The cache does not show these yet.
 	r := &Reconciler{Client: newWorld(t).Client}
 	for i, name := range []string{"demo", "two", "three"} {
-		if free, err := r.reserve(t.Context(), sourceOf(group(name))); err != nil || free != (i < atOnce) {
+		if free, err := r.reserveTestSlot(t.Context(), sourceOf(group(name))); err != nil ||
+			free != (i < maxConcurrentTests) {
 			t.Errorf("%s: %t, %v", name, free, err)
 		}
 	}

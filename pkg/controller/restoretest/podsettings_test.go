@@ -25,7 +25,7 @@ additionalVolumeMounts: [{name: share, mountPath: /a}, {name: keytab, mountPath:
 	}
 
 	g.Spec.ProductKeySecretRef = &v1alpha1.SecretKeyRef{Name: "a", Key: "b"}
-	spec := sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low").Spec
+	spec := sourceOf(g).buildInstance(&v1alpha1.RestoreTestRun{}, "low").Spec
 	for what, holds := range map[string]bool{
 		"user and identity": *spec.PodSecurityContext.RunAsUser == 2000 && spec.ServiceAccount.Annotations["a"] == "b",
 		"volumes": len(spec.AdditionalVolumes) == 1 &&
@@ -53,7 +53,7 @@ additionalVolumes: [{name: a, secret: {secretName: keytab}}, {name: b, projected
 		t.Fatal(err)
 	}
 
-	if spec := sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low").Spec; spec.ActiveDirectory != nil ||
+	if spec := sourceOf(g).buildInstance(&v1alpha1.RestoreTestRun{}, "low").Spec; spec.ActiveDirectory != nil ||
 		len(spec.EnvFrom) > 0 ||
 		len(spec.AdditionalVolumes) != 1 {
 		t.Errorf("%+v", spec)
@@ -71,7 +71,7 @@ func TestInstance_HasTheChosenServiceAccount(t *testing.T) {
 		g := group("demo")
 
 		g.Spec.Backup.RestoreTest = &v1alpha1.RestoreTestSpec{ServiceAccountName: field}
-		s := desired.For(sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low"))
+		s := desired.For(sourceOf(g).buildInstance(&v1alpha1.RestoreTestRun{}, "low"))
 		for what, got := range map[string]string{
 			"account": s.ServiceAccount().Name,
 			"binding": s.RoleBinding().Subjects[0].Name,
@@ -90,7 +90,7 @@ func TestInstance_IsProtectedFromAutoscalersUnlessItsSourceSaysOtherwise(t *test
 	g := group("demo")
 	g.Spec.PodAnnotations = map[string]string{"karpenter.sh/do-not-disrupt": "false", "other": "x"}
 
-	got := desired.For(sourceOf(g).instance(
+	got := desired.For(sourceOf(g).buildInstance(
 		&v1alpha1.RestoreTestRun{}, "low",
 	)).Pod("x", desired.PodOptions{}).Annotations
 	if got["karpenter.sh/do-not-disrupt"] != "false" ||
@@ -103,7 +103,7 @@ func TestInstance_IsProtectedFromAutoscalersUnlessItsSourceSaysOtherwise(t *test
 func TestInstance_GetsANodeFromKarpenter(t *testing.T) {
 	t.Parallel()
 
-	test := desired.For(sourceOf(group("demo")).instance(&v1alpha1.RestoreTestRun{}, "low"))
+	test := desired.For(sourceOf(group("demo")).buildInstance(&v1alpha1.RestoreTestRun{}, "low"))
 
 	if err := karpenter.Check(test.Pod("x", desired.PodOptions{})); err != nil {
 		t.Error(err)

@@ -14,7 +14,9 @@ func TestPass_MeasuresTheRestore_AndPassesPhysicalOnlyOn(t *testing.T) {
 	w.request()
 	w.after(0)
 
-	if p, _ := (&Reconciler{Client: w.Client}).newPass(sourceOf(w.group("demo"))); !p.task(ag.ProofCheck).PhysicalOnly {
+	if p, _ := (&Reconciler{Client: w.Client}).newPass(
+		sourceOf(w.group("demo")),
+	); !p.buildProofTask(ag.ProofCheck).PhysicalOnly {
 		t.Error("the task lacks physicalOnly")
 	}
 

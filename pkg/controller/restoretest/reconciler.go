@@ -28,11 +28,11 @@ import (
 )
 
 const (
-	// atOnce is how many tests an operator runs at a time.
-	atOnce = 2
-	// deletedWithin is how long an instance that is being deleted still counts as a test. One on a lost
+	// maxConcurrentTests is how many tests an operator runs at a time.
+	maxConcurrentTests = 2
+	// deletionGracePeriod is how long an instance that is being deleted still counts as a test. One on a lost
 	// node must not stop all tests.
-	deletedWithin = 10 * time.Minute
+	deletionGracePeriod = 10 * time.Minute
 )
 
 // Reconciler reconciles status.restoreTest. It has queues of its own, so that it cannot delay a failover.
@@ -67,11 +67,11 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 				predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}),
 			)).
 			WithOptions(controller.Options{
-				MaxConcurrentReconciles: atOnce + 1,
+				MaxConcurrentReconciles: maxConcurrentTests + 1,
 				ReconciliationTimeout:   kube.PassLimit,
 				NewQueue:                queues.New,
 				RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](
-					whileTesting, whileWaiting,
+					testPollInterval, waitPollInterval,
 				),
 			}).
 			Complete(leader.Only(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
@@ -92,7 +92,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 // the resource is idle, it reads it into the empty object o from the API server, because a stale status
 // must not delete or create an instance.
 func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, o client.Object) (time.Duration, error) {
-	if again := r.idle(ctx, name, o); again > 0 {
+	if again := r.delayIfIdle(ctx, name, o); again > 0 {
 		return again, nil
 	}
 
@@ -104,27 +104,27 @@ func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, o client.O
 	s := sourceOf(o)
 	p, was := r.newPass(s)
 	if was.Current == nil || o.GetDeletionTimestamp() != nil {
-		r.release(sourceKey{kind: s.Kind, name: name})
+		r.releaseTestSlot(sourceKey{kind: s.Kind, name: name})
 	}
 
-	if apierrors.IsNotFound(err) || o.GetDeletionTimestamp() != nil || (!s.managed() && *s.status == nil) {
+	if apierrors.IsNotFound(err) || o.GetDeletionTimestamp() != nil || (!s.hasManagedBackups() && *s.status == nil) {
 		r.Metrics.ObserveRestoreTests(s.Kind, name, nil, 0)
 		return 0, nil
 	}
 
-	if err := p.sweep(ctx); err != nil {
+	if err := p.loadOrDeleteInstance(ctx); err != nil {
 		return 0, err
 	}
 
-	again, err := p.run(ctx)
+	again, err := p.updateStatus(ctx)
 	if err != nil {
 		return 0, err
 	}
 
-	period := p.judge()
-	switch err := r.write(ctx, o, was, p.RestoreTestStatus); {
+	period := p.updateUnproven()
+	switch err := r.writeStatus(ctx, o, was, p.RestoreTestStatus); {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
-		return whileTesting, nil
+		return testPollInterval, nil
 	case err != nil:
 		return 0, fmt.Errorf("write status.restoreTest: %w", err)
 	}
@@ -134,8 +134,8 @@ func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, o client.O
 	return again, nil
 }
 
-// write stores a status that has changed, and records the events for it.
-func (r *Reconciler) write(ctx context.Context, o client.Object, was, next *v1alpha1.RestoreTestStatus) error {
+// writeStatus stores a status that has changed, and records the events for it.
+func (r *Reconciler) writeStatus(ctx context.Context, o client.Object, was, next *v1alpha1.RestoreTestStatus) error {
 	if equality.Semantic.DeepEqual(was, next) {
 		return nil
 	}
@@ -177,8 +177,8 @@ func (r *Reconciler) write(ctx context.Context, o client.Object, was, next *v1al
 	return nil
 }
 
-// reserve counts a test of the source as running, unless too many others are.
-func (r *Reconciler) reserve(ctx context.Context, s source) (bool, error) {
+// reserveTestSlot counts a test of the source as running, unless too many others are.
+func (r *Reconciler) reserveTestSlot(ctx context.Context, s source) (bool, error) {
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
 	for _, all := range []client.ObjectList{&groups, &instances} {
@@ -195,7 +195,7 @@ func (r *Reconciler) reserve(ctx context.Context, s source) (bool, error) {
 		busy[uid] = true
 	}
 
-	if delete(busy, s.UID); len(busy) >= atOnce {
+	if delete(busy, s.UID); len(busy) >= maxConcurrentTests {
 		return false, nil
 	}
 
@@ -208,14 +208,14 @@ func (r *Reconciler) reserve(ctx context.Context, s source) (bool, error) {
 	return true, nil
 }
 
-func (r *Reconciler) release(key sourceKey) {
+func (r *Reconciler) releaseTestSlot(key sourceKey) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.begun, key)
 }
 
-// period returns the period of the schedule with this text.
-func (r *Reconciler) period(text string) time.Duration {
+// cachedPeriod returns the period of the schedule with this text.
+func (r *Reconciler) cachedPeriod(text string) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -225,7 +225,7 @@ func (r *Reconciler) period(text string) time.Duration {
 
 	period, known := r.periods[text]
 	if !known {
-		period = newSchedule(text, "").period()
+		period = newSchedule(text, "").longestInterval()
 		r.periods[text] = period
 	}
 
@@ -253,7 +253,8 @@ func busySources(
 		i := &instances[n]
 		note(i, i.Status.RestoreTest)
 
-		if i.IsRestoreTest() && (i.DeletionTimestamp == nil || now.Sub(i.DeletionTimestamp.Time) < deletedWithin) {
+		if i.IsRestoreTest() &&
+			(i.DeletionTimestamp == nil || now.Sub(i.DeletionTimestamp.Time) < deletionGracePeriod) {
 			busy[metav1.GetControllerOfNoCopy(i).UID] = true
 		}
 	}

@@ -27,8 +27,8 @@ func newSchedule(text, zoneName string) schedule {
 	return schedule{slots: slots, zone: zone}
 }
 
-// next returns the first slot for which no test has begun, which can be in the past. It is zero if there is none.
-func (c schedule) next(s *v1alpha1.RestoreTestStatus) time.Time {
+// nextSlot returns the first slot for which no test has begun, which can be in the past. It is zero if there is none.
+func (c schedule) nextSlot(s *v1alpha1.RestoreTestStatus) time.Time {
 	if s.ScheduledSince == nil {
 		return time.Time{}
 	}
@@ -41,9 +41,9 @@ func (c schedule) next(s *v1alpha1.RestoreTestStatus) time.Time {
 	return cron.Next(c.slots, c.zone, after)
 }
 
-// period is the longest time between two slots, and at least an hour, because a test takes time itself. It is 0 without
-// slots. It does not depend on the date or on the zone, so that the alert's limit stays the same.
-func (c schedule) period() time.Duration {
+// longestInterval is the longest time between two slots, and at least an hour, because a test takes time itself. It is
+// 0 without slots. It does not depend on the date or on the zone, so that the alert's limit stays the same.
+func (c schedule) longestInterval() time.Duration {
 	const samples = 200 // more than a week of hours
 
 	var longest time.Duration
@@ -56,8 +56,8 @@ func (c schedule) period() time.Duration {
 	return longest
 }
 
-// unproven says why the backups count as unproven, or returns "". The text has no age, so it is written once.
-func unproven(s *v1alpha1.RestoreTestStatus, period time.Duration, now time.Time) string {
+// whyUnproven says why the backups count as unproven, or returns "". The text has no age, so it is written once.
+func whyUnproven(s *v1alpha1.RestoreTestStatus, period time.Duration, now time.Time) string {
 	if f := s.LastFailure; f != nil {
 		return "the restore test of " + humanize.RFC3339(f.StartedAt.Time) + " failed: " + f.Message
 	}
@@ -72,7 +72,7 @@ func unproven(s *v1alpha1.RestoreTestStatus, period time.Duration, now time.Time
 	}
 
 	if now.Sub(since) <= 2*period {
-		return overdue(s, max(2*period, v1alpha1.CheckedWithin), now)
+		return describeOverdue(s, max(2*period, v1alpha1.CheckedWithin), now)
 	}
 
 	why := s.Waiting
@@ -87,9 +87,9 @@ func unproven(s *v1alpha1.RestoreTestStatus, period time.Duration, now time.Time
 	return "no restore test has succeeded since " + humanize.RFC3339(since) + why
 }
 
-// overdue names the databases that have failed, or have had no proof for longer than a limit, while the
+// describeOverdue names the databases that have failed, or have had no proof for longer than a limit, while the
 // tests of others succeed.
-func overdue(s *v1alpha1.RestoreTestStatus, limit time.Duration, now time.Time) string {
+func describeOverdue(s *v1alpha1.RestoreTestStatus, limit time.Duration, now time.Time) string {
 	var late []string
 	why := ""
 	for _, d := range s.Proofs() {
@@ -103,6 +103,6 @@ func overdue(s *v1alpha1.RestoreTestStatus, limit time.Duration, now time.Time) 
 		return ""
 	}
 
-	return shorten(list("no recent restore test has proven ", late) + ": " +
+	return shortenText(labeledNames("no recent restore test has proven ", late) + ": " +
 		cmp.Or(why, "one test cannot take all databases; raise restoreTest.maxSize, or schedule more tests"))
 }

@@ -43,30 +43,30 @@ func sourceOf(o client.Object) source {
 			(a == nil || a.Operation == nil)
 	}
 
-	if s.managed() {
+	if s.hasManagedBackups() {
 		s.policy = *s.Spec.Backup.Effective().RestoreTest
 	}
 
 	return s
 }
 
-func (s source) managed() bool { return s.Spec.Backup.Managed() }
+func (s source) hasManagedBackups() bool { return s.Spec.Backup.Managed() }
 
-func (s source) paused() bool {
+func (s source) isPaused() bool {
 	_, paused := v1alpha1.Paused(s.annotations)
 	return paused
 }
 
-// hindrance says what a test must wait for before it may use the source, or returns "".
-func (s source) hindrance() string {
+// whyNotReady says what a test must wait for before it may use the source, or returns "".
+func (s source) whyNotReady() string {
 	switch {
-	case s.paused():
+	case s.isPaused():
 		return "waiting until " + s.Name + " is resumed"
 	case !s.serving || s.primary == "":
 		return "waiting for " + s.Name + " to accept writes"
 	case !s.observed:
 		return "waiting for the operator to apply the spec"
-	case rejection(s.conditions) != "":
+	case whySpecRejected(s.conditions) != "":
 		// The backups may still go to the store of an earlier spec.
 		return "waiting for a valid spec: see the condition Configured"
 	case s.backups.LastFullTime == nil:
@@ -76,8 +76,8 @@ func (s source) hindrance() string {
 	return ""
 }
 
-// rejection returns what the operator or the API server refuses of a server's spec, or "".
-func rejection(conditions []metav1.Condition) string {
+// whySpecRejected returns what the operator or the API server refuses of a server's spec, or "".
+func whySpecRejected(conditions []metav1.Condition) string {
 	if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured); c != nil &&
 		c.Reason == v1alpha1.ReasonInvalidSpec {
 		return c.Message
@@ -86,9 +86,9 @@ func rejection(conditions []metav1.Condition) string {
 	return ""
 }
 
-// request returns the value of the annotation that asks for a test, if no test has begun for it.
-func (s source) request(status *v1alpha1.RestoreTestStatus) string {
-	if asked := shorten(s.annotations[v1alpha1.AnnotationRestoreTest]); asked != status.Request {
+// pendingRequest returns the value of the annotation that asks for a test, if no test has begun for it.
+func (s source) pendingRequest(status *v1alpha1.RestoreTestStatus) string {
+	if asked := shortenText(s.annotations[v1alpha1.AnnotationRestoreTest]); asked != status.Request {
 		return asked
 	}
 

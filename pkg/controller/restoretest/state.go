@@ -15,10 +15,11 @@ import (
 )
 
 const (
-	// patience is how long an error must last to fail a test. A failover or a short fault of the store does not.
-	patience = 2 * time.Minute
-	// startWithin is how long a test waits for the source, or for a node, before it is skipped.
-	startWithin = time.Hour
+	// errorGracePeriod is how long an error must last to fail a test. A failover or a short fault of the
+	// store does not.
+	errorGracePeriod = 2 * time.Minute
+	// startTimeout is how long a test waits for the source, or for a node, before it is skipped.
+	startTimeout = time.Hour
 	// maxText is the length in bytes of a text in the status, maxFailure that of one database's failure.
 	maxText, maxFailure = 900, 400
 	maxNames            = 5
@@ -30,13 +31,13 @@ type state struct {
 	now metav1.Time
 }
 
-func (s state) age() time.Duration { return s.now.Sub(s.Current.StartedAt.Time) }
+func (s state) testAge() time.Duration { return s.now.Sub(s.Current.StartedAt.Time) }
 
-func (s state) say(format string, args ...any) {
-	s.Current.Message = shorten(fmt.Sprintf(format, args...))
+func (s state) setMessage(format string, args ...any) {
+	s.Current.Message = shortenText(fmt.Sprintf(format, args...))
 }
 
-func (s state) enter(phase v1alpha1.RestoreTestPhase, message string) {
+func (s state) enterPhase(phase v1alpha1.RestoreTestPhase, message string) {
 	s.Current.Phase = phase
 	s.Current.Message = message
 	s.Current.TroubleSince = nil
@@ -48,26 +49,26 @@ func (s state) enter(phase v1alpha1.RestoreTestPhase, message string) {
 	}
 }
 
-// reach notes how far this phase is. Work that starts again is no progress until it is further than before.
-func (s state) reach(progress int64) {
+// recordProgress notes how far this phase is. Work that starts again is no progress until it is further than before.
+func (s state) recordProgress(progress int64) {
 	if progress > s.Current.Progress {
 		s.Current.Progress = progress
 		s.Current.ProgressAt = &s.now
 	}
 }
 
-// lasts notes an error, and reports whether this phase has met errors for longer than the patience.
-func (s state) lasts(why string) bool {
+// recordErrorAndCheckExpiry notes an error, and reports whether this phase has met errors for longer than the patience.
+func (s state) recordErrorAndCheckExpiry(why string) bool {
 	s.Current.TroubleSince = cmp.Or(s.Current.TroubleSince, &s.now)
-	s.say("trying again: %s", why)
+	s.setMessage("trying again: %s", why)
 
-	return s.now.Sub(s.Current.TroubleSince.Time) >= patience
+	return s.now.Sub(s.Current.TroubleSince.Time) >= errorGracePeriod
 }
 
-func (s state) end(outcome v1alpha1.RestoreTestOutcome, message string) {
+func (s state) endTest(outcome v1alpha1.RestoreTestOutcome, message string) {
 	s.Last = &v1alpha1.RestoreTestResult{
 		Result:      outcome,
-		Message:     shorten(message),
+		Message:     shortenText(message),
 		StartedAt:   s.Current.StartedAt,
 		CompletedAt: s.now,
 	}
@@ -82,12 +83,12 @@ func (s state) end(outcome v1alpha1.RestoreTestOutcome, message string) {
 	}
 }
 
-func (s state) skip(why string) { s.end(v1alpha1.RestoreTestSkipped, why) }
+func (s state) skipTest(why string) { s.endTest(v1alpha1.RestoreTestSkipped, why) }
 
-func (s state) fail(why string) { s.end(v1alpha1.RestoreTestFailed, why) }
+func (s state) failTest(why string) { s.endTest(v1alpha1.RestoreTestFailed, why) }
 
-// conclude ends the test with the results of the checks. A database is proven only if the answer names it.
-func (s state) conclude(proofs []backup.Proof, restore *v1alpha1.ServerRestoreStatus) {
+// concludeTest ends the test with the results of the checks. A database is proven only if the answer names it.
+func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerRestoreStatus) {
 	failures := map[string]string{}
 	for _, p := range proofs {
 		failures[p.Name] = p.Failure
@@ -126,10 +127,10 @@ func (s state) conclude(proofs []backup.Proof, restore *v1alpha1.ServerRestoreSt
 		entries[d.Name], bytes = e, bytes+d.Bytes
 	}
 
-	s.SetProofs(bounded(slices.Collect(maps.Values(entries))))
+	s.SetProofs(trimProofs(slices.Collect(maps.Values(entries))))
 
 	if len(failed) > 0 {
-		s.fail(failed[0] + ": " + entries[failed[0]].Failure + list("; also failed: ", failed[1:]))
+		s.failTest(failed[0] + ": " + entries[failed[0]].Failure + labeledNames("; also failed: ", failed[1:]))
 		return
 	}
 
@@ -145,12 +146,12 @@ func (s state) conclude(proofs []backup.Proof, restore *v1alpha1.ServerRestoreSt
 		tested = fmt.Sprintf("%d of %s", n, humanize.Count(all, "database"))
 	}
 
-	s.end(v1alpha1.RestoreTestSucceeded, fmt.Sprintf("restored and checked %s (%s)%s",
-		tested, humanize.Size(bytes), list("; without a marker: ", unmarked)))
+	s.endTest(v1alpha1.RestoreTestSucceeded, fmt.Sprintf("restored and checked %s (%s)%s",
+		tested, humanize.Size(bytes), labeledNames("; without a marker: ", unmarked)))
 }
 
-// list returns the first names after a label, or "" if there are none.
-func list(label string, names []string) string {
+// labeledNames returns the first names after a label, or "" if there are none.
+func labeledNames(label string, names []string) string {
 	if len(names) == 0 {
 		return ""
 	}
@@ -158,4 +159,4 @@ func list(label string, names []string) string {
 	return label + humanize.Some(names, maxNames)
 }
 
-func shorten(text string) string { return humanize.Shorten(text, maxText) }
+func shortenText(text string) string { return humanize.Shorten(text, maxText) }

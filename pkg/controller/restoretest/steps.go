@@ -21,45 +21,45 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// prepare chooses the databases, has them marked, and creates the instance. The status has the marks
+// prepareTest chooses the databases, has them marked, and creates the instance. The status has the marks
 // before the instance exists.
-func (p *pass) prepare(ctx context.Context) error {
-	why, err := p.inTheWay(ctx)
+func (p *pass) prepareTest(ctx context.Context) error {
+	why, err := p.whyNameTaken(ctx)
 	if err != nil {
 		return err
 	}
 
-	why = cmp.Or(p.source.hindrance(), why)
+	why = cmp.Or(p.source.whyNotReady(), why)
 	if why != "" {
 		p.Current.Databases = nil // a failover can lose their markers
-		p.enter(v1alpha1.RestoreTestPreparing, why)
-		p.wait(why)
+		p.enterPhase(v1alpha1.RestoreTestPreparing, why)
+		p.waitOrSkip(why)
 
 		return nil
 	}
 
 	switch {
-	case p.timedOut():
+	case p.failIfTimedOut():
 		return nil
 	case len(p.Current.Databases) == 0:
 		return p.chooseDatabases(ctx)
 	case p.Current.Phase == v1alpha1.RestoreTestStarting:
-		return p.create(ctx)
+		return p.createInstance(ctx)
 	}
 
-	p.mark(ctx)
+	p.markDatabases(ctx)
 
 	return nil
 }
 
-// inTheWay names an object that has the name of one of the test's, or returns "". The test never uses or
+// whyNameTaken names an object that has the name of one of the test's, or returns "". The test never uses or
 // deletes what it has not created.
-func (p *pass) inTheWay(ctx context.Context) (string, error) {
+func (p *pass) whyNameTaken(ctx context.Context) (string, error) {
 	if p.instance != nil {
 		return "waiting for instance " + p.instance.Name + " to be deleted", nil
 	}
 
-	claim, secret, account := leftovers(p.source.instance(p.Current, p.PriorityClass))
+	claim, secret, account := dependentObjects(p.source.buildInstance(p.Current, p.PriorityClass))
 	for _, x := range []struct {
 		kind   string
 		object client.Object
@@ -78,12 +78,12 @@ func (p *pass) inTheWay(ctx context.Context) (string, error) {
 func (p *pass) chooseDatabases(ctx context.Context) error {
 	a, err := p.askSource(ctx, ag.ProofTask{Step: ag.ProofList})
 	if err != nil {
-		p.wait(err.Error())
+		p.waitOrSkip(err.Error())
 		return nil
 	}
 
 	if a.State != ag.TaskDone {
-		p.wait("cannot list the databases: " + a.Error.Error())
+		p.waitOrSkip("cannot list the databases: " + a.Error.Error())
 		return nil
 	}
 
@@ -102,59 +102,59 @@ func (p *pass) chooseDatabases(ctx context.Context) error {
 	}
 
 	p.Current.TotalDatabases = int32(max(a.TotalDatabases, len(a.Testable)))
-	chosen, proofs := choose(a.Testable, p.Proofs(), l)
+	chosen, proofs := chooseTestDatabases(a.Testable, p.Proofs(), l)
 	p.SetProofs(proofs)
 
 	switch p.Current.Databases = chosen; {
 	case len(p.Databases) == 0:
-		p.skip("there is no database with a full backup")
+		p.skipTest("there is no database with a full backup")
 	case len(p.Current.Databases) == 0:
-		p.skip("no database can be tested; " + p.Databases[0].Name + ": " + p.Databases[0].Omitted)
+		p.skipTest("no database can be tested; " + p.Databases[0].Name + ": " + p.Databases[0].Omitted)
 	default:
-		p.say("marking %s", humanize.Count(len(p.Current.Databases), "database"))
+		p.setMessage("marking %s", humanize.Count(len(p.Current.Databases), "database"))
 	}
 
 	return nil
 }
 
-func (p *pass) mark(ctx context.Context) {
-	a, err := p.askSource(ctx, p.task(ag.ProofMark))
+func (p *pass) markDatabases(ctx context.Context) {
+	a, err := p.askSource(ctx, p.buildProofTask(ag.ProofMark))
 	switch {
 	case err != nil:
-		p.wait(err.Error())
+		p.waitOrSkip(err.Error())
 	case a.State == ag.TaskRunning:
 	case a.State == ag.TaskDone:
 		for i, d := range p.Current.Databases {
 			p.Current.Databases[i].Marked = slices.Contains(a.Proofs, backup.Proof{Name: d.Name, Marked: true})
 		}
 
-		p.enter(v1alpha1.RestoreTestStarting, "creating the temporary instance")
-	case p.lasts(a.Error.Error()):
-		p.fail(a.Error.Error())
+		p.enterPhase(v1alpha1.RestoreTestStarting, "creating the temporary instance")
+	case p.recordErrorAndCheckExpiry(a.Error.Error()):
+		p.failTest(a.Error.Error())
 	default:
 		p.Current.Databases = nil // one may have been dropped or changed
 	}
 }
 
-func (p *pass) create(ctx context.Context) error {
-	i := p.source.instance(p.Current, p.PriorityClass)
+func (p *pass) createInstance(ctx context.Context) error {
+	i := p.source.buildInstance(p.Current, p.PriorityClass)
 	switch err := p.Create(ctx, i, client.FieldOwner(kube.FieldManager)); {
 	case kube.Rejected(err):
-		p.skip("the API server rejects the temporary instance: " + err.Error())
+		p.skipTest("the API server rejects the temporary instance: " + err.Error())
 	case err != nil:
 		return fmt.Errorf("create instance %s for a restore test: %w", i.Name, err)
 	default:
-		p.enter(v1alpha1.RestoreTestRestoring, "starting instance "+i.Name)
+		p.enterPhase(v1alpha1.RestoreTestRestoring, "starting instance "+i.Name)
 	}
 
 	return nil
 }
 
-// watch follows the temporary instance.
-func (p *pass) watch(ctx context.Context) error {
+// followInstance follows the temporary instance.
+func (p *pass) followInstance(ctx context.Context) error {
 	i := p.instance
 	if p.Current.Phase == v1alpha1.RestoreTestStarting { // the status was not written after the instance was created
-		p.enter(v1alpha1.RestoreTestRestoring, "starting instance "+i.Name)
+		p.enterPhase(v1alpha1.RestoreTestRestoring, "starting instance "+i.Name)
 	}
 
 	var pod corev1.Pod
@@ -164,14 +164,14 @@ func (p *pass) watch(ctx context.Context) error {
 		return fmt.Errorf("read pod %s: %w", i.ReplicaName(), err)
 	}
 
-	switch rejected := rejection(i.Status.Conditions); {
+	switch rejected := whySpecRejected(i.Status.Conditions); {
 	case pod.Spec.NodeName == "" && rejected != "": // by a quota, for example
-		p.skip(rejected)
+		p.skipTest(rejected)
 	case pod.Spec.NodeName == "":
-		p.wait(strings.TrimSuffix("waiting for a node for "+i.ReplicaName()+": "+i.Status.Reason, ": "))
-	case p.timedOut():
+		p.waitOrSkip(strings.TrimSuffix("waiting for a node for "+i.ReplicaName()+": "+i.Status.Reason, ": "))
+	case p.failIfTimedOut():
 	case p.Current.Phase == v1alpha1.RestoreTestChecking && i.Status.Restore != nil:
-		p.check(ctx)
+		p.checkDatabases(ctx)
 	default:
 		p.followRestore(ctx, i)
 	}
@@ -183,43 +183,44 @@ func (p *pass) followRestore(ctx context.Context, i *v1alpha1.SQLServerInstance)
 	const checking = "checking the restored databases"
 	switch r := i.Status.Restore; {
 	case r == nil || (r.Phase == v1alpha1.ServerRestorePending && r.Reason == v1alpha1.ReasonRestoringServer):
-		p.say("starting instance %s: %s", i.Name, cmp.Or(i.Status.Reason, "waiting for the server"))
+		p.setMessage("starting instance %s: %s", i.Name, cmp.Or(i.Status.Reason, "waiting for the server"))
 	case r.Phase == v1alpha1.ServerRestoreDone:
-		p.enter(v1alpha1.RestoreTestChecking, checking)
+		p.enterPhase(v1alpha1.RestoreTestChecking, checking)
 	case r.Phase == v1alpha1.ServerRestoreSkipped:
-		p.skip(r.Message)
+		p.skipTest(r.Message)
 	case r.Reason == v1alpha1.ReasonRestoringServer, r.Phase == v1alpha1.ServerRestoreJoining:
 		p.Current.TroubleSince = nil
 		// Percentages are rounded, because each change is a write of the source's status.
-		p.reach(100 * r.Bytes / max(r.TotalBytes, 1))
-		p.say(
+		p.recordProgress(100 * r.Bytes / max(r.TotalBytes, 1))
+		p.setMessage(
 			"restoring %s (%d%%)",
 			humanize.Count(len(p.Current.Databases), "database"),
 			10*r.Bytes/max(r.TotalBytes, 1)*10,
 		)
 	case r.Reason == v1alpha1.ReasonRestoreIncomplete: // the other databases can still be proven
-		p.tellSource(ctx)
-		p.enter(v1alpha1.RestoreTestChecking, checking)
-	case final(r) || p.lasts(obstacle(r)):
-		p.tellSource(ctx)
-		p.fail("restore: " + obstacle(r))
+		p.requestFileCheck(ctx)
+		p.enterPhase(v1alpha1.RestoreTestChecking, checking)
+	case isPermanentlyBlocked(r) || p.recordErrorAndCheckExpiry(describeObstacle(r)):
+		p.requestFileCheck(ctx)
+		p.failTest("restore: " + describeObstacle(r))
 	}
 }
 
-// final reports whether waiting cannot remove what blocks a restore.
-func final(r *v1alpha1.ServerRestoreStatus) bool {
+// isPermanentlyBlocked reports whether waiting cannot remove what blocks a restore.
+func isPermanentlyBlocked(r *v1alpha1.ServerRestoreStatus) bool {
 	return r.Reason == v1alpha1.ReasonServerRestoreBlocked &&
 		r.Obstacle != "" &&
 		r.Obstacle != string(backup.ObstacleStore)
 }
 
-// tellSource has the source check its files now. If this fails, its own schedule finds what is missing.
-func (p *pass) tellSource(ctx context.Context) {
+// requestFileCheck has the source check its files now. If this fails, its own schedule finds what is missing.
+func (p *pass) requestFileCheck(ctx context.Context) {
 	_, _ = p.askSource(ctx, ag.ProofTask{Step: ag.ProofRecheck})
 }
 
-// obstacle says what keeps a restore from ending, without the advice to change the instance, which is the test's.
-func obstacle(r *v1alpha1.ServerRestoreStatus) string {
+// describeObstacle says what keeps a restore from ending, without the advice to change the instance,
+// which is the test's.
+func describeObstacle(r *v1alpha1.ServerRestoreStatus) string {
 	for _, d := range r.Databases {
 		if d.State == string(backup.DatabaseFailed) {
 			return d.Name + ": " + d.Message
@@ -231,22 +232,22 @@ func obstacle(r *v1alpha1.ServerRestoreStatus) string {
 	return message
 }
 
-func (p *pass) check(ctx context.Context) {
-	a, err := p.ask(ctx, desired.For(p.instance), p.instance.ReplicaName(), 0, p.task(ag.ProofCheck))
+func (p *pass) checkDatabases(ctx context.Context) {
+	a, err := p.sendTask(ctx, desired.For(p.instance), p.instance.ReplicaName(), 0, p.buildProofTask(ag.ProofCheck))
 	switch {
 	case err != nil:
-		p.say("%v", err)
+		p.setMessage("%v", err)
 	case a.State == ag.TaskDone:
-		p.conclude(a.Proofs, p.instance.Status.Restore)
+		p.concludeTest(a.Proofs, p.instance.Status.Restore)
 	case a.State == ag.TaskRunning && a.Step != ag.StepBeginning:
-		p.reach(a.Advances)
-		p.say("%s", a.Step)
-	case a.State != ag.TaskRunning && p.lasts(a.Error.Error()):
-		p.fail(a.Error.Error())
+		p.recordProgress(a.Advances)
+		p.setMessage("%s", a.Step)
+	case a.State != ag.TaskRunning && p.recordErrorAndCheckExpiry(a.Error.Error()):
+		p.failTest(a.Error.Error())
 	}
 }
 
-func (p *pass) task(step ag.ProofStep) ag.ProofTask {
+func (p *pass) buildProofTask(step ag.ProofStep) ag.ProofTask {
 	t := ag.ProofTask{Step: step, Marker: p.Current.ID, PhysicalOnly: p.source.policy.PhysicalOnly}
 	for _, d := range p.Current.Databases {
 		t.Databases = append(t.Databases, backup.Proof{Name: d.Name, Marked: d.Marked})
@@ -256,12 +257,12 @@ func (p *pass) task(step ag.ProofStep) ag.ProofTask {
 }
 
 func (p *pass) askSource(ctx context.Context, t ag.ProofTask) (ag.TaskAnswer, error) {
-	return p.ask(ctx, p.source.Server, p.source.primary, p.source.epoch, t)
+	return p.sendTask(ctx, p.source.Server, p.source.primary, p.source.epoch, t)
 }
 
-// ask sends a task to a replica. The error is a sentence for the status. An answer that is neither
+// sendTask sends a task to a replica. The error is a sentence for the status. An answer that is neither
 // running nor done has an error.
-func (p *pass) ask(
+func (p *pass) sendTask(
 	ctx context.Context,
 	s desired.Server,
 	replica string,

@@ -31,46 +31,46 @@ type pass struct {
 	status *v1alpha1.ServerRestoreStatus
 }
 
-func (p pass) first() string { return p.server.Replicas[0] }
+func (p pass) firstReplica() string { return p.server.Replicas[0] }
 
-// run returns the next status.
-func (p pass) run(ctx context.Context) *v1alpha1.ServerRestoreStatus {
+// nextStatus returns the next status.
+func (p pass) nextStatus(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	pending := p.status.Phase == v1alpha1.ServerRestorePending
 	if _, paused := v1alpha1.Paused(p.annotations); paused {
 		return p.status
 	}
 
 	if g := p.server.Group; pending && g != nil && g.Status.InitializationComplete {
-		return p.skipped("the group exists already, so spec.restoreFrom does nothing")
+		return p.skippedStatus("the group exists already, so spec.restoreFrom does nothing")
 	}
 
 	if p.server.Spec.RestoreFrom == nil || p.status.Phase == v1alpha1.ServerRestoreJoining {
-		report, err := p.ask(ctx, p.first(), ag.RecoverTask{Step: ag.RecoverFinish})
+		report, err := p.sendTask(ctx, p.firstReplica(), ag.RecoverTask{Step: ag.RecoverFinish})
 		if err != nil {
-			return p.waiting(err)
+			return p.waitingStatus(err)
 		}
 
-		return p.told(report)
+		return p.statusFromReport(report)
 	}
 
 	if pending {
-		switch replica, err := p.replicaWithData(ctx); {
+		switch replica, err := p.findReplicaWithData(ctx); {
 		case replica != "":
-			return p.hasData(replica)
+			return p.skippedForDataStatus(replica)
 		case err != nil:
-			return p.waiting(err)
+			return p.waitingStatus(err)
 		}
 	}
 
-	return p.restore(ctx)
+	return p.advanceRestore(ctx)
 }
 
-// replicaWithData asks the replicas after the first. Each must answer, because one that was not asked can
+// findReplicaWithData asks the replicas after the first. Each must answer, because one that was not asked can
 // hold the group.
-func (p pass) replicaWithData(ctx context.Context) (string, error) {
+func (p pass) findReplicaWithData(ctx context.Context) (string, error) {
 	var silent error
 	for _, replica := range p.server.Replicas[1:] {
-		report, err := p.ask(ctx, replica, ag.RecoverTask{Step: ag.RecoverCheck})
+		report, err := p.sendTask(ctx, replica, ag.RecoverTask{Step: ag.RecoverCheck})
 		switch {
 		case report.Stage == backup.RecoveryHasData:
 			return replica, nil
@@ -85,19 +85,19 @@ func (p pass) replicaWithData(ctx context.Context) (string, error) {
 	return "", silent
 }
 
-func (p pass) restore(ctx context.Context) *v1alpha1.ServerRestoreStatus {
-	t, err := p.task(ctx)
+func (p pass) advanceRestore(ctx context.Context) *v1alpha1.ServerRestoreStatus {
+	t, err := p.buildRestoreTask(ctx)
 	if err != nil {
-		return p.withoutInputs(ctx, err)
+		return p.missingInputsStatus(ctx, err)
 	}
 
-	report, err := p.ask(ctx, p.first(), t)
+	report, err := p.sendTask(ctx, p.firstReplica(), t)
 	if err != nil {
-		return p.waiting(err)
+		return p.waitingStatus(err)
 	}
 
 	if report.Certificates == 0 {
-		return p.told(report)
+		return p.statusFromReport(report)
 	}
 
 	if t.From.Backup != "" {
@@ -113,40 +113,41 @@ func (p pass) restore(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 		t.Set = report.Standby.Set
 	}
 
-	notes, err := p.spread(ctx, t)
+	notes, err := p.spreadCertificates(ctx, t)
 	report.Notes = append(notes, report.Notes...)
 	if err != nil && (report.Stage == backup.RecoveryJoining || report.Stage == backup.RecoveryDone) {
 		report.Stage, report.Step = backup.RecoveryRestoring, err.Error()
 	}
 
-	return p.told(report)
+	return p.statusFromReport(report)
 }
 
-// withoutInputs is the status while a Secret or ConfigMap cannot be used. A server that has its data needs neither: the
-// field can stay in Git long after they are gone.
-func (p pass) withoutInputs(ctx context.Context, fault error) *v1alpha1.ServerRestoreStatus {
+// missingInputsStatus is the status while a Secret or ConfigMap cannot be used. A server that has its data needs
+// neither: the field can stay in Git long after they are gone.
+func (p pass) missingInputsStatus(ctx context.Context, fault error) *v1alpha1.ServerRestoreStatus {
 	if p.status.Phase == v1alpha1.ServerRestorePending {
-		if report, _ := p.ask(ctx, p.first(),
+		if report, _ := p.sendTask(ctx, p.firstReplica(),
 			ag.RecoverTask{Step: ag.RecoverCheck}); report.Stage == backup.RecoveryHasData {
-			return p.hasData(p.first())
+			return p.skippedForDataStatus(p.firstReplica())
 		}
 	}
 
 	if !errors.As(fault, new(backups.SpecError)) {
-		return p.waiting(fault)
+		return p.waitingStatus(fault)
 	}
 
-	return p.blocked(v1alpha1.ReasonServerRestoreBlocked, fault.Error())
+	return p.statusWithReason(v1alpha1.ReasonServerRestoreBlocked, fault.Error())
 }
 
-// spread gives the other replicas the certificates, without which a database with TDE cannot be copied to them.
-func (p pass) spread(ctx context.Context, t ag.RecoverTask) (notes []string, unfinished error) {
+// spreadCertificates gives the other replicas the certificates, without which a database with TDE cannot
+// be copied to them.
+func (p pass) spreadCertificates(ctx context.Context, t ag.RecoverTask) (notes []string, unfinished error) {
 	for i, replica := range p.server.Replicas {
 		if i == 0 || p.server.Group.Replicas()[i].AvailabilityMode == v1alpha1.ConfigurationOnly {
 			continue
 		}
 
-		report, err := p.ask(ctx, replica, t)
+		report, err := p.sendTask(ctx, replica, t)
 		switch {
 		case err != nil:
 			unfinished = err
@@ -169,8 +170,8 @@ func (p pass) spread(ctx context.Context, t ag.RecoverTask) (notes []string, unf
 	return notes, unfinished
 }
 
-// task reads the objects that spec.restoreFrom names.
-func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
+// buildRestoreTask reads the objects that spec.restoreFrom names.
+func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 	from := p.server.Spec.RestoreFrom
 	t := ag.RecoverTask{
 		Step:       ag.RecoverRestore,
@@ -184,7 +185,7 @@ func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
 		},
 	}
 	if from.Follow {
-		t.Cutover = p.cutover()
+		t.Cutover = p.requestedCutover()
 	}
 
 	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
@@ -216,14 +217,14 @@ func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
 	}
 
 	if from.RecoveryKeySecretRef != nil {
-		t.Key, err = p.key(ctx, from.RecoveryKeySecretRef.Name)
+		t.Key, err = p.readRecoveryKey(ctx, from.RecoveryKeySecretRef.Name)
 	}
 
 	return t, err
 }
 
-// key reads the recovery key. Only text that is such a key leaves the operator.
-func (p pass) key(ctx context.Context, name string) (ag.Password, error) {
+// readRecoveryKey reads the recovery key. Only text that is such a key leaves the operator.
+func (p pass) readRecoveryKey(ctx context.Context, name string) (ag.Password, error) {
 	var secret corev1.Secret
 	create := advice.SecretFromFile(p.server.Namespace, name, v1alpha1.RecoveryKeyPrivate)
 	switch err := p.Live.Get(ctx, client.ObjectKey{Namespace: p.server.Namespace, Name: name}, &secret); {
@@ -245,8 +246,8 @@ func (p pass) key(ctx context.Context, name string) (ag.Password, error) {
 	return ag.Password(key.Text()), nil
 }
 
-// ask sends a task to a replica. The error is a sentence for the status.
-func (p pass) ask(ctx context.Context, replica string, t ag.RecoverTask) (backup.RecoveryReport, error) {
+// sendTask sends a task to a replica. The error is a sentence for the status.
+func (p pass) sendTask(ctx context.Context, replica string, t ag.RecoverTask) (backup.RecoveryReport, error) {
 	to, err := tasks.Find(ctx, p.Client, ag.Key{
 		Namespace: p.server.Namespace,
 		Name:      p.server.Name,

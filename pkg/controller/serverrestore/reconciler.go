@@ -25,9 +25,9 @@ import (
 
 const (
 	// The delays until the next pass: while the restore makes progress, and while it waits for a person.
-	whileWorking = time.Second
-	forPerson    = 5 * time.Second
-	workers      = 4
+	progressPollInterval = time.Second
+	blockedPollInterval  = 5 * time.Second
+	workers              = 4
 )
 
 // Reconciler reconciles status.restore. It has queues of its own, so that it cannot delay a failover.
@@ -43,7 +43,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		"instance-restore":          &v1alpha1.SQLServerInstance{},
 	} {
 		err := ctrl.NewControllerManagedBy(mgr).Named(name).
-			For(kind, builder.WithPredicates(predicate.NewPredicateFuncs(unfinished),
+			For(kind, builder.WithPredicates(predicate.NewPredicateFuncs(hasUnfinishedRestore),
 				predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
 			WithOptions(controller.Options{
 				MaxConcurrentReconciles: workers,
@@ -64,14 +64,14 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return nil
 }
 
-func unfinished(o client.Object) bool {
+func hasUnfinishedRestore(o client.Object) bool {
 	return o.GetDeletionTimestamp() == nil && desired.For(o).RestoreUnfinished()
 }
 
 // Pass takes the restore of one resource a step further, and returns the delay until the next pass. It reads the
 // resource into o from the API server, because a stale status must not open or close a server.
 func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Object) (time.Duration, error) {
-	if err := r.Live.Get(ctx, key, o); err != nil || !unfinished(o) {
+	if err := r.Live.Get(ctx, key, o); err != nil || !hasUnfinishedRestore(o) {
 		return 0, client.IgnoreNotFound(err)
 	}
 
@@ -82,21 +82,21 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Ob
 	was := *status
 	if was == nil {
 		// The status comes before any task, so that a removal of the field cannot open a server that is being restored.
-		*status = working(&v1alpha1.ServerRestoreStatus{
+		*status = inProgressStatus(&v1alpha1.ServerRestoreStatus{
 			Phase: v1alpha1.ServerRestorePending,
 		}, "waiting for the servers to start")
 	} else {
 		p := pass{Reconciler: r, server: s, annotations: o.GetAnnotations(), status: was.DeepCopy()}
 		p.status.Obstacle = ""
-		*status = p.run(ctx)
+		*status = p.nextStatus(ctx)
 	}
 
 	next := *status
-	again := forPerson
+	again := blockedPollInterval
 	if next.Reason == v1alpha1.ReasonRestoringServer ||
 		next.Reason == v1alpha1.ReasonCuttingOver ||
-		hurried(o, next, r.Clock.Now()) {
-		again = whileWorking
+		hasRecentCutoverRequest(o, next, r.Clock.Now()) {
+		again = progressPollInterval
 	}
 
 	if equality.Semantic.DeepEqual(was, next) {
@@ -111,7 +111,7 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Ob
 	)
 	switch {
 	case apierrors.IsConflict(err):
-		return whileWorking, nil
+		return progressPollInterval, nil
 	case err != nil:
 		return 0, client.IgnoreNotFound(err)
 	case was != nil && was.StartedAt == nil && next.StartedAt != nil:
