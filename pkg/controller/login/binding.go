@@ -16,23 +16,23 @@ const bindingsDir = "/bindings/"
 // connectionSecretData returns the data of the connection Secret. All values are text, so that they can also be
 // environment variables.
 func connectionSecretData(
-	l *v1alpha1.SQLServerLogin,
-	s declared.Server,
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
 	password string,
 	ca []byte,
 ) (map[string][]byte, error) {
 	target := connstr.Target{
-		Database:   l.Spec.Connection.Database,
-		Login:      l.LoginName(),
+		Database:   login.Spec.Connection.Database,
+		Login:      login.LoginName(),
 		Password:   password,
-		Dir:        bindingsDir + l.ConnectionSecretName(),
-		Integrated: l.IsWindows(),
+		Dir:        bindingsDir + login.ConnectionSecretName(),
+		Integrated: login.IsWindows(),
 	}
-	if target.Database == "" && len(l.Spec.Databases) > 0 {
-		target.Database = l.Spec.Databases[0].Name
+	if target.Database == "" && len(login.Spec.Databases) > 0 {
+		target.Database = login.Spec.Databases[0].Name
 	}
 
-	target.Database = connectionDatabase(s, target.Database)
+	target.Database = connectionDatabase(server, target.Database)
 
 	data := map[string][]byte{
 		"type":         []byte("sqlserver"),
@@ -42,7 +42,7 @@ func connectionSecretData(
 		connstr.FileCA: ca,
 		"ca.pem":       ca, // Go's driver detects the format of a certificate by its file extension
 	}
-	if l.IsWindows() {
+	if login.IsWindows() {
 		delete(data, "username")
 		delete(data, keyPassword)
 	}
@@ -51,11 +51,14 @@ func connectionSecretData(
 		data["database"] = []byte(target.Database)
 	}
 
-	lead := func(prefix, service string, port int32) error {
-		target.Host = service + "." + l.Namespace + ".svc"
+	// addEndpoint adds the address of a Service and its connection strings, under keys that begin with prefix.
+	addEndpoint := func(prefix, service string, port int32) error {
+		target.Host = service + "." + login.Namespace + ".svc"
 
 		target.Port = cmp.Or(port, v1alpha1.PortTDS)
-		data[prefix+"host"], data[prefix+"port"] = []byte(target.Host), []byte(strconv.Itoa(int(target.Port)))
+
+		data[prefix+"host"] = []byte(target.Host)
+		data[prefix+"port"] = []byte(strconv.Itoa(int(target.Port)))
 		for key, driver := range map[string]connstr.Driver{
 			"uri":      connstr.Go,
 			"dotnet":   connstr.DotNet,
@@ -73,19 +76,19 @@ func connectionSecretData(
 
 		return nil
 	}
-	if i := s.Instance; i != nil {
-		return data, lead("", i.ServiceName(), i.Spec.Service.Port)
+	if i := server.Instance; i != nil {
+		return data, addEndpoint("", i.ServiceName(), i.Spec.Service.Port)
 	}
 
-	if err := lead("", s.Group.ListenerName(), s.Group.Spec.Listener.Port); err != nil {
+	if err := addEndpoint("", server.Group.ListenerName(), server.Group.Spec.Listener.Port); err != nil {
 		return nil, err
 	}
 
-	if !s.Group.ReadOnlyListenerEnabled() {
+	if !server.Group.ReadOnlyListenerEnabled() {
 		return data, nil
 	}
 
 	target.ReadOnly = true
 
-	return data, lead("ro-", s.Group.ReadOnlyListenerName(), s.Group.Spec.ReadOnlyListener.Port)
+	return data, addEndpoint("ro-", server.Group.ReadOnlyListenerName(), server.Group.Spec.ReadOnlyListener.Port)
 }

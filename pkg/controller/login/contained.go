@@ -10,9 +10,9 @@ import (
 
 // whySystemDatabaseRefused returns why a login must not have a user in one of its databases, or "". Rights in the
 // master or msdb of a contained group are a way to sysadmin.
-func whySystemDatabaseRefused(l *v1alpha1.SQLServerLogin, s declared.Server) string {
-	for _, d := range l.Spec.Databases {
-		if ag.Contained(s.Group.Contained()).System(d.Name) {
+func whySystemDatabaseRefused(login *v1alpha1.SQLServerLogin, server declared.Server) string {
+	for _, d := range login.Spec.Databases {
+		if ag.Contained(server.Group.Contained()).System(d.Name) {
 			return d.Name + " is a system database of the contained group, in which no object can give rights. " +
 				"Remove it from spec.databases"
 		}
@@ -21,10 +21,10 @@ func whySystemDatabaseRefused(l *v1alpha1.SQLServerLogin, s declared.Server) str
 	return ""
 }
 
-// connectionDatabase returns the database for connection strings. A login of a contained group is known only if
-// they name one of the group's.
-func connectionDatabase(s declared.Server, database string) string {
-	group := ag.Contained(s.Group.Contained())
+// connectionDatabase returns the database for connection strings. SQL Server knows a login of a contained group only if
+// the connection names one of the group's databases, so system databases are replaced with those of the group.
+func connectionDatabase(server declared.Server, database string) string {
+	group := ag.Contained(server.Group.Contained())
 	switch name := strings.ToLower(database); {
 	case group == "":
 	case name == "msdb":
@@ -37,10 +37,10 @@ func connectionDatabase(s declared.Server, database string) string {
 }
 
 // describeDatabaseLocation says where a database of a login must be.
-func describeDatabaseLocation(s declared.Server) string {
-	if s.Group.Contained() != "" {
-		return "in " + s.Key.Name + ": a login of a contained group can use only databases that have joined it"
+func describeDatabaseLocation(server declared.Server) string {
+	if server.Group.Contained() != "" {
+		return "in " + server.Key.Name + ": a login of a contained group can use only databases that have joined it"
 	}
 
-	return "on " + s.Key.Name
+	return "on " + server.Key.Name
 }

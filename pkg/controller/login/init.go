@@ -15,23 +15,23 @@ import (
 
 // findInitializingDatabase returns a database of the login whose init scripts have not ended, or "". A login that has
 // no connection Secret yet waits for it, because the Secret lets applications start.
-func (r *Reconciler) findInitializingDatabase(ctx context.Context, l *v1alpha1.SQLServerLogin) (string, error) {
-	if l.Status.Binding != nil {
+func (r *Reconciler) findInitializingDatabase(ctx context.Context, login *v1alpha1.SQLServerLogin) (string, error) {
+	if login.Status.Binding != nil {
 		return "", nil
 	}
 
 	var all v1alpha1.SQLServerDatabaseList
-	if err := r.List(ctx, &all, client.InNamespace(l.Namespace), client.UnsafeDisableDeepCopy); err != nil &&
+	if err := r.List(ctx, &all, client.InNamespace(login.Namespace), client.UnsafeDisableDeepCopy); err != nil &&
 		!meta.IsNoMatchError(err) {
-		return "", fmt.Errorf("list the databases of namespace %s: %w", l.Namespace, err)
+		return "", fmt.Errorf("list the databases of namespace %s: %w", login.Namespace, err)
 	}
 
 	for i := range all.Items {
 		db := &all.Items[i]
-		if db.Spec.ServerRef == l.Spec.ServerRef && db.InitPending() && !hasConflict(db) &&
-			slices.ContainsFunc(taskDatabases(l), func(d ag.LoginDatabase) bool {
-				return strings.EqualFold(d.Name, db.DatabaseName())
-			}) {
+		willRunScripts := db.Spec.ServerRef == login.Spec.ServerRef && db.InitPending() && !hasConflict(db)
+		isThisDatabase := func(d ag.LoginDatabase) bool { return strings.EqualFold(d.Name, db.DatabaseName()) }
+
+		if willRunScripts && slices.ContainsFunc(taskDatabases(login), isThisDatabase) {
 			return db.DatabaseName(), nil
 		}
 	}

@@ -17,21 +17,23 @@ import (
 )
 
 // whyMetadataInvalid returns why the connection Secret cannot have the labels and annotations of the spec, or "".
-func whyMetadataInvalid(c v1alpha1.LoginConnection) string {
+func whyMetadataInvalid(connection v1alpha1.LoginConnection) string {
 	path := field.NewPath("spec", "connection")
 
 	errs := slices.Concat(
-		metavalidation.ValidateLabels(c.Labels, path.Child("labels")),
-		apivalidation.ValidateAnnotations(c.Annotations, path.Child("annotations")),
+		metavalidation.ValidateLabels(connection.Labels, path.Child("labels")),
+		apivalidation.ValidateAnnotations(connection.Annotations, path.Child("annotations")),
 	)
 	if len(errs) > 0 {
 		// The first in a fixed order, so that the status does not change from pass to pass.
-		return slices.MinFunc(errs, func(a, b *field.Error) int {
-			return strings.Compare(a.Error(), b.Error())
+		return slices.MinFunc(errs, func(answer, b *field.Error) int {
+			return strings.Compare(answer.Error(), b.Error())
 		}).Error()
 	}
 
-	for _, key := range slices.Concat(slices.Sorted(maps.Keys(c.Labels)), slices.Sorted(maps.Keys(c.Annotations))) {
+	for _, key := range slices.Concat(
+		slices.Sorted(maps.Keys(connection.Labels)), slices.Sorted(maps.Keys(connection.Annotations)),
+	) {
 		if strings.HasPrefix(key, v1alpha1.Group+"/") ||
 			slices.Contains([]string{v1alpha1.LabelName, v1alpha1.LabelManagedBy, v1alpha1.LabelInstance}, key) {
 			return fmt.Sprintf("the key %s belongs to the operator: remove it from spec.connection", key)
@@ -44,62 +46,64 @@ func whyMetadataInvalid(c v1alpha1.LoginConnection) string {
 // whyNotSharable returns why the password in a user's Secret may not be published with the metadata of the spec, or "".
 // Labels and annotations can tell another program to copy the connection Secret elsewhere, so the author of a login
 // could otherwise read any Secret of the namespace.
-func whyNotSharable(l *v1alpha1.SQLServerLogin, password *corev1.Secret) string {
-	c := l.Spec.Connection
-	if len(c.Labels)+len(c.Annotations) == 0 ||
-		passwordOrigin(l, password) == "" ||
+func whyNotSharable(login *v1alpha1.SQLServerLogin, password *corev1.Secret) string {
+	connection := login.Spec.Connection
+	if len(connection.Labels)+len(connection.Annotations) == 0 ||
+		passwordOrigin(login, password) == "" ||
 		password.Labels[v1alpha1.LabelUsable] == "true" {
 		return ""
 	}
 
 	return fmt.Sprintf("the labels and annotations in spec.connection can make other programs copy the password in "+
 		"Secret %s. To allow that: %s",
-		password.Name, advice.On(l.Namespace, "secret", password.Name).Label(v1alpha1.LabelUsable, "true"))
+		password.Name, advice.On(login.Namespace, "secret", password.Name).Label(v1alpha1.LabelUsable, "true"))
 }
 
 // passwordOrigin returns the name of the user's Secret that the password in a Secret has come from, or "". A login
-// keeps its password when passwordSecretRef is removed, so that can also be true of the operator's Secrets.
-func passwordOrigin(l *v1alpha1.SQLServerLogin, secret *corev1.Secret) string {
+// keeps its password when passwordSecretRef is removed, so the operator's Secrets can hold a user's password too.
+func passwordOrigin(login *v1alpha1.SQLServerLogin, secret *corev1.Secret) string {
 	switch {
 	case secret == nil:
 		return ""
-	case ownsSecret(l, secret):
+	case ownsSecret(login, secret):
 		return secret.Annotations[v1alpha1.AnnotationPasswordFrom]
 	}
 
 	return secret.Name
 }
 
-func setPasswordOrigin(o *metav1.ObjectMeta, name string) {
-	delete(o.Annotations, v1alpha1.AnnotationPasswordFrom)
+// setPasswordOrigin records the name of the user's Secret that a password has come from. An empty name removes the
+// record.
+func setPasswordOrigin(objectMeta *metav1.ObjectMeta, name string) {
+	delete(objectMeta.Annotations, v1alpha1.AnnotationPasswordFrom)
 
 	if name != "" {
-		metav1.SetMetaDataAnnotation(o, v1alpha1.AnnotationPasswordFrom, name)
+		metav1.SetMetaDataAnnotation(objectMeta, v1alpha1.AnnotationPasswordFrom, name)
 	}
 }
 
 // applyDeclaredMetadata gives the connection Secret the labels and annotations of the spec, and removes those that the
-// spec had before. What others have set stays.
-func applyDeclaredMetadata(o *metav1.ObjectMeta, c v1alpha1.LoginConnection) {
-	for key := range strings.SplitSeq(o.Annotations[v1alpha1.AnnotationDeclaredLabels], ",") {
-		delete(o.Labels, key)
+// spec had before. Two annotations record their keys, so that what others have set stays.
+func applyDeclaredMetadata(objectMeta *metav1.ObjectMeta, connection v1alpha1.LoginConnection) {
+	for key := range strings.SplitSeq(objectMeta.Annotations[v1alpha1.AnnotationDeclaredLabels], ",") {
+		delete(objectMeta.Labels, key)
 	}
 
-	for key := range strings.SplitSeq(o.Annotations[v1alpha1.AnnotationDeclaredAnnotations], ",") {
-		delete(o.Annotations, key)
+	for key := range strings.SplitSeq(objectMeta.Annotations[v1alpha1.AnnotationDeclaredAnnotations], ",") {
+		delete(objectMeta.Annotations, key)
 	}
 
-	set := func(record string, entries map[string]string, put func(o *metav1.ObjectMeta, key, value string)) {
-		delete(o.Annotations, record)
+	set := func(record string, entries map[string]string, put func(objectMeta *metav1.ObjectMeta, key, value string)) {
+		delete(objectMeta.Annotations, record)
 
 		for key, value := range entries {
-			put(o, key, value)
+			put(objectMeta, key, value)
 		}
 
 		if len(entries) > 0 {
-			metav1.SetMetaDataAnnotation(o, record, strings.Join(slices.Sorted(maps.Keys(entries)), ","))
+			metav1.SetMetaDataAnnotation(objectMeta, record, strings.Join(slices.Sorted(maps.Keys(entries)), ","))
 		}
 	}
-	set(v1alpha1.AnnotationDeclaredLabels, c.Labels, metav1.SetMetaDataLabel)
-	set(v1alpha1.AnnotationDeclaredAnnotations, c.Annotations, metav1.SetMetaDataAnnotation)
+	set(v1alpha1.AnnotationDeclaredLabels, connection.Labels, metav1.SetMetaDataLabel)
+	set(v1alpha1.AnnotationDeclaredAnnotations, connection.Annotations, metav1.SetMetaDataAnnotation)
 }

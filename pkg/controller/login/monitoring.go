@@ -50,37 +50,39 @@ func (r *Monitoring) SetupWithManager(mgr ctrl.Manager) error {
 func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	r.secrets.stopWatching(req.NamespacedName)
 
-	s, err := declared.FindServer(ctx, r.Client, req.NamespacedName)
-	if err != nil || s.Gone {
+	server, err := declared.FindServer(ctx, r.Client, req.NamespacedName)
+	if err != nil || server.Gone {
 		return ctrl.Result{}, err
 	}
 
-	stored := meta.FindStatusCondition(s.Status().Conditions, v1alpha1.ConditionMonitoringLoginReady)
-	if stored == nil && s.ServerSpec().MonitoringLogin == nil {
+	stored := meta.FindStatusCondition(server.Status().Conditions, v1alpha1.ConditionMonitoringLoginReady)
+	if stored == nil && server.ServerSpec().MonitoringLogin == nil {
 		return ctrl.Result{}, nil
 	}
 
 	ready := declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the monitoring login yet")
-	again := taskPollInterval
-	if stored != nil && stored.ObservedGeneration == s.Meta().Generation {
-		if ready, again, err = r.ensureLogin(ctx, s, *stored); err != nil {
+	delay := taskPollInterval
+	if stored != nil && stored.ObservedGeneration == server.Meta().Generation {
+		if ready, delay, err = r.ensureLogin(ctx, server, *stored); err != nil {
 			return ctrl.Result{}, err
 		}
 	}
 
-	next := s.Copy()
+	next := server.Copy()
 	now := r.Clock.Now()
 
-	ready.Type, ready.ObservedGeneration, ready.LastTransitionTime = v1alpha1.ConditionMonitoringLoginReady,
-		s.Meta().Generation, metav1.NewTime(now)
+	ready.Type = v1alpha1.ConditionMonitoringLoginReady
+
+	ready.ObservedGeneration = server.Meta().Generation
+	ready.LastTransitionTime = metav1.NewTime(now)
 	if list := next.StatusFields().Conditions; ready.Status == "" {
 		meta.RemoveStatusCondition(list, ready.Type)
 	} else {
 		meta.SetStatusCondition(list, ready)
 	}
 
-	if equality.Semantic.DeepEqual(s.Status().Conditions, next.Status().Conditions) {
-		return ctrl.Result{RequeueAfter: again}, nil
+	if equality.Semantic.DeepEqual(server.Status().Conditions, next.Status().Conditions) {
+		return ctrl.Result{RequeueAfter: delay}, nil
 	}
 
 	next.NoteProblems(now)
@@ -88,126 +90,136 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	err = r.Status().Patch(
 		ctx,
 		next.Object(),
-		client.MergeFromWithOptions(s.Object(), client.MergeFromWithOptimisticLock{}),
+		client.MergeFromWithOptions(server.Object(), client.MergeFromWithOptimisticLock{}),
 		client.FieldOwner(declared.FieldOwner),
 	)
 	if apierrors.IsConflict(err) {
 		return ctrl.Result{RequeueAfter: taskPollInterval}, nil
 	}
 
-	return ctrl.Result{RequeueAfter: again}, client.IgnoreNotFound(err)
+	return ctrl.Result{RequeueAfter: delay}, client.IgnoreNotFound(err)
 }
 
+// monitoringBlocked returns the results of ensureLogin for a fault that a user must fix.
 func monitoringBlocked(format string, args ...any) (metav1.Condition, time.Duration, error) {
 	return declared.No(v1alpha1.ReasonMonitoringLoginBlocked, fmt.Sprintf(format, args...)), declared.ForPerson, nil
 }
 
-// ensureLogin sends the task, and returns the condition and the delay until the next pass. Both are zero once
-// the login is dropped.
+// ensureLogin has the primary apply the monitoring login, or drop it if the spec no longer has one. It returns the
+// condition and the delay until the next pass. Both are zero once the login is dropped.
 func (r *Monitoring) ensureLogin(
 	ctx context.Context,
-	s declared.Server,
+	server declared.Server,
 	stored metav1.Condition,
 ) (metav1.Condition, time.Duration, error) {
-	spec := s.ServerSpec().MonitoringLogin
+	spec := server.ServerSpec().MonitoringLogin
 	version := ""
-	t := ag.LoginTask{Delete: true}
+	task := ag.LoginTask{Delete: true}
 
-	failed := "cannot drop the monitoring login: "
+	failurePrefix := "cannot drop the monitoring login: "
 	var flaw *passwordflaw.Flaw
 	if spec != nil {
-		secret, why, err := r.readPasswordSecret(ctx, s, spec)
+		secret, why, err := r.readPasswordSecret(ctx, server, spec)
 		if err != nil {
 			return stored, 0, err
 		}
 
-		failed = "cannot apply spec.monitoringLogin: "
+		failurePrefix = "cannot apply spec.monitoringLogin: "
 		if why != "" {
-			return monitoringBlocked("%s%s", failed, why)
+			return monitoringBlocked("%s%s", failurePrefix, why)
 		}
 
 		key := spec.PasswordSecretRef.Key
-		t = ag.LoginTask{Name: spec.Name, Password: ag.Password(textfile.SharedPassword(secret.Data[key]))}
+		task = ag.LoginTask{Name: spec.Name, Password: ag.Password(textfile.SharedPassword(secret.Data[key]))}
 		version = secret.ResourceVersion
-		flaw = passwordflaw.InSecret(s.Key.Namespace, secret.Name, key, secret.Data[key])
-		r.secrets.watchSecret(client.ObjectKeyFromObject(s.Object()), seenSecret{name: secret.Name, version: version})
+		flaw = passwordflaw.InSecret(server.Key.Namespace, secret.Name, key, secret.Data[key])
+		r.secrets.watchSecret(client.ObjectKeyFromObject(server.Object()), seenSecret{
+			name:    secret.Name,
+			version: version,
+		})
 	}
 
 	unavailable := func(why string) (metav1.Condition, time.Duration, error) {
 		return declared.Unknown(v1alpha1.ReasonServerUnavailable,
 			"cannot check the monitoring login: "+why), declared.AfterFailure, nil
 	}
-	if s.Why != "" {
-		return unavailable(s.Why)
+	if server.Why != "" {
+		return unavailable(server.Why)
 	}
 
-	a, err := tasks.Ask(ctx, r.Tasks, tasks.Target{Key: s.Key, Replica: s.Primary, Pod: s.Pod}, ag.Task{
-		ID:    fmt.Sprintf("monitoring login/%d/%d/%s", s.Meta().Generation, s.Epoch, version),
+	answer, err := tasks.Ask(ctx, r.Tasks, tasks.Target{
+		Key:     server.Key,
+		Replica: server.Primary,
+		Pod:     server.Pod,
+	}, ag.Task{
+		ID:    fmt.Sprintf("monitoring login/%d/%d/%s", server.Meta().Generation, server.Epoch, version),
 		Kind:  ag.TaskMonitoringLogin,
-		AGUID: s.UID,
-		Epoch: s.Epoch,
-		Login: &t,
+		AGUID: server.UID,
+		Epoch: server.Epoch,
+		Login: &task,
 	})
 	switch {
-	case tasks.TooOld(a, err):
+	case tasks.TooOld(answer, err):
 		return monitoringBlocked("%s%s runs an older instance manager. To update it: %s",
-			failed, s.Primary, advice.For(s.Key.Namespace, s.Key.Name).RestartReplica(s.Primary))
+			failurePrefix, server.Primary,
+			advice.For(server.Key.Namespace, server.Key.Name).RestartReplica(server.Primary))
 	case err != nil:
-		return unavailable("the instance manager of " + s.Primary + " does not respond")
-	case a.Error != nil && (a.Error.Kind == ag.ErrPerson || a.Error.Kind == ag.ErrMsg):
-		_, message := ag.PersonNeeded(a.Error.Message)
-		return monitoringBlocked("%s%s", failed, message)
-	case a.Error != nil:
-		return unavailable(a.Error.Message)
-	case a.State != ag.TaskDone || a.Login == nil: // every check starts as a running task
+		return unavailable("the instance manager of " + server.Primary + " does not respond")
+	case answer.Error != nil && (answer.Error.Kind == ag.ErrPerson || answer.Error.Kind == ag.ErrMsg):
+		_, message := ag.PersonNeeded(answer.Error.Message)
+		return monitoringBlocked("%s%s", failurePrefix, message)
+	case answer.Error != nil:
+		return unavailable(answer.Error.Message)
+	case answer.State != ag.TaskDone || answer.Login == nil: // every check starts as a running task
 		return stored, taskPollInterval, nil
-	case len(a.Login.Behind) > 0:
+	case len(answer.Login.Behind) > 0:
 		return declared.Unknown(v1alpha1.ReasonLoginInProgress,
-			"waiting for "+strings.Join(a.Login.Behind, ", ")+
+			"waiting for "+strings.Join(answer.Login.Behind, ", ")+
 				" to copy the monitoring login"), databaseWaitInterval, nil
 	case spec == nil:
 		return metav1.Condition{}, 0, nil
 	}
 
 	message := "monitoring tools can log in as " + spec.Name
-	again := declared.AtRest
-	if silent := a.Login.Silent; len(silent) > 0 {
-		message = message + "; " + strings.Join(silent, ", ") + " does not respond, and gets the login later"
-		again = declared.ForPerson
+	delay := declared.AtRest
+	if unreachable := answer.Login.Silent; len(unreachable) > 0 {
+		message += "; " + strings.Join(unreachable, ", ") + " does not respond, and gets the login later"
+		delay = declared.ForPerson
 	}
 
-	return usableCondition(message, flaw), again, nil
+	return usableCondition(message, flaw), delay, nil
 }
 
 // readPasswordSecret returns the Secret with the password, or why the spec cannot be applied.
 func (r *Monitoring) readPasswordSecret(
 	ctx context.Context,
-	s declared.Server,
+	server declared.Server,
 	spec *v1alpha1.MonitoringLoginSpec,
 ) (secret *corev1.Secret, why string, err error) {
 	ref := spec.PasswordSecretRef
 	secret = &corev1.Secret{}
-	if err := r.Live.Get(
-		ctx, client.ObjectKey{Namespace: s.Key.Namespace, Name: ref.Name}, secret,
-	); client.IgnoreNotFound(err) != nil {
+
+	err = r.Live.Get(ctx, client.ObjectKey{Namespace: server.Key.Namespace, Name: ref.Name}, secret)
+	if client.IgnoreNotFound(err) != nil {
 		return nil, "", fmt.Errorf("read Secret %s: %w", ref.Name, err)
 	}
 
-	var ours corev1.SecretList
-	if err := r.List(ctx, &ours, client.InNamespace(s.Key.Namespace),
+	var operatorSecrets corev1.SecretList
+	if err := r.List(ctx, &operatorSecrets, client.InNamespace(server.Key.Namespace),
 		client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, "", fmt.Errorf("list the operator's Secrets: %w", err)
 	}
 
 	password := textfile.SharedPassword(secret.Data[ref.Key])
 	// A login object may have named the Secret before the server did. Its author then has the password.
-	copied := slices.IndexFunc(ours.Items, func(x corev1.Secret) bool {
-		return x.Annotations[v1alpha1.AnnotationLogin] != "" && string(x.Data[keyPassword]) == password
+	copied := slices.IndexFunc(operatorSecrets.Items, func(other corev1.Secret) bool {
+		return other.Annotations[v1alpha1.AnnotationLogin] != "" && string(other.Data[keyPassword]) == password
 	})
-	switch g := s.Group; {
+
+	switch {
 	case objectsync.ReservedLogin(spec.Name):
 		why = "the name " + spec.Name + " belongs to SQL Server or to the operator. Choose another one"
-	case g != nil && g.Spec.ServerObjects != nil && g.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport:
+	case isLoginSyncOff(server):
 		why = "no secondary gets the login while serverObjects.logins is Report. Set that to Sync"
 	case len(password) == 0:
 		why = fmt.Sprintf("there is no Secret %s with the key %s. Create it with the password", ref.Name, ref.Key)
@@ -217,12 +229,12 @@ func (r *Monitoring) readPasswordSecret(
 		why = "Secret " + ref.Name +
 			" belongs to the operator, or holds a certificate authority or a recovery key. Name another one"
 	case !isText(password):
-		flaw := passwordflaw.InSecret(s.Key.Namespace, ref.Name, ref.Key, secret.Data[ref.Key])
+		flaw := passwordflaw.InSecret(server.Key.Namespace, ref.Name, ref.Key, secret.Data[ref.Key])
 		why = fmt.Sprintf("the password in Secret %s is not text: it %s. "+
 			"The login gets the password when you correct the Secret. %s", ref.Name, flaw.Cause, flaw.Remedy())
 	case copied >= 0:
 		why = fmt.Sprintf("the SQLServerLogin %s has the same password. Put a new one into Secret %s",
-			ours.Items[copied].Annotations[v1alpha1.AnnotationLogin], ref.Name)
+			operatorSecrets.Items[copied].Annotations[v1alpha1.AnnotationLogin], ref.Name)
 	}
 
 	return secret, why, nil

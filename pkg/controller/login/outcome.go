@@ -33,91 +33,91 @@ type outcome struct {
 }
 
 // storedReadyCondition returns the object's stored condition Ready.
-func storedReadyCondition(l *v1alpha1.SQLServerLogin) metav1.Condition {
-	return declared.Current(l,
+func storedReadyCondition(login *v1alpha1.SQLServerLogin) metav1.Condition {
+	return declared.Current(login,
 		declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the login yet"))
 }
 
 // loginTaskOutcome converts the instance manager's response to a task into an outcome.
 func loginTaskOutcome(
-	a ag.TaskAnswer,
+	answer ag.TaskAnswer,
 	err error,
-	l *v1alpha1.SQLServerLogin,
-	s declared.Server,
-	p passwordState,
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
+	passwords passwordState,
 ) outcome {
 	switch {
-	case l.IsWindows() && tasks.TooOld(a, err):
+	case login.IsWindows() && tasks.TooOld(answer, err):
 		return outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
-				s.Primary+" has yet to restart with spec.activeDirectory"),
+				server.Primary+" has yet to restart with spec.activeDirectory"),
 			requeueAfter: declared.AfterFailure,
 		}
 	case managerapi.Unsupported(err):
 		return outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
 				"%s runs an older instance manager, which does not know logins: %s",
-				s.Primary, advice.For(l.Namespace, s.Key.Name).RestartReplica(s.Primary))),
+				server.Primary, advice.For(login.Namespace, server.Key.Name).RestartReplica(server.Primary))),
 			requeueAfter: declared.ForPerson,
 		}
 	case err != nil:
 		return outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
-				fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)),
+				fmt.Sprintf("the instance manager of %s does not respond: %v", server.Primary, err)),
 			requeueAfter: declared.AfterFailure,
 		}
-	case a.State == ag.TaskRunning:
+	case answer.State == ag.TaskRunning:
 		// Every check starts as a running task, even if nothing has changed, so keep the condition until
 		// there is a result.
-		if c := storedReadyCondition(l); c.ObservedGeneration == l.Generation &&
-			(c.Status != metav1.ConditionTrue || p.isPublished()) {
-			return outcome{ready: c, step: l.Status.Step, requeueAfter: taskPollInterval}
+		if c := storedReadyCondition(login); c.ObservedGeneration == login.Generation &&
+			(c.Status != metav1.ConditionTrue || passwords.isPublished()) {
+			return outcome{ready: c, step: login.Status.Step, requeueAfter: taskPollInterval}
 		}
 
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary),
-			step:         a.Step,
+			ready:        declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+server.Primary),
+			step:         answer.Step,
 			requeueAfter: taskPollInterval,
 		}
-	case a.State == ag.TaskDone && a.Login != nil:
-		return succeededOutcome(*a.Login, l, s, p)
-	case a.Error == nil:
+	case answer.State == ag.TaskDone && answer.Login != nil:
+		return succeededOutcome(*answer.Login, login, server, passwords)
+	case answer.Error == nil:
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonStatementFailed, s.Primary+" gave no reason"),
+			ready:        declared.No(v1alpha1.ReasonStatementFailed, server.Primary+" gave no reason"),
 			requeueAfter: declared.AfterFailure,
 		}
 	}
 
-	o := outcome{taskResult: a.Login, requeueAfter: declared.AfterFailure}
-	reason, message := ag.PersonNeeded(a.Error.Message)
+	result := outcome{taskResult: answer.Login, requeueAfter: declared.AfterFailure}
+	reason, message := ag.PersonNeeded(answer.Error.Message)
 	switch {
 	case reason != "":
-		o.ready = declared.No(reason, message+remedyFor(reason, l, s))
-		o.refused = a.Login == nil
-		o.requeueAfter = declared.ForPerson
-	case a.Error.Kind == ag.ErrMsg:
-		o.ready = declared.No(v1alpha1.ReasonStatementFailed, a.Error.Error())
+		result.ready = declared.No(reason, message+remedyFor(reason, login, server))
+		result.refused = answer.Login == nil
+		result.requeueAfter = declared.ForPerson
+	case answer.Error.Kind == ag.ErrMsg:
+		result.ready = declared.No(v1alpha1.ReasonStatementFailed, answer.Error.Error())
 	default:
-		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable, a.Error.Message)
+		result.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable, answer.Error.Message)
 	}
 
-	return o
+	return result
 }
 
 // remedyFor returns the advice to append to the message for a reason that requires a person to act, or "".
-func remedyFor(reason string, l *v1alpha1.SQLServerLogin, s declared.Server) string {
-	secret, key, ours := l.PasswordSecret()
-	rotate := advice.For(l.Namespace, s.Key.Name).RotatePassword(l.LoginName())
+func remedyFor(reason string, login *v1alpha1.SQLServerLogin, server declared.Server) string {
+	secret, key, isGenerated := login.PasswordSecret()
+	rotate := advice.For(login.Namespace, server.Key.Name).RotatePassword(login.LoginName())
 	switch {
-	case reason == ag.ReasonPasswordDiffers && ours && l.Status.SID != "":
+	case reason == ag.ReasonPasswordDiffers && isGenerated && login.Status.SID != "":
 		return fmt.Sprintf(". Put its password into the key %s of Secret %s, or set a new one: %s", key, secret, rotate)
 	case reason == ag.ReasonPasswordDiffers:
 		return fmt.Sprintf(". Put its password into the key %s of Secret %s", key, secret)
-	case reason == ag.ReasonDropped && ours && !l.IsWindows():
+	case reason == ag.ReasonDropped && isGenerated && !login.IsWindows():
 		return ". To create it again with a new password: " + rotate
 	case reason == ag.ReasonDropped:
 		return ". To create it again, delete this object and apply it again"
-	case reason == ag.ReasonAccountNotFound && len(domainNameWarnings(l)) > 0:
+	case reason == ag.ReasonAccountNotFound && len(domainNameWarnings(login)) > 0:
 		return ". SQL Server on Linux supports only the short name of a domain, which has no dot"
 	case reason == ag.ReasonWeakPassword:
 		return " Change it in Secret " + secret
@@ -127,65 +127,79 @@ func remedyFor(reason string, l *v1alpha1.SQLServerLogin, s declared.Server) str
 }
 
 // succeededOutcome returns the outcome of a task that has succeeded on the primary.
-func succeededOutcome(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p passwordState) outcome {
-	o := outcome{taskResult: &r, applied: true, requeueAfter: declared.AtRest}
+func succeededOutcome(
+	taskResult ag.LoginResult,
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
+	passwords passwordState,
+) outcome {
+	result := outcome{taskResult: &taskResult, applied: true, requeueAfter: declared.AtRest}
 	switch {
-	case r.LookedUp:
+	case taskResult.LookedUp:
 		return outcome{
-			taskResult:   &r,
-			ready:        declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary),
+			taskResult:   &taskResult,
+			ready:        declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+server.Primary),
 			requeueAfter: taskPollInterval,
 		}
-	case len(r.Missing) > 0:
-		o.ready = declared.No(v1alpha1.ReasonWaitingForDatabase,
-			fmt.Sprintf("waiting for database %s %s", strings.Join(r.Missing, ", "), describeDatabaseLocation(s)))
-		o.requeueAfter = databaseWaitInterval
+	case len(taskResult.Missing) > 0:
+		result.ready = declared.No(v1alpha1.ReasonWaitingForDatabase,
+			fmt.Sprintf("waiting for database %s %s",
+				strings.Join(taskResult.Missing, ", "), describeDatabaseLocation(server)))
+		result.requeueAfter = databaseWaitInterval
 
-		return o
-	case p.mustWaitFor(r.Behind):
-		o.ready = declared.No(v1alpha1.ReasonLoginInProgress,
-			"waiting for "+strings.Join(r.Behind, ", ")+" to copy the login")
-		o.requeueAfter = taskPollInterval
+		return result
+	case passwords.mustWaitFor(taskResult.Behind):
+		result.ready = declared.No(v1alpha1.ReasonLoginInProgress,
+			"waiting for "+strings.Join(taskResult.Behind, ", ")+" to copy the login")
+		result.requeueAfter = taskPollInterval
 
-		return o
-	case len(r.Silent) > 0:
-		o.requeueAfter = declared.ForPerson
+		return result
+	case len(taskResult.Silent) > 0:
+		result.requeueAfter = declared.ForPerson
 	}
 
-	o.usable = true
-	if r.Rights == nil && hasUnrevokedGrants(l) {
-		o.ready = declared.No(v1alpha1.ReasonManagerOutdated,
+	result.usable = true
+	if taskResult.Rights == nil && hasUnrevokedGrants(login) {
+		result.ready = declared.No(v1alpha1.ReasonManagerOutdated,
 			fmt.Sprintf("login %s keeps roles that are no longer declared, because %s runs an older instance manager, "+
 				"which revokes nothing: %s",
-				l.LoginName(), s.Primary, advice.For(l.Namespace, s.Key.Name).RestartReplica(s.Primary)))
-		o.requeueAfter = declared.ForPerson
+				login.LoginName(), server.Primary,
+				advice.For(login.Namespace, server.Key.Name).RestartReplica(server.Primary)))
+		result.requeueAfter = declared.ForPerson
 
-		return o
+		return result
 	}
 
-	message := fmt.Sprintf("login %s can be used on %s", l.LoginName(), s.Key.Name)
-	if len(r.Silent) > 0 {
-		n := 0
-		for _, replica := range s.Group.Replicas() {
+	message := fmt.Sprintf("login %s can be used on %s", login.LoginName(), server.Key.Name)
+	if len(taskResult.Silent) > 0 {
+		dataReplicas := 0
+		for _, replica := range server.Group.Replicas() {
 			if replica.AvailabilityMode != v1alpha1.ConfigurationOnly {
-				n++
+				dataReplicas++
 			}
 		}
 
 		message = fmt.Sprintf("login %s is on %d of %d replicas: %s does not respond, and gets it later",
-			l.LoginName(), n-len(r.Silent), n, strings.Join(r.Silent, ", "))
+			login.LoginName(), dataReplicas-len(taskResult.Silent), dataReplicas, strings.Join(taskResult.Silent, ", "))
 	}
 
-	if g := s.Group; g != nil &&
-		g.Spec.ServerObjects != nil &&
-		g.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport {
+	if isLoginSyncOff(server) {
 		message = fmt.Sprintf("login %s is on %s only, because serverObjects.logins of %s is Report",
-			l.LoginName(), s.Primary, s.Key.Name)
+			login.LoginName(), server.Primary, server.Key.Name)
 	}
 
-	o.ready = usableCondition(message, p.flaw)
+	result.ready = usableCondition(message, passwords.flaw)
 
-	return o
+	return result
+}
+
+// isLoginSyncOff reports whether the server is a group that does not copy logins to its secondaries.
+func isLoginSyncOff(server declared.Server) bool {
+	group := server.Group
+
+	return group != nil &&
+		group.Spec.ServerObjects != nil &&
+		group.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport
 }
 
 // usableCondition returns the condition for a login that can be used. flaw is that of its password, or nil.
@@ -200,14 +214,14 @@ func usableCondition(message string, flaw *passwordflaw.Flaw) metav1.Condition {
 	return ready
 }
 
-// shouldPublish reports whether to write the password to the connection Secret now. The first write waits
-// until the login is usable, including its databases. Later writes follow the login's password, whatever
-// the state of the databases.
-func (o *outcome) shouldPublish(p passwordState) bool {
+// shouldPublish reports whether to write the password to the connection Secret now. The first write waits until the
+// login is usable, including its databases. Later writes follow the login's password, whatever the state of the
+// databases. While the write waits for replicas, shouldPublish also shortens the delay until the next pass.
+func (o *outcome) shouldPublish(passwords passwordState) bool {
 	switch {
-	case o.taskResult == nil, o.taskResult.LookedUp, !o.usable && p.connection == nil:
+	case o.taskResult == nil, o.taskResult.LookedUp, !o.usable && passwords.connection == nil:
 		return false
-	case p.mustWaitFor(o.taskResult.Behind):
+	case passwords.mustWaitFor(o.taskResult.Behind):
 		o.requeueAfter = taskPollInterval
 		return false
 	}
@@ -217,15 +231,16 @@ func (o *outcome) shouldPublish(p passwordState) bool {
 
 // withRequestResult adds the result of a rotate request, if there is one. The request keeps running until the new
 // password is published or the login is refused.
-func (o outcome) withRequestResult(q *v1alpha1.Request, p passwordState) outcome {
+func (o outcome) withRequestResult(request *v1alpha1.Request, passwords passwordState) outcome {
 	switch {
-	case q == nil:
-	case o.published && hasRotationBegun(p.passwordSecret, q):
-		o.request = declared.Answer(q, v1alpha1.RequestDone, "", "the login and its Secrets have the new password")
+	case request == nil:
+	case o.published && hasRotationBegun(passwords.passwordSecret, request):
+		o.request = declared.Answer(request, v1alpha1.RequestDone, "",
+			"the login and its Secrets have the new password")
 	case o.refused:
-		o.request = declared.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
+		o.request = declared.Answer(request, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
 	default:
-		o.request = declared.Answer(q, v1alpha1.RequestRunning, "", o.ready.Message)
+		o.request = declared.Answer(request, v1alpha1.RequestRunning, "", o.ready.Message)
 		if o.published {
 			o.requeueAfter = taskPollInterval // the login was adopted in this pass; the next one rotates its password
 		}
@@ -235,25 +250,25 @@ func (o outcome) withRequestResult(q *v1alpha1.Request, p passwordState) outcome
 }
 
 // fillStatus writes the outcome into the status.
-func (o outcome) fillStatus(l *v1alpha1.SQLServerLogin, now time.Time) {
-	s := &l.Status
-	s.Step = o.step
+func (o outcome) fillStatus(login *v1alpha1.SQLServerLogin, now time.Time) {
+	status := &login.Status
+	status.Step = o.step
 	if o.taskResult != nil {
-		s.Rights = rightsStatus(l, o.taskResult.Rights)
-		differences := append(domainNameWarnings(l), o.taskResult.Differences...)
-		s.SID = o.taskResult.SID
-		s.Differences = differences[:min(len(differences), maxDifferences)]
+		status.Rights = rightsStatus(login, o.taskResult.Rights)
+		differences := append(domainNameWarnings(login), o.taskResult.Differences...)
+		status.SID = o.taskResult.SID
+		status.Differences = differences[:min(len(differences), maxDifferences)]
 	}
 
 	if o.applied {
-		s.AppliedGeneration = l.Generation
+		status.AppliedGeneration = login.Generation
 	}
 
 	if o.published {
-		s.Binding = &v1alpha1.LoginBinding{Name: l.ConnectionSecretName()}
+		status.Binding = &v1alpha1.LoginBinding{Name: login.ConnectionSecretName()}
 	}
 
-	declared.Fill(l, o.ready, o.request, now)
+	declared.Fill(login, o.ready, o.request, now)
 }
 
 // maxDifferences is the maximum length of status.differences.

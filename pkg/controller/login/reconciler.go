@@ -1,6 +1,8 @@
 // Package login reconciles SQLServerLogin objects. The primary's instance manager creates the login on the server. This
 // package sends it the task, and maintains the Secret with the password and the Secret that applications use to
 // connect. It also keeps the login that a server declares for monitoring tools.
+//
+// Begin reading at ensureLogin of [Reconciler].
 package login
 
 import (
@@ -34,8 +36,8 @@ const (
 	databaseWaitInterval = 5 * time.Second
 )
 
-// loginCopyTimeout is how long a new password is withheld from applications while a responding replica
-// has not copied the login.
+// loginCopyTimeout is how long a new password is withheld from applications while a responding replica has not copied
+// the login.
 const loginCopyTimeout = 30 * time.Second
 
 // Event reasons for a deleted object: its login was dropped, or was kept although deletionPolicy is Delete.
@@ -86,27 +88,33 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return declared.Over(ctx, r.Client, req, &v1alpha1.SQLServerLogin{}, newList(), r.reconcileLogin, r.finalizeLogin)
 }
 
+// reconcileLogin runs the pass over an object that is not being deleted, and returns the delay until the next one. An
+// operator that has just started may postpone the check, but only if the login's Secrets need no work.
 func (r *Reconciler) reconcileLogin(
 	ctx context.Context,
-	l *v1alpha1.SQLServerLogin,
-	s declared.Server,
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
 ) (time.Duration, error) {
-	if delay := r.Start.Delay(l, s); delay > 0 && r.secretsAgree(ctx, l) {
+	if delay := r.Start.Delay(login, server); delay > 0 && r.secretsAgree(ctx, login) {
 		return delay, nil
 	}
 
-	o, err := r.ensureLogin(ctx, l, s)
+	result, err := r.ensureLogin(ctx, login, server)
 	if err != nil {
 		return 0, err
 	}
 
-	return r.writeOutcome(ctx, l, o)
+	return r.writeOutcome(ctx, login, result)
 }
 
-// ensureLogin validates the object, sends the task to the primary, updates the Secrets, and returns the
-// result for the status.
-func (r *Reconciler) ensureLogin(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (outcome, error) {
-	request, err := declared.Request(l)
+// ensureLogin validates the object, loads its passwords, has the primary apply the login, and returns the result for
+// the status.
+func (r *Reconciler) ensureLogin(
+	ctx context.Context,
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
+) (outcome, error) {
+	request, err := declared.Request(login)
 	if err != nil {
 		return outcome{
 			ready:        declared.No(v1alpha1.ReasonInvalidAnnotation, err.Error()),
@@ -114,119 +122,140 @@ func (r *Reconciler) ensureLogin(ctx context.Context, l *v1alpha1.SQLServerLogin
 		}, nil
 	}
 
-	if why := whyRequestInvalid(l, request); why != "" {
-		return outcome{
-			ready:        storedReadyCondition(l),
-			requeueAfter: taskPollInterval,
-			request:      declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation, why),
-		}, nil
+	if result, blocked := outcomeIfBlocked(login, server, request); blocked {
+		return result, nil
 	}
 
-	if why := cmp.Or(
-		whyReserved(l), whyDirectoryMissing(l, s), whyMonitoringNameTaken(l, s), whySystemDatabaseRefused(l, s),
-	); why != "" {
-		return outcome{
-			ready:        declared.No(v1alpha1.ReasonLoginRefused, why),
-			refused:      true,
-			requeueAfter: declared.AtRest,
-		}.withRequestResult(request, passwordState{}), nil
-	}
-
-	if s.Older != "" {
-		conflict := declared.No(v1alpha1.ReasonConflict,
-			fmt.Sprintf("the object %s is older and declares login %s too", s.Older, l.LoginName()))
-
-		return outcome{
-			ready:        conflict,
-			refused:      true,
-			requeueAfter: declared.AtRest,
-		}.withRequestResult(request, passwordState{}), nil
-	}
-
-	if s.Why != "" {
-		return outcome{
-			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
-			requeueAfter: declared.AfterFailure,
-		}, nil
-	}
-
-	if name, err := r.findInitializingDatabase(ctx, l); err != nil || name != "" {
+	if name, err := r.findInitializingDatabase(ctx, login); err != nil || name != "" {
 		return outcome{
 			ready:        declared.No(v1alpha1.ReasonInitializing, "waiting for the init scripts of database "+name),
 			requeueAfter: databaseWaitInterval,
 		}, err
 	}
 
-	p, problem, err := r.loadPasswords(ctx, l, request)
+	passwords, problem, err := r.loadPasswords(ctx, login, request)
 	if err != nil {
 		return outcome{}, err
 	}
 
 	if problem != nil {
+		refusal := outcome{ready: *problem, refused: true, requeueAfter: declared.ForPerson}
+		return refusal.withRequestResult(request, passwords), nil
+	}
+
+	if name, _, isGenerated := login.PasswordSecret(); !isGenerated {
+		r.secrets.watchSecret(client.ObjectKeyFromObject(login), seenSecret{name: name, version: passwords.version})
+	}
+
+	ready := storedReadyCondition(login)
+	isInProgress := ready.Status == metav1.ConditionFalse && ready.Reason == v1alpha1.ReasonLoginInProgress
+	passwords.copyTimedOut = isInProgress && r.Clock.Since(ready.LastTransitionTime.Time) >= loginCopyTimeout
+
+	return r.applyLogin(ctx, login, server, request, passwords)
+}
+
+// outcomeIfBlocked returns an outcome and true if no task can be sent, because the request is invalid, the login is not
+// allowed, an older object declares it, or the server is unavailable. request can be nil.
+func outcomeIfBlocked(
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
+	request *v1alpha1.Request,
+) (outcome, bool) {
+	if why := whyRequestInvalid(login, request); why != "" {
 		return outcome{
-			ready:        *problem,
-			refused:      true,
-			requeueAfter: declared.ForPerson,
-		}.withRequestResult(request, p), nil
+			ready:        storedReadyCondition(login),
+			requeueAfter: taskPollInterval,
+			request:      declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation, why),
+		}, true
 	}
 
-	if name, _, ours := l.PasswordSecret(); !ours {
-		r.secrets.watchSecret(client.ObjectKeyFromObject(l), seenSecret{name: name, version: p.version})
+	refuse := func(reason, message string) outcome {
+		refusal := outcome{ready: declared.No(reason, message), refused: true, requeueAfter: declared.AtRest}
+		return refusal.withRequestResult(request, passwordState{})
 	}
 
-	c := storedReadyCondition(l)
+	whyRefused := cmp.Or(
+		whyReserved(login),
+		whyDirectoryMissing(login, server),
+		whyMonitoringNameTaken(login, server),
+		whySystemDatabaseRefused(login, server),
+	)
 
-	p.copyTimedOut = c.Status == metav1.ConditionFalse &&
-		c.Reason == v1alpha1.ReasonLoginInProgress &&
-		r.Clock.Since(c.LastTransitionTime.Time) >= loginCopyTimeout
-	a, err := r.sendLoginTask(ctx, l, s, p.version, ag.LoginTask{
-		Name:       l.LoginName(),
-		Password:   p.wanted,
-		Earlier:    p.earlier,
-		SID:        l.Status.SID,
-		Asked:      p.rotating,
-		Unused:     p.passwordSecret == nil && p.connection == nil && l.Status.Binding == nil,
-		Apply:      l.Status.AppliedGeneration != l.Generation,
-		Databases:  taskDatabases(l),
-		EarlierSID: p.publishedSID(l, s),
-		Granted:    recordedGrants(l),
-		Exact:      l.Spec.Rights == v1alpha1.RightsExact,
+	switch {
+	case whyRefused != "":
+		return refuse(v1alpha1.ReasonLoginRefused, whyRefused), true
+	case server.Older != "":
+		conflict := fmt.Sprintf("the object %s is older and declares login %s too", server.Older, login.LoginName())
+		return refuse(v1alpha1.ReasonConflict, conflict), true
+	case server.Why != "":
+		return outcome{
+			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			requeueAfter: declared.AfterFailure,
+		}, true
+	}
+
+	return outcome{}, false
+}
+
+// applyLogin sends the login task to the primary or polls it, and then updates the Secrets to match the result. request
+// is a rotate request, or nil.
+func (r *Reconciler) applyLogin(
+	ctx context.Context,
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
+	request *v1alpha1.Request,
+	passwords passwordState,
+) (outcome, error) {
+	answer, taskErr := r.sendLoginTask(ctx, login, server, passwords.version, ag.LoginTask{
+		Name:       login.LoginName(),
+		Password:   passwords.wanted,
+		Earlier:    passwords.earlier,
+		SID:        login.Status.SID,
+		Asked:      passwords.rotating,
+		Unused:     passwords.passwordSecret == nil && passwords.connection == nil && login.Status.Binding == nil,
+		Apply:      login.Status.AppliedGeneration != login.Generation,
+		Databases:  taskDatabases(login),
+		EarlierSID: passwords.publishedSID(login, server),
+		Granted:    recordedGrants(login),
+		Exact:      login.Spec.Rights == v1alpha1.RightsExact,
 	})
-	if a.Login != nil && a.Login.SID == ag.SIDOfSA {
+	if answer.Login != nil && answer.Login.SID == ag.SIDOfSA {
 		// An older instance manager has adopted sa under this name. Once its SID is in the status, later
 		// passes send no task.
-		return outcome{
-			ready:        declared.No(v1alpha1.ReasonLoginRefused, renamedSAMessage(l)),
-			taskResult:   a.Login,
+		refusal := outcome{
+			ready:        declared.No(v1alpha1.ReasonLoginRefused, renamedSAMessage(login)),
+			taskResult:   answer.Login,
 			refused:      true,
 			requeueAfter: declared.AtRest,
-		}.withRequestResult(request, p), nil
+		}
+
+		return refusal.withRequestResult(request, passwords), nil
 	}
 
-	o := loginTaskOutcome(a, err, l, s, p)
+	result := loginTaskOutcome(answer, taskErr, login, server, passwords)
+
+	var err error
 	switch {
-	case o.refused && p.rotating:
-		err = r.abandonRotation(ctx, p)
-	case o.shouldPublish(p):
-		err = r.publishConnection(ctx, l, s, p, &o)
-	default:
-		err = nil
+	case result.refused && passwords.rotating:
+		err = r.abandonRotation(ctx, passwords)
+	case result.shouldPublish(passwords):
+		err = r.publishConnection(ctx, login, server, passwords, &result)
 	}
 
-	return o.withRequestResult(request, p), err
+	return result.withRequestResult(request, passwords), err
 }
 
 // whyRequestInvalid returns why a request is invalid for this login, or "".
-func whyRequestInvalid(l *v1alpha1.SQLServerLogin, q *v1alpha1.Request) string {
-	secret, _, ours := l.PasswordSecret()
+func whyRequestInvalid(login *v1alpha1.SQLServerLogin, request *v1alpha1.Request) string {
+	secret, _, isGenerated := login.PasswordSecret()
 	switch {
-	case q == nil:
+	case request == nil:
 		return ""
-	case q.Kind != v1alpha1.RequestRotate:
-		return fmt.Sprintf("a login has no request %q; it has %q", q.Kind, v1alpha1.RequestRotate)
-	case l.IsWindows():
+	case request.Kind != v1alpha1.RequestRotate:
+		return fmt.Sprintf("a login has no request %q; it has %q", request.Kind, v1alpha1.RequestRotate)
+	case login.IsWindows():
 		return "a Windows login has no password in SQL Server: change it in the directory"
-	case !ours:
+	case !isGenerated:
 		return "the password is in your Secret " + secret + ": change it there, and the login gets it within a minute"
 	}
 
@@ -237,100 +266,109 @@ func whyRequestInvalid(l *v1alpha1.SQLServerLogin, q *v1alpha1.Request) string {
 // is never taken for that of another.
 func (r *Reconciler) sendLoginTask(
 	ctx context.Context,
-	l *v1alpha1.SQLServerLogin,
-	s declared.Server,
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
 	version string,
-	t ag.LoginTask,
+	task ag.LoginTask,
 ) (ag.TaskAnswer, error) {
-	t.Object = string(l.UID)
+	task.Object = string(login.UID)
 
-	t.ObjectName = l.Name
+	task.ObjectName = login.Name
 	kind := ag.TaskLogin
-	if l.IsWindows() {
+	if login.IsWindows() {
 		kind = ag.TaskWindowsLogin
-		version = version + "/" + t.SID
-		t.Unused = l.Status.AppliedGeneration == 0
+		version = version + "/" + task.SID
+		task.Unused = login.Status.AppliedGeneration == 0
 	}
 
-	return s.Ask(ctx, r.Tasks, l, "/"+version, ag.Task{Kind: kind, Login: &t})
+	return server.Ask(ctx, r.Tasks, login, "/"+version, ag.Task{Kind: kind, Login: &task})
 }
 
 // finalizeLogin drops the login of a deleted object, if its server still exists, and then deletes its Secrets. If the
 // login is kept, so are the Secrets.
 func (r *Reconciler) finalizeLogin(
 	ctx context.Context,
-	l *v1alpha1.SQLServerLogin,
-	s declared.Server,
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
 ) (time.Duration, error) {
 	switch {
-	case whyReserved(l) != "":
-		return 0, r.deleteSecrets(ctx, l)
-	case l.Status.SID == "":
+	case whyReserved(login) != "":
+		return 0, r.deleteSecrets(ctx, login)
+	case login.Status.SID == "":
 		// This object never had a login. If its connection Secret exists, applications use the login of an earlier
 		// object, so keep the Secrets.
-		if connection, err := r.readSecret(ctx, l, l.ConnectionSecretName()); err != nil ||
-			(connection != nil && ownsSecret(l, connection)) {
+		connection, err := r.readSecret(ctx, login, login.ConnectionSecretName())
+		if err != nil {
 			return 0, err
 		}
 
-		return 0, r.deleteSecrets(ctx, l)
-	case s.Gone:
-		r.recordLoginKept(l, s.Why+", and the login stays on its volumes")
+		if connection != nil && ownsSecret(login, connection) {
+			return 0, nil
+		}
+
+		return 0, r.deleteSecrets(ctx, login)
+	case server.Gone:
+		r.recordLoginKept(login, server.Why+", and the login stays on its volumes")
 		return 0, nil
-	case s.Why != "":
-		return r.writeOutcome(ctx, l, outcome{
-			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
+	case server.Why != "":
+		return r.writeOutcome(ctx, login, outcome{
+			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, server.Why),
 			requeueAfter: declared.AfterFailure,
 		})
 	}
 
-	a, err := r.sendLoginTask(ctx, l, s, "delete", ag.LoginTask{
-		Name:      l.LoginName(),
-		SID:       l.Status.SID,
+	answer, err := r.sendLoginTask(ctx, login, server, "delete", ag.LoginTask{
+		Name:      login.LoginName(),
+		SID:       login.Status.SID,
 		Delete:    true,
-		Databases: taskDatabases(l),
-		Granted:   recordedGrants(l),
+		Databases: taskDatabases(login),
+		Granted:   recordedGrants(login),
 	})
-	if err != nil || a.State != ag.TaskDone {
-		return r.writeOutcome(ctx, l, loginTaskOutcome(a, err, l, s, passwordState{}))
+	if err != nil || answer.State != ag.TaskDone {
+		return r.writeOutcome(ctx, login, loginTaskOutcome(answer, err, login, server, passwordState{}))
 	}
 
 	var left []string
 	switch {
-	case a.Login != nil && a.Login.Kept != "":
-		r.recordLoginKept(l, a.Login.Kept)
+	case answer.Login != nil && answer.Login.Kept != "":
+		r.recordLoginKept(login, answer.Login.Kept)
 		return 0, nil
-	case a.Login != nil:
-		left = a.Login.Differences
-	case len(l.Spec.Databases) > 0:
+	case answer.Login != nil:
+		left = answer.Login.Differences
+	case len(login.Spec.Databases) > 0:
 		left = []string{
-			"its users stay in their databases with their roles, because " + s.Primary +
+			"its users stay in their databases with their roles, because " + server.Primary +
 				" runs an older instance manager",
 		}
 	}
 
 	if len(left) == 0 {
-		r.Recorder.Eventf(l, nil, corev1.EventTypeNormal, eventDropped, "Reconcile", "dropped login %s on %s",
-			l.LoginName(), s.Key.Name)
+		r.Recorder.Eventf(login, nil, corev1.EventTypeNormal, eventDropped, "Reconcile", "dropped login %s on %s",
+			login.LoginName(), server.Key.Name)
 	} else {
 		// The API server refuses an event of more than 1 KiB.
-		r.Recorder.Eventf(l, nil, corev1.EventTypeWarning, eventDropped, "Reconcile", "dropped login %s on %s; %.600s",
-			l.LoginName(), s.Key.Name, strings.Join(left, "; "))
+		r.Recorder.Eventf(login, nil, corev1.EventTypeWarning, eventDropped, "Reconcile",
+			"dropped login %s on %s; %.600s",
+			login.LoginName(), server.Key.Name, strings.Join(left, "; "))
 	}
 
-	return 0, r.deleteSecrets(ctx, l)
+	return 0, r.deleteSecrets(ctx, login)
 }
 
-func (r *Reconciler) recordLoginKept(l *v1alpha1.SQLServerLogin, why string) {
-	r.Recorder.Eventf(l, nil, corev1.EventTypeWarning, eventKept, "Reconcile",
+func (r *Reconciler) recordLoginKept(login *v1alpha1.SQLServerLogin, why string) {
+	r.Recorder.Eventf(login, nil, corev1.EventTypeWarning, eventKept, "Reconcile",
 		"did not drop login %s: %s. Its Secrets stay too, so that the object finds its login when it is applied again",
-		l.LoginName(), why)
+		login.LoginName(), why)
 }
 
-func (r *Reconciler) writeOutcome(ctx context.Context, l *v1alpha1.SQLServerLogin, o outcome) (time.Duration, error) {
-	was := l.DeepCopy()
-	o.fillStatus(l, r.Clock.Now())
-	_, err := declared.Write(ctx, r.Client, was, l)
+func (r *Reconciler) writeOutcome(
+	ctx context.Context,
+	login *v1alpha1.SQLServerLogin,
+	result outcome,
+) (time.Duration, error) {
+	was := login.DeepCopy()
+	result.fillStatus(login, r.Clock.Now())
+	_, err := declared.Write(ctx, r.Client, was, login)
 
-	return o.requeueAfter, err
+	return result.requeueAfter, err
 }

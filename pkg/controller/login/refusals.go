@@ -16,62 +16,63 @@ import (
 // everything that it can detect itself, because a pod may run an older instance manager that lacks these checks.
 
 // whyReserved returns why no object may manage this login, or "".
-func whyReserved(l *v1alpha1.SQLServerLogin) string {
+func whyReserved(login *v1alpha1.SQLServerLogin) string {
 	switch {
-	case l.Status.SID == ag.SIDOfSA:
-		return renamedSAMessage(l)
-	case objectsync.ReservedLogin(l.LoginName()):
+	case login.Status.SID == ag.SIDOfSA:
+		return renamedSAMessage(login)
+	case objectsync.ReservedLogin(login.LoginName()):
 		return fmt.Sprintf("SQL Server takes the name %s for sa, or for another login of its own or of the operator. "+
-			"Choose another name", l.LoginName())
+			"Choose another name", login.LoginName())
 	}
 
 	return ""
 }
 
-// whyMonitoringNameTaken returns why an object must not have its name on this server, or "". Unlike a reserved one,
-// such an object can still drop the login that it has created.
-func whyMonitoringNameTaken(l *v1alpha1.SQLServerLogin, s declared.Server) string {
-	if s.Gone ||
-		s.ServerSpec().MonitoringLogin == nil ||
-		!objectsync.SameName(l.LoginName(), s.ServerSpec().MonitoringLogin.Name) {
+// whyMonitoringNameTaken returns a refusal if the login has the name of the server's monitoring login, or "". Unlike
+// an object with a reserved name, such an object can still drop the login that it has created.
+func whyMonitoringNameTaken(login *v1alpha1.SQLServerLogin, server declared.Server) string {
+	if server.Gone ||
+		server.ServerSpec().MonitoringLogin == nil ||
+		!objectsync.SameName(login.LoginName(), server.ServerSpec().MonitoringLogin.Name) {
 		return ""
 	}
 
 	return fmt.Sprintf("spec.monitoringLogin of %s has the name %s, so no object can have it. Choose another name",
-		s.Key.Name, l.LoginName())
+		server.Key.Name, login.LoginName())
 }
 
 // whyDirectoryMissing returns why a Windows login cannot be on this server, or "".
-func whyDirectoryMissing(l *v1alpha1.SQLServerLogin, s declared.Server) string {
-	if !l.IsWindows() || s.Gone || s.ServerSpec().ActiveDirectory != nil {
+func whyDirectoryMissing(login *v1alpha1.SQLServerLogin, server declared.Server) string {
+	if !login.IsWindows() || server.Gone || server.ServerSpec().ActiveDirectory != nil {
 		return ""
 	}
 
-	return "a Windows login needs a domain. Set spec.activeDirectory of " + s.Key.Name
+	return "a Windows login needs a domain. Set spec.activeDirectory of " + server.Key.Name
 }
 
-func renamedSAMessage(l *v1alpha1.SQLServerLogin) string {
+func renamedSAMessage(login *v1alpha1.SQLServerLogin) string {
 	return fmt.Sprintf("login %s is sa under another name, and no object can have it. "+
-		"Delete this object and Secret %s, and change the password of sa", l.LoginName(), l.ConnectionSecretName())
+		"Delete this object and Secret %s, and change the password of sa",
+		login.LoginName(), login.ConnectionSecretName())
 }
 
 // whySecretReserved returns why the spec must not use one of the Secrets that it names, or "".
-func (r *Reconciler) whySecretReserved(ctx context.Context, l *v1alpha1.SQLServerLogin) (string, error) {
-	used, err := declared.ReservedIn(ctx, r.Client, l.Namespace)
+func (r *Reconciler) whySecretReserved(ctx context.Context, login *v1alpha1.SQLServerLogin) (string, error) {
+	used, err := declared.ReservedIn(ctx, r.Client, login.Namespace)
 	if err != nil {
 		return "", err
 	}
 
-	name, key, _ := l.PasswordSecret()
+	name, key, _ := login.PasswordSecret()
 	if server := used.Owner(name, key); server != "" {
 		return fmt.Sprintf("the key %s of Secret %s belongs to the server %s, and no login can use it. "+
 			"Name a Secret of your own in spec.passwordSecretRef", key, name, server), nil
 	}
 
-	if server := used.Owner(l.ConnectionSecretName(), ""); server != "" {
+	if server := used.Owner(login.ConnectionSecretName(), ""); server != "" {
 		return fmt.Sprintf(
 			"Secret %s belongs to the server %s. Create the object again with another connection.secretName",
-			l.ConnectionSecretName(), server,
+			login.ConnectionSecretName(), server,
 		), nil
 	}
 
@@ -80,7 +81,7 @@ func (r *Reconciler) whySecretReserved(ctx context.Context, l *v1alpha1.SQLServe
 
 // isOtherOperatorSecret reports whether passwordSecretRef names something that the operator has created for a purpose
 // other than this login's password.
-func isOtherOperatorSecret(l *v1alpha1.SQLServerLogin, secret *corev1.Secret, key string) bool {
+func isOtherOperatorSecret(login *v1alpha1.SQLServerLogin, secret *corev1.Secret, key string) bool {
 	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy &&
-		(!ownsSecret(l, secret) || key != keyPassword)
+		(!ownsSecret(login, secret) || key != keyPassword)
 }

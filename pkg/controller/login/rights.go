@@ -7,15 +7,15 @@ import (
 )
 
 // taskDatabases converts the databases in the spec for a task.
-func taskDatabases(l *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
+func taskDatabases(login *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
 	var out []ag.LoginDatabase
-	for _, d := range l.Spec.Databases {
-		x := ag.LoginDatabase{Name: d.Name}
-		for _, role := range d.Roles {
-			x.Roles = append(x.Roles, objectsync.PlainRole(role))
+	for _, declared := range login.Spec.Databases {
+		database := ag.LoginDatabase{Name: declared.Name}
+		for _, role := range declared.Roles {
+			database.Roles = append(database.Roles, objectsync.PlainRole(role))
 		}
 
-		out = append(out, x)
+		out = append(out, database)
 	}
 
 	return out
@@ -23,26 +23,26 @@ func taskDatabases(l *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
 
 // recordedGrants returns the recorded grants of the operator. Release 0.2.0 kept no record, so the roles that it has
 // applied count as granted by the operator.
-func recordedGrants(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
-	if l.Status.Rights == nil {
-		if l.Status.SID != "" && l.Status.AppliedGeneration == l.Generation {
-			return declaredGrants(l)
+func recordedGrants(login *v1alpha1.SQLServerLogin) []ag.LoginGrant {
+	if login.Status.Rights == nil {
+		if login.Status.SID != "" && login.Status.AppliedGeneration == login.Generation {
+			return declaredGrants(login)
 		}
 
 		return nil
 	}
 
 	var out []ag.LoginGrant
-	for _, g := range l.Status.Rights.Granted {
+	for _, g := range login.Status.Rights.Granted {
 		out = append(out, ag.LoginGrant(g))
 	}
 
 	return out
 }
 
-func declaredGrants(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
+func declaredGrants(login *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	var out []ag.LoginGrant
-	for _, d := range taskDatabases(l) {
+	for _, d := range taskDatabases(login) {
 		out = append(out, ag.LoginGrant{Database: d.Name, Roles: d.Roles})
 	}
 
@@ -51,24 +51,25 @@ func declaredGrants(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 
 // rightsStatus returns status.rights after a task. An instance manager of release 0.2.0 reports no rights, and grants
 // everything that is declared.
-func rightsStatus(l *v1alpha1.SQLServerLogin, told *ag.LoginRights) *v1alpha1.LoginRightsStatus {
-	if told == nil {
-		told = &ag.LoginRights{Granted: objectsync.JoinGrants(recordedGrants(l), declaredGrants(l))}
+func rightsStatus(login *v1alpha1.SQLServerLogin, reported *ag.LoginRights) *v1alpha1.LoginRightsStatus {
+	if reported == nil {
+		reported = &ag.LoginRights{Granted: objectsync.JoinGrants(recordedGrants(login), declaredGrants(login))}
 	}
 
-	s := &v1alpha1.LoginRightsStatus{Known: told.Complete}
-	for _, d := range told.Databases {
-		s.Databases = append(s.Databases, v1alpha1.DatabaseRoles(d))
+	status := &v1alpha1.LoginRightsStatus{Known: reported.Complete}
+	for _, d := range reported.Databases {
+		status.Databases = append(status.Databases, v1alpha1.DatabaseRoles(d))
 	}
 
-	for _, g := range told.Granted {
-		s.Granted = append(s.Granted, v1alpha1.LoginGrant(g))
+	for _, g := range reported.Granted {
+		status.Granted = append(status.Granted, v1alpha1.LoginGrant(g))
 	}
 
-	return s
+	return status
 }
 
 // hasUnrevokedGrants reports whether spec.rights is Exact and a recorded grant is no longer declared.
-func hasUnrevokedGrants(l *v1alpha1.SQLServerLogin) bool {
-	return l.Spec.Rights == v1alpha1.RightsExact && objectsync.AnyUndeclared(recordedGrants(l), taskDatabases(l))
+func hasUnrevokedGrants(login *v1alpha1.SQLServerLogin) bool {
+	return login.Spec.Rights == v1alpha1.RightsExact &&
+		objectsync.AnyUndeclared(recordedGrants(login), taskDatabases(login))
 }

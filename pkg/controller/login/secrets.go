@@ -37,7 +37,9 @@ const typeBinding corev1.SecretType = "servicebinding.io/sqlserver"
 
 // passwordState is the state of a login's password in its Secrets.
 type passwordState struct {
-	wanted  ag.Password
+	// wanted is the password that the login must have.
+	wanted ag.Password
+	// earlier are the passwords that the login may still have.
 	earlier []ag.Password
 	// flaw is nil unless wanted has an invisible character.
 	flaw *passwordflaw.Flaw
@@ -45,14 +47,14 @@ type passwordState struct {
 	rotating bool
 	// version is the resourceVersion of the Secret that holds wanted.
 	version string
-	// originSecret names the user's Secret that wanted has come from. It is empty if the operator has
-	// made the password.
+	// originSecret names the user's Secret that wanted has come from. It is empty for a generated password.
 	originSecret string
-	// copyTimedOut is true once the replicas have had the time copying to copy the login.
+	// copyTimedOut is true once the replicas have had loginCopyTimeout to copy the login.
 	copyTimedOut bool
-	// passwordSecret is the Secret with the password, if the operator created it. connection is the Secret that
-	// applications mount. Either may be nil.
-	passwordSecret, connection *corev1.Secret
+	// passwordSecret is the Secret with the password if the operator created it, and otherwise nil.
+	passwordSecret *corev1.Secret
+	// connection is the Secret that applications mount, or nil.
+	connection *corev1.Secret
 }
 
 // isPublished reports whether the connection Secret already has the wanted password.
@@ -61,10 +63,10 @@ func (p passwordState) isPublished() bool {
 }
 
 // publishedSID returns the SID of the login that applications use, or "" if it is unknown. A Windows login has the same
-// SID on every server, so its Secret must be for this one.
-func (p passwordState) publishedSID(l *v1alpha1.SQLServerLogin, s declared.Server) string {
+// SID on every server, so its SID counts only if the connection Secret is for this server.
+func (p passwordState) publishedSID(login *v1alpha1.SQLServerLogin, server declared.Server) string {
 	if p.connection == nil ||
-		(l.IsWindows() && p.connection.Annotations[v1alpha1.AnnotationLoginServer] != s.Key.Name) {
+		(login.IsWindows() && p.connection.Annotations[v1alpha1.AnnotationLoginServer] != server.Key.Name) {
 		return ""
 	}
 
@@ -76,139 +78,197 @@ func (p passwordState) mustWaitFor(replicas []string) bool {
 	return len(replicas) > 0 && !p.isPublished() && !p.copyTimedOut
 }
 
-// loadPasswords reads the login's Secrets, and creates the one with the password if necessary. A non-nil problem is the
-// condition Ready for a fault that a person must fix.
+// loadPasswords reads the login's Secrets. It creates the one with the password if necessary, and stores the new
+// password for a rotate request. A non-nil problem is the condition Ready for a fault that a user must fix.
 func (r *Reconciler) loadPasswords(
 	ctx context.Context,
-	l *v1alpha1.SQLServerLogin,
+	login *v1alpha1.SQLServerLogin,
 	request *v1alpha1.Request,
-) (p passwordState, problem *metav1.Condition, err error) {
-	refuse := func(reason, format string, args ...any) (passwordState, *metav1.Condition, error) {
-		c := declared.No(reason, fmt.Sprintf(format, args...))
-		return p, &c, nil
-	}
-	if why := whyMetadataInvalid(l.Spec.Connection); why != "" {
-		return refuse(v1alpha1.ReasonInvalidSpec, "%s", why)
+) (passwords passwordState, problem *metav1.Condition, err error) {
+	passwords.connection, problem, err = r.loadConnectionSecret(ctx, login)
+	if err != nil || problem != nil || login.IsWindows() {
+		return passwords, problem, err
 	}
 
-	why, err := r.whySecretReserved(ctx, l)
+	secret, problem, err := r.loadPasswordSecret(ctx, login, passwords.connection)
+	if err != nil || problem != nil {
+		return passwords, problem, err
+	}
+
+	passwords.originSecret = passwordOrigin(login, secret)
+	if why := whyNotSharable(login, secret); why != "" {
+		return passwords, newProblem(v1alpha1.ReasonSecretRefused, "%s", why), nil
+	}
+
+	name, key, isGenerated := login.PasswordSecret()
+
+	password := textfile.SharedPassword(secret.Data[key])
+	if len(password) == 0 {
+		return passwords, newProblem(v1alpha1.ReasonSecretKeyMissing,
+			"Secret %s has no key %s with the password of login %s",
+			name, key, login.LoginName()), nil
+	}
+
+	passwords.flaw = passwordflaw.InSecret(login.Namespace, name, key, secret.Data[key])
+	if !isText(password) {
+		return passwords, newProblem(v1alpha1.ReasonWeakPassword,
+			"the password in the key %s of Secret %s is not text: it %s. "+
+				"The login gets the password when you correct the Secret. %s",
+			key, name, passwords.flaw.Cause, passwords.flaw.Remedy()), nil
+	}
+
+	if isGenerated {
+		if secret, err = r.beginRotation(ctx, login, secret, request); err != nil {
+			return passwords, nil, err
+		}
+
+		passwords.passwordSecret = secret
+	}
+
+	passwords.wanted = ag.Password(password)
+	passwords.version = secret.ResourceVersion
+
+	if next := secret.Data[keyNext]; isGenerated && len(next) > 0 {
+		passwords.earlier = []ag.Password{passwords.wanted}
+		passwords.wanted = ag.Password(next)
+		passwords.rotating = true
+		passwords.originSecret = ""
+		passwords.flaw = nil
+	}
+
+	if passwords.connection != nil {
+		// The login may still have the password that applications use now.
+		inUse := ag.Password(passwords.connection.Data[keyPassword])
+		if inUse != "" && inUse != passwords.wanted && !slices.Contains(passwords.earlier, inUse) {
+			passwords.earlier = append(passwords.earlier, inUse)
+		}
+	}
+
+	return passwords, nil, nil
+}
+
+// newProblem returns a False condition Ready with a formatted message.
+func newProblem(reason, format string, args ...any) *metav1.Condition {
+	return new(declared.No(reason, fmt.Sprintf(format, args...)))
+}
+
+// loadConnectionSecret checks the Secret names and the metadata in the spec, and returns the connection Secret, which
+// is nil if it does not exist yet. A non-nil problem says what the spec must not use.
+func (r *Reconciler) loadConnectionSecret(
+	ctx context.Context,
+	login *v1alpha1.SQLServerLogin,
+) (connection *corev1.Secret, problem *metav1.Condition, err error) {
+	if why := whyMetadataInvalid(login.Spec.Connection); why != "" {
+		return nil, newProblem(v1alpha1.ReasonInvalidSpec, "%s", why), nil
+	}
+
+	why, err := r.whySecretReserved(ctx, login)
 	if err != nil {
-		return p, nil, err
+		return nil, nil, err
 	}
 
 	if why != "" {
-		return refuse(v1alpha1.ReasonSecretRefused, "%s", why)
+		return nil, newProblem(v1alpha1.ReasonSecretRefused, "%s", why), nil
 	}
 
-	connection, err := r.readSecret(ctx, l, l.ConnectionSecretName())
+	connection, err = r.readSecret(ctx, login, login.ConnectionSecretName())
 	if err != nil {
-		return p, nil, err
+		return nil, nil, err
 	}
 
-	if connection != nil && !ownsSecret(l, connection) {
-		return refuse(v1alpha1.ReasonNameTaken,
+	if connection != nil && !ownsSecret(login, connection) {
+		return nil, newProblem(v1alpha1.ReasonNameTaken,
 			"Secret %s exists and does not belong to this login: delete it, or create the object again with another "+
-				"connection.secretName", connection.Name)
+				"connection.secretName", connection.Name), nil
 	}
 
-	p.connection = connection
-	if l.IsWindows() {
-		return p, nil, nil
-	}
+	return connection, nil, nil
+}
 
-	name, key, ours := l.PasswordSecret()
-	secret, err := r.readSecret(ctx, l, name)
+// loadPasswordSecret returns the Secret with the password, and creates it unless the spec names a user's Secret. A
+// non-nil problem says why the login cannot use it. connection can be nil.
+func (r *Reconciler) loadPasswordSecret(
+	ctx context.Context,
+	login *v1alpha1.SQLServerLogin,
+	connection *corev1.Secret,
+) (secret *corev1.Secret, problem *metav1.Condition, err error) {
+	name, _, isGenerated := login.PasswordSecret()
+
+	secret, err = r.readSecret(ctx, login, name)
 	switch {
 	case err != nil:
-		return p, nil, err
-	case secret == nil && !ours:
-		return refuse(v1alpha1.ReasonSecretMissing, "Secret %s in spec.passwordSecretRef does not exist", name)
-	case secret == nil:
-		password, err := r.firstPassword(connection)
-		if err != nil {
-			return p, nil, err
-		}
+		return nil, nil, err
+	case secret != nil:
+		return secret, checkPasswordSecret(login, secret), nil
+	case !isGenerated:
+		return nil, newProblem(v1alpha1.ReasonSecretMissing, "Secret %s in spec.passwordSecretRef does not exist",
+			name), nil
+	}
 
-		inherit := func(o *metav1.ObjectMeta) { setPasswordOrigin(o, passwordOrigin(l, connection)) }
-		if secret, err = r.ensureSecret(
-			ctx, l, nil, name, corev1.SecretTypeOpaque, map[string][]byte{keyPassword: password}, inherit,
-		); err != nil {
-			return p, nil, err
-		}
+	password, err := r.firstPassword(connection)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	data := map[string][]byte{keyPassword: password}
+	inheritOrigin := func(meta *metav1.ObjectMeta) { setPasswordOrigin(meta, passwordOrigin(login, connection)) }
+	secret, err = r.ensureSecret(ctx, login, nil, name, corev1.SecretTypeOpaque, data, inheritOrigin)
+
+	return secret, nil, err
+}
+
+// checkPasswordSecret returns the condition Ready that refuses an existing Secret as the source of the login's
+// password, or nil. The password is published in the connection Secret, so it must not be something else's secret.
+func checkPasswordSecret(login *v1alpha1.SQLServerLogin, secret *corev1.Secret) *metav1.Condition {
+	name, key, isGenerated := login.PasswordSecret()
+	switch {
 	case secret.Labels[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority:
-		return refuse(v1alpha1.ReasonSecretRefused,
+		return newProblem(v1alpha1.ReasonSecretRefused,
 			"Secret %s holds a certificate authority. Name another Secret in spec.passwordSecretRef", name)
 	case declared.IsRecoveryKey(secret.Data[key]):
-		return refuse(v1alpha1.ReasonSecretRefused,
+		return newProblem(v1alpha1.ReasonSecretRefused,
 			"the key %s of Secret %s holds a recovery key. Name another Secret in spec.passwordSecretRef", key, name)
 	case key == v1alpha1.MasterKeyPasswordKey && secret.Labels[v1alpha1.LabelUsable] != "":
-		return refuse(v1alpha1.ReasonSecretRefused,
+		return newProblem(v1alpha1.ReasonSecretRefused,
 			"the key %s of Secret %s holds the password of a master key. Name another Secret in spec.passwordSecretRef",
 			key, name)
-	case !ours && isOtherOperatorSecret(l, secret, key):
-		return refuse(v1alpha1.ReasonSecretRefused,
+	case !isGenerated && isOtherOperatorSecret(login, secret, key):
+		return newProblem(v1alpha1.ReasonSecretRefused,
 			"the operator has created Secret %s, and its key %s is not the password of this login. "+
 				"Name a Secret of your own in spec.passwordSecretRef", name, key)
-	case ours && !ownsSecret(l, secret):
-		return refuse(v1alpha1.ReasonNameTaken,
+	case isGenerated && !ownsSecret(login, secret):
+		return newProblem(v1alpha1.ReasonNameTaken,
 			"Secret %s exists and does not belong to this login: name it in spec.passwordSecretRef if it has the "+
 				"password, or delete it", name)
 	}
 
-	p.originSecret = passwordOrigin(l, secret)
-	if why := whyNotSharable(l, secret); why != "" {
-		return refuse(v1alpha1.ReasonSecretRefused, "%s", why)
-	}
-
-	password := textfile.SharedPassword(secret.Data[key])
-	if len(password) == 0 {
-		return refuse(v1alpha1.ReasonSecretKeyMissing, "Secret %s has no key %s with the password of login %s",
-			name, key, l.LoginName())
-	}
-
-	p.flaw = passwordflaw.InSecret(l.Namespace, name, key, secret.Data[key])
-	if !isText(password) {
-		return refuse(v1alpha1.ReasonWeakPassword, "the password in the key %s of Secret %s is not text: it %s. "+
-			"The login gets the password when you correct the Secret. %s", key, name, p.flaw.Cause, p.flaw.Remedy())
-	}
-
-	if ours {
-		if secret, err = r.beginRotation(ctx, l, secret, request); err != nil {
-			return p, nil, err
-		}
-
-		p.passwordSecret = secret
-	}
-
-	p.wanted = ag.Password(password)
-	p.version = secret.ResourceVersion
-	if next := secret.Data[keyNext]; ours && len(next) > 0 {
-		p.wanted, p.earlier, p.rotating, p.originSecret = ag.Password(next), []ag.Password{p.wanted}, true, ""
-		p.flaw = nil
-	}
-
-	if connection != nil {
-		// The login may still have the password that applications use now.
-		if used := ag.Password(connection.Data[keyPassword]); used != "" &&
-			used != p.wanted &&
-			!slices.Contains(p.earlier, used) {
-			p.earlier = append(p.earlier, used)
-		}
-	}
-
-	return p, nil, nil
+	return nil
 }
 
 // secretsAgree reports whether the cache has both Secrets of a login with the same password, and no rotation is in
 // progress. It is false for a password in a user's Secret, which the cache does not have.
-func (r *Reconciler) secretsAgree(ctx context.Context, l *v1alpha1.SQLServerLogin) bool {
-	name, key, ours := l.PasswordSecret()
-	var own, connection corev1.Secret
+func (r *Reconciler) secretsAgree(ctx context.Context, login *v1alpha1.SQLServerLogin) bool {
+	name, key, isGenerated := login.PasswordSecret()
+	if !isGenerated {
+		return false
+	}
 
-	return ours &&
-		r.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, &own) == nil &&
-		r.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: l.ConnectionSecretName()}, &connection) == nil &&
-		len(own.Data[keyNext]) == 0 && bytes.Equal(own.Data[key], connection.Data[keyPassword])
+	var password corev1.Secret
+	if r.Get(ctx, client.ObjectKey{Namespace: login.Namespace, Name: name}, &password) != nil {
+		return false
+	}
+
+	var connection corev1.Secret
+	if r.Get(ctx, client.ObjectKey{
+		Namespace: login.Namespace,
+		Name:      login.ConnectionSecretName(),
+	}, &connection) != nil {
+		return false
+	}
+
+	isRotating := len(password.Data[keyNext]) > 0
+
+	return !isRotating && bytes.Equal(password.Data[key], connection.Data[keyPassword])
 }
 
 // firstPassword returns the password for a new password Secret. If the connection Secret has one, the password Secret
@@ -228,13 +288,13 @@ func (r *Reconciler) firstPassword(connection *corev1.Secret) ([]byte, error) {
 // It stores none until the object has a login.
 func (r *Reconciler) beginRotation(
 	ctx context.Context,
-	l *v1alpha1.SQLServerLogin,
+	login *v1alpha1.SQLServerLogin,
 	secret *corev1.Secret,
 	request *v1alpha1.Request,
 ) (*corev1.Secret, error) {
 	data := maps.Clone(secret.Data)
 	next := secret.DeepCopy()
-	if request != nil && l.Status.SID != "" && !hasRotationBegun(secret, request) {
+	if request != nil && login.Status.SID != "" && !hasRotationBegun(secret, request) {
 		fresh, err := r.NewPassword()
 		if err != nil {
 			return nil, err
@@ -256,64 +316,66 @@ func hasRotationBegun(secret *corev1.Secret, request *v1alpha1.Request) bool {
 // makes the new password the current one in the password Secret.
 func (r *Reconciler) publishConnection(
 	ctx context.Context,
-	l *v1alpha1.SQLServerLogin,
-	s declared.Server,
-	p passwordState,
-	o *outcome,
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
+	passwords passwordState,
+	result *outcome,
 ) error {
 	ca := &corev1.ConfigMap{}
-	name := v1alpha1.CAConfigMapName(s.Key.Name)
-	if err := r.Live.Get(
-		ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, ca,
-	); client.IgnoreNotFound(err) != nil {
+	name := v1alpha1.CAConfigMapName(server.Key.Name)
+
+	err := r.Live.Get(ctx, client.ObjectKey{Namespace: login.Namespace, Name: name}, ca)
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read ConfigMap %s: %w", name, err)
 	}
 
 	if ca.Data[connstr.FileCA] == "" {
-		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable,
-			"the certificate authority of "+s.Key.Name+" does not exist yet")
-		o.requeueAfter = declared.AfterFailure
+		result.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable,
+			"the certificate authority of "+server.Key.Name+" does not exist yet")
+		result.requeueAfter = declared.AfterFailure
 
 		return nil
 	}
 
-	data, err := connectionSecretData(l, s, string(p.wanted), []byte(ca.Data[connstr.FileCA]))
+	data, err := connectionSecretData(login, server, string(passwords.wanted), []byte(ca.Data[connstr.FileCA]))
 	if err != nil {
 		return err
 	}
 
-	describe := func(meta *metav1.ObjectMeta) {
-		if o.taskResult.SID != "" {
-			metav1.SetMetaDataAnnotation(meta, v1alpha1.AnnotationLoginSID, o.taskResult.SID)
+	setMetadata := func(meta *metav1.ObjectMeta) {
+		if result.taskResult.SID != "" {
+			metav1.SetMetaDataAnnotation(meta, v1alpha1.AnnotationLoginSID, result.taskResult.SID)
 		}
 
-		if l.IsWindows() {
-			metav1.SetMetaDataAnnotation(meta, v1alpha1.AnnotationLoginServer, s.Key.Name)
+		if login.IsWindows() {
+			metav1.SetMetaDataAnnotation(meta, v1alpha1.AnnotationLoginServer, server.Key.Name)
 		}
 
-		setPasswordOrigin(meta, p.originSecret)
-		applyDeclaredMetadata(meta, l.Spec.Connection)
+		setPasswordOrigin(meta, passwords.originSecret)
+		applyDeclaredMetadata(meta, login.Spec.Connection)
 	}
 	if _, err = r.ensureSecret(
-		ctx, l, p.connection, l.ConnectionSecretName(), typeBinding, data, describe,
+		ctx, login, passwords.connection, login.ConnectionSecretName(), typeBinding, data, setMetadata,
 	); err != nil {
 		return err
 	}
 
-	o.published = true
+	result.published = true
 
-	if !p.rotating {
+	if !passwords.rotating {
 		return nil
 	}
 
-	return r.endRotation(ctx, p.passwordSecret, []byte(p.wanted))
+	return r.endRotation(ctx, passwords.passwordSecret, []byte(passwords.wanted))
 }
 
 // abandonRotation removes the new password of a refused rotation from the Secret.
-func (r *Reconciler) abandonRotation(ctx context.Context, p passwordState) error {
-	return r.endRotation(ctx, p.passwordSecret, p.passwordSecret.Data[keyPassword])
+func (r *Reconciler) abandonRotation(ctx context.Context, passwords passwordState) error {
+	return r.endRotation(ctx, passwords.passwordSecret, passwords.passwordSecret.Data[keyPassword])
 }
 
+// endRotation makes password the current one in the password Secret, and removes the pending new password. If the
+// password changes, it no longer comes from a user's Secret.
 func (r *Reconciler) endRotation(ctx context.Context, secret *corev1.Secret, password []byte) error {
 	data := maps.Clone(secret.Data)
 	data[keyPassword] = password
@@ -331,10 +393,14 @@ func (r *Reconciler) endRotation(ctx context.Context, secret *corev1.Secret, pas
 
 // readSecret reads a Secret from the API server, so that one that is not yet cached is never overwritten. It
 // returns nil if there is none.
-func (r *Reconciler) readSecret(ctx context.Context, l *v1alpha1.SQLServerLogin, name string) (*corev1.Secret, error) {
+func (r *Reconciler) readSecret(
+	ctx context.Context,
+	login *v1alpha1.SQLServerLogin,
+	name string,
+) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 
-	err := r.Live.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, secret)
+	err := r.Live.Get(ctx, client.ObjectKey{Namespace: login.Namespace, Name: name}, secret)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -347,42 +413,43 @@ func (r *Reconciler) readSecret(ctx context.Context, l *v1alpha1.SQLServerLogin,
 }
 
 // ownsSecret reports whether the operator created the Secret for this object, or for an earlier one of the same name.
-func ownsSecret(l *v1alpha1.SQLServerLogin, secret *corev1.Secret) bool {
+func ownsSecret(login *v1alpha1.SQLServerLogin, secret *corev1.Secret) bool {
 	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy &&
-		secret.Annotations[v1alpha1.AnnotationLogin] == l.Name
+		secret.Annotations[v1alpha1.AnnotationLogin] == login.Name
 }
 
-// ensureSecret creates a Secret, or updates have if it is not nil. describe adds to its metadata.
+// ensureSecret creates a Secret with the data, or updates existing if that is not nil. setMetadata adds to the Secret's
+// labels and annotations.
 func (r *Reconciler) ensureSecret(
 	ctx context.Context,
-	l *v1alpha1.SQLServerLogin,
-	have *corev1.Secret,
+	login *v1alpha1.SQLServerLogin,
+	existing *corev1.Secret,
 	name string,
 	kind corev1.SecretType,
 	data map[string][]byte,
-	describe func(*metav1.ObjectMeta),
+	setMetadata func(*metav1.ObjectMeta),
 ) (*corev1.Secret, error) {
-	secret := have.DeepCopy()
-	if have == nil {
+	secret := existing.DeepCopy()
+	if existing == nil {
 		secret = &corev1.Secret{
 			Type: kind,
 			Data: data,
 			ObjectMeta: metav1.ObjectMeta{
-				Namespace: l.Namespace,
+				Namespace: login.Namespace,
 				Name:      name,
 				Labels: map[string]string{
 					v1alpha1.LabelName:      v1alpha1.AppName,
 					v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 				},
-				Annotations: map[string]string{v1alpha1.AnnotationLogin: l.Name},
+				Annotations: map[string]string{v1alpha1.AnnotationLogin: login.Name},
 			},
 		}
 	}
 
-	describe(&secret.ObjectMeta)
+	setMetadata(&secret.ObjectMeta)
 
-	if have != nil {
-		return r.patchSecret(ctx, have, secret, data)
+	if existing != nil {
+		return r.patchSecret(ctx, existing, secret, data)
 	}
 
 	desired.KeepFromPruning(&secret.ObjectMeta)
@@ -394,27 +461,28 @@ func (r *Reconciler) ensureSecret(
 	return secret, nil
 }
 
-// patchSecret patches a Secret if anything differs. The patch is conditional on the resourceVersion that was read.
+// patchSecret gives the existing Secret the metadata of next and the data, and returns the result. It writes only if
+// something differs. The patch is conditional on the resourceVersion that was read.
 func (r *Reconciler) patchSecret(
 	ctx context.Context,
-	have, next *corev1.Secret,
+	existing, next *corev1.Secret,
 	data map[string][]byte,
 ) (*corev1.Secret, error) {
 	next.Data = data
 	desired.KeepFromPruning(&next.ObjectMeta)
 
-	if equality.Semantic.DeepEqual(have, next) {
-		return have, nil
+	if equality.Semantic.DeepEqual(existing, next) {
+		return existing, nil
 	}
 
 	err := r.Patch(
 		ctx,
 		next,
-		client.MergeFromWithOptions(have, client.MergeFromWithOptimisticLock{}),
+		client.MergeFromWithOptions(existing, client.MergeFromWithOptimisticLock{}),
 		client.FieldOwner(declared.FieldOwner),
 	)
 	if err != nil {
-		return nil, fmt.Errorf("change Secret %s: %w", have.Name, err)
+		return nil, fmt.Errorf("change Secret %s: %w", existing.Name, err)
 	}
 
 	return next, nil
@@ -422,15 +490,15 @@ func (r *Reconciler) patchSecret(
 
 // deleteSecrets deletes the Secrets that the operator created for a login. They have no owner reference, because
 // Kubernetes could then delete them while the object is still waiting for its login to be dropped.
-func (r *Reconciler) deleteSecrets(ctx context.Context, l *v1alpha1.SQLServerLogin) error {
-	password, _, _ := l.PasswordSecret()
-	for _, name := range []string{l.ConnectionSecretName(), password} {
-		secret, err := r.readSecret(ctx, l, name)
+func (r *Reconciler) deleteSecrets(ctx context.Context, login *v1alpha1.SQLServerLogin) error {
+	password, _, _ := login.PasswordSecret()
+	for _, name := range []string{login.ConnectionSecretName(), password} {
+		secret, err := r.readSecret(ctx, login, name)
 		if err != nil {
 			return err
 		}
 
-		if secret == nil || !ownsSecret(l, secret) {
+		if secret == nil || !ownsSecret(login, secret) {
 			continue
 		}
 
