@@ -4,4 +4,6 @@
 //
 // That status is the gate: until it says that the data is back, other packages create no group, database or login, give
 // out no backup policy, and route no client. The conditions are derived from it in package status.
+//
+// Begin reading at [Reconciler.Pass].
 package serverrestore

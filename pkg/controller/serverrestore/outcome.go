@@ -22,14 +22,14 @@ const (
 	maxTextBytes = 1000
 )
 
-func inProgressStatus(s *v1alpha1.ServerRestoreStatus, message string) *v1alpha1.ServerRestoreStatus {
-	s.Reason = v1alpha1.ReasonRestoringServer
-	s.Message = message
+func inProgressStatus(status *v1alpha1.ServerRestoreStatus, message string) *v1alpha1.ServerRestoreStatus {
+	status.Reason = v1alpha1.ReasonRestoringServer
+	status.Message = message
 
-	return s
+	return status
 }
 
-// waitingStatus is the status while a replica does not answer. Once the data is back, that changes nothing.
+// waitingStatus returns the status while a replica does not respond. Once the data is back, the status stays as it is.
 func (p pass) waitingStatus(why error) *v1alpha1.ServerRestoreStatus {
 	if p.status.Phase == v1alpha1.ServerRestoreJoining {
 		return p.status
@@ -61,20 +61,23 @@ func (p pass) skippedForDataStatus(replica string) *v1alpha1.ServerRestoreStatus
 }
 
 // statusFromReport converts the report of the first replica into a status.
-func (p pass) statusFromReport(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
-	s := p.status
-	if (r.Total > 0 || r.Standby != nil) &&
-		!slices.ContainsFunc(r.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleVolume }) {
-		p.recordProgress(r)
+func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
+	status := p.status
+
+	hasProgress := report.Total > 0 || report.Standby != nil
+	isVolumeObstacle := func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleVolume }
+
+	if hasProgress && !slices.ContainsFunc(report.Obstacles, isVolumeObstacle) {
+		p.recordProgress(report)
 	}
 
-	if len(r.Obstacles) > 0 {
-		return p.obstructedStatus(r.Obstacles[0], r.Archive)
+	if len(report.Obstacles) > 0 {
+		return p.obstructedStatus(report.Obstacles[0], report.Archive)
 	}
 
-	switch r.Stage {
+	switch report.Stage {
 	case backup.RecoveryHasData:
-		if s.Phase == v1alpha1.ServerRestorePending {
+		if status.Phase == v1alpha1.ServerRestorePending {
 			return p.skippedForDataStatus(p.firstReplica())
 		}
 
@@ -83,12 +86,12 @@ func (p pass) statusFromReport(r backup.RecoveryReport) *v1alpha1.ServerRestoreS
 			p.firstReplica(), p.removeFieldCommand(),
 		))
 	case backup.RecoveryEmpty:
-		if s.Phase == v1alpha1.ServerRestoreJoining {
-			s.Notes = append(
+		if status.Phase == v1alpha1.ServerRestoreJoining {
+			status.Notes = append(
 				[]string{
 					"the volume of " + p.firstReplica() + " was replaced before all databases had joined the group",
 				},
-				s.Notes[:min(len(s.Notes), maxNotes-1)]...,
+				status.Notes[:min(len(status.Notes), maxNotes-1)]...,
 			)
 
 			return p.restoredStatus(v1alpha1.ServerRestoreDone)
@@ -98,79 +101,83 @@ func (p pass) statusFromReport(r backup.RecoveryReport) *v1alpha1.ServerRestoreS
 	case backup.RecoveryIncomplete:
 		return p.statusWithReason(v1alpha1.ReasonRestoreIncomplete, fmt.Sprintf(
 			"%d of %s restored, but not %s. To try again: %s. To continue without them: %s",
-			s.RestoredDatabases, humanize.Count(s.TotalDatabases, "database"), describeFailures(s),
+			status.RestoredDatabases, humanize.Count(status.TotalDatabases, "database"), describeFailures(status),
 			advice.On(p.server.Namespace, "pod", p.firstReplica()).Delete(), p.removeFieldCommand()))
 	case backup.RecoveryJoining:
 		return p.restoredStatus(v1alpha1.ServerRestoreJoining)
 	case backup.RecoveryDone:
 		return p.restoredStatus(v1alpha1.ServerRestoreDone)
 	case backup.RecoveryRestoring:
-		if r.Standby != nil {
-			return p.closedStandbyStatus(r)
+		if report.Standby != nil {
+			return p.closedStandbyStatus(report)
 		}
 
-		return inProgressStatus(s, cmp.Or(r.Step, fmt.Sprintf("restoring %s from archive %s to %s",
-			humanize.Count(s.TotalDatabases, "database"), s.Archive, s.RestoredTo)))
+		return inProgressStatus(status, cmp.Or(report.Step, fmt.Sprintf("restoring %s from archive %s to %s",
+			humanize.Count(status.TotalDatabases, "database"), status.Archive, status.RestoredTo)))
 	case backup.RecoveryPlanning:
 	}
 
-	return p.waitingStatus(errors.New(r.Step))
+	return p.waitingStatus(errors.New(report.Step))
 }
 
-// recordProgress copies the progress.
-func (p pass) recordProgress(r backup.RecoveryReport) {
-	s := p.status
-	if s.Phase == v1alpha1.ServerRestorePending {
-		s.Phase = v1alpha1.ServerRestoreRunning
+// recordProgress copies the first replica's progress into the status. A pending restore now counts as running.
+func (p pass) recordProgress(report backup.RecoveryReport) {
+	status := p.status
+	if status.Phase == v1alpha1.ServerRestorePending {
+		status.Phase = v1alpha1.ServerRestoreRunning
 	}
 
-	s.Archive, s.RestoredTo, s.StartedAt = r.Archive, formatTime(r.Until),
-		new(metav1.NewTime(r.Started.Truncate(time.Second)))
+	status.Archive = report.Archive
+	status.RestoredTo = formatTime(report.Until)
+	status.StartedAt = new(metav1.NewTime(report.Started.Truncate(time.Second)))
+	status.Bytes = report.Bytes
+	status.TotalBytes = report.TotalBytes
+	status.RestoredDatabases = int32(report.Restored) //nolint:gosec // at most 32,767
+	status.TotalDatabases = int32(report.Total)       //nolint:gosec // at most 32,767
+	status.Standby = standbyStatus(report.Standby)
 
-	s.Bytes, s.TotalBytes, s.RestoredDatabases, s.TotalDatabases = r.Bytes, r.TotalBytes, int32(
-		r.Restored,
-	), int32(
-		r.Total,
-	) //nolint:gosec // at most 32,767
-	s.Databases, s.Notes, s.Standby = nil, nil, standbyStatus(r.Standby)
-	for _, d := range r.Databases[:min(len(r.Databases), v1alpha1.MostRestoredDatabases)] {
-		s.Databases = append(s.Databases, v1alpha1.RestoredDatabase{
-			Name:       d.Name,
-			State:      string(d.State),
-			Percent:    int32(d.Percent),
-			RestoredTo: formatTime(d.Until),
-			Message:    humanize.Shorten(d.Message, maxTextBytes), //nolint:gosec // at most 100
+	status.Databases = nil
+	for _, database := range report.Databases[:min(len(report.Databases), v1alpha1.MostRestoredDatabases)] {
+		status.Databases = append(status.Databases, v1alpha1.RestoredDatabase{
+			Name:       database.Name,
+			State:      string(database.State),
+			Percent:    int32(database.Percent), //nolint:gosec // at most 100
+			RestoredTo: formatTime(database.Until),
+			Message:    humanize.Shorten(database.Message, maxTextBytes),
 		})
 	}
 
-	for _, note := range r.Notes[:min(len(r.Notes), maxNotes)] {
-		s.Notes = append(s.Notes, humanize.Shorten(note, maxTextBytes))
+	status.Notes = nil
+	for _, note := range report.Notes[:min(len(report.Notes), maxNotes)] {
+		status.Notes = append(status.Notes, humanize.Shorten(note, maxTextBytes))
 	}
 }
 
+// restoredStatus returns the status once the data is back. phase is Joining or Done.
 func (p pass) restoredStatus(phase v1alpha1.ServerRestorePhase) *v1alpha1.ServerRestoreStatus {
-	s := p.status
-	s.Phase = phase
+	status := p.status
+	status.Phase = phase
 
-	s.Reason = v1alpha1.ReasonServerRestored
-	s.Message = fmt.Sprintf("restored %s from archive %s to %s",
-		humanize.Count(s.RestoredDatabases, "database"), s.Archive, s.RestoredTo)
-	if s.RestoredDatabases < s.TotalDatabases {
-		s.Message += ", but not " + serverplan.Some(failedDatabaseNames(s))
+	status.Reason = v1alpha1.ReasonServerRestored
+	status.Message = fmt.Sprintf("restored %s from archive %s to %s",
+		humanize.Count(status.RestoredDatabases, "database"), status.Archive, status.RestoredTo)
+	if status.RestoredDatabases < status.TotalDatabases {
+		status.Message += ", but not " + serverplan.Some(failedDatabaseNames(status))
 	}
 
 	if phase == v1alpha1.ServerRestoreDone {
-		s.CompletedAt = p.now()
+		status.CompletedAt = p.now()
 	}
 
-	return s
+	return status
 }
 
-// obstructedStatus adds to an obstacle how it is removed from an immutable field.
-func (p pass) obstructedStatus(o backup.Obstacle, archive string) *v1alpha1.ServerRestoreStatus {
-	p.status.Obstacle = string(o.Reason)
-	message := o.String()
-	switch o.Reason {
+// obstructedStatus returns the status of a restore that an obstacle blocks. The message says how to remove the
+// obstacle, which often means recreating the resource, because spec.restoreFrom cannot be changed.
+func (p pass) obstructedStatus(obstacle backup.Obstacle, archive string) *v1alpha1.ServerRestoreStatus {
+	p.status.Obstacle = string(obstacle.Reason)
+	message := obstacle.String()
+	switch obstacle.Reason {
 	case backup.ObstacleNewerArchive:
 		return p.statusWithReason(v1alpha1.ReasonNewerArchive, fmt.Sprintf(
 			"%s. To restore the newer one, run %s, and create it again with restoreFrom.archive: %s. "+
@@ -214,8 +221,8 @@ func (p pass) removeFieldCommand() string {
 	return p.adviceObject().RemoveField("restoreFrom")
 }
 
-func failedDatabaseNames(s *v1alpha1.ServerRestoreStatus) (names []string) {
-	for _, d := range s.Databases {
+func failedDatabaseNames(status *v1alpha1.ServerRestoreStatus) (names []string) {
+	for _, d := range status.Databases {
 		if d.State == string(backup.DatabaseFailed) {
 			names = append(names, d.Name)
 		}
@@ -225,13 +232,14 @@ func failedDatabaseNames(s *v1alpha1.ServerRestoreStatus) (names []string) {
 }
 
 // describeFailures names the databases that have failed, and why the first has.
-func describeFailures(s *v1alpha1.ServerRestoreStatus) string {
-	if len(s.Databases) == 0 {
+func describeFailures(status *v1alpha1.ServerRestoreStatus) string {
+	if len(status.Databases) == 0 {
 		return "the others"
 	}
 
 	return fmt.Sprintf(
-		"%s (%s: %s)", serverplan.Some(failedDatabaseNames(s)), s.Databases[0].Name, s.Databases[0].Message,
+		"%s (%s: %s)", serverplan.Some(failedDatabaseNames(status)), status.Databases[0].Name,
+		status.Databases[0].Message,
 	)
 }
 

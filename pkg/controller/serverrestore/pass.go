@@ -22,7 +22,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// pass is one look at an unfinished restore.
+// pass holds the state of one pass over an unfinished restore.
 type pass struct {
 	*Reconciler
 	server      desired.Server
@@ -33,7 +33,8 @@ type pass struct {
 
 func (p pass) firstReplica() string { return p.server.Replicas[0] }
 
-// nextStatus returns the next status.
+// nextStatus advances the restore by one step, and returns the status to store. Before anything is restored, it makes
+// sure that neither the group nor any replica has data.
 func (p pass) nextStatus(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	pending := p.status.Phase == v1alpha1.ServerRestorePending
 	if _, paused := v1alpha1.Paused(p.annotations); paused {
@@ -65,33 +66,35 @@ func (p pass) nextStatus(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	return p.advanceRestore(ctx)
 }
 
-// findReplicaWithData asks the replicas after the first. Each must answer, because one that was not asked can
-// hold the group.
+// findReplicaWithData returns a replica after the first whose volume has data. If it finds none, it returns an error
+// unless each of them has confirmed that it is empty, because a replica that has not responded can hold the group.
 func (p pass) findReplicaWithData(ctx context.Context) (string, error) {
-	var silent error
+	var firstErr error
 	for _, replica := range p.server.Replicas[1:] {
 		report, err := p.sendTask(ctx, replica, ag.RecoverTask{Step: ag.RecoverCheck})
 		switch {
 		case report.Stage == backup.RecoveryHasData:
 			return replica, nil
-		case silent != nil:
+		case firstErr != nil: // keep asking, because a later replica may have data
 		case err != nil:
-			silent = err
+			firstErr = err
 		case report.Stage != backup.RecoveryEmpty:
-			silent = errors.New("waiting for " + replica + " to say whether it has data")
+			firstErr = errors.New("waiting for " + replica + " to say whether it has data")
 		}
 	}
 
-	return "", silent
+	return "", firstErr
 }
 
+// advanceRestore sends the restore task to the first replica. If the backups need certificates, it also has the other
+// replicas restore those.
 func (p pass) advanceRestore(ctx context.Context) *v1alpha1.ServerRestoreStatus {
-	t, err := p.buildRestoreTask(ctx)
+	task, err := p.buildRestoreTask(ctx)
 	if err != nil {
 		return p.missingInputsStatus(ctx, err)
 	}
 
-	report, err := p.sendTask(ctx, p.firstReplica(), t)
+	report, err := p.sendTask(ctx, p.firstReplica(), task)
 	if err != nil {
 		return p.waitingStatus(err)
 	}
@@ -100,34 +103,45 @@ func (p pass) advanceRestore(ctx context.Context) *v1alpha1.ServerRestoreStatus 
 		return p.statusFromReport(report)
 	}
 
-	if t.From.Backup != "" {
-		t.From.At = report.Until
-	}
-
-	t.Step = ag.RecoverCertificates
-	t.From = backup.Recovery{Archive: report.Archive, At: t.From.At}
-
-	t.Own = nil
-	t.Cutover = nil
-	if report.Standby != nil {
-		t.Set = report.Standby.Set
-	}
-
-	notes, err := p.spreadCertificates(ctx, t)
+	notes, err := p.spreadCertificates(ctx, certificateTask(task, report))
 	report.Notes = append(notes, report.Notes...)
-	if err != nil && (report.Stage == backup.RecoveryJoining || report.Stage == backup.RecoveryDone) {
-		report.Stage, report.Step = backup.RecoveryRestoring, err.Error()
+
+	// The restore is not finished while a replica lacks the certificates.
+	hasAllData := report.Stage == backup.RecoveryJoining || report.Stage == backup.RecoveryDone
+	if err != nil && hasAllData {
+		report.Stage = backup.RecoveryRestoring
+		report.Step = err.Error()
 	}
 
 	return p.statusFromReport(report)
 }
 
-// missingInputsStatus is the status while a Secret or ConfigMap cannot be used. A server that has its data needs
-// neither: the field can stay in Git long after they are gone.
+// certificateTask turns the first replica's task into the one for the other replicas, which restore only the
+// certificates. They use the archive and the time that the first replica has reported.
+func certificateTask(task ag.RecoverTask, report backup.RecoveryReport) ag.RecoverTask {
+	at := task.From.At
+	if task.From.Backup != "" {
+		at = report.Until
+	}
+
+	task.Step = ag.RecoverCertificates
+	task.From = backup.Recovery{Archive: report.Archive, At: at}
+	task.Own = nil
+	task.Cutover = nil
+
+	if report.Standby != nil {
+		task.Set = report.Standby.Set
+	}
+
+	return task
+}
+
+// missingInputsStatus returns the status while a Secret or ConfigMap of spec.restoreFrom cannot be used. A server that
+// already has data skips the restore instead, because the field can stay in Git long after those objects are gone.
 func (p pass) missingInputsStatus(ctx context.Context, fault error) *v1alpha1.ServerRestoreStatus {
 	if p.status.Phase == v1alpha1.ServerRestorePending {
-		if report, _ := p.sendTask(ctx, p.firstReplica(),
-			ag.RecoverTask{Step: ag.RecoverCheck}); report.Stage == backup.RecoveryHasData {
+		report, _ := p.sendTask(ctx, p.firstReplica(), ag.RecoverTask{Step: ag.RecoverCheck})
+		if report.Stage == backup.RecoveryHasData {
 			return p.skippedForDataStatus(p.firstReplica())
 		}
 	}
@@ -141,17 +155,17 @@ func (p pass) missingInputsStatus(ctx context.Context, fault error) *v1alpha1.Se
 
 // spreadCertificates gives the other replicas the certificates, without which a database with TDE cannot
 // be copied to them.
-func (p pass) spreadCertificates(ctx context.Context, t ag.RecoverTask) (notes []string, unfinished error) {
+func (p pass) spreadCertificates(ctx context.Context, task ag.RecoverTask) (notes []string, unfinished error) {
 	for i, replica := range p.server.Replicas {
 		if i == 0 || p.server.Group.Replicas()[i].AvailabilityMode == v1alpha1.ConfigurationOnly {
 			continue
 		}
 
-		report, err := p.sendTask(ctx, replica, t)
+		report, err := p.sendTask(ctx, replica, task)
 		switch {
 		case err != nil:
 			unfinished = err
-		case len(report.Obstacles) > 0 && t.Set != "": // a standby must open without the store
+		case len(report.Obstacles) > 0 && task.Set != "": // a standby must open without the store
 			notes = append(notes, fmt.Sprintf(
 				"%s cannot read the certificates, which it needs for a database with TDE: %s",
 				replica, report.Obstacles[0],
@@ -170,10 +184,11 @@ func (p pass) spreadCertificates(ctx context.Context, t ag.RecoverTask) (notes [
 	return notes, unfinished
 }
 
-// buildRestoreTask reads the objects that spec.restoreFrom names.
+// buildRestoreTask returns the task for the first replica, with the credentials and the recovery key that
+// spec.restoreFrom names. An error that a user must fix is a [backups.SpecError].
 func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 	from := p.server.Spec.RestoreFrom
-	t := ag.RecoverTask{
+	task := ag.RecoverTask{
 		Step:       ag.RecoverRestore,
 		EnableJobs: from.Jobs == v1alpha1.JobsEnabled,
 		From: backup.Recovery{
@@ -185,15 +200,16 @@ func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 		},
 	}
 	if from.Follow {
-		t.Cutover = p.requestedCutover()
+		task.Cutover = p.requestedCutover()
 	}
 
 	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
-		t.From.Backup, t.From.At = name, backup.NoMoment()
+		task.From.Backup = name
+		task.From.At = backup.NoMoment()
 	} else if from.PointInTime != "" {
 		var err error
-		if t.From.At, err = time.Parse(time.RFC3339, from.PointInTime); err != nil || t.From.At.IsZero() {
-			return t, backups.SpecError(fmt.Sprintf(
+		if task.From.At, err = time.Parse(time.RFC3339, from.PointInTime); err != nil || task.From.At.IsZero() {
+			return task, backups.SpecError(fmt.Sprintf(
 				"spec.restoreFrom.pointInTime must be a time such as 2026-12-17T14:00:00Z, got %q. %s",
 				from.PointInTime, p.howToCorrect(),
 			))
@@ -201,26 +217,28 @@ func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 	}
 
 	source, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.restoreFrom.store", &from.Store)
-	t.Store = &source
+	task.Store = &source
 	if err != nil {
-		return t, err
+		return task, err
 	}
 
-	if b := p.server.Spec.Backup; p.status.Phase == v1alpha1.ServerRestorePending &&
-		b.Managed() &&
-		!reflect.DeepEqual(b.Store.Location(), source.For) {
-		own, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.backup.store", b.Store)
-		t.Own = &own
+	// A restore that has not begun also gets the store of the server's own backups, if that is another one.
+	ownBackups := p.server.Spec.Backup
+	isPending := p.status.Phase == v1alpha1.ServerRestorePending
+
+	if isPending && ownBackups.Managed() && !reflect.DeepEqual(ownBackups.Store.Location(), source.For) {
+		own, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.backup.store", ownBackups.Store)
+		task.Own = &own
 		if err != nil {
-			return t, err
+			return task, err
 		}
 	}
 
 	if from.RecoveryKeySecretRef != nil {
-		t.Key, err = p.readRecoveryKey(ctx, from.RecoveryKeySecretRef.Name)
+		task.Key, err = p.readRecoveryKey(ctx, from.RecoveryKeySecretRef.Name)
 	}
 
-	return t, err
+	return task, err
 }
 
 // readRecoveryKey reads the recovery key. Only text that is such a key leaves the operator.
@@ -247,31 +265,30 @@ func (p pass) readRecoveryKey(ctx context.Context, name string) (ag.Password, er
 }
 
 // sendTask sends a task to a replica. The error is a sentence for the status.
-func (p pass) sendTask(ctx context.Context, replica string, t ag.RecoverTask) (backup.RecoveryReport, error) {
-	to, err := tasks.Find(ctx, p.Client, ag.Key{
-		Namespace: p.server.Namespace,
-		Name:      p.server.Name,
-	}, replica, p.server.Port())
+func (p pass) sendTask(ctx context.Context, replica string, task ag.RecoverTask) (backup.RecoveryReport, error) {
+	key := ag.Key{Namespace: p.server.Namespace, Name: p.server.Name}
+
+	target, err := tasks.Find(ctx, p.Client, key, replica, p.server.Port())
 	if err != nil {
 		return backup.RecoveryReport{}, fmt.Errorf("cannot read pod %s: %w", replica, err)
 	}
 
-	if to.Owner != p.server.UID || to.Pod.IP == "" {
+	if target.Owner != p.server.UID || target.Pod.IP == "" {
 		return backup.RecoveryReport{}, errors.New("waiting for " + replica + " to start")
 	}
 
-	a, err := tasks.Ask(ctx, p.Tasks, to, ag.Task{
+	answer, err := tasks.Ask(ctx, p.Tasks, target, ag.Task{
 		ID:      "recover " + string(p.server.UID),
 		Kind:    ag.TaskRecover,
 		AGUID:   string(p.server.UID),
-		Recover: &t,
+		Recover: &task,
 	})
 	switch {
 	case err != nil:
 		return backup.RecoveryReport{}, fmt.Errorf("waiting for the instance manager of %s: %w", replica, err)
-	case a.Recovery == nil:
-		return backup.RecoveryReport{}, fmt.Errorf("%s refuses the restore: %s", replica, a.Error.Error())
+	case answer.Recovery == nil:
+		return backup.RecoveryReport{}, fmt.Errorf("%s refuses the restore: %s", replica, answer.Error.Error())
 	}
 
-	return *a.Recovery, nil
+	return *answer.Recovery, nil
 }

@@ -24,10 +24,11 @@ import (
 )
 
 const (
-	// The delays until the next pass: while the restore makes progress, and while it waits for a person.
+	// progressPollInterval is the delay until the next pass while the restore makes progress.
 	progressPollInterval = time.Second
-	blockedPollInterval  = 5 * time.Second
-	workers              = 4
+	// blockedPollInterval is the delay until the next pass while the restore waits for a user.
+	blockedPollInterval = 5 * time.Second
+	workers             = 4
 )
 
 // Reconciler reconciles status.restore. It has queues of its own, so that it cannot delay a failover.
@@ -52,9 +53,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			}).
 			Complete(leader.Only(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 				empty, _ := kind.DeepCopyObject().(client.Object)
-				again, err := r.Pass(ctx, req.NamespacedName, empty)
+				delay, err := r.Pass(ctx, req.NamespacedName, empty)
 
-				return ctrl.Result{RequeueAfter: again}, err
+				return ctrl.Result{RequeueAfter: delay}, err
 			})))
 		if err != nil {
 			return err
@@ -64,48 +65,47 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return nil
 }
 
-func hasUnfinishedRestore(o client.Object) bool {
-	return o.GetDeletionTimestamp() == nil && desired.For(o).RestoreUnfinished()
+func hasUnfinishedRestore(object client.Object) bool {
+	return object.GetDeletionTimestamp() == nil && desired.For(object).RestoreUnfinished()
 }
 
 // Pass takes the restore of one resource a step further, and returns the delay until the next pass. It reads the
-// resource into o from the API server, because a stale status must not open or close a server.
-func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Object) (time.Duration, error) {
-	if err := r.Live.Get(ctx, key, o); err != nil || !hasUnfinishedRestore(o) {
+// resource into object from the API server, because a stale status must not open or close a server.
+func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, object client.Object) (time.Duration, error) {
+	if err := r.Live.Get(ctx, key, object); err != nil || !hasUnfinishedRestore(object) {
 		return 0, client.IgnoreNotFound(err)
 	}
 
-	before, _ := o.DeepCopyObject().(client.Object)
-	s := desired.For(o)
+	before, _ := object.DeepCopyObject().(client.Object)
+	server := desired.For(object)
 
-	status := s.StatusFields().Restore
-	was := *status
-	if was == nil {
+	status := server.StatusFields().Restore
+	stored := *status
+	if stored == nil {
 		// The status comes before any task, so that a removal of the field cannot open a server that is being restored.
-		*status = inProgressStatus(&v1alpha1.ServerRestoreStatus{
-			Phase: v1alpha1.ServerRestorePending,
-		}, "waiting for the servers to start")
+		pending := &v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestorePending}
+		*status = inProgressStatus(pending, "waiting for the servers to start")
 	} else {
-		p := pass{Reconciler: r, server: s, annotations: o.GetAnnotations(), status: was.DeepCopy()}
+		p := pass{Reconciler: r, server: server, annotations: object.GetAnnotations(), status: stored.DeepCopy()}
 		p.status.Obstacle = ""
 		*status = p.nextStatus(ctx)
 	}
 
 	next := *status
-	again := blockedPollInterval
+	delay := blockedPollInterval
 	if next.Reason == v1alpha1.ReasonRestoringServer ||
 		next.Reason == v1alpha1.ReasonCuttingOver ||
-		hasRecentCutoverRequest(o, next, r.Clock.Now()) {
-		again = progressPollInterval
+		hasRecentCutoverRequest(object, next, r.Clock.Now()) {
+		delay = progressPollInterval
 	}
 
-	if equality.Semantic.DeepEqual(was, next) {
-		return again, nil
+	if equality.Semantic.DeepEqual(stored, next) {
+		return delay, nil
 	}
 
 	err := r.Status().Patch(
 		ctx,
-		o,
+		object,
 		client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}),
 		client.FieldOwner(kube.FieldManager),
 	)
@@ -114,11 +114,11 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Ob
 		return progressPollInterval, nil
 	case err != nil:
 		return 0, client.IgnoreNotFound(err)
-	case was != nil && was.StartedAt == nil && next.StartedAt != nil:
-		r.Event(o, corev1.EventTypeNormal, v1alpha1.ReasonRestoringServer, "Restore",
+	case stored != nil && stored.StartedAt == nil && next.StartedAt != nil:
+		r.Event(object, corev1.EventTypeNormal, v1alpha1.ReasonRestoringServer, "Restore",
 			"restoring %s from archive %s to %s",
 			humanize.Count(next.TotalDatabases, "database"), next.Archive, next.RestoredTo)
 	}
 
-	return again, nil
+	return delay, nil
 }

@@ -13,79 +13,88 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// requestedCutover returns the request to open this standby, or nil. The condition Configured names a request that
-// cannot be read.
+// requestedCutover returns the request to open this standby, or nil if there is no valid one. The condition Configured
+// reports a request that cannot be read.
 func (p pass) requestedCutover() *backup.Cutover {
-	q := server.Request(p.server.Object())
-	if q == nil || q.Kind != v1alpha1.RequestCutover || q.Cutover == nil || q.Cutover.UID != string(p.server.UID) ||
-		(q.Cutover.Closure == "" && !q.AllowDataLoss) {
+	request := server.Request(p.server.Object())
+	if request == nil || request.Kind != v1alpha1.RequestCutover || request.Cutover == nil {
+		return nil
+	}
+
+	cutover := request.Cutover
+	if cutover.UID != string(p.server.UID) {
+		return nil
+	}
+
+	// Unless the source has been closed, a cutover can lose data.
+	if cutover.Closure == "" && !request.AllowDataLoss {
 		return nil
 	}
 
 	return &backup.Cutover{
-		ID:              q.ID,
-		Closure:         q.Cutover.Closure,
-		AllowDataLoss:   q.AllowDataLoss,
-		Hold:            q.Cutover.Hold,
-		Without:         q.Cutover.Without,
-		WithoutUnlisted: q.Cutover.WithoutUnlisted,
+		ID:              request.ID,
+		Closure:         cutover.Closure,
+		AllowDataLoss:   request.AllowDataLoss,
+		Hold:            cutover.Hold,
+		Without:         cutover.Without,
+		WithoutUnlisted: cutover.WithoutUnlisted,
 	}
 }
 
-func standbyStatus(r *backup.StandbyReport) *v1alpha1.StandbyStatus {
-	if r == nil {
+func standbyStatus(report *backup.StandbyReport) *v1alpha1.StandbyStatus {
+	if report == nil {
 		return nil
 	}
 
 	return &v1alpha1.StandbyStatus{
-		Source:             r.Source,
-		LogIntervalSeconds: r.LogIntervalSeconds,
-		Request:            r.Request,
-		Waiting:            humanize.Shorten(r.Waiting, maxTextBytes),
-		Opened:             r.Opened,
-		Closure:            r.Closure,
+		Source:             report.Source,
+		LogIntervalSeconds: report.LogIntervalSeconds,
+		Request:            report.Request,
+		Waiting:            humanize.Shorten(report.Waiting, maxTextBytes),
+		Opened:             report.Opened,
+		Closure:            report.Closure,
 	}
 }
 
-// closedStandbyStatus is the status of a standby whose data is not back yet. Its message does not change
-// with each backup.
-func (p pass) closedStandbyStatus(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
-	s := r.Standby
-	of := "standby of " + r.Archive
+// closedStandbyStatus returns the status of a standby that is not yet open to clients. Its message does not change with
+// each backup.
+func (p pass) closedStandbyStatus(report backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
+	standby := report.Standby
+	prefix := "standby of " + report.Archive
 	switch {
-	case s.Opened:
+	case standby.Opened:
 		return p.statusWithReason(v1alpha1.ReasonCuttingOver,
-			cmp.Or(r.Step, "opening "+humanize.Count(p.status.TotalDatabases, "database")))
-	case s.NeedsConsent:
-		return p.statusWithReason(v1alpha1.ReasonServerRestoreBlocked, humanize.Shorten(s.Waiting, maxTextBytes))
-	case r.Step != "":
-		return inProgressStatus(p.status, r.Step)
-	case s.State == backup.StandbyBehind:
+			cmp.Or(report.Step, "opening "+humanize.Count(p.status.TotalDatabases, "database")))
+	case standby.NeedsConsent:
+		return p.statusWithReason(v1alpha1.ReasonServerRestoreBlocked, humanize.Shorten(standby.Waiting, maxTextBytes))
+	case report.Step != "":
+		return inProgressStatus(p.status, report.Step)
+	case standby.State == backup.StandbyBehind:
 		return p.statusWithReason(v1alpha1.ReasonStandbyBehind,
-			of+" is falling behind: "+humanize.Shorten(s.Problem, maxTextBytes))
-	case s.State == backup.StandbySilent:
+			prefix+" is falling behind: "+humanize.Shorten(standby.Problem, maxTextBytes))
+	case standby.State == backup.StandbySilent:
 		return p.statusWithReason(v1alpha1.ReasonSourceSilent,
-			of+": "+s.Problem+"; the source is down, its backups fail, or it has begun another archive")
-	case s.State == backup.StandbyLoading:
+			prefix+": "+standby.Problem+"; the source is down, its backups fail, or it has begun another archive")
+	case standby.State == backup.StandbyLoading:
 		return inProgressStatus(p.status, fmt.Sprintf("restoring %s from archive %s, for a standby",
-			humanize.Count(p.status.TotalDatabases, "database"), r.Archive))
+			humanize.Count(p.status.TotalDatabases, "database"), report.Archive))
 	case p.status.Lacking() > 0:
 		return p.statusWithReason(v1alpha1.ReasonStandby,
-			of+": it lacks "+humanize.Count(p.status.Lacking(), "database")+
+			prefix+": it lacks "+humanize.Count(p.status.Lacking(), "database")+
 				" that the archive cannot restore yet, and is closed to clients until a cutover")
 	}
 
 	return p.statusWithReason(v1alpha1.ReasonStandby,
-		of+": it has all backups, and is closed to clients until a cutover")
+		prefix+": it has all backups, and is closed to clients until a cutover")
 }
 
-// hasRecentCutoverRequest reports whether a person is likely to be waiting for a standby's cutover.
-func hasRecentCutoverRequest(o metav1.Object, s *v1alpha1.ServerRestoreStatus, now time.Time) bool {
-	q := server.Request(o)
+// hasRecentCutoverRequest reports whether the cutover of a standby was requested within the last hour, so that a user
+// is likely to be waiting for it.
+func hasRecentCutoverRequest(object metav1.Object, status *v1alpha1.ServerRestoreStatus, now time.Time) bool {
+	request := server.Request(object)
+	if status.Standby == nil || request == nil || request.Kind != v1alpha1.RequestCutover {
+		return false
+	}
 
-	return s.Standby != nil &&
-		q != nil &&
-		q.Kind == v1alpha1.RequestCutover &&
-		q.At != nil &&
-		now.Sub(q.At.Time) < time.Hour
+	return request.At != nil && now.Sub(request.At.Time) < time.Hour
 }
