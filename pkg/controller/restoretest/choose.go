@@ -25,29 +25,33 @@ type limits struct {
 	now  metav1.Time
 }
 
-// chooseTestDatabases returns the databases of the next test, and the new status.restoreTest.databases. Those that have
-// failed go first, and then those that are unproven for longest.
+// chooseTestDatabases returns the databases of the next test, and the new status.restoreTest.databases. found is what
+// the source has now, and known is what the status says. Databases that have failed go first, and then those whose last
+// proof is oldest.
 func chooseTestDatabases(
 	found []backup.Testable,
 	known []v1alpha1.ProvenDatabase,
-	l limits,
+	limit limits,
 ) ([]v1alpha1.TestedDatabase, []v1alpha1.ProvenDatabase) {
 	type candidate struct {
 		backup.Testable
-		entry v1alpha1.ProvenDatabase
-		lot   string
+		entry      v1alpha1.ProvenDatabase
+		tieBreaker string
 	}
 
 	entries := byName(known)
 	candidates := make([]candidate, len(found))
-	for i, d := range found {
-		lot := sha256.Sum256([]byte(l.seed + d.Name))
-		candidates[i] = candidate{Testable: d, entry: entries[d.Name], lot: string(lot[:])}
+	for i, database := range found {
+		tieBreaker := sha256.Sum256([]byte(limit.seed + database.Name))
+		candidates[i] = candidate{Testable: database, entry: entries[database.Name], tieBreaker: string(tieBreaker[:])}
 
-		e := &candidates[i].entry
-		e.Name, e.Bytes, e.Omitted = d.Name, d.Bytes, l.whyOmitted(d)
-		if e.ProvenAt == nil {
-			e.FoundAt = cmp.Or(e.FoundAt, &l.now)
+		entry := &candidates[i].entry
+		entry.Name = database.Name
+		entry.Bytes = database.Bytes
+		entry.Omitted = limit.whyOmitted(database)
+
+		if entry.ProvenAt == nil {
+			entry.FoundAt = cmp.Or(entry.FoundAt, &limit.now)
 		}
 	}
 
@@ -55,24 +59,24 @@ func chooseTestDatabases(
 		return cmp.Or(
 			compareNonEmptyFirst(a.entry.Failure, b.entry.Failure),
 			provenAt(a.entry).Compare(provenAt(b.entry)),
-			strings.Compare(a.lot, b.lot),
+			strings.Compare(a.tieBreaker, b.tieBreaker),
 		)
 	})
 	var chosen []v1alpha1.TestedDatabase
 
-	var next []v1alpha1.ProvenDatabase
-	room := l.maxBytes
+	var proofs []v1alpha1.ProvenDatabase
+	room := limit.maxBytes
 	for _, c := range candidates {
-		next = append(next, c.entry)
+		proofs = append(proofs, c.entry)
 		if c.entry.Omitted == "" && c.Bytes <= room && len(chosen) < v1alpha1.MostTestedDatabases {
 			chosen = append(chosen, v1alpha1.TestedDatabase{Name: c.Name, Bytes: c.Bytes, Encrypted: c.Encrypted})
-			room = room - c.Bytes
+			room -= c.Bytes
 		}
 	}
 
 	slices.SortFunc(chosen, func(a, b v1alpha1.TestedDatabase) int { return strings.Compare(a.Name, b.Name) })
 
-	return chosen, trimProofs(next)
+	return chosen, trimProofs(proofs)
 }
 
 // whyOmitted says why no test can take a database, or returns "".
@@ -87,7 +91,8 @@ func (l limits) whyOmitted(d backup.Testable) string {
 	return ""
 }
 
-// trimProofs keeps the entries with problems, and then the newest proofs.
+// trimProofs cuts the list to the length that the status allows. It keeps the entries with problems first, and then the
+// newest proofs.
 func trimProofs(entries []v1alpha1.ProvenDatabase) []v1alpha1.ProvenDatabase {
 	slices.SortFunc(entries, func(a, b v1alpha1.ProvenDatabase) int {
 		return cmp.Or(
@@ -110,7 +115,7 @@ func byName(entries []v1alpha1.ProvenDatabase) map[string]v1alpha1.ProvenDatabas
 	return m
 }
 
-// compareNonEmptyFirst orders a text that is set before an empty one.
+// compareNonEmptyFirst is a comparison function that sorts a non-empty text before an empty one.
 func compareNonEmptyFirst(a, b string) int { return min(len(b), 1) - min(len(a), 1) }
 
 func provenAt(d v1alpha1.ProvenDatabase) time.Time {

@@ -6,4 +6,6 @@
 // them even while the operator is down.
 //
 // Only reconciler.go, pass.go and steps.go make calls. The other files are pure, and take the time as a parameter.
+//
+// Begin reading at [Reconciler.Pass].
 package restoretest

@@ -15,13 +15,13 @@ import (
 // and otherwise 0. So a source costs no call to the API server between its tests. A cache that lacks the
 // start of a test still shows that test as due.
 func (r *Reconciler) delayIfIdle(ctx context.Context, name client.ObjectKey, empty client.Object) time.Duration {
-	o, _ := empty.DeepCopyObject().(client.Object)
-	if r.Get(ctx, name, o) != nil || o.GetDeletionTimestamp() != nil {
+	object, _ := empty.DeepCopyObject().(client.Object)
+	if r.Get(ctx, name, object) != nil || object.GetDeletionTimestamp() != nil {
 		return 0
 	}
 
-	p, was := r.newPass(sourceOf(o))
-	if was.Current != nil || !p.source.hasManagedBackups() {
+	p, stored := r.newPass(sourceOf(object))
+	if stored.Current != nil || !p.source.hasManagedBackups() {
 		return 0
 	}
 
@@ -30,14 +30,14 @@ func (r *Reconciler) delayIfIdle(ctx context.Context, name client.ObjectKey, emp
 		return 0
 	}
 
-	again := p.untilDue()
+	delay := p.untilDue()
 	period := p.updateUnproven()
-	if again == 0 || !equality.Semantic.DeepEqual(was, p.RestoreTestStatus) {
+	if delay == 0 || !equality.Semantic.DeepEqual(stored, p.RestoreTestStatus) {
 		return 0
 	}
 
 	r.releaseTestSlot(sourceKey{kind: p.source.Kind, name: name})
-	r.Metrics.ObserveRestoreTests(p.source.Kind, name, was, period)
+	r.Metrics.ObserveRestoreTests(p.source.Kind, name, stored, period)
 
-	return again
+	return delay
 }

@@ -22,29 +22,32 @@ const (
 	idlePollInterval = 5 * time.Minute
 )
 
-// pass is one look at the tests of a source. Its state is a copy of the status, which becomes the result.
+// pass is one pass over the tests of a source. Its state is a copy of the status, which becomes the result.
 type pass struct {
 	*Reconciler
 	state
 	source   source
 	schedule schedule
-	// instance has the name of the temporary instance, but can be another's. It is nil if there is none.
+	// instance is the object with the temporary instance's name, or nil. The test may not have created it.
 	instance *v1alpha1.SQLServerInstance
 }
 
-// newPass begins a pass. was is the stored status, or an empty one.
-func (r *Reconciler) newPass(s source) (p *pass, was *v1alpha1.RestoreTestStatus) {
-	was = cmp.Or(*s.status, &v1alpha1.RestoreTestStatus{})
+// newPass begins a pass. stored is the stored status, or an empty one.
+func (r *Reconciler) newPass(s source) (p *pass, stored *v1alpha1.RestoreTestStatus) {
+	stored = cmp.Or(*s.status, &v1alpha1.RestoreTestStatus{})
 
 	return &pass{
 		Reconciler: r,
 		source:     s,
 		schedule:   newSchedule(s.policy.Schedule, s.Spec.Timezone),
-		state:      state{RestoreTestStatus: was.DeepCopy(), now: metav1.NewTime(r.Clock.Now().Truncate(time.Second))},
-	}, was
+		state: state{
+			RestoreTestStatus: stored.DeepCopy(),
+			now:               metav1.NewTime(r.Clock.Now().Truncate(time.Second)),
+		},
+	}, stored
 }
 
-// updateUnproven sets whether the backups are unproven, and returns the period of the schedule.
+// updateUnproven sets the status field that says why the backups are unproven, and returns the period of the schedule.
 func (p *pass) updateUnproven() (period time.Duration) {
 	if !p.schedule.slots.Never() {
 		period = p.cachedPeriod(p.source.policy.Schedule)
@@ -58,45 +61,48 @@ func (p *pass) updateUnproven() (period time.Duration) {
 	return period
 }
 
-// loadOrDeleteInstance reads the temporary instance, and deletes it unless the stored status still needs it. So a
-// result is always stored first.
+// loadOrDeleteInstance reads the temporary instance, and deletes it unless the stored status still needs it. Because
+// only the stored status counts, a test's result is always stored before its instance is deleted.
 func (p *pass) loadOrDeleteInstance(ctx context.Context) error {
-	i := &v1alpha1.SQLServerInstance{}
-	if err := p.Live.Get(ctx, client.ObjectKey{
-		Namespace: p.source.Namespace,
-		Name:      p.source.instanceName(),
-	}, i); err != nil {
+	instance := &v1alpha1.SQLServerInstance{}
+	key := client.ObjectKey{Namespace: p.source.Namespace, Name: p.source.instanceName()}
+
+	if err := p.Live.Get(ctx, key, instance); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 
-	p.instance = i
-	if !p.source.ownsInstance(i) || i.DeletionTimestamp != nil || p.isInstanceInUse() {
+	p.instance = instance
+	if !p.source.ownsInstance(instance) || instance.DeletionTimestamp != nil || p.isInstanceInUse() {
 		return nil
 	}
 
 	// In the foreground, the instance remains until its pod, its PVC and its Secrets are gone.
 	err := p.Delete(
-		ctx, i, client.Preconditions{UID: &i.UID}, client.PropagationPolicy(metav1.DeletePropagationForeground),
+		ctx, instance, client.Preconditions{UID: &instance.UID},
+		client.PropagationPolicy(metav1.DeletePropagationForeground),
 	)
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete instance %s of a restore test: %w", i.Name, err)
+		return fmt.Errorf("delete instance %s of a restore test: %w", instance.Name, err)
 	}
 
 	return nil
 }
 
-// isInstanceInUse reports whether the instance is that of the test in progress.
+// isInstanceInUse reports whether the temporary instance exists and belongs to the test in progress.
 func (p *pass) isInstanceInUse() bool {
-	i := p.instance
+	instance := p.instance
+	if instance == nil || p.Current == nil {
+		return false
+	}
 
-	return i != nil &&
-		p.Current != nil &&
-		p.source.ownsInstance(i) &&
-		i.DeletionTimestamp == nil &&
-		i.Annotations[v1alpha1.AnnotationRestoreTestRun] == p.Current.ID
+	isOfThisTest := p.source.ownsInstance(instance) &&
+		instance.Annotations[v1alpha1.AnnotationRestoreTestRun] == p.Current.ID
+
+	return isOfThisTest && instance.DeletionTimestamp == nil
 }
 
-// updateStatus changes the state, and returns the delay until the next pass.
+// updateStatus advances the test in progress, or begins one that is due. It changes the pass's copy of the status, and
+// returns the delay until the next pass.
 func (p *pass) updateStatus(ctx context.Context) (time.Duration, error) {
 	if p.Current != nil {
 		return testPollInterval, p.advanceTest(ctx)
@@ -107,14 +113,15 @@ func (p *pass) updateStatus(ctx context.Context) (time.Duration, error) {
 		return 0, nil
 	}
 
-	if again := p.untilDue(); again > 0 {
-		return again, nil
+	if delay := p.untilDue(); delay > 0 {
+		return delay, nil
 	}
 
 	return p.beginTest(ctx)
 }
 
-// untilDue follows the policy while no test runs. It returns the delay until the next pass, or 0 if a test is due.
+// untilDue returns the delay until the next pass while no test runs, or 0 if a test is due. It first adjusts the status
+// to the current archive and schedule.
 func (p *pass) untilDue() time.Duration {
 	p.followPolicy()
 
@@ -170,7 +177,8 @@ func (p *pass) beginTest(ctx context.Context) (time.Duration, error) {
 		p.Request = asked
 	}
 
-	p.Archive, p.Current = p.source.backups.Archive, &v1alpha1.RestoreTestRun{ID: rand.Text(), StartedAt: p.now}
+	p.Archive = p.source.backups.Archive
+	p.Current = &v1alpha1.RestoreTestRun{ID: rand.Text(), StartedAt: p.now}
 	p.enterPhase(v1alpha1.RestoreTestPreparing, "choosing the databases")
 
 	return testPollInterval, nil
@@ -201,7 +209,7 @@ func (p *pass) testTimeout() time.Duration {
 	return time.Duration(p.source.policy.TimeoutSeconds) * time.Second
 }
 
-// waitOrSkip says why the test cannot start its server, and skips it if that takes too long.
+// waitOrSkip records why the test cannot start its temporary instance yet, and skips the test if that takes too long.
 func (p *pass) waitOrSkip(why string) {
 	if limit := min(startTimeout, p.testTimeout()); p.testAge() >= limit {
 		p.skipTest(fmt.Sprintf("no temporary server after %s: %s", humanize.Duration(limit), why))
@@ -211,8 +219,8 @@ func (p *pass) waitOrSkip(why string) {
 	p.setMessage("%s", why)
 }
 
-// failIfTimedOut fails a test that has taken longer than the spec allows. If that has no limit, only the time
-// without progress counts.
+// failIfTimedOut fails a test that has taken longer than the spec allows, and reports whether it did. If the spec sets
+// no limit, the default limit applies only to the time without progress.
 func (p *pass) failIfTimedOut() bool {
 	since := cmp.Or(p.Current.ProgressAt, &p.Current.StartedAt)
 

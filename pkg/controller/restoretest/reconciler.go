@@ -76,9 +76,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			}).
 			Complete(leader.Only(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 				empty, _ := kind.DeepCopyObject().(client.Object)
-				again, err := r.Pass(ctx, req.NamespacedName, empty)
+				delay, err := r.Pass(ctx, req.NamespacedName, empty)
 
-				return ctrl.Result{RequeueAfter: again}, kube.IgnoreCanceled(ctx, err)
+				return ctrl.Result{RequeueAfter: delay}, kube.IgnoreCanceled(ctx, err)
 			})))
 		if err != nil {
 			return err
@@ -89,26 +89,29 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 }
 
 // Pass takes the tests of one resource a step further, and returns the delay until the next pass. Unless
-// the resource is idle, it reads it into the empty object o from the API server, because a stale status
+// the resource is idle, it reads it into the empty object from the API server, because a stale status
 // must not delete or create an instance.
-func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, o client.Object) (time.Duration, error) {
-	if again := r.delayIfIdle(ctx, name, o); again > 0 {
-		return again, nil
+func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, object client.Object) (time.Duration, error) {
+	if delay := r.delayIfIdle(ctx, name, object); delay > 0 {
+		return delay, nil
 	}
 
-	err := r.Live.Get(ctx, name, o)
+	err := r.Live.Get(ctx, name, object)
 	if client.IgnoreNotFound(err) != nil {
 		return 0, err
 	}
 
-	s := sourceOf(o)
-	p, was := r.newPass(s)
-	if was.Current == nil || o.GetDeletionTimestamp() != nil {
-		r.releaseTestSlot(sourceKey{kind: s.Kind, name: name})
+	source := sourceOf(object)
+	p, stored := r.newPass(source)
+	if stored.Current == nil || object.GetDeletionTimestamp() != nil {
+		r.releaseTestSlot(sourceKey{kind: source.Kind, name: name})
 	}
 
-	if apierrors.IsNotFound(err) || o.GetDeletionTimestamp() != nil || (!s.hasManagedBackups() && *s.status == nil) {
-		r.Metrics.ObserveRestoreTests(s.Kind, name, nil, 0)
+	isGone := apierrors.IsNotFound(err) || object.GetDeletionTimestamp() != nil
+	hasNoTests := !source.hasManagedBackups() && *source.status == nil
+
+	if isGone || hasNoTests {
+		r.Metrics.ObserveRestoreTests(source.Kind, name, nil, 0)
 		return 0, nil
 	}
 
@@ -116,33 +119,37 @@ func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, o client.O
 		return 0, err
 	}
 
-	again, err := p.updateStatus(ctx)
+	delay, err := p.updateStatus(ctx)
 	if err != nil {
 		return 0, err
 	}
 
 	period := p.updateUnproven()
-	switch err := r.writeStatus(ctx, o, was, p.RestoreTestStatus); {
+	switch err := r.writeStatus(ctx, object, stored, p.RestoreTestStatus); {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		return testPollInterval, nil
 	case err != nil:
 		return 0, fmt.Errorf("write status.restoreTest: %w", err)
 	}
 
-	r.Metrics.ObserveRestoreTests(s.Kind, name, p.RestoreTestStatus, period)
+	r.Metrics.ObserveRestoreTests(source.Kind, name, p.RestoreTestStatus, period)
 
-	return again, nil
+	return delay, nil
 }
 
 // writeStatus stores a status that has changed, and records the events for it.
-func (r *Reconciler) writeStatus(ctx context.Context, o client.Object, was, next *v1alpha1.RestoreTestStatus) error {
-	if equality.Semantic.DeepEqual(was, next) {
+func (r *Reconciler) writeStatus(
+	ctx context.Context,
+	object client.Object,
+	stored, next *v1alpha1.RestoreTestStatus,
+) error {
+	if equality.Semantic.DeepEqual(stored, next) {
 		return nil
 	}
 
-	before, _ := o.DeepCopyObject().(client.Object)
+	before, _ := object.DeepCopyObject().(client.Object)
 
-	status := sourceOf(o).status
+	status := sourceOf(object).status
 	*status = next.DeepCopy()
 	if equality.Semantic.DeepEqual(next, &v1alpha1.RestoreTestStatus{}) {
 		*status = nil
@@ -150,7 +157,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, o client.Object, was, next
 
 	if err := r.Status().Patch(
 		ctx,
-		o,
+		object,
 		client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}),
 		client.FieldOwner(kube.FieldManager),
 	); err != nil {
@@ -159,25 +166,26 @@ func (r *Reconciler) writeStatus(ctx context.Context, o client.Object, was, next
 
 	const action = "RestoreTest"
 	switch {
-	case (was.Current == nil) == (next.Current == nil):
+	case (stored.Current == nil) == (next.Current == nil): // no test has begun or ended
 	case next.Current != nil:
-		r.Event(o, corev1.EventTypeNormal, v1alpha1.EventRestoreTestStarted, action,
+		r.Event(object, corev1.EventTypeNormal, v1alpha1.EventRestoreTestStarted, action,
 			"started a restore test of archive %s", next.Archive)
 	case next.Last.Result == v1alpha1.RestoreTestSucceeded:
-		r.Event(o, corev1.EventTypeNormal, v1alpha1.EventRestoreTestSucceeded, action, "the restore test %s",
+		r.Event(object, corev1.EventTypeNormal, v1alpha1.EventRestoreTestSucceeded, action, "the restore test %s",
 			next.Last.Message)
 	case next.Last.Result == v1alpha1.RestoreTestSkipped:
-		r.Event(o, corev1.EventTypeWarning, v1alpha1.EventRestoreTestSkipped, action,
+		r.Event(object, corev1.EventTypeWarning, v1alpha1.EventRestoreTestSkipped, action,
 			"the restore test was skipped: %s", next.Last.Message)
 	default:
-		r.Event(o, corev1.EventTypeWarning, v1alpha1.EventRestoreTestFailed, action, "the restore test failed: %s",
+		r.Event(object, corev1.EventTypeWarning, v1alpha1.EventRestoreTestFailed, action, "the restore test failed: %s",
 			next.Last.Message)
 	}
 
 	return nil
 }
 
-// reserveTestSlot counts a test of the source as running, unless too many others are.
+// reserveTestSlot counts a test of the source as running and returns true, unless maxConcurrentTests
+// others are running.
 func (r *Reconciler) reserveTestSlot(ctx context.Context, s source) (bool, error) {
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
@@ -195,7 +203,9 @@ func (r *Reconciler) reserveTestSlot(ctx context.Context, s source) (bool, error
 		busy[uid] = true
 	}
 
-	if delete(busy, s.UID); len(busy) >= maxConcurrentTests {
+	delete(busy, s.UID)
+
+	if len(busy) >= maxConcurrentTests {
 		return false, nil
 	}
 
@@ -250,12 +260,12 @@ func busySources(
 	}
 
 	for n := range instances {
-		i := &instances[n]
-		note(i, i.Status.RestoreTest)
+		instance := &instances[n]
+		note(instance, instance.Status.RestoreTest)
 
-		if i.IsRestoreTest() &&
-			(i.DeletionTimestamp == nil || now.Sub(i.DeletionTimestamp.Time) < deletionGracePeriod) {
-			busy[metav1.GetControllerOfNoCopy(i).UID] = true
+		if instance.IsRestoreTest() &&
+			(instance.DeletionTimestamp == nil || now.Sub(instance.DeletionTimestamp.Time) < deletionGracePeriod) {
+			busy[metav1.GetControllerOfNoCopy(instance).UID] = true
 		}
 	}
 

@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// schedule has the slots of a source's tests.
+// schedule has the slots of a source's tests, which are the times at which its cron expression fires.
 type schedule struct {
 	slots cron.Schedule
 	zone  *time.Location
@@ -28,14 +28,14 @@ func newSchedule(text, zoneName string) schedule {
 }
 
 // nextSlot returns the first slot for which no test has begun, which can be in the past. It is zero if there is none.
-func (c schedule) nextSlot(s *v1alpha1.RestoreTestStatus) time.Time {
-	if s.ScheduledSince == nil {
+func (c schedule) nextSlot(status *v1alpha1.RestoreTestStatus) time.Time {
+	if status.ScheduledSince == nil {
 		return time.Time{}
 	}
 
-	after := s.ScheduledSince.Time
-	if s.Last != nil && s.Last.CompletedAt.After(after) {
-		after = s.Last.CompletedAt.Time // slots during a test are not made up for
+	after := status.ScheduledSince.Time
+	if status.Last != nil && status.Last.CompletedAt.After(after) {
+		after = status.Last.CompletedAt.Time // slots during a test are not made up for
 	}
 
 	return cron.Next(c.slots, c.zone, after)
@@ -50,34 +50,37 @@ func (c schedule) longestInterval() time.Duration {
 	at := cron.Next(c.slots, time.UTC, time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC))
 	for i := 0; i < samples && !at.IsZero(); i++ {
 		next := cron.Next(c.slots, time.UTC, at.Add(time.Hour-time.Second))
-		at, longest = next, max(longest, next.Sub(at))
+		longest = max(longest, next.Sub(at))
+		at = next
 	}
 
 	return longest
 }
 
-// whyUnproven says why the backups count as unproven, or returns "". The text has no age, so it is written once.
-func whyUnproven(s *v1alpha1.RestoreTestStatus, period time.Duration, now time.Time) string {
-	if f := s.LastFailure; f != nil {
+// whyUnproven says why the backups count as unproven, or returns "". They do if a test has failed since the last
+// success, if none has succeeded for two periods, or if single databases are overdue. The text names times and not
+// ages, so that it does not change in each pass.
+func whyUnproven(status *v1alpha1.RestoreTestStatus, period time.Duration, now time.Time) string {
+	if f := status.LastFailure; f != nil {
 		return "the restore test of " + humanize.RFC3339(f.StartedAt.Time) + " failed: " + f.Message
 	}
 
-	if s.ScheduledSince == nil || period == 0 {
+	if status.ScheduledSince == nil || period == 0 {
 		return ""
 	}
 
-	since := s.ScheduledSince.Time
-	if s.LastSuccess != nil && s.LastSuccess.CompletedAt.After(since) {
-		since = s.LastSuccess.CompletedAt.Time
+	since := status.ScheduledSince.Time
+	if status.LastSuccess != nil && status.LastSuccess.CompletedAt.After(since) {
+		since = status.LastSuccess.CompletedAt.Time
 	}
 
 	if now.Sub(since) <= 2*period {
-		return describeOverdue(s, max(2*period, v1alpha1.CheckedWithin), now)
+		return describeOverdue(status, max(2*period, v1alpha1.CheckedWithin), now)
 	}
 
-	why := s.Waiting
-	if s.Last != nil && s.Last.Result == v1alpha1.RestoreTestSkipped {
-		why = cmp.Or(why, "the last one was skipped: "+s.Last.Message)
+	why := status.Waiting
+	if status.Last != nil && status.Last.Result == v1alpha1.RestoreTestSkipped {
+		why = cmp.Or(why, "the last one was skipped: "+status.Last.Message)
 	}
 
 	if why != "" {
@@ -89,11 +92,11 @@ func whyUnproven(s *v1alpha1.RestoreTestStatus, period time.Duration, now time.T
 
 // describeOverdue names the databases that have failed, or have had no proof for longer than a limit, while the
 // tests of others succeed.
-func describeOverdue(s *v1alpha1.RestoreTestStatus, limit time.Duration, now time.Time) string {
+func describeOverdue(status *v1alpha1.RestoreTestStatus, limit time.Duration, now time.Time) string {
 	var late []string
 	why := ""
-	for _, d := range s.Proofs() {
-		if d.Failure != "" || now.Sub(cmp.Or(d.ProvenAt, d.FoundAt, s.ScheduledSince).Time) > limit {
+	for _, d := range status.Proofs() {
+		if d.Failure != "" || now.Sub(cmp.Or(d.ProvenAt, d.FoundAt, status.ScheduledSince).Time) > limit {
 			late = append(late, d.Name)
 			why = cmp.Or(why, d.Omitted, d.Failure)
 		}

@@ -1,8 +1,6 @@
 package restoretest
 
 import (
-	"cmp"
-
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -29,18 +27,25 @@ type source struct {
 	status **v1alpha1.RestoreTestStatus
 }
 
-func sourceOf(o client.Object) source {
-	s := source{Server: desired.For(o), annotations: o.GetAnnotations()}
+func sourceOf(object client.Object) source {
+	s := source{Server: desired.For(object), annotations: object.GetAnnotations()}
 	shown := s.Status()
-	s.status, s.conditions, s.backups = s.StatusFields().RestoreTest, shown.Conditions,
-		*cmp.Or(shown.Backup, &v1alpha1.BackupStatus{})
+	s.status = s.StatusFields().RestoreTest
+	s.conditions = shown.Conditions
+
+	if shown.Backup != nil {
+		s.backups = *shown.Backup
+	}
 
 	s.primary, s.epoch = s.Grant()
-	s.serving, s.observed = shown.Phase == v1alpha1.PhaseRunning, shown.ObservedGeneration == o.GetGeneration()
+	s.observed = shown.ObservedGeneration == object.GetGeneration()
+	s.serving = shown.Phase == v1alpha1.PhaseRunning
+
 	if s.Group != nil {
-		a := s.Group.Status.Authority
-		s.serving = (shown.Phase == v1alpha1.PhaseHealthy || shown.Phase == v1alpha1.PhaseDegraded) &&
-			(a == nil || a.Operation == nil)
+		authority := s.Group.Status.Authority
+		hasOperation := authority != nil && authority.Operation != nil
+		isAvailable := shown.Phase == v1alpha1.PhaseHealthy || shown.Phase == v1alpha1.PhaseDegraded
+		s.serving = isAvailable && !hasOperation
 	}
 
 	if s.hasManagedBackups() {

@@ -20,9 +20,12 @@ const (
 	errorGracePeriod = 2 * time.Minute
 	// startTimeout is how long a test waits for the source, or for a node, before it is skipped.
 	startTimeout = time.Hour
-	// maxText is the length in bytes of a text in the status, maxFailure that of one database's failure.
-	maxText, maxFailure = 900, 400
-	maxNames            = 5
+	// maxText is the maximum length in bytes of a text in the status.
+	maxText = 900
+	// maxFailure is the maximum length in bytes of one database's failure.
+	maxFailure = 400
+	// maxNames is how many databases a message names.
+	maxNames = 5
 )
 
 // state is status.restoreTest at one moment. Its methods change the status.
@@ -49,7 +52,8 @@ func (s state) enterPhase(phase v1alpha1.RestoreTestPhase, message string) {
 	}
 }
 
-// recordProgress notes how far this phase is. Work that starts again is no progress until it is further than before.
+// recordProgress notes how far this phase is. Work that starts again counts as progress only once it is further than
+// before.
 func (s state) recordProgress(progress int64) {
 	if progress > s.Current.Progress {
 		s.Current.Progress = progress
@@ -57,8 +61,9 @@ func (s state) recordProgress(progress int64) {
 	}
 }
 
-// recordErrorAndCheckExpiry notes an error, and reports whether this phase has met errors for longer than the patience.
-func (s state) recordErrorAndCheckExpiry(why string) bool {
+// noteLastingError notes an error in the status, and reports whether the errors of this phase have lasted for
+// errorGracePeriod, so that the test must fail.
+func (s state) noteLastingError(why string) bool {
 	s.Current.TroubleSince = cmp.Or(s.Current.TroubleSince, &s.now)
 	s.setMessage("trying again: %s", why)
 
@@ -87,16 +92,17 @@ func (s state) skipTest(why string) { s.endTest(v1alpha1.RestoreTestSkipped, why
 
 func (s state) failTest(why string) { s.endTest(v1alpha1.RestoreTestFailed, why) }
 
-// concludeTest ends the test with the results of the checks. A database is proven only if the answer names it.
+// concludeTest ends the test with the results of the checks, and updates each database's proof. A database is proven
+// only if the temporary instance has reported on it without a failure.
 func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerRestoreStatus) {
 	failures := map[string]string{}
 	for _, p := range proofs {
 		failures[p.Name] = p.Failure
 	}
 
-	for _, d := range restore.Databases {
-		if d.State == string(backup.DatabaseFailed) {
-			failures[d.Name] = "restore: " + d.Message
+	for _, database := range restore.Databases {
+		if database.State == string(backup.DatabaseFailed) {
+			failures[database.Name] = "restore: " + database.Message
 		}
 	}
 
@@ -104,27 +110,29 @@ func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerResto
 
 	var failed, unmarked []string
 	var bytes int64
-	for _, d := range s.Current.Databases {
-		e := entries[d.Name]
+	for _, database := range s.Current.Databases {
+		entry := entries[database.Name]
 
-		failure, checked := failures[d.Name]
+		failure, checked := failures[database.Name]
 		if !checked {
 			failure = "check: the temporary instance has not reported on it"
 		}
 
-		e.Name, e.Failure = d.Name, humanize.Shorten(failure, maxFailure)
+		entry.Name = database.Name
+		entry.Failure = humanize.Shorten(failure, maxFailure)
 		if failure != "" {
-			failed = append(failed, d.Name)
+			failed = append(failed, database.Name)
 		} else {
-			e.ProvenAt = &s.now
-			e.FoundAt = nil
+			entry.ProvenAt = &s.now
+			entry.FoundAt = nil
 		}
 
-		if !d.Marked {
-			unmarked = append(unmarked, d.Name)
+		if !database.Marked {
+			unmarked = append(unmarked, database.Name)
 		}
 
-		entries[d.Name], bytes = e, bytes+d.Bytes
+		entries[database.Name] = entry
+		bytes += database.Bytes
 	}
 
 	s.SetProofs(trimProofs(slices.Collect(maps.Values(entries))))
@@ -142,8 +150,8 @@ func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerResto
 	}
 
 	tested := humanize.Count(len(s.Current.Databases), "database")
-	if n, all := len(s.Current.Databases), int(s.Current.TotalDatabases); n < all {
-		tested = fmt.Sprintf("%d of %s", n, humanize.Count(all, "database"))
+	if all := int(s.Current.TotalDatabases); len(s.Current.Databases) < all {
+		tested = fmt.Sprintf("%d of %s", len(s.Current.Databases), humanize.Count(all, "database"))
 	}
 
 	s.endTest(v1alpha1.RestoreTestSucceeded, fmt.Sprintf("restored and checked %s (%s)%s",

@@ -21,8 +21,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// prepareTest chooses the databases, has them marked, and creates the instance. The status has the marks
-// before the instance exists.
+// prepareTest takes one of three steps in each pass: it chooses the databases, has the source write a marker into them,
+// or creates the temporary instance. So the status records the markers before the instance exists.
 func (p *pass) prepareTest(ctx context.Context) error {
 	why, err := p.whyNameTaken(ctx)
 	if err != nil {
@@ -52,60 +52,61 @@ func (p *pass) prepareTest(ctx context.Context) error {
 	return nil
 }
 
-// whyNameTaken names an object that has the name of one of the test's, or returns "". The test never uses or
-// deletes what it has not created.
+// whyNameTaken returns a message that names an existing object with a name that the test needs, or "". The test never
+// uses or deletes what it has not created.
 func (p *pass) whyNameTaken(ctx context.Context) (string, error) {
 	if p.instance != nil {
 		return "waiting for instance " + p.instance.Name + " to be deleted", nil
 	}
 
 	claim, secret, account := dependentObjects(p.source.buildInstance(p.Current, p.PriorityClass))
-	for _, x := range []struct {
+	for _, dependent := range []struct {
 		kind   string
 		object client.Object
 	}{{kind: "PVC", object: claim}, {kind: "Secret", object: secret}, {kind: "ServiceAccount", object: account}} {
-		switch err := p.Live.Get(ctx, client.ObjectKeyFromObject(x.object), x.object); {
+		switch err := p.Live.Get(ctx, client.ObjectKeyFromObject(dependent.object), dependent.object); {
 		case err == nil:
-			return "waiting for " + x.kind + " " + x.object.GetName() + " to be deleted", nil
+			return "waiting for " + dependent.kind + " " + dependent.object.GetName() + " to be deleted", nil
 		case !apierrors.IsNotFound(err):
-			return "", fmt.Errorf("read %s %s: %w", x.kind, x.object.GetName(), err)
+			return "", fmt.Errorf("read %s %s: %w", dependent.kind, dependent.object.GetName(), err)
 		}
 	}
 
 	return "", nil
 }
 
+// chooseDatabases asks the source for its databases, and records in the status those that this test takes.
 func (p *pass) chooseDatabases(ctx context.Context) error {
-	a, err := p.askSource(ctx, ag.ProofTask{Step: ag.ProofList})
+	answer, err := p.askSource(ctx, ag.ProofTask{Step: ag.ProofList})
 	if err != nil {
 		p.waitOrSkip(err.Error())
 		return nil
 	}
 
-	if a.State != ag.TaskDone {
-		p.waitOrSkip("cannot list the databases: " + a.Error.Error())
+	if answer.State != ag.TaskDone {
+		p.waitOrSkip("cannot list the databases: " + answer.Error.Error())
 		return nil
 	}
 
-	l := limits{maxBytes: p.source.policy.MaxSize.Value(), seed: p.Current.ID, now: p.now}
+	limit := limits{maxBytes: p.source.policy.MaxSize.Value(), seed: p.Current.ID, now: p.now}
 	if p.source.Spec.Backup.RecoveryPublicKey == "" {
 		var key corev1.Secret
-		if err := p.Read(
-			ctx,
-			client.ObjectKey{Namespace: p.source.Namespace, Name: v1alpha1.RecoverySecretName(p.source.Name)},
-			&key,
-		); client.IgnoreNotFound(err) != nil {
+
+		name := client.ObjectKey{Namespace: p.source.Namespace, Name: v1alpha1.RecoverySecretName(p.source.Name)}
+		if err := p.Read(ctx, name, &key); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read the Secret of the recovery key: %w", err)
 		}
 
-		l.hasKey = len(key.Data[v1alpha1.RecoveryKeyPrivate]) > 0
+		limit.hasKey = len(key.Data[v1alpha1.RecoveryKeyPrivate]) > 0
 	}
 
-	p.Current.TotalDatabases = int32(max(a.TotalDatabases, len(a.Testable)))
-	chosen, proofs := chooseTestDatabases(a.Testable, p.Proofs(), l)
+	p.Current.TotalDatabases = int32(max(answer.TotalDatabases, len(answer.Testable)))
+	chosen, proofs := chooseTestDatabases(answer.Testable, p.Proofs(), limit)
 	p.SetProofs(proofs)
 
-	switch p.Current.Databases = chosen; {
+	p.Current.Databases = chosen
+
+	switch {
 	case len(p.Databases) == 0:
 		p.skipTest("there is no database with a full backup")
 	case len(p.Current.Databases) == 0:
@@ -117,100 +118,105 @@ func (p *pass) chooseDatabases(ctx context.Context) error {
 	return nil
 }
 
+// markDatabases has the source write the test's marker into the chosen databases. The check later looks for the marker
+// in the restored copies.
 func (p *pass) markDatabases(ctx context.Context) {
-	a, err := p.askSource(ctx, p.buildProofTask(ag.ProofMark))
+	answer, err := p.askSource(ctx, p.buildProofTask(ag.ProofMark))
 	switch {
 	case err != nil:
 		p.waitOrSkip(err.Error())
-	case a.State == ag.TaskRunning:
-	case a.State == ag.TaskDone:
+	case answer.State == ag.TaskRunning:
+	case answer.State == ag.TaskDone:
 		for i, d := range p.Current.Databases {
-			p.Current.Databases[i].Marked = slices.Contains(a.Proofs, backup.Proof{Name: d.Name, Marked: true})
+			p.Current.Databases[i].Marked = slices.Contains(answer.Proofs, backup.Proof{Name: d.Name, Marked: true})
 		}
 
 		p.enterPhase(v1alpha1.RestoreTestStarting, "creating the temporary instance")
-	case p.recordErrorAndCheckExpiry(a.Error.Error()):
-		p.failTest(a.Error.Error())
+	case p.noteLastingError(answer.Error.Error()):
+		p.failTest(answer.Error.Error())
 	default:
 		p.Current.Databases = nil // one may have been dropped or changed
 	}
 }
 
 func (p *pass) createInstance(ctx context.Context) error {
-	i := p.source.buildInstance(p.Current, p.PriorityClass)
-	switch err := p.Create(ctx, i, client.FieldOwner(kube.FieldManager)); {
+	instance := p.source.buildInstance(p.Current, p.PriorityClass)
+	switch err := p.Create(ctx, instance, client.FieldOwner(kube.FieldManager)); {
 	case kube.Rejected(err):
 		p.skipTest("the API server rejects the temporary instance: " + err.Error())
 	case err != nil:
-		return fmt.Errorf("create instance %s for a restore test: %w", i.Name, err)
+		return fmt.Errorf("create instance %s for a restore test: %w", instance.Name, err)
 	default:
-		p.enterPhase(v1alpha1.RestoreTestRestoring, "starting instance "+i.Name)
+		p.enterPhase(v1alpha1.RestoreTestRestoring, "starting instance "+instance.Name)
 	}
 
 	return nil
 }
 
-// followInstance follows the temporary instance.
+// followInstance advances a test whose temporary instance exists. It waits for a node, follows the restore, and then
+// has the databases checked.
 func (p *pass) followInstance(ctx context.Context) error {
-	i := p.instance
+	instance := p.instance
 	if p.Current.Phase == v1alpha1.RestoreTestStarting { // the status was not written after the instance was created
-		p.enterPhase(v1alpha1.RestoreTestRestoring, "starting instance "+i.Name)
+		p.enterPhase(v1alpha1.RestoreTestRestoring, "starting instance "+instance.Name)
 	}
 
 	var pod corev1.Pod
-	if err := p.Get(
-		ctx, client.ObjectKey{Namespace: i.Namespace, Name: i.ReplicaName()}, &pod,
-	); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("read pod %s: %w", i.ReplicaName(), err)
+
+	podKey := client.ObjectKey{Namespace: instance.Namespace, Name: instance.ReplicaName()}
+	if err := p.Get(ctx, podKey, &pod); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read pod %s: %w", instance.ReplicaName(), err)
 	}
 
-	switch rejected := whySpecRejected(i.Status.Conditions); {
+	switch rejected := whySpecRejected(instance.Status.Conditions); {
 	case pod.Spec.NodeName == "" && rejected != "": // by a quota, for example
 		p.skipTest(rejected)
 	case pod.Spec.NodeName == "":
-		p.waitOrSkip(strings.TrimSuffix("waiting for a node for "+i.ReplicaName()+": "+i.Status.Reason, ": "))
+		p.waitOrSkip(strings.TrimSuffix("waiting for a node for "+instance.ReplicaName()+": "+instance.Status.Reason,
+			": "))
 	case p.failIfTimedOut():
-	case p.Current.Phase == v1alpha1.RestoreTestChecking && i.Status.Restore != nil:
+	case p.Current.Phase == v1alpha1.RestoreTestChecking && instance.Status.Restore != nil:
 		p.checkDatabases(ctx)
 	default:
-		p.followRestore(ctx, i)
+		p.followRestore(ctx, instance)
 	}
 
 	return nil
 }
 
-func (p *pass) followRestore(ctx context.Context, i *v1alpha1.SQLServerInstance) {
+// followRestore updates the test from the restore status of the temporary instance.
+func (p *pass) followRestore(ctx context.Context, instance *v1alpha1.SQLServerInstance) {
 	const checking = "checking the restored databases"
-	switch r := i.Status.Restore; {
-	case r == nil || (r.Phase == v1alpha1.ServerRestorePending && r.Reason == v1alpha1.ReasonRestoringServer):
-		p.setMessage("starting instance %s: %s", i.Name, cmp.Or(i.Status.Reason, "waiting for the server"))
-	case r.Phase == v1alpha1.ServerRestoreDone:
+	switch restore := instance.Status.Restore; {
+	case restore == nil ||
+		(restore.Phase == v1alpha1.ServerRestorePending && restore.Reason == v1alpha1.ReasonRestoringServer):
+		p.setMessage("starting instance %s: %s",
+			instance.Name, cmp.Or(instance.Status.Reason, "waiting for the server"))
+	case restore.Phase == v1alpha1.ServerRestoreDone:
 		p.enterPhase(v1alpha1.RestoreTestChecking, checking)
-	case r.Phase == v1alpha1.ServerRestoreSkipped:
-		p.skipTest(r.Message)
-	case r.Reason == v1alpha1.ReasonRestoringServer, r.Phase == v1alpha1.ServerRestoreJoining:
+	case restore.Phase == v1alpha1.ServerRestoreSkipped:
+		p.skipTest(restore.Message)
+	case restore.Reason == v1alpha1.ReasonRestoringServer, restore.Phase == v1alpha1.ServerRestoreJoining:
 		p.Current.TroubleSince = nil
+
 		// Percentages are rounded, because each change is a write of the source's status.
-		p.recordProgress(100 * r.Bytes / max(r.TotalBytes, 1))
-		p.setMessage(
-			"restoring %s (%d%%)",
-			humanize.Count(len(p.Current.Databases), "database"),
-			10*r.Bytes/max(r.TotalBytes, 1)*10,
-		)
-	case r.Reason == v1alpha1.ReasonRestoreIncomplete: // the other databases can still be proven
+		percent := 100 * restore.Bytes / max(restore.TotalBytes, 1)
+		p.recordProgress(percent)
+		p.setMessage("restoring %s (%d%%)", humanize.Count(len(p.Current.Databases), "database"), percent/10*10)
+	case restore.Reason == v1alpha1.ReasonRestoreIncomplete: // the other databases can still be proven
 		p.requestFileCheck(ctx)
 		p.enterPhase(v1alpha1.RestoreTestChecking, checking)
-	case isPermanentlyBlocked(r) || p.recordErrorAndCheckExpiry(describeObstacle(r)):
+	case isPermanentlyBlocked(restore) || p.noteLastingError(describeObstacle(restore)):
 		p.requestFileCheck(ctx)
-		p.failTest("restore: " + describeObstacle(r))
+		p.failTest("restore: " + describeObstacle(restore))
 	}
 }
 
 // isPermanentlyBlocked reports whether waiting cannot remove what blocks a restore.
-func isPermanentlyBlocked(r *v1alpha1.ServerRestoreStatus) bool {
-	return r.Reason == v1alpha1.ReasonServerRestoreBlocked &&
-		r.Obstacle != "" &&
-		r.Obstacle != string(backup.ObstacleStore)
+func isPermanentlyBlocked(restore *v1alpha1.ServerRestoreStatus) bool {
+	return restore.Reason == v1alpha1.ReasonServerRestoreBlocked &&
+		restore.Obstacle != "" &&
+		restore.Obstacle != string(backup.ObstacleStore)
 }
 
 // requestFileCheck has the source check its files now. If this fails, its own schedule finds what is missing.
@@ -218,75 +224,81 @@ func (p *pass) requestFileCheck(ctx context.Context) {
 	_, _ = p.askSource(ctx, ag.ProofTask{Step: ag.ProofRecheck})
 }
 
-// describeObstacle says what keeps a restore from ending, without the advice to change the instance,
-// which is the test's.
-func describeObstacle(r *v1alpha1.ServerRestoreStatus) string {
-	for _, d := range r.Databases {
+// describeObstacle says what keeps a restore from finishing. It omits the advice to recreate the instance, because the
+// test manages that instance.
+func describeObstacle(restore *v1alpha1.ServerRestoreStatus) string {
+	for _, d := range restore.Databases {
 		if d.State == string(backup.DatabaseFailed) {
 			return d.Name + ": " + d.Message
 		}
 	}
 
-	message, _, _ := strings.Cut(r.Message, ". "+advice.NothingRestored)
+	message, _, _ := strings.Cut(restore.Message, ". "+advice.NothingRestored)
 
 	return message
 }
 
+// checkDatabases has the temporary instance check the restored databases, and ends the test once there is a result.
 func (p *pass) checkDatabases(ctx context.Context) {
-	a, err := p.sendTask(ctx, desired.For(p.instance), p.instance.ReplicaName(), 0, p.buildProofTask(ag.ProofCheck))
+	answer, err := p.sendTask(
+		ctx, desired.For(p.instance), p.instance.ReplicaName(), 0, p.buildProofTask(ag.ProofCheck),
+	)
 	switch {
 	case err != nil:
 		p.setMessage("%v", err)
-	case a.State == ag.TaskDone:
-		p.concludeTest(a.Proofs, p.instance.Status.Restore)
-	case a.State == ag.TaskRunning && a.Step != ag.StepBeginning:
-		p.recordProgress(a.Advances)
-		p.setMessage("%s", a.Step)
-	case a.State != ag.TaskRunning && p.recordErrorAndCheckExpiry(a.Error.Error()):
-		p.failTest(a.Error.Error())
+	case answer.State == ag.TaskDone:
+		p.concludeTest(answer.Proofs, p.instance.Status.Restore)
+	case answer.State == ag.TaskRunning && answer.Step != ag.StepBeginning:
+		p.recordProgress(answer.Advances)
+		p.setMessage("%s", answer.Step)
+	case answer.State != ag.TaskRunning && p.noteLastingError(answer.Error.Error()):
+		p.failTest(answer.Error.Error())
 	}
 }
 
 func (p *pass) buildProofTask(step ag.ProofStep) ag.ProofTask {
-	t := ag.ProofTask{Step: step, Marker: p.Current.ID, PhysicalOnly: p.source.policy.PhysicalOnly}
+	task := ag.ProofTask{Step: step, Marker: p.Current.ID, PhysicalOnly: p.source.policy.PhysicalOnly}
 	for _, d := range p.Current.Databases {
-		t.Databases = append(t.Databases, backup.Proof{Name: d.Name, Marked: d.Marked})
+		task.Databases = append(task.Databases, backup.Proof{Name: d.Name, Marked: d.Marked})
 	}
 
-	return t
+	return task
 }
 
-func (p *pass) askSource(ctx context.Context, t ag.ProofTask) (ag.TaskAnswer, error) {
-	return p.sendTask(ctx, p.source.Server, p.source.primary, p.source.epoch, t)
+func (p *pass) askSource(ctx context.Context, task ag.ProofTask) (ag.TaskAnswer, error) {
+	return p.sendTask(ctx, p.source.Server, p.source.primary, p.source.epoch, task)
 }
 
 // sendTask sends a task to a replica. The error is a sentence for the status. An answer that is neither
 // running nor done has an error.
 func (p *pass) sendTask(
 	ctx context.Context,
-	s desired.Server,
+	server desired.Server,
 	replica string,
 	epoch int64,
-	t ag.ProofTask,
+	task ag.ProofTask,
 ) (ag.TaskAnswer, error) {
-	to, err := tasks.Find(ctx, p.Client, ag.Key{Namespace: s.Namespace, Name: s.Name}, replica, s.Port())
-	if err != nil || to.Pod.IP == "" {
+	target, err := tasks.Find(ctx, p.Client, ag.Key{
+		Namespace: server.Namespace,
+		Name:      server.Name,
+	}, replica, server.Port())
+	if err != nil || target.Pod.IP == "" {
 		return ag.TaskAnswer{}, fmt.Errorf("waiting for pod %s to run", replica)
 	}
 
-	a, err := tasks.Ask(ctx, p.Tasks, to,
+	answer, err := tasks.Ask(ctx, p.Tasks, target,
 		ag.Task{
-			ID:    fmt.Sprintf("proof/%s/%d/%s", t.Step, epoch, desired.DigestOf(t)),
+			ID:    fmt.Sprintf("proof/%s/%d/%s", task.Step, epoch, desired.DigestOf(task)),
 			Kind:  ag.TaskProof,
-			AGUID: string(s.UID),
+			AGUID: string(server.UID),
 			Epoch: epoch,
-			Proof: &t,
+			Proof: &task,
 		})
 	if err != nil {
-		return a, fmt.Errorf("waiting for the instance manager of %s to respond: %w", replica, err)
+		return answer, fmt.Errorf("waiting for the instance manager of %s to respond: %w", replica, err)
 	}
 
-	a.Error = cmp.Or(a.Error, &ag.Error{Message: "the cause is unknown"})
+	answer.Error = cmp.Or(answer.Error, &ag.Error{Message: "the cause is unknown"})
 
-	return a, nil
+	return answer, nil
 }
