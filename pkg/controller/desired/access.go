@@ -30,7 +30,7 @@ func (s Server) accountName() string {
 // explicit volume for it.
 func (s Server) ServiceAccount() *corev1.ServiceAccount {
 	no := false
-	meta := s.meta(s.accountName())
+	meta := s.ownedObjectMeta(s.accountName())
 	users, _ := s.AccountMetadata()
 	meta.Labels = mergeMaps(users.Labels, meta.Labels)
 	meta.Annotations = users.Annotations
@@ -66,7 +66,7 @@ func (s Server) Role() *rbacv1.Role {
 
 	return &rbacv1.Role{
 		TypeMeta:   metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "Role"},
-		ObjectMeta: s.meta(v1alpha1.ServiceAccountName(s.Name)),
+		ObjectMeta: s.ownedObjectMeta(v1alpha1.ServiceAccountName(s.Name)),
 		Rules:      rules,
 	}
 }
@@ -77,7 +77,7 @@ func (s Server) RoleBinding() *rbacv1.RoleBinding {
 
 	return &rbacv1.RoleBinding{
 		TypeMeta:   metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "RoleBinding"},
-		ObjectMeta: s.meta(name),
+		ObjectMeta: s.ownedObjectMeta(name),
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: name},
 		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: s.accountName(), Namespace: s.Namespace}},
 	}

@@ -11,7 +11,7 @@ import (
 func (s Server) ConfigMap(key, text string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
-		ObjectMeta: s.meta(v1alpha1.ConfigMapName(s.Name)),
+		ObjectMeta: s.ownedObjectMeta(v1alpha1.ConfigMapName(s.Name)),
 		Data:       map[string]string{key: text},
 	}
 }
@@ -23,7 +23,7 @@ const KeyTrustStore = "truststore.p12"
 func (s Server) CAConfigMap(bundle, trustStore []byte) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
-		ObjectMeta: s.meta(v1alpha1.CAConfigMapName(s.Name)),
+		ObjectMeta: s.ownedObjectMeta(v1alpha1.CAConfigMapName(s.Name)),
 		Data:       map[string]string{KeyCA: string(bundle)},
 		BinaryData: map[string][]byte{KeyTrustStore: trustStore},
 	}

@@ -13,9 +13,9 @@ const DirMachineKey = "/etc/kubectl-mssql/machine-key"
 // MachineKeySecret holds what the replicas of a contained group have in common. It has no owner reference, because the
 // volumes outlive the resource, and a replica that is added to them needs their key.
 func (s Server) MachineKeySecret(key []byte, password string) *corev1.Secret {
-	secret := s.secret(v1alpha1.MachineKeySecretName(s.Name), s.Labels(),
+	secret := s.newSecret(v1alpha1.MachineKeySecretName(s.Name), s.Labels(),
 		map[string][]byte{v1alpha1.MachineKeyEntry: key, v1alpha1.MachineKeyLoginEntry: []byte(password)})
-	s.outlive(&secret.ObjectMeta)
+	s.makeOutliveResource(&secret.ObjectMeta)
 
 	return secret
 }

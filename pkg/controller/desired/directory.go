@@ -15,7 +15,7 @@ const volumeDirectory = "kubectl-mssql-directory"
 
 // DirectorySecret passes a usable keytab and its domain to the pods.
 func (s Server) DirectorySecret(d *directory.Domain, keytab []byte) *corev1.Secret {
-	return s.secret(v1alpha1.DirectorySecretName(s.Name), s.Labels(), d.Files(keytab))
+	return s.newSecret(v1alpha1.DirectorySecretName(s.Name), s.Labels(), d.Files(keytab))
 }
 
 // mountDirectory adds that Secret to a pod. The keytab is in a folder, so that the kubelet updates it.

@@ -24,13 +24,13 @@ const (
 // HeadlessService returns the Service that gives every pod a DNS name. It includes pods that are not ready, because
 // replicas must find each other while they start.
 func (s Server) HeadlessService() *corev1.Service {
-	svc := s.service(s.Name)
-	ports := []corev1.ServicePort{port(PortNameTDS, s.Port(), PortNameTDS)}
+	svc := s.newService(s.Name)
+	ports := []corev1.ServicePort{servicePort(PortNameTDS, s.Port(), PortNameTDS)}
 	if s.Group != nil {
-		ports = append(ports, port(PortNameEndpoint, s.EndpointPort(), PortNameEndpoint))
+		ports = append(ports, servicePort(PortNameEndpoint, s.EndpointPort(), PortNameEndpoint))
 	}
 
-	ports = append(ports, port(PortNameManager, v1alpha1.PortManager, PortNameManager))
+	ports = append(ports, servicePort(PortNameManager, v1alpha1.PortManager, PortNameManager))
 	svc.Spec = corev1.ServiceSpec{
 		Type:                     corev1.ServiceTypeClusterIP,
 		ClusterIP:                corev1.ClusterIPNone,
@@ -42,11 +42,14 @@ func (s Server) HeadlessService() *corev1.Service {
 	return svc
 }
 
-func (s Server) service(name string) *corev1.Service {
-	return &corev1.Service{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Service"}, ObjectMeta: s.meta(name)}
+func (s Server) newService(name string) *corev1.Service {
+	return &corev1.Service{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Service"},
+		ObjectMeta: s.ownedObjectMeta(name),
+	}
 }
 
-func port(name string, number int32, target string) corev1.ServicePort {
+func servicePort(name string, number int32, target string) corev1.ServicePort {
 	return corev1.ServicePort{
 		Name:       name,
 		Port:       number,
@@ -65,7 +68,7 @@ func (s Server) PodDisruptionBudget() *policyv1.PodDisruptionBudget {
 
 	return &policyv1.PodDisruptionBudget{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "policy/v1", Kind: "PodDisruptionBudget"},
-		ObjectMeta: s.meta(s.Name),
+		ObjectMeta: s.ownedObjectMeta(s.Name),
 		Spec: policyv1.PodDisruptionBudgetSpec{
 			MinAvailable: ptr.To(intstr.FromInt(len(s.Replicas) - 1)),
 			Selector:     &metav1.LabelSelector{MatchLabels: s.Selector()},

@@ -24,7 +24,7 @@ const (
 	DirProductKey = "/etc/kubectl-mssql/product-key"
 	DirToken      = "/var/run/secrets/kubernetes.io/serviceaccount"
 
-	program = DirController + "/kubectl-mssql"
+	managerPath = DirController + "/kubectl-mssql"
 )
 
 // PodOptions are the inputs of a pod that do not come from its resource's spec.
@@ -58,15 +58,16 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	spec.ServiceAccountName = s.accountName()
 	// The grace period covers a switchover, a clean shutdown of the server, and a small margin.
 	spec.TerminationGracePeriodSeconds = ptr.To(s.GracePeriodSeconds())
-	spec.Affinity = s.affinity()
+	spec.Affinity = s.replicaAffinity()
 	spec.TopologySpreadConstraints = s.Spec.TopologySpreadConstraints
 	spec.DNSPolicy = s.Spec.DNSPolicy
 	spec.DNSConfig = s.Spec.DNSConfig
 	spec.HostAliases = s.Spec.HostAliases
 	spec.RestartPolicy = corev1.RestartPolicyAlways
-	spec.InitContainers, spec.Containers = []corev1.Container{s.initContainer(o)}, []corev1.Container{s.container()}
+	spec.InitContainers, spec.Containers = []corev1.Container{s.initContainer(o)},
+		[]corev1.Container{s.serverContainer()}
 
-	spec.Volumes = append(s.volumes(replica, o), s.usersVolumes()...)
+	spec.Volumes = append(s.standardVolumes(replica, o), s.userVolumes()...)
 	pod := &corev1.Pod{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
 		ObjectMeta: metav1.ObjectMeta{
@@ -155,7 +156,7 @@ func (s Server) initContainer(o PodOptions) corev1.Container {
 		Image:           o.OperatorImage,
 		ImagePullPolicy: o.OperatorPullPolicy,
 		// The image's entry point is the program itself.
-		Args:            []string{"instance", "install", program},
+		Args:            []string{"instance", "install", managerPath},
 		VolumeMounts:    []corev1.VolumeMount{{Name: v1alpha1.VolumeController, MountPath: DirController}},
 		Resources:       s.initResources(),
 		SecurityContext: s.initSecurityContext(),
@@ -176,7 +177,7 @@ func (s Server) initResources() corev1.ResourceRequirements {
 	}}
 }
 
-func (s Server) container() corev1.Container {
+func (s Server) serverContainer() corev1.Container {
 	ports := []corev1.ContainerPort{containerPort(PortNameTDS, s.Port())}
 	if s.Group != nil {
 		ports = append(ports, containerPort(PortNameEndpoint, s.EndpointPort()))
@@ -192,18 +193,18 @@ func (s Server) container() corev1.Container {
 		Name:            v1alpha1.ContainerName,
 		Image:           s.Spec.Image,
 		ImagePullPolicy: s.Spec.ImagePullPolicy,
-		Command:         []string{program},
+		Command:         []string{managerPath},
 		Args:            []string{"instance", "run", "--config", DirConfig + "/instance.json"},
-		Env:             s.env(),
+		Env:             s.serverEnv(),
 		EnvFrom:         s.envFrom(),
 		Ports:           ports,
 		Resources:       s.Spec.Resources,
-		VolumeMounts:    append(mounts(), s.usersMounts()...),
+		VolumeMounts:    append(standardMounts(), s.userMounts()...),
 		// The first start creates the system databases and may upgrade them, so allow 10 minutes.
-		StartupProbe:  probe("/startup", 5, 5, 120),
-		LivenessProbe: probe("/live", 10, 5, 6),
+		StartupProbe:  httpProbe("/startup", 5, 5, 120),
+		LivenessProbe: httpProbe("/live", 10, 5, 6),
 		// The readiness probe queries SQL Server. Three failures take 15 s.
-		ReadinessProbe:           probe("/ready", 5, 6, 3),
+		ReadinessProbe:           httpProbe("/ready", 5, 6, 3),
 		SecurityContext:          s.ServerSecurityContext(),
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
 	}
@@ -213,7 +214,7 @@ func containerPort(name string, number int32) corev1.ContainerPort {
 	return corev1.ContainerPort{Name: name, ContainerPort: number, Protocol: corev1.ProtocolTCP}
 }
 
-func probe(path string, period, timeout, failures int32) *corev1.Probe {
+func httpProbe(path string, period, timeout, failures int32) *corev1.Probe {
 	return &corev1.Probe{
 		ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{
 			Path:   path,

@@ -7,8 +7,8 @@ import (
 
 const volumeProductKey = "product-key"
 
-// usersVolumes returns the volumes with the user's own content: the product key and additionalVolumes.
-func (s Server) usersVolumes() []corev1.Volume {
+// userVolumes returns the volumes with the user's own content: the product key and additionalVolumes.
+func (s Server) userVolumes() []corev1.Volume {
 	var out []corev1.Volume
 	if ref := s.Spec.ProductKeySecretRef; ref != nil {
 		out = append(out, corev1.Volume{
@@ -38,8 +38,8 @@ func (s Server) usersVolumes() []corev1.Volume {
 	return out
 }
 
-// usersMounts returns the mounts of usersVolumes.
-func (s Server) usersMounts() []corev1.VolumeMount {
+// userMounts returns the mounts of userVolumes.
+func (s Server) userMounts() []corev1.VolumeMount {
 	var out []corev1.VolumeMount
 	if s.Spec.ProductKeySecretRef != nil {
 		out = append(out, corev1.VolumeMount{Name: volumeProductKey, MountPath: DirProductKey, ReadOnly: true})

@@ -11,10 +11,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// inputs are the settings whose change requires a new pod. The digest is computed from them instead of
+// podInputs are the settings whose change requires a new pod. The digest is computed from them instead of
 // from the pod, so that a newer operator that builds the pod differently restarts no server. A new field
 // must have omitempty, or every digest changes.
-type inputs struct {
+type podInputs struct {
 	Image           string                            `json:"image"`
 	Edition         v1alpha1.Edition                  `json:"edition"`
 	SASecret        string                            `json:"saSecret"`
@@ -44,7 +44,7 @@ type inputs struct {
 // Digest returns a hash of the inputs of a replica's pod. It excludes labels, annotations, the pull policy, pull
 // secrets, the metadata of the ServiceAccount, and the operator's image.
 func (s Server) Digest(replica, configDigest string) string {
-	in := inputs{
+	in := podInputs{
 		Image:           s.Spec.Image,
 		Edition:         s.Spec.Edition,
 		Port:            s.Port(),

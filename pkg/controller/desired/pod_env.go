@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// identity returns the variables that tell the instance manager which pod it runs in. Leases, fencing and the proof
+// identityEnv returns the variables that tell the instance manager which pod it runs in. Leases, fencing and the proof
 // that a server has stopped depend on them.
-func identity() []corev1.EnvVar {
+func identityEnv() []corev1.EnvVar {
 	field := func(name, path string) corev1.EnvVar {
 		return corev1.EnvVar{
 			Name: name,
@@ -32,12 +32,12 @@ func identity() []corev1.EnvVar {
 
 // IsIdentity reports whether a variable is part of the pod's identity. Users cannot set those.
 func IsIdentity(name string) bool {
-	return slices.ContainsFunc(identity(), func(e corev1.EnvVar) bool { return e.Name == name })
+	return slices.ContainsFunc(identityEnv(), func(e corev1.EnvVar) bool { return e.Name == name })
 }
 
-// env returns the pod's identity and the user's variables. The operator never adds a secret to them.
-func (s Server) env() []corev1.EnvVar {
-	env := identity()
+// serverEnv returns the pod's identity and the user's variables. The operator never adds a secret to them.
+func (s Server) serverEnv() []corev1.EnvVar {
+	env := identityEnv()
 	if s.Spec.Timezone != "" {
 		env = append(env, corev1.EnvVar{Name: "TZ", Value: s.Spec.Timezone})
 	}

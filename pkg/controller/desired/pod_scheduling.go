@@ -33,8 +33,8 @@ func (s Server) BasePodSpec(platformUser bool) corev1.PodSpec {
 	return spec
 }
 
-// affinity prefers different nodes for the replicas of one group, unless the user specifies otherwise.
-func (s Server) affinity() *corev1.Affinity {
+// replicaAffinity prefers different nodes for the replicas of one group, unless the user specifies otherwise.
+func (s Server) replicaAffinity() *corev1.Affinity {
 	if s.Spec.Affinity != nil || s.Group == nil {
 		return s.Spec.Affinity
 	}

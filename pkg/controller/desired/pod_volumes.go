@@ -19,7 +19,7 @@ const (
 	volumeToken    = "token"
 )
 
-func mounts() []corev1.VolumeMount {
+func standardMounts() []corev1.VolumeMount {
 	ro := func(name, path string) corev1.VolumeMount {
 		return corev1.VolumeMount{Name: name, MountPath: path, ReadOnly: true}
 	}
@@ -37,7 +37,7 @@ func mounts() []corev1.VolumeMount {
 	}
 }
 
-func (s Server) volumes(replica string, o PodOptions) []corev1.Volume {
+func (s Server) standardVolumes(replica string, o PodOptions) []corev1.Volume {
 	saName, saKey := s.Spec.SAPasswordSecret(s.Name)
 	// Besides their owner, only the pod's fsGroup can read the files.
 	const mode int32 = 0o440

@@ -27,7 +27,7 @@ func (s Server) ProbePod(image string, o PodOptions) *corev1.Pod {
 		Name:            v1alpha1.ContainerName,
 		Image:           image,
 		ImagePullPolicy: s.Spec.ImagePullPolicy,
-		Command:         []string{program},
+		Command:         []string{managerPath},
 		Args:            []string{"instance", "probe"},
 		Resources:       probeResources(),
 		SecurityContext: s.ServerSecurityContext(),
@@ -43,7 +43,7 @@ func (s Server) ProbePod(image string, o PodOptions) *corev1.Pod {
 	}}
 	pod := &corev1.Pod{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-		ObjectMeta: s.meta(v1alpha1.ProbePodName(s.Name)),
+		ObjectMeta: s.ownedObjectMeta(v1alpha1.ProbePodName(s.Name)),
 		Spec:       spec,
 	}
 	pod.Labels, pod.Annotations = s.probeLabels(), s.podAnnotations()

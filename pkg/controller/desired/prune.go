@@ -17,9 +17,9 @@ func KeepFromPruning(o *metav1.ObjectMeta) {
 	}
 }
 
-// outlive lets a new object with data outlive its resource. That of a restore test is deleted with its
+// makeOutliveResource lets a new object with data outlive its resource. That of a restore test is deleted with its
 // temporary instance.
-func (s Server) outlive(o *metav1.ObjectMeta) {
+func (s Server) makeOutliveResource(o *metav1.ObjectMeta) {
 	o.OwnerReferences = nil
 	if s.Instance.IsRestoreTest() {
 		o.OwnerReferences = []metav1.OwnerReference{s.Owner()}

@@ -20,22 +20,24 @@ const (
 
 // OperatorSecret holds the password of the login kubectl_mssql.
 func (s Server) OperatorSecret(password string) *corev1.Secret {
-	return s.secret(v1alpha1.OperatorSecretName(s.Name), s.Labels(), map[string][]byte{KeyPassword: []byte(password)})
+	return s.newSecret(v1alpha1.OperatorSecretName(s.Name), s.Labels(), map[string][]byte{
+		KeyPassword: []byte(password),
+	})
 }
 
 // SASecret holds the generated password of sa, for a spec that names no Secret. It has no owner reference, because the
 // volumes outlive the resource and are of little use without the password.
 func (s Server) SASecret(password string) *corev1.Secret {
-	secret := s.secret(v1alpha1.DefaultSAPasswordSecretName(s.Name), s.Labels(),
+	secret := s.newSecret(v1alpha1.DefaultSAPasswordSecretName(s.Name), s.Labels(),
 		map[string][]byte{v1alpha1.SAPasswordKey: []byte(password)})
-	s.outlive(&secret.ObjectMeta)
+	s.makeOutliveResource(&secret.ObjectMeta)
 
 	return secret
 }
 
 // BackupSecret passes the credentials of the backup store to the instance managers.
 func (s Server) BackupSecret(credentials []byte) *corev1.Secret {
-	return s.secret(v1alpha1.BackupSecretName(s.Name), s.Labels(), map[string][]byte{
+	return s.newSecret(v1alpha1.BackupSecretName(s.Name), s.Labels(), map[string][]byte{
 		backup.CredentialsFile: credentials,
 	})
 }
@@ -43,7 +45,7 @@ func (s Server) BackupSecret(credentials []byte) *corev1.Secret {
 // RecoverySecret holds the recovery key. It has no owner reference, because the backups outlive the
 // resource. No pod mounts it.
 func (s Server) RecoverySecret(private, public string) *corev1.Secret {
-	secret := s.secret(v1alpha1.RecoverySecretName(s.Name), s.Labels(),
+	secret := s.newSecret(v1alpha1.RecoverySecretName(s.Name), s.Labels(),
 		map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(private), v1alpha1.RecoveryKeyPublic: []byte(public)})
 	secret.OwnerReferences = nil
 	KeepFromPruning(&secret.ObjectMeta)
@@ -53,7 +55,7 @@ func (s Server) RecoverySecret(private, public string) *corev1.Secret {
 
 // CASecret holds the certificate authority.
 func (s Server) CASecret(cert, key []byte) *corev1.Secret {
-	return s.secret(v1alpha1.CASecretName(s.Name), s.Labels(), map[string][]byte{KeyTLSCert: cert, KeyTLSKey: key})
+	return s.newSecret(v1alpha1.CASecretName(s.Name), s.Labels(), map[string][]byte{KeyTLSCert: cert, KeyTLSKey: key})
 }
 
 // ReplicaTLS holds the certificates and keys of one replica, all as PEM.
@@ -76,7 +78,7 @@ func ReadReplicaTLS(data map[string][]byte) ReplicaTLS {
 
 // ReplicaTLSSecret returns the Secret with a replica's certificates and keys.
 func (s Server) ReplicaTLSSecret(replica string, t ReplicaTLS) *corev1.Secret {
-	return s.secret(v1alpha1.ReplicaTLSSecretName(replica), s.ReplicaLabels(replica), map[string][]byte{
+	return s.newSecret(v1alpha1.ReplicaTLSSecretName(replica), s.ReplicaLabels(replica), map[string][]byte{
 		KeyTLSCert:    t.ServerCert,
 		KeyTLSKey:     t.ServerKey,
 		KeyManager:    t.ManagerCert,
@@ -85,10 +87,10 @@ func (s Server) ReplicaTLSSecret(replica string, t ReplicaTLS) *corev1.Secret {
 	})
 }
 
-func (s Server) secret(name string, labels map[string]string, data map[string][]byte) *corev1.Secret {
+func (s Server) newSecret(name string, labels map[string]string, data map[string][]byte) *corev1.Secret {
 	secret := &corev1.Secret{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-		ObjectMeta: s.meta(name),
+		ObjectMeta: s.ownedObjectMeta(name),
 		Type:       corev1.SecretTypeOpaque,
 		Data:       data,
 	}

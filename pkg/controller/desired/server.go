@@ -95,7 +95,7 @@ func (s Server) Labels() map[string]string {
 	l := map[string]string{
 		v1alpha1.LabelName:      v1alpha1.AppName,
 		v1alpha1.LabelInstance:  s.Name,
-		v1alpha1.LabelComponent: s.component(),
+		v1alpha1.LabelComponent: s.componentLabel(),
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 		v1alpha1.LabelApp:       s.Name,
 	}
@@ -106,7 +106,7 @@ func (s Server) Labels() map[string]string {
 	return l
 }
 
-func (s Server) component() string {
+func (s Server) componentLabel() string {
 	if s.Group != nil {
 		return v1alpha1.ComponentAG
 	}
@@ -124,7 +124,7 @@ func (s Server) ReplicaLabels(replica string) map[string]string {
 
 // Selector returns the labels that select all pods of this resource.
 func (s Server) Selector() map[string]string {
-	return map[string]string{v1alpha1.LabelInstance: s.Name, v1alpha1.LabelComponent: s.component()}
+	return map[string]string{v1alpha1.LabelInstance: s.Name, v1alpha1.LabelComponent: s.componentLabel()}
 }
 
 // Owner returns the owner reference with which an object is deleted together with the resource.
@@ -139,8 +139,8 @@ func (s Server) Owner() metav1.OwnerReference {
 	}
 }
 
-// meta returns the metadata of an object that the resource owns.
-func (s Server) meta(name string) metav1.ObjectMeta {
+// ownedObjectMeta returns the metadata of an object that the resource owns.
+func (s Server) ownedObjectMeta(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
 		Name:            name,
 		Namespace:       s.Namespace,

@@ -42,14 +42,14 @@ func (s Server) additionalServices() []v1alpha1.AdditionalServiceSpec {
 func (s Server) additionalService(a v1alpha1.AdditionalServiceSpec) *corev1.Service {
 	switch {
 	case s.Group == nil:
-		return s.onlyServer(a.Name, a.Service())
+		return s.standaloneService(a.Name, a.Service())
 	case a.Role == v1alpha1.ServiceRoleAny:
 		return s.clientService(a.Name, a.Service(), s.Selector())
 	case a.Role == v1alpha1.ServiceRoleSecondary:
-		return s.toReaders(a.Name, a.Service())
+		return s.readerService(a.Name, a.Service())
 	}
 
-	return s.toPrimary(a.Name, a.Service())
+	return s.primaryService(a.Name, a.Service())
 }
 
 // IsAdditional tells whether spec.additionalServices names the Service.
@@ -61,23 +61,23 @@ func (s Server) IsAdditional(name string) bool {
 
 // Listener is the read-write Service.
 func (s Server) Listener() *corev1.Service {
-	return s.toPrimary(s.Group.ListenerName(), s.Group.Spec.Listener)
+	return s.primaryService(s.Group.ListenerName(), s.Group.Spec.Listener)
 }
 
 // ReadOnlyListener is the read-only Service.
 func (s Server) ReadOnlyListener() *corev1.Service {
-	return s.toReaders(s.Group.ReadOnlyListenerName(), s.Group.Spec.ReadOnlyListener)
+	return s.readerService(s.Group.ReadOnlyListenerName(), s.Group.Spec.ReadOnlyListener)
 }
 
 // ClientService returns the Service for the clients of a standalone instance.
 func (s Server) ClientService() *corev1.Service {
-	return s.onlyServer(s.Instance.ServiceName(), s.Instance.Spec.Service)
+	return s.standaloneService(s.Instance.ServiceName(), s.Instance.Spec.Service)
 }
 
-// toPrimary returns a Service that selects by the label role=primary and ignores readiness. Pods on a node that cannot
-// reach the API server become unready after a while, and a primary that still accepts writes there must not lose its
-// clients (docs/adr/0021-the-label-alone.md).
-func (s Server) toPrimary(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
+// primaryService returns a Service that selects by the label role=primary and ignores readiness. Pods on a node that
+// cannot reach the API server become unready after a while, and a primary that still accepts writes there must not lose
+// its clients (docs/adr/0021-the-label-alone.md).
+func (s Server) primaryService(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	selector := s.Selector()
 	selector[v1alpha1.LabelRole] = v1alpha1.RolePrimary
 	svc := s.clientService(name, spec, selector)
@@ -86,10 +86,10 @@ func (s Server) toPrimary(name string, spec v1alpha1.ServiceSpec) *corev1.Servic
 	return svc
 }
 
-// toReaders returns a Service that routes to the pods chosen for readers, with session affinity unless
+// readerService returns a Service that routes to the pods chosen for readers, with session affinity unless
 // the spec says otherwise.
 // A load balancer has none by default, because AWS and Oracle Cloud give no address to a Service that has one.
-func (s Server) toReaders(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
+func (s Server) readerService(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	selector := s.Selector()
 	selector[v1alpha1.LabelServesReads] = "true"
 
@@ -107,9 +107,9 @@ func (s Server) toReaders(name string, spec v1alpha1.ServiceSpec) *corev1.Servic
 	return svc
 }
 
-// onlyServer returns a Service that routes to a standalone instance. It ignores readiness, because there
+// standaloneService returns a Service that routes to a standalone instance. It ignores readiness, because there
 // is no other server to route to.
-func (s Server) onlyServer(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
+func (s Server) standaloneService(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	svc := s.clientService(name, spec, s.Selector())
 	svc.Spec.PublishNotReadyAddresses = true
 
@@ -143,7 +143,7 @@ func (s Server) ReleasedReaders() map[string]string {
 // clientService returns a Service for clients. It does not set fields that the spec omits or that the Service's type
 // does not support, because Kubernetes, load balancers or people may have set them.
 func (s Server) clientService(name string, spec v1alpha1.ServiceSpec, selector map[string]string) *corev1.Service {
-	svc := s.service(name)
+	svc := s.newService(name)
 	svc.Labels = mergeMaps(spec.Labels, svc.Labels)
 	svc.Annotations = mergeMaps(nil, spec.Annotations)
 
@@ -152,7 +152,7 @@ func (s Server) clientService(name string, spec v1alpha1.ServiceSpec, selector m
 		p = v1alpha1.PortTDS
 	}
 
-	tds := port(PortNameTDS, p, PortNameTDS)
+	tds := servicePort(PortNameTDS, p, PortNameTDS)
 	kind := serviceType(spec)
 
 	if s.Restoring() {

@@ -42,7 +42,7 @@ func (s Server) Claim(replica string, v v1alpha1.Volume) *corev1.PersistentVolum
 		claim.Labels[v1alpha1.LabelVolume] = string(v.Kind)
 	}
 
-	s.outlive(&claim.ObjectMeta)
+	s.makeOutliveResource(&claim.ObjectMeta)
 
 	return claim
 }

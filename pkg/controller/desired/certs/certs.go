@@ -97,7 +97,7 @@ func NewAuthority(commonName string, now time.Time) (certPEM, keyPEM []byte, err
 		return nil, nil, fmt.Errorf("sign the authority: %w", err)
 	}
 
-	return encode(der, key)
+	return encodeKeyPair(der, key)
 }
 
 func authorityTemplate(serial *big.Int, notBefore, now time.Time) *x509.Certificate {
@@ -114,7 +114,7 @@ func authorityTemplate(serial *big.Int, notBefore, now time.Time) *x509.Certific
 
 // ParseAuthority parses the certificate and key that NewAuthority returned.
 func ParseAuthority(certPEM, keyPEM []byte) (*Authority, error) {
-	return knownAuthorities.of(certPEM, keyPEM, func() (*Authority, error) {
+	return knownAuthorities.getOrCompute(certPEM, keyPEM, func() (*Authority, error) {
 		return parseAuthority(bytes.Clone(certPEM), keyPEM)
 	})
 }
@@ -195,7 +195,7 @@ func (a *Authority) Issue(l Leaf, now time.Time) (certPEM, keyPEM []byte, err er
 		DNSNames:     l.DNSNames,
 		IPAddresses:  l.IPs,
 		KeyUsage:     x509.KeyUsageDigitalSignature,
-		ExtKeyUsage:  l.usages(),
+		ExtKeyUsage:  l.extKeyUsages(),
 	}
 	if l.RSA {
 		template.KeyUsage |= x509.KeyUsageKeyEncipherment
@@ -206,10 +206,10 @@ func (a *Authority) Issue(l Leaf, now time.Time) (certPEM, keyPEM []byte, err er
 		return nil, nil, fmt.Errorf("sign the certificate of %s: %w", l.CommonName, err)
 	}
 
-	return encode(der, key)
+	return encodeKeyPair(der, key)
 }
 
-func (l Leaf) usages() []x509.ExtKeyUsage {
+func (l Leaf) extKeyUsages() []x509.ExtKeyUsage {
 	var u []x509.ExtKeyUsage
 	if l.Server {
 		u = append(u, x509.ExtKeyUsageServerAuth)
@@ -279,7 +279,7 @@ func ParseCertificate(certPEM []byte) (*x509.Certificate, error) {
 	return cert, nil
 }
 
-func encode(der []byte, key crypto.Signer) (certPEM, keyPEM []byte, err error) {
+func encodeKeyPair(der []byte, key crypto.Signer) (certPEM, keyPEM []byte, err error) {
 	k, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		return nil, nil, fmt.Errorf("encode the key: %w", err)

@@ -8,20 +8,20 @@ import (
 
 // Every pass checks the same keys and signatures, which would be half of its work on Kubernetes objects.
 var (
-	knownAuthorities = memo[*Authority]{most: 2048}
-	knownSignatures  = memo[struct{}]{most: 16384}
+	knownAuthorities = memo[*Authority]{maxEntries: 2048}
+	knownSignatures  = memo[struct{}]{maxEntries: 16384}
 )
 
 // memo holds the successful results of a pure function of two texts. It is safe for concurrent use.
 type memo[V any] struct {
-	// most is the number of results at which it starts again with none.
-	most int
+	// maxEntries is the number of results at which it starts again with none.
+	maxEntries int
 
 	mu      sync.Mutex
 	results map[[2][sha256.Size]byte]V
 }
 
-func (m *memo[V]) of(a, b []byte, compute func() (V, error)) (V, error) {
+func (m *memo[V]) getOrCompute(a, b []byte, compute func() (V, error)) (V, error) {
 	key := [2][sha256.Size]byte{sha256.Sum256(a), sha256.Sum256(b)}
 	m.mu.Lock()
 	v, known := m.results[key]
@@ -39,7 +39,7 @@ func (m *memo[V]) of(a, b []byte, compute func() (V, error)) (V, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	if m.results == nil || len(m.results) >= m.most {
+	if m.results == nil || len(m.results) >= m.maxEntries {
 		m.results = map[[2][sha256.Size]byte]V{}
 	}
 
@@ -50,7 +50,7 @@ func (m *memo[V]) of(a, b []byte, compute func() (V, error)) (V, error) {
 
 // SignedBy reports whether the authority has signed the certificate. It does not look at dates.
 func SignedBy(cert, authority *x509.Certificate) bool {
-	_, err := knownSignatures.of(cert.Raw, authority.Raw, func() (struct{}, error) {
+	_, err := knownSignatures.getOrCompute(cert.Raw, authority.Raw, func() (struct{}, error) {
 		return struct{}{}, cert.CheckSignatureFrom(authority)
 	})
 

@@ -8,7 +8,7 @@ import (
 func TestMemo_KeepsOnlySuccessesOfTheSameTwoTexts(t *testing.T) {
 	t.Parallel()
 
-	m := memo[string]{most: 3}
+	m := memo[string]{maxEntries: 3}
 	for i, step := range []struct {
 		a, b     string
 		computes bool
@@ -24,7 +24,7 @@ func TestMemo_KeepsOnlySuccessesOfTheSameTwoTexts(t *testing.T) {
 		{a: "ab", b: "c", computes: true},
 	} {
 		computed := false
-		got, err := m.of([]byte(step.a), []byte(step.b), func() (string, error) {
+		got, err := m.getOrCompute([]byte(step.a), []byte(step.b), func() (string, error) {
 			computed = true
 
 			if step.a == "fails" {

@@ -43,7 +43,7 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 		return nil, err
 	}
 
-	if _, err := verify(leaf, slices.Concat(all[1:], above), now); err != nil {
+	if _, err := verifyChain(leaf, slices.Concat(all[1:], above), now); err != nil {
 		return nil, err
 	}
 
@@ -84,8 +84,8 @@ func checkLifetime(cert *x509.Certificate) error {
 	return nil
 }
 
-// verify returns a complete chain from the leaf to a self-signed certificate.
-func verify(leaf *x509.Certificate, above []*x509.Certificate, now time.Time) ([]*x509.Certificate, error) {
+// verifyChain returns a complete chain from the leaf to a self-signed certificate.
+func verifyChain(leaf *x509.Certificate, above []*x509.Certificate, now time.Time) ([]*x509.Certificate, error) {
 	o := x509.VerifyOptions{Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), CurrentTime: now}
 	for _, c := range append(above, leaf) {
 		if bytes.Equal(c.RawIssuer, c.RawSubject) {

@@ -63,7 +63,7 @@ func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, er
 		return nil, err
 	}
 
-	verified, err := verify(cert, slices.Concat(all[1:], above), now)
+	verified, err := verifyChain(cert, slices.Concat(all[1:], above), now)
 	if err != nil {
 		return nil, err
 	}

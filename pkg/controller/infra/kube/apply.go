@@ -32,7 +32,7 @@ func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, err
 	}
 
 	what := fmt.Sprintf("%s %s", want.GetKind(), want.GetName())
-	live, err := s.live(obj)
+	live, err := s.newEmptyObject(obj)
 	if err != nil {
 		return false, fmt.Errorf("%s: %w", what, err)
 	}
@@ -43,11 +43,11 @@ func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, err
 	case err != nil:
 		return false, fmt.Errorf("read %s: %w", what, err)
 	default:
-		if err := sameOwner(obj, live); err != nil {
+		if err := checkSameOwner(obj, live); err != nil {
 			return false, fmt.Errorf("%s: %w", what, err)
 		}
 
-		if s.atRest(want, live) {
+		if s.isUpToDate(want, live) {
 			return false, nil
 		}
 	}
@@ -61,16 +61,16 @@ func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, err
 		return false, fmt.Errorf("apply %s: %w", what, err)
 	}
 
-	if covers(want, result) {
-		s.settled.Delete(result.GetUID())
+	if hasAllFields(want, result) {
+		s.appliedVersions.Delete(result.GetUID())
 	} else {
-		s.settled.Store(result.GetUID(), result.GetResourceVersion())
+		s.appliedVersions.Store(result.GetUID(), result.GetResourceVersion())
 	}
 
 	return true, nil
 }
 
-func (s *Client) live(obj client.Object) (client.Object, error) {
+func (s *Client) newEmptyObject(obj client.Object) (client.Object, error) {
 	o, err := s.Scheme.New(obj.GetObjectKind().GroupVersionKind())
 	if err != nil {
 		return nil, err
@@ -84,10 +84,10 @@ func (s *Client) live(obj client.Object) (client.Object, error) {
 	return live, nil
 }
 
-// sameOwner returns errNameTaken unless the live object belongs to the resource, so that a user's Service
+// checkSameOwner returns errNameTaken unless the live object belongs to the resource, so that a user's Service
 // of the same name is never taken over. An object that has no owner but has the resource's labels, as
 // after a restore from a backup, is adopted.
-func sameOwner(want, live client.Object) error {
+func checkSameOwner(want, live client.Object) error {
 	wanted := metav1.GetControllerOf(want)
 	if wanted == nil {
 		return nil
@@ -111,24 +111,24 @@ func sameOwner(want, live client.Object) error {
 	return fmt.Errorf("%w by an object that the operator did not create", errNameTaken)
 }
 
-// atRest reports whether an apply would change nothing. An object can differ permanently from what was applied, because
-// admission has changed it or a user has extended one of its lists. Such an object is applied once after
-// each of its changes.
-func (s *Client) atRest(want *unstructured.Unstructured, live client.Object) bool {
+// isUpToDate reports whether an apply would change nothing. An object can differ permanently from what
+// was applied, because admission has changed it or a user has extended one of its lists. Such an object
+// is applied once after each of its changes.
+func (s *Client) isUpToDate(want *unstructured.Unstructured, live client.Object) bool {
 	// The digest also detects fields that were removed from the spec.
 	if live.GetAnnotations()[v1alpha1.AnnotationApplied] != want.GetAnnotations()[v1alpha1.AnnotationApplied] {
 		return false
 	}
 
-	if version, ok := s.settled.Load(live.GetUID()); ok && version == live.GetResourceVersion() {
+	if version, ok := s.appliedVersions.Load(live.GetUID()); ok && version == live.GetResourceVersion() {
 		return true
 	}
 
-	return covers(want, live)
+	return hasAllFields(want, live)
 }
 
-// covers reports whether live has every field of want, with the same value.
-func covers(want *unstructured.Unstructured, live runtime.Object) bool {
+// hasAllFields reports whether live has every field of want, with the same value.
+func hasAllFields(want *unstructured.Unstructured, live runtime.Object) bool {
 	have, err := runtime.DefaultUnstructuredConverter.ToUnstructured(live)
 	if err != nil {
 		return false
@@ -136,7 +136,7 @@ func covers(want *unstructured.Unstructured, live runtime.Object) bool {
 
 	for name, value := range want.Object {
 		// A client does not always fill in kind and version.
-		if name != "apiVersion" && name != "kind" && !subset(value, have[name]) {
+		if name != "apiVersion" && name != "kind" && !isSubset(value, have[name]) {
 			return false
 		}
 	}
@@ -144,16 +144,16 @@ func covers(want *unstructured.Unstructured, live runtime.Object) bool {
 	return true
 }
 
-// subset reports whether the JSON value have contains want. Objects may have additional members, such as defaults.
+// isSubset reports whether the JSON value have contains want. Objects may have additional members, such as defaults.
 // Selectors and lists may not, because one more label or rule changes their meaning.
-func subset(want, have any) bool {
+func isSubset(want, have any) bool {
 	switch w := want.(type) {
 	case nil:
 		return true
 	case map[string]any:
 		h, _ := have.(map[string]any)
 		for name, value := range w {
-			if !subset(value, h[name]) || (name == "selector" && !subset(h[name], value)) {
+			if !isSubset(value, h[name]) || (name == "selector" && !isSubset(h[name], value)) {
 				return false
 			}
 		}
@@ -161,7 +161,7 @@ func subset(want, have any) bool {
 		return true
 	case []any:
 		h, _ := have.([]any)
-		return slices.EqualFunc(w, h, subset)
+		return slices.EqualFunc(w, h, isSubset)
 	}
 
 	return want == have

@@ -41,9 +41,9 @@ type Client struct {
 
 	// definitions is nil until Register has run.
 	definitions *definitions
-	// settled maps the UID of an object that still differed from the desired state right after an apply to its
+	// appliedVersions maps the UID of an object that still differed from the desired state right after an apply to its
 	// resourceVersion at that time.
-	settled sync.Map
+	appliedVersions sync.Map
 }
 
 // Read gets an object from the cache, or from the API server if the cache lacks it. The cache holds only objects with

@@ -20,8 +20,9 @@ import (
 )
 
 const (
-	// definitionsAgain is how often the served schema is read. It changes only when the CRDs are installed or upgraded.
-	definitionsAgain = time.Hour
+	// definitionsInterval is how often the served schema is read. It changes only when the CRDs are
+	// installed or upgraded.
+	definitionsInterval = time.Hour
 	// definitionsTimeout is the deadline for reading the schema, and so the longest time that the first
 	// passes wait for it.
 	definitionsTimeout = 2 * time.Second
@@ -31,9 +32,9 @@ const (
 // It reads the published OpenAPI schema, which every account may read, because the operator has no right to read CRDs.
 // A failed read is not an error: the previous result stays.
 type definitions struct {
-	read   func(ctx context.Context) ([]byte, error)
-	looked chan struct{}
-	once   sync.Once
+	read          func(ctx context.Context) ([]byte, error)
+	firstCompared chan struct{}
+	once          sync.Once
 
 	mu sync.Mutex
 	// missing holds the missing fields by kind. It is nil until a read has succeeded.
@@ -41,7 +42,7 @@ type definitions struct {
 }
 
 func newDefinitions(read func(ctx context.Context) ([]byte, error)) *definitions {
-	return &definitions{read: read, looked: make(chan struct{})}
+	return &definitions{read: read, firstCompared: make(chan struct{})}
 }
 
 // PublishedSchema returns a function that reads the OpenAPI v3 schema of the operator's kinds from the API server.
@@ -61,7 +62,7 @@ func PublishedSchema(cfg *rest.Config, h *http.Client) (func(ctx context.Context
 
 // Start compares the schemas at once and then periodically. It implements manager.Runnable.
 func (d *definitions) Start(ctx context.Context) error {
-	wait.UntilWithContext(ctx, d.look, definitionsAgain)
+	wait.UntilWithContext(ctx, d.compareSchemas, definitionsInterval)
 	return nil
 }
 
@@ -69,8 +70,8 @@ func (d *definitions) Start(ctx context.Context) error {
 // manager.LeaderElectionRunnable.
 func (d *definitions) NeedLeaderElection() bool { return false }
 
-func (d *definitions) look(ctx context.Context) {
-	defer d.once.Do(func() { close(d.looked) })
+func (d *definitions) compareSchemas(ctx context.Context) {
+	defer d.once.Do(func() { close(d.firstCompared) })
 	ctx, cancel := context.WithTimeout(ctx, definitionsTimeout)
 	defer cancel()
 
@@ -127,7 +128,7 @@ func (d *definitions) missingFields(ctx context.Context, kind string) (fields []
 	}
 
 	select {
-	case <-d.looked:
+	case <-d.firstCompared:
 	case <-ctx.Done():
 		return nil, false
 	}

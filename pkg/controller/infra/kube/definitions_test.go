@@ -56,7 +56,7 @@ func TestDefinitions_AnOlderOneIsSaidOnTheResourceAndTakenBack(t *testing.T) {
 	f := status.GroupFacts{Group: g, Scope: sc, Report: report, Now: statustest.Now}
 	now := func() *metav1.Condition {
 		t.Helper()
-		d.look(t.Context())
+		d.compareSchemas(t.Context())
 		f.Scope.MissingFields, f.Scope.DefinitionKnown = d.missingFields(t.Context(), groupKind)
 		next := g.Status.DeepCopy()
 		f.Fill(next)

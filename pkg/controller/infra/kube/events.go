@@ -12,12 +12,12 @@ import (
 // Event records a Kubernetes event. Call it after the write that it reports has succeeded, so that it is recorded once.
 func (s *Client) Event(obj client.Object, kind, reason, action, format string, args ...any) {
 	note := fmt.Sprintf(format, args...)
-	s.Recorder.Eventf(obj, nil, kind, reason, distinct(action, note), "%s", note)
+	s.Recorder.Eventf(obj, nil, kind, reason, withNoteHash(action, note), "%s", note)
 }
 
-// distinct appends a hash of the note to an action. The recorder merges events that differ only in their notes, and
+// withNoteHash appends a hash of the note to an action. The recorder merges events that differ only in their notes, and
 // keeps only the first note.
-func distinct(action, note string) string {
+func withNoteHash(action, note string) string {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(note))
 

@@ -27,8 +27,9 @@ const (
 	workers = 64
 	// PassLimit is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
 	PassLimit = 2 * time.Minute
-	// firstRetry and lastRetry bound the back-off after a failed pass. A longer one would delay the next failover.
-	firstRetry, lastRetry = time.Second, 5 * time.Second
+	// minRetryDelay and maxRetryDelay bound the back-off after a failed pass. A longer one would delay
+	// the next failover.
+	minRetryDelay, maxRetryDelay = time.Second, 5 * time.Second
 )
 
 // podHandler enqueues the owner of a pod. For a deleted pod it first records how the pod ended, so that
@@ -57,7 +58,7 @@ func controllerOptions() controller.Options {
 		ReconciliationTimeout:   PassLimit,
 		NewQueue:                queues.New,
 		RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](
-			firstRetry, lastRetry,
+			minRetryDelay, maxRetryDelay,
 		),
 	}
 }
@@ -77,18 +78,18 @@ func (s *Client) Watch(mgr ctrl.Manager, name string, kind client.Object, compon
 		Owns(&rbacv1.Role{}).
 		Owns(&rbacv1.RoleBinding{}).
 		Watches(&corev1.Pod{}, podHandler{EventHandler: owner, ends: s.Ends}).
-		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(byLabels(component))).
-		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(byLabels(component))).
+		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(mapByLabels(component))).
+		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(mapByLabels(component))).
 		Watches(
 			&corev1.Node{},
-			handler.EnqueueRequestsFromMapFunc(s.onNode(component)),
+			handler.EnqueueRequestsFromMapFunc(s.mapNodeToResources(component)),
 			builder.WithPredicates(nodeHealth()),
 		).
 		WithOptions(controllerOptions())
 }
 
-// byLabels maps an object without an owner reference, such as a data PVC or the Secret of sa, to its resource.
-func byLabels(component string) handler.MapFunc {
+// mapByLabels maps an object without an owner reference, such as a data PVC or the Secret of sa, to its resource.
+func mapByLabels(component string) handler.MapFunc {
 	return func(_ context.Context, o client.Object) []reconcile.Request {
 		l := o.GetLabels()
 		if l[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy || l[v1alpha1.LabelComponent] != component {
@@ -112,9 +113,9 @@ func nodeName(o client.Object) []string {
 	return nil
 }
 
-// onNode maps a node to the resources that have a pod on it. A resource whose pod is already deleted is not found; it
-// polls the node instead.
-func (s *Client) onNode(component string) handler.MapFunc {
+// mapNodeToResources maps a node to the resources that have a pod on it. A resource whose pod is already deleted is not
+// found; it polls the node instead.
+func (s *Client) mapNodeToResources(component string) handler.MapFunc {
 	return func(ctx context.Context, o client.Object) []reconcile.Request {
 		var pods corev1.PodList
 		if err := s.List(ctx, &pods, client.MatchingFields{nodeNameField: o.GetName()}, client.UnsafeDisableDeepCopy,

@@ -23,8 +23,9 @@ const (
 	GiveUpAfter = 2 * time.Minute
 	// heldFor is how long after a renewal was sent no other controller can lead, less a margin.
 	heldFor = Duration - time.Second
-	// A request gets shortLimit, so that a lost one delays no takeover, or longLimit if the last of its kind was slow.
-	shortLimit, longLimit = 2500 * time.Millisecond, 15 * time.Second
+	// A request gets shortTimeout, so that a lost one delays no takeover, or longTimeout if the last of
+	// its kind was slow.
+	shortTimeout, longTimeout = 2500 * time.Millisecond, 15 * time.Second
 )
 
 // ErrTakenOver means that another controller has got the lock that this one held.
@@ -37,34 +38,34 @@ type Lock struct {
 	log   logr.Logger
 
 	slowRead, slowWrite bool
-	// alive ends when another holder is seen.
-	alive context.Context
-	lose  context.CancelFunc
+	// notTakenOver ends when another holder is seen.
+	notTakenOver  context.Context
+	markTakenOver context.CancelFunc
 
 	mu sync.Mutex
-	// term ends at until, unless a renewal comes first. It is nil before the first one.
-	term   context.Context
-	end    context.CancelFunc
-	until  time.Time
-	expiry clock.Timer
+	// heldCtx ends at until, unless a renewal comes first. It is nil before the first one.
+	heldCtx    context.Context
+	cancelHeld context.CancelFunc
+	heldUntil  time.Time
+	expiry     clock.Timer
 }
 
 // NewLock wraps the lock on the API server.
 func NewLock(stored resourcelock.Interface, clk clock.WithDelayedExecution, log logr.Logger) *Lock {
 	l := &Lock{Interface: stored, clock: clk, log: log}
-	l.alive, l.lose = context.WithCancel(context.Background())
+	l.notTakenOver, l.markTakenOver = context.WithCancel(context.Background())
 
 	return l
 }
 
 // Get implements resourcelock.Interface.
 func (l *Lock) Get(ctx context.Context) (record *resourcelock.LeaderElectionRecord, raw []byte, err error) {
-	l.limited(ctx, &l.slowRead, func(ctx context.Context) { record, raw, err = l.Interface.Get(ctx) })
+	l.callWithTimeout(ctx, &l.slowRead, func(ctx context.Context) { record, raw, err = l.Interface.Get(ctx) })
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	if err == nil && l.term != nil && record.HolderIdentity != l.Identity() {
-		l.lose()
+	if err == nil && l.heldCtx != nil && record.HolderIdentity != l.Identity() {
+		l.markTakenOver()
 	}
 
 	return record, raw, err
@@ -72,20 +73,20 @@ func (l *Lock) Get(ctx context.Context) (record *resourcelock.LeaderElectionReco
 
 // Create implements resourcelock.Interface.
 func (l *Lock) Create(ctx context.Context, r resourcelock.LeaderElectionRecord) error {
-	return l.write(ctx, r, l.Interface.Create)
+	return l.writeRecord(ctx, r, l.Interface.Create)
 }
 
 // Update implements resourcelock.Interface.
 func (l *Lock) Update(ctx context.Context, r resourcelock.LeaderElectionRecord) error {
-	return l.write(ctx, r, l.Interface.Update)
+	return l.writeRecord(ctx, r, l.Interface.Update)
 }
 
-func (l *Lock) write(
+func (l *Lock) writeRecord(
 	ctx context.Context,
 	r resourcelock.LeaderElectionRecord,
 	send func(context.Context, resourcelock.LeaderElectionRecord) error,
 ) (err error) {
-	if l.alive.Err() != nil {
+	if l.notTakenOver.Err() != nil {
 		return ErrTakenOver // client-go would release the other's lock when it stops
 	}
 
@@ -93,7 +94,7 @@ func (l *Lock) write(
 	r.LeaseDurationSeconds = min(r.LeaseDurationSeconds, int(Duration/time.Second))
 	sent := l.clock.Now()
 	r.RenewTime.Time = sent // client-go repeats a record, and candidates count only from one that differs
-	l.limited(ctx, &l.slowWrite, func(ctx context.Context) { err = send(ctx, r) })
+	l.callWithTimeout(ctx, &l.slowWrite, func(ctx context.Context) { err = send(ctx, r) })
 
 	if err == nil && r.HolderIdentity == l.Identity() {
 		l.holdUntil(sent.Add(heldFor))
@@ -102,46 +103,46 @@ func (l *Lock) write(
 	return err
 }
 
-func (l *Lock) limited(ctx context.Context, slow *bool, request func(context.Context)) {
-	limit := shortLimit
+func (l *Lock) callWithTimeout(ctx context.Context, slow *bool, request func(context.Context)) {
+	limit := shortTimeout
 	began := l.clock.Now()
 
 	if *slow {
-		limit = longLimit
+		limit = longTimeout
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	request(ctx)
-	*slow = l.clock.Since(began) > shortLimit/2
+	*slow = l.clock.Since(began) > shortTimeout/2
 }
 
 func (l *Lock) holdUntil(until time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	if l.term == nil || !l.expiry.Stop() {
-		l.term, l.end = context.WithCancel(l.alive)
+	if l.heldCtx == nil || !l.expiry.Stop() {
+		l.heldCtx, l.cancelHeld = context.WithCancel(l.notTakenOver)
 	}
 
-	end := l.end
-	l.until = until
+	end := l.cancelHeld
+	l.heldUntil = until
 	l.expiry = l.clock.AfterFunc(until.Sub(l.clock.Now()), func() {
 		end()
 		l.log.Info("the leader Lease was not renewed in time: only failovers go on until the next renewal")
 	})
 }
 
-// held returns the present term, or nil if another controller may lead.
-func (l *Lock) held() context.Context {
+// heldContext returns the present term, or nil if another controller may lead.
+func (l *Lock) heldContext() context.Context {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	if !l.clock.Now().Before(l.until) || l.term.Err() != nil {
+	if !l.clock.Now().Before(l.heldUntil) || l.heldCtx.Err() != nil {
 		return nil
 	}
 
-	return l.term
+	return l.heldCtx
 }
 
 // Start returns ErrTakenOver as soon as that is so, which stops the manager. It implements manager.Runnable.
@@ -149,7 +150,7 @@ func (l *Lock) Start(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
 		return nil
-	case <-l.alive.Done():
+	case <-l.notTakenOver.Done():
 		return ErrTakenOver
 	}
 }

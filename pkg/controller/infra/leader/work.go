@@ -17,7 +17,7 @@ func (l *Lock) Context() context.Context {
 // InDoubt reports whether another controller may lead by now.
 func InDoubt(ctx context.Context) bool {
 	l, ok := ctx.Value(lockKey{}).(*Lock)
-	return ok && l.held() == nil
+	return ok && l.heldContext() == nil
 }
 
 // While returns a context that is canceled as soon as another controller may lead.
@@ -28,7 +28,7 @@ func While(ctx context.Context) (context.Context, context.CancelFunc) {
 		return ctx, cancel
 	}
 
-	term := l.held()
+	term := l.heldContext()
 	if term == nil {
 		cancel()
 		return ctx, cancel

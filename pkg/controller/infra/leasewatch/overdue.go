@@ -37,15 +37,16 @@ func (w *Watcher) wakeOverdue(ctx context.Context) {
 		}
 
 		var due []ag.Key
-		due, pause = w.overdue(w.alarm.Unattended())
+		due, pause = w.takeOverdueGroups(w.alarm.Unattended())
 		if len(due) > 0 {
-			readAll(ctx, due, w.confirm)
+			readAll(ctx, due, w.confirmOverdue)
 		}
 	}
 }
 
-// overdue returns the groups whose Lease must be read now, and notes that it is. pause is the time until the next call.
-func (w *Watcher) overdue(limits map[ag.Key]time.Duration) (out []ag.Key, pause time.Duration) {
+// takeOverdueGroups returns the groups whose Lease must be read now, and notes that it is. pause is the
+// time until the next call.
+func (w *Watcher) takeOverdueGroups(limits map[ag.Key]time.Duration) (out []ag.Key, pause time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -57,11 +58,11 @@ func (w *Watcher) overdue(limits map[ag.Key]time.Duration) (out []ag.Key, pause 
 			continue
 		}
 
-		left := limit - now.Sub(l.changed)
+		left := limit - now.Sub(l.changedAt)
 		pause = min(pause, left)
-		if left <= 0 && now.Sub(l.read) >= lookEvery {
+		if left <= 0 && now.Sub(l.readAt) >= readInterval {
 			l.overdue = l.last
-			l.read = now
+			l.readAt = now
 			out = append(out, key)
 		}
 	}
@@ -69,9 +70,9 @@ func (w *Watcher) overdue(limits map[ag.Key]time.Duration) (out []ag.Key, pause 
 	return out, max(pause, shortestPause)
 }
 
-// confirm reads an overdue Lease, and wakes its group unless the watch has only missed renewals. A read that fails
-// wakes no group: while the API server is unavailable, every Lease is overdue, and no pass could act.
-func (w *Watcher) confirm(ctx context.Context, key ag.Key) error {
+// confirmOverdue reads an overdue Lease, and wakes its group unless the watch has only missed renewals. A read that
+// fails wakes no group: while the API server is unavailable, every Lease is overdue, and no pass could act.
+func (w *Watcher) confirmOverdue(ctx context.Context, key ag.Key) error {
 	live, since := &coordinationv1.Lease{}, w.unchangedFor(key)
 	switch err := w.alarm.Live.Get(ctx, client.ObjectKey{
 		Namespace: key.Namespace,
@@ -81,8 +82,8 @@ func (w *Watcher) confirm(ctx context.Context, key ag.Key) error {
 	case err != nil:
 		return err
 	default:
-		if w.onlyRenewed(key, live) {
-			w.saw(live)
+		if w.wasOnlyRenewed(key, live) {
+			w.recordLease(live)
 			return nil
 		}
 	}
@@ -97,14 +98,14 @@ func (w *Watcher) unchangedFor(key ag.Key) time.Duration {
 	defer w.mu.Unlock()
 
 	if l := w.leases[key]; l != nil {
-		return w.clock.Since(l.changed)
+		return w.clock.Since(l.changedAt)
 	}
 
 	return 0
 }
 
-// onlyRenewed reports whether a Lease differs from the one that was overdue, and only by renewals.
-func (w *Watcher) onlyRenewed(key ag.Key, live *coordinationv1.Lease) bool {
+// wasOnlyRenewed reports whether a Lease differs from the one that was overdue, and only by renewals.
+func (w *Watcher) wasOnlyRenewed(key ag.Key, live *coordinationv1.Lease) bool {
 	now, _ := kubestore.Decode(live, "")
 	w.mu.Lock()
 	defer w.mu.Unlock()

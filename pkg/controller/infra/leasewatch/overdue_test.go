@@ -106,7 +106,7 @@ func TestWakeOverdue_WakesOnlyWhenAReadShowsMoreThanRenewals(t *testing.T) {
 						}
 					},
 				})
-				w.saw(groupLease(t, "shop", "u", began))
+				w.recordLease(groupLease(t, "shop", "u", began))
 				ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 				defer cancel()
 				w.wakeOverdue(ctx)

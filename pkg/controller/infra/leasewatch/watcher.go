@@ -31,14 +31,14 @@ type Witness interface {
 }
 
 const (
-	// lookEvery is how often a Lease that is not renewed is read.
-	lookEvery = 2 * time.Second
-	// unrenewed is how long a Lease must be unchanged before it is read. A primary renews every two seconds by default;
-	// with a longer interval, the reads are unnecessary but harmless.
-	unrenewed = 3 * time.Second
-	// lookLimit is the deadline of one read, and looks the number of concurrent reads.
-	lookLimit = 3 * time.Second
-	looks     = 16
+	// readInterval is how often a Lease that is not renewed is read.
+	readInterval = 2 * time.Second
+	// unrenewedAfter is how long a Lease must be unchanged before it is read. A primary renews every two seconds by
+	// default; with a longer interval, the reads are unnecessary but harmless.
+	unrenewedAfter = 3 * time.Second
+	// readTimeout is the deadline of one read, and looks the number of concurrent reads.
+	readTimeout        = 3 * time.Second
+	maxConcurrentReads = 16
 )
 
 // Watcher passes every Lease renewal to the engine as it happens, in every operator process, leader or not. If one node
@@ -65,8 +65,9 @@ type lease struct {
 	decoder kubestore.Decoder
 	// last is the newest record, and overdue the one that was the newest at the time read.
 	last, overdue ag.Authority
-	// changed is when it was last seen to change, and read when the leader last read it because a renewal was overdue.
-	changed, read time.Time
+	// changedAt is when it was last seen to change, and read when the leader last read it because a
+	// renewal was overdue.
+	changedAt, readAt time.Time
 }
 
 // New returns a Watcher, which does nothing until Start is called.
@@ -85,26 +86,26 @@ func (w *Watcher) Start(ctx context.Context) error {
 	}
 
 	registration, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
-		AddFunc: func(o any) { w.saw(o) },
+		AddFunc: func(o any) { w.recordLease(o) },
 		UpdateFunc: func(before, o any) {
-			if !resync(before, o) {
-				w.saw(o)
+			if !isResync(before, o) {
+				w.recordLease(o)
 			}
 		},
-		DeleteFunc: func(o any) { w.gone(o) },
+		DeleteFunc: func(o any) { w.forgetLease(o) },
 	})
 	if err != nil {
 		return fmt.Errorf("watch Leases: %w", err)
 	}
 
-	w.lookUntilElected(ctx)
+	w.readUntilElected(ctx)
 	w.wakeOverdue(ctx)
 
 	return informer.RemoveEventHandler(registration)
 }
 
-// resync reports whether an update event only repeats the cached object, and so says nothing about the API server.
-func resync(before, after any) bool {
+// isResync reports whether an update event only repeats the cached object, and so says nothing about the API server.
+func isResync(before, after any) bool {
 	a, ok1 := before.(*coordinationv1.Lease)
 	b, ok2 := after.(*coordinationv1.Lease)
 
@@ -117,7 +118,7 @@ func groupOf(l *coordinationv1.Lease) (ag.Key, bool) {
 	return ag.Key{Namespace: l.Namespace, Name: name}, name != "" && l.Name == v1alpha1.LeaseName(name)
 }
 
-func (w *Watcher) saw(o any) {
+func (w *Watcher) recordLease(o any) {
 	l, ok := o.(*coordinationv1.Lease)
 	if !ok {
 		return
@@ -142,11 +143,11 @@ func (w *Watcher) saw(o any) {
 	}
 
 	w.witness.Sighted(a)
-	known.last, known.changed = a, w.clock.Now()
+	known.last, known.changedAt = a, w.clock.Now()
 	w.leases[key] = known
 }
 
-func (w *Watcher) gone(o any) {
+func (w *Watcher) forgetLease(o any) {
 	if last, ok := o.(toolscache.DeletedFinalStateUnknown); ok {
 		o = last.Obj
 	}
@@ -170,14 +171,14 @@ func (w *Watcher) gone(o any) {
 	}
 }
 
-// silent returns the groups whose Lease has not changed for the time unrenewed.
-func (w *Watcher) silent() []ag.Key {
+// unrenewedGroups returns the groups whose Lease has not changed for the time unrenewed.
+func (w *Watcher) unrenewedGroups() []ag.Key {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	var out []ag.Key
 	for key, l := range w.leases {
-		if w.clock.Since(l.changed) >= unrenewed {
+		if w.clock.Since(l.changedAt) >= unrenewedAfter {
 			out = append(out, key)
 		}
 	}
@@ -185,29 +186,29 @@ func (w *Watcher) silent() []ag.Key {
 	return out
 }
 
-func (w *Watcher) lookUntilElected(ctx context.Context) {
+func (w *Watcher) readUntilElected(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-w.elected:
 			return
-		case <-w.clock.After(lookEvery):
+		case <-w.clock.After(readInterval):
 		}
 
-		readAll(ctx, w.silent(), w.witness.Look)
+		readAll(ctx, w.unrenewedGroups(), w.witness.Look)
 	}
 }
 
 // readAll calls read for each group, a few at a time and each with a deadline, and waits for the calls.
 func readAll(ctx context.Context, keys []ag.Key, read func(context.Context, ag.Key) error) {
-	slots := make(chan struct{}, looks)
+	slots := make(chan struct{}, maxConcurrentReads)
 	var wait sync.WaitGroup
 	for _, key := range keys {
 		slots <- struct{}{}
 		wait.Go(func() {
 			defer func() { <-slots }()
-			ctx, cancel := context.WithTimeout(ctx, lookLimit)
+			ctx, cancel := context.WithTimeout(ctx, readTimeout)
 			defer cancel()
 
 			if err := read(ctx, key); err != nil {

@@ -75,11 +75,11 @@ func TestOnlyLeasesThatAreNotRenewedAreReadByAControllerThatWaits(t *testing.T) 
 	f := &fakeWitness{}
 	elected := make(chan struct{})
 	w := New(nil, f, clk, elected, Alarm{})
-	w.saw(groupLease(t, "quiet", "u1", clk.Now()))
-	w.saw(groupLease(t, "busy", "u2", clk.Now()))
+	w.recordLease(groupLease(t, "quiet", "u1", clk.Now()))
+	w.recordLease(groupLease(t, "busy", "u2", clk.Now()))
 	foreign := groupLease(t, "other", "u3", clk.Now())
 	foreign.Name = "other-leader"
-	w.saw(foreign)
+	w.recordLease(foreign)
 
 	if len(f.sighted) != 2 {
 		t.Fatalf("sighted %q, want the renewals of two groups", f.sighted)
@@ -88,7 +88,7 @@ func TestOnlyLeasesThatAreNotRenewedAreReadByAControllerThatWaits(t *testing.T) 
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		w.lookUntilElected(t.Context())
+		w.readUntilElected(t.Context())
 	}()
 
 	waitFor := func(what string, ok func() bool) {
@@ -107,8 +107,8 @@ func TestOnlyLeasesThatAreNotRenewedAreReadByAControllerThatWaits(t *testing.T) 
 	}
 	for range 4 {
 		waitFor("a waiting ticker", clk.HasWaiters)
-		w.saw(groupLease(t, "busy", "u2", clk.Now()))
-		clk.Step(lookEvery)
+		w.recordLease(groupLease(t, "busy", "u2", clk.Now()))
+		clk.Step(readInterval)
 	}
 
 	waitFor("three readings", func() bool { return f.looks() >= 3 })
@@ -121,9 +121,9 @@ func TestOnlyLeasesThatAreNotRenewedAreReadByAControllerThatWaits(t *testing.T) 
 
 	close(elected)
 	<-done
-	w.gone(groupLease(t, "quiet", "u1", clk.Now()))
+	w.forgetLease(groupLease(t, "quiet", "u1", clk.Now()))
 
-	if len(f.forgotten) != 1 || f.forgotten[0] != "u1" || len(w.silent()) > 1 {
-		t.Errorf("after its Lease has gone: forgotten %q, silent %v", f.forgotten, w.silent())
+	if len(f.forgotten) != 1 || f.forgotten[0] != "u1" || len(w.unrenewedGroups()) > 1 {
+		t.Errorf("after its Lease has gone: forgotten %q, silent %v", f.forgotten, w.unrenewedGroups())
 	}
 }

@@ -27,5 +27,5 @@ func (m *Metrics) ObserveCertificates(key types.NamespacedName, s *v1alpha1.Cert
 		}
 	}
 
-	m.expiries.show(key, all...)
+	m.expiries.setSeries(key, all...)
 }

@@ -4,9 +4,9 @@ import "github.com/prometheus/client_golang/prometheus"
 
 // fleet holds the metrics that describe all groups together.
 type fleet struct {
-	watched, resting, waiting prometheus.Gauge
-	passes                    prometheus.Counter
-	changePolls, wakes        *prometheus.CounterVec
+	watched, idle, waiting prometheus.Gauge
+	passes                 prometheus.Counter
+	changePolls, wakes     *prometheus.CounterVec
 }
 
 func newFleet(prefix string) fleet {
@@ -16,7 +16,7 @@ func newFleet(prefix string) fleet {
 			Help: "Availability groups whose last reconciliation by this process has read the servers; " +
 				"0 while it is not the leader.",
 		}),
-		resting: prometheus.NewGauge(prometheus.GaugeOpts{
+		idle: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: prefix + "groups_resting",
 			Help: "Availability groups that are healthy, and are only checked for changes between reconciliations.",
 		}),
@@ -40,13 +40,13 @@ func newFleet(prefix string) fleet {
 }
 
 func (f fleet) collectors() []prometheus.Collector {
-	return []prometheus.Collector{f.watched, f.resting, f.waiting, f.passes, f.changePolls, f.wakes}
+	return []prometheus.Collector{f.watched, f.idle, f.waiting, f.passes, f.changePolls, f.wakes}
 }
 
 // ShowGroups sets how many groups are watched, and how many of them rest.
 func (m *Metrics) ShowGroups(watched, resting int) {
 	m.fleet.watched.Set(float64(watched))
-	m.fleet.resting.Set(float64(resting))
+	m.fleet.idle.Set(float64(resting))
 }
 
 // ShowWaiting sets how many groups wait for their turn.

@@ -35,8 +35,8 @@ type Metrics struct {
 	unchecked *ownedGauge
 	fleet     fleet
 
-	mu   sync.Mutex
-	seen map[types.NamespacedName]time.Time
+	mu             sync.Mutex
+	lastRoleChange map[types.NamespacedName]time.Time
 }
 
 // New creates the collectors and registers them.
@@ -49,16 +49,17 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 	}
 
 	m := &Metrics{
-		phase:   owned(gauge("group_phase", "1 for the current phase of the availability group.", with("phase"))),
-		primary: owned(gauge("group_primary", "1 for the replica that is the primary.", with("replica"))),
+		phase: newOwnedGauge(gauge("group_phase", "1 for the current phase of the availability group.",
+			with("phase"))),
+		primary: newOwnedGauge(gauge("group_primary", "1 for the replica that is the primary.", with("replica"))),
 		ready:   gauge("group_ready_replicas", "Replicas whose pod is ready.", group),
 		safe:    gauge("group_safe_targets", "Replicas that can be promoted now without data loss.", group),
 		blocked: gauge("group_failover_blocked", "1 while clients cannot write and no replica can be promoted.",
 			group),
-		condition: owned(gauge("group_condition",
+		condition: newOwnedGauge(gauge("group_condition",
 			"1 for a condition of the availability group that is True, 0 for one that is False; "+
 				"absent if it is unknown.", with("condition", "reason"))),
-		instance: owned(gauge("instance_condition",
+		instance: newOwnedGauge(gauge("instance_condition",
 			"1 for a condition of the standalone instance that is True, 0 for one that is False; "+
 				"absent if it is unknown.",
 			[]string{"namespace", "name", "condition", "reason"})),
@@ -81,7 +82,7 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 			Name: prefix + "role_changes_total",
 			Help: "Role changes seen by this process, by kind and result.",
 		}, with("kind", "result")),
-		changed: owned(gauge("role_change_timestamp_seconds",
+		changed: newOwnedGauge(gauge("role_change_timestamp_seconds",
 			"When the newest role change of this kind and result ended, as a Unix time.", with("kind", "result"))),
 		pass: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    prefix + "pass_duration_seconds",
@@ -93,13 +94,13 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 			Help:    "Duration of one action on a server, by kind and result.",
 			Buckets: prometheus.ExponentialBuckets(0.01, 2, 12),
 		}, []string{"action", "result"}),
-		unchecked: owned(gauge("database_unchecked",
+		unchecked: newOwnedGauge(gauge("database_unchecked",
 			"1 for a database that neither a restore test nor DBCC CHECKDB has covered in 14 days.", []string{
 				"namespace", "server", "database",
 			})),
-		expiries: owned(newExpiries()),
-		fleet:    newFleet(prefix),
-		seen:     map[types.NamespacedName]time.Time{},
+		expiries:       newOwnedGauge(newExpiries()),
+		fleet:          newFleet(prefix),
+		lastRoleChange: map[types.NamespacedName]time.Time{},
 	}
 	for _, c := range append(m.fleet.collectors(), m.phase, m.primary, m.ready, m.safe, m.blocked, m.condition,
 		m.instance, m.backups, m.tested, m.period, m.expiries, m.unchecked, m.failovers, m.changed, m.pass, m.action) {
@@ -127,12 +128,12 @@ type Pass struct {
 func (m *Metrics) Observe(p Pass) {
 	ns := p.Group.Namespace
 	name := p.Group.Name
-	m.phase.show(p.Group, series{labels: []string{string(p.Status.Phase)}, value: 1})
+	m.phase.setSeries(p.Group, series{labels: []string{string(p.Status.Phase)}, value: 1})
 
 	if p.Status.PrimaryReplica == "" {
-		m.primary.show(p.Group)
+		m.primary.setSeries(p.Group)
 	} else {
-		m.primary.show(p.Group, series{labels: []string{p.Status.PrimaryReplica}, value: 1})
+		m.primary.setSeries(p.Group, series{labels: []string{p.Status.PrimaryReplica}, value: 1})
 	}
 
 	m.ready.WithLabelValues(ns, name).Set(float64(p.Ready))
@@ -144,7 +145,7 @@ func (m *Metrics) Observe(p Pass) {
 	}
 
 	m.blocked.WithLabelValues(ns, name).Set(blocked)
-	m.condition.show(p.Group, known(p.Status.Conditions)...)
+	m.condition.setSeries(p.Group, conditionSeries(p.Status.Conditions)...)
 	m.ObserveCertificates(p.Group, p.Status.Certificates)
 	m.ObserveIntegrity(p.Group, p.Status.Integrity)
 	m.pass.WithLabelValues(ns, name).Observe(p.Took.Seconds())
@@ -153,7 +154,7 @@ func (m *Metrics) Observe(p Pass) {
 		return
 	}
 
-	m.count(p.Group, p.Report.Memory.History)
+	m.countRoleChanges(p.Group, p.Report.Memory.History)
 
 	for _, o := range p.Report.Outcomes {
 		result := "done"
@@ -165,8 +166,8 @@ func (m *Metrics) Observe(p Pass) {
 	}
 }
 
-// known returns a series for each condition whose status is known.
-func known(conditions []metav1.Condition) []series {
+// conditionSeries returns a series for each condition whose status is known.
+func conditionSeries(conditions []metav1.Condition) []series {
 	var all []series
 	for _, c := range conditions {
 		switch c.Status {
@@ -188,16 +189,16 @@ func (m *Metrics) ObserveInstance(key types.NamespacedName, conditions []metav1.
 		return
 	}
 
-	m.instance.show(key, known(conditions)...)
+	m.instance.setSeries(key, conditionSeries(conditions)...)
 }
 
-// count increments the counters for the history entries that are new since the last call. The first call for a group
-// only notes the existing entries.
-func (m *Metrics) count(key types.NamespacedName, history []ag.RoleChange) {
+// countRoleChanges increments the counters for the history entries that are new since the last call. The first call for
+// a group only notes the existing entries.
+func (m *Metrics) countRoleChanges(key types.NamespacedName, history []ag.RoleChange) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	last, known := m.seen[key]
+	last, known := m.lastRoleChange[key]
 	newest := last
 	for _, c := range history {
 		if c.CompletedAt.After(newest) {
@@ -213,8 +214,8 @@ func (m *Metrics) count(key types.NamespacedName, history []ag.RoleChange) {
 		m.startCounters(key)
 	}
 
-	m.changed.show(key, newestChanges(history)...)
-	m.seen[key] = newest
+	m.changed.setSeries(key, newestChanges(history)...)
+	m.lastRoleChange[key] = newest
 }
 
 // Forget removes the series of a deleted group.
@@ -224,7 +225,7 @@ func (m *Metrics) Forget(key types.NamespacedName) {
 	}
 
 	for _, v := range []*ownedGauge{m.phase, m.primary, m.condition, m.changed, m.unchecked} {
-		v.show(key)
+		v.setSeries(key)
 	}
 
 	m.failovers.DeletePartialMatch(prometheus.Labels{"namespace": key.Namespace, "group": key.Name})
@@ -238,7 +239,7 @@ func (m *Metrics) Forget(key types.NamespacedName) {
 	m.ObserveCertificates(key, nil)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	delete(m.seen, key)
+	delete(m.lastRoleChange, key)
 }
 
 // actionName returns the kind of an action as a label value, from a small fixed set.

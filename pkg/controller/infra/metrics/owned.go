@@ -23,12 +23,12 @@ type series struct {
 	value  float64
 }
 
-func owned(g *prometheus.GaugeVec) *ownedGauge {
+func newOwnedGauge(g *prometheus.GaugeVec) *ownedGauge {
 	return &ownedGauge{GaugeVec: g, shown: map[types.NamespacedName][]series{}}
 }
 
-// show replaces the series of a resource. One that stays is never absent from a scrape.
-func (g *ownedGauge) show(owner types.NamespacedName, all ...series) {
+// setSeries replaces the series of a resource. One that stays is never absent from a scrape.
+func (g *ownedGauge) setSeries(owner types.NamespacedName, all ...series) {
 	labels := func(s series) []string { return append([]string{owner.Namespace, owner.Name}, s.labels...) }
 	g.mu.Lock()
 	defer g.mu.Unlock()

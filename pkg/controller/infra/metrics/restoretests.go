@@ -58,7 +58,7 @@ func (m *Metrics) ObserveIntegrity(key types.NamespacedName, s *v1alpha1.Integri
 		all = append(all, series{labels: []string{""}, value: 1})
 	}
 
-	m.unchecked.show(key, all...)
+	m.unchecked.setSeries(key, all...)
 }
 
 func setOrDelete(gauge *prometheus.GaugeVec, value float64, labels ...string) {

@@ -32,7 +32,7 @@ type Watch struct {
 
 // Served returns the namespaces in which the operator can work now, and logs the others.
 func (w Watch) Served(ctx context.Context) []string {
-	served := w.look(ctx, w.Names)
+	served := w.usableNamespaces(ctx, w.Names)
 	for _, name := range w.Names {
 		if !slices.Contains(served, name) {
 			w.Log.Error(errNoRights,
@@ -55,13 +55,13 @@ func (w Watch) Changes(ctx context.Context, served []string) bool {
 	differed := false
 
 	return wait.PollUntilContextCancel(ctx, w.Every, false, func(ctx context.Context) (bool, error) {
-		now := w.look(ctx, served)
+		now := w.usableNamespaces(ctx, served)
 		for _, name := range w.Names {
 			if slices.Contains(now, name) {
 				continue
 			}
 
-			if err := w.release(ctx, name); err != nil && ctx.Err() == nil {
+			if err := w.removeFinalizers(ctx, name); err != nil && ctx.Err() == nil {
 				w.Log.Error(err, "cannot remove the finalizers of databases and logins in a namespace that is left out",
 					"namespace", name)
 			}
@@ -74,19 +74,22 @@ func (w Watch) Changes(ctx context.Context, served []string) bool {
 	}) == nil
 }
 
-// look returns the usable namespaces. A namespace for which the API server gives no clear result keeps
+// usableNamespaces returns the usable namespaces. A namespace for which the API server gives no clear result keeps
 // its state in was.
-func (w Watch) look(ctx context.Context, was []string) []string {
+func (w Watch) usableNamespaces(ctx context.Context, was []string) []string {
 	return slices.DeleteFunc(slices.Clone(w.Names), func(name string) bool {
-		err := w.Client.List(ctx, list("SQLServerAvailabilityGroup"), client.InNamespace(name), client.Limit(1))
+		err := w.Client.List(
+			ctx, newMetadataList("SQLServerAvailabilityGroup"), client.InNamespace(name), client.Limit(1),
+		)
+
 		return apierrors.IsForbidden(err) || (err != nil && !slices.Contains(was, name))
 	})
 }
 
-// release removes the finalizers of databases and logins in a namespace that is being deleted. They would
+// removeFinalizers removes the finalizers of databases and logins in a namespace that is being deleted. They would
 // block the deletion, because their reconcilers have lost their rights. Nothing needs to be dropped,
 // because the servers are deleted too.
-func (w Watch) release(ctx context.Context, name string) error {
+func (w Watch) removeFinalizers(ctx context.Context, name string) error {
 	namespace := &corev1.Namespace{}
 	if err := w.Client.Get(ctx, client.ObjectKey{Name: name}, namespace); err != nil ||
 		namespace.DeletionTimestamp == nil {
@@ -94,13 +97,13 @@ func (w Watch) release(ctx context.Context, name string) error {
 	}
 
 	return errors.Join(
-		w.releaseKind(ctx, name, "SQLServerDatabase", v1alpha1.FinalizerDatabase),
-		w.releaseKind(ctx, name, "SQLServerLogin", v1alpha1.FinalizerLogin),
+		w.removeFinalizersOfKind(ctx, name, "SQLServerDatabase", v1alpha1.FinalizerDatabase),
+		w.removeFinalizersOfKind(ctx, name, "SQLServerLogin", v1alpha1.FinalizerLogin),
 	)
 }
 
-func (w Watch) releaseKind(ctx context.Context, namespace, kind, finalizer string) error {
-	all := list(kind)
+func (w Watch) removeFinalizersOfKind(ctx context.Context, namespace, kind, finalizer string) error {
+	all := newMetadataList(kind)
 	if err := w.Client.List(ctx, all, client.InNamespace(namespace)); err != nil {
 		return fmt.Errorf("list the objects of kind %s: %w", kind, err)
 	}
@@ -125,7 +128,7 @@ func (w Watch) releaseKind(ctx context.Context, namespace, kind, finalizer strin
 	return errors.Join(errs...)
 }
 
-func list(kind string) *metav1.PartialObjectMetadataList {
+func newMetadataList(kind string) *metav1.PartialObjectMetadataList {
 	l := &metav1.PartialObjectMetadataList{}
 	l.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind + "List"))
 

@@ -22,7 +22,7 @@ func Arrivals() handler.EventHandler {
 			q workqueue.TypedRateLimitingInterface[reconcile.Request],
 		) {
 			if queue, ok := q.(priorityqueue.PriorityQueue[reconcile.Request]); ok {
-				queue.AddWithOpts(priorityqueue.AddOpts{Priority: new(urgent)}, reconcile.Request{
+				queue.AddWithOpts(priorityqueue.AddOpts{Priority: new(priorityUrgent)}, reconcile.Request{
 					NamespacedName: client.ObjectKeyFromObject(e.Object),
 				})
 			}

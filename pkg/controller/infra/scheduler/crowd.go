@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// longestDeferral is how late the status of a group that has lost its primary can be while many have.
-const longestDeferral = 5 * time.Second
+// maxStatusDeferral is how late the status of a group that has lost its primary can be while many have.
+const maxStatusDeferral = 5 * time.Second
 
 // outage is a group that has lost its primary.
 type outage struct {
@@ -19,8 +19,8 @@ type outage struct {
 }
 
 // Defers reports whether a pass leaves the group's status to a later one. When a zone is lost, the API server is the
-// limit, and a write of the status costs it most. So while more than atOnce groups have lost their primaries, each
-// writes its status when it must wait for its server's promotion anyway. A switchover, a block and the end of a
+// limit, and a write of the status costs it most. So while more than maxActiveTurns groups have lost their primaries,
+// each writes its status when it must wait for its server's promotion anyway. A switchover, a block and the end of a
 // failover are never deferred, nor is the engine's memory.
 func (p *Scheduler) Defers(key ag.Key, r *agops.Report, now time.Time) bool {
 	if p == nil {
@@ -30,7 +30,7 @@ func (p *Scheduler) Defers(key ag.Key, r *agops.Report, now time.Time) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if r == nil || !failsOver(r) {
+	if r == nil || !isFailingOver(r) {
 		delete(p.outages, key)
 		return false
 	}
@@ -47,7 +47,7 @@ func (p *Scheduler) Defers(key ag.Key, r *agops.Report, now time.Time) bool {
 	op := r.Authority.Operation
 
 	promoting := op != nil && op.Phase == ag.PhasePromoting
-	if len(p.outages) > atOnce && now.Sub(o.since) < longestDeferral && (o.reported || !promoting) {
+	if len(p.outages) > maxActiveTurns && now.Sub(o.since) < maxStatusDeferral && (o.reported || !promoting) {
 		return true
 	}
 
@@ -57,7 +57,7 @@ func (p *Scheduler) Defers(key ag.Key, r *agops.Report, now time.Time) bool {
 	return false
 }
 
-func failsOver(r *agops.Report) bool {
+func isFailingOver(r *agops.Report) bool {
 	if op := r.Authority.Operation; op != nil {
 		return op.Kind == ag.OperationFailover && len(r.Decision.Blocks) == 0
 	}

@@ -31,7 +31,7 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 		passes []pass
 	}{
 		"few failovers": {
-			others: atOnce - 1,
+			others: maxActiveTurns - 1,
 			passes: []pass{
 				{at: 0, report: suspected, deferred: false},
 				{at: 0, report: fencing, deferred: false},
@@ -40,7 +40,7 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 			},
 		},
 		"one write during the promotion, and one at the end": {
-			others: atOnce,
+			others: maxActiveTurns,
 			passes: []pass{
 				{at: 0, report: suspected, deferred: true},
 				{at: 0, report: fencing, deferred: true},
@@ -50,7 +50,7 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 			},
 		},
 		"a long wait": {
-			others: atOnce,
+			others: maxActiveTurns,
 			passes: []pass{
 				{at: 0, report: fencing, deferred: true},
 				{at: 4 * time.Second, report: fencing, deferred: true},
@@ -60,15 +60,15 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 			},
 		},
 		"a block": {
-			others: atOnce,
+			others: maxActiveTurns,
 			passes: []pass{{at: 0, report: in(ag.OperationFailover, ag.PhaseFencing, ag.Block{}), deferred: false}},
 		},
 		"a switchover": {
-			others: atOnce,
+			others: maxActiveTurns,
 			passes: []pass{{at: 0, report: in(ag.OperationSwitchover, ag.PhaseDemoting), deferred: false}},
 		},
 		"a silent primary": {
-			others: atOnce,
+			others: maxActiveTurns,
 			passes: []pass{{
 				at: 0,
 				report: &agops.Report{
@@ -78,7 +78,7 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 				deferred: false,
 			}},
 		},
-		"a failed step": {others: atOnce, passes: []pass{{at: 0, report: nil, deferred: false}}},
+		"a failed step": {others: maxActiveTurns, passes: []pass{{at: 0, report: nil, deferred: false}}},
 	} {
 		p := &Scheduler{}
 		began := time.Now()
@@ -99,7 +99,7 @@ func TestDefers_CountsOnlyFailoversInProgress(t *testing.T) {
 
 	w := newWorld(t)
 	suspected := &agops.Report{Memory: ag.Memory{PrimaryFailure: &ag.Failure{}}}
-	for i := range atOnce + 1 {
+	for i := range maxActiveTurns + 1 {
 		w.Defers(ag.Key{Name: strconv.Itoa(i)}, suspected, time.Now())
 	}
 

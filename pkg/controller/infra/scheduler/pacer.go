@@ -23,14 +23,14 @@ import (
 // Priorities in the work queue. Every result names one, because the queue otherwise keeps the low one of
 // the first listing.
 const (
-	urgent = 10
-	// usual is also the priority of an event.
-	usual   = 0
-	routine = -50
+	priorityUrgent = 10
+	// priorityUsual is also the priority of an event.
+	priorityUsual   = 0
+	priorityRoutine = -50
 )
 
-// unrenewed is the cause of a wake by a Lease that is not renewed.
-const unrenewed idle.Cause = "lease"
+// causeLeaseOverdue is the cause of a wake by a Lease that is not renewed.
+const causeLeaseOverdue idle.Cause = "lease"
 
 // Rester watches resting groups. *rest.Watcher implements it.
 type Rester interface {
@@ -44,33 +44,33 @@ type Scheduler struct {
 	Rest    Rester
 	Metrics *metrics.Metrics
 
-	mu      sync.Mutex
-	queue   priorityqueue.PriorityQueue[reconcile.Request]
-	groups  map[ag.Key]*group
-	line    line
-	outages map[ag.Key]*outage
-	// watched and resting count the groups with that field set.
-	watched, resting int
+	mu        sync.Mutex
+	queue     priorityqueue.PriorityQueue[reconcile.Request]
+	groups    map[ag.Key]*groupState
+	turnQueue turnQueue
+	outages   map[ag.Key]*outage
+	// watchedGroups and resting count the groups with that field set.
+	watchedGroups, idleGroups int
 }
 
-// group is the pace of one group.
-type group struct {
+// groupState is the pace of one group.
+type groupState struct {
 	// watched is true if its last pass has read the servers.
-	watched, resting bool
-	// calm is true if its last pass has found no reason of the operator's own against a rest.
-	calm bool
+	watched, idle bool
+	// mayBeIdle is true if its last pass has found no reason of the operator's own against a rest.
+	mayBeIdle bool
 	// waiting is true while it waits for its turn, and pressing if its next pass does not wait.
-	waiting, pressing bool
-	// overdue is the time after which a renewal of its Lease is overdue, or 0 if nothing renews the Lease.
-	overdue time.Duration
+	waiting, urgent bool
+	// leaseOverdueAfter is the time after which a renewal of its Lease is overdue, or 0 if nothing renews the Lease.
+	leaseOverdueAfter time.Duration
 	// generation and annotations are those of its last pass. changed is when they last differed, or zero.
 	generation  int64
 	annotations map[string]string
-	changed     time.Time
+	editedAt    time.Time
 }
 
-// edited reports whether the spec or an annotation has changed since the last pass.
-func (g *group) edited(now *v1alpha1.SQLServerAvailabilityGroup) bool {
+// wasEdited reports whether the spec or an annotation has changed since the last pass.
+func (g *groupState) wasEdited(now *v1alpha1.SQLServerAvailabilityGroup) bool {
 	return g.generation != 0 && (g.generation != now.Generation || !maps.Equal(g.annotations, now.Annotations))
 }
 
@@ -99,26 +99,28 @@ func (*Scheduler) String() string { return "wakes of resting groups" }
 //
 // A late answer is also what an overload looks like, so that pass waits for its turn.
 func (p *Scheduler) Wake(key ag.Key, cause idle.Cause) {
-	p.wake(key, cause, func(*group) bool { return cause != idle.Unreachable })
+	p.wakeGroup(key, cause, func(*groupState) bool { return cause != idle.Unreachable })
 }
 
 // WakeOverdue is Wake for a group whose Lease has not been renewed for that long. The pass waits for its turn until the
 // Lease is long overdue.
 func (p *Scheduler) WakeOverdue(key ag.Key, since time.Duration) {
-	p.wake(key, unrenewed, func(g *group) bool { return since >= longFactor*g.overdue })
+	p.wakeGroup(key, causeLeaseOverdue, func(g *groupState) bool {
+		return since >= longOverdueFactor*g.leaseOverdueAfter
+	})
 }
 
-func (p *Scheduler) wake(key ag.Key, cause idle.Cause, pressing func(*group) bool) {
+func (p *Scheduler) wakeGroup(key ag.Key, cause idle.Cause, pressing func(*groupState) bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
 	if g := p.groups[key]; g != nil {
-		g.pressing = g.pressing || pressing(g)
-		p.mark(g, g.watched, false)
+		g.urgent = g.urgent || pressing(g)
+		p.setGroupFlags(g, g.watched, false)
 	}
 
 	p.Metrics.CountWake(string(cause))
-	p.enqueue(key, urgent)
+	p.enqueue(key, priorityUrgent)
 }
 
 // Unattended returns the groups that get no passes at present, each with the time after which a renewal
@@ -127,14 +129,14 @@ func (p *Scheduler) Unattended() map[ag.Key]time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	out := make(map[ag.Key]time.Duration, p.resting)
+	out := make(map[ag.Key]time.Duration, p.idleGroups)
 	for key, g := range p.groups {
 		switch {
-		case g.overdue == 0:
-		case g.resting:
-			out[key] = g.overdue
+		case g.leaseOverdueAfter == 0:
+		case g.idle:
+			out[key] = g.leaseOverdueAfter
 		case g.waiting:
-			out[key] = longFactor * g.overdue
+			out[key] = longOverdueFactor * g.leaseOverdueAfter
 		}
 	}
 
@@ -146,7 +148,7 @@ func (p *Scheduler) Calm(key ag.Key) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	return p.groups[key] != nil && p.groups[key].calm
+	return p.groups[key] != nil && p.groups[key].mayBeIdle
 }
 
 // After must follow every pass. It returns when the next one is due, which is after awake unless the group now rests.
@@ -159,36 +161,36 @@ func (p *Scheduler) After(ctx context.Context, pass Pass, awake time.Duration) c
 	// The lock makes the wake of a glance that fails at once follow the record of the rest.
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	verdict := idle.Verdict{Why: pass.whyAwake()}
+	verdict := idle.Verdict{Why: pass.whyNotIdle()}
 
-	g := p.group(key)
-	g.calm = verdict.Why == ""
-	if g.calm {
+	g := p.stateOf(key)
+	g.mayBeIdle = verdict.Why == ""
+	if g.mayBeIdle {
 		verdict = p.Rest.Passed(pass.Report)
 	} else {
 		p.Rest.Stop(key)
 	}
 
-	if g.edited(pass.Group) {
-		g.changed = pass.Now
+	if g.wasEdited(pass.Group) {
+		g.editedAt = pass.Now
 	}
 
 	g.generation = pass.Group.Generation
 	g.annotations = pass.Group.Annotations
-	p.mark(g, pass.Report != nil, verdict.For > 0)
+	p.setGroupFlags(g, pass.Report != nil, verdict.For > 0)
 	p.Metrics.CountPass()
 
 	switch {
 	case verdict.For > 0:
-		return ctrl.Result{RequeueAfter: pass.shorten(verdict.For, g.changed), Priority: new(routine)}
-	case pass.pressing():
-		g.pressing = true
-		return ctrl.Result{RequeueAfter: awake, Priority: new(urgent)}
+		return ctrl.Result{RequeueAfter: pass.idleDuration(verdict.For, g.editedAt), Priority: new(priorityRoutine)}
+	case pass.isUrgent():
+		g.urgent = true
+		return ctrl.Result{RequeueAfter: awake, Priority: new(priorityUrgent)}
 	}
 
 	ctrl.LoggerFrom(ctx).V(1).Info("the group does not rest", "why", verdict.Why)
 
-	return ctrl.Result{RequeueAfter: awake, Priority: new(usual)}
+	return ctrl.Result{RequeueAfter: awake, Priority: new(priorityUsual)}
 }
 
 // Forget ends the rest of a deleted group, and drops its state.
@@ -202,28 +204,28 @@ func (p *Scheduler) Forget(key ag.Key) {
 	p.Rest.Stop(key)
 
 	if g := p.groups[key]; g != nil {
-		p.mark(g, false, false)
+		p.setGroupFlags(g, false, false)
 		delete(p.groups, key)
 	}
 
-	p.line.leave(key)
+	p.turnQueue.removeGroup(key)
 	delete(p.outages, key)
 }
 
-// group returns the state of a group, which it creates if needed. The caller holds the lock, as for mark and enqueue.
-func (p *Scheduler) group(key ag.Key) *group {
+// stateOf returns the state of a group, which it creates if needed. The caller holds the lock, as for mark and enqueue.
+func (p *Scheduler) stateOf(key ag.Key) *groupState {
 	if p.groups == nil {
-		p.groups = map[ag.Key]*group{}
+		p.groups = map[ag.Key]*groupState{}
 	}
 
 	if p.groups[key] == nil {
-		p.groups[key] = &group{}
+		p.groups[key] = &groupState{}
 	}
 
 	return p.groups[key]
 }
 
-func (p *Scheduler) mark(g *group, watched, resting bool) {
+func (p *Scheduler) setGroupFlags(g *groupState, watched, resting bool) {
 	count := func(is bool) int {
 		if is {
 			return 1
@@ -231,11 +233,11 @@ func (p *Scheduler) mark(g *group, watched, resting bool) {
 
 		return 0
 	}
-	p.watched += count(watched) - count(g.watched)
-	p.resting += count(resting) - count(g.resting)
+	p.watchedGroups += count(watched) - count(g.watched)
+	p.idleGroups += count(resting) - count(g.idle)
 	g.watched = watched
-	g.resting = resting
-	p.Metrics.ShowGroups(p.watched, p.resting)
+	g.idle = resting
+	p.Metrics.ShowGroups(p.watchedGroups, p.idleGroups)
 }
 
 func (p *Scheduler) enqueue(key ag.Key, priority int) {

@@ -119,34 +119,38 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 		after    time.Duration
 		priority int
 	}{
-		"nothing": {change: func(p *Pass) { used(p, 10) }, after: time.Minute, priority: routine},
+		"nothing": {change: func(p *Pass) { used(p, 10) }, after: time.Minute, priority: priorityRoutine},
 		"a routine check": {
 			change:   func(p *Pass) { p.Scope.Poll(15 * time.Second) },
 			after:    time.Minute,
-			priority: routine,
+			priority: priorityRoutine,
 		},
 		"backups fail": {
 			change:   func(p *Pass) { p.Scope.Poll(15 * time.Second); p.Backups.Failing = new(true) },
 			after:    15 * time.Second,
-			priority: routine,
+			priority: priorityRoutine,
 		},
 		"a Secret is missing": {
 			change:   func(p *Pass) { p.Scope.Requeue(5 * time.Second) },
 			after:    5 * time.Second,
-			priority: routine,
+			priority: priorityRoutine,
 		},
-		"a volume is filling": {change: func(p *Pass) { used(p, 82) }, after: 15 * time.Second, priority: routine},
+		"a volume is filling": {
+			change:   func(p *Pass) { used(p, 82) },
+			after:    15 * time.Second,
+			priority: priorityRoutine,
+		},
 		"a recent transition": {
 			change: func(p *Pass) {
 				p.Group.Status.Conditions[0].LastTransitionTime.Time = p.Now.Add(-8 * time.Second)
 			},
 			after:    8 * time.Second,
-			priority: routine,
+			priority: priorityRoutine,
 		},
 		"another clock is fast": {
 			change:   func(p *Pass) { p.Group.Status.Conditions[0].LastTransitionTime.Time = p.Now.Add(time.Hour) },
-			after:    awakeInterval,
-			priority: routine,
+			after:    activeInterval,
+			priority: priorityRoutine,
 		},
 		"a volume can grow": {
 			change: func(p *Pass) {
@@ -155,64 +159,68 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 				p.Scope.Server = desired.For(p.Group)
 			},
 			after:    15 * time.Second,
-			priority: routine,
+			priority: priorityRoutine,
 		},
 
-		"no report":          {change: func(p *Pass) { p.Report = nil }, after: awake, priority: usual},
-		"a phase has failed": {change: func(p *Pass) { p.Err = errors.New("x") }, after: awake, priority: usual},
-		"the status is old":  {change: func(p *Pass) { p.Complete = false }, after: awake, priority: usual},
+		"no report": {change: func(p *Pass) { p.Report = nil }, after: awake, priority: priorityUsual},
+		"a phase has failed": {
+			change:   func(p *Pass) { p.Err = errors.New("x") },
+			after:    awake,
+			priority: priorityUsual,
+		},
+		"the status is old": {change: func(p *Pass) { p.Complete = false }, after: awake, priority: priorityUsual},
 		"degraded": {
 			change:   func(p *Pass) { p.Group.Status.Phase = v1alpha1.PhaseDegraded },
 			after:    awake,
-			priority: usual,
+			priority: priorityUsual,
 		},
 		"the Service is late": {
 			change:   func(p *Pass) { p.CutOff = &status.CutOff{Recent: true} },
 			after:    awake,
-			priority: usual,
+			priority: priorityUsual,
 		},
 		"a rollout": {
 			change:   func(p *Pass) { p.Scope.Outdated = []string{"shop-1"} },
 			after:    awake,
-			priority: usual,
+			priority: priorityUsual,
 		},
 		"a removal": {
 			change:   func(p *Pass) { p.Scope.Retiring = []*corev1.Pod{{}} },
 			after:    awake,
-			priority: usual,
+			priority: priorityUsual,
 		},
 		"a drain": {
 			change:   func(p *Pass) { p.Scope.Draining = []string{"node"} },
 			after:    awake,
-			priority: usual,
+			priority: priorityUsual,
 		},
 		"a request": {
 			change: func(p *Pass) {
 				p.Group.Status.LastRequest = &v1alpha1.LastRequestStatus{Result: v1alpha1.RequestRunning}
 			},
 			after:    awake,
-			priority: usual,
+			priority: priorityUsual,
 		},
 		"a restore": {
 			change: func(p *Pass) {
 				p.Group.Status.Restore = &v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestoreJoining}
 			},
 			after:    awake,
-			priority: usual,
+			priority: priorityUsual,
 		},
 		"readers by their lag": {
 			change:   func(p *Pass) { p.Group.Spec.ReadOnlyListener.MaxLagSeconds = new(int32(5)) },
 			after:    awake,
-			priority: usual,
+			priority: priorityUsual,
 		},
-		"a write": {change: func(p *Pass) { p.Scope.Requeue(time.Second) }, after: awake, priority: usual},
+		"a write": {change: func(p *Pass) { p.Scope.Requeue(time.Second) }, after: awake, priority: priorityUsual},
 		"a failover": {
 			change: func(p *Pass) {
 				p.Group.Status.Phase = v1alpha1.PhaseFailingOver
 				p.Report.Authority.Operation = &ag.Operation{}
 			},
 			after:    awake,
-			priority: urgent,
+			priority: priorityUrgent,
 		},
 	} {
 		w := newWorld(t)
@@ -221,7 +229,7 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 		c.change(&p)
 
 		got := w.After(t.Context(), p, awake)
-		if rests := c.priority == routine; got.RequeueAfter != c.after ||
+		if rests := c.priority == priorityRoutine; got.RequeueAfter != c.after ||
 			*got.Priority != c.priority ||
 			w.glancing != rests ||
 			(len(w.Unattended()) == 1) != rests {
@@ -281,7 +289,7 @@ func TestArrivals_AGroupWithoutAPassComesBeforeOnesThatWantTheirNext(t *testing.
 	defer q.ShutDown()
 	degraded := reconcile.Request{}
 	degraded.Name = "degraded"
-	q.AddWithOpts(priorityqueue.AddOpts{Priority: new(usual)}, degraded)
+	q.AddWithOpts(priorityqueue.AddOpts{Priority: new(priorityUsual)}, degraded)
 
 	listed := event.CreateEvent{
 		IsInInitialList: true,

@@ -11,12 +11,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// awakeInterval is the time between two passes over a group that does not rest.
-const awakeInterval = 2 * time.Second
+// activeInterval is the time between two passes over a group that does not rest.
+const activeInterval = 2 * time.Second
 
-// longFactor makes a Lease long overdue at twice the time at which it is overdue: 6 s after its last renewal by
+// longOverdueFactor makes a Lease long overdue at twice the time at which it is overdue: 6 s after its last renewal by
 // default. The write lease of a silent primary lasts more than twice as long.
-const longFactor = 2
+const longOverdueFactor = 2
 
 // Pass is what one pass over a group has found.
 type Pass struct {
@@ -26,8 +26,9 @@ type Pass struct {
 	Complete bool
 }
 
-// whyAwake returns the operator's own reason to keep a group awake, or "". The engine's reasons are in package resting.
-func (p Pass) whyAwake() string {
+// whyNotIdle returns the operator's own reason to keep a group awake, or "". The engine's reasons are in
+// package resting.
+func (p Pass) whyNotIdle() string {
 	g := p.Group
 	sc := p.Scope
 	switch last := g.Status.LastRequest; {
@@ -45,25 +46,26 @@ func (p Pass) whyAwake() string {
 		return "it is being restored"
 	case g.ReadOnlyListenerEnabled() && g.Spec.ReadOnlyListener.MaxLagSeconds != nil: // glances do not compare the lag
 		return "readOnlyListener.maxLagSeconds is set"
-	case sc.Due > 0 && sc.Due <= awakeInterval:
+	case sc.Due > 0 && sc.Due <= activeInterval:
 		return "one of its objects must be checked again"
 	}
 
 	return ""
 }
 
-// shorten returns the length of a rest that may last for limit. changed is when the spec or an annotation last changed.
+// idleDuration returns the length of a rest that may last for limit. changed is when the spec or an
+// annotation last changed.
 //
 // A group rests only for as long as it has been quiet. The effects of a change, such as a first backup or a setting
 // that the kubelet has yet to deliver, so reach the status soon, although no event announces them.
-func (p Pass) shorten(limit time.Duration, changed time.Time) time.Duration {
+func (p Pass) idleDuration(limit time.Duration, changed time.Time) time.Duration {
 	for _, c := range p.Group.Status.Conditions {
 		if c.LastTransitionTime.After(changed) {
 			changed = c.LastTransitionTime.Time
 		}
 	}
 
-	limits := []time.Duration{limit, max(p.Now.Sub(changed), awakeInterval), p.Scope.Due}
+	limits := []time.Duration{limit, max(p.Now.Sub(changed), activeInterval), p.Scope.Due}
 	if failing := p.Backups.Failing; failing != nil && *failing { // a person may be correcting the store's Secret
 		limits = append(limits, p.Scope.RequeueAfter)
 	}
@@ -91,8 +93,8 @@ func leaseOverdue(g *v1alpha1.SQLServerAvailabilityGroup) time.Duration {
 	return idle.LeaseOverdue(g.Spec.AutomaticFailover.Timing.Effective().Renew)
 }
 
-// pressing reports whether clients may be waiting for the next pass, or soon will be.
-func (p Pass) pressing() bool {
+// isUrgent reports whether clients may be waiting for the next pass, or soon will be.
+func (p Pass) isUrgent() bool {
 	if p.Report == nil {
 		return false
 	}
@@ -102,17 +104,17 @@ func (p Pass) pressing() bool {
 	}
 
 	return (p.Report.Memory.PrimaryFailure != nil || (p.Initialized() && p.Writes().State != ag.WritesOK)) &&
-		!p.onlySlow()
+		!p.isPrimaryOnlySlow()
 }
 
-// onlySlow reports whether the primary has missed the deadline of the pass, and its Lease is not long overdue. On an
-// overloaded machine, that is true of many healthy groups.
-func (p Pass) onlySlow() bool {
+// isPrimaryOnlySlow reports whether the primary has missed the deadline of the pass, and its Lease is not long overdue.
+// On an overloaded machine, that is true of many healthy groups.
+func (p Pass) isPrimaryOnlySlow() bool {
 	primary := p.Report.Snapshot.Find(p.Report.Authority.Holder.Replica)
 	w := &p.Report.Decision.Watch
 	overdue := leaseOverdue(p.Group)
 
 	return primary != nil &&
 		primary.Local.Reach == ag.ReachTimeout &&
-		(overdue == 0 || w.Reads.Last-w.Seen < longFactor*overdue)
+		(overdue == 0 || w.Reads.Last-w.Seen < longOverdueFactor*overdue)
 }

@@ -11,55 +11,56 @@ import (
 )
 
 const (
-	// atOnce is how many groups have a turn at a time. A limit on passes in progress adapts to the machine: the slower
-	// the operator or the API server is, the fewer passes begin. Without it, healthy replicas would miss their
+	// maxActiveTurns is how many groups have a turn at a time. A limit on passes in progress adapts to the machine: the
+	// slower the operator or the API server is, the fewer passes begin. Without it, healthy replicas would miss their
 	// deadlines, and each miss causes new logins, a write of the status and further passes.
-	atOnce = 8
-	// longestTurn is the time after which a pass no longer counts against that limit, because it waits for a server.
-	longestTurn = 2 * time.Second
+	maxActiveTurns = 8
+	// activeTurnDuration is the time after which a pass no longer counts against that limit, because it
+	// waits for a server.
+	activeTurnDuration = 2 * time.Second
 	// maxTurns limits all turns, however old. It leaves half of the workers to the pressing groups.
 	maxTurns = 32
 )
 
-// line holds the groups that want a pass and are not pressing, in the order in which they came.
-type line struct {
+// turnQueue holds the groups that want a pass and are not pressing, in the order in which they came.
+type turnQueue struct {
 	waiting []ag.Key
 	// turns has the time at which each turn began.
 	turns map[ag.Key]time.Time
 }
 
-// join puts a group at the end of the line, unless it is in it.
-func (l *line) join(key ag.Key) {
+// addWaiting puts a group at the end of the line, unless it is in it.
+func (l *turnQueue) addWaiting(key ag.Key) {
 	if !l.hasTurn(key) && !slices.Contains(l.waiting, key) {
 		l.waiting = append(l.waiting, key)
 	}
 }
 
-func (l *line) hasTurn(key ag.Key) bool {
+func (l *turnQueue) hasTurn(key ag.Key) bool {
 	_, has := l.turns[key]
 	return has
 }
 
 // longestWait is when a waiting group has its turn at the latest, unless maxTurns are taken.
-func (l *line) longestWait(key ag.Key) time.Duration {
-	return time.Duration(1+slices.Index(l.waiting, key)/atOnce) * longestTurn
+func (l *turnQueue) longestWait(key ag.Key) time.Duration {
+	return time.Duration(1+slices.Index(l.waiting, key)/maxActiveTurns) * activeTurnDuration
 }
 
-// leave takes a group out of the line, and ends its turn.
-func (l *line) leave(key ag.Key) {
+// removeGroup takes a group out of the line, and ends its turn.
+func (l *turnQueue) removeGroup(key ag.Key) {
 	l.waiting = slices.DeleteFunc(l.waiting, func(k ag.Key) bool { return k == key })
 	delete(l.turns, key)
 }
 
-// advance gives out the turns that are free, and returns the groups that got one.
-func (l *line) advance(now time.Time) []ag.Key {
+// grantTurns gives out the turns that are free, and returns the groups that got one.
+func (l *turnQueue) grantTurns(now time.Time) []ag.Key {
 	if l.turns == nil {
 		l.turns = map[ag.Key]time.Time{}
 	}
 
-	free := atOnce
+	free := maxActiveTurns
 	for _, began := range l.turns {
-		if now.Sub(began) < longestTurn {
+		if now.Sub(began) < activeTurnDuration {
 			free--
 		}
 	}
@@ -90,25 +91,25 @@ func (p *Scheduler) Admit(group *v1alpha1.SQLServerAvailabilityGroup, pressing b
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	key := keyOf(group)
-	g := p.group(key)
-	g.overdue = leaseOverdue(group)
+	g := p.stateOf(key)
+	g.leaseOverdueAfter = leaseOverdue(group)
 
-	pressing = pressing || g.pressing || g.edited(group)
+	pressing = pressing || g.urgent || g.wasEdited(group)
 	if pressing {
-		p.line.leave(key)
+		p.turnQueue.removeGroup(key)
 	} else {
-		p.line.join(key)
+		p.turnQueue.addWaiting(key)
 	}
 
-	p.advance(now, key)
+	p.enqueueNextTurns(now, key)
 
-	g.waiting = !pressing && !p.line.hasTurn(key)
+	g.waiting = !pressing && !p.turnQueue.hasTurn(key)
 	if g.waiting {
 		// Done queues the group when its turn comes. Nothing else notices that a turn has ended by time.
-		return &ctrl.Result{RequeueAfter: p.line.longestWait(key), Priority: new(usual)}
+		return &ctrl.Result{RequeueAfter: p.turnQueue.longestWait(key), Priority: new(priorityUsual)}
 	}
 
-	g.pressing = false
+	g.urgent = false
 
 	return nil
 }
@@ -121,8 +122,8 @@ func (p *Scheduler) Done(key ag.Key, now time.Time) {
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.line.leave(key)
-	p.advance(now, key)
+	p.turnQueue.removeGroup(key)
+	p.enqueueNextTurns(now, key)
 }
 
 // GroupsWait reports whether any group waits for its turn.
@@ -130,16 +131,16 @@ func (p *Scheduler) GroupsWait() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	return len(p.line.waiting) > 0
+	return len(p.turnQueue.waiting) > 0
 }
 
-// advance queues the groups whose turn has come, except for the one that a worker is calling for.
-func (p *Scheduler) advance(now time.Time, caller ag.Key) {
-	for _, key := range p.line.advance(now) {
+// enqueueNextTurns queues the groups whose turn has come, except for the one that a worker is calling for.
+func (p *Scheduler) enqueueNextTurns(now time.Time, caller ag.Key) {
+	for _, key := range p.turnQueue.grantTurns(now) {
 		if key != caller {
-			p.enqueue(key, usual)
+			p.enqueue(key, priorityUsual)
 		}
 	}
 
-	p.Metrics.ShowWaiting(len(p.line.waiting))
+	p.Metrics.ShowWaiting(len(p.turnQueue.waiting))
 }

@@ -27,7 +27,7 @@ func (w *world) admits(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 func (w *world) fill(t *testing.T) {
 	t.Helper()
 
-	for i := range atOnce {
+	for i := range maxActiveTurns {
 		if !w.admits(numbered(i)) {
 			t.Fatalf("group %d waits although a turn is free", i)
 		}
@@ -82,12 +82,12 @@ func TestAdmit_PassesThatWaitForServersDoNotStopTheOthers(t *testing.T) {
 	w.fill(t)
 
 	var due []time.Duration
-	for i := range 3 * atOnce {
-		due = append(due, w.Admit(numbered(atOnce+i), false, statustest.Now).RequeueAfter)
+	for i := range 3 * maxActiveTurns {
+		due = append(due, w.Admit(numbered(maxActiveTurns+i), false, statustest.Now).RequeueAfter)
 	}
 
 	for i, after := range due { // no pass ever ends
-		if w.Admit(numbered(atOnce+i), false, statustest.Now.Add(after)) != nil {
+		if w.Admit(numbered(maxActiveTurns+i), false, statustest.Now.Add(after)) != nil {
 			t.Errorf("group %d is told to come back after %s, and then still waits", i, after)
 		}
 	}
@@ -230,7 +230,7 @@ func TestAdmit_SlowPassesLeaveWorkersToThePressingGroups(t *testing.T) {
 	w := newWorld(t)
 	admitted := 0
 	for i := range 2 * maxTurns { // no pass ever ends
-		if w.Admit(numbered(i), false, statustest.Now.Add(time.Duration(i)*longestTurn)) == nil {
+		if w.Admit(numbered(i), false, statustest.Now.Add(time.Duration(i)*activeTurnDuration)) == nil {
 			admitted++
 		}
 	}
@@ -257,7 +257,8 @@ func TestAdmit_AnEarlierTimeGivesNoFurtherTurn(t *testing.T) {
 	w := newWorld(t)
 	w.fill(t)
 
-	if w.Admit(numbered(atOnce), false, statustest.Now.Add(longestTurn)) != nil || w.admits(numbered(atOnce+1)) {
+	if w.Admit(numbered(maxActiveTurns), false, statustest.Now.Add(activeTurnDuration)) != nil ||
+		w.admits(numbered(maxActiveTurns+1)) {
 		t.Error("the first group must get a turn, and the second must wait")
 	}
 }
