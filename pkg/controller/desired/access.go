@@ -13,9 +13,9 @@ import (
 // AnnotationTestAccount on the instance of a restore test is restoreTest.serviceAccountName of its source.
 const AnnotationTestAccount = v1alpha1.Group + "/restore-test-account"
 
-// accountName is the name of the pods' ServiceAccount. The suffix keeps a restore test from taking a
-// name, and with it rights, that is meant for another workload. It is checked here too, because the API
-// server does not validate annotations.
+// accountName returns the name of the pods' ServiceAccount. A restore test can have a name of the user's choice, but
+// only with the suffix "-restore-test", so that it cannot take the name and the rights of another workload. The suffix
+// is checked here too, because the API server does not validate annotations.
 func (s Server) accountName() string {
 	if s.Instance.IsRestoreTest() {
 		if name := s.Instance.Annotations[AnnotationTestAccount]; strings.HasSuffix(name, "-restore-test") {

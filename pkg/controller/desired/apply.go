@@ -12,23 +12,23 @@ import (
 // Applicable converts an object to the form that is sent in a server-side apply: without status and empty fields, and
 // with a digest of its content in the annotation v1alpha1.AnnotationApplied.
 func Applicable(obj runtime.Object) (*unstructured.Unstructured, string, error) {
-	m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
 	if err != nil {
 		return nil, "", fmt.Errorf("convert %T: %w", obj, err)
 	}
 
-	u := &unstructured.Unstructured{Object: m}
-	unstructured.RemoveNestedField(u.Object, "status")
-	unstructured.RemoveNestedField(u.Object, "metadata", "creationTimestamp")
-	d := DigestOf(u.Object)
+	applicable := &unstructured.Unstructured{Object: fields}
+	unstructured.RemoveNestedField(applicable.Object, "status")
+	unstructured.RemoveNestedField(applicable.Object, "metadata", "creationTimestamp")
+	digest := DigestOf(applicable.Object)
 
-	a := u.GetAnnotations()
-	if a == nil {
-		a = map[string]string{}
+	annotations := applicable.GetAnnotations()
+	if annotations == nil {
+		annotations = map[string]string{}
 	}
 
-	a[v1alpha1.AnnotationApplied] = d
-	u.SetAnnotations(a)
+	annotations[v1alpha1.AnnotationApplied] = digest
+	applicable.SetAnnotations(annotations)
 
-	return u, d, nil
+	return applicable, digest, nil
 }

@@ -16,9 +16,11 @@ const (
 )
 
 const (
-	// autoscalerDefaults is on the pod of an only replica. It lists those of the two that the operator has chosen.
+	// autoscalerDefaults is on the pod of an only replica. It lists the autoscaler annotations that the
+	// operator has set by default.
 	autoscalerDefaults = v1alpha1.Group + "/autoscaler-defaults"
-	// autoscalerSettings lists those that come from the spec, so that they leave the pod when they leave the spec.
+	// autoscalerSettings lists the autoscaler annotations that come from the spec, so that they leave the
+	// pod when they leave the spec.
 	autoscalerSettings = v1alpha1.Group + "/autoscaler-settings"
 )
 
@@ -43,6 +45,7 @@ func (s Server) AnnotateForAutoscalers(pod *metav1.ObjectMeta) {
 
 		isDefault := value == annotation.forbids && slices.Contains(earlierDefaults, key)
 		setByOperator := isDefault || slices.Contains(earlierSettings, key)
+		// podAnnotations gave the pod this value when its group had several replicas.
 		ofLargerGroup := s.Group != nil && key == SafeToEvict && value == "true"
 		lacksDefault := becameAlone && (!onPod || ofLargerGroup)
 

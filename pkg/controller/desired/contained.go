@@ -20,8 +20,8 @@ func (s Server) MachineKeySecret(key []byte, password string) *corev1.Secret {
 	return secret
 }
 
-// mountMachineKey adds that Secret to the pod of a contained group. It is optional, because a volume that
-// has the key does without it.
+// mountMachineKey adds the Secret with the machine key to the pod of a contained group. The Secret is optional, because
+// a replica whose volume already has the key does not need it.
 func (s Server) mountMachineKey(spec *corev1.PodSpec) {
 	if s.Group.Contained() == "" {
 		return
@@ -36,6 +36,10 @@ func (s Server) mountMachineKey(spec *corev1.PodSpec) {
 			DefaultMode: ptr.To(int32(0o440)),
 		}},
 	})
-	c := &spec.Containers[0]
-	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: name, MountPath: DirMachineKey, ReadOnly: true})
+	container := &spec.Containers[0]
+	container.VolumeMounts = append(container.VolumeMounts, corev1.VolumeMount{
+		Name:      name,
+		MountPath: DirMachineKey,
+		ReadOnly:  true,
+	})
 }

@@ -18,7 +18,8 @@ func (s Server) DirectorySecret(d *directory.Domain, keytab []byte) *corev1.Secr
 	return s.newSecret(v1alpha1.DirectorySecretName(s.Name), s.Labels(), d.Files(keytab))
 }
 
-// mountDirectory adds that Secret to a pod. The keytab is in a folder, so that the kubelet updates it.
+// mountDirectory adds the Secret for Active Directory to a pod. The keytab is mounted as part of a folder, because only
+// then does the kubelet update it.
 func (s Server) mountDirectory(spec *corev1.PodSpec) {
 	if s.Directory == nil {
 		return
@@ -31,37 +32,34 @@ func (s Server) mountDirectory(spec *corev1.PodSpec) {
 			DefaultMode: new(int32(0o440)),
 		}},
 	})
-	c := &spec.Containers[0]
-	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{
-		Name:      volumeDirectory,
-		MountPath: directory.Dir,
-		ReadOnly:  true,
-	},
+	container := &spec.Containers[0]
+	container.VolumeMounts = append(container.VolumeMounts,
+		corev1.VolumeMount{Name: volumeDirectory, MountPath: directory.Dir, ReadOnly: true},
 		corev1.VolumeMount{
 			Name:      volumeDirectory,
 			MountPath: "/etc/krb5.conf",
 			SubPath:   directory.FileKrb5,
 			ReadOnly:  true,
-		})
+		},
+	)
 	// Kerberos records the tickets that it has accepted in /var/tmp otherwise, which is read-only.
-	if !slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == "KRB5RCACHEDIR" }) {
-		c.Env = append(c.Env, corev1.EnvVar{Name: "KRB5RCACHEDIR", Value: "/tmp"})
+	if !slices.ContainsFunc(container.Env, func(e corev1.EnvVar) bool { return e.Name == "KRB5RCACHEDIR" }) {
+		container.Env = append(container.Env, corev1.EnvVar{Name: "KRB5RCACHEDIR", Value: "/tmp"})
 	}
 }
 
-// MountsDirectory reports whether a pod has that Secret.
+// MountsDirectory reports whether a pod mounts the Secret for Active Directory.
 func MountsDirectory(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == volumeDirectory })
 }
 
-// ServicePrincipals returns the names for which clients ask for tickets. Some drivers add the cluster's
-// domain to a host name.
+// ServicePrincipals returns the Kerberos service principal names for which clients request tickets. Each Service has
+// two, because some drivers add the cluster's domain to a host name.
 func (s Server) ServicePrincipals(clusterDomain string) (names []string) {
-	services := s.Services()[1:]
+	services := s.Services()[1:] // all but the headless Service
 	add := func(host string, service *corev1.Service) {
-		if name := fmt.Sprintf(
-			"%s%s:%d", directory.Service, host, service.Spec.Ports[0].Port,
-		); !strings.Contains(host, "*") && !slices.Contains(names, name) {
+		name := fmt.Sprintf("%s%s:%d", directory.Service, host, service.Spec.Ports[0].Port)
+		if !strings.Contains(host, "*") && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

@@ -3,5 +3,7 @@
 // without a clock, a client or random values; what is random (passwords, keys)
 // is a parameter.
 //
+// Begin reading at [Server] and [Server.Pod].
+//
 // Its subfolder certs builds the certificates. Neither imports another part of the operator.
 package desired

@@ -86,21 +86,21 @@ const DefaultDomain = "cluster.local"
 func (s Server) DNSNames(replica, domain string) []string {
 	host := v1alpha1.HostName(replica)
 	names := []string{host}
-	full := func(name string) {
+	addQualifiedNames := func(name string) {
 		names = append(names, name,
 			fmt.Sprintf("%s.%s", name, s.Namespace),
 			fmt.Sprintf("%s.%s.svc", name, s.Namespace),
 			fmt.Sprintf("%s.%s.svc.%s", name, s.Namespace, domain))
 	}
-	full(host + "." + s.Name)
+	addQualifiedNames(host + "." + s.Name)
 
 	if host != replica {
 		// The host name was shortened. The pod's full name does not resolve in DNS, but it identifies the replica.
-		full(replica + "." + s.Name)
+		addQualifiedNames(replica + "." + s.Name)
 	}
 
 	for _, name := range s.serviceNames() {
-		full(name)
+		addQualifiedNames(name)
 	}
 
 	names = append(names, "localhost")
@@ -123,7 +123,7 @@ func (s Server) OwnNames() []string {
 		names = append(names, s.HostName(replica))
 	}
 
-	for _, service := range s.Services()[1:] {
+	for _, service := range s.Services()[1:] { // all but the headless Service
 		names = append(names, fmt.Sprintf("%s.%s.svc", service.Name, s.Namespace))
 	}
 

@@ -23,13 +23,18 @@ func (s Server) PlaceholderSelector() map[string]string {
 // Placeholder returns a pod that asks Karpenter for a node on behalf of owner, and is deleted with it. It needs the
 // same room in the same place, but names no node, because Karpenter ignores a pod that does. It can therefore land on
 // a node with a stale mount, and must never refer to a PVC: the node affinities of the volumes stand in for them.
-func (s Server) Placeholder(name string, owner *corev1.Pod, volumes []*corev1.NodeSelector, o PodOptions) *corev1.Pod {
-	container := s.initContainer(o)
+func (s Server) Placeholder(
+	name string,
+	owner *corev1.Pod,
+	volumes []*corev1.NodeSelector,
+	options PodOptions,
+) *corev1.Pod {
+	container := s.initContainer(options)
 	container.Name = componentPlaceholder
 	container.Args = []string{"instance", "wait"}
 	container.VolumeMounts = nil
 
-	spec := s.BasePodSpec(o.PlatformUser)
+	spec := s.BasePodSpec(options.PlatformUser)
 	spec.Containers = []corev1.Container{container}
 	spec.ServiceAccountName = s.accountName()
 	spec.PriorityClassName = "" // it must not evict other pods

@@ -51,8 +51,8 @@ type PodOptions struct {
 
 // Pod returns the pod of one replica. Its annotation v1alpha1.AnnotationDigest holds a hash of its inputs, by which an
 // outdated pod is recognized.
-func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
-	spec := s.BasePodSpec(o.PlatformUser)
+func (s Server) Pod(replica string, options PodOptions) *corev1.Pod {
+	spec := s.BasePodSpec(options.PlatformUser)
 	spec.Hostname = v1alpha1.HostName(replica)
 	spec.Subdomain = s.Name
 	spec.ServiceAccountName = s.accountName()
@@ -64,10 +64,10 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	spec.DNSConfig = s.Spec.DNSConfig
 	spec.HostAliases = s.Spec.HostAliases
 	spec.RestartPolicy = corev1.RestartPolicyAlways
-	spec.InitContainers, spec.Containers = []corev1.Container{s.initContainer(o)},
-		[]corev1.Container{s.serverContainer()}
+	spec.InitContainers = []corev1.Container{s.initContainer(options)}
+	spec.Containers = []corev1.Container{s.serverContainer()}
 
-	spec.Volumes = append(s.standardVolumes(replica, o), s.userVolumes()...)
+	spec.Volumes = append(s.standardVolumes(replica, options), s.userVolumes()...)
 	pod := &corev1.Pod{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
 		ObjectMeta: metav1.ObjectMeta{
@@ -88,18 +88,18 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	s.mountMachineKey(&pod.Spec)
 	s.mountDirectory(&pod.Spec)
 
-	pod.Annotations[v1alpha1.AnnotationDigest] = s.Digest(replica, o.ConfigDigest)
-	if o.Restart != "" {
-		pod.Annotations[v1alpha1.AnnotationRestart] = o.Restart
+	pod.Annotations[v1alpha1.AnnotationDigest] = s.Digest(replica, options.ConfigDigest)
+	if options.Restart != "" {
+		pod.Annotations[v1alpha1.AnnotationRestart] = options.Restart
 	}
 
-	if o.Node != "" {
-		requireNode(&pod.Spec, corev1.NodeSelectorOpIn, o.Node)
+	if options.Node != "" {
+		requireNode(&pod.Spec, corev1.NodeSelectorOpIn, options.Node)
 	}
 
-	for _, node := range o.Avoid {
+	for _, node := range options.Avoid {
 		requireNode(&pod.Spec, corev1.NodeSelectorOpNotIn, node)
-		pod.Annotations[v1alpha1.AnnotationAvoids] = strings.Join(o.Avoid, ",")
+		pod.Annotations[v1alpha1.AnnotationAvoids] = strings.Join(options.Avoid, ",")
 	}
 
 	return pod
@@ -108,28 +108,32 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 // GracePeriodSeconds returns how long a pod may take to stop: the time for a switchover, for a clean shutdown of the
 // server, and for the instance manager's own exit.
 func (s Server) GracePeriodSeconds() int64 {
-	const own = 10
+	const (
+		managerExitSeconds       = 10
+		defaultShutdownSeconds   = 60
+		defaultSwitchoverSeconds = 30
+	)
 
-	stop := s.Spec.TerminationGracePeriodSeconds
-	if stop == 0 {
-		stop = 60
+	shutdownSeconds := s.Spec.TerminationGracePeriodSeconds
+	if shutdownSeconds == 0 {
+		shutdownSeconds = defaultShutdownSeconds
 	}
 
 	if s.Group == nil {
-		return stop + own
+		return shutdownSeconds + managerExitSeconds
 	}
 
-	p := s.Group.Spec.PreStopFailover
-	if p.Enabled != nil && !*p.Enabled {
-		return stop + own
+	preStop := s.Group.Spec.PreStopFailover
+	if preStop.Enabled != nil && !*preStop.Enabled {
+		return shutdownSeconds + managerExitSeconds
 	}
 
-	seconds := int64(p.TimeoutSeconds)
-	if seconds == 0 {
-		seconds = 30
+	switchoverSeconds := int64(preStop.TimeoutSeconds)
+	if switchoverSeconds == 0 {
+		switchoverSeconds = defaultSwitchoverSeconds
 	}
 
-	return stop + seconds + own
+	return shutdownSeconds + switchoverSeconds + managerExitSeconds
 }
 
 func (s Server) podAnnotations() map[string]string {
@@ -150,11 +154,11 @@ func (s Server) podAnnotations() map[string]string {
 }
 
 // initContainer copies the instance manager into the pod.
-func (s Server) initContainer(o PodOptions) corev1.Container {
+func (s Server) initContainer(options PodOptions) corev1.Container {
 	return corev1.Container{
 		Name:            v1alpha1.InitContainerName,
-		Image:           o.OperatorImage,
-		ImagePullPolicy: o.OperatorPullPolicy,
+		Image:           options.OperatorImage,
+		ImagePullPolicy: options.OperatorPullPolicy,
 		// The image's entry point is the program itself.
 		Args:            []string{"instance", "install", managerPath},
 		VolumeMounts:    []corev1.VolumeMount{{Name: v1alpha1.VolumeController, MountPath: DirController}},

@@ -60,8 +60,9 @@ func (s Server) serverEnv() []corev1.EnvVar {
 	return env
 }
 
-// envFrom returns the user's sources with a prefix. A source can change after the operator has checked it, and with the
-// prefix none of its variables affects the instance manager, which removes the prefix for sqlservr.
+// envFrom returns the user's sources of variables, each with a prefix. A source can change after the operator has
+// checked it, and the prefix keeps its variables from affecting the instance manager. The instance manager removes the
+// prefix for sqlservr.
 func (s Server) envFrom() []corev1.EnvFromSource {
 	sources := slices.Clone(s.Spec.EnvFrom)
 	for i := range sources {

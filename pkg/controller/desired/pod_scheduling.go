@@ -60,25 +60,25 @@ func (s Server) replicaAffinity() *corev1.Affinity {
 func requireNode(spec *corev1.PodSpec, op corev1.NodeSelectorOperator, node string) {
 	onNode := corev1.NodeSelectorRequirement{Key: metav1.ObjectNameField, Operator: op, Values: []string{node}}
 
-	a := spec.Affinity.DeepCopy()
-	if a == nil {
-		a = &corev1.Affinity{}
+	affinity := spec.Affinity.DeepCopy()
+	if affinity == nil {
+		affinity = &corev1.Affinity{}
 	}
 
-	if a.NodeAffinity == nil {
-		a.NodeAffinity = &corev1.NodeAffinity{}
+	if affinity.NodeAffinity == nil {
+		affinity.NodeAffinity = &corev1.NodeAffinity{}
 	}
 
-	required := a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	required := affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 	if required == nil || len(required.NodeSelectorTerms) == 0 {
 		required = &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{}}}
 	}
 
 	for i := range required.NodeSelectorTerms {
-		t := &required.NodeSelectorTerms[i]
-		t.MatchFields = append(t.MatchFields, onNode)
+		term := &required.NodeSelectorTerms[i]
+		term.MatchFields = append(term.MatchFields, onNode)
 	}
 
-	a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution = required
-	spec.Affinity = a
+	affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution = required
+	spec.Affinity = affinity
 }

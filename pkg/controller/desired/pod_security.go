@@ -10,15 +10,19 @@ import (
 // UserID is the numeric user and group ID in Microsoft's image.
 const UserID int64 = 10001
 
-// podSecurityContext returns the user's settings, with the operator's in the fields that are not set.
+// podSecurityContext returns the user's settings, with the operator's defaults in the fields that are not set. If the
+// platform assigns user IDs (platformUser) and the spec names none, it leaves the user and the group to the platform.
 func (s Server) podSecurityContext(platformUser bool) *corev1.PodSecurityContext {
-	c := cmp.Or(s.Spec.PodSecurityContext.DeepCopy(), &corev1.PodSecurityContext{})
-	c.RunAsNonRoot = ptr.To(true)
+	security := cmp.Or(s.Spec.PodSecurityContext.DeepCopy(), &corev1.PodSecurityContext{})
+	security.RunAsNonRoot = ptr.To(true)
 
-	c.SeccompProfile = cmp.Or(c.SeccompProfile, &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault})
-	ownUser := cmp.Or(c.RunAsUser, s.securityContext().RunAsUser)
+	security.SeccompProfile = cmp.Or(security.SeccompProfile, &corev1.SeccompProfile{
+		Type: corev1.SeccompProfileTypeRuntimeDefault,
+	})
+	ownUser := cmp.Or(security.RunAsUser, s.securityContext().RunAsUser)
 	if ownUser != nil || !platformUser {
-		c.RunAsUser, c.FSGroup = cmp.Or(ownUser, ptr.To(UserID)), cmp.Or(c.FSGroup, ptr.To(UserID))
+		security.RunAsUser = cmp.Or(ownUser, ptr.To(UserID))
+		security.FSGroup = cmp.Or(security.FSGroup, ptr.To(UserID))
 	}
 
 	policy := corev1.FSGroupChangeOnRootMismatch
@@ -27,9 +31,9 @@ func (s Server) podSecurityContext(platformUser bool) *corev1.PodSecurityContext
 		policy = corev1.FSGroupChangeAlways
 	}
 
-	c.FSGroupChangePolicy = cmp.Or(c.FSGroupChangePolicy, &policy)
+	security.FSGroupChangePolicy = cmp.Or(security.FSGroupChangePolicy, &policy)
 
-	return c
+	return security
 }
 
 // securityContext returns the user's settings for containers, without privileges and capabilities.

@@ -20,24 +20,24 @@ const (
 )
 
 func standardMounts() []corev1.VolumeMount {
-	ro := func(name, path string) corev1.VolumeMount {
+	readOnly := func(name, path string) corev1.VolumeMount {
 		return corev1.VolumeMount{Name: name, MountPath: path, ReadOnly: true}
 	}
 
 	return []corev1.VolumeMount{
 		{Name: v1alpha1.VolumeData, MountPath: DirData},
-		ro(v1alpha1.VolumeController, DirController),
-		ro(volumeConfig, DirConfig),
-		ro(volumeSA, DirSA),
-		ro(volumeOperator, DirOperator),
-		ro(volumeTLS, DirTLS),
-		ro(volumeBackup, DirBackup),
-		ro(volumeToken, DirToken),
+		readOnly(v1alpha1.VolumeController, DirController),
+		readOnly(volumeConfig, DirConfig),
+		readOnly(volumeSA, DirSA),
+		readOnly(volumeOperator, DirOperator),
+		readOnly(volumeTLS, DirTLS),
+		readOnly(volumeBackup, DirBackup),
+		readOnly(volumeToken, DirToken),
 		{Name: volumeTmp, MountPath: "/tmp"},
 	}
 }
 
-func (s Server) standardVolumes(replica string, o PodOptions) []corev1.Volume {
+func (s Server) standardVolumes(replica string, options PodOptions) []corev1.Volume {
 	saName, saKey := s.Spec.SAPasswordSecret(s.Name)
 	// Besides their owner, only the pod's fsGroup can read the files.
 	const mode int32 = 0o440
@@ -56,7 +56,7 @@ func (s Server) standardVolumes(replica string, o PodOptions) []corev1.Volume {
 	}
 
 	sa := secret(volumeSA, saName, corev1.KeyToPath{Key: saKey, Path: KeyPassword})
-	if o.WithoutSASecret {
+	if options.WithoutSASecret {
 		sa.Secret.Optional = ptr.To(true)
 	}
 
@@ -80,7 +80,7 @@ func (s Server) standardVolumes(replica string, o PodOptions) []corev1.Volume {
 			Name: volumeConfig,
 			VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{
 				LocalObjectReference: corev1.LocalObjectReference{Name: v1alpha1.ConfigMapName(s.Name)},
-				Items:                []corev1.KeyToPath{{Key: o.ConfigKey, Path: "instance.json"}},
+				Items:                []corev1.KeyToPath{{Key: options.ConfigKey, Path: "instance.json"}},
 				DefaultMode:          ptr.To(mode),
 			}},
 		},

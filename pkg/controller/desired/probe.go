@@ -14,14 +14,15 @@ import (
 // ProbePod returns the pod that pulls an image and reports the version of its SQL Server. It is admitted,
 // placed and allowed to pull like a replica, but has no data volume, no Secret and no token. Its digest
 // changes with everything that it depends on.
-func (s Server) ProbePod(image string, o PodOptions) *corev1.Pod {
-	spec := s.BasePodSpec(o.PlatformUser)
+func (s Server) ProbePod(image string, options PodOptions) *corev1.Pod {
+	spec := s.BasePodSpec(options.PlatformUser)
 	spec.PriorityClassName = "" // it must not evict other pods
 	spec.ServiceAccountName = s.accountName()
-	spec.RestartPolicy, spec.TerminationGracePeriodSeconds = corev1.RestartPolicyNever, ptr.To(int64(0))
+	spec.RestartPolicy = corev1.RestartPolicyNever
+	spec.TerminationGracePeriodSeconds = ptr.To(int64(0))
 	// The gate is never opened, so that no Service that selects by spec.podLabels routes here.
 	spec.ReadinessGates = []corev1.PodReadinessGate{{ConditionType: v1alpha1.Group + "/never"}}
-	spec.InitContainers = []corev1.Container{s.initContainer(o)}
+	spec.InitContainers = []corev1.Container{s.initContainer(options)}
 	spec.InitContainers[0].Resources = probeResources()
 	spec.Containers = []corev1.Container{{
 		Name:            v1alpha1.ContainerName,
@@ -46,7 +47,8 @@ func (s Server) ProbePod(image string, o PodOptions) *corev1.Pod {
 		ObjectMeta: s.ownedObjectMeta(v1alpha1.ProbePodName(s.Name)),
 		Spec:       spec,
 	}
-	pod.Labels, pod.Annotations = s.probeLabels(), s.podAnnotations()
+	pod.Labels = s.probeLabels()
+	pod.Annotations = s.podAnnotations()
 	pod.Annotations[v1alpha1.AnnotationDigest] = DigestOf(pod.Spec)
 
 	return pod
@@ -61,12 +63,13 @@ func (s Server) probeLabels() map[string]string {
 		delete(labels, key)
 	}
 
-	labels[v1alpha1.LabelManagedBy], labels[v1alpha1.LabelComponent] = v1alpha1.ManagedBy, v1alpha1.ComponentImageProbe
+	labels[v1alpha1.LabelManagedBy] = v1alpha1.ManagedBy
+	labels[v1alpha1.LabelComponent] = v1alpha1.ComponentImageProbe
 
 	return labels
 }
 
-// probeResources has limits too, because a ResourceQuota can demand them.
+// probeResources returns the resources of the probe pod. It sets limits too, because a ResourceQuota can demand them.
 func probeResources() corev1.ResourceRequirements {
 	size := corev1.ResourceList{
 		corev1.ResourceCPU:    resource.MustParse("200m"),

@@ -17,8 +17,8 @@ func KeepFromPruning(o *metav1.ObjectMeta) {
 	}
 }
 
-// makeOutliveResource lets a new object with data outlive its resource. That of a restore test is deleted with its
-// temporary instance.
+// makeOutliveResource removes the owner from a new object that holds data, so that it is not deleted with its resource.
+// The exception is the temporary instance of a restore test, whose objects are deleted with it.
 func (s Server) makeOutliveResource(o *metav1.ObjectMeta) {
 	o.OwnerReferences = nil
 	if s.Instance.IsRestoreTest() {

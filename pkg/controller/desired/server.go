@@ -31,20 +31,20 @@ type Server struct {
 
 // For returns the Server of an availability group or a standalone instance.
 func For(o server.Object) Server {
-	v := server.Of(o)
+	view := server.Of(o)
 	kind := KindGroup
-	if v.Instance != nil {
+	if view.Instance != nil {
 		kind = KindInstance
 	}
 
 	return Server{
-		View:      v,
+		View:      view,
 		Kind:      kind,
 		Namespace: o.GetNamespace(),
 		Name:      o.GetName(),
 		UID:       o.GetUID(),
-		Spec:      v.ServerSpec(),
-		Replicas:  v.ReplicaNames(),
+		Spec:      view.ServerSpec(),
+		Replicas:  view.ReplicaNames(),
 	}
 }
 
@@ -92,7 +92,7 @@ func (s Server) EndpointPort() int32 {
 
 // Labels returns the labels that every object of this resource has.
 func (s Server) Labels() map[string]string {
-	l := map[string]string{
+	labels := map[string]string{
 		v1alpha1.LabelName:      v1alpha1.AppName,
 		v1alpha1.LabelInstance:  s.Name,
 		v1alpha1.LabelComponent: s.componentLabel(),
@@ -100,10 +100,10 @@ func (s Server) Labels() map[string]string {
 		v1alpha1.LabelApp:       s.Name,
 	}
 	if s.Group != nil {
-		l[v1alpha1.LabelAG] = s.Name
+		labels[v1alpha1.LabelAG] = s.Name
 	}
 
-	return l
+	return labels
 }
 
 func (s Server) componentLabel() string {
@@ -149,6 +149,8 @@ func (s Server) ownedObjectMeta(name string) metav1.ObjectMeta {
 	}
 }
 
+// mergeMaps returns the entries of both maps, with those of over taking precedence. If over is empty, it returns base
+// itself.
 func mergeMaps(base, over map[string]string) map[string]string {
 	if len(over) == 0 {
 		return base

@@ -39,17 +39,17 @@ func (s Server) additionalServices() []v1alpha1.AdditionalServiceSpec {
 	return s.Group.Spec.AdditionalServices
 }
 
-func (s Server) additionalService(a v1alpha1.AdditionalServiceSpec) *corev1.Service {
+func (s Server) additionalService(additional v1alpha1.AdditionalServiceSpec) *corev1.Service {
 	switch {
 	case s.Group == nil:
-		return s.standaloneService(a.Name, a.Service())
-	case a.Role == v1alpha1.ServiceRoleAny:
-		return s.clientService(a.Name, a.Service(), s.Selector())
-	case a.Role == v1alpha1.ServiceRoleSecondary:
-		return s.readerService(a.Name, a.Service())
+		return s.standaloneService(additional.Name, additional.Service())
+	case additional.Role == v1alpha1.ServiceRoleAny:
+		return s.clientService(additional.Name, additional.Service(), s.Selector())
+	case additional.Role == v1alpha1.ServiceRoleSecondary:
+		return s.readerService(additional.Name, additional.Service())
 	}
 
-	return s.primaryService(a.Name, a.Service())
+	return s.primaryService(additional.Name, additional.Service())
 }
 
 // IsAdditional tells whether spec.additionalServices names the Service.
@@ -147,16 +147,16 @@ func (s Server) clientService(name string, spec v1alpha1.ServiceSpec, selector m
 	svc.Labels = mergeMaps(spec.Labels, svc.Labels)
 	svc.Annotations = mergeMaps(nil, spec.Annotations)
 
-	p := spec.Port
-	if p == 0 {
-		p = v1alpha1.PortTDS
+	port := spec.Port
+	if port == 0 {
+		port = v1alpha1.PortTDS
 	}
 
-	tds := servicePort(PortNameTDS, p, PortNameTDS)
+	tds := servicePort(PortNameTDS, port, PortNameTDS)
 	kind := serviceType(spec)
 
 	if s.Restoring() {
-		selector[v1alpha1.LabelRestored] = "true" // no pod has it
+		selector[v1alpha1.LabelRestored] = "true" // no pod has this label, so the Service routes to none
 	}
 
 	if s.Closed() {

@@ -17,7 +17,7 @@ func (s Server) DataClaim(replica string) *corev1.PersistentVolumeClaim {
 
 // Claim returns the PVC of one of a replica's volumes. It has no owner reference: the volume outlives its pod and its
 // resource, and only a person deletes it. The exception is the temporary instance of a restore test.
-func (s Server) Claim(replica string, v v1alpha1.Volume) *corev1.PersistentVolumeClaim {
+func (s Server) Claim(replica string, volume v1alpha1.Volume) *corev1.PersistentVolumeClaim {
 	modes := s.Spec.Storage.AccessModes
 	if len(modes) == 0 {
 		modes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
@@ -26,20 +26,20 @@ func (s Server) Claim(replica string, v v1alpha1.Volume) *corev1.PersistentVolum
 	claim := &corev1.PersistentVolumeClaim{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
 		ObjectMeta: metav1.ObjectMeta{
-			Name:      v.Kind.ClaimName(replica),
+			Name:      volume.Kind.ClaimName(replica),
 			Namespace: s.Namespace,
 			Labels:    s.ReplicaLabels(replica),
 		},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes:      modes,
-			StorageClassName: v.StorageClassName,
+			StorageClassName: volume.StorageClassName,
 			Resources: corev1.VolumeResourceRequirements{
-				Requests: corev1.ResourceList{corev1.ResourceStorage: v.Size},
+				Requests: corev1.ResourceList{corev1.ResourceStorage: volume.Size},
 			},
 		},
 	}
-	if v.Kind != v1alpha1.VolumeData {
-		claim.Labels[v1alpha1.LabelVolume] = string(v.Kind)
+	if volume.Kind != v1alpha1.VolumeData {
+		claim.Labels[v1alpha1.LabelVolume] = string(volume.Kind)
 	}
 
 	s.makeOutliveResource(&claim.ObjectMeta)

@@ -51,7 +51,9 @@ func JoinKinds(kinds []v1alpha1.VolumeKind) string {
 // mountVolumes adds the volumes besides the data volume to a pod. The instance manager learns of them through an
 // argument, and not through its configuration file, because that file changes while the pod keeps its mounts.
 func (s Server) mountVolumes(spec *corev1.PodSpec, replica string) {
-	server, kinds := &spec.Containers[0], s.Mounted(replica)
+	server := &spec.Containers[0]
+
+	kinds := s.Mounted(replica)
 	mount := func(kind v1alpha1.VolumeKind, source corev1.VolumeSource) {
 		spec.Volumes = append(spec.Volumes, corev1.Volume{Name: string(kind), VolumeSource: source})
 		server.VolumeMounts = append(server.VolumeMounts, corev1.VolumeMount{

@@ -65,14 +65,14 @@ var NewRSAKey = func(bits int) (*rsa.PrivateKey, error) { return rsa.GenerateKey
 
 // CommonName returns the first name that fits the limit of 64 characters in RFC 5280, or else the last name, truncated.
 func CommonName(names ...string) string {
-	const most = 64
+	const maxLength = 64
 	for _, n := range names {
-		if len(n) <= most {
+		if len(n) <= maxLength {
 			return n
 		}
 	}
 
-	return names[len(names)-1][:most]
+	return names[len(names)-1][:maxLength]
 }
 
 // NewAuthority creates a self-signed authority and returns its certificate and key as PEM. The key is RSA, because SQL
@@ -165,16 +165,16 @@ func (a *Authority) Since() time.Time { return Issued(a.cert) }
 func Issued(cert *x509.Certificate) time.Time { return cert.NotBefore.Add(backdate) }
 
 // Issue generates a key and signs a certificate for it. It returns both as PEM, the key in PKCS #8.
-func (a *Authority) Issue(l Leaf, now time.Time) (certPEM, keyPEM []byte, err error) {
+func (a *Authority) Issue(leaf Leaf, now time.Time) (certPEM, keyPEM []byte, err error) {
 	var key crypto.Signer
-	if l.RSA {
+	if leaf.RSA {
 		key, err = NewRSAKey(2048)
 	} else {
 		key, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	}
 
 	if err != nil {
-		return nil, nil, fmt.Errorf("create a key for %s: %w", l.CommonName, err)
+		return nil, nil, fmt.Errorf("create a key for %s: %w", leaf.CommonName, err)
 	}
 
 	serial, err := newSerial()
@@ -182,28 +182,28 @@ func (a *Authority) Issue(l Leaf, now time.Time) (certPEM, keyPEM []byte, err er
 		return nil, nil, err
 	}
 
-	end := now.Add(l.Validity)
+	end := now.Add(leaf.Validity)
 	if end.After(a.cert.NotAfter) {
 		end = a.cert.NotAfter
 	}
 
 	template := &x509.Certificate{
 		SerialNumber: serial,
-		Subject:      pkix.Name{CommonName: l.CommonName, OrganizationalUnit: a.unit},
+		Subject:      pkix.Name{CommonName: leaf.CommonName, OrganizationalUnit: a.unit},
 		NotBefore:    now.Add(-backdate),
 		NotAfter:     end,
-		DNSNames:     l.DNSNames,
-		IPAddresses:  l.IPs,
+		DNSNames:     leaf.DNSNames,
+		IPAddresses:  leaf.IPs,
 		KeyUsage:     x509.KeyUsageDigitalSignature,
-		ExtKeyUsage:  l.extKeyUsages(),
+		ExtKeyUsage:  leaf.extKeyUsages(),
 	}
-	if l.RSA {
+	if leaf.RSA {
 		template.KeyUsage |= x509.KeyUsageKeyEncipherment
 	}
 
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, key.Public(), a.key)
 	if err != nil {
-		return nil, nil, fmt.Errorf("sign the certificate of %s: %w", l.CommonName, err)
+		return nil, nil, fmt.Errorf("sign the certificate of %s: %w", leaf.CommonName, err)
 	}
 
 	return encodeKeyPair(der, key)
@@ -223,7 +223,7 @@ func (l Leaf) extKeyUsages() []x509.ExtKeyUsage {
 }
 
 // WhyRenew returns why a certificate must be replaced, or "" if it can stay.
-func (a *Authority) WhyRenew(certPEM, keyPEM []byte, l Leaf, now time.Time) string {
+func (a *Authority) WhyRenew(certPEM, keyPEM []byte, leaf Leaf, now time.Time) string {
 	if len(certPEM) == 0 || len(keyPEM) == 0 {
 		return "there was none yet"
 	}
@@ -238,22 +238,25 @@ func (a *Authority) WhyRenew(certPEM, keyPEM []byte, l Leaf, now time.Time) stri
 	}
 
 	// A certificate that ends with its authority cannot get a later date.
-	if remaining := cert.NotAfter.Sub(now); remaining < cert.NotAfter.Sub(cert.NotBefore)/3 &&
-		cert.NotAfter.Before(a.cert.NotAfter) {
+	canEndLater := cert.NotAfter.Before(a.cert.NotAfter)
+	lifetime := cert.NotAfter.Sub(cert.NotBefore)
+
+	if remaining := cert.NotAfter.Sub(now); remaining < lifetime/3 && canEndLater {
 		return fmt.Sprintf("the old one expires on %s", humanize.RFC3339(cert.NotAfter))
 	}
 
 	// A user's authority can have much less time left than a certificate's usual validity.
-	if a.unit != nil && cert.NotAfter.Sub(cert.NotBefore) < l.Validity && cert.NotAfter.Before(a.cert.NotAfter) {
+	isUsersAuthority := a.unit != nil
+	if isUsersAuthority && lifetime < leaf.Validity && canEndLater {
 		return "the authority was renewed"
 	}
 
-	if cert.Subject.CommonName != l.CommonName {
+	if cert.Subject.CommonName != leaf.CommonName {
 		return "the old one has another name"
 	}
 
 	have := slices.Clone(cert.DNSNames)
-	want := slices.Clone(l.DNSNames)
+	want := slices.Clone(leaf.DNSNames)
 	slices.Sort(have)
 	slices.Sort(want)
 

@@ -24,16 +24,16 @@ type memo[V any] struct {
 func (m *memo[V]) getOrCompute(a, b []byte, compute func() (V, error)) (V, error) {
 	key := [2][sha256.Size]byte{sha256.Sum256(a), sha256.Sum256(b)}
 	m.mu.Lock()
-	v, known := m.results[key]
+	result, known := m.results[key]
 	m.mu.Unlock()
 
 	if known {
-		return v, nil
+		return result, nil
 	}
 
-	v, err := compute()
+	result, err := compute()
 	if err != nil {
-		return v, err
+		return result, err
 	}
 
 	m.mu.Lock()
@@ -43,9 +43,9 @@ func (m *memo[V]) getOrCompute(a, b []byte, compute func() (V, error)) (V, error
 		m.results = map[[2][sha256.Size]byte]V{}
 	}
 
-	m.results[key] = v
+	m.results[key] = result
 
-	return v, nil
+	return result, nil
 }
 
 // SignedBy reports whether the authority has signed the certificate. It does not look at dates.

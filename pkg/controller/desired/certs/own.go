@@ -29,7 +29,7 @@ type Own struct {
 // ReadOwn validates the PEM contents of a Secret of type kubernetes.io/tls: the chain, the key and the roots. The
 // certificate must be valid for the given names, which clients and the operator use. An error says what to correct.
 func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, error) {
-	all, above, pair, err := readPair(chain, key, roots)
+	chainCerts, rootCerts, pair, err := readPair(chain, key, roots)
 	if err != nil {
 		return nil, err
 	}
@@ -38,12 +38,12 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 		return nil, errors.New("the key is not an RSA key, which SQL Server needs")
 	}
 
-	leaf := all[0]
+	leaf := chainCerts[0]
 	if err := checkLifetime(leaf); err != nil {
 		return nil, err
 	}
 
-	if _, err := verifyChain(leaf, slices.Concat(all[1:], above), now); err != nil {
+	if _, err := verifyChain(leaf, slices.Concat(chainCerts[1:], rootCerts), now); err != nil {
 		return nil, err
 	}
 
@@ -62,7 +62,7 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 		Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}),
 	}
 	var bundle []byte
-	for _, c := range slices.Concat(all, above) {
+	for _, c := range slices.Concat(chainCerts, rootCerts) {
 		bundle = append(bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
 	}
 
@@ -86,16 +86,16 @@ func checkLifetime(cert *x509.Certificate) error {
 
 // verifyChain returns a complete chain from the leaf to a self-signed certificate.
 func verifyChain(leaf *x509.Certificate, above []*x509.Certificate, now time.Time) ([]*x509.Certificate, error) {
-	o := x509.VerifyOptions{Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), CurrentTime: now}
+	options := x509.VerifyOptions{Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), CurrentTime: now}
 	for _, c := range append(above, leaf) {
 		if bytes.Equal(c.RawIssuer, c.RawSubject) {
-			o.Roots.AddCert(c)
+			options.Roots.AddCert(c)
 		} else {
-			o.Intermediates.AddCert(c)
+			options.Intermediates.AddCert(c)
 		}
 	}
 
-	chains, err := leaf.Verify(o)
+	chains, err := leaf.Verify(options)
 	var unknown x509.UnknownAuthorityError
 	if errors.As(err, &unknown) {
 		return nil, fmt.Errorf("a certificate between %q and its root is missing. "+

@@ -31,12 +31,12 @@ type UsersAuthority struct {
 // ReadAuthority validates the PEM contents of a Secret as cert-manager writes it for a CA: the chain, the key and the
 // roots. An error says what to correct.
 func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, error) {
-	all, above, pair, err := readPair(chain, key, roots)
+	chainCerts, rootCerts, pair, err := readPair(chain, key, roots)
 	if err != nil {
 		return nil, err
 	}
 
-	cert := all[0]
+	cert := chainCerts[0]
 
 	var signer crypto.Signer
 	switch k := pair.PrivateKey.(type) {
@@ -63,7 +63,7 @@ func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, er
 		return nil, err
 	}
 
-	verified, err := verifyChain(cert, slices.Concat(all[1:], above), now)
+	verified, err := verifyChain(cert, slices.Concat(chainCerts[1:], rootCerts), now)
 	if err != nil {
 		return nil, err
 	}
@@ -80,8 +80,8 @@ func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, er
 	}, nil
 }
 
-// readPair parses the three keys of a Secret of type kubernetes.io/tls. all has at least one certificate.
-func readPair(chain, key, roots []byte) (all, above []*x509.Certificate, pair tls.Certificate, err error) {
+// readPair parses the three keys of a Secret of type kubernetes.io/tls. chainCerts has at least one certificate.
+func readPair(chain, key, roots []byte) (chainCerts, rootCerts []*x509.Certificate, pair tls.Certificate, err error) {
 	if chain, err = textfile.SecretPEM(chain); err != nil {
 		return nil, nil, pair, fmt.Errorf("tls.crt %w", err)
 	}
@@ -94,15 +94,15 @@ func readPair(chain, key, roots []byte) (all, above []*x509.Certificate, pair tl
 		return nil, nil, pair, fmt.Errorf("ca.crt %w", err)
 	}
 
-	if all, err = ParseBundle(chain); err != nil {
+	if chainCerts, err = ParseBundle(chain); err != nil {
 		return nil, nil, pair, fmt.Errorf("tls.crt: %w", err)
 	}
 
-	if len(all) == 0 {
+	if len(chainCerts) == 0 {
 		return nil, nil, pair, errors.New("tls.crt has no certificate")
 	}
 
-	if above, err = ParseBundle(roots); err != nil {
+	if rootCerts, err = ParseBundle(roots); err != nil {
 		return nil, nil, pair, fmt.Errorf("ca.crt: %w", err)
 	}
 
@@ -115,7 +115,7 @@ func readPair(chain, key, roots []byte) (all, above []*x509.Certificate, pair tl
 		return nil, nil, pair, fmt.Errorf("tls.key does not fit tls.crt: %w", err)
 	}
 
-	return all, above, pair, nil
+	return chainCerts, rootCerts, pair, nil
 }
 
 // encryptedKey matches the headers of a key with a password, in PKCS #8 and in the older form of OpenSSL.
@@ -146,8 +146,10 @@ func (a *UsersAuthority) Permits(name string) bool {
 	}
 
 	return !slices.ContainsFunc(a.chain, func(c *x509.Certificate) bool {
-		return (len(c.PermittedDNSDomains) > 0 && !slices.ContainsFunc(c.PermittedDNSDomains, within)) ||
-			slices.ContainsFunc(c.ExcludedDNSDomains, within)
+		isNotPermitted := len(c.PermittedDNSDomains) > 0 && !slices.ContainsFunc(c.PermittedDNSDomains, within)
+		isExcluded := slices.ContainsFunc(c.ExcludedDNSDomains, within)
+
+		return isNotPermitted || isExcluded
 	})
 }
 
