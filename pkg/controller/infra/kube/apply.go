@@ -70,6 +70,7 @@ func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, err
 	return true, nil
 }
 
+// newEmptyObject returns an empty object of the same kind as obj, into which the live object can be read.
 func (s *Client) newEmptyObject(obj client.Object) (client.Object, error) {
 	o, err := s.Scheme.New(obj.GetObjectKind().GroupVersionKind())
 	if err != nil {
@@ -178,12 +179,10 @@ func (s *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string
 
 	var err error
 	if !sc.Paused {
-		if err = s.Patch(
-			ctx,
-			after,
-			client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}),
-			client.FieldOwner(FieldManager),
-		); err == nil {
+		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+
+		err = s.Patch(ctx, after, patch, client.FieldOwner(FieldManager))
+		if err == nil {
 			return
 		}
 
@@ -238,8 +237,13 @@ func (s *Client) ApplyIfOwned(ctx context.Context, obj client.Object) (bool, err
 // Rejected reports whether the API server, a quota or an admission policy has refused a request, so that a person must
 // act and a retry does not help. Admission webhooks use various status codes, so their message is matched too.
 func Rejected(err error) bool {
-	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) ||
-		(err != nil &&
-			strings.Contains(err.Error(), "admission webhook") &&
-			strings.Contains(err.Error(), "denied the request"))
+	if err == nil {
+		return false
+	}
+
+	if apierrors.IsInvalid(err) || apierrors.IsForbidden(err) {
+		return true
+	}
+
+	return strings.Contains(err.Error(), "admission webhook") && strings.Contains(err.Error(), "denied the request")
 }

@@ -70,6 +70,8 @@ func (d *definitions) Start(ctx context.Context) error {
 // manager.LeaderElectionRunnable.
 func (d *definitions) NeedLeaderElection() bool { return false }
 
+// compareSchemas reads the published schema, and stores the fields of this build that it lacks. The first call releases
+// the callers that wait in missingFields, even if it fails.
 func (d *definitions) compareSchemas(ctx context.Context) {
 	defer d.once.Do(func() { close(d.firstCompared) })
 	ctx, cancel := context.WithTimeout(ctx, definitionsTimeout)

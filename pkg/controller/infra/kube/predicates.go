@@ -33,10 +33,13 @@ func nodeHealth() predicate.Predicate {
 			before, ok1 := e.ObjectOld.(*corev1.Node)
 			after, ok2 := e.ObjectNew.(*corev1.Node)
 
-			return !ok1 ||
-				!ok2 ||
-				workload.ViewNode(before) != workload.ViewNode(after) ||
-				kubestore.Draining(before) != kubestore.Draining(after)
+			if !ok1 || !ok2 {
+				return true
+			}
+
+			healthChanged := workload.ViewNode(before) != workload.ViewNode(after)
+
+			return healthChanged || kubestore.Draining(before) != kubestore.Draining(after)
 		},
 		GenericFunc: func(event.GenericEvent) bool { return false },
 	}

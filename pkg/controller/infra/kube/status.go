@@ -26,7 +26,9 @@ func (s *Client) PatchStatus(
 	}
 
 	next := server.Of(fresh).Copy()
-	if fill(next); equality.Semantic.DeepEqual(fresh, next.Object()) {
+	fill(next)
+
+	if equality.Semantic.DeepEqual(fresh, next.Object()) {
 		return nil
 	}
 

@@ -29,7 +29,8 @@ const (
 	PassLimit = 2 * time.Minute
 	// minRetryDelay and maxRetryDelay bound the back-off after a failed pass. A longer one would delay
 	// the next failover.
-	minRetryDelay, maxRetryDelay = time.Second, 5 * time.Second
+	minRetryDelay = time.Second
+	maxRetryDelay = 5 * time.Second
 )
 
 // podHandler enqueues the owner of a pod. For a deleted pod it first records how the pod ended, so that

@@ -14,7 +14,7 @@ import (
 const (
 	// Duration is how long other controllers respect a renewal. One takes over at once after a clean
 	// shutdown, and otherwise after 7 to 11.4 s: it polls every 1 to 2.2 s, and counts from when it saw
-	// the renewal. That is before a silent primary's write lease has expired in any timing profile (14 s
+	// the renewal. That is before an unreachable primary's write lease has expired in any timing profile (14 s
 	// in Fast), so losing the leader's node delays no failover.
 	Duration = 7 * time.Second
 	// RetryPeriod is the pause between two requests.
@@ -38,12 +38,12 @@ type Lock struct {
 	log   logr.Logger
 
 	slowRead, slowWrite bool
-	// notTakenOver ends when another holder is seen.
+	// notTakenOver is canceled when another holder is seen.
 	notTakenOver  context.Context
 	markTakenOver context.CancelFunc
 
 	mu sync.Mutex
-	// heldCtx ends at until, unless a renewal comes first. It is nil before the first one.
+	// heldCtx is canceled at heldUntil, unless a renewal comes first. It is nil before the first one.
 	heldCtx    context.Context
 	cancelHeld context.CancelFunc
 	heldUntil  time.Time
@@ -81,42 +81,50 @@ func (l *Lock) Update(ctx context.Context, r resourcelock.LeaderElectionRecord) 
 	return l.writeRecord(ctx, r, l.Interface.Update)
 }
 
+// writeRecord sends a record of the leader Lease to the API server. If the write succeeds and names this process, the
+// lock counts as held for heldFor, measured from the moment of sending.
 func (l *Lock) writeRecord(
 	ctx context.Context,
-	r resourcelock.LeaderElectionRecord,
+	record resourcelock.LeaderElectionRecord,
 	send func(context.Context, resourcelock.LeaderElectionRecord) error,
 ) (err error) {
 	if l.notTakenOver.Err() != nil {
 		return ErrTakenOver // client-go would release the other's lock when it stops
 	}
 
-	// Candidates go by the stored duration. client-go's own must be longer than GiveUpAfter.
-	r.LeaseDurationSeconds = min(r.LeaseDurationSeconds, int(Duration/time.Second))
+	// Candidates use the duration in the record, so shorten it. The duration that client-go is configured with must be
+	// longer than GiveUpAfter.
+	record.LeaseDurationSeconds = min(record.LeaseDurationSeconds, int(Duration/time.Second))
 	sent := l.clock.Now()
-	r.RenewTime.Time = sent // client-go repeats a record, and candidates count only from one that differs
-	l.callWithTimeout(ctx, &l.slowWrite, func(ctx context.Context) { err = send(ctx, r) })
+	// client-go can send the same record twice, and candidates restart their wait only for a record that differs.
+	record.RenewTime.Time = sent
+	l.callWithTimeout(ctx, &l.slowWrite, func(ctx context.Context) { err = send(ctx, record) })
 
-	if err == nil && r.HolderIdentity == l.Identity() {
+	if err == nil && record.HolderIdentity == l.Identity() {
 		l.holdUntil(sent.Add(heldFor))
 	}
 
 	return err
 }
 
-func (l *Lock) callWithTimeout(ctx context.Context, slow *bool, request func(context.Context)) {
-	limit := shortTimeout
+// callWithTimeout runs a request with the short timeout, so that a lost request delays no takeover. If the previous
+// request of its kind was slow, it uses the long timeout instead. It updates wasSlow for the next call.
+func (l *Lock) callWithTimeout(ctx context.Context, wasSlow *bool, request func(context.Context)) {
+	timeout := shortTimeout
 	began := l.clock.Now()
 
-	if *slow {
-		limit = longTimeout
+	if *wasSlow {
+		timeout = longTimeout
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	request(ctx)
-	*slow = l.clock.Since(began) > shortTimeout/2
+	*wasSlow = l.clock.Since(began) > shortTimeout/2
 }
 
+// holdUntil records a renewal: no other controller can lead before until. It extends the life of heldCtx, or creates a
+// new context if the previous one has already expired.
 func (l *Lock) holdUntil(until time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -133,7 +141,7 @@ func (l *Lock) holdUntil(until time.Time) {
 	})
 }
 
-// heldContext returns the present term, or nil if another controller may lead.
+// heldContext returns a context that is canceled when another controller may lead, or nil if that is already so.
 func (l *Lock) heldContext() context.Context {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -145,7 +153,8 @@ func (l *Lock) heldContext() context.Context {
 	return l.heldCtx
 }
 
-// Start returns ErrTakenOver as soon as that is so, which stops the manager. It implements manager.Runnable.
+// Start returns ErrTakenOver as soon as another controller holds the lock, which stops the manager. It implements
+// manager.Runnable.
 func (l *Lock) Start(ctx context.Context) error {
 	select {
 	case <-ctx.Done():

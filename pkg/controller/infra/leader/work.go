@@ -8,8 +8,8 @@ import (
 
 type lockKey struct{}
 
-// Context returns the context from which those of all reconcilers must descend. Under any other, there is no election,
-// and the lock counts as held.
+// Context returns the context from which the contexts of all reconcilers must descend. It carries the lock. A context
+// without a lock means that there is no election, so the process always counts as the leader.
 func (l *Lock) Context() context.Context {
 	return context.WithValue(context.Background(), lockKey{}, l)
 }
@@ -23,20 +23,23 @@ func InDoubt(ctx context.Context) bool {
 // While returns a context that is canceled as soon as another controller may lead.
 func While(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
-	l, ok := ctx.Value(lockKey{}).(*Lock)
+	lock, ok := ctx.Value(lockKey{}).(*Lock)
 	if !ok {
 		return ctx, cancel
 	}
 
-	term := l.heldContext()
-	if term == nil {
+	held := lock.heldContext()
+	if held == nil {
 		cancel()
 		return ctx, cancel
 	}
 
-	stop := context.AfterFunc(term, cancel)
+	stop := context.AfterFunc(held, cancel)
 
-	return ctx, func() { stop(); cancel() }
+	return ctx, func() {
+		stop()
+		cancel()
+	}
 }
 
 // Only lets a reconciler work only while no other controller can lead. A pass that is skipped or canceled is repeated.
@@ -46,7 +49,10 @@ func Only(r reconcile.Reconciler) reconcile.Reconciler {
 		defer cancel()
 
 		if leading.Err() == nil {
-			if result, err := r.Reconcile(leading, req); leading.Err() == nil || ctx.Err() != nil {
+			result, err := r.Reconcile(leading, req)
+
+			lostLeadership := leading.Err() != nil && ctx.Err() == nil
+			if !lostLeadership {
 				return result, err
 			}
 		}

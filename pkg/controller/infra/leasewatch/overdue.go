@@ -13,9 +13,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The leader looks for overdue renewals when the next one can be so, within these bounds. The longer one is for groups
-// that become unattended meanwhile: a renewal is overdue a second after it was due.
-const shortestPause, longestPause = 250 * time.Millisecond, time.Second
+// The leader checks for overdue renewals when the next one can become overdue, within these bounds. The upper bound is
+// for groups that stop getting passes in the meantime, whose renewal is overdue a second after it was due.
+const (
+	shortestPause = 250 * time.Millisecond
+	longestPause  = time.Second
+)
 
 // Alarm wakes groups that get no passes when their Lease is not renewed.
 type Alarm struct {
@@ -27,9 +30,10 @@ type Alarm struct {
 	Wake func(ag.Key, time.Duration)
 }
 
-// wakeOverdue checks the Leases of unattended groups until ctx is done.
+// wakeOverdue checks the Leases of the groups that get no passes, until ctx is done.
 func (w *Watcher) wakeOverdue(ctx context.Context) {
-	for pause := shortestPause; ; {
+	pause := shortestPause
+	for {
 		select {
 		case <-ctx.Done():
 			return
@@ -44,51 +48,51 @@ func (w *Watcher) wakeOverdue(ctx context.Context) {
 	}
 }
 
-// takeOverdueGroups returns the groups whose Lease must be read now, and notes that it is. pause is the
+// takeOverdueGroups returns the groups whose Lease is overdue and must be read now. It notes the time, so that a Lease
+// is read at most once in readInterval. limits has the time after which each group's renewal is overdue. pause is the
 // time until the next call.
-func (w *Watcher) takeOverdueGroups(limits map[ag.Key]time.Duration) (out []ag.Key, pause time.Duration) {
+func (w *Watcher) takeOverdueGroups(limits map[ag.Key]time.Duration) (due []ag.Key, pause time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	now := w.clock.Now()
 	pause = longestPause
 	for key, limit := range limits {
-		l := w.leases[key]
-		if l == nil {
+		known := w.leases[key]
+		if known == nil {
 			continue
 		}
 
-		left := limit - now.Sub(l.changedAt)
+		left := limit - now.Sub(known.changedAt)
 		pause = min(pause, left)
-		if left <= 0 && now.Sub(l.readAt) >= readInterval {
-			l.overdue = l.last
-			l.readAt = now
-			out = append(out, key)
+		if left <= 0 && now.Sub(known.readAt) >= readInterval {
+			known.overdue = known.last
+			known.readAt = now
+			due = append(due, key)
 		}
 	}
 
-	return out, max(pause, shortestPause)
+	return due, max(pause, shortestPause)
 }
 
 // confirmOverdue reads an overdue Lease, and wakes its group unless the watch has only missed renewals. A read that
 // fails wakes no group: while the API server is unavailable, every Lease is overdue, and no pass could act.
 func (w *Watcher) confirmOverdue(ctx context.Context, key ag.Key) error {
-	live, since := &coordinationv1.Lease{}, w.unchangedFor(key)
-	switch err := w.alarm.Live.Get(ctx, client.ObjectKey{
-		Namespace: key.Namespace,
-		Name:      v1alpha1.LeaseName(key.Name),
-	}, live); {
-	case apierrors.IsNotFound(err):
-	case err != nil:
+	unchangedFor := w.unchangedFor(key)
+	name := client.ObjectKey{Namespace: key.Namespace, Name: v1alpha1.LeaseName(key.Name)}
+	live := &coordinationv1.Lease{}
+
+	err := w.alarm.Live.Get(ctx, name, live)
+	if err != nil && !apierrors.IsNotFound(err) {
 		return err
-	default:
-		if w.wasOnlyRenewed(key, live) {
-			w.recordLease(live)
-			return nil
-		}
 	}
 
-	w.alarm.Wake(key, since)
+	if err == nil && w.wasOnlyRenewed(key, live) {
+		w.recordLease(live)
+		return nil
+	}
+
+	w.alarm.Wake(key, unchangedFor)
 
 	return nil
 }
@@ -106,10 +110,10 @@ func (w *Watcher) unchangedFor(key ag.Key) time.Duration {
 
 // wasOnlyRenewed reports whether a Lease differs from the one that was overdue, and only by renewals.
 func (w *Watcher) wasOnlyRenewed(key ag.Key, live *coordinationv1.Lease) bool {
-	now, _ := kubestore.Decode(live, "")
+	record, _ := kubestore.Decode(live, "")
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	l := w.leases[key]
 
-	return l != nil && kubestore.SameButRenewed(l.overdue, now) && now.Renewals != l.overdue.Renewals
+	return l != nil && kubestore.SameButRenewed(l.overdue, record) && record.Renewals != l.overdue.Renewals
 }

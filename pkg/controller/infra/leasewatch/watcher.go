@@ -1,6 +1,6 @@
 // Package leasewatch shows the failover engine the renewals of the groups' Leases, even while this
 // process is not the leader.
-// In the leader, it wakes a resting group whose Lease is not renewed.
+// In the leader, it wakes an idle group whose Lease is not renewed.
 package leasewatch
 
 import (
@@ -36,7 +36,7 @@ const (
 	// unrenewedAfter is how long a Lease must be unchanged before it is read. A primary renews every two seconds by
 	// default; with a longer interval, the reads are unnecessary but harmless.
 	unrenewedAfter = 3 * time.Second
-	// readTimeout is the deadline of one read, and looks the number of concurrent reads.
+	// readTimeout is the deadline of one read, and maxConcurrentReads the number of concurrent reads.
 	readTimeout        = 3 * time.Second
 	maxConcurrentReads = 16
 )
@@ -63,9 +63,9 @@ type Watcher struct {
 // lease is what the Watcher knows of one Lease.
 type lease struct {
 	decoder kubestore.Decoder
-	// last is the newest record, and overdue the one that was the newest at the time read.
+	// last is the newest record, and overdue the one that was the newest at the time readAt.
 	last, overdue ag.Authority
-	// changedAt is when it was last seen to change, and read when the leader last read it because a
+	// changedAt is when it was last seen to change, and readAt when the leader last read it because a
 	// renewal was overdue.
 	changedAt, readAt time.Time
 }
@@ -118,14 +118,16 @@ func groupOf(l *coordinationv1.Lease) (ag.Key, bool) {
 	return ag.Key{Namespace: l.Namespace, Name: name}, name != "" && l.Name == v1alpha1.LeaseName(name)
 }
 
+// recordLease passes a group's Lease that was created or changed to the engine, and notes the time. It ignores other
+// objects.
 func (w *Watcher) recordLease(o any) {
-	l, ok := o.(*coordinationv1.Lease)
+	object, ok := o.(*coordinationv1.Lease)
 	if !ok {
 		return
 	}
 
-	key, ours := groupOf(l)
-	if !ours {
+	key, isGroupLease := groupOf(object)
+	if !isGroupLease {
 		return
 	}
 
@@ -137,28 +139,30 @@ func (w *Watcher) recordLease(o any) {
 		known = &lease{}
 	}
 
-	a, why := known.decoder.Decode(l, "")
+	record, why := known.decoder.Decode(object, "")
 	if why != "" {
 		return // an invalid record proves nothing
 	}
 
-	w.witness.Sighted(a)
-	known.last, known.changedAt = a, w.clock.Now()
+	w.witness.Sighted(record)
+	known.last = record
+	known.changedAt = w.clock.Now()
 	w.leases[key] = known
 }
 
+// forgetLease drops what the Watcher and the engine know about a group's Lease that was deleted.
 func (w *Watcher) forgetLease(o any) {
 	if last, ok := o.(toolscache.DeletedFinalStateUnknown); ok {
 		o = last.Obj
 	}
 
-	l, ok := o.(*coordinationv1.Lease)
+	object, ok := o.(*coordinationv1.Lease)
 	if !ok {
 		return
 	}
 
-	key, ours := groupOf(l)
-	if !ours {
+	key, isGroupLease := groupOf(object)
+	if !isGroupLease {
 		return
 	}
 
@@ -166,12 +170,12 @@ func (w *Watcher) forgetLease(o any) {
 	delete(w.leases, key)
 	w.mu.Unlock()
 	// If the group still exists, forgetting it only restarts the engine's timers, which is safe.
-	if a, why := kubestore.Decode(l, ""); why == "" {
-		w.witness.Forget(a.AGUID)
+	if record, why := kubestore.Decode(object, ""); why == "" {
+		w.witness.Forget(record.AGUID)
 	}
 }
 
-// unrenewedGroups returns the groups whose Lease has not changed for the time unrenewed.
+// unrenewedGroups returns the groups whose Lease has not changed for the time unrenewedAfter.
 func (w *Watcher) unrenewedGroups() []ag.Key {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -186,6 +190,8 @@ func (w *Watcher) unrenewedGroups() []ag.Key {
 	return out
 }
 
+// readUntilElected periodically has the engine read the Leases that are not being renewed. It returns when this process
+// becomes the leader, or when ctx is done.
 func (w *Watcher) readUntilElected(ctx context.Context) {
 	for {
 		select {

@@ -15,14 +15,14 @@ func newExpiries() *prometheus.GaugeVec {
 }
 
 // ObserveCertificates updates the metric for the certificates of a group or an instance. nil removes it.
-func (m *Metrics) ObserveCertificates(key types.NamespacedName, s *v1alpha1.CertificatesStatus) {
+func (m *Metrics) ObserveCertificates(key types.NamespacedName, status *v1alpha1.CertificatesStatus) {
 	if m == nil {
 		return
 	}
 
 	var all []series
-	if s != nil {
-		for _, e := range s.Expiries {
+	if status != nil {
+		for _, e := range status.Expiries {
 			all = append(all, series{labels: []string{string(e.Kind), e.Name}, value: float64(e.Expires.Unix())})
 		}
 	}

@@ -43,10 +43,10 @@ func (f fleet) collectors() []prometheus.Collector {
 	return []prometheus.Collector{f.watched, f.idle, f.waiting, f.passes, f.changePolls, f.wakes}
 }
 
-// ShowGroups sets how many groups are watched, and how many of them rest.
-func (m *Metrics) ShowGroups(watched, resting int) {
+// ShowGroups sets how many groups are watched, and how many of them are idle.
+func (m *Metrics) ShowGroups(watched, idle int) {
 	m.fleet.watched.Set(float64(watched))
-	m.fleet.idle.Set(float64(resting))
+	m.fleet.idle.Set(float64(idle))
 }
 
 // ShowWaiting sets how many groups wait for their turn.
@@ -55,10 +55,10 @@ func (m *Metrics) ShowWaiting(groups int) { m.fleet.waiting.Set(float64(groups))
 // CountPass counts one pass over a group.
 func (m *Metrics) CountPass() { m.fleet.passes.Inc() }
 
-// CountWake counts one wake of a resting group.
+// CountWake counts one early end of a group's idle time.
 func (m *Metrics) CountWake(reason string) { m.fleet.wakes.WithLabelValues(reason).Inc() }
 
-// CountChangePoll counts one glance at a replica.
+// CountChangePoll counts one change poll of an idle group's replica. bySQL is true if the poll has queried SQL Server.
 func (m *Metrics) CountChangePoll(bySQL bool) {
 	by := "change"
 	if bySQL {

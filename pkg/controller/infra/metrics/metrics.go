@@ -125,44 +125,44 @@ type Pass struct {
 }
 
 // Observe updates the metrics with the results of one pass.
-func (m *Metrics) Observe(p Pass) {
-	ns := p.Group.Namespace
-	name := p.Group.Name
-	m.phase.setSeries(p.Group, series{labels: []string{string(p.Status.Phase)}, value: 1})
+func (m *Metrics) Observe(pass Pass) {
+	ns := pass.Group.Namespace
+	name := pass.Group.Name
+	m.phase.setSeries(pass.Group, series{labels: []string{string(pass.Status.Phase)}, value: 1})
 
-	if p.Status.PrimaryReplica == "" {
-		m.primary.setSeries(p.Group)
+	if pass.Status.PrimaryReplica == "" {
+		m.primary.setSeries(pass.Group)
 	} else {
-		m.primary.setSeries(p.Group, series{labels: []string{p.Status.PrimaryReplica}, value: 1})
+		m.primary.setSeries(pass.Group, series{labels: []string{pass.Status.PrimaryReplica}, value: 1})
 	}
 
-	m.ready.WithLabelValues(ns, name).Set(float64(p.Ready))
-	m.safe.WithLabelValues(ns, name).Set(float64(p.SafeTargets))
+	m.ready.WithLabelValues(ns, name).Set(float64(pass.Ready))
+	m.safe.WithLabelValues(ns, name).Set(float64(pass.SafeTargets))
 
 	blocked := 0.0
-	if meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.ConditionFailoverBlocked) {
+	if meta.IsStatusConditionTrue(pass.Status.Conditions, v1alpha1.ConditionFailoverBlocked) {
 		blocked = 1
 	}
 
 	m.blocked.WithLabelValues(ns, name).Set(blocked)
-	m.condition.setSeries(p.Group, conditionSeries(p.Status.Conditions)...)
-	m.ObserveCertificates(p.Group, p.Status.Certificates)
-	m.ObserveIntegrity(p.Group, p.Status.Integrity)
-	m.pass.WithLabelValues(ns, name).Observe(p.Took.Seconds())
+	m.condition.setSeries(pass.Group, conditionSeries(pass.Status.Conditions)...)
+	m.ObserveCertificates(pass.Group, pass.Status.Certificates)
+	m.ObserveIntegrity(pass.Group, pass.Status.Integrity)
+	m.pass.WithLabelValues(ns, name).Observe(pass.Took.Seconds())
 
-	if p.Report == nil {
+	if pass.Report == nil {
 		return
 	}
 
-	m.countRoleChanges(p.Group, p.Report.Memory.History)
+	m.countRoleChanges(pass.Group, pass.Report.Memory.History)
 
-	for _, o := range p.Report.Outcomes {
+	for _, outcome := range pass.Report.Outcomes {
 		result := "done"
-		if o.Err != nil {
+		if outcome.Err != nil {
 			result = "failed"
 		}
 
-		m.action.WithLabelValues(actionName(o.Action), result).Observe(o.Took.Seconds())
+		m.action.WithLabelValues(actionName(outcome.Action), result).Observe(outcome.Took.Seconds())
 	}
 }
 
@@ -200,13 +200,13 @@ func (m *Metrics) countRoleChanges(key types.NamespacedName, history []ag.RoleCh
 
 	last, known := m.lastRoleChange[key]
 	newest := last
-	for _, c := range history {
-		if c.CompletedAt.After(newest) {
-			newest = c.CompletedAt
+	for _, change := range history {
+		if change.CompletedAt.After(newest) {
+			newest = change.CompletedAt
 		}
 
-		if known && c.CompletedAt.After(last) {
-			m.failovers.WithLabelValues(key.Namespace, key.Name, c.Kind, c.Result).Inc()
+		if known && change.CompletedAt.After(last) {
+			m.failovers.WithLabelValues(key.Namespace, key.Name, change.Kind, change.Result).Inc()
 		}
 	}
 

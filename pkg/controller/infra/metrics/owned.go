@@ -27,7 +27,8 @@ func newOwnedGauge(g *prometheus.GaugeVec) *ownedGauge {
 	return &ownedGauge{GaugeVec: g, shown: map[types.NamespacedName][]series{}}
 }
 
-// setSeries replaces the series of a resource. One that stays is never absent from a scrape.
+// setSeries replaces the series of a resource, or removes them all if none is given. It deletes only the series that
+// are gone, so that a scrape never misses one that stays.
 func (g *ownedGauge) setSeries(owner types.NamespacedName, all ...series) {
 	labels := func(s series) []string { return append([]string{owner.Namespace, owner.Name}, s.labels...) }
 	g.mu.Lock()

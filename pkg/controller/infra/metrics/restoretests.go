@@ -15,19 +15,19 @@ import (
 func (m *Metrics) ObserveRestoreTests(
 	kind string,
 	key types.NamespacedName,
-	s *v1alpha1.RestoreTestStatus,
+	status *v1alpha1.RestoreTestStatus,
 	period time.Duration,
 ) {
 	if m == nil {
 		return
 	}
 
-	if s == nil {
-		s = &v1alpha1.RestoreTestStatus{}
+	if status == nil {
+		status = &v1alpha1.RestoreTestStatus{}
 	}
 
 	ended := map[v1alpha1.RestoreTestOutcome]float64{}
-	for _, r := range []*v1alpha1.RestoreTestResult{s.LastSuccess, s.LastFailure, s.Last} {
+	for _, r := range []*v1alpha1.RestoreTestResult{status.LastSuccess, status.LastFailure, status.Last} {
 		if r != nil {
 			ended[r.Result] = float64(r.CompletedAt.Unix())
 		}
@@ -44,17 +44,17 @@ func (m *Metrics) ObserveRestoreTests(
 
 // ObserveIntegrity updates the metric for the unchecked databases of a group or an instance. nil removes it. The empty
 // name stands for those that are unknown.
-func (m *Metrics) ObserveIntegrity(key types.NamespacedName, s *v1alpha1.IntegrityStatus) {
+func (m *Metrics) ObserveIntegrity(key types.NamespacedName, status *v1alpha1.IntegrityStatus) {
 	if m == nil {
 		return
 	}
 
 	var all []series
-	for _, name := range cmp.Or(s, &v1alpha1.IntegrityStatus{}).Unchecked {
+	for _, name := range cmp.Or(status, &v1alpha1.IntegrityStatus{}).Unchecked {
 		all = append(all, series{labels: []string{name}, value: 1})
 	}
 
-	if s != nil && s.Unknown {
+	if status != nil && status.Unknown {
 		all = append(all, series{labels: []string{""}, value: 1})
 	}
 

@@ -19,11 +19,11 @@ func (m *Metrics) startCounters(key types.NamespacedName) {
 // its newest entry.
 func newestChanges(history []ag.RoleChange) []series {
 	var all []series
-	for _, c := range history {
-		labels := []string{c.Kind, c.Result}
-		if !c.CompletedAt.IsZero() &&
+	for _, change := range history {
+		labels := []string{change.Kind, change.Result}
+		if !change.CompletedAt.IsZero() &&
 			!slices.ContainsFunc(all, func(s series) bool { return slices.Equal(s.labels, labels) }) {
-			all = append(all, series{labels: labels, value: float64(c.CompletedAt.Unix())})
+			all = append(all, series{labels: labels, value: float64(change.CompletedAt.Unix())})
 		}
 	}
 

@@ -55,9 +55,9 @@ func (w Watch) Changes(ctx context.Context, served []string) bool {
 	differed := false
 
 	return wait.PollUntilContextCancel(ctx, w.Every, false, func(ctx context.Context) (bool, error) {
-		now := w.usableNamespaces(ctx, served)
+		usable := w.usableNamespaces(ctx, served)
 		for _, name := range w.Names {
-			if slices.Contains(now, name) {
+			if slices.Contains(usable, name) {
 				continue
 			}
 
@@ -67,22 +67,22 @@ func (w Watch) Changes(ctx context.Context, served []string) bool {
 			}
 		}
 
-		before := differed
-		differed = !slices.Equal(now, served)
+		differedBefore := differed
+		differed = !slices.Equal(usable, served)
 
-		return before && differed, nil
+		return differedBefore && differed, nil
 	}) == nil
 }
 
-// usableNamespaces returns the usable namespaces. A namespace for which the API server gives no clear result keeps
-// its state in was.
-func (w Watch) usableNamespaces(ctx context.Context, was []string) []string {
+// usableNamespaces returns the namespaces in which the operator may list groups. If the API server gives no clear
+// result for a namespace, it counts as usable only if it is in previous.
+func (w Watch) usableNamespaces(ctx context.Context, previous []string) []string {
 	return slices.DeleteFunc(slices.Clone(w.Names), func(name string) bool {
 		err := w.Client.List(
 			ctx, newMetadataList("SQLServerAvailabilityGroup"), client.InNamespace(name), client.Limit(1),
 		)
 
-		return apierrors.IsForbidden(err) || (err != nil && !slices.Contains(was, name))
+		return apierrors.IsForbidden(err) || (err != nil && !slices.Contains(previous, name))
 	})
 }
 
@@ -110,18 +110,18 @@ func (w Watch) removeFinalizersOfKind(ctx context.Context, namespace, kind, fina
 
 	var errs []error
 	for i := range all.Items {
-		o := &all.Items[i]
-		o.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
+		object := &all.Items[i]
+		object.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
 
-		before := o.DeepCopy()
-		if o.DeletionTimestamp == nil || !controllerutil.RemoveFinalizer(o, finalizer) {
+		before := object.DeepCopy()
+		if object.DeletionTimestamp == nil || !controllerutil.RemoveFinalizer(object, finalizer) {
 			continue
 		}
 
 		// Another operator process may have done this already.
-		err := w.Client.Patch(ctx, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		err := w.Client.Patch(ctx, object, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 		if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
-			errs = append(errs, fmt.Errorf("%s %s: %w", kind, o.Name, err))
+			errs = append(errs, fmt.Errorf("%s %s: %w", kind, object.Name, err))
 		}
 	}
 

@@ -15,8 +15,9 @@ const gatherFor, startFor = 50 * time.Millisecond, 10 * time.Millisecond
 
 var queuesStart = sync.OnceValue(func() time.Time { return time.Now().Add(gatherFor) })
 
-// New returns the usual work queue of controller-runtime, at the same moment for all controllers. Each queue updates
-// its metrics twice a second. At different moments, those timers wake an idle operator more often than all its work.
+// New returns the usual work queue of controller-runtime. It sleeps briefly, so that the queues of all controllers are
+// created at the same moment. Each queue updates its metrics twice a second, and timers that fire at different moments
+// would wake an idle operator more often than all its work does.
 func New(
 	name string,
 	limiter workqueue.TypedRateLimiter[reconcile.Request],

@@ -7,7 +7,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// maxStatusDeferral is how late the status of a group that has lost its primary can be while many have.
+// maxStatusDeferral is how late the status of a group can be while many groups have lost their primaries.
 const maxStatusDeferral = 5 * time.Second
 
 // outage is a group that has lost its primary.
@@ -18,11 +18,13 @@ type outage struct {
 	reported bool
 }
 
-// Defers reports whether a pass leaves the group's status to a later one. When a zone is lost, the API server is the
-// limit, and a write of the status costs it most. So while more than maxActiveTurns groups have lost their primaries,
-// each writes its status when it must wait for its server's promotion anyway. A switchover, a block and the end of a
-// failover are never deferred, nor is the engine's memory.
-func (p *Scheduler) Defers(key ag.Key, r *agops.Report, now time.Time) bool {
+// Defers reports whether a pass must leave the write of the group's status to a later pass.
+//
+// When a zone is lost, the API server is the bottleneck, and status writes are its largest cost. So while more than
+// maxActiveTurns groups have lost their primaries, each writes its status only once its server is being promoted, when
+// it must wait anyway, or after maxStatusDeferral. A switchover, a block and the end of a failover are never deferred,
+// nor is the engine's memory.
+func (p *Scheduler) Defers(key ag.Key, report *agops.Report, now time.Time) bool {
 	if p == nil {
 		return false
 	}
@@ -30,7 +32,7 @@ func (p *Scheduler) Defers(key ag.Key, r *agops.Report, now time.Time) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if r == nil || !isFailingOver(r) {
+	if report == nil || !isFailingOver(report) {
 		delete(p.outages, key)
 		return false
 	}
@@ -43,29 +45,33 @@ func (p *Scheduler) Defers(key ag.Key, r *agops.Report, now time.Time) bool {
 		p.outages[key] = &outage{since: now}
 	}
 
-	o := p.outages[key]
-	op := r.Authority.Operation
+	current := p.outages[key]
+	op := report.Authority.Operation
 
 	promoting := op != nil && op.Phase == ag.PhasePromoting
-	if len(p.outages) > maxActiveTurns && now.Sub(o.since) < maxStatusDeferral && (o.reported || !promoting) {
+	isMassFailover := len(p.outages) > maxActiveTurns
+	isFirstPromotionReport := promoting && !current.reported
+
+	if isMassFailover && now.Sub(current.since) < maxStatusDeferral && !isFirstPromotionReport {
 		return true
 	}
 
-	o.since = now
-	o.reported = o.reported || promoting
+	current.since = now
+	current.reported = current.reported || promoting
 
 	return false
 }
 
-func isFailingOver(r *agops.Report) bool {
-	if op := r.Authority.Operation; op != nil {
-		return op.Kind == ag.OperationFailover && len(r.Decision.Blocks) == 0
+// isFailingOver reports whether an automatic failover is running or about to start, and nothing blocks it.
+func isFailingOver(report *agops.Report) bool {
+	isBlocked := len(report.Decision.Blocks) > 0
+	if operation := report.Authority.Operation; operation != nil {
+		return operation.Kind == ag.OperationFailover && !isBlocked
 	}
 
-	// A silent primary is replaced only after a long wait, so deferring that news gains nothing.
-	primary := r.Snapshot.Find(r.Authority.Holder.Replica)
+	// A primary whose requests time out is replaced only after a long wait, so deferring that news gains nothing.
+	primary := report.Snapshot.Find(report.Authority.Holder.Replica)
+	timesOut := primary != nil && primary.Local.Reach == ag.ReachTimeout
 
-	return r.Memory.PrimaryFailure != nil &&
-		len(r.Decision.Blocks) == 0 &&
-		(primary == nil || primary.Local.Reach != ag.ReachTimeout)
+	return report.Memory.PrimaryFailure != nil && !isBlocked && !timesOut
 }

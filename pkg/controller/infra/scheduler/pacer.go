@@ -32,15 +32,16 @@ const (
 // causeLeaseOverdue is the cause of a wake by a Lease that is not renewed.
 const causeLeaseOverdue idle.Cause = "lease"
 
-// Rester watches resting groups. *rest.Watcher implements it.
+// Rester watches idle groups for changes. *idle.Watcher implements it.
 type Rester interface {
 	Passed(*agops.Report) idle.Verdict
 	Stop(ag.Key)
 }
 
-// Scheduler holds the pace of all groups. It is safe for concurrent use. With a nil Pacer, no group rests or waits.
+// Scheduler decides when each group gets its next pass. It is safe for concurrent use. With a nil Scheduler, no group
+// is idle or waits for its turn.
 type Scheduler struct {
-	// Rest must be set before the first pass.
+	// Rest watches the idle groups. It must be set before the first pass.
 	Rest    Rester
 	Metrics *metrics.Metrics
 
@@ -49,36 +50,40 @@ type Scheduler struct {
 	groups    map[ag.Key]*groupState
 	turnQueue turnQueue
 	outages   map[ag.Key]*outage
-	// watchedGroups and resting count the groups with that field set.
+	// watchedGroups and idleGroups count the groups that are watched and idle, for the metrics.
 	watchedGroups, idleGroups int
 }
 
-// groupState is the pace of one group.
+// groupState is what the Scheduler knows about one group.
 type groupState struct {
-	// watched is true if its last pass has read the servers.
-	watched, idle bool
-	// mayBeIdle is true if its last pass has found no reason of the operator's own against a rest.
+	// watched is true if the group's last pass has read the servers.
+	watched bool
+	// idle is true while the group gets change polls instead of passes.
+	idle bool
+	// mayBeIdle is true if the last pass has found no work of the operator's own. The engine may still have some.
 	mayBeIdle bool
-	// waiting is true while it waits for its turn, and pressing if its next pass does not wait.
-	waiting, urgent bool
-	// leaseOverdueAfter is the time after which a renewal of its Lease is overdue, or 0 if nothing renews the Lease.
+	// waiting is true while the group waits for its turn.
+	waiting bool
+	// urgent is true if the next pass must not wait for a turn.
+	urgent bool
+	// leaseOverdueAfter is the time after which a renewal of the Lease is overdue, or 0 if nothing renews the Lease.
 	leaseOverdueAfter time.Duration
-	// generation and annotations are those of its last pass. changed is when they last differed, or zero.
+	// generation and annotations are those of the last pass. editedAt is when they last changed, or zero.
 	generation  int64
 	annotations map[string]string
 	editedAt    time.Time
 }
 
 // wasEdited reports whether the spec or an annotation has changed since the last pass.
-func (g *groupState) wasEdited(now *v1alpha1.SQLServerAvailabilityGroup) bool {
-	return g.generation != 0 && (g.generation != now.Generation || !maps.Equal(g.annotations, now.Annotations))
+func (g *groupState) wasEdited(current *v1alpha1.SQLServerAvailabilityGroup) bool {
+	return g.generation != 0 && (g.generation != current.Generation || !maps.Equal(g.annotations, current.Annotations))
 }
 
 func keyOf(g *v1alpha1.SQLServerAvailabilityGroup) ag.Key {
 	return ag.Key{Namespace: g.Namespace, Name: g.Name}
 }
 
-// Start connects the Pacer to the work queue of the groups. It implements source.Source.
+// Start connects the Scheduler to the work queue of the groups. It implements source.Source.
 func (p *Scheduler) Start(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 	queue, ok := q.(priorityqueue.PriorityQueue[reconcile.Request])
 	if !ok {
@@ -97,7 +102,8 @@ func (*Scheduler) String() string { return "wakes of resting groups" }
 
 // Wake starts a pass over a group, or another one after the pass in progress. It does not block.
 //
-// A late answer is also what an overload looks like, so that pass waits for its turn.
+// If the cause is an unreachable replica, the pass waits for its turn, because an overload also makes replicas respond
+// late.
 func (p *Scheduler) Wake(key ag.Key, cause idle.Cause) {
 	p.wakeGroup(key, cause, func(*groupState) bool { return cause != idle.Unreachable })
 }
@@ -105,18 +111,20 @@ func (p *Scheduler) Wake(key ag.Key, cause idle.Cause) {
 // WakeOverdue is Wake for a group whose Lease has not been renewed for that long. The pass waits for its turn until the
 // Lease is long overdue.
 func (p *Scheduler) WakeOverdue(key ag.Key, since time.Duration) {
-	p.wakeGroup(key, causeLeaseOverdue, func(g *groupState) bool {
-		return since >= longOverdueFactor*g.leaseOverdueAfter
+	p.wakeGroup(key, causeLeaseOverdue, func(state *groupState) bool {
+		return since >= longOverdueFactor*state.leaseOverdueAfter
 	})
 }
 
-func (p *Scheduler) wakeGroup(key ag.Key, cause idle.Cause, pressing func(*groupState) bool) {
+// wakeGroup ends a group's idle time and queues it. isUrgent says whether the pass may skip the wait for a turn. It is
+// called with the lock held.
+func (p *Scheduler) wakeGroup(key ag.Key, cause idle.Cause, isUrgent func(*groupState) bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if g := p.groups[key]; g != nil {
-		g.urgent = g.urgent || pressing(g)
-		p.setGroupFlags(g, g.watched, false)
+	if state := p.groups[key]; state != nil {
+		state.urgent = state.urgent || isUrgent(state)
+		p.setGroupFlags(state, state.watched, false)
 	}
 
 	p.Metrics.CountWake(string(cause))
@@ -130,20 +138,20 @@ func (p *Scheduler) Unattended() map[ag.Key]time.Duration {
 	defer p.mu.Unlock()
 
 	out := make(map[ag.Key]time.Duration, p.idleGroups)
-	for key, g := range p.groups {
+	for key, state := range p.groups {
 		switch {
-		case g.leaseOverdueAfter == 0:
-		case g.idle:
-			out[key] = g.leaseOverdueAfter
-		case g.waiting:
-			out[key] = longOverdueFactor * g.leaseOverdueAfter
+		case state.leaseOverdueAfter == 0:
+		case state.idle:
+			out[key] = state.leaseOverdueAfter
+		case state.waiting:
+			out[key] = longOverdueFactor * state.leaseOverdueAfter
 		}
 	}
 
 	return out
 }
 
-// Calm reports whether a group rests, or may do so after a pass that has already begun.
+// Calm reports whether a group is idle, or may become idle after a pass that has already begun.
 func (p *Scheduler) Calm(key ag.Key) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -151,49 +159,51 @@ func (p *Scheduler) Calm(key ag.Key) bool {
 	return p.groups[key] != nil && p.groups[key].mayBeIdle
 }
 
-// After must follow every pass. It returns when the next one is due, which is after awake unless the group now rests.
-func (p *Scheduler) After(ctx context.Context, pass Pass, awake time.Duration) ctrl.Result {
+// After must follow every pass. It decides whether the group is now idle, and returns the delay and the priority of
+// the next pass. The delay is activeDelay unless the group is idle.
+func (p *Scheduler) After(ctx context.Context, pass Pass, activeDelay time.Duration) ctrl.Result {
 	if p == nil {
-		return ctrl.Result{RequeueAfter: awake}
+		return ctrl.Result{RequeueAfter: activeDelay}
 	}
 
 	key := keyOf(pass.Group)
-	// The lock makes the wake of a glance that fails at once follow the record of the rest.
+
+	// A change poll can fail at once. The lock makes its wake wait until the group has been recorded as idle.
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	verdict := idle.Verdict{Why: pass.whyNotIdle()}
 
-	g := p.stateOf(key)
-	g.mayBeIdle = verdict.Why == ""
-	if g.mayBeIdle {
+	state := p.stateOf(key)
+	state.mayBeIdle = verdict.Why == ""
+	if state.mayBeIdle {
 		verdict = p.Rest.Passed(pass.Report)
 	} else {
 		p.Rest.Stop(key)
 	}
 
-	if g.wasEdited(pass.Group) {
-		g.editedAt = pass.Now
+	if state.wasEdited(pass.Group) {
+		state.editedAt = pass.Now
 	}
 
-	g.generation = pass.Group.Generation
-	g.annotations = pass.Group.Annotations
-	p.setGroupFlags(g, pass.Report != nil, verdict.For > 0)
+	state.generation = pass.Group.Generation
+	state.annotations = pass.Group.Annotations
+	p.setGroupFlags(state, pass.Report != nil, verdict.For > 0)
 	p.Metrics.CountPass()
 
 	switch {
 	case verdict.For > 0:
-		return ctrl.Result{RequeueAfter: pass.idleDuration(verdict.For, g.editedAt), Priority: new(priorityRoutine)}
+		return ctrl.Result{RequeueAfter: pass.idleDuration(verdict.For, state.editedAt), Priority: new(priorityRoutine)}
 	case pass.isUrgent():
-		g.urgent = true
-		return ctrl.Result{RequeueAfter: awake, Priority: new(priorityUrgent)}
+		state.urgent = true
+		return ctrl.Result{RequeueAfter: activeDelay, Priority: new(priorityUrgent)}
 	}
 
 	ctrl.LoggerFrom(ctx).V(1).Info("the group does not rest", "why", verdict.Why)
 
-	return ctrl.Result{RequeueAfter: awake, Priority: new(priorityUsual)}
+	return ctrl.Result{RequeueAfter: activeDelay, Priority: new(priorityUsual)}
 }
 
-// Forget ends the rest of a deleted group, and drops its state.
+// Forget stops the change polls of a deleted group, and drops its state.
 func (p *Scheduler) Forget(key ag.Key) {
 	if p == nil {
 		return
@@ -203,8 +213,8 @@ func (p *Scheduler) Forget(key ag.Key) {
 	defer p.mu.Unlock()
 	p.Rest.Stop(key)
 
-	if g := p.groups[key]; g != nil {
-		p.setGroupFlags(g, false, false)
+	if state := p.groups[key]; state != nil {
+		p.setGroupFlags(state, false, false)
 		delete(p.groups, key)
 	}
 
@@ -212,7 +222,7 @@ func (p *Scheduler) Forget(key ag.Key) {
 	delete(p.outages, key)
 }
 
-// stateOf returns the state of a group, which it creates if needed. The caller holds the lock, as for mark and enqueue.
+// stateOf returns the state of a group, which it creates if needed. The caller must hold the lock.
 func (p *Scheduler) stateOf(key ag.Key) *groupState {
 	if p.groups == nil {
 		p.groups = map[ag.Key]*groupState{}
@@ -225,7 +235,9 @@ func (p *Scheduler) stateOf(key ag.Key) *groupState {
 	return p.groups[key]
 }
 
-func (p *Scheduler) setGroupFlags(g *groupState, watched, resting bool) {
+// setGroupFlags sets whether a group is watched and idle, and updates the metrics that count such groups. The caller
+// must hold the lock.
+func (p *Scheduler) setGroupFlags(state *groupState, isWatched, isIdle bool) {
 	count := func(is bool) int {
 		if is {
 			return 1
@@ -233,15 +245,16 @@ func (p *Scheduler) setGroupFlags(g *groupState, watched, resting bool) {
 
 		return 0
 	}
-	p.watchedGroups += count(watched) - count(g.watched)
-	p.idleGroups += count(resting) - count(g.idle)
-	g.watched = watched
-	g.idle = resting
+	p.watchedGroups += count(isWatched) - count(state.watched)
+	p.idleGroups += count(isIdle) - count(state.idle)
+	state.watched = isWatched
+	state.idle = isIdle
 	p.Metrics.ShowGroups(p.watchedGroups, p.idleGroups)
 }
 
+// enqueue adds a group to the work queue. The caller must hold the lock.
 func (p *Scheduler) enqueue(key ag.Key, priority int) {
-	if p.queue != nil { // before that, no group has had a pass
+	if p.queue != nil { // before Start, no group has had a pass
 		p.queue.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reconcile.Request{
 			NamespacedName: types.NamespacedName(key),
 		})

@@ -11,11 +11,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// activeInterval is the time between two passes over a group that does not rest.
+// activeInterval is the time between two passes over a group that is not idle.
 const activeInterval = 2 * time.Second
 
 // longOverdueFactor makes a Lease long overdue at twice the time at which it is overdue: 6 s after its last renewal by
-// default. The write lease of a silent primary lasts more than twice as long.
+// default. The write lease of an unreachable primary lasts more than twice as long.
 const longOverdueFactor = 2
 
 // Pass is what one pass over a group has found.
@@ -26,38 +26,40 @@ type Pass struct {
 	Complete bool
 }
 
-// whyNotIdle returns the operator's own reason to keep a group awake, or "". The engine's reasons are in
-// package resting.
+// whyNotIdle returns the operator's own reason why a group cannot be idle, or "". The engine's reasons are in package
+// idle.
 func (p Pass) whyNotIdle() string {
-	g := p.Group
-	sc := p.Scope
-	switch last := g.Status.LastRequest; {
+	group := p.Group
+	scope := p.Scope
+	switch last := group.Status.LastRequest; {
 	case p.Report == nil || p.Err != nil:
 		return "the last pass has failed"
 	case !p.Complete:
 		return "its objects or its status are being updated"
-	case g.Status.Phase != v1alpha1.PhaseHealthy || p.CutOff != nil:
+	case group.Status.Phase != v1alpha1.PhaseHealthy || p.CutOff != nil:
 		return "it is not healthy"
-	case len(sc.Outdated)+len(sc.Retiring)+len(sc.Draining) > 0:
+	case len(scope.Outdated)+len(scope.Retiring)+len(scope.Draining) > 0:
 		return "a pod must be replaced, removed or evicted"
 	case last != nil && last.Result == v1alpha1.RequestRunning:
 		return "a request is in progress"
-	case sc.Server.RestoreUnfinished():
+	case scope.Server.RestoreUnfinished():
 		return "it is being restored"
-	case g.ReadOnlyListenerEnabled() && g.Spec.ReadOnlyListener.MaxLagSeconds != nil: // glances do not compare the lag
+	// change polls do not compare the lag
+	case group.ReadOnlyListenerEnabled() && group.Spec.ReadOnlyListener.MaxLagSeconds != nil:
 		return "readOnlyListener.maxLagSeconds is set"
-	case sc.Due > 0 && sc.Due <= activeInterval:
+	case scope.Due > 0 && scope.Due <= activeInterval:
 		return "one of its objects must be checked again"
 	}
 
 	return ""
 }
 
-// idleDuration returns the length of a rest that may last for limit. changed is when the spec or an
-// annotation last changed.
+// idleDuration returns how long the group stays idle, which is at most limit. changed is when the spec or an annotation
+// last changed.
 //
-// A group rests only for as long as it has been quiet. The effects of a change, such as a first backup or a setting
-// that the kubelet has yet to deliver, so reach the status soon, although no event announces them.
+// A group stays idle only for as long as nothing about it has changed before. The effects of a change, such as a first
+// backup or a setting that the kubelet has yet to deliver, therefore reach the status soon, although no event announces
+// them.
 func (p Pass) idleDuration(limit time.Duration, changed time.Time) time.Duration {
 	for _, c := range p.Group.Status.Conditions {
 		if c.LastTransitionTime.After(changed) {
@@ -99,22 +101,27 @@ func (p Pass) isUrgent() bool {
 		return false
 	}
 
-	if w := &p.Report.Decision.Watch; p.Operation() != nil || w.Isolated != 0 || w.Drain.Replica != "" {
+	watch := &p.Report.Decision.Watch
+	if p.Operation() != nil || watch.Isolated != 0 || watch.Drain.Replica != "" {
 		return true
 	}
 
-	return (p.Report.Memory.PrimaryFailure != nil || (p.Initialized() && p.Writes().State != ag.WritesOK)) &&
-		!p.isPrimaryOnlySlow()
+	mayBlockWrites := p.Report.Memory.PrimaryFailure != nil || (p.Initialized() && p.Writes().State != ag.WritesOK)
+
+	return mayBlockWrites && !p.isPrimaryOnlySlow()
 }
 
-// isPrimaryOnlySlow reports whether the primary has missed the deadline of the pass, and its Lease is not long overdue.
+// isPrimaryOnlySlow reports whether the primary has missed the deadline of the pass, but its Lease is not long overdue.
 // On an overloaded machine, that is true of many healthy groups.
 func (p Pass) isPrimaryOnlySlow() bool {
 	primary := p.Report.Snapshot.Find(p.Report.Authority.Holder.Replica)
-	w := &p.Report.Decision.Watch
-	overdue := leaseOverdue(p.Group)
+	if primary == nil || primary.Local.Reach != ag.ReachTimeout {
+		return false
+	}
 
-	return primary != nil &&
-		primary.Local.Reach == ag.ReachTimeout &&
-		(overdue == 0 || w.Reads.Last-w.Seen < longOverdueFactor*overdue)
+	overdueAfter := leaseOverdue(p.Group)
+	watch := &p.Report.Decision.Watch
+	unchangedFor := watch.Reads.Last - watch.Seen
+
+	return overdueAfter == 0 || unchangedFor < longOverdueFactor*overdueAfter
 }

@@ -18,18 +18,19 @@ const (
 	// activeTurnDuration is the time after which a pass no longer counts against that limit, because it
 	// waits for a server.
 	activeTurnDuration = 2 * time.Second
-	// maxTurns limits all turns, however old. It leaves half of the workers to the pressing groups.
+	// maxTurns limits all turns, however old. It leaves half of the workers to the urgent groups.
 	maxTurns = 32
 )
 
-// turnQueue holds the groups that want a pass and are not pressing, in the order in which they came.
+// turnQueue holds the groups that want a pass and are not urgent, in the order in which they came. A turn is the
+// permission to run one pass.
 type turnQueue struct {
 	waiting []ag.Key
 	// turns has the time at which each turn began.
 	turns map[ag.Key]time.Time
 }
 
-// addWaiting puts a group at the end of the line, unless it is in it.
+// addWaiting puts a group at the end of the queue, unless it already waits or has a turn.
 func (l *turnQueue) addWaiting(key ag.Key) {
 	if !l.hasTurn(key) && !slices.Contains(l.waiting, key) {
 		l.waiting = append(l.waiting, key)
@@ -41,12 +42,12 @@ func (l *turnQueue) hasTurn(key ag.Key) bool {
 	return has
 }
 
-// longestWait is when a waiting group has its turn at the latest, unless maxTurns are taken.
+// longestWait returns the time until a waiting group has its turn at the latest, unless maxTurns are taken.
 func (l *turnQueue) longestWait(key ag.Key) time.Duration {
 	return time.Duration(1+slices.Index(l.waiting, key)/maxActiveTurns) * activeTurnDuration
 }
 
-// removeGroup takes a group out of the line, and ends its turn.
+// removeGroup takes a group out of the queue, and ends its turn.
 func (l *turnQueue) removeGroup(key ag.Key) {
 	l.waiting = slices.DeleteFunc(l.waiting, func(k ag.Key) bool { return k == key })
 	delete(l.turns, key)
@@ -76,14 +77,13 @@ func (l *turnQueue) grantTurns(now time.Time) []ag.Key {
 	return next
 }
 
-// Admit must precede every pass. If it returns a result, the group waits for its turn, and the caller
-// returns that result.
-// Otherwise the caller calls [Pacer.Done] after the pass.
+// Admit must precede every pass. If it returns a result, the group must wait for its turn, and the caller returns that
+// result. Otherwise the caller runs the pass, and then calls [Scheduler.Done].
 //
-// A group does not wait if clients or a person may be waiting for it. pressing tells whether Kubernetes shows that. The
-// Pacer itself knows it from the last pass, from a changed annotation, from a glance that has found a change, and from
-// a Lease that is long overdue.
-func (p *Scheduler) Admit(group *v1alpha1.SQLServerAvailabilityGroup, pressing bool, now time.Time) *ctrl.Result {
+// A group does not wait if it is urgent, which means that clients or a user may be waiting for it. isUrgent says
+// whether Kubernetes shows that. The Scheduler itself knows it from the last pass, from a changed spec or annotation,
+// from a change poll that has found a change, and from a Lease that is long overdue.
+func (p *Scheduler) Admit(group *v1alpha1.SQLServerAvailabilityGroup, isUrgent bool, now time.Time) *ctrl.Result {
 	if p == nil {
 		return nil
 	}
@@ -91,11 +91,11 @@ func (p *Scheduler) Admit(group *v1alpha1.SQLServerAvailabilityGroup, pressing b
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	key := keyOf(group)
-	g := p.stateOf(key)
-	g.leaseOverdueAfter = leaseOverdue(group)
+	state := p.stateOf(key)
+	state.leaseOverdueAfter = leaseOverdue(group)
 
-	pressing = pressing || g.urgent || g.wasEdited(group)
-	if pressing {
+	isUrgent = isUrgent || state.urgent || state.wasEdited(group)
+	if isUrgent {
 		p.turnQueue.removeGroup(key)
 	} else {
 		p.turnQueue.addWaiting(key)
@@ -103,13 +103,13 @@ func (p *Scheduler) Admit(group *v1alpha1.SQLServerAvailabilityGroup, pressing b
 
 	p.enqueueNextTurns(now, key)
 
-	g.waiting = !pressing && !p.turnQueue.hasTurn(key)
-	if g.waiting {
+	state.waiting = !isUrgent && !p.turnQueue.hasTurn(key)
+	if state.waiting {
 		// Done queues the group when its turn comes. Nothing else notices that a turn has ended by time.
 		return &ctrl.Result{RequeueAfter: p.turnQueue.longestWait(key), Priority: new(priorityUsual)}
 	}
 
-	g.urgent = false
+	state.urgent = false
 
 	return nil
 }
@@ -134,7 +134,8 @@ func (p *Scheduler) GroupsWait() bool {
 	return len(p.turnQueue.waiting) > 0
 }
 
-// enqueueNextTurns queues the groups whose turn has come, except for the one that a worker is calling for.
+// enqueueNextTurns gives out the free turns, and adds those groups to the work queue. It skips the group caller,
+// because a worker is already handling that one.
 func (p *Scheduler) enqueueNextTurns(now time.Time, caller ag.Key) {
 	for _, key := range p.turnQueue.grantTurns(now) {
 		if key != caller {

@@ -47,15 +47,20 @@ func Find(ctx context.Context, c client.Reader, key ag.Key, replica string, port
 }
 
 // Ask sends a task, or polls it if it was already sent. It does not wait for the task to finish.
-func Ask(ctx context.Context, via Sender, to Target, t ag.Task) (ag.TaskAnswer, error) {
+func Ask(ctx context.Context, sender Sender, target Target, task ag.Task) (ag.TaskAnswer, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	return via.Task(ctx, to.Key, to.Replica, to.Pod, t)
+	return sender.Task(ctx, target.Key, target.Replica, target.Pod, task)
 }
 
-// TooOld recognizes how older instance managers answer a task that they do not know.
-func TooOld(a ag.TaskAnswer, err error) bool {
-	return managerapi.Unsupported(err) ||
-		(a.State == ag.TaskRefused && a.Error != nil && strings.Contains(a.Error.Message, advice.TooOldForTask))
+// TooOld reports whether the response to a task means that the instance manager is too old to know that task.
+func TooOld(answer ag.TaskAnswer, err error) bool {
+	if managerapi.Unsupported(err) {
+		return true
+	}
+
+	return answer.State == ag.TaskRefused &&
+		answer.Error != nil &&
+		strings.Contains(answer.Error.Message, advice.TooOldForTask)
 }
