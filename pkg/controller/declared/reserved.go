@@ -58,8 +58,8 @@ func ReservedIn(ctx context.Context, from client.Reader, namespace string) (Rese
 // there is none.
 func (r Reserved) Owner(secret, key string) string {
 	for _, reservation := range r {
-		if reservation.secret == secret &&
-			(key == "" || len(reservation.keys) == 0 || slices.Contains(reservation.keys, key)) {
+		coversKey := key == "" || len(reservation.keys) == 0 || slices.Contains(reservation.keys, key)
+		if reservation.secret == secret && coversKey {
 			return reservation.server
 		}
 	}

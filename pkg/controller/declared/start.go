@@ -66,5 +66,7 @@ func isSettled(object Object, server Server) bool {
 	canSendTasks := server.Why == "" && server.Older == ""
 	isHealthyGroup := server.Group != nil && server.Group.Status.Phase == v1alpha1.PhaseHealthy
 
-	return wasReady && !hasWork && canSendTasks && isHealthyGroup
+	isServerSettled := canSendTasks && isHealthyGroup
+
+	return wasReady && !hasWork && isServerSettled
 }
