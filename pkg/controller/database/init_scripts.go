@@ -21,7 +21,7 @@ type script struct {
 	digest  string
 }
 
-func contents(scripts []script) (all []ag.InitScript) {
+func scriptContents(scripts []script) (all []ag.InitScript) {
 	for _, s := range scripts {
 		all = append(all, s.content)
 	}
@@ -29,28 +29,28 @@ func contents(scripts []script) (all []ag.InitScript) {
 	return all
 }
 
-// initTask returns the task that runs the scripts. why says what keeps them from running.
-func (r *Reconciler) initTask(
+// buildInitTask returns the task that runs the scripts. why says what keeps them from running.
+func (r *Reconciler) buildInitTask(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-) (t ag.InitTask, why string, err error) {
-	scripts, why, err := r.scripts(ctx, db)
-	t.Scripts = contents(scripts)
+) (task ag.InitTask, why string, err error) {
+	scripts, why, err := r.readScripts(ctx, db)
+	task.Scripts = scriptContents(scripts)
 	if err == nil && why == "" && db.Spec.MasterKeyPasswordSecretRef != nil {
-		t.MasterKey, _, why, err = r.masterKeyPassword(ctx, db)
+		task.MasterKey, _, why, err = r.masterKeyPassword(ctx, db)
 	}
 
-	return t, why, err
+	return task, why, err
 }
 
-// scripts reads and checks all init scripts. why says what keeps them from running.
-func (r *Reconciler) scripts(
+// readScripts reads and checks all init scripts. why says what keeps them from running.
+func (r *Reconciler) readScripts(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 ) (all []script, why string, err error) {
 	size := 0
 	for i, ref := range db.Spec.InitScripts {
-		content, why, err := r.content(ctx, db.Namespace, ref)
+		content, why, err := r.readScript(ctx, db.Namespace, ref)
 		if err != nil || why != "" {
 			return nil, "cannot read " + scriptName(db, i) + ": " + why, err
 		}
@@ -61,19 +61,20 @@ func (r *Reconciler) scripts(
 				humanize.Size(initscript.MaxBytes)), nil
 		}
 
-		s, refusal := initscript.Read(db.DatabaseName(), content)
+		parsed, refusal := initscript.Read(db.DatabaseName(), content)
 		if refusal != nil {
 			return nil, fmt.Sprintf("cannot run %s: %v", scriptName(db, i), refusal), nil
 		}
 
-		all = append(all, script{content: content, digest: s.Digest})
+		all = append(all, script{content: content, digest: parsed.Digest})
 	}
 
 	return all, "", nil
 }
 
-// content reads a script from the API server: the cache has only the operator's own objects.
-func (r *Reconciler) content(
+// readScript returns a script from its Secret or ConfigMap, or why it cannot be read. It asks the API server, because
+// the cache has only the operator's own objects.
+func (r *Reconciler) readScript(
 	ctx context.Context,
 	namespace string,
 	ref v1alpha1.InitScript,
@@ -90,22 +91,23 @@ func (r *Reconciler) content(
 	}
 
 	key := ref.ConfigMapKeyRef
-	m := &corev1.ConfigMap{}
-	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: key.Name}, m); err != nil {
+	configMap := &corev1.ConfigMap{}
+	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: key.Name}, configMap); err != nil {
 		return nil, "there is no such ConfigMap", client.IgnoreNotFound(err)
 	}
 
-	if text, ok := m.Data[key.Key]; ok {
+	if text, ok := configMap.Data[key.Key]; ok {
 		return []byte(text), "", nil
 	}
 
-	if content, ok := m.BinaryData[key.Key]; ok {
+	if content, ok := configMap.BinaryData[key.Key]; ok {
 		return content, "", nil
 	}
 
 	return nil, noKey, nil
 }
 
+// scriptName describes the script at index i for a message, with its source if the spec still has it.
 func scriptName(db *v1alpha1.SQLServerDatabase, i int) string {
 	name := fmt.Sprintf("init script %d", i+1)
 	if i >= len(db.Spec.InitScripts) {
@@ -122,8 +124,8 @@ func scriptName(db *v1alpha1.SQLServerDatabase, i int) string {
 	return fmt.Sprintf("%s (key %s of %s %s)", name, key.Key, kind, key.Name)
 }
 
-// meanings explain frequent messages of SQL Server, whose own texts can quote the script.
-var meanings = map[int32]string{
+// messageMeanings explain frequent messages of SQL Server, whose own texts can quote the script.
+var messageMeanings = map[int32]string{
 	102:                "incorrect syntax",
 	105:                "unclosed quotation mark",
 	111:                "the statement must be the first of its batch; add GO",
@@ -144,38 +146,39 @@ var meanings = map[int32]string{
 
 const noRights = "init scripts have no rights outside of their database"
 
-// failure says how an unfinished run has ended. changed is true if its last script is not the one in the spec.
-func failure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) string {
-	if r.Failure == nil && r.Started == 0 { // the record can also be lost
+// describeInitFailure says how an unfinished run has ended. changed is true if its last script is not the
+// one in the spec.
+func describeInitFailure(db *v1alpha1.SQLServerDatabase, report ag.InitReport, changed bool) string {
+	if report.Failure == nil && report.Started == 0 { // the record can also be lost
 		return "the init scripts were interrupted"
 	}
 
-	if r.Failure == nil && r.Started == r.Ended {
-		return "the init scripts were interrupted before " + scriptName(db, r.Started)
+	if report.Failure == nil && report.Started == report.Ended {
+		return "the init scripts were interrupted before " + scriptName(db, report.Started)
 	}
 
-	name := scriptName(db, max(r.Started-1, 0))
-	f := r.Failure
+	name := scriptName(db, max(report.Started-1, 0))
+	failure := report.Failure
 	if changed {
-		name = fmt.Sprintf("init script %d (as it was before it was changed)", r.Started)
+		name = fmt.Sprintf("init script %d (as it was before it was changed)", report.Started)
 	}
 
-	if f == nil {
+	if failure == nil {
 		return name + " was interrupted"
 	}
 
-	msg := fmt.Sprintf("Msg %d", f.Msg)
-	if meaning := meanings[f.Msg]; meaning != "" {
+	msg := fmt.Sprintf("Msg %d", failure.Msg)
+	if meaning := messageMeanings[failure.Msg]; meaning != "" {
 		msg += " (" + meaning + ")"
 	}
 
-	switch f.Cause {
+	switch failure.Cause {
 	case ag.InitOpenTransaction:
 		return name + " ended without COMMIT, so its transaction was rolled back"
 	case ag.InitNotExecuted:
 		return name + " ended with SET NOEXEC ON or PARSEONLY ON, so a part of it did not run"
 	case ag.InitTimeout:
-		return fmt.Sprintf("%s was stopped after an hour, in the batch at line %d", name, f.Line)
+		return fmt.Sprintf("%s was stopped after an hour, in the batch at line %d", name, failure.Line)
 	case ag.InitUnrecorded:
 		return fmt.Sprintf("%s has ended, but the operator cannot record that in the database, "+
 			"which may be read-only or have a DDL trigger that refuses it: %s", name, msg)
@@ -184,14 +187,14 @@ func failure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) stri
 	case ag.InitError:
 	}
 
-	return fmt.Sprintf("%s failed at line %d with %s", name, f.Line, msg)
+	return fmt.Sprintf("%s failed at line %d with %s", name, failure.Line, msg)
 }
 
-// wayOut says what a person can do. After the primary has moved, the database is on a replica from which
-// it cannot join.
-func wayOut(db *v1alpha1.SQLServerDatabase, moved bool) string {
+// initFailureAdvice says what a user can do about a failed run. After the primary has changed, the database cannot be
+// used as it is, because it is on a replica from which it cannot join the group.
+func initFailureAdvice(db *v1alpha1.SQLServerDatabase, primaryChanged bool) string {
 	keep := "To use the database as it is, remove spec.initScripts."
-	if moved {
+	if primaryChanged {
 		keep = "The database is not on the primary."
 	}
 
@@ -199,8 +202,8 @@ func wayOut(db *v1alpha1.SQLServerDatabase, moved bool) string {
 		advice.For(db.Namespace, db.Spec.ServerRef.Name).InitAgain(db.DatabaseName())
 }
 
-// initDifferences compares the scripts with those that the database has recorded. A script that cannot be read is none:
-// it is not needed any more.
+// initDifferences compares the scripts with those that the database has recorded, and returns entries for
+// status.differences. A script that cannot be read is not a difference, because it is no longer needed.
 func (r *Reconciler) initDifferences(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
@@ -230,7 +233,7 @@ func (r *Reconciler) initDifferences(
 			continue
 		}
 
-		if r.changed(ctx, db, report, i) {
+		if r.hasScriptChanged(ctx, db, report, i) {
 			differences = append(differences, scriptName(db, i)+" has changed since it ran, and does not run again")
 		}
 	}
@@ -238,14 +241,19 @@ func (r *Reconciler) initDifferences(
 	return differences
 }
 
-// changed reports whether a script of the spec is known to differ from the one that the run had at that index.
-func (r *Reconciler) changed(ctx context.Context, db *v1alpha1.SQLServerDatabase, report *ag.InitReport, i int) bool {
+// hasScriptChanged reports whether a script of the spec is known to differ from the one that the run had at that index.
+func (r *Reconciler) hasScriptChanged(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	report *ag.InitReport,
+	i int,
+) bool {
 	if i < 0 || i >= min(len(report.Digests), len(db.Spec.InitScripts)) {
 		return false
 	}
 
-	content, why, err := r.content(ctx, db.Namespace, db.Spec.InitScripts[i])
-	s, _ := initscript.Read(db.DatabaseName(), content)
+	content, why, err := r.readScript(ctx, db.Namespace, db.Spec.InitScripts[i])
+	parsed, _ := initscript.Read(db.DatabaseName(), content)
 
-	return err == nil && why == "" && s.Digest != report.Digests[i]
+	return err == nil && why == "" && parsed.Digest != report.Digests[i]
 }

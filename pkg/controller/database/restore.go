@@ -20,65 +20,70 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The status names a restore and its replica before that replica hears of it, and only that replica is asked about it.
+// The status names a restore and its replica before that replica learns of it, and only that replica is asked about it.
 // So a restore that has finished is never repeated, whichever replica is the primary by then.
 
-// atOnce is the delay after a step that only changes the status.
-const atOnce = 100 * time.Millisecond
+// nextStepDelay is the delay after a step that only changes the status.
+const nextStepDelay = 100 * time.Millisecond
 
-// restore takes spec.restoreFrom one step further.
-func (r *Reconciler) restore(
+// maxNotes is the maximum length of the lists of notes and of omitted files in the status.
+const maxNotes = 20
+
+// reconcileRestore advances spec.restoreFrom or spec.importFrom by one step. A new restore is stored in the status
+// before its replica gets the task.
+func (r *Reconciler) reconcileRestore(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	s declared.Server,
+	server declared.Server,
 ) (time.Duration, error) {
 	if !db.Restoring() {
-		o, begun := r.begin(db, s)
-		if again, err := r.write(ctx, db, s, o); err != nil || !begun {
+		result, begun := r.beginRestore(db, server)
+		if again, err := r.writeOutcome(ctx, db, server, result); err != nil || !begun {
 			return again, err
 		}
 	}
 
-	o, err := r.pursue(ctx, db, s)
+	result, err := r.pollRestore(ctx, db, server)
 	if err != nil {
 		return 0, err
 	}
 
-	return r.write(ctx, db, s, o)
+	return r.writeOutcome(ctx, db, server, result)
 }
 
-// begin returns the status of a restore that is about to start, or why none can.
-func (r *Reconciler) begin(db *v1alpha1.SQLServerDatabase, s declared.Server) (o outcome, begun bool) {
-	if o, hindered := hindrance(db, s); hindered {
+// beginRestore returns the outcome that records a new restore or import in the status. If none can start now, begun is
+// false and the outcome says why.
+func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, server declared.Server) (o outcome, begun bool) {
+	if o, blocked := outcomeIfBlocked(db, server); blocked {
 		return o, false
 	}
 
 	if db.Spec.ImportFrom != nil {
-		return r.beginImport(db, s), true
+		return r.beginImport(db, server), true
 	}
 
 	from := db.Spec.RestoreFrom
-	archive, err := ownArchive(s, from.Archive)
+	archive, err := ownArchive(server, from.Archive)
 	if err == nil {
-		_, err = sourceOf(archive, from.Database, from.PointInTime, from.NotBefore)
+		_, err = parseSource(archive, from.Database, from.PointInTime, from.NotBefore)
 	}
 
 	if err != nil {
 		return outcome{
-			ready: declared.No(v1alpha1.ReasonRestoreBlocked, err.Error()),
-			again: declared.AfterFailure,
+			ready:        declared.No(v1alpha1.ReasonRestoreBlocked, err.Error()),
+			requeueAfter: declared.AfterFailure,
 		}, false
 	}
 
 	now := metav1.NewTime(r.Clock.Now())
 
 	return outcome{
-		ready: declared.No(v1alpha1.ReasonRestoring, "the restore is starting on "+s.Primary),
+		ready: declared.No(v1alpha1.ReasonRestoring, "the restore is starting on "+server.Primary),
 		restore: &v1alpha1.DatabaseRestoreStatus{
 			ID:        fmt.Sprintf("%s-%d", db.UID, db.Generation),
 			Phase:     v1alpha1.RestoreRunning,
 			Request:   from.DeepCopy(),
-			Replica:   s.Primary,
+			Replica:   server.Primary,
 			Database:  from.Database,
 			Archive:   archive,
 			Beside:    db.Spec.JoinMode == v1alpha1.JoinManual,
@@ -89,40 +94,45 @@ func (r *Reconciler) begin(db *v1alpha1.SQLServerDatabase, s declared.Server) (o
 
 // ownArchive returns the archive to read. Other servers can share the store, and the author of a database object must
 // not reach their backups.
-func ownArchive(s declared.Server, asked string) (string, error) {
-	status := s.Status().Backup
+func ownArchive(server declared.Server, asked string) (string, error) {
+	status := server.Status().Backup
 	if status == nil || status.Archive == "" {
-		return "", fmt.Errorf("%s has no archive to restore from; set spec.backup.store there", s.Key.Name)
+		return "", fmt.Errorf("%s has no archive to restore from; set spec.backup.store there", server.Key.Name)
 	}
 
 	own := append([]string{status.Archive}, status.EarlierArchives...)
 	if asked != "" && !slices.Contains(own, asked) {
-		return "", fmt.Errorf("%s is not an archive of %s, which has %s", asked, s.Key.Name, strings.Join(own, ", "))
+		return "", fmt.Errorf("%s is not an archive of %s, which has %s",
+			asked, server.Key.Name, strings.Join(own, ", "))
 	}
 
 	return cmp.Or(asked, status.Archive), nil
 }
 
-// sourceOf parses the moments of a request.
-func sourceOf(archive, database, pointInTime, notBefore string) (backup.Source, error) {
-	earliest, err := moment("notBefore", notBefore)
+// parseSource returns what a restore reads. pointInTime is a time, the name of a backup after [backup.NamePrefix], or
+// empty.
+func parseSource(archive, database, pointInTime, notBefore string) (backup.Source, error) {
+	earliest, notBeforeErr := parseTime("notBefore", notBefore)
+	source := backup.Source{Archive: archive, Database: database, NotBefore: earliest}
+
+	var pointErr error
 	if name, named := strings.CutPrefix(pointInTime, backup.NamePrefix); named {
-		return backup.Source{
-			Archive:   archive,
-			Database:  database,
-			Backup:    name,
-			At:        backup.NoMoment(),
-			NotBefore: earliest,
-		}, cmp.Or(backup.CheckName(name), err)
+		source.Backup = name
+		source.At = backup.NoMoment()
+		pointErr = backup.CheckName(name)
+	} else {
+		source.At, pointErr = parseTime("pointInTime", pointInTime)
 	}
 
-	at, errAt := moment("pointInTime", pointInTime)
+	if pointErr != nil {
+		return source, pointErr
+	}
 
-	return backup.Source{Archive: archive, Database: database, At: at, NotBefore: earliest}, cmp.Or(errAt, err)
+	return source, notBeforeErr
 }
 
-// moment returns zero for an empty field.
-func moment(field, text string) (time.Time, error) {
+// parseTime parses a field of restoreFrom as an RFC 3339 time. It returns the zero time for an empty field.
+func parseTime(field, text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}
@@ -135,50 +145,59 @@ func moment(field, text string) (time.Time, error) {
 	return at, nil
 }
 
-// pursue asks the replica of a running restore about it, or cancels it there.
-func (r *Reconciler) pursue(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) (outcome, error) {
-	p := pursuit{db: db, server: s, status: db.Status.Restore.DeepCopy(), now: metav1.NewTime(r.Clock.Now())}
-	if s.Why != "" {
+// pollRestore asks the replica of a running restore about it, or cancels it there.
+func (r *Reconciler) pollRestore(
+	ctx context.Context,
+	db *v1alpha1.SQLServerDatabase,
+	server declared.Server,
+) (outcome, error) {
+	pass := restorePass{
+		db:     db,
+		server: server,
+		status: db.Status.Restore.DeepCopy(),
+		now:    metav1.NewTime(r.Clock.Now()),
+	}
+	if server.Why != "" {
 		return outcome{
-			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
-			again: declared.AfterFailure,
+			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			requeueAfter: declared.AfterFailure,
 		}, nil
 	}
 
-	there, err := s.On(ctx, r.Client, p.status.Replica)
+	replicaServer, err := server.On(ctx, r.Client, pass.status.Replica)
 	if err != nil {
 		return outcome{}, err
 	}
 
-	if p.status.Import != nil {
-		return r.pursueImport(ctx, p, there)
+	if pass.status.Import != nil {
+		return r.pollImport(ctx, pass, replicaServer)
 	}
 
-	t, err := p.task()
+	task, err := pass.buildTask()
 	if err != nil {
 		return outcome{}, err
 	}
 
-	a, err := r.ask(ctx, db, there, t)
+	answer, err := r.sendRestoreTask(ctx, db, replicaServer, task)
 
-	return p.told(t.Cancel, a, err), nil
+	return pass.outcomeOfAnswer(task.Cancel, answer, err), nil
 }
 
-func (r *Reconciler) ask(
+func (r *Reconciler) sendRestoreTask(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-	there declared.Server,
-	t ag.RestoreTask,
+	replicaServer declared.Server,
+	task ag.RestoreTask,
 ) (ag.TaskAnswer, error) {
-	if there.Why != "" {
-		return ag.TaskAnswer{}, errors.New(there.Why)
+	if replicaServer.Why != "" {
+		return ag.TaskAnswer{}, errors.New(replicaServer.Why)
 	}
 
-	return there.Ask(ctx, r.Tasks, db, "/restore", ag.Task{Kind: ag.TaskRestore, Restore: &t})
+	return replicaServer.Ask(ctx, r.Tasks, db, "/restore", ag.Task{Kind: ag.TaskRestore, Restore: &task})
 }
 
-// pursuit is one pass over a running restore.
-type pursuit struct {
+// restorePass is one pass over a running restore.
+type restorePass struct {
 	db     *v1alpha1.SQLServerDatabase
 	server declared.Server
 	// status is a copy, which becomes part of the outcome.
@@ -186,12 +205,12 @@ type pursuit struct {
 	now    metav1.Time
 }
 
-// words are those in which the status speaks of a restore or of an import.
-type words struct{ noun, doing, field, running, blocked, failed string }
+// wording holds the words and the reason codes in which the status of a restore differs from that of an import.
+type wording struct{ noun, doing, field, running, blocked, failed string }
 
-func (p pursuit) words() words {
+func (p restorePass) statusWording() wording {
 	if p.status.Import != nil {
-		return words{
+		return wording{
 			noun:    "import",
 			doing:   "importing",
 			field:   "importFrom",
@@ -201,7 +220,7 @@ func (p pursuit) words() words {
 		}
 	}
 
-	return words{
+	return wording{
 		noun:    "restore",
 		doing:   "restoring",
 		field:   "restoreFrom",
@@ -211,8 +230,8 @@ func (p pursuit) words() words {
 	}
 }
 
-// withdrawn reports whether the object no longer asks for this restore.
-func (p pursuit) withdrawn() bool {
+// isWithdrawn reports whether the object no longer asks for this restore.
+func (p restorePass) isWithdrawn() bool {
 	if p.status.Import != nil {
 		return p.db.DeletionTimestamp != nil || p.db.Spec.ImportFrom == nil || p.db.ImportAsked()
 	}
@@ -220,96 +239,110 @@ func (p pursuit) withdrawn() bool {
 	return p.db.DeletionTimestamp != nil || p.db.Spec.RestoreFrom == nil || p.db.RestoreAsked()
 }
 
-func (p pursuit) moved() bool { return p.status.Replica != p.server.Primary }
+// hasPrimaryChanged reports whether the replica that runs the restore is no longer the primary.
+func (p restorePass) hasPrimaryChanged() bool { return p.status.Replica != p.server.Primary }
 
-func (p pursuit) task() (ag.RestoreTask, error) {
-	t := ag.RestoreTask{Identity: p.status.ID, Name: p.db.DatabaseName(), Outcome: ag.RestoreOrdinary}
-	// A database can join the group only from the primary. A copy to look at is as useful on a secondary.
-	t.Cancel = p.withdrawn() || (p.moved() && !p.status.Beside)
-	if t.Cancel {
-		return t, nil
+// buildTask returns the task for the restore's replica. The task cancels the restore if that is no longer useful.
+func (p restorePass) buildTask() (ag.RestoreTask, error) {
+	task := ag.RestoreTask{Identity: p.status.ID, Name: p.db.DatabaseName(), Outcome: ag.RestoreOrdinary}
+	// A database can join the group only from the primary. A copy outside the group is as useful on a secondary.
+	task.Cancel = p.isWithdrawn() || (p.hasPrimaryChanged() && !p.status.Beside)
+	if task.Cancel {
+		return task, nil
 	}
 
 	if p.status.Beside {
-		t.Outcome = ag.RestoreBeside
+		task.Outcome = ag.RestoreBeside
 	}
 
 	var err error
-	t.Source, err = sourceOf(
+	task.Source, err = parseSource(
 		p.status.Archive, p.status.Database, p.status.Request.PointInTime, p.status.Request.NotBefore,
 	)
 
-	return t, err
+	return task, err
 }
 
-// told converts the answer of the restore's replica into an outcome.
-func (p pursuit) told(canceling bool, a ag.TaskAnswer, err error) outcome {
-	report := cmp.Or(a.Restore, &backup.RestoreReport{})
+// outcomeOfAnswer converts the response of the restore's replica into an outcome. canceling is true if the task asked
+// the replica to cancel the restore.
+func (p restorePass) outcomeOfAnswer(canceling bool, answer ag.TaskAnswer, err error) outcome {
+	report := cmp.Or(answer.Restore, &backup.RestoreReport{})
 	switch {
-	case tasks.TooOld(a, err) && canceling:
-		return p.stopped("")
-	case tasks.TooOld(a, err):
-		return p.blocked(fmt.Sprintf("%s runs an older instance manager, which cannot restore; to update it: %s",
+	case tasks.TooOld(answer, err) && canceling:
+		return p.stoppedOutcome("")
+	case tasks.TooOld(answer, err):
+		return p.blockedOutcome(fmt.Sprintf("%s runs an older instance manager, which cannot restore; to update it: %s",
 			p.status.Replica, advice.For(p.server.Key.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)))
 	case err != nil:
-		return p.silent(err)
-	case a.State == ag.TaskRunning:
-		p.record(report)
-		message := fmt.Sprintf("%s database %s on %s", p.words().doing, p.db.DatabaseName(), p.status.Replica)
-		ready := unlessStalled(declared.No(p.words().running, message), report)
+		return p.unreachableOutcome(err)
+	case answer.State == ag.TaskRunning:
+		p.recordProgress(report)
+		message := fmt.Sprintf("%s database %s on %s", p.statusWording().doing, p.db.DatabaseName(), p.status.Replica)
+		ready := unlessStalled(declared.No(p.statusWording().running, message), report)
 
-		return outcome{ready: ready, restore: p.status, step: a.Step, percent: a.Percent, again: whileWorking}
-	case a.State == ag.TaskDone && !report.Finished.IsZero():
-		return p.finished(report)
-	case a.State == ag.TaskDone && canceling:
-		return p.stopped("")
+		return outcome{
+			ready:        ready,
+			restore:      p.status,
+			step:         answer.Step,
+			percent:      answer.Percent,
+			requeueAfter: taskPollInterval,
+		}
+	case answer.State == ag.TaskDone && !report.Finished.IsZero():
+		return p.finishedOutcome(report)
+	case answer.State == ag.TaskDone && canceling:
+		return p.stoppedOutcome("")
 	case len(report.Obstacles) > 0:
-		return p.obstructed(report.Obstacles)
+		return p.obstructedOutcome(report.Obstacles)
 	}
 
-	why := cmp.Or(a.Error, &ag.Error{Message: p.status.Replica + " gave no reason"}).Error()
-	if a.State == ag.TaskFailed && !canceling {
-		return p.failed(p.words().failed, why)
+	why := cmp.Or(answer.Error, &ag.Error{Message: p.status.Replica + " gave no reason"}).Error()
+	if answer.State == ag.TaskFailed && !canceling {
+		return p.failedOutcome(p.statusWording().failed, why)
 	}
 
-	return outcome{ready: declared.No(p.words().running, why), again: whileWorking}
+	return outcome{ready: declared.No(p.statusWording().running, why), requeueAfter: taskPollInterval}
 }
 
-// silent is the outcome when the restore's replica does not respond. A person who has withdrawn the restore does not
-// wait for a replica that is no longer the primary.
-func (p pursuit) silent(err error) outcome {
+// unreachableOutcome returns the outcome when the restore's replica does not respond. A user who has withdrawn the
+// restore does not have to wait for a replica that is no longer the primary.
+func (p restorePass) unreachableOutcome(err error) outcome {
 	name := p.db.DatabaseName()
 	message := fmt.Sprintf("the instance manager of %s does not respond: %v", p.status.Replica, err)
 	switch {
-	case p.moved() && p.withdrawn():
-		return p.stopped(fmt.Sprintf("; %s does not respond, and may still have a database %s", p.status.Replica, name))
-	case p.moved():
+	case p.hasPrimaryChanged() && p.isWithdrawn():
+		return p.stoppedOutcome(fmt.Sprintf("; %s does not respond, and may still have a database %s",
+			p.status.Replica, name))
+	case p.hasPrimaryChanged():
 		message = fmt.Sprintf("the %s started on %s, which is no longer the primary and does not respond, "+
 			"so it is not known whether it has finished. "+
-			"To stop waiting: %s", p.words().noun, p.status.Replica,
-			advice.On(p.db.Namespace, "sqldb", p.db.Name).RemoveField(p.words().field))
+			"To stop waiting: %s", p.statusWording().noun, p.status.Replica,
+			advice.On(p.db.Namespace, "sqldb", p.db.Name).RemoveField(p.statusWording().field))
 	}
 
-	return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, message), again: 3 * whileWorking}
+	return outcome{
+		ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, message),
+		requeueAfter: 3 * taskPollInterval,
+	}
 }
 
-func (p pursuit) record(report *backup.RestoreReport) {
-	s := p.status
-	s.Bytes = report.Bytes
-	s.TotalBytes = report.TotalBytes
+// recordProgress copies a replica's report into the status. An empty report resets the progress.
+func (p restorePass) recordProgress(report *backup.RestoreReport) {
+	status := p.status
+	status.Bytes = report.Bytes
+	status.TotalBytes = report.TotalBytes
 
-	s.SecondsLeft = report.SecondsLeft
-	s.Notes = report.Notes[:min(len(report.Notes), 20)]
+	status.SecondsLeft = report.SecondsLeft
+	status.Notes = report.Notes[:min(len(report.Notes), maxNotes)]
 	if !report.Until.IsZero() {
-		s.RestoredTo = report.Until.UTC().Format(time.RFC3339Nano)
+		status.RestoredTo = report.Until.UTC().Format(time.RFC3339Nano)
 	}
 
-	if s.Import != nil {
+	if status.Import != nil {
 		p.recordImport(report.Import)
 	}
 }
 
-func (p pursuit) end(phase v1alpha1.RestorePhase) {
+func (p restorePass) markEnded(phase v1alpha1.RestorePhase) {
 	p.status.Phase = phase
 
 	p.status.CompletedAt = &p.now
@@ -324,35 +357,37 @@ func (p pursuit) end(phase v1alpha1.RestorePhase) {
 	}
 }
 
-func (p pursuit) finished(report *backup.RestoreReport) outcome {
-	p.record(report)
-	p.end(v1alpha1.RestoreDone)
+// finishedOutcome marks the restore or import as done, and returns its outcome.
+func (p restorePass) finishedOutcome(report *backup.RestoreReport) outcome {
+	p.recordProgress(report)
+	p.markEnded(v1alpha1.RestoreDone)
 
 	if p.status.Import != nil {
-		return p.imported(report.Import)
+		return p.importedOutcome(report.Import)
 	}
 
 	message := fmt.Sprintf("restored database %s on %s from the backups of %s, to %s",
 		p.db.DatabaseName(), p.status.Replica, p.status.Database, p.status.RestoredTo)
 
 	return outcome{
-		ready:   declared.No(v1alpha1.ReasonJoining, message),
-		restore: p.status,
-		found:   true,
-		again:   atOnce,
-		event:   event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseRestored, message: message},
+		ready:        declared.No(v1alpha1.ReasonJoining, message),
+		restore:      p.status,
+		found:        true,
+		requeueAfter: nextStepDelay,
+		event:        event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseRestored, message: message},
 	}
 }
 
-// stopped is the outcome when the restore's replica has nothing of it any more. It starts again on the
-// primary, unless it was withdrawn.
-func (p pursuit) stopped(caveat string) outcome {
-	p.record(&backup.RestoreReport{})
+// stoppedOutcome returns the outcome when the restore no longer runs on its replica. A withdrawn restore ends as
+// canceled, with caveat appended to the message. Any other restore starts again on the primary.
+func (p restorePass) stoppedOutcome(caveat string) outcome {
+	p.recordProgress(&backup.RestoreReport{})
 
-	o := outcome{restore: p.status, again: atOnce}
-	message := fmt.Sprintf("the %s of database %s on %s ", p.words().noun, p.db.DatabaseName(), p.status.Replica)
-	if p.withdrawn() {
-		p.end(v1alpha1.RestoreCanceled)
+	result := outcome{restore: p.status, requeueAfter: nextStepDelay}
+	message := fmt.Sprintf("the %s of database %s on %s ",
+		p.statusWording().noun, p.db.DatabaseName(), p.status.Replica)
+	if p.isWithdrawn() {
+		p.markEnded(v1alpha1.RestoreCanceled)
 
 		p.status.Request = nil
 		if p.status.Import != nil {
@@ -360,72 +395,84 @@ func (p pursuit) stopped(caveat string) outcome {
 		}
 
 		message += "was canceled" + caveat
-		o.ready = declared.No(p.words().failed, message)
+		result.ready = declared.No(p.statusWording().failed, message)
 	} else {
 		p.status.Replica = p.server.Primary
 		p.status.RestoredTo = ""
 		message += "had not finished when the primary changed, and starts again on " + p.server.Primary
-		o.ready = declared.No(p.words().running, message)
+		result.ready = declared.No(p.statusWording().running, message)
 	}
 
-	o.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}
+	result.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}
 
-	return o
+	return result
 }
 
-// obstructed is the outcome of a restore that was refused before its first byte. A name that is taken ends it:
-// otherwise it waits, perhaps for months, and then brings back old data when a person drops that database.
-func (p pursuit) obstructed(obstacles []backup.Obstacle) outcome {
+// obstructedOutcome returns the outcome of a restore that the replica refused before reading any data. Most obstacles
+// only block the restore. If the database name is taken, the restore fails: otherwise it would wait, perhaps for
+// months, and then bring back old data when a user drops that database.
+func (p restorePass) obstructedOutcome(obstacles []backup.Obstacle) outcome {
 	var texts []string
-	for _, o := range obstacles {
-		// see backup.NoMoment
-		if q := p.status.Request; o.Reason == backup.ObstacleTime &&
-			q != nil &&
-			strings.HasPrefix(q.PointInTime, backup.NamePrefix) {
-			o.Message = p.status.Replica + " runs an older instance manager, which cannot restore a named backup"
-			o.Remedy = "to update it: " + advice.For(p.db.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)
+	for _, obstacle := range obstacles {
+		// For a named backup the task has a time that an older instance manager refuses (see backup.NoMoment).
+		request := p.status.Request
+		namesBackup := request != nil && strings.HasPrefix(request.PointInTime, backup.NamePrefix)
+		if obstacle.Reason == backup.ObstacleTime && namesBackup {
+			obstacle.Message = p.status.Replica + " runs an older instance manager, which cannot restore a named backup"
+			obstacle.Remedy = "to update it: " +
+				advice.For(p.db.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)
 		}
 
-		texts = append(texts, o.String())
+		texts = append(texts, obstacle.String())
 	}
 
 	message := strings.Join(texts, "\n")
-	if slices.ContainsFunc(obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleName }) {
-		return p.failed(v1alpha1.ReasonDatabaseExists,
-			message+"\nTo use that database as it is, remove spec."+p.words().field)
+	if slices.ContainsFunc(obstacles, func(obstacle backup.Obstacle) bool {
+		return obstacle.Reason == backup.ObstacleName
+	}) {
+		return p.failedOutcome(v1alpha1.ReasonDatabaseExists,
+			message+"\nTo use that database as it is, remove spec."+p.statusWording().field)
 	}
 
-	if p.status.Import != nil && !p.withdrawn() && p.db.Spec.ImportFrom.Upload != nil {
-		return p.failed(v1alpha1.ReasonImportFailed, message) // its files are deleted
+	if p.status.Import != nil && !p.isWithdrawn() && p.db.Spec.ImportFrom.Upload != nil {
+		// the uploaded files are deleted, so a retry cannot succeed
+		return p.failedOutcome(v1alpha1.ReasonImportFailed, message)
 	}
 
-	return p.blocked(message)
+	return p.blockedOutcome(message)
 }
 
-func (p pursuit) blocked(message string) outcome {
-	if p.moved() {
-		return p.stopped("")
+// blockedOutcome returns the outcome of a restore that cannot start now and is tried again later. If the primary has
+// changed in the meantime, the restore moves to the new primary.
+func (p restorePass) blockedOutcome(message string) outcome {
+	if p.hasPrimaryChanged() {
+		return p.stoppedOutcome("")
 	}
 
-	p.record(&backup.RestoreReport{})
+	p.recordProgress(&backup.RestoreReport{})
 
 	p.status.RestoredTo = ""
-	o := outcome{ready: declared.No(p.words().blocked, message), restore: p.status, again: declared.AfterFailure}
+	result := outcome{
+		ready:        declared.No(p.statusWording().blocked, message),
+		restore:      p.status,
+		requeueAfter: declared.AfterFailure,
+	}
 	if p.status.Import != nil {
 		p.status.Import.Stage = v1alpha1.ImportBlocked
-		o.again = whileFollowing
+		result.requeueAfter = followPollInterval
 	}
 
-	return o
+	return result
 }
 
-func (p pursuit) failed(reason, message string) outcome {
-	p.end(v1alpha1.RestoreFailed)
+// failedOutcome marks the restore as failed, so that it is not tried again, and returns its outcome.
+func (p restorePass) failedOutcome(reason, message string) outcome {
+	p.markEnded(v1alpha1.RestoreFailed)
 
 	return outcome{
-		ready:   declared.No(reason, message),
-		restore: p.status,
-		again:   atOnce,
-		event:   event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message},
+		ready:        declared.No(reason, message),
+		restore:      p.status,
+		requeueAfter: nextStepDelay,
+		event:        event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message},
 	}
 }

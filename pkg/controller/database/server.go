@@ -9,41 +9,41 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// task returns a task with the names of the database and its group. For an instance, the group is empty.
-func task(db *v1alpha1.SQLServerDatabase, s declared.Server) ag.DatabaseTask {
-	t := ag.DatabaseTask{Name: db.DatabaseName()}
-	if s.Group != nil {
-		t.Group = s.Group.TSQLName()
+// newDatabaseTask returns a task with the names of the database and its group. For an instance, the group is empty.
+func newDatabaseTask(db *v1alpha1.SQLServerDatabase, server declared.Server) ag.DatabaseTask {
+	task := ag.DatabaseTask{Name: db.DatabaseName()}
+	if server.Group != nil {
+		task.Group = server.Group.TSQLName()
 	}
 
-	return t
+	return task
 }
 
-// declares reports whether the group lists the database in spec.databases.
-func declares(s declared.Server, name string) bool {
-	return s.Group != nil &&
-		slices.ContainsFunc(s.Group.Spec.Databases, func(x v1alpha1.DatabaseSpec) bool {
-			return strings.EqualFold(x.Name, name)
+// isListedInGroupSpec reports whether the group lists the database in spec.databases.
+func isListedInGroupSpec(server declared.Server, name string) bool {
+	return server.Group != nil &&
+		slices.ContainsFunc(server.Group.Spec.Databases, func(database v1alpha1.DatabaseSpec) bool {
+			return strings.EqualFold(database.Name, name)
 		})
 }
 
-// outside returns the group's status.outsideDatabases: the databases that are not on every replica.
-func outside(s declared.Server) []v1alpha1.OutsideDatabase {
-	if s.Group == nil {
+// outsideDatabases returns the group's status.outsideDatabases: the databases that are not on every replica.
+func outsideDatabases(server declared.Server) []v1alpha1.OutsideDatabase {
+	if server.Group == nil {
 		return nil
 	}
 
-	return s.Group.Status.OutsideDatabases
+	return server.Group.Status.OutsideDatabases
 }
 
-// lacks reports whether the database is among those that outside returns.
-func lacks(s declared.Server, name string) bool {
-	return slices.ContainsFunc(outside(s), func(x v1alpha1.OutsideDatabase) bool {
-		return strings.EqualFold(x.Name, name)
+// isMissingOnSomeReplica reports whether the group's status lists the database as not being on every replica.
+func isMissingOnSomeReplica(server declared.Server, name string) bool {
+	return slices.ContainsFunc(outsideDatabases(server), func(database v1alpha1.OutsideDatabase) bool {
+		return strings.EqualFold(database.Name, name)
 	})
 }
 
-// system reports whether the database is the master or msdb of a contained group.
-func system(s declared.Server, name string) bool {
-	return ag.Contained(s.Group.Contained()).System(name)
+// isSystemDatabase reports whether the database is the master or msdb of a contained group.
+func isSystemDatabase(server declared.Server, name string) bool {
+	return ag.Contained(server.Group.Contained()).System(name)
 }

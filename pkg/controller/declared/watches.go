@@ -23,16 +23,17 @@ import (
 )
 
 const (
-	workers               = 8
-	firstRetry, lastRetry = time.Second, 30 * time.Second
-	// passLimit is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
-	passLimit = 2 * time.Minute
+	workers       = 8
+	minRetryDelay = time.Second
+	maxRetryDelay = 30 * time.Second
+	// passTimeout is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
+	passTimeout = 2 * time.Minute
 )
 
 // Queue returns a controller builder that watches the objects of one kind and their servers. Each kind has its own
 // queue, so that it cannot delay a failover. list must return an empty list of that kind.
-func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.Builder {
-	what := o.Declaration().What
+func Queue(mgr ctrl.Manager, object Object, list func() client.ObjectList) *builder.Builder {
+	what := object.Declaration().What
 	ofServer := handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, server client.Object) []reconcile.Request {
 		all := list()
 		if err := mgr.GetClient().List(
@@ -43,8 +44,8 @@ func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.B
 		}
 
 		var out []reconcile.Request
-		for _, x := range of(server.GetName(), all) {
-			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(x)})
+		for _, other := range objectsOfServer(server.GetName(), all) {
+			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(other)})
 		}
 
 		return out
@@ -52,41 +53,44 @@ func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.B
 
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(what).
-		For(o, builder.WithPredicates(predicate.Or[client.Object](
+		For(object, builder.WithPredicates(predicate.Or[client.Object](
 			predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{},
 		))).
 		Watches(
 			&v1alpha1.SQLServerAvailabilityGroup{},
 			ofServer,
-			builder.WithPredicates(predicate.Funcs{UpdateFunc: concerns}),
+			builder.WithPredicates(predicate.Funcs{UpdateFunc: affectsDeclaredObjects}),
 		).
-		Watches(&v1alpha1.SQLServerInstance{}, ofServer, builder.WithPredicates(predicate.Funcs{UpdateFunc: concerns})).
-		WithOptions(options())
+		Watches(&v1alpha1.SQLServerInstance{}, ofServer, builder.WithPredicates(predicate.Funcs{
+			UpdateFunc: affectsDeclaredObjects,
+		})).
+		WithOptions(controllerOptions())
 }
 
 // ServerQueue returns a controller builder for something that groups and instances declare in their own specs. It also
 // watches the condition that reports on it, because the server's reconciler can overwrite that with an earlier value.
 func ServerQueue(mgr ctrl.Manager, name, condition string) *builder.Builder {
-	of := func(o client.Object) *metav1.Condition {
+	conditionOf := func(o client.Object) *metav1.Condition {
 		return meta.FindStatusCondition(server.Of(o).Status().Conditions, condition)
 	}
 	changed := builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return concerns(e) || !equality.Semantic.DeepEqual(of(e.ObjectOld), of(e.ObjectNew))
+		return affectsDeclaredObjects(e) ||
+			!equality.Semantic.DeepEqual(conditionOf(e.ObjectOld), conditionOf(e.ObjectNew))
 	}})
 
 	return ctrl.NewControllerManagedBy(mgr).Named(name).
 		Watches(&v1alpha1.SQLServerAvailabilityGroup{}, &handler.EnqueueRequestForObject{}, changed).
 		Watches(&v1alpha1.SQLServerInstance{}, &handler.EnqueueRequestForObject{}, changed).
-		WithOptions(options())
+		WithOptions(controllerOptions())
 }
 
-func options() controller.Options {
+func controllerOptions() controller.Options {
 	return controller.Options{
 		MaxConcurrentReconciles: workers,
-		ReconciliationTimeout:   passLimit,
+		ReconciliationTimeout:   passTimeout,
 		NewQueue:                queues.New,
 		RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](
-			firstRetry, lastRetry,
+			minRetryDelay, maxRetryDelay,
 		),
 	}
 }

@@ -13,9 +13,9 @@ import (
 // AnnotationTestAccount on the instance of a restore test is restoreTest.serviceAccountName of its source.
 const AnnotationTestAccount = v1alpha1.Group + "/restore-test-account"
 
-// accountName is the name of the pods' ServiceAccount. The suffix keeps a restore test from taking a
-// name, and with it rights, that is meant for another workload. It is checked here too, because the API
-// server does not validate annotations.
+// accountName returns the name of the pods' ServiceAccount. A restore test can have a name of the user's choice, but
+// only with the suffix "-restore-test", so that it cannot take the name and the rights of another workload. The suffix
+// is checked here too, because the API server does not validate annotations.
 func (s Server) accountName() string {
 	if s.Instance.IsRestoreTest() {
 		if name := s.Instance.Annotations[AnnotationTestAccount]; strings.HasSuffix(name, "-restore-test") {
@@ -30,7 +30,7 @@ func (s Server) accountName() string {
 // explicit volume for it.
 func (s Server) ServiceAccount() *corev1.ServiceAccount {
 	no := false
-	meta := s.meta(s.accountName())
+	meta := s.ownedObjectMeta(s.accountName())
 	users, _ := s.AccountMetadata()
 	meta.Labels = mergeMaps(users.Labels, meta.Labels)
 	meta.Annotations = users.Annotations
@@ -66,7 +66,7 @@ func (s Server) Role() *rbacv1.Role {
 
 	return &rbacv1.Role{
 		TypeMeta:   metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "Role"},
-		ObjectMeta: s.meta(v1alpha1.ServiceAccountName(s.Name)),
+		ObjectMeta: s.ownedObjectMeta(v1alpha1.ServiceAccountName(s.Name)),
 		Rules:      rules,
 	}
 }
@@ -77,7 +77,7 @@ func (s Server) RoleBinding() *rbacv1.RoleBinding {
 
 	return &rbacv1.RoleBinding{
 		TypeMeta:   metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "RoleBinding"},
-		ObjectMeta: s.meta(name),
+		ObjectMeta: s.ownedObjectMeta(name),
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: name},
 		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: s.accountName(), Namespace: s.Namespace}},
 	}

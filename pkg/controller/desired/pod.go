@@ -24,7 +24,7 @@ const (
 	DirProductKey = "/etc/kubectl-mssql/product-key"
 	DirToken      = "/var/run/secrets/kubernetes.io/serviceaccount"
 
-	program = DirController + "/kubectl-mssql"
+	managerPath = DirController + "/kubectl-mssql"
 )
 
 // PodOptions are the inputs of a pod that do not come from its resource's spec.
@@ -51,22 +51,23 @@ type PodOptions struct {
 
 // Pod returns the pod of one replica. Its annotation v1alpha1.AnnotationDigest holds a hash of its inputs, by which an
 // outdated pod is recognized.
-func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
-	spec := s.BasePodSpec(o.PlatformUser)
+func (s Server) Pod(replica string, options PodOptions) *corev1.Pod {
+	spec := s.BasePodSpec(options.PlatformUser)
 	spec.Hostname = v1alpha1.HostName(replica)
 	spec.Subdomain = s.Name
 	spec.ServiceAccountName = s.accountName()
 	// The grace period covers a switchover, a clean shutdown of the server, and a small margin.
 	spec.TerminationGracePeriodSeconds = ptr.To(s.GracePeriodSeconds())
-	spec.Affinity = s.affinity()
+	spec.Affinity = s.replicaAffinity()
 	spec.TopologySpreadConstraints = s.Spec.TopologySpreadConstraints
 	spec.DNSPolicy = s.Spec.DNSPolicy
 	spec.DNSConfig = s.Spec.DNSConfig
 	spec.HostAliases = s.Spec.HostAliases
 	spec.RestartPolicy = corev1.RestartPolicyAlways
-	spec.InitContainers, spec.Containers = []corev1.Container{s.initContainer(o)}, []corev1.Container{s.container()}
+	spec.InitContainers = []corev1.Container{s.initContainer(options)}
+	spec.Containers = []corev1.Container{s.serverContainer()}
 
-	spec.Volumes = append(s.volumes(replica, o), s.usersVolumes()...)
+	spec.Volumes = append(s.standardVolumes(replica, options), s.userVolumes()...)
 	pod := &corev1.Pod{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
 		ObjectMeta: metav1.ObjectMeta{
@@ -87,18 +88,18 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	s.mountMachineKey(&pod.Spec)
 	s.mountDirectory(&pod.Spec)
 
-	pod.Annotations[v1alpha1.AnnotationDigest] = s.Digest(replica, o.ConfigDigest)
-	if o.Restart != "" {
-		pod.Annotations[v1alpha1.AnnotationRestart] = o.Restart
+	pod.Annotations[v1alpha1.AnnotationDigest] = s.Digest(replica, options.ConfigDigest)
+	if options.Restart != "" {
+		pod.Annotations[v1alpha1.AnnotationRestart] = options.Restart
 	}
 
-	if o.Node != "" {
-		requireNode(&pod.Spec, corev1.NodeSelectorOpIn, o.Node)
+	if options.Node != "" {
+		requireNode(&pod.Spec, corev1.NodeSelectorOpIn, options.Node)
 	}
 
-	for _, node := range o.Avoid {
+	for _, node := range options.Avoid {
 		requireNode(&pod.Spec, corev1.NodeSelectorOpNotIn, node)
-		pod.Annotations[v1alpha1.AnnotationAvoids] = strings.Join(o.Avoid, ",")
+		pod.Annotations[v1alpha1.AnnotationAvoids] = strings.Join(options.Avoid, ",")
 	}
 
 	return pod
@@ -107,28 +108,32 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 // GracePeriodSeconds returns how long a pod may take to stop: the time for a switchover, for a clean shutdown of the
 // server, and for the instance manager's own exit.
 func (s Server) GracePeriodSeconds() int64 {
-	const own = 10
+	const (
+		managerExitSeconds       = 10
+		defaultShutdownSeconds   = 60
+		defaultSwitchoverSeconds = 30
+	)
 
-	stop := s.Spec.TerminationGracePeriodSeconds
-	if stop == 0 {
-		stop = 60
+	shutdownSeconds := s.Spec.TerminationGracePeriodSeconds
+	if shutdownSeconds == 0 {
+		shutdownSeconds = defaultShutdownSeconds
 	}
 
 	if s.Group == nil {
-		return stop + own
+		return shutdownSeconds + managerExitSeconds
 	}
 
-	p := s.Group.Spec.PreStopFailover
-	if p.Enabled != nil && !*p.Enabled {
-		return stop + own
+	preStop := s.Group.Spec.PreStopFailover
+	if preStop.Enabled != nil && !*preStop.Enabled {
+		return shutdownSeconds + managerExitSeconds
 	}
 
-	seconds := int64(p.TimeoutSeconds)
-	if seconds == 0 {
-		seconds = 30
+	switchoverSeconds := int64(preStop.TimeoutSeconds)
+	if switchoverSeconds == 0 {
+		switchoverSeconds = defaultSwitchoverSeconds
 	}
 
-	return stop + seconds + own
+	return shutdownSeconds + switchoverSeconds + managerExitSeconds
 }
 
 func (s Server) podAnnotations() map[string]string {
@@ -149,13 +154,13 @@ func (s Server) podAnnotations() map[string]string {
 }
 
 // initContainer copies the instance manager into the pod.
-func (s Server) initContainer(o PodOptions) corev1.Container {
+func (s Server) initContainer(options PodOptions) corev1.Container {
 	return corev1.Container{
 		Name:            v1alpha1.InitContainerName,
-		Image:           o.OperatorImage,
-		ImagePullPolicy: o.OperatorPullPolicy,
+		Image:           options.OperatorImage,
+		ImagePullPolicy: options.OperatorPullPolicy,
 		// The image's entry point is the program itself.
-		Args:            []string{"instance", "install", program},
+		Args:            []string{"instance", "install", managerPath},
 		VolumeMounts:    []corev1.VolumeMount{{Name: v1alpha1.VolumeController, MountPath: DirController}},
 		Resources:       s.initResources(),
 		SecurityContext: s.initSecurityContext(),
@@ -176,7 +181,7 @@ func (s Server) initResources() corev1.ResourceRequirements {
 	}}
 }
 
-func (s Server) container() corev1.Container {
+func (s Server) serverContainer() corev1.Container {
 	ports := []corev1.ContainerPort{containerPort(PortNameTDS, s.Port())}
 	if s.Group != nil {
 		ports = append(ports, containerPort(PortNameEndpoint, s.EndpointPort()))
@@ -192,18 +197,18 @@ func (s Server) container() corev1.Container {
 		Name:            v1alpha1.ContainerName,
 		Image:           s.Spec.Image,
 		ImagePullPolicy: s.Spec.ImagePullPolicy,
-		Command:         []string{program},
+		Command:         []string{managerPath},
 		Args:            []string{"instance", "run", "--config", DirConfig + "/instance.json"},
-		Env:             s.env(),
+		Env:             s.serverEnv(),
 		EnvFrom:         s.envFrom(),
 		Ports:           ports,
 		Resources:       s.Spec.Resources,
-		VolumeMounts:    append(mounts(), s.usersMounts()...),
+		VolumeMounts:    append(standardMounts(), s.userMounts()...),
 		// The first start creates the system databases and may upgrade them, so allow 10 minutes.
-		StartupProbe:  probe("/startup", 5, 5, 120),
-		LivenessProbe: probe("/live", 10, 5, 6),
+		StartupProbe:  httpProbe("/startup", 5, 5, 120),
+		LivenessProbe: httpProbe("/live", 10, 5, 6),
 		// The readiness probe queries SQL Server. Three failures take 15 s.
-		ReadinessProbe:           probe("/ready", 5, 6, 3),
+		ReadinessProbe:           httpProbe("/ready", 5, 6, 3),
 		SecurityContext:          s.ServerSecurityContext(),
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
 	}
@@ -213,7 +218,7 @@ func containerPort(name string, number int32) corev1.ContainerPort {
 	return corev1.ContainerPort{Name: name, ContainerPort: number, Protocol: corev1.ProtocolTCP}
 }
 
-func probe(path string, period, timeout, failures int32) *corev1.Probe {
+func httpProbe(path string, period, timeout, failures int32) *corev1.Probe {
 	return &corev1.Probe{
 		ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{
 			Path:   path,

@@ -8,11 +8,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// namesSystemDatabase returns why a login must not have a user in one of its databases, or "". Rights in the master or
-// msdb of a contained group are a way to sysadmin.
-func namesSystemDatabase(l *v1alpha1.SQLServerLogin, s declared.Server) string {
-	for _, d := range l.Spec.Databases {
-		if ag.Contained(s.Group.Contained()).System(d.Name) {
+// whySystemDatabaseRefused returns why a login must not have a user in one of its databases, or "". Rights in the
+// master or msdb of a contained group are a way to sysadmin.
+func whySystemDatabaseRefused(login *v1alpha1.SQLServerLogin, server declared.Server) string {
+	for _, d := range login.Spec.Databases {
+		if ag.Contained(server.Group.Contained()).System(d.Name) {
 			return d.Name + " is a system database of the contained group, in which no object can give rights. " +
 				"Remove it from spec.databases"
 		}
@@ -21,10 +21,10 @@ func namesSystemDatabase(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	return ""
 }
 
-// wayInside returns the database for connection strings. A login of a contained group is known only if
-// they name one of the group's.
-func wayInside(s declared.Server, database string) string {
-	group := ag.Contained(s.Group.Contained())
+// connectionDatabase returns the database for connection strings. SQL Server knows a login of a contained group only if
+// the connection names one of the group's databases, so system databases are replaced with those of the group.
+func connectionDatabase(server declared.Server, database string) string {
+	group := ag.Contained(server.Group.Contained())
 	switch name := strings.ToLower(database); {
 	case group == "":
 	case name == "msdb":
@@ -36,11 +36,11 @@ func wayInside(s declared.Server, database string) string {
 	return database
 }
 
-// onServer says where a database of a login must be.
-func onServer(s declared.Server) string {
-	if s.Group.Contained() != "" {
-		return "in " + s.Key.Name + ": a login of a contained group can use only databases that have joined it"
+// describeDatabaseLocation says where a database of a login must be.
+func describeDatabaseLocation(server declared.Server) string {
+	if server.Group.Contained() != "" {
+		return "in " + server.Key.Name + ": a login of a contained group can use only databases that have joined it"
 	}
 
-	return "on " + s.Key.Name
+	return "on " + server.Key.Name
 }

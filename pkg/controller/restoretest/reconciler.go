@@ -28,11 +28,11 @@ import (
 )
 
 const (
-	// atOnce is how many tests an operator runs at a time.
-	atOnce = 2
-	// deletedWithin is how long an instance that is being deleted still counts as a test. One on a lost
+	// maxConcurrentTests is how many tests an operator runs at a time.
+	maxConcurrentTests = 2
+	// deletionGracePeriod is how long an instance that is being deleted still counts as a test. One on a lost
 	// node must not stop all tests.
-	deletedWithin = 10 * time.Minute
+	deletionGracePeriod = 10 * time.Minute
 )
 
 // Reconciler reconciles status.restoreTest. It has queues of its own, so that it cannot delay a failover.
@@ -67,18 +67,18 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 				predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}),
 			)).
 			WithOptions(controller.Options{
-				MaxConcurrentReconciles: atOnce + 1,
+				MaxConcurrentReconciles: maxConcurrentTests + 1,
 				ReconciliationTimeout:   kube.PassLimit,
 				NewQueue:                queues.New,
 				RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](
-					whileTesting, whileWaiting,
+					testPollInterval, waitPollInterval,
 				),
 			}).
 			Complete(leader.Only(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 				empty, _ := kind.DeepCopyObject().(client.Object)
-				again, err := r.Pass(ctx, req.NamespacedName, empty)
+				delay, err := r.Pass(ctx, req.NamespacedName, empty)
 
-				return ctrl.Result{RequeueAfter: again}, kube.IgnoreCanceled(ctx, err)
+				return ctrl.Result{RequeueAfter: delay}, kube.IgnoreCanceled(ctx, err)
 			})))
 		if err != nil {
 			return err
@@ -89,60 +89,67 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 }
 
 // Pass takes the tests of one resource a step further, and returns the delay until the next pass. Unless
-// the resource is idle, it reads it into the empty object o from the API server, because a stale status
+// the resource is idle, it reads it into the empty object from the API server, because a stale status
 // must not delete or create an instance.
-func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, o client.Object) (time.Duration, error) {
-	if again := r.idle(ctx, name, o); again > 0 {
-		return again, nil
+func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, object client.Object) (time.Duration, error) {
+	if delay := r.delayIfIdle(ctx, name, object); delay > 0 {
+		return delay, nil
 	}
 
-	err := r.Live.Get(ctx, name, o)
+	err := r.Live.Get(ctx, name, object)
 	if client.IgnoreNotFound(err) != nil {
 		return 0, err
 	}
 
-	s := sourceOf(o)
-	p, was := r.newPass(s)
-	if was.Current == nil || o.GetDeletionTimestamp() != nil {
-		r.release(sourceKey{kind: s.Kind, name: name})
+	source := sourceOf(object)
+	p, stored := r.newPass(source)
+	if stored.Current == nil || object.GetDeletionTimestamp() != nil {
+		r.releaseTestSlot(sourceKey{kind: source.Kind, name: name})
 	}
 
-	if apierrors.IsNotFound(err) || o.GetDeletionTimestamp() != nil || (!s.managed() && *s.status == nil) {
-		r.Metrics.ObserveRestoreTests(s.Kind, name, nil, 0)
+	isGone := apierrors.IsNotFound(err) || object.GetDeletionTimestamp() != nil
+	hasNoTests := !source.hasManagedBackups() && *source.status == nil
+
+	if isGone || hasNoTests {
+		r.Metrics.ObserveRestoreTests(source.Kind, name, nil, 0)
 		return 0, nil
 	}
 
-	if err := p.sweep(ctx); err != nil {
+	if err := p.loadOrDeleteInstance(ctx); err != nil {
 		return 0, err
 	}
 
-	again, err := p.run(ctx)
+	delay, err := p.updateStatus(ctx)
 	if err != nil {
 		return 0, err
 	}
 
-	period := p.judge()
-	switch err := r.write(ctx, o, was, p.RestoreTestStatus); {
+	period := p.updateUnproven()
+	switch err := r.writeStatus(ctx, object, stored, p.RestoreTestStatus); {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
-		return whileTesting, nil
+		return testPollInterval, nil
 	case err != nil:
 		return 0, fmt.Errorf("write status.restoreTest: %w", err)
 	}
 
-	r.Metrics.ObserveRestoreTests(s.Kind, name, p.RestoreTestStatus, period)
+	r.Metrics.ObserveRestoreTests(source.Kind, name, p.RestoreTestStatus, period)
 
-	return again, nil
+	return delay, nil
 }
 
-// write stores a status that has changed, and records the events for it.
-func (r *Reconciler) write(ctx context.Context, o client.Object, was, next *v1alpha1.RestoreTestStatus) error {
-	if equality.Semantic.DeepEqual(was, next) {
+// writeStatus stores a status that has changed, and records the events for it.
+func (r *Reconciler) writeStatus(
+	ctx context.Context,
+	object client.Object,
+	stored, next *v1alpha1.RestoreTestStatus,
+) error {
+	if equality.Semantic.DeepEqual(stored, next) {
 		return nil
 	}
 
-	before, _ := o.DeepCopyObject().(client.Object)
+	before, _ := object.DeepCopyObject().(client.Object)
 
-	status := sourceOf(o).status
+	status := sourceOf(object).status
 	*status = next.DeepCopy()
 	if equality.Semantic.DeepEqual(next, &v1alpha1.RestoreTestStatus{}) {
 		*status = nil
@@ -150,7 +157,7 @@ func (r *Reconciler) write(ctx context.Context, o client.Object, was, next *v1al
 
 	if err := r.Status().Patch(
 		ctx,
-		o,
+		object,
 		client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}),
 		client.FieldOwner(kube.FieldManager),
 	); err != nil {
@@ -159,26 +166,27 @@ func (r *Reconciler) write(ctx context.Context, o client.Object, was, next *v1al
 
 	const action = "RestoreTest"
 	switch {
-	case (was.Current == nil) == (next.Current == nil):
+	case (stored.Current == nil) == (next.Current == nil): // no test has begun or ended
 	case next.Current != nil:
-		r.Event(o, corev1.EventTypeNormal, v1alpha1.EventRestoreTestStarted, action,
+		r.Event(object, corev1.EventTypeNormal, v1alpha1.EventRestoreTestStarted, action,
 			"started a restore test of archive %s", next.Archive)
 	case next.Last.Result == v1alpha1.RestoreTestSucceeded:
-		r.Event(o, corev1.EventTypeNormal, v1alpha1.EventRestoreTestSucceeded, action, "the restore test %s",
+		r.Event(object, corev1.EventTypeNormal, v1alpha1.EventRestoreTestSucceeded, action, "the restore test %s",
 			next.Last.Message)
 	case next.Last.Result == v1alpha1.RestoreTestSkipped:
-		r.Event(o, corev1.EventTypeWarning, v1alpha1.EventRestoreTestSkipped, action,
+		r.Event(object, corev1.EventTypeWarning, v1alpha1.EventRestoreTestSkipped, action,
 			"the restore test was skipped: %s", next.Last.Message)
 	default:
-		r.Event(o, corev1.EventTypeWarning, v1alpha1.EventRestoreTestFailed, action, "the restore test failed: %s",
+		r.Event(object, corev1.EventTypeWarning, v1alpha1.EventRestoreTestFailed, action, "the restore test failed: %s",
 			next.Last.Message)
 	}
 
 	return nil
 }
 
-// reserve counts a test of the source as running, unless too many others are.
-func (r *Reconciler) reserve(ctx context.Context, s source) (bool, error) {
+// reserveTestSlot counts a test of the source as running and returns true, unless maxConcurrentTests
+// others are running.
+func (r *Reconciler) reserveTestSlot(ctx context.Context, s source) (bool, error) {
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
 	for _, all := range []client.ObjectList{&groups, &instances} {
@@ -195,7 +203,9 @@ func (r *Reconciler) reserve(ctx context.Context, s source) (bool, error) {
 		busy[uid] = true
 	}
 
-	if delete(busy, s.UID); len(busy) >= atOnce {
+	delete(busy, s.UID)
+
+	if len(busy) >= maxConcurrentTests {
 		return false, nil
 	}
 
@@ -208,14 +218,14 @@ func (r *Reconciler) reserve(ctx context.Context, s source) (bool, error) {
 	return true, nil
 }
 
-func (r *Reconciler) release(key sourceKey) {
+func (r *Reconciler) releaseTestSlot(key sourceKey) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.begun, key)
 }
 
-// period returns the period of the schedule with this text.
-func (r *Reconciler) period(text string) time.Duration {
+// cachedPeriod returns the period of the schedule with this text.
+func (r *Reconciler) cachedPeriod(text string) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -225,7 +235,7 @@ func (r *Reconciler) period(text string) time.Duration {
 
 	period, known := r.periods[text]
 	if !known {
-		period = newSchedule(text, "").period()
+		period = newSchedule(text, "").longestInterval()
 		r.periods[text] = period
 	}
 
@@ -250,11 +260,12 @@ func busySources(
 	}
 
 	for n := range instances {
-		i := &instances[n]
-		note(i, i.Status.RestoreTest)
+		instance := &instances[n]
+		note(instance, instance.Status.RestoreTest)
 
-		if i.IsRestoreTest() && (i.DeletionTimestamp == nil || now.Sub(i.DeletionTimestamp.Time) < deletedWithin) {
-			busy[metav1.GetControllerOfNoCopy(i).UID] = true
+		if instance.IsRestoreTest() &&
+			(instance.DeletionTimestamp == nil || now.Sub(instance.DeletionTimestamp.Time) < deletionGracePeriod) {
+			busy[metav1.GetControllerOfNoCopy(instance).UID] = true
 		}
 	}
 

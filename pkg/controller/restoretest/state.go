@@ -15,13 +15,17 @@ import (
 )
 
 const (
-	// patience is how long an error must last to fail a test. A failover or a short fault of the store does not.
-	patience = 2 * time.Minute
-	// startWithin is how long a test waits for the source, or for a node, before it is skipped.
-	startWithin = time.Hour
-	// maxText is the length in bytes of a text in the status, maxFailure that of one database's failure.
-	maxText, maxFailure = 900, 400
-	maxNames            = 5
+	// errorGracePeriod is how long an error must last to fail a test. A failover or a short fault of the
+	// store does not.
+	errorGracePeriod = 2 * time.Minute
+	// startTimeout is how long a test waits for the source, or for a node, before it is skipped.
+	startTimeout = time.Hour
+	// maxText is the maximum length in bytes of a text in the status.
+	maxText = 900
+	// maxFailure is the maximum length in bytes of one database's failure.
+	maxFailure = 400
+	// maxNames is how many databases a message names.
+	maxNames = 5
 )
 
 // state is status.restoreTest at one moment. Its methods change the status.
@@ -30,13 +34,13 @@ type state struct {
 	now metav1.Time
 }
 
-func (s state) age() time.Duration { return s.now.Sub(s.Current.StartedAt.Time) }
+func (s state) testAge() time.Duration { return s.now.Sub(s.Current.StartedAt.Time) }
 
-func (s state) say(format string, args ...any) {
-	s.Current.Message = shorten(fmt.Sprintf(format, args...))
+func (s state) setMessage(format string, args ...any) {
+	s.Current.Message = shortenText(fmt.Sprintf(format, args...))
 }
 
-func (s state) enter(phase v1alpha1.RestoreTestPhase, message string) {
+func (s state) enterPhase(phase v1alpha1.RestoreTestPhase, message string) {
 	s.Current.Phase = phase
 	s.Current.Message = message
 	s.Current.TroubleSince = nil
@@ -48,26 +52,28 @@ func (s state) enter(phase v1alpha1.RestoreTestPhase, message string) {
 	}
 }
 
-// reach notes how far this phase is. Work that starts again is no progress until it is further than before.
-func (s state) reach(progress int64) {
+// recordProgress notes how far this phase is. Work that starts again counts as progress only once it is further than
+// before.
+func (s state) recordProgress(progress int64) {
 	if progress > s.Current.Progress {
 		s.Current.Progress = progress
 		s.Current.ProgressAt = &s.now
 	}
 }
 
-// lasts notes an error, and reports whether this phase has met errors for longer than the patience.
-func (s state) lasts(why string) bool {
+// noteLastingError notes an error in the status, and reports whether the errors of this phase have lasted for
+// errorGracePeriod, so that the test must fail.
+func (s state) noteLastingError(why string) bool {
 	s.Current.TroubleSince = cmp.Or(s.Current.TroubleSince, &s.now)
-	s.say("trying again: %s", why)
+	s.setMessage("trying again: %s", why)
 
-	return s.now.Sub(s.Current.TroubleSince.Time) >= patience
+	return s.now.Sub(s.Current.TroubleSince.Time) >= errorGracePeriod
 }
 
-func (s state) end(outcome v1alpha1.RestoreTestOutcome, message string) {
+func (s state) endTest(outcome v1alpha1.RestoreTestOutcome, message string) {
 	s.Last = &v1alpha1.RestoreTestResult{
 		Result:      outcome,
-		Message:     shorten(message),
+		Message:     shortenText(message),
 		StartedAt:   s.Current.StartedAt,
 		CompletedAt: s.now,
 	}
@@ -82,20 +88,21 @@ func (s state) end(outcome v1alpha1.RestoreTestOutcome, message string) {
 	}
 }
 
-func (s state) skip(why string) { s.end(v1alpha1.RestoreTestSkipped, why) }
+func (s state) skipTest(why string) { s.endTest(v1alpha1.RestoreTestSkipped, why) }
 
-func (s state) fail(why string) { s.end(v1alpha1.RestoreTestFailed, why) }
+func (s state) failTest(why string) { s.endTest(v1alpha1.RestoreTestFailed, why) }
 
-// conclude ends the test with the results of the checks. A database is proven only if the answer names it.
-func (s state) conclude(proofs []backup.Proof, restore *v1alpha1.ServerRestoreStatus) {
+// concludeTest ends the test with the results of the checks, and updates each database's proof. A database is proven
+// only if the temporary instance has reported on it without a failure.
+func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerRestoreStatus) {
 	failures := map[string]string{}
 	for _, p := range proofs {
 		failures[p.Name] = p.Failure
 	}
 
-	for _, d := range restore.Databases {
-		if d.State == string(backup.DatabaseFailed) {
-			failures[d.Name] = "restore: " + d.Message
+	for _, database := range restore.Databases {
+		if database.State == string(backup.DatabaseFailed) {
+			failures[database.Name] = "restore: " + database.Message
 		}
 	}
 
@@ -103,33 +110,35 @@ func (s state) conclude(proofs []backup.Proof, restore *v1alpha1.ServerRestoreSt
 
 	var failed, unmarked []string
 	var bytes int64
-	for _, d := range s.Current.Databases {
-		e := entries[d.Name]
+	for _, database := range s.Current.Databases {
+		entry := entries[database.Name]
 
-		failure, checked := failures[d.Name]
+		failure, checked := failures[database.Name]
 		if !checked {
 			failure = "check: the temporary instance has not reported on it"
 		}
 
-		e.Name, e.Failure = d.Name, humanize.Shorten(failure, maxFailure)
+		entry.Name = database.Name
+		entry.Failure = humanize.Shorten(failure, maxFailure)
 		if failure != "" {
-			failed = append(failed, d.Name)
+			failed = append(failed, database.Name)
 		} else {
-			e.ProvenAt = &s.now
-			e.FoundAt = nil
+			entry.ProvenAt = &s.now
+			entry.FoundAt = nil
 		}
 
-		if !d.Marked {
-			unmarked = append(unmarked, d.Name)
+		if !database.Marked {
+			unmarked = append(unmarked, database.Name)
 		}
 
-		entries[d.Name], bytes = e, bytes+d.Bytes
+		entries[database.Name] = entry
+		bytes += database.Bytes
 	}
 
-	s.SetProofs(bounded(slices.Collect(maps.Values(entries))))
+	s.SetProofs(trimProofs(slices.Collect(maps.Values(entries))))
 
 	if len(failed) > 0 {
-		s.fail(failed[0] + ": " + entries[failed[0]].Failure + list("; also failed: ", failed[1:]))
+		s.failTest(failed[0] + ": " + entries[failed[0]].Failure + labeledNames("; also failed: ", failed[1:]))
 		return
 	}
 
@@ -141,16 +150,16 @@ func (s state) conclude(proofs []backup.Proof, restore *v1alpha1.ServerRestoreSt
 	}
 
 	tested := humanize.Count(len(s.Current.Databases), "database")
-	if n, all := len(s.Current.Databases), int(s.Current.TotalDatabases); n < all {
-		tested = fmt.Sprintf("%d of %s", n, humanize.Count(all, "database"))
+	if all := int(s.Current.TotalDatabases); len(s.Current.Databases) < all {
+		tested = fmt.Sprintf("%d of %s", len(s.Current.Databases), humanize.Count(all, "database"))
 	}
 
-	s.end(v1alpha1.RestoreTestSucceeded, fmt.Sprintf("restored and checked %s (%s)%s",
-		tested, humanize.Size(bytes), list("; without a marker: ", unmarked)))
+	s.endTest(v1alpha1.RestoreTestSucceeded, fmt.Sprintf("restored and checked %s (%s)%s",
+		tested, humanize.Size(bytes), labeledNames("; without a marker: ", unmarked)))
 }
 
-// list returns the first names after a label, or "" if there are none.
-func list(label string, names []string) string {
+// labeledNames returns the first names after a label, or "" if there are none.
+func labeledNames(label string, names []string) string {
 	if len(names) == 0 {
 		return ""
 	}
@@ -158,4 +167,4 @@ func list(label string, names []string) string {
 	return label + humanize.Some(names, maxNames)
 }
 
-func shorten(text string) string { return humanize.Shorten(text, maxText) }
+func shortenText(text string) string { return humanize.Shorten(text, maxText) }

@@ -22,7 +22,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// pass is one look at an unfinished restore.
+// pass holds the state of one pass over an unfinished restore.
 type pass struct {
 	*Reconciler
 	server      desired.Server
@@ -31,126 +31,141 @@ type pass struct {
 	status *v1alpha1.ServerRestoreStatus
 }
 
-func (p pass) first() string { return p.server.Replicas[0] }
+func (p pass) firstReplica() string { return p.server.Replicas[0] }
 
-// run returns the next status.
-func (p pass) run(ctx context.Context) *v1alpha1.ServerRestoreStatus {
+// nextStatus advances the restore by one step, and returns the status to store. Before anything is restored, it makes
+// sure that neither the group nor any replica has data.
+func (p pass) nextStatus(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	pending := p.status.Phase == v1alpha1.ServerRestorePending
 	if _, paused := v1alpha1.Paused(p.annotations); paused {
 		return p.status
 	}
 
 	if g := p.server.Group; pending && g != nil && g.Status.InitializationComplete {
-		return p.skipped("the group exists already, so spec.restoreFrom does nothing")
+		return p.skippedStatus("the group exists already, so spec.restoreFrom does nothing")
 	}
 
 	if p.server.Spec.RestoreFrom == nil || p.status.Phase == v1alpha1.ServerRestoreJoining {
-		report, err := p.ask(ctx, p.first(), ag.RecoverTask{Step: ag.RecoverFinish})
+		report, err := p.sendTask(ctx, p.firstReplica(), ag.RecoverTask{Step: ag.RecoverFinish})
 		if err != nil {
-			return p.waiting(err)
+			return p.waitingStatus(err)
 		}
 
-		return p.told(report)
+		return p.statusFromReport(report)
 	}
 
 	if pending {
-		switch replica, err := p.replicaWithData(ctx); {
+		switch replica, err := p.findReplicaWithData(ctx); {
 		case replica != "":
-			return p.hasData(replica)
+			return p.skippedForDataStatus(replica)
 		case err != nil:
-			return p.waiting(err)
+			return p.waitingStatus(err)
 		}
 	}
 
-	return p.restore(ctx)
+	return p.advanceRestore(ctx)
 }
 
-// replicaWithData asks the replicas after the first. Each must answer, because one that was not asked can
-// hold the group.
-func (p pass) replicaWithData(ctx context.Context) (string, error) {
-	var silent error
+// findReplicaWithData returns a replica after the first whose volume has data. If it finds none, it returns an error
+// unless each of them has confirmed that it is empty, because a replica that has not responded can hold the group.
+func (p pass) findReplicaWithData(ctx context.Context) (string, error) {
+	var firstErr error
 	for _, replica := range p.server.Replicas[1:] {
-		report, err := p.ask(ctx, replica, ag.RecoverTask{Step: ag.RecoverCheck})
+		report, err := p.sendTask(ctx, replica, ag.RecoverTask{Step: ag.RecoverCheck})
 		switch {
 		case report.Stage == backup.RecoveryHasData:
 			return replica, nil
-		case silent != nil:
+		case firstErr != nil: // keep asking, because a later replica may have data
 		case err != nil:
-			silent = err
+			firstErr = err
 		case report.Stage != backup.RecoveryEmpty:
-			silent = errors.New("waiting for " + replica + " to say whether it has data")
+			firstErr = errors.New("waiting for " + replica + " to say whether it has data")
 		}
 	}
 
-	return "", silent
+	return "", firstErr
 }
 
-func (p pass) restore(ctx context.Context) *v1alpha1.ServerRestoreStatus {
-	t, err := p.task(ctx)
+// advanceRestore sends the restore task to the first replica. If the backups need certificates, it also has the other
+// replicas restore those.
+func (p pass) advanceRestore(ctx context.Context) *v1alpha1.ServerRestoreStatus {
+	task, err := p.buildRestoreTask(ctx)
 	if err != nil {
-		return p.withoutInputs(ctx, err)
+		return p.missingInputsStatus(ctx, err)
 	}
 
-	report, err := p.ask(ctx, p.first(), t)
+	report, err := p.sendTask(ctx, p.firstReplica(), task)
 	if err != nil {
-		return p.waiting(err)
+		return p.waitingStatus(err)
 	}
 
 	if report.Certificates == 0 {
-		return p.told(report)
+		return p.statusFromReport(report)
 	}
 
-	if t.From.Backup != "" {
-		t.From.At = report.Until
-	}
-
-	t.Step = ag.RecoverCertificates
-	t.From = backup.Recovery{Archive: report.Archive, At: t.From.At}
-
-	t.Own = nil
-	t.Cutover = nil
-	if report.Standby != nil {
-		t.Set = report.Standby.Set
-	}
-
-	notes, err := p.spread(ctx, t)
+	notes, err := p.spreadCertificates(ctx, certificateTask(task, report))
 	report.Notes = append(notes, report.Notes...)
-	if err != nil && (report.Stage == backup.RecoveryJoining || report.Stage == backup.RecoveryDone) {
-		report.Stage, report.Step = backup.RecoveryRestoring, err.Error()
+
+	// The restore is not finished while a replica lacks the certificates.
+	hasAllData := report.Stage == backup.RecoveryJoining || report.Stage == backup.RecoveryDone
+	if err != nil && hasAllData {
+		report.Stage = backup.RecoveryRestoring
+		report.Step = err.Error()
 	}
 
-	return p.told(report)
+	return p.statusFromReport(report)
 }
 
-// withoutInputs is the status while a Secret or ConfigMap cannot be used. A server that has its data needs neither: the
-// field can stay in Git long after they are gone.
-func (p pass) withoutInputs(ctx context.Context, fault error) *v1alpha1.ServerRestoreStatus {
+// certificateTask turns the first replica's task into the one for the other replicas, which restore only the
+// certificates. They use the archive and the time that the first replica has reported.
+func certificateTask(task ag.RecoverTask, report backup.RecoveryReport) ag.RecoverTask {
+	at := task.From.At
+	if task.From.Backup != "" {
+		at = report.Until
+	}
+
+	task.Step = ag.RecoverCertificates
+	task.From = backup.Recovery{Archive: report.Archive, At: at}
+	task.Own = nil
+	task.Cutover = nil
+
+	if report.Standby != nil {
+		task.Set = report.Standby.Set
+	}
+
+	return task
+}
+
+// missingInputsStatus returns the status while a Secret or ConfigMap of spec.restoreFrom cannot be used. A server that
+// already has data skips the restore instead, because the field can stay in Git long after those objects are gone.
+func (p pass) missingInputsStatus(ctx context.Context, fault error) *v1alpha1.ServerRestoreStatus {
 	if p.status.Phase == v1alpha1.ServerRestorePending {
-		if report, _ := p.ask(ctx, p.first(),
-			ag.RecoverTask{Step: ag.RecoverCheck}); report.Stage == backup.RecoveryHasData {
-			return p.hasData(p.first())
+		report, _ := p.sendTask(ctx, p.firstReplica(), ag.RecoverTask{Step: ag.RecoverCheck})
+		if report.Stage == backup.RecoveryHasData {
+			return p.skippedForDataStatus(p.firstReplica())
 		}
 	}
 
 	if !errors.As(fault, new(backups.SpecError)) {
-		return p.waiting(fault)
+		return p.waitingStatus(fault)
 	}
 
-	return p.blocked(v1alpha1.ReasonServerRestoreBlocked, fault.Error())
+	return p.statusWithReason(v1alpha1.ReasonServerRestoreBlocked, fault.Error())
 }
 
-// spread gives the other replicas the certificates, without which a database with TDE cannot be copied to them.
-func (p pass) spread(ctx context.Context, t ag.RecoverTask) (notes []string, unfinished error) {
+// spreadCertificates gives the other replicas the certificates, without which a database with TDE cannot
+// be copied to them.
+func (p pass) spreadCertificates(ctx context.Context, task ag.RecoverTask) (notes []string, unfinished error) {
 	for i, replica := range p.server.Replicas {
 		if i == 0 || p.server.Group.Replicas()[i].AvailabilityMode == v1alpha1.ConfigurationOnly {
 			continue
 		}
 
-		report, err := p.ask(ctx, replica, t)
+		report, err := p.sendTask(ctx, replica, task)
 		switch {
 		case err != nil:
 			unfinished = err
-		case len(report.Obstacles) > 0 && t.Set != "": // a standby must open without the store
+		case len(report.Obstacles) > 0 && task.Set != "": // a standby must open without the store
 			notes = append(notes, fmt.Sprintf(
 				"%s cannot read the certificates, which it needs for a database with TDE: %s",
 				replica, report.Obstacles[0],
@@ -169,10 +184,11 @@ func (p pass) spread(ctx context.Context, t ag.RecoverTask) (notes []string, unf
 	return notes, unfinished
 }
 
-// task reads the objects that spec.restoreFrom names.
-func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
+// buildRestoreTask returns the task for the first replica, with the credentials and the recovery key that
+// spec.restoreFrom names. An error that a user must fix is a [backups.SpecError].
+func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 	from := p.server.Spec.RestoreFrom
-	t := ag.RecoverTask{
+	task := ag.RecoverTask{
 		Step:       ag.RecoverRestore,
 		EnableJobs: from.Jobs == v1alpha1.JobsEnabled,
 		From: backup.Recovery{
@@ -184,15 +200,16 @@ func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
 		},
 	}
 	if from.Follow {
-		t.Cutover = p.cutover()
+		task.Cutover = p.requestedCutover()
 	}
 
 	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
-		t.From.Backup, t.From.At = name, backup.NoMoment()
+		task.From.Backup = name
+		task.From.At = backup.NoMoment()
 	} else if from.PointInTime != "" {
 		var err error
-		if t.From.At, err = time.Parse(time.RFC3339, from.PointInTime); err != nil || t.From.At.IsZero() {
-			return t, backups.SpecError(fmt.Sprintf(
+		if task.From.At, err = time.Parse(time.RFC3339, from.PointInTime); err != nil || task.From.At.IsZero() {
+			return task, backups.SpecError(fmt.Sprintf(
 				"spec.restoreFrom.pointInTime must be a time such as 2026-12-17T14:00:00Z, got %q. %s",
 				from.PointInTime, p.howToCorrect(),
 			))
@@ -200,30 +217,32 @@ func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
 	}
 
 	source, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.restoreFrom.store", &from.Store)
-	t.Store = &source
+	task.Store = &source
 	if err != nil {
-		return t, err
+		return task, err
 	}
 
-	if b := p.server.Spec.Backup; p.status.Phase == v1alpha1.ServerRestorePending &&
-		b.Managed() &&
-		!reflect.DeepEqual(b.Store.Location(), source.For) {
-		own, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.backup.store", b.Store)
-		t.Own = &own
+	// A restore that has not begun also gets the store of the server's own backups, if that is another one.
+	ownBackups := p.server.Spec.Backup
+	isPending := p.status.Phase == v1alpha1.ServerRestorePending
+
+	if isPending && ownBackups.Managed() && !reflect.DeepEqual(ownBackups.Store.Location(), source.For) {
+		own, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.backup.store", ownBackups.Store)
+		task.Own = &own
 		if err != nil {
-			return t, err
+			return task, err
 		}
 	}
 
 	if from.RecoveryKeySecretRef != nil {
-		t.Key, err = p.key(ctx, from.RecoveryKeySecretRef.Name)
+		task.Key, err = p.readRecoveryKey(ctx, from.RecoveryKeySecretRef.Name)
 	}
 
-	return t, err
+	return task, err
 }
 
-// key reads the recovery key. Only text that is such a key leaves the operator.
-func (p pass) key(ctx context.Context, name string) (ag.Password, error) {
+// readRecoveryKey reads the recovery key. Only text that is such a key leaves the operator.
+func (p pass) readRecoveryKey(ctx context.Context, name string) (ag.Password, error) {
 	var secret corev1.Secret
 	create := advice.SecretFromFile(p.server.Namespace, name, v1alpha1.RecoveryKeyPrivate)
 	switch err := p.Live.Get(ctx, client.ObjectKey{Namespace: p.server.Namespace, Name: name}, &secret); {
@@ -245,32 +264,31 @@ func (p pass) key(ctx context.Context, name string) (ag.Password, error) {
 	return ag.Password(key.Text()), nil
 }
 
-// ask sends a task to a replica. The error is a sentence for the status.
-func (p pass) ask(ctx context.Context, replica string, t ag.RecoverTask) (backup.RecoveryReport, error) {
-	to, err := tasks.Find(ctx, p.Client, ag.Key{
-		Namespace: p.server.Namespace,
-		Name:      p.server.Name,
-	}, replica, p.server.Port())
+// sendTask sends a task to a replica. The error is a sentence for the status.
+func (p pass) sendTask(ctx context.Context, replica string, task ag.RecoverTask) (backup.RecoveryReport, error) {
+	key := ag.Key{Namespace: p.server.Namespace, Name: p.server.Name}
+
+	target, err := tasks.Find(ctx, p.Client, key, replica, p.server.Port())
 	if err != nil {
 		return backup.RecoveryReport{}, fmt.Errorf("cannot read pod %s: %w", replica, err)
 	}
 
-	if to.Owner != p.server.UID || to.Pod.IP == "" {
+	if target.Owner != p.server.UID || target.Pod.IP == "" {
 		return backup.RecoveryReport{}, errors.New("waiting for " + replica + " to start")
 	}
 
-	a, err := tasks.Ask(ctx, p.Tasks, to, ag.Task{
+	answer, err := tasks.Ask(ctx, p.Tasks, target, ag.Task{
 		ID:      "recover " + string(p.server.UID),
 		Kind:    ag.TaskRecover,
 		AGUID:   string(p.server.UID),
-		Recover: &t,
+		Recover: &task,
 	})
 	switch {
 	case err != nil:
 		return backup.RecoveryReport{}, fmt.Errorf("waiting for the instance manager of %s: %w", replica, err)
-	case a.Recovery == nil:
-		return backup.RecoveryReport{}, fmt.Errorf("%s refuses the restore: %s", replica, a.Error.Error())
+	case answer.Recovery == nil:
+		return backup.RecoveryReport{}, fmt.Errorf("%s refuses the restore: %s", replica, answer.Error.Error())
 	}
 
-	return *a.Recovery, nil
+	return *answer.Recovery, nil
 }

@@ -14,7 +14,7 @@ import (
 const (
 	// Duration is how long other controllers respect a renewal. One takes over at once after a clean
 	// shutdown, and otherwise after 7 to 11.4 s: it polls every 1 to 2.2 s, and counts from when it saw
-	// the renewal. That is before a silent primary's write lease has expired in any timing profile (14 s
+	// the renewal. That is before an unreachable primary's write lease has expired in any timing profile (14 s
 	// in Fast), so losing the leader's node delays no failover.
 	Duration = 7 * time.Second
 	// RetryPeriod is the pause between two requests.
@@ -23,8 +23,9 @@ const (
 	GiveUpAfter = 2 * time.Minute
 	// heldFor is how long after a renewal was sent no other controller can lead, less a margin.
 	heldFor = Duration - time.Second
-	// A request gets shortLimit, so that a lost one delays no takeover, or longLimit if the last of its kind was slow.
-	shortLimit, longLimit = 2500 * time.Millisecond, 15 * time.Second
+	// A request gets shortTimeout, so that a lost one delays no takeover, or longTimeout if the last of
+	// its kind was slow.
+	shortTimeout, longTimeout = 2500 * time.Millisecond, 15 * time.Second
 )
 
 // ErrTakenOver means that another controller has got the lock that this one held.
@@ -37,34 +38,34 @@ type Lock struct {
 	log   logr.Logger
 
 	slowRead, slowWrite bool
-	// alive ends when another holder is seen.
-	alive context.Context
-	lose  context.CancelFunc
+	// notTakenOver is canceled when another holder is seen.
+	notTakenOver  context.Context
+	markTakenOver context.CancelFunc
 
 	mu sync.Mutex
-	// term ends at until, unless a renewal comes first. It is nil before the first one.
-	term   context.Context
-	end    context.CancelFunc
-	until  time.Time
-	expiry clock.Timer
+	// heldCtx is canceled at heldUntil, unless a renewal comes first. It is nil before the first one.
+	heldCtx    context.Context
+	cancelHeld context.CancelFunc
+	heldUntil  time.Time
+	expiry     clock.Timer
 }
 
 // NewLock wraps the lock on the API server.
 func NewLock(stored resourcelock.Interface, clk clock.WithDelayedExecution, log logr.Logger) *Lock {
 	l := &Lock{Interface: stored, clock: clk, log: log}
-	l.alive, l.lose = context.WithCancel(context.Background())
+	l.notTakenOver, l.markTakenOver = context.WithCancel(context.Background())
 
 	return l
 }
 
 // Get implements resourcelock.Interface.
 func (l *Lock) Get(ctx context.Context) (record *resourcelock.LeaderElectionRecord, raw []byte, err error) {
-	l.limited(ctx, &l.slowRead, func(ctx context.Context) { record, raw, err = l.Interface.Get(ctx) })
+	l.callWithTimeout(ctx, &l.slowRead, func(ctx context.Context) { record, raw, err = l.Interface.Get(ctx) })
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	if err == nil && l.term != nil && record.HolderIdentity != l.Identity() {
-		l.lose()
+	if err == nil && l.heldCtx != nil && record.HolderIdentity != l.Identity() {
+		l.markTakenOver()
 	}
 
 	return record, raw, err
@@ -72,84 +73,93 @@ func (l *Lock) Get(ctx context.Context) (record *resourcelock.LeaderElectionReco
 
 // Create implements resourcelock.Interface.
 func (l *Lock) Create(ctx context.Context, r resourcelock.LeaderElectionRecord) error {
-	return l.write(ctx, r, l.Interface.Create)
+	return l.writeRecord(ctx, r, l.Interface.Create)
 }
 
 // Update implements resourcelock.Interface.
 func (l *Lock) Update(ctx context.Context, r resourcelock.LeaderElectionRecord) error {
-	return l.write(ctx, r, l.Interface.Update)
+	return l.writeRecord(ctx, r, l.Interface.Update)
 }
 
-func (l *Lock) write(
+// writeRecord sends a record of the leader Lease to the API server. If the write succeeds and names this process, the
+// lock counts as held for heldFor, measured from the moment of sending.
+func (l *Lock) writeRecord(
 	ctx context.Context,
-	r resourcelock.LeaderElectionRecord,
+	record resourcelock.LeaderElectionRecord,
 	send func(context.Context, resourcelock.LeaderElectionRecord) error,
 ) (err error) {
-	if l.alive.Err() != nil {
+	if l.notTakenOver.Err() != nil {
 		return ErrTakenOver // client-go would release the other's lock when it stops
 	}
 
-	// Candidates go by the stored duration. client-go's own must be longer than GiveUpAfter.
-	r.LeaseDurationSeconds = min(r.LeaseDurationSeconds, int(Duration/time.Second))
+	// Candidates use the duration in the record, so shorten it. The duration that client-go is configured with must be
+	// longer than GiveUpAfter.
+	record.LeaseDurationSeconds = min(record.LeaseDurationSeconds, int(Duration/time.Second))
 	sent := l.clock.Now()
-	r.RenewTime.Time = sent // client-go repeats a record, and candidates count only from one that differs
-	l.limited(ctx, &l.slowWrite, func(ctx context.Context) { err = send(ctx, r) })
+	// client-go can send the same record twice, and candidates restart their wait only for a record that differs.
+	record.RenewTime.Time = sent
+	l.callWithTimeout(ctx, &l.slowWrite, func(ctx context.Context) { err = send(ctx, record) })
 
-	if err == nil && r.HolderIdentity == l.Identity() {
+	if err == nil && record.HolderIdentity == l.Identity() {
 		l.holdUntil(sent.Add(heldFor))
 	}
 
 	return err
 }
 
-func (l *Lock) limited(ctx context.Context, slow *bool, request func(context.Context)) {
-	limit := shortLimit
+// callWithTimeout runs a request with the short timeout, so that a lost request delays no takeover. If the previous
+// request of its kind was slow, it uses the long timeout instead. It updates wasSlow for the next call.
+func (l *Lock) callWithTimeout(ctx context.Context, wasSlow *bool, request func(context.Context)) {
+	timeout := shortTimeout
 	began := l.clock.Now()
 
-	if *slow {
-		limit = longLimit
+	if *wasSlow {
+		timeout = longTimeout
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	request(ctx)
-	*slow = l.clock.Since(began) > shortLimit/2
+	*wasSlow = l.clock.Since(began) > shortTimeout/2
 }
 
+// holdUntil records a renewal: no other controller can lead before until. It extends the life of heldCtx, or creates a
+// new context if the previous one has already expired.
 func (l *Lock) holdUntil(until time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	if l.term == nil || !l.expiry.Stop() {
-		l.term, l.end = context.WithCancel(l.alive)
+	if l.heldCtx == nil || !l.expiry.Stop() {
+		l.heldCtx, l.cancelHeld = context.WithCancel(l.notTakenOver)
 	}
 
-	end := l.end
-	l.until = until
+	end := l.cancelHeld
+	l.heldUntil = until
 	l.expiry = l.clock.AfterFunc(until.Sub(l.clock.Now()), func() {
 		end()
 		l.log.Info("the leader Lease was not renewed in time: only failovers go on until the next renewal")
 	})
 }
 
-// held returns the present term, or nil if another controller may lead.
-func (l *Lock) held() context.Context {
+// heldContext returns a context that is canceled when another controller may lead, or nil if that is already so.
+func (l *Lock) heldContext() context.Context {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	if !l.clock.Now().Before(l.until) || l.term.Err() != nil {
+	if !l.clock.Now().Before(l.heldUntil) || l.heldCtx.Err() != nil {
 		return nil
 	}
 
-	return l.term
+	return l.heldCtx
 }
 
-// Start returns ErrTakenOver as soon as that is so, which stops the manager. It implements manager.Runnable.
+// Start returns ErrTakenOver as soon as another controller holds the lock, which stops the manager. It implements
+// manager.Runnable.
 func (l *Lock) Start(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
 		return nil
-	case <-l.alive.Done():
+	case <-l.notTakenOver.Done():
 		return ErrTakenOver
 	}
 }

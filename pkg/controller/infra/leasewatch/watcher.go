@@ -1,6 +1,6 @@
 // Package leasewatch shows the failover engine the renewals of the groups' Leases, even while this
 // process is not the leader.
-// In the leader, it wakes a resting group whose Lease is not renewed.
+// In the leader, it wakes an idle group whose Lease is not renewed.
 package leasewatch
 
 import (
@@ -31,14 +31,14 @@ type Witness interface {
 }
 
 const (
-	// lookEvery is how often a Lease that is not renewed is read.
-	lookEvery = 2 * time.Second
-	// unrenewed is how long a Lease must be unchanged before it is read. A primary renews every two seconds by default;
-	// with a longer interval, the reads are unnecessary but harmless.
-	unrenewed = 3 * time.Second
-	// lookLimit is the deadline of one read, and looks the number of concurrent reads.
-	lookLimit = 3 * time.Second
-	looks     = 16
+	// readInterval is how often a Lease that is not renewed is read.
+	readInterval = 2 * time.Second
+	// unrenewedAfter is how long a Lease must be unchanged before it is read. A primary renews every two seconds by
+	// default; with a longer interval, the reads are unnecessary but harmless.
+	unrenewedAfter = 3 * time.Second
+	// readTimeout is the deadline of one read, and maxConcurrentReads the number of concurrent reads.
+	readTimeout        = 3 * time.Second
+	maxConcurrentReads = 16
 )
 
 // Watcher passes every Lease renewal to the engine as it happens, in every operator process, leader or not. If one node
@@ -63,10 +63,11 @@ type Watcher struct {
 // lease is what the Watcher knows of one Lease.
 type lease struct {
 	decoder kubestore.Decoder
-	// last is the newest record, and overdue the one that was the newest at the time read.
+	// last is the newest record, and overdue the one that was the newest at the time readAt.
 	last, overdue ag.Authority
-	// changed is when it was last seen to change, and read when the leader last read it because a renewal was overdue.
-	changed, read time.Time
+	// changedAt is when it was last seen to change, and readAt when the leader last read it because a
+	// renewal was overdue.
+	changedAt, readAt time.Time
 }
 
 // New returns a Watcher, which does nothing until Start is called.
@@ -85,26 +86,26 @@ func (w *Watcher) Start(ctx context.Context) error {
 	}
 
 	registration, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
-		AddFunc: func(o any) { w.saw(o) },
+		AddFunc: func(o any) { w.recordLease(o) },
 		UpdateFunc: func(before, o any) {
-			if !resync(before, o) {
-				w.saw(o)
+			if !isResync(before, o) {
+				w.recordLease(o)
 			}
 		},
-		DeleteFunc: func(o any) { w.gone(o) },
+		DeleteFunc: func(o any) { w.forgetLease(o) },
 	})
 	if err != nil {
 		return fmt.Errorf("watch Leases: %w", err)
 	}
 
-	w.lookUntilElected(ctx)
+	w.readUntilElected(ctx)
 	w.wakeOverdue(ctx)
 
 	return informer.RemoveEventHandler(registration)
 }
 
-// resync reports whether an update event only repeats the cached object, and so says nothing about the API server.
-func resync(before, after any) bool {
+// isResync reports whether an update event only repeats the cached object, and so says nothing about the API server.
+func isResync(before, after any) bool {
 	a, ok1 := before.(*coordinationv1.Lease)
 	b, ok2 := after.(*coordinationv1.Lease)
 
@@ -117,14 +118,16 @@ func groupOf(l *coordinationv1.Lease) (ag.Key, bool) {
 	return ag.Key{Namespace: l.Namespace, Name: name}, name != "" && l.Name == v1alpha1.LeaseName(name)
 }
 
-func (w *Watcher) saw(o any) {
-	l, ok := o.(*coordinationv1.Lease)
+// recordLease passes a group's Lease that was created or changed to the engine, and notes the time. It ignores other
+// objects.
+func (w *Watcher) recordLease(o any) {
+	object, ok := o.(*coordinationv1.Lease)
 	if !ok {
 		return
 	}
 
-	key, ours := groupOf(l)
-	if !ours {
+	key, isGroupLease := groupOf(object)
+	if !isGroupLease {
 		return
 	}
 
@@ -136,28 +139,30 @@ func (w *Watcher) saw(o any) {
 		known = &lease{}
 	}
 
-	a, why := known.decoder.Decode(l, "")
+	record, why := known.decoder.Decode(object, "")
 	if why != "" {
 		return // an invalid record proves nothing
 	}
 
-	w.witness.Sighted(a)
-	known.last, known.changed = a, w.clock.Now()
+	w.witness.Sighted(record)
+	known.last = record
+	known.changedAt = w.clock.Now()
 	w.leases[key] = known
 }
 
-func (w *Watcher) gone(o any) {
+// forgetLease drops what the Watcher and the engine know about a group's Lease that was deleted.
+func (w *Watcher) forgetLease(o any) {
 	if last, ok := o.(toolscache.DeletedFinalStateUnknown); ok {
 		o = last.Obj
 	}
 
-	l, ok := o.(*coordinationv1.Lease)
+	object, ok := o.(*coordinationv1.Lease)
 	if !ok {
 		return
 	}
 
-	key, ours := groupOf(l)
-	if !ours {
+	key, isGroupLease := groupOf(object)
+	if !isGroupLease {
 		return
 	}
 
@@ -165,19 +170,19 @@ func (w *Watcher) gone(o any) {
 	delete(w.leases, key)
 	w.mu.Unlock()
 	// If the group still exists, forgetting it only restarts the engine's timers, which is safe.
-	if a, why := kubestore.Decode(l, ""); why == "" {
-		w.witness.Forget(a.AGUID)
+	if record, why := kubestore.Decode(object, ""); why == "" {
+		w.witness.Forget(record.AGUID)
 	}
 }
 
-// silent returns the groups whose Lease has not changed for the time unrenewed.
-func (w *Watcher) silent() []ag.Key {
+// unrenewedGroups returns the groups whose Lease has not changed for the time unrenewedAfter.
+func (w *Watcher) unrenewedGroups() []ag.Key {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	var out []ag.Key
 	for key, l := range w.leases {
-		if w.clock.Since(l.changed) >= unrenewed {
+		if w.clock.Since(l.changedAt) >= unrenewedAfter {
 			out = append(out, key)
 		}
 	}
@@ -185,29 +190,31 @@ func (w *Watcher) silent() []ag.Key {
 	return out
 }
 
-func (w *Watcher) lookUntilElected(ctx context.Context) {
+// readUntilElected periodically has the engine read the Leases that are not being renewed. It returns when this process
+// becomes the leader, or when ctx is done.
+func (w *Watcher) readUntilElected(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-w.elected:
 			return
-		case <-w.clock.After(lookEvery):
+		case <-w.clock.After(readInterval):
 		}
 
-		readAll(ctx, w.silent(), w.witness.Look)
+		readAll(ctx, w.unrenewedGroups(), w.witness.Look)
 	}
 }
 
 // readAll calls read for each group, a few at a time and each with a deadline, and waits for the calls.
 func readAll(ctx context.Context, keys []ag.Key, read func(context.Context, ag.Key) error) {
-	slots := make(chan struct{}, looks)
+	slots := make(chan struct{}, maxConcurrentReads)
 	var wait sync.WaitGroup
 	for _, key := range keys {
 		slots <- struct{}{}
 		wait.Go(func() {
 			defer func() { <-slots }()
-			ctx, cancel := context.WithTimeout(ctx, lookLimit)
+			ctx, cancel := context.WithTimeout(ctx, readTimeout)
 			defer cancel()
 
 			if err := read(ctx, key); err != nil {

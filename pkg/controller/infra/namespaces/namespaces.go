@@ -32,7 +32,7 @@ type Watch struct {
 
 // Served returns the namespaces in which the operator can work now, and logs the others.
 func (w Watch) Served(ctx context.Context) []string {
-	served := w.look(ctx, w.Names)
+	served := w.usableNamespaces(ctx, w.Names)
 	for _, name := range w.Names {
 		if !slices.Contains(served, name) {
 			w.Log.Error(errNoRights,
@@ -55,38 +55,41 @@ func (w Watch) Changes(ctx context.Context, served []string) bool {
 	differed := false
 
 	return wait.PollUntilContextCancel(ctx, w.Every, false, func(ctx context.Context) (bool, error) {
-		now := w.look(ctx, served)
+		usable := w.usableNamespaces(ctx, served)
 		for _, name := range w.Names {
-			if slices.Contains(now, name) {
+			if slices.Contains(usable, name) {
 				continue
 			}
 
-			if err := w.release(ctx, name); err != nil && ctx.Err() == nil {
+			if err := w.removeFinalizers(ctx, name); err != nil && ctx.Err() == nil {
 				w.Log.Error(err, "cannot remove the finalizers of databases and logins in a namespace that is left out",
 					"namespace", name)
 			}
 		}
 
-		before := differed
-		differed = !slices.Equal(now, served)
+		differedBefore := differed
+		differed = !slices.Equal(usable, served)
 
-		return before && differed, nil
+		return differedBefore && differed, nil
 	}) == nil
 }
 
-// look returns the usable namespaces. A namespace for which the API server gives no clear result keeps
-// its state in was.
-func (w Watch) look(ctx context.Context, was []string) []string {
+// usableNamespaces returns the namespaces in which the operator may list groups. If the API server gives no clear
+// result for a namespace, it counts as usable only if it is in previous.
+func (w Watch) usableNamespaces(ctx context.Context, previous []string) []string {
 	return slices.DeleteFunc(slices.Clone(w.Names), func(name string) bool {
-		err := w.Client.List(ctx, list("SQLServerAvailabilityGroup"), client.InNamespace(name), client.Limit(1))
-		return apierrors.IsForbidden(err) || (err != nil && !slices.Contains(was, name))
+		err := w.Client.List(
+			ctx, newMetadataList("SQLServerAvailabilityGroup"), client.InNamespace(name), client.Limit(1),
+		)
+
+		return apierrors.IsForbidden(err) || (err != nil && !slices.Contains(previous, name))
 	})
 }
 
-// release removes the finalizers of databases and logins in a namespace that is being deleted. They would
+// removeFinalizers removes the finalizers of databases and logins in a namespace that is being deleted. They would
 // block the deletion, because their reconcilers have lost their rights. Nothing needs to be dropped,
 // because the servers are deleted too.
-func (w Watch) release(ctx context.Context, name string) error {
+func (w Watch) removeFinalizers(ctx context.Context, name string) error {
 	namespace := &corev1.Namespace{}
 	if err := w.Client.Get(ctx, client.ObjectKey{Name: name}, namespace); err != nil ||
 		namespace.DeletionTimestamp == nil {
@@ -94,38 +97,38 @@ func (w Watch) release(ctx context.Context, name string) error {
 	}
 
 	return errors.Join(
-		w.releaseKind(ctx, name, "SQLServerDatabase", v1alpha1.FinalizerDatabase),
-		w.releaseKind(ctx, name, "SQLServerLogin", v1alpha1.FinalizerLogin),
+		w.removeFinalizersOfKind(ctx, name, "SQLServerDatabase", v1alpha1.FinalizerDatabase),
+		w.removeFinalizersOfKind(ctx, name, "SQLServerLogin", v1alpha1.FinalizerLogin),
 	)
 }
 
-func (w Watch) releaseKind(ctx context.Context, namespace, kind, finalizer string) error {
-	all := list(kind)
+func (w Watch) removeFinalizersOfKind(ctx context.Context, namespace, kind, finalizer string) error {
+	all := newMetadataList(kind)
 	if err := w.Client.List(ctx, all, client.InNamespace(namespace)); err != nil {
 		return fmt.Errorf("list the objects of kind %s: %w", kind, err)
 	}
 
 	var errs []error
 	for i := range all.Items {
-		o := &all.Items[i]
-		o.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
+		object := &all.Items[i]
+		object.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
 
-		before := o.DeepCopy()
-		if o.DeletionTimestamp == nil || !controllerutil.RemoveFinalizer(o, finalizer) {
+		before := object.DeepCopy()
+		if object.DeletionTimestamp == nil || !controllerutil.RemoveFinalizer(object, finalizer) {
 			continue
 		}
 
 		// Another operator process may have done this already.
-		err := w.Client.Patch(ctx, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		err := w.Client.Patch(ctx, object, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 		if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
-			errs = append(errs, fmt.Errorf("%s %s: %w", kind, o.Name, err))
+			errs = append(errs, fmt.Errorf("%s %s: %w", kind, object.Name, err))
 		}
 	}
 
 	return errors.Join(errs...)
 }
 
-func list(kind string) *metav1.PartialObjectMetadataList {
+func newMetadataList(kind string) *metav1.PartialObjectMetadataList {
 	l := &metav1.PartialObjectMetadataList{}
 	l.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind + "List"))
 

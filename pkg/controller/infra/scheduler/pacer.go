@@ -23,62 +23,67 @@ import (
 // Priorities in the work queue. Every result names one, because the queue otherwise keeps the low one of
 // the first listing.
 const (
-	urgent = 10
-	// usual is also the priority of an event.
-	usual   = 0
-	routine = -50
+	priorityUrgent = 10
+	// priorityUsual is also the priority of an event.
+	priorityUsual   = 0
+	priorityRoutine = -50
 )
 
-// unrenewed is the cause of a wake by a Lease that is not renewed.
-const unrenewed idle.Cause = "lease"
+// causeLeaseOverdue is the cause of a wake by a Lease that is not renewed.
+const causeLeaseOverdue idle.Cause = "lease"
 
-// Rester watches resting groups. *rest.Watcher implements it.
+// Rester watches idle groups for changes. *idle.Watcher implements it.
 type Rester interface {
 	Passed(*agops.Report) idle.Verdict
 	Stop(ag.Key)
 }
 
-// Scheduler holds the pace of all groups. It is safe for concurrent use. With a nil Pacer, no group rests or waits.
+// Scheduler decides when each group gets its next pass. It is safe for concurrent use. With a nil Scheduler, no group
+// is idle or waits for its turn.
 type Scheduler struct {
-	// Rest must be set before the first pass.
+	// Rest watches the idle groups. It must be set before the first pass.
 	Rest    Rester
 	Metrics *metrics.Metrics
 
-	mu      sync.Mutex
-	queue   priorityqueue.PriorityQueue[reconcile.Request]
-	groups  map[ag.Key]*group
-	line    line
-	outages map[ag.Key]*outage
-	// watched and resting count the groups with that field set.
-	watched, resting int
+	mu        sync.Mutex
+	queue     priorityqueue.PriorityQueue[reconcile.Request]
+	groups    map[ag.Key]*groupState
+	turnQueue turnQueue
+	outages   map[ag.Key]*outage
+	// watchedGroups and idleGroups count the groups that are watched and idle, for the metrics.
+	watchedGroups, idleGroups int
 }
 
-// group is the pace of one group.
-type group struct {
-	// watched is true if its last pass has read the servers.
-	watched, resting bool
-	// calm is true if its last pass has found no reason of the operator's own against a rest.
-	calm bool
-	// waiting is true while it waits for its turn, and pressing if its next pass does not wait.
-	waiting, pressing bool
-	// overdue is the time after which a renewal of its Lease is overdue, or 0 if nothing renews the Lease.
-	overdue time.Duration
-	// generation and annotations are those of its last pass. changed is when they last differed, or zero.
+// groupState is what the Scheduler knows about one group.
+type groupState struct {
+	// watched is true if the group's last pass has read the servers.
+	watched bool
+	// idle is true while the group gets change polls instead of passes.
+	idle bool
+	// mayBeIdle is true if the last pass has found no work of the operator's own. The engine may still have some.
+	mayBeIdle bool
+	// waiting is true while the group waits for its turn.
+	waiting bool
+	// urgent is true if the next pass must not wait for a turn.
+	urgent bool
+	// leaseOverdueAfter is the time after which a renewal of the Lease is overdue, or 0 if nothing renews the Lease.
+	leaseOverdueAfter time.Duration
+	// generation and annotations are those of the last pass. editedAt is when they last changed, or zero.
 	generation  int64
 	annotations map[string]string
-	changed     time.Time
+	editedAt    time.Time
 }
 
-// edited reports whether the spec or an annotation has changed since the last pass.
-func (g *group) edited(now *v1alpha1.SQLServerAvailabilityGroup) bool {
-	return g.generation != 0 && (g.generation != now.Generation || !maps.Equal(g.annotations, now.Annotations))
+// wasEdited reports whether the spec or an annotation has changed since the last pass.
+func (g *groupState) wasEdited(current *v1alpha1.SQLServerAvailabilityGroup) bool {
+	return g.generation != 0 && (g.generation != current.Generation || !maps.Equal(g.annotations, current.Annotations))
 }
 
 func keyOf(g *v1alpha1.SQLServerAvailabilityGroup) ag.Key {
 	return ag.Key{Namespace: g.Namespace, Name: g.Name}
 }
 
-// Start connects the Pacer to the work queue of the groups. It implements source.Source.
+// Start connects the Scheduler to the work queue of the groups. It implements source.Source.
 func (p *Scheduler) Start(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 	queue, ok := q.(priorityqueue.PriorityQueue[reconcile.Request])
 	if !ok {
@@ -97,28 +102,33 @@ func (*Scheduler) String() string { return "wakes of resting groups" }
 
 // Wake starts a pass over a group, or another one after the pass in progress. It does not block.
 //
-// A late answer is also what an overload looks like, so that pass waits for its turn.
+// If the cause is an unreachable replica, the pass waits for its turn, because an overload also makes replicas respond
+// late.
 func (p *Scheduler) Wake(key ag.Key, cause idle.Cause) {
-	p.wake(key, cause, func(*group) bool { return cause != idle.Unreachable })
+	p.wakeGroup(key, cause, func(*groupState) bool { return cause != idle.Unreachable })
 }
 
 // WakeOverdue is Wake for a group whose Lease has not been renewed for that long. The pass waits for its turn until the
 // Lease is long overdue.
 func (p *Scheduler) WakeOverdue(key ag.Key, since time.Duration) {
-	p.wake(key, unrenewed, func(g *group) bool { return since >= longFactor*g.overdue })
+	p.wakeGroup(key, causeLeaseOverdue, func(state *groupState) bool {
+		return since >= longOverdueFactor*state.leaseOverdueAfter
+	})
 }
 
-func (p *Scheduler) wake(key ag.Key, cause idle.Cause, pressing func(*group) bool) {
+// wakeGroup ends a group's idle time and queues it. isUrgent says whether the pass may skip the wait for a turn. It is
+// called with the lock held.
+func (p *Scheduler) wakeGroup(key ag.Key, cause idle.Cause, isUrgent func(*groupState) bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if g := p.groups[key]; g != nil {
-		g.pressing = g.pressing || pressing(g)
-		p.mark(g, g.watched, false)
+	if state := p.groups[key]; state != nil {
+		state.urgent = state.urgent || isUrgent(state)
+		p.setGroupFlags(state, state.watched, false)
 	}
 
 	p.Metrics.CountWake(string(cause))
-	p.enqueue(key, urgent)
+	p.enqueue(key, priorityUrgent)
 }
 
 // Unattended returns the groups that get no passes at present, each with the time after which a renewal
@@ -127,71 +137,73 @@ func (p *Scheduler) Unattended() map[ag.Key]time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	out := make(map[ag.Key]time.Duration, p.resting)
-	for key, g := range p.groups {
+	out := make(map[ag.Key]time.Duration, p.idleGroups)
+	for key, state := range p.groups {
 		switch {
-		case g.overdue == 0:
-		case g.resting:
-			out[key] = g.overdue
-		case g.waiting:
-			out[key] = longFactor * g.overdue
+		case state.leaseOverdueAfter == 0:
+		case state.idle:
+			out[key] = state.leaseOverdueAfter
+		case state.waiting:
+			out[key] = longOverdueFactor * state.leaseOverdueAfter
 		}
 	}
 
 	return out
 }
 
-// Calm reports whether a group rests, or may do so after a pass that has already begun.
+// Calm reports whether a group is idle, or may become idle after a pass that has already begun.
 func (p *Scheduler) Calm(key ag.Key) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	return p.groups[key] != nil && p.groups[key].calm
+	return p.groups[key] != nil && p.groups[key].mayBeIdle
 }
 
-// After must follow every pass. It returns when the next one is due, which is after awake unless the group now rests.
-func (p *Scheduler) After(ctx context.Context, pass Pass, awake time.Duration) ctrl.Result {
+// After must follow every pass. It decides whether the group is now idle, and returns the delay and the priority of
+// the next pass. The delay is activeDelay unless the group is idle.
+func (p *Scheduler) After(ctx context.Context, pass Pass, activeDelay time.Duration) ctrl.Result {
 	if p == nil {
-		return ctrl.Result{RequeueAfter: awake}
+		return ctrl.Result{RequeueAfter: activeDelay}
 	}
 
 	key := keyOf(pass.Group)
-	// The lock makes the wake of a glance that fails at once follow the record of the rest.
+
+	// A change poll can fail at once. The lock makes its wake wait until the group has been recorded as idle.
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	verdict := idle.Verdict{Why: pass.whyAwake()}
+	verdict := idle.Verdict{Why: pass.whyNotIdle()}
 
-	g := p.group(key)
-	g.calm = verdict.Why == ""
-	if g.calm {
+	state := p.stateOf(key)
+	state.mayBeIdle = verdict.Why == ""
+	if state.mayBeIdle {
 		verdict = p.Rest.Passed(pass.Report)
 	} else {
 		p.Rest.Stop(key)
 	}
 
-	if g.edited(pass.Group) {
-		g.changed = pass.Now
+	if state.wasEdited(pass.Group) {
+		state.editedAt = pass.Now
 	}
 
-	g.generation = pass.Group.Generation
-	g.annotations = pass.Group.Annotations
-	p.mark(g, pass.Report != nil, verdict.For > 0)
+	state.generation = pass.Group.Generation
+	state.annotations = pass.Group.Annotations
+	p.setGroupFlags(state, pass.Report != nil, verdict.For > 0)
 	p.Metrics.CountPass()
 
 	switch {
 	case verdict.For > 0:
-		return ctrl.Result{RequeueAfter: pass.shorten(verdict.For, g.changed), Priority: new(routine)}
-	case pass.pressing():
-		g.pressing = true
-		return ctrl.Result{RequeueAfter: awake, Priority: new(urgent)}
+		return ctrl.Result{RequeueAfter: pass.idleDuration(verdict.For, state.editedAt), Priority: new(priorityRoutine)}
+	case pass.isUrgent():
+		state.urgent = true
+		return ctrl.Result{RequeueAfter: activeDelay, Priority: new(priorityUrgent)}
 	}
 
 	ctrl.LoggerFrom(ctx).V(1).Info("the group does not rest", "why", verdict.Why)
 
-	return ctrl.Result{RequeueAfter: awake, Priority: new(usual)}
+	return ctrl.Result{RequeueAfter: activeDelay, Priority: new(priorityUsual)}
 }
 
-// Forget ends the rest of a deleted group, and drops its state.
+// Forget stops the change polls of a deleted group, and drops its state.
 func (p *Scheduler) Forget(key ag.Key) {
 	if p == nil {
 		return
@@ -201,29 +213,31 @@ func (p *Scheduler) Forget(key ag.Key) {
 	defer p.mu.Unlock()
 	p.Rest.Stop(key)
 
-	if g := p.groups[key]; g != nil {
-		p.mark(g, false, false)
+	if state := p.groups[key]; state != nil {
+		p.setGroupFlags(state, false, false)
 		delete(p.groups, key)
 	}
 
-	p.line.leave(key)
+	p.turnQueue.removeGroup(key)
 	delete(p.outages, key)
 }
 
-// group returns the state of a group, which it creates if needed. The caller holds the lock, as for mark and enqueue.
-func (p *Scheduler) group(key ag.Key) *group {
+// stateOf returns the state of a group, which it creates if needed. The caller must hold the lock.
+func (p *Scheduler) stateOf(key ag.Key) *groupState {
 	if p.groups == nil {
-		p.groups = map[ag.Key]*group{}
+		p.groups = map[ag.Key]*groupState{}
 	}
 
 	if p.groups[key] == nil {
-		p.groups[key] = &group{}
+		p.groups[key] = &groupState{}
 	}
 
 	return p.groups[key]
 }
 
-func (p *Scheduler) mark(g *group, watched, resting bool) {
+// setGroupFlags sets whether a group is watched and idle, and updates the metrics that count such groups. The caller
+// must hold the lock.
+func (p *Scheduler) setGroupFlags(state *groupState, isWatched, isIdle bool) {
 	count := func(is bool) int {
 		if is {
 			return 1
@@ -231,15 +245,16 @@ func (p *Scheduler) mark(g *group, watched, resting bool) {
 
 		return 0
 	}
-	p.watched += count(watched) - count(g.watched)
-	p.resting += count(resting) - count(g.resting)
-	g.watched = watched
-	g.resting = resting
-	p.Metrics.ShowGroups(p.watched, p.resting)
+	p.watchedGroups += count(isWatched) - count(state.watched)
+	p.idleGroups += count(isIdle) - count(state.idle)
+	state.watched = isWatched
+	state.idle = isIdle
+	p.Metrics.ShowGroups(p.watchedGroups, p.idleGroups)
 }
 
+// enqueue adds a group to the work queue. The caller must hold the lock.
 func (p *Scheduler) enqueue(key ag.Key, priority int) {
-	if p.queue != nil { // before that, no group has had a pass
+	if p.queue != nil { // before Start, no group has had a pass
 		p.queue.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reconcile.Request{
 			NamespacedName: types.NamespacedName(key),
 		})
