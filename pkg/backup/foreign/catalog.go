@@ -26,13 +26,13 @@ type Backup struct {
 	lacksStripes bool
 }
 
-// obstacle is that of a backup with a flaw. remedy is for one that has all its files.
-func (b *Backup) obstacle(remedy string) []backup.Obstacle {
+// flawObstacle is that of a backup with a flaw. remedy is for one that has all its files.
+func (b *Backup) flawObstacle(remedy string) []backup.Obstacle {
 	if b.lacksStripes {
 		remedy = "add the other files of that backup"
 	}
 
-	return obstacle(backup.ObstacleFile, remedy, "%s", b.Flaw)
+	return newObstacle(backup.ObstacleFile, remedy, "%s", b.Flaw)
 }
 
 // Named returns how reports name the backup.
@@ -50,8 +50,8 @@ type Catalog struct {
 	doubtful []*File
 }
 
-// part is a set in one file.
-type part struct {
+// stripe is a set in one file.
+type stripe struct {
 	file   *File
 	header *Header
 }
@@ -61,7 +61,7 @@ func NewCatalog(files []File) *Catalog {
 	c := &Catalog{}
 
 	var order []string
-	parts := map[string][]part{}
+	parts := map[string][]stripe{}
 	for i := range files {
 		f := &files[i]
 		if f.Problem != "" {
@@ -78,22 +78,22 @@ func NewCatalog(files []File) *Catalog {
 				order = append(order, id)
 			}
 
-			parts[id] = append(parts[id], part{file: f, header: &f.Headers[j]})
+			parts[id] = append(parts[id], stripe{file: f, header: &f.Headers[j]})
 		}
 	}
 
 	for _, id := range order {
-		c.add(parts[id])
+		c.addBackup(parts[id])
 	}
 
-	c.histories = histories(c.backups)
+	c.histories = groupIntoHistories(c.backups)
 
 	return c
 }
 
-// add takes, for each stripe, the largest file that SQL Server has not refused.
-func (c *Catalog) add(parts []part) {
-	slices.SortStableFunc(parts, func(a, b part) int {
+// addBackup takes, for each stripe, the largest file that SQL Server has not refused.
+func (c *Catalog) addBackup(parts []stripe) {
+	slices.SortStableFunc(parts, func(a, b stripe) int {
 		return cmp.Or(
 			cmp.Compare(a.file.Stripe, b.file.Stripe),
 			cmp.Compare(a.header.Refused, b.header.Refused),
@@ -101,7 +101,7 @@ func (c *Catalog) add(parts []part) {
 		)
 	})
 
-	var chosen []part
+	var chosen []stripe
 	for _, p := range parts {
 		if n := len(chosen); n == 0 || chosen[n-1].file.Stripe != p.file.Stripe {
 			chosen = append(chosen, p)
@@ -114,7 +114,7 @@ func (c *Catalog) add(parts []part) {
 	b := &Backup{
 		Header:       *chosen[0].header,
 		File:         chosen[0].file.Name,
-		Flaw:         flaw(chosen),
+		Flaw:         describeFlaw(chosen),
 		lacksStripes: len(chosen) < chosen[0].file.Stripes,
 	}
 
@@ -130,7 +130,7 @@ func (c *Catalog) add(parts []part) {
 	c.backups = append(c.backups, b)
 }
 
-func flaw(stripes []part) string {
+func describeFlaw(stripes []stripe) string {
 	first := stripes[0].file
 	h := stripes[0].header
 
@@ -145,7 +145,7 @@ func flaw(stripes []part) string {
 		bytes = bytes + p.file.Bytes
 	}
 
-	stated := first.stated(h.Position) * int64(len(stripes))
+	stated := first.statedBytes(h.Position) * int64(len(stripes))
 	switch {
 	case h.Kind == "":
 		return first.Name + " is a backup of single files or filegroups, which an import does not use"
@@ -154,7 +154,7 @@ func flaw(stripes []part) string {
 	case len(stripes) < first.Stripes:
 		return fmt.Sprintf("the backup in %s was written to %d files, and only %d of them can be read",
 			strings.Join(names, ", "), first.Stripes, len(stripes))
-	case !h.Inexact && short(bytes, stated):
+	case !h.Inexact && isCutShort(bytes, stated):
 		return fmt.Sprintf("%s is cut short or still being written: it has %d of about %d bytes",
 			strings.Join(names, " or "), bytes, stated)
 	}
@@ -162,7 +162,7 @@ func flaw(stripes []part) string {
 	return ""
 }
 
-func system(name string) bool {
+func isSystemDatabase(name string) bool {
 	return slices.Contains([]string{"master", "model", "msdb", "tempdb"}, strings.ToLower(name))
 }
 
@@ -171,31 +171,32 @@ func (c *Catalog) Locked() (all []backup.Obstacle) {
 	var seen []string
 	for _, f := range c.doubtful {
 		if f.Locked != "" && !slices.Contains(seen, f.Locked) && len(all) < maxNamed {
-			seen, all = append(seen, f.Locked), append(all, f.obstacle("")...)
+			seen, all = append(seen, f.Locked), append(all, f.problemObstacle("")...)
 		}
 	}
 
 	return all
 }
 
-// nothing explains files that have no backup of a user database.
-func (c *Catalog) nothing() (all []backup.Obstacle) {
+// explainNoUserDatabase explains files that have no backup of a user database.
+func (c *Catalog) explainNoUserDatabase() (all []backup.Obstacle) {
 	for _, text := range c.leftOut[:min(len(c.leftOut), maxNamed)] {
 		all = append(all, backup.Obstacle{Reason: backup.ObstacleFile, Message: text})
 	}
 
 	switch {
 	case len(c.backups) > 0:
-		return append(all, obstacle(backup.ObstacleDatabase, "",
+		return append(all, newObstacle(backup.ObstacleDatabase, "",
 			"the files have only backups of system databases, which cannot be imported")...)
 	case len(all) == 0:
-		return obstacle(backup.ObstacleFile, "check importFrom.path and the prefix of the source", "there are no files")
+		return newObstacle(backup.ObstacleFile, "check importFrom.path and the prefix of the source",
+			"there are no files")
 	}
 
 	return all
 }
 
-func obstacle(reason backup.ObstacleReason, remedy, format string, args ...any) []backup.Obstacle {
+func newObstacle(reason backup.ObstacleReason, remedy, format string, args ...any) []backup.Obstacle {
 	return []backup.Obstacle{{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy}}
 }
 

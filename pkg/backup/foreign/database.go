@@ -18,33 +18,33 @@ type Database struct {
 	catalog *Catalog
 	// backups are in order, the newest last.
 	backups []*Backup
-	// own is its history, and others are those that the name fits too. selected is true if the user has
+	// ownHistory is its history, and others are those that the name fits too. selected is true if the user has
 	// chosen among them.
-	own      history
-	others   []history
-	selected bool
+	ownHistory     history
+	otherHistories []history
+	selectedByUser bool
 }
 
 // SourceName returns the name that the database had on its server at its newest backup.
 func (d *Database) SourceName() string {
-	if len(d.own) == 0 {
+	if len(d.ownHistory) == 0 {
 		return d.Name
 	}
 
-	return d.own.newest().Database
+	return d.ownHistory.newestBackup().Database
 }
 
-// set returns a backup for package chain, which knows a database by its name.
-func (d *Database) set(b *Backup) chain.Set {
+// chainSet returns a backup for package chain, which knows a database by its name.
+func (d *Database) chainSet(b *Backup) chain.Set {
 	s := b.Set
 	s.Database = d.Name
 
 	return s
 }
 
-// order gives the backups times that rise with their LSNs. The source's clock has whole seconds, and goes
+// orderBackups gives the backups times that rise with their LSNs. The source's clock has whole seconds, and goes
 // back in autumn.
-func (d *Database) order() {
+func (d *Database) orderBackups() {
 	isLog := func(b *Backup) int { return strings.Count(string(b.Kind), string(chain.Log)) }
 	slices.SortStableFunc(d.backups, func(a, b *Backup) int {
 		return cmp.Or(
@@ -76,7 +76,7 @@ func (d *Database) Archive() (a chain.Archive) {
 	forks := chain.Term{Forced: true}
 	for _, b := range d.backups {
 		if b.Flaw == "" {
-			a.Sets = append(a.Sets, d.set(b))
+			a.Sets = append(a.Sets, d.chainSet(b))
 		}
 
 		if b.Kind == chain.Log && b.FirstFork != b.LastFork {
@@ -117,15 +117,15 @@ func (d *Database) Locate(at chain.Position) chain.Position {
 // needed are not named.
 func (d *Database) LeftOut() []string {
 	var others []string
-	for _, h := range d.others {
+	for _, h := range d.otherHistories {
 		others = append(others, h.String()+" is another history")
 	}
 
-	return slices.Concat(others, d.catalog.leftOut, d.flaws(chain.LSN{}))
+	return slices.Concat(others, d.catalog.leftOut, d.flawsAbove(chain.LSN{}))
 }
 
-// flaws returns those of the backups that end above an LSN.
-func (d *Database) flaws(above chain.LSN) (all []string) {
+// flawsAbove returns those of the backups that end above an LSN.
+func (d *Database) flawsAbove(above chain.LSN) (all []string) {
 	for _, b := range d.backups {
 		if b.Flaw != "" && above.Less(b.LastLSN) && !slices.Contains(all, b.Flaw) {
 			all = append(all, b.Flaw)
@@ -146,16 +146,16 @@ func (d *Database) Plan() (chain.Restore, []backup.Obstacle) {
 	var all []backup.Obstacle
 	for _, b := range d.backups {
 		if b.Kind == chain.Full && len(all) < maxNamed {
-			all = append(all, b.obstacle("copy all files of that backup again, or take a new full backup")...)
+			all = append(all, b.flawObstacle("copy all files of that backup again, or take a new full backup")...)
 		}
 	}
 
 	if len(all) == 0 {
-		all = obstacle(backup.ObstacleTime, "add the full backup that the others continue",
+		all = newObstacle(backup.ObstacleTime, "add the full backup that the others continue",
 			"the files have no full backup of %s", d.Name)
 	}
 
-	return r, append(all, d.doubts(time.Time{})...)
+	return r, append(all, d.unreadableFilesSince(time.Time{})...)
 }
 
 // Incomplete is [Database.Gap] for an import that no cutover ends. Every backup that cannot be read counts, because the
@@ -163,7 +163,7 @@ func (d *Database) Plan() (chain.Restore, []backup.Obstacle) {
 func (d *Database) Incomplete(last chain.Set) []backup.Obstacle {
 	all := d.Gap(last)
 
-	return append(all, slices.DeleteFunc(d.doubts(time.Time{}), func(o backup.Obstacle) bool {
+	return append(all, slices.DeleteFunc(d.unreadableFilesSince(time.Time{}), func(o backup.Obstacle) bool {
 		return slices.Contains(all, o)
 	})...)
 }
@@ -172,15 +172,15 @@ func (d *Database) Incomplete(last chain.Set) []backup.Obstacle {
 // empty if they do not.
 // Another history counts while it has the newest backup, because the source may have moved there.
 func (d *Database) Gap(last chain.Set) []backup.Obstacle {
-	all := d.ownGap(last)
-	for _, h := range d.others {
-		end := h.newest()
+	all := d.gapInOwnHistory(last)
+	for _, h := range d.otherHistories {
+		end := h.newestBackup()
 		later := func(b *Backup) bool {
 			return cmp.Or(b.Modified.Compare(end.Modified), cmp.Compare(b.Finished, end.Finished)) >= 0
 		}
-		if !d.selected && !d.own.has(later) {
-			return append(all, obstacle(backup.ObstacleDatabase,
-				"if that is a copy, take a log backup of the original; otherwise "+importInstead(h),
+		if !d.selectedByUser && !d.ownHistory.hasBackup(later) {
+			return append(all, newObstacle(backup.ObstacleDatabase,
+				"if that is a copy, take a log backup of the original; otherwise "+remedyImportInstead(h),
 				"the newest backup is of another history: %s", h)...)
 		}
 	}
@@ -188,11 +188,11 @@ func (d *Database) Gap(last chain.Set) []backup.Obstacle {
 	return all
 }
 
-func importInstead(h history) string {
-	return "cancel the import, and start one with importFrom.database " + h.newest().selector()
+func remedyImportInstead(h history) string {
+	return "cancel the import, and start one with importFrom.database " + h.newestBackup().historySelector()
 }
 
-func (d *Database) ownGap(last chain.Set) (all []backup.Obstacle) {
+func (d *Database) gapInOwnHistory(last chain.Set) (all []backup.Obstacle) {
 	const bridge = "take a differential backup, which bridges the gap"
 	at := slices.IndexFunc(d.backups, func(b *Backup) bool { return b.ID == last.ID })
 
@@ -206,7 +206,7 @@ func (d *Database) ownGap(last chain.Set) (all []backup.Obstacle) {
 		case b.LastFork == last.LastFork && !last.LastLSN.Less(b.LastLSN):
 		case b.LastFork != last.LastFork && !b.Finish.After(last.Finish):
 		case b.Flaw != "" && len(all) < maxNamed:
-			all = append(all, b.obstacle("copy it again, or "+bridge)...)
+			all = append(all, b.flawObstacle("copy it again, or "+bridge)...)
 		case next == nil:
 			next = b
 		}
@@ -215,27 +215,27 @@ func (d *Database) ownGap(last chain.Set) (all []backup.Obstacle) {
 	switch {
 	case next == nil || len(all) > 0:
 	case next.Kind == chain.Log && next.FirstFork == last.LastFork && next.FirstLSN == last.LastLSN:
-		all = obstacle(backup.ObstacleTime, "", "the backup in %s is not restored yet", next.File)
+		all = newObstacle(backup.ObstacleTime, "", "the backup in %s is not restored yet", next.File)
 	case next.Kind == chain.Differential && d.Backup(next.BaseGUID) == nil:
-		all = obstacle(backup.ObstacleTime, "add that, or take a new full backup",
+		all = newObstacle(backup.ObstacleTime, "add that, or take a new full backup",
 			"the differential backup in %s continues a full backup that is not among the files", next.File)
 	case next.Kind == chain.Log && next.FirstFork == last.LastFork && last.LastLSN.Less(next.FirstLSN):
-		all = obstacle(backup.ObstacleTime, "add it if another job has written it elsewhere, or "+bridge,
+		all = newObstacle(backup.ObstacleTime, "add it if another job has written it elsewhere, or "+bridge,
 			"a log backup is missing: the backups reach LSN %s, and %s begins at LSN %s",
 			last.LastLSN, next.File, next.FirstLSN)
 	default:
-		all = obstacle(backup.ObstacleTime, "take a new full backup",
+		all = newObstacle(backup.ObstacleTime, "take a new full backup",
 			"the backup in %s does not continue the others, which reach LSN %s", next.File, last.LastLSN)
 	}
 
-	return append(all, d.doubts(since)...)
+	return append(all, d.unreadableFilesSince(since)...)
 }
 
-// doubts names the files that cannot be read and are not older than a time.
-func (d *Database) doubts(since time.Time) (all []backup.Obstacle) {
+// unreadableFilesSince names the files that cannot be read and are not older than a time.
+func (d *Database) unreadableFilesSince(since time.Time) (all []backup.Obstacle) {
 	for _, f := range d.catalog.doubtful {
 		if !f.Modified.Before(since) && len(all) < maxNamed {
-			all = append(all, f.obstacle("if it is not needed, remove it")...)
+			all = append(all, f.problemObstacle("if it is not needed, remove it")...)
 		}
 	}
 
@@ -258,9 +258,10 @@ func (d *Database) Awaits(name string, last chain.Set) string {
 	}
 
 	if tail == nil {
-		if h, b := d.catalog.find(isTail); h != nil {
+		if h, b := d.catalog.findBackup(isTail); h != nil {
 			return fmt.Sprintf("the backup in %s is of another history, from %s; "+
-				"run the statement on the server that this import follows, or %s", b.File, b.Source, importInstead(h))
+				"run the statement on the server that this import follows, or %s",
+				b.File, b.Source, remedyImportInstead(h))
 		}
 
 		return NoTail(name)
@@ -270,7 +271,7 @@ func (d *Database) Awaits(name string, last chain.Set) string {
 		return (tail.LastLSN.Less(b.LastLSN) && b.LastFork == tail.LastFork) ||
 			(b.LastFork != tail.LastFork && b.Finish.After(tail.Finish))
 	})
-	switch gap := d.ownGap(last); {
+	switch gap := d.gapInOwnHistory(last); {
 	case !tail.Offline:
 		return fmt.Sprintf("the backup in %s was taken without NORECOVERY, so the source still accepts writes; "+
 			"run the statement as it is", tail.File)

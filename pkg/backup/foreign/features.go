@@ -29,18 +29,19 @@ func (d *Database) Features(steps []chain.Step, t Target) (all []backup.Obstacle
 
 	major, _, _ := strings.Cut(first.Version, ".")
 	if n, _ := strconv.Atoi(major); n < oldestMajor {
-		all = obstacle(backup.ObstacleVersion, "restore it on SQL Server 2008 R2, and take a new backup there",
+		all = newObstacle(backup.ObstacleVersion, "restore it on SQL Server 2008 R2, and take a new backup there",
 			"%s is of SQL Server 2000 or older", first.File)
 	}
 
 	if last.Contained && !t.ContainedAuthentication {
 		all = append(all,
-			obstacle(backup.ObstacleFeature, "turn on the setting 'contained database authentication' on every replica",
+			newObstacle(backup.ObstacleFeature,
+				"turn on the setting 'contained database authentication' on every replica",
 				"%s is a contained database, which %s does not allow", d.Name, t.Replica)...)
 	}
 
 	if len(first.Catalogs) > 0 && !t.FullText {
-		all = append(all, obstacle(backup.ObstacleFeature,
+		all = append(all, newObstacle(backup.ObstacleFeature,
 			"use an image with the package mssql-server-fts (docs/tasks/configure-sql-server.md#full-text-search), "+
 				"or drop the catalogs on the source and take a new backup",
 			"%s has full-text catalogs (%s), and the image of %s has no full-text search",
@@ -50,7 +51,7 @@ func (d *Database) Features(steps []chain.Step, t Target) (all []backup.Obstacle
 	simple := last.RecoveryModel == chain.Simple
 	if simple && t.Follow {
 		all = append(all,
-			obstacle(backup.ObstacleTime, "set it to FULL on the source, and take a full or differential backup",
+			newObstacle(backup.ObstacleTime, "set it to FULL on the source, and take a full or differential backup",
 				"%s is in SIMPLE recovery, so it has no log backups to follow", d.Name)...)
 	}
 
@@ -71,5 +72,5 @@ func (d *Database) Features(steps []chain.Step, t Target) (all []backup.Obstacle
 		notes = append(notes, d.Name+" is read-only, and becomes read-write, because a group takes no other database")
 	}
 
-	return all, append(notes, d.own.notes()...)
+	return all, append(notes, d.ownHistory.renameAndForkNotes()...)
 }

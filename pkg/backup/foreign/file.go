@@ -54,16 +54,16 @@ type Header struct {
 	Refused string
 }
 
-// obstacle is that of a file with a problem.
-func (f *File) obstacle(remedy string) []backup.Obstacle {
+// problemObstacle is that of a file with a problem.
+func (f *File) problemObstacle(remedy string) []backup.Obstacle {
 	if f.Locked != "" {
-		locked := obstacle(backup.ObstacleCertificate, CertificateRemedy, "%s %s", f.Name, f.Problem)
+		locked := newObstacle(backup.ObstacleCertificate, CertificateRemedy, "%s %s", f.Name, f.Problem)
 		locked[0].Thumbprint = f.Locked
 
 		return locked
 	}
 
-	return obstacle(backup.ObstacleFile, remedy, "%s %s", f.Name, f.Problem)
+	return newObstacle(backup.ObstacleFile, remedy, "%s %s", f.Name, f.Problem)
 }
 
 // CertificateRemedy says how an import gets a certificate, also one that is running.
@@ -72,17 +72,21 @@ const CertificateRemedy = "export that certificate on the source with BACKUP CER
 
 // A file is cut short if it lacks more than this of what its headers state. The stated size is not exact.
 const (
-	shortShare = 10
-	shortBytes = 64 << 10
+	sizeToleranceDivisor = 10
+	sizeToleranceBytes   = 64 << 10
 )
 
-func short(bytes, stated int64) bool { return bytes < stated-stated/shortShare-shortBytes }
+func isCutShort(bytes, stated int64) bool {
+	return bytes < stated-stated/sizeToleranceDivisor-sizeToleranceBytes
+}
 
 // Short reports whether a file without other stripes is too small for its sets up to a position.
-func (f *File) Short(position int) bool { return f.Stripes <= 1 && short(f.Bytes, f.stated(position)) }
+func (f *File) Short(position int) bool {
+	return f.Stripes <= 1 && isCutShort(f.Bytes, f.statedBytes(position))
+}
 
-// stated is about the size that the file's sets up to a position take in it.
-func (f *File) stated(position int) (n int64) {
+// statedBytes is about the size that the file's sets up to a position take in it.
+func (f *File) statedBytes(position int) (n int64) {
 	for i := range f.Headers {
 		if f.Headers[i].Position <= position {
 			n += f.Headers[i].Stored
@@ -97,7 +101,7 @@ func (f *File) stated(position int) (n int64) {
 func (f *File) Explained() bool {
 	const slack = 256 << 10
 
-	stated := f.stated(math.MaxInt)
+	stated := f.statedBytes(math.MaxInt)
 	if f.Stripes > 1 {
 		stated += stated / 2 // stripes are not of one size
 	}

@@ -19,7 +19,7 @@ func namedLikeOthers(files []*File, name string) func(*File) bool {
 	for _, f := range files {
 		if p := f.Hint.series; inSeries != "" &&
 			len(patterns) < maxPatterns &&
-			hasWord(f.Hint.lower, name) &&
+			hasWord(f.Hint.lowerName, name) &&
 			strings.Contains(p, inSeries) &&
 			!slices.Contains(patterns, p) {
 			patterns = append(patterns, p)
@@ -27,7 +27,7 @@ func namedLikeOthers(files []*File, name string) func(*File) bool {
 	}
 
 	return func(f *File) bool {
-		return !hasWord(f.Hint.lower, name) && slices.ContainsFunc(patterns, func(pattern string) bool {
+		return !hasWord(f.Hint.lowerName, name) && slices.ContainsFunc(patterns, func(pattern string) bool {
 			parts := strings.Split(pattern, inSeries)
 			series := f.Hint.series
 			length := len(inSeries) + (len(series)-len(pattern))/(len(parts)-1)
@@ -52,7 +52,7 @@ type Forecast struct {
 
 // ForecastOf judges a listing for the database with a name. It sets the hints of the files.
 func ForecastOf(listing []File, name string) (o Forecast) {
-	var s search
+	var s searchState
 	for i := range listing {
 		listing[i].Hint, listing[i].Unread, s.files = HintOf(listing[i].Name), true, append(s.files, &listing[i])
 	}
@@ -63,11 +63,11 @@ func ForecastOf(listing []File, name string) (o Forecast) {
 		return o
 	}
 
-	read := upToData(s.ours, 0)
+	read := filesUpToDataBackup(s.ours, 0)
 
 	ofOther := namedLikeOthers(s.files, name)
 	o.Unread = len(s.files) - len(read)
-	for _, f := range unread(s.files, s.since(s.latest(s.ours[0]))) {
+	for _, f := range unreadFiles(s.files, s.since(s.latest(s.ours[0]))) {
 		if ofOther(f) {
 			o.Newer = append(o.Newer, f.Name)
 			o.NewerBytes = o.NewerBytes + f.Bytes
@@ -78,7 +78,7 @@ func ForecastOf(listing []File, name string) (o Forecast) {
 
 	o.Costly = o.NewerBytes > slices.MaxFunc(s.ours, func(a, b *File) int {
 		return cmp.Compare(a.Bytes, b.Bytes)
-	}).Bytes/spareShare
+	}).Bytes/extraReadDivisor
 
 	return o
 }

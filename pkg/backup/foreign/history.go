@@ -14,36 +14,36 @@ import (
 // does not tell a copy from its original.
 type history []*Backup
 
-func (h history) newest() *Backup { return h[len(h)-1] }
+func (h history) newestBackup() *Backup { return h[len(h)-1] }
 
-func (h history) has(match func(*Backup) bool) bool { return slices.ContainsFunc(h, match) }
+func (h history) hasBackup(match func(*Backup) bool) bool { return slices.ContainsFunc(h, match) }
 
 // String describes a history for the person who chooses.
 func (h history) String() string {
-	b := h.newest()
-	return fmt.Sprintf("%s from %s until %s (%s)", b.selector(), b.Source, b.Finished, b.File)
+	b := h.newestBackup()
+	return fmt.Sprintf("%s from %s until %s (%s)", b.historySelector(), b.Source, b.Finished, b.File)
 }
 
-// histories divides the backups of user databases.
-func histories(backups []*Backup) (all []history) {
-	sorted := slices.DeleteFunc(slices.Clone(backups), func(b *Backup) bool { return system(b.Database) })
+// groupIntoHistories divides the backups of user databases.
+func groupIntoHistories(backups []*Backup) (all []history) {
+	sorted := slices.DeleteFunc(slices.Clone(backups), func(b *Backup) bool { return isSystemDatabase(b.Database) })
 	slices.SortStableFunc(sorted, func(a, b *Backup) int {
 		return cmp.Or(a.LastLSN.Compare(b.LastLSN), cmp.Compare(a.Finished, b.Finished))
 	})
 
 	var parts []history
-	for _, fork := range history(sorted).split(func(b *Backup) string { return b.Family + " " + b.LastFork }) {
-		if fork.oneDatabase() {
+	for _, fork := range history(sorted).splitBy(func(b *Backup) string { return b.Family + " " + b.LastFork }) {
+		if fork.isOneDatabase() {
 			parts = append(parts, fork)
 		} else {
-			parts = append(parts, fork.split(func(b *Backup) string { return strings.ToLower(b.Database) })...)
+			parts = append(parts, fork.splitBy(func(b *Backup) string { return strings.ToLower(b.Database) })...)
 		}
 	}
 
 	slices.SortStableFunc(parts, func(a, b history) int { return cmp.Compare(a[0].Finished, b[0].Finished) })
 
 	for _, p := range parts {
-		if i := slices.IndexFunc(all, p.replaces); i >= 0 {
+		if i := slices.IndexFunc(all, p.hasReplaced); i >= 0 {
 			all[i] = append(all[i], p...)
 		} else {
 			all = append(all, p)
@@ -53,7 +53,7 @@ func histories(backups []*Backup) (all []history) {
 	return all
 }
 
-func (h history) split(key func(*Backup) string) (parts []history) {
+func (h history) splitBy(key func(*Backup) string) (parts []history) {
 	index := map[string]int{}
 	for _, b := range h {
 		k := key(b)
@@ -67,11 +67,11 @@ func (h history) split(key func(*Backup) string) (parts []history) {
 	return parts
 }
 
-// oneDatabase reports whether each change of name within a fork is a rename. Database files that were copied and
+// isOneDatabase reports whether each change of name within a fork is a rename. Database files that were copied and
 // attached can have the fork of their original.
-func (h history) oneDatabase() bool {
+func (h history) isOneDatabase() bool {
 	for i := 1; i < len(h); i++ {
-		if !strings.EqualFold(h[i-1].Database, h[i].Database) && !h[i:].continues(h[:i]) {
+		if !strings.EqualFold(h[i-1].Database, h[i].Database) && !h[i:].continuesChainOf(h[:i]) {
 			return false
 		}
 	}
@@ -79,12 +79,12 @@ func (h history) oneDatabase() bool {
 	return true
 }
 
-// continues reports whether backups were taken later of the same database on the same server, and go on
+// continuesChainOf reports whether backups were taken later of the same database on the same server, and go on
 // with the earlier chain.
-func (h history) continues(earlier history) bool {
-	first, end := h[0], earlier.newest()
+func (h history) continuesChainOf(earlier history) bool {
+	first, end := h[0], earlier.newestBackup()
 	if first.Finished < end.Finished ||
-		!earlier.has(func(b *Backup) bool { return b.Source == first.Source && b.Binding == first.Binding }) {
+		!earlier.hasBackup(func(b *Backup) bool { return b.Source == first.Source && b.Binding == first.Binding }) {
 		return false
 	}
 
@@ -93,8 +93,9 @@ func (h history) continues(earlier history) bool {
 		switch {
 		case next.Kind == chain.Log && !end.LastLSN.Less(next.FirstLSN):
 			// One database does not back up the same log twice.
-			return !earlier.has(func(b *Backup) bool { return truncates(b) && next.FirstLSN.Less(b.LastLSN) })
-		case next.Kind == chain.Differential && earlier.has(func(b *Backup) bool { return b.ID == next.BaseGUID }):
+			return !earlier.hasBackup(func(b *Backup) bool { return truncates(b) && next.FirstLSN.Less(b.LastLSN) })
+		case next.Kind == chain.Differential &&
+			earlier.hasBackup(func(b *Backup) bool { return b.ID == next.BaseGUID }):
 			return true
 		}
 	}
@@ -102,37 +103,39 @@ func (h history) continues(earlier history) bool {
 	return false
 }
 
-// replaces reports whether a fork has taken the place of a history, by a restore or a forced failover: one of its
+// hasReplaced reports whether a fork has taken the place of a history, by a restore or a forced failover: one of its
 // servers went on under the same name, and the older fork has no later backup.
-func (h history) replaces(older history) bool {
-	first, end := h[0], older.newest()
+func (h history) hasReplaced(older history) bool {
+	first, end := h[0], older.newestBackup()
 
 	return first.Family == end.Family && first.Database == end.Database && end.Finished <= first.Finished &&
-		older.has(func(b *Backup) bool { return b.Source == first.Source })
+		older.hasBackup(func(b *Backup) bool { return b.Source == first.Source })
 }
 
 // mayContinue reports whether a history can be an older one after a rename, although no backup connects them.
 func (h history) mayContinue(older history) bool {
-	end := older.newest()
-	return h[0].sameFork(&end.Set) && end.Finished < h[0].Finished && end.LastLSN.Less(h.newest().LastLSN)
+	end := older.newestBackup()
+	return h[0].hasSameFork(&end.Set) && end.Finished < h[0].Finished && end.LastLSN.Less(h.newestBackup().LastLSN)
 }
 
-func (b *Backup) sameFork(s *chain.Set) bool { return b.Family == s.Family && b.LastFork == s.LastFork }
+func (b *Backup) hasSameFork(s *chain.Set) bool {
+	return b.Family == s.Family && b.LastFork == s.LastFork
+}
 
-// name is the newest one, in the spelling of the first backup that has it.
-func (h history) name() string { return h.spelling(h.newest().Database) }
+// currentName is the newest one, in the spelling of the first backup that has it.
+func (h history) currentName() string { return h.spellingOf(h.newestBackup().Database) }
 
-// spelling returns a name as the backups have it, or "" if none has.
-func (h history) spelling(name string) string {
-	if i := slices.IndexFunc(h, func(b *Backup) bool { return sameName(b.Database, name) }); i >= 0 {
+// spellingOf returns a name as the backups have it, or "" if none has.
+func (h history) spellingOf(name string) string {
+	if i := slices.IndexFunc(h, func(b *Backup) bool { return isSameName(b.Database, name) }); i >= 0 {
 		return h[i].Database
 	}
 
 	return ""
 }
 
-// notes tell of the last rename and the last new fork.
-func (h history) notes() []string {
+// renameAndForkNotes tell of the last rename and the last new fork.
+func (h history) renameAndForkNotes() []string {
 	var renamed, forked string
 	for i := 1; i < len(h); i++ {
 		a := h[i-1]

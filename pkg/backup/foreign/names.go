@@ -11,11 +11,11 @@ import (
 
 // Hint is what the name of a file suggests. It never decides what is restored.
 type Hint struct {
-	// lower is the name in lower case. series is what the files of one database have in common.
-	lower, series string
-	// stamp is the time in the name, or zero. A date alone counts as the end of that day.
-	stamp             time.Time
-	log, differential bool
+	// lowerName is the name in lower case. series is what the files of one database have in common.
+	lowerName, series string
+	// nameTime is the time in the name, or zero. A date alone counts as the end of that day.
+	nameTime              time.Time
+	isLog, isDifferential bool
 }
 
 var (
@@ -30,25 +30,25 @@ var (
 
 // HintOf reads a name with its folders, as maintenance plans, log shipping and common scripts write it.
 func HintOf(name string) Hint {
-	h := Hint{lower: strings.ToLower(name)}
-	rest := stampInName.ReplaceAllStringFunc(h.lower, func(text string) string {
+	h := Hint{lowerName: strings.ToLower(name)}
+	rest := stampInName.ReplaceAllStringFunc(h.lowerName, func(text string) string {
 		m := stampInName.FindStringSubmatch(text)
 		at, err := time.Parse("20060102150405", m[1]+m[2]+m[3]+cmp.Or(m[4], "23")+cmp.Or(m[5], "59")+cmp.Or(m[6], "59"))
 		if err != nil {
 			return text
 		}
 
-		h.stamp = at
+		h.nameTime = at
 
 		return "*"
 	})
-	if h.stamp.IsZero() {
+	if h.nameTime.IsZero() {
 		rest = lastNumber.ReplaceAllString(rest, "#")
 	}
 
 	h.series = kindWords.Replace(rest)
-	h.log = hasWord(rest, "trn") || hasWord(rest, "log") || hasWord(rest, "logs")
-	h.differential = hasWord(rest, "dif") || hasWord(rest, "diff") || hasWord(rest, "differential")
+	h.isLog = hasWord(rest, "trn") || hasWord(rest, "log") || hasWord(rest, "logs")
+	h.isDifferential = hasWord(rest, "dif") || hasWord(rest, "diff") || hasWord(rest, "differential")
 
 	return h
 }

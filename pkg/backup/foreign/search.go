@@ -11,12 +11,13 @@ import (
 )
 
 const (
-	// maxAhead is how far a source's clock can be ahead of UTC.
-	maxAhead = 14 * time.Hour
-	// stampSlack is how far the time in a name can be from that in the header: zones differ, and a date has no hour.
-	stampSlack = 36 * time.Hour
-	// A search reads up to one part in spareShare of a plan's bytes on top, to check names.
-	spareShare = 5
+	// maxClockAhead is how far a source's clock can be ahead of UTC.
+	maxClockAhead = 14 * time.Hour
+	// nameTimeTolerance is how far the time in a name can be from that in the header: zones differ, and a
+	// date has no hour.
+	nameTimeTolerance = 36 * time.Hour
+	// A search reads up to one part in extraReadDivisor of a plan's bytes on top, to check names.
+	extraReadDivisor = 5
 	// maxMisdatedFiles is how many files can be stored after the last backup, with older dates in their names, before
 	// a search concludes that the folder was copied as a whole. Then the times in the store do not show an order.
 	maxMisdatedFiles = 10
@@ -44,8 +45,8 @@ type Reading struct {
 	Note string
 }
 
-// search is one look at the files.
-type search struct {
+// searchState is one look at the files.
+type searchState struct {
 	Search
 	// files are in order, the newest first, and ours those that may belong to the database.
 	files, ours []*File
@@ -56,15 +57,15 @@ type search struct {
 
 // Step says what to read next. Whatever is missing or in doubt widens the search.
 func (q Search) Step(files []File) Reading {
-	s, c := &search{Search: q, byKey: map[string]*File{}}, NewCatalog(files)
+	s, c := &searchState{Search: q, byKey: map[string]*File{}}, NewCatalog(files)
 	for i := range files {
 		f := &files[i]
 		s.files = append(s.files, f)
 		s.byKey[f.Key] = f
 		s.stampsLie = s.stampsLie ||
-			(!f.Hint.stamp.IsZero() &&
+			(!f.Hint.nameTime.IsZero() &&
 				slices.ContainsFunc(f.Headers, func(h Header) bool {
-					return h.Start.Sub(f.Hint.stamp).Abs() > stampSlack
+					return h.Start.Sub(f.Hint.nameTime).Abs() > nameTimeTolerance
 				}))
 	}
 
@@ -76,7 +77,7 @@ func (q Search) Step(files []File) Reading {
 	}
 
 	r := s.choose(c, cmp.Or(d, &Database{catalog: c}))
-	if rest := unread(s.files, nil); len(r.Next) == 0 && q.All {
+	if rest := unreadFiles(s.files, nil); len(r.Next) == 0 && q.All {
 		r.Next = rest
 	} else if len(rest) > 0 {
 		r.Note = fmt.Sprintf("%d of %d files were not read, because their names and times suggest older backups or "+
@@ -87,21 +88,21 @@ func (q Search) Step(files []File) Reading {
 	return r
 }
 
-func (s *search) sort() {
+func (s *searchState) sort() {
 	slices.SortStableFunc(s.files, func(a, b *File) int { return s.latest(b).Compare(s.latest(a)) })
 }
 
 // latest is when a file's backup began at the latest, by the source's clock.
-func (s *search) latest(f *File) time.Time {
-	if s.stampsLie || f.Hint.stamp.IsZero() {
-		return f.Modified.Add(maxAhead)
+func (s *searchState) latest(f *File) time.Time {
+	if s.stampsLie || f.Hint.nameTime.IsZero() {
+		return f.Modified.Add(maxClockAhead)
 	}
 
-	return f.Hint.stamp
+	return f.Hint.nameTime
 }
 
 // began is the time of a set in the order of the files.
-func (s *search) began(set *chain.Set) time.Time {
+func (s *searchState) began(set *chain.Set) time.Time {
 	at := set.Start
 	for _, part := range set.Files {
 		if f := s.byKey[part.Key]; f != nil && s.latest(f).Before(at) {
@@ -112,20 +113,20 @@ func (s *search) began(set *chain.Set) time.Time {
 	return at
 }
 
-// unread returns the files that are not read yet and match. A nil function matches all.
-func unread(files []*File, match func(*File) bool) []*File {
+// unreadFiles returns the files that are not read yet and match. A nil function matches all.
+func unreadFiles(files []*File, match func(*File) bool) []*File {
 	return slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
 		return !f.Unread || (match != nil && !match(f))
 	})
 }
 
-func (s *search) since(at time.Time) func(*File) bool {
+func (s *searchState) since(at time.Time) func(*File) bool {
 	return func(f *File) bool { return !s.latest(f).Before(at) }
 }
 
 // findOurs takes the files that have the database's name, or are named like one with its backups. If no
 // file has the name, it takes all.
-func (s *search) findOurs(c *Catalog, d *Database, name string) (named bool) {
+func (s *searchState) findOurs(c *Catalog, d *Database, name string) (named bool) {
 	name = strings.ToLower(withoutPadding(name))
 
 	series := map[string]bool{}
@@ -137,7 +138,7 @@ func (s *search) findOurs(c *Catalog, d *Database, name string) (named bool) {
 		return len(withoutPadding(other)) <= len(name) || !hasWord(strings.ToLower(other), name)
 	})
 	for _, f := range s.files {
-		has := func(name string) bool { return hasWord(f.Hint.lower, strings.ToLower(name)) }
+		has := func(name string) bool { return hasWord(f.Hint.lowerName, strings.ToLower(name)) }
 		named = named || has(name)
 		if series[f.Hint.series] || (has(name) && !slices.ContainsFunc(longer, has)) {
 			s.ours = append(s.ours, f)
@@ -151,11 +152,11 @@ func (s *search) findOurs(c *Catalog, d *Database, name string) (named bool) {
 	return named
 }
 
-func (s *search) choose(c *Catalog, d *Database) (r Reading) {
+func (s *searchState) choose(c *Catalog, d *Database) (r Reading) {
 	name := cmp.Or(NameIn(s.Wanted), s.NewName)
 	// That the files have only one database is certain only when all are read, or all have its name.
 	guessed := s.Last == nil &&
-		len(c.fitting(name)) == 0 &&
+		len(c.historiesMatching(name)) == 0 &&
 		slices.ContainsFunc(s.files, func(f *File) bool {
 			return !hasWord(strings.ToLower(f.Key), strings.ToLower(d.Name))
 		})
@@ -175,13 +176,13 @@ func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 			base = last
 		}
 
-		r.use(&last)
+		r.markUseful(&last)
 	}
 
 	lacksBase := false
 	for _, b := range d.backups {
 		if last.LastLSN.Less(b.LastLSN) {
-			r.use(&b.Set)
+			r.markUseful(&b.Set)
 			lacksBase = lacksBase ||
 				(s.Last == nil &&
 					b.Kind == chain.Differential &&
@@ -189,17 +190,17 @@ func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 		}
 	}
 
-	switch rest := unread(s.ours, nil); {
+	switch rest := unreadFiles(s.ours, nil); {
 	case len(plan.Steps) == 0 && named && len(c.Locked()) > 0:
 	case lacksBase && len(rest) > 0:
-		r.Next = likelyFull(rest)
+		r.Next = likelyFullBackup(rest)
 	case len(plan.Steps) == 0 && len(rest) > 0:
-		r.Next = upToData(rest, len(c.backups))
-	case len(plan.Steps) == 0 && len(c.fitting(name)) > 1: // the user must choose a history
+		r.Next = filesUpToDataBackup(rest, len(c.backups))
+	case len(plan.Steps) == 0 && len(c.historiesMatching(name)) > 1: // the user must choose a history
 	case len(plan.Steps) == 0, guessed:
-		r.Next = upToData(unread(s.files, nil), len(c.backups))
+		r.Next = filesUpToDataBackup(unreadFiles(s.files, nil), len(c.backups))
 	default:
-		r.Next = s.after(s.began(&base), len(d.ownGap(last)) > 0)
+		r.Next = s.after(s.began(&base), len(d.gapInOwnHistory(last)) > 0)
 		if len(r.Next) == 0 {
 			r.Next, r.Note = s.suspects(plan, &last, s.spared(c, name))
 		}
@@ -208,36 +209,37 @@ func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 	return r
 }
 
-func (r *Reading) use(set *chain.Set) {
+func (r *Reading) markUseful(set *chain.Set) {
 	for _, f := range set.Files {
 		r.Useful[f.Key] = true
 	}
 }
 
-// upToData returns the first files, up to one that may be a data backup. With many backups it returns
+// filesUpToDataBackup returns the first files, up to one that may be a data backup. With many backups it returns
 // more, so that steps stay few.
-func upToData(files []*File, backups int) []*File {
-	if i := slices.IndexFunc(files, func(f *File) bool { return !f.Hint.log }); i >= 0 {
+func filesUpToDataBackup(files []*File, backups int) []*File {
+	if i := slices.IndexFunc(files, func(f *File) bool { return !f.Hint.isLog }); i >= 0 {
 		return files[:min(max(i+1, backups/50), len(files))]
 	}
 
 	return files
 }
 
-// likelyFull returns the first file that has the name and the size of a full backup, or all if none has such a name.
-func likelyFull(files []*File) []*File {
-	full := unread(files, func(f *File) bool { return !f.Hint.log && !f.Hint.differential })
+// likelyFullBackup returns the first file that has the name and the size of a full backup, or all if none
+// has such a name.
+func likelyFullBackup(files []*File) []*File {
+	full := unreadFiles(files, func(f *File) bool { return !f.Hint.isLog && !f.Hint.isDifferential })
 	if len(full) == 0 {
 		return files
 	}
 
 	largest := slices.MaxFunc(full, func(a, b *File) int { return cmp.Compare(a.Bytes, b.Bytes) }).Bytes
 
-	return unread(full, func(f *File) bool { return f.Bytes >= largest/2 })[:1]
+	return unreadFiles(full, func(f *File) bool { return f.Bytes >= largest/2 })[:1]
 }
 
 // after returns the files that must be read although there is a plan from a data backup at a time.
-func (s *search) after(base time.Time, gap bool) []*File {
+func (s *searchState) after(base time.Time, gap bool) []*File {
 	// The newest file and the newest log of each series show another server's history, and names in another time zone.
 	seen := map[string]bool{}
 	seenLog := map[string]bool{}
@@ -246,16 +248,16 @@ func (s *search) after(base time.Time, gap bool) []*File {
 	var next []*File
 	for _, f := range s.ours {
 		h := &f.Hint
-		if f.Unread && (recent(f) || f.Late || !seen[h.series] || (h.log && !seenLog[h.series])) {
+		if f.Unread && (recent(f) || f.Late || !seen[h.series] || (h.isLog && !seenLog[h.series])) {
 			next = append(next, f)
 		}
 
-		seen[h.series], seenLog[h.series] = true, seenLog[h.series] || h.log
+		seen[h.series], seenLog[h.series] = true, seenLog[h.series] || h.isLog
 	}
 
 	for _, wider := range [][]*File{s.ours, s.files} {
 		if gap && len(next) == 0 {
-			next = unread(wider, s.since(base.Add(-stampSlack)))
+			next = unreadFiles(wider, s.since(base.Add(-nameTimeTolerance)))
 		}
 	}
 
@@ -274,17 +276,17 @@ func (s *search) after(base time.Time, gap bool) []*File {
 		}
 	}
 
-	return unread(s.files, func(f *File) bool { return !seen[f.Hint.series] && smallest[f.Hint.series] == f })
+	return unreadFiles(s.files, func(f *File) bool { return !seen[f.Hint.series] && smallest[f.Hint.series] == f })
 }
 
 // spared returns the test for the files that can stay unread although they are newer than the last backup.
-func (s *search) spared(c *Catalog, name string) func(*File) bool {
+func (s *searchState) spared(c *Catalog, name string) func(*File) bool {
 	ofOther := namedLikeOthers(s.files, name)
 	known := c.Databases()
 
 	return func(f *File) bool {
 		has := func(other string) bool {
-			return !sameName(other, name) && hasWord(f.Hint.lower, strings.ToLower(other))
+			return !isSameName(other, name) && hasWord(f.Hint.lowerName, strings.ToLower(other))
 		}
 
 		return ((s.TrustNames || s.Follow) && ofOther(f)) || (s.Follow && slices.ContainsFunc(known, has))
@@ -293,8 +295,12 @@ func (s *search) spared(c *Catalog, name string) func(*File) bool {
 
 // suspects returns the files that may be newer than a plan's last one, and a clause that counts them. It takes those
 // that are spared, or were only copied later with many others, as far as the spare bytes go.
-func (s *search) suspects(plan chain.Restore, last *chain.Set, spared func(*File) bool) (next []*File, clause string) {
-	spare := plan.Bytes() + plan.Bytes()/spareShare
+func (s *searchState) suspects(
+	plan chain.Restore,
+	last *chain.Set,
+	spared func(*File) bool,
+) (next []*File, clause string) {
+	spare := plan.Bytes() + plan.Bytes()/extraReadDivisor
 	for _, f := range s.files {
 		if !f.Unread {
 			spare -= f.Bytes
@@ -308,7 +314,7 @@ func (s *search) suspects(plan chain.Restore, last *chain.Set, spared func(*File
 	end := s.byKey[last.Files[0].Key]
 	later := s.since(s.latest(end))
 
-	newer := unread(s.files, func(f *File) bool { return f.Modified.After(end.Modified) || later(f) })
+	newer := unreadFiles(s.files, func(f *File) bool { return f.Modified.After(end.Modified) || later(f) })
 	copiedAsWhole := s.misdatedFiles(end) > maxMisdatedFiles
 	for _, f := range newer {
 		mayBeLast := later(f) || !copiedAsWhole
@@ -326,7 +332,7 @@ func (s *search) suspects(plan chain.Restore, last *chain.Set, spared func(*File
 }
 
 // misdatedFiles counts the files that were stored after a file, although their names say that they are older.
-func (s *search) misdatedFiles(last *File) (count int) {
+func (s *searchState) misdatedFiles(last *File) (count int) {
 	for _, f := range s.files {
 		if f.Modified.After(last.Modified) && s.latest(f).Before(s.latest(last)) {
 			count++

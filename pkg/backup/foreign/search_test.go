@@ -303,8 +303,8 @@ func TestSearch_AfterARestart_SkipsWhatIsApplied(t *testing.T) {
 func FuzzHintOf(f *testing.F) {
 	f.Add(byFolders("é", "LOG", night), "É")
 	f.Fuzz(func(t *testing.T, name, word string) {
-		if h := HintOf(name + "/" + word + "/"); word != "" && !hasWord(h.lower, strings.ToLower(word)) {
-			t.Errorf("%q is not found in %q", word, h.lower)
+		if h := HintOf(name + "/" + word + "/"); word != "" && !hasWord(h.lowerName, strings.ToLower(word)) {
+			t.Errorf("%q is not found in %q", word, h.lowerName)
 		}
 
 		if o := ForecastOf([]File{{Name: name}, {Name: name + "/" + word + "/"}}, word); len(o.Newer) > 1 {
