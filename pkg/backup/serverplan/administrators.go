@@ -12,9 +12,9 @@ import (
 func (o Objects) Administrators() (names []string) {
 	roles := map[string]bool{"sysadmin": true, "securityadmin": true}
 	controls := func(l ag.Login) bool {
-		return slices.ContainsFunc(l.Roles, func(role string) bool { return roles[folded(role)] }) ||
+		return slices.ContainsFunc(l.Roles, func(role string) bool { return roles[normalizeName(role)] }) ||
 			slices.ContainsFunc(l.Permissions, func(p ag.ServerPermission) bool {
-				name := folded(p.Name)
+				name := normalizeName(p.Name)
 
 				return p.State != "DENY" &&
 					(strings.HasPrefix(name, "control") || strings.HasPrefix(name, "impersonate"))
@@ -25,7 +25,7 @@ func (o Objects) Administrators() (names []string) {
 		names = nil
 		for _, l := range o.AllLogins() {
 			if controls(l) && l.Kind == ag.LoginRole {
-				roles[folded(l.Name)] = true
+				roles[normalizeName(l.Name)] = true
 			} else if controls(l) {
 				names = append(names, l.Name)
 			}
@@ -37,4 +37,4 @@ func (o Objects) Administrators() (names []string) {
 	return slices.Compact(names)
 }
 
-func folded(name string) string { return strings.ToLower(strings.TrimSpace(name)) }
+func normalizeName(name string) string { return strings.ToLower(strings.TrimSpace(name)) }

@@ -11,29 +11,29 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// handover is how long an archive can still get backups after its successor was created.
-const handover = 10 * time.Minute
+// maxArchiveOverlap is how long an archive can still get backups after its successor was created.
+const maxArchiveOverlap = 10 * time.Minute
 
-// choose returns the archive that a request means.
-func choose(all []archive.Summary, r Request) (archive.Summary, error) {
+// chooseArchive returns the archive that a request means.
+func chooseArchive(all []archive.Summary, r Request) (archive.Summary, error) {
 	if r.Archive == "" {
-		return ofServer(all, r)
+		return chooseArchiveOfServer(all, r)
 	}
 
 	i := slices.IndexFunc(all, func(s archive.Summary) bool { return s.ID == r.Archive })
 	switch {
 	case i < 0:
-		return archive.Summary{}, refuse(backup.ObstacleArchive,
-			"the store has no archive "+r.Archive+" under that prefix", offer(all))
+		return archive.Summary{}, newRefusal(backup.ObstacleArchive,
+			"the store has no archive "+r.Archive+" under that prefix", remedyListingArchives(all))
 	case all[i].Err != nil:
-		return archive.Summary{}, refuse(backup.ObstacleArchive, all[i].Err.Error(), "update kubectl-mssql")
+		return archive.Summary{}, newRefusal(backup.ObstacleArchive, all[i].Err.Error(), "update kubectl-mssql")
 	}
 
 	return all[i], nil
 }
 
-// ofServer returns the newest archive that the server had by the requested time.
-func ofServer(all []archive.Summary, r Request) (archive.Summary, error) {
+// chooseArchiveOfServer returns the newest archive that the server had by the requested time.
+func chooseArchiveOfServer(all []archive.Summary, r Request) (archive.Summary, error) {
 	namespace, name, qualified := strings.Cut(r.Server, "/")
 	if !qualified {
 		namespace, name = r.Namespace, r.Server
@@ -41,22 +41,25 @@ func ofServer(all []archive.Summary, r Request) (archive.Summary, error) {
 
 	for _, s := range all {
 		if s.Err != nil && strings.HasPrefix(s.ID, name[:min(len(name), 20)]+"-") {
-			return s, refuse(backup.ObstacleArchive, s.Err.Error(), "update kubectl-mssql, or name another archive")
+			return s, newRefusal(backup.ObstacleArchive, s.Err.Error(), "update kubectl-mssql, or name another archive")
 		}
 	}
 
-	found := histories(all, func(s archive.Summary) bool { return s.Name == name && s.Namespace == namespace })
+	found := archivesWithUserData(all, func(s archive.Summary) bool {
+		return s.Name == name && s.Namespace == namespace
+	})
 	if len(found) == 0 && !qualified {
-		found = histories(all, func(s archive.Summary) bool { return s.Name == name })
+		found = archivesWithUserData(all, func(s archive.Summary) bool { return s.Name == name })
 	}
 
 	if len(found) == 0 {
-		return archive.Summary{}, refuse(backup.ObstacleArchive,
-			"the store has no backups of a server "+r.Server+" under that prefix", offer(all))
+		return archive.Summary{}, newRefusal(backup.ObstacleArchive,
+			"the store has no backups of a server "+r.Server+" under that prefix", remedyListingArchives(all))
 	}
 
 	if slices.ContainsFunc(found, func(s archive.Summary) bool { return s.Namespace != found[0].Namespace }) {
-		return archive.Summary{}, refuse(backup.ObstacleArchive, "several namespaces had a server "+name, offer(found))
+		return archive.Summary{}, newRefusal(backup.ObstacleArchive, "several namespaces had a server "+name,
+			remedyListingArchives(found))
 	}
 
 	i := max(slices.IndexFunc(found, func(s archive.Summary) bool {
@@ -67,18 +70,18 @@ func ofServer(all []archive.Summary, r Request) (archive.Summary, error) {
 	}
 
 	for _, older := range found[i+1:] {
-		if older.Newest.Sub(found[i].Created) > handover {
-			return archive.Summary{}, refuse(backup.ObstacleArchive,
+		if older.Newest.Sub(found[i].Created) > maxArchiveOverlap {
+			return archive.Summary{}, newRefusal(backup.ObstacleArchive,
 				"two servers with the name "+r.Server+" wrote to the store at the same time",
-				offer([]archive.Summary{found[i], older}))
+				remedyListingArchives([]archive.Summary{found[i], older}))
 		}
 	}
 
 	return found[i], nil
 }
 
-// histories returns the matching archives that have backups of user databases, the newest first.
-func histories(all []archive.Summary, match func(archive.Summary) bool) []archive.Summary {
+// archivesWithUserData returns the matching archives that have backups of user databases, the newest first.
+func archivesWithUserData(all []archive.Summary, match func(archive.Summary) bool) []archive.Summary {
 	found := slices.DeleteFunc(slices.Clone(all), func(s archive.Summary) bool {
 		return s.UserDatabases == 0 || !match(s)
 	})
@@ -87,10 +90,10 @@ func histories(all []archive.Summary, match func(archive.Summary) bool) []archiv
 	return found
 }
 
-// offer is the remedy that lists archives.
-func offer(all []archive.Summary) string {
+// remedyListingArchives is the remedy that lists archives.
+func remedyListingArchives(all []archive.Summary) string {
 	var texts []string
-	for _, s := range histories(all, func(archive.Summary) bool { return true }) {
+	for _, s := range archivesWithUserData(all, func(archive.Summary) bool { return true }) {
 		texts = append(texts, fmt.Sprintf("%s (%s/%s, until %s)", s.ID, s.Namespace, s.Name, humanize.Exact(s.Newest)))
 	}
 
@@ -103,13 +106,13 @@ func offer(all []archive.Summary) string {
 
 // checkNewer keeps a request that has stayed in Git for years from taking the server back to that old day. An unrelated
 // archive has no later state of the chosen databases.
-func checkNewer(all []archive.Summary, chosen archive.Summary, unrelated []contents, r Request) error {
-	newer := histories(all, func(s archive.Summary) bool {
+func checkNewer(all []archive.Summary, chosen archive.Summary, unrelated []archiveContents, r Request) error {
+	newer := archivesWithUserData(all, func(s archive.Summary) bool {
 		return s.Name == r.Name && s.Namespace == r.Namespace && s.ID != chosen.ID && s.Created.After(chosen.Created)
 	})
 	for len(newer) > 0 &&
 		newer[0].ID != r.IgnoredArchive &&
-		slices.ContainsFunc(unrelated, func(c contents) bool { return c.ID == newer[0].ID }) {
+		slices.ContainsFunc(unrelated, func(c archiveContents) bool { return c.ID == newer[0].ID }) {
 		newer = newer[1:]
 	}
 

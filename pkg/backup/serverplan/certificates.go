@@ -28,7 +28,7 @@ func (o *Objects) AddCertificates(
 	}
 
 	for _, set := range slices.Backward(sets) {
-		other, err := read(ctx, a, set, key)
+		other, err := readSet(ctx, a, set, key)
 		if err != nil && !concernsOneSet(err) {
 			return err
 		}
@@ -124,11 +124,11 @@ func (p *planner) refuseCertificate(ctx context.Context, database, thumbprint st
 	need := fmt.Sprintf("the backups of %s need the certificate 0x%s", database, thumbprint)
 
 	if recipient := saved.Recipient(thumbprint); recipient != "" {
-		return refuse(backup.ObstacleKey, need+", which archive "+p.Archive+" has only for another recovery key",
+		return newRefusal(backup.ObstacleKey, need+", which archive "+p.Archive+" has only for another recovery key",
 			"give both keys, one on each line; the public half of the other one is "+recipient)
 	}
 
-	return refuse(backup.ObstacleCertificate, need+", and the recovery key finds it nowhere in archive "+p.Archive,
+	return newRefusal(backup.ObstacleCertificate, need+", and the recovery key finds it nowhere in archive "+p.Archive,
 		"choose another time, or name only the other databases. If you have a copy of the certificate, "+
 			"create the server from a manifest, and then the certificate in its master")
 }

@@ -26,11 +26,11 @@ func (o Objects) For(contained bool) Objects {
 		o.Secrets.Inside = serverset.InsideSecrets{Hashes: o.Secrets.Hashes, Jobs: o.Secrets.Jobs}
 		o.Secrets.Jobs = nil
 	case !contained && o.Inside != nil:
-		o.Logins = before(o.Inside.Logins, o.Logins, sameLogin)
-		o.Messages = before(o.Inside.Messages, o.Messages, func(a, b ag.UserMessage) bool {
+		o.Logins = mergePreferring(o.Inside.Logins, o.Logins, isSameLogin)
+		o.Messages = mergePreferring(o.Inside.Messages, o.Messages, func(a, b ag.UserMessage) bool {
 			return a.Number == b.Number
 		})
-		o.Secrets.Jobs = before(in.Jobs, o.Secrets.Jobs, func(a, b ag.Job) bool {
+		o.Secrets.Jobs = mergePreferring(in.Jobs, o.Secrets.Jobs, func(a, b ag.Job) bool {
 			return strings.EqualFold(a.Name, b.Name)
 		})
 		hashes := map[string]string{}
@@ -44,12 +44,12 @@ func (o Objects) For(contained bool) Objects {
 	return o
 }
 
-func sameLogin(a, b ag.Login) bool {
+func isSameLogin(a, b ag.Login) bool {
 	return strings.EqualFold(a.Name, b.Name) || (a.Kind != ag.LoginRole && b.Kind != ag.LoginRole && a.SID == b.SID)
 }
 
-// before returns first, followed by the others that are not the same as one of those.
-func before[T any](first, others []T, same func(a, b T) bool) []T {
+// mergePreferring returns first, followed by the others that are not the same as one of those.
+func mergePreferring[T any](first, others []T, same func(a, b T) bool) []T {
 	return append(slices.Clone(first), slices.DeleteFunc(slices.Clone(others), func(x T) bool {
 		return slices.ContainsFunc(first, func(f T) bool { return same(f, x) })
 	})...)
@@ -58,11 +58,13 @@ func before[T any](first, others []T, same func(a, b T) bool) []T {
 // AllLogins returns the logins and server roles outside and inside, each name once.
 func (o Objects) AllLogins() []ag.Login { return o.For(false).Logins }
 
-// system reports whether a database is one of SQL Server's own: of the server, of the archive's contained
+// isSystemDatabase reports whether a database is one of SQL Server's own: of the server, of the archive's contained
 // group, or of the new one.
-func (p *planner) system(l archive.Listed) bool { return l.System() || p.ofGroup(l.Name) }
+func (p *planner) isSystemDatabase(l archive.Listed) bool {
+	return l.System() || p.isGroupSystemDatabase(l.Name)
+}
 
-func (p *planner) ofGroup(database string) bool {
+func (p *planner) isGroupSystemDatabase(database string) bool {
 	return p.objects.Containment().System(database) || p.request.Contained.System(database)
 }
 
@@ -70,26 +72,26 @@ func (p *planner) ofGroup(database string) bool {
 func (p *planner) noteContainment() {
 	switch was, is := p.objects.Inside != nil, p.request.Contained != ""; {
 	case was && !is:
-		p.note("archive %s is that of a contained group, and %s is not one: the group's logins and jobs become the "+
+		p.addNote("archive %s is that of a contained group, and %s is not one: the group's logins and jobs become the "+
 			"server's, and replace those of the same name", p.Archive, p.request.Name)
 	case is && !was && p.Set != "":
-		p.note("archive %s is not that of a contained group, and %s is one: "+
+		p.addNote("archive %s is not that of a contained group, and %s is one: "+
 			"the server's logins and jobs are restored inside the group", p.Archive, p.request.Name)
 	case was:
-		p.note("the contained group gets its logins and jobs back, but nothing else that was in %s and %s, "+
+		p.addNote("the contained group gets its logins and jobs back, but nothing else that was in %s and %s, "+
 			"such as credentials, linked servers and job history",
 			p.objects.Containment().Master(), p.objects.Containment().MSDB())
 	}
 }
 
-// list is [archive.List], but the master and msdb of a contained group do not count as user databases. A group that was
-// created again empty has backups of those, and must not hide the archive with the data.
-func list(ctx context.Context, s store.Store) ([]archive.Summary, error) {
+// listArchives is [archive.List], but the master and msdb of a contained group do not count as user databases. A group
+// that was created again empty has backups of those, and must not hide the archive with the data.
+func listArchives(ctx context.Context, s store.Store) ([]archive.Summary, error) {
 	all, err := archive.List(ctx, s)
 	for i := range all {
 		if n := all[i].UserDatabases; err == nil && (n == 1 || n == 2) {
-			var c contents
-			c, err = contentsOf(ctx, s, all[i])
+			var c archiveContents
+			c, err = readContents(ctx, s, all[i])
 			all[i].UserDatabases -= c.ofGroup
 		}
 	}

@@ -24,11 +24,11 @@ const plansAtOnce = 4
 // candidate is a database with what its planning has found.
 type candidate struct {
 	Database
-	// logged is true if its last step is a log, so that it can stop at an earlier moment.
-	logged bool
-	// broken is true if it has later backups that cannot be restored.
-	broken bool
-	notes  []string
+	// endsWithLog is true if its last step is a log, so that it can stop at an earlier moment.
+	endsWithLog bool
+	// hasUnusableLaterBackups is true if it has later backups that cannot be restored.
+	hasUnusableLaterBackups bool
+	notes                   []string
 	// certificates has the thumbprints that its steps name, and hasTDE is true if one of them is for TDE.
 	certificates []string
 	hasTDE       bool
@@ -42,18 +42,18 @@ func (p *planner) planDatabases(ctx context.Context) error {
 		return err
 	}
 
-	listed = slices.DeleteFunc(listed, p.system)
+	listed = slices.DeleteFunc(listed, p.isSystemDatabase)
 	if len(listed) == 0 {
-		return p.nothingThen(ctx)
+		return p.explainNoDatabase(ctx)
 	}
 
-	found, err := p.named(p.existing(listed), listed)
+	found, err := p.selectRequested(p.existingDatabases(listed), listed)
 	if err != nil {
 		return err
 	}
 
-	if err := each(ctx, found, func(ctx context.Context, c *candidate) error {
-		return p.try(ctx, c, p.request.At)
+	if err := forEachCandidate(ctx, found, func(ctx context.Context, c *candidate) error {
+		return p.planDatabaseAt(ctx, c, p.request.At)
 	}); err != nil {
 		return err
 	}
@@ -61,63 +61,65 @@ func (p *planner) planDatabases(ctx context.Context) error {
 	if p.request.At.IsZero() {
 		err = p.alignLatest(ctx, found)
 	} else {
-		err = p.reachRequested(ctx, found, listed)
+		err = p.checkRequestedTime(ctx, found, listed)
 	}
 
 	if err != nil {
 		return err
 	}
 
-	return p.finish(ctx, found)
+	return p.finishPlan(ctx, found)
 }
 
-// nothingThen says why the archive has no database at the requested moment.
-func (p *planner) nothingThen(ctx context.Context) error {
+// explainNoDatabase says why the archive has no database at the requested moment.
+func (p *planner) explainNoDatabase(ctx context.Context) error {
 	all, _, err := p.archive.Databases(ctx)
 	if err != nil {
 		return err
 	}
 
-	all = slices.DeleteFunc(all, p.system)
+	all = slices.DeleteFunc(all, p.isSystemDatabase)
 	if len(all) == 0 {
-		return refuse(backup.ObstacleArchive, "archive "+p.Archive+" has no backup of any database",
+		return newRefusal(backup.ObstacleArchive, "archive "+p.Archive+" has no backup of any database",
 			"name another archive")
 	}
 
 	first := slices.MinFunc(all, func(a, b archive.Listed) int { return a.First.Compare(b.First) }).First
 
-	return refuse(backup.ObstacleTime,
+	return newRefusal(backup.ObstacleTime,
 		fmt.Sprintf("%s is before the first backup in archive %s", humanize.Exact(p.request.At), p.Archive),
 		"choose a time after "+humanize.Exact(first))
 }
 
-// existing returns the databases that the server had. The archive alone cannot tell a dropped database from one whose
-// backups have failed, so the server's own list decides wherever it can.
-func (p *planner) existing(listed []archive.Listed) []*candidate {
+// existingDatabases returns the databases that the server had. The archive alone cannot tell a dropped database from
+// one whose backups have failed, so the server's own list decides wherever it can.
+func (p *planner) existingDatabases(listed []archive.Listed) []*candidate {
 	var found []*candidate
 	var gone []string
 	o := p.objects
 	// Of two databases with one name, the group's or else the primary's comes first.
-	slices.SortStableFunc(listed, func(a, b archive.Listed) int { return p.remoteness(a) - p.remoteness(b) })
+	slices.SortStableFunc(listed, func(a, b archive.Listed) int { return p.locationRank(a) - p.locationRank(b) })
 
 	for _, l := range listed {
-		d, known := p.inSet(l)
+		d, known := p.findInServerSet(l)
 		switch {
 		case d.Excluded: // its backups are from before that choice
 		case l.Staged && !known && p.Set != "":
 		case slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == l.Name }):
-			p.note("%s had another database %s outside the group, which is not restored", l.Server, l.Name)
-		case !known && (l.Stale || (p.Set != "" && p.remoteness(l) < 2 && l.Last.Before(o.Time) && !p.setIsLater())):
+			p.addNote("%s had another database %s outside the group, which is not restored", l.Server, l.Name)
+		case !known &&
+			(l.Stale ||
+				(p.Set != "" && p.locationRank(l) < 2 && l.Last.Before(o.Time) && !p.isSetAfterRequestedTime())):
 			gone = append(gone, l.Name)
 		default:
-			found = append(found, p.candidateOf(l, d, known))
+			found = append(found, p.newCandidate(l, d, known))
 		}
 	}
 
 	for _, d := range o.Databases {
 		switch {
-		case p.setIsLater(),
-			p.ofGroup(d.Name),
+		case p.isSetAfterRequestedTime(),
+			p.isGroupSystemDatabase(d.Name),
 			slices.ContainsFunc(found, func(c *candidate) bool {
 				return c.Name == d.Name || strings.EqualFold(c.Family, d.Family)
 			}):
@@ -138,20 +140,21 @@ func (p *planner) existing(listed []archive.Listed) []*candidate {
 		return slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == name })
 	})
 	if len(gone) > 0 && len(p.request.Databases) == 0 {
-		p.note("these databases had been dropped or renamed by then, and are not restored: %s", Some(gone))
+		p.addNote("these databases had been dropped or renamed by then, and are not restored: %s", Some(gone))
 	}
 
 	return found
 }
 
-// setIsLater reports whether the server's list is from after the requested moment, and so says little about that.
-func (p *planner) setIsLater() bool {
+// isSetAfterRequestedTime reports whether the server's list is from after the requested moment, and so
+// says little about that.
+func (p *planner) isSetAfterRequestedTime() bool {
 	return !p.request.At.IsZero() && p.objects.Time.After(p.request.At)
 }
 
-// remoteness is 0 for a database of the group, 1 for another one on the server that wrote the list, and 2
+// locationRank is 0 for a database of the group, 1 for another one on the server that wrote the list, and 2
 // on any other server.
-func (p *planner) remoteness(l archive.Listed) int {
+func (p *planner) locationRank(l archive.Listed) int {
 	switch l.Server {
 	case "":
 		return 0
@@ -162,7 +165,7 @@ func (p *planner) remoteness(l archive.Listed) int {
 	return 2
 }
 
-func (p *planner) inSet(l archive.Listed) (serverset.Database, bool) {
+func (p *planner) findInServerSet(l archive.Listed) (serverset.Database, bool) {
 	for _, d := range p.objects.Databases {
 		if d.Name == l.Name && (d.Family == "" || strings.EqualFold(d.Family, l.Family)) {
 			return d, true
@@ -172,7 +175,7 @@ func (p *planner) inSet(l archive.Listed) (serverset.Database, bool) {
 	return serverset.Database{}, false
 }
 
-func (p *planner) candidateOf(l archive.Listed, d serverset.Database, known bool) *candidate {
+func (p *planner) newCandidate(l archive.Listed, d serverset.Database, known bool) *candidate {
 	c := &candidate{Database: Database{Name: l.Name, Family: l.Family, Server: l.Server, Owner: d.Owner}}
 	// A database that has just joined is still outside in one of the two sources.
 	c.Outside = l.Server != "" && !d.Grouped && (p.objects.Group != "" || p.Set == "")
@@ -183,8 +186,8 @@ func (p *planner) candidateOf(l archive.Listed, d serverset.Database, known bool
 	return c
 }
 
-// named returns the databases that the request names, or all. One that was dropped can be named too.
-func (p *planner) named(found []*candidate, listed []archive.Listed) ([]*candidate, error) {
+// selectRequested returns the databases that the request names, or all. One that was dropped can be named too.
+func (p *planner) selectRequested(found []*candidate, listed []archive.Listed) ([]*candidate, error) {
 	if len(p.request.Databases) == 0 {
 		return found, nil
 	}
@@ -198,14 +201,14 @@ func (p *planner) named(found []*candidate, listed []archive.Listed) ([]*candida
 		case i >= 0:
 			chosen = append(chosen, found[i])
 		case j >= 0:
-			chosen = append(chosen, p.candidateOf(listed[j], serverset.Database{}, false))
+			chosen = append(chosen, p.newCandidate(listed[j], serverset.Database{}, false))
 		default:
 			var names []string
 			for _, l := range listed {
 				names = append(names, l.Name)
 			}
 
-			return nil, refuse(
+			return nil, newRefusal(
 				backup.ObstacleDatabase,
 				fmt.Sprintf("archive %s has no backup of a database %s from that time", p.Archive, name),
 				"it has "+Some(names),
@@ -216,8 +219,8 @@ func (p *planner) named(found []*candidate, listed []archive.Listed) ([]*candida
 	return chosen, nil
 }
 
-// each calls f for the databases that have not failed.
-func each(ctx context.Context, found []*candidate, f func(context.Context, *candidate) error) error {
+// forEachCandidate calls f for the databases that have not failed.
+func forEachCandidate(ctx context.Context, found []*candidate, f func(context.Context, *candidate) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(plansAtOnce)
 
@@ -230,8 +233,8 @@ func each(ctx context.Context, found []*candidate, f func(context.Context, *cand
 	return g.Wait()
 }
 
-// try plans a database to a moment. If there is no way, it records that and keeps the rest of c.
-func (p *planner) try(ctx context.Context, c *candidate, at time.Time) error {
+// planDatabaseAt plans a database to a moment. If there is no way, it records that and keeps the rest of c.
+func (p *planner) planDatabaseAt(ctx context.Context, c *candidate, at time.Time) error {
 	plan, err := p.archive.Plan(ctx, archive.Request{Database: c.Name, Family: c.Family, Server: c.Server, At: at})
 	c.unreachable, _ = errors.AsType[*chain.Unreachable](err)
 	if c.unreachable != nil {
@@ -242,13 +245,14 @@ func (p *planner) try(ctx context.Context, c *candidate, at time.Time) error {
 		return err
 	}
 
-	c.take(plan, at)
+	c.applyPlan(plan, at)
 
 	return nil
 }
 
-func (c *candidate) take(plan archive.Plan, at time.Time) {
-	c.At, c.Until, c.Bytes, c.broken = at, plan.Until, plan.Bytes(), c.broken || !plan.Newer.IsZero()
+func (c *candidate) applyPlan(plan archive.Plan, at time.Time) {
+	c.At, c.Until, c.Bytes, c.hasUnusableLaterBackups = at, plan.Until, plan.Bytes(),
+		c.hasUnusableLaterBackups || !plan.Newer.IsZero()
 	c.certificates = nil
 	for _, step := range plan.Steps {
 		c.certificates = append(c.certificates, step.Set.Certificates()...)
@@ -256,7 +260,7 @@ func (c *candidate) take(plan archive.Plan, at time.Time) {
 		c.FileBytes = max(c.FileBytes, step.Set.DatabaseBytes, step.Set.RawBytes)
 		c.LogBytes = max(c.LogBytes, step.Set.LogBytes)
 		c.Encrypted = c.Encrypted || step.Set.TDE != "" || step.Set.Encryptor != ""
-		c.logged = step.Set.Kind == chain.Log
+		c.endsWithLog = step.Set.Kind == chain.Log
 	}
 
 	for _, note := range plan.Notes {
@@ -266,8 +270,8 @@ func (c *candidate) take(plan archive.Plan, at time.Time) {
 	}
 }
 
-// longestRound bounds what is given up so that the databases have the same moment.
-const longestRound = time.Minute
+// maxAlignmentLoss bounds what is given up so that the databases have the same moment.
+const maxAlignmentLoss = time.Minute
 
 // alignLatest stops the databases of the last round of log backups at the same moment: the end of the first of these
 // backups. A database that has no backup in that round keeps its own end, because it was idle or the server was lost in
@@ -279,7 +283,7 @@ func (p *planner) alignLatest(ctx context.Context, found []*candidate) error {
 			newest = c.Until
 		}
 
-		if c.logged && c.Until.After(newestLog) {
+		if c.endsWithLog && c.Until.After(newestLog) {
 			newestLog = c.Until
 		}
 	}
@@ -294,7 +298,10 @@ func (p *planner) alignLatest(ctx context.Context, found []*candidate) error {
 	round := newestLog.Truncate(time.Duration(cmp.Or(p.objects.LogIntervalSeconds, 30)) * time.Second)
 	p.Until = newestLog
 	for _, c := range found {
-		if c.logged && c.Until.Before(p.Until) && !c.Until.Before(round) && newestLog.Sub(c.Until) <= longestRound {
+		if c.endsWithLog &&
+			c.Until.Before(p.Until) &&
+			!c.Until.Before(round) &&
+			newestLog.Sub(c.Until) <= maxAlignmentLoss {
 			p.Until = c.Until
 		}
 	}
@@ -304,47 +311,47 @@ func (p *planner) alignLatest(ctx context.Context, found []*candidate) error {
 	}
 
 	// Each gets a fixed moment, because a source that still runs adds backups.
-	return each(ctx, found, func(ctx context.Context, c *candidate) error {
-		if !c.logged {
+	return forEachCandidate(ctx, found, func(ctx context.Context, c *candidate) error {
+		if !c.endsWithLog {
 			return nil
 		}
 
-		err := p.try(ctx, c, slices.MinFunc([]time.Time{c.Until, p.Until}, time.Time.Compare))
+		err := p.planDatabaseAt(ctx, c, slices.MinFunc([]time.Time{c.Until, p.Until}, time.Time.Compare))
 		c.unreachable = nil // it keeps its latest moment
 
 		return err
 	})
 }
 
-// reachRequested refuses a moment that the backups do not reach. Only a database whose backups end earlier, as those of
-// an idle one do, is restored to that end instead.
-func (p *planner) reachRequested(ctx context.Context, found []*candidate, listed []archive.Listed) error {
+// checkRequestedTime refuses a moment that the backups do not reach. Only a database whose backups end earlier, as
+// those of an idle one do, is restored to that end instead.
+func (p *planner) checkRequestedTime(ctx context.Context, found []*candidate, listed []archive.Listed) error {
 	p.Until = p.request.At
 	newest := slices.MaxFunc(listed, func(a, b archive.Listed) int { return a.Last.Compare(b.Last) }).Last
 	if p.Until.After(newest) {
-		return refuse(backup.ObstacleTime,
+		return newRefusal(backup.ObstacleTime,
 			fmt.Sprintf("%s is after the newest backup in archive %s, of %s",
 				humanize.Exact(p.Until), p.Archive, humanize.Exact(newest)),
 			"choose an earlier time, or none for the latest moment")
 	}
 
-	err := each(ctx, found, func(ctx context.Context, c *candidate) error {
+	err := forEachCandidate(ctx, found, func(ctx context.Context, c *candidate) error {
 		if u := c.unreachable; u != nil && u.Reason == chain.TooLate && !u.Before.IsZero() {
-			return p.try(ctx, c, u.Before)
+			return p.planDatabaseAt(ctx, c, u.Before)
 		}
 
 		return nil
 	})
 	for _, c := range found {
 		if u := c.unreachable; err == nil && u != nil && (!u.Before.IsZero() || !u.After.IsZero()) {
-			return refuse(backup.ObstacleTime, u.Error(), "choose another time, or name only the other databases")
+			return newRefusal(backup.ObstacleTime, u.Error(), "choose another time, or name only the other databases")
 		}
 	}
 
 	return err
 }
 
-func (p *planner) finish(ctx context.Context, found []*candidate) error {
+func (p *planner) finishPlan(ctx context.Context, found []*candidate) error {
 	slices.SortStableFunc(found, func(a, b *candidate) int {
 		return cmp.Or(cmp.Compare(b.FileBytes, a.FileBytes), cmp.Compare(a.Name, b.Name))
 	})
@@ -355,7 +362,7 @@ func (p *planner) finish(ctx context.Context, found []*candidate) error {
 			c.Failure = c.unreachable.Error()
 		}
 
-		if c.Failure == "" && c.logged && !c.broken && c.Until.Before(p.Until) {
+		if c.Failure == "" && c.endsWithLog && !c.hasUnusableLaterBackups && c.Until.Before(p.Until) {
 			earlier = append(earlier, fmt.Sprintf("%s (%s)", c.Name, humanize.Exact(c.Until)))
 		}
 
@@ -395,10 +402,10 @@ func (p *planner) finish(ctx context.Context, found []*candidate) error {
 
 	switch {
 	case len(found) == 0:
-		return refuse(backup.ObstacleDatabase, "all databases in archive "+p.Archive+" had been dropped by then",
+		return newRefusal(backup.ObstacleDatabase, "all databases in archive "+p.Archive+" had been dropped by then",
 			"choose an earlier time")
 	case !slices.ContainsFunc(found, func(c *candidate) bool { return c.Failure == "" }):
-		return refuse(backup.ObstacleArchive,
+		return newRefusal(backup.ObstacleArchive,
 			"no database in archive "+p.Archive+" can be restored: "+found[0].Name+": "+found[0].Failure,
 			"name another archive")
 	}

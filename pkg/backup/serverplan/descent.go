@@ -21,18 +21,18 @@ import (
 // others can have expired.
 const firstBackupWithin = time.Hour
 
-// contents is what an archive has.
-type contents struct {
+// archiveContents is what an archive has.
+type archiveContents struct {
 	archive.Summary
-	// users are its user databases, and ofGroup counts the system databases of a contained group.
+	// users are its user databases, and isGroupSystemDatabase counts the system databases of a contained group.
 	users   []archive.Listed
 	ofGroup int
 	// fromStart is true if it still has its first backups.
 	fromStart bool
 }
 
-func contentsOf(ctx context.Context, s store.Store, of archive.Summary) (contents, error) {
-	c := contents{Summary: of}
+func readContents(ctx context.Context, s store.Store, of archive.Summary) (archiveContents, error) {
+	c := archiveContents{Summary: of}
 	a, err := archive.Open(ctx, s, of.ID)
 	if err != nil {
 		return c, err
@@ -60,15 +60,15 @@ func contentsOf(ctx context.Context, s store.Store, of archive.Summary) (content
 	return c, err
 }
 
-func (c contents) has(family string) bool {
+func (c archiveContents) has(family string) bool {
 	return slices.ContainsFunc(c.users, func(l archive.Listed) bool { return strings.EqualFold(l.Family, family) })
 }
 
-func (c contents) related(other contents) bool {
+func (c archiveContents) related(other archiveContents) bool {
 	return slices.ContainsFunc(c.users, func(l archive.Listed) bool { return other.has(l.Family) })
 }
 
-func (c contents) String() string {
+func (c archiveContents) String() string {
 	var names []string
 	var bytes int64
 	for _, l := range slices.Backward(c.users) {
@@ -90,12 +90,17 @@ func (c contents) String() string {
 	)
 }
 
-// lives reads the archives of one server that have user databases, the newest first.
-func lives(ctx context.Context, s store.Store, all []archive.Summary, of archive.Info) (found []contents, err error) {
-	for _, x := range histories(all, func(x archive.Summary) bool {
+// readArchivesOfServer reads the archives of one server that have user databases, the newest first.
+func readArchivesOfServer(
+	ctx context.Context,
+	s store.Store,
+	all []archive.Summary,
+	of archive.Info,
+) (found []archiveContents, err error) {
+	for _, x := range archivesWithUserData(all, func(x archive.Summary) bool {
 		return x.Name == of.Name && x.Namespace == of.Namespace
 	}) {
-		c, err := contentsOf(ctx, s, x)
+		c, err := readContents(ctx, s, x)
 		if err != nil {
 			return nil, err
 		}
@@ -114,9 +119,9 @@ func checkDescent(
 	all []archive.Summary,
 	chosen archive.Summary,
 	r Request,
-) (unrelated []contents, err error) {
-	found, err := lives(ctx, s, all, chosen.Info)
-	i := slices.IndexFunc(found, func(c contents) bool { return c.ID == chosen.ID })
+) (unrelated []archiveContents, err error) {
+	found, err := readArchivesOfServer(ctx, s, all, chosen.Info)
+	i := slices.IndexFunc(found, func(c archiveContents) bool { return c.ID == chosen.ID })
 	if i < 0 {
 		return nil, err
 	}
@@ -127,7 +132,7 @@ func checkDescent(
 			texts = append(texts, c.String())
 		}
 
-		return nil, refuse(backup.ObstacleArchive,
+		return nil, newRefusal(backup.ObstacleArchive,
 			fmt.Sprintf(
 				"archive %s has none of the databases of the earlier archive %s, as when %s was created again empty",
 				chosen.ID, found[i+1].ID, chosen.Name,
@@ -154,7 +159,7 @@ func Unrestored(ctx context.Context, s store.Store, own archive.Info, families [
 		return "", err
 	}
 
-	found, err := lives(ctx, s, all, own)
+	found, err := readArchivesOfServer(ctx, s, all, own)
 	var texts []string
 	for _, c := range found {
 		if slices.ContainsFunc(families, c.has) {

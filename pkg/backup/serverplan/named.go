@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// withBackup returns the archive of a server that has a named backup, or else its newest one.
-func withBackup(
+// findArchiveWithBackup returns the archive of a server that has a named backup, or else its newest one.
+func findArchiveWithBackup(
 	ctx context.Context,
 	from store.Store,
 	all []archive.Summary,
@@ -19,7 +19,7 @@ func withBackup(
 	name string,
 ) (archive.Summary, error) {
 	var found []archive.Summary
-	for _, s := range histories(all, func(s archive.Summary) bool {
+	for _, s := range archivesWithUserData(all, func(s archive.Summary) bool {
 		return s.Name == newest.Name && s.Namespace == newest.Namespace
 	}) {
 		a, err := archive.Open(ctx, from, s.ID)
@@ -35,7 +35,8 @@ func withBackup(
 	}
 
 	if len(found) > 1 {
-		return newest, refuse(backup.ObstacleArchive, "several archives have a backup named "+name, offer(found))
+		return newest, newRefusal(backup.ObstacleArchive, "several archives have a backup named "+name,
+			remedyListingArchives(found))
 	}
 
 	return append(found, newest)[0], nil
@@ -43,13 +44,13 @@ func withBackup(
 
 // readBackup reads the named backup of the request, whose time chooses the logins and jobs.
 func (p *planner) readBackup(ctx context.Context) (err error) {
-	p.backup, err = p.archive.Named(ctx, p.request.Backup)
+	p.namedBackup, err = p.archive.Named(ctx, p.request.Backup)
 	if e, ok := errors.AsType[*archive.NamedError](err); ok {
 		return &Refusal{Obstacle: e.Obstacle}
 	}
 
-	p.request.At = p.backup.Taken
-	p.Until = p.backup.Taken
+	p.request.At = p.namedBackup.Taken
+	p.Until = p.namedBackup.Taken
 
 	return err
 }
@@ -58,40 +59,40 @@ func (p *planner) readBackup(ctx context.Context) (err error) {
 func (p *planner) planBackup(ctx context.Context) error {
 	var found []*candidate
 	var listed []archive.Listed
-	for i := range p.backup.Sets {
-		if l := (archive.Listed{Database: p.backup.Sets[i].Database}); !p.system(l) {
-			d, known := p.inSet(l)
-			found = append(found, p.candidateOf(l, d, known))
+	for i := range p.namedBackup.Sets {
+		if l := (archive.Listed{Database: p.namedBackup.Sets[i].Database}); !p.isSystemDatabase(l) {
+			d, known := p.findInServerSet(l)
+			found = append(found, p.newCandidate(l, d, known))
 			listed = append(listed, l)
 		}
 	}
 
 	if len(found) == 0 {
-		return refuse(backup.ObstacleDatabase, "backup "+p.backup.Name+" has only system databases",
+		return newRefusal(backup.ObstacleDatabase, "backup "+p.namedBackup.Name+" has only system databases",
 			"choose another backup")
 	}
 
 	for _, d := range p.objects.Databases {
-		if !p.setIsLater() &&
-			!p.ofGroup(d.Name) &&
+		if !p.isSetAfterRequestedTime() &&
+			!p.isGroupSystemDatabase(d.Name) &&
 			!slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == d.Name }) {
 			p.Excluded = append(p.Excluded, archive.Database{Name: d.Name, Family: d.Family})
 		}
 	}
 
-	found, err := p.named(found, listed)
+	found, err := p.selectRequested(found, listed)
 	if err != nil {
 		return err
 	}
 
-	err = each(ctx, found, func(ctx context.Context, c *candidate) error {
-		plan, err := p.archive.PlanNamed(ctx, p.backup, c.Name)
+	err = forEachCandidate(ctx, found, func(ctx context.Context, c *candidate) error {
+		plan, err := p.archive.PlanNamed(ctx, p.namedBackup, c.Name)
 		if e, ok := errors.AsType[*archive.NamedError](err); ok {
 			c.Failure = e.Message
 			err = nil
 		}
 
-		c.take(plan, backup.NoMoment())
+		c.applyPlan(plan, backup.NoMoment())
 
 		return err
 	})
@@ -99,5 +100,5 @@ func (p *planner) planBackup(ctx context.Context) error {
 		return err
 	}
 
-	return p.finish(ctx, found)
+	return p.finishPlan(ctx, found)
 }

@@ -36,11 +36,11 @@ func ReadObjects(ctx context.Context, a *archive.Archive, set string, key server
 
 	i := slices.IndexFunc(all, func(o archive.ServerObject) bool { return o.Key == set })
 	if i < 0 {
-		return Objects{}, refuse(backup.ObstacleFile, a.Key(set)+" is missing in the store",
+		return Objects{}, newRefusal(backup.ObstacleFile, a.Key(set)+" is missing in the store",
 			"put it back from a version or a copy of the bucket")
 	}
 
-	return readWithLater(ctx, a, all[i:], key)
+	return readSetWithLaterCertificates(ctx, a, all[i:], key)
 }
 
 // ObjectsAt reads the objects that a plan for a moment has.
@@ -63,9 +63,9 @@ func (p *planner) findObjects(ctx context.Context) error {
 			continue
 		}
 
-		p.objects, err = readWithLater(ctx, p.archive, all[i:], p.request.Key)
+		p.objects, err = readSetWithLaterCertificates(ctx, p.archive, all[i:], p.request.Key)
 		if errors.Is(err, serverset.ErrDamaged) {
-			p.note("%s is damaged, so older logins and jobs are restored", o.Key)
+			p.addNote("%s is damaged, so older logins and jobs are restored", o.Key)
 			continue
 		}
 
@@ -77,7 +77,7 @@ func (p *planner) findObjects(ctx context.Context) error {
 		return err
 	}
 
-	p.note("archive %s has no logins, jobs or certificates, so only databases are restored", p.Archive)
+	p.addNote("archive %s has no logins, jobs or certificates, so only databases are restored", p.Archive)
 
 	return nil
 }
@@ -91,24 +91,24 @@ func (p *planner) noteMissingKey() {
 	}
 
 	if len(names) > 0 {
-		p.note("without the recovery key, these logins get random passwords, so set new ones: %s", Some(names))
+		p.addNote("without the recovery key, these logins get random passwords, so set new ones: %s", Some(names))
 	}
 
 	if o := p.objects; o.Jobs+o.Certificates > 0 {
-		p.note("without the recovery key, jobs (%d) and certificates (%d) are not restored", o.Jobs, o.Certificates)
+		p.addNote("without the recovery key, jobs (%d) and certificates (%d) are not restored", o.Jobs, o.Certificates)
 	}
 }
 
-// readWithLater reads the first of the sets. It adds the certificates of later ones, because the log backup that covers
-// a moment can need one that was created after it. The newest set has all that no person has dropped; two more are read
-// in case it does not open.
-func readWithLater(
+// readSetWithLaterCertificates reads the first of the sets. It adds the certificates of later ones, because the log
+// backup that covers a moment can need one that was created after it. The newest set has all that no person has
+// dropped; two more are read in case it does not open.
+func readSetWithLaterCertificates(
 	ctx context.Context,
 	a *archive.Archive,
 	sets []archive.ServerObject,
 	key serverset.Key,
 ) (Objects, error) {
-	o, err := read(ctx, a, sets[0], key)
+	o, err := readSet(ctx, a, sets[0], key)
 	if err != nil || key == nil {
 		return o, err
 	}
@@ -118,7 +118,7 @@ func readWithLater(
 			continue
 		}
 
-		later, err := read(ctx, a, set, key)
+		later, err := readSet(ctx, a, set, key)
 		if _, refused := errors.AsType[*Refusal](err); err != nil && !refused && !errors.Is(err, serverset.ErrDamaged) {
 			return Objects{}, err
 		}
@@ -135,7 +135,7 @@ func readWithLater(
 	return o, nil
 }
 
-func read(ctx context.Context, a *archive.Archive, at archive.ServerObject, key serverset.Key) (Objects, error) {
+func readSet(ctx context.Context, a *archive.Archive, at archive.ServerObject, key serverset.Key) (Objects, error) {
 	o := Objects{Time: at.Time}
 
 	data, err := a.GetServer(ctx, at)
@@ -155,10 +155,10 @@ func read(ctx context.Context, a *archive.Archive, at archive.ServerObject, key 
 	case err == nil:
 		return o, nil
 	case errors.Is(err, serverset.ErrWrongKey):
-		err = refuse(backup.ObstacleKey, "the recovery key does not open archive "+a.Info().ID,
+		err = newRefusal(backup.ObstacleKey, "the recovery key does not open archive "+a.Info().ID,
 			"use the key whose public half is "+o.Recipient)
 	case errors.Is(err, serverset.ErrNewerFormat):
-		err = refuse(backup.ObstacleVersion, fmt.Sprintf("cannot read %s: %v", at.Key, err), "update kubectl-mssql")
+		err = newRefusal(backup.ObstacleVersion, fmt.Sprintf("cannot read %s: %v", at.Key, err), "update kubectl-mssql")
 	case errors.Is(err, serverset.ErrDamaged):
 		err = fmt.Errorf("cannot read %s: %w", at.Key, err)
 	}

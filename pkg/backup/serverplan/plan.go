@@ -96,20 +96,20 @@ type Refusal struct {
 
 func (r *Refusal) Error() string { return r.String() }
 
-func refuse(reason backup.ObstacleReason, message, remedy string) error {
+func newRefusal(reason backup.ObstacleReason, message, remedy string) error {
 	return &Refusal{Obstacle: backup.Obstacle{Reason: reason, Message: message, Remedy: remedy}}
 }
 
 // Make plans a recovery, and returns the server's objects with it. An error is a [*Refusal] or one of the store.
 func Make(ctx context.Context, from store.Store, r Request) (Plan, Objects, error) {
-	all, err := list(ctx, from)
+	all, err := listArchives(ctx, from)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
 
-	chosen, err := choose(all, r)
+	chosen, err := chooseArchive(all, r)
 	if err == nil && r.Backup != "" && r.Archive == "" {
-		chosen, err = withBackup(ctx, from, all, chosen, r.Backup)
+		chosen, err = findArchiveWithBackup(ctx, from, all, chosen, r.Backup)
 		r.Archive = chosen.ID
 	}
 
@@ -123,7 +123,7 @@ func Make(ctx context.Context, from store.Store, r Request) (Plan, Objects, erro
 	}
 
 	if r.Own != nil {
-		own, err := list(ctx, r.Own)
+		own, err := listArchives(ctx, r.Own)
 		if err != nil {
 			return Plan{}, Objects{}, fmt.Errorf("cannot look for a newer archive in the store of spec.backup: %w", err)
 		}
@@ -155,7 +155,7 @@ func Make(ctx context.Context, from store.Store, r Request) (Plan, Objects, erro
 	}
 
 	for _, c := range unrelated {
-		p.note("a newer archive has other databases, which are not restored: %s", c)
+		p.addNote("a newer archive has other databases, which are not restored: %s", c)
 	}
 
 	p.noteContainment()
@@ -170,13 +170,13 @@ func Make(ctx context.Context, from store.Store, r Request) (Plan, Objects, erro
 // planner is the state of one call of [Make].
 type planner struct {
 	Plan
-	archive *archive.Archive
-	request Request
-	objects Objects
-	backup  archive.Named
+	archive     *archive.Archive
+	request     Request
+	objects     Objects
+	namedBackup archive.Named
 }
 
-func (p *planner) note(format string, args ...any) {
+func (p *planner) addNote(format string, args ...any) {
 	p.Notes = append(p.Notes, fmt.Sprintf(format, args...))
 }
 

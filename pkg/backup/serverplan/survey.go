@@ -22,9 +22,9 @@ func Survey(ctx context.Context, a *archive.Archive, r Request) (Plan, Objects, 
 		return Plan{}, Objects{}, err
 	}
 
-	listed = slices.DeleteFunc(listed, p.system)
+	listed = slices.DeleteFunc(listed, p.isSystemDatabase)
 
-	found, err := p.named(p.existing(listed), listed)
+	found, err := p.selectRequested(p.existingDatabases(listed), listed)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
@@ -42,7 +42,7 @@ func Survey(ctx context.Context, a *archive.Archive, r Request) (Plan, Objects, 
 	}
 
 	if len(excluded) > 0 {
-		p.note("these databases are excluded from backups or not online, and are not restored: %s", Some(excluded))
+		p.addNote("these databases are excluded from backups or not online, and are not restored: %s", Some(excluded))
 	}
 
 	return p.Plan, p.objects, nil
