@@ -30,9 +30,9 @@ func CredentialsFromSecret(
 	if location.Azure != nil {
 		c.SASToken, err = s.sasToken()
 	} else {
-		err = s.check([]string{backup.KeyAccessKeyID, backup.KeySecretAccessKey}, backup.KeySessionToken)
-		c.AccessKeyID, c.SecretAccessKey = s.value(backup.KeyAccessKeyID), s.value(backup.KeySecretAccessKey)
-		c.SessionToken = s.value(backup.KeySessionToken)
+		err = s.checkKeys([]string{backup.KeyAccessKeyID, backup.KeySecretAccessKey}, backup.KeySessionToken)
+		c.AccessKeyID, c.SecretAccessKey = s.tokenOf(backup.KeyAccessKeyID), s.tokenOf(backup.KeySecretAccessKey)
+		c.SessionToken = s.tokenOf(backup.KeySessionToken)
 	}
 
 	if err != nil {
@@ -67,33 +67,34 @@ type secret struct {
 	data   map[string][]byte
 }
 
-// value returns "" for a value that cannot be decoded, which check refuses.
-func (s secret) value(key string) string {
+// tokenOf returns "" for a value that cannot be decoded, which check refuses.
+func (s secret) tokenOf(key string) string {
 	token, _ := textfile.SecretToken(s.data[key])
 
 	return token
 }
 
-func (s secret) invalid(format string, args ...any) error {
+func (s secret) invalidError(format string, args ...any) error {
 	return &Error{Reason: ReasonInvalid, Message: fmt.Sprintf(format, args...), Remedy: "correct " + s.origin}
 }
 
-// check refuses keys that are missing, empty or not fit for a request.
-func (s secret) check(required []string, optional ...string) error {
+// checkKeys refuses keys that are missing, empty or not fit for a request.
+func (s secret) checkKeys(required []string, optional ...string) error {
 	missing := slices.DeleteFunc(slices.Clone(required), func(key string) bool { _, ok := s.data[key]; return ok })
 	if len(missing) > 0 {
-		return s.invalid("%s has no key %s (it has %s)", s.origin, strings.Join(missing, " and no key "), s.keys())
+		return s.invalidError("%s has no key %s (it has %s)",
+			s.origin, strings.Join(missing, " and no key "), s.listKeys())
 	}
 
 	for _, key := range slices.Concat(required, optional) {
 		v, err := textfile.SecretToken(s.data[key])
 		switch {
 		case err != nil:
-			return s.invalid("%s in %s %v", key, s.origin, err)
+			return s.invalidError("%s in %s %v", key, s.origin, err)
 		case v == "" && slices.Contains(required, key):
-			return s.invalid("%s in %s is empty", key, s.origin)
+			return s.invalidError("%s in %s is empty", key, s.origin)
 		case strings.ContainsFunc(v, func(r rune) bool { return r < ' ' || r > '~' }):
-			return s.invalid("%s in %s has a line break or a character that is not ASCII; "+
+			return s.invalidError("%s in %s has a line break or a character that is not ASCII; "+
 				"it must be one line of plain text, "+
 				"encoded as base64 only under data", key, s.origin)
 		}
@@ -102,7 +103,7 @@ func (s secret) check(required []string, optional ...string) error {
 	return nil
 }
 
-func (s secret) keys() string {
+func (s secret) listKeys() string {
 	if len(s.data) == 0 {
 		return "no keys"
 	}
@@ -111,11 +112,11 @@ func (s secret) keys() string {
 }
 
 func (s secret) sasToken() (string, error) {
-	if err := s.check([]string{backup.KeySASToken}); err != nil {
+	if err := s.checkKeys([]string{backup.KeySASToken}); err != nil {
 		return "", err
 	}
 
-	token := s.value(backup.KeySASToken)
+	token := s.tokenOf(backup.KeySASToken)
 	// The portal offers the token alone, in a URL and in a connection string.
 	if _, after, ok := strings.Cut(token, "SharedAccessSignature="); ok {
 		token, _, _ = strings.Cut(after, ";")
@@ -123,8 +124,10 @@ func (s secret) sasToken() (string, error) {
 
 	token = token[strings.LastIndex(token, "?")+1:]
 	if q, err := url.ParseQuery(token); err != nil || q.Get("sig") == "" || strings.ContainsAny(token, " #") {
-		return "", s.invalid("%s in %s is not a SAS token, which looks like sv=…&sig=…; an account key is not accepted",
-			backup.KeySASToken, s.origin)
+		return "", s.invalidError(
+			"%s in %s is not a SAS token, which looks like sv=…&sig=…; an account key is not accepted",
+			backup.KeySASToken, s.origin,
+		)
 	}
 
 	return token, nil

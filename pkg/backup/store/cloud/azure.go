@@ -32,7 +32,7 @@ func newAzure(l backup.Azure, c backup.Credentials, transport http.RoundTripper,
 
 	// An emulator has the account in the path, before the container.
 	if u.Path == "" || (strings.Contains(u.Host, ".blob.") && strings.Count(u.Path, "/") > 1) {
-		return nil, invalid(field+" does not end with the name of a container",
+		return nil, newInvalidError(field+" does not end with the name of a container",
 			"write "+field+" like "+example+", and folders in prefix")
 	}
 
@@ -53,10 +53,10 @@ func newAzure(l backup.Azure, c backup.Credentials, transport http.RoundTripper,
 	}
 
 	if u.Scheme != "https" {
-		return nil, invalid("a cloud identity cannot be used without TLS", "write "+field+" with https://")
+		return nil, newInvalidError("a cloud identity cannot be used without TLS", "write "+field+" with https://")
 	}
 
-	token, err := id.azure()
+	token, err := id.azureCredential()
 	if err != nil {
 		return nil, err
 	}
@@ -66,49 +66,49 @@ func newAzure(l backup.Azure, c backup.Credentials, transport http.RoundTripper,
 	return a, err
 }
 
-func (a *azure) put(ctx context.Context, key string, body *part) error {
+func (a *azure) putObject(ctx context.Context, key string, body *partBody) error {
 	_, err := a.client.NewBlockBlobClient(key).Upload(ctx, streaming.NopCloser(body),
 		&blockblob.UploadOptions{TransactionalValidation: blob.TransferValidationTypeMD5(body.md5)})
 
 	return err
 }
 
-func (a *azure) get(ctx context.Context, key string, offset, end int64) (content, error) {
+func (a *azure) getObject(ctx context.Context, key string, offset, end int64) (content, error) {
 	r, err := a.client.NewBlobClient(key).DownloadStream(ctx, &blob.DownloadStreamOptions{
 		Range: blob.HTTPRange{Offset: offset, Count: max(end-offset, 0)},
 	})
 
 	return content{
-		ReadCloser: r.Body,
-		length:     value(r.ContentLength),
-		etag:       string(value(r.ETag)),
-		span:       value(r.ContentRange),
+		ReadCloser:   r.Body,
+		length:       valueOrZero(r.ContentLength),
+		etag:         string(valueOrZero(r.ETag)),
+		contentRange: valueOrZero(r.ContentRange),
 	}, err
 }
 
-func (a *azure) stat(ctx context.Context, key string) (store.Object, error) {
+func (a *azure) statObject(ctx context.Context, key string) (store.Object, error) {
 	r, err := a.client.NewBlobClient(key).GetProperties(ctx, nil)
 
 	return store.Object{
-		Size:      value(r.ContentLength),
-		Modified:  value(r.LastModified),
-		Cold:      value(r.AccessTier) == string(blob.AccessTierArchive),
+		Size:      valueOrZero(r.ContentLength),
+		Modified:  valueOrZero(r.LastModified),
+		Cold:      valueOrZero(r.AccessTier) == string(blob.AccessTierArchive),
 		Versioned: r.VersionID != nil,
 	}, err
 }
 
-func (a *azure) remove(ctx context.Context, key string) error {
+func (a *azure) deleteObject(ctx context.Context, key string) error {
 	_, err := a.client.NewBlobClient(key).Delete(ctx, nil)
 	return err
 }
 
-func (a *azure) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
+func (a *azure) listObjects(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	if q.Folders {
 		pager := a.client.NewListBlobsHierarchyPager("/", &container.ListBlobsHierarchyOptions{Prefix: &q.Prefix})
 
-		return pages(ctx, pager, func(page container.ListBlobsHierarchyResponse) (found []store.Object) {
-			for _, p := range value(page.Segment).BlobPrefixes {
-				found = append(found, store.Object{Key: value(p.Name)})
+		return iteratePages(ctx, pager, func(page container.ListBlobsHierarchyResponse) (found []store.Object) {
+			for _, p := range valueOrZero(page.Segment).BlobPrefixes {
+				found = append(found, store.Object{Key: valueOrZero(p.Name)})
 			}
 
 			return found
@@ -117,24 +117,25 @@ func (a *azure) list(ctx context.Context, q store.Query) iter.Seq2[store.Object,
 
 	pager := a.client.NewListBlobsFlatPager(&container.ListBlobsFlatOptions{Prefix: &q.Prefix})
 
-	return pages(withStartFrom(ctx, q), pager, func(page container.ListBlobsFlatResponse) (found []store.Object) {
-		for _, b := range value(page.Segment).BlobItems {
-			// An account with a hierarchical namespace lists its folders too.
-			if p := value(b.Properties); value(p.ResourceType) != "directory" {
-				found = append(found, store.Object{
-					Key:      value(b.Name),
-					Size:     value(p.ContentLength),
-					Modified: value(p.LastModified),
-					Cold:     value(p.AccessTier) == blob.AccessTierArchive,
-				})
+	return iteratePages(withStartFrom(ctx, q), pager,
+		func(page container.ListBlobsFlatResponse) (found []store.Object) {
+			for _, b := range valueOrZero(page.Segment).BlobItems {
+				// An account with a hierarchical namespace lists its folders too.
+				if p := valueOrZero(b.Properties); valueOrZero(p.ResourceType) != "directory" {
+					found = append(found, store.Object{
+						Key:      valueOrZero(b.Name),
+						Size:     valueOrZero(p.ContentLength),
+						Modified: valueOrZero(p.LastModified),
+						Cold:     valueOrZero(p.AccessTier) == blob.AccessTierArchive,
+					})
+				}
 			}
-		}
 
-		return found
-	})
+			return found
+		})
 }
 
-func pages[P any](
+func iteratePages[P any](
 	ctx context.Context,
 	pager *runtime.Pager[P],
 	objects func(P) []store.Object,
@@ -159,10 +160,10 @@ func pages[P any](
 // abortUploads has nothing to do: Azure discards uncommitted blocks after a week.
 func (a *azure) abortUploads(context.Context, string, time.Time) (int, error) { return 0, nil }
 
-// begin returns what keeps the blocks of two uploads apart. All block IDs of a blob must have the same length.
-func (a *azure) begin(context.Context, string) (string, error) { return rand.Text()[:12], nil }
+// beginUpload returns what keeps the blocks of two uploads apart. All block IDs of a blob must have the same length.
+func (a *azure) beginUpload(context.Context, string) (string, error) { return rand.Text()[:12], nil }
 
-func (a *azure) putPart(ctx context.Context, key, id string, number int, body *part) (string, error) {
+func (a *azure) putPart(ctx context.Context, key, id string, number int, body *partBody) (string, error) {
 	block := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%s%06d", id, number))
 	_, err := a.client.NewBlockBlobClient(key).StageBlock(ctx, block, streaming.NopCloser(body),
 		&blockblob.StageBlockOptions{TransactionalValidation: blob.TransferValidationTypeMD5(body.md5)})
@@ -170,14 +171,14 @@ func (a *azure) putPart(ctx context.Context, key, id string, number int, body *p
 	return block, err
 }
 
-func (a *azure) finish(ctx context.Context, key, _ string, blocks []string) error {
+func (a *azure) finishUpload(ctx context.Context, key, _ string, blocks []string) error {
 	_, err := a.client.NewBlockBlobClient(key).CommitBlockList(ctx, blocks, nil)
 	return err
 }
 
-func (a *azure) abort(context.Context, string, string) error { return nil }
+func (a *azure) abortUpload(context.Context, string, string) error { return nil }
 
-func value[T any](p *T) (v T) {
+func valueOrZero[T any](p *T) (v T) {
 	if p != nil {
 		v = *p
 	}

@@ -15,8 +15,8 @@ func (s *remote) Download(ctx context.Context, key string, to io.Writer, progres
 		return 0, err
 	}
 
-	out := &sink{to: to, meter: &meter{progress: progress}}
-	err := s.read(ctx, key, "", out, 0)
+	out := &downloadWriter{to: to, progressMeter: &progressMeter{progress: progress}}
+	err := s.readRange(ctx, key, "", out, 0)
 
 	return out.at, err
 }
@@ -30,18 +30,18 @@ func (s *remote) ResumeDownload(
 	progress store.Progress,
 ) error {
 	var version string
-	err := s.small(ctx, operation{right: read, key: key}, func(ctx context.Context) error {
-		c, err := s.backend.get(ctx, s.prefix+key, 0, 1)
+	err := s.runSmallRequests(ctx, operation{permission: permissionRead, key: key}, func(ctx context.Context) error {
+		c, err := s.backend.getObject(ctx, s.prefix+key, 0, 1)
 		if err == nil {
 			_ = c.Close()
-		} else if a := ctx.Value(callKey{}).(*call).refusal; a == nil ||
+		} else if a := ctx.Value(callKey{}).(*callState).refusal; a == nil ||
 			(a.status != http.StatusNotImplemented && a.status != http.StatusRequestedRangeNotSatisfiable) {
 			return err
 		}
 
-		version = c.version()
-		if version == "" || c.span != fmt.Sprint("bytes 0-0/", size) {
-			return ownError{store.ErrNoRanges}
+		version = c.strongETag()
+		if version == "" || c.contentRange != fmt.Sprint("bytes 0-0/", size) {
+			return passThroughError{store.ErrNoRanges}
 		}
 
 		return nil
@@ -54,26 +54,26 @@ func (s *remote) ResumeDownload(
 		return err
 	}
 
-	m := &meter{progress: progress}
-	_, err = moveParts(ctx, size, s.limits.partSize, j, m, func(ctx context.Context, p store.Part) (string, error) {
-		return "", s.read(ctx, key, version, &sink{
-			to:    io.NewOffsetWriter(to, p.Offset),
-			at:    p.Offset,
-			meter: m,
+	m := &progressMeter{progress: progress}
+	_, err = transferParts(ctx, size, s.limits.partSize, j, m, func(ctx context.Context, p store.Part) (string, error) {
+		return "", s.readRange(ctx, key, version, &downloadWriter{
+			to:            io.NewOffsetWriter(to, p.Offset),
+			at:            p.Offset,
+			progressMeter: m,
 		}, p.Offset+p.Bytes)
 	})
 
 	return err
 }
 
-// read continues out up to end, or to the end of the object if that is 0. It compares the version of each answer
+// readRange continues out up to end, or to the end of the object if that is 0. It compares the version of each answer
 // itself, because not all stores heed If-Match.
-func (s *remote) read(ctx context.Context, key, version string, out *sink, end int64) error {
-	op := operation{right: read, key: key}
+func (s *remote) readRange(ctx context.Context, key, version string, out *downloadWriter, end int64) error {
+	op := operation{permission: permissionRead, key: key}
 
-	return s.persist(ctx, out.total, func() error {
-		return s.do(ctx, op, s.limits.silence, func(ctx context.Context) error {
-			c, err := s.backend.get(ctx, s.prefix+key, out.at, end)
+	return s.retryTransient(ctx, out.total, func() error {
+		return s.runRequests(ctx, op, s.limits.stallTimeout, func(ctx context.Context) error {
+			c, err := s.backend.getObject(ctx, s.prefix+key, out.at, end)
 			if err != nil {
 				return err
 			}
@@ -82,12 +82,12 @@ func (s *remote) read(ctx context.Context, key, version string, out *sink, end i
 
 			switch {
 			case out.at == 0 && end == 0:
-				version = c.version()
-			case c.version() == "" || !c.startsAt(out.at):
+				version = c.strongETag()
+			case c.strongETag() == "" || !c.startsAt(out.at):
 				return store.ErrNoRanges
-			case c.version() != version:
-				return ownError{
-					failure(store.ReasonDamaged, "find out what else writes to it",
+			case c.strongETag() != version:
+				return passThroughError{
+					newStoreError(store.ReasonDamaged, "find out what else writes to it",
 						"%s changed on its way from %s", key, s.host()),
 				}
 			}
@@ -103,25 +103,25 @@ func (s *remote) read(ctx context.Context, key, version string, out *sink, end i
 
 func (c content) startsAt(offset int64) bool {
 	var first int64
-	_, err := fmt.Sscanf(c.span, "bytes %d-", &first)
+	_, err := fmt.Sscanf(c.contentRange, "bytes %d-", &first)
 
 	return err == nil && first == offset
 }
 
-// sink takes an object from the offset at on.
-type sink struct {
+// downloadWriter takes an object from the offset at on.
+type downloadWriter struct {
 	to io.Writer
 	at int64
-	*meter
+	*progressMeter
 }
 
-func (s *sink) Write(p []byte) (int, error) {
+func (s *downloadWriter) Write(p []byte) (int, error) {
 	n, err := s.to.Write(p)
 	s.at += int64(n)
 	s.add(int64(n))
 
 	if err != nil {
-		return n, ownError{err}
+		return n, passThroughError{err}
 	}
 
 	return n, nil

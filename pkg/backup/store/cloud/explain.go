@@ -16,28 +16,32 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// right is a kind of request, with what a user grants to allow it.
-type right struct{ verb, s3, sas string }
+// permission is a kind of request, with what a user grants to allow it.
+type permission struct{ verb, s3, sas string }
 
 var (
-	list   = right{verb: "list", s3: "s3:ListBucket", sas: "l"}
-	write  = right{verb: "write to", s3: "s3:PutObject", sas: "w"}
-	read   = right{verb: "read from", s3: "s3:GetObject", sas: "r"}
-	remove = right{verb: "delete from", s3: "s3:DeleteObject", sas: "d"}
-	abort  = right{verb: "abort uploads in", s3: "s3:ListBucketMultipartUploads and s3:AbortMultipartUpload", sas: "d"}
+	permissionList   = permission{verb: "list", s3: "s3:ListBucket", sas: "l"}
+	permissionWrite  = permission{verb: "write to", s3: "s3:PutObject", sas: "w"}
+	permissionRead   = permission{verb: "read from", s3: "s3:GetObject", sas: "r"}
+	permissionDelete = permission{verb: "delete from", s3: "s3:DeleteObject", sas: "d"}
+	permissionAbort  = permission{
+		verb: "abort uploads in",
+		s3:   "s3:ListBucketMultipartUploads and s3:AbortMultipartUpload",
+		sas:  "d",
+	}
 )
 
 type operation struct {
-	right
+	permission
 	key string
 }
 
-func failure(reason store.Reason, remedy, format string, args ...any) *store.Error {
+func newStoreError(reason store.Reason, remedy, format string, args ...any) *store.Error {
 	return &store.Error{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy}
 }
 
 // explain turns the error of a client into one sentence. It never quotes that error, which can hold a URL with a token.
-func (p place) explain(op operation, c *call, err error) *store.Error {
+func (p storeInfo) explain(op operation, c *callState, err error) *store.Error {
 	var noIdentity *identityError
 	switch {
 	case errors.As(err, &noIdentity):
@@ -51,31 +55,31 @@ func (p place) explain(op operation, c *call, err error) *store.Error {
 	case errors.Is(err, context.DeadlineExceeded):
 		return p.disconnected(err)
 	case errors.Is(err, store.ErrNoRanges):
-		return failure(store.ReasonOther, "check the network to the store",
+		return newStoreError(store.ReasonOther, "check the network to the store",
 			"the download of %s broke, and %s cannot continue it", op.key, p.host())
 	}
 
-	return failure(store.ReasonProtocol, "check "+p.addressField(), "%s does not answer like %s",
+	return newStoreError(store.ReasonProtocol, "check "+p.addressField(), "%s does not answer like %s",
 		p.host(), p.choose("an S3 store", "Azure Blob Storage"))
 }
 
 // withoutIdentity tells a provider that refuses from one that cannot be reached.
-func (p place) withoutIdentity(e *identityError) *store.Error {
+func (p storeInfo) withoutIdentity(e *identityError) *store.Error {
 	what := fmt.Sprintf("the pod gets no credentials for %s from %s", p.host(), e.source)
 	give := "give the pod's ServiceAccount a cloud identity, or name a Secret in " +
 		p.choose("store.s3", "store.azure") + ".credentialsSecretRef"
-	if e.silent == nil {
-		return failure(store.ReasonKey, give, "%s%s", what, identityCode(e.cause))
+	if e.unreachableHost == nil {
+		return newStoreError(store.ReasonKey, give, "%s%s", what, identityCode(e.cause))
 	}
 
 	reason := store.ReasonUnreachable
-	remedy := "check that the network policies and any proxy let the pod reach " + *e.silent
-	if e.ofNode {
+	remedy := "check that the network policies and any proxy let the pod reach " + *e.unreachableHost
+	if e.isNodeIdentity {
 		reason = store.ReasonKey
 		remedy = give + "; to use the node's identity, " + remedy
 	}
 
-	return failure(reason, remedy, "%s: %s does not answer", what, *e.silent)
+	return newStoreError(reason, remedy, "%s: %s does not answer", what, *e.unreachableHost)
 }
 
 var identityCodes = regexp.MustCompile(
@@ -92,7 +96,7 @@ func identityCode(err error) string {
 }
 
 // disconnected explains a request that got no complete answer.
-func (p place) disconnected(err error) *store.Error {
+func (p storeInfo) disconnected(err error) *store.Error {
 	var (
 		dns         *net.DNSError
 		network     *net.OpError
@@ -108,10 +112,10 @@ func (p place) disconnected(err error) *store.Error {
 	case errors.As(err, &certificate):
 		return p.untrusted(certificate.Err)
 	case errors.As(err, &network) && network.Op == "proxyconnect":
-		return failure(store.ReasonUnreachable, "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY",
+		return newStoreError(store.ReasonUnreachable, "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY",
 			"the proxy for %s is unreachable", host)
 	case errors.As(err, &record), errors.Is(err, http.ErrSchemeMismatch):
-		return failure(store.ReasonProtocol, "write "+field+" with http://, or with the port that has TLS",
+		return newStoreError(store.ReasonProtocol, "write "+field+" with http://, or with the port that has TLS",
 			"%s does not use TLS", host)
 	case errors.As(err, &dns) && dns.IsNotFound:
 		remedy := "correct " + field
@@ -119,24 +123,24 @@ func (p place) disconnected(err error) *store.Error {
 			remedy += ", or set store.s3.addressingStyle to Path"
 		}
 
-		return failure(store.ReasonDNS, remedy, "the host name %s does not exist", dns.Name)
+		return newStoreError(store.ReasonDNS, remedy, "the host name %s does not exist", dns.Name)
 	case errors.As(err, &dns):
-		return failure(store.ReasonDNS, "check the cluster's DNS", "the DNS server does not resolve %s", dns.Name)
+		return newStoreError(store.ReasonDNS, "check the cluster's DNS", "the DNS server does not resolve %s", dns.Name)
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return failure(store.ReasonUnreachable, reach, "%s refuses the connection", host)
+		return newStoreError(store.ReasonUnreachable, reach, "%s refuses the connection", host)
 	case errors.Is(err, errStalled), errors.As(err, &timeout) && timeout.Timeout():
-		return failure(store.ReasonTimeout, reach, "%s does not respond in time", host)
+		return newStoreError(store.ReasonTimeout, reach, "%s does not respond in time", host)
 	case errors.As(err, &network) && network.Op == "dial":
-		return failure(store.ReasonUnreachable, reach, "%s is unreachable", host)
+		return newStoreError(store.ReasonUnreachable, reach, "%s is unreachable", host)
 	case strings.HasPrefix(p.address(), "http://"):
 		// A server that expects TLS can close the connection without an answer.
 		reach += "; if the store uses TLS, write https://"
 	}
 
-	return failure(store.ReasonUnreachable, reach, "the connection to %s broke", host)
+	return newStoreError(store.ReasonUnreachable, reach, "the connection to %s broke", host)
 }
 
-func (p place) address() string {
+func (p storeInfo) address() string {
 	if p.location.S3 != nil {
 		return p.location.S3.Endpoint
 	}
@@ -144,15 +148,15 @@ func (p place) address() string {
 	return p.location.Azure.ContainerURL
 }
 
-func (p place) untrusted(err error) *store.Error {
+func (p storeInfo) untrusted(err error) *store.Error {
 	var name x509.HostnameError
 	var invalid x509.CertificateInvalidError
 	switch {
 	case errors.As(err, &name):
-		return failure(store.ReasonCertificate, "use a name from the certificate in "+p.addressField(),
+		return newStoreError(store.ReasonCertificate, "use a name from the certificate in "+p.addressField(),
 			"the certificate of %s is not valid for the name %s", p.host(), name.Host)
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
-		return failure(store.ReasonCertificate, "renew the store's certificate, or correct the clock of the node",
+		return newStoreError(store.ReasonCertificate, "renew the store's certificate, or correct the clock of the node",
 			"the certificate of %s is valid only from %s to %s",
 			p.host(), humanize.RFC3339(invalid.Cert.NotBefore), humanize.RFC3339(invalid.Cert.NotAfter))
 	}
@@ -160,9 +164,9 @@ func (p place) untrusted(err error) *store.Error {
 	remedy := p.choose("put the certificate of that CA in a ConfigMap and name it in store.s3.caConfigMapRef",
 		"check store.azure.containerURL and any proxy that inspects TLS")
 	if p.credentials.CA != "" {
-		return failure(store.ReasonCertificate, remedy,
+		return newStoreError(store.ReasonCertificate, remedy,
 			"the certificate of %s is signed by another CA than the configured one", p.host())
 	}
 
-	return failure(store.ReasonCertificate, remedy, "the certificate of %s is signed by an unknown CA", p.host())
+	return newStoreError(store.ReasonCertificate, remedy, "the certificate of %s is signed by an unknown CA", p.host())
 }

@@ -47,10 +47,10 @@ func serve(t *testing.T, h http.HandlerFunc) string {
 func mustOpen(t *testing.T, c backup.Credentials, getenv func(string) string) *remote {
 	t.Helper()
 	l := defaultLimits
-	l.pause = time.Millisecond
+	l.firstRetryDelay = time.Millisecond
 	l.partSize = 1000
 
-	s, err := open(c.For, c, l, getenv)
+	s, err := openRemote(c.For, c, l, getenv)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -261,11 +261,11 @@ func TestASilentStoreEndsEachCall(t *testing.T) {
 	eachKind(t, func(t *testing.T, in func(string) backup.Credentials) {
 		url := serve(t, func(http.ResponseWriter, *http.Request) { <-t.Context().Done() })
 		s := mustOpen(t, in(url), noEnv)
-		s.limits.silence = 20 * time.Millisecond
+		s.limits.stallTimeout = 20 * time.Millisecond
 		wantFailure(t, s.Upload(t.Context(), "a", strings.NewReader("a"), 1, nil), store.ReasonTimeout,
 			"does not respond in time")
-		s.limits.silence = time.Hour
-		s.limits.call = 20 * time.Millisecond
+		s.limits.stallTimeout = time.Hour
+		s.limits.callTimeout = 20 * time.Millisecond
 		_, err := s.Stat(t.Context(), "a")
 		wantFailure(t, err, store.ReasonTimeout, "does not respond in time")
 	})

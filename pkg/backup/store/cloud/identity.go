@@ -31,28 +31,29 @@ const identityTimeout = 10 * time.Second
 type identity struct {
 	getenv    func(string) string
 	transport http.RoundTripper
-	// silent is the host of the last request if that got no answer, and otherwise nil. The clients' errors do not tell.
-	silent atomic.Pointer[string]
+	// unreachableHost is the host of the last request if that got no answer, and otherwise nil. The
+	// clients' errors do not tell.
+	unreachableHost atomic.Pointer[string]
 }
 
 // identityError is a failure to obtain credentials. Its cause is not shown, because it can quote a token.
 type identityError struct {
 	provider
 	cause error
-	// silent is the host that did not answer. It is nil after a refusal.
-	silent *string
+	// unreachableHost is the host that did not answer. It is nil after a refusal.
+	unreachableHost *string
 }
 
 // provider is where credentials come from.
 type provider struct {
 	id     *identity
 	source string
-	// ofNode is true for the node's identity, which is tried when the pod has none, also outside any cloud.
-	ofNode bool
+	// isNodeIdentity is true for the node's identity, which is tried when the pod has none, also outside any cloud.
+	isNodeIdentity bool
 }
 
-func (p provider) failed(err error) error {
-	return &identityError{provider: p, cause: err, silent: p.id.silent.Load()}
+func (p provider) wrapError(err error) error {
+	return &identityError{provider: p, cause: err, unreachableHost: p.id.unreachableHost.Load()}
 }
 
 func (e *identityError) Error() string { return "no credentials from " + e.source }
@@ -84,17 +85,18 @@ func (id *identity) RoundTrip(r *http.Request) (*http.Response, error) {
 		silent = new(r.URL.Host)
 	}
 
-	id.silent.Store(silent)
+	id.unreachableHost.Store(silent)
 
 	return resp, err
 }
 
-func (id *identity) client() *http.Client {
+func (id *identity) newHTTPClient() *http.Client {
 	return &http.Client{Transport: id, Timeout: identityTimeout}
 }
 
-// allowMetadata refuses the node's metadata service where it is turned off, and in tests that name no mock for it.
-func (id *identity) allowMetadata(endpoint, field string) error {
+// checkMetadataAllowed refuses the node's metadata service where it is turned off, and in tests that name
+// no mock for it.
+func (id *identity) checkMetadataAllowed(endpoint, field string) error {
 	if !strings.EqualFold(id.getenv(EnvNoMetadata), "true") && (endpoint != "" || !testing.Testing()) {
 		return nil
 	}
@@ -106,8 +108,8 @@ func (id *identity) allowMetadata(endpoint, field string) error {
 	}
 }
 
-func (id *identity) aws(region string) (*credentials.Credentials, error) {
-	p := &awsIdentity{IAM: credentials.IAM{Client: id.client(), Region: region}, provider: provider{id: id}}
+func (id *identity) awsCredentials(region string) (*credentials.Credentials, error) {
+	p := &awsIdentity{IAM: credentials.IAM{Client: id.newHTTPClient(), Region: region}, provider: provider{id: id}}
 	switch {
 	case id.getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "":
 		p.source, p.Endpoint = "AWS STS for the role "+id.getenv("AWS_ROLE_ARN"), id.getenv("AWS_ENDPOINT_URL_STS")
@@ -116,9 +118,9 @@ func (id *identity) aws(region string) (*credentials.Credentials, error) {
 	) != "":
 		p.source = "the EKS Pod Identity agent"
 	default:
-		p.ofNode = true
+		p.isNodeIdentity = true
 		p.source, p.Endpoint = "the instance profile of the node", id.getenv("AWS_EC2_METADATA_SERVICE_ENDPOINT")
-		if err := id.allowMetadata(p.Endpoint, "store.s3"); err != nil {
+		if err := id.checkMetadataAllowed(p.Endpoint, "store.s3"); err != nil {
 			return nil, err
 		}
 	}
@@ -134,14 +136,14 @@ type awsIdentity struct {
 func (p *awsIdentity) RetrieveWithCredContext(cc *credentials.CredContext) (credentials.Value, error) {
 	v, err := p.IAM.RetrieveWithCredContext(cc)
 	if err != nil {
-		return v, p.failed(err)
+		return v, p.wrapError(err)
 	}
 
 	return v, nil
 }
 
-func (id *identity) azure() (azcore.TokenCredential, error) {
-	options := azcore.ClientOptions{Transport: id.client()}
+func (id *identity) azureCredential() (azcore.TokenCredential, error) {
+	options := azcore.ClientOptions{Transport: id.newHTTPClient()}
 	clientID := id.getenv("AZURE_CLIENT_ID")
 
 	c := azureIdentity{provider: provider{id: id}}
@@ -152,7 +154,7 @@ func (id *identity) azure() (azcore.TokenCredential, error) {
 		c.next, err = azidentity.NewWorkloadIdentityCredential(
 			&azidentity.WorkloadIdentityCredentialOptions{ClientOptions: options, DisableInstanceDiscovery: true})
 	} else {
-		if err := id.allowMetadata(id.getenv("IDENTITY_ENDPOINT"), "store.azure"); err != nil {
+		if err := id.checkMetadataAllowed(id.getenv("IDENTITY_ENDPOINT"), "store.azure"); err != nil {
 			return nil, err
 		}
 
@@ -163,12 +165,12 @@ func (id *identity) azure() (azcore.TokenCredential, error) {
 		}
 
 		c.source = "the managed identity of the node"
-		c.ofNode = true
+		c.isNodeIdentity = true
 		c.next, err = azidentity.NewManagedIdentityCredential(o)
 	}
 
 	if err != nil {
-		return nil, invalid(fmt.Sprintf("the cloud identity of the pod is incomplete: %v", err),
+		return nil, newInvalidError(fmt.Sprintf("the cloud identity of the pod is incomplete: %v", err),
 			"check the annotations of the pod's ServiceAccount, or name a Secret in store.azure.credentialsSecretRef")
 	}
 
@@ -183,7 +185,7 @@ type azureIdentity struct {
 func (c azureIdentity) GetToken(ctx context.Context, o policy.TokenRequestOptions) (azcore.AccessToken, error) {
 	token, err := c.next.GetToken(ctx, o)
 	if err != nil {
-		return token, c.failed(err)
+		return token, c.wrapError(err)
 	}
 
 	return token, nil

@@ -169,6 +169,6 @@ func TestCloudIdentities(t *testing.T) {
 
 // No client is created here, so a failure of this test sends nothing.
 func TestTestsCannotUseTheMetadataService(t *testing.T) {
-	wantFailure(t, (&identity{getenv: noEnv}).allowMetadata("", "store.s3"), store.ReasonKey,
+	wantFailure(t, (&identity{getenv: noEnv}).checkMetadataAllowed("", "store.s3"), store.ReasonKey,
 		"the pod has no cloud identity")
 }

@@ -14,19 +14,19 @@ import (
 
 // limits are the sizes and times of a store.
 type limits struct {
-	call     time.Duration // for a small request with its retries
-	silence  time.Duration // without a byte in either direction
-	assembly time.Duration // for the store to join the parts of an upload
-	pause    time.Duration // before the first repetition of a part; it doubles
-	partSize int64
+	callTimeout     time.Duration // for a small request with its retries
+	stallTimeout    time.Duration // without a byte in either direction
+	assemblyTimeout time.Duration // for the store to join the parts of an upload
+	firstRetryDelay time.Duration // before the first repetition of a part; it doubles
+	partSize        int64
 }
 
 var defaultLimits = limits{
-	call:     time.Minute,
-	silence:  30 * time.Second,
-	assembly: 10 * time.Minute,
-	pause:    time.Second,
-	partSize: store.PartBytes,
+	callTimeout:     time.Minute,
+	stallTimeout:    30 * time.Second,
+	assemblyTimeout: 10 * time.Minute,
+	firstRetryDelay: time.Second,
+	partSize:        store.PartBytes,
 }
 
 // Open returns the store at a location. It sends no request. The credentials must be for that location; without keys
@@ -35,7 +35,7 @@ var defaultLimits = limits{
 // The store is also an [io.Closer]. Closing is optional: it closes idle connections at once instead of
 // after 30 seconds.
 func Open(location backup.Location, credentials backup.Credentials) (store.Store, error) {
-	s, err := open(location, credentials, defaultLimits, os.Getenv)
+	s, err := openRemote(location, credentials, defaultLimits, os.Getenv)
 	if err != nil {
 		return nil, err
 	}
@@ -43,18 +43,18 @@ func Open(location backup.Location, credentials backup.Credentials) (store.Store
 	return s, nil
 }
 
-func open(
+func openRemote(
 	location backup.Location,
 	credentials backup.Credentials,
 	l limits,
 	getenv func(string) string,
 ) (*remote, error) {
 	if (location.S3 == nil) == (location.Azure == nil) {
-		return nil, invalid("the store must have exactly one of s3 and azure", "set store.s3 or store.azure")
+		return nil, newInvalidError("the store must have exactly one of s3 and azure", "set store.s3 or store.azure")
 	}
 
-	if !sameService(location, credentials.For) {
-		return nil, invalid("the credentials for "+location.Host()+" have not arrived yet",
+	if !isSameService(location, credentials.For) {
+		return nil, newInvalidError("the credentials for "+location.Host()+" have not arrived yet",
 			"wait a minute for the kubelet to deliver them")
 	}
 
@@ -63,16 +63,16 @@ func open(
 		return nil, err
 	}
 
-	s := &remote{place: place{location: location, credentials: credentials}, limits: l, connections: base}
+	s := &remote{storeInfo: storeInfo{location: location, credentials: credentials}, limits: l, connections: base}
 
 	id := &identity{getenv: getenv, transport: base}
 	var prefix string
 	if location.S3 != nil {
 		prefix = location.S3.Prefix
-		s.backend, err = newS3(*location.S3, credentials, watched{base}, id)
+		s.backend, err = newS3(*location.S3, credentials, stallDetector{base}, id)
 	} else {
 		prefix = location.Azure.Prefix
-		s.backend, err = newAzure(*location.Azure, credentials, watched{base}, id)
+		s.backend, err = newAzure(*location.Azure, credentials, stallDetector{base}, id)
 	}
 
 	if err != nil {
@@ -84,8 +84,8 @@ func open(
 	return s, err
 }
 
-// sameService reports whether requests for both locations go to the same address.
-func sameService(a, b backup.Location) bool {
+// isSameService reports whether requests for both locations go to the same address.
+func isSameService(a, b backup.Location) bool {
 	if a.S3 != nil {
 		return b.S3 != nil && a.S3.Endpoint == b.S3.Endpoint
 	}
@@ -99,32 +99,34 @@ func parseAddress(address, field, example string) (*url.URL, error) {
 	remedy := fmt.Sprintf("write %s like %s", field, example)
 	switch {
 	case err != nil || u.Hostname() == "" || (u.Scheme != "http" && u.Scheme != "https"):
-		return nil, invalid(field+" is not a URL that begins with https:// or http://", remedy)
+		return nil, newInvalidError(field+" is not a URL that begins with https:// or http://", remedy)
 	case u.User != nil || u.RawQuery != "" || u.Fragment != "":
-		return nil, invalid(field+" has a user or a query, and credentials belong in a Secret", remedy)
+		return nil, newInvalidError(field+" has a user or a query, and credentials belong in a Secret", remedy)
 	}
 
 	return u, nil
 }
 
-func invalid(message, remedy string) error {
+func newInvalidError(message, remedy string) error {
 	return &store.Error{Reason: store.ReasonInvalid, Message: message, Remedy: remedy}
 }
 
-// place has the names that messages use.
-type place struct {
+// storeInfo has the names that messages use.
+type storeInfo struct {
 	location    backup.Location
 	credentials backup.Credentials
 }
 
-func (p place) host() string { return p.location.Host() }
+func (p storeInfo) host() string { return p.location.Host() }
 
-func (p place) hasKeys() bool { return p.credentials.AccessKeyID != "" || p.credentials.SASToken != "" }
+func (p storeInfo) hasKeys() bool {
+	return p.credentials.AccessKeyID != "" || p.credentials.SASToken != ""
+}
 
-func (p place) origin() string { return cmp.Or(p.credentials.Origin, "the credentials") }
+func (p storeInfo) origin() string { return cmp.Or(p.credentials.Origin, "the credentials") }
 
 // user is who the store sees.
-func (p place) user() string {
+func (p storeInfo) user() string {
 	switch {
 	case !p.hasKeys():
 		return "the cloud identity of the pod"
@@ -135,7 +137,7 @@ func (p place) user() string {
 	return "the key in " + p.origin()
 }
 
-func (p place) bucket() string {
+func (p storeInfo) bucket() string {
 	if p.location.S3 != nil {
 		return "bucket " + p.location.S3.Bucket
 	}
@@ -146,7 +148,7 @@ func (p place) bucket() string {
 }
 
 // choose returns the text for the kind of store.
-func (p place) choose(s3, azure string) string {
+func (p storeInfo) choose(s3, azure string) string {
 	if p.location.S3 != nil {
 		return s3
 	}
@@ -154,6 +156,6 @@ func (p place) choose(s3, azure string) string {
 	return azure
 }
 
-func (p place) addressField() string {
+func (p storeInfo) addressField() string {
 	return p.choose("store.s3.endpoint", "store.azure.containerURL")
 }

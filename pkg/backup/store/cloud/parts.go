@@ -13,12 +13,12 @@ import (
 
 const partsAtOnce = 4
 
-// moveParts moves the parts that a journal lacks, several at once, and returns the tags of all.
-func moveParts(
+// transferParts moves the parts that a journal lacks, several at once, and returns the tags of all.
+func transferParts(
 	ctx context.Context,
 	size, each int64,
 	j store.Journal,
-	m *meter,
+	m *progressMeter,
 	move func(context.Context, store.Part) (string, error),
 ) ([]string, error) {
 	_, done := j.Recorded()
@@ -49,9 +49,9 @@ func moveParts(
 	return tags, cmp.Or(g.Wait(), ctx.Err())
 }
 
-// persist repeats a step of a transfer that has begun, so that a short outage does not waste hours. The clients retry
-// only for seconds. It stops after six failures in a row during which no new byte moved.
-func (s *remote) persist(ctx context.Context, moved func() int64, step func() error) error {
+// retryTransient repeats a step of a transfer that has begun, so that a short outage does not waste hours. The clients
+// retry only for seconds. It stops after six failures in a row during which no new byte moved.
+func (s *remote) retryTransient(ctx context.Context, moved func() int64, step func() error) error {
 	const mostFailures = 6
 	for failures, before := 0, moved(); ; failures++ {
 		err := step()
@@ -66,7 +66,7 @@ func (s *remote) persist(ctx context.Context, moved func() int64, step func() er
 			return err
 		}
 
-		pause := time.NewTimer(s.limits.pause << failures)
+		pause := time.NewTimer(s.limits.firstRetryDelay << failures)
 		select {
 		case <-pause.C:
 		case <-ctx.Done():
@@ -85,21 +85,21 @@ func isTransient(err error) bool {
 		r == store.ReasonDNS
 }
 
-// meter adds up the progress of concurrent parts.
-type meter struct {
+// progressMeter adds up the progress of concurrent parts.
+type progressMeter struct {
 	mu       sync.Mutex
 	done     int64
 	progress store.Progress
 }
 
-func (m *meter) add(n int64) {
+func (m *progressMeter) add(n int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.done += n
 	m.progress.Report(m.done)
 }
 
-func (m *meter) total() int64 {
+func (m *progressMeter) total() int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 

@@ -16,8 +16,8 @@ import (
 // maxSkew is how far S3 and Azure let the time of a signature differ from their own.
 const maxSkew = 15 * time.Minute
 
-// codes has the error codes of S3, of compatible stores and of Azure that need a remedy of their own.
-var codes = map[store.Reason][]string{
+// errorCodesByReason has the error codes of S3, of compatible stores and of Azure that need a remedy of their own.
+var errorCodesByReason = map[store.Reason][]string{
 	store.ReasonNotFound: {"NoSuchKey", "BlobNotFound"},
 	store.ReasonNoBucket: {"NoSuchBucket", "ContainerNotFound", "ContainerBeingDeleted"},
 	store.ReasonClock:    {"RequestTimeTooSkewed"},
@@ -48,36 +48,38 @@ var codes = map[store.Reason][]string{
 }
 
 var (
-	wantsTLS = regexp.MustCompile(`(?i)HTTP request (to an HTTPS server|was sent to HTTPS port)|plain HTTP to an SSL`)
-	plain    = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,64}$`)
+	tlsRequiredText = regexp.MustCompile(
+		`(?i)HTTP request (to an HTTPS server|was sent to HTTPS port)|plain HTTP to an SSL`,
+	)
+	safeToQuote = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,64}$`)
 )
 
-func (a *answer) says(words ...string) bool {
+func (a *errorResponse) says(words ...string) bool {
 	return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(strings.ToLower(a.Message), w) })
 }
 
 // ofKMS reports whether the refusal is that of the key with which AWS or Google Cloud encrypts the bucket.
-func (a *answer) ofKMS() bool {
+func (a *errorResponse) ofKMS() bool {
 	return (strings.HasPrefix(a.Code, "KMS.") && !strings.Contains(a.Code, "Throttling")) ||
 		strings.HasPrefix(a.Code, "CloudKms") ||
 		(a.status == http.StatusForbidden && a.says("kms:"))
 }
 
 // brief is the status and the code. The store's message is left out: it can hold a request id or a signature.
-func (a *answer) brief() string {
-	if plain.MatchString(a.Code) {
+func (a *errorResponse) brief() string {
+	if safeToQuote.MatchString(a.Code) {
 		return fmt.Sprintf("%d %s", a.status, a.Code)
 	}
 
 	return fmt.Sprint(a.status)
 }
 
-func (p place) reason(op operation, a *answer) store.Reason {
+func (p storeInfo) reason(op operation, a *errorResponse) store.Reason {
 	forbidden := a.status == http.StatusForbidden || a.status == http.StatusUnauthorized
-	changes := op.right == write || op.right == remove
+	changes := op.permission == permissionWrite || op.permission == permissionDelete
 
 	switch {
-	case wantsTLS.MatchString(a.text), a.Code == "AccountRequiresHttps":
+	case tlsRequiredText.MatchString(a.text), a.Code == "AccountRequiresHttps":
 		return store.ReasonProtocol
 	case forbidden && p.location.S3 != nil && a.Code != "InvalidAccessKeyId" && a.ahead.Abs() > maxSkew:
 		return store.ReasonClock
@@ -87,7 +89,7 @@ func (p place) reason(op operation, a *answer) store.Reason {
 		return store.ReasonRegion
 	}
 
-	for reason, known := range codes {
+	for reason, known := range errorCodesByReason {
 		if slices.Contains(known, a.Code) {
 			return reason
 		}
@@ -118,91 +120,92 @@ func (p place) reason(op operation, a *answer) store.Reason {
 }
 
 // refused explains the answer of a store.
-func (p place) refused(op operation, a *answer) *store.Error {
+func (p storeInfo) refused(op operation, a *errorResponse) *store.Error {
 	host := p.host()
 	bucket := p.bucket()
 	switch r := p.reason(op, a); r {
 	case store.ReasonNotFound:
-		if op.right != list {
+		if op.permission != permissionList {
 			return store.NotFound(host, op.key)
 		}
 	case store.ReasonNoBucket:
-		return failure(r, "create it, or correct "+p.choose("store.s3.bucket", "store.azure.containerURL"),
+		return newStoreError(r, "create it, or correct "+p.choose("store.s3.bucket", "store.azure.containerURL"),
 			"%s has no %s", host, bucket)
 	case store.ReasonKey:
 		return p.wrongKey(a)
 	case store.ReasonDenied:
-		return failure(r, p.grant(op.right, a), "%s does not allow %s to %s %s (%s)",
+		return newStoreError(r, p.grant(op.permission, a), "%s does not allow %s to %s %s (%s)",
 			host, p.user(), op.verb, bucket, a.brief())
 	case store.ReasonClock:
-		return failure(r, "synchronize the clocks of the node and of the store",
-			"the clock of this machine %s that of %s", skew(a), host)
+		return newStoreError(r, "synchronize the clocks of the node and of the store",
+			"the clock of this machine %s that of %s", describeSkew(a), host)
 	case store.ReasonRegion:
-		if plain.MatchString(a.Region) {
-			return failure(r, "set store.s3.region to "+a.Region,
+		if safeToQuote.MatchString(a.Region) {
+			return newStoreError(r, "set store.s3.region to "+a.Region,
 				"%s in %s is in the region %s", bucket, host, a.Region)
 		}
 
-		return failure(r, "set store.s3.region to the region of the bucket",
+		return newStoreError(r, "set store.s3.region to the region of the bucket",
 			"%s refuses the region for %s (%s)", host, bucket, a.brief())
 	case store.ReasonFull:
-		return failure(r, "add space or raise the quota, or lower backup.retentionDays",
+		return newStoreError(r, "add space or raise the quota, or lower backup.retentionDays",
 			"%s has no space left for %s (%s)", host, bucket, a.brief())
 	case store.ReasonReadOnly:
-		return failure(r, "make it writable, and check its quota",
+		return newStoreError(r, "make it writable, and check its quota",
 			"%s in %s is read-only or disabled (%s)", bucket, host, a.brief())
 	case store.ReasonLocked:
 		if a.Code == "SnapshotsPresent" || a.Code == "LeaseIdMissing" {
-			return failure(r, "delete the snapshots of the blob, or break its lease",
+			return newStoreError(r, "delete the snapshots of the blob, or break its lease",
 				"%s in %s has snapshots or a lease (%s)", op.key, host, a.brief())
 		}
 
-		return failure(r, "keep backup.retentionDays above the period of the lock",
+		return newStoreError(r, "keep backup.retentionDays above the period of the lock",
 			"%s in %s is protected by a lock", op.key, host)
 	case store.ReasonArchived:
 		return store.Archived(host, op.key)
 	case store.ReasonTooLarge:
-		return failure(r, "raise the size limit of the store or of the proxy before it",
+		return newStoreError(r, "raise the size limit of the store or of the proxy before it",
 			"%s refuses the size of an upload (%s)", host, a.brief())
 	case store.ReasonDamaged:
-		return failure(r, "try again; if it repeats, check the store and the network",
+		return newStoreError(r, "try again; if it repeats, check the store and the network",
 			"%s changed on its way to or from %s (%s)", op.key, host, a.brief())
 	case store.ReasonUnavailable:
-		if op.right == write && a.Code == "InternalError" {
+		if op.permission == permissionWrite && a.Code == "InternalError" {
 			// SeaweedFS says no more than this when it is full or read-only.
-			return failure(r,
+			return newStoreError(r,
 				"check the free space of the store, the quota of the bucket, and that it is not read-only",
 				"%s fails to write to %s (%s)", host, bucket, a.brief())
 		}
 
-		return failure(r, "check the health of the store", "%s is failing or overloaded (%s)", host, a.brief())
+		return newStoreError(r, "check the health of the store", "%s is failing or overloaded (%s)", host, a.brief())
 	case store.ReasonProtocol:
-		if wantsTLS.MatchString(a.text) || a.Code != "" {
-			return failure(r, "write "+p.addressField()+" with https://", "%s requires TLS", host)
+		if tlsRequiredText.MatchString(a.text) || a.Code != "" {
+			return newStoreError(r, "write "+p.addressField()+" with https://", "%s requires TLS", host)
 		}
 
-		return failure(r, "check the host and the port in "+p.addressField(),
+		return newStoreError(r, "check the host and the port in "+p.addressField(),
 			"%s does not answer like %s (%s)", host, p.choose("an S3 store", "Azure Blob Storage"), a.brief())
 	default:
 		if a.Code == "NoSuchUpload" || a.Code == "InvalidPart" || a.Code == "InvalidBlockList" {
-			return failure(r,
+			return newStoreError(r,
 				"wait for the upload to start again; if this repeats, check what discards unfinished uploads in "+
 					bucket,
 				"%s no longer has the uploaded parts of %s (%s)", host, op.key, a.brief())
 		}
 	}
 
-	return failure(store.ReasonOther, "look for this code in the store's documentation and log",
+	return newStoreError(store.ReasonOther, "look for this code in the store's documentation and log",
 		"%s refuses to %s %s (%s)", host, op.verb, bucket, a.brief())
 }
 
-func (p place) wrongKey(a *answer) *store.Error {
+func (p storeInfo) wrongKey(a *errorResponse) *store.Error {
 	remedy := "correct " + p.origin()
 	switch {
 	case !p.hasKeys():
 		remedy = "check the cloud identity of the pod's ServiceAccount"
 	case p.sasPeriod(a.date) != "":
-		return failure(store.ReasonKey, "put a new SAS token in "+p.origin(), "%s %s", p.user(), p.sasPeriod(a.date))
+		return newStoreError(store.ReasonKey, "put a new SAS token in "+p.origin(),
+			"%s %s", p.user(), p.sasPeriod(a.date))
 	case a.Code == "InvalidAccessKeyId":
 		remedy = "correct AWS_ACCESS_KEY_ID in " + p.origin()
 	case a.Code == "SignatureDoesNotMatch":
@@ -213,10 +216,10 @@ func (p place) wrongKey(a *answer) *store.Error {
 		remedy += ", or allow the cluster in the network rules of the storage account"
 	}
 
-	return failure(store.ReasonKey, remedy, "%s refuses %s (%s)", p.host(), p.user(), a.brief())
+	return newStoreError(store.ReasonKey, remedy, "%s refuses %s (%s)", p.host(), p.user(), a.brief())
 }
 
-func (p place) grant(r right, a *answer) string {
+func (p storeInfo) grant(r permission, a *errorResponse) string {
 	switch {
 	case a.ofKMS():
 		return "enable the KMS key of the bucket, and allow its use; on AWS, grant kms:GenerateDataKey and " +
@@ -234,7 +237,7 @@ func (p place) grant(r right, a *answer) string {
 }
 
 // sasPeriod says why the SAS token is not valid at the store's time, or returns "".
-func (p place) sasPeriod(now time.Time) string {
+func (p storeInfo) sasPeriod(now time.Time) string {
 	q, _ := url.ParseQuery(p.credentials.SASToken) // a malformed token has no period
 	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", time.DateOnly} {
 		if end, err := time.Parse(layout, q.Get("se")); err == nil && now.After(end) {
@@ -249,8 +252,8 @@ func (p place) sasPeriod(now time.Time) string {
 	return ""
 }
 
-// skew is in whole minutes, so that the sentence stays the same.
-func skew(a *answer) string {
+// describeSkew is in whole minutes, so that the sentence stays the same.
+func describeSkew(a *errorResponse) string {
 	off := a.ahead.Abs().Round(time.Minute)
 	switch {
 	case off == 0:

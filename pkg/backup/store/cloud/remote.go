@@ -15,31 +15,31 @@ import (
 
 // backend is the protocol of one kind of store. Its keys include the prefix, and its errors are those of its client.
 type backend interface {
-	put(ctx context.Context, key string, body *part) error
-	// begin starts an upload in parts, which are numbered from 0. finish joins them by the tags that
+	putObject(ctx context.Context, key string, body *partBody) error
+	// beginUpload starts an upload in parts, which are numbered from 0. finish joins them by the tags that
 	// putPart has returned.
-	begin(ctx context.Context, key string) (id string, err error)
-	putPart(ctx context.Context, key, id string, number int, body *part) (tag string, err error)
-	finish(ctx context.Context, key, id string, tags []string) error
-	abort(ctx context.Context, key, id string) error
-	// get asks for the bytes from an offset up to end, or for all that follow if end is 0.
-	get(ctx context.Context, key string, offset, end int64) (content, error)
-	stat(ctx context.Context, key string) (store.Object, error)
-	// list can yield more than the query selects.
-	list(ctx context.Context, q store.Query) iter.Seq2[store.Object, error]
-	remove(ctx context.Context, key string) error
+	beginUpload(ctx context.Context, key string) (id string, err error)
+	putPart(ctx context.Context, key, id string, number int, body *partBody) (tag string, err error)
+	finishUpload(ctx context.Context, key, id string, tags []string) error
+	abortUpload(ctx context.Context, key, id string) error
+	// getObject asks for the bytes from an offset up to end, or for all that follow if end is 0.
+	getObject(ctx context.Context, key string, offset, end int64) (content, error)
+	statObject(ctx context.Context, key string) (store.Object, error)
+	// listObjects can yield more than the query selects.
+	listObjects(ctx context.Context, q store.Query) iter.Seq2[store.Object, error]
+	deleteObject(ctx context.Context, key string) error
 	abortUploads(ctx context.Context, prefix string, before time.Time) (int, error)
 }
 
 // content is an object or a range of it, with the headers Content-Length, ETag and Content-Range.
 type content struct {
 	io.ReadCloser
-	length     int64
-	etag, span string
+	length             int64
+	etag, contentRange string
 }
 
-// version is "" if the store does not tell versions apart.
-func (c content) version() string {
+// strongETag is "" if the store does not tell versions apart.
+func (c content) strongETag() string {
 	if strings.HasPrefix(c.etag, "W/") {
 		return ""
 	}
@@ -49,7 +49,7 @@ func (c content) version() string {
 
 // remote implements [store.Store] on a backend.
 type remote struct {
-	place
+	storeInfo
 	backend     backend
 	prefix      string
 	limits      limits
@@ -62,67 +62,67 @@ func (s *remote) Close() error {
 	return nil
 }
 
-// do runs requests that fail when they stall, and explains their failure.
-func (s *remote) do(
+// runRequests runs requests that fail when they stall, and explains their failure.
+func (s *remote) runRequests(
 	ctx context.Context,
 	op operation,
 	silence time.Duration,
 	requests func(context.Context) error,
 ) error {
-	c := &call{silence: silence, lists: op.right == list}
+	c := &callState{silence: silence, lists: op.permission == permissionList}
 
 	err := requests(context.WithValue(ctx, callKey{}, c))
 	if err == nil {
 		return nil
 	}
 
-	var own ownError
+	var own passThroughError
 	switch {
 	case errors.As(err, &own):
 		return own.error
 	case errors.Is(ctx.Err(), context.Canceled):
 		return ctx.Err()
 	case ctx.Err() != nil:
-		return expired{s.explain(op, c, errors.Join(err, ctx.Err()))}
+		return deadlineError{s.explain(op, c, errors.Join(err, ctx.Err()))}
 	}
 
 	return s.explain(op, c, err)
 }
 
-// small is do with a deadline, for requests about one key that move little data.
-func (s *remote) small(ctx context.Context, op operation, requests func(context.Context) error) error {
+// runSmallRequests is do with a deadline, for requests about one key that move little data.
+func (s *remote) runSmallRequests(ctx context.Context, op operation, requests func(context.Context) error) error {
 	if err := store.CheckKey(op.key); err != nil {
 		return err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, s.limits.call)
+	ctx, cancel := context.WithTimeout(ctx, s.limits.callTimeout)
 	defer cancel()
 
-	return s.do(ctx, op, s.limits.silence, requests)
+	return s.runRequests(ctx, op, s.limits.stallTimeout, requests)
 }
 
-// ownError is a failure that needs no explanation, such as that of the caller's writer.
-type ownError struct{ error }
+// passThroughError is a failure that needs no explanation, such as that of the caller's writer.
+type passThroughError struct{ error }
 
-func (e ownError) Unwrap() error { return e.error }
+func (e passThroughError) Unwrap() error { return e.error }
 
-// expired is a failure that also matches [context.DeadlineExceeded].
-type expired struct{ last *store.Error }
+// deadlineError is a failure that also matches [context.DeadlineExceeded].
+type deadlineError struct{ last *store.Error }
 
-func (e expired) Error() string   { return e.last.Error() }
-func (e expired) Unwrap() []error { return []error{e.last, context.DeadlineExceeded} }
+func (e deadlineError) Error() string   { return e.last.Error() }
+func (e deadlineError) Unwrap() []error { return []error{e.last, context.DeadlineExceeded} }
 
 func (s *remote) Put(ctx context.Context, key string, data []byte) error {
-	return s.small(ctx, operation{right: write, key: key}, func(ctx context.Context) error {
-		return send(bytes.NewReader(data), 0, int64(len(data)), &meter{}, func(p *part) error {
-			return s.backend.put(ctx, s.prefix+key, p)
+	return s.runSmallRequests(ctx, operation{permission: permissionWrite, key: key}, func(ctx context.Context) error {
+		return sendPart(bytes.NewReader(data), 0, int64(len(data)), &progressMeter{}, func(p *partBody) error {
+			return s.backend.putObject(ctx, s.prefix+key, p)
 		})
 	})
 }
 
 func (s *remote) Get(ctx context.Context, key string, limit int64) (data []byte, err error) {
-	err = s.small(ctx, operation{right: read, key: key}, func(ctx context.Context) error {
-		c, err := s.backend.get(ctx, s.prefix+key, 0, 0)
+	err = s.runSmallRequests(ctx, operation{permission: permissionRead, key: key}, func(ctx context.Context) error {
+		c, err := s.backend.getObject(ctx, s.prefix+key, 0, 0)
 		if err != nil {
 			return err
 		}
@@ -134,7 +134,7 @@ func (s *remote) Get(ctx context.Context, key string, limit int64) (data []byte,
 			}
 		}
 
-		return ownError{store.TooLarge(s.host(), key, limit)}
+		return passThroughError{store.TooLarge(s.host(), key, limit)}
 	})
 	if err != nil {
 		return nil, err
@@ -144,10 +144,11 @@ func (s *remote) Get(ctx context.Context, key string, limit int64) (data []byte,
 }
 
 func (s *remote) Stat(ctx context.Context, key string) (o store.Object, err error) {
-	err = s.small(ctx, operation{right: read, key: key}, func(ctx context.Context) (err error) {
-		o, err = s.backend.stat(ctx, s.prefix+key)
-		return err
-	})
+	err = s.runSmallRequests(ctx, operation{permission: permissionRead, key: key},
+		func(ctx context.Context) (err error) {
+			o, err = s.backend.statObject(ctx, s.prefix+key)
+			return err
+		})
 	if err != nil {
 		return store.Object{}, err
 	}
@@ -162,8 +163,8 @@ func (s *remote) Stat(ctx context.Context, key string) (o store.Object, err erro
 }
 
 func (s *remote) Delete(ctx context.Context, key string) error {
-	err := s.small(ctx, operation{right: remove, key: key}, func(ctx context.Context) error {
-		return s.backend.remove(ctx, s.prefix+key)
+	err := s.runSmallRequests(ctx, operation{permission: permissionDelete, key: key}, func(ctx context.Context) error {
+		return s.backend.deleteObject(ctx, s.prefix+key)
 	})
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
@@ -179,26 +180,27 @@ func (s *remote) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 	}
 
 	return func(yield func(store.Object, error) bool) {
-		err := s.do(ctx, operation{right: list, key: q.Prefix}, s.limits.silence, func(ctx context.Context) error {
-			for o, err := range s.backend.list(ctx, whole) {
-				if err != nil {
-					return err
+		err := s.runRequests(ctx, operation{permission: permissionList, key: q.Prefix}, s.limits.stallTimeout,
+			func(ctx context.Context) error {
+				for o, err := range s.backend.listObjects(ctx, whole) {
+					if err != nil {
+						return err
+					}
+
+					// An object whose key ends with "/" is how some consoles mark a folder.
+					rest, ok := strings.CutPrefix(o.Key, whole.Prefix)
+					if !ok || strings.HasSuffix(o.Key, "/") != q.Folders || (q.Folders && rest == "") {
+						continue
+					}
+
+					o.Key = o.Key[len(s.prefix):]
+					if o.Key > q.StartAfter && !yield(o, nil) {
+						return nil
+					}
 				}
 
-				// An object whose key ends with "/" is how some consoles mark a folder.
-				rest, ok := strings.CutPrefix(o.Key, whole.Prefix)
-				if !ok || strings.HasSuffix(o.Key, "/") != q.Folders || (q.Folders && rest == "") {
-					continue
-				}
-
-				o.Key = o.Key[len(s.prefix):]
-				if o.Key > q.StartAfter && !yield(o, nil) {
-					return nil
-				}
-			}
-
-			return ctx.Err() // the S3 client ends a listing silently when the context ends
-		})
+				return ctx.Err() // the S3 client ends a listing silently when the context ends
+			})
 		if err != nil {
 			yield(store.Object{}, err)
 		}
@@ -206,12 +208,13 @@ func (s *remote) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 }
 
 func (s *remote) AbortUploads(ctx context.Context, prefix string, before time.Time) (n int, err error) {
-	ctx, cancel := context.WithTimeout(ctx, s.limits.assembly)
+	ctx, cancel := context.WithTimeout(ctx, s.limits.assemblyTimeout)
 	defer cancel()
-	err = s.do(ctx, operation{right: abort, key: prefix}, s.limits.silence, func(ctx context.Context) (err error) {
-		n, err = s.backend.abortUploads(ctx, s.prefix+prefix, before)
-		return err
-	})
+	err = s.runRequests(ctx, operation{permission: permissionAbort, key: prefix}, s.limits.stallTimeout,
+		func(ctx context.Context) (err error) {
+			n, err = s.backend.abortUploads(ctx, s.prefix+prefix, before)
+			return err
+		})
 
 	return n, err
 }

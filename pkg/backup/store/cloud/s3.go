@@ -45,17 +45,20 @@ func newS3(l backup.S3, c backup.Credentials, transport http.RoundTripper, id *i
 	style, known := addressingStyles[l.AddressingStyle]
 	switch {
 	case u.Path != "":
-		return nil, invalid(field+" has a path", "write "+field+" like "+example+", and the rest in bucket and prefix")
+		return nil, newInvalidError(field+" has a path",
+			"write "+field+" like "+example+", and the rest in bucket and prefix")
 	case !known:
-		return nil, invalid(fmt.Sprintf("the addressing style %q is unknown", l.AddressingStyle),
+		return nil, newInvalidError(fmt.Sprintf("the addressing style %q is unknown", l.AddressingStyle),
 			"set store.s3.addressingStyle to Auto, Path or VirtualHost")
 	case s3utils.CheckValidBucketName(l.Bucket) != nil:
-		return nil, invalid(fmt.Sprintf("%q is not a valid name for a bucket", l.Bucket), "correct store.s3.bucket")
+		return nil, newInvalidError(
+			fmt.Sprintf("%q is not a valid name for a bucket", l.Bucket), "correct store.s3.bucket",
+		)
 	}
 
 	keys := credentials.NewStaticV4(c.AccessKeyID, c.SecretAccessKey, c.SessionToken)
 	if c.AccessKeyID == "" {
-		if keys, err = id.aws(l.Region); err != nil {
+		if keys, err = id.awsCredentials(l.Region); err != nil {
 			return nil, err
 		}
 	}
@@ -69,7 +72,7 @@ func newS3(l backup.S3, c backup.Credentials, transport http.RoundTripper, id *i
 		MaxRetries:   5,
 	})
 	if err != nil {
-		return nil, invalid(field+" does not have a valid host name", "write "+field+" like "+example)
+		return nil, newInvalidError(field+" does not have a valid host name", "write "+field+" like "+example)
 	}
 
 	// The client would replace each of Amazon's hosts with its dual-stack name, which the private DNS of a VPC endpoint
@@ -80,7 +83,7 @@ func newS3(l backup.S3, c backup.Credentials, transport http.RoundTripper, id *i
 }
 
 // The signature covers the MD5 instead of a second hash of the body, which every store accepts.
-func (s *s3) put(ctx context.Context, key string, body *part) error {
+func (s *s3) putObject(ctx context.Context, key string, body *partBody) error {
 	_, err := s.client.PutObject(ctx, s.bucket, key, body, body.section.Size(),
 		base64.StdEncoding.EncodeToString(body.md5), "",
 		minio.PutObjectOptions{DisableContentSha256: true})
@@ -88,7 +91,7 @@ func (s *s3) put(ctx context.Context, key string, body *part) error {
 	return err
 }
 
-func (s *s3) get(ctx context.Context, key string, offset, end int64) (content, error) {
+func (s *s3) getObject(ctx context.Context, key string, offset, end int64) (content, error) {
 	var o minio.GetObjectOptions
 	if end > 0 {
 		o.Set("Range", fmt.Sprintf("bytes=%d-%d", offset, end-1))
@@ -98,13 +101,13 @@ func (s *s3) get(ctx context.Context, key string, offset, end int64) (content, e
 
 	body, info, header, err := s.client.GetObject(ctx, s.bucket, key, o)
 
-	return content{ReadCloser: body, length: info.Size, etag: info.ETag, span: header.Get("Content-Range")}, err
+	return content{ReadCloser: body, length: info.Size, etag: info.ETag, contentRange: header.Get("Content-Range")}, err
 }
 
-func (s *s3) stat(ctx context.Context, key string) (store.Object, error) {
+func (s *s3) statObject(ctx context.Context, key string) (store.Object, error) {
 	info, err := s.client.StatObject(ctx, s.bucket, key, minio.StatObjectOptions{})
 	if status := minio.ToErrorResponse(err).StatusCode; (status >= 300 && status < 500) ||
-		cold(info.Metadata.Get("X-Amz-Storage-Class")) {
+		isArchiveClass(info.Metadata.Get("X-Amz-Storage-Class")) {
 		// The answer to HEAD has no body, so a missing bucket looks like a missing object, and a wrong
 		// key like a missing right.
 		// It also succeeds for an object that cannot be read.
@@ -129,17 +132,17 @@ func objectOf(info minio.ObjectInfo) store.Object {
 	}
 }
 
-func cold(class string) bool { return class == "GLACIER" || class == "DEEP_ARCHIVE" }
+func isArchiveClass(class string) bool { return class == "GLACIER" || class == "DEEP_ARCHIVE" }
 
-func (s *s3) remove(ctx context.Context, key string) error {
+func (s *s3) deleteObject(ctx context.Context, key string) error {
 	return s.client.RemoveObject(ctx, s.bucket, key, minio.RemoveObjectOptions{})
 }
 
-func (s *s3) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
+func (s *s3) listObjects(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
 		o := minio.ListObjectsOptions{
 			Prefix:     q.Prefix,
-			StartAfter: earlier(q.StartAfter),
+			StartAfter: keyJustBefore(q.StartAfter),
 			Recursive:  !q.Folders,
 			FetchOwner: new(false),
 			UseV1:      s.listV1.Load(),
@@ -159,7 +162,7 @@ func (s *s3) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, er
 					Key:      info.Key,
 					Size:     info.Size,
 					Modified: info.LastModified,
-					Cold:     cold(info.StorageClass),
+					Cold:     isArchiveClass(info.StorageClass),
 				}, info.Err) {
 					return
 				}
@@ -168,9 +171,9 @@ func (s *s3) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, er
 	}
 }
 
-// earlier returns a key just before the given one. SeaweedFS skips a whole folder when the listing starts after its
-// name; a folder with the name that is returned holds only keys that are not wanted.
-func earlier(key string) string {
+// keyJustBefore returns a key just before the given one. SeaweedFS skips a whole folder when the listing starts after
+// its name; a folder with the name that is returned holds only keys that are not wanted.
+func keyJustBefore(key string) string {
 	return key[:max(0, strings.LastIndexFunc(key, func(r rune) bool { return r > '/' }))]
 }
 
@@ -192,11 +195,11 @@ func (s *s3) abortUploads(ctx context.Context, prefix string, before time.Time) 
 		}
 
 		for _, u := range page.Uploads {
-			if !s.idle(ctx, u, before) {
+			if !s.isUploadIdle(ctx, u, before) {
 				continue
 			}
 
-			if err := s.abort(ctx, u.Key, u.UploadID); err == nil {
+			if err := s.abortUpload(ctx, u.Key, u.UploadID); err == nil {
 				aborted++
 			} else if minio.ToErrorResponse(err).Code != minio.NoSuchUpload {
 				return aborted, err
@@ -212,9 +215,9 @@ func (s *s3) abortUploads(ctx context.Context, prefix string, before time.Time) 
 	}
 }
 
-// idle reports whether an upload has got no part since a time. One of unknown age can be running: SeaweedFS tells only
-// the times of its parts. If the store or the key cannot list those, the upload gets six more days.
-func (s *s3) idle(ctx context.Context, u minio.ObjectMultipartInfo, since time.Time) bool {
+// isUploadIdle reports whether an upload has got no part since a time. One of unknown age can be running: SeaweedFS
+// tells only the times of its parts. If the store or the key cannot list those, the upload gets six more days.
+func (s *s3) isUploadIdle(ctx context.Context, u minio.ObjectMultipartInfo, since time.Time) bool {
 	for marker := 0; u.Initiated.Before(since); {
 		page, err := s.client.ListObjectParts(ctx, s.bucket, u.Key, u.UploadID, marker, 1000)
 		switch {
@@ -234,18 +237,18 @@ func (s *s3) idle(ctx context.Context, u minio.ObjectMultipartInfo, since time.T
 	return false
 }
 
-func (s *s3) begin(ctx context.Context, key string) (string, error) {
+func (s *s3) beginUpload(ctx context.Context, key string) (string, error) {
 	return s.client.NewMultipartUpload(ctx, s.bucket, key, minio.PutObjectOptions{})
 }
 
-func (s *s3) putPart(ctx context.Context, key, id string, number int, body *part) (string, error) {
+func (s *s3) putPart(ctx context.Context, key, id string, number int, body *partBody) (string, error) {
 	p, err := s.client.PutObjectPart(ctx, s.bucket, key, id, number+1, body, body.section.Size(),
 		minio.PutObjectPartOptions{Md5Base64: base64.StdEncoding.EncodeToString(body.md5), DisableContentSha256: true})
 
 	return p.ETag, err
 }
 
-func (s *s3) finish(ctx context.Context, key, id string, tags []string) error {
+func (s *s3) finishUpload(ctx context.Context, key, id string, tags []string) error {
 	parts := make([]minio.CompletePart, len(tags))
 	for i, tag := range tags {
 		parts[i] = minio.CompletePart{PartNumber: i + 1, ETag: tag}
@@ -256,14 +259,14 @@ func (s *s3) finish(ctx context.Context, key, id string, tags []string) error {
 	return err
 }
 
-func (s *s3) abort(ctx context.Context, key, id string) error {
+func (s *s3) abortUpload(ctx context.Context, key, id string) error {
 	return s.client.AbortMultipartUpload(ctx, s.bucket, key, id)
 }
 
 // s3Refusal returns the error that S3 can send in the body of a response with status 200.
-func s3Refusal(err error) *answer {
+func s3Refusal(err error) *errorResponse {
 	if e := minio.ToErrorResponse(err); e.Code != "" && e.StatusCode == http.StatusOK {
-		return &answer{status: e.StatusCode, Code: e.Code, Message: e.Message}
+		return &errorResponse{status: e.StatusCode, Code: e.Code, Message: e.Message}
 	}
 
 	return nil

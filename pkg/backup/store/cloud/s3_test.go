@@ -31,7 +31,7 @@ func TestS3_UsesAmazonsDualStackHostsOnlyIfTheEndpointIsOne(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if err := s.remove(t.Context(), "key"); err != nil || seen.host != want {
+		if err := s.deleteObject(t.Context(), "key"); err != nil || seen.host != want {
 			t.Errorf("endpoint %q: got %s, %v; want %s", endpoint, seen.host, err, want)
 		}
 	}

@@ -65,8 +65,8 @@ func newTransport(ca string, getenv func(string) string) (*http.Transport, error
 	}, nil
 }
 
-// answer is what a store said when it refused a request. S3 and Azure use the same XML.
-type answer struct {
+// errorResponse is what a store said when it refused a request. S3 and Azure use the same XML.
+type errorResponse struct {
 	XMLName xml.Name `xml:"Error"`
 	Code    string
 	Message string
@@ -78,12 +78,12 @@ type answer struct {
 	ahead  time.Duration // of the store's clock
 }
 
-// call is the state that the requests of one operation share. It travels through the clients in the context.
-type call struct {
+// callState is the state that the requests of one operation share. It travels through the clients in the context.
+type callState struct {
 	silence time.Duration
 	lists   bool
 	// refusal and failure are those of the last request that came to an end. The clients drop parts of both.
-	refusal *answer
+	refusal *errorResponse
 	failure error
 }
 
@@ -91,13 +91,13 @@ type callKey struct{}
 
 var errStalled = errors.New("stalled")
 
-// watched aborts a request on which no byte moves, and notes its outcome in the [call].
-type watched struct{ next http.RoundTripper }
+// stallDetector aborts a request on which no byte moves, and notes its outcome in the [call].
+type stallDetector struct{ next http.RoundTripper }
 
-func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
-	c, ok := r.Context().Value(callKey{}).(*call)
+func (w stallDetector) RoundTrip(r *http.Request) (*http.Response, error) {
+	c, ok := r.Context().Value(callKey{}).(*callState)
 	if !ok {
-		c = &call{silence: defaultLimits.silence}
+		c = &callState{silence: defaultLimits.stallTimeout}
 	}
 
 	caller := r.Context()
@@ -105,7 +105,7 @@ func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
 	watchdog := time.AfterFunc(c.silence, func() { cancel(errStalled) })
 
 	r = r.Clone(ctx)
-	sent := &requestBody{ReadCloser: r.Body, moved: func() { watchdog.Reset(c.silence) }}
+	sent := &requestBody{ReadCloser: r.Body, onProgress: func() { watchdog.Reset(c.silence) }}
 	if r.Body != nil && r.Body != http.NoBody {
 		r.Body = sent
 	}
@@ -116,7 +116,7 @@ func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 
 	resp, err := w.next.RoundTrip(r)
-	sent.detach(err != nil || resp.StatusCode >= 300)
+	sent.stopWatching(err != nil || resp.StatusCode >= 300)
 	watchdog.Stop()
 
 	if err != nil {
@@ -140,7 +140,7 @@ func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp.Body = &responseBody{ReadCloser: resp.Body, ctx: ctx, cancel: cancel, watchdog: watchdog, call: c}
 	if resp.StatusCode >= 300 {
 		//nolint:forbidigo // compared with the clock that the clients sign with
-		c.refusal = readAnswer(resp, time.Now())
+		c.refusal = readErrorResponse(resp, time.Now())
 	} else if c.lists && !r.URL.Query().Has("location") {
 		return requireListing(resp), nil
 	}
@@ -148,13 +148,13 @@ func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, nil
 }
 
-var listing = regexp.MustCompile(`<(\w+:)?(List|Enumeration)`)
+var listingStart = regexp.MustCompile(`<(\w+:)?(List|Enumeration)`)
 
 // requireListing makes the body unreadable unless it is a listing. The clients take any web page for an empty one.
 func requireListing(resp *http.Response) *http.Response {
 	buffered := bufio.NewReader(resp.Body)
 	var body io.Reader = buffered
-	if head, _ := buffered.Peek(1 << 10); !listing.Match(head) { // the call has the error of the read
+	if head, _ := buffered.Peek(1 << 10); !listingStart.Match(head) { // the call has the error of the read
 		body = strings.NewReader("<")
 	}
 
@@ -166,13 +166,13 @@ func requireListing(resp *http.Response) *http.Response {
 	return resp
 }
 
-// readAnswer leaves the body readable for the client.
-func readAnswer(resp *http.Response, now time.Time) *answer {
+// readErrorResponse leaves the body readable for the client.
+func readErrorResponse(resp *http.Response, now time.Time) *errorResponse {
 	body, _ := io.ReadAll(io.LimitReader(resp.Body, 64<<10)) // the status is enough if the body is cut short
 	_ = resp.Body.Close()
 
 	resp.Body = io.NopCloser(bytes.NewReader(body))
-	a := &answer{status: resp.StatusCode}
+	a := &errorResponse{status: resp.StatusCode}
 	if xml.Unmarshal(body, a) != nil {
 		a.text = string(body[:min(len(body), 1<<10)])
 	}
@@ -189,9 +189,9 @@ func readAnswer(resp *http.Response, now time.Time) *answer {
 
 type requestBody struct {
 	io.ReadCloser
-	mu     sync.Mutex
-	moved  func()
-	failed bool
+	mu         sync.Mutex
+	onProgress func()
+	failed     bool
 }
 
 func (b *requestBody) Read(p []byte) (int, error) {
@@ -203,16 +203,17 @@ func (b *requestBody) Read(p []byte) (int, error) {
 	}
 
 	n, err := b.ReadCloser.Read(p)
-	b.moved()
+	b.onProgress()
 
 	return n, err
 }
 
-// detach ends the watch. net/http can still read the body of a failed request, while the client rewinds it for a retry.
-func (b *requestBody) detach(failed bool) {
+// stopWatching ends the watch. net/http can still read the body of a failed request, while the client
+// rewinds it for a retry.
+func (b *requestBody) stopWatching(failed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.moved = func() {}
+	b.onProgress = func() {}
 	b.failed = failed
 }
 
@@ -222,7 +223,7 @@ type responseBody struct {
 	ctx      context.Context
 	cancel   context.CancelCauseFunc
 	watchdog *time.Timer
-	call     *call
+	call     *callState
 }
 
 func (b *responseBody) Read(p []byte) (int, error) {

@@ -48,20 +48,22 @@ func (s *remote) ResumeUpload(
 		return err
 	}
 
-	op := operation{right: write, key: key}
+	op := operation{permission: permissionWrite, key: key}
 
-	m := &meter{progress: progress}
+	m := &progressMeter{progress: progress}
 	each := partSize(size, s.limits.partSize)
 	if size <= each {
-		return s.do(ctx, op, s.limits.silence, func(ctx context.Context) error {
-			return send(from, 0, size, m, func(p *part) error { return s.backend.put(ctx, s.prefix+key, p) })
+		return s.runRequests(ctx, op, s.limits.stallTimeout, func(ctx context.Context) error {
+			return sendPart(from, 0, size, m, func(p *partBody) error {
+				return s.backend.putObject(ctx, s.prefix+key, p)
+			})
 		})
 	}
 
 	id, _ := j.Recorded()
 	if id == "" {
-		err := s.small(ctx, op, func(ctx context.Context) (err error) {
-			id, err = s.backend.begin(ctx, s.prefix+key)
+		err := s.runSmallRequests(ctx, op, func(ctx context.Context) (err error) {
+			id, err = s.backend.beginUpload(ctx, s.prefix+key)
 			return err
 		})
 		if err = cmp.Or(err, j.Begin(id)); err != nil {
@@ -69,12 +71,12 @@ func (s *remote) ResumeUpload(
 		}
 	}
 
-	tags, err := moveParts(ctx, size, each, j, m, func(ctx context.Context, p store.Part) (tag string, err error) {
-		err = send(from, p.Offset, p.Bytes, m, func(body *part) error {
-			return s.persist(ctx, m.total, func() error {
+	tags, err := transferParts(ctx, size, each, j, m, func(ctx context.Context, p store.Part) (tag string, err error) {
+		err = sendPart(from, p.Offset, p.Bytes, m, func(body *partBody) error {
+			return s.retryTransient(ctx, m.total, func() error {
 				body.rewind()
 
-				return s.do(ctx, op, s.limits.silence, func(ctx context.Context) (err error) {
+				return s.runRequests(ctx, op, s.limits.stallTimeout, func(ctx context.Context) (err error) {
 					tag, err = s.backend.putPart(ctx, s.prefix+key, id, int(p.Offset/each), body)
 					return err
 				})
@@ -84,24 +86,24 @@ func (s *remote) ResumeUpload(
 		return tag, err
 	})
 	if err == nil {
-		patience := s.limits.assembly + time.Duration(size/joinRate)*time.Second
-		err = s.do(ctx, op, patience, func(ctx context.Context) error {
-			return s.backend.finish(ctx, s.prefix+key, id, tags)
+		patience := s.limits.assemblyTimeout + time.Duration(size/joinRate)*time.Second
+		err = s.runRequests(ctx, op, patience, func(ctx context.Context) error {
+			return s.backend.finishUpload(ctx, s.prefix+key, id, tags)
 		})
 	}
 
-	if err != nil && ctx.Err() == nil && s.hopeless(ctx, key, j, err) {
+	if err != nil && ctx.Err() == nil && s.mustRestartUpload(ctx, key, j, err) {
 		ctx, cancel := context.WithTimeout(ctx, abortTimeout)
 		defer cancel()
-		_, _ = j.Begin(""), s.backend.abort(ctx, s.prefix+key, id) // AbortUploads finds what is left
+		_, _ = j.Begin(""), s.backend.abortUpload(ctx, s.prefix+key, id) // AbortUploads finds what is left
 	}
 
 	return err
 }
 
-// hopeless reports whether an upload that has failed must start again. In a full store, its parts would
+// mustRestartUpload reports whether an upload that has failed must start again. In a full store, its parts would
 // keep log backups out.
-func (s *remote) hopeless(ctx context.Context, key string, j store.Journal, err error) bool {
+func (s *remote) mustRestartUpload(ctx context.Context, key string, j store.Journal, err error) bool {
 	switch store.ReasonOf(err) {
 	case store.ReasonOther, store.ReasonNotFound, store.ReasonFull, store.ReasonTooLarge, store.ReasonLocked:
 		return true
@@ -111,24 +113,24 @@ func (s *remote) hopeless(ctx context.Context, key string, j store.Journal, err 
 	}
 }
 
-// part is the body of one request. It is read twice instead of being held in memory: for its MD5, by which the store
-// refuses damaged data and which buckets with object lock require, and to be sent.
-type part struct {
+// partBody is the body of one request. It is read twice instead of being held in memory: for its MD5, by which the
+// store refuses damaged data and which buckets with object lock require, and to be sent.
+type partBody struct {
 	section *io.SectionReader
 	md5     []byte
-	meter   *meter
+	meter   *progressMeter
 	counted int64
 	failure error
 }
 
-// send passes a part to put. A failure to read the source takes precedence over what the client makes of it.
-func send(from io.ReaderAt, offset, size int64, m *meter, put func(*part) error) error {
-	p := &part{section: io.NewSectionReader(from, offset, size), meter: m}
+// sendPart passes a part to put. A failure to read the source takes precedence over what the client makes of it.
+func sendPart(from io.ReaderAt, offset, size int64, m *progressMeter, put func(*partBody) error) error {
+	p := &partBody{section: io.NewSectionReader(from, offset, size), meter: m}
 	sum := md5.New()
 	if _, err := io.CopyN(sum, p.section, size); errors.Is(err, io.EOF) {
-		return ownError{fmt.Errorf("the source has fewer than %d bytes: %w", offset+size, io.ErrUnexpectedEOF)}
+		return passThroughError{fmt.Errorf("the source has fewer than %d bytes: %w", offset+size, io.ErrUnexpectedEOF)}
 	} else if err != nil {
-		return ownError{err}
+		return passThroughError{err}
 	}
 
 	p.md5 = sum.Sum(nil)
@@ -136,17 +138,19 @@ func send(from io.ReaderAt, offset, size int64, m *meter, put func(*part) error)
 
 	err := put(p)
 	if err != nil && p.failure != nil {
-		return ownError{p.failure}
+		return passThroughError{p.failure}
 	}
 
 	return err
 }
 
-func (p *part) rewind() { _, _ = p.Seek(0, io.SeekStart) }
+func (p *partBody) rewind() { _, _ = p.Seek(0, io.SeekStart) }
 
-func (p *part) Seek(offset int64, whence int) (int64, error) { return p.section.Seek(offset, whence) }
+func (p *partBody) Seek(offset int64, whence int) (int64, error) {
+	return p.section.Seek(offset, whence)
+}
 
-func (p *part) Read(b []byte) (int, error) {
+func (p *partBody) Read(b []byte) (int, error) {
 	n, err := p.section.Read(b)
 	if err != nil && !errors.Is(err, io.EOF) {
 		p.failure = err

@@ -18,16 +18,16 @@ import (
 // must be enough for an upload in several parts.
 func Conformance(t *testing.T, large int, open func(*testing.T) store.Store) {
 	for name, test := range map[string]func(*testing.T, store.Store){
-		"SmallObjects": smallObjects,
-		"Missing":      missing,
-		"Listing":      listing,
-		"BadKeys":      badKeys,
-		"Canceled":     canceled,
-		"Transfers":    func(t *testing.T, s store.Store) { transfers(t, s, large) },
-		"FailedUpload": func(t *testing.T, s store.Store) { failedUpload(t, s, large) },
+		"SmallObjects": checkSmallObjects,
+		"Missing":      checkMissingObjects,
+		"Listing":      checkListing,
+		"BadKeys":      checkBadKeys,
+		"Canceled":     checkCanceledContext,
+		"Transfers":    func(t *testing.T, s store.Store) { checkTransfers(t, s, large) },
+		"FailedUpload": func(t *testing.T, s store.Store) { checkFailedUpload(t, s, large) },
 		"Check": func(t *testing.T, s store.Store) {
 			_, err := store.Check(t.Context(), s, "a/probe")
-			must(t, err)
+			requireNoError(t, err)
 			wantKeys(t, s, store.Query{})
 		},
 	} {
@@ -46,7 +46,7 @@ func Bytes(n int) []byte {
 	return data
 }
 
-func must(t *testing.T, err error) {
+func requireNoError(t *testing.T, err error) {
 	t.Helper()
 
 	if err != nil {
@@ -59,7 +59,7 @@ func wantKeys(t *testing.T, s store.Store, q store.Query, want ...string) {
 
 	var got []string
 	for o, err := range s.List(t.Context(), q) {
-		must(t, err)
+		requireNoError(t, err)
 		got = append(got, o.Key)
 	}
 
@@ -68,7 +68,7 @@ func wantKeys(t *testing.T, s store.Store, q store.Query, want ...string) {
 	}
 }
 
-func smallObjects(t *testing.T, s store.Store) {
+func checkSmallObjects(t *testing.T, s store.Store) {
 	ctx := t.Context()
 	for key, text := range map[string]string{
 		"empty":             "",
@@ -77,7 +77,7 @@ func smallObjects(t *testing.T, s store.Store) {
 		"orders":            "lower",
 		"odd/a b+c%20&é]#?": "odd",
 	} {
-		must(t, s.Put(ctx, key, []byte(text)))
+		requireNoError(t, s.Put(ctx, key, []byte(text)))
 
 		got, err := s.Get(ctx, key, int64(len(text)))
 		if err != nil || string(got) != text {
@@ -94,11 +94,11 @@ func smallObjects(t *testing.T, s store.Store) {
 		t.Errorf("5 bytes with a limit of 4: %v", err)
 	}
 
-	must(t, s.Delete(ctx, "orders"))
+	requireNoError(t, s.Delete(ctx, "orders"))
 	wantKeys(t, s, store.Query{}, "Orders", "a/b.json", "empty", "odd/a b+c%20&é]#?")
 }
 
-func missing(t *testing.T, s store.Store) {
+func checkMissingObjects(t *testing.T, s store.Store) {
 	ctx := t.Context()
 	_, get := s.Get(ctx, "a/none", 1)
 
@@ -110,14 +110,14 @@ func missing(t *testing.T, s store.Store) {
 		}
 	}
 
-	must(t, s.Delete(ctx, "a/none"))
+	requireNoError(t, s.Delete(ctx, "a/none"))
 	wantKeys(t, s, store.Query{Prefix: "a/"})
 }
 
-func listing(t *testing.T, s store.Store) {
+func checkListing(t *testing.T, s store.Store) {
 	keys := []string{"c/db1/d/1", "c/db1/l/10", "c/db1/l/11", "c/db1/l/20", "c/db2/l/10", "c/file", "d/1"}
 	for _, key := range slices.Backward(keys) {
-		must(t, s.Put(t.Context(), key, []byte(key)))
+		requireNoError(t, s.Put(t.Context(), key, []byte(key)))
 	}
 
 	wantKeys(t, s, store.Query{}, keys...)
@@ -144,7 +144,7 @@ func listing(t *testing.T, s store.Store) {
 	}
 }
 
-func badKeys(t *testing.T, s store.Store) {
+func checkBadKeys(t *testing.T, s store.Store) {
 	for _, key := range []string{"", "/a", "a/", "a//b", "../a", "a/./b", "a\\b", "a\nb"} {
 		_, get := s.Get(t.Context(), key, 1)
 
@@ -159,7 +159,7 @@ func badKeys(t *testing.T, s store.Store) {
 }
 
 // A listing that ends early without an error makes backups look deleted.
-func canceled(t *testing.T, s store.Store) {
+func checkCanceledContext(t *testing.T, s store.Store) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 
@@ -173,7 +173,7 @@ func canceled(t *testing.T, s store.Store) {
 	}
 }
 
-func transfers(t *testing.T, s store.Store, large int) {
+func checkTransfers(t *testing.T, s store.Store, large int) {
 	for _, size := range []int{0, 1000, large} {
 		data := Bytes(size)
 		key := fmt.Sprint("data/", size)
@@ -185,7 +185,7 @@ func transfers(t *testing.T, s store.Store, large int) {
 
 			seen = done
 		}
-		must(t, s.Upload(t.Context(), key, bytes.NewReader(data), int64(size), progress))
+		requireNoError(t, s.Upload(t.Context(), key, bytes.NewReader(data), int64(size), progress))
 		uploaded := seen
 		seen = 0
 
@@ -212,7 +212,7 @@ type brokenDisk struct{}
 func (brokenDisk) Write([]byte) (int, error)         { return 0, errDisk }
 func (brokenDisk) ReadAt([]byte, int64) (int, error) { return 0, errDisk }
 
-func failedUpload(t *testing.T, s store.Store, large int) {
+func checkFailedUpload(t *testing.T, s store.Store, large int) {
 	for _, size := range []int64{1000, int64(large)} {
 		if err := s.Upload(t.Context(), "a", brokenDisk{}, size, nil); !errors.Is(err, errDisk) {
 			t.Errorf("%d bytes from a broken disk: %v", size, err)

@@ -82,15 +82,15 @@ func (m *Memory) ResetRequests() {
 	m.requests = Requests{}
 }
 
-// request counts a request, waits as long as it takes, and returns its fault.
-func (m *Memory) request(ctx context.Context, op Op, key string, size int64) error {
+// beginRequest counts a request, waits as long as it takes, and returns its fault.
+func (m *Memory) beginRequest(ctx context.Context, op Op, key string, size int64) error {
 	if op != OpList && op != OpAbort {
 		if err := store.CheckKey(key); err != nil {
 			return err
 		}
 	}
 
-	if delay := m.count(op, size); delay > 0 {
+	if delay := m.countRequest(op, size); delay > 0 {
 		timer := time.NewTimer(delay)
 		defer timer.Stop()
 
@@ -104,9 +104,9 @@ func (m *Memory) request(ctx context.Context, op Op, key string, size int64) err
 		return err
 	}
 
-	_, missing := m.find(key)
+	_, missing := m.findObject(key)
 
-	return m.currentFaults().of(op, key, missing == nil)
+	return m.currentFaults().errorFor(op, key, missing == nil)
 }
 
 func (m *Memory) currentFaults() Faults {
@@ -116,8 +116,8 @@ func (m *Memory) currentFaults() Faults {
 	return m.faults
 }
 
-// answer is the result of a request that has had its effect.
-func (m *Memory) answer(op Op, key string) error {
+// finishRequest is the result of a request that has had its effect.
+func (m *Memory) finishRequest(op Op, key string) error {
 	if f := m.currentFaults(); f.LoseAnswer != nil && f.LoseAnswer(op, key) {
 		return &store.Error{Reason: store.ReasonTimeout, Message: Host + " does not answer"}
 	}
@@ -125,8 +125,8 @@ func (m *Memory) answer(op Op, key string) error {
 	return nil
 }
 
-// listed returns a page as the faults show it.
-func (f Faults) listed(page []store.Object) []store.Object {
+// applyToPage returns a page as the faults show it.
+func (f Faults) applyToPage(page []store.Object) []store.Object {
 	page = slices.DeleteFunc(page, func(o store.Object) bool { return f.Unlisted != nil && f.Unlisted(o.Key) })
 	for i := range page {
 		page[i].Cold = f.Cold != nil && f.Cold(page[i].Key)
@@ -141,7 +141,7 @@ func (f Faults) listed(page []store.Object) []store.Object {
 	return page
 }
 
-func (m *Memory) count(op Op, size int64) (delay time.Duration) {
+func (m *Memory) countRequest(op Op, size int64) (delay time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := &m.requests
@@ -163,7 +163,7 @@ func (m *Memory) count(op Op, size int64) (delay time.Duration) {
 	return delay + m.faults.Latency
 }
 
-func (f Faults) of(op Op, key string, exists bool) error {
+func (f Faults) errorFor(op Op, key string, exists bool) error {
 	deletes := op == OpDelete || op == OpAbort
 	switch {
 	case f.Down:

@@ -51,12 +51,12 @@ func (m *Memory) Keys() []string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	return slices.Clone(m.keys())
+	return slices.Clone(m.sortedKeys())
 }
 
 // Peek returns the content of an object.
 func (m *Memory) Peek(key string) ([]byte, bool) {
-	o, err := m.find(key)
+	o, err := m.findObject(key)
 	return bytes.Clone(o.data), err == nil
 }
 
@@ -87,7 +87,7 @@ func (m *Memory) Remove(key string) {
 	m.sorted = nil
 }
 
-func (m *Memory) size(o object) int64 {
+func (m *Memory) reportedSize(o object) int64 {
 	if m.Length != nil {
 		return m.Length(o.data)
 	}
@@ -95,7 +95,7 @@ func (m *Memory) size(o object) int64 {
 	return int64(len(o.data))
 }
 
-func (m *Memory) keys() []string {
+func (m *Memory) sortedKeys() []string {
 	if m.sorted == nil {
 		m.sorted = slices.Sorted(maps.Keys(m.objects))
 	}
@@ -103,7 +103,7 @@ func (m *Memory) keys() []string {
 	return m.sorted
 }
 
-func (m *Memory) find(key string) (object, error) {
+func (m *Memory) findObject(key string) (object, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -117,18 +117,18 @@ func (m *Memory) find(key string) (object, error) {
 
 // Put implements [store.Store].
 func (m *Memory) Put(ctx context.Context, key string, data []byte) error {
-	if err := m.request(ctx, OpPut, key, int64(len(data))); err != nil {
+	if err := m.beginRequest(ctx, OpPut, key, int64(len(data))); err != nil {
 		return err
 	}
 
 	m.Poke(key, data)
 
-	return m.answer(OpPut, key)
+	return m.finishRequest(OpPut, key)
 }
 
 // Get implements [store.Store].
 func (m *Memory) Get(ctx context.Context, key string, limit int64) ([]byte, error) {
-	data, err := m.read(ctx, OpGet, key)
+	data, err := m.readObject(ctx, OpGet, key)
 	if int64(len(data)) > limit {
 		return nil, store.TooLarge(Host, key, limit)
 	}
@@ -136,9 +136,9 @@ func (m *Memory) Get(ctx context.Context, key string, limit int64) ([]byte, erro
 	return data, err
 }
 
-func (m *Memory) read(ctx context.Context, op Op, key string) ([]byte, error) {
-	o, missing := m.find(key)
-	if err := m.request(ctx, op, key, int64(len(o.data))); err != nil {
+func (m *Memory) readObject(ctx context.Context, op Op, key string) ([]byte, error) {
+	o, missing := m.findObject(key)
+	if err := m.beginRequest(ctx, op, key, int64(len(o.data))); err != nil {
 		return nil, err
 	}
 
@@ -147,7 +147,7 @@ func (m *Memory) read(ctx context.Context, op Op, key string) ([]byte, error) {
 
 // Upload implements [store.Store].
 func (m *Memory) Upload(ctx context.Context, key string, from io.ReaderAt, size int64, progress store.Progress) error {
-	if err := m.request(ctx, OpUpload, key, size); err != nil {
+	if err := m.beginRequest(ctx, OpUpload, key, size); err != nil {
 		return err
 	}
 
@@ -159,12 +159,12 @@ func (m *Memory) Upload(ctx context.Context, key string, from io.ReaderAt, size 
 	m.Poke(key, data)
 	progress.Report(size)
 
-	return m.answer(OpUpload, key)
+	return m.finishRequest(OpUpload, key)
 }
 
 // Download implements [store.Store].
 func (m *Memory) Download(ctx context.Context, key string, to io.Writer, progress store.Progress) (int64, error) {
-	data, err := m.read(ctx, OpDownload, key)
+	data, err := m.readObject(ctx, OpDownload, key)
 	if err != nil {
 		return 0, err
 	}
@@ -177,34 +177,34 @@ func (m *Memory) Download(ctx context.Context, key string, to io.Writer, progres
 
 // Stat implements [store.Store].
 func (m *Memory) Stat(ctx context.Context, key string) (store.Object, error) {
-	if err := m.request(ctx, OpStat, key, 0); err != nil {
+	if err := m.beginRequest(ctx, OpStat, key, 0); err != nil {
 		return store.Object{}, err
 	}
 
-	o, err := m.find(key)
+	o, err := m.findObject(key)
 	if err != nil {
 		return store.Object{}, err
 	}
 
-	return store.Object{Key: key, Size: m.size(o), Modified: o.modified}, nil
+	return store.Object{Key: key, Size: m.reportedSize(o), Modified: o.modified}, nil
 }
 
 // List implements [store.Store]. Each page of 1000 keys is one request.
 func (m *Memory) List(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
 		for q, more := q, true; more; {
-			if err := m.request(ctx, OpList, q.Prefix, 0); err != nil {
+			if err := m.beginRequest(ctx, OpList, q.Prefix, 0); err != nil {
 				yield(store.Object{}, err)
 				return
 			}
 
 			var page []store.Object
-			page, more = m.page(q)
+			page, more = m.listPage(q)
 			if more {
 				q.StartAfter = page[len(page)-1].Key
 			}
 
-			for _, o := range m.currentFaults().listed(page) {
+			for _, o := range m.currentFaults().applyToPage(page) {
 				if !yield(o, nil) {
 					return
 				}
@@ -213,11 +213,11 @@ func (m *Memory) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 	}
 }
 
-func (m *Memory) page(q store.Query) (page []store.Object, more bool) {
+func (m *Memory) listPage(q store.Query) (page []store.Object, more bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	keys := m.keys()
+	keys := m.sortedKeys()
 	first, _ := slices.BinarySearch(keys, max(q.Prefix, q.StartAfter))
 	for _, key := range keys[first:] {
 		rest, ok := strings.CutPrefix(key, q.Prefix)
@@ -225,7 +225,7 @@ func (m *Memory) page(q store.Query) (page []store.Object, more bool) {
 			break
 		}
 
-		o := store.Object{Key: key, Size: m.size(m.objects[key]), Modified: m.objects[key].modified}
+		o := store.Object{Key: key, Size: m.reportedSize(m.objects[key]), Modified: m.objects[key].modified}
 		if q.Folders {
 			name, _, inFolder := strings.Cut(rest, "/")
 			if !inFolder {
@@ -252,16 +252,16 @@ func (m *Memory) page(q store.Query) (page []store.Object, more bool) {
 
 // Delete implements [store.Store].
 func (m *Memory) Delete(ctx context.Context, key string) error {
-	if err := m.request(ctx, OpDelete, key, 0); err != nil {
+	if err := m.beginRequest(ctx, OpDelete, key, 0); err != nil {
 		return err
 	}
 
 	m.Remove(key)
 
-	return m.answer(OpDelete, key)
+	return m.finishRequest(OpDelete, key)
 }
 
 // AbortUploads implements [store.Store]. A failed upload leaves nothing in memory.
 func (m *Memory) AbortUploads(ctx context.Context, prefix string, _ time.Time) (int, error) {
-	return 0, m.request(ctx, OpAbort, prefix, 0)
+	return 0, m.beginRequest(ctx, OpAbort, prefix, 0)
 }

@@ -34,7 +34,7 @@ func TestMemory_IsSlowInVirtualTime(t *testing.T) {
 		m := New()
 		begin := time.Now()
 		m.SetFaults(Faults{Latency: time.Minute, BytesPerSecond: 1})
-		must(t, m.Put(t.Context(), "a", Bytes(60)))
+		requireNoError(t, m.Put(t.Context(), "a", Bytes(60)))
 
 		if took := time.Since(begin); took != 2*time.Minute {
 			t.Errorf("took %s", took)
