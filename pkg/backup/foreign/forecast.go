@@ -57,17 +57,17 @@ func ForecastOf(listing []File, name string) (o Forecast) {
 		listing[i].Hint, listing[i].Unread, s.files = HintOf(listing[i].Name), true, append(s.files, &listing[i])
 	}
 
-	s.sort()
+	s.sortNewestFirst()
 
-	if s.findOurs(NewCatalog(nil), &Database{}, name); len(s.ours) == 0 {
+	if s.findCandidates(NewCatalog(nil), &Database{}, name); len(s.candidates) == 0 {
 		return o
 	}
 
-	read := filesUpToDataBackup(s.ours, 0)
+	read := filesUpToDataBackup(s.candidates, 0)
 
 	ofOther := namedLikeOthers(s.files, name)
 	o.Unread = len(s.files) - len(read)
-	for _, f := range unreadFiles(s.files, s.since(s.latest(s.ours[0]))) {
+	for _, f := range unreadFiles(s.files, s.notOlderThan(s.latestStart(s.candidates[0]))) {
 		if ofOther(f) {
 			o.Newer = append(o.Newer, f.Name)
 			o.NewerBytes = o.NewerBytes + f.Bytes
@@ -76,7 +76,7 @@ func ForecastOf(listing []File, name string) (o Forecast) {
 		}
 	}
 
-	o.Costly = o.NewerBytes > slices.MaxFunc(s.ours, func(a, b *File) int {
+	o.Costly = o.NewerBytes > slices.MaxFunc(s.candidates, func(a, b *File) int {
 		return cmp.Compare(a.Bytes, b.Bytes)
 	}).Bytes/extraReadDivisor
 

@@ -49,10 +49,10 @@ type Reading struct {
 type searchState struct {
 	Search
 	// files are in order, the newest first, and ours those that may belong to the database.
-	files, ours []*File
-	byKey       map[string]*File
-	// stampsLie is true if a header has contradicted the time in a name.
-	stampsLie bool
+	files, candidates []*File
+	byKey             map[string]*File
+	// nameTimesAreWrong is true if a header has contradicted the time in a name.
+	nameTimesAreWrong bool
 }
 
 // Step says what to read next. Whatever is missing or in doubt widens the search.
@@ -62,21 +62,21 @@ func (q Search) Step(files []File) Reading {
 		f := &files[i]
 		s.files = append(s.files, f)
 		s.byKey[f.Key] = f
-		s.stampsLie = s.stampsLie ||
+		s.nameTimesAreWrong = s.nameTimesAreWrong ||
 			(!f.Hint.nameTime.IsZero() &&
 				slices.ContainsFunc(f.Headers, func(h Header) bool {
 					return h.Start.Sub(f.Hint.nameTime).Abs() > nameTimeTolerance
 				}))
 	}
 
-	s.sort()
+	s.sortNewestFirst()
 
 	d, _ := c.Choose(q.Wanted, q.NewName)
 	if q.Last != nil {
 		d = c.Continue(q.Wanted, *q.Last)
 	}
 
-	r := s.choose(c, cmp.Or(d, &Database{catalog: c}))
+	r := s.chooseNextFiles(c, cmp.Or(d, &Database{catalog: c}))
 	if rest := unreadFiles(s.files, nil); len(r.Next) == 0 && q.All {
 		r.Next = rest
 	} else if len(rest) > 0 {
@@ -88,25 +88,25 @@ func (q Search) Step(files []File) Reading {
 	return r
 }
 
-func (s *searchState) sort() {
-	slices.SortStableFunc(s.files, func(a, b *File) int { return s.latest(b).Compare(s.latest(a)) })
+func (s *searchState) sortNewestFirst() {
+	slices.SortStableFunc(s.files, func(a, b *File) int { return s.latestStart(b).Compare(s.latestStart(a)) })
 }
 
-// latest is when a file's backup began at the latest, by the source's clock.
-func (s *searchState) latest(f *File) time.Time {
-	if s.stampsLie || f.Hint.nameTime.IsZero() {
+// latestStart is when a file's backup began at the latest, by the source's clock.
+func (s *searchState) latestStart(f *File) time.Time {
+	if s.nameTimesAreWrong || f.Hint.nameTime.IsZero() {
 		return f.Modified.Add(maxClockAhead)
 	}
 
 	return f.Hint.nameTime
 }
 
-// began is the time of a set in the order of the files.
-func (s *searchState) began(set *chain.Set) time.Time {
+// startOfSet is the time of a set in the order of the files.
+func (s *searchState) startOfSet(set *chain.Set) time.Time {
 	at := set.Start
 	for _, part := range set.Files {
-		if f := s.byKey[part.Key]; f != nil && s.latest(f).Before(at) {
-			at = s.latest(f)
+		if f := s.byKey[part.Key]; f != nil && s.latestStart(f).Before(at) {
+			at = s.latestStart(f)
 		}
 	}
 
@@ -120,13 +120,13 @@ func unreadFiles(files []*File, match func(*File) bool) []*File {
 	})
 }
 
-func (s *searchState) since(at time.Time) func(*File) bool {
-	return func(f *File) bool { return !s.latest(f).Before(at) }
+func (s *searchState) notOlderThan(at time.Time) func(*File) bool {
+	return func(f *File) bool { return !s.latestStart(f).Before(at) }
 }
 
-// findOurs takes the files that have the database's name, or are named like one with its backups. If no
+// findCandidates takes the files that have the database's name, or are named like one with its backups. If no
 // file has the name, it takes all.
-func (s *searchState) findOurs(c *Catalog, d *Database, name string) (named bool) {
+func (s *searchState) findCandidates(c *Catalog, d *Database, name string) (named bool) {
 	name = strings.ToLower(withoutPadding(name))
 
 	series := map[string]bool{}
@@ -141,18 +141,18 @@ func (s *searchState) findOurs(c *Catalog, d *Database, name string) (named bool
 		has := func(name string) bool { return hasWord(f.Hint.lowerName, strings.ToLower(name)) }
 		named = named || has(name)
 		if series[f.Hint.series] || (has(name) && !slices.ContainsFunc(longer, has)) {
-			s.ours = append(s.ours, f)
+			s.candidates = append(s.candidates, f)
 		}
 	}
 
 	if !named {
-		s.ours = s.files
+		s.candidates = s.files
 	}
 
 	return named
 }
 
-func (s *searchState) choose(c *Catalog, d *Database) (r Reading) {
+func (s *searchState) chooseNextFiles(c *Catalog, d *Database) (r Reading) {
 	name := cmp.Or(NameIn(s.Wanted), s.NewName)
 	// That the files have only one database is certain only when all are read, or all have its name.
 	guessed := s.Last == nil &&
@@ -161,7 +161,7 @@ func (s *searchState) choose(c *Catalog, d *Database) (r Reading) {
 			return !hasWord(strings.ToLower(f.Key), strings.ToLower(d.Name))
 		})
 
-	named := s.findOurs(c, d, name)
+	named := s.findCandidates(c, d, name)
 	plan, _ := d.Plan()
 	if s.Last != nil {
 		at := d.Locate(chain.Position{Last: *s.Last})
@@ -190,7 +190,7 @@ func (s *searchState) choose(c *Catalog, d *Database) (r Reading) {
 		}
 	}
 
-	switch rest := unreadFiles(s.ours, nil); {
+	switch rest := unreadFiles(s.candidates, nil); {
 	case len(plan.Steps) == 0 && named && len(c.Locked()) > 0:
 	case lacksBase && len(rest) > 0:
 		r.Next = likelyFullBackup(rest)
@@ -200,9 +200,9 @@ func (s *searchState) choose(c *Catalog, d *Database) (r Reading) {
 	case len(plan.Steps) == 0, guessed:
 		r.Next = filesUpToDataBackup(unreadFiles(s.files, nil), len(c.backups))
 	default:
-		r.Next = s.after(s.began(&base), len(d.gapInOwnHistory(last)) > 0)
+		r.Next = s.filesRequiredAfter(s.startOfSet(&base), len(d.gapInOwnHistory(last)) > 0)
 		if len(r.Next) == 0 {
-			r.Next, r.Note = s.suspects(plan, &last, s.spared(c, name))
+			r.Next, r.Note = s.possiblyNewerFiles(plan, &last, s.skippableFilter(c, name))
 		}
 	}
 
@@ -238,15 +238,15 @@ func likelyFullBackup(files []*File) []*File {
 	return unreadFiles(full, func(f *File) bool { return f.Bytes >= largest/2 })[:1]
 }
 
-// after returns the files that must be read although there is a plan from a data backup at a time.
-func (s *searchState) after(base time.Time, gap bool) []*File {
+// filesRequiredAfter returns the files that must be read although there is a plan from a data backup at a time.
+func (s *searchState) filesRequiredAfter(base time.Time, gap bool) []*File {
 	// The newest file and the newest log of each series show another server's history, and names in another time zone.
 	seen := map[string]bool{}
 	seenLog := map[string]bool{}
 
-	recent := s.since(base)
+	recent := s.notOlderThan(base)
 	var next []*File
-	for _, f := range s.ours {
+	for _, f := range s.candidates {
 		h := &f.Hint
 		if f.Unread && (recent(f) || f.Late || !seen[h.series] || (h.isLog && !seenLog[h.series])) {
 			next = append(next, f)
@@ -255,9 +255,9 @@ func (s *searchState) after(base time.Time, gap bool) []*File {
 		seen[h.series], seenLog[h.series] = true, seenLog[h.series] || h.isLog
 	}
 
-	for _, wider := range [][]*File{s.ours, s.files} {
+	for _, wider := range [][]*File{s.candidates, s.files} {
 		if gap && len(next) == 0 {
-			next = unreadFiles(wider, s.since(base.Add(-nameTimeTolerance)))
+			next = unreadFiles(wider, s.notOlderThan(base.Add(-nameTimeTolerance)))
 		}
 	}
 
@@ -279,8 +279,8 @@ func (s *searchState) after(base time.Time, gap bool) []*File {
 	return unreadFiles(s.files, func(f *File) bool { return !seen[f.Hint.series] && smallest[f.Hint.series] == f })
 }
 
-// spared returns the test for the files that can stay unread although they are newer than the last backup.
-func (s *searchState) spared(c *Catalog, name string) func(*File) bool {
+// skippableFilter returns the test for the files that can stay unread although they are newer than the last backup.
+func (s *searchState) skippableFilter(c *Catalog, name string) func(*File) bool {
 	ofOther := namedLikeOthers(s.files, name)
 	known := c.Databases()
 
@@ -293,9 +293,9 @@ func (s *searchState) spared(c *Catalog, name string) func(*File) bool {
 	}
 }
 
-// suspects returns the files that may be newer than a plan's last one, and a clause that counts them. It takes those
-// that are spared, or were only copied later with many others, as far as the spare bytes go.
-func (s *searchState) suspects(
+// possiblyNewerFiles returns the files that may be newer than a plan's last one, and a clause that counts them. It
+// takes those that are spared, or were only copied later with many others, as far as the spare bytes go.
+func (s *searchState) possiblyNewerFiles(
 	plan chain.Restore,
 	last *chain.Set,
 	spared func(*File) bool,
@@ -312,10 +312,10 @@ func (s *searchState) suspects(
 	}
 
 	end := s.byKey[last.Files[0].Key]
-	later := s.since(s.latest(end))
+	later := s.notOlderThan(s.latestStart(end))
 
 	newer := unreadFiles(s.files, func(f *File) bool { return f.Modified.After(end.Modified) || later(f) })
-	copiedAsWhole := s.misdatedFiles(end) > maxMisdatedFiles
+	copiedAsWhole := s.countMisdatedFiles(end) > maxMisdatedFiles
 	for _, f := range newer {
 		mayBeLast := later(f) || !copiedAsWhole
 		if f.Bytes <= spare || (mayBeLast && !spared(f)) {
@@ -331,10 +331,10 @@ func (s *searchState) suspects(
 	return next, clause
 }
 
-// misdatedFiles counts the files that were stored after a file, although their names say that they are older.
-func (s *searchState) misdatedFiles(last *File) (count int) {
+// countMisdatedFiles counts the files that were stored after a file, although their names say that they are older.
+func (s *searchState) countMisdatedFiles(last *File) (count int) {
 	for _, f := range s.files {
-		if f.Modified.After(last.Modified) && s.latest(f).Before(s.latest(last)) {
+		if f.Modified.After(last.Modified) && s.latestStart(f).Before(s.latestStart(last)) {
 			count++
 		}
 	}
