@@ -92,7 +92,7 @@ func listArchives(ctx context.Context, s store.Store) ([]archive.Summary, error)
 		if n := all[i].UserDatabases; err == nil && (n == 1 || n == 2) {
 			var c archiveContents
 			c, err = readContents(ctx, s, all[i])
-			all[i].UserDatabases -= c.ofGroup
+			all[i].UserDatabases -= c.groupSystemDatabases
 		}
 	}
 

@@ -24,11 +24,11 @@ const firstBackupWithin = time.Hour
 // archiveContents is what an archive has.
 type archiveContents struct {
 	archive.Summary
-	// users are its user databases, and isGroupSystemDatabase counts the system databases of a contained group.
-	users   []archive.Listed
-	ofGroup int
-	// fromStart is true if it still has its first backups.
-	fromStart bool
+	// userDatabases are its user databases, and isGroupSystemDatabase counts the system databases of a contained group.
+	userDatabases        []archive.Listed
+	groupSystemDatabases int
+	// hasFirstBackups is true if it still has its first backups.
+	hasFirstBackups bool
 }
 
 func readContents(ctx context.Context, s store.Store, of archive.Summary) (archiveContents, error) {
@@ -49,29 +49,31 @@ func readContents(ctx context.Context, s store.Store, of archive.Summary) (archi
 	}
 
 	for _, l := range listed {
-		c.fromStart = c.fromStart || l.First.Sub(of.Created) <= firstBackupWithin
+		c.hasFirstBackups = c.hasFirstBackups || l.First.Sub(of.Created) <= firstBackupWithin
 		if objects.Containment().System(l.Name) {
-			c.ofGroup++
+			c.groupSystemDatabases++
 		} else if !l.System() {
-			c.users = append(c.users, l)
+			c.userDatabases = append(c.userDatabases, l)
 		}
 	}
 
 	return c, err
 }
 
-func (c archiveContents) has(family string) bool {
-	return slices.ContainsFunc(c.users, func(l archive.Listed) bool { return strings.EqualFold(l.Family, family) })
+func (c archiveContents) hasFamily(family string) bool {
+	return slices.ContainsFunc(c.userDatabases, func(l archive.Listed) bool {
+		return strings.EqualFold(l.Family, family)
+	})
 }
 
-func (c archiveContents) related(other archiveContents) bool {
-	return slices.ContainsFunc(c.users, func(l archive.Listed) bool { return other.has(l.Family) })
+func (c archiveContents) sharesFamilyWith(other archiveContents) bool {
+	return slices.ContainsFunc(c.userDatabases, func(l archive.Listed) bool { return other.hasFamily(l.Family) })
 }
 
 func (c archiveContents) String() string {
 	var names []string
 	var bytes int64
-	for _, l := range slices.Backward(c.users) {
+	for _, l := range slices.Backward(c.userDatabases) {
 		if !l.Staged && l.RenamedTo == "" && !slices.Contains(names, l.Name) {
 			names = append(names, l.Name)
 			bytes = bytes + max(l.Newest.DatabaseBytes, l.Newest.RawBytes)
@@ -126,7 +128,7 @@ func checkDescent(
 		return nil, err
 	}
 
-	if r.Archive == "" && i+1 < len(found) && !found[i].related(found[i+1]) {
+	if r.Archive == "" && i+1 < len(found) && !found[i].sharesFamilyWith(found[i+1]) {
 		var texts []string
 		for _, c := range found[i:] {
 			texts = append(texts, c.String())
@@ -141,7 +143,7 @@ func checkDescent(
 	}
 
 	for _, c := range found[:i] {
-		if c.fromStart && !c.related(found[i]) {
+		if c.hasFirstBackups && !c.sharesFamilyWith(found[i]) {
 			unrelated = append(unrelated, c)
 		}
 	}
@@ -162,11 +164,11 @@ func Unrestored(ctx context.Context, s store.Store, own archive.Info, families [
 	found, err := readArchivesOfServer(ctx, s, all, own)
 	var texts []string
 	for _, c := range found {
-		if slices.ContainsFunc(families, c.has) {
+		if slices.ContainsFunc(families, c.hasFamily) {
 			return "", nil
 		}
 
-		if len(c.users) > 0 && c.Created.Before(own.Created) {
+		if len(c.userDatabases) > 0 && c.Created.Before(own.Created) {
 			texts = append(texts, c.String())
 		}
 	}
