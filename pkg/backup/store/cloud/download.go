@@ -18,7 +18,7 @@ func (s *remote) Download(ctx context.Context, key string, to io.Writer, progres
 	out := &downloadWriter{to: to, progressMeter: &progressMeter{progress: progress}}
 	err := s.readRange(ctx, key, "", out, 0)
 
-	return out.at, err
+	return out.offset, err
 }
 
 func (s *remote) ResumeDownload(
@@ -58,7 +58,7 @@ func (s *remote) ResumeDownload(
 	_, err = transferParts(ctx, size, s.limits.partSize, j, m, func(ctx context.Context, p store.Part) (string, error) {
 		return "", s.readRange(ctx, key, version, &downloadWriter{
 			to:            io.NewOffsetWriter(to, p.Offset),
-			at:            p.Offset,
+			offset:        p.Offset,
 			progressMeter: m,
 		}, p.Offset+p.Bytes)
 	})
@@ -71,9 +71,9 @@ func (s *remote) ResumeDownload(
 func (s *remote) readRange(ctx context.Context, key, version string, out *downloadWriter, end int64) error {
 	op := operation{permission: permissionRead, key: key}
 
-	return s.retryTransient(ctx, out.total, func() error {
+	return s.retryTransient(ctx, out.totalBytes, func() error {
 		return s.runRequests(ctx, op, s.limits.stallTimeout, func(ctx context.Context) error {
-			c, err := s.backend.getObject(ctx, s.prefix+key, out.at, end)
+			c, err := s.backend.getObject(ctx, s.prefix+key, out.offset, end)
 			if err != nil {
 				return err
 			}
@@ -81,18 +81,18 @@ func (s *remote) readRange(ctx context.Context, key, version string, out *downlo
 			defer c.Close()
 
 			switch {
-			case out.at == 0 && end == 0:
+			case out.offset == 0 && end == 0:
 				version = c.strongETag()
-			case c.strongETag() == "" || !c.startsAt(out.at):
+			case c.strongETag() == "" || !c.startsAt(out.offset):
 				return store.ErrNoRanges
 			case c.strongETag() != version:
 				return passThroughError{
 					newStoreError(store.ReasonDamaged, "find out what else writes to it",
-						"%s changed on its way from %s", key, s.host()),
+						"%s changed on its way from %s", key, s.hostName()),
 				}
 			}
 
-			if _, err = io.CopyBuffer(out, c, make([]byte, 256<<10)); err == nil && end > 0 && out.at != end {
+			if _, err = io.CopyBuffer(out, c, make([]byte, 256<<10)); err == nil && end > 0 && out.offset != end {
 				return store.ErrNoRanges
 			}
 
@@ -110,15 +110,15 @@ func (c content) startsAt(offset int64) bool {
 
 // downloadWriter takes an object from the offset at on.
 type downloadWriter struct {
-	to io.Writer
-	at int64
+	to     io.Writer
+	offset int64
 	*progressMeter
 }
 
 func (s *downloadWriter) Write(p []byte) (int, error) {
 	n, err := s.to.Write(p)
-	s.at += int64(n)
-	s.add(int64(n))
+	s.offset += int64(n)
+	s.addBytes(int64(n))
 
 	if err != nil {
 		return n, passThroughError{err}

@@ -40,34 +40,35 @@ func newStoreError(reason store.Reason, remedy, format string, args ...any) *sto
 	return &store.Error{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy}
 }
 
-// explain turns the error of a client into one sentence. It never quotes that error, which can hold a URL with a token.
-func (p storeInfo) explain(op operation, c *callState, err error) *store.Error {
+// explainError turns the error of a client into one sentence. It never quotes that error, which can hold
+// a URL with a token.
+func (p storeInfo) explainError(op operation, c *callState, err error) *store.Error {
 	var noIdentity *identityError
 	switch {
 	case errors.As(err, &noIdentity):
-		return p.withoutIdentity(noIdentity)
+		return p.explainIdentityError(noIdentity)
 	case c.refusal != nil:
-		return p.refused(op, c.refusal)
+		return p.explainRefusal(op, c.refusal)
 	case s3Refusal(err) != nil:
-		return p.refused(op, s3Refusal(err))
+		return p.explainRefusal(op, s3Refusal(err))
 	case c.failure != nil:
-		return p.disconnected(c.failure)
+		return p.explainConnectionError(c.failure)
 	case errors.Is(err, context.DeadlineExceeded):
-		return p.disconnected(err)
+		return p.explainConnectionError(err)
 	case errors.Is(err, store.ErrNoRanges):
 		return newStoreError(store.ReasonOther, "check the network to the store",
-			"the download of %s broke, and %s cannot continue it", op.key, p.host())
+			"the download of %s broke, and %s cannot continue it", op.key, p.hostName())
 	}
 
 	return newStoreError(store.ReasonProtocol, "check "+p.addressField(), "%s does not answer like %s",
-		p.host(), p.choose("an S3 store", "Azure Blob Storage"))
+		p.hostName(), p.textForKind("an S3 store", "Azure Blob Storage"))
 }
 
-// withoutIdentity tells a provider that refuses from one that cannot be reached.
-func (p storeInfo) withoutIdentity(e *identityError) *store.Error {
-	what := fmt.Sprintf("the pod gets no credentials for %s from %s", p.host(), e.source)
+// explainIdentityError tells a provider that refuses from one that cannot be reached.
+func (p storeInfo) explainIdentityError(e *identityError) *store.Error {
+	what := fmt.Sprintf("the pod gets no credentials for %s from %s", p.hostName(), e.source)
 	give := "give the pod's ServiceAccount a cloud identity, or name a Secret in " +
-		p.choose("store.s3", "store.azure") + ".credentialsSecretRef"
+		p.textForKind("store.s3", "store.azure") + ".credentialsSecretRef"
 	if e.unreachableHost == nil {
 		return newStoreError(store.ReasonKey, give, "%s%s", what, identityCode(e.cause))
 	}
@@ -95,8 +96,8 @@ func identityCode(err error) string {
 	return ""
 }
 
-// disconnected explains a request that got no complete answer.
-func (p storeInfo) disconnected(err error) *store.Error {
+// explainConnectionError explains a request that got no complete answer.
+func (p storeInfo) explainConnectionError(err error) *store.Error {
 	var (
 		dns         *net.DNSError
 		network     *net.OpError
@@ -104,13 +105,13 @@ func (p storeInfo) disconnected(err error) *store.Error {
 		record      tls.RecordHeaderError
 		timeout     net.Error
 	)
-	host := p.host()
+	host := p.hostName()
 
 	field := p.addressField()
 	reach := "check that the store runs, and that " + field + " and the network policies lead to it"
 	switch {
 	case errors.As(err, &certificate):
-		return p.untrusted(certificate.Err)
+		return p.explainCertificateError(certificate.Err)
 	case errors.As(err, &network) && network.Op == "proxyconnect":
 		return newStoreError(store.ReasonUnreachable, "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY",
 			"the proxy for %s is unreachable", host)
@@ -132,7 +133,7 @@ func (p storeInfo) disconnected(err error) *store.Error {
 		return newStoreError(store.ReasonTimeout, reach, "%s does not respond in time", host)
 	case errors.As(err, &network) && network.Op == "dial":
 		return newStoreError(store.ReasonUnreachable, reach, "%s is unreachable", host)
-	case strings.HasPrefix(p.address(), "http://"):
+	case strings.HasPrefix(p.configuredAddress(), "http://"):
 		// A server that expects TLS can close the connection without an answer.
 		reach += "; if the store uses TLS, write https://"
 	}
@@ -140,7 +141,7 @@ func (p storeInfo) disconnected(err error) *store.Error {
 	return newStoreError(store.ReasonUnreachable, reach, "the connection to %s broke", host)
 }
 
-func (p storeInfo) address() string {
+func (p storeInfo) configuredAddress() string {
 	if p.location.S3 != nil {
 		return p.location.S3.Endpoint
 	}
@@ -148,25 +149,26 @@ func (p storeInfo) address() string {
 	return p.location.Azure.ContainerURL
 }
 
-func (p storeInfo) untrusted(err error) *store.Error {
+func (p storeInfo) explainCertificateError(err error) *store.Error {
 	var name x509.HostnameError
 	var invalid x509.CertificateInvalidError
 	switch {
 	case errors.As(err, &name):
 		return newStoreError(store.ReasonCertificate, "use a name from the certificate in "+p.addressField(),
-			"the certificate of %s is not valid for the name %s", p.host(), name.Host)
+			"the certificate of %s is not valid for the name %s", p.hostName(), name.Host)
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return newStoreError(store.ReasonCertificate, "renew the store's certificate, or correct the clock of the node",
 			"the certificate of %s is valid only from %s to %s",
-			p.host(), humanize.RFC3339(invalid.Cert.NotBefore), humanize.RFC3339(invalid.Cert.NotAfter))
+			p.hostName(), humanize.RFC3339(invalid.Cert.NotBefore), humanize.RFC3339(invalid.Cert.NotAfter))
 	}
 
-	remedy := p.choose("put the certificate of that CA in a ConfigMap and name it in store.s3.caConfigMapRef",
+	remedy := p.textForKind("put the certificate of that CA in a ConfigMap and name it in store.s3.caConfigMapRef",
 		"check store.azure.containerURL and any proxy that inspects TLS")
 	if p.credentials.CA != "" {
 		return newStoreError(store.ReasonCertificate, remedy,
-			"the certificate of %s is signed by another CA than the configured one", p.host())
+			"the certificate of %s is signed by another CA than the configured one", p.hostName())
 	}
 
-	return newStoreError(store.ReasonCertificate, remedy, "the certificate of %s is signed by an unknown CA", p.host())
+	return newStoreError(store.ReasonCertificate, remedy, "the certificate of %s is signed by an unknown CA",
+		p.hostName())
 }

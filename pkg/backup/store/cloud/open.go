@@ -117,27 +117,27 @@ type storeInfo struct {
 	credentials backup.Credentials
 }
 
-func (p storeInfo) host() string { return p.location.Host() }
+func (p storeInfo) hostName() string { return p.location.Host() }
 
 func (p storeInfo) hasKeys() bool {
 	return p.credentials.AccessKeyID != "" || p.credentials.SASToken != ""
 }
 
-func (p storeInfo) origin() string { return cmp.Or(p.credentials.Origin, "the credentials") }
+func (p storeInfo) credentialsOrigin() string { return cmp.Or(p.credentials.Origin, "the credentials") }
 
-// user is who the store sees.
-func (p storeInfo) user() string {
+// describeCaller is who the store sees.
+func (p storeInfo) describeCaller() string {
 	switch {
 	case !p.hasKeys():
 		return "the cloud identity of the pod"
 	case p.location.Azure != nil:
-		return "the SAS token in " + p.origin()
+		return "the SAS token in " + p.credentialsOrigin()
 	}
 
-	return "the key in " + p.origin()
+	return "the key in " + p.credentialsOrigin()
 }
 
-func (p storeInfo) bucket() string {
+func (p storeInfo) describeBucket() string {
 	if p.location.S3 != nil {
 		return "bucket " + p.location.S3.Bucket
 	}
@@ -147,8 +147,8 @@ func (p storeInfo) bucket() string {
 	return "container " + address[strings.LastIndex(address, "/")+1:]
 }
 
-// choose returns the text for the kind of store.
-func (p storeInfo) choose(s3, azure string) string {
+// textForKind returns the text for the kind of store.
+func (p storeInfo) textForKind(s3, azure string) string {
 	if p.location.S3 != nil {
 		return s3
 	}
@@ -157,5 +157,5 @@ func (p storeInfo) choose(s3, azure string) string {
 }
 
 func (p storeInfo) addressField() string {
-	return p.choose("store.s3.endpoint", "store.azure.containerURL")
+	return p.textForKind("store.s3.endpoint", "store.azure.containerURL")
 }

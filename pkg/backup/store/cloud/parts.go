@@ -30,7 +30,7 @@ func transferParts(
 		p := store.Part{Offset: int64(i) * each, Bytes: min(each, size-int64(i)*each)}
 		if old := done[p.Offset]; old.Bytes == p.Bytes {
 			tags[i] = old.Tag
-			m.add(p.Bytes)
+			m.addBytes(p.Bytes)
 
 			continue
 		}
@@ -92,14 +92,14 @@ type progressMeter struct {
 	progress store.Progress
 }
 
-func (m *progressMeter) add(n int64) {
+func (m *progressMeter) addBytes(n int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.done += n
 	m.progress.Report(m.done)
 }
 
-func (m *progressMeter) total() int64 {
+func (m *progressMeter) totalBytes() int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 

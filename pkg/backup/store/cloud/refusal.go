@@ -54,19 +54,19 @@ var (
 	safeToQuote = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,64}$`)
 )
 
-func (a *errorResponse) says(words ...string) bool {
+func (a *errorResponse) messageContainsAny(words ...string) bool {
 	return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(strings.ToLower(a.Message), w) })
 }
 
-// ofKMS reports whether the refusal is that of the key with which AWS or Google Cloud encrypts the bucket.
-func (a *errorResponse) ofKMS() bool {
+// isFromKMS reports whether the refusal is that of the key with which AWS or Google Cloud encrypts the bucket.
+func (a *errorResponse) isFromKMS() bool {
 	return (strings.HasPrefix(a.Code, "KMS.") && !strings.Contains(a.Code, "Throttling")) ||
 		strings.HasPrefix(a.Code, "CloudKms") ||
-		(a.status == http.StatusForbidden && a.says("kms:"))
+		(a.status == http.StatusForbidden && a.messageContainsAny("kms:"))
 }
 
-// brief is the status and the code. The store's message is left out: it can hold a request id or a signature.
-func (a *errorResponse) brief() string {
+// statusAndCode is the status and the code. The store's message is left out: it can hold a request id or a signature.
+func (a *errorResponse) statusAndCode() string {
 	if safeToQuote.MatchString(a.Code) {
 		return fmt.Sprintf("%d %s", a.status, a.Code)
 	}
@@ -74,18 +74,18 @@ func (a *errorResponse) brief() string {
 	return fmt.Sprint(a.status)
 }
 
-func (p storeInfo) reason(op operation, a *errorResponse) store.Reason {
+func (p storeInfo) classifyRefusal(op operation, a *errorResponse) store.Reason {
 	forbidden := a.status == http.StatusForbidden || a.status == http.StatusUnauthorized
 	changes := op.permission == permissionWrite || op.permission == permissionDelete
 
 	switch {
 	case tlsRequiredText.MatchString(a.text), a.Code == "AccountRequiresHttps":
 		return store.ReasonProtocol
-	case forbidden && p.location.S3 != nil && a.Code != "InvalidAccessKeyId" && a.ahead.Abs() > maxSkew:
+	case forbidden && p.location.S3 != nil && a.Code != "InvalidAccessKeyId" && a.clockAhead.Abs() > maxSkew:
 		return store.ReasonClock
-	case forbidden && p.sasPeriod(a.date) != "":
+	case forbidden && p.whyNotValidSAS(a.date) != "":
 		return store.ReasonKey
-	case a.Code == "AuthorizationHeaderMalformed" && (a.Region != "" || a.says("region", "scope")):
+	case a.Code == "AuthorizationHeaderMalformed" && (a.Region != "" || a.messageContainsAny("region", "scope")):
 		return store.ReasonRegion
 	}
 
@@ -96,11 +96,12 @@ func (p storeInfo) reason(op operation, a *errorResponse) store.Reason {
 	}
 
 	switch {
-	case changes && a.says("object lock", "worm protected"):
+	case changes && a.messageContainsAny("object lock", "worm protected"):
 		return store.ReasonLocked
-	case a.status == http.StatusInsufficientStorage, changes && a.says("quota", "no space", "cap exceeded"):
+	case a.status == http.StatusInsufficientStorage,
+		changes && a.messageContainsAny("quota", "no space", "cap exceeded"):
 		return store.ReasonFull
-	case changes && a.says("read-only", "read only", "readonly"):
+	case changes && a.messageContainsAny("read-only", "read only", "readonly"):
 		return store.ReasonReadOnly
 	case a.status >= 500 && a.status != http.StatusNotImplemented, a.status == http.StatusTooManyRequests:
 		return store.ReasonUnavailable
@@ -108,7 +109,7 @@ func (p storeInfo) reason(op operation, a *errorResponse) store.Reason {
 		return store.ReasonTooLarge
 	case a.status == http.StatusPreconditionFailed:
 		return store.ReasonDamaged
-	case forbidden, a.ofKMS():
+	case forbidden, a.isFromKMS():
 		return store.ReasonDenied
 	case a.status < 400 && a.Region != "":
 		return store.ReasonRegion
@@ -119,23 +120,23 @@ func (p storeInfo) reason(op operation, a *errorResponse) store.Reason {
 	return store.ReasonOther
 }
 
-// refused explains the answer of a store.
-func (p storeInfo) refused(op operation, a *errorResponse) *store.Error {
-	host := p.host()
-	bucket := p.bucket()
-	switch r := p.reason(op, a); r {
+// explainRefusal explains the answer of a store.
+func (p storeInfo) explainRefusal(op operation, a *errorResponse) *store.Error {
+	host := p.hostName()
+	bucket := p.describeBucket()
+	switch r := p.classifyRefusal(op, a); r {
 	case store.ReasonNotFound:
 		if op.permission != permissionList {
 			return store.NotFound(host, op.key)
 		}
 	case store.ReasonNoBucket:
-		return newStoreError(r, "create it, or correct "+p.choose("store.s3.bucket", "store.azure.containerURL"),
+		return newStoreError(r, "create it, or correct "+p.textForKind("store.s3.bucket", "store.azure.containerURL"),
 			"%s has no %s", host, bucket)
 	case store.ReasonKey:
-		return p.wrongKey(a)
+		return p.explainRefusedKey(a)
 	case store.ReasonDenied:
-		return newStoreError(r, p.grant(op.permission, a), "%s does not allow %s to %s %s (%s)",
-			host, p.user(), op.verb, bucket, a.brief())
+		return newStoreError(r, p.remedyForDenied(op.permission, a), "%s does not allow %s to %s %s (%s)",
+			host, p.describeCaller(), op.verb, bucket, a.statusAndCode())
 	case store.ReasonClock:
 		return newStoreError(r, "synchronize the clocks of the node and of the store",
 			"the clock of this machine %s that of %s", describeSkew(a), host)
@@ -146,17 +147,17 @@ func (p storeInfo) refused(op operation, a *errorResponse) *store.Error {
 		}
 
 		return newStoreError(r, "set store.s3.region to the region of the bucket",
-			"%s refuses the region for %s (%s)", host, bucket, a.brief())
+			"%s refuses the region for %s (%s)", host, bucket, a.statusAndCode())
 	case store.ReasonFull:
 		return newStoreError(r, "add space or raise the quota, or lower backup.retentionDays",
-			"%s has no space left for %s (%s)", host, bucket, a.brief())
+			"%s has no space left for %s (%s)", host, bucket, a.statusAndCode())
 	case store.ReasonReadOnly:
 		return newStoreError(r, "make it writable, and check its quota",
-			"%s in %s is read-only or disabled (%s)", bucket, host, a.brief())
+			"%s in %s is read-only or disabled (%s)", bucket, host, a.statusAndCode())
 	case store.ReasonLocked:
 		if a.Code == "SnapshotsPresent" || a.Code == "LeaseIdMissing" {
 			return newStoreError(r, "delete the snapshots of the blob, or break its lease",
-				"%s in %s has snapshots or a lease (%s)", op.key, host, a.brief())
+				"%s in %s has snapshots or a lease (%s)", op.key, host, a.statusAndCode())
 		}
 
 		return newStoreError(r, "keep backup.retentionDays above the period of the lock",
@@ -165,79 +166,83 @@ func (p storeInfo) refused(op operation, a *errorResponse) *store.Error {
 		return store.Archived(host, op.key)
 	case store.ReasonTooLarge:
 		return newStoreError(r, "raise the size limit of the store or of the proxy before it",
-			"%s refuses the size of an upload (%s)", host, a.brief())
+			"%s refuses the size of an upload (%s)", host, a.statusAndCode())
 	case store.ReasonDamaged:
 		return newStoreError(r, "try again; if it repeats, check the store and the network",
-			"%s changed on its way to or from %s (%s)", op.key, host, a.brief())
+			"%s changed on its way to or from %s (%s)", op.key, host, a.statusAndCode())
 	case store.ReasonUnavailable:
 		if op.permission == permissionWrite && a.Code == "InternalError" {
 			// SeaweedFS says no more than this when it is full or read-only.
 			return newStoreError(r,
 				"check the free space of the store, the quota of the bucket, and that it is not read-only",
-				"%s fails to write to %s (%s)", host, bucket, a.brief())
+				"%s fails to write to %s (%s)", host, bucket, a.statusAndCode())
 		}
 
-		return newStoreError(r, "check the health of the store", "%s is failing or overloaded (%s)", host, a.brief())
+		return newStoreError(r, "check the health of the store",
+			"%s is failing or overloaded (%s)", host, a.statusAndCode())
 	case store.ReasonProtocol:
 		if tlsRequiredText.MatchString(a.text) || a.Code != "" {
 			return newStoreError(r, "write "+p.addressField()+" with https://", "%s requires TLS", host)
 		}
 
 		return newStoreError(r, "check the host and the port in "+p.addressField(),
-			"%s does not answer like %s (%s)", host, p.choose("an S3 store", "Azure Blob Storage"), a.brief())
+			"%s does not answer like %s (%s)",
+			host, p.textForKind("an S3 store", "Azure Blob Storage"), a.statusAndCode())
 	default:
 		if a.Code == "NoSuchUpload" || a.Code == "InvalidPart" || a.Code == "InvalidBlockList" {
 			return newStoreError(r,
 				"wait for the upload to start again; if this repeats, check what discards unfinished uploads in "+
 					bucket,
-				"%s no longer has the uploaded parts of %s (%s)", host, op.key, a.brief())
+				"%s no longer has the uploaded parts of %s (%s)", host, op.key, a.statusAndCode())
 		}
 	}
 
 	return newStoreError(store.ReasonOther, "look for this code in the store's documentation and log",
-		"%s refuses to %s %s (%s)", host, op.verb, bucket, a.brief())
+		"%s refuses to %s %s (%s)", host, op.verb, bucket, a.statusAndCode())
 }
 
-func (p storeInfo) wrongKey(a *errorResponse) *store.Error {
-	remedy := "correct " + p.origin()
+func (p storeInfo) explainRefusedKey(a *errorResponse) *store.Error {
+	remedy := "correct " + p.credentialsOrigin()
 	switch {
 	case !p.hasKeys():
 		remedy = "check the cloud identity of the pod's ServiceAccount"
-	case p.sasPeriod(a.date) != "":
-		return newStoreError(store.ReasonKey, "put a new SAS token in "+p.origin(),
-			"%s %s", p.user(), p.sasPeriod(a.date))
+	case p.whyNotValidSAS(a.date) != "":
+		return newStoreError(store.ReasonKey, "put a new SAS token in "+p.credentialsOrigin(),
+			"%s %s", p.describeCaller(), p.whyNotValidSAS(a.date))
 	case a.Code == "InvalidAccessKeyId":
-		remedy = "correct AWS_ACCESS_KEY_ID in " + p.origin()
+		remedy = "correct AWS_ACCESS_KEY_ID in " + p.credentialsOrigin()
 	case a.Code == "SignatureDoesNotMatch":
-		remedy = "correct AWS_SECRET_ACCESS_KEY in " + p.origin()
+		remedy = "correct AWS_SECRET_ACCESS_KEY in " + p.credentialsOrigin()
 	}
 
 	if a.Code == "AuthorizationFailure" {
 		remedy += ", or allow the cluster in the network rules of the storage account"
 	}
 
-	return newStoreError(store.ReasonKey, remedy, "%s refuses %s (%s)", p.host(), p.user(), a.brief())
+	return newStoreError(
+		store.ReasonKey, remedy, "%s refuses %s (%s)", p.hostName(), p.describeCaller(), a.statusAndCode(),
+	)
 }
 
-func (p storeInfo) grant(r permission, a *errorResponse) string {
+func (p storeInfo) remedyForDenied(r permission, a *errorResponse) string {
 	switch {
-	case a.ofKMS():
+	case a.isFromKMS():
 		return "enable the KMS key of the bucket, and allow its use; on AWS, grant kms:GenerateDataKey and " +
-			"kms:Decrypt on it to " + p.user()
+			"kms:Decrypt on it to " + p.describeCaller()
 	case p.location.S3 != nil:
-		return "grant " + r.s3 + " to " + p.user()
+		return "grant " + r.s3 + " to " + p.describeCaller()
 	case a.Code == "AuthorizationSourceIPMismatch":
-		return "put a SAS token that allows the addresses of the cluster in " + p.origin()
+		return "put a SAS token that allows the addresses of the cluster in " + p.credentialsOrigin()
 	case p.hasKeys():
-		return "put a SAS token for the container with the permissions r, w, d and l in " + p.origin() +
+		return "put a SAS token for the container with the permissions r, w, d and l in " + p.credentialsOrigin() +
 			"; this request needs " + r.sas
 	}
 
 	return "give the identity the role Storage Blob Data Contributor on the container"
 }
 
-// sasPeriod says why the SAS token is not valid at the store's time, or returns "".
-func (p storeInfo) sasPeriod(now time.Time) string {
+// whyNotValidSAS says why the SAS token is not valid at the store's time, or returns "".
+func (p storeInfo) whyNotValidSAS(now time.Time) string {
 	q, _ := url.ParseQuery(p.credentials.SASToken) // a malformed token has no period
 	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", time.DateOnly} {
 		if end, err := time.Parse(layout, q.Get("se")); err == nil && now.After(end) {
@@ -254,11 +259,11 @@ func (p storeInfo) sasPeriod(now time.Time) string {
 
 // describeSkew is in whole minutes, so that the sentence stays the same.
 func describeSkew(a *errorResponse) string {
-	off := a.ahead.Abs().Round(time.Minute)
+	off := a.clockAhead.Abs().Round(time.Minute)
 	switch {
 	case off == 0:
 		return "differs too much from"
-	case a.ahead > 0:
+	case a.clockAhead > 0:
 		return fmt.Sprintf("is %s behind", humanize.Age(off))
 	}
 

@@ -69,7 +69,7 @@ func (s *remote) runRequests(
 	silence time.Duration,
 	requests func(context.Context) error,
 ) error {
-	c := &callState{silence: silence, lists: op.permission == permissionList}
+	c := &callState{stallTimeout: silence, isListing: op.permission == permissionList}
 
 	err := requests(context.WithValue(ctx, callKey{}, c))
 	if err == nil {
@@ -83,10 +83,10 @@ func (s *remote) runRequests(
 	case errors.Is(ctx.Err(), context.Canceled):
 		return ctx.Err()
 	case ctx.Err() != nil:
-		return deadlineError{s.explain(op, c, errors.Join(err, ctx.Err()))}
+		return deadlineError{s.explainError(op, c, errors.Join(err, ctx.Err()))}
 	}
 
-	return s.explain(op, c, err)
+	return s.explainError(op, c, err)
 }
 
 // runSmallRequests is do with a deadline, for requests about one key that move little data.
@@ -134,7 +134,7 @@ func (s *remote) Get(ctx context.Context, key string, limit int64) (data []byte,
 			}
 		}
 
-		return passThroughError{store.TooLarge(s.host(), key, limit)}
+		return passThroughError{store.TooLarge(s.hostName(), key, limit)}
 	})
 	if err != nil {
 		return nil, err
@@ -154,7 +154,7 @@ func (s *remote) Stat(ctx context.Context, key string) (o store.Object, err erro
 	}
 
 	if o.Cold {
-		return store.Object{}, store.Archived(s.host(), key)
+		return store.Object{}, store.Archived(s.hostName(), key)
 	}
 
 	o.Key = key

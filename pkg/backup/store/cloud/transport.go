@@ -72,16 +72,16 @@ type errorResponse struct {
 	Message string
 	Region  string
 
-	status int
-	text   string        // the beginning of a body that is not the XML of a store
-	date   time.Time     // the store's clock; zero if unknown
-	ahead  time.Duration // of the store's clock
+	status     int
+	text       string        // the beginning of a body that is not the XML of a store
+	date       time.Time     // the store's clock; zero if unknown
+	clockAhead time.Duration // of the store's clock
 }
 
 // callState is the state that the requests of one operation share. It travels through the clients in the context.
 type callState struct {
-	silence time.Duration
-	lists   bool
+	stallTimeout time.Duration
+	isListing    bool
 	// refusal and failure are those of the last request that came to an end. The clients drop parts of both.
 	refusal *errorResponse
 	failure error
@@ -97,15 +97,15 @@ type stallDetector struct{ next http.RoundTripper }
 func (w stallDetector) RoundTrip(r *http.Request) (*http.Response, error) {
 	c, ok := r.Context().Value(callKey{}).(*callState)
 	if !ok {
-		c = &callState{silence: defaultLimits.stallTimeout}
+		c = &callState{stallTimeout: defaultLimits.stallTimeout}
 	}
 
 	caller := r.Context()
 	ctx, cancel := context.WithCancelCause(caller)
-	watchdog := time.AfterFunc(c.silence, func() { cancel(errStalled) })
+	watchdog := time.AfterFunc(c.stallTimeout, func() { cancel(errStalled) })
 
 	r = r.Clone(ctx)
-	sent := &requestBody{ReadCloser: r.Body, onProgress: func() { watchdog.Reset(c.silence) }}
+	sent := &requestBody{ReadCloser: r.Body, onProgress: func() { watchdog.Reset(c.stallTimeout) }}
 	if r.Body != nil && r.Body != http.NoBody {
 		r.Body = sent
 	}
@@ -141,7 +141,7 @@ func (w stallDetector) RoundTrip(r *http.Request) (*http.Response, error) {
 	if resp.StatusCode >= 300 {
 		//nolint:forbidigo // compared with the clock that the clients sign with
 		c.refusal = readErrorResponse(resp, time.Now())
-	} else if c.lists && !r.URL.Query().Has("location") {
+	} else if c.isListing && !r.URL.Query().Has("location") {
 		return requireListing(resp), nil
 	}
 
@@ -181,7 +181,7 @@ func readErrorResponse(resp *http.Response, now time.Time) *errorResponse {
 	a.Region = cmp.Or(a.Region, resp.Header.Get("X-Amz-Bucket-Region"))
 	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
 		a.date = date
-		a.ahead = date.Sub(now)
+		a.clockAhead = date.Sub(now)
 	}
 
 	return a
@@ -227,7 +227,7 @@ type responseBody struct {
 }
 
 func (b *responseBody) Read(p []byte) (int, error) {
-	b.watchdog.Reset(b.call.silence)
+	b.watchdog.Reset(b.call.stallTimeout)
 	n, err := b.ReadCloser.Read(p)
 	b.watchdog.Stop()
 

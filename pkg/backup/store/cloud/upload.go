@@ -73,8 +73,8 @@ func (s *remote) ResumeUpload(
 
 	tags, err := transferParts(ctx, size, each, j, m, func(ctx context.Context, p store.Part) (tag string, err error) {
 		err = sendPart(from, p.Offset, p.Bytes, m, func(body *partBody) error {
-			return s.retryTransient(ctx, m.total, func() error {
-				body.rewind()
+			return s.retryTransient(ctx, m.totalBytes, func() error {
+				body.seekToStart()
 
 				return s.runRequests(ctx, op, s.limits.stallTimeout, func(ctx context.Context) (err error) {
 					tag, err = s.backend.putPart(ctx, s.prefix+key, id, int(p.Offset/each), body)
@@ -116,11 +116,11 @@ func (s *remote) mustRestartUpload(ctx context.Context, key string, j store.Jour
 // partBody is the body of one request. It is read twice instead of being held in memory: for its MD5, by which the
 // store refuses damaged data and which buckets with object lock require, and to be sent.
 type partBody struct {
-	section *io.SectionReader
-	md5     []byte
-	meter   *progressMeter
-	counted int64
-	failure error
+	section       *io.SectionReader
+	md5           []byte
+	meter         *progressMeter
+	reportedBytes int64
+	readErr       error
 }
 
 // sendPart passes a part to put. A failure to read the source takes precedence over what the client makes of it.
@@ -134,17 +134,17 @@ func sendPart(from io.ReaderAt, offset, size int64, m *progressMeter, put func(*
 	}
 
 	p.md5 = sum.Sum(nil)
-	p.rewind()
+	p.seekToStart()
 
 	err := put(p)
-	if err != nil && p.failure != nil {
-		return passThroughError{p.failure}
+	if err != nil && p.readErr != nil {
+		return passThroughError{p.readErr}
 	}
 
 	return err
 }
 
-func (p *partBody) rewind() { _, _ = p.Seek(0, io.SeekStart) }
+func (p *partBody) seekToStart() { _, _ = p.Seek(0, io.SeekStart) }
 
 func (p *partBody) Seek(offset int64, whence int) (int64, error) {
 	return p.section.Seek(offset, whence)
@@ -153,12 +153,12 @@ func (p *partBody) Seek(offset int64, whence int) (int64, error) {
 func (p *partBody) Read(b []byte) (int, error) {
 	n, err := p.section.Read(b)
 	if err != nil && !errors.Is(err, io.EOF) {
-		p.failure = err
+		p.readErr = err
 	}
 
-	if at, _ := p.Seek(0, io.SeekCurrent); at > p.counted {
-		p.meter.add(at - p.counted)
-		p.counted = at
+	if at, _ := p.Seek(0, io.SeekCurrent); at > p.reportedBytes {
+		p.meter.addBytes(at - p.reportedBytes)
+		p.reportedBytes = at
 	}
 
 	return n, err
