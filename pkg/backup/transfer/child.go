@@ -18,21 +18,26 @@ type Starter func(stdin, stdout *os.File) (wait func() string, kill func(), err 
 // Child runs transfers in one child process. It starts the process with the first transfer, and ends it when idle.
 type Child struct {
 	start Starter
-	// idle is how long the process stays without work, silence how long it can be silent with work, and grace how long
-	// a canceled transfer is waited for.
-	idle, silence, grace time.Duration
+	// idleTimeout is how long the process stays without work, silence how long it can be silent with work, and grace
+	// how long a canceled transfer is waited for.
+	idleTimeout, responseTimeout, cancelGracePeriod time.Duration
 
-	mu      sync.Mutex
-	current *process
-	users   int
-	lastID  uint64
-	retire  *time.Timer
-	closed  bool
+	mu              sync.Mutex
+	current         *process
+	activeTransfers int
+	lastID          uint64
+	idleTimer       *time.Timer
+	closed          bool
 }
 
 // NewChild starts no process yet.
 func NewChild(start Starter) *Child {
-	return &Child{start: start, idle: 10 * time.Second, silence: 2 * time.Minute, grace: 2 * time.Second}
+	return &Child{
+		start:             start,
+		idleTimeout:       10 * time.Second,
+		responseTimeout:   2 * time.Minute,
+		cancelGracePeriod: 2 * time.Second,
+	}
 }
 
 // For returns the mover for one store. All movers share the process. Progress is reported once a second.
@@ -45,22 +50,22 @@ func (c *Child) Close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.closed = true
-	c.dismiss()
+	c.stopProcessLocked()
 }
 
-// dismiss needs c.mu.
-func (c *Child) dismiss() {
-	if c.retire != nil {
-		c.retire.Stop()
+// stopProcessLocked needs c.mu.
+func (c *Child) stopProcessLocked() {
+	if c.idleTimer != nil {
+		c.idleTimer.Stop()
 	}
 
 	if c.current != nil {
-		c.current.stop()
+		c.current.closeInput()
 		c.current = nil
 	}
 }
 
-func (c *Child) acquire() (*process, uint64, error) {
+func (c *Child) acquireProcess() (*process, uint64, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -68,7 +73,7 @@ func (c *Child) acquire() (*process, uint64, error) {
 		return nil, 0, errors.New("the instance manager is stopping")
 	}
 
-	if c.current == nil || c.current.isOver() {
+	if c.current == nil || c.current.isStopped() {
 		p, err := startProcess(c.start)
 		if err != nil {
 			return nil, 0, err
@@ -77,62 +82,62 @@ func (c *Child) acquire() (*process, uint64, error) {
 		c.current = p
 	}
 
-	c.users++
+	c.activeTransfers++
 	c.lastID++
 
 	return c.current, c.lastID, nil
 }
 
-func (c *Child) release() {
+func (c *Child) releaseProcess() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	if c.users--; c.users > 0 || c.closed {
+	if c.activeTransfers--; c.activeTransfers > 0 || c.closed {
 		return
 	}
 
-	if c.retire != nil {
-		c.retire.Stop()
+	if c.idleTimer != nil {
+		c.idleTimer.Stop()
 	}
 
-	c.retire = time.AfterFunc(c.idle, func() {
+	c.idleTimer = time.AfterFunc(c.idleTimeout, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 
-		if c.users == 0 {
-			c.dismiss()
+		if c.activeTransfers == 0 {
+			c.stopProcessLocked()
 		}
 	})
 }
 
-func (c *Child) run(ctx context.Context, r request, progress store.Progress) (Content, error) {
+func (c *Child) runTransfer(ctx context.Context, r request, progress store.Progress) (Content, error) {
 	if err := ctx.Err(); err != nil {
 		return Content{}, err
 	}
 
-	p, id, err := c.acquire()
+	p, id, err := c.acquireProcess()
 	if err != nil {
 		return Content{}, err
 	}
-	defer c.release()
+	defer c.releaseProcess()
 	r.ID = id
-	replies, forget := p.submit(ctx, r)
+	replies, forget := p.submitRequest(ctx, r)
 	defer forget()
 
-	limit := time.NewTimer(c.silence)
+	limit := time.NewTimer(c.responseTimeout)
 	defer limit.Stop()
 
 	for canceled := ctx.Done(); ; {
 		select {
 		case <-canceled:
 			canceled = nil
-			limit.Reset(c.grace)
+			limit.Reset(c.cancelGracePeriod)
 		case <-limit.C:
 			if ctx.Err() != nil {
 				return Content{}, ctx.Err()
 			}
 
-			p.abandon()
+			p.killNow()
 
 			return Content{}, errors.New("the transfer process stopped responding and was killed")
 		case answer := <-replies:
@@ -146,7 +151,7 @@ func (c *Child) run(ctx context.Context, r request, progress store.Progress) (Co
 			case answer.Finished:
 				return Content{}, answer.Failure
 			case canceled != nil || ctx.Done() == nil:
-				limit.Reset(c.silence)
+				limit.Reset(c.responseTimeout)
 			}
 		}
 	}
@@ -158,11 +163,11 @@ type childMover struct {
 }
 
 func (m childMover) Upload(ctx context.Context, file, key string, progress store.Progress) (Content, error) {
-	return m.child.run(ctx, request{Action: actionUpload, Target: m.target, Key: key, File: file}, progress)
+	return m.child.runTransfer(ctx, request{Action: actionUpload, Target: m.target, Key: key, File: file}, progress)
 }
 
 func (m childMover) Download(ctx context.Context, key, file string, want Content, progress store.Progress) error {
-	_, err := m.child.run(ctx, request{
+	_, err := m.child.runTransfer(ctx, request{
 		Action: actionDownload,
 		Target: m.target,
 		Key:    key,

@@ -54,14 +54,14 @@ func (d Direct) Upload(ctx context.Context, file, key string, progress store.Pro
 	failure, doubtful := errors.AsType[*store.Error](err)
 	var storedSum string
 	if doubtful {
-		storedSum, err = d.storedSum(ctx, key, size, err)
+		storedSum, err = d.checksumInStore(ctx, key, size, err)
 	}
 
 	if err != nil {
 		return Content{}, err
 	}
 
-	sum, err := j.hash(ctx, size)
+	sum, err := j.hashUpTo(ctx, size)
 	if err != nil {
 		return Content{}, err
 	}
@@ -94,8 +94,9 @@ func (d Direct) Upload(ctx context.Context, file, key string, progress store.Pro
 	return Content{Bytes: size, SHA256: sum}, nil
 }
 
-// storedSum reads the SHA-256 of an object. It returns otherwise unless the store shows the object with that size.
-func (d Direct) storedSum(ctx context.Context, key string, size int64, otherwise error) (string, error) {
+// checksumInStore reads the SHA-256 of an object. It returns otherwise unless the store shows the object
+// with that size.
+func (d Direct) checksumInStore(ctx context.Context, key string, size int64, otherwise error) (string, error) {
 	if o, err := d.Store.Stat(ctx, key); err != nil || o.Size != size {
 		return "", otherwise
 	}
@@ -118,9 +119,9 @@ func (d Direct) Download(ctx context.Context, key, file string, want Content, pr
 	}
 
 	j := readJournal(file, fmt.Sprintln("download", key, want), f, true)
-	sum, err := d.fetch(ctx, key, want.Bytes, j, progress)
+	sum, err := d.downloadToFile(ctx, key, want.Bytes, j, progress)
 	if err == nil && want.SHA256 != "" && sum != want.SHA256 {
-		err = damaged("%s is damaged: its SHA-256 is not that of the file that was uploaded", key)
+		err = newDamagedError("%s is damaged: its SHA-256 is not that of the file that was uploaded", key)
 	}
 
 	if err = cmp.Or(err, f.Close(), ctx.Err()); err == nil {
@@ -139,8 +140,8 @@ func (d Direct) Download(ctx context.Context, key, file string, want Content, pr
 	return err
 }
 
-// fetch fills the file of a journal, in ranges or else as one stream, and returns its SHA-256.
-func (d Direct) fetch(
+// downloadToFile fills the file of a journal, in ranges or else as one stream, and returns its SHA-256.
+func (d Direct) downloadToFile(
 	ctx context.Context,
 	key string,
 	size int64,
@@ -149,7 +150,7 @@ func (d Direct) fetch(
 ) (string, error) {
 	if r, ok := d.Store.(store.Resumer); ok && size > store.PartBytes {
 		if err := r.ResumeDownload(ctx, key, j.data, size, j, progress); err == nil {
-			return j.hash(ctx, size)
+			return j.hashUpTo(ctx, size)
 		} else if !errors.Is(err, store.ErrNoRanges) {
 			return "", err
 		}
@@ -161,20 +162,20 @@ func (d Direct) fetch(
 		}
 	}
 
-	w := &spoolWriter{file: j.data, sum: sha256.New(), most: size}
+	w := &spoolWriter{file: j.data, sum: sha256.New(), maxBytes: size}
 	switch _, err := d.Store.Download(ctx, key, w, progress); {
 	case errors.Is(err, errTooLong):
-		return "", damaged("%s is damaged: it has more than the %d bytes that were uploaded", key, size)
+		return "", newDamagedError("%s is damaged: it has more than the %d bytes that were uploaded", key, size)
 	case err != nil:
 		return "", err
 	case w.written < size:
-		return "", damaged("%s is cut short: it has %d of %d bytes", key, w.written, size)
+		return "", newDamagedError("%s is cut short: it has %d of %d bytes", key, w.written, size)
 	}
 
-	return hex.EncodeToString(w.sum.Sum(nil)), errors.Join(j.data.Truncate(size), w.flush())
+	return hex.EncodeToString(w.sum.Sum(nil)), errors.Join(j.data.Truncate(size), w.syncAndDropCache())
 }
 
-func damaged(format string, args ...any) error {
+func newDamagedError(format string, args ...any) error {
 	return &store.Error{
 		Reason:  store.ReasonDamaged,
 		Message: fmt.Sprintf(format, args...),
@@ -187,13 +188,13 @@ var errTooLong = errors.New("more bytes than expected")
 
 // spoolWriter writes at most the expected size, and keeps few dirty pages.
 type spoolWriter struct {
-	file                   *os.File
-	sum                    hash.Hash
-	most, written, flushed int64
+	file                       *os.File
+	sum                        hash.Hash
+	maxBytes, written, flushed int64
 }
 
 func (w *spoolWriter) Write(p []byte) (int, error) {
-	if w.written+int64(len(p)) > w.most {
+	if w.written+int64(len(p)) > w.maxBytes {
 		return 0, errTooLong
 	}
 
@@ -202,13 +203,13 @@ func (w *spoolWriter) Write(p []byte) (int, error) {
 
 	w.written += int64(n)
 	if err == nil && w.written-w.flushed >= cacheWindow {
-		err = w.flush()
+		err = w.syncAndDropCache()
 	}
 
 	return n, err
 }
 
-func (w *spoolWriter) flush() error {
+func (w *spoolWriter) syncAndDropCache() error {
 	err := w.file.Sync()
 	w.flushed = w.written
 	dropCache(w.file, w.written)

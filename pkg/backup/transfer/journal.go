@@ -18,8 +18,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// record is one line of a journal. Subject identifies the transfer, and Sum is the state of SHA-256 after Hashed bytes.
-type record struct {
+// journalRecord is one line of a journal. Subject identifies the transfer, and Sum is the state of
+// SHA-256 after Hashed bytes.
+type journalRecord struct {
 	Subject  string     `json:"subject"`
 	Session  string     `json:"session"`
 	Part     store.Part `json:"part,omitzero"`
@@ -31,12 +32,12 @@ type record struct {
 // journal is a [store.Journal] in a file that only grows. A line that is lost costs one part. It also hashes the data
 // just behind the transfer, while the pages are in the cache, and then drops them.
 type journal struct {
-	path     string
-	data     *os.File
-	download bool
+	path       string
+	data       *os.File
+	isDownload bool
 
 	mu    sync.Mutex
-	last  record
+	last  journalRecord
 	parts map[int64]store.Part
 
 	hashing sync.Mutex
@@ -46,11 +47,11 @@ type journal struct {
 // readJournal returns an empty journal unless the one of a file is about the subject, and data has its parts.
 func readJournal(file, subject string, data *os.File, download bool) *journal {
 	j := &journal{
-		path:     file + JournalSuffix,
-		data:     data,
-		download: download,
-		sum:      sha256.New(),
-		parts:    map[int64]store.Part{},
+		path:       file + JournalSuffix,
+		data:       data,
+		isDownload: download,
+		sum:        sha256.New(),
+		parts:      map[int64]store.Part{},
 	}
 
 	j.last.Subject = fmt.Sprintf("%.12x", sha256.Sum256([]byte(subject)))
@@ -63,7 +64,7 @@ func readJournal(file, subject string, data *os.File, download bool) *journal {
 
 	var end int64
 	for lines := bufio.NewScanner(f); lines.Scan(); {
-		var r record
+		var r journalRecord
 		if json.Unmarshal(lines.Bytes(), &r) != nil ||
 			r.Subject != j.last.Subject ||
 			(j.last.Session != "" && r.Session != j.last.Session) {
@@ -80,27 +81,27 @@ func readJournal(file, subject string, data *os.File, download bool) *journal {
 	if info, err := data.Stat(); err != nil ||
 		info.Size() < end ||
 		(j.last.Hashed != 0 && j.sum.(encoding.BinaryUnmarshaler).UnmarshalBinary(j.last.Sum) != nil) {
-		j.reset("")
+		j.resetToSession("")
 	}
 
 	return j
 }
 
-func (j *journal) reset(session string) {
-	j.last = record{Subject: j.last.Subject, Session: session}
+func (j *journal) resetToSession(session string) {
+	j.last = journalRecord{Subject: j.last.Subject, Session: session}
 	j.sum.Reset()
 	clear(j.parts)
 }
 
-// write appends the last record. Only a download fails without it: an upload must work on a full volume,
+// writeLastRecord appends the last record. Only a download fails without it: an upload must work on a full volume,
 // which it frees.
-func (j *journal) write(flags int) error {
+func (j *journal) writeLastRecord(flags int) error {
 	f, err := os.OpenFile(j.path, os.O_WRONLY|os.O_APPEND|flags, 0o600)
 	if err == nil {
 		err = errors.Join(json.NewEncoder(f).Encode(j.last), f.Close())
 	}
 
-	if j.download {
+	if j.isDownload {
 		return err
 	}
 
@@ -113,9 +114,9 @@ func (j *journal) Recorded() (string, map[int64]store.Part) {
 
 // Begin is durable before any data changes, so that no old line describes new bytes.
 func (j *journal) Begin(session string) error {
-	j.reset(session)
+	j.resetToSession(session)
 
-	if err := j.write(os.O_CREATE | os.O_TRUNC | os.O_SYNC); err != nil || !j.download {
+	if err := j.writeLastRecord(os.O_CREATE | os.O_TRUNC | os.O_SYNC); err != nil || !j.isDownload {
 		return err
 	}
 
@@ -124,13 +125,13 @@ func (j *journal) Begin(session string) error {
 
 func (j *journal) Refused() int {
 	j.last.Refusals++
-	_ = j.write(0) // only uploads count refusals
+	_ = j.writeLastRecord(0) // only uploads count refusals
 
 	return j.last.Refusals
 }
 
 func (j *journal) Add(ctx context.Context, p store.Part) error {
-	if j.download {
+	if j.isDownload {
 		if err := j.data.Sync(); err != nil {
 			return err
 		}
@@ -141,7 +142,7 @@ func (j *journal) Add(ctx context.Context, p store.Part) error {
 	j.last.Part = p
 	j.last.Refusals = 0
 
-	err := j.write(0)
+	err := j.writeLastRecord(0)
 	end := j.last.Hashed
 	for j.parts[end].Bytes > 0 {
 		end += j.parts[end].Bytes
@@ -150,14 +151,14 @@ func (j *journal) Add(ctx context.Context, p store.Part) error {
 	j.mu.Unlock()
 
 	if err == nil {
-		_, err = j.hash(ctx, end)
+		_, err = j.hashUpTo(ctx, end)
 	}
 
 	return err
 }
 
-// hash continues the SHA-256 up to an offset, part by part.
-func (j *journal) hash(ctx context.Context, end int64) (string, error) {
+// hashUpTo continues the SHA-256 up to an offset, part by part.
+func (j *journal) hashUpTo(ctx context.Context, end int64) (string, error) {
 	j.hashing.Lock()
 	defer j.hashing.Unlock()
 

@@ -46,7 +46,8 @@ func FuzzJournal(f *testing.F) {
 			}
 		}
 
-		if sum, err := again.hash(t.Context(), 400); err != nil || sum != fmt.Sprintf("%x", sha256.Sum256(content)) {
+		if sum, err := again.hashUpTo(t.Context(), 400); err != nil ||
+			sum != fmt.Sprintf("%x", sha256.Sum256(content)) {
 			t.Errorf("got %s, %v", sum, err)
 		}
 	})

@@ -16,10 +16,10 @@ type process struct {
 
 	writing sync.Mutex
 
-	mu      sync.Mutex
-	waiting map[uint64]*mailbox
-	over    bool        // takes no more work
-	exit    *childError // set when it has exited
+	mu        sync.Mutex
+	mailboxes map[uint64]*mailbox
+	stopped   bool        // takes no more work
+	exit      *childError // set when it has exited
 }
 
 // mailbox holds the newest reply, so a slow caller delays no other.
@@ -28,7 +28,7 @@ type mailbox struct {
 	last    reply
 }
 
-func (m *mailbox) put(r reply) {
+func (m *mailbox) replaceReply(r reply) {
 	if m.last.Finished {
 		return
 	}
@@ -65,14 +65,14 @@ func startProcess(start Starter) (*process, error) {
 		return nil, fmt.Errorf("cannot start the transfer process: %s", err.Error())
 	}
 
-	p := &process{stdin: stdin, kill: kill, waiting: map[uint64]*mailbox{}}
-	go p.receive(stdout, wait)
+	p := &process{stdin: stdin, kill: kill, mailboxes: map[uint64]*mailbox{}}
+	go p.receiveReplies(stdout, wait)
 
 	return p, nil
 }
 
-// receive passes replies on until the output ends, and then fails the transfers that are left.
-func (p *process) receive(stdout *os.File, wait func() string) {
+// receiveReplies passes replies on until the output ends, and then fails the transfers that are left.
+func (p *process) receiveReplies(stdout *os.File, wait func() string) {
 	for replies := json.NewDecoder(stdout); ; {
 		var r reply
 		if replies.Decode(&r) != nil {
@@ -80,39 +80,40 @@ func (p *process) receive(stdout *os.File, wait func() string) {
 		}
 
 		p.mu.Lock()
-		if m := p.waiting[r.ID]; m != nil {
-			m.put(r)
+		if m := p.mailboxes[r.ID]; m != nil {
+			m.replaceReply(r)
 		}
 
 		p.mu.Unlock()
 	}
 
-	p.stop()
+	p.closeInput()
 	_ = stdout.Close()
 	exit := &childError{Text: "the transfer process " + wait()}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
 	p.exit = exit
-	for _, m := range p.waiting {
-		m.put(reply{Done: m.last.Done, Finished: true, Failure: exit})
+	for _, m := range p.mailboxes {
+		m.replaceReply(reply{Done: m.last.Done, Finished: true, Failure: exit})
 	}
 }
 
-// submit sends a request, and its cancellation when ctx ends. It does not block, even if the child does not read.
-func (p *process) submit(ctx context.Context, r request) (replies <-chan reply, forget func()) {
+// submitRequest sends a request, and its cancellation when ctx ends. It does not block, even if the child
+// does not read.
+func (p *process) submitRequest(ctx context.Context, r request) (replies <-chan reply, forget func()) {
 	m := &mailbox{replies: make(chan reply, 1)}
 	p.mu.Lock()
 
-	p.waiting[r.ID] = m
+	p.mailboxes[r.ID] = m
 	if p.exit != nil {
-		m.put(reply{Finished: true, Failure: p.exit})
+		m.replaceReply(reply{Finished: true, Failure: p.exit})
 	}
 
 	p.mu.Unlock()
 	forgotten := make(chan struct{})
 	go func() {
-		p.send(r)
+		p.sendRequest(r)
 
 		select {
 		case <-ctx.Done():
@@ -120,7 +121,7 @@ func (p *process) submit(ctx context.Context, r request) (replies <-chan reply, 
 		}
 
 		if ctx.Err() != nil {
-			p.send(request{ID: r.ID, Action: actionCancel})
+			p.sendRequest(request{ID: r.ID, Action: actionCancel})
 		}
 	}()
 
@@ -128,36 +129,36 @@ func (p *process) submit(ctx context.Context, r request) (replies <-chan reply, 
 		close(forgotten)
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		delete(p.waiting, r.ID)
+		delete(p.mailboxes, r.ID)
 	}
 }
 
-func (p *process) send(r request) {
+func (p *process) sendRequest(r request) {
 	p.writing.Lock()
 	defer p.writing.Unlock()
 	_ = json.NewEncoder(p.stdin).Encode(r) // fails only when the child exits, which receive reports
 }
 
-func (p *process) isOver() bool {
+func (p *process) isStopped() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	return p.over
+	return p.stopped
 }
 
-// stop ends the child's input, at which it exits. One that does not is killed.
-func (p *process) stop() {
+// closeInput ends the child's input, at which it exits. One that does not is killed.
+func (p *process) closeInput() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if !p.over {
-		p.over = true
+	if !p.stopped {
+		p.stopped = true
 		_ = p.stdin.Close()
-		time.AfterFunc(2*exitGrace, p.kill)
+		time.AfterFunc(2*exitGracePeriod, p.kill)
 	}
 }
 
-func (p *process) abandon() {
-	p.stop()
+func (p *process) killNow() {
+	p.closeInput()
 	p.kill()
 }

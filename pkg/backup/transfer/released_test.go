@@ -55,7 +55,7 @@ func TestReleased_AnInterruptedDownloadContinues(t *testing.T) {
 	want := Content{Bytes: int64(len(zeros)), SHA256: fmt.Sprintf("%x", sha256.Sum256(zeros))}
 
 	released.CheckSince(t, "0.4.0", "journals", func(t *testing.T, r *released.Release) {
-		r.Keep("keys/journal.txt", released.Keys("journal", record{}))
+		r.Keep("keys/journal.txt", released.Keys("journal", journalRecord{}))
 
 		file := filepath.Join(t.TempDir(), "zeros.bak")
 		must(t, os.WriteFile(file+".partial", zeros[:doneBytes], 0o600))

@@ -19,8 +19,8 @@ const MemoryLimit = 192 << 20
 
 const (
 	reportInterval = time.Second
-	// exitGrace is how long canceled transfers can clean up when the parent is gone.
-	exitGrace = 5 * time.Second
+	// exitGracePeriod is how long canceled transfers can clean up when the parent is gone.
+	exitGracePeriod = 5 * time.Second
 )
 
 // Serve is the child's side of a [Child]. It runs the transfers that arrive on in until in ends, which it also does
@@ -28,7 +28,7 @@ const (
 func Serve(ctx context.Context, in io.Reader, out io.Writer, open Opener) error {
 	ctx, cancel := context.WithCancel(ctx)
 	s := &server{out: json.NewEncoder(out), open: open, running: map[uint64]context.CancelFunc{}}
-	defer s.wait()
+	defer s.waitForTransfers()
 	defer cancel()
 
 	for requests := json.NewDecoder(in); ; {
@@ -39,7 +39,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, open Opener) error 
 			return errors.New("standard input is not from an instance manager") // the cause can quote a credential
 		}
 
-		s.accept(ctx, r)
+		s.handleRequest(ctx, r)
 	}
 }
 
@@ -54,16 +54,16 @@ type server struct {
 	running map[uint64]context.CancelFunc
 }
 
-func (s *server) accept(ctx context.Context, r request) {
+func (s *server) handleRequest(ctx context.Context, r request) {
 	if r.Action == actionCancel {
-		s.cancel(r.ID)
+		s.cancelTransfer(r.ID)
 		return
 	}
 
 	if s.store == nil || !reflect.DeepEqual(r.Target, s.target) {
 		opened, err := s.open(r.Target.Location, r.Target.Credentials)
 		if err != nil {
-			s.send(reply{ID: r.ID, Finished: true, Failure: toChildError(err)})
+			s.sendReply(reply{ID: r.ID, Finished: true, Failure: toChildError(err)})
 			return
 		}
 
@@ -77,12 +77,12 @@ func (s *server) accept(ctx context.Context, r request) {
 	s.mu.Unlock()
 	mover := Direct{s.store}
 	s.transfers.Go(func() {
-		defer s.cancel(r.ID)
-		s.run(ctx, mover, r)
+		defer s.cancelTransfer(r.ID)
+		s.runTransfer(ctx, mover, r)
 	})
 }
 
-func (s *server) cancel(id uint64) {
+func (s *server) cancelTransfer(id uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -92,7 +92,7 @@ func (s *server) cancel(id uint64) {
 	}
 }
 
-func (s *server) run(ctx context.Context, mover Mover, r request) {
+func (s *server) runTransfer(ctx context.Context, mover Mover, r request) {
 	var done atomic.Int64
 	result := make(chan reply, 1)
 	go func() {
@@ -112,27 +112,27 @@ func (s *server) run(ctx context.Context, mover Mover, r request) {
 	for {
 		select {
 		case <-tick.C:
-			s.send(reply{ID: r.ID, Done: done.Load()})
+			s.sendReply(reply{ID: r.ID, Done: done.Load()})
 		case last := <-result:
-			s.send(last)
+			s.sendReply(last)
 			return
 		}
 	}
 }
 
-func (s *server) send(r reply) {
+func (s *server) sendReply(r reply) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	_ = s.out.Encode(r) // fails only when the parent is gone, and then the input ends
 }
 
-func (s *server) wait() {
+func (s *server) waitForTransfers() {
 	ended := make(chan struct{})
 	go func() {
 		s.transfers.Wait()
 		close(ended)
 	}()
-	limit := time.NewTimer(exitGrace)
+	limit := time.NewTimer(exitGracePeriod)
 	defer limit.Stop()
 
 	select {

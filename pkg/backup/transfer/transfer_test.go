@@ -53,7 +53,7 @@ type fakeProcesses struct {
 func newChild(t *testing.T, s store.Store) (*Child, *fakeProcesses) {
 	f := &fakeProcesses{store: s, exited: make(chan struct{}, 10)}
 	c := NewChild(f.start)
-	c.idle = time.Hour
+	c.idleTimeout = time.Hour
 	t.Cleanup(c.Close)
 
 	return c, f
@@ -205,7 +205,7 @@ func TestChild_ServesManyFilesWithOneProcessAndExitsWhenIdle(t *testing.T) {
 		t.Errorf("%d processes opened the store %d times", f.started.Load(), f.opened.Load())
 	}
 
-	c.idle = time.Millisecond
+	c.idleTimeout = time.Millisecond
 
 	_, err := c.For(backup.Location{}, backup.Credentials{SecretAccessKey: "wrong"}).Upload(t.Context(), file, "a", nil)
 	if store.ReasonOf(err) != store.ReasonKey || store.RemedyOf(err) != "correct it" {
@@ -288,7 +288,7 @@ func TestChild_ReplacesASilentProcess(t *testing.T) {
 	c, f := newChild(t, storetest.New())
 	f.deaf.Store(true)
 
-	c.silence = 10 * time.Millisecond
+	c.responseTimeout = 10 * time.Millisecond
 	file := fileOf(t, nil)
 	if _, err := anyStore(c).Upload(t.Context(), file, "a", nil); err == nil ||
 		!strings.Contains(err.Error(), "stopped responding") {
@@ -296,7 +296,7 @@ func TestChild_ReplacesASilentProcess(t *testing.T) {
 	}
 
 	<-f.exited
-	c.silence = time.Hour
+	c.responseTimeout = time.Hour
 	_, err := anyStore(c).Upload(t.Context(), file, "a", nil)
 	must(t, err)
 }
