@@ -54,7 +54,7 @@ func Choose(paths []string) (Choice, error) {
 
 	var c Choice
 	for _, path := range found {
-		if err := c.add(path); err != nil {
+		if err := c.addFile(path); err != nil {
 			return Choice{}, err
 		}
 	}
@@ -101,7 +101,7 @@ func filesAt(path string) (found []string, _ error) {
 	return found, err
 }
 
-func (c *Choice) add(path string) error {
+func (c *Choice) addFile(path string) error {
 	f, err := os.Open(path) //nolint:gosec // the user's own file
 	if err != nil {
 		return err
@@ -163,8 +163,8 @@ func (e *FileError) Unwrap() error { return e.error }
 // ErrChanged means that a file was written to after it was chosen.
 var ErrChanged = errors.New("it has changed since the command started")
 
-// read fills b from an offset, and fails if the file has changed by then.
-func (l *Local) read(f *os.File, b []byte, offset int64) error {
+// readUnchanged fills b from an offset, and fails if the file has changed by then.
+func (l *Local) readUnchanged(f *os.File, b []byte, offset int64) error {
 	_, err := f.ReadAt(b, offset)
 	if now, failure := f.Stat(); errors.Is(err, io.EOF) ||
 		(failure == nil && (now.Size() != l.Bytes || !now.ModTime().Equal(l.info.ModTime()))) {

@@ -21,14 +21,14 @@ type Sender struct {
 	// Restarted is set once a file is sent again because the pod had other content.
 	Restarted atomic.Bool
 
-	// known are marks that are true of the files, so that a new session need not read them from the start.
-	known  map[int]Mark
-	buffer []byte
+	// verifiedMarks are marks that are true of the files, so that a new session need not read them from the start.
+	verifiedMarks map[int]Mark
+	buffer        []byte
 }
 
 // NewSender returns the sender of an upload.
 func NewSender(id string, files []Local) *Sender {
-	return &Sender{ID: id, Files: files, known: map[int]Mark{}, buffer: make([]byte, HeaderBytes+PieceBytes)}
+	return &Sender{ID: id, Files: files, verifiedMarks: map[int]Mark{}, buffer: make([]byte, HeaderBytes+PieceBytes)}
 }
 
 // Bytes is the size of all files.
@@ -42,65 +42,65 @@ func (s *Sender) Bytes() (n int64) {
 
 // SendHeads sends the first [HeadBytes] of each file, in one session.
 func (s *Sender) SendHeads(ctx context.Context, exec Exec) error {
-	return s.run(ctx, exec, "", HeadBytes)
+	return s.runSession(ctx, exec, "", HeadBytes)
 }
 
 // Send sends what the pod lacks, in one session. When it returns nil, the files are durable there. owner can be empty.
 func (s *Sender) Send(ctx context.Context, exec Exec, owner string) error {
-	return s.run(ctx, exec, owner, math.MaxInt64)
+	return s.runSession(ctx, exec, owner, math.MaxInt64)
 }
 
-func (s *Sender) run(ctx context.Context, exec Exec, owner string, until int64) error {
+func (s *Sender) runSession(ctx context.Context, exec Exec, owner string, until int64) error {
 	q := Request{ID: s.ID, Owner: owner}
 	for _, f := range s.Files {
 		q.Files = append(q.Files, f.File)
 	}
 
-	c := open(ctx, exec)
+	c := openSession(ctx, exec)
 	if err := json.NewEncoder(c).Encode(q); err != nil {
-		return c.wait(err)
+		return c.waitForResult(err)
 	}
 
 	var first Reply
 	select {
-	case first = <-c.first:
+	case first = <-c.firstReply:
 	case <-c.ended:
 		return cmp.Or(c.err, errEnded)
 	}
 
-	from, err := s.compare(c, first.Held)
+	from, err := s.findResumePoints(c, first.Held)
 	if err == nil {
-		err = s.write(c, from, until)
+		err = s.sendFiles(c, from, until)
 	}
 
-	err = c.wait(err)
+	err = c.waitForResult(err)
 	// The receiver has checked its later marks against the pieces.
 	for i, m := range from {
 		if later, ok := c.held[i]; ok && later != first.Held[i] {
 			m = later
 		}
 
-		s.known[i] = m
+		s.verifiedMarks[i] = m
 	}
 
 	return err
 }
 
-// compare returns where each file continues: at the receiver's mark if the file begins with those bytes,
+// findResumePoints returns where each file continues: at the receiver's mark if the file begins with those bytes,
 // and otherwise at its start.
-func (s *Sender) compare(w io.Writer, held map[int]Mark) ([]Mark, error) {
+func (s *Sender) findResumePoints(w io.Writer, held map[int]Mark) ([]Mark, error) {
 	s.Comparing.Store(true)
 	defer s.Comparing.Store(false)
 
 	from := make([]Mark, len(s.Files))
 	found := int64(0)
 	for i := range s.Files {
-		m := s.known[i]
+		m := s.verifiedMarks[i]
 		if m.Received > held[i].Received {
 			m = Mark{}
 		}
 
-		m, err := s.pieces(i, m, min(held[i].Received, s.Files[i].Bytes), func(Mark, int) error {
+		m, err := s.readPieces(i, m, min(held[i].Received, s.Files[i].Bytes), func(Mark, int) error {
 			_, err := io.WriteString(w, "\n")
 			return err
 		})
@@ -121,7 +121,7 @@ func (s *Sender) compare(w io.Writer, held map[int]Mark) ([]Mark, error) {
 	return from, nil
 }
 
-func (s *Sender) write(w io.Writer, from []Mark, until int64) error {
+func (s *Sender) sendFiles(w io.Writer, from []Mark, until int64) error {
 	var start Start
 	for _, m := range from {
 		start.From = append(start.From, m.Received)
@@ -132,7 +132,7 @@ func (s *Sender) write(w io.Writer, from []Mark, until int64) error {
 	}
 
 	for i := range s.Files {
-		_, err := s.pieces(i, from[i], min(until, s.Files[i].Bytes), func(after Mark, n int) error {
+		_, err := s.readPieces(i, from[i], min(until, s.Files[i].Bytes), func(after Mark, n int) error {
 			PieceHeader{
 				File:  uint32(i),
 				Bytes: uint32(n),
@@ -156,9 +156,9 @@ func (s *Sender) write(w io.Writer, from []Mark, until int64) error {
 	return err
 }
 
-// pieces reads a file from a mark up to an offset. When each is called, the buffer has a piece of n bytes
+// readPieces reads a file from a mark up to an offset. When each is called, the buffer has a piece of n bytes
 // after room for its header.
-func (s *Sender) pieces(i int, m Mark, until int64, each func(after Mark, n int) error) (Mark, error) {
+func (s *Sender) readPieces(i int, m Mark, until int64, each func(after Mark, n int) error) (Mark, error) {
 	if m.Received >= until {
 		return m, nil
 	}
@@ -172,7 +172,7 @@ func (s *Sender) pieces(i int, m Mark, until int64, each func(after Mark, n int)
 
 	for m.Received < until && err == nil {
 		piece := s.buffer[HeaderBytes : HeaderBytes+min(until-m.Received, PieceBytes)]
-		if err = s.Files[i].read(f, piece, m.Received); err == nil {
+		if err = s.Files[i].readUnchanged(f, piece, m.Received); err == nil {
 			m = m.Extend(piece)
 			err = each(m, len(piece))
 		}

@@ -15,37 +15,37 @@ import (
 type Exec func(ctx context.Context, stdin io.Reader, stdout io.Writer) error
 
 var (
-	errSilent = fmt.Errorf("the pod has not responded for %s", humanize.Duration(Silence))
-	errEnded  = errors.New("the connection has ended")
+	errNoResponse = fmt.Errorf("the pod has not responded for %s", humanize.Duration(Silence))
+	errEnded      = errors.New("the connection has ended")
 )
 
 // session is the sender's end.
 type session struct {
 	io.Writer
-	// first gets the first reply. ended is closed after the last one, and then held and err may be read.
-	first chan Reply
-	ended chan struct{}
-	held  map[int]Mark
-	err   error
-	stop  context.CancelCauseFunc
+	// firstReply gets the first reply. ended is closed after the last one, and then held and err may be read.
+	firstReply chan Reply
+	ended      chan struct{}
+	held       map[int]Mark
+	err        error
+	stop       context.CancelCauseFunc
 }
 
-// open starts the receiver. The caller must call wait.
-func open(ctx context.Context, exec Exec) *session {
+// openSession starts the receiver. The caller must call wait.
+func openSession(ctx context.Context, exec Exec) *session {
 	ctx, stop := context.WithCancelCause(ctx)
 	stdin, requests := io.Pipe()
 	replies, stdout := io.Pipe()
 	s := &session{
-		Writer: requests,
-		first:  make(chan Reply, 1),
-		ended:  make(chan struct{}),
-		held:   map[int]Mark{},
-		stop:   stop,
+		Writer:     requests,
+		firstReply: make(chan Reply, 1),
+		ended:      make(chan struct{}),
+		held:       map[int]Mark{},
+		stop:       stop,
 	}
 	context.AfterFunc(ctx, func() { stdout.CloseWithError(context.Cause(ctx)) })
 	go func() { stdout.CloseWithError(exec(ctx, stdin, stdout)) }()
 	go func() {
-		s.err = s.listen(replies)
+		s.err = s.readReplies(replies)
 		close(s.ended)
 		_ = requests.Close()
 		stop(nil)
@@ -54,9 +54,9 @@ func open(ctx context.Context, exec Exec) *session {
 	return s
 }
 
-// listen returns nil after the reply Done.
-func (s *session) listen(replies io.Reader) error {
-	silence := time.AfterFunc(Silence, func() { s.stop(errSilent) })
+// readReplies returns nil after the reply Done.
+func (s *session) readReplies(replies io.Reader) error {
+	silence := time.AfterFunc(Silence, func() { s.stop(errNoResponse) })
 	defer silence.Stop()
 
 	for d, first := json.NewDecoder(replies), true; ; first = false {
@@ -71,7 +71,7 @@ func (s *session) listen(replies io.Reader) error {
 		case r.Done:
 			return nil
 		case first:
-			s.first <- r
+			s.firstReply <- r
 		}
 
 		silence.Reset(Silence)
@@ -82,9 +82,9 @@ func (s *session) listen(replies io.Reader) error {
 	}
 }
 
-// wait returns the result of the session. failure is that of its writing side; unless it is about a file,
+// waitForResult returns the result of the session. failure is that of its writing side; unless it is about a file,
 // the replies explain it.
-func (s *session) wait(failure error) error {
+func (s *session) waitForResult(failure error) error {
 	if _, local := errors.AsType[*FileError](failure); local {
 		s.stop(failure)
 		<-s.ended
@@ -99,6 +99,6 @@ func (s *session) wait(failure error) error {
 
 // Remove deletes an upload, unless it has another owner. owner can be empty.
 func Remove(ctx context.Context, exec Exec, id, owner string) error {
-	s := open(ctx, exec)
-	return s.wait(json.NewEncoder(s).Encode(Request{ID: id, Owner: owner, Remove: true}))
+	s := openSession(ctx, exec)
+	return s.waitForResult(json.NewEncoder(s).Encode(Request{ID: id, Owner: owner, Remove: true}))
 }
