@@ -68,17 +68,17 @@ func Of(head []byte) Kind {
 		}
 
 		if s.kind == Zip {
-			return ofZip(head)
+			return kindOfZip(head)
 		}
 
 		return s.kind
 	}
 
-	return ofText(head)
+	return kindOfText(head)
 }
 
-// ofZip knows the packages of SqlPackage by the names of their first entries.
-func ofZip(head []byte) Kind {
+// kindOfZip knows the packages of SqlPackage by the names of their first entries.
+func kindOfZip(head []byte) Kind {
 	has := func(name string) bool { return bytes.Contains(head, []byte(name)) }
 	switch {
 	case has(".BCP"):
@@ -90,12 +90,12 @@ func ofZip(head []byte) Kind {
 	return Zip
 }
 
-func ofText(head []byte) Kind {
+func kindOfText(head []byte) Kind {
 	text := bytes.TrimPrefix(head, []byte("\xef\xbb\xbf"))
 	if rest, ok := bytes.CutPrefix(head, []byte("\xff\xfe")); ok {
-		text = narrow(rest, binary.LittleEndian)
+		text = utf16ToUTF8(rest, binary.LittleEndian)
 	} else if rest, ok := bytes.CutPrefix(head, []byte("\xfe\xff")); ok {
-		text = narrow(rest, binary.BigEndian)
+		text = utf16ToUTF8(rest, binary.BigEndian)
 	}
 
 	for _, b := range text {
@@ -122,8 +122,8 @@ func ofText(head []byte) Kind {
 	return Text
 }
 
-// narrow converts UTF-16 to UTF-8. Characters outside the basic plane are lost.
-func narrow(wide []byte, order binary.ByteOrder) (text []byte) {
+// utf16ToUTF8 converts UTF-16 to UTF-8. Characters outside the basic plane are lost.
+func utf16ToUTF8(wide []byte, order binary.ByteOrder) (text []byte) {
 	for ; len(wide) >= 2; wide = wide[2:] {
 		text = utf8.AppendRune(text, rune(order.Uint16(wide)))
 	}
