@@ -26,7 +26,7 @@ type Backup struct {
 	lacksStripes bool
 }
 
-// flawObstacle is that of a backup with a flaw. remedy is for one that has all its files.
+// flawObstacle returns the backup's Flaw as an obstacle. remedy applies only if the backup has all its files.
 func (b *Backup) flawObstacle(remedy string) []backup.Obstacle {
 	if b.lacksStripes {
 		remedy = "add the other files of that backup"
@@ -50,89 +50,92 @@ type Catalog struct {
 	doubtful []*File
 }
 
-// stripe is a set in one file.
+// stripe is the part of a backup set that one file holds.
 type stripe struct {
 	file   *File
 	header *Header
 }
 
-// NewCatalog joins stripes, and chooses among files that have the same set.
+// NewCatalog groups the headers of the files into backups, and the backups into histories. It joins the stripes of a
+// set, and chooses one file where several have the same stripe.
 func NewCatalog(files []File) *Catalog {
-	c := &Catalog{}
+	catalog := &Catalog{}
 
-	var order []string
-	parts := map[string][]stripe{}
+	var setIDs []string
+	stripesBySet := map[string][]stripe{}
 	for i := range files {
-		f := &files[i]
-		if f.Problem != "" {
-			c.leftOut = append(c.leftOut, f.Name+" "+f.Problem)
+		file := &files[i]
+		if file.Problem != "" {
+			catalog.leftOut = append(catalog.leftOut, file.Name+" "+file.Problem)
 		}
 
-		if f.Doubtful {
-			c.doubtful = append(c.doubtful, f)
+		if file.Doubtful {
+			catalog.doubtful = append(catalog.doubtful, file)
 		}
 
-		for j := range f.Headers {
-			id := f.Headers[j].SetGUID
-			if parts[id] == nil {
-				order = append(order, id)
+		for j := range file.Headers {
+			id := file.Headers[j].SetGUID
+			if stripesBySet[id] == nil {
+				setIDs = append(setIDs, id)
 			}
 
-			parts[id] = append(parts[id], stripe{file: f, header: &f.Headers[j]})
+			stripesBySet[id] = append(stripesBySet[id], stripe{file: file, header: &file.Headers[j]})
 		}
 	}
 
-	for _, id := range order {
-		c.addBackup(parts[id])
+	for _, id := range setIDs {
+		catalog.addBackup(stripesBySet[id])
 	}
 
-	c.histories = groupIntoHistories(c.backups)
+	catalog.histories = groupIntoHistories(catalog.backups)
 
-	return c
+	return catalog
 }
 
-// addBackup takes, for each stripe, the largest file that SQL Server has not refused.
+// addBackup adds the backup that consists of parts, which all belong to one set. For each stripe it takes the largest
+// file, and prefers those that SQL Server has not refused.
 func (c *Catalog) addBackup(parts []stripe) {
-	slices.SortStableFunc(parts, func(a, b stripe) int {
+	slices.SortStableFunc(parts, func(a, joined stripe) int {
 		return cmp.Or(
-			cmp.Compare(a.file.Stripe, b.file.Stripe),
-			cmp.Compare(a.header.Refused, b.header.Refused),
-			cmp.Compare(b.file.Bytes, a.file.Bytes),
+			cmp.Compare(a.file.Stripe, joined.file.Stripe),
+			cmp.Compare(a.header.Refused, joined.header.Refused),
+			cmp.Compare(joined.file.Bytes, a.file.Bytes),
 		)
 	})
 
 	var chosen []stripe
-	for _, p := range parts {
-		if n := len(chosen); n == 0 || chosen[n-1].file.Stripe != p.file.Stripe {
-			chosen = append(chosen, p)
-		} else if len(p.file.Headers) == 1 {
+	for _, part := range parts {
+		if n := len(chosen); n == 0 || chosen[n-1].file.Stripe != part.file.Stripe {
+			chosen = append(chosen, part)
+		} else if len(part.file.Headers) == 1 {
 			c.leftOut = append(c.leftOut,
-				fmt.Sprintf("%s has the same backup as %s", p.file.Name, chosen[n-1].file.Name))
+				fmt.Sprintf("%s has the same backup as %s", part.file.Name, chosen[n-1].file.Name))
 		}
 	}
 
-	b := &Backup{
+	joined := &Backup{
 		Header:       *chosen[0].header,
 		File:         chosen[0].file.Name,
 		Flaw:         describeFlaw(chosen),
 		lacksStripes: len(chosen) < chosen[0].file.Stripes,
 	}
 
-	b.ID = b.SetGUID
-	b.Finished = b.Finish.Format(time.DateTime)
-	for _, p := range chosen {
-		b.Files = append(b.Files, chain.File{Key: p.file.Key, Bytes: p.file.Bytes})
-		if p.file.Modified.After(b.Modified) {
-			b.Modified = p.file.Modified
+	joined.ID = joined.SetGUID
+	joined.Finished = joined.Finish.Format(time.DateTime)
+	for _, part := range chosen {
+		joined.Files = append(joined.Files, chain.File{Key: part.file.Key, Bytes: part.file.Bytes})
+		if part.file.Modified.After(joined.Modified) {
+			joined.Modified = part.file.Modified
 		}
 	}
 
-	c.backups = append(c.backups, b)
+	c.backups = append(c.backups, joined)
 }
 
+// describeFlaw returns a sentence that says why the set with these stripes cannot be restored, or "".
 func describeFlaw(stripes []stripe) string {
 	first := stripes[0].file
-	h := stripes[0].header
+	header := stripes[0].header
 
 	var names []string
 	var bytes int64
@@ -142,19 +145,19 @@ func describeFlaw(stripes []stripe) string {
 		}
 
 		names = append(names, p.file.Name)
-		bytes = bytes + p.file.Bytes
+		bytes += p.file.Bytes
 	}
 
-	stated := first.statedBytes(h.Position) * int64(len(stripes))
+	stated := first.statedBytes(header.Position) * int64(len(stripes))
 	switch {
-	case h.Kind == "":
+	case header.Kind == "":
 		return first.Name + " is a backup of single files or filegroups, which an import does not use"
-	case h.Damaged:
+	case header.Damaged:
 		return first.Name + " was taken with CONTINUE_AFTER_ERROR, and is damaged"
 	case len(stripes) < first.Stripes:
 		return fmt.Sprintf("the backup in %s was written to %d files, and only %d of them can be read",
 			strings.Join(names, ", "), first.Stripes, len(stripes))
-	case !h.Inexact && isCutShort(bytes, stated):
+	case !header.Inexact && isCutShort(bytes, stated):
 		return fmt.Sprintf("%s is cut short or still being written: it has %d of about %d bytes",
 			strings.Join(names, " or "), bytes, stated)
 	}
@@ -171,14 +174,15 @@ func (c *Catalog) Locked() (all []backup.Obstacle) {
 	var seen []string
 	for _, f := range c.doubtful {
 		if f.Locked != "" && !slices.Contains(seen, f.Locked) && len(all) < maxNamed {
-			seen, all = append(seen, f.Locked), append(all, f.problemObstacle("")...)
+			seen = append(seen, f.Locked)
+			all = append(all, f.problemObstacle("")...)
 		}
 	}
 
 	return all
 }
 
-// explainNoUserDatabase explains files that have no backup of a user database.
+// explainNoUserDatabase returns the obstacles for files among which there is no backup of a user database.
 func (c *Catalog) explainNoUserDatabase() (all []backup.Obstacle) {
 	for _, text := range c.leftOut[:min(len(c.leftOut), maxNamed)] {
 		all = append(all, backup.Obstacle{Reason: backup.ObstacleFile, Message: text})
@@ -196,9 +200,18 @@ func (c *Catalog) explainNoUserDatabase() (all []backup.Obstacle) {
 	return all
 }
 
+// newObstacle returns one obstacle with a formatted message, in a slice because that is what callers return.
 func newObstacle(reason backup.ObstacleReason, remedy, format string, args ...any) []backup.Obstacle {
 	return []backup.Obstacle{{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy}}
 }
 
 // maxNamed bounds the files and the databases that a message names.
 const maxNamed = 10
+
+// isLogRightAfter reports whether the backup is a log backup that begins exactly where set ends.
+func (b *Backup) isLogRightAfter(set *chain.Set) bool {
+	return b.Kind == chain.Log && b.FirstFork == set.LastFork && b.FirstLSN == set.LastLSN
+}
+
+// isLogAcrossFork reports whether the backup is a log backup that begins on one recovery fork and ends on another.
+func (b *Backup) isLogAcrossFork() bool { return b.Kind == chain.Log && b.FirstFork != b.LastFork }

@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// historySelector is the value of importFrom.database that chooses the backup's history: its name, and the start
-// of its recovery fork.
-// An instance manager that does not know this form finds no such database, and so cannot import another history.
+// historySelector returns the value of importFrom.database that chooses the backup's history: the name of the
+// database, "@", and the first eight digits of its recovery fork. An instance manager that does not know this form
+// finds no such database, and so cannot import the wrong history.
 func (b *Backup) historySelector() string { return fmt.Sprintf("%s@%.8s", b.Database, b.LastFork) }
 
 var forkSuffix = regexp.MustCompile(`@[0-9A-Fa-f]{8}$`)
@@ -52,17 +52,18 @@ func (c *Catalog) Databases() (names []string) {
 	return slices.Compact(names)
 }
 
-// Choose returns the backups of the database that wanted names or selects. Without that it takes the only database, or
-// the one named like the new one. It refuses if several histories fit.
+// Choose returns the backups of the database to import. wanted is the value of importFrom.database: a name, a history
+// selector, or empty. If it is empty, Choose takes the database named newName, or else the only one in the files. It
+// returns obstacles if no history matches, or if several do.
 func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) {
-	if d := c.databaseBySelector(wanted); d != nil {
-		return d, nil
+	if database := c.databaseBySelector(wanted); database != nil {
+		return database, nil
 	}
 
 	names := c.Databases()
 	name := cmp.Or(wanted, newName)
 	switch {
-	case len(c.historiesMatching(name)) > 0:
+	case len(c.historiesMatching(name)) > 0: // The files have a database with that name.
 	case len(c.Locked()) > 0 && (len(names) == 0 || wanted != ""):
 		return nil, c.Locked()
 	case len(names) == 0:
@@ -77,61 +78,58 @@ func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) 
 		name = names[0]
 	}
 
-	fit := c.historiesMatching(name)
-	if len(fit) == 1 {
-		return c.newDatabase(fit[0], fit[0].spellingOf(name)), nil
+	matching := c.historiesMatching(name)
+	if len(matching) == 1 {
+		return c.newDatabase(matching[0], matching[0].spellingOf(name)), nil
 	}
 
-	slices.SortStableFunc(fit, func(a, b history) int {
+	slices.SortStableFunc(matching, func(a, b history) int {
 		return cmp.Compare(b.newestBackup().Finished, a.newestBackup().Finished)
 	})
 
 	var texts, selectors []string
-	for _, h := range fit {
-		texts, selectors = append(texts, h.String()), append(selectors, h.newestBackup().historySelector())
+	for _, h := range matching {
+		texts = append(texts, h.String())
+		selectors = append(selectors, h.newestBackup().historySelector())
 	}
 
-	selectors = slices.Sorted(slices.Values(selectors[:min(len(fit), maxNamed)]))
+	selectors = slices.Sorted(slices.Values(selectors[:min(len(matching), maxNamed)]))
 
 	return nil, newObstacle(backup.ObstacleDatabase, "set importFrom.database to "+strings.Join(selectors, " or "),
 		"the files have %d histories of %s, as a database and its copy have: %s",
-		len(fit), name, humanize.Some(texts, maxNamed))
+		len(matching), name, humanize.Some(texts, maxNamed))
 }
 
-// Continue returns the backups for an import that has restored up to a set, or nil if there are none. It never changes
-// to another history. wanted is as it was for [Catalog.Choose].
+// Continue returns the backups for an import that has restored up to the set last, or nil if there are none. It never
+// changes to another history. wanted is the value that [Catalog.Choose] got.
 func (c *Catalog) Continue(wanted string, last chain.Set) *Database {
-	if d := c.databaseBySelector(wanted); d != nil {
-		return d
+	if database := c.databaseBySelector(wanted); database != nil {
+		return database
 	}
 
-	named := func(b *Backup) bool { return strings.EqualFold(b.Database, last.Database) }
-	// The source can have deleted the set, and all others of its name or its fork.
-	for _, match := range []func(*Backup) bool{
-		func(b *Backup) bool { return b.ID == last.ID },
-		func(b *Backup) bool { return b.hasSameFork(&last) && named(b) },
-		func(b *Backup) bool {
-			return b.Kind == chain.Log &&
-				b.FirstFork == last.LastFork &&
-				b.FirstLSN == last.LastLSN &&
-				(named(b) || b.hasSameFork(&last))
-		},
-	} {
-		if h, _ := c.findBackup(match); h != nil {
-			d := c.newDatabase(h, last.Database)
-			d.selectedByUser = wanted != NameIn(wanted)
+	hasSameName := func(b *Backup) bool { return strings.EqualFold(b.Database, last.Database) }
+	isLastSet := func(b *Backup) bool { return b.ID == last.ID }
+	hasSameForkAndName := func(b *Backup) bool { return b.hasSameFork(&last) && hasSameName(b) }
+	isNextLog := func(b *Backup) bool { return b.isLogRightAfter(&last) && (hasSameName(b) || b.hasSameFork(&last)) }
 
-			return d
+	// The source can have deleted the last set, and all others of its name or its fork, so weaker matches follow.
+	for _, match := range []func(*Backup) bool{isLastSet, hasSameForkAndName, isNextLog} {
+		if h, _ := c.findBackup(match); h != nil {
+			database := c.newDatabase(h, last.Database)
+			database.selectedByUser = wanted != NameIn(wanted)
+
+			return database
 		}
 	}
 
-	if d := c.newDatabase(nil, last.Database); len(d.otherHistories) > 0 {
-		return d
+	if database := c.newDatabase(nil, last.Database); len(database.otherHistories) > 0 {
+		return database
 	}
 
 	return nil
 }
 
+// findBackup returns the first backup that matches together with its history, or two nils.
 func (c *Catalog) findBackup(match func(*Backup) bool) (history, *Backup) {
 	for _, h := range c.histories {
 		if i := slices.IndexFunc(h, match); i >= 0 {
@@ -142,7 +140,7 @@ func (c *Catalog) findBackup(match func(*Backup) bool) (history, *Backup) {
 	return nil, nil
 }
 
-// databaseBySelector returns nil unless wanted is the selector of a backup.
+// databaseBySelector returns the database whose history wanted selects, or nil if wanted is no backup's selector.
 func (c *Catalog) databaseBySelector(wanted string) *Database {
 	h, b := c.findBackup(func(b *Backup) bool { return strings.EqualFold(b.historySelector(), wanted) })
 	if h == nil {
@@ -155,47 +153,54 @@ func (c *Catalog) databaseBySelector(wanted string) *Database {
 	return d
 }
 
-// historiesMatching returns the histories that a name can mean. Letter case decides only between families, as on a
-// case-sensitive server.
-func (c *Catalog) historiesMatching(name string) (fit []history) {
-	exact := map[string]bool{}
+// historiesMatching returns the histories that a database name can mean, including those that may continue one of
+// them after a rename. Letter case is ignored, unless some database family has the exact spelling. Then the other
+// families do not match, as on a case-sensitive server.
+func (c *Catalog) historiesMatching(name string) (matching []history) {
+	exactFamilies := map[string]bool{}
 	for _, b := range c.backups {
 		if b.Database == name {
-			exact[b.Family] = true
+			exactFamilies[b.Family] = true
 		}
 	}
 
 	for _, h := range c.histories {
-		if (h.spellingOf(name) != "" && (len(exact) == 0 || exact[h[0].Family])) ||
-			slices.ContainsFunc(fit, h.mayContinue) {
-			fit = append(fit, h)
+		hasName := h.spellingOf(name) != "" && (len(exactFamilies) == 0 || exactFamilies[h[0].Family])
+		if hasName || slices.ContainsFunc(matching, h.mayContinue) {
+			matching = append(matching, h)
 		}
 	}
 
-	return fit
+	return matching
 }
 
-// newDatabase adds to a history the backups that it shares with another, up to the point at which one of its
-// logs leaves that.
-func (c *Catalog) newDatabase(h history, name string) *Database {
-	d := &Database{Name: name, catalog: c, ownHistory: h, backups: slices.Clone(h)}
+// newDatabase returns the database with the history own. If a log backup of that history crosses a recovery fork, the
+// backups that other histories have from before the fork point are common to both, so the database gets them too.
+func (c *Catalog) newDatabase(own history, name string) *Database {
+	database := &Database{Name: name, catalog: c, ownHistory: own, backups: slices.Clone(own)}
+	database.otherHistories = slices.DeleteFunc(c.historiesMatching(name), func(h history) bool {
+		return slices.Equal(h, own)
+	})
 
-	d.otherHistories = slices.DeleteFunc(c.historiesMatching(name), func(o history) bool { return slices.Equal(o, h) })
-	rest := slices.Concat(d.otherHistories...)
-	for i := 0; i < len(d.backups); i++ {
-		if log := d.backups[i]; log.Kind == chain.Log && log.FirstFork != log.LastFork {
-			rest = slices.DeleteFunc(rest, func(b *Backup) bool {
-				shared := b.LastFork == log.FirstFork && !log.ForkPointLSN.Less(b.LastLSN)
-				if shared {
-					d.backups = append(d.backups, b)
-				}
-
-				return shared
-			})
+	// The list grows during the loop, because an added log backup can cross an earlier fork.
+	otherBackups := slices.Concat(database.otherHistories...)
+	for i := 0; i < len(database.backups); i++ {
+		log := database.backups[i]
+		if !log.isLogAcrossFork() {
+			continue
 		}
+
+		otherBackups = slices.DeleteFunc(otherBackups, func(b *Backup) bool {
+			isBeforeFork := b.LastFork == log.FirstFork && !log.ForkPointLSN.Less(b.LastLSN)
+			if isBeforeFork {
+				database.backups = append(database.backups, b)
+			}
+
+			return isBeforeFork
+		})
 	}
 
-	d.orderBackups()
+	database.orderBackups()
 
-	return d
+	return database
 }

@@ -34,7 +34,7 @@ func (d *Database) SourceName() string {
 	return d.ownHistory.newestBackup().Database
 }
 
-// chainSet returns a backup for package chain, which knows a database by its name.
+// chainSet returns a backup's set under the name d.Name, because package chain knows a database by one name only.
 func (d *Database) chainSet(b *Backup) chain.Set {
 	s := b.Set
 	s.Database = d.Name
@@ -42,44 +42,45 @@ func (d *Database) chainSet(b *Backup) chain.Set {
 	return s
 }
 
-// orderBackups gives the backups times that rise with their LSNs. The source's clock has whole seconds, and goes
-// back in autumn.
+// orderBackups sorts the backups, the newest last, and adjusts their times so that they rise with the LSNs. The times
+// in the headers do not: the source's clock has whole seconds, and goes back when daylight saving time ends.
 func (d *Database) orderBackups() {
-	isLog := func(b *Backup) int { return strings.Count(string(b.Kind), string(chain.Log)) }
+	// logRank is 1 for a log backup and otherwise 0, so that a log sorts after a data backup with the same last LSN.
+	logRank := func(b *Backup) int { return strings.Count(string(b.Kind), string(chain.Log)) }
 	slices.SortStableFunc(d.backups, func(a, b *Backup) int {
 		return cmp.Or(
 			a.LastLSN.Compare(b.LastLSN),
-			cmp.Compare(isLog(a), isLog(b)),
+			cmp.Compare(logRank(a), logRank(b)),
 			a.Finish.Compare(b.Finish),
 			a.FirstLSN.Compare(b.FirstLSN),
 		)
 	})
 
-	reached := map[string]time.Time{}
+	lastFinishByFork := map[string]time.Time{}
 	for _, b := range d.backups {
 		for _, fork := range []string{b.FirstFork, b.LastFork} {
-			if !b.Finish.After(reached[fork]) {
-				b.Finish = reached[fork].Add(time.Millisecond)
+			if !b.Finish.After(lastFinishByFork[fork]) {
+				b.Finish = lastFinishByFork[fork].Add(time.Millisecond)
 			}
 		}
 
 		b.End = b.Finish
-		reached[b.LastFork] = b.Finish
+		lastFinishByFork[b.LastFork] = b.Finish
 	}
 
 	slices.SortStableFunc(d.backups, func(a, b *Backup) int { return a.Finish.Compare(b.Finish) })
 }
 
-// Archive returns the sets that can be restored. A log that crosses a recovery fork shows where that
-// began, as a term would.
-func (d *Database) Archive() (a chain.Archive) {
+// Archive returns the sets that can be restored, in the form that package chain plans with. A log backup that crosses
+// a recovery fork shows where that fork began, so it is recorded as a forced failover in a [chain.Term].
+func (d *Database) Archive() (archive chain.Archive) {
 	forks := chain.Term{Forced: true}
 	for _, b := range d.backups {
 		if b.Flaw == "" {
-			a.Sets = append(a.Sets, d.chainSet(b))
+			archive.Sets = append(archive.Sets, d.chainSet(b))
 		}
 
-		if b.Kind == chain.Log && b.FirstFork != b.LastFork {
+		if b.isLogAcrossFork() {
 			forks.Databases = append(forks.Databases, chain.TermDatabase{
 				Fork:         b.LastFork,
 				ParentFork:   b.FirstFork,
@@ -88,12 +89,12 @@ func (d *Database) Archive() (a chain.Archive) {
 		}
 	}
 
-	a.Terms = []chain.Term{forks}
+	archive.Terms = []chain.Term{forks}
 
-	return a
+	return archive
 }
 
-// Backup returns the one with an ID, or nil.
+// Backup returns the backup with an ID, or nil.
 func (d *Database) Backup(id string) *Backup {
 	if i := slices.IndexFunc(d.backups, func(b *Backup) bool { return b.ID == id }); i >= 0 {
 		return d.backups[i]
@@ -102,7 +103,8 @@ func (d *Database) Backup(id string) *Backup {
 	return nil
 }
 
-// Locate gives a position the times that its set has among these backups, which change as files come and go.
+// Locate returns the position with the times that its last set now has among these backups. The times are adjusted, so
+// they change as files come and go.
 func (d *Database) Locate(at chain.Position) chain.Position {
 	if b := d.Backup(at.Last.ID); b != nil {
 		at.Last = b.Set
@@ -124,7 +126,7 @@ func (d *Database) LeftOut() []string {
 	return slices.Concat(others, d.catalog.leftOut, d.flawsAbove(chain.LSN{}))
 }
 
-// flawsAbove returns those of the backups that end above an LSN.
+// flawsAbove returns the distinct flaws of the backups that end above an LSN.
 func (d *Database) flawsAbove(above chain.LSN) (all []string) {
 	for _, b := range d.backups {
 		if b.Flaw != "" && above.Less(b.LastLSN) && !slices.Contains(all, b.Flaw) {
@@ -137,25 +139,26 @@ func (d *Database) flawsAbove(above chain.LSN) (all []string) {
 
 // Plan returns the steps to the newest backup that can be restored, or why there are none.
 func (d *Database) Plan() (chain.Restore, []backup.Obstacle) {
-	r, err := chain.Plan(d.Archive(), d.Name, time.Time{}, nil)
+	plan, err := chain.Plan(d.Archive(), d.Name, time.Time{}, nil)
 	if err == nil {
-		r.Notes = nil // they have the times of an archive
-		return r, nil
+		plan.Notes = nil // they have the times of an archive
+		return plan, nil
 	}
 
-	var all []backup.Obstacle
+	var obstacles []backup.Obstacle
 	for _, b := range d.backups {
-		if b.Kind == chain.Full && len(all) < maxNamed {
-			all = append(all, b.flawObstacle("copy all files of that backup again, or take a new full backup")...)
+		if b.Kind == chain.Full && len(obstacles) < maxNamed {
+			obstacles = append(obstacles,
+				b.flawObstacle("copy all files of that backup again, or take a new full backup")...)
 		}
 	}
 
-	if len(all) == 0 {
-		all = newObstacle(backup.ObstacleTime, "add the full backup that the others continue",
+	if len(obstacles) == 0 {
+		obstacles = newObstacle(backup.ObstacleTime, "add the full backup that the others continue",
 			"the files have no full backup of %s", d.Name)
 	}
 
-	return r, append(all, d.unreadableFilesSince(time.Time{})...)
+	return plan, append(obstacles, d.unreadableFilesSince(time.Time{})...)
 }
 
 // Incomplete is [Database.Gap] for an import that no cutover ends. Every backup that cannot be read counts, because the
@@ -168,67 +171,80 @@ func (d *Database) Incomplete(last chain.Set) []backup.Obstacle {
 	})...)
 }
 
-// Gap says why the files have, or may have, more than a database that was restored up to a set. It is
-// empty if they do not.
-// Another history counts while it has the newest backup, because the source may have moved there.
+// Gap returns the reasons why the files have, or may have, more data than a database that was restored up to the set
+// last. Another history is such a reason while it has the newest backup, because the source may have moved there,
+// unless the user has selected this history.
 func (d *Database) Gap(last chain.Set) []backup.Obstacle {
-	all := d.gapInOwnHistory(last)
-	for _, h := range d.otherHistories {
-		end := h.newestBackup()
-		later := func(b *Backup) bool {
-			return cmp.Or(b.Modified.Compare(end.Modified), cmp.Compare(b.Finished, end.Finished)) >= 0
+	obstacles := d.gapInOwnHistory(last)
+	for _, other := range d.otherHistories {
+		otherNewest := other.newestBackup()
+		isAtLeastAsNew := func(b *Backup) bool {
+			return cmp.Or(b.Modified.Compare(otherNewest.Modified), cmp.Compare(b.Finished, otherNewest.Finished)) >= 0
 		}
-		if !d.selectedByUser && !d.ownHistory.hasBackup(later) {
-			return append(all, newObstacle(backup.ObstacleDatabase,
-				"if that is a copy, take a log backup of the original; otherwise "+remedyImportInstead(h),
-				"the newest backup is of another history: %s", h)...)
+		if !d.selectedByUser && !d.ownHistory.hasBackup(isAtLeastAsNew) {
+			return append(obstacles, newObstacle(backup.ObstacleDatabase,
+				"if that is a copy, take a log backup of the original; otherwise "+remedyImportInstead(other),
+				"the newest backup is of another history: %s", other)...)
 		}
 	}
 
-	return all
+	return obstacles
 }
 
 func remedyImportInstead(h history) string {
 	return "cancel the import, and start one with importFrom.database " + h.newestBackup().historySelector()
 }
 
-func (d *Database) gapInOwnHistory(last chain.Set) (all []backup.Obstacle) {
-	const bridge = "take a differential backup, which bridges the gap"
-	at := slices.IndexFunc(d.backups, func(b *Backup) bool { return b.ID == last.ID })
+// lacksBaseOf reports whether b is a differential backup whose full backup is missing or incomplete.
+func (d *Database) lacksBaseOf(b *Backup) bool {
+	if b.Kind != chain.Differential {
+		return false
+	}
 
-	var since time.Time
-	var next *Backup
+	base := d.Backup(b.BaseGUID)
+
+	return base == nil || base.lacksStripes
+}
+
+// gapInOwnHistory returns the reasons why the database's own backups, or files that cannot be read, go beyond the set
+// last.
+func (d *Database) gapInOwnHistory(last chain.Set) (obstacles []backup.Obstacle) {
+	const bridge = "take a differential backup, which bridges the gap"
+	lastIndex := slices.IndexFunc(d.backups, func(b *Backup) bool { return b.ID == last.ID })
+
+	var lastModified time.Time
+	var next *Backup // This is the first backup beyond last that is not reported as flawed.
 	for i, b := range d.backups {
 		switch {
-		case i == at:
-			since = b.Modified
-		case b.Kind == "":
-		case b.LastFork == last.LastFork && !last.LastLSN.Less(b.LastLSN):
-		case b.LastFork != last.LastFork && !b.Finish.After(last.Finish):
-		case b.Flaw != "" && len(all) < maxNamed:
-			all = append(all, b.flawObstacle("copy it again, or "+bridge)...)
+		case i == lastIndex:
+			lastModified = b.Modified
+		case b.Kind == "": // An import does not use backups of single files or filegroups.
+		case b.LastFork == last.LastFork && !last.LastLSN.Less(b.LastLSN): // The database already has this data.
+		case b.LastFork != last.LastFork && !b.Finish.After(last.Finish): // This is from an earlier fork.
+		case b.Flaw != "" && len(obstacles) < maxNamed:
+			obstacles = append(obstacles, b.flawObstacle("copy it again, or "+bridge)...)
 		case next == nil:
 			next = b
 		}
 	}
 
 	switch {
-	case next == nil || len(all) > 0:
-	case next.Kind == chain.Log && next.FirstFork == last.LastFork && next.FirstLSN == last.LastLSN:
-		all = newObstacle(backup.ObstacleTime, "", "the backup in %s is not restored yet", next.File)
+	case next == nil || len(obstacles) > 0: // There is no gap, or the flawed backups explain it.
+	case next.isLogRightAfter(&last):
+		obstacles = newObstacle(backup.ObstacleTime, "", "the backup in %s is not restored yet", next.File)
 	case next.Kind == chain.Differential && d.Backup(next.BaseGUID) == nil:
-		all = newObstacle(backup.ObstacleTime, "add that, or take a new full backup",
+		obstacles = newObstacle(backup.ObstacleTime, "add that, or take a new full backup",
 			"the differential backup in %s continues a full backup that is not among the files", next.File)
 	case next.Kind == chain.Log && next.FirstFork == last.LastFork && last.LastLSN.Less(next.FirstLSN):
-		all = newObstacle(backup.ObstacleTime, "add it if another job has written it elsewhere, or "+bridge,
+		obstacles = newObstacle(backup.ObstacleTime, "add it if another job has written it elsewhere, or "+bridge,
 			"a log backup is missing: the backups reach LSN %s, and %s begins at LSN %s",
 			last.LastLSN, next.File, next.FirstLSN)
 	default:
-		all = newObstacle(backup.ObstacleTime, "take a new full backup",
+		obstacles = newObstacle(backup.ObstacleTime, "take a new full backup",
 			"the backup in %s does not continue the others, which reach LSN %s", next.File, last.LastLSN)
 	}
 
-	return append(all, d.unreadableFilesSince(since)...)
+	return append(obstacles, d.unreadableFilesSince(lastModified)...)
 }
 
 // unreadableFilesSince names the files that cannot be read and are not older than a time.
@@ -242,12 +258,12 @@ func (d *Database) unreadableFilesSince(since time.Time) (all []backup.Obstacle)
 	return all
 }
 
-// NoTail is what a cutover waits for at its start.
+// NoTail returns the message of a cutover that still waits for the tail-log backup with a name.
 func NoTail(name string) string { return "the files have no log backup named '" + name + "' yet" }
 
-// Awaits says what a cutover without data loss waits for, or returns "" if a database that was restored
-// up to a set has every commit of its source. That needs the log backup with a name, which has closed the
-// source and is the newest backup of all.
+// Awaits returns what a cutover without data loss still waits for. It returns "" if a database that was restored up to
+// the set last has every commit of its source. That needs the tail-log backup called name, which must have closed the
+// source and be the newest backup of all.
 func (d *Database) Awaits(name string, last chain.Set) string {
 	isTail := func(b *Backup) bool { return b.Kind == chain.Log && b.Name == name }
 	var tail *Backup
@@ -267,18 +283,21 @@ func (d *Database) Awaits(name string, last chain.Set) string {
 		return NoTail(name)
 	}
 
-	after := slices.IndexFunc(d.backups, func(b *Backup) bool {
-		return (tail.LastLSN.Less(b.LastLSN) && b.LastFork == tail.LastFork) ||
-			(b.LastFork != tail.LastFork && b.Finish.After(tail.Finish))
+	newerIndex := slices.IndexFunc(d.backups, func(b *Backup) bool {
+		if b.LastFork == tail.LastFork {
+			return tail.LastLSN.Less(b.LastLSN)
+		}
+
+		return b.Finish.After(tail.Finish) // LSNs of different forks cannot be compared.
 	})
 	switch gap := d.gapInOwnHistory(last); {
 	case !tail.Offline:
 		return fmt.Sprintf("the backup in %s was taken without NORECOVERY, so the source still accepts writes; "+
 			"run the statement as it is", tail.File)
-	case after >= 0:
+	case newerIndex >= 0:
 		return fmt.Sprintf(
 			"the source was opened again after the backup in %s, because %s is newer; run the statement again",
-			tail.File, d.backups[after].File,
+			tail.File, d.backups[newerIndex].File,
 		)
 	case len(gap) > 0:
 		return gap[0].String()

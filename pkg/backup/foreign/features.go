@@ -22,35 +22,36 @@ type Target struct {
 // oldestMajor is SQL Server 2005. No supported version restores backups of an older one.
 const oldestMajor = 9
 
-// Features returns what keeps a server from having the database that steps restore, and what will differ there.
-func (d *Database) Features(steps []chain.Step, t Target) (all []backup.Obstacle, notes []string) {
+// Features compares the database that steps restore with what the target server supports. It returns the obstacles that
+// prevent the import, and notes on what will differ from the source.
+func (d *Database) Features(steps []chain.Step, target Target) (obstacles []backup.Obstacle, notes []string) {
 	first := d.Backup(steps[0].Set.ID)
 	last := d.Backup(steps[len(steps)-1].Set.ID)
 
 	major, _, _ := strings.Cut(first.Version, ".")
 	if n, _ := strconv.Atoi(major); n < oldestMajor {
-		all = newObstacle(backup.ObstacleVersion, "restore it on SQL Server 2008 R2, and take a new backup there",
+		obstacles = newObstacle(backup.ObstacleVersion, "restore it on SQL Server 2008 R2, and take a new backup there",
 			"%s is of SQL Server 2000 or older", first.File)
 	}
 
-	if last.Contained && !t.ContainedAuthentication {
-		all = append(all,
+	if last.Contained && !target.ContainedAuthentication {
+		obstacles = append(obstacles,
 			newObstacle(backup.ObstacleFeature,
 				"turn on the setting 'contained database authentication' on every replica",
-				"%s is a contained database, which %s does not allow", d.Name, t.Replica)...)
+				"%s is a contained database, which %s does not allow", d.Name, target.Replica)...)
 	}
 
-	if len(first.Catalogs) > 0 && !t.FullText {
-		all = append(all, newObstacle(backup.ObstacleFeature,
+	if len(first.Catalogs) > 0 && !target.FullText {
+		obstacles = append(obstacles, newObstacle(backup.ObstacleFeature,
 			"use an image with the package mssql-server-fts (docs/tasks/configure-sql-server.md#full-text-search), "+
 				"or drop the catalogs on the source and take a new backup",
 			"%s has full-text catalogs (%s), and the image of %s has no full-text search",
-			d.Name, humanize.Some(first.Catalogs, maxNamed), t.Replica)...)
+			d.Name, humanize.Some(first.Catalogs, maxNamed), target.Replica)...)
 	}
 
-	simple := last.RecoveryModel == chain.Simple
-	if simple && t.Follow {
-		all = append(all,
+	isSimpleRecovery := last.RecoveryModel == chain.Simple
+	if isSimpleRecovery && target.Follow {
+		obstacles = append(obstacles,
 			newObstacle(backup.ObstacleTime, "set it to FULL on the source, and take a full or differential backup",
 				"%s is in SIMPLE recovery, so it has no log backups to follow", d.Name)...)
 	}
@@ -62,15 +63,15 @@ func (d *Database) Features(steps []chain.Step, t Target) (all []backup.Obstacle
 			d.Name, humanize.Some(first.Containers, maxNamed)))
 	}
 
-	if last.RecoveryModel != "FULL" && t.Grouped {
+	if last.RecoveryModel != "FULL" && target.Grouped {
 		notes = append(notes, fmt.Sprintf("%s is in %s recovery, and gets FULL when it joins the group; "+
 			"its transaction log then grows until it is backed up",
 			d.Name, last.RecoveryModel))
 	}
 
-	if last.ReadOnly && t.Grouped {
+	if last.ReadOnly && target.Grouped {
 		notes = append(notes, d.Name+" is read-only, and becomes read-write, because a group takes no other database")
 	}
 
-	return all, append(notes, d.ownHistory.renameAndForkNotes()...)
+	return obstacles, append(notes, d.ownHistory.renameAndForkNotes()...)
 }

@@ -54,7 +54,8 @@ type Header struct {
 	Refused string
 }
 
-// problemObstacle is that of a file with a problem.
+// problemObstacle returns the file's Problem as an obstacle. A file that needs a certificate gets
+// [CertificateRemedy] in place of remedy.
 func (f *File) problemObstacle(remedy string) []backup.Obstacle {
 	if f.Locked != "" {
 		locked := newObstacle(backup.ObstacleCertificate, CertificateRemedy, "%s %s", f.Name, f.Problem)
@@ -85,19 +86,19 @@ func (f *File) Short(position int) bool {
 	return f.Stripes <= 1 && isCutShort(f.Bytes, f.statedBytes(position))
 }
 
-// statedBytes is about the size that the file's sets up to a position take in it.
-func (f *File) statedBytes(position int) (n int64) {
+// statedBytes returns about how many bytes the sets up to a position take in this file, according to their headers.
+func (f *File) statedBytes(position int) (total int64) {
 	for i := range f.Headers {
 		if f.Headers[i].Position <= position {
-			n += f.Headers[i].Stored
+			total += f.Headers[i].Stored
 		}
 	}
 
-	return n / int64(max(f.Stripes, 1))
+	return total / int64(max(f.Stripes, 1))
 }
 
-// Explained reports whether the sets that are known account for the file's size. If not, it has more of them. A small
-// set can still hide behind a large one.
+// Explained reports whether the known sets account for the file's size. If they do not, the file holds more sets. A
+// small set can still go unnoticed behind a large one.
 func (f *File) Explained() bool {
 	const slack = 256 << 10
 

@@ -9,34 +9,49 @@ import (
 // maxPatterns bounds the work for files whose names have nothing in common.
 const maxPatterns = 32
 
-// namedLikeOthers returns the test for a file whose name clearly belongs to another database: it is that of a file of
-// this one, with another name in each place of this one's.
+// namedLikeOthers returns a function that reports whether a file's name clearly belongs to another database than name.
+// That is so if it follows the pattern of one of this database's files, with another name wherever that has this one.
 func namedLikeOthers(files []*File, name string) func(*File) bool {
 	name = strings.ToLower(name)
+	nameInSeries := kindWords.Replace(name) // A series lacks words such as "log", also within the database's name.
 
-	inSeries := kindWords.Replace(name)
 	var patterns []string
-	for _, f := range files {
-		if p := f.Hint.series; inSeries != "" &&
-			len(patterns) < maxPatterns &&
-			hasWord(f.Hint.lowerName, name) &&
-			strings.Contains(p, inSeries) &&
-			!slices.Contains(patterns, p) {
-			patterns = append(patterns, p)
+	for _, file := range files {
+		if nameInSeries == "" || len(patterns) >= maxPatterns {
+			break
+		}
+
+		series := file.Hint.series
+		hasName := hasWord(file.Hint.lowerName, name) && strings.Contains(series, nameInSeries)
+
+		if hasName && !slices.Contains(patterns, series) {
+			patterns = append(patterns, series)
 		}
 	}
 
-	return func(f *File) bool {
-		return !hasWord(f.Hint.lowerName, name) && slices.ContainsFunc(patterns, func(pattern string) bool {
-			parts := strings.Split(pattern, inSeries)
-			series := f.Hint.series
-			length := len(inSeries) + (len(series)-len(pattern))/(len(parts)-1)
-
-			return length > 0 &&
-				len(parts[0])+length <= len(series) &&
-				strings.Join(parts, series[len(parts[0]):][:length]) == series
+	return func(file *File) bool {
+		return !hasWord(file.Hint.lowerName, name) && slices.ContainsFunc(patterns, func(pattern string) bool {
+			return matchesWithOtherName(file.Hint.series, pattern, nameInSeries)
 		})
 	}
+}
+
+// matchesWithOtherName reports whether series is pattern with each occurrence of name replaced by one other name.
+// pattern must contain name.
+func matchesWithOtherName(series, pattern, name string) bool {
+	fixedParts := strings.Split(pattern, name)
+	occurrences := len(fixedParts) - 1
+
+	otherStart := len(fixedParts[0])
+	otherLength := len(name) + (len(series)-len(pattern))/occurrences
+
+	if otherLength <= 0 || otherStart+otherLength > len(series) {
+		return false
+	}
+
+	otherName := series[otherStart : otherStart+otherLength]
+
+	return strings.Join(fixedParts, otherName) == series
 }
 
 // Forecast is what the names in a listing say about a [Search].
@@ -50,35 +65,41 @@ type Forecast struct {
 	Costly bool
 }
 
-// ForecastOf judges a listing for the database with a name. It sets the hints of the files.
-func ForecastOf(listing []File, name string) (o Forecast) {
-	var s searchState
+// ForecastOf predicts from the names in a listing which files a search for the database name leaves unread. It sets
+// Hint and Unread in each file of the listing.
+func ForecastOf(listing []File, name string) (forecast Forecast) {
+	var state searchState
 	for i := range listing {
-		listing[i].Hint, listing[i].Unread, s.files = HintOf(listing[i].Name), true, append(s.files, &listing[i])
+		file := &listing[i]
+		file.Hint = HintOf(file.Name)
+		file.Unread = true
+		state.files = append(state.files, file)
 	}
 
-	s.sortNewestFirst()
+	state.sortNewestFirst()
+	state.findCandidates(NewCatalog(nil), &Database{}, name)
 
-	if s.findCandidates(NewCatalog(nil), &Database{}, name); len(s.candidates) == 0 {
-		return o
+	if len(state.candidates) == 0 {
+		return forecast
 	}
 
-	read := filesUpToDataBackup(s.candidates, 0)
+	readFirst := filesUpToDataBackup(state.candidates, 0)
+	forecast.Unread = len(state.files) - len(readFirst)
 
-	ofOther := namedLikeOthers(s.files, name)
-	o.Unread = len(s.files) - len(read)
-	for _, f := range unreadFiles(s.files, s.notOlderThan(s.latestStart(s.candidates[0]))) {
-		if ofOther(f) {
-			o.Newer = append(o.Newer, f.Name)
-			o.NewerBytes = o.NewerBytes + f.Bytes
-		} else if !slices.Contains(read, f) {
-			o.Unread--
+	isNamedLikeOther := namedLikeOthers(state.files, name)
+	newestStart := state.latestStart(state.candidates[0])
+
+	for _, file := range unreadFiles(state.files, state.notOlderThan(newestStart)) {
+		if isNamedLikeOther(file) {
+			forecast.Newer = append(forecast.Newer, file.Name)
+			forecast.NewerBytes += file.Bytes
+		} else if !slices.Contains(readFirst, file) {
+			forecast.Unread-- // The search reads this file too.
 		}
 	}
 
-	o.Costly = o.NewerBytes > slices.MaxFunc(s.candidates, func(a, b *File) int {
-		return cmp.Compare(a.Bytes, b.Bytes)
-	}).Bytes/extraReadDivisor
+	largest := slices.MaxFunc(state.candidates, func(a, b *File) int { return cmp.Compare(a.Bytes, b.Bytes) })
+	forecast.Costly = forecast.NewerBytes > largest.Bytes/extraReadDivisor
 
-	return o
+	return forecast
 }

@@ -24,8 +24,9 @@ func (h history) String() string {
 	return fmt.Sprintf("%s from %s until %s (%s)", b.historySelector(), b.Source, b.Finished, b.File)
 }
 
-// groupIntoHistories divides the backups of user databases.
-func groupIntoHistories(backups []*Backup) (all []history) {
+// groupIntoHistories divides the backups of user databases into histories. It splits them by recovery fork, and by name
+// where a fork holds several databases. Then it joins each fork to the history that it has replaced, if there is one.
+func groupIntoHistories(backups []*Backup) (histories []history) {
 	sorted := slices.DeleteFunc(slices.Clone(backups), func(b *Backup) bool { return isSystemDatabase(b.Database) })
 	slices.SortStableFunc(sorted, func(a, b *Backup) int {
 		return cmp.Or(a.LastLSN.Compare(b.LastLSN), cmp.Compare(a.Finished, b.Finished))
@@ -42,15 +43,15 @@ func groupIntoHistories(backups []*Backup) (all []history) {
 
 	slices.SortStableFunc(parts, func(a, b history) int { return cmp.Compare(a[0].Finished, b[0].Finished) })
 
-	for _, p := range parts {
-		if i := slices.IndexFunc(all, p.hasReplaced); i >= 0 {
-			all[i] = append(all[i], p...)
+	for _, part := range parts {
+		if i := slices.IndexFunc(histories, part.hasReplaced); i >= 0 {
+			histories[i] = append(histories[i], part...)
 		} else {
-			all = append(all, p)
+			histories = append(histories, part)
 		}
 	}
 
-	return all
+	return histories
 }
 
 func (h history) splitBy(key func(*Backup) string) (parts []history) {
@@ -58,7 +59,8 @@ func (h history) splitBy(key func(*Backup) string) (parts []history) {
 	for _, b := range h {
 		k := key(b)
 		if _, seen := index[k]; !seen {
-			index[k], parts = len(parts), append(parts, nil)
+			index[k] = len(parts)
+			parts = append(parts, nil)
 		}
 
 		parts[index[k]] = append(parts[index[k]], b)
@@ -79,12 +81,14 @@ func (h history) isOneDatabase() bool {
 	return true
 }
 
-// continuesChainOf reports whether backups were taken later of the same database on the same server, and go on
-// with the earlier chain.
+// continuesChainOf reports whether the backups of h were taken after those of earlier, of the same database on the same
+// server, and continue their backup chain.
 func (h history) continuesChainOf(earlier history) bool {
-	first, end := h[0], earlier.newestBackup()
-	if first.Finished < end.Finished ||
-		!earlier.hasBackup(func(b *Backup) bool { return b.Source == first.Source && b.Binding == first.Binding }) {
+	first := h[0]
+	end := earlier.newestBackup()
+	isSameDatabase := func(b *Backup) bool { return b.Source == first.Source && b.Binding == first.Binding }
+
+	if first.Finished < end.Finished || !earlier.hasBackup(isSameDatabase) {
 		return false
 	}
 
@@ -103,12 +107,17 @@ func (h history) continuesChainOf(earlier history) bool {
 	return false
 }
 
-// hasReplaced reports whether a fork has taken the place of a history, by a restore or a forced failover: one of its
-// servers went on under the same name, and the older fork has no later backup.
+// hasReplaced reports whether the fork h has taken the place of an older history, by a restore or a forced failover.
+// That is so if a server of the older history continued under the same database name, and the older history has no
+// later backup.
 func (h history) hasReplaced(older history) bool {
-	first, end := h[0], older.newestBackup()
+	first := h[0]
+	olderEnd := older.newestBackup()
 
-	return first.Family == end.Family && first.Database == end.Database && end.Finished <= first.Finished &&
+	isSameDatabase := first.Family == olderEnd.Family && first.Database == olderEnd.Database
+	beginsAfterOlder := olderEnd.Finished <= first.Finished
+
+	return isSameDatabase && beginsAfterOlder &&
 		older.hasBackup(func(b *Backup) bool { return b.Source == first.Source })
 }
 
@@ -122,7 +131,7 @@ func (b *Backup) hasSameFork(s *chain.Set) bool {
 	return b.Family == s.Family && b.LastFork == s.LastFork
 }
 
-// currentName is the newest one, in the spelling of the first backup that has it.
+// currentName returns the newest name of the database, as the first backup with that name spells it.
 func (h history) currentName() string { return h.spellingOf(h.newestBackup().Database) }
 
 // spellingOf returns a name as the backups have it, or "" if none has.
@@ -134,21 +143,22 @@ func (h history) spellingOf(name string) string {
 	return ""
 }
 
-// renameAndForkNotes tell of the last rename and the last new fork.
+// renameAndForkNotes returns the notes that tell the user of the last rename and of the last new recovery fork.
 func (h history) renameAndForkNotes() []string {
 	var renamed, forked string
 	for i := 1; i < len(h); i++ {
-		a := h[i-1]
-		b := h[i]
-		if !strings.EqualFold(a.Database, b.Database) {
+		previous := h[i-1]
+		current := h[i]
+		if !strings.EqualFold(previous.Database, current.Database) {
 			renamed = fmt.Sprintf("%s was renamed to %s before the backup in %s; the backups of both names count",
-				a.Database, b.Database, b.File)
+				previous.Database, current.Database, current.File)
 		}
 
-		if a.LastFork != b.LastFork {
+		if previous.LastFork != current.LastFork {
 			forked = fmt.Sprintf("%s was restored on %s, or had a forced failover, before the backup in %s; "+
 				"the import lacks the commits that this has undone. "+
-				"For the earlier state, import only the files up to %s", b.Database, b.Source, b.File, a.File)
+				"For the earlier state, import only the files up to %s",
+				current.Database, current.Source, current.File, previous.File)
 		}
 	}
 

@@ -13,7 +13,8 @@ import (
 // maxFiles bounds a listing, and so the memory for headers.
 const maxFiles = 100_000
 
-// List returns the files of a folder, or one file, with their keys, names, sizes and times.
+// List returns the files below the folder path with their keys, names, sizes and times. If there are none, it takes
+// path as the key of a single file.
 func List(ctx context.Context, s store.Store, path string) (files []File, _ error) {
 	path = strings.Trim(path, "/")
 	prefix := strings.TrimPrefix(path+"/", "/")
@@ -39,7 +40,9 @@ func List(ctx context.Context, s store.Store, path string) (files []File, _ erro
 			Bytes:    object.Size,
 			Modified: object.Modified,
 		})
-		folders[object.Key[:max(strings.LastIndex(object.Key, "/"), 0)]] = true
+
+		folder := object.Key[:max(strings.LastIndex(object.Key, "/"), 0)]
+		folders[folder] = true
 	}
 
 	if len(files) > 0 || path == "" {

@@ -11,7 +11,8 @@ import (
 
 // Hint is what the name of a file suggests. It never decides what is restored.
 type Hint struct {
-	// lowerName is the name in lower case. series is what the files of one database have in common.
+	// lowerName is the name in lower case. series is what the files of one database have in common: the name without
+	// its time or running number, and without the words for the kind of backup.
 	lowerName, series string
 	// nameTime is the time in the name, or zero. A date alone counts as the end of that day.
 	nameTime              time.Time
@@ -30,27 +31,30 @@ var (
 
 // HintOf reads a name with its folders, as maintenance plans, log shipping and common scripts write it.
 func HintOf(name string) Hint {
-	h := Hint{lowerName: strings.ToLower(name)}
-	rest := stampInName.ReplaceAllStringFunc(h.lowerName, func(text string) string {
-		m := stampInName.FindStringSubmatch(text)
-		at, err := time.Parse("20060102150405", m[1]+m[2]+m[3]+cmp.Or(m[4], "23")+cmp.Or(m[5], "59")+cmp.Or(m[6], "59"))
+	hint := Hint{lowerName: strings.ToLower(name)}
+	rest := stampInName.ReplaceAllStringFunc(hint.lowerName, func(text string) string {
+		groups := stampInName.FindStringSubmatch(text)
+		date := groups[1] + groups[2] + groups[3]
+		clock := cmp.Or(groups[4], "23") + cmp.Or(groups[5], "59") + cmp.Or(groups[6], "59")
+
+		at, err := time.Parse("20060102150405", date+clock)
 		if err != nil {
 			return text
 		}
 
-		h.nameTime = at
+		hint.nameTime = at
 
 		return "*"
 	})
-	if h.nameTime.IsZero() {
+	if hint.nameTime.IsZero() {
 		rest = lastNumber.ReplaceAllString(rest, "#")
 	}
 
-	h.series = kindWords.Replace(rest)
-	h.isLog = hasWord(rest, "trn") || hasWord(rest, "log") || hasWord(rest, "logs")
-	h.isDifferential = hasWord(rest, "dif") || hasWord(rest, "diff") || hasWord(rest, "differential")
+	hint.series = kindWords.Replace(rest)
+	hint.isLog = hasWord(rest, "trn") || hasWord(rest, "log") || hasWord(rest, "logs")
+	hint.isDifferential = hasWord(rest, "dif") || hasWord(rest, "diff") || hasWord(rest, "differential")
 
-	return h
+	return hint
 }
 
 // hasWord reports whether a text has a word with neither a letter nor a digit beside it.

@@ -16,7 +16,7 @@ const (
 	// nameTimeTolerance is how far the time in a name can be from that in the header: zones differ, and a
 	// date has no hour.
 	nameTimeTolerance = 36 * time.Hour
-	// A search reads up to one part in extraReadDivisor of a plan's bytes on top, to check names.
+	// extraReadDivisor bounds what a search reads only to check names: the bytes of the plan, divided by this.
 	extraReadDivisor = 5
 	// maxMisdatedFiles is how many files can be stored after the last backup, with older dates in their names, before
 	// a search concludes that the folder was copied as a whole. Then the times in the store do not show an order.
@@ -45,54 +45,71 @@ type Reading struct {
 	Note string
 }
 
-// searchState is one look at the files.
+// searchState holds what one call of [Search.Step] knows about the files.
 type searchState struct {
 	Search
-	// files are in order, the newest first, and ours those that may belong to the database.
+	// files has all files, the newest first. candidates has those that may belong to the wanted database.
 	files, candidates []*File
 	byKey             map[string]*File
-	// nameTimesAreWrong is true if a header has contradicted the time in a name.
+	// nameTimesAreWrong is true if a header has contradicted the time in a file's name.
 	nameTimesAreWrong bool
 }
 
-// Step says what to read next. Whatever is missing or in doubt widens the search.
+// Step returns the files to read next. The caller reads their headers and calls Step again, until it returns none.
+// A backup that is missing or in doubt widens the search.
 func (q Search) Step(files []File) Reading {
-	s, c := &searchState{Search: q, byKey: map[string]*File{}}, NewCatalog(files)
+	state := &searchState{Search: q, byKey: map[string]*File{}}
+	catalog := NewCatalog(files)
+
 	for i := range files {
-		f := &files[i]
-		s.files = append(s.files, f)
-		s.byKey[f.Key] = f
-		s.nameTimesAreWrong = s.nameTimesAreWrong ||
-			(!f.Hint.nameTime.IsZero() &&
-				slices.ContainsFunc(f.Headers, func(h Header) bool {
-					return h.Start.Sub(f.Hint.nameTime).Abs() > nameTimeTolerance
-				}))
+		file := &files[i]
+		state.files = append(state.files, file)
+		state.byKey[file.Key] = file
+		state.nameTimesAreWrong = state.nameTimesAreWrong || hasWrongTimeInName(file)
 	}
 
-	s.sortNewestFirst()
+	state.sortNewestFirst()
 
-	d, _ := c.Choose(q.Wanted, q.NewName)
+	database, _ := catalog.Choose(q.Wanted, q.NewName)
 	if q.Last != nil {
-		d = c.Continue(q.Wanted, *q.Last)
+		database = catalog.Continue(q.Wanted, *q.Last)
 	}
 
-	r := s.chooseNextFiles(c, cmp.Or(d, &Database{catalog: c}))
-	if rest := unreadFiles(s.files, nil); len(r.Next) == 0 && q.All {
-		r.Next = rest
-	} else if len(rest) > 0 {
-		r.Note = fmt.Sprintf("%d of %d files were not read, because their names and times suggest older backups or "+
-			"other databases%s. "+
-			"If names can mislead, import with --read-all (importFrom.readAll)", len(rest), len(files), r.Note)
+	if database == nil {
+		database = &Database{catalog: catalog}
 	}
 
-	return r
+	reading := state.chooseNextFiles(catalog, database)
+
+	unread := unreadFiles(state.files, nil)
+	if len(reading.Next) == 0 && q.All {
+		reading.Next = unread
+	} else if len(unread) > 0 {
+		reading.Note = fmt.Sprintf("%d of %d files were not read, because their names and times suggest older "+
+			"backups or other databases%s. "+
+			"If names can mislead, import with --read-all (importFrom.readAll)", len(unread), len(files), reading.Note)
+	}
+
+	return reading
+}
+
+// hasWrongTimeInName reports whether one of a file's headers contradicts the time in its name.
+func hasWrongTimeInName(file *File) bool {
+	if file.Hint.nameTime.IsZero() {
+		return false
+	}
+
+	return slices.ContainsFunc(file.Headers, func(h Header) bool {
+		return h.Start.Sub(file.Hint.nameTime).Abs() > nameTimeTolerance
+	})
 }
 
 func (s *searchState) sortNewestFirst() {
 	slices.SortStableFunc(s.files, func(a, b *File) int { return s.latestStart(b).Compare(s.latestStart(a)) })
 }
 
-// latestStart is when a file's backup began at the latest, by the source's clock.
+// latestStart returns the latest time at which a file's backup can have begun, by the source's clock. It uses the time
+// in the name if that can be trusted, and otherwise the time at which the store got the file.
 func (s *searchState) latestStart(f *File) time.Time {
 	if s.nameTimesAreWrong || f.Hint.nameTime.IsZero() {
 		return f.Modified.Add(maxClockAhead)
@@ -101,16 +118,17 @@ func (s *searchState) latestStart(f *File) time.Time {
 	return f.Hint.nameTime
 }
 
-// startOfSet is the time of a set in the order of the files.
+// startOfSet returns when a backup set began, in a form that can be compared with latestStart: the earliest of the
+// time in its header and the latestStart of its files.
 func (s *searchState) startOfSet(set *chain.Set) time.Time {
-	at := set.Start
+	start := set.Start
 	for _, part := range set.Files {
-		if f := s.byKey[part.Key]; f != nil && s.latestStart(f).Before(at) {
-			at = s.latestStart(f)
+		if f := s.byKey[part.Key]; f != nil && s.latestStart(f).Before(start) {
+			start = s.latestStart(f)
 		}
 	}
 
-	return at
+	return start
 }
 
 // unreadFiles returns the files that are not read yet and match. A nil function matches all.
@@ -124,89 +142,104 @@ func (s *searchState) notOlderThan(at time.Time) func(*File) bool {
 	return func(f *File) bool { return !s.latestStart(f).Before(at) }
 }
 
-// findCandidates takes the files that have the database's name, or are named like one with its backups. If no
-// file has the name, it takes all.
-func (s *searchState) findCandidates(c *Catalog, d *Database, name string) (named bool) {
+// findCandidates fills s.candidates with the files that have the database's name in theirs, or are in the same series
+// as one of its known backups. It reports whether any file has the name. If none has, all files are candidates.
+func (s *searchState) findCandidates(catalog *Catalog, database *Database, name string) (anyFileHasName bool) {
 	name = strings.ToLower(withoutPadding(name))
 
-	series := map[string]bool{}
-	for _, b := range d.backups {
-		series[s.byKey[b.Files[0].Key].Hint.series] = true
+	knownSeries := map[string]bool{}
+	for _, b := range database.backups {
+		knownSeries[s.byKey[b.Files[0].Key].Hint.series] = true
 	}
 
-	longer := slices.DeleteFunc(c.Databases(), func(other string) bool {
+	// The files of a database "shop_test" have the word "shop" too, but do not belong to "shop".
+	longerNames := slices.DeleteFunc(catalog.Databases(), func(other string) bool {
 		return len(withoutPadding(other)) <= len(name) || !hasWord(strings.ToLower(other), name)
 	})
-	for _, f := range s.files {
-		has := func(name string) bool { return hasWord(f.Hint.lowerName, strings.ToLower(name)) }
-		named = named || has(name)
-		if series[f.Hint.series] || (has(name) && !slices.ContainsFunc(longer, has)) {
-			s.candidates = append(s.candidates, f)
+
+	for _, file := range s.files {
+		hasName := func(name string) bool { return hasWord(file.Hint.lowerName, strings.ToLower(name)) }
+		anyFileHasName = anyFileHasName || hasName(name)
+
+		if knownSeries[file.Hint.series] || (hasName(name) && !slices.ContainsFunc(longerNames, hasName)) {
+			s.candidates = append(s.candidates, file)
 		}
 	}
 
-	if !named {
+	if !anyFileHasName {
 		s.candidates = s.files
 	}
 
-	return named
+	return anyFileHasName
 }
 
-func (s *searchState) chooseNextFiles(c *Catalog, d *Database) (r Reading) {
+// chooseNextFiles plans a restore with the headers that are known, and returns the files that can complete or improve
+// that plan. The Note of the result is only the clause that [Search.Step] embeds in its own.
+func (s *searchState) chooseNextFiles(catalog *Catalog, database *Database) (reading Reading) {
 	name := cmp.Or(NameIn(s.Wanted), s.NewName)
-	// That the files have only one database is certain only when all are read, or all have its name.
-	guessed := s.Last == nil &&
-		len(c.historiesMatching(name)) == 0 &&
-		slices.ContainsFunc(s.files, func(f *File) bool {
-			return !hasWord(strings.ToLower(f.Key), strings.ToLower(d.Name))
-		})
 
-	named := s.findCandidates(c, d, name)
-	plan, _ := d.Plan()
-	if s.Last != nil {
-		at := d.Locate(chain.Position{Last: *s.Last})
-		plan.Steps = append([]chain.Step{{Set: at.Last}}, chain.Next(d.Archive(), at, nil).Steps...)
-	}
+	// A database that was chosen as the only one is a guess until all files are read, or all have its name.
+	lacksDatabaseName := func(f *File) bool { return !hasWord(strings.ToLower(f.Key), strings.ToLower(database.Name)) }
+	isGuess := s.Last == nil &&
+		len(catalog.historiesMatching(name)) == 0 &&
+		slices.ContainsFunc(s.files, lacksDatabaseName)
 
+	anyFileHasName := s.findCandidates(catalog, database, name)
+	plan := s.planWithKnownHeaders(database)
+
+	// base is the newest data backup of the plan, or else its first step. last is its last step.
 	var base, last chain.Set
-	r.Useful = map[string]bool{}
+	reading.Useful = map[string]bool{}
 	for i, step := range plan.Steps {
 		last = step.Set
 		if i == 0 || last.Kind != chain.Log {
 			base = last
 		}
 
-		r.markUseful(&last)
+		reading.markUseful(&last)
 	}
 
-	lacksBase := false
-	for _, b := range d.backups {
+	// Backups beyond the end of the plan become restorable when the missing files are found.
+	lacksFullBackup := false
+	for _, b := range database.backups {
 		if last.LastLSN.Less(b.LastLSN) {
-			r.markUseful(&b.Set)
-			lacksBase = lacksBase ||
-				(s.Last == nil &&
-					b.Kind == chain.Differential &&
-					(d.Backup(b.BaseGUID) == nil || d.Backup(b.BaseGUID).lacksStripes))
+			reading.markUseful(&b.Set)
+			lacksFullBackup = lacksFullBackup || (s.Last == nil && database.lacksBaseOf(b))
 		}
 	}
 
-	switch rest := unreadFiles(s.candidates, nil); {
-	case len(plan.Steps) == 0 && named && len(c.Locked()) > 0:
-	case lacksBase && len(rest) > 0:
-		r.Next = likelyFullBackup(rest)
-	case len(plan.Steps) == 0 && len(rest) > 0:
-		r.Next = filesUpToDataBackup(rest, len(c.backups))
-	case len(plan.Steps) == 0 && len(c.historiesMatching(name)) > 1: // the user must choose a history
-	case len(plan.Steps) == 0, guessed:
-		r.Next = filesUpToDataBackup(unreadFiles(s.files, nil), len(c.backups))
+	hasNoPlan := len(plan.Steps) == 0
+	unreadCandidates := unreadFiles(s.candidates, nil)
+
+	switch {
+	case hasNoPlan && anyFileHasName && len(catalog.Locked()) > 0: // The user must add a certificate first.
+	case lacksFullBackup && len(unreadCandidates) > 0:
+		reading.Next = likelyFullBackup(unreadCandidates)
+	case hasNoPlan && len(unreadCandidates) > 0:
+		reading.Next = filesUpToDataBackup(unreadCandidates, len(catalog.backups))
+	case hasNoPlan && len(catalog.historiesMatching(name)) > 1: // The user must choose a history first.
+	case hasNoPlan, isGuess:
+		reading.Next = filesUpToDataBackup(unreadFiles(s.files, nil), len(catalog.backups))
 	default:
-		r.Next = s.filesRequiredAfter(s.startOfSet(&base), len(d.gapInOwnHistory(last)) > 0)
-		if len(r.Next) == 0 {
-			r.Next, r.Note = s.possiblyNewerFiles(plan, &last, s.skippableFilter(c, name))
+		reading.Next = s.filesRequiredAfter(s.startOfSet(&base), len(database.gapInOwnHistory(last)) > 0)
+		if len(reading.Next) == 0 {
+			reading.Next, reading.Note = s.possiblyNewerFiles(plan, &last, s.skippableFilter(catalog, name))
 		}
 	}
 
-	return r
+	return reading
+}
+
+// planWithKnownHeaders returns the restore that the files read so far allow. For an import that has begun, its steps
+// are the last restored set and those that follow it.
+func (s *searchState) planWithKnownHeaders(database *Database) chain.Restore {
+	plan, _ := database.Plan()
+	if s.Last != nil {
+		position := database.Locate(chain.Position{Last: *s.Last})
+		plan.Steps = append([]chain.Step{{Set: position.Last}}, chain.Next(database.Archive(), position, nil).Steps...)
+	}
+
+	return plan
 }
 
 func (r *Reading) markUseful(set *chain.Set) {
@@ -215,14 +248,19 @@ func (r *Reading) markUseful(set *chain.Set) {
 	}
 }
 
-// filesUpToDataBackup returns the first files, up to one that may be a data backup. With many backups it returns
-// more, so that steps stay few.
-func filesUpToDataBackup(files []*File, backups int) []*File {
-	if i := slices.IndexFunc(files, func(f *File) bool { return !f.Hint.isLog }); i >= 0 {
-		return files[:min(max(i+1, backups/50), len(files))]
+// filesUpToDataBackup returns the first files, up to and including one whose name is not that of a log backup. Once
+// many backups are known it returns more, so that a search needs few steps.
+func filesUpToDataBackup(files []*File, knownBackups int) []*File {
+	const knownBackupsPerFile = 50
+
+	firstData := slices.IndexFunc(files, func(f *File) bool { return !f.Hint.isLog })
+	if firstData < 0 {
+		return files
 	}
 
-	return files
+	count := max(firstData+1, knownBackups/knownBackupsPerFile)
+
+	return files[:min(count, len(files))]
 }
 
 // likelyFullBackup returns the first file that has the name and the size of a full backup, or all if none
@@ -238,26 +276,34 @@ func likelyFullBackup(files []*File) []*File {
 	return unreadFiles(full, func(f *File) bool { return f.Bytes >= largest/2 })[:1]
 }
 
-// filesRequiredAfter returns the files that must be read although there is a plan from a data backup at a time.
-func (s *searchState) filesRequiredAfter(base time.Time, gap bool) []*File {
-	// The newest file and the newest log of each series show another server's history, and names in another time zone.
-	seen := map[string]bool{}
-	seenLog := map[string]bool{}
+// filesRequiredAfter returns the files that must be read although there is already a plan, whose data backup began at
+// baseStart. hasGap is true if the plan does not reach the newest known backup.
+func (s *searchState) filesRequiredAfter(baseStart time.Time, hasGap bool) []*File {
+	seenSeries := map[string]bool{}
+	seenLogInSeries := map[string]bool{}
+	isRecent := s.notOlderThan(baseStart)
 
-	recent := s.notOlderThan(base)
 	var next []*File
-	for _, f := range s.candidates {
-		h := &f.Hint
-		if f.Unread && (recent(f) || f.Late || !seen[h.series] || (h.isLog && !seenLog[h.series])) {
-			next = append(next, f)
+	for _, file := range s.candidates {
+		hint := &file.Hint
+
+		// The newest file and the newest log of each series are always read. They reveal another server's history, and
+		// names in another time zone.
+		isNewestOfSeries := !seenSeries[hint.series] || (hint.isLog && !seenLogInSeries[hint.series])
+		isRequired := isRecent(file) || file.Late || isNewestOfSeries
+
+		if file.Unread && isRequired {
+			next = append(next, file)
 		}
 
-		seen[h.series], seenLog[h.series] = true, seenLog[h.series] || h.isLog
+		seenSeries[hint.series] = true
+		seenLogInSeries[hint.series] = seenLogInSeries[hint.series] || hint.isLog
 	}
 
-	for _, wider := range [][]*File{s.candidates, s.files} {
-		if gap && len(next) == 0 {
-			next = unreadFiles(wider, s.notOlderThan(base.Add(-nameTimeTolerance)))
+	// A gap widens the search to somewhat older candidates, and then to the other files of that age.
+	for _, files := range [][]*File{s.candidates, s.files} {
+		if hasGap && len(next) == 0 {
+			next = unreadFiles(files, s.notOlderThan(baseStart.Add(-nameTimeTolerance)))
 		}
 	}
 
@@ -265,45 +311,54 @@ func (s *searchState) filesRequiredAfter(base time.Time, gap bool) []*File {
 		return next
 	}
 
-	// A series that begins after the data backup can be a manual backup, or the database under a new
-	// name. Its smallest file tells.
+	// A series that begins after the data backup can be a manual backup, or the database under a new name. Reading
+	// its smallest file is enough to find out.
 	smallest := map[string]*File{}
-	for _, f := range s.files {
-		series := f.Hint.series
-		seen[series] = seen[series] || !f.Unread || !recent(f)
-		if smallest[series] == nil || f.Bytes < smallest[series].Bytes {
-			smallest[series] = f
+	for _, file := range s.files {
+		series := file.Hint.series
+		if !file.Unread || !isRecent(file) {
+			seenSeries[series] = true
+		}
+
+		if smallest[series] == nil || file.Bytes < smallest[series].Bytes {
+			smallest[series] = file
 		}
 	}
 
-	return unreadFiles(s.files, func(f *File) bool { return !seen[f.Hint.series] && smallest[f.Hint.series] == f })
+	return unreadFiles(s.files, func(f *File) bool {
+		return !seenSeries[f.Hint.series] && smallest[f.Hint.series] == f
+	})
 }
 
-// skippableFilter returns the test for the files that can stay unread although they are newer than the last backup.
-func (s *searchState) skippableFilter(c *Catalog, name string) func(*File) bool {
-	ofOther := namedLikeOthers(s.files, name)
-	known := c.Databases()
+// skippableFilter returns a function that reports whether a file can stay unread although it is newer than the last
+// backup, because its name points to another database than name.
+func (s *searchState) skippableFilter(catalog *Catalog, name string) func(*File) bool {
+	isNamedLikeOther := namedLikeOthers(s.files, name)
+	knownDatabases := catalog.Databases()
 
-	return func(f *File) bool {
-		has := func(other string) bool {
-			return !isSameName(other, name) && hasWord(f.Hint.lowerName, strings.ToLower(other))
+	return func(file *File) bool {
+		if (s.TrustNames || s.Follow) && isNamedLikeOther(file) {
+			return true
 		}
 
-		return ((s.TrustNames || s.Follow) && ofOther(f)) || (s.Follow && slices.ContainsFunc(known, has))
+		return s.Follow && slices.ContainsFunc(knownDatabases, func(other string) bool {
+			return !isSameName(other, name) && hasWord(file.Hint.lowerName, strings.ToLower(other))
+		})
 	}
 }
 
-// possiblyNewerFiles returns the files that may be newer than a plan's last one, and a clause that counts them. It
-// takes those that are spared, or were only copied later with many others, as far as the spare bytes go.
+// possiblyNewerFiles returns the unread files that may be newer than last, the last set of the plan, and a clause for
+// the note that counts them. Files that are skippable, or were only copied later together with many others, are
+// returned only as far as a budget of bytes allows.
 func (s *searchState) possiblyNewerFiles(
 	plan chain.Restore,
 	last *chain.Set,
-	spared func(*File) bool,
+	isSkippable func(*File) bool,
 ) (next []*File, clause string) {
-	spare := plan.Bytes() + plan.Bytes()/extraReadDivisor
-	for _, f := range s.files {
-		if !f.Unread {
-			spare -= f.Bytes
+	budget := plan.Bytes() + plan.Bytes()/extraReadDivisor
+	for _, file := range s.files {
+		if !file.Unread {
+			budget -= file.Bytes
 		}
 	}
 
@@ -311,16 +366,18 @@ func (s *searchState) possiblyNewerFiles(
 		return nil, ""
 	}
 
-	end := s.byKey[last.Files[0].Key]
-	later := s.notOlderThan(s.latestStart(end))
+	lastFile := s.byKey[last.Files[0].Key]
+	mayHaveBegunLater := s.notOlderThan(s.latestStart(lastFile))
+	newer := unreadFiles(s.files, func(f *File) bool {
+		return f.Modified.After(lastFile.Modified) || mayHaveBegunLater(f)
+	})
+	copiedAsWhole := s.countMisdatedFiles(lastFile) > maxMisdatedFiles
 
-	newer := unreadFiles(s.files, func(f *File) bool { return f.Modified.After(end.Modified) || later(f) })
-	copiedAsWhole := s.countMisdatedFiles(end) > maxMisdatedFiles
-	for _, f := range newer {
-		mayBeLast := later(f) || !copiedAsWhole
-		if f.Bytes <= spare || (mayBeLast && !spared(f)) {
-			next = append(next, f)
-			spare = spare - f.Bytes
+	for _, file := range newer {
+		mayBeLast := mayHaveBegunLater(file) || !copiedAsWhole
+		if file.Bytes <= budget || (mayBeLast && !isSkippable(file)) {
+			next = append(next, file)
+			budget -= file.Bytes
 		}
 	}
 
