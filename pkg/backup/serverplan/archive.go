@@ -15,16 +15,16 @@ import (
 const maxArchiveOverlap = 10 * time.Minute
 
 // chooseArchive returns the archive that a request means.
-func chooseArchive(all []archive.Summary, r Request) (archive.Summary, error) {
-	if r.Archive == "" {
-		return chooseArchiveOfServer(all, r)
+func chooseArchive(all []archive.Summary, request Request) (archive.Summary, error) {
+	if request.Archive == "" {
+		return chooseArchiveOfServer(all, request)
 	}
 
-	i := slices.IndexFunc(all, func(s archive.Summary) bool { return s.ID == r.Archive })
+	i := slices.IndexFunc(all, func(s archive.Summary) bool { return s.ID == request.Archive })
 	switch {
 	case i < 0:
 		return archive.Summary{}, newRefusal(backup.ObstacleArchive,
-			"the store has no archive "+r.Archive+" under that prefix", remedyListingArchives(all))
+			"the store has no archive "+request.Archive+" under that prefix", remedyListingArchives(all))
 	case all[i].Err != nil:
 		return archive.Summary{}, newRefusal(backup.ObstacleArchive, all[i].Err.Error(), "update kubectl-mssql")
 	}
@@ -32,15 +32,22 @@ func chooseArchive(all []archive.Summary, r Request) (archive.Summary, error) {
 	return all[i], nil
 }
 
-// chooseArchiveOfServer returns the newest archive that the server had by the requested time.
-func chooseArchiveOfServer(all []archive.Summary, r Request) (archive.Summary, error) {
-	namespace, name, qualified := strings.Cut(r.Server, "/")
-	if !qualified {
-		namespace, name = r.Namespace, r.Server
+// chooseArchiveOfServer returns the newest archive that the requested server had by the requested time. It refuses if
+// the server's name does not identify one server.
+func chooseArchiveOfServer(all []archive.Summary, request Request) (archive.Summary, error) {
+	namespace, name, hasNamespace := strings.Cut(request.Server, "/")
+	if !hasNamespace {
+		namespace = request.Namespace
+		name = request.Server
 	}
 
+	// An archive that cannot be read may be the wanted one. Only its ID, which begins with the server's
+	// name, shows that.
+	const maxNameInID = 20
+	idPrefix := name[:min(len(name), maxNameInID)] + "-"
+
 	for _, s := range all {
-		if s.Err != nil && strings.HasPrefix(s.ID, name[:min(len(name), 20)]+"-") {
+		if s.Err != nil && strings.HasPrefix(s.ID, idPrefix) {
 			return s, newRefusal(backup.ObstacleArchive, s.Err.Error(), "update kubectl-mssql, or name another archive")
 		}
 	}
@@ -48,13 +55,13 @@ func chooseArchiveOfServer(all []archive.Summary, r Request) (archive.Summary, e
 	found := archivesWithUserData(all, func(s archive.Summary) bool {
 		return s.Name == name && s.Namespace == namespace
 	})
-	if len(found) == 0 && !qualified {
+	if len(found) == 0 && !hasNamespace {
 		found = archivesWithUserData(all, func(s archive.Summary) bool { return s.Name == name })
 	}
 
 	if len(found) == 0 {
 		return archive.Summary{}, newRefusal(backup.ObstacleArchive,
-			"the store has no backups of a server "+r.Server+" under that prefix", remedyListingArchives(all))
+			"the store has no backups of a server "+request.Server+" under that prefix", remedyListingArchives(all))
 	}
 
 	if slices.ContainsFunc(found, func(s archive.Summary) bool { return s.Namespace != found[0].Namespace }) {
@@ -62,22 +69,25 @@ func chooseArchiveOfServer(all []archive.Summary, r Request) (archive.Summary, e
 			remedyListingArchives(found))
 	}
 
-	i := max(slices.IndexFunc(found, func(s archive.Summary) bool {
-		return r.At.IsZero() || !s.Created.After(r.At)
-	}), 0)
-	if !r.At.IsZero() && found[i].Created.After(r.At) {
-		i = len(found) - 1 // the plan then names its earliest moment
+	existedAtRequestedTime := func(s archive.Summary) bool {
+		return request.At.IsZero() || !s.Created.After(request.At)
 	}
 
+	i := slices.IndexFunc(found, existedAtRequestedTime)
+	if i < 0 {
+		i = len(found) - 1 // With the oldest archive, the refusal of the plan names the earliest possible moment.
+	}
+
+	chosen := found[i]
 	for _, older := range found[i+1:] {
-		if older.Newest.Sub(found[i].Created) > maxArchiveOverlap {
+		if older.Newest.Sub(chosen.Created) > maxArchiveOverlap {
 			return archive.Summary{}, newRefusal(backup.ObstacleArchive,
-				"two servers with the name "+r.Server+" wrote to the store at the same time",
-				remedyListingArchives([]archive.Summary{found[i], older}))
+				"two servers with the name "+request.Server+" wrote to the store at the same time",
+				remedyListingArchives([]archive.Summary{chosen, older}))
 		}
 	}
 
-	return found[i], nil
+	return chosen, nil
 }
 
 // archivesWithUserData returns the matching archives that have backups of user databases, the newest first.
@@ -104,19 +114,22 @@ func remedyListingArchives(all []archive.Summary) string {
 	return "name one of these archives: " + Some(texts)
 }
 
-// checkNewer keeps a request that has stayed in Git for years from taking the server back to that old day. An unrelated
-// archive has no later state of the chosen databases.
-func checkNewer(all []archive.Summary, chosen archive.Summary, unrelated []archiveContents, r Request) error {
+// checkNewer refuses the chosen archive if the new server's name already has a newer one, unless the request ignores
+// that. Otherwise a request that has stayed in Git for years would take the server back to that old day. Unrelated
+// archives do not count, because they have no later state of the chosen databases.
+func checkNewer(all []archive.Summary, chosen archive.Summary, unrelated []archiveContents, request Request) error {
 	newer := archivesWithUserData(all, func(s archive.Summary) bool {
-		return s.Name == r.Name && s.Namespace == r.Namespace && s.ID != chosen.ID && s.Created.After(chosen.Created)
+		isOfNewServer := s.Name == request.Name && s.Namespace == request.Namespace
+
+		return isOfNewServer && s.ID != chosen.ID && s.Created.After(chosen.Created)
 	})
 	for len(newer) > 0 &&
-		newer[0].ID != r.IgnoredArchive &&
+		newer[0].ID != request.IgnoredArchive &&
 		slices.ContainsFunc(unrelated, func(c archiveContents) bool { return c.ID == newer[0].ID }) {
 		newer = newer[1:]
 	}
 
-	if len(newer) == 0 || newer[0].ID == r.IgnoredArchive {
+	if len(newer) == 0 || newer[0].ID == request.IgnoredArchive {
 		return nil
 	}
 
@@ -126,7 +139,7 @@ func checkNewer(all []archive.Summary, chosen archive.Summary, unrelated []archi
 			Reason: backup.ObstacleNewerArchive,
 			Message: fmt.Sprintf(
 				"%s has a newer archive than %s: %s has backups until %s",
-				r.Name, chosen.ID, newer[0].ID, humanize.Exact(newer[0].Newest)),
+				request.Name, chosen.ID, newer[0].ID, humanize.Exact(newer[0].Newest)),
 		},
 	}
 }

@@ -60,7 +60,7 @@ func containsThumbprint(thumbprints []string, wanted string) bool {
 	})
 }
 
-// concernsOneSet reports whether the other sets can be read after this error of [read].
+// concernsOneSet reports whether the other sets can be read after this error of [readSet].
 func concernsOneSet(err error) bool {
 	_, refused := errors.AsType[*Refusal](err)
 	_, unusable := errors.AsType[*archive.Problem](err)

@@ -15,11 +15,11 @@ import (
 // The master and msdb of a contained group are not restored. The new group creates its own, and gets the logins and
 // jobs of the set, so that it can have another name and another machine key, and so that no job runs unasked.
 
-// For returns the objects as a new server gets them. Those of a contained group go to the server itself unless it is
-// contained too, and those of any other server go inside a contained group. The logins then also stay outside, for
-// databases that do not join.
+// For returns the objects as a new server gets them. contained says whether that server is a contained group. If only
+// the new server is contained, the logins, messages and jobs move inside the group; the logins also stay outside, for
+// databases that do not join. If only the old one was, they move out and replace the server's of the same name.
 func (o Objects) For(contained bool) Objects {
-	in := o.Secrets.Inside
+	insideSecrets := o.Secrets.Inside
 	switch {
 	case contained && o.Inside == nil:
 		o.Inside = &serverset.Inside{Logins: o.Logins, Messages: o.Messages}
@@ -30,12 +30,12 @@ func (o Objects) For(contained bool) Objects {
 		o.Messages = mergePreferring(o.Inside.Messages, o.Messages, func(a, b ag.UserMessage) bool {
 			return a.Number == b.Number
 		})
-		o.Secrets.Jobs = mergePreferring(in.Jobs, o.Secrets.Jobs, func(a, b ag.Job) bool {
+		o.Secrets.Jobs = mergePreferring(insideSecrets.Jobs, o.Secrets.Jobs, func(a, b ag.Job) bool {
 			return strings.EqualFold(a.Name, b.Name)
 		})
 		hashes := map[string]string{}
 		maps.Copy(hashes, o.Secrets.Hashes)
-		maps.Copy(hashes, in.Hashes)
+		maps.Copy(hashes, insideSecrets.Hashes)
 		o.Inside = nil
 		o.Secrets.Inside = serverset.InsideSecrets{}
 		o.Secrets.Hashes = hashes
@@ -45,14 +45,18 @@ func (o Objects) For(contained bool) Objects {
 }
 
 func isSameLogin(a, b ag.Login) bool {
-	return strings.EqualFold(a.Name, b.Name) || (a.Kind != ag.LoginRole && b.Kind != ag.LoginRole && a.SID == b.SID)
+	neitherIsRole := a.Kind != ag.LoginRole && b.Kind != ag.LoginRole
+
+	return strings.EqualFold(a.Name, b.Name) || (neitherIsRole && a.SID == b.SID)
 }
 
-// mergePreferring returns first, followed by the others that are not the same as one of those.
-func mergePreferring[T any](first, others []T, same func(a, b T) bool) []T {
-	return append(slices.Clone(first), slices.DeleteFunc(slices.Clone(others), func(x T) bool {
-		return slices.ContainsFunc(first, func(f T) bool { return same(f, x) })
-	})...)
+// mergePreferring returns preferred, followed by those of others that are not the same as one in preferred.
+func mergePreferring[T any](preferred, others []T, isSame func(a, b T) bool) []T {
+	remaining := slices.DeleteFunc(slices.Clone(others), func(other T) bool {
+		return slices.ContainsFunc(preferred, func(kept T) bool { return isSame(kept, other) })
+	})
+
+	return append(slices.Clone(preferred), remaining...)
 }
 
 // AllLogins returns the logins and server roles outside and inside, each name once.
@@ -68,16 +72,19 @@ func (p *planner) isGroupSystemDatabase(database string) bool {
 	return p.objects.Containment().System(database) || p.request.Contained.System(database)
 }
 
-// noteContainment tells when only one of the two servers is a contained group.
+// noteContainment adds a note on what happens to the logins and jobs if the old or the new server is a contained group.
 func (p *planner) noteContainment() {
-	switch was, is := p.objects.Inside != nil, p.request.Contained != ""; {
-	case was && !is:
+	wasContained := p.objects.Inside != nil
+	isContained := p.request.Contained != ""
+
+	switch {
+	case wasContained && !isContained:
 		p.addNote("archive %s is that of a contained group, and %s is not one: the group's logins and jobs become the "+
 			"server's, and replace those of the same name", p.Archive, p.request.Name)
-	case is && !was && p.Set != "":
+	case isContained && !wasContained && p.Set != "":
 		p.addNote("archive %s is not that of a contained group, and %s is one: "+
 			"the server's logins and jobs are restored inside the group", p.Archive, p.request.Name)
-	case was:
+	case wasContained:
 		p.addNote("the contained group gets its logins and jobs back, but nothing else that was in %s and %s, "+
 			"such as credentials, linked servers and job history",
 			p.objects.Containment().Master(), p.objects.Containment().MSDB())
@@ -89,7 +96,8 @@ func (p *planner) noteContainment() {
 func listArchives(ctx context.Context, s store.Store) ([]archive.Summary, error) {
 	all, err := archive.List(ctx, s)
 	for i := range all {
-		if n := all[i].UserDatabases; err == nil && (n == 1 || n == 2) {
+		mayHaveOnlyMasterAndMSDB := all[i].UserDatabases == 1 || all[i].UserDatabases == 2
+		if err == nil && mayHaveOnlyMasterAndMSDB {
 			var c archiveContents
 			c, err = readContents(ctx, s, all[i])
 			all[i].UserDatabases -= c.groupSystemDatabases

@@ -36,7 +36,8 @@ type candidate struct {
 	unreachable *chain.Unreachable
 }
 
-func (p *planner) planDatabases(ctx context.Context) error {
+// planFromNewestBackups plans all databases to the requested moment, or to the latest one if none is requested.
+func (p *planner) planFromNewestBackups(ctx context.Context) error {
 	listed, _, err := p.archive.DatabasesAt(ctx, p.request.At)
 	if err != nil {
 		return err
@@ -47,28 +48,29 @@ func (p *planner) planDatabases(ctx context.Context) error {
 		return p.explainNoDatabase(ctx)
 	}
 
-	found, err := p.selectRequested(p.existingDatabases(listed), listed)
+	candidates, err := p.selectRequested(p.existingDatabases(listed), listed)
 	if err != nil {
 		return err
 	}
 
-	if err := forEachCandidate(ctx, found, func(ctx context.Context, c *candidate) error {
+	err = forEachCandidate(ctx, candidates, func(ctx context.Context, c *candidate) error {
 		return p.planDatabaseAt(ctx, c, p.request.At)
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
 
 	if p.request.At.IsZero() {
-		err = p.alignLatest(ctx, found)
+		err = p.alignLatest(ctx, candidates)
 	} else {
-		err = p.checkRequestedTime(ctx, found, listed)
+		err = p.checkRequestedTime(ctx, candidates, listed)
 	}
 
 	if err != nil {
 		return err
 	}
 
-	return p.finishPlan(ctx, found)
+	return p.finishPlan(ctx, candidates)
 }
 
 // explainNoDatabase says why the archive has no database at the requested moment.
@@ -91,117 +93,158 @@ func (p *planner) explainNoDatabase(ctx context.Context) error {
 		"choose a time after "+humanize.Exact(first))
 }
 
-// existingDatabases returns the databases that the server had. The archive alone cannot tell a dropped database from
-// one whose backups have failed, so the server's own list decides wherever it can.
+// existingDatabases returns the databases that the server had at the requested moment. The archive alone cannot tell a
+// dropped database from one whose backups have failed, so the list in the server set decides wherever it can. It sorts
+// listed, and records excluded and dropped databases in the plan.
 func (p *planner) existingDatabases(listed []archive.Listed) []*candidate {
-	var found []*candidate
-	var gone []string
-	o := p.objects
 	// Of two databases with one name, the group's or else the primary's comes first.
 	slices.SortStableFunc(listed, func(a, b archive.Listed) int { return p.locationRank(a) - p.locationRank(b) })
 
-	for _, l := range listed {
-		d, known := p.findInServerSet(l)
+	var candidates []*candidate
+	var dropped []string
+	for _, database := range listed {
+		entry, inSet := p.findInServerSet(database)
 		switch {
-		case d.Excluded: // its backups are from before that choice
-		case l.Staged && !known && p.Set != "":
-		case slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == l.Name }):
-			p.addNote("%s had another database %s outside the group, which is not restored", l.Server, l.Name)
-		case !known &&
-			(l.Stale ||
-				(p.Set != "" && p.locationRank(l) < 2 && l.Last.Before(o.Time) && !p.isSetAfterRequestedTime())):
-			gone = append(gone, l.Name)
+		case entry.Excluded: // Its backups are from before it was excluded.
+		case database.Staged && !inSet && p.Set != "": // It is a staged copy that the server does not list.
+		case hasCandidateNamed(candidates, database.Name):
+			p.addNote("%s had another database %s outside the group, which is not restored",
+				database.Server, database.Name)
+		case !inSet && p.wasDropped(database):
+			dropped = append(dropped, database.Name)
 		default:
-			found = append(found, p.newCandidate(l, d, known))
+			candidates = append(candidates, p.newCandidate(database, entry, inSet))
 		}
 	}
 
-	for _, d := range o.Databases {
-		switch {
-		case p.isSetAfterRequestedTime(),
-			p.isGroupSystemDatabase(d.Name),
-			slices.ContainsFunc(found, func(c *candidate) bool {
-				return c.Name == d.Name || strings.EqualFold(c.Family, d.Family)
-			}):
-		case d.Excluded, d.Family == "":
-			p.Excluded = append(p.Excluded, archive.Database{Name: d.Name, Family: d.Family})
-		default:
-			found = append(found, &candidate{
-				Database: Database{
-					Name:    d.Name,
-					Family:  d.Family,
-					Failure: "it existed, but the archive has no backup of it from that time",
-				},
-			})
-		}
+	candidates = p.addDatabasesWithoutBackup(candidates)
+
+	dropped = slices.DeleteFunc(dropped, func(name string) bool { return hasCandidateNamed(candidates, name) })
+	if len(dropped) > 0 && len(p.request.Databases) == 0 {
+		p.addNote("these databases had been dropped or renamed by then, and are not restored: %s", Some(dropped))
 	}
 
-	gone = slices.DeleteFunc(gone, func(name string) bool {
-		return slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == name })
-	})
-	if len(gone) > 0 && len(p.request.Databases) == 0 {
-		p.addNote("these databases had been dropped or renamed by then, and are not restored: %s", Some(gone))
-	}
-
-	return found
+	return candidates
 }
 
-// isSetAfterRequestedTime reports whether the server's list is from after the requested moment, and so
-// says little about that.
+func hasCandidateNamed(candidates []*candidate, name string) bool {
+	return slices.ContainsFunc(candidates, func(c *candidate) bool { return c.Name == name })
+}
+
+// wasDropped reports whether a database that the server set does not list was gone by the requested moment.
+func (p *planner) wasDropped(database archive.Listed) bool {
+	if database.Stale {
+		return true
+	}
+
+	// The set proves it only for a database that its server can see, and only if the set was written after the
+	// database's last backup and not after the requested moment.
+	setCoversDatabase := p.Set != "" && p.locationRank(database) < rankOnOtherReplica
+
+	return setCoversDatabase && database.Last.Before(p.objects.Time) && !p.isSetAfterRequestedTime()
+}
+
+// addDatabasesWithoutBackup handles the databases that the server set lists and the candidates lack. Those that were
+// excluded or not online go to p.Excluded, and the others are appended as failed candidates.
+func (p *planner) addDatabasesWithoutBackup(candidates []*candidate) []*candidate {
+	if p.isSetAfterRequestedTime() {
+		return candidates
+	}
+
+	for _, entry := range p.objects.Databases {
+		isSame := func(c *candidate) bool { return c.Name == entry.Name || strings.EqualFold(c.Family, entry.Family) }
+		if p.isGroupSystemDatabase(entry.Name) || slices.ContainsFunc(candidates, isSame) {
+			continue
+		}
+
+		if entry.Excluded || entry.Family == "" {
+			p.Excluded = append(p.Excluded, archive.Database{Name: entry.Name, Family: entry.Family})
+			continue
+		}
+
+		candidates = append(candidates, &candidate{
+			Database: Database{
+				Name:    entry.Name,
+				Family:  entry.Family,
+				Failure: "it existed, but the archive has no backup of it from that time",
+			},
+		})
+	}
+
+	return candidates
+}
+
+// The results of locationRank. Of two databases with one name, the one with the lower rank is restored.
+const (
+	rankInGroup        = iota
+	rankOnSetReplica   // outside the group, on the replica that wrote the server set
+	rankOnOtherReplica // outside the group, on any other replica
+)
+
+// isSetAfterRequestedTime reports whether the server set was written after the requested moment. Its list of databases
+// then says little about that moment.
 func (p *planner) isSetAfterRequestedTime() bool {
 	return !p.request.At.IsZero() && p.objects.Time.After(p.request.At)
 }
 
-// locationRank is 0 for a database of the group, 1 for another one on the server that wrote the list, and 2
-// on any other server.
-func (p *planner) locationRank(l archive.Listed) int {
-	switch l.Server {
+// locationRank ranks a database by where it was.
+func (p *planner) locationRank(database archive.Listed) int {
+	switch database.Server {
 	case "":
-		return 0
+		return rankInGroup
 	case p.objects.Replica:
-		return 1
+		return rankOnSetReplica
 	}
 
-	return 2
+	return rankOnOtherReplica
 }
 
-func (p *planner) findInServerSet(l archive.Listed) (serverset.Database, bool) {
-	for _, d := range p.objects.Databases {
-		if d.Name == l.Name && (d.Family == "" || strings.EqualFold(d.Family, l.Family)) {
-			return d, true
+func (p *planner) findInServerSet(database archive.Listed) (serverset.Database, bool) {
+	for _, entry := range p.objects.Databases {
+		if entry.Name == database.Name && (entry.Family == "" || strings.EqualFold(entry.Family, database.Family)) {
+			return entry, true
 		}
 	}
 
 	return serverset.Database{}, false
 }
 
-func (p *planner) newCandidate(l archive.Listed, d serverset.Database, known bool) *candidate {
-	c := &candidate{Database: Database{Name: l.Name, Family: l.Family, Server: l.Server, Owner: d.Owner}}
-	// A database that has just joined is still outside in one of the two sources.
-	c.Outside = l.Server != "" && !d.Grouped && (p.objects.Group != "" || p.Set == "")
-	if known && d.Trusted {
-		c.notes = []string{l.Name + " had TRUSTWORTHY or DB_CHAINING on, which a restore turns off"}
+// newCandidate returns the candidate for a database of the archive. entry is what the server set says about it, and is
+// empty unless inSet is true.
+func (p *planner) newCandidate(database archive.Listed, entry serverset.Database, inSet bool) *candidate {
+	c := &candidate{
+		Database: Database{Name: database.Name, Family: database.Family, Server: database.Server, Owner: entry.Owner},
+	}
+
+	// A database that has just joined the group is still outside in either the archive or the set, so both must agree.
+	mayBeGroup := p.objects.Group != "" || p.Set == ""
+	c.Outside = database.Server != "" && !entry.Grouped && mayBeGroup
+
+	if inSet && entry.Trusted {
+		c.notes = []string{database.Name + " had TRUSTWORTHY or DB_CHAINING on, which a restore turns off"}
 	}
 
 	return c
 }
 
 // selectRequested returns the databases that the request names, or all. One that was dropped can be named too.
-func (p *planner) selectRequested(found []*candidate, listed []archive.Listed) ([]*candidate, error) {
+func (p *planner) selectRequested(candidates []*candidate, listed []archive.Listed) ([]*candidate, error) {
 	if len(p.request.Databases) == 0 {
-		return found, nil
+		return candidates, nil
 	}
 
 	p.Excluded = nil
 	var chosen []*candidate
 	for _, name := range p.request.Databases {
-		i := slices.IndexFunc(found, func(c *candidate) bool { return c.Name == name && c.Failure == "" })
-		j := slices.IndexFunc(listed, func(l archive.Listed) bool { return l.Name == name })
+		candidateIndex := slices.IndexFunc(candidates, func(c *candidate) bool {
+			return c.Name == name && c.Failure == ""
+		})
+		listedIndex := slices.IndexFunc(listed, func(l archive.Listed) bool { return l.Name == name })
 		switch {
-		case i >= 0:
-			chosen = append(chosen, found[i])
-		case j >= 0:
-			chosen = append(chosen, p.newCandidate(listed[j], serverset.Database{}, false))
+		case candidateIndex >= 0:
+			chosen = append(chosen, candidates[candidateIndex])
+		case listedIndex >= 0:
+			chosen = append(chosen, p.newCandidate(listed[listedIndex], serverset.Database{}, false))
 		default:
 			var names []string
 			for _, l := range listed {
@@ -219,7 +262,7 @@ func (p *planner) selectRequested(found []*candidate, listed []archive.Listed) (
 	return chosen, nil
 }
 
-// forEachCandidate calls f for the databases that have not failed.
+// forEachCandidate calls f for the candidates that have not failed, several at once, and returns the first error.
 func forEachCandidate(ctx context.Context, found []*candidate, f func(context.Context, *candidate) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(plansAtOnce)
@@ -233,7 +276,8 @@ func forEachCandidate(ctx context.Context, found []*candidate, f func(context.Co
 	return g.Wait()
 }
 
-// planDatabaseAt plans a database to a moment. If there is no way, it records that and keeps the rest of c.
+// planDatabaseAt plans the restore of one database to a moment. If the backups do not reach that moment, it only sets
+// c.unreachable and returns nil.
 func (p *planner) planDatabaseAt(ctx context.Context, c *candidate, at time.Time) error {
 	plan, err := p.archive.Plan(ctx, archive.Request{Database: c.Name, Family: c.Family, Server: c.Server, At: at})
 	c.unreachable, _ = errors.AsType[*chain.Unreachable](err)
@@ -250,9 +294,13 @@ func (p *planner) planDatabaseAt(ctx context.Context, c *candidate, at time.Time
 	return nil
 }
 
+// applyPlan copies into the candidate what the plan for the moment at says about its sizes, end and certificates.
 func (c *candidate) applyPlan(plan archive.Plan, at time.Time) {
-	c.At, c.Until, c.Bytes, c.hasUnusableLaterBackups = at, plan.Until, plan.Bytes(),
-		c.hasUnusableLaterBackups || !plan.Newer.IsZero()
+	c.At = at
+	c.Until = plan.Until
+	c.Bytes = plan.Bytes()
+	c.hasUnusableLaterBackups = c.hasUnusableLaterBackups || !plan.Newer.IsZero()
+
 	c.certificates = nil
 	for _, step := range plan.Steps {
 		c.certificates = append(c.certificates, step.Set.Certificates()...)
@@ -270,15 +318,15 @@ func (c *candidate) applyPlan(plan archive.Plan, at time.Time) {
 	}
 }
 
-// maxAlignmentLoss bounds what is given up so that the databases have the same moment.
+// maxAlignmentLoss bounds how much of its newest log a database loses so that all databases end at the same moment.
 const maxAlignmentLoss = time.Minute
 
 // alignLatest stops the databases of the last round of log backups at the same moment: the end of the first of these
 // backups. A database that has no backup in that round keeps its own end, because it was idle or the server was lost in
 // mid-round. Going back to that end with all others could lose an hour.
-func (p *planner) alignLatest(ctx context.Context, found []*candidate) error {
+func (p *planner) alignLatest(ctx context.Context, candidates []*candidate) error {
 	var newest, newestLog time.Time
-	for _, c := range found {
+	for _, c := range candidates {
 		if c.Until.After(newest) {
 			newest = c.Until
 		}
@@ -295,38 +343,42 @@ func (p *planner) alignLatest(ctx context.Context, found []*candidate) error {
 	}
 
 	// Log backups begin at multiples of the interval.
-	round := newestLog.Truncate(time.Duration(cmp.Or(p.objects.LogIntervalSeconds, 30)) * time.Second)
+	const defaultLogIntervalSeconds = 30
+	logInterval := time.Duration(cmp.Or(p.objects.LogIntervalSeconds, defaultLogIntervalSeconds)) * time.Second
+	roundStart := newestLog.Truncate(logInterval)
+
 	p.Until = newestLog
-	for _, c := range found {
+	for _, c := range candidates {
 		if c.endsWithLog &&
 			c.Until.Before(p.Until) &&
-			!c.Until.Before(round) &&
+			!c.Until.Before(roundStart) &&
 			newestLog.Sub(c.Until) <= maxAlignmentLoss {
 			p.Until = c.Until
 		}
 	}
 
-	if len(found) == 1 {
+	if len(candidates) == 1 {
 		return nil
 	}
 
-	// Each gets a fixed moment, because a source that still runs adds backups.
-	return forEachCandidate(ctx, found, func(ctx context.Context, c *candidate) error {
+	// Each database gets a fixed moment, because a source that still runs adds backups.
+	return forEachCandidate(ctx, candidates, func(ctx context.Context, c *candidate) error {
 		if !c.endsWithLog {
 			return nil
 		}
 
 		err := p.planDatabaseAt(ctx, c, slices.MinFunc([]time.Time{c.Until, p.Until}, time.Time.Compare))
-		c.unreachable = nil // it keeps its latest moment
+		c.unreachable = nil // A database that cannot stop at that moment keeps its latest one.
 
 		return err
 	})
 }
 
 // checkRequestedTime refuses a moment that the backups do not reach. Only a database whose backups end earlier, as
-// those of an idle one do, is restored to that end instead.
-func (p *planner) checkRequestedTime(ctx context.Context, found []*candidate, listed []archive.Listed) error {
+// those of an idle one do, is planned to that end instead.
+func (p *planner) checkRequestedTime(ctx context.Context, candidates []*candidate, listed []archive.Listed) error {
 	p.Until = p.request.At
+
 	newest := slices.MaxFunc(listed, func(a, b archive.Listed) int { return a.Last.Compare(b.Last) }).Last
 	if p.Until.After(newest) {
 		return newRefusal(backup.ObstacleTime,
@@ -335,80 +387,96 @@ func (p *planner) checkRequestedTime(ctx context.Context, found []*candidate, li
 			"choose an earlier time, or none for the latest moment")
 	}
 
-	err := forEachCandidate(ctx, found, func(ctx context.Context, c *candidate) error {
-		if u := c.unreachable; u != nil && u.Reason == chain.TooLate && !u.Before.IsZero() {
-			return p.planDatabaseAt(ctx, c, u.Before)
+	err := forEachCandidate(ctx, candidates, func(ctx context.Context, c *candidate) error {
+		endsEarlier := c.unreachable != nil && c.unreachable.Reason == chain.TooLate && !c.unreachable.Before.IsZero()
+		if endsEarlier {
+			return p.planDatabaseAt(ctx, c, c.unreachable.Before)
 		}
 
 		return nil
 	})
-	for _, c := range found {
-		if u := c.unreachable; err == nil && u != nil && (!u.Before.IsZero() || !u.After.IsZero()) {
-			return newRefusal(backup.ObstacleTime, u.Error(), "choose another time, or name only the other databases")
+	if err != nil {
+		return err
+	}
+
+	for _, c := range candidates {
+		if c.unreachable == nil {
+			continue
+		}
+
+		// A database that no other moment restores either does not refuse the plan. It gets a Failure later.
+		reachesOtherMoment := !c.unreachable.Before.IsZero() || !c.unreachable.After.IsZero()
+		if reachesOtherMoment {
+			return newRefusal(backup.ObstacleTime, c.unreachable.Error(),
+				"choose another time, or name only the other databases")
 		}
 	}
 
-	return err
+	return nil
 }
 
-func (p *planner) finishPlan(ctx context.Context, found []*candidate) error {
-	slices.SortStableFunc(found, func(a, b *candidate) int {
+// finishPlan puts the candidates into the plan, the largest first, with their notes and certificates. It refuses a plan
+// that restores no database.
+func (p *planner) finishPlan(ctx context.Context, candidates []*candidate) error {
+	slices.SortStableFunc(candidates, func(a, b *candidate) int {
 		return cmp.Or(cmp.Compare(b.FileBytes, a.FileBytes), cmp.Compare(a.Name, b.Name))
 	})
 
-	var earlier, encrypted, excluded []string
-	for _, c := range found {
+	for _, c := range candidates {
 		if c.unreachable != nil {
 			c.Failure = c.unreachable.Error()
-		}
-
-		if c.Failure == "" && c.endsWithLog && !c.hasUnusableLaterBackups && c.Until.Before(p.Until) {
-			earlier = append(earlier, fmt.Sprintf("%s (%s)", c.Name, humanize.Exact(c.Until)))
-		}
-
-		if c.Encrypted && p.request.Key == nil {
-			encrypted = append(encrypted, c.Name)
 		}
 
 		p.Databases = append(p.Databases, c.Database)
 		p.Notes = append(p.Notes, c.notes...)
 	}
 
-	for _, d := range p.Excluded {
-		excluded = append(excluded, d.Name)
-	}
-
-	absent := "were excluded from backups or not online"
-	if p.request.Backup != "" {
-		absent = "are not in backup " + p.request.Backup
-	}
-
-	for _, list := range []struct {
-		names []string
-		text  string
-	}{
-		{names: excluded, text: "these databases " + absent + ", and are not restored"},
-		{names: earlier, text: "these databases have no later log backup, as is normal for idle ones"},
-		{
-			names: encrypted,
-			text: "these databases are encrypted, and cannot be restored without the recovery key or " +
-				"their certificates",
-		},
-	} {
-		if len(list.names) > 0 {
-			p.Notes = slices.Insert(p.Notes, 0, list.text+": "+Some(list.names))
-		}
-	}
+	p.prependSummaryNotes(candidates)
 
 	switch {
-	case len(found) == 0:
+	case len(candidates) == 0:
 		return newRefusal(backup.ObstacleDatabase, "all databases in archive "+p.Archive+" had been dropped by then",
 			"choose an earlier time")
-	case !slices.ContainsFunc(found, func(c *candidate) bool { return c.Failure == "" }):
+	case !slices.ContainsFunc(candidates, func(c *candidate) bool { return c.Failure == "" }):
 		return newRefusal(backup.ObstacleArchive,
-			"no database in archive "+p.Archive+" can be restored: "+found[0].Name+": "+found[0].Failure,
+			"no database in archive "+p.Archive+" can be restored: "+candidates[0].Name+": "+candidates[0].Failure,
 			"name another archive")
 	}
 
-	return p.findCertificates(ctx, found)
+	return p.findCertificates(ctx, candidates)
+}
+
+// prependSummaryNotes begins the notes with the databases that are encrypted, that end early, and that are excluded.
+func (p *planner) prependSummaryNotes(candidates []*candidate) {
+	var idle, encrypted, excluded []string
+	for _, c := range candidates {
+		hasIntactLogs := c.Failure == "" && c.endsWithLog && !c.hasUnusableLaterBackups
+		if hasIntactLogs && c.Until.Before(p.Until) {
+			idle = append(idle, fmt.Sprintf("%s (%s)", c.Name, humanize.Exact(c.Until)))
+		}
+
+		if c.Encrypted && p.request.Key == nil {
+			encrypted = append(encrypted, c.Name)
+		}
+	}
+
+	for _, database := range p.Excluded {
+		excluded = append(excluded, database.Name)
+	}
+
+	whyExcluded := "were excluded from backups or not online"
+	if p.request.Backup != "" {
+		whyExcluded = "are not in backup " + p.request.Backup
+	}
+
+	prepend := func(names []string, text string) {
+		if len(names) > 0 {
+			p.Notes = slices.Insert(p.Notes, 0, text+": "+Some(names))
+		}
+	}
+
+	prepend(excluded, "these databases "+whyExcluded+", and are not restored")
+	prepend(idle, "these databases have no later log backup, as is normal for idle ones")
+	prepend(encrypted, "these databases are encrypted, and cannot be restored without the recovery key or "+
+		"their certificates")
 }

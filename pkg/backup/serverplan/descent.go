@@ -31,17 +31,19 @@ type archiveContents struct {
 	hasFirstBackups bool
 }
 
-func readContents(ctx context.Context, s store.Store, of archive.Summary) (archiveContents, error) {
-	c := archiveContents{Summary: of}
-	a, err := archive.Open(ctx, s, of.ID)
+// readContents lists the databases of an archive. A server set that is refused, as one of a newer format is, counts as
+// absent.
+func readContents(ctx context.Context, s store.Store, summary archive.Summary) (archiveContents, error) {
+	contents := archiveContents{Summary: summary}
+	opened, err := archive.Open(ctx, s, summary.ID)
 	if err != nil {
-		return c, err
+		return contents, err
 	}
 
-	listed, _, err := a.Databases(ctx)
+	listed, _, err := opened.Databases(ctx)
 	var objects Objects
 	if err == nil {
-		objects, err = ObjectsAt(ctx, a, time.Time{}, nil)
+		objects, err = ObjectsAt(ctx, opened, time.Time{}, nil)
 	}
 
 	if _, unreadable := errors.AsType[*Refusal](err); unreadable {
@@ -49,15 +51,15 @@ func readContents(ctx context.Context, s store.Store, of archive.Summary) (archi
 	}
 
 	for _, l := range listed {
-		c.hasFirstBackups = c.hasFirstBackups || l.First.Sub(of.Created) <= firstBackupWithin
+		contents.hasFirstBackups = contents.hasFirstBackups || l.First.Sub(summary.Created) <= firstBackupWithin
 		if objects.Containment().System(l.Name) {
-			c.groupSystemDatabases++
+			contents.groupSystemDatabases++
 		} else if !l.System() {
-			c.userDatabases = append(c.userDatabases, l)
+			contents.userDatabases = append(contents.userDatabases, l)
 		}
 	}
 
-	return c, err
+	return contents, err
 }
 
 func (c archiveContents) hasFamily(family string) bool {
@@ -76,7 +78,7 @@ func (c archiveContents) String() string {
 	for _, l := range slices.Backward(c.userDatabases) {
 		if !l.Staged && l.RenamedTo == "" && !slices.Contains(names, l.Name) {
 			names = append(names, l.Name)
-			bytes = bytes + max(l.Newest.DatabaseBytes, l.Newest.RawBytes)
+			bytes += max(l.Newest.DatabaseBytes, l.Newest.RawBytes)
 		}
 	}
 
@@ -92,58 +94,61 @@ func (c archiveContents) String() string {
 	)
 }
 
-// readArchivesOfServer reads the archives of one server that have user databases, the newest first.
+// readArchivesOfServer returns the contents of the server's archives that have user databases, the newest first.
 func readArchivesOfServer(
 	ctx context.Context,
 	s store.Store,
 	all []archive.Summary,
-	of archive.Info,
+	server archive.Info,
 ) (found []archiveContents, err error) {
-	for _, x := range archivesWithUserData(all, func(x archive.Summary) bool {
-		return x.Name == of.Name && x.Namespace == of.Namespace
-	}) {
-		c, err := readContents(ctx, s, x)
+	isOfServer := func(a archive.Summary) bool { return a.Name == server.Name && a.Namespace == server.Namespace }
+
+	for _, summary := range archivesWithUserData(all, isOfServer) {
+		contents, err := readContents(ctx, s, summary)
 		if err != nil {
 			return nil, err
 		}
 
-		found = append(found, c)
+		found = append(found, contents)
 	}
 
 	return found, nil
 }
 
-// checkDescent refuses an archive that the request does not name and that does not descend from the one before. It
-// returns the server's later archives that are known to have begun without the databases of the chosen one.
+// checkDescent refuses the chosen archive if it has no database in common with the server's previous archive, unless
+// the request names it. That protects against restoring a server that was recreated empty. It returns the server's
+// later archives that are known to have begun without the databases of the chosen one.
 func checkDescent(
 	ctx context.Context,
 	s store.Store,
 	all []archive.Summary,
 	chosen archive.Summary,
-	r Request,
+	request Request,
 ) (unrelated []archiveContents, err error) {
-	found, err := readArchivesOfServer(ctx, s, all, chosen.Info)
-	i := slices.IndexFunc(found, func(c archiveContents) bool { return c.ID == chosen.ID })
-	if i < 0 {
+	archives, err := readArchivesOfServer(ctx, s, all, chosen.Info)
+	chosenIndex := slices.IndexFunc(archives, func(c archiveContents) bool { return c.ID == chosen.ID })
+	if chosenIndex < 0 {
 		return nil, err
 	}
 
-	if r.Archive == "" && i+1 < len(found) && !found[i].sharesFamilyWith(found[i+1]) {
+	if request.Archive == "" &&
+		chosenIndex+1 < len(archives) &&
+		!archives[chosenIndex].sharesFamilyWith(archives[chosenIndex+1]) {
 		var texts []string
-		for _, c := range found[i:] {
+		for _, c := range archives[chosenIndex:] {
 			texts = append(texts, c.String())
 		}
 
 		return nil, newRefusal(backup.ObstacleArchive,
 			fmt.Sprintf(
 				"archive %s has none of the databases of the earlier archive %s, as when %s was created again empty",
-				chosen.ID, found[i+1].ID, chosen.Name,
+				chosen.ID, archives[chosenIndex+1].ID, chosen.Name,
 			),
 			"choose one with --restore-archive or restoreFrom.archive: "+Some(texts))
 	}
 
-	for _, c := range found[:i] {
-		if c.hasFirstBackups && !c.sharesFamilyWith(found[i]) {
+	for _, c := range archives[:chosenIndex] {
+		if c.hasFirstBackups && !c.sharesFamilyWith(archives[chosenIndex]) {
 			unrelated = append(unrelated, c)
 		}
 	}
@@ -151,12 +156,15 @@ func checkDescent(
 	return unrelated, nil
 }
 
-// Unrestored describes the earlier archives of a server's name, unless one of them has a family of the server's
-// databases. own is the server's archive. The result is empty if there is nothing to tell.
+// Unrestored describes the earlier archives under a server's name whose databases the server has not got back. own is
+// the server's archive, and families are those of its databases. The result is empty if another archive has one of
+// these families, or if there is no earlier archive.
 func Unrestored(ctx context.Context, s store.Store, own archive.Info, families []string) (string, error) {
-	stem := own.ID[:strings.LastIndex(own.ID, "-")+1]
+	idPrefix := own.ID[:strings.LastIndex(own.ID, "-")+1]
 
-	all, err := archive.ListSome(ctx, s, func(id string) bool { return id != own.ID && strings.HasPrefix(id, stem) })
+	all, err := archive.ListSome(ctx, s, func(id string) bool {
+		return id != own.ID && strings.HasPrefix(id, idPrefix)
+	})
 	if err != nil {
 		return "", err
 	}

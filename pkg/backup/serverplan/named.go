@@ -10,7 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// findArchiveWithBackup returns the archive of a server that has a named backup, or else its newest one.
+// findArchiveWithBackup returns the server's archive that has the backup called name, or newest if none has. newest is
+// the newest archive of that server.
 func findArchiveWithBackup(
 	ctx context.Context,
 	from store.Store,
@@ -18,28 +19,34 @@ func findArchiveWithBackup(
 	newest archive.Summary,
 	name string,
 ) (archive.Summary, error) {
+	isOfServer := func(s archive.Summary) bool { return s.Name == newest.Name && s.Namespace == newest.Namespace }
+
 	var found []archive.Summary
-	for _, s := range archivesWithUserData(all, func(s archive.Summary) bool {
-		return s.Name == newest.Name && s.Namespace == newest.Namespace
-	}) {
-		a, err := archive.Open(ctx, from, s.ID)
+	for _, summary := range archivesWithUserData(all, isOfServer) {
+		opened, err := archive.Open(ctx, from, summary.ID)
 		if err != nil {
-			return s, err
+			return summary, err
 		}
 
-		if names, err := a.Names(ctx); err != nil {
-			return s, err
-		} else if slices.Contains(names, name) {
-			found = append(found, s)
+		names, err := opened.Names(ctx)
+		if err != nil {
+			return summary, err
+		}
+
+		if slices.Contains(names, name) {
+			found = append(found, summary)
 		}
 	}
 
-	if len(found) > 1 {
-		return newest, newRefusal(backup.ObstacleArchive, "several archives have a backup named "+name,
-			remedyListingArchives(found))
+	switch len(found) {
+	case 0:
+		return newest, nil
+	case 1:
+		return found[0], nil
 	}
 
-	return append(found, newest)[0], nil
+	return newest, newRefusal(backup.ObstacleArchive, "several archives have a backup named "+name,
+		remedyListingArchives(found))
 }
 
 // readBackup reads the named backup of the request, whose time chooses the logins and jobs.
@@ -55,37 +62,38 @@ func (p *planner) readBackup(ctx context.Context) (err error) {
 	return err
 }
 
-// planBackup plans the databases of the named backup.
-func (p *planner) planBackup(ctx context.Context) error {
-	var found []*candidate
+// planFromNamedBackup plans the databases of the named backup.
+func (p *planner) planFromNamedBackup(ctx context.Context) error {
+	var candidates []*candidate
 	var listed []archive.Listed
 	for i := range p.namedBackup.Sets {
-		if l := (archive.Listed{Database: p.namedBackup.Sets[i].Database}); !p.isSystemDatabase(l) {
-			d, known := p.findInServerSet(l)
-			found = append(found, p.newCandidate(l, d, known))
-			listed = append(listed, l)
+		database := archive.Listed{Database: p.namedBackup.Sets[i].Database}
+		if !p.isSystemDatabase(database) {
+			entry, inSet := p.findInServerSet(database)
+			candidates = append(candidates, p.newCandidate(database, entry, inSet))
+			listed = append(listed, database)
 		}
 	}
 
-	if len(found) == 0 {
+	if len(candidates) == 0 {
 		return newRefusal(backup.ObstacleDatabase, "backup "+p.namedBackup.Name+" has only system databases",
 			"choose another backup")
 	}
 
-	for _, d := range p.objects.Databases {
+	for _, entry := range p.objects.Databases {
 		if !p.isSetAfterRequestedTime() &&
-			!p.isGroupSystemDatabase(d.Name) &&
-			!slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == d.Name }) {
-			p.Excluded = append(p.Excluded, archive.Database{Name: d.Name, Family: d.Family})
+			!p.isGroupSystemDatabase(entry.Name) &&
+			!hasCandidateNamed(candidates, entry.Name) {
+			p.Excluded = append(p.Excluded, archive.Database{Name: entry.Name, Family: entry.Family})
 		}
 	}
 
-	found, err := p.selectRequested(found, listed)
+	candidates, err := p.selectRequested(candidates, listed)
 	if err != nil {
 		return err
 	}
 
-	err = forEachCandidate(ctx, found, func(ctx context.Context, c *candidate) error {
+	err = forEachCandidate(ctx, candidates, func(ctx context.Context, c *candidate) error {
 		plan, err := p.archive.PlanNamed(ctx, p.namedBackup, c.Name)
 		if e, ok := errors.AsType[*archive.NamedError](err); ok {
 			c.Failure = e.Message
@@ -100,5 +108,5 @@ func (p *planner) planBackup(ctx context.Context) error {
 		return err
 	}
 
-	return p.finishPlan(ctx, found)
+	return p.finishPlan(ctx, candidates)
 }

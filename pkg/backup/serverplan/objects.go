@@ -58,18 +58,18 @@ func (p *planner) findObjects(ctx context.Context) error {
 		return err
 	}
 
-	for i, o := range slices.Backward(all) {
-		if at := p.request.At; i > 0 && !at.IsZero() && o.Time.After(at) {
+	for i, set := range slices.Backward(all) {
+		if at := p.request.At; i > 0 && !at.IsZero() && set.Time.After(at) {
 			continue
 		}
 
 		p.objects, err = readSetWithLaterCertificates(ctx, p.archive, all[i:], p.request.Key)
 		if errors.Is(err, serverset.ErrDamaged) {
-			p.addNote("%s is damaged, so older logins and jobs are restored", o.Key)
+			p.addNote("%s is damaged, so older logins and jobs are restored", set.Key)
 			continue
 		}
 
-		p.Set = o.Key
+		p.Set = set.Key
 		if err == nil && p.request.Key == nil {
 			p.noteMissingKey()
 		}
@@ -99,68 +99,76 @@ func (p *planner) noteMissingKey() {
 	}
 }
 
-// readSetWithLaterCertificates reads the first of the sets. It adds the certificates of later ones, because the log
-// backup that covers a moment can need one that was created after it. The newest set has all that no person has
-// dropped; two more are read in case it does not open.
+// readSetWithLaterCertificates reads sets[0], and adds the certificates of later sets, because the log backup that
+// covers a moment can need a certificate that was created after that moment. It reads the next set and the three
+// newest. The newest has all certificates that were not dropped; the two before it are read in case it does not open.
 func readSetWithLaterCertificates(
 	ctx context.Context,
 	a *archive.Archive,
 	sets []archive.ServerObject,
 	key serverset.Key,
 ) (Objects, error) {
-	o, err := readSet(ctx, a, sets[0], key)
+	const newestSetsToRead = 3
+
+	objects, err := readSet(ctx, a, sets[0], key)
 	if err != nil || key == nil {
-		return o, err
+		return objects, err
 	}
 
-	for i, set := range sets {
-		if i != 1 && (i == 0 || i < len(sets)-3) {
+	for i := 1; i < len(sets); i++ {
+		isNextOrNewest := i == 1 || i >= len(sets)-newestSetsToRead
+		if !isNextOrNewest {
 			continue
 		}
 
-		later, err := readSet(ctx, a, set, key)
-		if _, refused := errors.AsType[*Refusal](err); err != nil && !refused && !errors.Is(err, serverset.ErrDamaged) {
+		later, err := readSet(ctx, a, sets[i], key)
+		_, refused := errors.AsType[*Refusal](err)
+
+		if err != nil && !refused && !errors.Is(err, serverset.ErrDamaged) {
 			return Objects{}, err
 		}
 
-		for _, c := range later.Secrets.Certificates {
-			if !slices.ContainsFunc(o.Secrets.Certificates, func(has serverset.Certificate) bool {
-				return has.Thumbprint == c.Thumbprint
-			}) {
-				o.Secrets.Certificates = append(o.Secrets.Certificates, c)
+		for _, certificate := range later.Secrets.Certificates {
+			isSame := func(known serverset.Certificate) bool { return known.Thumbprint == certificate.Thumbprint }
+			if !slices.ContainsFunc(objects.Secrets.Certificates, isSame) {
+				objects.Secrets.Certificates = append(objects.Secrets.Certificates, certificate)
 			}
 		}
 	}
 
-	return o, nil
+	return objects, nil
 }
 
-func readSet(ctx context.Context, a *archive.Archive, at archive.ServerObject, key serverset.Key) (Objects, error) {
-	o := Objects{Time: at.Time}
+// readSet reads one server set, and decrypts its secrets if there is a key. A wrong key and a newer format give a
+// [*Refusal].
+func readSet(ctx context.Context, a *archive.Archive, set archive.ServerObject, key serverset.Key) (Objects, error) {
+	objects := Objects{Time: set.Time}
 
-	data, err := a.GetServer(ctx, at)
+	data, err := a.GetServer(ctx, set)
 	if store.ReasonOf(err) == store.ReasonDamaged {
 		err = serverset.ErrDamaged
 	}
 
 	if err == nil {
-		o.Set, err = serverset.Decode(data)
+		objects.Set, err = serverset.Decode(data)
 	}
 
 	if err == nil && key != nil {
-		o.Secrets, err = o.Open(key)
+		objects.Secrets, err = objects.Open(key)
 	}
 
 	switch {
 	case err == nil:
-		return o, nil
+		return objects, nil
 	case errors.Is(err, serverset.ErrWrongKey):
 		err = newRefusal(backup.ObstacleKey, "the recovery key does not open archive "+a.Info().ID,
-			"use the key whose public half is "+o.Recipient)
+			"use the key whose public half is "+objects.Recipient)
 	case errors.Is(err, serverset.ErrNewerFormat):
-		err = newRefusal(backup.ObstacleVersion, fmt.Sprintf("cannot read %s: %v", at.Key, err), "update kubectl-mssql")
+		err = newRefusal(
+			backup.ObstacleVersion, fmt.Sprintf("cannot read %s: %v", set.Key, err), "update kubectl-mssql",
+		)
 	case errors.Is(err, serverset.ErrDamaged):
-		err = fmt.Errorf("cannot read %s: %w", at.Key, err)
+		err = fmt.Errorf("cannot read %s: %w", set.Key, err)
 	}
 
 	return Objects{}, err

@@ -71,8 +71,8 @@ type Database struct {
 // Bytes returns the size of all backups, and that of all restored files.
 func (p Plan) Bytes() (backups, files int64) {
 	for _, d := range p.Databases {
-		backups = backups + d.Bytes
-		files = files + d.FileBytes
+		backups += d.Bytes
+		files += d.FileBytes
 	}
 
 	return backups, files
@@ -101,29 +101,30 @@ func newRefusal(reason backup.ObstacleReason, message, remedy string) error {
 }
 
 // Make plans a recovery, and returns the server's objects with it. An error is a [*Refusal] or one of the store.
-func Make(ctx context.Context, from store.Store, r Request) (Plan, Objects, error) {
+func Make(ctx context.Context, from store.Store, request Request) (Plan, Objects, error) {
 	all, err := listArchives(ctx, from)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
 
-	chosen, err := chooseArchive(all, r)
-	if err == nil && r.Backup != "" && r.Archive == "" {
-		chosen, err = findArchiveWithBackup(ctx, from, all, chosen, r.Backup)
-		r.Archive = chosen.ID
+	chosen, err := chooseArchive(all, request)
+	if err == nil && request.Backup != "" && request.Archive == "" {
+		// The named backup selects the archive, as if the request had named that too.
+		chosen, err = findArchiveWithBackup(ctx, from, all, chosen, request.Backup)
+		request.Archive = chosen.ID
 	}
 
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
 
-	unrelated, err := checkDescent(ctx, from, all, chosen, r)
+	unrelated, err := checkDescent(ctx, from, all, chosen, request)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
 
-	if r.Own != nil {
-		own, err := listArchives(ctx, r.Own)
+	if request.Own != nil {
+		own, err := listArchives(ctx, request.Own)
 		if err != nil {
 			return Plan{}, Objects{}, fmt.Errorf("cannot look for a newer archive in the store of spec.backup: %w", err)
 		}
@@ -131,23 +132,23 @@ func Make(ctx context.Context, from store.Store, r Request) (Plan, Objects, erro
 		all = slices.Concat(all, own)
 	}
 
-	if err := checkNewer(all, chosen, unrelated, r); err != nil {
+	if err := checkNewer(all, chosen, unrelated, request); err != nil {
 		return Plan{}, Objects{}, err
 	}
 
-	a, err := archive.Open(ctx, from, chosen.ID)
+	opened, err := archive.Open(ctx, from, chosen.ID)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
 
-	p := planner{archive: a, request: r, Plan: Plan{Archive: chosen.ID}}
-	plan := p.planDatabases
-	if r.Backup != "" {
+	p := planner{archive: opened, request: request, Plan: Plan{Archive: chosen.ID}}
+	planDatabases := p.planFromNewestBackups
+	if request.Backup != "" {
 		if err := p.readBackup(ctx); err != nil {
 			return Plan{}, Objects{}, err
 		}
 
-		plan = p.planBackup
+		planDatabases = p.planFromNamedBackup
 	}
 
 	if err := p.findObjects(ctx); err != nil {
@@ -160,7 +161,7 @@ func Make(ctx context.Context, from store.Store, r Request) (Plan, Objects, erro
 
 	p.noteContainment()
 
-	if err := plan(ctx); err != nil {
+	if err := planDatabases(ctx); err != nil {
 		return Plan{}, Objects{}, err
 	}
 

@@ -11,13 +11,13 @@ import (
 
 // Survey returns the databases and objects that a plan for the latest moment has. It plans no database, so the result
 // has no times and sizes, and a Failure only for a database without backups.
-func Survey(ctx context.Context, a *archive.Archive, r Request) (Plan, Objects, error) {
-	p := planner{archive: a, request: r, Plan: Plan{Archive: a.Info().ID}}
+func Survey(ctx context.Context, a *archive.Archive, request Request) (Plan, Objects, error) {
+	p := planner{archive: a, request: request, Plan: Plan{Archive: a.Info().ID}}
 	if err := p.findObjects(ctx); err != nil {
 		return Plan{}, Objects{}, err
 	}
 
-	listed, _, err := a.DatabasesAt(ctx, r.At)
+	listed, _, err := a.DatabasesAt(ctx, request.At)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
@@ -48,24 +48,32 @@ func Survey(ctx context.Context, a *archive.Archive, r Request) (Plan, Objects, 
 	return p.Plan, p.objects, nil
 }
 
-// Fate says what a survey shows of a database that an earlier one has found. It is gone only if another
-// database has its name, or the server's own list does not have it among those with backups. Otherwise
-// now is what is known about it.
-func (p Plan) Fate(o Objects, was Database) (now Database, gone bool) {
+// Fate compares a database of an earlier survey, was, with this survey and its objects. The database is gone only if
+// another one has taken its name, or if the server set no longer lists it among those that get backups. Otherwise now
+// is what is known about it.
+func (p Plan) Fate(objects Objects, was Database) (now Database, gone bool) {
 	i := slices.IndexFunc(p.Databases, func(d Database) bool { return d.Name == was.Name })
 	if i < 0 {
-		return was, p.Set != "" &&
-			!slices.ContainsFunc(o.Databases, func(d serverset.Database) bool {
-				return d.Name == was.Name && !d.Excluded
-			})
+		isStillListed := slices.ContainsFunc(objects.Databases, func(d serverset.Database) bool {
+			return d.Name == was.Name && !d.Excluded
+		})
+
+		return was, p.Set != "" && !isStillListed
 	}
 
-	switch now = p.Databases[i]; {
-	case was.Failure != "":
+	now = p.Databases[i]
+	if was.Failure != "" {
 		return now, false
-	case !strings.EqualFold(now.Family, was.Family), now.Failure == "" && now.Server != was.Server:
+	}
+
+	hasBackups := now.Failure == ""
+
+	isAnotherDatabase := !strings.EqualFold(now.Family, was.Family) || (hasBackups && now.Server != was.Server)
+	if isAnotherDatabase {
 		return was, true
-	case now.Failure == "":
+	}
+
+	if hasBackups {
 		was.Owner = now.Owner
 		was.Outside = now.Outside
 	}
