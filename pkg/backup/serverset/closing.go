@@ -26,11 +26,10 @@ func EndOf(s chain.Set) End {
 	return End{Database: s.Database, Family: s.Family, Epoch: s.Epoch, Fork: s.LastFork, LSN: s.LastLSN}
 }
 
-// Within reports whether a database that was restored up to a set contains the end.
+// Within reports whether a database that was restored up to the set last has reached this end.
 func (e End) Within(last chain.Set) bool {
-	return last.Database == e.Database &&
-		strings.EqualFold(last.Family, e.Family) &&
-		strings.EqualFold(last.LastFork, e.Fork) &&
-		last.Epoch >= e.Epoch &&
-		!last.LastLSN.Less(e.LSN)
+	isSameDatabase := last.Database == e.Database && strings.EqualFold(last.Family, e.Family)
+	hasReachedEnd := last.Epoch >= e.Epoch && !last.LastLSN.Less(e.LSN)
+
+	return isSameDatabase && strings.EqualFold(last.LastFork, e.Fork) && hasReachedEnd
 }

@@ -8,7 +8,7 @@ type Inside struct {
 	Messages []ag.UserMessage `json:"messages,omitempty"`
 }
 
-// InsideSecrets is the rest of it. The group's certificates are among those of the server, where SQL
+// InsideSecrets is the part of it that needs the key. The group's certificates are among those of the server, where SQL
 // Server looks for them too.
 type InsideSecrets struct {
 	Hashes map[string]string `json:"hashes,omitempty"`

@@ -87,39 +87,41 @@ type Certificate struct {
 	Password ag.Password `json:"password"`
 }
 
-// Encode returns the document, with the secrets encrypted for s.Recipient.
-func Encode(s Set, secrets Secrets) ([]byte, error) {
-	recipient, err := age.ParseX25519Recipient(s.Recipient)
+// Encode returns the document, with the secrets encrypted for set.Recipient.
+func Encode(set Set, secrets Secrets) ([]byte, error) {
+	recipient, err := age.ParseX25519Recipient(set.Recipient)
 	if err != nil {
 		return nil, errors.New("the backup policy has no valid public recovery key")
 	}
 
 	var sealed strings.Builder
 
-	text := armor.NewWriter(&sealed)
-	w, err := age.Encrypt(text, recipient)
+	armored := armor.NewWriter(&sealed)
+	encrypter, err := age.Encrypt(armored, recipient)
 	if err == nil {
-		err = errors.Join(json.NewEncoder(w).Encode(secrets), w.Close(), text.Close())
+		err = errors.Join(json.NewEncoder(encrypter).Encode(secrets), encrypter.Close(), armored.Close())
 	}
 
 	if err != nil {
 		return nil, fmt.Errorf("encrypt passwords, jobs and certificates: %w", err)
 	}
 
-	s.FormatVersion, s.Sealed, s.Jobs, s.Certificates = FormatVersion, sealed.String(), len(secrets.Jobs),
-		len(secrets.Certificates)
+	set.FormatVersion = FormatVersion
+	set.Sealed = sealed.String()
+	set.Jobs = len(secrets.Jobs) + len(secrets.Inside.Jobs)
+	set.Certificates = len(secrets.Certificates)
+	set.Logins = withoutHashes(set.Logins)
 
-	s.Jobs, s.Logins = s.Jobs+len(secrets.Inside.Jobs), withoutHashes(s.Logins)
-	s.Thumbprints = nil
+	set.Thumbprints = nil
 	for _, certificate := range secrets.Certificates {
-		s.Thumbprints = append(s.Thumbprints, strings.ToLower(certificate.Thumbprint))
+		set.Thumbprints = append(set.Thumbprints, strings.ToLower(certificate.Thumbprint))
 	}
 
-	if s.Inside != nil {
-		s.Inside = &Inside{Logins: withoutHashes(s.Inside.Logins), Messages: s.Inside.Messages}
+	if set.Inside != nil {
+		set.Inside = &Inside{Logins: withoutHashes(set.Inside.Logins), Messages: set.Inside.Messages}
 	}
 
-	data, err := json.MarshalIndent(s, "", " ")
+	data, err := json.MarshalIndent(set, "", " ")
 
 	return append(data, '\n'), err
 }
