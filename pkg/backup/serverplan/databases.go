@@ -106,7 +106,7 @@ func (p *planner) existingDatabases(listed []archive.Listed) []*candidate {
 		entry, inSet := p.findInServerSet(database)
 		switch {
 		case entry.Excluded: // Its backups are from before it was excluded.
-		case database.Staged && !inSet && p.Set != "": // It is a staged copy that the server does not list.
+		case database.Staged && !inSet && p.Set != "": // It is the temporary name of a restored database.
 		case hasCandidateNamed(candidates, database.Name):
 			p.addNote("%s had another database %s outside the group, which is not restored",
 				database.Server, database.Name)
@@ -349,10 +349,8 @@ func (p *planner) alignLatest(ctx context.Context, candidates []*candidate) erro
 
 	p.Until = newestLog
 	for _, c := range candidates {
-		if c.endsWithLog &&
-			c.Until.Before(p.Until) &&
-			!c.Until.Before(roundStart) &&
-			newestLog.Sub(c.Until) <= maxAlignmentLoss {
+		isInLastRound := c.endsWithLog && !c.Until.Before(roundStart) && newestLog.Sub(c.Until) <= maxAlignmentLoss
+		if isInLastRound && c.Until.Before(p.Until) {
 			p.Until = c.Until
 		}
 	}
