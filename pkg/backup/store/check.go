@@ -17,17 +17,17 @@ const probeText = "kubectl-mssql writes, reads and deletes this object to check 
 // its own, and the same key each time, so that a store that refuses deletes collects no objects. versioned is true if
 // the store keeps what is deleted.
 func Check(ctx context.Context, s Store, key string) (versioned bool, err error) {
-	left := false
-	for o, err := range s.List(ctx, Query{Prefix: key}) {
+	probeExists := false
+	for object, err := range s.List(ctx, Query{Prefix: key}) {
 		if err != nil {
 			return false, err
 		}
 
-		left = left || o.Key == key
+		probeExists = probeExists || object.Key == key
 	}
 
 	// A store that has kept the object of the previous check can refuse to replace it.
-	if !left {
+	if !probeExists {
 		if err := s.Put(ctx, key, []byte(probeText)); err != nil && ReasonOf(err) != ReasonLocked {
 			return false, err
 		}
@@ -42,14 +42,15 @@ func Check(ctx context.Context, s Store, key string) (versioned bool, err error)
 		}
 	}
 
-	var o Object
+	var object Object
 	if err == nil {
-		o, err = s.Stat(ctx, key)
+		object, err = s.Stat(ctx, key)
 	}
 
-	if refused := s.Delete(ctx, key); err == nil && refused != nil {
-		err = fmt.Errorf("%w: %w", ErrCannotDelete, refused)
+	// The object is deleted also if reading it has failed.
+	if deleteErr := s.Delete(ctx, key); err == nil && deleteErr != nil {
+		err = fmt.Errorf("%w: %w", ErrCannotDelete, deleteErr)
 	}
 
-	return o.Versioned, err
+	return object.Versioned, err
 }

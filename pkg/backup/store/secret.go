@@ -23,23 +23,24 @@ func CredentialsFromSecret(
 	origin string,
 	data map[string][]byte,
 ) (backup.Credentials, error) {
-	s := secret{origin: origin, data: data}
+	source := secret{origin: origin, data: data}
 
-	c := backup.Credentials{Origin: origin, For: location}
+	credentials := backup.Credentials{Origin: origin, For: location}
 	var err error
 	if location.Azure != nil {
-		c.SASToken, err = s.sasToken()
+		credentials.SASToken, err = source.sasToken()
 	} else {
-		err = s.checkKeys([]string{backup.KeyAccessKeyID, backup.KeySecretAccessKey}, backup.KeySessionToken)
-		c.AccessKeyID, c.SecretAccessKey = s.tokenOf(backup.KeyAccessKeyID), s.tokenOf(backup.KeySecretAccessKey)
-		c.SessionToken = s.tokenOf(backup.KeySessionToken)
+		err = source.checkKeys([]string{backup.KeyAccessKeyID, backup.KeySecretAccessKey}, backup.KeySessionToken)
+		credentials.AccessKeyID = source.tokenOf(backup.KeyAccessKeyID)
+		credentials.SecretAccessKey = source.tokenOf(backup.KeySecretAccessKey)
+		credentials.SessionToken = source.tokenOf(backup.KeySessionToken)
 	}
 
 	if err != nil {
 		return backup.Credentials{}, err
 	}
 
-	return c, nil
+	return credentials, nil
 }
 
 // ReadCA returns the certificates in the content of a file or ConfigMap as plain PEM, and refuses content that has
@@ -62,12 +63,14 @@ func ReadCA(origin, content string) (string, error) {
 	}
 }
 
+// secret is the data of a Kubernetes Secret, with the name that messages use for it.
 type secret struct {
 	origin string
 	data   map[string][]byte
 }
 
-// tokenOf returns "" for a value that cannot be decoded, which check refuses.
+// tokenOf returns the decoded value of a key. It returns "" for a value that cannot be decoded, which
+// checkKeys refuses.
 func (s secret) tokenOf(key string) string {
 	token, _ := textfile.SecretToken(s.data[key])
 
@@ -80,20 +83,23 @@ func (s secret) invalidError(format string, args ...any) error {
 
 // checkKeys refuses keys that are missing, empty or not fit for a request.
 func (s secret) checkKeys(required []string, optional ...string) error {
-	missing := slices.DeleteFunc(slices.Clone(required), func(key string) bool { _, ok := s.data[key]; return ok })
+	missing := slices.DeleteFunc(slices.Clone(required), func(key string) bool {
+		_, exists := s.data[key]
+		return exists
+	})
 	if len(missing) > 0 {
 		return s.invalidError("%s has no key %s (it has %s)",
 			s.origin, strings.Join(missing, " and no key "), s.listKeys())
 	}
 
 	for _, key := range slices.Concat(required, optional) {
-		v, err := textfile.SecretToken(s.data[key])
+		value, err := textfile.SecretToken(s.data[key])
 		switch {
 		case err != nil:
 			return s.invalidError("%s in %s %v", key, s.origin, err)
-		case v == "" && slices.Contains(required, key):
+		case value == "" && slices.Contains(required, key):
 			return s.invalidError("%s in %s is empty", key, s.origin)
-		case strings.ContainsFunc(v, func(r rune) bool { return r < ' ' || r > '~' }):
+		case strings.ContainsFunc(value, func(r rune) bool { return r < ' ' || r > '~' }):
 			return s.invalidError("%s in %s has a line break or a character that is not ASCII; "+
 				"it must be one line of plain text, "+
 				"encoded as base64 only under data", key, s.origin)
@@ -111,6 +117,7 @@ func (s secret) listKeys() string {
 	return humanize.Some(slices.Sorted(maps.Keys(s.data)), 8)
 }
 
+// sasToken returns the Secret's SAS token for Azure as a bare query string.
 func (s secret) sasToken() (string, error) {
 	if err := s.checkKeys([]string{backup.KeySASToken}); err != nil {
 		return "", err
@@ -123,7 +130,8 @@ func (s secret) sasToken() (string, error) {
 	}
 
 	token = token[strings.LastIndex(token, "?")+1:]
-	if q, err := url.ParseQuery(token); err != nil || q.Get("sig") == "" || strings.ContainsAny(token, " #") {
+	query, err := url.ParseQuery(token)
+	if err != nil || query.Get("sig") == "" || strings.ContainsAny(token, " #") {
 		return "", s.invalidError(
 			"%s in %s is not a SAS token, which looks like sv=…&sig=…; an account key is not accepted",
 			backup.KeySASToken, s.origin,

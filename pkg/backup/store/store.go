@@ -90,13 +90,13 @@ func CleanPrefix(prefix string) (string, error) {
 }
 
 // CheckKey refuses a key that can lead out of the prefix, or that stores treat differently. Keys can come from
-// manifests, which are input.
+// manifests, which are untrusted input.
 func CheckKey(key string) error {
+	isForbidden := func(r rune) bool { return r < ' ' || r == '\\' }
+
 	for name := range strings.SplitSeq(key, "/") {
-		if name == "" ||
-			name == "." ||
-			name == ".." ||
-			strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r == '\\' }) {
+		isNoName := name == "" || name == "." || name == ".."
+		if isNoName || strings.ContainsFunc(name, isForbidden) {
 			return &Error{Reason: ReasonInvalid, Message: fmt.Sprintf("%q is not a valid name for an object", key)}
 		}
 	}

@@ -22,37 +22,43 @@ import (
 
 type azure struct{ client *container.Client }
 
-func newAzure(l backup.Azure, c backup.Credentials, transport http.RoundTripper, id *identity) (*azure, error) {
+func newAzure(
+	location backup.Azure,
+	credentials backup.Credentials,
+	transport http.RoundTripper,
+	id *identity,
+) (*azure, error) {
 	const field, example = "store.azure.containerURL", "https://account.blob.core.windows.net/container"
 
-	u, err := parseAddress(l.ContainerURL, field, example)
+	containerURL, err := parseAddress(location.ContainerURL, field, example)
 	if err != nil {
 		return nil, err
 	}
 
 	// An emulator has the account in the path, before the container.
-	if u.Path == "" || (strings.Contains(u.Host, ".blob.") && strings.Count(u.Path, "/") > 1) {
+	hasFolders := strings.Contains(containerURL.Host, ".blob.") && strings.Count(containerURL.Path, "/") > 1
+	if containerURL.Path == "" || hasFolders {
 		return nil, newInvalidError(field+" does not end with the name of a container",
 			"write "+field+" like "+example+", and folders in prefix")
 	}
 
-	o := &container.ClientOptions{}
-	o.Retry.RetryDelay = 200 * time.Millisecond
-	o.PerCallPolicies = append(o.PerCallPolicies, startFromPolicy{})
+	options := &container.ClientOptions{}
+	options.Retry.RetryDelay = 200 * time.Millisecond
+	options.PerCallPolicies = append(options.PerCallPolicies, startFromPolicy{})
 
-	o.Transport = &http.Client{
+	options.Transport = &http.Client{
 		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	a := &azure{}
-	if c.SASToken != "" {
-		u.RawQuery = c.SASToken
-		a.client, err = container.NewClientWithNoCredential(u.String(), o)
+	if credentials.SASToken != "" {
+		containerURL.RawQuery = credentials.SASToken
+		a.client, err = container.NewClientWithNoCredential(containerURL.String(), options)
 
 		return a, err
 	}
 
-	if u.Scheme != "https" {
+	if containerURL.Scheme != "https" {
 		return nil, newInvalidError("a cloud identity cannot be used without TLS", "write "+field+" with https://")
 	}
 
@@ -61,7 +67,7 @@ func newAzure(l backup.Azure, c backup.Credentials, transport http.RoundTripper,
 		return nil, err
 	}
 
-	a.client, err = container.NewClient(u.String(), token, o)
+	a.client, err = container.NewClient(containerURL.String(), token, options)
 
 	return a, err
 }
@@ -160,7 +166,8 @@ func iteratePages[P any](
 // abortUploads has nothing to do: Azure discards uncommitted blocks after a week.
 func (a *azure) abortUploads(context.Context, string, time.Time) (int, error) { return 0, nil }
 
-// beginUpload returns what keeps the blocks of two uploads apart. All block IDs of a blob must have the same length.
+// beginUpload sends no request. It returns a random prefix for the block IDs, which keeps the blocks of two uploads
+// apart. All block IDs of a blob must have the same length.
 func (a *azure) beginUpload(context.Context, string) (string, error) { return rand.Text()[:12], nil }
 
 func (a *azure) putPart(ctx context.Context, key, id string, number int, body *partBody) (string, error) {

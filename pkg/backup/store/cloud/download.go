@@ -21,83 +21,103 @@ func (s *remote) Download(ctx context.Context, key string, to io.Writer, progres
 	return out.offset, err
 }
 
+// ResumeDownload implements [store.Resumer].
 func (s *remote) ResumeDownload(
 	ctx context.Context,
 	key string,
 	to io.WriterAt,
 	size int64,
-	j store.Journal,
+	journal store.Journal,
 	progress store.Progress,
 ) error {
-	var version string
-	err := s.runSmallRequests(ctx, operation{permission: permissionRead, key: key}, func(ctx context.Context) error {
-		c, err := s.backend.getObject(ctx, s.prefix+key, 0, 1)
-		if err == nil {
-			_ = c.Close()
-		} else if a := ctx.Value(callKey{}).(*callState).refusal; a == nil ||
-			(a.status != http.StatusNotImplemented && a.status != http.StatusRequestedRangeNotSatisfiable) {
-			return err
-		}
+	etag, err := s.probeRanges(ctx, key, size)
 
-		version = c.strongETag()
-		if version == "" || c.contentRange != fmt.Sprint("bytes 0-0/", size) {
-			return passThroughError{store.ErrNoRanges}
-		}
-
-		return nil
-	})
-	if session, _ := j.Recorded(); err == nil && session != version {
-		err = j.Begin(version)
+	// The journal's parts are useless if they are from another version of the object.
+	if session, _ := journal.Recorded(); err == nil && session != etag {
+		err = journal.Begin(etag)
 	}
 
 	if err != nil {
 		return err
 	}
 
-	m := &progressMeter{progress: progress}
-	_, err = transferParts(ctx, size, s.limits.partSize, j, m, func(ctx context.Context, p store.Part) (string, error) {
-		return "", s.readRange(ctx, key, version, &downloadWriter{
-			to:            io.NewOffsetWriter(to, p.Offset),
-			offset:        p.Offset,
-			progressMeter: m,
-		}, p.Offset+p.Bytes)
-	})
+	meter := &progressMeter{progress: progress}
+	downloadPart := func(ctx context.Context, part store.Part) (string, error) {
+		out := &downloadWriter{to: io.NewOffsetWriter(to, part.Offset), offset: part.Offset, progressMeter: meter}
+
+		return "", s.readRange(ctx, key, etag, out, part.Offset+part.Bytes)
+	}
+	_, err = transferParts(ctx, size, s.limits.partSize, journal, meter, downloadPart)
 
 	return err
 }
 
-// readRange continues out up to end, or to the end of the object if that is 0. It compares the version of each answer
-// itself, because not all stores heed If-Match.
-func (s *remote) readRange(ctx context.Context, key, version string, out *downloadWriter, end int64) error {
-	op := operation{permission: permissionRead, key: key}
+// probeRanges requests the first byte of an object, and returns the object's ETag. It fails with [store.ErrNoRanges] if
+// the store serves no ranges or no strong ETag, or if the object does not have the given size.
+func (s *remote) probeRanges(ctx context.Context, key string, size int64) (etag string, err error) {
+	err = s.runSmallRequests(ctx, operation{permission: permissionRead, key: key}, func(ctx context.Context) error {
+		firstByte, err := s.backend.getObject(ctx, s.prefix+key, 0, 1)
+		if err == nil {
+			_ = firstByte.Close()
+		} else if !wasRangeRefused(ctx) {
+			return err
+		}
+
+		etag = firstByte.strongETag()
+		if etag == "" || firstByte.contentRange != fmt.Sprint("bytes 0-0/", size) {
+			return passThroughError{store.ErrNoRanges}
+		}
+
+		return nil
+	})
+
+	return etag, err
+}
+
+// wasRangeRefused reports whether the store has refused the last request of the call in ctx because of its range.
+func wasRangeRefused(ctx context.Context) bool {
+	refusal := ctx.Value(callKey{}).(*callState).refusal
+
+	return refusal != nil &&
+		(refusal.status == http.StatusNotImplemented || refusal.status == http.StatusRequestedRangeNotSatisfiable)
+}
+
+// readRange copies an object to out, from out.offset up to end, or to the end of the object if end is 0. After a broken
+// connection it continues where it was. It compares the ETag of each response with etag itself, because not all stores
+// honor If-Match.
+func (s *remote) readRange(ctx context.Context, key, etag string, out *downloadWriter, end int64) error {
+	const bufferBytes = 256 << 10
+
+	readRest := func(ctx context.Context) error {
+		body, err := s.backend.getObject(ctx, s.prefix+key, out.offset, end)
+		if err != nil {
+			return err
+		}
+
+		defer body.Close()
+
+		switch {
+		case out.offset == 0 && end == 0: // A download of the whole object begins, so any version will do.
+			etag = body.strongETag()
+		case body.strongETag() == "" || !body.startsAt(out.offset):
+			return store.ErrNoRanges
+		case body.strongETag() != etag:
+			return passThroughError{
+				newStoreError(store.ReasonDamaged, "find out what else writes to it",
+					"%s changed on its way from %s", key, s.hostName()),
+			}
+		}
+
+		_, err = io.CopyBuffer(out, body, make([]byte, bufferBytes))
+		if err == nil && end > 0 && out.offset != end {
+			return store.ErrNoRanges
+		}
+
+		return err
+	}
 
 	return s.retryTransient(ctx, out.totalBytes, func() error {
-		return s.runRequests(ctx, op, s.limits.stallTimeout, func(ctx context.Context) error {
-			c, err := s.backend.getObject(ctx, s.prefix+key, out.offset, end)
-			if err != nil {
-				return err
-			}
-
-			defer c.Close()
-
-			switch {
-			case out.offset == 0 && end == 0:
-				version = c.strongETag()
-			case c.strongETag() == "" || !c.startsAt(out.offset):
-				return store.ErrNoRanges
-			case c.strongETag() != version:
-				return passThroughError{
-					newStoreError(store.ReasonDamaged, "find out what else writes to it",
-						"%s changed on its way from %s", key, s.hostName()),
-				}
-			}
-
-			if _, err = io.CopyBuffer(out, c, make([]byte, 256<<10)); err == nil && end > 0 && out.offset != end {
-				return store.ErrNoRanges
-			}
-
-			return err
-		})
+		return s.runRequests(ctx, operation{permission: permissionRead, key: key}, s.limits.stallTimeout, readRest)
 	})
 }
 
@@ -108,7 +128,8 @@ func (c content) startsAt(offset int64) bool {
 	return err == nil && first == offset
 }
 
-// downloadWriter takes an object from the offset at on.
+// downloadWriter passes the bytes of an object to the caller's writer and reports progress. offset is the position of
+// the next byte in the object.
 type downloadWriter struct {
 	to     io.Writer
 	offset int64

@@ -31,6 +31,7 @@ var (
 	}
 )
 
+// operation is what a call does, for messages: the permission that it needs, and the key or prefix that it is about.
 type operation struct {
 	permission
 	key string
@@ -42,17 +43,17 @@ func newStoreError(reason store.Reason, remedy, format string, args ...any) *sto
 
 // explainError turns the error of a client into one sentence. It never quotes that error, which can hold
 // a URL with a token.
-func (p storeInfo) explainError(op operation, c *callState, err error) *store.Error {
+func (p storeInfo) explainError(op operation, call *callState, err error) *store.Error {
 	var noIdentity *identityError
 	switch {
 	case errors.As(err, &noIdentity):
 		return p.explainIdentityError(noIdentity)
-	case c.refusal != nil:
-		return p.explainRefusal(op, c.refusal)
+	case call.refusal != nil:
+		return p.explainRefusal(op, call.refusal)
 	case s3Refusal(err) != nil:
 		return p.explainRefusal(op, s3Refusal(err))
-	case c.failure != nil:
-		return p.explainConnectionError(c.failure)
+	case call.failure != nil:
+		return p.explainConnectionError(call.failure)
 	case errors.Is(err, context.DeadlineExceeded):
 		return p.explainConnectionError(err)
 	case errors.Is(err, store.ErrNoRanges):
@@ -64,23 +65,27 @@ func (p storeInfo) explainError(op operation, c *callState, err error) *store.Er
 		p.hostName(), p.textForKind("an S3 store", "Azure Blob Storage"))
 }
 
-// explainIdentityError tells a provider that refuses from one that cannot be reached.
+// explainIdentityError explains why the pod got no credentials. An identity provider that refuses needs another remedy
+// than one that cannot be reached.
 func (p storeInfo) explainIdentityError(e *identityError) *store.Error {
-	what := fmt.Sprintf("the pod gets no credentials for %s from %s", p.hostName(), e.source)
-	give := "give the pod's ServiceAccount a cloud identity, or name a Secret in " +
+	problem := fmt.Sprintf("the pod gets no credentials for %s from %s", p.hostName(), e.source)
+	addCredentials := "give the pod's ServiceAccount a cloud identity, or name a Secret in " +
 		p.textForKind("store.s3", "store.azure") + ".credentialsSecretRef"
+
 	if e.unreachableHost == nil {
-		return newStoreError(store.ReasonKey, give, "%s%s", what, identityCode(e.cause))
+		return newStoreError(store.ReasonKey, addCredentials, "%s%s", problem, identityCode(e.cause))
 	}
 
 	reason := store.ReasonUnreachable
 	remedy := "check that the network policies and any proxy let the pod reach " + *e.unreachableHost
+
+	// The node's identity is only the fallback, so the likely cause is that no credentials are configured.
 	if e.isNodeIdentity {
 		reason = store.ReasonKey
-		remedy = give + "; to use the node's identity, " + remedy
+		remedy = addCredentials + "; to use the node's identity, " + remedy
 	}
 
-	return newStoreError(reason, remedy, "%s: %s does not answer", what, *e.unreachableHost)
+	return newStoreError(reason, remedy, "%s: %s does not answer", problem, *e.unreachableHost)
 }
 
 var identityCodes = regexp.MustCompile(
@@ -99,46 +104,47 @@ func identityCode(err error) string {
 // explainConnectionError explains a request that got no complete answer.
 func (p storeInfo) explainConnectionError(err error) *store.Error {
 	var (
-		dns         *net.DNSError
-		network     *net.OpError
-		certificate *tls.CertificateVerificationError
-		record      tls.RecordHeaderError
-		timeout     net.Error
+		dnsErr         *net.DNSError
+		networkErr     *net.OpError
+		certificateErr *tls.CertificateVerificationError
+		tlsRecordErr   tls.RecordHeaderError
+		netErr         net.Error
 	)
 	host := p.hostName()
 
 	field := p.addressField()
-	reach := "check that the store runs, and that " + field + " and the network policies lead to it"
+	checkNetwork := "check that the store runs, and that " + field + " and the network policies lead to it"
 	switch {
-	case errors.As(err, &certificate):
-		return p.explainCertificateError(certificate.Err)
-	case errors.As(err, &network) && network.Op == "proxyconnect":
+	case errors.As(err, &certificateErr):
+		return p.explainCertificateError(certificateErr.Err)
+	case errors.As(err, &networkErr) && networkErr.Op == "proxyconnect":
 		return newStoreError(store.ReasonUnreachable, "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY",
 			"the proxy for %s is unreachable", host)
-	case errors.As(err, &record), errors.Is(err, http.ErrSchemeMismatch):
+	case errors.As(err, &tlsRecordErr), errors.Is(err, http.ErrSchemeMismatch):
 		return newStoreError(store.ReasonProtocol, "write "+field+" with http://, or with the port that has TLS",
 			"%s does not use TLS", host)
-	case errors.As(err, &dns) && dns.IsNotFound:
+	case errors.As(err, &dnsErr) && dnsErr.IsNotFound:
 		remedy := "correct " + field
-		if p.location.S3 != nil && strings.HasPrefix(dns.Name, p.location.S3.Bucket+".") {
+		if p.location.S3 != nil && strings.HasPrefix(dnsErr.Name, p.location.S3.Bucket+".") {
 			remedy += ", or set store.s3.addressingStyle to Path"
 		}
 
-		return newStoreError(store.ReasonDNS, remedy, "the host name %s does not exist", dns.Name)
-	case errors.As(err, &dns):
-		return newStoreError(store.ReasonDNS, "check the cluster's DNS", "the DNS server does not resolve %s", dns.Name)
+		return newStoreError(store.ReasonDNS, remedy, "the host name %s does not exist", dnsErr.Name)
+	case errors.As(err, &dnsErr):
+		return newStoreError(store.ReasonDNS, "check the cluster's DNS",
+			"the DNS server does not resolve %s", dnsErr.Name)
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return newStoreError(store.ReasonUnreachable, reach, "%s refuses the connection", host)
-	case errors.Is(err, errStalled), errors.As(err, &timeout) && timeout.Timeout():
-		return newStoreError(store.ReasonTimeout, reach, "%s does not respond in time", host)
-	case errors.As(err, &network) && network.Op == "dial":
-		return newStoreError(store.ReasonUnreachable, reach, "%s is unreachable", host)
+		return newStoreError(store.ReasonUnreachable, checkNetwork, "%s refuses the connection", host)
+	case errors.Is(err, errStalled), errors.As(err, &netErr) && netErr.Timeout():
+		return newStoreError(store.ReasonTimeout, checkNetwork, "%s does not respond in time", host)
+	case errors.As(err, &networkErr) && networkErr.Op == "dial":
+		return newStoreError(store.ReasonUnreachable, checkNetwork, "%s is unreachable", host)
 	case strings.HasPrefix(p.configuredAddress(), "http://"):
 		// A server that expects TLS can close the connection without an answer.
-		reach += "; if the store uses TLS, write https://"
+		checkNetwork += "; if the store uses TLS, write https://"
 	}
 
-	return newStoreError(store.ReasonUnreachable, reach, "the connection to %s broke", host)
+	return newStoreError(store.ReasonUnreachable, checkNetwork, "the connection to %s broke", host)
 }
 
 func (p storeInfo) configuredAddress() string {

@@ -25,6 +25,12 @@ import (
 // clients; here it covers Azure too.
 const EnvNoMetadata = "AWS_EC2_METADATA_DISABLED"
 
+// The variables by which the EKS Pod Identity agent announces itself.
+const (
+	envContainerFullURI     = "AWS_CONTAINER_CREDENTIALS_FULL_URI"
+	envContainerRelativeURI = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"
+)
+
 const identityTimeout = 10 * time.Second
 
 // identity obtains the cloud identity that the environment of the pod describes.
@@ -80,12 +86,12 @@ func (id *identity) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 
 	resp, err := id.transport.RoundTrip(r)
-	var silent *string
+	var unreachableHost *string
 	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); err != nil && !untrusted {
-		silent = new(r.URL.Host)
+		unreachableHost = new(r.URL.Host)
 	}
 
-	id.unreachableHost.Store(silent)
+	id.unreachableHost.Store(unreachableHost)
 
 	return resp, err
 }
@@ -97,7 +103,10 @@ func (id *identity) newHTTPClient() *http.Client {
 // checkMetadataAllowed refuses the node's metadata service where it is turned off, and in tests that name
 // no mock for it.
 func (id *identity) checkMetadataAllowed(endpoint, field string) error {
-	if !strings.EqualFold(id.getenv(EnvNoMetadata), "true") && (endpoint != "" || !testing.Testing()) {
+	isTurnedOff := strings.EqualFold(id.getenv(EnvNoMetadata), "true")
+	isTestWithoutMock := endpoint == "" && testing.Testing()
+
+	if !isTurnedOff && !isTestWithoutMock {
 		return nil
 	}
 
@@ -108,26 +117,33 @@ func (id *identity) checkMetadataAllowed(endpoint, field string) error {
 	}
 }
 
+// awsCredentials returns the credentials of the first source that the environment names: a web identity token, the EKS
+// Pod Identity agent, or else the node's instance profile.
 func (id *identity) awsCredentials(region string) (*credentials.Credentials, error) {
-	p := &awsIdentity{IAM: credentials.IAM{Client: id.newHTTPClient(), Region: region}, provider: provider{id: id}}
+	profile := &awsIdentity{
+		IAM:      credentials.IAM{Client: id.newHTTPClient(), Region: region},
+		provider: provider{id: id},
+	}
 	switch {
 	case id.getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "":
-		p.source, p.Endpoint = "AWS STS for the role "+id.getenv("AWS_ROLE_ARN"), id.getenv("AWS_ENDPOINT_URL_STS")
-	case cmp.Or(
-		id.getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI"), id.getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"),
-	) != "":
-		p.source = "the EKS Pod Identity agent"
+		profile.source = "AWS STS for the role " + id.getenv("AWS_ROLE_ARN")
+		profile.Endpoint = id.getenv("AWS_ENDPOINT_URL_STS")
+	case cmp.Or(id.getenv(envContainerFullURI), id.getenv(envContainerRelativeURI)) != "":
+		profile.source = "the EKS Pod Identity agent"
 	default:
-		p.isNodeIdentity = true
-		p.source, p.Endpoint = "the instance profile of the node", id.getenv("AWS_EC2_METADATA_SERVICE_ENDPOINT")
-		if err := id.checkMetadataAllowed(p.Endpoint, "store.s3"); err != nil {
+		profile.isNodeIdentity = true
+
+		profile.source = "the instance profile of the node"
+		profile.Endpoint = id.getenv("AWS_EC2_METADATA_SERVICE_ENDPOINT")
+		if err := id.checkMetadataAllowed(profile.Endpoint, "store.s3"); err != nil {
 			return nil, err
 		}
 	}
 
-	return credentials.New(p), nil
+	return credentials.New(profile), nil
 }
 
+// awsIdentity wraps the AWS credential provider, so that its failures are of type identityError.
 type awsIdentity struct {
 	credentials.IAM
 	provider
@@ -142,31 +158,32 @@ func (p *awsIdentity) RetrieveWithCredContext(cc *credentials.CredContext) (cred
 	return v, nil
 }
 
+// azureCredential returns the pod's workload identity if the environment has one, or else the node's managed identity.
 func (id *identity) azureCredential() (azcore.TokenCredential, error) {
 	options := azcore.ClientOptions{Transport: id.newHTTPClient()}
 	clientID := id.getenv("AZURE_CLIENT_ID")
 
-	c := azureIdentity{provider: provider{id: id}}
+	credential := azureIdentity{provider: provider{id: id}}
 	var err error
 	if id.getenv("AZURE_FEDERATED_TOKEN_FILE") != "" {
-		c.source = "Microsoft Entra for the workload identity " + clientID
+		credential.source = "Microsoft Entra for the workload identity " + clientID
 		// The webhook names the authority, so it needs no confirmation by the public cloud.
-		c.next, err = azidentity.NewWorkloadIdentityCredential(
+		credential.next, err = azidentity.NewWorkloadIdentityCredential(
 			&azidentity.WorkloadIdentityCredentialOptions{ClientOptions: options, DisableInstanceDiscovery: true})
 	} else {
 		if err := id.checkMetadataAllowed(id.getenv("IDENTITY_ENDPOINT"), "store.azure"); err != nil {
 			return nil, err
 		}
 
-		o := &azidentity.ManagedIdentityCredentialOptions{ClientOptions: options}
-		o.Retry.MaxRetries = 2 // the default outlasts the deadline of a call
+		managedOptions := &azidentity.ManagedIdentityCredentialOptions{ClientOptions: options}
+		managedOptions.Retry.MaxRetries = 2 // the default outlasts the deadline of a call
 		if clientID != "" {
-			o.ID = azidentity.ClientID(clientID)
+			managedOptions.ID = azidentity.ClientID(clientID)
 		}
 
-		c.source = "the managed identity of the node"
-		c.isNodeIdentity = true
-		c.next, err = azidentity.NewManagedIdentityCredential(o)
+		credential.source = "the managed identity of the node"
+		credential.isNodeIdentity = true
+		credential.next, err = azidentity.NewManagedIdentityCredential(managedOptions)
 	}
 
 	if err != nil {
@@ -174,9 +191,10 @@ func (id *identity) azureCredential() (azcore.TokenCredential, error) {
 			"check the annotations of the pod's ServiceAccount, or name a Secret in store.azure.credentialsSecretRef")
 	}
 
-	return c, nil
+	return credential, nil
 }
 
+// azureIdentity wraps an Azure credential, so that its failures are of type identityError.
 type azureIdentity struct {
 	next azcore.TokenCredential
 	provider

@@ -46,7 +46,7 @@ func Open(location backup.Location, credentials backup.Credentials) (store.Store
 func openRemote(
 	location backup.Location,
 	credentials backup.Credentials,
-	l limits,
+	limits limits,
 	getenv func(string) string,
 ) (*remote, error) {
 	if (location.S3 == nil) == (location.Azure == nil) {
@@ -58,21 +58,25 @@ func openRemote(
 			"wait a minute for the kubelet to deliver them")
 	}
 
-	base, err := newTransport(credentials.CA, getenv)
+	transport, err := newTransport(credentials.CA, getenv)
 	if err != nil {
 		return nil, err
 	}
 
-	s := &remote{storeInfo: storeInfo{location: location, credentials: credentials}, limits: l, connections: base}
+	s := &remote{
+		storeInfo:   storeInfo{location: location, credentials: credentials},
+		limits:      limits,
+		connections: transport,
+	}
 
-	id := &identity{getenv: getenv, transport: base}
+	podIdentity := &identity{getenv: getenv, transport: transport}
 	var prefix string
 	if location.S3 != nil {
 		prefix = location.S3.Prefix
-		s.backend, err = newS3(*location.S3, credentials, stallDetector{base}, id)
+		s.backend, err = newS3(*location.S3, credentials, stallDetector{transport}, podIdentity)
 	} else {
 		prefix = location.Azure.Prefix
-		s.backend, err = newAzure(*location.Azure, credentials, stallDetector{base}, id)
+		s.backend, err = newAzure(*location.Azure, credentials, stallDetector{transport}, podIdentity)
 	}
 
 	if err != nil {
@@ -93,7 +97,8 @@ func isSameService(a, b backup.Location) bool {
 	return b.Azure != nil && a.Azure.ContainerURL == b.Azure.ContainerURL
 }
 
-// parseAddress does not quote the address in its errors, because a wrong one can hold a token or a password.
+// parseAddress parses the URL of a store. Its errors do not quote the address, because a wrong one can hold a token or
+// a password.
 func parseAddress(address, field, example string) (*url.URL, error) {
 	u, err := url.Parse(strings.TrimRight(address, "/"))
 	remedy := fmt.Sprintf("write %s like %s", field, example)
@@ -111,7 +116,7 @@ func newInvalidError(message, remedy string) error {
 	return &store.Error{Reason: store.ReasonInvalid, Message: message, Remedy: remedy}
 }
 
-// storeInfo has the names that messages use.
+// storeInfo describes a store and its credentials, for messages.
 type storeInfo struct {
 	location    backup.Location
 	credentials backup.Credentials
@@ -125,7 +130,7 @@ func (p storeInfo) hasKeys() bool {
 
 func (p storeInfo) credentialsOrigin() string { return cmp.Or(p.credentials.Origin, "the credentials") }
 
-// describeCaller is who the store sees.
+// describeCaller names the identity with which requests reach the store.
 func (p storeInfo) describeCaller() string {
 	switch {
 	case !p.hasKeys():
@@ -147,7 +152,7 @@ func (p storeInfo) describeBucket() string {
 	return "container " + address[strings.LastIndex(address, "/")+1:]
 }
 
-// textForKind returns the text for the kind of store.
+// textForKind returns s3 for an S3 store, and azure for an Azure one.
 func (p storeInfo) textForKind(s3, azure string) string {
 	if p.location.S3 != nil {
 		return s3

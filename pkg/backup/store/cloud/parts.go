@@ -13,60 +13,70 @@ import (
 
 const partsAtOnce = 4
 
-// transferParts moves the parts that a journal lacks, several at once, and returns the tags of all.
+// transferParts divides size bytes into parts of partBytes, and calls transfer for those that the journal lacks,
+// several at once. It returns the tags of all parts in order.
 func transferParts(
 	ctx context.Context,
-	size, each int64,
-	j store.Journal,
-	m *progressMeter,
-	move func(context.Context, store.Part) (string, error),
+	size, partBytes int64,
+	journal store.Journal,
+	meter *progressMeter,
+	transfer func(context.Context, store.Part) (string, error),
 ) ([]string, error) {
-	_, done := j.Recorded()
-	tags := make([]string, (size+each-1)/each)
-	g, parts := errgroup.WithContext(ctx)
-	g.SetLimit(partsAtOnce)
+	_, recorded := journal.Recorded()
+	tags := make([]string, (size+partBytes-1)/partBytes)
 
-	for i := 0; i < len(tags) && parts.Err() == nil; i++ {
-		p := store.Part{Offset: int64(i) * each, Bytes: min(each, size-int64(i)*each)}
-		if old := done[p.Offset]; old.Bytes == p.Bytes {
-			tags[i] = old.Tag
-			m.addBytes(p.Bytes)
+	group, groupCtx := errgroup.WithContext(ctx)
+	group.SetLimit(partsAtOnce)
+
+	for i := 0; i < len(tags) && groupCtx.Err() == nil; i++ {
+		offset := int64(i) * partBytes
+		part := store.Part{Offset: offset, Bytes: min(partBytes, size-offset)}
+
+		if done := recorded[offset]; done.Bytes == part.Bytes {
+			tags[i] = done.Tag
+			meter.addBytes(part.Bytes)
 
 			continue
 		}
 
-		g.Go(func() (err error) {
-			if p.Tag, err = move(parts, p); err != nil {
+		group.Go(func() (err error) {
+			part.Tag, err = transfer(groupCtx, part)
+			if err != nil {
 				return err
 			}
 
-			tags[i] = p.Tag
+			tags[i] = part.Tag
 
-			return j.Add(parts, p)
+			return journal.Add(groupCtx, part)
 		})
 	}
 
-	return tags, cmp.Or(g.Wait(), ctx.Err())
+	// If ctx has ended between two parts, the loop has stopped early although no part has failed.
+	return tags, cmp.Or(group.Wait(), ctx.Err())
 }
 
-// retryTransient repeats a step of a transfer that has begun, so that a short outage does not waste hours. The clients
-// retry only for seconds. It stops after six failures in a row during which no new byte moved.
-func (s *remote) retryTransient(ctx context.Context, moved func() int64, step func() error) error {
-	const mostFailures = 6
-	for failures, before := 0, moved(); ; failures++ {
+// retryTransient repeats a step of a transfer after transient failures, so that a short outage does not waste hours.
+// The clients retry only for seconds. It does not retry a transfer that has not moved any byte yet, and stops after six
+// failures in a row during which no new byte moved.
+func (s *remote) retryTransient(ctx context.Context, bytesMoved func() int64, step func() error) error {
+	const maxFailures = 6
+
+	movedBefore := bytesMoved()
+	for retries := 0; ; retries++ {
 		err := step()
 
-		now := moved()
-		if now > before {
-			failures = 0
-			before = now
+		moved := bytesMoved()
+		if moved > movedBefore {
+			retries = 0
+			movedBefore = moved
 		}
 
-		if !isTransient(err) || now == 0 || failures == mostFailures-1 || ctx.Err() != nil {
+		isWorthRetrying := isTransient(err) && moved != 0
+		if !isWorthRetrying || retries == maxFailures-1 || ctx.Err() != nil {
 			return err
 		}
 
-		pause := time.NewTimer(s.limits.firstRetryDelay << failures)
+		pause := time.NewTimer(s.limits.firstRetryDelay << retries)
 		select {
 		case <-pause.C:
 		case <-ctx.Done():
@@ -77,12 +87,12 @@ func (s *remote) retryTransient(ctx context.Context, moved func() int64, step fu
 }
 
 func isTransient(err error) bool {
-	r := store.ReasonOf(err)
-
-	return r == store.ReasonUnreachable ||
-		r == store.ReasonTimeout ||
-		r == store.ReasonUnavailable ||
-		r == store.ReasonDNS
+	switch store.ReasonOf(err) {
+	case store.ReasonUnreachable, store.ReasonTimeout, store.ReasonUnavailable, store.ReasonDNS:
+		return true
+	default:
+		return false
+	}
 }
 
 // progressMeter adds up the progress of concurrent parts.

@@ -58,14 +58,16 @@ func (a *errorResponse) messageContainsAny(words ...string) bool {
 	return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(strings.ToLower(a.Message), w) })
 }
 
-// isFromKMS reports whether the refusal is that of the key with which AWS or Google Cloud encrypts the bucket.
+// isFromKMS reports whether the refusal is about the key with which AWS or Google Cloud encrypts the bucket.
 func (a *errorResponse) isFromKMS() bool {
-	return (strings.HasPrefix(a.Code, "KMS.") && !strings.Contains(a.Code, "Throttling")) ||
-		strings.HasPrefix(a.Code, "CloudKms") ||
-		(a.status == http.StatusForbidden && a.messageContainsAny("kms:"))
+	hasAWSCode := strings.HasPrefix(a.Code, "KMS.") && !strings.Contains(a.Code, "Throttling")
+	hasGoogleCode := strings.HasPrefix(a.Code, "CloudKms")
+
+	return hasAWSCode || hasGoogleCode || (a.status == http.StatusForbidden && a.messageContainsAny("kms:"))
 }
 
-// statusAndCode is the status and the code. The store's message is left out: it can hold a request id or a signature.
+// statusAndCode returns the HTTP status and the error code, for a message. It leaves out the store's own message, which
+// can hold a request ID or a signature.
 func (a *errorResponse) statusAndCode() string {
 	if safeToQuote.MatchString(a.Code) {
 		return fmt.Sprintf("%d %s", a.status, a.Code)
@@ -74,182 +76,195 @@ func (a *errorResponse) statusAndCode() string {
 	return fmt.Sprint(a.status)
 }
 
-func (p storeInfo) classifyRefusal(op operation, a *errorResponse) store.Reason {
-	forbidden := a.status == http.StatusForbidden || a.status == http.StatusUnauthorized
-	changes := op.permission == permissionWrite || op.permission == permissionDelete
+// classifyRefusal returns the reason why the store has refused an operation.
+func (p storeInfo) classifyRefusal(op operation, response *errorResponse) store.Reason {
+	forbidden := response.status == http.StatusForbidden || response.status == http.StatusUnauthorized
+	isWriteOrDelete := op.permission == permissionWrite || op.permission == permissionDelete
 
+	// With a clock that is far off, S3 refuses every signature. An unknown key ID is wrong whatever the clock says.
+	isClockTooFarOff := p.location.S3 != nil &&
+		response.Code != "InvalidAccessKeyId" &&
+		response.clockAhead.Abs() > maxSkew
+
+	// These causes come first, because the error code alone would point to another remedy.
 	switch {
-	case tlsRequiredText.MatchString(a.text), a.Code == "AccountRequiresHttps":
+	case tlsRequiredText.MatchString(response.text), response.Code == "AccountRequiresHttps":
 		return store.ReasonProtocol
-	case forbidden && p.location.S3 != nil && a.Code != "InvalidAccessKeyId" && a.clockAhead.Abs() > maxSkew:
+	case forbidden && isClockTooFarOff:
 		return store.ReasonClock
-	case forbidden && p.whyNotValidSAS(a.date) != "":
+	case forbidden && p.whyNotValidSAS(response.date) != "":
 		return store.ReasonKey
-	case a.Code == "AuthorizationHeaderMalformed" && (a.Region != "" || a.messageContainsAny("region", "scope")):
+	case response.Code == "AuthorizationHeaderMalformed" &&
+		(response.Region != "" || response.messageContainsAny("region", "scope")):
 		return store.ReasonRegion
 	}
 
 	for reason, known := range errorCodesByReason {
-		if slices.Contains(known, a.Code) {
+		if slices.Contains(known, response.Code) {
 			return reason
 		}
 	}
 
+	// The code is unknown, so the message and the HTTP status decide.
 	switch {
-	case changes && a.messageContainsAny("object lock", "worm protected"):
+	case isWriteOrDelete && response.messageContainsAny("object lock", "worm protected"):
 		return store.ReasonLocked
-	case a.status == http.StatusInsufficientStorage,
-		changes && a.messageContainsAny("quota", "no space", "cap exceeded"):
+	case response.status == http.StatusInsufficientStorage,
+		isWriteOrDelete && response.messageContainsAny("quota", "no space", "cap exceeded"):
 		return store.ReasonFull
-	case changes && a.messageContainsAny("read-only", "read only", "readonly"):
+	case isWriteOrDelete && response.messageContainsAny("read-only", "read only", "readonly"):
 		return store.ReasonReadOnly
-	case a.status >= 500 && a.status != http.StatusNotImplemented, a.status == http.StatusTooManyRequests:
+	case response.status >= 500 && response.status != http.StatusNotImplemented,
+		response.status == http.StatusTooManyRequests:
 		return store.ReasonUnavailable
-	case a.status == http.StatusRequestEntityTooLarge:
+	case response.status == http.StatusRequestEntityTooLarge:
 		return store.ReasonTooLarge
-	case a.status == http.StatusPreconditionFailed:
+	case response.status == http.StatusPreconditionFailed:
 		return store.ReasonDamaged
-	case forbidden, a.isFromKMS():
+	case forbidden, response.isFromKMS():
 		return store.ReasonDenied
-	case a.status < 400 && a.Region != "":
+	case response.status < 400 && response.Region != "":
 		return store.ReasonRegion
-	case a.Code == "":
+	case response.Code == "":
 		return store.ReasonProtocol
 	}
 
 	return store.ReasonOther
 }
 
-// explainRefusal explains the answer of a store.
-func (p storeInfo) explainRefusal(op operation, a *errorResponse) *store.Error {
+// explainRefusal turns the error response of a store into a message with a remedy.
+func (p storeInfo) explainRefusal(op operation, response *errorResponse) *store.Error {
 	host := p.hostName()
 	bucket := p.describeBucket()
-	switch r := p.classifyRefusal(op, a); r {
+	switch reason := p.classifyRefusal(op, response); reason {
 	case store.ReasonNotFound:
 		if op.permission != permissionList {
 			return store.NotFound(host, op.key)
 		}
 	case store.ReasonNoBucket:
-		return newStoreError(r, "create it, or correct "+p.textForKind("store.s3.bucket", "store.azure.containerURL"),
+		return newStoreError(reason,
+			"create it, or correct "+p.textForKind("store.s3.bucket", "store.azure.containerURL"),
 			"%s has no %s", host, bucket)
 	case store.ReasonKey:
-		return p.explainRefusedKey(a)
+		return p.explainRefusedKey(response)
 	case store.ReasonDenied:
-		return newStoreError(r, p.remedyForDenied(op.permission, a), "%s does not allow %s to %s %s (%s)",
-			host, p.describeCaller(), op.verb, bucket, a.statusAndCode())
+		return newStoreError(reason, p.remedyForDenied(op.permission, response), "%s does not allow %s to %s %s (%s)",
+			host, p.describeCaller(), op.verb, bucket, response.statusAndCode())
 	case store.ReasonClock:
-		return newStoreError(r, "synchronize the clocks of the node and of the store",
-			"the clock of this machine %s that of %s", describeSkew(a), host)
+		return newStoreError(reason, "synchronize the clocks of the node and of the store",
+			"the clock of this machine %s that of %s", describeSkew(response), host)
 	case store.ReasonRegion:
-		if safeToQuote.MatchString(a.Region) {
-			return newStoreError(r, "set store.s3.region to "+a.Region,
-				"%s in %s is in the region %s", bucket, host, a.Region)
+		if safeToQuote.MatchString(response.Region) {
+			return newStoreError(reason, "set store.s3.region to "+response.Region,
+				"%s in %s is in the region %s", bucket, host, response.Region)
 		}
 
-		return newStoreError(r, "set store.s3.region to the region of the bucket",
-			"%s refuses the region for %s (%s)", host, bucket, a.statusAndCode())
+		return newStoreError(reason, "set store.s3.region to the region of the bucket",
+			"%s refuses the region for %s (%s)", host, bucket, response.statusAndCode())
 	case store.ReasonFull:
-		return newStoreError(r, "add space or raise the quota, or lower backup.retentionDays",
-			"%s has no space left for %s (%s)", host, bucket, a.statusAndCode())
+		return newStoreError(reason, "add space or raise the quota, or lower backup.retentionDays",
+			"%s has no space left for %s (%s)", host, bucket, response.statusAndCode())
 	case store.ReasonReadOnly:
-		return newStoreError(r, "make it writable, and check its quota",
-			"%s in %s is read-only or disabled (%s)", bucket, host, a.statusAndCode())
+		return newStoreError(reason, "make it writable, and check its quota",
+			"%s in %s is read-only or disabled (%s)", bucket, host, response.statusAndCode())
 	case store.ReasonLocked:
-		if a.Code == "SnapshotsPresent" || a.Code == "LeaseIdMissing" {
-			return newStoreError(r, "delete the snapshots of the blob, or break its lease",
-				"%s in %s has snapshots or a lease (%s)", op.key, host, a.statusAndCode())
+		if response.Code == "SnapshotsPresent" || response.Code == "LeaseIdMissing" {
+			return newStoreError(reason, "delete the snapshots of the blob, or break its lease",
+				"%s in %s has snapshots or a lease (%s)", op.key, host, response.statusAndCode())
 		}
 
-		return newStoreError(r, "keep backup.retentionDays above the period of the lock",
+		return newStoreError(reason, "keep backup.retentionDays above the period of the lock",
 			"%s in %s is protected by a lock", op.key, host)
 	case store.ReasonArchived:
 		return store.Archived(host, op.key)
 	case store.ReasonTooLarge:
-		return newStoreError(r, "raise the size limit of the store or of the proxy before it",
-			"%s refuses the size of an upload (%s)", host, a.statusAndCode())
+		return newStoreError(reason, "raise the size limit of the store or of the proxy before it",
+			"%s refuses the size of an upload (%s)", host, response.statusAndCode())
 	case store.ReasonDamaged:
-		return newStoreError(r, "try again; if it repeats, check the store and the network",
-			"%s changed on its way to or from %s (%s)", op.key, host, a.statusAndCode())
+		return newStoreError(reason, "try again; if it repeats, check the store and the network",
+			"%s changed on its way to or from %s (%s)", op.key, host, response.statusAndCode())
 	case store.ReasonUnavailable:
-		if op.permission == permissionWrite && a.Code == "InternalError" {
+		if op.permission == permissionWrite && response.Code == "InternalError" {
 			// SeaweedFS says no more than this when it is full or read-only.
-			return newStoreError(r,
+			return newStoreError(reason,
 				"check the free space of the store, the quota of the bucket, and that it is not read-only",
-				"%s fails to write to %s (%s)", host, bucket, a.statusAndCode())
+				"%s fails to write to %s (%s)", host, bucket, response.statusAndCode())
 		}
 
-		return newStoreError(r, "check the health of the store",
-			"%s is failing or overloaded (%s)", host, a.statusAndCode())
+		return newStoreError(reason, "check the health of the store",
+			"%s is failing or overloaded (%s)", host, response.statusAndCode())
 	case store.ReasonProtocol:
-		if tlsRequiredText.MatchString(a.text) || a.Code != "" {
-			return newStoreError(r, "write "+p.addressField()+" with https://", "%s requires TLS", host)
+		if tlsRequiredText.MatchString(response.text) || response.Code != "" {
+			return newStoreError(reason, "write "+p.addressField()+" with https://", "%s requires TLS", host)
 		}
 
-		return newStoreError(r, "check the host and the port in "+p.addressField(),
+		return newStoreError(reason, "check the host and the port in "+p.addressField(),
 			"%s does not answer like %s (%s)",
-			host, p.textForKind("an S3 store", "Azure Blob Storage"), a.statusAndCode())
+			host, p.textForKind("an S3 store", "Azure Blob Storage"), response.statusAndCode())
 	default:
-		if a.Code == "NoSuchUpload" || a.Code == "InvalidPart" || a.Code == "InvalidBlockList" {
-			return newStoreError(r,
+		if response.Code == "NoSuchUpload" || response.Code == "InvalidPart" || response.Code == "InvalidBlockList" {
+			return newStoreError(reason,
 				"wait for the upload to start again; if this repeats, check what discards unfinished uploads in "+
 					bucket,
-				"%s no longer has the uploaded parts of %s (%s)", host, op.key, a.statusAndCode())
+				"%s no longer has the uploaded parts of %s (%s)", host, op.key, response.statusAndCode())
 		}
 	}
 
 	return newStoreError(store.ReasonOther, "look for this code in the store's documentation and log",
-		"%s refuses to %s %s (%s)", host, op.verb, bucket, a.statusAndCode())
+		"%s refuses to %s %s (%s)", host, op.verb, bucket, response.statusAndCode())
 }
 
-func (p storeInfo) explainRefusedKey(a *errorResponse) *store.Error {
+func (p storeInfo) explainRefusedKey(response *errorResponse) *store.Error {
 	remedy := "correct " + p.credentialsOrigin()
 	switch {
 	case !p.hasKeys():
 		remedy = "check the cloud identity of the pod's ServiceAccount"
-	case p.whyNotValidSAS(a.date) != "":
+	case p.whyNotValidSAS(response.date) != "":
 		return newStoreError(store.ReasonKey, "put a new SAS token in "+p.credentialsOrigin(),
-			"%s %s", p.describeCaller(), p.whyNotValidSAS(a.date))
-	case a.Code == "InvalidAccessKeyId":
+			"%s %s", p.describeCaller(), p.whyNotValidSAS(response.date))
+	case response.Code == "InvalidAccessKeyId":
 		remedy = "correct AWS_ACCESS_KEY_ID in " + p.credentialsOrigin()
-	case a.Code == "SignatureDoesNotMatch":
+	case response.Code == "SignatureDoesNotMatch":
 		remedy = "correct AWS_SECRET_ACCESS_KEY in " + p.credentialsOrigin()
 	}
 
-	if a.Code == "AuthorizationFailure" {
+	if response.Code == "AuthorizationFailure" {
 		remedy += ", or allow the cluster in the network rules of the storage account"
 	}
 
 	return newStoreError(
-		store.ReasonKey, remedy, "%s refuses %s (%s)", p.hostName(), p.describeCaller(), a.statusAndCode(),
+		store.ReasonKey, remedy, "%s refuses %s (%s)", p.hostName(), p.describeCaller(), response.statusAndCode(),
 	)
 }
 
-func (p storeInfo) remedyForDenied(r permission, a *errorResponse) string {
+func (p storeInfo) remedyForDenied(needed permission, response *errorResponse) string {
 	switch {
-	case a.isFromKMS():
+	case response.isFromKMS():
 		return "enable the KMS key of the bucket, and allow its use; on AWS, grant kms:GenerateDataKey and " +
 			"kms:Decrypt on it to " + p.describeCaller()
 	case p.location.S3 != nil:
-		return "grant " + r.s3 + " to " + p.describeCaller()
-	case a.Code == "AuthorizationSourceIPMismatch":
+		return "grant " + needed.s3 + " to " + p.describeCaller()
+	case response.Code == "AuthorizationSourceIPMismatch":
 		return "put a SAS token that allows the addresses of the cluster in " + p.credentialsOrigin()
 	case p.hasKeys():
 		return "put a SAS token for the container with the permissions r, w, d and l in " + p.credentialsOrigin() +
-			"; this request needs " + r.sas
+			"; this request needs " + needed.sas
 	}
 
 	return "give the identity the role Storage Blob Data Contributor on the container"
 }
 
 // whyNotValidSAS says why the SAS token is not valid at the store's time, or returns "".
-func (p storeInfo) whyNotValidSAS(now time.Time) string {
-	q, _ := url.ParseQuery(p.credentials.SASToken) // a malformed token has no period
+func (p storeInfo) whyNotValidSAS(storeTime time.Time) string {
+	query, _ := url.ParseQuery(p.credentials.SASToken) // a malformed token has no period
 	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", time.DateOnly} {
-		if end, err := time.Parse(layout, q.Get("se")); err == nil && now.After(end) {
+		if end, err := time.Parse(layout, query.Get("se")); err == nil && storeTime.After(end) {
 			return "expired at " + humanize.RFC3339(end)
 		}
 
-		if start, err := time.Parse(layout, q.Get("st")); err == nil && !now.IsZero() && now.Before(start) {
+		if start, err := time.Parse(layout, query.Get("st")); err == nil &&
+			!storeTime.IsZero() &&
+			storeTime.Before(start) {
 			return "is not valid before " + humanize.RFC3339(start)
 		}
 	}
@@ -257,15 +272,16 @@ func (p storeInfo) whyNotValidSAS(now time.Time) string {
 	return ""
 }
 
-// describeSkew is in whole minutes, so that the sentence stays the same.
-func describeSkew(a *errorResponse) string {
-	off := a.clockAhead.Abs().Round(time.Minute)
+// describeSkew says how the local clock differs from the store's, such as "is 20m behind". It rounds to whole minutes,
+// so that the message stays the same from one request to the next.
+func describeSkew(response *errorResponse) string {
+	skew := response.clockAhead.Abs().Round(time.Minute)
 	switch {
-	case off == 0:
+	case skew == 0:
 		return "differs too much from"
-	case a.clockAhead > 0:
-		return fmt.Sprintf("is %s behind", humanize.Age(off))
+	case response.clockAhead > 0:
+		return fmt.Sprintf("is %s behind", humanize.Age(skew))
 	}
 
-	return fmt.Sprintf("is %s ahead of", humanize.Age(off))
+	return fmt.Sprintf("is %s ahead of", humanize.Age(skew))
 }

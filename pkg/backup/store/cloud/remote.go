@@ -38,7 +38,7 @@ type content struct {
 	etag, contentRange string
 }
 
-// strongETag is "" if the store does not tell versions apart.
+// strongETag returns the ETag, or "" if that is missing or weak and so does not identify one version of the object.
 func (c content) strongETag() string {
 	if strings.HasPrefix(c.etag, "W/") {
 		return ""
@@ -62,34 +62,35 @@ func (s *remote) Close() error {
 	return nil
 }
 
-// runRequests runs requests that fail when they stall, and explains their failure.
+// runRequests calls requests with a context in which a request fails after stallTimeout without progress. It turns a
+// failure into a [*store.Error], unless the caller has canceled or the error is a passThroughError.
 func (s *remote) runRequests(
 	ctx context.Context,
 	op operation,
-	silence time.Duration,
+	stallTimeout time.Duration,
 	requests func(context.Context) error,
 ) error {
-	c := &callState{stallTimeout: silence, isListing: op.permission == permissionList}
+	call := &callState{stallTimeout: stallTimeout, isListing: op.permission == permissionList}
 
-	err := requests(context.WithValue(ctx, callKey{}, c))
+	err := requests(context.WithValue(ctx, callKey{}, call))
 	if err == nil {
 		return nil
 	}
 
-	var own passThroughError
+	var passThrough passThroughError
 	switch {
-	case errors.As(err, &own):
-		return own.error
+	case errors.As(err, &passThrough):
+		return passThrough.error
 	case errors.Is(ctx.Err(), context.Canceled):
 		return ctx.Err()
 	case ctx.Err() != nil:
-		return deadlineError{s.explainError(op, c, errors.Join(err, ctx.Err()))}
+		return deadlineError{s.explainError(op, call, errors.Join(err, ctx.Err()))}
 	}
 
-	return s.explainError(op, c, err)
+	return s.explainError(op, call, err)
 }
 
-// runSmallRequests is do with a deadline, for requests about one key that move little data.
+// runSmallRequests checks the key, and calls runRequests with a deadline. It is for requests that move little data.
 func (s *remote) runSmallRequests(ctx context.Context, op operation, requests func(context.Context) error) error {
 	if err := store.CheckKey(op.key); err != nil {
 		return err
@@ -122,14 +123,16 @@ func (s *remote) Put(ctx context.Context, key string, data []byte) error {
 
 func (s *remote) Get(ctx context.Context, key string, limit int64) (data []byte, err error) {
 	err = s.runSmallRequests(ctx, operation{permission: permissionRead, key: key}, func(ctx context.Context) error {
-		c, err := s.backend.getObject(ctx, s.prefix+key, 0, 0)
+		body, err := s.backend.getObject(ctx, s.prefix+key, 0, 0)
 		if err != nil {
 			return err
 		}
-		defer c.Close()
+		defer body.Close()
 
-		if c.length <= limit {
-			if data, err = io.ReadAll(io.LimitReader(c, max(limit, limit+1))); err != nil || int64(len(data)) <= limit {
+		if body.length <= limit {
+			// The stated length can be missing, so one more byte is read. max guards against an overflow.
+			data, err = io.ReadAll(io.LimitReader(body, max(limit, limit+1)))
+			if err != nil || int64(len(data)) <= limit {
 				return err
 			}
 		}
@@ -173,28 +176,31 @@ func (s *remote) Delete(ctx context.Context, key string) error {
 	return err
 }
 
-func (s *remote) List(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
-	whole := store.Query{Prefix: s.prefix + q.Prefix, Folders: q.Folders}
-	if q.StartAfter > q.Prefix {
-		whole.StartAfter = s.prefix + q.StartAfter
+func (s *remote) List(ctx context.Context, query store.Query) iter.Seq2[store.Object, error] {
+	withPrefix := store.Query{Prefix: s.prefix + query.Prefix, Folders: query.Folders}
+	if query.StartAfter > query.Prefix {
+		withPrefix.StartAfter = s.prefix + query.StartAfter
 	}
 
 	return func(yield func(store.Object, error) bool) {
-		err := s.runRequests(ctx, operation{permission: permissionList, key: q.Prefix}, s.limits.stallTimeout,
+		err := s.runRequests(ctx, operation{permission: permissionList, key: query.Prefix}, s.limits.stallTimeout,
 			func(ctx context.Context) error {
-				for o, err := range s.backend.listObjects(ctx, whole) {
+				for object, err := range s.backend.listObjects(ctx, withPrefix) {
 					if err != nil {
 						return err
 					}
 
 					// An object whose key ends with "/" is how some consoles mark a folder.
-					rest, ok := strings.CutPrefix(o.Key, whole.Prefix)
-					if !ok || strings.HasSuffix(o.Key, "/") != q.Folders || (q.Folders && rest == "") {
+					isFolder := strings.HasSuffix(object.Key, "/")
+					rest, hasPrefix := strings.CutPrefix(object.Key, withPrefix.Prefix)
+					isListedFolderItself := query.Folders && rest == ""
+
+					if !hasPrefix || isFolder != query.Folders || isListedFolderItself {
 						continue
 					}
 
-					o.Key = o.Key[len(s.prefix):]
-					if o.Key > q.StartAfter && !yield(o, nil) {
+					object.Key = object.Key[len(s.prefix):]
+					if object.Key > query.StartAfter && !yield(object, nil) {
 						return nil
 					}
 				}

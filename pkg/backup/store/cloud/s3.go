@@ -34,40 +34,40 @@ var addressingStyles = map[string]minio.BucketLookupType{
 	"VirtualHost": minio.BucketLookupDNS,
 }
 
-func newS3(l backup.S3, c backup.Credentials, transport http.RoundTripper, id *identity) (*s3, error) {
+func newS3(location backup.S3, keys backup.Credentials, transport http.RoundTripper, id *identity) (*s3, error) {
 	const field, example = "store.s3.endpoint", "https://s3.example.com:9000"
 
-	u, err := parseAddress(cmp.Or(l.Endpoint, "https://s3.amazonaws.com"), field, example)
+	endpoint, err := parseAddress(cmp.Or(location.Endpoint, "https://s3.amazonaws.com"), field, example)
 	if err != nil {
 		return nil, err
 	}
 
-	style, known := addressingStyles[l.AddressingStyle]
+	style, known := addressingStyles[location.AddressingStyle]
 	switch {
-	case u.Path != "":
+	case endpoint.Path != "":
 		return nil, newInvalidError(field+" has a path",
 			"write "+field+" like "+example+", and the rest in bucket and prefix")
 	case !known:
-		return nil, newInvalidError(fmt.Sprintf("the addressing style %q is unknown", l.AddressingStyle),
+		return nil, newInvalidError(fmt.Sprintf("the addressing style %q is unknown", location.AddressingStyle),
 			"set store.s3.addressingStyle to Auto, Path or VirtualHost")
-	case s3utils.CheckValidBucketName(l.Bucket) != nil:
+	case s3utils.CheckValidBucketName(location.Bucket) != nil:
 		return nil, newInvalidError(
-			fmt.Sprintf("%q is not a valid name for a bucket", l.Bucket), "correct store.s3.bucket",
+			fmt.Sprintf("%q is not a valid name for a bucket", location.Bucket), "correct store.s3.bucket",
 		)
 	}
 
-	keys := credentials.NewStaticV4(c.AccessKeyID, c.SecretAccessKey, c.SessionToken)
-	if c.AccessKeyID == "" {
-		if keys, err = id.awsCredentials(l.Region); err != nil {
+	signer := credentials.NewStaticV4(keys.AccessKeyID, keys.SecretAccessKey, keys.SessionToken)
+	if keys.AccessKeyID == "" {
+		if signer, err = id.awsCredentials(location.Region); err != nil {
 			return nil, err
 		}
 	}
 
-	client, err := minio.NewCore(u.Host, &minio.Options{
-		Creds:        keys,
-		Secure:       u.Scheme == "https",
+	client, err := minio.NewCore(endpoint.Host, &minio.Options{
+		Creds:        signer,
+		Secure:       endpoint.Scheme == "https",
 		Transport:    transport,
-		Region:       l.Region,
+		Region:       location.Region,
 		BucketLookup: style,
 		MaxRetries:   5,
 	})
@@ -77,12 +77,13 @@ func newS3(l backup.S3, c backup.Credentials, transport http.RoundTripper, id *i
 
 	// The client would replace each of Amazon's hosts with its dual-stack name, which the private DNS of a VPC endpoint
 	// and a firewall's list of hosts do not cover.
-	client.SetS3EnableDualstack(strings.Contains(u.Host, "dualstack"))
+	client.SetS3EnableDualstack(strings.Contains(endpoint.Host, "dualstack"))
 
-	return &s3{client: client, bucket: l.Bucket}, nil
+	return &s3{client: client, bucket: location.Bucket}, nil
 }
 
-// The signature covers the MD5 instead of a second hash of the body, which every store accepts.
+// putObject writes an object in one request. The signature covers the MD5 instead of a second hash of the
+// body, which every store accepts.
 func (s *s3) putObject(ctx context.Context, key string, body *partBody) error {
 	_, err := s.client.PutObject(ctx, s.bucket, key, body, body.section.Size(),
 		base64.StdEncoding.EncodeToString(body.md5), "",
@@ -106,11 +107,13 @@ func (s *s3) getObject(ctx context.Context, key string, offset, end int64) (cont
 
 func (s *s3) statObject(ctx context.Context, key string) (store.Object, error) {
 	info, err := s.client.StatObject(ctx, s.bucket, key, minio.StatObjectOptions{})
-	if status := minio.ToErrorResponse(err).StatusCode; (status >= 300 && status < 500) ||
-		isArchiveClass(info.Metadata.Get("X-Amz-Storage-Class")) {
+	status := minio.ToErrorResponse(err).StatusCode
+
+	isRefused := status >= http.StatusMultipleChoices && status < http.StatusInternalServerError
+	if isRefused || isArchiveClass(info.Metadata.Get("X-Amz-Storage-Class")) {
 		// The answer to HEAD has no body, so a missing bucket looks like a missing object, and a wrong
 		// key like a missing right.
-		// It also succeeds for an object that cannot be read.
+		// HEAD also succeeds for an archived object that cannot be read. GET gives the exact answer.
 		body, found, _, err := s.client.GetObject(ctx, s.bucket, key, minio.GetObjectOptions{})
 		if err != nil {
 			return store.Object{}, err
@@ -138,37 +141,48 @@ func (s *s3) deleteObject(ctx context.Context, key string) error {
 	return s.client.RemoveObject(ctx, s.bucket, key, minio.RemoveObjectOptions{})
 }
 
-func (s *s3) listObjects(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
+// listObjects lists with ListObjectsV2, and starts again with version 1 if the store turns out to lack that.
+func (s *s3) listObjects(ctx context.Context, query store.Query) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
-		o := minio.ListObjectsOptions{
-			Prefix:     q.Prefix,
-			StartAfter: keyJustBefore(q.StartAfter),
-			Recursive:  !q.Folders,
+		options := minio.ListObjectsOptions{
+			Prefix:     query.Prefix,
+			StartAfter: keyJustBefore(query.StartAfter),
+			Recursive:  !query.Folders,
 			FetchOwner: new(false),
 			UseV1:      s.listV1.Load(),
 		}
-		for again := true; again; {
-			again = false
-			for info := range s.client.ListObjectsIter(ctx, s.bucket, o) {
-				if !o.UseV1 && lacksListV2(info.Err) {
-					s.listV1.Store(true)
-					o.UseV1 = true
-					again = true
 
-					break
-				}
-
-				if !yield(store.Object{
-					Key:      info.Key,
-					Size:     info.Size,
-					Modified: info.LastModified,
-					Cold:     isArchiveClass(info.StorageClass),
-				}, info.Err) {
-					return
-				}
-			}
+		if needsV1 := s.yieldObjects(ctx, options, yield); needsV1 {
+			options.UseV1 = true
+			s.yieldObjects(ctx, options, yield)
 		}
 	}
+}
+
+// yieldObjects runs one listing. It stops and returns true if that uses ListObjectsV2 and the store lacks it.
+func (s *s3) yieldObjects(
+	ctx context.Context,
+	options minio.ListObjectsOptions,
+	yield func(store.Object, error) bool,
+) (needsV1 bool) {
+	for info := range s.client.ListObjectsIter(ctx, s.bucket, options) {
+		if !options.UseV1 && lacksListV2(info.Err) {
+			s.listV1.Store(true)
+			return true
+		}
+
+		object := store.Object{
+			Key:      info.Key,
+			Size:     info.Size,
+			Modified: info.LastModified,
+			Cold:     isArchiveClass(info.StorageClass),
+		}
+		if !yield(object, info.Err) {
+			break
+		}
+	}
+
+	return false
 }
 
 // keyJustBefore returns a key just before the given one. SeaweedFS skips a whole folder when the listing starts after
@@ -177,8 +191,8 @@ func keyJustBefore(key string) string {
 	return key[:max(0, strings.LastIndexFunc(key, func(r rune) bool { return r > '/' }))]
 }
 
-// lacksListV2 also covers a store that ignores the version: the client reports its first truncated page as
-// NotImplemented, before it yields any object.
+// lacksListV2 reports whether an error means that the store does not know ListObjectsV2. That includes a store that
+// ignores the version: the client reports its first truncated page as NotImplemented, before it yields any object.
 func lacksListV2(err error) bool {
 	e := minio.ToErrorResponse(err)
 	return e.Code == minio.NotImplemented || e.StatusCode == http.StatusNotImplemented
@@ -186,55 +200,67 @@ func lacksListV2(err error) bool {
 
 func (s *s3) abortUploads(ctx context.Context, prefix string, before time.Time) (int, error) {
 	var aborted int
-	for key, id := "", ""; ; {
-		page, err := s.client.ListMultipartUploads(ctx, s.bucket, prefix, key, id, "", 1000)
+	for keyMarker, idMarker := "", ""; ; {
+		page, err := s.client.ListMultipartUploads(ctx, s.bucket, prefix, keyMarker, idMarker, "", 1000)
 		if code := minio.ToErrorResponse(err).Code; code == minio.NotImplemented || code == minio.NoSuchUpload {
 			return aborted, nil
 		} else if err != nil {
 			return aborted, err
 		}
 
-		for _, u := range page.Uploads {
-			if !s.isUploadIdle(ctx, u, before) {
+		for _, upload := range page.Uploads {
+			if !s.isUploadIdle(ctx, upload, before) {
 				continue
 			}
 
-			if err := s.abortUpload(ctx, u.Key, u.UploadID); err == nil {
+			if err := s.abortUpload(ctx, upload.Key, upload.UploadID); err == nil {
 				aborted++
 			} else if minio.ToErrorResponse(err).Code != minio.NoSuchUpload {
 				return aborted, err
 			}
 		}
 
-		if !page.IsTruncated || (page.NextKeyMarker == key && page.NextUploadIDMarker == id) {
+		if !page.IsTruncated || (page.NextKeyMarker == keyMarker && page.NextUploadIDMarker == idMarker) {
 			return aborted, nil
 		}
 
-		key = page.NextKeyMarker
-		id = page.NextUploadIDMarker
+		keyMarker = page.NextKeyMarker
+		idMarker = page.NextUploadIDMarker
 	}
 }
 
-// isUploadIdle reports whether an upload has got no part since a time. One of unknown age can be running: SeaweedFS
-// tells only the times of its parts. If the store or the key cannot list those, the upload gets six more days.
-func (s *s3) isUploadIdle(ctx context.Context, u minio.ObjectMultipartInfo, since time.Time) bool {
-	for marker := 0; u.Initiated.Before(since); {
-		page, err := s.client.ListObjectParts(ctx, s.bucket, u.Key, u.UploadID, marker, 1000)
-		switch {
-		case err != nil:
-			return !u.Initiated.IsZero() && u.Initiated.Before(since.AddDate(0, 0, -6))
-		case slices.ContainsFunc(page.ObjectParts, func(p minio.ObjectPart) bool {
-			return !p.LastModified.Before(since)
-		}):
+// isUploadIdle reports whether a multipart upload has got no part since a time. An upload without a start time and
+// without parts may be running: SeaweedFS reports only the times of the parts. If the parts cannot be listed, because
+// of the store or of missing rights, the upload must have begun six days earlier.
+func (s *s3) isUploadIdle(ctx context.Context, upload minio.ObjectMultipartInfo, since time.Time) bool {
+	const extraDaysIfUnlisted, partsPerPage = 6, 1000
+
+	if !upload.Initiated.Before(since) {
+		return false
+	}
+
+	hasStartTime := !upload.Initiated.IsZero()
+	isRecent := func(part minio.ObjectPart) bool { return !part.LastModified.Before(since) }
+
+	marker := 0
+	for {
+		page, err := s.client.ListObjectParts(ctx, s.bucket, upload.Key, upload.UploadID, marker, partsPerPage)
+		if err != nil {
+			return hasStartTime && upload.Initiated.Before(since.AddDate(0, 0, -extraDaysIfUnlisted))
+		}
+
+		if slices.ContainsFunc(page.ObjectParts, isRecent) {
 			return false
-		case !page.IsTruncated || page.NextPartNumberMarker <= marker:
-			return !u.Initiated.IsZero() || marker+len(page.ObjectParts) > 0
+		}
+
+		if isLastPage := !page.IsTruncated || page.NextPartNumberMarker <= marker; isLastPage {
+			hasParts := marker+len(page.ObjectParts) > 0
+
+			return hasStartTime || hasParts
 		}
 
 		marker = page.NextPartNumberMarker
 	}
-
-	return false
 }
 
 func (s *s3) beginUpload(ctx context.Context, key string) (string, error) {

@@ -25,6 +25,7 @@ import (
 
 const connectTimeout = 10 * time.Second
 
+// newTransport returns an HTTP transport that trusts the system's CAs and ca, and uses the proxies of the environment.
 func newTransport(ca string, getenv func(string) string) (*http.Transport, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	if ca != "" {
@@ -33,7 +34,8 @@ func newTransport(ca string, getenv func(string) string) (*http.Transport, error
 			return nil, err
 		}
 
-		if config.RootCAs, err = x509.SystemCertPool(); err != nil {
+		config.RootCAs, err = x509.SystemCertPool()
+		if err != nil {
 			config.RootCAs = x509.NewCertPool()
 		}
 
@@ -94,29 +96,32 @@ var errStalled = errors.New("stalled")
 // stallDetector aborts a request on which no byte moves, and notes its outcome in the [call].
 type stallDetector struct{ next http.RoundTripper }
 
-func (w stallDetector) RoundTrip(r *http.Request) (*http.Response, error) {
-	c, ok := r.Context().Value(callKey{}).(*callState)
+// RoundTrip sends a request under a watchdog timer. Every read of the request's or the response's body restarts that
+// timer, and the request is canceled when it fires.
+func (w stallDetector) RoundTrip(request *http.Request) (*http.Response, error) {
+	call, ok := request.Context().Value(callKey{}).(*callState)
 	if !ok {
-		c = &callState{stallTimeout: defaultLimits.stallTimeout}
+		call = &callState{stallTimeout: defaultLimits.stallTimeout}
 	}
 
-	caller := r.Context()
-	ctx, cancel := context.WithCancelCause(caller)
-	watchdog := time.AfterFunc(c.stallTimeout, func() { cancel(errStalled) })
+	callerCtx := request.Context()
+	ctx, cancel := context.WithCancelCause(callerCtx)
+	watchdog := time.AfterFunc(call.stallTimeout, func() { cancel(errStalled) })
 
-	r = r.Clone(ctx)
-	sent := &requestBody{ReadCloser: r.Body, onProgress: func() { watchdog.Reset(c.stallTimeout) }}
-	if r.Body != nil && r.Body != http.NoBody {
-		r.Body = sent
+	request = request.Clone(ctx)
+	body := &requestBody{ReadCloser: request.Body, onProgress: func() { watchdog.Reset(call.stallTimeout) }}
+	if request.Body != nil && request.Body != http.NoBody {
+		request.Body = body
 	}
 
-	if r.ContentLength > 1<<20 {
-		// Otherwise a refusal can look like a broken connection.
-		r.Header.Set("Expect", "100-continue")
+	const largeBodyBytes = 1 << 20
+	if request.ContentLength > largeBodyBytes {
+		// The store can then refuse before the body is sent. A later refusal can look like a broken connection.
+		request.Header.Set("Expect", "100-continue")
 	}
 
-	resp, err := w.next.RoundTrip(r)
-	sent.stopWatching(err != nil || resp.StatusCode >= 300)
+	resp, err := w.next.RoundTrip(request)
+	body.stopWatching(err != nil || resp.StatusCode >= 300)
 	watchdog.Stop()
 
 	if err != nil {
@@ -124,9 +129,9 @@ func (w stallDetector) RoundTrip(r *http.Request) (*http.Response, error) {
 			err = errStalled
 		}
 
-		if caller.Err() == nil {
-			c.refusal = nil
-			c.failure = err
+		if callerCtx.Err() == nil {
+			call.refusal = nil
+			call.failure = err
 		}
 
 		cancel(nil)
@@ -134,14 +139,14 @@ func (w stallDetector) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 
-	c.refusal = nil
+	call.refusal = nil
+	call.failure = nil
 
-	c.failure = nil
-	resp.Body = &responseBody{ReadCloser: resp.Body, ctx: ctx, cancel: cancel, watchdog: watchdog, call: c}
+	resp.Body = &responseBody{ReadCloser: resp.Body, ctx: ctx, cancel: cancel, watchdog: watchdog, call: call}
 	if resp.StatusCode >= 300 {
 		//nolint:forbidigo // compared with the clock that the clients sign with
-		c.refusal = readErrorResponse(resp, time.Now())
-	} else if c.isListing && !r.URL.Query().Has("location") {
+		call.refusal = readErrorResponse(resp, time.Now())
+	} else if call.isListing && !request.URL.Query().Has("location") {
 		return requireListing(resp), nil
 	}
 
@@ -166,27 +171,28 @@ func requireListing(resp *http.Response) *http.Response {
 	return resp
 }
 
-// readErrorResponse leaves the body readable for the client.
+// readErrorResponse parses the response to a refused request. It leaves the body readable for the client.
 func readErrorResponse(resp *http.Response, now time.Time) *errorResponse {
 	body, _ := io.ReadAll(io.LimitReader(resp.Body, 64<<10)) // the status is enough if the body is cut short
 	_ = resp.Body.Close()
 
 	resp.Body = io.NopCloser(bytes.NewReader(body))
-	a := &errorResponse{status: resp.StatusCode}
-	if xml.Unmarshal(body, a) != nil {
-		a.text = string(body[:min(len(body), 1<<10)])
+	response := &errorResponse{status: resp.StatusCode}
+	if xml.Unmarshal(body, response) != nil {
+		response.text = string(body[:min(len(body), 1<<10)])
 	}
 
-	a.Code = cmp.Or(a.Code, resp.Header.Get("X-Ms-Error-Code"), resp.Header.Get("X-Minio-Error-Code"))
-	a.Region = cmp.Or(a.Region, resp.Header.Get("X-Amz-Bucket-Region"))
+	response.Code = cmp.Or(response.Code, resp.Header.Get("X-Ms-Error-Code"), resp.Header.Get("X-Minio-Error-Code"))
+	response.Region = cmp.Or(response.Region, resp.Header.Get("X-Amz-Bucket-Region"))
 	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
-		a.date = date
-		a.clockAhead = date.Sub(now)
+		response.date = date
+		response.clockAhead = date.Sub(now)
 	}
 
-	return a
+	return response
 }
 
+// requestBody calls onProgress after each read, so that an upload that advances does not count as stalled.
 type requestBody struct {
 	io.ReadCloser
 	mu         sync.Mutex
@@ -208,8 +214,8 @@ func (b *requestBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// stopWatching ends the watch. net/http can still read the body of a failed request, while the client
-// rewinds it for a retry.
+// stopWatching ends the calls of onProgress. If the request has failed, further reads fail too: net/http can still read
+// the body of a failed request while the client rewinds it for a retry.
 func (b *requestBody) stopWatching(failed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -36,12 +36,13 @@ func (s *remote) Upload(ctx context.Context, key string, from io.ReaderAt, size 
 	return s.ResumeUpload(ctx, key, from, size, noJournal{}, progress)
 }
 
+// ResumeUpload implements [store.Resumer]. An object that fits into one part is written in one request.
 func (s *remote) ResumeUpload(
 	ctx context.Context,
 	key string,
 	from io.ReaderAt,
 	size int64,
-	j store.Journal,
+	journal store.Journal,
 	progress store.Progress,
 ) error {
 	if err := store.CheckKey(key); err != nil {
@@ -49,67 +50,85 @@ func (s *remote) ResumeUpload(
 	}
 
 	op := operation{permission: permissionWrite, key: key}
+	meter := &progressMeter{progress: progress}
 
-	m := &progressMeter{progress: progress}
-	each := partSize(size, s.limits.partSize)
-	if size <= each {
+	partBytes := partSize(size, s.limits.partSize)
+	if size <= partBytes {
 		return s.runRequests(ctx, op, s.limits.stallTimeout, func(ctx context.Context) error {
-			return sendPart(from, 0, size, m, func(p *partBody) error {
-				return s.backend.putObject(ctx, s.prefix+key, p)
+			return sendPart(from, 0, size, meter, func(body *partBody) error {
+				return s.backend.putObject(ctx, s.prefix+key, body)
 			})
 		})
 	}
 
-	id, _ := j.Recorded()
-	if id == "" {
-		err := s.runSmallRequests(ctx, op, func(ctx context.Context) (err error) {
-			id, err = s.backend.beginUpload(ctx, s.prefix+key)
-			return err
-		})
-		if err = cmp.Or(err, j.Begin(id)); err != nil {
-			return err
-		}
+	uploadID, err := s.beginOrContinueUpload(ctx, op, journal)
+	if err != nil {
+		return err
 	}
 
-	tags, err := transferParts(ctx, size, each, j, m, func(ctx context.Context, p store.Part) (tag string, err error) {
-		err = sendPart(from, p.Offset, p.Bytes, m, func(body *partBody) error {
-			return s.retryTransient(ctx, m.totalBytes, func() error {
+	uploadPart := func(ctx context.Context, part store.Part) (tag string, err error) {
+		err = sendPart(from, part.Offset, part.Bytes, meter, func(body *partBody) error {
+			return s.retryTransient(ctx, meter.totalBytes, func() error {
 				body.seekToStart()
 
 				return s.runRequests(ctx, op, s.limits.stallTimeout, func(ctx context.Context) (err error) {
-					tag, err = s.backend.putPart(ctx, s.prefix+key, id, int(p.Offset/each), body)
+					tag, err = s.backend.putPart(ctx, s.prefix+key, uploadID, int(part.Offset/partBytes), body)
 					return err
 				})
 			})
 		})
 
 		return tag, err
-	})
+	}
+
+	tags, err := transferParts(ctx, size, partBytes, journal, meter, uploadPart)
 	if err == nil {
-		patience := s.limits.assemblyTimeout + time.Duration(size/joinRate)*time.Second
-		err = s.runRequests(ctx, op, patience, func(ctx context.Context) error {
-			return s.backend.finishUpload(ctx, s.prefix+key, id, tags)
+		joinTimeout := s.limits.assemblyTimeout + time.Duration(size/joinRate)*time.Second
+		err = s.runRequests(ctx, op, joinTimeout, func(ctx context.Context) error {
+			return s.backend.finishUpload(ctx, s.prefix+key, uploadID, tags)
 		})
 	}
 
-	if err != nil && ctx.Err() == nil && s.mustRestartUpload(ctx, key, j, err) {
+	if err != nil && ctx.Err() == nil && s.mustRestartUpload(ctx, key, journal, err) {
 		ctx, cancel := context.WithTimeout(ctx, abortTimeout)
 		defer cancel()
-		_, _ = j.Begin(""), s.backend.abortUpload(ctx, s.prefix+key, id) // AbortUploads finds what is left
+
+		_ = journal.Begin("")
+		_ = s.backend.abortUpload(ctx, s.prefix+key, uploadID) // If this fails, AbortUploads finds what is left.
 	}
 
 	return err
 }
 
-// mustRestartUpload reports whether an upload that has failed must start again. In a full store, its parts would
-// keep log backups out.
-func (s *remote) mustRestartUpload(ctx context.Context, key string, j store.Journal, err error) bool {
+// beginOrContinueUpload returns the ID of the upload in the journal. If there is none, it begins and records one.
+func (s *remote) beginOrContinueUpload(ctx context.Context, op operation, journal store.Journal) (string, error) {
+	uploadID, _ := journal.Recorded()
+	if uploadID != "" {
+		return uploadID, nil
+	}
+
+	storeErr := s.runSmallRequests(ctx, op, func(ctx context.Context) (err error) {
+		uploadID, err = s.backend.beginUpload(ctx, s.prefix+op.key)
+		return err
+	})
+	journalErr := journal.Begin(uploadID) // The journal is reset also if the store has refused.
+
+	return uploadID, cmp.Or(storeErr, journalErr)
+}
+
+// mustRestartUpload reports whether the parts of a failed upload must be discarded, so that the next attempt starts
+// from the beginning. In a full store, they would take the space that log backups need.
+func (s *remote) mustRestartUpload(ctx context.Context, key string, journal store.Journal, err error) bool {
 	switch store.ReasonOf(err) {
 	case store.ReasonOther, store.ReasonNotFound, store.ReasonFull, store.ReasonTooLarge, store.ReasonLocked:
 		return true
-	default: // some stores have no clear answer when they are full, or have lost an upload
+	default:
+		// Some stores give no clear error when they are full, or have lost an upload. So a failure counts as a refusal
+		// if the store responds to another request.
 		_, err = s.Stat(ctx, key)
-		return (err == nil || errors.Is(err, store.ErrNotFound)) && j.Refused() >= maxRefusals
+		storeResponds := err == nil || errors.Is(err, store.ErrNotFound)
+
+		return storeResponds && journal.Refused() >= maxRefusals
 	}
 }
 
@@ -123,22 +142,23 @@ type partBody struct {
 	readErr       error
 }
 
-// sendPart passes a part to put. A failure to read the source takes precedence over what the client makes of it.
-func sendPart(from io.ReaderAt, offset, size int64, m *progressMeter, put func(*partBody) error) error {
-	p := &partBody{section: io.NewSectionReader(from, offset, size), meter: m}
+// sendPart computes the MD5 of size bytes of from at offset, and passes those bytes to put. If reading the source
+// fails, it returns that error, and not the one that the client derives from it.
+func sendPart(from io.ReaderAt, offset, size int64, meter *progressMeter, put func(*partBody) error) error {
+	body := &partBody{section: io.NewSectionReader(from, offset, size), meter: meter}
 	sum := md5.New()
-	if _, err := io.CopyN(sum, p.section, size); errors.Is(err, io.EOF) {
+	if _, err := io.CopyN(sum, body.section, size); errors.Is(err, io.EOF) {
 		return passThroughError{fmt.Errorf("the source has fewer than %d bytes: %w", offset+size, io.ErrUnexpectedEOF)}
 	} else if err != nil {
 		return passThroughError{err}
 	}
 
-	p.md5 = sum.Sum(nil)
-	p.seekToStart()
+	body.md5 = sum.Sum(nil)
+	body.seekToStart()
 
-	err := put(p)
-	if err != nil && p.readErr != nil {
-		return passThroughError{p.readErr}
+	err := put(body)
+	if err != nil && body.readErr != nil {
+		return passThroughError{body.readErr}
 	}
 
 	return err

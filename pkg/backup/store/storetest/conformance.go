@@ -158,7 +158,8 @@ func checkBadKeys(t *testing.T, s store.Store) {
 	}
 }
 
-// A listing that ends early without an error makes backups look deleted.
+// checkCanceledContext checks that a canceled context gives an error. A listing that ends early without an error makes
+// backups look deleted.
 func checkCanceledContext(t *testing.T, s store.Store) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -191,11 +192,10 @@ func checkTransfers(t *testing.T, s store.Store, large int) {
 
 		var got bytes.Buffer
 		n, err := s.Download(t.Context(), key, &got, progress)
-		if want := int64(size); err != nil ||
-			n != want ||
-			seen != want ||
-			uploaded != want ||
-			!bytes.Equal(got.Bytes(), data) {
+		want := int64(size)
+		areCountsRight := n == want && seen == want && uploaded == want
+
+		if err != nil || !areCountsRight || !bytes.Equal(got.Bytes(), data) {
 			t.Errorf("%d bytes: %d came back, %v; progress ended at %d and %d", size, n, err, uploaded, seen)
 		}
 	}
@@ -218,9 +218,8 @@ func checkFailedUpload(t *testing.T, s store.Store, large int) {
 			t.Errorf("%d bytes from a broken disk: %v", size, err)
 		}
 
-		if err := s.Upload(
-			t.Context(), "a", bytes.NewReader(make([]byte, 10)), size, nil,
-		); !errors.Is(err, io.ErrUnexpectedEOF) {
+		shortSource := bytes.NewReader(make([]byte, 10))
+		if err := s.Upload(t.Context(), "a", shortSource, size, nil); !errors.Is(err, io.ErrUnexpectedEOF) {
 			t.Errorf("%d bytes from a source of 10: %v", size, err)
 		}
 	}

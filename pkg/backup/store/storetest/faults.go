@@ -125,11 +125,13 @@ func (m *Memory) finishRequest(op Op, key string) error {
 	return nil
 }
 
+func (f Faults) isCold(key string) bool { return f.Cold != nil && f.Cold(key) }
+
 // applyToPage returns a page as the faults show it.
 func (f Faults) applyToPage(page []store.Object) []store.Object {
 	page = slices.DeleteFunc(page, func(o store.Object) bool { return f.Unlisted != nil && f.Unlisted(o.Key) })
 	for i := range page {
-		page[i].Cold = f.Cold != nil && f.Cold(page[i].Key)
+		page[i].Cold = f.isCold(page[i].Key)
 	}
 
 	if f.Unordered {
@@ -145,7 +147,7 @@ func (m *Memory) countRequest(op Op, size int64) (delay time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := &m.requests
-	*map[Op]*int{
+	counters := map[Op]*int{
 		OpPut:      &r.Put,
 		OpGet:      &r.Get,
 		OpUpload:   &r.Upload,
@@ -154,7 +156,8 @@ func (m *Memory) countRequest(op Op, size int64) (delay time.Duration) {
 		OpList:     &r.List,
 		OpDelete:   &r.Delete,
 		OpAbort:    &r.Abort,
-	}[op]++
+	}
+	*counters[op]++
 
 	if rate := m.faults.BytesPerSecond; rate > 0 {
 		delay = time.Duration(float64(size) / float64(rate) * float64(time.Second))
@@ -165,6 +168,9 @@ func (m *Memory) countRequest(op Op, size int64) (delay time.Duration) {
 
 func (f Faults) errorFor(op Op, key string, exists bool) error {
 	deletes := op == OpDelete || op == OpAbort
+
+	writes := op == OpPut || op == OpUpload
+	reads := op == OpGet || op == OpDownload || op == OpStat
 	switch {
 	case f.Down:
 		return &store.Error{
@@ -172,7 +178,7 @@ func (f Faults) errorFor(op Op, key string, exists bool) error {
 			Message: Host + " refuses the connection",
 			Remedy:  "start the store",
 		}
-	case f.ReadOnly && (deletes || op == OpPut || op == OpUpload):
+	case f.ReadOnly && (deletes || writes):
 		return &store.Error{
 			Reason:  store.ReasonReadOnly,
 			Message: Host + " is read-only",
@@ -184,9 +190,9 @@ func (f Faults) errorFor(op Op, key string, exists bool) error {
 			Message: Host + " does not allow the key to delete",
 			Remedy:  "grant the right",
 		}
-	case f.RefuseOverwrites && exists && (op == OpPut || op == OpUpload):
+	case f.RefuseOverwrites && exists && writes:
 		return &store.Error{Reason: store.ReasonLocked, Message: key + " in " + Host + " is protected by a lock"}
-	case f.Cold != nil && exists && (op == OpGet || op == OpDownload || op == OpStat) && f.Cold(key):
+	case reads && exists && f.isCold(key):
 		return store.Archived(Host, key)
 	case f.Before != nil:
 		return f.Before(op, key)

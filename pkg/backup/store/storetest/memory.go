@@ -213,29 +213,29 @@ func (m *Memory) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 	}
 }
 
-func (m *Memory) listPage(q store.Query) (page []store.Object, more bool) {
+func (m *Memory) listPage(query store.Query) (page []store.Object, more bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
 	keys := m.sortedKeys()
-	first, _ := slices.BinarySearch(keys, max(q.Prefix, q.StartAfter))
+	first, _ := slices.BinarySearch(keys, max(query.Prefix, query.StartAfter))
 	for _, key := range keys[first:] {
-		rest, ok := strings.CutPrefix(key, q.Prefix)
+		rest, ok := strings.CutPrefix(key, query.Prefix)
 		if !ok {
 			break
 		}
 
-		o := store.Object{Key: key, Size: m.reportedSize(m.objects[key]), Modified: m.objects[key].modified}
-		if q.Folders {
+		object := store.Object{Key: key, Size: m.reportedSize(m.objects[key]), Modified: m.objects[key].modified}
+		if query.Folders {
 			name, _, inFolder := strings.Cut(rest, "/")
 			if !inFolder {
 				continue
 			}
 
-			o = store.Object{Key: q.Prefix + name + "/"}
+			object = store.Object{Key: query.Prefix + name + "/"}
 		}
 
-		if o.Key <= q.StartAfter {
+		if object.Key <= query.StartAfter {
 			continue
 		}
 
@@ -243,8 +243,8 @@ func (m *Memory) listPage(q store.Query) (page []store.Object, more bool) {
 			return page, true
 		}
 
-		page = append(page, o)
-		q.StartAfter = o.Key
+		page = append(page, object)
+		query.StartAfter = object.Key
 	}
 
 	return page, false
