@@ -18,9 +18,12 @@ type Starter func(stdin, stdout *os.File) (wait func() string, kill func(), err 
 // Child runs transfers in one child process. It starts the process with the first transfer, and ends it when idle.
 type Child struct {
 	start Starter
-	// idleTimeout is how long the process stays without work, silence how long it can be silent with work, and grace
-	// how long a canceled transfer is waited for.
-	idleTimeout, responseTimeout, cancelGracePeriod time.Duration
+	// idleTimeout is how long the process stays without work.
+	idleTimeout time.Duration
+	// responseTimeout is how long the process can send no reply about a transfer before it is killed.
+	responseTimeout time.Duration
+	// cancelGracePeriod is how long the caller waits for a canceled transfer to end.
+	cancelGracePeriod time.Duration
 
 	mu              sync.Mutex
 	current         *process
@@ -30,7 +33,7 @@ type Child struct {
 	closed          bool
 }
 
-// NewChild starts no process yet.
+// NewChild returns a Child that has not started its process yet.
 func NewChild(start Starter) *Child {
 	return &Child{
 		start:             start,
@@ -53,7 +56,7 @@ func (c *Child) Close() {
 	c.stopProcessLocked()
 }
 
-// stopProcessLocked needs c.mu.
+// stopProcessLocked tells the current process to exit, if there is one. The caller holds c.mu.
 func (c *Child) stopProcessLocked() {
 	if c.idleTimer != nil {
 		c.idleTimer.Stop()
@@ -65,6 +68,8 @@ func (c *Child) stopProcessLocked() {
 	}
 }
 
+// acquireProcess returns the process, which it starts if needed, and the ID for a new transfer. Unless it fails, the
+// caller must call releaseProcess.
 func (c *Child) acquireProcess() (*process, uint64, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -88,11 +93,13 @@ func (c *Child) acquireProcess() (*process, uint64, error) {
 	return c.current, c.lastID, nil
 }
 
+// releaseProcess notes that a transfer has ended. After the last one it starts the timer that stops an idle process.
 func (c *Child) releaseProcess() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	if c.activeTransfers--; c.activeTransfers > 0 || c.closed {
+	c.activeTransfers--
+	if c.activeTransfers > 0 || c.closed {
 		return
 	}
 
@@ -110,48 +117,56 @@ func (c *Child) releaseProcess() {
 	})
 }
 
-func (c *Child) runTransfer(ctx context.Context, r request, progress store.Progress) (Content, error) {
+// runTransfer sends a request to the child process, passes its progress on, and waits for its result. It kills a
+// process that stops replying.
+func (c *Child) runTransfer(ctx context.Context, transfer request, progress store.Progress) (Content, error) {
 	if err := ctx.Err(); err != nil {
 		return Content{}, err
 	}
 
-	p, id, err := c.acquireProcess()
+	proc, id, err := c.acquireProcess()
 	if err != nil {
 		return Content{}, err
 	}
 	defer c.releaseProcess()
-	r.ID = id
-	replies, forget := p.submitRequest(ctx, r)
+
+	transfer.ID = id
+	replies, forget := proc.submitRequest(ctx, transfer)
 	defer forget()
 
-	limit := time.NewTimer(c.responseTimeout)
-	defer limit.Stop()
+	timeout := time.NewTimer(c.responseTimeout)
+	defer timeout.Stop()
 
-	for canceled := ctx.Done(); ; {
+	canceled := ctx.Done()
+	inGracePeriod := false
+
+	for {
 		select {
 		case <-canceled:
-			canceled = nil
-			limit.Reset(c.cancelGracePeriod)
-		case <-limit.C:
+			canceled = nil // This case must not be chosen again.
+			inGracePeriod = true
+
+			timeout.Reset(c.cancelGracePeriod)
+		case <-timeout.C:
 			if ctx.Err() != nil {
 				return Content{}, ctx.Err()
 			}
 
-			p.killNow()
+			proc.killNow()
 
 			return Content{}, errors.New("the transfer process stopped responding and was killed")
-		case answer := <-replies:
-			progress.Report(answer.Done)
+		case latest := <-replies:
+			progress.Report(latest.Done)
 
 			switch {
-			case answer.Finished && answer.Failure == nil:
-				return answer.Content, nil
-			case answer.Finished && ctx.Err() != nil:
+			case latest.Finished && latest.Failure == nil:
+				return latest.Content, nil
+			case latest.Finished && ctx.Err() != nil:
 				return Content{}, ctx.Err()
-			case answer.Finished:
-				return Content{}, answer.Failure
-			case canceled != nil || ctx.Done() == nil:
-				limit.Reset(c.responseTimeout)
+			case latest.Finished:
+				return Content{}, latest.Failure
+			case !inGracePeriod:
+				timeout.Reset(c.responseTimeout)
 			}
 		}
 	}

@@ -28,32 +28,33 @@ type Direct struct{ Store store.Store }
 
 // Upload implements [Mover].
 func (d Direct) Upload(ctx context.Context, file, key string, progress store.Progress) (Content, error) {
-	f, err := os.Open(file)
+	source, err := os.Open(file)
 	if err != nil {
 		return Content{}, err
 	}
 
-	defer func() { _ = f.Close() }()
+	defer func() { _ = source.Close() }()
 
-	before, err := f.Stat()
+	before, err := source.Stat()
 	if err != nil {
 		return Content{}, err
 	}
 
 	size := before.Size()
-	defer dropCache(f, size)
+	defer dropCache(source, size)
 
-	j := readJournal(file, fmt.Sprintln("upload", key, size, before.ModTime().UnixNano()), f, false)
-	if r, ok := d.Store.(store.Resumer); ok {
-		err = r.ResumeUpload(ctx, key, f, size, j, progress)
+	journal := readJournal(file, fmt.Sprintln("upload", key, size, before.ModTime().UnixNano()), source, false)
+	if resumer, ok := d.Store.(store.Resumer); ok {
+		err = resumer.ResumeUpload(ctx, key, source, size, journal, progress)
 	} else {
-		err = d.Store.Upload(ctx, key, f, size, progress)
+		err = d.Store.Upload(ctx, key, source, size, progress)
 	}
 
-	// An answer can get lost, now or in an earlier attempt, and an immutable store refuses the second write.
-	failure, doubtful := errors.AsType[*store.Error](err)
+	// The object can be in the store despite an error: a response can get lost, now or in an earlier attempt, and an
+	// immutable store refuses the second write. The upload counts if the stored object has the file's checksum.
+	storeErr, mayHaveArrived := errors.AsType[*store.Error](err)
 	var storedSum string
-	if doubtful {
+	if mayHaveArrived {
 		storedSum, err = d.checksumInStore(ctx, key, size, err)
 	}
 
@@ -61,18 +62,21 @@ func (d Direct) Upload(ctx context.Context, file, key string, progress store.Pro
 		return Content{}, err
 	}
 
-	sum, err := j.hashUpTo(ctx, size)
+	sum, err := journal.hashUpTo(ctx, size)
 	if err != nil {
 		return Content{}, err
 	}
 
-	if doubtful && sum != storedSum {
-		return Content{}, failure
+	if mayHaveArrived && sum != storedSum {
+		return Content{}, storeErr
 	}
 
-	if after, err := f.Stat(); err != nil {
+	after, err := source.Stat()
+	if err != nil {
 		return Content{}, err
-	} else if after.Size() != size || !after.ModTime().Equal(before.ModTime()) {
+	}
+
+	if after.Size() != size || !after.ModTime().Equal(before.ModTime()) {
 		return Content{}, fmt.Errorf("%s changed during its upload", file)
 	}
 
@@ -81,7 +85,7 @@ func (d Direct) Upload(ctx context.Context, file, key string, progress store.Pro
 		return Content{}, err
 	}
 
-	_ = os.Remove(j.path) // or it goes with the file
+	_ = os.Remove(journal.path) // If this fails, the journal is deleted with the file.
 
 	if stored.Size != size {
 		return Content{}, &store.Error{
@@ -94,11 +98,11 @@ func (d Direct) Upload(ctx context.Context, file, key string, progress store.Pro
 	return Content{Bytes: size, SHA256: sum}, nil
 }
 
-// checksumInStore reads the SHA-256 of an object. It returns otherwise unless the store shows the object
+// checksumInStore downloads an object and returns its SHA-256. It returns uploadErr unless the store has the object
 // with that size.
-func (d Direct) checksumInStore(ctx context.Context, key string, size int64, otherwise error) (string, error) {
+func (d Direct) checksumInStore(ctx context.Context, key string, size int64, uploadErr error) (string, error) {
 	if o, err := d.Store.Stat(ctx, key); err != nil || o.Size != size {
-		return "", otherwise
+		return "", uploadErr
 	}
 
 	sum := sha256.New()
@@ -109,35 +113,49 @@ func (d Direct) checksumInStore(ctx context.Context, key string, size int64, oth
 
 // Download implements [Mover].
 func (d Direct) Download(ctx context.Context, key, file string, want Content, progress store.Progress) error {
+	// A file of the right size is treated as a partial download. Its journal decides how much of it is kept.
 	if info, err := os.Stat(file); err == nil && info.Size() == want.Bytes {
-		_ = os.Rename(file, file+PartialSuffix) // its journal decides what it is worth
+		_ = os.Rename(file, file+PartialSuffix)
 	}
 
-	f, err := os.OpenFile(file+PartialSuffix, os.O_RDWR|os.O_CREATE, 0o600)
+	partial, err := os.OpenFile(file+PartialSuffix, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
 
-	j := readJournal(file, fmt.Sprintln("download", key, want), f, true)
-	sum, err := d.downloadToFile(ctx, key, want.Bytes, j, progress)
+	journal := readJournal(file, fmt.Sprintln("download", key, want), partial, true)
+
+	sum, err := d.downloadToFile(ctx, key, want.Bytes, journal, progress)
 	if err == nil && want.SHA256 != "" && sum != want.SHA256 {
 		err = newDamagedError("%s is damaged: its SHA-256 is not that of the file that was uploaded", key)
 	}
 
-	if err = cmp.Or(err, f.Close(), ctx.Err()); err == nil {
-		return os.Rename(f.Name(), file)
+	closeErr := partial.Close()
+
+	err = cmp.Or(err, closeErr, ctx.Err())
+	if err == nil {
+		return os.Rename(partial.Name(), file)
 	}
 
-	// The parts stay after a cancellation or an outage. A bad object makes them useless, and a full
-	// volume needs their space.
-	failure, ofStore := errors.AsType[*store.Error](err)
-	if len(j.parts) == 0 ||
-		(ctx.Err() == nil &&
-			(!ofStore || failure.Reason == store.ReasonDamaged || failure.Reason == store.ReasonNotFound)) {
-		_, _ = os.Remove(j.path), os.Remove(f.Name()) // the next download replaces them
+	if len(journal.parts) == 0 || !isWorthResuming(ctx, err) {
+		// If a removal fails, the next download replaces the file.
+		_ = os.Remove(journal.path)
+		_ = os.Remove(partial.Name())
 	}
 
 	return err
+}
+
+// isWorthResuming reports whether to keep the parts of a download that has failed with err. They stay after a
+// cancellation or an outage of the store. A bad object makes them useless, and a full volume needs their space.
+func isWorthResuming(ctx context.Context, err error) bool {
+	if ctx.Err() != nil {
+		return true
+	}
+
+	storeErr, isFromStore := errors.AsType[*store.Error](err)
+
+	return isFromStore && storeErr.Reason != store.ReasonDamaged && storeErr.Reason != store.ReasonNotFound
 }
 
 // downloadToFile fills the file of a journal, in ranges or else as one stream, and returns its SHA-256.
@@ -145,34 +163,35 @@ func (d Direct) downloadToFile(
 	ctx context.Context,
 	key string,
 	size int64,
-	j *journal,
+	journal *journal,
 	progress store.Progress,
 ) (string, error) {
-	if r, ok := d.Store.(store.Resumer); ok && size > store.PartBytes {
-		if err := r.ResumeDownload(ctx, key, j.data, size, j, progress); err == nil {
-			return j.hashUpTo(ctx, size)
+	if resumer, ok := d.Store.(store.Resumer); ok && size > store.PartBytes {
+		if err := resumer.ResumeDownload(ctx, key, journal.data, size, journal, progress); err == nil {
+			return journal.hashUpTo(ctx, size)
 		} else if !errors.Is(err, store.ErrNoRanges) {
 			return "", err
 		}
 	}
 
-	if _, err := os.Stat(j.path); err == nil {
-		if err := j.Begin(""); err != nil {
+	// The stream overwrites the file, so the parts of an earlier attempt must be forgotten.
+	if _, err := os.Stat(journal.path); err == nil {
+		if err := journal.Begin(""); err != nil {
 			return "", err
 		}
 	}
 
-	w := &spoolWriter{file: j.data, sum: sha256.New(), maxBytes: size}
-	switch _, err := d.Store.Download(ctx, key, w, progress); {
+	writer := &spoolWriter{file: journal.data, sum: sha256.New(), maxBytes: size}
+	switch _, err := d.Store.Download(ctx, key, writer, progress); {
 	case errors.Is(err, errTooLong):
 		return "", newDamagedError("%s is damaged: it has more than the %d bytes that were uploaded", key, size)
 	case err != nil:
 		return "", err
-	case w.written < size:
-		return "", newDamagedError("%s is cut short: it has %d of %d bytes", key, w.written, size)
+	case writer.written < size:
+		return "", newDamagedError("%s is cut short: it has %d of %d bytes", key, writer.written, size)
 	}
 
-	return hex.EncodeToString(w.sum.Sum(nil)), errors.Join(j.data.Truncate(size), w.syncAndDropCache())
+	return hex.EncodeToString(writer.sum.Sum(nil)), errors.Join(journal.data.Truncate(size), writer.syncAndDropCache())
 }
 
 func newDamagedError(format string, args ...any) error {

@@ -29,8 +29,8 @@ type journalRecord struct {
 	Refusals int        `json:"refusals,omitempty"`
 }
 
-// journal is a [store.Journal] in a file that only grows. A line that is lost costs one part. It also hashes the data
-// just behind the transfer, while the pages are in the cache, and then drops them.
+// journal is a [store.Journal] in an append-only file. If a line is lost, one part is transferred again. It also
+// computes the SHA-256 of the data just behind the transfer, while the pages are in the cache, and then drops them.
 type journal struct {
 	path       string
 	data       *os.File
@@ -44,47 +44,63 @@ type journal struct {
 	sum     hash.Hash
 }
 
-// readJournal returns an empty journal unless the one of a file is about the subject, and data has its parts.
-func readJournal(file, subject string, data *os.File, download bool) *journal {
+// readJournal returns the journal of a file's transfer. subject identifies the transfer. The journal is empty if the
+// recorded one is about another subject, or does not fit the file data.
+func readJournal(file, subject string, data *os.File, isDownload bool) *journal {
 	j := &journal{
 		path:       file + JournalSuffix,
 		data:       data,
-		isDownload: download,
+		isDownload: isDownload,
 		sum:        sha256.New(),
 		parts:      map[int64]store.Part{},
 	}
-
 	j.last.Subject = fmt.Sprintf("%.12x", sha256.Sum256([]byte(subject)))
-	f, err := os.Open(j.path)
+
+	journalFile, err := os.Open(j.path)
 	if err != nil {
 		return j
 	}
 
-	defer func() { _ = f.Close() }()
+	defer func() { _ = journalFile.Close() }()
 
-	var end int64
-	for lines := bufio.NewScanner(f); lines.Scan(); {
-		var r journalRecord
-		if json.Unmarshal(lines.Bytes(), &r) != nil ||
-			r.Subject != j.last.Subject ||
-			(j.last.Session != "" && r.Session != j.last.Session) {
-			continue
-		}
+	recordedEnd := j.loadRecords(journalFile)
 
-		j.last = r
-		end = max(end, r.Hashed, r.Part.Offset+r.Part.Bytes)
-		if r.Part.Bytes > 0 {
-			j.parts[r.Part.Offset] = r.Part
-		}
-	}
-
-	if info, err := data.Stat(); err != nil ||
-		info.Size() < end ||
-		(j.last.Hashed != 0 && j.sum.(encoding.BinaryUnmarshaler).UnmarshalBinary(j.last.Sum) != nil) {
+	info, err := data.Stat()
+	if err != nil || info.Size() < recordedEnd || !j.restoreHashState() {
 		j.resetToSession("")
 	}
 
 	return j
+}
+
+// loadRecords reads the lines of the journal's subject and first session, and returns the highest offset that they
+// mention. It skips damaged lines.
+func (j *journal) loadRecords(from io.Reader) (end int64) {
+	for lines := bufio.NewScanner(from); lines.Scan(); {
+		var record journalRecord
+		if json.Unmarshal(lines.Bytes(), &record) != nil {
+			continue
+		}
+
+		isOtherSession := j.last.Session != "" && record.Session != j.last.Session
+		if record.Subject != j.last.Subject || isOtherSession {
+			continue
+		}
+
+		j.last = record
+		end = max(end, record.Hashed, record.Part.Offset+record.Part.Bytes)
+
+		if record.Part.Bytes > 0 {
+			j.parts[record.Part.Offset] = record.Part
+		}
+	}
+
+	return end
+}
+
+// restoreHashState continues the SHA-256 from the last record. It returns false if that state is damaged.
+func (j *journal) restoreHashState() bool {
+	return j.last.Hashed == 0 || j.sum.(encoding.BinaryUnmarshaler).UnmarshalBinary(j.last.Sum) == nil
 }
 
 func (j *journal) resetToSession(session string) {
@@ -93,8 +109,8 @@ func (j *journal) resetToSession(session string) {
 	clear(j.parts)
 }
 
-// writeLastRecord appends the last record. Only a download fails without it: an upload must work on a full volume,
-// which it frees.
+// writeLastRecord appends j.last to the journal's file, which it opens with the additional flags. It reports a failure
+// only for a download. An upload must work on a full volume, because it is what frees the space.
 func (j *journal) writeLastRecord(flags int) error {
 	f, err := os.OpenFile(j.path, os.O_WRONLY|os.O_APPEND|flags, 0o600)
 	if err == nil {
@@ -112,7 +128,8 @@ func (j *journal) Recorded() (string, map[int64]store.Part) {
 	return j.last.Session, maps.Clone(j.parts)
 }
 
-// Begin is durable before any data changes, so that no old line describes new bytes.
+// Begin implements [store.Journal]. It makes the new session durable before it empties the file of a download, so that
+// no old line describes new bytes.
 func (j *journal) Begin(session string) error {
 	j.resetToSession(session)
 
@@ -130,7 +147,9 @@ func (j *journal) Refused() int {
 	return j.last.Refusals
 }
 
-func (j *journal) Add(ctx context.Context, p store.Part) error {
+// Add implements [store.Journal]. It also hashes the parts that now follow the hashed data without a gap.
+func (j *journal) Add(ctx context.Context, part store.Part) error {
+	// A downloaded part must be on disk before the journal says that it is.
 	if j.isDownload {
 		if err := j.data.Sync(); err != nil {
 			return err
@@ -138,49 +157,49 @@ func (j *journal) Add(ctx context.Context, p store.Part) error {
 	}
 
 	j.mu.Lock()
-	j.parts[p.Offset] = p
-	j.last.Part = p
+	j.parts[part.Offset] = part
+	j.last.Part = part
 	j.last.Refusals = 0
-
 	err := j.writeLastRecord(0)
-	end := j.last.Hashed
-	for j.parts[end].Bytes > 0 {
-		end += j.parts[end].Bytes
+
+	contiguousEnd := j.last.Hashed
+	for j.parts[contiguousEnd].Bytes > 0 {
+		contiguousEnd += j.parts[contiguousEnd].Bytes
 	}
 
 	j.mu.Unlock()
 
 	if err == nil {
-		_, err = j.hashUpTo(ctx, end)
+		_, err = j.hashUpTo(ctx, contiguousEnd)
 	}
 
 	return err
 }
 
-// hashUpTo continues the SHA-256 up to an offset, part by part.
+// hashUpTo continues the SHA-256 of the data up to the offset end, part by part, and returns it in hexadecimal digits.
 func (j *journal) hashUpTo(ctx context.Context, end int64) (string, error) {
 	j.hashing.Lock()
 	defer j.hashing.Unlock()
 
-	for at := j.last.Hashed; at < end && ctx.Err() == nil; {
+	for offset := j.last.Hashed; offset < end && ctx.Err() == nil; {
 		j.mu.Lock()
-		n := min(max(j.parts[at].Bytes, store.PartBytes), end-at)
+		length := min(max(j.parts[offset].Bytes, store.PartBytes), end-offset)
 		j.mu.Unlock()
 
 		sum, err := j.sum.(hash.Cloner).Clone() // a read that fails must leave no trace
 		if err == nil {
-			_, err = io.CopyN(sum, io.NewSectionReader(j.data, at, n), n)
+			_, err = io.CopyN(sum, io.NewSectionReader(j.data, offset, length), length)
 		}
 
 		if err != nil {
 			return "", fmt.Errorf("cannot read the file for its checksum: %w", err)
 		}
 
-		at += n
-		dropCache(j.data, at)
+		offset += length
+		dropCache(j.data, offset)
 		j.mu.Lock()
 		j.sum = sum
-		j.last.Hashed = at
+		j.last.Hashed = offset
 		j.last.Sum, _ = sum.(encoding.BinaryMarshaler).MarshalBinary() // cannot fail
 		j.mu.Unlock()
 	}

@@ -28,6 +28,7 @@ type mailbox struct {
 	last    reply
 }
 
+// replaceReply puts a reply into the mailbox in place of an unread one. It ignores replies after the final one.
 func (m *mailbox) replaceReply(r reply) {
 	if m.last.Finished {
 		return
@@ -60,8 +61,10 @@ func startProcess(start Starter) (*process, error) {
 
 	wait, kill, err := start(childIn, childOut)
 	if err != nil {
-		_, _ = stdin.Close(), stdout.Close()
-		// Not wrapped: a missing program must not look like a missing file of the spool.
+		_ = stdin.Close()
+		_ = stdout.Close()
+
+		// The error is not wrapped, because a missing program must not look like a missing file of the spool.
 		return nil, fmt.Errorf("cannot start the transfer process: %s", err.Error())
 	}
 
@@ -99,21 +102,21 @@ func (p *process) receiveReplies(stdout *os.File, wait func() string) {
 	}
 }
 
-// submitRequest sends a request, and its cancellation when ctx ends. It does not block, even if the child
-// does not read.
-func (p *process) submitRequest(ctx context.Context, r request) (replies <-chan reply, forget func()) {
-	m := &mailbox{replies: make(chan reply, 1)}
+// submitRequest sends a request, and its cancellation when ctx ends. It does not block, even if the child does not
+// read. The caller must call forget when it no longer reads the replies.
+func (p *process) submitRequest(ctx context.Context, transfer request) (replies <-chan reply, forget func()) {
+	box := &mailbox{replies: make(chan reply, 1)}
 	p.mu.Lock()
 
-	p.mailboxes[r.ID] = m
+	p.mailboxes[transfer.ID] = box
 	if p.exit != nil {
-		m.replaceReply(reply{Finished: true, Failure: p.exit})
+		box.replaceReply(reply{Finished: true, Failure: p.exit})
 	}
 
 	p.mu.Unlock()
 	forgotten := make(chan struct{})
 	go func() {
-		p.sendRequest(r)
+		p.sendRequest(transfer)
 
 		select {
 		case <-ctx.Done():
@@ -121,15 +124,15 @@ func (p *process) submitRequest(ctx context.Context, r request) (replies <-chan 
 		}
 
 		if ctx.Err() != nil {
-			p.sendRequest(request{ID: r.ID, Action: actionCancel})
+			p.sendRequest(request{ID: transfer.ID, Action: actionCancel})
 		}
 	}()
 
-	return m.replies, func() {
+	return box.replies, func() {
 		close(forgotten)
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		delete(p.mailboxes, r.ID)
+		delete(p.mailboxes, transfer.ID)
 	}
 }
 
@@ -146,7 +149,7 @@ func (p *process) isStopped() bool {
 	return p.stopped
 }
 
-// closeInput ends the child's input, at which it exits. One that does not is killed.
+// closeInput closes the child's standard input, which makes it exit. A child that does not exit in time is killed.
 func (p *process) closeInput() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

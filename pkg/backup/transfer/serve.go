@@ -43,6 +43,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, open Opener) error 
 	}
 }
 
+// server is the state of one call of [Serve].
 type server struct {
 	open      Opener
 	target    target
@@ -54,31 +55,33 @@ type server struct {
 	running map[uint64]context.CancelFunc
 }
 
-func (s *server) handleRequest(ctx context.Context, r request) {
-	if r.Action == actionCancel {
-		s.cancelTransfer(r.ID)
+// handleRequest cancels a transfer, or starts one in the background. It reuses the open store if the
+// target is the same.
+func (s *server) handleRequest(ctx context.Context, incoming request) {
+	if incoming.Action == actionCancel {
+		s.cancelTransfer(incoming.ID)
 		return
 	}
 
-	if s.store == nil || !reflect.DeepEqual(r.Target, s.target) {
-		opened, err := s.open(r.Target.Location, r.Target.Credentials)
+	if s.store == nil || !reflect.DeepEqual(incoming.Target, s.target) {
+		opened, err := s.open(incoming.Target.Location, incoming.Target.Credentials)
 		if err != nil {
-			s.sendReply(reply{ID: r.ID, Finished: true, Failure: toChildError(err)})
+			s.sendReply(reply{ID: incoming.ID, Finished: true, Failure: toChildError(err)})
 			return
 		}
 
 		s.store = opened
-		s.target = r.Target
+		s.target = incoming.Target
 	}
 
 	ctx, cancel := context.WithCancel(ctx)
 	s.mu.Lock()
-	s.running[r.ID] = cancel
+	s.running[incoming.ID] = cancel
 	s.mu.Unlock()
 	mover := Direct{s.store}
 	s.transfers.Go(func() {
-		defer s.cancelTransfer(r.ID)
-		s.runTransfer(ctx, mover, r)
+		defer s.cancelTransfer(incoming.ID)
+		s.runTransfer(ctx, mover, incoming)
 	})
 }
 
@@ -92,19 +95,30 @@ func (s *server) cancelTransfer(id uint64) {
 	}
 }
 
-func (s *server) runTransfer(ctx context.Context, mover Mover, r request) {
-	var done atomic.Int64
+// runTransfer carries out one transfer. It sends the progress to the parent once a second, and at last the result.
+func (s *server) runTransfer(ctx context.Context, mover Mover, transfer request) {
+	var bytesDone atomic.Int64
 	result := make(chan reply, 1)
 	go func() {
 		var content Content
-		err := fmt.Errorf("the action %q is unknown", r.Action)
-		if r.Action == actionUpload {
-			content, err = mover.Upload(ctx, r.File, r.Key, done.Store)
-		} else if r.Action == actionDownload {
-			err = mover.Download(ctx, r.Key, r.File, r.Want, done.Store)
+		var err error
+
+		switch transfer.Action {
+		case actionUpload:
+			content, err = mover.Upload(ctx, transfer.File, transfer.Key, bytesDone.Store)
+		case actionDownload:
+			err = mover.Download(ctx, transfer.Key, transfer.File, transfer.Want, bytesDone.Store)
+		default:
+			err = fmt.Errorf("the action %q is unknown", transfer.Action)
 		}
 
-		result <- reply{ID: r.ID, Done: done.Load(), Finished: true, Content: content, Failure: toChildError(err)}
+		result <- reply{
+			ID:       transfer.ID,
+			Done:     bytesDone.Load(),
+			Finished: true,
+			Content:  content,
+			Failure:  toChildError(err),
+		}
 	}()
 	tick := time.NewTicker(reportInterval)
 	defer tick.Stop()
@@ -112,7 +126,7 @@ func (s *server) runTransfer(ctx context.Context, mover Mover, r request) {
 	for {
 		select {
 		case <-tick.C:
-			s.sendReply(reply{ID: r.ID, Done: done.Load()})
+			s.sendReply(reply{ID: transfer.ID, Done: bytesDone.Load()})
 		case last := <-result:
 			s.sendReply(last)
 			return
@@ -126,6 +140,7 @@ func (s *server) sendReply(r reply) {
 	_ = s.out.Encode(r) // fails only when the parent is gone, and then the input ends
 }
 
+// waitForTransfers waits until all transfers have ended, but for at most exitGracePeriod.
 func (s *server) waitForTransfers() {
 	ended := make(chan struct{})
 	go func() {
