@@ -33,7 +33,7 @@ type Choice struct {
 	LeftOut, Damaged []string
 }
 
-// Choose looks at files, and at all files in folders and their subfolders.
+// Choose finds the possible backups among the files at paths, including those in folders and their subfolders.
 func Choose(paths []string) (Choice, error) {
 	var found []string
 	for _, p := range paths {
@@ -62,7 +62,7 @@ func Choose(paths []string) (Choice, error) {
 	return c, nil
 }
 
-// filesAt follows links to files, and skips what file managers and file systems put into folders.
+// filesAt returns path if it is a file, or all files below it if it is a folder. It follows links to files.
 func filesAt(path string) (found []string, _ error) {
 	switch info, err := os.Stat(path); {
 	case err != nil:
@@ -77,15 +77,12 @@ func filesAt(path string) (found []string, _ error) {
 
 	entries, err := os.ReadDir(path)
 	for _, e := range entries {
-		name := strings.ToLower(e.Name())
-		if strings.HasPrefix(name, ".") ||
-			slices.Contains([]string{
-				"thumbs.db", "desktop.ini", "lost+found", "$recycle.bin", "system volume information",
-			}, name) {
+		if isHiddenOrSystemFile(e.Name()) {
 			continue
 		}
 
 		entry := filepath.Join(path, e.Name())
+		// Within a folder, pipes, devices and links to folders are skipped.
 		if info, err := os.Stat(entry); err == nil && !e.IsDir() && !info.Mode().IsRegular() {
 			continue
 		}
@@ -101,6 +98,15 @@ func filesAt(path string) (found []string, _ error) {
 	return found, err
 }
 
+// isHiddenOrSystemFile reports whether a name is one of those that file managers and file systems put into folders.
+func isHiddenOrSystemFile(name string) bool {
+	name = strings.ToLower(name)
+	systemFiles := []string{"thumbs.db", "desktop.ini", "lost+found", "$recycle.bin", "system volume information"}
+
+	return strings.HasPrefix(name, ".") || slices.Contains(systemFiles, name)
+}
+
+// addFile reads both ends of a file, and records it as a possible backup, as left out, or as damaged.
 func (c *Choice) addFile(path string) error {
 	f, err := os.Open(path) //nolint:gosec // the user's own file
 	if err != nil {
@@ -116,11 +122,12 @@ func (c *Choice) addFile(path string) error {
 
 	size := info.Size()
 	head := make([]byte, min(size, filekind.HeadBytes))
-
 	tail := make([]byte, min(size, filekind.TailBytes))
 	_, headErr := f.ReadAt(head, 0)
-	if _, err = f.ReadAt(tail, size-int64(len(tail))); errors.Join(headErr, err) != nil {
-		return fmt.Errorf("read %s: %w", path, errors.Join(headErr, err))
+	_, tailErr := f.ReadAt(tail, size-int64(len(tail)))
+
+	if err := errors.Join(headErr, tailErr); err != nil {
+		return fmt.Errorf("read %s: %w", path, err)
 	}
 
 	switch kind := filekind.Of(head); {
@@ -166,8 +173,10 @@ var ErrChanged = errors.New("it has changed since the command started")
 // readUnchanged fills b from an offset, and fails if the file has changed by then.
 func (l *Local) readUnchanged(f *os.File, b []byte, offset int64) error {
 	_, err := f.ReadAt(b, offset)
-	if now, failure := f.Stat(); errors.Is(err, io.EOF) ||
-		(failure == nil && (now.Size() != l.Bytes || !now.ModTime().Equal(l.info.ModTime()))) {
+	now, statErr := f.Stat()
+	hasChanged := statErr == nil && (now.Size() != l.Bytes || !now.ModTime().Equal(l.info.ModTime()))
+
+	if errors.Is(err, io.EOF) || hasChanged {
 		err = ErrChanged
 	}
 

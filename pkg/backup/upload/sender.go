@@ -50,133 +50,149 @@ func (s *Sender) Send(ctx context.Context, exec Exec, owner string) error {
 	return s.runSession(ctx, exec, owner, math.MaxInt64)
 }
 
+// runSession runs one session with the receiver, and sends each file up to the offset until.
 func (s *Sender) runSession(ctx context.Context, exec Exec, owner string, until int64) error {
-	q := Request{ID: s.ID, Owner: owner}
+	request := Request{ID: s.ID, Owner: owner}
 	for _, f := range s.Files {
-		q.Files = append(q.Files, f.File)
+		request.Files = append(request.Files, f.File)
 	}
 
-	c := openSession(ctx, exec)
-	if err := json.NewEncoder(c).Encode(q); err != nil {
-		return c.waitForResult(err)
+	session := openSession(ctx, exec)
+	if err := json.NewEncoder(session).Encode(request); err != nil {
+		return session.waitForResult(err)
 	}
 
 	var first Reply
 	select {
-	case first = <-c.firstReply:
-	case <-c.ended:
-		return cmp.Or(c.err, errEnded)
+	case first = <-session.firstReply:
+	case <-session.ended:
+		return cmp.Or(session.err, errEnded)
 	}
 
-	from, err := s.findResumePoints(c, first.Held)
+	resumePoints, err := s.findResumePoints(session, first.Held)
 	if err == nil {
-		err = s.sendFiles(c, from, until)
+		err = s.sendFiles(session, resumePoints, until)
 	}
 
-	err = c.waitForResult(err)
-	// The receiver has checked its later marks against the pieces.
-	for i, m := range from {
-		if later, ok := c.held[i]; ok && later != first.Held[i] {
-			m = later
+	err = session.waitForResult(err)
+
+	// A mark that the receiver has reported later is verified too, because it has checked each piece's CRC.
+	for i, mark := range resumePoints {
+		if later, ok := session.held[i]; ok && later != first.Held[i] {
+			mark = later
 		}
 
-		s.verifiedMarks[i] = m
+		s.verifiedMarks[i] = mark
 	}
 
 	return err
 }
 
-// findResumePoints returns where each file continues: at the receiver's mark if the file begins with those bytes,
-// and otherwise at its start.
-func (s *Sender) findResumePoints(w io.Writer, held map[int]Mark) ([]Mark, error) {
+// findResumePoints returns where each file continues: at the mark that the receiver holds if the local file begins with
+// those bytes, and otherwise at its start. While it reads, it writes empty lines so that the receiver keeps waiting.
+func (s *Sender) findResumePoints(receiver io.Writer, held map[int]Mark) ([]Mark, error) {
 	s.Comparing.Store(true)
 	defer s.Comparing.Store(false)
 
-	from := make([]Mark, len(s.Files))
-	found := int64(0)
+	keepAlive := func(Mark, int) error {
+		_, err := io.WriteString(receiver, "\n")
+		return err
+	}
+
+	resumePoints := make([]Mark, len(s.Files))
+	foundBytes := int64(0)
+
 	for i := range s.Files {
-		m := s.verifiedMarks[i]
-		if m.Received > held[i].Received {
-			m = Mark{}
+		start := s.verifiedMarks[i]
+		if start.Received > held[i].Received {
+			start = Mark{}
 		}
 
-		m, err := s.readPieces(i, m, min(held[i].Received, s.Files[i].Bytes), func(Mark, int) error {
-			_, err := io.WriteString(w, "\n")
-			return err
-		})
+		local, err := s.readPieces(i, start, min(held[i].Received, s.Files[i].Bytes), keepAlive)
 		if err != nil {
 			return nil, err
 		}
 
-		if m == held[i] {
-			from[i], found = m, found+m.Received
+		if local == held[i] {
+			resumePoints[i] = local
+			foundBytes += local.Received
 		} else {
 			s.Restarted.Store(true)
 		}
 	}
 
-	s.Found.Store(found)
-	s.Reached.Store(found)
+	s.Found.Store(foundBytes)
+	s.Reached.Store(foundBytes)
 
-	return from, nil
+	return resumePoints, nil
 }
 
-func (s *Sender) sendFiles(w io.Writer, from []Mark, until int64) error {
+// sendFiles sends the message [Start], then each file from its resume point up to the offset until, and at last the
+// empty header that ends the pieces.
+func (s *Sender) sendFiles(receiver io.Writer, resumePoints []Mark, until int64) error {
 	var start Start
-	for _, m := range from {
-		start.From = append(start.From, m.Received)
+	for _, mark := range resumePoints {
+		start.From = append(start.From, mark.Received)
 	}
 
-	if err := json.NewEncoder(w).Encode(start); err != nil {
+	if err := json.NewEncoder(receiver).Encode(start); err != nil {
 		return err
 	}
 
 	for i := range s.Files {
-		_, err := s.readPieces(i, from[i], min(until, s.Files[i].Bytes), func(after Mark, n int) error {
-			PieceHeader{
-				File:  uint32(i),
-				Bytes: uint32(n),
-				CRC:   after.CRC,
-			}.Put(
-				s.buffer,
-			) //nolint:gosec // at most MaxFiles and PieceBytes
-			written, err := w.Write(s.buffer[:HeaderBytes+n])
-			s.Sent.Add(int64(max(written-HeaderBytes, 0)))
-			s.Reached.Add(int64(max(written-HeaderBytes, 0)))
+		sendPiece := func(after Mark, pieceBytes int) error {
+			//nolint:gosec // at most MaxFiles and PieceBytes
+			header := PieceHeader{File: uint32(i), Bytes: uint32(pieceBytes), CRC: after.CRC}
+			header.Put(s.buffer)
+
+			written, err := receiver.Write(s.buffer[:HeaderBytes+pieceBytes])
+			fileBytes := int64(max(written-HeaderBytes, 0))
+			s.Sent.Add(fileBytes)
+			s.Reached.Add(fileBytes)
 
 			return err
-		})
-		if err != nil {
+		}
+
+		if _, err := s.readPieces(i, resumePoints[i], min(until, s.Files[i].Bytes), sendPiece); err != nil {
 			return err
 		}
 	}
 
-	_, err := w.Write(make([]byte, HeaderBytes))
+	_, err := receiver.Write(make([]byte, HeaderBytes))
 
 	return err
 }
 
-// readPieces reads a file from a mark up to an offset. When each is called, the buffer has a piece of n bytes
-// after room for its header.
-func (s *Sender) readPieces(i int, m Mark, until int64, each func(after Mark, n int) error) (Mark, error) {
-	if m.Received >= until {
-		return m, nil
+// readPieces reads the file with an index from a mark up to the offset until, and returns the mark that it has reached.
+// It calls handle for each piece, which is then in s.buffer after room for its header.
+func (s *Sender) readPieces(
+	index int,
+	mark Mark,
+	until int64,
+	handle func(after Mark, pieceBytes int) error,
+) (Mark, error) {
+	if mark.Received >= until {
+		return mark, nil
 	}
 
-	f, err := os.Open(s.Files[i].Path)
+	file, err := os.Open(s.Files[index].Path)
 	if err != nil {
-		return m, &FileError{err}
+		return mark, &FileError{err}
 	}
 
-	defer func() { _ = f.Close() }()
+	defer func() { _ = file.Close() }()
 
-	for m.Received < until && err == nil {
-		piece := s.buffer[HeaderBytes : HeaderBytes+min(until-m.Received, PieceBytes)]
-		if err = s.Files[i].readUnchanged(f, piece, m.Received); err == nil {
-			m = m.Extend(piece)
-			err = each(m, len(piece))
+	for mark.Received < until {
+		piece := s.buffer[HeaderBytes : HeaderBytes+min(until-mark.Received, PieceBytes)]
+		if err := s.Files[index].readUnchanged(file, piece, mark.Received); err != nil {
+			return mark, err
+		}
+
+		mark = mark.Extend(piece)
+		if err := handle(mark, len(piece)); err != nil {
+			return mark, err
 		}
 	}
 
-	return m, err
+	return mark, nil
 }

@@ -19,7 +19,7 @@ var (
 	errEnded      = errors.New("the connection has ended")
 )
 
-// session is the sender's end.
+// session is the sender's end of one run of the receiver. What is written to it goes to the receiver's standard input.
 type session struct {
 	io.Writer
 	// firstReply gets the first reply. ended is closed after the last one, and then held and err may be read.
@@ -30,7 +30,7 @@ type session struct {
 	stop       context.CancelCauseFunc
 }
 
-// openSession starts the receiver. The caller must call wait.
+// openSession starts the receiver, and reads its replies in the background. The caller must call waitForResult.
 func openSession(ctx context.Context, exec Exec) *session {
 	ctx, stop := context.WithCancelCause(ctx)
 	stdin, requests := io.Pipe()
@@ -54,42 +54,44 @@ func openSession(ctx context.Context, exec Exec) *session {
 	return s
 }
 
-// readReplies returns nil after the reply Done.
+// readReplies records the receiver's marks until the session ends. It returns nil after the reply Done. It stops the
+// session if no reply arrives for the time [Silence].
 func (s *session) readReplies(replies io.Reader) error {
-	silence := time.AfterFunc(Silence, func() { s.stop(errNoResponse) })
-	defer silence.Stop()
+	watchdog := time.AfterFunc(Silence, func() { s.stop(errNoResponse) })
+	defer watchdog.Stop()
 
-	for d, first := json.NewDecoder(replies), true; ; first = false {
-		var r Reply
-		switch err := d.Decode(&r); {
+	decoder := json.NewDecoder(replies)
+	for isFirst := true; ; isFirst = false {
+		var reply Reply
+		switch err := decoder.Decode(&reply); {
 		case errors.Is(err, io.EOF):
 			return errEnded
 		case err != nil:
 			return err
-		case r.Refusal != nil:
-			return r.Refusal
-		case r.Done:
+		case reply.Refusal != nil:
+			return reply.Refusal
+		case reply.Done:
 			return nil
-		case first:
-			s.firstReply <- r
+		case isFirst:
+			s.firstReply <- reply
 		}
 
-		silence.Reset(Silence)
+		watchdog.Reset(Silence)
 
-		for i, m := range r.Held {
+		for i, m := range reply.Held {
 			s.held[i] = m
 		}
 	}
 }
 
-// waitForResult returns the result of the session. failure is that of its writing side; unless it is about a file,
-// the replies explain it.
-func (s *session) waitForResult(failure error) error {
-	if _, local := errors.AsType[*FileError](failure); local {
-		s.stop(failure)
+// waitForResult waits until the session has ended, and returns its result. writeErr is the error of the sending side,
+// or nil. It is returned only if it is about a local file; any other one is better explained by the replies.
+func (s *session) waitForResult(writeErr error) error {
+	if _, isLocal := errors.AsType[*FileError](writeErr); isLocal {
+		s.stop(writeErr)
 		<-s.ended
 
-		return failure
+		return writeErr
 	}
 
 	<-s.ended
