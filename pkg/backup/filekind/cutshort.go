@@ -20,14 +20,15 @@ const (
 // Format, and has no mark for the end of a set near its end. Compressed backups have no documented format, and never
 // count. Neither does a file that is filled up with so many empty blocks that the mark can lie before its tail.
 func CutShort(head, tail []byte, size int64) bool {
-	padded := size%smallestBlock == 0 && len(tail)-len(bytes.TrimRight(tail, "\x00")) >= TailBytes/2
-	if len(head) < blockHeader ||
-		!bytes.HasPrefix(head, []byte("TAPE")) ||
-		padded ||
-		bytes.Contains(tail, []byte("ESET")) {
+	isTapeFormat := len(head) >= blockHeader && bytes.HasPrefix(head, []byte("TAPE"))
+	trailingZeros := len(tail) - len(bytes.TrimRight(tail, "\x00"))
+	isPadded := size%smallestBlock == 0 && trailingZeros >= TailBytes/2
+
+	if !isTapeFormat || isPadded || bytes.Contains(tail, []byte("ESET")) {
 		return false
 	}
 
+	// The first block is valid if the XOR of all words of its header is zero.
 	var sum uint16
 	for at := 0; at < blockHeader; at += 2 {
 		sum ^= binary.LittleEndian.Uint16(head[at:])

@@ -90,6 +90,7 @@ func kindOfZip(head []byte) Kind {
 	return Zip
 }
 
+// kindOfText returns WebPage, Script or Text for a file in UTF-8 or UTF-16, and Unknown if it has control characters.
 func kindOfText(head []byte) Kind {
 	text := bytes.TrimPrefix(head, []byte("\xef\xbb\xbf"))
 	if rest, ok := bytes.CutPrefix(head, []byte("\xff\xfe")); ok {
