@@ -44,8 +44,8 @@ func NewCertificateTask(data map[string][]byte) (ag.CertificateTask, error) {
 		}
 	}
 
-	certificateFile := recognize(data[certificateKey])
-	keyFile := recognize(data[privateKeyKey])
+	certificateFile := recognizeFile(data[certificateKey])
+	keyFile := recognizeFile(data[privateKeyKey])
 	if err := checkFormats(certificateFile, keyFile); err != nil {
 		return ag.CertificateTask{}, err
 	}
@@ -55,7 +55,7 @@ func NewCertificateTask(data map[string][]byte) (ag.CertificateTask, error) {
 		return ag.CertificateTask{}, err
 	}
 
-	certificate, err := chooseCertificate(certificateFile.certificates, keyFile.key.modulus(password))
+	certificate, err := chooseCertificate(certificateFile.certificates, keyFile.key.decryptModulus(password))
 	if err != nil {
 		return ag.CertificateTask{}, err
 	}

@@ -181,7 +181,7 @@ func FuzzNewCertificateTask_GivesOnlyCleanFiles(f *testing.F) {
 	f.Add([]byte(sample("ca.pem")+sample("first.pem")), key, []byte(asUTF16(mark+certfiles.Password)))
 	f.Add(certificate, key[:30], []byte("x"))
 
-	modulus := pvk(key).modulus(certfiles.Password)
+	modulus := pvk(key).decryptModulus(certfiles.Password)
 
 	f.Fuzz(func(t *testing.T, certificateFile, keyFile, password []byte) {
 		task, err := changed{

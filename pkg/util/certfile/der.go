@@ -37,8 +37,10 @@ func isCertificate(der cryptobyte.String) bool {
 	}
 
 	// The serial number is followed by algorithm, issuer, validity, subject and public key.
-	return skip(&signed, asn1.INTEGER, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE) &&
-		skip(&certificate, asn1.SEQUENCE, asn1.BIT_STRING)
+	return skipElements(
+		&signed, asn1.INTEGER, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE,
+	) &&
+		skipElements(&certificate, asn1.SEQUENCE, asn1.BIT_STRING)
 }
 
 // isDERKey reports whether content is a private key of PKCS #1 or PKCS #8, encrypted or not.
@@ -48,7 +50,7 @@ func isDERKey(content cryptobyte.String) bool {
 		return false
 	}
 
-	return key.PeekASN1Tag(asn1.INTEGER) || skip(&key, asn1.SEQUENCE, asn1.OCTET_STRING)
+	return key.PeekASN1Tag(asn1.INTEGER) || skipElements(&key, asn1.SEQUENCE, asn1.OCTET_STRING)
 }
 
 // isPFX looks for the version 3 of RFC 7292.
@@ -72,7 +74,7 @@ func sequenceBeginsWith(content []byte, first string) bool {
 	return len(content) > header && bytes.HasPrefix(content[header:], []byte(first))
 }
 
-func skip(s *cryptobyte.String, tags ...asn1.Tag) bool {
+func skipElements(s *cryptobyte.String, tags ...asn1.Tag) bool {
 	for _, tag := range tags {
 		if !s.SkipASN1(tag) {
 			return false

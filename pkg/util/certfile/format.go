@@ -72,8 +72,8 @@ func (f file) whyNoKey() error {
 	return errNoKey
 }
 
-// recognize goes by the content, because a Secret keeps no file names.
-func recognize(content []byte) file {
+// recognizeFile goes by the content, because a Secret keeps no file names.
+func recognizeFile(content []byte) file {
 	if certificates := certificatesIn(content); len(certificates) > 0 {
 		return file{certificates: certificates}
 	}
@@ -121,7 +121,7 @@ func recognizeText(content []byte) file {
 		return file{}
 	}
 
-	return recognize(decoded)
+	return recognizeFile(decoded)
 }
 
 func recognizePEM(text string) file {

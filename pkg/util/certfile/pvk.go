@@ -44,11 +44,11 @@ func (k pvk) isWhole() bool {
 	return blobBytes > blobHeaderBytes && int64(len(k)) >= pvkHeaderBytes+numberAt(k, saltLengthAt)+blobBytes
 }
 
-func (k pvk) opensWith(password string) bool { return k.modulus(password) != nil }
+func (k pvk) opensWith(password string) bool { return k.decryptModulus(password) != nil }
 
-// modulus returns the public part of an encrypted RSA key, as a certificate has it. It returns nil unless the password
-// opens such a key.
-func (k pvk) modulus(password string) []byte {
+// decryptModulus returns the public part of an encrypted RSA key, as a certificate has it. It returns nil unless the
+// password opens such a key.
+func (k pvk) decryptModulus(password string) []byte {
 	blobAt := pvkHeaderBytes + numberAt(k, saltLengthAt)
 	digest := sha1.Sum(slices.Concat(k[pvkHeaderBytes:blobAt], []byte(password))) //nolint:gosec // see the import
 

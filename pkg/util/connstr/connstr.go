@@ -79,23 +79,23 @@ func (t Target) For(d Driver) (string, error) {
 
 	switch d {
 	case Go:
-		return t.url(), nil
+		return t.goURL(), nil
 	case DotNet:
-		return t.dotnet(), nil
+		return t.dotnetString(), nil
 	case JDBC:
-		return t.jdbc(), nil
+		return t.jdbcURL(), nil
 	case ODBC:
-		return t.odbc(), nil
+		return t.odbcString(), nil
 	case Python:
-		return t.python(), nil
+		return t.pythonURL(), nil
 	case Sqlcmd:
-		return t.sqlcmd(), nil
+		return t.sqlcmdCommand(), nil
 	}
 
 	return "", fmt.Errorf("unknown driver %q", d)
 }
 
-func (t Target) file(name string) string {
+func (t Target) pathOf(name string) string {
 	if t.Dir == "" {
 		return ""
 	}
@@ -103,8 +103,8 @@ func (t Target) file(name string) string {
 	return strings.TrimSuffix(t.Dir, "/") + "/" + name
 }
 
-// address is the part that both URLs begin with.
-func (t Target) address(scheme string) string {
+// urlPrefix is the part that both URLs begin with.
+func (t Target) urlPrefix(scheme string) string {
 	if t.Integrated {
 		return scheme + "://" + net.JoinHostPort(t.Host, strconv.Itoa(int(t.Port)))
 	}
@@ -112,14 +112,14 @@ func (t Target) address(scheme string) string {
 	return fmt.Sprintf(
 		"%s://%s:%s@%s",
 		scheme,
-		escaped(t.Login),
-		escaped(t.Password),
+		escapeForURL(t.Login),
+		escapeForURL(t.Password),
 		net.JoinHostPort(t.Host, strconv.Itoa(int(t.Port))),
 	)
 }
 
-// integrated returns the value for an integrated login, and "" for any other.
-func (t Target) integrated(value string) string {
+// ifIntegrated returns the value for an integrated login, and "" for any other.
+func (t Target) ifIntegrated(value string) string {
 	if t.Integrated {
 		return value
 	}
@@ -141,119 +141,119 @@ func (t Target) goDatabase() string {
 	return t.Database
 }
 
-func (t Target) url() string {
+func (t Target) goURL() string {
 	var q pairs
-	q.add("database", escaped(t.goDatabase()))
-	q.add("authenticator", t.integrated("krb5"))
-	q.add("encrypt", "true")
-	q.add("certificate", escaped(t.file(FileCAPEM)))
-	q.add("hostnameincertificate", t.CertificateName)
+	q.addIfSet("database", escapeForURL(t.goDatabase()))
+	q.addIfSet("authenticator", t.ifIntegrated("krb5"))
+	q.addIfSet("encrypt", "true")
+	q.addIfSet("certificate", escapeForURL(t.pathOf(FileCAPEM)))
+	q.addIfSet("hostnameincertificate", t.CertificateName)
 
 	if t.ReadOnly {
-		q.add("applicationintent", "ReadOnly")
+		q.addIfSet("applicationintent", "ReadOnly")
 	}
 
-	return t.address("sqlserver") + "?" + strings.Join(q, "&")
+	return t.urlPrefix("sqlserver") + "?" + strings.Join(q, "&")
 }
 
-// python is SQLAlchemy's URL. It names the parts and not the whole ODBC string (odbc_connect), because SQLAlchemy
+// pythonURL is SQLAlchemy's URL. It names the parts and not the whole ODBC string (odbc_connect), because SQLAlchemy
 // before 2.1 decodes that twice, so that a + in a password becomes a blank.
-func (t Target) python() string {
+func (t Target) pythonURL() string {
 	var q pairs
 	// without one SQLAlchemy takes the host for the name of a DSN
-	q.add("database", escaped(cmp.Or(t.Database, master)))
-	q.add("driver", escaped(odbcDriver))
-	q.add("Encrypt", "yes") // without a login, SQLAlchemy adds Trusted_Connection
-	q.add("HostNameInCertificate", t.CertificateName)
-	q.add("ConnectRetryCount", "3")
-	q.add("ConnectRetryInterval", "5")
+	q.addIfSet("database", escapeForURL(cmp.Or(t.Database, master)))
+	q.addIfSet("driver", escapeForURL(odbcDriver))
+	q.addIfSet("Encrypt", "yes") // without a login, SQLAlchemy adds Trusted_Connection
+	q.addIfSet("HostNameInCertificate", t.CertificateName)
+	q.addIfSet("ConnectRetryCount", "3")
+	q.addIfSet("ConnectRetryInterval", "5")
 
 	if t.ReadOnly {
-		q.add("ApplicationIntent", "ReadOnly")
+		q.addIfSet("ApplicationIntent", "ReadOnly")
 	}
 
-	return t.address("mssql+pyodbc") + "?" + strings.Join(q, "&")
+	return t.urlPrefix("mssql+pyodbc") + "?" + strings.Join(q, "&")
 }
 
 // pairs joins key=value; empty values are left out.
 type pairs []string
 
-func (p *pairs) add(key, value string) {
+func (p *pairs) addIfSet(key, value string) {
 	if value != "" {
 		*p = append(*p, key+"="+value)
 	}
 }
 
-func (t Target) dotnet() string {
+func (t Target) dotnetString() string {
 	var p pairs
-	p.add("Server", fmt.Sprintf("tcp:%s,%d", t.Host, t.Port))
-	p.add("Database", quoted(t.Database))
-	p.add("User ID", quoted(t.Login))
-	p.add("Password", quoted(t.Password))
-	p.add("Integrated Security", t.integrated("True"))
-	p.add("Encrypt", "True")
-	p.add("HostNameInCertificate", t.CertificateName)
-	p.add("Connect Timeout", "30")
-	p.add("ConnectRetryCount", "3")
-	p.add("ConnectRetryInterval", "5")
+	p.addIfSet("Server", fmt.Sprintf("tcp:%s,%d", t.Host, t.Port))
+	p.addIfSet("Database", quoteForDotNet(t.Database))
+	p.addIfSet("User ID", quoteForDotNet(t.Login))
+	p.addIfSet("Password", quoteForDotNet(t.Password))
+	p.addIfSet("Integrated Security", t.ifIntegrated("True"))
+	p.addIfSet("Encrypt", "True")
+	p.addIfSet("HostNameInCertificate", t.CertificateName)
+	p.addIfSet("Connect Timeout", "30")
+	p.addIfSet("ConnectRetryCount", "3")
+	p.addIfSet("ConnectRetryInterval", "5")
 	// Otherwise a pool repeats its last error for up to a minute after a failover.
-	p.add("PoolBlockingPeriod", "NeverBlock")
+	p.addIfSet("PoolBlockingPeriod", "NeverBlock")
 
 	if t.ReadOnly {
-		p.add("ApplicationIntent", "ReadOnly")
-		p.add("Load Balance Timeout", "300")
+		p.addIfSet("ApplicationIntent", "ReadOnly")
+		p.addIfSet("Load Balance Timeout", "300")
 	}
 
 	return strings.Join(p, ";")
 }
 
-func (t Target) odbc() string {
-	p := pairs{"Driver=" + braced(odbcDriver)}
-	p.add("Server", fmt.Sprintf("%s,%d", t.Host, t.Port)) // FreeTDS takes tcp: for a part of the name
-	p.add("Database", braced(t.Database))
-	p.add("UID", braced(t.Login))
-	p.add("PWD", braced(t.Password))
-	p.add("Trusted_Connection", t.integrated("yes"))
-	p.add("Encrypt", "yes")
-	p.add("HostNameInCertificate", t.CertificateName)
-	p.add("ConnectRetryCount", "3")
-	p.add("ConnectRetryInterval", "5")
+func (t Target) odbcString() string {
+	p := pairs{"Driver=" + quoteInBraces(odbcDriver)}
+	p.addIfSet("Server", fmt.Sprintf("%s,%d", t.Host, t.Port)) // FreeTDS takes tcp: for a part of the name
+	p.addIfSet("Database", quoteInBraces(t.Database))
+	p.addIfSet("UID", quoteInBraces(t.Login))
+	p.addIfSet("PWD", quoteInBraces(t.Password))
+	p.addIfSet("Trusted_Connection", t.ifIntegrated("yes"))
+	p.addIfSet("Encrypt", "yes")
+	p.addIfSet("HostNameInCertificate", t.CertificateName)
+	p.addIfSet("ConnectRetryCount", "3")
+	p.addIfSet("ConnectRetryInterval", "5")
 
 	if t.ReadOnly {
-		p.add("ApplicationIntent", "ReadOnly")
+		p.addIfSet("ApplicationIntent", "ReadOnly")
 	}
 
 	return strings.Join(p, ";")
 }
 
-func (t Target) jdbc() string {
+func (t Target) jdbcURL() string {
 	p := pairs{fmt.Sprintf("jdbc:sqlserver://%s:%d", t.Host, t.Port)}
 	if !strings.ContainsAny(t.Database, "{}") { // older drivers cannot escape a brace
-		p.add("databaseName", braced(t.Database))
+		p.addIfSet("databaseName", quoteInBraces(t.Database))
 	}
 
-	p.add("integratedSecurity", t.integrated("true"))
-	p.add("authenticationScheme", t.integrated("JavaKerberos"))
-	p.add("encrypt", "true")
-	p.add("hostNameInCertificate", t.CertificateName)
+	p.addIfSet("integratedSecurity", t.ifIntegrated("true"))
+	p.addIfSet("authenticationScheme", t.ifIntegrated("JavaKerberos"))
+	p.addIfSet("encrypt", "true")
+	p.addIfSet("hostNameInCertificate", t.CertificateName)
 
 	if t.Dir != "" {
-		p.add("trustStore", t.file(FileTrustStore))
-		p.add("trustStoreType", "PKCS12")
+		p.addIfSet("trustStore", t.pathOf(FileTrustStore))
+		p.addIfSet("trustStoreType", "PKCS12")
 	}
 
-	p.add("loginTimeout", "30")
-	p.add("connectRetryCount", "3")
-	p.add("connectRetryInterval", "5")
+	p.addIfSet("loginTimeout", "30")
+	p.addIfSet("connectRetryCount", "3")
+	p.addIfSet("connectRetryInterval", "5")
 
 	if t.ReadOnly {
-		p.add("applicationIntent", "ReadOnly")
+		p.addIfSet("applicationIntent", "ReadOnly")
 	}
 
 	return strings.Join(p, ";")
 }
 
-func (t Target) sqlcmd() string {
+func (t Target) sqlcmdCommand() string {
 	s := fmt.Sprintf("sqlcmd -S tcp:%s,%d -N", t.Host, t.Port)
 	if t.CertificateName != "" {
 		s += " -F " + t.CertificateName
@@ -272,11 +272,11 @@ func (t Target) sqlcmd() string {
 	return s
 }
 
-// escaped is a value as any part of a URL may have it: a blank is %20, which every decoder knows.
-func escaped(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }
+// escapeForURL is a value as any part of a URL may have it: a blank is %20, which every decoder knows.
+func escapeForURL(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }
 
-// quoted is a value as .NET reads it.
-func quoted(s string) string {
+// quoteForDotNet is a value as .NET reads it.
+func quoteForDotNet(s string) string {
 	if s == "" {
 		return ""
 	}
@@ -284,8 +284,8 @@ func quoted(s string) string {
 	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
 }
 
-// braced is a value as ODBC reads it.
-func braced(s string) string {
+// quoteInBraces is a value as ODBC reads it.
+func quoteInBraces(s string) string {
 	if s == "" {
 		return ""
 	}

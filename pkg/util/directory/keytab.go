@@ -25,8 +25,8 @@ type entry struct {
 // aesBytes has the length of a key for each AES encryption type that Active Directory uses.
 var aesBytes = map[uint16]int{17: 16, 18: 32, 19: 16, 20: 32}
 
-// entries reads version 2 of MIT's keytab file format. The error says how a file is damaged.
-func entries(file cryptobyte.String) (all []entry, _ error) {
+// readEntries reads version 2 of MIT's keytab file format. The error says how a file is damaged.
+func readEntries(file cryptobyte.String) (all []entry, _ error) {
 	if err := textualDamage(file); err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ func listNames(all []entry) string {
 // keys of that version.
 // The error continues a sentence about the keytab, and ends with the remedy.
 func ReadKeytab(file []byte, realm, account string) (version int64, services []string, err error) {
-	all, err := entries(file)
+	all, err := readEntries(file)
 	if err != nil {
 		return 0, nil, err
 	}

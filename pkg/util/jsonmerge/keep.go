@@ -30,15 +30,15 @@ func Marshal[T ~string | ~[]byte](old T, v any) ([]byte, error) {
 	}
 
 	t := reflect.TypeOf(v)
-	if len(old) == 0 || t == nil || knowsAll(t, []byte(old)) {
+	if len(old) == 0 || t == nil || knowsAllMembers(t, []byte(old)) {
 		return next, nil
 	}
 
-	return merge(t, []byte(old), next), nil
+	return mergeValue(t, []byte(old), next), nil
 }
 
-// knowsAll tells whether the text has no member that the type lacks: nearly always.
-func knowsAll(t reflect.Type, text []byte) bool {
+// knowsAllMembers tells whether the text has no member that the type lacks: nearly always.
+func knowsAllMembers(t reflect.Type, text []byte) bool {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 
@@ -47,7 +47,7 @@ func knowsAll(t reflect.Type, text []byte) bool {
 
 var unmarshaler = reflect.TypeFor[json.Unmarshaler]()
 
-func merge(t reflect.Type, old, next json.RawMessage) json.RawMessage {
+func mergeValue(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
@@ -68,7 +68,7 @@ func mergeObject(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 	if json.Unmarshal(old, &was) != nil ||
 		json.Unmarshal(next, &now) != nil ||
 		now == nil ||
-		identity(t, old) != identity(t, next) {
+		identityOf(t, old) != identityOf(t, next) {
 		return next
 	}
 
@@ -82,14 +82,14 @@ func mergeObject(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 			}
 
 			name = known
-			value = merge(field, value, written)
+			value = mergeValue(field, value, written)
 		}
 
 		kept = kept || !bytes.Equal(now[name], value)
 		now[name] = value
 	}
 
-	return text(now, kept, next)
+	return encodeIfChanged(now, kept, next)
 }
 
 func mergeList(t reflect.Type, old, next json.RawMessage) json.RawMessage {
@@ -107,26 +107,26 @@ func mergeList(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 
 	byID := map[string][]json.RawMessage{}
 	for _, o := range was {
-		if id := identity(t, o); id != "" {
+		if id := identityOf(t, o); id != "" {
 			byID[id] = append(byID[id], o)
 		}
 	}
 
 	kept := false
 	for i, o := range now {
-		id := identity(t, o)
+		id := identityOf(t, o)
 		if same := byID[id]; len(same) > 0 {
-			now[i], byID[id] = merge(t, same[0], o), same[1:]
+			now[i], byID[id] = mergeValue(t, same[0], o), same[1:]
 			kept = kept || !bytes.Equal(now[i], o)
 		}
 	}
 
-	return text(now, kept, next)
+	return encodeIfChanged(now, kept, next)
 }
 
-// text is what was put together, if anything was kept, and otherwise next as it was written:
+// encodeIfChanged is what was put together, if anything was kept, and otherwise next as it was written:
 // the same write again gives the same text.
-func text(merged any, kept bool, next json.RawMessage) json.RawMessage {
+func encodeIfChanged(merged any, kept bool, next json.RawMessage) json.RawMessage {
 	if !kept {
 		return next
 	}
@@ -139,8 +139,8 @@ func text(merged any, kept bool, next json.RawMessage) json.RawMessage {
 	return b
 }
 
-// identity tells an object from others of its type; empty for a type without one.
-func identity(t reflect.Type, object json.RawMessage) string {
+// identityOf tells an object from others of its type; empty for a type without one.
+func identityOf(t reflect.Type, object json.RawMessage) string {
 	var id []any
 	v := reflect.New(t)
 	for _, f := range reflect.VisibleFields(t) {
@@ -155,7 +155,7 @@ func identity(t reflect.Type, object json.RawMessage) string {
 		id = append(id, v.Elem().FieldByIndex(f.Index).Interface())
 	}
 
-	return string(text(id, id != nil, nil))
+	return string(encodeIfChanged(id, id != nil, nil))
 }
 
 // fieldOf is the field into which encoding/json reads a member, by the name under which it is

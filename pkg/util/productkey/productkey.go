@@ -13,7 +13,7 @@ import (
 // Form describes a product key, for messages.
 const Form = "five groups of five letters or digits, joined by hyphens"
 
-var shape = regexp.MustCompile(`[A-Za-z0-9]{5}(?:-[A-Za-z0-9]{5}){4}`)
+var keyPattern = regexp.MustCompile(`[A-Za-z0-9]{5}(?:-[A-Za-z0-9]{5}){4}`)
 
 // Parse returns the key in the value of a Secret, or "" if the value is not a product key.
 func Parse(value []byte) string {
@@ -29,7 +29,7 @@ func Read(value []byte) (string, error) {
 		return "", err
 	}
 
-	if key == "" || shape.FindString(key) != key {
+	if key == "" || keyPattern.FindString(key) != key {
 		return "", errors.New("is not a product key, which has " + Form)
 	}
 
@@ -37,7 +37,7 @@ func Read(value []byte) (string, error) {
 }
 
 // Redact replaces everything that has the form of a product key.
-func Redact(text string) string { return shape.ReplaceAllString(text, "[redacted]") }
+func Redact(text string) string { return keyPattern.ReplaceAllString(text, "[redacted]") }
 
 // Copy copies lines until from ends, with product keys redacted. It ignores write errors, so that the
 // writer of from never blocks.

@@ -35,7 +35,7 @@ func FuzzDecode_WithAnEncoding_GivesTheWholeTextOrRefuses(f *testing.F) {
 	}
 
 	f.Fuzz(func(t *testing.T, file []byte, choice uint8) {
-		for _, mark := range marks {
+		for _, mark := range byteOrderMarks {
 			if bytes.HasPrefix(file, []byte(mark.bytes)) {
 				return // the mark decides, not the name
 			}

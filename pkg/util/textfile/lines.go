@@ -30,7 +30,7 @@ var (
 // An error ends the sequence.
 func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
-		f, err := open(name, r, cmp.Or(encodingName, utf8Name))
+		f, err := openDecoded(name, r, cmp.Or(encodingName, utf8Name))
 		if err != nil {
 			yield("", err)
 			return
@@ -51,7 +51,7 @@ func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, erro
 					failed = err
 				}
 
-				if err := f.check(text[:end], number, failed); err != nil {
+				if err := f.checkLine(text[:end], number, failed); err != nil {
 					yield("", err)
 					return
 				}
@@ -71,14 +71,14 @@ func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, erro
 	}
 }
 
-// file is an open file, which text delivers as UTF-8.
-type file struct {
+// decodedFile is an open file, which text delivers as UTF-8.
+type decodedFile struct {
 	name, encoding string
 	text           *bufio.Reader
 	startsWithZero bool
 }
 
-func open(name string, r io.Reader, encodingName string) (*file, error) {
+func openDecoded(name string, r io.Reader, encodingName string) (*decodedFile, error) {
 	raw := bufio.NewReaderSize(r, 32<<10)
 
 	head, err := raw.Peek(4)
@@ -86,8 +86,8 @@ func open(name string, r io.Reader, encodingName string) (*file, error) {
 		return nil, fmt.Errorf("cannot read %s: %w", name, err)
 	}
 
-	f := &file{name: name, encoding: encodingName, text: raw, startsWithZero: len(head) > 0 && head[0] == 0}
-	for _, m := range marks {
+	f := &decodedFile{name: name, encoding: encodingName, text: raw, startsWithZero: len(head) > 0 && head[0] == 0}
+	for _, m := range byteOrderMarks {
 		if bytes.HasPrefix(head, []byte(m.bytes)) {
 			f.encoding = m.encoding
 			_, _ = raw.Discard(len(m.bytes)) // they are in the buffer
@@ -96,14 +96,14 @@ func open(name string, r io.Reader, encodingName string) (*file, error) {
 		}
 	}
 
-	enc, err := find(f.encoding)
+	enc, err := findEncoding(f.encoding)
 	switch {
 	case err != nil:
 		return nil, err
 	case enc == unicode.UTF8:
 		f.encoding = utf8Name
 	default:
-		f.text = bufio.NewReader(transform.NewReader(raw, strict{Transformer: enc.NewDecoder(), encoding: enc}))
+		f.text = bufio.NewReader(transform.NewReader(raw, strictDecoder{Transformer: enc.NewDecoder(), encoding: enc}))
 	}
 
 	return f, nil
@@ -124,8 +124,8 @@ func readLine(r *bufio.Reader) (string, error) {
 	return "", errLongLine
 }
 
-// check refuses a line that is not text, or whose reading ended with another error than the end of the file.
-func (f *file) check(line string, number int, failed error) error {
+// checkLine refuses a line that is not text, or whose reading ended with another error than the end of the file.
+func (f *decodedFile) checkLine(line string, number int, failed error) error {
 	undecodable := errors.Is(failed, errUndecodable)
 	if failed != nil && !undecodable && !errors.Is(failed, io.EOF) {
 		return fmt.Errorf("cannot read %s, line %d: %w", f.name, number, failed)
@@ -137,11 +137,11 @@ func (f *file) check(line string, number int, failed error) error {
 		return nil
 	}
 
-	e := &Error{Name: f.name, Line: number, Encoding: f.encoding, zero: zero && valid}
+	e := &Error{Name: f.name, Line: number, Encoding: f.encoding, hasZeroByte: zero && valid}
 	switch {
-	case e.zero && f.startsWithZero:
+	case e.hasZeroByte && f.startsWithZero:
 		e.Guess = "utf-16be"
-	case e.zero:
+	case e.hasZeroByte:
 		e.Guess = "utf-16le"
 	case f.encoding == utf8Name:
 		e.Guess = "windows-1252"
@@ -150,14 +150,14 @@ func (f *file) check(line string, number int, failed error) error {
 	return e
 }
 
-// strict is a decoder that stops where it would put a replacement character for bytes that it cannot read. One that
-// stands in the file comes out of the encoder as it was.
-type strict struct {
+// strictDecoder is a decoder that stops where it would put a replacement character for bytes that it cannot read. One
+// that stands in the file comes out of the encoder as it was.
+type strictDecoder struct {
 	transform.Transformer
 	encoding encoding.Encoding
 }
 
-func (s strict) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
+func (s strictDecoder) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
 	written, read, err = s.Transformer.Transform(dst, src, atEOF)
 	if i := bytes.Index(dst[:written], []byte("\ufffd")); i >= 0 {
 		if back, err := s.encoding.NewEncoder().Bytes(dst[:written]); err != nil || !bytes.Equal(back, src[:read]) {

@@ -63,7 +63,7 @@ func SecretToken(content []byte) (string, error) {
 	}
 
 	for quoted := true; quoted; {
-		token, quoted = unquote(strings.TrimFunc(token, isPadding))
+		token, quoted = removeQuotes(strings.TrimFunc(token, isPadding))
 	}
 
 	return token, nil
@@ -71,7 +71,7 @@ func SecretToken(content []byte) (string, error) {
 
 func isPadding(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' }
 
-func unquote(text string) (_ string, quoted bool) {
+func removeQuotes(text string) (_ string, quoted bool) {
 	for _, quotes := range [][2]string{{`"`, `"`}, {`'`, `'`}, {"“", "”"}, {"‘", "’"}, {"„", "“"}, {"«", "»"}} {
 		rest, opened := strings.CutPrefix(text, quotes[0])
 		inner, closed := strings.CutSuffix(rest, quotes[1])

@@ -19,12 +19,12 @@ type Error struct {
 	Line     int
 	Encoding string
 	// Guess is an encoding that the file may have; "" when nothing suggests one.
-	Guess string
-	zero  bool
+	Guess       string
+	hasZeroByte bool
 }
 
 func (e *Error) Error() string {
-	if e.zero {
+	if e.hasZeroByte {
 		return fmt.Sprintf("cannot read %s: line %d contains a zero byte, which is not text in %s",
 			e.Name, e.Line, e.Encoding)
 	}
@@ -32,8 +32,8 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("cannot read %s: line %d is not %s", e.Name, e.Line, e.Encoding)
 }
 
-// marks are what editors put in front of a file to name its encoding.
-var marks = []struct{ bytes, encoding string }{
+// byteOrderMarks are what editors put in front of a file to name its encoding.
+var byteOrderMarks = []struct{ bytes, encoding string }{
 	{bytes: "\xef\xbb\xbf", encoding: utf8Name},
 	{bytes: "\xff\xfe", encoding: "UTF-16LE"},
 	{bytes: "\xfe\xff", encoding: "UTF-16BE"},
@@ -59,7 +59,7 @@ func Decode(name string, b []byte, encodingName string) (string, error) {
 
 // Known refuses the name of an encoding that Decode cannot read.
 func Known(name string) error {
-	_, err := find(name)
+	_, err := findEncoding(name)
 	return err
 }
 
@@ -80,9 +80,9 @@ var codePages = map[string]string{
 	"54936": "gb18030",
 }
 
-// find knows the names of browsers, such as windows-1252, latin1 and gbk, those of IANA, which add the code pages of
-// the Windows console, such as cp850, and the numbers of code pages.
-func find(given string) (encoding.Encoding, error) {
+// findEncoding knows the names of browsers, such as windows-1252, latin1 and gbk, those of IANA, which add the code
+// pages of the Windows console, such as cp850, and the numbers of code pages.
+func findEncoding(given string) (encoding.Encoding, error) {
 	name := given
 	if number := strings.TrimPrefix(strings.ToLower(name), "cp"); strings.Trim(number, "0123456789") == "" {
 		name = cmp.Or(codePages[number], "cp"+number)
