@@ -13,21 +13,21 @@ const runbooks = "https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/
 
 // alert is one rule: what is wrong, since when, and the next command.
 type alert struct {
-	name, expr, wait, severity, summary, look string
+	name, expr, pendingFor, severity, summary, command string
 }
 
-// ofGroup is a metric of the controller without the labels of the controller's pod: an alert is about the group, and
-// must not begin again because another controller became the leader.
-func ofGroup(metric string) string {
+// groupMetric is a metric of the controller without the labels of the controller's pod: an alert is about the group,
+// and must not begin again because another controller became the leader.
+func groupMetric(metric string) string {
 	return "max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_" + metric + ")"
 }
 
-// ofServer adds the label name, that of the group or instance, to series whose label pod names a replica.
-func ofServer(series string) string {
+// withNameLabel adds the label name, that of the group or instance, to series whose label pod names a replica.
+func withNameLabel(series string) string {
 	return `label_replace(` + series + `, "name", "$1", "pod", "(.+)-[0-9]+")`
 }
 
-// inPhase is 1 for groups in one of the phases, with the labels of ofGroup.
+// inPhase is 1 for groups in one of the phases, with the labels of groupMetric.
 func inPhase(phases string) string {
 	return `max without (container, endpoint, instance, job, phase, pod) (kubectl_mssql_controller_group_phase{phase=~"` + phases + `"}) == 1`
 }
@@ -60,10 +60,11 @@ const notRestorable = `max without (container, endpoint, instance, job, pod, kin
 const restoreUnproven = `max without (container, endpoint, instance, job, pod, kind, result, condition, reason, group) (` +
 	`time() - mssql_restore_test_timestamp_seconds{result="Succeeded"} > on (namespace, name) group_left () 2 * max by (namespace, name) (mssql_restore_test_period_seconds)` +
 	` or (mssql_restore_test_timestamp_seconds unless on (namespace, name) mssql_restore_test_timestamp_seconds{result="Succeeded"})` +
-	` or label_replace(kubectl_mssql_controller_group_condition` + unproven + `, "name", "$1", "group", "(.+)")` +
-	` or kubectl_mssql_controller_instance_condition` + unproven + `)`
+	` or label_replace(kubectl_mssql_controller_group_condition` + restoreUnprovenSelector +
+	`, "name", "$1", "group", "(.+)")` +
+	` or kubectl_mssql_controller_instance_condition` + restoreUnprovenSelector + `)`
 
-const unproven = `{condition="BackupsHealthy",reason=~"` + v1alpha1.ReasonRestoreUnproven + `"}`
+const restoreUnprovenSelector = `{condition="BackupsHealthy",reason=~"` + v1alpha1.ReasonRestoreUnproven + `"}`
 
 // outageReasons are the reasons of the condition Available that mean an outage. A group that is being
 // created has others.
@@ -80,7 +81,7 @@ func standbyBehind() string {
 	const synced = "mssql_standby_synced_timestamp_seconds"
 	const unfinished = `{condition="Restored",reason!="` + v1alpha1.ReasonCuttingOver + `"}`
 	behind := func(series string) string {
-		return "time() - max by (namespace, name) (" + ofServer(series) + ") > 300"
+		return "time() - max by (namespace, name) (" + withNameLabel(series) + ") > 300"
 	}
 
 	return behind(synced) + " or " + behind("max_over_time("+synced+"[1d])") + ` and on (namespace, name) (` +
@@ -111,12 +112,12 @@ func queueGrows() string {
 
 // The subject and the next command of an alert with the labels namespace and name.
 const (
-	named         = "{{ $labels.namespace }}/{{ $labels.name }}"
-	statusOfNamed = "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}"
+	namespaceAndName = "{{ $labels.namespace }}/{{ $labels.name }}"
+	statusCommand    = "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}"
 )
 
-// alerts use the metrics of docs/internals/controller.md and instance-manager.md. Each has cases in testdata/alerts.
-func alerts(o Options) []alert {
+// allAlerts use the metrics of docs/internals/controller.md and instance-manager.md. Each has cases in testdata/alerts.
+func allAlerts(o Options) []alert {
 	const group = "{{ $labels.namespace }}/{{ $labels.group }}"
 	const server = "{{ $labels.namespace }}/{{ $labels.pod }}"
 	status := "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.group }}"
@@ -126,116 +127,117 @@ func alerts(o Options) []alert {
 
 	return []alert{
 		{
-			name:     "MSSQLFailoverBlocked",
-			expr:     ofGroup("failover_blocked") + " == 1",
-			wait:     "1m",
-			severity: "critical",
-			summary:  "clients cannot write to " + group + ", and no replica can be promoted",
-			look:     status,
+			name:       "MSSQLFailoverBlocked",
+			expr:       groupMetric("failover_blocked") + " == 1",
+			pendingFor: "1m",
+			severity:   "critical",
+			summary:    "clients cannot write to " + group + ", and no replica can be promoted",
+			command:    status,
 		},
 		{
-			name:     "MSSQLWritesDown",
-			expr:     ofGroup(`condition{condition="Available",reason=~"`+outageReasons+`"}`) + " == 0",
-			wait:     "3m",
-			severity: "critical",
-			summary:  "clients cannot write to " + group,
-			look:     status,
+			name:       "MSSQLWritesDown",
+			expr:       groupMetric(`condition{condition="Available",reason=~"`+outageReasons+`"}`) + " == 0",
+			pendingFor: "3m",
+			severity:   "critical",
+			summary:    "clients cannot write to " + group,
+			command:    status,
 		},
 		{
-			name:     "MSSQLInstanceDown",
-			expr:     instanceDown,
-			wait:     "10m",
-			severity: "critical",
-			summary:  "the standalone instance {{ $labels.namespace }}/{{ $labels.name }} is not available",
-			look:     "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}",
+			name:       "MSSQLInstanceDown",
+			expr:       instanceDown,
+			pendingFor: "10m",
+			severity:   "critical",
+			summary:    "the standalone instance {{ $labels.namespace }}/{{ $labels.name }} is not available",
+			command:    "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}",
 		},
 		{
-			name:     "MSSQLNotRestorable",
-			expr:     notRestorable,
-			wait:     "10m",
-			severity: "critical",
-			summary:  "recent changes in " + named + " are not in the backup store, or that cannot be checked",
-			look:     statusOfNamed,
+			name:       "MSSQLNotRestorable",
+			expr:       notRestorable,
+			pendingFor: "10m",
+			severity:   "critical",
+			summary: "recent changes in " + namespaceAndName +
+				" are not in the backup store, or that cannot be checked",
+			command: statusCommand,
 		},
 		{
-			name:     "MSSQLStandbyBehind",
-			expr:     standbyBehind(),
-			wait:     "10m",
-			severity: "warning",
-			summary:  "the standby " + named + " lacks backups of its source, or the source writes none",
-			look:     statusOfNamed,
+			name:       "MSSQLStandbyBehind",
+			expr:       standbyBehind(),
+			pendingFor: "10m",
+			severity:   "warning",
+			summary:    "the standby " + namespaceAndName + " lacks backups of its source, or the source writes none",
+			command:    statusCommand,
 		},
 		{
-			name:     "MSSQLRestoreUnproven",
-			expr:     restoreUnproven,
-			wait:     "1h",
-			severity: "warning",
-			summary:  "no recent restore test of " + named + " has succeeded",
-			look:     statusOfNamed,
+			name:       "MSSQLRestoreUnproven",
+			expr:       restoreUnproven,
+			pendingFor: "1h",
+			severity:   "warning",
+			summary:    "no recent restore test of " + namespaceAndName + " has succeeded",
+			command:    statusCommand,
 		},
 		{
 			// Healthy without a safe target is a group that is not meant to fail over by itself.
 			name: "MSSQLNoSafeTarget",
-			expr: ofGroup("safe_targets") + " == 0 and " + ofGroup("ready_replicas") + " > 1 unless " +
+			expr: groupMetric("safe_targets") + " == 0 and " + groupMetric("ready_replicas") + " > 1 unless " +
 				inPhase("Healthy|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"),
-			wait:     "10m",
-			severity: "warning",
-			summary:  "no replica of " + group + " can take over without data loss",
-			look:     status,
+			pendingFor: "10m",
+			severity:   "warning",
+			summary:    "no replica of " + group + " can take over without data loss",
+			command:    status,
 		},
 		{
-			name:     "MSSQLGroupDegraded",
-			expr:     ofGroup(`phase{phase="Degraded"}`) + " == 1",
-			wait:     "15m",
-			severity: "warning",
-			summary:  group + " is degraded",
-			look:     status,
+			name:       "MSSQLGroupDegraded",
+			expr:       groupMetric(`phase{phase="Degraded"}`) + " == 1",
+			pendingFor: "15m",
+			severity:   "warning",
+			summary:    group + " is degraded",
+			command:    status,
 		},
 		{
-			name:     "MSSQLActionNeeded",
-			expr:     "max without (container, endpoint, instance, job, pod) (" + actionNeeded + ")",
-			wait:     "15m",
-			severity: "warning",
+			name:       "MSSQLActionNeeded",
+			expr:       "max without (container, endpoint, instance, job, pod) (" + actionNeeded + ")",
+			pendingFor: "15m",
+			severity:   "warning",
 			summary: "{{ $labels.namespace }}/{{ $labels.group }}{{ $labels.name }} needs action: " +
 				"{{ $labels.condition }}, {{ $labels.reason }}",
-			look: "kubectl mssql explain {{ $labels.reason }}",
+			command: "kubectl mssql explain {{ $labels.reason }}",
 		},
 		{
 			// The series of the old leader ends before that of the new one begins.
 			name: "MSSQLMaintenanceForgotten",
 			expr: "max without (container, endpoint, instance, job, " +
 				"pod) (max_over_time(kubectl_mssql_controller_group_phase{phase=\"Paused\"}[10m])) == 1",
-			wait:     "12h",
-			severity: "warning",
-			summary:  group + " is paused: there is no failover and no repair",
-			look:     "kubectl mssql resume -n {{ $labels.namespace }} {{ $labels.group }}",
+			pendingFor: "12h",
+			severity:   "warning",
+			summary:    group + " is paused: there is no failover and no repair",
+			command:    "kubectl mssql resume -n {{ $labels.namespace }} {{ $labels.group }}",
 		},
 		{
 			// A server whose container keeps ending, or whose node is lost, has no mssql_up.
 			name: "MSSQLServerDown",
 			expr: `mssql_up == 0 unless on (namespace, pod) mssql_instance_phase{phase="fenced"} == 1 or up` +
 				managers + " == 0",
-			wait:     "5m",
-			severity: "warning",
-			summary:  "the server of " + server + " does not respond",
-			look:     logs,
+			pendingFor: "5m",
+			severity:   "warning",
+			summary:    "the server of " + server + " does not respond",
+			command:    logs,
 		},
 		{
-			name:     "MSSQLDatabaseUnusable",
-			expr:     "mssql_databases_unusable > 0",
-			wait:     "5m",
-			severity: "critical",
-			summary:  "{{ $value }} databases of " + server + " cannot be used",
-			look:     logs,
+			name:       "MSSQLDatabaseUnusable",
+			expr:       "mssql_databases_unusable > 0",
+			pendingFor: "5m",
+			severity:   "critical",
+			summary:    "{{ $value }} databases of " + server + " cannot be used",
+			command:    logs,
 		},
 		{
-			name:     "MSSQLVolumeFills",
-			expr:     volumeFills,
-			wait:     "5m",
-			severity: "critical",
+			name:       "MSSQLVolumeFills",
+			expr:       volumeFills,
+			pendingFor: "5m",
+			severity:   "critical",
 			summary: "the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is almost full: " +
 				"SQL Server then stops accepting writes",
-			look: "kubectl mssql check -n {{ $labels.namespace }}",
+			command: "kubectl mssql check -n {{ $labels.namespace }}",
 		},
 		volumeFull(),
 		volumeFilling(),
@@ -243,30 +245,30 @@ func alerts(o Options) []alert {
 		replicaBehind(1, "warning"),
 		replicaBehind(5, "critical"),
 		{
-			name:     "MSSQLQueueGrows",
-			expr:     queueGrows(),
-			wait:     "30m",
-			severity: "warning",
+			name:       "MSSQLQueueGrows",
+			expr:       queueGrows(),
+			pendingFor: "30m",
+			severity:   "warning",
 			summary: "{{ $labels.database }} on {{ $labels.namespace }}/{{ $labels.target }} falls behind: " +
 				"{{ $value | humanize1024 }}B of log are not sent or not redone",
-			look: `kubectl mssql status -n {{ $labels.namespace }} {{ reReplaceAll "-[0-9]+$" "" $labels.target }}`,
+			command: `kubectl mssql status -n {{ $labels.namespace }} {{ reReplaceAll "-[0-9]+$" "" $labels.target }}`,
 		},
 		{
-			name:     "MSSQLWriteLeaseMissing",
-			expr:     "mssql_write_lease_missing == 1",
-			wait:     "10m",
-			severity: "warning",
+			name:       "MSSQLWriteLeaseMissing",
+			expr:       "mssql_write_lease_missing == 1",
+			pendingFor: "10m",
+			severity:   "warning",
 			summary: "the group of " + server +
 				" has no write lease: if its primary is lost, a failover needs proof that the server stopped",
-			look: "kubectl mssql explain NoWriteLease",
+			command: "kubectl mssql explain NoWriteLease",
 		},
 		{
-			name:     "MSSQLEndpointCertificateExpires",
-			expr:     "mssql_endpoint_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600",
-			wait:     "1h",
-			severity: "warning",
-			summary:  "the endpoint certificate of " + server + " expires within 14 days",
-			look:     "kubectl mssql check -n {{ $labels.namespace }}",
+			name:       "MSSQLEndpointCertificateExpires",
+			expr:       "mssql_endpoint_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600",
+			pendingFor: "1h",
+			severity:   "warning",
+			summary:    "the endpoint certificate of " + server + " expires within 14 days",
+			command:    "kubectl mssql check -n {{ $labels.namespace }}",
 		},
 		certificateExpires(30, "warning"),
 		certificateExpires(7, "critical"),
@@ -275,10 +277,10 @@ func alerts(o Options) []alert {
 			name: "MSSQLOperatorGone",
 			expr: "absent(leader_election_master_status" + controllers +
 				" == 1 and on (namespace, pod) time() - process_start_time_seconds" + controllers + " > 120)",
-			wait:     "5m",
-			severity: "critical",
-			summary:  "no controller responds: there is no automatic failover",
-			look:     "kubectl -n " + o.Namespace + " get pods",
+			pendingFor: "5m",
+			severity:   "critical",
+			summary:    "no controller responds: there is no automatic failover",
+			command:    "kubectl -n " + o.Namespace + " get pods",
 		},
 	}
 }
@@ -292,27 +294,27 @@ func certificateExpires(days int, severity string) alert {
 			`max without (container, endpoint, instance, job, pod) (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m])) - time() < %d * 24 * 3600`,
 			days,
 		),
-		wait:     "1h",
-		severity: severity,
+		pendingFor: "1h",
+		severity:   severity,
 		summary: fmt.Sprintf(
 			"the {{ $labels.kind }} certificate of {{ $labels.namespace }}/{{ $labels.name }} expires within %d days",
 			days,
 		),
-		look: "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.server }}",
+		command: "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.server }}",
 	}
 }
 
-func rules(o Options) *unstructured.Unstructured {
+func newPrometheusRule(o Options) *unstructured.Unstructured {
 	var list []any
-	for _, a := range alerts(o) {
+	for _, a := range allAlerts(o) {
 		list = append(list, map[string]any{
 			"alert":  a.name,
 			"expr":   a.expr,
-			"for":    a.wait,
+			"for":    a.pendingFor,
 			"labels": map[string]any{"severity": a.severity},
 			"annotations": map[string]any{
 				"summary":     a.summary,
-				"command":     a.look,
+				"command":     a.command,
 				"runbook_url": runbooks + a.name + ".md",
 			},
 		})

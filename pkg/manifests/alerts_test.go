@@ -13,7 +13,7 @@ import (
 func expr(t *testing.T, name string) string {
 	t.Helper()
 
-	for _, a := range alerts(Default()) {
+	for _, a := range allAlerts(Default()) {
 		if a.name == name {
 			return a.expr
 		}
@@ -29,7 +29,7 @@ func TestAlerts_OfAGroupDoNotNameTheControllersPod(t *testing.T) {
 	t.Parallel()
 
 	seen := 0
-	for _, a := range alerts(Default()) {
+	for _, a := range allAlerts(Default()) {
 		// That one only filters by the controller's series.
 		if strings.Contains(a.expr, "kubectl_mssql_controller_") && a.name != "MSSQLStandbyBehind" {
 			seen++
@@ -74,7 +74,7 @@ func TestAlerts_NameConditionsAndReasonsThatExist(t *testing.T) {
 	}
 
 	var named []string
-	for _, a := range alerts(Default()) {
+	for _, a := range allAlerts(Default()) {
 		for _, m := range regexp.MustCompile(`condition=~?"([^"]+)"`).FindAllStringSubmatch(a.expr, -1) {
 			named = append(named, strings.Split(m[1], "|")...)
 		}

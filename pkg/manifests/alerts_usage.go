@@ -14,13 +14,13 @@ func volumeUsed() string { return "(" + volumeBytes("size") + " - " + volumeByte
 // volumeAlert names the PVC in the same label as MSSQLVolumeFills, so that Alertmanager can group them.
 func volumeAlert(name, expr, wait, severity, state string) alert {
 	return alert{
-		name:     name,
-		expr:     ofServer(`label_join(` + expr + `, "persistentvolumeclaim", "-", "volume", "pod")`),
-		wait:     wait,
-		severity: severity,
+		name:       name,
+		expr:       withNameLabel(`label_join(` + expr + `, "persistentvolumeclaim", "-", "volume", "pod")`),
+		pendingFor: wait,
+		severity:   severity,
 		summary: "the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ $value | " +
 			"humanizePercentage }} full" + state,
-		look: statusOfNamed,
+		command: statusCommand,
 	}
 }
 
@@ -48,13 +48,13 @@ func logHeld() alert {
 	const volume = `(max by (namespace, pod) (mssql_volume_size_bytes{volume="log"}) or max by (namespace, pod) (mssql_volume_size_bytes{volume="data"}))`
 
 	return alert{
-		name:     "MSSQLLogHeld",
-		expr:     "max by (namespace, name) (" + ofServer(held+" / "+volume) + ") > 0.5",
-		wait:     "15m",
-		severity: "warning",
-		summary: "transaction logs of " + named +
+		name:       "MSSQLLogHeld",
+		expr:       "max by (namespace, name) (" + withNameLabel(held+" / "+volume) + ") > 0.5",
+		pendingFor: "15m",
+		severity:   "warning",
+		summary: "transaction logs of " + namespaceAndName +
 			" wait for a replica or a log backup, and take {{ $value | humanizePercentage }} of their volume",
-		look: statusOfNamed,
+		command: statusCommand,
 	}
 }
 
@@ -64,11 +64,11 @@ func replicaBehind(minutes int, severity string) alert {
 	return alert{
 		name: "MSSQLReplicaBehind",
 		expr: fmt.Sprintf("max by (namespace, name, target) (%s) > %d",
-			ofServer("last_over_time(mssql_database_lag_seconds[2m])"), minutes*60),
-		wait:     "5m",
-		severity: severity,
+			withNameLabel("last_over_time(mssql_database_lag_seconds[2m])"), minutes*60),
+		pendingFor: "5m",
+		severity:   severity,
 		summary: "the replica {{ $labels.namespace }}/{{ $labels.target }} is {{ $value | humanizeDuration }} " +
 			"behind its primary",
-		look: statusOfNamed,
+		command: statusCommand,
 	}
 }

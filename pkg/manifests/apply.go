@@ -120,16 +120,16 @@ func applyOne(ctx context.Context, c client.Client, u *unstructured.Unstructured
 	switch {
 	case before == nil:
 		result = Created
-	case same(before, sent, o.DryRun):
+	case isUnchanged(before, sent, o.DryRun):
 		result = Unchanged
 	}
 
 	return Applied{Object: sent, Before: before, Result: result}, nil
 }
 
-// same tells whether applying changed nothing. The version tells it, but for a dry
+// isUnchanged tells whether applying changed nothing. The version tells it, but for a dry
 // run, which keeps the version whatever it would change.
-func same(before, after *unstructured.Unstructured, dryRun bool) bool {
+func isUnchanged(before, after *unstructured.Unstructured, dryRun bool) bool {
 	if !dryRun {
 		return after.GetResourceVersion() == before.GetResourceVersion()
 	}

@@ -27,14 +27,14 @@ func MonitoringKinds() []schema.GroupVersionKind {
 // pods do not declare it, so that it is written over the address of the port they declare.
 const instancePort = 8080
 
-// monitoring lets Prometheus gather from controllers and instance managers, and warns.
-func monitoring(o Options) []*unstructured.Unstructured {
+// monitoringObjects lets Prometheus gather from controllers and instance managers, and warns.
+func monitoringObjects(o Options) []*unstructured.Unstructured {
 	controllers := map[string]any{}
-	for k, v := range selector() {
+	for k, v := range controllerSelector() {
 		controllers[k] = v
 	}
 
-	controller := monitor(o, Name, map[string]any{"matchLabels": controllers}, map[string]any{
+	controller := newPodMonitor(o, Name, map[string]any{"matchLabels": controllers}, map[string]any{
 		"port":     "metrics",
 		"path":     "/metrics",
 		"interval": "15s",
@@ -49,19 +49,19 @@ func monitoring(o Options) []*unstructured.Unstructured {
 			map[string]any{"key": v1alpha1.LabelRestoreTestOf, "operator": "DoesNotExist"},
 		},
 	}
-	instances := monitor(o, Name+"-instances", servers, map[string]any{
+	instances := newPodMonitor(o, Name+"-instances", servers, map[string]any{
 		"port":     "tds",
 		"path":     "/metrics",
 		"interval": "15s",
 		"relabelings": []any{
-			relabel("([^:]+)", fmt.Sprintf("${1}:%d", instancePort)),
-			relabel("(.*:.*)", fmt.Sprintf("[${1}]:%d", instancePort)),
+			relabelAddress("([^:]+)", fmt.Sprintf("${1}:%d", instancePort)),
+			relabelAddress("(.*:.*)", fmt.Sprintf("[${1}]:%d", instancePort)),
 		},
 	})
 	spec, _ := instances.Object["spec"].(map[string]any)
 	spec["namespaceSelector"] = watchedSelector(o)
 
-	return []*unstructured.Unstructured{controller, instances, rules(o)}
+	return []*unstructured.Unstructured{controller, instances, newPrometheusRule(o)}
 }
 
 // watchedSelector selects the namespaces of this installation, so that two installations do not scrape a server twice.
@@ -71,14 +71,14 @@ func watchedSelector(o Options) map[string]any {
 	}
 
 	var names []any
-	for _, ns := range o.watched() {
+	for _, ns := range o.watchedNamespaces() {
 		names = append(names, ns)
 	}
 
 	return map[string]any{"matchNames": names}
 }
 
-func relabel(regex, replacement string) map[string]any {
+func relabelAddress(regex, replacement string) map[string]any {
 	return map[string]any{
 		"action":       "replace",
 		"sourceLabels": []any{"__meta_kubernetes_pod_ip"},
@@ -92,12 +92,12 @@ func monitoringObject(o Options, kind, name string, spec map[string]any) *unstru
 	u := &unstructured.Unstructured{Object: map[string]any{"apiVersion": monitoringAPI, "kind": kind, "spec": spec}}
 	u.SetName(name)
 	u.SetNamespace(o.Namespace)
-	u.SetLabels(owned(o))
+	u.SetLabels(installationLabels(o))
 
 	return u
 }
 
-func monitor(o Options, name string, of, endpoint map[string]any) *unstructured.Unstructured {
+func newPodMonitor(o Options, name string, of, endpoint map[string]any) *unstructured.Unstructured {
 	return monitoringObject(o, "PodMonitor", name, map[string]any{
 		"selector":            of,
 		"podMetricsEndpoints": []any{endpoint},

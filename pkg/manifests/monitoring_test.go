@@ -48,7 +48,7 @@ func TestMonitoring_AlertsUseMetricsOfTheReference(t *testing.T) {
 
 	metric := regexp.MustCompile(`(?:kubectl_)?mssql_[a-z_]+`)
 	seen := 0
-	for _, a := range alerts(Default()) {
+	for _, a := range allAlerts(Default()) {
 		for _, name := range metric.FindAllString(a.expr, -1) {
 			seen++
 
@@ -58,8 +58,8 @@ func TestMonitoring_AlertsUseMetricsOfTheReference(t *testing.T) {
 			}
 		}
 
-		if a.summary == "" || !strings.Contains(a.look, "kubectl ") {
-			t.Errorf("%s says %q and %q", a.name, a.summary, a.look)
+		if a.summary == "" || !strings.Contains(a.command, "kubectl ") {
+			t.Errorf("%s says %q and %q", a.name, a.summary, a.command)
 		}
 	}
 
@@ -123,7 +123,7 @@ func TestMonitoring_TakesPatches(t *testing.T) {
 	}
 
 	got := find(t, mustRender(t, o), "PrometheusRule", Name)
-	want := rules(o)
+	want := newPrometheusRule(o)
 	if l := got.GetLabels(); l["release"] != "main" ||
 		l[LabelPart] != LabelPartValue ||
 		!reflect.DeepEqual(got.Object["spec"], want.Object["spec"]) {

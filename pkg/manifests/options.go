@@ -96,8 +96,8 @@ func ImageVersion(image string) string {
 	return buildSuffix.ReplaceAllString(strings.TrimPrefix(image[i+1:], "v"), "")
 }
 
-// watched are the namespaces in order, each once.
-func (o *Options) watched() []string {
+// watchedNamespaces are the namespaces in order, each once.
+func (o *Options) watchedNamespaces() []string {
 	ns := slices.Clone(o.WatchNamespaces)
 	slices.Sort(ns)
 

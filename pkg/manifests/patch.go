@@ -54,18 +54,18 @@ func applyPatch(scheme *runtime.Scheme, objects []*unstructured.Unstructured, te
 		}
 
 		if u.GroupVersionKind().Group == monitoringGroup {
-			return mergeJSON(u, patch)
+			return applyJSONMergePatch(u, patch)
 		}
 
-		return mergePatch(scheme, u, patch)
+		return applyStrategicMergePatch(scheme, u, patch)
 	}
 
 	return fmt.Errorf("the installation has no %s %s", patch.GetKind(), patch.GetName())
 }
 
-// mergeJSON patches a kind of the Prometheus operator, which has no schema here. A list of the patch
+// applyJSONMergePatch patches a kind of the Prometheus operator, which has no schema here. A list of the patch
 // replaces that of the object.
-func mergeJSON(u, patch *unstructured.Unstructured) error {
+func applyJSONMergePatch(u, patch *unstructured.Unstructured) error {
 	before, errBefore := json.Marshal(u.Object)
 
 	change, errChange := json.Marshal(patch.Object)
@@ -77,7 +77,7 @@ func mergeJSON(u, patch *unstructured.Unstructured) error {
 	return u.UnmarshalJSON(after)
 }
 
-func mergePatch(scheme *runtime.Scheme, u, patch *unstructured.Unstructured) error {
+func applyStrategicMergePatch(scheme *runtime.Scheme, u, patch *unstructured.Unstructured) error {
 	typed, err := scheme.New(u.GroupVersionKind())
 	if err != nil {
 		return fmt.Errorf("patch %s: %w", Describe(u), err)
@@ -109,7 +109,7 @@ func mergePatch(scheme *runtime.Scheme, u, patch *unstructured.Unstructured) err
 		return fmt.Errorf("patch %s: %w", Describe(u), err)
 	}
 
-	if err := validate(after, out, checked); err != nil {
+	if err := validateAgainstType(after, out, checked); err != nil {
 		return fmt.Errorf("patch %s: the result is not a valid %s: %w", Describe(u), u.GetKind(), err)
 	}
 

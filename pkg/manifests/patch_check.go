@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// validate reads an object, given as text and as fields, into its type. The JSON decoder goes first, because only it
-// names a field that has a value of the wrong type.
-func validate(text []byte, fields map[string]any, typed runtime.Object) error {
+// validateAgainstType reads an object, given as text and as fields, into its type. The JSON decoder goes first, because
+// only it names a field that has a value of the wrong type.
+func validateAgainstType(text []byte, fields map[string]any, typed runtime.Object) error {
 	if e, ok := errors.AsType[*json.UnmarshalTypeError](json.Unmarshal(text, typed.DeepCopyObject())); ok {
 		advice := ""
 		switch want := e.Type.String(); {

@@ -17,13 +17,13 @@ type PermissionSet struct {
 // Permissions lists what the operator may do, for the documentation.
 func Permissions() []PermissionSet {
 	return []PermissionSet{
-		{Where: "In every watched namespace", Rules: exported(namespacedRules())},
-		{Where: "In the cluster", Rules: exported(clusterRules())},
-		{Where: "In its own namespace", Rules: exported(ownRules())},
+		{Where: "In every watched namespace", Rules: toPermissions(namespacedRules())},
+		{Where: "In the cluster", Rules: toPermissions(clusterRules())},
+		{Where: "In its own namespace", Rules: toPermissions(ownRules())},
 	}
 }
 
-func exported(rules []rule) []Permission {
+func toPermissions(rules []rule) []Permission {
 	out := make([]Permission, 0, len(rules))
 	for _, r := range rules {
 		out = append(out, Permission{Why: r.why, Groups: r.groups, Resources: r.resources, Verbs: r.verbs})

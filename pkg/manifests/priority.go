@@ -17,7 +17,7 @@ func RestoreTestClass(namespace string) string {
 func restoreTestClass(o Options) *schedulingv1.PriorityClass {
 	return &schedulingv1.PriorityClass{
 		TypeMeta:         metav1.TypeMeta{APIVersion: schedulingv1.SchemeGroupVersion.String(), Kind: "PriorityClass"},
-		ObjectMeta:       metav1.ObjectMeta{Name: RestoreTestClass(o.Namespace), Labels: owned(o)},
+		ObjectMeta:       metav1.ObjectMeta{Name: RestoreTestClass(o.Namespace), Labels: installationLabels(o)},
 		Value:            -1,
 		PreemptionPolicy: new(corev1.PreemptNever),
 		Description:      "Temporary servers of restore tests.",

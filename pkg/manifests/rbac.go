@@ -198,7 +198,7 @@ func ownRules() []rule {
 // userRoles are for people and for other operators, not for this one.
 func userRoles(o Options) []runtime.Object {
 	role := func(name string, labels map[string]string, rule rbacv1.PolicyRule) runtime.Object {
-		all := owned(o)
+		all := installationLabels(o)
 		maps.Copy(all, labels)
 
 		return &rbacv1.ClusterRole{

@@ -48,7 +48,7 @@ func Render(o Options) ([]*unstructured.Unstructured, error) {
 		return nil, err
 	}
 
-	ns, err := toUnstructured(namespace(o))
+	ns, err := toUnstructured(newNamespace(o))
 	if err != nil {
 		return nil, err
 	}
@@ -60,13 +60,13 @@ func Render(o Options) ([]*unstructured.Unstructured, error) {
 		return nil, err
 	}
 
-	rest := []runtime.Object{settings, serviceAccount(o)}
-	rest = append(rest, roles(o)...)
+	rest := []runtime.Object{settings, newServiceAccount(o)}
+	rest = append(rest, operatorRoles(o)...)
 
 	rest = append(rest, userRoles(o)...)
-	rest = append(rest, restoreTestClass(o), priorityQuota(o), deployment(o), podDisruptionBudget(o))
+	rest = append(rest, restoreTestClass(o), priorityQuota(o), newDeployment(o), newPodDisruptionBudget(o))
 	if o.NetworkPolicy {
-		rest = append(rest, networkPolicy(o))
+		rest = append(rest, newNetworkPolicy(o))
 	}
 
 	if o.Monitoring {
@@ -83,7 +83,7 @@ func Render(o Options) ([]*unstructured.Unstructured, error) {
 	}
 
 	if o.Monitoring {
-		objects = append(objects, monitoring(o)...)
+		objects = append(objects, monitoringObjects(o)...)
 	}
 
 	if err := applyPatches(objects, o.Patches); err != nil {
@@ -176,7 +176,7 @@ func toUnstructured(obj runtime.Object) (*unstructured.Unstructured, error) {
 	return u, nil
 }
 
-func labels() map[string]string {
+func commonLabels() map[string]string {
 	return map[string]string{
 		"app.kubernetes.io/name":       "kubectl-mssql",
 		"app.kubernetes.io/component":  "controller",
@@ -185,24 +185,24 @@ func labels() map[string]string {
 	}
 }
 
-func selector() map[string]string {
+func controllerSelector() map[string]string {
 	return map[string]string{"app.kubernetes.io/name": "kubectl-mssql", "app.kubernetes.io/component": "controller"}
 }
 
-// owned are the labels of what belongs to one installation alone.
-func owned(o Options) map[string]string {
-	l := labels()
+// installationLabels are the labels of what belongs to one installation alone.
+func installationLabels(o Options) map[string]string {
+	l := commonLabels()
 	l[LabelInstallation] = o.Namespace
 
 	return l
 }
 
 func objectMeta(o Options, name string) metav1.ObjectMeta {
-	return metav1.ObjectMeta{Name: name, Namespace: o.Namespace, Labels: owned(o)}
+	return metav1.ObjectMeta{Name: name, Namespace: o.Namespace, Labels: installationLabels(o)}
 }
 
-func namespace(o Options) *corev1.Namespace {
-	l := labels()
+func newNamespace(o Options) *corev1.Namespace {
+	l := commonLabels()
 	// The operator's own pods need nothing that the restricted level forbids.
 	l["pod-security.kubernetes.io/enforce"] = "restricted"
 
@@ -212,34 +212,34 @@ func namespace(o Options) *corev1.Namespace {
 	}
 }
 
-func serviceAccount(o Options) *corev1.ServiceAccount {
+func newServiceAccount(o Options) *corev1.ServiceAccount {
 	return &corev1.ServiceAccount{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ServiceAccount"},
 		ObjectMeta: objectMeta(o, Name),
 	}
 }
 
-// roles grants the rules cluster-wide, or with Roles in the watched namespaces only.
-func roles(o Options) []runtime.Object {
+// operatorRoles grants the rules cluster-wide, or with Roles in the watched namespaces only.
+func operatorRoles(o Options) []runtime.Object {
 	subject := []rbacv1.Subject{{Kind: "ServiceAccount", Name: Name, Namespace: o.Namespace}}
 	const group = "rbac.authorization.k8s.io"
 	clusterRole := func(name string, rules []rule) *rbacv1.ClusterRole {
 		return &rbacv1.ClusterRole{
 			TypeMeta:   metav1.TypeMeta{APIVersion: group + "/v1", Kind: "ClusterRole"},
-			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: owned(o)},
+			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: installationLabels(o)},
 			Rules:      policyRules(rules),
 		}
 	}
 	clusterBinding := func(name string) *rbacv1.ClusterRoleBinding {
 		return &rbacv1.ClusterRoleBinding{
 			TypeMeta:   metav1.TypeMeta{APIVersion: group + "/v1", Kind: "ClusterRoleBinding"},
-			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: owned(o)},
+			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: installationLabels(o)},
 			RoleRef:    rbacv1.RoleRef{APIGroup: group, Kind: "ClusterRole", Name: o.clusterName(name)},
 			Subjects:   subject,
 		}
 	}
 	role := func(ns, name string, rules []rule) []runtime.Object {
-		meta := metav1.ObjectMeta{Name: name, Namespace: ns, Labels: owned(o)}
+		meta := metav1.ObjectMeta{Name: name, Namespace: ns, Labels: installationLabels(o)}
 
 		return []runtime.Object{
 			&rbacv1.Role{
@@ -262,7 +262,7 @@ func roles(o Options) []runtime.Object {
 		return append(out, clusterRole(Name, namespacedRules()), clusterBinding(Name))
 	}
 
-	for _, ns := range o.watched() {
+	for _, ns := range o.watchedNamespaces() {
 		out = append(out, role(ns, o.clusterName(Name), namespacedRules())...)
 	}
 
@@ -289,14 +289,14 @@ func priorityQuota(o Options) *corev1.ResourceQuota {
 	}
 }
 
-func deployment(o Options) *appsv1.Deployment {
+func newDeployment(o Options) *appsv1.Deployment {
 	args := []string{"controller", "run", "--operator-image=" + o.Image, "--log-level=" + o.LogLevel}
 	if o.ImagePullPolicy != "" {
 		args = append(args, "--operator-image-pull-policy="+string(o.ImagePullPolicy))
 	}
 
 	if len(o.WatchNamespaces) > 0 {
-		args = append(args, "--watch-namespaces="+strings.Join(o.watched(), ","))
+		args = append(args, "--watch-namespaces="+strings.Join(o.watchedNamespaces(), ","))
 	}
 
 	var pullSecrets []corev1.LocalObjectReference
@@ -320,9 +320,9 @@ func deployment(o Options) *appsv1.Deployment {
 		ObjectMeta: objectMeta(o, Name),
 		Spec: appsv1.DeploymentSpec{
 			Replicas: ptr.To(o.Replicas),
-			Selector: &metav1.LabelSelector{MatchLabels: selector()},
+			Selector: &metav1.LabelSelector{MatchLabels: controllerSelector()},
 			Template: corev1.PodTemplateSpec{
-				ObjectMeta: metav1.ObjectMeta{Labels: labels()},
+				ObjectMeta: metav1.ObjectMeta{Labels: commonLabels()},
 				Spec: corev1.PodSpec{
 					ServiceAccountName: Name,
 					ImagePullSecrets:   pullSecrets,
@@ -338,7 +338,7 @@ func deployment(o Options) *appsv1.Deployment {
 						PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
 							Weight: 100,
 							PodAffinityTerm: corev1.PodAffinityTerm{
-								LabelSelector: &metav1.LabelSelector{MatchLabels: selector()},
+								LabelSelector: &metav1.LabelSelector{MatchLabels: controllerSelector()},
 								TopologyKey:   corev1.LabelHostname,
 							},
 						}},
@@ -382,7 +382,7 @@ func deployment(o Options) *appsv1.Deployment {
 	}
 }
 
-func podDisruptionBudget(o Options) *policyv1.PodDisruptionBudget {
+func newPodDisruptionBudget(o Options) *policyv1.PodDisruptionBudget {
 	one := intstr.FromInt32(1)
 
 	return &policyv1.PodDisruptionBudget{
@@ -390,14 +390,14 @@ func podDisruptionBudget(o Options) *policyv1.PodDisruptionBudget {
 		ObjectMeta: objectMeta(o, Name),
 		Spec: policyv1.PodDisruptionBudgetSpec{
 			MaxUnavailable: &one,
-			Selector:       &metav1.LabelSelector{MatchLabels: selector()},
+			Selector:       &metav1.LabelSelector{MatchLabels: controllerSelector()},
 		},
 	}
 }
 
-// networkPolicy admits only the kubelet's probes and metrics scrapers. The controllers' own
+// newNetworkPolicy admits only the kubelet's probes and metrics scrapers. The controllers' own
 // connections (API server, servers, instance managers) stay open.
-func networkPolicy(o Options) *networkingv1.NetworkPolicy {
+func newNetworkPolicy(o Options) *networkingv1.NetworkPolicy {
 	tcp := corev1.ProtocolTCP
 	port := func(name string) networkingv1.NetworkPolicyPort {
 		p := intstr.FromString(name)
@@ -408,7 +408,7 @@ func networkPolicy(o Options) *networkingv1.NetworkPolicy {
 		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "NetworkPolicy"},
 		ObjectMeta: objectMeta(o, Name),
 		Spec: networkingv1.NetworkPolicySpec{
-			PodSelector: metav1.LabelSelector{MatchLabels: selector()},
+			PodSelector: metav1.LabelSelector{MatchLabels: controllerSelector()},
 			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 			Ingress: []networkingv1.NetworkPolicyIngressRule{{
 				Ports: []networkingv1.NetworkPolicyPort{port("health"), port("metrics")},
