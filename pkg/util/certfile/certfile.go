@@ -78,6 +78,8 @@ func checkFormats(certificateFile, keyFile file) error {
 	return nil
 }
 
+// readPassword returns the password of the private key from the content of the Secret's key. It refuses one that opens
+// the key only without the blanks or quotes around it.
 func readPassword(content []byte, key pvk) (string, error) {
 	// What opens the key is the password, even if it has a tab.
 	if verbatim := strings.TrimRight(string(content), "\r\n"); key.opensWith(verbatim) {

@@ -63,7 +63,8 @@ func isPKCS7(content []byte) bool {
 	return sequenceBeginsWith(content, "\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02")
 }
 
-// sequenceBeginsWith also accepts the open lengths of BER, which some programs write into these containers.
+// sequenceBeginsWith reports whether content is an ASN.1 SEQUENCE with a long or indefinite length whose first bytes
+// are first. Indefinite lengths belong to BER, but some programs write them into these containers.
 func sequenceBeginsWith(content []byte, first string) bool {
 	if len(content) < 2 || content[0] != byte(asn1.SEQUENCE) || content[1] < 0x80 {
 		return false
@@ -74,6 +75,7 @@ func sequenceBeginsWith(content []byte, first string) bool {
 	return len(content) > header && bytes.HasPrefix(content[header:], []byte(first))
 }
 
+// skipElements skips one element for each tag, and reports whether s had them all in that order.
 func skipElements(s *cryptobyte.String, tags ...asn1.Tag) bool {
 	for _, tag := range tags {
 		if !s.SkipASN1(tag) {

@@ -72,7 +72,7 @@ func (f file) whyNoKey() error {
 	return errNoKey
 }
 
-// recognizeFile goes by the content, because a Secret keeps no file names.
+// recognizeFile finds out what a file is from its content, because a Secret keeps no file names.
 func recognizeFile(content []byte) file {
 	if certificates := certificatesIn(content); len(certificates) > 0 {
 		return file{certificates: certificates}
@@ -98,6 +98,7 @@ func recognizeFile(content []byte) file {
 
 const pemBegin = "-----BEGIN "
 
+// recognizeText reads content as PEM or as base64. It returns an empty file if it is neither.
 func recognizeText(content []byte) file {
 	text, err := textfile.SecretText(content)
 
@@ -143,17 +144,18 @@ func recognizePEM(text string) file {
 
 // withPlainLines removes indentation, and the byte order marks of files that were joined.
 func withPlainLines(text string) []byte {
+	isSeparator := func(r rune) bool { return r == '\r' || r == '\n' || r == '\ufeff' }
+
 	var plain []byte
-	for line := range strings.FieldsFuncSeq(text, func(r rune) bool {
-		return r == '\r' || r == '\n' || r == '\ufeff'
-	}) {
+	for line := range strings.FieldsFuncSeq(text, isSeparator) {
 		plain = append(plain, strings.TrimSpace(line)+"\n"...)
 	}
 
 	return plain
 }
 
-// isBinarySavedAsText relies on the byte 2, which every certificate and every PVK file has, and no text.
+// isBinarySavedAsText reports whether a certificate or key was re-encoded as UTF-8 or UTF-16. It looks for the byte 2,
+// which every certificate and every PVK file has, and no text.
 func isBinarySavedAsText(content []byte) bool {
 	if isUTF16 := bytes.HasPrefix(content, []byte{0xff, 0xfe}); isUTF16 {
 		return bytes.Contains(content, []byte{2, 0})

@@ -33,7 +33,7 @@ func numberAt(content []byte, offset int) int64 {
 	return int64(binary.LittleEndian.Uint32(content[offset:]))
 }
 
-// isWhole must hold before another method is called.
+// isWhole reports whether the key is as long as its header says. The other methods must be called only if it is.
 func (k pvk) isWhole() bool {
 	if len(k) < pvkHeaderBytes {
 		return false

@@ -13,17 +13,17 @@ const noMemoryLimit = 1 << 50
 // known limit. Outside tests, read is os.ReadFile.
 func MemoryLimit(read func(string) ([]byte, error)) (int64, bool) {
 	for _, file := range []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"} {
-		b, err := read(file)
+		content, err := read(file)
 		if err != nil {
 			continue
 		}
 
-		n, err := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64)
-		if err != nil || n <= 0 || n >= noMemoryLimit {
+		limit, err := strconv.ParseInt(strings.TrimSpace(string(content)), 10, 64)
+		if err != nil || limit <= 0 || limit >= noMemoryLimit {
 			return 0, false // "max" means unlimited
 		}
 
-		return n, true
+		return limit, true
 	}
 
 	return 0, false

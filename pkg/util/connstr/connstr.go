@@ -52,7 +52,7 @@ const (
 // odbcDriver is the name under which Microsoft's driver registers.
 const odbcDriver = "ODBC Driver 18 for SQL Server"
 
-// Target is what a string leads to.
+// Target is the server, database and login that a connection string is for.
 type Target struct {
 	Host     string
 	Port     int32
@@ -69,8 +69,8 @@ type Target struct {
 	CertificateName string
 }
 
-// For writes the string for one driver. Java's drivers take login and password as properties, sqlcmd the password from
-// the environment variable SQLCMDPASSWORD: theirs have no secret.
+// For returns the connection string for one driver. Those for JDBC and sqlcmd contain no secret: Java's drivers take
+// login and password as properties, and sqlcmd takes the password from the environment variable SQLCMDPASSWORD.
 func (t Target) For(d Driver) (string, error) {
 	if t.Integrated {
 		t.Login = ""
@@ -95,6 +95,7 @@ func (t Target) For(d Driver) (string, error) {
 	return "", fmt.Errorf("unknown driver %q", d)
 }
 
+// pathOf returns the path of a file in t.Dir, or "" if there is no such folder.
 func (t Target) pathOf(name string) string {
 	if t.Dir == "" {
 		return ""
@@ -103,7 +104,7 @@ func (t Target) pathOf(name string) string {
 	return strings.TrimSuffix(t.Dir, "/") + "/" + name
 }
 
-// urlPrefix is the part that both URLs begin with.
+// urlPrefix returns the scheme, login, password, host and port with which the URLs for Go and Python begin.
 func (t Target) urlPrefix(scheme string) string {
 	if t.Integrated {
 		return scheme + "://" + net.JoinHostPort(t.Host, strconv.Itoa(int(t.Port)))
@@ -142,40 +143,40 @@ func (t Target) goDatabase() string {
 }
 
 func (t Target) goURL() string {
-	var q pairs
-	q.addIfSet("database", escapeForURL(t.goDatabase()))
-	q.addIfSet("authenticator", t.ifIntegrated("krb5"))
-	q.addIfSet("encrypt", "true")
-	q.addIfSet("certificate", escapeForURL(t.pathOf(FileCAPEM)))
-	q.addIfSet("hostnameincertificate", t.CertificateName)
+	var query pairs
+	query.addIfSet("database", escapeForURL(t.goDatabase()))
+	query.addIfSet("authenticator", t.ifIntegrated("krb5"))
+	query.addIfSet("encrypt", "true")
+	query.addIfSet("certificate", escapeForURL(t.pathOf(FileCAPEM)))
+	query.addIfSet("hostnameincertificate", t.CertificateName)
 
 	if t.ReadOnly {
-		q.addIfSet("applicationintent", "ReadOnly")
+		query.addIfSet("applicationintent", "ReadOnly")
 	}
 
-	return t.urlPrefix("sqlserver") + "?" + strings.Join(q, "&")
+	return t.urlPrefix("sqlserver") + "?" + strings.Join(query, "&")
 }
 
 // pythonURL is SQLAlchemy's URL. It names the parts and not the whole ODBC string (odbc_connect), because SQLAlchemy
 // before 2.1 decodes that twice, so that a + in a password becomes a blank.
 func (t Target) pythonURL() string {
-	var q pairs
-	// without one SQLAlchemy takes the host for the name of a DSN
-	q.addIfSet("database", escapeForURL(cmp.Or(t.Database, master)))
-	q.addIfSet("driver", escapeForURL(odbcDriver))
-	q.addIfSet("Encrypt", "yes") // without a login, SQLAlchemy adds Trusted_Connection
-	q.addIfSet("HostNameInCertificate", t.CertificateName)
-	q.addIfSet("ConnectRetryCount", "3")
-	q.addIfSet("ConnectRetryInterval", "5")
+	var query pairs
+	// Without a database, SQLAlchemy takes the host for the name of a DSN.
+	query.addIfSet("database", escapeForURL(cmp.Or(t.Database, master)))
+	query.addIfSet("driver", escapeForURL(odbcDriver))
+	query.addIfSet("Encrypt", "yes") // without a login, SQLAlchemy adds Trusted_Connection
+	query.addIfSet("HostNameInCertificate", t.CertificateName)
+	query.addIfSet("ConnectRetryCount", "3")
+	query.addIfSet("ConnectRetryInterval", "5")
 
 	if t.ReadOnly {
-		q.addIfSet("ApplicationIntent", "ReadOnly")
+		query.addIfSet("ApplicationIntent", "ReadOnly")
 	}
 
-	return t.urlPrefix("mssql+pyodbc") + "?" + strings.Join(q, "&")
+	return t.urlPrefix("mssql+pyodbc") + "?" + strings.Join(query, "&")
 }
 
-// pairs joins key=value; empty values are left out.
+// pairs is a list of settings in the form key=value.
 type pairs []string
 
 func (p *pairs) addIfSet(key, value string) {
@@ -185,97 +186,101 @@ func (p *pairs) addIfSet(key, value string) {
 }
 
 func (t Target) dotnetString() string {
-	var p pairs
-	p.addIfSet("Server", fmt.Sprintf("tcp:%s,%d", t.Host, t.Port))
-	p.addIfSet("Database", quoteForDotNet(t.Database))
-	p.addIfSet("User ID", quoteForDotNet(t.Login))
-	p.addIfSet("Password", quoteForDotNet(t.Password))
-	p.addIfSet("Integrated Security", t.ifIntegrated("True"))
-	p.addIfSet("Encrypt", "True")
-	p.addIfSet("HostNameInCertificate", t.CertificateName)
-	p.addIfSet("Connect Timeout", "30")
-	p.addIfSet("ConnectRetryCount", "3")
-	p.addIfSet("ConnectRetryInterval", "5")
+	var settings pairs
+	settings.addIfSet("Server", fmt.Sprintf("tcp:%s,%d", t.Host, t.Port))
+	settings.addIfSet("Database", quoteForDotNet(t.Database))
+	settings.addIfSet("User ID", quoteForDotNet(t.Login))
+	settings.addIfSet("Password", quoteForDotNet(t.Password))
+	settings.addIfSet("Integrated Security", t.ifIntegrated("True"))
+	settings.addIfSet("Encrypt", "True")
+	settings.addIfSet("HostNameInCertificate", t.CertificateName)
+	settings.addIfSet("Connect Timeout", "30")
+	settings.addIfSet("ConnectRetryCount", "3")
+	settings.addIfSet("ConnectRetryInterval", "5")
 	// Otherwise a pool repeats its last error for up to a minute after a failover.
-	p.addIfSet("PoolBlockingPeriod", "NeverBlock")
+	settings.addIfSet("PoolBlockingPeriod", "NeverBlock")
 
 	if t.ReadOnly {
-		p.addIfSet("ApplicationIntent", "ReadOnly")
-		p.addIfSet("Load Balance Timeout", "300")
+		settings.addIfSet("ApplicationIntent", "ReadOnly")
+		settings.addIfSet("Load Balance Timeout", "300")
 	}
 
-	return strings.Join(p, ";")
+	return strings.Join(settings, ";")
 }
 
 func (t Target) odbcString() string {
-	p := pairs{"Driver=" + quoteInBraces(odbcDriver)}
-	p.addIfSet("Server", fmt.Sprintf("%s,%d", t.Host, t.Port)) // FreeTDS takes tcp: for a part of the name
-	p.addIfSet("Database", quoteInBraces(t.Database))
-	p.addIfSet("UID", quoteInBraces(t.Login))
-	p.addIfSet("PWD", quoteInBraces(t.Password))
-	p.addIfSet("Trusted_Connection", t.ifIntegrated("yes"))
-	p.addIfSet("Encrypt", "yes")
-	p.addIfSet("HostNameInCertificate", t.CertificateName)
-	p.addIfSet("ConnectRetryCount", "3")
-	p.addIfSet("ConnectRetryInterval", "5")
+	settings := pairs{"Driver=" + quoteInBraces(odbcDriver)}
+	settings.addIfSet("Server", fmt.Sprintf("%s,%d", t.Host, t.Port)) // FreeTDS takes tcp: for a part of the name
+	settings.addIfSet("Database", quoteInBraces(t.Database))
+	settings.addIfSet("UID", quoteInBraces(t.Login))
+	settings.addIfSet("PWD", quoteInBraces(t.Password))
+	settings.addIfSet("Trusted_Connection", t.ifIntegrated("yes"))
+	settings.addIfSet("Encrypt", "yes")
+	settings.addIfSet("HostNameInCertificate", t.CertificateName)
+	settings.addIfSet("ConnectRetryCount", "3")
+	settings.addIfSet("ConnectRetryInterval", "5")
 
 	if t.ReadOnly {
-		p.addIfSet("ApplicationIntent", "ReadOnly")
+		settings.addIfSet("ApplicationIntent", "ReadOnly")
 	}
 
-	return strings.Join(p, ";")
+	return strings.Join(settings, ";")
 }
 
 func (t Target) jdbcURL() string {
-	p := pairs{fmt.Sprintf("jdbc:sqlserver://%s:%d", t.Host, t.Port)}
+	settings := pairs{fmt.Sprintf("jdbc:sqlserver://%s:%d", t.Host, t.Port)}
 	if !strings.ContainsAny(t.Database, "{}") { // older drivers cannot escape a brace
-		p.addIfSet("databaseName", quoteInBraces(t.Database))
+		settings.addIfSet("databaseName", quoteInBraces(t.Database))
 	}
 
-	p.addIfSet("integratedSecurity", t.ifIntegrated("true"))
-	p.addIfSet("authenticationScheme", t.ifIntegrated("JavaKerberos"))
-	p.addIfSet("encrypt", "true")
-	p.addIfSet("hostNameInCertificate", t.CertificateName)
+	settings.addIfSet("integratedSecurity", t.ifIntegrated("true"))
+	settings.addIfSet("authenticationScheme", t.ifIntegrated("JavaKerberos"))
+	settings.addIfSet("encrypt", "true")
+	settings.addIfSet("hostNameInCertificate", t.CertificateName)
 
 	if t.Dir != "" {
-		p.addIfSet("trustStore", t.pathOf(FileTrustStore))
-		p.addIfSet("trustStoreType", "PKCS12")
+		settings.addIfSet("trustStore", t.pathOf(FileTrustStore))
+		settings.addIfSet("trustStoreType", "PKCS12")
 	}
 
-	p.addIfSet("loginTimeout", "30")
-	p.addIfSet("connectRetryCount", "3")
-	p.addIfSet("connectRetryInterval", "5")
+	settings.addIfSet("loginTimeout", "30")
+	settings.addIfSet("connectRetryCount", "3")
+	settings.addIfSet("connectRetryInterval", "5")
 
 	if t.ReadOnly {
-		p.addIfSet("applicationIntent", "ReadOnly")
+		settings.addIfSet("applicationIntent", "ReadOnly")
 	}
 
-	return strings.Join(p, ";")
+	return strings.Join(settings, ";")
 }
 
 func (t Target) sqlcmdCommand() string {
-	s := fmt.Sprintf("sqlcmd -S tcp:%s,%d -N", t.Host, t.Port)
+	command := fmt.Sprintf("sqlcmd -S tcp:%s,%d -N", t.Host, t.Port)
 	if t.CertificateName != "" {
-		s += " -F " + t.CertificateName
+		command += " -F " + t.CertificateName
 	}
 
-	for _, o := range [][2]string{{"-d", t.goDatabase()}, {"-U", t.Login}} {
-		if o[1] != "" {
-			s += " " + o[0] + " '" + strings.ReplaceAll(o[1], "'", `'\''`) + "'"
-		}
+	if database := t.goDatabase(); database != "" {
+		command += " -d " + quoteForShell(database)
+	}
+
+	if t.Login != "" {
+		command += " -U " + quoteForShell(t.Login)
 	}
 
 	if t.ReadOnly {
-		s += " -K ReadOnly"
+		command += " -K ReadOnly"
 	}
 
-	return s
+	return command
 }
 
-// escapeForURL is a value as any part of a URL may have it: a blank is %20, which every decoder knows.
+func quoteForShell(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
+
+// escapeForURL escapes a value for any part of a URL. A blank becomes %20, which every decoder knows.
 func escapeForURL(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }
 
-// quoteForDotNet is a value as .NET reads it.
+// quoteForDotNet quotes a value as .NET reads it. An empty value stays empty.
 func quoteForDotNet(s string) string {
 	if s == "" {
 		return ""
@@ -284,7 +289,7 @@ func quoteForDotNet(s string) string {
 	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
 }
 
-// quoteInBraces is a value as ODBC reads it.
+// quoteInBraces quotes a value as ODBC and JDBC read it. An empty value stays empty.
 func quoteInBraces(s string) string {
 	if s == "" {
 		return ""

@@ -129,22 +129,25 @@ func ReadKeytab(file []byte, realm, account string) (version int64, services []s
 		return 0, nil, err
 	}
 
-	own := slices.DeleteFunc(slices.Clone(all), func(e entry) bool { return e.name != account || e.realm != realm })
-	if len(own) == 0 {
+	accountKeys := slices.DeleteFunc(slices.Clone(all), func(e entry) bool {
+		return e.name != account || e.realm != realm
+	})
+	if len(accountKeys) == 0 {
 		return 0, nil, fmt.Errorf(
 			"has no key of %s@%s (it has %s); add one with the realm in capitals, or spell account as the keytab does",
 			account, realm, listNames(all),
 		)
 	}
 
-	newest := slices.MaxFunc(own, func(a, b entry) int { return cmp.Compare(a.version, b.version) }).version
-	if !slices.Contains(own, entry{name: account, realm: realm, version: newest, aes: true}) {
+	newest := slices.MaxFunc(accountKeys, func(a, b entry) int { return cmp.Compare(a.version, b.version) }).version
+	if !slices.Contains(accountKeys, entry{name: account, realm: realm, version: newest, aes: true}) {
 		return 0, nil, fmt.Errorf("has no AES key of %s in version %d; create it again with aes256-cts-hmac-sha1-96",
 			account, newest)
 	}
 
 	for _, e := range all {
-		if strings.HasPrefix(e.name, Service) && e == (entry{name: e.name, realm: realm, version: newest, aes: true}) {
+		isCurrentAESKey := e.realm == realm && e.version == newest && e.aes
+		if strings.HasPrefix(e.name, Service) && isCurrentAESKey {
 			services = append(services, strings.ToValidUTF8(e.name, "?"))
 		}
 	}

@@ -8,18 +8,20 @@ import "fmt"
 func Size(bytes int64) string {
 	units := []string{"B", "KB", "MB", "GB", "TB"}
 
-	n := float64(bytes)
-	i := 0
-	for n >= 1000 && i < len(units)-1 {
-		n = n / 1024
-		i = i + 1
+	amount := float64(bytes)
+	unit := 0
+
+	// The next unit begins at 1000, so that a number has no more than three digits.
+	for amount >= 1000 && unit < len(units)-1 {
+		amount /= 1024
+		unit++
 	}
 
-	if i == 0 || n >= 10 {
-		return fmt.Sprintf("%.0f%s", n, units[i])
+	if unit == 0 || amount >= 10 {
+		return fmt.Sprintf("%.0f%s", amount, units[unit])
 	}
 
-	return fmt.Sprintf("%.1f%s", n, units[i])
+	return fmt.Sprintf("%.1f%s", amount, units[unit])
 }
 
 // PartOfSize formats a part and a total: "512GB / 1.8TB".

@@ -37,31 +37,31 @@ func CutMiddle(s string, n int) string {
 	return string(r[:head]) + "…" + string(r[len(r)-(n-head-1):])
 }
 
-// Shorten keeps at most so many bytes of a text, and marks the cut.
-func Shorten(text string, most int) string {
-	if len(text) <= most {
+// Shorten keeps at most limit bytes of a text, and marks the cut.
+func Shorten(text string, limit int) string {
+	if len(text) <= limit {
 		return text
 	}
 
-	return strings.ToValidUTF8(text[:most], "") + " …"
+	return strings.ToValidUTF8(text[:limit], "") + " …"
 }
 
 // Some lists the first names and counts the rest: "a, b and 3 more".
-func Some(names []string, most int) string {
-	if len(names) <= most {
+func Some(names []string, limit int) string {
+	if len(names) <= limit {
 		return strings.Join(names, ", ")
 	}
 
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
 }
 
 // First returns the first items, and one that counts the rest: "a", "b", "and 3 more".
-func First(items []string, most int) []string {
-	if len(items) <= most {
+func First(items []string, limit int) []string {
+	if len(items) <= limit {
 		return items
 	}
 
-	return append(items[:most:most], fmt.Sprintf("and %d more", len(items)-most))
+	return append(items[:limit:limit], fmt.Sprintf("and %d more", len(items)-limit))
 }
 
 // Count returns a number with its noun: "1 backup", "3 backups".

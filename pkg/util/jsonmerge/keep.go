@@ -5,9 +5,9 @@
 // members of its own structs. [Marshal] takes the others over from the text that is replaced,
 // at each level of nesting.
 //
-// An object in a list is found again by its identity: the fields with the tag keep:"id". An
-// object elsewhere that has such fields is another one when they differ. What an object
-// that is gone held goes with it.
+// The fields with the tag keep:"id" are the identity of an object. Old and new objects in a list are matched by their
+// identity. Elsewhere, an old object whose identity differs from the new one's counts as removed. The unknown members
+// of a removed object are dropped with it.
 package jsonmerge
 
 import (
@@ -20,24 +20,25 @@ import (
 	"strings"
 )
 
-// Marshal is the JSON text of v, which replaces the text old, with the members of old that
-// v's type does not know. A member that it knows is as v says, also when v leaves it out.
-// Nothing is taken over from a text that is no JSON object or list.
+// Marshal returns the JSON text of v, which is to replace the text old, together with the members of old that v's type
+// does not know. A member that the type knows is as v has it, also when v leaves it out. Nothing is taken over from a
+// text that is not a JSON object or list.
 func Marshal[T ~string | ~[]byte](old T, v any) ([]byte, error) {
 	next, err := json.Marshal(v)
 	if err != nil {
 		return nil, fmt.Errorf("write %T: %w", v, err)
 	}
 
-	t := reflect.TypeOf(v)
-	if len(old) == 0 || t == nil || knowsAllMembers(t, []byte(old)) {
+	goType := reflect.TypeOf(v)
+	if len(old) == 0 || goType == nil || knowsAllMembers(goType, []byte(old)) {
 		return next, nil
 	}
 
-	return mergeValue(t, []byte(old), next), nil
+	return mergeValue(goType, []byte(old), next), nil
 }
 
-// knowsAllMembers tells whether the text has no member that the type lacks: nearly always.
+// knowsAllMembers reports whether the type t has a field for every member of the text. That is nearly always so, and
+// then nothing needs to be merged.
 func knowsAllMembers(t reflect.Type, text []byte) bool {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
@@ -47,6 +48,7 @@ func knowsAllMembers(t reflect.Type, text []byte) bool {
 
 var unmarshaler = reflect.TypeFor[json.Unmarshaler]()
 
+// mergeValue returns next with the unknown members of old. Both are JSON for a value of type t.
 func mergeValue(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
@@ -63,114 +65,127 @@ func mergeValue(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 	return next
 }
 
-func mergeObject(t reflect.Type, old, next json.RawMessage) json.RawMessage {
-	var was, now map[string]json.RawMessage
-	if json.Unmarshal(old, &was) != nil ||
-		json.Unmarshal(next, &now) != nil ||
-		now == nil ||
-		identityOf(t, old) != identityOf(t, next) {
+// mergeObject is mergeValue for a struct. It returns next unchanged if old is not an object with the same identity.
+func mergeObject(structType reflect.Type, old, next json.RawMessage) json.RawMessage {
+	var oldMembers, members map[string]json.RawMessage
+
+	areObjects := json.Unmarshal(old, &oldMembers) == nil && json.Unmarshal(next, &members) == nil && members != nil
+	if !areObjects || identityOf(structType, old) != identityOf(structType, next) {
 		return next
 	}
 
-	kept := false
-	for _, name := range slices.Sorted(maps.Keys(was)) {
-		value := was[name]
-		if known, field := fieldOf(t, name); known != "" {
-			written, ok := now[known]
-			if !ok {
+	changed := false
+	for _, name := range slices.Sorted(maps.Keys(oldMembers)) {
+		value := oldMembers[name]
+
+		// An unknown member is copied. A known one has its new value, but can contain unknown members itself.
+		if knownName, fieldType := fieldOf(structType, name); knownName != "" {
+			newValue, isWritten := members[knownName]
+			if !isWritten {
 				continue
 			}
 
-			name = known
-			value = mergeValue(field, value, written)
+			name = knownName
+			value = mergeValue(fieldType, value, newValue)
 		}
 
-		kept = kept || !bytes.Equal(now[name], value)
-		now[name] = value
+		changed = changed || !bytes.Equal(members[name], value)
+		members[name] = value
 	}
 
-	return encodeIfChanged(now, kept, next)
+	return encodeIfChanged(members, changed, next)
 }
 
-func mergeList(t reflect.Type, old, next json.RawMessage) json.RawMessage {
-	for t.Kind() == reflect.Pointer {
-		t = t.Elem()
+// mergeList is mergeValue for a slice of structs. It merges each new element with the first unused old element that has
+// the same identity.
+func mergeList(elementType reflect.Type, old, next json.RawMessage) json.RawMessage {
+	for elementType.Kind() == reflect.Pointer {
+		elementType = elementType.Elem()
 	}
 
-	var was, now []json.RawMessage
-	if t.Kind() != reflect.Struct ||
-		json.Unmarshal(old, &was) != nil ||
-		json.Unmarshal(next, &now) != nil ||
-		now == nil {
+	if elementType.Kind() != reflect.Struct {
 		return next
 	}
 
-	byID := map[string][]json.RawMessage{}
-	for _, o := range was {
-		if id := identityOf(t, o); id != "" {
-			byID[id] = append(byID[id], o)
-		}
-	}
-
-	kept := false
-	for i, o := range now {
-		id := identityOf(t, o)
-		if same := byID[id]; len(same) > 0 {
-			now[i], byID[id] = mergeValue(t, same[0], o), same[1:]
-			kept = kept || !bytes.Equal(now[i], o)
-		}
-	}
-
-	return encodeIfChanged(now, kept, next)
-}
-
-// encodeIfChanged is what was put together, if anything was kept, and otherwise next as it was written:
-// the same write again gives the same text.
-func encodeIfChanged(merged any, kept bool, next json.RawMessage) json.RawMessage {
-	if !kept {
+	var oldElements, elements []json.RawMessage
+	if json.Unmarshal(old, &oldElements) != nil || json.Unmarshal(next, &elements) != nil || elements == nil {
 		return next
 	}
 
-	b, err := json.Marshal(merged)
-	if err != nil { // parts that were parsed can be written
+	oldByID := map[string][]json.RawMessage{}
+	for _, element := range oldElements {
+		if id := identityOf(elementType, element); id != "" {
+			oldByID[id] = append(oldByID[id], element)
+		}
+	}
+
+	changed := false
+	for i, element := range elements {
+		id := identityOf(elementType, element)
+		if matches := oldByID[id]; len(matches) > 0 {
+			elements[i] = mergeValue(elementType, matches[0], element)
+			oldByID[id] = matches[1:]
+			changed = changed || !bytes.Equal(elements[i], element)
+		}
+	}
+
+	return encodeIfChanged(elements, changed, next)
+}
+
+// encodeIfChanged returns the JSON of merged if the merge has changed anything, and otherwise next as it was written.
+// That way, repeating a write gives the same text.
+func encodeIfChanged(merged any, changed bool, next json.RawMessage) json.RawMessage {
+	if !changed {
 		return next
 	}
 
-	return b
+	text, err := json.Marshal(merged)
+	if err != nil { // This does not happen, because the parts were parsed from JSON.
+		return next
+	}
+
+	return text
 }
 
-// identityOf tells an object from others of its type; empty for a type without one.
-func identityOf(t reflect.Type, object json.RawMessage) string {
-	var id []any
-	v := reflect.New(t)
-	for _, f := range reflect.VisibleFields(t) {
-		if f.Tag.Get("keep") != "id" {
+// identityOf returns the values of an object's fields with the tag keep:"id", as a JSON list. It returns "" if the type
+// has no such field, or the object cannot be decoded.
+func identityOf(structType reflect.Type, object json.RawMessage) string {
+	var idValues []any
+
+	decoded := reflect.New(structType)
+	for _, field := range reflect.VisibleFields(structType) {
+		if field.Tag.Get("keep") != "id" {
 			continue
 		}
 
-		if id == nil && json.Unmarshal(object, v.Interface()) != nil {
+		// The object is decoded only once, and only if it has an identity.
+		if idValues == nil && json.Unmarshal(object, decoded.Interface()) != nil {
 			return ""
 		}
 
-		id = append(id, v.Elem().FieldByIndex(f.Index).Interface())
+		idValues = append(idValues, decoded.Elem().FieldByIndex(field.Index).Interface())
 	}
 
-	return string(encodeIfChanged(id, id != nil, nil))
+	return string(encodeIfChanged(idValues, idValues != nil, nil))
 }
 
-// fieldOf is the field into which encoding/json reads a member, by the name under which it is
-// written; it compares names without regard to case.
-func fieldOf(t reflect.Type, member string) (string, reflect.Type) {
-	for _, f := range reflect.VisibleFields(t) {
-		tag := f.Tag.Get("json")
+// fieldOf returns the JSON name and the type of the field into which encoding/json reads a member, or "" and nil. Like
+// that package, it compares names without regard to case.
+func fieldOf(structType reflect.Type, member string) (string, reflect.Type) {
+	for _, field := range reflect.VisibleFields(structType) {
+		tag := field.Tag.Get("json")
+
 		name, _, _ := strings.Cut(tag, ",")
 		if name == "" {
-			name = f.Name
+			name = field.Name
 		}
 
-		promotes := f.Anonymous && (tag == "" || tag[0] == ',') // its own fields are visible
-		if f.IsExported() && !promotes && tag != "-" && strings.EqualFold(name, member) {
-			return name, f.Type
+		// An embedded struct without a name in its tag is no member. Its own fields are visited in its place.
+		isInlined := field.Anonymous && (tag == "" || tag[0] == ',')
+		isMember := field.IsExported() && !isInlined && tag != "-"
+
+		if isMember && strings.EqualFold(name, member) {
+			return name, field.Type
 		}
 	}
 

@@ -23,8 +23,8 @@ type Flag struct{ address netip.AddrPort }
 
 // AddTo binds the value to the flag.
 func (f *Flag) AddTo(flags *pflag.FlagSet) {
-	flags.VarPF(f, flagName, "",
-		"Loopback address of /debug/pprof/, such as 127.0.0.1:6060; off if empty").Hidden = true
+	flag := flags.VarPF(f, flagName, "", "Loopback address of /debug/pprof/, such as 127.0.0.1:6060; off if empty")
+	flag.Hidden = true
 }
 
 // Set implements pflag.Value. Profiles have no authentication, so it accepts only loopback addresses.

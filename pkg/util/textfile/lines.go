@@ -26,49 +26,61 @@ var (
 	errLongLine    = fmt.Errorf("it is longer than %s", humanize.Size(maxLine))
 )
 
-// Lines returns the lines of a file with their ends, decoded as by [Decode]. It holds one line at a time.
+// Lines returns the lines of a file with their line ends, decoded as by [Decode]. It holds one line at a time.
 // An error ends the sequence.
 func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
-		f, err := openDecoded(name, r, cmp.Or(encodingName, utf8Name))
+		file, err := openDecoded(name, r, cmp.Or(encodingName, utf8Name))
 		if err != nil {
 			yield("", err)
 			return
 		}
 
-		for number, more := 1, true; more; {
-			text, err := readLine(f.text)
-			more = err == nil
-			if !more && number == 1 { // only in a file without a line feed does a carriage return end a line
-				text = strings.ReplaceAll(text, "\r", "\n")
+		for number := 1; ; number++ {
+			text, readErr := readLine(file.text)
+			if readErr != nil {
+				file.yieldRest(text, number, readErr, yield)
+				return
 			}
 
-			for more || text != "" || !errors.Is(err, io.EOF) {
-				end := strings.IndexByte(text, '\n') + 1
-				var failed error
-				if end == 0 {
-					end = len(text)
-					failed = err
-				}
-
-				if err := f.checkLine(text[:end], number, failed); err != nil {
-					yield("", err)
-					return
-				}
-
-				if !yield(text[:end], nil) {
-					return
-				}
-
-				text = text[end:]
-				number = number + 1
-
-				if more {
-					break
-				}
+			if !file.yieldLine(text, number, nil, yield) {
+				return
 			}
 		}
 	}
+}
+
+// yieldRest yields the text that follows the last line feed, and readErr unless that is the end of the file. number is
+// that of the first line in text.
+func (f *decodedFile) yieldRest(text string, number int, readErr error, yield func(string, error) bool) {
+	// Only in a file without any line feed does a carriage return end a line.
+	if number == 1 {
+		text = strings.ReplaceAll(text, "\r", "\n")
+	}
+
+	for strings.Contains(text, "\n") {
+		end := strings.IndexByte(text, '\n') + 1
+		if !f.yieldLine(text[:end], number, nil, yield) {
+			return
+		}
+
+		text = text[end:]
+		number++
+	}
+
+	if text != "" || !errors.Is(readErr, io.EOF) {
+		f.yieldLine(text, number, readErr, yield)
+	}
+}
+
+// yieldLine yields a line, or the error that checkLine finds in it. It reports whether the sequence continues.
+func (f *decodedFile) yieldLine(line string, number int, readErr error, yield func(string, error) bool) bool {
+	if err := f.checkLine(line, number, readErr); err != nil {
+		yield("", err)
+		return false
+	}
+
+	return yield(line, nil)
 }
 
 // decodedFile is an open file, which text delivers as UTF-8.
@@ -78,6 +90,7 @@ type decodedFile struct {
 	startsWithZero bool
 }
 
+// openDecoded returns a reader that converts r to UTF-8. A byte order mark overrides encodingName, and is dropped.
 func openDecoded(name string, r io.Reader, encodingName string) (*decodedFile, error) {
 	raw := bufio.NewReaderSize(r, 32<<10)
 
@@ -86,27 +99,30 @@ func openDecoded(name string, r io.Reader, encodingName string) (*decodedFile, e
 		return nil, fmt.Errorf("cannot read %s: %w", name, err)
 	}
 
-	f := &decodedFile{name: name, encoding: encodingName, text: raw, startsWithZero: len(head) > 0 && head[0] == 0}
-	for _, m := range byteOrderMarks {
-		if bytes.HasPrefix(head, []byte(m.bytes)) {
-			f.encoding = m.encoding
-			_, _ = raw.Discard(len(m.bytes)) // they are in the buffer
+	file := &decodedFile{name: name, encoding: encodingName, text: raw, startsWithZero: len(head) > 0 && head[0] == 0}
+	for _, mark := range byteOrderMarks {
+		if bytes.HasPrefix(head, []byte(mark.bytes)) {
+			file.encoding = mark.encoding
+			_, _ = raw.Discard(len(mark.bytes)) // they are in the buffer
 
 			break
 		}
 	}
 
-	enc, err := findEncoding(f.encoding)
+	enc, err := findEncoding(file.encoding)
 	switch {
 	case err != nil:
 		return nil, err
 	case enc == unicode.UTF8:
-		f.encoding = utf8Name
+		file.encoding = utf8Name
 	default:
-		f.text = bufio.NewReader(transform.NewReader(raw, strictDecoder{Transformer: enc.NewDecoder(), encoding: enc}))
+		file.text = bufio.NewReader(transform.NewReader(raw, strictDecoder{
+			Transformer: enc.NewDecoder(),
+			encoding:    enc,
+		}))
 	}
 
-	return f, nil
+	return file, nil
 }
 
 // readLine is ReadString with a limit.
@@ -125,44 +141,50 @@ func readLine(r *bufio.Reader) (string, error) {
 }
 
 // checkLine refuses a line that is not text, or whose reading ended with another error than the end of the file.
-func (f *decodedFile) checkLine(line string, number int, failed error) error {
-	undecodable := errors.Is(failed, errUndecodable)
-	if failed != nil && !undecodable && !errors.Is(failed, io.EOF) {
-		return fmt.Errorf("cannot read %s, line %d: %w", f.name, number, failed)
+func (f *decodedFile) checkLine(line string, number int, readErr error) error {
+	undecodable := errors.Is(readErr, errUndecodable)
+	if readErr != nil && !undecodable && !errors.Is(readErr, io.EOF) {
+		return fmt.Errorf("cannot read %s, line %d: %w", f.name, number, readErr)
 	}
 
-	before, _, zero := strings.Cut(line, "\x00")
-	valid := utf8.ValidString(before)
-	if valid && !zero && !undecodable {
+	beforeZero, _, hasZeroByte := strings.Cut(line, "\x00")
+	isValidUTF8 := utf8.ValidString(beforeZero)
+	if isValidUTF8 && !hasZeroByte && !undecodable {
 		return nil
 	}
 
-	e := &Error{Name: f.name, Line: number, Encoding: f.encoding, hasZeroByte: zero && valid}
+	notText := &Error{Name: f.name, Line: number, Encoding: f.encoding, hasZeroByte: hasZeroByte && isValidUTF8}
 	switch {
-	case e.hasZeroByte && f.startsWithZero:
-		e.Guess = "utf-16be"
-	case e.hasZeroByte:
-		e.Guess = "utf-16le"
+	case notText.hasZeroByte && f.startsWithZero:
+		notText.Guess = "utf-16be"
+	case notText.hasZeroByte:
+		notText.Guess = "utf-16le"
 	case f.encoding == utf8Name:
-		e.Guess = "windows-1252"
+		notText.Guess = "windows-1252"
 	}
 
-	return e
+	return notText
 }
 
-// strictDecoder is a decoder that stops where it would put a replacement character for bytes that it cannot read. One
-// that stands in the file comes out of the encoder as it was.
+// strictDecoder is a decoder that fails where it would put a replacement character for bytes that it cannot read.
 type strictDecoder struct {
 	transform.Transformer
 	encoding encoding.Encoding
 }
 
+// Transform implements [transform.Transformer].
 func (s strictDecoder) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
 	written, read, err = s.Transformer.Transform(dst, src, atEOF)
-	if i := bytes.Index(dst[:written], []byte("\ufffd")); i >= 0 {
-		if back, err := s.encoding.NewEncoder().Bytes(dst[:written]); err != nil || !bytes.Equal(back, src[:read]) {
-			return i, read, errUndecodable
-		}
+
+	replacementAt := bytes.Index(dst[:written], []byte("\ufffd"))
+	if replacementAt < 0 {
+		return written, read, err
+	}
+
+	// The file itself can contain the replacement character. Then encoding the text again gives the original bytes.
+	reencoded, encodeErr := s.encoding.NewEncoder().Bytes(dst[:written])
+	if encodeErr != nil || !bytes.Equal(reencoded, src[:read]) {
+		return replacementAt, read, errUndecodable
 	}
 
 	return written, read, err

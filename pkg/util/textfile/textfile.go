@@ -41,9 +41,8 @@ var byteOrderMarks = []struct{ bytes, encoding string }{
 
 const utf8Name = "UTF-8"
 
-// Decode returns the text of a file without its mark. The mark decides the encoding; without
-// one it is the named encoding, or UTF-8 when the name is "". The error is an *Error, or that
-// of Known.
+// Decode returns the text of a file without its byte order mark. That mark decides the encoding. Without one, the
+// encoding is encodingName, or UTF-8 if that is "". name is for messages. The error is an [*Error], or that of [Known].
 func Decode(name string, b []byte, encodingName string) (string, error) {
 	var text strings.Builder
 	for line, err := range Lines(name, bytes.NewReader(b), encodingName) {
@@ -57,7 +56,7 @@ func Decode(name string, b []byte, encodingName string) (string, error) {
 	return text.String(), nil
 }
 
-// Known refuses the name of an encoding that Decode cannot read.
+// Known returns an error unless [Decode] can read the encoding with this name.
 func Known(name string) error {
 	_, err := findEncoding(name)
 	return err
@@ -80,8 +79,8 @@ var codePages = map[string]string{
 	"54936": "gb18030",
 }
 
-// findEncoding knows the names of browsers, such as windows-1252, latin1 and gbk, those of IANA, which add the code
-// pages of the Windows console, such as cp850, and the numbers of code pages.
+// findEncoding returns the encoding with a name. It knows the names that browsers use, such as windows-1252, latin1 and
+// gbk; those of IANA, which add the code pages of the Windows console, such as cp850; and the numbers of code pages.
 func findEncoding(given string) (encoding.Encoding, error) {
 	name := given
 	if number := strings.TrimPrefix(strings.ToLower(name), "cp"); strings.Trim(number, "0123456789") == "" {
