@@ -11,13 +11,18 @@ import (
 // runbooks is where each alert has a page of its name.
 const runbooks = "https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/"
 
-// alert is one rule: what is wrong, since when, and the next command.
+// alert is one alerting rule of Prometheus.
 type alert struct {
-	name, expr, pendingFor, severity, summary, command string
+	name, expr string
+	// pendingFor is how long expr must be true before the alert fires.
+	pendingFor string
+	severity   string
+	// summary says what is wrong, and command is what the person on call runs next.
+	summary, command string
 }
 
-// groupMetric is a metric of the controller without the labels of the controller's pod: an alert is about the group,
-// and must not begin again because another controller became the leader.
+// groupMetric returns the PromQL for one of the controller's metrics about groups, without the labels of the
+// controller's pod. An alert is about the group, and must not begin again because another controller became the leader.
 func groupMetric(metric string) string {
 	return "max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_" + metric + ")"
 }
@@ -27,7 +32,7 @@ func withNameLabel(series string) string {
 	return `label_replace(` + series + `, "name", "$1", "pod", "(.+)-[0-9]+")`
 }
 
-// inPhase is 1 for groups in one of the phases, with the labels of groupMetric.
+// inPhase returns PromQL that is 1 for groups whose phase matches a regular expression, with the labels of groupMetric.
 func inPhase(phases string) string {
 	return `max without (container, endpoint, instance, job, phase, pod) (kubectl_mssql_controller_group_phase{phase=~"` + phases + `"}) == 1`
 }
@@ -75,8 +80,9 @@ const outageReasons = v1alpha1.ReasonNoPrimary + "|" + v1alpha1.ReasonCommitsBlo
 const closedReasons = v1alpha1.ReasonStandby + "|" + v1alpha1.ReasonStandbyBehind + "|" + v1alpha1.ReasonSourceSilent +
 	"|" + v1alpha1.ReasonClosedForCutover
 
-// standbyBehind is also true of a standby whose instance manager has not caught up since its start. A standby without a
-// pod has no series, so its last one counts for a day, while the controller says that the restore has not ended.
+// standbyBehind returns the PromQL for a standby that has not caught up with its source for five minutes, or not since
+// its instance manager started. A standby without a pod has no series, so its last one counts for a day, while the
+// controller says that the restore has not ended.
 func standbyBehind() string {
 	const synced = "mssql_standby_synced_timestamp_seconds"
 	const unfinished = `{condition="Restored",reason!="` + v1alpha1.ReasonCuttingOver + `"}`
@@ -94,20 +100,20 @@ func standbyBehind() string {
 const instanceDown = `max without (container, endpoint, instance, job, pod, reason) (kubectl_mssql_controller_instance_condition{condition="Available",reason!~"` + closedReasons + `"}) == 0` +
 	` unless on (namespace, name) label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")`
 
-// volumeFills: less than 5 % are free, or less than 25 % and nothing in 4 hours at the pace of the last one. The
-// numbers are the kubelet's; mssql_up tells which volumes are SQL Server's.
+// volumeFills is true if less than 5 % of a volume are free, or less than 25 % and the last hour's growth fills it
+// within 4 hours. The numbers are the kubelet's; mssql_up tells which volumes are SQL Server's.
 const volumeFills = `(kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.05` +
 	` or kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.25 and predict_linear(kubelet_volume_stats_available_bytes[1h], 4 * 3600) < 0)` +
 	` and on (namespace, persistentvolumeclaim) label_replace(mssql_up, "persistentvolumeclaim", "` +
 	v1alpha1.VolumeData + `-$1", "pod", "(.+)")`
 
-// queueGrows: more than 1 GiB, and more than half an hour ago.
+// queueGrows returns the PromQL for a send or redo queue that is above 1 GiB, and has grown in the last half hour.
 func queueGrows() string {
-	of := func(queue string) string {
+	growing := func(queue string) string {
 		return fmt.Sprintf("(%[1]s > 2 ^ 30 and deriv(%[1]s[30m]) > 0)", "mssql_database_"+queue+"_queue_bytes")
 	}
 
-	return "max without (container, endpoint, instance, job, pod) (" + of("send") + " or " + of("redo") + ")"
+	return "max without (container, endpoint, instance, job, pod) (" + growing("send") + " or " + growing("redo") + ")"
 }
 
 // The subject and the next command of an alert with the labels namespace and name.
@@ -116,7 +122,8 @@ const (
 	statusCommand    = "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}"
 )
 
-// allAlerts use the metrics of docs/internals/controller.md and instance-manager.md. Each has cases in testdata/alerts.
+// allAlerts returns the alerts of an installation. They use the metrics of docs/internals/controller.md and
+// instance-manager.md. Each has test cases in testdata/alerts.
 func allAlerts(o Options) []alert {
 	const group = "{{ $labels.namespace }}/{{ $labels.group }}"
 	const server = "{{ $labels.namespace }}/{{ $labels.pod }}"
@@ -176,7 +183,7 @@ func allAlerts(o Options) []alert {
 			command:    statusCommand,
 		},
 		{
-			// Healthy without a safe target is a group that is not meant to fail over by itself.
+			// A group that is Healthy without a safe target is not meant to fail over automatically.
 			name: "MSSQLNoSafeTarget",
 			expr: groupMetric("safe_targets") + " == 0 and " + groupMetric("ready_replicas") + " > 1 unless " +
 				inPhase("Healthy|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"),
@@ -213,7 +220,7 @@ func allAlerts(o Options) []alert {
 			command:    "kubectl mssql resume -n {{ $labels.namespace }} {{ $labels.group }}",
 		},
 		{
-			// A server whose container keeps ending, or whose node is lost, has no mssql_up.
+			// A server whose container keeps exiting, or whose node is lost, has no mssql_up.
 			name: "MSSQLServerDown",
 			expr: `mssql_up == 0 unless on (namespace, pod) mssql_instance_phase{phase="fenced"} == 1 or up` +
 				managers + " == 0",
@@ -273,7 +280,8 @@ func allAlerts(o Options) []alert {
 		certificateExpires(30, "warning"),
 		certificateExpires(7, "critical"),
 		{
-			// One that ends again and again leads for moments, and one that waits for the leadership acts on nothing.
+			// Only a leader that has run for two minutes counts. A controller that keeps crashing leads only for
+			// moments, and one that waits for the leadership does nothing.
 			name: "MSSQLOperatorGone",
 			expr: "absent(leader_election_master_status" + controllers +
 				" == 1 and on (namespace, pod) time() - process_start_time_seconds" + controllers + " > 120)",
@@ -285,8 +293,8 @@ func allAlerts(o Options) []alert {
 	}
 }
 
-// certificateExpires leaves out endpoint certificates, which have an alert of their own. The range
-// bridges a change of the leader.
+// certificateExpires returns the alert for a certificate that expires within days. It leaves out endpoint certificates,
+// which have an alert of their own. The range of five minutes bridges a change of the controllers' leader.
 func certificateExpires(days int, severity string) alert {
 	return alert{
 		name: "MSSQLCertificateExpires",

@@ -11,7 +11,8 @@ func volumeBytes(what string) string {
 
 func volumeUsed() string { return "(" + volumeBytes("size") + " - " + volumeBytes("available") + ")" }
 
-// volumeAlert names the PVC in the same label as MSSQLVolumeFills, so that Alertmanager can group them.
+// volumeAlert returns an alert about how full a volume is. state ends its summary. It names the PVC in the same label
+// as MSSQLVolumeFills does, so that Alertmanager can group them.
 func volumeAlert(name, expr, wait, severity, state string) alert {
 	return alert{
 		name:       name,
@@ -40,8 +41,9 @@ func volumeFilling() alert {
 		", and full within 24 hours at the rate of the last 6")
 }
 
-// logHeld counts the part of the logs that is in use: files stay large after a truncation, and LOG_BACKUP is the usual
-// state between two log backups. The reason is no label, because it alternates while both apply.
+// logHeld returns the alert for transaction logs that cannot be truncated and take more than half of their volume. It
+// counts only the part of the logs that is in use: files stay large after a truncation, and LOG_BACKUP is the usual
+// state between two log backups. The reason is not a label, because it alternates while both reasons apply.
 func logHeld() alert {
 	const held = `sum by (namespace, pod) (max by (namespace, pod, database) (mssql_log_used_bytes) and on (namespace, pod, database)` +
 		` max_over_time(mssql_log_reuse_wait{reason=~"AVAILABILITY_REPLICA|LOG_BACKUP"}[5m]) > 0)`
@@ -58,8 +60,8 @@ func logHeld() alert {
 	}
 }
 
-// replicaBehind keeps the last value for two minutes: the lag is unknown during a failover and while a
-// replica reconnects.
+// replicaBehind returns the alert for a replica that lags by more than minutes. It keeps the last value for two
+// minutes, because the lag is unknown during a failover and while a replica reconnects.
 func replicaBehind(minutes int, severity string) alert {
 	return alert{
 		name: "MSSQLReplicaBehind",

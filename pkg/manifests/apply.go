@@ -53,13 +53,13 @@ func Apply(
 	ctx context.Context,
 	c client.Client,
 	objects []*unstructured.Unstructured,
-	o ApplyOptions,
+	options ApplyOptions,
 ) ([]Applied, error) {
 	var done []Applied
 	crdsPending := false
-	for _, u := range objects {
-		isCRD := u.GetKind() == "CustomResourceDefinition"
-		if crdsPending && !isCRD && !o.DryRun {
+	for _, object := range objects {
+		isCRD := object.GetKind() == "CustomResourceDefinition"
+		if crdsPending && !isCRD && !options.DryRun {
 			if err := waitEstablished(ctx, c, objects); err != nil {
 				return done, err
 			}
@@ -69,66 +69,74 @@ func Apply(
 
 		crdsPending = crdsPending || isCRD
 
-		a, err := applyOne(ctx, c, u, o)
+		applied, err := applyOne(ctx, c, object, options)
 		if err != nil {
 			return done, err
 		}
 
-		done = append(done, a)
-		if o.Report != nil {
-			o.Report(a)
+		done = append(done, applied)
+		if options.Report != nil {
+			options.Report(applied)
 		}
 	}
 
-	if crdsPending && !o.DryRun {
+	if crdsPending && !options.DryRun {
 		return done, waitEstablished(ctx, c, objects)
 	}
 
 	return done, nil
 }
 
-func applyOne(ctx context.Context, c client.Client, u *unstructured.Unstructured, o ApplyOptions) (Applied, error) {
-	what := Describe(u)
+// applyOne applies one object, and compares it with its earlier state to tell what has happened.
+func applyOne(
+	ctx context.Context,
+	c client.Client,
+	object *unstructured.Unstructured,
+	options ApplyOptions,
+) (Applied, error) {
+	description := Describe(object)
 
-	before := &unstructured.Unstructured{Object: map[string]any{"apiVersion": u.GetAPIVersion(), "kind": u.GetKind()}}
-	err := c.Get(ctx, client.ObjectKeyFromObject(u), before)
+	before := &unstructured.Unstructured{
+		Object: map[string]any{"apiVersion": object.GetAPIVersion(), "kind": object.GetKind()},
+	}
+	err := c.Get(ctx, client.ObjectKeyFromObject(object), before)
 	if apierrors.IsNotFound(err) {
 		before = nil
 	} else if err != nil {
-		return Applied{}, fmt.Errorf("read %s: %w", what, err)
+		return Applied{}, fmt.Errorf("read %s: %w", description, err)
 	}
 
 	opts := []client.ApplyOption{client.FieldOwner(FieldManager)}
-	if o.ForceConflicts {
+	if options.ForceConflicts {
 		opts = append(opts, client.ForceOwnership)
 	}
 
-	if o.DryRun {
+	if options.DryRun {
 		opts = append(opts, client.DryRunAll)
 	}
 
-	sent := u.DeepCopy()
+	sent := object.DeepCopy()
 	if err := c.Apply(ctx, client.ApplyConfigurationFromUnstructured(sent), opts...); err != nil {
-		if o.DryRun && apierrors.IsNotFound(err) { // its namespace is not there yet
-			return Applied{Object: u, Result: Created}, nil
+		if options.DryRun && apierrors.IsNotFound(err) { // its namespace is not there yet
+			return Applied{Object: object, Result: Created}, nil
 		}
 
-		return Applied{}, fmt.Errorf("apply %s: %w", what, err)
+		return Applied{}, fmt.Errorf("apply %s: %w", description, err)
 	}
 
 	result := Configured
 	switch {
 	case before == nil:
 		result = Created
-	case isUnchanged(before, sent, o.DryRun):
+	case isUnchanged(before, sent, options.DryRun):
 		result = Unchanged
 	}
 
 	return Applied{Object: sent, Before: before, Result: result}, nil
 }
 
-// isUnchanged tells whether applying changed nothing. The version tells it, but for a dry
-// run, which keeps the version whatever it would change.
+// isUnchanged reports whether an apply has changed nothing. The resource version shows that, except in a dry run, which
+// never changes the version. Then the contents are compared.
 func isUnchanged(before, after *unstructured.Unstructured, dryRun bool) bool {
 	if !dryRun {
 		return after.GetResourceVersion() == before.GetResourceVersion()
@@ -137,28 +145,28 @@ func isUnchanged(before, after *unstructured.Unstructured, dryRun bool) bool {
 	return equality.Semantic.DeepEqual(Bare(before).Object, Bare(after).Object)
 }
 
-// Bare is a copy without what the API server keeps of its own: versions, owners of
-// fields, status. Two of them compare by what people have written.
+// Bare returns a copy of an object without what Kubernetes maintains itself: versions, field owners and status. Two
+// such copies differ only in what people have written.
 func Bare(u *unstructured.Unstructured) *unstructured.Unstructured {
-	c := u.DeepCopy()
+	bare := u.DeepCopy()
 	for _, field := range []string{
 		"managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink",
 	} {
-		unstructured.RemoveNestedField(c.Object, "metadata", field)
+		unstructured.RemoveNestedField(bare.Object, "metadata", field)
 	}
 
-	unstructured.RemoveNestedField(c.Object, "metadata", "annotations", "deployment.kubernetes.io/revision")
+	unstructured.RemoveNestedField(bare.Object, "metadata", "annotations", "deployment.kubernetes.io/revision")
 	unstructured.RemoveNestedField(
-		c.Object, "metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration",
+		bare.Object, "metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration",
 	)
 
-	if len(c.GetAnnotations()) == 0 {
-		unstructured.RemoveNestedField(c.Object, "metadata", "annotations")
+	if len(bare.GetAnnotations()) == 0 {
+		unstructured.RemoveNestedField(bare.Object, "metadata", "annotations")
 	}
 
-	unstructured.RemoveNestedField(c.Object, "status")
+	unstructured.RemoveNestedField(bare.Object, "status")
 
-	return c
+	return bare
 }
 
 // Conflict is one field that another program owns.
@@ -175,7 +183,7 @@ func Conflicts(err error) []Conflict {
 		return nil
 	}
 
-	var out []Conflict
+	var conflicts []Conflict
 	for _, cause := range status.Status().Details.Causes {
 		if cause.Type != metav1.CauseTypeFieldManagerConflict {
 			continue
@@ -186,14 +194,14 @@ func Conflicts(err error) []Conflict {
 			manager = m[1]
 		}
 
-		out = append(out, Conflict{Manager: manager, Field: strings.TrimPrefix(cause.Field, ".")})
+		conflicts = append(conflicts, Conflict{Manager: manager, Field: strings.TrimPrefix(cause.Field, ".")})
 	}
 
-	slices.SortFunc(out, func(a, b Conflict) int {
+	slices.SortFunc(conflicts, func(a, b Conflict) int {
 		return strings.Compare(a.Manager+"\x00"+a.Field, b.Manager+"\x00"+b.Field)
 	})
 
-	return slices.Compact(out)
+	return slices.Compact(conflicts)
 }
 
 // Describe names an object for people: "Deployment mssql-system/kubectl-mssql-controller".
@@ -205,6 +213,7 @@ func Describe(u *unstructured.Unstructured) string {
 	return fmt.Sprintf("%s %s", u.GetKind(), u.GetName())
 }
 
+// waitEstablished waits until the API server serves each CRD among the objects, for at most a minute each.
 func waitEstablished(ctx context.Context, c client.Client, objects []*unstructured.Unstructured) error {
 	for _, u := range objects {
 		if u.GetKind() != "CustomResourceDefinition" {
@@ -228,7 +237,7 @@ func waitEstablished(ctx context.Context, c client.Client, objects []*unstructur
 	return nil
 }
 
-// Established tells whether the API server serves the kind.
+// Established reports whether the API server serves the kind of a CRD.
 func Established(crd *apiextensionsv1.CustomResourceDefinition) bool {
 	for _, cond := range crd.Status.Conditions {
 		if cond.Type == apiextensionsv1.Established {
@@ -239,5 +248,5 @@ func Established(crd *apiextensionsv1.CustomResourceDefinition) bool {
 	return false
 }
 
-// NoSuchKind tells whether the cluster does not know our kinds.
+// NoSuchKind reports whether an error means that the cluster lacks the operator's CRDs.
 func NoSuchKind(err error) bool { return meta.IsNoMatchError(err) || apierrors.IsNotFound(err) }

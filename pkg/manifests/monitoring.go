@@ -23,11 +23,11 @@ func MonitoringKinds() []schema.GroupVersionKind {
 	}
 }
 
-// instancePort of the instance managers' metrics (docs/internals/instance-manager.md). Their
-// pods do not declare it, so that it is written over the address of the port they declare.
+// instancePort is the port of the instance managers' metrics (docs/internals/instance-manager.md). Their pods do not
+// declare it, so the PodMonitor selects a declared port and then rewrites the address to this one.
 const instancePort = 8080
 
-// monitoringObjects lets Prometheus gather from controllers and instance managers, and warns.
+// monitoringObjects returns the PodMonitors for the controllers and the instance managers, and the alerting rules.
 func monitoringObjects(o Options) []*unstructured.Unstructured {
 	controllers := map[string]any{}
 	for k, v := range controllerSelector() {
@@ -54,8 +54,8 @@ func monitoringObjects(o Options) []*unstructured.Unstructured {
 		"path":     "/metrics",
 		"interval": "15s",
 		"relabelings": []any{
-			relabelAddress("([^:]+)", fmt.Sprintf("${1}:%d", instancePort)),
-			relabelAddress("(.*:.*)", fmt.Sprintf("[${1}]:%d", instancePort)),
+			relabelAddress("([^:]+)", fmt.Sprintf("${1}:%d", instancePort)),   // IPv4
+			relabelAddress("(.*:.*)", fmt.Sprintf("[${1}]:%d", instancePort)), // IPv6
 		},
 	})
 	spec, _ := instances.Object["spec"].(map[string]any)
@@ -78,6 +78,7 @@ func watchedSelector(o Options) map[string]any {
 	return map[string]any{"matchNames": names}
 }
 
+// relabelAddress returns the rule that sets the scrape address to replacement if the pod's IP address matches regex.
 func relabelAddress(regex, replacement string) map[string]any {
 	return map[string]any{
 		"action":       "replace",
@@ -97,9 +98,9 @@ func monitoringObject(o Options, kind, name string, spec map[string]any) *unstru
 	return u
 }
 
-func newPodMonitor(o Options, name string, of, endpoint map[string]any) *unstructured.Unstructured {
+func newPodMonitor(o Options, name string, podSelector, endpoint map[string]any) *unstructured.Unstructured {
 	return monitoringObject(o, "PodMonitor", name, map[string]any{
-		"selector":            of,
+		"selector":            podSelector,
 		"podMetricsEndpoints": []any{endpoint},
 	})
 }

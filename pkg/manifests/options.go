@@ -49,14 +49,14 @@ type Options struct {
 	Tolerations     []corev1.Toleration `json:"tolerations,omitempty"`
 	// NetworkPolicy lets nothing but health checks and metrics reach the controllers.
 	NetworkPolicy bool `json:"networkPolicy,omitempty"`
-	// Monitoring makes PodMonitors and alerts for the Prometheus operator, and dashboards for Grafana.
+	// Monitoring adds PodMonitors and alerts for the Prometheus operator, and dashboards for Grafana.
 	Monitoring bool `json:"monitoring,omitempty"`
 	// Patches are strategic merge patches, each with apiVersion, kind and metadata.name
 	// of a rendered object, applied last and in order.
 	Patches []string `json:"patches,omitempty"`
 }
 
-// Default is what deploy/install.yaml holds.
+// Default returns the options with which deploy/install.yaml is rendered.
 func Default() Options {
 	return Options{
 		Namespace:       DefaultNamespace,
@@ -96,7 +96,7 @@ func ImageVersion(image string) string {
 	return buildSuffix.ReplaceAllString(strings.TrimPrefix(image[i+1:], "v"), "")
 }
 
-// watchedNamespaces are the namespaces in order, each once.
+// watchedNamespaces returns WatchNamespaces sorted and without duplicates.
 func (o *Options) watchedNamespaces() []string {
 	ns := slices.Clone(o.WatchNamespaces)
 	slices.Sort(ns)
@@ -104,8 +104,8 @@ func (o *Options) watchedNamespaces() []string {
 	return slices.Compact(ns)
 }
 
-// clusterName is the name of a cluster-wide object. Installations in other namespaces
-// than the usual one carry theirs, so that several of them do not overwrite each other.
+// clusterName returns the name of a cluster-wide object. An installation outside the default namespace appends its
+// namespace to base, so that several installations do not overwrite each other's objects.
 func (o *Options) clusterName(base string) string {
 	if o.Namespace == DefaultNamespace {
 		return base

@@ -20,21 +20,21 @@ func Parse(text []byte) ([]*unstructured.Unstructured, error) {
 	}
 
 	var objects []*unstructured.Unstructured
-	for i, d := range docs {
-		u := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal(d, &u.Object); err != nil {
+	for i, doc := range docs {
+		object := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal(doc, &object.Object); err != nil {
 			return nil, fmt.Errorf("read manifest %d: %w", i+1, err)
 		}
 
-		if len(u.Object) == 0 {
+		if len(object.Object) == 0 {
 			continue
 		}
 
-		if u.GetKind() == "" || u.GetAPIVersion() == "" || u.GetName() == "" {
+		if object.GetKind() == "" || object.GetAPIVersion() == "" || object.GetName() == "" {
 			return nil, fmt.Errorf("read manifest %d: apiVersion, kind or metadata.name is missing", i+1)
 		}
 
-		objects = append(objects, u)
+		objects = append(objects, object)
 	}
 
 	return objects, nil

@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// applyPatches changes the rendered objects in place. A patch that meets no object,
-// or changes who the object is, is an error: a silent miss would be found out in production.
+// applyPatches changes the rendered objects in place. A patch that matches no object is an error, because a silent miss
+// would be found out only in production.
 func applyPatches(objects []*unstructured.Unstructured, patches []string) error {
 	if len(patches) == 0 {
 		return nil
@@ -37,6 +37,7 @@ func applyPatches(objects []*unstructured.Unstructured, patches []string) error 
 	return nil
 }
 
+// applyPatch applies one patch in YAML to the first object with its kind, its name and, if it has one, its namespace.
 func applyPatch(scheme *runtime.Scheme, objects []*unstructured.Unstructured, text string) error {
 	patch := &unstructured.Unstructured{}
 	if err := yaml.Unmarshal([]byte(text), &patch.Object); err != nil {
@@ -47,17 +48,19 @@ func applyPatch(scheme *runtime.Scheme, objects []*unstructured.Unstructured, te
 		return fmt.Errorf("apiVersion, kind and metadata.name of the object to change are required")
 	}
 
-	for _, u := range objects {
-		if u.GroupVersionKind() != patch.GroupVersionKind() || u.GetName() != patch.GetName() ||
-			(patch.GetNamespace() != "" && patch.GetNamespace() != u.GetNamespace()) {
+	for _, object := range objects {
+		hasKindAndName := object.GroupVersionKind() == patch.GroupVersionKind() && object.GetName() == patch.GetName()
+		isInNamespace := patch.GetNamespace() == "" || patch.GetNamespace() == object.GetNamespace()
+
+		if !hasKindAndName || !isInNamespace {
 			continue
 		}
 
-		if u.GroupVersionKind().Group == monitoringGroup {
-			return applyJSONMergePatch(u, patch)
+		if object.GroupVersionKind().Group == monitoringGroup {
+			return applyJSONMergePatch(object, patch)
 		}
 
-		return applyStrategicMergePatch(scheme, u, patch)
+		return applyStrategicMergePatch(scheme, object, patch)
 	}
 
 	return fmt.Errorf("the installation has no %s %s", patch.GetKind(), patch.GetName())
@@ -77,47 +80,48 @@ func applyJSONMergePatch(u, patch *unstructured.Unstructured) error {
 	return u.UnmarshalJSON(after)
 }
 
-func applyStrategicMergePatch(scheme *runtime.Scheme, u, patch *unstructured.Unstructured) error {
-	typed, err := scheme.New(u.GroupVersionKind())
+// applyStrategicMergePatch patches an object of a built-in kind, and checks that the result is valid for that kind.
+func applyStrategicMergePatch(scheme *runtime.Scheme, object, patch *unstructured.Unstructured) error {
+	typed, err := scheme.New(object.GroupVersionKind())
 	if err != nil {
-		return fmt.Errorf("patch %s: %w", Describe(u), err)
+		return fmt.Errorf("patch %s: %w", Describe(object), err)
 	}
 
-	before, err := json.Marshal(u.Object)
+	before, err := json.Marshal(object.Object)
 	if err != nil {
-		return fmt.Errorf("patch %s: %w", Describe(u), err)
+		return fmt.Errorf("patch %s: %w", Describe(object), err)
 	}
 
 	change, err := json.Marshal(patch.Object)
 	if err != nil {
-		return fmt.Errorf("patch %s: %w", Describe(u), err)
+		return fmt.Errorf("patch %s: %w", Describe(object), err)
 	}
 
 	after, err := strategicpatch.StrategicMergePatch(before, change, typed)
 	if err != nil {
-		return fmt.Errorf("patch %s: %w", Describe(u), err)
+		return fmt.Errorf("patch %s: %w", Describe(object), err)
 	}
 
-	var out map[string]any
-	if err := json.Unmarshal(after, &out); err != nil {
-		return fmt.Errorf("patch %s: %w", Describe(u), err)
+	var patched map[string]any
+	if err := json.Unmarshal(after, &patched); err != nil {
+		return fmt.Errorf("patch %s: %w", Describe(object), err)
 	}
 
-	// A misspelt field would be refused by the API server, or dropped: say it here.
-	checked, err := scheme.New(u.GroupVersionKind())
+	// The API server would refuse or silently drop a misspelled field, so it is reported here.
+	checked, err := scheme.New(object.GroupVersionKind())
 	if err != nil {
-		return fmt.Errorf("patch %s: %w", Describe(u), err)
+		return fmt.Errorf("patch %s: %w", Describe(object), err)
 	}
 
-	if err := validateAgainstType(after, out, checked); err != nil {
-		return fmt.Errorf("patch %s: the result is not a valid %s: %w", Describe(u), u.GetKind(), err)
+	if err := validateAgainstType(after, patched, checked); err != nil {
+		return fmt.Errorf("patch %s: the result is not a valid %s: %w", Describe(object), object.GetKind(), err)
 	}
 
-	if err := checkContainers(u.Object, out); err != nil {
-		return fmt.Errorf("patch %s: %w", Describe(u), err)
+	if err := checkContainers(object.Object, patched); err != nil {
+		return fmt.Errorf("patch %s: %w", Describe(object), err)
 	}
 
-	u.Object = out
+	object.Object = patched
 
 	return nil
 }
@@ -133,24 +137,24 @@ func SplitPatches(text []byte) ([]string, error) {
 		return nil, err
 	}
 
-	out := make([]string, 0, len(docs))
-	for _, d := range docs {
-		u := map[string]any{}
-		if err := yaml.Unmarshal(d, &u); err != nil {
+	patches := make([]string, 0, len(docs))
+	for _, doc := range docs {
+		fields := map[string]any{}
+		if err := yaml.Unmarshal(doc, &fields); err != nil {
 			return nil, fmt.Errorf("read the patches: %w", err)
 		}
 
-		if len(u) == 0 {
+		if len(fields) == 0 {
 			continue
 		}
 
-		normal, err := yaml.Marshal(u)
+		normalized, err := yaml.Marshal(fields)
 		if err != nil {
 			return nil, fmt.Errorf("read the patches: %w", err)
 		}
 
-		out = append(out, string(normal))
+		patches = append(patches, string(normalized))
 	}
 
-	return out, nil
+	return patches, nil
 }

@@ -14,16 +14,17 @@ import (
 // validateAgainstType reads an object, given as text and as fields, into its type. The JSON decoder goes first, because
 // only it names a field that has a value of the wrong type.
 func validateAgainstType(text []byte, fields map[string]any, typed runtime.Object) error {
-	if e, ok := errors.AsType[*json.UnmarshalTypeError](json.Unmarshal(text, typed.DeepCopyObject())); ok {
+	decodeErr := json.Unmarshal(text, typed.DeepCopyObject())
+	if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](decodeErr); ok {
 		advice := ""
-		switch want := e.Type.String(); {
-		case want == "string" && (e.Value == "bool" || e.Value == "number"):
+		switch want := typeErr.Type.String(); {
+		case want == "string" && (typeErr.Value == "bool" || typeErr.Value == "number"):
 			advice = "; put the value in quotes, because YAML reads 3 as a number, and Y, yes and on as true"
-		case e.Value == "string" && (want == "bool" || strings.HasPrefix(want, "int")):
+		case typeErr.Value == "string" && (want == "bool" || strings.HasPrefix(want, "int")):
 			advice = "; write the value without quotes"
 		}
 
-		return fmt.Errorf("%s must be of type %s, got a %s%s", e.Field, e.Type, e.Value, advice)
+		return fmt.Errorf("%s must be of type %s, got a %s%s", typeErr.Field, typeErr.Type, typeErr.Value, advice)
 	}
 
 	return runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(fields, typed, true)

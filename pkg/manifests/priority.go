@@ -12,8 +12,8 @@ func RestoreTestClass(namespace string) string {
 	return o.clusterName("kubectl-mssql-restore-test")
 }
 
-// restoreTestClass lets the pod of a restore test give way to ordinary pods, and evict none. Its value is above the one
-// below which the cluster autoscaler adds no node.
+// restoreTestClass returns the PriorityClass with which ordinary pods can evict the pod of a restore test, and that pod
+// evicts none. Its value is still high enough for the cluster autoscaler to add a node for the pod.
 func restoreTestClass(o Options) *schedulingv1.PriorityClass {
 	return &schedulingv1.PriorityClass{
 		TypeMeta:         metav1.TypeMeta{APIVersion: schedulingv1.SchemeGroupVersion.String(), Kind: "PriorityClass"},

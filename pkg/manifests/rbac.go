@@ -195,7 +195,7 @@ func ownRules() []rule {
 	}
 }
 
-// userRoles are for people and for other operators, not for this one.
+// userRoles returns the ClusterRoles for people and for other operators. This operator does not use them.
 func userRoles(o Options) []runtime.Object {
 	role := func(name string, labels map[string]string, rule rbacv1.PolicyRule) runtime.Object {
 		all := installationLabels(o)

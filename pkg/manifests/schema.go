@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// SchemaOf is the schema of one version of a definition; nil where it has no such version.
+// SchemaOf returns the schema of one version of a CRD, or nil if the CRD has no such version.
 func SchemaOf(crd *unstructured.Unstructured, version string) map[string]any {
 	versions, _, _ := unstructured.NestedSlice(crd.Object, "spec", "versions")
 	for _, v := range versions {
@@ -19,9 +19,8 @@ func SchemaOf(crd *unstructured.Unstructured, version string) map[string]any {
 	return nil
 }
 
-// MissingFields are the fields of a schema, as sorted paths, that the served one lacks: the API
-// server drops them from every object that is written. What lies below a missing field is
-// not named as well.
+// MissingFields returns the sorted paths of the fields that the schema own has and the schema served lacks. The API
+// server drops these fields from every object that is written. Fields below a missing one are not listed.
 func MissingFields(own, served map[string]any) []string {
 	missing := missingFields("", own, served)
 	slices.Sort(missing)
@@ -29,37 +28,40 @@ func MissingFields(own, served map[string]any) []string {
 	return missing
 }
 
+// missingFields is [MissingFields] for the parts of the two schemas at a path, without sorting.
 func missingFields(path string, own, served map[string]any) []string {
-	if keeps, _ := served["x-kubernetes-preserve-unknown-fields"].(bool); keeps {
+	if keepsUnknown, _ := served["x-kubernetes-preserve-unknown-fields"].(bool); keepsUnknown {
 		return nil
 	}
 
-	var missing []string
+	ownProperties, _ := own["properties"].(map[string]any)
+	servedProperties, _ := served["properties"].(map[string]any)
 
-	mine, _ := own["properties"].(map[string]any)
-	theirs, _ := served["properties"].(map[string]any)
-	for name, schema := range mine {
-		below := name
+	var missing []string
+	for name, property := range ownProperties {
+		fieldPath := name
 		if path != "" {
-			below = path + "." + name
+			fieldPath = path + "." + name
 		}
 
-		other, there := theirs[name].(map[string]any)
-		if !there {
-			missing = append(missing, below)
+		servedField, isServed := servedProperties[name].(map[string]any)
+		if !isServed {
+			missing = append(missing, fieldPath)
 			continue
 		}
 
-		if schema, ok := schema.(map[string]any); ok {
-			missing = append(missing, missingFields(below, schema, other)...)
+		if ownField, ok := property.(map[string]any); ok {
+			missing = append(missing, missingFields(fieldPath, ownField, servedField)...)
 		}
 	}
 
-	for _, of := range []string{"items", "additionalProperties"} {
-		element, ok := own[of].(map[string]any)
-		other, there := served[of].(map[string]any)
-		if ok && there {
-			missing = append(missing, missingFields(path, element, other)...)
+	// The elements of a list or a map have the same path as the list or map.
+	for _, keyword := range []string{"items", "additionalProperties"} {
+		ownElement, isOwn := own[keyword].(map[string]any)
+		servedElement, isServed := served[keyword].(map[string]any)
+
+		if isOwn && isServed {
+			missing = append(missing, missingFields(path, ownElement, servedElement)...)
 		}
 	}
 

@@ -21,8 +21,8 @@ const (
 	requestAPIKey = "requestAPI"
 )
 
-// RequestAPI is the version of the order annotation that this operator understands.
-// It rises when the plugin writes orders that an older operator would misread.
+// RequestAPI is the version of the request annotation that this operator understands.
+// It rises when the plugin writes requests that an older operator would misread.
 const RequestAPI = RequestAPINamedBackup
 
 // The versions of the request annotation that requests need.
@@ -41,7 +41,7 @@ const (
 type Settings struct {
 	// Version of the plugin that installed.
 	Version string
-	// RequestAPI that the installed operator understands; 0 when it is not told.
+	// RequestAPI is the version that the installed operator understands, or 0 if the ConfigMap does not say.
 	RequestAPI int
 	Options    Options
 }
