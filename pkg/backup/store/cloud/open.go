@@ -102,8 +102,10 @@ func isSameService(a, b backup.Location) bool {
 func parseAddress(address, field, example string) (*url.URL, error) {
 	u, err := url.Parse(strings.TrimRight(address, "/"))
 	remedy := fmt.Sprintf("write %s like %s", field, example)
+	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+
 	switch {
-	case err != nil || u.Hostname() == "" || (u.Scheme != "http" && u.Scheme != "https"):
+	case !isHTTP || u.Hostname() == "":
 		return nil, newInvalidError(field+" is not a URL that begins with https:// or http://", remedy)
 	case u.User != nil || u.RawQuery != "" || u.Fragment != "":
 		return nil, newInvalidError(field+" has a user or a query, and credentials belong in a Secret", remedy)

@@ -62,8 +62,9 @@ func (a *errorResponse) messageContainsAny(words ...string) bool {
 func (a *errorResponse) isFromKMS() bool {
 	hasAWSCode := strings.HasPrefix(a.Code, "KMS.") && !strings.Contains(a.Code, "Throttling")
 	hasGoogleCode := strings.HasPrefix(a.Code, "CloudKms")
+	lacksKMSPermission := a.status == http.StatusForbidden && a.messageContainsAny("kms:")
 
-	return hasAWSCode || hasGoogleCode || (a.status == http.StatusForbidden && a.messageContainsAny("kms:"))
+	return hasAWSCode || hasGoogleCode || lacksKMSPermission
 }
 
 // statusAndCode returns the HTTP status and the error code, for a message. It leaves out the store's own message, which

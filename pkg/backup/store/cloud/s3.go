@@ -200,7 +200,9 @@ func lacksListV2(err error) bool {
 
 func (s *s3) abortUploads(ctx context.Context, prefix string, before time.Time) (int, error) {
 	var aborted int
-	for keyMarker, idMarker := "", ""; ; {
+	var keyMarker, idMarker string
+
+	for {
 		page, err := s.client.ListMultipartUploads(ctx, s.bucket, prefix, keyMarker, idMarker, "", 1000)
 		if code := minio.ToErrorResponse(err).Code; code == minio.NotImplemented || code == minio.NoSuchUpload {
 			return aborted, nil

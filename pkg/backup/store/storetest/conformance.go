@@ -85,7 +85,9 @@ func checkSmallObjects(t *testing.T, s store.Store) {
 		}
 
 		o, err := s.Stat(ctx, key)
-		if err != nil || o.Key != key || o.Size != int64(len(text)) || o.Modified.IsZero() {
+		isDescribed := o.Key == key && o.Size == int64(len(text)) && !o.Modified.IsZero()
+
+		if err != nil || !isDescribed {
 			t.Errorf("%s is described as %+v, %v", key, o, err)
 		}
 	}

@@ -192,7 +192,8 @@ func (m *Memory) Stat(ctx context.Context, key string) (store.Object, error) {
 // List implements [store.Store]. Each page of 1000 keys is one request.
 func (m *Memory) List(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
-		for q, more := q, true; more; {
+		q := q // The sequence can be iterated again, so the caller's query must not change.
+		for more := true; more; {
 			if err := m.beginRequest(ctx, OpList, q.Prefix, 0); err != nil {
 				yield(store.Object{}, err)
 				return
