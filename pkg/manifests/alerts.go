@@ -34,13 +34,16 @@ func withNameLabel(series string) string {
 
 // inPhase returns PromQL that is 1 for groups whose phase matches a regular expression, with the labels of groupMetric.
 func inPhase(phases string) string {
-	return `max without (container, endpoint, instance, job, phase, pod) (kubectl_mssql_controller_group_phase{phase=~"` + phases + `"}) == 1`
+	return `max without (container, endpoint, instance, job, phase, pod)` +
+		` (kubectl_mssql_controller_group_phase{phase=~"` + phases + `"}) == 1`
 }
 
 // actionNeeded are the conditions that a group or an instance can have for days without being degraded.
 // Each ends only when a person acts.
-const actionNeeded = `kubectl_mssql_controller_group_condition{condition=~"Configured|DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"} == 0` +
-	` or kubectl_mssql_controller_group_condition{condition=~"BootstrapFailed|DefinitionOutdated|RecoveryBlocked|StoragePressure"} == 1` +
+const actionNeeded = `kubectl_mssql_controller_group_condition` +
+	`{condition=~"Configured|DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"} == 0` +
+	` or kubectl_mssql_controller_group_condition` +
+	`{condition=~"BootstrapFailed|DefinitionOutdated|RecoveryBlocked|StoragePressure"} == 1` +
 	` or kubectl_mssql_controller_instance_condition{condition="StoragePressure"} == 1` +
 	` or kubectl_mssql_controller_instance_condition{condition="LogsBackedUp"} == 0` +
 	` or kubectl_mssql_controller_group_condition` + backupsNeedAction +
@@ -54,16 +57,20 @@ const backupsNeedAction = `{condition="BackupsHealthy",reason=~"` +
 // controller is down. The controller covers series that are missing: an instance manager that is down or too old, or a
 // database without a backup.
 // The right side of each join is aggregated, because a pod that is scraped at two addresses would fail the whole rule.
-const notRestorable = `max without (container, endpoint, instance, job, pod, kind) (kubectl_mssql_controller_backups_failing) == 1` +
-	` unless on (namespace, name) (label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")` +
+const notRestorable = `max without (container, endpoint, instance, job, pod, kind)` +
+	` (kubectl_mssql_controller_backups_failing) == 1` +
+	` unless on (namespace, name)` +
+	` (label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")` +
 	` and on (namespace, name) kubectl_mssql_controller_backups_failing{kind="SQLServerInstance"})` +
 	` or max by (namespace, name) (label_replace(time() - mssql_backup_restorable_timestamp_seconds` +
-	` > on (namespace, pod) group_left () max by (namespace, pod) (mssql_backup_tolerance_seconds), "name", "$1", "pod", "(.+)-[0-9]+"))`
+	` > on (namespace, pod) group_left () max by (namespace, pod)` +
+	` (mssql_backup_tolerance_seconds), "name", "$1", "pod", "(.+)-[0-9]+"))`
 
 // restoreUnproven compares the last success with the period. A server that never had one has no such series: it counts
 // once its condition says so, or once a test has had another result.
 const restoreUnproven = `max without (container, endpoint, instance, job, pod, kind, result, condition, reason, group) (` +
-	`time() - mssql_restore_test_timestamp_seconds{result="Succeeded"} > on (namespace, name) group_left () 2 * max by (namespace, name) (mssql_restore_test_period_seconds)` +
+	`time() - mssql_restore_test_timestamp_seconds{result="Succeeded"}` +
+	` > on (namespace, name) group_left () 2 * max by (namespace, name) (mssql_restore_test_period_seconds)` +
 	` or (mssql_restore_test_timestamp_seconds unless on (namespace, name) mssql_restore_test_timestamp_seconds{result="Succeeded"})` +
 	` or label_replace(kubectl_mssql_controller_group_condition` + restoreUnprovenSelector +
 	`, "name", "$1", "group", "(.+)")` +
@@ -97,13 +104,15 @@ func standbyBehind() string {
 }
 
 // instanceDown is seen by the controller: a server without a pod, or whose pod waits for a node, has no metrics.
-const instanceDown = `max without (container, endpoint, instance, job, pod, reason) (kubectl_mssql_controller_instance_condition{condition="Available",reason!~"` + closedReasons + `"}) == 0` +
+const instanceDown = `max without (container, endpoint, instance, job, pod, reason)` +
+	` (kubectl_mssql_controller_instance_condition{condition="Available",reason!~"` + closedReasons + `"}) == 0` +
 	` unless on (namespace, name) label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")`
 
 // volumeFills is true if less than 5 % of a volume are free, or less than 25 % and the last hour's growth fills it
 // within 4 hours. The numbers are the kubelet's; mssql_up tells which volumes are SQL Server's.
 const volumeFills = `(kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.05` +
-	` or kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.25 and predict_linear(kubelet_volume_stats_available_bytes[1h], 4 * 3600) < 0)` +
+	` or kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.25` +
+	` and predict_linear(kubelet_volume_stats_available_bytes[1h], 4 * 3600) < 0)` +
 	` and on (namespace, persistentvolumeclaim) label_replace(mssql_up, "persistentvolumeclaim", "` +
 	v1alpha1.VolumeData + `-$1", "pod", "(.+)")`
 
@@ -299,7 +308,8 @@ func certificateExpires(days int, severity string) alert {
 	return alert{
 		name: "MSSQLCertificateExpires",
 		expr: fmt.Sprintf(
-			`max without (container, endpoint, instance, job, pod) (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m])) - time() < %d * 24 * 3600`,
+			`max without (container, endpoint, instance, job, pod)`+
+				` (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m])) - time() < %d * 24 * 3600`,
 			days,
 		),
 		pendingFor: "1h",

@@ -45,9 +45,11 @@ func volumeFilling() alert {
 // counts only the part of the logs that is in use: files stay large after a truncation, and LOG_BACKUP is the usual
 // state between two log backups. The reason is not a label, because it alternates while both reasons apply.
 func logHeld() alert {
-	const held = `sum by (namespace, pod) (max by (namespace, pod, database) (mssql_log_used_bytes) and on (namespace, pod, database)` +
+	const held = `sum by (namespace, pod) (max by (namespace, pod, database) (mssql_log_used_bytes)` +
+		` and on (namespace, pod, database)` +
 		` max_over_time(mssql_log_reuse_wait{reason=~"AVAILABILITY_REPLICA|LOG_BACKUP"}[5m]) > 0)`
-	const volume = `(max by (namespace, pod) (mssql_volume_size_bytes{volume="log"}) or max by (namespace, pod) (mssql_volume_size_bytes{volume="data"}))`
+	const volume = `(max by (namespace, pod) (mssql_volume_size_bytes{volume="log"}) or max by (namespace, pod)` +
+		` (mssql_volume_size_bytes{volume="data"}))`
 
 	return alert{
 		name:       "MSSQLLogHeld",
