@@ -28,8 +28,8 @@ const (
 	ReasonProtocol    Reason = "WrongProtocol" // http against https, or a server that is no object store
 	ReasonDNS         Reason = "UnknownHost"   // the host name does not resolve
 	ReasonUnreachable Reason = "Unreachable"   // no connection, or it broke
-	ReasonTimeout     Reason = "Timeout"       // no answer in time, or a transfer stalled
-	ReasonUnavailable Reason = "Unavailable"   // the store answers that it is busy or broken
+	ReasonTimeout     Reason = "Timeout"       // no response in time, or a transfer stalled
+	ReasonUnavailable Reason = "Unavailable"   // the store responds that it is busy or broken
 	ReasonOther       Reason = "StoreError"    // any other failure
 )
 

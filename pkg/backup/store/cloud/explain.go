@@ -101,7 +101,7 @@ func identityCode(err error) string {
 	return ""
 }
 
-// explainConnectionError explains a request that got no complete answer.
+// explainConnectionError explains a request that got no complete response.
 func (p storeInfo) explainConnectionError(err error) *store.Error {
 	var (
 		dnsErr         *net.DNSError
@@ -140,7 +140,7 @@ func (p storeInfo) explainConnectionError(err error) *store.Error {
 	case errors.As(err, &networkErr) && networkErr.Op == "dial":
 		return newStoreError(store.ReasonUnreachable, checkNetwork, "%s is unreachable", host)
 	case strings.HasPrefix(p.configuredAddress(), "http://"):
-		// A server that expects TLS can close the connection without an answer.
+		// A server that expects TLS can close the connection without a response.
 		checkNetwork += "; if the store uses TLS, write https://"
 	}
 

@@ -37,7 +37,7 @@ const identityTimeout = 10 * time.Second
 type identity struct {
 	getenv    func(string) string
 	transport http.RoundTripper
-	// unreachableHost is the host of the last request if that got no answer, and otherwise nil. The
+	// unreachableHost is the host of the last request if that got no response, and otherwise nil. The
 	// clients' errors do not tell.
 	unreachableHost atomic.Pointer[string]
 }
@@ -46,7 +46,7 @@ type identity struct {
 type identityError struct {
 	provider
 	cause error
-	// unreachableHost is the host that did not answer. It is nil after a refusal.
+	// unreachableHost is the host that did not respond. It is nil after a refusal.
 	unreachableHost *string
 }
 
@@ -79,7 +79,7 @@ func isLoopback(host string) bool {
 }
 
 // RoundTrip keeps a test from using the identity of the machine that runs it, and notes whether the
-// request was answered.
+// request got a response.
 func (id *identity) RoundTrip(r *http.Request) (*http.Response, error) {
 	if testing.Testing() && !isLoopback(r.URL.Hostname()) {
 		return nil, errors.New("a test can ask only loopback addresses for an identity")

@@ -111,9 +111,9 @@ func (s *s3) statObject(ctx context.Context, key string) (store.Object, error) {
 
 	isRefused := status >= http.StatusMultipleChoices && status < http.StatusInternalServerError
 	if isRefused || isArchiveClass(info.Metadata.Get("X-Amz-Storage-Class")) {
-		// The answer to HEAD has no body, so a missing bucket looks like a missing object, and a wrong
+		// The response to HEAD has no body, so a missing bucket looks like a missing object, and a wrong
 		// key like a missing right.
-		// HEAD also succeeds for an archived object that cannot be read. GET gives the exact answer.
+		// HEAD also succeeds for an archived object that cannot be read. A GET shows the real cause.
 		body, found, _, err := s.client.GetObject(ctx, s.bucket, key, minio.GetObjectOptions{})
 		if err != nil {
 			return store.Object{}, err

@@ -15,7 +15,7 @@ import (
 const (
 	maxParts     = 10_000 // of S3; Azure allows more
 	abortTimeout = 5 * time.Second
-	// maxRefusals is how many attempts in a row can add no part, in a store that answers, before an
+	// maxRefusals is how many attempts in a row can add no part, in a store that responds, before an
 	// upload starts again.
 	maxRefusals = 6
 	// joinRate is the least speed, in bytes a second, of a store that copies the parts to join them.

@@ -116,7 +116,7 @@ func (m *Memory) currentFaults() Faults {
 	return m.faults
 }
 
-// finishRequest is the result of a request that has had its effect.
+// finishRequest returns the result of a request that has had its effect: nil, or a timeout if its response is lost.
 func (m *Memory) finishRequest(op Op, key string) error {
 	if f := m.currentFaults(); f.LoseAnswer != nil && f.LoseAnswer(op, key) {
 		return &store.Error{Reason: store.ReasonTimeout, Message: Host + " does not answer"}

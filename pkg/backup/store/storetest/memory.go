@@ -18,7 +18,7 @@ import (
 // Host is the name of a [Memory] in messages.
 const Host = "store.test"
 
-// pageSize is the number of keys in one answer of S3.
+// pageSize is the number of keys in one response of S3.
 const pageSize = 1000
 
 // Memory is a [store.Store] in memory. It starts no goroutine and waits only on timers, so it works under
