@@ -68,10 +68,12 @@ const notRestorable = `max without (container, endpoint, instance, job, pod, kin
 
 // restoreUnproven compares the last success with the period. A server that never had one has no such series: it counts
 // once its condition says so, or once a test has had another result.
-const restoreUnproven = `max without (container, endpoint, instance, job, pod, kind, result, condition, reason, group) (` +
+const restoreUnproven = `max without ` +
+	`(container, endpoint, instance, job, pod, kind, result, condition, reason, group) (` +
 	`time() - mssql_restore_test_timestamp_seconds{result="Succeeded"}` +
 	` > on (namespace, name) group_left () 2 * max by (namespace, name) (mssql_restore_test_period_seconds)` +
-	` or (mssql_restore_test_timestamp_seconds unless on (namespace, name) mssql_restore_test_timestamp_seconds{result="Succeeded"})` +
+	` or (mssql_restore_test_timestamp_seconds` +
+	` unless on (namespace, name) mssql_restore_test_timestamp_seconds{result="Succeeded"})` +
 	` or label_replace(kubectl_mssql_controller_group_condition` + restoreUnprovenSelector +
 	`, "name", "$1", "group", "(.+)")` +
 	` or kubectl_mssql_controller_instance_condition` + restoreUnprovenSelector + `)`
@@ -103,10 +105,12 @@ func standbyBehind() string {
 		` or kubectl_mssql_controller_instance_condition` + unfinished + ` == 0)`
 }
 
-// instanceDown is seen by the controller: a server without a pod, or whose pod waits for a node, has no metrics.
+// instanceDown uses a metric of the controller, because a server without a pod, or whose pod waits for a
+// node, has no metrics.
 const instanceDown = `max without (container, endpoint, instance, job, pod, reason)` +
 	` (kubectl_mssql_controller_instance_condition{condition="Available",reason!~"` + closedReasons + `"}) == 0` +
-	` unless on (namespace, name) label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")`
+	` unless on (namespace, name)` +
+	` label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")`
 
 // volumeFills is true if less than 5 % of a volume are free, or less than 25 % and the last hour's growth fills it
 // within 4 hours. The numbers are the kubelet's; mssql_up tells which volumes are SQL Server's.
@@ -309,7 +313,8 @@ func certificateExpires(days int, severity string) alert {
 		name: "MSSQLCertificateExpires",
 		expr: fmt.Sprintf(
 			`max without (container, endpoint, instance, job, pod)`+
-				` (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m])) - time() < %d * 24 * 3600`,
+				` (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m]))`+
+				` - time() < %d * 24 * 3600`,
 			days,
 		),
 		pendingFor: "1h",
