@@ -11,31 +11,39 @@ import (
 // runbooks is where each alert has a page of its name.
 const runbooks = "https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/"
 
-// alert is one rule: what is wrong, since when, and the next command.
+// alert is one alerting rule of Prometheus.
 type alert struct {
-	name, expr, wait, severity, summary, look string
+	name, expr string
+	// pendingFor is how long expr must be true before the alert fires.
+	pendingFor string
+	severity   string
+	// summary says what is wrong, and command is what the person on call runs next.
+	summary, command string
 }
 
-// ofGroup is a metric of the controller without the labels of the controller's pod: an alert is about the group, and
-// must not begin again because another controller became the leader.
-func ofGroup(metric string) string {
+// groupMetric returns the PromQL for one of the controller's metrics about groups, without the labels of the
+// controller's pod. An alert is about the group, and must not begin again because another controller became the leader.
+func groupMetric(metric string) string {
 	return "max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_" + metric + ")"
 }
 
-// ofServer adds the label name, that of the group or instance, to series whose label pod names a replica.
-func ofServer(series string) string {
+// withNameLabel adds the label name, that of the group or instance, to series whose label pod names a replica.
+func withNameLabel(series string) string {
 	return `label_replace(` + series + `, "name", "$1", "pod", "(.+)-[0-9]+")`
 }
 
-// inPhase is 1 for groups in one of the phases, with the labels of ofGroup.
+// inPhase returns PromQL that is 1 for groups whose phase matches a regular expression, with the labels of groupMetric.
 func inPhase(phases string) string {
-	return `max without (container, endpoint, instance, job, phase, pod) (kubectl_mssql_controller_group_phase{phase=~"` + phases + `"}) == 1`
+	return `max without (container, endpoint, instance, job, phase, pod)` +
+		` (kubectl_mssql_controller_group_phase{phase=~"` + phases + `"}) == 1`
 }
 
 // actionNeeded are the conditions that a group or an instance can have for days without being degraded.
 // Each ends only when a person acts.
-const actionNeeded = `kubectl_mssql_controller_group_condition{condition=~"Configured|DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"} == 0` +
-	` or kubectl_mssql_controller_group_condition{condition=~"BootstrapFailed|DefinitionOutdated|RecoveryBlocked|StoragePressure"} == 1` +
+const actionNeeded = `kubectl_mssql_controller_group_condition` +
+	`{condition=~"Configured|DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"} == 0` +
+	` or kubectl_mssql_controller_group_condition` +
+	`{condition=~"BootstrapFailed|DefinitionOutdated|RecoveryBlocked|StoragePressure"} == 1` +
 	` or kubectl_mssql_controller_instance_condition{condition="StoragePressure"} == 1` +
 	` or kubectl_mssql_controller_instance_condition{condition="LogsBackedUp"} == 0` +
 	` or kubectl_mssql_controller_group_condition` + backupsNeedAction +
@@ -49,21 +57,28 @@ const backupsNeedAction = `{condition="BackupsHealthy",reason=~"` +
 // controller is down. The controller covers series that are missing: an instance manager that is down or too old, or a
 // database without a backup.
 // The right side of each join is aggregated, because a pod that is scraped at two addresses would fail the whole rule.
-const notRestorable = `max without (container, endpoint, instance, job, pod, kind) (kubectl_mssql_controller_backups_failing) == 1` +
-	` unless on (namespace, name) (label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")` +
+const notRestorable = `max without (container, endpoint, instance, job, pod, kind)` +
+	` (kubectl_mssql_controller_backups_failing) == 1` +
+	` unless on (namespace, name)` +
+	` (label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")` +
 	` and on (namespace, name) kubectl_mssql_controller_backups_failing{kind="SQLServerInstance"})` +
 	` or max by (namespace, name) (label_replace(time() - mssql_backup_restorable_timestamp_seconds` +
-	` > on (namespace, pod) group_left () max by (namespace, pod) (mssql_backup_tolerance_seconds), "name", "$1", "pod", "(.+)-[0-9]+"))`
+	` > on (namespace, pod) group_left () max by (namespace, pod)` +
+	` (mssql_backup_tolerance_seconds), "name", "$1", "pod", "(.+)-[0-9]+"))`
 
 // restoreUnproven compares the last success with the period. A server that never had one has no such series: it counts
 // once its condition says so, or once a test has had another result.
-const restoreUnproven = `max without (container, endpoint, instance, job, pod, kind, result, condition, reason, group) (` +
-	`time() - mssql_restore_test_timestamp_seconds{result="Succeeded"} > on (namespace, name) group_left () 2 * max by (namespace, name) (mssql_restore_test_period_seconds)` +
-	` or (mssql_restore_test_timestamp_seconds unless on (namespace, name) mssql_restore_test_timestamp_seconds{result="Succeeded"})` +
-	` or label_replace(kubectl_mssql_controller_group_condition` + unproven + `, "name", "$1", "group", "(.+)")` +
-	` or kubectl_mssql_controller_instance_condition` + unproven + `)`
+const restoreUnproven = `max without ` +
+	`(container, endpoint, instance, job, pod, kind, result, condition, reason, group) (` +
+	`time() - mssql_restore_test_timestamp_seconds{result="Succeeded"}` +
+	` > on (namespace, name) group_left () 2 * max by (namespace, name) (mssql_restore_test_period_seconds)` +
+	` or (mssql_restore_test_timestamp_seconds` +
+	` unless on (namespace, name) mssql_restore_test_timestamp_seconds{result="Succeeded"})` +
+	` or label_replace(kubectl_mssql_controller_group_condition` + restoreUnprovenSelector +
+	`, "name", "$1", "group", "(.+)")` +
+	` or kubectl_mssql_controller_instance_condition` + restoreUnprovenSelector + `)`
 
-const unproven = `{condition="BackupsHealthy",reason=~"` + v1alpha1.ReasonRestoreUnproven + `"}`
+const restoreUnprovenSelector = `{condition="BackupsHealthy",reason=~"` + v1alpha1.ReasonRestoreUnproven + `"}`
 
 // outageReasons are the reasons of the condition Available that mean an outage. A group that is being
 // created has others.
@@ -74,13 +89,14 @@ const outageReasons = v1alpha1.ReasonNoPrimary + "|" + v1alpha1.ReasonCommitsBlo
 const closedReasons = v1alpha1.ReasonStandby + "|" + v1alpha1.ReasonStandbyBehind + "|" + v1alpha1.ReasonSourceSilent +
 	"|" + v1alpha1.ReasonClosedForCutover
 
-// standbyBehind is also true of a standby whose instance manager has not caught up since its start. A standby without a
-// pod has no series, so its last one counts for a day, while the controller says that the restore has not ended.
+// standbyBehind returns the PromQL for a standby that has not caught up with its source for five minutes, or not since
+// its instance manager started. A standby without a pod has no series, so its last one counts for a day, while the
+// controller says that the restore has not ended.
 func standbyBehind() string {
 	const synced = "mssql_standby_synced_timestamp_seconds"
 	const unfinished = `{condition="Restored",reason!="` + v1alpha1.ReasonCuttingOver + `"}`
 	behind := func(series string) string {
-		return "time() - max by (namespace, name) (" + ofServer(series) + ") > 300"
+		return "time() - max by (namespace, name) (" + withNameLabel(series) + ") > 300"
 	}
 
 	return behind(synced) + " or " + behind("max_over_time("+synced+"[1d])") + ` and on (namespace, name) (` +
@@ -89,34 +105,39 @@ func standbyBehind() string {
 		` or kubectl_mssql_controller_instance_condition` + unfinished + ` == 0)`
 }
 
-// instanceDown is seen by the controller: a server without a pod, or whose pod waits for a node, has no metrics.
-const instanceDown = `max without (container, endpoint, instance, job, pod, reason) (kubectl_mssql_controller_instance_condition{condition="Available",reason!~"` + closedReasons + `"}) == 0` +
-	` unless on (namespace, name) label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")`
+// instanceDown uses a metric of the controller, because a server without a pod, or whose pod waits for a
+// node, has no metrics.
+const instanceDown = `max without (container, endpoint, instance, job, pod, reason)` +
+	` (kubectl_mssql_controller_instance_condition{condition="Available",reason!~"` + closedReasons + `"}) == 0` +
+	` unless on (namespace, name)` +
+	` label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")`
 
-// volumeFills: less than 5 % are free, or less than 25 % and nothing in 4 hours at the pace of the last one. The
-// numbers are the kubelet's; mssql_up tells which volumes are SQL Server's.
+// volumeFills is true if less than 5 % of a volume are free, or less than 25 % and the last hour's growth fills it
+// within 4 hours. The numbers are the kubelet's; mssql_up tells which volumes are SQL Server's.
 const volumeFills = `(kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.05` +
-	` or kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.25 and predict_linear(kubelet_volume_stats_available_bytes[1h], 4 * 3600) < 0)` +
+	` or kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.25` +
+	` and predict_linear(kubelet_volume_stats_available_bytes[1h], 4 * 3600) < 0)` +
 	` and on (namespace, persistentvolumeclaim) label_replace(mssql_up, "persistentvolumeclaim", "` +
 	v1alpha1.VolumeData + `-$1", "pod", "(.+)")`
 
-// queueGrows: more than 1 GiB, and more than half an hour ago.
+// queueGrows returns the PromQL for a send or redo queue that is above 1 GiB, and has grown in the last half hour.
 func queueGrows() string {
-	of := func(queue string) string {
+	growing := func(queue string) string {
 		return fmt.Sprintf("(%[1]s > 2 ^ 30 and deriv(%[1]s[30m]) > 0)", "mssql_database_"+queue+"_queue_bytes")
 	}
 
-	return "max without (container, endpoint, instance, job, pod) (" + of("send") + " or " + of("redo") + ")"
+	return "max without (container, endpoint, instance, job, pod) (" + growing("send") + " or " + growing("redo") + ")"
 }
 
 // The subject and the next command of an alert with the labels namespace and name.
 const (
-	named         = "{{ $labels.namespace }}/{{ $labels.name }}"
-	statusOfNamed = "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}"
+	namespaceAndName = "{{ $labels.namespace }}/{{ $labels.name }}"
+	statusCommand    = "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}"
 )
 
-// alerts use the metrics of docs/internals/controller.md and instance-manager.md. Each has cases in testdata/alerts.
-func alerts(o Options) []alert {
+// allAlerts returns the alerts of an installation. They use the metrics of docs/internals/controller.md and
+// instance-manager.md. Each has test cases in testdata/alerts.
+func allAlerts(o Options) []alert {
 	const group = "{{ $labels.namespace }}/{{ $labels.group }}"
 	const server = "{{ $labels.namespace }}/{{ $labels.pod }}"
 	status := "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.group }}"
@@ -126,116 +147,117 @@ func alerts(o Options) []alert {
 
 	return []alert{
 		{
-			name:     "MSSQLFailoverBlocked",
-			expr:     ofGroup("failover_blocked") + " == 1",
-			wait:     "1m",
-			severity: "critical",
-			summary:  "clients cannot write to " + group + ", and no replica can be promoted",
-			look:     status,
+			name:       "MSSQLFailoverBlocked",
+			expr:       groupMetric("failover_blocked") + " == 1",
+			pendingFor: "1m",
+			severity:   "critical",
+			summary:    "clients cannot write to " + group + ", and no replica can be promoted",
+			command:    status,
 		},
 		{
-			name:     "MSSQLWritesDown",
-			expr:     ofGroup(`condition{condition="Available",reason=~"`+outageReasons+`"}`) + " == 0",
-			wait:     "3m",
-			severity: "critical",
-			summary:  "clients cannot write to " + group,
-			look:     status,
+			name:       "MSSQLWritesDown",
+			expr:       groupMetric(`condition{condition="Available",reason=~"`+outageReasons+`"}`) + " == 0",
+			pendingFor: "3m",
+			severity:   "critical",
+			summary:    "clients cannot write to " + group,
+			command:    status,
 		},
 		{
-			name:     "MSSQLInstanceDown",
-			expr:     instanceDown,
-			wait:     "10m",
-			severity: "critical",
-			summary:  "the standalone instance {{ $labels.namespace }}/{{ $labels.name }} is not available",
-			look:     "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}",
+			name:       "MSSQLInstanceDown",
+			expr:       instanceDown,
+			pendingFor: "10m",
+			severity:   "critical",
+			summary:    "the standalone instance {{ $labels.namespace }}/{{ $labels.name }} is not available",
+			command:    "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}",
 		},
 		{
-			name:     "MSSQLNotRestorable",
-			expr:     notRestorable,
-			wait:     "10m",
-			severity: "critical",
-			summary:  "recent changes in " + named + " are not in the backup store, or that cannot be checked",
-			look:     statusOfNamed,
+			name:       "MSSQLNotRestorable",
+			expr:       notRestorable,
+			pendingFor: "10m",
+			severity:   "critical",
+			summary: "recent changes in " + namespaceAndName +
+				" are not in the backup store, or that cannot be checked",
+			command: statusCommand,
 		},
 		{
-			name:     "MSSQLStandbyBehind",
-			expr:     standbyBehind(),
-			wait:     "10m",
-			severity: "warning",
-			summary:  "the standby " + named + " lacks backups of its source, or the source writes none",
-			look:     statusOfNamed,
+			name:       "MSSQLStandbyBehind",
+			expr:       standbyBehind(),
+			pendingFor: "10m",
+			severity:   "warning",
+			summary:    "the standby " + namespaceAndName + " lacks backups of its source, or the source writes none",
+			command:    statusCommand,
 		},
 		{
-			name:     "MSSQLRestoreUnproven",
-			expr:     restoreUnproven,
-			wait:     "1h",
-			severity: "warning",
-			summary:  "no recent restore test of " + named + " has succeeded",
-			look:     statusOfNamed,
+			name:       "MSSQLRestoreUnproven",
+			expr:       restoreUnproven,
+			pendingFor: "1h",
+			severity:   "warning",
+			summary:    "no recent restore test of " + namespaceAndName + " has succeeded",
+			command:    statusCommand,
 		},
 		{
-			// Healthy without a safe target is a group that is not meant to fail over by itself.
+			// A group that is Healthy without a safe target is not meant to fail over automatically.
 			name: "MSSQLNoSafeTarget",
-			expr: ofGroup("safe_targets") + " == 0 and " + ofGroup("ready_replicas") + " > 1 unless " +
+			expr: groupMetric("safe_targets") + " == 0 and " + groupMetric("ready_replicas") + " > 1 unless " +
 				inPhase("Healthy|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"),
-			wait:     "10m",
-			severity: "warning",
-			summary:  "no replica of " + group + " can take over without data loss",
-			look:     status,
+			pendingFor: "10m",
+			severity:   "warning",
+			summary:    "no replica of " + group + " can take over without data loss",
+			command:    status,
 		},
 		{
-			name:     "MSSQLGroupDegraded",
-			expr:     ofGroup(`phase{phase="Degraded"}`) + " == 1",
-			wait:     "15m",
-			severity: "warning",
-			summary:  group + " is degraded",
-			look:     status,
+			name:       "MSSQLGroupDegraded",
+			expr:       groupMetric(`phase{phase="Degraded"}`) + " == 1",
+			pendingFor: "15m",
+			severity:   "warning",
+			summary:    group + " is degraded",
+			command:    status,
 		},
 		{
-			name:     "MSSQLActionNeeded",
-			expr:     "max without (container, endpoint, instance, job, pod) (" + actionNeeded + ")",
-			wait:     "15m",
-			severity: "warning",
+			name:       "MSSQLActionNeeded",
+			expr:       "max without (container, endpoint, instance, job, pod) (" + actionNeeded + ")",
+			pendingFor: "15m",
+			severity:   "warning",
 			summary: "{{ $labels.namespace }}/{{ $labels.group }}{{ $labels.name }} needs action: " +
 				"{{ $labels.condition }}, {{ $labels.reason }}",
-			look: "kubectl mssql explain {{ $labels.reason }}",
+			command: "kubectl mssql explain {{ $labels.reason }}",
 		},
 		{
 			// The series of the old leader ends before that of the new one begins.
 			name: "MSSQLMaintenanceForgotten",
 			expr: "max without (container, endpoint, instance, job, " +
 				"pod) (max_over_time(kubectl_mssql_controller_group_phase{phase=\"Paused\"}[10m])) == 1",
-			wait:     "12h",
-			severity: "warning",
-			summary:  group + " is paused: there is no failover and no repair",
-			look:     "kubectl mssql resume -n {{ $labels.namespace }} {{ $labels.group }}",
+			pendingFor: "12h",
+			severity:   "warning",
+			summary:    group + " is paused: there is no failover and no repair",
+			command:    "kubectl mssql resume -n {{ $labels.namespace }} {{ $labels.group }}",
 		},
 		{
-			// A server whose container keeps ending, or whose node is lost, has no mssql_up.
+			// A server whose container keeps exiting, or whose node is lost, has no mssql_up.
 			name: "MSSQLServerDown",
 			expr: `mssql_up == 0 unless on (namespace, pod) mssql_instance_phase{phase="fenced"} == 1 or up` +
 				managers + " == 0",
-			wait:     "5m",
-			severity: "warning",
-			summary:  "the server of " + server + " does not respond",
-			look:     logs,
+			pendingFor: "5m",
+			severity:   "warning",
+			summary:    "the server of " + server + " does not respond",
+			command:    logs,
 		},
 		{
-			name:     "MSSQLDatabaseUnusable",
-			expr:     "mssql_databases_unusable > 0",
-			wait:     "5m",
-			severity: "critical",
-			summary:  "{{ $value }} databases of " + server + " cannot be used",
-			look:     logs,
+			name:       "MSSQLDatabaseUnusable",
+			expr:       "mssql_databases_unusable > 0",
+			pendingFor: "5m",
+			severity:   "critical",
+			summary:    "{{ $value }} databases of " + server + " cannot be used",
+			command:    logs,
 		},
 		{
-			name:     "MSSQLVolumeFills",
-			expr:     volumeFills,
-			wait:     "5m",
-			severity: "critical",
+			name:       "MSSQLVolumeFills",
+			expr:       volumeFills,
+			pendingFor: "5m",
+			severity:   "critical",
 			summary: "the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is almost full: " +
 				"SQL Server then stops accepting writes",
-			look: "kubectl mssql check -n {{ $labels.namespace }}",
+			command: "kubectl mssql check -n {{ $labels.namespace }}",
 		},
 		volumeFull(),
 		volumeFilling(),
@@ -243,76 +265,79 @@ func alerts(o Options) []alert {
 		replicaBehind(1, "warning"),
 		replicaBehind(5, "critical"),
 		{
-			name:     "MSSQLQueueGrows",
-			expr:     queueGrows(),
-			wait:     "30m",
-			severity: "warning",
+			name:       "MSSQLQueueGrows",
+			expr:       queueGrows(),
+			pendingFor: "30m",
+			severity:   "warning",
 			summary: "{{ $labels.database }} on {{ $labels.namespace }}/{{ $labels.target }} falls behind: " +
 				"{{ $value | humanize1024 }}B of log are not sent or not redone",
-			look: `kubectl mssql status -n {{ $labels.namespace }} {{ reReplaceAll "-[0-9]+$" "" $labels.target }}`,
+			command: `kubectl mssql status -n {{ $labels.namespace }} {{ reReplaceAll "-[0-9]+$" "" $labels.target }}`,
 		},
 		{
-			name:     "MSSQLWriteLeaseMissing",
-			expr:     "mssql_write_lease_missing == 1",
-			wait:     "10m",
-			severity: "warning",
+			name:       "MSSQLWriteLeaseMissing",
+			expr:       "mssql_write_lease_missing == 1",
+			pendingFor: "10m",
+			severity:   "warning",
 			summary: "the group of " + server +
 				" has no write lease: if its primary is lost, a failover needs proof that the server stopped",
-			look: "kubectl mssql explain NoWriteLease",
+			command: "kubectl mssql explain NoWriteLease",
 		},
 		{
-			name:     "MSSQLEndpointCertificateExpires",
-			expr:     "mssql_endpoint_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600",
-			wait:     "1h",
-			severity: "warning",
-			summary:  "the endpoint certificate of " + server + " expires within 14 days",
-			look:     "kubectl mssql check -n {{ $labels.namespace }}",
+			name:       "MSSQLEndpointCertificateExpires",
+			expr:       "mssql_endpoint_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600",
+			pendingFor: "1h",
+			severity:   "warning",
+			summary:    "the endpoint certificate of " + server + " expires within 14 days",
+			command:    "kubectl mssql check -n {{ $labels.namespace }}",
 		},
 		certificateExpires(30, "warning"),
 		certificateExpires(7, "critical"),
 		{
-			// One that ends again and again leads for moments, and one that waits for the leadership acts on nothing.
+			// Only a leader that has run for two minutes counts. A controller that keeps crashing leads only for
+			// moments, and one that waits for the leadership does nothing.
 			name: "MSSQLOperatorGone",
 			expr: "absent(leader_election_master_status" + controllers +
 				" == 1 and on (namespace, pod) time() - process_start_time_seconds" + controllers + " > 120)",
-			wait:     "5m",
-			severity: "critical",
-			summary:  "no controller responds: there is no automatic failover",
-			look:     "kubectl -n " + o.Namespace + " get pods",
+			pendingFor: "5m",
+			severity:   "critical",
+			summary:    "no controller responds: there is no automatic failover",
+			command:    "kubectl -n " + o.Namespace + " get pods",
 		},
 	}
 }
 
-// certificateExpires leaves out endpoint certificates, which have an alert of their own. The range
-// bridges a change of the leader.
+// certificateExpires returns the alert for a certificate that expires within days. It leaves out endpoint certificates,
+// which have an alert of their own. The range of five minutes bridges a change of the controllers' leader.
 func certificateExpires(days int, severity string) alert {
 	return alert{
 		name: "MSSQLCertificateExpires",
 		expr: fmt.Sprintf(
-			`max without (container, endpoint, instance, job, pod) (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m])) - time() < %d * 24 * 3600`,
+			`max without (container, endpoint, instance, job, pod)`+
+				` (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m]))`+
+				` - time() < %d * 24 * 3600`,
 			days,
 		),
-		wait:     "1h",
-		severity: severity,
+		pendingFor: "1h",
+		severity:   severity,
 		summary: fmt.Sprintf(
 			"the {{ $labels.kind }} certificate of {{ $labels.namespace }}/{{ $labels.name }} expires within %d days",
 			days,
 		),
-		look: "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.server }}",
+		command: "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.server }}",
 	}
 }
 
-func rules(o Options) *unstructured.Unstructured {
+func newPrometheusRule(o Options) *unstructured.Unstructured {
 	var list []any
-	for _, a := range alerts(o) {
+	for _, a := range allAlerts(o) {
 		list = append(list, map[string]any{
 			"alert":  a.name,
 			"expr":   a.expr,
-			"for":    a.wait,
+			"for":    a.pendingFor,
 			"labels": map[string]any{"severity": a.severity},
 			"annotations": map[string]any{
 				"summary":     a.summary,
-				"command":     a.look,
+				"command":     a.command,
 				"runbook_url": runbooks + a.name + ".md",
 			},
 		})

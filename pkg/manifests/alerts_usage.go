@@ -11,16 +11,17 @@ func volumeBytes(what string) string {
 
 func volumeUsed() string { return "(" + volumeBytes("size") + " - " + volumeBytes("available") + ")" }
 
-// volumeAlert names the PVC in the same label as MSSQLVolumeFills, so that Alertmanager can group them.
+// volumeAlert returns an alert about how full a volume is. state ends its summary. It names the PVC in the same label
+// as MSSQLVolumeFills does, so that Alertmanager can group them.
 func volumeAlert(name, expr, wait, severity, state string) alert {
 	return alert{
-		name:     name,
-		expr:     ofServer(`label_join(` + expr + `, "persistentvolumeclaim", "-", "volume", "pod")`),
-		wait:     wait,
-		severity: severity,
+		name:       name,
+		expr:       withNameLabel(`label_join(` + expr + `, "persistentvolumeclaim", "-", "volume", "pod")`),
+		pendingFor: wait,
+		severity:   severity,
 		summary: "the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ $value | " +
 			"humanizePercentage }} full" + state,
-		look: statusOfNamed,
+		command: statusCommand,
 	}
 }
 
@@ -40,35 +41,38 @@ func volumeFilling() alert {
 		", and full within 24 hours at the rate of the last 6")
 }
 
-// logHeld counts the part of the logs that is in use: files stay large after a truncation, and LOG_BACKUP is the usual
-// state between two log backups. The reason is no label, because it alternates while both apply.
+// logHeld returns the alert for transaction logs that cannot be truncated and take more than half of their volume. It
+// counts only the part of the logs that is in use: files stay large after a truncation, and LOG_BACKUP is the usual
+// state between two log backups. The reason is not a label, because it alternates while both reasons apply.
 func logHeld() alert {
-	const held = `sum by (namespace, pod) (max by (namespace, pod, database) (mssql_log_used_bytes) and on (namespace, pod, database)` +
+	const held = `sum by (namespace, pod) (max by (namespace, pod, database) (mssql_log_used_bytes)` +
+		` and on (namespace, pod, database)` +
 		` max_over_time(mssql_log_reuse_wait{reason=~"AVAILABILITY_REPLICA|LOG_BACKUP"}[5m]) > 0)`
-	const volume = `(max by (namespace, pod) (mssql_volume_size_bytes{volume="log"}) or max by (namespace, pod) (mssql_volume_size_bytes{volume="data"}))`
+	const volume = `(max by (namespace, pod) (mssql_volume_size_bytes{volume="log"}) or max by (namespace, pod)` +
+		` (mssql_volume_size_bytes{volume="data"}))`
 
 	return alert{
-		name:     "MSSQLLogHeld",
-		expr:     "max by (namespace, name) (" + ofServer(held+" / "+volume) + ") > 0.5",
-		wait:     "15m",
-		severity: "warning",
-		summary: "transaction logs of " + named +
+		name:       "MSSQLLogHeld",
+		expr:       "max by (namespace, name) (" + withNameLabel(held+" / "+volume) + ") > 0.5",
+		pendingFor: "15m",
+		severity:   "warning",
+		summary: "transaction logs of " + namespaceAndName +
 			" wait for a replica or a log backup, and take {{ $value | humanizePercentage }} of their volume",
-		look: statusOfNamed,
+		command: statusCommand,
 	}
 }
 
-// replicaBehind keeps the last value for two minutes: the lag is unknown during a failover and while a
-// replica reconnects.
+// replicaBehind returns the alert for a replica that lags by more than minutes. It keeps the last value for two
+// minutes, because the lag is unknown during a failover and while a replica reconnects.
 func replicaBehind(minutes int, severity string) alert {
 	return alert{
 		name: "MSSQLReplicaBehind",
 		expr: fmt.Sprintf("max by (namespace, name, target) (%s) > %d",
-			ofServer("last_over_time(mssql_database_lag_seconds[2m])"), minutes*60),
-		wait:     "5m",
-		severity: severity,
+			withNameLabel("last_over_time(mssql_database_lag_seconds[2m])"), minutes*60),
+		pendingFor: "5m",
+		severity:   severity,
 		summary: "the replica {{ $labels.namespace }}/{{ $labels.target }} is {{ $value | humanizeDuration }} " +
 			"behind its primary",
-		look: statusOfNamed,
+		command: statusCommand,
 	}
 }

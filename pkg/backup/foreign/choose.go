@@ -13,10 +13,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// selector is the value of importFrom.database that chooses the backup's history: its name, and the start
-// of its recovery fork.
-// An instance manager that does not know this form finds no such database, and so cannot import another history.
-func (b *Backup) selector() string { return fmt.Sprintf("%s@%.8s", b.Database, b.LastFork) }
+// historySelector returns the value of importFrom.database that chooses the backup's history: the name of the
+// database, "@", and the first eight digits of its recovery fork. An instance manager that does not know this form
+// finds no such database, and so cannot import the wrong history.
+func (b *Backup) historySelector() string { return fmt.Sprintf("%s@%.8s", b.Database, b.LastFork) }
 
 var forkSuffix = regexp.MustCompile(`@[0-9A-Fa-f]{8}$`)
 
@@ -26,8 +26,8 @@ func NameIn(wanted string) string { return forkSuffix.ReplaceAllString(wanted, "
 // withoutPadding removes the spaces at the end of a database's name, which are invisible in a list of names.
 func withoutPadding(name string) string { return strings.TrimRight(name, " ") }
 
-// sameName reports whether two names differ at most in letter case and in spaces at their ends.
-func sameName(a, b string) bool { return strings.EqualFold(withoutPadding(a), withoutPadding(b)) }
+// isSameName reports whether two names differ at most in letter case and in spaces at their ends.
+func isSameName(a, b string) bool { return strings.EqualFold(withoutPadding(a), withoutPadding(b)) }
 
 // listNames lists databases for a person who must choose one. It quotes a name that begins or ends with a space.
 func listNames(names []string) string {
@@ -44,7 +44,7 @@ func listNames(names []string) string {
 // Databases returns the names of the user databases, in order.
 func (c *Catalog) Databases() (names []string) {
 	for _, h := range c.histories {
-		names = append(names, h.name())
+		names = append(names, h.currentName())
 	}
 
 	slices.Sort(names)
@@ -52,85 +52,85 @@ func (c *Catalog) Databases() (names []string) {
 	return slices.Compact(names)
 }
 
-// Choose returns the backups of the database that wanted names or selects. Without that it takes the only database, or
-// the one named like the new one. It refuses if several histories fit.
+// Choose returns the backups of the database to import. wanted is the value of importFrom.database: a name, a history
+// selector, or empty. If it is empty, Choose takes the database named newName, or else the only one in the files. It
+// returns obstacles if no history matches, or if several do.
 func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) {
-	if d := c.selected(wanted); d != nil {
-		return d, nil
+	if database := c.databaseBySelector(wanted); database != nil {
+		return database, nil
 	}
 
 	names := c.Databases()
 	name := cmp.Or(wanted, newName)
 	switch {
-	case len(c.fitting(name)) > 0:
+	case len(c.historiesMatching(name)) > 0: // The files have a database with that name.
 	case len(c.Locked()) > 0 && (len(names) == 0 || wanted != ""):
 		return nil, c.Locked()
 	case len(names) == 0:
-		return nil, c.nothing()
+		return nil, c.explainNoUserDatabase()
 	case wanted != "":
-		return nil, obstacle(backup.ObstacleDatabase, "they have: "+listNames(names),
+		return nil, newObstacle(backup.ObstacleDatabase, "they have: "+listNames(names),
 			"the files have no backup of a user database %s", wanted)
 	case len(names) > 1:
-		return nil, obstacle(backup.ObstacleDatabase, "name one in importFrom.database",
+		return nil, newObstacle(backup.ObstacleDatabase, "name one in importFrom.database",
 			"the files have backups of several databases: %s", listNames(names))
 	default:
 		name = names[0]
 	}
 
-	fit := c.fitting(name)
-	if len(fit) == 1 {
-		return c.database(fit[0], fit[0].spelling(name)), nil
+	matching := c.historiesMatching(name)
+	if len(matching) == 1 {
+		return c.newDatabase(matching[0], matching[0].spellingOf(name)), nil
 	}
 
-	slices.SortStableFunc(fit, func(a, b history) int { return cmp.Compare(b.newest().Finished, a.newest().Finished) })
+	slices.SortStableFunc(matching, func(a, b history) int {
+		return cmp.Compare(b.newestBackup().Finished, a.newestBackup().Finished)
+	})
 
 	var texts, selectors []string
-	for _, h := range fit {
-		texts, selectors = append(texts, h.String()), append(selectors, h.newest().selector())
+	for _, h := range matching {
+		texts = append(texts, h.String())
+		selectors = append(selectors, h.newestBackup().historySelector())
 	}
 
-	selectors = slices.Sorted(slices.Values(selectors[:min(len(fit), maxNamed)]))
+	selectors = slices.Sorted(slices.Values(selectors[:min(len(matching), maxNamed)]))
 
-	return nil, obstacle(backup.ObstacleDatabase, "set importFrom.database to "+strings.Join(selectors, " or "),
+	return nil, newObstacle(backup.ObstacleDatabase, "set importFrom.database to "+strings.Join(selectors, " or "),
 		"the files have %d histories of %s, as a database and its copy have: %s",
-		len(fit), name, humanize.Some(texts, maxNamed))
+		len(matching), name, humanize.Some(texts, maxNamed))
 }
 
-// Continue returns the backups for an import that has restored up to a set, or nil if there are none. It never changes
-// to another history. wanted is as it was for [Catalog.Choose].
+// Continue returns the backups for an import that has restored up to the set last, or nil if there are none. It never
+// changes to another history. wanted is the value that [Catalog.Choose] got.
 func (c *Catalog) Continue(wanted string, last chain.Set) *Database {
-	if d := c.selected(wanted); d != nil {
-		return d
+	if database := c.databaseBySelector(wanted); database != nil {
+		return database
 	}
 
-	named := func(b *Backup) bool { return strings.EqualFold(b.Database, last.Database) }
-	// The source can have deleted the set, and all others of its name or its fork.
-	for _, match := range []func(*Backup) bool{
-		func(b *Backup) bool { return b.ID == last.ID },
-		func(b *Backup) bool { return b.sameFork(&last) && named(b) },
-		func(b *Backup) bool {
-			return b.Kind == chain.Log &&
-				b.FirstFork == last.LastFork &&
-				b.FirstLSN == last.LastLSN &&
-				(named(b) || b.sameFork(&last))
-		},
-	} {
-		if h, _ := c.find(match); h != nil {
-			d := c.database(h, last.Database)
-			d.selected = wanted != NameIn(wanted)
+	hasSameName := func(b *Backup) bool { return strings.EqualFold(b.Database, last.Database) }
+	isLastSet := func(b *Backup) bool { return b.ID == last.ID }
+	hasSameForkAndName := func(b *Backup) bool { return b.hasSameFork(&last) && hasSameName(b) }
+	isNextLog := func(b *Backup) bool { return b.isLogRightAfter(&last) && (hasSameName(b) || b.hasSameFork(&last)) }
 
-			return d
+	// The source can have deleted the last set, and all others of its name or its fork, so weaker matches follow.
+	for _, match := range []func(*Backup) bool{isLastSet, hasSameForkAndName, isNextLog} {
+		if h, _ := c.findBackup(match); h != nil {
+			database := c.newDatabase(h, last.Database)
+			database.selectedByUser = wanted != NameIn(wanted)
+
+			return database
 		}
 	}
 
-	if d := c.database(nil, last.Database); len(d.others) > 0 {
-		return d
+	if database := c.newDatabase(nil, last.Database); len(database.otherHistories) > 0 {
+		return database
 	}
 
 	return nil
 }
 
-func (c *Catalog) find(match func(*Backup) bool) (history, *Backup) {
+// findBackup returns the first backup that matches together with its history, or two nils.
+func (c *Catalog) findBackup(match func(*Backup) bool) (history, *Backup) {
 	for _, h := range c.histories {
 		if i := slices.IndexFunc(h, match); i >= 0 {
 			return h, h[i]
@@ -140,60 +140,67 @@ func (c *Catalog) find(match func(*Backup) bool) (history, *Backup) {
 	return nil, nil
 }
 
-// selected returns nil unless wanted is the selector of a backup.
-func (c *Catalog) selected(wanted string) *Database {
-	h, b := c.find(func(b *Backup) bool { return strings.EqualFold(b.selector(), wanted) })
+// databaseBySelector returns the database whose history wanted selects, or nil if wanted is no backup's selector.
+func (c *Catalog) databaseBySelector(wanted string) *Database {
+	h, b := c.findBackup(func(b *Backup) bool { return strings.EqualFold(b.historySelector(), wanted) })
 	if h == nil {
 		return nil
 	}
 
-	d := c.database(h, b.Database)
-	d.selected = true
+	d := c.newDatabase(h, b.Database)
+	d.selectedByUser = true
 
 	return d
 }
 
-// fitting returns the histories that a name can mean. Letter case decides only between families, as on a
-// case-sensitive server.
-func (c *Catalog) fitting(name string) (fit []history) {
-	exact := map[string]bool{}
+// historiesMatching returns the histories that a database name can mean, including those that may continue one of
+// them after a rename. Letter case is ignored, unless some database family has the exact spelling. Then the other
+// families do not match, as on a case-sensitive server.
+func (c *Catalog) historiesMatching(name string) (matching []history) {
+	exactFamilies := map[string]bool{}
 	for _, b := range c.backups {
 		if b.Database == name {
-			exact[b.Family] = true
+			exactFamilies[b.Family] = true
 		}
 	}
 
 	for _, h := range c.histories {
-		if (h.spelling(name) != "" && (len(exact) == 0 || exact[h[0].Family])) ||
-			slices.ContainsFunc(fit, h.mayContinue) {
-			fit = append(fit, h)
+		hasName := h.spellingOf(name) != "" && (len(exactFamilies) == 0 || exactFamilies[h[0].Family])
+		if hasName || slices.ContainsFunc(matching, h.mayContinue) {
+			matching = append(matching, h)
 		}
 	}
 
-	return fit
+	return matching
 }
 
-// database adds to a history the backups that it shares with another, up to the point at which one of its
-// logs leaves that.
-func (c *Catalog) database(h history, name string) *Database {
-	d := &Database{Name: name, catalog: c, own: h, backups: slices.Clone(h)}
+// newDatabase returns the database with the history own. If a log backup of that history crosses a recovery fork, the
+// backups that other histories have from before the fork point are common to both, so the database gets them too.
+func (c *Catalog) newDatabase(own history, name string) *Database {
+	database := &Database{Name: name, catalog: c, ownHistory: own, backups: slices.Clone(own)}
+	database.otherHistories = slices.DeleteFunc(c.historiesMatching(name), func(h history) bool {
+		return slices.Equal(h, own)
+	})
 
-	d.others = slices.DeleteFunc(c.fitting(name), func(o history) bool { return slices.Equal(o, h) })
-	rest := slices.Concat(d.others...)
-	for i := 0; i < len(d.backups); i++ {
-		if log := d.backups[i]; log.Kind == chain.Log && log.FirstFork != log.LastFork {
-			rest = slices.DeleteFunc(rest, func(b *Backup) bool {
-				shared := b.LastFork == log.FirstFork && !log.ForkPointLSN.Less(b.LastLSN)
-				if shared {
-					d.backups = append(d.backups, b)
-				}
-
-				return shared
-			})
+	// The list grows during the loop, because an added log backup can cross an earlier fork.
+	otherBackups := slices.Concat(database.otherHistories...)
+	for i := 0; i < len(database.backups); i++ {
+		log := database.backups[i]
+		if !log.isLogAcrossFork() {
+			continue
 		}
+
+		otherBackups = slices.DeleteFunc(otherBackups, func(b *Backup) bool {
+			isBeforeFork := b.LastFork == log.FirstFork && !log.ForkPointLSN.Less(b.LastLSN)
+			if isBeforeFork {
+				database.backups = append(database.backups, b)
+			}
+
+			return isBeforeFork
+		})
 	}
 
-	d.order()
+	database.orderBackups()
 
-	return d
+	return database
 }

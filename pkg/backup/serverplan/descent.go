@@ -21,27 +21,29 @@ import (
 // others can have expired.
 const firstBackupWithin = time.Hour
 
-// contents is what an archive has.
-type contents struct {
+// archiveContents is what an archive has.
+type archiveContents struct {
 	archive.Summary
-	// users are its user databases, and ofGroup counts the system databases of a contained group.
-	users   []archive.Listed
-	ofGroup int
-	// fromStart is true if it still has its first backups.
-	fromStart bool
+	// userDatabases are its user databases, and isGroupSystemDatabase counts the system databases of a contained group.
+	userDatabases        []archive.Listed
+	groupSystemDatabases int
+	// hasFirstBackups is true if it still has its first backups.
+	hasFirstBackups bool
 }
 
-func contentsOf(ctx context.Context, s store.Store, of archive.Summary) (contents, error) {
-	c := contents{Summary: of}
-	a, err := archive.Open(ctx, s, of.ID)
+// readContents lists the databases of an archive. A server set that is refused, as one of a newer format is, counts as
+// absent.
+func readContents(ctx context.Context, s store.Store, summary archive.Summary) (archiveContents, error) {
+	contents := archiveContents{Summary: summary}
+	opened, err := archive.Open(ctx, s, summary.ID)
 	if err != nil {
-		return c, err
+		return contents, err
 	}
 
-	listed, _, err := a.Databases(ctx)
+	listed, _, err := opened.Databases(ctx)
 	var objects Objects
 	if err == nil {
-		objects, err = ObjectsAt(ctx, a, time.Time{}, nil)
+		objects, err = ObjectsAt(ctx, opened, time.Time{}, nil)
 	}
 
 	if _, unreadable := errors.AsType[*Refusal](err); unreadable {
@@ -49,32 +51,34 @@ func contentsOf(ctx context.Context, s store.Store, of archive.Summary) (content
 	}
 
 	for _, l := range listed {
-		c.fromStart = c.fromStart || l.First.Sub(of.Created) <= firstBackupWithin
+		contents.hasFirstBackups = contents.hasFirstBackups || l.First.Sub(summary.Created) <= firstBackupWithin
 		if objects.Containment().System(l.Name) {
-			c.ofGroup++
+			contents.groupSystemDatabases++
 		} else if !l.System() {
-			c.users = append(c.users, l)
+			contents.userDatabases = append(contents.userDatabases, l)
 		}
 	}
 
-	return c, err
+	return contents, err
 }
 
-func (c contents) has(family string) bool {
-	return slices.ContainsFunc(c.users, func(l archive.Listed) bool { return strings.EqualFold(l.Family, family) })
+func (c archiveContents) hasFamily(family string) bool {
+	return slices.ContainsFunc(c.userDatabases, func(l archive.Listed) bool {
+		return strings.EqualFold(l.Family, family)
+	})
 }
 
-func (c contents) related(other contents) bool {
-	return slices.ContainsFunc(c.users, func(l archive.Listed) bool { return other.has(l.Family) })
+func (c archiveContents) sharesFamilyWith(other archiveContents) bool {
+	return slices.ContainsFunc(c.userDatabases, func(l archive.Listed) bool { return other.hasFamily(l.Family) })
 }
 
-func (c contents) String() string {
+func (c archiveContents) String() string {
 	var names []string
 	var bytes int64
-	for _, l := range slices.Backward(c.users) {
+	for _, l := range slices.Backward(c.userDatabases) {
 		if !l.Staged && l.RenamedTo == "" && !slices.Contains(names, l.Name) {
 			names = append(names, l.Name)
-			bytes = bytes + max(l.Newest.DatabaseBytes, l.Newest.RawBytes)
+			bytes += max(l.Newest.DatabaseBytes, l.Newest.RawBytes)
 		}
 	}
 
@@ -90,53 +94,61 @@ func (c contents) String() string {
 	)
 }
 
-// lives reads the archives of one server that have user databases, the newest first.
-func lives(ctx context.Context, s store.Store, all []archive.Summary, of archive.Info) (found []contents, err error) {
-	for _, x := range histories(all, func(x archive.Summary) bool {
-		return x.Name == of.Name && x.Namespace == of.Namespace
-	}) {
-		c, err := contentsOf(ctx, s, x)
+// readArchivesOfServer returns the contents of the server's archives that have user databases, the newest first.
+func readArchivesOfServer(
+	ctx context.Context,
+	s store.Store,
+	all []archive.Summary,
+	server archive.Info,
+) (found []archiveContents, err error) {
+	isOfServer := func(a archive.Summary) bool { return a.Name == server.Name && a.Namespace == server.Namespace }
+
+	for _, summary := range archivesWithUserData(all, isOfServer) {
+		contents, err := readContents(ctx, s, summary)
 		if err != nil {
 			return nil, err
 		}
 
-		found = append(found, c)
+		found = append(found, contents)
 	}
 
 	return found, nil
 }
 
-// checkDescent refuses an archive that the request does not name and that does not descend from the one before. It
-// returns the server's later archives that are known to have begun without the databases of the chosen one.
+// checkDescent refuses the chosen archive if it has no database in common with the server's previous archive, unless
+// the request names it. That protects against restoring a server that was recreated empty. It returns the server's
+// later archives that are known to have begun without the databases of the chosen one.
 func checkDescent(
 	ctx context.Context,
 	s store.Store,
 	all []archive.Summary,
 	chosen archive.Summary,
-	r Request,
-) (unrelated []contents, err error) {
-	found, err := lives(ctx, s, all, chosen.Info)
-	i := slices.IndexFunc(found, func(c contents) bool { return c.ID == chosen.ID })
-	if i < 0 {
+	request Request,
+) (unrelated []archiveContents, err error) {
+	archives, err := readArchivesOfServer(ctx, s, all, chosen.Info)
+	chosenIndex := slices.IndexFunc(archives, func(c archiveContents) bool { return c.ID == chosen.ID })
+	if chosenIndex < 0 {
 		return nil, err
 	}
 
-	if r.Archive == "" && i+1 < len(found) && !found[i].related(found[i+1]) {
+	if request.Archive == "" &&
+		chosenIndex+1 < len(archives) &&
+		!archives[chosenIndex].sharesFamilyWith(archives[chosenIndex+1]) {
 		var texts []string
-		for _, c := range found[i:] {
+		for _, c := range archives[chosenIndex:] {
 			texts = append(texts, c.String())
 		}
 
-		return nil, refuse(backup.ObstacleArchive,
+		return nil, newRefusal(backup.ObstacleArchive,
 			fmt.Sprintf(
 				"archive %s has none of the databases of the earlier archive %s, as when %s was created again empty",
-				chosen.ID, found[i+1].ID, chosen.Name,
+				chosen.ID, archives[chosenIndex+1].ID, chosen.Name,
 			),
 			"choose one with --restore-archive or restoreFrom.archive: "+Some(texts))
 	}
 
-	for _, c := range found[:i] {
-		if c.fromStart && !c.related(found[i]) {
+	for _, c := range archives[:chosenIndex] {
+		if c.hasFirstBackups && !c.sharesFamilyWith(archives[chosenIndex]) {
 			unrelated = append(unrelated, c)
 		}
 	}
@@ -144,24 +156,27 @@ func checkDescent(
 	return unrelated, nil
 }
 
-// Unrestored describes the earlier archives of a server's name, unless one of them has a family of the server's
-// databases. own is the server's archive. The result is empty if there is nothing to tell.
+// Unrestored describes the earlier archives under a server's name whose databases the server has not got back. own is
+// the server's archive, and families are those of its databases. The result is empty if another archive has one of
+// these families, or if there is no earlier archive.
 func Unrestored(ctx context.Context, s store.Store, own archive.Info, families []string) (string, error) {
-	stem := own.ID[:strings.LastIndex(own.ID, "-")+1]
+	idPrefix := own.ID[:strings.LastIndex(own.ID, "-")+1]
 
-	all, err := archive.ListSome(ctx, s, func(id string) bool { return id != own.ID && strings.HasPrefix(id, stem) })
+	all, err := archive.ListSome(ctx, s, func(id string) bool {
+		return id != own.ID && strings.HasPrefix(id, idPrefix)
+	})
 	if err != nil {
 		return "", err
 	}
 
-	found, err := lives(ctx, s, all, own)
+	found, err := readArchivesOfServer(ctx, s, all, own)
 	var texts []string
 	for _, c := range found {
-		if slices.ContainsFunc(families, c.has) {
+		if slices.ContainsFunc(families, c.hasFamily) {
 			return "", nil
 		}
 
-		if len(c.users) > 0 && c.Created.Before(own.Created) {
+		if len(c.userDatabases) > 0 && c.Created.Before(own.Created) {
 			texts = append(texts, c.String())
 		}
 	}

@@ -10,88 +10,97 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// withBackup returns the archive of a server that has a named backup, or else its newest one.
-func withBackup(
+// findArchiveWithBackup returns the server's archive that has the backup called name, or newest if none has. newest is
+// the newest archive of that server.
+func findArchiveWithBackup(
 	ctx context.Context,
 	from store.Store,
 	all []archive.Summary,
 	newest archive.Summary,
 	name string,
 ) (archive.Summary, error) {
+	isOfServer := func(s archive.Summary) bool { return s.Name == newest.Name && s.Namespace == newest.Namespace }
+
 	var found []archive.Summary
-	for _, s := range histories(all, func(s archive.Summary) bool {
-		return s.Name == newest.Name && s.Namespace == newest.Namespace
-	}) {
-		a, err := archive.Open(ctx, from, s.ID)
+	for _, summary := range archivesWithUserData(all, isOfServer) {
+		opened, err := archive.Open(ctx, from, summary.ID)
 		if err != nil {
-			return s, err
+			return summary, err
 		}
 
-		if names, err := a.Names(ctx); err != nil {
-			return s, err
-		} else if slices.Contains(names, name) {
-			found = append(found, s)
+		names, err := opened.Names(ctx)
+		if err != nil {
+			return summary, err
+		}
+
+		if slices.Contains(names, name) {
+			found = append(found, summary)
 		}
 	}
 
-	if len(found) > 1 {
-		return newest, refuse(backup.ObstacleArchive, "several archives have a backup named "+name, offer(found))
+	switch len(found) {
+	case 0:
+		return newest, nil
+	case 1:
+		return found[0], nil
 	}
 
-	return append(found, newest)[0], nil
+	return newest, newRefusal(backup.ObstacleArchive, "several archives have a backup named "+name,
+		remedyListingArchives(found))
 }
 
 // readBackup reads the named backup of the request, whose time chooses the logins and jobs.
 func (p *planner) readBackup(ctx context.Context) (err error) {
-	p.backup, err = p.archive.Named(ctx, p.request.Backup)
+	p.namedBackup, err = p.archive.Named(ctx, p.request.Backup)
 	if e, ok := errors.AsType[*archive.NamedError](err); ok {
 		return &Refusal{Obstacle: e.Obstacle}
 	}
 
-	p.request.At = p.backup.Taken
-	p.Until = p.backup.Taken
+	p.request.At = p.namedBackup.Taken
+	p.Until = p.namedBackup.Taken
 
 	return err
 }
 
-// planBackup plans the databases of the named backup.
-func (p *planner) planBackup(ctx context.Context) error {
-	var found []*candidate
+// planFromNamedBackup plans the databases of the named backup.
+func (p *planner) planFromNamedBackup(ctx context.Context) error {
+	var candidates []*candidate
 	var listed []archive.Listed
-	for i := range p.backup.Sets {
-		if l := (archive.Listed{Database: p.backup.Sets[i].Database}); !p.system(l) {
-			d, known := p.inSet(l)
-			found = append(found, p.candidateOf(l, d, known))
-			listed = append(listed, l)
+	for i := range p.namedBackup.Sets {
+		database := archive.Listed{Database: p.namedBackup.Sets[i].Database}
+		if !p.isSystemDatabase(database) {
+			entry, inSet := p.findInServerSet(database)
+			candidates = append(candidates, p.newCandidate(database, entry, inSet))
+			listed = append(listed, database)
 		}
 	}
 
-	if len(found) == 0 {
-		return refuse(backup.ObstacleDatabase, "backup "+p.backup.Name+" has only system databases",
+	if len(candidates) == 0 {
+		return newRefusal(backup.ObstacleDatabase, "backup "+p.namedBackup.Name+" has only system databases",
 			"choose another backup")
 	}
 
-	for _, d := range p.objects.Databases {
-		if !p.setIsLater() &&
-			!p.ofGroup(d.Name) &&
-			!slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == d.Name }) {
-			p.Excluded = append(p.Excluded, archive.Database{Name: d.Name, Family: d.Family})
+	for _, entry := range p.objects.Databases {
+		if !p.isSetAfterRequestedTime() &&
+			!p.isGroupSystemDatabase(entry.Name) &&
+			!hasCandidateNamed(candidates, entry.Name) {
+			p.Excluded = append(p.Excluded, archive.Database{Name: entry.Name, Family: entry.Family})
 		}
 	}
 
-	found, err := p.named(found, listed)
+	candidates, err := p.selectRequested(candidates, listed)
 	if err != nil {
 		return err
 	}
 
-	err = each(ctx, found, func(ctx context.Context, c *candidate) error {
-		plan, err := p.archive.PlanNamed(ctx, p.backup, c.Name)
+	err = forEachCandidate(ctx, candidates, func(ctx context.Context, c *candidate) error {
+		plan, err := p.archive.PlanNamed(ctx, p.namedBackup, c.Name)
 		if e, ok := errors.AsType[*archive.NamedError](err); ok {
 			c.Failure = e.Message
 			err = nil
 		}
 
-		c.take(plan, backup.NoMoment())
+		c.applyPlan(plan, backup.NoMoment())
 
 		return err
 	})
@@ -99,5 +108,5 @@ func (p *planner) planBackup(ctx context.Context) error {
 		return err
 	}
 
-	return p.finish(ctx, found)
+	return p.finishPlan(ctx, candidates)
 }

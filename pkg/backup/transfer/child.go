@@ -18,21 +18,29 @@ type Starter func(stdin, stdout *os.File) (wait func() string, kill func(), err 
 // Child runs transfers in one child process. It starts the process with the first transfer, and ends it when idle.
 type Child struct {
 	start Starter
-	// idle is how long the process stays without work, silence how long it can be silent with work, and grace how long
-	// a canceled transfer is waited for.
-	idle, silence, grace time.Duration
+	// idleTimeout is how long the process stays without work.
+	idleTimeout time.Duration
+	// responseTimeout is how long the process can send no reply about a transfer before it is killed.
+	responseTimeout time.Duration
+	// cancelGracePeriod is how long the caller waits for a canceled transfer to end.
+	cancelGracePeriod time.Duration
 
-	mu      sync.Mutex
-	current *process
-	users   int
-	lastID  uint64
-	retire  *time.Timer
-	closed  bool
+	mu              sync.Mutex
+	current         *process
+	activeTransfers int
+	lastID          uint64
+	idleTimer       *time.Timer
+	closed          bool
 }
 
-// NewChild starts no process yet.
+// NewChild returns a Child that has not started its process yet.
 func NewChild(start Starter) *Child {
-	return &Child{start: start, idle: 10 * time.Second, silence: 2 * time.Minute, grace: 2 * time.Second}
+	return &Child{
+		start:             start,
+		idleTimeout:       10 * time.Second,
+		responseTimeout:   2 * time.Minute,
+		cancelGracePeriod: 2 * time.Second,
+	}
 }
 
 // For returns the mover for one store. All movers share the process. Progress is reported once a second.
@@ -45,22 +53,24 @@ func (c *Child) Close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.closed = true
-	c.dismiss()
+	c.stopProcessLocked()
 }
 
-// dismiss needs c.mu.
-func (c *Child) dismiss() {
-	if c.retire != nil {
-		c.retire.Stop()
+// stopProcessLocked tells the current process to exit, if there is one. The caller holds c.mu.
+func (c *Child) stopProcessLocked() {
+	if c.idleTimer != nil {
+		c.idleTimer.Stop()
 	}
 
 	if c.current != nil {
-		c.current.stop()
+		c.current.closeInput()
 		c.current = nil
 	}
 }
 
-func (c *Child) acquire() (*process, uint64, error) {
+// acquireProcess returns the process, which it starts if needed, and the ID for a new transfer. Unless it fails, the
+// caller must call releaseProcess.
+func (c *Child) acquireProcess() (*process, uint64, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -68,7 +78,7 @@ func (c *Child) acquire() (*process, uint64, error) {
 		return nil, 0, errors.New("the instance manager is stopping")
 	}
 
-	if c.current == nil || c.current.isOver() {
+	if c.current == nil || c.current.isStopped() {
 		p, err := startProcess(c.start)
 		if err != nil {
 			return nil, 0, err
@@ -77,76 +87,86 @@ func (c *Child) acquire() (*process, uint64, error) {
 		c.current = p
 	}
 
-	c.users++
+	c.activeTransfers++
 	c.lastID++
 
 	return c.current, c.lastID, nil
 }
 
-func (c *Child) release() {
+// releaseProcess notes that a transfer has ended. After the last one it starts the timer that stops an idle process.
+func (c *Child) releaseProcess() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	if c.users--; c.users > 0 || c.closed {
+	c.activeTransfers--
+	if c.activeTransfers > 0 || c.closed {
 		return
 	}
 
-	if c.retire != nil {
-		c.retire.Stop()
+	if c.idleTimer != nil {
+		c.idleTimer.Stop()
 	}
 
-	c.retire = time.AfterFunc(c.idle, func() {
+	c.idleTimer = time.AfterFunc(c.idleTimeout, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 
-		if c.users == 0 {
-			c.dismiss()
+		if c.activeTransfers == 0 {
+			c.stopProcessLocked()
 		}
 	})
 }
 
-func (c *Child) run(ctx context.Context, r request, progress store.Progress) (Content, error) {
+// runTransfer sends a request to the child process, passes its progress on, and waits for its result. It kills a
+// process that stops replying.
+func (c *Child) runTransfer(ctx context.Context, transfer request, progress store.Progress) (Content, error) {
 	if err := ctx.Err(); err != nil {
 		return Content{}, err
 	}
 
-	p, id, err := c.acquire()
+	proc, id, err := c.acquireProcess()
 	if err != nil {
 		return Content{}, err
 	}
-	defer c.release()
-	r.ID = id
-	replies, forget := p.submit(ctx, r)
+	defer c.releaseProcess()
+
+	transfer.ID = id
+	replies, forget := proc.submitRequest(ctx, transfer)
 	defer forget()
 
-	limit := time.NewTimer(c.silence)
-	defer limit.Stop()
+	timeout := time.NewTimer(c.responseTimeout)
+	defer timeout.Stop()
 
-	for canceled := ctx.Done(); ; {
+	canceled := ctx.Done()
+	inGracePeriod := false
+
+	for {
 		select {
 		case <-canceled:
-			canceled = nil
-			limit.Reset(c.grace)
-		case <-limit.C:
+			canceled = nil // This case must not be chosen again.
+			inGracePeriod = true
+
+			timeout.Reset(c.cancelGracePeriod)
+		case <-timeout.C:
 			if ctx.Err() != nil {
 				return Content{}, ctx.Err()
 			}
 
-			p.abandon()
+			proc.killNow()
 
 			return Content{}, errors.New("the transfer process stopped responding and was killed")
-		case answer := <-replies:
-			progress.Report(answer.Done)
+		case latest := <-replies:
+			progress.Report(latest.Done)
 
 			switch {
-			case answer.Finished && answer.Failure == nil:
-				return answer.Content, nil
-			case answer.Finished && ctx.Err() != nil:
+			case latest.Finished && latest.Failure == nil:
+				return latest.Content, nil
+			case latest.Finished && ctx.Err() != nil:
 				return Content{}, ctx.Err()
-			case answer.Finished:
-				return Content{}, answer.Failure
-			case canceled != nil || ctx.Done() == nil:
-				limit.Reset(c.silence)
+			case latest.Finished:
+				return Content{}, latest.Failure
+			case !inGracePeriod:
+				timeout.Reset(c.responseTimeout)
 			}
 		}
 	}
@@ -158,11 +178,11 @@ type childMover struct {
 }
 
 func (m childMover) Upload(ctx context.Context, file, key string, progress store.Progress) (Content, error) {
-	return m.child.run(ctx, request{Action: actionUpload, Target: m.target, Key: key, File: file}, progress)
+	return m.child.runTransfer(ctx, request{Action: actionUpload, Target: m.target, Key: key, File: file}, progress)
 }
 
 func (m childMover) Download(ctx context.Context, key, file string, want Content, progress store.Progress) error {
-	_, err := m.child.run(ctx, request{
+	_, err := m.child.runTransfer(ctx, request{
 		Action: actionDownload,
 		Target: m.target,
 		Key:    key,

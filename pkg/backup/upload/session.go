@@ -15,37 +15,37 @@ import (
 type Exec func(ctx context.Context, stdin io.Reader, stdout io.Writer) error
 
 var (
-	errSilent = fmt.Errorf("the pod has not responded for %s", humanize.Duration(Silence))
-	errEnded  = errors.New("the connection has ended")
+	errNoResponse = fmt.Errorf("the pod has not responded for %s", humanize.Duration(Silence))
+	errEnded      = errors.New("the connection has ended")
 )
 
-// session is the sender's end.
+// session is the sender's end of one run of the receiver. What is written to it goes to the receiver's standard input.
 type session struct {
 	io.Writer
-	// first gets the first reply. ended is closed after the last one, and then held and err may be read.
-	first chan Reply
-	ended chan struct{}
-	held  map[int]Mark
-	err   error
-	stop  context.CancelCauseFunc
+	// firstReply gets the first reply. ended is closed after the last one, and then held and err may be read.
+	firstReply chan Reply
+	ended      chan struct{}
+	held       map[int]Mark
+	err        error
+	stop       context.CancelCauseFunc
 }
 
-// open starts the receiver. The caller must call wait.
-func open(ctx context.Context, exec Exec) *session {
+// openSession starts the receiver, and reads its replies in the background. The caller must call waitForResult.
+func openSession(ctx context.Context, exec Exec) *session {
 	ctx, stop := context.WithCancelCause(ctx)
 	stdin, requests := io.Pipe()
 	replies, stdout := io.Pipe()
 	s := &session{
-		Writer: requests,
-		first:  make(chan Reply, 1),
-		ended:  make(chan struct{}),
-		held:   map[int]Mark{},
-		stop:   stop,
+		Writer:     requests,
+		firstReply: make(chan Reply, 1),
+		ended:      make(chan struct{}),
+		held:       map[int]Mark{},
+		stop:       stop,
 	}
 	context.AfterFunc(ctx, func() { stdout.CloseWithError(context.Cause(ctx)) })
 	go func() { stdout.CloseWithError(exec(ctx, stdin, stdout)) }()
 	go func() {
-		s.err = s.listen(replies)
+		s.err = s.readReplies(replies)
 		close(s.ended)
 		_ = requests.Close()
 		stop(nil)
@@ -54,42 +54,44 @@ func open(ctx context.Context, exec Exec) *session {
 	return s
 }
 
-// listen returns nil after the reply Done.
-func (s *session) listen(replies io.Reader) error {
-	silence := time.AfterFunc(Silence, func() { s.stop(errSilent) })
-	defer silence.Stop()
+// readReplies records the receiver's marks until the session ends. It returns nil after the reply Done. It stops the
+// session if no reply arrives for the time [Silence].
+func (s *session) readReplies(replies io.Reader) error {
+	watchdog := time.AfterFunc(Silence, func() { s.stop(errNoResponse) })
+	defer watchdog.Stop()
 
-	for d, first := json.NewDecoder(replies), true; ; first = false {
-		var r Reply
-		switch err := d.Decode(&r); {
+	decoder := json.NewDecoder(replies)
+	for isFirst := true; ; isFirst = false {
+		var reply Reply
+		switch err := decoder.Decode(&reply); {
 		case errors.Is(err, io.EOF):
 			return errEnded
 		case err != nil:
 			return err
-		case r.Refusal != nil:
-			return r.Refusal
-		case r.Done:
+		case reply.Refusal != nil:
+			return reply.Refusal
+		case reply.Done:
 			return nil
-		case first:
-			s.first <- r
+		case isFirst:
+			s.firstReply <- reply
 		}
 
-		silence.Reset(Silence)
+		watchdog.Reset(Silence)
 
-		for i, m := range r.Held {
+		for i, m := range reply.Held {
 			s.held[i] = m
 		}
 	}
 }
 
-// wait returns the result of the session. failure is that of its writing side; unless it is about a file,
-// the replies explain it.
-func (s *session) wait(failure error) error {
-	if _, local := errors.AsType[*FileError](failure); local {
-		s.stop(failure)
+// waitForResult waits until the session has ended, and returns its result. writeErr is the error of the sending side,
+// or nil. It is returned only if it is about a local file; any other one is better explained by the replies.
+func (s *session) waitForResult(writeErr error) error {
+	if _, isLocal := errors.AsType[*FileError](writeErr); isLocal {
+		s.stop(writeErr)
 		<-s.ended
 
-		return failure
+		return writeErr
 	}
 
 	<-s.ended
@@ -99,6 +101,6 @@ func (s *session) wait(failure error) error {
 
 // Remove deletes an upload, unless it has another owner. owner can be empty.
 func Remove(ctx context.Context, exec Exec, id, owner string) error {
-	s := open(ctx, exec)
-	return s.wait(json.NewEncoder(s).Encode(Request{ID: id, Owner: owner, Remove: true}))
+	s := openSession(ctx, exec)
+	return s.waitForResult(json.NewEncoder(s).Encode(Request{ID: id, Owner: owner, Remove: true}))
 }

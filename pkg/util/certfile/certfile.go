@@ -44,8 +44,8 @@ func NewCertificateTask(data map[string][]byte) (ag.CertificateTask, error) {
 		}
 	}
 
-	certificateFile := recognize(data[certificateKey])
-	keyFile := recognize(data[privateKeyKey])
+	certificateFile := recognizeFile(data[certificateKey])
+	keyFile := recognizeFile(data[privateKeyKey])
 	if err := checkFormats(certificateFile, keyFile); err != nil {
 		return ag.CertificateTask{}, err
 	}
@@ -55,7 +55,7 @@ func NewCertificateTask(data map[string][]byte) (ag.CertificateTask, error) {
 		return ag.CertificateTask{}, err
 	}
 
-	certificate, err := chooseCertificate(certificateFile.certificates, keyFile.key.modulus(password))
+	certificate, err := chooseCertificate(certificateFile.certificates, keyFile.key.decryptModulus(password))
 	if err != nil {
 		return ag.CertificateTask{}, err
 	}
@@ -78,6 +78,8 @@ func checkFormats(certificateFile, keyFile file) error {
 	return nil
 }
 
+// readPassword returns the password of the private key from the content of the Secret's key. It refuses one that opens
+// the key only without the blanks or quotes around it.
 func readPassword(content []byte, key pvk) (string, error) {
 	// What opens the key is the password, even if it has a tab.
 	if verbatim := strings.TrimRight(string(content), "\r\n"); key.opensWith(verbatim) {

@@ -37,8 +37,10 @@ func isCertificate(der cryptobyte.String) bool {
 	}
 
 	// The serial number is followed by algorithm, issuer, validity, subject and public key.
-	return skip(&signed, asn1.INTEGER, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE) &&
-		skip(&certificate, asn1.SEQUENCE, asn1.BIT_STRING)
+	return skipElements(
+		&signed, asn1.INTEGER, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE,
+	) &&
+		skipElements(&certificate, asn1.SEQUENCE, asn1.BIT_STRING)
 }
 
 // isDERKey reports whether content is a private key of PKCS #1 or PKCS #8, encrypted or not.
@@ -48,7 +50,7 @@ func isDERKey(content cryptobyte.String) bool {
 		return false
 	}
 
-	return key.PeekASN1Tag(asn1.INTEGER) || skip(&key, asn1.SEQUENCE, asn1.OCTET_STRING)
+	return key.PeekASN1Tag(asn1.INTEGER) || skipElements(&key, asn1.SEQUENCE, asn1.OCTET_STRING)
 }
 
 // isPFX looks for the version 3 of RFC 7292.
@@ -61,7 +63,8 @@ func isPKCS7(content []byte) bool {
 	return sequenceBeginsWith(content, "\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02")
 }
 
-// sequenceBeginsWith also accepts the open lengths of BER, which some programs write into these containers.
+// sequenceBeginsWith reports whether content is an ASN.1 SEQUENCE with a long or indefinite length whose first bytes
+// are first. Indefinite lengths belong to BER, but some programs write them into these containers.
 func sequenceBeginsWith(content []byte, first string) bool {
 	if len(content) < 2 || content[0] != byte(asn1.SEQUENCE) || content[1] < 0x80 {
 		return false
@@ -72,7 +75,8 @@ func sequenceBeginsWith(content []byte, first string) bool {
 	return len(content) > header && bytes.HasPrefix(content[header:], []byte(first))
 }
 
-func skip(s *cryptobyte.String, tags ...asn1.Tag) bool {
+// skipElements skips one element for each tag, and reports whether s had them all in that order.
+func skipElements(s *cryptobyte.String, tags ...asn1.Tag) bool {
 	for _, tag := range tags {
 		if !s.SkipASN1(tag) {
 			return false

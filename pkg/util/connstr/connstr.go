@@ -52,7 +52,7 @@ const (
 // odbcDriver is the name under which Microsoft's driver registers.
 const odbcDriver = "ODBC Driver 18 for SQL Server"
 
-// Target is what a string leads to.
+// Target is the server, database and login that a connection string is for.
 type Target struct {
 	Host     string
 	Port     int32
@@ -69,8 +69,8 @@ type Target struct {
 	CertificateName string
 }
 
-// For writes the string for one driver. Java's drivers take login and password as properties, sqlcmd the password from
-// the environment variable SQLCMDPASSWORD: theirs have no secret.
+// For returns the connection string for one driver. Those for JDBC and sqlcmd contain no secret: Java's drivers take
+// login and password as properties, and sqlcmd takes the password from the environment variable SQLCMDPASSWORD.
 func (t Target) For(d Driver) (string, error) {
 	if t.Integrated {
 		t.Login = ""
@@ -79,23 +79,24 @@ func (t Target) For(d Driver) (string, error) {
 
 	switch d {
 	case Go:
-		return t.url(), nil
+		return t.goURL(), nil
 	case DotNet:
-		return t.dotnet(), nil
+		return t.dotnetString(), nil
 	case JDBC:
-		return t.jdbc(), nil
+		return t.jdbcURL(), nil
 	case ODBC:
-		return t.odbc(), nil
+		return t.odbcString(), nil
 	case Python:
-		return t.python(), nil
+		return t.pythonURL(), nil
 	case Sqlcmd:
-		return t.sqlcmd(), nil
+		return t.sqlcmdCommand(), nil
 	}
 
 	return "", fmt.Errorf("unknown driver %q", d)
 }
 
-func (t Target) file(name string) string {
+// pathOf returns the path of a file in t.Dir, or "" if there is no such folder.
+func (t Target) pathOf(name string) string {
 	if t.Dir == "" {
 		return ""
 	}
@@ -103,8 +104,8 @@ func (t Target) file(name string) string {
 	return strings.TrimSuffix(t.Dir, "/") + "/" + name
 }
 
-// address is the part that both URLs begin with.
-func (t Target) address(scheme string) string {
+// urlPrefix returns the scheme, login, password, host and port with which the URLs for Go and Python begin.
+func (t Target) urlPrefix(scheme string) string {
 	if t.Integrated {
 		return scheme + "://" + net.JoinHostPort(t.Host, strconv.Itoa(int(t.Port)))
 	}
@@ -112,14 +113,14 @@ func (t Target) address(scheme string) string {
 	return fmt.Sprintf(
 		"%s://%s:%s@%s",
 		scheme,
-		escaped(t.Login),
-		escaped(t.Password),
+		escapeForURL(t.Login),
+		escapeForURL(t.Password),
 		net.JoinHostPort(t.Host, strconv.Itoa(int(t.Port))),
 	)
 }
 
-// integrated returns the value for an integrated login, and "" for any other.
-func (t Target) integrated(value string) string {
+// ifIntegrated returns the value for an integrated login, and "" for any other.
+func (t Target) ifIntegrated(value string) string {
 	if t.Integrated {
 		return value
 	}
@@ -141,142 +142,146 @@ func (t Target) goDatabase() string {
 	return t.Database
 }
 
-func (t Target) url() string {
-	var q pairs
-	q.add("database", escaped(t.goDatabase()))
-	q.add("authenticator", t.integrated("krb5"))
-	q.add("encrypt", "true")
-	q.add("certificate", escaped(t.file(FileCAPEM)))
-	q.add("hostnameincertificate", t.CertificateName)
+func (t Target) goURL() string {
+	var query pairs
+	query.addIfSet("database", escapeForURL(t.goDatabase()))
+	query.addIfSet("authenticator", t.ifIntegrated("krb5"))
+	query.addIfSet("encrypt", "true")
+	query.addIfSet("certificate", escapeForURL(t.pathOf(FileCAPEM)))
+	query.addIfSet("hostnameincertificate", t.CertificateName)
 
 	if t.ReadOnly {
-		q.add("applicationintent", "ReadOnly")
+		query.addIfSet("applicationintent", "ReadOnly")
 	}
 
-	return t.address("sqlserver") + "?" + strings.Join(q, "&")
+	return t.urlPrefix("sqlserver") + "?" + strings.Join(query, "&")
 }
 
-// python is SQLAlchemy's URL. It names the parts and not the whole ODBC string (odbc_connect), because SQLAlchemy
+// pythonURL is SQLAlchemy's URL. It names the parts and not the whole ODBC string (odbc_connect), because SQLAlchemy
 // before 2.1 decodes that twice, so that a + in a password becomes a blank.
-func (t Target) python() string {
-	var q pairs
-	// without one SQLAlchemy takes the host for the name of a DSN
-	q.add("database", escaped(cmp.Or(t.Database, master)))
-	q.add("driver", escaped(odbcDriver))
-	q.add("Encrypt", "yes") // without a login, SQLAlchemy adds Trusted_Connection
-	q.add("HostNameInCertificate", t.CertificateName)
-	q.add("ConnectRetryCount", "3")
-	q.add("ConnectRetryInterval", "5")
+func (t Target) pythonURL() string {
+	var query pairs
+	// Without a database, SQLAlchemy takes the host for the name of a DSN.
+	query.addIfSet("database", escapeForURL(cmp.Or(t.Database, master)))
+	query.addIfSet("driver", escapeForURL(odbcDriver))
+	query.addIfSet("Encrypt", "yes") // without a login, SQLAlchemy adds Trusted_Connection
+	query.addIfSet("HostNameInCertificate", t.CertificateName)
+	query.addIfSet("ConnectRetryCount", "3")
+	query.addIfSet("ConnectRetryInterval", "5")
 
 	if t.ReadOnly {
-		q.add("ApplicationIntent", "ReadOnly")
+		query.addIfSet("ApplicationIntent", "ReadOnly")
 	}
 
-	return t.address("mssql+pyodbc") + "?" + strings.Join(q, "&")
+	return t.urlPrefix("mssql+pyodbc") + "?" + strings.Join(query, "&")
 }
 
-// pairs joins key=value; empty values are left out.
+// pairs is a list of settings in the form key=value.
 type pairs []string
 
-func (p *pairs) add(key, value string) {
+func (p *pairs) addIfSet(key, value string) {
 	if value != "" {
 		*p = append(*p, key+"="+value)
 	}
 }
 
-func (t Target) dotnet() string {
-	var p pairs
-	p.add("Server", fmt.Sprintf("tcp:%s,%d", t.Host, t.Port))
-	p.add("Database", quoted(t.Database))
-	p.add("User ID", quoted(t.Login))
-	p.add("Password", quoted(t.Password))
-	p.add("Integrated Security", t.integrated("True"))
-	p.add("Encrypt", "True")
-	p.add("HostNameInCertificate", t.CertificateName)
-	p.add("Connect Timeout", "30")
-	p.add("ConnectRetryCount", "3")
-	p.add("ConnectRetryInterval", "5")
+func (t Target) dotnetString() string {
+	var settings pairs
+	settings.addIfSet("Server", fmt.Sprintf("tcp:%s,%d", t.Host, t.Port))
+	settings.addIfSet("Database", quoteForDotNet(t.Database))
+	settings.addIfSet("User ID", quoteForDotNet(t.Login))
+	settings.addIfSet("Password", quoteForDotNet(t.Password))
+	settings.addIfSet("Integrated Security", t.ifIntegrated("True"))
+	settings.addIfSet("Encrypt", "True")
+	settings.addIfSet("HostNameInCertificate", t.CertificateName)
+	settings.addIfSet("Connect Timeout", "30")
+	settings.addIfSet("ConnectRetryCount", "3")
+	settings.addIfSet("ConnectRetryInterval", "5")
 	// Otherwise a pool repeats its last error for up to a minute after a failover.
-	p.add("PoolBlockingPeriod", "NeverBlock")
+	settings.addIfSet("PoolBlockingPeriod", "NeverBlock")
 
 	if t.ReadOnly {
-		p.add("ApplicationIntent", "ReadOnly")
-		p.add("Load Balance Timeout", "300")
+		settings.addIfSet("ApplicationIntent", "ReadOnly")
+		settings.addIfSet("Load Balance Timeout", "300")
 	}
 
-	return strings.Join(p, ";")
+	return strings.Join(settings, ";")
 }
 
-func (t Target) odbc() string {
-	p := pairs{"Driver=" + braced(odbcDriver)}
-	p.add("Server", fmt.Sprintf("%s,%d", t.Host, t.Port)) // FreeTDS takes tcp: for a part of the name
-	p.add("Database", braced(t.Database))
-	p.add("UID", braced(t.Login))
-	p.add("PWD", braced(t.Password))
-	p.add("Trusted_Connection", t.integrated("yes"))
-	p.add("Encrypt", "yes")
-	p.add("HostNameInCertificate", t.CertificateName)
-	p.add("ConnectRetryCount", "3")
-	p.add("ConnectRetryInterval", "5")
+func (t Target) odbcString() string {
+	settings := pairs{"Driver=" + quoteInBraces(odbcDriver)}
+	settings.addIfSet("Server", fmt.Sprintf("%s,%d", t.Host, t.Port)) // FreeTDS takes tcp: for a part of the name
+	settings.addIfSet("Database", quoteInBraces(t.Database))
+	settings.addIfSet("UID", quoteInBraces(t.Login))
+	settings.addIfSet("PWD", quoteInBraces(t.Password))
+	settings.addIfSet("Trusted_Connection", t.ifIntegrated("yes"))
+	settings.addIfSet("Encrypt", "yes")
+	settings.addIfSet("HostNameInCertificate", t.CertificateName)
+	settings.addIfSet("ConnectRetryCount", "3")
+	settings.addIfSet("ConnectRetryInterval", "5")
 
 	if t.ReadOnly {
-		p.add("ApplicationIntent", "ReadOnly")
+		settings.addIfSet("ApplicationIntent", "ReadOnly")
 	}
 
-	return strings.Join(p, ";")
+	return strings.Join(settings, ";")
 }
 
-func (t Target) jdbc() string {
-	p := pairs{fmt.Sprintf("jdbc:sqlserver://%s:%d", t.Host, t.Port)}
+func (t Target) jdbcURL() string {
+	settings := pairs{fmt.Sprintf("jdbc:sqlserver://%s:%d", t.Host, t.Port)}
 	if !strings.ContainsAny(t.Database, "{}") { // older drivers cannot escape a brace
-		p.add("databaseName", braced(t.Database))
+		settings.addIfSet("databaseName", quoteInBraces(t.Database))
 	}
 
-	p.add("integratedSecurity", t.integrated("true"))
-	p.add("authenticationScheme", t.integrated("JavaKerberos"))
-	p.add("encrypt", "true")
-	p.add("hostNameInCertificate", t.CertificateName)
+	settings.addIfSet("integratedSecurity", t.ifIntegrated("true"))
+	settings.addIfSet("authenticationScheme", t.ifIntegrated("JavaKerberos"))
+	settings.addIfSet("encrypt", "true")
+	settings.addIfSet("hostNameInCertificate", t.CertificateName)
 
 	if t.Dir != "" {
-		p.add("trustStore", t.file(FileTrustStore))
-		p.add("trustStoreType", "PKCS12")
+		settings.addIfSet("trustStore", t.pathOf(FileTrustStore))
+		settings.addIfSet("trustStoreType", "PKCS12")
 	}
 
-	p.add("loginTimeout", "30")
-	p.add("connectRetryCount", "3")
-	p.add("connectRetryInterval", "5")
+	settings.addIfSet("loginTimeout", "30")
+	settings.addIfSet("connectRetryCount", "3")
+	settings.addIfSet("connectRetryInterval", "5")
 
 	if t.ReadOnly {
-		p.add("applicationIntent", "ReadOnly")
+		settings.addIfSet("applicationIntent", "ReadOnly")
 	}
 
-	return strings.Join(p, ";")
+	return strings.Join(settings, ";")
 }
 
-func (t Target) sqlcmd() string {
-	s := fmt.Sprintf("sqlcmd -S tcp:%s,%d -N", t.Host, t.Port)
+func (t Target) sqlcmdCommand() string {
+	command := fmt.Sprintf("sqlcmd -S tcp:%s,%d -N", t.Host, t.Port)
 	if t.CertificateName != "" {
-		s += " -F " + t.CertificateName
+		command += " -F " + t.CertificateName
 	}
 
-	for _, o := range [][2]string{{"-d", t.goDatabase()}, {"-U", t.Login}} {
-		if o[1] != "" {
-			s += " " + o[0] + " '" + strings.ReplaceAll(o[1], "'", `'\''`) + "'"
-		}
+	if database := t.goDatabase(); database != "" {
+		command += " -d " + quoteForShell(database)
+	}
+
+	if t.Login != "" {
+		command += " -U " + quoteForShell(t.Login)
 	}
 
 	if t.ReadOnly {
-		s += " -K ReadOnly"
+		command += " -K ReadOnly"
 	}
 
-	return s
+	return command
 }
 
-// escaped is a value as any part of a URL may have it: a blank is %20, which every decoder knows.
-func escaped(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }
+func quoteForShell(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
 
-// quoted is a value as .NET reads it.
-func quoted(s string) string {
+// escapeForURL escapes a value for any part of a URL. A blank becomes %20, which every decoder knows.
+func escapeForURL(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }
+
+// quoteForDotNet quotes a value as .NET reads it. An empty value stays empty.
+func quoteForDotNet(s string) string {
 	if s == "" {
 		return ""
 	}
@@ -284,8 +289,8 @@ func quoted(s string) string {
 	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
 }
 
-// braced is a value as ODBC reads it.
-func braced(s string) string {
+// quoteInBraces quotes a value as ODBC and JDBC read it. An empty value stays empty.
+func quoteInBraces(s string) string {
 	if s == "" {
 		return ""
 	}

@@ -25,8 +25,8 @@ type entry struct {
 // aesBytes has the length of a key for each AES encryption type that Active Directory uses.
 var aesBytes = map[uint16]int{17: 16, 18: 32, 19: 16, 20: 32}
 
-// entries reads version 2 of MIT's keytab file format. The error says how a file is damaged.
-func entries(file cryptobyte.String) (all []entry, _ error) {
+// readEntries reads version 2 of MIT's keytab file format. The error says how a file is damaged.
+func readEntries(file cryptobyte.String) (all []entry, _ error) {
 	if err := textualDamage(file); err != nil {
 		return nil, err
 	}
@@ -124,27 +124,30 @@ func listNames(all []entry) string {
 // keys of that version.
 // The error continues a sentence about the keytab, and ends with the remedy.
 func ReadKeytab(file []byte, realm, account string) (version int64, services []string, err error) {
-	all, err := entries(file)
+	all, err := readEntries(file)
 	if err != nil {
 		return 0, nil, err
 	}
 
-	own := slices.DeleteFunc(slices.Clone(all), func(e entry) bool { return e.name != account || e.realm != realm })
-	if len(own) == 0 {
+	accountKeys := slices.DeleteFunc(slices.Clone(all), func(e entry) bool {
+		return e.name != account || e.realm != realm
+	})
+	if len(accountKeys) == 0 {
 		return 0, nil, fmt.Errorf(
 			"has no key of %s@%s (it has %s); add one with the realm in capitals, or spell account as the keytab does",
 			account, realm, listNames(all),
 		)
 	}
 
-	newest := slices.MaxFunc(own, func(a, b entry) int { return cmp.Compare(a.version, b.version) }).version
-	if !slices.Contains(own, entry{name: account, realm: realm, version: newest, aes: true}) {
+	newest := slices.MaxFunc(accountKeys, func(a, b entry) int { return cmp.Compare(a.version, b.version) }).version
+	if !slices.Contains(accountKeys, entry{name: account, realm: realm, version: newest, aes: true}) {
 		return 0, nil, fmt.Errorf("has no AES key of %s in version %d; create it again with aes256-cts-hmac-sha1-96",
 			account, newest)
 	}
 
 	for _, e := range all {
-		if strings.HasPrefix(e.name, Service) && e == (entry{name: e.name, realm: realm, version: newest, aes: true}) {
+		isCurrentAESKey := e.realm == realm && e.version == newest && e.aes
+		if strings.HasPrefix(e.name, Service) && isCurrentAESKey {
 			services = append(services, strings.ToValidUTF8(e.name, "?"))
 		}
 	}

@@ -25,34 +25,41 @@ import (
 // clients; here it covers Azure too.
 const EnvNoMetadata = "AWS_EC2_METADATA_DISABLED"
 
+// The variables by which the EKS Pod Identity agent announces itself.
+const (
+	envContainerFullURI     = "AWS_CONTAINER_CREDENTIALS_FULL_URI"
+	envContainerRelativeURI = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"
+)
+
 const identityTimeout = 10 * time.Second
 
 // identity obtains the cloud identity that the environment of the pod describes.
 type identity struct {
 	getenv    func(string) string
 	transport http.RoundTripper
-	// silent is the host of the last request if that got no answer, and otherwise nil. The clients' errors do not tell.
-	silent atomic.Pointer[string]
+	// unreachableHost is the host of the last request if that got no response, and otherwise nil. The
+	// clients' errors do not tell.
+	unreachableHost atomic.Pointer[string]
 }
 
 // identityError is a failure to obtain credentials. Its cause is not shown, because it can quote a token.
 type identityError struct {
 	provider
 	cause error
-	// silent is the host that did not answer. It is nil after a refusal.
-	silent *string
+	// unreachableHost is the host that did not respond. It is nil after a refusal.
+	unreachableHost *string
 }
 
 // provider is where credentials come from.
 type provider struct {
 	id     *identity
 	source string
-	// ofNode is true for the node's identity, which is tried when the pod has none, also outside any cloud.
-	ofNode bool
+	// isNodeIdentity is true for the node's identity, which is tried when the pod has none, also outside any cloud.
+	isNodeIdentity bool
 }
 
-func (p provider) failed(err error) error {
-	return &identityError{provider: p, cause: err, silent: p.id.silent.Load()}
+func (p provider) wrapError(err error) error {
+	return &identityError{provider: p, cause: err, unreachableHost: p.id.unreachableHost.Load()}
 }
 
 func (e *identityError) Error() string { return "no credentials from " + e.source }
@@ -72,30 +79,34 @@ func isLoopback(host string) bool {
 }
 
 // RoundTrip keeps a test from using the identity of the machine that runs it, and notes whether the
-// request was answered.
+// request got a response.
 func (id *identity) RoundTrip(r *http.Request) (*http.Response, error) {
 	if testing.Testing() && !isLoopback(r.URL.Hostname()) {
 		return nil, errors.New("a test can ask only loopback addresses for an identity")
 	}
 
 	resp, err := id.transport.RoundTrip(r)
-	var silent *string
+	var unreachableHost *string
 	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); err != nil && !untrusted {
-		silent = new(r.URL.Host)
+		unreachableHost = new(r.URL.Host)
 	}
 
-	id.silent.Store(silent)
+	id.unreachableHost.Store(unreachableHost)
 
 	return resp, err
 }
 
-func (id *identity) client() *http.Client {
+func (id *identity) newHTTPClient() *http.Client {
 	return &http.Client{Transport: id, Timeout: identityTimeout}
 }
 
-// allowMetadata refuses the node's metadata service where it is turned off, and in tests that name no mock for it.
-func (id *identity) allowMetadata(endpoint, field string) error {
-	if !strings.EqualFold(id.getenv(EnvNoMetadata), "true") && (endpoint != "" || !testing.Testing()) {
+// checkMetadataAllowed refuses the node's metadata service where it is turned off, and in tests that name
+// no mock for it.
+func (id *identity) checkMetadataAllowed(endpoint, field string) error {
+	isTurnedOff := strings.EqualFold(id.getenv(EnvNoMetadata), "true")
+	isTestWithoutMock := endpoint == "" && testing.Testing()
+
+	if !isTurnedOff && !isTestWithoutMock {
 		return nil
 	}
 
@@ -106,26 +117,33 @@ func (id *identity) allowMetadata(endpoint, field string) error {
 	}
 }
 
-func (id *identity) aws(region string) (*credentials.Credentials, error) {
-	p := &awsIdentity{IAM: credentials.IAM{Client: id.client(), Region: region}, provider: provider{id: id}}
+// awsCredentials returns the credentials of the first source that the environment names: a web identity token, the EKS
+// Pod Identity agent, or else the node's instance profile.
+func (id *identity) awsCredentials(region string) (*credentials.Credentials, error) {
+	profile := &awsIdentity{
+		IAM:      credentials.IAM{Client: id.newHTTPClient(), Region: region},
+		provider: provider{id: id},
+	}
 	switch {
 	case id.getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "":
-		p.source, p.Endpoint = "AWS STS for the role "+id.getenv("AWS_ROLE_ARN"), id.getenv("AWS_ENDPOINT_URL_STS")
-	case cmp.Or(
-		id.getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI"), id.getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"),
-	) != "":
-		p.source = "the EKS Pod Identity agent"
+		profile.source = "AWS STS for the role " + id.getenv("AWS_ROLE_ARN")
+		profile.Endpoint = id.getenv("AWS_ENDPOINT_URL_STS")
+	case cmp.Or(id.getenv(envContainerFullURI), id.getenv(envContainerRelativeURI)) != "":
+		profile.source = "the EKS Pod Identity agent"
 	default:
-		p.ofNode = true
-		p.source, p.Endpoint = "the instance profile of the node", id.getenv("AWS_EC2_METADATA_SERVICE_ENDPOINT")
-		if err := id.allowMetadata(p.Endpoint, "store.s3"); err != nil {
+		profile.isNodeIdentity = true
+
+		profile.source = "the instance profile of the node"
+		profile.Endpoint = id.getenv("AWS_EC2_METADATA_SERVICE_ENDPOINT")
+		if err := id.checkMetadataAllowed(profile.Endpoint, "store.s3"); err != nil {
 			return nil, err
 		}
 	}
 
-	return credentials.New(p), nil
+	return credentials.New(profile), nil
 }
 
+// awsIdentity wraps the AWS credential provider, so that its failures are of type identityError.
 type awsIdentity struct {
 	credentials.IAM
 	provider
@@ -134,47 +152,49 @@ type awsIdentity struct {
 func (p *awsIdentity) RetrieveWithCredContext(cc *credentials.CredContext) (credentials.Value, error) {
 	v, err := p.IAM.RetrieveWithCredContext(cc)
 	if err != nil {
-		return v, p.failed(err)
+		return v, p.wrapError(err)
 	}
 
 	return v, nil
 }
 
-func (id *identity) azure() (azcore.TokenCredential, error) {
-	options := azcore.ClientOptions{Transport: id.client()}
+// azureCredential returns the pod's workload identity if the environment has one, or else the node's managed identity.
+func (id *identity) azureCredential() (azcore.TokenCredential, error) {
+	options := azcore.ClientOptions{Transport: id.newHTTPClient()}
 	clientID := id.getenv("AZURE_CLIENT_ID")
 
-	c := azureIdentity{provider: provider{id: id}}
+	credential := azureIdentity{provider: provider{id: id}}
 	var err error
 	if id.getenv("AZURE_FEDERATED_TOKEN_FILE") != "" {
-		c.source = "Microsoft Entra for the workload identity " + clientID
+		credential.source = "Microsoft Entra for the workload identity " + clientID
 		// The webhook names the authority, so it needs no confirmation by the public cloud.
-		c.next, err = azidentity.NewWorkloadIdentityCredential(
+		credential.next, err = azidentity.NewWorkloadIdentityCredential(
 			&azidentity.WorkloadIdentityCredentialOptions{ClientOptions: options, DisableInstanceDiscovery: true})
 	} else {
-		if err := id.allowMetadata(id.getenv("IDENTITY_ENDPOINT"), "store.azure"); err != nil {
+		if err := id.checkMetadataAllowed(id.getenv("IDENTITY_ENDPOINT"), "store.azure"); err != nil {
 			return nil, err
 		}
 
-		o := &azidentity.ManagedIdentityCredentialOptions{ClientOptions: options}
-		o.Retry.MaxRetries = 2 // the default outlasts the deadline of a call
+		managedOptions := &azidentity.ManagedIdentityCredentialOptions{ClientOptions: options}
+		managedOptions.Retry.MaxRetries = 2 // the default outlasts the deadline of a call
 		if clientID != "" {
-			o.ID = azidentity.ClientID(clientID)
+			managedOptions.ID = azidentity.ClientID(clientID)
 		}
 
-		c.source = "the managed identity of the node"
-		c.ofNode = true
-		c.next, err = azidentity.NewManagedIdentityCredential(o)
+		credential.source = "the managed identity of the node"
+		credential.isNodeIdentity = true
+		credential.next, err = azidentity.NewManagedIdentityCredential(managedOptions)
 	}
 
 	if err != nil {
-		return nil, invalid(fmt.Sprintf("the cloud identity of the pod is incomplete: %v", err),
+		return nil, newInvalidError(fmt.Sprintf("the cloud identity of the pod is incomplete: %v", err),
 			"check the annotations of the pod's ServiceAccount, or name a Secret in store.azure.credentialsSecretRef")
 	}
 
-	return c, nil
+	return credential, nil
 }
 
+// azureIdentity wraps an Azure credential, so that its failures are of type identityError.
 type azureIdentity struct {
 	next azcore.TokenCredential
 	provider
@@ -183,7 +203,7 @@ type azureIdentity struct {
 func (c azureIdentity) GetToken(ctx context.Context, o policy.TokenRequestOptions) (azcore.AccessToken, error) {
 	token, err := c.next.GetToken(ctx, o)
 	if err != nil {
-		return token, c.failed(err)
+		return token, c.wrapError(err)
 	}
 
 	return token, nil

@@ -25,6 +25,7 @@ import (
 
 const connectTimeout = 10 * time.Second
 
+// newTransport returns an HTTP transport that trusts the system's CAs and ca, and uses the proxies of the environment.
 func newTransport(ca string, getenv func(string) string) (*http.Transport, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	if ca != "" {
@@ -33,7 +34,8 @@ func newTransport(ca string, getenv func(string) string) (*http.Transport, error
 			return nil, err
 		}
 
-		if config.RootCAs, err = x509.SystemCertPool(); err != nil {
+		config.RootCAs, err = x509.SystemCertPool()
+		if err != nil {
 			config.RootCAs = x509.NewCertPool()
 		}
 
@@ -65,25 +67,25 @@ func newTransport(ca string, getenv func(string) string) (*http.Transport, error
 	}, nil
 }
 
-// answer is what a store said when it refused a request. S3 and Azure use the same XML.
-type answer struct {
+// errorResponse is what a store said when it refused a request. S3 and Azure use the same XML.
+type errorResponse struct {
 	XMLName xml.Name `xml:"Error"`
 	Code    string
 	Message string
 	Region  string
 
-	status int
-	text   string        // the beginning of a body that is not the XML of a store
-	date   time.Time     // the store's clock; zero if unknown
-	ahead  time.Duration // of the store's clock
+	status     int
+	text       string        // the beginning of a body that is not the XML of a store
+	date       time.Time     // the store's clock; zero if unknown
+	clockAhead time.Duration // of the store's clock
 }
 
-// call is the state that the requests of one operation share. It travels through the clients in the context.
-type call struct {
-	silence time.Duration
-	lists   bool
+// callState is the state that the requests of one operation share. It travels through the clients in the context.
+type callState struct {
+	stallTimeout time.Duration
+	isListing    bool
 	// refusal and failure are those of the last request that came to an end. The clients drop parts of both.
-	refusal *answer
+	refusal *errorResponse
 	failure error
 }
 
@@ -91,32 +93,35 @@ type callKey struct{}
 
 var errStalled = errors.New("stalled")
 
-// watched aborts a request on which no byte moves, and notes its outcome in the [call].
-type watched struct{ next http.RoundTripper }
+// stallDetector aborts a request on which no byte moves, and notes its outcome in the [call].
+type stallDetector struct{ next http.RoundTripper }
 
-func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
-	c, ok := r.Context().Value(callKey{}).(*call)
+// RoundTrip sends a request under a watchdog timer. Every read of the request's or the response's body restarts that
+// timer, and the request is canceled when it fires.
+func (w stallDetector) RoundTrip(request *http.Request) (*http.Response, error) {
+	call, ok := request.Context().Value(callKey{}).(*callState)
 	if !ok {
-		c = &call{silence: defaultLimits.silence}
+		call = &callState{stallTimeout: defaultLimits.stallTimeout}
 	}
 
-	caller := r.Context()
-	ctx, cancel := context.WithCancelCause(caller)
-	watchdog := time.AfterFunc(c.silence, func() { cancel(errStalled) })
+	callerCtx := request.Context()
+	ctx, cancel := context.WithCancelCause(callerCtx)
+	watchdog := time.AfterFunc(call.stallTimeout, func() { cancel(errStalled) })
 
-	r = r.Clone(ctx)
-	sent := &requestBody{ReadCloser: r.Body, moved: func() { watchdog.Reset(c.silence) }}
-	if r.Body != nil && r.Body != http.NoBody {
-		r.Body = sent
+	request = request.Clone(ctx)
+	body := &requestBody{ReadCloser: request.Body, onProgress: func() { watchdog.Reset(call.stallTimeout) }}
+	if request.Body != nil && request.Body != http.NoBody {
+		request.Body = body
 	}
 
-	if r.ContentLength > 1<<20 {
-		// Otherwise a refusal can look like a broken connection.
-		r.Header.Set("Expect", "100-continue")
+	const largeBodyBytes = 1 << 20
+	if request.ContentLength > largeBodyBytes {
+		// The store can then refuse before the body is sent. A later refusal can look like a broken connection.
+		request.Header.Set("Expect", "100-continue")
 	}
 
-	resp, err := w.next.RoundTrip(r)
-	sent.detach(err != nil || resp.StatusCode >= 300)
+	resp, err := w.next.RoundTrip(request)
+	body.stopWatching(err != nil || resp.StatusCode >= 300)
 	watchdog.Stop()
 
 	if err != nil {
@@ -124,9 +129,9 @@ func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
 			err = errStalled
 		}
 
-		if caller.Err() == nil {
-			c.refusal = nil
-			c.failure = err
+		if callerCtx.Err() == nil {
+			call.refusal = nil
+			call.failure = err
 		}
 
 		cancel(nil)
@@ -134,27 +139,27 @@ func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 
-	c.refusal = nil
+	call.refusal = nil
+	call.failure = nil
 
-	c.failure = nil
-	resp.Body = &responseBody{ReadCloser: resp.Body, ctx: ctx, cancel: cancel, watchdog: watchdog, call: c}
+	resp.Body = &responseBody{ReadCloser: resp.Body, ctx: ctx, cancel: cancel, watchdog: watchdog, call: call}
 	if resp.StatusCode >= 300 {
 		//nolint:forbidigo // compared with the clock that the clients sign with
-		c.refusal = readAnswer(resp, time.Now())
-	} else if c.lists && !r.URL.Query().Has("location") {
+		call.refusal = readErrorResponse(resp, time.Now())
+	} else if call.isListing && !request.URL.Query().Has("location") {
 		return requireListing(resp), nil
 	}
 
 	return resp, nil
 }
 
-var listing = regexp.MustCompile(`<(\w+:)?(List|Enumeration)`)
+var listingStart = regexp.MustCompile(`<(\w+:)?(List|Enumeration)`)
 
 // requireListing makes the body unreadable unless it is a listing. The clients take any web page for an empty one.
 func requireListing(resp *http.Response) *http.Response {
 	buffered := bufio.NewReader(resp.Body)
 	var body io.Reader = buffered
-	if head, _ := buffered.Peek(1 << 10); !listing.Match(head) { // the call has the error of the read
+	if head, _ := buffered.Peek(1 << 10); !listingStart.Match(head) { // the call has the error of the read
 		body = strings.NewReader("<")
 	}
 
@@ -166,32 +171,33 @@ func requireListing(resp *http.Response) *http.Response {
 	return resp
 }
 
-// readAnswer leaves the body readable for the client.
-func readAnswer(resp *http.Response, now time.Time) *answer {
+// readErrorResponse parses the response to a refused request. It leaves the body readable for the client.
+func readErrorResponse(resp *http.Response, now time.Time) *errorResponse {
 	body, _ := io.ReadAll(io.LimitReader(resp.Body, 64<<10)) // the status is enough if the body is cut short
 	_ = resp.Body.Close()
 
 	resp.Body = io.NopCloser(bytes.NewReader(body))
-	a := &answer{status: resp.StatusCode}
-	if xml.Unmarshal(body, a) != nil {
-		a.text = string(body[:min(len(body), 1<<10)])
+	response := &errorResponse{status: resp.StatusCode}
+	if xml.Unmarshal(body, response) != nil {
+		response.text = string(body[:min(len(body), 1<<10)])
 	}
 
-	a.Code = cmp.Or(a.Code, resp.Header.Get("X-Ms-Error-Code"), resp.Header.Get("X-Minio-Error-Code"))
-	a.Region = cmp.Or(a.Region, resp.Header.Get("X-Amz-Bucket-Region"))
+	response.Code = cmp.Or(response.Code, resp.Header.Get("X-Ms-Error-Code"), resp.Header.Get("X-Minio-Error-Code"))
+	response.Region = cmp.Or(response.Region, resp.Header.Get("X-Amz-Bucket-Region"))
 	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
-		a.date = date
-		a.ahead = date.Sub(now)
+		response.date = date
+		response.clockAhead = date.Sub(now)
 	}
 
-	return a
+	return response
 }
 
+// requestBody calls onProgress after each read, so that an upload that advances does not count as stalled.
 type requestBody struct {
 	io.ReadCloser
-	mu     sync.Mutex
-	moved  func()
-	failed bool
+	mu         sync.Mutex
+	onProgress func()
+	failed     bool
 }
 
 func (b *requestBody) Read(p []byte) (int, error) {
@@ -203,16 +209,17 @@ func (b *requestBody) Read(p []byte) (int, error) {
 	}
 
 	n, err := b.ReadCloser.Read(p)
-	b.moved()
+	b.onProgress()
 
 	return n, err
 }
 
-// detach ends the watch. net/http can still read the body of a failed request, while the client rewinds it for a retry.
-func (b *requestBody) detach(failed bool) {
+// stopWatching ends the calls of onProgress. If the request has failed, further reads fail too: net/http can still read
+// the body of a failed request while the client rewinds it for a retry.
+func (b *requestBody) stopWatching(failed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.moved = func() {}
+	b.onProgress = func() {}
 	b.failed = failed
 }
 
@@ -222,11 +229,11 @@ type responseBody struct {
 	ctx      context.Context
 	cancel   context.CancelCauseFunc
 	watchdog *time.Timer
-	call     *call
+	call     *callState
 }
 
 func (b *responseBody) Read(p []byte) (int, error) {
-	b.watchdog.Reset(b.call.silence)
+	b.watchdog.Reset(b.call.stallTimeout)
 	n, err := b.ReadCloser.Read(p)
 	b.watchdog.Stop()
 

@@ -15,7 +15,7 @@ import (
 const (
 	maxParts     = 10_000 // of S3; Azure allows more
 	abortTimeout = 5 * time.Second
-	// maxRefusals is how many attempts in a row can add no part, in a store that answers, before an
+	// maxRefusals is how many attempts in a row can add no part, in a store that responds, before an
 	// upload starts again.
 	maxRefusals = 6
 	// joinRate is the least speed, in bytes a second, of a store that copies the parts to join them.
@@ -36,125 +36,149 @@ func (s *remote) Upload(ctx context.Context, key string, from io.ReaderAt, size 
 	return s.ResumeUpload(ctx, key, from, size, noJournal{}, progress)
 }
 
+// ResumeUpload implements [store.Resumer]. An object that fits into one part is written in one request.
 func (s *remote) ResumeUpload(
 	ctx context.Context,
 	key string,
 	from io.ReaderAt,
 	size int64,
-	j store.Journal,
+	journal store.Journal,
 	progress store.Progress,
 ) error {
 	if err := store.CheckKey(key); err != nil {
 		return err
 	}
 
-	op := operation{right: write, key: key}
+	op := operation{permission: permissionWrite, key: key}
+	meter := &progressMeter{progress: progress}
 
-	m := &meter{progress: progress}
-	each := partSize(size, s.limits.partSize)
-	if size <= each {
-		return s.do(ctx, op, s.limits.silence, func(ctx context.Context) error {
-			return send(from, 0, size, m, func(p *part) error { return s.backend.put(ctx, s.prefix+key, p) })
+	partBytes := partSize(size, s.limits.partSize)
+	if size <= partBytes {
+		return s.runRequests(ctx, op, s.limits.stallTimeout, func(ctx context.Context) error {
+			return sendPart(from, 0, size, meter, func(body *partBody) error {
+				return s.backend.putObject(ctx, s.prefix+key, body)
+			})
 		})
 	}
 
-	id, _ := j.Recorded()
-	if id == "" {
-		err := s.small(ctx, op, func(ctx context.Context) (err error) {
-			id, err = s.backend.begin(ctx, s.prefix+key)
-			return err
-		})
-		if err = cmp.Or(err, j.Begin(id)); err != nil {
-			return err
-		}
+	uploadID, err := s.beginOrContinueUpload(ctx, op, journal)
+	if err != nil {
+		return err
 	}
 
-	tags, err := moveParts(ctx, size, each, j, m, func(ctx context.Context, p store.Part) (tag string, err error) {
-		err = send(from, p.Offset, p.Bytes, m, func(body *part) error {
-			return s.persist(ctx, m.total, func() error {
-				body.rewind()
+	uploadPart := func(ctx context.Context, part store.Part) (tag string, err error) {
+		err = sendPart(from, part.Offset, part.Bytes, meter, func(body *partBody) error {
+			return s.retryTransient(ctx, meter.totalBytes, func() error {
+				body.seekToStart()
 
-				return s.do(ctx, op, s.limits.silence, func(ctx context.Context) (err error) {
-					tag, err = s.backend.putPart(ctx, s.prefix+key, id, int(p.Offset/each), body)
+				return s.runRequests(ctx, op, s.limits.stallTimeout, func(ctx context.Context) (err error) {
+					tag, err = s.backend.putPart(ctx, s.prefix+key, uploadID, int(part.Offset/partBytes), body)
 					return err
 				})
 			})
 		})
 
 		return tag, err
-	})
+	}
+
+	tags, err := transferParts(ctx, size, partBytes, journal, meter, uploadPart)
 	if err == nil {
-		patience := s.limits.assembly + time.Duration(size/joinRate)*time.Second
-		err = s.do(ctx, op, patience, func(ctx context.Context) error {
-			return s.backend.finish(ctx, s.prefix+key, id, tags)
+		joinTimeout := s.limits.assemblyTimeout + time.Duration(size/joinRate)*time.Second
+		err = s.runRequests(ctx, op, joinTimeout, func(ctx context.Context) error {
+			return s.backend.finishUpload(ctx, s.prefix+key, uploadID, tags)
 		})
 	}
 
-	if err != nil && ctx.Err() == nil && s.hopeless(ctx, key, j, err) {
+	if err != nil && ctx.Err() == nil && s.mustRestartUpload(ctx, key, journal, err) {
 		ctx, cancel := context.WithTimeout(ctx, abortTimeout)
 		defer cancel()
-		_, _ = j.Begin(""), s.backend.abort(ctx, s.prefix+key, id) // AbortUploads finds what is left
+
+		_ = journal.Begin("")
+		_ = s.backend.abortUpload(ctx, s.prefix+key, uploadID) // If this fails, AbortUploads finds what is left.
 	}
 
 	return err
 }
 
-// hopeless reports whether an upload that has failed must start again. In a full store, its parts would
-// keep log backups out.
-func (s *remote) hopeless(ctx context.Context, key string, j store.Journal, err error) bool {
+// beginOrContinueUpload returns the ID of the upload in the journal. If there is none, it begins and records one.
+func (s *remote) beginOrContinueUpload(ctx context.Context, op operation, journal store.Journal) (string, error) {
+	uploadID, _ := journal.Recorded()
+	if uploadID != "" {
+		return uploadID, nil
+	}
+
+	storeErr := s.runSmallRequests(ctx, op, func(ctx context.Context) (err error) {
+		uploadID, err = s.backend.beginUpload(ctx, s.prefix+op.key)
+		return err
+	})
+	journalErr := journal.Begin(uploadID) // The journal is reset also if the store has refused.
+
+	return uploadID, cmp.Or(storeErr, journalErr)
+}
+
+// mustRestartUpload reports whether the parts of a failed upload must be discarded, so that the next attempt starts
+// from the beginning. In a full store, they would take the space that log backups need.
+func (s *remote) mustRestartUpload(ctx context.Context, key string, journal store.Journal, err error) bool {
 	switch store.ReasonOf(err) {
 	case store.ReasonOther, store.ReasonNotFound, store.ReasonFull, store.ReasonTooLarge, store.ReasonLocked:
 		return true
-	default: // some stores have no clear answer when they are full, or have lost an upload
+	default:
+		// Some stores give no clear error when they are full, or have lost an upload. So a failure counts as a refusal
+		// if the store responds to another request.
 		_, err = s.Stat(ctx, key)
-		return (err == nil || errors.Is(err, store.ErrNotFound)) && j.Refused() >= maxRefusals
+		storeResponds := err == nil || errors.Is(err, store.ErrNotFound)
+
+		return storeResponds && journal.Refused() >= maxRefusals
 	}
 }
 
-// part is the body of one request. It is read twice instead of being held in memory: for its MD5, by which the store
-// refuses damaged data and which buckets with object lock require, and to be sent.
-type part struct {
-	section *io.SectionReader
-	md5     []byte
-	meter   *meter
-	counted int64
-	failure error
+// partBody is the body of one request. It is read twice instead of being held in memory: for its MD5, by which the
+// store refuses damaged data and which buckets with object lock require, and to be sent.
+type partBody struct {
+	section       *io.SectionReader
+	md5           []byte
+	meter         *progressMeter
+	reportedBytes int64
+	readErr       error
 }
 
-// send passes a part to put. A failure to read the source takes precedence over what the client makes of it.
-func send(from io.ReaderAt, offset, size int64, m *meter, put func(*part) error) error {
-	p := &part{section: io.NewSectionReader(from, offset, size), meter: m}
+// sendPart computes the MD5 of size bytes of from at offset, and passes those bytes to put. If reading the source
+// fails, it returns that error, and not the one that the client derives from it.
+func sendPart(from io.ReaderAt, offset, size int64, meter *progressMeter, put func(*partBody) error) error {
+	body := &partBody{section: io.NewSectionReader(from, offset, size), meter: meter}
 	sum := md5.New()
-	if _, err := io.CopyN(sum, p.section, size); errors.Is(err, io.EOF) {
-		return ownError{fmt.Errorf("the source has fewer than %d bytes: %w", offset+size, io.ErrUnexpectedEOF)}
+	if _, err := io.CopyN(sum, body.section, size); errors.Is(err, io.EOF) {
+		return passThroughError{fmt.Errorf("the source has fewer than %d bytes: %w", offset+size, io.ErrUnexpectedEOF)}
 	} else if err != nil {
-		return ownError{err}
+		return passThroughError{err}
 	}
 
-	p.md5 = sum.Sum(nil)
-	p.rewind()
+	body.md5 = sum.Sum(nil)
+	body.seekToStart()
 
-	err := put(p)
-	if err != nil && p.failure != nil {
-		return ownError{p.failure}
+	err := put(body)
+	if err != nil && body.readErr != nil {
+		return passThroughError{body.readErr}
 	}
 
 	return err
 }
 
-func (p *part) rewind() { _, _ = p.Seek(0, io.SeekStart) }
+func (p *partBody) seekToStart() { _, _ = p.Seek(0, io.SeekStart) }
 
-func (p *part) Seek(offset int64, whence int) (int64, error) { return p.section.Seek(offset, whence) }
+func (p *partBody) Seek(offset int64, whence int) (int64, error) {
+	return p.section.Seek(offset, whence)
+}
 
-func (p *part) Read(b []byte) (int, error) {
+func (p *partBody) Read(b []byte) (int, error) {
 	n, err := p.section.Read(b)
 	if err != nil && !errors.Is(err, io.EOF) {
-		p.failure = err
+		p.readErr = err
 	}
 
-	if at, _ := p.Seek(0, io.SeekCurrent); at > p.counted {
-		p.meter.add(at - p.counted)
-		p.counted = at
+	if at, _ := p.Seek(0, io.SeekCurrent); at > p.reportedBytes {
+		p.meter.addBytes(at - p.reportedBytes)
+		p.reportedBytes = at
 	}
 
 	return n, err
