@@ -26,7 +26,7 @@ type budgets struct {
 	timers map[types.UID]placement.Timers
 }
 
-func (b *budgets) choose(group types.UID, f placement.BudgetFacts, now time.Time) placement.Budget {
+func (b *budgets) chooseBudget(group types.UID, f placement.BudgetFacts, now time.Time) placement.Budget {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -41,14 +41,14 @@ func (b *budgets) choose(group types.UID, f placement.BudgetFacts, now time.Time
 	return budget
 }
 
-func (b *budgets) forget(group types.UID) {
+func (b *budgets) forgetGroup(group types.UID) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	delete(b.timers, group)
 }
 
-// keepBudget applies the PodDisruptionBudget that package placement chooses.
-func (r *Reconciler) keepBudget(
+// applyDisruptionBudget applies the PodDisruptionBudget that package placement chooses.
+func (r *Reconciler) applyDisruptionBudget(
 	ctx context.Context,
 	sc *scope.Scope,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -59,7 +59,7 @@ func (r *Reconciler) keepBudget(
 		return nil
 	}
 
-	chosen := r.budgets.choose(group.UID, budgetFacts(status.GroupFacts{
+	chosen := r.budgets.chooseBudget(group.UID, budgetFacts(status.GroupFacts{
 		Group:  group,
 		Scope:  sc,
 		Report: report,
@@ -93,7 +93,7 @@ func budgetFacts(f status.GroupFacts) placement.BudgetFacts {
 		out.Drained = out.Drained || (ready && f.Scope.Drained(name))
 	}
 
-	out.Last = lastIsDrained(f.Scope, replicas)
+	out.Last = canEvictLastCandidate(f.Scope, replicas)
 	if !f.Initialized() {
 		return out
 	}
@@ -102,10 +102,10 @@ func budgetFacts(f status.GroupFacts) placement.BudgetFacts {
 		out.Operation = status.OperationName(op.Kind)
 	}
 
-	out.Rebuild = rebuild(f.Scope, replicas)
+	out.Rebuild = rebuildProgress(f.Scope, replicas)
 	out.Unknown = !slices.ContainsFunc(replicas, func(x ag.Replica) bool { return x.Remote != nil })
 	for _, x := range replicas {
-		if catchesUp(x) {
+		if isCatchingUp(x) {
 			out.Behind = append(out.Behind, x.Name)
 		}
 	}
@@ -113,18 +113,18 @@ func budgetFacts(f status.GroupFacts) placement.BudgetFacts {
 	return out
 }
 
-// complete reports whether the replica is the primary or can become it.
-func complete(sc *scope.Scope, r ag.Replica) bool {
-	return r.Mode == ag.ModeSynchronous && !r.Fenced && !catchesUp(r) && workload.Ready(sc.Pods[r.Name])
+// canBePrimary reports whether the replica is the primary or can become it.
+func canBePrimary(sc *scope.Scope, r ag.Replica) bool {
+	return r.Mode == ag.ModeSynchronous && !r.Fenced && !isCatchingUp(r) && workload.Ready(sc.Pods[r.Name])
 }
 
-// rebuild is empty while a secondary can take over. It ignores cordons, because a drain evicts before the
+// rebuildProgress is empty while a secondary can take over. It ignores cordons, because a drain evicts before the
 // budget could follow one.
-func rebuild(sc *scope.Scope, replicas []ag.Replica) (out placement.Rebuild) {
+func rebuildProgress(sc *scope.Scope, replicas []ag.Replica) (out placement.Rebuild) {
 	for _, r := range replicas {
 		switch {
 		case r.Remote == nil || r.Fenced || r.Mode == ag.ModeConfigurationOnly:
-		case complete(sc, r):
+		case canBePrimary(sc, r):
 			return placement.Rebuild{}
 		default:
 			out.Add(&r, slices.DeleteFunc(slices.Clone(r.Remote.Databases), func(d ag.Database) bool {
@@ -136,12 +136,12 @@ func rebuild(sc *scope.Scope, replicas []ag.Replica) (out placement.Rebuild) {
 	return out
 }
 
-// lastIsDrained reports whether the next eviction can take the last replica that is the primary or can become it.
-func lastIsDrained(sc *scope.Scope, replicas []ag.Replica) bool {
+// canEvictLastCandidate reports whether the next eviction can take the last replica that is the primary or can become it.
+func canEvictLastCandidate(sc *scope.Scope, replicas []ag.Replica) bool {
 	drained := 0
 	for _, r := range replicas {
 		switch {
-		case !complete(sc, r):
+		case !canBePrimary(sc, r):
 		case sc.Drained(r.Name):
 			drained++
 		default:
@@ -152,8 +152,8 @@ func lastIsDrained(sc *scope.Scope, replicas []ag.Replica) bool {
 	return drained < 2
 }
 
-// catchesUp reports whether a synchronous, unfenced secondary is disconnected or not yet synchronized.
-func catchesUp(r ag.Replica) bool {
+// isCatchingUp reports whether a synchronous, unfenced secondary is disconnected or not yet synchronized.
+func isCatchingUp(r ag.Replica) bool {
 	if r.Mode != ag.ModeSynchronous || r.Fenced || r.Remote == nil {
 		return false
 	}

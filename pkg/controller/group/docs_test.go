@@ -38,7 +38,7 @@ func TestTheReferenceNamesEveryConditionAndMetric(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	(&Reconciler{Metrics: m}).observe(f, 0)
+	(&Reconciler{Metrics: m}).updateMetrics(f, 0)
 
 	families, err := registry.Gather()
 	if err != nil {

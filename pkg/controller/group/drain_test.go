@@ -14,13 +14,13 @@ func TestARolloutLetsThePrimaryLeaveADrainedNodeFirst(t *testing.T) {
 	sc.Pods[f.Holder()].Spec.NodeName = "leaving"
 	sc.Draining = []string{"leaving"}
 
-	if why := busy(f); why != "the primary is about to leave a node that is being drained" {
+	if why := whyRolloutMustWait(f); why != "the primary is about to leave a node that is being drained" {
 		t.Errorf("while the primary can leave: %q", why)
 	}
 
 	report.Decision.PrimaryStays = "no target"
 
-	if why := busy(f); why != "" {
+	if why := whyRolloutMustWait(f); why != "" {
 		t.Errorf("while it cannot: %q", why)
 	}
 }

@@ -16,14 +16,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// facts combines the engine's report of this pass with the result of the latest upkeep. If that upkeep is from an
+// collectFacts combines the engine's report of this pass with the result of the latest upkeep. If that upkeep is from an
 // earlier pass, the status describes the generation that it used, together with the current pods.
-func (r *Reconciler) facts(
+func (r *Reconciler) collectFacts(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	report *agops.Report,
 	stepErr error,
-	last *kept,
+	last *upkeepResult,
 	fresh bool,
 ) status.GroupFacts {
 	f := status.GroupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), Unchecked: last == nil}

@@ -21,7 +21,7 @@ func TestAReportOfLagStartsNoPass(t *testing.T) {
 
 		after := &coordinationv1.Lease{}
 		after.Annotations = map[string]string{annotation: "{}"}
-		if got := leaseRecord().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != want {
+		if got := leaseChangesExceptRenewals().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != want {
 			t.Errorf("a change of %s starts a pass: %v, want %v", annotation, got, want)
 		}
 	}

@@ -22,7 +22,7 @@ func TestMetricsShowWhatThisPassHasFound(t *testing.T) {
 	f := threeInStep()
 	f.Group.Status = statusOf(f)
 	f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Target: "shop-1"}
-	(&Reconciler{Metrics: m}).observe(f, time.Second)
+	(&Reconciler{Metrics: m}).updateMetrics(f, time.Second)
 
 	families, err := registry.Gather()
 	if err != nil {

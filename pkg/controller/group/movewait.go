@@ -9,14 +9,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// moveWaits holds for each group how long its rollout has waited for a shorter outage.
-type moveWaits struct {
+// switchoverWaits holds for each group how long its rollout has waited for a shorter outage.
+type switchoverWaits struct {
 	mu    sync.Mutex
 	waits map[types.UID]ag.MoveWait
 }
 
-// holds returns why the pod of next is not replaced yet, or "". Only a primary waits, unless a person has named it.
-func (m *moveWaits) holds(f status.GroupFacts, next, ordered string) string {
+// whyPrimaryWaits returns why the pod of next is not replaced yet, or "". Only a primary waits, unless a person has named it.
+func (m *switchoverWaits) whyPrimaryWaits(f status.GroupFacts, next, ordered string) string {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	target := f.Report.Snapshot.Find(f.Report.Decision.Successor)
 	if primary == nil || target == nil || next != primary.Name || next == ordered {
@@ -37,7 +37,7 @@ func (m *moveWaits) holds(f status.GroupFacts, next, ordered string) string {
 	return why
 }
 
-func (m *moveWaits) forget(group types.UID) {
+func (m *switchoverWaits) forgetGroup(group types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.waits, group)

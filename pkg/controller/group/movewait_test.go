@@ -20,12 +20,12 @@ func TestARolloutWaitsForAShortRedoQueue(t *testing.T) {
 		State:       ag.DatabaseOnline,
 		RedoQueueKB: 20 << 20,
 	}}
-	if why := r.moves.holds(f, "shop-0", "shop-0") + r.moves.holds(f, "shop-2", ""); why != "" {
+	if why := r.switchoverWaits.whyPrimaryWaits(f, "shop-0", "shop-0") + r.switchoverWaits.whyPrimaryWaits(f, "shop-2", ""); why != "" {
 		t.Errorf("a named primary or a secondary waits: %s", why)
 	}
 
 	for range ag.MoveWaitLimit / time.Minute {
-		if err := r.rollout(t.Context(), f.Scope, f.Group, f.Report); err != nil ||
+		if err := r.advanceRollout(t.Context(), f.Scope, f.Group, f.Report); err != nil ||
 			f.Scope.Next != "" ||
 			!strings.Contains(f.Scope.Waits, "redo queue of shop-1") {
 			t.Fatalf("replaces %q, waits because %q: %v", f.Scope.Next, f.Scope.Waits, err)
@@ -34,7 +34,7 @@ func TestARolloutWaitsForAShortRedoQueue(t *testing.T) {
 		f.Report.Now = f.Report.Now.Add(time.Minute)
 	}
 
-	if why := r.moves.holds(f, "shop-0", ""); why != "" {
+	if why := r.switchoverWaits.whyPrimaryWaits(f, "shop-0", ""); why != "" {
 		t.Errorf("after the limit: %s", why)
 	}
 }

@@ -13,10 +13,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
-// pressing reports whether the cache shows that a person or the group's clients wait for its next pass: the spec or a
+// isUrgent reports whether the cache shows that a person or the group's clients wait for its next pass: the spec or a
 // request is new, a role change is in progress, or the primary's pod is not ready. It ignores the phase in the status,
 // which turns Degraded in many groups when the operator itself is slow.
-func (r *Reconciler) pressing(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup) bool {
+func (r *Reconciler) isUrgent(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	if g.Status.ObservedGeneration != g.Generation {
 		return true
 	}

@@ -70,7 +70,7 @@ func TestPressing_IsTrueIfAPersonOrAClientWaits(t *testing.T) {
 		}
 
 		r := &Reconciler{Client: &kube.Client{Client: fake.NewClientBuilder().WithObjects(lease, pod).Build()}}
-		if got := r.pressing(t.Context(), g); got != c.want {
+		if got := r.isUrgent(t.Context(), g); got != c.want {
 			t.Errorf("%s: pressing is %v", name, got)
 		}
 	}

@@ -15,24 +15,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// followReadable updates the label readable of the pods after a change of readableSecondary.
-func (r *Reconciler) followReadable(ctx context.Context, sc *scope.Scope, report *agops.Report) error {
+// updateReadableLabels updates the label readable of the pods after a change of readableSecondary.
+func (r *Reconciler) updateReadableLabels(ctx context.Context, sc *scope.Scope, report *agops.Report) error {
 	if sc.Paused {
 		return nil
 	}
 
 	var errs []error
 	for _, m := range readers.Readable(sc.Pods, report.Snapshot) {
-		_, err := r.markPod(ctx, sc, v1alpha1.LabelReadable, m)
+		_, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelReadable, m)
 		errs = append(errs, err)
 	}
 
 	return errors.Join(errs...)
 }
 
-// leadReaders sets the label serves-reads on the pods that the read-only Service must route to, and
+// routeReaders sets the label serves-reads on the pods that the read-only Service must route to, and
 // removes it from the others.
-func (r *Reconciler) leadReaders(
+func (r *Reconciler) routeReaders(
 	ctx context.Context,
 	sc *scope.Scope,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -43,25 +43,25 @@ func (r *Reconciler) leadReaders(
 	}
 
 	now := r.Clock.Now()
-	for _, m := range r.reads.Lead(group, sc.Pods, report.Snapshot, now) {
-		if done, err := r.markPod(ctx, sc, v1alpha1.LabelServesReads, m); err != nil || !done {
+	for _, m := range r.readerMemory.Lead(group, sc.Pods, report.Snapshot, now) {
+		if done, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelServesReads, m); err != nil || !done {
 			return err
 		}
 	}
 
-	r.reads.Led(group.UID, now)
+	r.readerMemory.Led(group.UID, now)
 
-	if r.reads.Returning(group.UID) {
+	if r.readerMemory.Returning(group.UID) {
 		sc.Requeue(scope.RouteRecheck)
 	}
 
 	return nil
 }
 
-// markPod sets a label of a replica's pod to "true" or removes it, and reports whether the write
+// patchReaderLabel sets a label of a replica's pod to "true" or removes it, and reports whether the write
 // succeeded. The patch is conditional on the resourceVersion, because the pod's role may have changed;
 // after a conflict, the next pass decides again.
-func (r *Reconciler) markPod(ctx context.Context, sc *scope.Scope, label string, m readers.Mark) (bool, error) {
+func (r *Reconciler) patchReaderLabel(ctx context.Context, sc *scope.Scope, label string, m readers.Mark) (bool, error) {
 	pod := sc.Pods[m.Replica]
 	next := pod.DeepCopy()
 	delete(next.Labels, label)

@@ -46,13 +46,13 @@ type Reconciler struct {
 	Engine  Engine
 	Metrics *metrics.Metrics
 	// Scheduler lets healthy groups rest. It may be nil.
-	Scheduler *scheduler.Scheduler
-	paths     writePaths
-	reads     readers.Memory
-	budgets   budgets
-	moves     moveWaits
-	upkeeps   upkeeps
-	routes    routes
+	Scheduler       *scheduler.Scheduler
+	writePaths      writePaths
+	readerMemory    readers.Memory
+	budgets         budgets
+	switchoverWaits switchoverWaits
+	upkeeps         upkeeps
+	routes          routes
 }
 
 // Reconcile runs one pass over one group, unless the group must wait for its turn.
@@ -61,7 +61,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	err := r.Get(ctx, req.NamespacedName, group)
 	if apierrors.IsNotFound(err) || (err == nil && group.DeletionTimestamp != nil) {
 		// Garbage collection deletes the objects that the group owns. Its volumes are kept.
-		r.forget(req.NamespacedName)
+		r.forgetGroup(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
 
@@ -69,24 +69,24 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 
-	if wait := r.Scheduler.Admit(group, r.pressing(ctx, group), r.Clock.Now()); wait != nil {
+	if wait := r.Scheduler.Admit(group, r.isUrgent(ctx, group), r.Clock.Now()); wait != nil {
 		return *wait, nil
 	}
 
 	defer func() { r.Scheduler.Done(ag.Key(req.NamespacedName), r.Clock.Now()) }()
 
-	return r.pass(ctx, group)
+	return r.runPass(ctx, group)
 }
 
-// pass runs the engine's step first. The step does not depend on the upkeep of the group's objects, so that a broken
+// runPass runs the engine's step first. The step does not depend on the upkeep of the group's objects, so that a broken
 // Service cannot stop a failover and a slow write cannot delay it.
-func (r *Reconciler) pass(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (ctrl.Result, error) {
+func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (ctrl.Result, error) {
 	began := r.Clock.Now()
-	report, err := r.availability(ctx, group)
+	report, err := r.stepEngine(ctx, group)
 	stepped := r.Clock.Now()
 
-	last, fresh := r.upkeeps.run(ctx, group, report, r.keep)
-	facts := r.facts(ctx, group, report, err, last, fresh)
+	last, fresh := r.upkeeps.startAndWait(ctx, group, report, r.runUpkeep)
+	facts := r.collectFacts(ctx, group, report, err, last, fresh)
 	if !fresh {
 		facts.Scope.Requeue(scope.AfterWrite)
 	}
@@ -98,7 +98,7 @@ func (r *Reconciler) pass(ctx context.Context, group *v1alpha1.SQLServerAvailabi
 			current, writeErr = r.writeStatus(ctx, facts)
 		}
 
-		r.observe(facts, r.Clock.Since(began))
+		r.updateMetrics(facts, r.Clock.Since(began))
 	}
 
 	pass := scheduler.Pass{GroupFacts: facts, Complete: fresh && current}
@@ -116,13 +116,13 @@ func (r *Reconciler) pass(ctx context.Context, group *v1alpha1.SQLServerAvailabi
 		ctrl.LoggerFrom(ctx).Error(err, "cannot write the status of the group")
 	}
 
-	next := max(report.Next-r.Clock.Since(stepped), minPass)
+	next := max(report.Next-r.Clock.Since(stepped), minRequeueDelay)
 
 	return r.Scheduler.After(ctx, pass, min(next, cmp.Or(facts.Scope.RequeueAfter, next))), nil
 }
 
-// keep runs one upkeep: the phases, the routing of readers and writers, the disruption budget and the rollout.
-func (r *Reconciler) keep(
+// runUpkeep runs one upkeep: the phases, the routing of readers and writers, the disruption budget and the rollout.
+func (r *Reconciler) runUpkeep(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	newest func() *agops.Report,
@@ -133,23 +133,23 @@ func (r *Reconciler) keep(
 	}
 
 	sc.Restart = scope.GroupRestart(group)
-	sc.ReadersLabeled = r.reads.Settled(group.UID, r.Clock.Now())
+	sc.ReadersLabeled = r.readerMemory.Settled(group.UID, r.Clock.Now())
 	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerAvailabilityGroup")
 
 	sc.RestartRefused = scope.RestartRefusal(sc.Restart, group)
 	err := errors.Join(scope.LoadGroupConfig(group, sc), r.Phases.Run(ctx, sc))
 	if report := newest(); report != nil {
-		err = errors.Join(err, r.followReadable(ctx, sc, report), r.leadReaders(ctx, sc, group, report))
+		err = errors.Join(err, r.updateReadableLabels(ctx, sc, report), r.routeReaders(ctx, sc, group, report))
 		for i := range report.Snapshot.Replicas {
 			replica := &report.Snapshot.Replicas[i]
 			err = errors.Join(err, r.Phases.ReleaseVolumes(ctx, sc, replica.Name, replica.Manager))
 		}
 	}
 
-	err = errors.Join(err, r.retire(ctx, sc, group, newest()))
+	err = errors.Join(err, r.retireRemovedReplicas(ctx, sc, group, newest()))
 	r.followPrimary(ctx, status.GroupFacts{Group: group, Scope: sc, Report: newest(), Now: r.Clock.Now()})
 
-	err = errors.Join(err, r.keepBudget(ctx, sc, group, newest()))
+	err = errors.Join(err, r.applyDisruptionBudget(ctx, sc, group, newest()))
 	replaced := false
 	if report := newest(); report != nil {
 		var replaceErr error
@@ -159,7 +159,7 @@ func (r *Reconciler) keep(
 
 	if report := newest(); err == nil && report != nil && !replaced {
 		expiry.Facts{Scope: sc, Report: report, Now: r.Clock.Now()}.MarkRestarts()
-		err = r.rollout(ctx, sc, group, report)
+		err = r.advanceRollout(ctx, sc, group, report)
 	}
 
 	if report := newest(); report != nil && report.Authority.Operation == nil {
@@ -173,26 +173,26 @@ func (r *Reconciler) keep(
 		r.Phases.EndStep(ctx, sc, status.GroupFacts{Group: group, Scope: sc, Report: newest()}.Back))
 }
 
-// forget drops all in-memory state of a deleted group.
-func (r *Reconciler) forget(key types.NamespacedName) {
+// forgetGroup drops all in-memory state of a deleted group.
+func (r *Reconciler) forgetGroup(key types.NamespacedName) {
 	r.Scheduler.Forget(ag.Key(key))
 	r.Metrics.Forget(key)
 	r.Metrics.ObserveBackups(desired.KindGroup, key, nil)
 	r.Phases.Secrets.Forget(desired.KindGroup, key)
 	r.Phases.Backups.Forget(desired.KindGroup, key)
 
-	if uid := r.upkeeps.forget(key); uid != "" {
+	if uid := r.upkeeps.forgetGroup(key); uid != "" {
 		r.Engine.Forget(string(uid))
-		r.paths.forget(uid)
-		r.routes.forget(uid)
-		r.reads.Forget(uid)
-		r.budgets.forget(uid)
-		r.moves.forget(uid)
+		r.writePaths.forgetGroup(uid)
+		r.routes.forgetGroup(uid)
+		r.readerMemory.Forget(uid)
+		r.budgets.forgetGroup(uid)
+		r.switchoverWaits.forgetGroup(uid)
 	}
 }
 
-// observe updates the metrics with the results of a pass.
-func (r *Reconciler) observe(f status.GroupFacts, took time.Duration) {
+// updateMetrics updates the metrics with the results of a pass.
+func (r *Reconciler) updateMetrics(f status.GroupFacts, took time.Duration) {
 	if r.Metrics == nil {
 		return
 	}
@@ -210,9 +210,9 @@ func (r *Reconciler) observe(f status.GroupFacts, took time.Duration) {
 	})
 }
 
-// availability runs one step of the engine and records its events. It returns no report for a new group
+// stepEngine runs one step of the engine and records its events. It returns no report for a new group
 // that has no pods yet.
-func (r *Reconciler) availability(
+func (r *Reconciler) stepEngine(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 ) (*agops.Report, error) {
@@ -232,8 +232,8 @@ func (r *Reconciler) availability(
 	return &report, nil
 }
 
-// minPass is the shortest delay after which a pass asks to be run again.
-const minPass = 100 * time.Millisecond
+// minRequeueDelay is the shortest delay after which a pass asks to be run again.
+const minRequeueDelay = 100 * time.Millisecond
 
 // writeStatus writes the status if it has changed. current is true if the status in the facts was already up to date.
 func (r *Reconciler) writeStatus(ctx context.Context, f status.GroupFacts) (current bool, err error) {
@@ -242,7 +242,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, f status.GroupFacts) (curr
 	}
 
 	next := f.Group.DeepCopy()
-	fill(f, next)
+	fillStatus(f, next)
 
 	if equality.Semantic.DeepEqual(f.Group.Status, next.Status) {
 		return true, nil
@@ -252,7 +252,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, f status.GroupFacts) (curr
 
 	return false, r.PatchStatus(ctx, f.Group, fresh, func(next server.View) {
 		f.Group = withStatus(f.Group, fresh.Status)
-		fill(f, next.Group)
+		fillStatus(f, next.Group)
 	}, func(next server.View) []events.Event {
 		return slices.Concat(
 			events.OfGroup(fresh.Status, next.Group.Status, f.Scope.Restart),
@@ -262,8 +262,8 @@ func (r *Reconciler) writeStatus(ctx context.Context, f status.GroupFacts) (curr
 	})
 }
 
-// fill updates the group's status from the facts.
-func fill(f status.GroupFacts, g *v1alpha1.SQLServerAvailabilityGroup) {
+// fillStatus updates the group's status from the facts.
+func fillStatus(f status.GroupFacts, g *v1alpha1.SQLServerAvailabilityGroup) {
 	f.Fill(&g.Status)
 	requests.Facts{Scope: f.Scope, Report: f.Report, Backup: f.Backups.Answer, Now: f.Now}.Fill(server.Of(g))
 	encryption.Fill(f.Scope.Encryption, server.Of(g), f.Now)
@@ -281,8 +281,8 @@ func withStatus(
 	return c
 }
 
-// leaseRecord passes all events of a Lease except renewals, which occur every two seconds.
-func leaseRecord() predicate.Predicate {
+// leaseChangesExceptRenewals passes all events of a Lease except renewals, which occur every two seconds.
+func leaseChangesExceptRenewals() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok1 := e.ObjectOld.(*coordinationv1.Lease)
 		after, ok2 := e.ObjectNew.(*coordinationv1.Lease)
@@ -301,9 +301,9 @@ func leaseRecord() predicate.Predicate {
 	}}
 }
 
-// statusAtRest passes the changes of a resting group's status. Another reconciler may have written what its conditions
+// idleStatusChanges passes the changes of a resting group's status. Another reconciler may have written what its conditions
 // depend on, or the last pass may have compared its findings with a cache that was behind.
-func (r *Reconciler) statusAtRest() predicate.Predicate {
+func (r *Reconciler) idleStatusChanges() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		return r.Scheduler.Calm(ag.Key(client.ObjectKeyFromObject(e.ObjectNew)))
 	}}
@@ -311,21 +311,21 @@ func (r *Reconciler) statusAtRest() predicate.Predicate {
 
 // SetupWithManager registers the reconciler and its watches with the manager.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	r.upkeeps.patience = upkeepTimeout
+	r.upkeeps.waitTimeout = upkeepTimeout
 	if err := mgr.Add(&r.upkeeps); err != nil {
 		return err
 	}
 
 	b := r.Watch(mgr, "availabilitygroup", &v1alpha1.SQLServerAvailabilityGroup{}, v1alpha1.ComponentAG).
 		Owns(&policyv1.PodDisruptionBudget{}).
-		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseRecord()))
+		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseChangesExceptRenewals()))
 	if r.Scheduler != nil {
 		b = b.WatchesRawSource(r.Scheduler).
 			Watches(&v1alpha1.SQLServerAvailabilityGroup{}, scheduler.Arrivals()).
 			Watches(
 				&v1alpha1.SQLServerAvailabilityGroup{},
 				&handler.EnqueueRequestForObject{},
-				builder.WithPredicates(r.statusAtRest()),
+				builder.WithPredicates(r.idleStatusChanges()),
 			)
 	}
 

@@ -17,9 +17,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// inPlace returns why the primary's pod is not replaced without a person's request, with the commands to run. It
+// whyPrimaryNeedsRestartRequest returns why the primary's pod is not replaced without a person's request, with the commands to run. It
 // returns "" if the pod can be replaced automatically.
-func inPlace(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
+func whyPrimaryNeedsRestartRequest(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
 	why := g.RestartsInPlace(primary)
 	if why == "" || primary == "" {
 		return ""
@@ -35,8 +35,8 @@ func inPlace(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
 	return text
 }
 
-// rollout replaces at most one outdated pod.
-func (r *Reconciler) rollout(
+// advanceRollout replaces at most one outdated pod.
+func (r *Reconciler) advanceRollout(
 	ctx context.Context,
 	sc *scope.Scope,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -78,15 +78,15 @@ func (r *Reconciler) rollout(
 	facts := workload.RolloutFacts{
 		Replicas:   sc.Server.Replicas,
 		Outdated:   outdated,
-		Busy:       busy(f),
+		Busy:       whyRolloutMustWait(f),
 		Recovering: len(report.Memory.Recoveries) > 0,
 		Holder:     f.Holder(),
 		Successor:  report.Decision.Successor,
-		Alone:      dataReplicas(report.Snapshot) == 1,
-		InPlace:    inPlace(group, f.Holder()),
+		Alone:      countDataReplicas(report.Snapshot) == 1,
+		InPlace:    whyPrimaryNeedsRestartRequest(group, f.Holder()),
 		Allowed:    slices.Contains(sc.Restarts, f.Holder()),
 	}
-	facts.Unhealthy = withCause(f.Unhealthy(), sc)
+	facts.Unhealthy = withStartFailure(f.Unhealthy(), sc)
 	if sc.Restart != nil {
 		facts.Ordered = sc.Restart.Target
 	}
@@ -139,7 +139,7 @@ func (r *Reconciler) replaceNext(
 		next, _ = workload.NextRollout(facts)
 	}
 
-	if why := r.moves.holds(f, next, facts.Ordered); why != "" {
+	if why := r.switchoverWaits.whyPrimaryWaits(f, next, facts.Ordered); why != "" {
 		next = ""
 		sc.Waits = why
 	}
@@ -152,8 +152,8 @@ func (r *Reconciler) replaceNext(
 	return r.Phases.Replace(ctx, sc, sc.Pods[next])
 }
 
-// withCause adds to the reason for which the group is unhealthy why a server does not start, if one does not.
-func withCause(unhealthy string, sc *scope.Scope) string {
+// withStartFailure adds to the reason for which the group is unhealthy why a server does not start, if one does not.
+func withStartFailure(unhealthy string, sc *scope.Scope) string {
 	for _, p := range sc.Problems {
 		if unhealthy != "" && p.Reason == v1alpha1.ReasonServerDoesNotStart {
 			return unhealthy + ". " + p.Replica + ": " + p.Message
@@ -163,9 +163,9 @@ func withCause(unhealthy string, sc *scope.Scope) string {
 	return unhealthy
 }
 
-// busy returns why no pod can be replaced now, or "": an operation is in progress, a pod is missing, stopping or
+// whyRolloutMustWait returns why no pod can be replaced now, or "": an operation is in progress, a pod is missing, stopping or
 // unchecked, or the engine has just executed an action.
-func busy(f status.GroupFacts) string {
+func whyRolloutMustWait(f status.GroupFacts) string {
 	if op := f.Operation(); op != nil {
 		return fmt.Sprintf("a %s to %s is in progress", status.OperationName(op.Kind), cmp.Or(op.Target, "unknown"))
 	}
@@ -195,16 +195,16 @@ func busy(f status.GroupFacts) string {
 		return "the last change has not taken effect yet"
 	}
 
-	return cmp.Or(removing(f.Report), uncounted(f))
+	return cmp.Or(whyRemovalDelaysRollout(f.Report), whyOldManagerDelaysRollout(f))
 }
 
-// uncountedFor is how long an instance manager of release 0.2.0 leaves a secondary out of the commit rule
+// commitExclusionPeriod is how long an instance manager of release 0.2.0 leaves a secondary out of the commit rule
 // after its stop.
-const uncountedFor = time.Minute
+const commitExclusionPeriod = time.Minute
 
-// uncounted returns why the next secondary must not stop yet under such a primary, or "": commits would
+// whyOldManagerDelaysRollout returns why the next secondary must not stop yet under such a primary, or "": commits would
 // wait for neither.
-func uncounted(f status.GroupFacts) string {
+func whyOldManagerDelaysRollout(f status.GroupFacts) string {
 	p := f.Report.Snapshot.Find(f.Holder())
 	if p == nil || p.Manager.Level < ag.LevelTasks || p.Manager.Level >= ag.LevelDayTwo {
 		return ""
@@ -214,7 +214,7 @@ func uncounted(f status.GroupFacts) string {
 		more := slices.ContainsFunc(f.Scope.Outdated, func(other string) bool {
 			return other != p.Name && other != name
 		})
-		if more && name != p.Name && f.Report.Now.Sub(f.Scope.Pods[name].CreationTimestamp.Time) < uncountedFor {
+		if more && name != p.Name && f.Report.Now.Sub(f.Scope.Pods[name].CreationTimestamp.Time) < commitExclusionPeriod {
 			return "the older instance manager of " + p.Name + " counts " + name +
 				" for commits only a minute after its restart"
 		}
@@ -223,7 +223,7 @@ func uncounted(f status.GroupFacts) string {
 	return ""
 }
 
-func dataReplicas(s ag.Snapshot) int {
+func countDataReplicas(s ag.Snapshot) int {
 	n := 0
 	for _, r := range s.Replicas {
 		if r.Mode != ag.ModeConfigurationOnly {

@@ -19,7 +19,7 @@ func TestARolloutWaitsForTheOperatorsOwnLastChange(t *testing.T) {
 	f.Scope.Next, f.Scope.Waits = workload.NextRollout(workload.RolloutFacts{
 		Replicas:  f.Scope.Server.Replicas,
 		Outdated:  f.Scope.Outdated,
-		Busy:      busy(f),
+		Busy:      whyRolloutMustWait(f),
 		Holder:    "shop-0",
 		Successor: "shop-1",
 	})
@@ -49,7 +49,7 @@ func TestARolloutWaitsUntilAnOlderPrimaryCountsTheLastSecondaryAgain(t *testing.
 
 		f.Report.Snapshot.Replicas[0].Manager.Level = c.level
 		f.Scope.Pods["shop-2"].CreationTimestamp.Time = f.Now.Add(-c.age)
-		if why := busy(f); (why != "") != c.waits {
+		if why := whyRolloutMustWait(f); (why != "") != c.waits {
 			t.Errorf("%+v: %q", c, why)
 		}
 	}

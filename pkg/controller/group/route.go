@@ -12,53 +12,53 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
-// followAgain is the delay between checks of the route while Kubernetes may still be updating it.
-const followAgain = 250 * time.Millisecond
+// brokenRouteRecheck is the delay between checks of the route while Kubernetes may still be updating it.
+const brokenRouteRecheck = 250 * time.Millisecond
 
 // routes records, by group, the result of the last check of the route from the write Service to the primary.
 type routes struct{ seen sync.Map }
 
-type route struct {
+type routeState struct {
 	// versions holds the resourceVersions of the Service and the pod when the EndpointSlices last contained the pod.
 	// The slices are not read again until one of them changes.
 	versions string
-	// cutSince is when the route was first found broken.
-	cutSince time.Time
+	// brokenSince is when the route was first found broken.
+	brokenSince time.Time
 }
 
-func (r *routes) forget(group types.UID) { r.seen.Delete(group) }
+func (r *routes) forgetGroup(group types.UID) { r.seen.Delete(group) }
 
 // checkRoute returns why the write Service does not route to the primary. It returns nil if it does, or
 // if no primary is up.
 func (r *Reconciler) checkRoute(ctx context.Context, f status.GroupFacts) *status.CutOff {
 	if w := f.Writes(); w.Down() || !w.PrimaryUp() || !f.Initialized() {
-		r.routes.forget(f.Group.UID)
+		r.routes.forgetGroup(f.Group.UID)
 		return nil
 	}
 
 	stored, _ := r.routes.seen.Load(f.Group.UID)
 
-	seen, _ := stored.(route)
-	versions, v := r.followService(ctx, f, seen.versions)
+	seen, _ := stored.(routeState)
+	versions, v := r.checkWriteService(ctx, f, seen.versions)
 	if v == nil {
-		r.routes.seen.Store(f.Group.UID, route{versions: versions})
+		r.routes.seen.Store(f.Group.UID, routeState{versions: versions})
 		return nil
 	}
 
-	if seen.cutSince.IsZero() {
-		seen = route{cutSince: f.Now}
+	if seen.brokenSince.IsZero() {
+		seen = routeState{brokenSince: f.Now}
 		r.routes.seen.Store(f.Group.UID, seen)
 	}
 
-	recent := f.Now.Sub(seen.cutSince) < status.RouteGrace
+	recent := f.Now.Sub(seen.brokenSince) < status.RouteGrace
 	if recent {
-		f.Scope.Requeue(followAgain)
+		f.Scope.Requeue(brokenRouteRecheck)
 	}
 
 	return &status.CutOff{Verdict: *v, Recent: recent}
 }
 
-func (r *Reconciler) followService(
+func (r *Reconciler) checkWriteService(
 	ctx context.Context,
 	f status.GroupFacts,
 	known string,

@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
 )
 
-// retire deletes the pods and Secrets of removed replicas. The list in the status is no proof, because it can be lost:
+// retireRemovedReplicas deletes the pods and Secrets of removed replicas. The list in the status is no proof, because it can be lost:
 // the primary and the Lease must not know the replica either. report is nil if the engine's step has failed.
-func (r *Reconciler) retire(
+func (r *Reconciler) retireRemovedReplicas(
 	ctx context.Context,
 	sc *scope.Scope,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -27,9 +27,9 @@ func (r *Reconciler) retire(
 	return errors.Join(errs...)
 }
 
-// removing returns why a rollout must wait for the removal of a replica, or "". A removal that is blocked holds nothing
+// whyRemovalDelaysRollout returns why a rollout must wait for the removal of a replica, or "". A removal that is blocked holds nothing
 // up, because a new pod can be what it needs.
-func removing(report *agops.Report) string {
+func whyRemovalDelaysRollout(report *agops.Report) string {
 	if x := report.Scaling().Next(); x.Replica != "" && !x.Blocked && x.Step != scaling.SwitchOver {
 		return x.Replica + " is being removed"
 	}

@@ -25,17 +25,17 @@ import (
 // two steps of a failover.
 const upkeepTimeout = 200 * time.Millisecond
 
-// calmFactor is how many times longer a pass waits that has found nothing to do. Otherwise a busy processor would keep
+// idleTimeoutFactor is how many times longer a pass waits that has found nothing to do. Otherwise a busy processor would keep
 // groups from resting, and so stay busy.
-const calmFactor = 5
+const idleTimeoutFactor = 5
 
 // upkeeps runs the upkeep of each group, which is the work on its Kubernetes objects, in the background.
 // An admission webhook can delay a write for as long as a whole failover takes, so neither the group's
 // next step nor a queue worker may wait for it.
 // At most one upkeep runs for each group, and none while another controller may lead.
 type upkeeps struct {
-	// patience is how long a pass waits for its upkeep. With zero, it waits until the upkeep has finished.
-	patience time.Duration
+	// waitTimeout is how long a pass waits for its upkeep. With zero, it waits until the upkeep has finished.
+	waitTimeout time.Duration
 
 	mu      sync.Mutex
 	groups  map[types.NamespacedName]*upkeep
@@ -51,35 +51,35 @@ type upkeep struct {
 	group  *v1alpha1.SQLServerAvailabilityGroup
 	cancel context.CancelFunc
 	// last is the result of the latest run that was not canceled, or nil if there is none yet.
-	last *kept
+	last *upkeepResult
 }
 
-// kept is the result of one run.
-type kept struct {
+// upkeepResult is the result of one run.
+type upkeepResult struct {
 	group *v1alpha1.SQLServerAvailabilityGroup
 	scope *scope.Scope
 	err   error
 }
 
-// keepFunc runs one upkeep. It must call newest for the state of the servers just before it acts on that state.
-type keepFunc func(
+// upkeepFunc runs one upkeep. It must call newest for the state of the servers just before it acts on that state.
+type upkeepFunc func(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	newest func() *agops.Report,
 ) (*scope.Scope, error)
 
-// run starts an upkeep unless one is in progress. It returns the latest result, and whether this call produced it.
-func (u *upkeeps) run(
+// startAndWait starts an upkeep unless one is in progress. It returns the latest result, and whether this call produced it.
+func (u *upkeeps) startAndWait(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	report *agops.Report,
-	keep keepFunc,
-) (last *kept, fresh bool) {
-	k, done := u.begin(ctx, group, report, keep)
+	keep upkeepFunc,
+) (last *upkeepResult, fresh bool) {
+	k, done := u.startUnlessRunning(ctx, group, report, keep)
 	if done != nil {
-		if patience := u.patience; patience > 0 {
+		if patience := u.waitTimeout; patience > 0 {
 			if report != nil && idle.Judge(report, idle.DefaultInterval).For > 0 {
-				patience *= calmFactor
+				patience *= idleTimeoutFactor
 			}
 
 			var cancel context.CancelFunc
@@ -103,12 +103,12 @@ func (u *upkeeps) run(
 	return k.last, k.last.group == group
 }
 
-// begin starts an upkeep and returns a channel that is closed when it finishes. The channel is nil if none was started.
-func (u *upkeeps) begin(
+// startUnlessRunning starts an upkeep and returns a channel that is closed when it finishes. The channel is nil if none was started.
+func (u *upkeeps) startUnlessRunning(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	report *agops.Report,
-	keep keepFunc,
+	keep upkeepFunc,
 ) (*upkeep, <-chan struct{}) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -124,7 +124,7 @@ func (u *upkeeps) begin(
 
 	k := u.groups[key]
 	k.report = report
-	if k.cancel != nil && !sameInput(k.group, group) {
+	if k.cancel != nil && !hasSameInput(k.group, group) {
 		k.cancel() // the spec or an annotation has changed; for example, the group may be paused now
 	}
 
@@ -141,7 +141,7 @@ func (u *upkeeps) begin(
 		defer cancel()
 		ctx, stop := leader.While(ctx)
 		defer stop()
-		result := keepSafely(ctx, group, keep, func() *agops.Report {
+		result := runUpkeepSafely(ctx, group, keep, func() *agops.Report {
 			u.mu.Lock()
 			defer u.mu.Unlock()
 
@@ -159,14 +159,14 @@ func (u *upkeeps) begin(
 	return k, done
 }
 
-// keepSafely calls keep and logs its error. It returns nil if the run was canceled or panicked: a fault in one group
+// runUpkeepSafely calls keep and logs its error. It returns nil if the run was canceled or panicked: a fault in one group
 // must not crash the process.
-func keepSafely(
+func runUpkeepSafely(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
-	keep keepFunc,
+	keep upkeepFunc,
 	newest func() *agops.Report,
-) *kept {
+) *upkeepResult {
 	log := ctrl.LoggerFrom(ctx)
 	defer func() {
 		if p := recover(); p != nil {
@@ -184,15 +184,15 @@ func keepSafely(
 		log.Error(err, "cannot keep the objects of the group")
 	}
 
-	return &kept{group: group, scope: sc, err: err}
+	return &upkeepResult{group: group, scope: sc, err: err}
 }
 
-func sameInput(a, b *v1alpha1.SQLServerAvailabilityGroup) bool {
+func hasSameInput(a, b *v1alpha1.SQLServerAvailabilityGroup) bool {
 	return a.UID == b.UID && a.Generation == b.Generation && maps.Equal(a.Annotations, b.Annotations)
 }
 
-// forget cancels the upkeep of a deleted group. It returns the group's UID, or "" if no upkeep has run for it.
-func (u *upkeeps) forget(key types.NamespacedName) types.UID {
+// forgetGroup cancels the upkeep of a deleted group. It returns the group's UID, or "" if no upkeep has run for it.
+func (u *upkeeps) forgetGroup(key types.NamespacedName) types.UID {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	k := u.groups[key]

@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// withdrawLimit is the deadline of WithdrawAvailable.
-const withdrawLimit = 5 * time.Second
+// withdrawTimeout is the deadline of WithdrawAvailable.
+const withdrawTimeout = 5 * time.Second
 
 // WithdrawAvailable changes the condition Available from True to Unknown while a pass is still running,
 // because writes may be failing, and withdraws the readiness of the replicas in unready. The pass writes
@@ -29,7 +29,7 @@ func WithdrawAvailable(
 	now time.Time,
 	unready ...ag.Readiness,
 ) error {
-	ctx, cancel := context.WithTimeout(ctx, withdrawLimit)
+	ctx, cancel := context.WithTimeout(ctx, withdrawTimeout)
 	defer cancel()
 
 	g := &v1alpha1.SQLServerAvailabilityGroup{}

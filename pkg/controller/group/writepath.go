@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	// pathTimeout is how long the EndpointSlices may lag before the first nudge, and the delay between nudges.
-	pathTimeout = 5 * time.Second
+	// nudgeInterval is how long the EndpointSlices may lag before the first nudge, and the delay between nudges.
+	nudgeInterval = 5 * time.Second
 )
 
 // writePaths makes the write Service route to a new primary promptly.
@@ -40,52 +40,52 @@ type writePaths struct {
 // writePath is the state of one group: since when its primary has been labeled, when a Service was last nudged, and
 // whether the EndpointSlices route to that primary. A new operator process starts without it, and so checks once.
 type writePath struct {
-	primary  types.UID // the UID of the primary's pod
-	since    time.Time
-	nudged   time.Time
-	followed bool
+	primary      types.UID // the UID of the primary's pod
+	labeledSince time.Time
+	nudgedAt     time.Time
+	routed       bool
 }
 
-// nudge reports whether the next nudge is due.
-func (p writePath) nudge(now time.Time) bool {
-	last := p.since
-	if p.nudged.After(last) {
-		last = p.nudged
+// isNudgeDue reports whether the next nudge is due.
+func (p writePath) isNudgeDue(now time.Time) bool {
+	last := p.labeledSince
+	if p.nudgedAt.After(last) {
+		last = p.nudgedAt
 	}
 
-	return now.Sub(last) >= pathTimeout
+	return now.Sub(last) >= nudgeInterval
 }
 
 // followPrimary checks the write Services once and nudges those that lag. It returns no error: after a
 // failure it asks for another pass.
 func (r *Reconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
-	pod := labelledPrimary(f)
+	pod := labeledPrimaryPod(f)
 	if pod == nil || f.Scope.Paused {
 		return
 	}
 
-	p := r.paths.of(f.Group.UID, pod.UID, f.Now)
-	if p.followed {
+	p := r.writePaths.loadPath(f.Group.UID, pod.UID, f.Now)
+	if p.routed {
 		return
 	}
 
 	defer func() {
-		r.paths.keep(f.Group.UID, p)
+		r.writePaths.storePath(f.Group.UID, p)
 
-		if !p.followed {
+		if !p.routed {
 			f.Scope.Requeue(scope.RouteRecheck)
 		}
 	}()
 
-	p.followed = true
-	due := p.nudge(f.Now)
+	p.routed = true
+	due := p.isNudgeDue(f.Now)
 	for _, service := range f.Scope.Server.Services() {
 		if desired.LeadsTo(service) != v1alpha1.ServiceRolePrimary {
 			continue
 		}
 
-		follows, err := r.follows(ctx, f.Group, service, pod.Name)
-		p.followed = p.followed && follows
+		follows, err := r.needsNoNudge(ctx, f.Group, service, pod.Name)
+		p.routed = p.routed && follows
 		if follows || err != nil || !due {
 			continue
 		}
@@ -96,14 +96,14 @@ func (r *Reconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
 		if err := r.Patch(
 			ctx, service, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner(kube.FieldManager),
 		); err == nil {
-			p.nudged = f.Now
+			p.nudgedAt = f.Now
 		}
 	}
 }
 
-// follows reports whether a write Service needs no nudge: it routes to the primary only, or the operator does not own
+// needsNoNudge reports whether a write Service needs no nudge: it routes to the primary only, or the operator does not own
 // it or cannot check it.
-func (r *Reconciler) follows(
+func (r *Reconciler) needsNoNudge(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	service *corev1.Service,
@@ -125,9 +125,9 @@ func (r *Reconciler) follows(
 	return err == nil && slices.Equal(leads, []string{primary}), err
 }
 
-// labelledPrimary returns the primary's pod if it is up and has the role label that the write Service
+// labeledPrimaryPod returns the primary's pod if it is up and has the role label that the write Service
 // selects, and otherwise nil.
-func labelledPrimary(f status.GroupFacts) *corev1.Pod {
+func labeledPrimaryPod(f status.GroupFacts) *corev1.Pod {
 	if !f.Writes().PrimaryUp() {
 		return nil
 	}
@@ -140,7 +140,7 @@ func labelledPrimary(f status.GroupFacts) *corev1.Pod {
 	return pod
 }
 
-func (w *writePaths) of(group, primary types.UID, now time.Time) writePath {
+func (w *writePaths) loadPath(group, primary types.UID, now time.Time) writePath {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -148,10 +148,10 @@ func (w *writePaths) of(group, primary types.UID, now time.Time) writePath {
 		return p
 	}
 
-	return writePath{primary: primary, since: now}
+	return writePath{primary: primary, labeledSince: now}
 }
 
-func (w *writePaths) keep(group types.UID, p writePath) {
+func (w *writePaths) storePath(group types.UID, p writePath) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -162,7 +162,7 @@ func (w *writePaths) keep(group types.UID, p writePath) {
 	w.known[group] = p
 }
 
-func (w *writePaths) forget(group types.UID) {
+func (w *writePaths) forgetGroup(group types.UID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	delete(w.known, group)

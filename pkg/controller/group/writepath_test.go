@@ -144,7 +144,7 @@ func TestAServiceThatDoesNotFollowIsNudgedUntilItDoes(t *testing.T) {
 			}
 
 			if p.patches != 0 {
-				t.Fatalf("nudged before %s", pathTimeout)
+				t.Fatalf("nudged before %s", nudgeInterval)
 			}
 
 			p.look(scope.RouteRecheck)
@@ -158,7 +158,7 @@ func TestAServiceThatDoesNotFollowIsNudgedUntilItDoes(t *testing.T) {
 			p.look(scope.RouteRecheck)
 
 			if p.patches != 1 {
-				t.Errorf("nudged again within %s", pathTimeout)
+				t.Errorf("nudged again within %s", nudgeInterval)
 			}
 
 			p.look(scope.RouteRecheck)
@@ -212,7 +212,7 @@ func TestWhatMayNotBeSeenOrTouchedIsLeftAloneUntilTheNextPrimary(t *testing.T) {
 		p := newPath(t)
 		p.refuse = apierrors.NewForbidden(discoveryv1.Resource("endpointslices"), "", nil)
 		for range 5 {
-			if again := p.look(pathTimeout); again != 0 {
+			if again := p.look(nudgeInterval); again != 0 {
 				t.Errorf("looked at again after %s", again)
 			}
 		}
@@ -227,7 +227,7 @@ func TestWhatMayNotBeSeenOrTouchedIsLeftAloneUntilTheNextPrimary(t *testing.T) {
 		p := newPath(t)
 		p.facts.Group.UID = "another group"
 		for range 5 {
-			p.look(pathTimeout)
+			p.look(nudgeInterval)
 		}
 
 		if p.lists != 0 || p.patches != 0 {

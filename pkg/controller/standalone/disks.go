@@ -13,21 +13,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// grows reports whether one of the instance's volumes is expanded automatically.
-func grows(i *v1alpha1.SQLServerInstance) bool {
+// hasAutomaticGrowth reports whether one of the instance's volumes is expanded automatically.
+func hasAutomaticGrowth(i *v1alpha1.SQLServerInstance) bool {
 	return slices.ContainsFunc(i.Spec.Storage.AllVolumes(), func(v v1alpha1.Volume) bool { return v.MaxSize != nil })
 }
 
-// measure returns the use of the volumes before the phases run, if their size depends on it.
-func (r *Reconciler) measure(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.Snapshot {
+// measureVolumes returns the use of the volumes before the phases run, if their size depends on it.
+func (r *Reconciler) measureVolumes(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.Snapshot {
 	pod := &corev1.Pod{}
-	if !grows(i) ||
+	if !hasAutomaticGrowth(i) ||
 		r.Get(ctx, client.ObjectKey{Namespace: i.Namespace, Name: i.ReplicaName()}, pod) != nil ||
 		!metav1.IsControlledBy(pod, i) {
 		return ag.Snapshot{}
 	}
 
-	m, responds := r.managerStatus(ctx, sc, i, pod)
+	m, responds := r.fetchManagerStatus(ctx, sc, i, pod)
 	if !responds {
 		sc.Requeue(scope.InputRecheck) // a container on a full volume may run for moments only
 	}

@@ -15,33 +15,33 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// managerLimit is the deadline for a status request to the instance manager.
-const managerLimit = 3 * time.Second
+// managerTimeout is the deadline for a status request to the instance manager.
+const managerTimeout = 3 * time.Second
 
 // settingsRecheck is the longest time until the status shows that a person has changed one of spec.serverSettings.
 const settingsRecheck = 30 * time.Second
 
-// statesRecheck is the pause between two passes while a database is not online. No event announces that it has opened.
-const statesRecheck = 15 * time.Second
+// databaseStateRecheck is the pause between two passes while a database is not online. No event announces that it has opened.
+const databaseStateRecheck = 15 * time.Second
 
 // ManagerFunc asks the instance manager in a pod for its status.
 type ManagerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (ag.ManagerStatus, error)
 
-// firstReadingsWithin is how long after its start an instance manager is asked often for its first readings of backups
+// firstReadingsPeriod is how long after its start an instance manager is asked often for its first readings of backups
 // and users. No event announces them, and older managers never have them.
-const firstReadingsWithin = 3 * time.Minute
+const firstReadingsPeriod = 3 * time.Minute
 
-// askManager returns the status of the instance manager, and records the problems that it reports in the scope. A
+// observeManager returns the status of the instance manager, and records the problems that it reports in the scope. A
 // manager that does not respond adds no problems.
-func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.ManagerStatus {
+func (r *Reconciler) observeManager(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.ManagerStatus {
 	pod := sc.Pods[i.ReplicaName()]
 
-	m, responds := r.managerStatus(ctx, sc, i, pod)
+	m, responds := r.fetchManagerStatus(ctx, sc, i, pod)
 	if !responds {
 		return m
 	}
 
-	sc.Requeue(disks.Recheck(m, grows(i)))
+	sc.Requeue(disks.Recheck(m, hasAutomaticGrowth(i)))
 	sc.NoteManager(pod.Name, m)
 
 	switch digest := config.OptionsDigest(i.Spec.ServerSettings); { // no event announces what happens to the settings
@@ -52,19 +52,19 @@ func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha
 	}
 
 	if len(m.NotOnline) > 0 {
-		sc.Requeue(statesRecheck)
+		sc.Requeue(databaseStateRecheck)
 	}
 
 	if (m.Backups == nil || m.Users == nil || (m.Archive != nil && !m.Archive.Known)) &&
-		m.StartedAgo < firstReadingsWithin {
+		m.StartedAgo < firstReadingsPeriod {
 		sc.Requeue(scope.InputRecheck)
 	}
 
 	return m
 }
 
-// managerStatus asks the instance manager in a pod, which may be nil.
-func (r *Reconciler) managerStatus(
+// fetchManagerStatus asks the instance manager in a pod, which may be nil.
+func (r *Reconciler) fetchManagerStatus(
 	ctx context.Context,
 	sc *scope.Scope,
 	i *v1alpha1.SQLServerInstance,
@@ -74,7 +74,7 @@ func (r *Reconciler) managerStatus(
 		return ag.ManagerStatus{}, false
 	}
 
-	limit := managerLimit
+	limit := managerTimeout
 	if len(sc.NodesDown) > 0 { // the wait would lengthen a move
 		limit = time.Second
 	}

@@ -41,7 +41,7 @@ func TestAskManager_AsksAgainSoonUntilTheFirstReadings(t *testing.T) {
 		r := &Reconciler{
 			Manager: func(context.Context, ag.Key, string, ag.Pod) (ag.ManagerStatus, error) { return tt.manager, nil },
 		}
-		r.askManager(t.Context(), sc, instance)
+		r.observeManager(t.Context(), sc, instance)
 
 		if sc.RequeueAfter != tt.want {
 			t.Errorf("%s: the next pass is after %s, want %s", name, sc.RequeueAfter, tt.want)

@@ -38,8 +38,8 @@ type Reconciler struct {
 	Metrics *metrics.Metrics
 }
 
-// instanceAgain is the longest time between two passes over an instance.
-const instanceAgain = 5 * time.Minute
+// maxPassInterval is the longest time between two passes over an instance.
+const maxPassInterval = 5 * time.Minute
 
 // Reconcile runs one pass over one instance.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
@@ -60,14 +60,14 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 
 	sc := scope.New(desired.For(instance), instance)
 	now := r.Clock.Now()
-	sc.Requeue(instanceAgain)
+	sc.Requeue(maxPassInterval)
 
 	if atRest := instance.Status.Phase == v1alpha1.PhaseStandby &&
 		instance.Annotations[v1alpha1.AnnotationRequest] == ""; sc.Server.RestoreUnfinished() && !atRest {
 		sc.Requeue(scope.AfterWrite) // a change of status.restore triggers no pass
 	}
 
-	sc.Measured = r.measure(ctx, sc, instance)
+	sc.Measured = r.measureVolumes(ctx, sc, instance)
 	sc.Restart = scope.InstanceRestart(instance)
 	sc.NoteWindow(now)
 
@@ -77,7 +77,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		err = r.replaceOutdated(ctx, sc, now)
 	}
 
-	manager := r.askManager(ctx, sc, instance)
+	manager := r.observeManager(ctx, sc, instance)
 	err = errors.Join(err, r.Phases.NodeLoss.Run(ctx, sc, manager))
 	err = errors.Join(err, r.Phases.ReleaseVolumes(ctx, sc, instance.ReplicaName(), manager))
 	err = errors.Join(err, r.Phases.Password.Advance(ctx, sc, backupView(sc, manager).Replicas))
@@ -93,7 +93,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 
 	facts := status.InstanceFacts{Instance: instance, Scope: sc, Manager: manager, Err: err, Now: r.Clock.Now()}
-	facts.Version = r.version(ctx, sc, instance)
+	facts.Version = r.productVersion(ctx, sc, instance)
 	if manager.Product != nil { // a restart can change the version without a change of the spec
 		facts.Version = manager.Product.Version
 	}
@@ -111,7 +111,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	r.Metrics.ObserveBackups(desired.KindInstance, req.NamespacedName, facts.Backups.Failing)
 	writeErr := r.writeStatus(ctx, facts)
 	next := instance.DeepCopy()
-	fill(facts, next)
+	fillStatus(facts, next)
 
 	if !instance.IsRestoreTest() { // that one must raise no alert
 		r.Metrics.ObserveInstance(req.NamespacedName, next.Status.Conditions)
@@ -134,7 +134,7 @@ func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now t
 	}
 
 	manager := func(name string) ag.ManagerStatus {
-		m, responds := r.managerStatus(ctx, sc, sc.Server.Instance, sc.Pods[name])
+		m, responds := r.fetchManagerStatus(ctx, sc, sc.Server.Instance, sc.Pods[name])
 		if !responds {
 			m.Reach = ag.ReachTimeout
 		}
@@ -185,9 +185,9 @@ func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now t
 	return nil
 }
 
-// version returns the server's product version. It queries a ready server unless the status already has the version for
+// productVersion returns the server's product version. It queries a ready server unless the status already has the version for
 // the current generation; if the query fails, it returns the version in the status.
-func (r *Reconciler) version(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) string {
+func (r *Reconciler) productVersion(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) string {
 	pod := sc.Pods[i.ReplicaName()]
 	if r.Version == nil || !workload.Ready(pod) || pod.Status.PodIP == "" {
 		return i.Status.Version
@@ -210,7 +210,7 @@ func (r *Reconciler) version(ctx context.Context, sc *scope.Scope, i *v1alpha1.S
 
 func (r *Reconciler) writeStatus(ctx context.Context, f status.InstanceFacts) error {
 	next := f.Instance.DeepCopy()
-	fill(f, next)
+	fillStatus(f, next)
 
 	if equality.Semantic.DeepEqual(f.Instance.Status, next.Status) {
 		return nil
@@ -218,7 +218,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, f status.InstanceFacts) er
 
 	fresh := &v1alpha1.SQLServerInstance{}
 
-	return r.PatchStatus(ctx, f.Instance, fresh, func(next server.View) { fill(f, next.Instance) },
+	return r.PatchStatus(ctx, f.Instance, fresh, func(next server.View) { fillStatus(f, next.Instance) },
 		func(next server.View) []events.Event {
 			s := next.Status()
 
@@ -229,8 +229,8 @@ func (r *Reconciler) writeStatus(ctx context.Context, f status.InstanceFacts) er
 		})
 }
 
-// fill updates the instance's status from the facts.
-func fill(f status.InstanceFacts, i *v1alpha1.SQLServerInstance) {
+// fillStatus updates the instance's status from the facts.
+func fillStatus(f status.InstanceFacts, i *v1alpha1.SQLServerInstance) {
 	f.Fill(&i.Status)
 	requests.Facts{Scope: f.Scope, Manager: f.Manager, Backup: f.Backups.Answer, Now: f.Now}.Fill(server.Of(i))
 	encryption.Fill(f.Scope.Encryption, server.Of(i), f.Now)
