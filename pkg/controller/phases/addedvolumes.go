@@ -16,16 +16,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// addedVolumesUsable reports whether the successor of a pod can get the volumes that were added to the
+// checkAddedVolumesUsable reports whether the successor of a pod can get the volumes that were added to the
 // spec. If not, it records why.
-func (s *Runner) addedVolumesUsable(ctx context.Context, sc *scope.Scope, old *corev1.Pod) (bool, error) {
+func (s *Runner) checkAddedVolumesUsable(ctx context.Context, sc *scope.Scope, old *corev1.Pod) (bool, error) {
 	for _, v := range sc.Server.Volumes(old.Name) {
 		name := v.Kind.ClaimName(old.Name)
 		if v.Kind == v1alpha1.VolumeData || desired.MountsClaim(old, name) {
 			continue
 		}
 
-		why, err := s.unprovisionable(ctx, sc.Claim(old.Name, v.Kind))
+		why, err := s.whyNotProvisionable(ctx, sc.Claim(old.Name, v.Kind))
 		if err != nil {
 			return false, err
 		}
@@ -42,9 +42,9 @@ func (s *Runner) addedVolumesUsable(ctx context.Context, sc *scope.Scope, old *c
 	return true, nil
 }
 
-// unprovisionable returns why a PVC, which may be nil, will not get a volume, or "". Most PVCs are bound
+// whyNotProvisionable returns why a PVC, which may be nil, will not get a volume, or "". Most PVCs are bound
 // only when a pod uses them.
-func (s *Runner) unprovisionable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (string, error) {
+func (s *Runner) whyNotProvisionable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (string, error) {
 	if claim == nil {
 		return "it could not be created", nil
 	}

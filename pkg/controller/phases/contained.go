@@ -12,8 +12,8 @@ import (
 // tagBefore2022 matches Microsoft's tags. The version of any other image is checked when its servers respond.
 var tagBefore2022 = regexp.MustCompile(`:(2017|2019)-[^/]*$`)
 
-// cannotContain returns why the image has no contained groups, or "".
-func cannotContain(g *v1alpha1.SQLServerAvailabilityGroup) string {
+// whyNoContainedGroups returns why the image has no contained groups, or "".
+func whyNoContainedGroups(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if tag := tagBefore2022.FindStringSubmatch(g.Spec.Image); tag != nil && g.Spec.Contained {
 		return "spec.image is SQL Server " + tag[1] +
 			", and a contained group needs SQL Server 2022 or later. Change spec.image"

@@ -22,8 +22,8 @@ func TestAContainedGroupIsRefusedWhatItCannotHave(t *testing.T) {
 			"host:2019-a/server":                  false,
 		} {
 			g.Spec.Image = image
-			if (impossible(g) != "") != (old && contained) {
-				t.Errorf("contained %v, %s: %q", contained, image, impossible(g))
+			if (whyGroupIsImpossible(g) != "") != (old && contained) {
+				t.Errorf("contained %v, %s: %q", contained, image, whyGroupIsImpossible(g))
 			}
 		}
 

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// insteadOfGroup says what survives the loss of a node or a disk in an edition without groups.
-func insteadOfGroup(g *v1alpha1.SQLServerAvailabilityGroup) string {
+// alternativesToGroup says what survives the loss of a node or a disk in an edition without groups.
+func alternativesToGroup(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	edition := string(g.Spec.Edition)
 	image := g.Spec.Image
 
@@ -23,34 +23,34 @@ func insteadOfGroup(g *v1alpha1.SQLServerAvailabilityGroup) string {
 			advice.StandbyName(g.Name)).CreateStandby(edition, image, g.Name, v1alpha1.RecoverySecretName(g.Name))
 }
 
-// longestGroupName is the longest group name that SQL Server accepts outside Windows (Msg 19544). With a longer name,
+// maxGroupNameLength is the longest group name that SQL Server accepts outside Windows (Msg 19544). With a longer name,
 // builds of 2022 before CU23 fail with an assertion instead of an error.
-const longestGroupName = 64
+const maxGroupNameLength = 64
 
-// impossible returns why SQL Server cannot create the group, and the remedy. It returns "" if SQL Server can.
-func impossible(g *v1alpha1.SQLServerAvailabilityGroup) string {
+// whyGroupIsImpossible returns why SQL Server cannot create the group, and the remedy. It returns "" if SQL Server can.
+func whyGroupIsImpossible(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if e := ag.EditionOf(string(g.Spec.Edition), ""); !e.HasGroups() {
-		return e.WhyNoGroups() + ". " + insteadOfGroup(g)
+		return e.WhyNoGroups() + ". " + alternativesToGroup(g)
 	}
 
-	if n := len(g.TSQLName()); n > longestGroupName {
+	if n := len(g.TSQLName()); n > maxGroupNameLength {
 		return fmt.Sprintf("agName has %d characters, and SQL Server allows %d. Create the group with a shorter name",
-			n, longestGroupName)
+			n, maxGroupNameLength)
 	}
 
-	return cannotContain(g)
+	return whyNoContainedGroups(g)
 }
 
-// checkPossible refuses a new group that SQL Server cannot create. A group that already has a PVC, perhaps from an
+// refuseImpossibleGroup refuses a new group that SQL Server cannot create. A group that already has a PVC, perhaps from an
 // earlier resource of the same name, is not refused.
-func (s *Runner) checkPossible(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) error {
-	why := impossible(g)
+func (s *Runner) refuseImpossibleGroup(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) error {
+	why := whyGroupIsImpossible(g)
 	if why == "" || g.Status.InitializationComplete {
 		return nil
 	}
 
 	for _, replica := range sc.Server.Replicas {
-		claim, err := s.claimOf(ctx, g.Namespace, replica)
+		claim, err := s.readDataClaim(ctx, g.Namespace, replica)
 		if err != nil || claim != nil {
 			return err
 		}

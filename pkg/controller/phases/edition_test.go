@@ -99,7 +99,7 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 
 		sc := scope.New(desired.For(g), g)
 		s := New(&kube.Client{Live: fake.NewClientBuilder().WithObjects(c.there...).Build()}, Settings{})
-		if err := s.checkPossible(t.Context(), g, sc); err != nil {
+		if err := s.refuseImpossibleGroup(t.Context(), g, sc); err != nil {
 			t.Fatal(err)
 		}
 

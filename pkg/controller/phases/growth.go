@@ -12,10 +12,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// expand raises the request of a PVC to size. An automatic expansion, which is one beyond the size in the
+// expandClaim raises the request of a PVC to size. An automatic expansion, which is one beyond the size in the
 // spec, pauses after a refusal. It also fails with a conflict if claim is out of date, because it could
 // then lower a request that was just raised.
-func (s *Runner) expand(
+func (s *Runner) expandClaim(
 	ctx context.Context,
 	sc *scope.Scope,
 	v v1alpha1.Volume,
@@ -23,16 +23,16 @@ func (s *Runner) expand(
 	size resource.Quantity,
 ) error {
 	if size.Cmp(v.Size) <= 0 {
-		return s.resize(ctx, claim, size)
+		return s.patchClaimSize(ctx, claim, size)
 	}
 
-	if err := s.refusals.Standing(claim.UID, sc.Resource.GetGeneration(), s.Clock.Now()); err != nil {
+	if err := s.expansionRefusals.Standing(claim.UID, sc.Resource.GetGeneration(), s.Clock.Now()); err != nil {
 		return err
 	}
 
-	err := s.resize(ctx, claim, size, client.MergeFromWithOptimisticLock{})
+	err := s.patchClaimSize(ctx, claim, size, client.MergeFromWithOptimisticLock{})
 	if kube.Rejected(err) {
-		s.refusals.Add(claim.UID, sc.Resource.GetGeneration(), s.Clock.Now(), err)
+		s.expansionRefusals.Add(claim.UID, sc.Resource.GetGeneration(), s.Clock.Now(), err)
 	}
 
 	return err

@@ -28,11 +28,11 @@ func (s *Runner) phaseImage(ctx context.Context, sc *scope.Scope) error {
 	var err error
 	switch {
 	case verdict.NeedsProbe:
-		facts.Probe, err = s.probe(ctx, sc, verdict.Image.Accepted)
+		facts.Probe, err = s.probeImage(ctx, sc, verdict.Image.Accepted)
 		verdict = images.Check(facts)
 		sc.Requeue(scope.InputRecheck)
 	case !sc.Paused:
-		err = s.removeProbe(ctx, sc, s.ownPod(ctx, sc, v1alpha1.ProbePodName(sc.Server.Name)))
+		err = s.removeProbe(ctx, sc, s.cachedOwnPod(ctx, sc, v1alpha1.ProbePodName(sc.Server.Name)))
 	}
 
 	if verdict.Image != facts.Recorded && facts.Probe.Done && sc.StoresImage() {
@@ -60,7 +60,7 @@ func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 			rolling.ObservedGeneration == sc.Resource.GetGeneration(),
 	}
 	for _, name := range sc.Server.Replicas {
-		pod := s.ownPod(ctx, sc, name)
+		pod := s.cachedOwnPod(ctx, sc, name)
 		if workload.Ready(pod) {
 			f.Ready = append(f.Ready, images.Of(pod))
 		}
@@ -73,8 +73,8 @@ func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 	return f
 }
 
-// ownPod returns the resource's pod of that name from the cache, or nil.
-func (s *Runner) ownPod(ctx context.Context, sc *scope.Scope, name string) *corev1.Pod {
+// cachedOwnPod returns the resource's pod of that name from the cache, or nil.
+func (s *Runner) cachedOwnPod(ctx context.Context, sc *scope.Scope, name string) *corev1.Pod {
 	pod := &corev1.Pod{}
 	if s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, pod) != nil ||
 		!metav1.IsControlledBy(pod, sc.Resource) {
@@ -84,8 +84,8 @@ func (s *Runner) ownPod(ctx context.Context, sc *scope.Scope, name string) *core
 	return pod
 }
 
-// probe keeps a probe pod for spec.image, and returns what it has found out. accepted is the image that works.
-func (s *Runner) probe(ctx context.Context, sc *scope.Scope, accepted string) (images.Finding, error) {
+// probeImage keeps a probe pod for spec.image, and returns what it has found out. accepted is the image that works.
+func (s *Runner) probeImage(ctx context.Context, sc *scope.Scope, accepted string) (images.Finding, error) {
 	platformUser, err := podcheck.PlatformChoosesUser(ctx, s.Client, sc.Server.Namespace)
 	if err != nil {
 		return images.Finding{}, err

@@ -19,7 +19,7 @@ func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 		checkReplicas(g, sc)
 		checkContained(g, sc)
 
-		if err := s.checkPossible(ctx, g, sc); err != nil {
+		if err := s.refuseImpossibleGroup(ctx, g, sc); err != nil {
 			return err
 		}
 	} else if _, err := v1alpha1.ParseRequest(sc.Resource.GetAnnotations()[v1alpha1.AnnotationRequest]); err != nil {

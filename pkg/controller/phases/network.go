@@ -23,7 +23,7 @@ import (
 func (s *Runner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, svc := range sc.Server.Services() {
-		if err := errors.Join(s.keepReaders(ctx, sc, svc), s.keepHealthPort(ctx, sc, svc)); err != nil {
+		if err := errors.Join(s.keepOldReaderSelector(ctx, sc, svc), s.keepHealthPort(ctx, sc, svc)); err != nil {
 			errs = append(errs, fmt.Errorf("read Service %s: %w", svc.Name, err))
 			continue
 		}
@@ -50,15 +50,15 @@ func (s *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.
 		Reason: v1alpha1.ReasonInvalidSpec,
 		Message: fmt.Sprintf(
 			"Kubernetes rejects the settings of Service %s, which stays as it is: %s. Correct them in the spec",
-			svc.Name, causes(err)),
+			svc.Name, rejectedFields(err)),
 	})
 	sc.Requeue(scope.InputRecheck)
 
 	return nil
 }
 
-// causes returns the rejected fields of an API error with their messages, or the whole error if it names no fields.
-func causes(err error) string {
+// rejectedFields returns the rejected fields of an API error with their messages, or the whole error if it names no fields.
+func rejectedFields(err error) string {
 	var status apierrors.APIStatus
 	if !errors.As(err, &status) || status.Status().Details == nil || len(status.Status().Details.Causes) == 0 {
 		return err.Error()
@@ -97,7 +97,7 @@ func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 			continue
 		}
 
-		needed, err := s.stillNeeded(ctx, old, wanted)
+		needed, err := s.isServiceStillNeeded(ctx, old, wanted)
 		if err != nil {
 			return err
 		}
@@ -117,9 +117,9 @@ func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 	return nil
 }
 
-// stillNeeded reports whether an old Service has endpoints while one of its replacements has none yet. It returns false
+// isServiceStillNeeded reports whether an old Service has endpoints while one of its replacements has none yet. It returns false
 // if the operator has no right to read EndpointSlices.
-func (s *Runner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []*corev1.Service) (bool, error) {
+func (s *Runner) isServiceStillNeeded(ctx context.Context, old *corev1.Service, wanted []*corev1.Service) (bool, error) {
 	pods, err := s.PodsBehind(ctx, old.Namespace, old.Name)
 	if apierrors.IsForbidden(err) || (err == nil && len(pods) == 0) {
 		return false, nil
@@ -147,9 +147,9 @@ func (s *Runner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []
 	return false, nil
 }
 
-// keepReaders keeps the selector of a read-only Service from an earlier release until the pods have the label that the
+// keepOldReaderSelector keeps the selector of a read-only Service from an earlier release until the pods have the label that the
 // new selector requires.
-func (s *Runner) keepReaders(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
+func (s *Runner) keepOldReaderSelector(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
 	if sc.ReadersLabeled || svc.Spec.Selector[v1alpha1.LabelServesReads] == "" {
 		return nil
 	}

@@ -68,7 +68,7 @@ func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 		return nil
 	}
 
-	_, err := s.usableSpec(ctx, sc)
+	_, err := s.checkSpecUsable(ctx, sc)
 
 	return err
 }
@@ -98,8 +98,8 @@ func (s *Runner) checkScheduler(sc *scope.Scope, pod *corev1.Pod) {
 	}
 }
 
-// usableSpec reports whether pods may be created from the spec. If not, it records why, which also holds the rollout.
-func (s *Runner) usableSpec(ctx context.Context, sc *scope.Scope) (bool, error) {
+// checkSpecUsable reports whether pods may be created from the spec. If not, it records why, which also holds the rollout.
+func (s *Runner) checkSpecUsable(ctx context.Context, sc *scope.Scope) (bool, error) {
 	p, err := podcheck.Spec(ctx, s.Live, sc.Server)
 	if p != nil {
 		refusePods(sc, p.Reason, p.Message)
@@ -115,7 +115,7 @@ func (s *Runner) Replaceable(ctx context.Context, sc *scope.Scope, old *corev1.P
 		return true, nil
 	}
 
-	if ok, err := s.addedVolumesUsable(ctx, sc, old); !ok {
+	if ok, err := s.checkAddedVolumesUsable(ctx, sc, old); !ok {
 		return false, err
 	}
 

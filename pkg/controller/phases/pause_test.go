@@ -34,8 +34,8 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		for _, p := range s.phases() {
-			if (p.name == "configuration" || p.name == "pause") && (p.always || !sc.Paused) {
+		for _, p := range s.orderedPhases() {
+			if (p.name == "configuration" || p.name == "pause") && (p.runsWhilePaused || !sc.Paused) {
 				if err := p.run(t.Context(), sc); err != nil {
 					t.Fatal(err)
 				}

@@ -38,7 +38,7 @@ func (s *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 
 	concerned := slices.Concat(slices.Collect(maps.Values(placement.Sharing(sc.Pods)))...)
 	for _, p := range sc.Problems {
-		if unschedulable(sc, p) {
+		if isAboutUnschedulablePod(sc, p) {
 			concerned = append(concerned, p.Replica)
 		}
 	}
@@ -47,14 +47,14 @@ func (s *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 		return nil
 	}
 
-	layout, err := s.layout(ctx, sc, concerned)
+	layout, err := s.readLayout(ctx, sc, concerned)
 	if err != nil {
 		return err
 	}
 
 	sc.SharedNodes = layout.SharedNodes()
 	for i, p := range sc.Problems {
-		if text := layout.AwaitedNode(p.Replica); text != "" && unschedulable(sc, p) {
+		if text := layout.AwaitedNode(p.Replica); text != "" && isAboutUnschedulablePod(sc, p) {
 			sc.Problems[i].Message = text
 		}
 	}
@@ -62,12 +62,12 @@ func (s *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 	return nil
 }
 
-func unschedulable(sc *scope.Scope, p scope.Problem) bool {
+func isAboutUnschedulablePod(sc *scope.Scope, p scope.Problem) bool {
 	return p.Reason == v1alpha1.ReasonUnschedulable && sc.Pods[p.Replica] != nil
 }
 
-// layout reads all nodes from the cache, and the volumes of the given replicas.
-func (s *Runner) layout(ctx context.Context, sc *scope.Scope, replicas []string) (placement.Layout, error) {
+// readLayout reads all nodes from the cache, and the volumes of the given replicas.
+func (s *Runner) readLayout(ctx context.Context, sc *scope.Scope, replicas []string) (placement.Layout, error) {
 	var nodes corev1.NodeList
 	if err := s.List(ctx, &nodes, client.UnsafeDisableDeepCopy); err != nil {
 		return placement.Layout{}, fmt.Errorf("list the nodes: %w", err)
@@ -80,7 +80,7 @@ func (s *Runner) layout(ctx context.Context, sc *scope.Scope, replicas []string)
 		Volumes: map[string]placement.Volumes{},
 	}
 	for _, replica := range replicas {
-		volumes, err := s.podVolumes.of(ctx, s.Client, sc.Pods[replica])
+		volumes, err := s.podVolumes.lookUpVolumes(ctx, s.Client, sc.Pods[replica])
 		if err != nil {
 			return l, err
 		}
@@ -94,8 +94,8 @@ func (s *Runner) layout(ctx context.Context, sc *scope.Scope, replicas []string)
 // podVolumes remembers where the volumes of a pod can be used. PersistentVolumes are not cached, and a
 // pod keeps its own.
 type podVolumes struct {
-	mu   sync.Mutex
-	read map[types.NamespacedName]volumesOfPod
+	mu    sync.Mutex
+	byPod map[types.NamespacedName]volumesOfPod
 }
 
 type volumesOfPod struct {
@@ -103,10 +103,10 @@ type volumesOfPod struct {
 	placement.Volumes
 }
 
-func (p *podVolumes) of(ctx context.Context, c *kube.Client, pod *corev1.Pod) (placement.Volumes, error) {
+func (p *podVolumes) lookUpVolumes(ctx context.Context, c *kube.Client, pod *corev1.Pod) (placement.Volumes, error) {
 	key := client.ObjectKeyFromObject(pod)
 	p.mu.Lock()
-	known, ok := p.read[key]
+	known, ok := p.byPod[key]
 	p.mu.Unlock()
 
 	if ok && known.uid == pod.UID {
@@ -121,11 +121,11 @@ func (p *podVolumes) of(ctx context.Context, c *kube.Client, pod *corev1.Pod) (p
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if p.read == nil {
-		p.read = map[types.NamespacedName]volumesOfPod{}
+	if p.byPod == nil {
+		p.byPod = map[types.NamespacedName]volumesOfPod{}
 	}
 
-	p.read[key] = volumesOfPod{uid: pod.UID, Volumes: volumes}
+	p.byPod[key] = volumesOfPod{uid: pod.UID, Volumes: volumes}
 
 	return volumes, nil
 }

@@ -19,20 +19,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// findRemoved looks for the PVCs of volumes that were removed from the spec. Pods keep mounting such a
+// findRemovedVolumes looks for the PVCs of volumes that were removed from the spec. Pods keep mounting such a
 // volume until its server has released it, so that no restart, at whatever moment, cuts the server off
 // from log backups that still wait there.
-func (s *Runner) findRemoved(ctx context.Context, sc *scope.Scope) error {
+func (s *Runner) findRemovedVolumes(ctx context.Context, sc *scope.Scope) error {
 	sc.Server.Leaving = map[string][]v1alpha1.VolumeKind{}
 	var leaving, retained []string
 	for _, replica := range sc.Server.Replicas {
 		for _, kind := range []v1alpha1.VolumeKind{v1alpha1.VolumeTempDB, v1alpha1.VolumeBackup} {
-			claim, err := s.removedClaim(ctx, sc, replica, kind)
+			claim, err := s.claimOfRemovedVolume(ctx, sc, replica, kind)
 			switch {
 			case err != nil:
 				return err
 			case claim == nil:
-			case released(claim) || workload.Unbound(claim) || claim.Status.Phase == corev1.ClaimLost:
+			case isReleased(claim) || workload.Unbound(claim) || claim.Status.Phase == corev1.ClaimLost:
 				retained = append(retained, claim.Name)
 			default:
 				leaving = append(leaving, claim.Name)
@@ -56,9 +56,9 @@ func (s *Runner) findRemoved(ctx context.Context, sc *scope.Scope) error {
 	return nil
 }
 
-// removedClaim returns the PVC of a volume that the spec does not have, or nil. It reads the cache, because most
+// claimOfRemovedVolume returns the PVC of a volume that the spec does not have, or nil. It reads the cache, because most
 // servers never had such a PVC. A PVC of that name without the operator's labels is someone else's.
-func (s *Runner) removedClaim(
+func (s *Runner) claimOfRemovedVolume(
 	ctx context.Context,
 	sc *scope.Scope,
 	replica string,
@@ -84,7 +84,7 @@ func (s *Runner) removedClaim(
 	return claim, nil
 }
 
-func released(claim *corev1.PersistentVolumeClaim) bool {
+func isReleased(claim *corev1.PersistentVolumeClaim) bool {
 	return claim.Annotations[v1alpha1.AnnotationReleased] == "true"
 }
 
@@ -139,7 +139,7 @@ func (s *Runner) releaseUnmounted(ctx context.Context, sc *scope.Scope, pod *cor
 }
 
 func (s *Runner) markReleased(ctx context.Context, sc *scope.Scope, replica string, kind v1alpha1.VolumeKind) error {
-	claim, err := s.removedClaim(ctx, sc, replica, kind)
+	claim, err := s.claimOfRemovedVolume(ctx, sc, replica, kind)
 	if claim == nil {
 		return err
 	}

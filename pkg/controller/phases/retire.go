@@ -40,7 +40,7 @@ func (s *Runner) Retire(ctx context.Context, sc *scope.Scope, replica string, go
 	}
 
 	if cached(desired.DataClaimName(replica), claim) {
-		if err := s.recordEnd(ctx, sc, claim, pod); err != nil {
+		if err := s.recordPodEnd(ctx, sc, claim, pod); err != nil {
 			return err
 		}
 	}
@@ -51,18 +51,18 @@ func (s *Runner) Retire(ctx context.Context, sc *scope.Scope, replica string, go
 
 	if pod != nil && pod.DeletionTimestamp == nil {
 		sc.Requeue(scope.AfterWrite)
-		return s.deleteThis(ctx, pod)
+		return s.deleteByUID(ctx, pod)
 	}
 
 	if cached(v1alpha1.ReplicaTLSSecretName(replica), secret) && metav1.IsControlledBy(secret, sc.Resource) {
-		return s.deleteThis(ctx, secret)
+		return s.deleteByUID(ctx, secret)
 	}
 
 	return nil
 }
 
-// recordEnd keeps the record of a retained volume's last pod up to date. pod is nil if the cache has none.
-func (s *Runner) recordEnd(
+// recordPodEnd keeps the record of a retained volume's last pod up to date. pod is nil if the cache has none.
+func (s *Runner) recordPodEnd(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,
@@ -74,7 +74,7 @@ func (s *Runner) recordEnd(
 	}
 
 	f := workload.PodFacts{Claim: claim, Last: last, Pod: pod, End: s.Ends.Of(last.UID), Hold: true}
-	if f.Node, err = s.node(ctx, f); err != nil {
+	if f.Node, err = s.readNodeOfPod(ctx, f); err != nil {
 		return err
 	}
 
@@ -88,8 +88,8 @@ func (s *Runner) recordEnd(
 	return err
 }
 
-// deleteThis deletes the object with this UID, never a newer one of the same name.
-func (s *Runner) deleteThis(ctx context.Context, o client.Object) error {
+// deleteByUID deletes the object with this UID, never a newer one of the same name.
+func (s *Runner) deleteByUID(ctx context.Context, o client.Object) error {
 	uid := o.GetUID()
 	if err := s.Delete(ctx, o, client.Preconditions{UID: &uid}); err != nil &&
 		!apierrors.IsNotFound(err) &&

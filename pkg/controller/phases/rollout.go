@@ -76,7 +76,7 @@ func (s *Runner) Holds(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, se
 
 	if !waiting {
 		// An older CRD drops the field. Such a wait would have no end.
-		if step, err = s.noteRollout(ctx, sc, object{"waitingSince": metav1.NewTime(s.Clock.Now())}); step == nil {
+		if step, err = s.mergeRolloutStatus(ctx, sc, jsonObject{"waitingSince": metav1.NewTime(s.Clock.Now())}); step == nil {
 			return err != nil, err
 		}
 	}
@@ -110,11 +110,11 @@ func (s *Runner) Replace(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) 
 		return err
 	}
 
-	if s.keepsForStrayFiles(ctx, sc, pod) {
+	if s.mustKeepForStrayFiles(ctx, sc, pod) {
 		return nil
 	}
 
-	if _, err := s.noteRollout(ctx, sc, object{
+	if _, err := s.mergeRolloutStatus(ctx, sc, jsonObject{
 		"replica":      pod.Name,
 		"podUID":       pod.UID,
 		"deletedAt":    metav1.NewTime(s.Clock.Now()),
@@ -147,7 +147,7 @@ func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, back func(*corev1
 	sc.Requeue(scope.AfterWrite)
 	const path = "/status/rollout"
 
-	_, err := s.patchRollout(ctx, sc, types.JSONPatchType, []object{
+	_, err := s.patchRolloutStatus(ctx, sc, types.JSONPatchType, []jsonObject{
 		{"op": "test", "path": path, "value": step},
 		{"op": "remove", "path": path},
 	})
@@ -158,14 +158,14 @@ func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, back func(*corev1
 	return client.IgnoreNotFound(err)
 }
 
-type object = map[string]any
+type jsonObject = map[string]any
 
-func (s *Runner) noteRollout(ctx context.Context, sc *scope.Scope, fields object) (*v1alpha1.RolloutStatus, error) {
-	return s.patchRollout(ctx, sc, types.MergePatchType, object{"status": object{"rollout": fields}})
+func (s *Runner) mergeRolloutStatus(ctx context.Context, sc *scope.Scope, fields jsonObject) (*v1alpha1.RolloutStatus, error) {
+	return s.patchRolloutStatus(ctx, sc, types.MergePatchType, jsonObject{"status": jsonObject{"rollout": fields}})
 }
 
-// patchRollout returns status.rollout as the API server has stored it.
-func (s *Runner) patchRollout(
+// patchRolloutStatus returns status.rollout as the API server has stored it.
+func (s *Runner) patchRolloutStatus(
 	ctx context.Context,
 	sc *scope.Scope,
 	kind types.PatchType,

@@ -22,30 +22,30 @@ import (
 type phase struct {
 	name string
 	run  func(context.Context, *scope.Scope) error
-	// always makes the phase run even while the resource is paused.
-	always bool
-	// podsDoWithout lets pods be created even if the phase fails.
-	podsDoWithout bool
+	// runsWhilePaused makes the phase run even while the resource is paused.
+	runsWhilePaused bool
+	// optionalForPods lets pods be created even if the phase fails.
+	optionalForPods bool
 }
 
-func (s *Runner) phases() []phase {
+func (s *Runner) orderedPhases() []phase {
 	return []phase{
-		{name: "inputs", run: s.phaseInputs, always: true},
+		{name: "inputs", run: s.phaseInputs, runsWhilePaused: true},
 		{name: "secrets", run: s.Secrets.EnsurePasswords},
 		{name: "machine key", run: s.Secrets.EnsureMachineKey},
-		{name: "keytab", run: s.Secrets.EnsureDirectory, always: true},
+		{name: "keytab", run: s.Secrets.EnsureDirectory, runsWhilePaused: true},
 		{name: "certificates", run: s.Secrets.EnsureCertificates},
-		{name: "backups", run: s.Backups.Ensure, always: true},
+		{name: "backups", run: s.Backups.Ensure, runsWhilePaused: true},
 		{name: "configuration", run: s.phaseConfiguration},
-		{name: "pause", run: s.phasePause, always: true},
-		{name: "network", run: s.phaseNetwork, podsDoWithout: true},
-		{name: "lost volumes", run: s.LostVolumes.Find, always: true},
-		{name: "storage", run: s.phaseStorage, always: true},
-		{name: "image", run: s.phaseImage, always: true, podsDoWithout: true},
-		{name: "workload", run: s.phaseWorkload, always: true},
+		{name: "pause", run: s.phasePause, runsWhilePaused: true},
+		{name: "network", run: s.phaseNetwork, optionalForPods: true},
+		{name: "lost volumes", run: s.LostVolumes.Find, runsWhilePaused: true},
+		{name: "storage", run: s.phaseStorage, runsWhilePaused: true},
+		{name: "image", run: s.phaseImage, runsWhilePaused: true, optionalForPods: true},
+		{name: "workload", run: s.phaseWorkload, runsWhilePaused: true},
 		{name: "references", run: s.phaseReferences},
-		{name: "placement", run: s.phasePlacement, always: true, podsDoWithout: true},
-		{name: "backup delivery", run: s.Backups.Deliver, podsDoWithout: true},
+		{name: "placement", run: s.phasePlacement, runsWhilePaused: true, optionalForPods: true},
+		{name: "backup delivery", run: s.Backups.Deliver, optionalForPods: true},
 	}
 }
 
@@ -53,15 +53,15 @@ func (s *Runner) phases() []phase {
 // resource, it runs only the phases that read the state or announce the pause.
 func (s *Runner) Run(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
-	for _, p := range s.phases() {
-		if sc.Paused && !p.always {
+	for _, p := range s.orderedPhases() {
+		if sc.Paused && !p.runsWhilePaused {
 			continue
 		}
 
 		if err := p.run(ctx, sc); err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", p.name, err))
 			// A pod must not be created while an object that it needs may be missing.
-			sc.Fatal = sc.Fatal || !p.podsDoWithout
+			sc.Fatal = sc.Fatal || !p.optionalForPods
 		}
 	}
 
@@ -92,9 +92,9 @@ type Runner struct {
 	StrayFiles StrayFilesFunc
 
 	// reclaimed maps the name of a volume to the reclaim policy that this process has already applied to it.
-	refusals   disks.Refusals
-	reclaimed  sync.Map
-	podVolumes podVolumes
+	expansionRefusals      disks.Refusals
+	appliedReclaimPolicies sync.Map
+	podVolumes             podVolumes
 }
 
 // New returns a Runner that works through the client.

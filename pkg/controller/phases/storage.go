@@ -25,13 +25,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// resizeAgain is how often a growing volume is polled, in addition to the watch on its PVC.
-const resizeAgain = 15 * time.Second
+// resizeRecheck is how often a growing volume is polled, in addition to the watch on its PVC.
+const resizeRecheck = 15 * time.Second
 
 // phaseStorage creates and expands the PVCs. It runs before everything that needs a server, so that a full volume can
 // grow while nothing else works.
 func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
-	errs := []error{s.findRemoved(ctx, sc)}
+	errs := []error{s.findRemovedVolumes(ctx, sc)}
 	var known []replicaVolume
 	for _, replica := range sc.Server.Replicas {
 		for _, v := range sc.Server.Volumes(replica) {
@@ -52,7 +52,7 @@ func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 	}
 
 	for _, v := range known {
-		err := s.claim(ctx, sc, v.replica, v.Volume)
+		err := s.reconcileClaim(ctx, sc, v.replica, v.Volume)
 		if kube.Rejected(err) {
 			// The rejection concerns only this volume. An error would block the creation of pods for all replicas.
 			sc.AddProblem(scope.Problem{
@@ -77,8 +77,8 @@ type replicaVolume struct {
 	v1alpha1.Volume
 }
 
-// claim creates the PVC of a volume or, if the scope has it, reconciles it.
-func (s *Runner) claim(ctx context.Context, sc *scope.Scope, replica string, v v1alpha1.Volume) error {
+// reconcileClaim creates the PVC of a volume or, if the scope has it, reconciles it.
+func (s *Runner) reconcileClaim(ctx context.Context, sc *scope.Scope, replica string, v v1alpha1.Volume) error {
 	live := sc.Claim(replica, v.Kind)
 	if live == nil {
 		return s.createClaim(ctx, sc, replica, v)
@@ -90,15 +90,15 @@ func (s *Runner) claim(ctx context.Context, sc *scope.Scope, replica string, v v
 
 	s.markClaim(ctx, sc, replica, v.Kind, live)
 
-	if err := s.storageClass(ctx, sc, replica, v.StorageClassName, live); err != nil {
+	if err := s.reconcileStorageClass(ctx, sc, replica, v.StorageClassName, live); err != nil {
 		return err
 	}
 
-	if err := s.grow(ctx, sc, replica, v, live); err != nil {
+	if err := s.growClaim(ctx, sc, replica, v, live); err != nil {
 		return err
 	}
 
-	return s.reclaimPolicy(ctx, sc, live)
+	return s.applyReclaimPolicy(ctx, sc, live)
 }
 
 // createClaim creates a PVC that is as large as the largest of its kind, because the replica gets the
@@ -124,10 +124,10 @@ func (s *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica strin
 	return nil
 }
 
-// storageClass reconciles the StorageClass of an unbound PVC, which may be from an earlier resource of the same name.
+// reconcileStorageClass reconciles the StorageClass of an unbound PVC, which may be from an earlier resource of the same name.
 // Kubernetes allows a class to be added but not replaced, and the operator deletes only the PVCs of lost volumes, so a
 // different class becomes a problem for a person.
-func (s *Runner) storageClass(
+func (s *Runner) reconcileStorageClass(
 	ctx context.Context,
 	sc *scope.Scope,
 	replica string,
@@ -154,7 +154,7 @@ func (s *Runner) storageClass(
 	}
 
 	// Read the PVC again: the cache may be stale, and the message must not advise deleting a bound PVC.
-	now, err := s.claimNamed(ctx, live.Namespace, live.Name)
+	now, err := s.readClaim(ctx, live.Namespace, live.Name)
 	if err != nil || now == nil || !workload.Unbound(now) {
 		return err
 	}
@@ -170,9 +170,9 @@ func (s *Runner) storageClass(
 	return nil
 }
 
-// grow raises the storage request of a PVC to the size in the spec or that of automatic growth, if its
+// growClaim raises the storage request of a PVC to the size in the spec or that of automatic growth, if its
 // StorageClass allows expansion.
-func (s *Runner) grow(
+func (s *Runner) growClaim(
 	ctx context.Context,
 	sc *scope.Scope,
 	replica string,
@@ -187,7 +187,7 @@ func (s *Runner) grow(
 	askForLess := fmt.Sprintf(". To ask for less, set %s to a size above %s", sizeField(v, size), capacity.String())
 	if bound && requested.Cmp(size) > 0 && size.Cmp(capacity) > 0 {
 		// The spec now asks for less than an unfinished expansion, which may never succeed, so lower the request.
-		switch err := s.resize(ctx, live, size); {
+		switch err := s.patchClaimSize(ctx, live, size); {
 		case err == nil:
 			requested = size
 		case kube.Rejected(err):
@@ -206,7 +206,7 @@ func (s *Runner) grow(
 	if requested.Cmp(size) >= 0 {
 		if bound && capacity.Cmp(requested) < 0 {
 			sc.AddGrowing(name, workload.GrowthText(live))
-			sc.Requeue(resizeAgain)
+			sc.Requeue(resizeRecheck)
 
 			if why := workload.ResizeError(live); why != "" {
 				sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
@@ -224,13 +224,13 @@ func (s *Runner) grow(
 		return nil
 	}
 
-	allowed, why, err := s.expandable(ctx, live)
+	allowed, why, err := s.isExpandable(ctx, live)
 	if err != nil {
 		return err
 	}
 
 	if allowed {
-		err = s.expand(ctx, sc, v, live, size)
+		err = s.expandClaim(ctx, sc, v, live, size)
 		if apierrors.IsConflict(err) {
 			sc.Requeue(scope.AfterWrite)
 			return nil
@@ -260,15 +260,15 @@ func (s *Runner) grow(
 	}
 
 	sc.AddGrowing(name, workload.GrowthText(live))
-	sc.Requeue(resizeAgain)
+	sc.Requeue(resizeRecheck)
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand",
 		"PVC %s is growing from %s to %s", live.Name, requested.String(), size.String())
 
 	return nil
 }
 
-// resize patches the storage request of a PVC. It updates claim only on success.
-func (s *Runner) resize(
+// patchClaimSize patches the storage request of a PVC. It updates claim only on success.
+func (s *Runner) patchClaimSize(
 	ctx context.Context,
 	claim *corev1.PersistentVolumeClaim,
 	size resource.Quantity,
@@ -287,8 +287,8 @@ func (s *Runner) resize(
 	return nil
 }
 
-// expandable reports whether the PVC's StorageClass allows expansion, and if not, why.
-func (s *Runner) expandable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, string, error) {
+// isExpandable reports whether the PVC's StorageClass allows expansion, and if not, why.
+func (s *Runner) isExpandable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, string, error) {
 	if claim.Spec.StorageClassName == nil || *claim.Spec.StorageClassName == "" {
 		return false, "it has no StorageClass that can expand it", nil
 	}
@@ -309,9 +309,9 @@ func (s *Runner) expandable(ctx context.Context, claim *corev1.PersistentVolumeC
 	return true, "", nil
 }
 
-// reclaimPolicy sets the spec's reclaim policy on the bound volume, so that the default of the StorageClass does not
+// applyReclaimPolicy sets the spec's reclaim policy on the bound volume, so that the default of the StorageClass does not
 // decide whether data is deleted. Each process checks a volume once for each policy.
-func (s *Runner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim) error {
+func (s *Runner) applyReclaimPolicy(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim) error {
 	want := sc.Server.Spec.Storage.ReclaimPolicy
 	if want == "" {
 		want = corev1.PersistentVolumeReclaimRetain
@@ -322,14 +322,14 @@ func (s *Runner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *core
 		return nil
 	}
 
-	if done, ok := s.reclaimed.Load(name); ok && done == want {
+	if done, ok := s.appliedReclaimPolicies.Load(name); ok && done == want {
 		return nil
 	}
 
 	var volume corev1.PersistentVolume
 	if err := s.Live.Get(ctx, client.ObjectKey{Name: name}, &volume); err != nil {
 		if apierrors.IsForbidden(err) || apierrors.IsNotFound(err) {
-			s.reclaimed.Store(name, want)
+			s.appliedReclaimPolicies.Store(name, want)
 			return nil
 		}
 
@@ -348,18 +348,18 @@ func (s *Runner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *core
 		}
 	}
 
-	s.reclaimed.Store(name, want)
+	s.appliedReclaimPolicies.Store(name, want)
 
 	return nil
 }
 
-// claimOf reads a replica's data PVC from the API server. It returns nil if there is none.
-func (s *Runner) claimOf(ctx context.Context, namespace, replica string) (*corev1.PersistentVolumeClaim, error) {
-	return s.claimNamed(ctx, namespace, desired.DataClaimName(replica))
+// readDataClaim reads a replica's data PVC from the API server. It returns nil if there is none.
+func (s *Runner) readDataClaim(ctx context.Context, namespace, replica string) (*corev1.PersistentVolumeClaim, error) {
+	return s.readClaim(ctx, namespace, desired.DataClaimName(replica))
 }
 
-// claimNamed reads a PVC from the API server. It returns nil if there is none.
-func (s *Runner) claimNamed(ctx context.Context, namespace, name string) (*corev1.PersistentVolumeClaim, error) {
+// readClaim reads a PVC from the API server. It returns nil if there is none.
+func (s *Runner) readClaim(ctx context.Context, namespace, name string) (*corev1.PersistentVolumeClaim, error) {
 	claim := &corev1.PersistentVolumeClaim{}
 
 	err := s.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, claim)

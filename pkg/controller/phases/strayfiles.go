@@ -17,11 +17,11 @@ const strayFilesTimeout = 2 * time.Second
 // StrayFilesFunc has a replica's instance manager read the files of databases that are outside its volumes now.
 type StrayFilesFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error)
 
-// keepsForStrayFiles reports whether a pod that is about to be replaced has files outside its volumes that are newer
+// mustKeepForStrayFiles reports whether a pod that is about to be replaced has files outside its volumes that are newer
 // than the last survey. The next pass finds them in the instance manager's status, and names them or refuses the
 // restart. Without an answer the last survey counts, because a new pod is the remedy for a server that hangs and for an
 // instance manager that is too old.
-func (s *Runner) keepsForStrayFiles(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) bool {
+func (s *Runner) mustKeepForStrayFiles(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) bool {
 	canBeAsked := s.StrayFiles != nil && workload.Runs(pod) && pod.Status.PodIP != ""
 	if !canBeAsked || sc.MayLoseFiles(pod.Name) {
 		return false

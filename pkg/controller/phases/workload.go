@@ -22,16 +22,16 @@ import (
 )
 
 const (
-	// unprovenAgain is how often the operator polls for proof that an old pod has stopped, in addition to
+	// podStopRecheck is how often the operator polls for proof that an old pod has stopped, in addition to
 	// the watch on nodes.
-	unprovenAgain = 5 * time.Second
+	podStopRecheck = 5 * time.Second
 )
 
 // phaseWorkload ensures that each replica has one pod, and records which pods are outdated.
 func (s *Runner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, replica := range sc.Server.Replicas {
-		if err := s.replicaPod(ctx, sc, replica); err != nil {
+		if err := s.reconcilePod(ctx, sc, replica); err != nil {
 			errs = append(errs, err)
 		}
 	}
@@ -39,7 +39,7 @@ func (s *Runner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
 	return errors.Join(errs...)
 }
 
-func (s *Runner) replicaPod(ctx context.Context, sc *scope.Scope, replica string) error {
+func (s *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica string) error {
 	if err := s.Secrets.NoteCertificate(ctx, sc, replica); err != nil {
 		return err
 	}
@@ -53,11 +53,11 @@ func (s *Runner) replicaPod(ctx context.Context, sc *scope.Scope, replica string
 	if pod != nil {
 		if pod.DeletionTimestamp != nil {
 			sc.AddTrouble(replica, workload.CannotStop(pod, facts.Node, s.Clock.Now()))
-			sc.Requeue(unprovenAgain)
+			sc.Requeue(podStopRecheck)
 		}
 
 		if owner := metav1.GetControllerOf(pod); owner == nil || owner.UID != sc.Server.UID {
-			return s.foreignPod(sc, pod, owner)
+			return s.handleForeignPod(sc, pod, owner)
 		}
 
 		s.labelPod(ctx, sc, pod)
@@ -89,7 +89,7 @@ func (s *Runner) replicaPod(ctx context.Context, sc *scope.Scope, replica string
 			sc.TimingOutdated(pod) ||
 			slices.Contains(sc.Releasing, replica) ||
 			pod.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(replica) ||
-			s.pullsDifferently(sc, pod, trouble) {
+			s.newPodMayFixPull(sc, pod, trouble) {
 			sc.Outdated = append(sc.Outdated, replica)
 		}
 	}
@@ -107,7 +107,7 @@ func (s *Runner) replicaPod(ctx context.Context, sc *scope.Scope, replica string
 
 	if plan.Trouble != nil {
 		sc.AddTrouble(replica, plan.Trouble)
-		sc.Requeue(unprovenAgain)
+		sc.Requeue(podStopRecheck)
 	}
 
 	switch {
@@ -118,7 +118,7 @@ func (s *Runner) replicaPod(ctx context.Context, sc *scope.Scope, replica string
 	case plan.Create:
 		return s.createPod(ctx, sc, replica, plan)
 	case plan.Release && !sc.Paused:
-		return s.release(ctx, pod)
+		return s.removeSchedulingGate(ctx, pod)
 	}
 
 	return nil
@@ -163,7 +163,7 @@ func (s *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) 
 // addNodeFacts reads what the nodes say about the pod and the volume.
 func (s *Runner) addNodeFacts(ctx context.Context, f *workload.PodFacts) (err error) {
 	f.End = s.Ends.Of(f.Last.UID)
-	if f.Node, err = s.node(ctx, *f); err != nil || f.Pod != nil || f.Claim == nil {
+	if f.Node, err = s.readNodeOfPod(ctx, *f); err != nil || f.Pod != nil || f.Claim == nil {
 		return err
 	}
 
@@ -179,10 +179,10 @@ func (s *Runner) addNodeFacts(ctx context.Context, f *workload.PodFacts) (err er
 	return err
 }
 
-// node returns the state of the node of the current pod or, if there is none, of the deleted one. Any state that can
+// readNodeOfPod returns the state of the node of the current pod or, if there is none, of the deleted one. Any state that can
 // prove that a pod has stopped, now or later, is read from the API server: a cache that is refilling may show an older
 // boot ID, or a taint that was removed.
-func (s *Runner) node(ctx context.Context, f workload.PodFacts) (workload.NodeView, error) {
+func (s *Runner) readNodeOfPod(ctx context.Context, f workload.PodFacts) (workload.NodeView, error) {
 	name := f.Last.Node
 	if f.Pod != nil {
 		name = f.Pod.Spec.NodeName
@@ -215,11 +215,11 @@ func readNode(ctx context.Context, from client.Reader, name string) (workload.No
 	return workload.ViewNode(node), nil
 }
 
-// foreignPod handles a pod that has a replica's name but does not belong to this resource. If it belongs to an earlier
+// handleForeignPod handles a pod that has a replica's name but does not belong to this resource. If it belongs to an earlier
 // resource of the same name, garbage collection deletes it. Otherwise a person must.
-func (s *Runner) foreignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
+func (s *Runner) handleForeignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
 	if owner != nil && owner.Kind == sc.Server.Kind && owner.Name == sc.Server.Name {
-		sc.Requeue(unprovenAgain)
+		sc.Requeue(podStopRecheck)
 		return nil
 	}
 
@@ -238,7 +238,7 @@ func (s *Runner) foreignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.Owne
 // because the cache may be stale and two servers on one volume would destroy the data. The API server
 // refuses the pod if one of that name exists.
 func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string, planned workload.PodPlan) error {
-	claim, err := s.claimOf(ctx, sc.Server.Namespace, replica)
+	claim, err := s.readDataClaim(ctx, sc.Server.Namespace, replica)
 	if err != nil {
 		return err
 	}
@@ -260,7 +260,7 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		return nil
 	}
 
-	if usable, err := s.usableSpec(ctx, sc); !usable {
+	if usable, err := s.checkSpecUsable(ctx, sc); !usable {
 		return err
 	}
 
@@ -304,7 +304,7 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 	case err != nil:
 		return err
 	default:
-		if err := s.release(ctx, pod); err != nil {
+		if err := s.removeSchedulingGate(ctx, pod); err != nil {
 			return err
 		}
 	}
@@ -328,8 +328,8 @@ func quotaRemedy(err error) string {
 	return ". Set it in spec.resources, for example spec.resources.limits.cpu"
 }
 
-// release removes the operator's scheduling gate, so that the pod can be scheduled.
-func (s *Runner) release(ctx context.Context, pod *corev1.Pod) error {
+// removeSchedulingGate removes the operator's scheduling gate, so that the pod can be scheduled.
+func (s *Runner) removeSchedulingGate(ctx context.Context, pod *corev1.Pod) error {
 	before := pod.DeepCopy()
 
 	pod.Spec.SchedulingGates = slices.DeleteFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool {
@@ -393,9 +393,9 @@ func (s *Runner) pullDigest(sc *scope.Scope) string {
 	})
 }
 
-// pullsDifferently reports whether a pod is not running because an image pull fails, and a new pod would pull with
+// newPodMayFixPull reports whether a pod is not running because an image pull fails, and a new pod would pull with
 // different settings. It compares digests instead of pod specs, because admission may have changed the pod.
-func (s *Runner) pullsDifferently(sc *scope.Scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
+func (s *Runner) newPodMayFixPull(sc *scope.Scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
 	return trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed && !workload.Runs(pod) &&
 		pod.Annotations[v1alpha1.AnnotationPullDigest] != s.pullDigest(sc)
 }
