@@ -6,15 +6,15 @@ import (
 )
 
 // backupView returns what the engine has seen of the servers.
-func backupView(f status.GroupFacts) backups.View {
-	if f.Report == nil || !f.Initialized() {
+func backupView(facts status.GroupFacts) backups.View {
+	if facts.Report == nil || !facts.Initialized() {
 		return backups.View{}
 	}
 
 	return backups.View{
-		Primary:  f.Holder(),
-		Epoch:    f.Report.Authority.Epoch,
-		Moving:   f.Operation() != nil,
-		Replicas: f.Report.Snapshot.Replicas,
+		Primary:  facts.Holder(),
+		Epoch:    facts.Report.Authority.Epoch,
+		Moving:   facts.Operation() != nil,
+		Replicas: facts.Report.Snapshot.Replicas,
 	}
 }

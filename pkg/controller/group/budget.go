@@ -26,7 +26,8 @@ type budgets struct {
 	timers map[types.UID]placement.Timers
 }
 
-func (b *budgets) chooseBudget(group types.UID, f placement.BudgetFacts, now time.Time) placement.Budget {
+// chooseBudget returns the disruption budget that the group needs now, and advances the group's timers.
+func (b *budgets) chooseBudget(group types.UID, facts placement.BudgetFacts, now time.Time) placement.Budget {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -35,7 +36,7 @@ func (b *budgets) chooseBudget(group types.UID, f placement.BudgetFacts, now tim
 	}
 
 	timers := b.timers[group]
-	budget := timers.Budget(f, now)
+	budget := timers.Budget(facts, now)
 	b.timers[group] = timers
 
 	return budget
@@ -59,13 +60,11 @@ func (r *Reconciler) applyDisruptionBudget(
 		return nil
 	}
 
-	chosen := r.budgets.chooseBudget(group.UID, budgetFacts(status.GroupFacts{
-		Group:  group,
-		Scope:  sc,
-		Report: report,
-	}), r.Clock.Now())
+	facts := budgetFacts(status.GroupFacts{Group: group, Scope: sc, Report: report})
+	chosen := r.budgets.chooseBudget(group.UID, facts, r.Clock.Now())
+
 	sc.EvictionsBlocked = chosen.Blocked
-	if chosen.Keep {
+	if chosen.Keep { // the existing budget stays as it is
 		return nil
 	}
 
@@ -77,87 +76,104 @@ func (r *Reconciler) applyDisruptionBudget(
 	return r.ApplyOrReport(ctx, sc, budget, false)
 }
 
-func budgetFacts(f status.GroupFacts) placement.BudgetFacts {
-	out := placement.BudgetFacts{Replicas: len(f.Scope.Server.Replicas)}
+// budgetFacts returns what package placement needs to decide whether the group can afford an eviction.
+func budgetFacts(facts status.GroupFacts) placement.BudgetFacts {
+	result := placement.BudgetFacts{Replicas: len(facts.Scope.Server.Replicas)}
 	var replicas []ag.Replica
-	if f.Report != nil {
-		replicas = f.Report.Snapshot.Replicas
+	if facts.Report != nil {
+		replicas = facts.Report.Snapshot.Replicas
 	}
 
-	for _, name := range f.Scope.Server.Replicas {
-		ready := workload.Ready(f.Scope.Pods[name])
+	for _, name := range facts.Scope.Server.Replicas {
+		ready := workload.Ready(facts.Scope.Pods[name])
 		if !ready {
-			out.Missing = append(out.Missing, name)
+			result.Missing = append(result.Missing, name)
 		}
 
-		out.Drained = out.Drained || (ready && f.Scope.Drained(name))
+		result.Drained = result.Drained || (ready && facts.Scope.Drained(name))
 	}
 
-	out.Last = canEvictLastCandidate(f.Scope, replicas)
-	if !f.Initialized() {
-		return out
+	result.Last = canEvictLastCandidate(facts.Scope, replicas)
+	if !facts.Initialized() {
+		return result
 	}
 
-	if op := f.Operation(); op != nil {
-		out.Operation = status.OperationName(op.Kind)
+	if op := facts.Operation(); op != nil {
+		result.Operation = status.OperationName(op.Kind)
 	}
 
-	out.Rebuild = rebuildProgress(f.Scope, replicas)
-	out.Unknown = !slices.ContainsFunc(replicas, func(x ag.Replica) bool { return x.Remote != nil })
-	for _, x := range replicas {
-		if isCatchingUp(x) {
-			out.Behind = append(out.Behind, x.Name)
+	result.Rebuild = rebuildProgress(facts.Scope, replicas)
+	result.Unknown = !slices.ContainsFunc(replicas, func(replica ag.Replica) bool { return replica.Remote != nil })
+	for _, replica := range replicas {
+		if isCatchingUp(replica) {
+			result.Behind = append(result.Behind, replica.Name)
 		}
 	}
 
-	return out
+	return result
 }
 
 // canBePrimary reports whether the replica is the primary or can become it.
-func canBePrimary(sc *scope.Scope, r ag.Replica) bool {
-	return r.Mode == ag.ModeSynchronous && !r.Fenced && !isCatchingUp(r) && workload.Ready(sc.Pods[r.Name])
-}
-
-// rebuildProgress is empty while a secondary can take over. It ignores cordons, because a drain evicts before the
-// budget could follow one.
-func rebuildProgress(sc *scope.Scope, replicas []ag.Replica) (out placement.Rebuild) {
-	for _, r := range replicas {
-		switch {
-		case r.Remote == nil || r.Fenced || r.Mode == ag.ModeConfigurationOnly:
-		case canBePrimary(sc, r):
-			return placement.Rebuild{}
-		default:
-			out.Add(&r, slices.DeleteFunc(slices.Clone(r.Remote.Databases), func(d ag.Database) bool {
-				return d.Suspended || status.DatabaseCaughtUp(&r, d)
-			}))
-		}
-	}
-
-	return out
-}
-
-// canEvictLastCandidate reports whether the next eviction can take the last replica that is the primary or can become it.
-func canEvictLastCandidate(sc *scope.Scope, replicas []ag.Replica) bool {
-	drained := 0
-	for _, r := range replicas {
-		switch {
-		case !canBePrimary(sc, r):
-		case sc.Drained(r.Name):
-			drained++
-		default:
-			return false
-		}
-	}
-
-	return drained < 2
-}
-
-// isCatchingUp reports whether a synchronous, unfenced secondary is disconnected or not yet synchronized.
-func isCatchingUp(r ag.Replica) bool {
-	if r.Mode != ag.ModeSynchronous || r.Fenced || r.Remote == nil {
+func canBePrimary(sc *scope.Scope, replica ag.Replica) bool {
+	if replica.Mode != ag.ModeSynchronous || replica.Fenced {
 		return false
 	}
 
-	return !r.Remote.Connected ||
-		slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return !status.DatabaseCaughtUp(&r, d) })
+	return !isCatchingUp(replica) && workload.Ready(sc.Pods[replica.Name])
+}
+
+// rebuildProgress describes the databases with which the secondaries are still catching up. The result is empty if a
+// secondary can take over. It ignores cordoned nodes, because a drain evicts before the budget could react to a cordon.
+func rebuildProgress(sc *scope.Scope, replicas []ag.Replica) placement.Rebuild {
+	var progress placement.Rebuild
+
+	for _, replica := range replicas {
+		// Remote is the primary's view of a secondary.
+		if replica.Remote == nil || replica.Fenced || replica.Mode == ag.ModeConfigurationOnly {
+			continue
+		}
+
+		if canBePrimary(sc, replica) {
+			return placement.Rebuild{}
+		}
+
+		catchingUp := slices.DeleteFunc(slices.Clone(replica.Remote.Databases), func(database ag.Database) bool {
+			return database.Suspended || status.DatabaseCaughtUp(&replica, database)
+		})
+		progress.Add(&replica, catchingUp)
+	}
+
+	return progress
+}
+
+// canEvictLastCandidate reports whether the next eviction can take the last replica that is the primary or can become
+// it. That is so if at most one such replica is left, and none is on a node that is not being drained.
+func canEvictLastCandidate(sc *scope.Scope, replicas []ag.Replica) bool {
+	drainedCandidates := 0
+
+	for _, replica := range replicas {
+		if !canBePrimary(sc, replica) {
+			continue
+		}
+
+		if !sc.Drained(replica.Name) {
+			return false
+		}
+
+		drainedCandidates++
+	}
+
+	return drainedCandidates < 2
+}
+
+// isCatchingUp reports whether a synchronous, unfenced secondary is disconnected or not yet synchronized.
+func isCatchingUp(replica ag.Replica) bool {
+	if replica.Mode != ag.ModeSynchronous || replica.Fenced || replica.Remote == nil {
+		return false
+	}
+
+	return !replica.Remote.Connected ||
+		slices.ContainsFunc(replica.Remote.Databases, func(d ag.Database) bool {
+			return !status.DatabaseCaughtUp(&replica, d)
+		})
 }

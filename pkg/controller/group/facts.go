@@ -16,43 +16,49 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// collectFacts combines the engine's report of this pass with the result of the latest upkeep. If that upkeep is from an
-// earlier pass, the status describes the generation that it used, together with the current pods.
+// collectFacts combines the engine's report of this pass with the result of the latest upkeep, which may be nil. If
+// that upkeep is from an earlier pass, the facts describe the generation that it used, together with the current pods.
 func (r *Reconciler) collectFacts(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	report *agops.Report,
 	stepErr error,
-	last *upkeepResult,
-	fresh bool,
+	lastUpkeep *upkeepResult,
+	upkeepIsFresh bool,
 ) status.GroupFacts {
-	f := status.GroupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), Unchecked: last == nil}
-	if last == nil {
-		f.Group = group.DeepCopy()
-		f.Group.Generation = max(group.Status.ObservedGeneration, 0) // a new group has -1, which no condition may have
-		f.Scope = scope.New(desired.For(f.Group), f.Group)
+	facts := status.GroupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), Unchecked: lastUpkeep == nil}
+	if lastUpkeep == nil {
+		facts.Group = group.DeepCopy()
+		// A new group has the observed generation -1, which no condition may have.
+		facts.Group.Generation = max(group.Status.ObservedGeneration, 0)
+		facts.Scope = scope.New(desired.For(facts.Group), facts.Group)
 	} else {
-		sc := *last.scope
+		// Later passes may use the same result, so this pass adds its findings to a copy of the scope.
+		sc := *lastUpkeep.scope
 		sc.Problems = slices.Clone(sc.Problems)
-		f.Group, f.Scope, f.Err = withStatus(last.group, group.Status), &sc, errors.Join(last.err, stepErr)
+
+		facts.Group = withStatus(lastUpkeep.group, group.Status)
+		facts.Scope = &sc
+		facts.Err = errors.Join(lastUpkeep.err, stepErr)
 	}
 
-	if !fresh {
-		f.Scope.Pods = r.cachedPods(ctx, group)
+	if !upkeepIsFresh {
+		facts.Scope.Pods = r.cachedPods(ctx, group)
 	}
 
 	if report != nil {
-		f.Scope.NoteManagers(report.Snapshot)
+		facts.Scope.NoteManagers(report.Snapshot)
 
-		if f.AnyOutside() {
-			f.Databases, _ = r.Phases.Databases(ctx, f.Scope) // without them, only a reason is less exact
+		if facts.AnyOutside() {
+			// The error is ignored: without the databases, a reason in the status is only less exact.
+			facts.Databases, _ = r.Phases.Databases(ctx, facts.Scope)
 		}
 	}
 
-	f.CutOff = r.checkRoute(ctx, f)
-	f.Backups = r.Phases.Backups.Observe(ctx, f.Scope, desired.For(group), backupView(f))
+	facts.CutOff = r.checkRoute(ctx, facts)
+	facts.Backups = r.Phases.Backups.Observe(ctx, facts.Scope, desired.For(group), backupView(facts))
 
-	return f
+	return facts
 }
 
 // cachedPods returns the group's pods by replica name. It reads only the cache.

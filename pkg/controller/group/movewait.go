@@ -9,17 +9,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// switchoverWaits holds for each group how long its rollout has waited for a shorter outage.
+// switchoverWaits holds, for each group, how long its rollout has delayed the replacement of the primary in order to
+// shorten the outage of the switchover.
 type switchoverWaits struct {
 	mu    sync.Mutex
 	waits map[types.UID]ag.MoveWait
 }
 
-// whyPrimaryWaits returns why the pod of next is not replaced yet, or "". Only a primary waits, unless a person has named it.
-func (m *switchoverWaits) whyPrimaryWaits(f status.GroupFacts, next, ordered string) string {
-	primary := f.Report.Snapshot.Find(f.Holder())
-	target := f.Report.Snapshot.Find(f.Report.Decision.Successor)
-	if primary == nil || target == nil || next != primary.Name || next == ordered {
+// whyPrimaryWaits returns why the pod of the replica next is not replaced yet, or "". Only the primary waits, and only
+// for a successor. It does not wait if it is restartTarget, the replica that a restart request names.
+func (m *switchoverWaits) whyPrimaryWaits(facts status.GroupFacts, next, restartTarget string) string {
+	primary := facts.Report.Snapshot.Find(facts.Holder())
+	successor := facts.Report.Snapshot.Find(facts.Report.Decision.Successor)
+	if primary == nil || successor == nil {
+		return ""
+	}
+
+	if next != primary.Name || next == restartTarget {
 		return ""
 	}
 
@@ -30,9 +36,9 @@ func (m *switchoverWaits) whyPrimaryWaits(f status.GroupFacts, next, ordered str
 		m.waits = map[types.UID]ag.MoveWait{}
 	}
 
-	wait := m.waits[f.Group.UID]
-	why := wait.Holds(f.Report.Authority.Epoch, primary, target, f.Report.Now)
-	m.waits[f.Group.UID] = wait
+	wait := m.waits[facts.Group.UID]
+	why := wait.Holds(facts.Report.Authority.Epoch, primary, successor, facts.Report.Now)
+	m.waits[facts.Group.UID] = wait // Holds has updated the copy
 
 	return why
 }

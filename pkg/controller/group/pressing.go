@@ -16,31 +16,36 @@ import (
 // isUrgent reports whether the cache shows that a person or the group's clients wait for its next pass: the spec or a
 // request is new, a role change is in progress, or the primary's pod is not ready. It ignores the phase in the status,
 // which turns Degraded in many groups when the operator itself is slow.
-func (r *Reconciler) isUrgent(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup) bool {
-	if g.Status.ObservedGeneration != g.Generation {
+func (r *Reconciler) isUrgent(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) bool {
+	if group.Status.ObservedGeneration != group.Generation {
 		return true
 	}
 
-	if q := server.Request(g); q != nil && (g.Status.LastRequest == nil || g.Status.LastRequest.ID != q.ID) {
+	request := server.Request(group)
+	lastRequest := group.Status.LastRequest
+	if request != nil && (lastRequest == nil || lastRequest.ID != request.ID) {
 		return true
 	}
 
-	if !g.Status.InitializationComplete { // it has no clients, and a standby stays so
+	// A group that is not initialized has no clients, and a standby stays in that state.
+	if !group.Status.InitializationComplete {
 		return false
 	}
 
 	lease := &coordinationv1.Lease{}
-	pod := &corev1.Pod{}
-
-	if r.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: v1alpha1.LeaseName(g.Name)}, lease) != nil {
+	if r.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: v1alpha1.LeaseName(group.Name)}, lease) != nil {
 		return true
 	}
 
-	record, _ := kubestore.Decode(lease, string(g.UID))
+	record, _ := kubestore.Decode(lease, string(group.UID))
 	if !record.Exists || record.Operation != nil || record.Holder.Replica == "" {
 		return true
 	}
 
-	return r.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: record.Holder.Replica}, pod) != nil ||
-		!workload.Ready(pod) || string(pod.UID) != record.Holder.PodUID
+	primary := &corev1.Pod{}
+	if r.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: record.Holder.Replica}, primary) != nil {
+		return true
+	}
+
+	return !workload.Ready(primary) || string(primary.UID) != record.Holder.PodUID
 }

@@ -22,8 +22,8 @@ func (r *Reconciler) updateReadableLabels(ctx context.Context, sc *scope.Scope, 
 	}
 
 	var errs []error
-	for _, m := range readers.Readable(sc.Pods, report.Snapshot) {
-		_, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelReadable, m)
+	for _, mark := range readers.Readable(sc.Pods, report.Snapshot) {
+		_, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelReadable, mark)
 		errs = append(errs, err)
 	}
 
@@ -43,8 +43,8 @@ func (r *Reconciler) routeReaders(
 	}
 
 	now := r.Clock.Now()
-	for _, m := range r.readerMemory.Lead(group, sc.Pods, report.Snapshot, now) {
-		if done, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelServesReads, m); err != nil || !done {
+	for _, mark := range r.readerMemory.Lead(group, sc.Pods, report.Snapshot, now) {
+		if done, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelServesReads, mark); err != nil || !done {
 			return err
 		}
 	}
@@ -58,28 +58,33 @@ func (r *Reconciler) routeReaders(
 	return nil
 }
 
-// patchReaderLabel sets a label of a replica's pod to "true" or removes it, and reports whether the write
-// succeeded. The patch is conditional on the resourceVersion, because the pod's role may have changed;
-// after a conflict, the next pass decides again.
-func (r *Reconciler) patchReaderLabel(ctx context.Context, sc *scope.Scope, label string, m readers.Mark) (bool, error) {
-	pod := sc.Pods[m.Replica]
-	next := pod.DeepCopy()
-	delete(next.Labels, label)
+// patchReaderLabel sets a label of a replica's pod to "true" or removes it, as mark says, and reports whether the write
+// succeeded. The patch is conditional on the resourceVersion, because the pod's role may have changed. After a
+// conflict, the next pass decides again.
+func (r *Reconciler) patchReaderLabel(
+	ctx context.Context,
+	sc *scope.Scope,
+	label string,
+	mark readers.Mark,
+) (bool, error) {
+	pod := sc.Pods[mark.Replica]
+	labeled := pod.DeepCopy()
+	delete(labeled.Labels, label)
 
-	if m.On {
-		next.Labels[label] = "true"
+	if mark.On {
+		labeled.Labels[label] = "true"
 	}
 
 	patch := client.MergeFromWithOptions(pod, client.MergeFromWithOptimisticLock{})
-	switch err := r.Patch(ctx, next, patch, client.FieldOwner(kube.FieldManager)); {
+	switch err := r.Patch(ctx, labeled, patch, client.FieldOwner(kube.FieldManager)); {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		sc.Requeue(scope.AfterWrite)
 		return false, nil
 	case err != nil:
-		return false, fmt.Errorf("label pod %s for readers: %w", m.Replica, err)
+		return false, fmt.Errorf("label pod %s for readers: %w", mark.Replica, err)
 	}
 
-	sc.Pods[m.Replica] = next
+	sc.Pods[mark.Replica] = labeled
 
 	return true, nil
 }

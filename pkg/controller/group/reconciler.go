@@ -1,7 +1,6 @@
 package group
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,8 +44,10 @@ type Reconciler struct {
 	Phases  *phases.Runner
 	Engine  Engine
 	Metrics *metrics.Metrics
-	// Scheduler lets healthy groups rest. It may be nil.
-	Scheduler       *scheduler.Scheduler
+	// Scheduler lets healthy groups be idle, so that they need fewer passes. It may be nil.
+	Scheduler *scheduler.Scheduler
+
+	// The remaining fields hold what the reconciler remembers about each group between passes.
 	writePaths      writePaths
 	readerMemory    readers.Memory
 	budgets         budgets
@@ -78,33 +79,40 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return r.runPass(ctx, group)
 }
 
-// runPass runs the engine's step first. The step does not depend on the upkeep of the group's objects, so that a broken
-// Service cannot stop a failover and a slow write cannot delay it.
+// runPass runs one step of the failover engine, starts the upkeep of the group's objects, and writes the status. The
+// step comes first and does not depend on the upkeep, so that a broken Service cannot stop a failover and a slow write
+// cannot delay it.
 func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (ctrl.Result, error) {
-	began := r.Clock.Now()
-	report, err := r.stepEngine(ctx, group)
-	stepped := r.Clock.Now()
+	passStart := r.Clock.Now()
+	report, stepErr := r.stepEngine(ctx, group)
+	stepEnd := r.Clock.Now()
 
-	last, fresh := r.upkeeps.startAndWait(ctx, group, report, r.runUpkeep)
-	facts := r.collectFacts(ctx, group, report, err, last, fresh)
-	if !fresh {
+	lastUpkeep, upkeepIsFresh := r.upkeeps.startAndWait(ctx, group, report, r.runUpkeep)
+
+	facts := r.collectFacts(ctx, group, report, stepErr, lastUpkeep, upkeepIsFresh)
+	if !upkeepIsFresh {
 		facts.Scope.Requeue(scope.AfterWrite)
 	}
 
-	var current bool
+	var statusWasCurrent bool
 	var writeErr error
-	if !facts.Unchecked || (report != nil && facts.Initialized()) {
-		if !r.Scheduler.Defers(ag.Key(client.ObjectKeyFromObject(group)), report, stepped) {
-			current, writeErr = r.writeStatus(ctx, facts)
+
+	// Until the first upkeep has finished, only the engine's report on an initialized group is worth a status.
+	hasFindings := !facts.Unchecked || (report != nil && facts.Initialized())
+	if hasFindings {
+		if !r.Scheduler.Defers(ag.Key(client.ObjectKeyFromObject(group)), report, stepEnd) {
+			statusWasCurrent, writeErr = r.writeStatus(ctx, facts)
 		}
 
-		r.updateMetrics(facts, r.Clock.Since(began))
+		r.updateMetrics(facts, r.Clock.Since(passStart))
 	}
 
-	pass := scheduler.Pass{GroupFacts: facts, Complete: fresh && current}
+	pass := scheduler.Pass{GroupFacts: facts, Complete: upkeepIsFresh && statusWasCurrent}
 	if report == nil {
 		result := r.Scheduler.After(ctx, pass, facts.Scope.RequeueAfter)
-		if err = kube.IgnoreCanceled(ctx, errors.Join(facts.Err, writeErr)); err != nil {
+
+		err := kube.IgnoreCanceled(ctx, errors.Join(facts.Err, writeErr))
+		if err != nil {
 			result.RequeueAfter = 0
 		}
 
@@ -112,33 +120,40 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 	}
 
 	// Errors are logged, not returned: the queue's back-off would delay the engine's next step.
-	if err = kube.IgnoreCanceled(ctx, writeErr); err != nil {
+	if err := kube.IgnoreCanceled(ctx, writeErr); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot write the status of the group")
 	}
 
-	next := max(report.Next-r.Clock.Since(stepped), minRequeueDelay)
+	// The next pass is due when the engine wants its next step, or earlier if the scope asks for that.
+	delay := max(report.Next-r.Clock.Since(stepEnd), minRequeueDelay)
+	if facts.Scope.RequeueAfter != 0 {
+		delay = min(delay, facts.Scope.RequeueAfter)
+	}
 
-	return r.Scheduler.After(ctx, pass, min(next, cmp.Or(facts.Scope.RequeueAfter, next))), nil
+	return r.Scheduler.After(ctx, pass, delay), nil
 }
 
-// runUpkeep runs one upkeep: the phases, the routing of readers and writers, the disruption budget and the rollout.
+// runUpkeep reconciles the group's Kubernetes objects: it runs the phases, routes readers and writers, applies the
+// disruption budget and advances the rollout. The engine keeps running meanwhile, so each part asks latestReport again.
+// That report is nil if the engine's latest step has failed.
 func (r *Reconciler) runUpkeep(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
-	newest func() *agops.Report,
+	latestReport func() *agops.Report,
 ) (*scope.Scope, error) {
 	sc := scope.New(desired.For(group), group)
-	if report := newest(); report != nil {
+	if report := latestReport(); report != nil {
 		sc.Measured = report.Snapshot
 	}
 
 	sc.Restart = scope.GroupRestart(group)
 	sc.ReadersLabeled = r.readerMemory.Settled(group.UID, r.Clock.Now())
 	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerAvailabilityGroup")
-
 	sc.RestartRefused = scope.RestartRefusal(sc.Restart, group)
+
 	err := errors.Join(scope.LoadGroupConfig(group, sc), r.Phases.Run(ctx, sc))
-	if report := newest(); report != nil {
+
+	if report := latestReport(); report != nil {
 		err = errors.Join(err, r.updateReadableLabels(ctx, sc, report), r.routeReaders(ctx, sc, group, report))
 		for i := range report.Snapshot.Replicas {
 			replica := &report.Snapshot.Replicas[i]
@@ -146,31 +161,35 @@ func (r *Reconciler) runUpkeep(
 		}
 	}
 
-	err = errors.Join(err, r.retireRemovedReplicas(ctx, sc, group, newest()))
-	r.followPrimary(ctx, status.GroupFacts{Group: group, Scope: sc, Report: newest(), Now: r.Clock.Now()})
+	err = errors.Join(err, r.retireRemovedReplicas(ctx, sc, group, latestReport()))
+	r.followPrimary(ctx, status.GroupFacts{Group: group, Scope: sc, Report: latestReport(), Now: r.Clock.Now()})
+	err = errors.Join(err, r.applyDisruptionBudget(ctx, sc, group, latestReport()))
 
-	err = errors.Join(err, r.applyDisruptionBudget(ctx, sc, group, newest()))
-	replaced := false
-	if report := newest(); report != nil {
+	replacedLostVolume := false
+	if report := latestReport(); report != nil {
+		noErrorSoFar := err == nil
+
 		var replaceErr error
-		replaced, replaceErr = r.Phases.LostVolumes.Replace(ctx, sc, report, err == nil, r.Phases.RemovePod)
+		replacedLostVolume, replaceErr = r.Phases.LostVolumes.Replace(ctx, sc, report, noErrorSoFar, r.Phases.RemovePod)
 		err = errors.Join(err, replaceErr)
 	}
 
-	if report := newest(); err == nil && report != nil && !replaced {
+	// The rollout takes a replica down, so it advances only if nothing has failed and no volume was just replaced.
+	if report := latestReport(); err == nil && report != nil && !replacedLostVolume {
 		expiry.Facts{Scope: sc, Report: report, Now: r.Clock.Now()}.MarkRestarts()
 		err = r.advanceRollout(ctx, sc, group, report)
 	}
 
-	if report := newest(); report != nil && report.Authority.Operation == nil {
-		err = errors.Join(err, r.Phases.Password.Advance(ctx, sc, report.Snapshot.Replicas))
-		r.Phases.Encryption.Advance(
-			ctx, sc, report.Snapshot.Replicas, report.Authority.Holder.Replica, report.Authority.Epoch,
-		)
+	// Password rotation and encryption wait while the primary changes.
+	if report := latestReport(); report != nil && report.Authority.Operation == nil {
+		replicas := report.Snapshot.Replicas
+		err = errors.Join(err, r.Phases.Password.Advance(ctx, sc, replicas))
+		r.Phases.Encryption.Advance(ctx, sc, replicas, report.Authority.Holder.Replica, report.Authority.Epoch)
 	}
 
-	return sc, errors.Join(err,
-		r.Phases.EndStep(ctx, sc, status.GroupFacts{Group: group, Scope: sc, Report: newest()}.Back))
+	facts := status.GroupFacts{Group: group, Scope: sc, Report: latestReport()}
+
+	return sc, errors.Join(err, r.Phases.EndStep(ctx, sc, facts.Back))
 }
 
 // forgetGroup drops all in-memory state of a deleted group.
@@ -192,20 +211,20 @@ func (r *Reconciler) forgetGroup(key types.NamespacedName) {
 }
 
 // updateMetrics updates the metrics with the results of a pass.
-func (r *Reconciler) updateMetrics(f status.GroupFacts, took time.Duration) {
+func (r *Reconciler) updateMetrics(facts status.GroupFacts, took time.Duration) {
 	if r.Metrics == nil {
 		return
 	}
 
-	next := f.Group.Status.DeepCopy()
-	f.Fill(next)
-	r.Metrics.ObserveBackups(desired.KindGroup, client.ObjectKeyFromObject(f.Group), f.Backups.Failing)
+	newStatus := facts.Group.Status.DeepCopy()
+	facts.Fill(newStatus)
+	r.Metrics.ObserveBackups(desired.KindGroup, client.ObjectKeyFromObject(facts.Group), facts.Backups.Failing)
 	r.Metrics.Observe(metrics.Pass{
-		Group:       client.ObjectKeyFromObject(f.Group),
-		Status:      next,
-		Ready:       f.Scope.ReadyPods(),
-		SafeTargets: f.SafeTargets(),
-		Report:      f.Report,
+		Group:       client.ObjectKeyFromObject(facts.Group),
+		Status:      newStatus,
+		Ready:       facts.Scope.ReadyPods(),
+		SafeTargets: facts.SafeTargets(),
+		Report:      facts.Report,
 		Took:        took,
 	})
 }
@@ -235,74 +254,88 @@ func (r *Reconciler) stepEngine(
 // minRequeueDelay is the shortest delay after which a pass asks to be run again.
 const minRequeueDelay = 100 * time.Millisecond
 
-// writeStatus writes the status if it has changed. current is true if the status in the facts was already up to date.
-func (r *Reconciler) writeStatus(ctx context.Context, f status.GroupFacts) (current bool, err error) {
-	if f.Overtaken() {
+// writeStatus writes the status if it has changed. wasCurrent is true if the status was already up to date.
+func (r *Reconciler) writeStatus(ctx context.Context, facts status.GroupFacts) (wasCurrent bool, err error) {
+	if facts.Overtaken() {
 		return false, nil
 	}
 
-	next := f.Group.DeepCopy()
-	fillStatus(f, next)
+	updated := facts.Group.DeepCopy()
+	fillStatus(facts, updated)
 
-	if equality.Semantic.DeepEqual(f.Group.Status, next.Status) {
+	if equality.Semantic.DeepEqual(facts.Group.Status, updated.Status) {
 		return true, nil
 	}
 
-	fresh := &v1alpha1.SQLServerAvailabilityGroup{}
-
-	return false, r.PatchStatus(ctx, f.Group, fresh, func(next server.View) {
-		f.Group = withStatus(f.Group, fresh.Status)
-		fillStatus(f, next.Group)
-	}, func(next server.View) []events.Event {
+	// PatchStatus reads the stored group into this variable before it calls the two functions.
+	stored := &v1alpha1.SQLServerAvailabilityGroup{}
+	update := func(next server.View) {
+		facts.Group = withStatus(facts.Group, stored.Status)
+		fillStatus(facts, next.Group)
+	}
+	eventsOfChange := func(next server.View) []events.Event {
 		return slices.Concat(
-			events.OfGroup(fresh.Status, next.Group.Status, f.Scope.Restart),
-			events.OfUpgrade(fresh.Status, next.Group),
-			requests.Events(server.Of(fresh), next),
+			events.OfGroup(stored.Status, next.Group.Status, facts.Scope.Restart),
+			events.OfUpgrade(stored.Status, next.Group),
+			requests.Events(server.Of(stored), next),
 		)
-	})
+	}
+
+	return false, r.PatchStatus(ctx, facts.Group, stored, update, eventsOfChange)
 }
 
 // fillStatus updates the group's status from the facts.
-func fillStatus(f status.GroupFacts, g *v1alpha1.SQLServerAvailabilityGroup) {
-	f.Fill(&g.Status)
-	requests.Facts{Scope: f.Scope, Report: f.Report, Backup: f.Backups.Answer, Now: f.Now}.Fill(server.Of(g))
-	encryption.Fill(f.Scope.Encryption, server.Of(g), f.Now)
-	f.Scope.Directory.Fill(server.Of(g), f.Now)
-	server.Of(g).NoteProblems(f.Now)
+func fillStatus(facts status.GroupFacts, group *v1alpha1.SQLServerAvailabilityGroup) {
+	facts.Fill(&group.Status)
+	requests.Facts{
+		Scope:  facts.Scope,
+		Report: facts.Report,
+		Backup: facts.Backups.Answer,
+		Now:    facts.Now,
+	}.Fill(server.Of(group))
+	encryption.Fill(facts.Scope.Encryption, server.Of(group), facts.Now)
+	facts.Scope.Directory.Fill(server.Of(group), facts.Now)
+	server.Of(group).NoteProblems(facts.Now)
 }
 
+// withStatus returns a copy of the group that has the given status.
 func withStatus(
-	g *v1alpha1.SQLServerAvailabilityGroup,
-	s v1alpha1.SQLServerAvailabilityGroupStatus,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	newStatus v1alpha1.SQLServerAvailabilityGroupStatus,
 ) *v1alpha1.SQLServerAvailabilityGroup {
-	c := g.DeepCopy()
-	s.DeepCopyInto(&c.Status)
+	result := group.DeepCopy()
+	newStatus.DeepCopyInto(&result.Status)
 
-	return c
+	return result
 }
 
 // leaseChangesExceptRenewals passes all events of a Lease except renewals, which occur every two seconds.
 func leaseChangesExceptRenewals() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		before, ok1 := e.ObjectOld.(*coordinationv1.Lease)
-		after, ok2 := e.ObjectNew.(*coordinationv1.Lease)
-		if !ok1 || !ok2 {
+		before, oldIsLease := e.ObjectOld.(*coordinationv1.Lease)
+		after, newIsLease := e.ObjectNew.(*coordinationv1.Lease)
+		if !oldIsLease || !newIsLease {
 			return true
 		}
 
-		b := before.Spec.DeepCopy()
-		a := after.Spec.DeepCopy()
-		b.RenewTime = nil
-		a.RenewTime = nil
-		b.AcquireTime = nil
-		a.AcquireTime = nil
+		sameSpec := equality.Semantic.DeepEqual(specWithoutTimes(before), specWithoutTimes(after))
 
-		return !equality.Semantic.DeepEqual(b, a) || !kubestore.SameAnnotations(before, after)
+		return !sameSpec || !kubestore.SameAnnotations(before, after)
 	}}
 }
 
-// idleStatusChanges passes the changes of a resting group's status. Another reconciler may have written what its conditions
-// depend on, or the last pass may have compared its findings with a cache that was behind.
+// specWithoutTimes returns a copy of the Lease's spec without the times that a renewal changes.
+func specWithoutTimes(lease *coordinationv1.Lease) *coordinationv1.LeaseSpec {
+	spec := lease.Spec.DeepCopy()
+	spec.RenewTime = nil
+	spec.AcquireTime = nil
+
+	return spec
+}
+
+// idleStatusChanges passes the updates of an idle group, including those of its status. Such a group needs a pass
+// because another reconciler may have written what its conditions depend on, or because the last pass may have compared
+// its findings with a stale cache.
 func (r *Reconciler) idleStatusChanges() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		return r.Scheduler.Calm(ag.Key(client.ObjectKeyFromObject(e.ObjectNew)))
@@ -316,11 +349,11 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		return err
 	}
 
-	b := r.Watch(mgr, "availabilitygroup", &v1alpha1.SQLServerAvailabilityGroup{}, v1alpha1.ComponentAG).
+	watches := r.Watch(mgr, "availabilitygroup", &v1alpha1.SQLServerAvailabilityGroup{}, v1alpha1.ComponentAG).
 		Owns(&policyv1.PodDisruptionBudget{}).
 		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseChangesExceptRenewals()))
 	if r.Scheduler != nil {
-		b = b.WatchesRawSource(r.Scheduler).
+		watches = watches.WatchesRawSource(r.Scheduler).
 			Watches(&v1alpha1.SQLServerAvailabilityGroup{}, scheduler.Arrivals()).
 			Watches(
 				&v1alpha1.SQLServerAvailabilityGroup{},
@@ -329,5 +362,5 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			)
 	}
 
-	return b.Complete(r)
+	return watches.Complete(r)
 }

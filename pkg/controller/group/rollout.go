@@ -17,19 +17,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// whyPrimaryNeedsRestartRequest returns why the primary's pod is not replaced without a person's request, with the commands to run. It
-// returns "" if the pod can be replaced automatically.
-func whyPrimaryNeedsRestartRequest(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
-	why := g.RestartsInPlace(primary)
+// whyPrimaryNeedsRestartRequest returns why the primary's pod is not replaced without a person's request, with the
+// commands to run. It returns "" if the pod can be replaced automatically.
+func whyPrimaryNeedsRestartRequest(group *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
+	why := group.RestartsInPlace(primary)
 	if why == "" || primary == "" {
 		return ""
 	}
 
 	text := fmt.Sprintf("no replica takes over from primary %s automatically: %s. "+
 		"To restart it, which stops writes until SQL Server is back: %s",
-		primary, why, advice.For(g.Namespace, g.Name).RestartReplica(primary))
-	if to := g.SynchronousReplica(primary); to != "" {
-		text += ". To move the primary first: " + advice.For(g.Namespace, g.Name).FailoverTo(to)
+		primary, why, advice.For(group.Namespace, group.Name).RestartReplica(primary))
+	if target := group.SynchronousReplica(primary); target != "" {
+		text += ". To move the primary first: " + advice.For(group.Namespace, group.Name).FailoverTo(target)
 	}
 
 	return text
@@ -42,104 +42,142 @@ func (r *Reconciler) advanceRollout(
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	report *agops.Report,
 ) error {
-	manager := func(name string) ag.ManagerStatus {
+	managerStatusOf := func(name string) ag.ManagerStatus {
 		if report == nil || report.Snapshot.Find(name) == nil {
 			return ag.ManagerStatus{}
 		}
 
 		return report.Snapshot.Find(name).Manager
 	}
-	sc.RefuseRestartThatLosesFiles(manager)
+	sc.RefuseRestartThatLosesFiles(managerStatusOf)
 
-	outdated := sc.SparingFiles(sc.Replaceable(), manager)
+	outdated := sc.SparingFiles(sc.Replaceable(), managerStatusOf)
 	if len(sc.Outdated) == 0 || sc.PauseAsked || sc.Fatal {
 		return nil
 	}
 
-	f := status.GroupFacts{Group: group, Scope: sc, Report: report}
-	if !f.Initialized() {
-		// Until the group is initialized, an outdated pod that is not ready is replaced without the usual order.
-		for _, name := range outdated {
-			if pod := sc.Pods[name]; pod != nil &&
-				pod.DeletionTimestamp == nil &&
-				!workload.Ready(pod) &&
-				!r.Phases.FirstStart(sc, pod) {
-				if held, err := r.Phases.Holds(ctx, sc, pod, report.Snapshot.Find(name)); held {
-					return err
-				}
+	facts := status.GroupFacts{Group: group, Scope: sc, Report: report}
+	if !facts.Initialized() {
+		return r.replaceFirstUnready(ctx, sc, outdated, report)
+	}
 
-				return r.Phases.Replace(ctx, sc, pod)
-			}
+	rollout := rolloutFacts(facts, outdated)
+	upgrade := upgradeFacts(facts)
+
+	return r.replaceNext(ctx, sc, upgrade.Apply(rollout, sc.Outdated), facts)
+}
+
+// replaceFirstUnready replaces the first outdated pod that is not ready, unless its server is starting for the first
+// time. It is the rollout of a group that is not initialized, where the usual order does not apply.
+func (r *Reconciler) replaceFirstUnready(
+	ctx context.Context,
+	sc *scope.Scope,
+	outdated []string,
+	report *agops.Report,
+) error {
+	for _, name := range outdated {
+		pod := sc.Pods[name]
+		if pod == nil || pod.DeletionTimestamp != nil {
+			continue
 		}
 
-		return nil
+		if workload.Ready(pod) || r.Phases.FirstStart(sc, pod) {
+			continue
+		}
+
+		if mustWait, err := r.Phases.Holds(ctx, sc, pod, report.Snapshot.Find(name)); mustWait {
+			return err
+		}
+
+		return r.Phases.Replace(ctx, sc, pod)
 	}
 
-	facts := workload.RolloutFacts{
+	return nil
+}
+
+// rolloutFacts returns what package workload needs to choose the next pod among the outdated ones.
+func rolloutFacts(facts status.GroupFacts, outdated []string) workload.RolloutFacts {
+	sc := facts.Scope
+
+	rollout := workload.RolloutFacts{
 		Replicas:   sc.Server.Replicas,
 		Outdated:   outdated,
-		Busy:       whyRolloutMustWait(f),
-		Recovering: len(report.Memory.Recoveries) > 0,
-		Holder:     f.Holder(),
-		Successor:  report.Decision.Successor,
-		Alone:      countDataReplicas(report.Snapshot) == 1,
-		InPlace:    whyPrimaryNeedsRestartRequest(group, f.Holder()),
-		Allowed:    slices.Contains(sc.Restarts, f.Holder()),
+		Busy:       whyRolloutMustWait(facts),
+		Recovering: len(facts.Report.Memory.Recoveries) > 0,
+		Holder:     facts.Holder(),
+		Successor:  facts.Report.Decision.Successor,
+		Alone:      countDataReplicas(facts.Report.Snapshot) == 1,
+		InPlace:    whyPrimaryNeedsRestartRequest(facts.Group, facts.Holder()),
+		Allowed:    slices.Contains(sc.Restarts, facts.Holder()),
+		Unhealthy:  withStartFailure(facts.Unhealthy(), sc),
 	}
-	facts.Unhealthy = withStartFailure(f.Unhealthy(), sc)
 	if sc.Restart != nil {
-		facts.Ordered = sc.Restart.Target
+		rollout.Ordered = sc.Restart.Target
 	}
 
 	for _, name := range sc.Server.Replicas {
 		if pod := sc.Pods[name]; pod != nil && !workload.Ready(pod) {
-			facts.Broken = append(facts.Broken, name)
+			rollout.Broken = append(rollout.Broken, name)
 		}
 	}
 
+	return rollout
+}
+
+// upgradeFacts returns what package images needs to adapt the rollout to a change of the image.
+func upgradeFacts(facts status.GroupFacts) images.Upgrade {
 	upgrade := images.Upgrade{
-		Group:     group,
-		Image:     sc.Image.Image,
+		Group:     facts.Group,
+		Image:     facts.Scope.Image.Image,
 		Images:    map[string]string{},
-		Snapshot:  report.Snapshot,
-		Operation: f.Operation() != nil,
+		Snapshot:  facts.Report.Snapshot,
+		Operation: facts.Operation() != nil,
 	}
-	for name, pod := range sc.Pods {
+	for name, pod := range facts.Scope.Pods {
 		upgrade.Images[name] = images.Of(pod)
 		if workload.Diagnose(pod) != nil {
 			upgrade.Failing = append(upgrade.Failing, name)
 		}
 	}
 
-	return r.replaceNext(ctx, sc, upgrade.Apply(facts, sc.Outdated), f)
+	return upgrade
 }
 
-// replaceNext replaces the pod whose turn it is, unless running work keeps it. One that is kept while it is not ready
-// does not hold up others that are not ready, or that a person has named.
+// replaceNext replaces the pod whose turn it is, unless that would interrupt running work, such as a backup. If the pod
+// that must wait is not ready, the turn passes to another pod that is not ready, or that a restart request names.
 func (r *Reconciler) replaceNext(
 	ctx context.Context,
 	sc *scope.Scope,
-	facts workload.RolloutFacts,
-	f status.GroupFacts,
+	rollout workload.RolloutFacts,
+	facts status.GroupFacts,
 ) error {
-	next, waits := workload.NextRollout(facts)
-	sc.Waits = cmp.Or(waits, sc.Waits)
-	for sc.Pods[next] != nil && !slices.Contains(facts.Stranded, next) { // commits may be waiting for a stranded one
-		held, err := r.Phases.Holds(ctx, sc, sc.Pods[next], f.Report.Snapshot.Find(next))
-		if !held {
+	next, whyNone := workload.NextRollout(rollout)
+	if whyNone != "" {
+		sc.Waits = whyNone
+	}
+
+	for sc.Pods[next] != nil {
+		// A stranded replica does not wait for its work, because commits may be waiting for that replica.
+		if slices.Contains(rollout.Stranded, next) {
 			break
 		}
 
-		i := slices.Index(facts.Broken, next)
+		mustWait, err := r.Phases.Holds(ctx, sc, sc.Pods[next], facts.Report.Snapshot.Find(next))
+		if !mustWait {
+			break
+		}
+
+		i := slices.Index(rollout.Broken, next)
 		if i < 0 || err != nil {
 			return err
 		}
 
-		facts.Broken = slices.Delete(facts.Broken, i, i+1)
-		next, _ = workload.NextRollout(facts)
+		// Choose again, as if this pod were ready.
+		rollout.Broken = slices.Delete(rollout.Broken, i, i+1)
+		next, _ = workload.NextRollout(rollout)
 	}
 
-	if why := r.switchoverWaits.whyPrimaryWaits(f, next, facts.Ordered); why != "" {
+	if why := r.switchoverWaits.whyPrimaryWaits(facts, next, rollout.Ordered); why != "" {
 		next = ""
 		sc.Waits = why
 	}
@@ -152,70 +190,87 @@ func (r *Reconciler) replaceNext(
 	return r.Phases.Replace(ctx, sc, sc.Pods[next])
 }
 
-// withStartFailure adds to the reason for which the group is unhealthy why a server does not start, if one does not.
+// withStartFailure extends unhealthy, the reason why the group is unhealthy, with the first problem of a server that
+// does not start. An empty reason stays empty.
 func withStartFailure(unhealthy string, sc *scope.Scope) string {
-	for _, p := range sc.Problems {
-		if unhealthy != "" && p.Reason == v1alpha1.ReasonServerDoesNotStart {
-			return unhealthy + ". " + p.Replica + ": " + p.Message
+	for _, problem := range sc.Problems {
+		if unhealthy != "" && problem.Reason == v1alpha1.ReasonServerDoesNotStart {
+			return unhealthy + ". " + problem.Replica + ": " + problem.Message
 		}
 	}
 
 	return unhealthy
 }
 
-// whyRolloutMustWait returns why no pod can be replaced now, or "": an operation is in progress, a pod is missing, stopping or
-// unchecked, or the engine has just executed an action.
-func whyRolloutMustWait(f status.GroupFacts) string {
-	if op := f.Operation(); op != nil {
+// whyRolloutMustWait returns why no pod can be replaced now, or "": an operation is in progress, a pod is missing,
+// stopping or unchecked, or the engine has just executed an action.
+func whyRolloutMustWait(facts status.GroupFacts) string {
+	if op := facts.Operation(); op != nil {
 		return fmt.Sprintf("a %s to %s is in progress", status.OperationName(op.Kind), cmp.Or(op.Target, "unknown"))
 	}
 
-	for _, name := range f.Scope.Server.Replicas {
-		switch p := f.Scope.Pods[name]; {
-		case p == nil:
+	report := facts.Report
+
+	for _, name := range facts.Scope.Server.Replicas {
+		pod := facts.Scope.Pods[name]
+		if pod == nil {
 			return name + " has no pod"
-		case p.DeletionTimestamp != nil:
+		}
+
+		if pod.DeletionTimestamp != nil {
 			return name + " is stopping"
 		}
 
-		if r := f.Report.Snapshot.Find(name); r != nil && r.Pod.Exists && r.Pod.UID != string(f.Scope.Pods[name].UID) {
+		observed := report.Snapshot.Find(name)
+		if observed != nil && observed.Pod.Exists && observed.Pod.UID != string(pod.UID) {
 			return "the new pod of " + name + " was not checked yet"
 		}
 	}
 
-	if t := f.Report.Memory.Rotation.Trial; t.Running(f.Report.Authority.Epoch, f.Report.Now) {
-		return "the new endpoint certificate of " + t.Replica + " is being tested"
+	if trial := report.Memory.Rotation.Trial; trial.Running(report.Authority.Epoch, report.Now) {
+		return "the new endpoint certificate of " + trial.Replica + " is being tested"
 	}
 
-	if f.Scope.Drained(f.Holder()) && f.Report.Decision.PrimaryStays == "" && f.Unhealthy() == "" {
+	if facts.Scope.Drained(facts.Holder()) && report.Decision.PrimaryStays == "" && facts.Unhealthy() == "" {
 		return "the primary is about to leave a node that is being drained"
 	}
 
-	if len(f.Report.Outcomes) > 0 {
+	if len(report.Outcomes) > 0 {
 		return "the last change has not taken effect yet"
 	}
 
-	return cmp.Or(whyRemovalDelaysRollout(f.Report), whyOldManagerDelaysRollout(f))
+	return cmp.Or(whyRemovalDelaysRollout(report), whyOldManagerDelaysRollout(facts))
 }
 
 // commitExclusionPeriod is how long an instance manager of release 0.2.0 leaves a secondary out of the commit rule
 // after its stop.
 const commitExclusionPeriod = time.Minute
 
-// whyOldManagerDelaysRollout returns why the next secondary must not stop yet under such a primary, or "": commits would
-// wait for neither.
-func whyOldManagerDelaysRollout(f status.GroupFacts) string {
-	p := f.Report.Snapshot.Find(f.Holder())
-	if p == nil || p.Manager.Level < ag.LevelTasks || p.Manager.Level >= ag.LevelDayTwo {
+// whyOldManagerDelaysRollout returns why the next secondary must not stop yet, or "". If the primary has an instance
+// manager of release 0.2.0, commits do not wait for a secondary that has just restarted. If another secondary stopped
+// during that time, commits would wait for neither.
+func whyOldManagerDelaysRollout(facts status.GroupFacts) string {
+	primary := facts.Report.Snapshot.Find(facts.Holder())
+	if primary == nil {
 		return ""
 	}
 
-	for _, name := range f.Scope.Server.Replicas {
-		more := slices.ContainsFunc(f.Scope.Outdated, func(other string) bool {
-			return other != p.Name && other != name
+	hasOldManager := primary.Manager.Level >= ag.LevelTasks && primary.Manager.Level < ag.LevelDayTwo
+	if !hasOldManager {
+		return ""
+	}
+
+	for _, name := range facts.Scope.Server.Replicas {
+		anotherSecondaryIsOutdated := slices.ContainsFunc(facts.Scope.Outdated, func(other string) bool {
+			return other != primary.Name && other != name
 		})
-		if more && name != p.Name && f.Report.Now.Sub(f.Scope.Pods[name].CreationTimestamp.Time) < commitExclusionPeriod {
-			return "the older instance manager of " + p.Name + " counts " + name +
+		if name == primary.Name || !anotherSecondaryIsOutdated {
+			continue
+		}
+
+		podAge := facts.Report.Now.Sub(facts.Scope.Pods[name].CreationTimestamp.Time)
+		if podAge < commitExclusionPeriod {
+			return "the older instance manager of " + primary.Name + " counts " + name +
 				" for commits only a minute after its restart"
 		}
 	}
@@ -223,13 +278,13 @@ func whyOldManagerDelaysRollout(f status.GroupFacts) string {
 	return ""
 }
 
-func countDataReplicas(s ag.Snapshot) int {
-	n := 0
-	for _, r := range s.Replicas {
-		if r.Mode != ag.ModeConfigurationOnly {
-			n++
+func countDataReplicas(snapshot ag.Snapshot) int {
+	count := 0
+	for _, replica := range snapshot.Replicas {
+		if replica.Mode != ag.ModeConfigurationOnly {
+			count++
 		}
 	}
 
-	return n
+	return count
 }

@@ -18,6 +18,7 @@ const brokenRouteRecheck = 250 * time.Millisecond
 // routes records, by group, the result of the last check of the route from the write Service to the primary.
 type routes struct{ seen sync.Map }
 
+// routeState is the result of the last check of one group's route.
 type routeState struct {
 	// versions holds the resourceVersions of the Service and the pod when the EndpointSlices last contained the pod.
 	// The slices are not read again until one of them changes.
@@ -30,52 +31,58 @@ func (r *routes) forgetGroup(group types.UID) { r.seen.Delete(group) }
 
 // checkRoute returns why the write Service does not route to the primary. It returns nil if it does, or
 // if no primary is up.
-func (r *Reconciler) checkRoute(ctx context.Context, f status.GroupFacts) *status.CutOff {
-	if w := f.Writes(); w.Down() || !w.PrimaryUp() || !f.Initialized() {
-		r.routes.forgetGroup(f.Group.UID)
+func (r *Reconciler) checkRoute(ctx context.Context, facts status.GroupFacts) *status.CutOff {
+	uid := facts.Group.UID
+
+	if writes := facts.Writes(); writes.Down() || !writes.PrimaryUp() || !facts.Initialized() {
+		r.routes.forgetGroup(uid)
 		return nil
 	}
 
-	stored, _ := r.routes.seen.Load(f.Group.UID)
+	stored, _ := r.routes.seen.Load(uid)
+	state, _ := stored.(routeState)
 
-	seen, _ := stored.(routeState)
-	versions, v := r.checkWriteService(ctx, f, seen.versions)
-	if v == nil {
-		r.routes.seen.Store(f.Group.UID, routeState{versions: versions})
+	versions, fault := r.checkWriteService(ctx, facts, state.versions)
+	if fault == nil {
+		r.routes.seen.Store(uid, routeState{versions: versions})
 		return nil
 	}
 
-	if seen.brokenSince.IsZero() {
-		seen = routeState{brokenSince: f.Now}
-		r.routes.seen.Store(f.Group.UID, seen)
+	if state.brokenSince.IsZero() {
+		state = routeState{brokenSince: facts.Now}
+		r.routes.seen.Store(uid, state)
 	}
 
-	recent := f.Now.Sub(seen.brokenSince) < status.RouteGrace
+	// Kubernetes may still be updating a route that has broken recently.
+	recent := facts.Now.Sub(state.brokenSince) < status.RouteGrace
 	if recent {
-		f.Scope.Requeue(brokenRouteRecheck)
+		facts.Scope.Requeue(brokenRouteRecheck)
 	}
 
-	return &status.CutOff{Verdict: *v, Recent: recent}
+	return &status.CutOff{Verdict: *fault, Recent: recent}
 }
 
+// checkWriteService checks that the write Service selects the primary's pod, and that its EndpointSlices contain the
+// pod. It returns the fault or, without one, the resourceVersions of the Service and the pod. If these equal
+// checkedVersions, the result of the last successful check, it does not read the EndpointSlices.
 func (r *Reconciler) checkWriteService(
 	ctx context.Context,
-	f status.GroupFacts,
-	known string,
-) (versions string, cut *status.Verdict) {
-	name := f.Group.ListenerName()
-	pod := f.Scope.Pods[f.Holder()]
+	facts status.GroupFacts,
+	checkedVersions string,
+) (versions string, fault *status.Verdict) {
+	name := facts.Group.ListenerName()
+	pod := facts.Scope.Pods[facts.Holder()]
 	if pod == nil {
-		return "", status.NotRouted(name, f.Holder(), "the replica has no pod")
+		return "", status.NotRouted(name, facts.Holder(), "the replica has no pod")
 	}
 
 	service, err := r.ReadService(ctx, pod.Namespace, name)
-	if cut := status.CheckSelector(name, service, err, pod); cut != nil {
-		return "", cut
+	if fault := status.CheckSelector(name, service, err, pod); fault != nil {
+		return "", fault
 	}
 
 	versions = service.ResourceVersion + "/" + pod.ResourceVersion
-	if versions == known {
+	if versions == checkedVersions {
 		return versions, nil
 	}
 

@@ -10,8 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
 )
 
-// retireRemovedReplicas deletes the pods and Secrets of removed replicas. The list in the status is no proof, because it can be lost:
-// the primary and the Lease must not know the replica either. report is nil if the engine's step has failed.
+// retireRemovedReplicas deletes the pods and Secrets of replicas that were removed from the group. The list of replicas
+// in the status can be lost, so a replica counts as gone only if neither the primary nor the Lease knows it. report is
+// nil if the engine's step has failed.
 func (r *Reconciler) retireRemovedReplicas(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -21,17 +22,19 @@ func (r *Reconciler) retireRemovedReplicas(
 	var errs []error
 	for ordinal := len(sc.Server.Replicas); ordinal < scaling.MaxReplicas; ordinal++ {
 		name := group.ReplicaName(ordinal)
-		errs = append(errs, r.Phases.Retire(ctx, sc, name, report != nil && report.Scaling().Gone(name)))
+		isGone := report != nil && report.Scaling().Gone(name)
+		errs = append(errs, r.Phases.Retire(ctx, sc, name, isGone))
 	}
 
 	return errors.Join(errs...)
 }
 
-// whyRemovalDelaysRollout returns why a rollout must wait for the removal of a replica, or "". A removal that is blocked holds nothing
-// up, because a new pod can be what it needs.
+// whyRemovalDelaysRollout returns why a rollout must wait for the removal of a replica, or "". A blocked removal does
+// not delay the rollout, because a new pod may be what unblocks the removal.
 func whyRemovalDelaysRollout(report *agops.Report) string {
-	if x := report.Scaling().Next(); x.Replica != "" && !x.Blocked && x.Step != scaling.SwitchOver {
-		return x.Replica + " is being removed"
+	removal := report.Scaling().Next()
+	if removal.Replica != "" && !removal.Blocked && removal.Step != scaling.SwitchOver {
+		return removal.Replica + " is being removed"
 	}
 
 	return ""

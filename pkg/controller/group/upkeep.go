@@ -25,8 +25,8 @@ import (
 // two steps of a failover.
 const upkeepTimeout = 200 * time.Millisecond
 
-// idleTimeoutFactor is how many times longer a pass waits that has found nothing to do. Otherwise a busy processor would keep
-// groups from resting, and so stay busy.
+// idleTimeoutFactor multiplies the wait for the upkeep if the engine has found nothing to do. A group becomes idle only
+// after a complete pass, so on a busy processor a short wait would keep all groups active, and the processor busy.
 const idleTimeoutFactor = 5
 
 // upkeeps runs the upkeep of each group, which is the work on its Kubernetes objects, in the background.
@@ -54,36 +54,38 @@ type upkeep struct {
 	last *upkeepResult
 }
 
-// upkeepResult is the result of one run.
+// upkeepResult is the result of one run of the upkeep.
 type upkeepResult struct {
 	group *v1alpha1.SQLServerAvailabilityGroup
 	scope *scope.Scope
 	err   error
 }
 
-// upkeepFunc runs one upkeep. It must call newest for the state of the servers just before it acts on that state.
+// upkeepFunc runs one upkeep. It must call latestReport for the state of the servers just before it acts on that state.
 type upkeepFunc func(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
-	newest func() *agops.Report,
+	latestReport func() *agops.Report,
 ) (*scope.Scope, error)
 
-// startAndWait starts an upkeep unless one is in progress. It returns the latest result, and whether this call produced it.
+// startAndWait starts an upkeep unless one is in progress, and waits a short time for the one that it has started. It
+// returns the group's latest result, or nil if there is none. fresh is true if this call has produced that result.
 func (u *upkeeps) startAndWait(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	report *agops.Report,
-	keep upkeepFunc,
+	run upkeepFunc,
 ) (last *upkeepResult, fresh bool) {
-	k, done := u.startUnlessRunning(ctx, group, report, keep)
+	state, done := u.startUnlessRunning(ctx, group, report, run)
 	if done != nil {
-		if patience := u.waitTimeout; patience > 0 {
-			if report != nil && idle.Judge(report, idle.DefaultInterval).For > 0 {
-				patience *= idleTimeoutFactor
+		if timeout := u.waitTimeout; timeout > 0 {
+			mayBecomeIdle := report != nil && idle.Judge(report, idle.DefaultInterval).For > 0
+			if mayBecomeIdle {
+				timeout *= idleTimeoutFactor
 			}
 
 			var cancel context.CancelFunc
-			ctx, cancel = context.WithTimeout(ctx, patience)
+			ctx, cancel = context.WithTimeout(ctx, timeout)
 			defer cancel()
 		}
 
@@ -96,76 +98,88 @@ func (u *upkeeps) startAndWait(
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
-	if k.last == nil || k.last.group.UID != group.UID {
+	// A result with another UID belongs to an earlier group of the same name.
+	if state.last == nil || state.last.group.UID != group.UID {
 		return nil, false
 	}
 
-	return k.last, k.last.group == group
+	// Each pass reads its own copy of the group, so the pointer identifies the pass.
+	return state.last, state.last.group == group
 }
 
-// startUnlessRunning starts an upkeep and returns a channel that is closed when it finishes. The channel is nil if none was started.
+// startUnlessRunning stores the engine's report and starts an upkeep in the background. It returns the state of the
+// group's upkeep, and a channel that is closed when the new run finishes. The channel is nil if no run was started.
 func (u *upkeeps) startUnlessRunning(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	report *agops.Report,
-	keep upkeepFunc,
+	run upkeepFunc,
 ) (*upkeep, <-chan struct{}) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	key := client.ObjectKeyFromObject(group)
 
 	if u.groups == nil {
 		u.groups = map[types.NamespacedName]*upkeep{}
 	}
 
+	key := client.ObjectKeyFromObject(group)
 	if u.groups[key] == nil {
 		u.groups[key] = &upkeep{}
 	}
 
-	k := u.groups[key]
-	k.report = report
-	if k.cancel != nil && !hasSameInput(k.group, group) {
-		k.cancel() // the spec or an annotation has changed; for example, the group may be paused now
+	state := u.groups[key]
+	state.report = report
+
+	isRunning := state.cancel != nil
+	if isRunning && !hasSameInput(state.group, group) {
+		state.cancel() // the spec or an annotation has changed; for example, the group may be paused now
 	}
 
-	if k.cancel != nil || u.stopped || leader.InDoubt(ctx) {
-		return k, nil
+	if isRunning || u.stopped || leader.InDoubt(ctx) {
+		return state, nil
 	}
 
+	// The run outlives the pass that starts it.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), kube.PassLimit)
-	k.group = group
-	k.cancel = cancel
+	state.group = group
+	state.cancel = cancel
+
+	latestReport := func() *agops.Report {
+		u.mu.Lock()
+		defer u.mu.Unlock()
+
+		return state.report
+	}
+
 	done := make(chan struct{})
 	u.running.Go(func() {
 		defer close(done)
 		defer cancel()
+
 		ctx, stop := leader.While(ctx)
 		defer stop()
-		result := runUpkeepSafely(ctx, group, keep, func() *agops.Report {
-			u.mu.Lock()
-			defer u.mu.Unlock()
 
-			return k.report
-		})
+		result := runUpkeepSafely(ctx, group, run, latestReport)
+
 		u.mu.Lock()
 		defer u.mu.Unlock()
 
-		k.cancel = nil
+		state.cancel = nil
 		if result != nil {
-			k.last = result
+			state.last = result
 		}
 	})
 
-	return k, done
+	return state, done
 }
 
-// runUpkeepSafely calls keep and logs its error. It returns nil if the run was canceled or panicked: a fault in one group
-// must not crash the process.
+// runUpkeepSafely calls run and logs its error. It returns nil if the run was canceled or has panicked: a fault in one
+// group must not crash the process.
 func runUpkeepSafely(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
-	keep upkeepFunc,
-	newest func() *agops.Report,
+	run upkeepFunc,
+	latestReport func() *agops.Report,
 ) *upkeepResult {
 	log := ctrl.LoggerFrom(ctx)
 	defer func() {
@@ -175,7 +189,7 @@ func runUpkeepSafely(
 		}
 	}()
 
-	sc, err := keep(ctx, group, newest)
+	sc, err := run(ctx, group, latestReport)
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return nil
 	}
@@ -187,6 +201,7 @@ func runUpkeepSafely(
 	return &upkeepResult{group: group, scope: sc, err: err}
 }
 
+// hasSameInput reports whether a and b are the same resource with the same spec and annotations.
 func hasSameInput(a, b *v1alpha1.SQLServerAvailabilityGroup) bool {
 	return a.UID == b.UID && a.Generation == b.Generation && maps.Equal(a.Annotations, b.Annotations)
 }
@@ -195,18 +210,18 @@ func hasSameInput(a, b *v1alpha1.SQLServerAvailabilityGroup) bool {
 func (u *upkeeps) forgetGroup(key types.NamespacedName) types.UID {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	k := u.groups[key]
+	state := u.groups[key]
 	delete(u.groups, key)
 
-	if k == nil || k.group == nil {
+	if state == nil || state.group == nil {
 		return ""
 	}
 
-	if k.cancel != nil {
-		k.cancel()
+	if state.cancel != nil {
+		state.cancel()
 	}
 
-	return k.group.UID
+	return state.group.UID
 }
 
 // Start blocks until ctx is done, then cancels all runs and waits for them. It implements manager.Runnable.
@@ -215,9 +230,9 @@ func (u *upkeeps) Start(ctx context.Context) error {
 	u.mu.Lock()
 
 	u.stopped = true
-	for _, k := range u.groups {
-		if k.cancel != nil {
-			k.cancel()
+	for _, state := range u.groups {
+		if state.cancel != nil {
+			state.cancel()
 		}
 	}
 

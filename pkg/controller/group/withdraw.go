@@ -23,32 +23,32 @@ const withdrawTimeout = 5 * time.Second
 func WithdrawAvailable(
 	ctx context.Context,
 	live client.Reader,
-	c client.StatusClient,
+	writer client.StatusClient,
 	key ag.Key,
-	w ag.Writes,
+	writes ag.Writes,
 	now time.Time,
 	unready ...ag.Readiness,
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, withdrawTimeout)
 	defer cancel()
 
-	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	if err := live.Get(ctx, client.ObjectKey{Namespace: key.Namespace, Name: key.Name}, g); err != nil {
+	group := &v1alpha1.SQLServerAvailabilityGroup{}
+	if err := live.Get(ctx, client.ObjectKey{Namespace: key.Namespace, Name: key.Name}, group); err != nil {
 		return err
 	}
 
-	if !meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionAvailable) {
+	if !meta.IsStatusConditionTrue(group.Status.Conditions, v1alpha1.ConditionAvailable) {
 		return nil
 	}
 
-	next := g.DeepCopy()
-	status.MarkDoubtful(&next.Status, w, now, unready...)
-	server.Of(next).NoteProblems(now)
+	updated := group.DeepCopy()
+	status.MarkDoubtful(&updated.Status, writes, now, unready...)
+	server.Of(updated).NoteProblems(now)
 
-	return c.Status().Patch(
+	return writer.Status().Patch(
 		ctx,
-		next,
-		client.MergeFromWithOptions(g, client.MergeFromWithOptimisticLock{}),
+		updated,
+		client.MergeFromWithOptions(group, client.MergeFromWithOptimisticLock{}),
 		client.FieldOwner(kube.FieldManager),
 	)
 }

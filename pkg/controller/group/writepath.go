@@ -37,13 +37,13 @@ type writePaths struct {
 	known map[types.UID]writePath // by group
 }
 
-// writePath is the state of one group: since when its primary has been labeled, when a Service was last nudged, and
-// whether the EndpointSlices route to that primary. A new operator process starts without it, and so checks once.
+// writePath is the state of the route to the primary of one group. A new operator process starts without it, and so
+// checks the route once.
 type writePath struct {
 	primary      types.UID // the UID of the primary's pod
-	labeledSince time.Time
-	nudgedAt     time.Time
-	routed       bool
+	labeledSince time.Time // when that pod was first seen with the role label
+	nudgedAt     time.Time // when a Service was last nudged
+	routed       bool      // whether the EndpointSlices route to that pod
 }
 
 // isNudgeDue reports whether the next nudge is due.
@@ -56,53 +56,59 @@ func (p writePath) isNudgeDue(now time.Time) bool {
 	return now.Sub(last) >= nudgeInterval
 }
 
-// followPrimary checks the write Services once and nudges those that lag. It returns no error: after a
-// failure it asks for another pass.
-func (r *Reconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
-	pod := labeledPrimaryPod(f)
-	if pod == nil || f.Scope.Paused {
+// followPrimary checks that the write Services route to the primary, and nudges those that lag by changing an
+// annotation, which makes Kubernetes update their EndpointSlices. After a failure it asks for another pass instead of
+// returning an error.
+func (r *Reconciler) followPrimary(ctx context.Context, facts status.GroupFacts) {
+	primary := labeledPrimaryPod(facts)
+	if primary == nil || facts.Scope.Paused {
 		return
 	}
 
-	p := r.writePaths.loadPath(f.Group.UID, pod.UID, f.Now)
-	if p.routed {
+	path := r.writePaths.loadPath(facts.Group.UID, primary.UID, facts.Now)
+	if path.routed {
 		return
 	}
 
 	defer func() {
-		r.writePaths.storePath(f.Group.UID, p)
+		r.writePaths.storePath(facts.Group.UID, path)
 
-		if !p.routed {
-			f.Scope.Requeue(scope.RouteRecheck)
+		if !path.routed {
+			facts.Scope.Requeue(scope.RouteRecheck)
 		}
 	}()
 
-	p.routed = true
-	due := p.isNudgeDue(f.Now)
-	for _, service := range f.Scope.Server.Services() {
+	path.routed = true // until a Service is found that lags
+	nudgeIsDue := path.isNudgeDue(facts.Now)
+
+	for _, service := range facts.Scope.Server.Services() {
 		if desired.LeadsTo(service) != v1alpha1.ServiceRolePrimary {
 			continue
 		}
 
-		follows, err := r.needsNoNudge(ctx, f.Group, service, pod.Name)
-		p.routed = p.routed && follows
-		if follows || err != nil || !due {
+		upToDate, err := r.needsNoNudge(ctx, facts.Group, service, primary.Name)
+		if upToDate {
 			continue
 		}
 
-		patch := fmt.Sprintf(
-			`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationNudged, f.Now.UTC().Format(time.RFC3339),
-		)
-		if err := r.Patch(
-			ctx, service, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner(kube.FieldManager),
-		); err == nil {
-			p.nudgedAt = f.Now
+		path.routed = false
+
+		if err != nil || !nudgeIsDue {
+			continue
+		}
+
+		timestamp := facts.Now.UTC().Format(time.RFC3339)
+		body := fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationNudged, timestamp)
+
+		patch := client.RawPatch(types.MergePatchType, []byte(body))
+		if err := r.Patch(ctx, service, patch, client.FieldOwner(kube.FieldManager)); err == nil {
+			path.nudgedAt = facts.Now
 		}
 	}
 }
 
-// needsNoNudge reports whether a write Service needs no nudge: it routes to the primary only, or the operator does not own
-// it or cannot check it.
+// needsNoNudge reports whether a write Service needs no nudge: it routes to the primary only, or the operator does not
+// own it or cannot check it.
 func (r *Reconciler) needsNoNudge(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -117,22 +123,22 @@ func (r *Reconciler) needsNoNudge(
 		return true, nil // the Service has another owner, which the network phase reports
 	}
 
-	leads, err := r.PodsBehind(ctx, group.Namespace, service.Name)
+	routedPods, err := r.PodsBehind(ctx, group.Namespace, service.Name)
 	if apierrors.IsForbidden(err) {
 		return true, nil // without the right to read EndpointSlices, a retry cannot succeed
 	}
 
-	return err == nil && slices.Equal(leads, []string{primary}), err
+	return err == nil && slices.Equal(routedPods, []string{primary}), err
 }
 
 // labeledPrimaryPod returns the primary's pod if it is up and has the role label that the write Service
 // selects, and otherwise nil.
-func labeledPrimaryPod(f status.GroupFacts) *corev1.Pod {
-	if !f.Writes().PrimaryUp() {
+func labeledPrimaryPod(facts status.GroupFacts) *corev1.Pod {
+	if !facts.Writes().PrimaryUp() {
 		return nil
 	}
 
-	pod := f.Scope.Pods[f.Holder()]
+	pod := facts.Scope.Pods[facts.Holder()]
 	if pod == nil || pod.Labels[v1alpha1.LabelRole] != v1alpha1.RolePrimary {
 		return nil
 	}
@@ -140,6 +146,7 @@ func labeledPrimaryPod(f status.GroupFacts) *corev1.Pod {
 	return pod
 }
 
+// loadPath returns the stored state of the group's route, or a new state if the primary's pod has changed.
 func (w *writePaths) loadPath(group, primary types.UID, now time.Time) writePath {
 	w.mu.Lock()
 	defer w.mu.Unlock()
