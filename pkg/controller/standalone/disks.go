@@ -18,19 +18,27 @@ func hasAutomaticGrowth(i *v1alpha1.SQLServerInstance) bool {
 	return slices.ContainsFunc(i.Spec.Storage.AllVolumes(), func(v v1alpha1.Volume) bool { return v.MaxSize != nil })
 }
 
-// measureVolumes returns the use of the volumes before the phases run, if their size depends on it.
-func (r *Reconciler) measureVolumes(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.Snapshot {
-	pod := &corev1.Pod{}
-	if !hasAutomaticGrowth(i) ||
-		r.Get(ctx, client.ObjectKey{Namespace: i.Namespace, Name: i.ReplicaName()}, pod) != nil ||
-		!metav1.IsControlledBy(pod, i) {
+// measureVolumes asks the instance manager how full the volumes are, so that the phases can expand them. It returns an
+// empty snapshot if no volume grows automatically, or if the instance has no pod.
+func (r *Reconciler) measureVolumes(
+	ctx context.Context,
+	sc *scope.Scope,
+	instance *v1alpha1.SQLServerInstance,
+) ag.Snapshot {
+	if !hasAutomaticGrowth(instance) {
 		return ag.Snapshot{}
 	}
 
-	m, responds := r.fetchManagerStatus(ctx, sc, i, pod)
+	pod := &corev1.Pod{}
+	key := client.ObjectKey{Namespace: instance.Namespace, Name: instance.ReplicaName()}
+	if r.Get(ctx, key, pod) != nil || !metav1.IsControlledBy(pod, instance) {
+		return ag.Snapshot{}
+	}
+
+	manager, responds := r.fetchManagerStatus(ctx, sc, instance, pod)
 	if !responds {
 		sc.Requeue(scope.InputRecheck) // a container on a full volume may run for moments only
 	}
 
-	return ag.Snapshot{Replicas: []ag.Replica{{Name: pod.Name, Manager: m}}}
+	return ag.Snapshot{Replicas: []ag.Replica{{Name: pod.Name, Manager: manager}}}
 }

@@ -21,7 +21,8 @@ const managerTimeout = 3 * time.Second
 // settingsRecheck is the longest time until the status shows that a person has changed one of spec.serverSettings.
 const settingsRecheck = 30 * time.Second
 
-// databaseStateRecheck is the pause between two passes while a database is not online. No event announces that it has opened.
+// databaseStateRecheck is the pause between two passes while a database is not online. No event announces
+// that it has opened.
 const databaseStateRecheck = 15 * time.Second
 
 // ManagerFunc asks the instance manager in a pod for its status.
@@ -32,58 +33,72 @@ type ManagerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Po
 const firstReadingsPeriod = 3 * time.Minute
 
 // observeManager returns the status of the instance manager, and records the problems that it reports in the scope. A
-// manager that does not respond adds no problems.
-func (r *Reconciler) observeManager(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.ManagerStatus {
-	pod := sc.Pods[i.ReplicaName()]
+// manager that does not respond adds no problems. No event announces a change inside the server, so observeManager also
+// asks for another pass whenever it expects one.
+func (r *Reconciler) observeManager(
+	ctx context.Context,
+	sc *scope.Scope,
+	instance *v1alpha1.SQLServerInstance,
+) ag.ManagerStatus {
+	pod := sc.Pods[instance.ReplicaName()]
 
-	m, responds := r.fetchManagerStatus(ctx, sc, i, pod)
+	manager, responds := r.fetchManagerStatus(ctx, sc, instance, pod)
 	if !responds {
-		return m
+		return manager
 	}
 
-	sc.Requeue(disks.Recheck(m, hasAutomaticGrowth(i)))
-	sc.NoteManager(pod.Name, m)
+	sc.Requeue(disks.Recheck(manager, hasAutomaticGrowth(instance)))
+	sc.NoteManager(pod.Name, manager)
 
-	switch digest := config.OptionsDigest(i.Spec.ServerSettings); { // no event announces what happens to the settings
-	case m.Settings != nil && m.Settings.Digest != digest:
+	wantedSettings := config.OptionsDigest(instance.Spec.ServerSettings)
+	switch {
+	case manager.Settings != nil && manager.Settings.Digest != wantedSettings: // they are not applied yet
 		sc.Requeue(scope.InputRecheck)
-	case digest != "":
+	case wantedSettings != "": // a person may change them in the server
 		sc.Requeue(settingsRecheck)
 	}
 
-	if len(m.NotOnline) > 0 {
+	if len(manager.NotOnline) > 0 {
 		sc.Requeue(databaseStateRecheck)
 	}
 
-	if (m.Backups == nil || m.Users == nil || (m.Archive != nil && !m.Archive.Known)) &&
-		m.StartedAgo < firstReadingsPeriod {
+	archiveIsUnread := manager.Archive != nil && !manager.Archive.Known
+	lacksFirstReadings := manager.Backups == nil || manager.Users == nil || archiveIsUnread
+	if lacksFirstReadings && manager.StartedAgo < firstReadingsPeriod {
 		sc.Requeue(scope.InputRecheck)
 	}
 
-	return m
+	return manager
 }
 
-// fetchManagerStatus asks the instance manager in a pod, which may be nil.
+// fetchManagerStatus asks the instance manager in a pod for its status. The pod may be nil.
 func (r *Reconciler) fetchManagerStatus(
 	ctx context.Context,
 	sc *scope.Scope,
-	i *v1alpha1.SQLServerInstance,
+	instance *v1alpha1.SQLServerInstance,
 	pod *corev1.Pod,
-) (m ag.ManagerStatus, responds bool) {
-	if r.Manager == nil || pod == nil || !workload.Runs(pod) || pod.Status.PodIP == "" {
+) (manager ag.ManagerStatus, responds bool) {
+	if r.Manager == nil || pod == nil || !runsWithAddress(pod) {
 		return ag.ManagerStatus{}, false
 	}
 
-	limit := managerTimeout
-	if len(sc.NodesDown) > 0 { // the wait would lengthen a move
-		limit = time.Second
+	timeout := managerTimeout
+	if len(sc.NodesDown) > 0 { // a long wait would delay the move to another node
+		timeout = time.Second
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	m, err := r.Manager(ctx, ag.Key{Namespace: i.Namespace, Name: i.Name}, pod.Name, addressOf(sc, pod))
 
-	return m, err == nil
+	key := ag.Key{Namespace: instance.Namespace, Name: instance.Name}
+	manager, err := r.Manager(ctx, key, pod.Name, addressOf(sc, pod))
+
+	return manager, err == nil
+}
+
+// runsWithAddress reports whether the pod runs and has an IP address at which it can be queried.
+func runsWithAddress(pod *corev1.Pod) bool {
+	return workload.Runs(pod) && pod.Status.PodIP != ""
 }
 
 func addressOf(sc *scope.Scope, pod *corev1.Pod) ag.Pod {
@@ -97,8 +112,8 @@ func addressOf(sc *scope.Scope, pod *corev1.Pod) ag.Pod {
 }
 
 // backupView presents the instance's server as a primary without secondaries.
-func backupView(sc *scope.Scope, m ag.ManagerStatus) backups.View {
-	server := ag.Replica{Name: sc.Server.Instance.ReplicaName(), Manager: m}
+func backupView(sc *scope.Scope, manager ag.ManagerStatus) backups.View {
+	server := ag.Replica{Name: sc.Server.Instance.ReplicaName(), Manager: manager}
 	if pod := sc.Pods[server.Name]; pod != nil {
 		server.Pod = addressOf(sc, pod)
 	}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
@@ -46,32 +47,66 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	instance := &v1alpha1.SQLServerInstance{}
 	switch err := r.Get(ctx, req.NamespacedName, instance); {
 	case apierrors.IsNotFound(err), err == nil && instance.DeletionTimestamp != nil:
-		r.Phases.Secrets.Forget(desired.KindInstance, req.NamespacedName)
-		r.Phases.Backups.Forget(desired.KindInstance, req.NamespacedName)
-		r.Metrics.ObserveInstance(req.NamespacedName, nil)
-		r.Metrics.ObserveIntegrity(req.NamespacedName, nil)
-		r.Metrics.ObserveCertificates(req.NamespacedName, nil)
-		r.Metrics.ObserveBackups(desired.KindInstance, req.NamespacedName, nil)
-
+		r.forgetInstance(req.NamespacedName)
 		return ctrl.Result{}, nil
 	case err != nil:
 		return ctrl.Result{}, err
 	}
 
 	sc := scope.New(desired.For(instance), instance)
+	manager, err := r.reconcileObjects(ctx, sc, instance)
+
+	facts := r.collectFacts(ctx, sc, instance, manager, err)
+	r.Metrics.ObserveBackups(desired.KindInstance, req.NamespacedName, facts.Backups.Failing)
+	writeErr := r.writeStatus(ctx, facts)
+
+	updated := instance.DeepCopy()
+	fillStatus(facts, updated)
+
+	if !instance.IsRestoreTest() { // the instance of a restore test must raise no alert
+		r.Metrics.ObserveInstance(req.NamespacedName, updated.Status.Conditions)
+		r.Metrics.ObserveIntegrity(req.NamespacedName, updated.Status.Integrity)
+		r.Metrics.ObserveCertificates(req.NamespacedName, updated.Status.Certificates)
+	}
+
+	if err = kube.IgnoreCanceled(ctx, errors.Join(err, writeErr)); err != nil {
+		return ctrl.Result{}, err
+	}
+
+	return ctrl.Result{RequeueAfter: sc.RequeueAfter}, nil
+}
+
+// forgetInstance drops the in-memory state and the metrics of a deleted instance.
+func (r *Reconciler) forgetInstance(key client.ObjectKey) {
+	r.Phases.Secrets.Forget(desired.KindInstance, key)
+	r.Phases.Backups.Forget(desired.KindInstance, key)
+	r.Metrics.ObserveInstance(key, nil)
+	r.Metrics.ObserveIntegrity(key, nil)
+	r.Metrics.ObserveCertificates(key, nil)
+	r.Metrics.ObserveBackups(desired.KindInstance, key, nil)
+}
+
+// reconcileObjects runs the phases, replaces an outdated pod, and advances the work that depends on the instance
+// manager's status. It returns that status even together with an error.
+func (r *Reconciler) reconcileObjects(
+	ctx context.Context,
+	sc *scope.Scope,
+	instance *v1alpha1.SQLServerInstance,
+) (ag.ManagerStatus, error) {
 	now := r.Clock.Now()
 	sc.Requeue(maxPassInterval)
 
-	if atRest := instance.Status.Phase == v1alpha1.PhaseStandby &&
-		instance.Annotations[v1alpha1.AnnotationRequest] == ""; sc.Server.RestoreUnfinished() && !atRest {
+	isIdleStandby := instance.Status.Phase == v1alpha1.PhaseStandby &&
+		instance.Annotations[v1alpha1.AnnotationRequest] == ""
+	if sc.Server.RestoreUnfinished() && !isIdleStandby {
 		sc.Requeue(scope.AfterWrite) // a change of status.restore triggers no pass
 	}
 
 	sc.Measured = r.measureVolumes(ctx, sc, instance)
 	sc.Restart = scope.InstanceRestart(instance)
 	sc.NoteWindow(now)
-
 	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerInstance")
+
 	err := errors.Join(scope.LoadInstanceConfig(instance, sc), r.Phases.Run(ctx, sc))
 	if err == nil {
 		err = r.replaceOutdated(ctx, sc, now)
@@ -81,18 +116,38 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	err = errors.Join(err, r.Phases.NodeLoss.Run(ctx, sc, manager))
 	err = errors.Join(err, r.Phases.ReleaseVolumes(ctx, sc, instance.ReplicaName(), manager))
 	err = errors.Join(err, r.Phases.Password.Advance(ctx, sc, backupView(sc, manager).Replicas))
-	r.Phases.Encryption.Advance(ctx, sc, backupView(sc, manager).Replicas, instance.ReplicaName(), 0)
 
-	if err == nil && (expiry.Facts{Scope: sc, Manager: manager, Now: r.Clock.Now()}).MarkRestarts() {
-		err = r.replaceOutdated(ctx, sc, now)
+	const noEpoch = 0 // only a group has epochs
+	r.Phases.Encryption.Advance(ctx, sc, backupView(sc, manager).Replicas, instance.ReplicaName(), noEpoch)
+
+	// Only the manager's status shows whether the server must restart to load a renewed certificate.
+	if err == nil {
+		certificates := expiry.Facts{Scope: sc, Manager: manager, Now: r.Clock.Now()}
+		if certificates.MarkRestarts() {
+			err = r.replaceOutdated(ctx, sc, now)
+		}
 	}
 
 	err = errors.Join(err, r.Phases.EndStep(ctx, sc, workload.Ready))
-	if q := sc.Server.Pending(); q != nil && q.Kind == v1alpha1.RequestRotateCertificates {
+
+	if request := sc.Server.Pending(); request != nil && request.Kind == v1alpha1.RequestRotateCertificates {
 		sc.Requeue(scope.AfterWrite)
 	}
 
-	facts := status.InstanceFacts{Instance: instance, Scope: sc, Manager: manager, Err: err, Now: r.Clock.Now()}
+	return manager, err
+}
+
+// collectFacts gathers what the status is built from: the findings of the pass, the server's version, the route from
+// the Service to the pod, and the state of the backups.
+func (r *Reconciler) collectFacts(
+	ctx context.Context,
+	sc *scope.Scope,
+	instance *v1alpha1.SQLServerInstance,
+	manager ag.ManagerStatus,
+	passErr error,
+) status.InstanceFacts {
+	facts := status.InstanceFacts{Instance: instance, Scope: sc, Manager: manager, Err: passErr, Now: r.Clock.Now()}
+
 	facts.Version = r.productVersion(ctx, sc, instance)
 	if manager.Product != nil { // a restart can change the version without a change of the spec
 		facts.Version = manager.Product.Version
@@ -108,22 +163,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 
 	facts.Backups = r.Phases.Backups.Observe(ctx, sc, sc.Server, backupView(sc, manager))
-	r.Metrics.ObserveBackups(desired.KindInstance, req.NamespacedName, facts.Backups.Failing)
-	writeErr := r.writeStatus(ctx, facts)
-	next := instance.DeepCopy()
-	fillStatus(facts, next)
 
-	if !instance.IsRestoreTest() { // that one must raise no alert
-		r.Metrics.ObserveInstance(req.NamespacedName, next.Status.Conditions)
-		r.Metrics.ObserveIntegrity(req.NamespacedName, next.Status.Integrity)
-		r.Metrics.ObserveCertificates(req.NamespacedName, next.Status.Certificates)
-	}
-
-	if err = kube.IgnoreCanceled(ctx, errors.Join(err, writeErr)); err != nil {
-		return ctrl.Result{}, err
-	}
-
-	return ctrl.Result{RequeueAfter: sc.RequeueAfter}, nil
+	return facts
 }
 
 // replaceOutdated deletes the instance's pod if it is outdated. There is no other replica to switch over to, so the
@@ -133,109 +174,126 @@ func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now t
 		return nil
 	}
 
-	manager := func(name string) ag.ManagerStatus {
-		m, responds := r.fetchManagerStatus(ctx, sc, sc.Server.Instance, sc.Pods[name])
+	managerStatusOf := func(name string) ag.ManagerStatus {
+		manager, responds := r.fetchManagerStatus(ctx, sc, sc.Server.Instance, sc.Pods[name])
 		if !responds {
-			m.Reach = ag.ReachTimeout
+			manager.Reach = ag.ReachTimeout
 		}
 
-		return m
+		return manager
 	}
-	sc.RefuseRestartThatLosesFiles(manager)
+	sc.RefuseRestartThatLosesFiles(managerStatusOf)
 
-	for _, name := range sc.SparingFiles(sc.Replaceable(), manager) {
-		if pod := sc.Pods[name]; pod != nil && pod.DeletionTimestamp == nil {
-			if sc.Server.Instance.Status.Version == "" && r.Phases.FirstStart(sc, pod) {
-				continue
-			}
-
-			if sc.Image.Image.Previous != "" && !slices.Contains(sc.Restarts, name) {
-				sc.Waits = images.AwaitsRestart(sc.Image.Image, pod.Namespace, sc.Server.Name)
-				continue
-			}
-
-			seen := &ag.Replica{Manager: manager(name)}
-			if sc.AwaitsWindow(name, expiry.Facts{Scope: sc, Manager: seen.Manager}.Superseded(name), now) {
-				_, err := r.Phases.Replaceable(ctx, sc, pod) // report now what would fail in the window
-				return err
-			}
-
-			if r.Version != nil &&
-				workload.Runs(pod) &&
-				pod.Status.PodIP != "" &&
-				!workload.Ready(pod) &&
-				!slices.Contains(sc.Restarts, name) {
-				_, err := r.Version(ctx, ag.Key{
-					Namespace: pod.Namespace,
-					Name:      sc.Server.Name,
-				}, name, addressOf(sc, pod))
-				seen.Local.Err, _ = errors.AsType[*ag.Error](err) // it says why the server refuses logins
-			}
-
-			if held, err := r.Phases.Holds(ctx, sc, pod, seen); held {
-				return err
-			}
-
-			sc.Next = name
-
-			return r.Phases.Replace(ctx, sc, pod)
+	for _, name := range sc.SparingFiles(sc.Replaceable(), managerStatusOf) {
+		pod := sc.Pods[name]
+		if pod == nil || pod.DeletionTimestamp != nil {
+			continue
 		}
+
+		neverRan := sc.Server.Instance.Status.Version == ""
+		if neverRan && r.Phases.FirstStart(sc, pod) {
+			continue
+		}
+
+		// An upgrade to a new major version starts only with a restart request.
+		restartRequested := slices.Contains(sc.Restarts, name)
+		if sc.Image.Image.Previous != "" && !restartRequested {
+			sc.Waits = images.AwaitsRestart(sc.Image.Image, pod.Namespace, sc.Server.Name)
+			continue
+		}
+
+		observed := &ag.Replica{Manager: managerStatusOf(name)}
+		certificateSuperseded := expiry.Facts{Scope: sc, Manager: observed.Manager}.Superseded(name)
+		if sc.AwaitsWindow(name, certificateSuperseded, now) {
+			_, err := r.Phases.Replaceable(ctx, sc, pod) // report now what would fail in the window
+			return err
+		}
+
+		// If a server runs but is not ready, the error of a query says why it refuses logins. It may be doing work that
+		// a restart must not interrupt.
+		runsButIsNotReady := runsWithAddress(pod) && !workload.Ready(pod)
+		if r.Version != nil && runsButIsNotReady && !restartRequested {
+			key := ag.Key{Namespace: pod.Namespace, Name: sc.Server.Name}
+			_, err := r.Version(ctx, key, name, addressOf(sc, pod))
+			observed.Local.Err, _ = errors.AsType[*ag.Error](err)
+		}
+
+		if mustWait, err := r.Phases.Holds(ctx, sc, pod, observed); mustWait {
+			return err
+		}
+
+		sc.Next = name
+
+		return r.Phases.Replace(ctx, sc, pod)
 	}
 
 	return nil
 }
 
-// productVersion returns the server's product version. It queries a ready server unless the status already has the version for
-// the current generation; if the query fails, it returns the version in the status.
-func (r *Reconciler) productVersion(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) string {
-	pod := sc.Pods[i.ReplicaName()]
+// productVersion returns the server's product version. It queries a ready server unless the status already has the
+// version for the current generation; if the query fails, it returns the version in the status.
+func (r *Reconciler) productVersion(ctx context.Context, sc *scope.Scope, instance *v1alpha1.SQLServerInstance) string {
+	pod := sc.Pods[instance.ReplicaName()]
 	if r.Version == nil || !workload.Ready(pod) || pod.Status.PodIP == "" {
-		return i.Status.Version
+		return instance.Status.Version
 	}
 
-	if i.Status.Version != "" &&
-		i.Status.Phase == v1alpha1.PhaseRunning &&
-		i.Status.ObservedGeneration == i.Generation {
-		return i.Status.Version
+	if instance.Status.Version != "" &&
+		instance.Status.Phase == v1alpha1.PhaseRunning &&
+		instance.Status.ObservedGeneration == instance.Generation {
+		return instance.Status.Version
 	}
 
-	v, err := r.Version(ctx, ag.Key{Namespace: i.Namespace, Name: i.Name}, pod.Name, addressOf(sc, pod))
+	version, err := r.Version(ctx, ag.Key{
+		Namespace: instance.Namespace,
+		Name:      instance.Name,
+	}, pod.Name, addressOf(sc, pod))
 	if err != nil {
 		ctrl.LoggerFrom(ctx).V(1).Info("the server did not report its version", "error", err.Error())
-		return i.Status.Version
+		return instance.Status.Version
 	}
 
-	return v
+	return version
 }
 
-func (r *Reconciler) writeStatus(ctx context.Context, f status.InstanceFacts) error {
-	next := f.Instance.DeepCopy()
-	fillStatus(f, next)
+// writeStatus writes the status if it has changed, and records an event for each transition.
+func (r *Reconciler) writeStatus(ctx context.Context, facts status.InstanceFacts) error {
+	updated := facts.Instance.DeepCopy()
+	fillStatus(facts, updated)
 
-	if equality.Semantic.DeepEqual(f.Instance.Status, next.Status) {
+	if equality.Semantic.DeepEqual(facts.Instance.Status, updated.Status) {
 		return nil
 	}
 
-	fresh := &v1alpha1.SQLServerInstance{}
+	// PatchStatus reads the stored instance into this variable before it calls the two functions.
+	stored := &v1alpha1.SQLServerInstance{}
+	update := func(next server.View) { fillStatus(facts, next.Instance) }
+	eventsOfChange := func(next server.View) []events.Event {
+		after := next.Status()
 
-	return r.PatchStatus(ctx, f.Instance, fresh, func(next server.View) { fillStatus(f, next.Instance) },
-		func(next server.View) []events.Event {
-			s := next.Status()
+		return slices.Concat(
+			events.Transitions(
+				stored.Status.Conditions, after.Conditions, stored.Status.Phase, after.Phase, after.Reason,
+			),
+			requests.Events(server.Of(stored), next),
+		)
+	}
 
-			return slices.Concat(
-				events.Transitions(fresh.Status.Conditions, s.Conditions, fresh.Status.Phase, s.Phase, s.Reason),
-				requests.Events(server.Of(fresh), next),
-			)
-		})
+	return r.PatchStatus(ctx, facts.Instance, stored, update, eventsOfChange)
 }
 
 // fillStatus updates the instance's status from the facts.
-func fillStatus(f status.InstanceFacts, i *v1alpha1.SQLServerInstance) {
-	f.Fill(&i.Status)
-	requests.Facts{Scope: f.Scope, Manager: f.Manager, Backup: f.Backups.Answer, Now: f.Now}.Fill(server.Of(i))
-	encryption.Fill(f.Scope.Encryption, server.Of(i), f.Now)
-	f.Scope.Directory.Fill(server.Of(i), f.Now)
-	server.Of(i).NoteProblems(f.Now)
+func fillStatus(facts status.InstanceFacts, instance *v1alpha1.SQLServerInstance) {
+	facts.Fill(&instance.Status)
+	requests.Facts{
+		Scope:   facts.Scope,
+		Manager: facts.Manager,
+		Backup:  facts.Backups.Answer,
+		Now:     facts.Now,
+	}.Fill(server.Of(instance))
+	encryption.Fill(facts.Scope.Encryption, server.Of(instance), facts.Now)
+	facts.Scope.Directory.Fill(server.Of(instance), facts.Now)
+	server.Of(instance).NoteProblems(facts.Now)
 }
 
 // VersionFunc asks the server in a pod of a standalone instance for its product version.
