@@ -19,13 +19,13 @@ import (
 // checkAddedVolumesUsable reports whether the successor of a pod can get the volumes that were added to the
 // spec. If not, it records why.
 func (s *Runner) checkAddedVolumesUsable(ctx context.Context, sc *scope.Scope, old *corev1.Pod) (bool, error) {
-	for _, v := range sc.Server.Volumes(old.Name) {
-		name := v.Kind.ClaimName(old.Name)
-		if v.Kind == v1alpha1.VolumeData || desired.MountsClaim(old, name) {
+	for _, volume := range sc.Server.Volumes(old.Name) {
+		name := volume.Kind.ClaimName(old.Name)
+		if volume.Kind == v1alpha1.VolumeData || desired.MountsClaim(old, name) {
 			continue
 		}
 
-		why, err := s.whyNotProvisionable(ctx, sc.Claim(old.Name, v.Kind))
+		why, err := s.whyNotProvisionable(ctx, sc.Claim(old.Name, volume.Kind))
 		if err != nil {
 			return false, err
 		}
@@ -33,7 +33,7 @@ func (s *Runner) checkAddedVolumesUsable(ctx context.Context, sc *scope.Scope, o
 		if why != "" {
 			refusePods(sc, v1alpha1.ReasonVolumePending, fmt.Sprintf(
 				"PVC %s cannot get a volume, so the running pods stay: %s. "+
-					"Correct that, or remove spec.storage.volumes.%s", name, why, v.Kind))
+					"Correct that, or remove spec.storage.volumes.%s", name, why, volume.Kind))
 
 			return false, nil
 		}

@@ -13,8 +13,8 @@ import (
 var tagBefore2022 = regexp.MustCompile(`:(2017|2019)-[^/]*$`)
 
 // whyNoContainedGroups returns why the image has no contained groups, or "".
-func whyNoContainedGroups(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	if tag := tagBefore2022.FindStringSubmatch(g.Spec.Image); tag != nil && g.Spec.Contained {
+func whyNoContainedGroups(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	if tag := tagBefore2022.FindStringSubmatch(group.Spec.Image); tag != nil && group.Spec.Contained {
 		return "spec.image is SQL Server " + tag[1] +
 			", and a contained group needs SQL Server 2022 or later. Change spec.image"
 	}
@@ -22,16 +22,16 @@ func whyNoContainedGroups(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	return ""
 }
 
-// checkContained names the system databases in spec.databases.
-func checkContained(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
-	for _, d := range g.Spec.Databases {
-		if ag.Contained(g.Contained()).System(d.Name) {
+// checkContained reports each entry of spec.databases that names a system database of a contained group.
+func checkContained(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
+	for _, database := range group.Spec.Databases {
+		if ag.Contained(group.Contained()).System(database.Name) {
 			sc.AddProblem(scope.Problem{
 				Reason: v1alpha1.ReasonInvalidSpec,
 				Message: fmt.Sprintf(
 					"spec.databases lists %s, a system database that the contained group has by itself. "+
 						"Remove the entry",
-					d.Name),
+					database.Name),
 			})
 		}
 	}

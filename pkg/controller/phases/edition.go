@@ -10,17 +10,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// alternativesToGroup says what survives the loss of a node or a disk in an edition without groups.
-func alternativesToGroup(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	edition := string(g.Spec.Edition)
-	image := g.Spec.Image
+// alternativesToGroup returns advice for an edition without groups: how to survive the loss of a node or a disk.
+func alternativesToGroup(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	edition := string(group.Spec.Edition)
+	image := group.Spec.Image
+
+	createInstance := advice.For(group.Namespace, group.Name).CreateMoving(edition, image)
+	createStandby := advice.For(group.Namespace, advice.StandbyName(group.Name)).
+		CreateStandby(edition, image, group.Name, v1alpha1.RecoverySecretName(group.Name))
 
 	return "Create it with edition Enterprise, EnterpriseCore or Developer. " +
-		"Or delete it, and create an instance that moves to another node when its own is lost: " +
-		advice.For(g.Namespace, g.Name).CreateMoving(edition, image) +
-		"\nAgainst the loss of its disk, turn on its backups and add a standby: " +
-		advice.For(g.Namespace,
-			advice.StandbyName(g.Name)).CreateStandby(edition, image, g.Name, v1alpha1.RecoverySecretName(g.Name))
+		"Or delete it, and create an instance that moves to another node when its own is lost: " + createInstance +
+		"\nAgainst the loss of its disk, turn on its backups and add a standby: " + createStandby
 }
 
 // maxGroupNameLength is the longest group name that SQL Server accepts outside Windows (Msg 19544). With a longer name,
@@ -28,29 +29,33 @@ func alternativesToGroup(g *v1alpha1.SQLServerAvailabilityGroup) string {
 const maxGroupNameLength = 64
 
 // whyGroupIsImpossible returns why SQL Server cannot create the group, and the remedy. It returns "" if SQL Server can.
-func whyGroupIsImpossible(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	if e := ag.EditionOf(string(g.Spec.Edition), ""); !e.HasGroups() {
-		return e.WhyNoGroups() + ". " + alternativesToGroup(g)
+func whyGroupIsImpossible(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	if edition := ag.EditionOf(string(group.Spec.Edition), ""); !edition.HasGroups() {
+		return edition.WhyNoGroups() + ". " + alternativesToGroup(group)
 	}
 
-	if n := len(g.TSQLName()); n > maxGroupNameLength {
+	if length := len(group.TSQLName()); length > maxGroupNameLength {
 		return fmt.Sprintf("agName has %d characters, and SQL Server allows %d. Create the group with a shorter name",
-			n, maxGroupNameLength)
+			length, maxGroupNameLength)
 	}
 
-	return whyNoContainedGroups(g)
+	return whyNoContainedGroups(group)
 }
 
-// refuseImpossibleGroup refuses a new group that SQL Server cannot create. A group that already has a PVC, perhaps from an
-// earlier resource of the same name, is not refused.
-func (s *Runner) refuseImpossibleGroup(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) error {
-	why := whyGroupIsImpossible(g)
-	if why == "" || g.Status.InitializationComplete {
+// refuseImpossibleGroup refuses a new group that SQL Server cannot create. A group that already has a PVC, perhaps from
+// an earlier resource of the same name, is not refused.
+func (s *Runner) refuseImpossibleGroup(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	sc *scope.Scope,
+) error {
+	why := whyGroupIsImpossible(group)
+	if why == "" || group.Status.InitializationComplete {
 		return nil
 	}
 
 	for _, replica := range sc.Server.Replicas {
-		claim, err := s.readDataClaim(ctx, g.Namespace, replica)
+		claim, err := s.readDataClaim(ctx, group.Namespace, replica)
 		if err != nil || claim != nil {
 			return err
 		}

@@ -12,37 +12,39 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// expandClaim raises the request of a PVC to size. An automatic expansion, which is one beyond the size in the
-// spec, pauses after a refusal. It also fails with a conflict if claim is out of date, because it could
-// then lower a request that was just raised.
+// expandClaim raises the storage request of a PVC to size. An expansion beyond the size in the spec is automatic
+// growth, which is not tried again for a while after the API server has rejected it.
 func (s *Runner) expandClaim(
 	ctx context.Context,
 	sc *scope.Scope,
-	v v1alpha1.Volume,
+	volume v1alpha1.Volume,
 	claim *corev1.PersistentVolumeClaim,
 	size resource.Quantity,
 ) error {
-	if size.Cmp(v.Size) <= 0 {
+	isAutomatic := size.Cmp(volume.Size) > 0
+	if !isAutomatic {
 		return s.patchClaimSize(ctx, claim, size)
 	}
 
-	if err := s.expansionRefusals.Standing(claim.UID, sc.Resource.GetGeneration(), s.Clock.Now()); err != nil {
-		return err
+	generation := sc.Resource.GetGeneration()
+	if recentRefusal := s.expansionRefusals.Standing(claim.UID, generation, s.Clock.Now()); recentRefusal != nil {
+		return recentRefusal
 	}
 
+	// The patch must fail if claim is out of date, because it could then lower a request that was just raised.
 	err := s.patchClaimSize(ctx, claim, size, client.MergeFromWithOptimisticLock{})
 	if kube.Rejected(err) {
-		s.expansionRefusals.Add(claim.UID, sc.Resource.GetGeneration(), s.Clock.Now(), err)
+		s.expansionRefusals.Add(claim.UID, generation, s.Clock.Now(), err)
 	}
 
 	return err
 }
 
 // sizeField returns the field of the spec with which a person can lower size.
-func sizeField(v v1alpha1.Volume, size resource.Quantity) string {
-	if size.Cmp(v.Size) > 0 {
-		return v.Kind.MaxSizeField()
+func sizeField(volume v1alpha1.Volume, size resource.Quantity) string {
+	if size.Cmp(volume.Size) > 0 {
+		return volume.Kind.MaxSizeField()
 	}
 
-	return v.Kind.SizeField()
+	return volume.Kind.SizeField()
 }

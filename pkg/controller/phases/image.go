@@ -19,8 +19,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// phaseImage decides which image new pods get. The probe pod exists from a change of spec.image until the status has
-// recorded the result, so a new process finds the result in one of the two.
+// phaseImage decides which image new pods get. After a change of spec.image, a probe pod tries the new
+// image first. That pod exists until the status has recorded the result, so a new operator process finds
+// the result in one of the two.
 func (s *Runner) phaseImage(ctx context.Context, sc *scope.Scope) error {
 	facts := s.imageFacts(ctx, sc)
 
@@ -44,33 +45,37 @@ func (s *Runner) phaseImage(ctx context.Context, sc *scope.Scope) error {
 	return err
 }
 
+// imageFacts returns what package images needs to judge spec.image.
 func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
-	r := sc.Recorded()
+	recorded := sc.Recorded()
 
-	rolling := meta.FindStatusCondition(r.Conditions, v1alpha1.ConditionRollingChange)
-	f := images.Facts{
-		Wanted:   sc.Server.Spec.Image,
-		Recorded: r.Image,
-		Started:  scope.Started(sc.Server),
-		Primary:  images.Server{Version: r.Version},
-		Edition:  sc.Server.Spec.Edition,
-		Manual:   sc.ManualMajorVersion(),
-		RolledOut: rolling != nil &&
-			!v1alpha1.RollingOut(*rolling) &&
-			rolling.ObservedGeneration == sc.Resource.GetGeneration(),
+	rollout := meta.FindStatusCondition(recorded.Conditions, v1alpha1.ConditionRollingChange)
+	rolledOut := rollout != nil &&
+		!v1alpha1.RollingOut(*rollout) &&
+		rollout.ObservedGeneration == sc.Resource.GetGeneration()
+
+	facts := images.Facts{
+		Wanted:    sc.Server.Spec.Image,
+		Recorded:  recorded.Image,
+		Started:   scope.Started(sc.Server),
+		Primary:   images.Server{Version: recorded.Version},
+		Edition:   sc.Server.Spec.Edition,
+		Manual:    sc.ManualMajorVersion(),
+		RolledOut: rolledOut,
 	}
 	for _, name := range sc.Server.Replicas {
 		pod := s.cachedOwnPod(ctx, sc, name)
 		if workload.Ready(pod) {
-			f.Ready = append(f.Ready, images.Of(pod))
+			facts.Ready = append(facts.Ready, images.Of(pod))
 		}
 
-		if name == r.Primary {
-			f.Primary.Image, f.Primary.Ready = images.Of(pod), workload.Ready(pod)
+		if name == recorded.Primary {
+			facts.Primary.Image = images.Of(pod)
+			facts.Primary.Ready = workload.Ready(pod)
 		}
 	}
 
-	return f
+	return facts
 }
 
 // cachedOwnPod returns the resource's pod of that name from the cache, or nil.
@@ -84,8 +89,9 @@ func (s *Runner) cachedOwnPod(ctx context.Context, sc *scope.Scope, name string)
 	return pod
 }
 
-// probeImage keeps a probe pod for spec.image, and returns what it has found out. accepted is the image that works.
-func (s *Runner) probeImage(ctx context.Context, sc *scope.Scope, accepted string) (images.Finding, error) {
+// probeImage ensures that a probe pod runs spec.image, and returns what that pod has found so far. acceptedImage is the
+// image that is known to work.
+func (s *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage string) (images.Finding, error) {
 	platformUser, err := podcheck.PlatformChoosesUser(ctx, s.Client, sc.Server.Namespace)
 	if err != nil {
 		return images.Finding{}, err
@@ -96,19 +102,19 @@ func (s *Runner) probeImage(ctx context.Context, sc *scope.Scope, accepted strin
 		OperatorPullPolicy: s.Settings.OperatorPullPolicy,
 		PlatformUser:       platformUser,
 	})
-
 	pending := images.Finding{Pod: want.Name}
-	pod := &corev1.Pod{}
-	switch err := s.Read(ctx, client.ObjectKeyFromObject(want), pod); {
-	case apierrors.IsNotFound(err):
+
+	existing := &corev1.Pod{}
+	switch err := s.Read(ctx, client.ObjectKeyFromObject(want), existing); {
+	case apierrors.IsNotFound(err): // it is created below
 	case err != nil:
 		return pending, fmt.Errorf("read pod %s: %w", want.Name, err)
-	case !metav1.IsControlledBy(pod, sc.Resource):
+	case !metav1.IsControlledBy(existing, sc.Resource):
 		return images.Finding{Done: true, Unchecked: "pod " + want.Name + " belongs to another owner"}, nil
-	case pod.Annotations[v1alpha1.AnnotationDigest] == want.Annotations[v1alpha1.AnnotationDigest]:
-		return images.Read(pod, s.Clock.Now()), nil
-	case !sc.Paused:
-		return pending, s.removeProbe(ctx, sc, pod)
+	case existing.Annotations[v1alpha1.AnnotationDigest] == want.Annotations[v1alpha1.AnnotationDigest]:
+		return images.Read(existing, s.Clock.Now()), nil
+	case !sc.Paused: // the pod probes an earlier spec
+		return pending, s.removeProbe(ctx, sc, existing)
 	}
 
 	if sc.Paused || sc.Fatal {
@@ -117,9 +123,9 @@ func (s *Runner) probeImage(ctx context.Context, sc *scope.Scope, accepted strin
 
 	switch err := s.Create(ctx, want, client.FieldOwner(kube.FieldManager)); {
 	case kube.Rejected(err):
-		// If the same pod is admitted with the image that works, a policy is against the image. Otherwise
-		// a quota may be full.
-		want.Spec.Containers[0].Image = accepted
+		// If the same pod is admitted with the accepted image, a policy forbids the new image. Otherwise the rejection
+		// says nothing about the image: a quota may be full.
+		want.Spec.Containers[0].Image = acceptedImage
 		if s.Create(ctx, want, client.DryRunAll) == nil {
 			return images.Finding{
 				PullFailure: "the API server rejects pods with image " + sc.Server.Spec.Image + ": " + err.Error(),
@@ -134,13 +140,14 @@ func (s *Runner) probeImage(ctx context.Context, sc *scope.Scope, accepted strin
 	return pending, nil
 }
 
+// removeProbe deletes the probe pod, which may be nil.
 func (s *Runner) removeProbe(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
 	if pod == nil || pod.DeletionTimestamp != nil {
 		return nil
 	}
 
-	if err := s.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}); client.IgnoreNotFound(err) != nil &&
-		!apierrors.IsConflict(err) {
+	err := s.Delete(ctx, pod, client.Preconditions{UID: &pod.UID})
+	if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}
 

@@ -14,12 +14,12 @@ import (
 // phaseInputs validates what admission cannot: annotations, combinations of settings, and the Secret of sa. Without it,
 // these faults would appear only as a pod that hangs or crashes repeatedly.
 func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
-	if g := sc.Server.Group; g != nil {
-		checkGroup(g, sc)
-		checkReplicas(g, sc)
-		checkContained(g, sc)
+	if group := sc.Server.Group; group != nil {
+		checkGroup(group, sc)
+		checkReplicas(group, sc)
+		checkContained(group, sc)
 
-		if err := s.refuseImpossibleGroup(ctx, g, sc); err != nil {
+		if err := s.refuseImpossibleGroup(ctx, group, sc); err != nil {
 			return err
 		}
 	} else if _, err := v1alpha1.ParseRequest(sc.Resource.GetAnnotations()[v1alpha1.AnnotationRequest]); err != nil {
@@ -34,21 +34,22 @@ func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 
 // checkGroup validates the annotations of a group, and those settings that the CRD's CEL rules cannot check because
 // they depend on defaults.
-func checkGroup(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
-	if err := g.Spec.AutomaticFailover.Timing.Effective().Validate(); err != nil {
+func checkGroup(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
+	if err := group.Spec.AutomaticFailover.Timing.Effective().Validate(); err != nil {
 		sc.Refuse(v1alpha1.ReasonInvalidSpec,
 			fmt.Sprintf("the values in spec.automaticFailover.timing contradict each other: %v", err))
 	}
 
-	if p := g.Spec.PreferredPrimary; p != "" && !slices.Contains(g.ReplicaNames(), p) {
+	if preferred := group.Spec.PreferredPrimary; preferred != "" && !slices.Contains(group.ReplicaNames(), preferred) {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
 			Message: fmt.Sprintf(
-				"spec.preferredPrimary is %q, which is not a replica. The replicas are %v", p, g.ReplicaNames()),
+				"spec.preferredPrimary is %q, which is not a replica. The replicas are %v",
+				preferred, group.ReplicaNames()),
 		})
 	}
 
-	if _, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced]); err != nil {
+	if _, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced]); err != nil {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidAnnotation,
 			Message: err.Error() +
@@ -56,7 +57,7 @@ func checkGroup(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 		})
 	}
 
-	order, err := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest])
+	request, err := v1alpha1.ParseRequest(group.Annotations[v1alpha1.AnnotationRequest])
 	if err != nil {
 		sc.AddProblem(scope.Problem{
 			Reason:  v1alpha1.ReasonInvalidAnnotation,
@@ -64,13 +65,13 @@ func checkGroup(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 		})
 	}
 
-	if order != nil && !requests.Supported(server.Of(g), order.Kind) {
+	if request != nil && !requests.Supported(server.Of(group), request.Kind) {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidAnnotation,
 			Message: fmt.Sprintf(
 				"annotation %s has a request of the kind %q, which this operator does not support. "+
 					"The request is ignored",
-				v1alpha1.AnnotationRequest, order.Kind),
+				v1alpha1.AnnotationRequest, request.Kind),
 		})
 	}
 }

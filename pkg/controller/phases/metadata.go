@@ -29,7 +29,8 @@ func (s *Runner) markClaim(
 	desired.KeepFromPruning(&claim.ObjectMeta)
 
 	for key, value := range sc.Server.ReplicaLabels(replica) {
-		if !metav1.HasLabel(claim.ObjectMeta, key) || key == v1alpha1.LabelManagedBy || key == v1alpha1.LabelReplica {
+		operatorNeedsValue := key == v1alpha1.LabelManagedBy || key == v1alpha1.LabelReplica
+		if !metav1.HasLabel(claim.ObjectMeta, key) || operatorNeedsValue {
 			metav1.SetMetaDataLabel(&claim.ObjectMeta, key, value)
 		}
 	}
@@ -47,7 +48,8 @@ func (s *Runner) markClaim(
 func (s *Runner) labelPod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) {
 	before := pod.DeepCopy()
 	for key, value := range sc.Server.ReplicaLabels(pod.Name) {
-		if !metav1.HasLabel(pod.ObjectMeta, key) || (key != v1alpha1.LabelApp && key != v1alpha1.LabelName) {
+		mayHaveOtherValue := key == v1alpha1.LabelApp || key == v1alpha1.LabelName
+		if !metav1.HasLabel(pod.ObjectMeta, key) || !mayHaveOtherValue {
 			metav1.SetMetaDataLabel(&pod.ObjectMeta, key, value)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -57,23 +58,24 @@ func (s *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.
 	return nil
 }
 
-// rejectedFields returns the rejected fields of an API error with their messages, or the whole error if it names no fields.
+// rejectedFields returns the rejected fields of an API error with their messages, or the whole error if it names none.
 func rejectedFields(err error) string {
-	var status apierrors.APIStatus
-	if !errors.As(err, &status) || status.Status().Details == nil || len(status.Status().Details.Causes) == 0 {
+	var apiErr apierrors.APIStatus
+	if !errors.As(err, &apiErr) {
 		return err.Error()
 	}
 
-	text := ""
-	for i, c := range status.Status().Details.Causes {
-		if i > 0 {
-			text += ", "
-		}
-
-		text += c.Field + ": " + c.Message
+	details := apiErr.Status().Details
+	if details == nil || len(details.Causes) == 0 {
+		return err.Error()
 	}
 
-	return text
+	var fields []string
+	for _, cause := range details.Causes {
+		fields = append(fields, cause.Field+": "+cause.Message)
+	}
+
+	return strings.Join(fields, ", ")
 }
 
 // removeOldServices deletes the resource's own Services that the spec no longer names, once their
@@ -92,8 +94,9 @@ func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 	for i := range list.Items {
 		old := &list.Items[i]
 		sc.Services[old.Name] = old.CreationTimestamp.Time
-		if !metav1.IsControlledBy(old, sc.Resource) || old.DeletionTimestamp != nil ||
-			slices.ContainsFunc(wanted, func(w *corev1.Service) bool { return w.Name == old.Name }) {
+
+		isInSpec := slices.ContainsFunc(wanted, func(w *corev1.Service) bool { return w.Name == old.Name })
+		if !metav1.IsControlledBy(old, sc.Resource) || old.DeletionTimestamp != nil || isInSpec {
 			continue
 		}
 
@@ -117,9 +120,13 @@ func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 	return nil
 }
 
-// isServiceStillNeeded reports whether an old Service has endpoints while one of its replacements has none yet. It returns false
-// if the operator has no right to read EndpointSlices.
-func (s *Runner) isServiceStillNeeded(ctx context.Context, old *corev1.Service, wanted []*corev1.Service) (bool, error) {
+// isServiceStillNeeded reports whether an old Service has endpoints while one of its replacements has none yet. It
+// returns false if the operator has no right to read EndpointSlices.
+func (s *Runner) isServiceStillNeeded(
+	ctx context.Context,
+	old *corev1.Service,
+	wanted []*corev1.Service,
+) (bool, error) {
 	pods, err := s.PodsBehind(ctx, old.Namespace, old.Name)
 	if apierrors.IsForbidden(err) || (err == nil && len(pods) == 0) {
 		return false, nil
@@ -129,14 +136,15 @@ func (s *Runner) isServiceStillNeeded(ctx context.Context, old *corev1.Service, 
 		return false, fmt.Errorf("read where Service %s leads: %w", old.Name, err)
 	}
 
-	for _, w := range wanted {
-		if w.Spec.ClusterIP == corev1.ClusterIPNone || desired.LeadsTo(w) != desired.LeadsTo(old) {
+	for _, service := range wanted {
+		// A replacement is a Service that is not headless and routes to the same role.
+		if service.Spec.ClusterIP == corev1.ClusterIPNone || desired.LeadsTo(service) != desired.LeadsTo(old) {
 			continue
 		}
 
-		pods, err := s.PodsBehind(ctx, w.Namespace, w.Name)
+		pods, err := s.PodsBehind(ctx, service.Namespace, service.Name)
 		if err != nil {
-			return false, fmt.Errorf("read where Service %s leads: %w", w.Name, err)
+			return false, fmt.Errorf("read where Service %s leads: %w", service.Name, err)
 		}
 
 		if len(pods) == 0 {
@@ -147,8 +155,8 @@ func (s *Runner) isServiceStillNeeded(ctx context.Context, old *corev1.Service, 
 	return false, nil
 }
 
-// keepOldReaderSelector keeps the selector of a read-only Service from an earlier release until the pods have the label that the
-// new selector requires.
+// keepOldReaderSelector keeps the selector of a read-only Service from an earlier release until the pods have the label
+// that the new selector requires.
 func (s *Runner) keepOldReaderSelector(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
 	if sc.ReadersLabeled || svc.Spec.Selector[v1alpha1.LabelServesReads] == "" {
 		return nil

@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// newPod returns the pod that the operator would create for a replica now. If node is not empty, the pod
-// is pinned to it.
+// newPod returns the pod that the operator would create for a replica now. If node is not empty, the pod is pinned to
+// that node. avoid lists the nodes on which the pod must not run.
 func (s *Runner) newPod(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -43,8 +43,8 @@ func (s *Runner) newPod(
 	}), nil
 }
 
-// phaseReferences checks the objects that the pod options name while a pod is outdated or does not run.
-// At rest it reads nothing.
+// phaseReferences checks the objects that the pod options name. It does so only while a pod is outdated or does not
+// run, so that a healthy resource causes no requests.
 func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 	if _, invalid := sc.Server.AccountMetadata(); len(invalid) > 0 {
 		sc.AddProblem(scope.Problem{
@@ -56,15 +56,15 @@ func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 		})
 	}
 
-	due := len(sc.Outdated) > 0
+	needsCheck := len(sc.Outdated) > 0
 	for _, replica := range sc.Server.Replicas {
 		if pod := sc.Pods[replica]; pod != nil && !workload.Runs(pod) {
-			due = true
+			needsCheck = true
 			s.checkScheduler(sc, pod)
 		}
 	}
 
-	if !due || sc.Fatal {
+	if !needsCheck || sc.Fatal {
 		return nil
 	}
 
@@ -76,13 +76,17 @@ func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 // schedulerTimeout is how long a scheduler may take to look at a pod.
 const schedulerTimeout = time.Minute
 
-// checkScheduler reports a pod that its scheduler ignores. Kubernetes says nothing if no scheduler has that name.
+// checkScheduler reports a pod that the scheduler in spec.schedulerName ignores. Kubernetes says nothing if no
+// scheduler has that name.
 func (s *Runner) checkScheduler(sc *scope.Scope, pod *corev1.Pod) {
-	if sc.Server.Spec.SchedulerName == "" ||
-		pod.Spec.NodeName != "" ||
-		slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-			return c.Type == corev1.PodScheduled && c.Reason != corev1.PodReasonSchedulingGated
-		}) {
+	if sc.Server.Spec.SchedulerName == "" || pod.Spec.NodeName != "" {
+		return
+	}
+
+	seenByScheduler := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodScheduled && c.Reason != corev1.PodReasonSchedulingGated
+	})
+	if seenByScheduler {
 		return
 	}
 
@@ -98,14 +102,14 @@ func (s *Runner) checkScheduler(sc *scope.Scope, pod *corev1.Pod) {
 	}
 }
 
-// checkSpecUsable reports whether pods may be created from the spec. If not, it records why, which also holds the rollout.
+// checkSpecUsable reports whether pods may be created from the spec. If not, it records why, and blocks the rollout.
 func (s *Runner) checkSpecUsable(ctx context.Context, sc *scope.Scope) (bool, error) {
-	p, err := podcheck.Spec(ctx, s.Live, sc.Server)
-	if p != nil {
-		refusePods(sc, p.Reason, p.Message)
+	problem, err := podcheck.Spec(ctx, s.Live, sc.Server)
+	if problem != nil {
+		refusePods(sc, problem.Reason, problem.Message)
 	}
 
-	return p == nil && err == nil, err
+	return problem == nil && err == nil, err
 }
 
 // Replaceable reports whether the API server would accept the successor of an outdated pod that runs. If
@@ -119,12 +123,12 @@ func (s *Runner) Replaceable(ctx context.Context, sc *scope.Scope, old *corev1.P
 		return false, err
 	}
 
-	next, err := s.newPod(ctx, sc, old.Name, "")
+	successor, err := s.newPod(ctx, sc, old.Name, "")
 	if err != nil {
 		return false, err
 	}
 
-	switch err := podcheck.Replacement(ctx, s.Client, old, next); {
+	switch err := podcheck.Replacement(ctx, s.Client, old, successor); {
 	case kube.Rejected(err):
 		refusePods(sc, v1alpha1.ReasonPodRefused,
 			"the API server would reject a new pod, so the running ones stay: "+err.Error()+quotaRemedy(err))
@@ -137,6 +141,7 @@ func (s *Runner) Replaceable(ctx context.Context, sc *scope.Scope, old *corev1.P
 	return true, nil
 }
 
+// refusePods records why a new pod could not start. That blocks the creation of pods and the rollout.
 func refusePods(sc *scope.Scope, reason, message string) {
 	sc.Refuse(reason, message)
 	sc.Next = ""

@@ -36,25 +36,26 @@ func (s *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 		}
 	}
 
-	concerned := slices.Concat(slices.Collect(maps.Values(placement.Sharing(sc.Pods)))...)
-	for _, p := range sc.Problems {
-		if isAboutUnschedulablePod(sc, p) {
-			concerned = append(concerned, p.Replica)
+	// The nodes and volumes are read only for replicas that share a node or cannot be scheduled.
+	affected := slices.Concat(slices.Collect(maps.Values(placement.Sharing(sc.Pods)))...)
+	for _, problem := range sc.Problems {
+		if isAboutUnschedulablePod(sc, problem) {
+			affected = append(affected, problem.Replica)
 		}
 	}
 
-	if len(concerned) == 0 {
+	if len(affected) == 0 {
 		return nil
 	}
 
-	layout, err := s.readLayout(ctx, sc, concerned)
+	layout, err := s.readLayout(ctx, sc, affected)
 	if err != nil {
 		return err
 	}
 
 	sc.SharedNodes = layout.SharedNodes()
-	for i, p := range sc.Problems {
-		if text := layout.AwaitedNode(p.Replica); text != "" && isAboutUnschedulablePod(sc, p) {
+	for i, problem := range sc.Problems {
+		if text := layout.AwaitedNode(problem.Replica); text != "" && isAboutUnschedulablePod(sc, problem) {
 			sc.Problems[i].Message = text
 		}
 	}
@@ -62,8 +63,8 @@ func (s *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 	return nil
 }
 
-func isAboutUnschedulablePod(sc *scope.Scope, p scope.Problem) bool {
-	return p.Reason == v1alpha1.ReasonUnschedulable && sc.Pods[p.Replica] != nil
+func isAboutUnschedulablePod(sc *scope.Scope, problem scope.Problem) bool {
+	return problem.Reason == v1alpha1.ReasonUnschedulable && sc.Pods[problem.Replica] != nil
 }
 
 // readLayout reads all nodes from the cache, and the volumes of the given replicas.
@@ -73,7 +74,7 @@ func (s *Runner) readLayout(ctx context.Context, sc *scope.Scope, replicas []str
 		return placement.Layout{}, fmt.Errorf("list the nodes: %w", err)
 	}
 
-	l := placement.Layout{
+	layout := placement.Layout{
 		Spec:    sc.Server.Spec,
 		Pods:    sc.Pods,
 		Nodes:   nodes.Items,
@@ -82,17 +83,17 @@ func (s *Runner) readLayout(ctx context.Context, sc *scope.Scope, replicas []str
 	for _, replica := range replicas {
 		volumes, err := s.podVolumes.lookUpVolumes(ctx, s.Client, sc.Pods[replica])
 		if err != nil {
-			return l, err
+			return layout, err
 		}
 
-		l.Volumes[replica] = volumes
+		layout.Volumes[replica] = volumes
 	}
 
-	return l, nil
+	return layout, nil
 }
 
-// podVolumes remembers where the volumes of a pod can be used. PersistentVolumes are not cached, and a
-// pod keeps its own.
+// podVolumes remembers on which nodes the volumes of each pod can be used. That saves requests, because
+// PersistentVolumes are not in the cache, and the volumes of a pod never change.
 type podVolumes struct {
 	mu    sync.Mutex
 	byPod map[types.NamespacedName]volumesOfPod
@@ -103,6 +104,7 @@ type volumesOfPod struct {
 	placement.Volumes
 }
 
+// lookUpVolumes returns the node affinity of the pod's volumes. It remembers the result once all PVCs are bound.
 func (p *podVolumes) lookUpVolumes(ctx context.Context, c *kube.Client, pod *corev1.Pod) (placement.Volumes, error) {
 	key := client.ObjectKeyFromObject(pod)
 	p.mu.Lock()
@@ -136,16 +138,21 @@ func readVolumes(
 	c *kube.Client,
 	pod *corev1.Pod,
 ) (volumes placement.Volumes, bound bool, err error) {
-	for _, v := range pod.Spec.Volumes {
-		if v.PersistentVolumeClaim == nil {
+	for _, podVolume := range pod.Spec.Volumes {
+		if podVolume.PersistentVolumeClaim == nil {
 			continue
 		}
 
 		var claim corev1.PersistentVolumeClaim
 
-		err := c.Read(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: v.PersistentVolumeClaim.ClaimName}, &claim)
+		err := c.Read(ctx, client.ObjectKey{
+			Namespace: pod.Namespace,
+			Name:      podVolume.PersistentVolumeClaim.ClaimName,
+		}, &claim)
 		if client.IgnoreNotFound(err) != nil {
-			return placement.Volumes{}, false, fmt.Errorf("read PVC %s: %w", v.PersistentVolumeClaim.ClaimName, err)
+			return placement.Volumes{}, false, fmt.Errorf(
+				"read PVC %s: %w", podVolume.PersistentVolumeClaim.ClaimName, err,
+			)
 		}
 
 		if claim.Spec.VolumeName == "" {
@@ -160,8 +167,8 @@ func readVolumes(
 			return placement.Volumes{}, false, fmt.Errorf("read volume %s: %w", claim.Spec.VolumeName, err)
 		}
 
-		if a := volume.Spec.NodeAffinity; a != nil && a.Required != nil {
-			volumes.Affinities = append(volumes.Affinities, a.Required)
+		if affinity := volume.Spec.NodeAffinity; affinity != nil && affinity.Required != nil {
+			volumes.Affinities = append(volumes.Affinities, affinity.Required)
 		}
 	}
 

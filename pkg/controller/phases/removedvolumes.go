@@ -56,8 +56,8 @@ func (s *Runner) findRemovedVolumes(ctx context.Context, sc *scope.Scope) error 
 	return nil
 }
 
-// claimOfRemovedVolume returns the PVC of a volume that the spec does not have, or nil. It reads the cache, because most
-// servers never had such a PVC. A PVC of that name without the operator's labels is someone else's.
+// claimOfRemovedVolume returns the PVC of a volume that the spec does not have, or nil. It reads the cache, because
+// most servers never had such a PVC.
 func (s *Runner) claimOfRemovedVolume(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -68,16 +68,16 @@ func (s *Runner) claimOfRemovedVolume(
 		return nil, nil
 	}
 
+	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: kind.ClaimName(replica)}
+
 	claim := &corev1.PersistentVolumeClaim{}
-	if err := s.Get(
-		ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: kind.ClaimName(replica)}, claim,
-	); client.IgnoreNotFound(err) != nil {
-		return nil, fmt.Errorf("read PVC %s: %w", kind.ClaimName(replica), err)
+	if err := s.Get(ctx, key, claim); client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("read PVC %s: %w", key.Name, err)
 	}
 
-	if claim.Labels[v1alpha1.LabelVolume] != string(kind) ||
-		claim.Labels[v1alpha1.LabelReplica] != replica ||
-		claim.DeletionTimestamp != nil {
+	// A PVC without the operator's labels has another owner. One that was not found has no labels either.
+	isOurs := claim.Labels[v1alpha1.LabelVolume] == string(kind) && claim.Labels[v1alpha1.LabelReplica] == replica
+	if !isOurs || claim.DeletionTimestamp != nil {
 		return nil, nil
 	}
 
@@ -88,10 +88,10 @@ func isReleased(claim *corev1.PersistentVolumeClaim) bool {
 	return claim.Annotations[v1alpha1.AnnotationReleased] == "true"
 }
 
-// ReleaseVolumes marks the removed volumes that a replica's server no longer needs. Its pod is then
-// outdated, and the next one does not mount them. m is the status of the replica's instance manager, or
-// the zero value. Call it after Run.
-func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica string, m ag.ManagerStatus) error {
+// ReleaseVolumes annotates a replica's pod with the volumes that were removed from the spec, and marks the PVCs of
+// those that its server no longer needs. The pod is then outdated, and the next one does not mount them. manager is the
+// status of the replica's instance manager, or the zero value. Call ReleaseVolumes after Run.
+func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica string, manager ag.ManagerStatus) error {
 	pod := sc.Pods[replica]
 	leaving := sc.Server.Leaving[replica]
 	if pod == nil || sc.Paused || sc.Fatal {
@@ -109,7 +109,7 @@ func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica st
 	s.WriteMetadata(ctx, sc, "pod", before, pod)
 
 	for _, kind := range leaving {
-		if m.PodUID == string(pod.UID) && slices.Contains(m.ReleasedVolumes, string(kind)) {
+		if manager.PodUID == string(pod.UID) && slices.Contains(manager.ReleasedVolumes, string(kind)) {
 			if err := s.markReleased(ctx, sc, replica, kind); err != nil {
 				return err
 			}
@@ -138,6 +138,7 @@ func (s *Runner) releaseUnmounted(ctx context.Context, sc *scope.Scope, pod *cor
 	return nil
 }
 
+// markReleased annotates the PVC of a removed volume as no longer needed, so that new pods do not mount it.
 func (s *Runner) markReleased(ctx context.Context, sc *scope.Scope, replica string, kind v1alpha1.VolumeKind) error {
 	claim, err := s.claimOfRemovedVolume(ctx, sc, replica, kind)
 	if claim == nil {

@@ -17,21 +17,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// Retire handles what is left of a replica that the group no longer has. If gone is true, it deletes the
-// pod and the Secret.
-// It never deletes a PVC, and records on it how the pod ended, so that the volume can be used again (safety rule R8).
-// It reads from the cache, because for most names nothing exists.
+// Retire handles what is left of a replica that the group no longer has. If gone is true, it deletes the pod and then
+// the Secret with the replica's certificate. It never deletes a PVC. Instead it records on the PVC how the pod ended,
+// because a volume can be used again only if its last server has provably stopped (safety rule R8).
 func (s *Runner) Retire(ctx context.Context, sc *scope.Scope, replica string, gone bool) error {
-	pod := &corev1.Pod{}
-	secret := &corev1.Secret{}
-	claim := &corev1.PersistentVolumeClaim{}
-
-	cached := func(name string, o client.Object) bool {
-		return s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, o) == nil
+	// Only the cache is read, because for most names nothing exists.
+	readCached := func(name string, into client.Object) bool {
+		return s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, into) == nil
 	}
-	if !cached(replica, pod) || !metav1.IsControlledBy(pod, sc.Resource) {
-		pod = nil
-	} else {
+
+	pod := s.cachedOwnPod(ctx, sc, replica)
+	if pod != nil {
 		sc.Retiring = append(sc.Retiring, pod)
 	}
 
@@ -39,7 +35,8 @@ func (s *Runner) Retire(ctx context.Context, sc *scope.Scope, replica string, go
 		return nil
 	}
 
-	if cached(desired.DataClaimName(replica), claim) {
+	claim := &corev1.PersistentVolumeClaim{}
+	if readCached(desired.DataClaimName(replica), claim) {
 		if err := s.recordPodEnd(ctx, sc, claim, pod); err != nil {
 			return err
 		}
@@ -54,14 +51,16 @@ func (s *Runner) Retire(ctx context.Context, sc *scope.Scope, replica string, go
 		return s.deleteByUID(ctx, pod)
 	}
 
-	if cached(v1alpha1.ReplicaTLSSecretName(replica), secret) && metav1.IsControlledBy(secret, sc.Resource) {
+	secret := &corev1.Secret{}
+	if readCached(v1alpha1.ReplicaTLSSecretName(replica), secret) && metav1.IsControlledBy(secret, sc.Resource) {
 		return s.deleteByUID(ctx, secret)
 	}
 
 	return nil
 }
 
-// recordPodEnd keeps the record of a retained volume's last pod up to date. pod is nil if the cache has none.
+// recordPodEnd updates the annotation in which a retained PVC records its last pod, until that says how the pod ended.
+// pod is nil if the cache has none.
 func (s *Runner) recordPodEnd(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -73,36 +72,41 @@ func (s *Runner) recordPodEnd(
 		return nil //nolint:nilerr // an unreadable record is reported when the replica returns
 	}
 
-	f := workload.PodFacts{Claim: claim, Last: last, Pod: pod, End: s.Ends.Of(last.UID), Hold: true}
-	if f.Node, err = s.readNodeOfPod(ctx, f); err != nil {
+	facts := workload.PodFacts{Claim: claim, Last: last, Pod: pod, End: s.Ends.Of(last.UID), Hold: true}
+	if facts.Node, err = s.readNodeOfPod(ctx, facts); err != nil {
 		return err
 	}
 
-	if plan := workload.PlanPod(f); plan.Record != nil {
-		if err = s.RecordPod(ctx, claim, *plan.Record); apierrors.IsConflict(err) {
-			sc.Requeue(scope.AfterWrite)
-			return nil
-		}
+	plan := workload.PlanPod(facts)
+	if plan.Record == nil {
+		return nil
+	}
+
+	err = s.RecordPod(ctx, claim, *plan.Record)
+	if apierrors.IsConflict(err) {
+		sc.Requeue(scope.AfterWrite)
+		return nil
 	}
 
 	return err
 }
 
 // deleteByUID deletes the object with this UID, never a newer one of the same name.
-func (s *Runner) deleteByUID(ctx context.Context, o client.Object) error {
-	uid := o.GetUID()
-	if err := s.Delete(ctx, o, client.Preconditions{UID: &uid}); err != nil &&
-		!apierrors.IsNotFound(err) &&
-		!apierrors.IsConflict(err) {
-		return fmt.Errorf("delete %s of a removed replica: %w", o.GetName(), err)
+func (s *Runner) deleteByUID(ctx context.Context, object client.Object) error {
+	uid := object.GetUID()
+
+	err := s.Delete(ctx, object, client.Preconditions{UID: &uid})
+	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
+		return fmt.Errorf("delete %s of a removed replica: %w", object.GetName(), err)
 	}
 
 	return nil
 }
 
-// checkReplicas reports a list of replicas in the spec that the operator does not follow.
-func checkReplicas(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
-	if why := g.Reordered(); why != "" {
+// checkReplicas reports a change of spec.replicas that the operator does not follow: a new order of the entries, or the
+// removal of a replica without a confirmation.
+func checkReplicas(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
+	if why := group.Reordered(); why != "" {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonReplicasReordered,
 			Message: "spec.replicas has no effect, because " + why +
@@ -113,21 +117,22 @@ func checkReplicas(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 		return
 	}
 
-	var kept []string
-	for i, name := range g.ReplicaNames() {
-		if i >= len(g.Spec.Replicas) && !g.Leaves(i) {
-			kept = append(kept, name)
+	var unconfirmed []string
+	for i, name := range group.ReplicaNames() {
+		if i >= len(group.Spec.Replicas) && !group.Leaves(i) {
+			unconfirmed = append(unconfirmed, name)
 		}
 	}
 
-	if len(kept) > 0 {
+	if len(unconfirmed) > 0 {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonScaleDownNotConfirmed,
 			Message: fmt.Sprintf(
 				"spec.replicas does not list %s, and the operator removes no replica without a confirmation. "+
 					"To remove: %s. To keep: %s",
-				strings.Join(kept, ", "), advice.For(g.Namespace, g.Name).Scale(len(g.Spec.Replicas)),
-				advice.For(g.Namespace, g.Name).Scale(len(g.Spec.Replicas)+len(kept))),
+				strings.Join(unconfirmed, ", "),
+				advice.For(group.Namespace, group.Name).Scale(len(group.Spec.Replicas)),
+				advice.For(group.Namespace, group.Name).Scale(len(group.Spec.Replicas)+len(unconfirmed))),
 		})
 	}
 }

@@ -1,11 +1,11 @@
 package phases
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -38,73 +38,102 @@ func (s *Runner) Databases(ctx context.Context, sc *scope.Scope) ([]v1alpha1.SQL
 	}), nil
 }
 
-// Holds reports whether running work keeps an outdated pod for now, and records why. seen is what its
-// server has just said, or nil.
-// A requested restart does not wait, and neither does a pod whose volume needs its end.
-func (s *Runner) Holds(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, seen *ag.Replica) (held bool, err error) {
-	if !workload.Runs(pod) || slices.Contains(slices.Concat(sc.Restarts, sc.Remount, sc.Releasing), pod.Name) {
+// Holds reports whether the replacement of an outdated pod must wait for running work, such as a backup, and records
+// why. The wait has a time limit. observed is the latest state of the pod's server, or nil. A requested restart does
+// not wait, and neither does a pod that must stop so that one of its volumes can grow or be deleted.
+func (s *Runner) Holds(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, observed *ag.Replica) (bool, error) {
+	neverWaiting := slices.Concat(sc.Restarts, sc.Remount, sc.Releasing)
+	if !workload.Runs(pod) || slices.Contains(neverWaiting, pod.Name) {
 		return false, nil
 	}
 
-	seen = cmp.Or(seen, &ag.Replica{})
-	f := running.Facts{Server: sc.Server.View, Backups: map[string]*backup.Summary{pod.Name: seen.Manager.Archive}}
-	f.Uploading = map[string]bool{pod.Name: seen.Manager.Uploading}
 	step := sc.Server.Status().Rollout
-	waiting := step != nil && step.WaitingSince != nil
+	alreadyWaiting := step != nil && step.WaitingSince != nil
 
-	f.Awaited = waiting && workload.Ready(pod)
-	if reach := seen.Manager.Reach; reach != ag.ReachOK && reach != ag.ReachUnknown {
-		f.Silent = pod.Name
-	}
+	facts := runningWorkFacts(sc, pod.Name, observed)
+	facts.Awaited = alreadyWaiting && workload.Ready(pod)
 
-	if seen.Recovering() {
-		f.Recovering = pod.Name
-	}
-
-	if e := seen.Local.Err; e != nil && e.Has(ag.MsgUpgradeScripts) {
-		f.Upgrading = []string{pod.Name}
-	}
-
-	if f.Databases, err = s.Databases(ctx, sc); err != nil {
+	var err error
+	if facts.Databases, err = s.Databases(ctx, sc); err != nil {
 		return true, err
 	}
 
-	work, limit := running.Hold(running.Now(f), running.Change{Kind: running.Rollout, Replicas: []string{pod.Name}})
-	if limit == 0 {
+	change := running.Change{Kind: running.Rollout, Replicas: []string{pod.Name}}
+
+	work, maxWait := running.Hold(running.Now(facts), change)
+	if maxWait == 0 {
 		return false, nil
 	}
 
-	if !waiting {
-		// An older CRD drops the field. Such a wait would have no end.
-		if step, err = s.mergeRolloutStatus(ctx, sc, jsonObject{"waitingSince": metav1.NewTime(s.Clock.Now())}); step == nil {
-			return err != nil, err
+	if !alreadyWaiting {
+		step, err = s.mergeRolloutStatus(ctx, sc, jsonObject{"waitingSince": metav1.NewTime(s.Clock.Now())})
+		if err != nil {
+			return true, err
+		}
+
+		// An older CRD drops the field. Without its start time, the wait would have no end.
+		if step == nil {
+			return false, nil
 		}
 	}
 
 	now := s.Clock.Now()
-	until := sc.Window.WorkDeadline(step.WaitingSince.Time, now, limit)
-	if !now.Before(until) {
+
+	deadline := sc.Window.WorkDeadline(step.WaitingSince.Time, now, maxWait)
+	if !now.Before(deadline) {
 		return false, nil
 	}
 
-	first := ""
-	if q := sc.Server.Pending(); q != nil {
-		first = ", cancel the request " + q.ID + " and run"
-	}
-
-	end := humanize.RFC3339(until) + " at the latest"
-	if w := sc.Window.This; w.Open(now) && !until.Before(w.End) {
-		end = "the restart window closes at " + humanize.RFC3339(w.End) + ", and then for the next window"
-	}
-
-	sc.Waits = fmt.Sprintf("%s, until %s. To interrupt it%s: %s", work.Message, end, first,
-		advice.For(pod.Namespace, sc.Server.Name).RestartReplica(pod.Name))
+	sc.Waits = describeWaitForWork(sc, pod, work.Message, now, deadline)
 	sc.Requeue(scope.InputRecheck)
 
 	return true, nil
 }
 
-// Replace deletes an outdated pod. The status says so first, so that a pause cannot leave the replica down.
+// runningWorkFacts returns what the state of a replica's server says about its running work. observed may be nil.
+func runningWorkFacts(sc *scope.Scope, replica string, observed *ag.Replica) running.Facts {
+	if observed == nil {
+		observed = &ag.Replica{}
+	}
+
+	facts := running.Facts{
+		Server:    sc.Server.View,
+		Backups:   map[string]*backup.Summary{replica: observed.Manager.Archive},
+		Uploading: map[string]bool{replica: observed.Manager.Uploading},
+	}
+	if reach := observed.Manager.Reach; reach != ag.ReachOK && reach != ag.ReachUnknown {
+		facts.Silent = replica
+	}
+
+	if observed.Recovering() {
+		facts.Recovering = replica
+	}
+
+	if sqlErr := observed.Local.Err; sqlErr != nil && sqlErr.Has(ag.MsgUpgradeScripts) {
+		facts.Upgrading = []string{replica}
+	}
+
+	return facts
+}
+
+// describeWaitForWork returns the message that says for which work a pod waits, until when, and how to interrupt it.
+func describeWaitForWork(sc *scope.Scope, pod *corev1.Pod, work string, now, deadline time.Time) string {
+	cancelFirst := ""
+	if request := sc.Server.Pending(); request != nil {
+		cancelFirst = ", cancel the request " + request.ID + " and run"
+	}
+
+	until := humanize.RFC3339(deadline) + " at the latest"
+	if window := sc.Window.This; window.Open(now) && !deadline.Before(window.End) {
+		until = "the restart window closes at " + humanize.RFC3339(window.End) + ", and then for the next window"
+	}
+
+	return fmt.Sprintf("%s, until %s. To interrupt it%s: %s", work, until, cancelFirst,
+		advice.For(pod.Namespace, sc.Server.Name).RestartReplica(pod.Name))
+}
+
+// Replace deletes an outdated pod, unless its successor could not start or files would be lost. It first records the
+// step in status.rollout, so that a pause cannot leave the replica down.
 func (s *Runner) Replace(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
 	if ok, err := s.Replaceable(ctx, sc, pod); !ok {
 		return err
@@ -114,44 +143,56 @@ func (s *Runner) Replace(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) 
 		return nil
 	}
 
-	if _, err := s.mergeRolloutStatus(ctx, sc, jsonObject{
+	step := jsonObject{
 		"replica":      pod.Name,
 		"podUID":       pod.UID,
 		"deletedAt":    metav1.NewTime(s.Clock.Now()),
 		"waitingSince": nil,
-	}); err != nil {
+	}
+	if _, err := s.mergeRolloutStatus(ctx, sc, step); err != nil {
 		return err
 	}
 
 	return s.deletePod(ctx, sc, pod, sc.ReplaceReason(pod.Name))
 }
 
-// EndStep removes status.rollout when its replica is back or overdue, or when no pod waits any more. back
-// judges the new pod.
-func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, back func(*corev1.Pod) bool) error {
+// EndStep removes status.rollout, the record of the current step of a rollout, once that step has ended. A step that
+// has deleted a pod ends when isBack accepts the new pod, or when that is overdue. A step that is still waiting ends
+// when the resource is paused or no pod is outdated.
+func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, isBack func(*corev1.Pod) bool) error {
 	step := sc.Server.Status().Rollout
-	if step == nil || (step.DeletedAt == nil && sc.Window.Scheduled != "") { // waitingSince stays for the next window
+	if step == nil {
 		return nil
 	}
 
-	ended := sc.PauseAsked || (len(sc.Outdated) == 0 && !sc.Fatal)
-	if pod := sc.Pods[step.Replica]; step.DeletedAt != nil {
-		ended = (pod != nil && string(pod.UID) != step.PodUID && back(pod)) ||
-			s.Clock.Since(step.DeletedAt.Time) >= running.PauseLimit
+	if step.DeletedAt == nil && sc.Window.Scheduled != "" {
+		return nil // waitingSince stays for the next restart window
 	}
 
-	if sc.Requeue(scope.InputRecheck); !ended {
+	var ended bool
+	if step.DeletedAt == nil {
+		ended = sc.PauseAsked || (len(sc.Outdated) == 0 && !sc.Fatal)
+	} else {
+		pod := sc.Pods[step.Replica]
+		newPodIsBack := pod != nil && string(pod.UID) != step.PodUID && isBack(pod)
+		ended = newPodIsBack || s.Clock.Since(step.DeletedAt.Time) >= running.PauseLimit
+	}
+
+	sc.Requeue(scope.InputRecheck)
+
+	if !ended {
 		return nil
 	}
 
 	sc.Requeue(scope.AfterWrite)
+
 	const path = "/status/rollout"
 
 	_, err := s.patchRolloutStatus(ctx, sc, types.JSONPatchType, []jsonObject{
 		{"op": "test", "path": path, "value": step},
 		{"op": "remove", "path": path},
 	})
-	if apierrors.IsInvalid(err) { // the next step has begun
+	if apierrors.IsInvalid(err) { // the test has failed, because the next step has begun
 		return nil
 	}
 
@@ -160,11 +201,16 @@ func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, back func(*corev1
 
 type jsonObject = map[string]any
 
-func (s *Runner) mergeRolloutStatus(ctx context.Context, sc *scope.Scope, fields jsonObject) (*v1alpha1.RolloutStatus, error) {
+// mergeRolloutStatus sets the given fields of status.rollout, and returns it as the API server has stored it.
+func (s *Runner) mergeRolloutStatus(
+	ctx context.Context,
+	sc *scope.Scope,
+	fields jsonObject,
+) (*v1alpha1.RolloutStatus, error) {
 	return s.patchRolloutStatus(ctx, sc, types.MergePatchType, jsonObject{"status": jsonObject{"rollout": fields}})
 }
 
-// patchRolloutStatus returns status.rollout as the API server has stored it.
+// patchRolloutStatus patches the resource's status, and returns status.rollout as the API server has stored it.
 func (s *Runner) patchRolloutStatus(
 	ctx context.Context,
 	sc *scope.Scope,

@@ -53,15 +53,15 @@ func (s *Runner) orderedPhases() []phase {
 // resource, it runs only the phases that read the state or announce the pause.
 func (s *Runner) Run(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
-	for _, p := range s.orderedPhases() {
-		if sc.Paused && !p.runsWhilePaused {
+	for _, phase := range s.orderedPhases() {
+		if sc.Paused && !phase.runsWhilePaused {
 			continue
 		}
 
-		if err := p.run(ctx, sc); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", p.name, err))
+		if err := phase.run(ctx, sc); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", phase.name, err))
 			// A pod must not be created while an object that it needs may be missing.
-			sc.Fatal = sc.Fatal || !p.optionalForPods
+			sc.Fatal = sc.Fatal || !phase.optionalForPods
 		}
 	}
 
@@ -91,8 +91,9 @@ type Runner struct {
 	// StrayFiles is asked before a pod is replaced. It can be nil.
 	StrayFiles StrayFilesFunc
 
-	// reclaimed maps the name of a volume to the reclaim policy that this process has already applied to it.
-	expansionRefusals      disks.Refusals
+	// expansionRefusals holds the automatic expansions of PVCs that the API server has recently rejected.
+	expansionRefusals disks.Refusals
+	// appliedReclaimPolicies maps the name of a volume to the reclaim policy that this process has applied to it.
 	appliedReclaimPolicies sync.Map
 	podVolumes             podVolumes
 }

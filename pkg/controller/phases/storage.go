@@ -32,32 +32,35 @@ const resizeRecheck = 15 * time.Second
 // grow while nothing else works.
 func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 	errs := []error{s.findRemovedVolumes(ctx, sc)}
-	var known []replicaVolume
+
+	// All PVCs are read first, because the size of a new PVC depends on those of the other replicas. A volume whose PVC
+	// cannot be read is left out.
+	var volumes []replicaVolume
+
 	for _, replica := range sc.Server.Replicas {
-		for _, v := range sc.Server.Volumes(replica) {
-			live := &corev1.PersistentVolumeClaim{}
-			switch err := s.Read(ctx, client.ObjectKey{
-				Namespace: sc.Server.Namespace,
-				Name:      v.Kind.ClaimName(replica),
-			}, live); {
+		for _, volume := range sc.Server.Volumes(replica) {
+			key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: volume.Kind.ClaimName(replica)}
+
+			claim := &corev1.PersistentVolumeClaim{}
+			switch err := s.Read(ctx, key, claim); {
 			case err == nil:
-				sc.SetClaim(replica, v.Kind, live)
+				sc.SetClaim(replica, volume.Kind, claim)
 			case !apierrors.IsNotFound(err):
-				errs = append(errs, fmt.Errorf("read PVC %s: %w", v.Kind.ClaimName(replica), err))
+				errs = append(errs, fmt.Errorf("read PVC %s: %w", key.Name, err))
 				continue
 			}
 
-			known = append(known, replicaVolume{replica: replica, Volume: v})
+			volumes = append(volumes, replicaVolume{replica: replica, Volume: volume})
 		}
 	}
 
-	for _, v := range known {
-		err := s.reconcileClaim(ctx, sc, v.replica, v.Volume)
+	for _, volume := range volumes {
+		err := s.reconcileClaim(ctx, sc, volume.replica, volume.Volume)
 		if kube.Rejected(err) {
 			// The rejection concerns only this volume. An error would block the creation of pods for all replicas.
 			sc.AddProblem(scope.Problem{
 				Reason:  v1alpha1.ReasonInvalidSpec,
-				Replica: v.replica,
+				Replica: volume.replica,
 				Message: "the API server rejects a change: " + err.Error(),
 			})
 			sc.Requeue(scope.InputRecheck)
@@ -77,54 +80,57 @@ type replicaVolume struct {
 	v1alpha1.Volume
 }
 
-// reconcileClaim creates the PVC of a volume or, if the scope has it, reconciles it.
-func (s *Runner) reconcileClaim(ctx context.Context, sc *scope.Scope, replica string, v v1alpha1.Volume) error {
-	live := sc.Claim(replica, v.Kind)
-	if live == nil {
-		return s.createClaim(ctx, sc, replica, v)
+// reconcileClaim creates the PVC of a volume if the scope has none. Otherwise it updates the PVC's labels, its
+// StorageClass and its size, and the reclaim policy of its PersistentVolume.
+func (s *Runner) reconcileClaim(ctx context.Context, sc *scope.Scope, replica string, volume v1alpha1.Volume) error {
+	claim := sc.Claim(replica, volume.Kind)
+	if claim == nil {
+		return s.createClaim(ctx, sc, replica, volume)
 	}
 
-	if live.DeletionTimestamp != nil || sc.Paused {
+	if claim.DeletionTimestamp != nil || sc.Paused {
 		return nil
 	}
 
-	s.markClaim(ctx, sc, replica, v.Kind, live)
+	s.markClaim(ctx, sc, replica, volume.Kind, claim)
 
-	if err := s.reconcileStorageClass(ctx, sc, replica, v.StorageClassName, live); err != nil {
+	if err := s.reconcileStorageClass(ctx, sc, replica, volume.StorageClassName, claim); err != nil {
 		return err
 	}
 
-	if err := s.growClaim(ctx, sc, replica, v, live); err != nil {
+	if err := s.growClaim(ctx, sc, replica, volume, claim); err != nil {
 		return err
 	}
 
-	return s.applyReclaimPolicy(ctx, sc, live)
+	return s.applyReclaimPolicy(ctx, sc, claim)
 }
 
 // createClaim creates a PVC that is as large as the largest of its kind, because the replica gets the
 // same databases as the others.
-func (s *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica string, v v1alpha1.Volume) error {
-	if sc.Fatal || sc.Paused || sc.Withholds(replica, v.Kind) {
+func (s *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica string, volume v1alpha1.Volume) error {
+	if sc.Fatal || sc.Paused || sc.Withholds(replica, volume.Kind) {
 		return nil
 	}
 
 	for _, other := range sc.Server.Replicas {
-		if c := sc.Claim(other, v.Kind); c != nil && c.Spec.Resources.Requests.Storage().Cmp(v.Size) > 0 {
-			v.Size = *c.Spec.Resources.Requests.Storage()
+		if claim := sc.Claim(other, volume.Kind); claim != nil &&
+			claim.Spec.Resources.Requests.Storage().Cmp(volume.Size) > 0 {
+			volume.Size = *claim.Spec.Resources.Requests.Storage()
 		}
 	}
 
-	want := sc.Server.Claim(replica, v)
+	want := sc.Server.Claim(replica, volume)
 	if err := s.Create(ctx, want, client.FieldOwner(kube.FieldManager)); err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("create PVC %s: %w", want.Name, err)
 	}
 
-	sc.SetClaim(replica, v.Kind, want)
+	sc.SetClaim(replica, volume.Kind, want)
 
 	return nil
 }
 
-// reconcileStorageClass reconciles the StorageClass of an unbound PVC, which may be from an earlier resource of the same name.
+// reconcileStorageClass reconciles the StorageClass of an unbound PVC, which may be from an earlier
+// resource of the same name.
 // Kubernetes allows a class to be added but not replaced, and the operator deletes only the PVCs of lost volumes, so a
 // different class becomes a problem for a person.
 func (s *Runner) reconcileStorageClass(
@@ -132,30 +138,30 @@ func (s *Runner) reconcileStorageClass(
 	sc *scope.Scope,
 	replica string,
 	class *string,
-	live *corev1.PersistentVolumeClaim,
+	claim *corev1.PersistentVolumeClaim,
 ) error {
-	if class == nil || !workload.Unbound(live) || ptr.Equal(live.Spec.StorageClassName, class) {
+	if class == nil || !workload.Unbound(claim) || ptr.Equal(claim.Spec.StorageClassName, class) {
 		return nil
 	}
 
-	if live.Spec.StorageClassName == nil {
-		before := live.DeepCopy()
-		live.Spec.StorageClassName = class
+	if claim.Spec.StorageClassName == nil {
+		before := claim.DeepCopy()
+		claim.Spec.StorageClassName = class
 		// The patch is conditional on the resourceVersion, because the PVC may be bound at this moment.
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		switch err := s.Patch(ctx, live, patch, client.FieldOwner(kube.FieldManager)); {
+		switch err := s.Patch(ctx, claim, patch, client.FieldOwner(kube.FieldManager)); {
 		case apierrors.IsConflict(err):
 			sc.Requeue(scope.AfterWrite)
 		case err != nil:
-			return fmt.Errorf("set StorageClass %s on PVC %s: %w", *class, live.Name, err)
+			return fmt.Errorf("set StorageClass %s on PVC %s: %w", *class, claim.Name, err)
 		}
 
 		return nil
 	}
 
 	// Read the PVC again: the cache may be stale, and the message must not advise deleting a bound PVC.
-	now, err := s.readClaim(ctx, live.Namespace, live.Name)
-	if err != nil || now == nil || !workload.Unbound(now) {
+	current, err := s.readClaim(ctx, claim.Namespace, claim.Name)
+	if err != nil || current == nil || !workload.Unbound(current) {
 		return err
 	}
 
@@ -164,59 +170,44 @@ func (s *Runner) reconcileStorageClass(
 		Replica: replica,
 		Message: fmt.Sprintf(
 			"PVC %s has StorageClass %q, but the spec says %q. It has no volume and holds no data. To replace it: %s",
-			live.Name, *live.Spec.StorageClassName, *class, advice.On(live.Namespace, "pvc", live.Name).Delete()),
+			claim.Name, *claim.Spec.StorageClassName, *class, advice.On(claim.Namespace, "pvc", claim.Name).Delete()),
 	})
 
 	return nil
 }
 
-// growClaim raises the storage request of a PVC to the size in the spec or that of automatic growth, if its
-// StorageClass allows expansion.
+// growClaim raises the storage request of a PVC to the size in the spec, or to the size that automatic growth asks for.
+// It also reports an expansion that is in progress, and a PVC that is larger than the spec says.
 func (s *Runner) growClaim(
 	ctx context.Context,
 	sc *scope.Scope,
 	replica string,
-	v v1alpha1.Volume,
-	live *corev1.PersistentVolumeClaim,
+	volume v1alpha1.Volume,
+	claim *corev1.PersistentVolumeClaim,
 ) error {
-	size := disks.Wanted(v, sc.Disks(sc.Measured))
-	name := scope.VolumeName(replica, v.Kind)
-	requested := live.Spec.Resources.Requests[corev1.ResourceStorage]
+	wanted := disks.Wanted(volume, sc.Disks(sc.Measured))
+	volumeName := scope.VolumeName(replica, volume.Kind)
+	requested := claim.Spec.Resources.Requests[corev1.ResourceStorage]
+	capacity, bound := claim.Status.Capacity[corev1.ResourceStorage]
+	lowerSizeHint := fmt.Sprintf(
+		". To ask for less, set %s to a size above %s", sizeField(volume, wanted), capacity.String())
 
-	capacity, bound := live.Status.Capacity[corev1.ResourceStorage]
-	askForLess := fmt.Sprintf(". To ask for less, set %s to a size above %s", sizeField(v, size), capacity.String())
-	if bound && requested.Cmp(size) > 0 && size.Cmp(capacity) > 0 {
+	if bound && requested.Cmp(wanted) > 0 && wanted.Cmp(capacity) > 0 {
 		// The spec now asks for less than an unfinished expansion, which may never succeed, so lower the request.
-		switch err := s.patchClaimSize(ctx, live, size); {
+		switch err := s.patchClaimSize(ctx, claim, wanted); {
 		case err == nil:
-			requested = size
+			requested = wanted
 		case kube.Rejected(err):
-			askForLess = "" // Kubernetes accepts a lower request from 1.34 on
+			lowerSizeHint = "" // Kubernetes accepts a lower request only from 1.34 on
 		default:
-			return fmt.Errorf("ask for %s in PVC %s: %w", size.String(), live.Name, err)
+			return fmt.Errorf("ask for %s in PVC %s: %w", wanted.String(), claim.Name, err)
 		}
 	}
 
-	if requested.Cmp(v.Size) > 0 {
+	if requested.Cmp(volume.Size) > 0 {
 		sc.VolumeRemarks = append(sc.VolumeRemarks, fmt.Sprintf(
 			"PVC %s keeps its size of %s: Kubernetes cannot shrink it to the %s in %s",
-			live.Name, requested.String(), v.Size.String(), v.Kind.SizeField()))
-	}
-
-	if requested.Cmp(size) >= 0 {
-		if bound && capacity.Cmp(requested) < 0 {
-			sc.AddGrowing(name, workload.GrowthText(live))
-			sc.Requeue(resizeRecheck)
-
-			if why := workload.ResizeError(live); why != "" {
-				sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
-					Reason:  v1alpha1.ReasonResizeInProgress,
-					Message: fmt.Sprintf("PVC %s: %s", live.Name, strings.TrimSuffix(why, ".")+askForLess),
-				})
-			}
-		}
-
-		return nil
+			claim.Name, requested.String(), volume.Size.String(), volume.Kind.SizeField()))
 	}
 
 	if !bound {
@@ -224,45 +215,77 @@ func (s *Runner) growClaim(
 		return nil
 	}
 
-	allowed, why, err := s.isExpandable(ctx, live)
+	if requested.Cmp(wanted) < 0 {
+		return s.startExpansion(ctx, sc, volumeName, volume, claim, wanted)
+	}
+
+	if capacity.Cmp(requested) < 0 {
+		reportExpansion(sc, volumeName, claim, lowerSizeHint)
+	}
+
+	return nil
+}
+
+// reportExpansion records that a PVC is being expanded. If the expansion is failing, it also records the cause,
+// followed by the hint.
+func reportExpansion(sc *scope.Scope, volumeName string, claim *corev1.PersistentVolumeClaim, hint string) {
+	sc.AddGrowing(volumeName, workload.GrowthText(claim))
+	sc.Requeue(resizeRecheck)
+
+	if why := workload.ResizeError(claim); why != "" {
+		sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
+			Reason:  v1alpha1.ReasonResizeInProgress,
+			Message: fmt.Sprintf("PVC %s: %s", claim.Name, strings.TrimSuffix(why, ".")+hint),
+		})
+	}
+}
+
+// startExpansion raises the storage request of a bound PVC to wanted. If the StorageClass or the API server does not
+// allow that, it records why.
+func (s *Runner) startExpansion(
+	ctx context.Context,
+	sc *scope.Scope,
+	volumeName string,
+	volume v1alpha1.Volume,
+	claim *corev1.PersistentVolumeClaim,
+	wanted resource.Quantity,
+) error {
+	previous := claim.Spec.Resources.Requests[corev1.ResourceStorage]
+
+	allowed, whyNot, err := s.isExpandable(ctx, claim)
 	if err != nil {
 		return err
 	}
 
 	if allowed {
-		err = s.expandClaim(ctx, sc, v, live, size)
-		if apierrors.IsConflict(err) {
+		switch err := s.expandClaim(ctx, sc, volume, claim, wanted); {
+		case apierrors.IsConflict(err):
 			sc.Requeue(scope.AfterWrite)
 			return nil
-		}
-
-		if kube.Rejected(err) { // by a quota, for example
+		case kube.Rejected(err): // by a quota, for example
 			allowed = false
-			why = err.Error()
-			err = nil
+			whyNot = err.Error()
 			sc.Requeue(scope.InputRecheck)
+		case err != nil:
+			return fmt.Errorf("grow PVC %s to %s: %w", claim.Name, wanted.String(), err)
 		}
-	}
-
-	if err != nil {
-		return fmt.Errorf("grow PVC %s to %s: %w", live.Name, size.String(), err)
 	}
 
 	if !allowed {
-		sc.VolumeNotes[name] = events.Shorten(why)
+		sc.VolumeNotes[volumeName] = events.Shorten(whyNot)
 		sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
 			Reason: v1alpha1.ReasonExpansionUnsupported,
 			Message: fmt.Sprintf(
-				"PVC %s cannot grow from %s to %s: %s", live.Name, requested.String(), size.String(), why),
+				"PVC %s cannot grow from %s to %s: %s", claim.Name, previous.String(), wanted.String(), whyNot),
 		})
 
 		return nil
 	}
 
-	sc.AddGrowing(name, workload.GrowthText(live))
+	sc.AddGrowing(volumeName, workload.GrowthText(claim))
 	sc.Requeue(resizeRecheck)
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand",
-		"PVC %s is growing from %s to %s", live.Name, requested.String(), size.String())
+		"PVC %s is growing from %s to %s", claim.Name, previous.String(), wanted.String())
 
 	return nil
 }
@@ -274,15 +297,15 @@ func (s *Runner) patchClaimSize(
 	size resource.Quantity,
 	opts ...client.MergeFromOption,
 ) error {
-	next := claim.DeepCopy()
-	next.Spec.Resources.Requests[corev1.ResourceStorage] = size
-	if err := s.Patch(
-		ctx, next, client.MergeFromWithOptions(claim, opts...), client.FieldOwner(kube.FieldManager),
-	); err != nil {
+	resized := claim.DeepCopy()
+	resized.Spec.Resources.Requests[corev1.ResourceStorage] = size
+
+	patch := client.MergeFromWithOptions(claim, opts...)
+	if err := s.Patch(ctx, resized, patch, client.FieldOwner(kube.FieldManager)); err != nil {
 		return err
 	}
 
-	next.DeepCopyInto(claim)
+	resized.DeepCopyInto(claim)
 
 	return nil
 }
@@ -309,8 +332,8 @@ func (s *Runner) isExpandable(ctx context.Context, claim *corev1.PersistentVolum
 	return true, "", nil
 }
 
-// applyReclaimPolicy sets the spec's reclaim policy on the bound volume, so that the default of the StorageClass does not
-// decide whether data is deleted. Each process checks a volume once for each policy.
+// applyReclaimPolicy sets the spec's reclaim policy on the bound volume, so that the default of the StorageClass does
+// not decide whether data is deleted. Each process checks a volume once for each policy.
 func (s *Runner) applyReclaimPolicy(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim) error {
 	want := sc.Server.Spec.Storage.ReclaimPolicy
 	if want == "" {
@@ -328,7 +351,7 @@ func (s *Runner) applyReclaimPolicy(ctx context.Context, sc *scope.Scope, claim 
 
 	var volume corev1.PersistentVolume
 	if err := s.Live.Get(ctx, client.ObjectKey{Name: name}, &volume); err != nil {
-		if apierrors.IsForbidden(err) || apierrors.IsNotFound(err) {
+		if apierrors.IsForbidden(err) || apierrors.IsNotFound(err) { // another attempt would fail too
 			s.appliedReclaimPolicies.Store(name, want)
 			return nil
 		}

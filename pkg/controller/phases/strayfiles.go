@@ -14,13 +14,14 @@ import (
 // strayFilesTimeout is short, because the pass of a group waits for the answer.
 const strayFilesTimeout = 2 * time.Second
 
-// StrayFilesFunc has a replica's instance manager read the files of databases that are outside its volumes now.
+// StrayFilesFunc asks a replica's instance manager for the database files that are outside its volumes right now. Such
+// files are lost with the pod.
 type StrayFilesFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error)
 
-// mustKeepForStrayFiles reports whether a pod that is about to be replaced has files outside its volumes that are newer
-// than the last survey. The next pass finds them in the instance manager's status, and names them or refuses the
-// restart. Without an answer the last survey counts, because a new pod is the remedy for a server that hangs and for an
-// instance manager that is too old.
+// mustKeepForStrayFiles reports whether a pod that is about to be replaced has database files outside its volumes,
+// which the instance manager's last periodic check has not seen yet. The next pass finds them in the manager's status,
+// and names them or refuses the restart. If the manager does not respond, its last check counts, because a new pod is
+// the remedy for a server that hangs and for an instance manager that is too old.
 func (s *Runner) mustKeepForStrayFiles(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) bool {
 	canBeAsked := s.StrayFiles != nil && workload.Runs(pod) && pod.Status.PodIP != ""
 	if !canBeAsked || sc.MayLoseFiles(pod.Name) {

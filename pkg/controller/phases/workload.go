@@ -39,6 +39,8 @@ func (s *Runner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
 	return errors.Join(errs...)
 }
 
+// reconcilePod records the state of a replica's pod in the scope, and takes the step that package workload plans for
+// it: create the pod, let it be scheduled, or delete it.
 func (s *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica string) error {
 	if err := s.Secrets.NoteCertificate(ctx, sc, replica); err != nil {
 		return err
@@ -62,35 +64,8 @@ func (s *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica stri
 
 		s.labelPod(ctx, sc, pod)
 
-		sc.Pods[replica] = pod
-		if n := facts.Node; n.Exists && !n.Ready && !n.OutOfService {
-			sc.NodesDown = append(sc.NodesDown, pod.Spec.NodeName)
-		}
-
-		trouble := workload.Diagnose(pod)
-		sc.AddTrouble(replica, trouble)
-
-		due := sc.RestartRefused == nil && scope.RestartDue(sc.Restart, pod)
-		if due {
-			sc.Restarts = append(sc.Restarts, replica)
-		}
-
-		if err := s.releaseUnmounted(ctx, sc, pod); err != nil {
+		if err := s.inspectPod(ctx, sc, replica, pod, facts.Node); err != nil {
 			return err
-		}
-
-		remount := s.needsRemount(sc, pod)
-		if remount {
-			sc.Remount = append(sc.Remount, replica)
-		}
-
-		if due ||
-			remount ||
-			sc.TimingOutdated(pod) ||
-			slices.Contains(sc.Releasing, replica) ||
-			pod.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(replica) ||
-			s.newPodMayFixPull(sc, pod, trouble) {
-			sc.Outdated = append(sc.Outdated, replica)
 		}
 	}
 
@@ -114,6 +89,7 @@ func (s *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica stri
 	case plan.Remove:
 		return s.RemovePod(ctx, sc, pod, "it has terminated ("+string(pod.Status.Phase)+")")
 	case sc.LostSecret != "" && !facts.Hold && workload.CannotMount(pod, sc.LostSecret, s.Clock.Now()):
+		// The new pod does not mount the lost Secret.
 		return s.RemovePod(ctx, sc, pod, "it cannot start without Secret "+sc.LostSecret)
 	case plan.Create:
 		return s.createPod(ctx, sc, replica, plan)
@@ -124,77 +100,135 @@ func (s *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica stri
 	return nil
 }
 
+// inspectPod adds a replica's pod to the scope, and records whether its node is down, why it does not run, and whether
+// it is outdated. It also releases the removed volumes that the pod does not mount.
+func (s *Runner) inspectPod(
+	ctx context.Context,
+	sc *scope.Scope,
+	replica string,
+	pod *corev1.Pod,
+	node workload.NodeView,
+) error {
+	sc.Pods[replica] = pod
+	if node.Exists && !node.Ready && !node.OutOfService {
+		sc.NodesDown = append(sc.NodesDown, pod.Spec.NodeName)
+	}
+
+	trouble := workload.Diagnose(pod)
+	sc.AddTrouble(replica, trouble)
+
+	restartRequested := sc.RestartRefused == nil && scope.RestartDue(sc.Restart, pod)
+	if restartRequested {
+		sc.Restarts = append(sc.Restarts, replica)
+	}
+
+	if err := s.releaseUnmounted(ctx, sc, pod); err != nil {
+		return err
+	}
+
+	needsRemount := s.needsRemount(sc, pod)
+	if needsRemount {
+		sc.Remount = append(sc.Remount, replica)
+	}
+
+	// Each of these cases is a reason to replace the pod.
+	switch {
+	case restartRequested,
+		needsRemount,
+		sc.TimingOutdated(pod),
+		slices.Contains(sc.Releasing, replica),
+		pod.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(replica),
+		s.newPodMayFixPull(sc, pod, trouble):
+		sc.Outdated = append(sc.Outdated, replica)
+	}
+
+	return nil
+}
+
 // needsRemount reports whether the file system of one of the pod's volumes grows only when it is mounted again.
 func (s *Runner) needsRemount(sc *scope.Scope, pod *corev1.Pod) bool {
 	return slices.ContainsFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
-		remount, again := workload.NeedsRemount(sc.Claim(pod.Name, kind), pod, s.Clock.Now())
-		sc.Requeue(again)
+		remount, recheckAfter := workload.NeedsRemount(sc.Claim(pod.Name, kind), pod, s.Clock.Now())
+		sc.Requeue(recheckAfter)
 
 		return remount
 	})
 }
 
+// podFacts reads what package workload needs to plan a replica's pod: the pod, the record of the last pod on the data
+// PVC, and the state of the nodes.
 func (s *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) (workload.PodFacts, error) {
-	f := workload.PodFacts{Claim: sc.Claims[replica], Hold: sc.Paused || sc.Fatal || sc.Lost[replica] != nil}
-	if f.Claim != nil {
-		last, err := workload.ParseLastPod(f.Claim)
+	facts := workload.PodFacts{Claim: sc.Claims[replica], Hold: sc.Paused || sc.Fatal || sc.Lost[replica] != nil}
+	if facts.Claim != nil {
+		last, err := workload.ParseLastPod(facts.Claim)
 		if err != nil {
-			return f, fmt.Errorf("%w. If no pod uses the volume, remove the annotation: %s",
-				err, advice.On(f.Claim.Namespace, "pvc", f.Claim.Name).RemoveAnnotation(v1alpha1.AnnotationLastPod))
+			return facts, fmt.Errorf("%w. If no pod uses the volume, remove the annotation: %s",
+				err,
+				advice.On(facts.Claim.Namespace, "pvc", facts.Claim.Name).RemoveAnnotation(v1alpha1.AnnotationLastPod))
 		}
 
-		f.Last = last
+		facts.Last = last
 	}
 
 	pod := &corev1.Pod{}
 	err := s.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: replica}, pod)
 	switch {
 	case err == nil:
-		f.Pod = pod
+		facts.Pod = pod
 	case !apierrors.IsNotFound(err):
-		return f, fmt.Errorf("read pod %s: %w", replica, err)
+		return facts, fmt.Errorf("read pod %s: %w", replica, err)
 	}
 
-	err = s.addNodeFacts(ctx, &f)
+	err = s.addNodeFacts(ctx, &facts)
 
-	return f, err
+	return facts, err
 }
 
-// addNodeFacts reads what the nodes say about the pod and the volume.
-func (s *Runner) addNodeFacts(ctx context.Context, f *workload.PodFacts) (err error) {
-	f.End = s.Ends.Of(f.Last.UID)
-	if f.Node, err = s.readNodeOfPod(ctx, *f); err != nil || f.Pod != nil || f.Claim == nil {
+// addNodeFacts adds to facts how the last pod ended and the state of its node. If a new pod is needed, it also adds the
+// nodes to avoid, because they may still have a stale mount of the volume.
+func (s *Runner) addNodeFacts(ctx context.Context, facts *workload.PodFacts) error {
+	facts.End = s.Ends.Of(facts.Last.UID)
+
+	var err error
+	if facts.Node, err = s.readNodeOfPod(ctx, *facts); err != nil {
 		return err
 	}
 
-	mounts, err := workload.ParseMounts(f.Claim)
-	for _, m := range mounts {
-		if node, err := readNode(ctx, s.Live, m.Node); err != nil {
+	if facts.Pod != nil || facts.Claim == nil {
+		return nil
+	}
+
+	mounts, parseErr := workload.ParseMounts(facts.Claim)
+	for _, mount := range mounts {
+		node, err := readNode(ctx, s.Live, mount.Node)
+		if err != nil {
 			return err
-		} else if m.Stale(node) {
-			f.Avoid = append(f.Avoid, m.Node)
+		}
+
+		if mount.Stale(node) {
+			facts.Avoid = append(facts.Avoid, mount.Node)
 		}
 	}
 
-	return err
+	return parseErr
 }
 
-// readNodeOfPod returns the state of the node of the current pod or, if there is none, of the deleted one. Any state that can
-// prove that a pod has stopped, now or later, is read from the API server: a cache that is refilling may show an older
-// boot ID, or a taint that was removed.
-func (s *Runner) readNodeOfPod(ctx context.Context, f workload.PodFacts) (workload.NodeView, error) {
-	name := f.Last.Node
-	if f.Pod != nil {
-		name = f.Pod.Spec.NodeName
+// readNodeOfPod returns the state of the node of the current pod or, if there is none, of the deleted one. Any state
+// that can prove that a pod has stopped, now or later, is read from the API server: a cache that is refilling may show
+// an older boot ID, or a taint that was removed.
+func (s *Runner) readNodeOfPod(ctx context.Context, facts workload.PodFacts) (workload.NodeView, error) {
+	name := facts.Last.Node
+	if facts.Pod != nil {
+		name = facts.Pod.Spec.NodeName
 	}
 
 	if name == "" {
 		return workload.NodeView{}, nil
 	}
 
-	seen, err := readNode(ctx, s.Client, name)
-	if err != nil || !seen.Exists || !seen.CouldProve(f) {
-		return seen, err
+	cached, err := readNode(ctx, s.Client, name)
+	if err != nil || !cached.Exists || !cached.CouldProve(facts) {
+		return cached, err
 	}
 
 	return readNode(ctx, s.Live, name)
@@ -215,8 +249,8 @@ func readNode(ctx context.Context, from client.Reader, name string) (workload.No
 	return workload.ViewNode(node), nil
 }
 
-// handleForeignPod handles a pod that has a replica's name but does not belong to this resource. If it belongs to an earlier
-// resource of the same name, garbage collection deletes it. Otherwise a person must.
+// handleForeignPod handles a pod that has a replica's name but does not belong to this resource. If it belongs to an
+// earlier resource of the same name, garbage collection deletes it. Otherwise a person must.
 func (s *Runner) handleForeignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
 	if owner != nil && owner.Kind == sc.Server.Kind && owner.Name == sc.Server.Name {
 		sc.Requeue(podStopRecheck)
@@ -237,7 +271,7 @@ func (s *Runner) handleForeignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav
 // createPod creates a replica's pod. It first repeats the decision with the PVC as the API server has it,
 // because the cache may be stale and two servers on one volume would destroy the data. The API server
 // refuses the pod if one of that name exists.
-func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string, planned workload.PodPlan) error {
+func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string, cachedPlan workload.PodPlan) error {
 	claim, err := s.readDataClaim(ctx, sc.Server.Namespace, replica)
 	if err != nil {
 		return err
@@ -254,8 +288,8 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		return err
 	}
 
-	again := workload.PlanPod(facts)
-	if !again.Create || again.Node != planned.Node {
+	plan := workload.PlanPod(facts)
+	if !plan.Create || plan.Node != cachedPlan.Node {
 		sc.Requeue(scope.AfterWrite)
 		return nil
 	}
@@ -264,7 +298,7 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		return err
 	}
 
-	pod, err := s.newPod(ctx, sc, replica, again.Node, facts.Avoid...)
+	pod, err := s.newPod(ctx, sc, replica, plan.Node, facts.Avoid...)
 	if err != nil {
 		return err
 	}
@@ -276,6 +310,7 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 	workload.NoteSize(pod, claim)
 	pod.Annotations[v1alpha1.AnnotationImage] = sc.ServerFor(replica).Spec.Image
 	pod.Annotations[v1alpha1.AnnotationPullDigest] = s.pullDigest(sc)
+	// The gate keeps the pod from being scheduled until its PVC records it.
 	pod.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: workload.Gate}}
 
 	err = s.Create(ctx, pod, client.FieldOwner(kube.FieldManager))
@@ -297,26 +332,37 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 	}
 
 	sc.Pods[replica] = pod
-	// If one of these writes fails, the next pass repeats it for the existing pod.
-	switch err := s.RecordPod(ctx, claim, workload.LastPod{UID: pod.UID}); {
-	case apierrors.IsConflict(err):
-		sc.Requeue(scope.AfterWrite)
-	case err != nil:
+	if err := s.recordAndUngate(ctx, sc, claim, pod); err != nil {
 		return err
-	default:
-		if err := s.removeSchedulingGate(ctx, pod); err != nil {
-			return err
-		}
 	}
 
 	where := ""
-	if again.Node != "" {
-		where = fmt.Sprintf(" on node %s, where the previous pod may still be running", again.Node)
+	if plan.Node != "" {
+		where = fmt.Sprintf(" on node %s, where the previous pod may still be running", plan.Node)
 	}
 
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create", "created pod %s%s", replica, where)
 
 	return nil
+}
+
+// recordAndUngate records a new pod on its data PVC, and then lets it be scheduled. If one of these writes fails, the
+// next pass repeats it for the existing pod.
+func (s *Runner) recordAndUngate(
+	ctx context.Context,
+	sc *scope.Scope,
+	claim *corev1.PersistentVolumeClaim,
+	pod *corev1.Pod,
+) error {
+	switch err := s.RecordPod(ctx, claim, workload.LastPod{UID: pod.UID}); {
+	case apierrors.IsConflict(err):
+		sc.Requeue(scope.AfterWrite)
+		return nil
+	case err != nil:
+		return err
+	}
+
+	return s.removeSchedulingGate(ctx, pod)
 }
 
 // quotaRemedy returns a hint if a ResourceQuota has rejected a pod for missing requests or limits, and otherwise "".
@@ -358,6 +404,8 @@ func (s *Runner) RemovePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod
 	return s.deletePod(ctx, sc, pod, why)
 }
 
+// deletePod deletes the pod with this UID, and records an event with the reason. A primary's pod first gets the reason
+// as an annotation, for the group's history of role changes.
 func (s *Runner) deletePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error {
 	if pod.Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary {
 		noted := pod.DeepCopy()
@@ -396,18 +444,18 @@ func (s *Runner) pullDigest(sc *scope.Scope) string {
 // newPodMayFixPull reports whether a pod is not running because an image pull fails, and a new pod would pull with
 // different settings. It compares digests instead of pod specs, because admission may have changed the pod.
 func (s *Runner) newPodMayFixPull(sc *scope.Scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
-	return trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed && !workload.Runs(pod) &&
-		pod.Annotations[v1alpha1.AnnotationPullDigest] != s.pullDigest(sc)
+	pullFails := trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed && !workload.Runs(pod)
+	return pullFails && pod.Annotations[v1alpha1.AnnotationPullDigest] != s.pullDigest(sc)
 }
 
 // FirstStart reports whether an outdated pod must be kept for now because its server is starting for the first time. If
 // so, it records the reason in the scope and asks for another pass.
 func (s *Runner) FirstStart(sc *scope.Scope, pod *corev1.Pod) bool {
-	left := workload.FirstStart(pod, s.Clock.Now())
-	if left > 0 {
+	remaining := workload.FirstStart(pod, s.Clock.Now())
+	if remaining > 0 {
 		sc.Waits = pod.Name + " is starting for the first time"
-		sc.Requeue(left)
+		sc.Requeue(remaining)
 	}
 
-	return left > 0
+	return remaining > 0
 }
