@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 )
 
-// maxEarlier is the limit of status.backup.earlierArchives.
-const maxEarlier = 20
+// maxEarlierArchives is the limit of status.backup.earlierArchives.
+const maxEarlierArchives = 20
 
 // record is the annotation [v1alpha1.AnnotationArchive] of a data PVC.
 type record struct {
@@ -39,8 +39,8 @@ func recordOf(claim *corev1.PersistentVolumeClaim) (record, bool) {
 	return r, err == nil && archive.CheckID(r.Archive) == nil
 }
 
-// heldBy reports whether the PVC has this record as its own.
-func (r record) heldBy(claim *corev1.PersistentVolumeClaim) bool {
+// isRecordedOn reports whether the PVC has this record as its own.
+func (r record) isRecordedOn(claim *corev1.PersistentVolumeClaim) bool {
 	has, ok := recordOf(claim)
 
 	return ok &&
@@ -56,31 +56,31 @@ func (r record) heldBy(claim *corev1.PersistentVolumeClaim) bool {
 type history struct {
 	// owner is the UID of the resource.
 	owner types.UID
-	// own holds the records that were written for the PVCs that have them.
-	own []record
-	// copied is the archive in the record of a PVC that is a copy of another, or "".
-	copied string
-	// told is the archive that the instance managers have, or "".
-	told string
-	// toldRecreated is the count that they have with it.
-	toldRecreated int64
-	// shown lists the archives in the resource's status.
-	shown []string
-	// contested is an archive to which an instance manager has seen another cluster write, or "".
-	contested string
+	// ownRecords holds the records that were written for the PVCs that have them.
+	ownRecords []record
+	// copiedArchive is the archive in the record of a PVC that is a copy of another, or "".
+	copiedArchive string
+	// deliveredArchive is the archive that the instance managers have, or "".
+	deliveredArchive string
+	// deliveredRecreated is the count that they have with it.
+	deliveredRecreated int64
+	// statusArchives lists the archives in the resource's status.
+	statusArchives []string
+	// contestedArchive is an archive to which an instance manager has seen another cluster write, or "".
+	contestedArchive string
 }
 
 // withClaims returns h with the records of the PVCs.
 func (h history) withClaims(claims []*corev1.PersistentVolumeClaim) history {
-	h.own = nil
-	h.copied = ""
+	h.ownRecords = nil
+	h.copiedArchive = ""
 	for _, claim := range claims {
 		switch r, ok := recordOf(claim); {
 		case !ok:
 		case r.UID == claim.UID:
-			h.own = append(h.own, r)
+			h.ownRecords = append(h.ownRecords, r)
 		default:
-			h.copied = r.Archive
+			h.copiedArchive = r.Archive
 		}
 	}
 
@@ -90,44 +90,44 @@ func (h history) withClaims(claims []*corev1.PersistentVolumeClaim) history {
 // choice is the record that every PVC must have.
 type choice struct {
 	record
-	// why says why the archive is new. It is "" if an archive continues.
-	why string
+	// whyNew says why the archive is new. It is "" if an archive continues.
+	whyNew string
 }
 
-// choose keeps one history in one archive (B2). When in doubt it starts the archive fresh, which costs
+// chooseArchive keeps one history in one archive (B2). When in doubt it starts the archive fresh, which costs
 // only a full backup.
-func (h history) choose(fresh string, now time.Time) choice {
+func (h history) chooseArchive(fresh string, now time.Time) choice {
 	c := choice{record: record{Owner: h.owner}}
-	switch heads := h.heads(); {
-	case len(heads) == 0 && h.copied != "":
-		c.why = "the data volumes are copies of those of archive " + h.copied
-	case len(heads) == 0 && (h.told != "" || len(h.shown) > 0):
-		c.why = "no data volume of the previous archive is left"
+	switch heads := h.latestRecords(); {
+	case len(heads) == 0 && h.copiedArchive != "":
+		c.whyNew = "the data volumes are copies of those of archive " + h.copiedArchive
+	case len(heads) == 0 && (h.deliveredArchive != "" || len(h.statusArchives) > 0):
+		c.whyNew = "no data volume of the previous archive is left"
 	case len(heads) == 0:
-		c.why = "these data volumes have none yet"
+		c.whyNew = "these data volumes have none yet"
 	case len(heads) > 1:
-		c.why = "the data volumes come from different archives"
-	case h.copied != "" && !h.continuesTold(heads[0]):
-		c.why = "a data volume is a copy of one of archive " + h.copied
-	case heads[0].Archive == h.contested:
-		c.why = "another cluster writes to archive " + h.contested
+		c.whyNew = "the data volumes come from different archives"
+	case h.copiedArchive != "" && !h.continuesDelivered(heads[0]):
+		c.whyNew = "a data volume is a copy of one of archive " + h.copiedArchive
+	case heads[0].Archive == h.contestedArchive:
+		c.whyNew = "another cluster writes to archive " + h.contestedArchive
 		c.ConflictAt = now.UTC().Truncate(time.Second)
 	default:
 		c.Archive = heads[0].Archive
 		c.ConflictAt = heads[0].ConflictAt
-		c.Earlier, c.Recreated = h.earlier(c.Archive, heads[0].Earlier), h.recreated(c.Archive)
+		c.Earlier, c.Recreated = h.earlierArchives(c.Archive, heads[0].Earlier), h.countRecreations(c.Archive)
 
 		return c
 	}
 
-	c.Archive, c.Earlier = fresh, h.earlier(fresh, []string{h.told})
+	c.Archive, c.Earlier = fresh, h.earlierArchives(fresh, []string{h.deliveredArchive})
 
 	return c
 }
 
-// recreated counts the resources that wrote to an archive before this one.
-func (h history) recreated(archive string) (n int64) {
-	for _, r := range h.own {
+// countRecreations counts the resources that wrote to an archive before this one.
+func (h history) countRecreations(archive string) (n int64) {
+	for _, r := range h.ownRecords {
 		switch {
 		case r.Archive != archive:
 		case r.Owner == h.owner:
@@ -140,39 +140,39 @@ func (h history) recreated(archive string) (n int64) {
 	return n
 }
 
-// heads returns one record for each archive that no other has replaced. While the server has an archive, a volume from
+// latestRecords returns one record for each archive that no other has replaced. While the server has an archive, a volume from
 // another history only gets its data from the running group, so that history does not count.
-func (h history) heads() []record {
+func (h history) latestRecords() []record {
 	var heads []record
-	for _, r := range h.own {
-		replaced := slices.ContainsFunc(h.own, func(o record) bool { return slices.Contains(o.Earlier, r.Archive) })
+	for _, r := range h.ownRecords {
+		replaced := slices.ContainsFunc(h.ownRecords, func(o record) bool { return slices.Contains(o.Earlier, r.Archive) })
 		if !replaced && !slices.ContainsFunc(heads, func(o record) bool { return o.Archive == r.Archive }) {
 			heads = append(heads, r)
 		}
 	}
 
-	if slices.ContainsFunc(heads, h.continuesTold) {
-		return slices.DeleteFunc(heads, func(r record) bool { return !h.continuesTold(r) })
+	if slices.ContainsFunc(heads, h.continuesDelivered) {
+		return slices.DeleteFunc(heads, func(r record) bool { return !h.continuesDelivered(r) })
 	}
 
 	return heads
 }
 
-func (h history) continuesTold(r record) bool {
-	return h.told != "" && (r.Archive == h.told || slices.Contains(r.Earlier, h.told))
+func (h history) continuesDelivered(r record) bool {
+	return h.deliveredArchive != "" && (r.Archive == h.deliveredArchive || slices.Contains(r.Earlier, h.deliveredArchive))
 }
 
-// earlier lists all known archives of the server except the current one, beginning with first. That of a copied volume
+// earlierArchives lists all known archives of the server except the current one, beginning with first. That of a copied volume
 // belongs to another server.
-func (h history) earlier(current string, first []string) []string {
-	all := slices.Concat(first, h.shown)
-	for _, r := range h.own {
+func (h history) earlierArchives(current string, first []string) []string {
+	all := slices.Concat(first, h.statusArchives)
+	for _, r := range h.ownRecords {
 		all = append(append(all, r.Archive), r.Earlier...)
 	}
 
 	var out []string
 	for _, id := range all {
-		if id != "" && id != current && !slices.Contains(out, id) && len(out) < maxEarlier {
+		if id != "" && id != current && !slices.Contains(out, id) && len(out) < maxEarlierArchives {
 			out = append(out, id)
 		}
 	}

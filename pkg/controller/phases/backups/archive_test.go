@@ -56,7 +56,7 @@ func TestRecreated_CountsEachResourceOnce(t *testing.T) {
 			want: 0,
 		},
 	} {
-		if got := (history{owner: "this", own: c.own}).choose(fresh, now); got.Recreated != c.want ||
+		if got := (history{owner: "this", ownRecords: c.own}).chooseArchive(fresh, now); got.Recreated != c.want ||
 			got.Owner != "this" {
 			t.Errorf("%s: got %+v, want the count %d", name, got, c.want)
 		}
@@ -77,7 +77,7 @@ func TestOneHistoryHasOneArchive(t *testing.T) {
 		"a new group": {claims: claims{empty, empty}, h: history{}, want: []string{fresh}},
 		"at rest": {
 			claims: claims{own(b, a), own(b, a)},
-			h:      history{told: b, shown: []string{b, a}},
+			h:      history{deliveredArchive: b, statusArchives: []string{b, a}},
 			want:   []string{b, a},
 		},
 		"recreated on its volumes": {
@@ -101,41 +101,41 @@ func TestOneHistoryHasOneArchive(t *testing.T) {
 			h:      history{},
 			want:   []string{fresh, a, b},
 		},
-		"a replaced volume": {claims: claims{empty, own(a)}, h: history{told: a}, want: []string{a}},
+		"a replaced volume": {claims: claims{empty, own(a)}, h: history{deliveredArchive: a}, want: []string{a}},
 		"a copy joins a running group": {
 			claims: claims{copyOf(b), own(a)},
-			h:      history{told: a},
+			h:      history{deliveredArchive: a},
 			want:   []string{a},
 		},
 		"an old volume joins": {
 			claims: claims{own(b), own(a)},
-			h:      history{told: a},
+			h:      history{deliveredArchive: a},
 			want:   []string{a, b},
 		},
-		"every volume was replaced": {claims: claims{empty}, h: history{told: a}, want: []string{fresh, a}},
+		"every volume was replaced": {claims: claims{empty}, h: history{deliveredArchive: a}, want: []string{fresh, a}},
 		"the only volume became a snapshot": {
 			claims: claims{copyOf(a)},
-			h:      history{told: a},
+			h:      history{deliveredArchive: a},
 			want:   []string{fresh, a},
 		},
 		"only the status remembers": {
 			claims: claims{empty},
-			h:      history{shown: []string{b, a}},
+			h:      history{statusArchives: []string{b, a}},
 			want:   []string{fresh, b, a},
 		},
 		"another cluster writes": {
 			claims: claims{own(a), own(a)},
-			h:      history{told: a, contested: a},
+			h:      history{deliveredArchive: a, contestedArchive: a},
 			want:   []string{fresh, a},
 		},
 		"the new archive is on one PVC": {
 			claims: claims{own(a), own(b, a)},
-			h:      history{told: a, contested: a},
+			h:      history{deliveredArchive: a, contestedArchive: a},
 			want:   []string{b, a},
 		},
 		"a complaint about the previous one": {
 			claims: claims{own(b, a)},
-			h:      history{told: b, contested: a},
+			h:      history{deliveredArchive: b, contestedArchive: a},
 			want:   []string{b, a},
 		},
 		"records that replace each other": {
@@ -149,12 +149,12 @@ func TestOneHistoryHasOneArchive(t *testing.T) {
 			want:   []string{fresh},
 		},
 	} {
-		got := c.h.withClaims(c.claims).choose(fresh, now)
+		got := c.h.withClaims(c.claims).chooseArchive(fresh, now)
 		if all := append([]string{got.Archive}, got.Earlier...); !slices.Equal(all, c.want) {
 			t.Errorf("%s: got %v, want %v", name, all, c.want)
 		}
 
-		if (got.why != "") != (got.Archive == fresh) || got.ConflictAt.IsZero() == (name == "another cluster writes") {
+		if (got.whyNew != "") != (got.Archive == fresh) || got.ConflictAt.IsZero() == (name == "another cluster writes") {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

@@ -28,53 +28,53 @@ func (k *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, h histo
 	now := k.Clock.Now()
 	claims, err := readClaims(ctx, k.Client, sc.Server)
 	if err == nil && len(claims) == len(sc.Server.Replicas) {
-		c := h.withClaims(claims).choose(fresh, now)
-		if c.Archive == h.told && len(lacking(claims, c.record)) == 0 {
+		c := h.withClaims(claims).chooseArchive(fresh, now)
+		if c.Archive == h.deliveredArchive && len(claimsWithoutRecord(claims, c.record)) == 0 {
 			return c.record, nil
 		}
 	}
 
 	// Something changes, and a stale cache must not decide that.
 	if claims, err = readClaims(ctx, k.Live, sc.Server); err != nil {
-		return record{Archive: h.told, Recreated: h.toldRecreated, Earlier: h.earlier(h.told, nil)}, err
+		return record{Archive: h.deliveredArchive, Recreated: h.deliveredRecreated, Earlier: h.earlierArchives(h.deliveredArchive, nil)}, err
 	}
 
 	h = h.withClaims(claims)
 
-	c := h.choose(fresh, now)
+	c := h.chooseArchive(fresh, now)
 	var errs []error
-	for _, claim := range lacking(claims, c.record) {
+	for _, claim := range claimsWithoutRecord(claims, c.record) {
 		errs = append(errs, k.writeRecord(ctx, sc, claim, c.record))
 	}
 
 	err = errors.Join(errs...)
-	if c.why != "" && !slices.ContainsFunc(claims, c.heldBy) {
+	if c.whyNew != "" && !slices.ContainsFunc(claims, c.isRecordedOn) {
 		sc.Requeue(scope.AfterWrite)
 
-		if i := slices.IndexFunc(h.own, func(r record) bool { return r.Archive == h.told }); i >= 0 {
-			return h.own[i], err
+		if i := slices.IndexFunc(h.ownRecords, func(r record) bool { return r.Archive == h.deliveredArchive }); i >= 0 {
+			return h.ownRecords[i], err
 		}
 
 		return record{}, err
 	}
 
-	if c.why != "" {
+	if c.whyNew != "" {
 		kind := corev1.EventTypeNormal
 		if len(c.Earlier) > 0 {
 			kind = corev1.EventTypeWarning
 		}
 
 		k.Event(sc.Resource, kind, v1alpha1.EventArchiveStarted, "Backup",
-			"started archive %s, because %s; every database gets a full backup", c.Archive, c.why)
+			"started archive %s, because %s; every database gets a full backup", c.Archive, c.whyNew)
 	}
 
 	return c.record, err
 }
 
-// lacking returns the PVCs to which the record must be written.
-func lacking(claims []*corev1.PersistentVolumeClaim, r record) []*corev1.PersistentVolumeClaim {
+// claimsWithoutRecord returns the PVCs to which the record must be written.
+func claimsWithoutRecord(claims []*corev1.PersistentVolumeClaim, r record) []*corev1.PersistentVolumeClaim {
 	return slices.DeleteFunc(slices.Clone(claims), func(c *corev1.PersistentVolumeClaim) bool {
-		return c.DeletionTimestamp != nil || r.heldBy(c)
+		return c.DeletionTimestamp != nil || r.isRecordedOn(c)
 	})
 }
 

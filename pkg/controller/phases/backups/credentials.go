@@ -50,7 +50,7 @@ func (k *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, c ba
 // credentials that no policy needs. It acts on what the cache shows: a change that has reached this
 // process has also been sent to the kubelets.
 func (k *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
-	told, err := configIn(ctx, k.Client, sc.Server)
+	told, err := readDeliveredConfig(ctx, k.Client, sc.Server)
 	if err != nil {
 		return client.IgnoreNotFound(err)
 	}
@@ -83,7 +83,7 @@ func (k *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
 		k.WriteMetadata(ctx, sc, "pod", before, pod)
 	}
 
-	if managed(policy) || sc.Server.Spec.Backup.Managed() || !metav1.IsControlledBy(&secret, sc.Resource) {
+	if isManaged(policy) || sc.Server.Spec.Backup.Managed() || !metav1.IsControlledBy(&secret, sc.Resource) {
 		return nil
 	}
 

@@ -19,11 +19,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// conflictLasts is how long the condition reports that another cluster wrote to the previous archive.
-const conflictLasts = 24 * time.Hour
+// conflictReportPeriod is how long the condition reports that another cluster wrote to the previous archive.
+const conflictReportPeriod = 24 * time.Hour
 
-// precedence lists the reasons for which BackupsHealthy is false. The first that applies wins.
-var precedence = []string{
+// reasonPrecedence lists the reasons for which BackupsHealthy is false. The first that applies wins.
+var reasonPrecedence = []string{
 	v1alpha1.ReasonBackupsMissing, v1alpha1.ReasonBackupsFailing, v1alpha1.ReasonBackupConflict,
 	v1alpha1.ReasonManagerTooOld,
 	v1alpha1.ReasonRestoreUnproven,
@@ -35,40 +35,40 @@ type finding struct {
 	v1alpha1.BackupProblem
 }
 
-func (x finding) rank() int {
-	if i := slices.Index(precedence, x.reason); i >= 0 {
+func (x finding) precedenceRank() int {
+	if i := slices.Index(reasonPrecedence, x.reason); i >= 0 {
 		return i
 	}
 
-	return len(precedence)
+	return len(reasonPrecedence)
 }
 
 // totals adds up the summaries of all instance managers.
 type totals struct {
 	databases, waiting, moreProblems int
 	lastFull                         time.Time
-	// unknown says why the primary's summary proves nothing, or is "". unchecked lists the other replicas
+	// whyUnknown says why the primary's summary proves nothing, or is "". unchecked lists the other replicas
 	// for which that is so.
-	unknown   string
-	unchecked []string
+	whyUnknown string
+	unchecked  []string
 }
 
-// health returns the conditions and status.backup. No text has an age or a time that moves with log backups.
-func (f facts) health() scope.BackupReport {
+// healthReport returns the conditions and status.backup. No text has an age or a time that moves with log backups.
+func (f facts) healthReport() scope.BackupReport {
 	before := f.server.Status()
-	t := f.totals()
-	found := f.findings()
+	t := f.sumSummaries()
+	found := f.collectFindings()
 	was := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionBackupsHealthy)
 
-	healthy := f.healthy(t, found)
-	report := scope.BackupReport{Status: f.status(t, found, before.Backup)}
+	healthy := f.healthyCondition(t, found)
+	report := scope.BackupReport{Status: f.backupStatus(t, found, before.Backup)}
 	switch unproven := healthy.Status == metav1.ConditionUnknown; {
-	case unproven && was == nil && !f.wanted():
+	case unproven && was == nil && !f.backupsWanted():
 		// Without a policy, the condition begins with the first report, which older instance managers never send.
 		return report
-	case unproven && was != nil && was.Status == metav1.ConditionFalse && f.primary() == nil && scope.Started(f.server):
+	case unproven && was != nil && was.Status == metav1.ConditionFalse && f.respondingPrimary() == nil && scope.Started(f.server):
 		// A problem is not solved by being unchecked.
-		healthy, report.Status = *was, f.status(t, nil, before.Backup)
+		healthy, report.Status = *was, f.backupStatus(t, nil, before.Backup)
 		if before.Backup != nil {
 			report.Status = cmp.Or(report.Status, &v1alpha1.BackupStatus{})
 			report.Status.Problems = before.Backup.Problems
@@ -77,21 +77,21 @@ func (f facts) health() scope.BackupReport {
 
 	healthy.Type = v1alpha1.ConditionBackupsHealthy
 	report.Conditions = append(f.databasesBackedUp(t, healthy), healthy)
-	if f.wanted() && scope.Started(f.server) {
-		failing := healthy.Reason == v1alpha1.ReasonBackupsFailing || t.unknown != ""
+	if f.backupsWanted() && scope.Started(f.server) {
+		failing := healthy.Reason == v1alpha1.ReasonBackupsFailing || t.whyUnknown != ""
 		report.Failing = &failing
 	}
 
 	return report
 }
 
-// wanted reports whether the operator takes the backups, or is asked to.
-func (f facts) wanted() bool { return managed(f.Policy) || f.server.Spec.Backup.Managed() }
+// backupsWanted reports whether the operator takes the backups, or is asked to.
+func (f facts) backupsWanted() bool { return isManaged(f.Policy) || f.server.Spec.Backup.Managed() }
 
-func (f facts) totals() totals {
-	t := totals{unknown: f.whyUnknown()}
-	for _, r := range f.withData() {
-		s := f.summary(r)
+func (f facts) sumSummaries() totals {
+	t := totals{whyUnknown: f.whyUnknown()}
+	for _, r := range f.dataReplicas() {
+		s := f.summaryOf(r)
 		if s != nil {
 			t.moreProblems += s.MoreProblems
 		}
@@ -113,9 +113,9 @@ func (f facts) totals() totals {
 
 // whyUnknown says why the absence of problems proves nothing, or returns "".
 func (f facts) whyUnknown() string {
-	p := f.primary()
+	p := f.respondingPrimary()
 	switch {
-	case f.wanted() && !managed(f.Policy):
+	case f.backupsWanted() && !isManaged(f.Policy):
 		return "the instance managers do not have the backup policy yet"
 	case f.Primary == "" || f.Moving:
 		return "the backups cannot be checked, because there is no primary now"
@@ -123,14 +123,14 @@ func (f facts) whyUnknown() string {
 		return "the backups cannot be checked, because " + f.Primary + " does not respond"
 	}
 
-	s := f.summary(p)
+	s := f.summaryOf(p)
 	if s == nil {
 		return p.Name + " has not reported on the current backup policy yet"
 	}
 
 	// Right after a promotion, the summary can still be that of a secondary.
 	if !s.Known ||
-		(managed(f.Policy) &&
+		(isManaged(f.Policy) &&
 			s.Databases == 0 &&
 			slices.ContainsFunc(p.Local.UserDatabases, func(d ag.UserDatabase) bool {
 				return d.Grouped &&
@@ -138,24 +138,24 @@ func (f facts) whyUnknown() string {
 						return strings.EqualFold(name, d.Name)
 					})
 			})) {
-		return p.Name + " has not checked the backups of its databases yet" + obstacle(s)
+		return p.Name + " has not checked the backups of its databases yet" + serverWideProblemSuffix(s)
 	}
 
 	return ""
 }
 
-// obstacle returns the first problem of all databases as the end of a sentence, or "". A store that fails
+// serverWideProblemSuffix returns the first problem of all databases as the end of a sentence, or "". A store that fails
 // is only a note at first.
-func obstacle(s *backup.Summary) string {
+func serverWideProblemSuffix(s *backup.Summary) string {
 	if i := slices.IndexFunc(s.Problems, func(p backup.Problem) bool { return p.Database == "" }); i >= 0 {
-		return ": " + sentence(s.Problems[i].Message, s.Problems[i].Remedy)
+		return ": " + withRemedy(s.Problems[i].Message, s.Problems[i].Remedy)
 	}
 
 	return ""
 }
 
-// findings returns all problems, the worst first.
-func (f facts) findings() []finding {
+// collectFindings returns all problems, the worst first.
+func (f facts) collectFindings() []finding {
 	var found []finding
 
 	add := func(reason string, p v1alpha1.BackupProblem) {
@@ -163,7 +163,7 @@ func (f facts) findings() []finding {
 			found = append(found, x)
 		}
 	}
-	if f.Rejected != "" && !managed(f.Policy) {
+	if f.Rejected != "" && !isManaged(f.Policy) {
 		add(v1alpha1.ReasonBackupsFailing, v1alpha1.BackupProblem{
 			Reason:  v1alpha1.ReasonInvalidSpec,
 			Message: "no backups are taken",
@@ -171,18 +171,18 @@ func (f facts) findings() []finding {
 		})
 	}
 
-	for _, r := range f.withData() {
-		if message, restart := f.older(r); message != "" &&
-			(f.wanted() || (f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog)) {
+	for _, r := range f.dataReplicas() {
+		if message, restart := f.describeOldManager(r); message != "" &&
+			(f.backupsWanted() || (f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog)) {
 			reason := v1alpha1.ReasonManagerTooOld
-			if r.Name == f.Primary && f.wanted() {
+			if r.Name == f.Primary && f.backupsWanted() {
 				reason = v1alpha1.ReasonBackupsFailing
 			}
 
 			add(reason, v1alpha1.BackupProblem{Reason: v1alpha1.ReasonManagerTooOld, Message: message, Remedy: restart})
 		}
 
-		if s := f.summary(r); s != nil {
+		if s := f.summaryOf(r); s != nil {
 			for _, p := range s.Problems {
 				add(reasonOf(p.Severity), v1alpha1.BackupProblem{
 					Database: p.Database,
@@ -194,7 +194,7 @@ func (f facts) findings() []finding {
 		}
 	}
 
-	if managed(f.Policy) && f.now.Sub(f.ConflictAt) < conflictLasts {
+	if isManaged(f.Policy) && f.now.Sub(f.ConflictAt) < conflictReportPeriod {
 		add(v1alpha1.ReasonBackupConflict, v1alpha1.BackupProblem{
 			Reason: v1alpha1.ReasonBackupConflict,
 			Message: "another cluster wrote to the previous archive, so archive " + f.Policy.Archive +
@@ -203,7 +203,7 @@ func (f facts) findings() []finding {
 		})
 	}
 
-	if tests := f.server.Status().RestoreTest; managed(f.Policy) && tests != nil && tests.Unproven != "" {
+	if tests := f.server.Status().RestoreTest; isManaged(f.Policy) && tests != nil && tests.Unproven != "" {
 		add(v1alpha1.ReasonRestoreUnproven, v1alpha1.BackupProblem{
 			Reason:  v1alpha1.ReasonRestoreUnproven,
 			Message: tests.Unproven,
@@ -211,13 +211,13 @@ func (f facts) findings() []finding {
 		})
 	}
 
-	slices.SortStableFunc(found, func(a, b finding) int { return a.rank() - b.rank() })
+	slices.SortStableFunc(found, func(a, b finding) int { return a.precedenceRank() - b.precedenceRank() })
 
 	return found
 }
 
-// older names a replica whose instance manager cannot take backups, and the command that restarts it.
-func (f facts) older(r *ag.Replica) (message, remedy string) {
+// describeOldManager names a replica whose instance manager cannot take backups, and the command that restarts it.
+func (f facts) describeOldManager(r *ag.Replica) (message, remedy string) {
 	message, restart := ag.OlderManager(r, ag.LevelBackups, advice.For(f.server.Namespace, f.server.Name))
 	if message == "" {
 		return "", ""
@@ -240,22 +240,22 @@ func reasonOf(s backup.Severity) string {
 	return v1alpha1.ReasonBackupsFailing // a severity of a later release is no all-clear
 }
 
-func (f facts) healthy(t totals, found []finding) metav1.Condition {
+func (f facts) healthyCondition(t totals, found []finding) metav1.Condition {
 	switch {
 	case len(found) > 0 && found[0].reason != "":
-		return verdict(metav1.ConditionFalse, found[0].reason, allProblems(found, t.moreProblems))
-	case t.unknown != "":
-		return verdict(metav1.ConditionUnknown, v1alpha1.ReasonBackupsUnknown, t.unknown)
-	case managed(f.Policy) && t.waiting > 0:
-		return verdict(metav1.ConditionUnknown, v1alpha1.ReasonFirstBackupPending, f.withoutFull(t))
+		return newCondition(metav1.ConditionFalse, found[0].reason, allProblems(found, t.moreProblems))
+	case t.whyUnknown != "":
+		return newCondition(metav1.ConditionUnknown, v1alpha1.ReasonBackupsUnknown, t.whyUnknown)
+	case isManaged(f.Policy) && t.waiting > 0:
+		return newCondition(metav1.ConditionUnknown, v1alpha1.ReasonFirstBackupPending, f.missingFullBackupsText(t))
 	}
 
 	var message string
 	switch {
-	case managed(f.Policy) && t.databases == 0:
+	case isManaged(f.Policy) && t.databases == 0:
 		message = "there is no database to back up"
-	case managed(f.Policy):
-		message = "no backup to " + f.Policy.Store.Host() + " is overdue" + notProven(f.server.Status().RestoreTest)
+	case isManaged(f.Policy):
+		message = "no backup to " + f.Policy.Store.Host() + " is overdue" + unprovenDatabasesSuffix(f.server.Status().RestoreTest)
 	case f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog:
 		message = "the transaction log is discarded, so nothing can be restored"
 	default:
@@ -266,11 +266,11 @@ func (f facts) healthy(t totals, found []finding) metav1.Condition {
 		message += "; databases outside the group are not checked on " + strings.Join(t.unchecked, ", ")
 	}
 
-	return verdict(metav1.ConditionTrue, v1alpha1.ReasonAsExpected, message)
+	return newCondition(metav1.ConditionTrue, v1alpha1.ReasonAsExpected, message)
 }
 
-// notProven names the databases that the restore tests have left out so far.
-func notProven(tests *v1alpha1.RestoreTestStatus) string {
+// unprovenDatabasesSuffix names the databases that the restore tests have left out so far.
+func unprovenDatabasesSuffix(tests *v1alpha1.RestoreTestStatus) string {
 	var names []string
 	for _, d := range tests.Proofs() {
 		if d.ProvenAt == nil || d.Omitted != "" {
@@ -285,11 +285,11 @@ func notProven(tests *v1alpha1.RestoreTestStatus) string {
 	return "; not proven by a restore test: " + humanize.Some(names, 5)
 }
 
-func verdict(status metav1.ConditionStatus, reason, message string) metav1.Condition {
+func newCondition(status metav1.ConditionStatus, reason, message string) metav1.Condition {
 	return metav1.Condition{Status: status, Reason: reason, Message: message}
 }
 
-func (f facts) withoutFull(t totals) string {
+func (f facts) missingFullBackupsText(t totals) string {
 	return fmt.Sprintf("%d of %d databases without a full backup in %s yet",
 		t.waiting, t.databases, f.Policy.Store.Host())
 }
@@ -298,7 +298,7 @@ func (f facts) withoutFull(t totals) string {
 func allProblems(found []finding, more int) string {
 	var lines []string
 	for _, x := range found {
-		line := sentence(x.Message, x.Remedy)
+		line := withRemedy(x.Message, x.Remedy)
 		if !strings.Contains(x.Message, x.Database) {
 			line = x.Database + ": " + line
 		}
@@ -322,24 +322,24 @@ func allProblems(found []finding, more int) string {
 // databasesBackedUp returns that condition for managed backups, or nothing where the servers' backup history decides.
 // That history counts a backup that never reached the store, and misses one that is older than a week by schedule.
 func (f facts) databasesBackedUp(t totals, healthy metav1.Condition) []metav1.Condition {
-	p := f.primary()
+	p := f.respondingPrimary()
 	var c metav1.Condition
 	switch {
-	case !managed(f.Policy) || p == nil || p.Manager.Level < ag.LevelBackups:
+	case !isManaged(f.Policy) || p == nil || p.Manager.Level < ag.LevelBackups:
 		return nil
-	case t.unknown != "":
-		c = verdict(metav1.ConditionUnknown, v1alpha1.ReasonBackupsUnknown, t.unknown)
+	case t.whyUnknown != "":
+		c = newCondition(metav1.ConditionUnknown, v1alpha1.ReasonBackupsUnknown, t.whyUnknown)
 	case t.waiting > 0:
-		c = verdict(metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing, f.withoutFull(t))
+		c = newCondition(metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing, f.missingFullBackupsText(t))
 	case t.databases > 0 &&
 		healthy.Reason == v1alpha1.ReasonBackupsFailing &&
 		f.now.Sub(t.lastFull) > objectsync.RecentBackup:
-		c = verdict(metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing,
+		c = newCondition(metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing,
 			"a database has no full backup in "+f.Policy.Store.Host()+" after "+humanize.RFC3339(t.lastFull))
 	case t.databases == 0 || len(f.Policy.Excluded) > 0:
 		return nil // only the history knows about the backups of excluded databases
 	default:
-		c = verdict(metav1.ConditionTrue, v1alpha1.ReasonAsExpected,
+		c = newCondition(metav1.ConditionTrue, v1alpha1.ReasonAsExpected,
 			f.Policy.Store.Host()+" has a full backup of every database")
 	}
 
@@ -348,8 +348,8 @@ func (f facts) databasesBackedUp(t totals, healthy metav1.Condition) []metav1.Co
 	return []metav1.Condition{c}
 }
 
-// status returns status.backup, or nil if there is nothing to say.
-func (f facts) status(t totals, found []finding, before *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
+// backupStatus returns status.backup, or nil if there is nothing to say.
+func (f facts) backupStatus(t totals, found []finding, before *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
 	s := &v1alpha1.BackupStatus{}
 	before = cmp.Or(before, &v1alpha1.BackupStatus{})
 
@@ -358,10 +358,10 @@ func (f facts) status(t totals, found []finding, before *v1alpha1.BackupStatus) 
 	}
 
 	switch {
-	case managed(f.Policy):
+	case isManaged(f.Policy):
 		s.Archive = f.Policy.Archive
 		s.EarlierArchives = f.Earlier
-	case f.wanted():
+	case f.backupsWanted():
 		// No PVC may be left that records these archives.
 		s.Archive = before.Archive
 		s.EarlierArchives = before.EarlierArchives
@@ -370,9 +370,9 @@ func (f facts) status(t totals, found []finding, before *v1alpha1.BackupStatus) 
 	}
 
 	switch {
-	case t.unknown != "" && s.Archive == before.Archive:
+	case t.whyUnknown != "" && s.Archive == before.Archive:
 		s.LastFullTime = before.LastFullTime
-	case t.unknown == "" && managed(f.Policy) && t.waiting == 0 && !t.lastFull.IsZero():
+	case t.whyUnknown == "" && isManaged(f.Policy) && t.waiting == 0 && !t.lastFull.IsZero():
 		s.LastFullTime = new(metav1.NewTime(t.lastFull.Truncate(time.Second)))
 	}
 

@@ -61,7 +61,7 @@ func (f *facts) external() {
 }
 
 func (f *facts) store() {
-	r := f.health()
+	r := f.healthReport()
 	f.server.Group.Status.Conditions = r.Conditions
 	f.server.Group.Status.Backup = r.Status
 }
@@ -242,7 +242,7 @@ func TestBackupsHealthy(t *testing.T) {
 	} {
 		f := backedUp()
 		c.change(&f)
-		conditions := f.health().Conditions
+		conditions := f.healthReport().Conditions
 
 		find := func(kind string) (metav1.Condition, string) {
 			if x := meta.FindStatusCondition(conditions, kind); x != nil {
@@ -264,7 +264,7 @@ func TestALogBackupChangesNothingInTheStatus(t *testing.T) {
 	t.Parallel()
 	f := backedUp()
 	f.complain(0, backup.SeverityFailing, "403")
-	before := f.health()
+	before := f.healthReport()
 	f.store()
 	f.now = now.Add(time.Hour)
 	s := f.of(0)
@@ -274,7 +274,7 @@ func TestALogBackupChangesNothingInTheStatus(t *testing.T) {
 	s.Problems[0].LogPercent = 61
 	s.Running = &backup.Progress{Percent: 5}
 
-	if after := f.health(); !reflect.DeepEqual(before, after) || after.Status.LastFullTime == nil || !*after.Failing {
+	if after := f.healthReport(); !reflect.DeepEqual(before, after) || after.Status.LastFullTime == nil || !*after.Failing {
 		t.Errorf("before %+v\nafter %+v", before, after)
 	}
 }
@@ -283,12 +283,12 @@ func TestTheMetricFailsWhenNoManagerReports(t *testing.T) {
 	t.Parallel()
 
 	f := backedUp()
-	if *f.health().Failing {
+	if *f.healthReport().Failing {
 		t.Error("backups that are in order count as failing")
 	}
 
 	f.View = View{}
-	if !*f.health().Failing {
+	if !*f.healthReport().Failing {
 		t.Error("backups that cannot be checked count as in order")
 	}
 }
@@ -309,11 +309,11 @@ func TestBackupsHealthy_IgnoresWhatAFormerPrimarySaysOfTheGroupsDatabases(t *tes
 			f.Replicas[1].Local.Role = ag.RolePrimary
 		}
 
-		if got := f.totals().databases; got != 1 {
+		if got := f.sumSummaries().databases; got != 1 {
 			t.Errorf("%s: %d databases are counted", name, got)
 		}
 
-		if found := f.findings(); len(found) != 1 || found[0].Database != "scratch" {
+		if found := f.collectFindings(); len(found) != 1 || found[0].Database != "scratch" {
 			t.Errorf("%s: the problems are %+v", name, found)
 		}
 	}

@@ -24,9 +24,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// recheck is how often a user's Secret and ConfigMap are read again, unless the group rests. They are not watched,
+// inputsRecheck is how often a user's Secret and ConfigMap are read again, unless the group rests. They are not watched,
 // because the operator lists no Secret but its own.
-const recheck = 15 * time.Second
+const inputsRecheck = 15 * time.Second
 
 // Reconciler keeps the backup objects of groups and instances, and follows their backup requests. It is safe
 // for concurrent use.
@@ -36,8 +36,8 @@ type Reconciler struct {
 	Tasks tasks.Sender
 
 	mu      sync.Mutex
-	servers map[serverKey]*memory
-	asking  sync.WaitGroup
+	servers map[serverKey]*serverState
+	senders sync.WaitGroup
 }
 
 type serverKey struct {
@@ -45,38 +45,38 @@ type serverKey struct {
 	name types.NamespacedName
 }
 
-// memory is what the process remembers of one resource. All of it can be found out again. Keeper.mu guards it.
-type memory struct {
+// serverState is what the process remembers of one resource. All of it can be found out again. Keeper.mu guards it.
+type serverState struct {
 	uid    types.UID
 	inputs inputs
-	// contested is the archive for which an instance manager has last asked for a new one.
-	contested string
-	request   *progress
+	// contestedArchive is the archive for which an instance manager has last asked for a new one.
+	contestedArchive string
+	request          *progress
 }
 
 // inputs is one reading of the objects that a managed policy needs.
 type inputs struct {
 	generation  int64
-	until       time.Time
+	validUntil  time.Time
 	credentials backup.Credentials
 	recipient   string
-	saved       bool
+	keySaved    bool
 	storeErr    error
 	keyErr      error
 }
 
-// with calls f with the state of a resource, under the lock.
-func (k *Reconciler) with(s desired.Server, f func(*memory)) {
+// withState calls f with the state of a resource, under the lock.
+func (k *Reconciler) withState(s desired.Server, f func(*serverState)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	key := serverKey{kind: s.Kind, name: types.NamespacedName{Namespace: s.Namespace, Name: s.Name}}
 
 	if k.servers == nil {
-		k.servers = map[serverKey]*memory{}
+		k.servers = map[serverKey]*serverState{}
 	}
 
 	if k.servers[key] == nil || k.servers[key].uid != s.UID {
-		k.servers[key] = &memory{uid: s.UID}
+		k.servers[key] = &serverState{uid: s.UID}
 	}
 
 	f(k.servers[key])
@@ -102,9 +102,9 @@ func (k *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 		return sc.UseBackup(scope.Backup{Policy: spec.Policy("")})
 	}
 
-	told, err := policyIn(ctx, k.Client, sc.Server)
+	told, err := readDeliveredPolicy(ctx, k.Client, sc.Server)
 	if err != nil {
-		told, err = policyIn(ctx, k.Live, sc.Server)
+		told, err = readDeliveredPolicy(ctx, k.Live, sc.Server)
 	}
 
 	if client.IgnoreNotFound(err) != nil {
@@ -113,33 +113,33 @@ func (k *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 	}
 
 	if spec.Managed() {
-		sc.Poll(recheck)
+		sc.Poll(inputsRecheck)
 	}
 
 	if hold {
-		return sc.UseBackup(k.held(ctx, sc, told))
+		return sc.UseBackup(k.unchangedFindings(ctx, sc, told))
 	}
 
 	found := scope.Backup{}
 	policy, faults := k.validPolicy(ctx, sc, told)
 	if len(faults) > 0 {
 		// The cache may not show the last valid policy yet.
-		if live, err := policyIn(ctx, k.Live, sc.Server); err == nil {
+		if live, err := readDeliveredPolicy(ctx, k.Live, sc.Server); err == nil {
 			told = live
 		}
 
 		policy = told
-		found.Rejected = report(sc, faults, told)
+		found.Rejected = reportFaults(sc, faults, told)
 	}
 
 	found.Policy = policy
-	if managed(policy) {
+	if isManaged(policy) {
 		found = k.withArchive(ctx, sc, found, told)
 	}
 
 	found.SavedKey = spec.RecoveryPublicKey
-	k.with(sc.Server, func(s *memory) {
-		if s.inputs.saved {
+	k.withState(sc.Server, func(s *serverState) {
+		if s.inputs.keySaved {
 			found.SavedKey = s.inputs.recipient
 		}
 	})
@@ -147,19 +147,19 @@ func (k *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 	return sc.UseBackup(found)
 }
 
-// held returns the findings for a resource whose objects must not change.
-func (k *Reconciler) held(ctx context.Context, sc *scope.Scope, told *backup.Policy) scope.Backup {
+// unchangedFindings returns the findings for a resource whose objects must not change.
+func (k *Reconciler) unchangedFindings(ctx context.Context, sc *scope.Scope, told *backup.Policy) scope.Backup {
 	found := scope.Backup{Policy: told}
-	if !managed(told) {
+	if !isManaged(told) {
 		return found
 	}
 
 	claims, _ := readClaims(ctx, k.Client, sc.Server) // without them, the status still has the earlier archives
 
-	h := history{shown: shownArchives(sc.Server)}.withClaims(claims)
-	found.Earlier = h.earlier(told.Archive, nil)
-	if i := slices.IndexFunc(h.own, func(r record) bool { return r.Archive == told.Archive }); i >= 0 {
-		found.ConflictAt = h.own[i].ConflictAt
+	h := history{statusArchives: archivesInStatus(sc.Server)}.withClaims(claims)
+	found.Earlier = h.earlierArchives(told.Archive, nil)
+	if i := slices.IndexFunc(h.ownRecords, func(r record) bool { return r.Archive == told.Archive }); i >= 0 {
+		found.ConflictAt = h.ownRecords[i].ConflictAt
 	}
 
 	return found
@@ -172,7 +172,7 @@ func (k *Reconciler) validPolicy(ctx context.Context, sc *scope.Scope, told *bac
 	policy := spec.Policy(sc.Server.Spec.Timezone)
 
 	faults := checkPolicy(policy, spec.Effective().RestoreTest.Schedule)
-	in := k.read(ctx, sc, told)
+	in := k.readInputs(ctx, sc, told)
 	if policy.Recipient == "" {
 		policy.Recipient = in.recipient
 	}
@@ -194,7 +194,7 @@ func (k *Reconciler) validPolicy(ctx context.Context, sc *scope.Scope, told *bac
 	}
 
 	// A fault elsewhere must not keep a renewed key from the store that stays in force.
-	if len(faults) == 0 || (managed(told) && reflect.DeepEqual(told.Store, policy.Store)) {
+	if len(faults) == 0 || (isManaged(told) && reflect.DeepEqual(told.Store, policy.Store)) {
 		if err := k.applyCredentials(ctx, sc, in.credentials); err != nil {
 			faults = append(faults, err)
 		}
@@ -203,19 +203,19 @@ func (k *Reconciler) validPolicy(ctx context.Context, sc *scope.Scope, told *bac
 	return policy, faults
 }
 
-// read returns the credentials and the recovery key. It reads them again after recheck, or when the spec has changed.
-func (k *Reconciler) read(ctx context.Context, sc *scope.Scope, told *backup.Policy) inputs {
+// readInputs returns the credentials and the recovery key. It reads them again after recheck, or when the spec has changed.
+func (k *Reconciler) readInputs(ctx context.Context, sc *scope.Scope, told *backup.Policy) inputs {
 	var in inputs
-	k.with(sc.Server, func(s *memory) { in = s.inputs })
+	k.withState(sc.Server, func(s *serverState) { in = s.inputs })
 
 	now := k.Clock.Now()
 	spec := sc.Server.Spec.Backup
-	if in.generation == sc.Resource.GetGeneration() && now.Before(in.until) {
-		sc.Poll(in.until.Sub(now))
+	if in.generation == sc.Resource.GetGeneration() && now.Before(in.validUntil) {
+		sc.Poll(in.validUntil.Sub(now))
 		return in
 	}
 
-	in = inputs{generation: sc.Resource.GetGeneration(), until: now.Add(recheck)}
+	in = inputs{generation: sc.Resource.GetGeneration(), validUntil: now.Add(inputsRecheck)}
 	in.credentials, in.storeErr = ResolveStore(ctx, k.Live, sc.Server.Namespace, "spec.backup.store", spec.Store)
 	if spec.RecoveryPublicKey == "" {
 		before := ""
@@ -223,15 +223,15 @@ func (k *Reconciler) read(ctx context.Context, sc *scope.Scope, told *backup.Pol
 			before = told.Recipient
 		}
 
-		in.recipient, in.saved, in.keyErr = k.ensureRecoveryKey(ctx, sc, before)
+		in.recipient, in.keySaved, in.keyErr = k.ensureRecoveryKey(ctx, sc, before)
 	}
 
-	if in.storeErr != nil || in.keyErr != nil || (sc.Server.Spec.Encrypts() && in.recipient != "" && !in.saved) {
-		in.until = now.Add(scope.InputRecheck)
+	if in.storeErr != nil || in.keyErr != nil || (sc.Server.Spec.Encrypts() && in.recipient != "" && !in.keySaved) {
+		in.validUntil = now.Add(scope.InputRecheck)
 	}
 
 	if ctx.Err() == nil {
-		k.with(sc.Server, func(s *memory) { s.inputs = in })
+		k.withState(sc.Server, func(s *serverState) { s.inputs = in })
 	}
 
 	return in
@@ -244,13 +244,13 @@ func (k *Reconciler) withArchive(
 	found scope.Backup,
 	told *backup.Policy,
 ) scope.Backup {
-	h := history{owner: sc.Server.UID, shown: shownArchives(sc.Server)}
+	h := history{owner: sc.Server.UID, statusArchives: archivesInStatus(sc.Server)}
 	if told != nil {
-		h.told = told.Archive
-		h.toldRecreated = told.Recreated
+		h.deliveredArchive = told.Archive
+		h.deliveredRecreated = told.Recreated
 	}
 
-	k.with(sc.Server, func(s *memory) { h.contested = s.contested })
+	k.withState(sc.Server, func(s *serverState) { h.contestedArchive = s.contestedArchive })
 
 	r, err := k.ensureArchive(ctx, sc, h)
 	if err != nil {
@@ -276,7 +276,7 @@ func (k *Reconciler) withArchive(
 	found.ConflictAt = r.ConflictAt
 	if source := restoredFrom(sc.Server, policy); source != "" &&
 		!slices.Contains(r.Earlier, source) &&
-		len(r.Earlier) < maxEarlier {
+		len(r.Earlier) < maxEarlierArchives {
 		found.Earlier = append(slices.Clip(r.Earlier), source)
 	}
 
@@ -297,8 +297,8 @@ func restoredFrom(s desired.Server, policy backup.Policy) string {
 	return done.Archive
 }
 
-// report records the faults as problems, and returns the first.
-func report(sc *scope.Scope, faults []error, told *backup.Policy) string {
+// reportFaults records the faults as problems, and returns the first.
+func reportFaults(sc *scope.Scope, faults []error, told *backup.Policy) string {
 	effect := ". " + advice.NoBackups
 	if told != nil {
 		effect = ". The last valid " + advice.PolicyStays
@@ -318,15 +318,15 @@ func report(sc *scope.Scope, faults []error, told *backup.Policy) string {
 	return faults[0].Error()
 }
 
-// policyIn returns the policy in the instance managers' configuration file, or nil. A file that cannot be
+// readDeliveredPolicy returns the policy in the instance managers' configuration file, or nil. A file that cannot be
 // parsed has none, and neither has that of another resource, such as the original of one that was
 // restored from a backup of the cluster.
-func policyIn(ctx context.Context, from client.Reader, s desired.Server) (*backup.Policy, error) {
-	c, err := configIn(ctx, from, s)
+func readDeliveredPolicy(ctx context.Context, from client.Reader, s desired.Server) (*backup.Policy, error) {
+	c, err := readDeliveredConfig(ctx, from, s)
 	return c.Backup, err
 }
 
-func configIn(ctx context.Context, from client.Reader, s desired.Server) (c config.Config, _ error) {
+func readDeliveredConfig(ctx context.Context, from client.Reader, s desired.Server) (c config.Config, _ error) {
 	var m corev1.ConfigMap
 	key := client.ObjectKey{Namespace: s.Namespace, Name: v1alpha1.ConfigMapName(s.Name)}
 	if err := from.Get(ctx, key, &m); err != nil {
@@ -340,8 +340,8 @@ func configIn(ctx context.Context, from client.Reader, s desired.Server) (c conf
 	return c, nil
 }
 
-// shownArchives returns the archives in the resource's status, the newest first.
-func shownArchives(s desired.Server) []string {
+// archivesInStatus returns the archives in the resource's status, the newest first.
+func archivesInStatus(s desired.Server) []string {
 	status := s.Status().Backup
 	if status == nil || status.Archive == "" {
 		return nil

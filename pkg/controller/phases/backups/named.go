@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// named returns what the task says about a name, or nil for a plain backup.
-func (p *progress) named() *ag.NamedBackupTask {
+// namedTask returns what the task says about a name, or nil for a plain backup.
+func (p *progress) namedTask() *ag.NamedBackupTask {
 	q := p.request
 	if q.Kind == v1alpha1.RequestBackup {
 		return nil
@@ -29,7 +29,7 @@ func (p *progress) named() *ag.NamedBackupTask {
 
 // nameRefusal says why the name in a request cannot be used.
 func (p *progress) nameRefusal(f facts) (reason, why string) {
-	t := p.named()
+	t := p.namedTask()
 	switch err := backup.CheckName(p.request.Backup.Name); {
 	case t == nil && p.request.Backup == (v1alpha1.NamedBackupRequest{}):
 		return "", ""
@@ -42,10 +42,10 @@ func (p *progress) nameRefusal(f facts) (reason, why string) {
 		return v1alpha1.ReasonInvalidAnnotation, "backup.keepUntil of the request must be in the future"
 	}
 
-	for _, r := range f.withData() {
+	for _, r := range f.dataReplicas() {
 		if message, restart := ag.OlderManager(r, ag.LevelNamedBackups,
 			advice.For(f.server.Namespace, f.server.Name)); message != "" {
-			return v1alpha1.ReasonManagerTooOld, sentence(message+", whose retention does not know named backups",
+			return v1alpha1.ReasonManagerTooOld, withRemedy(message+", whose retention does not know named backups",
 				"restart it: "+restart)
 		}
 	}
@@ -53,14 +53,14 @@ func (p *progress) nameRefusal(f facts) (reason, why string) {
 	return "", ""
 }
 
-// unknownManager says what a named backup waits for until the instance manager of each pod has answered
+// awaitedManager says what a named backup waits for until the instance manager of each pod has answered
 // once, or returns "".
-func (p *progress) unknownManager(f facts) (why string) {
-	for _, r := range f.withData() {
+func (p *progress) awaitedManager(f facts) (why string) {
+	for _, r := range f.dataReplicas() {
 		switch {
-		case p.request.Kind != v1alpha1.RequestNamedBackup, slices.Contains(p.answered, r.Name):
+		case p.request.Kind != v1alpha1.RequestNamedBackup, slices.Contains(p.checkedManagers, r.Name):
 		case r.Manager.Reach == ag.ReachOK:
-			p.answered = append(p.answered, r.Name)
+			p.checkedManagers = append(p.checkedManagers, r.Name)
 		case r.Pod.Exists:
 			why = "for " + r.Name +
 				" to respond: it may run an older instance manager, whose retention does not know named backups"
@@ -70,7 +70,7 @@ func (p *progress) unknownManager(f facts) (why string) {
 	return why
 }
 
-func namedText(t *ag.NamedBackupTask, database, replica string) string {
+func namedBackupDoneText(t *ag.NamedBackupTask, database, replica string) string {
 	if t.Release {
 		return "backup " + t.Name + " is released; its files now expire like those of any other backup"
 	}

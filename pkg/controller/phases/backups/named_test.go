@@ -73,7 +73,7 @@ func TestANamedBackupGoesToTheNextPrimaryAlone(t *testing.T) {
 	p.round(f, ag.TaskRunning)
 
 	f.Primary, f.Epoch, f.Replicas[0].Manager, f.of(2).Databases = "shop-1", 5, ag.ManagerStatus{}, 1
-	if _, calls := p.step(f); len(calls) != 1 ||
+	if _, calls := p.nextStep(f); len(calls) != 1 ||
 		*calls[0].task.Backup.Named != (ag.NamedBackupTask{Name: "old", Request: "b1", KeepUntil: now.Add(time.Hour)}) {
 		t.Errorf("%+v", calls)
 	}

@@ -22,8 +22,8 @@ type View struct {
 	Replicas []ag.Replica
 }
 
-// primary returns the primary if its instance manager responds and no role change is in progress, and otherwise nil.
-func (v View) primary() *ag.Replica {
+// respondingPrimary returns the primary if its instance manager responds and no role change is in progress, and otherwise nil.
+func (v View) respondingPrimary() *ag.Replica {
 	for i := range v.Replicas {
 		if r := &v.Replicas[i]; r.Name == v.Primary && r.Manager.Reach == ag.ReachOK && !v.Moving {
 			return r
@@ -33,8 +33,8 @@ func (v View) primary() *ag.Replica {
 	return nil
 }
 
-// withData returns the replicas that can have databases, the primary first.
-func (v View) withData() []*ag.Replica {
+// dataReplicas returns the replicas that can have databases, the primary first.
+func (v View) dataReplicas() []*ag.Replica {
 	var out []*ag.Replica
 	for i := range v.Replicas {
 		switch r := &v.Replicas[i]; {
@@ -58,18 +58,18 @@ type facts struct {
 	now    time.Time
 }
 
-// summary returns what a replica's instance manager reports under the policy in force, or nil. Only the primary
+// summaryOf returns what a replica's instance manager reports under the policy in force, or nil. Only the primary
 // speaks for the group's databases.
-func (f facts) summary(r *ag.Replica) *backup.Summary {
+func (f facts) summaryOf(r *ag.Replica) *backup.Summary {
 	s := r.Manager.Archive
 	switch {
-	case r.Manager.Reach != ag.ReachOK || s == nil || managed(f.Policy) != (s.Mode == backup.ModeManaged):
+	case r.Manager.Reach != ag.ReachOK || s == nil || isManaged(f.Policy) != (s.Mode == backup.ModeManaged):
 		return nil
-	case managed(f.Policy) && (s.Archive != f.Policy.Archive || (s.Store != "" && s.Store != f.Policy.Store.Host())):
+	case isManaged(f.Policy) && (s.Archive != f.Policy.Archive || (s.Store != "" && s.Store != f.Policy.Store.Host())):
 		return nil
 	}
 
-	primary := f.primary()
+	primary := f.respondingPrimary()
 	if primary == nil || primary.Name == r.Name {
 		return s
 	}
@@ -89,17 +89,17 @@ func (k *Reconciler) Observe(ctx context.Context, sc *scope.Scope, current desir
 	}
 
 	f := facts{Backup: *sc.Backup, View: v, server: current, paused: sc.Paused, now: k.Clock.Now()}
-	for _, r := range v.withData() {
-		if s := f.summary(r); s != nil && s.NeedsNewArchive && managed(f.Policy) && !sc.Paused {
-			k.with(current, func(x *memory) { x.contested = s.Archive })
+	for _, r := range v.dataReplicas() {
+		if s := f.summaryOf(r); s != nil && s.NeedsNewArchive && isManaged(f.Policy) && !sc.Paused {
+			k.withState(current, func(x *serverState) { x.contestedArchive = s.Archive })
 			sc.Requeue(scope.AfterWrite)
 		}
 	}
 
-	report := f.health()
-	report.Answer = k.advance(ctx, sc, f)
+	report := f.healthReport()
+	report.Answer = k.advanceRequest(ctx, sc, f)
 	if report.Answer != nil && report.Answer.Result == v1alpha1.RequestRunning {
-		sc.Requeue(askAgain)
+		sc.Requeue(taskPollInterval)
 	}
 
 	return report

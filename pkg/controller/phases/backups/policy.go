@@ -33,5 +33,5 @@ func checkPolicy(p *backup.Policy, restoreTest string) []error {
 	return faults
 }
 
-// managed reports whether the instance managers take backups by this policy.
-func managed(p *backup.Policy) bool { return p != nil && p.Mode == backup.ModeManaged }
+// isManaged reports whether the instance managers take backups by this policy.
+func isManaged(p *backup.Policy) bool { return p != nil && p.Mode == backup.ModeManaged }

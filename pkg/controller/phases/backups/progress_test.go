@@ -14,17 +14,17 @@ import (
 func requested(database string) *progress {
 	return &progress{
 		request: v1alpha1.Request{ID: "b1", Kind: v1alpha1.RequestBackup, Target: database},
-		parts:   map[partKey]part{},
+		tasks:   map[taskKey]taskState{},
 	}
 }
 
 // round gives every task the same answer, and returns the replicas that were asked.
 func (p *progress) round(f facts, state ag.TaskState) []string {
 	var asked []string
-	_, calls := p.step(f)
+	_, calls := p.nextStep(f)
 	for _, c := range calls {
 		asked = append(asked, c.key.replica)
-		p.note(c.key, ag.TaskAnswer{State: state, Step: "orders", Percent: 47, Error: &ag.Error{Message: "403"}}, f.now)
+		p.recordAnswer(c.key, ag.TaskAnswer{State: state, Step: "orders", Percent: 47, Error: &ag.Error{Message: "403"}}, f.now)
 	}
 
 	return asked
@@ -33,7 +33,7 @@ func (p *progress) round(f facts, state ag.TaskState) []string {
 func expect(t *testing.T, p *progress, f facts, result, says string) {
 	t.Helper()
 
-	if got, _ := p.step(f); got.Result != result || !strings.Contains(got.Reason+" "+got.Message, says) {
+	if got, _ := p.nextStep(f); got.Result != result || !strings.Contains(got.Reason+" "+got.Message, says) {
 		t.Errorf("got %+v, want %s with %q", got, result, says)
 	}
 }
@@ -91,8 +91,8 @@ func TestAFailureIsFinalOnceTheServersStayAsTheyAre(t *testing.T) {
 	t.Parallel()
 
 	for state, after := range map[ag.TaskState]time.Duration{
-		ag.TaskFailed:  failureSettles,
-		ag.TaskRefused: refusalLasts,
+		ag.TaskFailed:  failureGracePeriod,
+		ag.TaskRefused: refusalTimeout,
 	} {
 		f := backedUp()
 		p := requested("")
@@ -150,7 +150,7 @@ func TestAWrongRequestIsRefusedAtOnce(t *testing.T) {
 	t.Parallel()
 	f := backedUp()
 	p := requested("")
-	p.note(p.callFor(f, f.primary()).key, ag.TaskAnswer{
+	p.recordAnswer(p.callFor(f, f.respondingPrimary()).key, ag.TaskAnswer{
 		State: ag.TaskFailed,
 		Error: &ag.Error{Kind: ag.ErrGuard, Message: "taken"},
 	}, f.now)

@@ -56,7 +56,7 @@ func (k *Reconciler) ensureRecoveryKey(
 	}
 
 	save := advice.For(sc.Server.Namespace, sc.Server.Name).RecoveryKey()
-	if before == "" && len(history{}.withClaims(claims).own) == 0 {
+	if before == "" && len(history{}.withClaims(claims).ownRecords) == 0 {
 		k.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventRecoveryKeyCreated, "Create",
 			"created the recovery key in Secret %s. Save it outside the cluster: %s", name, save)
 

@@ -13,13 +13,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// askAgain is the time between two questions about a running task.
-const askAgain = 2 * time.Second
+// taskPollInterval is the time between two questions about a running task.
+const taskPollInterval = 2 * time.Second
 
-// advance returns the state of the backup request in the annotation, or nil if there is none to answer.
+// advanceRequest returns the state of the backup request in the annotation, or nil if there is none to answer.
 // It sends the tasks in the background and uses their answers in the next pass, so that an instance
 // manager that hangs delays no failover (B4).
-func (k *Reconciler) advance(ctx context.Context, sc *scope.Scope, f facts) *v1alpha1.LastRequestStatus {
+func (k *Reconciler) advanceRequest(ctx context.Context, sc *scope.Scope, f facts) *v1alpha1.LastRequestStatus {
 	last := f.server.Status().LastRequest
 
 	q := server.Unanswered(server.Request(f.server.Object()), last)
@@ -39,19 +39,19 @@ func (k *Reconciler) advance(ctx context.Context, sc *scope.Scope, f facts) *v1a
 	}
 
 	var answer v1alpha1.LastRequestStatus
-	k.with(f.server, func(x *memory) {
+	k.withState(f.server, func(x *serverState) {
 		if x.request == nil || x.request.request.ID != q.ID {
-			x.request = &progress{request: *q, parts: map[partKey]part{}}
+			x.request = &progress{request: *q, tasks: map[taskKey]taskState{}}
 		}
 
-		var calls []call
+		var calls []taskCall
 
 		p := x.request
-		answer, calls = p.step(f)
-		if len(calls) > 0 && !p.asking && !leader.InDoubt(ctx) {
-			p.asking = true
-			k.asking.Go(func() {
-				k.ask(context.WithoutCancel(ctx), ag.Key{Namespace: f.server.Namespace, Name: f.server.Name}, p, calls)
+		answer, calls = p.nextStep(f)
+		if len(calls) > 0 && !p.sending && !leader.InDoubt(ctx) {
+			p.sending = true
+			k.senders.Go(func() {
+				k.sendTasks(context.WithoutCancel(ctx), ag.Key{Namespace: f.server.Namespace, Name: f.server.Name}, p, calls)
 			})
 		}
 	})
@@ -59,8 +59,8 @@ func (k *Reconciler) advance(ctx context.Context, sc *scope.Scope, f facts) *v1a
 	return &answer
 }
 
-// ask sends the tasks and records the answers. A task without an answer is sent again in the next pass.
-func (k *Reconciler) ask(ctx context.Context, key ag.Key, p *progress, calls []call) {
+// sendTasks sends the tasks and records the answers. A task without an answer is sent again in the next pass.
+func (k *Reconciler) sendTasks(ctx context.Context, key ag.Key, p *progress, calls []taskCall) {
 	var all sync.WaitGroup
 	for _, c := range calls {
 		all.Go(func() {
@@ -71,15 +71,15 @@ func (k *Reconciler) ask(ctx context.Context, key ag.Key, p *progress, calls []c
 
 			k.mu.Lock()
 			defer k.mu.Unlock()
-			p.note(c.key, answer, k.Clock.Now())
+			p.recordAnswer(c.key, answer, k.Clock.Now())
 		})
 	}
 
 	all.Wait()
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	p.asking = false
+	p.sending = false
 }
 
 // Wait returns when no task is being sent.
-func (k *Reconciler) Wait() { k.asking.Wait() }
+func (k *Reconciler) Wait() { k.senders.Wait() }

@@ -34,7 +34,7 @@ func ResolveStore(
 	var fault *store.Error
 	switch {
 	case errors.As(err, &fault):
-		return backup.Credentials{}, specErrorf("%s: %s", field, sentence(fault.Message, fault.Remedy))
+		return backup.Credentials{}, specErrorf("%s: %s", field, withRemedy(fault.Message, fault.Remedy))
 	case err != nil:
 		return backup.Credentials{}, fmt.Errorf("%s: %w", field, err)
 	}
@@ -57,7 +57,7 @@ func resolveStore(
 	var err error
 	if keys != nil {
 		var secret corev1.Secret
-		if err := readNamed(ctx, live, namespace, "Secret", keys.Name, &secret); err != nil {
+		if err := readReferencedObject(ctx, live, namespace, "Secret", keys.Name, &secret); err != nil {
 			return c, err
 		}
 
@@ -94,7 +94,7 @@ func readCA(
 	ref v1alpha1.ConfigMapKeyReference,
 ) (string, error) {
 	var m corev1.ConfigMap
-	if err := readNamed(ctx, live, namespace, "ConfigMap", ref.Name, &m); err != nil {
+	if err := readReferencedObject(ctx, live, namespace, "ConfigMap", ref.Name, &m); err != nil {
 		return "", err
 	}
 
@@ -112,7 +112,7 @@ func readCA(
 	return store.ReadCA("key "+ref.Key+" of ConfigMap "+ref.Name, pem)
 }
 
-func readNamed(ctx context.Context, live client.Reader, namespace, kind, name string, obj client.Object) error {
+func readReferencedObject(ctx context.Context, live client.Reader, namespace, kind, name string, obj client.Object) error {
 	err := live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, obj)
 	switch {
 	case apierrors.IsNotFound(err):
@@ -124,8 +124,8 @@ func readNamed(ctx context.Context, live client.Reader, namespace, kind, name st
 	return nil
 }
 
-// sentence joins a message and its remedy, which can be empty.
-func sentence(message, remedy string) string {
+// withRemedy joins a message and its remedy, which can be empty.
+func withRemedy(message, remedy string) string {
 	if remedy == "" {
 		return message
 	}

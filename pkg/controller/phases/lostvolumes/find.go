@@ -24,8 +24,8 @@ import (
 // Reconciler finds and replaces lost volumes. It is safe for concurrent use on different resources.
 type Reconciler struct {
 	*kube.Client
-	// forbidden maps a namespace to the time at which the API server last refused to delete a PVC there.
-	forbidden sync.Map
+	// forbiddenAt maps a namespace to the time at which the API server last refused to delete a PVC there.
+	forbiddenAt sync.Map
 }
 
 // volume is one volume that a replica should have.
@@ -43,8 +43,8 @@ type volume struct {
 type replica struct {
 	name    string
 	witness bool
-	// copy holds the data volume and then the log volume, if there is one. scratch holds the others.
-	copy, scratch []volume
+	// databaseVolumes holds the data volume and then the log volume, if there is one. scratch holds the others.
+	databaseVolumes, scratchVolumes []volume
 	// pod is nil unless a pod has a node.
 	pod *corev1.Pod
 }
@@ -57,7 +57,7 @@ func (k *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
 
 	var replicas []replica
 	for _, name := range sc.Server.Replicas {
-		r, err := k.read(ctx, sc, name)
+		r, err := k.readReplica(ctx, sc, name)
 		if err != nil {
 			return err
 		}
@@ -67,11 +67,11 @@ func (k *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
 
 	copyLeft := slices.ContainsFunc(replicas, replica.mayHaveCopy)
 	for _, r := range replicas {
-		lost := r.lost(k.Clock.Now())
-		k.note(ctx, sc, r.copy[0].claim, lost)
+		lost := r.findLoss(k.Clock.Now())
+		k.annotateLoss(ctx, sc, r.databaseVolumes[0].claim, lost)
 
 		switch {
-		case r.beingCreated(), lost != nil && k.startsEmpty(sc, r, lost, copyLeft):
+		case r.isBeingCreated(), lost != nil && k.startsEmpty(sc, r, lost, copyLeft):
 			sc.StartsEmpty = append(sc.StartsEmpty, r.name)
 		case lost != nil:
 			sc.Lost[r.name] = lost
@@ -87,12 +87,12 @@ func (k *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
 // startsEmpty reports whether a replica that has lost its copy gets empty volumes now. If not, it may
 // record the cause in lost.
 func (k *Reconciler) startsEmpty(sc *scope.Scope, r replica, lost *scope.LostVolume, copyLeft bool) bool {
-	was := shown(sc, r.name)
+	was := replicaStatus(sc, r.name)
 	switch {
 	case sc.Server.Instance != nil:
-		tellInstance(sc, lost)
+		reportInstanceLoss(sc, lost)
 		return false
-	case !r.cleared() || (!copyLeft && !r.witness):
+	case !r.isCleared() || (!copyLeft && !r.witness):
 		return false
 	case was.Connected:
 		lost.Next = "It gets a new volume when its previous server has stopped: the primary is still connected to it"
@@ -108,7 +108,7 @@ func (k *Reconciler) startsEmpty(sc *scope.Scope, r replica, lost *scope.LostVol
 	return true
 }
 
-func (k *Reconciler) read(ctx context.Context, sc *scope.Scope, name string) (replica, error) {
+func (k *Reconciler) readReplica(ctx context.Context, sc *scope.Scope, name string) (replica, error) {
 	r := replica{name: name}
 	if g := sc.Server.Group; g != nil {
 		i := slices.Index(g.ReplicaNames(), name)
@@ -135,31 +135,31 @@ func (k *Reconciler) read(ctx context.Context, sc *scope.Scope, name string) (re
 
 		v.loss = kubestore.ClaimLoss(v.claim)
 		if v.loss == ag.VolumePresent && !placed {
-			v.node = k.goneNode(ctx, v.claim)
+			v.node = k.findGoneNode(ctx, v.claim)
 			if v.node != "" {
 				v.loss = ag.VolumeNodeGone
 			}
 		}
 
 		if v.kind == v1alpha1.VolumeData || v.kind == v1alpha1.VolumeLog {
-			r.copy = append(r.copy, v)
+			r.databaseVolumes = append(r.databaseVolumes, v)
 		} else {
-			r.scratch = append(r.scratch, v)
+			r.scratchVolumes = append(r.scratchVolumes, v)
 		}
 	}
 
 	return r, nil
 }
 
-// lost returns what the replica has lost, or nil.
-func (r replica) lost(now time.Time) *scope.LostVolume {
-	i := slices.IndexFunc(r.copy, func(v volume) bool { return v.loss != ag.VolumePresent })
-	if i < 0 || r.beingCreated() {
+// findLoss returns what the replica has lost, or nil.
+func (r replica) findLoss(now time.Time) *scope.LostVolume {
+	i := slices.IndexFunc(r.databaseVolumes, func(v volume) bool { return v.loss != ag.VolumePresent })
+	if i < 0 || r.isBeingCreated() {
 		return nil
 	}
 
-	l := &scope.LostVolume{LostVolume: r.copy[i].lost(r.copy[0].claim, now), Pod: r.pod}
-	for _, v := range r.copy {
+	l := &scope.LostVolume{LostVolume: r.databaseVolumes[i].describeLoss(r.databaseVolumes[0].claim, now), Pod: r.pod}
+	for _, v := range r.databaseVolumes {
 		if v.claim != nil && v.claim.DeletionTimestamp == nil {
 			l.Remains = append(l.Remains, v.claim)
 		}
@@ -168,9 +168,9 @@ func (r replica) lost(now time.Time) *scope.LostVolume {
 	return l
 }
 
-// lost describes the volume's loss. Its time continues that in the annotation of noted, which may be nil,
+// describeLoss describes the volume's loss. Its time continues that in the annotation of noted, which may be nil,
 // for the same cause.
-func (v volume) lost(noted *corev1.PersistentVolumeClaim, now time.Time) v1alpha1.LostVolume {
+func (v volume) describeLoss(noted *corev1.PersistentVolumeClaim, now time.Time) v1alpha1.LostVolume {
 	l := v1alpha1.LostVolume{
 		Claim: v.name,
 		Cause: string(v.loss),
@@ -189,33 +189,33 @@ func (v volume) lost(noted *corev1.PersistentVolumeClaim, now time.Time) v1alpha
 	return l
 }
 
-// beingCreated reports whether only the log PVC is missing beside a new data volume. No pod has used
+// isBeingCreated reports whether only the log PVC is missing beside a new data volume. No pod has used
 // that, so there was no log.
-func (r replica) beingCreated() bool {
-	data := r.copy[0]
+func (r replica) isBeingCreated() bool {
+	data := r.databaseVolumes[0]
 
-	return len(r.copy) > 1 && r.copy[1].claim == nil && data.loss == ag.VolumePresent && r.pod == nil &&
+	return len(r.databaseVolumes) > 1 && r.databaseVolumes[1].claim == nil && data.loss == ag.VolumePresent && r.pod == nil &&
 		data.claim.Annotations[v1alpha1.AnnotationLastPod] == "" &&
 		v1alpha1.ParseLostVolume(data.claim.Annotations) == nil
 }
 
-// cleared reports whether nothing of the old copy is left: no PVC, and no pod that could still run on its volumes.
-func (r replica) cleared() bool {
-	return r.pod == nil && !slices.ContainsFunc(r.copy, func(v volume) bool { return v.claim != nil })
+// isCleared reports whether nothing of the old copy is left: no PVC, and no pod that could still run on its volumes.
+func (r replica) isCleared() bool {
+	return r.pod == nil && !slices.ContainsFunc(r.databaseVolumes, func(v volume) bool { return v.claim != nil })
 }
 
 // mayHaveCopy reports whether other replicas could be seeded from this one, now or when its node is back.
 func (r replica) mayHaveCopy() bool {
-	gone := slices.ContainsFunc(r.copy, func(v volume) bool {
+	gone := slices.ContainsFunc(r.databaseVolumes, func(v volume) bool {
 		return v.loss != ag.VolumePresent && v.loss != ag.VolumeNodeGone
 	})
 
 	return !r.witness && (!gone || (r.pod != nil && r.pod.DeletionTimestamp == nil))
 }
 
-// note keeps the annotation of a PVC equal to lost, which may be nil. The engine and the plugin read it, and it lets
+// annotateLoss keeps the annotation of a PVC equal to lost, which may be nil. The engine and the plugin read it, and it lets
 // the time of the loss survive a restart of the operator.
-func (k *Reconciler) note(
+func (k *Reconciler) annotateLoss(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,
@@ -236,8 +236,8 @@ func (k *Reconciler) note(
 	k.WriteMetadata(ctx, sc, "PVC", before, claim)
 }
 
-// shown returns what the group's status says of a replica.
-func shown(sc *scope.Scope, name string) v1alpha1.ReplicaStatus {
+// replicaStatus returns what the group's status says of a replica.
+func replicaStatus(sc *scope.Scope, name string) v1alpha1.ReplicaStatus {
 	if g := sc.Server.Group; g != nil {
 		for _, r := range g.Status.ReplicaStatuses {
 			if r.Name == name {
@@ -249,8 +249,8 @@ func shown(sc *scope.Scope, name string) v1alpha1.ReplicaStatus {
 	return v1alpha1.ReplicaStatus{}
 }
 
-// tellInstance reports the loss of a standalone instance, which has no other copy and never gets an empty volume.
-func tellInstance(sc *scope.Scope, lost *scope.LostVolume) {
+// reportInstanceLoss reports the loss of a standalone instance, which has no other copy and never gets an empty volume.
+func reportInstanceLoss(sc *scope.Scope, lost *scope.LostVolume) {
 	lost.Blocked = true
 	lost.Next = "The operator does not start the instance on an empty volume. " + scope.RestoreAdvice(sc.Server)
 	if lost.Pod != nil && lost.Pod.DeletionTimestamp == nil && lost.Loss() != ag.VolumeNodeGone {

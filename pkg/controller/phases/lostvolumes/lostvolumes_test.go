@@ -359,7 +359,7 @@ func TestALostTempDBVolumeCostsNoCopy(t *testing.T) {
 	}
 
 	w.right = true
-	w.clock.SetTime(statustest.Now.Add(forbiddenFor))
+	w.clock.SetTime(statustest.Now.Add(forbiddenRetryDelay))
 	w.expect("nothing is lost", false, "data", "log")
 }
 

@@ -14,31 +14,31 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// home is a node that can use a local volume: the one whose label has this value or, without a label, the
+// nodeRef is a node that can use a local volume: the one whose label has this value or, without a label, the
 // one of this name.
-type home struct{ label, value string }
+type nodeRef struct{ labelKey, value string }
 
-// homes returns the only nodes that can use a volume, or nil if it is not local. A volume of a zone is not local: a
+// nodesOfLocalVolume returns the only nodes that can use a volume, or nil if it is not local. A volume of a zone is not local: a
 // zone without nodes gets new ones.
-func homes(volume *corev1.PersistentVolume) []home {
+func nodesOfLocalVolume(volume *corev1.PersistentVolume) []nodeRef {
 	affinity := volume.Spec.NodeAffinity
 	if affinity == nil || affinity.Required == nil {
 		return nil
 	}
 
-	var all []home
+	var all []nodeRef
 	for _, term := range affinity.Required.NodeSelectorTerms {
 		requirements := slices.Concat(term.MatchFields, term.MatchExpressions)
 
-		i := slices.IndexFunc(requirements, namesNodes)
+		i := slices.IndexFunc(requirements, selectsSingleNodes)
 		if i < 0 {
 			return nil
 		}
 
 		for _, value := range requirements[i].Values {
-			all = append(all, home{
-				label: strings.TrimPrefix(requirements[i].Key, metav1.ObjectNameField),
-				value: value,
+			all = append(all, nodeRef{
+				labelKey: strings.TrimPrefix(requirements[i].Key, metav1.ObjectNameField),
+				value:    value,
 			})
 		}
 	}
@@ -47,11 +47,11 @@ func homes(volume *corev1.PersistentVolume) []home {
 }
 
 // OnOneNode reports whether only one node can use a volume.
-func OnOneNode(volume *corev1.PersistentVolume) bool { return len(homes(volume)) == 1 }
+func OnOneNode(volume *corev1.PersistentVolume) bool { return len(nodesOfLocalVolume(volume)) == 1 }
 
-// namesNodes recognizes the node's name, the label kubernetes.io/hostname, and the labels of CSI drivers for local
+// selectsSingleNodes recognizes the node's name, the label kubernetes.io/hostname, and the labels of CSI drivers for local
 // disks, such as topology.topolvm.io/node and openebs.io/nodename.
-func namesNodes(r corev1.NodeSelectorRequirement) bool {
+func selectsSingleNodes(r corev1.NodeSelectorRequirement) bool {
 	keys := []string{metav1.ObjectNameField, "hostname", "node", "nodename", "nodeid"}
 	return r.Operator == corev1.NodeSelectorOpIn && slices.Contains(keys, strings.ToLower(path.Base(r.Key)))
 }
@@ -61,9 +61,9 @@ func (k *Reconciler) nodeExists(ctx context.Context, name string) bool {
 	return !apierrors.IsNotFound(k.Get(ctx, client.ObjectKey{Name: name}, &corev1.Node{}))
 }
 
-// goneNode returns the node to which a PVC's volume is local, if the API server no longer has that node. If that cannot
+// findGoneNode returns the node to which a PVC's volume is local, if the API server no longer has that node. If that cannot
 // be read, the answer is the one that the PVC's annotation has.
-func (k *Reconciler) goneNode(ctx context.Context, claim *corev1.PersistentVolumeClaim) string {
+func (k *Reconciler) findGoneNode(ctx context.Context, claim *corev1.PersistentVolumeClaim) string {
 	if claim.Status.Phase != corev1.ClaimBound {
 		return ""
 	}
@@ -83,8 +83,8 @@ func (k *Reconciler) readGoneNode(ctx context.Context, name string) (string, err
 	}
 
 	gone := ""
-	for _, h := range homes(&volume) {
-		if exists, err := k.homeExists(ctx, h); exists || err != nil {
+	for _, h := range nodesOfLocalVolume(&volume) {
+		if exists, err := k.referencedNodeExists(ctx, h); exists || err != nil {
 			return "", err
 		}
 
@@ -94,19 +94,19 @@ func (k *Reconciler) readGoneNode(ctx context.Context, name string) (string, err
 	return gone, nil
 }
 
-func (k *Reconciler) homeExists(ctx context.Context, h home) (bool, error) {
+func (k *Reconciler) referencedNodeExists(ctx context.Context, h nodeRef) (bool, error) {
 	if k.nodeExists(ctx, h.value) {
 		return true, nil
 	}
 
 	// The cache may be stale, and it has no labels.
-	if h.label == "" {
+	if h.labelKey == "" {
 		err := k.Live.Get(ctx, client.ObjectKey{Name: h.value}, &corev1.Node{})
 		return err == nil, client.IgnoreNotFound(err)
 	}
 
 	var nodes corev1.NodeList
-	err := k.Live.List(ctx, &nodes, client.MatchingLabels{h.label: h.value})
+	err := k.Live.List(ctx, &nodes, client.MatchingLabels{h.labelKey: h.value})
 
 	return len(nodes.Items) > 0, err
 }

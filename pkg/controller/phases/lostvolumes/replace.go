@@ -22,8 +22,8 @@ import (
 const (
 	// NodeGracePeriod is how long a node that is gone may take to register again before its volumes are given up.
 	NodeGracePeriod = 30 * time.Minute
-	// forbiddenFor is the pause after the API server has refused to delete a PVC.
-	forbiddenFor = time.Minute
+	// forbiddenRetryDelay is the pause after the API server has refused to delete a PVC.
+	forbiddenRetryDelay = time.Minute
 )
 
 // errNoRight means that the operator may not delete PVCs. It has that right only where an administrator has granted it.
@@ -57,7 +57,7 @@ func (k *Reconciler) Replace(
 			continue
 		}
 
-		next := plan(g, name, lost, report.Writes().PrimaryUp(), report.VolumeHold(name), k.Clock.Now())
+		next := planStep(g, name, lost, report.Writes().PrimaryUp(), report.VolumeHold(name), k.Clock.Now())
 		may := act && !acted && !sc.Paused && !sc.Fatal
 		switch {
 		case next == stepDeleteClaims && k.lacksRight(sc):
@@ -71,7 +71,7 @@ func (k *Reconciler) Replace(
 		}
 
 		if errors.Is(err, errNoRight) {
-			lost.Blocked, lost.Next, err = true, "To rebuild the replica on a new volume: "+reinit(g, name), nil
+			lost.Blocked, lost.Next, err = true, "To rebuild the replica on a new volume: "+reinitCommand(g, name), nil
 		}
 
 		if err != nil {
@@ -82,8 +82,8 @@ func (k *Reconciler) Replace(
 	return acted, nil
 }
 
-// plan returns the next step for a lost volume, and records in lost what it waits for otherwise.
-func plan(
+// planStep returns the next step for a lost volume, and records in lost what it waits for otherwise.
+func planStep(
 	g *v1alpha1.SQLServerAvailabilityGroup,
 	name string,
 	lost *scope.LostVolume,
@@ -92,7 +92,7 @@ func plan(
 	now time.Time,
 ) step {
 	if hold.Why == "" {
-		hold = outsideDatabase(g, name)
+		hold = holdForOutsideDatabase(g, name)
 	}
 
 	claims := len(lost.Remains) > 0
@@ -115,18 +115,18 @@ func plan(
 			hold.Why, advice.For(g.Namespace, g.Name).Scale(len(g.Replicas())+1))
 	case hold.Person && claims:
 		lost.Next = fmt.Sprintf("The operator keeps its PVCs, because %s. If you need nothing on them: %s",
-			hold.Why, reinit(g, name))
+			hold.Why, reinitCommand(g, name))
 	case hold.Person:
 		lost.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
 			"The replica loses its data when that pod stops. If that is acceptable: %s",
 			hold.Why, advice.On(g.Namespace, "pod", name).Delete())
 	case nodeGone && !g.Spec.AutomaticReseed:
 		lost.Next = "If the node does not come back, make sure that its machine is off, and rebuild the replica: " +
-			reinit(g, name)
+			reinitCommand(g, name)
 	case nodeGone && now.Before(due):
 		lost.Next = fmt.Sprintf("Unless the node is back, the operator rebuilds the replica at %s. "+
 			"If its machine is off, you can do that now: %s",
-			humanize.RFC3339(due), reinit(g, name))
+			humanize.RFC3339(due), reinitCommand(g, name))
 	case hold.Why != "":
 		lost.Next = "The operator waits with its replacement, because " + hold.Why
 	default:
@@ -143,9 +143,9 @@ func plan(
 	return stepNone
 }
 
-// outsideDatabase holds a replica that has a database outside the group. The status knows that of a
+// holdForOutsideDatabase holds a replica that has a database outside the group. The status knows that of a
 // replica that does not respond, too.
-func outsideDatabase(g *v1alpha1.SQLServerAvailabilityGroup, name string) agops.Hold {
+func holdForOutsideDatabase(g *v1alpha1.SQLServerAvailabilityGroup, name string) agops.Hold {
 	for _, d := range g.Status.OutsideDatabases {
 		if slices.Contains(d.Replicas, name) {
 			return agops.Hold{Why: fmt.Sprintf("it has database %s, which is not in the group", d.Name), Person: true}
@@ -155,16 +155,16 @@ func outsideDatabase(g *v1alpha1.SQLServerAvailabilityGroup, name string) agops.
 	return agops.Hold{}
 }
 
-func reinit(g *v1alpha1.SQLServerAvailabilityGroup, replica string) string {
+func reinitCommand(g *v1alpha1.SQLServerAvailabilityGroup, replica string) string {
 	return advice.For(g.Namespace, g.Name).Reinit(replica)
 }
 
 // lacksRight reports whether a deletion in the resource's namespace was refused a moment ago.
 func (k *Reconciler) lacksRight(sc *scope.Scope) bool {
-	at, _ := k.forbidden.Load(sc.Server.Namespace)
+	at, _ := k.forbiddenAt.Load(sc.Server.Namespace)
 	refused, ok := at.(time.Time)
 
-	return ok && k.Clock.Since(refused) < forbiddenFor
+	return ok && k.Clock.Since(refused) < forbiddenRetryDelay
 }
 
 // deleteClaims deletes these PVCs, unless they have changed since they were read: one that was Lost may be bound again.
@@ -180,7 +180,7 @@ func (k *Reconciler) deleteClaims(
 			ResourceVersion: &claim.ResourceVersion,
 		}); {
 		case apierrors.IsForbidden(err):
-			k.forbidden.Store(sc.Server.Namespace, k.Clock.Now())
+			k.forbiddenAt.Store(sc.Server.Namespace, k.Clock.Now())
 			return errNoRight
 		case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 			sc.Requeue(scope.AfterWrite)

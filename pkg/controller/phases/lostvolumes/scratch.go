@@ -18,13 +18,13 @@ import (
 // keeps its copy.
 // While that is lost too, it only notes the loss.
 func (k *Reconciler) replaceScratch(ctx context.Context, sc *scope.Scope, r replica) {
-	for _, v := range r.scratch {
+	for _, v := range r.scratchVolumes {
 		var lost *scope.LostVolume
 		if v.loss == ag.VolumeUnbound || v.loss == ag.VolumeNodeGone {
-			lost = &scope.LostVolume{LostVolume: v.lost(v.claim, k.Clock.Now())}
+			lost = &scope.LostVolume{LostVolume: v.describeLoss(v.claim, k.Clock.Now())}
 		}
 
-		k.note(ctx, sc, v.claim, lost)
+		k.annotateLoss(ctx, sc, v.claim, lost)
 
 		switch {
 		case sc.Lost[r.name] != nil:

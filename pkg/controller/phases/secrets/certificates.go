@@ -13,25 +13,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// certificatesAgain is the longest time between two checks of the certificates.
-const certificatesAgain = 24 * time.Hour
+// certificateRecheck is the longest time between two checks of the certificates.
+const certificateRecheck = 24 * time.Hour
 
 // EnsureCertificates creates the certificate authority, issues or renews the certificates of every replica, and
 // publishes what clients must trust.
 func (s *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) error {
-	sc.Requeue(certificatesAgain)
+	sc.Requeue(certificateRecheck)
 
-	authority, err := s.authority(ctx, sc)
+	authority, err := s.ensureAuthority(ctx, sc)
 	if err != nil || authority == nil {
 		return err
 	}
 
-	own, err := s.ownCertificate(ctx, sc)
+	own, err := s.readUserCertificate(ctx, sc)
 	if err != nil {
 		return err
 	}
 
-	users, err := s.usersAuthority(ctx, sc)
+	users, err := s.readUserAuthority(ctx, sc)
 	if err != nil || (sc.Expiries.AuthorityProblem != "" && !scope.Started(sc.Server)) {
 		return err
 	}
@@ -45,18 +45,18 @@ func (s *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) er
 	}
 
 	if len(anchors) > 0 { // trust them before any server can present a certificate that needs them
-		if _, err := s.trustOwn(ctx, sc, anchors, authority); err != nil {
+		if _, err := s.storeTrustAnchors(ctx, sc, anchors, authority); err != nil {
 			return err
 		}
 	}
 
 	for _, replica := range sc.Server.Replicas {
-		if err := s.replicaCertificates(ctx, sc, authority, own, users, replica); err != nil {
+		if err := s.ensureReplicaCertificates(ctx, sc, authority, own, users, replica); err != nil {
 			return err
 		}
 	}
 
-	trusted, err := s.trustOwn(ctx, sc, anchors, authority)
+	trusted, err := s.storeTrustAnchors(ctx, sc, anchors, authority)
 	if err != nil {
 		return err
 	}
@@ -64,10 +64,10 @@ func (s *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) er
 	return s.publishAuthority(ctx, sc, authority, trusted)
 }
 
-func (s *Reconciler) authority(ctx context.Context, sc *scope.Scope) (*certs.Authority, error) {
+func (s *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*certs.Authority, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
 
-	secret, err := s.secret(ctx, sc.Server.Namespace, name)
+	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return nil, err
 	}
@@ -116,10 +116,10 @@ func (s *Reconciler) authority(ctx context.Context, sc *scope.Scope) (*certs.Aut
 		return nil, nil
 	}
 
-	return s.extended(ctx, sc, secret, a)
+	return s.extendAuthorityIfDue(ctx, sc, secret, a)
 }
 
-func (s *Reconciler) replicaCertificates(
+func (s *Reconciler) ensureReplicaCertificates(
 	ctx context.Context,
 	sc *scope.Scope,
 	authority *certs.Authority,
@@ -129,7 +129,7 @@ func (s *Reconciler) replicaCertificates(
 ) error {
 	name := v1alpha1.ReplicaTLSSecretName(replica)
 
-	secret, err := s.secret(ctx, sc.Server.Namespace, name)
+	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
@@ -165,7 +165,7 @@ func (s *Reconciler) replicaCertificates(
 
 	issuer := authority
 	if users != nil { // the instance managers keep the resource's own authority, whose clients can give them tasks
-		issuer, server.DNSNames = users.Authority, users.signs(dns)
+		issuer, server.DNSNames = users.Authority, users.signableNames(dns)
 	}
 
 	whyServer := whyRenew(issuer, tls.ServerCert, tls.ServerKey, server, requested, now)
@@ -174,7 +174,7 @@ func (s *Reconciler) replicaCertificates(
 		whyServer = ""
 	case own != nil:
 		whyServer = "Secret " + sc.Server.Spec.TLS.SecretName + " has another one"
-	case users == nil && usersCertificates(sc) && len(tls.ServerCert) > 0:
+	case users == nil && wantsUserCertificates(sc) && len(tls.ServerCert) > 0:
 		whyServer = "" // the user's certificate or authority is unusable, so keep the current one
 	}
 

@@ -24,10 +24,10 @@ const keytabRecheck = 30 * time.Second
 func (s *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error {
 	spec, name := sc.Server.Spec.ActiveDirectory, v1alpha1.DirectorySecretName(sc.Server.Name)
 	if spec == nil {
-		return s.dropDirectory(ctx, sc, name)
+		return s.deleteKeytabCopy(ctx, sc, name)
 	}
 
-	own, err := s.secret(ctx, sc.Server.Namespace, name)
+	own, err := s.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
@@ -101,8 +101,8 @@ func (s *Reconciler) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.S
 		own.Name)
 }
 
-// dropDirectory deletes the copy of a keytab that the spec no longer names, once no pod mounts it.
-func (s *Reconciler) dropDirectory(ctx context.Context, sc *scope.Scope, name string) error {
+// deleteKeytabCopy deletes the copy of a keytab that the spec no longer names, once no pod mounts it.
+func (s *Reconciler) deleteKeytabCopy(ctx context.Context, sc *scope.Scope, name string) error {
 	var own corev1.Secret
 	if err := s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &own); err != nil ||
 		sc.Paused ||

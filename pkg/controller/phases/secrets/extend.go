@@ -18,9 +18,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// extended returns the authority of the Secret, after it has extended its validity if that is due. It returns nil if
+// extendAuthorityIfDue returns the authority of the Secret, after it has extended its validity if that is due. It returns nil if
 // the Secret has changed since it was read.
-func (s *Reconciler) extended(
+func (s *Reconciler) extendAuthorityIfDue(
 	ctx context.Context,
 	sc *scope.Scope,
 	secret *corev1.Secret,

@@ -24,8 +24,8 @@ func (s *Reconciler) createSecret(ctx context.Context, secret *corev1.Secret) (c
 	return err == nil, nil
 }
 
-// secret reads a Secret. It returns nil if the Secret does not exist.
-func (s *Reconciler) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
+// readSecret reads a Secret. It returns nil if the Secret does not exist.
+func (s *Reconciler) readSecret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 
 	err := s.Read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)

@@ -34,7 +34,7 @@ func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 
 	name := v1alpha1.MachineKeySecretName(sc.Server.Name)
 
-	secret, err := s.secret(ctx, sc.Server.Namespace, name)
+	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
@@ -48,14 +48,14 @@ func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 	case secret == nil && !sc.HasPassword:
 		_, err = s.createSecret(ctx, sc.Server.MachineKeySecret(newMachineKey(), password))
 	case secret == nil:
-		lacksMachineKey(sc, v1alpha1.ReasonSecretMissing, "does not exist")
+		reportMissingMachineKey(sc, v1alpha1.ReasonSecretMissing, "does not exist")
 	case secret.Annotations[v1alpha1.AnnotationLogin] != "":
 		// The author of that login knows the password, and would be a member of sysadmin.
 		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, "+
 			"and the operator needs that name for the machine key: delete that object and the Secret",
 			name, secret.Annotations[v1alpha1.AnnotationLogin]))
 	case len(secret.Data[v1alpha1.MachineKeyEntry]) != machineKeyBytes:
-		lacksMachineKey(sc, v1alpha1.ReasonSecretKeyMissing,
+		reportMissingMachineKey(sc, v1alpha1.ReasonSecretKeyMissing,
 			fmt.Sprintf("does not have %d bytes in its entry %q", machineKeyBytes, v1alpha1.MachineKeyEntry))
 	case len(secret.Data[v1alpha1.MachineKeyLoginEntry]) == 0: // a person has put the key back
 		patch := client.MergeFromWithOptions(secret.DeepCopy(), client.MergeFromWithOptimisticLock{})
@@ -68,8 +68,8 @@ func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 	return err
 }
 
-// lacksMachineKey reports a Secret that cannot be used. Pods on volumes that have the key must still be recreated.
-func lacksMachineKey(sc *scope.Scope, reason, fault string) {
+// reportMissingMachineKey reports a Secret that cannot be used. Pods on volumes that have the key must still be recreated.
+func reportMissingMachineKey(sc *scope.Scope, reason, fault string) {
 	s := sc.Server
 	sc.Fatal = sc.Fatal || !sc.HasPassword
 	sc.Requeue(scope.InputRecheck)

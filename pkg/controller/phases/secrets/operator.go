@@ -27,7 +27,7 @@ func (s *Reconciler) EnsurePasswords(ctx context.Context, sc *scope.Scope) error
 		}
 	}
 
-	return s.operatorSecret(ctx, sc)
+	return s.ensureOperatorSecret(ctx, sc)
 }
 
 // seenPassword is the password that this process last read from the operator's Secret of a resource.
@@ -36,13 +36,13 @@ type seenPassword struct {
 	password string
 }
 
-// operatorSecret ensures that the Secret with the password of the operator's login exists. A deleted
+// ensureOperatorSecret ensures that the Secret with the password of the operator's login exists. A deleted
 // Secret is recreated with the password that this process last read from it or, failing that, with a new
 // one, because a failover needs the login.
-func (s *Reconciler) operatorSecret(ctx context.Context, sc *scope.Scope) error {
+func (s *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) error {
 	name := v1alpha1.OperatorSecretName(sc.Server.Name)
 
-	secret, err := s.secret(ctx, sc.Server.Namespace, name)
+	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ func TestTheSecretOfALoginDoesNotBecomeTheOperatorsOwn(t *testing.T) {
 	}).Build()
 
 	s, sc := &Reconciler{Client: &kube.Client{Client: c, Live: c}}, scope.New(desired.For(group), group)
-	if err := s.operatorSecret(t.Context(), sc); err != nil ||
+	if err := s.ensureOperatorSecret(t.Context(), sc); err != nil ||
 		!sc.Fatal ||
 		len(sc.Problems) != 1 ||
 		sc.Problems[0].Reason != v1alpha1.ReasonNameTaken {

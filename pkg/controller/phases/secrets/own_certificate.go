@@ -18,9 +18,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// ownCertificate reads the user's certificate from spec.tls.secretName. It returns nil if the spec names none, or if
+// readUserCertificate reads the user's certificate from spec.tls.secretName. It returns nil if the spec names none, or if
 // the certificate is unusable; in that case it records a problem, and the servers keep their current certificates.
-func (s *Reconciler) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
+func (s *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
 	if !sc.Server.HasOwnCertificate() {
 		return nil, nil
 	}
@@ -35,7 +35,7 @@ func (s *Reconciler) ownCertificate(ctx context.Context, sc *scope.Scope) (*cert
 		})
 	}
 
-	secret, err := s.usersSecret(ctx, sc.Server.Namespace, name, refuse)
+	secret, err := s.readUserSecret(ctx, sc.Server.Namespace, name, refuse)
 	if secret == nil {
 		return nil, err
 	}
@@ -55,9 +55,9 @@ func (s *Reconciler) ownCertificate(ctx context.Context, sc *scope.Scope) (*cert
 	return own, nil
 }
 
-// usersSecret reads a Secret that the cache does not have. If it is missing or forbidden, it calls refuse
+// readUserSecret reads a Secret that the cache does not have. If it is missing or forbidden, it calls refuse
 // and returns nil.
-func (s *Reconciler) usersSecret(
+func (s *Reconciler) readUserSecret(
 	ctx context.Context,
 	namespace, name string,
 	refuse func(reason, why string),
@@ -77,10 +77,10 @@ func (s *Reconciler) usersSecret(
 	return nil, nil
 }
 
-// trustOwn stores the additional trust anchors in the authority's Secret, where the operator and the plugin read them,
+// storeTrustAnchors stores the additional trust anchors in the authority's Secret, where the operator and the plugin read them,
 // and returns them. They are users, the certificates above a user's certificate or authority, and any lost authority.
 // An anchor stays as long as a server may present a certificate that needs it.
-func (s *Reconciler) trustOwn(
+func (s *Reconciler) storeTrustAnchors(
 	ctx context.Context,
 	sc *scope.Scope,
 	users []byte,
@@ -88,7 +88,7 @@ func (s *Reconciler) trustOwn(
 ) ([]byte, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
 
-	secret, err := s.secret(ctx, sc.Server.Namespace, name)
+	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil || secret == nil {
 		return nil, err
 	}
@@ -96,12 +96,12 @@ func (s *Reconciler) trustOwn(
 	have := secret.Data[v1alpha1.TrustedKey]
 	want := users
 	if rest := certs.Without(have, want); len(rest) > 0 {
-		older, err := s.olderServers(ctx, sc, authority.Since())
+		older, err := s.hasOlderPods(ctx, sc, authority.Since())
 		if err != nil {
 			return nil, err
 		}
 
-		if older || (len(users) == 0 && usersCertificates(sc)) {
+		if older || (len(users) == 0 && wantsUserCertificates(sc)) {
 			want = slices.Concat(want, rest)
 		}
 	}
@@ -123,9 +123,9 @@ func (s *Reconciler) trustOwn(
 	return want, nil
 }
 
-// olderServers reports whether any pod has an outdated digest, and so may present an earlier certificate, or was
+// hasOlderPods reports whether any pod has an outdated digest, and so may present an earlier certificate, or was
 // created before since.
-func (s *Reconciler) olderServers(ctx context.Context, sc *scope.Scope, since time.Time) (bool, error) {
+func (s *Reconciler) hasOlderPods(ctx context.Context, sc *scope.Scope, since time.Time) (bool, error) {
 	var pods corev1.PodList
 	if err := s.List(
 		ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector()),
@@ -146,7 +146,7 @@ func (s *Reconciler) NoteCertificate(ctx context.Context, sc *scope.Scope, repli
 		return nil
 	}
 
-	secret, err := s.secret(ctx, sc.Server.Namespace, v1alpha1.ReplicaTLSSecretName(replica))
+	secret, err := s.readSecret(ctx, sc.Server.Namespace, v1alpha1.ReplicaTLSSecretName(replica))
 	if err != nil {
 		return err
 	}
@@ -158,8 +158,8 @@ func (s *Reconciler) NoteCertificate(ctx context.Context, sc *scope.Scope, repli
 	return nil
 }
 
-// usersCertificates reports whether the spec asks for TDS certificates that the resource's own authority
+// wantsUserCertificates reports whether the spec asks for TDS certificates that the resource's own authority
 // has not signed.
-func usersCertificates(sc *scope.Scope) bool {
+func wantsUserCertificates(sc *scope.Scope) bool {
 	return sc.Server.HasOwnCertificate() || sc.Server.Spec.AuthoritySecretName() != ""
 }

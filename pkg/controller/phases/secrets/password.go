@@ -10,8 +10,8 @@ import (
 
 // Limits of SQL Server's password policy.
 const (
-	minPassword        = 8
-	maxPassword        = 128
+	minPasswordLength  = 8
+	maxPasswordLength  = 128
 	minPasswordClasses = 3
 )
 
@@ -26,9 +26,9 @@ func passwordWeakness(password string) string {
 	switch {
 	case n == 0:
 		return "it is empty"
-	case n < minPassword:
+	case n < minPasswordLength:
 		return "it has fewer than 8 characters"
-	case n > maxPassword:
+	case n > maxPasswordLength:
 		return "it has more than 128 characters"
 	}
 

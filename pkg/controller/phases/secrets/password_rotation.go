@@ -52,10 +52,10 @@ func rotationProgress(
 	return p
 }
 
-// rotationRefusal returns why the password is not rotated now and what to do, or "". A replica that does
+// whyRotationRefused returns why the password is not rotated now and what to do, or "". A replica that does
 // not respond is no reason: a leaked password must be replaceable during an outage, and that replica's
 // instance manager sets the new one when it returns.
-func rotationRefusal(s desired.Server, q *v1alpha1.Request, secret *corev1.Secret, servers []ag.Replica) string {
+func whyRotationRefused(s desired.Server, q *v1alpha1.Request, secret *corev1.Secret, servers []ag.Replica) string {
 	switch {
 	case q.Target != "":
 		return "the request names a target, but all servers have the same password: remove the target"
@@ -77,7 +77,7 @@ func rotationRefusal(s desired.Server, q *v1alpha1.Request, secret *corev1.Secre
 			)
 		}
 
-		if why := noSysadmin(r.Manager); why != "" {
+		if why := whyNoSysadminLogin(r.Manager); why != "" {
 			return r.Name + " cannot set a new password: " + why
 		}
 	}
@@ -85,8 +85,8 @@ func rotationRefusal(s desired.Server, q *v1alpha1.Request, secret *corev1.Secre
 	return ""
 }
 
-// noSysadmin returns the instance manager's report that it cannot log in as sysadmin, or "".
-func noSysadmin(m ag.ManagerStatus) string {
+// whyNoSysadminLogin returns the instance manager's report that it cannot log in as sysadmin, or "".
+func whyNoSysadminLogin(m ag.ManagerStatus) string {
 	problems := slices.Clone(m.Problems)
 	if m.Objects != nil {
 		problems = append(problems, m.Objects.Problem)

@@ -22,8 +22,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// loginLimit is the deadline for finding out which password the servers have.
-const loginLimit = 3 * time.Second
+// passwordCheckTimeout is the deadline for finding out which password the servers have.
+const passwordCheckTimeout = 3 * time.Second
 
 // HasPasswordFunc reports whether the operator's login on a server has a password.
 type HasPasswordFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod, password string) (bool, error)
@@ -61,7 +61,7 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 	}
 
 	if request != nil {
-		answer, err := r.begin(ctx, sc, request, secret, servers)
+		answer, err := r.beginRotation(ctx, sc, request, secret, servers)
 		if err != nil {
 			return err
 		}
@@ -75,7 +75,7 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 
 	rotation := rotationProgress(secret, shown, sc.Server.Replicas)
 	current := textfile.SharedPassword(secret.Data[desired.KeyPassword])
-	rotation.WaitingFor = r.without(ctx, sc, rotation.WaitingFor, servers, current)
+	rotation.WaitingFor = r.replicasWithoutPassword(ctx, sc, rotation.WaitingFor, servers, current)
 	sc.Password.Known = true
 
 	sc.Password.Rotation = rotation
@@ -84,7 +84,7 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 	}
 
 	if isRotatingPassword(secret) {
-		if err := r.change(ctx, secret, func() { delete(secret.Data, v1alpha1.PreviousPasswordKey) }); err != nil {
+		if err := r.editSecret(ctx, secret, func() { delete(secret.Data, v1alpha1.PreviousPasswordKey) }); err != nil {
 			return err
 		}
 
@@ -97,8 +97,8 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 	return nil
 }
 
-// begin writes a new password into the Secret, unless the request is refused or has already done so.
-func (r *PasswordRotator) begin(
+// beginRotation writes a new password into the Secret, unless the request is refused or has already done so.
+func (r *PasswordRotator) beginRotation(
 	ctx context.Context,
 	sc *scope.Scope,
 	q *v1alpha1.Request,
@@ -119,7 +119,7 @@ func (r *PasswordRotator) begin(
 		return answer, nil
 	}
 
-	if why := rotationRefusal(sc.Server, q, secret, servers); why != "" {
+	if why := whyRotationRefused(sc.Server, q, secret, servers); why != "" {
 		answer.Result = v1alpha1.RequestRefused
 		answer.Reason = v1alpha1.ReasonRotationRefused
 		answer.Message = why
@@ -132,7 +132,7 @@ func (r *PasswordRotator) begin(
 		return nil, err
 	}
 
-	err = r.change(ctx, secret, func() {
+	err = r.editSecret(ctx, secret, func() {
 		secret.Data[v1alpha1.PreviousPasswordKey], secret.Data[desired.KeyPassword] = secret.Data[desired.KeyPassword],
 			[]byte(password)
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRotation, q.ID)
@@ -148,8 +148,8 @@ func (r *PasswordRotator) begin(
 	return answer, nil
 }
 
-// change edits the Secret and writes it, unless it has changed since it was read.
-func (r *PasswordRotator) change(ctx context.Context, secret *corev1.Secret, edit func()) error {
+// editSecret edits the Secret and writes it, unless it has changed since it was read.
+func (r *PasswordRotator) editSecret(ctx context.Context, secret *corev1.Secret, edit func()) error {
 	patch := client.MergeFromWithOptions(secret.DeepCopy(), client.MergeFromWithOptimisticLock{})
 	edit()
 
@@ -160,15 +160,15 @@ func (r *PasswordRotator) change(ctx context.Context, secret *corev1.Secret, edi
 	return nil
 }
 
-// without returns those of the replicas that are not proven to have the password.
-func (r *PasswordRotator) without(
+// replicasWithoutPassword returns those of the replicas that are not proven to have the password.
+func (r *PasswordRotator) replicasWithoutPassword(
 	ctx context.Context,
 	sc *scope.Scope,
 	replicas []string,
 	servers []ag.Replica,
 	password string,
 ) []string {
-	ctx, cancel := context.WithTimeout(ctx, loginLimit)
+	ctx, cancel := context.WithTimeout(ctx, passwordCheckTimeout)
 	defer cancel()
 
 	left := slices.Clone(replicas)

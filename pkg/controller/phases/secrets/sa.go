@@ -22,7 +22,7 @@ import (
 // server has a password yet.
 func (s *Reconciler) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 	name, key := sc.Server.Spec.SAPasswordSecret(sc.Server.Name)
-	secret, err := s.secret(ctx, sc.Server.Namespace, name)
+	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
 	if apierrors.IsForbidden(err) {
 		sc.Refuse(v1alpha1.ReasonSecretMissing, fmt.Sprintf("the operator is not allowed to %v", err))
 		sc.Requeue(scope.InputRecheck)

@@ -22,8 +22,8 @@ type signer struct {
 	allowed []string
 }
 
-// signs returns the names that the authority puts into a certificate.
-func (a *signer) signs(names []string) []string {
+// signableNames returns the names that the authority puts into a certificate.
+func (a *signer) signableNames(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return !a.Permits(name) || !slices.ContainsFunc(a.allowed, func(pattern string) bool {
 			return pattern == name ||
@@ -33,15 +33,15 @@ func (a *signer) signs(names []string) []string {
 	})
 }
 
-// lacks returns the names that the authority does not sign.
-func (a *signer) lacks(names []string) []string {
-	signed := a.signs(names)
+// unsignableNames returns the names that the authority does not sign.
+func (a *signer) unsignableNames(names []string) []string {
+	signed := a.signableNames(names)
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(signed, name) })
 }
 
-// usersAuthority reads the authority of spec.tls.authoritySecretName. It returns nil if the spec names none, or if it
+// readUserAuthority reads the authority of spec.tls.authoritySecretName. It returns nil if the spec names none, or if it
 // is unusable; in that case it records a problem.
-func (s *Reconciler) usersAuthority(ctx context.Context, sc *scope.Scope) (*signer, error) {
+func (s *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*signer, error) {
 	name := sc.Server.Spec.AuthoritySecretName()
 	namespace := sc.Server.Namespace
 
@@ -63,7 +63,7 @@ func (s *Reconciler) usersAuthority(ctx context.Context, sc *scope.Scope) (*sign
 		}
 	}
 
-	secret, err := s.usersSecret(ctx, namespace, name, refuse)
+	secret, err := s.readUserSecret(ctx, namespace, name, refuse)
 	if secret == nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func (s *Reconciler) usersAuthority(ctx context.Context, sc *scope.Scope) (*sign
 	}
 
 	sc.Expiries.ServerAuthority = a.Expires()
-	if lacking := a.lacks(sc.Server.Spec.TLS.DNSNames); len(lacking) > 0 {
+	if lacking := a.unsignableNames(sc.Server.Spec.TLS.DNSNames); len(lacking) > 0 {
 		sc.Requeue(scope.InputRecheck)
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
@@ -117,7 +117,7 @@ func (s *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *sign
 	needed := slices.DeleteFunc(sc.Server.OwnNames(), func(name string) bool {
 		return slices.Contains(sc.Server.Spec.TLS.DNSNames, name)
 	})
-	if lacking := a.lacks(needed); len(lacking) > 0 {
+	if lacking := a.unsignableNames(needed); len(lacking) > 0 {
 		return nil, fmt.Sprintf("cannot be used: the CA's name constraints do not permit %s. They must permit %s",
 			lacking[0], own[2:])
 	}
