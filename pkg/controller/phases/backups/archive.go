@@ -32,24 +32,24 @@ type record struct {
 
 // recordOf returns the record of a PVC. One that cannot be read counts as absent, which at worst starts a new archive.
 func recordOf(claim *corev1.PersistentVolumeClaim) (record, bool) {
-	var r record
-	err := json.Unmarshal([]byte(claim.Annotations[v1alpha1.AnnotationArchive]), &r)
-	r.Earlier = slices.DeleteFunc(r.Earlier, func(id string) bool { return archive.CheckID(id) != nil })
+	var stored record
+	err := json.Unmarshal([]byte(claim.Annotations[v1alpha1.AnnotationArchive]), &stored)
+	stored.Earlier = slices.DeleteFunc(stored.Earlier, func(id string) bool { return archive.CheckID(id) != nil })
 
-	return r, err == nil && archive.CheckID(r.Archive) == nil
+	return stored, err == nil && archive.CheckID(stored.Archive) == nil
 }
 
-// isRecordedOn reports whether the PVC has this record as its own.
+// isRecordedOn reports whether the PVC has this record, written for that PVC and not copied from another.
 func (r record) isRecordedOn(claim *corev1.PersistentVolumeClaim) bool {
-	has, ok := recordOf(claim)
+	stored, ok := recordOf(claim)
+	if !ok || stored.UID != claim.UID {
+		return false
+	}
 
-	return ok &&
-		has.UID == claim.UID &&
-		has.Archive == r.Archive &&
-		slices.Equal(has.Earlier, r.Earlier) &&
-		has.ConflictAt.Equal(r.ConflictAt) &&
-		has.Owner == r.Owner &&
-		has.Recreated == r.Recreated
+	sameArchives := stored.Archive == r.Archive && slices.Equal(stored.Earlier, r.Earlier)
+	sameOwner := stored.Owner == r.Owner && stored.Recreated == r.Recreated
+
+	return sameArchives && sameOwner && stored.ConflictAt.Equal(r.ConflictAt)
 }
 
 // history is what is known about the archives of one server.
@@ -62,7 +62,7 @@ type history struct {
 	copiedArchive string
 	// deliveredArchive is the archive that the instance managers have, or "".
 	deliveredArchive string
-	// deliveredRecreated is the count that they have with it.
+	// deliveredRecreated is the value of Recreated in the policy that the instance managers have.
 	deliveredRecreated int64
 	// statusArchives lists the archives in the resource's status.
 	statusArchives []string
@@ -74,17 +74,32 @@ type history struct {
 func (h history) withClaims(claims []*corev1.PersistentVolumeClaim) history {
 	h.ownRecords = nil
 	h.copiedArchive = ""
+
 	for _, claim := range claims {
-		switch r, ok := recordOf(claim); {
-		case !ok:
-		case r.UID == claim.UID:
-			h.ownRecords = append(h.ownRecords, r)
-		default:
-			h.copiedArchive = r.Archive
+		stored, ok := recordOf(claim)
+		if !ok {
+			continue
+		}
+
+		if stored.UID == claim.UID {
+			h.ownRecords = append(h.ownRecords, stored)
+		} else {
+			h.copiedArchive = stored.Archive
 		}
 	}
 
 	return h
+}
+
+// findRecord returns the first of the PVCs' own records that names this archive.
+func (h history) findRecord(archiveID string) (record, bool) {
+	for _, own := range h.ownRecords {
+		if own.Archive == archiveID {
+			return own, true
+		}
+	}
+
+	return record{}, false
 }
 
 // choice is the record that every PVC must have.
@@ -94,88 +109,105 @@ type choice struct {
 	whyNew string
 }
 
-// chooseArchive keeps one history in one archive (B2). When in doubt it starts the archive fresh, which costs
-// only a full backup.
-func (h history) chooseArchive(fresh string, now time.Time) choice {
-	c := choice{record: record{Owner: h.owner}}
-	switch heads := h.latestRecords(); {
-	case len(heads) == 0 && h.copiedArchive != "":
-		c.whyNew = "the data volumes are copies of those of archive " + h.copiedArchive
-	case len(heads) == 0 && (h.deliveredArchive != "" || len(h.statusArchives) > 0):
-		c.whyNew = "no data volume of the previous archive is left"
-	case len(heads) == 0:
-		c.whyNew = "these data volumes have none yet"
-	case len(heads) > 1:
-		c.whyNew = "the data volumes come from different archives"
-	case h.copiedArchive != "" && !h.continuesDelivered(heads[0]):
-		c.whyNew = "a data volume is a copy of one of archive " + h.copiedArchive
-	case heads[0].Archive == h.contestedArchive:
-		c.whyNew = "another cluster writes to archive " + h.contestedArchive
-		c.ConflictAt = now.UTC().Truncate(time.Second)
-	default:
-		c.Archive = heads[0].Archive
-		c.ConflictAt = heads[0].ConflictAt
-		c.Earlier, c.Recreated = h.earlierArchives(c.Archive, heads[0].Earlier), h.countRecreations(c.Archive)
+// chooseArchive decides whether the server continues its archive or starts one named newID. An archive must hold only
+// one history of the databases (B2). When in doubt it starts a new archive, which costs only a full backup.
+func (h history) chooseArchive(newID string, now time.Time) choice {
+	chosen := choice{record: record{Owner: h.owner}}
 
-		return c
+	switch latest := h.latestRecords(); {
+	case len(latest) == 0 && h.copiedArchive != "":
+		chosen.whyNew = "the data volumes are copies of those of archive " + h.copiedArchive
+	case len(latest) == 0 && (h.deliveredArchive != "" || len(h.statusArchives) > 0):
+		chosen.whyNew = "no data volume of the previous archive is left"
+	case len(latest) == 0:
+		chosen.whyNew = "these data volumes have none yet"
+	case len(latest) > 1:
+		chosen.whyNew = "the data volumes come from different archives"
+	case h.copiedArchive != "" && !h.continuesDelivered(latest[0]):
+		chosen.whyNew = "a data volume is a copy of one of archive " + h.copiedArchive
+	case latest[0].Archive == h.contestedArchive:
+		chosen.whyNew = "another cluster writes to archive " + h.contestedArchive
+		chosen.ConflictAt = now.UTC().Truncate(time.Second)
+	default: // the archive continues
+		chosen.Archive = latest[0].Archive
+		chosen.ConflictAt = latest[0].ConflictAt
+		chosen.Earlier = h.earlierArchives(chosen.Archive, latest[0].Earlier)
+		chosen.Recreated = h.countRecreations(chosen.Archive)
+
+		return chosen
 	}
 
-	c.Archive, c.Earlier = fresh, h.earlierArchives(fresh, []string{h.deliveredArchive})
+	chosen.Archive = newID
+	chosen.Earlier = h.earlierArchives(newID, []string{h.deliveredArchive})
 
-	return c
+	return chosen
 }
 
-// countRecreations counts the resources that wrote to an archive before this one.
-func (h history) countRecreations(archive string) (n int64) {
-	for _, r := range h.ownRecords {
-		switch {
-		case r.Archive != archive:
-		case r.Owner == h.owner:
-			n = max(n, r.Recreated)
-		default:
-			n = max(n, r.Recreated+1)
+// countRecreations returns how many earlier resources of the same name have written to an archive.
+func (h history) countRecreations(archiveID string) int64 {
+	var count int64
+
+	for _, own := range h.ownRecords {
+		if own.Archive != archiveID {
+			continue
+		}
+
+		if own.Owner == h.owner {
+			count = max(count, own.Recreated)
+		} else { // the record's owner is one more predecessor
+			count = max(count, own.Recreated+1)
 		}
 	}
 
-	return n
+	return count
 }
 
-// latestRecords returns one record for each archive that no other has replaced. While the server has an archive, a volume from
-// another history only gets its data from the running group, so that history does not count.
+// latestRecords returns one record for each archive on the PVCs that no other archive has replaced.
 func (h history) latestRecords() []record {
-	var heads []record
-	for _, r := range h.ownRecords {
-		replaced := slices.ContainsFunc(h.ownRecords, func(o record) bool { return slices.Contains(o.Earlier, r.Archive) })
-		if !replaced && !slices.ContainsFunc(heads, func(o record) bool { return o.Archive == r.Archive }) {
-			heads = append(heads, r)
+	var latest []record
+
+	for _, own := range h.ownRecords {
+		isReplaced := slices.ContainsFunc(h.ownRecords, func(other record) bool {
+			return slices.Contains(other.Earlier, own.Archive)
+		})
+		isListed := slices.ContainsFunc(latest, func(other record) bool { return other.Archive == own.Archive })
+
+		if !isReplaced && !isListed {
+			latest = append(latest, own)
 		}
 	}
 
-	if slices.ContainsFunc(heads, h.continuesDelivered) {
-		return slices.DeleteFunc(heads, func(r record) bool { return !h.continuesDelivered(r) })
+	// While the server has an archive, a volume from another history only gets its data from the running group, so that
+	// history does not count.
+	if slices.ContainsFunc(latest, h.continuesDelivered) {
+		return slices.DeleteFunc(latest, func(r record) bool { return !h.continuesDelivered(r) })
 	}
 
-	return heads
+	return latest
 }
 
+// continuesDelivered reports whether the record names the archive that the instance managers have, or a
+// successor of it.
 func (h history) continuesDelivered(r record) bool {
-	return h.deliveredArchive != "" && (r.Archive == h.deliveredArchive || slices.Contains(r.Earlier, h.deliveredArchive))
+	return h.deliveredArchive != "" &&
+		(r.Archive == h.deliveredArchive || slices.Contains(r.Earlier, h.deliveredArchive))
 }
 
-// earlierArchives lists all known archives of the server except the current one, beginning with first. That of a copied volume
-// belongs to another server.
+// earlierArchives lists all known archives of the server except the current one, beginning with those in first. It
+// leaves out the archive of a copied volume, which belongs to another server.
 func (h history) earlierArchives(current string, first []string) []string {
 	all := slices.Concat(first, h.statusArchives)
-	for _, r := range h.ownRecords {
-		all = append(append(all, r.Archive), r.Earlier...)
+	for _, own := range h.ownRecords {
+		all = append(append(all, own.Archive), own.Earlier...)
 	}
 
-	var out []string
+	var earlier []string
 	for _, id := range all {
-		if id != "" && id != current && !slices.Contains(out, id) && len(out) < maxEarlierArchives {
-			out = append(out, id)
+		isEarlier := id != "" && id != current
+		if isEarlier && !slices.Contains(earlier, id) && len(earlier) < maxEarlierArchives {
+			earlier = append(earlier, id)
 		}
 	}
 
-	return out
+	return earlier
 }

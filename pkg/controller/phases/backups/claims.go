@@ -19,56 +19,59 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// ensureArchive returns the server's archive once a data PVC has it in its annotation, and writes it to
-// the others. The record is empty while no PVC has one. With an error, it is the archive that the
-// instance managers already have, if that can continue.
-func (k *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, h history) (record, error) {
-	fresh := archive.NewID(sc.Server.Name)
-
+// ensureArchive chooses the server's archive, records it in an annotation of each data PVC, and returns the record. A
+// new archive counts only once a PVC has it. Until then, and after a failed read, the result is the archive that the
+// instance managers already have if that can continue, and otherwise empty.
+func (k *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, known history) (record, error) {
+	newID := archive.NewID(sc.Server.Name)
 	now := k.Clock.Now()
+
 	claims, err := readClaims(ctx, k.Client, sc.Server)
 	if err == nil && len(claims) == len(sc.Server.Replicas) {
-		c := h.withClaims(claims).chooseArchive(fresh, now)
-		if c.Archive == h.deliveredArchive && len(claimsWithoutRecord(claims, c.record)) == 0 {
-			return c.record, nil
+		chosen := known.withClaims(claims).chooseArchive(newID, now)
+		if chosen.Archive == known.deliveredArchive && len(claimsWithoutRecord(claims, chosen.record)) == 0 {
+			return chosen.record, nil
 		}
 	}
 
-	// Something changes, and a stale cache must not decide that.
+	// Something must change, and a stale cache must not decide that.
 	if claims, err = readClaims(ctx, k.Live, sc.Server); err != nil {
-		return record{Archive: h.deliveredArchive, Recreated: h.deliveredRecreated, Earlier: h.earlierArchives(h.deliveredArchive, nil)}, err
+		return record{
+			Archive:   known.deliveredArchive,
+			Recreated: known.deliveredRecreated,
+			Earlier:   known.earlierArchives(known.deliveredArchive, nil),
+		}, err
 	}
 
-	h = h.withClaims(claims)
+	known = known.withClaims(claims)
+	chosen := known.chooseArchive(newID, now)
 
-	c := h.chooseArchive(fresh, now)
 	var errs []error
-	for _, claim := range claimsWithoutRecord(claims, c.record) {
-		errs = append(errs, k.writeRecord(ctx, sc, claim, c.record))
+	for _, claim := range claimsWithoutRecord(claims, chosen.record) {
+		errs = append(errs, k.writeRecord(ctx, sc, claim, chosen.record))
 	}
 
 	err = errors.Join(errs...)
-	if c.whyNew != "" && !slices.ContainsFunc(claims, c.isRecordedOn) {
+	if chosen.whyNew == "" {
+		return chosen.record, err
+	}
+
+	if !slices.ContainsFunc(claims, chosen.isRecordedOn) { // no write has succeeded
 		sc.Requeue(scope.AfterWrite)
+		delivered, _ := known.findRecord(known.deliveredArchive)
 
-		if i := slices.IndexFunc(h.ownRecords, func(r record) bool { return r.Archive == h.deliveredArchive }); i >= 0 {
-			return h.ownRecords[i], err
-		}
-
-		return record{}, err
+		return delivered, err
 	}
 
-	if c.whyNew != "" {
-		kind := corev1.EventTypeNormal
-		if len(c.Earlier) > 0 {
-			kind = corev1.EventTypeWarning
-		}
-
-		k.Event(sc.Resource, kind, v1alpha1.EventArchiveStarted, "Backup",
-			"started archive %s, because %s; every database gets a full backup", c.Archive, c.whyNew)
+	eventType := corev1.EventTypeNormal
+	if len(chosen.Earlier) > 0 {
+		eventType = corev1.EventTypeWarning
 	}
 
-	return c.record, err
+	k.Event(sc.Resource, eventType, v1alpha1.EventArchiveStarted, "Backup",
+		"started archive %s, because %s; every database gets a full backup", chosen.Archive, chosen.whyNew)
+
+	return chosen.record, err
 }
 
 // claimsWithoutRecord returns the PVCs to which the record must be written.
@@ -79,11 +82,16 @@ func claimsWithoutRecord(claims []*corev1.PersistentVolumeClaim, r record) []*co
 }
 
 // readClaims returns the data PVCs that exist.
-func readClaims(ctx context.Context, from client.Reader, s desired.Server) ([]*corev1.PersistentVolumeClaim, error) {
+func readClaims(
+	ctx context.Context,
+	from client.Reader,
+	server desired.Server,
+) ([]*corev1.PersistentVolumeClaim, error) {
 	var claims []*corev1.PersistentVolumeClaim
-	for _, replica := range s.Replicas {
-		claim, name := &corev1.PersistentVolumeClaim{}, desired.DataClaimName(replica)
-		switch err := from.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, claim); {
+	for _, replica := range server.Replicas {
+		name := desired.DataClaimName(replica)
+		claim := &corev1.PersistentVolumeClaim{}
+		switch err := from.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: name}, claim); {
 		case err == nil:
 			claims = append(claims, claim)
 		case !apierrors.IsNotFound(err):
@@ -99,20 +107,20 @@ func (k *Reconciler) writeRecord(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,
-	r record,
+	chosen record,
 ) error {
-	r.UID = claim.UID
-	text, err := json.Marshal(r)
+	chosen.UID = claim.UID
+	text, err := json.Marshal(chosen)
 	if err != nil {
 		return fmt.Errorf("cannot encode the archive of PVC %s: %w", claim.Name, err)
 	}
 
-	next := claim.DeepCopy()
-	metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationArchive, string(text))
+	annotated := claim.DeepCopy()
+	metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationArchive, string(text))
 
 	err = k.Patch(
 		ctx,
-		next,
+		annotated,
 		client.MergeFromWithOptions(claim, client.MergeFromWithOptimisticLock{}),
 		client.FieldOwner(kube.FieldManager),
 	)
@@ -122,7 +130,7 @@ func (k *Reconciler) writeRecord(
 	case err != nil:
 		return fmt.Errorf("cannot record the archive on PVC %s: %w", claim.Name, err)
 	default:
-		next.DeepCopyInto(claim)
+		annotated.DeepCopyInto(claim)
 	}
 
 	return nil

@@ -17,51 +17,54 @@ import (
 )
 
 // applyCredentials fills the Secret <name>-backup, unless that name belongs to a user's Secret.
-func (k *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, c backup.Credentials) error {
+func (k *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, credentials backup.Credentials) error {
 	manifestKey, err := k.manifestKey(ctx, sc.Server)
 	if err != nil {
 		return err
 	}
 
-	c.ManifestKey = manifestKey
+	credentials.ManifestKey = manifestKey
 
-	text, err := json.Marshal(c)
+	text, err := json.Marshal(credentials)
 	if err != nil {
-		return fmt.Errorf("cannot encode the %s: %w", c, err)
+		return fmt.Errorf("cannot encode the %s: %w", credentials, err)
 	}
 
 	want := sc.Server.BackupSecret(text)
-	taken := specErrorf("the operator needs the name %[1]s for a Secret of its own, and does not overwrite yours; "+
+	errNameTaken := specErrorf("the operator needs the name %[1]s for a Secret of its own, "+
+		"and does not overwrite yours; "+
 		"move the contents of "+
 		"Secret %[1]s to a Secret with another name, such as %[1]s-keys, use that name wherever you refer to it, "+
 		"and delete Secret %[1]s", want.Name)
 	if keys, _ := sc.Server.Spec.Backup.Store.References(); keys != nil && keys.Name == want.Name {
-		return taken
+		return errNameTaken
 	}
 
 	if owned, err := k.ApplyIfOwned(ctx, want); err != nil || owned {
 		return err
 	}
 
-	return taken
+	return errNameTaken
 }
 
-// Deliver makes the kubelet hand a changed policy or changed credentials to the pods at once, and deletes
-// credentials that no policy needs. It acts on what the cache shows: a change that has reached this
-// process has also been sent to the kubelets.
+// Deliver makes the kubelet hand a changed policy or changed credentials to the pods at once, and deletes credentials
+// that no policy needs. It changes an annotation of each pod, because that makes the kubelet refresh the pod's files.
+// It acts on what the cache shows: a change that has reached this process has also been sent to the kubelets.
 func (k *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
-	told, err := readDeliveredConfig(ctx, k.Client, sc.Server)
+	delivered, err := readDeliveredConfig(ctx, k.Client, sc.Server)
 	if err != nil {
 		return client.IgnoreNotFound(err)
 	}
 
-	policy := told.Backup
-	encryption := ""
-	if told.Encryption != nil {
-		encryption = told.Encryption.Digest()
+	policy := delivered.Backup
+
+	encryptionDigest := ""
+	if delivered.Encryption != nil {
+		encryptionDigest = delivered.Encryption.Digest()
 	}
 
 	var secret corev1.Secret
+
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.BackupSecretName(sc.Server.Name)}
 	if err := k.Get(ctx, key, &secret); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read Secret %s: %w", key.Name, err)
@@ -69,27 +72,24 @@ func (k *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
 
 	for _, pod := range sc.Pods {
 		before := pod.DeepCopy()
-		if policy == nil && encryption == "" {
+		if policy == nil && encryptionDigest == "" {
 			delete(pod.Annotations, v1alpha1.AnnotationBackupRevision)
 		} else {
 			// The Secret's version stands for its contents, of which a pod must not show even a hash.
-			metav1.SetMetaDataAnnotation(
-				&pod.ObjectMeta,
-				v1alpha1.AnnotationBackupRevision,
-				desired.DigestOf(policy)+encryption+secret.ResourceVersion,
-			)
+			revision := desired.DigestOf(policy) + encryptionDigest + secret.ResourceVersion
+			metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationBackupRevision, revision)
 		}
 
 		k.WriteMetadata(ctx, sc, "pod", before, pod)
 	}
 
-	if isManaged(policy) || sc.Server.Spec.Backup.Managed() || !metav1.IsControlledBy(&secret, sc.Resource) {
+	credentialsNeeded := isManaged(policy) || sc.Server.Spec.Backup.Managed()
+	if credentialsNeeded || !metav1.IsControlledBy(&secret, sc.Resource) {
 		return nil
 	}
 
-	if err := k.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID}); err != nil &&
-		!apierrors.IsNotFound(err) &&
-		!apierrors.IsConflict(err) {
+	err = k.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID})
+	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete Secret %s: %w", key.Name, err)
 	}
 

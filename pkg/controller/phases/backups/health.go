@@ -29,12 +29,14 @@ var reasonPrecedence = []string{
 	v1alpha1.ReasonRestoreUnproven,
 }
 
-// finding is a problem with the reason that it gives the condition. A note has no reason.
+// finding is a problem of the backups, with the reason that it gives the condition BackupsHealthy. A finding without a
+// reason is only a note, which leaves the condition true.
 type finding struct {
 	reason string
 	v1alpha1.BackupProblem
 }
 
+// precedenceRank returns the position of the finding's reason in reasonPrecedence. Notes come last.
 func (x finding) precedenceRank() int {
 	if i := slices.Index(reasonPrecedence, x.reason); i >= 0 {
 		return i
@@ -45,30 +47,42 @@ func (x finding) precedenceRank() int {
 
 // totals adds up the summaries of all instance managers.
 type totals struct {
-	databases, waiting, moreProblems int
-	lastFull                         time.Time
-	// whyUnknown says why the primary's summary proves nothing, or is "". unchecked lists the other replicas
-	// for which that is so.
+	// databases counts the databases to back up, and waiting those that have no full backup yet.
+	databases, waiting int
+	// moreProblems counts the problems that the summaries leave out.
+	moreProblems int
+	// lastFull is the oldest of the summaries' times of the last full backup.
+	lastFull time.Time
+	// whyUnknown says why the primary's summary proves nothing, or is "".
 	whyUnknown string
-	unchecked  []string
+	// unchecked lists the replicas without a usable summary.
+	unchecked []string
 }
 
-// healthReport returns the conditions and status.backup. No text has an age or a time that moves with log backups.
+// healthReport returns the conditions and status.backup. No text contains an age, or a time that changes with each log
+// backup, because each change is a write of the status.
 func (f facts) healthReport() scope.BackupReport {
 	before := f.server.Status()
-	t := f.sumSummaries()
-	found := f.collectFindings()
-	was := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionBackupsHealthy)
+	sums := f.sumSummaries()
+	findings := f.collectFindings()
+	previous := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionBackupsHealthy)
 
-	healthy := f.healthyCondition(t, found)
-	report := scope.BackupReport{Status: f.backupStatus(t, found, before.Backup)}
-	switch unproven := healthy.Status == metav1.ConditionUnknown; {
-	case unproven && was == nil && !f.backupsWanted():
+	healthy := f.healthyCondition(sums, findings)
+	report := scope.BackupReport{Status: f.backupStatus(sums, findings, before.Backup)}
+
+	isUnknown := healthy.Status == metav1.ConditionUnknown
+	if isUnknown && previous == nil && !f.backupsWanted() {
 		// Without a policy, the condition begins with the first report, which older instance managers never send.
 		return report
-	case unproven && was != nil && was.Status == metav1.ConditionFalse && f.respondingPrimary() == nil && scope.Started(f.server):
-		// A problem is not solved by being unchecked.
-		healthy, report.Status = *was, f.backupStatus(t, nil, before.Backup)
+	}
+
+	// A problem is not solved just because it cannot be checked, so it stays while no primary responds.
+	wasUnhealthy := previous != nil && previous.Status == metav1.ConditionFalse
+	primaryIsDown := f.respondingPrimary() == nil && scope.Started(f.server)
+	if isUnknown && wasUnhealthy && primaryIsDown {
+		healthy = *previous
+		report.Status = f.backupStatus(sums, nil, before.Backup)
+
 		if before.Backup != nil {
 			report.Status = cmp.Or(report.Status, &v1alpha1.BackupStatus{})
 			report.Status.Problems = before.Backup.Problems
@@ -76,9 +90,10 @@ func (f facts) healthReport() scope.BackupReport {
 	}
 
 	healthy.Type = v1alpha1.ConditionBackupsHealthy
-	report.Conditions = append(f.databasesBackedUp(t, healthy), healthy)
+	report.Conditions = append(f.databasesBackedUp(sums, healthy), healthy)
+
 	if f.backupsWanted() && scope.Started(f.server) {
-		failing := healthy.Reason == v1alpha1.ReasonBackupsFailing || t.whyUnknown != ""
+		failing := healthy.Reason == v1alpha1.ReasonBackupsFailing || sums.whyUnknown != ""
 		report.Failing = &failing
 	}
 
@@ -89,66 +104,69 @@ func (f facts) healthReport() scope.BackupReport {
 func (f facts) backupsWanted() bool { return isManaged(f.Policy) || f.server.Spec.Backup.Managed() }
 
 func (f facts) sumSummaries() totals {
-	t := totals{whyUnknown: f.whyUnknown()}
-	for _, r := range f.dataReplicas() {
-		s := f.summaryOf(r)
-		if s != nil {
-			t.moreProblems += s.MoreProblems
+	sums := totals{whyUnknown: f.whyUnknown()}
+	for _, replica := range f.dataReplicas() {
+		summary := f.summaryOf(replica)
+		if summary != nil {
+			sums.moreProblems += summary.MoreProblems
 		}
 
-		if s == nil || !s.Known {
-			t.unchecked = append(t.unchecked, r.Name)
+		if summary == nil || !summary.Known {
+			sums.unchecked = append(sums.unchecked, replica.Name)
 			continue
 		}
 
-		t.databases = t.databases + s.Databases
-		t.waiting = t.waiting + s.Waiting
-		if !s.LastFull.IsZero() && (t.lastFull.IsZero() || s.LastFull.Before(t.lastFull)) {
-			t.lastFull = s.LastFull
+		sums.databases += summary.Databases
+		sums.waiting += summary.Waiting
+		if !summary.LastFull.IsZero() && (sums.lastFull.IsZero() || summary.LastFull.Before(sums.lastFull)) {
+			sums.lastFull = summary.LastFull
 		}
 	}
 
-	return t
+	return sums
 }
 
-// whyUnknown says why the absence of problems proves nothing, or returns "".
+// whyUnknown says why the absence of problems does not prove that the backups work, or returns "".
 func (f facts) whyUnknown() string {
-	p := f.respondingPrimary()
+	primary := f.respondingPrimary()
 	switch {
 	case f.backupsWanted() && !isManaged(f.Policy):
 		return "the instance managers do not have the backup policy yet"
 	case f.Primary == "" || f.Moving:
 		return "the backups cannot be checked, because there is no primary now"
-	case p == nil:
+	case primary == nil:
 		return "the backups cannot be checked, because " + f.Primary + " does not respond"
 	}
 
-	s := f.summaryOf(p)
-	if s == nil {
-		return p.Name + " has not reported on the current backup policy yet"
+	summary := f.summaryOf(primary)
+	if summary == nil {
+		return primary.Name + " has not reported on the current backup policy yet"
 	}
 
-	// Right after a promotion, the summary can still be that of a secondary.
-	if !s.Known ||
-		(isManaged(f.Policy) &&
-			s.Databases == 0 &&
-			slices.ContainsFunc(p.Local.UserDatabases, func(d ag.UserDatabase) bool {
-				return d.Grouped &&
-					!slices.ContainsFunc(f.Policy.Excluded, func(name string) bool {
-						return strings.EqualFold(name, d.Name)
-					})
-			})) {
-		return p.Name + " has not checked the backups of its databases yet" + serverWideProblemSuffix(s)
+	// Right after a promotion, the summary can still be that of a secondary, which has none of the group's databases.
+	isFromSecondary := isManaged(f.Policy) && summary.Databases == 0 && f.hasGroupDatabaseToBackUp(primary)
+	if !summary.Known || isFromSecondary {
+		return primary.Name + " has not checked the backups of its databases yet" + serverWideProblemSuffix(summary)
 	}
 
 	return ""
 }
 
-// serverWideProblemSuffix returns the first problem of all databases as the end of a sentence, or "". A store that fails
-// is only a note at first.
-func serverWideProblemSuffix(s *backup.Summary) string {
-	if i := slices.IndexFunc(s.Problems, func(p backup.Problem) bool { return p.Database == "" }); i >= 0 {
-		return ": " + withRemedy(s.Problems[i].Message, s.Problems[i].Remedy)
+// hasGroupDatabaseToBackUp reports whether the replica has a database of the group that the policy does not exclude.
+func (f facts) hasGroupDatabaseToBackUp(replica *ag.Replica) bool {
+	return slices.ContainsFunc(replica.Local.UserDatabases, func(database ag.UserDatabase) bool {
+		isThisDatabase := func(name string) bool { return strings.EqualFold(name, database.Name) }
+		return database.Grouped && !slices.ContainsFunc(f.Policy.Excluded, isThisDatabase)
+	})
+}
+
+// serverWideProblemSuffix returns the first problem that concerns all databases, as the end of a sentence, or "". A
+// store that fails is only a note at first, so the condition would otherwise not mention it.
+func serverWideProblemSuffix(summary *backup.Summary) string {
+	for _, problem := range summary.Problems {
+		if problem.Database == "" {
+			return ": " + withRemedy(problem.Message, problem.Remedy)
+		}
 	}
 
 	return ""
@@ -158,9 +176,10 @@ func serverWideProblemSuffix(s *backup.Summary) string {
 func (f facts) collectFindings() []finding {
 	var found []finding
 
-	add := func(reason string, p v1alpha1.BackupProblem) {
-		if x := (finding{reason: reason, BackupProblem: p}); !slices.Contains(found, x) {
-			found = append(found, x)
+	add := func(reason string, problem v1alpha1.BackupProblem) {
+		candidate := finding{reason: reason, BackupProblem: problem}
+		if !slices.Contains(found, candidate) {
+			found = append(found, candidate)
 		}
 	}
 	if f.Rejected != "" && !isManaged(f.Policy) {
@@ -171,24 +190,26 @@ func (f facts) collectFindings() []finding {
 		})
 	}
 
-	for _, r := range f.dataReplicas() {
-		if message, restart := f.describeOldManager(r); message != "" &&
-			(f.backupsWanted() || (f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog)) {
+	discardsLog := f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog
+	needsCurrentManager := f.backupsWanted() || discardsLog
+
+	for _, replica := range f.dataReplicas() {
+		if message, restart := f.describeOldManager(replica); message != "" && needsCurrentManager {
 			reason := v1alpha1.ReasonManagerTooOld
-			if r.Name == f.Primary && f.backupsWanted() {
+			if replica.Name == f.Primary && f.backupsWanted() {
 				reason = v1alpha1.ReasonBackupsFailing
 			}
 
 			add(reason, v1alpha1.BackupProblem{Reason: v1alpha1.ReasonManagerTooOld, Message: message, Remedy: restart})
 		}
 
-		if s := f.summaryOf(r); s != nil {
-			for _, p := range s.Problems {
-				add(reasonOf(p.Severity), v1alpha1.BackupProblem{
-					Database: p.Database,
-					Reason:   p.Reason,
-					Message:  p.Message,
-					Remedy:   p.Remedy,
+		if summary := f.summaryOf(replica); summary != nil {
+			for _, problem := range summary.Problems {
+				add(reasonOf(problem.Severity), v1alpha1.BackupProblem{
+					Database: problem.Database,
+					Reason:   problem.Reason,
+					Message:  problem.Message,
+					Remedy:   problem.Remedy,
 				})
 			}
 		}
@@ -216,9 +237,10 @@ func (f facts) collectFindings() []finding {
 	return found
 }
 
-// describeOldManager names a replica whose instance manager cannot take backups, and the command that restarts it.
-func (f facts) describeOldManager(r *ag.Replica) (message, remedy string) {
-	message, restart := ag.OlderManager(r, ag.LevelBackups, advice.For(f.server.Namespace, f.server.Name))
+// describeOldManager returns a message and a remedy if the replica's instance manager is too old to take backups.
+// Otherwise both are "".
+func (f facts) describeOldManager(replica *ag.Replica) (message, remedy string) {
+	message, restart := ag.OlderManager(replica, ag.LevelBackups, advice.For(f.server.Namespace, f.server.Name))
 	if message == "" {
 		return "", ""
 	}
@@ -226,8 +248,9 @@ func (f facts) describeOldManager(r *ag.Replica) (message, remedy string) {
 	return message + ", which takes no backups", "restart it: " + restart
 }
 
-func reasonOf(s backup.Severity) string {
-	switch s {
+// reasonOf returns the reason that a problem of this severity gives the condition, or "" for a note.
+func reasonOf(severity backup.Severity) string {
+	switch severity {
 	case backup.SeverityNote:
 		return ""
 	case backup.SeverityMissing:
@@ -237,33 +260,35 @@ func reasonOf(s backup.Severity) string {
 	case backup.SeverityFailing:
 	}
 
-	return v1alpha1.ReasonBackupsFailing // a severity of a later release is no all-clear
+	return v1alpha1.ReasonBackupsFailing // an unknown severity, from a later release, also counts as a failure
 }
 
-func (f facts) healthyCondition(t totals, found []finding) metav1.Condition {
+// healthyCondition returns the condition BackupsHealthy, without its type. findings must have the worst first.
+func (f facts) healthyCondition(sums totals, findings []finding) metav1.Condition {
 	switch {
-	case len(found) > 0 && found[0].reason != "":
-		return newCondition(metav1.ConditionFalse, found[0].reason, allProblems(found, t.moreProblems))
-	case t.whyUnknown != "":
-		return newCondition(metav1.ConditionUnknown, v1alpha1.ReasonBackupsUnknown, t.whyUnknown)
-	case isManaged(f.Policy) && t.waiting > 0:
-		return newCondition(metav1.ConditionUnknown, v1alpha1.ReasonFirstBackupPending, f.missingFullBackupsText(t))
+	case len(findings) > 0 && findings[0].reason != "":
+		return newCondition(metav1.ConditionFalse, findings[0].reason, allProblems(findings, sums.moreProblems))
+	case sums.whyUnknown != "":
+		return newCondition(metav1.ConditionUnknown, v1alpha1.ReasonBackupsUnknown, sums.whyUnknown)
+	case isManaged(f.Policy) && sums.waiting > 0:
+		return newCondition(metav1.ConditionUnknown, v1alpha1.ReasonFirstBackupPending, f.missingFullBackupsText(sums))
 	}
 
 	var message string
 	switch {
-	case isManaged(f.Policy) && t.databases == 0:
+	case isManaged(f.Policy) && sums.databases == 0:
 		message = "there is no database to back up"
 	case isManaged(f.Policy):
-		message = "no backup to " + f.Policy.Store.Host() + " is overdue" + unprovenDatabasesSuffix(f.server.Status().RestoreTest)
+		message = "no backup to " + f.Policy.Store.Host() + " is overdue" +
+			unprovenDatabasesSuffix(f.server.Status().RestoreTest)
 	case f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog:
 		message = "the transaction log is discarded, so nothing can be restored"
 	default:
 		message = "the operator takes no backups, and no transaction log is filling for lack of them"
 	}
 
-	if len(t.unchecked) > 0 {
-		message += "; databases outside the group are not checked on " + strings.Join(t.unchecked, ", ")
+	if len(sums.unchecked) > 0 {
+		message += "; databases outside the group are not checked on " + strings.Join(sums.unchecked, ", ")
 	}
 
 	return newCondition(metav1.ConditionTrue, v1alpha1.ReasonAsExpected, message)
@@ -272,9 +297,9 @@ func (f facts) healthyCondition(t totals, found []finding) metav1.Condition {
 // unprovenDatabasesSuffix names the databases that the restore tests have left out so far.
 func unprovenDatabasesSuffix(tests *v1alpha1.RestoreTestStatus) string {
 	var names []string
-	for _, d := range tests.Proofs() {
-		if d.ProvenAt == nil || d.Omitted != "" {
-			names = append(names, d.Name)
+	for _, proof := range tests.Proofs() {
+		if proof.ProvenAt == nil || proof.Omitted != "" {
+			names = append(names, proof.Name)
 		}
 	}
 
@@ -289,22 +314,23 @@ func newCondition(status metav1.ConditionStatus, reason, message string) metav1.
 	return metav1.Condition{Status: status, Reason: reason, Message: message}
 }
 
-func (f facts) missingFullBackupsText(t totals) string {
+func (f facts) missingFullBackupsText(sums totals) string {
 	return fmt.Sprintf("%d of %d databases without a full backup in %s yet",
-		t.waiting, t.databases, f.Policy.Store.Host())
+		sums.waiting, sums.databases, f.Policy.Store.Host())
 }
 
-// allProblems has one line for each problem that is not a note.
-func allProblems(found []finding, more int) string {
+// allProblems returns one line for each finding that is not a note, up to a limit. more counts the problems that the
+// instance managers have already left out.
+func allProblems(findings []finding, more int) string {
 	var lines []string
-	for _, x := range found {
-		line := withRemedy(x.Message, x.Remedy)
-		if !strings.Contains(x.Message, x.Database) {
-			line = x.Database + ": " + line
+	for _, problem := range findings {
+		line := withRemedy(problem.Message, problem.Remedy)
+		if !strings.Contains(problem.Message, problem.Database) {
+			line = problem.Database + ": " + line
 		}
 
 		switch {
-		case x.reason == "":
+		case problem.reason == "": // a note gets no line
 		case len(lines) < backup.MaxProblems:
 			lines = append(lines, line)
 		default:
@@ -319,62 +345,69 @@ func allProblems(found []finding, more int) string {
 	return strings.Join(lines, "\n")
 }
 
-// databasesBackedUp returns that condition for managed backups, or nothing where the servers' backup history decides.
-// That history counts a backup that never reached the store, and misses one that is older than a week by schedule.
-func (f facts) databasesBackedUp(t totals, healthy metav1.Condition) []metav1.Condition {
-	p := f.respondingPrimary()
-	var c metav1.Condition
-	switch {
-	case !isManaged(f.Policy) || p == nil || p.Manager.Level < ag.LevelBackups:
+// databasesBackedUp returns the condition DatabasesBackedUp for managed backups. It returns nothing if the condition is
+// left to SQL Server's own backup history. That history is less exact: it counts a backup that never reached the
+// store, and misses one that the schedule lets become older than a week.
+func (f facts) databasesBackedUp(sums totals, healthy metav1.Condition) []metav1.Condition {
+	primary := f.respondingPrimary()
+	if !isManaged(f.Policy) || primary == nil || primary.Manager.Level < ag.LevelBackups {
 		return nil
-	case t.whyUnknown != "":
-		c = newCondition(metav1.ConditionUnknown, v1alpha1.ReasonBackupsUnknown, t.whyUnknown)
-	case t.waiting > 0:
-		c = newCondition(metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing, f.missingFullBackupsText(t))
-	case t.databases > 0 &&
-		healthy.Reason == v1alpha1.ReasonBackupsFailing &&
-		f.now.Sub(t.lastFull) > objectsync.RecentBackup:
-		c = newCondition(metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing,
-			"a database has no full backup in "+f.Policy.Store.Host()+" after "+humanize.RFC3339(t.lastFull))
-	case t.databases == 0 || len(f.Policy.Excluded) > 0:
+	}
+
+	failingForLong := healthy.Reason == v1alpha1.ReasonBackupsFailing &&
+		f.now.Sub(sums.lastFull) > objectsync.RecentBackup
+
+	var condition metav1.Condition
+	switch {
+	case sums.whyUnknown != "":
+		condition = newCondition(metav1.ConditionUnknown, v1alpha1.ReasonBackupsUnknown, sums.whyUnknown)
+	case sums.waiting > 0:
+		condition = newCondition(
+			metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing, f.missingFullBackupsText(sums),
+		)
+	case sums.databases > 0 && failingForLong:
+		condition = newCondition(metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing,
+			"a database has no full backup in "+f.Policy.Store.Host()+" after "+humanize.RFC3339(sums.lastFull))
+	case sums.databases == 0 || len(f.Policy.Excluded) > 0:
 		return nil // only the history knows about the backups of excluded databases
 	default:
-		c = newCondition(metav1.ConditionTrue, v1alpha1.ReasonAsExpected,
+		condition = newCondition(metav1.ConditionTrue, v1alpha1.ReasonAsExpected,
 			f.Policy.Store.Host()+" has a full backup of every database")
 	}
 
-	c.Type = v1alpha1.ConditionDatabasesBackedUp
+	condition.Type = v1alpha1.ConditionDatabasesBackedUp
 
-	return []metav1.Condition{c}
+	return []metav1.Condition{condition}
 }
 
 // backupStatus returns status.backup, or nil if there is nothing to say.
-func (f facts) backupStatus(t totals, found []finding, before *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
-	s := &v1alpha1.BackupStatus{}
+func (f facts) backupStatus(sums totals, findings []finding, before *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
+	status := &v1alpha1.BackupStatus{}
 	before = cmp.Or(before, &v1alpha1.BackupStatus{})
 
-	for _, x := range found[:min(len(found), backup.MaxProblems)] {
-		s.Problems = append(s.Problems, x.BackupProblem)
+	for _, problem := range findings[:min(len(findings), backup.MaxProblems)] {
+		status.Problems = append(status.Problems, problem.BackupProblem)
 	}
 
 	switch {
 	case isManaged(f.Policy):
-		s.Archive = f.Policy.Archive
-		s.EarlierArchives = f.Earlier
+		status.Archive = f.Policy.Archive
+		status.EarlierArchives = f.Earlier
 	case f.backupsWanted():
-		// No PVC may be left that records these archives.
-		s.Archive = before.Archive
-		s.EarlierArchives = before.EarlierArchives
-	case len(s.Problems) == 0:
+		// The status keeps these archives, because it may be the only record of them if the PVCs are gone.
+		status.Archive = before.Archive
+		status.EarlierArchives = before.EarlierArchives
+	case len(status.Problems) == 0:
 		return nil
 	}
 
+	everyDatabaseHasFull := isManaged(f.Policy) && sums.waiting == 0 && !sums.lastFull.IsZero()
 	switch {
-	case t.whyUnknown != "" && s.Archive == before.Archive:
-		s.LastFullTime = before.LastFullTime
-	case t.whyUnknown == "" && isManaged(f.Policy) && t.waiting == 0 && !t.lastFull.IsZero():
-		s.LastFullTime = new(metav1.NewTime(t.lastFull.Truncate(time.Second)))
+	case sums.whyUnknown != "" && status.Archive == before.Archive:
+		status.LastFullTime = before.LastFullTime
+	case sums.whyUnknown == "" && everyDatabaseHasFull:
+		status.LastFullTime = new(metav1.NewTime(sums.lastFull.Truncate(time.Second)))
 	}
 
-	return s
+	return status
 }

@@ -24,12 +24,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// inputsRecheck is how often a user's Secret and ConfigMap are read again, unless the group rests. They are not watched,
-// because the operator lists no Secret but its own.
+// inputsRecheck is how often a user's Secret and ConfigMap are read again, unless the group is idle. They are not
+// watched, because the operator lists no Secret but its own.
 const inputsRecheck = 15 * time.Second
 
-// Reconciler keeps the backup objects of groups and instances, and follows their backup requests. It is safe
-// for concurrent use.
+// Reconciler maintains the objects that the backups of groups and instances need, and carries out their backup
+// requests. It is safe for concurrent use.
 type Reconciler struct {
 	*kube.Client
 	// Tasks reaches the instance managers.
@@ -37,6 +37,7 @@ type Reconciler struct {
 
 	mu      sync.Mutex
 	servers map[serverKey]*serverState
+	// senders counts the goroutines that are sending tasks.
 	senders sync.WaitGroup
 }
 
@@ -45,41 +46,48 @@ type serverKey struct {
 	name types.NamespacedName
 }
 
-// serverState is what the process remembers of one resource. All of it can be found out again. Keeper.mu guards it.
+// serverState is what the process remembers of one resource. A new process can find all of it out again. Reconciler.mu
+// guards it.
 type serverState struct {
 	uid    types.UID
 	inputs inputs
-	// contestedArchive is the archive for which an instance manager has last asked for a new one.
+	// contestedArchive is the last archive to which an instance manager has seen another cluster write.
 	contestedArchive string
-	request          *progress
+	// request is the progress of the latest backup request, or nil.
+	request *progress
 }
 
-// inputs is one reading of the objects that a managed policy needs.
+// inputs is one reading of the store's credentials and the recovery key.
 type inputs struct {
-	generation  int64
-	validUntil  time.Time
+	// The reading is valid for this generation of the resource, and until this time.
+	generation int64
+	validUntil time.Time
+
 	credentials backup.Credentials
-	recipient   string
-	keySaved    bool
-	storeErr    error
-	keyErr      error
+	// recipient is the public half of the generated recovery key. keySaved is true if a user has saved
+	// the private half.
+	recipient string
+	keySaved  bool
+	// storeErr and keyErr say why the credentials or the key cannot be used.
+	storeErr error
+	keyErr   error
 }
 
-// withState calls f with the state of a resource, under the lock.
-func (k *Reconciler) withState(s desired.Server, f func(*serverState)) {
+// withState calls use with the state of a resource, under the lock.
+func (k *Reconciler) withState(server desired.Server, use func(*serverState)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	key := serverKey{kind: s.Kind, name: types.NamespacedName{Namespace: s.Namespace, Name: s.Name}}
+	key := serverKey{kind: server.Kind, name: types.NamespacedName{Namespace: server.Namespace, Name: server.Name}}
 
 	if k.servers == nil {
 		k.servers = map[serverKey]*serverState{}
 	}
 
-	if k.servers[key] == nil || k.servers[key].uid != s.UID {
-		k.servers[key] = &serverState{uid: s.UID}
+	if k.servers[key] == nil || k.servers[key].uid != server.UID {
+		k.servers[key] = &serverState{uid: server.UID}
 	}
 
-	f(k.servers[key])
+	use(k.servers[key])
 }
 
 // Forget drops the state of a resource that was deleted.
@@ -89,22 +97,23 @@ func (k *Reconciler) Forget(kind string, name types.NamespacedName) {
 	delete(k.servers, serverKey{kind: kind, name: name})
 }
 
-// Ensure puts the policy into the scope's configuration file, after creating what that policy needs. A fault becomes a
-// problem in the scope, and the last valid policy stays in force. An error means that the file must not be written.
+// Ensure puts the backup policy into the scope's configuration file, after creating what that policy needs. A fault
+// becomes a problem in the scope, and the last valid policy still applies. An error means that the file must not be
+// written.
 func (k *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Restoring() {
-		return sc.UseBackup(scope.Backup{}) // an archive begins with all of the data
+		return sc.UseBackup(scope.Backup{}) // an archive must not begin before the server has all of its data
 	}
 
 	spec := sc.Server.Spec.Backup
-	hold := sc.Paused || sc.Fatal
 	if !spec.Managed() && !sc.Paused {
 		return sc.UseBackup(scope.Backup{Policy: spec.Policy("")})
 	}
 
-	told, err := readDeliveredPolicy(ctx, k.Client, sc.Server)
+	// delivered is the policy that the instance managers have now.
+	delivered, err := readDeliveredPolicy(ctx, k.Client, sc.Server)
 	if err != nil {
-		told, err = readDeliveredPolicy(ctx, k.Live, sc.Server)
+		delivered, err = readDeliveredPolicy(ctx, k.Live, sc.Server)
 	}
 
 	if client.IgnoreNotFound(err) != nil {
@@ -116,86 +125,94 @@ func (k *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 		sc.Poll(inputsRecheck)
 	}
 
-	if hold {
-		return sc.UseBackup(k.unchangedFindings(ctx, sc, told))
+	if sc.Paused || sc.Fatal {
+		return sc.UseBackup(k.unchangedFindings(ctx, sc, delivered))
 	}
 
 	found := scope.Backup{}
-	policy, faults := k.validPolicy(ctx, sc, told)
+
+	policy, faults := k.validPolicy(ctx, sc, delivered)
 	if len(faults) > 0 {
 		// The cache may not show the last valid policy yet.
 		if live, err := readDeliveredPolicy(ctx, k.Live, sc.Server); err == nil {
-			told = live
+			delivered = live
 		}
 
-		policy = told
-		found.Rejected = reportFaults(sc, faults, told)
+		policy = delivered
+		found.Rejected = reportFaults(sc, faults, delivered)
 	}
 
 	found.Policy = policy
 	if isManaged(policy) {
-		found = k.withArchive(ctx, sc, found, told)
+		found = k.withArchive(ctx, sc, found, delivered)
 	}
 
+	// A user who puts a public key into the spec has its private half already.
 	found.SavedKey = spec.RecoveryPublicKey
-	k.withState(sc.Server, func(s *serverState) {
-		if s.inputs.keySaved {
-			found.SavedKey = s.inputs.recipient
+	k.withState(sc.Server, func(state *serverState) {
+		if state.inputs.keySaved {
+			found.SavedKey = state.inputs.recipient
 		}
 	})
 
 	return sc.UseBackup(found)
 }
 
-// unchangedFindings returns the findings for a resource whose objects must not change.
-func (k *Reconciler) unchangedFindings(ctx context.Context, sc *scope.Scope, told *backup.Policy) scope.Backup {
-	found := scope.Backup{Policy: told}
-	if !isManaged(told) {
+// unchangedFindings returns the findings for a resource whose objects must not change: the policy that the instance
+// managers already have, and what the PVCs record about its archive.
+func (k *Reconciler) unchangedFindings(ctx context.Context, sc *scope.Scope, delivered *backup.Policy) scope.Backup {
+	found := scope.Backup{Policy: delivered}
+	if !isManaged(delivered) {
 		return found
 	}
 
 	claims, _ := readClaims(ctx, k.Client, sc.Server) // without them, the status still has the earlier archives
+	known := history{statusArchives: archivesInStatus(sc.Server)}.withClaims(claims)
 
-	h := history{statusArchives: archivesInStatus(sc.Server)}.withClaims(claims)
-	found.Earlier = h.earlierArchives(told.Archive, nil)
-	if i := slices.IndexFunc(h.ownRecords, func(r record) bool { return r.Archive == told.Archive }); i >= 0 {
-		found.ConflictAt = h.ownRecords[i].ConflictAt
+	found.Earlier = known.earlierArchives(delivered.Archive, nil)
+	if current, ok := known.findRecord(delivered.Archive); ok {
+		found.ConflictAt = current.ConflictAt
 	}
 
 	return found
 }
 
-// validPolicy returns the policy of the spec, without an archive, and passes on its credentials.
-// Otherwise it returns the faults.
-func (k *Reconciler) validPolicy(ctx context.Context, sc *scope.Scope, told *backup.Policy) (*backup.Policy, []error) {
+// validPolicy returns the policy of the spec, still without an archive, and writes its credentials to the Secret that
+// the pods mount. The policy must not be used if there are faults.
+func (k *Reconciler) validPolicy(
+	ctx context.Context,
+	sc *scope.Scope,
+	delivered *backup.Policy,
+) (policy *backup.Policy, faults []error) {
 	spec := sc.Server.Spec.Backup
-	policy := spec.Policy(sc.Server.Spec.Timezone)
+	policy = spec.Policy(sc.Server.Spec.Timezone)
+	faults = checkPolicy(policy, spec.Effective().RestoreTest.Schedule)
 
-	faults := checkPolicy(policy, spec.Effective().RestoreTest.Schedule)
-	in := k.readInputs(ctx, sc, told)
+	reading := k.readInputs(ctx, sc, delivered)
 	if policy.Recipient == "" {
-		policy.Recipient = in.recipient
+		policy.Recipient = reading.recipient
 	}
 
-	// With an expired certificate of TDE, backups would fail instead of waiting for a valid one.
-	if e := sc.Server.Status().Encryption; policy.Encrypt &&
-		e != nil &&
-		e.Expires != nil &&
-		k.Clock.Now().Before(e.Expires.Time) {
-		policy.Encryptor = e.Certificate
+	if encryption := sc.Server.Status().Encryption; policy.Encrypt && encryption != nil {
+		// With an expired certificate of TDE, backups would fail instead of waiting for a valid one.
+		if encryption.Expires != nil && k.Clock.Now().Before(encryption.Expires.Time) {
+			policy.Encryptor = encryption.Certificate
+		}
 	}
 
-	if in.keyErr != nil {
-		faults = append(faults, in.keyErr)
+	if reading.keyErr != nil {
+		faults = append(faults, reading.keyErr)
 	}
 
-	if in.storeErr != nil {
-		return nil, append(faults, in.storeErr)
+	if reading.storeErr != nil {
+		return nil, append(faults, reading.storeErr)
 	}
 
-	// A fault elsewhere must not keep a renewed key from the store that stays in force.
-	if len(faults) == 0 || (isManaged(told) && reflect.DeepEqual(told.Store, policy.Store)) {
-		if err := k.applyCredentials(ctx, sc, in.credentials); err != nil {
+	// After a fault the delivered policy still applies. If it has the same store, it must still get
+	// renewed credentials.
+	sameStore := isManaged(delivered) && reflect.DeepEqual(delivered.Store, policy.Store)
+	if len(faults) == 0 || sameStore {
+		if err := k.applyCredentials(ctx, sc, reading.credentials); err != nil {
 			faults = append(faults, err)
 		}
 	}
@@ -203,38 +220,44 @@ func (k *Reconciler) validPolicy(ctx context.Context, sc *scope.Scope, told *bac
 	return policy, faults
 }
 
-// readInputs returns the credentials and the recovery key. It reads them again after recheck, or when the spec has changed.
-func (k *Reconciler) readInputs(ctx context.Context, sc *scope.Scope, told *backup.Policy) inputs {
-	var in inputs
-	k.withState(sc.Server, func(s *serverState) { in = s.inputs })
+// readInputs returns the store's credentials and the recovery key. It reuses the last reading until that expires or
+// the spec changes.
+func (k *Reconciler) readInputs(ctx context.Context, sc *scope.Scope, delivered *backup.Policy) inputs {
+	var last inputs
+	k.withState(sc.Server, func(state *serverState) { last = state.inputs })
 
 	now := k.Clock.Now()
-	spec := sc.Server.Spec.Backup
-	if in.generation == sc.Resource.GetGeneration() && now.Before(in.validUntil) {
-		sc.Poll(in.validUntil.Sub(now))
-		return in
+	if last.generation == sc.Resource.GetGeneration() && now.Before(last.validUntil) {
+		sc.Poll(last.validUntil.Sub(now))
+		return last
 	}
 
-	in = inputs{generation: sc.Resource.GetGeneration(), validUntil: now.Add(inputsRecheck)}
-	in.credentials, in.storeErr = ResolveStore(ctx, k.Live, sc.Server.Namespace, "spec.backup.store", spec.Store)
+	spec := sc.Server.Spec.Backup
+	reading := inputs{generation: sc.Resource.GetGeneration(), validUntil: now.Add(inputsRecheck)}
+	reading.credentials, reading.storeErr = ResolveStore(
+		ctx, k.Live, sc.Server.Namespace, "spec.backup.store", spec.Store,
+	)
+
 	if spec.RecoveryPublicKey == "" {
-		before := ""
-		if told != nil {
-			before = told.Recipient
+		deliveredKey := ""
+		if delivered != nil {
+			deliveredKey = delivered.Recipient
 		}
 
-		in.recipient, in.keySaved, in.keyErr = k.ensureRecoveryKey(ctx, sc, before)
+		reading.recipient, reading.keySaved, reading.keyErr = k.ensureRecoveryKey(ctx, sc, deliveredKey)
 	}
 
-	if in.storeErr != nil || in.keyErr != nil || (sc.Server.Spec.Encrypts() && in.recipient != "" && !in.keySaved) {
-		in.validUntil = now.Add(scope.InputRecheck)
+	// Read again sooner while the operator waits for a person.
+	encryptionAwaitsSavedKey := sc.Server.Spec.Encrypts() && reading.recipient != "" && !reading.keySaved
+	if reading.storeErr != nil || reading.keyErr != nil || encryptionAwaitsSavedKey {
+		reading.validUntil = now.Add(scope.InputRecheck)
 	}
 
-	if ctx.Err() == nil {
-		k.withState(sc.Server, func(s *serverState) { s.inputs = in })
+	if ctx.Err() == nil { // the errors of a canceled pass are not worth remembering
+		k.withState(sc.Server, func(state *serverState) { state.inputs = reading })
 	}
 
-	return in
+	return reading
 }
 
 // withArchive adds the archive to the findings. The instance managers get no policy until a PVC records its archive.
@@ -242,23 +265,23 @@ func (k *Reconciler) withArchive(
 	ctx context.Context,
 	sc *scope.Scope,
 	found scope.Backup,
-	told *backup.Policy,
+	delivered *backup.Policy,
 ) scope.Backup {
-	h := history{owner: sc.Server.UID, statusArchives: archivesInStatus(sc.Server)}
-	if told != nil {
-		h.deliveredArchive = told.Archive
-		h.deliveredRecreated = told.Recreated
+	known := history{owner: sc.Server.UID, statusArchives: archivesInStatus(sc.Server)}
+	if delivered != nil {
+		known.deliveredArchive = delivered.Archive
+		known.deliveredRecreated = delivered.Recreated
 	}
 
-	k.withState(sc.Server, func(s *serverState) { h.contestedArchive = s.contestedArchive })
+	k.withState(sc.Server, func(state *serverState) { known.contestedArchive = state.contestedArchive })
 
-	r, err := k.ensureArchive(ctx, sc, h)
+	current, err := k.ensureArchive(ctx, sc, known)
 	if err != nil {
 		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonControllerError, Message: err.Error()})
 		sc.Requeue(scope.InputRecheck)
 	}
 
-	if r.Archive == "" {
+	if current.Archive == "" {
 		if err != nil {
 			found.Rejected = err.Error()
 		}
@@ -267,40 +290,43 @@ func (k *Reconciler) withArchive(
 	}
 
 	policy := *found.Policy
-	policy.Archive = r.Archive
-	policy.EarlierArchives = r.Earlier
-	policy.Recreated = r.Recreated
-	found.Policy = &policy
+	policy.Archive = current.Archive
+	policy.EarlierArchives = current.Earlier
+	policy.Recreated = current.Recreated
 
-	found.Earlier = r.Earlier
-	found.ConflictAt = r.ConflictAt
-	if source := restoredFrom(sc.Server, policy); source != "" &&
-		!slices.Contains(r.Earlier, source) &&
-		len(r.Earlier) < maxEarlierArchives {
-		found.Earlier = append(slices.Clip(r.Earlier), source)
+	found.Policy = &policy
+	found.Earlier = current.Earlier
+	found.ConflictAt = current.ConflictAt
+
+	// The source of a restore is listed in the status, but not in the policy.
+	source := restoredFrom(sc.Server, policy)
+	if source != "" && !slices.Contains(current.Earlier, source) && len(current.Earlier) < maxEarlierArchives {
+		found.Earlier = append(slices.Clip(current.Earlier), source)
 	}
 
 	return found
 }
 
-// restoredFrom returns the archive that the server was restored from, if that is in its own store, or "". Single
-// databases can then be restored to times before that.
-func restoredFrom(s desired.Server, policy backup.Policy) string {
-	from, done := s.Spec.RestoreFrom, s.Status().Restore
-	if from == nil ||
-		done == nil ||
-		done.Archive == policy.Archive ||
-		!reflect.DeepEqual(from.Store.Location(), policy.Store) {
+// restoredFrom returns the archive that the server was restored from, if that is another archive in the policy's store,
+// or "". With that archive, single databases can be restored to times before the restore.
+func restoredFrom(server desired.Server, policy backup.Policy) string {
+	source := server.Spec.RestoreFrom
+	restore := server.Status().Restore
+	if source == nil || restore == nil {
 		return ""
 	}
 
-	return done.Archive
+	if restore.Archive == policy.Archive || !reflect.DeepEqual(source.Store.Location(), policy.Store) {
+		return ""
+	}
+
+	return restore.Archive
 }
 
 // reportFaults records the faults as problems, and returns the first.
-func reportFaults(sc *scope.Scope, faults []error, told *backup.Policy) string {
+func reportFaults(sc *scope.Scope, faults []error, delivered *backup.Policy) string {
 	effect := ". " + advice.NoBackups
-	if told != nil {
+	if delivered != nil {
 		effect = ". The last valid " + advice.PolicyStays
 	}
 
@@ -318,31 +344,33 @@ func reportFaults(sc *scope.Scope, faults []error, told *backup.Policy) string {
 	return faults[0].Error()
 }
 
-// readDeliveredPolicy returns the policy in the instance managers' configuration file, or nil. A file that cannot be
-// parsed has none, and neither has that of another resource, such as the original of one that was
-// restored from a backup of the cluster.
-func readDeliveredPolicy(ctx context.Context, from client.Reader, s desired.Server) (*backup.Policy, error) {
-	c, err := readDeliveredConfig(ctx, from, s)
-	return c.Backup, err
+// readDeliveredPolicy returns the policy in the instance managers' configuration file, or nil.
+func readDeliveredPolicy(ctx context.Context, from client.Reader, server desired.Server) (*backup.Policy, error) {
+	delivered, err := readDeliveredConfig(ctx, from, server)
+	return delivered.Backup, err
 }
 
-func readDeliveredConfig(ctx context.Context, from client.Reader, s desired.Server) (c config.Config, _ error) {
-	var m corev1.ConfigMap
-	key := client.ObjectKey{Namespace: s.Namespace, Name: v1alpha1.ConfigMapName(s.Name)}
-	if err := from.Get(ctx, key, &m); err != nil {
-		return c, fmt.Errorf("read ConfigMap %s: %w", key.Name, err)
+// readDeliveredConfig returns the instance managers' configuration file. The result is empty if the file cannot be
+// parsed or belongs to another resource, as happens after the resource was restored from a backup of the cluster.
+func readDeliveredConfig(ctx context.Context, from client.Reader, server desired.Server) (config.Config, error) {
+	var configMap corev1.ConfigMap
+
+	key := client.ObjectKey{Namespace: server.Namespace, Name: v1alpha1.ConfigMapName(server.Name)}
+	if err := from.Get(ctx, key, &configMap); err != nil {
+		return config.Config{}, fmt.Errorf("read ConfigMap %s: %w", key.Name, err)
 	}
 
-	if json.Unmarshal([]byte(m.Data[config.Key]), &c) != nil || c.UID != string(s.UID) {
-		c = config.Config{}
+	var delivered config.Config
+	if json.Unmarshal([]byte(configMap.Data[config.Key]), &delivered) != nil || delivered.UID != string(server.UID) {
+		delivered = config.Config{}
 	}
 
-	return c, nil
+	return delivered, nil
 }
 
 // archivesInStatus returns the archives in the resource's status, the newest first.
-func archivesInStatus(s desired.Server) []string {
-	status := s.Status().Backup
+func archivesInStatus(server desired.Server) []string {
+	status := server.Status().Backup
 	if status == nil || status.Archive == "" {
 		return nil
 	}

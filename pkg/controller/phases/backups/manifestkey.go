@@ -15,8 +15,8 @@ import (
 
 // manifestKey returns the key that the Secret <name>-backup has, or else a new one. It is derived from no password or
 // certificate, so that no rotation changes it.
-func (k *Reconciler) manifestKey(ctx context.Context, s desired.Server) (backup.ManifestKey, error) {
-	name := client.ObjectKey{Namespace: s.Namespace, Name: v1alpha1.BackupSecretName(s.Name)}
+func (k *Reconciler) manifestKey(ctx context.Context, server desired.Server) (backup.ManifestKey, error) {
+	name := client.ObjectKey{Namespace: server.Namespace, Name: v1alpha1.BackupSecretName(server.Name)}
 
 	// The cache may not show a key that the last pass has written.
 	for _, reader := range []client.Reader{k.Client, k.Live} {

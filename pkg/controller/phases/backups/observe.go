@@ -22,11 +22,12 @@ type View struct {
 	Replicas []ag.Replica
 }
 
-// respondingPrimary returns the primary if its instance manager responds and no role change is in progress, and otherwise nil.
+// respondingPrimary returns the primary if its instance manager responds and no role change is in
+// progress, and otherwise nil.
 func (v View) respondingPrimary() *ag.Replica {
 	for i := range v.Replicas {
-		if r := &v.Replicas[i]; r.Name == v.Primary && r.Manager.Reach == ag.ReachOK && !v.Moving {
-			return r
+		if replica := &v.Replicas[i]; replica.Name == v.Primary && replica.Manager.Reach == ag.ReachOK && !v.Moving {
+			return replica
 		}
 	}
 
@@ -35,17 +36,17 @@ func (v View) respondingPrimary() *ag.Replica {
 
 // dataReplicas returns the replicas that can have databases, the primary first.
 func (v View) dataReplicas() []*ag.Replica {
-	var out []*ag.Replica
+	var replicas []*ag.Replica
 	for i := range v.Replicas {
-		switch r := &v.Replicas[i]; {
-		case r.Name == v.Primary:
-			out = append([]*ag.Replica{r}, out...)
-		case r.Mode != ag.ModeConfigurationOnly:
-			out = append(out, r)
+		switch replica := &v.Replicas[i]; {
+		case replica.Name == v.Primary:
+			replicas = append([]*ag.Replica{replica}, replicas...)
+		case replica.Mode != ag.ModeConfigurationOnly:
+			replicas = append(replicas, replica)
 		}
 	}
 
-	return out
+	return replicas
 }
 
 // facts are the inputs of the conditions and of a request's progress.
@@ -58,46 +59,67 @@ type facts struct {
 	now    time.Time
 }
 
-// summaryOf returns what a replica's instance manager reports under the policy in force, or nil. Only the primary
-// speaks for the group's databases.
-func (f facts) summaryOf(r *ag.Replica) *backup.Summary {
-	s := r.Manager.Archive
-	switch {
-	case r.Manager.Reach != ag.ReachOK || s == nil || isManaged(f.Policy) != (s.Mode == backup.ModeManaged):
-		return nil
-	case isManaged(f.Policy) && (s.Archive != f.Policy.Archive || (s.Store != "" && s.Store != f.Policy.Store.Host())):
+// summaryOf returns the backup summary of a replica's instance manager, or nil if it has none for the current policy.
+// Only the primary reports on the group's databases, so these are removed from the summary of any other replica.
+func (f facts) summaryOf(replica *ag.Replica) *backup.Summary {
+	summary := replica.Manager.Archive
+	if replica.Manager.Reach != ag.ReachOK || summary == nil || !f.matchesPolicy(summary) {
 		return nil
 	}
 
 	primary := f.respondingPrimary()
-	if primary == nil || primary.Name == r.Name {
-		return s
+	if primary == nil || primary.Name == replica.Name {
+		return summary
 	}
 
-	return s.OutsideGroup(r.Local.Role == ag.RolePrimary, func(database string) bool {
-		return slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool {
-			return d.Grouped && d.Name == database
+	isInGroup := func(name string) bool {
+		return slices.ContainsFunc(primary.Local.UserDatabases, func(database ag.UserDatabase) bool {
+			return database.Grouped && database.Name == name
 		})
-	})
+	}
+
+	return summary.OutsideGroup(replica.Local.Role == ag.RolePrimary, isInGroup)
+}
+
+// matchesPolicy reports whether a summary was written under the current policy, and not under an earlier one.
+func (f facts) matchesPolicy(summary *backup.Summary) bool {
+	if !isManaged(f.Policy) {
+		return summary.Mode != backup.ModeManaged
+	}
+
+	if summary.Mode != backup.ModeManaged || summary.Archive != f.Policy.Archive {
+		return false
+	}
+
+	return summary.Store == "" || summary.Store == f.Policy.Store.Host()
 }
 
 // Observe returns the state of the backups for the status, and advances a backup request. It waits for nothing. current
 // is the resource as this pass has read it, which is newer than the scope's if that is from an earlier pass.
-func (k *Reconciler) Observe(ctx context.Context, sc *scope.Scope, current desired.Server, v View) scope.BackupReport {
+func (k *Reconciler) Observe(
+	ctx context.Context,
+	sc *scope.Scope,
+	current desired.Server,
+	view View,
+) scope.BackupReport {
 	if sc.Backup == nil {
 		return scope.BackupReport{Status: current.Status().Backup}
 	}
 
-	f := facts{Backup: *sc.Backup, View: v, server: current, paused: sc.Paused, now: k.Clock.Now()}
-	for _, r := range v.dataReplicas() {
-		if s := f.summaryOf(r); s != nil && s.NeedsNewArchive && isManaged(f.Policy) && !sc.Paused {
-			k.withState(current, func(x *serverState) { x.contestedArchive = s.Archive })
+	observed := facts{Backup: *sc.Backup, View: view, server: current, paused: sc.Paused, now: k.Clock.Now()}
+
+	// If another cluster writes to the archive, the next pass starts a new one.
+	mayStartArchive := isManaged(observed.Policy) && !sc.Paused
+	for _, replica := range view.dataReplicas() {
+		if summary := observed.summaryOf(replica); summary != nil && summary.NeedsNewArchive && mayStartArchive {
+			k.withState(current, func(state *serverState) { state.contestedArchive = summary.Archive })
 			sc.Requeue(scope.AfterWrite)
 		}
 	}
 
-	report := f.healthReport()
-	report.Answer = k.advanceRequest(ctx, sc, f)
+	report := observed.healthReport()
+
+	report.Answer = k.advanceRequest(ctx, sc, observed)
 	if report.Answer != nil && report.Answer.Result == v1alpha1.RequestRunning {
 		sc.Requeue(taskPollInterval)
 	}

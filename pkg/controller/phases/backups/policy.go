@@ -8,23 +8,24 @@ import (
 )
 
 // checkPolicy returns the faults of a managed policy that admission cannot find.
-func checkPolicy(p *backup.Policy, restoreTest string) []error {
+func checkPolicy(policy *backup.Policy, restoreTestSchedule string) []error {
 	var faults []error
-	for _, s := range []struct{ field, text string }{
-		{field: "fullSchedule", text: p.Full},
-		{field: "differentialSchedule", text: p.Differential},
-		{field: "restoreTest.schedule", text: restoreTest},
-	} {
-		if _, err := cron.Parse(s.text); err != nil {
-			faults = append(faults, specErrorf("spec.backup.%s: %v", s.field, err))
+	schedules := []struct{ field, text string }{
+		{field: "fullSchedule", text: policy.Full},
+		{field: "differentialSchedule", text: policy.Differential},
+		{field: "restoreTest.schedule", text: restoreTestSchedule},
+	}
+	for _, schedule := range schedules {
+		if _, err := cron.Parse(schedule.text); err != nil {
+			faults = append(faults, specErrorf("spec.backup.%s: %v", schedule.field, err))
 		}
 	}
 
-	if _, err := cron.Zone(p.Zone); err != nil {
+	if _, err := cron.Zone(policy.Zone); err != nil {
 		faults = append(faults, specErrorf("spec.timezone is the time zone of the backup schedules: %v", err))
 	}
 
-	if _, err := age.ParseX25519Recipient(p.Recipient); p.Recipient != "" && err != nil {
+	if _, err := age.ParseX25519Recipient(policy.Recipient); policy.Recipient != "" && err != nil {
 		faults = append(faults, SpecError(
 			"spec.backup.recoveryPublicKey is not a valid public key; copy it again from the output of age-keygen -y",
 		))

@@ -53,13 +53,13 @@ type taskCall struct {
 
 // recordAnswer records an answer.
 func (p *progress) recordAnswer(key taskKey, answer ag.TaskAnswer, now time.Time) {
-	x := p.tasks[key]
-	if x.answer.State != answer.State {
-		x.since = now
+	task := p.tasks[key]
+	if task.answer.State != answer.State {
+		task.since = now
 	}
 
-	x.answer = answer
-	p.tasks[key] = x
+	task.answer = answer
+	p.tasks[key] = task
 }
 
 // nextStep returns the request's state for the status, and the tasks to send next.
@@ -76,42 +76,59 @@ func (p *progress) nextStep(f facts) (v1alpha1.LastRequestStatus, []taskCall) {
 		return p.finishRequest(f, v1alpha1.RequestRefused, reason, why), nil
 	}
 
-	if why := cmp.Or(f.whatRequestAwaits(), p.awaitedManager(f)); why != "" {
-		return p.newStatus(v1alpha1.RequestRunning, "waiting "+why), nil
+	obstacle := f.whatRequestAwaits()
+	awaitedManager := p.awaitedManager(f) // called in any case, because it records the managers that respond
+	if awaited := cmp.Or(obstacle, awaitedManager); awaited != "" {
+		return p.newStatus(v1alpha1.RequestRunning, "waiting "+awaited), nil
 	}
 
-	var calls []taskCall
-	var steps, failures []string
+	return p.followTasks(f)
+}
 
+// followTasks derives the request's state from the latest answers to its tasks, and returns the tasks that must be sent
+// again. Sending a task starts it, or asks for its state if it has started.
+func (p *progress) followTasks(f facts) (v1alpha1.LastRequestStatus, []taskCall) {
 	replicas := f.responsibleReplicas(p.request.Target)
+
 	named := p.namedTask()
 	if named != nil {
 		replicas = replicas[:1] // one instance manager writes the name, when it has all backups
 	}
 
-	for _, r := range replicas {
-		c := p.callFor(f, r)
-		x := p.tasks[c.key]
-		switch age := f.now.Sub(x.since); {
-		case x.answer.State == ag.TaskDone:
-		case x.answer.State == ag.TaskFailed && x.answer.Error != nil && x.answer.Error.Kind == ag.ErrGuard:
-			return p.finishRequest(f, v1alpha1.RequestRefused, v1alpha1.ReasonBackupFailed, failureCause(x.answer)), nil
-		case x.answer.State == ag.TaskFailed && (age < failureGracePeriod || r.Pod.Terminating):
-			steps = append(steps, r.Name+": "+failureCause(x.answer))
-		case x.answer.State == ag.TaskFailed, x.answer.State == ag.TaskRefused && age >= refusalTimeout:
-			failures = append(failures, r.Name+": "+failureCause(x.answer))
+	var calls []taskCall
+	var inProgress, failures []string
+
+	for _, replica := range replicas {
+		call := p.callFor(f, replica)
+		task := p.tasks[call.key]
+		answer := task.answer
+		age := f.now.Sub(task.since)
+		failed := answer.State == ag.TaskFailed
+
+		switch {
+		case answer.State == ag.TaskDone:
+			continue
+		case failed && answer.Error != nil && answer.Error.Kind == ag.ErrGuard:
+			return p.finishRequest(f, v1alpha1.RequestRefused, v1alpha1.ReasonBackupFailed, failureCause(answer)), nil
+		case failed && (age < failureGracePeriod || replica.Pod.Terminating): // a role change may be the cause
+			inProgress = append(inProgress, replica.Name+": "+failureCause(answer))
+		case failed, answer.State == ag.TaskRefused && age >= refusalTimeout:
+			failures = append(failures, replica.Name+": "+failureCause(answer))
 		default:
-			calls, steps = append(calls, c), append(steps, r.Name+": "+stepText(x.answer))
+			calls = append(calls, call)
+			inProgress = append(inProgress, replica.Name+": "+stepText(answer))
 		}
 	}
 
 	switch {
-	case len(steps) > 0:
-		return p.newStatus(v1alpha1.RequestRunning, strings.Join(slices.Concat(steps, failures), "; ")), calls
+	case len(inProgress) > 0:
+		return p.newStatus(v1alpha1.RequestRunning, strings.Join(slices.Concat(inProgress, failures), "; ")), calls
 	case len(failures) > 0:
-		return p.finishRequest(f, v1alpha1.RequestFailed, v1alpha1.ReasonBackupFailed, strings.Join(failures, "; ")), nil
+		message := strings.Join(failures, "; ")
+		return p.finishRequest(f, v1alpha1.RequestFailed, v1alpha1.ReasonBackupFailed, message), nil
 	case named != nil:
-		return p.finishRequest(f, v1alpha1.RequestDone, "", namedBackupDoneText(named, p.request.Target, replicas[0].Name)), nil
+		message := namedBackupDoneText(named, p.request.Target, replicas[0].Name)
+		return p.finishRequest(f, v1alpha1.RequestDone, "", message), nil
 	}
 
 	return p.finishRequest(f, v1alpha1.RequestDone, "", f.doneText(p.request.Target)), nil
@@ -127,16 +144,18 @@ func (p *progress) newStatus(result, message string) v1alpha1.LastRequestStatus 
 	}
 }
 
+// finishRequest returns the request's final status, and stores it for all later passes.
 func (p *progress) finishRequest(f facts, result, reason, message string) v1alpha1.LastRequestStatus {
-	a := p.newStatus(result, message)
-	a.Reason, a.CompletedAt = reason, new(metav1.NewTime(f.now.Truncate(time.Second)))
-	p.result = &a
+	final := p.newStatus(result, message)
+	final.Reason = reason
+	final.CompletedAt = new(metav1.NewTime(f.now.Truncate(time.Second)))
+	p.result = &final
 
-	return a
+	return final
 }
 
-// callFor returns the task for a replica. The primary's has the epoch in its ID, so that an answer from another role or
-// grant is never taken for it.
+// callFor returns the task for a replica. The ID of the primary's task contains the epoch, so that an answer from
+// before a role change is never mistaken for the current one.
 func (p *progress) callFor(f facts, r *ag.Replica) taskCall {
 	id := "backup/" + p.request.ID
 	if r.Name == f.Primary {
@@ -166,8 +185,8 @@ func (f facts) whyRefused() (reason, why string) {
 		return v1alpha1.ReasonBackupsNotManaged, f.Rejected
 	}
 
-	for _, r := range f.dataReplicas() {
-		if message, remedy := f.describeOldManager(r); message != "" {
+	for _, replica := range f.dataReplicas() {
+		if message, remedy := f.describeOldManager(replica); message != "" {
 			return v1alpha1.ReasonManagerTooOld, withRemedy(message, remedy)
 		}
 	}
@@ -177,7 +196,7 @@ func (f facts) whyRefused() (reason, why string) {
 
 // whatRequestAwaits says what the request is waiting for, or returns "".
 func (f facts) whatRequestAwaits() string {
-	p := f.respondingPrimary()
+	primary := f.respondingPrimary()
 	switch {
 	case f.paused:
 		return "until " + f.server.Name + " is resumed"
@@ -185,40 +204,50 @@ func (f facts) whatRequestAwaits() string {
 		return "for the backup policy to apply"
 	case f.Primary == "" || f.Moving:
 		return "for a primary"
-	case p == nil:
+	case primary == nil:
 		return "for " + f.Primary + " to respond"
-	case f.summaryOf(p) == nil:
+	case f.summaryOf(primary) == nil:
 		return "for " + f.Primary + " to get the backup policy"
 	}
 
 	return ""
 }
 
-// responsibleReplicas returns the replicas that back up the database, or any database if it is "". If none has
-// it, the primary says so.
+// responsibleReplicas returns the replicas that back up the database, or any database if the name is "". A secondary is
+// responsible only for its databases outside the group. If no replica has the database, the result is the primary,
+// whose task then reports that.
 func (f facts) responsibleReplicas(database string) []*ag.Replica {
-	p := f.respondingPrimary()
-
-	has := func(r *ag.Replica) bool {
-		return slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Name == database })
+	primary := f.respondingPrimary()
+	hasDatabase := func(replica *ag.Replica) bool {
+		return slices.ContainsFunc(replica.Local.UserDatabases, func(d ag.UserDatabase) bool {
+			return d.Name == database
+		})
 	}
-	var others []*ag.Replica
-	for _, r := range f.dataReplicas() {
-		if s := f.summaryOf(r); r != p && s != nil && s.Databases > 0 && (database == "" || has(r)) {
-			others = append(others, r)
+
+	var secondaries []*ag.Replica
+
+	for _, replica := range f.dataReplicas() {
+		summary := f.summaryOf(replica)
+		if replica == primary || summary == nil || summary.Databases <= 0 {
+			continue
+		}
+
+		if database == "" || hasDatabase(replica) {
+			secondaries = append(secondaries, replica)
 		}
 	}
 
 	switch {
 	case database == "":
-		return append([]*ag.Replica{p}, others...)
-	case has(p) || len(others) == 0:
-		return []*ag.Replica{p}
+		return append([]*ag.Replica{primary}, secondaries...)
+	case hasDatabase(primary) || len(secondaries) == 0:
+		return []*ag.Replica{primary}
 	}
 
-	return others
+	return secondaries
 }
 
+// doneText returns the message for a finished backup of one database, or of all if the name is "".
 func (f facts) doneText(database string) string {
 	text := f.Policy.Store.Host() + " has a copy-only full backup of " + cmp.Or(database, "every database")
 	if database != "" {
@@ -226,9 +255,9 @@ func (f facts) doneText(database string) string {
 	}
 
 	text += " that is online and not excluded"
-	if unchecked := slices.DeleteFunc(f.sumSummaries().unchecked, func(name string) bool {
-		return name == f.Primary
-	}); len(unchecked) > 0 {
+
+	unchecked := slices.DeleteFunc(f.sumSummaries().unchecked, func(name string) bool { return name == f.Primary })
+	if len(unchecked) > 0 {
 		text += ", except any outside the group on " + strings.Join(unchecked, ", ") + ", from which there is no report"
 	}
 
@@ -236,21 +265,21 @@ func (f facts) doneText(database string) string {
 }
 
 // stepText describes a running task. Percentages are rounded, because each change is a write of the status.
-func stepText(a ag.TaskAnswer) string {
+func stepText(answer ag.TaskAnswer) string {
 	switch {
-	case a.State == ag.TaskRefused:
-		return "not started yet: " + failureCause(a)
-	case a.Percent >= 10:
-		return fmt.Sprintf("%s (%d%%)", a.Step, a.Percent/10*10)
+	case answer.State == ag.TaskRefused:
+		return "not started yet: " + failureCause(answer)
+	case answer.Percent >= 10:
+		return fmt.Sprintf("%s (%d%%)", answer.Step, answer.Percent/10*10)
 	}
 
-	return cmp.Or(a.Step, ag.StepBeginning)
+	return cmp.Or(answer.Step, ag.StepBeginning)
 }
 
-func failureCause(a ag.TaskAnswer) string {
-	if a.Error == nil {
+func failureCause(answer ag.TaskAnswer) string {
+	if answer.Error == nil {
 		return "the cause is unknown"
 	}
 
-	return a.Error.Message
+	return answer.Error.Message
 }

@@ -19,21 +19,23 @@ import (
 )
 
 // ensureRecoveryKey returns the public half of the key in the Secret <name>-recovery, and whether a user has saved the
-// private half. It creates that Secret if there is none, and never changes one that exists. before is the public key
-// that the instance managers have, or "".
+// private half. It creates that Secret if there is none, and never changes one that exists. deliveredKey is the public
+// key that the instance managers have, or "".
 func (k *Reconciler) ensureRecoveryKey(
 	ctx context.Context,
 	sc *scope.Scope,
-	before string,
+	deliveredKey string,
 ) (public string, saved bool, err error) {
 	var secret corev1.Secret
 	name := v1alpha1.RecoverySecretName(sc.Server.Name)
 	switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &secret); {
 	case err == nil:
 		public, err = publicKeyOf(&secret)
-		_, private := secret.Data[v1alpha1.RecoveryKeyPrivate]
+		// A user who has removed the private half keeps it elsewhere.
+		_, hasPrivate := secret.Data[v1alpha1.RecoveryKeyPrivate]
+		saved = !hasPrivate || secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] == "true"
 
-		return public, !private || secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] == "true", err
+		return public, saved, err
 	case !apierrors.IsNotFound(err):
 		return "", false, fmt.Errorf("cannot read Secret %s: %w", name, err)
 	}
@@ -49,16 +51,18 @@ func (k *Reconciler) ensureRecoveryKey(
 	}
 
 	public = key.Recipient().String()
-	if err := k.Create(
-		ctx, sc.Server.RecoverySecret(key.String(), public), client.FieldOwner(kube.FieldManager),
-	); err != nil {
+
+	newSecret := sc.Server.RecoverySecret(key.String(), public)
+	if err := k.Create(ctx, newSecret, client.FieldOwner(kube.FieldManager)); err != nil {
 		return "", false, fmt.Errorf("cannot create Secret %s: %w", name, err)
 	}
 
-	save := advice.For(sc.Server.Namespace, sc.Server.Name).RecoveryKey()
-	if before == "" && len(history{}.withClaims(claims).ownRecords) == 0 {
+	saveCommand := advice.For(sc.Server.Namespace, sc.Server.Name).RecoveryKey()
+
+	isFirstKey := deliveredKey == "" && len(history{}.withClaims(claims).ownRecords) == 0
+	if isFirstKey {
 		k.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventRecoveryKeyCreated, "Create",
-			"created the recovery key in Secret %s. Save it outside the cluster: %s", name, save)
+			"created the recovery key in Secret %s. Save it outside the cluster: %s", name, saveCommand)
 
 		return public, false, nil
 	}
@@ -67,7 +71,7 @@ func (k *Reconciler) ensureRecoveryKey(
 		"Secret %s did not exist, so a new recovery key was created. Keep your copy of the previous key %s: "+
 			"earlier backups need it for "+
 			"passwords, jobs and certificates, and so for databases with TDE. Save the new key too: %s",
-		name, strings.TrimSpace(before+" safe"), save)
+		name, strings.TrimSpace(deliveredKey+" safe"), saveCommand)
 
 	return public, false, nil
 }

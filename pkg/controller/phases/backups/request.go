@@ -16,69 +16,73 @@ import (
 // taskPollInterval is the time between two questions about a running task.
 const taskPollInterval = 2 * time.Second
 
-// advanceRequest returns the state of the backup request in the annotation, or nil if there is none to answer.
-// It sends the tasks in the background and uses their answers in the next pass, so that an instance
-// manager that hangs delays no failover (B4).
+// advanceRequest returns the state of the backup request in the annotation, or nil if there is none to report. It sends
+// the tasks in the background and uses their answers in the next pass, because backups must never delay a failover,
+// not even if an instance manager hangs (B4).
 func (k *Reconciler) advanceRequest(ctx context.Context, sc *scope.Scope, f facts) *v1alpha1.LastRequestStatus {
 	last := f.server.Status().LastRequest
 
-	q := server.Unanswered(server.Request(f.server.Object()), last)
-	if q == nil || !q.Kind.OfBackups() {
+	request := server.Unanswered(server.Request(f.server.Object()), last)
+	if request == nil || !request.Kind.OfBackups() {
 		return nil
 	}
 
-	if last != nil &&
+	failoverIsRunning := last != nil &&
 		last.Result == v1alpha1.RequestRunning &&
-		last.Kind == string(v1alpha1.RequestFailover) &&
-		f.Moving {
+		last.Kind == string(v1alpha1.RequestFailover)
+	if failoverIsRunning && f.Moving {
 		return nil // the engine still needs status.lastRequest
 	}
 
 	if sc.Resource.GetGeneration() != f.server.Meta().Generation {
-		f.Rejected = "" // that was found in an earlier spec
+		f.Rejected = "" // that fault was found in an earlier spec
 	}
 
-	var answer v1alpha1.LastRequestStatus
-	k.withState(f.server, func(x *serverState) {
-		if x.request == nil || x.request.request.ID != q.ID {
-			x.request = &progress{request: *q, tasks: map[taskKey]taskState{}}
+	var result v1alpha1.LastRequestStatus
+	k.withState(f.server, func(state *serverState) {
+		if state.request == nil || state.request.request.ID != request.ID {
+			state.request = &progress{request: *request, tasks: map[taskKey]taskState{}}
 		}
 
-		var calls []taskCall
+		current := state.request
 
-		p := x.request
-		answer, calls = p.nextStep(f)
-		if len(calls) > 0 && !p.sending && !leader.InDoubt(ctx) {
-			p.sending = true
-			k.senders.Go(func() {
-				k.sendTasks(context.WithoutCancel(ctx), ag.Key{Namespace: f.server.Namespace, Name: f.server.Name}, p, calls)
-			})
+		var calls []taskCall
+		result, calls = current.nextStep(f)
+
+		if len(calls) > 0 && !current.sending && !leader.InDoubt(ctx) {
+			current.sending = true
+			key := ag.Key{Namespace: f.server.Namespace, Name: f.server.Name}
+			k.senders.Go(func() { k.sendTasks(context.WithoutCancel(ctx), key, current, calls) })
 		}
 	})
 
-	return &answer
+	return &result
 }
 
 // sendTasks sends the tasks and records the answers. A task without an answer is sent again in the next pass.
-func (k *Reconciler) sendTasks(ctx context.Context, key ag.Key, p *progress, calls []taskCall) {
-	var all sync.WaitGroup
-	for _, c := range calls {
-		all.Go(func() {
-			answer, err := tasks.Ask(ctx, k.Tasks, tasks.Target{Key: key, Replica: c.key.replica, Pod: c.pod}, c.task)
+func (k *Reconciler) sendTasks(ctx context.Context, key ag.Key, request *progress, calls []taskCall) {
+	var calling sync.WaitGroup
+	for _, call := range calls {
+		calling.Go(func() {
+			answer, err := tasks.Ask(ctx, k.Tasks, tasks.Target{
+				Key:     key,
+				Replica: call.key.replica,
+				Pod:     call.pod,
+			}, call.task)
 			if err != nil {
 				answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "waiting for the instance manager to respond"}
 			}
 
 			k.mu.Lock()
 			defer k.mu.Unlock()
-			p.recordAnswer(c.key, answer, k.Clock.Now())
+			request.recordAnswer(call.key, answer, k.Clock.Now())
 		})
 	}
 
-	all.Wait()
+	calling.Wait()
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	p.sending = false
+	request.sending = false
 }
 
 // Wait returns when no task is being sent.

@@ -30,7 +30,7 @@ func ResolveStore(
 	namespace, field string,
 	spec *v1alpha1.StoreSpec,
 ) (backup.Credentials, error) {
-	c, err := resolveStore(ctx, live, namespace, spec)
+	credentials, err := resolveStore(ctx, live, namespace, spec)
 	var fault *store.Error
 	switch {
 	case errors.As(err, &fault):
@@ -39,18 +39,19 @@ func ResolveStore(
 		return backup.Credentials{}, fmt.Errorf("%s: %w", field, err)
 	}
 
-	return c, nil
+	return credentials, nil
 }
 
+// resolveStore is ResolveStore without the name of the field in its errors.
 func resolveStore(
 	ctx context.Context,
 	live client.Reader,
 	namespace string,
 	spec *v1alpha1.StoreSpec,
 ) (backup.Credentials, error) {
-	c := backup.Credentials{For: spec.Location()}
-	if err := checkLocation(c.For); err != nil {
-		return c, err
+	credentials := backup.Credentials{For: spec.Location()}
+	if err := checkLocation(credentials.For); err != nil {
+		return credentials, err
 	}
 
 	keys, ca := spec.References()
@@ -58,28 +59,30 @@ func resolveStore(
 	if keys != nil {
 		var secret corev1.Secret
 		if err := readReferencedObject(ctx, live, namespace, "Secret", keys.Name, &secret); err != nil {
-			return c, err
+			return credentials, err
 		}
 
-		if c, err = store.CredentialsFromSecret(c.For, "Secret "+keys.Name, secret.Data); err != nil {
-			return c, err
+		if credentials, err = store.CredentialsFromSecret(
+			credentials.For, "Secret "+keys.Name, secret.Data,
+		); err != nil {
+			return credentials, err
 		}
 	}
 
 	if ca != nil {
-		c.CA, err = readCA(ctx, live, namespace, *ca)
+		credentials.CA, err = readCA(ctx, live, namespace, *ca)
 	}
 
-	return c, err
+	return credentials, err
 }
 
-func checkLocation(l backup.Location) error {
+func checkLocation(location backup.Location) error {
 	var err error
 	switch {
-	case l.S3 != nil:
-		_, err = store.CleanPrefix(l.S3.Prefix)
-	case l.Azure != nil:
-		_, err = store.CleanPrefix(l.Azure.Prefix)
+	case location.S3 != nil:
+		_, err = store.CleanPrefix(location.S3.Prefix)
+	case location.Azure != nil:
+		_, err = store.CleanPrefix(location.Azure.Prefix)
 	default:
 		err = SpecError("it must have one of s3 and azure")
 	}
@@ -87,19 +90,20 @@ func checkLocation(l backup.Location) error {
 	return err
 }
 
+// readCA returns the certificates of the store's authority from a user's ConfigMap.
 func readCA(
 	ctx context.Context,
 	live client.Reader,
 	namespace string,
 	ref v1alpha1.ConfigMapKeyReference,
 ) (string, error) {
-	var m corev1.ConfigMap
-	if err := readReferencedObject(ctx, live, namespace, "ConfigMap", ref.Name, &m); err != nil {
+	var configMap corev1.ConfigMap
+	if err := readReferencedObject(ctx, live, namespace, "ConfigMap", ref.Name, &configMap); err != nil {
 		return "", err
 	}
 
-	pem, ok := m.Data[ref.Key]
-	if binary, has := m.BinaryData[ref.Key]; has {
+	pem, ok := configMap.Data[ref.Key]
+	if binary, has := configMap.BinaryData[ref.Key]; has {
 		pem = string(binary)
 		ok = true
 	}
@@ -112,7 +116,13 @@ func readCA(
 	return store.ReadCA("key "+ref.Key+" of ConfigMap "+ref.Name, pem)
 }
 
-func readReferencedObject(ctx context.Context, live client.Reader, namespace, kind, name string, obj client.Object) error {
+// readReferencedObject reads an object that the spec names into obj. A missing object is a [SpecError].
+func readReferencedObject(
+	ctx context.Context,
+	live client.Reader,
+	namespace, kind, name string,
+	obj client.Object,
+) error {
 	err := live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, obj)
 	switch {
 	case apierrors.IsNotFound(err):
