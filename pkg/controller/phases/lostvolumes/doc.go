@@ -2,6 +2,6 @@
 // (docs/adr/0049-lost-volumes.md).
 //
 // Find runs before PVCs and pods are created. Replace runs after it, with the engine's report, and deletes at most one
-// pod or the PVCs of one replica. Whether a copy may be given up is decided in package agops, which also takes the
+// pod or the PVCs of one replica. Whether a copy may be abandoned is decided in package agops, which also takes the
 // replica out of the commit rule and joins it again.
 package lostvolumes

@@ -43,9 +43,10 @@ type volume struct {
 type replica struct {
 	name    string
 	witness bool
-	// databaseVolumes holds the data volume and then the log volume, if there is one. scratch holds the others.
+	// databaseVolumes holds the data volume and then the log volume, if there is one. Together they are the replica's
+	// copy of the databases. scratchVolumes holds the volumes for tempdb and for backups.
 	databaseVolumes, scratchVolumes []volume
-	// pod is nil unless a pod has a node.
+	// pod is nil unless the replica has a pod that is scheduled to a node.
 	pod *corev1.Pod
 }
 
@@ -57,146 +58,167 @@ func (k *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
 
 	var replicas []replica
 	for _, name := range sc.Server.Replicas {
-		r, err := k.readReplica(ctx, sc, name)
+		current, err := k.readReplica(ctx, sc, name)
 		if err != nil {
 			return err
 		}
 
-		replicas = append(replicas, r)
+		replicas = append(replicas, current)
 	}
 
-	copyLeft := slices.ContainsFunc(replicas, replica.mayHaveCopy)
-	for _, r := range replicas {
-		lost := r.findLoss(k.Clock.Now())
-		k.annotateLoss(ctx, sc, r.databaseVolumes[0].claim, lost)
+	anyCopyLeft := slices.ContainsFunc(replicas, replica.mayHaveCopy)
+	for _, current := range replicas {
+		lost := current.findLoss(k.Clock.Now())
+		k.annotateLoss(ctx, sc, current.databaseVolumes[0].claim, lost)
 
 		switch {
-		case r.isBeingCreated(), lost != nil && k.startsEmpty(sc, r, lost, copyLeft):
-			sc.StartsEmpty = append(sc.StartsEmpty, r.name)
+		case current.isBeingCreated(), lost != nil && k.startsEmpty(sc, current, lost, anyCopyLeft):
+			sc.StartsEmpty = append(sc.StartsEmpty, current.name)
 		case lost != nil:
-			sc.Lost[r.name] = lost
+			sc.Lost[current.name] = lost
 			sc.Requeue(scope.InputRecheck)
 		}
 
-		k.replaceScratch(ctx, sc, r)
+		k.replaceScratch(ctx, sc, current)
 	}
 
 	return nil
 }
 
-// startsEmpty reports whether a replica that has lost its copy gets empty volumes now. If not, it may
-// record the cause in lost.
-func (k *Reconciler) startsEmpty(sc *scope.Scope, r replica, lost *scope.LostVolume, copyLeft bool) bool {
-	was := replicaStatus(sc, r.name)
-	switch {
-	case sc.Server.Instance != nil:
+// startsEmpty reports whether a replica that has lost its copy gets empty volumes now, and records an event if so. If
+// not, it may record the cause in lost. anyCopyLeft says whether there is a replica to seed from.
+func (k *Reconciler) startsEmpty(sc *scope.Scope, affected replica, lost *scope.LostVolume, anyCopyLeft bool) bool {
+	if sc.Server.Instance != nil {
 		reportInstanceLoss(sc, lost)
 		return false
-	case !r.isCleared() || (!copyLeft && !r.witness):
+	}
+
+	canBeRebuilt := anyCopyLeft || affected.witness // a witness has no databases to seed
+	if !affected.isCleared() || !canBeRebuilt {
 		return false
-	case was.Connected:
+	}
+
+	status := replicaStatus(sc, affected.name)
+	if status.Connected {
 		lost.Next = "It gets a new volume when its previous server has stopped: the primary is still connected to it"
 		return false
 	}
 
-	// The status has neither a volume nor a message of a replica that was just added.
-	if !sc.Paused && !sc.Fatal && (was.Volume != nil || was.Message != "") {
+	// A replica that was just added has lost nothing. The status has neither a volume nor a message for it.
+	isNewReplica := status.Volume == nil && status.Message == ""
+	if !sc.Paused && !sc.Fatal && !isNewReplica {
 		k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Create",
-			"%s has lost its volume, and gets an empty one that is seeded from the primary", r.name)
+			"%s has lost its volume, and gets an empty one that is seeded from the primary", affected.name)
 	}
 
 	return true
 }
 
+// readReplica reads a replica's pod and PVCs, and determines for each volume whether it is lost.
 func (k *Reconciler) readReplica(ctx context.Context, sc *scope.Scope, name string) (replica, error) {
-	r := replica{name: name}
-	if g := sc.Server.Group; g != nil {
-		i := slices.Index(g.ReplicaNames(), name)
-		r.witness = i >= 0 && g.Replicas()[i].AvailabilityMode == v1alpha1.ConfigurationOnly
+	result := replica{name: name}
+	if group := sc.Server.Group; group != nil {
+		i := slices.Index(group.ReplicaNames(), name)
+		result.witness = i >= 0 && group.Replicas()[i].AvailabilityMode == v1alpha1.ConfigurationOnly
 	}
 
 	pod := &corev1.Pod{}
 	switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, pod); {
 	case client.IgnoreNotFound(err) != nil:
-		return r, fmt.Errorf("read pod %s: %w", name, err)
+		return result, fmt.Errorf("read pod %s: %w", name, err)
 	case err == nil && pod.Spec.NodeName != "" && metav1.IsControlledBy(pod, sc.Resource):
-		r.pod = pod
+		result.pod = pod
 	}
 
-	placed := r.pod != nil && k.nodeExists(ctx, r.pod.Spec.NodeName)
+	// If the pod's node exists, no volume can be local to a node that is gone.
+	podNodeExists := result.pod != nil && k.nodeExists(ctx, result.pod.Spec.NodeName)
+
 	for _, want := range sc.Server.Volumes(name) {
-		v := volume{kind: want.Kind, name: want.Kind.ClaimName(name), claim: &corev1.PersistentVolumeClaim{}}
-		switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: v.name}, v.claim); {
+		found := volume{kind: want.Kind, name: want.Kind.ClaimName(name), claim: &corev1.PersistentVolumeClaim{}}
+		switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: found.name}, found.claim); {
 		case apierrors.IsNotFound(err):
-			v.claim = nil
+			found.claim = nil
 		case err != nil:
-			return r, fmt.Errorf("read PVC %s: %w", v.name, err)
+			return result, fmt.Errorf("read PVC %s: %w", found.name, err)
 		}
 
-		v.loss = kubestore.ClaimLoss(v.claim)
-		if v.loss == ag.VolumePresent && !placed {
-			v.node = k.findGoneNode(ctx, v.claim)
-			if v.node != "" {
-				v.loss = ag.VolumeNodeGone
+		found.loss = kubestore.ClaimLoss(found.claim)
+		if found.loss == ag.VolumePresent && !podNodeExists {
+			found.node = k.findGoneNode(ctx, found.claim)
+			if found.node != "" {
+				found.loss = ag.VolumeNodeGone
 			}
 		}
 
-		if v.kind == v1alpha1.VolumeData || v.kind == v1alpha1.VolumeLog {
-			r.databaseVolumes = append(r.databaseVolumes, v)
+		if found.kind == v1alpha1.VolumeData || found.kind == v1alpha1.VolumeLog {
+			result.databaseVolumes = append(result.databaseVolumes, found)
 		} else {
-			r.scratchVolumes = append(r.scratchVolumes, v)
+			result.scratchVolumes = append(result.scratchVolumes, found)
 		}
 	}
 
-	return r, nil
+	return result, nil
 }
 
-// findLoss returns what the replica has lost, or nil.
+// findLoss describes the first of the data and log volumes that is lost, with the PVCs of those two that still exist.
+// It returns nil if neither is lost.
 func (r replica) findLoss(now time.Time) *scope.LostVolume {
 	i := slices.IndexFunc(r.databaseVolumes, func(v volume) bool { return v.loss != ag.VolumePresent })
 	if i < 0 || r.isBeingCreated() {
 		return nil
 	}
 
-	l := &scope.LostVolume{LostVolume: r.databaseVolumes[i].describeLoss(r.databaseVolumes[0].claim, now), Pod: r.pod}
+	lost := &scope.LostVolume{
+		LostVolume: r.databaseVolumes[i].describeLoss(r.databaseVolumes[0].claim, now),
+		Pod:        r.pod,
+	}
 	for _, v := range r.databaseVolumes {
 		if v.claim != nil && v.claim.DeletionTimestamp == nil {
-			l.Remains = append(l.Remains, v.claim)
+			lost.Remains = append(lost.Remains, v.claim)
 		}
 	}
 
-	return l
+	return lost
 }
 
-// describeLoss describes the volume's loss. Its time continues that in the annotation of noted, which may be nil,
-// for the same cause.
-func (v volume) describeLoss(noted *corev1.PersistentVolumeClaim, now time.Time) v1alpha1.LostVolume {
-	l := v1alpha1.LostVolume{
+// describeLoss describes the volume's loss. If the PVC annotated, which may be nil, already records the same loss, the
+// result keeps the time of that record.
+func (v volume) describeLoss(annotated *corev1.PersistentVolumeClaim, now time.Time) v1alpha1.LostVolume {
+	loss := v1alpha1.LostVolume{
 		Claim: v.name,
 		Cause: string(v.loss),
 		Node:  v.node,
 		Since: metav1.NewTime(now.UTC().Truncate(time.Second)),
 	}
-	if noted != nil {
-		if was := v1alpha1.ParseLostVolume(noted.Annotations); was != nil &&
-			was.Claim == l.Claim &&
-			was.Cause == l.Cause &&
-			was.Node == l.Node {
-			l.Since = was.Since
-		}
+	if annotated == nil {
+		return loss
 	}
 
-	return l
+	recorded := v1alpha1.ParseLostVolume(annotated.Annotations)
+	if recorded == nil {
+		return loss
+	}
+
+	if recorded.Claim == loss.Claim && recorded.Cause == loss.Cause && recorded.Node == loss.Node {
+		loss.Since = recorded.Since
+	}
+
+	return loss
 }
 
-// isBeingCreated reports whether only the log PVC is missing beside a new data volume. No pod has used
-// that, so there was no log.
+// isBeingCreated reports whether only the log PVC is missing beside a new data volume. No pod has used that volume, so
+// there was no log to lose.
 func (r replica) isBeingCreated() bool {
 	data := r.databaseVolumes[0]
 
-	return len(r.databaseVolumes) > 1 && r.databaseVolumes[1].claim == nil && data.loss == ag.VolumePresent && r.pod == nil &&
-		data.claim.Annotations[v1alpha1.AnnotationLastPod] == "" &&
-		v1alpha1.ParseLostVolume(data.claim.Annotations) == nil
+	logClaimMissing := len(r.databaseVolumes) > 1 && r.databaseVolumes[1].claim == nil
+	if !logClaimMissing || data.loss != ag.VolumePresent || r.pod != nil {
+		return false
+	}
+
+	neverUsed := data.claim.Annotations[v1alpha1.AnnotationLastPod] == ""
+
+	return neverUsed && v1alpha1.ParseLostVolume(data.claim.Annotations) == nil
 }
 
 // isCleared reports whether nothing of the old copy is left: no PVC, and no pod that could still run on its volumes.
@@ -206,15 +228,17 @@ func (r replica) isCleared() bool {
 
 // mayHaveCopy reports whether other replicas could be seeded from this one, now or when its node is back.
 func (r replica) mayHaveCopy() bool {
-	gone := slices.ContainsFunc(r.databaseVolumes, func(v volume) bool {
+	lostForGood := slices.ContainsFunc(r.databaseVolumes, func(v volume) bool {
 		return v.loss != ag.VolumePresent && v.loss != ag.VolumeNodeGone
 	})
+	// A pod keeps its volumes until it stops, even if their PVCs are being deleted.
+	podRemains := r.pod != nil && r.pod.DeletionTimestamp == nil
 
-	return !r.witness && (!gone || (r.pod != nil && r.pod.DeletionTimestamp == nil))
+	return !r.witness && (!lostForGood || podRemains)
 }
 
-// annotateLoss keeps the annotation of a PVC equal to lost, which may be nil. The engine and the plugin read it, and it lets
-// the time of the loss survive a restart of the operator.
+// annotateLoss keeps the annotation of a PVC equal to lost, which may be nil. The engine and the plugin read it, and it
+// lets the time of the loss survive a restart of the operator.
 func (k *Reconciler) annotateLoss(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -238,10 +262,10 @@ func (k *Reconciler) annotateLoss(
 
 // replicaStatus returns what the group's status says of a replica.
 func replicaStatus(sc *scope.Scope, name string) v1alpha1.ReplicaStatus {
-	if g := sc.Server.Group; g != nil {
-		for _, r := range g.Status.ReplicaStatuses {
-			if r.Name == name {
-				return r
+	if group := sc.Server.Group; group != nil {
+		for _, status := range group.Status.ReplicaStatuses {
+			if status.Name == name {
+				return status
 			}
 		}
 	}

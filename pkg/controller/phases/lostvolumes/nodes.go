@@ -14,19 +14,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// nodeRef is a node that can use a local volume: the one whose label has this value or, without a label, the
-// one of this name.
+// nodeRef identifies a node that can use a local volume: the node whose label labelKey has this value or, if labelKey
+// is empty, the node of this name.
 type nodeRef struct{ labelKey, value string }
 
-// nodesOfLocalVolume returns the only nodes that can use a volume, or nil if it is not local. A volume of a zone is not local: a
-// zone without nodes gets new ones.
+// nodesOfLocalVolume returns the only nodes that can use a volume, or nil if it is not local. A volume of a zone is not
+// local: a zone without nodes gets new ones.
 func nodesOfLocalVolume(volume *corev1.PersistentVolume) []nodeRef {
 	affinity := volume.Spec.NodeAffinity
 	if affinity == nil || affinity.Required == nil {
 		return nil
 	}
 
-	var all []nodeRef
+	var nodes []nodeRef
 	for _, term := range affinity.Required.NodeSelectorTerms {
 		requirements := slices.Concat(term.MatchFields, term.MatchExpressions)
 
@@ -36,46 +36,51 @@ func nodesOfLocalVolume(volume *corev1.PersistentVolume) []nodeRef {
 		}
 
 		for _, value := range requirements[i].Values {
-			all = append(all, nodeRef{
+			// A requirement on the node's name gets an empty labelKey.
+			nodes = append(nodes, nodeRef{
 				labelKey: strings.TrimPrefix(requirements[i].Key, metav1.ObjectNameField),
 				value:    value,
 			})
 		}
 	}
 
-	return all
+	return nodes
 }
 
 // OnOneNode reports whether only one node can use a volume.
 func OnOneNode(volume *corev1.PersistentVolume) bool { return len(nodesOfLocalVolume(volume)) == 1 }
 
-// selectsSingleNodes recognizes the node's name, the label kubernetes.io/hostname, and the labels of CSI drivers for local
-// disks, such as topology.topolvm.io/node and openebs.io/nodename.
+// selectsSingleNodes reports whether a requirement lists individual nodes. It recognizes the node's name, the label
+// kubernetes.io/hostname, and the labels of CSI drivers for local disks, such as topology.topolvm.io/node and
+// openebs.io/nodename.
 func selectsSingleNodes(r corev1.NodeSelectorRequirement) bool {
 	keys := []string{metav1.ObjectNameField, "hostname", "node", "nodename", "nodeid"}
 	return r.Operator == corev1.NodeSelectorOpIn && slices.Contains(keys, strings.ToLower(path.Base(r.Key)))
 }
 
-// nodeExists reads only the cache. It is true in doubt.
+// nodeExists reports whether the cache has the node. It also returns true if the cache cannot be read.
 func (k *Reconciler) nodeExists(ctx context.Context, name string) bool {
 	return !apierrors.IsNotFound(k.Get(ctx, client.ObjectKey{Name: name}, &corev1.Node{}))
 }
 
-// findGoneNode returns the node to which a PVC's volume is local, if the API server no longer has that node. If that cannot
-// be read, the answer is the one that the PVC's annotation has.
+// findGoneNode returns the node to which a PVC's volume is local, if the API server no longer has that node, or "". If
+// that cannot be checked, it returns the last result, which the PVC's annotation has.
 func (k *Reconciler) findGoneNode(ctx context.Context, claim *corev1.PersistentVolumeClaim) string {
 	if claim.Status.Phase != corev1.ClaimBound {
 		return ""
 	}
 
 	node, err := k.readGoneNode(ctx, claim.Spec.VolumeName)
-	if was := v1alpha1.ParseLostVolume(claim.Annotations); err != nil && was != nil && was.Claim == claim.Name {
-		return was.Node
+	if err != nil {
+		if recorded := v1alpha1.ParseLostVolume(claim.Annotations); recorded != nil && recorded.Claim == claim.Name {
+			return recorded.Node
+		}
 	}
 
 	return node
 }
 
+// readGoneNode returns a node of the local volume of this name if all its nodes are gone, and otherwise "".
 func (k *Reconciler) readGoneNode(ctx context.Context, name string) (string, error) {
 	var volume corev1.PersistentVolume
 	if err := k.Live.Get(ctx, client.ObjectKey{Name: name}, &volume); err != nil {
@@ -83,30 +88,30 @@ func (k *Reconciler) readGoneNode(ctx context.Context, name string) (string, err
 	}
 
 	gone := ""
-	for _, h := range nodesOfLocalVolume(&volume) {
-		if exists, err := k.referencedNodeExists(ctx, h); exists || err != nil {
+	for _, ref := range nodesOfLocalVolume(&volume) {
+		if exists, err := k.referencedNodeExists(ctx, ref); exists || err != nil {
 			return "", err
 		}
 
-		gone = h.value
+		gone = ref.value
 	}
 
 	return gone, nil
 }
 
-func (k *Reconciler) referencedNodeExists(ctx context.Context, h nodeRef) (bool, error) {
-	if k.nodeExists(ctx, h.value) {
+func (k *Reconciler) referencedNodeExists(ctx context.Context, ref nodeRef) (bool, error) {
+	if k.nodeExists(ctx, ref.value) {
 		return true, nil
 	}
 
 	// The cache may be stale, and it has no labels.
-	if h.labelKey == "" {
-		err := k.Live.Get(ctx, client.ObjectKey{Name: h.value}, &corev1.Node{})
+	if ref.labelKey == "" {
+		err := k.Live.Get(ctx, client.ObjectKey{Name: ref.value}, &corev1.Node{})
 		return err == nil, client.IgnoreNotFound(err)
 	}
 
 	var nodes corev1.NodeList
-	err := k.Live.List(ctx, &nodes, client.MatchingLabels{h.labelKey: h.value})
+	err := k.Live.List(ctx, &nodes, client.MatchingLabels{ref.labelKey: ref.value})
 
 	return len(nodes.Items) > 0, err
 }

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// NodeGracePeriod is how long a node that is gone may take to register again before its volumes are given up.
+	// NodeGracePeriod is how long a node that is gone may take to register again before its volumes are abandoned.
 	NodeGracePeriod = 30 * time.Minute
 	// forbiddenRetryDelay is the pause after the API server has refused to delete a PVC.
 	forbiddenRetryDelay = time.Minute
@@ -41,37 +41,41 @@ const (
 // RemovePod deletes a pod and records why.
 type RemovePod func(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error
 
-// Replace records what each lost volume of a group waits for. With act, it takes at most one step, and
-// reports whether it did.
+// Replace records what each lost volume of a group waits for. If mayAct is true, it takes at most one step, and reports
+// whether it did.
 func (k *Reconciler) Replace(
 	ctx context.Context,
 	sc *scope.Scope,
 	report *agops.Report,
-	act bool,
+	mayAct bool,
 	removePod RemovePod,
 ) (acted bool, err error) {
-	g := sc.Server.Group
+	group := sc.Server.Group
 	for _, name := range slices.Backward(sc.Server.Replicas) {
 		lost := sc.Lost[name]
 		if lost == nil {
 			continue
 		}
 
-		next := planStep(g, name, lost, report.Writes().PrimaryUp(), report.VolumeHold(name), k.Clock.Now())
-		may := act && !acted && !sc.Paused && !sc.Fatal
+		next := planStep(group, name, lost, report.Writes().PrimaryUp(), report.VolumeHold(name), k.Clock.Now())
+		changesBlocked := sc.Paused || sc.Fatal
+		mayActNow := mayAct && !acted && !changesBlocked
+
 		switch {
 		case next == stepDeleteClaims && k.lacksRight(sc):
 			err = errNoRight
-		case next == stepDeleteClaims && may:
+		case next == stepDeleteClaims && mayActNow:
 			err = k.deleteClaims(ctx, sc, lost.Remains, name+" has lost its volume")
 			acted = err == nil
-		case next == stepDeletePod && may:
+		case next == stepDeletePod && mayActNow:
 			acted = true
 			err = removePod(ctx, sc, lost.Pod, "its volume is being deleted")
 		}
 
-		if errors.Is(err, errNoRight) {
-			lost.Blocked, lost.Next, err = true, "To rebuild the replica on a new volume: "+reinitCommand(g, name), nil
+		if errors.Is(err, errNoRight) { // a person must delete the PVCs
+			lost.Blocked = true
+			lost.Next = "To rebuild the replica on a new volume: " + reinitCommand(group, name)
+			err = nil
 		}
 
 		if err != nil {
@@ -82,9 +86,10 @@ func (k *Reconciler) Replace(
 	return acted, nil
 }
 
-// planStep returns the next step for a lost volume, and records in lost what it waits for otherwise.
+// planStep returns the next step for a lost volume, and records in lost what happens next and whether that needs a
+// person. hold is the engine's reason to keep what is left of the replica's copy, if it has one.
 func planStep(
-	g *v1alpha1.SQLServerAvailabilityGroup,
+	group *v1alpha1.SQLServerAvailabilityGroup,
 	name string,
 	lost *scope.LostVolume,
 	primaryUp bool,
@@ -92,17 +97,19 @@ func planStep(
 	now time.Time,
 ) step {
 	if hold.Why == "" {
-		hold = holdForOutsideDatabase(g, name)
+		hold = holdForOutsideDatabase(group, name)
 	}
 
-	claims := len(lost.Remains) > 0
-	pod := lost.Pod != nil && lost.Pod.DeletionTimestamp == nil
+	hasClaims := len(lost.Remains) > 0
+	hasPod := lost.Pod != nil && lost.Pod.DeletionTimestamp == nil
 	nodeGone := lost.Loss() == ag.VolumeNodeGone
 
-	due := lost.Since.Add(NodeGracePeriod)
-	lost.Blocked = (hold.Person && (claims || pod)) || nodeGone
+	rebuildAt := lost.Since.Add(NodeGracePeriod)
+	anythingLeft := hasClaims || hasPod
+
+	lost.Blocked = (hold.Person && anythingLeft) || nodeGone
 	switch {
-	case !claims && !pod:
+	case !anythingLeft:
 		if lost.Next == "" && primaryUp {
 			lost.Next = "It gets a new volume when its pod and its PVCs are gone"
 		}
@@ -112,28 +119,28 @@ func planStep(
 		lost.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
 			"The group loses its databases when that pod stops. "+
 			"Back them up now, and add a replica: %s",
-			hold.Why, advice.For(g.Namespace, g.Name).Scale(len(g.Replicas())+1))
-	case hold.Person && claims:
+			hold.Why, advice.For(group.Namespace, group.Name).Scale(len(group.Replicas())+1))
+	case hold.Person && hasClaims:
 		lost.Next = fmt.Sprintf("The operator keeps its PVCs, because %s. If you need nothing on them: %s",
-			hold.Why, reinitCommand(g, name))
+			hold.Why, reinitCommand(group, name))
 	case hold.Person:
 		lost.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
 			"The replica loses its data when that pod stops. If that is acceptable: %s",
-			hold.Why, advice.On(g.Namespace, "pod", name).Delete())
-	case nodeGone && !g.Spec.AutomaticReseed:
+			hold.Why, advice.On(group.Namespace, "pod", name).Delete())
+	case nodeGone && !group.Spec.AutomaticReseed:
 		lost.Next = "If the node does not come back, make sure that its machine is off, and rebuild the replica: " +
-			reinitCommand(g, name)
-	case nodeGone && now.Before(due):
+			reinitCommand(group, name)
+	case nodeGone && now.Before(rebuildAt):
 		lost.Next = fmt.Sprintf("Unless the node is back, the operator rebuilds the replica at %s. "+
 			"If its machine is off, you can do that now: %s",
-			humanize.RFC3339(due), reinitCommand(g, name))
+			humanize.RFC3339(rebuildAt), reinitCommand(group, name))
 	case hold.Why != "":
 		lost.Next = "The operator waits with its replacement, because " + hold.Why
 	default:
 		lost.Blocked = false
 		lost.Next = "The operator is replacing the volume"
 
-		if claims {
+		if hasClaims {
 			return stepDeleteClaims
 		}
 
@@ -143,12 +150,15 @@ func planStep(
 	return stepNone
 }
 
-// holdForOutsideDatabase holds a replica that has a database outside the group. The status knows that of a
-// replica that does not respond, too.
-func holdForOutsideDatabase(g *v1alpha1.SQLServerAvailabilityGroup, name string) agops.Hold {
-	for _, d := range g.Status.OutsideDatabases {
-		if slices.Contains(d.Replicas, name) {
-			return agops.Hold{Why: fmt.Sprintf("it has database %s, which is not in the group", d.Name), Person: true}
+// holdForOutsideDatabase returns a reason to keep the volumes of a replica that has a database outside the group, which
+// seeding would not bring back. It reads the status, which knows that even of a replica that does not respond.
+func holdForOutsideDatabase(group *v1alpha1.SQLServerAvailabilityGroup, name string) agops.Hold {
+	for _, database := range group.Status.OutsideDatabases {
+		if slices.Contains(database.Replicas, name) {
+			return agops.Hold{
+				Why:    fmt.Sprintf("it has database %s, which is not in the group", database.Name),
+				Person: true,
+			}
 		}
 	}
 
@@ -175,10 +185,8 @@ func (k *Reconciler) deleteClaims(
 	why string,
 ) error {
 	for _, claim := range claims {
-		switch err := k.Delete(ctx, claim.DeepCopy(), client.Preconditions{
-			UID:             &claim.UID,
-			ResourceVersion: &claim.ResourceVersion,
-		}); {
+		unchanged := client.Preconditions{UID: &claim.UID, ResourceVersion: &claim.ResourceVersion}
+		switch err := k.Delete(ctx, claim.DeepCopy(), unchanged); {
 		case apierrors.IsForbidden(err):
 			k.forbiddenAt.Store(sc.Server.Namespace, k.Clock.Now())
 			return errNoRight

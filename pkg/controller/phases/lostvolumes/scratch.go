@@ -14,44 +14,53 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// replaceScratch clears the way for a new tempdb or backup volume in the place of a lost one. The replica
-// keeps its copy.
-// While that is lost too, it only notes the loss.
-func (k *Reconciler) replaceScratch(ctx context.Context, sc *scope.Scope, r replica) {
-	for _, v := range r.scratchVolumes {
+// replaceScratch clears the way for a new tempdb or backup volume in the place of a lost one. The replica keeps its
+// data and log volumes. While one of those is lost too, replaceScratch only annotates the loss.
+func (k *Reconciler) replaceScratch(ctx context.Context, sc *scope.Scope, owner replica) {
+	for _, scratch := range owner.scratchVolumes {
 		var lost *scope.LostVolume
-		if v.loss == ag.VolumeUnbound || v.loss == ag.VolumeNodeGone {
-			lost = &scope.LostVolume{LostVolume: v.describeLoss(v.claim, k.Clock.Now())}
+		if scratch.loss == ag.VolumeUnbound || scratch.loss == ag.VolumeNodeGone {
+			lost = &scope.LostVolume{LostVolume: scratch.describeLoss(scratch.claim, k.Clock.Now())}
 		}
 
-		k.annotateLoss(ctx, sc, v.claim, lost)
+		k.annotateLoss(ctx, sc, scratch.claim, lost)
+
+		if sc.Lost[owner.name] != nil {
+			continue
+		}
 
 		switch {
-		case sc.Lost[r.name] != nil:
 		case lost != nil:
-			k.deleteScratch(ctx, sc, r.name, v, lost)
-		case v.loss == ag.VolumeDeleting && r.pod != nil && (sc.Server.Group != nil || !workload.Ready(r.pod)):
+			k.deleteScratch(ctx, sc, owner.name, scratch, lost)
+		case scratch.loss == ag.VolumeDeleting && owner.pod != nil:
 			// The PVC stays as long as the pod does. An instance that works is not restarted for that.
-			sc.Releasing = append(sc.Releasing, r.name)
+			if sc.Server.Group != nil || !workload.Ready(owner.pod) {
+				sc.Releasing = append(sc.Releasing, owner.name)
+			}
 		}
 	}
 }
 
+// deleteScratch deletes the PVC of a lost tempdb or backup volume. If it must not or cannot do so now, it records a
+// problem with the command for that.
 func (k *Reconciler) deleteScratch(
 	ctx context.Context,
 	sc *scope.Scope,
 	replica string,
-	v volume,
+	scratch volume,
 	lost *scope.LostVolume,
 ) {
 	sc.Requeue(scope.InputRecheck)
-	lost.Next = "No database is on it. To get a new one: " + advice.On(sc.Server.Namespace, "pvc", v.name).Delete()
+	lost.Next = "No database is on it. To get a new one: " +
+		advice.On(sc.Server.Namespace, "pvc", scratch.name).Delete()
 	// A node that comes back would bring back the backups on its disk.
-	waits := v.kind == v1alpha1.VolumeBackup &&
-		v.loss == ag.VolumeNodeGone &&
+	awaitsNode := scratch.kind == v1alpha1.VolumeBackup &&
+		scratch.loss == ag.VolumeNodeGone &&
 		k.Clock.Since(lost.Since.Time) < NodeGracePeriod
-	if !waits && !sc.Paused && !sc.Fatal && !k.lacksRight(sc) {
-		err := k.deleteClaims(ctx, sc, []*corev1.PersistentVolumeClaim{v.claim}, "its volume is lost")
+	changesBlocked := sc.Paused || sc.Fatal
+
+	if !awaitsNode && !changesBlocked && !k.lacksRight(sc) {
+		err := k.deleteClaims(ctx, sc, []*corev1.PersistentVolumeClaim{scratch.claim}, "its volume is lost")
 		if err == nil {
 			return
 		}
