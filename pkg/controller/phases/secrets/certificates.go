@@ -1,6 +1,7 @@
 package secrets
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"time"
@@ -26,22 +27,27 @@ func (s *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) er
 		return err
 	}
 
-	own, err := s.readUserCertificate(ctx, sc)
+	userCert, err := s.readUserCertificate(ctx, sc)
 	if err != nil {
 		return err
 	}
 
-	users, err := s.readUserAuthority(ctx, sc)
-	if err != nil || (sc.Expiries.AuthorityProblem != "" && !scope.Started(sc.Server)) {
+	userAuthority, err := s.readUserAuthority(ctx, sc)
+	if err != nil {
 		return err
+	}
+
+	// No server must begin with a certificate that its clients do not trust.
+	if sc.Expiries.AuthorityProblem != "" && !scope.Started(sc.Server) {
+		return nil
 	}
 
 	var anchors []byte
 	switch {
-	case own != nil:
-		anchors = own.Anchors
-	case users != nil:
-		anchors = users.Anchors()
+	case userCert != nil:
+		anchors = userCert.Anchors
+	case userAuthority != nil:
+		anchors = userAuthority.Anchors()
 	}
 
 	if len(anchors) > 0 { // trust them before any server can present a certificate that needs them
@@ -51,7 +57,7 @@ func (s *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) er
 	}
 
 	for _, replica := range sc.Server.Replicas {
-		if err := s.ensureReplicaCertificates(ctx, sc, authority, own, users, replica); err != nil {
+		if err := s.ensureReplicaCertificates(ctx, sc, authority, userCert, userAuthority, replica); err != nil {
 			return err
 		}
 	}
@@ -64,6 +70,9 @@ func (s *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) er
 	return s.publishAuthority(ctx, sc, authority, trusted)
 }
 
+// ensureAuthority returns the resource's certificate authority, after creating or extending it if necessary. It returns
+// nil without an error if the Secret is unusable, which it records as a problem, or has just been changed by another
+// writer.
 func (s *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*certs.Authority, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
 
@@ -73,9 +82,10 @@ func (s *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*cer
 	}
 
 	if secret == nil {
-		cert, key, err := certs.NewAuthority(certs.CommonName(
-			certs.AuthorityPrefix+sc.Server.Namespace+"/"+sc.Server.Name, certs.AuthorityPrefix+sc.Server.Name),
-			s.Clock.Now())
+		longName := certs.AuthorityPrefix + sc.Server.Namespace + "/" + sc.Server.Name
+		shortName := certs.AuthorityPrefix + sc.Server.Name
+
+		cert, key, err := certs.NewAuthority(certs.CommonName(longName, shortName), s.Clock.Now())
 		if err != nil {
 			return nil, err
 		}
@@ -106,7 +116,7 @@ func (s *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*cer
 		}
 	}
 
-	a, err := certs.ParseAuthority(secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey])
+	authority, err := certs.ParseAuthority(secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey])
 	if err != nil {
 		sc.Refuse(v1alpha1.ReasonCertificateFailed, fmt.Sprintf(
 			"Secret %s does not hold a usable certificate authority: %v. Restore the Secret. "+
@@ -116,97 +126,89 @@ func (s *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*cer
 		return nil, nil
 	}
 
-	return s.extendAuthorityIfDue(ctx, sc, secret, a)
+	return s.extendAuthorityIfDue(ctx, sc, secret, authority)
 }
 
+// ensureReplicaCertificates issues or renews the two certificates of a replica, one for SQL Server and one for the
+// instance manager, and records them in the scope. userCert and userAuthority are nil unless the spec names them and
+// they are usable.
 func (s *Reconciler) ensureReplicaCertificates(
 	ctx context.Context,
 	sc *scope.Scope,
 	authority *certs.Authority,
-	own *certs.Own,
-	users *signer,
+	userCert *certs.Own,
+	userAuthority *signer,
 	replica string,
 ) error {
-	name := v1alpha1.ReplicaTLSSecretName(replica)
-
-	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
+	secret, err := s.readSecret(ctx, sc.Server.Namespace, v1alpha1.ReplicaTLSSecretName(replica))
 	if err != nil {
 		return err
 	}
 
-	var data map[string][]byte
+	var stored map[string][]byte
 	if secret != nil {
-		data = secret.Data
+		stored = secret.Data
 	}
 
 	now := s.Clock.Now()
-	requested := sc.Server.Status().Certificates.Since()
-	if now.Before(requested) { // the clock of the controller that accepted the request was ahead
-		now = requested
+
+	rotationRequestedAt := sc.Server.Status().Certificates.Since()
+	if now.Before(rotationRequestedAt) { // the clock of the controller that accepted the request was ahead
+		now = rotationRequestedAt
 	}
 
-	dns := sc.Server.DNSNames(replica, s.ClusterDomain)
-	server := certs.Leaf{
-		CommonName: certs.CommonName(sc.Server.HostName(replica), replica),
-		DNSNames:   dns,
-		Server:     true,
-		RSA:        true,
-		Validity:   certs.ServerValidity,
-	}
-	manager := certs.Leaf{
-		CommonName: replica,
-		DNSNames:   dns,
-		Server:     true,
-		Client:     true,
-		Validity:   certs.ManagerValidity,
-	}
-	tls := desired.ReadReplicaTLS(data)
+	serverLeaf, managerLeaf := s.replicaLeaves(sc, replica)
+	tls := desired.ReadReplicaTLS(stored)
 	tls.CA = authority.PEM()
 
-	issuer := authority
-	if users != nil { // the instance managers keep the resource's own authority, whose clients can give them tasks
-		issuer, server.DNSNames = users.Authority, users.signableNames(dns)
+	// A user's authority signs only SQL Server's certificate. The instance managers keep the resource's own authority,
+	// because any client of their authority can give them tasks.
+	serverIssuer := authority
+	if userAuthority != nil {
+		serverIssuer = userAuthority.Authority
+		serverLeaf.DNSNames = userAuthority.signableNames(serverLeaf.DNSNames)
 	}
 
-	whyServer := whyRenew(issuer, tls.ServerCert, tls.ServerKey, server, requested, now)
+	whyRenewServer := whyRenew(serverIssuer, tls.ServerCert, tls.ServerKey, serverLeaf, rotationRequestedAt, now)
 	switch {
-	case own != nil && string(own.Cert) == string(tls.ServerCert) && string(own.Key) == string(tls.ServerKey):
-		whyServer = ""
-	case own != nil:
-		whyServer = "Secret " + sc.Server.Spec.TLS.SecretName + " has another one"
-	case users == nil && wantsUserCertificates(sc) && len(tls.ServerCert) > 0:
-		whyServer = "" // the user's certificate or authority is unusable, so keep the current one
+	case userCert != nil && bytes.Equal(userCert.Cert, tls.ServerCert) && bytes.Equal(userCert.Key, tls.ServerKey):
+		whyRenewServer = ""
+	case userCert != nil:
+		whyRenewServer = "Secret " + sc.Server.Spec.TLS.SecretName + " has another one"
+	case userAuthority == nil && wantsUserCertificates(sc) && len(tls.ServerCert) > 0:
+		whyRenewServer = "" // the user's certificate or authority is unusable, so keep the current one
 	}
 
-	whyManager := whyRenew(authority, tls.ManagerCert, tls.ManagerKey, manager, requested, now)
-	if whyServer == "" && whyManager == "" && string(data[desired.KeyCA]) == string(tls.CA) {
+	whyRenewManager := whyRenew(authority, tls.ManagerCert, tls.ManagerKey, managerLeaf, rotationRequestedAt, now)
+	if whyRenewServer == "" && whyRenewManager == "" && bytes.Equal(stored[desired.KeyCA], tls.CA) {
 		sc.NoteSecret(replica, tls)
 		return nil
 	}
 
 	switch {
-	case whyServer != "" && own != nil:
-		tls.ServerCert = own.Cert
-		tls.ServerKey = own.Key
-	case whyServer != "":
-		if tls.ServerCert, tls.ServerKey, err = issuer.Issue(server, now); err != nil {
+	case whyRenewServer != "" && userCert != nil:
+		tls.ServerCert = userCert.Cert
+		tls.ServerKey = userCert.Key
+	case whyRenewServer != "":
+		if tls.ServerCert, tls.ServerKey, err = serverIssuer.Issue(serverLeaf, now); err != nil {
 			return err
 		}
 	}
 
-	if whyManager != "" {
-		if tls.ManagerCert, tls.ManagerKey, err = authority.Issue(manager, now); err != nil {
+	if whyRenewManager != "" {
+		if tls.ManagerCert, tls.ManagerKey, err = authority.Issue(managerLeaf, now); err != nil {
 			return err
 		}
 	}
 
-	refused := len(sc.Problems)
+	problemsBefore := len(sc.Problems)
 	if err := s.ApplyOrRefuse(ctx, sc, sc.Server.ReplicaTLSSecret(replica, tls)); err != nil {
 		return err
 	}
 
-	if len(sc.Problems) > refused {
-		sc.NoteSecret(replica, desired.ReadReplicaTLS(data)) // these stay in use
+	if len(sc.Problems) > problemsBefore {
+		// The Secret has another owner and was not written, so its certificates stay in use.
+		sc.NoteSecret(replica, desired.ReadReplicaTLS(stored))
 		sc.NoteCertificate(replica, tls.ServerCert, tls.CA)
 
 		return nil
@@ -217,10 +219,31 @@ func (s *Reconciler) ensureReplicaCertificates(
 	if secret != nil {
 		s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew",
 			"certificates of %s were renewed: %s",
-			replica, firstNonEmpty(whyServer, whyManager, "the authority has changed"))
+			replica, firstNonEmpty(whyRenewServer, whyRenewManager, "the authority has changed"))
 	}
 
 	return nil
+}
+
+// replicaLeaves describes the certificates that a replica's SQL Server and its instance manager need.
+func (s *Reconciler) replicaLeaves(sc *scope.Scope, replica string) (server, manager certs.Leaf) {
+	dnsNames := sc.Server.DNSNames(replica, s.ClusterDomain)
+	server = certs.Leaf{
+		CommonName: certs.CommonName(sc.Server.HostName(replica), replica),
+		DNSNames:   dnsNames,
+		Server:     true,
+		RSA:        true,
+		Validity:   certs.ServerValidity,
+	}
+	manager = certs.Leaf{
+		CommonName: replica,
+		DNSNames:   dnsNames,
+		Server:     true,
+		Client:     true,
+		Validity:   certs.ManagerValidity,
+	}
+
+	return server, manager
 }
 
 func firstNonEmpty(texts ...string) string {

@@ -19,29 +19,30 @@ import (
 // keytabRecheck is the delay between readings of the user's keytab, which no watch covers.
 const keytabRecheck = 30 * time.Second
 
-// EnsureDirectory copies a usable keytab to the Secret that pods mount, and gives the scope what that Secret holds. No
-// fault of the user's Secret is an error, because pods must be recreated in spite of it.
+// EnsureDirectory copies a usable keytab for Active Directory to the Secret that pods mount, and records in the scope
+// what that copy holds. A fault of the user's Secret is not an error, because pods must still be recreated: the last
+// usable copy stays in use.
 func (s *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error {
-	spec, name := sc.Server.Spec.ActiveDirectory, v1alpha1.DirectorySecretName(sc.Server.Name)
-	if spec == nil {
+	name := v1alpha1.DirectorySecretName(sc.Server.Name)
+	if sc.Server.Spec.ActiveDirectory == nil {
 		return s.deleteKeytabCopy(ctx, sc, name)
 	}
 
-	own, err := s.readSecret(ctx, sc.Server.Namespace, name)
+	lastCopy, err := s.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
 
-	var data map[string][]byte
-	if own != nil && own.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy {
-		data = own.Data
+	var files map[string][]byte
+	if lastCopy != nil && lastCopy.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy {
+		files = lastCopy.Data
 	}
 
 	report := &scope.DirectoryReport{}
 	if !sc.Paused {
 		sc.Directory = report
-		if next, fault := s.copyKeytab(ctx, sc); fault == nil {
-			data = next.Data
+		if newCopy, fault := s.copyKeytab(ctx, sc); fault == nil {
+			files = newCopy.Data
 			sc.Requeue(keytabRecheck)
 		} else {
 			report.Fault = fault.Error()
@@ -49,37 +50,39 @@ func (s *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error
 		}
 	}
 
-	st := &report.Status
-	if d := directory.Parse(data[directory.FileDomain]); d != nil {
-		sc.Server.Directory = d
-		// was usable
-		st.KeyVersion, st.ServicePrincipals, _ = directory.ReadKeytab(data[directory.FileKeytab], d.Realm, d.Account)
+	status := &report.Status
+	if domain := directory.Parse(files[directory.FileDomain]); domain != nil {
+		sc.Server.Directory = domain
+		// The error is ignored, because the keytab was checked when it was copied.
+		keytab := files[directory.FileKeytab]
+		status.KeyVersion, status.ServicePrincipals, _ = directory.ReadKeytab(keytab, domain.Realm, domain.Account)
 	}
 
-	st.MissingServicePrincipals = slices.DeleteFunc(sc.Server.ServicePrincipals(s.ClusterDomain), func(n string) bool {
-		return slices.Contains(st.ServicePrincipals, n)
+	needed := sc.Server.ServicePrincipals(s.ClusterDomain)
+	status.MissingServicePrincipals = slices.DeleteFunc(needed, func(principal string) bool {
+		return slices.Contains(status.ServicePrincipals, principal)
 	})
 
 	return nil
 }
 
-// copyKeytab returns the Secret that it has applied.
+// copyKeytab checks the keytab in the user's Secret, and copies it to the operator's Secret, which it returns.
 func (s *Reconciler) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.Secret, error) {
 	spec := sc.Server.Spec.ActiveDirectory
 
-	users := &corev1.Secret{}
+	userSecret := &corev1.Secret{}
 	ref := spec.KeytabSecretRef
-	switch err := s.Live.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: ref.Name}, users); {
+	switch err := s.Live.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: ref.Name}, userSecret); {
 	case client.IgnoreNotFound(err) != nil:
 		return nil, fmt.Errorf("the operator cannot read Secret %s: %w", ref.Name, err)
-	case len(users.Data[ref.Key]) == 0:
+	case len(userSecret.Data[ref.Key]) == 0:
 		return nil, fmt.Errorf("there is no Secret %s with the key %s, or that is empty; create it with the keytab",
 			ref.Name, ref.Key)
-	case users.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy:
+	case userSecret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy:
 		return nil, fmt.Errorf("the operator has created Secret %s; name one of your own in keytabSecretRef", ref.Name)
 	}
 
-	version, _, err := directory.ReadKeytab(users.Data[ref.Key], spec.Realm, spec.Account)
+	version, _, err := directory.ReadKeytab(userSecret.Data[ref.Key], spec.Realm, spec.Account)
 	if err != nil {
 		return nil, fmt.Errorf("the key %s of Secret %s %w", ref.Key, ref.Name, err)
 	}
@@ -92,34 +95,34 @@ func (s *Reconciler) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.S
 		KeyVersion:  version,
 	}
 
-	own := sc.Server.DirectorySecret(domain, users.Data[ref.Key])
-	if owned, err := s.ApplyIfOwned(ctx, own); owned {
-		return own, err
+	keytabCopy := sc.Server.DirectorySecret(domain, userSecret.Data[ref.Key])
+	if owned, err := s.ApplyIfOwned(ctx, keytabCopy); owned {
+		return keytabCopy, err
 	}
 
 	return nil, fmt.Errorf("the operator needs the name %s for its copy of the keytab; delete or rename that Secret",
-		own.Name)
+		keytabCopy.Name)
 }
 
 // deleteKeytabCopy deletes the copy of a keytab that the spec no longer names, once no pod mounts it.
 func (s *Reconciler) deleteKeytabCopy(ctx context.Context, sc *scope.Scope, name string) error {
-	var own corev1.Secret
-	if err := s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &own); err != nil ||
-		sc.Paused ||
-		!metav1.IsControlledBy(&own, sc.Resource) {
+	var secret corev1.Secret
+	if err := s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &secret); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 
-	var pods corev1.PodList
-	if err := s.List(
-		ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector()),
-	); err != nil {
-		return fmt.Errorf("list pods: %w", err)
-	}
-
-	if slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return desired.MountsDirectory(&p) }) {
+	if sc.Paused || !metav1.IsControlledBy(&secret, sc.Resource) {
 		return nil
 	}
 
-	return client.IgnoreNotFound(s.Delete(ctx, &own, client.Preconditions{UID: &own.UID}))
+	pods, err := s.listPods(ctx, sc)
+	if err != nil {
+		return err
+	}
+
+	if slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return desired.MountsDirectory(&pod) }) {
+		return nil
+	}
+
+	return client.IgnoreNotFound(s.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID}))
 }

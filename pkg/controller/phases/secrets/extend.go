@@ -18,32 +18,34 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// extendAuthorityIfDue returns the authority of the Secret, after it has extended its validity if that is due. It returns nil if
-// the Secret has changed since it was read.
+// extendAuthorityIfDue returns the authority that the Secret holds. If that expires soon, it first extends its validity
+// with the same key, and writes it to the Secret. It returns nil if the Secret has changed since it was read.
 func (s *Reconciler) extendAuthorityIfDue(
 	ctx context.Context,
 	sc *scope.Scope,
 	secret *corev1.Secret,
-	a *certs.Authority,
+	authority *certs.Authority,
 ) (*certs.Authority, error) {
-	if !a.NeedsExtension(s.Clock.Now()) {
+	if !authority.NeedsExtension(s.Clock.Now()) {
 		sc.NotePreviousAuthority(secret.Annotations[v1alpha1.AnnotationPreviousExpiry])
-		return a, nil
+		return authority, nil
 	}
 
-	longer, err := a.Extend(s.Clock.Now())
+	extended, err := authority.Extend(s.Clock.Now())
 	if err != nil {
 		return nil, err
 	}
 
-	previous := a.NotAfter().UTC()
-	next := secret.DeepCopy()
-	next.Data[desired.KeyTLSCert] = longer.PEM()
-	metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationPreviousExpiry, previous.Format(time.RFC3339))
+	previousExpiry := authority.NotAfter().UTC()
+	updated := secret.DeepCopy()
+	updated.Data[desired.KeyTLSCert] = extended.PEM()
+	metav1.SetMetaDataAnnotation(
+		&updated.ObjectMeta, v1alpha1.AnnotationPreviousExpiry, previousExpiry.Format(time.RFC3339),
+	)
 
 	err = s.Patch(
 		ctx,
-		next,
+		updated,
 		client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{}),
 		client.FieldOwner(kube.FieldManager),
 	)
@@ -56,22 +58,23 @@ func (s *Reconciler) extendAuthorityIfDue(
 		return nil, fmt.Errorf("write the renewed authority to Secret %s: %w", secret.Name, err)
 	}
 
-	sc.NotePreviousAuthority(next.Annotations[v1alpha1.AnnotationPreviousExpiry])
+	sc.NotePreviousAuthority(updated.Annotations[v1alpha1.AnnotationPreviousExpiry])
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventAuthorityRenewed, "Renew",
 		"the certificate authority was renewed with the same key. Clients with a copy of the old ca.crt need the new "+
 			"one from ConfigMap %s before %s",
-		v1alpha1.CAConfigMapName(sc.Server.Name), humanize.RFC3339(previous))
+		v1alpha1.CAConfigMapName(sc.Server.Name), humanize.RFC3339(previousExpiry))
 
-	return longer, nil
+	return extended, nil
 }
 
-// whyRenew returns why a certificate that the authority issues must be replaced, or "". A request counts as a reason.
-func whyRenew(a *certs.Authority, cert, key []byte, l certs.Leaf, requested, now time.Time) string {
-	if why := a.WhyRenew(cert, key, l, now); why != "" {
+// whyRenew returns why a certificate that the authority issues must be replaced, or "". A certificate that was issued
+// before requestedAt, the time of the last request for a rotation, is replaced too.
+func whyRenew(authority *certs.Authority, cert, key []byte, leaf certs.Leaf, requestedAt, now time.Time) string {
+	if why := authority.WhyRenew(cert, key, leaf, now); why != "" {
 		return why
 	}
 
-	if parsed, err := certs.ParseCertificate(cert); err == nil && certs.Issued(parsed).Before(requested) {
+	if parsed, err := certs.ParseCertificate(cert); err == nil && certs.Issued(parsed).Before(requestedAt) {
 		return "a rotation was requested"
 	}
 

@@ -25,8 +25,8 @@ func newMachineKey() []byte {
 	return key
 }
 
-// EnsureMachineKey creates the Secret of a contained group. It generates a key only while no volume can have one, and
-// never changes a key. Call CheckSASecret first.
+// EnsureMachineKey creates the Secret with the machine key that the replicas of a contained group share. It generates
+// a key only while no volume can have one, and never changes a key. Call CheckSASecret first.
 func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Group.Contained() == "" {
 		return nil
@@ -68,9 +68,10 @@ func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 	return err
 }
 
-// reportMissingMachineKey reports a Secret that cannot be used. Pods on volumes that have the key must still be recreated.
+// reportMissingMachineKey reports a Secret with the machine key that cannot be used. That blocks the creation of pods
+// only before the first start, because pods on volumes that have the key must still be recreated.
 func reportMissingMachineKey(sc *scope.Scope, reason, fault string) {
-	s := sc.Server
+	server := sc.Server
 	sc.Fatal = sc.Fatal || !sc.HasPassword
 	sc.Requeue(scope.InputRecheck)
 	sc.AddProblem(scope.Problem{
@@ -78,8 +79,10 @@ func reportMissingMachineKey(sc *scope.Scope, reason, fault string) {
 		Message: fmt.Sprintf(
 			"Secret %s with the machine key of the contained group %s, so no replica can be added or rebuilt. "+
 				"Restore the Secret, or save the key of a replica: %s && %s",
-			v1alpha1.MachineKeySecretName(s.Name), fault,
-			advice.SaveFile(s.Namespace, s.Replicas[0], v1alpha1.DirData+"/secrets/machine-key"),
-			advice.SecretFromFile(s.Namespace, v1alpha1.MachineKeySecretName(s.Name), v1alpha1.MachineKeyEntry)),
+			v1alpha1.MachineKeySecretName(server.Name), fault,
+			advice.SaveFile(server.Namespace, server.Replicas[0], v1alpha1.DirData+"/secrets/machine-key"),
+			advice.SecretFromFile(
+				server.Namespace, v1alpha1.MachineKeySecretName(server.Name), v1alpha1.MachineKeyEntry,
+			)),
 	})
 }

@@ -74,20 +74,21 @@ func (s *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) 
 	seen, _ := stored.(seenPassword)
 
 	password := seen.password
-	how := "its previous password. To change the password, edit the Secret"
-	if seen.resource != sc.Server.UID {
+	recreatedWith := "its previous password. To change the password, edit the Secret"
+	if seen.resource != sc.Server.UID { // this process has never seen the password of this resource
 		if password, err = NewPassword(); err != nil {
 			return err
 		}
 
-		how = "a new password. The operator cannot log in to a server until the kubelet has updated the Secret in " +
+		recreatedWith = "a new password. The operator cannot log in to a server until the kubelet has updated " +
+			"the Secret in " +
 			"its pod, which takes a minute or two"
 	}
 
 	created, err := s.createSecret(ctx, sc.Server.OperatorSecret(password))
 	if created && scope.Started(sc.Server) {
 		s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
-			"Secret %s was missing, and was created again with %s", name, how)
+			"Secret %s was missing, and was created again with %s", name, recreatedWith)
 	}
 
 	return err

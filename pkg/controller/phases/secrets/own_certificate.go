@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// readUserCertificate reads the user's certificate from spec.tls.secretName. It returns nil if the spec names none, or if
-// the certificate is unusable; in that case it records a problem, and the servers keep their current certificates.
+// readUserCertificate reads the user's certificate from spec.tls.secretName. It returns nil if the spec names none, or
+// if the certificate is unusable; in that case it records a problem, and the servers keep their current certificates.
 func (s *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
 	if !sc.Server.HasOwnCertificate() {
 		return nil, nil
@@ -40,7 +40,7 @@ func (s *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (
 		return nil, err
 	}
 
-	own, err := certs.ReadOwn(
+	userCert, err := certs.ReadOwn(
 		secret.Data[desired.KeyTLSCert],
 		secret.Data[desired.KeyTLSKey],
 		secret.Data[desired.KeyCA],
@@ -52,7 +52,7 @@ func (s *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (
 		return nil, nil
 	}
 
-	return own, nil
+	return userCert, nil
 }
 
 // readUserSecret reads a Secret that the cache does not have. If it is missing or forbidden, it calls refuse
@@ -77,13 +77,14 @@ func (s *Reconciler) readUserSecret(
 	return nil, nil
 }
 
-// storeTrustAnchors stores the additional trust anchors in the authority's Secret, where the operator and the plugin read them,
-// and returns them. They are users, the certificates above a user's certificate or authority, and any lost authority.
-// An anchor stays as long as a server may present a certificate that needs it.
+// storeTrustAnchors stores the certificates that must be trusted besides the resource's own authority, and returns
+// them. They go into the authority's Secret, where the operator and the plugin read them. They consist of userAnchors,
+// the issuers of a user's certificate or authority, and of earlier anchors, such as a lost authority. An earlier anchor
+// stays as long as a server may present a certificate that needs it.
 func (s *Reconciler) storeTrustAnchors(
 	ctx context.Context,
 	sc *scope.Scope,
-	users []byte,
+	userAnchors []byte,
 	authority *certs.Authority,
 ) ([]byte, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
@@ -93,50 +94,64 @@ func (s *Reconciler) storeTrustAnchors(
 		return nil, err
 	}
 
-	have := secret.Data[v1alpha1.TrustedKey]
-	want := users
-	if rest := certs.Without(have, want); len(rest) > 0 {
-		older, err := s.hasOlderPods(ctx, sc, authority.Since())
+	stored := secret.Data[v1alpha1.TrustedKey]
+
+	wanted := userAnchors
+	if earlier := certs.Without(stored, wanted); len(earlier) > 0 {
+		olderPodsRun, err := s.hasOlderPods(ctx, sc, authority.Since())
 		if err != nil {
 			return nil, err
 		}
 
-		if older || (len(users) == 0 && wantsUserCertificates(sc)) {
-			want = slices.Concat(want, rest)
+		// While the user's Secret is unusable, the servers keep their present certificates.
+		userSecretUnusable := len(userAnchors) == 0 && wantsUserCertificates(sc)
+		if olderPodsRun || userSecretUnusable {
+			wanted = slices.Concat(wanted, earlier)
 		}
 	}
 
-	if bytes.Equal(have, want) {
-		return want, nil
+	if bytes.Equal(stored, wanted) {
+		return wanted, nil
 	}
 
-	next := secret.DeepCopy()
-	next.Data[v1alpha1.TrustedKey] = want
-	if len(want) == 0 {
-		delete(next.Data, v1alpha1.TrustedKey)
+	updated := secret.DeepCopy()
+	updated.Data[v1alpha1.TrustedKey] = wanted
+
+	if len(wanted) == 0 {
+		delete(updated.Data, v1alpha1.TrustedKey)
 	}
 
-	if err := s.Patch(ctx, next, client.MergeFrom(secret), client.FieldOwner(kube.FieldManager)); err != nil {
+	if err := s.Patch(ctx, updated, client.MergeFrom(secret), client.FieldOwner(kube.FieldManager)); err != nil {
 		return nil, fmt.Errorf("write the trusted certificates to Secret %s: %w", name, err)
 	}
 
-	return want, nil
+	return wanted, nil
 }
 
-// hasOlderPods reports whether any pod has an outdated digest, and so may present an earlier certificate, or was
+// hasOlderPods reports whether any pod may present an earlier certificate, because it has an outdated digest or was
 // created before since.
 func (s *Reconciler) hasOlderPods(ctx context.Context, sc *scope.Scope, since time.Time) (bool, error) {
-	var pods corev1.PodList
-	if err := s.List(
-		ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector()),
-	); err != nil {
-		return false, fmt.Errorf("list pods: %w", err)
+	pods, err := s.listPods(ctx, sc)
+	if err != nil {
+		return false, err
 	}
 
-	return slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool {
-		return p.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(p.Name) ||
-			p.CreationTimestamp.Time.Before(since)
+	return slices.ContainsFunc(pods, func(pod corev1.Pod) bool {
+		isOutdated := pod.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(pod.Name)
+		return isOutdated || pod.CreationTimestamp.Time.Before(since)
 	}), nil
+}
+
+// listPods returns the resource's pods from the cache. The scope has none yet when the phases of this package run.
+func (s *Reconciler) listPods(ctx context.Context, sc *scope.Scope) ([]corev1.Pod, error) {
+	var pods corev1.PodList
+
+	err := s.List(ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector()))
+	if err != nil {
+		return nil, fmt.Errorf("list pods: %w", err)
+	}
+
+	return pods.Items, nil
 }
 
 // NoteCertificate reads a replica's certificate into the scope, unless EnsureCertificates has already put it there. A

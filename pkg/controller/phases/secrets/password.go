@@ -22,26 +22,26 @@ func passwordWeakness(password string) string {
 		return "it is not valid UTF-8"
 	}
 
-	n := utf8.RuneCountInString(password)
+	length := utf8.RuneCountInString(password)
 	switch {
-	case n == 0:
+	case length == 0:
 		return "it is empty"
-	case n < minPasswordLength:
+	case length < minPasswordLength:
 		return "it has fewer than 8 characters"
-	case n > maxPasswordLength:
+	case length > maxPasswordLength:
 		return "it has more than 128 characters"
 	}
 
 	var upper, lower, digit, symbol bool
-	for _, r := range password {
+	for _, char := range password {
 		switch {
-		case unicode.IsControl(r):
+		case unicode.IsControl(char):
 			return "it contains a control character, such as a line end"
-		case unicode.IsUpper(r):
+		case unicode.IsUpper(char):
 			upper = true
-		case unicode.IsLower(r):
+		case unicode.IsLower(char):
 			lower = true
-		case unicode.IsDigit(r):
+		case unicode.IsDigit(char):
 			digit = true
 		default:
 			symbol = true
@@ -71,19 +71,19 @@ func NewPassword() (string, error) {
 		alphabet = "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789"
 	)
 	for {
-		b := make([]byte, length)
-		for i := range b {
+		password := make([]byte, length)
+		for i := range password {
 			n, err := rand.Int(rand.Reader, big.NewInt(int64(len(alphabet))))
 			if err != nil {
 				return "", fmt.Errorf("create a password: %w", err)
 			}
 
-			b[i] = alphabet[n.Int64()]
+			password[i] = alphabet[n.Int64()]
 		}
 
 		// Try again in the rare case that a class of characters is missing.
-		if passwordWeakness(string(b)) == "" {
-			return string(b), nil
+		if passwordWeakness(string(password)) == "" {
+			return string(password), nil
 		}
 	}
 }

@@ -41,21 +41,23 @@ type PasswordRotator struct {
 }
 
 // Advance starts a requested rotation or continues one, and records the result in the scope. servers is what is known
-// of the replicas. At rest it reads only the cache.
+// of the replicas. Without a rotation, it reads only the cache.
 func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers []ag.Replica) error {
 	request := pendingRotation(sc)
-	shown := sc.Server.Status().PasswordRotation
+	inStatus := sc.Server.Status().PasswordRotation
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.OperatorSecretName(sc.Server.Name)}
-	secret := &corev1.Secret{}
 
-	begun := r.Get(ctx, key, secret) == nil && isRotatingPassword(secret)
-	if sc.Paused || (request == nil && shown == nil && !begun) {
+	cached := &corev1.Secret{}
+	hasBegun := r.Get(ctx, key, cached) == nil && isRotatingPassword(cached)
+
+	hasWork := request != nil || inStatus != nil || hasBegun
+	if sc.Paused || !hasWork {
 		return nil
 	}
 
 	sc.Requeue(scope.InputRecheck)
 
-	secret = &corev1.Secret{}
+	secret := &corev1.Secret{}
 	if err := r.Live.Get(ctx, key, secret); err != nil {
 		return fmt.Errorf("read Secret %s: %w", key.Name, err)
 	}
@@ -69,22 +71,24 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 		sc.Password.Answer = answer
 	}
 
-	if !isRotatingPassword(secret) && shown == nil {
+	if !isRotatingPassword(secret) && inStatus == nil {
 		return nil
 	}
 
-	rotation := rotationProgress(secret, shown, sc.Server.Replicas)
-	current := textfile.SharedPassword(secret.Data[desired.KeyPassword])
-	rotation.WaitingFor = r.replicasWithoutPassword(ctx, sc, rotation.WaitingFor, servers, current)
-	sc.Password.Known = true
+	rotation := rotationProgress(secret, inStatus, sc.Server.Replicas)
+	newPassword := textfile.SharedPassword(secret.Data[desired.KeyPassword])
+	rotation.WaitingFor = r.replicasWithoutPassword(ctx, sc, rotation.WaitingFor, servers, newPassword)
 
+	sc.Password.Known = true
 	sc.Password.Rotation = rotation
+
 	if len(rotation.WaitingFor) > 0 {
 		return nil
 	}
 
 	if isRotatingPassword(secret) {
-		if err := r.editSecret(ctx, secret, func() { delete(secret.Data, v1alpha1.PreviousPasswordKey) }); err != nil {
+		removeOldPassword := func() { delete(secret.Data, v1alpha1.PreviousPasswordKey) }
+		if err := r.editSecret(ctx, secret, removeOldPassword); err != nil {
 			return err
 		}
 
@@ -97,29 +101,30 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 	return nil
 }
 
-// beginRotation writes a new password into the Secret, unless the request is refused or has already done so.
+// beginRotation writes a new password into the Secret, and returns the result of the request. It writes nothing if the
+// request is refused, or if an earlier pass has already written a password for it.
 func (r *PasswordRotator) beginRotation(
 	ctx context.Context,
 	sc *scope.Scope,
-	q *v1alpha1.Request,
+	request *v1alpha1.Request,
 	secret *corev1.Secret,
 	servers []ag.Replica,
 ) (*v1alpha1.LastRequestStatus, error) {
 	now := metav1.NewTime(r.Clock.Now())
 
 	answer := &v1alpha1.LastRequestStatus{
-		ID:          q.ID,
-		Kind:        string(q.Kind),
+		ID:          request.ID,
+		Kind:        string(request.Kind),
 		CompletedAt: &now,
 		Result:      v1alpha1.RequestDone,
 		Message: "Secret " + secret.Name +
 			" has a new password; status.passwordRotation lists the servers that do not have it yet",
 	}
-	if secret.Annotations[v1alpha1.AnnotationRotation] == q.ID {
+	if secret.Annotations[v1alpha1.AnnotationRotation] == request.ID {
 		return answer, nil
 	}
 
-	if why := whyRotationRefused(sc.Server, q, secret, servers); why != "" {
+	if why := whyRotationRefused(sc.Server, request, secret, servers); why != "" {
 		answer.Result = v1alpha1.RequestRefused
 		answer.Reason = v1alpha1.ReasonRotationRefused
 		answer.Message = why
@@ -133,9 +138,9 @@ func (r *PasswordRotator) beginRotation(
 	}
 
 	err = r.editSecret(ctx, secret, func() {
-		secret.Data[v1alpha1.PreviousPasswordKey], secret.Data[desired.KeyPassword] = secret.Data[desired.KeyPassword],
-			[]byte(password)
-		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRotation, q.ID)
+		secret.Data[v1alpha1.PreviousPasswordKey] = secret.Data[desired.KeyPassword]
+		secret.Data[desired.KeyPassword] = []byte(password)
+		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRotation, request.ID)
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRotatedAt, now.UTC().Format(time.RFC3339))
 	})
 	if err != nil {
@@ -143,7 +148,7 @@ func (r *PasswordRotator) beginRotation(
 	}
 
 	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPasswordRotated, "Request",
-		"Secret %s has a new password, requested by %s (%s)", secret.Name, cmp.Or(q.By, "unknown"), q.ID)
+		"Secret %s has a new password, requested by %s (%s)", secret.Name, cmp.Or(request.By, "unknown"), request.ID)
 
 	return answer, nil
 }
@@ -160,7 +165,8 @@ func (r *PasswordRotator) editSecret(ctx context.Context, secret *corev1.Secret,
 	return nil
 }
 
-// replicasWithoutPassword returns those of the replicas that are not proven to have the password.
+// replicasWithoutPassword returns those of the replicas that are not proven to have the password. It checks the ready
+// ones in parallel.
 func (r *PasswordRotator) replicasWithoutPassword(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -171,30 +177,31 @@ func (r *PasswordRotator) replicasWithoutPassword(
 	ctx, cancel := context.WithTimeout(ctx, passwordCheckTimeout)
 	defer cancel()
 
-	left := slices.Clone(replicas)
-	var all sync.WaitGroup
+	key := ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name}
+
+	// Each check blanks only its own entry, so no lock is needed.
+	remaining := slices.Clone(replicas)
+
+	var checks sync.WaitGroup
+
 	for _, server := range servers {
 		i := slices.Index(replicas, server.Name)
 		if i < 0 || server.Manager.Reach != ag.ReachOK || !workload.Ready(sc.Pods[server.Name]) {
 			continue
 		}
 
-		all.Go(func() {
-			has, err := r.Has(ctx, ag.Key{
-				Namespace: sc.Server.Namespace,
-				Name:      sc.Server.Name,
-			}, server.Name, server.Pod, password)
+		checks.Go(func() {
+			hasPassword, err := r.Has(ctx, key, server.Name, server.Pod, password)
 			if err != nil {
-				ctrl.LoggerFrom(ctx).
-					V(1).
-					Info("cannot check the operator's password", "replica", server.Name, "error", err.Error())
-			} else if has {
-				left[i] = ""
+				log := ctrl.LoggerFrom(ctx).V(1)
+				log.Info("cannot check the operator's password", "replica", server.Name, "error", err.Error())
+			} else if hasPassword {
+				remaining[i] = ""
 			}
 		})
 	}
 
-	all.Wait()
+	checks.Wait()
 
-	return slices.DeleteFunc(left, func(name string) bool { return name == "" })
+	return slices.DeleteFunc(remaining, func(name string) bool { return name == "" })
 }

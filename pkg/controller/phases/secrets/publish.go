@@ -30,16 +30,13 @@ func (s *Reconciler) publishAuthority(
 
 	bundle := slices.Concat(authority.PEM(), trusted)
 	if previous := certs.Without([]byte(published), bundle); len(previous) > 0 {
-		var pods corev1.PodList
-		if err := s.List(
-			ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector()),
-		); err != nil {
-			return fmt.Errorf("list pods: %w", err)
+		pods, err := s.listPods(ctx, sc)
+		if err != nil {
+			return err
 		}
 
-		if slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool {
-			return p.CreationTimestamp.Time.Before(authority.Since())
-		}) {
+		predatesAuthority := func(pod corev1.Pod) bool { return pod.CreationTimestamp.Time.Before(authority.Since()) }
+		if slices.ContainsFunc(pods, predatesAuthority) {
 			bundle = slices.Concat(bundle, previous)
 		}
 	}

@@ -38,50 +38,52 @@ func (s *Reconciler) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 		return err
 	}
 
-	create := advice.SecretFromLiteral(sc.Server.Namespace, name, key)
+	createCommand := advice.SecretFromLiteral(sc.Server.Namespace, name, key)
 	switch {
 	case secret != nil:
 		checkPasswordSecret(secret, key, sc)
 		s.markSASecret(ctx, sc, secret)
 	case sc.HasPassword:
 		sc.NoteLostPassword(v1alpha1.ReasonSecretMissing, name, "does not exist",
-			"Restore the Secret, or create it again; sa then gets the password that you put into it: "+create)
+			"Restore the Secret, or create it again; sa then gets the password that you put into it: "+createCommand)
 	case sc.Server.Spec.SAPasswordSecretRef == nil:
 		sc.GenerateSA = true
 	default:
 		sc.Refuse(v1alpha1.ReasonSecretMissing,
-			fmt.Sprintf("Secret %s in spec.saPasswordSecretRef does not exist. Create it: %s", name, create))
+			fmt.Sprintf("Secret %s in spec.saPasswordSecretRef does not exist. Create it: %s", name, createCommand))
 		sc.Requeue(scope.InputRecheck)
 	}
 
 	return nil
 }
 
+// checkPasswordSecret records what is wrong with the password of sa in a Secret: its key is missing, it is too weak for
+// SQL Server, or it has a flaw such as an invisible character.
 func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
-	value, ok := secret.Data[key]
+	value, hasKey := secret.Data[key]
 
-	why := passwordWeakness(textfile.SharedPassword(value))
+	weakness := passwordWeakness(textfile.SharedPassword(value))
 	flaw := passwordflaw.InSecret(secret.Namespace, secret.Name, key, value)
-	if why == "" && flaw == nil {
+	if weakness == "" && flaw == nil {
 		return
 	}
 
 	sc.Requeue(scope.InputRecheck)
 
 	switch {
-	case !ok && sc.HasPassword:
+	case !hasKey && sc.HasPassword:
 		sc.NoteLostPassword(v1alpha1.ReasonSecretKeyMissing, secret.Name, "does not have the key "+key,
 			"Add the key to the Secret; sa then gets the password that you put into it")
-	case !ok:
+	case !hasKey:
 		sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf(
 			"Secret %s does not have the key %s with the password of sa. Add the key to the Secret, "+
 				"or name another key in spec.saPasswordSecretRef", secret.Name, key))
-	case why == "":
+	case weakness == "":
 		sc.SAPasswordFlaw = flaw.InUse("sa")
 	default:
 		message := fmt.Sprintf("the password in Secret %s, key %s, does not meet SQL Server's policy: %s. "+
 			"It needs 8 to 128 characters from at least three of these classes: "+
-			"uppercase letters, lowercase letters, digits, symbols", secret.Name, key, why)
+			"uppercase letters, lowercase letters, digits, symbols", secret.Name, key, weakness)
 		if flaw != nil {
 			message += ". It " + flaw.Cause + ". sa gets the password when you correct the Secret. " + flaw.Remedy()
 		}
@@ -114,8 +116,8 @@ func (s *Reconciler) hasPassword(ctx context.Context, sc *scope.Scope) (bool, er
 	return false, nil
 }
 
-// markSASecret protects a Secret of sa that an earlier release has generated from pruning. It does not
-// change a user's Secret.
+// markSASecret marks a Secret of sa that an earlier release has generated, so that GitOps tools do not prune it. It
+// does not change a user's Secret.
 func (s *Reconciler) markSASecret(ctx context.Context, sc *scope.Scope, secret *corev1.Secret) {
 	if sc.Server.Spec.SAPasswordSecretRef != nil || secret.Labels[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy {
 		return

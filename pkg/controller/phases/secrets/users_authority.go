@@ -15,21 +15,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// signer is the authority of spec.tls.authoritySecretName, with the names that the owner of its Secret allows.
+// signer is the user's authority in spec.tls.authoritySecretName, with the names that the owner of its Secret allows.
 type signer struct {
 	*certs.UsersAuthority
-	// allowed are names, or patterns that begin with *.
+	// allowed holds DNS names, and patterns that begin with *.
 	allowed []string
 }
 
-// signableNames returns the names that the authority puts into a certificate.
+// signableNames returns those of the names that both the authority's name constraints and its owner allow.
 func (a *signer) signableNames(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return !a.Permits(name) || !slices.ContainsFunc(a.allowed, func(pattern string) bool {
-			return pattern == name ||
-				pattern == "*" ||
-				(strings.HasPrefix(pattern, "*.") && strings.HasSuffix(name, pattern[1:]))
-		})
+		return !a.Permits(name) || !a.ownerAllows(name)
+	})
+}
+
+// ownerAllows reports whether a DNS name matches one of the allowed names or patterns.
+func (a *signer) ownerAllows(name string) bool {
+	return slices.ContainsFunc(a.allowed, func(pattern string) bool {
+		matchesDomain := strings.HasPrefix(pattern, "*.") && strings.HasSuffix(name, pattern[1:])
+		return pattern == name || pattern == "*" || matchesDomain
 	})
 }
 
@@ -39,8 +43,8 @@ func (a *signer) unsignableNames(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(signed, name) })
 }
 
-// readUserAuthority reads the authority of spec.tls.authoritySecretName. It returns nil if the spec names none, or if it
-// is unusable; in that case it records a problem.
+// readUserAuthority reads the authority of spec.tls.authoritySecretName. It returns nil if the spec names none, or if
+// it is unusable; in that case it records a problem.
 func (s *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*signer, error) {
 	name := sc.Server.Spec.AuthoritySecretName()
 	namespace := sc.Server.Namespace
@@ -68,14 +72,14 @@ func (s *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*s
 		return nil, err
 	}
 
-	a, why := s.readSigner(sc, secret)
-	if a == nil {
+	authority, why := s.readSigner(sc, secret)
+	if authority == nil {
 		refuse(v1alpha1.ReasonInvalidSpec, why)
 		return nil, nil
 	}
 
-	sc.Expiries.ServerAuthority = a.Expires()
-	if lacking := a.unsignableNames(sc.Server.Spec.TLS.DNSNames); len(lacking) > 0 {
+	sc.Expiries.ServerAuthority = authority.Expires()
+	if lacking := authority.unsignableNames(sc.Server.Spec.TLS.DNSNames); len(lacking) > 0 {
 		sc.Requeue(scope.InputRecheck)
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
@@ -86,12 +90,12 @@ func (s *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*s
 		})
 	}
 
-	return a, nil
+	return authority, nil
 }
 
-// readSigner returns the authority of a Secret, or why it cannot be used. Without the owner's consent, it
-// signs only names in the namespace's domain. Short names are not among those: for a Service "bank" in
-// the namespace "dev", one is bank.dev.
+// readSigner returns the authority of a user's Secret, or why it cannot be used. Unless the Secret's owner lists more
+// names in an annotation, the authority signs only names in the namespace's domain. Short names are not among those,
+// because they can be public names: a Service "bank" in the namespace "dev" has the short name bank.dev.
 func (s *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *signer, why string) {
 	switch {
 	case secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy:
@@ -108,19 +112,23 @@ func (s *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *sign
 		return nil, fmt.Sprintf("cannot be used: %v", err)
 	}
 
-	own := "*." + secret.Namespace + ".svc"
+	namespaceDomain := secret.Namespace + ".svc"
+	namespacePattern := "*." + namespaceDomain
 	listed := strings.Fields(strings.ToLower(
 		strings.ReplaceAll(secret.Annotations[v1alpha1.AnnotationAllowedNames], ",", " "),
 	))
 
-	a := &signer{UsersAuthority: authority, allowed: append(listed, own, own+"."+s.ClusterDomain)}
+	result := &signer{
+		UsersAuthority: authority,
+		allowed:        append(listed, namespacePattern, namespacePattern+"."+s.ClusterDomain),
+	}
 	needed := slices.DeleteFunc(sc.Server.OwnNames(), func(name string) bool {
 		return slices.Contains(sc.Server.Spec.TLS.DNSNames, name)
 	})
-	if lacking := a.unsignableNames(needed); len(lacking) > 0 {
+	if lacking := result.unsignableNames(needed); len(lacking) > 0 {
 		return nil, fmt.Sprintf("cannot be used: the CA's name constraints do not permit %s. They must permit %s",
-			lacking[0], own[2:])
+			lacking[0], namespaceDomain)
 	}
 
-	return a, ""
+	return result, ""
 }
