@@ -20,16 +20,16 @@ import (
 var ErrLeadershipLost = errors.New("the leader Lease could not be renewed in time")
 
 const (
-	// askAPIEvery is the delay between requests to an API server that does not respond.
-	askAPIEvery = time.Second
-	askAPILimit = 3 * time.Second
+	// apiRetryInterval is the delay between requests to an API server that does not respond.
+	apiRetryInterval  = time.Second
+	apiRequestTimeout = 3 * time.Second
 )
 
 // awaitAPI blocks until the API server responds, and passes the liveness probe meanwhile. A process that exited instead
 // would be in the kubelet's restart back-off, for minutes, when the API server returns and a failover is due.
 func awaitAPI(ctx context.Context, cfg *rest.Config, address string, log logr.Logger) error {
 	cfg = rest.CopyConfig(cfg)
-	cfg.Timeout = askAPILimit
+	cfg.Timeout = apiRequestTimeout
 
 	client, err := discovery.NewDiscoveryClientForConfig(cfg)
 	if err != nil {
@@ -42,7 +42,7 @@ func awaitAPI(ctx context.Context, cfg *rest.Config, address string, log logr.Lo
 
 	log.Info("waiting for the API server", "error", err.Error())
 
-	stop, err := sayAlive(ctx, address, "the API server does not respond")
+	stop, err := serveUnreadyProbes(ctx, address, "the API server does not respond")
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func awaitAPI(ctx context.Context, cfg *rest.Config, address string, log logr.Lo
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(askAPIEvery): //nolint:forbidigo // before there is anything whose clock could be injected
+		case <-time.After(apiRetryInterval): //nolint:forbidigo // before there is anything whose clock could be injected
 		}
 
 		if _, err := client.ServerVersion(); err == nil {
@@ -62,8 +62,8 @@ func awaitAPI(ctx context.Context, cfg *rest.Config, address string, log logr.Lo
 	}
 }
 
-// sayAlive serves the kubelet's probes until stop is called: liveness succeeds, and readiness fails with the text why.
-func sayAlive(ctx context.Context, address, why string) (stop func(), err error) {
+// serveUnreadyProbes serves the kubelet's probes until stop is called: liveness succeeds, and readiness fails with the text why.
+func serveUnreadyProbes(ctx context.Context, address, why string) (stop func(), err error) {
 	if address == "" || address == "0" {
 		return func() {}, nil
 	}
@@ -78,7 +78,7 @@ func sayAlive(ctx context.Context, address, why string) (stop func(), err error)
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, why, http.StatusServiceUnavailable)
 	})
-	srv := &http.Server{Handler: mux, ReadHeaderTimeout: askAPILimit}
+	srv := &http.Server{Handler: mux, ReadHeaderTimeout: apiRequestTimeout}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -91,9 +91,9 @@ func sayAlive(ctx context.Context, address, why string) (stop func(), err error)
 	}, nil
 }
 
-// again replaces this process with a new run of the same program. No goroutine of the old run survives, and the kubelet
+// restartProcess replaces this process with a new run of the same program. No goroutine of the old run survives, and the kubelet
 // does not count a container restart. It returns only on failure.
-func again() error {
+func restartProcess() error {
 	program, err := os.Executable()
 	if err != nil {
 		return fmt.Errorf("restart: %w", err)

@@ -99,7 +99,7 @@ func TestHelperBeginsAnew(t *testing.T) {
 	case "first":
 		fmt.Printf("first %d\n", os.Getpid())
 		t.Setenv("BEGINNING", "second")
-		t.Fatal(again())
+		t.Fatal(restartProcess())
 	case "second":
 		fmt.Printf("second %d\n", os.Getpid())
 	}

@@ -71,7 +71,7 @@ func newRunCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cob
 
 			err = Run(cmd.Context(), cfg, o, streams.ErrOut)
 			if errors.Is(err, ErrLeadershipLost) || errors.Is(err, ErrNamespacesChanged) {
-				return errors.Join(err, again())
+				return errors.Join(err, restartProcess())
 			}
 
 			return err

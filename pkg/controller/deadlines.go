@@ -12,14 +12,14 @@ import (
 
 // Deadlines of calls to the API server. The lists and watches that fill the caches have none.
 const (
-	readLimit = 5 * time.Second
-	// writeLimit is longer than the default timeout of an admission webhook, 10 s, so that a write still succeeds when
+	readTimeout = 5 * time.Second
+	// writeTimeout is longer than the default timeout of an admission webhook, 10 s, so that a write still succeeds when
 	// the API server ignores a webhook that hangs.
-	writeLimit = 15 * time.Second
+	writeTimeout = 15 * time.Second
 )
 
-// limited returns an HTTP client whose requests time out after limit.
-func limited(cfg *rest.Config, limit time.Duration) (*http.Client, error) {
+// httpClientWithTimeout returns an HTTP client whose requests time out after limit.
+func httpClientWithTimeout(cfg *rest.Config, limit time.Duration) (*http.Client, error) {
 	cfg = rest.CopyConfig(cfg)
 	cfg.Timeout = limit
 
@@ -31,17 +31,17 @@ func limited(cfg *rest.Config, limit time.Duration) (*http.Client, error) {
 	return h, nil
 }
 
-// limitedManager is a manager whose uncached reads have a deadline.
-type limitedManager struct {
+// readTimeoutManager is a manager whose uncached reads have a deadline.
+type readTimeoutManager struct {
 	ctrl.Manager
 	reader client.Reader
 }
 
 // GetAPIReader implements cluster.Cluster.
-func (m limitedManager) GetAPIReader() client.Reader { return m.reader }
+func (m readTimeoutManager) GetAPIReader() client.Reader { return m.reader }
 
-func limitReads(mgr ctrl.Manager) (ctrl.Manager, error) {
-	h, err := limited(mgr.GetConfig(), readLimit)
+func withReadTimeout(mgr ctrl.Manager) (ctrl.Manager, error) {
+	h, err := httpClientWithTimeout(mgr.GetConfig(), readTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -55,5 +55,5 @@ func limitReads(mgr ctrl.Manager) (ctrl.Manager, error) {
 		return nil, fmt.Errorf("create a client of the API server: %w", err)
 	}
 
-	return limitedManager{Manager: mgr, reader: reader}, nil
+	return readTimeoutManager{Manager: mgr, reader: reader}, nil
 }

@@ -19,9 +19,9 @@ import (
 // leaderLock is the name of the leader election's Lease.
 const leaderLock = "kubectl-mssql-controller"
 
-// electedManager returns a manager whose reconcilers start when it has got the leader Lease, unless o
+// newManagerWithElection returns a manager whose reconcilers start when it has got the leader Lease, unless o
 // turns the election off.
-func electedManager(cfg *rest.Config, o Options, options ctrl.Options) (ctrl.Manager, error) {
+func newManagerWithElection(cfg *rest.Config, o Options, options ctrl.Options) (ctrl.Manager, error) {
 	if !o.LeaderElect {
 		return ctrl.NewManager(cfg, options)
 	}

@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// versionLimit is the deadline for querying the version of a standalone server.
-const versionLimit = 10 * time.Second
+// versionTimeout is the deadline for querying the version of a standalone server.
+const versionTimeout = 10 * time.Second
 
 // newSystem builds the failover engine and its connections on top of the manager's clients.
 func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock, pacer *scheduler.Scheduler) *wiring.System {
@@ -68,10 +68,10 @@ func logDone(log logr.Logger, d agops.Done) {
 	log.Info(d.What)
 }
 
-// versions returns a function that queries a server's product version with the operator's login.
-func versions(s agops.Servers) standalone.VersionFunc {
+// newVersionFunc returns a function that queries a server's product version with the operator's login.
+func newVersionFunc(s agops.Servers) standalone.VersionFunc {
 	return func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (string, error) {
-		ctx, cancel := context.WithTimeout(ctx, versionLimit)
+		ctx, cancel := context.WithTimeout(ctx, versionTimeout)
 		defer cancel()
 
 		conn, err := s.Connect(ctx, key, pod, address)

@@ -66,7 +66,7 @@ func startControllerThen(
 		e.pacer = pacer
 	}
 
-	if err := setup(mgr, o, clock.RealClock{}, m, engine, pacer, servers{}); err != nil {
+	if err := setupReconcilers(mgr, o, clock.RealClock{}, m, engine, pacer, serverAccess{}); err != nil {
 		t.Fatal(err)
 	}
 

@@ -38,7 +38,7 @@ type Options struct {
 	// returns the function for that.
 	PortForward bool
 	Forward     ForwardFunc
-	// RestInterval is the time between two passes over a healthy group. Up to noRest, groups do not rest.
+	// RestInterval is the time between two passes over a healthy group. Up to minIdleInterval, groups do not rest.
 	RestInterval time.Duration
 	// PollBySQL watches resting groups as if their instance managers were from an earlier release.
 	PollBySQL bool
@@ -50,10 +50,10 @@ type Options struct {
 const envOperatorImage = "OPERATOR_IMAGE"
 
 const (
-	// noRest is the time between two passes over a group that is awake.
-	noRest = 2 * time.Second
-	// longestRest is shorter than the time for which an unused session with a server is kept.
-	longestRest = 4 * time.Minute
+	// minIdleInterval is the time between two passes over a group that is awake.
+	minIdleInterval = 2 * time.Second
+	// maxIdleInterval is shorter than the time for which an unused session with a server is kept.
+	maxIdleInterval = 4 * time.Minute
 )
 
 // DefaultOptions returns the defaults, some of which come from the environment. Outside tests, getenv is os.Getenv.
@@ -127,9 +127,9 @@ func (o *Options) Validate() error {
 		errs = append(errs, fmt.Errorf("--log-format is %q; it must be json or text", o.LogFormat))
 	}
 
-	if o.RestInterval < noRest || o.RestInterval > longestRest {
+	if o.RestInterval < minIdleInterval || o.RestInterval > maxIdleInterval {
 		errs = append(errs,
-			fmt.Errorf("--rest-interval is %s; it must be between %s and %s", o.RestInterval, noRest, longestRest))
+			fmt.Errorf("--rest-interval is %s; it must be between %s and %s", o.RestInterval, minIdleInterval, maxIdleInterval))
 	}
 
 	if o.LeaderElect && o.LeaderNamespace == "" {
@@ -147,7 +147,7 @@ func (o *Options) Validate() error {
 	return errors.Join(errs...)
 }
 
-func (o *Options) namespaces() []string {
+func (o *Options) sortedNamespaces() []string {
 	ns := slices.Clone(o.Namespaces)
 	slices.Sort(ns)
 

@@ -45,8 +45,8 @@ const (
 	// clientQPS and clientBurst limit the requests to the API server for each kind. They are a ceiling for faults, and
 	// must not slow down many failovers at once.
 	clientQPS, clientBurst = 400, 800
-	// eventsFrom names the controller in events.
-	eventsFrom = "kubectl-mssql-controller"
+	// eventSource names the controller in events.
+	eventSource = "kubectl-mssql-controller"
 )
 
 // Run runs the operator until ctx is done. After ErrLeadershipLost or ErrNamespacesChanged, the caller must restart the
@@ -65,7 +65,7 @@ func Run(ctx context.Context, cfg *rest.Config, o Options, errOut io.Writer) err
 		return kube.IgnoreCanceled(ctx, err)
 	}
 
-	return whileServed(ctx, cfg, o, log, namespacesAgain, func(ctx context.Context, o Options) error {
+	return runInPermittedNamespaces(ctx, cfg, o, log, namespaceRecheck, func(ctx context.Context, o Options) error {
 		return runManager(ctx, cfg, o, log)
 	})
 }
@@ -81,7 +81,7 @@ func runManager(ctx context.Context, cfg *rest.Config, o Options, log logr.Logge
 	}
 
 	v := version.Get()
-	log.Info("starting", "version", v.Version, "commit", v.Commit, "identity", o.Identity, "namespaces", o.namespaces())
+	log.Info("starting", "version", v.Version, "commit", v.Commit, "identity", o.Identity, "namespaces", o.sortedNamespaces())
 
 	err = mgr.Start(ctx)
 	if err == nil {
@@ -114,14 +114,14 @@ func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 	cfg.Burst = clientBurst
 	cfg.UserAgent = "kubectl-mssql-controller/" + version.Get().Version
 
-	writer, err := limited(cfg, writeLimit)
+	writer, err := httpClientWithTimeout(cfg, writeTimeout)
 	if err != nil {
 		return nil, err
 	}
 
-	mgr, err := electedManager(cfg, o, ctrl.Options{
+	mgr, err := newManagerWithElection(cfg, o, ctrl.Options{
 		Scheme: scheme,
-		Cache:  cacheOptions(o.namespaces()),
+		Cache:  cacheOptions(o.sortedNamespaces()),
 		// Objects are applied in unstructured form, which must not get a second cache.
 		Client:                  client.Options{HTTPClient: writer, Cache: &client.CacheOptions{Unstructured: false}},
 		Metrics:                 metricsserver.Options{BindAddress: o.MetricsAddress},
@@ -134,7 +134,7 @@ func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 		return nil, fmt.Errorf("set up the controller: %w", err)
 	}
 
-	return limitReads(mgr)
+	return withReadTimeout(mgr)
 }
 
 // Setup registers the metrics, the failover engine, all reconcilers and the health checks with the manager.
@@ -166,8 +166,8 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 		return fmt.Errorf("set up the controllers of databases and logins: %w", err)
 	}
 
-	return setup(mgr, o, clk, m, system.Engine, pacer, servers{
-		version:  versions(system.Servers),
+	return setupReconcilers(mgr, o, clk, m, system.Engine, pacer, serverAccess{
+		version:  newVersionFunc(system.Servers),
 		manager:  system.Observer.Managers.Status,
 		tasks:    system.Tasks,
 		password: system.HasPassword,
@@ -175,8 +175,8 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 	})
 }
 
-// servers holds the ways in which the reconcilers reach servers and instance managers without the engine.
-type servers struct {
+// serverAccess holds the ways in which the reconcilers reach servers and instance managers without the engine.
+type serverAccess struct {
 	version  standalone.VersionFunc
 	manager  standalone.ManagerFunc
 	tasks    tasks.Sender
@@ -184,20 +184,20 @@ type servers struct {
 	files    phases.StrayFilesFunc
 }
 
-func setup(
+func setupReconcilers(
 	mgr ctrl.Manager,
 	o Options,
 	clk clock.PassiveClock,
 	m *metrics.Metrics,
 	engine group.Engine,
 	pacer *scheduler.Scheduler,
-	reach servers,
+	reach serverAccess,
 ) error {
 	c := &kube.Client{
 		Client:   mgr.GetClient(),
 		Live:     mgr.GetAPIReader(),
 		Scheme:   mgr.GetScheme(),
-		Recorder: mgr.GetEventRecorder(eventsFrom),
+		Recorder: mgr.GetEventRecorder(eventSource),
 		Clock:    clk,
 		Ends:     workload.NewEnds(),
 	}

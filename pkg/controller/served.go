@@ -13,16 +13,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/namespaces"
 )
 
-// namespacesAgain is how often the operator checks its rights in the watched namespaces.
-const namespacesAgain = 10 * time.Second
+// namespaceRecheck is how often the operator checks its rights in the watched namespaces.
+const namespaceRecheck = 10 * time.Second
 
 // ErrNamespacesChanged means that the operator has lost or regained its rights in a watched namespace. The caller must
 // restart the process, because the namespaces of a cache cannot change.
 var ErrNamespacesChanged = errors.New("the watched namespaces in which the operator has its rights have changed")
 
-// whileServed calls run with the watched namespaces in which the operator has its rights. When that set changes, it
+// runInPermittedNamespaces calls run with the watched namespaces in which the operator has its rights. When that set changes, it
 // cancels run and returns ErrNamespacesChanged.
-func whileServed(
+func runInPermittedNamespaces(
 	ctx context.Context,
 	cfg *rest.Config,
 	o Options,
@@ -34,12 +34,12 @@ func whileServed(
 		return run(ctx, o)
 	}
 
-	cli, err := plainClient(cfg)
+	cli, err := newUncachedClient(cfg)
 	if err != nil {
 		return err
 	}
 
-	watch := namespaces.Watch{Client: cli, Names: o.namespaces(), Every: every, Log: log}
+	watch := namespaces.Watch{Client: cli, Names: o.sortedNamespaces(), Every: every, Log: log}
 	o.Namespaces = watch.Served(ctx)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -67,7 +67,7 @@ func whileServed(
 
 // stayUnready passes the liveness probe and fails the readiness probe until ctx is done.
 func stayUnready(ctx context.Context, address string) error {
-	stop, err := sayAlive(ctx, address, "the operator has its rights in none of the watched namespaces")
+	stop, err := serveUnreadyProbes(ctx, address, "the operator has its rights in none of the watched namespaces")
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func stayUnready(ctx context.Context, address string) error {
 	return nil
 }
 
-func plainClient(cfg *rest.Config) (client.Client, error) {
+func newUncachedClient(cfg *rest.Config) (client.Client, error) {
 	scheme, err := NewScheme()
 	if err != nil {
 		return nil, err
@@ -87,7 +87,7 @@ func plainClient(cfg *rest.Config) (client.Client, error) {
 	cfg = rest.CopyConfig(cfg)
 	cfg.QPS = clientQPS
 	cfg.Burst = clientBurst
-	cfg.Timeout = writeLimit
+	cfg.Timeout = writeTimeout
 
 	cli, err := client.New(cfg, client.Options{Scheme: scheme})
 	if err != nil {

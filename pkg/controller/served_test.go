@@ -30,7 +30,7 @@ func serve(t *testing.T, cfg *rest.Config, namespaces ...string) serving {
 	t.Helper()
 	s := serving{started: make(chan Options, 1), ended: make(chan error, 1)}
 	go func() {
-		s.ended <- whileServed(t.Context(), cfg, Options{Namespaces: namespaces}, logr.Discard(), 50*time.Millisecond,
+		s.ended <- runInPermittedNamespaces(t.Context(), cfg, Options{Namespaces: namespaces}, logr.Discard(), 50*time.Millisecond,
 			func(ctx context.Context, o Options) error {
 				s.started <- o
 				<-ctx.Done()
@@ -77,7 +77,7 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 	install.WatchNamespaces = all
 
 	cfg := a.userWith(t, install)
-	operator, err := plainClient(cfg)
+	operator, err := newUncachedClient(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

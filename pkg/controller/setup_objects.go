@@ -17,12 +17,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// definitionAgain is how often the operator checks whether a missing CRD has been installed.
-const definitionAgain = 15 * time.Second
+// crdRecheck is how often the operator checks whether a missing CRD has been installed.
+const crdRecheck = 15 * time.Second
 
 // setupObjects registers the controllers of databases and logins.
 func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWait func() bool) error {
-	recorder := mgr.GetEventRecorder(eventsFrom)
+	recorder := mgr.GetEventRecorder(eventSource)
 	start := &declared.Start{Clock: clk, GroupsWait: groupsWait}
 	for kind, r := range map[string]interface{ SetupWithManager(ctrl.Manager) error }{
 		"SQLServerDatabase": &database.Reconciler{
@@ -48,7 +48,7 @@ func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWa
 			mgr.GetLogger().Info("objects of this kind wait for its CRD, which is missing: Helm does not update CRDs",
 				"kind", kind)
 			err = mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
-				return setupLater(ctx, mgr, clk, kind, r.SetupWithManager)
+				return setupWhenCRDExists(ctx, mgr, clk, kind, r.SetupWithManager)
 			}))
 		}
 
@@ -75,8 +75,8 @@ func setupKind(mgr ctrl.Manager, kind string, setup func(ctrl.Manager) error) er
 	return setup(mgr)
 }
 
-// setupLater waits until the CRD of a kind is installed, then sets up its controller. Failover keeps working meanwhile.
-func setupLater(
+// setupWhenCRDExists waits until the CRD of a kind is installed, then sets up its controller. Failover keeps working meanwhile.
+func setupWhenCRDExists(
 	ctx context.Context,
 	mgr ctrl.Manager,
 	clk clock.Clock,
@@ -87,7 +87,7 @@ func setupLater(
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-clk.After(definitionAgain):
+		case <-clk.After(crdRecheck):
 		}
 
 		if _, err := mgr.GetRESTMapper().RESTMapping(

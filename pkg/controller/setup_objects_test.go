@@ -42,16 +42,16 @@ func TestAKindWhoseDefinitionComesLaterIsTakenUp(t *testing.T) {
 
 		calls := 0
 		setup := func(ctrl.Manager) error { calls++; return nil }
-		if err := setupLater(t.Context(), api, clock.RealClock{}, "SQLServerLogin", setup); err != nil ||
+		if err := setupWhenCRDExists(t.Context(), api, clock.RealClock{}, "SQLServerLogin", setup); err != nil ||
 			calls != 1 ||
-			time.Since(began) != 3*definitionAgain {
+			time.Since(began) != 3*crdRecheck {
 			t.Errorf("%v after %s, set up %d times", err, time.Since(began), calls)
 		}
 
 		ended, cancel := context.WithCancel(t.Context())
 		cancel()
 
-		if err := setupLater(ended, &growingAPI{}, clock.RealClock{}, "SQLServerLogin", setup); err != nil ||
+		if err := setupWhenCRDExists(ended, &growingAPI{}, clock.RealClock{}, "SQLServerLogin", setup); err != nil ||
 			calls != 1 {
 			t.Errorf("at the end of the operator: %v, set up %d times", err, calls)
 		}

@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// leastValidity is how long a certificate for backups must still be valid.
-const leastValidity = 30 * 24 * time.Hour
+// minValidity is how long a certificate for backups must still be valid.
+const minValidity = 30 * 24 * time.Hour
 
 // facts are the inputs of the verdict.
 type facts struct {
@@ -27,29 +27,29 @@ type facts struct {
 	policy ag.EncryptionPolicy
 	backup scope.Backup
 	// replicas are those with data. primary is nil unless it responds.
-	replicas []*ag.Replica
-	primary  *ag.Replica
-	brought  brought
-	now      time.Time
+	replicas        []*ag.Replica
+	primary         *ag.Replica
+	userCertificate secretReading
+	now             time.Time
 }
 
-// wait is why something is not encrypted yet. The zero value means that nothing is in the way.
-type wait struct{ reason, message string }
+// obstacle is why something is not encrypted yet. The zero value means that nothing is in the way.
+type obstacle struct{ reason, message string }
 
-func working(format string, args ...any) wait {
-	return wait{reason: v1alpha1.ReasonEncrypting, message: fmt.Sprintf(format, args...)}
+func inProgress(format string, args ...any) obstacle {
+	return obstacle{reason: v1alpha1.ReasonEncrypting, message: fmt.Sprintf(format, args...)}
 }
 
-func blocked(format string, args ...any) wait {
-	return wait{reason: v1alpha1.ReasonEncryptionBlocked, message: fmt.Sprintf(format, args...)}
+func blockedBy(format string, args ...any) obstacle {
+	return obstacle{reason: v1alpha1.ReasonEncryptionBlocked, message: fmt.Sprintf(format, args...)}
 }
 
-func (f facts) commands() advice.Server {
+func (f facts) adviceCommands() advice.Server {
 	return advice.For(f.server.Meta().Namespace, f.server.Meta().Name)
 }
 
-// archive returns what the primary says about the archive in force.
-func (f facts) archive() (_ backup.Encryption, known bool) {
+// archiveEncryption returns what the primary says about the archive in force.
+func (f facts) archiveEncryption() (_ backup.Encryption, known bool) {
 	s := f.primary.Manager.Archive
 	p := f.backup.Policy
 	if s == nil || p == nil || s.Archive != p.Archive || s.Place != p.Store.Digest() {
@@ -59,9 +59,9 @@ func (f facts) archive() (_ backup.Encryption, known bool) {
 	return s.Encryption, s.Known
 }
 
-func (f facts) judge() scope.Encryption {
+func (f facts) judgeEncryption() scope.Encryption {
 	found := scope.Encryption{
-		Brought:   f.brought.thumbprint,
+		Brought:   f.userCertificate.thumbprint,
 		Condition: metav1.Condition{Type: v1alpha1.ConditionEncrypted, Status: metav1.ConditionFalse},
 	}
 	c := &found.Condition
@@ -73,85 +73,85 @@ func (f facts) judge() scope.Encryption {
 		return found
 	}
 
-	if a, known := f.archive(); known && f.server.ServerSpec().Backup.Encrypts() {
+	if a, known := f.archiveEncryption(); known && f.server.ServerSpec().Backup.Encrypts() {
 		found.AllBackups = a.Certificate != "" && a.Plain == 0
 	}
 
-	found.Plain = f.wrotePlain()
+	found.Plain = f.wroteUnencrypted()
 
 	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
-	w := f.source(newest)
+	w := f.checkCertificateSource(newest)
 	if isNew := newest.Thumbprint != f.policy.Certificate; w.reason == "" && isNew {
-		w = cmp.Or(f.everywhere(newest), f.saved(newest))
+		w = cmp.Or(f.checkReplicasHaveCertificate(newest), f.checkCertificateSaved(newest))
 		if w.reason == "" {
-			found.Approved, w = newest, working("the servers are about to use the certificate 0x%s", newest.Thumbprint)
+			found.Approved, w = newest, inProgress("the servers are about to use the certificate 0x%s", newest.Thumbprint)
 		}
 	}
 
 	if w.reason != "" {
-		c.Reason, c.Message = w.reason, w.message+f.meanwhile()
-	} else if w = f.progress(); w.reason != "" {
+		c.Reason, c.Message = w.reason, w.message+f.meanwhileSuffix()
+	} else if w = f.checkProgress(); w.reason != "" {
 		c.Reason = w.reason
 		c.Message = w.message
 		found.CertificateUse = f.certificateUse()
 	} else {
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonAsExpected, f.done()
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonAsExpected, f.doneMessage()
 	}
 
 	return found
 }
 
-// source checks the primary's newest certificate, and that it can outlive the cluster. That is needed
+// checkCertificateSource checks the primary's newest certificate, and that it can outlive the cluster. That is needed
 // also after its first use.
-func (f facts) source(newest ag.NewestCertificate) wait {
+func (f facts) checkCertificateSource(newest ag.NewestCertificate) obstacle {
 	spec := f.server.ServerSpec()
 	report := cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{})
 	for _, r := range f.replicas {
-		if why, command := ag.OlderManager(r, ag.LevelKeys, f.commands()); why != "" {
-			return blocked("%s, which cannot encrypt. To update it: %s", why, command)
+		if why, command := ag.OlderManager(r, ag.LevelKeys, f.adviceCommands()); why != "" {
+			return blockedBy("%s, which cannot encrypt. To update it: %s", why, command)
 		}
 	}
 
 	switch managed := spec.Backup.Managed(); {
-	case f.brought.fault != nil:
-		return blocked("cannot use Secret %s of spec.encryption.certificateSecretRef, "+
-			"which takes the two files of BACKUP CERTIFICATE and their password: %v", f.brought.secret, f.brought.fault)
+	case f.userCertificate.fault != nil:
+		return blockedBy("cannot use Secret %s of spec.encryption.certificateSecretRef, "+
+			"which takes the two files of BACKUP CERTIFICATE and their password: %v", f.userCertificate.secret, f.userCertificate.fault)
 	case !managed && !f.policy.FromSecret:
-		return blocked("the certificate would exist only in this cluster. Set spec.backup.store, " +
+		return blockedBy("the certificate would exist only in this cluster. Set spec.backup.store, " +
 			"or bring a certificate in spec.encryption.certificateSecretRef")
 	case managed && (f.backup.Policy == nil || f.backup.Rejected != ""):
-		return blocked("spec.backup is not in force: %s", cmp.Or(f.backup.Rejected, "it has no archive yet"))
+		return blockedBy("spec.backup is not in force: %s", cmp.Or(f.backup.Rejected, "it has no archive yet"))
 	case managed && f.backup.SavedKey != f.backup.Policy.Recipient:
-		return wait{
+		return obstacle{
 			reason: v1alpha1.ReasonRecoveryKeyNotSaved,
 			message: fmt.Sprintf("the recovery key exists only in this cluster, and without it nothing encrypted "+
 				"can be restored. "+
-				"Store it elsewhere (%s), then run: %s", f.commands().RecoveryKey(), f.commands().RecoveryKeySaved()),
+				"Store it elsewhere (%s), then run: %s", f.adviceCommands().RecoveryKey(), f.adviceCommands().RecoveryKeySaved()),
 		}
 	case report.Error != "":
-		return blocked("%s %s", f.primary.Name, report.Error)
+		return blockedBy("%s %s", f.primary.Name, report.Error)
 	case newest.Thumbprint == "" ||
 		newest.Thumbprint == f.policy.Replace ||
-		(f.policy.FromSecret && newest.Thumbprint != f.brought.thumbprint):
-		return working("waiting for a new certificate on %s", f.primary.Name)
-	case spec.Backup.Encrypts() && newest.Expires.Before(f.now.Add(leastValidity)):
-		return blocked("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an "+
+		(f.policy.FromSecret && newest.Thumbprint != f.userCertificate.thumbprint):
+		return inProgress("waiting for a new certificate on %s", f.primary.Name)
+	case spec.Backup.Encrypts() && newest.Expires.Before(f.now.Add(minValidity)):
+		return blockedBy("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an "+
 			"expired one. Put another into the Secret of spec.encryption.certificateSecretRef",
 			newest.Thumbprint, humanize.RFC3339(newest.Expires))
 	}
 
-	return wait{}
+	return obstacle{}
 }
 
-// everywhere requires that all data replicas agree on the certificate, so that each can take over.
-func (f facts) everywhere(newest ag.NewestCertificate) (w wait) {
+// checkReplicasHaveCertificate requires that all data replicas agree on the certificate, so that each can take over.
+func (f facts) checkReplicasHaveCertificate(newest ag.NewestCertificate) (w obstacle) {
 	for _, r := range f.replicas {
 		switch k := r.Manager.Keys; {
 		case r.Manager.Reach != ag.ReachOK:
-			return blocked("%s does not respond, and every data replica must have a certificate before its first "+
+			return blockedBy("%s does not respond, and every data replica must have a certificate before its first "+
 				"use. Bring it back, or remove it", r.Name)
 		case k == nil || k.Newest.Thumbprint != newest.Thumbprint:
-			w = working("the certificate is being copied to %s; if that lasts, see the condition %s",
+			w = inProgress("the certificate is being copied to %s; if that lasts, see the condition %s",
 				r.Name, v1alpha1.ConditionEncryptionKeysInSync)
 		}
 	}
@@ -159,21 +159,21 @@ func (f facts) everywhere(newest ag.NewestCertificate) (w wait) {
 	return w
 }
 
-// saved requires that the archive has the certificate, encrypted for the recovery key that was saved.
-func (f facts) saved(newest ag.NewestCertificate) wait {
-	switch a, _ := f.archive(); {
+// checkCertificateSaved requires that the archive has the certificate, encrypted for the recovery key that was saved.
+func (f facts) checkCertificateSaved(newest ag.NewestCertificate) obstacle {
+	switch a, _ := f.archiveEncryption(); {
 	case !f.server.ServerSpec().Backup.Managed(), a.Saved == newest.Thumbprint && a.Recipient == f.backup.SavedKey:
-		return wait{}
+		return obstacle{}
 	case a.Unsaved != "":
-		return blocked("cannot save the certificate in the backup store: %s", a.Unsaved)
+		return blockedBy("cannot save the certificate in the backup store: %s", a.Unsaved)
 	}
 
-	return working("the certificate is being saved in the backup store")
+	return inProgress("the certificate is being saved in the backup store")
 }
 
-// meanwhile says what the wait for a certificate means for the backups.
-func (f facts) meanwhile() string {
-	switch a, _ := f.archive(); {
+// meanwhileSuffix says what the wait for a certificate means for the backups.
+func (f facts) meanwhileSuffix() string {
+	switch a, _ := f.archiveEncryption(); {
 	case a.Held:
 		return ". Until then NO BACKUPS are taken"
 	case a.Certificate != "", f.policy.Certificate != "" && !f.server.ServerSpec().Backup.Encrypts():
@@ -183,11 +183,11 @@ func (f facts) meanwhile() string {
 	return ". Until then the operator encrypts nothing, and backups continue as they are"
 }
 
-// progress is about the work with the approved certificate.
-func (f facts) progress() wait {
+// checkProgress is about the work with the approved certificate.
+func (f facts) checkProgress() obstacle {
 	report := f.primary.Manager.Encryption
 	if report == nil || report.Policy != f.policy.Digest() {
-		return working("%s has not checked its databases yet", f.primary.Name)
+		return inProgress("%s has not checked its databases yet", f.primary.Name)
 	}
 
 	if len(report.Pending) > 0 {
@@ -201,13 +201,13 @@ func (f facts) progress() wait {
 		}
 
 		if slices.ContainsFunc(report.Pending, func(d ag.PendingDatabase) bool { return d.Blocked }) {
-			return blocked("%s", strings.Join(texts, "; "))
+			return blockedBy("%s", strings.Join(texts, "; "))
 		}
 
-		return working("%s", strings.Join(texts, "; "))
+		return inProgress("%s", strings.Join(texts, "; "))
 	}
 
-	return f.backupProgress()
+	return f.checkBackupProgress()
 }
 
 // certificateUse returns the value for status.encryption, which lets the plugin follow a rotation beside a block that
@@ -224,32 +224,32 @@ func (f facts) certificateUse() string {
 	switch {
 	case slices.ContainsFunc(report.Pending, blocksRotation):
 		return ""
-	case othersArePending, f.backupProgress().reason != "":
+	case othersArePending, f.checkBackupProgress().reason != "":
 		return v1alpha1.CertificateUsePartial
 	}
 
 	return v1alpha1.CertificateUseComplete
 }
 
-// backupProgress is the part of the progress that is about encrypted backups.
-func (f facts) backupProgress() wait {
-	switch a, known := f.archive(); {
+// checkBackupProgress is the part of the progress that is about encrypted backups.
+func (f facts) checkBackupProgress() obstacle {
+	switch a, known := f.archiveEncryption(); {
 	case !f.server.ServerSpec().Backup.Encrypts():
 	case !known || a.Certificate != f.policy.Certificate:
-		return working("%s has not begun to encrypt backups with the certificate 0x%s",
+		return inProgress("%s has not begun to encrypt backups with the certificate 0x%s",
 			f.primary.Name, f.policy.Certificate)
 	case a.KnownPlain() > 0:
-		return working("new backups are encrypted; waiting for the first encrypted full backup of %s",
+		return inProgress("new backups are encrypted; waiting for the first encrypted full backup of %s",
 			humanize.Count(a.KnownPlain(), "database"))
 	case a.Unread > 0:
-		return working("new backups are encrypted; %s has not checked the earlier ones of %s yet",
+		return inProgress("new backups are encrypted; %s has not checked the earlier ones of %s yet",
 			f.primary.Name, humanize.Count(a.Unread, "database"))
 	}
 
-	return wait{}
+	return obstacle{}
 }
 
-func (f facts) done() string {
+func (f facts) doneMessage() string {
 	var what []string
 	if len(f.policy.Databases) > 0 {
 		what = append(what, humanize.Count(f.primary.Manager.Encryption.Encrypted, "database")+" (TDE)")

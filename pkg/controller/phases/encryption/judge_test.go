@@ -30,10 +30,10 @@ func statusAfter(report ag.Encryption) (v1alpha1.EncryptionStatus, metav1.Condit
 		Keys:       &ag.Keys{Newest: ag.NewestCertificate{Thumbprint: "AA"}},
 		Encryption: &report,
 	}
-	f := facts{server: view, policy: policy, primary: primary, brought: brought{thumbprint: "AA"}}
+	f := facts{server: view, policy: policy, primary: primary, userCertificate: secretReading{thumbprint: "AA"}}
 
 	instance.Status.Encryption = &v1alpha1.EncryptionStatus{Certificate: "AA", CertificateUse: "stale"}
-	Fill(f.judge(), view, time.Unix(1800000000, 0))
+	Fill(f.judgeEncryption(), view, time.Unix(1800000000, 0))
 
 	return *instance.Status.Encryption, instance.Status.Conditions[0]
 }
@@ -106,7 +106,7 @@ func TestFill_ForgetsSinceWhenAllIsEncryptedOnlyForABackupThatIsKnownToBePlain(t
 		instance.Status.Encryption = &v1alpha1.EncryptionStatus{Certificate: "AA", Since: new(metav1.Unix(1, 0))}
 		instance.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionEncrypted, Status: "True"}}
 
-		f := facts{server: server.Of(instance), primary: &ag.Replica{}, brought: brought{thumbprint: "AA"}}
+		f := facts{server: server.Of(instance), primary: &ag.Replica{}, userCertificate: secretReading{thumbprint: "AA"}}
 		f.policy = ag.EncryptionPolicy{FromSecret: true, Certificate: "AA"}
 		f.backup.Policy = &backup.Policy{}
 		f.primary.Manager = ag.ManagerStatus{
@@ -117,13 +117,13 @@ func TestFill_ForgetsSinceWhenAllIsEncryptedOnlyForABackupThatIsKnownToBePlain(t
 			Archive:    &backup.Summary{Known: true, Place: f.backup.Policy.Store.Digest(), Encryption: c.report},
 		}
 
-		Fill(f.judge(), f.server, time.Unix(1800000000, 0))
+		Fill(f.judgeEncryption(), f.server, time.Unix(1800000000, 0))
 
 		if kept := instance.Status.Encryption.Since != nil; kept != c.keepsTime {
 			t.Errorf("%s: the time is kept: %t", name, kept)
 		}
 
-		if f.backupProgress().reason == "" {
+		if f.checkBackupProgress().reason == "" {
 			t.Errorf("%s: all backups count as encrypted", name)
 		}
 	}

@@ -26,8 +26,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/certfile"
 )
 
-// recheck is how often the state and the user's Secret are read again, unless the group rests.
-const recheck = 15 * time.Second
+// recheckInterval is how often the state and the user's Secret are read again, unless the group rests.
+const recheckInterval = 15 * time.Second
 
 // Reconciler follows the encryption of groups and instances. It is safe for concurrent use.
 type Reconciler struct {
@@ -35,17 +35,17 @@ type Reconciler struct {
 	// Tasks reaches the instance managers.
 	Tasks tasks.Sender
 
-	mu   sync.Mutex
-	read map[types.UID]brought
+	mu       sync.Mutex
+	readings map[types.UID]secretReading
 }
 
-// brought is one reading of the user's Secret. It holds no key.
-type brought struct {
+// secretReading is one reading of the user's Secret. It holds no key.
+type secretReading struct {
 	secret, thumbprint string
 	fault              error
-	until              time.Time
-	// proven is the version of the Secret whose key the primary has accepted.
-	proven string
+	validUntil         time.Time
+	// provenVersion is the version of the Secret whose key the primary has accepted.
+	provenVersion string
 }
 
 // Advance records in the scope how far encryption has come. primary is the replica that holds the grant of the epoch.
@@ -66,31 +66,31 @@ func (k *Reconciler) Advance(ctx context.Context, sc *scope.Scope, replicas []ag
 	}
 
 	if policy.FromSecret {
-		f.brought = k.bring(ctx, sc, f, epoch)
+		f.userCertificate = k.syncUserCertificate(ctx, sc, f, epoch)
 	}
 
-	sc.Encryption = f.judge()
-	if sc.Poll(recheck); sc.Encryption.Condition.Reason != v1alpha1.ReasonAsExpected {
+	sc.Encryption = f.judgeEncryption()
+	if sc.Poll(recheckInterval); sc.Encryption.Condition.Reason != v1alpha1.ReasonAsExpected {
 		sc.Requeue(scope.InputRecheck)
 	}
 }
 
-// bring reads the user's Secret, and has the primary prove and install each new version of it. The relay
+// syncUserCertificate reads the user's Secret, and has the primary prove and install each new version of it. The relay
 // then copies the certificate.
-func (k *Reconciler) bring(ctx context.Context, sc *scope.Scope, f facts, epoch int64) brought {
+func (k *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f facts, epoch int64) secretReading {
 	name := sc.Server.Spec.EncryptionSecret()
 	k.mu.Lock()
-	maps.DeleteFunc(k.read, func(_ types.UID, b brought) bool { return f.now.Sub(b.until) > time.Hour })
-	before := k.read[sc.Server.UID]
+	maps.DeleteFunc(k.readings, func(_ types.UID, b secretReading) bool { return f.now.Sub(b.validUntil) > time.Hour })
+	before := k.readings[sc.Server.UID]
 	k.mu.Unlock()
 
-	if before.secret == name && f.now.Before(before.until) {
+	if before.secret == name && f.now.Before(before.validUntil) {
 		return before
 	}
 
-	b := brought{secret: name, until: f.now.Add(scope.InputRecheck)}
+	b := secretReading{secret: name, validUntil: f.now.Add(scope.InputRecheck)}
 
-	key, version, err := k.certificateIn(ctx, sc.Server.Namespace, name)
+	key, version, err := k.readUserCertificate(ctx, sc.Server.Namespace, name)
 	b.fault = err
 	if err == nil {
 		b.thumbprint = key.Thumbprint()
@@ -100,13 +100,13 @@ func (k *Reconciler) bring(ctx context.Context, sc *scope.Scope, f facts, epoch 
 	has := func(r *ag.Replica) bool { return r.Manager.Keys != nil && !r.Manager.Keys.Lacks(b.thumbprint) }
 	switch {
 	case err != nil:
-	case version == before.proven && slices.ContainsFunc(f.replicas, has):
-		b.proven = version
-		b.until = f.now.Add(recheck)
+	case version == before.provenVersion && slices.ContainsFunc(f.replicas, has):
+		b.provenVersion = version
+		b.validUntil = f.now.Add(recheckInterval)
 	case f.primary == nil || f.primary.Manager.Keys == nil:
 		// as soon as it reports
-		b.proven = before.proven
-		b.until = f.now
+		b.provenVersion = before.provenVersion
+		b.validUntil = f.now
 	default:
 		task := ag.Task{
 			ID:          "encryption",
@@ -116,25 +116,25 @@ func (k *Reconciler) bring(ctx context.Context, sc *scope.Scope, f facts, epoch 
 			Certificate: &key,
 		}
 
-		b.fault = k.install(ctx, sc, f.primary, task)
+		b.fault = k.installCertificate(ctx, sc, f.primary, task)
 		if b.fault == nil {
-			b.proven = version
+			b.provenVersion = version
 		}
 	}
 
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	if k.read == nil {
-		k.read = map[types.UID]brought{}
+	if k.readings == nil {
+		k.readings = map[types.UID]secretReading{}
 	}
 
-	k.read[sc.Server.UID] = b
+	k.readings[sc.Server.UID] = b
 
 	return b
 }
 
-func (k *Reconciler) certificateIn(
+func (k *Reconciler) readUserCertificate(
 	ctx context.Context,
 	namespace, name string,
 ) (_ ag.CertificateTask, version string, _ error) {
@@ -153,7 +153,7 @@ func (k *Reconciler) certificateIn(
 	return t, string(secret.UID) + "/" + secret.ResourceVersion, nil
 }
 
-func (k *Reconciler) install(ctx context.Context, sc *scope.Scope, r *ag.Replica, t ag.Task) error {
+func (k *Reconciler) installCertificate(ctx context.Context, sc *scope.Scope, r *ag.Replica, t ag.Task) error {
 	a, err := tasks.Ask(ctx, k.Tasks, tasks.Target{
 		Key:     ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name},
 		Replica: r.Name,

@@ -14,11 +14,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// wrotePlain reports whether the primary shows that something unencrypted was written after status.encryption.since.
+// wroteUnencrypted reports whether the primary shows that something unencrypted was written after status.encryption.since.
 // What it has not read yet shows nothing. Encrypted backups need no TDE.
-func (f facts) wrotePlain() bool {
+func (f facts) wroteUnencrypted() bool {
 	if f.server.ServerSpec().Backup.Encrypts() {
-		return f.wrotePlainBackup()
+		return f.wroteUnencryptedBackup()
 	}
 
 	report := cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{})
@@ -30,8 +30,8 @@ func (f facts) wrotePlain() bool {
 	return slices.ContainsFunc(report.Pending, func(d ag.PendingDatabase) bool { return !d.Rotating })
 }
 
-func (f facts) wrotePlainBackup() bool {
-	a, known := f.archive()
+func (f facts) wroteUnencryptedBackup() bool {
+	a, known := f.archiveEncryption()
 
 	switch {
 	case !known:

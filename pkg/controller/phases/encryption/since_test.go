@@ -62,7 +62,7 @@ func (s *encryptedServer) keepsTime() bool {
 		Encryption: &s.tde,
 		Archive:    &backup.Summary{Known: true, Place: f.backup.Policy.Store.Digest(), Encryption: s.backups},
 	}
-	Fill(f.judge(), view, encryptedAt.Add(time.Hour))
+	Fill(f.judgeEncryption(), view, encryptedAt.Add(time.Hour))
 
 	return s.Status.Encryption != nil && s.Status.Encryption.Since.Equal(new(metav1.NewTime(encryptedAt)))
 }

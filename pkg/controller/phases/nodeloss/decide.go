@@ -17,8 +17,8 @@ import (
 
 // No event announces a detach, an unmount or a changed StorageClass.
 const (
-	atRest  = time.Minute
-	waiting = 2 * time.Second
+	idleRecheck = time.Minute
+	moveRecheck = 2 * time.Second
 )
 
 // Decision is what to do now.
@@ -39,12 +39,12 @@ type Decision struct {
 
 // Decide returns the next step.
 func Decide(f Facts) Decision {
-	d := Decision{Record: f.Last, Mounts: slices.DeleteFunc(slices.Clone(f.Mounts), f.unmounted), Again: atRest}
+	d := Decision{Record: f.Last, Mounts: slices.DeleteFunc(slices.Clone(f.Mounts), f.isUnmounted), Again: idleRecheck}
 	unscheduled := f.Pod != nil && f.Pod.Spec.NodeName == ""
 	if unscheduled {
-		d.Reschedule = f.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(f.stale(), ",")
+		d.Reschedule = f.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(f.staleNodes(), ",")
 		d.Again = scope.InputRecheck
-		d.NeedsNode = len(f.stale()) > 0 && !d.Reschedule && fitsNoNode(f.Pod)
+		d.NeedsNode = len(f.staleNodes()) > 0 && !d.Reschedule && fitsNoNode(f.Pod)
 	}
 
 	if !f.Spec.Moves() {
@@ -54,7 +54,7 @@ func Decide(f Facts) Decision {
 
 	for _, v := range f.Volumes {
 		if v.PV != nil {
-			d.Obstacle = cmp.Or(d.Obstacle, f.unfit(v))
+			d.Obstacle = cmp.Or(d.Obstacle, f.whyVolumeCannotMove(v))
 		}
 	}
 
@@ -62,34 +62,34 @@ func Decide(f Facts) Decision {
 	case f.Pod != nil && !unscheduled:
 		d.noteAttachments(f)
 
-		d.Obstacle = cmp.Or(d.Obstacle, f.Hold, f.widespreadOutage())
+		d.Obstacle = cmp.Or(d.Obstacle, f.Hold, f.whyOutageIsWidespread())
 		if !workload.ViewNode(f.Nodes[f.Last.Node]).Ready {
-			d.begin(f)
+			d.decideOnLostNode(f)
 		}
 	case f.Pod == nil && f.Last.Node != "" && f.Last.Ended == "":
 		d.awaitDetach(f)
-	case unscheduled && len(f.stale()) > 0:
-		d.Step = "the new pod is waiting for a node" + f.needRestart()
+	case unscheduled && len(f.staleNodes()) > 0:
+		d.Step = "the new pod is waiting for a node" + f.staleNodesSuffix()
 	}
 
-	d.Obstacle = cmp.Or(d.Obstacle, f.Hold, f.noTarget())
+	d.Obstacle = cmp.Or(d.Obstacle, f.Hold, f.whyNoTargetNode())
 	d.Recorded = len(d.Record.Attachments) > 0
 
 	return d
 }
 
-// noTarget returns why the instance has no node to move to, or "".
-func (f Facts) noTarget() string {
+// whyNoTargetNode returns why the instance has no node to move to, or "".
+func (f Facts) whyNoTargetNode() string {
 	if slices.ContainsFunc(f.Cluster, f.couldTakeOver) {
 		return ""
 	}
 
 	return "no other node is Ready that reaches the volumes and fits the pod's selector, affinity and tolerations. " +
-		"Add one in the zone of the volumes" + f.needRestart()
+		"Add one in the zone of the volumes" + f.staleNodesSuffix()
 }
 
-func (f Facts) needRestart() string {
-	nodes := slices.DeleteFunc(f.stale(), func(name string) bool { return f.Nodes[name] == nil || name == f.Last.Node })
+func (f Facts) staleNodesSuffix() string {
+	nodes := slices.DeleteFunc(f.staleNodes(), func(name string) bool { return f.Nodes[name] == nil || name == f.Last.Node })
 	if len(nodes) == 0 {
 		return ""
 	}
@@ -115,7 +115,7 @@ func (d *Decision) noteAttachments(f Facts) {
 	mount := workload.Mount{Node: f.Last.Node, BootID: node.BootID, ReadySince: node.ReadySince}
 	for _, v := range f.Volumes {
 		if !node.Exists ||
-			!attached(f.Attachments[v.Attachment]) ||
+			!isAttached(f.Attachments[v.Attachment]) ||
 			(workload.Runs(f.Pod) && !responds && len(f.Last.Attachments) == 0) {
 			d.Again = scope.InputRecheck
 			return
@@ -131,8 +131,8 @@ func (d *Decision) noteAttachments(f Facts) {
 	d.Mounts = append(slices.DeleteFunc(d.Mounts, func(m workload.Mount) bool { return m.Node == mount.Node }), mount)
 }
 
-// provable reports whether the absence of the recorded attachments would prove that the old server cannot write.
-func (d *Decision) provable(f Facts) bool {
+// checkDetachIsProof reports whether the absence of the recorded attachments would prove that the old server cannot write.
+func (d *Decision) checkDetachIsProof(f Facts) bool {
 	if len(d.Record.Attachments) == 0 {
 		d.Obstacle = cmp.Or(d.Obstacle,
 			"the operator never saw the volumes of this pod attached to node "+f.Last.Node+
@@ -140,24 +140,24 @@ func (d *Decision) provable(f Facts) bool {
 	}
 
 	for _, a := range d.Record.Attachments {
-		d.Obstacle = cmp.Or(d.Obstacle, f.unvouched(a.Class))
+		d.Obstacle = cmp.Or(d.Obstacle, f.whyDetachProvesNothing(a.Class))
 	}
 
 	return d.Obstacle == ""
 }
 
-// begin decides on a pod whose node is gone or NotReady. It has no obstacle of its own, because the condition MoveReady
+// decideOnLostNode decides on a pod whose node is gone or NotReady. It has no obstacle of its own, because the condition MoveReady
 // must show each one before the node is lost.
-func (d *Decision) begin(f Facts) {
-	d.Again = waiting
-	if !d.provable(f) {
+func (d *Decision) decideOnLostNode(f Facts) {
+	d.Again = moveRecheck
+	if !d.checkDetachIsProof(f) {
 		return
 	}
 
 	after := time.Duration(f.Spec.AfterSeconds) * time.Second
 
 	// While its node may return, the pod stays until it has somewhere to go.
-	if f.Nodes[f.Last.Node] != nil && f.noTarget() != "" {
+	if f.Nodes[f.Last.Node] != nil && f.whyNoTargetNode() != "" {
 		d.NeedsNode = f.NotReadyFor >= after
 
 		return
@@ -168,7 +168,7 @@ func (d *Decision) begin(f Facts) {
 	case f.Nodes[f.Last.Node] != nil && f.NotReadyFor < after:
 		d.Step = fmt.Sprintf("node %s is not Ready; the instance moves if that lasts for %s",
 			f.Last.Node, humanize.Age(after))
-		d.Again = min(waiting, after-f.NotReadyFor)
+		d.Again = min(moveRecheck, after-f.NotReadyFor)
 	case f.Manager.PodUID == string(f.Pod.UID) && !overdue:
 		d.Step = "node " + f.Last.Node +
 			" is not Ready, but the instance manager there responds; the instance moves when that ends, " +
@@ -184,9 +184,9 @@ func (d *Decision) begin(f Facts) {
 
 // awaitDetach decides after the pod is gone.
 func (d *Decision) awaitDetach(f Facts) {
-	d.Again = waiting
-	if !d.provable(f) {
-		if !slices.Contains(f.stale(), f.Last.Node) { // the next pod starts on that node, under the lock
+	d.Again = moveRecheck
+	if !d.checkDetachIsProof(f) {
+		if !slices.Contains(f.staleNodes(), f.Last.Node) { // the next pod starts on that node, under the lock
 			d.Record.Attachments = nil
 		}
 

@@ -47,8 +47,8 @@ type Volume struct {
 	Attachment string
 }
 
-// unvouched returns why a detach of a volume of this class proves nothing, or "".
-func (f Facts) unvouched(name string) string {
+// whyDetachProvesNothing returns why a detach of a volume of this class proves nothing, or "".
+func (f Facts) whyDetachProvesNothing(name string) string {
 	switch class := f.Classes[name]; {
 	case class == nil:
 		return "a volume has no StorageClass, or its class " + advice.Quote(name) + " was deleted"
@@ -62,8 +62,8 @@ func (f Facts) unvouched(name string) string {
 	return ""
 }
 
-// unfit returns why a bound volume cannot move safely, or "".
-func (f Facts) unfit(v Volume) string {
+// whyVolumeCannotMove returns why a bound volume cannot move safely, or "".
+func (f Facts) whyVolumeCannotMove(v Volume) string {
 	spec := v.PV.Spec
 	subject := "the volume of PVC " + v.Claim
 	switch class := f.Classes[spec.StorageClassName]; {
@@ -77,20 +77,20 @@ func (f Facts) unfit(v Volume) string {
 		return subject + " can be attached to several nodes at once"
 	case class != nil && class.Provisioner != spec.CSI.Driver:
 		return subject + " has the driver " + spec.CSI.Driver + ", which is not that of its StorageClass"
-	case f.Pod != nil && workload.Runs(f.Pod) && !attached(f.Attachments[v.Attachment]):
+	case f.Pod != nil && workload.Runs(f.Pod) && !isAttached(f.Attachments[v.Attachment]):
 		return subject + " is not attached to the node by its driver, so no detach can cut the node off"
 	}
 
-	return f.unvouched(spec.StorageClassName)
+	return f.whyDetachProvesNothing(spec.StorageClassName)
 }
 
-// attached requires the attacher's finalizer: without one, the object vanishes without a call to the driver.
-func attached(a *storagev1.VolumeAttachment) bool {
+// isAttached requires the attacher's finalizer: without one, the object vanishes without a call to the driver.
+func isAttached(a *storagev1.VolumeAttachment) bool {
 	return a != nil && a.Status.Attached && len(a.Finalizers) > 0 && a.DeletionTimestamp == nil
 }
 
-// stale returns the nodes that a pod must avoid.
-func (f Facts) stale() (nodes []string) {
+// staleNodes returns the nodes that a pod must avoid.
+func (f Facts) staleNodes() (nodes []string) {
 	for _, m := range f.Mounts {
 		if m.Stale(workload.ViewNode(f.Nodes[m.Node])) {
 			nodes = append(nodes, m.Node)
@@ -100,9 +100,9 @@ func (f Facts) stale() (nodes []string) {
 	return nodes
 }
 
-// unmounted reports whether a mount has certainly ended. The node's volumesInUse cannot tell: a kubelet that restarts
+// isUnmounted reports whether a mount has certainly ended. The node's volumesInUse cannot tell: a kubelet that restarts
 // after a forced detach leaves the volume out while it is still mounted.
-func (f Facts) unmounted(m workload.Mount) bool {
+func (f Facts) isUnmounted(m workload.Mount) bool {
 	node := workload.ViewNode(f.Nodes[m.Node])
 
 	return m.Rebooted(node) ||
@@ -122,7 +122,7 @@ func (f Facts) couldTakeOver(n corev1.Node) bool {
 		!n.Spec.Unschedulable &&
 		workload.ViewNode(&n).Ready &&
 		n.Name != f.Last.Node &&
-		!slices.Contains(f.stale(), n.Name)
+		!slices.Contains(f.staleNodes(), n.Name)
 }
 
 // volumeAffinities returns the node affinity of each volume that has one.

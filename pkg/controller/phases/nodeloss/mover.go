@@ -33,15 +33,15 @@ type Mover struct {
 	OperatorPullPolicy corev1.PullPolicy
 
 	mu       sync.Mutex
-	notReady map[string]sighting // by node
+	notReady map[string]notReadyPeriod // by node
 	// pausedUntil holds, by the instance's pod, when it may get a placeholder again.
 	pausedUntil map[types.UID]time.Time
 }
 
-// sighting is a series of reads that found a node NotReady. A break of longestBreak ends it.
-type sighting struct{ first, last time.Time }
+// notReadyPeriod is a series of reads that found a node NotReady. A break of maxObservationGap ends it.
+type notReadyPeriod struct{ first, last time.Time }
 
-const longestBreak = 20 * time.Second
+const maxObservationGap = 20 * time.Second
 
 // Run takes one step, after the phases of a pass. It reads nothing for an instance that has never had the action Move.
 func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStatus) error {
@@ -72,7 +72,7 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 		f.Hold = "a new pod could not be created; see the condition Configured"
 	}
 
-	if err := m.read(ctx, sc, &f); err != nil {
+	if err := m.readFacts(ctx, sc, &f); err != nil {
 		sc.Move.Obstacle = "the operator cannot check the volumes: " + err.Error()
 		sc.Requeue(scope.InputRecheck)
 
@@ -93,7 +93,7 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 	// A failure here must not hold up the move.
 	placeholderErr := m.syncPlaceholders(ctx, sc, f, d.NeedsNode)
 
-	if err = m.apply(ctx, sc, claim, f, d); apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
+	if err = m.applyDecision(ctx, sc, claim, f, d); apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		sc.Requeue(scope.AfterWrite)
 		return placeholderErr
 	}
@@ -101,7 +101,7 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 	return errors.Join(err, placeholderErr)
 }
 
-func (m *Mover) apply(
+func (m *Mover) applyDecision(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,
@@ -161,10 +161,10 @@ func (m *Mover) recordMounts(ctx context.Context, claim *corev1.PersistentVolume
 	return m.Patch(ctx, claim, patch, client.FieldOwner(kube.FieldManager))
 }
 
-// read reads the pod first: while it exists, Kubernetes attaches its volumes again.
-func (m *Mover) read(ctx context.Context, sc *scope.Scope, f *Facts) (err error) {
+// readFacts reads the pod first: while it exists, Kubernetes attaches its volumes again.
+func (m *Mover) readFacts(ctx context.Context, sc *scope.Scope, f *Facts) (err error) {
 	replica := sc.Server.Instance.ReplicaName()
-	if f.Pod, err = get[corev1.Pod](ctx, m.Live, sc.Server.Namespace, replica); err != nil {
+	if f.Pod, err = getOrNil[corev1.Pod](ctx, m.Live, sc.Server.Namespace, replica); err != nil {
 		return err
 	}
 
@@ -183,17 +183,17 @@ func (m *Mover) read(ctx context.Context, sc *scope.Scope, f *Facts) (err error)
 
 	for _, kind := range v1alpha1.VolumeKinds() {
 		v := Volume{Claim: kind.ClaimName(replica)}
-		if (f.Pod != nil && !mounts(f.Pod, v.Claim)) || (f.Pod == nil && sc.Claim(replica, kind) == nil) {
+		if (f.Pod != nil && !mountsClaim(f.Pod, v.Claim)) || (f.Pod == nil && sc.Claim(replica, kind) == nil) {
 			continue
 		}
 
-		claim, err := get[corev1.PersistentVolumeClaim](ctx, m.Live, sc.Server.Namespace, v.Claim)
+		claim, err := getOrNil[corev1.PersistentVolumeClaim](ctx, m.Live, sc.Server.Namespace, v.Claim)
 		if err != nil {
 			return err
 		}
 
 		if claim != nil {
-			if v.PV, err = get[corev1.PersistentVolume](ctx, m.Live, "", claim.Spec.VolumeName); err != nil {
+			if v.PV, err = getOrNil[corev1.PersistentVolume](ctx, m.Live, "", claim.Spec.VolumeName); err != nil {
 				return err
 			}
 		}
@@ -219,17 +219,17 @@ func (m *Mover) read(ctx context.Context, sc *scope.Scope, f *Facts) (err error)
 	}
 
 	f.Cluster, f.Now = all.Items, m.Clock.Now()
-	f.NotReadyFor = m.saw(f.Last.Node, workload.ViewNode(f.Nodes[f.Last.Node]).Ready, f.Now)
+	f.NotReadyFor = m.trackNotReady(f.Last.Node, workload.ViewNode(f.Nodes[f.Last.Node]).Ready, f.Now)
 
 	return nil
 }
 
-// saw enters one successful read of a node, and returns how long the node has been NotReady.
-func (m *Mover) saw(node string, ready bool, now time.Time) time.Duration {
+// trackNotReady enters one successful read of a node, and returns how long the node has been NotReady.
+func (m *Mover) trackNotReady(node string, ready bool, now time.Time) time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	maps.DeleteFunc(m.notReady, func(name string, s sighting) bool {
-		return now.Sub(s.last) > longestBreak || (ready && name == node)
+	maps.DeleteFunc(m.notReady, func(name string, s notReadyPeriod) bool {
+		return now.Sub(s.last) > maxObservationGap || (ready && name == node)
 	})
 
 	if ready {
@@ -237,15 +237,15 @@ func (m *Mover) saw(node string, ready bool, now time.Time) time.Duration {
 	}
 
 	if m.notReady == nil {
-		m.notReady = map[string]sighting{}
+		m.notReady = map[string]notReadyPeriod{}
 	}
 
-	m.notReady[node] = sighting{first: cmp.Or(m.notReady[node].first, now), last: now}
+	m.notReady[node] = notReadyPeriod{first: cmp.Or(m.notReady[node].first, now), last: now}
 
 	return now.Sub(m.notReady[node].first)
 }
 
-func mounts(pod *corev1.Pod, claim string) bool {
+func mountsClaim(pod *corev1.Pod, claim string) bool {
 	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
 		return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == claim
 	})
@@ -262,8 +262,8 @@ type object[T any] interface {
 	client.Object
 }
 
-// get returns nil if there is no such object.
-func get[T any, P object[T]](ctx context.Context, from client.Reader, namespace, name string) (found P, err error) {
+// getOrNil returns nil if there is no such object.
+func getOrNil[T any, P object[T]](ctx context.Context, from client.Reader, namespace, name string) (found P, err error) {
 	if name != "" {
 		o := P(new(T))
 		if err = from.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, o); err == nil {
@@ -287,7 +287,7 @@ func getEach[T any, P object[T]](
 ) (err error) {
 	*into = map[string]P{}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		if (*into)[name], err = get[T, P](ctx, from, "", name); err != nil {
+		if (*into)[name], err = getOrNil[T, P](ctx, from, "", name); err != nil {
 			return err
 		}
 	}

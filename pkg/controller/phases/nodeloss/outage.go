@@ -11,15 +11,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// parkedAfter is how long a NotReady node counts as part of an outage. Some clusters keep stopped nodes for months.
-const parkedAfter = 15 * time.Minute
+// outageWindow is how long a NotReady node counts as part of an outage. Some clusters keep stopped nodes for months.
+const outageWindow = 15 * time.Minute
 
 // taintShutDown is on a node whose machine the cloud reports as stopped.
 const taintShutDown = "node.cloudprovider.kubernetes.io/shutdown"
 
-// widespreadOutage returns why the loss of the instance's node would not be the fault of that node, or "". It counts
+// whyOutageIsWidespread returns why the loss of the instance's node would not be the fault of that node, or "". It counts
 // that node as lost, so that the answer at rest is the one that a move gets.
-func (f Facts) widespreadOutage() string {
+func (f Facts) whyOutageIsWidespread() string {
 	var own, ready, lost int
 
 	for i := range f.Cluster {
@@ -28,7 +28,7 @@ func (f Facts) widespreadOutage() string {
 			own++
 		case workload.ViewNode(node).Ready:
 			ready++
-		case !isParked(node, f.Now):
+		case !isLongDownOrOff(node, f.Now):
 			lost++
 		}
 	}
@@ -39,12 +39,12 @@ func (f Facts) widespreadOutage() string {
 
 	return fmt.Sprintf("most nodes are NotReady once its own is lost (%d of %d), which points to the network or "+
 		"the control plane. A node no longer counts when it has been NotReady for %s",
-		own+lost, own+lost+ready, humanize.Age(parkedAfter))
+		own+lost, own+lost+ready, humanize.Age(outageWindow))
 }
 
-// isParked reports whether a NotReady node says nothing about the present state of the network and the control plane,
+// isLongDownOrOff reports whether a NotReady node says nothing about the present state of the network and the control plane,
 // because it is known to be off or has been NotReady for long.
-func isParked(node *corev1.Node, now time.Time) bool {
+func isLongDownOrOff(node *corev1.Node, now time.Time) bool {
 	knownToBeOff := slices.ContainsFunc(node.Spec.Taints, func(taint corev1.Taint) bool {
 		return taint.Key == taintShutDown || taint.Key == corev1.TaintNodeOutOfService
 	})
@@ -52,6 +52,6 @@ func isParked(node *corev1.Node, now time.Time) bool {
 	return knownToBeOff || slices.ContainsFunc(node.Status.Conditions, func(condition corev1.NodeCondition) bool {
 		since := condition.LastTransitionTime
 
-		return condition.Type == corev1.NodeReady && !since.IsZero() && now.Sub(since.Time) > parkedAfter
+		return condition.Type == corev1.NodeReady && !since.IsZero() && now.Sub(since.Time) > outageWindow
 	})
 }

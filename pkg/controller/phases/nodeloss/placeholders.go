@@ -70,10 +70,10 @@ func (m *Mover) syncPlaceholders(ctx context.Context, sc *scope.Scope, f Facts, 
 	}
 
 	if len(placeholders.Items) > 0 {
-		sc.Requeue(waiting) // their events do not reach the instance, which is not their owner
+		sc.Requeue(moveRecheck) // their events do not reach the instance, which is not their owner
 	}
 
-	switch nextPlaceholderStep(placeholders.Items, f.stale()) {
+	switch nextPlaceholderStep(placeholders.Items, f.staleNodes()) {
 	case removePlaceholders:
 		m.pausePlaceholders(f.Pod.UID, f.Now)
 
@@ -121,7 +121,7 @@ func (m *Mover) createPlaceholder(ctx context.Context, sc *scope.Scope, f Facts,
 			"created pod %s, so that Karpenter adds a node for %s", name, f.Pod.Name)
 	}
 
-	sc.Requeue(waiting)
+	sc.Requeue(moveRecheck)
 
 	return nil
 }

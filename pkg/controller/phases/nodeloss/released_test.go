@@ -19,7 +19,7 @@ func TestReleased_AStorageClassStillConfirmsThatADetachFences(t *testing.T) {
 		class := released.Object[storagev1.StorageClass](r, releasedChildren, "StorageClass", "fencing")
 		facts := Facts{Classes: map[string]*storagev1.StorageClass{class.Name: class}}
 
-		if obstacle := facts.unvouched(class.Name); obstacle != "" {
+		if obstacle := facts.whyDetachProvesNothing(class.Name); obstacle != "" {
 			r.Broken("annotation detach-fences", "instances do not move any more: "+obstacle)
 		}
 	})
@@ -43,7 +43,7 @@ func TestReleased_APodThatAvoidsTheLostNodeIsKept(t *testing.T) {
 		lostMounts := slices.DeleteFunc(mounts, func(m workload.Mount) bool { return m.Node != "node4" })
 
 		facts := Facts{Pod: pod, Mounts: lostMounts, Nodes: map[string]*corev1.Node{"node4": {}}}
-		if len(facts.stale()) == 0 {
+		if len(facts.staleNodes()) == 0 {
 			r.Broken("annotation mounts", "the lost node counts as safe")
 		}
 

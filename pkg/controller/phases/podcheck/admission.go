@@ -63,11 +63,11 @@ func fitsWithout(old *corev1.Pod, refusal string) bool {
 		return false
 	}
 
-	used := amounts(m[2])
-	limited := amounts(m[3])
-	for name, total := range amounts(m[1]) {
+	used := parseAmounts(m[2])
+	limited := parseAmounts(m[3])
+	for name, total := range parseAmounts(m[1]) {
 		total.Add(used[name])
-		total.Sub(usage(old, name))
+		total.Sub(quotaUsage(old, name))
 
 		if total.Cmp(limited[name]) > 0 {
 			return false
@@ -77,8 +77,8 @@ func fitsWithout(old *corev1.Pod, refusal string) bool {
 	return true
 }
 
-// amounts parses a list such as "limits.cpu=2,pods=1".
-func amounts(list string) map[string]resource.Quantity {
+// parseAmounts parses a list such as "limits.cpu=2,pods=1".
+func parseAmounts(list string) map[string]resource.Quantity {
 	out := map[string]resource.Quantity{}
 	for item := range strings.SplitSeq(list, ",") {
 		name, value, _ := strings.Cut(item, "=")
@@ -90,8 +90,8 @@ func amounts(list string) map[string]resource.Quantity {
 	return out
 }
 
-// usage returns what a running pod counts towards one resource of a quota.
-func usage(pod *corev1.Pod, name string) resource.Quantity {
+// quotaUsage returns what a running pod counts towards one resource of a quota.
+func quotaUsage(pod *corev1.Pod, name string) resource.Quantity {
 	if name == "pods" || name == "count/pods" {
 		return *resource.NewQuantity(1, resource.DecimalSI)
 	}

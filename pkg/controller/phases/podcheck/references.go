@@ -23,8 +23,8 @@ type reference struct {
 	optional bool
 }
 
-// references lists the user's objects that a pod needs for the product key, envFrom and additionalVolumes.
-func references(spec *v1alpha1.ServerSpec) []reference {
+// listReferences lists the user's objects that a pod needs for the product key, envFrom and additionalVolumes.
+func listReferences(spec *v1alpha1.ServerSpec) []reference {
 	var refs []reference
 	field := "spec.envFrom"
 

@@ -32,16 +32,16 @@ func Spec(ctx context.Context, from client.Reader, s desired.Server) (*scope.Pro
 	if c := s.Spec.PodSecurityContext; c != nil {
 		for _, sysctl := range c.Sysctls {
 			if !slices.Contains(safeSysctls, sysctl.Name) {
-				return problem(v1alpha1.ReasonInvalidSpec,
+				return newProblem(v1alpha1.ReasonInvalidSpec,
 					"spec.podSecurityContext sets the sysctl %s, which needs privileges. Remove it", sysctl.Name), nil
 			}
 		}
 	}
 
-	for _, r := range references(s.Spec) {
+	for _, r := range listReferences(s.Spec) {
 		if len(validation.IsDNS1123Subdomain(r.name)) > 0 {
 			// The name is not quoted: it may be a secret that was pasted into the wrong field.
-			return problem(v1alpha1.ReasonInvalidSpec, "%s does not have a valid name of a %s. Correct it",
+			return newProblem(v1alpha1.ReasonInvalidSpec, "%s does not have a valid name of a %s. Correct it",
 				r.field, r.kind), nil
 		}
 
@@ -57,7 +57,7 @@ func Spec(ctx context.Context, from client.Reader, s desired.Server) (*scope.Pro
 			return nil, fmt.Errorf("read %s %s: %w", r.kind, r.name, err)
 		}
 
-		if p := r.judge(s, o); p != nil {
+		if p := r.checkObject(s, o); p != nil {
 			return p, nil
 		}
 	}
@@ -65,12 +65,12 @@ func Spec(ctx context.Context, from client.Reader, s desired.Server) (*scope.Pro
 	return nil, nil
 }
 
-func problem(reason, format string, args ...any) *scope.Problem {
+func newProblem(reason, format string, args ...any) *scope.Problem {
 	return &scope.Problem{Reason: reason, Message: productkey.Redact(fmt.Sprintf(format, args...))}
 }
 
-// judge returns what is wrong with the object that the reference names, or nil. o is nil if it does not exist.
-func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
+// checkObject returns what is wrong with the object that the reference names, or nil. o is nil if it does not exist.
+func (r reference) checkObject(s desired.Server, o client.Object) *scope.Problem {
 	what := fmt.Sprintf("%s %s of %s", r.kind, r.name, r.field)
 
 	missing := v1alpha1.ReasonObjectMissing
@@ -81,19 +81,19 @@ func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
 	}
 
 	switch {
-	case r.reserved(s, o):
-		return problem(v1alpha1.ReasonInvalidSpec, "%s is reserved for the operator. Name a %s of your own",
+	case r.isReserved(s, o):
+		return newProblem(v1alpha1.ReasonInvalidSpec, "%s is reserved for the operator. Name a %s of your own",
 			what, r.kind)
 	case r.optional:
 		return nil
 	case o == nil || (o.GetDeletionTimestamp() != nil && r.kind == kindClaim):
-		return problem(missing, "%s does not exist. Create it, or remove it from the spec", what)
+		return newProblem(missing, "%s does not exist. Create it, or remove it from the spec", what)
 	}
 
 	for _, key := range r.keys {
 		value, found := valueOf(o, key)
 		if !found {
-			return problem(keyMissing, "%s does not have the key %s. Add it, or name another key", what, key)
+			return newProblem(keyMissing, "%s does not have the key %s. Add it, or name another key", what, key)
 		}
 
 		if r.field != fieldProductKey {
@@ -101,7 +101,7 @@ func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
 		}
 
 		if _, err := productkey.Read(value); err != nil {
-			return problem(v1alpha1.ReasonInvalidSpec, "the key %s of %s %v. Correct the Secret", key, what, err)
+			return newProblem(v1alpha1.ReasonInvalidSpec, "the key %s of %s %v. Correct the Secret", key, what, err)
 		}
 	}
 
@@ -109,16 +109,16 @@ func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
 		len(s.Replicas) > 1 &&
 		!slices.Contains(claim.Spec.AccessModes, corev1.ReadWriteMany) &&
 		!slices.Contains(claim.Spec.AccessModes, corev1.ReadOnlyMany) {
-		return problem(v1alpha1.ReasonInvalidSpec,
+		return newProblem(v1alpha1.ReasonInvalidSpec,
 			"%s cannot be mounted by replicas on different nodes. Use one with ReadWriteMany or ReadOnlyMany", what)
 	}
 
 	return nil
 }
 
-// reserved reports whether the object is a Secret of the operator or the volume of a server, of this resource or
+// isReserved reports whether the object is a Secret of the operator or the volume of a server, of this resource or
 // another. The operator's ConfigMaps hold nothing secret.
-func (r reference) reserved(s desired.Server, o client.Object) bool {
+func (r reference) isReserved(s desired.Server, o client.Object) bool {
 	if r.kind == kindConfigMap {
 		return false
 	}
