@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// No event announces a detach, an unmount or a changed StorageClass.
+// The delays between two decisions, without a move and during one. Polling is needed because no event announces a
+// detach, an unmount or a changed StorageClass.
 const (
 	idleRecheck = time.Minute
 	moveRecheck = 2 * time.Second
@@ -37,42 +38,51 @@ type Decision struct {
 	Again time.Duration
 }
 
-// Decide returns the next step.
-func Decide(f Facts) Decision {
-	d := Decision{Record: f.Last, Mounts: slices.DeleteFunc(slices.Clone(f.Mounts), f.isUnmounted), Again: idleRecheck}
-	unscheduled := f.Pod != nil && f.Pod.Spec.NodeName == ""
-	if unscheduled {
-		d.Reschedule = f.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(f.staleNodes(), ",")
+// Decide returns the next step. A move has three stages: the pod on the lost node is deleted, Kubernetes detaches its
+// volumes, and a new pod is scheduled.
+func Decide(facts Facts) Decision {
+	d := Decision{
+		Record: facts.Last,
+		Mounts: slices.DeleteFunc(slices.Clone(facts.Mounts), facts.isUnmounted),
+		Again:  idleRecheck,
+	}
+	staleNodes := facts.staleNodes()
+
+	podIsUnscheduled := facts.Pod != nil && facts.Pod.Spec.NodeName == ""
+	if podIsUnscheduled {
+		d.Reschedule = facts.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(staleNodes, ",")
 		d.Again = scope.InputRecheck
-		d.NeedsNode = len(f.staleNodes()) > 0 && !d.Reschedule && fitsNoNode(f.Pod)
+		d.NeedsNode = len(staleNodes) > 0 && !d.Reschedule && fitsNoNode(facts.Pod)
 	}
 
-	if !f.Spec.Moves() {
+	if !facts.Spec.Moves() {
 		d.Record.Attachments = nil
 		return d
 	}
 
-	for _, v := range f.Volumes {
-		if v.PV != nil {
-			d.Obstacle = cmp.Or(d.Obstacle, f.whyVolumeCannotMove(v))
+	// Here and below, the first obstacle that is found is the one that is reported.
+	for _, volume := range facts.Volumes {
+		if volume.PV != nil {
+			d.Obstacle = cmp.Or(d.Obstacle, facts.whyVolumeCannotMove(volume))
 		}
 	}
 
 	switch {
-	case f.Pod != nil && !unscheduled:
-		d.noteAttachments(f)
+	case facts.Pod != nil && !podIsUnscheduled:
+		d.noteAttachments(facts)
 
-		d.Obstacle = cmp.Or(d.Obstacle, f.Hold, f.whyOutageIsWidespread())
-		if !workload.ViewNode(f.Nodes[f.Last.Node]).Ready {
-			d.decideOnLostNode(f)
+		d.Obstacle = cmp.Or(d.Obstacle, facts.Hold, facts.whyOutageIsWidespread())
+		if !workload.ViewNode(facts.Nodes[facts.Last.Node]).Ready {
+			d.decideOnLostNode(facts)
 		}
-	case f.Pod == nil && f.Last.Node != "" && f.Last.Ended == "":
-		d.awaitDetach(f)
-	case unscheduled && len(f.staleNodes()) > 0:
-		d.Step = "the new pod is waiting for a node" + f.staleNodesSuffix()
+
+	case facts.Pod == nil && facts.Last.Node != "" && facts.Last.Ended == "": // the old server may still run
+		d.awaitDetach(facts)
+	case podIsUnscheduled && len(staleNodes) > 0:
+		d.Step = "the new pod is waiting for a node" + facts.staleNodesSuffix()
 	}
 
-	d.Obstacle = cmp.Or(d.Obstacle, f.Hold, f.whyNoTargetNode())
+	d.Obstacle = cmp.Or(d.Obstacle, facts.Hold, facts.whyNoTargetNode())
 	d.Recorded = len(d.Record.Attachments) > 0
 
 	return d
@@ -88,8 +98,11 @@ func (f Facts) whyNoTargetNode() string {
 		"Add one in the zone of the volumes" + f.staleNodesSuffix()
 }
 
+// staleNodesSuffix returns a sentence that names the other nodes which the pod must avoid until they reboot, or "".
 func (f Facts) staleNodesSuffix() string {
-	nodes := slices.DeleteFunc(f.staleNodes(), func(name string) bool { return f.Nodes[name] == nil || name == f.Last.Node })
+	nodes := slices.DeleteFunc(f.staleNodes(), func(name string) bool {
+		return f.Nodes[name] == nil || name == f.Last.Node
+	})
 	if len(nodes) == 0 {
 		return ""
 	}
@@ -98,118 +111,130 @@ func (f Facts) staleNodesSuffix() string {
 		humanize.Names(nodes)
 }
 
-// noteAttachments records the attachments of the pod. The absence of one that was never seen proves nothing.
-func (d *Decision) noteAttachments(f Facts) {
-	responds := f.Manager.PodUID == string(f.Pod.UID)
-	if responds && f.Manager.Level < ag.LevelMoves {
+// noteAttachments records the VolumeAttachments of a scheduled pod once all its volumes are attached. Their later
+// absence proves a detach, whereas the absence of one that was never seen proves nothing.
+func (d *Decision) noteAttachments(facts Facts) {
+	managerResponds := facts.Manager.PodUID == string(facts.Pod.UID)
+	if managerResponds && facts.Manager.Level < ag.LevelMoves {
 		d.Record.Attachments = nil
 		d.Obstacle = "the pod runs an older instance manager. Replace it: " +
-			advice.For(f.Pod.Namespace, f.Pod.Spec.Subdomain).Restart()
+			advice.For(facts.Pod.Namespace, facts.Pod.Spec.Subdomain).Restart()
 	}
 
 	if d.Obstacle != "" {
 		return
 	}
 
-	node := workload.ViewNode(f.Nodes[f.Last.Node])
-	mount := workload.Mount{Node: f.Last.Node, BootID: node.BootID, ReadySince: node.ReadySince}
-	for _, v := range f.Volumes {
-		if !node.Exists ||
-			!isAttached(f.Attachments[v.Attachment]) ||
-			(workload.Runs(f.Pod) && !responds && len(f.Last.Attachments) == 0) {
+	// The first record of a running pod waits until its instance manager has shown that it is new enough.
+	awaitsManager := workload.Runs(facts.Pod) && !managerResponds && len(facts.Last.Attachments) == 0
+
+	node := workload.ViewNode(facts.Nodes[facts.Last.Node])
+	mount := workload.Mount{Node: facts.Last.Node, BootID: node.BootID, ReadySince: node.ReadySince}
+
+	for _, volume := range facts.Volumes {
+		if !node.Exists || !isAttached(facts.Attachments[volume.Attachment]) || awaitsManager {
 			d.Again = scope.InputRecheck
 			return
 		}
 
 		mount.Attachments = append(mount.Attachments, workload.Attachment{
-			Name:  v.Attachment,
-			Class: v.PV.Spec.StorageClassName,
+			Name:  volume.Attachment,
+			Class: volume.PV.Spec.StorageClassName,
 		})
 	}
 
 	d.Record.Attachments = mount.Attachments
-	d.Mounts = append(slices.DeleteFunc(d.Mounts, func(m workload.Mount) bool { return m.Node == mount.Node }), mount)
+
+	onOtherNodes := slices.DeleteFunc(d.Mounts, func(m workload.Mount) bool { return m.Node == mount.Node })
+	d.Mounts = append(onOtherNodes, mount)
 }
 
-// checkDetachIsProof reports whether the absence of the recorded attachments would prove that the old server cannot write.
-func (d *Decision) checkDetachIsProof(f Facts) bool {
+// checkDetachIsProof checks that the absence of the recorded attachments would prove that the old server cannot write,
+// and records an obstacle if not. It reports whether the decision has no obstacle at all.
+func (d *Decision) checkDetachIsProof(facts Facts) bool {
 	if len(d.Record.Attachments) == 0 {
 		d.Obstacle = cmp.Or(d.Obstacle,
-			"the operator never saw the volumes of this pod attached to node "+f.Last.Node+
+			"the operator never saw the volumes of this pod attached to node "+facts.Last.Node+
 				", so a detach proves nothing")
 	}
 
-	for _, a := range d.Record.Attachments {
-		d.Obstacle = cmp.Or(d.Obstacle, f.whyDetachProvesNothing(a.Class))
+	for _, attachment := range d.Record.Attachments {
+		d.Obstacle = cmp.Or(d.Obstacle, facts.whyDetachProvesNothing(attachment.Class))
 	}
 
 	return d.Obstacle == ""
 }
 
-// decideOnLostNode decides on a pod whose node is gone or NotReady. It has no obstacle of its own, because the condition MoveReady
-// must show each one before the node is lost.
-func (d *Decision) decideOnLostNode(f Facts) {
+// decideOnLostNode decides whether to delete a pod by force whose node is gone or NotReady. It must not add obstacles
+// that appear only now, because the condition MoveReady must show each one before the node is lost.
+func (d *Decision) decideOnLostNode(facts Facts) {
 	d.Again = moveRecheck
-	if !d.checkDetachIsProof(f) {
+	if !d.checkDetachIsProof(facts) {
 		return
 	}
 
-	after := time.Duration(f.Spec.AfterSeconds) * time.Second
+	node := facts.Last.Node
+	nodeMayReturn := facts.Nodes[node] != nil
+	gracePeriod := time.Duration(facts.Spec.AfterSeconds) * time.Second
 
 	// While its node may return, the pod stays until it has somewhere to go.
-	if f.Nodes[f.Last.Node] != nil && f.whyNoTargetNode() != "" {
-		d.NeedsNode = f.NotReadyFor >= after
-
+	if nodeMayReturn && facts.whyNoTargetNode() != "" {
+		d.NeedsNode = facts.NotReadyFor >= gracePeriod
 		return
 	}
 
-	overdue := f.Pod.DeletionTimestamp != nil && !f.Now.Before(f.Pod.DeletionTimestamp.Time)
+	managerResponds := facts.Manager.PodUID == string(facts.Pod.UID)
+	deletionIsOverdue := facts.Pod.DeletionTimestamp != nil && !facts.Now.Before(facts.Pod.DeletionTimestamp.Time)
+
 	switch {
-	case f.Nodes[f.Last.Node] != nil && f.NotReadyFor < after:
+	case nodeMayReturn && facts.NotReadyFor < gracePeriod:
 		d.Step = fmt.Sprintf("node %s is not Ready; the instance moves if that lasts for %s",
-			f.Last.Node, humanize.Age(after))
-		d.Again = min(moveRecheck, after-f.NotReadyFor)
-	case f.Manager.PodUID == string(f.Pod.UID) && !overdue:
-		d.Step = "node " + f.Last.Node +
+			node, humanize.Age(gracePeriod))
+		d.Again = min(moveRecheck, gracePeriod-facts.NotReadyFor)
+	case managerResponds && !deletionIsOverdue:
+		d.Step = "node " + node +
 			" is not Ready, but the instance manager there responds; the instance moves when that ends, " +
 			"or when Kubernetes has evicted the pod, by default after five minutes"
 	default:
 		d.Force = true
-		d.Step = "node " + f.Last.Node + " is lost; deleting the pod, so that Kubernetes detaches its volumes"
-		if len(f.Pod.Finalizers) > 0 {
-			d.Step += ". The pod waits for its finalizers: " + humanize.Names(f.Pod.Finalizers)
+
+		d.Step = "node " + node + " is lost; deleting the pod, so that Kubernetes detaches its volumes"
+		if len(facts.Pod.Finalizers) > 0 {
+			d.Step += ". The pod waits for its finalizers: " + humanize.Names(facts.Pod.Finalizers)
 		}
 	}
 }
 
-// awaitDetach decides after the pod is gone.
-func (d *Decision) awaitDetach(f Facts) {
+// awaitDetach decides after the pod is gone. Once all recorded attachments are gone too, it records that the old server
+// has ended, which allows a new pod on another node. Until then it says what the move waits for.
+func (d *Decision) awaitDetach(facts Facts) {
 	d.Again = moveRecheck
-	if !d.checkDetachIsProof(f) {
-		if !slices.Contains(f.staleNodes(), f.Last.Node) { // the next pod starts on that node, under the lock
+	if !d.checkDetachIsProof(facts) {
+		// the next pod starts on that node, where the volume's lock keeps out a second server
+		if !slices.Contains(facts.staleNodes(), facts.Last.Node) {
 			d.Record.Attachments = nil
 		}
 
 		return
 	}
 
-	for _, recorded := range f.Last.Attachments {
-		switch a := f.Attachments[recorded.Name]; {
-		case a == nil:
+	for _, recorded := range facts.Last.Attachments {
+		switch attachment := facts.Attachments[recorded.Name]; {
+		case attachment == nil:
 			continue
-		case a.DeletionTimestamp != nil:
-			d.Step = "the storage driver is detaching the volumes from node " + f.Last.Node +
+		case attachment.DeletionTimestamp != nil:
+			d.Step = "the storage driver is detaching the volumes from node " + facts.Last.Node +
 				". Never remove the attachment's finalizer: " +
-				"two servers could destroy the volume. If it takes long: " + advice.DescribeAttachment(a.Name)
-		case workload.ViewNode(f.Nodes[f.Last.Node]).Ready:
-			d.Step = "waiting for node " + f.Last.Node + " to stop the old server and unmount its volumes. " +
+				"two servers could destroy the volume. If it takes long: " + advice.DescribeAttachment(attachment.Name)
+		case workload.ViewNode(facts.Nodes[facts.Last.Node]).Ready:
+			d.Step = "waiting for node " + facts.Last.Node + " to stop the old server and unmount its volumes. " +
 				"If it takes long, delete other pods that use them, or restart the node"
 		default:
-			d.Step = "waiting for Kubernetes to detach the volumes from node " + f.Last.Node +
+			d.Step = "waiting for Kubernetes to detach the volumes from node " + facts.Last.Node +
 				". It does so six minutes after the pod's deletion, unless the cluster has turned that off"
-			if f.Nodes[f.Last.Node] != nil {
+			if facts.Nodes[facts.Last.Node] != nil {
 				d.Step += ". If the machine is certainly powered off, end the wait: " +
-					advice.TaintOutOfService(f.Last.Node)
+					advice.TaintOutOfService(facts.Last.Node)
 			}
 		}
 
@@ -217,5 +242,5 @@ func (d *Decision) awaitDetach(f Facts) {
 	}
 
 	d.Record.Ended = "its volumes were detached from its node"
-	d.Step = "the volumes are detached from node " + f.Last.Node + "; creating the new pod"
+	d.Step = "the volumes are detached from node " + facts.Last.Node + "; creating the new pod"
 }

@@ -47,27 +47,28 @@ type Volume struct {
 	Attachment string
 }
 
-// whyDetachProvesNothing returns why a detach of a volume of this class proves nothing, or "".
-func (f Facts) whyDetachProvesNothing(name string) string {
-	switch class := f.Classes[name]; {
+// whyDetachProvesNothing returns why the detach of a volume of this StorageClass does not prove that the old server
+// cannot write, or "".
+func (f Facts) whyDetachProvesNothing(className string) string {
+	switch class := f.Classes[className]; {
 	case class == nil:
-		return "a volume has no StorageClass, or its class " + advice.Quote(name) + " was deleted"
+		return "a volume has no StorageClass, or its class " + advice.Quote(className) + " was deleted"
 	case class.Annotations[v1alpha1.AnnotationDetachFences] != "true":
 		return "the cluster's administrator has not confirmed that a detach cuts a node off from the volumes " +
-			"of StorageClass " + name +
+			"of StorageClass " + className +
 			". A wrong confirmation lets two servers destroy a volume. To confirm it: " +
-			advice.AnnotateStorageClass(name, v1alpha1.AnnotationDetachFences)
+			advice.AnnotateStorageClass(className, v1alpha1.AnnotationDetachFences)
 	}
 
 	return ""
 }
 
 // whyVolumeCannotMove returns why a bound volume cannot move safely, or "".
-func (f Facts) whyVolumeCannotMove(v Volume) string {
-	spec := v.PV.Spec
-	subject := "the volume of PVC " + v.Claim
+func (f Facts) whyVolumeCannotMove(volume Volume) string {
+	spec := volume.PV.Spec
+	subject := "the volume of PVC " + volume.Claim
 	switch class := f.Classes[spec.StorageClassName]; {
-	case lostvolumes.OnOneNode(v.PV):
+	case lostvolumes.OnOneNode(volume.PV):
 		return subject + " is local to its node"
 	case spec.CSI == nil:
 		return subject + " is not a CSI volume, and its StorageClass cannot change. Create a StorageClass whose " +
@@ -77,19 +78,21 @@ func (f Facts) whyVolumeCannotMove(v Volume) string {
 		return subject + " can be attached to several nodes at once"
 	case class != nil && class.Provisioner != spec.CSI.Driver:
 		return subject + " has the driver " + spec.CSI.Driver + ", which is not that of its StorageClass"
-	case f.Pod != nil && workload.Runs(f.Pod) && !isAttached(f.Attachments[v.Attachment]):
+	case f.Pod != nil && workload.Runs(f.Pod) && !isAttached(f.Attachments[volume.Attachment]):
 		return subject + " is not attached to the node by its driver, so no detach can cut the node off"
 	}
 
 	return f.whyDetachProvesNothing(spec.StorageClassName)
 }
 
-// isAttached requires the attacher's finalizer: without one, the object vanishes without a call to the driver.
+// isAttached reports whether a VolumeAttachment, which may be nil, is in effect. It requires the attacher's finalizer,
+// because without one the object can vanish without a call to the driver.
 func isAttached(a *storagev1.VolumeAttachment) bool {
 	return a != nil && a.Status.Attached && len(a.Finalizers) > 0 && a.DeletionTimestamp == nil
 }
 
-// staleNodes returns the nodes that a pod must avoid.
+// staleNodes returns the nodes that a new pod must avoid, because the volumes may have been detached from them while
+// they were still mounted.
 func (f Facts) staleNodes() (nodes []string) {
 	for _, m := range f.Mounts {
 		if m.Stale(workload.ViewNode(f.Nodes[m.Node])) {
@@ -100,29 +103,31 @@ func (f Facts) staleNodes() (nodes []string) {
 	return nodes
 }
 
-// isUnmounted reports whether a mount has certainly ended. The node's volumesInUse cannot tell: a kubelet that restarts
-// after a forced detach leaves the volume out while it is still mounted.
-func (f Facts) isUnmounted(m workload.Mount) bool {
-	node := workload.ViewNode(f.Nodes[m.Node])
+// isUnmounted reports whether a mount has certainly ended: the node has rebooted, or the volumes were detached while it
+// was healthy. The node's volumesInUse cannot tell: a kubelet that restarts after a forced detach leaves the volume out
+// while it is still mounted.
+func (f Facts) isUnmounted(mount workload.Mount) bool {
+	node := workload.ViewNode(f.Nodes[mount.Node])
+	if mount.Rebooted(node) {
+		return true
+	}
 
-	return m.Rebooted(node) ||
-		(!m.Stale(node) &&
-			!slices.ContainsFunc(m.Attachments, func(a workload.Attachment) bool {
-				return f.Attachments[a.Name] != nil
-			}))
+	stillExists := func(attachment workload.Attachment) bool { return f.Attachments[attachment.Name] != nil }
+
+	return !mount.Stale(node) && !slices.ContainsFunc(mount.Attachments, stillExists)
 }
 
 // couldTakeOver reports whether another node could run the instance, leaving aside its free resources and
 // its other pods.
-func (f Facts) couldTakeOver(n corev1.Node) bool {
-	unreachable := func(volume *corev1.NodeSelector) bool { return !placement.Selects(volume, &n) }
+func (f Facts) couldTakeOver(node corev1.Node) bool {
+	excludesNode := func(affinity *corev1.NodeSelector) bool { return !placement.Selects(affinity, &node) }
+	if !placement.Accepts(&node, f.Placement) || slices.ContainsFunc(f.volumeAffinities(), excludesNode) {
+		return false
+	}
 
-	return placement.Accepts(&n, f.Placement) &&
-		!slices.ContainsFunc(f.volumeAffinities(), unreachable) &&
-		!n.Spec.Unschedulable &&
-		workload.ViewNode(&n).Ready &&
-		n.Name != f.Last.Node &&
-		!slices.Contains(f.staleNodes(), n.Name)
+	takesPods := !node.Spec.Unschedulable && workload.ViewNode(&node).Ready
+
+	return takesPods && node.Name != f.Last.Node && !slices.Contains(f.staleNodes(), node.Name)
 }
 
 // volumeAffinities returns the node affinity of each volume that has one.
@@ -138,7 +143,7 @@ func (f Facts) volumeAffinities() []*corev1.NodeSelector {
 	return affinities
 }
 
-// fitsNoNode reports whether the scheduler has tried the pod in vain.
+// fitsNoNode reports whether the scheduler has found no node for the pod.
 func fitsNoNode(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodScheduled && c.Reason == corev1.PodReasonUnschedulable

@@ -38,12 +38,14 @@ type Mover struct {
 	pausedUntil map[types.UID]time.Time
 }
 
-// notReadyPeriod is a series of reads that found a node NotReady. A break of maxObservationGap ends it.
+// notReadyPeriod holds the times of the first and the last of a series of reads that found a node NotReady. A gap
+// between two reads of more than maxObservationGap ends the series.
 type notReadyPeriod struct{ first, last time.Time }
 
 const maxObservationGap = 20 * time.Second
 
-// Run takes one step, after the phases of a pass. It reads nothing for an instance that has never had the action Move.
+// Run takes one step of a move, after the phases of a pass. It reads nothing for an instance whose spec.nodeLoss has
+// never had the action Move.
 func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStatus) error {
 	instance := sc.Server.Instance
 
@@ -53,47 +55,51 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 	}
 
 	last, err := workload.ParseLastPod(claim)
-	if err != nil ||
-		(!instance.Spec.NodeLoss.Moves() &&
-			len(last.Attachments) == 0 &&
-			claim.Annotations[v1alpha1.AnnotationMounts] == "") {
+	if err != nil {
 		return nil //nolint:nilerr // the phases have reported it
 	}
 
-	f := Facts{Spec: instance.Spec.NodeLoss, Last: last, Manager: manager, Placement: sc.Server.BasePodSpec(false)}
-	if f.Mounts, err = workload.ParseMounts(claim); err != nil {
+	hasMoveRecords := len(last.Attachments) > 0 || claim.Annotations[v1alpha1.AnnotationMounts] != ""
+	if !instance.Spec.NodeLoss.Moves() && !hasMoveRecords {
+		return nil
+	}
+
+	facts := Facts{Spec: instance.Spec.NodeLoss, Last: last, Manager: manager, Placement: sc.Server.BasePodSpec(false)}
+	if facts.Mounts, err = workload.ParseMounts(claim); err != nil {
 		return err
 	}
 
 	switch {
 	case sc.PauseAsked:
-		f.Hold = "the instance is paused"
+		facts.Hold = "the instance is paused"
 	case sc.Fatal:
-		f.Hold = "a new pod could not be created; see the condition Configured"
+		facts.Hold = "a new pod could not be created; see the condition Configured"
 	}
 
-	if err := m.readFacts(ctx, sc, &f); err != nil {
+	if err := m.readFacts(ctx, sc, &facts); err != nil {
 		sc.Move.Obstacle = "the operator cannot check the volumes: " + err.Error()
 		sc.Requeue(scope.InputRecheck)
 
 		return nil //nolint:nilerr // the condition reports it
 	}
 
-	if f.Pod != nil && (f.Pod.UID != last.UID || f.Pod.Spec.NodeName != last.Node) {
-		return nil // the pod's event brings a pass that records it
+	if facts.Pod != nil && (facts.Pod.UID != last.UID || facts.Pod.Spec.NodeName != last.Node) {
+		return nil // the PVC does not record this pod yet; the pod's event triggers a pass that records it
 	}
 
-	d := Decide(f)
-	sc.NoteMove(d.Move)
+	decision := Decide(facts)
+	sc.NoteMove(decision.Move)
+	sc.Requeue(decision.Again)
 
-	if sc.Requeue(d.Again); sc.Paused {
+	if sc.Paused {
 		return nil
 	}
 
-	// A failure here must not hold up the move.
-	placeholderErr := m.syncPlaceholders(ctx, sc, f, d.NeedsNode)
+	// A failure here must not delay the move.
+	placeholderErr := m.syncPlaceholders(ctx, sc, facts, decision.NeedsNode)
 
-	if err = m.applyDecision(ctx, sc, claim, f, d); apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
+	err = m.applyDecision(ctx, sc, claim, facts, decision)
+	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		sc.Requeue(scope.AfterWrite)
 		return placeholderErr
 	}
@@ -101,47 +107,51 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 	return errors.Join(err, placeholderErr)
 }
 
+// applyDecision writes the decision's records to the data PVC, and deletes the pod if the decision asks for that.
 func (m *Mover) applyDecision(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,
-	f Facts,
-	d Decision,
+	facts Facts,
+	decision Decision,
 ) error {
-	if d.Reschedule { // before the record, which forgets the reason
-		if err := m.Delete(ctx, f.Pod, client.Preconditions{
-			UID:             &f.Pod.UID,
-			ResourceVersion: &f.Pod.ResourceVersion,
-		}); err != nil {
-			return fmt.Errorf("delete pod %s: %w", f.Pod.Name, err)
+	pod := facts.Pod
+
+	// This deletion comes before the new records, which no longer show why it is needed.
+	if decision.Reschedule {
+		unchanged := client.Preconditions{UID: &pod.UID, ResourceVersion: &pod.ResourceVersion}
+		if err := m.Delete(ctx, pod, unchanged); err != nil {
+			return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 		}
 	}
 
-	if !equality.Semantic.DeepEqual(d.Mounts, f.Mounts) {
-		if err := m.recordMounts(ctx, claim, d.Mounts); err != nil {
+	if !equality.Semantic.DeepEqual(decision.Mounts, facts.Mounts) {
+		if err := m.recordMounts(ctx, claim, decision.Mounts); err != nil {
 			return fmt.Errorf("record the mounts of PVC %s: %w", claim.Name, err)
 		}
 	}
 
-	if !d.Record.Equal(f.Last) {
-		if err := m.RecordPod(ctx, claim, d.Record); err != nil {
+	if !decision.Record.Equal(facts.Last) {
+		if err := m.RecordPod(ctx, claim, decision.Record); err != nil {
 			return err
 		}
 	}
 
-	if !d.Force ||
-		(f.Pod.DeletionGracePeriodSeconds != nil &&
-			*f.Pod.DeletionGracePeriodSeconds == 0 &&
-			len(f.Pod.Finalizers) > 0) {
+	if !decision.Force {
 		return nil
 	}
 
-	if err := m.Delete(ctx, f.Pod, client.Preconditions{UID: &f.Pod.UID}, client.GracePeriodSeconds(0)); err != nil {
-		return fmt.Errorf("delete pod %s by force: %w", f.Pod.Name, err)
+	alreadyForced := pod.DeletionGracePeriodSeconds != nil && *pod.DeletionGracePeriodSeconds == 0
+	if alreadyForced && len(pod.Finalizers) > 0 {
+		return nil // only its finalizers keep the pod
+	}
+
+	if err := m.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}, client.GracePeriodSeconds(0)); err != nil {
+		return fmt.Errorf("delete pod %s by force: %w", pod.Name, err)
 	}
 
 	m.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventPodReplaced, "Delete",
-		"deleted pod %s by force, to move it from the lost node %s", f.Pod.Name, f.Last.Node)
+		"deleted pod %s by force, to move it from the lost node %s", pod.Name, facts.Last.Node)
 
 	return nil
 }
@@ -161,78 +171,122 @@ func (m *Mover) recordMounts(ctx context.Context, claim *corev1.PersistentVolume
 	return m.Patch(ctx, claim, patch, client.FieldOwner(kube.FieldManager))
 }
 
-// readFacts reads the pod first: while it exists, Kubernetes attaches its volumes again.
-func (m *Mover) readFacts(ctx context.Context, sc *scope.Scope, f *Facts) (err error) {
-	replica := sc.Server.Instance.ReplicaName()
-	if f.Pod, err = getOrNil[corev1.Pod](ctx, m.Live, sc.Server.Namespace, replica); err != nil {
+// readFacts adds the pod, the volumes, and the StorageClasses, VolumeAttachments and nodes that concern them to facts.
+// It reads the pod first: while a pod exists, Kubernetes attaches its volumes again, so a missing attachment proves
+// something only if the pod was gone before.
+func (m *Mover) readFacts(ctx context.Context, sc *scope.Scope, facts *Facts) error {
+	var err error
+
+	facts.Pod, err = getOrNil[corev1.Pod](ctx, m.Live, sc.Server.Namespace, sc.Server.Instance.ReplicaName())
+	if err != nil {
 		return err
 	}
 
+	if err := m.readVolumes(ctx, sc, facts); err != nil {
+		return err
+	}
+
+	nodes := []string{facts.Last.Node}
+	for _, mount := range facts.Mounts {
+		nodes = append(nodes, mount.Node)
+	}
+
+	// An instance that does not move must start without the right to read StorageClasses and VolumeAttachments.
 	var classes, attachments []string
-
-	nodes := []string{f.Last.Node}
-	recorded := f.Last.Attachments
-	for _, mount := range f.Mounts {
-		nodes, recorded = append(nodes, mount.Node), slices.Concat(recorded, mount.Attachments)
+	if facts.Spec.Moves() {
+		classes, attachments = facts.storageObjectNames()
 	}
 
-	for _, a := range recorded {
-		classes = append(classes, a.Class)
-		attachments = append(attachments, a.Name)
+	var allNodes corev1.NodeList
+
+	err = errors.Join(
+		getEach(ctx, m.Live, classes, &facts.Classes),
+		getEach(ctx, m.Live, attachments, &facts.Attachments),
+		getEach(ctx, m.Live, nodes, &facts.Nodes),
+		m.List(ctx, &allNodes, client.UnsafeDisableDeepCopy),
+	)
+	if err != nil {
+		return err
 	}
+
+	facts.Cluster = allNodes.Items
+	facts.Now = m.Clock.Now()
+
+	nodeIsReady := workload.ViewNode(facts.Nodes[facts.Last.Node]).Ready
+	facts.NotReadyFor = m.trackNotReady(facts.Last.Node, nodeIsReady, facts.Now)
+
+	return nil
+}
+
+// readVolumes adds the volumes that the pod mounts to facts or, without a pod, those that have a PVC.
+func (m *Mover) readVolumes(ctx context.Context, sc *scope.Scope, facts *Facts) error {
+	replica := sc.Server.Instance.ReplicaName()
 
 	for _, kind := range v1alpha1.VolumeKinds() {
-		v := Volume{Claim: kind.ClaimName(replica)}
-		if (f.Pod != nil && !mountsClaim(f.Pod, v.Claim)) || (f.Pod == nil && sc.Claim(replica, kind) == nil) {
+		volume := Volume{Claim: kind.ClaimName(replica)}
+		if facts.Pod != nil && !mountsClaim(facts.Pod, volume.Claim) {
 			continue
 		}
 
-		claim, err := getOrNil[corev1.PersistentVolumeClaim](ctx, m.Live, sc.Server.Namespace, v.Claim)
+		if facts.Pod == nil && sc.Claim(replica, kind) == nil {
+			continue
+		}
+
+		claim, err := getOrNil[corev1.PersistentVolumeClaim](ctx, m.Live, sc.Server.Namespace, volume.Claim)
 		if err != nil {
 			return err
 		}
 
 		if claim != nil {
-			if v.PV, err = getOrNil[corev1.PersistentVolume](ctx, m.Live, "", claim.Spec.VolumeName); err != nil {
+			if volume.PV, err = getOrNil[corev1.PersistentVolume](ctx, m.Live, "", claim.Spec.VolumeName); err != nil {
 				return err
 			}
 		}
 
-		if v.PV != nil && v.PV.Spec.CSI != nil {
-			v.Attachment = attachmentName(v.PV.Spec.CSI, f.Last.Node)
-			classes = append(classes, v.PV.Spec.StorageClassName)
-			attachments = append(attachments, v.Attachment)
+		if volume.PV != nil && volume.PV.Spec.CSI != nil {
+			volume.Attachment = attachmentName(volume.PV.Spec.CSI, facts.Last.Node)
 		}
 
-		f.Volumes = append(f.Volumes, v)
+		facts.Volumes = append(facts.Volumes, volume)
 	}
-
-	if !f.Spec.Moves() { // such an instance must start without the right to read them
-		classes = nil
-		attachments = nil
-	}
-
-	var all corev1.NodeList
-	if err := errors.Join(getEach(ctx, m.Live, classes, &f.Classes), getEach(ctx, m.Live, attachments, &f.Attachments),
-		getEach(ctx, m.Live, nodes, &f.Nodes), m.List(ctx, &all, client.UnsafeDisableDeepCopy)); err != nil {
-		return err
-	}
-
-	f.Cluster, f.Now = all.Items, m.Clock.Now()
-	f.NotReadyFor = m.trackNotReady(f.Last.Node, workload.ViewNode(f.Nodes[f.Last.Node]).Ready, f.Now)
 
 	return nil
 }
 
-// trackNotReady enters one successful read of a node, and returns how long the node has been NotReady.
+// storageObjectNames returns the names of the StorageClasses and VolumeAttachments that the records on the PVC and the
+// volumes refer to. They may contain duplicates.
+func (f Facts) storageObjectNames() (classes, attachments []string) {
+	recorded := f.Last.Attachments
+	for _, mount := range f.Mounts {
+		recorded = slices.Concat(recorded, mount.Attachments)
+	}
+
+	for _, attachment := range recorded {
+		classes = append(classes, attachment.Class)
+		attachments = append(attachments, attachment.Name)
+	}
+
+	for _, volume := range f.Volumes {
+		if volume.Attachment != "" {
+			classes = append(classes, volume.PV.Spec.StorageClassName)
+			attachments = append(attachments, volume.Attachment)
+		}
+	}
+
+	return classes, attachments
+}
+
+// trackNotReady records one successful read of a node, and returns for how long this process has seen it NotReady.
 func (m *Mover) trackNotReady(node string, ready bool, now time.Time) time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	maps.DeleteFunc(m.notReady, func(name string, s notReadyPeriod) bool {
-		return now.Sub(s.last) > maxObservationGap || (ready && name == node)
+
+	maps.DeleteFunc(m.notReady, func(_ string, period notReadyPeriod) bool {
+		return now.Sub(period.last) > maxObservationGap
 	})
 
 	if ready {
+		delete(m.notReady, node)
 		return 0
 	}
 
@@ -240,9 +294,10 @@ func (m *Mover) trackNotReady(node string, ready bool, now time.Time) time.Durat
 		m.notReady = map[string]notReadyPeriod{}
 	}
 
-	m.notReady[node] = notReadyPeriod{first: cmp.Or(m.notReady[node].first, now), last: now}
+	first := cmp.Or(m.notReady[node].first, now)
+	m.notReady[node] = notReadyPeriod{first: first, last: now}
 
-	return now.Sub(m.notReady[node].first)
+	return now.Sub(first)
 }
 
 func mountsClaim(pod *corev1.Pod, claim string) bool {
@@ -262,23 +317,24 @@ type object[T any] interface {
 	client.Object
 }
 
-// getOrNil returns nil if there is no such object.
-func getOrNil[T any, P object[T]](ctx context.Context, from client.Reader, namespace, name string) (found P, err error) {
-	if name != "" {
-		o := P(new(T))
-		if err = from.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, o); err == nil {
-			found = o
-		}
+// getOrNil reads an object. It returns nil if the name is empty or there is no such object.
+func getOrNil[T any, P object[T]](ctx context.Context, from client.Reader, namespace, name string) (P, error) {
+	if name == "" {
+		return nil, nil
 	}
 
-	// a proxy's 404 says nothing about the object
-	if apierrors.IsNotFound(err) && !apierrors.IsUnexpectedServerError(err) {
-		err = nil
+	found := P(new(T))
+	switch err := from.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, found); {
+	case err == nil:
+		return found, nil
+	case apierrors.IsNotFound(err) && !apierrors.IsUnexpectedServerError(err): // a proxy's 404 proves no absence
+		return nil, nil
+	default:
+		return nil, err
 	}
-
-	return found, err
 }
 
+// getEach reads each of the named cluster-scoped objects once, into a new map. A missing object gets the value nil.
 func getEach[T any, P object[T]](
 	ctx context.Context,
 	from client.Reader,

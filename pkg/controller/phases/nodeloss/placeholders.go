@@ -25,7 +25,8 @@ import (
 // placeholder competes for it.
 const placeholderPause = time.Minute
 
-// placeholderStep is what to do with the placeholders of an instance.
+// placeholderStep is what to do with the placeholders of an instance. A placeholder is a pod that makes Karpenter add a
+// node when it does not see that need from the instance's own pod.
 type placeholderStep int
 
 const (
@@ -34,8 +35,9 @@ const (
 	removePlaceholders
 )
 
-// nextPlaceholderStep decides for an instance that needs a node. A placeholder on a stale node stays there, where it
-// keeps the next one away. One on any other node has found the room, and must give it up.
+// nextPlaceholderStep decides for an instance that needs a node. A placeholder on a stale node, which the instance must
+// avoid, stays there to keep the next placeholder away. One on any other node has found room, and must be removed so
+// that the instance's pod can use that room.
 func nextPlaceholderStep(placeholders []corev1.Pod, stale []string) placeholderStep {
 	step := addPlaceholder
 
@@ -57,7 +59,7 @@ func nextPlaceholderStep(placeholders []corev1.Pod, stale []string) placeholderS
 }
 
 // syncPlaceholders asks Karpenter for a node while the instance needs one, and leaves no placeholder otherwise.
-func (m *Mover) syncPlaceholders(ctx context.Context, sc *scope.Scope, f Facts, needsNode bool) error {
+func (m *Mover) syncPlaceholders(ctx context.Context, sc *scope.Scope, facts Facts, needsNode bool) error {
 	var placeholders corev1.PodList
 
 	selector := client.MatchingLabels(sc.Server.PlaceholderSelector())
@@ -73,14 +75,14 @@ func (m *Mover) syncPlaceholders(ctx context.Context, sc *scope.Scope, f Facts, 
 		sc.Requeue(moveRecheck) // their events do not reach the instance, which is not their owner
 	}
 
-	switch nextPlaceholderStep(placeholders.Items, f.staleNodes()) {
+	switch nextPlaceholderStep(placeholders.Items, facts.staleNodes()) {
 	case removePlaceholders:
-		m.pausePlaceholders(f.Pod.UID, f.Now)
+		m.pausePlaceholders(facts.Pod.UID, facts.Now)
 
 		return m.deletePlaceholders(ctx, placeholders.Items)
 	case addPlaceholder:
-		if !m.placeholdersPaused(f.Pod.UID, f.Now) {
-			return m.createPlaceholder(ctx, sc, f, freeName(f.Pod.Name, placeholders.Items))
+		if !m.placeholdersPaused(facts.Pod.UID, facts.Now) {
+			return m.createPlaceholder(ctx, sc, facts, freeName(facts.Pod.Name, placeholders.Items))
 		}
 	case keepPlaceholders:
 	}
@@ -88,8 +90,9 @@ func (m *Mover) syncPlaceholders(ctx context.Context, sc *scope.Scope, f Facts, 
 	return nil
 }
 
-// createPlaceholder does nothing in a cluster without Karpenter. Cluster Autoscaler acts on the instance's own pod.
-func (m *Mover) createPlaceholder(ctx context.Context, sc *scope.Scope, f Facts, name string) error {
+// createPlaceholder creates a placeholder pod if the cluster has Karpenter. Cluster Autoscaler needs none, because it
+// acts on the instance's own pod.
+func (m *Mover) createPlaceholder(ctx context.Context, sc *scope.Scope, facts Facts, name string) error {
 	_, err := m.RESTMapper().RESTMapping(schema.GroupKind{Group: "karpenter.sh", Kind: "NodePool"})
 	if meta.IsNoMatchError(err) {
 		return nil
@@ -106,7 +109,7 @@ func (m *Mover) createPlaceholder(ctx context.Context, sc *scope.Scope, f Facts,
 		return err
 	}
 
-	placeholder := sc.Server.Placeholder(name, f.Pod, f.volumeAffinities(), options)
+	placeholder := sc.Server.Placeholder(name, facts.Pod, facts.volumeAffinities(), options)
 
 	switch err := m.Create(ctx, placeholder, client.FieldOwner(kube.FieldManager)); {
 	case apierrors.IsAlreadyExists(err): // the cache is behind
@@ -118,7 +121,7 @@ func (m *Mover) createPlaceholder(ctx context.Context, sc *scope.Scope, f Facts,
 		return fmt.Errorf("create pod %s: %w", name, err)
 	default:
 		m.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create",
-			"created pod %s, so that Karpenter adds a node for %s", name, f.Pod.Name)
+			"created pod %s, so that Karpenter adds a node for %s", name, facts.Pod.Name)
 	}
 
 	sc.Requeue(moveRecheck)
