@@ -21,14 +21,15 @@ import (
 // minValidity is how long a certificate for backups must still be valid.
 const minValidity = 30 * 24 * time.Hour
 
-// facts are the inputs of the verdict.
+// facts are the inputs of judgeEncryption.
 type facts struct {
 	server server.View
 	policy ag.EncryptionPolicy
 	backup scope.Backup
 	// replicas are those with data. primary is nil unless it responds.
-	replicas        []*ag.Replica
-	primary         *ag.Replica
+	replicas []*ag.Replica
+	primary  *ag.Replica
+	// userCertificate is empty unless the spec names a Secret with a certificate.
 	userCertificate secretReading
 	now             time.Time
 }
@@ -36,10 +37,12 @@ type facts struct {
 // obstacle is why something is not encrypted yet. The zero value means that nothing is in the way.
 type obstacle struct{ reason, message string }
 
+// inProgress returns an obstacle that goes away by itself.
 func inProgress(format string, args ...any) obstacle {
 	return obstacle{reason: v1alpha1.ReasonEncrypting, message: fmt.Sprintf(format, args...)}
 }
 
+// blockedBy returns an obstacle that a person must remove.
 func blockedBy(format string, args ...any) obstacle {
 	return obstacle{reason: v1alpha1.ReasonEncryptionBlocked, message: fmt.Sprintf(format, args...)}
 }
@@ -48,66 +51,97 @@ func (f facts) adviceCommands() advice.Server {
 	return advice.For(f.server.Meta().Namespace, f.server.Meta().Name)
 }
 
-// archiveEncryption returns what the primary says about the archive in force.
+// archiveEncryption returns what the primary reports about the encryption of the current archive. known is false if
+// the report is about another archive or store, or if the primary has not read the archive yet.
 func (f facts) archiveEncryption() (_ backup.Encryption, known bool) {
-	s := f.primary.Manager.Archive
-	p := f.backup.Policy
-	if s == nil || p == nil || s.Archive != p.Archive || s.Place != p.Store.Digest() {
+	summary := f.primary.Manager.Archive
+	policy := f.backup.Policy
+	if summary == nil || policy == nil {
 		return backup.Encryption{}, false
 	}
 
-	return s.Encryption, s.Known
+	if summary.Archive != policy.Archive || summary.Place != policy.Store.Digest() {
+		return backup.Encryption{}, false
+	}
+
+	return summary.Encryption, summary.Known
 }
 
+// judgeEncryption returns the condition Encrypted, and approves the primary's newest certificate if it is safe to use:
+// every data replica has it, and a copy exists outside the cluster.
 func (f facts) judgeEncryption() scope.Encryption {
 	found := scope.Encryption{
 		Brought:   f.userCertificate.thumbprint,
 		Condition: metav1.Condition{Type: v1alpha1.ConditionEncrypted, Status: metav1.ConditionFalse},
 	}
-	c := &found.Condition
+	condition := &found.Condition
+
 	if f.primary == nil {
-		c.Status = metav1.ConditionUnknown
-		c.Reason = v1alpha1.ReasonNotChecked
-		c.Message = "encryption cannot be checked until the primary responds"
+		condition.Status = metav1.ConditionUnknown
+		condition.Reason = v1alpha1.ReasonNotChecked
+		condition.Message = "encryption cannot be checked until the primary responds"
 
 		return found
 	}
 
-	if a, known := f.archiveEncryption(); known && f.server.ServerSpec().Backup.Encrypts() {
-		found.AllBackups = a.Certificate != "" && a.Plain == 0
+	if archive, known := f.archiveEncryption(); known && f.server.ServerSpec().Backup.Encrypts() {
+		found.AllBackups = archive.Certificate != "" && archive.Plain == 0
 	}
 
 	found.Plain = f.wroteUnencrypted()
 
 	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
-	w := f.checkCertificateSource(newest)
-	if isNew := newest.Thumbprint != f.policy.Certificate; w.reason == "" && isNew {
-		w = cmp.Or(f.checkReplicasHaveCertificate(newest), f.checkCertificateSaved(newest))
-		if w.reason == "" {
-			found.Approved, w = newest, inProgress("the servers are about to use the certificate 0x%s", newest.Thumbprint)
+	needsApproval := newest.Thumbprint != f.policy.Certificate
+
+	pending := f.checkCertificateSource(newest)
+	if pending.reason == "" && needsApproval {
+		pending = cmp.Or(f.checkReplicasHaveCertificate(newest), f.checkCertificateSaved(newest))
+		if pending.reason == "" {
+			found.Approved = newest
+			pending = inProgress("the servers are about to use the certificate 0x%s", newest.Thumbprint)
 		}
 	}
 
-	if w.reason != "" {
-		c.Reason, c.Message = w.reason, w.message+f.meanwhileSuffix()
-	} else if w = f.checkProgress(); w.reason != "" {
-		c.Reason = w.reason
-		c.Message = w.message
-		found.CertificateUse = f.certificateUse()
-	} else {
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonAsExpected, f.doneMessage()
+	if pending.reason != "" {
+		condition.Reason = pending.reason
+		condition.Message = pending.message + f.meanwhileSuffix()
+
+		return found
 	}
+
+	pending = f.checkProgress()
+	if pending.reason != "" {
+		condition.Reason = pending.reason
+		condition.Message = pending.message
+		found.CertificateUse = f.certificateUse()
+
+		return found
+	}
+
+	condition.Status = metav1.ConditionTrue
+	condition.Reason = v1alpha1.ReasonAsExpected
+	condition.Message = f.doneMessage()
 
 	return found
 }
 
-// checkCertificateSource checks the primary's newest certificate, and that it can outlive the cluster. That is needed
-// also after its first use.
+// isWantedCertificate reports whether a certificate exists, is not being replaced, and is the one in the user's Secret
+// if the spec names one.
+func (f facts) isWantedCertificate(thumbprint string) bool {
+	if thumbprint == "" || thumbprint == f.policy.Replace {
+		return false
+	}
+
+	return !f.policy.FromSecret || thumbprint == f.userCertificate.thumbprint
+}
+
+// checkCertificateSource checks that the primary's newest certificate is the wanted one, and that it can outlive the
+// cluster, in the backup store or in the user's hands. That must also hold after the certificate's first use.
 func (f facts) checkCertificateSource(newest ag.NewestCertificate) obstacle {
 	spec := f.server.ServerSpec()
 	report := cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{})
-	for _, r := range f.replicas {
-		if why, command := ag.OlderManager(r, ag.LevelKeys, f.adviceCommands()); why != "" {
+	for _, replica := range f.replicas {
+		if why, command := ag.OlderManager(replica, ag.LevelKeys, f.adviceCommands()); why != "" {
 			return blockedBy("%s, which cannot encrypt. To update it: %s", why, command)
 		}
 	}
@@ -115,7 +149,8 @@ func (f facts) checkCertificateSource(newest ag.NewestCertificate) obstacle {
 	switch managed := spec.Backup.Managed(); {
 	case f.userCertificate.fault != nil:
 		return blockedBy("cannot use Secret %s of spec.encryption.certificateSecretRef, "+
-			"which takes the two files of BACKUP CERTIFICATE and their password: %v", f.userCertificate.secret, f.userCertificate.fault)
+			"which takes the two files of BACKUP CERTIFICATE and their password: %v",
+			f.userCertificate.secret, f.userCertificate.fault)
 	case !managed && !f.policy.FromSecret:
 		return blockedBy("the certificate would exist only in this cluster. Set spec.backup.store, " +
 			"or bring a certificate in spec.encryption.certificateSecretRef")
@@ -126,13 +161,12 @@ func (f facts) checkCertificateSource(newest ag.NewestCertificate) obstacle {
 			reason: v1alpha1.ReasonRecoveryKeyNotSaved,
 			message: fmt.Sprintf("the recovery key exists only in this cluster, and without it nothing encrypted "+
 				"can be restored. "+
-				"Store it elsewhere (%s), then run: %s", f.adviceCommands().RecoveryKey(), f.adviceCommands().RecoveryKeySaved()),
+				"Store it elsewhere (%s), then run: %s",
+				f.adviceCommands().RecoveryKey(), f.adviceCommands().RecoveryKeySaved()),
 		}
 	case report.Error != "":
 		return blockedBy("%s %s", f.primary.Name, report.Error)
-	case newest.Thumbprint == "" ||
-		newest.Thumbprint == f.policy.Replace ||
-		(f.policy.FromSecret && newest.Thumbprint != f.userCertificate.thumbprint):
+	case !f.isWantedCertificate(newest.Thumbprint):
 		return inProgress("waiting for a new certificate on %s", f.primary.Name)
 	case spec.Backup.Encrypts() && newest.Expires.Before(f.now.Add(minValidity)):
 		return blockedBy("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an "+
@@ -144,28 +178,30 @@ func (f facts) checkCertificateSource(newest ag.NewestCertificate) obstacle {
 }
 
 // checkReplicasHaveCertificate requires that all data replicas agree on the certificate, so that each can take over.
-func (f facts) checkReplicasHaveCertificate(newest ag.NewestCertificate) (w obstacle) {
-	for _, r := range f.replicas {
-		switch k := r.Manager.Keys; {
-		case r.Manager.Reach != ag.ReachOK:
+func (f facts) checkReplicasHaveCertificate(newest ag.NewestCertificate) obstacle {
+	var pending obstacle
+	for _, replica := range f.replicas {
+		switch keys := replica.Manager.Keys; {
+		case replica.Manager.Reach != ag.ReachOK:
 			return blockedBy("%s does not respond, and every data replica must have a certificate before its first "+
-				"use. Bring it back, or remove it", r.Name)
-		case k == nil || k.Newest.Thumbprint != newest.Thumbprint:
-			w = inProgress("the certificate is being copied to %s; if that lasts, see the condition %s",
-				r.Name, v1alpha1.ConditionEncryptionKeysInSync)
+				"use. Bring it back, or remove it", replica.Name)
+		case keys == nil || keys.Newest.Thumbprint != newest.Thumbprint:
+			pending = inProgress("the certificate is being copied to %s; if that lasts, see the condition %s",
+				replica.Name, v1alpha1.ConditionEncryptionKeysInSync)
 		}
 	}
 
-	return w
+	return pending
 }
 
 // checkCertificateSaved requires that the archive has the certificate, encrypted for the recovery key that was saved.
 func (f facts) checkCertificateSaved(newest ag.NewestCertificate) obstacle {
-	switch a, _ := f.archiveEncryption(); {
-	case !f.server.ServerSpec().Backup.Managed(), a.Saved == newest.Thumbprint && a.Recipient == f.backup.SavedKey:
+	switch archive, _ := f.archiveEncryption(); {
+	case !f.server.ServerSpec().Backup.Managed(),
+		archive.Saved == newest.Thumbprint && archive.Recipient == f.backup.SavedKey:
 		return obstacle{}
-	case a.Unsaved != "":
-		return blockedBy("cannot save the certificate in the backup store: %s", a.Unsaved)
+	case archive.Unsaved != "":
+		return blockedBy("cannot save the certificate in the backup store: %s", archive.Unsaved)
 	}
 
 	return inProgress("the certificate is being saved in the backup store")
@@ -173,17 +209,17 @@ func (f facts) checkCertificateSaved(newest ag.NewestCertificate) obstacle {
 
 // meanwhileSuffix says what the wait for a certificate means for the backups.
 func (f facts) meanwhileSuffix() string {
-	switch a, _ := f.archiveEncryption(); {
-	case a.Held:
+	switch archive, _ := f.archiveEncryption(); {
+	case archive.Held:
 		return ". Until then NO BACKUPS are taken"
-	case a.Certificate != "", f.policy.Certificate != "" && !f.server.ServerSpec().Backup.Encrypts():
+	case archive.Certificate != "", f.policy.Certificate != "" && !f.server.ServerSpec().Backup.Encrypts():
 		return ". Until then the present certificate stays in use"
 	}
 
 	return ". Until then the operator encrypts nothing, and backups continue as they are"
 }
 
-// checkProgress is about the work with the approved certificate.
+// checkProgress returns what is not yet encrypted with the approved certificate: first databases, then backups.
 func (f facts) checkProgress() obstacle {
 	report := f.primary.Manager.Encryption
 	if report == nil || report.Policy != f.policy.Digest() {
@@ -192,15 +228,15 @@ func (f facts) checkProgress() obstacle {
 
 	if len(report.Pending) > 0 {
 		var texts []string
-		for _, d := range report.Pending {
-			texts = append(texts, "database "+d.Name+" "+d.Why)
+		for _, database := range report.Pending {
+			texts = append(texts, "database "+database.Name+" "+database.Why)
 		}
 
 		if report.MorePending > 0 {
 			texts = append(texts, fmt.Sprintf("%d more are not named here", report.MorePending))
 		}
 
-		if slices.ContainsFunc(report.Pending, func(d ag.PendingDatabase) bool { return d.Blocked }) {
+		if slices.ContainsFunc(report.Pending, func(database ag.PendingDatabase) bool { return database.Blocked }) {
 			return blockedBy("%s", strings.Join(texts, "; "))
 		}
 
@@ -210,8 +246,9 @@ func (f facts) checkProgress() obstacle {
 	return f.checkBackupProgress()
 }
 
-// certificateUse returns the value for status.encryption, which lets the plugin follow a rotation beside a block that
-// does not concern it.
+// certificateUse returns status.encryption.certificateUse. It lets the plugin follow the rotation of the certificate
+// while the condition is false because of a blocked database without a key, which the rotation does not concern. It
+// returns "" if there is no such database, or if the rotation itself is blocked.
 func (f facts) certificateUse() string {
 	report := f.primary.Manager.Encryption
 	if report == nil || report.Policy != f.policy.Digest() || report.BlockedWithoutKey == 0 {
@@ -231,35 +268,37 @@ func (f facts) certificateUse() string {
 	return v1alpha1.CertificateUseComplete
 }
 
-// checkBackupProgress is the part of the progress that is about encrypted backups.
+// checkBackupProgress returns what is missing until every database has a backup that is encrypted with the approved
+// certificate.
 func (f facts) checkBackupProgress() obstacle {
-	switch a, known := f.archiveEncryption(); {
+	switch archive, known := f.archiveEncryption(); {
 	case !f.server.ServerSpec().Backup.Encrypts():
-	case !known || a.Certificate != f.policy.Certificate:
+	case !known || archive.Certificate != f.policy.Certificate:
 		return inProgress("%s has not begun to encrypt backups with the certificate 0x%s",
 			f.primary.Name, f.policy.Certificate)
-	case a.KnownPlain() > 0:
+	case archive.KnownPlain() > 0:
 		return inProgress("new backups are encrypted; waiting for the first encrypted full backup of %s",
-			humanize.Count(a.KnownPlain(), "database"))
-	case a.Unread > 0:
+			humanize.Count(archive.KnownPlain(), "database"))
+	case archive.Unread > 0:
 		return inProgress("new backups are encrypted; %s has not checked the earlier ones of %s yet",
-			f.primary.Name, humanize.Count(a.Unread, "database"))
+			f.primary.Name, humanize.Count(archive.Unread, "database"))
 	}
 
 	return obstacle{}
 }
 
+// doneMessage returns the condition's message when everything is encrypted.
 func (f facts) doneMessage() string {
-	var what []string
+	var encrypted []string
 	if len(f.policy.Databases) > 0 {
-		what = append(what, humanize.Count(f.primary.Manager.Encryption.Encrypted, "database")+" (TDE)")
+		encrypted = append(encrypted, humanize.Count(f.primary.Manager.Encryption.Encrypted, "database")+" (TDE)")
 	}
 
 	if f.server.ServerSpec().Backup.Encrypts() {
-		what = append(what, "all new backups")
+		encrypted = append(encrypted, "all new backups")
 	}
 
-	text := fmt.Sprintf("the certificate 0x%s encrypts %s", f.policy.Certificate, strings.Join(what, " and "))
+	text := fmt.Sprintf("the certificate 0x%s encrypts %s", f.policy.Certificate, strings.Join(encrypted, " and "))
 
 	if patterns := f.primary.Manager.Encryption.UnmatchedPatterns; len(patterns) > 0 {
 		text += "; no database matches " + strings.Join(patterns, " or ") + " yet"

@@ -1,6 +1,6 @@
 // Package encryption decides when a certificate may encrypt databases and backups: once every data
 // replica has it, and a copy exists outside the cluster. The instance managers do the rest. It also
-// installs a certificate that the user brings.
+// installs a certificate that the user provides. Begin reading at Advance, and at judgeEncryption in judge.go.
 package encryption
 
 import (
@@ -26,7 +26,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/certfile"
 )
 
-// recheckInterval is how often the state and the user's Secret are read again, unless the group rests.
+// recheckInterval is how often the state and the user's Secret are read again, unless the group is idle.
 const recheckInterval = 15 * time.Second
 
 // Reconciler follows the encryption of groups and instances. It is safe for concurrent use.
@@ -39,11 +39,12 @@ type Reconciler struct {
 	readings map[types.UID]secretReading
 }
 
-// secretReading is one reading of the user's Secret. It holds no key.
+// secretReading is one reading of the Secret with the user's certificate. It holds no key.
 type secretReading struct {
 	secret, thumbprint string
-	fault              error
-	validUntil         time.Time
+	// fault says why the certificate cannot be used, or is nil.
+	fault      error
+	validUntil time.Time
 	// provenVersion is the version of the Secret whose key the primary has accepted.
 	provenVersion string
 }
@@ -57,11 +58,14 @@ func (k *Reconciler) Advance(ctx context.Context, sc *scope.Scope, replicas []ag
 
 	f := facts{server: sc.Server.View, policy: *policy, backup: *sc.Backup, now: k.Clock.Now()}
 	for i := range replicas {
-		if r := &replicas[i]; r.Mode != ag.ModeConfigurationOnly {
-			f.replicas = append(f.replicas, r)
-			if r.Name == primary && r.Manager.Reach == ag.ReachOK {
-				f.primary = r
-			}
+		replica := &replicas[i]
+		if replica.Mode == ag.ModeConfigurationOnly {
+			continue
+		}
+
+		f.replicas = append(f.replicas, replica)
+		if replica.Name == primary && replica.Manager.Reach == ag.ReachOK {
+			f.primary = replica
 		}
 	}
 
@@ -70,55 +74,63 @@ func (k *Reconciler) Advance(ctx context.Context, sc *scope.Scope, replicas []ag
 	}
 
 	sc.Encryption = f.judgeEncryption()
-	if sc.Poll(recheckInterval); sc.Encryption.Condition.Reason != v1alpha1.ReasonAsExpected {
+	sc.Poll(recheckInterval)
+
+	if sc.Encryption.Condition.Reason != v1alpha1.ReasonAsExpected {
 		sc.Requeue(scope.InputRecheck)
 	}
 }
 
-// syncUserCertificate reads the user's Secret, and has the primary prove and install each new version of it. The relay
-// then copies the certificate.
+// syncUserCertificate reads the user's Secret, and has the primary verify and install each new version of it. The
+// certificate is then copied from the primary to the other replicas. The last reading is reused until it expires.
 func (k *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f facts, epoch int64) secretReading {
 	name := sc.Server.Spec.EncryptionSecret()
+
 	k.mu.Lock()
-	maps.DeleteFunc(k.readings, func(_ types.UID, b secretReading) bool { return f.now.Sub(b.validUntil) > time.Hour })
-	before := k.readings[sc.Server.UID]
+	// This drops the readings of deleted resources.
+	maps.DeleteFunc(k.readings, func(_ types.UID, old secretReading) bool {
+		return f.now.Sub(old.validUntil) > time.Hour
+	})
+	last := k.readings[sc.Server.UID]
 	k.mu.Unlock()
 
-	if before.secret == name && f.now.Before(before.validUntil) {
-		return before
+	if last.secret == name && f.now.Before(last.validUntil) {
+		return last
 	}
 
-	b := secretReading{secret: name, validUntil: f.now.Add(scope.InputRecheck)}
+	certificate, version, err := k.readUserCertificate(ctx, sc.Server.Namespace, name)
 
-	key, version, err := k.readUserCertificate(ctx, sc.Server.Namespace, name)
-	b.fault = err
+	reading := secretReading{secret: name, fault: err, validUntil: f.now.Add(scope.InputRecheck)}
 	if err == nil {
-		b.thumbprint = key.Thumbprint()
-		key.Prove = true
+		reading.thumbprint = certificate.Thumbprint()
+		certificate.Prove = true
 	}
 
-	has := func(r *ag.Replica) bool { return r.Manager.Keys != nil && !r.Manager.Keys.Lacks(b.thumbprint) }
+	hasCertificate := func(replica *ag.Replica) bool {
+		return replica.Manager.Keys != nil && !replica.Manager.Keys.Lacks(reading.thumbprint)
+	}
+
 	switch {
-	case err != nil:
-	case version == before.provenVersion && slices.ContainsFunc(f.replicas, has):
-		b.provenVersion = version
-		b.validUntil = f.now.Add(recheckInterval)
+	case err != nil: // there is nothing to install
+	case version == last.provenVersion && slices.ContainsFunc(f.replicas, hasCertificate):
+		reading.provenVersion = version
+		reading.validUntil = f.now.Add(recheckInterval)
 	case f.primary == nil || f.primary.Manager.Keys == nil:
-		// as soon as it reports
-		b.provenVersion = before.provenVersion
-		b.validUntil = f.now
+		// The reading expires at once, so that the certificate is installed as soon as the primary reports its keys.
+		reading.provenVersion = last.provenVersion
+		reading.validUntil = f.now
 	default:
 		task := ag.Task{
 			ID:          "encryption",
 			Kind:        ag.TaskCertificate,
 			AGUID:       string(sc.Server.UID),
 			Epoch:       epoch,
-			Certificate: &key,
+			Certificate: &certificate,
 		}
 
-		b.fault = k.installCertificate(ctx, sc, f.primary, task)
-		if b.fault == nil {
-			b.provenVersion = version
+		reading.fault = k.installCertificate(ctx, sc, f.primary, task)
+		if reading.fault == nil {
+			reading.provenVersion = version
 		}
 	}
 
@@ -129,11 +141,12 @@ func (k *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f
 		k.readings = map[types.UID]secretReading{}
 	}
 
-	k.readings[sc.Server.UID] = b
+	k.readings[sc.Server.UID] = reading
 
-	return b
+	return reading
 }
 
+// readUserCertificate returns the certificate in the user's Secret, and a version that changes with that Secret.
 func (k *Reconciler) readUserCertificate(
 	ctx context.Context,
 	namespace, name string,
@@ -145,22 +158,25 @@ func (k *Reconciler) readUserCertificate(
 		return ag.CertificateTask{}, "", err
 	}
 
-	t, err := certfile.NewCertificateTask(secret.Data)
+	certificate, err := certfile.NewCertificateTask(secret.Data)
 	if err != nil {
-		return t, "", err
+		return certificate, "", err
 	}
 
-	return t, string(secret.UID) + "/" + secret.ResourceVersion, nil
+	return certificate, string(secret.UID) + "/" + secret.ResourceVersion, nil
 }
 
-func (k *Reconciler) installCertificate(ctx context.Context, sc *scope.Scope, r *ag.Replica, t ag.Task) error {
-	a, err := tasks.Ask(ctx, k.Tasks, tasks.Target{
+// installCertificate sends the task to the replica's instance manager, and returns an error unless it has succeeded.
+func (k *Reconciler) installCertificate(ctx context.Context, sc *scope.Scope, replica *ag.Replica, task ag.Task) error {
+	target := tasks.Target{
 		Key:     ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name},
-		Replica: r.Name,
-		Pod:     r.Pod,
-	}, t)
-	if err == nil && a.State != ag.TaskDone {
-		return cmp.Or(a.Error, &ag.Error{Message: r.Name + " gave no reason"})
+		Replica: replica.Name,
+		Pod:     replica.Pod,
+	}
+
+	answer, err := tasks.Ask(ctx, k.Tasks, target, task)
+	if err == nil && answer.State != ag.TaskDone {
+		return cmp.Or(answer.Error, &ag.Error{Message: replica.Name + " gave no reason"})
 	}
 
 	return err

@@ -14,8 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// wroteUnencrypted reports whether the primary shows that something unencrypted was written after status.encryption.since.
-// What it has not read yet shows nothing. Encrypted backups need no TDE.
+// wroteUnencrypted reports whether the primary shows that something unencrypted was written after
+// status.encryption.since, the time from which the status promises encrypted backups. What the primary has not read yet
+// does not count. If the backups themselves are encrypted, it does not matter whether the databases have TDE.
 func (f facts) wroteUnencrypted() bool {
 	if f.server.ServerSpec().Backup.Encrypts() {
 		return f.wroteUnencryptedBackup()
@@ -30,38 +31,40 @@ func (f facts) wroteUnencrypted() bool {
 	return slices.ContainsFunc(report.Pending, func(d ag.PendingDatabase) bool { return !d.Rotating })
 }
 
+// wroteUnencryptedBackup reports whether an unencrypted backup may be newer than status.encryption.since.
 func (f facts) wroteUnencryptedBackup() bool {
-	a, known := f.archiveEncryption()
-
+	archive, known := f.archiveEncryption()
 	switch {
 	case !known:
 		return false
-	case a.Certificate == "":
-		return !a.Held
-	case a.KnownPlain() == 0:
+	case archive.Certificate == "": // backups are unencrypted, unless none are taken until there is a certificate
+		return !archive.Held
+	case archive.KnownPlain() == 0:
 		return false
 	}
 
 	since := cmp.Or(f.server.Status().Encryption, &v1alpha1.EncryptionStatus{}).Since
 
-	return since == nil || a.NewestPlain.IsZero() || !a.NewestPlain.Before(since.Time)
+	return since == nil || archive.NewestPlain.IsZero() || !archive.NewestPlain.Before(since.Time)
 }
 
-// mayDeclareMore reports whether the spec may ask for more than it did at status.encryption.since. The new part can be
-// encrypted between two passes, so that no report shows its unencrypted backups.
-func mayDeclareMore(found scope.Encryption, v server.View) bool {
-	status := v.Status()
-	if s := status.Encryption; s != nil && s.Declared != "" {
-		return s.Declared != declarationDigest(v.ServerSpec())
+// mayDeclareMore reports whether the spec may ask for more encryption than it did at status.encryption.since. That time
+// must then be reset, because the added databases can become encrypted between two passes, so that no report ever shows
+// their unencrypted backups.
+func mayDeclareMore(found scope.Encryption, view server.View) bool {
+	status := view.Status()
+	if encryption := status.Encryption; encryption != nil && encryption.Declared != "" {
+		return encryption.Declared != declarationDigest(view.ServerSpec())
 	}
 
 	// An older operator or an older CRD records no digest, so any change of the spec counts.
-	was := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionEncrypted)
+	previous := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionEncrypted)
 
-	return !found.AllBackups && (was == nil || was.ObservedGeneration != status.ObservedGeneration)
+	return !found.AllBackups && (previous == nil || previous.ObservedGeneration != status.ObservedGeneration)
 }
 
-// declarationDigest stands for the backups that the spec declares as encrypted: all, or those of databases with TDE.
+// declarationDigest returns a hash of which backups the spec declares as encrypted: all, or those of
+// databases with TDE.
 func declarationDigest(spec *v1alpha1.ServerSpec) string {
 	declared := "all backups"
 	if !spec.Backup.Encrypts() {

@@ -14,11 +14,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Fill writes status.encryption and the condition. A certificate stays approved until another one is: a new primary
-// must go on using it while the old one is down.
-func Fill(found scope.Encryption, v server.View, now time.Time) {
-	fields := v.StatusFields()
-	spec := v.ServerSpec()
+// Fill writes status.encryption and the condition Encrypted.
+func Fill(found scope.Encryption, view server.View, now time.Time) {
+	fields := view.StatusFields()
+
+	spec := view.ServerSpec()
 	if !spec.Encrypts() {
 		*fields.Encryption = nil
 		meta.RemoveStatusCondition(fields.Conditions, v1alpha1.ConditionEncrypted)
@@ -26,63 +26,68 @@ func Fill(found scope.Encryption, v server.View, now time.Time) {
 		return
 	}
 
-	s := *cmp.Or(*fields.Encryption, &v1alpha1.EncryptionStatus{})
-	c := found.Condition
-	if a := found.Approved; a.Thumbprint != "" {
-		s.Certificate, s.Expires = a.Thumbprint, new(metav1.NewTime(a.Expires).Rfc3339Copy())
+	status := *cmp.Or(*fields.Encryption, &v1alpha1.EncryptionStatus{})
+	fillCertificates(&status, found, spec)
+
+	if found.Plain || mayDeclareMore(found, view) {
+		status.Since = nil
 	}
 
-	s.SecretCertificate = cmp.Or(found.Brought, s.SecretCertificate)
-	if spec.EncryptionSecret() == "" {
-		s.SecretCertificate = ""
-	}
-
-	if c.Status != metav1.ConditionUnknown && c.Type != "" {
-		s.CertificateUse = found.CertificateUse
-	}
-
-	if found.Plain || mayDeclareMore(found, v) {
-		s.Since = nil
-	}
-
+	condition := found.Condition
 	switch {
-	case v.Restoring():
-		c = metav1.Condition{
-			Status:  metav1.ConditionUnknown,
-			Reason:  v1alpha1.ReasonNotChecked,
-			Message: "encryption begins when the restore has ended",
-		}
-	case c.Type == "":
-		c = metav1.Condition{
-			Status:  metav1.ConditionUnknown,
-			Reason:  v1alpha1.ReasonNotChecked,
-			Message: "encryption is not checked while the server starts, changes its primary or is paused",
-		}
-	case c.Status == metav1.ConditionTrue:
-		s.Since = cmp.Or(s.Since, new(metav1.NewTime(now).Rfc3339Copy()))
+	case view.Restoring():
+		condition = notChecked("encryption begins when the restore has ended")
+	case condition.Type == "":
+		condition = notChecked("encryption is not checked while the server starts, changes its primary or is paused")
+	case condition.Status == metav1.ConditionTrue:
+		status.Since = cmp.Or(status.Since, new(metav1.NewTime(now).Rfc3339Copy()))
 		if spec.Backup.Managed() {
-			c.Message += fmt.Sprintf("; backups from before %s can be unencrypted until the retention of %s deletes "+
-				"them, and named ones until their date",
-				humanize.RFC3339(s.Since.Time), humanize.Count(spec.Backup.Effective().RetentionDays, "day"))
+			condition.Message += fmt.Sprintf("; backups from before %s can be unencrypted until the retention of %s "+
+				"deletes them, and named ones until their date",
+				humanize.RFC3339(status.Since.Time), humanize.Count(spec.Backup.Effective().RetentionDays, "day"))
 		}
 	}
 
-	s.Declared = ""
-	if s.Since != nil {
-		s.Declared = declarationDigest(spec)
+	status.Declared = ""
+	if status.Since != nil {
+		status.Declared = declarationDigest(spec)
 	}
 
-	*fields.Encryption = &s
-	if s == (v1alpha1.EncryptionStatus{}) {
+	*fields.Encryption = &status
+	if status == (v1alpha1.EncryptionStatus{}) {
 		*fields.Encryption = nil
 	}
 
-	if c.Status == metav1.ConditionUnknown &&
-		meta.IsStatusConditionFalse(*fields.Conditions, v1alpha1.ConditionEncrypted) {
-		return // a problem is not solved by being unchecked
+	wasFalse := meta.IsStatusConditionFalse(*fields.Conditions, v1alpha1.ConditionEncrypted)
+	if condition.Status == metav1.ConditionUnknown && wasFalse {
+		return // a problem is not solved just because it cannot be checked
 	}
 
-	c.Type, c.ObservedGeneration, c.LastTransitionTime = v1alpha1.ConditionEncrypted,
-		max(v.Status().ObservedGeneration, 0), metav1.NewTime(now)
-	meta.SetStatusCondition(fields.Conditions, c)
+	condition.Type = v1alpha1.ConditionEncrypted
+	condition.ObservedGeneration = max(view.Status().ObservedGeneration, 0)
+	condition.LastTransitionTime = metav1.NewTime(now)
+	meta.SetStatusCondition(fields.Conditions, condition)
+}
+
+// fillCertificates updates what the status says about the certificates. A certificate stays approved until another one
+// is, because a new primary must continue to use it while the old primary is down.
+func fillCertificates(status *v1alpha1.EncryptionStatus, found scope.Encryption, spec *v1alpha1.ServerSpec) {
+	if approved := found.Approved; approved.Thumbprint != "" {
+		status.Certificate = approved.Thumbprint
+		status.Expires = new(metav1.NewTime(approved.Expires).Rfc3339Copy())
+	}
+
+	status.SecretCertificate = cmp.Or(found.Brought, status.SecretCertificate)
+	if spec.EncryptionSecret() == "" {
+		status.SecretCertificate = ""
+	}
+
+	wasChecked := found.Condition.Type != "" && found.Condition.Status != metav1.ConditionUnknown
+	if wasChecked {
+		status.CertificateUse = found.CertificateUse
+	}
+}
+
+func notChecked(message string) metav1.Condition {
+	return metav1.Condition{Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonNotChecked, Message: message}
 }
