@@ -26,10 +26,8 @@ func PlatformChoosesUser(ctx context.Context, c *kube.Client, namespace string) 
 
 	err := c.Live.Get(ctx, client.ObjectKey{Name: namespace}, ns)
 	if apierrors.IsForbidden(err) {
-		if _, err = c.RESTMapper().RESTMapping(schema.GroupKind{
-			Group: "security.openshift.io",
-			Kind:  "SecurityContextConstraints",
-		}); err == nil {
+		constraints := schema.GroupKind{Group: "security.openshift.io", Kind: "SecurityContextConstraints"}
+		if _, err = c.RESTMapper().RESTMapping(constraints); err == nil {
 			return true, nil
 		}
 	}
@@ -45,8 +43,12 @@ func PlatformChoosesUser(ctx context.Context, c *kube.Client, namespace string) 
 // with which the pod would be refused or the dry run has failed; kube.Rejected tells them apart.
 func Replacement(ctx context.Context, c client.Writer, old, next *corev1.Pod) error {
 	err := c.Create(ctx, next, client.DryRunAll, client.FieldOwner(kube.FieldManager))
-	// The API server checks the name last, after validation and admission.
-	if err == nil || apierrors.IsAlreadyExists(err) || (apierrors.IsForbidden(err) && fitsWithout(old, err.Error())) {
+	// The API server checks the name last, so a pod whose name is taken has passed validation and admission.
+	if err == nil || apierrors.IsAlreadyExists(err) {
+		return nil
+	}
+
+	if apierrors.IsForbidden(err) && fitsWithout(old, err.Error()) {
 		return nil
 	}
 
@@ -55,21 +57,23 @@ func Replacement(ctx context.Context, c client.Writer, old, next *corev1.Pod) er
 
 var exceededQuota = regexp.MustCompile(`exceeded quota: \S+, requested: (\S+), used: (\S+), limited: (\S+)`)
 
-// fitsWithout reports whether a refusal is that of a quota which has room once the old pod, which it
-// still counts, is gone.
+// fitsWithout reports whether a refusal comes from a quota that has room for the new pod once the old pod, which the
+// quota still counts, is gone.
 func fitsWithout(old *corev1.Pod, refusal string) bool {
-	m := exceededQuota.FindStringSubmatch(refusal)
-	if m == nil {
+	match := exceededQuota.FindStringSubmatch(refusal)
+	if match == nil {
 		return false
 	}
 
-	used := parseAmounts(m[2])
-	limited := parseAmounts(m[3])
-	for name, total := range parseAmounts(m[1]) {
+	requested := parseAmounts(match[1])
+	used := parseAmounts(match[2])
+	limits := parseAmounts(match[3])
+
+	for name, total := range requested {
 		total.Add(used[name])
 		total.Sub(quotaUsage(old, name))
 
-		if total.Cmp(limited[name]) > 0 {
+		if total.Cmp(limits[name]) > 0 {
 			return false
 		}
 	}
@@ -79,15 +83,15 @@ func fitsWithout(old *corev1.Pod, refusal string) bool {
 
 // parseAmounts parses a list such as "limits.cpu=2,pods=1".
 func parseAmounts(list string) map[string]resource.Quantity {
-	out := map[string]resource.Quantity{}
+	amounts := map[string]resource.Quantity{}
 	for item := range strings.SplitSeq(list, ",") {
 		name, value, _ := strings.Cut(item, "=")
-		if q, err := resource.ParseQuantity(value); err == nil {
-			out[name] = q
+		if quantity, err := resource.ParseQuantity(value); err == nil {
+			amounts[name] = quantity
 		}
 	}
 
-	return out
+	return amounts
 }
 
 // quotaUsage returns what a running pod counts towards one resource of a quota.
@@ -96,24 +100,24 @@ func quotaUsage(pod *corev1.Pod, name string) resource.Quantity {
 		return *resource.NewQuantity(1, resource.DecimalSI)
 	}
 
-	limit, isLimit := strings.CutPrefix(name, "limits.")
-	what := corev1.ResourceName(strings.TrimPrefix(limit, "requests."))
+	withoutPrefix, isLimit := strings.CutPrefix(name, "limits.")
+	resourceName := corev1.ResourceName(strings.TrimPrefix(withoutPrefix, "requests."))
 
-	total := pod.Spec.Overhead[what].DeepCopy()
-	add := func(c corev1.Container) {
+	total := pod.Spec.Overhead[resourceName].DeepCopy()
+	add := func(container corev1.Container) {
 		if isLimit {
-			total.Add(c.Resources.Limits[what])
+			total.Add(container.Resources.Limits[resourceName])
 		} else {
-			total.Add(c.Resources.Requests[what])
+			total.Add(container.Resources.Requests[resourceName])
 		}
 	}
-	for _, c := range pod.Spec.Containers {
-		add(c)
+	for _, container := range pod.Spec.Containers {
+		add(container)
 	}
 
-	for _, c := range pod.Spec.InitContainers {
-		if c.RestartPolicy != nil { // a sidecar that a webhook has added
-			add(c)
+	for _, container := range pod.Spec.InitContainers {
+		if container.RestartPolicy != nil { // a sidecar that a webhook has added
+			add(container)
 		}
 	}
 

@@ -29,42 +29,42 @@ func listReferences(spec *v1alpha1.ServerSpec) []reference {
 	field := "spec.envFrom"
 
 	add := func(kind, name string, optional *bool, items []corev1.KeyToPath) {
-		r := reference{field: field, kind: kind, name: name, optional: optional != nil && *optional}
+		ref := reference{field: field, kind: kind, name: name, optional: optional != nil && *optional}
 		for _, item := range items {
-			r.keys = append(r.keys, item.Key)
+			ref.keys = append(ref.keys, item.Key)
 		}
 
-		refs = append(refs, r)
+		refs = append(refs, ref)
 	}
-	for _, e := range spec.EnvFrom {
-		if s := e.SecretRef; s != nil {
-			add(kindSecret, s.Name, s.Optional, nil)
+	for _, env := range spec.EnvFrom {
+		if secret := env.SecretRef; secret != nil {
+			add(kindSecret, secret.Name, secret.Optional, nil)
 		}
 
-		if c := e.ConfigMapRef; c != nil {
-			add(kindConfigMap, c.Name, c.Optional, nil)
+		if configMap := env.ConfigMapRef; configMap != nil {
+			add(kindConfigMap, configMap.Name, configMap.Optional, nil)
 		}
 	}
 
-	for _, v := range spec.AdditionalVolumes {
-		field = "the volume " + v.Name + " in spec.additionalVolumes"
+	for _, volume := range spec.AdditionalVolumes {
+		field = "the volume " + volume.Name + " in spec.additionalVolumes"
 		switch {
-		case v.Secret != nil:
-			add(kindSecret, v.Secret.SecretName, v.Secret.Optional, v.Secret.Items)
-		case v.ConfigMap != nil:
-			add(kindConfigMap, v.ConfigMap.Name, v.ConfigMap.Optional, v.ConfigMap.Items)
-		case v.PersistentVolumeClaim != nil:
-			add(kindClaim, v.PersistentVolumeClaim.ClaimName, nil, nil)
-		case v.CSI != nil && v.CSI.NodePublishSecretRef != nil:
-			add(kindSecret, v.CSI.NodePublishSecretRef.Name, nil, nil)
-		case v.Projected != nil:
-			for _, source := range v.Projected.Sources {
-				if s := source.Secret; s != nil {
-					add(kindSecret, s.Name, s.Optional, s.Items)
+		case volume.Secret != nil:
+			add(kindSecret, volume.Secret.SecretName, volume.Secret.Optional, volume.Secret.Items)
+		case volume.ConfigMap != nil:
+			add(kindConfigMap, volume.ConfigMap.Name, volume.ConfigMap.Optional, volume.ConfigMap.Items)
+		case volume.PersistentVolumeClaim != nil:
+			add(kindClaim, volume.PersistentVolumeClaim.ClaimName, nil, nil)
+		case volume.CSI != nil && volume.CSI.NodePublishSecretRef != nil:
+			add(kindSecret, volume.CSI.NodePublishSecretRef.Name, nil, nil)
+		case volume.Projected != nil:
+			for _, source := range volume.Projected.Sources {
+				if secret := source.Secret; secret != nil {
+					add(kindSecret, secret.Name, secret.Optional, secret.Items)
 				}
 
-				if c := source.ConfigMap; c != nil {
-					add(kindConfigMap, c.Name, c.Optional, c.Items)
+				if configMap := source.ConfigMap; configMap != nil {
+					add(kindConfigMap, configMap.Name, configMap.Optional, configMap.Items)
 				}
 			}
 		}

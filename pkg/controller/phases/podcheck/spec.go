@@ -28,9 +28,9 @@ var safeSysctls = []string{
 
 // Spec returns the first reason why no pod must be created from the spec, or nil. It reads each object
 // that the pod options name.
-func Spec(ctx context.Context, from client.Reader, s desired.Server) (*scope.Problem, error) {
-	if c := s.Spec.PodSecurityContext; c != nil {
-		for _, sysctl := range c.Sysctls {
+func Spec(ctx context.Context, from client.Reader, server desired.Server) (*scope.Problem, error) {
+	if securityContext := server.Spec.PodSecurityContext; securityContext != nil {
+		for _, sysctl := range securityContext.Sysctls {
 			if !slices.Contains(safeSysctls, sysctl.Name) {
 				return newProblem(v1alpha1.ReasonInvalidSpec,
 					"spec.podSecurityContext sets the sysctl %s, which needs privileges. Remove it", sysctl.Name), nil
@@ -38,62 +38,65 @@ func Spec(ctx context.Context, from client.Reader, s desired.Server) (*scope.Pro
 		}
 	}
 
-	for _, r := range listReferences(s.Spec) {
-		if len(validation.IsDNS1123Subdomain(r.name)) > 0 {
+	for _, ref := range listReferences(server.Spec) {
+		if len(validation.IsDNS1123Subdomain(ref.name)) > 0 {
 			// The name is not quoted: it may be a secret that was pasted into the wrong field.
 			return newProblem(v1alpha1.ReasonInvalidSpec, "%s does not have a valid name of a %s. Correct it",
-				r.field, r.kind), nil
+				ref.field, ref.kind), nil
 		}
 
-		o := map[string]client.Object{
+		object := map[string]client.Object{
 			kindSecret:    &corev1.Secret{},
 			kindConfigMap: &corev1.ConfigMap{},
 			kindClaim:     &corev1.PersistentVolumeClaim{},
-		}[r.kind]
-		switch err := from.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: r.name}, o); {
+		}[ref.kind]
+		switch err := from.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: ref.name}, object); {
 		case apierrors.IsNotFound(err):
-			o = nil
+			object = nil
 		case err != nil:
-			return nil, fmt.Errorf("read %s %s: %w", r.kind, r.name, err)
+			return nil, fmt.Errorf("read %s %s: %w", ref.kind, ref.name, err)
 		}
 
-		if p := r.checkObject(s, o); p != nil {
-			return p, nil
+		if problem := ref.checkObject(server, object); problem != nil {
+			return problem, nil
 		}
 	}
 
 	return nil, nil
 }
 
+// newProblem returns a problem from whose message anything that looks like a product key is removed.
 func newProblem(reason, format string, args ...any) *scope.Problem {
 	return &scope.Problem{Reason: reason, Message: productkey.Redact(fmt.Sprintf(format, args...))}
 }
 
-// checkObject returns what is wrong with the object that the reference names, or nil. o is nil if it does not exist.
-func (r reference) checkObject(s desired.Server, o client.Object) *scope.Problem {
-	what := fmt.Sprintf("%s %s of %s", r.kind, r.name, r.field)
+// checkObject returns what is wrong with the object that the reference names, or nil. object is nil if it
+// does not exist.
+func (r reference) checkObject(server desired.Server, object client.Object) *scope.Problem {
+	subject := fmt.Sprintf("%s %s of %s", r.kind, r.name, r.field)
 
-	missing := v1alpha1.ReasonObjectMissing
-	keyMissing := v1alpha1.ReasonObjectMissing
+	missingReason := v1alpha1.ReasonObjectMissing
+	keyMissingReason := v1alpha1.ReasonObjectMissing
 	if r.kind == kindSecret {
-		missing = v1alpha1.ReasonSecretMissing
-		keyMissing = v1alpha1.ReasonSecretKeyMissing
+		missingReason = v1alpha1.ReasonSecretMissing
+		keyMissingReason = v1alpha1.ReasonSecretKeyMissing
 	}
 
 	switch {
-	case r.isReserved(s, o):
+	case r.isReserved(server, object):
 		return newProblem(v1alpha1.ReasonInvalidSpec, "%s is reserved for the operator. Name a %s of your own",
-			what, r.kind)
+			subject, r.kind)
 	case r.optional:
 		return nil
-	case o == nil || (o.GetDeletionTimestamp() != nil && r.kind == kindClaim):
-		return newProblem(missing, "%s does not exist. Create it, or remove it from the spec", what)
+	case object == nil || (object.GetDeletionTimestamp() != nil && r.kind == kindClaim):
+		return newProblem(missingReason, "%s does not exist. Create it, or remove it from the spec", subject)
 	}
 
 	for _, key := range r.keys {
-		value, found := valueOf(o, key)
+		value, found := valueOf(object, key)
 		if !found {
-			return newProblem(keyMissing, "%s does not have the key %s. Add it, or name another key", what, key)
+			return newProblem(keyMissingReason, "%s does not have the key %s. Add it, or name another key",
+				subject, key)
 		}
 
 		if r.field != fieldProductKey {
@@ -101,63 +104,84 @@ func (r reference) checkObject(s desired.Server, o client.Object) *scope.Problem
 		}
 
 		if _, err := productkey.Read(value); err != nil {
-			return newProblem(v1alpha1.ReasonInvalidSpec, "the key %s of %s %v. Correct the Secret", key, what, err)
+			return newProblem(v1alpha1.ReasonInvalidSpec, "the key %s of %s %v. Correct the Secret", key, subject, err)
 		}
 	}
 
-	if claim, ok := o.(*corev1.PersistentVolumeClaim); ok &&
-		len(s.Replicas) > 1 &&
-		!slices.Contains(claim.Spec.AccessModes, corev1.ReadWriteMany) &&
-		!slices.Contains(claim.Spec.AccessModes, corev1.ReadOnlyMany) {
+	claim, isClaim := object.(*corev1.PersistentVolumeClaim)
+	if isClaim && len(server.Replicas) > 1 && !allowsSeveralNodes(claim) {
 		return newProblem(v1alpha1.ReasonInvalidSpec,
-			"%s cannot be mounted by replicas on different nodes. Use one with ReadWriteMany or ReadOnlyMany", what)
+			"%s cannot be mounted by replicas on different nodes. Use one with ReadWriteMany or ReadOnlyMany", subject)
 	}
 
 	return nil
 }
 
 // isReserved reports whether the object is a Secret of the operator or the volume of a server, of this resource or
-// another. The operator's ConfigMaps hold nothing secret.
-func (r reference) isReserved(s desired.Server, o client.Object) bool {
+// another. object is nil if it does not exist. No ConfigMap is reserved, because the operator's hold nothing secret.
+func (r reference) isReserved(server desired.Server, object client.Object) bool {
 	if r.kind == kindConfigMap {
 		return false
 	}
 
-	if o != nil &&
-		(o.GetLabels()[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy ||
-			o.GetAnnotations()[v1alpha1.AnnotationLastPod] != "") {
-		return true
+	if object != nil {
+		belongsToOperator := object.GetLabels()[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy
+		wasUsedByServer := object.GetAnnotations()[v1alpha1.AnnotationLastPod] != ""
+		if belongsToOperator || wasUsedByServer {
+			return true
+		}
 	}
 
 	if r.kind == kindClaim {
-		return slices.ContainsFunc(s.Replicas, func(replica string) bool {
+		return slices.ContainsFunc(server.Replicas, func(replica string) bool {
 			return r.name == desired.DataClaimName(replica)
 		})
 	}
 
-	if r.name == s.Spec.AuthoritySecretName() ||
-		(o != nil && o.GetLabels()[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority) {
+	isMarkedAsAuthority := object != nil && object.GetLabels()[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority
+	if r.name == server.Spec.AuthoritySecretName() || isMarkedAsAuthority {
 		return true
 	}
 
 	// A person may have restored these without their labels.
-	if slices.Contains([]string{
-		v1alpha1.CASecretName(s.Name),
-		v1alpha1.RecoverySecretName(s.Name),
-		v1alpha1.OperatorSecretName(s.Name),
-		v1alpha1.MachineKeySecretName(s.Name),
-	}, r.name) {
+	ownSecrets := []string{
+		v1alpha1.CASecretName(server.Name),
+		v1alpha1.RecoverySecretName(server.Name),
+		v1alpha1.OperatorSecretName(server.Name),
+		v1alpha1.MachineKeySecretName(server.Name),
+	}
+	if slices.Contains(ownSecrets, r.name) {
 		return true
 	}
 
 	// A pod starts without an optional Secret, and would get it when the operator creates one of that name.
-	return o == nil && r.optional && slices.ContainsFunc([]func(string) string{
-		v1alpha1.CASecretName, v1alpha1.OperatorSecretName, v1alpha1.RecoverySecretName, v1alpha1.BackupSecretName,
-		v1alpha1.DefaultSAPasswordSecretName, v1alpha1.ReplicaTLSSecretName, v1alpha1.MachineKeySecretName,
-		v1alpha1.DirectorySecretName,
-	}, func(name func(string) string) bool { return strings.HasSuffix(r.name, name("")) })
+	return object == nil && r.optional && hasOperatorSecretSuffix(r.name)
 }
 
+// hasOperatorSecretSuffix reports whether the operator could create a Secret of this name for some resource.
+func hasOperatorSecretSuffix(name string) bool {
+	// For an empty resource name, each of these functions returns only its suffix.
+	suffixes := []string{
+		v1alpha1.CASecretName(""),
+		v1alpha1.OperatorSecretName(""),
+		v1alpha1.RecoverySecretName(""),
+		v1alpha1.BackupSecretName(""),
+		v1alpha1.DefaultSAPasswordSecretName(""),
+		v1alpha1.ReplicaTLSSecretName(""),
+		v1alpha1.MachineKeySecretName(""),
+		v1alpha1.DirectorySecretName(""),
+	}
+
+	return slices.ContainsFunc(suffixes, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
+}
+
+// allowsSeveralNodes reports whether pods on different nodes can mount the PVC at the same time.
+func allowsSeveralNodes(claim *corev1.PersistentVolumeClaim) bool {
+	modes := claim.Spec.AccessModes
+	return slices.Contains(modes, corev1.ReadWriteMany) || slices.Contains(modes, corev1.ReadOnlyMany)
+}
+
+// valueOf reports whether a Secret or a ConfigMap has the key. It returns the value only for a Secret.
 func valueOf(o client.Object, key string) (value []byte, found bool) {
 	switch o := o.(type) {
 	case *corev1.Secret:
