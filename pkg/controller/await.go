@@ -62,13 +62,14 @@ func awaitAPI(ctx context.Context, cfg *rest.Config, address string, log logr.Lo
 	}
 }
 
-// serveUnreadyProbes serves the kubelet's probes until stop is called: liveness succeeds, and readiness fails with the text why.
+// serveUnreadyProbes serves the kubelet's probes until stop is called: liveness succeeds, and readiness fails with the
+// text why. It serves nothing if the address is empty or "0".
 func serveUnreadyProbes(ctx context.Context, address, why string) (stop func(), err error) {
 	if address == "" || address == "0" {
 		return func() {}, nil
 	}
 
-	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
+	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("listen for probes: %w", err)
 	}
@@ -82,7 +83,7 @@ func serveUnreadyProbes(ctx context.Context, address, why string) (stop func(), 
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		_ = srv.Serve(l) // returns after Close
+		_ = srv.Serve(listener) // returns after Close
 	}()
 
 	return func() {
@@ -91,8 +92,8 @@ func serveUnreadyProbes(ctx context.Context, address, why string) (stop func(), 
 	}, nil
 }
 
-// restartProcess replaces this process with a new run of the same program. No goroutine of the old run survives, and the kubelet
-// does not count a container restart. It returns only on failure.
+// restartProcess replaces this process with a new run of the same program. No goroutine of the old run survives, and
+// the kubelet does not count a container restart. It returns only on failure.
 func restartProcess() error {
 	program, err := os.Executable()
 	if err != nil {

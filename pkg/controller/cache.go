@@ -32,51 +32,60 @@ func NewScheme() (*runtime.Scheme, error) {
 // cacheOptions restricts the cache to the given namespaces, if any. Objects that the operator creates are cached only
 // if they have its label, so other Secrets are never listed into this process. Nodes are reduced by slimNode.
 func cacheOptions(namespaces []string) cache.Options {
-	ours := cache.ByObject{Label: labels.SelectorFromSet(labels.Set{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy})}
-	o := cache.Options{
+	onlyWithOurLabel := cache.ByObject{
+		Label: labels.SelectorFromSet(labels.Set{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}),
+	}
+
+	options := cache.Options{
 		DefaultTransform: cache.TransformStripManagedFields(),
 		ByObject: map[client.Object]cache.ByObject{
 			&corev1.Node{}: {Transform: slimNode},
 		},
 	}
-	for _, obj := range []client.Object{
+	ownKinds := []client.Object{
 		&corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &corev1.Secret{}, &corev1.ConfigMap{}, &corev1.Service{},
 		&corev1.ServiceAccount{},
 		&rbacv1.Role{},
 		&rbacv1.RoleBinding{},
 		&policyv1.PodDisruptionBudget{},
 		&coordinationv1.Lease{},
-	} {
-		o.ByObject[obj] = ours
+	}
+	for _, obj := range ownKinds {
+		options.ByObject[obj] = onlyWithOurLabel
 	}
 
 	if len(namespaces) > 0 {
-		o.DefaultNamespaces = map[string]cache.Config{}
+		options.DefaultNamespaces = map[string]cache.Config{}
 		for _, ns := range namespaces {
-			o.DefaultNamespaces[ns] = cache.Config{}
+			options.DefaultNamespaces[ns] = cache.Config{}
 		}
 	}
 
-	return o
+	return options
 }
 
 // slimNode keeps only the fields of a node that can prove that a pod has stopped, or that say which pods it takes. It
 // drops images and addresses.
-func slimNode(o any) (any, error) {
-	n, ok := o.(*corev1.Node)
+func slimNode(object any) (any, error) {
+	node, ok := object.(*corev1.Node)
 	if !ok {
-		return o, nil
+		return object, nil
 	}
 
 	slim := &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: n.Name, UID: n.UID, ResourceVersion: n.ResourceVersion, Labels: n.Labels},
-		Spec:       corev1.NodeSpec{Taints: n.Spec.Taints, Unschedulable: n.Spec.Unschedulable},
+		ObjectMeta: metav1.ObjectMeta{
+			Name:            node.Name,
+			UID:             node.UID,
+			ResourceVersion: node.ResourceVersion,
+			Labels:          node.Labels,
+		},
+		Spec: corev1.NodeSpec{Taints: node.Spec.Taints, Unschedulable: node.Spec.Unschedulable},
 	}
-	slim.Status.NodeInfo.BootID = n.Status.NodeInfo.BootID
-	for _, c := range n.Status.Conditions {
-		if c.Type == corev1.NodeReady {
-			c.LastHeartbeatTime = metav1.Time{}
-			slim.Status.Conditions = append(slim.Status.Conditions, c)
+	slim.Status.NodeInfo.BootID = node.Status.NodeInfo.BootID
+	for _, condition := range node.Status.Conditions {
+		if condition.Type == corev1.NodeReady {
+			condition.LastHeartbeatTime = metav1.Time{}
+			slim.Status.Conditions = append(slim.Status.Conditions, condition)
 		}
 	}
 

@@ -1,7 +1,6 @@
 package controller
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
@@ -19,13 +18,12 @@ func clusterDomain(text string) string {
 			continue
 		}
 
-		names := slices.Clone(fields[1:4])
-		for i := range names {
-			names[i] = strings.TrimSuffix(names[i], ".")
-		}
+		namespaceDomain := strings.TrimSuffix(fields[1], ".")
+		serviceDomain := strings.TrimSuffix(fields[2], ".")
+		domain := strings.TrimSuffix(fields[3], ".")
 
-		if names[1] == "svc."+names[2] && strings.HasSuffix(names[0], "."+names[1]) {
-			return names[2]
+		if serviceDomain == "svc."+domain && strings.HasSuffix(namespaceDomain, "."+serviceDomain) {
+			return domain
 		}
 	}
 

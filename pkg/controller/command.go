@@ -17,7 +17,7 @@ import (
 
 // NewCommand returns the command `controller`, which the operator's Deployment runs. It is hidden from
 // the plugin's help.
-// forward is Options.Forward.
+// forward connects to pods if the flag --port-forward is set.
 func NewCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:    "controller",
@@ -34,8 +34,8 @@ func NewCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cobra.
 }
 
 func newRunCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cobra.Command {
-	o := DefaultOptions(os.Getenv)
-	o.Forward = forward
+	options := DefaultOptions(os.Getenv)
+	options.Forward = forward
 	var profiles profiling.Flag
 	cmd := &cobra.Command{
 		Use:   "run",
@@ -46,7 +46,7 @@ func newRunCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cob
 		Example: "  kubectl-mssql controller run --operator-image=example.com/kubectl-mssql:0.1.0",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := o.Validate(); err != nil {
+			if err := options.Validate(); err != nil {
 				return err
 			}
 
@@ -69,7 +69,7 @@ func newRunCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cob
 				return fmt.Errorf("find the cluster: %w", err)
 			}
 
-			err = Run(cmd.Context(), cfg, o, streams.ErrOut)
+			err = Run(cmd.Context(), cfg, options, streams.ErrOut)
 			if errors.Is(err, ErrLeadershipLost) || errors.Is(err, ErrNamespacesChanged) {
 				return errors.Join(err, restartProcess())
 			}
@@ -77,7 +77,7 @@ func newRunCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cob
 			return err
 		},
 	}
-	o.AddFlags(cmd.Flags())
+	options.AddFlags(cmd.Flags())
 	profiles.AddTo(cmd.Flags())
 
 	return cmd

@@ -13,22 +13,22 @@ import (
 // Deadlines of calls to the API server. The lists and watches that fill the caches have none.
 const (
 	readTimeout = 5 * time.Second
-	// writeTimeout is longer than the default timeout of an admission webhook, 10 s, so that a write still succeeds when
-	// the API server ignores a webhook that hangs.
+	// writeTimeout is longer than the default timeout of an admission webhook, 10 s, so that a write still succeeds
+	// when the API server ignores a webhook that hangs.
 	writeTimeout = 15 * time.Second
 )
 
-// httpClientWithTimeout returns an HTTP client whose requests time out after limit.
+// httpClientWithTimeout returns an HTTP client whose requests time out after the given limit.
 func httpClientWithTimeout(cfg *rest.Config, limit time.Duration) (*http.Client, error) {
 	cfg = rest.CopyConfig(cfg)
 	cfg.Timeout = limit
 
-	h, err := rest.HTTPClientFor(cfg)
+	httpClient, err := rest.HTTPClientFor(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("create a client of the API server: %w", err)
 	}
 
-	return h, nil
+	return httpClient, nil
 }
 
 // readTimeoutManager is a manager whose uncached reads have a deadline.
@@ -40,14 +40,15 @@ type readTimeoutManager struct {
 // GetAPIReader implements cluster.Cluster.
 func (m readTimeoutManager) GetAPIReader() client.Reader { return m.reader }
 
+// withReadTimeout wraps the manager so that its uncached reads time out after readTimeout.
 func withReadTimeout(mgr ctrl.Manager) (ctrl.Manager, error) {
-	h, err := httpClientWithTimeout(mgr.GetConfig(), readTimeout)
+	httpClient, err := httpClientWithTimeout(mgr.GetConfig(), readTimeout)
 	if err != nil {
 		return nil, err
 	}
 
 	reader, err := client.New(mgr.GetConfig(), client.Options{
-		HTTPClient: h,
+		HTTPClient: httpClient,
 		Scheme:     mgr.GetScheme(),
 		Mapper:     mgr.GetRESTMapper(),
 	})

@@ -19,11 +19,11 @@ import (
 // leaderLock is the name of the leader election's Lease.
 const leaderLock = "kubectl-mssql-controller"
 
-// newManagerWithElection returns a manager whose reconcilers start when it has got the leader Lease, unless o
-// turns the election off.
-func newManagerWithElection(cfg *rest.Config, o Options, options ctrl.Options) (ctrl.Manager, error) {
-	if !o.LeaderElect {
-		return ctrl.NewManager(cfg, options)
+// newManagerWithElection returns a manager whose reconcilers start when it has acquired the leader Lease, unless
+// options turns the election off.
+func newManagerWithElection(cfg *rest.Config, options Options, managerOptions ctrl.Options) (ctrl.Manager, error) {
+	if !options.LeaderElect {
+		return ctrl.NewManager(cfg, managerOptions)
 	}
 
 	host, err := os.Hostname()
@@ -36,27 +36,29 @@ func newManagerWithElection(cfg *rest.Config, o Options, options ctrl.Options) (
 		return nil, err
 	}
 
-	stored := &resourcelock.LeaseLock{
-		LeaseMeta:  metav1.ObjectMeta{Namespace: o.LeaderNamespace, Name: leaderLock},
+	leaseLock := &resourcelock.LeaseLock{
+		LeaseMeta:  metav1.ObjectMeta{Namespace: options.LeaderNamespace, Name: leaderLock},
 		Client:     leases,
 		LockConfig: resourcelock.ResourceLockConfig{Identity: host + "_" + string(uuid.NewUUID())},
 	}
-	lock := leader.NewLock(stored, clock.RealClock{}, ctrl.Log.WithName("leaderelection"))
-	options.LeaderElection = true
-	options.LeaderElectionID = leaderLock
-	options.LeaderElectionReleaseOnCancel = true
-	options.LeaderElectionResourceLockInterface = lock
-	options.BaseContext = lock.Context
-	options.RetryPeriod, options.RenewDeadline = ptr.To(leader.RetryPeriod), ptr.To(leader.GiveUpAfter)
-	options.LeaseDuration = ptr.To(leader.GiveUpAfter + leader.Duration) // the lock stores leader.Duration in its place
+	lock := leader.NewLock(leaseLock, clock.RealClock{}, ctrl.Log.WithName("leaderelection"))
+	managerOptions.LeaderElection = true
+	managerOptions.LeaderElectionID = leaderLock
+	managerOptions.LeaderElectionReleaseOnCancel = true
+	managerOptions.LeaderElectionResourceLockInterface = lock
+	managerOptions.BaseContext = lock.Context
+	managerOptions.RetryPeriod = ptr.To(leader.RetryPeriod)
+	managerOptions.RenewDeadline = ptr.To(leader.GiveUpAfter)
+	// the lock stores leader.Duration in its place
+	managerOptions.LeaseDuration = ptr.To(leader.GiveUpAfter + leader.Duration)
 
-	mgr, err := ctrl.NewManager(cfg, options)
+	mgr, err := ctrl.NewManager(cfg, managerOptions)
 	if err != nil {
 		return nil, err
 	}
 
 	//nolint:staticcheck // the lock takes no other recorder
-	stored.LockConfig.EventRecorder = mgr.GetEventRecorderFor(stored.Identity())
+	leaseLock.LockConfig.EventRecorder = mgr.GetEventRecorderFor(leaseLock.Identity())
 
 	return mgr, mgr.Add(lock)
 }

@@ -23,58 +23,62 @@ import (
 const versionTimeout = 10 * time.Second
 
 // newSystem builds the failover engine and its connections on top of the manager's clients.
-func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock, pacer *scheduler.Scheduler) *wiring.System {
+func newSystem(mgr ctrl.Manager, options Options, clk clock.Clock, groupScheduler *scheduler.Scheduler) *wiring.System {
 	log := mgr.GetLogger().WithName("engine")
+
 	var dial wiring.DialPod
-	if o.PortForward {
-		dial = o.Forward(mgr.GetConfig())
+	if options.PortForward {
+		dial = options.Forward(mgr.GetConfig())
+	}
+
+	// The engine calls this during a step if writes may be failing.
+	withdrawAvailable := func(ctx context.Context, key ag.Key, writes ag.Writes, unready []ag.Readiness) {
+		err := group.WithdrawAvailable(ctx, mgr.GetAPIReader(), mgr.GetClient(), key, writes, clk.Now(), unready...)
+		if err != nil && ctx.Err() == nil {
+			log.Info("failed: update the condition Available",
+				"namespace", key.Namespace, "group", key.Name, "error", err.Error())
+		}
 	}
 
 	return wiring.New(wiring.Options{
 		Client:       mgr.GetClient(),
 		Reader:       mgr.GetAPIReader(),
 		Clock:        clk,
-		Identity:     "controller/" + o.Identity,
+		Identity:     "controller/" + options.Identity,
 		Rotate:       true,
 		KeepManagers: true,
 		Dial:         dial,
 		FailoverOnly: leader.InDoubt,
-		RestInterval: o.RestInterval,
-		PollBySQL:    o.PollBySQL,
-		Wake:         pacer.Wake,
-		OnPoll:       pacer.Metrics.CountChangePoll,
-		Progress:     func(d agops.Done) { logDone(log, d) },
-		Doubt: func(ctx context.Context, key ag.Key, w ag.Writes, unready []ag.Readiness) {
-			if err := group.WithdrawAvailable(
-				ctx, mgr.GetAPIReader(), mgr.GetClient(), key, w, clk.Now(), unready...,
-			); err != nil && ctx.Err() == nil {
-				log.Info("failed: update the condition Available",
-					"namespace", key.Namespace, "group", key.Name, "error", err.Error())
-			}
-		},
+		RestInterval: options.RestInterval,
+		PollBySQL:    options.PollBySQL,
+		Wake:         groupScheduler.Wake,
+		OnPoll:       groupScheduler.Metrics.CountChangePoll,
+		Progress:     func(action agops.Done) { logDone(log, action) },
+		Doubt:        withdrawAvailable,
 	})
 }
 
 // logDone logs one action of the engine, whether it succeeded or failed.
-func logDone(log logr.Logger, d agops.Done) {
+func logDone(log logr.Logger, action agops.Done) {
 	log = log.WithValues(
-		"namespace", d.Key.Namespace, "group", d.Key.Name, "took", d.Took.Round(time.Millisecond).String(),
+		"namespace", action.Key.Namespace, "group", action.Key.Name, "took",
+		action.Took.Round(time.Millisecond).String(),
 	)
-	if d.Err != nil {
-		log.Info("failed: "+d.What, "error", d.Err.Error())
+	if action.Err != nil {
+		log.Info("failed: "+action.What, "error", action.Err.Error())
 		return
 	}
 
-	log.Info(d.What)
+	log.Info(action.What)
 }
 
 // newVersionFunc returns a function that queries a server's product version with the operator's login.
-func newVersionFunc(s agops.Servers) standalone.VersionFunc {
+func newVersionFunc(servers agops.Servers) standalone.VersionFunc {
 	return func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (string, error) {
 		ctx, cancel := context.WithTimeout(ctx, versionTimeout)
 		defer cancel()
 
-		conn, err := s.Connect(ctx, key, pod, address)
+		conn, err := servers.Connect(ctx, key, pod, address)
 		if err != nil {
 			return "", fmt.Errorf("ask %s for its version: %w", pod, err)
 		}
@@ -86,10 +90,10 @@ func newVersionFunc(s agops.Servers) standalone.VersionFunc {
 			return "", fmt.Errorf("ask %s for its version: %w", pod, err)
 		}
 
-		for _, r := range results {
-			for _, row := range r.All() {
-				if v := row.Text("product_version"); v != "" {
-					return v, nil
+		for _, result := range results {
+			for _, row := range result.All() {
+				if version := row.Text("product_version"); version != "" {
+					return version, nil
 				}
 			}
 		}

@@ -38,9 +38,10 @@ type Options struct {
 	// returns the function for that.
 	PortForward bool
 	Forward     ForwardFunc
-	// RestInterval is the time between two passes over a healthy group. Up to minIdleInterval, groups do not rest.
+	// RestInterval is the time between two passes over a healthy group. With minIdleInterval, no group becomes rest.
 	RestInterval time.Duration
-	// PollBySQL watches resting groups as if their instance managers were from an earlier release.
+	// PollBySQL makes the change polls of idle groups use SQL queries, as if their instance managers were
+	// from an earlier release.
 	PollBySQL bool
 	// severalInProcess lets tests run more than one controller in a process.
 	severalInProcess bool
@@ -50,7 +51,7 @@ type Options struct {
 const envOperatorImage = "OPERATOR_IMAGE"
 
 const (
-	// minIdleInterval is the time between two passes over a group that is awake.
+	// minIdleInterval is the time between two passes over a group that is not idle.
 	minIdleInterval = 2 * time.Second
 	// maxIdleInterval is shorter than the time for which an unused session with a server is kept.
 	maxIdleInterval = 4 * time.Minute
@@ -58,7 +59,7 @@ const (
 
 // DefaultOptions returns the defaults, some of which come from the environment. Outside tests, getenv is os.Getenv.
 func DefaultOptions(getenv func(string) string) Options {
-	o := Options{
+	options := Options{
 		OperatorImage:      getenv(envOperatorImage),
 		OperatorPullPolicy: string(corev1.PullIfNotPresent),
 		MetricsAddress:     ":8080",
@@ -70,37 +71,38 @@ func DefaultOptions(getenv func(string) string) Options {
 		Identity:           getenv("POD_NAME"),
 		RestInterval:       time.Minute,
 	}
-	if o.Identity == "" {
+	if options.Identity == "" {
 		if host, err := os.Hostname(); err == nil {
-			o.Identity = host
+			options.Identity = host
 		}
 	}
 
-	return o
+	return options
 }
 
 // AddFlags binds the options to flags.
-func (o *Options) AddFlags(f *pflag.FlagSet) {
-	f.StringSliceVar(&o.Namespaces, "watch-namespaces", o.Namespaces,
+func (o *Options) AddFlags(flags *pflag.FlagSet) {
+	flags.StringSliceVar(&o.Namespaces, "watch-namespaces", o.Namespaces,
 		"Namespaces to watch, separated by commas; all namespaces if empty")
-	f.StringVar(&o.OperatorImage, "operator-image", o.OperatorImage,
+	flags.StringVar(&o.OperatorImage, "operator-image", o.OperatorImage,
 		"Image of this program, for the init container of the pods (environment: "+envOperatorImage+")")
-	f.StringVar(&o.OperatorPullPolicy, "operator-image-pull-policy", o.OperatorPullPolicy,
+	flags.StringVar(&o.OperatorPullPolicy, "operator-image-pull-policy", o.OperatorPullPolicy,
 		"Pull policy of that image: Always, IfNotPresent or Never")
-	f.StringVar(&o.MetricsAddress, "metrics-addr", o.MetricsAddress, "Address of the metrics endpoint; 0 turns it off")
-	f.StringVar(&o.HealthAddress, "health-addr", o.HealthAddress, "Address of /healthz and /readyz")
-	f.BoolVar(&o.LeaderElect, "leader-elect", o.LeaderElect, "Let only one of several controllers work at a time")
-	f.StringVar(&o.LeaderNamespace, "leader-election-namespace", o.LeaderNamespace,
+	flags.StringVar(&o.MetricsAddress, "metrics-addr", o.MetricsAddress,
+		"Address of the metrics endpoint; 0 turns it off")
+	flags.StringVar(&o.HealthAddress, "health-addr", o.HealthAddress, "Address of /healthz and /readyz")
+	flags.BoolVar(&o.LeaderElect, "leader-elect", o.LeaderElect, "Let only one of several controllers work at a time")
+	flags.StringVar(&o.LeaderNamespace, "leader-election-namespace", o.LeaderNamespace,
 		"Namespace of the leader Lease (environment: POD_NAMESPACE)")
-	f.BoolVar(&o.PortForward, "port-forward", o.PortForward,
+	flags.BoolVar(&o.PortForward, "port-forward", o.PortForward,
 		"Reach pods through the API server, for development outside the cluster")
-	f.StringVar(&o.LogLevel, "log-level", o.LogLevel, "Log level: error, warn, info or debug")
-	f.StringVar(&o.LogFormat, "log-format", o.LogFormat, "Log format: json or text")
-	f.DurationVar(&o.RestInterval, "rest-interval", o.RestInterval,
+	flags.StringVar(&o.LogLevel, "log-level", o.LogLevel, "Log level: error, warn, info or debug")
+	flags.StringVar(&o.LogFormat, "log-format", o.LogFormat, "Log format: json or text")
+	flags.DurationVar(&o.RestInterval, "rest-interval", o.RestInterval,
 		"Time between two reconciliations of a healthy group while nothing changes; 2s turns resting off")
-	f.BoolVar(&o.PollBySQL, "glance-by-sql", o.PollBySQL,
+	flags.BoolVar(&o.PollBySQL, "glance-by-sql", o.PollBySQL,
 		"Watch resting groups with SQL queries, as for instance managers of earlier releases")
-	f.Lookup("glance-by-sql").Hidden = true
+	flags.Lookup("glance-by-sql").Hidden = true
 }
 
 // Validate returns all errors in the options, joined.
@@ -129,7 +131,8 @@ func (o *Options) Validate() error {
 
 	if o.RestInterval < minIdleInterval || o.RestInterval > maxIdleInterval {
 		errs = append(errs,
-			fmt.Errorf("--rest-interval is %s; it must be between %s and %s", o.RestInterval, minIdleInterval, maxIdleInterval))
+			fmt.Errorf("--rest-interval is %s; it must be between %s and %s",
+				o.RestInterval, minIdleInterval, maxIdleInterval))
 	}
 
 	if o.LeaderElect && o.LeaderNamespace == "" {

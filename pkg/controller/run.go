@@ -44,44 +44,48 @@ const (
 	shutdownTimeout = 20 * time.Second
 	// clientQPS and clientBurst limit the requests to the API server for each kind. They are a ceiling for faults, and
 	// must not slow down many failovers at once.
-	clientQPS, clientBurst = 400, 800
+	clientQPS   = 400
+	clientBurst = 800
 	// eventSource names the controller in events.
 	eventSource = "kubectl-mssql-controller"
 )
 
 // Run runs the operator until ctx is done. After ErrLeadershipLost or ErrNamespacesChanged, the caller must restart the
 // process.
-func Run(ctx context.Context, cfg *rest.Config, o Options, errOut io.Writer) error {
-	level, err := logLevel(o.LogLevel)
+func Run(ctx context.Context, cfg *rest.Config, options Options, errOut io.Writer) error {
+	level, err := logLevel(options.LogLevel)
 	if err != nil {
 		return err
 	}
 
-	log := newLogger(errOut, level, o.LogFormat)
+	log := newLogger(errOut, level, options.LogFormat)
 	ctrl.SetLogger(log)
 	klog.SetLogger(log)
 
-	if err := awaitAPI(ctx, cfg, o.HealthAddress, log); err != nil {
+	if err := awaitAPI(ctx, cfg, options.HealthAddress, log); err != nil {
 		return kube.IgnoreCanceled(ctx, err)
 	}
 
-	return runInPermittedNamespaces(ctx, cfg, o, log, namespaceRecheck, func(ctx context.Context, o Options) error {
-		return runManager(ctx, cfg, o, log)
-	})
+	return runInPermittedNamespaces(ctx, cfg, options, log, namespaceRecheck,
+		func(ctx context.Context, options Options) error {
+			return runManager(ctx, cfg, options, log)
+		})
 }
 
-func runManager(ctx context.Context, cfg *rest.Config, o Options, log logr.Logger) error {
-	mgr, err := NewManager(cfg, o)
+// runManager sets up the manager and runs it until ctx is done or the leadership is lost.
+func runManager(ctx context.Context, cfg *rest.Config, options Options, log logr.Logger) error {
+	mgr, err := NewManager(cfg, options)
 	if err != nil {
 		return err
 	}
 
-	if err := Setup(mgr, o, clock.RealClock{}); err != nil {
+	if err := Setup(mgr, options, clock.RealClock{}); err != nil {
 		return err
 	}
 
-	v := version.Get()
-	log.Info("starting", "version", v.Version, "commit", v.Commit, "identity", o.Identity, "namespaces", o.sortedNamespaces())
+	build := version.Get()
+	log.Info("starting", "version", build.Version, "commit", build.Commit, "identity", options.Identity, "namespaces",
+		options.sortedNamespaces())
 
 	err = mgr.Start(ctx)
 	if err == nil {
@@ -91,7 +95,7 @@ func runManager(ctx context.Context, cfg *rest.Config, o Options, log logr.Logge
 	select {
 	case <-mgr.Elected():
 		// controller-runtime has no error value for lost leadership, but an elected manager stops for no other reason.
-		if o.LeaderElect && ctx.Err() == nil {
+		if options.LeaderElect && ctx.Err() == nil {
 			log.Info("restarting", "why", err.Error())
 			return fmt.Errorf("%w: %w", ErrLeadershipLost, err)
 		}
@@ -103,7 +107,7 @@ func runManager(ctx context.Context, cfg *rest.Config, o Options, log logr.Logge
 
 // NewManager returns a manager with restricted caches, health and metrics endpoints, and leader election
 // that releases its Lease on exit.
-func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
+func NewManager(cfg *rest.Config, options Options) (ctrl.Manager, error) {
 	scheme, err := NewScheme()
 	if err != nil {
 		return nil, err
@@ -119,16 +123,19 @@ func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 		return nil, err
 	}
 
-	mgr, err := newManagerWithElection(cfg, o, ctrl.Options{
+	mgr, err := newManagerWithElection(cfg, options, ctrl.Options{
 		Scheme: scheme,
-		Cache:  cacheOptions(o.sortedNamespaces()),
+		Cache:  cacheOptions(options.sortedNamespaces()),
 		// Objects are applied in unstructured form, which must not get a second cache.
 		Client:                  client.Options{HTTPClient: writer, Cache: &client.CacheOptions{Unstructured: false}},
-		Metrics:                 metricsserver.Options{BindAddress: o.MetricsAddress},
-		HealthProbeBindAddress:  o.HealthAddress,
+		Metrics:                 metricsserver.Options{BindAddress: options.MetricsAddress},
+		HealthProbeBindAddress:  options.HealthAddress,
 		GracefulShutdownTimeout: ptr.To(shutdownTimeout),
 		// A process that is waiting to become the leader fills its caches meanwhile.
-		Controller: ctrlconfig.Controller{SkipNameValidation: ptr.To(o.severalInProcess), EnableWarmup: ptr.To(true)},
+		Controller: ctrlconfig.Controller{
+			SkipNameValidation: ptr.To(options.severalInProcess),
+			EnableWarmup:       ptr.To(true),
+		},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("set up the controller: %w", err)
@@ -138,35 +145,41 @@ func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 }
 
 // Setup registers the metrics, the failover engine, all reconcilers and the health checks with the manager.
-func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
-	m, err := metrics.New(ctrlmetrics.Registry)
+func Setup(mgr ctrl.Manager, options Options, clk clock.Clock) error {
+	operatorMetrics, err := metrics.New(ctrlmetrics.Registry)
 	if err != nil {
 		return fmt.Errorf("register the metrics: %w", err)
 	}
 
-	pacer := &scheduler.Scheduler{Metrics: m}
+	groupScheduler := &scheduler.Scheduler{Metrics: operatorMetrics}
 
-	system := newSystem(mgr, o, clk, pacer)
-	pacer.Rest = system.Rest
-	if err := mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
+	system := newSystem(mgr, options, clk, groupScheduler)
+	groupScheduler.Rest = system.Rest
+
+	closeOnShutdown := manager.RunnableFunc(func(ctx context.Context) error {
 		<-ctx.Done()
 		system.Close()
 
 		return nil
-	})); err != nil {
+	})
+	if err := mgr.Add(closeOnShutdown); err != nil {
 		return err
 	}
 
-	alarm := leasewatch.Alarm{Unattended: pacer.Unattended, Live: mgr.GetAPIReader(), Wake: pacer.WakeOverdue}
+	alarm := leasewatch.Alarm{
+		Unattended: groupScheduler.Unattended,
+		Live:       mgr.GetAPIReader(),
+		Wake:       groupScheduler.WakeOverdue,
+	}
 	if err := mgr.Add(leasewatch.New(mgr.GetCache(), system.Engine, clk, mgr.Elected(), alarm)); err != nil {
 		return err
 	}
 
-	if err := setupObjects(mgr, system.Tasks, clk, pacer.GroupsWait); err != nil {
+	if err := setupObjects(mgr, system.Tasks, clk, groupScheduler.GroupsWait); err != nil {
 		return fmt.Errorf("set up the controllers of databases and logins: %w", err)
 	}
 
-	return setupReconcilers(mgr, o, clk, m, system.Engine, pacer, serverAccess{
+	return setupReconcilers(mgr, options, clk, operatorMetrics, system.Engine, groupScheduler, serverAccess{
 		version:  newVersionFunc(system.Servers),
 		manager:  system.Observer.Managers.Status,
 		tasks:    system.Tasks,
@@ -184,16 +197,17 @@ type serverAccess struct {
 	files    phases.StrayFilesFunc
 }
 
+// setupReconcilers registers the reconcilers of groups, instances, restores and restore tests, and the health checks.
 func setupReconcilers(
 	mgr ctrl.Manager,
-	o Options,
+	options Options,
 	clk clock.PassiveClock,
-	m *metrics.Metrics,
+	operatorMetrics *metrics.Metrics,
 	engine group.Engine,
-	pacer *scheduler.Scheduler,
-	reach serverAccess,
+	groupScheduler *scheduler.Scheduler,
+	access serverAccess,
 ) error {
-	c := &kube.Client{
+	kubeClient := &kube.Client{
 		Client:   mgr.GetClient(),
 		Live:     mgr.GetAPIReader(),
 		Scheme:   mgr.GetScheme(),
@@ -201,43 +215,50 @@ func setupReconcilers(
 		Clock:    clk,
 		Ends:     workload.NewEnds(),
 	}
-	if err := c.Register(mgr); err != nil {
+	if err := kubeClient.Register(mgr); err != nil {
 		return err
 	}
 
-	runner := phases.New(c, podSettings(o))
-	runner.Backups.Tasks = reach.tasks
-	runner.Encryption.Tasks = reach.tasks
-	runner.Password.Has = reach.password
-	runner.StrayFiles = reach.files
+	runner := phases.New(kubeClient, podSettings(options))
+	runner.Backups.Tasks = access.tasks
+	runner.Encryption.Tasks = access.tasks
+	runner.Password.Has = access.password
+	runner.StrayFiles = access.files
 
-	groups := &group.Reconciler{Client: c, Phases: runner, Engine: engine, Metrics: m, Scheduler: pacer}
+	groups := &group.Reconciler{
+		Client:    kubeClient,
+		Phases:    runner,
+		Engine:    engine,
+		Metrics:   operatorMetrics,
+		Scheduler: groupScheduler,
+	}
 	if err := groups.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of availability groups: %w", err)
 	}
 
 	instances := &standalone.Reconciler{
-		Client:  c,
+		Client:  kubeClient,
 		Phases:  runner,
-		Version: reach.version,
-		Manager: reach.manager,
-		Metrics: m,
+		Version: access.version,
+		Manager: access.manager,
+		Metrics: operatorMetrics,
 	}
 	if err := instances.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of instances: %w", err)
 	}
 
-	if err := (&serverrestore.Reconciler{Client: c, Tasks: reach.tasks}).SetupWithManager(mgr); err != nil {
+	restores := &serverrestore.Reconciler{Client: kubeClient, Tasks: access.tasks}
+	if err := restores.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of restores: %w", err)
 	}
 
-	class := manifests.RestoreTestClass(cmp.Or(o.LeaderNamespace, manifests.DefaultNamespace))
-	if err := (&restoretest.Reconciler{
-		Client:        c,
-		Tasks:         reach.tasks,
-		Metrics:       m,
-		PriorityClass: class,
-	}).SetupWithManager(mgr); err != nil {
+	restoreTests := &restoretest.Reconciler{
+		Client:        kubeClient,
+		Tasks:         access.tasks,
+		Metrics:       operatorMetrics,
+		PriorityClass: manifests.RestoreTestClass(cmp.Or(options.LeaderNamespace, manifests.DefaultNamespace)),
+	}
+	if err := restoreTests.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of restore tests: %w", err)
 	}
 
@@ -249,12 +270,12 @@ func setupReconcilers(
 }
 
 // podSettings returns the settings of this process that pods and certificates depend on.
-func podSettings(o Options) phases.Settings {
+func podSettings(options Options) phases.Settings {
 	resolv, _ := os.ReadFile(resolvConf) // without the file, the default domain applies
 
 	return phases.Settings{
-		OperatorImage:      o.OperatorImage,
-		OperatorPullPolicy: corev1.PullPolicy(o.OperatorPullPolicy),
+		OperatorImage:      options.OperatorImage,
+		OperatorPullPolicy: corev1.PullPolicy(options.OperatorPullPolicy),
 		ClusterDomain:      clusterDomain(string(resolv)),
 	}
 }

@@ -20,18 +20,18 @@ const namespaceRecheck = 10 * time.Second
 // restart the process, because the namespaces of a cache cannot change.
 var ErrNamespacesChanged = errors.New("the watched namespaces in which the operator has its rights have changed")
 
-// runInPermittedNamespaces calls run with the watched namespaces in which the operator has its rights. When that set changes, it
-// cancels run and returns ErrNamespacesChanged.
+// runInPermittedNamespaces calls run with the watched namespaces in which the operator has its rights. When that set
+// changes, it cancels run and returns ErrNamespacesChanged.
 func runInPermittedNamespaces(
 	ctx context.Context,
 	cfg *rest.Config,
-	o Options,
+	options Options,
 	log logr.Logger,
-	every time.Duration,
+	checkInterval time.Duration,
 	run func(context.Context, Options) error,
 ) error {
-	if len(o.Namespaces) == 0 {
-		return run(ctx, o)
+	if len(options.Namespaces) == 0 {
+		return run(ctx, options)
 	}
 
 	cli, err := newUncachedClient(cfg)
@@ -39,20 +39,20 @@ func runInPermittedNamespaces(
 		return err
 	}
 
-	watch := namespaces.Watch{Client: cli, Names: o.sortedNamespaces(), Every: every, Log: log}
-	o.Namespaces = watch.Served(ctx)
+	watch := namespaces.Watch{Client: cli, Names: options.sortedNamespaces(), Every: checkInterval, Log: log}
+	options.Namespaces = watch.Served(ctx)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	changed := make(chan bool, 1)
 	go func() {
 		defer cancel()
-		changed <- watch.Changes(ctx, o.Namespaces)
+		changed <- watch.Changes(ctx, options.Namespaces)
 	}()
 
-	if len(o.Namespaces) > 0 {
-		err = run(ctx, o)
+	if len(options.Namespaces) > 0 {
+		err = run(ctx, options)
 	} else { // a cache would treat an empty list as all namespaces
-		err = stayUnready(ctx, o.HealthAddress)
+		err = stayUnready(ctx, options.HealthAddress)
 	}
 
 	cancel()

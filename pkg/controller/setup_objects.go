@@ -20,11 +20,13 @@ import (
 // crdRecheck is how often the operator checks whether a missing CRD has been installed.
 const crdRecheck = 15 * time.Second
 
-// setupObjects registers the controllers of databases and logins.
+// setupObjects registers the controllers of databases and logins. A controller whose CRD is missing starts when that
+// CRD is installed.
 func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWait func() bool) error {
 	recorder := mgr.GetEventRecorder(eventSource)
 	start := &declared.Start{Clock: clk, GroupsWait: groupsWait}
-	for kind, r := range map[string]interface{ SetupWithManager(ctrl.Manager) error }{
+
+	reconcilers := map[string]interface{ SetupWithManager(ctrl.Manager) error }{
 		"SQLServerDatabase": &database.Reconciler{
 			Client:   mgr.GetClient(),
 			Live:     mgr.GetAPIReader(),
@@ -42,13 +44,14 @@ func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWa
 			Start:       start,
 			NewPassword: secrets.NewPassword,
 		},
-	} {
-		err := setupKind(mgr, kind, r.SetupWithManager)
+	}
+	for kind, reconciler := range reconcilers {
+		err := setupKind(mgr, kind, reconciler.SetupWithManager)
 		if meta.IsNoMatchError(err) {
 			mgr.GetLogger().Info("objects of this kind wait for its CRD, which is missing: Helm does not update CRDs",
 				"kind", kind)
 			err = mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
-				return setupWhenCRDExists(ctx, mgr, clk, kind, r.SetupWithManager)
+				return setupWhenCRDExists(ctx, mgr, clk, kind, reconciler.SetupWithManager)
 			}))
 		}
 
@@ -57,25 +60,31 @@ func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWa
 		}
 	}
 
-	return (&login.Monitoring{
-		Client: mgr.GetClient(),
-		Live:   mgr.GetAPIReader(),
-		Tasks:  tasks,
-		Clock:  clk,
-	}).SetupWithManager(mgr)
+	monitoring := &login.Monitoring{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk}
+
+	return monitoring.SetupWithManager(mgr)
 }
 
+// setupKind calls setup if the CRD of the kind is installed.
 func setupKind(mgr ctrl.Manager, kind string, setup func(ctrl.Manager) error) error {
-	if _, err := mgr.GetRESTMapper().RESTMapping(
-		v1alpha1.GroupVersion.WithKind(kind).GroupKind(), v1alpha1.GroupVersion.Version,
-	); err != nil {
+	if err := checkCRDInstalled(mgr, kind); err != nil {
 		return err
 	}
 
 	return setup(mgr)
 }
 
-// setupWhenCRDExists waits until the CRD of a kind is installed, then sets up its controller. Failover keeps working meanwhile.
+// checkCRDInstalled returns an error unless the API server serves the kind. meta.IsNoMatchError recognizes the error
+// for a missing CRD.
+func checkCRDInstalled(mgr ctrl.Manager, kind string) error {
+	groupKind := v1alpha1.GroupVersion.WithKind(kind).GroupKind()
+	_, err := mgr.GetRESTMapper().RESTMapping(groupKind, v1alpha1.GroupVersion.Version)
+
+	return err
+}
+
+// setupWhenCRDExists waits until the CRD of a kind is installed, then sets up its controller. Failover
+// keeps working meanwhile.
 func setupWhenCRDExists(
 	ctx context.Context,
 	mgr ctrl.Manager,
@@ -90,9 +99,7 @@ func setupWhenCRDExists(
 		case <-clk.After(crdRecheck):
 		}
 
-		if _, err := mgr.GetRESTMapper().RESTMapping(
-			v1alpha1.GroupVersion.WithKind(kind).GroupKind(), v1alpha1.GroupVersion.Version,
-		); err != nil {
+		if err := checkCRDInstalled(mgr, kind); err != nil {
 			continue // the CRD is still missing, or the API server does not respond
 		}
 
