@@ -38,7 +38,7 @@ type Options struct {
 	// returns the function for that.
 	PortForward bool
 	Forward     ForwardFunc
-	// RestInterval is the time between two passes over a healthy group. With minIdleInterval, no group becomes rest.
+	// RestInterval is the time between two passes over a healthy group. With minIdleInterval, no group becomes idle.
 	RestInterval time.Duration
 	// PollBySQL makes the change polls of idle groups use SQL queries, as if their instance managers were
 	// from an earlier release.

@@ -210,7 +210,7 @@ func (d *Decision) decideOnLostNode(facts Facts) {
 func (d *Decision) awaitDetach(facts Facts) {
 	d.Again = moveRecheck
 	if !d.checkDetachIsProof(facts) {
-		// the next pod starts on that node, where the volume's lock keeps out a second server
+		// The next pod starts on that node, where the lock on the data volume keeps out a second server.
 		if !slices.Contains(facts.staleNodes(), facts.Last.Node) {
 			d.Record.Attachments = nil
 		}
