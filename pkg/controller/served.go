@@ -13,46 +13,46 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/namespaces"
 )
 
-// namespacesAgain is how often the operator checks its rights in the watched namespaces.
-const namespacesAgain = 10 * time.Second
+// namespaceRecheck is how often the operator checks its rights in the watched namespaces.
+const namespaceRecheck = 10 * time.Second
 
 // ErrNamespacesChanged means that the operator has lost or regained its rights in a watched namespace. The caller must
 // restart the process, because the namespaces of a cache cannot change.
 var ErrNamespacesChanged = errors.New("the watched namespaces in which the operator has its rights have changed")
 
-// whileServed calls run with the watched namespaces in which the operator has its rights. When that set changes, it
-// cancels run and returns ErrNamespacesChanged.
-func whileServed(
+// runInPermittedNamespaces calls run with the watched namespaces in which the operator has its rights. When that set
+// changes, it cancels run and returns ErrNamespacesChanged.
+func runInPermittedNamespaces(
 	ctx context.Context,
 	cfg *rest.Config,
-	o Options,
+	options Options,
 	log logr.Logger,
-	every time.Duration,
+	checkInterval time.Duration,
 	run func(context.Context, Options) error,
 ) error {
-	if len(o.Namespaces) == 0 {
-		return run(ctx, o)
+	if len(options.Namespaces) == 0 {
+		return run(ctx, options)
 	}
 
-	cli, err := plainClient(cfg)
+	cli, err := newUncachedClient(cfg)
 	if err != nil {
 		return err
 	}
 
-	watch := namespaces.Watch{Client: cli, Names: o.namespaces(), Every: every, Log: log}
-	o.Namespaces = watch.Served(ctx)
+	watch := namespaces.Watch{Client: cli, Names: options.sortedNamespaces(), Every: checkInterval, Log: log}
+	options.Namespaces = watch.Served(ctx)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	changed := make(chan bool, 1)
 	go func() {
 		defer cancel()
-		changed <- watch.Changes(ctx, o.Namespaces)
+		changed <- watch.Changes(ctx, options.Namespaces)
 	}()
 
-	if len(o.Namespaces) > 0 {
-		err = run(ctx, o)
+	if len(options.Namespaces) > 0 {
+		err = run(ctx, options)
 	} else { // a cache would treat an empty list as all namespaces
-		err = stayUnready(ctx, o.HealthAddress)
+		err = stayUnready(ctx, options.HealthAddress)
 	}
 
 	cancel()
@@ -67,7 +67,7 @@ func whileServed(
 
 // stayUnready passes the liveness probe and fails the readiness probe until ctx is done.
 func stayUnready(ctx context.Context, address string) error {
-	stop, err := sayAlive(ctx, address, "the operator has its rights in none of the watched namespaces")
+	stop, err := serveUnreadyProbes(ctx, address, "the operator has its rights in none of the watched namespaces")
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func stayUnready(ctx context.Context, address string) error {
 	return nil
 }
 
-func plainClient(cfg *rest.Config) (client.Client, error) {
+func newUncachedClient(cfg *rest.Config) (client.Client, error) {
 	scheme, err := NewScheme()
 	if err != nil {
 		return nil, err
@@ -87,7 +87,7 @@ func plainClient(cfg *rest.Config) (client.Client, error) {
 	cfg = rest.CopyConfig(cfg)
 	cfg.QPS = clientQPS
 	cfg.Burst = clientBurst
-	cfg.Timeout = writeLimit
+	cfg.Timeout = writeTimeout
 
 	cli, err := client.New(cfg, client.Options{Scheme: scheme})
 	if err != nil {

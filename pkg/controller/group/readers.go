@@ -15,24 +15,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// followReadable updates the label readable of the pods after a change of readableSecondary.
-func (r *Reconciler) followReadable(ctx context.Context, sc *scope.Scope, report *agops.Report) error {
+// updateReadableLabels updates the label readable of the pods after a change of readableSecondary.
+func (r *Reconciler) updateReadableLabels(ctx context.Context, sc *scope.Scope, report *agops.Report) error {
 	if sc.Paused {
 		return nil
 	}
 
 	var errs []error
-	for _, m := range readers.Readable(sc.Pods, report.Snapshot) {
-		_, err := r.markPod(ctx, sc, v1alpha1.LabelReadable, m)
+	for _, mark := range readers.Readable(sc.Pods, report.Snapshot) {
+		_, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelReadable, mark)
 		errs = append(errs, err)
 	}
 
 	return errors.Join(errs...)
 }
 
-// leadReaders sets the label serves-reads on the pods that the read-only Service must route to, and
+// routeReaders sets the label serves-reads on the pods that the read-only Service must route to, and
 // removes it from the others.
-func (r *Reconciler) leadReaders(
+func (r *Reconciler) routeReaders(
 	ctx context.Context,
 	sc *scope.Scope,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -43,43 +43,48 @@ func (r *Reconciler) leadReaders(
 	}
 
 	now := r.Clock.Now()
-	for _, m := range r.reads.Lead(group, sc.Pods, report.Snapshot, now) {
-		if done, err := r.markPod(ctx, sc, v1alpha1.LabelServesReads, m); err != nil || !done {
+	for _, mark := range r.readerMemory.Lead(group, sc.Pods, report.Snapshot, now) {
+		if done, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelServesReads, mark); err != nil || !done {
 			return err
 		}
 	}
 
-	r.reads.Led(group.UID, now)
+	r.readerMemory.Led(group.UID, now)
 
-	if r.reads.Returning(group.UID) {
+	if r.readerMemory.Returning(group.UID) {
 		sc.Requeue(scope.RouteRecheck)
 	}
 
 	return nil
 }
 
-// markPod sets a label of a replica's pod to "true" or removes it, and reports whether the write
-// succeeded. The patch is conditional on the resourceVersion, because the pod's role may have changed;
-// after a conflict, the next pass decides again.
-func (r *Reconciler) markPod(ctx context.Context, sc *scope.Scope, label string, m readers.Mark) (bool, error) {
-	pod := sc.Pods[m.Replica]
-	next := pod.DeepCopy()
-	delete(next.Labels, label)
+// patchReaderLabel sets a label of a replica's pod to "true" or removes it, as mark says, and reports whether the write
+// succeeded. The patch is conditional on the resourceVersion, because the pod's role may have changed. After a
+// conflict, the next pass decides again.
+func (r *Reconciler) patchReaderLabel(
+	ctx context.Context,
+	sc *scope.Scope,
+	label string,
+	mark readers.Mark,
+) (bool, error) {
+	pod := sc.Pods[mark.Replica]
+	labeled := pod.DeepCopy()
+	delete(labeled.Labels, label)
 
-	if m.On {
-		next.Labels[label] = "true"
+	if mark.On {
+		labeled.Labels[label] = "true"
 	}
 
 	patch := client.MergeFromWithOptions(pod, client.MergeFromWithOptimisticLock{})
-	switch err := r.Patch(ctx, next, patch, client.FieldOwner(kube.FieldManager)); {
+	switch err := r.Patch(ctx, labeled, patch, client.FieldOwner(kube.FieldManager)); {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		sc.Requeue(scope.AfterWrite)
 		return false, nil
 	case err != nil:
-		return false, fmt.Errorf("label pod %s for readers: %w", m.Replica, err)
+		return false, fmt.Errorf("label pod %s for readers: %w", mark.Replica, err)
 	}
 
-	sc.Pods[m.Replica] = next
+	sc.Pods[mark.Replica] = labeled
 
 	return true, nil
 }

@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	// pathTimeout is how long the EndpointSlices may lag before the first nudge, and the delay between nudges.
-	pathTimeout = 5 * time.Second
+	// nudgeInterval is how long the EndpointSlices may lag before the first nudge, and the delay between nudges.
+	nudgeInterval = 5 * time.Second
 )
 
 // writePaths makes the write Service route to a new primary promptly.
@@ -37,73 +37,79 @@ type writePaths struct {
 	known map[types.UID]writePath // by group
 }
 
-// writePath is the state of one group: since when its primary has been labeled, when a Service was last nudged, and
-// whether the EndpointSlices route to that primary. A new operator process starts without it, and so checks once.
+// writePath is the state of the route to the primary of one group. A new operator process starts without it, and so
+// checks the route once.
 type writePath struct {
-	primary  types.UID // the UID of the primary's pod
-	since    time.Time
-	nudged   time.Time
-	followed bool
+	primary      types.UID // the UID of the primary's pod
+	labeledSince time.Time // when that pod was first seen with the role label
+	nudgedAt     time.Time // when a Service was last nudged
+	routed       bool      // whether the EndpointSlices route to that pod
 }
 
-// nudge reports whether the next nudge is due.
-func (p writePath) nudge(now time.Time) bool {
-	last := p.since
-	if p.nudged.After(last) {
-		last = p.nudged
+// isNudgeDue reports whether the next nudge is due.
+func (p writePath) isNudgeDue(now time.Time) bool {
+	last := p.labeledSince
+	if p.nudgedAt.After(last) {
+		last = p.nudgedAt
 	}
 
-	return now.Sub(last) >= pathTimeout
+	return now.Sub(last) >= nudgeInterval
 }
 
-// followPrimary checks the write Services once and nudges those that lag. It returns no error: after a
-// failure it asks for another pass.
-func (r *Reconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
-	pod := labelledPrimary(f)
-	if pod == nil || f.Scope.Paused {
+// followPrimary checks that the write Services route to the primary, and nudges those that lag by changing an
+// annotation, which makes Kubernetes update their EndpointSlices. After a failure it asks for another pass instead of
+// returning an error.
+func (r *Reconciler) followPrimary(ctx context.Context, facts status.GroupFacts) {
+	primary := labeledPrimaryPod(facts)
+	if primary == nil || facts.Scope.Paused {
 		return
 	}
 
-	p := r.paths.of(f.Group.UID, pod.UID, f.Now)
-	if p.followed {
+	path := r.writePaths.loadPath(facts.Group.UID, primary.UID, facts.Now)
+	if path.routed {
 		return
 	}
 
 	defer func() {
-		r.paths.keep(f.Group.UID, p)
+		r.writePaths.storePath(facts.Group.UID, path)
 
-		if !p.followed {
-			f.Scope.Requeue(scope.RouteRecheck)
+		if !path.routed {
+			facts.Scope.Requeue(scope.RouteRecheck)
 		}
 	}()
 
-	p.followed = true
-	due := p.nudge(f.Now)
-	for _, service := range f.Scope.Server.Services() {
+	path.routed = true // until a Service is found that lags
+	nudgeIsDue := path.isNudgeDue(facts.Now)
+
+	for _, service := range facts.Scope.Server.Services() {
 		if desired.LeadsTo(service) != v1alpha1.ServiceRolePrimary {
 			continue
 		}
 
-		follows, err := r.follows(ctx, f.Group, service, pod.Name)
-		p.followed = p.followed && follows
-		if follows || err != nil || !due {
+		upToDate, err := r.needsNoNudge(ctx, facts.Group, service, primary.Name)
+		if upToDate {
 			continue
 		}
 
-		patch := fmt.Sprintf(
-			`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationNudged, f.Now.UTC().Format(time.RFC3339),
-		)
-		if err := r.Patch(
-			ctx, service, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner(kube.FieldManager),
-		); err == nil {
-			p.nudged = f.Now
+		path.routed = false
+
+		if err != nil || !nudgeIsDue {
+			continue
+		}
+
+		timestamp := facts.Now.UTC().Format(time.RFC3339)
+		body := fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationNudged, timestamp)
+
+		patch := client.RawPatch(types.MergePatchType, []byte(body))
+		if err := r.Patch(ctx, service, patch, client.FieldOwner(kube.FieldManager)); err == nil {
+			path.nudgedAt = facts.Now
 		}
 	}
 }
 
-// follows reports whether a write Service needs no nudge: it routes to the primary only, or the operator does not own
-// it or cannot check it.
-func (r *Reconciler) follows(
+// needsNoNudge reports whether a write Service needs no nudge: it routes to the primary only, or the operator does not
+// own it or cannot check it.
+func (r *Reconciler) needsNoNudge(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	service *corev1.Service,
@@ -117,22 +123,22 @@ func (r *Reconciler) follows(
 		return true, nil // the Service has another owner, which the network phase reports
 	}
 
-	leads, err := r.PodsBehind(ctx, group.Namespace, service.Name)
+	routedPods, err := r.PodsBehind(ctx, group.Namespace, service.Name)
 	if apierrors.IsForbidden(err) {
 		return true, nil // without the right to read EndpointSlices, a retry cannot succeed
 	}
 
-	return err == nil && slices.Equal(leads, []string{primary}), err
+	return err == nil && slices.Equal(routedPods, []string{primary}), err
 }
 
-// labelledPrimary returns the primary's pod if it is up and has the role label that the write Service
+// labeledPrimaryPod returns the primary's pod if it is up and has the role label that the write Service
 // selects, and otherwise nil.
-func labelledPrimary(f status.GroupFacts) *corev1.Pod {
-	if !f.Writes().PrimaryUp() {
+func labeledPrimaryPod(facts status.GroupFacts) *corev1.Pod {
+	if !facts.Writes().PrimaryUp() {
 		return nil
 	}
 
-	pod := f.Scope.Pods[f.Holder()]
+	pod := facts.Scope.Pods[facts.Holder()]
 	if pod == nil || pod.Labels[v1alpha1.LabelRole] != v1alpha1.RolePrimary {
 		return nil
 	}
@@ -140,7 +146,8 @@ func labelledPrimary(f status.GroupFacts) *corev1.Pod {
 	return pod
 }
 
-func (w *writePaths) of(group, primary types.UID, now time.Time) writePath {
+// loadPath returns the stored state of the group's route, or a new state if the primary's pod has changed.
+func (w *writePaths) loadPath(group, primary types.UID, now time.Time) writePath {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -148,10 +155,10 @@ func (w *writePaths) of(group, primary types.UID, now time.Time) writePath {
 		return p
 	}
 
-	return writePath{primary: primary, since: now}
+	return writePath{primary: primary, labeledSince: now}
 }
 
-func (w *writePaths) keep(group types.UID, p writePath) {
+func (w *writePaths) storePath(group types.UID, p writePath) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -162,7 +169,7 @@ func (w *writePaths) keep(group types.UID, p writePath) {
 	w.known[group] = p
 }
 
-func (w *writePaths) forget(group types.UID) {
+func (w *writePaths) forgetGroup(group types.UID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	delete(w.known, group)

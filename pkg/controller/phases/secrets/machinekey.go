@@ -25,8 +25,8 @@ func newMachineKey() []byte {
 	return key
 }
 
-// EnsureMachineKey creates the Secret of a contained group. It generates a key only while no volume can have one, and
-// never changes a key. Call CheckSASecret first.
+// EnsureMachineKey creates the Secret with the machine key that the replicas of a contained group share. It generates
+// a key only while no volume can have one, and never changes a key. Call CheckSASecret first.
 func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Group.Contained() == "" {
 		return nil
@@ -34,7 +34,7 @@ func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 
 	name := v1alpha1.MachineKeySecretName(sc.Server.Name)
 
-	secret, err := s.secret(ctx, sc.Server.Namespace, name)
+	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
@@ -48,14 +48,14 @@ func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 	case secret == nil && !sc.HasPassword:
 		_, err = s.createSecret(ctx, sc.Server.MachineKeySecret(newMachineKey(), password))
 	case secret == nil:
-		lacksMachineKey(sc, v1alpha1.ReasonSecretMissing, "does not exist")
+		reportMissingMachineKey(sc, v1alpha1.ReasonSecretMissing, "does not exist")
 	case secret.Annotations[v1alpha1.AnnotationLogin] != "":
 		// The author of that login knows the password, and would be a member of sysadmin.
 		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, "+
 			"and the operator needs that name for the machine key: delete that object and the Secret",
 			name, secret.Annotations[v1alpha1.AnnotationLogin]))
 	case len(secret.Data[v1alpha1.MachineKeyEntry]) != machineKeyBytes:
-		lacksMachineKey(sc, v1alpha1.ReasonSecretKeyMissing,
+		reportMissingMachineKey(sc, v1alpha1.ReasonSecretKeyMissing,
 			fmt.Sprintf("does not have %d bytes in its entry %q", machineKeyBytes, v1alpha1.MachineKeyEntry))
 	case len(secret.Data[v1alpha1.MachineKeyLoginEntry]) == 0: // a person has put the key back
 		patch := client.MergeFromWithOptions(secret.DeepCopy(), client.MergeFromWithOptimisticLock{})
@@ -68,9 +68,10 @@ func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 	return err
 }
 
-// lacksMachineKey reports a Secret that cannot be used. Pods on volumes that have the key must still be recreated.
-func lacksMachineKey(sc *scope.Scope, reason, fault string) {
-	s := sc.Server
+// reportMissingMachineKey reports a Secret with the machine key that cannot be used. That blocks the creation of pods
+// only before the first start, because pods on volumes that have the key must still be recreated.
+func reportMissingMachineKey(sc *scope.Scope, reason, fault string) {
+	server := sc.Server
 	sc.Fatal = sc.Fatal || !sc.HasPassword
 	sc.Requeue(scope.InputRecheck)
 	sc.AddProblem(scope.Problem{
@@ -78,8 +79,10 @@ func lacksMachineKey(sc *scope.Scope, reason, fault string) {
 		Message: fmt.Sprintf(
 			"Secret %s with the machine key of the contained group %s, so no replica can be added or rebuilt. "+
 				"Restore the Secret, or save the key of a replica: %s && %s",
-			v1alpha1.MachineKeySecretName(s.Name), fault,
-			advice.SaveFile(s.Namespace, s.Replicas[0], v1alpha1.DirData+"/secrets/machine-key"),
-			advice.SecretFromFile(s.Namespace, v1alpha1.MachineKeySecretName(s.Name), v1alpha1.MachineKeyEntry)),
+			v1alpha1.MachineKeySecretName(server.Name), fault,
+			advice.SaveFile(server.Namespace, server.Replicas[0], v1alpha1.DirData+"/secrets/machine-key"),
+			advice.SecretFromFile(
+				server.Namespace, v1alpha1.MachineKeySecretName(server.Name), v1alpha1.MachineKeyEntry,
+			)),
 	})
 }

@@ -27,7 +27,7 @@ func (s *Reconciler) EnsurePasswords(ctx context.Context, sc *scope.Scope) error
 		}
 	}
 
-	return s.operatorSecret(ctx, sc)
+	return s.ensureOperatorSecret(ctx, sc)
 }
 
 // seenPassword is the password that this process last read from the operator's Secret of a resource.
@@ -36,13 +36,13 @@ type seenPassword struct {
 	password string
 }
 
-// operatorSecret ensures that the Secret with the password of the operator's login exists. A deleted
+// ensureOperatorSecret ensures that the Secret with the password of the operator's login exists. A deleted
 // Secret is recreated with the password that this process last read from it or, failing that, with a new
 // one, because a failover needs the login.
-func (s *Reconciler) operatorSecret(ctx context.Context, sc *scope.Scope) error {
+func (s *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) error {
 	name := v1alpha1.OperatorSecretName(sc.Server.Name)
 
-	secret, err := s.secret(ctx, sc.Server.Namespace, name)
+	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
@@ -74,20 +74,21 @@ func (s *Reconciler) operatorSecret(ctx context.Context, sc *scope.Scope) error 
 	seen, _ := stored.(seenPassword)
 
 	password := seen.password
-	how := "its previous password. To change the password, edit the Secret"
-	if seen.resource != sc.Server.UID {
+	recreatedWith := "its previous password. To change the password, edit the Secret"
+	if seen.resource != sc.Server.UID { // this process has never seen the password of this resource
 		if password, err = NewPassword(); err != nil {
 			return err
 		}
 
-		how = "a new password. The operator cannot log in to a server until the kubelet has updated the Secret in " +
+		recreatedWith = "a new password. The operator cannot log in to a server until the kubelet has updated " +
+			"the Secret in " +
 			"its pod, which takes a minute or two"
 	}
 
 	created, err := s.createSecret(ctx, sc.Server.OperatorSecret(password))
 	if created && scope.Started(sc.Server) {
 		s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
-			"Secret %s was missing, and was created again with %s", name, how)
+			"Secret %s was missing, and was created again with %s", name, recreatedWith)
 	}
 
 	return err
