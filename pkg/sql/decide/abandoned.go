@@ -2,6 +2,7 @@ package decide
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -77,7 +78,7 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 // for the fence. If the target is lost afterwards, the old primary must not be promoted again as if nothing had
 // happened. It reports whether it has changed the Lease record.
 func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) bool {
-	if !isPrimary(target) || contains(v.possiblePrimaries(), target.Name) {
+	if !isPrimary(target) || slices.Contains(v.possiblePrimaries(), target.Name) {
 		return false
 	}
 
@@ -101,7 +102,7 @@ func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why 
 	requestedByPerson := op.RequestID != ""
 	isUnreachable := target != nil && !isReachable(target)
 
-	if !requestedByPerson || !isUnreachable || contains(v.possiblePrimaries(), target.Name) {
+	if !requestedByPerson || !isUnreachable || slices.Contains(v.possiblePrimaries(), target.Name) {
 		return v.cancelOperation(d, op, why)
 	}
 

@@ -2,6 +2,7 @@ package decide
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
@@ -33,7 +34,7 @@ func (v *view) whyNotCounted(replica *ag.Replica) refusal {
 		return refused
 	}
 
-	if contains(v.authority.Stale, replica.Name) && !v.omits("stale") {
+	if slices.Contains(v.authority.Stale, replica.Name) && !v.omits("stale") {
 		return newRefusal("R12",
 			"stale: it may have log of a former primary and has not resynchronized with the current one")
 	}
@@ -167,7 +168,7 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 // wasLastPrimary reports whether the replica is the last confirmed primary, or may have been primary since.
 func (v *view) wasLastPrimary(replica *ag.Replica) bool {
 	if primaries := v.possiblePrimaries(); len(primaries) > 0 {
-		return contains(primaries, replica.Name)
+		return slices.Contains(primaries, replica.Name)
 	}
 
 	// A recreated Lease record names no primary, so the replica's own configuration is asked. Once the replica is

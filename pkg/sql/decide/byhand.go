@@ -55,7 +55,7 @@ func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 
 	// A stale replica may have its role or its number from its own past. It needs two of three signs: the role, the
 	// number, and the primary's mark as synchronized.
-	if contains(v.authority.Stale, replica.Name) {
+	if slices.Contains(v.authority.Stale, replica.Name) {
 		if v.hasAbandonedPromotion(replica.Name) {
 			return false
 		}
@@ -184,7 +184,7 @@ func (v *view) recordManualPromotion(d *draft, promoted *ag.Replica, why string)
 		// The replica was synchronized in the primary's present configuration. So it has caught up, if it was stale.
 		entry = manualPromotionAfter(promoted, v.confirmedPrimary().Local.Sequence)
 		next.Stale = withoutName(next.Stale, promoted.Name)
-	case contains(v.authority.Stale, promoted.Name):
+	case slices.Contains(v.authority.Stale, promoted.Name):
 		// A stale replica is not known to have been synchronized at any number.
 		entry = manualPromotionAfter(promoted, 0)
 	default:

@@ -73,7 +73,7 @@ func (d *draft) addAction(action ag.Action) bool {
 
 // setLabel sets or removes the role label of a replica. The first call for a replica in a pass wins.
 func (d *draft) setLabel(replica string, role ag.Role) {
-	if contains(d.labeled, replica) {
+	if slices.Contains(d.labeled, replica) {
 		return
 	}
 

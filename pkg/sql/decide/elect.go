@@ -115,7 +115,7 @@ func (e *election) countReplicas(v *view, options electionOptions) []*ag.Replica
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if replica.Mode != ag.ModeSynchronous || contains(options.assumeLost, replica.Name) {
+		if replica.Mode != ag.ModeSynchronous || slices.Contains(options.assumeLost, replica.Name) {
 			continue
 		}
 
@@ -203,7 +203,7 @@ func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 
 	for _, name := range v.possiblePrimaries() {
 		replica := v.snapshot.Find(name)
-		if contains(options.assumeLost, name) || !v.respondsOnOwnVolume(replica) {
+		if slices.Contains(options.assumeLost, name) || !v.respondsOnOwnVolume(replica) {
 			return nil
 		}
 

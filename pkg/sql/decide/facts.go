@@ -243,11 +243,9 @@ func (v *view) witnessReplica() *ag.Replica {
 	return nil
 }
 
-func contains(list []string, name string) bool { return slices.Contains(list, name) }
-
 // withName returns the list with the name added, unless the name is empty or in the list. It does not change list.
 func withName(list []string, name string) []string {
-	if name == "" || contains(list, name) {
+	if name == "" || slices.Contains(list, name) {
 		return list
 	}
 

@@ -3,6 +3,7 @@ package decide
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -231,7 +232,7 @@ func (v *view) prematurePrimary() *ag.Replica {
 // nominee would make it stale, and under such a record an election needs every replica to count.
 func (v *view) prematureNominee() string {
 	nominee := v.authority.Holder.Replica
-	if v.authority.LastPrimary == "" && contains(v.authority.MaybePrimary, nominee) {
+	if v.authority.LastPrimary == "" && slices.Contains(v.authority.MaybePrimary, nominee) {
 		return nominee
 	}
 
@@ -243,7 +244,7 @@ func (v *view) prematureNominee() string {
 //
 // The replica may have acknowledged commits, so it is recorded as a possible primary and does not become stale.
 func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, premature *ag.Replica) bool {
-	if premature.Name != v.authority.LastPrimary && !contains(v.authority.MaybePrimary, premature.Name) {
+	if premature.Name != v.authority.LastPrimary && !slices.Contains(v.authority.MaybePrimary, premature.Name) {
 		next := v.authority.Clone()
 		next.MaybePrimary = append(next.MaybePrimary, premature.Name)
 
@@ -510,7 +511,8 @@ func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onl
 // whether the promotion took effect. It returns 0 if the target is forced or may have been primary before, because
 // the number then tells nothing about the commits that the target has.
 func (v *view) sequenceBeforePromotion(op *ag.Operation, target *ag.Replica) int64 {
-	mayHaveBeenPrimary := target.Name == v.authority.LastPrimary || contains(v.authority.MaybePrimary, target.Name)
+	mayHaveBeenPrimary := target.Name == v.authority.LastPrimary ||
+		slices.Contains(v.authority.MaybePrimary, target.Name)
 	if op.Kind == ag.OperationForced || mayHaveBeenPrimary {
 		return 0
 	}

@@ -70,7 +70,7 @@ func (v *view) currentLagOf(replica *ag.Replica) (seconds int64, known bool) {
 func (v *view) lastProofOfAuthority() (until time.Duration, died bool) {
 	now := v.input.Clock.Ended
 	holderIsDead := v.proofOfDeath(v.authority.Holder) != ""
-	holderMayHaveWritten := contains(v.possiblePrimaries(), v.authority.Holder.Replica)
+	holderMayHaveWritten := slices.Contains(v.possiblePrimaries(), v.authority.Holder.Replica)
 
 	if v.watch.NotWriting == 0 { // This is the first pass that does not see the primary writing.
 		return now, holderIsDead && holderMayHaveWritten
@@ -232,7 +232,7 @@ func (v *view) whyReportMayBeOutdated(report *ag.LagReport) string {
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		isPeer := contains(report.Peers, replica.Name)
+		isPeer := slices.Contains(report.Peers, replica.Name)
 
 		switch {
 		case isPeer && replica.Manager.Reach == ag.ReachOK && replica.Manager.Lag.Complete:

@@ -53,7 +53,7 @@ func (v *view) isLeftOut(replica *ag.Replica, others []*ag.Replica) bool {
 			return false
 		}
 
-		otherWasPrimary := contains(v.possiblePrimaries(), other.Name)
+		otherWasPrimary := slices.Contains(v.possiblePrimaries(), other.Name)
 		otherIsMarked := unmarkedDatabase(other) == "" && other.Local.Sequence >= replica.Local.Sequence
 
 		return otherWasPrimary || otherIsMarked
@@ -93,7 +93,7 @@ func (v *view) noteLeftOut(next *ag.Authority) {
 // wasLeftOut reports whether the notes say that the primary continued without this replica, although its recorded
 // sequence number may be the newest. The notes keep this because a promotion replaces the configuration that shows it.
 func (v *view) wasLeftOut(name string) bool {
-	return v.authority.Notes != nil && contains(v.authority.Notes.LeftOut, name) && !v.omits("left out")
+	return v.authority.Notes != nil && slices.Contains(v.authority.Notes.LeftOut, name) && !v.omits("left out")
 }
 
 // positionsAreIncomparable reports whether a copy on other shows no log position, or is on another recovery fork than

@@ -94,7 +94,7 @@ func (v *view) updateRecordedMembers(update *leaseUpdate, primary *ag.Replica) {
 			continue
 		}
 
-		if contains(next.Stale, replica.Name) {
+		if slices.Contains(next.Stale, replica.Name) {
 			next.Stale = withoutName(next.Stale, replica.Name)
 			update.addChange(replica.Name + " has caught up")
 		}

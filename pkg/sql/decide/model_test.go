@@ -2,6 +2,7 @@ package decide
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -29,7 +30,7 @@ type config struct {
 	synced []string // replicas marked synchronised, the primary included
 }
 
-func (c config) has(name string) bool { return contains(c.synced, name) }
+func (c config) has(name string) bool { return slices.Contains(c.synced, name) }
 
 func (c config) clone() config {
 	c.synced = append([]string(nil), c.synced...)
@@ -724,7 +725,7 @@ func (w *world) primaryBeat(p *server) {
 
 		in := p.cfg.has(f.name)
 
-		there := contains(following, f.name)
+		there := slices.Contains(following, f.name)
 		lost := w.now-p.lastSeen[f.name] >= sessionTimeout || !w.alive(f)
 		switch {
 		case in && !there && lost:
@@ -762,7 +763,7 @@ func (w *world) acknowledge(p *server, following []string) {
 			continue
 		}
 
-		if !contains(following, name) {
+		if !slices.Contains(following, name) {
 			return // a member of the set does not harden
 		}
 

@@ -43,7 +43,7 @@ func (v *view) mayHoldMore(replica *ag.Replica) bool {
 		return true
 	}
 
-	isListed := v.authority.Notes != nil && contains(v.authority.Notes.MayHoldMore, replica.Name)
+	isListed := v.authority.Notes != nil && slices.Contains(v.authority.Notes.MayHoldMore, replica.Name)
 	if isListed || v.notesAreCurrent() {
 		return isListed
 	}
@@ -58,7 +58,7 @@ func (v *view) mayHoldMore(replica *ag.Replica) bool {
 // isNotKnownToFollow reports whether the Lease record leaves open that the replica has not caught up with the last
 // primary. The record tracks that only for synchronous replicas.
 func (v *view) isNotKnownToFollow(replica *ag.Replica) bool {
-	return contains(v.authority.Stale, replica.Name) || replica.Mode == ag.ModeAsynchronous
+	return slices.Contains(v.authority.Stale, replica.Name) || replica.Mode == ag.ModeAsynchronous
 }
 
 // isUnchecked reports whether there may have been a forced failover that the notes lack, and the replica has not
@@ -72,7 +72,7 @@ func (v *view) isUnchecked(replica *ag.Replica) bool {
 		return true
 	}
 
-	isListed := v.authority.Notes != nil && contains(v.authority.Notes.Unchecked, replica.Name)
+	isListed := v.authority.Notes != nil && slices.Contains(v.authority.Notes.Unchecked, replica.Name)
 
 	return isListed || (!v.notesAreCurrent() && v.isNotKnownToFollow(replica))
 }
@@ -249,7 +249,7 @@ func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
 		// The last primary lacks nothing that its secondaries have. But a replica that was promoted manually may hold
 		// more, and so may one that has never followed it: this FORCE hides the signs of an earlier, unseen one.
 		_, wasPromotedManually := v.recordedManualPromotion(replica.Name)
-		hasNotFollowed := v.policy.External && contains(v.authority.Stale, replica.Name)
+		hasNotFollowed := v.policy.External && slices.Contains(v.authority.Stale, replica.Name)
 
 		return wasPromotedManually || v.mayHoldMore(replica) || hasNotFollowed
 	})

@@ -3,6 +3,7 @@ package decide
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -131,7 +132,7 @@ func (v *view) wouldPromisesSuffice(nominee *ag.Replica, resolving []string) boo
 	promised := 0
 
 	for _, follower := range v.possibleFollowers() {
-		if v.hasPromised(follower) || contains(resolving, follower.Name) {
+		if v.hasPromised(follower) || slices.Contains(resolving, follower.Name) {
 			if follower.Mode == ag.ModeSynchronous {
 				promised++
 			}
@@ -180,7 +181,7 @@ func (v *view) requestPromises(d *draft, op *ag.Operation, status promiseStatus)
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if contains(status.toAsk, replica.Name) || v.hasConfirmedOffline(replica) {
+		if slices.Contains(status.toAsk, replica.Name) || v.hasConfirmedOffline(replica) {
 			promises.Replicas = append(promises.Replicas, replica.Name)
 		}
 	}

@@ -2,6 +2,7 @@ package decide
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
@@ -74,7 +75,7 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 // all its databases, also those that the primary has not opened: whatever protects data must consider them too.
 func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Replica) {
 	replica.Foreign = v.whyNotThisReplica(replica.Replica).why
-	replica.Stale = contains(v.authority.Stale, replica.Name)
+	replica.Stale = slices.Contains(v.authority.Stale, replica.Name)
 	replica.Synchronized = v.whyNotSynchronized(replica.Replica).isZero()
 
 	replica.Contested = v.isContested(observed)

@@ -3,6 +3,7 @@ package decide
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -40,7 +41,7 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 		return true
 	}
 
-	if !contains(v.authority.Stale, stray.Name) && v.authority.Exists {
+	if !slices.Contains(v.authority.Stale, stray.Name) && v.authority.Exists {
 		next := v.authority.Clone()
 		next.Stale = withName(next.Stale, stray.Name)
 		d.addAction(ag.Swap{Next: next, Why: stray.Name + " reports PRIMARY without the Lease: stale"})
@@ -178,7 +179,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 
 	if !refused.isZero() {
 		hint := ""
-		if !promoted.Fenced && !contains(refused.forceTargets, promoted.Name) {
+		if !promoted.Fenced && !slices.Contains(refused.forceTargets, promoted.Name) {
 			hint = "; to follow it all the same" + v.forceAdvice(promoted.Name)
 		}
 

@@ -131,7 +131,7 @@ func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *a
 		start.Previous = 0 // It is not known which replica wrote last.
 	case holder.Name == writers[newest] && v.whyNotOnOwnVolume(holder).isZero():
 		start.Again = true
-	case start.Forced && (contains(v.authority.Stale, holder.Name) || v.authority.Notes.Names(holder.Name)):
+	case start.Forced && (slices.Contains(v.authority.Stale, holder.Name) || v.authority.Notes.Names(holder.Name)):
 		start.Previous = 0 // The holder may have the log of an earlier primary.
 	case hasPrevious:
 		hasFollowed = !hasUnconfirmed && holder.Local.Sequence > previous.Sequence

@@ -37,7 +37,7 @@ func (v *view) isNewestPossiblePrimary(name string) bool {
 // mayHaveBeenPrimary reports whether the run of a revoked grant was or may have been PRIMARY. A mere nominee was not.
 func (v *view) mayHaveBeenPrimary(grant ag.Grant) bool {
 	name := grant.Run.Replica
-	return grant.Promoted || name == v.authority.LastPrimary || contains(v.authority.MaybePrimary, name)
+	return grant.Promoted || name == v.authority.LastPrimary || slices.Contains(v.authority.MaybePrimary, name)
 }
 
 // wasFailoverSentToHolder reports whether the operation has reached the phases that begin with the holder's FAILOVER.
@@ -153,7 +153,7 @@ func withoutVoidPromotion(record *ag.Authority, op *ag.Operation, target string)
 
 	// The target may have been primary by an earlier promotion, and that must stay on record. It does if the target
 	// is the last primary or is listed twice.
-	if target == record.LastPrimary || contains(list[:last], target) {
+	if target == record.LastPrimary || slices.Contains(list[:last], target) {
 		return list[:last]
 	}
 
@@ -166,7 +166,7 @@ func keepLastOccurrences(list []string) []string {
 	var kept []string
 
 	for i, name := range list {
-		if !contains(list[i+1:], name) {
+		if !slices.Contains(list[i+1:], name) {
 			kept = append(kept, name)
 		}
 	}

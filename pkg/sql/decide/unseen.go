@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -99,7 +100,7 @@ func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequ
 		return false
 	}
 
-	if v.sequenceIsExplained(replica) || contains(v.authority.Stale, replica.Name) {
+	if v.sequenceIsExplained(replica) || slices.Contains(v.authority.Stale, replica.Name) {
 		return false
 	}
 
@@ -110,7 +111,7 @@ func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequ
 	// A replica that had missed the last promotion gets no higher count by its own. But it calls itself the primary.
 	return replica.Local.Sequence >= finalSequence &&
 		replica.NamesItself() &&
-		!contains(v.possiblePrimaries(), replica.Name)
+		!slices.Contains(v.possiblePrimaries(), replica.Name)
 }
 
 // hadFallenBehind reports whether the Lease shows that the last primary had continued without this replica. Either the
