@@ -100,7 +100,7 @@ func NewLoops(ports Ports) (*Loops, error) {
 
 	// A new run must begin without the right to write (R3). A simulation can break that rule to prove
 	// that it is needed.
-	if ports.Before != nil && ports.Omit.Has("R3") {
+	if ports.Before != nil && ports.Omit.Has(ag.RuleRestartNeedsNewGrant) {
 		previous := ports.Before.m.guard.State()
 		initial.Proof = previous.Proof
 		initial.GrantedEpoch = previous.GrantedEpoch

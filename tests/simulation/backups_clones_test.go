@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // clone starts a copy of the cluster with its etcd and its volumes. It has the same store and archive,
@@ -91,7 +93,7 @@ func TestCI_TwoClonesInOneArchiveGetNoMixedChain(t *testing.T) {
 	}{
 		{name: "at the next promotion", faults: failover, without: nil, within: 2 * time.Minute},
 		{name: "by the periodic search", faults: nil, without: nil, within: 10 * time.Minute},
-		{name: "without B2", faults: failover, without: []string{"B2"}, within: 10 * time.Minute},
+		{name: "without B2", faults: failover, without: []string{ag.RuleOneWriterPerArchive}, within: 10 * time.Minute},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

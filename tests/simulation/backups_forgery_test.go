@@ -7,9 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/storeseed"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
@@ -60,7 +59,7 @@ func TestCI_Forgery_WithoutTheCheckAChangedFileReachesAReplica(t *testing.T) {
 	long.OnlyCI(t, takesSeconds)
 
 	p := rebuildAmid(macKept, chain.Full)
-	p.without = []string{backup.CheckMAC}
+	p.without = []string{ag.FeatureCheckMAC}
 
 	if r := simulate(t, p, passwords(t), false); !r.failed() || !strings.HasPrefix(r.violations[0], "forgery:") {
 		t.Error(r.text())
@@ -119,7 +118,7 @@ func TestCI_ARebuildWaitsWhileTheFilesOfAnEncryptedDatabaseAreFilled(t *testing.
 	t.Run("without it", func(t *testing.T) {
 		t.Parallel()
 
-		if got := run(t, storeseed.WaitForFill); !strings.Contains(got.lastFailure, "no progress") {
+		if got := run(t, ag.FeatureWaitForFill); !strings.Contains(got.lastFailure, "no progress") {
 			t.Errorf("%s: %s", got, got.lastFailure)
 		}
 	})

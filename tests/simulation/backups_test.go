@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // passes runs a plan that must meet no violation.
@@ -145,23 +147,23 @@ func TestCI_WithoutARuleForBackups(t *testing.T) {
 		harm func(result) bool
 	}{
 		{
-			rule: "B1",
+			rule: ag.RuleBackupCountsOnceUploaded,
 			plan: backupsWith(2, away, fault{at: away.at + 45*s, what: "kill", who: "primary"}),
 			harm: violates("gap"),
 		},
 		{
-			rule: "B3",
+			rule: ag.RuleDataBackupFollowsHole,
 			plan: backupsWith(2, away, fault{at: away.at + 45*s, what: "lose-spool", who: "primary"}),
 			harm: violates("catching up"),
 		},
 		{
-			rule: "B4",
+			rule: ag.RuleBackupYieldsToFailover,
 			plan: duringFullBackup(fault{what: "delete-pod", who: "primary"}, true),
 			harm: func(r result) bool { return r.exam.inTheWay > 0 },
 		},
-		{rule: "B6", plan: backupsWith(2), harm: violates("catching up")},
+		{rule: ag.RuleFirstFullBackupIsStored, plan: backupsWith(2), harm: violates("catching up")},
 		{
-			rule: "B9",
+			rule: ag.RuleLogBackupsOutlastStoreFailure,
 			plan: withoutStore(4 * time.Minute),
 			harm: func(r result) bool { return r.exam.logPause > 3*time.Minute },
 		},

@@ -230,7 +230,7 @@ func TestCertificates_TwelveYearsWithoutAFailedHandshake(t *testing.T) {
 
 	p := years([]int{3640, 20})
 
-	p.without = []string{"rotation"}
+	p.without = []string{ag.RuleRotateEndpointCertificates}
 	p.limit = p.end
 	if r := simulate(t, p, passwords(t), false); r.certificates.refused == 0 {
 		t.Error("no handshake has failed without the rotation")

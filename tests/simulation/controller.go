@@ -90,7 +90,7 @@ func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, stri
 		Executor: agops.SQLExecutor{
 			Servers:  link,
 			Managers: link,
-			Kube:     published{Kube: labels, left: c.omit.Has("old label first")},
+			Kube:     published{Kube: labels, left: c.omit.Has(ag.RuleRemoveOldLabelFirst)},
 			Clock:    calendar{skipped: &c.certificates.skipped},
 		},
 		Setup: &agops.Setup{

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // encryptionCase is a group of three whose database a person has encrypted with T-SQL, on the primary alone.
@@ -234,7 +236,7 @@ func TestEncryption_ARebuildFromTheStoreSpansARotation(t *testing.T) {
 
 func TestEncryption_WithoutTheRelayTheSecondariesStaySuspended(t *testing.T) {
 	t.Parallel()
-	p := encryptionCase{change: func(p *plan) { p.without = []string{"relay"} }}.plan()
+	p := encryptionCase{change: func(p *plan) { p.without = []string{ag.RuleRelayCertificates} }}.plan()
 
 	r := simulate(t, p, passwords(t), false)
 	if other := r.seen.Replicas[1].Local.Databases; !r.failed() || !other[0].Suspended {

@@ -326,7 +326,7 @@ func (i *injector) strike(f fault) {
 		i.sql(n, "ALTER AVAILABILITY GROUP [ag1] OFFLINE")
 	case "hand-failover":
 		// A person's promotion is under no rule of ours: one that is slow may end beside the product's own.
-		if i.untroubled(n) && c.timings.PromotionMax < 3*time.Second && !c.omit.Has(noWait) {
+		if i.untroubled(n) && c.timings.PromotionMax < 3*time.Second && !c.omit.Has(ag.RuleFullFailoverWait) {
 			i.handed, n.failedOver = true, c.w.now()
 			i.sql(n,
 				"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; "+

@@ -11,6 +11,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // Whatever the policy forces, the commits that the checker misses span no more than maxReplicationLagSeconds.
@@ -69,9 +71,12 @@ func TestTheBoundForLagOutlivesTheController(t *testing.T) {
 		forced  bool
 		without string // the rule without which too much is lost
 	}{
-		"within the limit":                      {plan: aloneFor(40 * s), forced: true},
-		"beyond it, by the word of its peer":    {plan: aloneFor(120*s, cutOff), without: "lag failsafe"},
-		"beyond it, and the peer has restarted": {plan: aloneFor(120*s, cutOff, forgets), without: "lag witnesses"},
+		"within the limit":                   {plan: aloneFor(40 * s), forced: true},
+		"beyond it, by the word of its peer": {plan: aloneFor(120*s, cutOff), without: ag.RuleLagReportsFromPeers},
+		"beyond it, and the peer has restarted": {
+			plan:    aloneFor(120*s, cutOff, forgets),
+			without: ag.RuleLagReportMustBeNewest,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

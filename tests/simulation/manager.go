@@ -52,7 +52,7 @@ func (n *node) startManager() (*manager, error) {
 	}
 
 	if n.released {
-		omit = omit.And("step-aside")
+		omit = omit.And(ag.FeatureStepAside)
 		api.released = &releasedView{}
 	}
 

@@ -20,7 +20,8 @@ import (
 
 // dutiesSince020 names what managers have learned to do since 0.2.0. Managers of 0.2.0 and of 0.1.0 run without it.
 func dutiesSince020() []string {
-	return append(dutiesSince030(), "majority", "reaches", "backups", "lag")
+	return append(dutiesSince030(), ag.FeatureKeepKInMinority, ag.FeatureReportReachableReplicas, ag.FeatureBackups,
+		ag.FeatureReportLag)
 }
 
 type manager020 struct {

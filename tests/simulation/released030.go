@@ -15,7 +15,8 @@ import (
 
 // dutiesSince030 names what managers have learned to do since 0.3.0. Managers of 0.3.0 run without it.
 func dutiesSince030() []string {
-	return append(dutiesSince040(), "succession", "quiet", "file checks", "later epoch")
+	return append(dutiesSince040(), ag.FeatureBackupsUseSuccession, ag.FeatureRecordQuietLog,
+		ag.FeatureCheckBackupFiles, ag.FeatureRefusalNamesLaterEpoch)
 }
 
 // manager030 has the members of /v1/status in that release, and is never changed. Their values are passed

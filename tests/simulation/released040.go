@@ -7,11 +7,8 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/storeseed"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
 // A manager of 0.4.0 keeps the members of the Lease that it does not know. It differs from today's only in what it
@@ -21,10 +18,10 @@ import (
 // entered here. Managers of all earlier releases then run without it.
 func dutiesSince040() []string {
 	return []string{
-		lease.EndWaitingFailover,
-		backup.WriteMAC,
-		backup.CheckMAC,
-		storeseed.WaitForFill,
+		ag.FeatureEndWaitingFailover,
+		ag.FeatureWriteMAC,
+		ag.FeatureCheckMAC,
+		ag.FeatureWaitForFill,
 	}
 }
 

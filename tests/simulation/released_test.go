@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
@@ -138,7 +139,7 @@ func TestCI_APausedPrimaryFindsNoFollower(t *testing.T) {
 			t.Fatal(r.text())
 		}
 
-		p.without = []string{"R11 reach"}
+		p.without = []string{ag.RulePromiseLastsUntilReachable}
 		if simulate(t, p, passwords(t), false).failed() {
 			return
 		}

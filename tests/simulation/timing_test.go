@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 func TestOnlyLaterSeedsChangeTheTiming(t *testing.T) {
@@ -56,7 +58,7 @@ func TestALongerTimingWithManagersThatDoNotReportTheirs(t *testing.T) {
 	},
 		fault{at: quiet + 25*time.Second, what: "isolate", who: "node:1", length: 90 * time.Second})
 	p.released = []int{0, 1, 2}
-	p.without = []string{noPromise}
+	p.without = []string{ag.RuleSecondariesPromise}
 
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if h := r.status.History; r.failed() || h[0].From != "ag1-1" {

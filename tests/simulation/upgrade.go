@@ -103,7 +103,7 @@ func (u *upgrade) admits(n *node, m *manager) (time.Duration, bool) {
 		return 0, true
 	}
 
-	if err := m.loops.Admit(versionOf(n.config.Major)); err != nil && !u.c.omit.Has("last lock") {
+	if err := m.loops.Admit(versionOf(n.config.Major)); err != nil && !u.c.omit.Has(ag.RuleCheckVersionBeforeStart) {
 		u.c.w.fact(n.name, "%v", err)
 		return 0, false
 	}

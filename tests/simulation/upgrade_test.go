@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // A pair is upgraded, and then a node starts the old version on an upgraded volume.
@@ -21,7 +23,7 @@ func TestOnlyTheLastLockKeepsAnOlderServerFromUpgradedFiles(t *testing.T) {
 
 	sample(t, 1, 2)
 
-	p.without = []string{"last lock"}
+	p.without = []string{ag.RuleCheckVersionBeforeStart}
 	if r := simulate(t, p, passwords(t), false); !strings.Contains(strings.Join(r.violations, "\n"),
 		"opens with major version 16 a volume of 17") {
 		t.Errorf("without the lock: %q", r.violations)

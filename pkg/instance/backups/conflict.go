@@ -100,7 +100,7 @@ func (a *archiver) recordConflictCheck(epoch int64, err error) {
 // checkTerms returns an otherWriterError if a term in the archive contradicts the given one. isCurrent says whether the
 // given term is the one that this server is in now.
 func (a *archiver) checkTerms(ctx context.Context, arch *archive.Archive, term chain.Term, isCurrent bool) error {
-	if a.Omit.Has("B2") {
+	if a.Omit.Has(ag.RuleOneWriterPerArchive) {
 		return nil
 	}
 
@@ -174,7 +174,7 @@ func (a *archiver) searchForOtherWriterIfDue() {
 	}
 
 	canSearch := a.ownsArchive() && a.isStoreReady() && a.currentSurvey != 0
-	if !canSearch || !a.isDue(search) || a.Omit.Has("B2") {
+	if !canSearch || !a.isDue(search) || a.Omit.Has(ag.RuleOneWriterPerArchive) {
 		return
 	}
 

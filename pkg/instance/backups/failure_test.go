@@ -464,7 +464,7 @@ func TestPrimary_WithoutAuthorityTakesNothing(t *testing.T) {
 // The other rules are removed in the tests of package rules and of the retention.
 func TestWithoutARule_ItsHarmShows(t *testing.T) {
 	for rule, harm := range map[string]func(w *world, n *node) bool{
-		"B1": func(w *world, n *node) bool {
+		ag.RuleBackupCountsOnceUploaded: func(w *world, n *node) bool {
 			w.store.SetFaults(storetest.Faults{Down: true})
 			at := w.writeFor(70*time.Second, "orders")[0]
 			n.stop()
@@ -476,14 +476,14 @@ func TestWithoutARule_ItsHarmShows(t *testing.T) {
 
 			return err != nil
 		},
-		"B2": func(w *world, n *node) bool {
+		ag.RuleOneWriterPerArchive: func(w *world, n *node) bool {
 			n.stop()
 			n.start() // another run in the same epoch
 			time.Sleep(5 * time.Second)
 
 			return n.summary().Known && !n.summary().NeedsNewArchive
 		},
-		"B4": func(w *world, n *node) bool {
+		ag.RuleBackupYieldsToFailover: func(w *world, n *node) bool {
 			n.fault("'slowbackup', @rate = '1'")
 			n.AskTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
 			time.Sleep(time.Second)
@@ -492,7 +492,7 @@ func TestWithoutARule_ItsHarmShows(t *testing.T) {
 
 			return n.running("DATABASE") == "1"
 		},
-		"B5": func(w *world, n *node) bool {
+		ag.RuleBackupsSpareResources: func(w *world, n *node) bool {
 			n.fault("'slowbackup', @rate = '1'")
 			n.AskTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
 			time.Sleep(time.Second)

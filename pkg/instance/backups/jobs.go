@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 const (
@@ -265,7 +266,7 @@ func (a *archiver) newJob(db *database, choice rules.Choice, req *request, encry
 	job.set.Encryptor = encryptor
 	job.mayHaveNewKey = a.newestCertificate() != ""
 
-	if a.Omit.Has("quiet") {
+	if a.Omit.Has(ag.FeatureRecordQuietLog) {
 		job.facts.Quiet = chain.Quiet{}
 	}
 

@@ -5,6 +5,7 @@ package backups
 import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 const (
@@ -41,12 +42,12 @@ func (a *archiver) hasCapacityFor(kind chain.Kind, dataBytes int64) bool {
 	}
 
 	if kind == chain.Log {
-		return runningLogs < maxParallelLogBackups || a.Omit.Has("B5")
+		return runningLogs < maxParallelLogBackups || a.Omit.Has(ag.RuleBackupsSpareResources)
 	}
 
 	for _, entry := range a.entries {
 		dataMayBegin = dataMayBegin && !mustWaitFor(&entry.set)
 	}
 
-	return dataMayBegin || a.Omit.Has("B5")
+	return dataMayBegin || a.Omit.Has(ag.RuleBackupsSpareResources)
 }

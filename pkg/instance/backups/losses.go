@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // fileCheckInterval is the pause between two checks of the files of a database's newest chain. A loss is to be found
@@ -79,7 +80,7 @@ func (a *archiver) recheckDatabaseOf(key string, damage error) {
 // detectLoss compares a new reading of the tail with the previous one, and records a loss if the store lacks something.
 // A data backup follows each loss, even if the last hole was closed less than an hour ago.
 func (a *archiver) detectLoss(db *database, tail *archive.CheckedTail) {
-	if a.Omit.Has("file checks") {
+	if a.Omit.Has(ag.FeatureCheckBackupFiles) {
 		return
 	}
 

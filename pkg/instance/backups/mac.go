@@ -6,12 +6,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // manifestKey returns the key for new manifests, which is empty if they get no MAC.
 func (a *archiver) manifestKey() backup.ManifestKey {
-	if a.Omit.Has(backup.WriteMAC) {
+	if a.Omit.Has(ag.FeatureWriteMAC) {
 		return ""
 	}
 

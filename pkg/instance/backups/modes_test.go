@@ -212,7 +212,7 @@ func TestRetention_NeedsProof(t *testing.T) {
 			},
 			orders:  "F",
 			dropped: "",
-			omit:    []string{"B10"},
+			omit:    []string{ag.RuleDeleteOnlyUnneededBackups},
 		},
 		"on failsafe": {
 			doubt:   func(w *world) { w.change(func() { w.failsafe = true }) },

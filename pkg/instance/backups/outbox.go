@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
@@ -78,7 +79,7 @@ func (a *archiver) termFile(t chain.Term) string {
 // saveManifest writes a manifest beside its backup file in the spool. A backup counts only once its manifest is
 // uploaded (B1), and this file lets any later run do that.
 func (a *archiver) saveManifest(set chain.Set) error {
-	if a.Omit.Has("B1") {
+	if a.Omit.Has(ag.RuleBackupCountsOnceUploaded) {
 		return a.site.Disk.Prepare(a.folder)
 	}
 

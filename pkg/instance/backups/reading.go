@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 const (
@@ -53,7 +54,7 @@ func (a *archiver) beginReadings() {
 		switch {
 		case db.tail == nil || db.outdated || !db.HoleSince.IsZero():
 			a.readTail(db)
-		case !db.System && a.monotonicNow() >= db.nextCheck && !a.Omit.Has("file checks"):
+		case !db.System && a.monotonicNow() >= db.nextCheck && !a.Omit.Has(ag.FeatureCheckBackupFiles):
 			a.checkFiles(db)
 		}
 	}
@@ -91,11 +92,11 @@ func (a *archiver) readTail(db *database) {
 		var strays []archive.Stray
 
 		tail, err := arch.CheckedTail(ctx, id, damaged)
-		if err == nil && a.Omit.Has("file checks") {
+		if err == nil && a.Omit.Has(ag.FeatureCheckBackupFiles) {
 			tail.Tail, err = arch.Tail(ctx, id)
 		}
 
-		if err == nil && hole != nil && !a.Omit.Has("B3") {
+		if err == nil && hole != nil && !a.Omit.Has(ag.RuleDataBackupFollowsHole) {
 			strays, err = arch.Strays(ctx, id, hole.From)
 		}
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // expireIfDue deletes, once a day, the backups that are proven to be unneeded for the retention period (B10).
@@ -42,7 +43,7 @@ func (a *archiver) expireIfDue() {
 			Days:    int(policy.RetentionDays),
 			Waiting: oldestInSpool,
 			Confirm: func(ctx context.Context) error {
-				if a.Omit.Has("B10") {
+				if a.Omit.Has(ag.RuleDeleteOnlyUnneededBackups) {
 					return nil
 				}
 
@@ -52,7 +53,7 @@ func (a *archiver) expireIfDue() {
 
 		// A database is proven to be gone only if every replica has listed its databases.
 		allResponded := ownErr == nil && len(unreachable) == 0
-		if allResponded || a.Omit.Has("B10") {
+		if allResponded || a.Omit.Has(ag.RuleDeleteOnlyUnneededBackups) {
 			retention.Gone = newIsGoneCheck(responses, policy.Excluded)
 		}
 

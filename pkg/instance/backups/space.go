@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -130,7 +131,7 @@ func (a *archiver) watchSpace() {
 
 	space, err := a.site.Disk.Space()
 	situation := a.currentSituation()
-	isMeasured := err == nil && !a.Omit.Has("B5")
+	isMeasured := err == nil && !a.Omit.Has(ag.RuleBackupsSpareResources)
 	situation.SpoolFree = space.Free
 	situation.SpoolTotal = space.Total
 

@@ -188,7 +188,7 @@ func (s *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
 	server := s.serverState
 
 	// A backup must not delay a failover or a shutdown (B4), but log backups resume if a failover is blocked.
-	isUndisrupted := server.disruption == "" || s.Omit.Has("B4")
+	isUndisrupted := server.disruption == "" || s.Omit.Has(ag.RuleBackupYieldsToFailover)
 	if !isUndisrupted && kind == chain.Log && !server.stopping {
 		isUndisrupted = s.monotonicNow()-server.disruptionBeganAt >= disruptionTimeout
 	}
@@ -207,7 +207,7 @@ func (s *Scheduler) whyMustCancel(job *job) string {
 	server := s.serverState
 	now := s.monotonicNow()
 
-	if s.Omit.Has("B4") {
+	if s.Omit.Has(ag.RuleBackupYieldsToFailover) {
 		return ""
 	}
 

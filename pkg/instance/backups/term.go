@@ -129,7 +129,7 @@ func (a *archiver) readTerm(
 			return term, errNotReady
 		}
 
-		if a.Omit.Has("succession") {
+		if a.Omit.Has(ag.FeatureBackupsUseSuccession) {
 			record = &ag.Authority{Epoch: record.Epoch}
 		}
 

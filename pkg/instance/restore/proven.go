@@ -25,7 +25,7 @@ func (r *Restorer) openBackups(
 		return nil, err
 	}
 
-	if outcome == ag.RestoreCopy && !r.Omit.Has(backup.CheckMAC) {
+	if outcome == ag.RestoreCopy && !r.Omit.Has(ag.FeatureCheckMAC) {
 		backups.checkSteps = func(steps []chain.Step) error { return r.authenticateSteps(backups.archive, steps) }
 	}
 

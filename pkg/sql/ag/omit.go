@@ -6,7 +6,8 @@ import "slices"
 // nothing off. tests/repo/arch checks that only tests call [OmitRules].
 type Omit struct{ rules []string }
 
-// OmitRules turns off the rules with these names, such as "R9" or "R12 stale".
+// OmitRules turns off the rules with these names, such as [RuleFullFailoverWait] or [FeatureStepAside]. The files
+// omit_rules.go and omit_features.go list them all.
 func OmitRules(rules ...string) Omit { return Omit{rules: rules} }
 
 // And returns a copy in which one more rule is turned off.

@@ -474,7 +474,7 @@ func (e *Engine) executeSwap(
 	swap ag.Swap,
 	started time.Time,
 ) *ag.Error {
-	if !e.omit.Has("R9 spec") {
+	if !e.omit.Has(ag.RuleSwapChecksTiming) {
 		swap.Timing = report.Policy.Timing
 	}
 

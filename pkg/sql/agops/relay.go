@@ -68,7 +68,7 @@ func (e *Engine) trackCertificates(report *Report) ag.Certificates {
 // relayCertificates starts to copy the certificate that has waited longest, in the background. It needs no primary,
 // because a failover can be waiting for a certificate.
 func (e *Engine) relayCertificates(report *Report, passBegan time.Time) {
-	if e.rotator == nil || e.omit.Has("relay") {
+	if e.rotator == nil || e.omit.Has(ag.RuleRelayCertificates) {
 		return
 	}
 

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/rotation"
 )
@@ -106,7 +107,7 @@ func (x *Rotator) forgetGroup(uid string) {
 // rotateCertificates plans the rotation of endpoint certificates, saves its progress in the memory, and starts the next
 // step.
 func (e *Engine) rotateCertificates(ctx context.Context, report *Report, passBegan time.Time) error {
-	if e.rotator == nil || e.omit.Has("rotation") {
+	if e.rotator == nil || e.omit.Has(ag.RuleRotateEndpointCertificates) {
 		return nil
 	}
 

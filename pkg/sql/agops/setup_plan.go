@@ -750,7 +750,7 @@ func planLeave(
 		}
 	}
 
-	if synchronized < int(authority.Rule.K) && !draft.omit.Has("R17") {
+	if synchronized < int(authority.Rule.K) && !draft.omit.Has(ag.RuleLeaveBeforeRemoval) {
 		draft.addWait("%s stays in the commit rule until %d of the others are SYNCHRONIZED (R17)",
 			replica.Name, authority.Rule.K)
 

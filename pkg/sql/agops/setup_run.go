@@ -289,7 +289,7 @@ func (s *Setup) changeMember(ctx context.Context, store Store, report *Report, s
 
 	result := SetupResult{}
 
-	if step.mode == ag.ModeSynchronous && !s.Omit.Has("R16") {
+	if step.mode == ag.ModeSynchronous && !s.Omit.Has(ag.RuleRecordBeforeJoining) {
 		const markStale = false
 
 		stored, err := s.recordRuleMember(ctx, store, report, step, markStale)
@@ -345,7 +345,7 @@ func (s *Setup) releaseFromCommitRule(ctx context.Context, report *Report, step 
 
 	// An instance manager of release 0.1.0 takes no tasks.
 	takesTasks := s.Tasks != nil && primary != nil && primary.Manager.Level >= ag.LevelTasks
-	if !takesTasks || !report.Policy.External || s.Omit.Has("step-aside") {
+	if !takesTasks || !report.Policy.External || s.Omit.Has(ag.FeatureStepAside) {
 		return nil
 	}
 

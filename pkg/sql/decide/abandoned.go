@@ -25,7 +25,7 @@ func (v *view) hasAbandonedHistory(replica *ag.Replica) bool {
 // awaitChoiceOfHistory blocks the automatic forced failover if it could choose an abandoned history.
 // It reports whether a person has to choose.
 func (v *view) awaitChoiceOfHistory(d *draft) bool {
-	if v.omits("abandoned history") {
+	if v.omits(ag.RuleNoReturnToAbandonedHistory) {
 		return false
 	}
 

@@ -34,7 +34,7 @@ func (v *view) whyNotCounted(replica *ag.Replica) refusal {
 		return refused
 	}
 
-	if slices.Contains(v.authority.Stale, replica.Name) && !v.omits("stale") {
+	if slices.Contains(v.authority.Stale, replica.Name) && !v.omits(ag.RuleStaleDoesNotCount) {
 		return newRefusal("R12",
 			"stale: it may have log of a former primary and has not resynchronized with the current one")
 	}

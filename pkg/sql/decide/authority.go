@@ -104,7 +104,7 @@ func (v *view) whyRecordIsLost() string {
 		replica := &v.snapshot.Replicas[i]
 
 		manager := replica.Manager
-		if manager.Reach != ag.ReachOK || v.omits("R4") {
+		if manager.Reach != ag.ReachOK || v.omits(ag.RuleOlderLeaseProvesNothing) {
 			continue
 		}
 
@@ -122,7 +122,7 @@ func (v *view) whyRecordIsLost() string {
 // whyRecordLooksRestored returns a reason if the Lease record counts fewer swaps than an instance manager or a
 // controller has seen, and otherwise "". This detects a backup from an earlier moment of the same epoch (R4).
 func (v *view) whyRecordLooksRestored() string {
-	if v.omits("R4") || v.omits("R4 swaps") {
+	if v.omits(ag.RuleOlderLeaseProvesNothing) || v.omits(ag.RuleFewerSwapsMeanOlderLease) {
 		return ""
 	}
 

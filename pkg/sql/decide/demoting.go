@@ -268,7 +268,7 @@ func (v *view) allReadAfterDemotion() bool {
 
 // whyTargetIsIncomplete returns why the target may lack a commit that the old primary has acknowledged, or "" (R20).
 func (v *view) whyTargetIsIncomplete(target, oldPrimary *ag.Replica) string {
-	if v.omits("R20") {
+	if v.omits(ag.RuleCompareAfterOffline) {
 		return ""
 	}
 

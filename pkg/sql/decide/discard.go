@@ -11,7 +11,7 @@ import (
 // could be the only copy of an acknowledged commit (I4). The primary has all such commits, unless there was a forced
 // failover, or the replica has a later configuration that no promotion by the operator explains.
 func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
-	if v.omits("I4") {
+	if v.omits(ag.RuleKeepLostCommits) {
 		return ""
 	}
 

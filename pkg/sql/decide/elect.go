@@ -168,7 +168,7 @@ func (e *election) addRefusal(name string, refused refusal) {
 // the synchronous replicas and the witness is enough too.
 func (v *view) hasQuorum(synchronous int, witnessCounts bool) (needed int, ok bool) {
 	needed = v.authority.Rule.AnswersNeeded()
-	if v.omits("R13") {
+	if v.omits(ag.RuleEnoughReplicasRespond) {
 		needed = 1
 	}
 
@@ -194,7 +194,7 @@ func (v *view) hasQuorum(synchronous int, witnessCounts bool) (needed int, ok bo
 // respond on their own volumes. Otherwise it returns nil. That replica has every acknowledged commit, because it was
 // elected when no earlier primary could write any more.
 func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
-	if v.omits("last") {
+	if v.omits(ag.RuleLastPrimarySuffices) {
 		return nil
 	}
 
@@ -232,7 +232,7 @@ func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 // which the Lease record does not explain. A person has then promoted a replica without the operator seeing it, and
 // the last primary lacks what that replica has acknowledged.
 func (v *view) hasUnknownLaterPromotion(highestKnown int64) bool {
-	if v.omits("overtaken") {
+	if v.omits(ag.RuleLaterPromotionOutranksLastPrimary) {
 		return false
 	}
 
@@ -266,7 +266,7 @@ func (e *election) eligibleCandidates(
 			continue
 		}
 
-		if replica.Local.Sequence < highest && !v.omits("max") {
+		if replica.Local.Sequence < highest && !v.omits(ag.RuleHighestSequenceWins) {
 			e.addRefusal(replica.Name, newRefusal("R12",
 				"its sequence number %d is below %d: it lacks a change of the group", replica.Local.Sequence, highest))
 

@@ -134,7 +134,7 @@ func (v *view) repeatElection(op *ag.Operation, avoid string) election {
 		onlyLastPrimary:   v.mayOnlyRepromote(op),
 	})
 
-	if v.omits("R10") {
+	if v.omits(ag.RuleElectAgainAfterFence) {
 		if target := v.snapshot.Find(op.Target); target != nil && !runOf(target).Zero() {
 			elected.winner = op.Target
 		}

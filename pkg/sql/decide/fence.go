@@ -19,12 +19,12 @@ const statusUnknown = "ContainerStatusUnknown"
 // Only an exited container, a newer run with the lock on the data volume, or a rebooted or out-of-service node counts.
 // A pod that has disappeared and a node that is unreachable prove nothing, because SQL Server may still run (R8).
 func (v *view) proofOfDeath(run ag.Run) string {
-	if run.Zero() || v.omits("R8") {
+	if run.Zero() || v.omits(ag.RuleDeathEndsWait) {
 		return ""
 	}
 
 	replica := v.snapshot.Find(run.Replica)
-	if v.omits("R8 proof") && !isReachable(replica) {
+	if v.omits(ag.RuleUnreachableIsNotDead) && !isReachable(replica) {
 		return "it does not respond"
 	}
 
@@ -115,7 +115,7 @@ func (v *view) fenceOf(grant ag.Grant) fence {
 		return fence{grant: grant, proof: grant.Proven, why: "proven before"}
 	}
 
-	if v.omits("R9") {
+	if v.omits(ag.RuleFullFailoverWait) {
 		return fence{grant: grant, proof: ag.ProofTime, why: "not asked"}
 	}
 
@@ -304,11 +304,11 @@ func (v *view) whyWaitProvesNothing(grant ag.Grant) string {
 	op := v.authority.Operation
 	isForced := op != nil && op.Kind == ag.OperationForced
 
-	if isForced && (op.RequestID != "" || v.omits("R22 force")) {
+	if isForced && (op.RequestID != "" || v.omits(ag.RuleAutomaticForceNeedsSeals)) {
 		return ""
 	}
 
-	if !v.mayHaveBeenPrimary(grant) || grant.Run.Same(v.authority.Holder) || v.omits("R22") {
+	if !v.mayHaveBeenPrimary(grant) || grant.Run.Same(v.authority.Holder) || v.omits(ag.RuleSealBeforePromotion) {
 		return ""
 	}
 

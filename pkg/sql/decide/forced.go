@@ -302,7 +302,7 @@ func laterOf(a, b time.Time) time.Time {
 // if it is unreachable together with enough instance managers to confirm it, because those cannot be sealed (R22).
 func (v *view) whyHolderMayStillWrite() string {
 	holder := v.authority.Holder
-	if holder.Zero() || v.holderState() != holderUnreachable || v.omits("R22 force") {
+	if holder.Zero() || v.holderState() != holderUnreachable || v.omits(ag.RuleAutomaticForceNeedsSeals) {
 		return ""
 	}
 

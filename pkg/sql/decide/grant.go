@@ -70,7 +70,7 @@ func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 		revoked.Renewals = v.authority.Renewals
 	}
 
-	if v.omits("R9") {
+	if v.omits(ag.RuleFullFailoverWait) {
 		revoked.Proven = ag.ProofTime
 	}
 
@@ -101,7 +101,7 @@ func (v *view) weakerCommitRule(target *ag.Replica) ag.CommitRule {
 	}
 	changed := false
 
-	if target.Local.RequiredToCommit < rule.K && !v.omits("weaker") {
+	if target.Local.RequiredToCommit < rule.K && !v.omits(ag.RuleGrantTakesLowerK) {
 		rule.K = target.Local.RequiredToCommit
 		changed = true
 	}
@@ -157,7 +157,7 @@ func (v *view) sealsNeeded(onlyOwnSeal bool) int {
 	synchronous := len(v.authority.Rule.Set)
 	required := int(v.authority.Rule.K)
 
-	if onlyOwnSeal || required <= 0 || v.omits("R22") {
+	if onlyOwnSeal || required <= 0 || v.omits(ag.RuleSealBeforePromotion) {
 		return 1
 	}
 
@@ -167,7 +167,7 @@ func (v *view) sealsNeeded(onlyOwnSeal bool) int {
 // whySealsAreMissing returns why the snapshot does not show the seals that the target's promotion needs, or "". The
 // target's own instance manager must be sealed, and sealsNeeded managers of synchronous replicas in all (R22).
 func (v *view) whySealsAreMissing(target *ag.Replica, epoch int64, onlyOwnSeal bool) string {
-	if v.omits("R22") {
+	if v.omits(ag.RuleSealBeforePromotion) {
 		return ""
 	}
 

@@ -9,7 +9,7 @@ func ruleLabels(v *view, d *draft) bool {
 	primary := v.snapshot.Find(primaryName)
 	lacksLabel := primary != nil && primary.Pod.Exists && primary.Pod.RoleLabel != ag.RolePrimary
 
-	if v.omits("old label first") && lacksLabel {
+	if v.omits(ag.RuleRemoveOldLabelFirst) && lacksLabel {
 		d.setLabel(primaryName, ag.RolePrimary)
 	}
 
@@ -49,7 +49,7 @@ func (v *view) primaryToLabel() string {
 
 	// A primary that has the label keeps it while a database is down, because clients of the other databases need it.
 	hasLabel := primary.Pod.RoleLabel == ag.RolePrimary
-	if !v.isServing(primary) && !hasLabel && !v.omits("online first") {
+	if !v.isServing(primary) && !hasLabel && !v.omits(ag.RuleLabelOnlyWhenOnline) {
 		return ""
 	}
 

@@ -168,7 +168,7 @@ func (v *view) reportedLoss(replica string) (maxLoss time.Duration, whyUnknown s
 		return 0, report.Replica + " has not reported it"
 	}
 
-	if why := v.whyReportMayBeOutdated(report); why != "" && !v.omits("lag witnesses") {
+	if why := v.whyReportMayBeOutdated(report); why != "" && !v.omits(ag.RuleLagReportMustBeNewest) {
 		return 0, why
 	}
 
@@ -181,7 +181,7 @@ func (v *view) newestReport() *ag.LagReport {
 	newest := v.authority.Lag
 	for i := range v.snapshot.Replicas {
 		manager := &v.snapshot.Replicas[i].Manager
-		if manager.Reach == ag.ReachOK && manager.Lag.Report.Newer(newest) && !v.omits("lag failsafe") {
+		if manager.Reach == ag.ReachOK && manager.Lag.Report.Newer(newest) && !v.omits(ag.RuleLagReportsFromPeers) {
 			newest = manager.Lag.Report
 		}
 	}

@@ -93,7 +93,9 @@ func (v *view) noteLeftOut(next *ag.Authority) {
 // wasLeftOut reports whether the notes say that the primary continued without this replica, although its recorded
 // sequence number may be the newest. The notes keep this because a promotion replaces the configuration that shows it.
 func (v *view) wasLeftOut(name string) bool {
-	return v.authority.Notes != nil && slices.Contains(v.authority.Notes.LeftOut, name) && !v.omits("left out")
+	return v.authority.Notes != nil &&
+		slices.Contains(v.authority.Notes.LeftOut, name) &&
+		!v.omits(ag.RuleLeftOutIsIncomplete)
 }
 
 // positionsAreIncomparable reports whether a copy on other shows no log position, or is on another recovery fork than

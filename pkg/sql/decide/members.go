@@ -106,7 +106,7 @@ func isRespondingSecondary(replica *ag.Replica) bool {
 // of them may count until it has caught up with the new primary.
 func (v *view) markAllStaleExcept(next *ag.Authority, primary *ag.Replica) {
 	for _, name := range v.authority.Rule.Names() {
-		if name != primary.Name && !v.omits("all stale") {
+		if name != primary.Name && !v.omits(ag.RuleForceMakesOthersStale) {
 			next.Stale = withName(next.Stale, name)
 		}
 	}
@@ -117,7 +117,7 @@ func (v *view) markAllStaleExcept(next *ag.Authority, primary *ag.Replica) {
 // would then win the next election, although it lacks the winner's commits.
 func (v *view) markAbsentStale(next *ag.Authority, winner *ag.Replica) {
 	// No replica is ahead of a primary that is promoted again.
-	if v.isOnlyPossiblePrimary(winner.Name) || v.omits("absent") {
+	if v.isOnlyPossiblePrimary(winner.Name) || v.omits(ag.RuleAbsentBecomesStale) {
 		return
 	}
 

@@ -34,7 +34,7 @@ func isForcePending(op *ag.Operation) bool {
 // mayHoldMore reports whether the replica may be the only place with commits that a forced failover has lost. That
 // lasts until the replica has caught up with the new primary.
 func (v *view) mayHoldMore(replica *ag.Replica) bool {
-	if v.omits("I4") {
+	if v.omits(ag.RuleKeepLostCommits) {
 		return false
 	}
 
@@ -64,7 +64,7 @@ func (v *view) isNotKnownToFollow(replica *ag.Replica) bool {
 // isUnchecked reports whether there may have been a forced failover that the notes lack, and the replica has not
 // followed a primary since.
 func (v *view) isUnchecked(replica *ag.Replica) bool {
-	if v.omits("unchecked") {
+	if v.omits(ag.RuleDetectUnrecordedForce) {
 		return false
 	}
 
@@ -90,7 +90,7 @@ func (v *view) wasLeftBehindByForce(replica *ag.Replica) bool {
 // wasSuspendedByUnseenForce reports whether a FORCE has suspended a copy on the replica, although the operator has sent
 // none in this epoch. A person has then sent one before the operator promoted the present primary.
 func (v *view) wasSuspendedByUnseenForce(replica *ag.Replica) bool {
-	if !v.policy.External || v.wasForcedInThisEpoch() || v.omits("unchecked") {
+	if !v.policy.External || v.wasForcedInThisEpoch() || v.omits(ag.RuleDetectUnrecordedForce) {
 		return false
 	}
 
@@ -163,7 +163,7 @@ func (v *view) historyHasForcedFailover() bool {
 
 // anotherMayHoldMore reports whether the notes say that a replica other than the named one may hold lost commits.
 func (v *view) anotherMayHoldMore(except string) bool {
-	if v.omits("I4") || v.omits("only forced") {
+	if v.omits(ag.RuleKeepLostCommits) || v.omits(ag.RuleLostCommitsFollowOnlyForced) {
 		return false
 	}
 
@@ -186,7 +186,7 @@ func (v *view) mustForce(op *ag.Operation, target *ag.Replica) bool {
 // The replica then counts as the newest possible primary, although it lacks commits.
 func (v *view) isForceUnfinished(name string) bool {
 	isUnconfirmedHolder := v.authority.Holder.Replica == name && v.authority.LastPrimary != name
-	return v.wasForcedInThisEpoch() && isUnconfirmedHolder && !v.omits("stays forced")
+	return v.wasForcedInThisEpoch() && isUnconfirmedHolder && !v.omits(ag.RuleInterruptedForceStaysForced)
 }
 
 // promotionStatement returns the action that promotes the target. If that is a FORCE, it also updates the
@@ -215,7 +215,7 @@ func (v *view) followingWouldOverwrite(replica *ag.Replica) bool {
 		return false
 	}
 
-	return !v.wasForcedInThisEpoch() && !v.omits("only forced")
+	return !v.wasForcedInThisEpoch() && !v.omits(ag.RuleLostCommitsFollowOnlyForced)
 }
 
 // carryNotes moves current notes to the epoch of the next record, so that they stay current. It does not while a FORCE

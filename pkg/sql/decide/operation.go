@@ -16,7 +16,7 @@ func ruleOperation(v *view, d *draft) bool {
 		return false
 	}
 
-	mayTakeOver := v.isOverdue(op) && !v.omits("R2")
+	mayTakeOver := v.isOverdue(op) && !v.omits(ag.RuleOperationDeadline)
 	if !v.ownsOperation(op) && !mayTakeOver {
 		d.reportFinding("", ag.SymptomNone, "%s to %s is driven by %s",
 			op.Kind, cmp.Or(op.Target, "no replica yet"), op.Owner)

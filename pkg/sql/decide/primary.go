@@ -96,7 +96,7 @@ func rulePrimary(v *view, d *draft) bool {
 
 // canRepromoteLastPrimary reports whether the last primary wins an election in which it is the only candidate.
 func (v *view) canRepromoteLastPrimary(state primaryState) bool {
-	if state == holderUnreachable || v.omits("again") {
+	if state == holderUnreachable || v.omits(ag.RuleRepromoteLastPrimary) {
 		return false
 	}
 

@@ -21,7 +21,7 @@ func (v *view) hasPromised(replica *ag.Replica) bool {
 		return false
 	}
 
-	return v.hasConfirmedOffline(replica) || v.omits("R11 answer")
+	return v.hasConfirmedOffline(replica) || v.omits(ag.RulePromiseNeedsConfirmation)
 }
 
 // hasConfirmedOffline reports whether the operation records that the replica has confirmed an OFFLINE in this epoch.
@@ -50,7 +50,7 @@ type promiseStatus struct {
 // no replica that responds may have broken its promise.
 func (v *view) checkPromises(nominee *ag.Replica, fences []fence) promiseStatus {
 	oldPrimary := v.oldPrimaryThatMayRun(nominee, fences)
-	if oldPrimary == "" || v.omits("R11") {
+	if oldPrimary == "" || v.omits(ag.RuleSecondariesPromise) {
 		return promiseStatus{areSufficient: true}
 	}
 
@@ -214,7 +214,9 @@ func (v *view) witnessMayStillFollow() bool {
 // SET (ROLE = SECONDARY) names no primary, so a replica that cannot reach the new primary follows whichever it finds.
 // An old primary can still write after the failover wait if its machine was paused together with its clocks.
 func (v *view) rivalPrimary(replica, primary *ag.Replica) string {
-	if replica.Local.Role != ag.RoleResolving || !repair.CutOff(replica, primary) || v.omits("R11 reach") {
+	if replica.Local.Role != ag.RoleResolving ||
+		!repair.CutOff(replica, primary) ||
+		v.omits(ag.RulePromiseLastsUntilReachable) {
 		return ""
 	}
 

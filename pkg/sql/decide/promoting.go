@@ -345,7 +345,7 @@ func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Pr
 	withoutTarget := v.withStaleTarget()
 
 	elected := withoutTarget.electNextTarget(op)
-	if v.omits("R21") {
+	if v.omits(ag.RuleFenceAbandonedTarget) {
 		elected.winner = op.From
 	}
 
@@ -407,7 +407,7 @@ func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, 
 
 	// A target that has refused FAILOVER never was primary, so no replica becomes stale, as in a planned change.
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: proof, planned: proof == ag.ProofRefused})
-	if v.omits("R21") {
+	if v.omits(ag.RuleFenceAbandonedTarget) {
 		next.Unfenced = nil
 		next.Abandoned = nil
 	}

@@ -203,9 +203,13 @@ func TestEachLockAlone(t *testing.T) {
 	for _, lock := range []struct {
 		name, off string
 		kAtLeast  int32
-	}{{name: "time alone", off: "R11", kAtLeast: 0}, {name: "commit rule alone", off: "R9", kAtLeast: 1}} {
+	}{
+		{name: "time alone", off: ag.RuleSecondariesPromise, kAtLeast: 0},
+		{name: "commit rule alone", off: ag.RuleFullFailoverWait, kAtLeast: 1},
+	} {
 		for _, top := range topologies() {
-			if probe := top.make(); probe.lease.Rule.K < lock.kAtLeast || (lock.off == "R9" && probe.promoteAlone) {
+			if probe := top.make(); probe.lease.Rule.K < lock.kAtLeast ||
+				(lock.off == ag.RuleFullFailoverWait && probe.promoteAlone) {
 				continue
 			}
 

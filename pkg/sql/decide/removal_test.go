@@ -76,15 +76,15 @@ func comesBack(w *world) {
 func removals() map[string]removal {
 	return map[string]removal{
 		"R9, the full wait, with the promises of R11 off": {
-			off:  []string{"R11"},
-			rule: "R9",
+			off:  []string{ag.RuleSecondariesPromise},
+			rule: ag.RuleFullFailoverWait,
 			want: "I1",
 			make: func() *world { return newWorld(3, alone) },
 			play: beside,
 		},
 		"R9, the longest timing that a manager has said, with the promises of R11 off": {
-			off:  []string{"R11"},
-			rule: "R9 timing",
+			off:  []string{ag.RuleSecondariesPromise},
+			rule: ag.RuleWaitByLongestTiming,
 			want: "I1",
 			make: func() *world { return newWorld(3, alone) },
 			play: func(w *world) {
@@ -94,22 +94,22 @@ func removals() map[string]removal {
 			},
 		},
 		"R11, the promise, with the wait of R9 off": {
-			off:  []string{"R9"},
-			rule: "R11",
+			off:  []string{ag.RuleFullFailoverWait},
+			rule: ag.RuleSecondariesPromise,
 			want: "I1",
 			make: func() *world { return newWorld(3, alone) },
 			play: beside,
 		},
 		"R11, a promise is an answer, with the wait of R9 off": {
-			off:  []string{"R9"},
-			rule: "R11 answer",
+			off:  []string{ag.RuleFullFailoverWait},
+			rule: ag.RulePromiseNeedsConfirmation,
 			want: "I2",
 			make: func() *world { return newWorld(4, resolvesAlone) },
 			play: comesBack,
 		},
 		"R10, the second reading, with the promises of R11 off": {
-			off:  []string{"R11"},
-			rule: "R10",
+			off:  []string{ag.RuleSecondariesPromise},
+			rule: ag.RuleElectAgainAfterFence,
 			want: "I2",
 			make: func() *world { return newWorld(3) },
 			play: func(w *world) {
@@ -121,7 +121,7 @@ func removals() map[string]removal {
 			},
 		},
 		"R12, the highest number, seen at the witness": {
-			rule: "max",
+			rule: ag.RuleHighestSequenceWins,
 			want: "I2",
 			make: func() *world { return newWorld(2, withWitness, explicit(0)) },
 			play: func(w *world) {
@@ -133,7 +133,7 @@ func removals() map[string]removal {
 			},
 		},
 		"R13, the answers, with two replicas and k = 0": {
-			rule: "R13",
+			rule: ag.RuleEnoughReplicasRespond,
 			want: "I2",
 			make: func() *world { return newWorld(2, explicit(0)) },
 			play: func(w *world) {
@@ -145,7 +145,7 @@ func removals() map[string]removal {
 			},
 		},
 		"R20, the comparison after OFFLINE": {
-			rule: "R20",
+			rule: ag.RuleCompareAfterOffline,
 			want: "I2",
 			make: func() *world { return newWorld(3) },
 			play: func(w *world) {
@@ -166,7 +166,7 @@ func removals() map[string]removal {
 			},
 		},
 		"R21, giving up a target is a failover away from it": {
-			rule: "R21",
+			rule: ag.RuleFenceAbandonedTarget,
 			want: "I2",
 			make: func() *world { return newWorld(2, explicit(0)) },
 			play: func(w *world) {
@@ -180,7 +180,7 @@ func removals() map[string]removal {
 			},
 		},
 		"R12, stale: an orphaned promotion has the highest number": {
-			rule: "stale",
+			rule: ag.RuleStaleDoesNotCount,
 			want: "I2",
 			make: func() *world { return newWorld(5, alone) },
 			play: func(w *world) {
@@ -202,7 +202,7 @@ func removals() map[string]removal {
 			},
 		},
 		"R13, the last primary itself is enough": {
-			rule: "last",
+			rule: ag.RuleLastPrimarySuffices,
 			make: func() *world { return newWorld(2, explicit(0)) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)

@@ -103,7 +103,7 @@ func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 	})
 
 	mayHaveBeenRemoved := missingInNewerConfiguration || v.input.Memory.Returning(witness.Name)
-	if mayHaveBeenRemoved && !v.omits("former witness") {
+	if mayHaveBeenRemoved && !v.omits(ag.RuleFormerWitnessHasNoVote) {
 		return newRefusal("R13", "it is being removed or added, and has no vote")
 	}
 

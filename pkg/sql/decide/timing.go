@@ -58,7 +58,7 @@ func (v *view) mayHoldWriteLease(timing ag.RunTiming) bool {
 func (v *view) longestTiming() ag.Timing {
 	longest := v.policy.Timing
 	for _, manager := range v.managerTimings {
-		if v.mayHoldWriteLease(manager) && !v.omits("R9 timing") {
+		if v.mayHoldWriteLease(manager) && !v.omits(ag.RuleWaitByLongestTiming) {
 			longest = longest.Longest(manager.Timing)
 		}
 	}

@@ -28,7 +28,7 @@ func (v *view) whyPersonMustChoose(seenPrimary *ag.Replica) refusal {
 // the last primary has acknowledged since, and its followers have rolled that back. If seenPrimary is not nil, only
 // that replica is suspected.
 func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
-	if !v.policy.External || len(v.authority.Manual) > 0 || v.omits("unseen") {
+	if !v.policy.External || len(v.authority.Manual) > 0 || v.omits(ag.RuleUnseenPromotionBlocksElection) {
 		return refusal{}
 	}
 

@@ -127,14 +127,14 @@ func (m CommitRuleMemory) Plan(want RuleWant, seen RuleSeen, now time.Duration) 
 	m = m.trackUnlisted(unlisted, now)
 
 	// A synchronous replica must be recorded before it joins (R16). If the server has one that is not, record it now.
-	if len(members) > len(seen.Record.Set) && !want.Omit.Has("R16") {
+	if len(members) > len(seen.Record.Set) && !want.Omit.Has(ag.RuleRecordBeforeJoining) {
 		return m, []RuleStep{
 			newRecordStep(seen.Record, min(seen.Record.K, seen.ServerK), members, "R16: a synchronous replica joined"),
 		}
 	}
 
 	// If a person or an old configuration has lowered the server's k, the record must follow (R19).
-	if seen.ServerK < seen.Record.K && !want.Omit.Has("R19") {
+	if seen.ServerK < seen.Record.K && !want.Omit.Has(ag.RuleLeaseFollowsLowerK) {
 		return m, []RuleStep{
 			newRecordStep(seen.Record, seen.ServerK, seen.Record.Set, "R19: the server's value is below the record"),
 		}
@@ -181,12 +181,12 @@ func (m CommitRuleMemory) chooseK(want RuleWant, seen RuleSeen, targetK int32, n
 
 // planLowering returns the steps that lower k: first in the Lease, and then on the server (R14, R18).
 func planLowering(want RuleWant, seen RuleSeen, k int32, why string) []RuleStep {
-	if seen.isStuckInMinority() && !want.Omit.Has("majority") {
+	if seen.isStuckInMinority() && !want.Omit.Has(ag.FeatureKeepKInMinority) {
 		// The ALTER would wait for its quorum, and the lower record would keep the other replicas from being elected.
 		return nil
 	}
 
-	if want.Omit.Has("R14") {
+	if want.Omit.Has(ag.RuleLowerKInLeaseFirst) {
 		return []RuleStep{{Kind: StepAlter, K: k, Why: "not recorded first"}}
 	}
 
@@ -198,7 +198,7 @@ func planLowering(want RuleWant, seen RuleSeen, k int32, why string) []RuleStep 
 
 // planRaising returns the step that raises k on the server. The Lease follows in a later plan (R15).
 func planRaising(want RuleWant, seen RuleSeen, k int32, why string) []RuleStep {
-	if want.Omit.Has("R15") {
+	if want.Omit.Has(ag.RuleRaiseKOnServerFirst) {
 		return []RuleStep{
 			newRecordStep(seen.Record, k, seen.Record.Set, "before it is in force"),
 			{Kind: StepAlter, K: k, Why: "recorded before"},
@@ -212,7 +212,7 @@ func planRaising(want RuleWant, seen RuleSeen, k int32, why string) []RuleStep {
 // until the remaining secondaries meet the recorded k by themselves (R17).
 func planRemoval(want RuleWant, seen RuleSeen, departed []string) []RuleStep {
 	synchronized := int32(len(seen.synchronizedAmong(seen.synchronousReplicas())))
-	if synchronized < seen.Record.K && !want.Omit.Has("R17") {
+	if synchronized < seen.Record.K && !want.Omit.Has(ag.RuleLeaveBeforeRemoval) {
 		return nil
 	}
 
@@ -257,7 +257,7 @@ func (m CommitRuleMemory) trackUnlisted(unlisted []string, now time.Duration) Co
 // has never had enough of them waits only briefly, because its databases are unavailable until then.
 func (m CommitRuleMemory) mayRelax(want RuleWant, seen RuleSeen, now time.Duration) bool {
 	isUnmetSincePromotion := seen.PromotedKnown && !m.Met
-	if isUnmetSincePromotion && !want.Omit.Has("at once") {
+	if isUnmetSincePromotion && !want.Omit.Has(ag.RuleNewPrimaryLowersKPromptly) {
 		return now-seen.PromotedAt >= secondariesGracePeriod
 	}
 

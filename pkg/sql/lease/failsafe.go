@@ -77,7 +77,7 @@ func (s State) whyNotConfirm(question Question, ownServer Follows) string {
 		return fmt.Sprintf(
 			"what this replica had promised is lost: it answers again when it has run for %s and read the Lease",
 			s.Timing.D())
-	case s.Omit.Has("R22"):
+	case s.Omit.Has(ag.RuleSealBeforePromotion):
 		return ""
 	case known.Seal != nil && question.Epoch < known.Seal.Epoch:
 		return fmt.Sprintf("sealed below epoch %d, the question is of %d", known.Seal.Epoch, question.Epoch)
@@ -106,16 +106,12 @@ func (s State) knowsOtherHolder(run ag.Run) bool {
 // without a holder.
 func (s State) findLaterGrant(question Question) *Tell {
 	isReplaced := question.AGUID == s.AGUID && question.Epoch < s.Persisted.Epoch && s.knowsOtherHolder(question.Holder)
-	if !isReplaced || s.Omit.Has("R22") || s.Omit.Has(omitLaterEpoch) {
+	if !isReplaced || s.Omit.Has(ag.RuleSealBeforePromotion) || s.Omit.Has(ag.FeatureRefusalNamesLaterEpoch) {
 		return nil
 	}
 
 	return &Tell{AGUID: s.AGUID, Epoch: s.Persisted.Epoch, Holder: s.Persisted.Holder}
 }
-
-// omitLaterEpoch is the name by which [ag.Omit] turns off that a refusal names a later epoch, and that the holder
-// learns it.
-const omitLaterEpoch = "later epoch"
 
 // Peers returns the replicas that a holder asks when it cannot reach the API server, and how many must confirm it. With
 // k of at least 1, it needs k synchronous secondaries. With k = 0, it needs all of them and the witness. A holder with
@@ -165,7 +161,7 @@ func (s State) FailsafeProven(
 	// One answer that names a later epoch outweighs any number of confirmations. Those come from replicas that were cut
 	// off together with this holder when a person forced a failover.
 	for _, answer := range answers {
-		if answer.Later != nil && !s.Omit.Has(omitLaterEpoch) {
+		if answer.Later != nil && !s.Omit.Has(ag.FeatureRefusalNamesLaterEpoch) {
 			s = s.Hear(*answer.Later)
 		}
 	}

@@ -1,6 +1,10 @@
 package lease
 
-import "time"
+import (
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
 
 // Instant is one reading of both clocks of this machine, taken together.
 type Instant struct {
@@ -34,7 +38,7 @@ func wallClockDrift(last, now Instant) time.Duration {
 // Tick compares the clocks with those of the previous call. A jump invalidates the proof of authority (R6). The caller
 // must then read the remaining write lease, and pass it to [State.Kill].
 func (s State) Tick(now Instant) (next State, jumped bool) {
-	if !s.Last.Wall.IsZero() && Jumped(s.Last, now) && !s.Omit.Has("R6") {
+	if !s.Last.Wall.IsZero() && Jumped(s.Last, now) && !s.Omit.Has(ag.RuleClockJumpVoidsRenewals) {
 		s.Proof = Proof{}
 		s.JumpedAt = now.Mono
 		s.JumpUnchecked = true

@@ -101,7 +101,7 @@ func (s State) whyKillAfterClockJump(input KillInput) string {
 // whyKillWithoutAuthority returns a reason if the server is, or may be, still PRIMARY although its authority to write
 // has ended (R7), or "".
 func (s State) whyKillWithoutAuthority(server Server, now time.Duration) string {
-	if s.Omit.Has("R7") {
+	if s.Omit.Has(ag.RuleStopExpiredPrimary) {
 		return ""
 	}
 
@@ -146,7 +146,7 @@ func (s State) SawFailover(pending bool, now time.Duration) State {
 //
 // While proofs keep arriving, that moment never comes, and an expired write lease is simply renewed.
 func (s State) StepDown(server Server, now time.Duration) Verdict {
-	if !server.Running || server.NoWriteLease || s.Omit.Has("R7") {
+	if !server.Running || server.NoWriteLease || s.Omit.Has(ag.RuleStopExpiredPrimary) {
 		return Verdict{}
 	}
 

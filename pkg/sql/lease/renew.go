@@ -47,7 +47,7 @@ func (s State) MayRenewLease(server Server) Verdict {
 		return Verdict{Why: "the server does not run and no operation is in flight"}
 	case server.Role == ag.RoleUnknown:
 		return Verdict{OK: true, Why: "holder, the server does not answer"}
-	case server.Role != ag.RolePrimary && !s.Omit.Has("R3 renewal"):
+	case server.Role != ag.RolePrimary && !s.Omit.Has(ag.RuleOnlyPrimaryRenews):
 		return Verdict{Why: "the server is " + string(server.Role) + " and no operation is in flight"}
 	}
 
@@ -98,7 +98,7 @@ func (s State) MayRenewWriteLease(server Server, now time.Duration) Verdict {
 		return Verdict{Why: "no proof of authority"}
 	case s.Proof.Epoch != s.GrantedEpoch || s.Proof.Epoch < s.Persisted.Epoch:
 		return Verdict{Why: "the proof is of an earlier epoch"}
-	case proofAge > s.Timing.A && !s.Omit.Has("A"):
+	case proofAge > s.Timing.A && !s.Omit.Has(ag.RuleWriteLeaseNeedsFreshProof):
 		return Verdict{Why: "the newest proof was sent " + proofAge.String() + " ago, more than " + s.Timing.A.String()}
 	case server.Role != ag.RolePrimary && !s.hasOperation():
 		return Verdict{Why: "the server is not PRIMARY and no operation is in flight"}

@@ -193,7 +193,7 @@ func (s State) storeRecord(record ag.Authority, sentAt time.Duration) State {
 // isCredible reports whether the record can prove anything: it exists, belongs to this custom resource, and is not
 // older than one that was seen before (R4).
 func (s State) isCredible(record ag.Authority) bool {
-	if s.Omit.Has("R4") {
+	if s.Omit.Has(ag.RuleOlderLeaseProvesNothing) {
 		return record.Exists
 	}
 
@@ -207,7 +207,7 @@ func (s State) isCredible(record ag.Authority) bool {
 // isRestored reports whether the record counts fewer changes than one that was seen before, as a Lease from a backup
 // does. A record with a count of 0 was written by a release that did not count.
 func (s State) isRestored(record ag.Authority) bool {
-	return record.Swaps > 0 && record.Swaps < s.Persisted.Swaps && !s.Omit.Has("R4 swaps")
+	return record.Swaps > 0 && record.Swaps < s.Persisted.Swaps && !s.Omit.Has(ag.RuleFewerSwapsMeanOlderLease)
 }
 
 // standingIn returns whether the record names this run as the holder.

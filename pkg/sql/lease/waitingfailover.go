@@ -11,13 +11,10 @@ import (
 // its replica is offline. The operator cannot see that on a server that it cannot reach, and promotes another replica
 // after the failover wait. So the instance manager kills a server whose FAILOVER still waits by then (R7).
 
-// EndWaitingFailover is the name by which [ag.Omit] turns this check off. Instance managers of 0.4.0 do not have it.
-const EndWaitingFailover = "end waiting failover"
-
 // MustCheckFailover reports whether the caller must look for a FAILOVER that still waits on the server, because one may
 // have been sent there under an authority that is about to end.
 func (s State) MustCheckFailover(server Server, now time.Duration) bool {
-	if s.Omit.Has("R7") || s.Omit.Has(EndWaitingFailover) {
+	if s.Omit.Has(ag.RuleStopExpiredPrimary) || s.Omit.Has(ag.FeatureEndWaitingFailover) {
 		return false
 	}
 

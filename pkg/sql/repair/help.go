@@ -81,7 +81,7 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 	}
 
 	needsNetwork := recovery.Attempts > 0 && replica.Rival == "" && CutOff(replica.Replica, p.Primary)
-	if needsNetwork && !p.Omit.Has("caps") {
+	if needsNetwork && !p.Omit.Has(ag.RuleRepairsAreLimited) {
 		p.awaitNetwork(replica, recovery)
 		return false
 	}
@@ -107,7 +107,7 @@ func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
 	}
 
 	steps, next := p.chooseSteps(replica, recovery)
-	if p.Omit.Has("caps") {
+	if p.Omit.Has(ag.RuleRepairsAreLimited) {
 		// Only tests turn the limits off. The steps then repeat forever, without pauses.
 		recovery.Attempts++
 		return p.takeStep(replica, recovery, steps[int(next)%len(steps)])

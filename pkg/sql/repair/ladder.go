@@ -75,7 +75,7 @@ const (
 // steps count as part of the first attempt, so that the stored numbers of the later steps keep their meaning.
 func (p *pass) stepAfterRefusedReseat(recovery *ag.Recovery) (step, bool) {
 	elapsed := p.timeSince(recovery.Since)
-	if recovery.Attempts != 1 || elapsed >= refusedReseatTimeout || p.Omit.Has("caps") {
+	if recovery.Attempts != 1 || elapsed >= refusedReseatTimeout || p.Omit.Has(ag.RuleRepairsAreLimited) {
 		return step{}, false
 	}
 

@@ -35,7 +35,7 @@ func SeedingTimeout(streaming bool, size int64) time.Duration {
 func (p *pass) isBeingSeeded(replica *Replica) bool {
 	// Nothing is seeded to a replica that is RESOLVING, whatever the primary shows.
 	streaming := replica.Remote != nil && replica.Remote.Seeding && replica.Local.Role != ag.RoleResolving
-	if !streaming || p.Omit.Has("seeding") {
+	if !streaming || p.Omit.Has(ag.RuleDoNotInterruptSeeding) {
 		return false
 	}
 

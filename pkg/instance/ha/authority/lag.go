@@ -12,7 +12,7 @@ import (
 // buildLagReport returns how far the secondaries are behind, or nil if there is nothing to report. The report is sent
 // at sentAt with a renewal of the Lease or with a failsafe question. Only LeaseLoop may call it.
 func (g *Guard) buildLagReport(sentAt lease.Instant) *ag.LagReport {
-	if g.Omit.Has("lag") {
+	if g.Omit.Has(ag.FeatureReportLag) {
 		return nil
 	}
 

@@ -67,7 +67,7 @@ func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 
 	sentAt := g.Clock.Now().Mono
 	written, err := g.api.Swap(ctx, before, next)
-	if err != nil && g.Omit.Has("R18") {
+	if err != nil && g.Omit.Has(ag.RuleSwapNeedsConfirmation) {
 		return nil
 	}
 

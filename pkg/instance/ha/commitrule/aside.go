@@ -289,7 +289,7 @@ func (r *Reconciler) BeginAside(ctx context.Context) {
 		return
 	}
 
-	if r.Omit.Has("step-aside") {
+	if r.Omit.Has(ag.FeatureStepAside) {
 		r.asideProgress.Store(asideFinished)
 		return
 	}
@@ -357,7 +357,7 @@ func (r *Reconciler) stepAside(ctx context.Context) error {
 func (r *Reconciler) suspendLocalDatabases(ctx context.Context, session *local.Session, databases []string) error {
 	err := r.Objects.Update(func(objects *volume.Objects) {
 		for _, name := range databases {
-			if !slices.Contains(objects.Suspended, name) && !r.Omit.Has("names") {
+			if !slices.Contains(objects.Suspended, name) && !r.Omit.Has(ag.RuleRecordSuspendedDatabases) {
 				objects.Suspended = append(objects.Suspended, name)
 			}
 		}

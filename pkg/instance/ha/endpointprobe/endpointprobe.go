@@ -75,7 +75,7 @@ func (p *Prober) Loop(ctx context.Context) {
 		p.View.Update(func(v *local.View) { v.CutOffFrom = cutOffFrom })
 
 		var reachable []string
-		if primary != "" && !p.Omit.Has("reaches") {
+		if primary != "" && !p.Omit.Has(ag.FeatureReportReachableReplicas) {
 			reachable = p.listReachableReplicas(ctx, primary)
 		}
 
@@ -128,7 +128,7 @@ func (p *Prober) primaryToProbe() (primary string, afterFailover bool) {
 	}
 
 	afterFailover = facts.LastRole == ag.RoleResolving && len(record.Stale) > 0
-	if afterFailover || (followsNoPrimary(facts) && !p.Omit.Has("reaches")) {
+	if afterFailover || (followsNoPrimary(facts) && !p.Omit.Has(ag.FeatureReportReachableReplicas)) {
 		return record.Holder.Replica, afterFailover
 	}
 

@@ -24,9 +24,6 @@ const (
 	maxQuickPasses = 10
 )
 
-// WaitForFill is the name by which [ag.Omit] leaves out the time for filling files. Managers of 0.4.0 do not allow it.
-const WaitForFill = "wait for fill"
-
 // isClearlyShorter reports whether a pass was clearly shorter than an earlier one, if there was any.
 func isClearlyShorter(pass, earlier time.Duration) bool { return earlier == 0 || pass < earlier*9/10 }
 

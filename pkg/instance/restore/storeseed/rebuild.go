@@ -142,7 +142,7 @@ func (j *job) noteProgress(now time.Duration, state facts) (stalledFor, fillTime
 	}
 
 	// The allowance outlasts the statement, whose result only a later reading shows.
-	if !j.Omit.Has(WaitForFill) {
+	if !j.Omit.Has(ag.FeatureWaitForFill) {
 		j.bytesToFill = max(j.bytesToFill, bytesToFill)
 	}
 
