@@ -31,12 +31,12 @@ func Continues(restorable Archive, next Set) *Hole {
 	n := len(restorable.Sets)
 	h := newHistory(Archive{Sets: append(restorable.Sets[:n:n], next), Terms: restorable.Terms}, []string{next.ID})
 
-	l := h.line(branchOf(&next))
+	l := h.lineOf(branchOf(&next))
 	hole := &Hole{Reason: NoFullBackup, Until: next.Reach()}
 	for _, s := range h.sets {
-		hole.From = later(hole.From, s.Reach())
+		hole.From = laterOf(hole.From, s.Reach())
 		switch {
-		case !h.on(l, s):
+		case !h.isOnLine(l, s):
 			if hole.Reason == NoFullBackup {
 				hole.Reason = BrokenLine
 			}

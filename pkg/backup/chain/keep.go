@@ -19,7 +19,7 @@ type Kept struct {
 // also keep their newest chain, however old it is.
 func Keep(a Archive, existing []string, from time.Time) Kept {
 	h := newHistory(a, nil)
-	from = from.Truncate(tick)
+	from = from.Truncate(resolution)
 	k := Kept{IDs: map[string]bool{}}
 	older := map[string]bool{}
 
@@ -37,21 +37,21 @@ func Keep(a Archive, existing []string, from time.Time) Kept {
 
 	slices.Sort(names)
 
-	spans := h.spans()
+	spans := h.splitIntoSpans()
 	for _, name := range slices.Compact(names) {
 		var held *Unreachable
 		if newer[name] {
-			held = k.keepRoute(h, name, from)
+			held = k.keepRouteTo(h, name, from)
 			for _, span := range spans {
 				if span.From.After(from) {
-					r, _ := h.find(name, span.From)
-					k.add(h, r)
+					r, _ := h.findRoute(name, span.From)
+					k.keepRoute(h, r)
 				}
 			}
 		}
 
 		if newer[name] || slices.Contains(existing, name) {
-			if failed := k.keepRoute(h, name, time.Time{}); held == nil {
+			if failed := k.keepRouteTo(h, name, time.Time{}); held == nil {
 				held = failed
 			}
 
@@ -59,7 +59,7 @@ func Keep(a Archive, existing []string, from time.Time) Kept {
 		}
 
 		if held != nil && older[name] {
-			k.hold(a, held)
+			k.keepAllOfDatabase(a, held)
 		}
 	}
 
@@ -69,14 +69,14 @@ func Keep(a Archive, existing []string, from time.Time) Kept {
 	return k
 }
 
-// add keeps a route, and the logs that show a change of the clock between two of its steps.
-func (k *Kept) add(h *history, r route) {
+// keepRoute keeps a route, and the logs that show a change of the clock between two of its steps.
+func (k *Kept) keepRoute(h *history, r route) {
 	for i, s := range r.sets {
 		k.IDs[s.ID] = true
-		if zone := h.clock(s); i > 0 && s.Kind == Log && zone != nil {
+		if zone := h.serverZoneOf(s); i > 0 && s.Kind == Log && zone != nil {
 			previous := r.sets[i-1]
-			if !previous.fits(zone) || offsetAt(previous.End, zone) != offsetAt(s.Finish, zone) {
-				k.IDs[h.lastBefore(h.line(branchOf(r.head)), previous, s).ID] = true
+			if !previous.fitsZone(zone) || offsetAt(previous.End, zone) != offsetAt(s.Finish, zone) {
+				k.IDs[h.lastSetBefore(h.lineOf(branchOf(r.head)), previous, s).ID] = true
 			}
 		}
 	}
@@ -86,27 +86,27 @@ func (k *Kept) add(h *history, r route) {
 	}
 }
 
-func (k *Kept) keepRoute(h *history, database string, at time.Time) *Unreachable {
-	r, why := h.find(database, at)
+func (k *Kept) keepRouteTo(h *history, database string, at time.Time) *Unreachable {
+	r, why := h.findRoute(database, at)
 	if why != "" &&
 		!at.IsZero() &&
 		!slices.ContainsFunc(h.sets, func(s *Set) bool { return s.Database == database && s.Kind == Log }) {
 		// A database without any log backup, such as model, is restorable at single moments in any recovery model.
-		if before := h.unreachable(database, at, why).Before; !before.IsZero() {
-			r, why = h.find(database, before)
+		if before := h.explainUnreachable(database, at, why).Before; !before.IsZero() {
+			r, why = h.findRoute(database, before)
 		}
 	}
 
 	if why != "" {
-		return h.unreachable(database, at, why)
+		return h.explainUnreachable(database, at, why)
 	}
 
-	k.add(h, r)
+	k.keepRoute(h, r)
 
 	return nil
 }
 
-func (k *Kept) hold(a Archive, why *Unreachable) {
+func (k *Kept) keepAllOfDatabase(a Archive, why *Unreachable) {
 	k.Held = append(k.Held, why)
 	for i := range a.Sets {
 		if a.Sets[i].Database == why.Database {
@@ -127,7 +127,7 @@ func (k *Kept) keepNewestBase(h *history, database string) {
 
 func (k *Kept) keepBases(h *history) {
 	for _, s := range h.sets {
-		if base := h.fulls[s.BaseGUID]; base != nil && s.Kind == Differential && k.IDs[s.ID] {
+		if base := h.fullsByGUID[s.BaseGUID]; base != nil && s.Kind == Differential && k.IDs[s.ID] {
 			k.IDs[base.ID] = true
 		}
 	}
@@ -139,12 +139,12 @@ func (k *Kept) keepEvidence(a Archive) {
 	type evidence struct {
 		branch
 		start LSN
-		birth birth
+		birth forkOrigin
 	}
 	of := func(s *Set) evidence {
 		e := evidence{branch: branchOf(s), start: s.TermStartLSN}
-		if showsBirth(s) {
-			e.birth = birth{parent: s.FirstFork, point: s.ForkPointLSN}
+		if showsForkOrigin(s) {
+			e.birth = forkOrigin{parent: s.FirstFork, point: s.ForkPointLSN}
 		}
 
 		return e

@@ -14,9 +14,9 @@ type LSN struct {
 }
 
 const (
-	lsnDigits    = 25
-	offsetDigits = 15
-	slots        = 100_000
+	lsnDigits     = 25
+	offsetDigits  = 15
+	slotsPerBlock = 100_000
 )
 
 // ParseLSN reads the decimal form that SQL Server shows.
@@ -38,7 +38,7 @@ func ParseLSN(text string) (LSN, error) {
 
 // NewLSN builds an LSN from the sequence number of the virtual log file, the block and the slot.
 func NewLSN(file, block uint32, slot uint16) LSN {
-	return LSN{file: uint64(file), offset: uint64(block)*slots + uint64(slot)}
+	return LSN{file: uint64(file), offset: uint64(block)*slotsPerBlock + uint64(slot)}
 }
 
 func (l LSN) String() string {
@@ -65,7 +65,7 @@ func (l LSN) Compare(o LSN) int {
 func (l LSN) Less(o LSN) bool { return l.Compare(o) < 0 }
 
 // Block returns the LSN without its slot.
-func (l LSN) Block() LSN { return LSN{file: l.file, offset: l.offset - l.offset%slots} }
+func (l LSN) Block() LSN { return LSN{file: l.file, offset: l.offset - l.offset%slotsPerBlock} }
 
 // MarshalText writes the decimal form.
 func (l LSN) MarshalText() ([]byte, error) { return []byte(l.String()), nil }

@@ -40,7 +40,7 @@ func Next(a Archive, from Position, refused []string) Continuation {
 	logged := last.Kind == Log
 	apart := false
 	for _, s := range h.sets {
-		if s.Database != last.Database || h.deposed(s) || h.quiet[s] || !follows(s, last) {
+		if s.Database != last.Database || h.isFromDeposedPrimary(s) || h.quietLogs[s] || !isNewerThan(s, last) {
 			continue
 		}
 
@@ -49,27 +49,27 @@ func Next(a Archive, from Position, refused []string) Continuation {
 			logs = append(logs, s)
 			logged = true
 		} else {
-			apart = apart || s.RecoveryModel == Simple || !h.on(h.line(branchOf(s)), last)
+			apart = apart || s.RecoveryModel == Simple || !h.isOnLine(h.lineOf(branchOf(s)), last)
 		}
 	}
 
 	// While the logs continue, the next one brings all that a full or differential backup has, and is much smaller.
-	c := h.toNewest(from, logs, MissingLog)
+	c := h.continueToNewest(from, logs, MissingLog)
 	for i := range a.Sets {
 		if s := &a.Sets[i]; s.Kind == Log &&
 			(s.Damaged || slices.Contains(refused, s.ID)) &&
 			s.Database == last.Database &&
-			!h.deposed(s) &&
-			follows(s, &c.Head) {
-			lost = later(lost, s.Reach())
+			!h.isFromDeposedPrimary(s) &&
+			isNewerThan(s, &c.Head) {
+			lost = laterOf(lost, s.Reach())
 		}
 	}
 
 	switch {
 	case !logged:
-		c = h.toNewest(from, all, NoLogs)
+		c = h.continueToNewest(from, all, NoLogs)
 	case apart || !c.Newer.IsZero() || !lost.IsZero():
-		c = h.toNewest(from, all, MissingLog)
+		c = h.continueToNewest(from, all, MissingLog)
 	}
 
 	if c.Newer.IsZero() && lost.After(c.Head.Reach()) {
@@ -80,26 +80,26 @@ func Next(a Archive, from Position, refused []string) Continuation {
 	return c
 }
 
-// follows reports whether a set says more than another one. Within a branch, LSNs decide, because a clock can go back.
-func follows(s, last *Set) bool {
+// isNewerThan reports whether a set says more than another one. Within a branch, LSNs decide, because a clock can go back.
+func isNewerThan(s, last *Set) bool {
 	switch {
 	case branchOf(s) != branchOf(last):
-		return byAge(s, last) > 0
+		return compareByAge(s, last) > 0
 	case s.LastLSN != last.LastLSN:
 		return last.LastLSN.Less(s.LastLSN)
 	}
 
-	return (s.Kind == Log && last.Kind != Log) || byAge(s, last) > 0
+	return (s.Kind == Log && last.Kind != Log) || compareByAge(s, last) > 0
 }
 
-// toNewest goes to the last of the heads that can be reached. gap is the reason for one on the position's
+// continueToNewest goes to the last of the heads that can be reached. gap is the reason for one on the position's
 // line that cannot.
-func (h *history) toNewest(from Position, heads []*Set, gap Reason) Continuation {
+func (h *history) continueToNewest(from Position, heads []*Set, gap Reason) Continuation {
 	c := Continuation{Head: from.Last}
 	for _, head := range slices.Backward(heads) {
-		l := h.line(branchOf(head))
+		l := h.lineOf(branchOf(head))
 		why := BrokenLine
-		if h.on(l, &from.Last) {
+		if h.isOnLine(l, &from.Last) {
 			if steps, end := h.stepsTo(l, from, head); end != nil {
 				c.Steps, c.Head = steps, *end
 				break
@@ -121,9 +121,9 @@ func (h *history) toNewest(from Position, heads []*Set, gap Reason) Continuation
 func (h *history) stepsTo(l *line, from Position, head *Set) (steps []Step, end *Set) {
 	end = &from.Last
 	for end.LastLSN.Less(head.LastLSN) {
-		next := l.after(end.LastLSN, goal{})
+		next := l.findNextLog(end.LastLSN, goal{})
 		if next == nil {
-			next = h.bridge(l, end.LastLSN, from.Base)
+			next = h.findBridgingDifferential(l, end.LastLSN, from.Base)
 		}
 
 		if next == nil {
@@ -141,16 +141,16 @@ func (h *history) stepsTo(l *line, from Position, head *Set) (steps []Step, end 
 	return steps, end
 }
 
-// bridge returns the newest differential above a position whose base the database was created from, or
+// findBridgingDifferential returns the newest differential above a position whose base the database was created from, or
 // has passed with its logs.
-func (h *history) bridge(l *line, position LSN, base string) *Set {
-	for _, s := range slices.Backward(l.data) {
+func (h *history) findBridgingDifferential(l *line, position LSN, base string) *Set {
+	for _, s := range slices.Backward(l.dataBackups) {
 		if s.Kind != Differential || !position.Less(s.LastLSN) {
 			continue
 		}
 
-		if full := h.fulls[s.BaseGUID]; s.BaseGUID == base ||
-			(full != nil && h.on(l, full) && !position.Less(full.LastLSN)) {
+		if full := h.fullsByGUID[s.BaseGUID]; s.BaseGUID == base ||
+			(full != nil && h.isOnLine(l, full) && !position.Less(full.LastLSN)) {
 			return s
 		}
 	}

@@ -54,34 +54,34 @@ func (r Restore) Bytes() (n int64) {
 // Plan chooses the steps that restore the database that had a name at a moment. The zero time means the latest moment.
 // It avoids the sets whose IDs are in refused. Every error is an [*Unreachable].
 func Plan(a Archive, database string, at time.Time, refused []string) (Restore, error) {
-	return newHistory(a, refused).plan(database, at.Truncate(tick))
+	return newHistory(a, refused).planRestore(database, at.Truncate(resolution))
 }
 
-func (h *history) plan(database string, at time.Time) (Restore, error) {
-	r, why := h.find(database, at)
+func (h *history) planRestore(database string, at time.Time) (Restore, error) {
+	r, why := h.findRoute(database, at)
 	if why != "" {
-		return Restore{}, h.unreachable(database, at, why)
+		return Restore{}, h.explainUnreachable(database, at, why)
 	}
 
-	g := goal{at: at, whole: at.IsZero()}
+	g := goal{at: at, toEndOfLog: at.IsZero()}
 	out := Restore{Until: r.head.Reach()}
-	if !g.whole && !at.After(out.Until) {
+	if !g.toEndOfLog && !at.After(out.Until) {
 		out.Until = at
 	}
 
 	for _, s := range r.sets {
 		step := Step{Set: *s}
-		if g.stops(s) {
-			step.StopAt = h.stopAt(s, at)
+		if g.needsStopAt(s) {
+			step.StopAt = h.formatStopAt(s, at)
 		}
 
 		out.Steps = append(out.Steps, step)
 	}
 
-	if g.whole {
+	if g.toEndOfLog {
 		for _, s := range h.sets {
-			if s.Database == database && s.Epoch >= r.head.Epoch && s.Reach().After(out.Until) && !h.deposed(s) {
-				out.Newer = later(out.Newer, s.Reach())
+			if s.Database == database && s.Epoch >= r.head.Epoch && s.Reach().After(out.Until) && !h.isFromDeposedPrimary(s) {
+				out.Newer = laterOf(out.Newer, s.Reach())
 			}
 		}
 	}
@@ -91,24 +91,24 @@ func (h *history) plan(database string, at time.Time) (Restore, error) {
 		out.UnprovenAfter = r.head.End
 	}
 
-	out.Loss = h.loss(r.head, out.Until)
-	out.Notes = notes(out, database, at, h.failoverNotes(r.head, out.Until))
+	out.Loss = h.findLoss(r.head, out.Until)
+	out.Notes = restoreNotes(out, database, at, h.failoverNotes(r.head, out.Until))
 
 	return out, nil
 }
 
-func (h *history) find(database string, at time.Time) (route, Reason) {
+func (h *history) findRoute(database string, at time.Time) (route, Reason) {
 	if at.IsZero() {
-		if r, ok := h.newest(database); ok {
+		if r, ok := h.findNewestRoute(database); ok {
 			return r, ""
 		}
 
 		return route{}, NoFullBackup
 	}
 
-	r, why := h.exactly(database, at)
+	r, why := h.findExactRoute(database, at)
 	if why != "" {
-		if r, ok := h.simple(database, at); ok {
+		if r, ok := h.findSimpleRecoveryRoute(database, at); ok {
 			return r, ""
 		}
 	}
@@ -116,7 +116,7 @@ func (h *history) find(database string, at time.Time) (route, Reason) {
 	return r, why
 }
 
-func later(a, b time.Time) time.Time {
+func laterOf(a, b time.Time) time.Time {
 	if b.After(a) {
 		return b
 	}
@@ -124,27 +124,27 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// lossOfTails finds the forced failovers that can have lost what a head's database committed at a time, because it had
+// findLossOfUnreplicatedLog finds the forced failovers that can have lost what a head's database committed at a time, because it had
 // not reached the next primary.
-func (h *history) lossOfTails(head *Set, at time.Time) (loss *Loss) {
+func (h *history) findLossOfUnreplicatedLog(head *Set, at time.Time) (loss *Loss) {
 	for _, epoch := range h.epochs {
 		t := h.terms[epoch]
-		if !t.forced || !t.since.After(at) || h.returnSettles(epoch, head, at) {
+		if !t.forced || !t.since.After(at) || h.isSettledByReturn(epoch, head, at) {
 			continue
 		}
 
 		for _, s := range t.starts {
-			if !h.related(s.fork, h.line(branchOf(head)).forks) {
-				if from := h.leftAt(head, epoch, s); !from.IsZero() && at.After(from) {
-					loss = loss.with(Loss{From: from, Until: t.since, Abandoned: true})
+			if !h.descendsFromAny(s.fork, h.lineOf(branchOf(head)).forkLimits) {
+				if from := h.lastSharedMoment(head, epoch, s); !from.IsZero() && at.After(from) {
+					loss = loss.combinedWith(Loss{From: from, Until: t.since, Abandoned: true})
 				}
 
 				continue
 			}
 
-			l := h.line(branch{epoch: epoch, fork: s.fork})
-			from := l.survived(epoch, s, head.Database)
-			if point, left := l.forks[head.LastFork]; from.IsZero() &&
+			l := h.lineOf(branch{epoch: epoch, fork: s.fork})
+			from := l.lastSurvivingMoment(epoch, s, head.Database)
+			if point, left := l.forkLimits[head.LastFork]; from.IsZero() &&
 				left &&
 				point.Less(head.LastLSN) &&
 				head.Epoch > 0 &&
@@ -154,8 +154,8 @@ func (h *history) lossOfTails(head *Set, at time.Time) (loss *Loss) {
 			}
 
 			if !from.IsZero() && at.After(from) {
-				hasTail := head.Epoch < epoch || h.bypasses(head, epoch)
-				loss = loss.with(Loss{From: from, Until: t.since, Abandoned: hasTail && !h.on(l, head)})
+				hasTail := head.Epoch < epoch || h.returnedPastTerm(head, epoch)
+				loss = loss.combinedWith(Loss{From: from, Until: t.since, Abandoned: hasTail && !h.isOnLine(l, head)})
 			}
 		}
 	}
@@ -163,14 +163,14 @@ func (h *history) lossOfTails(head *Set, at time.Time) (loss *Loss) {
 	return loss
 }
 
-// leftAt returns the last moment that a forced term is known to share with a head that ends above its start, or zero.
+// lastSharedMoment returns the last moment that a forced term is known to share with a head that ends above its start, or zero.
 // It serves when the log backup that shows the origin of the term's fork is lost.
-func (h *history) leftAt(head *Set, epoch int64, began start) (at time.Time) {
+func (h *history) lastSharedMoment(head *Set, epoch int64, began termStart) (at time.Time) {
 	same := func(s *Set) bool { return s.Database == head.Database && s.Family == head.Family }
 	above := func(s *Set) bool { return began.lsn.Block().Less(s.LastLSN.Block()) }
 	if head.Epoch == 0 ||
-		head.Epoch != h.terms[epoch].previous ||
-		h.births[began.fork].parent != "" ||
+		head.Epoch != h.terms[epoch].previousEpoch ||
+		h.forkOrigins[began.fork].parent != "" ||
 		began.lsn.IsZero() ||
 		!above(head) ||
 		!slices.ContainsFunc(h.sets, func(s *Set) bool {
@@ -182,16 +182,16 @@ func (h *history) leftAt(head *Set, epoch int64, began start) (at time.Time) {
 	at = h.terms[head.Epoch].since
 	for _, s := range h.sets {
 		if same(s) && s.Epoch == head.Epoch && !above(s) {
-			at = later(at, s.Reach())
+			at = laterOf(at, s.Reach())
 		}
 	}
 
 	return at
 }
 
-// with adds the loss of a later failover. Commits that a restore may lack matter more than those that it has.
+// combinedWith adds the loss of a later failover. Commits that a restore may lack matter more than those that it has.
 // The receiver can be nil.
-func (l *Loss) with(next Loss) *Loss {
+func (l *Loss) combinedWith(next Loss) *Loss {
 	switch {
 	case l == nil || (l.Abandoned && !next.Abandoned):
 	case l.Abandoned != next.Abandoned:
@@ -203,14 +203,14 @@ func (l *Loss) with(next Loss) *Loss {
 	return &next
 }
 
-// survived returns the last moment whose commits are known to have reached a term. Sets of another name show only that
+// lastSurvivingMoment returns the last moment whose commits are known to have reached a term. Sets of another name show only that
 // the line had begun: a restored copy that fails over before its first log backup seems to continue its source.
-func (l *line) survived(epoch int64, began start, database string) time.Time {
+func (l *line) lastSurvivingMoment(epoch int64, began termStart, database string) time.Time {
 	at := began.lastCommit
-	for _, sets := range [][]*Set{l.data, l.logs} {
+	for _, sets := range [][]*Set{l.dataBackups, l.logs} {
 		for _, s := range sets {
 			if s.Epoch < epoch && (s.Database == database || at.IsZero()) {
-				at = later(at, s.Reach())
+				at = laterOf(at, s.Reach())
 			}
 		}
 	}
@@ -218,7 +218,7 @@ func (l *line) survived(epoch int64, began start, database string) time.Time {
 	return at
 }
 
-func notes(r Restore, database string, at time.Time, ofFailovers []string) (out []string) {
+func restoreNotes(r Restore, database string, at time.Time, ofFailovers []string) (out []string) {
 	if r.Until.Before(at) {
 		out = append(out,
 			fmt.Sprintf("%s is restorable to %s only (SIMPLE recovery)", database, humanize.Exact(r.Until)))

@@ -9,7 +9,7 @@ import (
 // terms, and makes the history live again that the first of them had left.
 type historyReturn struct {
 	// epoch is the term that it began, and resumed the last earlier term of the same history, or zero if unknown.
-	epoch, resumed int64
+	epoch, resumedEpoch int64
 	// from and until bound the time of the abandoned terms.
 	from, until time.Time
 	// firstLog is the log backup that shows which recovery fork the copy had. Without it the return is only suspected.
@@ -18,8 +18,10 @@ type historyReturn struct {
 	proven bool
 }
 
-// abandons reports whether a term lies between the resumed one and the return.
-func (r *historyReturn) abandons(epoch int64) bool { return r.resumed < epoch && epoch < r.epoch }
+// abandonsTerm reports whether a term lies between the resumed one and the return.
+func (r *historyReturn) abandonsTerm(epoch int64) bool {
+	return r.resumedEpoch < epoch && epoch < r.epoch
+}
 
 // abandonsMoment reports whether one of the abandoned terms had the primary at a moment.
 func (r *historyReturn) abandonsMoment(at time.Time) bool {
@@ -35,7 +37,7 @@ func (h *history) findReturns(sets []Set) (returns []*historyReturn) {
 
 		showsOrigin := false
 		for j := range sets {
-			if s := &sets[j]; s.Epoch == epoch && showsBirth(s) {
+			if s := &sets[j]; s.Epoch == epoch && showsForkOrigin(s) {
 				showsOrigin = true
 				returns = append(returns, h.returnShownBy(s, h.epochs[:i], sets))
 			}
@@ -51,7 +53,7 @@ func (h *history) findReturns(sets []Set) (returns []*historyReturn) {
 
 // returnShownBy returns the return that the first log backup of a forced term shows, or nil.
 func (h *history) returnShownBy(firstLog *Set, earlier []int64, sets []Set) *historyReturn {
-	ancestors := h.forksOf(firstLog.LastFork)
+	ancestors := h.forkLimitsOf(firstLog.LastFork)
 	delete(ancestors, firstLog.LastFork)
 	isAncestor := func(fork string) bool {
 		_, found := ancestors[fork]
@@ -79,15 +81,15 @@ func (h *history) returnShownBy(firstLog *Set, earlier []int64, sets []Set) *his
 
 	first := h.terms[abandoned[0]]
 	returned := h.terms[firstLog.Epoch]
-	noTermBetween := first.previous == resumed || abandoned[0] == resumed+1
+	noTermBetween := first.previousEpoch == resumed || abandoned[0] == resumed+1
 
 	return &historyReturn{
-		epoch:    firstLog.Epoch,
-		resumed:  resumed,
-		from:     first.since,
-		until:    returned.since,
-		firstLog: firstLog,
-		proven:   noTermBetween && h.haveOneReplica(resumed, firstLog.Epoch),
+		epoch:        firstLog.Epoch,
+		resumedEpoch: resumed,
+		from:         first.since,
+		until:        returned.since,
+		firstLog:     firstLog,
+		proven:       noTermBetween && h.haveSamePrimary(resumed, firstLog.Epoch),
 	}
 }
 
@@ -95,7 +97,7 @@ func (h *history) returnShownBy(firstLog *Set, earlier []int64, sets []Set) *his
 // log of a copy that has followed, and was promoted before it learned of a log backup, also begins on an older fork.
 func (h *history) divergesFrom(epoch int64, firstLog *Set, ancestors map[string]LSN, sets []Set) bool {
 	// The operator names no previous term for a replica that has not caught up with the last primary.
-	if previous := h.terms[firstLog.Epoch].previous; previous != epoch {
+	if previous := h.terms[firstLog.Epoch].previousEpoch; previous != epoch {
 		return previous == 0
 	}
 
@@ -110,8 +112,8 @@ func (h *history) divergesFrom(epoch int64, firstLog *Set, ancestors map[string]
 			continue
 		}
 
-		if h.related(s.LastFork, ancestors) {
-			return hasLogBeyond(ancestors, h.forksOf(s.LastFork))
+		if h.descendsFromAny(s.LastFork, ancestors) {
+			return hasLogBeyond(ancestors, h.forkLimitsOf(s.LastFork))
 		}
 
 		// The origin of the term's fork has expired. A copy that had followed would continue this log.
@@ -138,25 +140,25 @@ func hasLogBeyond(forks, others map[string]LSN) bool {
 // the last forced failover replaced is forced back, and nothing proves that it has followed in between.
 func (h *history) suspectedReturn(epoch int64, earlier []int64) *historyReturn {
 	returned := h.terms[epoch]
-	if returned.previous != 0 {
+	if returned.previousEpoch != 0 {
 		return nil
 	}
 
 	for _, between := range slices.Backward(earlier) {
 		t := h.terms[between]
-		if h.haveOneReplica(between, epoch) {
+		if h.haveSamePrimary(between, epoch) {
 			return nil
 		}
 
-		if t.forced && h.haveOneReplica(t.previous, epoch) {
-			return &historyReturn{epoch: epoch, resumed: t.previous, from: t.since, until: returned.since}
+		if t.forced && h.haveSamePrimary(t.previousEpoch, epoch) {
+			return &historyReturn{epoch: epoch, resumedEpoch: t.previousEpoch, from: t.since, until: returned.since}
 		}
 	}
 
 	return nil
 }
 
-func (h *history) haveOneReplica(epoch, other int64) bool {
+func (h *history) haveSamePrimary(epoch, other int64) bool {
 	a := h.terms[epoch]
 	b := h.terms[other]
 
@@ -170,7 +172,7 @@ func (h *history) returnsOn(fork string) (returns []*historyReturn) {
 			continue
 		}
 
-		if _, passed := h.forksOf(fork)[r.firstLog.LastFork]; passed {
+		if _, passed := h.forkLimitsOf(fork)[r.firstLog.LastFork]; passed {
 			returns = append(returns, r)
 		}
 	}
@@ -182,8 +184,8 @@ func (h *history) returnsOn(fork string) (returns []*historyReturn) {
 // undone, the newest first.
 func (h *history) returnsInEffect(s *Set) (returns []*historyReturn) {
 	for _, r := range slices.Backward(h.returns) {
-		undone := slices.ContainsFunc(returns, func(later *historyReturn) bool { return later.abandons(r.epoch) })
-		if !undone && h.concerns(r, s) {
+		undone := slices.ContainsFunc(returns, func(later *historyReturn) bool { return later.abandonsTerm(r.epoch) })
+		if !undone && h.returnAppliesTo(r, s) {
 			returns = append(returns, r)
 		}
 	}
@@ -191,15 +193,15 @@ func (h *history) returnsInEffect(s *Set) (returns []*historyReturn) {
 	return returns
 }
 
-// concerns reports whether a return is that of a set's database. A family also has the copies that were restored.
-func (h *history) concerns(r *historyReturn, s *Set) bool {
+// returnAppliesTo reports whether a return is that of a set's database. A family also has the copies that were restored.
+func (h *history) returnAppliesTo(r *historyReturn, s *Set) bool {
 	if r.firstLog == nil || r.firstLog.Database == s.Database {
 		return true
 	}
 
-	replicaWasBehind := h.terms[r.epoch].previous == 0
+	replicaWasBehind := h.terms[r.epoch].previousEpoch == 0
 
-	return replicaWasBehind && h.related(s.LastFork, h.forksOf(r.firstLog.LastFork))
+	return replicaWasBehind && h.descendsFromAny(s.LastFork, h.forkLimitsOf(r.firstLog.LastFork))
 }
 
 // provenReturn returns the proven return with which a term began on a line, or nil.
@@ -223,31 +225,31 @@ func (h *history) skipsMoment(s *Set, at time.Time) bool {
 	return slices.ContainsFunc(h.returnsOn(s.LastFork), func(r *historyReturn) bool { return r.abandonsMoment(at) })
 }
 
-// isOutdone reports whether the first log backup of a return has all commits of a term, and a set only those that
+// isSupersededByReturn reports whether the first log backup of a return has all commits of a term, and a set only those that
 // reached the next primary.
-func (h *history) isOutdone(s *Set, epoch int64) bool {
+func (h *history) isSupersededByReturn(s *Set, epoch int64) bool {
 	return slices.ContainsFunc(h.returns, func(r *historyReturn) bool {
-		return r.proven && r.resumed == epoch && r.abandons(s.Epoch)
+		return r.proven && r.resumedEpoch == epoch && r.abandonsTerm(s.Epoch)
 	})
 }
 
-// isLeftByReturn reports whether a set is known to be of a term that is abandoned today.
-func (h *history) isLeftByReturn(s *Set) bool {
+// isAbandonedByReturn reports whether a set is known to be of a term that is abandoned today.
+func (h *history) isAbandonedByReturn(s *Set) bool {
 	return slices.ContainsFunc(h.returnsInEffect(s), func(r *historyReturn) bool {
-		return r.firstLog != nil && r.abandons(s.Epoch)
+		return r.firstLog != nil && r.abandonsTerm(s.Epoch)
 	})
 }
 
-// copyHad reports whether the copy of a return had all of an earlier set. Its first log backup begins where the last
+// returnedCopyContains reports whether the copy of a return had all of an earlier set. Its first log backup begins where the last
 // one that it knew of had ended.
-func (h *history) copyHad(r *historyReturn, s *Set) bool {
-	if r.firstLog == nil || s.Epoch > r.resumed {
+func (h *history) returnedCopyContains(r *historyReturn, s *Set) bool {
+	if r.firstLog == nil || s.Epoch > r.resumedEpoch {
 		return false
 	}
 
-	end, onLine := h.forksOf(r.firstLog.LastFork)[s.LastFork]
+	end, onLine := h.forkLimitsOf(r.firstLog.LastFork)[s.LastFork]
 	if !r.proven {
-		end = lower(end, r.firstLog.FirstLSN)
+		end = minLSN(end, r.firstLog.FirstLSN)
 	}
 
 	return onLine && !end.Less(s.LastLSN)

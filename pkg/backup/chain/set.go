@@ -103,7 +103,7 @@ func (s *Set) QuietLog() *Set {
 		return nil
 	}
 
-	until := q.Until.Truncate(tick)
+	until := q.Until.Truncate(resolution)
 
 	return &Set{
 		ID:        s.ID,

@@ -5,8 +5,8 @@ import (
 	_ "time/tzdata" // A plan must not depend on the zone database of the machine.
 )
 
-// zone returns nil for a name that is unknown.
-func (h *history) zone(name string) *time.Location {
+// loadZone returns nil for a name that is unknown.
+func (h *history) loadZone(name string) *time.Location {
 	zone, known := h.zones[name]
 	if !known && name != "Local" {
 		zone, _ = time.LoadLocation(name)
@@ -16,17 +16,17 @@ func (h *history) zone(name string) *time.Location {
 	return zone
 }
 
-// clock returns the local time of the server that wrote a set, or nil if it is unknown.
-func (h *history) clock(s *Set) *time.Location {
-	if zone := h.zone(s.Zone); s.UTCOffset == nil || (zone != nil && s.fits(zone)) {
+// serverZoneOf returns the local time of the server that wrote a set, or nil if it is unknown.
+func (h *history) serverZoneOf(s *Set) *time.Location {
+	if zone := h.loadZone(s.Zone); s.UTCOffset == nil || (zone != nil && s.fitsZone(zone)) {
 		return zone
 	}
 
 	return time.FixedZone("", *s.UTCOffset*60)
 }
 
-// fits reports whether the server's clock can have followed a zone when the set was finished.
-func (s *Set) fits(zone *time.Location) bool {
+// fitsZone reports whether the server's clock can have followed a zone when the set was finished.
+func (s *Set) fitsZone(zone *time.Location) bool {
 	return s.UTCOffset == nil || *s.UTCOffset*60 == offsetAt(s.Finish, zone)
 }
 
@@ -35,14 +35,14 @@ func offsetAt(t time.Time, zone *time.Location) (seconds int) {
 	return seconds
 }
 
-// stops reports whether a log needs STOPAT.
-func (g goal) stops(s *Set) bool {
-	return s.Kind == Log && !g.whole && !s.Finish.Before(g.at) && (!s.BulkLogged || s.Finish.After(g.at))
+// needsStopAt reports whether a log needs STOPAT.
+func (g goal) needsStopAt(s *Set) bool {
+	return s.Kind == Log && !g.toEndOfLog && !s.Finish.Before(g.at) && (!s.BulkLogged || s.Finish.After(g.at))
 }
 
-// cannotStop says why a log that follows another set cannot stop at the goal, if it must.
-func (h *history) cannotStop(previous, s *Set, g goal) Reason {
-	if !g.stops(s) {
+// whyCannotStop says why a log that follows another set cannot stop at the goal, if it must.
+func (h *history) whyCannotStop(previous, s *Set, g goal) Reason {
+	if !g.needsStopAt(s) {
 		return ""
 	}
 
@@ -50,17 +50,17 @@ func (h *history) cannotStop(previous, s *Set, g goal) Reason {
 		return BulkLogged
 	}
 
-	zone := h.clock(s)
+	zone := h.serverZoneOf(s)
 	if zone == nil {
 		return UnknownZone
 	}
 
-	if !previous.fits(zone) { // It is unknown which commits of the log have which offset.
+	if !previous.fitsZone(zone) { // It is unknown which commits of the log have which offset.
 		return ClockChanged
 	}
 
 	// The log has local times only. If the clock went back within it, STOPAT cannot tell the two passes apart.
-	if change, shift := setBack(zone, g.at); shift > 0 && previous.End.Before(change) && !s.Finish.Before(change) &&
+	if change, shift := findClockSetBack(zone, g.at); shift > 0 && previous.End.Before(change) && !s.Finish.Before(change) &&
 		!g.at.Before(change.Add(-shift)) && g.at.Before(change.Add(shift)) {
 		return DoubledHour
 	}
@@ -68,9 +68,9 @@ func (h *history) cannotStop(previous, s *Set, g goal) Reason {
 	return ""
 }
 
-// setBack returns when and by how much the clock goes back within half a day of a time. The shift is zero
+// findClockSetBack returns when and by how much the clock goes back within half a day of a time. The shift is zero
 // if it does not.
-func setBack(zone *time.Location, near time.Time) (change time.Time, shift time.Duration) {
+func findClockSetBack(zone *time.Location, near time.Time) (change time.Time, shift time.Duration) {
 	early := near.Add(-12 * time.Hour).In(zone)
 	late := near.Add(12 * time.Hour).In(zone)
 
@@ -85,9 +85,9 @@ func setBack(zone *time.Location, near time.Time) (change time.Time, shift time.
 	return change.UTC(), time.Duration(before-after) * time.Second
 }
 
-// stopAt writes a moment as a datetime of the server that wrote a log. That type has only the milliseconds 0, 3 and 7,
+// formatStopAt writes a moment as a datetime of the server that wrote a log. That type has only the milliseconds 0, 3 and 7,
 // and SQL Server rounds others to the nearest, which can be a later one.
-func (h *history) stopAt(s *Set, at time.Time) string {
-	excess := [10]int{0, 1, 2, 0, 1, 2, 3, 0, 1, 2}[at.Nanosecond()/int(tick)%10]
-	return at.Add(-time.Duration(excess) * time.Millisecond).In(h.clock(s)).Format("2006-01-02T15:04:05.000")
+func (h *history) formatStopAt(s *Set, at time.Time) string {
+	excess := [10]int{0, 1, 2, 0, 1, 2, 3, 0, 1, 2}[at.Nanosecond()/int(resolution)%10]
+	return at.Add(-time.Duration(excess) * time.Millisecond).In(h.serverZoneOf(s)).Format("2006-01-02T15:04:05.000")
 }

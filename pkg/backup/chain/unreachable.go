@@ -78,15 +78,15 @@ func (e *Unreachable) Error() string {
 
 // Nearer takes over the moments of another database of that name where they are nearer.
 func (e *Unreachable) Nearer(other *Unreachable) {
-	e.Before = later(e.Before, other.Before)
+	e.Before = laterOf(e.Before, other.Before)
 	if e.After.IsZero() || (!other.After.IsZero() && other.After.Before(e.After)) {
 		e.After = other.After
 	}
 }
 
-func (h *history) unreachable(database string, at time.Time, why Reason) *Unreachable {
+func (h *history) explainUnreachable(database string, at time.Time, why Reason) *Unreachable {
 	e := &Unreachable{Database: database, At: at, Reason: why, Passed: h.hasPassed(database, at)}
-	windows := h.windows(database)
+	windows := h.findWindows(database)
 	for _, w := range windows {
 		if w.Until.Before(at) {
 			e.Before = w.Until
@@ -118,8 +118,8 @@ func (h *history) hasPassed(database string, at time.Time) bool {
 		return false
 	}
 
-	g := goal{database: database, at: at, epoch: h.epochAt(at)}
-	goesBeyond := func(s *Set) bool { return g.isHead(s) && !h.quiet[s] && !h.deposed(s) }
+	g := goal{database: database, at: at, minEpoch: h.epochAt(at)}
+	goesBeyond := func(s *Set) bool { return g.isHead(s) && !h.quietLogs[s] && !h.isFromDeposedPrimary(s) }
 
 	return slices.ContainsFunc(h.sets, goesBeyond) || h.returnThatAbandoned(&Set{Database: database}, at) != nil
 }

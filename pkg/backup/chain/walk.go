@@ -6,25 +6,25 @@ import (
 	"time"
 )
 
-// tick is the resolution of all times.
-const tick = time.Millisecond
+// resolution is the resolution of all times.
+const resolution = time.Millisecond
 
 // goal is where a walk must arrive.
 type goal struct {
 	database string
 	at       time.Time
-	// epoch is the lowest term whose logs can say what happened until at.
-	epoch int64
-	// whole is true if the last log is restored to its end.
-	whole bool
+	// minEpoch is the lowest term whose logs can say what happened until at.
+	minEpoch int64
+	// toEndOfLog is true if the last log is restored to its end.
+	toEndOfLog bool
 }
 
 // isHead reports whether a log holds all that the database had committed at the goal's time.
-func (g goal) isHead(s *Set) bool { return s.Database == g.database && g.covers(s) }
+func (g goal) isHead(s *Set) bool { return s.Database == g.database && g.isCoveredBy(s) }
 
-// covers is isHead under any name.
-func (g goal) covers(s *Set) bool {
-	return s.Kind == Log && s.Epoch >= g.epoch && !s.Reach().Before(g.at)
+// isCoveredBy is isHead under any name.
+func (g goal) isCoveredBy(s *Set) bool {
+	return s.Kind == Log && s.Epoch >= g.minEpoch && !s.Reach().Before(g.at)
 }
 
 // route is a way to a moment.
@@ -34,12 +34,12 @@ type route struct {
 	head *Set
 }
 
-// exactly finds the sets that restore a database to a moment, or says why there are none.
-func (h *history) exactly(database string, at time.Time) (route, Reason) {
-	g := goal{database: database, at: at, epoch: h.epochAt(at)}
+// findExactRoute finds the sets that restore a database to a moment, or says why there are none.
+func (h *history) findExactRoute(database string, at time.Time) (route, Reason) {
+	g := goal{database: database, at: at, minEpoch: h.epochAt(at)}
 	why := TooLate
-	for _, head := range h.heads(g) {
-		r, reason := h.walk(h.line(branchOf(head)), g)
+	for _, head := range h.findHeads(g) {
+		r, reason := h.findRouteOnLine(h.lineOf(branchOf(head)), g)
 		if reason == "" {
 			return r, ""
 		}
@@ -50,7 +50,7 @@ func (h *history) exactly(database string, at time.Time) (route, Reason) {
 	}
 
 	for _, s := range h.sets {
-		if s.Kind != Log && s.Finish.Equal(at) && s.Database == database && s.Epoch >= g.epoch {
+		if s.Kind != Log && s.Finish.Equal(at) && s.Database == database && s.Epoch >= g.minEpoch {
 			if sets := h.withBase(s); sets != nil {
 				return route{sets: sets, head: s}, ""
 			}
@@ -60,8 +60,8 @@ func (h *history) exactly(database string, at time.Time) (route, Reason) {
 	return route{}, why
 }
 
-// heads returns the first head of each branch that can lead to a goal, the best first.
-func (h *history) heads(g goal) []*Set {
+// findHeads returns the first head of each branch that can lead to a goal, the best first.
+func (h *history) findHeads(g goal) []*Set {
 	var heads, outdone []*Set
 	var seen []branch
 	for _, s := range h.sets {
@@ -73,7 +73,7 @@ func (h *history) heads(g goal) []*Set {
 
 		switch {
 		case h.skipsMoment(s, g.at):
-		case h.isOutdone(s, g.epoch):
+		case h.isSupersededByReturn(s, g.minEpoch):
 			outdone = append(outdone, s)
 		default:
 			heads = append(heads, s)
@@ -83,19 +83,19 @@ func (h *history) heads(g goal) []*Set {
 	return append(heads, outdone...)
 }
 
-// newest finds the newest set of a database that can be restored. It takes one that a return has abandoned only if
+// findNewestRoute finds the newest set of a database that can be restored. It takes one that a return has abandoned only if
 // nothing of the live history can be restored.
-func (h *history) newest(database string) (route, bool) {
-	if r, ok := h.newestExcept(database, h.isLeftByReturn); ok || len(h.returns) == 0 {
+func (h *history) findNewestRoute(database string) (route, bool) {
+	if r, ok := h.findNewestRouteExcept(database, h.isAbandonedByReturn); ok || len(h.returns) == 0 {
 		return r, ok
 	}
 
-	return h.newestExcept(database, func(s *Set) bool { return !h.isLeftByReturn(s) })
+	return h.findNewestRouteExcept(database, func(s *Set) bool { return !h.isAbandonedByReturn(s) })
 }
 
-func (h *history) newestExcept(database string, skip func(*Set) bool) (route, bool) {
+func (h *history) findNewestRouteExcept(database string, skip func(*Set) bool) (route, bool) {
 	for _, s := range slices.Backward(h.sets) {
-		if s.Database != database || h.deposed(s) || h.quiet[s] || skip(s) {
+		if s.Database != database || h.isFromDeposedPrimary(s) || h.quietLogs[s] || skip(s) {
 			continue
 		}
 
@@ -103,11 +103,11 @@ func (h *history) newestExcept(database string, skip func(*Set) bool) (route, bo
 			if sets := h.withBase(s); sets != nil {
 				return route{sets: sets, head: s}, true
 			}
-		} else if r, why := h.walk(h.line(branchOf(s)), goal{
-			database: database,
-			at:       s.Reach(),
-			epoch:    s.Epoch,
-			whole:    true,
+		} else if r, why := h.findRouteOnLine(h.lineOf(branchOf(s)), goal{
+			database:   database,
+			at:         s.Reach(),
+			minEpoch:   s.Epoch,
+			toEndOfLog: true,
 		}); why == "" {
 			return r, true
 		}
@@ -116,12 +116,12 @@ func (h *history) newestExcept(database string, skip func(*Set) bool) (route, bo
 	return route{}, false
 }
 
-// deposed reports whether a set was taken after the next term had begun. It says nothing about the
+// isFromDeposedPrimary reports whether a set was taken after the next term had begun. It says nothing about the
 // database of that time.
-func (h *history) deposed(s *Set) bool { return s.Epoch < h.epochAt(s.Reach()) }
+func (h *history) isFromDeposedPrimary(s *Set) bool { return s.Epoch < h.epochAt(s.Reach()) }
 
-// simple finds the last backup before a moment, if the database had no log backups then.
-func (h *history) simple(database string, at time.Time) (route, bool) {
+// findSimpleRecoveryRoute finds the last backup before a moment, if the database had no log backups then.
+func (h *history) findSimpleRecoveryRoute(database string, at time.Time) (route, bool) {
 	for _, s := range slices.Backward(h.sets) {
 		if s.Database != database || s.Reach().After(at) {
 			continue
@@ -146,18 +146,18 @@ func (h *history) withBase(s *Set) []*Set {
 		return []*Set{s}
 	}
 
-	if base := h.fulls[s.BaseGUID]; base != nil {
+	if base := h.fullsByGUID[s.BaseGUID]; base != nil {
 		return []*Set{base, s}
 	}
 
 	return nil
 }
 
-// walk tries the full and differential sets of a line, the newest first.
-func (h *history) walk(l *line, g goal) (route, Reason) {
+// findRouteOnLine tries the full and differential sets of a line, the newest first.
+func (h *history) findRouteOnLine(l *line, g goal) (route, Reason) {
 	why := NoFullBackup
 	seen := map[*Set]bool{}
-	for _, s := range slices.Backward(l.data) {
+	for _, s := range slices.Backward(l.dataBackups) {
 		if s.Finish.After(g.at) {
 			continue
 		}
@@ -188,7 +188,7 @@ func (h *history) rollForward(l *line, g goal, sets []*Set, seen map[*Set]bool) 
 			return route{sets: sets, head: last}, ""
 		}
 
-		if head := l.headAt(last.LastLSN, g); head != nil {
+		if head := l.findHeadEndingAt(last.LastLSN, g); head != nil {
 			if !g.isHead(head) {
 				return route{}, OtherName
 			}
@@ -196,16 +196,16 @@ func (h *history) rollForward(l *line, g goal, sets []*Set, seen map[*Set]bool) 
 			return route{sets: sets, head: head}, ""
 		}
 
-		next := l.after(last.LastLSN, g)
+		next := l.findNextLog(last.LastLSN, g)
 		if next == nil || seen[next] {
 			return route{}, MissingLog
 		}
 
-		if why := h.cannotStop(h.lastBefore(l, last, next), next, g); why != "" {
+		if why := h.whyCannotStop(h.lastSetBefore(l, last, next), next, g); why != "" {
 			return route{}, why
 		}
 
-		if g.covers(next) && !g.isHead(next) {
+		if g.isCoveredBy(next) && !g.isHead(next) {
 			return route{}, OtherName
 		}
 
@@ -214,11 +214,11 @@ func (h *history) rollForward(l *line, g goal, sets []*Set, seen map[*Set]bool) 
 	}
 }
 
-// lastBefore returns the newest set that shows when the commits begin that a log adds to a set. It need not be a step:
+// lastSetBefore returns the newest set that shows when the commits begin that a log adds to a set. It need not be a step:
 // it can be an empty log, or one that was taken during a full backup.
-func (h *history) lastBefore(l *line, s, next *Set) *Set {
-	for i := l.above(s.LastLSN) - 1; i >= 0 && !l.logs[i].LastLSN.Less(next.FirstLSN); i-- {
-		if l.logs[i].End.After(s.End) && !h.deposed(l.logs[i]) && !h.quiet[l.logs[i]] {
+func (h *history) lastSetBefore(l *line, s, next *Set) *Set {
+	for i := l.indexOfFirstLogAbove(s.LastLSN) - 1; i >= 0 && !l.logs[i].LastLSN.Less(next.FirstLSN); i-- {
+		if l.logs[i].End.After(s.End) && !h.isFromDeposedPrimary(l.logs[i]) && !h.quietLogs[l.logs[i]] {
 			s = l.logs[i]
 		}
 	}
@@ -226,16 +226,16 @@ func (h *history) lastBefore(l *line, s, next *Set) *Set {
 	return s
 }
 
-// above returns the index of the first log that ends above a position.
-func (l *line) above(position LSN) int {
+// indexOfFirstLogAbove returns the index of the first log that ends above a position.
+func (l *line) indexOfFirstLogAbove(position LSN) int {
 	return sort.Search(len(l.logs), func(i int) bool { return position.Less(l.logs[i].LastLSN) })
 }
 
-// headAt returns the first log that covers the goal and ends at a position, which shows that nothing was
+// findHeadEndingAt returns the first log that covers the goal and ends at a position, which shows that nothing was
 // committed since.
-func (l *line) headAt(position LSN, g goal) (head *Set) {
-	for i := l.above(position) - 1; i >= 0 && l.logs[i].LastLSN == position; i-- {
-		if g.covers(l.logs[i]) {
+func (l *line) findHeadEndingAt(position LSN, g goal) (head *Set) {
+	for i := l.indexOfFirstLogAbove(position) - 1; i >= 0 && l.logs[i].LastLSN == position; i-- {
+		if g.isCoveredBy(l.logs[i]) {
 			head = l.logs[i]
 		}
 	}
@@ -243,9 +243,9 @@ func (l *line) headAt(position LSN, g goal) (head *Set) {
 	return head
 }
 
-// after returns the log to restore at a position: the first head, or else the one that leads furthest.
-func (l *line) after(position LSN, g goal) (next *Set) {
-	for i := l.above(position); i < len(l.logs) && !position.Less(l.lowest[i]); i++ {
+// findNextLog returns the log to restore at a position: the first head, or else the one that leads furthest.
+func (l *line) findNextLog(position LSN, g goal) (next *Set) {
+	for i := l.indexOfFirstLogAbove(position); i < len(l.logs) && !position.Less(l.lowestFirstLSN[i]); i++ {
 		if s := l.logs[i]; !position.Less(s.FirstLSN) {
 			next = s
 			if g.isHead(s) {

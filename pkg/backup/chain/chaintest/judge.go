@@ -20,7 +20,7 @@ var (
 
 // Moment draws a time: any, or one at or next to the edge of a set or a term.
 func (w *World) Moment() time.Time {
-	if len(w.Archive.Sets) == 0 || w.chance(2) {
+	if len(w.Archive.Sets) == 0 || w.oneIn(2) {
 		return w.Begin.Add(time.Duration(w.draw(int(w.Now.Sub(w.Begin)/time.Second))) * time.Second)
 	}
 
@@ -35,14 +35,14 @@ func (w *World) Moment() time.Time {
 
 // NameAt draws a name that a database had at a time.
 func (w *World) NameAt(at time.Time) string {
-	if all := w.told(at); len(all) > 0 {
+	if all := w.acknowledgedAt(at); len(all) > 0 {
 		return all[w.draw(len(all))].name
 	}
 
 	return Name
 }
 
-func (w *World) told(at time.Time) []database {
+func (w *World) acknowledgedAt(at time.Time) []database {
 	for _, m := range slices.Backward(w.moments) {
 		if !m.at.After(at) {
 			return m.databases
@@ -52,8 +52,8 @@ func (w *World) told(at time.Time) []database {
 	return nil
 }
 
-// commits returns the commits up to a block that are not after a time, the oldest first.
-func commits(b *block, until time.Time) (ids []int) {
+// commitsUntil returns the commits up to a block that are not after a time, the oldest first.
+func commitsUntil(b *block, until time.Time) (ids []int) {
 	for ; b != nil; b = b.previous {
 		if !b.commit.IsZero() && !b.commit.After(until) {
 			ids = append(ids, b.id)
@@ -65,8 +65,8 @@ func commits(b *block, until time.Time) (ids []int) {
 	return ids
 }
 
-// run restores as SQL Server does, and returns the end of the restored log.
-func (w *World) run(steps []chain.Step) (*block, error) {
+// runSteps restores as SQL Server does, and returns the end of the restored log.
+func (w *World) runSteps(steps []chain.Step) (*block, error) {
 	zone, err := time.LoadLocation(w.zone)
 	if err != nil {
 		return nil, err
@@ -83,16 +83,16 @@ func (w *World) run(steps []chain.Step) (*block, error) {
 		case s.Kind != chain.Log:
 			end = next
 			continue
-		case lsn(end.depth).Less(s.FirstLSN) || next.depth <= end.depth || (s.BulkLogged && step.StopAt != ""):
+		case lsnAt(end.depth).Less(s.FirstLSN) || next.depth <= end.depth || (s.BulkLogged && step.StopAt != ""):
 			return nil, fmt.Errorf("%w: SQL Server refuses %s", ErrWrong, s.ID)
-		case end.fork.id != next.at(end.depth).fork.id:
+		case end.fork.id != next.ancestorAt(end.depth).fork.id:
 			return nil, fmt.Errorf("%w: %s", ErrRefused, s.ID)
 		case !end.leadsTo(next):
 			return nil, fmt.Errorf("%w: %s is of another history than the steps before it", ErrMixed, s.ID)
 		}
 
-		for ; end.depth < next.depth; end = next.at(end.depth + 1) {
-			if c := next.at(end.depth + 1).commit; step.StopAt != "" &&
+		for ; end.depth < next.depth; end = next.ancestorAt(end.depth + 1) {
+			if c := next.ancestorAt(end.depth + 1).commit; step.StopAt != "" &&
 				!c.IsZero() &&
 				c.In(zone).Format("2006-01-02T15:04:05.000") > step.StopAt {
 				return end, nil
@@ -107,7 +107,7 @@ func (w *World) run(steps []chain.Step) (*block, error) {
 // told of by the plan's moment, and perhaps some that were under way then. A plan that names a loss or
 // another name is held to what it says.
 func (w *World) Judge(name string, at time.Time, r chain.Restore) ([]int, error) {
-	end, err := w.run(r.Steps)
+	end, err := w.runSteps(r.Steps)
 	if err != nil {
 		return nil, err
 	}
@@ -116,13 +116,13 @@ func (w *World) Judge(name string, at time.Time, r chain.Restore) ([]int, error)
 		r.Until = last.Finish // The latest moment has all that was committed during the last backup.
 	}
 
-	got := commits(end, w.Now)
-	if !slices.Equal(got, commits(end, r.Until)) {
+	got := commitsUntil(end, w.Now)
+	if !slices.Equal(got, commitsUntil(end, r.Until)) {
 		return got, fmt.Errorf("%w: it has commits after %v", ErrWrong, r.Until)
 	}
 
 	number := w.contents[r.Steps[len(r.Steps)-1].Set.ID].database
-	told := w.told(r.Until)
+	told := w.acknowledgedAt(r.Until)
 	if number >= len(told) {
 		return got, fmt.Errorf("%w: the database did not exist yet", ErrWrong)
 	}
@@ -131,29 +131,29 @@ func (w *World) Judge(name string, at time.Time, r chain.Restore) ([]int, error)
 		return got, fmt.Errorf("%w: it restores what was %s then", ErrWrong, told[number].name)
 	}
 
-	if w.right(number, end, r.Until) {
+	if w.hasAcknowledgedCommits(number, end, r.Until) {
 		return got, nil
 	}
 
 	// What survived a forced failover has at least what the plan does not name as lost.
 	if l := r.Loss; l != nil && !l.Abandoned {
 		for _, m := range w.moments {
-			if !m.at.Before(l.Until) && slices.Equal(got, commits(m.databases[number].end, r.Until)) &&
-				(number >= len(w.told(l.From)) || len(got) >= len(commits(w.told(l.From)[number].end, l.From))) {
+			if !m.at.Before(l.Until) && slices.Equal(got, commitsUntil(m.databases[number].end, r.Until)) &&
+				(number >= len(w.acknowledgedAt(l.From)) || len(got) >= len(commitsUntil(w.acknowledgedAt(l.From)[number].end, l.From))) {
 				return got, nil
 			}
 		}
 	}
 
 	return got, fmt.Errorf("%w: it has commits %v, and clients were told of %v",
-		ErrWrong, got, commits(told[number].end, r.Until))
+		ErrWrong, got, commitsUntil(told[number].end, r.Until))
 }
 
-// right reports whether a log, up to a time, has what clients had been told by then. It can have more only if the
+// hasAcknowledgedCommits reports whether a log, up to a time, has what clients had been told by then. It can have more only if the
 // primary that wrote them was still the primary.
-func (w *World) right(number int, end *block, at time.Time) bool {
-	want := commits(w.told(at)[number].end, at)
-	got := commits(end, at)
+func (w *World) hasAcknowledgedCommits(number int, end *block, at time.Time) bool {
+	want := commitsUntil(w.acknowledgedAt(at)[number].end, at)
+	got := commitsUntil(end, at)
 	if len(got) < len(want) || !slices.Equal(got[:len(want)], want) {
 		return false
 	}
@@ -171,18 +171,18 @@ func (w *World) right(number int, end *block, at time.Time) bool {
 // Possible reports whether the archive has files that restore a database to a time, for one who knows the truth.
 // A restored copy counts from its own first full backup.
 func (w *World) Possible(name string, at time.Time) bool {
-	told := w.told(at)
+	told := w.acknowledgedAt(at)
 	number := slices.IndexFunc(told, func(d database) bool { return d.name == name })
 
 	return slices.ContainsFunc(w.Archive.Sets, func(head chain.Set) bool {
 		c := w.contents[head.ID]
 
 		return head.Kind == chain.Log && head.Database == name && !head.End.Before(at) && c.database == number &&
-			w.right(number, c.end, at) && w.reaches(c, at)
+			w.hasAcknowledgedCommits(number, c.end, at) && w.hasSetsToReach(c, at)
 	})
 }
 
-func (w *World) reaches(head content, at time.Time) bool {
+func (w *World) hasSetsToReach(head content, at time.Time) bool {
 	end := head.end
 	depth := 0
 	// Sets are in the order of time, and so those of one history are in the order of their LSNs.
@@ -191,7 +191,7 @@ func (w *World) reaches(head content, at time.Time) bool {
 			c := w.contents[s.ID].end
 			switch {
 			case (s.Kind == chain.Log) != kindIsLog || !c.leadsTo(end):
-			case kindIsLog && depth > 0 && !lsn(depth).Less(s.FirstLSN):
+			case kindIsLog && depth > 0 && !lsnAt(depth).Less(s.FirstLSN):
 				depth = max(depth, c.depth)
 			case !kindIsLog && !s.Finish.After(at) && w.contents[s.ID].database == head.database &&
 				(s.Kind == chain.Full ||

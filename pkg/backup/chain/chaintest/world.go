@@ -31,7 +31,7 @@ type fork struct {
 	point      int
 }
 
-func (b *block) at(depth int) *block {
+func (b *block) ancestorAt(depth int) *block {
 	for b.depth > depth {
 		b = b.previous
 	}
@@ -39,17 +39,17 @@ func (b *block) at(depth int) *block {
 	return b
 }
 
-func (b *block) leadsTo(later *block) bool { return later.at(b.depth).id == b.id }
+func (b *block) leadsTo(later *block) bool { return later.ancestorAt(b.depth).id == b.id }
 
-func lsn(depth int) chain.LSN { return chain.NewLSN(35, uint32(depth), 1) }
+func lsnAt(depth int) chain.LSN { return chain.NewLSN(35, uint32(depth), 1) }
 
 type database struct {
 	number int
 	name   string
 	end    *block
-	// born is the depth that all replicas had when it joined, and start its start in this term.
-	born  int
-	start chain.LSN
+	// joinDepth is the depth that all replicas had when it joined, and start its start in this term.
+	joinDepth    int
+	termStartLSN chain.LSN
 }
 
 // moment is what clients had been told by a time.
@@ -75,13 +75,13 @@ type World struct {
 
 	draw func(n int) int
 	// The readings and circumstances of this history.
-	instance, failoverForks, loses bool
+	isInstance, forksOnEveryFailover, losesObjects bool
 	// startingFork is true if a term document's parent fork is that of the next log backup's start.
-	startingFork bool
-	zone         string
-	pace         time.Duration
+	startingFork  bool
+	zone          string
+	eventInterval time.Duration
 
-	ids       int
+	lastID    int
 	term      chain.Term
 	databases []*database
 	moments   []moment
@@ -91,53 +91,53 @@ type World struct {
 // New plays a history. draw returns a number below n.
 func New(draw func(n int) int, events int) *World {
 	w := &World{draw: draw, contents: map[string]content{}, Names: []string{Name}}
-	w.instance, w.failoverForks, w.loses = w.chance(6), w.chance(2), w.chance(2)
-	w.startingFork = w.chance(2)
+	w.isInstance, w.forksOnEveryFailover, w.losesObjects = w.oneIn(6), w.oneIn(2), w.oneIn(2)
+	w.startingFork = w.oneIn(2)
 	// Berlin's clock goes back at 01:00 UTC on this day.
 	w.Begin = time.Date(2026, 10, 24, 21, 0, 0, 0, time.UTC)
 
-	w.pace = 7 * time.Minute
+	w.eventInterval = 7 * time.Minute
 	w.Now = w.Begin
-	if w.chance(4) {
+	if w.oneIn(4) {
 		w.zone = "Europe/Berlin"
-	} else if w.chance(2) {
-		w.pace = 97 * time.Minute
+	} else if w.oneIn(2) {
+		w.eventInterval = 97 * time.Minute
 	}
 
-	first := &database{name: Name, born: 2, end: &block{depth: 1, backedUp: 1, fork: fork{id: "first"}}}
+	first := &database{name: Name, joinDepth: 2, end: &block{depth: 1, backedUp: 1, fork: fork{id: "first"}}}
 
 	w.databases = []*database{first}
-	if !w.instance {
+	if !w.isInstance {
 		w.beginTerm(false)
 	}
 
-	w.record()
+	w.recordMoment()
 	w.backUp(first, chain.Full, w.term)
 
 	for range events {
-		w.Now = w.Now.Add(w.pace)
-		w.event(w.databases[draw(len(w.databases))])
+		w.Now = w.Now.Add(w.eventInterval)
+		w.playEvent(w.databases[draw(len(w.databases))])
 	}
 
-	w.Now = w.Now.Add(w.pace)
+	w.Now = w.Now.Add(w.eventInterval)
 
 	return w
 }
 
-func (w *World) chance(n int) bool { return w.draw(n) == n-1 }
+func (w *World) oneIn(n int) bool { return w.draw(n) == n-1 }
 
-func (w *World) lost(n int) bool {
-	lost := w.loses && w.chance(n)
+func (w *World) drawLoss(n int) bool {
+	lost := w.losesObjects && w.oneIn(n)
 	w.LostAnything = w.LostAnything || lost
 
 	return lost
 }
 
-func (w *World) id() int { w.ids++; return w.ids }
+func (w *World) nextID() int { w.lastID++; return w.lastID }
 
-func (w *World) tick() { w.Now = w.Now.Add(time.Second) }
+func (w *World) advanceClock() { w.Now = w.Now.Add(time.Second) }
 
-func (w *World) record() {
+func (w *World) recordMoment() {
 	m := moment{at: w.Now}
 	for _, d := range w.databases {
 		m.databases = append(m.databases, *d)
@@ -146,32 +146,32 @@ func (w *World) record() {
 	w.moments = append(w.moments, m)
 }
 
-func (w *World) write(d *database, commit time.Time) {
+func (w *World) appendBlock(d *database, commit time.Time) {
 	next := *d.end
-	next.previous, next.id, next.depth, next.commit = d.end, w.id(), d.end.depth+1, commit
+	next.previous, next.id, next.depth, next.commit = d.end, w.nextID(), d.end.depth+1, commit
 	d.end = &next
 }
 
-func (w *World) commit(d *database) {
-	w.tick()
-	w.write(d, w.Now)
-	w.record()
+func (w *World) commitTransaction(d *database) {
+	w.advanceClock()
+	w.appendBlock(d, w.Now)
+	w.recordMoment()
 }
 
-func (w *World) event(d *database) {
+func (w *World) playEvent(d *database) {
 	switch n := w.draw(32); {
 	case n < 10:
-		w.commit(d)
+		w.commitTransaction(d)
 	case n < 21:
 		w.backUp(d, chain.Log, w.term)
 	case n < 24:
 		w.backUp(d, chain.Differential, w.term)
 	case n < 26:
 		w.backUp(d, chain.Full, w.term)
-	case n < 30 && !w.instance:
+	case n < 30 && !w.isInstance:
 		w.failOver(n == 29)
 	case n == 30:
-		w.rename(d, fmt.Sprint("renamed", w.id()))
+		w.renameDatabase(d, fmt.Sprint("renamed", w.nextID()))
 	case n == 31 && len(w.databases) < 3:
 		w.restoreCopy(d)
 	}
@@ -180,10 +180,10 @@ func (w *World) event(d *database) {
 // backUp takes a backup, and loses some. Only a database of the world can commit meanwhile: a dying
 // primary's is a copy.
 func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
-	w.tick()
+	w.advanceClock()
 
 	s := chain.Set{
-		ID:            fmt.Sprint("s", w.id()),
+		ID:            fmt.Sprint("s", w.nextID()),
 		Kind:          kind,
 		Database:      d.name,
 		Family:        "family",
@@ -193,17 +193,17 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 		Epoch:         t.Epoch,
 		PreviousEpoch: t.PreviousEpoch,
 		TermSince:     t.Since,
-		TermStartLSN:  d.start,
+		TermStartLSN:  d.termStartLSN,
 		TermForced:    t.Forced,
 		Run:           t.Run,
 		RecoveryModel: "FULL",
 	}
-	if slices.Contains(w.databases, d) && w.chance(5) {
-		w.commit(d)
+	if slices.Contains(w.databases, d) && w.oneIn(5) {
+		w.commitTransaction(d)
 	}
 
-	w.tick()
-	s.SetGUID, s.Finish, s.FirstLSN, s.LastLSN = s.ID, w.Now, lsn(d.end.depth), lsn(d.end.depth)
+	w.advanceClock()
+	s.SetGUID, s.Finish, s.FirstLSN, s.LastLSN = s.ID, w.Now, lsnAt(d.end.depth), lsnAt(d.end.depth)
 	s.FirstFork = d.end.fork.id
 	s.LastFork = d.end.fork.id
 
@@ -211,38 +211,38 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 	after := *d.end
 	switch kind {
 	case chain.Log:
-		s.FirstLSN, s.FirstFork, s.BulkLogged = lsn(d.end.backedUp), d.end.at(d.end.backedUp).fork.id, w.chance(30)
+		s.FirstLSN, s.FirstFork, s.BulkLogged = lsnAt(d.end.backedUp), d.end.ancestorAt(d.end.backedUp).fork.id, w.oneIn(30)
 		if s.FirstFork != s.LastFork {
-			s.ForkPointLSN = lsn(d.end.fork.point)
+			s.ForkPointLSN = lsnAt(d.end.fork.point)
 		}
 
 		after.backedUp = d.end.depth
 	case chain.Differential:
 		s.BaseGUID = d.end.base
 	case chain.Full:
-		s.CopyOnly = d.end.base != "" && w.chance(5)
+		s.CopyOnly = d.end.base != "" && w.oneIn(5)
 		if !s.CopyOnly {
 			after.base = s.ID
 		}
 	}
 
 	// The note of a backup is a block of its own, which a successor can lack. A quiet log does not move.
-	if kind == chain.Log && w.chance(4) {
+	if kind == chain.Log && w.oneIn(4) {
 		d.end = &after
 	} else {
-		w.write(d, time.Time{})
+		w.appendBlock(d, time.Time{})
 		d.end.backedUp = after.backedUp
 		d.end.base = after.base
 	}
 
-	if !w.lost(15) {
+	if !w.drawLoss(15) {
 		w.Archive.Sets = append(w.Archive.Sets, s)
 	}
 }
 
 func (w *World) beginFork(d *database) {
-	f := fork{id: fmt.Sprint("fork", w.id()), parent: d.end.fork.id, point: d.end.depth}
-	w.write(d, time.Time{})
+	f := fork{id: fmt.Sprint("fork", w.nextID()), parent: d.end.fork.id, point: d.end.depth}
+	w.appendBlock(d, time.Time{})
 	d.end.fork = f
 }
 
@@ -252,29 +252,29 @@ func (w *World) failOver(forced bool) {
 	old := w.term
 	var dying []*database
 	for _, d := range w.databases {
-		if (forced || w.chance(2)) && w.chance(2) {
+		if (forced || w.oneIn(2)) && w.oneIn(2) {
 			last := *d
 			for range w.draw(3) {
-				w.tick()
-				w.write(&last, w.Now)
+				w.advanceClock()
+				w.appendBlock(&last, w.Now)
 			}
 
 			dying = append(dying, &last)
 		}
 
 		if forced {
-			d.end = d.end.at(max(d.end.depth-w.draw(5), d.born))
+			d.end = d.end.ancestorAt(max(d.end.depth-w.draw(5), d.joinDepth))
 		}
 	}
 
-	late := w.chance(3)
+	late := w.oneIn(3)
 	for _, d := range dying {
 		if !late {
 			w.backUp(d, []chain.Kind{chain.Log, chain.Log, chain.Log, chain.Differential, chain.Full}[w.draw(5)], old)
 		}
 	}
 
-	w.tick()
+	w.advanceClock()
 	// Nothing can tell that a primary was deposed if its successor left no trace at all.
 	if known := w.beginTerm(forced); late && known {
 		for _, d := range dying {
@@ -292,33 +292,33 @@ func (w *World) beginTerm(forced bool) (recorded bool) {
 	}
 	t.Run = fmt.Sprint("run", t.Epoch)
 	for _, d := range w.databases {
-		d.start = lsn(d.end.depth).Block()
-		if t.PreviousEpoch > 0 && (forced || w.failoverForks) {
+		d.termStartLSN = lsnAt(d.end.depth).Block()
+		if t.PreviousEpoch > 0 && (forced || w.forksOnEveryFailover) {
 			w.beginFork(d)
 		}
 
 		entry := chain.TermDatabase{
 			Database:   d.name,
 			Family:     "family",
-			StartLSN:   d.start,
+			StartLSN:   d.termStartLSN,
 			Fork:       d.end.fork.id,
 			ParentFork: d.end.fork.parent,
 		}
 		if w.startingFork {
-			entry.ParentFork = d.end.at(d.end.backedUp).fork.id
+			entry.ParentFork = d.end.ancestorAt(d.end.backedUp).fork.id
 		}
 
 		if d.end.fork.parent != "" {
-			entry.ForkPointLSN = lsn(d.end.fork.point)
+			entry.ForkPointLSN = lsnAt(d.end.fork.point)
 		}
 
 		t.Databases = append(t.Databases, entry)
 	}
 
 	w.term = t
-	w.record()
+	w.recordMoment()
 
-	recorded = !w.lost(5)
+	recorded = !w.drawLoss(5)
 	if recorded {
 		w.Archive.Terms = append(w.Archive.Terms, t)
 	}
@@ -326,15 +326,15 @@ func (w *World) beginTerm(forced bool) (recorded bool) {
 	return recorded
 }
 
-func (w *World) rename(d *database, name string) {
-	w.tick()
+func (w *World) renameDatabase(d *database, name string) {
+	w.advanceClock()
 
 	d.name = name
 	if !slices.Contains(w.Names, name) {
 		w.Names = append(w.Names, name)
 	}
 
-	w.record()
+	w.recordMoment()
 }
 
 // restoreCopy restores any backup beside a database, also one of a dying primary, and sometimes puts it in its place.
@@ -347,16 +347,16 @@ func (w *World) restoreCopy(d *database) {
 	c := &database{number: len(w.databases), end: from}
 	w.beginFork(c)
 	w.databases = append(w.databases, c)
-	w.rename(c, fmt.Sprint("copy", w.id()))
+	w.renameDatabase(c, fmt.Sprint("copy", w.nextID()))
 	w.backUp(c, chain.Full, w.term)
 
-	c.born = c.end.depth
-	if name := d.name; w.chance(2) {
+	c.joinDepth = c.end.depth
+	if name := d.name; w.oneIn(2) {
 		// All replicas have its first log backup before it takes the name. A log that crossed the forks of both the
 		// restore and a failover would show only the failover.
 		w.backUp(c, chain.Log, w.term)
-		c.born = c.end.depth
-		w.rename(d, fmt.Sprint("before", w.id()))
-		w.rename(c, name)
+		c.joinDepth = c.end.depth
+		w.renameDatabase(d, fmt.Sprint("before", w.nextID()))
+		w.renameDatabase(c, name)
 	}
 }
