@@ -2,12 +2,14 @@ package chain
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Hole is why a log backup cannot be restored after the sets before it (B3).
+// Hole is a gap in the log chain: it says why a log backup cannot be restored after the sets before it. A full or
+// differential backup must follow each hole (B3).
 type Hole struct {
 	// Reason is NoFullBackup, MissingLog or BrokenLine.
 	Reason Reason
@@ -25,27 +27,31 @@ func (h *Hole) String() string {
 	return fmt.Sprintf("%s after %s", h.Reason.Cause(), humanize.Exact(h.From))
 }
 
-// Continues returns nil if a new log can be restored after one of the sets in restorable. The newest few sets that are
-// known to be restorable are enough, with the terms since the oldest of them.
+// Continues returns nil if a new log backup can be restored after one of the sets in restorable, and otherwise the hole
+// before it. The newest few sets that are known to be restorable are enough, with the terms since the oldest of them.
 func Continues(restorable Archive, next Set) *Hole {
-	n := len(restorable.Sets)
-	h := newHistory(Archive{Sets: append(restorable.Sets[:n:n], next), Terms: restorable.Terms}, []string{next.ID})
+	// The new backup is passed as refused, so that it is evidence of its term and fork, but not one of h.sets.
+	sets := append(slices.Clip(restorable.Sets), next)
+	h := newHistory(Archive{Sets: sets, Terms: restorable.Terms}, []string{next.ID})
+	line := h.lineOf(branchOf(&next))
 
-	l := h.lineOf(branchOf(&next))
 	hole := &Hole{Reason: NoFullBackup, Until: next.Reach()}
-	for _, s := range h.sets {
-		hole.From = laterOf(hole.From, s.Reach())
+	for _, set := range h.sets {
+		hole.From = laterOf(hole.From, set.Reach())
+
 		switch {
-		case !h.isOnLine(l, s):
+		case !h.isOnLine(line, set):
 			if hole.Reason == NoFullBackup {
 				hole.Reason = BrokenLine
 			}
-		case next.LastLSN.Less(s.LastLSN):
-		case !s.LastLSN.Less(next.FirstLSN):
-			return nil
-		case hole.FromLSN.Less(s.LastLSN):
+		case next.LastLSN.Less(set.LastLSN):
+			// The set ends above the new backup, which therefore cannot follow it.
+		case !set.LastLSN.Less(next.FirstLSN):
+			return nil // The set ends inside the new backup.
+		case hole.FromLSN.Less(set.LastLSN):
+			// The set ends below the new backup, and nearer to it than any set so far.
 			hole.Reason = MissingLog
-			hole.FromLSN = s.LastLSN
+			hole.FromLSN = set.LastLSN
 			hole.UntilLSN = next.FirstLSN
 		}
 	}

@@ -6,111 +6,128 @@ import (
 	"time"
 )
 
-// Kept is what retention must leave.
+// Kept lists the sets that retention must not delete.
 type Kept struct {
 	// IDs has the sets to keep.
 	IDs map[string]bool
-	// Held has an error for each database that keeps all its sets, because the restore that proves the
-	// others unneeded fails.
+	// Held has an error for each database that keeps all its sets, because the restore that would prove its older sets
+	// unneeded cannot be planned.
 	Held []*Unreachable
 }
 
-// Keep chooses the sets that are needed for every restore to a moment since from (B10). The databases named in existing
-// also keep their newest chain, however old it is.
-func Keep(a Archive, existing []string, from time.Time) Kept {
-	h := newHistory(a, nil)
+// Keep chooses the sets that are needed for every restore to a moment since from, because a backup is deleted only when
+// it is proven to be unneeded (B10). The databases named in existing also keep their newest chain, however old it is.
+func Keep(archive Archive, existing []string, from time.Time) Kept {
+	h := newHistory(archive, nil)
 	from = from.Truncate(resolution)
-	k := Kept{IDs: map[string]bool{}}
-	older := map[string]bool{}
+	kept := Kept{IDs: map[string]bool{}}
 
-	newer := map[string]bool{}
-	var names []string
-	for i := range a.Sets {
-		s := &a.Sets[i]
-		names = append(names, s.Database)
-		if s.Finish.Before(from) {
-			older[s.Database] = true
+	hasOldSets := map[string]bool{}
+	hasRecentSets := map[string]bool{}
+
+	var databases []string
+	for i := range archive.Sets {
+		set := &archive.Sets[i]
+		databases = append(databases, set.Database)
+		if set.Finish.Before(from) {
+			hasOldSets[set.Database] = true
 		} else {
-			newer[s.Database], k.IDs[s.ID] = true, true
+			hasRecentSets[set.Database] = true
+			kept.IDs[set.ID] = true
 		}
 	}
 
-	slices.Sort(names)
+	slices.Sort(databases)
 
 	spans := h.splitIntoSpans()
-	for _, name := range slices.Compact(names) {
-		var held *Unreachable
-		if newer[name] {
-			held = k.keepRouteTo(h, name, from)
+	for _, database := range slices.Compact(databases) {
+		var failure *Unreachable
+
+		// Keep the routes to the first moment of the retention period and to every later one.
+		if hasRecentSets[database] {
+			failure = kept.keepRouteTo(h, database, from)
 			for _, span := range spans {
 				if span.From.After(from) {
-					r, _ := h.findRoute(name, span.From)
-					k.keepRoute(h, r)
+					found, _ := h.findRoute(database, span.From)
+					kept.keepRoute(h, found)
 				}
 			}
 		}
 
-		if newer[name] || slices.Contains(existing, name) {
-			if failed := k.keepRouteTo(h, name, time.Time{}); held == nil {
-				held = failed
+		// Keep the newest chain.
+		if hasRecentSets[database] || slices.Contains(existing, database) {
+			latestFailure := kept.keepRouteTo(h, database, time.Time{})
+			if failure == nil {
+				failure = latestFailure
 			}
 
-			k.keepNewestBase(h, name)
+			kept.keepNewestBase(h, database)
 		}
 
-		if held != nil && older[name] {
-			k.keepAllOfDatabase(a, held)
+		if failure != nil && hasOldSets[database] {
+			kept.keepAllOfDatabase(archive, failure)
 		}
 	}
 
-	k.keepBases(h)
-	k.keepEvidence(a)
+	kept.keepBases(h)
+	kept.keepEvidence(archive)
 
-	return k
+	return kept
 }
 
-// keepRoute keeps a route, and the logs that show a change of the clock between two of its steps.
-func (k *Kept) keepRoute(h *history, r route) {
-	for i, s := range r.sets {
-		k.IDs[s.ID] = true
-		if zone := h.serverZoneOf(s); i > 0 && s.Kind == Log && zone != nil {
-			previous := r.sets[i-1]
-			if !previous.fitsZone(zone) || offsetAt(previous.End, zone) != offsetAt(s.Finish, zone) {
-				k.IDs[h.lastSetBefore(h.lineOf(branchOf(r.head)), previous, s).ID] = true
-			}
+// keepRoute keeps the sets and the head of a route, which can be empty. Where the server's UTC offset changes between
+// two steps, it also keeps the log backup that shows when, because whyCannotStop needs it to allow a STOPAT.
+func (k *Kept) keepRoute(h *history, needed route) {
+	for i, set := range needed.sets {
+		k.IDs[set.ID] = true
+
+		zone := h.serverZoneOf(set)
+		if i == 0 || set.Kind != Log || zone == nil {
+			continue
+		}
+
+		previous := needed.sets[i-1]
+		offsetChanged := !previous.fitsZone(zone) || offsetAt(previous.End, zone) != offsetAt(set.Finish, zone)
+		if offsetChanged {
+			evidence := h.lastSetBefore(h.lineOf(branchOf(needed.head)), previous, set)
+			k.IDs[evidence.ID] = true
 		}
 	}
 
-	if r.head != nil {
-		k.IDs[r.head.ID] = true
+	if needed.head != nil {
+		k.IDs[needed.head.ID] = true
 	}
 }
 
+// keepRouteTo keeps the sets that restore a database to a moment, or returns why no sets do. The zero time means the
+// latest moment.
 func (k *Kept) keepRouteTo(h *history, database string, at time.Time) *Unreachable {
-	r, why := h.findRoute(database, at)
-	if why != "" &&
-		!at.IsZero() &&
-		!slices.ContainsFunc(h.sets, func(s *Set) bool { return s.Database == database && s.Kind == Log }) {
-		// A database without any log backup, such as model, is restorable at single moments in any recovery model.
-		if before := h.explainUnreachable(database, at, why).Before; !before.IsZero() {
-			r, why = h.findRoute(database, before)
+	isLogOfDatabase := func(set *Set) bool { return set.Database == database && set.Kind == Log }
+
+	found, reason := h.findRoute(database, at)
+	if reason != "" && !at.IsZero() && !slices.ContainsFunc(h.sets, isLogOfDatabase) {
+		// A database without any log backup, such as model, is restorable only to single moments, in any recovery
+		// model. The nearest earlier moment takes the place of the requested one.
+		if before := h.explainUnreachable(database, at, reason).Before; !before.IsZero() {
+			found, reason = h.findRoute(database, before)
 		}
 	}
 
-	if why != "" {
-		return h.explainUnreachable(database, at, why)
+	if reason != "" {
+		return h.explainUnreachable(database, at, reason)
 	}
 
-	k.keepRoute(h, r)
+	k.keepRoute(h, found)
 
 	return nil
 }
 
-func (k *Kept) keepAllOfDatabase(a Archive, why *Unreachable) {
-	k.Held = append(k.Held, why)
-	for i := range a.Sets {
-		if a.Sets[i].Database == why.Database {
-			k.IDs[a.Sets[i].ID] = true
+// keepAllOfDatabase keeps every set of the database whose restore cannot be planned, and records the failure.
+func (k *Kept) keepAllOfDatabase(archive Archive, failure *Unreachable) {
+	k.Held = append(k.Held, failure)
+	for i := range archive.Sets {
+		if archive.Sets[i].Database == failure.Database {
+			k.IDs[archive.Sets[i].ID] = true
 		}
 	}
 }
@@ -125,6 +142,7 @@ func (k *Kept) keepNewestBase(h *history, database string) {
 	}
 }
 
+// keepBases keeps the full backup of each differential that is kept.
 func (k *Kept) keepBases(h *history) {
 	for _, s := range h.sets {
 		if base := h.fullsByGUID[s.BaseGUID]; base != nil && s.Kind == Differential && k.IDs[s.ID] {
@@ -133,35 +151,36 @@ func (k *Kept) keepBases(h *history) {
 	}
 }
 
-// keepEvidence keeps one set for each term and fork between the kept sets. Its term document can be lost, and without
-// either the kept sets lose their line.
-func (k *Kept) keepEvidence(a Archive) {
+// keepEvidence keeps one set of each term and fork after the oldest kept term. The term documents can be lost. Without
+// a document or a manifest of each term in between, the older kept sets are no longer on one line with the newer ones.
+func (k *Kept) keepEvidence(archive Archive) {
 	type evidence struct {
 		branch
-		start LSN
-		birth forkOrigin
+		termStartLSN LSN
+		origin       forkOrigin
 	}
-	of := func(s *Set) evidence {
-		e := evidence{branch: branchOf(s), start: s.TermStartLSN}
-		if showsForkOrigin(s) {
-			e.birth = forkOrigin{parent: s.FirstFork, point: s.ForkPointLSN}
+	evidenceOf := func(set *Set) evidence {
+		shown := evidence{branch: branchOf(set), termStartLSN: set.TermStartLSN}
+		if showsForkOrigin(set) {
+			shown.origin = forkOrigin{parent: set.FirstFork, point: set.ForkPointLSN}
 		}
 
-		return e
+		return shown
 	}
 
-	oldest := int64(math.MaxInt64)
-	shown := map[evidence]bool{}
-	for i := range a.Sets {
-		if s := &a.Sets[i]; k.IDs[s.ID] {
-			oldest = min(oldest, s.Epoch)
-			shown[of(s)] = true
+	oldestKeptEpoch := int64(math.MaxInt64)
+	keptEvidence := map[evidence]bool{}
+	for i := range archive.Sets {
+		if set := &archive.Sets[i]; k.IDs[set.ID] {
+			oldestKeptEpoch = min(oldestKeptEpoch, set.Epoch)
+			keptEvidence[evidenceOf(set)] = true
 		}
 	}
 
-	for i := range a.Sets {
-		if s := &a.Sets[i]; s.Epoch > oldest && !shown[of(s)] {
-			k.IDs[s.ID], shown[of(s)] = true, true
+	for i := range archive.Sets {
+		if set := &archive.Sets[i]; set.Epoch > oldestKeptEpoch && !keptEvidence[evidenceOf(set)] {
+			k.IDs[set.ID] = true
+			keptEvidence[evidenceOf(set)] = true
 		}
 	}
 }

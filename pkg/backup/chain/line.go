@@ -6,57 +6,68 @@ import (
 	"time"
 )
 
-// history is an [Archive] prepared for questions.
+// history is an [Archive] with the indexes that planning needs.
 type history struct {
-	// sets are the usable sets, in the order of epoch and reach.
+	// sets are the usable sets, sorted by epoch and then by reach.
 	sets []*Set
-	// quietLogs are those of them that come from [Set.QuietLog]. They count only for a restore to a given moment.
-	quietLogs   map[*Set]bool
+	// quietLogs marks the sets that are no real backups, but come from [Set.QuietLog]. They count only for a restore to
+	// a given moment.
+	quietLogs map[*Set]bool
+	// fullsByGUID has the full backups that can be the base of a differential.
 	fullsByGUID map[string]*Set
-	terms       map[int64]*term
-	epochs      []int64 // of terms, ascending
-	// forkOrigins has the forks that a failover began. A fork that a restore began has no parent here: neither the moment of
-	// the restore nor the branch that it took is known, so its line starts with its own full or differential backup.
+	// terms has the terms by epoch, and epochs has its keys in ascending order.
+	terms  map[int64]*term
+	epochs []int64
+	// forkOrigins has the origin of each fork that a failover began. A fork that a restore began is missing, because
+	// neither the moment of the restore nor the branch that it took is known. The line of such a fork starts with its
+	// own full or differential backup.
 	forkOrigins map[string]forkOrigin
 	// returns are the forced failovers that went back to an earlier history, the oldest first.
 	returns []*historyReturn
-	lines   map[branch]*line
-	zones   map[string]*time.Location
-	// withoutRule is set only by the tests that show that each rule is needed.
+	// lines and zones are the caches of lineOf and loadZone.
+	lines map[branch]*line
+	zones map[string]*time.Location
+	// withoutRule turns off the term rule or the fork rule. Only the tests that show that each rule is needed set it.
 	withoutRule struct{ terms, forks bool }
 }
 
-// term is what documents and sets show of a [Term].
+// term is what the term documents and the manifests together show of one [Term].
 type term struct {
+	// previousEpoch is zero if it is unknown, and contradictedEpoch if the sources disagree.
 	previousEpoch int64
 	since         time.Time
 	forced        bool
 	starts        []termStart
-	// replica had the primary, and forks are those on which the family's databases were.
+	// replica was the primary.
 	replica string
-	forks   []string
+	// forks are the recovery forks on which the family's databases were during the term.
+	forks []string
 }
 
+// termStart is where a database stood when a term began.
 type termStart struct {
 	fork       string
 	lsn        LSN
 	lastCommit time.Time
 }
 
+// forkOrigin is the parent of a recovery fork, and the LSN at which the fork left that parent.
 type forkOrigin struct {
 	parent string
 	point  LSN
 }
 
-// branch identifies a line by its newest part.
+// branch identifies a line by its newest term and its newest fork.
 type branch struct {
 	epoch int64
 	fork  string
 }
 
-func branchOf(s *Set) branch { return branch{epoch: s.Epoch, fork: s.LastFork} }
+func branchOf(set *Set) branch { return branch{epoch: set.Epoch, fork: set.LastFork} }
 
-func newHistory(a Archive, refused []string) *history {
+// newHistory indexes an archive. Sets that are damaged or whose IDs are in refused are never restored, but their
+// manifests still count as evidence of terms and forks.
+func newHistory(archive Archive, refused []string) *history {
 	h := &history{
 		fullsByGUID: map[string]*Set{},
 		terms:       map[int64]*term{},
@@ -65,36 +76,43 @@ func newHistory(a Archive, refused []string) *history {
 		zones:       map[string]*time.Location{},
 		quietLogs:   map[*Set]bool{},
 	}
-	for _, t := range a.Terms {
-		h.addTermDocument(t)
+	for _, document := range archive.Terms {
+		h.addTermDocument(document)
 	}
 
-	for i := range a.Sets {
-		s := &a.Sets[i]
-		h.addEvidence(s)
-		// SQL Server restores a damaged set only with CONTINUE_AFTER_ERROR, which can leave a corrupt database.
-		if s.Damaged || slices.Contains(refused, s.ID) {
+	for i := range archive.Sets {
+		set := &archive.Sets[i]
+		h.addEvidence(set)
+
+		if isUnusable(set, refused) {
 			continue
 		}
 
-		h.sets = append(h.sets, s)
-		if q := s.QuietLog(); q != nil {
-			h.sets = append(h.sets, q)
-			h.quietLogs[q] = true
+		h.sets = append(h.sets, set)
+		if quietLog := set.QuietLog(); quietLog != nil {
+			h.sets = append(h.sets, quietLog)
+			h.quietLogs[quietLog] = true
 		}
 
-		if s.Kind == Full && !s.CopyOnly && s.SetGUID != "" {
-			h.fullsByGUID[s.SetGUID] = s
+		if set.Kind == Full && !set.CopyOnly && set.SetGUID != "" {
+			h.fullsByGUID[set.SetGUID] = set
 		}
 	}
 
 	slices.Sort(h.epochs)
 	slices.SortFunc(h.sets, compareByAge)
-	h.returns = h.findReturns(a.Sets)
+	h.returns = h.findReturns(archive.Sets)
 
 	return h
 }
 
+// isUnusable reports whether a restore must avoid a set. SQL Server restores a damaged set only with
+// CONTINUE_AFTER_ERROR, which can leave a corrupt database.
+func isUnusable(set *Set, refused []string) bool {
+	return set.Damaged || slices.Contains(refused, set.ID)
+}
+
+// compareByAge sorts older sets before newer ones.
 func compareByAge(a, b *Set) int {
 	return cmp.Or(
 		cmp.Compare(a.Epoch, b.Epoch),
@@ -104,57 +122,73 @@ func compareByAge(a, b *Set) int {
 	)
 }
 
-func (h *history) addTermDocument(doc Term) {
-	t := h.addTerm(doc.Epoch, doc.PreviousEpoch, doc.Since, doc.Forced)
-	t.replica = cmp.Or(t.replica, doc.Replica)
-	for _, d := range doc.Databases {
-		t.addStart(termStart{fork: d.Fork, lsn: d.StartLSN, lastCommit: d.LastCommit})
-		// The fork existed at the start of the term. It began there if the failover was forced, or if it is not older.
-		if doc.Forced || (!d.StartLSN.IsZero() && !d.ForkPointLSN.Block().Less(d.StartLSN.Block())) {
-			h.addForkOrigin(d.Fork, forkOrigin{parent: d.ParentFork, point: d.ForkPointLSN})
+// addTermDocument records what a term document says about its term and about the forks that began with that term.
+func (h *history) addTermDocument(document Term) {
+	t := h.addTerm(document.Epoch, document.PreviousEpoch, document.Since, document.Forced)
+	t.replica = cmp.Or(t.replica, document.Replica)
+
+	for _, database := range document.Databases {
+		t.addStart(termStart{fork: database.Fork, lsn: database.StartLSN, lastCommit: database.LastCommit})
+
+		// The document shows only that the fork existed at the start of the term. The failover began the fork if it
+		// was forced, or if the fork point is not below that start.
+		forkIsNew := !database.StartLSN.IsZero() && !database.ForkPointLSN.Block().Less(database.StartLSN.Block())
+		if document.Forced || forkIsNew {
+			h.addForkOrigin(database.Fork, forkOrigin{parent: database.ParentFork, point: database.ForkPointLSN})
 		}
 	}
 }
 
-func (h *history) addEvidence(s *Set) {
-	if s.Epoch == 0 {
+// addEvidence records what the manifest of a set says about its term and its fork. The term document can be lost.
+func (h *history) addEvidence(set *Set) {
+	if set.Epoch == 0 { // An instance and a database outside the group have no terms.
 		return
 	}
 
-	t := h.addTerm(s.Epoch, s.PreviousEpoch, s.TermSince, s.TermForced)
-	t.replica = cmp.Or(t.replica, s.Replica)
-	t.addStart(termStart{fork: s.LastFork, lsn: s.TermStartLSN})
+	t := h.addTerm(set.Epoch, set.PreviousEpoch, set.TermSince, set.TermForced)
+	t.replica = cmp.Or(t.replica, set.Replica)
+	t.addStart(termStart{fork: set.LastFork, lsn: set.TermStartLSN})
 
-	if showsForkOrigin(s) {
-		h.addForkOrigin(s.LastFork, forkOrigin{parent: s.FirstFork, point: s.ForkPointLSN})
+	if showsForkOrigin(set) {
+		h.addForkOrigin(set.LastFork, forkOrigin{parent: set.FirstFork, point: set.ForkPointLSN})
 	}
 }
 
-// showsForkOrigin reports whether a set crosses the fork that its term began with.
-func showsForkOrigin(s *Set) bool {
-	point := s.ForkPointLSN.Block()
-	began := s.TermStartLSN.Block()
+// showsForkOrigin reports whether a set is a log backup that crosses into the fork with which its term began. Such a
+// backup names the parent of that fork and the fork point.
+func showsForkOrigin(set *Set) bool {
+	crossesFork := set.Kind == Log && set.FirstFork != set.LastFork
+	if !crossesFork || set.TermStartLSN.IsZero() {
+		return false
+	}
 
-	return s.Kind == Log && s.FirstFork != s.LastFork && !s.TermStartLSN.IsZero() &&
-		(s.TermForced || point == began || (s.LastFork == s.TermFork && began.Less(point)))
+	forkBlock := set.ForkPointLSN.Block()
+	startBlock := set.TermStartLSN.Block()
+	// The recorded start is only a lower bound, so the term's own fork can begin above it.
+	termForkBeganAboveStart := set.LastFork == set.TermFork && startBlock.Less(forkBlock)
+
+	return set.TermForced || forkBlock == startBlock || termForkBeganAboveStart
 }
 
-// contradictedEpoch is the previous epoch of a term whose witnesses disagree.
+// contradictedEpoch is the previous epoch of a term for which documents and manifests name different ones.
 const contradictedEpoch = -1
 
-func (h *history) addTerm(epoch, previous int64, since time.Time, forced bool) *term {
+// addTerm merges what one document or manifest says about a term into what is known, and returns the term.
+func (h *history) addTerm(epoch, previousEpoch int64, since time.Time, forced bool) *term {
 	t := h.terms[epoch]
 	if t == nil {
 		t = &term{}
-		h.terms[epoch], h.epochs = t, append(h.epochs, epoch)
+		h.terms[epoch] = t
+		h.epochs = append(h.epochs, epoch)
 	}
 
 	if t.previousEpoch == 0 {
-		t.previousEpoch = previous
-	} else if previous != 0 && previous != t.previousEpoch {
+		t.previousEpoch = previousEpoch
+	} else if previousEpoch != 0 && previousEpoch != t.previousEpoch {
 		t.previousEpoch = contradictedEpoch
 	}
 
+	// The earliest known start counts.
 	if !since.IsZero() && (t.since.IsZero() || since.Before(t.since)) {
 		t.since = since.Truncate(resolution)
 	}
@@ -164,28 +198,33 @@ func (h *history) addTerm(epoch, previous int64, since time.Time, forced bool) *
 	return t
 }
 
-func (t *term) addStart(s termStart) {
-	if s.fork != "" && !slices.Contains(t.forks, s.fork) {
-		t.forks = append(t.forks, s.fork)
+// addStart records the fork of a database, and its start if the LSN is known. It ignores duplicates.
+func (t *term) addStart(start termStart) {
+	if start.fork != "" && !slices.Contains(t.forks, start.fork) {
+		t.forks = append(t.forks, start.fork)
 	}
 
-	if s.lsn.IsZero() {
+	if start.lsn.IsZero() {
 		return
 	}
 
-	s.lastCommit = s.lastCommit.Truncate(resolution)
-	if !slices.ContainsFunc(t.starts, func(o termStart) bool { return o.fork == s.fork && o.lsn == s.lsn }) {
-		t.starts = append(t.starts, s)
+	start.lastCommit = start.lastCommit.Truncate(resolution)
+
+	isSame := func(known termStart) bool { return known.fork == start.fork && known.lsn == start.lsn }
+	if !slices.ContainsFunc(t.starts, isSame) {
+		t.starts = append(t.starts, start)
 	}
 }
 
-func (h *history) addForkOrigin(fork string, b forkOrigin) {
-	if b.parent != "" && b.parent != fork && h.forkOrigins[fork].point.Less(b.point) {
-		h.forkOrigins[fork] = b
+// addForkOrigin records where a fork began. If the sources disagree, the highest fork point counts.
+func (h *history) addForkOrigin(fork string, origin forkOrigin) {
+	hasParent := origin.parent != "" && origin.parent != fork
+	if hasParent && h.forkOrigins[fork].point.Less(origin.point) {
+		h.forkOrigins[fork] = origin
 	}
 }
 
-// epochAt returns the newest term that had begun at a time.
+// epochAt returns the epoch of the newest term that had begun at a time, or zero.
 func (h *history) epochAt(at time.Time) int64 {
 	for _, epoch := range slices.Backward(h.epochs) {
 		if since := h.terms[epoch].since; !since.IsZero() && !since.After(at) {
@@ -196,16 +235,21 @@ func (h *history) epochAt(at time.Time) int64 {
 	return 0
 }
 
-// line is one history of a database.
+// line is one history of a database: the forks and terms that it went through, and the sets that belong to it.
 type line struct {
-	// forkLimits has the highest LSN of each fork on the line, and blocks the highest block of each epoch.
+	// forkLimits has, for each fork of the line, the highest LSN that belongs to the line.
 	forkLimits map[string]LSN
+	// termLimits has, for each epoch of the line, the highest log block that belongs to the line.
 	termLimits map[int64]LSN
-	// dataBackups is in the order of finish, and logs in that of the last LSN. lowest[i] is the lowest first LSN of logs[i:].
-	dataBackups, logs []*Set
-	lowestFirstLSN    []LSN
+	// dataBackups are the full and differential backups, sorted by finish.
+	dataBackups []*Set
+	// logs are the log backups, sorted by last LSN.
+	logs []*Set
+	// lowestFirstLSN[i] is the lowest first LSN of logs[i:]. It tells a search when no later log can fit.
+	lowestFirstLSN []LSN
 }
 
+// unlimitedLSN is above every real LSN. It is the limit of the newest fork and the newest term of a line.
 var unlimitedLSN = LSN{file: 1 << 63}
 
 func minLSN(a, b LSN) LSN {
@@ -216,90 +260,101 @@ func minLSN(a, b LSN) LSN {
 	return a
 }
 
-func (h *history) lineOf(b branch) *line {
-	if l := h.lines[b]; l != nil {
-		return l
+// lineOf returns the line that ends in a branch. It builds each line once.
+func (h *history) lineOf(newest branch) *line {
+	if cached := h.lines[newest]; cached != nil {
+		return cached
 	}
 
-	l := &line{forkLimits: h.forkLimitsOf(b.fork)}
-	l.termLimits = h.termLimitsOf(b.epoch, l.forkLimits)
-	for _, s := range h.sets {
-		switch {
-		case !h.isOnLine(l, s):
-		case s.Kind == Log:
-			l.logs = append(l.logs, s)
-		default:
-			l.dataBackups = append(l.dataBackups, s)
+	line := &line{forkLimits: h.forkLimitsOf(newest.fork)}
+	line.termLimits = h.termLimitsOf(newest.epoch, line.forkLimits)
+
+	for _, set := range h.sets {
+		if !h.isOnLine(line, set) {
+			continue
+		}
+
+		if set.Kind == Log {
+			line.logs = append(line.logs, set)
+		} else {
+			line.dataBackups = append(line.dataBackups, set)
 		}
 	}
 
-	slices.SortStableFunc(l.dataBackups, func(a, b *Set) int { return a.Finish.Compare(b.Finish) })
-	slices.SortStableFunc(l.logs, func(a, b *Set) int { return a.LastLSN.Compare(b.LastLSN) })
+	slices.SortStableFunc(line.dataBackups, func(a, b *Set) int { return a.Finish.Compare(b.Finish) })
+	slices.SortStableFunc(line.logs, func(a, b *Set) int { return a.LastLSN.Compare(b.LastLSN) })
 
-	l.lowestFirstLSN = make([]LSN, len(l.logs))
+	line.lowestFirstLSN = make([]LSN, len(line.logs))
 	lowest := unlimitedLSN
-	for i, s := range slices.Backward(l.logs) {
-		lowest = minLSN(lowest, s.FirstLSN)
-		l.lowestFirstLSN[i] = lowest
+	for i, log := range slices.Backward(line.logs) {
+		lowest = minLSN(lowest, log.FirstLSN)
+		line.lowestFirstLSN[i] = lowest
 	}
 
-	h.lines[b] = l
+	h.lines[newest] = line
 
-	return l
+	return line
 }
 
-// forkLimitsOf is the fork rule: an older fork counts up to the point at which the next one left it.
+// forkLimitsOf returns a fork and its ancestors, each with the highest LSN that belongs to the fork's history. This is
+// the fork rule: an older fork counts up to the point at which the next fork left it.
 func (h *history) forkLimitsOf(fork string) map[string]LSN {
-	forks := map[string]LSN{fork: unlimitedLSN}
+	limits := map[string]LSN{fork: unlimitedLSN}
 	for {
-		b, known := h.forkOrigins[fork]
-		if _, circle := forks[b.parent]; !known || circle {
-			return forks
+		origin, known := h.forkOrigins[fork]
+		_, isCycle := limits[origin.parent]
+		if !known || isCycle {
+			return limits
 		}
 
-		forks[b.parent] = minLSN(forks[fork], b.point)
-		fork = b.parent
+		limits[origin.parent] = minLSN(limits[fork], origin.point)
+		fork = origin.parent
 	}
 }
 
-// termLimitsOf is the term rule: an older term counts up to the lowest block at which a later one started.
-func (h *history) termLimitsOf(epoch int64, forks map[string]LSN) map[int64]LSN {
-	blocks := map[int64]LSN{epoch: unlimitedLSN}
+// termLimitsOf returns an epoch and its predecessors, each with the highest log block that belongs to the line with the
+// given forks. This is the term rule: an older term counts up to the lowest block at which a later term started. The
+// result ends at the first term whose predecessor or start is unknown.
+func (h *history) termLimitsOf(epoch int64, forkLimits map[string]LSN) map[int64]LSN {
+	limits := map[int64]LSN{epoch: unlimitedLSN}
 	for {
-		// A return continues the term that it resumes, whichever it names as the previous one.
-		if r := h.provenReturn(epoch, forks); r != nil {
-			blocks[r.resumedEpoch] = minLSN(blocks[epoch], r.firstLog.FirstLSN.Block())
-			epoch = r.resumedEpoch
+		// A return continues the term that it resumes, even if it names another term as the previous one.
+		if ret := h.provenReturn(epoch, forkLimits); ret != nil {
+			limits[ret.resumedEpoch] = minLSN(limits[epoch], ret.firstLog.FirstLSN.Block())
+			epoch = ret.resumedEpoch
 
 			continue
 		}
 
-		t := h.terms[epoch]
-		if t == nil || t.previousEpoch <= 0 || t.previousEpoch >= epoch {
-			return blocks
+		current := h.terms[epoch]
+
+		hasPredecessor := current != nil && current.previousEpoch > 0 && current.previousEpoch < epoch
+		if !hasPredecessor {
+			return limits
 		}
 
-		began := unlimitedLSN
-		for _, s := range t.starts {
-			if h.descendsFromAny(s.fork, forks) {
-				began = minLSN(began, s.lsn.Block())
+		startBlock := unlimitedLSN
+		for _, start := range current.starts {
+			// A start on a fork that has left the line counts too. A forced failover can go back beyond the start of
+			// the term before it, and that start still bounds the older terms.
+			if h.descendsFromAny(start.fork, forkLimits) {
+				startBlock = minLSN(startBlock, start.lsn.Block())
 			}
 		}
 
-		if began == unlimitedLSN {
-			return blocks
+		if startBlock == unlimitedLSN {
+			return limits
 		}
 
-		blocks[t.previousEpoch] = minLSN(blocks[epoch], began)
-		epoch = t.previousEpoch
+		limits[current.previousEpoch] = minLSN(limits[epoch], startBlock)
+		epoch = current.previousEpoch
 	}
 }
 
-// descendsFromAny reports whether a fork is among others or has left one of them. A forced failover can go back beyond the
-// start of the term before it, whose start still bounds the older ones.
-func (h *history) descendsFromAny(fork string, others map[string]LSN) bool {
-	for range len(h.forkOrigins) + 1 {
-		if _, ok := others[fork]; ok {
+// descendsFromAny reports whether a fork or one of its ancestors is a key of forks.
+func (h *history) descendsFromAny(fork string, forks map[string]LSN) bool {
+	for range len(h.forkOrigins) + 1 { // The bound guards against a cycle of parents.
+		if _, ok := forks[fork]; ok {
 			return true
 		}
 
@@ -312,32 +367,37 @@ func (h *history) descendsFromAny(fork string, others map[string]LSN) bool {
 	return false
 }
 
-func (h *history) isOnLine(l *line, s *Set) bool {
-	point, forkReached := l.forkLimits[s.LastFork]
-	block, termReached := l.termLimits[s.Epoch]
+// isOnLine reports whether a set ends within the limits that the line has for the set's fork and the set's term.
+func (h *history) isOnLine(line *line, set *Set) bool {
+	forkLimit, hasFork := line.forkLimits[set.LastFork]
+	meetsForkRule := hasFork && !forkLimit.Less(set.LastLSN)
 
-	return (h.withoutRule.forks || (forkReached && !point.Less(s.LastLSN))) &&
-		(h.withoutRule.terms || (termReached && !block.Less(s.LastLSN.Block())))
+	termLimit, hasTerm := line.termLimits[set.Epoch]
+	meetsTermRule := hasTerm && !termLimit.Less(set.LastLSN.Block())
+
+	return (h.withoutRule.forks || meetsForkRule) && (h.withoutRule.terms || meetsTermRule)
 }
 
-// Cuts returns the LSNs at which a line can leave another. Logs that follow each other without a gap, in one term and
-// fork, can be given to this package as one set if their last LSNs are all on the same side of each cut.
-func Cuts(a Archive) []LSN {
-	h := newHistory(a, nil)
+// Cuts returns the LSNs at which one line can leave another, in ascending order. A caller can merge consecutive log
+// backups of one term and one fork into a single set, if their last LSNs are all on the same side of each cut.
+func Cuts(archive Archive) []LSN {
+	h := newHistory(archive, nil)
+
 	var cuts []LSN
-	for _, b := range h.forkOrigins {
-		cuts = append(cuts, b.point)
+	for _, origin := range h.forkOrigins {
+		cuts = append(cuts, origin.point)
 	}
 
 	for _, t := range h.terms {
-		for _, s := range t.starts {
-			cuts = append(cuts, LSN{file: s.lsn.file, offset: s.lsn.Block().offset + slotsPerBlock - 1})
+		for _, start := range t.starts {
+			// The term rule compares whole blocks, so the cut is at the last slot of the block.
+			cuts = append(cuts, LSN{file: start.lsn.file, offset: start.lsn.Block().offset + slotsPerBlock - 1})
 		}
 	}
 
-	for _, r := range h.returns {
-		if r.firstLog != nil {
-			cuts = append(cuts, r.firstLog.FirstLSN)
+	for _, ret := range h.returns {
+		if ret.firstLog != nil {
+			cuts = append(cuts, ret.firstLog.FirstLSN)
 		}
 	}
 

@@ -8,42 +8,50 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// findLoss returns what forced failovers mean today for a restore through a head to a moment, or nil.
+// findLoss returns the span around a moment whose commits forced failovers have abandoned or can have lost, or nil. The
+// restore to that moment ends with head.
 func (h *history) findLoss(head *Set, at time.Time) *Loss {
 	loss := h.findLossOfUnreplicatedLog(head, at)
-	if r := h.returnThatAbandoned(head, at); r != nil {
-		return loss.combinedWith(Loss{From: r.from, Until: r.until, Abandoned: true})
+	if ret := h.returnThatAbandoned(head, at); ret != nil {
+		return loss.combinedWith(Loss{From: ret.from, Until: ret.until, Abandoned: true})
 	}
 
 	return loss
 }
 
-// returnThatAbandoned returns the return because of which a moment lies on an abandoned history today, or nil.
+// returnThatAbandoned returns the return that has abandoned what the head's database committed at a moment, or nil. It
+// ignores a return that a later one has undone.
 func (h *history) returnThatAbandoned(head *Set, at time.Time) *historyReturn {
-	for _, r := range h.returnsInEffect(head) {
-		if r.abandonsMoment(at) {
-			return r
+	for _, ret := range h.returnsInEffect(head) {
+		if ret.abandonsMoment(at) {
+			return ret
 		}
 	}
 
 	return nil
 }
 
-// isSettledByReturn reports whether the forced failover that began a term needs no loss of its own, because a return has
-// kept or brought back all that a restore has, or has abandoned it anyway.
-func (h *history) isSettledByReturn(epoch int64, head *Set, at time.Time) bool {
-	passed := h.returnsOn(head.LastFork)
-	if slices.ContainsFunc(passed, func(r *historyReturn) bool { return r.proven && r.epoch == epoch }) {
+// isSettledByReturn reports whether a restore through head to a moment need not report a loss for the forced failover
+// that began an epoch. That is so if a return has kept or brought back all that the restore has, or has abandoned the
+// moment anyway.
+func (h *history) isSettledByReturn(forcedEpoch int64, head *Set, at time.Time) bool {
+	returnsOfHead := h.returnsOn(head.LastFork)
+
+	// The failover is itself a proven return on the head's line, so it has kept every commit of that line.
+	isThisFailover := func(ret *historyReturn) bool { return ret.proven && ret.epoch == forcedEpoch }
+	if slices.ContainsFunc(returnsOfHead, isThisFailover) {
 		return true
 	}
 
-	for _, r := range h.returnsInEffect(head) {
-		isLive := h.returnedCopyContains(r, head) || (r.proven && slices.Contains(passed, r))
-		if isLive && (epoch == r.epoch || r.abandonsTerm(epoch)) {
+	for _, ret := range h.returnsInEffect(head) {
+		headIsLive := h.returnedCopyContains(ret, head) || (ret.proven && slices.Contains(returnsOfHead, ret))
+		isOrUndoesFailover := forcedEpoch == ret.epoch || ret.abandonsTerm(forcedEpoch)
+		if headIsLive && isOrUndoesFailover {
 			return true
 		}
 
-		if r.abandonsMoment(at) && epoch >= r.epoch {
+		// The moment is abandoned already, so this return and later failovers can take nothing more from it.
+		if ret.abandonsMoment(at) && forcedEpoch >= ret.epoch {
 			return true
 		}
 	}
@@ -51,38 +59,45 @@ func (h *history) isSettledByReturn(epoch int64, head *Set, at time.Time) bool {
 	return false
 }
 
-// returnedPastTerm reports whether a head's line has all commits from before a term, because it returned to them.
+// returnedPastTerm reports whether the head's line came through a proven return that abandoned the term of an epoch.
+// The line then has all commits from before that term, including those that the term's primary never received.
 func (h *history) returnedPastTerm(head *Set, epoch int64) bool {
-	return slices.ContainsFunc(h.returnsOn(head.LastFork), func(r *historyReturn) bool {
-		return r.proven && r.abandonsTerm(epoch)
+	return slices.ContainsFunc(h.returnsOn(head.LastFork), func(ret *historyReturn) bool {
+		return ret.proven && ret.abandonsTerm(epoch)
 	})
 }
 
-// failoverNotes say what forced failovers mean today for a restore through a head to a moment.
-func (h *history) failoverNotes(head *Set, at time.Time) (notes []string) {
-	if l := h.findLossOfUnreplicatedLog(head, at); l != nil {
+// failoverNotes returns the sentences that tell the user how forced failovers affect a restore through
+// head to a moment.
+func (h *history) failoverNotes(head *Set, at time.Time) []string {
+	var notes []string
+	if loss := h.findLossOfUnreplicatedLog(head, at); loss != nil {
 		notes = append(notes, fmt.Sprintf(
 			"a forced failover may have lost commits between %s and %s (%s); this restore %s",
-			humanize.Exact(l.From), humanize.Exact(l.Until), humanize.Age(l.Until.Sub(l.From)), h.describeLossResult(l, head)))
+			humanize.Exact(loss.From), humanize.Exact(loss.Until), humanize.Age(loss.Until.Sub(loss.From)),
+			h.describeLossResult(loss, head)))
 	}
 
-	if r := h.returnThatAbandoned(head, at); r != nil {
-		return append(notes, r.formatNote("follows the abandoned branch: it has those up to its moment, "+
-			"and lacks what only the live history had committed before "+humanize.Exact(r.from)))
+	if ret := h.returnThatAbandoned(head, at); ret != nil {
+		return append(notes, ret.formatNote("follows the abandoned branch: it has those up to its moment, "+
+			"and lacks what only the live history had committed before "+humanize.Exact(ret.from)))
 	}
 
-	for _, r := range h.returnsOn(head.LastFork) {
-		if r.epoch == head.Epoch && !at.Before(r.until) {
-			return append(notes, r.formatNote("follows the history that it returned to, which lacks them"))
+	// A restore into the term that a return began lacks the abandoned commits.
+	for _, ret := range h.returnsOn(head.LastFork) {
+		if ret.epoch == head.Epoch && !at.Before(ret.until) {
+			return append(notes, ret.formatNote("follows the history that it returned to, which lacks them"))
 		}
 	}
 
 	return notes
 }
 
-func (h *history) describeLossResult(l *Loss, head *Set) string {
+// describeLossResult says whether a restore through head has the commits of a loss. The text continues a sentence that
+// ends with "this restore".
+func (h *history) describeLossResult(loss *Loss, head *Set) string {
 	switch {
-	case l.Abandoned:
+	case loss.Abandoned:
 		return "follows the abandoned branch, which has them"
 	case h.isAbandonedByReturn(head):
 		return "may lack them, even those that a later forced failover has brought back"
@@ -91,6 +106,7 @@ func (h *history) describeLossResult(l *Loss, head *Set) string {
 	}
 }
 
+// formatNote describes the return to the user. The result says what the restore does with the abandoned commits.
 func (r *historyReturn) formatNote(result string) string {
 	returned := "returned"
 	if r.firstLog == nil {

@@ -21,19 +21,19 @@ const (
 
 // ParseLSN reads the decimal form that SQL Server shows.
 func ParseLSN(text string) (LSN, error) {
-	cut := max(len(text)-offsetDigits, 0)
+	offsetStart := max(len(text)-offsetDigits, 0)
 
-	var l LSN
-	var err error
-	if l.offset, err = strconv.ParseUint(text[cut:], 10, 64); err == nil && cut > 0 {
-		l.file, err = strconv.ParseUint(text[:cut], 10, 64)
+	var file uint64
+	offset, err := strconv.ParseUint(text[offsetStart:], 10, 64)
+	if err == nil && offsetStart > 0 {
+		file, err = strconv.ParseUint(text[:offsetStart], 10, 64)
 	}
 
 	if err != nil || len(text) > lsnDigits {
 		return LSN{}, fmt.Errorf("expected an LSN of 1 to %d digits, got %.40q", lsnDigits, text)
 	}
 
-	return l, nil
+	return LSN{file: file, offset: offset}, nil
 }
 
 // NewLSN builds an LSN from the sequence number of the virtual log file, the block and the slot.
@@ -64,7 +64,7 @@ func (l LSN) Compare(o LSN) int {
 // Less reports whether l is below o.
 func (l LSN) Less(o LSN) bool { return l.Compare(o) < 0 }
 
-// Block returns the LSN without its slot.
+// Block returns the LSN with a slot of zero, which identifies its log block.
 func (l LSN) Block() LSN { return LSN{file: l.file, offset: l.offset - l.offset%slotsPerBlock} }
 
 // MarshalText writes the decimal form.

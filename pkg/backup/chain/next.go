@@ -5,14 +5,15 @@ import (
 	"time"
 )
 
-// Position is where a database stands that is RESTORING.
+// Position is how far a database in the state RESTORING has been restored, as on a standby.
 type Position struct {
 	// Last is the newest set that it contains, and Base the SetGUID of the full backup that it was created from.
 	Last Set    `json:"last"`
 	Base string `json:"base,omitempty"`
 }
 
-// Continuation is the way from a [Position] to the latest moment that can be reached without a full backup.
+// Continuation is the plan that brings a database from a [Position] to the latest moment that it can reach without a
+// full backup.
 type Continuation struct {
 	// Steps are logs and differentials. There are none if nothing is new.
 	Steps []Step
@@ -29,101 +30,109 @@ type Continuation struct {
 // without log backups.
 const NoLogs Reason = "NoLogs"
 
-// Next continues a database. The archive needs only the sets from the position on, the bases of their differentials,
-// and the terms after the position's. Next avoids the sets whose IDs are in refused.
-func Next(a Archive, from Position, refused []string) Continuation {
-	h := newHistory(a, refused)
+// Next returns the steps that bring a partly restored database up to date. The archive needs only the sets from the
+// position on, the bases of their differentials, and the terms after that of the position. Next avoids the sets whose
+// IDs are in refused.
+func Next(archive Archive, from Position, refused []string) Continuation {
+	h := newHistory(archive, refused)
 	last := &from.Last
-	var logs, all []*Set
-	var lost time.Time // the reach of the newest log that cannot be used
 
-	logged := last.Kind == Log
-	apart := false
-	for _, s := range h.sets {
-		if s.Database != last.Database || h.isFromDeposedPrimary(s) || h.quietLogs[s] || !isNewerThan(s, last) {
+	var newerLogs, newerSets []*Set
+	// dataBeyondLogs is true if there is a full or differential backup to which log backups cannot lead.
+	dataBeyondLogs := false
+	for _, set := range h.sets {
+		if set.Database != last.Database || !h.isRealBackupOfPrimary(set) || !isNewerThan(set, last) {
 			continue
 		}
 
-		all = append(all, s)
-		if s.Kind == Log {
-			logs = append(logs, s)
-			logged = true
-		} else {
-			apart = apart || s.RecoveryModel == Simple || !h.isOnLine(h.lineOf(branchOf(s)), last)
+		newerSets = append(newerSets, set)
+		if set.Kind == Log {
+			newerLogs = append(newerLogs, set)
+		} else if !dataBeyondLogs {
+			dataBeyondLogs = set.RecoveryModel == Simple || !h.isOnLine(h.lineOf(branchOf(set)), last)
 		}
 	}
 
-	// While the logs continue, the next one brings all that a full or differential backup has, and is much smaller.
-	c := h.continueToNewest(from, logs, MissingLog)
-	for i := range a.Sets {
-		if s := &a.Sets[i]; s.Kind == Log &&
-			(s.Damaged || slices.Contains(refused, s.ID)) &&
-			s.Database == last.Database &&
-			!h.isFromDeposedPrimary(s) &&
-			isNewerThan(s, &c.Head) {
-			lost = laterOf(lost, s.Reach())
+	// Log backups alone come first. While they continue, the next one brings all that a full or differential backup
+	// has, and is much smaller.
+	next := h.continueToNewest(from, newerLogs, MissingLog)
+
+	var unusableLogReach time.Time
+	for i := range archive.Sets {
+		set := &archive.Sets[i]
+		isUnusableLog := set.Kind == Log && isUnusable(set, refused) && set.Database == last.Database
+		if isUnusableLog && !h.isFromDeposedPrimary(set) && isNewerThan(set, &next.Head) {
+			unusableLogReach = laterOf(unusableLogReach, set.Reach())
 		}
 	}
 
+	hasLogBackups := last.Kind == Log || len(newerLogs) > 0
+	logsFallShort := dataBeyondLogs || !next.Newer.IsZero() || !unusableLogReach.IsZero()
+
 	switch {
-	case !logged:
-		c = h.continueToNewest(from, all, NoLogs)
-	case apart || !c.Newer.IsZero() || !lost.IsZero():
-		c = h.continueToNewest(from, all, MissingLog)
+	case !hasLogBackups:
+		next = h.continueToNewest(from, newerSets, NoLogs)
+	case logsFallShort:
+		next = h.continueToNewest(from, newerSets, MissingLog)
 	}
 
-	if c.Newer.IsZero() && lost.After(c.Head.Reach()) {
-		c.Newer = lost
-		c.Reason = MissingLog
+	if next.Newer.IsZero() && unusableLogReach.After(next.Head.Reach()) {
+		next.Newer = unusableLogReach
+		next.Reason = MissingLog
 	}
 
-	return c
+	return next
 }
 
-// isNewerThan reports whether a set says more than another one. Within a branch, LSNs decide, because a clock can go back.
-func isNewerThan(s, last *Set) bool {
+// isNewerThan reports whether a set brings a database further than last does. Within a branch, LSNs decide, because a
+// clock can go back. At the same LSN, a log backup counts as newer than a full or differential one.
+func isNewerThan(set, last *Set) bool {
 	switch {
-	case branchOf(s) != branchOf(last):
-		return compareByAge(s, last) > 0
-	case s.LastLSN != last.LastLSN:
-		return last.LastLSN.Less(s.LastLSN)
+	case branchOf(set) != branchOf(last):
+		return compareByAge(set, last) > 0
+	case set.LastLSN != last.LastLSN:
+		return last.LastLSN.Less(set.LastLSN)
 	}
 
-	return (s.Kind == Log && last.Kind != Log) || compareByAge(s, last) > 0
+	return (set.Kind == Log && last.Kind != Log) || compareByAge(set, last) > 0
 }
 
-// continueToNewest goes to the last of the heads that can be reached. gap is the reason for one on the position's
-// line that cannot.
-func (h *history) continueToNewest(from Position, heads []*Set, gap Reason) Continuation {
-	c := Continuation{Head: from.Last}
-	for _, head := range slices.Backward(heads) {
-		l := h.lineOf(branchOf(head))
-		why := BrokenLine
-		if h.isOnLine(l, &from.Last) {
-			if steps, end := h.stepsTo(l, from, head); end != nil {
-				c.Steps, c.Head = steps, *end
+// continueToNewest returns the steps from a position to the last of the candidates that can be reached. If the very
+// last one cannot, the result has the reason: BrokenLine if the position is not on its line, and otherwise gapReason.
+func (h *history) continueToNewest(from Position, candidates []*Set, gapReason Reason) Continuation {
+	result := Continuation{Head: from.Last}
+	for _, head := range slices.Backward(candidates) {
+		line := h.lineOf(branchOf(head))
+
+		reason := BrokenLine
+		if h.isOnLine(line, &from.Last) {
+			if steps, end := h.stepsTo(line, from, head); end != nil {
+				result.Steps = steps
+				result.Head = *end
+
 				break
 			}
 
-			why = gap
+			reason = gapReason
 		}
 
-		if c.Newer.IsZero() {
-			c.Newer = head.Reach()
-			c.Reason = why
+		if result.Newer.IsZero() {
+			result.Newer = head.Reach()
+			result.Reason = reason
 		}
 	}
 
-	return c
+	return result
 }
 
-// stepsTo returns the steps to a head and the newest set that they cover, or nil.
-func (h *history) stepsTo(l *line, from Position, head *Set) (steps []Step, end *Set) {
+// stepsTo returns the steps from a position to a head, and the newest set that the database contains after them. It
+// takes log backups, and a differential where one is missing. Both results are nil if the head cannot be reached.
+func (h *history) stepsTo(line *line, from Position, head *Set) (steps []Step, end *Set) {
 	end = &from.Last
 	for end.LastLSN.Less(head.LastLSN) {
-		next := l.findNextLog(end.LastLSN, goal{})
+		next := line.findNextLog(end.LastLSN, goal{})
 		if next == nil {
-			next = h.findBridgingDifferential(l, end.LastLSN, from.Base)
+			next = h.findBridgingDifferential(line, end.LastLSN, from.Base)
 		}
 
 		if next == nil {
@@ -134,6 +143,7 @@ func (h *history) stepsTo(l *line, from Position, head *Set) (steps []Step, end 
 		end = next
 	}
 
+	// The head can be an empty log backup, which is no step, but shows a later time.
 	if end.LastLSN == head.LastLSN {
 		end = head
 	}
@@ -141,17 +151,19 @@ func (h *history) stepsTo(l *line, from Position, head *Set) (steps []Step, end 
 	return steps, end
 }
 
-// findBridgingDifferential returns the newest differential above a position whose base the database was created from, or
-// has passed with its logs.
-func (h *history) findBridgingDifferential(l *line, position LSN, base string) *Set {
-	for _, s := range slices.Backward(l.dataBackups) {
-		if s.Kind != Differential || !position.Less(s.LastLSN) {
+// findBridgingDifferential returns the newest differential that can be restored on a database that stands
+// at a position, or nil. Its base must be the full backup from which the database was created, or one
+// that the restored log has passed.
+func (h *history) findBridgingDifferential(line *line, position LSN, createdFromGUID string) *Set {
+	for _, set := range slices.Backward(line.dataBackups) {
+		if set.Kind != Differential || !position.Less(set.LastLSN) {
 			continue
 		}
 
-		if full := h.fullsByGUID[s.BaseGUID]; s.BaseGUID == base ||
-			(full != nil && h.isOnLine(l, full) && !position.Less(full.LastLSN)) {
-			return s
+		base := h.fullsByGUID[set.BaseGUID]
+		hasPassedBase := base != nil && h.isOnLine(line, base) && !position.Less(base.LastLSN)
+		if set.BaseGUID == createdFromGUID || hasPassedBase {
+			return set
 		}
 	}
 

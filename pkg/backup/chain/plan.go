@@ -16,7 +16,7 @@ type Step struct {
 	StopAt string `json:"stopAt,omitempty"`
 }
 
-// Restore is the way to one moment.
+// Restore is the plan that restores a database to one moment.
 type Restore struct {
 	// Steps are a full backup, perhaps a differential, and logs.
 	Steps []Step `json:"steps"`
@@ -42,78 +42,93 @@ type Loss struct {
 	Abandoned bool `json:"abandoned,omitempty"`
 }
 
-// Bytes is the size of all steps in the store.
-func (r Restore) Bytes() (n int64) {
+// Bytes returns the size that the backups of all steps have in the store.
+func (r Restore) Bytes() int64 {
+	var total int64
 	for i := range r.Steps {
-		n += r.Steps[i].Set.Bytes()
+		total += r.Steps[i].Set.Bytes()
 	}
 
-	return n
+	return total
 }
 
-// Plan chooses the steps that restore the database that had a name at a moment. The zero time means the latest moment.
-// It avoids the sets whose IDs are in refused. Every error is an [*Unreachable].
+// Plan chooses the steps that restore a database to a moment. The database is identified by the name that it had at
+// that moment, and the zero time means the latest moment. Plan avoids the sets whose IDs are in refused. Every error is
+// an [*Unreachable].
 func Plan(a Archive, database string, at time.Time, refused []string) (Restore, error) {
 	return newHistory(a, refused).planRestore(database, at.Truncate(resolution))
 }
 
+// planRestore finds the route to a moment, and turns it into RESTORE steps with the notes that the user needs.
 func (h *history) planRestore(database string, at time.Time) (Restore, error) {
-	r, why := h.findRoute(database, at)
-	if why != "" {
-		return Restore{}, h.explainUnreachable(database, at, why)
+	found, reason := h.findRoute(database, at)
+	if reason != "" {
+		return Restore{}, h.explainUnreachable(database, at, reason)
 	}
 
-	g := goal{at: at, toEndOfLog: at.IsZero()}
-	out := Restore{Until: r.head.Reach()}
-	if !g.toEndOfLog && !at.After(out.Until) {
-		out.Until = at
+	wantsLatest := at.IsZero()
+	restore := Restore{Until: found.head.Reach()}
+	if !wantsLatest && !at.After(restore.Until) {
+		restore.Until = at
 	}
 
-	for _, s := range r.sets {
-		step := Step{Set: *s}
-		if g.needsStopAt(s) {
-			step.StopAt = h.formatStopAt(s, at)
+	target := goal{at: at, toEndOfLog: wantsLatest}
+	for _, set := range found.sets {
+		step := Step{Set: *set}
+		if target.needsStopAt(set) {
+			step.StopAt = h.formatStopAt(set, at)
 		}
 
-		out.Steps = append(out.Steps, step)
+		restore.Steps = append(restore.Steps, step)
 	}
 
-	if g.toEndOfLog {
-		for _, s := range h.sets {
-			if s.Database == database && s.Epoch >= r.head.Epoch && s.Reach().After(out.Until) && !h.isFromDeposedPrimary(s) {
-				out.Newer = laterOf(out.Newer, s.Reach())
-			}
-		}
+	if wantsLatest {
+		restore.Newer = h.newestReachAfter(found.head, database)
 	}
 
 	// SQL Server does not record at which moment between a backup's start and its finish the content ends.
-	if out.Until.Equal(at) && r.head.End.Before(at) {
-		out.UnprovenAfter = r.head.End
+	if restore.Until.Equal(at) && found.head.End.Before(at) {
+		restore.UnprovenAfter = found.head.End
 	}
 
-	out.Loss = h.findLoss(r.head, out.Until)
-	out.Notes = restoreNotes(out, database, at, h.failoverNotes(r.head, out.Until))
+	restore.Loss = h.findLoss(found.head, restore.Until)
+	restore.Notes = restoreNotes(restore, database, at, h.failoverNotes(found.head, restore.Until))
 
-	return out, nil
+	return restore, nil
 }
 
+// newestReachAfter returns the reach of the newest set of a database that is newer than head, or zero if there is none.
+func (h *history) newestReachAfter(head *Set, database string) time.Time {
+	var newest time.Time
+	for _, set := range h.sets {
+		isNewer := set.Epoch >= head.Epoch && set.Reach().After(head.Reach())
+		if set.Database == database && isNewer && !h.isFromDeposedPrimary(set) {
+			newest = laterOf(newest, set.Reach())
+		}
+	}
+
+	return newest
+}
+
+// findRoute returns the sets that restore a database to a moment, or the reason why there are none. The zero time means
+// the latest moment. In SIMPLE recovery, the route ends with the last backup before the moment.
 func (h *history) findRoute(database string, at time.Time) (route, Reason) {
 	if at.IsZero() {
-		if r, ok := h.findNewestRoute(database); ok {
-			return r, ""
+		if newest, ok := h.findNewestRoute(database); ok {
+			return newest, ""
 		}
 
 		return route{}, NoFullBackup
 	}
 
-	r, why := h.findExactRoute(database, at)
-	if why != "" {
-		if r, ok := h.findSimpleRecoveryRoute(database, at); ok {
-			return r, ""
+	exact, reason := h.findExactRoute(database, at)
+	if reason != "" {
+		if earlier, ok := h.findSimpleRecoveryRoute(database, at); ok {
+			return earlier, ""
 		}
 	}
 
-	return r, why
+	return exact, reason
 }
 
 func laterOf(a, b time.Time) time.Time {
@@ -124,38 +139,20 @@ func laterOf(a, b time.Time) time.Time {
 	return a
 }
 
-// findLossOfUnreplicatedLog finds the forced failovers that can have lost what a head's database committed at a time, because it had
-// not reached the next primary.
-func (h *history) findLossOfUnreplicatedLog(head *Set, at time.Time) (loss *Loss) {
+// findLossOfUnreplicatedLog returns the span around a moment whose commits forced failovers can have lost, because the
+// log had not reached the next primary. It returns nil if the moment is in no such span. The restore ends with head.
+func (h *history) findLossOfUnreplicatedLog(head *Set, at time.Time) *Loss {
+	var loss *Loss
 	for _, epoch := range h.epochs {
-		t := h.terms[epoch]
-		if !t.forced || !t.since.After(at) || h.isSettledByReturn(epoch, head, at) {
+		laterTerm := h.terms[epoch]
+		isForcedAfterMoment := laterTerm.forced && laterTerm.since.After(at)
+		if !isForcedAfterMoment || h.isSettledByReturn(epoch, head, at) {
 			continue
 		}
 
-		for _, s := range t.starts {
-			if !h.descendsFromAny(s.fork, h.lineOf(branchOf(head)).forkLimits) {
-				if from := h.lastSharedMoment(head, epoch, s); !from.IsZero() && at.After(from) {
-					loss = loss.combinedWith(Loss{From: from, Until: t.since, Abandoned: true})
-				}
-
-				continue
-			}
-
-			l := h.lineOf(branch{epoch: epoch, fork: s.fork})
-			from := l.lastSurvivingMoment(epoch, s, head.Database)
-			if point, left := l.forkLimits[head.LastFork]; from.IsZero() &&
-				left &&
-				point.Less(head.LastLSN) &&
-				head.Epoch > 0 &&
-				head.Epoch < epoch {
-				// no backup of the surviving line is older, but the fork shows that the head is not on it
-				from = h.terms[head.Epoch].since
-			}
-
-			if !from.IsZero() && at.After(from) {
-				hasTail := head.Epoch < epoch || h.returnedPastTerm(head, epoch)
-				loss = loss.combinedWith(Loss{From: from, Until: t.since, Abandoned: hasTail && !h.isOnLine(l, head)})
+		for _, start := range laterTerm.starts {
+			if next, ok := h.findLossAtTermStart(head, at, epoch, start); ok {
+				loss = loss.combinedWith(next)
 			}
 		}
 	}
@@ -163,86 +160,143 @@ func (h *history) findLossOfUnreplicatedLog(head *Set, at time.Time) (loss *Loss
 	return loss
 }
 
-// lastSharedMoment returns the last moment that a forced term is known to share with a head that ends above its start, or zero.
-// It serves when the log backup that shows the origin of the term's fork is lost.
-func (h *history) lastSharedMoment(head *Set, epoch int64, began termStart) (at time.Time) {
-	same := func(s *Set) bool { return s.Database == head.Database && s.Family == head.Family }
-	above := func(s *Set) bool { return began.lsn.Block().Less(s.LastLSN.Block()) }
-	if head.Epoch == 0 ||
-		head.Epoch != h.terms[epoch].previousEpoch ||
-		h.forkOrigins[began.fork].parent != "" ||
-		began.lsn.IsZero() ||
-		!above(head) ||
-		!slices.ContainsFunc(h.sets, func(s *Set) bool {
-			return same(s) && s.Epoch == epoch && s.LastFork == began.fork
-		}) {
-		return at
+// findLossAtTermStart returns the span whose commits one forced failover can have lost, if the moment lies in that
+// span. The failover began the term of epoch, with a database at start. The restore ends with head.
+func (h *history) findLossAtTermStart(head *Set, at time.Time, epoch int64, start termStart) (Loss, bool) {
+	failoverTime := h.terms[epoch].since
+
+	if !h.descendsFromAny(start.fork, h.lineOf(branchOf(head)).forkLimits) {
+		// The start is that of another database of the family, or the origin of its fork is unknown.
+		from := h.lastSharedMoment(head, epoch, start)
+		if from.IsZero() || !at.After(from) {
+			return Loss{}, false
+		}
+
+		return Loss{From: from, Until: failoverTime, Abandoned: true}, true
 	}
 
-	at = h.terms[head.Epoch].since
-	for _, s := range h.sets {
-		if same(s) && s.Epoch == head.Epoch && !above(s) {
-			at = laterOf(at, s.Reach())
+	survivingLine := h.lineOf(branch{epoch: epoch, fork: start.fork})
+	from := survivingLine.lastSurvivingMoment(epoch, start, head.Database)
+
+	forkLimit, hasFork := survivingLine.forkLimits[head.LastFork]
+
+	endsBeyondFork := hasFork && forkLimit.Less(head.LastLSN)
+	isOfEarlierTerm := head.Epoch > 0 && head.Epoch < epoch
+	if from.IsZero() && endsBeyondFork && isOfEarlierTerm {
+		// The surviving line has no backup from before the failover, but the fork shows that the head is not on that
+		// line. Any commit of the head's term can be lost.
+		from = h.terms[head.Epoch].since
+	}
+
+	if from.IsZero() || !at.After(from) {
+		return Loss{}, false
+	}
+
+	hasOldPrimarysLog := head.Epoch < epoch || h.returnedPastTerm(head, epoch)
+	abandoned := hasOldPrimarysLog && !h.isOnLine(survivingLine, head)
+
+	return Loss{From: from, Until: failoverTime, Abandoned: abandoned}, true
+}
+
+// lastSharedMoment returns the last moment whose commits both a head and the forced term after it are known to have. It
+// serves when the log backup that shows the origin of that term's fork is lost. It returns zero if this is not the
+// case, or if the head does not end above the term's start.
+func (h *history) lastSharedMoment(head *Set, forcedEpoch int64, start termStart) time.Time {
+	isSameDatabase := func(set *Set) bool { return set.Database == head.Database && set.Family == head.Family }
+	endsAboveStart := func(set *Set) bool { return start.lsn.Block().Less(set.LastLSN.Block()) }
+	isOnNewFork := func(set *Set) bool {
+		return isSameDatabase(set) && set.Epoch == forcedEpoch && set.LastFork == start.fork
+	}
+
+	isOfPreviousTerm := head.Epoch != 0 && head.Epoch == h.terms[forcedEpoch].previousEpoch
+	originIsKnown := h.forkOrigins[start.fork].parent != ""
+	if !isOfPreviousTerm || originIsKnown {
+		return time.Time{}
+	}
+
+	if start.lsn.IsZero() || !endsAboveStart(head) {
+		return time.Time{}
+	}
+
+	// Only a backup on the new fork shows that the start is that of the head's database.
+	if !slices.ContainsFunc(h.sets, isOnNewFork) {
+		return time.Time{}
+	}
+
+	shared := h.terms[head.Epoch].since
+	for _, set := range h.sets {
+		if isSameDatabase(set) && set.Epoch == head.Epoch && !endsAboveStart(set) {
+			shared = laterOf(shared, set.Reach())
 		}
 	}
 
-	return at
+	return shared
 }
 
-// combinedWith adds the loss of a later failover. Commits that a restore may lack matter more than those that it has.
-// The receiver can be nil.
+// combinedWith merges a loss with that of a later failover. If only one of the two is abandoned, the result is the one
+// that is not, because commits that a restore may lack matter more than those that it has. The receiver can be nil.
 func (l *Loss) combinedWith(next Loss) *Loss {
 	switch {
-	case l == nil || (l.Abandoned && !next.Abandoned):
-	case l.Abandoned != next.Abandoned:
+	case l == nil:
+		return &next
+	case l.Abandoned && !next.Abandoned:
+		return &next
+	case !l.Abandoned && next.Abandoned:
 		return l
-	case l.From.Before(next.From):
+	}
+
+	if l.From.Before(next.From) {
 		next.From = l.From
 	}
 
 	return &next
 }
 
-// lastSurvivingMoment returns the last moment whose commits are known to have reached a term. Sets of another name show only that
-// the line had begun: a restored copy that fails over before its first log backup seems to continue its source.
-func (l *line) lastSurvivingMoment(epoch int64, began termStart, database string) time.Time {
-	at := began.lastCommit
+// lastSurvivingMoment returns the last moment whose commits are known to have reached the primary of an epoch, or zero.
+func (l *line) lastSurvivingMoment(epoch int64, start termStart, database string) time.Time {
+	survived := start.lastCommit
 	for _, sets := range [][]*Set{l.dataBackups, l.logs} {
-		for _, s := range sets {
-			if s.Epoch < epoch && (s.Database == database || at.IsZero()) {
-				at = laterOf(at, s.Reach())
+		for _, set := range sets {
+			// A set of another name counts only while nothing else is known, because it shows only that the line had
+			// begun. A restored copy that fails over before its first log backup seems to continue its source.
+			if set.Epoch < epoch && (set.Database == database || survived.IsZero()) {
+				survived = laterOf(survived, set.Reach())
 			}
 		}
 	}
 
-	return at
+	return survived
 }
 
-func restoreNotes(r Restore, database string, at time.Time, ofFailovers []string) (out []string) {
-	if r.Until.Before(at) {
-		out = append(out,
-			fmt.Sprintf("%s is restorable to %s only (SIMPLE recovery)", database, humanize.Exact(r.Until)))
+// restoreNotes returns the sentences that say how a restore differs from a plain restore to the requested moment.
+func restoreNotes(restore Restore, database string, at time.Time, failoverNotes []string) []string {
+	var notes []string
+	if restore.Until.Before(at) {
+		notes = append(notes,
+			fmt.Sprintf("%s is restorable to %s only (SIMPLE recovery)", database, humanize.Exact(restore.Until)))
 	}
 
-	if !r.UnprovenAfter.IsZero() {
-		out = append(out, fmt.Sprintf(
+	if !restore.UnprovenAfter.IsZero() {
+		notes = append(notes, fmt.Sprintf(
 			"this restore of %s can lack commits between %s and %s, which were made while its last backup ran",
-			database, humanize.Exact(r.UnprovenAfter), humanize.Exact(r.Until)))
+			database, humanize.Exact(restore.UnprovenAfter), humanize.Exact(restore.Until)))
 	}
 
-	if !r.Newer.IsZero() {
-		out = append(out,
+	if !restore.Newer.IsZero() {
+		notes = append(notes,
 			fmt.Sprintf("the backups of %s after %s, until %s, cannot be restored: a backup that they need is missing",
-				database, humanize.Exact(r.Until), humanize.Exact(r.Newer)))
+				database, humanize.Exact(restore.Until), humanize.Exact(restore.Newer)))
 	}
 
-	out = append(out, ofFailovers...)
-	for _, step := range slices.Backward(r.Steps) {
-		if s := step.Set; s.Database != database {
-			return append(out,
-				fmt.Sprintf("this database still had the name %s at %s", s.Database, humanize.Exact(s.Reach())))
+	notes = append(notes, failoverNotes...)
+
+	// Only the most recent former name gets a note.
+	for _, step := range slices.Backward(restore.Steps) {
+		if set := step.Set; set.Database != database {
+			return append(notes,
+				fmt.Sprintf("this database still had the name %s at %s", set.Database, humanize.Exact(set.Reach())))
 		}
 	}
 
-	return out
+	return notes
 }

@@ -88,32 +88,34 @@ type Set struct {
 	MAC string `json:"mac,omitempty"`
 }
 
-// Quiet says that the log still ended at an LSN at a time, in the term of the set that has it.
+// Quiet records that a database was idle: at the time Until, its transaction log still ended at LSN. This holds for the
+// term of the set whose manifest has the record.
 type Quiet struct {
 	LSN   LSN       `json:"lsn"`
 	Fork  string    `json:"fork"`
 	Until time.Time `json:"until"`
 }
 
-// QuietLog returns the empty log backup that says the same as s.Quiet, or nil. It can be a head and never a step. It
-// has the ID of s, so that retention keeps s for it.
+// QuietLog returns an imaginary, empty log backup that covers the idle time recorded in s.Quiet, or nil. A plan can use
+// it as the proof that nothing was committed, but never restores it. It has the ID of s, so that retention keeps s
+// while a plan needs that proof.
 func (s *Set) QuietLog() *Set {
-	q := s.Quiet
-	if q.Until.IsZero() || q.Until.After(s.End) {
+	quiet := s.Quiet
+	if quiet.Until.IsZero() || quiet.Until.After(s.End) {
 		return nil
 	}
 
-	until := q.Until.Truncate(resolution)
+	until := quiet.Until.Truncate(resolution)
 
 	return &Set{
 		ID:        s.ID,
 		Kind:      Log,
 		Database:  s.Database,
 		Epoch:     s.Epoch,
-		FirstLSN:  q.LSN,
-		LastLSN:   q.LSN,
-		FirstFork: q.Fork,
-		LastFork:  q.Fork,
+		FirstLSN:  quiet.LSN,
+		LastLSN:   quiet.LSN,
+		FirstFork: quiet.Fork,
+		LastFork:  quiet.Fork,
 		End:       until,
 		Finish:    until,
 	}
@@ -128,16 +130,17 @@ type File struct {
 	SHA256 string `json:"sha256,omitempty"`
 }
 
-// Bytes is the size of the set in the store.
-func (s *Set) Bytes() (n int64) {
-	for _, f := range s.Files {
-		n += f.Bytes
+// Bytes returns the size of the set in the store.
+func (s *Set) Bytes() int64 {
+	var total int64
+	for _, file := range s.Files {
+		total += file.Bytes
 	}
 
-	return n
+	return total
 }
 
-// Certificates returns the thumbprints of those that a restore of the set needs, each once.
+// Certificates returns the thumbprints of the certificates that a restore of the set needs, without duplicates.
 func (s *Set) Certificates() []string {
 	var thumbprints []string
 	if s.TDE != "" {
@@ -151,7 +154,8 @@ func (s *Set) Certificates() []string {
 	return thumbprints
 }
 
-// Reach is the latest moment to which the set restores. A set that cannot stop inside counts as of its finish.
+// Reach returns the latest moment to which the set restores. That is the finish of a backup inside which a restore
+// cannot stop: a full, differential or bulk-logged one.
 func (s *Set) Reach() time.Time {
 	if s.Kind != Log || s.BulkLogged {
 		return s.Finish
@@ -160,7 +164,8 @@ func (s *Set) Reach() time.Time {
 	return s.End
 }
 
-// Term is the time of one primary. As JSON it is the term document.
+// Term is the period during which one replica was the primary. As JSON it is the term document, which each primary
+// writes before its first backup.
 type Term struct {
 	FormatVersion int   `json:"formatVersion"`
 	Epoch         int64 `json:"epoch"`

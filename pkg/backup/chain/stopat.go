@@ -5,10 +5,14 @@ import (
 	_ "time/tzdata" // A plan must not depend on the zone database of the machine.
 )
 
-// loadZone returns nil for a name that is unknown.
+// halfDay is how far to either side of a time findClockSetBack looks.
+const halfDay = 12 * time.Hour
+
+// loadZone returns the time zone with an IANA name, or nil if the name is unknown. "Local" counts as unknown, because a
+// plan must not depend on the machine.
 func (h *history) loadZone(name string) *time.Location {
-	zone, known := h.zones[name]
-	if !known && name != "Local" {
+	zone, cached := h.zones[name]
+	if !cached && name != "Local" {
 		zone, _ = time.LoadLocation(name)
 		h.zones[name] = zone
 	}
@@ -16,18 +20,23 @@ func (h *history) loadZone(name string) *time.Location {
 	return zone
 }
 
-// serverZoneOf returns the local time of the server that wrote a set, or nil if it is unknown.
-func (h *history) serverZoneOf(s *Set) *time.Location {
-	if zone := h.loadZone(s.Zone); s.UTCOffset == nil || (zone != nil && s.fitsZone(zone)) {
+// serverZoneOf returns the time zone of the server that wrote a set, or nil if it is unknown. If the recorded UTC
+// offset contradicts the named zone, the offset counts.
+func (h *history) serverZoneOf(set *Set) *time.Location {
+	zone := h.loadZone(set.Zone)
+	if set.UTCOffset == nil || (zone != nil && set.fitsZone(zone)) {
 		return zone
 	}
 
-	return time.FixedZone("", *s.UTCOffset*60)
+	return time.FixedZone("", *set.UTCOffset*secondsPerMinute)
 }
 
-// fitsZone reports whether the server's clock can have followed a zone when the set was finished.
+const secondsPerMinute = 60
+
+// fitsZone reports whether the UTC offset that the set recorded, if any, is the one that a zone had at
+// the set's finish.
 func (s *Set) fitsZone(zone *time.Location) bool {
-	return s.UTCOffset == nil || *s.UTCOffset*60 == offsetAt(s.Finish, zone)
+	return s.UTCOffset == nil || *s.UTCOffset*secondsPerMinute == offsetAt(s.Finish, zone)
 }
 
 func offsetAt(t time.Time, zone *time.Location) (seconds int) {
@@ -35,22 +44,33 @@ func offsetAt(t time.Time, zone *time.Location) (seconds int) {
 	return seconds
 }
 
-// needsStopAt reports whether a log needs STOPAT.
-func (g goal) needsStopAt(s *Set) bool {
-	return s.Kind == Log && !g.toEndOfLog && !s.Finish.Before(g.at) && (!s.BulkLogged || s.Finish.After(g.at))
+// needsStopAt reports whether a set is a log backup that can have commits after the goal's moment, and so must be
+// restored with STOPAT.
+func (g goal) needsStopAt(set *Set) bool {
+	if set.Kind != Log || g.toEndOfLog {
+		return false
+	}
+
+	if set.BulkLogged {
+		// SQL Server refuses STOPAT for such a backup, so a restore to exactly its finish takes all of it.
+		return set.Finish.After(g.at)
+	}
+
+	return !set.Finish.Before(g.at)
 }
 
-// whyCannotStop says why a log that follows another set cannot stop at the goal, if it must.
-func (h *history) whyCannotStop(previous, s *Set, g goal) Reason {
-	if !g.needsStopAt(s) {
+// whyCannotStop returns the reason why a restore cannot stop at the goal's moment inside a log backup. It returns "" if
+// the restore can stop there, or need not. The commits of the log backup begin after the end of previous.
+func (h *history) whyCannotStop(previous, log *Set, target goal) Reason {
+	if !target.needsStopAt(log) {
 		return ""
 	}
 
-	if s.BulkLogged {
+	if log.BulkLogged {
 		return BulkLogged
 	}
 
-	zone := h.serverZoneOf(s)
+	zone := h.serverZoneOf(log)
 	if zone == nil {
 		return UnknownZone
 	}
@@ -60,34 +80,41 @@ func (h *history) whyCannotStop(previous, s *Set, g goal) Reason {
 	}
 
 	// The log has local times only. If the clock went back within it, STOPAT cannot tell the two passes apart.
-	if change, shift := findClockSetBack(zone, g.at); shift > 0 && previous.End.Before(change) && !s.Finish.Before(change) &&
-		!g.at.Before(change.Add(-shift)) && g.at.Before(change.Add(shift)) {
-		return DoubledHour
+	if change, shift := findClockSetBack(zone, target.at); shift > 0 {
+		logSpansChange := previous.End.Before(change) && !log.Finish.Before(change)
+		localTimeOccursTwice := !target.at.Before(change.Add(-shift)) && target.at.Before(change.Add(shift))
+		if logSpansChange && localTimeOccursTwice {
+			return DoubledHour
+		}
 	}
 
 	return ""
 }
 
-// findClockSetBack returns when and by how much the clock goes back within half a day of a time. The shift is zero
-// if it does not.
+// findClockSetBack returns when and by how much the clock of a zone goes back within half a day of a time, as at the
+// end of daylight saving time. The shift is zero if the clock does not go back.
 func findClockSetBack(zone *time.Location, near time.Time) (change time.Time, shift time.Duration) {
-	early := near.Add(-12 * time.Hour).In(zone)
-	late := near.Add(12 * time.Hour).In(zone)
+	early := near.Add(-halfDay).In(zone)
+	late := near.Add(halfDay).In(zone)
 
-	_, before := early.Zone()
-	_, after := late.Zone()
-	if after >= before {
+	_, offsetBefore := early.Zone()
+	_, offsetAfter := late.Zone()
+	if offsetAfter >= offsetBefore {
 		return time.Time{}, 0
 	}
 
 	change, _ = late.ZoneBounds()
 
-	return change.UTC(), time.Duration(before-after) * time.Second
+	return change.UTC(), time.Duration(offsetBefore-offsetAfter) * time.Second
 }
 
-// formatStopAt writes a moment as a datetime of the server that wrote a log. That type has only the milliseconds 0, 3 and 7,
-// and SQL Server rounds others to the nearest, which can be a later one.
-func (h *history) formatStopAt(s *Set, at time.Time) string {
-	excess := [10]int{0, 1, 2, 0, 1, 2, 3, 0, 1, 2}[at.Nanosecond()/int(resolution)%10]
-	return at.Add(-time.Duration(excess) * time.Millisecond).In(h.serverZoneOf(s)).Format("2006-01-02T15:04:05.000")
+// formatStopAt returns the value of STOPAT for a moment: a datetime in the local time of the server that wrote a log
+// backup. The milliseconds of a datetime end in 0, 3 or 7, and SQL Server rounds others to the nearest of these, which
+// can be later than the moment. So formatStopAt rounds down.
+func (h *history) formatStopAt(log *Set, at time.Time) string {
+	excessByLastDigit := [10]int{0, 1, 2, 0, 1, 2, 3, 0, 1, 2}
+	lastDigit := at.Nanosecond() / int(resolution) % 10
+	rounded := at.Add(-time.Duration(excessByLastDigit[lastDigit]) * time.Millisecond)
+
+	return rounded.In(h.serverZoneOf(log)).Format("2006-01-02T15:04:05.000")
 }

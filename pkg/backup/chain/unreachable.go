@@ -41,7 +41,7 @@ var causes = map[Reason]string{
 	OtherName:   "the database had another name at that time",
 }
 
-// Cause is the reason in words.
+// Cause returns the reason as a text for the user.
 func (r Reason) Cause() string { return causes[r] }
 
 // Unreachable is the error for a moment that cannot be restored.
@@ -76,7 +76,8 @@ func (e *Unreachable) Error() string {
 	return text
 }
 
-// Nearer takes over the moments of another database of that name where they are nearer.
+// Nearer takes over Before and After from the error of another database with the same name, where they are nearer to
+// the requested moment.
 func (e *Unreachable) Nearer(other *Unreachable) {
 	e.Before = laterOf(e.Before, other.Before)
 	if e.After.IsZero() || (!other.After.IsZero() && other.After.Before(e.After)) {
@@ -84,42 +85,50 @@ func (e *Unreachable) Nearer(other *Unreachable) {
 	}
 }
 
-func (h *history) explainUnreachable(database string, at time.Time, why Reason) *Unreachable {
-	e := &Unreachable{Database: database, At: at, Reason: why, Passed: h.hasPassed(database, at)}
+// explainUnreachable builds the error for a moment that cannot be restored. It adds the nearest moments that can, and
+// uses them to make the reason of the failed search more precise.
+func (h *history) explainUnreachable(database string, at time.Time, reason Reason) *Unreachable {
+	failure := &Unreachable{Database: database, At: at, Reason: reason, Passed: h.hasPassed(database, at)}
+
 	windows := h.findWindows(database)
-	for _, w := range windows {
-		if w.Until.Before(at) {
-			e.Before = w.Until
-		} else if e.After.IsZero() {
-			e.After = w.From
+	for _, window := range windows {
+		if window.Until.Before(at) {
+			failure.Before = window.Until
+		} else if failure.After.IsZero() {
+			failure.After = window.From
 		}
 	}
 
+	hasBackups := slices.ContainsFunc(h.sets, func(set *Set) bool { return set.Database == database })
+	restorableBefore := !failure.Before.IsZero()
+	restorableAfter := !failure.After.IsZero()
+	restorableOnlyAfter := !restorableBefore && restorableAfter
+
 	switch {
-	case !slices.ContainsFunc(h.sets, func(s *Set) bool { return s.Database == database }):
-		e.Reason = NoBackups
-	case why == NoFullBackup && !e.Before.IsZero():
-		e.Reason = BrokenLine
-	case (why == NoFullBackup || why == TooLate) && e.Before.IsZero() && !e.After.IsZero():
-		e.Reason = TooEarly
-	case why == TooLate && !e.After.IsZero():
-		e.Reason = MissingLog
-	case why == TooLate && len(windows) == 0:
-		e.Reason = NoFullBackup
+	case !hasBackups:
+		failure.Reason = NoBackups
+	case reason == NoFullBackup && restorableBefore:
+		failure.Reason = BrokenLine
+	case (reason == NoFullBackup || reason == TooLate) && restorableOnlyAfter:
+		failure.Reason = TooEarly
+	case reason == TooLate && restorableAfter:
+		failure.Reason = MissingLog
+	case reason == TooLate && len(windows) == 0:
+		failure.Reason = NoFullBackup
 	}
 
-	return e
+	return failure
 }
 
-// hasPassed reports whether the next log backup of a database cannot cover a moment: an earlier one has gone beyond it,
-// or a return has abandoned the primary of that time.
+// hasPassed reports whether it is useless to wait for the next log backup of a database to cover a moment. That is so
+// if an existing log backup reaches the moment already, or if a return has abandoned the term of the moment.
 func (h *history) hasPassed(database string, at time.Time) bool {
 	if at.IsZero() {
 		return false
 	}
 
-	g := goal{database: database, at: at, minEpoch: h.epochAt(at)}
-	goesBeyond := func(s *Set) bool { return g.isHead(s) && !h.quietLogs[s] && !h.isFromDeposedPrimary(s) }
+	target := goal{database: database, at: at, minEpoch: h.epochAt(at)}
+	reachesMoment := func(set *Set) bool { return target.isHead(set) && h.isRealBackupOfPrimary(set) }
 
-	return slices.ContainsFunc(h.sets, goesBeyond) || h.returnThatAbandoned(&Set{Database: database}, at) != nil
+	return slices.ContainsFunc(h.sets, reachesMoment) || h.returnThatAbandoned(&Set{Database: database}, at) != nil
 }

@@ -6,236 +6,261 @@ import (
 	"time"
 )
 
-// resolution is the resolution of all times.
+// resolution is the smallest difference between two times in this package.
 const resolution = time.Millisecond
 
-// goal is where a walk must arrive.
+// goal is the database and the moment that a restore must reach.
 type goal struct {
 	database string
 	at       time.Time
-	// minEpoch is the lowest term whose logs can say what happened until at.
+	// minEpoch is the oldest term whose log backups can show what was committed until the moment.
 	minEpoch int64
-	// toEndOfLog is true if the last log is restored to its end.
+	// toEndOfLog is true if the last log backup is restored to its end, without STOPAT.
 	toEndOfLog bool
 }
 
-// isHead reports whether a log holds all that the database had committed at the goal's time.
-func (g goal) isHead(s *Set) bool { return s.Database == g.database && g.isCoveredBy(s) }
+// isHead reports whether a set is a log backup that holds all that the database had committed at the goal's moment.
+func (g goal) isHead(set *Set) bool { return set.Database == g.database && g.isCoveredBy(set) }
 
-// isCoveredBy is isHead under any name.
-func (g goal) isCoveredBy(s *Set) bool {
-	return s.Kind == Log && s.Epoch >= g.minEpoch && !s.Reach().Before(g.at)
+// isCoveredBy reports whether a set is a log backup that reaches the goal's moment, whatever its database's name.
+func (g goal) isCoveredBy(set *Set) bool {
+	return set.Kind == Log && set.Epoch >= g.minEpoch && !set.Reach().Before(g.at)
 }
 
-// route is a way to a moment.
+// route is a sequence of sets that restores a database to a moment.
 type route struct {
 	sets []*Set
-	// head proves that the sets are complete. It is the last set, or a log that adds nothing to it.
+	// head proves that the sets are complete. It is the last set, or a log backup that adds nothing to the last set.
 	head *Set
 }
 
-// findExactRoute finds the sets that restore a database to a moment, or says why there are none.
+// findExactRoute returns the sets that restore a database to exactly a moment, or the reason why there are none.
 func (h *history) findExactRoute(database string, at time.Time) (route, Reason) {
-	g := goal{database: database, at: at, minEpoch: h.epochAt(at)}
-	why := TooLate
-	for _, head := range h.findHeads(g) {
-		r, reason := h.findRouteOnLine(h.lineOf(branchOf(head)), g)
+	target := goal{database: database, at: at, minEpoch: h.epochAt(at)}
+
+	firstReason := TooLate
+	for _, head := range h.findHeads(target) {
+		found, reason := h.findRouteOnLine(h.lineOf(branchOf(head)), target)
 		if reason == "" {
-			return r, ""
+			return found, ""
 		}
 
-		if why == TooLate {
-			why = reason
+		if firstReason == TooLate {
+			firstReason = reason
 		}
 	}
 
-	for _, s := range h.sets {
-		if s.Kind != Log && s.Finish.Equal(at) && s.Database == database && s.Epoch >= g.minEpoch {
-			if sets := h.withBase(s); sets != nil {
-				return route{sets: sets, head: s}, ""
+	// No log backup leads to the moment, but it can be the finish of a full or differential backup.
+	for _, set := range h.sets {
+		finishesAtMoment := set.Kind != Log && set.Finish.Equal(at)
+		if finishesAtMoment && set.Database == database && set.Epoch >= target.minEpoch {
+			if sets := h.withBase(set); sets != nil {
+				return route{sets: sets, head: set}, ""
 			}
 		}
 	}
 
-	return route{}, why
+	return route{}, firstReason
 }
 
-// findHeads returns the first head of each branch that can lead to a goal, the best first.
-func (h *history) findHeads(g goal) []*Set {
-	var heads, outdone []*Set
+// findHeads returns, for each branch that can lead to a goal, the first log backup that reaches the goal's moment.
+// The oldest comes first, except that heads which can lack commits that a return has brought back come last.
+func (h *history) findHeads(target goal) []*Set {
+	var heads, superseded []*Set
 	var seen []branch
-	for _, s := range h.sets {
-		if !g.isHead(s) || slices.Contains(seen, branchOf(s)) {
+	for _, set := range h.sets {
+		if !target.isHead(set) || slices.Contains(seen, branchOf(set)) {
 			continue
 		}
 
-		seen = append(seen, branchOf(s))
+		seen = append(seen, branchOf(set))
 
-		switch {
-		case h.skipsMoment(s, g.at):
-		case h.isSupersededByReturn(s, g.minEpoch):
-			outdone = append(outdone, s)
-		default:
-			heads = append(heads, s)
+		if h.skipsMoment(set, target.at) {
+			continue
+		}
+
+		if h.isSupersededByReturn(set, target.minEpoch) {
+			superseded = append(superseded, set)
+		} else {
+			heads = append(heads, set)
 		}
 	}
 
-	return append(heads, outdone...)
+	return append(heads, superseded...)
 }
 
-// findNewestRoute finds the newest set of a database that can be restored. It takes one that a return has abandoned only if
-// nothing of the live history can be restored.
+// findNewestRoute returns the route to the newest set of a database that can be restored. It takes a set that a return
+// has abandoned only if nothing of the live history can be restored.
 func (h *history) findNewestRoute(database string) (route, bool) {
-	if r, ok := h.findNewestRouteExcept(database, h.isAbandonedByReturn); ok || len(h.returns) == 0 {
-		return r, ok
+	if found, ok := h.findNewestRouteExcept(database, h.isAbandonedByReturn); ok || len(h.returns) == 0 {
+		return found, ok
 	}
 
-	return h.findNewestRouteExcept(database, func(s *Set) bool { return !h.isAbandonedByReturn(s) })
+	isLive := func(set *Set) bool { return !h.isAbandonedByReturn(set) }
+
+	return h.findNewestRouteExcept(database, isLive)
 }
 
+// findNewestRouteExcept returns the route to the newest restorable set of a database for which skip returns false.
 func (h *history) findNewestRouteExcept(database string, skip func(*Set) bool) (route, bool) {
-	for _, s := range slices.Backward(h.sets) {
-		if s.Database != database || h.isFromDeposedPrimary(s) || h.quietLogs[s] || skip(s) {
+	for _, set := range slices.Backward(h.sets) {
+		if set.Database != database || !h.isRealBackupOfPrimary(set) || skip(set) {
 			continue
 		}
 
-		if s.Kind != Log {
-			if sets := h.withBase(s); sets != nil {
-				return route{sets: sets, head: s}, true
+		if set.Kind != Log {
+			if sets := h.withBase(set); sets != nil {
+				return route{sets: sets, head: set}, true
 			}
-		} else if r, why := h.findRouteOnLine(h.lineOf(branchOf(s)), goal{
-			database:   database,
-			at:         s.Reach(),
-			minEpoch:   s.Epoch,
-			toEndOfLog: true,
-		}); why == "" {
-			return r, true
+
+			continue
+		}
+
+		endOfLog := goal{database: database, at: set.Reach(), minEpoch: set.Epoch, toEndOfLog: true}
+		if found, reason := h.findRouteOnLine(h.lineOf(branchOf(set)), endOfLog); reason == "" {
+			return found, true
 		}
 	}
 
 	return route{}, false
 }
 
-// isFromDeposedPrimary reports whether a set was taken after the next term had begun. It says nothing about the
-// database of that time.
-func (h *history) isFromDeposedPrimary(s *Set) bool { return s.Epoch < h.epochAt(s.Reach()) }
+// isRealBackupOfPrimary reports whether a set was taken before the next term began, and is no [Set.QuietLog].
+func (h *history) isRealBackupOfPrimary(set *Set) bool {
+	return !h.isFromDeposedPrimary(set) && !h.quietLogs[set]
+}
 
-// findSimpleRecoveryRoute finds the last backup before a moment, if the database had no log backups then.
+// isFromDeposedPrimary reports whether a set was taken after another replica had become the primary. Such a set does
+// not show what the database had at that time.
+func (h *history) isFromDeposedPrimary(set *Set) bool { return set.Epoch < h.epochAt(set.Reach()) }
+
+// findSimpleRecoveryRoute returns the route to the last full or differential backup before a moment, provided that the
+// database was in SIMPLE recovery then, and so had no log backups.
 func (h *history) findSimpleRecoveryRoute(database string, at time.Time) (route, bool) {
-	for _, s := range slices.Backward(h.sets) {
-		if s.Database != database || s.Reach().After(at) {
+	for _, set := range slices.Backward(h.sets) {
+		if set.Database != database || set.Reach().After(at) {
 			continue
 		}
 
-		if s.Kind == Log || s.RecoveryModel != Simple {
+		if set.Kind == Log || set.RecoveryModel != Simple {
 			break
 		}
 
-		if sets := h.withBase(s); sets != nil {
-			return route{sets: sets, head: s}, true
+		if sets := h.withBase(set); sets != nil {
+			return route{sets: sets, head: set}, true
 		}
 	}
 
 	return route{}, false
 }
 
-// withBase returns what restores a full or differential set, or nil. The GUID proves that a base fits, on
-// whichever line.
-func (h *history) withBase(s *Set) []*Set {
-	if s.Kind == Full {
-		return []*Set{s}
+// withBase returns a full backup alone, or a differential after its base. It returns nil if the base is missing. The
+// base need not be on the same line, because its GUID proves that it fits.
+func (h *history) withBase(dataBackup *Set) []*Set {
+	if dataBackup.Kind == Full {
+		return []*Set{dataBackup}
 	}
 
-	if base := h.fullsByGUID[s.BaseGUID]; base != nil {
-		return []*Set{base, s}
+	if base := h.fullsByGUID[dataBackup.BaseGUID]; base != nil {
+		return []*Set{base, dataBackup}
 	}
 
 	return nil
 }
 
-// findRouteOnLine tries the full and differential sets of a line, the newest first.
-func (h *history) findRouteOnLine(l *line, g goal) (route, Reason) {
-	why := NoFullBackup
-	seen := map[*Set]bool{}
-	for _, s := range slices.Backward(l.dataBackups) {
-		if s.Finish.After(g.at) {
+// findRouteOnLine returns the route that starts with the newest full or differential backup of a line from which log
+// backups lead to the goal. If there is none, it returns the reason why the newest one fails.
+func (h *history) findRouteOnLine(line *line, target goal) (route, Reason) {
+	firstReason := NoFullBackup
+	triedLogs := map[*Set]bool{}
+	for _, dataBackup := range slices.Backward(line.dataBackups) {
+		if dataBackup.Finish.After(target.at) {
 			continue
 		}
 
-		sets := h.withBase(s)
+		sets := h.withBase(dataBackup)
 		if sets == nil {
 			continue
 		}
 
-		r, reason := h.rollForward(l, g, sets, seen)
+		found, reason := h.rollForward(line, target, sets, triedLogs)
 		if reason == "" {
-			return r, ""
+			return found, ""
 		}
 
-		if why == NoFullBackup {
-			why = reason
+		if firstReason == NoFullBackup {
+			firstReason = reason
 		}
 	}
 
-	return route{}, why
+	return route{}, firstReason
 }
 
-// rollForward adds logs until a head is reached. The logs in seen have led nowhere before.
-func (h *history) rollForward(l *line, g goal, sets []*Set, seen map[*Set]bool) (route, Reason) {
+// rollForward appends log backups of a line to sets until they reach the goal, or returns the reason why they cannot.
+// It adds each one to triedLogs, and stops at one that is there already, because an earlier call has failed with it.
+func (h *history) rollForward(line *line, target goal, sets []*Set, triedLogs map[*Set]bool) (route, Reason) {
 	for {
 		last := sets[len(sets)-1]
-		if g.isHead(last) {
+		if target.isHead(last) {
 			return route{sets: sets, head: last}, ""
 		}
 
-		if head := l.findHeadEndingAt(last.LastLSN, g); head != nil {
-			if !g.isHead(head) {
+		if head := line.findHeadEndingAt(last.LastLSN, target); head != nil {
+			if !target.isHead(head) {
 				return route{}, OtherName
 			}
 
 			return route{sets: sets, head: head}, ""
 		}
 
-		next := l.findNextLog(last.LastLSN, g)
-		if next == nil || seen[next] {
+		next := line.findNextLog(last.LastLSN, target)
+		if next == nil || triedLogs[next] {
 			return route{}, MissingLog
 		}
 
-		if why := h.whyCannotStop(h.lastSetBefore(l, last, next), next, g); why != "" {
-			return route{}, why
+		previous := h.lastSetBefore(line, last, next)
+		if reason := h.whyCannotStop(previous, next, target); reason != "" {
+			return route{}, reason
 		}
 
-		if g.isCoveredBy(next) && !g.isHead(next) {
+		if target.isCoveredBy(next) && !target.isHead(next) {
 			return route{}, OtherName
 		}
 
-		seen[next] = true
+		triedLogs[next] = true
 		sets = append(sets, next)
 	}
 }
 
-// lastSetBefore returns the newest set that shows when the commits begin that a log adds to a set. It need not be a step:
-// it can be an empty log, or one that was taken during a full backup.
-func (h *history) lastSetBefore(l *line, s, next *Set) *Set {
-	for i := l.indexOfFirstLogAbove(s.LastLSN) - 1; i >= 0 && !l.logs[i].LastLSN.Less(next.FirstLSN); i-- {
-		if l.logs[i].End.After(s.End) && !h.isFromDeposedPrimary(l.logs[i]) && !h.quietLogs[l.logs[i]] {
-			s = l.logs[i]
+// lastSetBefore returns the set whose end is the latest known time before the commits that nextLog adds to restored.
+// That is restored itself, or a later log backup that adds nothing to it and so is no step of the restore: an empty
+// one, or one that was taken during a full backup.
+func (h *history) lastSetBefore(line *line, restored, nextLog *Set) *Set {
+	latest := restored
+	for _, log := range slices.Backward(line.logs[:line.indexOfFirstLogAbove(restored.LastLSN)]) {
+		if log.LastLSN.Less(nextLog.FirstLSN) {
+			break
+		}
+
+		if log.End.After(latest.End) && h.isRealBackupOfPrimary(log) {
+			latest = log
 		}
 	}
 
-	return s
+	return latest
 }
 
-// indexOfFirstLogAbove returns the index of the first log that ends above a position.
+// indexOfFirstLogAbove returns the index of the first log backup that ends above a position, or len(l.logs).
 func (l *line) indexOfFirstLogAbove(position LSN) int {
 	return sort.Search(len(l.logs), func(i int) bool { return position.Less(l.logs[i].LastLSN) })
 }
 
-// findHeadEndingAt returns the first log that covers the goal and ends at a position, which shows that nothing was
-// committed since.
-func (l *line) findHeadEndingAt(position LSN, g goal) (head *Set) {
+// findHeadEndingAt returns the first log backup that ends exactly at a position and reaches the goal's moment, or nil.
+// Such a backup proves that nothing was committed between the position and the moment. It can have another name.
+func (l *line) findHeadEndingAt(position LSN, target goal) *Set {
+	var head *Set
 	for i := l.indexOfFirstLogAbove(position) - 1; i >= 0 && l.logs[i].LastLSN == position; i-- {
-		if g.isCoveredBy(l.logs[i]) {
+		if target.isCoveredBy(l.logs[i]) {
 			head = l.logs[i]
 		}
 	}
@@ -243,14 +268,23 @@ func (l *line) findHeadEndingAt(position LSN, g goal) (head *Set) {
 	return head
 }
 
-// findNextLog returns the log to restore at a position: the first head, or else the one that leads furthest.
-func (l *line) findNextLog(position LSN, g goal) (next *Set) {
-	for i := l.indexOfFirstLogAbove(position); i < len(l.logs) && !position.Less(l.lowestFirstLSN[i]); i++ {
-		if s := l.logs[i]; !position.Less(s.FirstLSN) {
-			next = s
-			if g.isHead(s) {
-				break
-			}
+// findNextLog returns the log backup to restore on a database that stands at a position, or nil. Of those that span the
+// position, it takes the first that reaches the goal, or else the one that ends at the highest LSN.
+func (l *line) findNextLog(position LSN, target goal) *Set {
+	var next *Set
+	for i := l.indexOfFirstLogAbove(position); i < len(l.logs); i++ {
+		if position.Less(l.lowestFirstLSN[i]) {
+			break // All remaining log backups begin above the position.
+		}
+
+		log := l.logs[i]
+		if position.Less(log.FirstLSN) {
+			continue
+		}
+
+		next = log
+		if target.isHead(log) {
+			break
 		}
 	}
 

@@ -16,67 +16,79 @@ type Window struct {
 // Windows returns the moments to which a database can be restored, in order of time.
 func Windows(a Archive, database string) []Window { return newHistory(a, nil).findWindows(database) }
 
-func (h *history) findWindows(database string) (out []Window) {
+// findWindows tries one moment of each span, and joins the adjacent spans to which the database can be restored.
+func (h *history) findWindows(database string) []Window {
+	var windows []Window
 	for _, span := range h.splitIntoSpans() {
-		r, why := h.findExactRoute(database, span.From)
-		if why != "" {
+		found, reason := h.findExactRoute(database, span.From)
+		if reason != "" {
 			continue
 		}
 
-		loss := h.findLoss(r.head, span.From)
+		loss := h.findLoss(found.head, span.From)
 		span.Abandoned = loss != nil && loss.Abandoned
-		if n := len(out) - 1; n >= 0 && out[n].Abandoned == span.Abandoned && out[n].Until.Add(resolution).Equal(span.From) {
-			out[n].Until = span.Until
-		} else {
-			out = append(out, span)
+
+		if len(windows) > 0 {
+			last := &windows[len(windows)-1]
+			if last.Abandoned == span.Abandoned && last.Until.Add(resolution).Equal(span.From) {
+				last.Until = span.Until
+				continue
+			}
 		}
+
+		windows = append(windows, span)
 	}
 
-	return out
+	return windows
 }
 
-// splitIntoSpans divides time so that all moments of a span have the same plan, apart from STOPAT.
-func (h *history) splitIntoSpans() (out []Window) {
+// splitIntoSpans divides time so that all moments of a span have the same plan, apart from STOPAT. Each moment at which
+// the plan can change is a span of its own, and so is the time between two such moments.
+func (h *history) splitIntoSpans() []Window {
 	var edges []time.Time
-	for _, s := range h.sets {
-		edges = append(edges, s.Reach(), s.Finish)
+	for _, set := range h.sets {
+		edges = append(edges, set.Reach(), set.Finish)
 	}
 
 	for _, t := range h.terms {
 		edges = append(edges, t.since)
-		for _, s := range t.starts {
-			edges = append(edges, s.lastCommit)
+		for _, start := range t.starts {
+			edges = append(edges, start.lastCommit)
 		}
 	}
 
 	edges = slices.DeleteFunc(edges, time.Time.IsZero)
 	edges = append(edges, h.doubledHourEdges(edges)...)
 	slices.SortFunc(edges, time.Time.Compare)
-
 	edges = slices.CompactFunc(edges, time.Time.Equal)
-	for i, at := range edges {
-		out = append(out, Window{From: at, Until: at})
-		if i+1 < len(edges) && edges[i+1].Sub(at) > resolution {
-			out = append(out, Window{From: at.Add(resolution), Until: edges[i+1].Add(-resolution)})
+
+	var spans []Window
+	for i, edge := range edges {
+		spans = append(spans, Window{From: edge, Until: edge})
+		if i+1 < len(edges) && edges[i+1].Sub(edge) > resolution {
+			spans = append(spans, Window{From: edge.Add(resolution), Until: edges[i+1].Add(-resolution)})
 		}
 	}
 
-	return out
+	return spans
 }
 
-// doubledHourEdges returns where the repeated hours of the sets' zones begin and end, between the first and
-// the last of times.
-func (h *history) doubledHourEdges(times []time.Time) (edges []time.Time) {
-	seen := map[string]bool{"": true}
-	for _, s := range h.sets {
-		if seen[s.Zone] || h.loadZone(s.Zone) == nil {
+// doubledHourEdges returns the start and the end of each period whose local times occur twice because the clock goes
+// back. It searches the time zones of all sets, from the earliest to the latest of times.
+func (h *history) doubledHourEdges(times []time.Time) []time.Time {
+	var edges []time.Time
+	seenZones := map[string]bool{"": true} // The empty name means UTC, whose clock never goes back.
+	for _, set := range h.sets {
+		if seenZones[set.Zone] || h.loadZone(set.Zone) == nil {
 			continue
 		}
 
-		seen[s.Zone] = true
-		last := slices.MaxFunc(times, time.Time.Compare).Add(12 * time.Hour)
-		for day := slices.MinFunc(times, time.Time.Compare); day.Before(last); day = day.Add(12 * time.Hour) {
-			if change, shift := findClockSetBack(h.loadZone(s.Zone), day); shift > 0 {
+		seenZones[set.Zone] = true
+
+		first := slices.MinFunc(times, time.Time.Compare)
+		end := slices.MaxFunc(times, time.Time.Compare).Add(halfDay)
+		for at := first; at.Before(end); at = at.Add(halfDay) {
+			if change, shift := findClockSetBack(h.loadZone(set.Zone), at); shift > 0 {
 				edges = append(edges, change.Add(-shift), change.Add(shift))
 			}
 		}
