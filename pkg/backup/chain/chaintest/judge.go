@@ -42,6 +42,7 @@ func (w *World) NameAt(at time.Time) string {
 	return Name
 }
 
+// acknowledgedAt returns the databases with the commits that had been acknowledged to clients by a time.
 func (w *World) acknowledgedAt(at time.Time) []database {
 	for _, m := range slices.Backward(w.moments) {
 		if !m.at.After(at) {
@@ -74,83 +75,104 @@ func (w *World) runSteps(steps []chain.Step) (*block, error) {
 
 	var end *block
 	for i, step := range steps {
-		s := step.Set
-		next := w.contents[step.Set.ID].end
-		switch {
-		case (s.Kind == chain.Full) != (i == 0),
-			s.Kind == chain.Differential && (i != 1 || s.BaseGUID != steps[0].Set.SetGUID):
-			return nil, fmt.Errorf("%w: %s is out of place", ErrWrong, s.ID)
-		case s.Kind != chain.Log:
-			end = next
-			continue
-		case lsnAt(end.depth).Less(s.FirstLSN) || next.depth <= end.depth || (s.BulkLogged && step.StopAt != ""):
-			return nil, fmt.Errorf("%w: SQL Server refuses %s", ErrWrong, s.ID)
-		case end.fork.id != next.ancestorAt(end.depth).fork.id:
-			return nil, fmt.Errorf("%w: %s", ErrRefused, s.ID)
-		case !end.leadsTo(next):
-			return nil, fmt.Errorf("%w: %s is of another history than the steps before it", ErrMixed, s.ID)
+		set := step.Set
+		setEnd := w.contents[set.ID].end
+
+		fullIsMisplaced := (set.Kind == chain.Full) != (i == 0)
+		followsItsBase := i == 1 && set.BaseGUID == steps[0].Set.SetGUID
+		if fullIsMisplaced || (set.Kind == chain.Differential && !followsItsBase) {
+			return nil, fmt.Errorf("%w: %s is out of place", ErrWrong, set.ID)
 		}
 
-		for ; end.depth < next.depth; end = next.ancestorAt(end.depth + 1) {
-			if c := next.ancestorAt(end.depth + 1).commit; step.StopAt != "" &&
-				!c.IsZero() &&
-				c.In(zone).Format("2006-01-02T15:04:05.000") > step.StopAt {
+		if set.Kind != chain.Log {
+			end = setEnd
+			continue
+		}
+
+		spansPosition := !lsnAt(end.depth).Less(set.FirstLSN) && setEnd.depth > end.depth
+
+		switch {
+		case !spansPosition || (set.BulkLogged && step.StopAt != ""):
+			return nil, fmt.Errorf("%w: SQL Server refuses %s", ErrWrong, set.ID)
+		case end.fork.id != setEnd.ancestorAt(end.depth).fork.id:
+			return nil, fmt.Errorf("%w: %s", ErrRefused, set.ID)
+		case !end.leadsTo(setEnd):
+			return nil, fmt.Errorf("%w: %s is of another history than the steps before it", ErrMixed, set.ID)
+		}
+
+		// Apply the log block by block, until the first commit after STOPAT.
+		for end.depth < setEnd.depth {
+			next := setEnd.ancestorAt(end.depth + 1)
+			canStop := step.StopAt != "" && !next.commit.IsZero()
+			if canStop && next.commit.In(zone).Format("2006-01-02T15:04:05.000") > step.StopAt {
 				return end, nil
 			}
+
+			end = next
 		}
 	}
 
 	return end, nil
 }
 
-// Judge runs a plan and returns the commits that it restores. They must be those that clients had been
-// told of by the plan's moment, and perhaps some that were under way then. A plan that names a loss or
-// another name is held to what it says.
-func (w *World) Judge(name string, at time.Time, r chain.Restore) ([]int, error) {
-	end, err := w.runSteps(r.Steps)
+// Judge runs a plan and returns the commits that it restores. They must be those that had been acknowledged to clients
+// by the plan's moment, and perhaps some that were in progress then. A plan that reports a loss or another name is
+// checked against what it reports.
+func (w *World) Judge(name string, at time.Time, plan chain.Restore) ([]int, error) {
+	end, err := w.runSteps(plan.Steps)
 	if err != nil {
 		return nil, err
 	}
 
-	if last := r.Steps[len(r.Steps)-1].Set; at.IsZero() && last.Finish.After(r.Until) {
-		r.Until = last.Finish // The latest moment has all that was committed during the last backup.
+	last := plan.Steps[len(plan.Steps)-1].Set
+	if at.IsZero() && last.Finish.After(plan.Until) {
+		plan.Until = last.Finish // The latest moment has all that was committed during the last backup.
 	}
 
 	got := commitsUntil(end, w.Now)
-	if !slices.Equal(got, commitsUntil(end, r.Until)) {
-		return got, fmt.Errorf("%w: it has commits after %v", ErrWrong, r.Until)
+	if !slices.Equal(got, commitsUntil(end, plan.Until)) {
+		return got, fmt.Errorf("%w: it has commits after %v", ErrWrong, plan.Until)
 	}
 
-	number := w.contents[r.Steps[len(r.Steps)-1].Set.ID].database
-	told := w.acknowledgedAt(r.Until)
-	if number >= len(told) {
+	number := w.contents[last.ID].database
+	acknowledged := w.acknowledgedAt(plan.Until)
+	if number >= len(acknowledged) {
 		return got, fmt.Errorf("%w: the database did not exist yet", ErrWrong)
 	}
 
-	if told[number].name != name && !strings.Contains(strings.Join(r.Notes, " "), "still had the name") {
-		return got, fmt.Errorf("%w: it restores what was %s then", ErrWrong, told[number].name)
+	if acknowledged[number].name != name && !strings.Contains(strings.Join(plan.Notes, " "), "still had the name") {
+		return got, fmt.Errorf("%w: it restores what was %s then", ErrWrong, acknowledged[number].name)
 	}
 
-	if w.hasAcknowledgedCommits(number, end, r.Until) {
+	if w.hasAcknowledgedCommits(number, end, plan.Until) {
 		return got, nil
 	}
 
-	// What survived a forced failover has at least what the plan does not name as lost.
-	if l := r.Loss; l != nil && !l.Abandoned {
-		for _, m := range w.moments {
-			if !m.at.Before(l.Until) && slices.Equal(got, commitsUntil(m.databases[number].end, r.Until)) &&
-				(number >= len(w.acknowledgedAt(l.From)) || len(got) >= len(commitsUntil(w.acknowledgedAt(l.From)[number].end, l.From))) {
-				return got, nil
-			}
-		}
+	if plan.Loss != nil && !plan.Loss.Abandoned && w.isWhatSurvived(number, got, plan) {
+		return got, nil
 	}
 
 	return got, fmt.Errorf("%w: it has commits %v, and clients were told of %v",
-		ErrWrong, got, commitsUntil(told[number].end, r.Until))
+		ErrWrong, got, commitsUntil(acknowledged[number].end, plan.Until))
 }
 
-// hasAcknowledgedCommits reports whether a log, up to a time, has what clients had been told by then. It can have more only if the
-// primary that wrote them was still the primary.
+// isWhatSurvived reports whether the restored commits are those that a database still had after the forced failover of
+// a plan's loss. They must be at least as many as had been acknowledged before the loss began.
+func (w *World) isWhatSurvived(number int, restored []int, plan chain.Restore) bool {
+	loss := plan.Loss
+
+	beforeLoss := w.acknowledgedAt(loss.From)
+	if number < len(beforeLoss) && len(restored) < len(commitsUntil(beforeLoss[number].end, loss.From)) {
+		return false
+	}
+
+	return slices.ContainsFunc(w.moments, func(m moment) bool {
+		return !m.at.Before(loss.Until) && slices.Equal(restored, commitsUntil(m.databases[number].end, plan.Until))
+	})
+}
+
+// hasAcknowledgedCommits reports whether the log that ends at a block has, up to a time, every commit that had been
+// acknowledged by then. It can have more commits only if the primary that wrote them was still the primary.
 func (w *World) hasAcknowledgedCommits(number int, end *block, at time.Time) bool {
 	want := commitsUntil(w.acknowledgedAt(at)[number].end, at)
 	got := commitsUntil(end, at)
@@ -168,40 +190,55 @@ func (w *World) hasAcknowledgedCommits(number int, end *block, at time.Time) boo
 	return true
 }
 
-// Possible reports whether the archive has files that restore a database to a time, for one who knows the truth.
-// A restored copy counts from its own first full backup.
+// Possible reports whether the archive has files that restore a database to a time. Unlike a plan, it uses the true
+// history, and so needs no evidence of terms and forks. A restored copy counts from its own first full backup.
 func (w *World) Possible(name string, at time.Time) bool {
-	told := w.acknowledgedAt(at)
-	number := slices.IndexFunc(told, func(d database) bool { return d.name == name })
+	number := slices.IndexFunc(w.acknowledgedAt(at), func(d database) bool { return d.name == name })
 
 	return slices.ContainsFunc(w.Archive.Sets, func(head chain.Set) bool {
-		c := w.contents[head.ID]
+		file := w.contents[head.ID]
 
-		return head.Kind == chain.Log && head.Database == name && !head.End.Before(at) && c.database == number &&
-			w.hasAcknowledgedCommits(number, c.end, at) && w.hasSetsToReach(c, at)
+		reachesTime := head.Kind == chain.Log && !head.End.Before(at)
+		isOfDatabase := head.Database == name && file.database == number
+		if !reachesTime || !isOfDatabase {
+			return false
+		}
+
+		return w.hasAcknowledgedCommits(number, file.end, at) && w.hasSetsToReach(file, at)
 	})
 }
 
+// hasSetsToReach reports whether the archive has a full or differential backup that finished by a time, and log backups
+// that lead from there to the end of head.
 func (w *World) hasSetsToReach(head content, at time.Time) bool {
-	end := head.end
 	depth := 0
-	// Sets are in the order of time, and so those of one history are in the order of their LSNs.
-	for _, kindIsLog := range []bool{false, true} {
-		for _, s := range w.Archive.Sets {
-			c := w.contents[s.ID].end
-			switch {
-			case (s.Kind == chain.Log) != kindIsLog || !c.leadsTo(end):
-			case kindIsLog && depth > 0 && !lsnAt(depth).Less(s.FirstLSN):
-				depth = max(depth, c.depth)
-			case !kindIsLog && !s.Finish.After(at) && w.contents[s.ID].database == head.database &&
-				(s.Kind == chain.Full ||
-					slices.ContainsFunc(w.Archive.Sets, func(f chain.Set) bool { return f.SetGUID == s.BaseGUID })):
-				depth = max(depth, c.depth)
-			}
+	for _, set := range w.Archive.Sets {
+		file := w.contents[set.ID]
+		if set.Kind == chain.Log || !file.end.leadsTo(head.end) {
+			continue
+		}
+
+		isBase := func(other chain.Set) bool { return other.SetGUID == set.BaseGUID }
+
+		isComplete := set.Kind == chain.Full || slices.ContainsFunc(w.Archive.Sets, isBase)
+		if isComplete && !set.Finish.After(at) && file.database == head.database {
+			depth = max(depth, file.end.depth)
 		}
 	}
 
-	return depth == end.depth
+	// Sets are in the order of time, and so those of one history are in the order of their LSNs.
+	for _, set := range w.Archive.Sets {
+		file := w.contents[set.ID]
+		if set.Kind != chain.Log || !file.end.leadsTo(head.end) {
+			continue
+		}
+
+		if depth > 0 && !lsnAt(depth).Less(set.FirstLSN) {
+			depth = max(depth, file.end.depth)
+		}
+	}
+
+	return depth == head.end.depth
 }
 
 // Continues reports whether a set has all the log that a database has which was restored up to another one.

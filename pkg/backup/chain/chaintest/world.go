@@ -39,6 +39,7 @@ func (b *block) ancestorAt(depth int) *block {
 	return b
 }
 
+// leadsTo reports whether the block is part of the log that ends at a later block.
 func (b *block) leadsTo(later *block) bool { return later.ancestorAt(b.depth).id == b.id }
 
 func lsnAt(depth int) chain.LSN { return chain.NewLSN(35, uint32(depth), 1) }
@@ -52,7 +53,7 @@ type database struct {
 	termStartLSN chain.LSN
 }
 
-// moment is what clients had been told by a time.
+// moment is the state of the databases that had been acknowledged to clients at a time.
 type moment struct {
 	at        time.Time
 	databases []database
@@ -74,7 +75,7 @@ type World struct {
 	LostAnything bool
 
 	draw func(n int) int
-	// The readings and circumstances of this history.
+	// These are drawn once for each history.
 	isInstance, forksOnEveryFailover, losesObjects bool
 	// startingFork is true if a term document's parent fork is that of the next log backup's start.
 	startingFork  bool
@@ -91,7 +92,9 @@ type World struct {
 // New plays a history. draw returns a number below n.
 func New(draw func(n int) int, events int) *World {
 	w := &World{draw: draw, contents: map[string]content{}, Names: []string{Name}}
-	w.isInstance, w.forksOnEveryFailover, w.losesObjects = w.oneIn(6), w.oneIn(2), w.oneIn(2)
+	w.isInstance = w.oneIn(6)
+	w.forksOnEveryFailover = w.oneIn(2)
+	w.losesObjects = w.oneIn(2)
 	w.startingFork = w.oneIn(2)
 	// Berlin's clock goes back at 01:00 UTC on this day.
 	w.Begin = time.Date(2026, 10, 24, 21, 0, 0, 0, time.UTC)
@@ -124,8 +127,10 @@ func New(draw func(n int) int, events int) *World {
 	return w
 }
 
+// oneIn returns true with a probability of one in n.
 func (w *World) oneIn(n int) bool { return w.draw(n) == n-1 }
 
+// drawLoss decides whether the store loses an object: one in n, if this history loses objects at all.
 func (w *World) drawLoss(n int) bool {
 	lost := w.losesObjects && w.oneIn(n)
 	w.LostAnything = w.LostAnything || lost
@@ -133,10 +138,14 @@ func (w *World) drawLoss(n int) bool {
 	return lost
 }
 
-func (w *World) nextID() int { w.lastID++; return w.lastID }
+func (w *World) nextID() int {
+	w.lastID++
+	return w.lastID
+}
 
 func (w *World) advanceClock() { w.Now = w.Now.Add(time.Second) }
 
+// recordMoment notes that the present state of all databases is acknowledged to clients.
 func (w *World) recordMoment() {
 	m := moment{at: w.Now}
 	for _, d := range w.databases {
@@ -146,9 +155,13 @@ func (w *World) recordMoment() {
 	w.moments = append(w.moments, m)
 }
 
+// appendBlock extends the log of a database by one block. The time of the commit is zero for a block without one.
 func (w *World) appendBlock(d *database, commit time.Time) {
 	next := *d.end
-	next.previous, next.id, next.depth, next.commit = d.end, w.nextID(), d.end.depth+1, commit
+	next.previous = d.end
+	next.id = w.nextID()
+	next.depth = d.end.depth + 1
+	next.commit = commit
 	d.end = &next
 }
 
@@ -158,6 +171,7 @@ func (w *World) commitTransaction(d *database) {
 	w.recordMoment()
 }
 
+// playEvent draws what happens next to a database. The width of a range is the weight of its event.
 func (w *World) playEvent(d *database) {
 	switch n := w.draw(32); {
 	case n < 10:
@@ -177,8 +191,8 @@ func (w *World) playEvent(d *database) {
 	}
 }
 
-// backUp takes a backup, and loses some. Only a database of the world can commit meanwhile: a dying
-// primary's is a copy.
+// backUp takes a backup during a term, and sometimes loses it. A commit can happen during the backup, except on the
+// database of a dying primary, which is a copy and not one of w.databases.
 func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 	w.advanceClock()
 
@@ -203,7 +217,10 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 	}
 
 	w.advanceClock()
-	s.SetGUID, s.Finish, s.FirstLSN, s.LastLSN = s.ID, w.Now, lsnAt(d.end.depth), lsnAt(d.end.depth)
+	s.SetGUID = s.ID
+	s.Finish = w.Now
+	s.FirstLSN = lsnAt(d.end.depth)
+	s.LastLSN = lsnAt(d.end.depth)
 	s.FirstFork = d.end.fork.id
 	s.LastFork = d.end.fork.id
 
@@ -211,7 +228,10 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 	after := *d.end
 	switch kind {
 	case chain.Log:
-		s.FirstLSN, s.FirstFork, s.BulkLogged = lsnAt(d.end.backedUp), d.end.ancestorAt(d.end.backedUp).fork.id, w.oneIn(30)
+		s.FirstLSN = lsnAt(d.end.backedUp)
+
+		s.FirstFork = d.end.ancestorAt(d.end.backedUp).fork.id
+		s.BulkLogged = w.oneIn(30)
 		if s.FirstFork != s.LastFork {
 			s.ForkPointLSN = lsnAt(d.end.fork.point)
 		}
@@ -226,7 +246,8 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 		}
 	}
 
-	// The note of a backup is a block of its own, which a successor can lack. A quiet log does not move.
+	// SQL Server records a backup in a log block of its own, which the next primary can lack. An idle log
+	// does not move.
 	if kind == chain.Log && w.oneIn(4) {
 		d.end = &after
 	} else {
@@ -246,8 +267,8 @@ func (w *World) beginFork(d *database) {
 	d.end.fork = f
 }
 
-// failOver is planned or follows a crash. A dying primary can back up commits that were never acknowledged, also after
-// its successor has begun.
+// failOver begins a new term, as after a switchover or a crash. A dying primary can back up commits that were never
+// acknowledged, also after its successor has begun.
 func (w *World) failOver(forced bool) {
 	old := w.term
 	var dying []*database
@@ -283,6 +304,7 @@ func (w *World) failOver(forced bool) {
 	}
 }
 
+// beginTerm starts the term of a new primary, and reports whether its term document reached the archive.
 func (w *World) beginTerm(forced bool) (recorded bool) {
 	t := chain.Term{
 		Epoch:         w.term.Epoch + 1 + int64(w.draw(2)),
