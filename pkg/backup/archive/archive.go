@@ -45,7 +45,7 @@ func (a *Archive) Info() Info { return a.info }
 
 // Create opens an archive for writing. It writes archive.json and RESTORE.txt where they are missing.
 func Create(ctx context.Context, s store.Store, info Info) (*Archive, error) {
-	a, err := load(ctx, s, info.ID)
+	a, err := loadArchive(ctx, s, info.ID)
 	if errors.Is(err, store.ErrNotFound) {
 		info.FormatVersion = FormatVersion
 		info.Created = info.Created.UTC()
@@ -67,7 +67,7 @@ func Create(ctx context.Context, s store.Store, info Info) (*Archive, error) {
 // Open opens an archive and writes nothing. The error matches [store.ErrNotFound] if the archive has no object. A
 // missing or damaged archive.json is no failure, because it must not stand in the way of a restore.
 func Open(ctx context.Context, s store.Store, id string) (*Archive, error) {
-	a, err := load(ctx, s, id)
+	a, err := loadArchive(ctx, s, id)
 	if err == nil {
 		return a, nil
 	}
@@ -77,7 +77,7 @@ func Open(ctx context.Context, s store.Store, id string) (*Archive, error) {
 	}
 
 	for _, folder := range []string{infoKey, setsFolder, termsFolder} {
-		for _, err := range a.list(ctx, store.Query{Prefix: folder}) {
+		for _, err := range a.listSorted(ctx, store.Query{Prefix: folder}) {
 			if err != nil {
 				return nil, err
 			}
@@ -93,7 +93,7 @@ func Open(ctx context.Context, s store.Store, id string) (*Archive, error) {
 	}
 }
 
-func load(ctx context.Context, s store.Store, id string) (*Archive, error) {
+func loadArchive(ctx context.Context, s store.Store, id string) (*Archive, error) {
 	if err := CheckID(id); err != nil {
 		return nil, err
 	}
@@ -159,14 +159,14 @@ func ListSome(ctx context.Context, s store.Store, wanted func(id string) bool) (
 			return nil, err
 		}
 
-		lives, err := a.reader().lives(ctx)
+		lives, err := a.newReader().listAllFolderEnds(ctx)
 		if err != nil {
 			return nil, err
 		}
 
 		summary := Summary{Info: a.info, Databases: len(lives)}
 		for _, l := range lives {
-			summary.Newest = later(summary.Newest, l.last.finishTime())
+			summary.Newest = laterOf(summary.Newest, l.last.finishTime())
 			if !slices.ContainsFunc(systemDatabases, func(name string) bool {
 				return strings.HasPrefix(l.last.folder, namePrefix(name))
 			}) {
@@ -180,7 +180,7 @@ func ListSome(ctx context.Context, s store.Store, wanted func(id string) bool) (
 	return all, nil
 }
 
-func later(a, b time.Time) time.Time {
+func laterOf(a, b time.Time) time.Time {
 	if b.After(a) {
 		return b
 	}

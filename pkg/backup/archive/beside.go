@@ -21,12 +21,12 @@ func (a *Archive) BesideGroup(ctx context.Context, d Database, at time.Time) (bo
 		return false, nil
 	}
 
-	folders, err := a.folders(ctx, setsFolder)
+	folders, err := a.listFolders(ctx, setsFolder)
 	if err != nil {
 		return false, err
 	}
 
-	return a.reader().isBesideGroup(ctx, d, at, folders)
+	return a.newReader().isBesideGroup(ctx, d, at, folders)
 }
 
 // isBesideGroup is [Archive.BesideGroup] with the folders of the archive.
@@ -90,7 +90,7 @@ func (r *reader) lastBackupInGroup(
 		found = true
 
 		for _, e := range near.earlier {
-			last = later(last, e.endTime())
+			last = laterOf(last, e.endTime())
 		}
 	}
 
@@ -106,7 +106,7 @@ type nearSets struct {
 }
 
 func (r *reader) setsNear(ctx context.Context, folder string, at time.Time) (near nearSets, _ error) {
-	data, err := r.dataEntries(ctx, folder)
+	data, err := r.listDataBackups(ctx, folder)
 	if err != nil {
 		return near, err
 	}
@@ -114,7 +114,7 @@ func (r *reader) setsNear(ctx context.Context, folder string, at time.Time) (nea
 	isLater := func(e entry) bool { return !at.IsZero() && e.endTime().After(at) }
 	var newest []entry
 
-	for e, err := range r.merged(ctx, folder, data, stemAt(startBefore(data, at))) {
+	for e, err := range r.mergeWithLogs(ctx, folder, data, stemAt(logsNeededFrom(data, at))) {
 		if err != nil {
 			return near, err
 		}
@@ -135,7 +135,7 @@ func (r *reader) setsNear(ctx context.Context, folder string, at time.Time) (nea
 // databaseOfAny returns the database of the newest set whose manifest can be read. It is zero if there is none.
 func (r *reader) databaseOfAny(ctx context.Context, sets []entry) (Database, error) {
 	for _, e := range slices.Backward(sets) {
-		manifest, err := r.manifest(ctx, &e)
+		manifest, err := r.readManifest(ctx, &e)
 		if err != nil {
 			return Database{}, err
 		}
@@ -184,11 +184,11 @@ func (r *reader) wasOnPrimary(ctx context.Context, d Database, after, at time.Ti
 
 // primaryAt returns the replica of the newest term that had begun at a moment, or "" if that is unknown.
 func (r *reader) primaryAt(ctx context.Context, at time.Time) (string, error) {
-	names, err := r.termNames(ctx)
+	names, err := r.listTermNames(ctx)
 
 	for _, name := range slices.Backward(names) {
 		if !name.since.After(at) {
-			term, err := r.term(ctx, name)
+			term, err := r.readTerm(ctx, name)
 			return term.Replica, err
 		}
 	}

@@ -28,7 +28,7 @@ type certificateUse struct {
 
 // outlinedSet is what [CertificateUses] keeps of a set. GUIDs in it are tags.
 type outlinedSet struct {
-	facts
+	nameFacts
 	start        time.Time
 	certificates []string
 	// bypassed is true for a full backup that restores to later moments pass over, in favor of an older one.
@@ -38,7 +38,7 @@ type outlinedSet struct {
 // makesNeedless reports whether a restore that begins with this full backup has no use for another set.
 func (full *outlinedSet) makesNeedless(other *outlinedSet) bool {
 	endedBefore := !other.finishTime().After(full.start)
-	contained := other.fork == full.fork && !full.last.Less(other.last)
+	contained := other.fork == full.fork && !full.lastLSN.Less(other.lastLSN)
 
 	return endedBefore || contained
 }
@@ -46,18 +46,18 @@ func (full *outlinedSet) makesNeedless(other *outlinedSet) bool {
 // Add records a set that the archive has. Sets can come in any order, and more than once.
 func (u *CertificateUses) Add(s chain.Set) {
 	if !s.Damaged {
-		u.add(outlinedSet{facts: entryOf(&s).facts, start: s.Start, certificates: s.Certificates()}, s.Start)
+		u.addOutlinedSet(outlinedSet{nameFacts: entryOf(&s).nameFacts, start: s.Start, certificates: s.Certificates()}, s.Start)
 	}
 }
 
-// add records a set that restores to moments after freeUntil can use.
-func (u *CertificateUses) add(set outlinedSet, freeUntil time.Time) {
+// addOutlinedSet records a set that restores to moments after freeUntil can use.
+func (u *CertificateUses) addOutlinedSet(set outlinedSet, freeUntil time.Time) {
 	switch set.kind() {
 	case chain.Full:
 		u.addFull(set)
 	case chain.Differential:
 		// A differential keeps its base in use, also after a copy-only full backup.
-		if i := slices.IndexFunc(u.fulls, func(full outlinedSet) bool { return full.guid == set.base }); i >= 0 {
+		if i := slices.IndexFunc(u.fulls, func(full outlinedSet) bool { return full.guid == set.baseGUID }); i >= 0 {
 			set.certificates = slices.Concat(set.certificates, u.fulls[i].certificates)
 		}
 	case chain.Log:
@@ -118,7 +118,7 @@ func (a *Archive) CertificateUses(ctx context.Context, d Database) (CertificateU
 const logsPerSearch = 1000
 
 func (a *Archive) certificateUses(ctx context.Context, folder string) (CertificateUses, error) {
-	search := &certificateSearch{reader: a.reader()}
+	search := &certificateSearch{reader: a.newReader()}
 
 	if err := search.addDataBackups(ctx, folder); err != nil {
 		return CertificateUses{}, err
@@ -143,7 +143,7 @@ func (s *certificateSearch) markBypassed(ctx context.Context, folder string) err
 		return nil
 	}
 
-	o, err := s.whole(ctx, []string{folder})
+	o, err := s.readWholeOutline(ctx, []string{folder})
 	if err != nil || len(o.pieces) == 0 {
 		return err
 	}
@@ -158,7 +158,7 @@ func (s *certificateSearch) markBypassed(ctx context.Context, folder string) err
 		}
 	}
 
-	history := o.archive()
+	history := o.chainArchive()
 	database := o.pieces[0].set.Database
 
 	// The moment before a term's first full backup lies in a hole until a log backup covers it, or for good.
@@ -195,7 +195,7 @@ type certificateSearch struct {
 }
 
 func (s *certificateSearch) addDataBackups(ctx context.Context, folder string) error {
-	data, err := s.dataEntries(ctx, folder)
+	data, err := s.listDataBackups(ctx, folder)
 	if err != nil {
 		return err
 	}
@@ -204,12 +204,12 @@ func (s *certificateSearch) addDataBackups(ctx context.Context, folder string) e
 
 	for _, e := range data {
 		switch {
-		case e.has(flagDamaged):
+		case e.hasFlag(flagDamaged):
 		case e.kind() == chain.Differential:
 			differentials = append(differentials, e)
-			s.uses.add(outlinedSet{facts: e.facts}, momentBefore(&e))
+			s.uses.addOutlinedSet(outlinedSet{nameFacts: e.nameFacts}, momentBefore(&e))
 		default:
-			full, err := s.verified(ctx, &e)
+			full, err := s.readVerifiedManifest(ctx, &e)
 			if _, err := s.addManifest(&e, full, err, momentBefore(&e)); err != nil {
 				return err
 			}
@@ -222,7 +222,7 @@ func (s *certificateSearch) addDataBackups(ctx context.Context, folder string) e
 func (s *certificateSearch) addLogs(ctx context.Context, folder string) error {
 	var logs []entry
 
-	for e, err := range s.entries(ctx, folder, chain.Log, "") {
+	for e, err := range s.listEntries(ctx, folder, chain.Log, "") {
 		if err != nil {
 			return err
 		}
@@ -278,7 +278,7 @@ func (s *certificateSearch) addSet(ctx context.Context, sets []entry, i int) ([]
 		freeUntil = s.uses.fulls[0].finishTime()
 	}
 
-	manifest, err := s.manifest(ctx, e)
+	manifest, err := s.readManifest(ctx, e)
 
 	return s.addManifest(e, manifest, err, freeUntil)
 }
@@ -294,7 +294,7 @@ func (s *certificateSearch) addManifest(e *entry, m *chain.Set, err error, freeU
 		return []string{"unknown"}, nil
 	}
 
-	s.uses.add(outlinedSet{facts: e.facts, start: m.Start, certificates: m.Certificates()}, freeUntil)
+	s.uses.addOutlinedSet(outlinedSet{nameFacts: e.nameFacts, start: m.Start, certificates: m.Certificates()}, freeUntil)
 
 	return m.Certificates(), nil
 }

@@ -38,8 +38,8 @@ func (a *Archive) FolderOf(key string) string {
 	return ""
 }
 
-// setOf returns the end and the ID with which the names of a set's objects begin.
-func setOf(key string) string {
+// setKeyOf returns the end and the ID with which the names of a set's objects begin.
+func setKeyOf(key string) string {
 	end, rest, _ := strings.Cut(path.Base(key), "_")
 	id, _, _ := strings.Cut(rest, "_")
 
@@ -50,10 +50,10 @@ func setOf(key string) string {
 func (a *Archive) withoutSets(problems []*Problem) *Archive {
 	hidden := map[string]bool{}
 	for _, p := range problems {
-		hidden[setOf(p.Key)] = true
+		hidden[setKeyOf(p.Key)] = true
 	}
 
-	return a.edited(func(o *store.Object) bool { return !hidden[setOf(o.Key)] })
+	return a.withEditedListings(func(o *store.Object) bool { return !hidden[setKeyOf(o.Key)] })
 }
 
 // CheckedTail reads a tail and checks the files of its chain. damaged has the objects whose download has
@@ -66,21 +66,21 @@ func (a *Archive) CheckedTail(ctx context.Context, d Database, damaged []*Proble
 		return nil, err
 	}
 
-	t, r := &CheckedTail{Tail: tail}, a.reader()
+	t, r := &CheckedTail{Tail: tail}, a.newReader()
 	problems := slices.Concat(damaged, tail.Problems)
 
 	if t.Full != nil {
-		t.Census = Census{folder: d.Folder(), since: t.lastData().Add(-overlap), until: t.lastData()}
+		t.Census = Census{folder: d.Folder(), since: t.lastDataBackupEnd().Add(-logOverlap), until: t.lastDataBackupEnd()}
 		if t.Log != nil {
-			t.Census.until = later(t.Census.until, t.Log.End)
+			t.Census.until = laterOf(t.Census.until, t.Log.End)
 		}
 
-		if t.Census.sets, err = r.count(ctx, t.Census); err != nil {
+		if t.Census.sets, err = r.countCompleteSets(ctx, t.Census); err != nil {
 			return nil, err
 		}
 	}
 
-	if missing := r.found(); len(missing) > 0 {
+	if missing := r.sortedProblems(); len(missing) > 0 {
 		view = view.withoutSets(missing)
 		problems = append(problems, missing...)
 
@@ -90,24 +90,24 @@ func (a *Archive) CheckedTail(ctx context.Context, d Database, damaged []*Proble
 	}
 
 	for _, p := range problems {
-		stamp, _, _ := strings.Cut(setOf(p.Key), "_")
-		if end, err := time.Parse(timeLayout, stamp); err == nil && isDamage(p) && !end.Before(t.lastData()) {
+		stamp, _, _ := strings.Cut(setKeyOf(p.Key), "_")
+		if end, err := time.Parse(timeLayout, stamp); err == nil && isDamage(p) && !end.Before(t.lastDataBackupEnd()) {
 			t.Lost = p
 		}
 	}
 
-	t.From, err = view.reader().oldestFull(ctx, d.Folder())
+	t.From, err = view.newReader().oldestFullFinish(ctx, d.Folder())
 
 	return t, err
 }
 
-// oldestFull returns the finish of the oldest usable full backup, or zero. It skips one that it may not read, as after
+// oldestFullFinish returns the finish of the oldest usable full backup, or zero. It skips one that it may not read, as after
 // the change of a KMS key: that must not stop new backups.
-func (r *reader) oldestFull(ctx context.Context, folder string) (time.Time, error) {
-	data, err := r.dataEntries(ctx, folder)
+func (r *reader) oldestFullFinish(ctx context.Context, folder string) (time.Time, error) {
+	data, err := r.listDataBackups(ctx, folder)
 	for _, e := range data {
-		if e.kind() == chain.Full && !e.has(flagDamaged) {
-			if s, err := r.verified(ctx, &e); s != nil || (err != nil && store.ReasonOf(err) != store.ReasonDenied) {
+		if e.kind() == chain.Full && !e.hasFlag(flagDamaged) {
+			if s, err := r.readVerifiedManifest(ctx, &e); s != nil || (err != nil && store.ReasonOf(err) != store.ReasonDenied) {
 				return e.finishTime(), err
 			}
 		}
@@ -116,11 +116,11 @@ func (r *reader) oldestFull(ctx context.Context, folder string) (time.Time, erro
 	return time.Time{}, err
 }
 
-// lastData is the end of the newest full or differential set, or zero.
-func (t *CheckedTail) lastData() (end time.Time) {
+// lastDataBackupEnd is the end of the newest full or differential set, or zero.
+func (t *CheckedTail) lastDataBackupEnd() (end time.Time) {
 	for _, s := range []*chain.Set{t.Full, t.Differential} {
 		if s != nil {
-			end = later(end, s.End)
+			end = laterOf(end, s.End)
 		}
 	}
 
@@ -141,7 +141,7 @@ func (t *CheckedTail) Add(s chain.Set) {
 
 // Behind reports whether an earlier reading had more, as it does when a manifest was deleted.
 func (t *CheckedTail) Behind(earlier *CheckedTail) bool {
-	return t.lastData().Before(earlier.lastData()) || t.Until().Before(earlier.Until())
+	return t.lastDataBackupEnd().Before(earlier.lastDataBackupEnd()) || t.Until().Before(earlier.Until())
 }
 
 // Unchanged reports whether the store is proven to have the sets of a census. It takes five requests, and
@@ -151,23 +151,23 @@ func (a *Archive) Unchanged(ctx context.Context, c Census) bool {
 		return false
 	}
 
-	sets, err := a.reader().count(ctx, c)
+	sets, err := a.newReader().countCompleteSets(ctx, c)
 
 	return err == nil && sets == c.sets
 }
 
-// count returns the number of complete sets, in which the newest base and all manifests of data backups count once
+// countCompleteSets returns the number of complete sets, in which the newest base and all manifests of data backups count once
 // more. It reports the other sets.
-func (r *reader) count(ctx context.Context, c Census) (int, error) {
-	data, err := r.dataEntries(ctx, c.folder)
+func (r *reader) countCompleteSets(ctx context.Context, c Census) (int, error) {
+	data, err := r.listDataBackups(ctx, c.folder)
 	if err != nil {
 		return 0, err
 	}
 
 	sets, from := len(data), stemAt(c.since)
 	for _, e := range slices.Backward(data) {
-		if e.kind() == chain.Full && !e.has(flagCopyOnly) {
-			if base, err := r.verified(ctx, &e); err != nil {
+		if e.kind() == chain.Full && !e.hasFlag(flagCopyOnly) {
+			if base, err := r.readVerifiedManifest(ctx, &e); err != nil {
 				return 0, err
 			} else if base != nil {
 				sets++
@@ -177,19 +177,19 @@ func (r *reader) count(ctx context.Context, c Census) (int, error) {
 		}
 	}
 
-	b, objects := &builder{reader: r}, r.files(ctx, c.folder, from, nil)
+	b, objects := &outlineBuilder{reader: r}, r.newFileCursor(ctx, c.folder, from, nil)
 	defer objects.stop()
 
-	for e, err := range r.merged(ctx, c.folder, slices.DeleteFunc(data, func(e entry) bool {
+	for e, err := range r.mergeWithLogs(ctx, c.folder, slices.DeleteFunc(data, func(e entry) bool {
 		return e.stem < from
 	}), from) {
 		if err != nil || e.endTime().After(c.until) {
 			return sets, err
 		}
 
-		if err := b.check(ctx, &e, objects); err == nil {
+		if err := b.checkListedFiles(ctx, &e, objects); err == nil {
 			sets++
-		} else if err := r.note(err); err != nil {
+		} else if err := r.reportIfProblem(err); err != nil {
 			return 0, err
 		}
 	}

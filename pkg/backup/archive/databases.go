@@ -27,39 +27,39 @@ type Listed struct {
 	// Staged is true for the temporary name that a restored database has until it replaces another one.
 	Staged bool
 
-	// named is the last time at which it is known to have had its previous name, or else just before First.
-	named time.Time
+	// previousNameUntil is the last time at which it is known to have had its previous name, or else just before First.
+	previousNameUntil time.Time
 }
 
-// life is the ends of a folder's listing.
-type life struct {
-	first, last entry
-	data        []entry
+// folderEnds is the ends of a folder's listing.
+type folderEnds struct {
+	first, last       entry
+	newestDataBackups []entry
 }
 
-// lives lists the ends of all folders, with about three requests for each.
-func (r *reader) lives(ctx context.Context) ([]life, error) {
-	folders, err := r.folders(ctx, setsFolder)
+// listAllFolderEnds lists the ends of all folders, with about three requests for each.
+func (r *reader) listAllFolderEnds(ctx context.Context) ([]folderEnds, error) {
+	folders, err := r.listFolders(ctx, setsFolder)
 	if err != nil {
 		return nil, err
 	}
 
-	all := make([]life, len(folders))
-	err = each(ctx, folders, func(ctx context.Context, i int, folder string) (err error) {
-		all[i], err = r.life(ctx, folder)
+	all := make([]folderEnds, len(folders))
+	err = forEachInParallel(ctx, folders, func(ctx context.Context, i int, folder string) (err error) {
+		all[i], err = r.listFolderEnds(ctx, folder)
 		return err
 	})
 
-	return slices.DeleteFunc(all, func(l life) bool { return l.last.key == "" }), err
+	return slices.DeleteFunc(all, func(l folderEnds) bool { return l.last.key == "" }), err
 }
 
-func (r *reader) life(ctx context.Context, folder string) (l life, err error) {
-	data, err := r.dataEntries(ctx, folder)
+func (r *reader) listFolderEnds(ctx context.Context, folder string) (l folderEnds, err error) {
+	data, err := r.listDataBackups(ctx, folder)
 	if err != nil {
 		return l, err
 	}
 
-	for l.first, err = range r.merged(ctx, folder, data, "") {
+	for l.first, err = range r.mergeWithLogs(ctx, folder, data, "") {
 		break
 	}
 
@@ -67,8 +67,8 @@ func (r *reader) life(ctx context.Context, folder string) (l life, err error) {
 		return l, err
 	}
 
-	l.data = slices.Clone(data[max(len(data)-beyond, 0):])
-	for l.last, err = range r.merged(ctx, folder, l.data, stemAt(startBefore(data, time.Time{}))) {
+	l.newestDataBackups = slices.Clone(data[max(len(data)-lookAhead, 0):])
+	for l.last, err = range r.mergeWithLogs(ctx, folder, l.newestDataBackups, stemAt(logsNeededFrom(data, time.Time{}))) {
 		if err != nil {
 			return l, err
 		}
@@ -79,18 +79,18 @@ func (r *reader) life(ctx context.Context, folder string) (l life, err error) {
 
 // Databases lists all databases of the archive, in the order of name and age, and the objects that could not be used.
 func (a *Archive) Databases(ctx context.Context) ([]Listed, []*Problem, error) {
-	r := a.reader()
+	r := a.newReader()
 
-	lives, err := r.lives(ctx)
+	lives, err := r.listAllFolderEnds(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	all := make([]Listed, len(lives))
 
-	err = each(ctx, lives, func(ctx context.Context, i int, l life) error {
-		for _, e := range slices.Backward(append([]entry{l.first, l.last}, l.data...)) {
-			s, err := r.manifest(ctx, &e)
+	err = forEachInParallel(ctx, lives, func(ctx context.Context, i int, l folderEnds) error {
+		for _, e := range slices.Backward(append([]entry{l.first, l.last}, l.newestDataBackups...)) {
+			s, err := r.readManifest(ctx, &e)
 			if s != nil {
 				all[i] = Listed{
 					Database: DatabaseOf(*s),
@@ -98,7 +98,7 @@ func (a *Archive) Databases(ctx context.Context) ([]Listed, []*Problem, error) {
 					Last:     l.last.finishTime(),
 					Newest:   *s,
 				}
-				all[i].named = all[i].First.Add(-time.Millisecond)
+				all[i].previousNameUntil = all[i].First.Add(-time.Millisecond)
 			}
 
 			if s != nil || err != nil {
@@ -123,13 +123,13 @@ func (a *Archive) Databases(ctx context.Context) ([]Listed, []*Problem, error) {
 		})
 	}
 
-	return all, r.found(), nil
+	return all, r.sortedProblems(), nil
 }
 
 var stagedName = regexp.MustCompile(`(?s)^(.+)_restored_\d{8}_\d{6}$`)
 
 // linkRenames finds the folders that continue others. A restored copy has the family of its source, but another fork.
-func linkRenames(all []Listed, lives []life) {
+func linkRenames(all []Listed, lives []folderEnds) {
 	for i := range lives {
 		next := -1
 		for j := range lives {
@@ -142,7 +142,7 @@ func linkRenames(all []Listed, lives []life) {
 		}
 
 		if next >= 0 && all[i].Name != "" {
-			all[i].RenamedTo, all[next].named = all[next].Name, all[i].Last
+			all[i].RenamedTo, all[next].previousNameUntil = all[next].Name, all[i].Last
 		}
 	}
 }
@@ -165,7 +165,7 @@ func (a *Archive) DatabasesAt(ctx context.Context, at time.Time) ([]Listed, []*P
 
 	var newest time.Time
 	for _, l := range all {
-		newest = later(newest, l.Last)
+		newest = laterOf(newest, l.Last)
 	}
 
 	all, err = a.withoutListedBesideGroup(ctx, all, at)
@@ -176,7 +176,7 @@ func (a *Archive) DatabasesAt(ctx context.Context, at time.Time) ([]Listed, []*P
 
 	var then []Listed
 	for _, l := range all {
-		if !at.After(l.named) || (l.RenamedTo != "" && at.After(l.Last)) {
+		if !at.After(l.previousNameUntil) || (l.RenamedTo != "" && at.After(l.Last)) {
 			continue
 		}
 

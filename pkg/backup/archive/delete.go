@@ -23,27 +23,27 @@ type deleter struct {
 	group   *errgroup.Group
 	// confirm is called before the first delete, and then set to nil.
 	confirm func(context.Context) error
-	denied  error
+	stopErr error
 
-	mu       sync.Mutex
-	done     Pruned
-	refusals int
-	refusal  error
+	mu          sync.Mutex
+	deleted     Pruned
+	refusals    int
+	lastRefusal error
 }
 
-func (a *Archive) deleter(ctx context.Context, confirm func(context.Context) error) *deleter {
+func (a *Archive) newDeleter(ctx context.Context, confirm func(context.Context) error) *deleter {
 	d := &deleter{archive: a, confirm: confirm}
 	d.group, d.ctx = errgroup.WithContext(ctx)
-	d.group.SetLimit(parallel)
+	d.group.SetLimit(maxParallelRequests)
 
 	return d
 }
 
-// delete removes a manifest, unless it is "", and only then the objects. It returns false once more calls
+// startDelete removes a manifest, unless it is "", and only then the objects. It returns false once more calls
 // are of no use.
-func (d *deleter) delete(manifest string, objects ...store.Object) bool {
+func (d *deleter) startDelete(manifest string, objects ...store.Object) bool {
 	if d.confirm != nil {
-		d.denied = d.confirm(d.ctx)
+		d.stopErr = d.confirm(d.ctx)
 		d.confirm = nil
 	}
 
@@ -51,11 +51,11 @@ func (d *deleter) delete(manifest string, objects ...store.Object) bool {
 	refused := d.refusals >= maxRefusals
 	d.mu.Unlock()
 
-	if d.denied == nil {
-		d.denied = d.ctx.Err()
+	if d.stopErr == nil {
+		d.stopErr = d.ctx.Err()
 	}
 
-	if refused || d.denied != nil {
+	if refused || d.stopErr != nil {
 		return false
 	}
 
@@ -66,7 +66,7 @@ func (d *deleter) delete(manifest string, objects ...store.Object) bool {
 
 	d.group.Go(func() error {
 		for _, o := range objects {
-			if gone, err := d.remove(o, o.Key == manifest); !gone {
+			if gone, err := d.deleteObject(o, o.Key == manifest); !gone {
 				return err
 			}
 		}
@@ -77,17 +77,17 @@ func (d *deleter) delete(manifest string, objects ...store.Object) bool {
 	return true
 }
 
-func (d *deleter) remove(o store.Object, isManifest bool) (gone bool, err error) {
+func (d *deleter) deleteObject(o store.Object, isManifest bool) (gone bool, err error) {
 	err = d.archive.store.Delete(d.ctx, d.archive.Key(o.Key))
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
 	switch store.ReasonOf(err) {
 	case "":
-		d.done.Objects = d.done.Objects + 1
-		d.done.Bytes = d.done.Bytes + o.Size
+		d.deleted.Objects = d.deleted.Objects + 1
+		d.deleted.Bytes = d.deleted.Bytes + o.Size
 		if isManifest {
-			d.done.Sets++
+			d.deleted.Sets++
 		}
 
 		return true, nil
@@ -97,7 +97,7 @@ func (d *deleter) remove(o store.Object, isManifest bool) (gone bool, err error)
 		}
 
 		d.refusals = d.refusals + 1
-		d.refusal = err
+		d.lastRefusal = err
 
 		return false, nil
 	default:
@@ -105,16 +105,16 @@ func (d *deleter) remove(o store.Object, isManifest bool) (gone bool, err error)
 	}
 }
 
-// finish waits for the deletes and adds them to a result.
-func (d *deleter) finish(total *Pruned) error {
+// waitAndAddTo waits for the deletes and adds them to a result.
+func (d *deleter) waitAndAddTo(total *Pruned) error {
 	err := d.group.Wait()
-	total.Sets = total.Sets + d.done.Sets
+	total.Sets = total.Sets + d.deleted.Sets
 
-	total.Objects = total.Objects + d.done.Objects
-	total.Bytes = total.Bytes + d.done.Bytes
-	if d.refusal != nil {
+	total.Objects = total.Objects + d.deleted.Objects
+	total.Bytes = total.Bytes + d.deleted.Bytes
+	if d.lastRefusal != nil {
 		if note := "old backups stay because the store refuses to delete them: " +
-			d.refusal.Error(); !slices.Contains(total.Notes, note) {
+			d.lastRefusal.Error(); !slices.Contains(total.Notes, note) {
 			total.Notes = append(total.Notes, note)
 		}
 	}
@@ -123,7 +123,7 @@ func (d *deleter) finish(total *Pruned) error {
 		return err
 	}
 
-	return d.denied
+	return d.stopErr
 }
 
 // Delete removes the whole archive and returns how many objects and bytes that were. Manifests go first and
@@ -144,17 +144,17 @@ func (a *Archive) Delete(ctx context.Context) (objects int, bytes int64, err err
 }
 
 func (a *Archive) deleteBelow(ctx context.Context, prefix string, done *Pruned) (err error) {
-	d := a.deleter(ctx, nil)
+	d := a.newDeleter(ctx, nil)
 	var o store.Object
 	for o, err = range a.listAsStored(ctx, store.Query{Prefix: prefix}) {
-		if err != nil || !d.delete("", o) {
+		if err != nil || !d.startDelete("", o) {
 			break
 		}
 	}
 
-	err = cmp.Or(d.finish(done), err)
+	err = cmp.Or(d.waitAndAddTo(done), err)
 
-	return cmp.Or(err, d.refusal)
+	return cmp.Or(err, d.lastRefusal)
 }
 
 var farFuture = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)

@@ -14,21 +14,21 @@ import (
 // entry is what the name of a manifest says about its set.
 type entry struct {
 	key, folder, stem string
-	facts
+	nameFacts
 }
 
-// facts are the fields of a name. GUIDs and the run are tags.
-type facts struct {
+// nameFacts are the fields of a name. GUIDs and the run are tags.
+type nameFacts struct {
 	end, finish int64 // Unix milliseconds
 	id          string
 	epoch       int64
 	// flags is the letter of the kind, and those of the other flags that are set.
-	flags       string
-	first, last chain.LSN
-	fork, run   string
-	// offset is that of the writer's clock, in minutes.
-	offset, bytes int64
-	guid, base    string
+	flags             string
+	firstLSN, lastLSN chain.LSN
+	fork, run         string
+	// utcOffset is that of the writer's clock, in minutes.
+	utcOffset, bytes int64
+	guid, baseGUID   string
 }
 
 const (
@@ -39,12 +39,12 @@ const (
 	flagUnusual = "u"
 )
 
-var kinds = map[string]chain.Kind{"F": chain.Full, "D": chain.Differential, "L": chain.Log}
+var kindsByLetter = map[string]chain.Kind{"F": chain.Full, "D": chain.Differential, "L": chain.Log}
 
-func (f *facts) kind() chain.Kind     { return kinds[f.flags[:1]] }
-func (f *facts) has(flag string) bool { return strings.Contains(f.flags, flag) }
-func (f *facts) endTime() time.Time   { return time.UnixMilli(f.end).UTC() }
-func (f *facts) finishTime() time.Time {
+func (f *nameFacts) kind() chain.Kind         { return kindsByLetter[f.flags[:1]] }
+func (f *nameFacts) hasFlag(flag string) bool { return strings.Contains(f.flags, flag) }
+func (f *nameFacts) endTime() time.Time       { return time.UnixMilli(f.end).UTC() }
+func (f *nameFacts) finishTime() time.Time {
 	return time.UnixMilli(f.finish).UTC()
 }
 
@@ -58,21 +58,21 @@ func kindFolder(folder string, kind chain.Kind) string {
 
 // entryOf names the manifest of a set that is normal and valid.
 func entryOf(s *chain.Set) entry {
-	f := facts{
-		end:    s.End.UnixMilli(),
-		finish: s.Finish.UnixMilli(),
-		id:     s.ID,
-		epoch:  s.Epoch,
-		flags:  string(s.Kind[:1]),
-		first:  s.FirstLSN,
-		last:   s.LastLSN,
-		fork:   tag(s.LastFork),
-		run:    tag(s.Run),
-		offset: offsetOf(s),
-		bytes:  s.Bytes(),
+	f := nameFacts{
+		end:       s.End.UnixMilli(),
+		finish:    s.Finish.UnixMilli(),
+		id:        s.ID,
+		epoch:     s.Epoch,
+		flags:     string(s.Kind[:1]),
+		firstLSN:  s.FirstLSN,
+		lastLSN:   s.LastLSN,
+		fork:      tagOf(s.LastFork),
+		run:       tagOf(s.Run),
+		utcOffset: utcOffsetOf(s),
+		bytes:     s.Bytes(),
 	}
 	if s.Kind != chain.Log {
-		f.guid, f.base = tag(s.SetGUID), tag(s.BaseGUID)
+		f.guid, f.baseGUID = tagOf(s.SetGUID), tagOf(s.BaseGUID)
 	}
 
 	flag := func(letter string, set bool) {
@@ -84,11 +84,11 @@ func entryOf(s *chain.Set) entry {
 	flag(flagDamaged, s.Damaged)
 	flag(flagSimple, s.RecoveryModel == chain.Simple)
 	flag(flagUnusual,
-		s.BulkLogged || tag(s.FirstFork) != f.fork || (s.Epoch != 0 && s.TermSince.IsZero()) || !s.Quiet.Until.IsZero())
-	e := entry{folder: DatabaseOf(*s).Folder(), stem: stemOf(s), facts: f}
+		s.BulkLogged || tagOf(s.FirstFork) != f.fork || (s.Epoch != 0 && s.TermSince.IsZero()) || !s.Quiet.Until.IsZero())
+	e := entry{folder: DatabaseOf(*s).Folder(), stem: stemOf(s), nameFacts: f}
 	e.key = fmt.Sprintf("%s%s_%s_%s_%s_%s_%s_%d_%d_%d_%s_%s.json", kindFolder(e.folder, s.Kind), e.stem, f.flags,
-		f.first, f.last,
-		f.fork, f.run, f.finish-f.end, f.offset, f.bytes, f.guid, f.base)
+		f.firstLSN, f.lastLSN,
+		f.fork, f.run, f.finish-f.end, f.utcOffset, f.bytes, f.guid, f.baseGUID)
 
 	return e
 }
@@ -96,7 +96,7 @@ func entryOf(s *chain.Set) entry {
 // zones caches time zones by name: loading one parses a file.
 var zones sync.Map
 
-func offsetOf(s *chain.Set) int64 {
+func utcOffsetOf(s *chain.Set) int64 {
 	if s.UTCOffset != nil {
 		return int64(*s.UTCOffset)
 	}
@@ -121,7 +121,7 @@ func zoneOffset(name string, at time.Time) int64 {
 	return int64(seconds / 60)
 }
 
-var errName = errors.New("its name does not have the form that this release writes")
+var errUnknownNameForm = errors.New("its name does not have the form that this release writes")
 
 const nameFields = 13
 
@@ -133,7 +133,7 @@ func parseEntry(key string) (entry, error) {
 	name, isJSON := strings.CutSuffix(name, ".json")
 	p := strings.SplitN(name, "_", nameFields+1)
 	if !isJSON || len(p) < nameFields || p[3] == "" {
-		return entry{}, errName
+		return entry{}, errUnknownNameForm
 	}
 
 	e := entry{key: key, folder: folder, stem: name[:len(p[0])+len(p[1])+len(p[2])+2]}
@@ -152,32 +152,32 @@ func parseEntry(key string) (entry, error) {
 	}
 	end, err := time.Parse(timeLayout, p[0])
 
-	e.facts = facts{
-		end:    end.UnixMilli(),
-		finish: end.UnixMilli() + number(p[8]),
-		id:     p[1],
-		epoch:  number(p[2]),
-		flags:  p[3],
-		first:  lsn(p[4]),
-		last:   lsn(p[5]),
-		fork:   p[6],
-		run:    p[7],
-		offset: number(p[9]),
-		bytes:  number(p[10]),
-		guid:   p[11],
-		base:   p[12],
+	e.nameFacts = nameFacts{
+		end:       end.UnixMilli(),
+		finish:    end.UnixMilli() + number(p[8]),
+		id:        p[1],
+		epoch:     number(p[2]),
+		flags:     p[3],
+		firstLSN:  lsn(p[4]),
+		lastLSN:   lsn(p[5]),
+		fork:      p[6],
+		run:       p[7],
+		utcOffset: number(p[9]),
+		bytes:     number(p[10]),
+		guid:      p[11],
+		baseGUID:  p[12],
 	}
 	inPlace := (sub == "l" && e.kind() == chain.Log) || (sub == "d" && e.kind() != chain.Log && e.kind() != "")
 	if err != nil || !ok || !inPlace || !setID.MatchString(e.id) || e.finish < e.end || e.epoch < 0 || e.bytes < 0 ||
-		e.bytes > maxSetBytes || e.last.Less(e.first) {
-		return entry{}, errName
+		e.bytes > maxSetBytes || e.lastLSN.Less(e.firstLSN) {
+		return entry{}, errUnknownNameForm
 	}
 
 	return e, nil
 }
 
-// outline returns the set as far as its name shows it. The database, the zone and the term are those of like.
-func (e *entry) outline(like *chain.Set) chain.Set {
+// outlineSet returns the set as far as its name shows it. The database, the zone and the term are those of like.
+func (e *entry) outlineSet(like *chain.Set) chain.Set {
 	s := chain.Set{
 		ID:            e.id,
 		Kind:          e.kind(),
@@ -185,9 +185,9 @@ func (e *entry) outline(like *chain.Set) chain.Set {
 		Family:        like.Family,
 		Server:        like.Server,
 		SetGUID:       e.guid,
-		BaseGUID:      e.base,
-		FirstLSN:      e.first,
-		LastLSN:       e.last,
+		BaseGUID:      e.baseGUID,
+		FirstLSN:      e.firstLSN,
+		LastLSN:       e.lastLSN,
 		FirstFork:     e.fork,
 		LastFork:      e.fork,
 		End:           e.endTime(),
@@ -199,24 +199,24 @@ func (e *entry) outline(like *chain.Set) chain.Set {
 		TermStartLSN:  like.TermStartLSN,
 		TermForced:    like.TermForced,
 		Replica:       like.Replica,
-		CopyOnly:      e.has(flagCopyOnly),
-		Damaged:       e.has(flagDamaged),
+		CopyOnly:      e.hasFlag(flagCopyOnly),
+		Damaged:       e.hasFlag(flagDamaged),
 	}
 	if like.UTCOffset != nil {
-		s.UTCOffset = new(int(e.offset))
+		s.UTCOffset = new(int(e.utcOffset))
 	}
 
-	if e.has(flagSimple) {
+	if e.hasFlag(flagSimple) {
 		s.RecoveryModel = chain.Simple
 	}
 
 	return s
 }
 
-// tagged returns a set with tags for GUIDs, so that it compares with outlines.
-func tagged(s chain.Set) chain.Set {
-	s.SetGUID, s.BaseGUID, s.FirstFork, s.LastFork = tag(s.SetGUID), tag(s.BaseGUID), tag(s.FirstFork), tag(s.LastFork)
-	s.TermFork, s.Quiet.Fork = tag(s.TermFork), tag(s.Quiet.Fork)
+// withTags returns a set with tags for GUIDs, so that it compares with outlines.
+func withTags(s chain.Set) chain.Set {
+	s.SetGUID, s.BaseGUID, s.FirstFork, s.LastFork = tagOf(s.SetGUID), tagOf(s.BaseGUID), tagOf(s.FirstFork), tagOf(s.LastFork)
+	s.TermFork, s.Quiet.Fork = tagOf(s.TermFork), tagOf(s.Quiet.Fork)
 
 	return s
 }

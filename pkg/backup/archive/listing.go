@@ -9,12 +9,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// firstPage is how many keys of a listing are read before the first is used. They arrive in one answer.
-const firstPage = 1000
+// keysPerPage is how many keys of a listing are read before the first is used. They arrive in one answer.
+const keysPerPage = 1000
 
-// list yields keys in their order, on which all readers rely. If the first page is not in order, it sorts the whole
+// listSorted yields keys in their order, on which all readers rely. If the first page is not in order, it sorts the whole
 // listing in memory. If a later one is not, it fails.
-func (a *Archive) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
+func (a *Archive) listSorted(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
 		var held []store.Object
 		release := func() bool {
@@ -31,7 +31,7 @@ func (a *Archive) list(ctx context.Context, q store.Query) iter.Seq2[store.Objec
 			if err == nil && ordered && o.Key < last {
 				ordered = false
 
-				if n >= firstPage {
+				if n >= keysPerPage {
 					err = &store.Error{
 						Reason:  store.ReasonInvalid,
 						Message: "the store does not list " + a.Key(q.Prefix) + " in the order of the keys",
@@ -46,7 +46,7 @@ func (a *Archive) list(ctx context.Context, q store.Query) iter.Seq2[store.Objec
 			}
 
 			held, n, last = append(held, o), n+1, o.Key
-			if ordered && n >= firstPage && !release() {
+			if ordered && n >= keysPerPage && !release() {
 				return
 			}
 		}
@@ -77,9 +77,9 @@ func (a *Archive) listAsStored(ctx context.Context, q store.Query) iter.Seq2[sto
 	}
 }
 
-// folders returns the names of the databases' folders below parent.
-func (a *Archive) folders(ctx context.Context, parent string) (names []string, err error) {
-	for o, err := range a.list(ctx, store.Query{Prefix: parent, Folders: true}) {
+// listFolders returns the names of the databases' folders below parent.
+func (a *Archive) listFolders(ctx context.Context, parent string) (names []string, err error) {
+	for o, err := range a.listSorted(ctx, store.Query{Prefix: parent, Folders: true}) {
 		if err != nil {
 			return nil, err
 		}
@@ -90,8 +90,8 @@ func (a *Archive) folders(ctx context.Context, parent string) (names []string, e
 	return names, nil
 }
 
-// edited returns the archive with other listings. edit can change an object, and returns false to leave it out.
-func (a *Archive) edited(edit func(*store.Object) bool) *Archive {
+// withEditedListings returns the archive with other listings. edit can change an object, and returns false to leave it out.
+func (a *Archive) withEditedListings(edit func(*store.Object) bool) *Archive {
 	view := *a
 	view.store = editedStore{Store: a.store, edit: edit}
 

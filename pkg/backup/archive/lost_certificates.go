@@ -64,7 +64,7 @@ func (a *Archive) cutLostCertificates(
 
 			freeFrom, _ := uses.FreeFrom(thumbprint)
 			d.Windows = withoutTime(d.Windows, uses.byThumbprint[thumbprint].freeUntil, freeFrom)
-			problems = append(problems, a.problem(setsFolder+folder, lost))
+			problems = append(problems, a.newProblem(setsFolder+folder, lost))
 		}
 	}
 
@@ -83,7 +83,7 @@ func withoutTime(windows []backup.Window, after, before time.Time) []backup.Wind
 		}
 
 		if !before.IsZero() && !w.Until.Before(before) {
-			w.From = later(w.From, before)
+			w.From = laterOf(w.From, before)
 			left = append(left, w)
 		}
 	}
@@ -93,10 +93,10 @@ func withoutTime(windows []backup.Window, after, before time.Time) []backup.Wind
 
 // verifyNamedCertificates returns a [*NamedError] if a named backup needs a certificate that is lost.
 func (a *Archive) verifyNamedCertificates(ctx context.Context, n Named, certificates obtainableCertificates) error {
-	r := a.reader()
+	r := a.newReader()
 
 	for i := range n.Sets {
-		manifest, err := r.manifest(ctx, &n.Sets[i].entry)
+		manifest, err := r.readManifest(ctx, &n.Sets[i].entry)
 		if err != nil {
 			return err
 		}

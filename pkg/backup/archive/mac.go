@@ -48,7 +48,7 @@ func (a *Archive) MAC(key backup.ManifestKey, s chain.Set) string {
 	}
 
 	mac := hmac.New(sha256.New, []byte(key))
-	for _, value := range authenticatedValues(a.info.ID, normal(s)) {
+	for _, value := range authenticatedValues(a.info.ID, normalizeSet(s)) {
 		// The length keeps the end of one value from passing for the start of the next.
 		_, _ = fmt.Fprintf(mac, "%d:%s", len(value), value) // A hash takes every write.
 	}

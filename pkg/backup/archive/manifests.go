@@ -22,7 +22,7 @@ const (
 // PutSet writes the manifest of a set whose file is in the store, at [Archive.Key] of [DataKey]. From then on the set
 // counts (B1). It can be repeated.
 func (a *Archive) PutSet(ctx context.Context, s chain.Set) error {
-	s = normal(s)
+	s = normalizeSet(s)
 	if err := checkSet(&s); err != nil {
 		return fmt.Errorf("cannot record backup %s of %s: %w", s.ID, s.Database, err)
 	}
@@ -93,18 +93,18 @@ func (a *Archive) readSet(ctx context.Context, e *entry) (*chain.Set, error) {
 	}
 
 	if err := checkSet(&s); err != nil {
-		return nil, a.problem(e.key, err)
+		return nil, a.newProblem(e.key, err)
 	}
 
 	own := entryOf(&s)
 	// Rules of time zones change, and a later release can know more flags.
-	own.offset = e.offset
+	own.utcOffset = e.utcOffset
 	if strings.HasPrefix(e.flags, own.flags) {
 		own.flags = e.flags
 	}
 
-	if own.facts != e.facts || own.folder != e.folder {
-		return nil, a.problem(e.key, errors.New("its content does not match its name"))
+	if own.nameFacts != e.nameFacts || own.folder != e.folder {
+		return nil, a.newProblem(e.key, errors.New("its content does not match its name"))
 	}
 
 	return &s, nil
@@ -113,11 +113,11 @@ func (a *Archive) readSet(ctx context.Context, e *entry) (*chain.Set, error) {
 func (a *Archive) verifyFile(ctx context.Context, f chain.File) error {
 	o, err := a.store.Stat(ctx, a.Key(f.Key))
 	if err != nil {
-		return a.blame(f.Key, err)
+		return a.asProblemOfObject(f.Key, err)
 	}
 
 	if o.Size != f.Bytes {
-		return a.problem(f.Key, wrongSize(o.Size, f.Bytes))
+		return a.newProblem(f.Key, wrongSize(o.Size, f.Bytes))
 	}
 
 	return nil
@@ -132,18 +132,18 @@ func (a *Archive) Verify(ctx context.Context, steps []chain.Step) ([]*Problem, e
 		files = append(files, steps[i].Set.Files...)
 	}
 
-	r := a.reader()
-	err := each(ctx, files, func(ctx context.Context, _ int, f chain.File) error {
-		return r.note(a.verifyFile(ctx, f))
+	r := a.newReader()
+	err := forEachInParallel(ctx, files, func(ctx context.Context, _ int, f chain.File) error {
+		return r.reportIfProblem(a.verifyFile(ctx, f))
 	})
 
-	return r.found(), err
+	return r.sortedProblems(), err
 }
 
-// each calls do for all items, several at a time, until one fails.
-func each[T any](ctx context.Context, items []T, do func(ctx context.Context, i int, item T) error) error {
+// forEachInParallel calls do for all items, several at a time, until one fails.
+func forEachInParallel[T any](ctx context.Context, items []T, do func(ctx context.Context, i int, item T) error) error {
 	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(parallel)
+	g.SetLimit(maxParallelRequests)
 
 	for i, item := range items {
 		g.Go(func() error {

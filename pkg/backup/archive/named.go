@@ -43,7 +43,7 @@ func (e *NamedError) Error() string { return e.String() }
 
 func namedKey(name string) string { return namedFolder + name + ".json" }
 
-func (n *Named) databases() []string {
+func (n *Named) databaseNames() []string {
 	names := []string{}
 	for i := range n.Sets {
 		names = append(names, n.Sets[i].Name)
@@ -83,9 +83,9 @@ func (a *Archive) PutNamed(ctx context.Context, name, request string, keepUntil 
 
 	n := Named{FormatVersion: FormatVersion, Name: name, Request: request, KeepUntil: keepUntil.UTC()}
 	for i := range sets {
-		s := normal(sets[i])
+		s := normalizeSet(sets[i])
 		e := entryOf(&s)
-		n.Taken, n.Sets = later(n.Taken, s.Finish), append(n.Sets, NamedSet{
+		n.Taken, n.Sets = laterOf(n.Taken, s.Finish), append(n.Sets, NamedSet{
 			Database: DatabaseOf(s),
 			Manifest: e.key,
 			entry:    e,
@@ -102,8 +102,8 @@ func (a *Archive) PutNamed(ctx context.Context, name, request string, keepUntil 
 // ReleaseNamed deletes a name, also a damaged one. Its sets then expire like any others.
 func (a *Archive) ReleaseNamed(ctx context.Context, name string) error {
 	if _, err := a.readNamed(ctx, name); errors.Is(err, store.ErrNotFound) {
-		return a.noSuchName(ctx, name)
-	} else if a.reader().note(err) != nil {
+		return a.noSuchNameError(ctx, name)
+	} else if a.newReader().reportIfProblem(err) != nil {
 		return err
 	}
 
@@ -131,7 +131,7 @@ func (a *Archive) readNamed(ctx context.Context, name string) (Named, error) {
 	}
 
 	if !valid {
-		return Named{}, a.problem(namedKey(name), errors.New("it is damaged"))
+		return Named{}, a.newProblem(namedKey(name), errors.New("it is damaged"))
 	}
 
 	return n, nil
@@ -139,7 +139,7 @@ func (a *Archive) readNamed(ctx context.Context, name string) (Named, error) {
 
 // Names lists the names of backups.
 func (a *Archive) Names(ctx context.Context) (names []string, err error) {
-	for o, err := range a.list(ctx, store.Query{Prefix: namedFolder}) {
+	for o, err := range a.listSorted(ctx, store.Query{Prefix: namedFolder}) {
 		if err != nil {
 			return nil, err
 		}
@@ -152,16 +152,16 @@ func (a *Archive) Names(ctx context.Context) (names []string, err error) {
 	return names, nil
 }
 
-func (a *Archive) noSuchName(ctx context.Context, name string) error {
+func (a *Archive) noSuchNameError(ctx context.Context, name string) error {
 	names, err := a.Names(ctx)
 	if err != nil {
 		return err
 	}
 
-	return notAmong(names, "archive %s has no backup named %s", a.info.ID, name)
+	return notAmongError(names, "archive %s has no backup named %s", a.info.ID, name)
 }
 
-func notAmong(names []string, format string, args ...any) error {
+func notAmongError(names []string, format string, args ...any) error {
 	remedy := "it has: " + humanize.Some(names, 10)
 	if len(names) == 0 {
 		remedy = "it has no named backups; the name may have expired, or be in another archive"
@@ -174,8 +174,8 @@ func notAmong(names []string, format string, args ...any) error {
 	}}
 }
 
-// unusableNamed turns a [*Problem] into a [*NamedError].
-func unusableNamed(err error) error {
+// asNamedError turns a [*Problem] into a [*NamedError].
+func asNamedError(err error) error {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return &NamedError{backup.Obstacle{
 			Reason:  backup.ObstacleFile,
@@ -191,10 +191,10 @@ func unusableNamed(err error) error {
 func (a *Archive) Named(ctx context.Context, name string) (Named, error) {
 	n, err := a.readNamed(ctx, name)
 	if errors.Is(err, store.ErrNotFound) {
-		return n, a.noSuchName(ctx, name)
+		return n, a.noSuchNameError(ctx, name)
 	}
 
-	return n, unusableNamed(err)
+	return n, asNamedError(err)
 }
 
 // PlanNamed returns the one step that restores a database of a named backup. No other set can take its place. If there
@@ -202,7 +202,7 @@ func (a *Archive) Named(ctx context.Context, name string) (Named, error) {
 func (a *Archive) PlanNamed(ctx context.Context, n Named, database string) (Plan, error) {
 	i := slices.IndexFunc(n.Sets, func(s NamedSet) bool { return s.Name == database })
 	if i < 0 {
-		return Plan{}, notAmong(n.databases(), "backup %s has no database %s", n.Name, database)
+		return Plan{}, notAmongError(n.databaseNames(), "backup %s has no database %s", n.Name, database)
 	}
 
 	s, err := a.readSet(ctx, &n.Sets[i].entry)
@@ -211,14 +211,14 @@ func (a *Archive) PlanNamed(ctx context.Context, n Named, database string) (Plan
 	}
 
 	if err != nil {
-		return Plan{}, unusableNamed(err)
+		return Plan{}, asNamedError(err)
 	}
 
 	return Plan{Restore: chain.Restore{Steps: []chain.Step{{Set: *s}}, Until: s.Finish}}, nil
 }
 
 func (a *Archive) verifyNamed(ctx context.Context, n Named) error {
-	return each(ctx, n.Sets, func(ctx context.Context, _ int, s NamedSet) error {
+	return forEachInParallel(ctx, n.Sets, func(ctx context.Context, _ int, s NamedSet) error {
 		_, err := a.PlanNamed(ctx, n, s.Name)
 		return err
 	})
@@ -252,7 +252,7 @@ func (a *Archive) Listing(
 			err = a.verifyNamedCertificates(ctx, n, certificates)
 		}
 
-		out := backup.Named{Name: name, Taken: n.Taken, KeepUntil: n.KeepUntil, Databases: n.databases()}
+		out := backup.Named{Name: name, Taken: n.Taken, KeepUntil: n.KeepUntil, Databases: n.databaseNames()}
 		if e, ok := errors.AsType[*NamedError](err); ok {
 			out.Problem = e.Message
 		} else if err != nil {
@@ -267,8 +267,8 @@ func (a *Archive) Listing(
 	}
 
 	slices.SortStableFunc(l.Named, func(x, y backup.Named) int { return x.Taken.Compare(y.Taken) })
-	r := a.reader()
-	l.Timeline, problems, err = r.timeline(ctx, database, database != "")
+	r := a.newReader()
+	l.Timeline, problems, err = r.readTimeline(ctx, database, database != "")
 	// An archive without a trace of a certificate is spared a request for each full backup.
 	mayNeedCertificates := saved.Any() || r.metCertificate || len(dropped) > 0
 	if err != nil || !mayNeedCertificates {

@@ -31,15 +31,15 @@ var (
 	setID     = regexp.MustCompile(`^[a-z0-9]{1,32}$`)
 )
 
-func random(n int) string { return strings.ToLower(rand.Text()[:n]) }
+func randomText(n int) string { return strings.ToLower(rand.Text()[:n]) }
 
 // NewID returns the ID for a new archive of the server with that Kubernetes name.
 func NewID(server string) string {
-	return strings.TrimRight(server[:min(len(server), 20)], "-.") + "-" + random(6)
+	return strings.TrimRight(server[:min(len(server), 20)], "-.") + "-" + randomText(6)
 }
 
 // NewSetID returns the ID for a new set.
-func NewSetID() string { return random(8) }
+func NewSetID() string { return randomText(8) }
 
 // CheckID refuses what is not the ID of an archive.
 func CheckID(id string) error {
@@ -71,7 +71,7 @@ func DatabaseOf(s chain.Set) Database {
 
 // Folder is the name of the database's folders below catalog/ and data/.
 func (d Database) Folder() string {
-	return namePrefix(d.Name) + digest(strings.ToLower(d.Family)+"/"+d.Server, 8)
+	return namePrefix(d.Name) + shortHash(strings.ToLower(d.Family)+"/"+d.Server, 8)
 }
 
 // namePrefix begins the folders of all databases with a name.
@@ -91,24 +91,24 @@ func namePrefix(name string) string {
 		slug = []byte("db")
 	}
 
-	return string(slug) + "-" + digest(name, 8) + "-"
+	return string(slug) + "-" + shortHash(name, 8) + "-"
 }
 
 // familyOf returns the part of a folder's name that a rename leaves.
 func familyOf(folder string) string { return folder[strings.LastIndexByte(folder, '-')+1:] }
 
-func digest(text string, digits int) string {
+func shortHash(text string, digits int) string {
 	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:])[:digits]
 }
 
-// tag stands for a GUID or a run in names. That of an empty text is empty.
-func tag(text string) string {
+// tagOf stands for a GUID or a run in names. That of an empty text is empty.
+func tagOf(text string) string {
 	if text == "" {
 		return ""
 	}
 
-	return digest(strings.ToLower(text), 12)
+	return shortHash(strings.ToLower(text), 12)
 }
 
 func formatTime(t time.Time) string { return t.UTC().Format(timeLayout) }
@@ -122,7 +122,7 @@ func dataPrefix(folder, stem string) string {
 	return dataFolder + folder + "/" + stem[:min(len(stem), len("200601"))] + "/" + stem
 }
 
-func ending(kind chain.Kind) string {
+func fileExtension(kind chain.Kind) string {
 	if kind == chain.Log {
 		return ".trn"
 	}
@@ -133,12 +133,12 @@ func ending(kind chain.Kind) string {
 // DataKey returns the key for the file of a set, relative to the archive. It depends on the set's
 // database, kind, end, ID and epoch.
 func DataKey(s chain.Set) string {
-	s = normal(s)
-	return dataPrefix(DatabaseOf(s).Folder(), stemOf(&s)) + ending(s.Kind)
+	s = normalizeSet(s)
+	return dataPrefix(DatabaseOf(s).Folder(), stemOf(&s)) + fileExtension(s.Kind)
 }
 
-// normal returns a set as it is stored.
-func normal(s chain.Set) chain.Set {
+// normalizeSet returns a set as it is stored.
+func normalizeSet(s chain.Set) chain.Set {
 	s.FormatVersion = FormatVersion
 	for _, t := range []*time.Time{&s.Start, &s.End, &s.Finish, &s.TermSince} {
 		*t = t.UTC().Truncate(time.Millisecond)

@@ -8,47 +8,47 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// clocksApart is how far before a position sets are listed, because the next primary's clock can be behind.
-const clocksApart = 10 * time.Minute
+// maxClockSkew is how far before a position sets are listed, because the next primary's clock can be behind.
+const maxClockSkew = 10 * time.Minute
 
 // Next continues a database from its position. The manifests of the steps were read, and their files found with their
 // sizes. It sends two requests if the archive has nothing new, however long the history is.
 func (a *Archive) Next(ctx context.Context, from chain.Position, refused []string) (chain.Continuation, error) {
-	r := a.reader()
+	r := a.newReader()
 	folder := DatabaseOf(from.Last).Folder()
-	since := from.Last.End.Add(-clocksApart)
+	since := from.Last.End.Add(-maxClockSkew)
 
-	own, err := r.withData(ctx, folder)
+	own, err := r.listDataBackupsOf(ctx, folder)
 	if err != nil {
 		return chain.Continuation{}, err
 	}
 
-	if found, err := r.anyAfter(ctx, own[0], since, &from.Last); err != nil || !found {
+	if found, err := r.hasSetAfter(ctx, own[0], since, &from.Last); err != nil || !found {
 		return chain.Continuation{Head: from.Last}, err
 	}
 
-	o, err := r.outline(ctx, own, scope{since: since})
+	o, err := r.readOutline(ctx, own, scope{since: since})
 	if err == nil && len(o.pieces) > 0 && from.Last.Epoch > 0 {
 		// Retention can have deleted the position's own set, from which the outline would count the terms.
 		newest := slices.MaxFunc(o.pieces, func(x, y piece) int { return int(x.set.Epoch - y.set.Epoch) })
-		o.terms, err = r.termsFor(ctx, from.Last.Family, from.Last.Epoch, newest.set.Epoch)
+		o.terms, err = r.readTermsOfFamily(ctx, from.Last.Family, from.Last.Epoch, newest.set.Epoch)
 	}
 
 	if err != nil {
 		return chain.Continuation{}, err
 	}
 
-	return r.continueIn(ctx, o, from, refused)
+	return r.planContinuation(ctx, o, from, refused)
 }
 
-// anyAfter reports whether the names in a folder show a set that can say more than last.
-func (r *reader) anyAfter(ctx context.Context, f folderData, since time.Time, last *chain.Set) (bool, error) {
-	for e, err := range r.merged(ctx, f.name, f.data, stemAt(since)) {
+// hasSetAfter reports whether the names in a folder show a set that can say more than last.
+func (r *reader) hasSetAfter(ctx context.Context, f folderData, since time.Time, last *chain.Set) (bool, error) {
+	for e, err := range r.mergeWithLogs(ctx, f.name, f.dataBackups, stemAt(since)) {
 		switch {
 		case err != nil:
 			return false, err
 		case e.id == last.ID || e.epoch < last.Epoch || e.endTime().Before(since):
-		case e.epoch > last.Epoch || last.LastLSN.Less(e.last) || e.endTime().After(last.End):
+		case e.epoch > last.Epoch || last.LastLSN.Less(e.lastLSN) || e.endTime().After(last.End):
 			return true, nil
 		}
 	}
@@ -56,8 +56,8 @@ func (r *reader) anyAfter(ctx context.Context, f folderData, since time.Time, la
 	return false, nil
 }
 
-// continueIn reads and verifies the sets of a continuation, and plans again with what they show, until all were read.
-func (r *reader) continueIn(
+// planContinuation reads and verifies the sets of a continuation, and plans again with what they show, until all were read.
+func (r *reader) planContinuation(
 	ctx context.Context,
 	o *outline,
 	from chain.Position,
@@ -65,14 +65,14 @@ func (r *reader) continueIn(
 ) (chain.Continuation, error) {
 	verified := map[string]*chain.Set{from.Last.ID: &from.Last}
 	for {
-		c := chain.Next(o.archive(), chain.Position{Last: tagged(from.Last), Base: tag(from.Base)}, refused)
+		c := chain.Next(o.chainArchive(), chain.Position{Last: withTags(from.Last), Base: tagOf(from.Base)}, refused)
 		sets := []*chain.Set{&c.Head}
 		for i := range c.Steps {
 			sets = append(sets, &c.Steps[i].Set)
 		}
 
 		var unread []*piece
-		pieces := o.byID()
+		pieces := o.piecesByID()
 		for _, s := range sets {
 			if manifest := verified[s.ID]; manifest != nil {
 				*s = *manifest

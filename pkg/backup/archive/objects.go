@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// parallel is how many small requests one call has under way.
-const parallel = 8
+// maxParallelRequests is how many small requests one call has under way.
+const maxParallelRequests = 8
 
 // ErrExists is the failure to write an object that exists with other content.
 var ErrExists = errors.New("the object exists with other content, and objects are never overwritten")
@@ -37,15 +37,17 @@ func (e *NewerFormat) Error() string {
 // Key returns the store's key for one that is relative to the archive, such as that of a set's file.
 func (a *Archive) Key(relative string) string { return a.info.ID + "/" + relative }
 
-func (a *Archive) problem(key string, err error) *Problem { return &Problem{Key: a.Key(key), Err: err} }
+func (a *Archive) newProblem(key string, err error) *Problem {
+	return &Problem{Key: a.Key(key), Err: err}
+}
 
-// blame turns a failure that concerns one object into a [*Problem], and leaves those of the store.
-func (a *Archive) blame(key string, err error) error {
+// asProblemOfObject turns a failure that concerns one object into a [*Problem], and leaves those of the store.
+func (a *Archive) asProblemOfObject(key string, err error) error {
 	switch store.ReasonOf(err) {
 	case store.ReasonNotFound:
-		return a.problem(key, store.ErrNotFound)
+		return a.newProblem(key, store.ErrNotFound)
 	case store.ReasonTooLarge, store.ReasonArchived, store.ReasonDamaged, store.ReasonInvalid:
-		return a.problem(key, err)
+		return a.newProblem(key, err)
 	default:
 		return err
 	}
@@ -85,7 +87,7 @@ func putJSON[T any](ctx context.Context, a *Archive, key string, limit int, docu
 func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (document T, err error) {
 	data, err := a.store.Get(ctx, a.Key(key), limit)
 	if err != nil {
-		return document, a.blame(key, err)
+		return document, a.asProblemOfObject(key, err)
 	}
 
 	var head struct {
@@ -94,7 +96,7 @@ func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (d
 	switch err = json.Unmarshal(data, &head); {
 	case err != nil:
 	case head.FormatVersion > FormatVersion:
-		return document, a.problem(key, &NewerFormat{head.FormatVersion})
+		return document, a.newProblem(key, &NewerFormat{head.FormatVersion})
 	case head.FormatVersion < 1:
 		err = errors.New("formatVersion is missing")
 	default:
@@ -102,7 +104,7 @@ func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (d
 	}
 
 	if err != nil {
-		return document, a.problem(key, fmt.Errorf("it is damaged: %.200s", err.Error()))
+		return document, a.newProblem(key, fmt.Errorf("it is damaged: %.200s", err.Error()))
 	}
 
 	return document, nil
@@ -110,5 +112,5 @@ func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (d
 
 // CheckRights is [store.Check] for one caller, in a folder that is deleted with the archive.
 func CheckRights(ctx context.Context, s store.Store, id, caller string) (versioned bool, err error) {
-	return store.Check(ctx, s, id+"/"+dataFolder+"check-"+tag(caller)+".txt")
+	return store.Check(ctx, s, id+"/"+dataFolder+"check-"+tagOf(caller)+".txt")
 }

@@ -22,8 +22,8 @@ type piece struct {
 	// first and last are the same for one set.
 	first, last entry
 	bytes       int64
-	// plain is true for logs that can be part of a run.
-	plain bool
+	// mergeable is true for logs that can be part of a run.
+	mergeable bool
 }
 
 // scope says which sets an outline has.
@@ -32,16 +32,16 @@ type scope struct {
 	since time.Time
 	// until leaves out the logs that a restore to that time cannot need. Zero is no limit.
 	until time.Time
-	// runs joins logs, so that memory grows with days and not with sets.
-	runs bool
-	// checked leaves out the sets whose objects a listing does not show with their size.
-	checked bool
+	// mergeLogs joins logs, so that memory grows with days and not with sets.
+	mergeLogs bool
+	// checkFiles leaves out the sets whose objects a listing does not show with their size.
+	checkFiles bool
 }
 
-// beyond is how many logs after a time are considered: two primaries can have written at once.
-const beyond = 16
+// lookAhead is how many logs after a time are considered: two primaries can have written at once.
+const lookAhead = 16
 
-func (o *outline) archive() chain.Archive {
+func (o *outline) chainArchive() chain.Archive {
 	a := chain.Archive{Sets: make([]chain.Set, len(o.pieces)), Terms: o.terms}
 	for i := range o.pieces {
 		a.Sets[i] = o.pieces[i].set
@@ -50,8 +50,8 @@ func (o *outline) archive() chain.Archive {
 	return a
 }
 
-// byID finds the pieces of sets.
-func (o *outline) byID() map[string]*piece {
+// piecesByID finds the pieces of sets.
+func (o *outline) piecesByID() map[string]*piece {
 	all := make(map[string]*piece, len(o.pieces))
 	for i := range o.pieces {
 		all[o.pieces[i].set.ID] = &o.pieces[i]
@@ -62,41 +62,41 @@ func (o *outline) byID() map[string]*piece {
 
 // folderData is a folder with its full and differential sets.
 type folderData struct {
-	name string
-	data []entry
+	name        string
+	dataBackups []entry
 }
 
-func (r *reader) withData(ctx context.Context, folders ...string) (all []folderData, err error) {
+func (r *reader) listDataBackupsOf(ctx context.Context, folders ...string) (all []folderData, err error) {
 	for _, name := range folders {
-		data, err := r.dataEntries(ctx, name)
+		data, err := r.listDataBackups(ctx, name)
 		if err != nil {
 			return nil, err
 		}
 
-		all = append(all, folderData{name: name, data: data})
+		all = append(all, folderData{name: name, dataBackups: data})
 	}
 
 	return all, nil
 }
 
-// outline reads the folders of one family.
-func (r *reader) outline(ctx context.Context, family []folderData, s scope) (*outline, error) {
+// readOutline reads the folders of one family.
+func (r *reader) readOutline(ctx context.Context, family []folderData, s scope) (*outline, error) {
 	bases := map[string]bool{}
 	for _, f := range family {
-		for _, e := range f.data {
-			if e.base != "" && !e.endTime().Before(s.since) {
-				bases[e.base] = true
+		for _, e := range f.dataBackups {
+			if e.baseGUID != "" && !e.endTime().Before(s.since) {
+				bases[e.baseGUID] = true
 			}
 		}
 	}
 
 	o := &outline{}
 	for _, f := range family {
-		f.data = slices.DeleteFunc(slices.Clone(f.data), func(e entry) bool {
+		f.dataBackups = slices.DeleteFunc(slices.Clone(f.dataBackups), func(e entry) bool {
 			return e.endTime().Before(s.since) && !bases[e.guid]
 		})
-		b := &builder{reader: r, scope: s}
-		if err := b.scan(ctx, f, stemAt(s.since), afterAll); err != nil {
+		b := &outlineBuilder{reader: r, scope: s}
+		if err := b.scanFolder(ctx, f, stemAt(s.since), stemAfterAll); err != nil {
 			return nil, err
 		}
 
@@ -107,7 +107,7 @@ func (r *reader) outline(ctx context.Context, family []folderData, s scope) (*ou
 		return nil, err
 	}
 
-	return o, r.cutRuns(ctx, o, s)
+	return o, r.splitMergedLogs(ctx, o, s)
 }
 
 func stemAt(t time.Time) string {
@@ -127,24 +127,24 @@ func (r *reader) addTerms(ctx context.Context, o *outline, since time.Time) (err
 	}
 
 	if len(epochs) > 0 && slices.Max(epochs) > 0 {
-		o.terms, err = r.termsFor(ctx, o.pieces[0].set.Family, slices.Min(epochs), slices.Max(epochs))
+		o.terms, err = r.readTermsOfFamily(ctx, o.pieces[0].set.Family, slices.Min(epochs), slices.Max(epochs))
 	}
 
 	for i := 0; i < len(o.terms) && err == nil; i++ {
-		err = r.postpone(ctx, o, &o.terms[i])
+		err = r.postponeTermStart(ctx, o, &o.terms[i])
 	}
 
 	return err
 }
 
-// unlistedFor is how long a database is known to have been absent or closed in a term whose document lacks it. Release
+// absentAtTermStart is how long a database is known to have been absent or closed in a term whose document lacks it. Release
 // 0.3.0 left out one that had not opened by then.
-const unlistedFor = 30 * time.Second
+const absentAtTermStart = 30 * time.Second
 
-// postpone moves the start of a term that began without the database, such as one that was dropped or
+// postponeTermStart moves the start of a term that began without the database, such as one that was dropped or
 // swapped out just before.
 // A primary dates its term back, and none of its backups would ever confirm the last ones of that database.
-func (r *reader) postpone(ctx context.Context, o *outline, t *chain.Term) error {
+func (r *reader) postponeTermStart(ctx context.Context, o *outline, t *chain.Term) error {
 	var doubted []string
 	for i := range o.pieces {
 		if s := &o.pieces[i].set; s.Epoch < t.Epoch && !s.Finish.Before(t.Since) {
@@ -159,26 +159,26 @@ func (r *reader) postpone(ctx context.Context, o *outline, t *chain.Term) error 
 	lists := func(d chain.TermDatabase) bool {
 		return slices.Contains(doubted, d.Database) || strings.EqualFold(d.Family, o.pieces[0].set.Family)
 	}
-	names, err := r.termNames(ctx)
+	names, err := r.listTermNames(ctx)
 	for _, name := range names {
 		if name.epoch != t.Epoch {
 			continue
 		}
 
 		// Without a run, the document is damaged or is from a later primary.
-		if doc, err := r.term(ctx, name); err != nil || doc.Run == "" || slices.ContainsFunc(doc.Databases, lists) {
+		if doc, err := r.readTerm(ctx, name); err != nil || doc.Run == "" || slices.ContainsFunc(doc.Databases, lists) {
 			return err
 		}
 	}
 
-	t.Since = t.Since.Add(unlistedFor)
+	t.Since = t.Since.Add(absentAtTermStart)
 
 	return err
 }
 
-// cutRuns lists again each run of which only a part belongs to a line, such as the last logs of a dying primary.
-func (r *reader) cutRuns(ctx context.Context, o *outline, s scope) error {
-	cuts := chain.Cuts(o.archive())
+// splitMergedLogs lists again each run of which only a part belongs to a line, such as the last logs of a dying primary.
+func (r *reader) splitMergedLogs(ctx context.Context, o *outline, s scope) error {
+	cuts := chain.Cuts(o.chainArchive())
 	for i := range o.pieces { // A successor's log can also begin within a run.
 		if s := &o.pieces[i].set; s.Kind == chain.Log {
 			cuts = append(cuts, s.FirstLSN)
@@ -189,12 +189,12 @@ func (r *reader) cutRuns(ctx context.Context, o *outline, s scope) error {
 
 	for i := 0; i < len(o.pieces); i++ {
 		p := o.pieces[i]
-		if !cutBetween(cuts, p.first.last, p.last.last) {
+		if !hasCutBetween(cuts, p.first.lastLSN, p.last.lastLSN) {
 			continue
 		}
 
-		b := &builder{reader: r, scope: scope{runs: true, checked: s.checked}, cuts: cuts}
-		if err := b.scan(ctx, folderData{name: p.first.folder}, p.first.stem, p.last.stem); err != nil {
+		b := &outlineBuilder{reader: r, scope: scope{mergeLogs: true, checkFiles: s.checkFiles}, cuts: cuts}
+		if err := b.scanFolder(ctx, folderData{name: p.first.folder}, p.first.stem, p.last.stem); err != nil {
 			return err
 		}
 
@@ -205,39 +205,39 @@ func (r *reader) cutRuns(ctx context.Context, o *outline, s scope) error {
 	return nil
 }
 
-func cutBetween(cuts []chain.LSN, low, high chain.LSN) bool {
+func hasCutBetween(cuts []chain.LSN, low, high chain.LSN) bool {
 	i, _ := slices.BinarySearchFunc(cuts, low, chain.LSN.Compare)
 	return i < len(cuts) && cuts[i].Less(high)
 }
 
-// builder turns the listing of one folder into pieces.
-type builder struct {
+// outlineBuilder turns the listing of one folder into pieces.
+type outlineBuilder struct {
 	*reader
 	scope
 	cuts   []chain.LSN
 	pieces []piece
-	// models has one manifest for each writer and fork. The others repeat its database and its term.
-	models map[writer]*chain.Set
+	// sampleManifests has one manifest for each writer and fork. The others repeat its database and its term.
+	sampleManifests map[writerKey]*chain.Set
 	// previous is the last set that was added, and run the piece of the last log, or -1.
-	previous entry
-	run      int
-	rechecks int
+	previous     entry
+	lastLogPiece int
+	rechecks     int
 }
 
-type writer struct {
+type writerKey struct {
 	epoch     int64
 	fork, run string
 }
 
-// scan adds a folder's sets, with the logs between two stems.
-func (b *builder) scan(ctx context.Context, f folderData, from, to string) error {
-	b.models = map[writer]*chain.Set{}
-	b.run = -1
-	objects := b.files(ctx, f.name, from, nil)
+// scanFolder adds a folder's sets, with the logs between two stems.
+func (b *outlineBuilder) scanFolder(ctx context.Context, f folderData, from, to string) error {
+	b.sampleManifests = map[writerKey]*chain.Set{}
+	b.lastLogPiece = -1
+	objects := b.newFileCursor(ctx, f.name, from, nil)
 	defer objects.stop()
 
 	late := 0
-	for e, err := range b.merged(ctx, f.name, f.data, from) {
+	for e, err := range b.mergeWithLogs(ctx, f.name, f.dataBackups, from) {
 		if err != nil {
 			return err
 		}
@@ -246,7 +246,7 @@ func (b *builder) scan(ctx context.Context, f folderData, from, to string) error
 			late++
 		}
 
-		if e.stem > to || late > beyond {
+		if e.stem > to || late > lookAhead {
 			break
 		}
 
@@ -255,17 +255,17 @@ func (b *builder) scan(ctx context.Context, f folderData, from, to string) error
 			continue
 		}
 
-		if b.checked && e.stem < from { // the base of a differential, which the listing of the objects does not reach
-			_, err = b.verified(ctx, &e)
-		} else if b.checked {
-			err = b.check(ctx, &e, objects)
+		if b.checkFiles && e.stem < from { // the base of a differential, which the listing of the objects does not reach
+			_, err = b.readVerifiedManifest(ctx, &e)
+		} else if b.checkFiles {
+			err = b.checkListedFiles(ctx, &e, objects)
 		}
 
 		if err == nil {
-			err = b.add(ctx, e)
+			err = b.addEntry(ctx, e)
 		}
 
-		if err := b.note(err); err != nil {
+		if err := b.reportIfProblem(err); err != nil {
 			return err
 		}
 	}
@@ -273,9 +273,9 @@ func (b *builder) scan(ctx context.Context, f folderData, from, to string) error
 	return nil
 }
 
-// check returns a [*Problem] if the listing lacks a set's objects.
-func (b *builder) check(ctx context.Context, e *entry, objects *files) error {
-	found, err := objects.of(e.stem)
+// checkListedFiles returns a [*Problem] if the listing lacks a set's objects.
+func (b *outlineBuilder) checkListedFiles(ctx context.Context, e *entry, objects *fileCursor) error {
+	found, err := objects.readableFilesOf(e.stem)
 	if err != nil {
 		return err
 	}
@@ -289,26 +289,26 @@ func (b *builder) check(ctx context.Context, e *entry, objects *files) error {
 		return nil
 	}
 
-	key := dataPrefix(e.folder, e.stem) + ending(e.kind())
+	key := dataPrefix(e.folder, e.stem) + fileExtension(e.kind())
 	switch {
 	case len(found) > 0:
-		return b.problem(key, wrongSize(size, e.bytes))
-	case objects.ended && b.rechecks < beyond: // The set can be newer than the listing of the objects.
+		return b.newProblem(key, wrongSize(size, e.bytes))
+	case objects.ended && b.rechecks < lookAhead: // The set can be newer than the listing of the objects.
 		b.rechecks++
 		return b.verifyFile(ctx, chain.File{Key: key, Bytes: e.bytes})
 	}
 
-	return b.problem(key, store.ErrNotFound)
+	return b.newProblem(key, store.ErrNotFound)
 }
 
-func (b *builder) add(ctx context.Context, e entry) error {
-	w := writer{epoch: e.epoch, fork: e.fork, run: e.run}
+func (b *outlineBuilder) addEntry(ctx context.Context, e entry) error {
+	w := writerKey{epoch: e.epoch, fork: e.fork, run: e.run}
 
-	unusual := e.has(flagUnusual)
-	manifest, read := b.known(e.key)
-	if !read && (unusual || b.models[w] == nil) {
+	unusual := e.hasFlag(flagUnusual)
+	manifest, read := b.cachedManifest(e.key)
+	if !read && (unusual || b.sampleManifests[w] == nil) {
 		var err error
-		if manifest, err = b.manifest(ctx, &e); err != nil {
+		if manifest, err = b.readManifest(ctx, &e); err != nil {
 			return err
 		}
 
@@ -319,28 +319,28 @@ func (b *builder) add(ctx context.Context, e entry) error {
 		return nil
 	}
 
-	if read && !unusual && b.models[w] == nil {
-		b.models[w] = manifest
+	if read && !unusual && b.sampleManifests[w] == nil {
+		b.sampleManifests[w] = manifest
 	}
 
 	p := piece{
-		first: e,
-		last:  e,
-		bytes: e.bytes,
-		plain: e.kind() == chain.Log && !unusual && !e.has(flagDamaged) && b.follows(&e),
+		first:     e,
+		last:      e,
+		bytes:     e.bytes,
+		mergeable: e.kind() == chain.Log && !unusual && !e.hasFlag(flagDamaged) && b.continuesLastLog(&e),
 	}
 	b.previous = e
 	switch {
-	case p.plain && b.runs && b.extend(&e):
+	case p.mergeable && b.mergeLogs && b.mergeIntoLastLog(&e):
 		return nil
-	case read && !(p.plain && b.runs):
-		p.set = tagged(*manifest)
+	case read && !(p.mergeable && b.mergeLogs):
+		p.set = withTags(*manifest)
 	default:
-		p.set = e.outline(b.models[w])
+		p.set = e.outlineSet(b.sampleManifests[w])
 	}
 
 	if e.kind() == chain.Log {
-		b.run = len(b.pieces)
+		b.lastLogPiece = len(b.pieces)
 	}
 
 	b.pieces = append(b.pieces, p)
@@ -348,32 +348,32 @@ func (b *builder) add(ctx context.Context, e entry) error {
 	return nil
 }
 
-// follows reports whether a log continues the last one, with the same writer and clock. Any other log stays a piece of
+// continuesLastLog reports whether a log continues the last one, with the same writer and clock. Any other log stays a piece of
 // its own, because the clock can have gone back within it.
-func (b *builder) follows(e *entry) bool {
-	if b.run < 0 {
+func (b *outlineBuilder) continuesLastLog(e *entry) bool {
+	if b.lastLogPiece < 0 {
 		return false
 	}
 
-	l := &b.pieces[b.run].last
-	zone := b.pieces[b.run].set.Zone
+	l := &b.pieces[b.lastLogPiece].last
+	zone := b.pieces[b.lastLogPiece].set.Zone
 
-	return l.last == e.first && l.epoch == e.epoch && l.fork == e.fork && l.run == e.run && l.offset == e.offset &&
+	return l.lastLSN == e.firstLSN && l.epoch == e.epoch && l.fork == e.fork && l.run == e.run && l.utcOffset == e.utcOffset &&
 		zoneOffset(zone, l.finishTime()) == zoneOffset(zone, e.finishTime())
 }
 
-// extend adds a log that follows the last run to it, unless a day or a line ends between them.
-func (b *builder) extend(e *entry) bool {
-	p := &b.pieces[b.run]
-	if l := &p.last; !p.plain ||
+// mergeIntoLastLog adds a log that follows the last run to it, unless a day or a line ends between them.
+func (b *outlineBuilder) mergeIntoLastLog(e *entry) bool {
+	p := &b.pieces[b.lastLogPiece]
+	if l := &p.last; !p.mergeable ||
 		!strings.HasPrefix(e.stem, l.stem[:len("20060102")]) ||
-		cutBetween(b.cuts, l.last, e.last) {
+		hasCutBetween(b.cuts, l.lastLSN, e.lastLSN) {
 		return false
 	}
 
 	p.last = *e
 	p.bytes = p.bytes + e.bytes
-	p.set.LastLSN, p.set.End, p.set.Finish = e.last, e.endTime(), later(p.set.Finish, e.finishTime())
+	p.set.LastLSN, p.set.End, p.set.Finish = e.lastLSN, e.endTime(), laterOf(p.set.Finish, e.finishTime())
 
 	return true
 }

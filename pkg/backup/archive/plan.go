@@ -65,11 +65,11 @@ func (e *PlanError) Unwrap() []error {
 // history, it lists the database's whole history.
 // If there is no way, the error is a [*PlanError].
 func (a *Archive) Plan(ctx context.Context, req Request) (Plan, error) {
-	r := a.reader()
+	r := a.newReader()
 	r.refused = req.Refused
 	req.At = req.At.Truncate(time.Millisecond)
 
-	folders, err := a.folders(ctx, setsFolder)
+	folders, err := a.listFolders(ctx, setsFolder)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -80,7 +80,7 @@ func (a *Archive) Plan(ctx context.Context, req Request) (Plan, error) {
 			continue
 		}
 
-		try, err := r.attempt(ctx, folder, folders, req)
+		try, err := r.planInFolder(ctx, folder, folders, req)
 		if err != nil {
 			return Plan{}, err
 		}
@@ -95,31 +95,31 @@ func (a *Archive) Plan(ctx context.Context, req Request) (Plan, error) {
 		return Plan{}, err
 	}
 
-	best, err := choose(attempts, req)
+	best, err := chooseAttempt(attempts, req)
 	if err != nil {
 		return Plan{}, err
 	}
 
 	if best.failure != nil {
-		return Plan{}, &PlanError{Unreachable: best.failure, Problems: r.found()}
+		return Plan{}, &PlanError{Unreachable: best.failure, Problems: r.sortedProblems()}
 	}
 
-	return Plan{Restore: best.restore, Problems: r.found()}, nil
+	return Plan{Restore: best.restore, Problems: r.sortedProblems()}, nil
 }
 
 // attempt is the answer of one of the databases that have had a name.
 type attempt struct {
 	database Database
-	// seen is the reach of its newest set that is not after the requested moment, or zero.
-	seen    time.Time
-	restore chain.Restore
-	failure *chain.Unreachable
+	// newestReach is the reach of its newest set that is not after the requested moment, or zero.
+	newestReach time.Time
+	restore     chain.Restore
+	failure     *chain.Unreachable
 }
 
-func (a *attempt) succeeded() bool { return a != nil && a.failure == nil }
+func (a *attempt) hasPlan() bool { return a != nil && a.failure == nil }
 
-// choose takes the database that reaches the moment, or else the last one that had the name by then.
-func choose(attempts []attempt, req Request) (attempt, error) {
+// chooseAttempt takes the database that reaches the moment, or else the last one that had the name by then.
+func chooseAttempt(attempts []attempt, req Request) (attempt, error) {
 	if len(attempts) == 0 {
 		return attempt{failure: &chain.Unreachable{Database: req.Database, At: req.At, Reason: chain.NoBackups}}, nil
 	}
@@ -129,7 +129,7 @@ func choose(attempts []attempt, req Request) (attempt, error) {
 	best := slices.MaxFunc(attempts, func(a, b attempt) int {
 		switch {
 		case exact(a) == exact(b):
-			return a.seen.Compare(b.seen)
+			return a.newestReach.Compare(b.newestReach)
 		case exact(a):
 			return 1
 		}
@@ -153,21 +153,21 @@ func choose(attempts []attempt, req Request) (attempt, error) {
 	return best, nil
 }
 
-// attempt plans in one folder. It returns nil if that is not the database of the request.
-func (r *reader) attempt(ctx context.Context, folder string, folders []string, req Request) (*attempt, error) {
-	own, err := r.withData(ctx, folder)
+// planInFolder plans in one folder. It returns nil if that is not the database of the request.
+func (r *reader) planInFolder(ctx context.Context, folder string, folders []string, req Request) (*attempt, error) {
+	own, err := r.listDataBackupsOf(ctx, folder)
 	if err != nil {
 		return nil, err
 	}
 
-	try, err := r.planIn(ctx, own, scope{since: startBefore(own[0].data, req.At), until: req.At}, folder, req)
-	whole := !try.succeeded() || !try.restore.Newer.IsZero() || mayFollowReturn(try.restore)
+	try, err := r.planInScope(ctx, own, scope{since: logsNeededFrom(own[0].dataBackups, req.At), until: req.At}, folder, req)
+	whole := !try.hasPlan() || !try.restore.Newer.IsZero() || mayFollowReturn(try.restore)
 	if err == nil && !whole && !req.At.IsZero() {
-		whole, err = r.forcedAfter(ctx, req.At) // what that has lost can begin before the newest backups
+		whole, err = r.hasForcedFailoverAfter(ctx, req.At) // what that has lost can begin before the newest backups
 	}
 
 	if err == nil && whole {
-		try, err = r.search(ctx, folder, folders, req)
+		try, err = r.planOnWholeHistory(ctx, folder, folders, req)
 	}
 
 	if try == nil || (req.Family != "" && !strings.EqualFold(req.Family, try.database.Family)) ||
@@ -192,14 +192,14 @@ func endsInOneTerm(a, b chain.Restore) bool {
 	return a.Steps[len(a.Steps)-1].Set.Epoch == b.Steps[len(b.Steps)-1].Set.Epoch
 }
 
-// overlap allows for a log that began before a full backup and finished after it.
-const overlap = time.Minute
+// logOverlap allows for a log that began before a full backup and finished after it.
+const logOverlap = time.Minute
 
-// startBefore returns from when on logs are needed if the newest full or differential set before a moment is usable.
-func startBefore(data []entry, at time.Time) time.Time {
+// logsNeededFrom returns from when on logs are needed if the newest full or differential set before a moment is usable.
+func logsNeededFrom(data []entry, at time.Time) time.Time {
 	for _, e := range slices.Backward(data) {
-		if !e.has(flagDamaged) && (at.IsZero() || !e.finishTime().After(at)) {
-			return e.endTime().Add(-overlap)
+		if !e.hasFlag(flagDamaged) && (at.IsZero() || !e.finishTime().After(at)) {
+			return e.endTime().Add(-logOverlap)
 		}
 	}
 
@@ -207,65 +207,65 @@ func startBefore(data []entry, at time.Time) time.Time {
 		return at
 	}
 
-	return at.Add(-overlap)
+	return at.Add(-logOverlap)
 }
 
-// search plans on the whole history of a family, and then reads the part that the plan uses.
-func (r *reader) search(ctx context.Context, folder string, folders []string, req Request) (*attempt, error) {
-	family, err := r.withData(ctx, slices.DeleteFunc(slices.Clone(folders), func(f string) bool {
+// planOnWholeHistory plans on the whole history of a family, and then reads the part that the plan uses.
+func (r *reader) planOnWholeHistory(ctx context.Context, folder string, folders []string, req Request) (*attempt, error) {
+	family, err := r.listDataBackupsOf(ctx, slices.DeleteFunc(slices.Clone(folders), func(f string) bool {
 		return familyOf(f) != familyOf(folder)
 	})...)
 	if err != nil {
 		return nil, err
 	}
 
-	horizon, err := r.horizon(ctx, family, len(folders))
+	horizon, err := r.chooseHorizon(ctx, family, len(folders))
 	if err != nil {
 		return nil, err
 	}
 
 	for {
-		o, err := r.outlineFrom(ctx, family, horizon)
+		o, err := r.readOutlineFrom(ctx, family, horizon)
 		if err != nil {
 			return nil, err
 		}
 
-		whole := o.attempt(folder, req)
+		whole := o.planAttempt(folder, req)
 		// A moment after the last log, as of each idle database, is the one answer that no older backup changes.
 		if !horizon.IsZero() &&
 			(whole == nil ||
-				whole.succeeded() ||
+				whole.hasPlan() ||
 				whole.failure.Reason != chain.TooLate ||
 				whole.failure.Before.Before(horizon)) {
 			horizon = time.Time{}
 			continue
 		}
 
-		if !whole.succeeded() {
+		if !whole.hasPlan() {
 			return whole, nil
 		}
 
 		var s scope
 		for _, step := range whole.restore.Steps {
 			if step.Set.Kind != chain.Log {
-				s = scope{since: step.Set.End.Add(-overlap), until: whole.restore.Until}
+				s = scope{since: step.Set.End.Add(-logOverlap), until: whole.restore.Until}
 			}
 		}
 
-		before := r.unusable()
+		before := r.countUnusableSets()
 
-		try, err := r.planIn(ctx, family, s, folder, req)
+		try, err := r.planInScope(ctx, family, s, folder, req)
 		if err != nil {
 			return nil, err
 		}
 
-		if r.unusable() > before {
+		if r.countUnusableSets() > before {
 			continue
 		}
 
 		// The plan can need a log or a term from outside that part, such as the first log of a return.
-		if !try.succeeded() || !endsInOneTerm(try.restore, whole.restore) {
-			return r.planIn(ctx, family, scope{}, folder, req)
+		if !try.hasPlan() || !endsInOneTerm(try.restore, whole.restore) {
+			return r.planInScope(ctx, family, scope{}, folder, req)
 		}
 
 		if try.restore.Until.Equal(whole.restore.Until) {
@@ -279,8 +279,8 @@ func (r *reader) search(ctx context.Context, folder string, folders []string, re
 	}
 }
 
-// unusable counts the sets that were read and cannot be used.
-func (r *reader) unusable() (n int) {
+// countUnusableSets counts the sets that were read and cannot be used.
+func (r *reader) countUnusableSets() (n int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -293,7 +293,7 @@ func (r *reader) unusable() (n int) {
 	return n
 }
 
-func (o *outline) attempt(folder string, req Request) *attempt {
+func (o *outline) planAttempt(folder string, req Request) *attempt {
 	var try *attempt
 	for i := range o.pieces {
 		p := &o.pieces[i]
@@ -307,43 +307,43 @@ func (o *outline) attempt(folder string, req Request) *attempt {
 
 		for _, reach := range []time.Time{p.first.endTime(), p.set.Reach()} {
 			if req.At.IsZero() || !reach.After(req.At) {
-				try.seen = later(try.seen, reach)
+				try.newestReach = laterOf(try.newestReach, reach)
 			}
 		}
 	}
 
 	if try != nil {
 		var err error
-		try.restore, err = chain.Plan(o.archive(), req.Database, req.At, nil)
+		try.restore, err = chain.Plan(o.chainArchive(), req.Database, req.At, nil)
 		try.failure, _ = errors.AsType[*chain.Unreachable](err)
 	}
 
 	return try
 }
 
-// planIn plans on single sets. It reads and verifies the steps, and plans again with what they show,
+// planInScope plans on single sets. It reads and verifies the steps, and plans again with what they show,
 // until all were read.
-func (r *reader) planIn(
+func (r *reader) planInScope(
 	ctx context.Context,
 	family []folderData,
 	s scope,
 	folder string,
 	req Request,
 ) (*attempt, error) {
-	o, err := r.outline(ctx, family, s)
+	o, err := r.readOutline(ctx, family, s)
 	if err != nil {
 		return nil, err
 	}
 
 	verified := map[string]*chain.Set{}
 	for {
-		try := o.attempt(folder, req)
-		if !try.succeeded() {
+		try := o.planAttempt(folder, req)
+		if !try.hasPlan() {
 			return try, nil
 		}
 
 		var unread []*piece
-		pieces := o.byID()
+		pieces := o.piecesByID()
 		for i, step := range try.restore.Steps {
 			if manifest := verified[step.Set.ID]; manifest != nil {
 				try.restore.Steps[i].Set = *manifest
@@ -366,8 +366,8 @@ func (r *reader) planIn(
 func (r *reader) verifyPieces(ctx context.Context, o *outline, pieces []*piece, verified map[string]*chain.Set) error {
 	manifests := make([]*chain.Set, len(pieces))
 
-	err := each(ctx, pieces, func(ctx context.Context, i int, p *piece) (err error) {
-		manifests[i], err = r.verified(ctx, &p.first)
+	err := forEachInParallel(ctx, pieces, func(ctx context.Context, i int, p *piece) (err error) {
+		manifests[i], err = r.readVerifiedManifest(ctx, &p.first)
 		return err
 	})
 	if err != nil {
@@ -377,7 +377,7 @@ func (r *reader) verifyPieces(ctx context.Context, o *outline, pieces []*piece, 
 	for i, p := range pieces {
 		verified[p.set.ID] = manifests[i]
 		if manifests[i] != nil {
-			p.set = tagged(*manifests[i])
+			p.set = withTags(*manifests[i])
 		}
 	}
 

@@ -15,10 +15,10 @@ const (
 	maxOlderLogs = 250_000
 )
 
-// horizon returns from when on one of so many families is listed, or zero for all of it. It estimates the number of
+// chooseHorizon returns from when on one of so many families is listed, or zero for all of it. It estimates the number of
 // older logs from the first page. A family with several names is listed whole, so that each name shows.
-func (r *reader) horizon(ctx context.Context, family []folderData, families int) (time.Time, error) {
-	data := family[0].data
+func (r *reader) chooseHorizon(ctx context.Context, family []folderData, families int) (time.Time, error) {
+	data := family[0].dataBackups
 	if len(family) > 1 || len(data) == 0 {
 		return time.Time{}, nil
 	}
@@ -29,16 +29,16 @@ func (r *reader) horizon(ctx context.Context, family []folderData, families int)
 	}
 
 	var ends []time.Time
-	for e, err := range r.entries(ctx, family[0].name, chain.Log, "") {
+	for e, err := range r.listEntries(ctx, family[0].name, chain.Log, "") {
 		if err != nil || e.endTime().After(since) {
 			return time.Time{}, err
 		}
 
 		ends = append(ends, e.endTime())
-		if len(ends) == firstPage {
+		if len(ends) == keysPerPage {
 			if pages := since.Sub(ends[0]).Seconds() / e.endTime().Sub(
 				ends[0],
-			).Seconds(); pages*firstPage*float64(families) > maxOlderLogs {
+			).Seconds(); pages*keysPerPage*float64(families) > maxOlderLogs {
 				return since, nil
 			}
 
@@ -49,22 +49,22 @@ func (r *reader) horizon(ctx context.Context, family []folderData, families int)
 	return time.Time{}, nil
 }
 
-// outlineFrom is a checked outline that is right about the moments from a horizon on. It begins a day earlier, because
+// readOutlineFrom is a checked outline that is right about the moments from a horizon on. It begins a day earlier, because
 // what a forced failover has lost shows only against the backups before it.
-func (r *reader) outlineFrom(ctx context.Context, family []folderData, horizon time.Time) (*outline, error) {
-	s := scope{runs: true, checked: true}
+func (r *reader) readOutlineFrom(ctx context.Context, family []folderData, horizon time.Time) (*outline, error) {
+	s := scope{mergeLogs: true, checkFiles: true}
 	if !horizon.IsZero() {
-		s.since = startBefore(family[0].data, horizon.Add(-day))
+		s.since = logsNeededFrom(family[0].dataBackups, horizon.Add(-day))
 	}
 
-	return r.outline(ctx, family, s)
+	return r.readOutline(ctx, family, s)
 }
 
-// windows returns those of a database, without the time before a horizon.
-func (o *outline) windows(database string, horizon time.Time) []backup.Window {
+// windowsFrom returns those of a database, without the time before a horizon.
+func (o *outline) windowsFrom(database string, horizon time.Time) []backup.Window {
 	all := []backup.Window{}
-	for _, w := range chain.Windows(o.archive(), database) {
-		w.From = later(w.From, horizon)
+	for _, w := range chain.Windows(o.chainArchive(), database) {
+		w.From = laterOf(w.From, horizon)
 		if !w.Until.Before(horizon) {
 			all = append(all, backup.Window{From: w.From, Until: w.Until, Abandoned: w.Abandoned})
 		}

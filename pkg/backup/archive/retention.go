@@ -51,50 +51,50 @@ func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 		)
 	}
 
-	p := &pruner{Retention: policy, from: policy.Now.Add(-time.Duration(policy.Days) * day)}
-	p.oldest = p.from
+	p := &pruner{Retention: policy, restorableFrom: policy.Now.Add(-time.Duration(policy.Days) * day)}
+	p.oldestKept = p.restorableFrom
 	// A backup in an archive tier can be made readable again, so it stays for as long as any other.
-	p.reader = a.edited(func(o *store.Object) bool {
+	p.reader = a.withEditedListings(func(o *store.Object) bool {
 		if o.Cold {
 			o.Cold = false
-			p.report(&Problem{Key: o.Key, Err: errCold})
+			p.reportProblem(&Problem{Key: o.Key, Err: errInArchiveTier})
 		}
 
 		return true
-	}).reader()
-	err := p.prune(ctx)
-	p.done.Problems = p.found()
+	}).newReader()
+	err := p.pruneArchive(ctx)
+	p.result.Problems = p.sortedProblems()
 
-	return p.done, err
+	return p.result, err
 }
 
 type pruner struct {
 	*reader
 	Retention
-	// from is the oldest moment that must stay restorable, and oldest the end of the oldest set that stays.
-	from, oldest time.Time
-	done         Pruned
-	// spared has the [dataPrefix] of each set of a named backup, and taken the times of those backups.
-	spared map[string]bool
-	taken  []time.Time
+	// restorableFrom is the oldest moment that must stay restorable, and oldest the end of the oldest set that stays.
+	restorableFrom, oldestKept time.Time
+	result                     Pruned
+	// namedSets has the [dataPrefix] of each set of a named backup, and taken the times of those backups.
+	namedSets  map[string]bool
+	namedTimes []time.Time
 }
 
-func (p *pruner) prune(ctx context.Context) error {
+func (p *pruner) pruneArchive(ctx context.Context) error {
 	if err := p.pruneNames(ctx); err != nil {
 		return err
 	}
 
-	folders, err := p.folders(ctx, setsFolder)
+	folders, err := p.listFolders(ctx, setsFolder)
 	if err != nil {
 		return err
 	}
 
-	withFiles, err := p.folders(ctx, dataFolder)
+	withFiles, err := p.listFolders(ctx, dataFolder)
 	if err != nil {
 		return err
 	}
 
-	for _, family := range families(slices.Compact(slices.Sorted(slices.Values(append(folders, withFiles...))))) {
+	for _, family := range groupByFamily(slices.Compact(slices.Sorted(slices.Values(append(folders, withFiles...))))) {
 		if err := p.pruneFamily(ctx, family); err != nil {
 			return err
 		}
@@ -105,7 +105,7 @@ func (p *pruner) prune(ctx context.Context) error {
 	}
 
 	if _, err := p.store.AbortUploads(ctx, p.Key(dataFolder), p.Now.Add(-day-p.Waiting)); err != nil {
-		p.done.Notes = append(p.done.Notes, "unfinished uploads stay: "+err.Error())
+		p.result.Notes = append(p.result.Notes, "unfinished uploads stay: "+err.Error())
 	}
 
 	return ctx.Err()
@@ -119,53 +119,53 @@ func (p *pruner) pruneNames(ctx context.Context) error {
 		return err
 	}
 
-	p.spared = map[string]bool{}
-	d := p.deleter(ctx, p.Confirm)
+	p.namedSets = map[string]bool{}
+	d := p.newDeleter(ctx, p.Confirm)
 	for _, name := range names {
 		switch n, err := p.readNamed(ctx, name); {
 		case err != nil:
 			return errors.Join(
 				fmt.Errorf("all backups stay until backup %s can be read or is released: %w", name, err),
-				d.finish(&p.done),
+				d.waitAndAddTo(&p.result),
 			)
 		case n.KeepUntil.Before(p.Now):
-			d.delete("", store.Object{Key: namedKey(name)})
+			d.startDelete("", store.Object{Key: namedKey(name)})
 		default:
-			p.taken = append(p.taken, n.Taken)
+			p.namedTimes = append(p.namedTimes, n.Taken)
 			for i := range n.Sets {
-				p.spared[dataPrefix(n.Sets[i].entry.folder, n.Sets[i].entry.stem)] = true
+				p.namedSets[dataPrefix(n.Sets[i].entry.folder, n.Sets[i].entry.stem)] = true
 			}
 		}
 	}
 
-	return d.finish(&p.done)
+	return d.waitAndAddTo(&p.result)
 }
 
 func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
-	defer p.forget(folders)
+	defer p.forgetManifests(folders)
 
-	o, err := p.whole(ctx, folders)
+	o, err := p.readWholeOutline(ctx, folders)
 	if err != nil {
 		return err
 	}
 
-	kept := chain.Keep(o.archive(), p.existing(o), p.from)
+	kept := chain.Keep(o.chainArchive(), p.existingDatabases(o), p.restorableFrom)
 
-	doubt, err := p.doubt(ctx, o, kept, folders)
+	doubt, err := p.findReasonToKeepFamily(ctx, o, kept, folders)
 	if err != nil {
 		return err
 	}
 
 	if doubt != nil {
-		p.oldest = time.Time{}
-		p.done.Notes = append(p.done.Notes,
+		p.oldestKept = time.Time{}
+		p.result.Notes = append(p.result.Notes,
 			fmt.Sprintf("old backups in %s stay: %v", p.Key(setsFolder+folders[0]), doubt))
 
 		return nil
 	}
 
 	for _, why := range kept.Held {
-		p.done.Notes = append(p.done.Notes, fmt.Sprintf("old backups of %s stay: %v", why.Database, why))
+		p.result.Notes = append(p.result.Notes, fmt.Sprintf("old backups of %s stay: %v", why.Database, why))
 	}
 
 	for _, folder := range folders {
@@ -177,7 +177,7 @@ func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	return nil
 }
 
-func (p *pruner) existing(o *outline) (names []string) {
+func (p *pruner) existingDatabases(o *outline) (names []string) {
 	seen := map[string]bool{}
 	for i := range o.pieces {
 		if d := DatabaseOf(o.pieces[i].set); !seen[d.Name] {
@@ -191,13 +191,13 @@ func (p *pruner) existing(o *outline) (names []string) {
 	return names
 }
 
-// doubt returns a reason to delete nothing of a family: a full or differential set that stays has no usable manifest,
+// findReasonToKeepFamily returns a reason to delete nothing of a family: a full or differential set that stays has no usable manifest,
 // or the family has objects that this release does not understand.
-func (p *pruner) doubt(ctx context.Context, o *outline, kept chain.Kept, folders []string) (*Problem, error) {
+func (p *pruner) findReasonToKeepFamily(ctx context.Context, o *outline, kept chain.Kept, folders []string) (*Problem, error) {
 	var unusable string
 	for i := range o.pieces {
-		if c := &o.pieces[i]; kept.IDs[c.set.ID] && c.set.Kind != chain.Log && c.set.Finish.Before(p.from) {
-			s, err := p.manifest(ctx, &c.first)
+		if c := &o.pieces[i]; kept.IDs[c.set.ID] && c.set.Kind != chain.Log && c.set.Finish.Before(p.restorableFrom) {
+			s, err := p.readManifest(ctx, &c.first)
 			if err != nil {
 				return nil, err
 			}
@@ -209,10 +209,10 @@ func (p *pruner) doubt(ctx context.Context, o *outline, kept chain.Kept, folders
 	}
 
 	if unusable != "" {
-		return p.problem(unusable, errors.New("a restore needs it, and it cannot be read")), nil
+		return p.newProblem(unusable, errors.New("a restore needs it, and it cannot be read")), nil
 	}
 
-	return p.foreignIn(folders), nil
+	return p.findFromLaterRelease(folders), nil
 }
 
 // pruneFolder deletes the old sets that no kept piece has, and the files without a manifest.
@@ -232,8 +232,8 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kep
 			slices.ContainsFunc(kept.Held, func(u *chain.Unreachable) bool { return u.Database == c.set.Database })
 		if kept.IDs[c.set.ID] {
 			stay = append(stay, c)
-			if end := c.first.endTime(); end.Before(p.oldest) {
-				p.oldest = end
+			if end := c.first.endTime(); end.Before(p.oldestKept) {
+				p.oldestKept = end
 			}
 		}
 	}
@@ -244,34 +244,34 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kep
 
 	orphaned := p.Now.Add(-day)
 	if !known { // Without any manifest, these files may be all that is left of a database.
-		orphaned = p.from
+		orphaned = p.restorableFrom
 	}
 
 	orphaned = orphaned.Add(-p.Waiting) // a store can date a file by the start of its upload
-	incomplete := slices.ContainsFunc(p.found(), func(x *Problem) bool {
+	incomplete := slices.ContainsFunc(p.sortedProblems(), func(x *Problem) bool {
 		return errors.Is(x, store.ErrNotFound) && strings.HasPrefix(x.Key, p.Key(dataFolder+folder+"/"))
 	})
-	d := p.deleter(ctx, p.Confirm)
-	err := p.pairs(ctx, folder, "", func(e entry, objects []store.Object) bool {
-		stays := !p.expired(&e, stay) || (!known && len(objects) > 0) || (!covers(seen, &e) && !p.broken(ctx, &e))
-		return stays || p.spared[dataPrefix(folder, e.stem)] || d.delete(e.key, objects...)
+	d := p.newDeleter(ctx, p.Confirm)
+	err := p.walkSetsAndStrays(ctx, folder, "", func(e entry, objects []store.Object) bool {
+		stays := !p.isExpired(&e, stay) || (!known && len(objects) > 0) || (!anyPieceContains(seen, &e) && !p.isProvenBroken(ctx, &e))
+		return stays || p.namedSets[dataPrefix(folder, e.stem)] || d.startDelete(e.key, objects...)
 	}, func(o store.Object) {
-		spared := p.spared[dataPrefix(folder, stemOfFile(folder, o.Key))]
+		spared := p.namedSets[dataPrefix(folder, stemOfFile(folder, o.Key))]
 		if !incomplete &&
 			!spared &&
 			!o.Modified.IsZero() &&
 			o.Modified.Before(orphaned) &&
 			p.lacksManifest(ctx, folder, o) {
-			d.delete("", o)
+			d.startDelete("", o)
 		}
 	})
 
-	return errors.Join(err, d.finish(&p.done))
+	return errors.Join(err, d.waitAndAddTo(&p.result))
 }
 
-// broken reports whether a set is proven to be of no use. One that the choice has not seen may only have
+// isProvenBroken reports whether a set is proven to be of no use. One that the choice has not seen may only have
 // been missing in a listing.
-func (p *pruner) broken(ctx context.Context, e *entry) bool {
+func (p *pruner) isProvenBroken(ctx context.Context, e *entry) bool {
 	s, err := p.readSet(ctx, e)
 	for i := 0; err == nil && i < len(s.Files); i++ {
 		err = p.verifyFile(ctx, s.Files[i])
@@ -284,7 +284,7 @@ func (p *pruner) broken(ctx context.Context, e *entry) bool {
 // paging. A failure proves nothing.
 func (p *pruner) lacksManifest(ctx context.Context, folder string, file store.Object) bool {
 	for _, kind := range []chain.Kind{chain.Log, chain.Full} {
-		for range p.list(ctx, store.Query{Prefix: kindFolder(folder, kind) + stemOfFile(folder, file.Key)}) { //nolint:errcheck // a failure counts like a manifest
+		for range p.listSorted(ctx, store.Query{Prefix: kindFolder(folder, kind) + stemOfFile(folder, file.Key)}) { //nolint:errcheck // a failure counts like a manifest
 			return false
 		}
 	}
@@ -292,16 +292,16 @@ func (p *pruner) lacksManifest(ctx context.Context, folder string, file store.Ob
 	return true
 }
 
-func (p *pruner) expired(e *entry, stay []*piece) bool {
-	limit := p.from
+func (p *pruner) isExpired(e *entry, stay []*piece) bool {
+	limit := p.restorableFrom
 	if e.kind() == chain.Log {
 		limit = limit.Truncate(day)
 	}
 
-	return e.finishTime().Before(limit) && !covers(stay, e)
+	return e.finishTime().Before(limit) && !anyPieceContains(stay, e)
 }
 
-func covers(pieces []*piece, e *entry) bool {
+func anyPieceContains(pieces []*piece, e *entry) bool {
 	return slices.ContainsFunc(pieces, func(c *piece) bool {
 		return (c.set.Kind == chain.Log) == (e.kind() == chain.Log) && c.first.stem <= e.stem && e.stem <= c.last.stem
 	})
@@ -317,7 +317,7 @@ func (p *pruner) pruneServer(ctx context.Context) error {
 	}
 
 	spared := map[int]bool{}
-	for _, at := range p.taken {
+	for _, at := range p.namedTimes {
 		i := 0
 		for i+1 < len(all) && !all[i+1].Time.After(at) {
 			i++
@@ -327,7 +327,7 @@ func (p *pruner) pruneServer(ctx context.Context) error {
 	}
 
 	var expired []ServerObject
-	for i := 0; i+1 < len(all) && !all[i+1].Time.After(p.oldest); i++ {
+	for i := 0; i+1 < len(all) && !all[i+1].Time.After(p.oldestKept); i++ {
 		if !spared[i] {
 			expired = append(expired, all[i])
 		}
@@ -338,21 +338,21 @@ func (p *pruner) pruneServer(ctx context.Context) error {
 		return err
 	}
 
-	d := p.deleter(ctx, p.Confirm)
+	d := p.newDeleter(ctx, p.Confirm)
 	for _, o := range expired {
-		d.delete("", store.Object{Key: o.Key, Size: o.Bytes})
+		d.startDelete("", store.Object{Key: o.Key, Size: o.Bytes})
 	}
 
-	return d.finish(&p.done)
+	return d.waitAndAddTo(&p.result)
 }
 
-// foreignIn returns an object of the folders that a later release may have written.
-func (r *reader) foreignIn(folders []string) *Problem {
+// findFromLaterRelease returns an object of the folders that a later release may have written.
+func (r *reader) findFromLaterRelease(folders []string) *Problem {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	for _, folder := range folders {
-		if p := r.foreign[folder]; p != nil {
+		if p := r.fromLaterRelease[folder]; p != nil {
 			return p
 		}
 	}
@@ -360,12 +360,12 @@ func (r *reader) foreignIn(folders []string) *Problem {
 	return nil
 }
 
-// noteForeign remembers the first such object of each folder. The caller holds the lock.
-func (r *reader) noteForeign(p *Problem) {
+// noteIfFromLaterRelease remembers the first such object of each folder. The caller holds the lock.
+func (r *reader) noteIfFromLaterRelease(p *Problem) {
 	_, newer := errors.AsType[*NewerFormat](p.Err)
-	if rest, ok := strings.CutPrefix(p.Key, r.Key(setsFolder)); ok && (newer || errors.Is(p.Err, errName)) {
-		if folder, _, _ := strings.Cut(rest, "/"); r.foreign[folder] == nil {
-			r.foreign[folder] = p
+	if rest, ok := strings.CutPrefix(p.Key, r.Key(setsFolder)); ok && (newer || errors.Is(p.Err, errUnknownNameForm)) {
+		if folder, _, _ := strings.Cut(rest, "/"); r.fromLaterRelease[folder] == nil {
+			r.fromLaterRelease[folder] = p
 		}
 	}
 }

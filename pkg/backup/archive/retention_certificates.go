@@ -40,7 +40,7 @@ func (p *pruner) withoutLastCertificates(ctx context.Context, expired []ServerOb
 
 // neededCertificates returns the thumbprints of the certificates that the backups in the archive need.
 func (a *Archive) neededCertificates(ctx context.Context) ([]string, error) {
-	folders, err := a.folders(ctx, setsFolder)
+	folders, err := a.listFolders(ctx, setsFolder)
 	if err != nil {
 		return nil, err
 	}

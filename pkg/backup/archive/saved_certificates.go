@@ -31,7 +31,7 @@ type savedSet struct {
 	undisclosed bool
 }
 
-func (s savedSet) names(thumbprint string) bool {
+func (s savedSet) listsCertificate(thumbprint string) bool {
 	return slices.Contains(s.thumbprints, strings.ToLower(thumbprint))
 }
 
@@ -50,7 +50,7 @@ func (a *Archive) SavedCertificates(ctx context.Context, earlier SavedCertificat
 
 	sets := make([]savedSet, len(objects))
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallel)
+	group.SetLimit(maxParallelRequests)
 
 	for i, object := range objects {
 		if set := known[object.Key]; set.recipient != "" {
@@ -112,7 +112,7 @@ func (s SavedCertificates) Recipient(thumbprint string) string {
 
 func (s SavedCertificates) newestWith(thumbprint string) savedSet {
 	for _, set := range slices.Backward(s.sets) {
-		if set.names(thumbprint) {
+		if set.listsCertificate(thumbprint) {
 			return set
 		}
 	}
@@ -122,7 +122,7 @@ func (s SavedCertificates) newestWith(thumbprint string) savedSet {
 
 // Lacks reports whether it is proven that no set has a certificate.
 func (s SavedCertificates) Lacks(thumbprint string) bool {
-	mayHave := func(set savedSet) bool { return set.undisclosed || set.names(thumbprint) }
+	mayHave := func(set savedSet) bool { return set.undisclosed || set.listsCertificate(thumbprint) }
 
 	return s.complete && !slices.ContainsFunc(s.sets, mayHave)
 }

@@ -11,16 +11,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// entries lists the logs of a folder, or its other sets, from a stem or a time on. It reports names that
+// listEntries lists the logs of a folder, or its other sets, from a stem or a time on. It reports names that
 // it cannot read.
-func (r *reader) entries(ctx context.Context, folder string, kind chain.Kind, from string) iter.Seq2[entry, error] {
+func (r *reader) listEntries(ctx context.Context, folder string, kind chain.Kind, from string) iter.Seq2[entry, error] {
 	q := store.Query{Prefix: kindFolder(folder, kind)}
 	if from != "" {
 		q.StartAfter = q.Prefix + from
 	}
 
 	return func(yield func(entry, error) bool) {
-		for o, err := range r.list(ctx, q) {
+		for o, err := range r.listSorted(ctx, q) {
 			if err != nil {
 				yield(entry{}, err)
 				return
@@ -28,7 +28,7 @@ func (r *reader) entries(ctx context.Context, folder string, kind chain.Kind, fr
 
 			e, err := parseEntry(o.Key)
 			if err != nil {
-				r.report(r.problem(o.Key, err))
+				r.reportProblem(r.newProblem(o.Key, err))
 			} else if !yield(e, nil) {
 				return
 			}
@@ -36,9 +36,9 @@ func (r *reader) entries(ctx context.Context, folder string, kind chain.Kind, fr
 	}
 }
 
-// dataEntries returns the full and differential sets of a folder, in the order of time.
-func (r *reader) dataEntries(ctx context.Context, folder string) (all []entry, err error) {
-	for e, err := range r.entries(ctx, folder, chain.Full, "") {
+// listDataBackups returns the full and differential sets of a folder, in the order of time.
+func (r *reader) listDataBackups(ctx context.Context, folder string) (all []entry, err error) {
+	for e, err := range r.listEntries(ctx, folder, chain.Full, "") {
 		if err != nil {
 			return nil, err
 		}
@@ -49,10 +49,10 @@ func (r *reader) dataEntries(ctx context.Context, folder string) (all []entry, e
 	return all, nil
 }
 
-// merged yields data and the logs from a stem or a time on, in the order of their stems.
-func (r *reader) merged(ctx context.Context, folder string, data []entry, from string) iter.Seq2[entry, error] {
+// mergeWithLogs yields data and the logs from a stem or a time on, in the order of their stems.
+func (r *reader) mergeWithLogs(ctx context.Context, folder string, data []entry, from string) iter.Seq2[entry, error] {
 	return func(yield func(entry, error) bool) {
-		for e, err := range r.entries(ctx, folder, chain.Log, from) {
+		for e, err := range r.listEntries(ctx, folder, chain.Log, from) {
 			for ; err == nil && len(data) > 0 && data[0].stem <= e.stem; data = data[1:] {
 				if !yield(data[0], nil) {
 					return
@@ -89,14 +89,14 @@ func stemOfFile(folder, key string) string {
 	return stem
 }
 
-// files walks the objects of a folder below data/ beside its manifests. Both are in the order of their stems.
-type files struct {
+// fileCursor walks the objects of a folder below data/ beside its manifests. Both are in the order of their stems.
+type fileCursor struct {
 	archive *Archive
 	folder  string
 	next    func() (store.Object, error, bool)
 	stop    func()
-	// stray is called for each object that no manifest has. It can be nil.
-	stray func(store.Object)
+	// onStray is called for each object that no manifest has. It can be nil.
+	onStray func(store.Object)
 	// verify asks the store about one object, and readable is its last answer about a cold one, or nil.
 	verify   func(store.Object) error
 	readable *bool
@@ -109,30 +109,30 @@ type files struct {
 	currentStem string
 }
 
-func (r *reader) files(ctx context.Context, folder, from string, stray func(store.Object)) *files {
+func (r *reader) newFileCursor(ctx context.Context, folder, from string, stray func(store.Object)) *fileCursor {
 	q := store.Query{Prefix: dataFolder + folder + "/"}
 	if from != "" {
 		q.StartAfter = dataPrefix(folder, from)
 	}
 
-	f := &files{archive: r.Archive, folder: folder, stray: stray}
+	f := &fileCursor{archive: r.Archive, folder: folder, onStray: stray}
 	f.verify = func(o store.Object) error { return r.verifyFile(ctx, chain.File{Key: o.Key, Bytes: o.Size}) }
-	f.next, f.stop = iter.Pull2(r.list(ctx, q))
+	f.next, f.stop = iter.Pull2(r.listSorted(ctx, q))
 
 	return f
 }
 
-// afterAll is a stem above all others.
-const afterAll = "~"
+// stemAfterAll is a stem above all others.
+const stemAfterAll = "~"
 
-var errCold = errors.New("it is in an archive tier")
+var errInArchiveTier = errors.New("it is in an archive tier")
 
-// of is like listed, and returns a [*Problem] for an object in an archive tier. Only a request tells whether one was
+// readableFilesOf is like listed, and returns a [*Problem] for an object in an archive tier. Only a request tells whether one was
 // made readable again. To save requests, logs share the answer for the data backup before them.
-func (f *files) of(stem string) ([]store.Object, error) {
-	found, err := f.listed(stem)
+func (f *fileCursor) readableFilesOf(stem string) ([]store.Object, error) {
+	found, err := f.advanceTo(stem)
 	for _, o := range found {
-		if o.Cold && (f.readable == nil || !strings.HasSuffix(o.Key, ending(chain.Log))) {
+		if o.Cold && (f.readable == nil || !strings.HasSuffix(o.Key, fileExtension(chain.Log))) {
 			err := f.verify(o)
 			if err != nil && store.ReasonOf(err) != store.ReasonArchived {
 				return nil, err
@@ -142,15 +142,15 @@ func (f *files) of(stem string) ([]store.Object, error) {
 		}
 
 		if o.Cold && !*f.readable {
-			return nil, f.archive.problem(o.Key, errCold)
+			return nil, f.archive.newProblem(o.Key, errInArchiveTier)
 		}
 	}
 
 	return found, err
 }
 
-// listed returns the objects of a stem that is not below the last one. The next call reuses the slice.
-func (f *files) listed(stem string) ([]store.Object, error) {
+// advanceTo returns the objects of a stem that is not below the last one. The next call reuses the slice.
+func (f *fileCursor) advanceTo(stem string) ([]store.Object, error) {
 	if stem == f.currentStem {
 		return f.current, nil
 	}
@@ -160,8 +160,8 @@ func (f *files) listed(stem string) ([]store.Object, error) {
 	for !f.ended && f.headStem <= stem {
 		if f.headStem == stem {
 			f.current = append(f.current, f.head)
-		} else if f.headStem != "" && f.stray != nil {
-			f.stray(f.head)
+		} else if f.headStem != "" && f.onStray != nil {
+			f.onStray(f.head)
 		}
 
 		o, err, more := f.next()

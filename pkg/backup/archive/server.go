@@ -36,11 +36,11 @@ func (a *Archive) PutServer(ctx context.Context, at time.Time, data []byte) (Ser
 	}, a.putOnce(ctx, key, data)
 }
 
-func serverKeyEnding(data []byte) string { return "_" + digest(string(data), 8) + ".json" }
+func serverKeyEnding(data []byte) string { return "_" + shortHash(string(data), 8) + ".json" }
 
 // ServerObjects lists the copies, the oldest first.
 func (a *Archive) ServerObjects(ctx context.Context) (all []ServerObject, err error) {
-	for o, err := range a.list(ctx, store.Query{Prefix: serverFolder}) {
+	for o, err := range a.listSorted(ctx, store.Query{Prefix: serverFolder}) {
 		if err != nil {
 			return nil, err
 		}
@@ -77,5 +77,5 @@ func (a *Archive) ServerAt(ctx context.Context, at time.Time) (ServerObject, err
 // GetServer reads a copy.
 func (a *Archive) GetServer(ctx context.Context, o ServerObject) ([]byte, error) {
 	data, err := a.store.Get(ctx, a.Key(o.Key), maxServerBytes)
-	return data, a.blame(o.Key, err)
+	return data, a.asProblemOfObject(o.Key, err)
 }

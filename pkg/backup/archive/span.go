@@ -19,21 +19,21 @@ type Span struct {
 // Span lists the whole history of a database, as [Archive.Timeline] does. It leaves out the sets of the
 // damaged objects.
 func (a *Archive) Span(ctx context.Context, d Database, damaged []*Problem) (span Span, _ error) {
-	folders, err := a.folders(ctx, setsFolder)
+	folders, err := a.listFolders(ctx, setsFolder)
 	if err != nil {
 		return span, err
 	}
 
 	own := d.Folder()
 
-	o, err := a.withoutSets(damaged).reader().whole(ctx, slices.DeleteFunc(folders, func(f string) bool {
+	o, err := a.withoutSets(damaged).newReader().readWholeOutline(ctx, slices.DeleteFunc(folders, func(f string) bool {
 		return familyOf(f) != familyOf(own)
 	}))
 	if err != nil {
 		return span, err
 	}
 
-	for _, w := range chain.Windows(o.archive(), d.Name) {
+	for _, w := range chain.Windows(o.chainArchive(), d.Name) {
 		switch {
 		case w.From.Sub(span.Until) <= time.Millisecond:
 			span.Until = w.Until
@@ -54,11 +54,11 @@ func (a *Archive) Span(ctx context.Context, d Database, damaged []*Problem) (spa
 
 // Extend adds a log that plainly continues the span. After any other it returns false, and the span must be read again.
 func (s *Span) Extend(log chain.Set) bool {
-	log = normal(log)
+	log = normalizeSet(log)
 
 	e := entryOf(&log)
-	run := builder{pieces: []piece{{set: log, last: s.last}}}
-	if e.has(flagUnusual) || e.has(flagDamaged) || !run.follows(&e) {
+	run := outlineBuilder{pieces: []piece{{set: log, last: s.last}}}
+	if e.hasFlag(flagUnusual) || e.hasFlag(flagDamaged) || !run.continuesLastLog(&e) {
 		return false
 	}
 

@@ -37,7 +37,7 @@ func parseStem(stem string) (Stray, bool) {
 // Strays lists a database's files without a manifest whose backups ended since a time.
 func (a *Archive) Strays(ctx context.Context, d Database, since time.Time) (strays []Stray, err error) {
 	folder := d.Folder()
-	err = a.reader().pairs(ctx, folder, stemAt(since), func(entry, []store.Object) bool {
+	err = a.newReader().walkSetsAndStrays(ctx, folder, stemAt(since), func(entry, []store.Object) bool {
 		return true
 	}, func(o store.Object) {
 		s, _ := parseStem(stemOfFile(folder, o.Key))
@@ -50,36 +50,36 @@ func (a *Archive) Strays(ctx context.Context, d Database, since time.Time) (stra
 	return strays, err
 }
 
-// pairs visits the manifests of a folder from a time on, each with its objects, and the objects without a manifest,
+// walkSetsAndStrays visits the manifests of a folder from a time on, each with its objects, and the objects without a manifest,
 // until visit returns false.
-func (r *reader) pairs(
+func (r *reader) walkSetsAndStrays(
 	ctx context.Context,
 	folder, from string,
 	visit func(entry, []store.Object) bool,
 	stray func(store.Object),
 ) error {
-	data, err := r.dataEntries(ctx, folder)
+	data, err := r.listDataBackups(ctx, folder)
 	if err != nil {
 		return err
 	}
 
-	objects := r.files(ctx, folder, from, stray)
+	objects := r.newFileCursor(ctx, folder, from, stray)
 	defer objects.stop()
 
-	for e, err := range r.merged(ctx, folder, slices.DeleteFunc(data, func(e entry) bool {
+	for e, err := range r.mergeWithLogs(ctx, folder, slices.DeleteFunc(data, func(e entry) bool {
 		return e.stem < from
 	}), from) {
 		if err != nil {
 			return err
 		}
 
-		found, err := objects.listed(e.stem)
+		found, err := objects.advanceTo(e.stem)
 		if err != nil || !visit(e, found) {
 			return err
 		}
 	}
 
-	_, err = objects.listed(afterAll)
+	_, err = objects.advanceTo(stemAfterAll)
 
 	return err
 }
@@ -105,12 +105,12 @@ type Intruder struct {
 // Intruder looks for a term document or a set of another run, in the writer's epoch or a later one (B2). It returns nil
 // if there is none. A successor looks the same, so the writer must still have its authority after the call.
 func (a *Archive) Intruder(ctx context.Context, w Writer) (*Intruder, error) {
-	r := a.reader()
+	r := a.newReader()
 	foreign := func(run string, epoch int64, at time.Time) bool {
-		return run != tag(w.Run) && epoch >= w.Epoch && at.After(w.Since)
+		return run != tagOf(w.Run) && epoch >= w.Epoch && at.After(w.Since)
 	}
 
-	names, err := r.termNames(ctx)
+	names, err := r.listTermNames(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +123,7 @@ func (a *Archive) Intruder(ctx context.Context, w Writer) (*Intruder, error) {
 
 	for _, d := range w.Databases {
 		for _, kind := range []chain.Kind{chain.Log, chain.Full} {
-			for e, err := range r.entries(ctx, d.Folder(), kind, stemAt(w.Since)) {
+			for e, err := range r.listEntries(ctx, d.Folder(), kind, stemAt(w.Since)) {
 				if err != nil {
 					return nil, err
 				}

@@ -23,9 +23,9 @@ func (a *Archive) PutTerm(ctx context.Context, t chain.Term) error {
 			t.Epoch, t.PreviousEpoch)
 	}
 
-	r := a.reader()
+	r := a.newReader()
 	for _, earlier := range t.Earlier {
-		names, err := r.termNames(ctx)
+		names, err := r.listTermNames(ctx)
 		// A term before the archive's first one connects nothing.
 		if len(names) > 0 &&
 			names[0].epoch < earlier.Epoch &&
@@ -42,7 +42,7 @@ func (a *Archive) PutTerm(ctx context.Context, t chain.Term) error {
 	t.Since = t.Since.UTC().Truncate(time.Millisecond)
 	t.Earlier = nil
 	name := fmt.Sprintf(
-		"%s%012d_%s_%s_%s.json", termsFolder, t.Epoch, formatTime(t.Since), tag(t.Run), digest(fmt.Sprint(t), 8),
+		"%s%012d_%s_%s_%s.json", termsFolder, t.Epoch, formatTime(t.Since), tagOf(t.Run), shortHash(fmt.Sprint(t), 8),
 	)
 
 	return putJSON(ctx, a, name, maxTermBytes, t)
@@ -68,17 +68,17 @@ func parseTermName(key string) (termName, bool) {
 	return termName{key: key, epoch: epoch, since: since, run: p[2]}, err == nil && timeErr == nil && epoch > 0
 }
 
-// termNames lists the term documents once, in the order of their epochs.
-func (r *reader) termNames(ctx context.Context) ([]termName, error) {
-	r.termsTurn <- struct{}{}
-	defer func() { <-r.termsTurn }()
+// listTermNames lists the term documents once, in the order of their epochs.
+func (r *reader) listTermNames(ctx context.Context) ([]termName, error) {
+	r.termsLock <- struct{}{}
+	defer func() { <-r.termsLock }()
 
-	if r.names != nil {
-		return r.names, nil
+	if r.cachedTermNames != nil {
+		return r.cachedTermNames, nil
 	}
 
 	names := []termName{}
-	for o, err := range r.list(ctx, store.Query{Prefix: termsFolder}) {
+	for o, err := range r.listSorted(ctx, store.Query{Prefix: termsFolder}) {
 		if err != nil {
 			return nil, err
 		}
@@ -86,37 +86,37 @@ func (r *reader) termNames(ctx context.Context) ([]termName, error) {
 		if name, ok := parseTermName(o.Key); ok {
 			names = append(names, name)
 		} else {
-			r.report(r.problem(o.Key, errName))
+			r.reportProblem(r.newProblem(o.Key, errUnknownNameForm))
 		}
 	}
 
-	r.names = names
+	r.cachedTermNames = names
 
 	return names, nil
 }
 
-// term reads a document once. One that cannot be used says only what its name does.
-func (r *reader) term(ctx context.Context, name termName) (chain.Term, error) {
-	r.termsTurn <- struct{}{}
-	defer func() { <-r.termsTurn }()
+// readTerm reads a document once. One that cannot be used says only what its name does.
+func (r *reader) readTerm(ctx context.Context, name termName) (chain.Term, error) {
+	r.termsLock <- struct{}{}
+	defer func() { <-r.termsLock }()
 
-	if t, ok := r.documents[name.key]; ok {
+	if t, ok := r.cachedTerms[name.key]; ok {
 		return t, nil
 	}
 
 	t, err := getJSON[chain.Term](ctx, r.Archive, name.key, maxTermBytes)
 	if err == nil && (t.Epoch != name.epoch || !t.Since.Equal(name.since)) {
-		err = r.problem(name.key, errors.New("its content does not match its name"))
+		err = r.newProblem(name.key, errors.New("its content does not match its name"))
 	}
 
 	if err != nil {
 		t = (chain.Term{Epoch: name.epoch, Since: name.since})
-		if r.note(err) != nil {
+		if r.reportIfProblem(err) != nil {
 			return t, err
 		}
 	}
 
-	r.documents[name.key] = t
+	r.cachedTerms[name.key] = t
 
 	return t, nil
 }
@@ -124,16 +124,16 @@ func (r *reader) term(ctx context.Context, name termName) (chain.Term, error) {
 // Terms returns the term documents from an epoch on, in the order of their epochs. Of a damaged one, only
 // Epoch and Since are set.
 func (a *Archive) Terms(ctx context.Context, from int64) (terms []chain.Term, err error) {
-	r := a.reader()
+	r := a.newReader()
 
-	names, err := r.termNames(ctx)
+	names, err := r.listTermNames(ctx)
 	if err != nil {
 		return nil, err
 	}
 
 	for _, name := range names {
 		if name.epoch >= from {
-			t, err := r.term(ctx, name)
+			t, err := r.readTerm(ctx, name)
 			if err != nil {
 				return nil, err
 			}
@@ -147,25 +147,25 @@ func (a *Archive) Terms(ctx context.Context, from int64) (terms []chain.Term, er
 
 // LastTerm returns the document with the highest epoch. Its epoch is zero if there is none.
 func (a *Archive) LastTerm(ctx context.Context) (chain.Term, error) {
-	r := a.reader()
+	r := a.newReader()
 
-	names, err := r.termNames(ctx)
+	names, err := r.listTermNames(ctx)
 	if len(names) == 0 {
 		return chain.Term{}, err
 	}
 
-	return r.term(ctx, names[len(names)-1])
+	return r.readTerm(ctx, names[len(names)-1])
 }
 
-// forcedAfter reports whether a term has begun with a forced failover after a moment.
-func (r *reader) forcedAfter(ctx context.Context, at time.Time) (bool, error) {
-	names, err := r.termNames(ctx)
+// hasForcedFailoverAfter reports whether a term has begun with a forced failover after a moment.
+func (r *reader) hasForcedFailoverAfter(ctx context.Context, at time.Time) (bool, error) {
+	names, err := r.listTermNames(ctx)
 	for _, name := range names {
 		if !name.since.After(at) {
 			continue
 		}
 
-		if t, err := r.term(ctx, name); err != nil || t.Forced {
+		if t, err := r.readTerm(ctx, name); err != nil || t.Forced {
 			return t.Forced, err
 		}
 	}
@@ -173,10 +173,10 @@ func (r *reader) forcedAfter(ctx context.Context, at time.Time) (bool, error) {
 	return false, err
 }
 
-// termsFor returns the terms after an epoch with one family's databases, and tags for forks. Documents are read up to
+// readTermsOfFamily returns the terms after an epoch with one family's databases, and tags for forks. Documents are read up to
 // the first term after newest. Later ones matter only by their start.
-func (r *reader) termsFor(ctx context.Context, family string, oldest, newest int64) (terms []chain.Term, err error) {
-	names, err := r.termNames(ctx)
+func (r *reader) readTermsOfFamily(ctx context.Context, family string, oldest, newest int64) (terms []chain.Term, err error) {
+	names, err := r.listTermNames(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -193,7 +193,7 @@ func (r *reader) termsFor(ctx context.Context, family string, oldest, newest int
 
 		t := chain.Term{Epoch: name.epoch, Since: name.since}
 		if name.epoch <= newest || name.epoch == next {
-			if t, err = r.term(ctx, name); err != nil {
+			if t, err = r.readTerm(ctx, name); err != nil {
 				return nil, err
 			}
 		}
@@ -202,7 +202,7 @@ func (r *reader) termsFor(ctx context.Context, family string, oldest, newest int
 		t.Databases = nil
 		for _, d := range all {
 			if strings.EqualFold(d.Family, family) {
-				d.Fork, d.ParentFork = tag(d.Fork), tag(d.ParentFork)
+				d.Fork, d.ParentFork = tagOf(d.Fork), tagOf(d.ParentFork)
 				t.Databases = append(t.Databases, d)
 			}
 		}

@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// families groups folders by what a rename leaves.
-func families(folders []string) (all [][]string) {
+// groupByFamily groups folders by what a rename leaves.
+func groupByFamily(folders []string) (all [][]string) {
 	index := map[string]int{}
 	for _, folder := range folders {
 		i, ok := index[familyOf(folder)]
@@ -30,14 +30,14 @@ func families(folders []string) (all [][]string) {
 	return all
 }
 
-// whole outlines all that a family has in the store.
-func (r *reader) whole(ctx context.Context, folders []string) (*outline, error) {
-	family, err := r.withData(ctx, folders...)
+// readWholeOutline outlines all that a family has in the store.
+func (r *reader) readWholeOutline(ctx context.Context, folders []string) (*outline, error) {
+	family, err := r.listDataBackupsOf(ctx, folders...)
 	if err != nil {
 		return nil, err
 	}
 
-	return r.outlineFrom(ctx, family, time.Time{})
+	return r.readOutlineFrom(ctx, family, time.Time{})
 }
 
 // Timeline says to which times each database can be restored, and which objects cannot be used. A set
@@ -45,28 +45,28 @@ func (r *reader) whole(ctx context.Context, folders []string) (*outline, error) 
 // leaves out the older part of a large archive.
 // It reads few manifests, so a damaged one may show only in [Archive.Plan].
 func (a *Archive) Timeline(ctx context.Context) (backup.Timeline, []*Problem, error) {
-	return a.reader().timeline(ctx, "", false)
+	return a.newReader().readTimeline(ctx, "", false)
 }
 
 // TimelineOf is [Archive.Timeline] for the databases that have had a name. It lists only their families.
 func (a *Archive) TimelineOf(ctx context.Context, name string) (backup.Timeline, []*Problem, error) {
-	return a.reader().timeline(ctx, name, false)
+	return a.newReader().readTimeline(ctx, name, false)
 }
 
 // familiesPerListing is for how many families one more is listed at a time. Each listing holds pages in memory.
 const familiesPerListing = 16
 
-// timeline reads the databases with a name, or all. whole includes the older part of a large archive.
-func (r *reader) timeline(ctx context.Context, name string, whole bool) (backup.Timeline, []*Problem, error) {
-	folders, err := r.folders(ctx, setsFolder)
+// readTimeline reads the databases with a name, or all. whole includes the older part of a large archive.
+func (r *reader) readTimeline(ctx context.Context, name string, whole bool) (backup.Timeline, []*Problem, error) {
+	folders, err := r.listFolders(ctx, setsFolder)
 	if err != nil {
 		return backup.Timeline{}, nil, err
 	}
 
-	all := families(folders)
+	all := groupByFamily(folders)
 	found := make([][]backup.DatabaseTimeline, len(all))
 	g, listing := errgroup.WithContext(ctx)
-	g.SetLimit(min(parallel, 1+len(all)/familiesPerListing))
+	g.SetLimit(min(maxParallelRequests, 1+len(all)/familiesPerListing))
 
 	for i, family := range all {
 		if name == "" ||
@@ -74,7 +74,7 @@ func (r *reader) timeline(ctx context.Context, name string, whole bool) (backup.
 				return strings.HasPrefix(folder, namePrefix(name))
 			}) {
 			g.Go(func() (err error) {
-				found[i], err = r.timelines(listing, family, len(all), whole)
+				found[i], err = r.readFamilyTimelines(listing, family, len(all), whole)
 				return err
 			})
 		}
@@ -99,42 +99,42 @@ func (r *reader) timeline(ctx context.Context, name string, whole bool) (backup.
 		return cmp.Or(cmp.Compare(a.Name, b.Name), a.LastFull.Compare(b.LastFull))
 	})
 
-	return t, r.found(), nil
+	return t, r.sortedProblems(), nil
 }
 
-// timelines reads the folders of one of so many families.
-func (r *reader) timelines(
+// readFamilyTimelines reads the folders of one of so many families.
+func (r *reader) readFamilyTimelines(
 	ctx context.Context,
 	folders []string,
 	families int,
 	whole bool,
 ) ([]backup.DatabaseTimeline, error) {
-	defer r.forget(folders)
+	defer r.forgetManifests(folders)
 
-	family, err := r.withData(ctx, folders...)
+	family, err := r.listDataBackupsOf(ctx, folders...)
 	var horizon time.Time
 	if err == nil && !whole {
-		horizon, err = r.horizon(ctx, family, families)
+		horizon, err = r.chooseHorizon(ctx, family, families)
 	}
 
 	if err != nil {
 		return nil, err
 	}
 
-	o, err := r.outlineFrom(ctx, family, horizon)
+	o, err := r.readOutlineFrom(ctx, family, horizon)
 	all := make([]backup.DatabaseTimeline, len(folders))
 	for i := 0; i < len(all) && err == nil; i++ {
-		all[i], err = r.timelineOf(ctx, o, folders[i], horizon)
+		all[i], err = r.timelineOfFolder(ctx, o, folders[i], horizon)
 	}
 
 	if err == nil && !horizon.IsZero() && len(all[0].Windows) == 0 { // the older backups are all that it has
-		return r.timelines(ctx, folders, families, true)
+		return r.readFamilyTimelines(ctx, folders, families, true)
 	}
 
 	return all, err
 }
 
-func (r *reader) timelineOf(
+func (r *reader) timelineOfFolder(
 	ctx context.Context,
 	o *outline,
 	folder string,
@@ -155,25 +155,25 @@ func (r *reader) timelineOf(
 		d.Bytes += p.bytes
 		switch p.set.Kind {
 		case chain.Full:
-			d.LastFull = later(d.LastFull, p.set.Finish)
+			d.LastFull = laterOf(d.LastFull, p.set.Finish)
 			full = &p.first
 			d.Fulls = append(d.Fulls, p.set.Finish)
 		case chain.Differential:
-			d.LastDifferential = later(d.LastDifferential, p.set.Finish)
+			d.LastDifferential = laterOf(d.LastDifferential, p.set.Finish)
 		case chain.Log:
-			d.LastLog = later(d.LastLog, p.set.End)
+			d.LastLog = laterOf(d.LastLog, p.set.End)
 		}
 	}
 
 	slices.SortFunc(d.Fulls, time.Time.Compare)
 
 	d.Fulls = d.Fulls[max(0, len(d.Fulls)-backup.MaxFulls):]
-	d.Windows = o.windows(d.Name, horizon)
+	d.Windows = o.windowsFrom(d.Name, horizon)
 	if full == nil {
 		return d, nil
 	}
 
-	manifest, err := r.manifest(ctx, full)
+	manifest, err := r.readManifest(ctx, full)
 	if manifest != nil {
 		d.RawBytes = manifest.RawBytes
 	}

@@ -48,15 +48,15 @@ func Database(n int) archive.Database {
 	return archive.Database{Name: fmt.Sprint("db", n), Family: fmt.Sprintf("FA000000-0000-0000-0000-%012d", n)}
 }
 
-func fork(n int) string { return fmt.Sprintf("F0000000-0000-0000-0000-%012d", n) }
+func forkOfDatabase(n int) string { return fmt.Sprintf("F0000000-0000-0000-0000-%012d", n) }
 
-// lsn is where the nth log ends.
-func lsn(n int) chain.LSN { return chain.NewLSN(35, uint32(16+8*n), 1) }
+// endOfLog is where the nth log ends.
+func endOfLog(n int) chain.LSN { return chain.NewLSN(35, uint32(16+8*n), 1) }
 
-func (s Shape) logs() int { return int(time.Duration(s.Days) * 24 * time.Hour / s.LogInterval) }
+func (s Shape) logCount() int { return int(time.Duration(s.Days) * 24 * time.Hour / s.LogInterval) }
 
-// term returns the term of the nth log. Terms begin a second after the last log of the one before.
-func (s Shape) term(n int) (t chain.Term, start chain.LSN) {
+// termOfLog returns the term of the nth log. Terms begin a second after the last log of the one before.
+func (s Shape) termOfLog(n int) (t chain.Term, start chain.LSN) {
 	index := 0
 	if s.FailoverEvery > 0 {
 		index = max(n-1, 0) / s.FailoverEvery
@@ -73,18 +73,18 @@ func (s Shape) term(n int) (t chain.Term, start chain.LSN) {
 		t.Since = s.Start.Add(time.Duration(first)*s.LogInterval + time.Second)
 	}
 
-	return t, lsn(first).Block()
+	return t, endOfLog(first).Block()
 }
 
 // Sets yields the sets of the nth database in the order of time, without their files.
 func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 	d := Database(database)
-	perDay := s.logs() / s.Days
+	perDay := s.logCount() / s.Days
 
 	return func(yield func(chain.Set) bool) {
 		var base string
-		for n := 0; n <= s.logs(); n++ {
-			t, start := s.term(n)
+		for n := 0; n <= s.logCount(); n++ {
+			t, start := s.termOfLog(n)
 
 			at := s.Start.Add(time.Duration(n) * s.LogInterval)
 			set := chain.Set{
@@ -92,10 +92,10 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 				Kind:            chain.Log,
 				Database:        d.Name,
 				Family:          d.Family,
-				FirstLSN:        lsn(n - 1),
-				LastLSN:         lsn(n),
-				FirstFork:       fork(database),
-				LastFork:        fork(database),
+				FirstLSN:        endOfLog(n - 1),
+				LastLSN:         endOfLog(n),
+				FirstFork:       forkOfDatabase(database),
+				LastFork:        forkOfDatabase(database),
 				Start:           at,
 				End:             at,
 				Finish:          at.Add(200 * time.Millisecond),
@@ -113,7 +113,7 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 				return
 			}
 
-			if n%perDay != 0 || n == s.logs() {
+			if n%perDay != 0 || n == s.logCount() {
 				continue
 			}
 
@@ -138,7 +138,7 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 
 // Put writes a set with a small file, and returns it with that file.
 func Put(ctx context.Context, to store.Store, a *archive.Archive, s chain.Set) (chain.Set, error) {
-	data := content(s.ID)
+	data := fileContent(s.ID)
 	s.Files = []chain.File{{
 		Key:    archive.DataKey(s),
 		Bytes:  int64(len(data)),
@@ -153,7 +153,7 @@ func Put(ctx context.Context, to store.Store, a *archive.Archive, s chain.Set) (
 
 // Fill writes an archive of that shape into an empty place, with two requests for each set and that many at a time.
 func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.Archive, error) {
-	quick, err := archive.Create(ctx, unchecked{to}, archive.Info{
+	quick, err := archive.Create(ctx, uncheckedStore{to}, archive.Info{
 		ID:        s.ID,
 		Name:      "demo",
 		Namespace: "data",
@@ -166,15 +166,15 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 	g, fillCtx := errgroup.WithContext(ctx)
 	g.SetLimit(parallel)
 
-	for n := 1; n <= s.logs(); n++ {
+	for n := 1; n <= s.logCount(); n++ {
 		if n == 1 || (s.FailoverEvery > 0 && (n-1)%s.FailoverEvery == 0) {
-			t, start := s.term(n)
+			t, start := s.termOfLog(n)
 			for d := range s.Databases {
 				t.Databases = append(t.Databases, chain.TermDatabase{
 					Database: Database(d).Name,
 					Family:   Database(d).Family,
 					StartLSN: start,
-					Fork:     fork(d),
+					Fork:     forkOfDatabase(d),
 				})
 			}
 
@@ -198,10 +198,10 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 	return archive.Open(ctx, to, s.ID)
 }
 
-// unchecked answers the two checks before a manifest is written without asking the store, which halves the requests.
-type unchecked struct{ store.Store }
+// uncheckedStore answers the two checks before a manifest is written without asking the store, which halves the requests.
+type uncheckedStore struct{ store.Store }
 
-func (u unchecked) Get(ctx context.Context, key string, limit int64) ([]byte, error) {
+func (u uncheckedStore) Get(ctx context.Context, key string, limit int64) ([]byte, error) {
 	if strings.Contains(key, "/catalog/") {
 		return nil, store.NotFound("the store", key)
 	}
@@ -209,9 +209,9 @@ func (u unchecked) Get(ctx context.Context, key string, limit int64) ([]byte, er
 	return u.Store.Get(ctx, key, limit)
 }
 
-func (unchecked) Stat(_ context.Context, key string) (store.Object, error) {
+func (uncheckedStore) Stat(_ context.Context, key string) (store.Object, error) {
 	id := strings.Split(path.Base(key), "_")[1]
-	return store.Object{Key: key, Size: int64(len(content(id)))}, nil
+	return store.Object{Key: key, Size: int64(len(fileContent(id)))}, nil
 }
 
-func content(id string) []byte { return []byte("set " + id + "\n") }
+func fileContent(id string) []byte { return []byte("set " + id + "\n") }
