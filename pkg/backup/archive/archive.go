@@ -44,8 +44,8 @@ type Archive struct {
 func (a *Archive) Info() Info { return a.info }
 
 // Create opens an archive for writing. It writes archive.json and RESTORE.txt where they are missing.
-func Create(ctx context.Context, s store.Store, info Info) (*Archive, error) {
-	a, err := loadArchive(ctx, s, info.ID)
+func Create(ctx context.Context, objectStore store.Store, info Info) (*Archive, error) {
+	a, err := loadArchive(ctx, objectStore, info.ID)
 	if errors.Is(err, store.ErrNotFound) {
 		info.FormatVersion = FormatVersion
 		info.Created = info.Created.UTC()
@@ -53,6 +53,7 @@ func Create(ctx context.Context, s store.Store, info Info) (*Archive, error) {
 		err = putJSON(ctx, a, infoKey, maxInfoBytes, info)
 	}
 
+	// An archive.json that is damaged, or that another replica has just written, must not stop the backups.
 	if err != nil && !errors.Is(err, ErrExists) && !isDamage(err) {
 		return nil, err
 	}
@@ -66,8 +67,8 @@ func Create(ctx context.Context, s store.Store, info Info) (*Archive, error) {
 
 // Open opens an archive and writes nothing. The error matches [store.ErrNotFound] if the archive has no object. A
 // missing or damaged archive.json is no failure, because it must not stand in the way of a restore.
-func Open(ctx context.Context, s store.Store, id string) (*Archive, error) {
-	a, err := loadArchive(ctx, s, id)
+func Open(ctx context.Context, objectStore store.Store, id string) (*Archive, error) {
+	a, err := loadArchive(ctx, objectStore, id)
 	if err == nil {
 		return a, nil
 	}
@@ -76,8 +77,9 @@ func Open(ctx context.Context, s store.Store, id string) (*Archive, error) {
 		return nil, err
 	}
 
-	for _, folder := range []string{infoKey, setsFolder, termsFolder} {
-		for _, err := range a.listSorted(ctx, store.Query{Prefix: folder}) {
+	// One object with any of these prefixes proves that the archive exists.
+	for _, prefix := range []string{infoKey, setsFolder, termsFolder} {
+		for _, err := range a.listSorted(ctx, store.Query{Prefix: prefix}) {
 			if err != nil {
 				return nil, err
 			}
@@ -93,12 +95,13 @@ func Open(ctx context.Context, s store.Store, id string) (*Archive, error) {
 	}
 }
 
-func loadArchive(ctx context.Context, s store.Store, id string) (*Archive, error) {
+// loadArchive reads archive.json. If that fails, it returns the error together with an archive that knows only its ID.
+func loadArchive(ctx context.Context, objectStore store.Store, id string) (*Archive, error) {
 	if err := CheckID(id); err != nil {
 		return nil, err
 	}
 
-	a := &Archive{store: s, info: Info{ID: id}}
+	a := &Archive{store: objectStore, info: Info{ID: id}}
 	info, err := getJSON[Info](ctx, a, infoKey, maxInfoBytes)
 	if err == nil {
 		info.ID = id // The folder can have been copied under another name.
@@ -108,7 +111,7 @@ func loadArchive(ctx context.Context, s store.Store, id string) (*Archive, error
 	return a, err
 }
 
-// isDamage reports whether an object is missing or unreadable, and not just of a newer format.
+// isDamage reports whether an error says that an object is missing or unreadable. A newer format is no damage.
 func isDamage(err error) bool {
 	_, problem := errors.AsType[*Problem](err)
 	_, newer := errors.AsType[*NewerFormat](err)
@@ -134,20 +137,21 @@ func List(ctx context.Context, s store.Store) ([]Summary, error) {
 }
 
 // ListSome is [List] for the archives whose ID is wanted. It does not read the others.
-func ListSome(ctx context.Context, s store.Store, wanted func(id string) bool) (all []Summary, err error) {
-	for o, err := range s.List(ctx, store.Query{Folders: true}) {
+func ListSome(ctx context.Context, objectStore store.Store, wanted func(id string) bool) ([]Summary, error) {
+	var summaries []Summary
+	for folder, err := range objectStore.List(ctx, store.Query{Folders: true}) {
 		if err != nil {
 			return nil, err
 		}
 
-		id := strings.TrimSuffix(o.Key, "/")
+		id := strings.TrimSuffix(folder.Key, "/")
 		if CheckID(id) != nil || !wanted(id) {
 			continue
 		}
 
-		a, err := Open(ctx, s, id)
+		a, err := Open(ctx, objectStore, id)
 		if _, newer := errors.AsType[*NewerFormat](err); newer {
-			all = append(all, Summary{Info: Info{ID: id}, Err: err})
+			summaries = append(summaries, Summary{Info: Info{ID: id}, Err: err})
 			continue
 		}
 
@@ -159,25 +163,29 @@ func ListSome(ctx context.Context, s store.Store, wanted func(id string) bool) (
 			return nil, err
 		}
 
-		lives, err := a.newReader().listAllFolderEnds(ctx)
+		databases, err := a.newReader().listAllFolderEnds(ctx)
 		if err != nil {
 			return nil, err
 		}
 
-		summary := Summary{Info: a.info, Databases: len(lives)}
-		for _, l := range lives {
-			summary.Newest = laterOf(summary.Newest, l.last.finishTime())
-			if !slices.ContainsFunc(systemDatabases, func(name string) bool {
-				return strings.HasPrefix(l.last.folder, namePrefix(name))
-			}) {
+		summary := Summary{Info: a.info, Databases: len(databases)}
+		for _, ends := range databases {
+			summary.Newest = laterOf(summary.Newest, ends.last.finishTime())
+			if !isSystemDatabaseFolder(ends.last.folder) {
 				summary.UserDatabases++
 			}
 		}
 
-		all = append(all, summary)
+		summaries = append(summaries, summary)
 	}
 
-	return all, nil
+	return summaries, nil
+}
+
+func isSystemDatabaseFolder(folder string) bool {
+	return slices.ContainsFunc(systemDatabases, func(name string) bool {
+		return strings.HasPrefix(folder, namePrefix(name))
+	})
 }
 
 func laterOf(a, b time.Time) time.Time {

@@ -46,7 +46,11 @@ func (full *outlinedSet) makesNeedless(other *outlinedSet) bool {
 // Add records a set that the archive has. Sets can come in any order, and more than once.
 func (u *CertificateUses) Add(s chain.Set) {
 	if !s.Damaged {
-		u.addOutlinedSet(outlinedSet{nameFacts: entryOf(&s).nameFacts, start: s.Start, certificates: s.Certificates()}, s.Start)
+		u.addOutlinedSet(outlinedSet{
+			nameFacts:    entryOf(&s).nameFacts,
+			start:        s.Start,
+			certificates: s.Certificates(),
+		}, s.Start)
 	}
 }
 
@@ -294,7 +298,11 @@ func (s *certificateSearch) addManifest(e *entry, m *chain.Set, err error, freeU
 		return []string{"unknown"}, nil
 	}
 
-	s.uses.addOutlinedSet(outlinedSet{nameFacts: e.nameFacts, start: m.Start, certificates: m.Certificates()}, freeUntil)
+	s.uses.addOutlinedSet(outlinedSet{
+		nameFacts:    e.nameFacts,
+		start:        m.Start,
+		certificates: m.Certificates(),
+	}, freeUntil)
 
 	return m.Certificates(), nil
 }

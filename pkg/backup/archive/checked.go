@@ -70,7 +70,11 @@ func (a *Archive) CheckedTail(ctx context.Context, d Database, damaged []*Proble
 	problems := slices.Concat(damaged, tail.Problems)
 
 	if t.Full != nil {
-		t.Census = Census{folder: d.Folder(), since: t.lastDataBackupEnd().Add(-logOverlap), until: t.lastDataBackupEnd()}
+		t.Census = Census{
+			folder: d.Folder(),
+			since:  t.lastDataBackupEnd().Add(-logOverlap),
+			until:  t.lastDataBackupEnd(),
+		}
 		if t.Log != nil {
 			t.Census.until = laterOf(t.Census.until, t.Log.End)
 		}
@@ -101,13 +105,14 @@ func (a *Archive) CheckedTail(ctx context.Context, d Database, damaged []*Proble
 	return t, err
 }
 
-// oldestFullFinish returns the finish of the oldest usable full backup, or zero. It skips one that it may not read, as after
-// the change of a KMS key: that must not stop new backups.
+// oldestFullFinish returns the finish of the oldest usable full backup, or zero. It skips one that it may not read, as
+// after the change of a KMS key: that must not stop new backups.
 func (r *reader) oldestFullFinish(ctx context.Context, folder string) (time.Time, error) {
 	data, err := r.listDataBackups(ctx, folder)
 	for _, e := range data {
 		if e.kind() == chain.Full && !e.hasFlag(flagDamaged) {
-			if s, err := r.readVerifiedManifest(ctx, &e); s != nil || (err != nil && store.ReasonOf(err) != store.ReasonDenied) {
+			if s, err := r.readVerifiedManifest(ctx, &e); s != nil ||
+				(err != nil && store.ReasonOf(err) != store.ReasonDenied) {
 				return e.finishTime(), err
 			}
 		}
@@ -156,8 +161,8 @@ func (a *Archive) Unchanged(ctx context.Context, c Census) bool {
 	return err == nil && sets == c.sets
 }
 
-// countCompleteSets returns the number of complete sets, in which the newest base and all manifests of data backups count once
-// more. It reports the other sets.
+// countCompleteSets returns the number of complete sets, in which the newest base and all manifests of data backups
+// count once more. It reports the other sets.
 func (r *reader) countCompleteSets(ctx context.Context, c Census) (int, error) {
 	data, err := r.listDataBackups(ctx, c.folder)
 	if err != nil {

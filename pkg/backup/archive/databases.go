@@ -31,13 +31,13 @@ type Listed struct {
 	previousNameUntil time.Time
 }
 
-// folderEnds is the ends of a folder's listing.
+// folderEnds has the oldest and the newest set of a folder, and its newest full and differential backups.
 type folderEnds struct {
 	first, last       entry
 	newestDataBackups []entry
 }
 
-// listAllFolderEnds lists the ends of all folders, with about three requests for each.
+// listAllFolderEnds returns the ends of each folder that has sets, with about three requests for each.
 func (r *reader) listAllFolderEnds(ctx context.Context) ([]folderEnds, error) {
 	folders, err := r.listFolders(ctx, setsFolder)
 	if err != nil {
@@ -50,99 +50,135 @@ func (r *reader) listAllFolderEnds(ctx context.Context) ([]folderEnds, error) {
 		return err
 	})
 
-	return slices.DeleteFunc(all, func(l folderEnds) bool { return l.last.key == "" }), err
+	return slices.DeleteFunc(all, func(ends folderEnds) bool { return ends.last.key == "" }), err
 }
 
-func (r *reader) listFolderEnds(ctx context.Context, folder string) (l folderEnds, err error) {
-	data, err := r.listDataBackups(ctx, folder)
+// listFolderEnds finds the oldest and the newest set of a folder without listing the log backups in between.
+func (r *reader) listFolderEnds(ctx context.Context, folder string) (folderEnds, error) {
+	dataBackups, err := r.listDataBackups(ctx, folder)
 	if err != nil {
-		return l, err
+		return folderEnds{}, err
 	}
 
-	for l.first, err = range r.mergeWithLogs(ctx, folder, data, "") {
+	var ends folderEnds
+	for oldest, err := range r.mergeWithLogs(ctx, folder, dataBackups, "") {
+		if err != nil {
+			return folderEnds{}, err
+		}
+
+		ends.first = oldest
+
 		break
 	}
 
-	if err != nil {
-		return l, err
-	}
+	ends.newestDataBackups = slices.Clone(dataBackups[max(len(dataBackups)-lookAhead, 0):])
 
-	l.newestDataBackups = slices.Clone(data[max(len(data)-lookAhead, 0):])
-	for l.last, err = range r.mergeWithLogs(ctx, folder, l.newestDataBackups, stemAt(logsNeededFrom(data, time.Time{}))) {
+	from := stemAt(logsNeededFrom(dataBackups, time.Time{}))
+	for set, err := range r.mergeWithLogs(ctx, folder, ends.newestDataBackups, from) {
 		if err != nil {
-			return l, err
+			return folderEnds{}, err
 		}
+
+		ends.last = set
 	}
 
-	return l, nil
+	return ends, nil
 }
 
 // Databases lists all databases of the archive, in the order of name and age, and the objects that could not be used.
 func (a *Archive) Databases(ctx context.Context) ([]Listed, []*Problem, error) {
 	r := a.newReader()
 
-	lives, err := r.listAllFolderEnds(ctx)
+	allEnds, err := r.listAllFolderEnds(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	all := make([]Listed, len(lives))
+	all := make([]Listed, len(allEnds))
 
-	err = forEachInParallel(ctx, lives, func(ctx context.Context, i int, l folderEnds) error {
-		for _, e := range slices.Backward(append([]entry{l.first, l.last}, l.newestDataBackups...)) {
-			s, err := r.readManifest(ctx, &e)
-			if s != nil {
-				all[i] = Listed{
-					Database: DatabaseOf(*s),
-					First:    l.first.finishTime(),
-					Last:     l.last.finishTime(),
-					Newest:   *s,
-				}
-				all[i].previousNameUntil = all[i].First.Add(-time.Millisecond)
-			}
-
-			if s != nil || err != nil {
-				return err
-			}
-		}
-
-		return nil
+	err = forEachInParallel(ctx, allEnds, func(ctx context.Context, i int, ends folderEnds) (err error) {
+		all[i], err = r.describeDatabase(ctx, ends)
+		return err
 	})
 	if err != nil {
 		return nil, nil, err
 	}
 
-	linkRenames(all, lives)
+	linkRenames(all, allEnds)
 	all = slices.DeleteFunc(all, func(l Listed) bool { return l.Name == "" })
 	slices.SortFunc(all, func(a, b Listed) int { return cmp.Or(cmp.Compare(a.Name, b.Name), a.First.Compare(b.First)) })
 
-	for i, l := range all {
-		m := stagedName.FindStringSubmatch(l.Name)
-		all[i].Staged = m != nil && slices.ContainsFunc(all, func(o Listed) bool {
-			return o.Name != l.Name && strings.HasPrefix(o.Name, m[1]) && strings.EqualFold(o.Family, l.Family)
-		})
+	for i := range all {
+		all[i].Staged = isStaged(all[i].Database, all)
 	}
 
 	return all, r.sortedProblems(), nil
 }
 
+// describeDatabase describes the database of a folder from one usable manifest, at best that of its newest data backup.
+// The result is zero if it finds no usable manifest.
+func (r *reader) describeDatabase(ctx context.Context, ends folderEnds) (Listed, error) {
+	candidates := append([]entry{ends.first, ends.last}, ends.newestDataBackups...)
+	for _, candidate := range slices.Backward(candidates) {
+		manifest, err := r.readManifest(ctx, &candidate)
+		if err != nil {
+			return Listed{}, err
+		}
+
+		if manifest != nil {
+			return Listed{
+				Database:          DatabaseOf(*manifest),
+				First:             ends.first.finishTime(),
+				Last:              ends.last.finishTime(),
+				Newest:            *manifest,
+				previousNameUntil: ends.first.finishTime().Add(-time.Millisecond),
+			}, nil
+		}
+	}
+
+	return Listed{}, nil
+}
+
+// isStaged reports whether a database has the temporary name of a restored copy, and the archive also lists the
+// database of the same family that the copy is to replace.
+func isStaged(database Database, all []Listed) bool {
+	match := stagedName.FindStringSubmatch(database.Name)
+	if match == nil {
+		return false
+	}
+
+	finalName := match[1]
+
+	return slices.ContainsFunc(all, func(other Listed) bool {
+		return other.Name != database.Name &&
+			strings.HasPrefix(other.Name, finalName) &&
+			strings.EqualFold(other.Family, database.Family)
+	})
+}
+
 var stagedName = regexp.MustCompile(`(?s)^(.+)_restored_\d{8}_\d{6}$`)
 
-// linkRenames finds the folders that continue others. A restored copy has the family of its source, but another fork.
-func linkRenames(all []Listed, lives []folderEnds) {
-	for i := range lives {
+// linkRenames sets RenamedTo for each database whose backups continue in another folder. Both slices have one element
+// for each folder, in the same order.
+func linkRenames(all []Listed, ends []folderEnds) {
+	for old := range ends {
 		next := -1
-		for j := range lives {
-			if lives[i].last.fork == lives[j].first.fork &&
-				familyOf(lives[i].last.folder) == familyOf(lives[j].first.folder) &&
-				all[j].First.After(all[i].Last) &&
-				(next < 0 || all[j].First.Before(all[next].First)) {
-				next = j
+		for other := range ends {
+			// The fork must match too, because a restored copy has the family of its source, but another fork.
+			isSameDatabase := ends[old].last.fork == ends[other].first.fork &&
+				familyOf(ends[old].last.folder) == familyOf(ends[other].first.folder)
+			if !isSameDatabase || !all[other].First.After(all[old].Last) {
+				continue
+			}
+
+			if next < 0 || all[other].First.Before(all[next].First) {
+				next = other
 			}
 		}
 
-		if next >= 0 && all[i].Name != "" {
-			all[i].RenamedTo, all[next].previousNameUntil = all[next].Name, all[i].Last
+		if next >= 0 && all[old].Name != "" {
+			all[old].RenamedTo = all[next].Name
+			all[next].previousNameUntil = all[old].Last
 		}
 	}
 }
@@ -153,9 +189,8 @@ const (
 	staleWithoutLogs = 8 * 24 * time.Hour
 )
 
-// DatabasesAt lists the databases that had backups by a time, under the name that they had then. The zero
-// time means now.
-// Those that may have been dropped are marked as Stale, and not left out. A database outside the group is left out
+// DatabasesAt lists the databases that had backups by a time, under the name that they had then. The zero time means
+// now. Those that may have been dropped are marked as Stale, and not left out. A database outside the group is left out
 // if the group had one of its name.
 func (a *Archive) DatabasesAt(ctx context.Context, at time.Time) ([]Listed, []*Problem, error) {
 	all, problems, err := a.Databases(ctx)
@@ -164,33 +199,42 @@ func (a *Archive) DatabasesAt(ctx context.Context, at time.Time) ([]Listed, []*P
 	}
 
 	var newest time.Time
-	for _, l := range all {
-		newest = laterOf(newest, l.Last)
+	for _, listed := range all {
+		newest = laterOf(newest, listed.Last)
 	}
 
 	all, err = a.withoutListedBesideGroup(ctx, all, at)
+	if err != nil {
+		return nil, problems, err
+	}
 
 	if at.IsZero() || at.After(newest) {
 		at = newest
 	}
 
-	var then []Listed
-	for _, l := range all {
-		if !at.After(l.previousNameUntil) || (l.RenamedTo != "" && at.After(l.Last)) {
+	var existing []Listed
+	for _, listed := range all {
+		hadNameYet := at.After(listed.previousNameUntil)
+		wasRenamedAlready := listed.RenamedTo != "" && at.After(listed.Last)
+		if !hadNameYet || wasRenamedAlready {
 			continue
 		}
 
-		l.Stale = at.Sub(l.Last) > staleWithoutLogs ||
-			(l.Newest.RecoveryModel != chain.Simple && at.Sub(l.Last) > staleWithLogs)
-		i := slices.IndexFunc(then, func(o Listed) bool {
-			return o.Name == l.Name && (o.Server == l.Server || o.Server == "" || l.Server == "")
+		sinceLastBackup := at.Sub(listed.Last)
+		hasLogBackups := listed.Newest.RecoveryModel != chain.Simple
+		listed.Stale = sinceLastBackup > staleWithoutLogs || (hasLogBackups && sinceLastBackup > staleWithLogs)
+
+		// Only databases outside the group on different replicas can have one name at the same time.
+		i := slices.IndexFunc(existing, func(other Listed) bool {
+			sharesServer := other.Server == listed.Server || other.Server == "" || listed.Server == ""
+			return other.Name == listed.Name && sharesServer
 		})
 		if i < 0 {
-			then = append(then, l)
-		} else if then[i].Last.Before(at) && l.Last.After(then[i].Last) {
-			then[i] = l
+			existing = append(existing, listed)
+		} else if existing[i].Last.Before(at) && listed.Last.After(existing[i].Last) {
+			existing[i] = listed // The database was dropped and created again.
 		}
 	}
 
-	return then, problems, err
+	return existing, problems, nil
 }

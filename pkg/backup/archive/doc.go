@@ -1,8 +1,17 @@
 // Package archive reads and writes the backups of one server in an object store, in the format of
-// docs/internals/backup-format.md.
+// docs/internals/backup-format.md. Begin reading at [Archive.PutSet] and [Archive.Plan].
 //
-// The manifest makes the set: it is written last, and no object is ever changed (B1). A manifest's name carries what
-// pkg/backup/chain needs, so that a listing outlines a database's history and few manifests are read.
-// Everything in the store is input. An object that is damaged becomes a [Problem] and is avoided, while a
-// failure of the store ends the call.
+// A backup, called a set, consists of its files and a manifest. It counts only once the manifest exists, which is
+// written last, and no object is ever changed (B1). The name of a manifest carries what pkg/backup/chain needs to
+// choose a restore, so that a listing shows a database's history and few manifests are read.
+//
+// Nothing in the store is trusted. An object that is damaged becomes a [Problem] and is avoided, while a failure of the
+// store ends the call.
+//
+// Package chain explains the words term (the period of one primary), epoch, fork and line. This package adds these:
+//   - A folder has the sets of one database under one name. A family is the folders of one database under all names.
+//   - An entry is the parsed name of a manifest, and an outline is a family's history as built from entries.
+//   - A stem is the start of the names of a set's manifest and files. Stems sort by the end of their backups.
+//   - A tag is a short hash that stands for a GUID or a run in a name. A run is one process of an instance manager.
+//   - A data backup is a full or differential backup.
 package archive

@@ -17,18 +17,19 @@ type entry struct {
 	nameFacts
 }
 
-// nameFacts are the fields of a name. GUIDs and the run are tags.
+// nameFacts are the fields of a manifest's name. The GUIDs and the run are tags.
 type nameFacts struct {
 	end, finish int64 // Unix milliseconds
 	id          string
 	epoch       int64
-	// flags is the letter of the kind, and those of the other flags that are set.
+	// flags has the letter of the kind, followed by those of the flags that are set.
 	flags             string
 	firstLSN, lastLSN chain.LSN
 	fork, run         string
-	// utcOffset is that of the writer's clock, in minutes.
-	utcOffset, bytes int64
-	guid, baseGUID   string
+	// utcOffset is that of the server's clock, in minutes.
+	utcOffset      int64
+	bytes          int64
+	guid, baseGUID string
 }
 
 const (
@@ -48,6 +49,7 @@ func (f *nameFacts) finishTime() time.Time {
 	return time.UnixMilli(f.finish).UTC()
 }
 
+// kindFolder returns the prefix of a database's manifests of one kind. Full and differential backups share theirs.
 func kindFolder(folder string, kind chain.Kind) string {
 	if kind == chain.Log {
 		return setsFolder + folder + "/l/"
@@ -56,44 +58,78 @@ func kindFolder(folder string, kind chain.Kind) string {
 	return setsFolder + folder + "/d/"
 }
 
-// entryOf names the manifest of a set that is normal and valid.
-func entryOf(s *chain.Set) entry {
-	f := nameFacts{
-		end:       s.End.UnixMilli(),
-		finish:    s.Finish.UnixMilli(),
-		id:        s.ID,
-		epoch:     s.Epoch,
-		flags:     string(s.Kind[:1]),
-		firstLSN:  s.FirstLSN,
-		lastLSN:   s.LastLSN,
-		fork:      tagOf(s.LastFork),
-		run:       tagOf(s.Run),
-		utcOffset: utcOffsetOf(s),
-		bytes:     s.Bytes(),
+// entryOf returns the entry, with the key of the manifest, for a set that is normalized and valid.
+func entryOf(set *chain.Set) entry {
+	facts := nameFacts{
+		end:       set.End.UnixMilli(),
+		finish:    set.Finish.UnixMilli(),
+		id:        set.ID,
+		epoch:     set.Epoch,
+		flags:     flagsOf(set),
+		firstLSN:  set.FirstLSN,
+		lastLSN:   set.LastLSN,
+		fork:      tagOf(set.LastFork),
+		run:       tagOf(set.Run),
+		utcOffset: utcOffsetOf(set),
+		bytes:     set.Bytes(),
 	}
-	if s.Kind != chain.Log {
-		f.guid, f.baseGUID = tagOf(s.SetGUID), tagOf(s.BaseGUID)
+	if set.Kind != chain.Log {
+		facts.guid = tagOf(set.SetGUID)
+		facts.baseGUID = tagOf(set.BaseGUID)
 	}
 
-	flag := func(letter string, set bool) {
-		if set {
-			f.flags += letter
-		}
-	}
-	flag(flagCopyOnly, s.CopyOnly)
-	flag(flagDamaged, s.Damaged)
-	flag(flagSimple, s.RecoveryModel == chain.Simple)
-	flag(flagUnusual,
-		s.BulkLogged || tagOf(s.FirstFork) != f.fork || (s.Epoch != 0 && s.TermSince.IsZero()) || !s.Quiet.Until.IsZero())
-	e := entry{folder: DatabaseOf(*s).Folder(), stem: stemOf(s), nameFacts: f}
-	e.key = fmt.Sprintf("%s%s_%s_%s_%s_%s_%s_%d_%d_%d_%s_%s.json", kindFolder(e.folder, s.Kind), e.stem, f.flags,
-		f.firstLSN, f.lastLSN,
-		f.fork, f.run, f.finish-f.end, f.utcOffset, f.bytes, f.guid, f.baseGUID)
+	e := entry{folder: DatabaseOf(*set).Folder(), stem: stemOf(set), nameFacts: facts}
+	e.key = fmt.Sprintf("%s%s_%s_%s_%s_%s_%s_%d_%d_%d_%s_%s.json",
+		kindFolder(e.folder, set.Kind), e.stem, facts.flags, facts.firstLSN, facts.lastLSN, facts.fork, facts.run,
+		facts.finish-facts.end, facts.utcOffset, facts.bytes, facts.guid, facts.baseGUID)
 
 	return e
 }
 
-// zones caches time zones by name: loading one parses a file.
+// flagsOf returns the letters for the name of a set's manifest: that of its kind, and those of its flags.
+func flagsOf(set *chain.Set) string {
+	flags := string(set.Kind[:1])
+	if set.CopyOnly {
+		flags += flagCopyOnly
+	}
+
+	if set.Damaged {
+		flags += flagDamaged
+	}
+
+	if set.RecoveryModel == chain.Simple {
+		flags += flagSimple
+	}
+
+	crossesFork := tagOf(set.FirstFork) != tagOf(set.LastFork)
+
+	lacksTermStart := set.Epoch != 0 && set.TermSince.IsZero()
+	recordsIdleTime := !set.Quiet.Until.IsZero()
+	if set.BulkLogged || crossesFork || lacksTermStart || recordsIdleTime {
+		flags += flagUnusual
+	}
+
+	return flags
+}
+
+// The fields of a manifest's name, which underscores separate. The first three are the stem.
+const (
+	fieldEnd = iota
+	fieldID
+	fieldEpoch
+	fieldFlags
+	fieldFirstLSN
+	fieldLastLSN
+	fieldFork
+	fieldRun
+	fieldMillisToFinish
+	fieldUTCOffset
+	fieldBytes
+	fieldGUID
+	fieldBaseGUID
+)
+
+// zones caches time zones by name, because loading one parses a file.
 var zones sync.Map
 
 func utcOffsetOf(s *chain.Set) int64 {
@@ -104,6 +140,7 @@ func utcOffsetOf(s *chain.Set) int64 {
 	return zoneOffset(s.Zone, s.Finish)
 }
 
+// zoneOffset returns the UTC offset of a named time zone at a time, in minutes. It is zero for an unknown zone.
 func zoneOffset(name string, at time.Time) int64 {
 	cached, _ := zones.Load(name)
 	zone, ok := cached.(*time.Location)
@@ -123,67 +160,89 @@ func zoneOffset(name string, at time.Time) int64 {
 
 var errUnknownNameForm = errors.New("its name does not have the form that this release writes")
 
-const nameFields = 13
+const nameFields = fieldBaseGUID + 1
 
 // parseEntry reads the key of a manifest. It ignores fields and flags that a later release adds.
 func parseEntry(key string) (entry, error) {
 	folder, rest, _ := strings.Cut(strings.TrimPrefix(key, setsFolder), "/")
-	sub, name, _ := strings.Cut(rest, "/")
+	subfolder, name, _ := strings.Cut(rest, "/")
 
 	name, isJSON := strings.CutSuffix(name, ".json")
-	p := strings.SplitN(name, "_", nameFields+1)
-	if !isJSON || len(p) < nameFields || p[3] == "" {
+	fields := strings.SplitN(name, "_", nameFields+1)
+	if !isJSON || len(fields) < nameFields || fields[fieldFlags] == "" {
 		return entry{}, errUnknownNameForm
 	}
 
-	e := entry{key: key, folder: folder, stem: name[:len(p[0])+len(p[1])+len(p[2])+2]}
-	ok := true
-	number := func(text string) int64 {
-		n, err := strconv.ParseInt(text, 10, 64)
-		ok = ok && err == nil
+	end, err := time.Parse(timeLayout, fields[fieldEnd])
+	allParsed := err == nil
 
-		return n
+	parseNumber := func(field int) int64 {
+		number, err := strconv.ParseInt(fields[field], 10, 64)
+		allParsed = allParsed && err == nil
+
+		return number
 	}
-	lsn := func(text string) chain.LSN {
-		l, err := chain.ParseLSN(text)
-		ok = ok && err == nil
+	parseLSN := func(field int) chain.LSN {
+		lsn, err := chain.ParseLSN(fields[field])
+		allParsed = allParsed && err == nil
 
-		return l
+		return lsn
 	}
-	end, err := time.Parse(timeLayout, p[0])
 
-	e.nameFacts = nameFacts{
+	facts := nameFacts{
 		end:       end.UnixMilli(),
-		finish:    end.UnixMilli() + number(p[8]),
-		id:        p[1],
-		epoch:     number(p[2]),
-		flags:     p[3],
-		firstLSN:  lsn(p[4]),
-		lastLSN:   lsn(p[5]),
-		fork:      p[6],
-		run:       p[7],
-		utcOffset: number(p[9]),
-		bytes:     number(p[10]),
-		guid:      p[11],
-		baseGUID:  p[12],
+		finish:    end.UnixMilli() + parseNumber(fieldMillisToFinish),
+		id:        fields[fieldID],
+		epoch:     parseNumber(fieldEpoch),
+		flags:     fields[fieldFlags],
+		firstLSN:  parseLSN(fieldFirstLSN),
+		lastLSN:   parseLSN(fieldLastLSN),
+		fork:      fields[fieldFork],
+		run:       fields[fieldRun],
+		utcOffset: parseNumber(fieldUTCOffset),
+		bytes:     parseNumber(fieldBytes),
+		guid:      fields[fieldGUID],
+		baseGUID:  fields[fieldBaseGUID],
 	}
-	inPlace := (sub == "l" && e.kind() == chain.Log) || (sub == "d" && e.kind() != chain.Log && e.kind() != "")
-	if err != nil || !ok || !inPlace || !setID.MatchString(e.id) || e.finish < e.end || e.epoch < 0 || e.bytes < 0 ||
-		e.bytes > maxSetBytes || e.lastLSN.Less(e.firstLSN) {
+	if !allParsed || !facts.belongsIn(subfolder) || !facts.arePossible() {
 		return entry{}, errUnknownNameForm
 	}
 
-	return e, nil
+	stemLength := len(fields[fieldEnd]) + len(fields[fieldID]) + len(fields[fieldEpoch]) + len("__")
+
+	return entry{key: key, folder: folder, stem: name[:stemLength], nameFacts: facts}, nil
 }
 
-// outlineSet returns the set as far as its name shows it. The database, the zone and the term are those of like.
-func (e *entry) outlineSet(like *chain.Set) chain.Set {
-	s := chain.Set{
+// belongsIn reports whether the set is of a known kind, whose manifests are kept in the subfolder.
+func (f *nameFacts) belongsIn(subfolder string) bool {
+	switch f.kind() {
+	case chain.Log:
+		return subfolder == "l"
+	case chain.Full, chain.Differential:
+		return subfolder == "d"
+	default:
+		return false
+	}
+}
+
+// arePossible reports whether a real set can have these values.
+func (f *nameFacts) arePossible() bool {
+	identityIsValid := setID.MatchString(f.id) && f.epoch >= 0
+	sizeIsValid := f.bytes >= 0 && f.bytes <= maxSetBytes
+	endsAfterStart := f.finish >= f.end && !f.lastLSN.Less(f.firstLSN)
+
+	return identityIsValid && sizeIsValid && endsAfterStart
+}
+
+// outlineSet returns the set as far as its name shows it, without reading its manifest. The database, the time zone and
+// the term come from sample, which is the manifest of another set of the same writer.
+func (e *entry) outlineSet(sample *chain.Set) chain.Set {
+	set := chain.Set{
 		ID:            e.id,
 		Kind:          e.kind(),
-		Database:      like.Database,
-		Family:        like.Family,
-		Server:        like.Server,
+		Database:      sample.Database,
+		Family:        sample.Family,
+		Server:        sample.Server,
 		SetGUID:       e.guid,
 		BaseGUID:      e.baseGUID,
 		FirstLSN:      e.firstLSN,
@@ -192,31 +251,35 @@ func (e *entry) outlineSet(like *chain.Set) chain.Set {
 		LastFork:      e.fork,
 		End:           e.endTime(),
 		Finish:        e.finishTime(),
-		Zone:          like.Zone,
+		Zone:          sample.Zone,
 		Epoch:         e.epoch,
-		PreviousEpoch: like.PreviousEpoch,
-		TermSince:     like.TermSince,
-		TermStartLSN:  like.TermStartLSN,
-		TermForced:    like.TermForced,
-		Replica:       like.Replica,
+		PreviousEpoch: sample.PreviousEpoch,
+		TermSince:     sample.TermSince,
+		TermStartLSN:  sample.TermStartLSN,
+		TermForced:    sample.TermForced,
+		Replica:       sample.Replica,
 		CopyOnly:      e.hasFlag(flagCopyOnly),
 		Damaged:       e.hasFlag(flagDamaged),
 	}
-	if like.UTCOffset != nil {
-		s.UTCOffset = new(int(e.utcOffset))
+	if sample.UTCOffset != nil {
+		set.UTCOffset = new(int(e.utcOffset))
 	}
 
 	if e.hasFlag(flagSimple) {
-		s.RecoveryModel = chain.Simple
+		set.RecoveryModel = chain.Simple
 	}
 
-	return s
+	return set
 }
 
-// withTags returns a set with tags for GUIDs, so that it compares with outlines.
-func withTags(s chain.Set) chain.Set {
-	s.SetGUID, s.BaseGUID, s.FirstFork, s.LastFork = tagOf(s.SetGUID), tagOf(s.BaseGUID), tagOf(s.FirstFork), tagOf(s.LastFork)
-	s.TermFork, s.Quiet.Fork = tagOf(s.TermFork), tagOf(s.Quiet.Fork)
+// withTags returns a set with tags in place of its GUIDs, so that it can be compared with the sets of an outline.
+func withTags(set chain.Set) chain.Set {
+	set.SetGUID = tagOf(set.SetGUID)
+	set.BaseGUID = tagOf(set.BaseGUID)
+	set.FirstFork = tagOf(set.FirstFork)
+	set.LastFork = tagOf(set.LastFork)
+	set.TermFork = tagOf(set.TermFork)
+	set.Quiet.Fork = tagOf(set.Quiet.Fork)
 
-	return s
+	return set
 }

@@ -9,50 +9,62 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// keysPerPage is how many keys of a listing are read before the first is used. They arrive in one answer.
+// keysPerPage is how many keys a store returns in one response to a listing.
 const keysPerPage = 1000
 
-// listSorted yields keys in their order, on which all readers rely. If the first page is not in order, it sorts the whole
-// listing in memory. If a later one is not, it fails.
-func (a *Archive) listSorted(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
+// listSorted yields objects in the order of their keys, on which all readers rely. Not every store sorts, so it holds
+// back the first page. If that page is out of order, it sorts the whole listing in memory. If only a later key is out
+// of order, it fails, because it has yielded objects already.
+func (a *Archive) listSorted(ctx context.Context, query store.Query) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
-		var held []store.Object
-		release := func() bool {
-			stopped := slices.ContainsFunc(held, func(o store.Object) bool { return !yield(o, nil) })
-			held = held[:0]
-
-			return !stopped
-		}
-		n := 0
-
-		last := ""
-		ordered := true
-		for o, err := range a.listAsStored(ctx, q) {
-			if err == nil && ordered && o.Key < last {
-				ordered = false
-
-				if n >= keysPerPage {
-					err = &store.Error{
-						Reason:  store.ReasonInvalid,
-						Message: "the store does not list " + a.Key(q.Prefix) + " in the order of the keys",
-						Remedy:  "use a store or a kind of bucket that sorts its listings",
-					}
+		var pending []store.Object
+		yieldPending := func() bool {
+			for _, object := range pending {
+				if !yield(object, nil) {
+					return false
 				}
 			}
 
+			pending = pending[:0]
+
+			return true
+		}
+
+		count := 0
+
+		lastKey := ""
+		inOrder := true
+		for object, err := range a.listAsStored(ctx, query) {
 			if err != nil {
 				yield(store.Object{}, err)
 				return
 			}
 
-			held, n, last = append(held, o), n+1, o.Key
-			if ordered && n >= keysPerPage && !release() {
+			if inOrder && object.Key < lastKey {
+				inOrder = false
+
+				if count >= keysPerPage {
+					yield(store.Object{}, &store.Error{
+						Reason:  store.ReasonInvalid,
+						Message: "the store does not list " + a.Key(query.Prefix) + " in the order of the keys",
+						Remedy:  "use a store or a kind of bucket that sorts its listings",
+					})
+
+					return
+				}
+			}
+
+			pending = append(pending, object)
+			lastKey = object.Key
+			count++
+
+			if inOrder && count >= keysPerPage && !yieldPending() {
 				return
 			}
 		}
 
-		slices.SortFunc(held, func(a, b store.Object) int { return strings.Compare(a.Key, b.Key) })
-		release()
+		slices.SortFunc(pending, func(a, b store.Object) int { return strings.Compare(a.Key, b.Key) })
+		yieldPending()
 	}
 }
 
@@ -90,7 +102,8 @@ func (a *Archive) listFolders(ctx context.Context, parent string) (names []strin
 	return names, nil
 }
 
-// withEditedListings returns the archive with other listings. edit can change an object, and returns false to leave it out.
+// withEditedListings returns a view of the archive in which each listed object passes through edit. That function can
+// change the object, and returns false to hide it.
 func (a *Archive) withEditedListings(edit func(*store.Object) bool) *Archive {
 	view := *a
 	view.store = editedStore{Store: a.store, edit: edit}

@@ -20,96 +20,111 @@ const (
 )
 
 // PutSet writes the manifest of a set whose file is in the store, at [Archive.Key] of [DataKey]. From then on the set
-// counts (B1). It can be repeated.
-func (a *Archive) PutSet(ctx context.Context, s chain.Set) error {
-	s = normalizeSet(s)
-	if err := checkSet(&s); err != nil {
-		return fmt.Errorf("cannot record backup %s of %s: %w", s.ID, s.Database, err)
+// counts as a backup (B1). The call can be repeated.
+func (a *Archive) PutSet(ctx context.Context, set chain.Set) error {
+	set = normalizeSet(set)
+	if err := checkSet(&set); err != nil {
+		return fmt.Errorf("cannot record backup %s of %s: %w", set.ID, set.Database, err)
 	}
 
-	for _, f := range s.Files {
-		if err := a.verifyFile(ctx, f); err != nil {
-			return err
-		}
+	if err := a.verifyFiles(ctx, set.Files); err != nil {
+		return err
 	}
 
-	key := entryOf(&s).key
+	key := entryOf(&set).key
 
-	err := putJSON(ctx, a, key, maxManifestBytes, s)
+	err := putJSON(ctx, a, key, maxManifestBytes, set)
 	if !errors.Is(err, ErrExists) {
 		return err
 	}
 
-	// An earlier attempt can have had another key, or none. Its manifest stays, because objects are never overwritten.
+	// An earlier attempt can have used another key for the MAC, or none. Its manifest stays, because objects are never
+	// overwritten. So the write succeeds if the stored manifest differs only in its MAC.
 	stored, readErr := getJSON[chain.Set](ctx, a, key, maxManifestBytes)
 	if readErr != nil {
 		return err
 	}
 
-	s.MAC = stored.MAC
+	set.MAC = stored.MAC
 
-	return putJSON(ctx, a, key, maxManifestBytes, s)
+	return putJSON(ctx, a, key, maxManifestBytes, set)
 }
 
-func checkSet(s *chain.Set) error {
+// checkSet returns an error if a manifest lacks something that a restore needs, or names a file of another set.
+func checkSet(set *chain.Set) error {
+	lacksFork := set.FirstFork == "" || set.LastFork == ""
+	fullLacksGUID := set.Kind == chain.Full && set.SetGUID == ""
+	differentialLacksBase := set.Kind == chain.Differential && set.BaseGUID == ""
+
 	switch {
-	case !setID.MatchString(s.ID):
+	case !setID.MatchString(set.ID):
 		return errors.New("its id must be 1 to 32 of a-z and 0-9")
-	case s.Kind != chain.Full && s.Kind != chain.Differential && s.Kind != chain.Log:
+	case set.Kind != chain.Full && set.Kind != chain.Differential && set.Kind != chain.Log:
 		return errors.New("its kind must be Full, Differential or Log")
-	case s.Database == "" || s.Family == "" || s.FirstFork == "" || s.LastFork == "":
+	case set.Database == "" || set.Family == "" || lacksFork:
 		return errors.New("its database, family or recovery fork is missing")
-	case (s.Kind == chain.Full && s.SetGUID == "") || (s.Kind == chain.Differential && s.BaseGUID == ""):
+	case fullLacksGUID || differentialLacksBase:
 		return errors.New("the GUID of the full backup is missing")
-	case s.LastLSN.IsZero() || s.LastLSN.Less(s.FirstLSN):
+	case set.LastLSN.IsZero() || set.LastLSN.Less(set.FirstLSN):
 		return errors.New("its last LSN is missing or below the first")
-	case s.End.IsZero() || s.Finish.Before(s.End) || s.Epoch < 0:
+	case set.End.IsZero() || set.Finish.Before(set.End) || set.Epoch < 0:
 		return errors.New("its end, finish or epoch is not possible")
-	case len(s.Files) == 0 || len(s.Files) > maxFiles:
+	case len(set.Files) == 0 || len(set.Files) > maxFiles:
 		return fmt.Errorf("it must have 1 to %d files", maxFiles)
 	}
 
-	prefix := dataPrefix(DatabaseOf(*s).Folder(), stemOf(s)) + "."
-	for _, f := range s.Files {
-		if rest, ok := strings.CutPrefix(f.Key, prefix); !ok ||
-			strings.Contains(rest, "/") ||
-			store.CheckKey(f.Key) != nil {
-			return fmt.Errorf("its file %.200q is not in the place of this set", f.Key)
+	prefix := dataPrefix(DatabaseOf(*set).Folder(), stemOf(set)) + "."
+	for _, file := range set.Files {
+		extension, hasPrefix := strings.CutPrefix(file.Key, prefix)
+		if !hasPrefix || strings.Contains(extension, "/") || store.CheckKey(file.Key) != nil {
+			return fmt.Errorf("its file %.200q is not in the place of this set", file.Key)
 		}
 
-		if f.Bytes <= 0 || f.Bytes > maxSetBytes/maxFiles {
-			return fmt.Errorf("its file cannot have %d bytes", f.Bytes)
+		if file.Bytes <= 0 || file.Bytes > maxSetBytes/maxFiles {
+			return fmt.Errorf("its file cannot have %d bytes", file.Bytes)
 		}
 	}
 
 	return nil
 }
 
-// readSet reads a manifest and checks that it is the one that its name promises.
-func (a *Archive) readSet(ctx context.Context, e *entry) (*chain.Set, error) {
-	s, err := getJSON[chain.Set](ctx, a, e.key, maxManifestBytes)
+// readSet reads a manifest and checks that its content matches its name.
+func (a *Archive) readSet(ctx context.Context, listed *entry) (*chain.Set, error) {
+	set, err := getJSON[chain.Set](ctx, a, listed.key, maxManifestBytes)
 	if err != nil {
 		return nil, err
 	}
 
-	if err := checkSet(&s); err != nil {
-		return nil, a.newProblem(e.key, err)
+	if err := checkSet(&set); err != nil {
+		return nil, a.newProblem(listed.key, err)
 	}
 
-	own := entryOf(&s)
-	// Rules of time zones change, and a later release can know more flags.
-	own.utcOffset = e.utcOffset
-	if strings.HasPrefix(e.flags, own.flags) {
-		own.flags = e.flags
+	// Two differences are allowed, because the rules of time zones change, and a later release can know more flags.
+	expected := entryOf(&set)
+	expected.utcOffset = listed.utcOffset
+	if strings.HasPrefix(listed.flags, expected.flags) {
+		expected.flags = listed.flags
 	}
 
-	if own.nameFacts != e.nameFacts || own.folder != e.folder {
-		return nil, a.newProblem(e.key, errors.New("its content does not match its name"))
+	if expected.nameFacts != listed.nameFacts || expected.folder != listed.folder {
+		return nil, a.newProblem(listed.key, errors.New("its content does not match its name"))
 	}
 
-	return &s, nil
+	return &set, nil
 }
 
+// verifyFiles checks files in turn, and returns the first error.
+func (a *Archive) verifyFiles(ctx context.Context, files []chain.File) error {
+	for _, file := range files {
+		if err := a.verifyFile(ctx, file); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// verifyFile returns a [*Problem] if a file is not in the store with its size.
 func (a *Archive) verifyFile(ctx context.Context, f chain.File) error {
 	o, err := a.store.Stat(ctx, a.Key(f.Key))
 	if err != nil {

@@ -41,7 +41,7 @@ func NewID(server string) string {
 // NewSetID returns the ID for a new set.
 func NewSetID() string { return randomText(8) }
 
-// CheckID refuses what is not the ID of an archive.
+// CheckID returns an error if a text does not have the form of an archive's ID.
 func CheckID(id string) error {
 	if !archiveID.MatchString(id) {
 		return fmt.Errorf("expected the name of an archive, such as demo-k3v9x2, got %q", id)
@@ -58,10 +58,10 @@ type Database struct {
 	Server string `json:"server,omitempty"`
 }
 
-// systemDatabases are saved for people. The operator never restores them.
+// systemDatabases are backed up for manual use. The operator never restores them.
 var systemDatabases = []string{"master", "model", "msdb"}
 
-// System reports whether it is a system database.
+// System reports whether the database is master, model or msdb.
 func (d Database) System() bool { return slices.Contains(systemDatabases, d.Name) }
 
 // DatabaseOf returns the database of a set.
@@ -74,15 +74,20 @@ func (d Database) Folder() string {
 	return namePrefix(d.Name) + shortHash(strings.ToLower(d.Family)+"/"+d.Server, 8)
 }
 
-// namePrefix begins the folders of all databases with a name.
+// namePrefix returns the start of the folder names of all databases with a name: a readable part of the name, and a
+// hash of the exact name.
 func namePrefix(name string) string {
+	const maxSlugLength = 16
+
 	var slug []byte
 	for _, c := range []byte(name) {
 		if 'A' <= c && c <= 'Z' {
 			c += 'a' - 'A'
 		}
 
-		if len(slug) < 16 && (('a' <= c && c <= 'z') || ('0' <= c && c <= '9')) {
+		isLetter := 'a' <= c && c <= 'z'
+		isDigit := '0' <= c && c <= '9'
+		if len(slug) < maxSlugLength && (isLetter || isDigit) {
 			slug = append(slug, c)
 		}
 	}
@@ -94,7 +99,7 @@ func namePrefix(name string) string {
 	return string(slug) + "-" + shortHash(name, 8) + "-"
 }
 
-// familyOf returns the part of a folder's name that a rename leaves.
+// familyOf returns the last part of a folder's name, which stays the same when the database is renamed.
 func familyOf(folder string) string { return folder[strings.LastIndexByte(folder, '-')+1:] }
 
 func shortHash(text string, digits int) string {
@@ -102,7 +107,7 @@ func shortHash(text string, digits int) string {
 	return hex.EncodeToString(sum[:])[:digits]
 }
 
-// tagOf stands for a GUID or a run in names. That of an empty text is empty.
+// tagOf returns the short hash that stands for a GUID or a run in the names of objects. An empty text has an empty tag.
 func tagOf(text string) string {
 	if text == "" {
 		return ""
@@ -113,13 +118,15 @@ func tagOf(text string) string {
 
 func formatTime(t time.Time) string { return t.UTC().Format(timeLayout) }
 
-// stemOf begins the names of a set's manifest and files. It has the epoch, because a file's header does not, and a file
-// that is adopted must stay in the term that wrote it.
+// stemOf returns the start of the names of a set's manifest and files. It includes the epoch, because the header of a
+// backup file does not, and a file that gets its manifest later must stay in the term that wrote it.
 func stemOf(s *chain.Set) string { return fmt.Sprintf("%s_%s_%d", formatTime(s.End), s.ID, s.Epoch) }
 
-// dataPrefix is the key of a set's files without the ending. A part of a stem gives a key to list from.
+// dataPrefix returns the key of a set's files without the extension. The files of each month share a subfolder. For
+// only the start of a stem, the result is a key from which to list.
 func dataPrefix(folder, stem string) string {
-	return dataFolder + folder + "/" + stem[:min(len(stem), len("200601"))] + "/" + stem
+	month := stem[:min(len(stem), len("200601"))]
+	return dataFolder + folder + "/" + month + "/" + stem
 }
 
 func fileExtension(kind chain.Kind) string {
@@ -137,7 +144,8 @@ func DataKey(s chain.Set) string {
 	return dataPrefix(DatabaseOf(s).Folder(), stemOf(&s)) + fileExtension(s.Kind)
 }
 
-// normalizeSet returns a set as it is stored.
+// normalizeSet returns a set as it is stored: with times in UTC and whole milliseconds, and without a term if the
+// database is outside the group.
 func normalizeSet(s chain.Set) chain.Set {
 	s.FormatVersion = FormatVersion
 	for _, t := range []*time.Time{&s.Start, &s.End, &s.Finish, &s.TermSince} {

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// maxParallelRequests is how many small requests one call has under way.
+// maxParallelRequests is how many small requests one call has in flight.
 const maxParallelRequests = 8
 
 // ErrExists is the failure to write an object that exists with other content.
@@ -41,7 +41,8 @@ func (a *Archive) newProblem(key string, err error) *Problem {
 	return &Problem{Key: a.Key(key), Err: err}
 }
 
-// asProblemOfObject turns a failure that concerns one object into a [*Problem], and leaves those of the store.
+// asProblemOfObject turns an error that concerns only one object into a [*Problem]. It returns a failure of the store,
+// and nil, unchanged.
 func (a *Archive) asProblemOfObject(key string, err error) error {
 	switch store.ReasonOf(err) {
 	case store.ReasonNotFound:
@@ -53,22 +54,33 @@ func (a *Archive) asProblemOfObject(key string, err error) error {
 	}
 }
 
-// putOnce writes an object unless it exists. Repeating a write succeeds.
+// putOnce writes an object unless it exists. It succeeds if the object exists with the same content, and fails with
+// [ErrExists] if the content differs.
 func (a *Archive) putOnce(ctx context.Context, key string, data []byte) error {
-	old, err := a.store.Get(ctx, a.Key(key), int64(len(data)))
-	switch {
-	case errors.Is(err, store.ErrNotFound):
-		if err = a.store.Put(ctx, a.Key(key), data); err != nil {
-			if stored, unread := a.store.Get(ctx, a.Key(key), int64(len(data))); unread == nil &&
-				bytes.Equal(stored, data) {
-				err = nil // only the answer was lost
-			}
+	size := int64(len(data))
+
+	existing, err := a.store.Get(ctx, a.Key(key), size)
+	if !errors.Is(err, store.ErrNotFound) {
+		differs := err == nil && !bytes.Equal(existing, data)
+		if differs || store.ReasonOf(err) == store.ReasonTooLarge {
+			return fmt.Errorf("cannot write %s: %w", a.Key(key), ErrExists)
 		}
-	case err == nil && !bytes.Equal(old, data), store.ReasonOf(err) == store.ReasonTooLarge:
-		return fmt.Errorf("cannot write %s: %w", a.Key(key), ErrExists)
+
+		return err
 	}
 
-	return err
+	putErr := a.store.Put(ctx, a.Key(key), data)
+	if putErr == nil {
+		return nil
+	}
+
+	// The write can have succeeded, with only its response lost.
+	stored, err := a.store.Get(ctx, a.Key(key), size)
+	if err == nil && bytes.Equal(stored, data) {
+		return nil
+	}
+
+	return putErr
 }
 
 func putJSON[T any](ctx context.Context, a *Archive, key string, limit int, document T) error {
@@ -84,27 +96,36 @@ func putJSON[T any](ctx context.Context, a *Archive, key string, limit int, docu
 	return a.putOnce(ctx, key, append(data, '\n'))
 }
 
+// getJSON reads a document of at most limit bytes. If the object is missing, damaged or of a newer
+// format, the error is a [*Problem].
 func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (document T, err error) {
 	data, err := a.store.Get(ctx, a.Key(key), limit)
 	if err != nil {
 		return document, a.asProblemOfObject(key, err)
 	}
 
-	var head struct {
-		FormatVersion int `json:"formatVersion"`
-	}
-	switch err = json.Unmarshal(data, &head); {
-	case err != nil:
-	case head.FormatVersion > FormatVersion:
-		return document, a.newProblem(key, &NewerFormat{head.FormatVersion})
-	case head.FormatVersion < 1:
-		err = errors.New("formatVersion is missing")
-	default:
-		err = json.Unmarshal(data, &document)
+	damaged := func(cause error) error {
+		return a.newProblem(key, fmt.Errorf("it is damaged: %.200s", cause.Error()))
 	}
 
-	if err != nil {
-		return document, a.newProblem(key, fmt.Errorf("it is damaged: %.200s", err.Error()))
+	// The version is read first, because a newer format need not fit T.
+	var header struct {
+		FormatVersion int `json:"formatVersion"`
+	}
+	if err := json.Unmarshal(data, &header); err != nil {
+		return document, damaged(err)
+	}
+
+	if header.FormatVersion > FormatVersion {
+		return document, a.newProblem(key, &NewerFormat{Version: header.FormatVersion})
+	}
+
+	if header.FormatVersion < 1 {
+		return document, damaged(errors.New("formatVersion is missing"))
+	}
+
+	if err := json.Unmarshal(data, &document); err != nil {
+		return document, damaged(err)
 	}
 
 	return document, nil

@@ -24,12 +24,13 @@ type reader struct {
 	problems map[string]*Problem
 	// fromLaterRelease has, by folder, an object that a later release may have written.
 	fromLaterRelease map[string]*Problem
-	// manifests is by key. It has nil for a set that cannot be used.
+	// manifests caches the manifests by key. It has nil for a set that cannot be used.
 	manifests map[string]*chain.Set
 	// metCertificate is true once a manifest has named a certificate.
 	metCertificate bool
 
-	// termsLock is a lock that is held during requests. A mutex would stop the virtual time of tests.
+	// termsLock guards the two caches below, and is held during requests. It is a channel, because waiting for a mutex
+	// would stop the virtual time of tests.
 	termsLock       chan struct{}
 	cachedTermNames []termName
 	cachedTerms     map[string]chain.Term
@@ -56,7 +57,9 @@ func (r *reader) reportProblem(p *Problem) {
 	}
 }
 
-// reportIfProblem records a [*Problem], and returns any other error.
+// reportIfProblem records an error that is a [*Problem] and returns nil, so that the call continues
+// without that object.
+// It returns any other error unchanged.
 func (r *reader) reportIfProblem(err error) error {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		r.reportProblem(p)
@@ -66,7 +69,7 @@ func (r *reader) reportIfProblem(err error) error {
 	return err
 }
 
-// sortedProblems returns the problems in the order of their keys.
+// sortedProblems returns the problems that were reported, in the order of their keys.
 func (r *reader) sortedProblems() []*Problem {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -74,7 +77,7 @@ func (r *reader) sortedProblems() []*Problem {
 	return slices.SortedFunc(maps.Values(r.problems), func(a, b *Problem) int { return strings.Compare(a.Key, b.Key) })
 }
 
-// cachedManifest returns a manifest that was read, or nil for one that cannot be used.
+// cachedManifest returns a manifest and true if it was read before. The manifest is nil if the set cannot be used.
 func (r *reader) cachedManifest(key string) (s *chain.Set, read bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -115,16 +118,18 @@ func (r *reader) readManifest(ctx context.Context, e *entry) (*chain.Set, error)
 	return s, nil
 }
 
-// readVerifiedManifest is like manifest, and also returns nil if a file of the set is missing or has another size.
+// readVerifiedManifest is like readManifest, and also returns nil if a file of the set is missing or has another size.
 func (r *reader) readVerifiedManifest(ctx context.Context, e *entry) (*chain.Set, error) {
-	s, err := r.readManifest(ctx, e)
-	if s == nil {
+	set, err := r.readManifest(ctx, e)
+	if set == nil {
 		return nil, err
 	}
 
-	for _, f := range s.Files {
-		if err := r.verifyFile(ctx, f); err != nil {
-			s = nil
+	// The loop continues after a bad file, so that each one is reported.
+	usable := true
+	for _, file := range set.Files {
+		if err := r.verifyFile(ctx, file); err != nil {
+			usable = false
 			r.cacheManifest(e.key, nil)
 
 			if err := r.reportIfProblem(err); err != nil {
@@ -133,5 +138,9 @@ func (r *reader) readVerifiedManifest(ctx context.Context, e *entry) (*chain.Set
 		}
 	}
 
-	return s, nil
+	if !usable {
+		set = nil
+	}
+
+	return set, nil
 }

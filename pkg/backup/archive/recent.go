@@ -15,42 +15,46 @@ const (
 	maxOlderLogs = 250_000
 )
 
-// chooseHorizon returns from when on one of so many families is listed, or zero for all of it. It estimates the number of
-// older logs from the first page. A family with several names is listed whole, so that each name shows.
-func (r *reader) chooseHorizon(ctx context.Context, family []folderData, families int) (time.Time, error) {
-	data := family[0].dataBackups
-	if len(family) > 1 || len(data) == 0 {
+// chooseHorizon returns the time from which a family is listed, or zero to list all of it. The older part is left out
+// only if the archive has too many old log backups, which it estimates from the first page of this family and the
+// number of families. A family with several names is listed whole, so that each name shows.
+func (r *reader) chooseHorizon(ctx context.Context, family []folderData, familyCount int) (time.Time, error) {
+	dataBackups := family[0].dataBackups
+	if len(family) > 1 || len(dataBackups) == 0 {
 		return time.Time{}, nil
 	}
 
-	since := data[len(data)-1].endTime().Add(-recentDays * day)
-	if data[0].endTime().After(since) {
+	horizon := dataBackups[len(dataBackups)-1].endTime().Add(-recentDays * day)
+	if dataBackups[0].endTime().After(horizon) {
 		return time.Time{}, nil
 	}
 
 	var ends []time.Time
-	for e, err := range r.listEntries(ctx, family[0].name, chain.Log, "") {
-		if err != nil || e.endTime().After(since) {
+	for log, err := range r.listEntries(ctx, family[0].name, chain.Log, "") {
+		if err != nil || log.endTime().After(horizon) {
 			return time.Time{}, err
 		}
 
-		ends = append(ends, e.endTime())
-		if len(ends) == keysPerPage {
-			if pages := since.Sub(ends[0]).Seconds() / e.endTime().Sub(
-				ends[0],
-			).Seconds(); pages*keysPerPage*float64(families) > maxOlderLogs {
-				return since, nil
-			}
-
-			break
+		ends = append(ends, log.endTime())
+		if len(ends) < keysPerPage {
+			continue
 		}
+
+		timePerPage := log.endTime().Sub(ends[0])
+
+		pagesBeforeHorizon := horizon.Sub(ends[0]).Seconds() / timePerPage.Seconds()
+		if pagesBeforeHorizon*keysPerPage*float64(familyCount) > maxOlderLogs {
+			return horizon, nil
+		}
+
+		break
 	}
 
 	return time.Time{}, nil
 }
 
-// readOutlineFrom is a checked outline that is right about the moments from a horizon on. It begins a day earlier, because
-// what a forced failover has lost shows only against the backups before it.
+// readOutlineFrom returns an outline with checked files that is right about all moments from a horizon on. It begins a
+// day earlier, because what a forced failover has lost shows only against the backups before that failover.
 func (r *reader) readOutlineFrom(ctx context.Context, family []folderData, horizon time.Time) (*outline, error) {
 	s := scope{mergeLogs: true, checkFiles: true}
 	if !horizon.IsZero() {
@@ -60,7 +64,7 @@ func (r *reader) readOutlineFrom(ctx context.Context, family []folderData, horiz
 	return r.readOutline(ctx, family, s)
 }
 
-// windowsFrom returns those of a database, without the time before a horizon.
+// windowsFrom returns the spans of time to which a database can be restored, without the time before a horizon.
 func (o *outline) windowsFrom(database string, horizon time.Time) []backup.Window {
 	all := []backup.Window{}
 	for _, w := range chain.Windows(o.chainArchive(), database) {

@@ -191,9 +191,14 @@ func (p *pruner) existingDatabases(o *outline) (names []string) {
 	return names
 }
 
-// findReasonToKeepFamily returns a reason to delete nothing of a family: a full or differential set that stays has no usable manifest,
-// or the family has objects that this release does not understand.
-func (p *pruner) findReasonToKeepFamily(ctx context.Context, o *outline, kept chain.Kept, folders []string) (*Problem, error) {
+// findReasonToKeepFamily returns a reason to delete nothing of a family: a full or differential set that stays has no
+// usable manifest, or the family has objects that this release does not understand.
+func (p *pruner) findReasonToKeepFamily(
+	ctx context.Context,
+	o *outline,
+	kept chain.Kept,
+	folders []string,
+) (*Problem, error) {
 	var unusable string
 	for i := range o.pieces {
 		if c := &o.pieces[i]; kept.IDs[c.set.ID] && c.set.Kind != chain.Log && c.set.Finish.Before(p.restorableFrom) {
@@ -253,7 +258,10 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kep
 	})
 	d := p.newDeleter(ctx, p.Confirm)
 	err := p.walkSetsAndStrays(ctx, folder, "", func(e entry, objects []store.Object) bool {
-		stays := !p.isExpired(&e, stay) || (!known && len(objects) > 0) || (!anyPieceContains(seen, &e) && !p.isProvenBroken(ctx, &e))
+		stays := !p.isExpired(&e, stay) ||
+			(!known && len(objects) > 0) ||
+			(!anyPieceContains(seen, &e) && !p.isProvenBroken(ctx, &e))
+
 		return stays || p.namedSets[dataPrefix(folder, e.stem)] || d.startDelete(e.key, objects...)
 	}, func(o store.Object) {
 		spared := p.namedSets[dataPrefix(folder, stemOfFile(folder, o.Key))]

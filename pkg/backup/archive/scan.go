@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// listEntries lists the logs of a folder, or its other sets, from a stem or a time on. It reports names that
-// it cannot read.
+// listEntries yields the log backups of a folder if kind is Log, and otherwise its full and differential backups. It
+// begins at from, which is a stem, a formatted time or "". A name that it cannot parse is reported as a problem.
 func (r *reader) listEntries(ctx context.Context, folder string, kind chain.Kind, from string) iter.Seq2[entry, error] {
 	q := store.Query{Prefix: kindFolder(folder, kind)}
 	if from != "" {
@@ -49,39 +49,54 @@ func (r *reader) listDataBackups(ctx context.Context, folder string) (all []entr
 	return all, nil
 }
 
-// mergeWithLogs yields data and the logs from a stem or a time on, in the order of their stems.
-func (r *reader) mergeWithLogs(ctx context.Context, folder string, data []entry, from string) iter.Seq2[entry, error] {
+// mergeWithLogs lists the log backups of a folder, and yields them merged with the given data backups, in the order of
+// their stems. The listing begins at from, which is a stem, a formatted time or "".
+func (r *reader) mergeWithLogs(
+	ctx context.Context,
+	folder string,
+	dataBackups []entry,
+	from string,
+) iter.Seq2[entry, error] {
 	return func(yield func(entry, error) bool) {
-		for e, err := range r.listEntries(ctx, folder, chain.Log, from) {
-			for ; err == nil && len(data) > 0 && data[0].stem <= e.stem; data = data[1:] {
-				if !yield(data[0], nil) {
-					return
-				}
+		for log, err := range r.listEntries(ctx, folder, chain.Log, from) {
+			if err != nil {
+				yield(log, err)
+				return
 			}
 
-			if !yield(e, err) || err != nil {
+			for len(dataBackups) > 0 && dataBackups[0].stem <= log.stem {
+				if !yield(dataBackups[0], nil) {
+					return
+				}
+
+				dataBackups = dataBackups[1:]
+			}
+
+			if !yield(log, nil) {
 				return
 			}
 		}
 
-		for _, e := range data {
-			if !yield(e, nil) {
+		for _, dataBackup := range dataBackups {
+			if !yield(dataBackup, nil) {
 				return
 			}
 		}
 	}
 }
 
-// stemOfFile returns the stem of the set that an object below data/ belongs to, or "" if it is not named as one.
+// stemOfFile returns the stem of the set that an object below data/ belongs to, or "" if it is not named
+// as a set's file.
 func stemOfFile(folder, key string) string {
 	name := path.Base(key)
 	if len(name) <= len(timeLayout) {
 		return ""
 	}
 
-	rest, _, _ := strings.Cut(name[len(timeLayout):], ".")
+	// The time has a dot of its own, so the extension begins at the first dot after it.
+	idAndEpoch, _, _ := strings.Cut(name[len(timeLayout):], ".")
 
-	stem := name[:len(timeLayout)+len(rest)]
+	stem := name[:len(timeLayout)+len(idAndEpoch)]
 	if _, ok := parseStem(stem); !ok || !strings.HasPrefix(key, dataPrefix(folder, stem)+".") {
 		return ""
 	}
@@ -89,18 +104,21 @@ func stemOfFile(folder, key string) string {
 	return stem
 }
 
-// fileCursor walks the objects of a folder below data/ beside its manifests. Both are in the order of their stems.
+// fileCursor moves through the listing of a folder's backup files while its caller moves through the listing of the
+// manifests. Both are in the order of their stems, so the files of each set are found without a request for each set.
 type fileCursor struct {
 	archive *Archive
 	folder  string
 	next    func() (store.Object, error, bool)
 	stop    func()
-	// onStray is called for each object that no manifest has. It can be nil.
+	// onStray is called for each file that the cursor passes without being asked for its stem. It can be nil.
 	onStray func(store.Object)
-	// verify asks the store about one object, and readable is its last answer about a cold one, or nil.
-	verify   func(store.Object) error
+	// verify asks the store about one object.
+	verify func(store.Object) error
+	// readable is whether the last file in an archive tier that was verified can be read. It is nil before the first.
 	readable *bool
 
+	// head is the next object of the listing, unless that has ended.
 	head     store.Object
 	headStem string
 	ended    bool
@@ -109,17 +127,19 @@ type fileCursor struct {
 	currentStem string
 }
 
-func (r *reader) newFileCursor(ctx context.Context, folder, from string, stray func(store.Object)) *fileCursor {
-	q := store.Query{Prefix: dataFolder + folder + "/"}
+// newFileCursor returns a cursor over the files of a folder, from a stem or a formatted time on. The caller must call
+// its stop function.
+func (r *reader) newFileCursor(ctx context.Context, folder, from string, onStray func(store.Object)) *fileCursor {
+	query := store.Query{Prefix: dataFolder + folder + "/"}
 	if from != "" {
-		q.StartAfter = dataPrefix(folder, from)
+		query.StartAfter = dataPrefix(folder, from)
 	}
 
-	f := &fileCursor{archive: r.Archive, folder: folder, onStray: stray}
-	f.verify = func(o store.Object) error { return r.verifyFile(ctx, chain.File{Key: o.Key, Bytes: o.Size}) }
-	f.next, f.stop = iter.Pull2(r.listSorted(ctx, q))
+	cursor := &fileCursor{archive: r.Archive, folder: folder, onStray: onStray}
+	cursor.verify = func(o store.Object) error { return r.verifyFile(ctx, chain.File{Key: o.Key, Bytes: o.Size}) }
+	cursor.next, cursor.stop = iter.Pull2(r.listSorted(ctx, query))
 
-	return f
+	return cursor
 }
 
 // stemAfterAll is a stem above all others.
@@ -127,13 +147,23 @@ const stemAfterAll = "~"
 
 var errInArchiveTier = errors.New("it is in an archive tier")
 
-// readableFilesOf is like listed, and returns a [*Problem] for an object in an archive tier. Only a request tells whether one was
-// made readable again. To save requests, logs share the answer for the data backup before them.
+// readableFilesOf is like advanceTo, but returns a [*Problem] for a file in an archive tier that cannot be read.
 func (f *fileCursor) readableFilesOf(stem string) ([]store.Object, error) {
-	found, err := f.advanceTo(stem)
-	for _, o := range found {
-		if o.Cold && (f.readable == nil || !strings.HasSuffix(o.Key, fileExtension(chain.Log))) {
-			err := f.verify(o)
+	files, err := f.advanceTo(stem)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, file := range files {
+		if !file.Cold {
+			continue
+		}
+
+		// Only a request tells whether the file was made readable again. To save requests, log backups share the result
+		// of the data backup before them.
+		isLog := strings.HasSuffix(file.Key, fileExtension(chain.Log))
+		if f.readable == nil || !isLog {
+			err := f.verify(file)
 			if err != nil && store.ReasonOf(err) != store.ReasonArchived {
 				return nil, err
 			}
@@ -141,15 +171,16 @@ func (f *fileCursor) readableFilesOf(stem string) ([]store.Object, error) {
 			f.readable = new(err == nil)
 		}
 
-		if o.Cold && !*f.readable {
-			return nil, f.archive.newProblem(o.Key, errInArchiveTier)
+		if !*f.readable {
+			return nil, f.archive.newProblem(file.Key, errInArchiveTier)
 		}
 	}
 
-	return found, err
+	return files, nil
 }
 
-// advanceTo returns the objects of a stem that is not below the last one. The next call reuses the slice.
+// advanceTo moves the cursor past a stem and returns the files of that stem. The stem must not be below that of the
+// previous call. The next call reuses the slice.
 func (f *fileCursor) advanceTo(stem string) ([]store.Object, error) {
 	if stem == f.currentStem {
 		return f.current, nil
@@ -164,12 +195,14 @@ func (f *fileCursor) advanceTo(stem string) ([]store.Object, error) {
 			f.onStray(f.head)
 		}
 
-		o, err, more := f.next()
+		object, err, more := f.next()
 		if err != nil {
 			return nil, err
 		}
 
-		f.head, f.headStem, f.ended = o, stemOfFile(f.folder, o.Key), !more
+		f.head = object
+		f.headStem = stemOfFile(f.folder, object.Key)
+		f.ended = !more
 	}
 
 	return f.current, nil

@@ -16,35 +16,34 @@ type Span struct {
 	last entry
 }
 
-// Span lists the whole history of a database, as [Archive.Timeline] does. It leaves out the sets of the
-// damaged objects.
-func (a *Archive) Span(ctx context.Context, d Database, damaged []*Problem) (span Span, _ error) {
+// Span lists the whole history of a database, as [Archive.Timeline] does, and returns its newest span without a hole.
+// It leaves out the sets of the damaged objects.
+func (a *Archive) Span(ctx context.Context, database Database, damaged []*Problem) (Span, error) {
 	folders, err := a.listFolders(ctx, setsFolder)
 	if err != nil {
-		return span, err
+		return Span{}, err
 	}
 
-	own := d.Folder()
+	family := foldersOfFamily(folders, database.Folder())
 
-	o, err := a.withoutSets(damaged).newReader().readWholeOutline(ctx, slices.DeleteFunc(folders, func(f string) bool {
-		return familyOf(f) != familyOf(own)
-	}))
+	history, err := a.withoutSets(damaged).newReader().readWholeOutline(ctx, family)
 	if err != nil {
-		return span, err
+		return Span{}, err
 	}
 
-	for _, w := range chain.Windows(o.chainArchive(), d.Name) {
+	var span Span
+	for _, window := range chain.Windows(history.chainArchive(), database.Name) {
 		switch {
-		case w.From.Sub(span.Until) <= time.Millisecond:
-			span.Until = w.Until
-		case w.From.Before(w.Until):
-			span.From = w.From
-			span.Until = w.Until
+		case window.From.Sub(span.Until) <= time.Millisecond: // The window adjoins the span.
+			span.Until = window.Until
+		case window.From.Before(window.Until): // A single moment after a hole does not begin a new span.
+			span.From = window.From
+			span.Until = window.Until
 		}
 	}
 
-	for i := range o.pieces {
-		if p := &o.pieces[i]; p.set.Kind == chain.Log && !p.set.Damaged && p.set.End.Equal(span.Until) {
+	for i := range history.pieces {
+		if p := &history.pieces[i]; p.set.Kind == chain.Log && !p.set.Damaged && p.set.End.Equal(span.Until) {
 			span.last = p.last
 		}
 	}
@@ -52,18 +51,26 @@ func (a *Archive) Span(ctx context.Context, d Database, damaged []*Problem) (spa
 	return span, nil
 }
 
-// Extend adds a log that plainly continues the span. After any other it returns false, and the span must be read again.
+// foldersOfFamily returns those of the folders that belong to the same family as member.
+func foldersOfFamily(folders []string, member string) []string {
+	return slices.DeleteFunc(slices.Clone(folders), func(folder string) bool {
+		return familyOf(folder) != familyOf(member)
+	})
+}
+
+// Extend adds an ordinary log backup that directly continues the span. For any other it returns false,
+// and the span must be read again.
 func (s *Span) Extend(log chain.Set) bool {
 	log = normalizeSet(log)
+	next := entryOf(&log)
 
-	e := entryOf(&log)
-	run := outlineBuilder{pieces: []piece{{set: log, last: s.last}}}
-	if e.hasFlag(flagUnusual) || e.hasFlag(flagDamaged) || !run.continuesLastLog(&e) {
+	builder := outlineBuilder{pieces: []piece{{set: log, last: s.last}}}
+	if next.hasFlag(flagUnusual) || next.hasFlag(flagDamaged) || !builder.continuesLastLog(&next) {
 		return false
 	}
 
 	s.Until = log.End
-	s.last = e
+	s.last = next
 
 	return true
 }

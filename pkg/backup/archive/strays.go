@@ -50,8 +50,8 @@ func (a *Archive) Strays(ctx context.Context, d Database, since time.Time) (stra
 	return strays, err
 }
 
-// walkSetsAndStrays visits the manifests of a folder from a time on, each with its objects, and the objects without a manifest,
-// until visit returns false.
+// walkSetsAndStrays visits the manifests of a folder from a time on, each with its objects, and the objects without a
+// manifest, until visit returns false.
 func (r *reader) walkSetsAndStrays(
 	ctx context.Context,
 	folder, from string,

@@ -15,37 +15,42 @@ import (
 
 const maxTermBytes = 16 << 20
 
-// PutTerm writes the document of a term. It can be repeated. A term can have several documents, which add up.
-// It first writes those of t.Earlier whose epochs have none.
-func (a *Archive) PutTerm(ctx context.Context, t chain.Term) error {
-	if t.Epoch <= 0 || t.Since.IsZero() || t.PreviousEpoch >= t.Epoch {
+// PutTerm writes the document of a term, which records where a new primary began. The call can be repeated. A term can
+// have several documents, which add up. PutTerm first writes the documents of term.Earlier whose epochs have none.
+func (a *Archive) PutTerm(ctx context.Context, term chain.Term) error {
+	if term.Epoch <= 0 || term.Since.IsZero() || term.PreviousEpoch >= term.Epoch {
 		return fmt.Errorf("cannot record epoch %d after epoch %d: it must be higher and have a start time",
-			t.Epoch, t.PreviousEpoch)
+			term.Epoch, term.PreviousEpoch)
 	}
 
 	r := a.newReader()
-	for _, earlier := range t.Earlier {
+	for _, earlier := range term.Earlier {
 		names, err := r.listTermNames(ctx)
-		// A term before the archive's first one connects nothing.
-		if len(names) > 0 &&
-			names[0].epoch < earlier.Epoch &&
-			!slices.ContainsFunc(names, func(n termName) bool { return n.epoch == earlier.Epoch }) {
-			err = a.PutTerm(ctx, earlier)
+		if err != nil {
+			return err
 		}
 
-		if err != nil {
+		// A term from before the archive's first one connects no backups, so it needs no document.
+		isAfterFirstTerm := len(names) > 0 && names[0].epoch < earlier.Epoch
+		hasDocument := slices.ContainsFunc(names, func(name termName) bool { return name.epoch == earlier.Epoch })
+		if !isAfterFirstTerm || hasDocument {
+			continue
+		}
+
+		if err := a.PutTerm(ctx, earlier); err != nil {
 			return err
 		}
 	}
 
-	t.FormatVersion = FormatVersion
-	t.Since = t.Since.UTC().Truncate(time.Millisecond)
-	t.Earlier = nil
-	name := fmt.Sprintf(
-		"%s%012d_%s_%s_%s.json", termsFolder, t.Epoch, formatTime(t.Since), tagOf(t.Run), shortHash(fmt.Sprint(t), 8),
-	)
+	term.FormatVersion = FormatVersion
+	term.Since = term.Since.UTC().Truncate(time.Millisecond)
+	term.Earlier = nil
 
-	return putJSON(ctx, a, name, maxTermBytes, t)
+	contentHash := shortHash(fmt.Sprint(term), 8)
+	key := fmt.Sprintf("%s%012d_%s_%s_%s.json",
+		termsFolder, term.Epoch, formatTime(term.Since), tagOf(term.Run), contentHash)
+
+	return putJSON(ctx, a, key, maxTermBytes, term)
 }
 
 // termName is what the name of a term document says.
@@ -56,16 +61,18 @@ type termName struct {
 	run   string
 }
 
+// parseTermName reads a key whose name has the form EPOCH_SINCE_RUN_HASH.json, and reports whether it has that form.
 func parseTermName(key string) (termName, bool) {
-	p := strings.Split(strings.TrimPrefix(key, termsFolder), "_")
-	if len(p) < 4 {
+	fields := strings.Split(strings.TrimPrefix(key, termsFolder), "_")
+	if len(fields) < 4 {
 		return termName{}, false
 	}
 
-	epoch, err := strconv.ParseInt(p[0], 10, 64)
-	since, timeErr := time.Parse(timeLayout, p[1])
+	epoch, epochErr := strconv.ParseInt(fields[0], 10, 64)
+	since, timeErr := time.Parse(timeLayout, fields[1])
+	valid := epochErr == nil && timeErr == nil && epoch > 0
 
-	return termName{key: key, epoch: epoch, since: since, run: p[2]}, err == nil && timeErr == nil && epoch > 0
+	return termName{key: key, epoch: epoch, since: since, run: fields[2]}, valid
 }
 
 // listTermNames lists the term documents once, in the order of their epochs.
@@ -95,30 +102,31 @@ func (r *reader) listTermNames(ctx context.Context) ([]termName, error) {
 	return names, nil
 }
 
-// readTerm reads a document once. One that cannot be used says only what its name does.
+// readTerm reads a term document once. For a document that cannot be used, it reports the problem and returns what the
+// name says: the epoch and the start.
 func (r *reader) readTerm(ctx context.Context, name termName) (chain.Term, error) {
 	r.termsLock <- struct{}{}
 	defer func() { <-r.termsLock }()
 
-	if t, ok := r.cachedTerms[name.key]; ok {
-		return t, nil
+	if term, ok := r.cachedTerms[name.key]; ok {
+		return term, nil
 	}
 
-	t, err := getJSON[chain.Term](ctx, r.Archive, name.key, maxTermBytes)
-	if err == nil && (t.Epoch != name.epoch || !t.Since.Equal(name.since)) {
+	term, err := getJSON[chain.Term](ctx, r.Archive, name.key, maxTermBytes)
+	if err == nil && (term.Epoch != name.epoch || !term.Since.Equal(name.since)) {
 		err = r.newProblem(name.key, errors.New("its content does not match its name"))
 	}
 
 	if err != nil {
-		t = (chain.Term{Epoch: name.epoch, Since: name.since})
+		term = chain.Term{Epoch: name.epoch, Since: name.since}
 		if r.reportIfProblem(err) != nil {
-			return t, err
+			return term, err
 		}
 	}
 
-	r.cachedTerms[name.key] = t
+	r.cachedTerms[name.key] = term
 
-	return t, nil
+	return term, nil
 }
 
 // Terms returns the term documents from an epoch on, in the order of their epochs. Of a damaged one, only
@@ -160,54 +168,66 @@ func (a *Archive) LastTerm(ctx context.Context) (chain.Term, error) {
 // hasForcedFailoverAfter reports whether a term has begun with a forced failover after a moment.
 func (r *reader) hasForcedFailoverAfter(ctx context.Context, at time.Time) (bool, error) {
 	names, err := r.listTermNames(ctx)
+	if err != nil {
+		return false, err
+	}
+
 	for _, name := range names {
 		if !name.since.After(at) {
 			continue
 		}
 
-		if t, err := r.readTerm(ctx, name); err != nil || t.Forced {
-			return t.Forced, err
+		if term, err := r.readTerm(ctx, name); err != nil || term.Forced {
+			return term.Forced, err
 		}
 	}
 
-	return false, err
+	return false, nil
 }
 
-// readTermsOfFamily returns the terms after an epoch with one family's databases, and tags for forks. Documents are read up to
-// the first term after newest. Later ones matter only by their start.
-func (r *reader) readTermsOfFamily(ctx context.Context, family string, oldest, newest int64) (terms []chain.Term, err error) {
+// readTermsOfFamily returns the terms after oldestEpoch, with only the databases of one family, and with
+// tags for forks.
+// It reads the documents up to the first term after newestEpoch. Of later terms only the start matters, which their
+// names show.
+func (r *reader) readTermsOfFamily(
+	ctx context.Context,
+	family string,
+	oldestEpoch, newestEpoch int64,
+) ([]chain.Term, error) {
 	names, err := r.listTermNames(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	var next int64
+	var terms []chain.Term
+	var epochAfterNewest int64
 	for _, name := range names {
-		if name.epoch <= oldest {
+		if name.epoch <= oldestEpoch {
 			continue
 		}
 
-		if name.epoch > newest && next == 0 {
-			next = name.epoch
+		if name.epoch > newestEpoch && epochAfterNewest == 0 {
+			epochAfterNewest = name.epoch
 		}
 
-		t := chain.Term{Epoch: name.epoch, Since: name.since}
-		if name.epoch <= newest || name.epoch == next {
-			if t, err = r.readTerm(ctx, name); err != nil {
+		term := chain.Term{Epoch: name.epoch, Since: name.since}
+		if name.epoch <= newestEpoch || name.epoch == epochAfterNewest {
+			if term, err = r.readTerm(ctx, name); err != nil {
 				return nil, err
 			}
 		}
 
-		all := t.Databases
-		t.Databases = nil
-		for _, d := range all {
-			if strings.EqualFold(d.Family, family) {
-				d.Fork, d.ParentFork = tagOf(d.Fork), tagOf(d.ParentFork)
-				t.Databases = append(t.Databases, d)
+		var ofFamily []chain.TermDatabase
+		for _, database := range term.Databases {
+			if strings.EqualFold(database.Family, family) {
+				database.Fork = tagOf(database.Fork)
+				database.ParentFork = tagOf(database.ParentFork)
+				ofFamily = append(ofFamily, database)
 			}
 		}
 
-		terms = append(terms, t)
+		term.Databases = ofFamily
+		terms = append(terms, term)
 	}
 
 	return terms, nil
