@@ -29,39 +29,41 @@ func (a *Archive) BesideGroup(ctx context.Context, d Database, at time.Time) (bo
 	return a.newReader().isBesideGroup(ctx, d, at, folders)
 }
 
-// isBesideGroup is [Archive.BesideGroup] with the folders of the archive.
-func (r *reader) isBesideGroup(ctx context.Context, d Database, at time.Time, folders []string) (bool, error) {
-	if d.Server == "" {
+// isBesideGroup is [Archive.BesideGroup] for a caller that has listed the folders of the archive already.
+func (r *reader) isBesideGroup(ctx context.Context, outside Database, at time.Time, folders []string) (bool, error) {
+	if outside.Server == "" {
 		return false, nil
 	}
 
-	lastInGroup, groupHasBackups, err := r.lastBackupInGroup(ctx, d, at, folders)
+	lastInGroup, groupHasBackups, err := r.lastBackupInGroup(ctx, outside, at, folders)
 	if err != nil || !groupHasBackups {
 		return false, err
 	}
 
 	// A server has one database of a name, so the group had none while this one was on the primary.
-	if onPrimary, err := r.wasOnPrimary(ctx, d, lastInGroup, at); err != nil || onPrimary {
+	if onPrimary, err := r.wasOnPrimary(ctx, outside, lastInGroup, at); err != nil || onPrimary {
 		return false, err
 	}
 
-	list, err := r.serverSetBetween(ctx, lastInGroup, at)
+	// The primary's list of its databases shows whether the group still had one of that name after its last backup.
+	serverSet, err := r.serverSetBetween(ctx, lastInGroup, at)
 	if err != nil {
 		return false, err
 	}
 
-	if list == nil {
+	if serverSet == nil {
 		return !lastInGroup.IsZero(), nil
 	}
 
-	// The primary's database is outside the group for a while during a replacement.
-	return slices.ContainsFunc(list.Databases, func(listed serverset.Database) bool {
-		return listed.Name == d.Name && (listed.Grouped || list.Replica != d.Server)
+	// A database on another server counts even if it is not grouped, because the primary's database is outside the
+	// group for a while during a replacement.
+	return slices.ContainsFunc(serverSet.Databases, func(listed serverset.Database) bool {
+		return listed.Name == outside.Name && (listed.Grouped || serverSet.Replica != outside.Server)
 	}), nil
 }
 
-// lastBackupInGroup returns the end of the newest backup by a moment of the group's databases with the name of d, or
-// zero. found is true if they have a backup of any time.
+// lastBackupInGroup looks at the group's databases that have the name of d. It returns the end of their newest backup
+// that is not after a moment, or zero. The result found is true if they have any backup, even a later one.
 func (r *reader) lastBackupInGroup(
 	ctx context.Context,
 	d Database,
@@ -105,6 +107,7 @@ type nearSets struct {
 	next []entry
 }
 
+// setsNear lists the sets of a folder up to a moment and the first one after it. The zero time means the latest moment.
 func (r *reader) setsNear(ctx context.Context, folder string, at time.Time) (near nearSets, _ error) {
 	data, err := r.listDataBackups(ctx, folder)
 	if err != nil {
@@ -148,14 +151,15 @@ func (r *reader) databaseOfAny(ctx context.Context, sets []entry) (Database, err
 	return Database{}, nil
 }
 
-// wasOnPrimary reports whether the backups of a database outside the group show it on the primary between two moments.
-func (r *reader) wasOnPrimary(ctx context.Context, d Database, after, at time.Time) (bool, error) {
-	near, err := r.setsNear(ctx, d.Folder(), at)
+// wasOnPrimary reports whether a database outside the group has a backup between two moments that was taken while its
+// server was the primary.
+func (r *reader) wasOnPrimary(ctx context.Context, outside Database, after, at time.Time) (bool, error) {
+	near, err := r.setsNear(ctx, outside.Folder(), at)
 	if err != nil {
 		return false, err
 	}
 
-	witnesses := near.earlier
+	backups := near.earlier
 
 	// The next backup counts too if its server was already the primary at the moment.
 	if len(near.next) > 0 {
@@ -164,18 +168,23 @@ func (r *reader) wasOnPrimary(ctx context.Context, d Database, after, at time.Ti
 			return false, err
 		}
 
-		if primary == d.Server {
-			witnesses = append(witnesses, near.next...)
+		if primary == outside.Server {
+			backups = append(backups, near.next...)
 		}
 	}
 
-	for _, e := range witnesses {
-		if !e.endTime().After(after) {
+	for _, set := range backups {
+		if !set.endTime().After(after) {
 			continue
 		}
 
-		if primary, err := r.primaryAt(ctx, e.endTime()); err != nil || primary == d.Server {
-			return err == nil, err
+		primary, err := r.primaryAt(ctx, set.endTime())
+		if err != nil {
+			return false, err
+		}
+
+		if primary == outside.Server {
+			return true, nil
 		}
 	}
 
@@ -223,7 +232,8 @@ func (r *reader) serverSetBetween(ctx context.Context, after, at time.Time) (fou
 	return found, nil
 }
 
-// withoutCopiesBesideGroup leaves out the attempts that must not take the place of the group's database.
+// withoutCopiesBesideGroup leaves out the attempts for databases outside the group whose name belonged to the group's
+// database at a moment, so that a restore does not take such a copy by mistake.
 func (r *reader) withoutCopiesBesideGroup(
 	ctx context.Context,
 	attempts []attempt,
@@ -250,20 +260,25 @@ func (r *reader) withoutCopiesBesideGroup(
 	return left, nil
 }
 
-// markWindowsBesideGroup sets [backup.Window.BesideGroup], for which the end of a window decides.
-func (r *reader) markWindowsBesideGroup(ctx context.Context, t backup.Timeline, folders []string) (err error) {
-	for _, d := range t.Databases {
-		owner := Database{Name: d.Name, Family: d.Family, Server: d.Replica}
-		if !slices.ContainsFunc(t.Databases, func(other backup.DatabaseTimeline) bool {
-			return other.Name == d.Name && other.Replica == ""
-		}) {
+// markWindowsBesideGroup sets [backup.Window.BesideGroup] in each window of a timeline, by the state at
+// the window's end.
+func (r *reader) markWindowsBesideGroup(ctx context.Context, timeline backup.Timeline, folders []string) error {
+	for _, listed := range timeline.Databases {
+		groupHasName := slices.ContainsFunc(timeline.Databases, func(other backup.DatabaseTimeline) bool {
+			return other.Name == listed.Name && other.Replica == ""
+		})
+		if !groupHasName {
 			continue
 		}
 
-		for i, w := range d.Windows {
-			if d.Windows[i].BesideGroup, err = r.isBesideGroup(ctx, owner, w.Until, folders); err != nil {
+		database := Database{Name: listed.Name, Family: listed.Family, Server: listed.Replica}
+		for i, window := range listed.Windows {
+			beside, err := r.isBesideGroup(ctx, database, window.Until, folders)
+			if err != nil {
 				return err
 			}
+
+			listed.Windows[i].BesideGroup = beside
 		}
 	}
 

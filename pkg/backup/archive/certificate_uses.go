@@ -54,7 +54,7 @@ func (u *CertificateUses) Add(s chain.Set) {
 	}
 }
 
-// addOutlinedSet records a set that restores to moments after freeUntil can use.
+// addOutlinedSet records that a set needs its certificates. Restores to moments up to freeUntil do not use the set.
 func (u *CertificateUses) addOutlinedSet(set outlinedSet, freeUntil time.Time) {
 	switch set.kind() {
 	case chain.Full:
@@ -97,8 +97,9 @@ func (u *CertificateUses) addFull(set outlinedSet) {
 // Thumbprints returns those of all certificates that some backup needs, in order.
 func (u *CertificateUses) Thumbprints() []string { return slices.Sorted(maps.Keys(u.byThumbprint)) }
 
-// FreeFrom returns the moment from which no restore needs one of the certificates of [CertificateUses.Thumbprints].
-// That is the finish of a full backup. It returns false if the newest moment still needs the certificate.
+// FreeFrom returns the moment from which no restore needs the certificate with a thumbprint, which must be one of
+// [CertificateUses.Thumbprints]. That moment is the finish of a full backup. It returns false if a restore to the
+// latest moment still needs the certificate.
 func (u *CertificateUses) FreeFrom(thumbprint string) (time.Time, bool) {
 	last := u.byThumbprint[thumbprint].last
 
@@ -139,9 +140,9 @@ func (a *Archive) certificateUses(ctx context.Context, folder string) (Certifica
 	return search.uses, nil
 }
 
-// markBypassed finds the full backups that a failover has left beside the line of the next primary. It plans a
-// restore to the latest moment, to the one before the first full or differential backup of each term, and to the
-// last one before each hole.
+// markBypassed marks the full backups that restores to later moments do not use, because a failover has left them off
+// the line of the next primary. To find them, it plans restores to these moments: the latest, the one before the first
+// data backup of each term, and the last one before each hole.
 func (s *certificateSearch) markBypassed(ctx context.Context, folder string) error {
 	if len(s.uses.byThumbprint) == 0 || len(s.uses.fulls) < 2 {
 		return nil
@@ -182,7 +183,8 @@ func (s *certificateSearch) markBypassed(ctx context.Context, folder string) err
 	return nil
 }
 
-// bypassBetween marks the full backups that finished after one moment, and until another. Zero is no end.
+// bypassBetween marks as bypassed the full backups that finished after one moment, and not after until. A zero until is
+// no limit.
 func (u *CertificateUses) bypassBetween(after, until time.Time) {
 	for i := range u.fulls {
 		finish := u.fulls[i].finishTime()
@@ -198,6 +200,8 @@ type certificateSearch struct {
 	uses CertificateUses
 }
 
+// addDataBackups records the certificates of a folder's data backups. It reads the manifest of each full backup, and
+// only as many of the differentials as addChanges needs.
 func (s *certificateSearch) addDataBackups(ctx context.Context, folder string) error {
 	data, err := s.listDataBackups(ctx, folder)
 	if err != nil {
@@ -223,6 +227,8 @@ func (s *certificateSearch) addDataBackups(ctx context.Context, folder string) e
 	return s.addChanges(ctx, differentials, 0, len(differentials)-1)
 }
 
+// addLogs records the certificates of a folder's log backups. It searches them in batches that overlap, so that a
+// change between two batches is found too.
 func (s *certificateSearch) addLogs(ctx context.Context, folder string) error {
 	var logs []entry
 
@@ -246,8 +252,9 @@ func (s *certificateSearch) addLogs(ctx context.Context, folder string) error {
 	return s.addChanges(ctx, logs, 0, len(logs)-1)
 }
 
-// addChanges finds, by bisection, where the certificates change among sets of one kind. It can miss a certificate
-// that is replaced by its own predecessor, but the full backup after a rotation shows that one.
+// addChanges finds, by bisection, where the certificates change among sets[low] to sets[high], which are
+// of one kind. It can miss a certificate that was replaced by its own predecessor, but the full backup
+// after a rotation shows that one.
 func (s *certificateSearch) addChanges(ctx context.Context, sets []entry, low, high int) error {
 	if high < low {
 		return nil
@@ -271,41 +278,45 @@ func (s *certificateSearch) addChanges(ctx context.Context, sets []entry, low, h
 	return s.addChanges(ctx, sets, middle, high)
 }
 
-// addSet records one of the sets, and returns its certificates.
+// addSet reads the manifest of sets[i], records it, and returns its certificates.
 func (s *certificateSearch) addSet(ctx context.Context, sets []entry, i int) ([]string, error) {
-	e := &sets[i]
+	set := &sets[i]
 
-	freeUntil := momentBefore(e)
-	if e.kind() == chain.Log && i > 0 {
+	// A log backup is needed for every moment after the previous one, or after the oldest full backup if
+	// it is the first.
+	freeUntil := momentBefore(set)
+	if set.kind() == chain.Log && i > 0 {
 		freeUntil = sets[i-1].endTime()
-	} else if e.kind() == chain.Log && len(s.uses.fulls) > 0 {
+	} else if set.kind() == chain.Log && len(s.uses.fulls) > 0 {
 		freeUntil = s.uses.fulls[0].finishTime()
 	}
 
-	manifest, err := s.readManifest(ctx, e)
+	manifest, err := s.readManifest(ctx, set)
 
-	return s.addManifest(e, manifest, err, freeUntil)
+	return s.addManifest(set, manifest, err, freeUntil)
 }
 
-// addManifest records the result of reading a manifest, and returns its certificates. It passes over one that cannot
-// be used or may not be read, as after the change of a KMS key.
-func (s *certificateSearch) addManifest(e *entry, m *chain.Set, err error, freeUntil time.Time) ([]string, error) {
-	if err != nil && store.ReasonOf(err) != store.ReasonDenied {
-		return nil, err
+// addManifest records the result of reading a manifest, and returns its certificates. It skips a manifest that cannot
+// be used, or to which the store denies access, as after the change of a KMS key.
+func (s *certificateSearch) addManifest(
+	set *entry,
+	manifest *chain.Set,
+	readErr error,
+	freeUntil time.Time,
+) ([]string, error) {
+	if readErr != nil && store.ReasonOf(readErr) != store.ReasonDenied {
+		return nil, readErr
 	}
 
-	if m == nil {
-		return []string{"unknown"}, nil
+	if manifest == nil {
+		return []string{"unknown"}, nil // This differs from all real certificates, so the bisection continues.
 	}
 
-	s.uses.addOutlinedSet(outlinedSet{
-		nameFacts:    e.nameFacts,
-		start:        m.Start,
-		certificates: m.Certificates(),
-	}, freeUntil)
+	outlined := outlinedSet{nameFacts: set.nameFacts, start: manifest.Start, certificates: manifest.Certificates()}
+	s.uses.addOutlinedSet(outlined, freeUntil)
 
-	return m.Certificates(), nil
+	return manifest.Certificates(), nil
 }
 
-// momentBefore is the last moment whose restore cannot begin with a full or differential backup.
+// momentBefore returns the last moment whose restore cannot use a data backup, because that had not finished yet.
 func momentBefore(e *entry) time.Time { return e.finishTime().Add(-time.Millisecond) }

@@ -28,17 +28,18 @@ type Census struct {
 	sets         int
 }
 
-// FolderOf returns the [Database.Folder] of a key or prefix of the store, or "" if that is not below one
-// of this archive.
+// FolderOf returns the [Database.Folder] in a key or prefix of the store, or "" if the key is not below
+// such a folder of this archive.
 func (a *Archive) FolderOf(key string) string {
-	if p := strings.Split(key, "/"); len(p) > 3 && p[0] == a.info.ID {
-		return p[2]
+	// The parts are the archive's ID, catalog or data, the folder, and what is below it.
+	if parts := strings.Split(key, "/"); len(parts) > 3 && parts[0] == a.info.ID {
+		return parts[2]
 	}
 
 	return ""
 }
 
-// setKeyOf returns the end and the ID with which the names of a set's objects begin.
+// setKeyOf returns END_ID from the key of a manifest or a file, which is the same for all objects of one set.
 func setKeyOf(key string) string {
 	end, rest, _ := strings.Cut(path.Base(key), "_")
 	id, _, _ := strings.Cut(rest, "_")
@@ -46,7 +47,7 @@ func setKeyOf(key string) string {
 	return end + "_" + id
 }
 
-// withoutSets returns the archive with listings that lack the sets of some objects.
+// withoutSets returns a view of the archive whose listings hide each set of which one object has a problem.
 func (a *Archive) withoutSets(problems []*Problem) *Archive {
 	hidden := map[string]bool{}
 	for _, p := range problems {
@@ -56,69 +57,76 @@ func (a *Archive) withoutSets(problems []*Problem) *Archive {
 	return a.withEditedListings(func(o *store.Object) bool { return !hidden[setKeyOf(o.Key)] })
 }
 
-// CheckedTail reads a tail and checks the files of its chain. damaged has the objects whose download has
-// failed, which no listing shows.
-func (a *Archive) CheckedTail(ctx context.Context, d Database, damaged []*Problem) (*CheckedTail, error) {
+// CheckedTail reads the end of a database's history and checks the files of its newest chain. The caller passes in
+// damaged the objects whose download has failed, which no listing shows.
+func (a *Archive) CheckedTail(ctx context.Context, database Database, damaged []*Problem) (*CheckedTail, error) {
 	view := a.withoutSets(damaged)
 
-	tail, err := view.Tail(ctx, d)
+	tail, err := view.Tail(ctx, database)
 	if err != nil {
 		return nil, err
 	}
 
-	t, r := &CheckedTail{Tail: tail}, a.newReader()
+	checked := &CheckedTail{Tail: tail}
 	problems := slices.Concat(damaged, tail.Problems)
+	r := a.newReader()
 
-	if t.Full != nil {
-		t.Census = Census{
-			folder: d.Folder(),
-			since:  t.lastDataBackupEnd().Add(-logOverlap),
-			until:  t.lastDataBackupEnd(),
-		}
-		if t.Log != nil {
-			t.Census.until = laterOf(t.Census.until, t.Log.End)
+	if checked.Full != nil {
+		dataEnd := checked.lastDataBackupEnd()
+		checked.Census = Census{folder: database.Folder(), since: dataEnd.Add(-logOverlap), until: dataEnd}
+		if checked.Log != nil {
+			checked.Census.until = laterOf(dataEnd, checked.Log.End)
 		}
 
-		if t.Census.sets, err = r.countCompleteSets(ctx, t.Census); err != nil {
+		if checked.Census.sets, err = r.countCompleteSets(ctx, checked.Census); err != nil {
 			return nil, err
 		}
 	}
 
+	// If the count has found incomplete sets, read the tail again without them.
 	if missing := r.sortedProblems(); len(missing) > 0 {
 		view = view.withoutSets(missing)
 		problems = append(problems, missing...)
 
-		if t.Tail, err = view.Tail(ctx, d); err != nil {
+		if checked.Tail, err = view.Tail(ctx, database); err != nil {
 			return nil, err
 		}
 	}
 
-	for _, p := range problems {
-		stamp, _, _ := strings.Cut(setKeyOf(p.Key), "_")
-		if end, err := time.Parse(timeLayout, stamp); err == nil && isDamage(p) && !end.Before(t.lastDataBackupEnd()) {
-			t.Lost = p
+	for _, problem := range problems {
+		endText, _, _ := strings.Cut(setKeyOf(problem.Key), "_")
+		end, err := time.Parse(timeLayout, endText)
+		if err == nil && isDamage(problem) && !end.Before(checked.lastDataBackupEnd()) {
+			checked.Lost = problem
 		}
 	}
 
-	t.From, err = view.newReader().oldestFullFinish(ctx, d.Folder())
+	checked.From, err = view.newReader().oldestFullFinish(ctx, database.Folder())
 
-	return t, err
+	return checked, err
 }
 
-// oldestFullFinish returns the finish of the oldest usable full backup, or zero. It skips one that it may not read, as
-// after the change of a KMS key: that must not stop new backups.
+// oldestFullFinish returns the finish of the oldest usable full backup, or zero. It skips a backup to which the store
+// denies access, as after the change of a KMS key, because that must not stop new backups.
 func (r *reader) oldestFullFinish(ctx context.Context, folder string) (time.Time, error) {
-	data, err := r.listDataBackups(ctx, folder)
-	for _, e := range data {
-		if e.kind() == chain.Full && !e.hasFlag(flagDamaged) {
-			if s, err := r.readVerifiedManifest(ctx, &e); s != nil ||
-				(err != nil && store.ReasonOf(err) != store.ReasonDenied) {
-				return e.finishTime(), err
-			}
+	dataBackups, err := r.listDataBackups(ctx, folder)
+	if err != nil {
+		return time.Time{}, err
+	}
+
+	for _, set := range dataBackups {
+		if set.kind() != chain.Full || set.hasFlag(flagDamaged) {
+			continue
+		}
+
+		manifest, err := r.readVerifiedManifest(ctx, &set)
+		storeFailed := err != nil && store.ReasonOf(err) != store.ReasonDenied
+		if manifest != nil || storeFailed {
+			return set.finishTime(), err
 		}
 	}
 
-	return time.Time{}, err
+	return time.Time{}, nil
 }
 
 // lastDataBackupEnd is the end of the newest full or differential set, or zero.
@@ -133,18 +141,18 @@ func (t *CheckedTail) lastDataBackupEnd() (end time.Time) {
 }
 
 // Add records a set that was written to the archive.
-func (t *CheckedTail) Add(s chain.Set) {
-	t.Tail.Add(s)
+func (t *CheckedTail) Add(set chain.Set) {
+	t.Tail.Add(set)
 
-	if c := &t.Census; s.Kind != chain.Log {
-		*c = Census{}
-	} else if s.End.After(c.until) {
-		c.until = s.End
-		c.sets = c.sets + 1
+	if set.Kind != chain.Log {
+		t.Census = Census{} // A new chain begins, so the tail must be read again.
+	} else if set.End.After(t.Census.until) {
+		t.Census.until = set.End
+		t.Census.sets++
 	}
 }
 
-// Behind reports whether an earlier reading had more, as it does when a manifest was deleted.
+// Behind reports whether an earlier reading of the tail had newer backups, as it does when a manifest was deleted.
 func (t *CheckedTail) Behind(earlier *CheckedTail) bool {
 	return t.lastDataBackupEnd().Before(earlier.lastDataBackupEnd()) || t.Until().Before(earlier.Until())
 }
@@ -161,43 +169,52 @@ func (a *Archive) Unchanged(ctx context.Context, c Census) bool {
 	return err == nil && sets == c.sets
 }
 
-// countCompleteSets returns the number of complete sets, in which the newest base and all manifests of data backups
-// count once more. It reports the other sets.
-func (r *reader) countCompleteSets(ctx context.Context, c Census) (int, error) {
-	data, err := r.listDataBackups(ctx, c.folder)
+// countCompleteSets returns a number that changes when an object of the newest chain disappears. It is the sum of three
+// counts: the manifests of all data backups, the newest base if it is complete, and the complete sets in the time of
+// the census. It reports each incomplete set as a problem.
+func (r *reader) countCompleteSets(ctx context.Context, census Census) (int, error) {
+	dataBackups, err := r.listDataBackups(ctx, census.folder)
 	if err != nil {
 		return 0, err
 	}
 
-	sets, from := len(data), stemAt(c.since)
-	for _, e := range slices.Backward(data) {
-		if e.kind() == chain.Full && !e.hasFlag(flagCopyOnly) {
-			if base, err := r.readVerifiedManifest(ctx, &e); err != nil {
-				return 0, err
-			} else if base != nil {
-				sets++
-			}
+	count := len(dataBackups)
 
-			break
+	for _, set := range slices.Backward(dataBackups) {
+		if set.kind() != chain.Full || set.hasFlag(flagCopyOnly) {
+			continue
 		}
+
+		base, err := r.readVerifiedManifest(ctx, &set)
+		if err != nil {
+			return 0, err
+		}
+
+		if base != nil {
+			count++
+		}
+
+		break
 	}
 
-	b, objects := &outlineBuilder{reader: r}, r.newFileCursor(ctx, c.folder, from, nil)
-	defer objects.stop()
+	from := stemAt(census.since)
+	dataBackups = slices.DeleteFunc(dataBackups, func(e entry) bool { return e.stem < from })
+	builder := &outlineBuilder{reader: r}
 
-	for e, err := range r.mergeWithLogs(ctx, c.folder, slices.DeleteFunc(data, func(e entry) bool {
-		return e.stem < from
-	}), from) {
-		if err != nil || e.endTime().After(c.until) {
-			return sets, err
+	files := r.newFileCursor(ctx, census.folder, from, nil)
+	defer files.stop()
+
+	for set, err := range r.mergeWithLogs(ctx, census.folder, dataBackups, from) {
+		if err != nil || set.endTime().After(census.until) {
+			return count, err
 		}
 
-		if err := b.checkListedFiles(ctx, &e, objects); err == nil {
-			sets++
+		if err := builder.checkListedFiles(ctx, &set, files); err == nil {
+			count++
 		} else if err := r.reportIfProblem(err); err != nil {
 			return 0, err
 		}
 	}
 
-	return sets, nil
+	return count, nil
 }

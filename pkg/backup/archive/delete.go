@@ -16,13 +16,14 @@ import (
 // maxRefusals is after how many refused deletes a deleter stops asking.
 const maxRefusals = 32
 
-// deleter deletes objects, several at a time. One goroutine calls its methods.
+// deleter deletes objects, several at a time. Only one goroutine may call startDelete and waitAndAddTo.
 type deleter struct {
 	archive *Archive
 	ctx     context.Context
 	group   *errgroup.Group
-	// confirm is called before the first delete, and then set to nil.
+	// confirm is called before the first delete, and then set to nil. Its error prevents all deletes.
 	confirm func(context.Context) error
+	// stopErr is the error of confirm or of the context, after which no delete is started.
 	stopErr error
 
 	mu          sync.Mutex
@@ -39,34 +40,35 @@ func (a *Archive) newDeleter(ctx context.Context, confirm func(context.Context) 
 	return d
 }
 
-// startDelete removes a manifest, unless it is "", and only then the objects. It returns false once more calls
-// are of no use.
-func (d *deleter) startDelete(manifest string, objects ...store.Object) bool {
+// startDelete begins to delete a manifest, unless its key is "", and then the objects. It stops at the first one that
+// cannot be deleted, so that no manifest is left without its files. It returns false once further calls are of no use.
+func (d *deleter) startDelete(manifestKey string, objects ...store.Object) bool {
 	if d.confirm != nil {
 		d.stopErr = d.confirm(d.ctx)
 		d.confirm = nil
 	}
 
 	d.mu.Lock()
-	refused := d.refusals >= maxRefusals
+	tooManyRefusals := d.refusals >= maxRefusals
 	d.mu.Unlock()
 
 	if d.stopErr == nil {
 		d.stopErr = d.ctx.Err()
 	}
 
-	if refused || d.stopErr != nil {
+	if tooManyRefusals || d.stopErr != nil {
 		return false
 	}
 
-	objects = slices.Clone(objects)
-	if manifest != "" {
-		objects = slices.Insert(objects, 0, store.Object{Key: manifest})
+	objects = slices.Clone(objects) // The caller can reuse its slice.
+	if manifestKey != "" {
+		objects = slices.Insert(objects, 0, store.Object{Key: manifestKey})
 	}
 
 	d.group.Go(func() error {
-		for _, o := range objects {
-			if gone, err := d.deleteObject(o, o.Key == manifest); !gone {
+		for _, object := range objects {
+			isManifest := object.Key == manifestKey
+			if gone, err := d.deleteObject(object, isManifest); !gone {
 				return err
 			}
 		}
@@ -77,15 +79,18 @@ func (d *deleter) startDelete(manifest string, objects ...store.Object) bool {
 	return true
 }
 
-func (d *deleter) deleteObject(o store.Object, isManifest bool) (gone bool, err error) {
-	err = d.archive.store.Delete(d.ctx, d.archive.Key(o.Key))
+// deleteObject deletes one object and counts it. If the store refuses, it counts the refusal and returns no error, so
+// that the other deletes continue.
+func (d *deleter) deleteObject(object store.Object, isManifest bool) (gone bool, err error) {
+	err = d.archive.store.Delete(d.ctx, d.archive.Key(object.Key))
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
 	switch store.ReasonOf(err) {
 	case "":
-		d.deleted.Objects = d.deleted.Objects + 1
-		d.deleted.Bytes = d.deleted.Bytes + o.Size
+		d.deleted.Objects++
+		d.deleted.Bytes += object.Size
 		if isManifest {
 			d.deleted.Sets++
 		}
@@ -96,7 +101,7 @@ func (d *deleter) deleteObject(o store.Object, isManifest bool) (gone bool, err 
 			return false, err
 		}
 
-		d.refusals = d.refusals + 1
+		d.refusals++
 		d.lastRefusal = err
 
 		return false, nil
@@ -105,16 +110,17 @@ func (d *deleter) deleteObject(o store.Object, isManifest bool) (gone bool, err 
 	}
 }
 
-// waitAndAddTo waits for the deletes and adds them to a result.
+// waitAndAddTo waits for all deletes, and adds their counts and a note about refusals to a result.
 func (d *deleter) waitAndAddTo(total *Pruned) error {
 	err := d.group.Wait()
-	total.Sets = total.Sets + d.deleted.Sets
 
-	total.Objects = total.Objects + d.deleted.Objects
-	total.Bytes = total.Bytes + d.deleted.Bytes
+	total.Sets += d.deleted.Sets
+	total.Objects += d.deleted.Objects
+	total.Bytes += d.deleted.Bytes
+
 	if d.lastRefusal != nil {
-		if note := "old backups stay because the store refuses to delete them: " +
-			d.lastRefusal.Error(); !slices.Contains(total.Notes, note) {
+		note := "old backups stay because the store refuses to delete them: " + d.lastRefusal.Error()
+		if !slices.Contains(total.Notes, note) {
 			total.Notes = append(total.Notes, note)
 		}
 	}
@@ -143,18 +149,25 @@ func (a *Archive) Delete(ctx context.Context) (objects int, bytes int64, err err
 	return done.Objects, done.Bytes, nil
 }
 
-func (a *Archive) deleteBelow(ctx context.Context, prefix string, done *Pruned) (err error) {
-	d := a.newDeleter(ctx, nil)
-	var o store.Object
-	for o, err = range a.listAsStored(ctx, store.Query{Prefix: prefix}) {
-		if err != nil || !d.startDelete("", o) {
+// deleteBelow deletes all objects with a prefix, and adds them to done. A refused delete is an error here.
+func (a *Archive) deleteBelow(ctx context.Context, prefix string, done *Pruned) error {
+	deletes := a.newDeleter(ctx, nil)
+
+	var listErr error
+	for object, err := range a.listAsStored(ctx, store.Query{Prefix: prefix}) {
+		if err != nil {
+			listErr = err
+			break
+		}
+
+		if !deletes.startDelete("", object) {
 			break
 		}
 	}
 
-	err = cmp.Or(d.waitAndAddTo(done), err)
+	deleteErr := deletes.waitAndAddTo(done)
 
-	return cmp.Or(err, d.lastRefusal)
+	return cmp.Or(deleteErr, listErr, deletes.lastRefusal)
 }
 
 var farFuture = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)

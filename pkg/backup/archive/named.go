@@ -56,15 +56,17 @@ func (n *Named) databaseNames() []string {
 
 // NameTaken reports whether a request has already written its named backup. It fails if another request has the name.
 func (a *Archive) NameTaken(ctx context.Context, name, request string) (bool, error) {
-	switch n, err := a.readNamed(ctx, name); {
+	existing, err := a.readNamed(ctx, name)
+
+	switch {
 	case errors.Is(err, store.ErrNotFound):
 		return false, nil
 	case err != nil:
 		return false, err
-	case n.Request != request:
+	case existing.Request != request:
 		return false, fmt.Errorf(
 			"archive %s already has a backup named %s, of %s; choose another name, or release that one first",
-			a.info.ID, name, humanize.RFC3339(n.Taken),
+			a.info.ID, name, humanize.RFC3339(existing.Taken),
 		)
 	}
 
@@ -81,60 +83,66 @@ func (a *Archive) PutNamed(ctx context.Context, name, request string, keepUntil 
 		return errors.New("there is no database to back up")
 	}
 
-	n := Named{FormatVersion: FormatVersion, Name: name, Request: request, KeepUntil: keepUntil.UTC()}
+	named := Named{FormatVersion: FormatVersion, Name: name, Request: request, KeepUntil: keepUntil.UTC()}
 	for i := range sets {
-		s := normalizeSet(sets[i])
-		e := entryOf(&s)
-		n.Taken, n.Sets = laterOf(n.Taken, s.Finish), append(n.Sets, NamedSet{
-			Database: DatabaseOf(s),
-			Manifest: e.key,
-			entry:    e,
-		})
+		set := normalizeSet(sets[i])
+		e := entryOf(&set)
+		named.Taken = laterOf(named.Taken, set.Finish)
+		named.Sets = append(named.Sets, NamedSet{Database: DatabaseOf(set), Manifest: e.key, entry: e})
 	}
 
-	if err := a.verifyNamed(ctx, n); err != nil {
+	if err := a.verifyNamed(ctx, named); err != nil {
 		return err
 	}
 
-	return putJSON(ctx, a, namedKey(name), maxNamedBytes, n)
+	return putJSON(ctx, a, namedKey(name), maxNamedBytes, named)
 }
 
-// ReleaseNamed deletes a name, also a damaged one. Its sets then expire like any others.
+// ReleaseNamed deletes the document of a named backup, even a damaged one. Its sets then expire like any others.
 func (a *Archive) ReleaseNamed(ctx context.Context, name string) error {
-	if _, err := a.readNamed(ctx, name); errors.Is(err, store.ErrNotFound) {
+	_, err := a.readNamed(ctx, name)
+	if errors.Is(err, store.ErrNotFound) {
 		return a.noSuchNameError(ctx, name)
-	} else if a.newReader().reportIfProblem(err) != nil {
+	}
+
+	if _, isProblem := errors.AsType[*Problem](err); err != nil && !isProblem {
 		return err
 	}
 
 	return a.store.Delete(ctx, a.Key(namedKey(name)))
 }
 
+// readNamed reads the document of a named backup. If it is missing or damaged, the error is a [*Problem].
 func (a *Archive) readNamed(ctx context.Context, name string) (Named, error) {
 	if err := backup.CheckName(name); err != nil {
 		return Named{}, err
 	}
 
-	n, err := getJSON[Named](ctx, a, namedKey(name), maxNamedBytes)
+	named, err := getJSON[Named](ctx, a, namedKey(name), maxNamedBytes)
 	if err != nil {
 		return Named{}, err
 	}
 
-	valid := n.Name == name && len(n.Sets) > 0 && !n.KeepUntil.IsZero() && !n.Taken.IsZero()
-	for i := range n.Sets {
-		s := &n.Sets[i]
-		s.entry, err = parseEntry(s.Manifest)
-		valid = valid &&
-			err == nil &&
-			s.entry.kind() == chain.Full &&
-			strings.HasPrefix(s.Manifest, kindFolder(s.Folder(), chain.Full))
+	damaged := a.newProblem(namedKey(name), errors.New("it is damaged"))
+
+	hasTimes := !named.KeepUntil.IsZero() && !named.Taken.IsZero()
+	if named.Name != name || len(named.Sets) == 0 || !hasTimes {
+		return Named{}, damaged
 	}
 
-	if !valid {
-		return Named{}, a.newProblem(namedKey(name), errors.New("it is damaged"))
+	for i := range named.Sets {
+		set := &named.Sets[i]
+		if set.entry, err = parseEntry(set.Manifest); err != nil {
+			return Named{}, damaged
+		}
+
+		isInOwnFolder := strings.HasPrefix(set.Manifest, kindFolder(set.Folder(), chain.Full))
+		if set.entry.kind() != chain.Full || !isInOwnFolder {
+			return Named{}, damaged
+		}
 	}
 
-	return n, nil
+	return named, nil
 }
 
 // Names lists the names of backups.
@@ -161,6 +169,7 @@ func (a *Archive) noSuchNameError(ctx context.Context, name string) error {
 	return notAmongError(names, "archive %s has no backup named %s", a.info.ID, name)
 }
 
+// notAmongError returns the [*NamedError] for a name that is missing. Its remedy lists the names that exist.
 func notAmongError(names []string, format string, args ...any) error {
 	remedy := "it has: " + humanize.Some(names, 10)
 	if len(names) == 0 {
@@ -197,26 +206,27 @@ func (a *Archive) Named(ctx context.Context, name string) (Named, error) {
 	return n, asNamedError(err)
 }
 
-// PlanNamed returns the one step that restores a database of a named backup. No other set can take its place. If there
-// is no way, the error is a [*NamedError].
-func (a *Archive) PlanNamed(ctx context.Context, n Named, database string) (Plan, error) {
-	i := slices.IndexFunc(n.Sets, func(s NamedSet) bool { return s.Name == database })
+// PlanNamed returns the one step that restores a database of a named backup. No other set can take its place. If that
+// set is missing or unusable, the error is a [*NamedError].
+func (a *Archive) PlanNamed(ctx context.Context, named Named, database string) (Plan, error) {
+	i := slices.IndexFunc(named.Sets, func(set NamedSet) bool { return set.Name == database })
 	if i < 0 {
-		return Plan{}, notAmongError(n.databaseNames(), "backup %s has no database %s", n.Name, database)
+		return Plan{}, notAmongError(named.databaseNames(), "backup %s has no database %s", named.Name, database)
 	}
 
-	s, err := a.readSet(ctx, &n.Sets[i].entry)
-	for j := 0; err == nil && j < len(s.Files); j++ {
-		err = a.verifyFile(ctx, s.Files[j])
-	}
-
+	full, err := a.readSet(ctx, &named.Sets[i].entry)
 	if err != nil {
 		return Plan{}, asNamedError(err)
 	}
 
-	return Plan{Restore: chain.Restore{Steps: []chain.Step{{Set: *s}}, Until: s.Finish}}, nil
+	if err := a.verifyFiles(ctx, full.Files); err != nil {
+		return Plan{}, asNamedError(err)
+	}
+
+	return Plan{Restore: chain.Restore{Steps: []chain.Step{{Set: *full}}, Until: full.Finish}}, nil
 }
 
+// verifyNamed checks that the store has the manifest and the files of each database of a named backup.
 func (a *Archive) verifyNamed(ctx context.Context, n Named) error {
 	return forEachInParallel(ctx, n.Sets, func(ctx context.Context, _ int, s NamedSet) error {
 		_, err := a.PlanNamed(ctx, n, s.Name)
@@ -226,56 +236,79 @@ func (a *Archive) verifyNamed(ctx context.Context, n Named) error {
 
 // Listing is [Archive.Timeline] with the named backups, the oldest first. It checks each of their sets,
 // with two requests.
-// With the name of a database, the timeline has only that one, and all of its history.
-// dropped has the thumbprints of the certificates that the server is known to lack.
-func (a *Archive) Listing(
-	ctx context.Context, database string, dropped ...string,
-) (l backup.Listing, problems []*Problem, err error) {
+// With the name of a database, the timeline has only that database, and all of its history. The caller passes in
+// dropped the thumbprints of the certificates that the server is known to lack.
+func (a *Archive) Listing(ctx context.Context, database string, dropped ...string) (backup.Listing, []*Problem, error) {
+	var listing backup.Listing
+
 	names, err := a.Names(ctx)
 	if err != nil {
-		return l, nil, err
+		return listing, nil, err
 	}
 
 	saved, err := a.SavedCertificates(ctx, SavedCertificates{})
 	if err != nil {
-		return l, nil, err
+		return listing, nil, err
 	}
 
 	certificates := obtainableCertificates{saved: saved, dropped: dropped}
 	for _, name := range names {
-		n, err := a.Named(ctx, name)
-		if err == nil {
-			err = a.verifyNamed(ctx, n)
+		described, err := a.describeNamed(ctx, name, certificates)
+		if err != nil {
+			return listing, nil, err
 		}
 
-		if err == nil {
-			err = a.verifyNamedCertificates(ctx, n, certificates)
-		}
-
-		out := backup.Named{Name: name, Taken: n.Taken, KeepUntil: n.KeepUntil, Databases: n.databaseNames()}
-		if e, ok := errors.AsType[*NamedError](err); ok {
-			out.Problem = e.Message
-		} else if err != nil {
-			return l, nil, err
-		}
-
-		for i := range n.Sets {
-			out.Bytes += n.Sets[i].entry.bytes
-		}
-
-		l.Named = append(l.Named, out)
+		listing.Named = append(listing.Named, described)
 	}
 
-	slices.SortStableFunc(l.Named, func(x, y backup.Named) int { return x.Taken.Compare(y.Taken) })
+	slices.SortStableFunc(listing.Named, func(x, y backup.Named) int { return x.Taken.Compare(y.Taken) })
+
 	r := a.newReader()
-	l.Timeline, problems, err = r.readTimeline(ctx, database, database != "")
+	includeOld := database != ""
+	timeline, problems, err := r.readTimeline(ctx, database, includeOld)
+	listing.Timeline = timeline
+
 	// An archive without a trace of a certificate is spared a request for each full backup.
 	mayNeedCertificates := saved.Any() || r.metCertificate || len(dropped) > 0
 	if err != nil || !mayNeedCertificates {
-		return l, problems, err
+		return listing, problems, err
 	}
 
-	lost, err := a.cutLostCertificates(ctx, &l.Timeline, certificates)
+	lost, err := a.cutLostCertificates(ctx, &listing.Timeline, certificates)
 
-	return l, append(problems, lost...), err
+	return listing, append(problems, lost...), err
+}
+
+// describeNamed reads and checks a named backup. What prevents its restore is no error, but the Problem of the result.
+func (a *Archive) describeNamed(
+	ctx context.Context,
+	name string,
+	certificates obtainableCertificates,
+) (backup.Named, error) {
+	named, err := a.Named(ctx, name)
+	if err == nil {
+		err = a.verifyNamed(ctx, named)
+	}
+
+	if err == nil {
+		err = a.verifyNamedCertificates(ctx, named, certificates)
+	}
+
+	described := backup.Named{
+		Name:      name,
+		Taken:     named.Taken,
+		KeepUntil: named.KeepUntil,
+		Databases: named.databaseNames(),
+	}
+	if unusable, ok := errors.AsType[*NamedError](err); ok {
+		described.Problem = unusable.Message
+	} else if err != nil {
+		return backup.Named{}, err
+	}
+
+	for i := range named.Sets {
+		described.Bytes += named.Sets[i].entry.bytes
+	}
+
+	return described, nil
 }

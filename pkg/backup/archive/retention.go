@@ -19,10 +19,10 @@ type Retention struct {
 	Now time.Time
 	// Days is for how long every moment stays restorable.
 	Days int
-	// Waiting is the age of the oldest backup that the caller has yet to store. Its parts and its file
-	// stay, even after a long outage.
+	// Waiting is the age of the oldest backup that the caller has yet to store. Its parts and its file stay, even after
+	// a long outage.
 	Waiting time.Duration
-	// Gone reports whether a database is proven gone: every replica answers, none has that name and family in any
+	// Gone reports whether a database is proven gone: every replica responds, none has that name and family in any
 	// state, and it is not excluded. All others keep their newest chain. Nil means that none is gone.
 	Gone func(Database) bool
 	// Confirm is called after each listing and before its deletions. Its error ends the run. It must prove that the
@@ -41,9 +41,9 @@ type Pruned struct {
 	Problems []*Problem
 }
 
-// Prune deletes what no restore within the retention and no named backup needs (B10), files that have had
-// no manifest for a day, and uploads that have rested as long. A refused delete is a note. After an
-// error, the result says what was done until then.
+// Prune deletes what no restore within the retention period and no named backup needs (B10). It also deletes files that
+// have had no manifest for a day, and aborts uploads that have made no progress for a day. A delete that the store
+// refuses becomes a note. After an error, the result says what was done until then.
 func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 	if policy.Days < 1 || policy.Now.IsZero() || policy.Confirm == nil {
 		return Pruned{}, errors.New(
@@ -51,40 +51,48 @@ func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 		)
 	}
 
-	p := &pruner{Retention: policy, restorableFrom: policy.Now.Add(-time.Duration(policy.Days) * day)}
-	p.oldestKept = p.restorableFrom
+	restorableFrom := policy.Now.Add(-time.Duration(policy.Days) * day)
+	p := &pruner{Retention: policy, restorableFrom: restorableFrom, oldestKept: restorableFrom}
+
 	// A backup in an archive tier can be made readable again, so it stays for as long as any other.
-	p.reader = a.withEditedListings(func(o *store.Object) bool {
-		if o.Cold {
-			o.Cold = false
-			p.reportProblem(&Problem{Key: o.Key, Err: errInArchiveTier})
+	treatAsReadable := func(object *store.Object) bool {
+		if object.Cold {
+			object.Cold = false
+			p.reportProblem(&Problem{Key: object.Key, Err: errInArchiveTier})
 		}
 
 		return true
-	}).newReader()
+	}
+	p.reader = a.withEditedListings(treatAsReadable).newReader()
+
 	err := p.pruneArchive(ctx)
 	p.result.Problems = p.sortedProblems()
 
 	return p.result, err
 }
 
+// pruner is the state of one call of [Archive.Prune].
 type pruner struct {
 	*reader
 	Retention
-	// restorableFrom is the oldest moment that must stay restorable, and oldest the end of the oldest set that stays.
-	restorableFrom, oldestKept time.Time
-	result                     Pruned
-	// namedSets has the [dataPrefix] of each set of a named backup, and taken the times of those backups.
+	// restorableFrom is the oldest moment that must stay restorable.
+	restorableFrom time.Time
+	// oldestKept is the end of the oldest set that stays, or zero if that is unknown.
+	oldestKept time.Time
+	result     Pruned
+	// namedSets has the [dataPrefix] of each set of a named backup, and namedTimes has the times of those backups.
 	namedSets  map[string]bool
 	namedTimes []time.Time
 }
 
+// pruneArchive prunes the named backups, the databases, the server sets and the unfinished uploads. The order matters,
+// because each of the first two steps finds out what the later ones must keep.
 func (p *pruner) pruneArchive(ctx context.Context) error {
 	if err := p.pruneNames(ctx); err != nil {
 		return err
 	}
 
-	folders, err := p.listFolders(ctx, setsFolder)
+	withManifests, err := p.listFolders(ctx, setsFolder)
 	if err != nil {
 		return err
 	}
@@ -94,7 +102,10 @@ func (p *pruner) pruneArchive(ctx context.Context) error {
 		return err
 	}
 
-	for _, family := range groupByFamily(slices.Compact(slices.Sorted(slices.Values(append(folders, withFiles...))))) {
+	folders := slices.Concat(withManifests, withFiles)
+	slices.Sort(folders)
+
+	for _, family := range groupByFamily(slices.Compact(folders)) {
 		if err := p.pruneFamily(ctx, family); err != nil {
 			return err
 		}
@@ -111,8 +122,8 @@ func (p *pruner) pruneArchive(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// pruneNames deletes the names whose date has passed, and notes what the others need. One that cannot be
-// read may need anything.
+// pruneNames deletes the documents of the named backups that have expired, and records the sets that the others need.
+// It fails if a document cannot be read, because that backup can need any set.
 func (p *pruner) pruneNames(ctx context.Context) error {
 	names, err := p.Names(ctx)
 	if err != nil {
@@ -120,46 +131,51 @@ func (p *pruner) pruneNames(ctx context.Context) error {
 	}
 
 	p.namedSets = map[string]bool{}
-	d := p.newDeleter(ctx, p.Confirm)
+	deletes := p.newDeleter(ctx, p.Confirm)
+
 	for _, name := range names {
-		switch n, err := p.readNamed(ctx, name); {
-		case err != nil:
+		named, err := p.readNamed(ctx, name)
+		if err != nil {
 			return errors.Join(
 				fmt.Errorf("all backups stay until backup %s can be read or is released: %w", name, err),
-				d.waitAndAddTo(&p.result),
+				deletes.waitAndAddTo(&p.result),
 			)
-		case n.KeepUntil.Before(p.Now):
-			d.startDelete("", store.Object{Key: namedKey(name)})
-		default:
-			p.namedTimes = append(p.namedTimes, n.Taken)
-			for i := range n.Sets {
-				p.namedSets[dataPrefix(n.Sets[i].entry.folder, n.Sets[i].entry.stem)] = true
-			}
+		}
+
+		if named.KeepUntil.Before(p.Now) {
+			deletes.startDelete("", store.Object{Key: namedKey(name)})
+			continue
+		}
+
+		p.namedTimes = append(p.namedTimes, named.Taken)
+		for i := range named.Sets {
+			p.namedSets[dataPrefix(named.Sets[i].entry.folder, named.Sets[i].entry.stem)] = true
 		}
 	}
 
-	return d.waitAndAddTo(&p.result)
+	return deletes.waitAndAddTo(&p.result)
 }
 
+// pruneFamily chooses the sets that the folders of one family must keep, and deletes the other old ones.
 func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	defer p.forgetManifests(folders)
 
-	o, err := p.readWholeOutline(ctx, folders)
+	history, err := p.readWholeOutline(ctx, folders)
 	if err != nil {
 		return err
 	}
 
-	kept := chain.Keep(o.chainArchive(), p.existingDatabases(o), p.restorableFrom)
+	kept := chain.Keep(history.chainArchive(), p.existingDatabases(history), p.restorableFrom)
 
-	doubt, err := p.findReasonToKeepFamily(ctx, o, kept, folders)
+	reasonToKeep, err := p.findReasonToKeepFamily(ctx, history, kept, folders)
 	if err != nil {
 		return err
 	}
 
-	if doubt != nil {
-		p.oldestKept = time.Time{}
+	if reasonToKeep != nil {
+		p.oldestKept = time.Time{} // All server sets stay too.
 		p.result.Notes = append(p.result.Notes,
-			fmt.Sprintf("old backups in %s stay: %v", p.Key(setsFolder+folders[0]), doubt))
+			fmt.Sprintf("old backups in %s stay: %v", p.Key(setsFolder+folders[0]), reasonToKeep))
 
 		return nil
 	}
@@ -169,7 +185,7 @@ func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	}
 
 	for _, folder := range folders {
-		if err := p.pruneFolder(ctx, folder, o, kept); err != nil {
+		if err := p.pruneFolder(ctx, folder, history, kept); err != nil {
 			return err
 		}
 	}
@@ -177,122 +193,158 @@ func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	return nil
 }
 
-func (p *pruner) existingDatabases(o *outline) (names []string) {
+// existingDatabases returns the names of an outline's databases that are not proven to be gone.
+func (p *pruner) existingDatabases(history *outline) []string {
+	var names []string
 	seen := map[string]bool{}
-	for i := range o.pieces {
-		if d := DatabaseOf(o.pieces[i].set); !seen[d.Name] {
-			seen[d.Name] = true
-			if p.Gone == nil || !p.Gone(d) {
-				names = append(names, d.Name)
-			}
+	for i := range history.pieces {
+		database := DatabaseOf(history.pieces[i].set)
+		if seen[database.Name] {
+			continue
+		}
+
+		seen[database.Name] = true
+		if p.Gone == nil || !p.Gone(database) {
+			names = append(names, database.Name)
 		}
 	}
 
 	return names
 }
 
-// findReasonToKeepFamily returns a reason to delete nothing of a family: a full or differential set that stays has no
-// usable manifest, or the family has objects that this release does not understand.
+// findReasonToKeepFamily returns a reason to delete nothing of a family, or nil. There are two: an old full or
+// differential backup that restores depend on has no usable manifest, or the family has objects that this release does
+// not understand.
 func (p *pruner) findReasonToKeepFamily(
 	ctx context.Context,
-	o *outline,
+	history *outline,
 	kept chain.Kept,
 	folders []string,
 ) (*Problem, error) {
-	var unusable string
-	for i := range o.pieces {
-		if c := &o.pieces[i]; kept.IDs[c.set.ID] && c.set.Kind != chain.Log && c.set.Finish.Before(p.restorableFrom) {
-			s, err := p.readManifest(ctx, &c.first)
-			if err != nil {
-				return nil, err
-			}
+	var unusableKey string
+	for i := range history.pieces {
+		candidate := &history.pieces[i]
+		isOldDataBackup := candidate.set.Kind != chain.Log && candidate.set.Finish.Before(p.restorableFrom)
+		if !kept.IDs[candidate.set.ID] || !isOldDataBackup {
+			continue
+		}
 
-			if s == nil {
-				unusable = c.first.key
-			}
+		manifest, err := p.readManifest(ctx, &candidate.first)
+		if err != nil {
+			return nil, err
+		}
+
+		if manifest == nil {
+			unusableKey = candidate.first.key
 		}
 	}
 
-	if unusable != "" {
-		return p.newProblem(unusable, errors.New("a restore needs it, and it cannot be read")), nil
+	if unusableKey != "" {
+		return p.newProblem(unusableKey, errors.New("a restore needs it, and it cannot be read")), nil
 	}
 
 	return p.findFromLaterRelease(folders), nil
 }
 
-// pruneFolder deletes the old sets that no kept piece has, and the files without a manifest.
-func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kept chain.Kept) error {
-	var seen, stay []*piece
+// pruneFolder deletes the old sets of a folder that are not kept, and its old files without a manifest.
+func (p *pruner) pruneFolder(ctx context.Context, folder string, history *outline, kept chain.Kept) error {
+	var allPieces, keptPieces []*piece
 
-	held := false
-	known := false
-	for i := range o.pieces {
-		c := &o.pieces[i]
-		if c.first.folder != folder {
+	keepsEverything := false
+	for i := range history.pieces {
+		own := &history.pieces[i]
+		if own.first.folder != folder {
 			continue
 		}
 
-		known, seen = true, append(seen, c)
-		held = held ||
-			slices.ContainsFunc(kept.Held, func(u *chain.Unreachable) bool { return u.Database == c.set.Database })
-		if kept.IDs[c.set.ID] {
-			stay = append(stay, c)
-			if end := c.first.endTime(); end.Before(p.oldestKept) {
+		allPieces = append(allPieces, own)
+		if slices.ContainsFunc(kept.Held, func(held *chain.Unreachable) bool {
+			return held.Database == own.set.Database
+		}) {
+			keepsEverything = true
+		}
+
+		if kept.IDs[own.set.ID] {
+			keptPieces = append(keptPieces, own)
+			if end := own.first.endTime(); end.Before(p.oldestKept) {
 				p.oldestKept = end
 			}
 		}
 	}
 
-	if held {
+	if keepsEverything {
 		return nil
 	}
 
-	orphaned := p.Now.Add(-day)
-	if !known { // Without any manifest, these files may be all that is left of a database.
-		orphaned = p.restorableFrom
+	hasUsableSets := len(allPieces) > 0
+	isNeeded := func(set *entry, files []store.Object) bool {
+		switch {
+		case !p.isExpired(set, keptPieces):
+			return true
+		case !hasUsableSets && len(files) > 0: // These files may be all that is left of a database.
+			return true
+		case !anyPieceContains(allPieces, set) && !p.isProvenBroken(ctx, set):
+			// The choice of the kept sets has not seen this one, which a listing may only have missed.
+			return true
+		default:
+			return p.namedSets[dataPrefix(folder, set.stem)]
+		}
 	}
 
-	orphaned = orphaned.Add(-p.Waiting) // a store can date a file by the start of its upload
-	incomplete := slices.ContainsFunc(p.sortedProblems(), func(x *Problem) bool {
-		return errors.Is(x, store.ErrNotFound) && strings.HasPrefix(x.Key, p.Key(dataFolder+folder+"/"))
-	})
-	d := p.newDeleter(ctx, p.Confirm)
-	err := p.walkSetsAndStrays(ctx, folder, "", func(e entry, objects []store.Object) bool {
-		stays := !p.isExpired(&e, stay) ||
-			(!known && len(objects) > 0) ||
-			(!anyPieceContains(seen, &e) && !p.isProvenBroken(ctx, &e))
+	strayCutoff := p.Now.Add(-day)
+	if !hasUsableSets { // Without any manifest, these files may be all that is left of a database.
+		strayCutoff = p.restorableFrom
+	}
 
-		return stays || p.namedSets[dataPrefix(folder, e.stem)] || d.startDelete(e.key, objects...)
-	}, func(o store.Object) {
-		spared := p.namedSets[dataPrefix(folder, stemOfFile(folder, o.Key))]
-		if !incomplete &&
-			!spared &&
-			!o.Modified.IsZero() &&
-			o.Modified.Before(orphaned) &&
-			p.lacksManifest(ctx, folder, o) {
-			d.startDelete("", o)
+	strayCutoff = strayCutoff.Add(-p.Waiting) // A store can date a file by the start of its upload.
+
+	// While the file of some set is missing, all files without a manifest stay.
+	lacksFiles := slices.ContainsFunc(p.sortedProblems(), func(problem *Problem) bool {
+		return errors.Is(problem, store.ErrNotFound) && strings.HasPrefix(problem.Key, p.Key(dataFolder+folder+"/"))
+	})
+
+	deletes := p.newDeleter(ctx, p.Confirm)
+	pruneSet := func(set entry, files []store.Object) bool {
+		if isNeeded(&set, files) {
+			return true
 		}
-	})
 
-	return errors.Join(err, d.waitAndAddTo(&p.result))
+		return deletes.startDelete(set.key, files...)
+	}
+	pruneStray := func(file store.Object) {
+		isOfNamedBackup := p.namedSets[dataPrefix(folder, stemOfFile(folder, file.Key))]
+		isOld := !file.Modified.IsZero() && file.Modified.Before(strayCutoff)
+		if lacksFiles || isOfNamedBackup || !isOld {
+			return
+		}
+
+		if p.lacksManifest(ctx, folder, file) {
+			deletes.startDelete("", file)
+		}
+	}
+
+	err := p.walkSetsAndStrays(ctx, folder, "", pruneSet, pruneStray)
+
+	return errors.Join(err, deletes.waitAndAddTo(&p.result))
 }
 
-// isProvenBroken reports whether a set is proven to be of no use. One that the choice has not seen may only have
-// been missing in a listing.
+// isProvenBroken asks for the manifest and the files of a set by name, and reports whether one is missing or damaged.
+// An object in an archive tier is not broken.
 func (p *pruner) isProvenBroken(ctx context.Context, e *entry) bool {
-	s, err := p.readSet(ctx, e)
-	for i := 0; err == nil && i < len(s.Files); i++ {
-		err = p.verifyFile(ctx, s.Files[i])
+	set, err := p.readSet(ctx, e)
+	if err == nil {
+		err = p.verifyFiles(ctx, set.Files)
 	}
 
 	return isDamage(err) && store.ReasonOf(err) != store.ReasonArchived
 }
 
-// lacksManifest asks for the manifest of a file by its own prefix, which depends on no order and no
-// paging. A failure proves nothing.
+// lacksManifest reports whether a file is proven to have no manifest. It lists by the file's own stem, so the result
+// depends neither on the order of a listing nor on its pages. A failure proves nothing.
 func (p *pruner) lacksManifest(ctx context.Context, folder string, file store.Object) bool {
 	for _, kind := range []chain.Kind{chain.Log, chain.Full} {
-		for range p.listSorted(ctx, store.Query{Prefix: kindFolder(folder, kind) + stemOfFile(folder, file.Key)}) { //nolint:errcheck // a failure counts like a manifest
+		query := store.Query{Prefix: kindFolder(folder, kind) + stemOfFile(folder, file.Key)}
+		for range p.listSorted(ctx, query) { //nolint:errcheck // a failure counts like a manifest
 			return false
 		}
 	}
@@ -300,43 +352,50 @@ func (p *pruner) lacksManifest(ctx context.Context, folder string, file store.Ob
 	return true
 }
 
-func (p *pruner) isExpired(e *entry, stay []*piece) bool {
-	limit := p.restorableFrom
-	if e.kind() == chain.Log {
-		limit = limit.Truncate(day)
+// isExpired reports whether a set is older than the retention period, and in none of the kept pieces. Log backups
+// expire by whole days.
+func (p *pruner) isExpired(set *entry, keptPieces []*piece) bool {
+	cutoff := p.restorableFrom
+	if set.kind() == chain.Log {
+		cutoff = cutoff.Truncate(day)
 	}
 
-	return e.finishTime().Before(limit) && !anyPieceContains(stay, e)
+	return set.finishTime().Before(cutoff) && !anyPieceContains(keptPieces, set)
 }
 
-func anyPieceContains(pieces []*piece, e *entry) bool {
-	return slices.ContainsFunc(pieces, func(c *piece) bool {
-		return (c.set.Kind == chain.Log) == (e.kind() == chain.Log) && c.first.stem <= e.stem && e.stem <= c.last.stem
+// anyPieceContains reports whether a set is one of the pieces, or is merged into one.
+func anyPieceContains(pieces []*piece, set *entry) bool {
+	return slices.ContainsFunc(pieces, func(p *piece) bool {
+		bothOrNeitherAreLogs := (p.set.Kind == chain.Log) == (set.kind() == chain.Log)
+		return bothOrNeitherAreLogs && p.first.stem <= set.stem && set.stem <= p.last.stem
 	})
 }
 
-// pruneServer keeps the copy that was current when the oldest set that stays was taken, and all later ones. A named
-// backup keeps the copy of its time and the next one, which can have its certificates. The last copy with a certificate
-// that is needed stays too.
+// pruneServer deletes old server sets, which are the copies of the server's logins, jobs and certificates. It keeps the
+// one that was current when the oldest kept backup was taken, and all later ones. It also keeps those that a named
+// backup needs, and the last one with a certificate that some backup needs.
 func (p *pruner) pruneServer(ctx context.Context) error {
 	all, err := p.ServerObjects(ctx)
 	if err != nil {
 		return err
 	}
 
-	spared := map[int]bool{}
+	// A named backup keeps the server set of its time, and the next one, which can have its certificates.
+	neededByName := map[int]bool{}
 	for _, at := range p.namedTimes {
-		i := 0
-		for i+1 < len(all) && !all[i+1].Time.After(at) {
-			i++
+		current := 0
+		for current+1 < len(all) && !all[current+1].Time.After(at) {
+			current++
 		}
 
-		spared[i], spared[i+1] = true, true
+		neededByName[current] = true
+		neededByName[current+1] = true
 	}
 
+	// A server set has expired if the next one had replaced it by the time of the oldest kept backup.
 	var expired []ServerObject
 	for i := 0; i+1 < len(all) && !all[i+1].Time.After(p.oldestKept); i++ {
-		if !spared[i] {
+		if !neededByName[i] {
 			expired = append(expired, all[i])
 		}
 	}
@@ -346,15 +405,15 @@ func (p *pruner) pruneServer(ctx context.Context) error {
 		return err
 	}
 
-	d := p.newDeleter(ctx, p.Confirm)
-	for _, o := range expired {
-		d.startDelete("", store.Object{Key: o.Key, Size: o.Bytes})
+	deletes := p.newDeleter(ctx, p.Confirm)
+	for _, object := range expired {
+		deletes.startDelete("", store.Object{Key: object.Key, Size: object.Bytes})
 	}
 
-	return d.waitAndAddTo(&p.result)
+	return deletes.waitAndAddTo(&p.result)
 }
 
-// findFromLaterRelease returns an object of the folders that a later release may have written.
+// findFromLaterRelease returns the problem of an object in the folders that a later release may have written, or nil.
 func (r *reader) findFromLaterRelease(folders []string) *Problem {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -368,12 +427,17 @@ func (r *reader) findFromLaterRelease(folders []string) *Problem {
 	return nil
 }
 
-// noteIfFromLaterRelease remembers the first such object of each folder. The caller holds the lock.
-func (r *reader) noteIfFromLaterRelease(p *Problem) {
-	_, newer := errors.AsType[*NewerFormat](p.Err)
-	if rest, ok := strings.CutPrefix(p.Key, r.Key(setsFolder)); ok && (newer || errors.Is(p.Err, errUnknownNameForm)) {
-		if folder, _, _ := strings.Cut(rest, "/"); r.fromLaterRelease[folder] == nil {
-			r.fromLaterRelease[folder] = p
-		}
+// noteIfFromLaterRelease remembers, for each folder, the first manifest that has a newer format or an unknown form of
+// name. The caller holds r.mu.
+func (r *reader) noteIfFromLaterRelease(problem *Problem) {
+	_, hasNewerFormat := errors.AsType[*NewerFormat](problem.Err)
+	if !hasNewerFormat && !errors.Is(problem.Err, errUnknownNameForm) {
+		return
+	}
+
+	path, isManifest := strings.CutPrefix(problem.Key, r.Key(setsFolder))
+	folder, _, _ := strings.Cut(path, "/")
+	if isManifest && r.fromLaterRelease[folder] == nil {
+		r.fromLaterRelease[folder] = problem
 	}
 }

@@ -110,6 +110,7 @@ func (s SavedCertificates) Recipient(thumbprint string) string {
 	return s.newestWith(thumbprint).recipient
 }
 
+// newestWith returns the newest server set that names a certificate. The result is zero if there is none.
 func (s SavedCertificates) newestWith(thumbprint string) savedSet {
 	for _, set := range slices.Backward(s.sets) {
 		if set.listsCertificate(thumbprint) {
@@ -120,7 +121,7 @@ func (s SavedCertificates) newestWith(thumbprint string) savedSet {
 	return savedSet{}
 }
 
-// Lacks reports whether it is proven that no set has a certificate.
+// Lacks reports whether it is proven that no server set has the certificate with a thumbprint.
 func (s SavedCertificates) Lacks(thumbprint string) bool {
 	mayHave := func(set savedSet) bool { return set.undisclosed || set.listsCertificate(thumbprint) }
 

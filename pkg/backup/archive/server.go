@@ -12,7 +12,8 @@ import (
 
 const maxServerBytes = 64 << 20
 
-// ServerObject is a copy of what a server has outside its databases. Package serverset has its format.
+// ServerObject describes a server set: a stored copy of what a server has outside its databases, such as logins, jobs
+// and certificates. Package serverset has its format.
 type ServerObject struct {
 	// Key is relative to the archive.
 	Key   string
@@ -38,7 +39,7 @@ func (a *Archive) PutServer(ctx context.Context, at time.Time, data []byte) (Ser
 
 func serverKeyEnding(data []byte) string { return "_" + shortHash(string(data), 8) + ".json" }
 
-// ServerObjects lists the copies, the oldest first.
+// ServerObjects lists the server sets, the oldest first.
 func (a *Archive) ServerObjects(ctx context.Context) (all []ServerObject, err error) {
 	for o, err := range a.listSorted(ctx, store.Query{Prefix: serverFolder}) {
 		if err != nil {
@@ -74,7 +75,7 @@ func (a *Archive) ServerAt(ctx context.Context, at time.Time) (ServerObject, err
 	}
 }
 
-// GetServer reads a copy.
+// GetServer reads a server set. If it is missing or damaged, the error is a [*Problem].
 func (a *Archive) GetServer(ctx context.Context, o ServerObject) ([]byte, error) {
 	data, err := a.store.Get(ctx, a.Key(o.Key), maxServerBytes)
 	return data, a.asProblemOfObject(o.Key, err)

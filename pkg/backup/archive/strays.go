@@ -25,61 +25,67 @@ type Stray struct {
 	Epoch    int64
 }
 
+// parseStem reads a stem of the form END_ID_EPOCH into those fields of a [Stray], and reports whether it has that form.
 func parseStem(stem string) (Stray, bool) {
-	stamp, rest, _ := strings.Cut(stem, "_")
-	id, number, _ := strings.Cut(rest, "_")
-	end, err := time.Parse(timeLayout, stamp)
-	epoch, epochErr := strconv.ParseInt(number, 10, 64)
+	endText, rest, _ := strings.Cut(stem, "_")
+	id, epochText, _ := strings.Cut(rest, "_")
+	end, endErr := time.Parse(timeLayout, endText)
+	epoch, epochErr := strconv.ParseInt(epochText, 10, 64)
+	valid := endErr == nil && epochErr == nil && setID.MatchString(id)
 
-	return Stray{ID: id, End: end, Epoch: epoch}, err == nil && epochErr == nil && setID.MatchString(id)
+	return Stray{ID: id, End: end, Epoch: epoch}, valid
 }
 
 // Strays lists a database's files without a manifest whose backups ended since a time.
-func (a *Archive) Strays(ctx context.Context, d Database, since time.Time) (strays []Stray, err error) {
-	folder := d.Folder()
-	err = a.newReader().walkSetsAndStrays(ctx, folder, stemAt(since), func(entry, []store.Object) bool {
-		return true
-	}, func(o store.Object) {
-		s, _ := parseStem(stemOfFile(folder, o.Key))
-		s.Key = o.Key
-		s.Bytes = o.Size
-		s.Modified = o.Modified
-		strays = append(strays, s)
-	})
+func (a *Archive) Strays(ctx context.Context, database Database, since time.Time) ([]Stray, error) {
+	folder := database.Folder()
+
+	var strays []Stray
+	skipSet := func(entry, []store.Object) bool { return true }
+	addStray := func(file store.Object) {
+		stray, _ := parseStem(stemOfFile(folder, file.Key))
+		stray.Key = file.Key
+		stray.Bytes = file.Size
+		stray.Modified = file.Modified
+		strays = append(strays, stray)
+	}
+
+	err := a.newReader().walkSetsAndStrays(ctx, folder, stemAt(since), skipSet, addStray)
 
 	return strays, err
 }
 
-// walkSetsAndStrays visits the manifests of a folder from a time on, each with its objects, and the objects without a
-// manifest, until visit returns false.
+// walkSetsAndStrays goes through a folder from a stem or a formatted time on. It calls visitSet for each manifest with
+// its files, and visitStray for each file without a manifest. It stops when visitSet returns false.
 func (r *reader) walkSetsAndStrays(
 	ctx context.Context,
 	folder, from string,
-	visit func(entry, []store.Object) bool,
-	stray func(store.Object),
+	visitSet func(entry, []store.Object) bool,
+	visitStray func(store.Object),
 ) error {
-	data, err := r.listDataBackups(ctx, folder)
+	dataBackups, err := r.listDataBackups(ctx, folder)
 	if err != nil {
 		return err
 	}
 
-	objects := r.newFileCursor(ctx, folder, from, stray)
-	defer objects.stop()
+	dataBackups = slices.DeleteFunc(dataBackups, func(e entry) bool { return e.stem < from })
 
-	for e, err := range r.mergeWithLogs(ctx, folder, slices.DeleteFunc(data, func(e entry) bool {
-		return e.stem < from
-	}), from) {
+	cursor := r.newFileCursor(ctx, folder, from, visitStray)
+	defer cursor.stop()
+
+	for set, err := range r.mergeWithLogs(ctx, folder, dataBackups, from) {
 		if err != nil {
 			return err
 		}
 
-		found, err := objects.advanceTo(e.stem)
-		if err != nil || !visit(e, found) {
+		files, err := cursor.advanceTo(set.stem)
+		if err != nil || !visitSet(set, files) {
 			return err
 		}
 	}
 
-	_, err = objects.advanceTo(stemAfterAll)
+	// The files after the last manifest are strays too.
+	_, err = cursor.advanceTo(stemAfterAll)
 
 	return err
 }
@@ -102,12 +108,13 @@ type Intruder struct {
 	Time  time.Time
 }
 
-// Intruder looks for a term document or a set of another run, in the writer's epoch or a later one (B2). It returns nil
-// if there is none. A successor looks the same, so the writer must still have its authority after the call.
-func (a *Archive) Intruder(ctx context.Context, w Writer) (*Intruder, error) {
+// Intruder looks for signs that another server writes to this archive, which only one may do (B2): a term document or a
+// set of another process, in the writer's epoch or a later one. It returns nil if there is none. The objects of a
+// legitimate next primary look the same, so the result counts only if the writer is still the primary after the call.
+func (a *Archive) Intruder(ctx context.Context, writer Writer) (*Intruder, error) {
 	r := a.newReader()
-	foreign := func(run string, epoch int64, at time.Time) bool {
-		return run != tagOf(w.Run) && epoch >= w.Epoch && at.After(w.Since)
+	isFromIntruder := func(run string, epoch int64, at time.Time) bool {
+		return run != tagOf(writer.Run) && epoch >= writer.Epoch && at.After(writer.Since)
 	}
 
 	names, err := r.listTermNames(ctx)
@@ -115,21 +122,21 @@ func (a *Archive) Intruder(ctx context.Context, w Writer) (*Intruder, error) {
 		return nil, err
 	}
 
-	for _, n := range names {
-		if w.Epoch > 0 && foreign(n.run, n.epoch, n.since) {
-			return &Intruder{Key: a.Key(n.key), Epoch: n.epoch, Time: n.since}, nil
+	for _, name := range names {
+		if writer.Epoch > 0 && isFromIntruder(name.run, name.epoch, name.since) {
+			return &Intruder{Key: a.Key(name.key), Epoch: name.epoch, Time: name.since}, nil
 		}
 	}
 
-	for _, d := range w.Databases {
+	for _, database := range writer.Databases {
 		for _, kind := range []chain.Kind{chain.Log, chain.Full} {
-			for e, err := range r.listEntries(ctx, d.Folder(), kind, stemAt(w.Since)) {
+			for set, err := range r.listEntries(ctx, database.Folder(), kind, stemAt(writer.Since)) {
 				if err != nil {
 					return nil, err
 				}
 
-				if foreign(e.run, e.epoch, e.endTime()) {
-					return &Intruder{Key: a.Key(e.key), Epoch: e.epoch, Time: e.endTime()}, nil
+				if isFromIntruder(set.run, set.epoch, set.endTime()) {
+					return &Intruder{Key: a.Key(set.key), Epoch: set.epoch, Time: set.endTime()}, nil
 				}
 			}
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// Tail is the end of one database's history: what the backup loop needs to continue it. A manager reads it again after
-// each promotion, and while it waits for another replica's files. It is not safe for concurrent use.
+// Tail is the end of one database's history: what the backup loop needs to continue it. An instance manager reads it
+// again after each promotion, and while it waits for another replica's files. It is not safe for concurrent use.
 type Tail struct {
 	// Full, Differential and Log are the newest usable sets of their kind, or nil. Full can be copy-only. Log is nil
 	// also if it is older than the other two.
@@ -20,98 +20,110 @@ type Tail struct {
 	// Problems are the objects of the database that could not be used.
 	Problems []*Problem
 
+	// bases has the tags of the full backups on which a differential can be restored.
 	bases map[string]bool
 	terms []chain.Term
-	// restorable has the newest sets that can be restored, and loose the newest logs that cannot.
+	// restorable has the newest sets that can be restored, and unconnectedLogs the newest log backups that cannot.
 	restorable, unconnectedLogs []chain.Set
 	until                       time.Time
 }
 
-// maxTailSets is how many sets of each sort a Tail remembers.
+// maxTailSets is how many restorable sets, and how many unconnected log backups, a Tail remembers.
 const maxTailSets = 16
 
-// Tail reads the end of a database's history with about ten requests, whatever its length. A database without backups
-// has an empty one. So has one that was renamed, which therefore gets a full backup under its new name.
-func (a *Archive) Tail(ctx context.Context, d Database) (*Tail, error) {
+// Tail reads the end of a database's history with about ten requests, whatever its length. The tail of a
+// database without backups is empty. So is that of a database that was renamed, which therefore gets a
+// full backup under its new name.
+func (a *Archive) Tail(ctx context.Context, database Database) (*Tail, error) {
 	r := a.newReader()
 
-	own, err := r.listDataBackupsOf(ctx, d.Folder())
+	own, err := r.listDataBackupsOf(ctx, database.Folder())
 	if err != nil {
 		return nil, err
 	}
 
-	t := &Tail{bases: map[string]bool{}}
-	if err := t.readDataBackups(ctx, r, own[0].dataBackups); err != nil {
+	tail := &Tail{bases: map[string]bool{}}
+	if err := tail.readDataBackups(ctx, r, own[0].dataBackups); err != nil {
 		return nil, err
 	}
 
 	var since time.Time
-	for _, s := range []*chain.Set{t.Full, t.Differential} {
-		if s != nil {
-			since = laterOf(since, s.End.Add(-logOverlap))
+	for _, dataBackup := range []*chain.Set{tail.Full, tail.Differential} {
+		if dataBackup != nil {
+			since = laterOf(since, dataBackup.End.Add(-logOverlap))
 		}
 	}
 
-	o, err := r.readOutline(ctx, own, scope{since: since, mergeLogs: true})
+	history, err := r.readOutline(ctx, own, scope{since: since, mergeLogs: true})
 	if err != nil {
 		return nil, err
 	}
 
-	t.terms = o.terms
-	var log *entry
-	for i := range o.pieces {
-		p := &o.pieces[i]
-		t.addToChain(p.set)
+	tail.terms = history.terms
 
-		if p.set.Kind == chain.Log && (log == nil || p.last.epoch >= log.epoch) {
-			log = &p.last
+	var newestLog *entry
+	for i := range history.pieces {
+		p := &history.pieces[i]
+		tail.addToChain(p.set)
+
+		// The backup of a deposed primary can be later in time, so the epoch decides first.
+		if p.set.Kind == chain.Log && (newestLog == nil || p.last.epoch >= newestLog.epoch) {
+			newestLog = &p.last
 		}
 	}
 
-	if log != nil {
-		t.Log, err = r.readManifest(ctx, log)
+	if newestLog != nil {
+		tail.Log, err = r.readManifest(ctx, newestLog)
 	}
 
-	t.Problems = r.sortedProblems()
+	tail.Problems = r.sortedProblems()
 
-	return t, err
+	return tail, err
 }
 
-// readDataBackups finds the newest full and differential sets whose files are there.
-func (t *Tail) readDataBackups(ctx context.Context, r *reader, data []entry) (err error) {
-	// Only the newest base is verified, so only that one counts: SQL Server has no use for an older one.
-	for _, e := range slices.Backward(data) {
-		if e.kind() != chain.Full || e.hasFlag(flagDamaged) || (t.Full != nil && e.hasFlag(flagCopyOnly)) {
+// readDataBackups sets Full and Differential to the newest ones whose files are in the store, and sets From.
+func (t *Tail) readDataBackups(ctx context.Context, r *reader, dataBackups []entry) error {
+	isIntactFull := func(e entry) bool { return e.kind() == chain.Full && !e.hasFlag(flagDamaged) }
+
+	// Find the newest full backup, and if that is copy-only, also the newest base. Only that base is verified, so only
+	// it counts. SQL Server has no use for an older one.
+	for _, set := range slices.Backward(dataBackups) {
+		if !isIntactFull(set) || (t.Full != nil && set.hasFlag(flagCopyOnly)) {
 			continue
 		}
 
-		s, err := r.readVerifiedManifest(ctx, &e)
+		full, err := r.readVerifiedManifest(ctx, &set)
 		if err != nil {
 			return err
 		}
 
-		t.Full = cmp.Or(t.Full, s)
-		if s != nil && !s.CopyOnly {
-			t.bases[e.guid] = true
+		if t.Full == nil {
+			t.Full = full
+		}
+
+		if full != nil && !full.CopyOnly {
+			t.bases[set.guid] = true
 			break
 		}
 	}
 
-	if i := slices.IndexFunc(data, func(e entry) bool {
-		return e.kind() == chain.Full && !e.hasFlag(flagDamaged)
-	}); i >= 0 {
-		t.From = data[i].finishTime()
+	if oldest := slices.IndexFunc(dataBackups, isIntactFull); oldest >= 0 {
+		t.From = dataBackups[oldest].finishTime()
 	}
 
-	for _, e := range slices.Backward(data) {
-		if e.kind() == chain.Differential && !e.hasFlag(flagDamaged) && t.bases[e.baseGUID] {
-			if t.Differential, err = r.readVerifiedManifest(ctx, &e); t.Differential != nil || err != nil {
-				break
-			}
+	for _, set := range slices.Backward(dataBackups) {
+		if set.kind() != chain.Differential || set.hasFlag(flagDamaged) || !t.bases[set.baseGUID] {
+			continue
+		}
+
+		differential, err := r.readVerifiedManifest(ctx, &set)
+		if differential != nil || err != nil {
+			t.Differential = differential
+			return err
 		}
 	}
 
-	return err
+	return nil
 }
 
 // HasBase reports whether a differential on the full backup with that GUID can be restored from this archive. If not, a
@@ -122,64 +134,84 @@ func (t *Tail) HasBase(guid string) bool { return t.bases[tagOf(guid)] }
 func (t *Tail) Until() time.Time { return t.until }
 
 // Add records a set that was written to the archive. Sets can come in any order.
-func (t *Tail) Add(s chain.Set) {
-	s = normalizeSet(s)
-	newest := map[chain.Kind]**chain.Set{
-		chain.Full:         &t.Full,
-		chain.Differential: &t.Differential,
-		chain.Log:          &t.Log,
-	}[s.Kind]
-	if newest == nil || (s.Damaged && s.Kind != chain.Log) {
+func (t *Tail) Add(set chain.Set) {
+	set = normalizeSet(set)
+	if set.Damaged && set.Kind != chain.Log {
 		return
 	}
 
-	if *newest == nil || compareByAge(s, **newest) > 0 {
-		*newest = &s
+	newerOf := func(current *chain.Set) *chain.Set {
+		if current == nil || compareByAge(set, *current) > 0 {
+			return &set
+		}
+
+		return current
 	}
 
-	if s.Kind == chain.Full && t.From.IsZero() {
-		t.From = s.Finish
+	switch set.Kind {
+	case chain.Full:
+		t.Full = newerOf(t.Full)
+		if t.From.IsZero() {
+			t.From = set.Finish
+		}
+
+		if !set.CopyOnly {
+			t.bases[tagOf(set.SetGUID)] = true
+		}
+	case chain.Differential:
+		t.Differential = newerOf(t.Differential)
+	case chain.Log:
+		t.Log = newerOf(t.Log)
+	default:
+		return
 	}
 
-	if s.Kind == chain.Full && !s.CopyOnly {
-		t.bases[tagOf(s.SetGUID)] = true
-	}
-
-	t.addToChain(withTags(s))
+	t.addToChain(withTags(set))
 }
 
 func compareByAge(a, b chain.Set) int {
 	return cmp.Or(cmp.Compare(a.Epoch, b.Epoch), a.Reach().Compare(b.Reach()))
 }
 
-func (t *Tail) addToChain(s chain.Set) {
-	if q := s.QuietLog(); q != nil && !s.Damaged && q.End.After(t.until) && t.holeBefore(*q) == nil {
-		q.ID = "" // chain.Continues leaves out the sets with the ID of the log that it examines
-		t.markRestorable(*q)
-	}
-
-	s.Quiet = chain.Quiet{} // in reached, it would count as restorable
-	switch {
-	case s.Damaged: // no plan uses it
-	case s.Kind == chain.Log:
-		t.unconnectedLogs = insertKeepingNewest(t.unconnectedLogs, s)
-	case s.Kind == chain.Full || t.bases[s.BaseGUID]:
-		t.markRestorable(s)
-	}
-
-	for i := 0; i < len(t.unconnectedLogs); i++ {
-		if log := t.unconnectedLogs[i]; t.holeBefore(log) == nil {
-			t.markRestorable(log)
-			t.unconnectedLogs = slices.Delete(t.unconnectedLogs, i, i+1)
-			i = -1
+// addToChain files a set, whose GUIDs are tags, as restorable or as an unconnected log backup. It then marks each log
+// backup as restorable that now continues a restorable set.
+func (t *Tail) addToChain(set chain.Set) {
+	// The manifest can record an idle time before a hole, which extends the restorable time.
+	if quiet := set.QuietLog(); quiet != nil && !set.Damaged {
+		if quiet.End.After(t.until) && t.holeBefore(*quiet) == nil {
+			quiet.ID = "" // chain.Continues leaves out the sets with the ID of the log that it examines.
+			t.markRestorable(*quiet)
 		}
 	}
+
+	set.Quiet = chain.Quiet{} // In a restorable set, the idle time would count as restorable without that check.
+
+	switch {
+	case set.Damaged: // No plan uses it.
+	case set.Kind == chain.Log:
+		t.unconnectedLogs = insertKeepingNewest(t.unconnectedLogs, set)
+	case set.Kind == chain.Full || t.bases[set.BaseGUID]:
+		t.markRestorable(set)
+	}
+
+	// Each log backup that becomes restorable can connect another one.
+	for {
+		i := slices.IndexFunc(t.unconnectedLogs, func(log chain.Set) bool { return t.holeBefore(log) == nil })
+		if i < 0 {
+			return
+		}
+
+		t.markRestorable(t.unconnectedLogs[i])
+		t.unconnectedLogs = slices.Delete(t.unconnectedLogs, i, i+1)
+	}
 }
 
-func (t *Tail) markRestorable(s chain.Set) {
-	t.restorable, t.until = insertKeepingNewest(t.restorable, s), laterOf(t.until, s.Reach())
+func (t *Tail) markRestorable(set chain.Set) {
+	t.restorable = insertKeepingNewest(t.restorable, set)
+	t.until = laterOf(t.until, set.Reach())
 }
 
+// insertKeepingNewest inserts a set into sets, which are sorted by age, and drops the oldest beyond maxTailSets.
 func insertKeepingNewest(sets []chain.Set, s chain.Set) []chain.Set {
 	i, _ := slices.BinarySearchFunc(sets, s, compareByAge)
 	sets = slices.Insert(sets, i, s)
@@ -187,6 +219,7 @@ func insertKeepingNewest(sets []chain.Set, s chain.Set) []chain.Set {
 	return slices.Delete(sets, 0, max(len(sets)-maxTailSets, 0))
 }
 
+// holeBefore returns why a log backup continues none of the restorable sets, or nil if it continues one.
 func (t *Tail) holeBefore(log chain.Set) *chain.Hole {
 	return chain.Continues(chain.Archive{Sets: t.restorable, Terms: t.terms}, log)
 }

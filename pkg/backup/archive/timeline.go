@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// groupByFamily groups folders by what a rename leaves.
+// groupByFamily puts together the folders that one database has had under different names.
 func groupByFamily(folders []string) (all [][]string) {
 	index := map[string]int{}
 	for _, folder := range folders {
@@ -30,7 +30,8 @@ func groupByFamily(folders []string) (all [][]string) {
 	return all
 }
 
-// readWholeOutline outlines all that a family has in the store.
+// readWholeOutline returns the outline of all that a family has in the store, with merged log backups and
+// checked files.
 func (r *reader) readWholeOutline(ctx context.Context, folders []string) (*outline, error) {
 	family, err := r.listDataBackupsOf(ctx, folders...)
 	if err != nil {
@@ -53,130 +54,147 @@ func (a *Archive) TimelineOf(ctx context.Context, name string) (backup.Timeline,
 	return a.newReader().readTimeline(ctx, name, false)
 }
 
-// familiesPerListing is for how many families one more is listed at a time. Each listing holds pages in memory.
+// familiesPerListing is how many families an archive must have for each additional listing that runs in parallel. Each
+// listing holds pages in memory.
 const familiesPerListing = 16
 
-// readTimeline reads the databases with a name, or all. whole includes the older part of a large archive.
-func (r *reader) readTimeline(ctx context.Context, name string, whole bool) (backup.Timeline, []*Problem, error) {
+// readTimeline returns the timeline of the databases with a name, or of all if the name is "". With includeOld, it does
+// not leave out the older part of a large archive.
+func (r *reader) readTimeline(ctx context.Context, name string, includeOld bool) (backup.Timeline, []*Problem, error) {
 	folders, err := r.listFolders(ctx, setsFolder)
 	if err != nil {
 		return backup.Timeline{}, nil, err
 	}
 
-	all := groupByFamily(folders)
-	found := make([][]backup.DatabaseTimeline, len(all))
-	g, listing := errgroup.WithContext(ctx)
-	g.SetLimit(min(maxParallelRequests, 1+len(all)/familiesPerListing))
+	families := groupByFamily(folders)
+	byFamily := make([][]backup.DatabaseTimeline, len(families))
+	hasName := func(folder string) bool { return strings.HasPrefix(folder, namePrefix(name)) }
 
-	for i, family := range all {
-		if name == "" ||
-			slices.ContainsFunc(family, func(folder string) bool {
-				return strings.HasPrefix(folder, namePrefix(name))
-			}) {
-			g.Go(func() (err error) {
-				found[i], err = r.readFamilyTimelines(listing, family, len(all), whole)
-				return err
-			})
+	group, groupCtx := errgroup.WithContext(ctx)
+	group.SetLimit(min(maxParallelRequests, 1+len(families)/familiesPerListing))
+
+	for i, family := range families {
+		if name != "" && !slices.ContainsFunc(family, hasName) {
+			continue
 		}
+
+		group.Go(func() (err error) {
+			byFamily[i], err = r.readFamilyTimelines(groupCtx, family, len(families), includeOld)
+			return err
+		})
 	}
 
-	if err := g.Wait(); err != nil {
+	if err := group.Wait(); err != nil {
 		return backup.Timeline{}, nil, err
 	}
 
-	t := backup.Timeline{Archive: r.info.ID, Databases: []backup.DatabaseTimeline{}}
-	for _, d := range slices.Concat(found...) {
-		if d.Name != "" && (name == "" || d.Name == name) {
-			t.Databases = append(t.Databases, d)
+	timeline := backup.Timeline{Archive: r.info.ID, Databases: []backup.DatabaseTimeline{}}
+	for _, database := range slices.Concat(byFamily...) {
+		// A folder without a usable set has no name.
+		if database.Name != "" && (name == "" || database.Name == name) {
+			timeline.Databases = append(timeline.Databases, database)
 		}
 	}
 
-	if err := r.markWindowsBesideGroup(ctx, t, folders); err != nil {
+	if err := r.markWindowsBesideGroup(ctx, timeline, folders); err != nil {
 		return backup.Timeline{}, nil, err
 	}
 
-	slices.SortStableFunc(t.Databases, func(a, b backup.DatabaseTimeline) int {
+	slices.SortStableFunc(timeline.Databases, func(a, b backup.DatabaseTimeline) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), a.LastFull.Compare(b.LastFull))
 	})
 
-	return t, r.sortedProblems(), nil
+	return timeline, r.sortedProblems(), nil
 }
 
-// readFamilyTimelines reads the folders of one of so many families.
+// readFamilyTimelines returns a timeline for each folder of one family. Unless includeOld is set, it leaves out the
+// older part if the archive is large, which it estimates with the number of families.
 func (r *reader) readFamilyTimelines(
 	ctx context.Context,
 	folders []string,
-	families int,
-	whole bool,
+	familyCount int,
+	includeOld bool,
 ) ([]backup.DatabaseTimeline, error) {
 	defer r.forgetManifests(folders)
 
 	family, err := r.listDataBackupsOf(ctx, folders...)
-	var horizon time.Time
-	if err == nil && !whole {
-		horizon, err = r.chooseHorizon(ctx, family, families)
-	}
-
 	if err != nil {
 		return nil, err
 	}
 
-	o, err := r.readOutlineFrom(ctx, family, horizon)
-	all := make([]backup.DatabaseTimeline, len(folders))
-	for i := 0; i < len(all) && err == nil; i++ {
-		all[i], err = r.timelineOfFolder(ctx, o, folders[i], horizon)
+	var horizon time.Time
+	if !includeOld {
+		if horizon, err = r.chooseHorizon(ctx, family, familyCount); err != nil {
+			return nil, err
+		}
 	}
 
-	if err == nil && !horizon.IsZero() && len(all[0].Windows) == 0 { // the older backups are all that it has
-		return r.readFamilyTimelines(ctx, folders, families, true)
+	history, err := r.readOutlineFrom(ctx, family, horizon)
+	if err != nil {
+		return nil, err
 	}
 
-	return all, err
+	timelines := make([]backup.DatabaseTimeline, len(folders))
+	for i, folder := range folders {
+		if timelines[i], err = r.timelineOfFolder(ctx, history, folder, horizon); err != nil {
+			return nil, err
+		}
+	}
+
+	// Nothing after the horizon can be restored, so the older backups are all that the database has.
+	if !horizon.IsZero() && len(timelines[0].Windows) == 0 {
+		return r.readFamilyTimelines(ctx, folders, familyCount, true)
+	}
+
+	return timelines, nil
 }
 
+// timelineOfFolder summarizes the sets of one folder, and finds the times to which its database can be restored.
 func (r *reader) timelineOfFolder(
 	ctx context.Context,
-	o *outline,
+	history *outline,
 	folder string,
 	horizon time.Time,
 ) (backup.DatabaseTimeline, error) {
-	d := backup.DatabaseTimeline{ListedFrom: horizon}
-	var full *entry
-	for i := range o.pieces {
-		p := &o.pieces[i]
-		if p.first.folder != folder {
+	timeline := backup.DatabaseTimeline{ListedFrom: horizon}
+
+	var newestFull *entry
+	for i := range history.pieces {
+		own := &history.pieces[i]
+		if own.first.folder != folder {
 			continue
 		}
 
-		d.Name = p.set.Database
-		d.Family = p.set.Family
+		timeline.Name = own.set.Database
+		timeline.Family = own.set.Family
+		timeline.Replica = own.set.Server
+		timeline.Bytes += own.bytes
 
-		d.Replica = p.set.Server
-		d.Bytes += p.bytes
-		switch p.set.Kind {
+		switch own.set.Kind {
 		case chain.Full:
-			d.LastFull = laterOf(d.LastFull, p.set.Finish)
-			full = &p.first
-			d.Fulls = append(d.Fulls, p.set.Finish)
+			timeline.LastFull = laterOf(timeline.LastFull, own.set.Finish)
+			timeline.Fulls = append(timeline.Fulls, own.set.Finish)
+			newestFull = &own.first
 		case chain.Differential:
-			d.LastDifferential = laterOf(d.LastDifferential, p.set.Finish)
+			timeline.LastDifferential = laterOf(timeline.LastDifferential, own.set.Finish)
 		case chain.Log:
-			d.LastLog = laterOf(d.LastLog, p.set.End)
+			timeline.LastLog = laterOf(timeline.LastLog, own.set.End)
 		}
 	}
 
-	slices.SortFunc(d.Fulls, time.Time.Compare)
+	slices.SortFunc(timeline.Fulls, time.Time.Compare)
+	timeline.Fulls = timeline.Fulls[max(0, len(timeline.Fulls)-backup.MaxFulls):]
+	timeline.Windows = history.windowsFrom(timeline.Name, horizon)
 
-	d.Fulls = d.Fulls[max(0, len(d.Fulls)-backup.MaxFulls):]
-	d.Windows = o.windowsFrom(d.Name, horizon)
-	if full == nil {
-		return d, nil
+	if newestFull == nil {
+		return timeline, nil
 	}
 
-	manifest, err := r.readManifest(ctx, full)
+	// Only the manifest has the size without compression.
+	manifest, err := r.readManifest(ctx, newestFull)
 	if manifest != nil {
-		d.RawBytes = manifest.RawBytes
+		timeline.RawBytes = manifest.RawBytes
 	}
 
-	return d, err
+	return timeline, err
 }

@@ -55,7 +55,8 @@ func endOfLog(n int) chain.LSN { return chain.NewLSN(35, uint32(16+8*n), 1) }
 
 func (s Shape) logCount() int { return int(time.Duration(s.Days) * 24 * time.Hour / s.LogInterval) }
 
-// termOfLog returns the term of the nth log. Terms begin a second after the last log of the one before.
+// termOfLog returns the term of the nth log backup, and the LSN at which that term starts. Each term begins a second
+// after the last log backup of the previous one.
 func (s Shape) termOfLog(n int) (t chain.Term, start chain.LSN) {
 	index := 0
 	if s.FailoverEvery > 0 {
@@ -151,7 +152,7 @@ func Put(ctx context.Context, to store.Store, a *archive.Archive, s chain.Set) (
 	return s, a.PutSet(ctx, s)
 }
 
-// Fill writes an archive of that shape into an empty place, with two requests for each set and that many at a time.
+// Fill writes an archive of a shape into an empty place. It sends two requests for each set, up to parallel at a time.
 func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.Archive, error) {
 	quick, err := archive.Create(ctx, uncheckedStore{to}, archive.Info{
 		ID:        s.ID,
@@ -198,7 +199,8 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 	return archive.Open(ctx, to, s.ID)
 }
 
-// uncheckedStore answers the two checks before a manifest is written without asking the store, which halves the requests.
+// uncheckedStore answers the two checks before a manifest is written without asking the store, which
+// halves the requests.
 type uncheckedStore struct{ store.Store }
 
 func (u uncheckedStore) Get(ctx context.Context, key string, limit int64) ([]byte, error) {

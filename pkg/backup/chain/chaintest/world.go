@@ -48,7 +48,8 @@ type database struct {
 	number int
 	name   string
 	end    *block
-	// joinDepth is the depth that all replicas had when it joined, and start its start in this term.
+	// joinDepth is the depth that all replicas had when the database joined the group. termStartLSN is where it stood
+	// when the current term began.
 	joinDepth    int
 	termStartLSN chain.LSN
 }
