@@ -38,11 +38,11 @@ func Parse(text string) (Schedule, error) {
 		return Schedule{}, nil
 	}
 
-	return parse(text, fiveFields+", or Never", "; write Never to turn it off")
+	return parseFields(text, fiveFields+", or Never", "; write Never to turn it off")
 }
 
-// parse reads five cron fields. Its errors name the expected form, and end with remedy if there is no slot.
-func parse(text, form, remedy string) (Schedule, error) {
+// parseFields reads five cron fields. Its errors name the expected form, and end with remedy if there is no slot.
+func parseFields(text, form, remedy string) (Schedule, error) {
 	words := strings.Fields(text)
 	switch {
 	case strings.Contains(text, "TZ="):
@@ -54,7 +54,7 @@ func parse(text, form, remedy string) (Schedule, error) {
 
 	for i, word := range words {
 		if i == len(fields)-1 {
-			words[i] = withoutSeven(word)
+			words[i] = rewriteSundayAsZero(word)
 		}
 
 		alone := []string{"*", "*", "*", "*", "*"}
@@ -81,13 +81,13 @@ func parse(text, form, remedy string) (Schedule, error) {
 	return Schedule{spec}, nil
 }
 
-// withoutSeven rewrites the days of the week for a parser that knows Sunday only as the first day.
-func withoutSeven(field string) string {
+// rewriteSundayAsZero rewrites the days of the week for a parser that knows Sunday only as the first day.
+func rewriteSundayAsZero(field string) string {
 	parts := strings.Split(field, ",")
 	for i, part := range parts {
 		span, stepText, stepped := strings.Cut(part, "/")
 		low, high, ranged := strings.Cut(strings.ToLower(span), "-")
-		first := weekday(low)
+		first := parseWeekday(low)
 
 		step := 1
 		if stepped {
@@ -110,8 +110,8 @@ func withoutSeven(field string) string {
 	return strings.Join(parts, ",")
 }
 
-// weekday gives 0 to 7, or -1.
-func weekday(text string) int {
+// parseWeekday gives 0 to 7, or -1.
+func parseWeekday(text string) int {
 	for day := range 8 {
 		if text == strconv.Itoa(day) || strings.EqualFold(text, time.Weekday(day % 7).String()[:3]) {
 			return day
@@ -143,7 +143,7 @@ func Next(s Schedule, zone *time.Location, after time.Time) time.Time {
 			return next
 		}
 
-		if slot := firstReading(next, zone); slot.After(after) {
+		if slot := firstMomentShowing(next, zone); slot.After(after) {
 			return slot
 		}
 
@@ -151,8 +151,8 @@ func Next(s Schedule, zone *time.Location, after time.Time) time.Time {
 	}
 }
 
-// firstReading returns the first moment at which the zone's clock shows wall or a later time.
-func firstReading(wall time.Time, zone *time.Location) time.Time {
+// firstMomentShowing returns the first moment at which the zone's clock shows wall or a later time.
+func firstMomentShowing(wall time.Time, zone *time.Location) time.Time {
 	for from := wall.Add(-24 * time.Hour); ; {
 		_, offset := from.In(zone).Zone()
 		at := wall.Add(-time.Duration(offset) * time.Second)

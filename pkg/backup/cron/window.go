@@ -17,7 +17,7 @@ type Window struct{ Start, End time.Time }
 
 // ParseWindows reads five cron fields and the name of a zone. It refuses a schedule without slots.
 func ParseWindows(schedule, zone string, length time.Duration) (w Windows, err error) {
-	if w.schedule, err = parse(schedule, fiveFields, ""); err != nil {
+	if w.schedule, err = parseFields(schedule, fiveFields, ""); err != nil {
 		return w, err
 	}
 

@@ -29,10 +29,10 @@ func (p Protection) Replaces(older Protection) bool {
 	return replaced(older.Encryptor, p.Encryptor) || replaced(older.TDE, p.TDE)
 }
 
-// restorable returns a time in which every moment can be restored with the certificates that can be had. If there is
+// restorableSpan returns a time in which every moment can be restored with the certificates that can be had. If there is
 // none, it begins after its end.
-func (d *Database) restorable(tolerance time.Duration) (from, until time.Time) {
-	from, until = d.History.restorable(tolerance)
+func (d *Database) restorableSpan(tolerance time.Duration) (from, until time.Time) {
+	from, until = d.History.restorableSpan(tolerance)
 	usableFrom := d.Certificates.UsableFrom
 
 	switch {
@@ -43,5 +43,5 @@ func (d *Database) restorable(tolerance time.Duration) (from, until time.Time) {
 		return d.History.Until, d.History.Until
 	}
 
-	return later(from, usableFrom), until
+	return laterOf(from, usableFrom), until
 }

@@ -35,7 +35,7 @@ type Situation struct {
 	Omits func(rule string) bool
 }
 
-func (s Situation) omits(rule string) bool { return s.Omits != nil && s.Omits(rule) }
+func (s Situation) omitsRule(rule string) bool { return s.Omits != nil && s.Omits(rule) }
 
 // Choice is a backup to take.
 type Choice struct {
@@ -67,12 +67,12 @@ func (w Why) String() string {
 }
 
 const (
-	// HoleGracePeriod is how long a hole can close by an upload from another replica, and bridgeEvery the least time
+	// HoleGracePeriod is how long a hole can close by an upload from another replica, and minBridgeInterval the least time
 	// between two data backups for that purpose (B3).
-	HoleGracePeriod = 2 * time.Minute
-	bridgeEvery     = time.Hour
-	// lineTimeout replaces HoleGracePeriod if a term document is missing.
-	lineTimeout = 30 * time.Second
+	HoleGracePeriod   = 2 * time.Minute
+	minBridgeInterval = time.Hour
+	// brokenLineGracePeriod replaces HoleGracePeriod if a term document is missing.
+	brokenLineGracePeriod = 30 * time.Second
 	// Above fillingPercent a log is backed up at once, and above fullPercent a data backup that holds it
 	// is canceled (B8).
 	fillingPercent, fullPercent = 70, 90
@@ -84,9 +84,9 @@ const (
 	seedingLead, seedingTimeout = 2 * time.Minute, 5 * time.Minute
 )
 
-// due reports whether a backup that began at last must be taken again. One from the future proves that
+// isDue reports whether a backup that began at last must be taken again. One from the future proves that
 // the clock went back.
-func due(last, slot, now time.Time) bool {
+func isDue(last, slot, now time.Time) bool {
 	return last.Before(slot) || last.After(now.Add(time.Minute))
 }
 
@@ -96,13 +96,13 @@ func (d *Database) NextLogBackup(s Situation) (Choice, bool) {
 	switch {
 	case d.State != "", !d.HasLogs(), d.NextLog.IsZero(), d.LogsPaused(s), d.LogFailure.Waits(s.Now):
 		return c, false
-	case d.awaitsCopy(s) && !d.owesFirstLogOfTerm(s), s.Held && !d.NeedsNoLog():
+	case d.waitsForSeededCopy(s) && !d.owesFirstLogOfTerm(s), s.Held && !d.NeedsNoLog():
 		return c, false
 	case s.Mode == backup.ModeDiscardLog, s.Held:
 		return c, d.Log.Unsaved > 0 && 100*d.Log.Used > discardPercent*d.Log.Size && d.SeenAt.After(d.LastLog.At)
 	case d.spoolIsFull(s):
 		return c, false
-	case !s.omits("B8") && d.Log.Percent(s.Free) >= fillingPercent && d.Log.Unsaved > 0 && !d.unchanged():
+	case !s.omitsRule("B8") && d.Log.Percent(s.Free) >= fillingPercent && d.Log.Unsaved > 0 && !d.isLogUnchanged():
 		c.Why = Filling
 		return c, true
 	case d.History == nil && !s.Store.Failing() && s.Now.Sub(d.SeenSince) < archiveTimeout:
@@ -111,7 +111,7 @@ func (d *Database) NextLogBackup(s Situation) (Choice, bool) {
 		return c, false
 	}
 
-	return c, due(d.LastLog.At, s.Slots.Quiet, s.Now) || (due(d.LastLog.At, s.Slots.Log, s.Now) && !d.unchanged())
+	return c, isDue(d.LastLog.At, s.Slots.Quiet, s.Now) || (isDue(d.LastLog.At, s.Slots.Log, s.Now) && !d.isLogUnchanged())
 }
 
 // NeedsNoLog reports whether no restore could use the transaction log, because there is no full backup.
@@ -132,8 +132,8 @@ func (d *Database) OwesEncrypted(s Situation) bool {
 // SeedingEnds reports whether a seeding with so many bytes left, at a rate in bytes a second, is about to end.
 func SeedingEnds(left, rate int64) bool { return left <= rate*int64(seedingLead/time.Second) }
 
-// awaitsCopy reports whether a log backup waits, because it could free log that a seeded copy needs to join (Msg 1412).
-func (d *Database) awaitsCopy(s Situation) bool {
+// waitsForSeededCopy reports whether a log backup waits, because it could free log that a seeded copy needs to join (Msg 1412).
+func (d *Database) waitsForSeededCopy(s Situation) bool {
 	return d.SeedingEnds &&
 		d.Log.Percent(s.Free) < fillingPercent &&
 		s.Now.Sub(d.seedingEndsSince).Abs() < seedingTimeout
@@ -157,7 +157,7 @@ func (d *Database) owesFirstLogOfTerm(s Situation) bool {
 
 // spoolIsFull reports whether a log backup that cannot leave the spool would take the last tenth of the volume (B9).
 func (d *Database) spoolIsFull(s Situation) bool {
-	return (s.Store.Failing() || s.Backlog) && (s.omits("B9") || s.SpoolFree-d.Log.Unsaved < s.SpoolTotal/10)
+	return (s.Store.Failing() || s.Backlog) && (s.omitsRule("B9") || s.SpoolFree-d.Log.Unsaved < s.SpoolTotal/10)
 }
 
 // NextDataBackup says which full or differential backup is to be taken now.
@@ -174,7 +174,7 @@ func (d *Database) NextDataBackup(s Situation) (Choice, bool) {
 	}
 
 	switch {
-	case h.Empty() && !(s.omits("B6") && d.Base != ""):
+	case h.Empty() && !(s.omitsRule("B6") && d.Base != ""):
 		return d.FullBackup(s, First), true
 	case h.Empty():
 		return Choice{}, false
@@ -182,18 +182,18 @@ func (d *Database) NextDataBackup(s Situation) (Choice, bool) {
 		return d.FullBackup(s, First), true
 	case d.OwesEncrypted(s), d.Certificates.OwesFull:
 		return d.FullBackup(s, Encryption), true
-	case due(h.Full.Start, s.Slots.Full, s.Now):
+	case isDue(h.Full.Start, s.Slots.Full, s.Now):
 		return d.FullBackup(s, Scheduled), true
 	case d.System:
 		return Choice{}, false
-	case d.HasLogs() && d.NextLog.IsZero() && s.Now.Sub(d.Restarted) >= bridgeEvery:
-		return d.smallest(s, NoLogChain), true
-	case d.needsBridge(s):
-		return d.smallest(s, Hole), true
-	case d.owesFull(s):
+	case d.HasLogs() && d.NextLog.IsZero() && s.Now.Sub(d.Restarted) >= minBridgeInterval:
+		return d.smallestDataBackup(s, NoLogChain), true
+	case d.needsBackupAfterHole(s):
+		return d.smallestDataBackup(s, Hole), true
+	case d.owesFullAfterForcedFailover(s):
 		return d.FullBackup(s, Scheduled), true
-	case due(h.lastData().Start, s.Slots.Differential, s.Now) && !d.foreignDifferentials(s):
-		return d.smallest(s, Scheduled), true
+	case isDue(h.lastDataBackup().Start, s.Slots.Differential, s.Now) && !d.hasForeignDifferentials(s):
+		return d.smallestDataBackup(s, Scheduled), true
 	case d.owesProvenFull(s):
 		return d.FullBackup(s, Unproven), true
 	}
@@ -204,22 +204,22 @@ func (d *Database) NextDataBackup(s Situation) (Choice, bool) {
 // FullBackup is a full backup that leaves the differentials of other software their base (B7). Those of the system
 // databases are for people, and never become a base.
 func (d *Database) FullBackup(s Situation, why Why) Choice {
-	return Choice{Database: d, Kind: chain.Full, CopyOnly: d.System || d.foreignDifferentials(s), Why: why}
+	return Choice{Database: d, Kind: chain.Full, CopyOnly: d.System || d.hasForeignDifferentials(s), Why: why}
 }
 
-// smallest is a differential if the archive has its base, and otherwise a full backup.
-func (d *Database) smallest(s Situation, why Why) Choice {
-	if d.Base == "" || !d.History.HasBase(d.Base) || d.foreignDifferentials(s) {
+// smallestDataBackup is a differential if the archive has its base, and otherwise a full backup.
+func (d *Database) smallestDataBackup(s Situation, why Why) Choice {
+	if d.Base == "" || !d.History.HasBase(d.Base) || d.hasForeignDifferentials(s) {
 		return d.FullBackup(s, why)
 	}
 
 	return Choice{Database: d, Kind: chain.Differential, Why: why}
 }
 
-// needsBridge is B3. Each fork of a forced term counts as a hole, because SQL Server may refuse a log that crosses it.
+// needsBackupAfterHole is B3. Each fork of a forced term counts as a hole, because SQL Server may refuse a log that crosses it.
 // The term has a second one if its primary is promoted again.
-func (d *Database) needsBridge(s Situation) bool {
-	last := d.History.lastData()
+func (d *Database) needsBackupAfterHole(s Situation) bool {
+	last := d.History.lastDataBackup()
 
 	log := d.History.Log
 	forked := d.Grouped &&
@@ -227,8 +227,8 @@ func (d *Database) needsBridge(s Situation) bool {
 		log.Epoch == s.Forced.Epoch &&
 		log.Start.After(last.Start) &&
 		log.Fork != last.Fork
-	if s.omits("B3") ||
-		(s.Now.Sub(d.Bridged) < bridgeEvery && (!forked || log.Fork == d.BridgedFork)) ||
+	if s.omitsRule("B3") ||
+		(s.Now.Sub(d.Bridged) < minBridgeInterval && (!forked || log.Fork == d.BridgedFork)) ||
 		d.LogsPaused(s) {
 		return false
 	}
@@ -240,30 +240,30 @@ func (d *Database) needsBridge(s Situation) bool {
 		s.Now.Sub(d.SeenSince) >= HoleGracePeriod
 
 	return forked ||
-		(d.forcedSince(s, last) && logged) ||
+		(d.hadForcedFailoverAfter(s, last) && logged) ||
 		last.Start.Before(d.Lost) ||
-		(!d.HoleSince.IsZero() && s.Now.Sub(d.HoleSince) >= d.patience())
+		(!d.HoleSince.IsZero() && s.Now.Sub(d.HoleSince) >= d.holeGracePeriod())
 }
 
-// patience is how long the hole may close by itself. No moment of that time can be restored if it does not, and an
+// holeGracePeriod is how long the hole may close by itself. No moment of that time can be restored if it does not, and an
 // unproven line rarely does.
-func (d *Database) patience() time.Duration {
+func (d *Database) holeGracePeriod() time.Duration {
 	if h := d.History.Hole; h != nil && h.Reason == chain.BrokenLine {
-		return lineTimeout
+		return brokenLineGracePeriod
 	}
 
 	return HoleGracePeriod
 }
 
-func (d *Database) forcedSince(s Situation, m Mark) bool {
+func (d *Database) hadForcedFailoverAfter(s Situation, m Mark) bool {
 	return d.Grouped && s.Forced != nil && m.Epoch < s.Forced.Epoch
 }
 
-// owesFull reports whether the full backup after a forced failover is due: at the next slot for a
+// owesFullAfterForcedFailover reports whether the full backup after a forced failover is due: at the next slot for a
 // differential, or after a day.
-func (d *Database) owesFull(s Situation) bool {
-	return !s.omits("B3") &&
-		d.forcedSince(s, d.History.Full) &&
+func (d *Database) owesFullAfterForcedFailover(s Situation) bool {
+	return !s.omitsRule("B3") &&
+		d.hadForcedFailoverAfter(s, d.History.Full) &&
 		(s.Slots.Differential.After(s.Forced.Since) || s.Now.Sub(s.Forced.Since) >= day)
 }
 
@@ -277,8 +277,8 @@ func (d *Database) Took(c Choice, set chain.Set, endBefore chain.LSN) {
 	}
 
 	d.DataFailure = Failure{}
-	delete(d.least, c.Kind)
-	delete(d.least, chain.Differential) // after a full backup they start small again
+	delete(d.minCost, c.Kind)
+	delete(d.minCost, chain.Differential) // after a full backup they start small again
 
 	if c.Why == Hole {
 		d.Bridged = set.Start
@@ -301,7 +301,7 @@ func Order(choices []Choice, free int64) {
 			return c.Database.LastLog.At
 		}
 
-		return c.Database.History.lastData().Start
+		return c.Database.History.lastDataBackup().Start
 	}
 	rank := func(c Choice) Why {
 		if c.Database.System {
@@ -321,5 +321,5 @@ func Order(choices []Choice, free int64) {
 
 // Starves reports whether the running data backup of the database must give way to its log (B8).
 func (d *Database) Starves(s Situation) bool {
-	return !s.omits("B8") && d.Log.HeldByBackup && d.Log.Percent(s.Free) >= fullPercent
+	return !s.omitsRule("B8") && d.Log.HeldByBackup && d.Log.Percent(s.Free) >= fullPercent
 }

@@ -93,16 +93,16 @@ type Database struct {
 	LogFailure, DataFailure Failure
 	// BridgedFork is the recovery fork of the backup at Bridged.
 	BridgedFork string
-	// least is what the next data backup of a kind takes at least.
-	least map[chain.Kind]Cost
+	// minCost is what the next data backup of a kind takes at least.
+	minCost map[chain.Kind]Cost
 	// seedingEndsSince is when SeedingEnds first held after the last log backup, so a series of seedings
 	// delays one only once.
 	seedingEndsSince time.Time
-	// stoppedAt is when a seeding last had nearly filled the log, whose capacity was stoppedRoom.
-	stoppedAt   time.Time
-	stoppedRoom int64
-	// quiet is the last survey at which the store had the whole log.
-	quiet chain.Quiet
+	// seedingStoppedAt is when a seeding last had nearly filled the log, whose capacity was capacityAtSeedingStop.
+	seedingStoppedAt      time.Time
+	capacityAtSeedingStop int64
+	// lastQuiet is the last survey at which the store had the whole log.
+	lastQuiet chain.Quiet
 }
 
 // TakenLog is the newest log backup of this instance manager, in the store or not.
@@ -123,7 +123,7 @@ func (d *Database) Observe(f Facts, at time.Time) {
 	}
 
 	d.observeRate(f, at)
-	d.Growth.observe(d.Facts, f, at)
+	d.Growth.observeLog(d.Facts, f, at)
 
 	d.Facts = f
 	d.SeenAt = at
@@ -133,17 +133,17 @@ func (d *Database) Observe(f Facts, at time.Time) {
 
 	switch h := d.History; {
 	case h == nil:
-	case d.unchanged() && h.reaches(f.NextLog):
-		h.Until = later(h.Until, at)
-		d.quiet = chain.Quiet{LSN: f.NextLog, Fork: h.Log.Fork, Until: at}
+	case d.isLogUnchanged() && h.isRestorableTo(f.NextLog):
+		h.Until = laterOf(h.Until, at)
+		d.lastQuiet = chain.Quiet{LSN: f.NextLog, Fork: h.Log.Fork, Until: at}
 	case h.Hole != nil || h.Log.Damaged || f.NextLog != d.LastLog.Last:
-		d.Quiet = d.quiet
+		d.Quiet = d.lastQuiet
 	}
 }
 
-// unchanged reports whether the last log backup provably holds the whole log. The end of the log is compared with a
+// isLogUnchanged reports whether the last log backup provably holds the whole log. The end of the log is compared with a
 // reading from before that backup: one from after it could include a commit that the backup lacks.
-func (d *Database) unchanged() bool {
+func (d *Database) isLogUnchanged() bool {
 	end := d.Log.End
 
 	return d.State == "" &&
@@ -157,7 +157,7 @@ func (d *Database) HasLogs() bool {
 	return !d.System && !d.Simple && !(d.ReadOnly && d.NextLog.IsZero())
 }
 
-func later(a, b time.Time) time.Time {
+func laterOf(a, b time.Time) time.Time {
 	if b.After(a) {
 		return b
 	}

@@ -37,17 +37,17 @@ func (f *Foreign) Add(kind chain.Kind, s Series) {
 	into.Oldest = oldest
 }
 
-// foreignDifferentials reports whether a full backup that is not copy-only would take the base from
+// hasForeignDifferentials reports whether a full backup that is not copy-only would take the base from
 // another tool's differentials.
-func (d *Database) foreignDifferentials(s Situation) bool {
-	return !s.omits("B7") && d.Foreign.Differentials.Count > 0 && s.Now.Sub(d.Foreign.Differentials.Newest) < 14*day
+func (d *Database) hasForeignDifferentials(s Situation) bool {
+	return !s.omitsRule("B7") && d.Foreign.Differentials.Count > 0 && s.Now.Sub(d.Foreign.Differentials.Newest) < 14*day
 }
 
 // LogsPaused reports whether another tool takes log backups regularly. That ends when it has missed two of its turns,
 // because the log must not grow for a day after its job was stopped.
 func (d *Database) LogsPaused(s Situation) bool {
 	logs := d.Foreign.Logs
-	if s.omits("B7") || logs.Count < 3 || d.NextLog == d.LastLog.Last {
+	if s.omitsRule("B7") || logs.Count < 3 || d.NextLog == d.LastLog.Last {
 		return false
 	}
 

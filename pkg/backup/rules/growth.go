@@ -7,8 +7,8 @@ type Growth struct {
 	// Busy is true if the log has changed within the last hour.
 	Busy bool
 	// Moved is when the log was last backed up, as far as that is known, and otherwise when it was first seen.
-	Moved   time.Time
-	changed time.Time
+	Moved     time.Time
+	changedAt time.Time
 	// The rate is measured from older, which is between half an hour and an hour old, to newest.
 	older, newer, newest sample
 	// rate is the bytes of log that are written in a second, averaged over rateSpan, which grows to an hour.
@@ -21,10 +21,10 @@ type sample struct {
 	used int64
 }
 
-// shortestSpan is the least time from which a rate is derived.
-const shortestSpan = 5 * time.Minute
+// minRateSpan is the least time from which a rate is derived.
+const minRateSpan = 5 * time.Minute
 
-func (g *Growth) observe(before, f Facts, at time.Time) {
+func (g *Growth) observeLog(before, f Facts, at time.Time) {
 	switch {
 	case g.Moved.IsZero() && !f.Log.BackedUp.IsZero():
 		g.Moved = f.Log.BackedUp
@@ -33,10 +33,10 @@ func (g *Growth) observe(before, f Facts, at time.Time) {
 	}
 
 	if !before.Log.End.IsZero() && f.Log.End != before.Log.End {
-		g.changed = at
+		g.changedAt = at
 	}
 
-	g.Busy = at.Sub(g.changed) < quietInterval
+	g.Busy = at.Sub(g.changedAt) < quietInterval
 	now := sample{at: at, used: f.Log.Used}
 	switch {
 	case g.newest.at.IsZero(), now.used < g.newest.used:
@@ -80,7 +80,7 @@ func (d *Database) UntilFull(free int64) (time.Duration, bool) {
 
 	span := g.newest.at.Sub(g.older.at)
 	grown := g.newest.used - g.older.used
-	if span < shortestSpan || grown <= 0 {
+	if span < minRateSpan || grown <= 0 {
 		return 0, false
 	}
 
@@ -89,8 +89,8 @@ func (d *Database) UntilFull(free int64) (time.Duration, bool) {
 	return time.Duration(min(left/float64(grown)*float64(span), float64(3650*day))), true
 }
 
-// unattended reports whether no software backs up a log that needs it.
-func (d *Database) unattended(s Situation) bool {
+// isLogUnattended reports whether no software backs up a log that needs it.
+func (d *Database) isLogUnattended(s Situation) bool {
 	if !d.HasLogs() || d.State != "" || d.NextLog.IsZero() || s.Now.Sub(d.Growth.Moved) < day {
 		return false
 	}

@@ -26,12 +26,12 @@ type Span struct {
 	Current bool
 }
 
-// restorable returns a time in which every moment can be restored. The moments before a data backup need the next log
+// restorableSpan returns a time in which every moment can be restored. The moments before a data backup need the next log
 // backup. If that does not come within the tolerance, the data backup alone is the better answer.
-func (h *History) restorable(tolerance time.Duration) (from, until time.Time) {
+func (h *History) restorableSpan(tolerance time.Duration) (from, until time.Time) {
 	switch s := h.Span; {
 	case s.Current:
-		return s.From, later(s.Until, h.Until) // the span also counts on backups under another name
+		return s.From, laterOf(s.Until, h.Until) // the span also counts on backups under another name
 	case h.Until.Sub(s.Until) <= tolerance:
 		return s.From, s.Until
 	}
@@ -77,8 +77,8 @@ func MarkOf(s *chain.Set) Mark {
 // Empty reports whether the store has no full backup.
 func (h *History) Empty() bool { return h.Full.Start.IsZero() }
 
-// lastData is the newest full or differential backup.
-func (h *History) lastData() Mark {
+// lastDataBackup is the newest full or differential backup.
+func (h *History) lastDataBackup() Mark {
 	if h.Differential.Start.After(h.Full.Start) {
 		return h.Differential
 	}
@@ -86,8 +86,8 @@ func (h *History) lastData() Mark {
 	return h.Full
 }
 
-// reaches reports whether the restorable log ends at an LSN.
-func (h *History) reaches(lsn chain.LSN) bool {
+// isRestorableTo reports whether the restorable log ends at an LSN.
+func (h *History) isRestorableTo(lsn chain.LSN) bool {
 	return !h.Empty() && h.Hole == nil && !h.Log.Damaged && h.Log.Last == lsn
 }
 
@@ -97,8 +97,8 @@ func (d *Database) SetHistory(h History, now time.Time) {
 		h.Hole = nil // logs that wait for the first full backup
 	}
 
-	if old := d.History; old != nil && old.reaches(old.Log.Last) && h.reaches(old.Log.Last) {
-		h.Until = later(h.Until, old.Until) // surveys have shown that nothing has changed since
+	if old := d.History; old != nil && old.isRestorableTo(old.Log.Last) && h.isRestorableTo(old.Log.Last) {
+		h.Until = laterOf(h.Until, old.Until) // surveys have shown that nothing has changed since
 	}
 
 	d.History = &h

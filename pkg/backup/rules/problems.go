@@ -11,13 +11,13 @@ import (
 // StateOffline is the state of a database that a person has closed.
 const StateOffline = "OFFLINE"
 
-// problems lists what is wrong with a database. working is true while any data backup is underway.
-func (d *Database) problems(s Situation, working bool) []backup.Problem {
+// findProblems lists what is wrong with a database. working is true while any data backup is underway.
+func (d *Database) findProblems(s Situation, working bool) []backup.Problem {
 	var out []backup.Problem
 
-	candidates := []backup.Problem{d.missing(s), d.conflict(s)}
+	candidates := []backup.Problem{d.missingBackupsProblem(s), d.conflictProblem(s)}
 	if s.Mode == backup.ModeManaged {
-		candidates = []backup.Problem{d.logProblem(s), d.dataProblem(s, working), d.conflict(s), d.limit(s)}
+		candidates = []backup.Problem{d.logProblem(s), d.dataProblem(s, working), d.conflictProblem(s), d.limitationProblem(s)}
 	} else if d.LogFailure.Failing() {
 		candidates = append(candidates, d.LogFailure.Problem(backup.SeverityNote))
 	}
@@ -37,7 +37,7 @@ func (f Failure) Problem(severity backup.Severity) backup.Problem {
 	return backup.Problem{Severity: severity, Reason: f.Reason, Message: f.Message, Remedy: f.Remedy, Since: f.Since}
 }
 
-func (d *Database) withLog(s Situation, p backup.Problem) backup.Problem {
+func (d *Database) withLogUsage(s Situation, p backup.Problem) backup.Problem {
 	p.LogPercent = d.Log.Percent(s.Free)
 	if lasts, grows := d.UntilFull(s.Free); grows {
 		p.LogFullAt = d.SeenAt.Add(lasts).Truncate(time.Minute)
@@ -46,12 +46,12 @@ func (d *Database) withLog(s Situation, p backup.Problem) backup.Problem {
 	return p
 }
 
-func (d *Database) missing(s Situation) backup.Problem {
-	if !d.unattended(s) {
+func (d *Database) missingBackupsProblem(s Situation) backup.Problem {
+	if !d.isLogUnattended(s) {
 		return backup.Problem{}
 	}
 
-	return d.withLog(s, backup.Problem{
+	return d.withLogUsage(s, backup.Problem{
 		Severity: backup.SeverityMissing,
 		Reason:   ReasonLogNotBackedUp,
 		Since:    d.Growth.Moved.Add(day),
@@ -71,13 +71,13 @@ func (d *Database) logProblem(s Situation) backup.Problem {
 
 	cause := d.whyNoLogs(s)
 	switch {
-	case d.late(s) && !d.settles(s):
+	case d.isLate(s) && !d.isStartingUp(s):
 		cause.Severity = backup.SeverityFailing
 		cause.Since = h.Until
 		cause.Message = fmt.Sprintf("%s cannot be restored to any time after %s: %s",
 			d.Name, humanize.RFC3339(h.Until), cause.Message)
 
-		return d.withLog(s, cause)
+		return d.withLogUsage(s, cause)
 	case h.Hole != nil:
 		return backup.Problem{
 			Severity: backup.SeverityNote,
@@ -168,9 +168,9 @@ func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
 	return p
 }
 
-// conflict is B7. The sentence names the newest file only for a single backup: that of a job changes with
+// conflictProblem is B7. The sentence names the newest file only for a single backup: that of a job changes with
 // each of its runs.
-func (d *Database) conflict(s Situation) backup.Problem {
+func (d *Database) conflictProblem(s Situation) backup.Problem {
 	p := backup.Problem{Severity: backup.SeverityConflict, Remedy: "stop that job, or make its backups COPY_ONLY"}
 
 	logs := d.Foreign.Logs
@@ -179,26 +179,26 @@ func (d *Database) conflict(s Situation) backup.Problem {
 	case s.Mode == backup.ModeExternal:
 	case d.LogsPaused(s):
 		p.Reason, p.Message = ReasonForeignLogs, fmt.Sprintf(
-			"other software takes log backups of %s (%s), so the operator takes none", d.Name, logs.source(true),
+			"other software takes log backups of %s (%s), so the operator takes none", d.Name, logs.describeSource(true),
 		)
 		p.Remedy = "stop that job, or set spec.backup.mode to External"
 	case s.Mode != backup.ModeManaged:
-	case d.foreignDifferentials(s):
+	case d.hasForeignDifferentials(s):
 		p.Reason = ReasonForeignDiffs
 		p.Message = fmt.Sprintf("other software took differential backups of %s within 14 days (%s), "+
 			"so the operator takes copy-only full backups and no differentials",
-			d.Name, diffs.source(true))
+			d.Name, diffs.describeSource(true))
 		p.Remedy = "stop that job, or add the database to spec.backup.excludedDatabases"
 	case logs.Count > 0 && s.Now.Sub(logs.Newest) < day && h != nil && !h.Empty() && logs.Newest.After(h.From):
 		p.Reason, p.Message = ReasonForeignLogs, fmt.Sprintf(
-			"a log backup of %s by other software (%s) is not in the store and left a hole", d.Name, logs.source(false),
+			"a log backup of %s by other software (%s) is not in the store and left a hole", d.Name, logs.describeSource(false),
 		)
 	}
 
 	return p
 }
 
-func (s Series) source(folder bool) string {
+func (s Series) describeSource(folder bool) string {
 	if s.Login == "" {
 		return "on " + s.Replica
 	}
@@ -214,8 +214,8 @@ func (s Series) source(folder bool) string {
 	return fmt.Sprintf("login %s on %s, to %s", s.Login, s.Replica, file)
 }
 
-// limit says what the backups of a database cannot do.
-func (d *Database) limit(s Situation) backup.Problem {
+// limitationProblem says what the backups of a database cannot do.
+func (d *Database) limitationProblem(s Situation) backup.Problem {
 	p := backup.Problem{Severity: backup.SeverityNote}
 	switch {
 	case d.State != "" && (d.History == nil || d.State == StateOffline):

@@ -32,9 +32,9 @@ const (
 // ReasonCertificateDropped is the problem of a certificate that backups need and the server lacks.
 const ReasonCertificateDropped = "CertificateDropped"
 
-// settling is how long the first log backup under a new instance manager may take before the age of the
+// startupGracePeriod is how long the first log backup under a new instance manager may take before the age of the
 // last one counts.
-const settling = time.Minute
+const startupGracePeriod = time.Minute
 
 // Summarize describes the databases, with the problems in more. The caller adds what it knows about spool and store.
 func Summarize(s Situation, databases []*Database, more ...backup.Problem) backup.Summary {
@@ -43,9 +43,9 @@ func Summarize(s Situation, databases []*Database, more ...backup.Problem) backu
 	working := slices.ContainsFunc(databases, func(d *Database) bool { return d.DataUnderway })
 	problems := slices.Clone(more)
 	for _, d := range databases {
-		problems = append(problems, d.problems(s, working)...)
+		problems = append(problems, d.findProblems(s, working)...)
 		if s.Mode == backup.ModeManaged && !d.System {
-			d.count(s, &out)
+			d.addToSummary(s, &out)
 		}
 	}
 
@@ -67,16 +67,16 @@ func Summarize(s Situation, databases []*Database, more ...backup.Problem) backu
 		})
 	}
 
-	out.Problems, out.MoreProblems = worst(problems)
+	out.Problems, out.MoreProblems = selectWorstProblems(problems)
 	if s.Mode == backup.ModeManaged {
-		out.Obstacles, _ = worst(obstacles(s, databases))
+		out.Obstacles, _ = selectWorstProblems(findObstacles(s, databases))
 	}
 
 	return out
 }
 
-// obstacles names each cause at once, while a problem waits until backups are late.
-func obstacles(s Situation, databases []*Database) (all []backup.Problem) {
+// findObstacles names each cause at once, while a problem waits until backups are late.
+func findObstacles(s Situation, databases []*Database) (all []backup.Problem) {
 	if s.Store.Failing() {
 		return []backup.Problem{s.Store.Problem(backup.SeverityFailing)}
 	}
@@ -90,7 +90,7 @@ func obstacles(s Situation, databases []*Database) (all []backup.Problem) {
 			p.Reason = ReasonNotOnline
 			p.Message = d.Name + " is " + d.State
 		case d.HasLogs() && d.LogsPaused(s):
-			p = d.conflict(s)
+			p = d.conflictProblem(s)
 		case d.HasLogs() && d.LogFailure.Failing():
 			p = d.LogFailure.Problem("")
 		case (!d.HasLogs() || d.NextLog.IsZero()) && d.DataFailure.Failing() && d.DataFailure.Reason != ReasonCanceled:
@@ -111,7 +111,7 @@ func obstacles(s Situation, databases []*Database) (all []backup.Problem) {
 	return all
 }
 
-func (d *Database) count(s Situation, out *backup.Summary) {
+func (d *Database) addToSummary(s Situation, out *backup.Summary) {
 	h := d.History
 	switch {
 	case d.State != "" && h == nil:
@@ -121,18 +121,18 @@ func (d *Database) count(s Situation, out *backup.Summary) {
 	case h.Empty():
 		out.Waiting++
 	default:
-		out.LastFull = earliest(out.LastFull, h.Full.Finish)
+		out.LastFull = earliestOf(out.LastFull, h.Full.Finish)
 		if d.HasLogs() && d.State != StateOffline && !d.BesideGroup {
-			from, until := d.restorable(s.Slots.Tolerance())
-			out.From, out.Until = later(out.From, from), earliest(out.Until, until)
-			out.Known = out.Known && !(d.late(s) && d.settles(s))
+			from, until := d.restorableSpan(s.Slots.Tolerance())
+			out.From, out.Until = laterOf(out.From, from), earliestOf(out.Until, until)
+			out.Known = out.Known && !(d.isLate(s) && d.isStartingUp(s))
 		}
 	}
 
 	out.Databases++
 }
 
-func earliest(a, b time.Time) time.Time {
+func earliestOf(a, b time.Time) time.Time {
 	if a.IsZero() || b.Before(a) {
 		return b
 	}
@@ -140,13 +140,13 @@ func earliest(a, b time.Time) time.Time {
 	return a
 }
 
-func (d *Database) late(s Situation) bool    { return s.Now.Sub(d.History.Until) > s.Slots.Tolerance() }
-func (d *Database) settles(s Situation) bool { return s.Now.Sub(d.SeenSince) < settling }
+func (d *Database) isLate(s Situation) bool       { return s.Now.Sub(d.History.Until) > s.Slots.Tolerance() }
+func (d *Database) isStartingUp(s Situation) bool { return s.Now.Sub(d.SeenSince) < startupGracePeriod }
 
-// maxText bounds a sentence in bytes, so that a status stays within what every release can read.
-const maxText = 600
+// maxMessageBytes bounds a sentence in bytes, so that a status stays within what every release can read.
+const maxMessageBytes = 600
 
-func worst(problems []backup.Problem) (first []backup.Problem, more int) {
+func selectWorstProblems(problems []backup.Problem) (first []backup.Problem, more int) {
 	order := []backup.Severity{
 		backup.SeverityMissing, backup.SeverityFailing, backup.SeverityConflict, backup.SeverityNote,
 	}
@@ -161,7 +161,7 @@ func worst(problems []backup.Problem) (first []backup.Problem, more int) {
 
 	first = slices.Clone(problems[:min(len(problems), backup.MaxProblems)])
 	for i := range first {
-		first[i].Message = humanize.Shorten(first[i].Message, maxText)
+		first[i].Message = humanize.Shorten(first[i].Message, maxMessageBytes)
 	}
 
 	return first, len(problems) - len(first)

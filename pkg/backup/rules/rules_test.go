@@ -255,7 +255,7 @@ func TestChoices(t *testing.T) {
 			want:   "",
 		},
 		"an unproven line": {
-			change: all(hole(lineTimeout), func(d *Database, _ *Situation) {
+			change: all(hole(brokenLineGracePeriod), func(d *Database, _ *Situation) {
 				d.History.Hole.Reason = chain.BrokenLine
 			}),
 			want: "Differential",

@@ -69,11 +69,11 @@ func (s Slots) Tolerance() time.Duration {
 // Slots returns the slots at a time for these databases. Those of logs are multiples of the interval, so that one
 // reading of the server serves all databases and a failover does not shift them.
 func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
-	stretch := s.stretch(databases)
+	stretch := s.stretchFactor(databases)
 	out := Slots{
-		Full:         s.last(s.full, now),
-		Differential: s.last(s.differential, now),
-		Overdue:      s.last(s.full, now.Add(-day)),
+		Full:         s.lastSlot(s.full, now),
+		Differential: s.lastSlot(s.differential, now),
+		Overdue:      s.lastSlot(s.full, now.Add(-day)),
 		Interval:     time.Duration(stretch) * s.interval,
 		Stretched:    stretch > 1,
 	}
@@ -84,7 +84,7 @@ func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 	if change := cron.NextClockChange(s.zone, now.Add(-quietInterval)); !change.IsZero() {
 		for _, extra := range []time.Time{change.Add(-aroundClockChange), change.Add(aroundClockChange)} {
 			if !extra.After(now) {
-				out.Quiet = later(out.Quiet, extra)
+				out.Quiet = laterOf(out.Quiet, extra)
 			} else if extra.Before(out.Next) {
 				out.Next = extra
 			}
@@ -94,8 +94,8 @@ func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 	return out
 }
 
-// stretch is the factor on both intervals that keeps the log backups of a day within their limit.
-func (s Schedule) stretch(databases []*Database) int {
+// stretchFactor is the factor on both intervals that keeps the log backups of a day within their limit.
+func (s Schedule) stretchFactor(databases []*Database) int {
 	var perDay int
 	for _, d := range databases {
 		switch {
@@ -112,8 +112,8 @@ func (s Schedule) stretch(databases []*Database) int {
 	return max(1, (perDay+most-1)/most)
 }
 
-// last returns the newest slot that is not after now, or zero if there was none within the last four years.
-func (s Schedule) last(of cron.Schedule, now time.Time) (slot time.Time) {
+// lastSlot returns the newest slot that is not after now, or zero if there was none within the last four years.
+func (s Schedule) lastSlot(of cron.Schedule, now time.Time) (slot time.Time) {
 	for span := time.Minute; slot.IsZero() && span < 8*365*day && !of.Never(); span *= 2 {
 		for next := cron.Next(
 			of, s.zone, now.Add(-span),

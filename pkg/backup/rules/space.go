@@ -8,10 +8,10 @@ import (
 )
 
 const (
-	// reserveFor is how long writes can continue when a backup begins to give way.
-	reserveFor = 10 * time.Minute
-	// usualRatio is the compression that is assumed for a first backup.
-	usualRatio = 0.4
+	// reserveDuration is how long writes can continue when a backup begins to give way.
+	reserveDuration = 10 * time.Minute
+	// assumedCompressionRatio is the compression that is assumed for a first backup.
+	assumedCompressionRatio = 0.4
 )
 
 // Reserve is the free space that data backups leave on the volume of the spool, so that the databases
@@ -22,7 +22,7 @@ func Reserve(total int64, databases []*Database) int64 {
 		rate += d.Growth.rate
 	}
 
-	return min(min(total/50, 1<<30)+int64(rate*reserveFor.Seconds()), total/10)
+	return min(min(total/50, 1<<30)+int64(rate*reserveDuration.Seconds()), total/10)
 }
 
 // Cost is what a full or differential backup takes. Sizes are in bytes.
@@ -37,25 +37,25 @@ type Cost struct {
 // Forecast holds what is known before a data backup. It is a copy, which a worker can read.
 type Forecast struct {
 	// Least comes from attempts that had to give way.
-	Least    Cost
-	full     Mark
-	log      Log
-	rate     float64
-	fallback int64
+	Least         Cost
+	lastFull      Mark
+	log           Log
+	logRate       float64
+	fallbackBytes int64
 }
 
 // Forecast prepares the estimate of a data backup. One that a person has ordered is expected to take no
 // more than its pages.
 func (d *Database) Forecast(kind chain.Kind, ordered bool) Forecast {
 	h := cmp.Or(d.History, &History{})
-	f := Forecast{full: h.Full, log: d.Log, fallback: cmp.Or(h.Full.Raw, d.DataBytes)}
+	f := Forecast{lastFull: h.Full, log: d.Log, fallbackBytes: cmp.Or(h.Full.Raw, d.DataBytes)}
 	if kind == chain.Differential {
-		f.fallback = cmp.Or(h.Differential.Raw, f.fallback/10)
+		f.fallbackBytes = cmp.Or(h.Differential.Raw, f.fallbackBytes/10)
 	}
 
 	if !ordered {
-		f.Least = d.least[kind]
-		f.rate = d.Growth.rate
+		f.Least = d.minCost[kind]
+		f.logRate = d.Growth.rate
 	}
 
 	return f
@@ -64,19 +64,19 @@ func (d *Database) Forecast(kind chain.Kind, ordered bool) Forecast {
 // Cost estimates a backup that reads so many bytes of pages, zero if that is unknown. Compression and speed are those
 // of the last full backup.
 func (f Forecast) Cost(pages int64, compressed bool) Cost {
-	raw := float64(cmp.Or(pages, f.fallback))
+	raw := float64(cmp.Or(pages, f.fallbackBytes))
 
 	ratio := 1.0
 	c := Cost{Takes: f.Least.Takes}
-	if last := float64(f.full.Raw); last > 0 {
-		ratio = min(float64(f.full.Bytes)/last, 1)
+	if last := float64(f.lastFull.Raw); last > 0 {
+		ratio = min(float64(f.lastFull.Bytes)/last, 1)
 		// The time of a much smaller backup says little about the speed.
-		c.Takes = max(c.Takes, time.Duration(float64(f.full.Finish.Sub(f.full.Start))*min(raw/last, 2)))
+		c.Takes = max(c.Takes, time.Duration(float64(f.lastFull.Finish.Sub(f.lastFull.Start))*min(raw/last, 2)))
 	} else if compressed {
-		ratio = usualRatio
+		ratio = assumedCompressionRatio
 	}
 
-	held := f.rate * c.Takes.Seconds() // the backup also contains it
+	held := f.logRate * c.Takes.Seconds() // the backup also contains it
 	c.File = max(int64((raw+held)*ratio), f.Least.File)
 	if held >= 1 {
 		c.Log = max(0, (f.log.Used+int64(held))*100/fullPercent-f.log.Size)
@@ -88,11 +88,11 @@ func (f Forecast) Cost(pages int64, compressed bool) Cost {
 // GaveWay records a data backup that was given up for lack of space. The next one is expected to take a quarter more
 // than this one was expected to take, or took.
 func (d *Database) GaveWay(kind chain.Kind, expected, took Cost) {
-	if d.least == nil {
-		d.least = map[chain.Kind]Cost{}
+	if d.minCost == nil {
+		d.minCost = map[chain.Kind]Cost{}
 	}
 
-	d.least[kind] = Cost{File: max(expected.File, took.File) * 5 / 4, Takes: max(expected.Takes, took.Takes) * 5 / 4}
+	d.minCost[kind] = Cost{File: max(expected.File, took.File) * 5 / 4, Takes: max(expected.Takes, took.Takes) * 5 / 4}
 }
 
 // LogLacks returns how many bytes the spool lacks for a log backup that waits for space, or has failed for it.
