@@ -19,9 +19,9 @@ type Certificates struct {
 // empty.
 type Protection struct{ Encryptor, TDE string }
 
-// Replaces reports whether a backup with this protection needs one of the certificates of an older one no more. If
-// one certificate has served both uses, that is so only after both have changed, so one full backup is enough.
-// Turning encryption off is no replacement.
+// Replaces reports whether a backup with this protection no longer needs one of the certificates that an older backup
+// needs. If one certificate has served for both the backups and TDE, that is so only after both uses have changed, so
+// that one full backup is enough. Turning encryption off is no replacement.
 func (p Protection) Replaces(older Protection) bool {
 	inUse := []string{p.Encryptor, p.TDE}
 	replaced := func(before, now string) bool { return before != "" && now != "" && !slices.Contains(inUse, before) }
@@ -29,8 +29,8 @@ func (p Protection) Replaces(older Protection) bool {
 	return replaced(older.Encryptor, p.Encryptor) || replaced(older.TDE, p.TDE)
 }
 
-// restorableSpan returns a time in which every moment can be restored with the certificates that can be had. If there is
-// none, it begins after its end.
+// restorableSpan returns a span of time in which every moment can be restored with the certificates that are available.
+// If there is no such span, from is after until.
 func (d *Database) restorableSpan(tolerance time.Duration) (from, until time.Time) {
 	from, until = d.History.restorableSpan(tolerance)
 	usableFrom := d.Certificates.UsableFrom

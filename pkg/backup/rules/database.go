@@ -16,7 +16,7 @@ type Facts struct {
 	Simple, ReadOnly, Encrypted bool
 	// NextLog is where the next log backup begins, or zero if no backup has started a log chain.
 	NextLog chain.LSN
-	// Base is the SetGUID of the full backup on which a differential would rest.
+	// Base is the SetGUID of the full backup that is the base of the next differential.
 	Base string
 	// DataBytes is the size of the data files.
 	DataBytes int64
@@ -25,7 +25,8 @@ type Facts struct {
 	SeedingEnds bool
 	// Seeded is true during a seeding.
 	Seeded bool
-	// Quiet is for the manifests. [Database.Observe] sets it while the next backup may lie behind a hole.
+	// Quiet is the idle time to record in the next manifest. [Database.Observe] sets it while the next
+	// backup may lie behind a hole.
 	Quiet chain.Quiet
 }
 
@@ -43,10 +44,10 @@ type Log struct {
 	HeldByBackup bool
 }
 
-// Capacity is what the files and a volume with so much free space allow.
+// Capacity returns the size that the log can reach, given the limits of its files and the free bytes of its volume.
 func (l Log) Capacity(free int64) int64 { return max(l.Size, min(l.Limit, l.Size+free)) }
 
-// Percent is how much of the capacity is used.
+// Percent returns how much of [Log.Capacity] is used.
 func (l Log) Percent(free int64) int {
 	if capacity := l.Capacity(free); capacity > 0 {
 		return int(100 * l.Used / capacity)
@@ -73,8 +74,8 @@ type Database struct {
 	LacksProvenFull bool
 	// provenFullAt is when a full backup was last taken for that reason.
 	provenFullAt time.Time
-	// Renamed is true if the database had another name a moment ago. Its log chain continues under that
-	// name's full backup.
+	// Renamed is true if the database had another name a moment ago. Its log chain continues from the full backup that
+	// was taken under that name.
 	Renamed bool
 	// DataUnderway is true from the start of a full or differential backup until the store has it.
 	DataUnderway bool
@@ -85,23 +86,23 @@ type Database struct {
 	HoleSince time.Time
 	// Lost is when one of its objects was last found to be missing from the store.
 	Lost time.Time
-	// Restored is when a restore on this server created it. Its earlier backups belong to another line.
+	// Restored is when a restore on this server created it. Its earlier backups belong to another history.
 	Restored time.Time
-	// Bridged is when a data backup was last taken to close a hole, and Restarted when one failed to
-	// start the log chain.
+	// Bridged is when a data backup was last taken to close a hole. Restarted is when one was taken to start the log
+	// chain, and is reset once the chain exists.
 	Bridged, Restarted      time.Time
 	LogFailure, DataFailure Failure
 	// BridgedFork is the recovery fork of the backup at Bridged.
 	BridgedFork string
-	// minCost is what the next data backup of a kind takes at least.
+	// minCost is, by kind, the lowest estimate for the next data backup. It comes from attempts that ran out of space.
 	minCost map[chain.Kind]Cost
-	// seedingEndsSince is when SeedingEnds first held after the last log backup, so a series of seedings
-	// delays one only once.
+	// seedingEndsSince is when SeedingEnds was first true after the last log backup. Thus a series of seedings delays a
+	// log backup only once.
 	seedingEndsSince time.Time
 	// seedingStoppedAt is when a seeding last had nearly filled the log, whose capacity was capacityAtSeedingStop.
 	seedingStoppedAt      time.Time
 	capacityAtSeedingStop int64
-	// lastQuiet is the last survey at which the store had the whole log.
+	// lastQuiet records the last observation at which the store had the whole log.
 	lastQuiet chain.Quiet
 }
 
@@ -112,49 +113,61 @@ type TakenLog struct {
 	Last, EndBefore chain.LSN
 }
 
-// Observe enters new facts, which were asked for at a time.
-func (d *Database) Observe(f Facts, at time.Time) {
+// Observe records new facts, which were read from the server at a time.
+func (d *Database) Observe(facts Facts, at time.Time) {
 	if d.SeenSince.IsZero() {
 		d.SeenSince = at
 	}
 
-	if f.SeedingEnds && !d.seedingEndsSince.After(d.LastLog.At) {
+	if facts.SeedingEnds && !d.seedingEndsSince.After(d.LastLog.At) {
 		d.seedingEndsSince = at
 	}
 
-	d.observeRate(f, at)
-	d.Growth.observeLog(d.Facts, f, at)
+	// These two compare the new facts with the previous ones.
+	d.observeRate(facts, at)
+	d.Growth.observeLog(d.Facts, facts, at)
 
-	d.Facts = f
+	d.Facts = facts
 	d.SeenAt = at
-	if !f.NextLog.IsZero() {
+	if !facts.NextLog.IsZero() {
 		d.Restarted = time.Time{}
 	}
 
-	switch h := d.History; {
-	case h == nil:
-	case d.isLogUnchanged() && h.isRestorableTo(f.NextLog):
-		h.Until = laterOf(h.Until, at)
-		d.lastQuiet = chain.Quiet{LSN: f.NextLog, Fork: h.Log.Fork, Until: at}
-	case h.Hole != nil || h.Log.Damaged || f.NextLog != d.LastLog.Last:
+	history := d.History
+	if history == nil {
+		return
+	}
+
+	// While the log does not change, nothing is missing in the store, so the restorable time advances without a backup.
+	if d.isLogUnchanged() && history.isRestorableTo(facts.NextLog) {
+		history.Until = laterOf(history.Until, at)
+		d.lastQuiet = chain.Quiet{LSN: facts.NextLog, Fork: history.Log.Fork, Until: at}
+
+		return
+	}
+
+	// If the next backup can lie behind a hole, its manifest records the idle time, which then stays restorable.
+	if history.Hole != nil || history.Log.Damaged || facts.NextLog != d.LastLog.Last {
 		d.Quiet = d.lastQuiet
 	}
 }
 
-// isLogUnchanged reports whether the last log backup provably holds the whole log. The end of the log is compared with a
-// reading from before that backup: one from after it could include a commit that the backup lacks.
+// isLogUnchanged reports whether this instance manager's last log backup is proven to hold the whole log.
 func (d *Database) isLogUnchanged() bool {
 	end := d.Log.End
+	if d.State != "" || end.IsZero() || d.NextLog != d.LastLog.Last {
+		return false
+	}
 
-	return d.State == "" &&
-		!end.IsZero() &&
-		d.NextLog == d.LastLog.Last &&
-		(end.Less(d.NextLog) || end == d.LastLog.EndBefore)
+	// The end is compared with a reading from before that backup. A reading from after it could include a commit that
+	// the backup lacks.
+	return end.Less(d.NextLog) || end == d.LastLog.EndBefore
 }
 
 // HasLogs reports whether the database is meant to have log backups.
 func (d *Database) HasLogs() bool {
-	return !d.System && !d.Simple && !(d.ReadOnly && d.NextLog.IsZero())
+	readOnlyWithoutLogChain := d.ReadOnly && d.NextLog.IsZero()
+	return !d.System && !d.Simple && !readOnlyWithoutLogChain
 }
 
 func laterOf(a, b time.Time) time.Time {
@@ -184,12 +197,13 @@ func (f Failure) Failing() bool { return !f.Since.IsZero() }
 // Waits reports whether it is too early for the next attempt. A clock that went back does not prolong the pause.
 func (f Failure) Waits(now time.Time) bool { return now.Before(f.Retry) && f.Retry.Sub(now) <= f.pause }
 
-// Record enters a failed attempt. Attempts that fail within one pause count once.
+// Record notes a failed attempt, and doubles the pause before the next one. Attempts that fail within one
+// pause count once.
 func (f *Failure) Record(now time.Time, reason, message, remedy string) {
 	f.Reason = reason
-
 	f.Message = message
 	f.Remedy = remedy
+
 	if !f.Failing() {
 		f.Since = now
 	}

@@ -16,47 +16,53 @@ type Series struct {
 	Login, File, Replica string
 }
 
-// Add enters the backups that one replica knows.
-func (f *Foreign) Add(kind chain.Kind, s Series) {
-	into := &f.Logs
+// Add merges the backups of one kind that one replica knows of into those of all replicas.
+func (f *Foreign) Add(kind chain.Kind, added Series) {
+	total := &f.Logs
 	if kind == chain.Differential {
-		into = &f.Differentials
+		total = &f.Differentials
 	}
 
-	count := into.Count + s.Count
-	oldest := into.Oldest
-	if into.Count == 0 || s.Oldest.Before(oldest) {
-		oldest = s.Oldest
+	count := total.Count + added.Count
+	oldest := total.Oldest
+	if total.Count == 0 || added.Oldest.Before(oldest) {
+		oldest = added.Oldest
 	}
 
-	if into.Count == 0 || s.Newest.After(into.Newest) {
-		*into = s
+	// The login, the file and the replica are those of the newest backup.
+	if total.Count == 0 || added.Newest.After(total.Newest) {
+		*total = added
 	}
 
-	into.Count = count
-	into.Oldest = oldest
+	total.Count = count
+	total.Oldest = oldest
 }
 
-// hasForeignDifferentials reports whether a full backup that is not copy-only would take the base from
-// another tool's differentials.
-func (d *Database) hasForeignDifferentials(s Situation) bool {
-	return !s.omitsRule("B7") && d.Foreign.Differentials.Count > 0 && s.Now.Sub(d.Foreign.Differentials.Newest) < 14*day
+// hasForeignDifferentials reports whether other software has taken a differential within the last 14 days. A full
+// backup that is not copy-only would then take the base away from its next ones (B7).
+func (d *Database) hasForeignDifferentials(situation Situation) bool {
+	foreign := d.Foreign.Differentials
+	return !situation.omitsRule("B7") && foreign.Count > 0 && situation.Now.Sub(foreign.Newest) < 14*day
 }
 
-// LogsPaused reports whether another tool takes log backups regularly. That ends when it has missed two of its turns,
-// because the log must not grow for a day after its job was stopped.
-func (d *Database) LogsPaused(s Situation) bool {
-	logs := d.Foreign.Logs
-	if s.omitsRule("B7") || logs.Count < 3 || d.NextLog == d.LastLog.Last {
+// LogsPaused reports whether the operator's log backups pause, because other software takes log backups regularly (B7).
+// The pause ends when that software has missed two backups, because the log must not grow for a day after its job was
+// stopped.
+func (d *Database) LogsPaused(situation Situation) bool {
+	const minRegularBackups = 3
+
+	foreign := d.Foreign.Logs
+	newestIsOwn := d.NextLog == d.LastLog.Last
+	if situation.omitsRule("B7") || foreign.Count < minRegularBackups || newestIsOwn {
 		return false
 	}
 
-	turn := logs.Newest.Sub(logs.Oldest) / time.Duration(logs.Count-1)
+	averageInterval := foreign.Newest.Sub(foreign.Oldest) / time.Duration(foreign.Count-1)
 
-	return s.Now.Sub(logs.Newest) < min(2*turn+ForeignAge, day)
+	return situation.Now.Sub(foreign.Newest) < min(2*averageInterval+ForeignAge, day)
 }
 
-// ForeignAge is how old the knowledge about other software's backups may be when a backup rests on it.
+// ForeignAge is how old the knowledge about other software's backups may be when the choice of a backup depends on it.
 const ForeignAge = time.Minute
 
 // Surprised reports whether a log backup that this instance manager did not take can be the newest one.

@@ -24,78 +24,93 @@ type sample struct {
 // minRateSpan is the least time from which a rate is derived.
 const minRateSpan = 5 * time.Minute
 
-func (g *Growth) observeLog(before, f Facts, at time.Time) {
+// observeLog updates, from the previous and the current facts, when the log was last backed up and changed. It also
+// takes a sample of the used space for [Database.UntilFull].
+func (g *Growth) observeLog(previous, current Facts, at time.Time) {
 	switch {
-	case g.Moved.IsZero() && !f.Log.BackedUp.IsZero():
-		g.Moved = f.Log.BackedUp
-	case g.Moved.IsZero(), f.NextLog != before.NextLog:
+	case g.Moved.IsZero() && !current.Log.BackedUp.IsZero():
+		g.Moved = current.Log.BackedUp
+	case g.Moved.IsZero(), current.NextLog != previous.NextLog:
 		g.Moved = at
 	}
 
-	if !before.Log.End.IsZero() && f.Log.End != before.Log.End {
+	if !previous.Log.End.IsZero() && current.Log.End != previous.Log.End {
 		g.changedAt = at
 	}
 
 	g.Busy = at.Sub(g.changedAt) < quietInterval
-	now := sample{at: at, used: f.Log.Used}
+
+	latest := sample{at: at, used: current.Log.Used}
+
 	switch {
-	case g.newest.at.IsZero(), now.used < g.newest.used:
-		g.older = now
-		g.newer = now
+	case g.newest.at.IsZero(), latest.used < g.newest.used: // The measurement starts again after a truncation.
+		g.older = latest
+		g.newer = latest
 	case at.Sub(g.newer.at) >= time.Hour/2:
 		g.older = g.newer
-		g.newer = now
+		g.newer = latest
 	}
 
-	g.newest = now
+	g.newest = latest
 }
 
-// observeRate skips a survey that cannot tell how much was written since the one before.
-func (d *Database) observeRate(f Facts, at time.Time) {
-	g := &d.Growth
+// observeRate updates the average rate at which log is written, from the difference between the current facts and the
+// previous ones. It does nothing if they cannot tell how much was written in between.
+func (d *Database) observeRate(current Facts, at time.Time) {
+	elapsed := at.Sub(d.SeenAt)
+	if d.Log.End.IsZero() || current.Log.End.IsZero() || elapsed <= 0 {
+		return
+	}
 
-	span := at.Sub(d.SeenAt)
-	written := f.Log.Unsaved - d.Log.Unsaved
+	var written int64
+
 	switch {
-	case d.Log.End.IsZero(), f.Log.End.IsZero(), span <= 0:
+	case d.NextLog.IsZero(): // There is no log chain.
+		written = current.Log.Used - d.Log.Used
+	case current.NextLog == d.NextLog: // There was no log backup in between.
+		written = current.Log.Unsaved - d.Log.Unsaved
+	case d.LastLog.At.Before(d.SeenAt): // There was one at an unknown time.
 		return
-	case d.NextLog.IsZero():
-		written = f.Log.Used - d.Log.Used
-	case f.NextLog == d.NextLog:
-	case d.LastLog.At.Before(d.SeenAt):
-		return
-	default:
-		written = f.Log.Unsaved
+	default: // This instance manager took one right after the previous facts.
+		written = current.Log.Unsaved
 	}
 
-	if written >= 0 {
-		g.rateSpan = max(span, min(g.rateSpan+span, time.Hour))
-		g.rate += (float64(written) - g.rate*span.Seconds()) / g.rateSpan.Seconds()
+	if written < 0 {
+		return
 	}
+
+	// This is a moving average over the last hour, or over the time observed so far.
+	growth := &d.Growth
+	growth.rateSpan = max(elapsed, min(growth.rateSpan+elapsed, time.Hour))
+	growth.rate += (float64(written) - growth.rate*elapsed.Seconds()) / growth.rateSpan.Seconds()
 }
 
-// UntilFull is how long the log lasts at its recent rate. It returns false if the log does not grow.
+// UntilFull returns how long it takes the log to fill at its recent rate, with free bytes on its volume. It returns
+// false if the log does not grow, or was not observed for long enough.
 func (d *Database) UntilFull(free int64) (time.Duration, bool) {
-	g := d.Growth
+	const maxResult = 3650 * day // A slow rate must not overflow the duration.
 
-	span := g.newest.at.Sub(g.older.at)
-	grown := g.newest.used - g.older.used
-	if span < minRateSpan || grown <= 0 {
+	elapsed := d.Growth.newest.at.Sub(d.Growth.older.at)
+	grownBytes := d.Growth.newest.used - d.Growth.older.used
+	if elapsed < minRateSpan || grownBytes <= 0 {
 		return 0, false
 	}
 
-	left := float64(max(0, d.Log.Capacity(free)-d.Log.Used))
+	bytesLeft := float64(max(0, d.Log.Capacity(free)-d.Log.Used))
+	timeLeft := bytesLeft / float64(grownBytes) * float64(elapsed)
 
-	return time.Duration(min(left/float64(grown)*float64(span), float64(3650*day))), true
+	return time.Duration(min(timeLeft, float64(maxResult))), true
 }
 
-// isLogUnattended reports whether no software backs up a log that needs it.
-func (d *Database) isLogUnattended(s Situation) bool {
-	if !d.HasLogs() || d.State != "" || d.NextLog.IsZero() || s.Now.Sub(d.Growth.Moved) < day {
+// isLogUnattended reports whether no software has backed up the log for a day, although 1 GiB waits for a backup or the
+// log will be full within a day.
+func (d *Database) isLogUnattended(situation Situation) bool {
+	canBackUpLog := d.HasLogs() && d.State == "" && !d.NextLog.IsZero()
+	if !canBackUpLog || situation.Now.Sub(d.Growth.Moved) < day {
 		return false
 	}
 
-	lasts, grows := d.UntilFull(s.Free)
+	untilFull, grows := d.UntilFull(situation.Free)
 
-	return d.Log.Unsaved >= 1<<30 || (grows && lasts < day)
+	return d.Log.Unsaved >= 1<<30 || (grows && untilFull < day)
 }

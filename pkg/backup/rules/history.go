@@ -26,16 +26,19 @@ type Span struct {
 	Current bool
 }
 
-// restorableSpan returns a time in which every moment can be restored. The moments before a data backup need the next log
-// backup. If that does not come within the tolerance, the data backup alone is the better answer.
+// restorableSpan returns a span of time in which every moment can be restored.
 func (h *History) restorableSpan(tolerance time.Duration) (from, until time.Time) {
-	switch s := h.Span; {
-	case s.Current:
-		return s.From, laterOf(s.Until, h.Until) // the span also counts on backups under another name
-	case h.Until.Sub(s.Until) <= tolerance:
-		return s.From, s.Until
+	if h.Span.Current {
+		// The span can end later than Until, because it also counts on backups under another name.
+		return h.Span.From, laterOf(h.Span.Until, h.Until)
 	}
 
+	// A data backup is newer than the span. The moments between the two need the next log backup.
+	if h.Until.Sub(h.Span.Until) <= tolerance {
+		return h.Span.From, h.Span.Until
+	}
+
+	// That log backup has not come in time, so the moment of the data backup alone is the more useful result.
 	return h.Until, h.Until
 }
 
@@ -86,24 +89,26 @@ func (h *History) lastDataBackup() Mark {
 	return h.Full
 }
 
-// isRestorableTo reports whether the restorable log ends at an LSN.
+// isRestorableTo reports whether the newest log backup in the store can be restored, and ends exactly at an LSN.
 func (h *History) isRestorableTo(lsn chain.LSN) bool {
 	return !h.Empty() && h.Hole == nil && !h.Log.Damaged && h.Log.Last == lsn
 }
 
-// SetHistory enters what the store has now.
-func (d *Database) SetHistory(h History, now time.Time) {
-	if h.Empty() {
-		h.Hole = nil // logs that wait for the first full backup
+// SetHistory records what the store has now.
+func (d *Database) SetHistory(history History, now time.Time) {
+	if history.Empty() {
+		history.Hole = nil // Log backups that wait for the first full backup are no hole.
 	}
 
-	if old := d.History; old != nil && old.isRestorableTo(old.Log.Last) && h.isRestorableTo(old.Log.Last) {
-		h.Until = laterOf(h.Until, old.Until) // surveys have shown that nothing has changed since
+	// If the log still ends at the same LSN, keep the idle time that [Database.Observe] has added.
+	if old := d.History; old != nil && old.isRestorableTo(old.Log.Last) && history.isRestorableTo(old.Log.Last) {
+		history.Until = laterOf(history.Until, old.Until)
 	}
 
-	d.History = &h
+	d.History = &history
+
 	switch {
-	case h.Hole == nil:
+	case history.Hole == nil:
 		d.HoleSince = time.Time{}
 	case d.HoleSince.IsZero():
 		d.HoleSince = now

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
@@ -11,25 +12,31 @@ import (
 // StateOffline is the state of a database that a person has closed.
 const StateOffline = "OFFLINE"
 
-// findProblems lists what is wrong with a database. working is true while any data backup is underway.
-func (d *Database) findProblems(s Situation, working bool) []backup.Problem {
-	var out []backup.Problem
-
-	candidates := []backup.Problem{d.missingBackupsProblem(s), d.conflictProblem(s)}
-	if s.Mode == backup.ModeManaged {
-		candidates = []backup.Problem{d.logProblem(s), d.dataProblem(s, working), d.conflictProblem(s), d.limitationProblem(s)}
+// findProblems lists what is wrong with the backups of a database. anyDataUnderway is true while a data backup of any
+// database is in progress.
+func (d *Database) findProblems(situation Situation, anyDataUnderway bool) []backup.Problem {
+	// A candidate without a reason means that there is no such problem.
+	candidates := []backup.Problem{d.missingBackupsProblem(situation), d.conflictProblem(situation)}
+	if situation.Mode == backup.ModeManaged {
+		candidates = []backup.Problem{
+			d.logProblem(situation),
+			d.dataProblem(situation, anyDataUnderway),
+			d.conflictProblem(situation),
+			d.limitationProblem(situation),
+		}
 	} else if d.LogFailure.Failing() {
 		candidates = append(candidates, d.LogFailure.Problem(backup.SeverityNote))
 	}
 
-	for _, p := range candidates {
-		if p.Reason != "" {
-			p.Database = d.Name
-			out = append(out, p)
+	var problems []backup.Problem
+	for _, problem := range candidates {
+		if problem.Reason != "" {
+			problem.Database = d.Name
+			problems = append(problems, problem)
 		}
 	}
 
-	return out
+	return problems
 }
 
 // Problem describes a failure.
@@ -37,15 +44,17 @@ func (f Failure) Problem(severity backup.Severity) backup.Problem {
 	return backup.Problem{Severity: severity, Reason: f.Reason, Message: f.Message, Remedy: f.Remedy, Since: f.Since}
 }
 
-func (d *Database) withLogUsage(s Situation, p backup.Problem) backup.Problem {
-	p.LogPercent = d.Log.Percent(s.Free)
-	if lasts, grows := d.UntilFull(s.Free); grows {
-		p.LogFullAt = d.SeenAt.Add(lasts).Truncate(time.Minute)
+// withLogUsage adds to a problem how full the transaction log is, and when it will be full.
+func (d *Database) withLogUsage(situation Situation, problem backup.Problem) backup.Problem {
+	problem.LogPercent = d.Log.Percent(situation.Free)
+	if untilFull, grows := d.UntilFull(situation.Free); grows {
+		problem.LogFullAt = d.SeenAt.Add(untilFull).Truncate(time.Minute)
 	}
 
-	return p
+	return problem
 }
 
+// missingBackupsProblem returns the problem of a log that grows while no software backs it up, or a zero problem.
 func (d *Database) missingBackupsProblem(s Situation) backup.Problem {
 	if !d.isLogUnattended(s) {
 		return backup.Problem{}
@@ -62,30 +71,34 @@ func (d *Database) missingBackupsProblem(s Situation) backup.Problem {
 	})
 }
 
-// logProblem is about changes that are not in the store.
-func (d *Database) logProblem(s Situation) backup.Problem {
-	h := d.History
-	if !d.HasLogs() || d.State == StateOffline || h == nil || h.Empty() || d.LogsPaused(s) {
+// logProblem returns the problem of changes that are not in the store, or a zero problem. It is a failure once the log
+// backups are late, and a note until then.
+func (d *Database) logProblem(situation Situation) backup.Problem {
+	history := d.History
+
+	expectsLogBackups := d.HasLogs() && d.State != StateOffline
+	hasFullBackup := history != nil && !history.Empty()
+	if !expectsLogBackups || !hasFullBackup || d.LogsPaused(situation) {
 		return backup.Problem{}
 	}
 
-	cause := d.whyNoLogs(s)
 	switch {
-	case d.isLate(s) && !d.isStartingUp(s):
-		cause.Severity = backup.SeverityFailing
-		cause.Since = h.Until
-		cause.Message = fmt.Sprintf("%s cannot be restored to any time after %s: %s",
-			d.Name, humanize.RFC3339(h.Until), cause.Message)
+	case d.isLate(situation) && !d.isStartingUp(situation):
+		problem := d.whyNoLogs(situation)
+		problem.Severity = backup.SeverityFailing
+		problem.Since = history.Until
+		problem.Message = fmt.Sprintf("%s cannot be restored to any time after %s: %s",
+			d.Name, humanize.RFC3339(history.Until), problem.Message)
 
-		return d.withLogUsage(s, cause)
-	case h.Hole != nil:
+		return d.withLogUsage(situation, problem)
+	case history.Hole != nil:
 		return backup.Problem{
 			Severity: backup.SeverityNote,
 			Reason:   ReasonHole,
 			Since:    d.HoleSince,
 			Message: fmt.Sprintf(
 				"the backups of %s have a hole after %s: %s; the next full or differential backup closes it",
-				d.Name, humanize.RFC3339(h.Until), h.Hole.Reason.Cause(),
+				d.Name, humanize.RFC3339(history.Until), history.Hole.Reason.Cause(),
 			),
 		}
 	case d.LogFailure.Failing():
@@ -95,139 +108,162 @@ func (d *Database) logProblem(s Situation) backup.Problem {
 	return backup.Problem{}
 }
 
-func (d *Database) whyNoLogs(s Situation) backup.Problem {
-	blocked := d.History.Hole != nil || d.NextLog.IsZero()
+// whyNoLogs returns the most likely cause of late log backups, as a problem without a severity.
+func (d *Database) whyNoLogs(situation Situation) backup.Problem {
+	hasHole := d.History.Hole != nil
+	lacksLogChain := d.NextLog.IsZero()
+
 	switch {
 	case d.State != "":
 		return backup.Problem{
 			Reason:  ReasonNotOnline,
 			Message: "it is " + d.State,
-			Remedy:  "read the error log: " + s.Commands.Logs(),
+			Remedy:  "read the error log: " + situation.Commands.Logs(),
 		}
-	case s.Store.Failing():
-		return s.Store.Problem("")
+	case situation.Store.Failing():
+		return situation.Store.Problem("")
 	case d.LogFailure.Failing():
 		return d.LogFailure.Problem("")
-	case blocked && d.DataFailure.Failing():
+	case (hasHole || lacksLogChain) && d.DataFailure.Failing(): // Only a data backup would repair the chain.
 		return d.DataFailure.Problem("")
-	case blocked && !d.NextLog.IsZero():
-		return backup.Problem{
-			Reason:  ReasonHole,
-			Message: d.History.Hole.Reason.Cause(),
-			Remedy:  "take a full backup: " + s.Commands.BackUp(),
-		}
-	case blocked:
+	case lacksLogChain:
 		return backup.Problem{
 			Reason: ReasonHole,
 			Message: "its log chain is broken, as after SIMPLE recovery; the next full or differential backup " +
 				"starts a new one",
+		}
+	case hasHole:
+		return backup.Problem{
+			Reason:  ReasonHole,
+			Message: d.History.Hole.Reason.Cause(),
+			Remedy:  "take a full backup: " + situation.Commands.BackUp(),
 		}
 	}
 
 	return backup.Problem{
 		Reason:  ReasonLate,
 		Message: "its log backups are late",
-		Remedy:  "read the instance manager's log: " + s.Commands.Logs(),
+		Remedy:  "read the instance manager's log: " + situation.Commands.Logs(),
 	}
 }
 
-// dataProblem is about full and differential backups.
-func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
-	h := d.History
-	p := backup.Problem{Severity: backup.SeverityFailing}
+// dataProblem returns the problem of the full and differential backups, or one without a reason. A full backup that is
+// missing or overdue is a failure, and so are damaged pages. Any other failed attempt is only a note.
+func (d *Database) dataProblem(situation Situation, anyDataUnderway bool) backup.Problem {
+	history := d.History
+
+	// While backups wait for a certificate, one problem says so for all databases.
+	if history == nil || d.State == StateOffline || situation.Held {
+		return backup.Problem{}
+	}
+
+	if d.DataFailure.Reason == ReasonDamagedPages {
+		return d.DataFailure.Problem(backup.SeverityFailing)
+	}
 
 	cause := d.DataFailure
 	if !cause.Failing() {
-		cause = s.Store
+		cause = situation.Store
+	}
+
+	waitedTooLong := situation.Now.Sub(d.SeenSince) > situation.Slots.Tolerance()
+	waitsForItsTurn := anyDataUnderway && !cause.Failing()
+	problem := backup.Problem{Severity: backup.SeverityFailing}
+
+	switch {
+	case d.System: // The operator never restores these, so a missing backup is no failure.
+	case history.Empty() && waitedTooLong && !waitsForItsTurn:
+		problem.Reason = ReasonNoFullBackup
+		problem.Message = d.Name + " has no full backup in the store and cannot be restored"
+		problem.Since = d.SeenSince
+	case !history.Empty() && history.Full.Start.Before(situation.Slots.Overdue):
+		problem.Reason = ReasonOverdue
+		problem.Message = fmt.Sprintf("the full backup of %s is overdue; the newest is from %s",
+			d.Name, humanize.RFC3339(history.Full.Finish))
 	}
 
 	switch {
-	case h == nil, d.State == StateOffline, s.Held: // one problem says that for all databases
-		return backup.Problem{}
-	case d.DataFailure.Reason == ReasonDamagedPages:
-		return d.DataFailure.Problem(backup.SeverityFailing)
-	case d.System:
-	case h.Empty() && s.Now.Sub(d.SeenSince) > s.Slots.Tolerance() && (cause.Failing() || !working):
-		p.Reason = ReasonNoFullBackup
-		p.Message = d.Name + " has no full backup in the store and cannot be restored"
-		p.Since = d.SeenSince
-	case !h.Empty() && h.Full.Start.Before(s.Slots.Overdue):
-		p.Reason, p.Message = ReasonOverdue, fmt.Sprintf("the full backup of %s is overdue; the newest is from %s",
-			d.Name, humanize.RFC3339(h.Full.Finish))
-	}
-
-	switch {
-	case p.Reason == "" && d.DataFailure.Failing():
+	case problem.Reason == "" && d.DataFailure.Failing():
 		return d.DataFailure.Problem(backup.SeverityNote)
-	case p.Reason != "" && cause.Failing():
-		p.Reason = cause.Reason
-		p.Message = p.Message + ": " + cause.Message
-		p.Remedy = cause.Remedy
+	case problem.Reason != "" && cause.Failing():
+		problem.Reason = cause.Reason
+		problem.Message += ": " + cause.Message
+		problem.Remedy = cause.Remedy
 	}
 
-	return p
+	return problem
 }
 
-// conflictProblem is B7. The sentence names the newest file only for a single backup: that of a job changes with
-// each of its runs.
-func (d *Database) conflictProblem(s Situation) backup.Problem {
-	p := backup.Problem{Severity: backup.SeverityConflict, Remedy: "stop that job, or make its backups COPY_ONLY"}
+// conflictProblem returns the problem of other software whose backups interfere with the operator's (B7), or one
+// without a reason. For a regular job, the message names only the folder, because the file changes with each run.
+func (d *Database) conflictProblem(situation Situation) backup.Problem {
+	problem := backup.Problem{Severity: backup.SeverityConflict, Remedy: "stop that job, or make its backups COPY_ONLY"}
 
 	logs := d.Foreign.Logs
-	diffs := d.Foreign.Differentials
-	switch h := d.History; {
-	case s.Mode == backup.ModeExternal:
-	case d.LogsPaused(s):
-		p.Reason, p.Message = ReasonForeignLogs, fmt.Sprintf(
-			"other software takes log backups of %s (%s), so the operator takes none", d.Name, logs.describeSource(true),
-		)
-		p.Remedy = "stop that job, or set spec.backup.mode to External"
-	case s.Mode != backup.ModeManaged:
-	case d.hasForeignDifferentials(s):
-		p.Reason = ReasonForeignDiffs
-		p.Message = fmt.Sprintf("other software took differential backups of %s within 14 days (%s), "+
+	tookLogToday := logs.Count > 0 && situation.Now.Sub(logs.Newest) < day
+	isAfterOwnFirstFull := d.History != nil && !d.History.Empty() && logs.Newest.After(d.History.From)
+
+	switch {
+	case situation.Mode == backup.ModeExternal: // Other software is meant to take the backups.
+	case d.LogsPaused(situation):
+		problem.Reason = ReasonForeignLogs
+		problem.Message = fmt.Sprintf("other software takes log backups of %s (%s), so the operator takes none",
+			d.Name, logs.describeSource(folderOf(logs.File)))
+		problem.Remedy = "stop that job, or set spec.backup.mode to External"
+	case situation.Mode != backup.ModeManaged: // The other conflicts concern only backups to a store.
+	case d.hasForeignDifferentials(situation):
+		differentials := d.Foreign.Differentials
+		problem.Reason = ReasonForeignDiffs
+		problem.Message = fmt.Sprintf("other software took differential backups of %s within 14 days (%s), "+
 			"so the operator takes copy-only full backups and no differentials",
-			d.Name, diffs.describeSource(true))
-		p.Remedy = "stop that job, or add the database to spec.backup.excludedDatabases"
-	case logs.Count > 0 && s.Now.Sub(logs.Newest) < day && h != nil && !h.Empty() && logs.Newest.After(h.From):
-		p.Reason, p.Message = ReasonForeignLogs, fmt.Sprintf(
-			"a log backup of %s by other software (%s) is not in the store and left a hole", d.Name, logs.describeSource(false),
-		)
+			d.Name, differentials.describeSource(folderOf(differentials.File)))
+		problem.Remedy = "stop that job, or add the database to spec.backup.excludedDatabases"
+	case tookLogToday && isAfterOwnFirstFull:
+		problem.Reason = ReasonForeignLogs
+		problem.Message = fmt.Sprintf("a log backup of %s by other software (%s) is not in the store and left a hole",
+			d.Name, logs.describeSource(logs.File))
 	}
 
-	return p
+	return problem
 }
 
-func (s Series) describeSource(folder bool) string {
+// describeSource says who took the backups and on which replica, and names their destination.
+func (s Series) describeSource(destination string) string {
 	if s.Login == "" {
 		return "on " + s.Replica
 	}
 
-	file := s.File
-	for i := len(file) - 1; folder && i > 0; i-- {
-		if file[i] == '/' || file[i] == '\\' {
-			file = file[:i]
-			break
-		}
-	}
-
-	return fmt.Sprintf("login %s on %s, to %s", s.Login, s.Replica, file)
+	return fmt.Sprintf("login %s on %s, to %s", s.Login, s.Replica, destination)
 }
 
-// limitationProblem says what the backups of a database cannot do.
-func (d *Database) limitationProblem(s Situation) backup.Problem {
-	p := backup.Problem{Severity: backup.SeverityNote}
-	switch {
-	case d.State != "" && (d.History == nil || d.State == StateOffline):
-		p.Reason = ReasonNotOnline
-		p.Message = d.Name + " is " + d.State + " and is not backed up"
-		if d.State != StateOffline && s.Now.Sub(d.SeenSince) > s.Slots.Tolerance() {
-			p.Severity, p.Remedy = backup.SeverityFailing, "read the error log: "+s.Commands.Logs()
-		}
-	case d.Simple && !d.System:
-		p.Reason = ReasonSimple
-		p.Message = d.Name + " can be restored only to its full and differential backups (SIMPLE recovery)"
+// folderOf returns a Linux or Windows path without its last part. A path without a folder stays as it is.
+func folderOf(path string) string {
+	if i := strings.LastIndexAny(path, `/\`); i > 0 {
+		return path[:i]
 	}
 
-	return p
+	return path
+}
+
+// limitationProblem says that a database is not backed up because of its state, or has no log backups because of SIMPLE
+// recovery. Otherwise it returns a problem without a reason.
+func (d *Database) limitationProblem(situation Situation) backup.Problem {
+	problem := backup.Problem{Severity: backup.SeverityNote}
+
+	switch {
+	case d.State != "" && (d.History == nil || d.State == StateOffline):
+		problem.Reason = ReasonNotOnline
+		problem.Message = d.Name + " is " + d.State + " and is not backed up"
+
+		// OFFLINE is a user's choice. Any other state is a failure if it lasts.
+		if d.State != StateOffline && situation.Now.Sub(d.SeenSince) > situation.Slots.Tolerance() {
+			problem.Severity = backup.SeverityFailing
+			problem.Remedy = "read the error log: " + situation.Commands.Logs()
+		}
+	case d.Simple && !d.System:
+		problem.Reason = ReasonSimple
+		problem.Message = d.Name + " can be restored only to its full and differential backups (SIMPLE recovery)"
+	}
+
+	return problem
 }

@@ -32,106 +32,121 @@ const (
 // ReasonCertificateDropped is the problem of a certificate that backups need and the server lacks.
 const ReasonCertificateDropped = "CertificateDropped"
 
-// startupGracePeriod is how long the first log backup under a new instance manager may take before the age of the
-// last one counts.
+// startupGracePeriod is how long the first log backup of a new instance manager may take before the age of the previous
+// one counts as a problem.
 const startupGracePeriod = time.Minute
 
-// Summarize describes the databases, with the problems in more. The caller adds what it knows about spool and store.
-func Summarize(s Situation, databases []*Database, more ...backup.Problem) backup.Summary {
-	out := backup.Summary{Mode: s.Mode, Known: true}
+// Summarize describes the backups of the databases, and includes the problems in more. The caller adds what it knows
+// about the spool and the store.
+func Summarize(situation Situation, databases []*Database, more ...backup.Problem) backup.Summary {
+	summary := backup.Summary{Mode: situation.Mode, Known: true}
 
-	working := slices.ContainsFunc(databases, func(d *Database) bool { return d.DataUnderway })
+	anyDataUnderway := slices.ContainsFunc(databases, func(d *Database) bool { return d.DataUnderway })
 	problems := slices.Clone(more)
-	for _, d := range databases {
-		problems = append(problems, d.findProblems(s, working)...)
-		if s.Mode == backup.ModeManaged && !d.System {
-			d.addToSummary(s, &out)
+	for _, database := range databases {
+		problems = append(problems, database.findProblems(situation, anyDataUnderway)...)
+		if situation.Mode == backup.ModeManaged && !database.System {
+			database.addToSummary(situation, &summary)
 		}
 	}
 
-	if out.Waiting > 0 || !out.Known {
-		out.From = time.Time{}
-		out.Until = time.Time{}
-		out.LastFull = time.Time{}
+	// These times must hold for all databases.
+	if summary.Waiting > 0 || !summary.Known {
+		summary.From = time.Time{}
+		summary.Until = time.Time{}
+		summary.LastFull = time.Time{}
 	}
 
-	if s.Slots.Stretched {
+	if situation.Slots.Stretched {
 		problems = append(problems, backup.Problem{
 			Severity: backup.SeverityNote,
 			Reason:   ReasonStretched,
 			Message: fmt.Sprintf(
 				"log backups are taken every %s, because so many databases would exceed the daily limit",
-				humanize.Duration(s.Slots.Interval),
+				humanize.Duration(situation.Slots.Interval),
 			),
 			Remedy: "raise spec.backup.maxLogBackupsPerDay or logIntervalSeconds, or move databases to another server",
 		})
 	}
 
-	out.Problems, out.MoreProblems = selectWorstProblems(problems)
-	if s.Mode == backup.ModeManaged {
-		out.Obstacles, _ = selectWorstProblems(findObstacles(s, databases))
+	summary.Problems, summary.MoreProblems = selectWorstProblems(problems)
+	if situation.Mode == backup.ModeManaged {
+		summary.Obstacles, _ = selectWorstProblems(findObstacles(situation, databases))
 	}
 
-	return out
+	return summary
 }
 
-// findObstacles names each cause at once, while a problem waits until backups are late.
-func findObstacles(s Situation, databases []*Database) (all []backup.Problem) {
-	if s.Store.Failing() {
-		return []backup.Problem{s.Store.Problem(backup.SeverityFailing)}
+// findObstacles returns what would stand in the way of a backup of all databases now. It names each cause at once,
+// while findProblems waits until the backups are late.
+func findObstacles(situation Situation, databases []*Database) []backup.Problem {
+	if situation.Store.Failing() {
+		return []backup.Problem{situation.Store.Problem(backup.SeverityFailing)}
 	}
 
-	for _, d := range databases {
-		var p backup.Problem
+	var obstacles []backup.Problem
+	for _, database := range databases {
+		needsDataBackup := !database.HasLogs() || database.NextLog.IsZero()
+		dataBackupFails := database.DataFailure.Failing() && database.DataFailure.Reason != ReasonCanceled
+
+		var obstacle backup.Problem
+
 		switch {
-		case d.System:
+		case database.System:
 			continue
-		case d.State != "":
-			p.Reason = ReasonNotOnline
-			p.Message = d.Name + " is " + d.State
-		case d.HasLogs() && d.LogsPaused(s):
-			p = d.conflictProblem(s)
-		case d.HasLogs() && d.LogFailure.Failing():
-			p = d.LogFailure.Problem("")
-		case (!d.HasLogs() || d.NextLog.IsZero()) && d.DataFailure.Failing() && d.DataFailure.Reason != ReasonCanceled:
-			p = d.DataFailure.Problem("")
+		case database.State != "":
+			obstacle.Reason = ReasonNotOnline
+			obstacle.Message = database.Name + " is " + database.State
+		case database.HasLogs() && database.LogsPaused(situation):
+			obstacle = database.conflictProblem(situation)
+		case database.HasLogs() && database.LogFailure.Failing():
+			obstacle = database.LogFailure.Problem("")
+		case needsDataBackup && dataBackupFails:
+			obstacle = database.DataFailure.Problem("")
 		default:
 			continue
 		}
 
-		p.Database = d.Name
-		p.Severity = backup.SeverityFailing
-		if d.State == StateOffline {
-			p.Severity = backup.SeverityNote
+		obstacle.Database = database.Name
+		obstacle.Severity = backup.SeverityFailing
+		if database.State == StateOffline {
+			obstacle.Severity = backup.SeverityNote
 		}
 
-		all = append(all, p)
+		obstacles = append(obstacles, obstacle)
 	}
 
-	return all
+	return obstacles
 }
 
-func (d *Database) addToSummary(s Situation, out *backup.Summary) {
-	h := d.History
+// addToSummary counts the database, and narrows the summary's restorable time to what also holds for this database.
+func (d *Database) addToSummary(situation Situation, summary *backup.Summary) {
 	switch {
-	case d.State != "" && h == nil:
+	case d.State != "" && d.History == nil:
 		return
-	case h == nil:
-		out.Known = false
-	case h.Empty():
-		out.Waiting++
+	case d.History == nil:
+		summary.Known = false
+	case d.History.Empty():
+		summary.Waiting++
 	default:
-		out.LastFull = earliestOf(out.LastFull, h.Full.Finish)
+		summary.LastFull = earliestOf(summary.LastFull, d.History.Full.Finish)
+
 		if d.HasLogs() && d.State != StateOffline && !d.BesideGroup {
-			from, until := d.restorableSpan(s.Slots.Tolerance())
-			out.From, out.Until = laterOf(out.From, from), earliestOf(out.Until, until)
-			out.Known = out.Known && !(d.isLate(s) && d.isStartingUp(s))
+			from, until := d.restorableSpan(situation.Slots.Tolerance())
+			summary.From = laterOf(summary.From, from)
+			summary.Until = earliestOf(summary.Until, until)
+
+			// It is too early to tell whether the late backups are a problem.
+			if d.isLate(situation) && d.isStartingUp(situation) {
+				summary.Known = false
+			}
 		}
 	}
 
-	out.Databases++
+	summary.Databases++
 }
 
+// earliestOf returns the earlier of two times. A zero a counts as not set.
 func earliestOf(a, b time.Time) time.Time {
 	if a.IsZero() || b.Before(a) {
 		return b
@@ -140,29 +155,38 @@ func earliestOf(a, b time.Time) time.Time {
 	return a
 }
 
-func (d *Database) isLate(s Situation) bool       { return s.Now.Sub(d.History.Until) > s.Slots.Tolerance() }
-func (d *Database) isStartingUp(s Situation) bool { return s.Now.Sub(d.SeenSince) < startupGracePeriod }
+// isLate reports whether the last restorable moment of the database is older than the tolerance.
+func (d *Database) isLate(situation Situation) bool {
+	return situation.Now.Sub(d.History.Until) > situation.Slots.Tolerance()
+}
+
+// isStartingUp reports whether this instance manager has only just become responsible for the database.
+func (d *Database) isStartingUp(situation Situation) bool {
+	return situation.Now.Sub(d.SeenSince) < startupGracePeriod
+}
 
 // maxMessageBytes bounds a sentence in bytes, so that a status stays within what every release can read.
 const maxMessageBytes = 600
 
-func selectWorstProblems(problems []backup.Problem) (first []backup.Problem, more int) {
-	order := []backup.Severity{
+// selectWorstProblems sorts problems by severity. It returns as many as fit into a summary, with shortened messages,
+// and the number of the others.
+func selectWorstProblems(problems []backup.Problem) (worst []backup.Problem, omitted int) {
+	worstFirst := []backup.Severity{
 		backup.SeverityMissing, backup.SeverityFailing, backup.SeverityConflict, backup.SeverityNote,
 	}
 	rank := func(p backup.Problem) int {
-		if p.Reason == ReasonSimple {
-			return len(order)
+		if p.Reason == ReasonSimple { // This note comes after all others.
+			return len(worstFirst)
 		}
 
-		return slices.Index(order, p.Severity)
+		return slices.Index(worstFirst, p.Severity)
 	}
 	slices.SortStableFunc(problems, func(a, b backup.Problem) int { return cmp.Compare(rank(a), rank(b)) })
 
-	first = slices.Clone(problems[:min(len(problems), backup.MaxProblems)])
-	for i := range first {
-		first[i].Message = humanize.Shorten(first[i].Message, maxMessageBytes)
+	worst = slices.Clone(problems[:min(len(problems), backup.MaxProblems)])
+	for i := range worst {
+		worst[i].Message = humanize.Shorten(worst[i].Message, maxMessageBytes)
 	}
 
-	return first, len(problems) - len(first)
+	return worst, len(problems) - len(worst)
 }

@@ -59,68 +59,84 @@ type Slots struct {
 	Stretched bool
 }
 
-// Tolerance is how old a change that is not in the store may be.
+// Tolerance returns how old a change that is not in the store may be.
 func (s Slots) Tolerance() time.Duration {
-	return backup.Policy{
-		LogIntervalSeconds: int32(s.Interval / time.Second),
-	}.Tolerance() //nolint:gosec // far below 68 years
+	seconds := int32(s.Interval / time.Second) //nolint:gosec // far below 68 years
+	return backup.Policy{LogIntervalSeconds: seconds}.Tolerance()
 }
 
-// Slots returns the slots at a time for these databases. Those of logs are multiples of the interval, so that one
-// reading of the server serves all databases and a failover does not shift them.
+// Slots returns the slots at a time for these databases. The slots of log backups are multiples of the interval, so
+// that one reading of the server serves all databases, and a failover does not shift them.
 func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 	stretch := s.stretchFactor(databases)
-	out := Slots{
+	slots := Slots{
 		Full:         s.lastSlot(s.full, now),
 		Differential: s.lastSlot(s.differential, now),
 		Overdue:      s.lastSlot(s.full, now.Add(-day)),
 		Interval:     time.Duration(stretch) * s.interval,
 		Stretched:    stretch > 1,
 	}
-	out.Log = now.Truncate(out.Interval)
+	slots.Log = now.Truncate(slots.Interval)
+	slots.Quiet = now.Truncate(time.Duration(stretch) * quietInterval)
+	slots.Next = slots.Log.Add(slots.Interval)
 
-	out.Quiet = now.Truncate(time.Duration(stretch) * quietInterval)
-	out.Next = out.Log.Add(out.Interval)
+	// Every log gets an extra backup just before and just after the clock changes for daylight saving.
 	if change := cron.NextClockChange(s.zone, now.Add(-quietInterval)); !change.IsZero() {
 		for _, extra := range []time.Time{change.Add(-aroundClockChange), change.Add(aroundClockChange)} {
 			if !extra.After(now) {
-				out.Quiet = laterOf(out.Quiet, extra)
-			} else if extra.Before(out.Next) {
-				out.Next = extra
+				slots.Quiet = laterOf(slots.Quiet, extra)
+			} else if extra.Before(slots.Next) {
+				slots.Next = extra
 			}
 		}
 	}
 
-	return out
+	return slots
 }
 
-// stretchFactor is the factor on both intervals that keeps the log backups of a day within their limit.
+// stretchFactor returns the whole number by which the intervals of busy and idle databases must be multiplied to keep
+// the log backups of a day within their limit.
 func (s Schedule) stretchFactor(databases []*Database) int {
-	var perDay int
-	for _, d := range databases {
-		switch {
-		case !d.HasLogs():
-		case d.Growth.Busy:
-			perDay += int(day / s.interval)
-		default:
-			perDay += int(day / quietInterval)
+	var backupsPerDay int
+	for _, database := range databases {
+		if !database.HasLogs() {
+			continue
+		}
+
+		if database.Growth.Busy {
+			backupsPerDay += int(day / s.interval)
+		} else {
+			backupsPerDay += int(day / quietInterval)
 		}
 	}
 
-	most := cmp.Or(s.logsPerDay, maxLogsPerDay)
+	limit := cmp.Or(s.logsPerDay, maxLogsPerDay)
 
-	return max(1, (perDay+most-1)/most)
+	return max(1, (backupsPerDay+limit-1)/limit) // This rounds up.
 }
 
-// lastSlot returns the newest slot that is not after now, or zero if there was none within the last four years.
-func (s Schedule) lastSlot(of cron.Schedule, now time.Time) (slot time.Time) {
-	for span := time.Minute; slot.IsZero() && span < 8*365*day && !of.Never(); span *= 2 {
-		for next := cron.Next(
-			of, s.zone, now.Add(-span),
-		); !next.IsZero() && !next.After(now); next = cron.Next(of, s.zone, next) {
-			slot = next
+// lastSlot returns the newest slot of a schedule that is not after now, or zero if there was none within the last four
+// years. A schedule can only be searched forward, so lastSlot starts further and further back until it finds a slot.
+func (s Schedule) lastSlot(schedule cron.Schedule, now time.Time) time.Time {
+	const lookBackLimit = 8 * 365 * day
+
+	if schedule.Never() {
+		return time.Time{}
+	}
+
+	for lookBack := time.Minute; lookBack < lookBackLimit; lookBack *= 2 {
+		var last time.Time
+
+		next := cron.Next(schedule, s.zone, now.Add(-lookBack))
+		for !next.IsZero() && !next.After(now) {
+			last = next
+			next = cron.Next(schedule, s.zone, next)
+		}
+
+		if !last.IsZero() {
+			return last
 		}
 	}
 
-	return slot
+	return time.Time{}
 }

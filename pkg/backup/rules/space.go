@@ -14,15 +14,18 @@ const (
 	assumedCompressionRatio = 0.4
 )
 
-// Reserve is the free space that data backups leave on the volume of the spool, so that the databases
-// keep room to write.
-func Reserve(total int64, databases []*Database) int64 {
-	var rate float64
-	for _, d := range databases {
-		rate += d.Growth.rate
+// Reserve returns the free space that data backups leave on the volume of the spool, so that the databases keep room to
+// write. It is 2% of the volume up to 1 GiB, plus ten minutes of all databases' log, and 10% of the volume at most.
+func Reserve(volumeBytes int64, databases []*Database) int64 {
+	var logRate float64
+	for _, database := range databases {
+		logRate += database.Growth.rate
 	}
 
-	return min(min(total/50, 1<<30)+int64(rate*reserveDuration.Seconds()), total/10)
+	fixedPart := min(volumeBytes/50, 1<<30)
+	logPart := int64(logRate * reserveDuration.Seconds())
+
+	return min(fixedPart+logPart, volumeBytes/10)
 }
 
 // Cost is what a full or differential backup takes. Sizes are in bytes.
@@ -34,59 +37,72 @@ type Cost struct {
 	Log int64
 }
 
-// Forecast holds what is known before a data backup. It is a copy, which a worker can read.
+// Forecast holds what is known before a data backup. It is a copy, which another goroutine can read.
 type Forecast struct {
-	// Least comes from attempts that had to give way.
-	Least         Cost
-	lastFull      Mark
-	log           Log
-	logRate       float64
+	// Least is the lowest estimate. It comes from attempts that were canceled for lack of space.
+	Least    Cost
+	lastFull Mark
+	log      Log
+	// logRate is the bytes of log that are written in a second.
+	logRate float64
+	// fallbackBytes is the size to assume if the size of the pages to read is unknown.
 	fallbackBytes int64
 }
 
-// Forecast prepares the estimate of a data backup. One that a person has ordered is expected to take no
-// more than its pages.
-func (d *Database) Forecast(kind chain.Kind, ordered bool) Forecast {
-	h := cmp.Or(d.History, &History{})
-	f := Forecast{lastFull: h.Full, log: d.Log, fallbackBytes: cmp.Or(h.Full.Raw, d.DataBytes)}
+// Forecast prepares the estimate of a data backup. A backup that a user has requested is expected to take no more space
+// than its pages, so that it is possible even when the usual estimate is too high.
+func (d *Database) Forecast(kind chain.Kind, requested bool) Forecast {
+	history := d.History
+	if history == nil {
+		history = &History{}
+	}
+
+	forecast := Forecast{lastFull: history.Full, log: d.Log, fallbackBytes: cmp.Or(history.Full.Raw, d.DataBytes)}
 	if kind == chain.Differential {
-		f.fallbackBytes = cmp.Or(h.Differential.Raw, f.fallbackBytes/10)
+		// The first differential is assumed to have a tenth of the database.
+		forecast.fallbackBytes = cmp.Or(history.Differential.Raw, forecast.fallbackBytes/10)
 	}
 
-	if !ordered {
-		f.Least = d.minCost[kind]
-		f.logRate = d.Growth.rate
+	if !requested {
+		forecast.Least = d.minCost[kind]
+		forecast.logRate = d.Growth.rate
 	}
 
-	return f
+	return forecast
 }
 
-// Cost estimates a backup that reads so many bytes of pages, zero if that is unknown. Compression and speed are those
-// of the last full backup.
-func (f Forecast) Cost(pages int64, compressed bool) Cost {
-	raw := float64(cmp.Or(pages, f.fallbackBytes))
+// Cost estimates a backup that reads pageBytes of pages, which is zero if that is unknown. It assumes the compression
+// and the speed of the last full backup.
+func (f Forecast) Cost(pageBytes int64, compressed bool) Cost {
+	rawBytes := float64(cmp.Or(pageBytes, f.fallbackBytes))
+	cost := Cost{Takes: f.Least.Takes}
 
-	ratio := 1.0
-	c := Cost{Takes: f.Least.Takes}
-	if last := float64(f.lastFull.Raw); last > 0 {
-		ratio = min(float64(f.lastFull.Bytes)/last, 1)
-		// The time of a much smaller backup says little about the speed.
-		c.Takes = max(c.Takes, time.Duration(float64(f.lastFull.Finish.Sub(f.lastFull.Start))*min(raw/last, 2)))
+	compressionRatio := 1.0
+	if lastRawBytes := float64(f.lastFull.Raw); lastRawBytes > 0 {
+		compressionRatio = min(float64(f.lastFull.Bytes)/lastRawBytes, 1)
+
+		// The factor is capped, because the time of a much smaller backup says little about the speed.
+		sizeFactor := min(rawBytes/lastRawBytes, 2)
+		lastDuration := f.lastFull.Finish.Sub(f.lastFull.Start)
+		cost.Takes = max(cost.Takes, time.Duration(float64(lastDuration)*sizeFactor))
 	} else if compressed {
-		ratio = assumedCompressionRatio
+		compressionRatio = assumedCompressionRatio
 	}
 
-	held := f.logRate * c.Takes.Seconds() // the backup also contains it
-	c.File = max(int64((raw+held)*ratio), f.Least.File)
-	if held >= 1 {
-		c.Log = max(0, (f.log.Used+int64(held))*100/fullPercent-f.log.Size)
+	// The log that is written during the backup goes into its file, and cannot be truncated until the backup ends.
+	logBytes := f.logRate * cost.Takes.Seconds()
+	cost.File = max(int64((rawBytes+logBytes)*compressionRatio), f.Least.File)
+
+	if logBytes >= 1 {
+		neededLogSize := (f.log.Used + int64(logBytes)) * 100 / fullPercent
+		cost.Log = max(0, neededLogSize-f.log.Size)
 	}
 
-	return c
+	return cost
 }
 
-// GaveWay records a data backup that was given up for lack of space. The next one is expected to take a quarter more
-// than this one was expected to take, or took.
+// GaveWay records a data backup that was canceled for lack of space. The next one is expected to take a quarter more
+// space and time than this one took, or was expected to take.
 func (d *Database) GaveWay(kind chain.Kind, expected, took Cost) {
 	if d.minCost == nil {
 		d.minCost = map[chain.Kind]Cost{}
@@ -95,23 +111,31 @@ func (d *Database) GaveWay(kind chain.Kind, expected, took Cost) {
 	d.minCost[kind] = Cost{File: max(expected.File, took.File) * 5 / 4, Takes: max(expected.Takes, took.Takes) * 5 / 4}
 }
 
-// LogLacks returns how many bytes the spool lacks for a log backup that waits for space, or has failed for it.
-func (d *Database) LogLacks(s Situation) int64 {
-	if !d.HasLogs() || (!d.spoolIsFull(s) && d.LogFailure.Reason != ReasonNoSpace) {
+// LogLacks returns how many bytes the spool lacks for a log backup that waits for space, or has failed for lack of it.
+func (d *Database) LogLacks(situation Situation) int64 {
+	if !d.HasLogs() {
 		return 0
 	}
 
-	return max(0, d.Log.Unsaved+s.SpoolTotal/10-s.SpoolFree)
+	if !d.spoolIsFull(situation) && d.LogFailure.Reason != ReasonNoSpace {
+		return 0
+	}
+
+	needed := d.Log.Unsaved + situation.SpoolTotal/10 // A tenth of the volume must stay free (B9).
+
+	return max(0, needed-situation.SpoolFree)
 }
 
-// Crowds reports whether a data backup of so many bytes must leave the spool before the store has it: it is what keeps
-// the volume from having its reserve, or a filling log from being backed up.
-func Crowds(bytes int64, s Situation, databases []*Database) bool {
-	for _, d := range databases {
-		if lacks := d.LogLacks(s); lacks > 0 && lacks <= bytes && d.Log.Percent(s.Free) >= fillingPercent {
+// Crowds reports whether a data backup of a size must be deleted from the spool before the store has it. That is so if
+// its space is needed for the backup of a filling log, or for the reserve of the volume.
+func Crowds(backupBytes int64, situation Situation, databases []*Database) bool {
+	for _, database := range databases {
+		lacking := database.LogLacks(situation)
+		deletingWouldHelp := lacking > 0 && lacking <= backupBytes
+		if deletingWouldHelp && database.Log.Percent(situation.Free) >= fillingPercent {
 			return true
 		}
 	}
 
-	return s.SpoolFree < min(bytes, Reserve(s.SpoolTotal, databases))
+	return situation.SpoolFree < min(backupBytes, Reserve(situation.SpoolTotal, databases))
 }

@@ -15,12 +15,12 @@ type Opened struct {
 	Recovery, NextLog chain.LSN
 }
 
-// Origin is what is proven about the log with which a primary began.
+// Origin is what is proven about the log with which a new primary began.
 type Origin struct {
-	// Received returns an LSN up to which it had the previous primary's log before its promotion, or
-	// zero. It can be nil.
+	// Received returns an LSN up to which the new primary had the previous primary's log before its promotion, or zero.
+	// It can be nil.
 	Received func(database string) chain.LSN
-	// Again is true if it was the previous primary itself.
+	// Again is true if the new primary was also the previous one.
 	Again bool
 	// Before are the databases of the previous term, in a group without a Lease.
 	Before []chain.TermDatabase
@@ -33,27 +33,31 @@ func (o Origin) Forked(db Opened) bool {
 	})
 }
 
-// Databases returns the entries of the term document.
-//
-// The start of the next log backup proves nothing alone: other software can have moved it since the
-// promotion, to where an abandoned log happens to end. It counts if no log was abandoned, or if SQL
-// Server tells the two histories apart by their forks.
-func (o Origin) Databases(opened []Opened) (all []chain.TermDatabase) {
+// Databases returns the entries of the term document, which say at which LSN each database stood at the promotion.
+func (o Origin) Databases(opened []Opened) []chain.TermDatabase {
+	var entries []chain.TermDatabase
 	for _, db := range opened {
 		var start chain.LSN
+
 		switch {
 		case o.Received != nil:
 			start = o.Received(db.Name)
-		case o.Before == nil: // the archive's last term need not be the previous one, which recovery_lsn speaks of
+		case o.Before == nil:
+			// recovery_lsn refers to the previous primary. It is not used without a Lease, because there the archive's
+			// last term need not be that of the previous primary.
 			start = db.Recovery
 		}
 
+		// The start of the next log backup proves nothing alone: other software can have moved it since the promotion,
+		// to where an abandoned log happens to end. It counts if no log was abandoned, or if SQL Server tells the two
+		// histories apart by their forks.
 		if (o.Again || o.Forked(db)) && start.Less(db.NextLog) {
 			start = db.NextLog
 		}
 
-		all = append(all, chain.TermDatabase{Database: db.Name, Family: db.Family, Fork: db.Fork, StartLSN: start})
+		entry := chain.TermDatabase{Database: db.Name, Family: db.Family, Fork: db.Fork, StartLSN: start}
+		entries = append(entries, entry)
 	}
 
-	return all
+	return entries
 }
