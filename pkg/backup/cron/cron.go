@@ -41,25 +41,30 @@ func Parse(text string) (Schedule, error) {
 	return parseFields(text, fiveFields+", or Never", "; write Never to turn it off")
 }
 
-// parseFields reads five cron fields. Its errors name the expected form, and end with remedy if there is no slot.
-func parseFields(text, form, remedy string) (Schedule, error) {
+// parseFields reads five cron fields. Its errors name expectedForm, and end with remedy if the schedule has no slot.
+func parseFields(text, expectedForm, remedy string) (Schedule, error) {
 	words := strings.Fields(text)
 	switch {
 	case strings.Contains(text, "TZ="):
 		return Schedule{}, fmt.Errorf("schedule %q must not name a time zone: it runs in the zone of spec.timezone",
 			text)
 	case len(words) != len(fields):
-		return Schedule{}, fmt.Errorf("expected %s, got %q", form, text)
+		return Schedule{}, fmt.Errorf("expected %s, got %q", expectedForm, text)
 	}
 
+	// Each field is first parsed alone, so that an error can name it.
 	for i, word := range words {
-		if i == len(fields)-1 {
+		isDayOfWeek := i == len(fields)-1
+		if isDayOfWeek {
 			words[i] = rewriteSundayAsZero(word)
 		}
 
 		alone := []string{"*", "*", "*", "*", "*"}
 		alone[i] = words[i]
-		if _, err := parser.Parse(strings.Join(alone, " ")); err != nil || strings.Contains(","+word+",", ",,") {
+
+		_, err := parser.Parse(strings.Join(alone, " "))
+		hasEmptyItem := strings.Contains(","+word+",", ",,") // The parser accepts a list such as "1,,2".
+		if err != nil || hasEmptyItem {
 			return Schedule{}, fmt.Errorf(
 				"the %s of schedule %q must be *, a value in %s, a range, a list or a step, got %q",
 				fields[i].name, text, fields[i].values, word,
@@ -70,47 +75,61 @@ func parseFields(text, form, remedy string) (Schedule, error) {
 	parsed, err := parser.Parse(strings.Join(words, " "))
 	spec, ok := parsed.(*robfig.SpecSchedule)
 	if err != nil || !ok {
-		return Schedule{}, fmt.Errorf("expected %s, got %q", form, text)
+		return Schedule{}, fmt.Errorf("expected %s, got %q", expectedForm, text)
 	}
 
 	spec.Location = time.UTC
-	if spec.Next(time.Date(2023, 12, 31, 0, 0, 0, 0, time.UTC)).IsZero() {
+
+	// The search starts before a leap year, so that it finds February 29 too.
+	beforeLeapYear := time.Date(2023, 12, 31, 0, 0, 0, 0, time.UTC)
+	if spec.Next(beforeLeapYear).IsZero() {
 		return Schedule{}, fmt.Errorf("schedule %q never runs: none of its months has that day%s", text, remedy)
 	}
 
-	return Schedule{spec}, nil
+	return Schedule{spec: spec}, nil
 }
 
-// rewriteSundayAsZero rewrites the days of the week for a parser that knows Sunday only as the first day.
+// rewriteSundayAsZero rewrites the field for the days of the week, because the parser knows Sunday only as day 0, and
+// not as day 7. Each item that runs up to day 7 becomes a list of days, such as "5,6,0" for "5-7".
 func rewriteSundayAsZero(field string) string {
-	parts := strings.Split(field, ",")
-	for i, part := range parts {
-		span, stepText, stepped := strings.Cut(part, "/")
-		low, high, ranged := strings.Cut(strings.ToLower(span), "-")
-		first := parseWeekday(low)
+	const sunday = 7
+
+	items := strings.Split(field, ",")
+	for i, item := range items {
+		span, stepText, hasStep := strings.Cut(item, "/")
+		low, high, isRange := strings.Cut(strings.ToLower(span), "-")
+		firstDay := parseWeekday(low)
 
 		step := 1
-		if stepped {
+		if hasStep {
 			step, _ = strconv.Atoi(stepText)
 		}
 
-		toSunday := high == "7" || (high == "sun" && first > 0) || (!ranged && (first == 7 || stepped))
-		if !toSunday || first < 0 || step < 1 {
+		rangeEndsOnSunday := high == "7" || (high == "sun" && firstDay > 0)
+		// A single day with a step, such as "1/2", runs to the end of the week.
+		singleReachesSunday := !isRange && (firstDay == sunday || hasStep)
+		if !rangeEndsOnSunday && !singleReachesSunday {
 			continue
 		}
 
+		if firstDay < 0 || step < 1 {
+			continue // The parser decides what to make of it.
+		}
+
+		step = min(step, sunday+1) // A huge step must not overflow.
+
 		var days []string
-		for day := first; day <= 7; day += min(step, 8) {
+		for day := firstDay; day <= sunday; day += step {
 			days = append(days, strconv.Itoa(day%7))
 		}
 
-		parts[i] = strings.Join(days, ",")
+		items[i] = strings.Join(days, ",")
 	}
 
-	return strings.Join(parts, ",")
+	return strings.Join(items, ",")
 }
 
-// parseWeekday gives 0 to 7, or -1.
+// parseWeekday returns the day, from 0 to 7, for a digit or a name such as "mon". It returns -1 for any other text.
 func parseWeekday(text string) int {
 	for day := range 8 {
 		if text == strconv.Itoa(day) || strings.EqualFold(text, time.Weekday(day % 7).String()[:3]) {
@@ -151,21 +170,25 @@ func Next(s Schedule, zone *time.Location, after time.Time) time.Time {
 	}
 }
 
-// firstMomentShowing returns the first moment at which the zone's clock shows wall or a later time.
+// firstMomentShowing returns the first moment at which the zone's clock shows a wall-clock time or a
+// later one. That time is given as if it were UTC. The search goes through the periods between changes of
+// the clock, from a day earlier on.
 func firstMomentShowing(wall time.Time, zone *time.Location) time.Time {
-	for from := wall.Add(-24 * time.Hour); ; {
-		_, offset := from.In(zone).Zone()
+	periodStart := wall.Add(-24 * time.Hour)
+	for {
+		_, offset := periodStart.In(zone).Zone()
+
 		at := wall.Add(-time.Duration(offset) * time.Second)
-		if at.Before(from) {
-			return from.In(zone)
+		if at.Before(periodStart) { // The clock has skipped the time.
+			return periodStart.In(zone)
 		}
 
-		change := NextClockChange(zone, from)
-		if change.IsZero() || at.Before(change) {
+		periodEnd := NextClockChange(zone, periodStart)
+		if periodEnd.IsZero() || at.Before(periodEnd) {
 			return at.In(zone)
 		}
 
-		from = change
+		periodStart = periodEnd
 	}
 }
 
@@ -184,9 +207,12 @@ func Due(s Schedule, zone *time.Location, last, now time.Time) bool {
 // NextClockChange returns the first moment after a time at which the zone's offset changes, or the zero time if there
 // is none within two years.
 func NextClockChange(zone *time.Location, after time.Time) time.Time {
+	limit := after.AddDate(2, 0, 0)
 	at := after.In(zone)
-	_, offset := at.Zone()
-	for limit := after.AddDate(2, 0, 0); at.Before(limit); {
+	_, firstOffset := at.Zone()
+
+	// A period of the zone can end without a change of the offset, so the loop goes from one end to the next.
+	for at.Before(limit) {
 		_, end := at.ZoneBounds()
 		if end.IsZero() {
 			break
@@ -197,7 +223,7 @@ func NextClockChange(zone *time.Location, after time.Time) time.Time {
 		}
 
 		at = end
-		if _, o := at.Zone(); o != offset {
+		if _, offset := at.Zone(); offset != firstOffset {
 			return at
 		}
 	}
