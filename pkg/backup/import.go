@@ -15,7 +15,7 @@ type ImportReport struct {
 	Last ImportedSet `json:"last,omitzero"`
 	// Gap says why newer backups cannot be applied.
 	Gap string `json:"gap,omitempty"`
-	// Problem says why the last look at the source has failed.
+	// Problem says why the last check of the source has failed.
 	Problem string `json:"problem,omitempty"`
 	// Waits says why a cutover has not happened yet. Complete is true if the database has the last backup
 	// of the cutover.

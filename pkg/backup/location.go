@@ -31,7 +31,7 @@ type Azure struct {
 	Prefix       string `json:"prefix,omitempty"`
 }
 
-// Host names the store in messages.
+// Host returns the name of the store for messages: the host of its URL, or else a general description.
 func (l Location) Host() string {
 	var address string
 	switch {
@@ -50,7 +50,7 @@ func (l Location) Host() string {
 	return "the backup store"
 }
 
-// Digest tells locations apart without naming their buckets.
+// Digest returns a short hash that tells locations apart without naming their buckets.
 func (l Location) Digest() string {
 	text, _ := json.Marshal(l) // a struct of strings always marshals
 	sum := sha256.Sum256(text)
@@ -70,7 +70,7 @@ const (
 // name in the pod.
 const CredentialsFile = "store.json"
 
-// Credentials open a store. Without keys and token, the cloud identity of the pod is used.
+// Credentials give access to a store. Without keys and token, the cloud identity of the pod is used.
 type Credentials struct {
 	AccessKeyID     string `json:"accessKeyID,omitempty"`
 	SecretAccessKey string `json:"secretAccessKey,omitempty"`
@@ -84,8 +84,8 @@ type Credentials struct {
 	// For is the place that these credentials belong to. The kubelet delivers the policy and the credentials at
 	// different times, and the token of one store must never be sent to another.
 	For Location `json:"for"`
-	// ManifestKey opens no store, and is set only in the Secret <name>-backup. It is in this file because pods mount no
-	// other entry of that Secret.
+	// ManifestKey gives no access to a store, and is set only in the Secret <name>-backup. It is in this file because
+	// pods mount no other entry of that Secret.
 	ManifestKey ManifestKey `json:"manifestKey,omitempty"`
 }
 

@@ -6,7 +6,7 @@ import (
 	"log/slog"
 )
 
-// The names by which ag.Omit leaves these duties out. Managers of 0.4.0 have neither.
+// The names by which tests turn off these steps with ag.Omit. Instance managers of 0.4.0 have neither.
 const (
 	// WriteMAC adds a MAC to the manifest of each backup that the server has taken.
 	WriteMAC = "write MAC"

@@ -10,13 +10,14 @@ import (
 // operator would drop that and restore the latest moment.
 const NamePrefix = "backup:"
 
-// NoMoment is the moment that goes with the name of a backup in a task. An instance manager that does not know names
-// refuses it with [ObstacleTime], which no other one reports for a named backup.
+// NoMoment returns the time, far in the future, that a task carries together with the name of a backup. An older
+// instance manager ignores the name, and refuses this time with [ObstacleTime] instead of restoring the latest moment.
+// One that knows named backups never reports that obstacle for them.
 func NoMoment() time.Time { return time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC) }
 
 var nameForm = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,62}$`)
 
-// CheckName refuses what cannot be the name of a backup.
+// CheckName returns an error if a text cannot be the name of a backup.
 func CheckName(name string) error {
 	if !nameForm.MatchString(name) {
 		return fmt.Errorf(

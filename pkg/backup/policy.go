@@ -47,18 +47,18 @@ type Policy struct {
 	Encryptor string `json:"encryptor,omitempty"`
 }
 
-// epochsOfResource is more grants than one resource ever makes.
-const epochsOfResource = 10_000_000
+// epochsPerResource is more epochs than the Lease of one resource ever reaches.
+const epochsPerResource = 10_000_000
 
-// ArchiveEpoch returns the number that an epoch of the Lease has in the archive. Each resource counts its epochs from
-// 1, while those of an archive must rise.
-func (p Policy) ArchiveEpoch(epoch int64) int64 { return p.Recreated*epochsOfResource + epoch }
+// ArchiveEpoch returns the number that an epoch of the Lease has in the archive. A resource that is created again
+// counts its epochs from 1 again, while those of its archive must keep rising.
+func (p Policy) ArchiveEpoch(epoch int64) int64 { return p.Recreated*epochsPerResource + epoch }
 
 // LeaseEpoch is the reverse of [Policy.ArchiveEpoch].
-func LeaseEpoch(epoch int64) int64 { return epoch % epochsOfResource }
+func LeaseEpoch(epoch int64) int64 { return epoch % epochsPerResource }
 
-// LogInterval is the time between two log backups of a database that changes.
+// LogInterval returns the time between two log backups of a database that changes.
 func (p Policy) LogInterval() time.Duration { return time.Duration(p.LogIntervalSeconds) * time.Second }
 
-// Tolerance is how old the newest change that is not in the store may be before backups count as failing.
+// Tolerance returns how old the newest change that is not in the store may be before backups count as failing.
 func (p Policy) Tolerance() time.Duration { return 2*p.LogInterval() + 2*time.Minute }

@@ -11,7 +11,7 @@ type Testable struct {
 	ReadOnly bool `json:"readOnly,omitempty"`
 }
 
-// Proof is one database of a restore test, in a task and in its answer.
+// Proof is one database of a restore test, in a task and in the response to it.
 type Proof struct {
 	Name string `json:"name"`
 	// Marked is true if the database has the test's marker, and the store has the log with it.

@@ -13,7 +13,7 @@ const MaxProblems = 20
 // does not depend on the number of databases.
 type Summary struct {
 	Mode Mode `json:"mode"`
-	// Store is the host of the store, for people.
+	// Store is the host of the store, for messages.
 	Store string `json:"store,omitempty"`
 	// Place is the [Location.Digest] of the store, by which a caller sees that a changed policy has arrived.
 	Place   string `json:"place,omitempty"`
@@ -42,7 +42,7 @@ type Summary struct {
 	// Problems has at most MaxProblems entries, the worst first. MoreProblems counts the others.
 	Problems     []Problem `json:"problems,omitempty"`
 	MoreProblems int       `json:"moreProblems,omitempty"`
-	// Obstacles says what a backup of all databases would meet now, like Problems: a [SeverityNote] for a database that
+	// Obstacles says what would stand in the way of a backup of all databases now: a [SeverityNote] for a database that
 	// it leaves out, and [SeverityFailing] for what makes it fail. It is absent before release 0.4.
 	Obstacles []Problem `json:"obstacles,omitempty"`
 	// Running describes the full or differential backup in progress.
@@ -55,7 +55,7 @@ type Summary struct {
 	Encryption Encryption `json:"encryption,omitzero"`
 }
 
-// Encryption is what the backups have to do with spec.encryption and spec.backup.encryption. Thumbprints
+// Encryption says how far the backups comply with spec.encryption and spec.backup.encryption. Thumbprints
 // are in upper case.
 type Encryption struct {
 	// Certificate encrypts new backups. Held is true if none are taken, because they wait for one.
@@ -82,10 +82,10 @@ func (e Encryption) KnownPlain() int { return e.Plain - e.Unread }
 // ReasonAwaitsEncryption is the problem of an archive that gets no backups until they can be encrypted.
 const ReasonAwaitsEncryption = "AwaitsEncryption"
 
-// Access is the store's answer to the primary's check of its credentials: it lists, writes, reads and
+// Access is the result of the primary's check of its credentials, which lists, writes, reads and
 // deletes one object.
 type Access struct {
-	// Checked is true once there is an answer. Origin is that of the [Credentials] that got it.
+	// Checked is true once the store has responded. Origin is that of the [Credentials] that were checked.
 	Checked bool   `json:"checked,omitempty"`
 	Origin  string `json:"origin,omitempty"`
 	// Versioned is true if the store keeps what is deleted.
@@ -169,7 +169,7 @@ type Window struct {
 	From  time.Time `json:"from"`
 	Until time.Time `json:"until"`
 	// Abandoned is true for commits that a forced failover has lost. They can be restored, but the
-	// database went another way.
+	// live database does not have them.
 	Abandoned bool `json:"abandoned,omitempty"`
 	// BesideGroup is true for a database outside the group while the group had one of that name. A restore by that name
 	// does not use this window. Release 0.4.0 and earlier ones leave it out.

@@ -5,9 +5,11 @@ import (
 	"time"
 )
 
-// OutsideGroup returns what counts of a replica's summary while another replica is the primary. A former primary can
-// still report the group's databases as it last saw them: it then takes itself for the primary, or its summary is not
-// Known. Its totals cannot be split, so none of them count.
+// OutsideGroup returns the part of a replica's summary that is valid while another replica is the primary: the part
+// about databases outside the group. For an ordinary secondary, that is the whole summary.
+//
+// A former primary can still report the group's databases as it last saw them. It then claims to be the primary, or its
+// summary is not Known. The result leaves out the problems of those databases, and all totals, which cannot be split.
 func (s *Summary) OutsideGroup(claimsPrimary bool, isGrouped func(database string) bool) *Summary {
 	if s.Known && !claimsPrimary {
 		return s

@@ -4,8 +4,8 @@ import "time"
 
 // Source says which backups a restore reads, and up to which moment.
 type Source struct {
-	// Store is nil for the server's own store. Credentials belong to a foreign one. They travel only in a task, and are
-	// never written to a disk.
+	// Store is nil for the server's own store. Credentials belong to another store. They are sent only in a task, and
+	// are never written to a disk.
 	Store       *Location    `json:"store,omitempty"`
 	Credentials *Credentials `json:"credentials,omitempty"`
 	// Archive is the folder below the store's prefix. Empty means the server's current archive.
@@ -104,7 +104,7 @@ type RestorePlan struct {
 	Bytes         int64 `json:"bytes"`
 	DatabaseBytes int64 `json:"databaseBytes"`
 	FreeBytes     int64 `json:"freeBytes"`
-	// EstimatedSeconds rests on assumed speeds, not on a measurement.
+	// EstimatedSeconds is based on assumed speeds, not on a measurement.
 	EstimatedSeconds int64 `json:"estimatedSeconds"`
 	// Leftovers are the other replicas that still have a copy under the new name, left when a database was taken out of
 	// the group. The restored database cannot join until they are dropped.
@@ -146,7 +146,7 @@ type RestoreReport struct {
 	Stall *Stall `json:"stall,omitempty"`
 }
 
-// Stall is a failure that has lasted, or that only a person can end. The restore keeps trying.
+// Stall is a failure of a running restore that has lasted, or that only a user can fix. The restore keeps trying.
 type Stall struct {
 	// Message has the cause, and the remedy if one is known.
 	Message          string `json:"message"`

@@ -9,10 +9,10 @@ type Cutover struct {
 	// Closure names the closing of the source whose last backups each database must have.
 	Closure       string `json:"closure,omitempty"`
 	AllowDataLoss bool   `json:"allowDataLoss,omitempty"`
-	// Hold only catches up. Without names databases that are given up.
+	// Hold asks the standby only to catch up, and not to open yet. Without names the databases to abandon.
 	Hold    bool     `json:"hold,omitempty"`
 	Without []string `json:"without,omitempty"`
-	// WithoutUnlisted gives up those that [Recovery.Databases] does not list.
+	// WithoutUnlisted abandons the databases that [Recovery.Databases] does not list.
 	WithoutUnlisted bool `json:"withoutUnlisted,omitempty"`
 }
 
@@ -40,8 +40,8 @@ type StandbyReport struct {
 	// Request is the ID of the [Cutover], and Waiting what that waits for.
 	Request string `json:"request,omitempty"`
 	Waiting string `json:"waiting,omitempty"`
-	// NeedsConsent is true if the cutover would leave databases behind that it has not given up. Request is then empty,
-	// because a plugin closes the source as soon as it sees its ID there.
+	// NeedsConsent is true if the cutover would leave databases behind that the request does not abandon. Request is
+	// then empty, because a plugin closes the source as soon as it sees its ID there.
 	NeedsConsent bool `json:"needsConsent,omitempty"`
 	// Opened is true once the cutover cannot be undone. Closure is then that of the request.
 	Opened  bool   `json:"opened,omitempty"`
