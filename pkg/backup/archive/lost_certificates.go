@@ -48,8 +48,8 @@ func (a *Archive) cutLostCertificates(
 	var problems []*Problem
 
 	for i := range timeline.Databases {
-		d := &timeline.Databases[i]
-		folder := Database{Name: d.Name, Family: d.Family, Server: d.Replica}.Folder()
+		database := &timeline.Databases[i]
+		folder := Database{Name: database.Name, Family: database.Family, Server: database.Replica}.Folder()
 
 		uses, err := a.certificateUses(ctx, folder)
 		if err != nil {
@@ -57,13 +57,13 @@ func (a *Archive) cutLostCertificates(
 		}
 
 		for _, thumbprint := range uses.Thumbprints() {
-			lost := certificates.whyLost(d.Name, thumbprint)
+			lost := certificates.whyLost(database.Name, thumbprint)
 			if lost == nil {
 				continue
 			}
 
 			freeFrom, _ := uses.FreeFrom(thumbprint)
-			d.Windows = withoutTime(d.Windows, uses.byThumbprint[thumbprint].freeUntil, freeFrom)
+			database.Windows = withoutTime(database.Windows, uses.byThumbprint[thumbprint].freeUntil, freeFrom)
 			problems = append(problems, a.newProblem(setsFolder+folder, lost))
 		}
 	}
@@ -75,16 +75,16 @@ func (a *Archive) cutLostCertificates(
 func withoutTime(windows []backup.Window, after, before time.Time) []backup.Window {
 	left := []backup.Window{}
 
-	for _, w := range windows {
-		if !w.From.After(after) {
-			start := w
-			start.Until = slices.MinFunc([]time.Time{w.Until, after}, time.Time.Compare)
+	for _, window := range windows {
+		if !window.From.After(after) {
+			start := window
+			start.Until = slices.MinFunc([]time.Time{window.Until, after}, time.Time.Compare)
 			left = append(left, start)
 		}
 
-		if !before.IsZero() && !w.Until.Before(before) {
-			w.From = laterOf(w.From, before)
-			left = append(left, w)
+		if !before.IsZero() && !window.Until.Before(before) {
+			window.From = laterOf(window.From, before)
+			left = append(left, window)
 		}
 	}
 
@@ -92,11 +92,11 @@ func withoutTime(windows []backup.Window, after, before time.Time) []backup.Wind
 }
 
 // verifyNamedCertificates returns a [*NamedError] if a named backup needs a certificate that is lost.
-func (a *Archive) verifyNamedCertificates(ctx context.Context, n Named, certificates obtainableCertificates) error {
+func (a *Archive) verifyNamedCertificates(ctx context.Context, named Named, certificates obtainableCertificates) error {
 	r := a.newReader()
 
-	for i := range n.Sets {
-		manifest, err := r.readManifest(ctx, &n.Sets[i].entry)
+	for i := range named.Sets {
+		manifest, err := r.readManifest(ctx, &named.Sets[i].entry)
 		if err != nil {
 			return err
 		}

@@ -41,14 +41,14 @@ func (e *UnprovenError) Unwrap() error { return e.Reason }
 
 // MAC returns the value for the member MAC of a set. The caller must know that its server wrote the files. The result
 // is empty without a key, and if a file has no hash, because a MAC would then say nothing about its content.
-func (a *Archive) MAC(key backup.ManifestKey, s chain.Set) string {
-	lacksHash := slices.ContainsFunc(s.Files, func(f chain.File) bool { return f.SHA256 == "" })
+func (a *Archive) MAC(key backup.ManifestKey, set chain.Set) string {
+	lacksHash := slices.ContainsFunc(set.Files, func(file chain.File) bool { return file.SHA256 == "" })
 	if key == "" || lacksHash {
 		return ""
 	}
 
 	mac := hmac.New(sha256.New, []byte(key))
-	for _, value := range authenticatedValues(a.info.ID, normalizeSet(s)) {
+	for _, value := range authenticatedValues(a.info.ID, normalizeSet(set)) {
 		// The length keeps the end of one value from passing for the start of the next.
 		_, _ = fmt.Fprintf(mac, "%d:%s", len(value), value) // A hash takes every write.
 	}
@@ -57,18 +57,18 @@ func (a *Archive) MAC(key backup.ManifestKey, s chain.Set) string {
 }
 
 // authenticatedValues returns what a MAC covers: whose backup it is, its place in the history, and its files.
-func authenticatedValues(archiveID string, s chain.Set) []string {
+func authenticatedValues(archiveID string, set chain.Set) []string {
 	decimal := func(n int64) string { return strconv.FormatInt(n, 10) }
 
 	values := []string{
-		macContext, archiveID, s.Database, s.Family, s.Server,
-		s.ID, string(s.Kind), s.SetGUID, s.BaseGUID, strconv.Itoa(s.Position),
-		s.FirstLSN.String(), s.LastLSN.String(), s.FirstFork, s.LastFork, s.ForkPointLSN.String(),
-		formatTime(s.End), formatTime(s.Finish), decimal(s.Epoch),
-		decimal(s.RawBytes), decimal(s.DatabaseBytes), decimal(s.LogBytes),
+		macContext, archiveID, set.Database, set.Family, set.Server,
+		set.ID, string(set.Kind), set.SetGUID, set.BaseGUID, strconv.Itoa(set.Position),
+		set.FirstLSN.String(), set.LastLSN.String(), set.FirstFork, set.LastFork, set.ForkPointLSN.String(),
+		formatTime(set.End), formatTime(set.Finish), decimal(set.Epoch),
+		decimal(set.RawBytes), decimal(set.DatabaseBytes), decimal(set.LogBytes),
 	}
-	for _, f := range s.Files {
-		values = append(values, f.Key, decimal(f.Bytes), f.SHA256)
+	for _, file := range set.Files {
+		values = append(values, file.Key, decimal(file.Bytes), file.SHA256)
 	}
 
 	return values
@@ -76,14 +76,14 @@ func authenticatedValues(archiveID string, s chain.Set) []string {
 
 // Authenticate returns an [*UnprovenError] unless a holder of the key has written the manifest for this archive. The
 // files are proven only when their hashes have been compared with the manifest, as each download does.
-func (a *Archive) Authenticate(key backup.ManifestKey, s chain.Set) error {
+func (a *Archive) Authenticate(key backup.ManifestKey, set chain.Set) error {
 	switch {
 	case key == "":
-		return &UnprovenError{Set: s, Reason: ErrNoManifestKey}
-	case s.MAC == "":
-		return &UnprovenError{Set: s, Reason: ErrNoMAC}
-	case !hmac.Equal([]byte(s.MAC), []byte(a.MAC(key, s))):
-		return &UnprovenError{Set: s, Reason: ErrWrongMAC}
+		return &UnprovenError{Set: set, Reason: ErrNoManifestKey}
+	case set.MAC == "":
+		return &UnprovenError{Set: set, Reason: ErrNoMAC}
+	case !hmac.Equal([]byte(set.MAC), []byte(a.MAC(key, set))):
+		return &UnprovenError{Set: set, Reason: ErrWrongMAC}
 	}
 
 	return nil

@@ -173,15 +173,15 @@ func SeedingEnds(left, rate int64) bool { return left <= rate*int64(seedingLead/
 
 // waitsForSeededCopy reports whether a log backup waits, because it could free log that a seeded copy
 // needs to join (Msg 1412).
-func (d *Database) waitsForSeededCopy(s Situation) bool {
+func (d *Database) waitsForSeededCopy(situation Situation) bool {
 	return d.SeedingEnds &&
-		d.Log.Percent(s.Free) < fillingPercent &&
-		s.Now.Sub(d.seedingEndsSince).Abs() < seedingTimeout
+		d.Log.Percent(situation.Free) < fillingPercent &&
+		situation.Now.Sub(d.seedingEndsSince).Abs() < seedingTimeout
 }
 
 // owesFirstLogOfTerm reports whether this primary has yet to continue the log backups of an earlier one. Another
 // failover before that can make one log backup cross two recovery forks, which leaves a hole.
-func (d *Database) owesFirstLogOfTerm(s Situation) bool {
+func (d *Database) owesFirstLogOfTerm(situation Situation) bool {
 	if !d.LastLog.At.IsZero() {
 		return false
 	}
@@ -192,7 +192,7 @@ func (d *Database) owesFirstLogOfTerm(s Situation) bool {
 
 	newestEpoch := d.History.Log.Epoch
 
-	return newestEpoch != 0 && newestEpoch < s.Epoch
+	return newestEpoch != 0 && newestEpoch < situation.Epoch
 }
 
 // spoolIsFull reports whether a log backup must wait for space. While the store fails or is too slow, log backups stay
@@ -257,15 +257,15 @@ func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 
 // FullBackup returns the choice of a full backup. It is copy-only while other software takes differentials, so that
 // those keep their base (B7). That of a system database is always copy-only, because it is only for manual use.
-func (d *Database) FullBackup(s Situation, why Why) Choice {
-	return Choice{Database: d, Kind: chain.Full, CopyOnly: d.System || d.hasForeignDifferentials(s), Why: why}
+func (d *Database) FullBackup(situation Situation, why Why) Choice {
+	return Choice{Database: d, Kind: chain.Full, CopyOnly: d.System || d.hasForeignDifferentials(situation), Why: why}
 }
 
 // smallestDataBackup returns the choice of a differential if the archive has its base and no other software takes
 // differentials, and otherwise that of a full backup.
-func (d *Database) smallestDataBackup(s Situation, why Why) Choice {
-	if d.Base == "" || !d.History.HasBase(d.Base) || d.hasForeignDifferentials(s) {
-		return d.FullBackup(s, why)
+func (d *Database) smallestDataBackup(situation Situation, why Why) Choice {
+	if d.Base == "" || !d.History.HasBase(d.Base) || d.hasForeignDifferentials(situation) {
+		return d.FullBackup(situation, why)
 	}
 
 	return Choice{Database: d, Kind: chain.Differential, Why: why}
@@ -392,6 +392,6 @@ func Order(choices []Choice, free int64) {
 
 // Starves reports whether the running data backup of the database must be canceled, because it keeps a nearly full log
 // from being truncated (B8).
-func (d *Database) Starves(s Situation) bool {
-	return !s.omitsRule("B8") && d.Log.HeldByBackup && d.Log.Percent(s.Free) >= fullPercent
+func (d *Database) Starves(situation Situation) bool {
+	return !situation.omitsRule("B8") && d.Log.HeldByBackup && d.Log.Percent(situation.Free) >= fullPercent
 }

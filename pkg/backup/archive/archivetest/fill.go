@@ -57,24 +57,24 @@ func (s Shape) logCount() int { return int(time.Duration(s.Days) * 24 * time.Hou
 
 // termOfLog returns the term of the nth log backup, and the LSN at which that term starts. Each term begins a second
 // after the last log backup of the previous one.
-func (s Shape) termOfLog(n int) (t chain.Term, start chain.LSN) {
+func (s Shape) termOfLog(n int) (term chain.Term, start chain.LSN) {
 	index := 0
 	if s.FailoverEvery > 0 {
 		index = max(n-1, 0) / s.FailoverEvery
 	}
 
 	first := index * s.FailoverEvery
-	t = chain.Term{
+	term = chain.Term{
 		Epoch:         int64(index + 1),
 		PreviousEpoch: int64(index),
 		Since:         s.Start.Add(-time.Second),
 		Run:           fmt.Sprint("run", index),
 	}
 	if index > 0 {
-		t.Since = s.Start.Add(time.Duration(first)*s.LogInterval + time.Second)
+		term.Since = s.Start.Add(time.Duration(first)*s.LogInterval + time.Second)
 	}
 
-	return t, endOfLog(first).Block()
+	return term, endOfLog(first).Block()
 }
 
 // Sets yields the sets of the nth database in the order of time, without their files.
@@ -85,7 +85,7 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 	return func(yield func(chain.Set) bool) {
 		var base string
 		for n := 0; n <= s.logCount(); n++ {
-			t, start := s.termOfLog(n)
+			term, start := s.termOfLog(n)
 
 			at := s.Start.Add(time.Duration(n) * s.LogInterval)
 			set := chain.Set{
@@ -100,11 +100,11 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 				Start:           at,
 				End:             at,
 				Finish:          at.Add(200 * time.Millisecond),
-				Epoch:           t.Epoch,
-				PreviousEpoch:   t.PreviousEpoch,
-				TermSince:       t.Since,
+				Epoch:           term.Epoch,
+				PreviousEpoch:   term.PreviousEpoch,
+				TermSince:       term.Since,
 				TermStartLSN:    start,
-				Run:             t.Run,
+				Run:             term.Run,
 				RecoveryModel:   "FULL",
 				Version:         "16.0.4225.2",
 				DatabaseVersion: 957,
@@ -164,14 +164,14 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 		return nil, err
 	}
 
-	g, fillCtx := errgroup.WithContext(ctx)
-	g.SetLimit(parallel)
+	group, fillCtx := errgroup.WithContext(ctx)
+	group.SetLimit(parallel)
 
 	for n := 1; n <= s.logCount(); n++ {
 		if n == 1 || (s.FailoverEvery > 0 && (n-1)%s.FailoverEvery == 0) {
-			t, start := s.termOfLog(n)
+			term, start := s.termOfLog(n)
 			for d := range s.Databases {
-				t.Databases = append(t.Databases, chain.TermDatabase{
+				term.Databases = append(term.Databases, chain.TermDatabase{
 					Database: Database(d).Name,
 					Family:   Database(d).Family,
 					StartLSN: start,
@@ -179,20 +179,20 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 				})
 			}
 
-			g.Go(func() error { return quick.PutTerm(fillCtx, t) })
+			group.Go(func() error { return quick.PutTerm(fillCtx, term) })
 		}
 	}
 
 	for d := 0; d < s.Databases && fillCtx.Err() == nil; d++ {
 		for set := range s.Sets(d) {
-			g.Go(func() error {
+			group.Go(func() error {
 				_, err := Put(fillCtx, to, quick, set)
 				return err
 			})
 		}
 	}
 
-	if err := cmp.Or(g.Wait(), ctx.Err()); err != nil {
+	if err := cmp.Or(group.Wait(), ctx.Err()); err != nil {
 		return nil, err
 	}
 

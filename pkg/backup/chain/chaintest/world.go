@@ -149,123 +149,123 @@ func (w *World) advanceClock() { w.Now = w.Now.Add(time.Second) }
 // recordMoment notes that the present state of all databases is acknowledged to clients.
 func (w *World) recordMoment() {
 	m := moment{at: w.Now}
-	for _, d := range w.databases {
-		m.databases = append(m.databases, *d)
+	for _, db := range w.databases {
+		m.databases = append(m.databases, *db)
 	}
 
 	w.moments = append(w.moments, m)
 }
 
 // appendBlock extends the log of a database by one block. The time of the commit is zero for a block without one.
-func (w *World) appendBlock(d *database, commit time.Time) {
-	next := *d.end
-	next.previous = d.end
+func (w *World) appendBlock(db *database, commit time.Time) {
+	next := *db.end
+	next.previous = db.end
 	next.id = w.nextID()
-	next.depth = d.end.depth + 1
+	next.depth = db.end.depth + 1
 	next.commit = commit
-	d.end = &next
+	db.end = &next
 }
 
-func (w *World) commitTransaction(d *database) {
+func (w *World) commitTransaction(db *database) {
 	w.advanceClock()
-	w.appendBlock(d, w.Now)
+	w.appendBlock(db, w.Now)
 	w.recordMoment()
 }
 
 // playEvent draws what happens next to a database. The width of a range is the weight of its event.
-func (w *World) playEvent(d *database) {
+func (w *World) playEvent(db *database) {
 	switch n := w.draw(32); {
 	case n < 10:
-		w.commitTransaction(d)
+		w.commitTransaction(db)
 	case n < 21:
-		w.backUp(d, chain.Log, w.term)
+		w.backUp(db, chain.Log, w.term)
 	case n < 24:
-		w.backUp(d, chain.Differential, w.term)
+		w.backUp(db, chain.Differential, w.term)
 	case n < 26:
-		w.backUp(d, chain.Full, w.term)
+		w.backUp(db, chain.Full, w.term)
 	case n < 30 && !w.isInstance:
 		w.failOver(n == 29)
 	case n == 30:
-		w.renameDatabase(d, fmt.Sprint("renamed", w.nextID()))
+		w.renameDatabase(db, fmt.Sprint("renamed", w.nextID()))
 	case n == 31 && len(w.databases) < 3:
-		w.restoreCopy(d)
+		w.restoreCopy(db)
 	}
 }
 
 // backUp takes a backup during a term, and sometimes loses it. A commit can happen during the backup, except on the
 // database of a dying primary, which is a copy and not one of w.databases.
-func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
+func (w *World) backUp(db *database, kind chain.Kind, term chain.Term) {
 	w.advanceClock()
 
-	s := chain.Set{
+	set := chain.Set{
 		ID:            fmt.Sprint("s", w.nextID()),
 		Kind:          kind,
-		Database:      d.name,
+		Database:      db.name,
 		Family:        "family",
 		Start:         w.Now,
 		End:           w.Now,
 		Zone:          w.zone,
-		Epoch:         t.Epoch,
-		PreviousEpoch: t.PreviousEpoch,
-		TermSince:     t.Since,
-		TermStartLSN:  d.termStartLSN,
-		TermForced:    t.Forced,
-		Run:           t.Run,
+		Epoch:         term.Epoch,
+		PreviousEpoch: term.PreviousEpoch,
+		TermSince:     term.Since,
+		TermStartLSN:  db.termStartLSN,
+		TermForced:    term.Forced,
+		Run:           term.Run,
 		RecoveryModel: "FULL",
 	}
-	if slices.Contains(w.databases, d) && w.oneIn(5) {
-		w.commitTransaction(d)
+	if slices.Contains(w.databases, db) && w.oneIn(5) {
+		w.commitTransaction(db)
 	}
 
 	w.advanceClock()
-	s.SetGUID = s.ID
-	s.Finish = w.Now
-	s.FirstLSN = lsnAt(d.end.depth)
-	s.LastLSN = lsnAt(d.end.depth)
-	s.FirstFork = d.end.fork.id
-	s.LastFork = d.end.fork.id
+	set.SetGUID = set.ID
+	set.Finish = w.Now
+	set.FirstLSN = lsnAt(db.end.depth)
+	set.LastLSN = lsnAt(db.end.depth)
+	set.FirstFork = db.end.fork.id
+	set.LastFork = db.end.fork.id
 
-	w.contents[s.ID] = content{database: d.number, end: d.end}
-	after := *d.end
+	w.contents[set.ID] = content{database: db.number, end: db.end}
+	after := *db.end
 	switch kind {
 	case chain.Log:
-		s.FirstLSN = lsnAt(d.end.backedUp)
+		set.FirstLSN = lsnAt(db.end.backedUp)
 
-		s.FirstFork = d.end.ancestorAt(d.end.backedUp).fork.id
-		s.BulkLogged = w.oneIn(30)
-		if s.FirstFork != s.LastFork {
-			s.ForkPointLSN = lsnAt(d.end.fork.point)
+		set.FirstFork = db.end.ancestorAt(db.end.backedUp).fork.id
+		set.BulkLogged = w.oneIn(30)
+		if set.FirstFork != set.LastFork {
+			set.ForkPointLSN = lsnAt(db.end.fork.point)
 		}
 
-		after.backedUp = d.end.depth
+		after.backedUp = db.end.depth
 	case chain.Differential:
-		s.BaseGUID = d.end.base
+		set.BaseGUID = db.end.base
 	case chain.Full:
-		s.CopyOnly = d.end.base != "" && w.oneIn(5)
-		if !s.CopyOnly {
-			after.base = s.ID
+		set.CopyOnly = db.end.base != "" && w.oneIn(5)
+		if !set.CopyOnly {
+			after.base = set.ID
 		}
 	}
 
 	// SQL Server records a backup in a log block of its own, which the next primary can lack. An idle log
 	// does not move.
 	if kind == chain.Log && w.oneIn(4) {
-		d.end = &after
+		db.end = &after
 	} else {
-		w.appendBlock(d, time.Time{})
-		d.end.backedUp = after.backedUp
-		d.end.base = after.base
+		w.appendBlock(db, time.Time{})
+		db.end.backedUp = after.backedUp
+		db.end.base = after.base
 	}
 
 	if !w.drawLoss(15) {
-		w.Archive.Sets = append(w.Archive.Sets, s)
+		w.Archive.Sets = append(w.Archive.Sets, set)
 	}
 }
 
-func (w *World) beginFork(d *database) {
-	f := fork{id: fmt.Sprint("fork", w.nextID()), parent: d.end.fork.id, point: d.end.depth}
-	w.appendBlock(d, time.Time{})
-	d.end.fork = f
+func (w *World) beginFork(db *database) {
+	f := fork{id: fmt.Sprint("fork", w.nextID()), parent: db.end.fork.id, point: db.end.depth}
+	w.appendBlock(db, time.Time{})
+	db.end.fork = f
 }
 
 // failOver begins a new term, as after a switchover or a crash. A dying primary can back up commits that were never
@@ -273,9 +273,9 @@ func (w *World) beginFork(d *database) {
 func (w *World) failOver(forced bool) {
 	old := w.term
 	var dying []*database
-	for _, d := range w.databases {
+	for _, db := range w.databases {
 		if (forced || w.oneIn(2)) && w.oneIn(2) {
-			last := *d
+			last := *db
 			for range w.draw(3) {
 				w.advanceClock()
 				w.appendBlock(&last, w.Now)
@@ -285,74 +285,74 @@ func (w *World) failOver(forced bool) {
 		}
 
 		if forced {
-			d.end = d.end.ancestorAt(max(d.end.depth-w.draw(5), d.joinDepth))
+			db.end = db.end.ancestorAt(max(db.end.depth-w.draw(5), db.joinDepth))
 		}
 	}
 
 	late := w.oneIn(3)
-	for _, d := range dying {
+	for _, db := range dying {
 		if !late {
-			w.backUp(d, []chain.Kind{chain.Log, chain.Log, chain.Log, chain.Differential, chain.Full}[w.draw(5)], old)
+			w.backUp(db, []chain.Kind{chain.Log, chain.Log, chain.Log, chain.Differential, chain.Full}[w.draw(5)], old)
 		}
 	}
 
 	w.advanceClock()
 	// Nothing can tell that a primary was deposed if its successor left no trace at all.
 	if known := w.beginTerm(forced); late && known {
-		for _, d := range dying {
-			w.backUp(d, chain.Log, old)
+		for _, db := range dying {
+			w.backUp(db, chain.Log, old)
 		}
 	}
 }
 
 // beginTerm starts the term of a new primary, and reports whether its term document reached the archive.
 func (w *World) beginTerm(forced bool) (recorded bool) {
-	t := chain.Term{
+	term := chain.Term{
 		Epoch:         w.term.Epoch + 1 + int64(w.draw(2)),
 		PreviousEpoch: w.term.Epoch,
 		Since:         w.Now,
 		Forced:        forced,
 	}
-	t.Run = fmt.Sprint("run", t.Epoch)
-	for _, d := range w.databases {
-		d.termStartLSN = lsnAt(d.end.depth).Block()
-		if t.PreviousEpoch > 0 && (forced || w.forksOnEveryFailover) {
-			w.beginFork(d)
+	term.Run = fmt.Sprint("run", term.Epoch)
+	for _, db := range w.databases {
+		db.termStartLSN = lsnAt(db.end.depth).Block()
+		if term.PreviousEpoch > 0 && (forced || w.forksOnEveryFailover) {
+			w.beginFork(db)
 		}
 
 		entry := chain.TermDatabase{
-			Database:   d.name,
+			Database:   db.name,
 			Family:     "family",
-			StartLSN:   d.termStartLSN,
-			Fork:       d.end.fork.id,
-			ParentFork: d.end.fork.parent,
+			StartLSN:   db.termStartLSN,
+			Fork:       db.end.fork.id,
+			ParentFork: db.end.fork.parent,
 		}
 		if w.startingFork {
-			entry.ParentFork = d.end.ancestorAt(d.end.backedUp).fork.id
+			entry.ParentFork = db.end.ancestorAt(db.end.backedUp).fork.id
 		}
 
-		if d.end.fork.parent != "" {
-			entry.ForkPointLSN = lsnAt(d.end.fork.point)
+		if db.end.fork.parent != "" {
+			entry.ForkPointLSN = lsnAt(db.end.fork.point)
 		}
 
-		t.Databases = append(t.Databases, entry)
+		term.Databases = append(term.Databases, entry)
 	}
 
-	w.term = t
+	w.term = term
 	w.recordMoment()
 
 	recorded = !w.drawLoss(5)
 	if recorded {
-		w.Archive.Terms = append(w.Archive.Terms, t)
+		w.Archive.Terms = append(w.Archive.Terms, term)
 	}
 
 	return recorded
 }
 
-func (w *World) renameDatabase(d *database, name string) {
+func (w *World) renameDatabase(db *database, name string) {
 	w.advanceClock()
 
-	d.name = name
+	db.name = name
 	if !slices.Contains(w.Names, name) {
 		w.Names = append(w.Names, name)
 	}
@@ -361,25 +361,25 @@ func (w *World) renameDatabase(d *database, name string) {
 }
 
 // restoreCopy restores any backup beside a database, also one of a dying primary, and sometimes puts it in its place.
-func (w *World) restoreCopy(d *database) {
+func (w *World) restoreCopy(db *database) {
 	if len(w.Archive.Sets) == 0 {
 		return
 	}
 
 	from := w.contents[w.Archive.Sets[w.draw(len(w.Archive.Sets))].ID].end
-	c := &database{number: len(w.databases), end: from}
-	w.beginFork(c)
-	w.databases = append(w.databases, c)
-	w.renameDatabase(c, fmt.Sprint("copy", w.nextID()))
-	w.backUp(c, chain.Full, w.term)
+	restored := &database{number: len(w.databases), end: from}
+	w.beginFork(restored)
+	w.databases = append(w.databases, restored)
+	w.renameDatabase(restored, fmt.Sprint("copy", w.nextID()))
+	w.backUp(restored, chain.Full, w.term)
 
-	c.joinDepth = c.end.depth
-	if name := d.name; w.oneIn(2) {
+	restored.joinDepth = restored.end.depth
+	if name := db.name; w.oneIn(2) {
 		// All replicas have its first log backup before it takes the name. A log that crossed the forks of both the
 		// restore and a failover would show only the failover.
-		w.backUp(c, chain.Log, w.term)
-		c.joinDepth = c.end.depth
-		w.renameDatabase(d, fmt.Sprint("before", w.nextID()))
-		w.renameDatabase(c, name)
+		w.backUp(restored, chain.Log, w.term)
+		restored.joinDepth = restored.end.depth
+		w.renameDatabase(db, fmt.Sprint("before", w.nextID()))
+		w.renameDatabase(restored, name)
 	}
 }
