@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// parallel is how many small requests one call has under way.
-const parallel = 8
+// maxParallelRequests is how many small requests one call has in flight.
+const maxParallelRequests = 8
 
 // ErrExists is the failure to write an object that exists with other content.
 var ErrExists = errors.New("the object exists with other content, and objects are never overwritten")
@@ -37,36 +37,50 @@ func (e *NewerFormat) Error() string {
 // Key returns the store's key for one that is relative to the archive, such as that of a set's file.
 func (a *Archive) Key(relative string) string { return a.info.ID + "/" + relative }
 
-func (a *Archive) problem(key string, err error) *Problem { return &Problem{Key: a.Key(key), Err: err} }
+func (a *Archive) newProblem(key string, err error) *Problem {
+	return &Problem{Key: a.Key(key), Err: err}
+}
 
-// blame turns a failure that concerns one object into a [*Problem], and leaves those of the store.
-func (a *Archive) blame(key string, err error) error {
+// asProblemOfObject turns an error that concerns only one object into a [*Problem]. It returns a failure of the store,
+// and nil, unchanged.
+func (a *Archive) asProblemOfObject(key string, err error) error {
 	switch store.ReasonOf(err) {
 	case store.ReasonNotFound:
-		return a.problem(key, store.ErrNotFound)
+		return a.newProblem(key, store.ErrNotFound)
 	case store.ReasonTooLarge, store.ReasonArchived, store.ReasonDamaged, store.ReasonInvalid:
-		return a.problem(key, err)
+		return a.newProblem(key, err)
 	default:
 		return err
 	}
 }
 
-// putOnce writes an object unless it exists. Repeating a write succeeds.
+// putOnce writes an object unless it exists. It succeeds if the object exists with the same content, and fails with
+// [ErrExists] if the content differs.
 func (a *Archive) putOnce(ctx context.Context, key string, data []byte) error {
-	old, err := a.store.Get(ctx, a.Key(key), int64(len(data)))
-	switch {
-	case errors.Is(err, store.ErrNotFound):
-		if err = a.store.Put(ctx, a.Key(key), data); err != nil {
-			if stored, unread := a.store.Get(ctx, a.Key(key), int64(len(data))); unread == nil &&
-				bytes.Equal(stored, data) {
-				err = nil // only the answer was lost
-			}
+	size := int64(len(data))
+
+	existing, err := a.store.Get(ctx, a.Key(key), size)
+	if !errors.Is(err, store.ErrNotFound) {
+		differs := err == nil && !bytes.Equal(existing, data)
+		if differs || store.ReasonOf(err) == store.ReasonTooLarge {
+			return fmt.Errorf("cannot write %s: %w", a.Key(key), ErrExists)
 		}
-	case err == nil && !bytes.Equal(old, data), store.ReasonOf(err) == store.ReasonTooLarge:
-		return fmt.Errorf("cannot write %s: %w", a.Key(key), ErrExists)
+
+		return err
 	}
 
-	return err
+	putErr := a.store.Put(ctx, a.Key(key), data)
+	if putErr == nil {
+		return nil
+	}
+
+	// The write can have succeeded, with only its response lost.
+	stored, err := a.store.Get(ctx, a.Key(key), size)
+	if err == nil && bytes.Equal(stored, data) {
+		return nil
+	}
+
+	return putErr
 }
 
 func putJSON[T any](ctx context.Context, a *Archive, key string, limit int, document T) error {
@@ -82,27 +96,36 @@ func putJSON[T any](ctx context.Context, a *Archive, key string, limit int, docu
 	return a.putOnce(ctx, key, append(data, '\n'))
 }
 
+// getJSON reads a document of at most limit bytes. If the object is missing, damaged or of a newer
+// format, the error is a [*Problem].
 func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (document T, err error) {
 	data, err := a.store.Get(ctx, a.Key(key), limit)
 	if err != nil {
-		return document, a.blame(key, err)
+		return document, a.asProblemOfObject(key, err)
 	}
 
-	var head struct {
+	damaged := func(cause error) error {
+		return a.newProblem(key, fmt.Errorf("it is damaged: %.200s", cause.Error()))
+	}
+
+	// The version is read first, because a newer format need not fit T.
+	var header struct {
 		FormatVersion int `json:"formatVersion"`
 	}
-	switch err = json.Unmarshal(data, &head); {
-	case err != nil:
-	case head.FormatVersion > FormatVersion:
-		return document, a.problem(key, &NewerFormat{head.FormatVersion})
-	case head.FormatVersion < 1:
-		err = errors.New("formatVersion is missing")
-	default:
-		err = json.Unmarshal(data, &document)
+	if err := json.Unmarshal(data, &header); err != nil {
+		return document, damaged(err)
 	}
 
-	if err != nil {
-		return document, a.problem(key, fmt.Errorf("it is damaged: %.200s", err.Error()))
+	if header.FormatVersion > FormatVersion {
+		return document, a.newProblem(key, &NewerFormat{Version: header.FormatVersion})
+	}
+
+	if header.FormatVersion < 1 {
+		return document, damaged(errors.New("formatVersion is missing"))
+	}
+
+	if err := json.Unmarshal(data, &document); err != nil {
+		return document, damaged(err)
 	}
 
 	return document, nil
@@ -110,5 +133,5 @@ func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (d
 
 // CheckRights is [store.Check] for one caller, in a folder that is deleted with the archive.
 func CheckRights(ctx context.Context, s store.Store, id, caller string) (versioned bool, err error) {
-	return store.Check(ctx, s, id+"/"+dataFolder+"check-"+tag(caller)+".txt")
+	return store.Check(ctx, s, id+"/"+dataFolder+"check-"+tagOf(caller)+".txt")
 }

@@ -14,31 +14,31 @@ type LSN struct {
 }
 
 const (
-	lsnDigits    = 25
-	offsetDigits = 15
-	slots        = 100_000
+	lsnDigits     = 25
+	offsetDigits  = 15
+	slotsPerBlock = 100_000
 )
 
 // ParseLSN reads the decimal form that SQL Server shows.
 func ParseLSN(text string) (LSN, error) {
-	cut := max(len(text)-offsetDigits, 0)
+	offsetStart := max(len(text)-offsetDigits, 0)
 
-	var l LSN
-	var err error
-	if l.offset, err = strconv.ParseUint(text[cut:], 10, 64); err == nil && cut > 0 {
-		l.file, err = strconv.ParseUint(text[:cut], 10, 64)
+	var file uint64
+	offset, err := strconv.ParseUint(text[offsetStart:], 10, 64)
+	if err == nil && offsetStart > 0 {
+		file, err = strconv.ParseUint(text[:offsetStart], 10, 64)
 	}
 
 	if err != nil || len(text) > lsnDigits {
 		return LSN{}, fmt.Errorf("expected an LSN of 1 to %d digits, got %.40q", lsnDigits, text)
 	}
 
-	return l, nil
+	return LSN{file: file, offset: offset}, nil
 }
 
 // NewLSN builds an LSN from the sequence number of the virtual log file, the block and the slot.
 func NewLSN(file, block uint32, slot uint16) LSN {
-	return LSN{file: uint64(file), offset: uint64(block)*slots + uint64(slot)}
+	return LSN{file: uint64(file), offset: uint64(block)*slotsPerBlock + uint64(slot)}
 }
 
 func (l LSN) String() string {
@@ -64,8 +64,8 @@ func (l LSN) Compare(o LSN) int {
 // Less reports whether l is below o.
 func (l LSN) Less(o LSN) bool { return l.Compare(o) < 0 }
 
-// Block returns the LSN without its slot.
-func (l LSN) Block() LSN { return LSN{file: l.file, offset: l.offset - l.offset%slots} }
+// Block returns the LSN with a slot of zero, which identifies its log block.
+func (l LSN) Block() LSN { return LSN{file: l.file, offset: l.offset - l.offset%slotsPerBlock} }
 
 // MarshalText writes the decimal form.
 func (l LSN) MarshalText() ([]byte, error) { return []byte(l.String()), nil }

@@ -48,43 +48,44 @@ func Database(n int) archive.Database {
 	return archive.Database{Name: fmt.Sprint("db", n), Family: fmt.Sprintf("FA000000-0000-0000-0000-%012d", n)}
 }
 
-func fork(n int) string { return fmt.Sprintf("F0000000-0000-0000-0000-%012d", n) }
+func forkOfDatabase(n int) string { return fmt.Sprintf("F0000000-0000-0000-0000-%012d", n) }
 
-// lsn is where the nth log ends.
-func lsn(n int) chain.LSN { return chain.NewLSN(35, uint32(16+8*n), 1) }
+// endOfLog is where the nth log ends.
+func endOfLog(n int) chain.LSN { return chain.NewLSN(35, uint32(16+8*n), 1) }
 
-func (s Shape) logs() int { return int(time.Duration(s.Days) * 24 * time.Hour / s.LogInterval) }
+func (s Shape) logCount() int { return int(time.Duration(s.Days) * 24 * time.Hour / s.LogInterval) }
 
-// term returns the term of the nth log. Terms begin a second after the last log of the one before.
-func (s Shape) term(n int) (t chain.Term, start chain.LSN) {
+// termOfLog returns the term of the nth log backup, and the LSN at which that term starts. Each term begins a second
+// after the last log backup of the previous one.
+func (s Shape) termOfLog(n int) (term chain.Term, start chain.LSN) {
 	index := 0
 	if s.FailoverEvery > 0 {
 		index = max(n-1, 0) / s.FailoverEvery
 	}
 
 	first := index * s.FailoverEvery
-	t = chain.Term{
+	term = chain.Term{
 		Epoch:         int64(index + 1),
 		PreviousEpoch: int64(index),
 		Since:         s.Start.Add(-time.Second),
 		Run:           fmt.Sprint("run", index),
 	}
 	if index > 0 {
-		t.Since = s.Start.Add(time.Duration(first)*s.LogInterval + time.Second)
+		term.Since = s.Start.Add(time.Duration(first)*s.LogInterval + time.Second)
 	}
 
-	return t, lsn(first).Block()
+	return term, endOfLog(first).Block()
 }
 
 // Sets yields the sets of the nth database in the order of time, without their files.
 func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 	d := Database(database)
-	perDay := s.logs() / s.Days
+	perDay := s.logCount() / s.Days
 
 	return func(yield func(chain.Set) bool) {
 		var base string
-		for n := 0; n <= s.logs(); n++ {
-			t, start := s.term(n)
+		for n := 0; n <= s.logCount(); n++ {
+			term, start := s.termOfLog(n)
 
 			at := s.Start.Add(time.Duration(n) * s.LogInterval)
 			set := chain.Set{
@@ -92,18 +93,18 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 				Kind:            chain.Log,
 				Database:        d.Name,
 				Family:          d.Family,
-				FirstLSN:        lsn(n - 1),
-				LastLSN:         lsn(n),
-				FirstFork:       fork(database),
-				LastFork:        fork(database),
+				FirstLSN:        endOfLog(n - 1),
+				LastLSN:         endOfLog(n),
+				FirstFork:       forkOfDatabase(database),
+				LastFork:        forkOfDatabase(database),
 				Start:           at,
 				End:             at,
 				Finish:          at.Add(200 * time.Millisecond),
-				Epoch:           t.Epoch,
-				PreviousEpoch:   t.PreviousEpoch,
-				TermSince:       t.Since,
+				Epoch:           term.Epoch,
+				PreviousEpoch:   term.PreviousEpoch,
+				TermSince:       term.Since,
 				TermStartLSN:    start,
-				Run:             t.Run,
+				Run:             term.Run,
 				RecoveryModel:   "FULL",
 				Version:         "16.0.4225.2",
 				DatabaseVersion: 957,
@@ -113,7 +114,7 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 				return
 			}
 
-			if n%perDay != 0 || n == s.logs() {
+			if n%perDay != 0 || n == s.logCount() {
 				continue
 			}
 
@@ -138,7 +139,7 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 
 // Put writes a set with a small file, and returns it with that file.
 func Put(ctx context.Context, to store.Store, a *archive.Archive, s chain.Set) (chain.Set, error) {
-	data := content(s.ID)
+	data := fileContent(s.ID)
 	s.Files = []chain.File{{
 		Key:    archive.DataKey(s),
 		Bytes:  int64(len(data)),
@@ -151,9 +152,9 @@ func Put(ctx context.Context, to store.Store, a *archive.Archive, s chain.Set) (
 	return s, a.PutSet(ctx, s)
 }
 
-// Fill writes an archive of that shape into an empty place, with two requests for each set and that many at a time.
+// Fill writes an archive of a shape into an empty place. It sends two requests for each set, up to parallel at a time.
 func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.Archive, error) {
-	quick, err := archive.Create(ctx, unchecked{to}, archive.Info{
+	quick, err := archive.Create(ctx, uncheckedStore{to}, archive.Info{
 		ID:        s.ID,
 		Name:      "demo",
 		Namespace: "data",
@@ -163,45 +164,46 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 		return nil, err
 	}
 
-	g, fillCtx := errgroup.WithContext(ctx)
-	g.SetLimit(parallel)
+	group, fillCtx := errgroup.WithContext(ctx)
+	group.SetLimit(parallel)
 
-	for n := 1; n <= s.logs(); n++ {
+	for n := 1; n <= s.logCount(); n++ {
 		if n == 1 || (s.FailoverEvery > 0 && (n-1)%s.FailoverEvery == 0) {
-			t, start := s.term(n)
+			term, start := s.termOfLog(n)
 			for d := range s.Databases {
-				t.Databases = append(t.Databases, chain.TermDatabase{
+				term.Databases = append(term.Databases, chain.TermDatabase{
 					Database: Database(d).Name,
 					Family:   Database(d).Family,
 					StartLSN: start,
-					Fork:     fork(d),
+					Fork:     forkOfDatabase(d),
 				})
 			}
 
-			g.Go(func() error { return quick.PutTerm(fillCtx, t) })
+			group.Go(func() error { return quick.PutTerm(fillCtx, term) })
 		}
 	}
 
 	for d := 0; d < s.Databases && fillCtx.Err() == nil; d++ {
 		for set := range s.Sets(d) {
-			g.Go(func() error {
+			group.Go(func() error {
 				_, err := Put(fillCtx, to, quick, set)
 				return err
 			})
 		}
 	}
 
-	if err := cmp.Or(g.Wait(), ctx.Err()); err != nil {
+	if err := cmp.Or(group.Wait(), ctx.Err()); err != nil {
 		return nil, err
 	}
 
 	return archive.Open(ctx, to, s.ID)
 }
 
-// unchecked answers the two checks before a manifest is written without asking the store, which halves the requests.
-type unchecked struct{ store.Store }
+// uncheckedStore answers the two checks before a manifest is written without asking the store, which
+// halves the requests.
+type uncheckedStore struct{ store.Store }
 
-func (u unchecked) Get(ctx context.Context, key string, limit int64) ([]byte, error) {
+func (u uncheckedStore) Get(ctx context.Context, key string, limit int64) ([]byte, error) {
 	if strings.Contains(key, "/catalog/") {
 		return nil, store.NotFound("the store", key)
 	}
@@ -209,9 +211,9 @@ func (u unchecked) Get(ctx context.Context, key string, limit int64) ([]byte, er
 	return u.Store.Get(ctx, key, limit)
 }
 
-func (unchecked) Stat(_ context.Context, key string) (store.Object, error) {
+func (uncheckedStore) Stat(_ context.Context, key string) (store.Object, error) {
 	id := strings.Split(path.Base(key), "_")[1]
-	return store.Object{Key: key, Size: int64(len(content(id)))}, nil
+	return store.Object{Key: key, Size: int64(len(fileContent(id)))}, nil
 }
 
-func content(id string) []byte { return []byte("set " + id + "\n") }
+func fileContent(id string) []byte { return []byte("set " + id + "\n") }

@@ -31,7 +31,7 @@ type fork struct {
 	point      int
 }
 
-func (b *block) at(depth int) *block {
+func (b *block) ancestorAt(depth int) *block {
 	for b.depth > depth {
 		b = b.previous
 	}
@@ -39,20 +39,22 @@ func (b *block) at(depth int) *block {
 	return b
 }
 
-func (b *block) leadsTo(later *block) bool { return later.at(b.depth).id == b.id }
+// leadsTo reports whether the block is part of the log that ends at a later block.
+func (b *block) leadsTo(later *block) bool { return later.ancestorAt(b.depth).id == b.id }
 
-func lsn(depth int) chain.LSN { return chain.NewLSN(35, uint32(depth), 1) }
+func lsnAt(depth int) chain.LSN { return chain.NewLSN(35, uint32(depth), 1) }
 
 type database struct {
 	number int
 	name   string
 	end    *block
-	// born is the depth that all replicas had when it joined, and start its start in this term.
-	born  int
-	start chain.LSN
+	// joinDepth is the depth that all replicas had when the database joined the group. termStartLSN is where it stood
+	// when the current term began.
+	joinDepth    int
+	termStartLSN chain.LSN
 }
 
-// moment is what clients had been told by a time.
+// moment is the state of the databases that had been acknowledged to clients at a time.
 type moment struct {
 	at        time.Time
 	databases []database
@@ -74,14 +76,14 @@ type World struct {
 	LostAnything bool
 
 	draw func(n int) int
-	// The readings and circumstances of this history.
-	instance, failoverForks, loses bool
+	// These are drawn once for each history.
+	isInstance, forksOnEveryFailover, losesObjects bool
 	// startingFork is true if a term document's parent fork is that of the next log backup's start.
-	startingFork bool
-	zone         string
-	pace         time.Duration
+	startingFork  bool
+	zone          string
+	eventInterval time.Duration
 
-	ids       int
+	lastID    int
 	term      chain.Term
 	databases []*database
 	moments   []moment
@@ -91,272 +93,293 @@ type World struct {
 // New plays a history. draw returns a number below n.
 func New(draw func(n int) int, events int) *World {
 	w := &World{draw: draw, contents: map[string]content{}, Names: []string{Name}}
-	w.instance, w.failoverForks, w.loses = w.chance(6), w.chance(2), w.chance(2)
-	w.startingFork = w.chance(2)
+	w.isInstance = w.oneIn(6)
+	w.forksOnEveryFailover = w.oneIn(2)
+	w.losesObjects = w.oneIn(2)
+	w.startingFork = w.oneIn(2)
 	// Berlin's clock goes back at 01:00 UTC on this day.
 	w.Begin = time.Date(2026, 10, 24, 21, 0, 0, 0, time.UTC)
 
-	w.pace = 7 * time.Minute
+	w.eventInterval = 7 * time.Minute
 	w.Now = w.Begin
-	if w.chance(4) {
+	if w.oneIn(4) {
 		w.zone = "Europe/Berlin"
-	} else if w.chance(2) {
-		w.pace = 97 * time.Minute
+	} else if w.oneIn(2) {
+		w.eventInterval = 97 * time.Minute
 	}
 
-	first := &database{name: Name, born: 2, end: &block{depth: 1, backedUp: 1, fork: fork{id: "first"}}}
+	first := &database{name: Name, joinDepth: 2, end: &block{depth: 1, backedUp: 1, fork: fork{id: "first"}}}
 
 	w.databases = []*database{first}
-	if !w.instance {
+	if !w.isInstance {
 		w.beginTerm(false)
 	}
 
-	w.record()
+	w.recordMoment()
 	w.backUp(first, chain.Full, w.term)
 
 	for range events {
-		w.Now = w.Now.Add(w.pace)
-		w.event(w.databases[draw(len(w.databases))])
+		w.Now = w.Now.Add(w.eventInterval)
+		w.playEvent(w.databases[draw(len(w.databases))])
 	}
 
-	w.Now = w.Now.Add(w.pace)
+	w.Now = w.Now.Add(w.eventInterval)
 
 	return w
 }
 
-func (w *World) chance(n int) bool { return w.draw(n) == n-1 }
+// oneIn returns true with a probability of one in n.
+func (w *World) oneIn(n int) bool { return w.draw(n) == n-1 }
 
-func (w *World) lost(n int) bool {
-	lost := w.loses && w.chance(n)
+// drawLoss decides whether the store loses an object: one in n, if this history loses objects at all.
+func (w *World) drawLoss(n int) bool {
+	lost := w.losesObjects && w.oneIn(n)
 	w.LostAnything = w.LostAnything || lost
 
 	return lost
 }
 
-func (w *World) id() int { w.ids++; return w.ids }
+func (w *World) nextID() int {
+	w.lastID++
+	return w.lastID
+}
 
-func (w *World) tick() { w.Now = w.Now.Add(time.Second) }
+func (w *World) advanceClock() { w.Now = w.Now.Add(time.Second) }
 
-func (w *World) record() {
+// recordMoment notes that the present state of all databases is acknowledged to clients.
+func (w *World) recordMoment() {
 	m := moment{at: w.Now}
-	for _, d := range w.databases {
-		m.databases = append(m.databases, *d)
+	for _, db := range w.databases {
+		m.databases = append(m.databases, *db)
 	}
 
 	w.moments = append(w.moments, m)
 }
 
-func (w *World) write(d *database, commit time.Time) {
-	next := *d.end
-	next.previous, next.id, next.depth, next.commit = d.end, w.id(), d.end.depth+1, commit
-	d.end = &next
+// appendBlock extends the log of a database by one block. The time of the commit is zero for a block without one.
+func (w *World) appendBlock(db *database, commit time.Time) {
+	next := *db.end
+	next.previous = db.end
+	next.id = w.nextID()
+	next.depth = db.end.depth + 1
+	next.commit = commit
+	db.end = &next
 }
 
-func (w *World) commit(d *database) {
-	w.tick()
-	w.write(d, w.Now)
-	w.record()
+func (w *World) commitTransaction(db *database) {
+	w.advanceClock()
+	w.appendBlock(db, w.Now)
+	w.recordMoment()
 }
 
-func (w *World) event(d *database) {
+// playEvent draws what happens next to a database. The width of a range is the weight of its event.
+func (w *World) playEvent(db *database) {
 	switch n := w.draw(32); {
 	case n < 10:
-		w.commit(d)
+		w.commitTransaction(db)
 	case n < 21:
-		w.backUp(d, chain.Log, w.term)
+		w.backUp(db, chain.Log, w.term)
 	case n < 24:
-		w.backUp(d, chain.Differential, w.term)
+		w.backUp(db, chain.Differential, w.term)
 	case n < 26:
-		w.backUp(d, chain.Full, w.term)
-	case n < 30 && !w.instance:
+		w.backUp(db, chain.Full, w.term)
+	case n < 30 && !w.isInstance:
 		w.failOver(n == 29)
 	case n == 30:
-		w.rename(d, fmt.Sprint("renamed", w.id()))
+		w.renameDatabase(db, fmt.Sprint("renamed", w.nextID()))
 	case n == 31 && len(w.databases) < 3:
-		w.restoreCopy(d)
+		w.restoreCopy(db)
 	}
 }
 
-// backUp takes a backup, and loses some. Only a database of the world can commit meanwhile: a dying
-// primary's is a copy.
-func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
-	w.tick()
+// backUp takes a backup during a term, and sometimes loses it. A commit can happen during the backup, except on the
+// database of a dying primary, which is a copy and not one of w.databases.
+func (w *World) backUp(db *database, kind chain.Kind, term chain.Term) {
+	w.advanceClock()
 
-	s := chain.Set{
-		ID:            fmt.Sprint("s", w.id()),
+	set := chain.Set{
+		ID:            fmt.Sprint("s", w.nextID()),
 		Kind:          kind,
-		Database:      d.name,
+		Database:      db.name,
 		Family:        "family",
 		Start:         w.Now,
 		End:           w.Now,
 		Zone:          w.zone,
-		Epoch:         t.Epoch,
-		PreviousEpoch: t.PreviousEpoch,
-		TermSince:     t.Since,
-		TermStartLSN:  d.start,
-		TermForced:    t.Forced,
-		Run:           t.Run,
+		Epoch:         term.Epoch,
+		PreviousEpoch: term.PreviousEpoch,
+		TermSince:     term.Since,
+		TermStartLSN:  db.termStartLSN,
+		TermForced:    term.Forced,
+		Run:           term.Run,
 		RecoveryModel: "FULL",
 	}
-	if slices.Contains(w.databases, d) && w.chance(5) {
-		w.commit(d)
+	if slices.Contains(w.databases, db) && w.oneIn(5) {
+		w.commitTransaction(db)
 	}
 
-	w.tick()
-	s.SetGUID, s.Finish, s.FirstLSN, s.LastLSN = s.ID, w.Now, lsn(d.end.depth), lsn(d.end.depth)
-	s.FirstFork = d.end.fork.id
-	s.LastFork = d.end.fork.id
+	w.advanceClock()
+	set.SetGUID = set.ID
+	set.Finish = w.Now
+	set.FirstLSN = lsnAt(db.end.depth)
+	set.LastLSN = lsnAt(db.end.depth)
+	set.FirstFork = db.end.fork.id
+	set.LastFork = db.end.fork.id
 
-	w.contents[s.ID] = content{database: d.number, end: d.end}
-	after := *d.end
+	w.contents[set.ID] = content{database: db.number, end: db.end}
+	after := *db.end
 	switch kind {
 	case chain.Log:
-		s.FirstLSN, s.FirstFork, s.BulkLogged = lsn(d.end.backedUp), d.end.at(d.end.backedUp).fork.id, w.chance(30)
-		if s.FirstFork != s.LastFork {
-			s.ForkPointLSN = lsn(d.end.fork.point)
+		set.FirstLSN = lsnAt(db.end.backedUp)
+
+		set.FirstFork = db.end.ancestorAt(db.end.backedUp).fork.id
+		set.BulkLogged = w.oneIn(30)
+		if set.FirstFork != set.LastFork {
+			set.ForkPointLSN = lsnAt(db.end.fork.point)
 		}
 
-		after.backedUp = d.end.depth
+		after.backedUp = db.end.depth
 	case chain.Differential:
-		s.BaseGUID = d.end.base
+		set.BaseGUID = db.end.base
 	case chain.Full:
-		s.CopyOnly = d.end.base != "" && w.chance(5)
-		if !s.CopyOnly {
-			after.base = s.ID
+		set.CopyOnly = db.end.base != "" && w.oneIn(5)
+		if !set.CopyOnly {
+			after.base = set.ID
 		}
 	}
 
-	// The note of a backup is a block of its own, which a successor can lack. A quiet log does not move.
-	if kind == chain.Log && w.chance(4) {
-		d.end = &after
+	// SQL Server records a backup in a log block of its own, which the next primary can lack. An idle log
+	// does not move.
+	if kind == chain.Log && w.oneIn(4) {
+		db.end = &after
 	} else {
-		w.write(d, time.Time{})
-		d.end.backedUp = after.backedUp
-		d.end.base = after.base
+		w.appendBlock(db, time.Time{})
+		db.end.backedUp = after.backedUp
+		db.end.base = after.base
 	}
 
-	if !w.lost(15) {
-		w.Archive.Sets = append(w.Archive.Sets, s)
+	if !w.drawLoss(15) {
+		w.Archive.Sets = append(w.Archive.Sets, set)
 	}
 }
 
-func (w *World) beginFork(d *database) {
-	f := fork{id: fmt.Sprint("fork", w.id()), parent: d.end.fork.id, point: d.end.depth}
-	w.write(d, time.Time{})
-	d.end.fork = f
+func (w *World) beginFork(db *database) {
+	f := fork{id: fmt.Sprint("fork", w.nextID()), parent: db.end.fork.id, point: db.end.depth}
+	w.appendBlock(db, time.Time{})
+	db.end.fork = f
 }
 
-// failOver is planned or follows a crash. A dying primary can back up commits that were never acknowledged, also after
-// its successor has begun.
+// failOver begins a new term, as after a switchover or a crash. A dying primary can back up commits that were never
+// acknowledged, also after its successor has begun.
 func (w *World) failOver(forced bool) {
 	old := w.term
 	var dying []*database
-	for _, d := range w.databases {
-		if (forced || w.chance(2)) && w.chance(2) {
-			last := *d
+	for _, db := range w.databases {
+		if (forced || w.oneIn(2)) && w.oneIn(2) {
+			last := *db
 			for range w.draw(3) {
-				w.tick()
-				w.write(&last, w.Now)
+				w.advanceClock()
+				w.appendBlock(&last, w.Now)
 			}
 
 			dying = append(dying, &last)
 		}
 
 		if forced {
-			d.end = d.end.at(max(d.end.depth-w.draw(5), d.born))
+			db.end = db.end.ancestorAt(max(db.end.depth-w.draw(5), db.joinDepth))
 		}
 	}
 
-	late := w.chance(3)
-	for _, d := range dying {
+	late := w.oneIn(3)
+	for _, db := range dying {
 		if !late {
-			w.backUp(d, []chain.Kind{chain.Log, chain.Log, chain.Log, chain.Differential, chain.Full}[w.draw(5)], old)
+			w.backUp(db, []chain.Kind{chain.Log, chain.Log, chain.Log, chain.Differential, chain.Full}[w.draw(5)], old)
 		}
 	}
 
-	w.tick()
+	w.advanceClock()
 	// Nothing can tell that a primary was deposed if its successor left no trace at all.
 	if known := w.beginTerm(forced); late && known {
-		for _, d := range dying {
-			w.backUp(d, chain.Log, old)
+		for _, db := range dying {
+			w.backUp(db, chain.Log, old)
 		}
 	}
 }
 
+// beginTerm starts the term of a new primary, and reports whether its term document reached the archive.
 func (w *World) beginTerm(forced bool) (recorded bool) {
-	t := chain.Term{
+	term := chain.Term{
 		Epoch:         w.term.Epoch + 1 + int64(w.draw(2)),
 		PreviousEpoch: w.term.Epoch,
 		Since:         w.Now,
 		Forced:        forced,
 	}
-	t.Run = fmt.Sprint("run", t.Epoch)
-	for _, d := range w.databases {
-		d.start = lsn(d.end.depth).Block()
-		if t.PreviousEpoch > 0 && (forced || w.failoverForks) {
-			w.beginFork(d)
+	term.Run = fmt.Sprint("run", term.Epoch)
+	for _, db := range w.databases {
+		db.termStartLSN = lsnAt(db.end.depth).Block()
+		if term.PreviousEpoch > 0 && (forced || w.forksOnEveryFailover) {
+			w.beginFork(db)
 		}
 
 		entry := chain.TermDatabase{
-			Database:   d.name,
+			Database:   db.name,
 			Family:     "family",
-			StartLSN:   d.start,
-			Fork:       d.end.fork.id,
-			ParentFork: d.end.fork.parent,
+			StartLSN:   db.termStartLSN,
+			Fork:       db.end.fork.id,
+			ParentFork: db.end.fork.parent,
 		}
 		if w.startingFork {
-			entry.ParentFork = d.end.at(d.end.backedUp).fork.id
+			entry.ParentFork = db.end.ancestorAt(db.end.backedUp).fork.id
 		}
 
-		if d.end.fork.parent != "" {
-			entry.ForkPointLSN = lsn(d.end.fork.point)
+		if db.end.fork.parent != "" {
+			entry.ForkPointLSN = lsnAt(db.end.fork.point)
 		}
 
-		t.Databases = append(t.Databases, entry)
+		term.Databases = append(term.Databases, entry)
 	}
 
-	w.term = t
-	w.record()
+	w.term = term
+	w.recordMoment()
 
-	recorded = !w.lost(5)
+	recorded = !w.drawLoss(5)
 	if recorded {
-		w.Archive.Terms = append(w.Archive.Terms, t)
+		w.Archive.Terms = append(w.Archive.Terms, term)
 	}
 
 	return recorded
 }
 
-func (w *World) rename(d *database, name string) {
-	w.tick()
+func (w *World) renameDatabase(db *database, name string) {
+	w.advanceClock()
 
-	d.name = name
+	db.name = name
 	if !slices.Contains(w.Names, name) {
 		w.Names = append(w.Names, name)
 	}
 
-	w.record()
+	w.recordMoment()
 }
 
 // restoreCopy restores any backup beside a database, also one of a dying primary, and sometimes puts it in its place.
-func (w *World) restoreCopy(d *database) {
+func (w *World) restoreCopy(db *database) {
 	if len(w.Archive.Sets) == 0 {
 		return
 	}
 
 	from := w.contents[w.Archive.Sets[w.draw(len(w.Archive.Sets))].ID].end
-	c := &database{number: len(w.databases), end: from}
-	w.beginFork(c)
-	w.databases = append(w.databases, c)
-	w.rename(c, fmt.Sprint("copy", w.id()))
-	w.backUp(c, chain.Full, w.term)
+	restored := &database{number: len(w.databases), end: from}
+	w.beginFork(restored)
+	w.databases = append(w.databases, restored)
+	w.renameDatabase(restored, fmt.Sprint("copy", w.nextID()))
+	w.backUp(restored, chain.Full, w.term)
 
-	c.born = c.end.depth
-	if name := d.name; w.chance(2) {
+	restored.joinDepth = restored.end.depth
+	if name := db.name; w.oneIn(2) {
 		// All replicas have its first log backup before it takes the name. A log that crossed the forks of both the
 		// restore and a failover would show only the failover.
-		w.backUp(c, chain.Log, w.term)
-		c.born = c.end.depth
-		w.rename(d, fmt.Sprint("before", w.id()))
-		w.rename(c, name)
+		w.backUp(restored, chain.Log, w.term)
+		restored.joinDepth = restored.end.depth
+		w.renameDatabase(db, fmt.Sprint("before", w.nextID()))
+		w.renameDatabase(restored, name)
 	}
 }
