@@ -6,14 +6,6 @@ import (
 	"log/slog"
 )
 
-// The names by which tests turn off these steps with ag.Omit. Instance managers of 0.4.0 have neither.
-const (
-	// WriteMAC adds a MAC to the manifest of each backup that the server has taken.
-	WriteMAC = "write MAC"
-	// CheckMAC restores a secondary's copy only from backups whose MAC is right.
-	CheckMAC = "check MAC"
-)
-
 // ManifestKey is the secret with which the replicas of one server authenticate the manifests of their backups. The
 // store never sees it. It is empty under an operator of 0.4.0.
 type ManifestKey string
