@@ -102,7 +102,7 @@ func (i *injector) aimedAt(f fault, n *node) bool {
 		g.ResourceVersion = c.api.next()
 		c.api.group = g
 	case "force": // a person accepts the loss
-		c.check.accept(n)
+		c.check.chooseReplica(n)
 		i.moves++
 		c.api.annotate(v1alpha1.AnnotationRequest, v1alpha1.Request{
 			ID:            fmt.Sprintf("force-%d", i.moves),
@@ -112,7 +112,7 @@ func (i *injector) aimedAt(f fault, n *node) bool {
 			By:            "somebody",
 		}.String())
 	default:
-		return i.blocking(f, n)
+		return i.injectBlockFault(f, n)
 	}
 
 	return true

@@ -185,8 +185,8 @@ func (b *backups) strike(f fault, n *node) bool {
 		b.request(n, f.what == "backup-log")
 	case "force-survivor":
 		if i := slices.IndexFunc(c.nodes, (*node).alive); i >= 0 && c.primary() == nil {
-			c.faults.forces(c.nodes[i])
-			c.faults.orderForce(c.nodes[i])
+			c.faults.recordForced(c.nodes[i])
+			c.faults.requestForcedFailover(c.nodes[i])
 		}
 	case "give-up-copies":
 		for _, block := range c.check.currentBlocks() {

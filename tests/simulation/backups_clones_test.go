@@ -117,7 +117,7 @@ func TestCI_TwoClonesInOneArchiveGetNoMixedChain(t *testing.T) {
 
 				for _, x := range []*cluster{original, clone} {
 					if noticed {
-						x.backups.examine()
+						x.backups.examineArchive()
 					}
 
 					x.w.mu.Lock()

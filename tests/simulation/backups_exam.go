@@ -73,7 +73,7 @@ func (r examResults) String() string {
 		"%d claims of the status; %d restores to now; %d times Msg 41142\nholes by cause: %s",
 		r.restores, r.abandoned, r.unnamed, r.refused, r.underWay, r.expired, r.claims, r.present, r.notSynchronized,
 		r.holes) +
-		r.keys.line() + "\n" + r.rebuilds.String()
+		r.keys.summaryLine() + "\n" + r.rebuilds.String()
 }
 
 // exam holds one archive against the ledger, after the group has ended.
@@ -87,13 +87,13 @@ type exam struct {
 	// the product lists.
 	excused map[string][]excuse
 	windows map[string][]backup.Window
-	// met are the excuses that were needed.
-	met map[*excuse]bool
+	// usedExcuses are the excuses that were needed.
+	usedExcuses map[*excuse]bool
 }
 
-// examine waits for the archive to catch up, ends the group, and restores from the store alone. It takes mu.
-func (b *backups) examine() {
-	if b == nil || b.failed() {
+// examineArchive waits for the archive to catch up, ends the group, and restores from the store alone. It takes mu.
+func (b *backups) examineArchive() {
+	if b == nil || b.hasFailed() {
 		return
 	}
 
@@ -101,17 +101,17 @@ func (b *backups) examine() {
 	b.restorePresent()
 	b.c.w.mu.Lock()
 	b.c.kill()
-	b.results.unanswered, b.results.outage = b.ledger.unanswered(b.from, until), b.ledger.lastOutage()
+	b.results.unanswered, b.results.outage = b.ledger.countFailedWrites(b.from, until), b.ledger.lastOutage()
 	b.c.w.mu.Unlock()
 
-	if b.failed() {
+	if b.hasFailed() {
 		return
 	}
 
 	e, err := b.newExam(until)
 	for _, part := range []func() error{
 		e.listWindows, e.checkWindows, e.restoreAtRandom, e.restoreAtEdges, e.restoreClaimed,
-		e.recoverClaimed, e.expire, e.recoverOldestKept,
+		e.recoverClaimed, e.checkRetention, e.recoverOldestKept,
 	} {
 		if err == nil {
 			err = part()
@@ -122,11 +122,11 @@ func (b *backups) examine() {
 		err = b.examineInstance()
 	}
 
-	b.fail(err)
+	b.reportError(err)
 }
 
-// fail reports an error as a violation. It takes mu.
-func (b *backups) fail(err error) {
+// reportError reports an error as a violation. It takes mu.
+func (b *backups) reportError(err error) {
 	if err != nil {
 		b.c.w.mu.Lock()
 		defer b.c.w.mu.Unlock()
@@ -134,7 +134,7 @@ func (b *backups) fail(err error) {
 	}
 }
 
-func (b *backups) failed() bool {
+func (b *backups) hasFailed() bool {
 	b.c.w.mu.Lock()
 	defer b.c.w.mu.Unlock()
 
@@ -142,21 +142,21 @@ func (b *backups) failed() bool {
 }
 
 func (b *backups) newExam(until time.Time) (e *exam, err error) {
-	e = &exam{backups: b, until: until, excused: map[string][]excuse{}, met: map[*excuse]bool{}}
+	e = &exam{backups: b, until: until, excused: map[string][]excuse{}, usedExcuses: map[*excuse]bool{}}
 	if e.spare, err = b.startSpare(nil); err != nil {
 		return e, err
 	}
 
-	if err := b.keys.equip(e.spare); err != nil {
+	if err := b.keys.installCertificates(e.spare); err != nil {
 		return e, err
 	}
 
 	id := b.policy.Load().Archive
 
-	terms := documents[chain.Term](b, id+"/terms/")
+	terms := readDocuments[chain.Term](b, id+"/terms/")
 	holes := slices.Concat(b.holes, b.holesOfTerms())
 	for _, name := range b.c.topology.databases() {
-		e.excused[name] = b.excuses(b.sets(id, name), terms, holes)
+		e.excused[name] = b.excusedWindows(b.listSets(id, name), terms, holes)
 	}
 
 	e.archive, err = archive.Open(context.Background(), b.store, id)
@@ -164,19 +164,19 @@ func (b *backups) newExam(until time.Time) (e *exam, err error) {
 	return e, err
 }
 
-func covers(windows []backup.Window, at time.Time) bool {
+func windowsCover(windows []backup.Window, at time.Time) bool {
 	return slices.ContainsFunc(windows, func(w backup.Window) bool { return !at.Before(w.From) && !at.After(w.Until) })
 }
 
-// inHole reports whether a moment that cannot be restored has an excuse, and counts its hole once.
-func (e *exam) inHole(database string, at time.Time) bool {
-	i := excuseFor(e.excused[database], at)
+// countIfInHole reports whether a moment that cannot be restored has an excuse, and counts its hole once.
+func (e *exam) countIfInHole(database string, at time.Time) bool {
+	i := findExcuse(e.excused[database], at)
 	if i < 0 {
 		return false
 	}
 
-	if x := &e.excused[database][i]; !e.met[x] {
-		e.met[x] = true
+	if x := &e.excused[database][i]; !e.usedExcuses[x] {
+		e.usedExcuses[x] = true
 		e.results.holes[x.cause]++
 	}
 
@@ -210,7 +210,7 @@ func (e *exam) listWindows() error {
 func (e *exam) checkWindows() error {
 	for _, name := range e.c.topology.databases() {
 		for at := e.from; at.Before(e.until); at = at.Add(time.Second) {
-			if !covers(e.windows[name], at) && !e.inHole(name, at) {
+			if !windowsCover(e.windows[name], at) && !e.countIfInHole(name, at) {
 				_, err := e.planOf(e.archive.Info().ID, name, at)
 				return fmt.Errorf("gap: no log of that time was lost: %w", err)
 			}
@@ -231,7 +231,7 @@ func (e *exam) restoreAtRandom() error {
 			at = near
 		}
 
-		if err := e.restore(d.oneOf(names...), at.Truncate(time.Second)); err != nil {
+		if err := e.checkRestore(d.oneOf(names...), at.Truncate(time.Second)); err != nil {
 			return err
 		}
 	}
@@ -243,19 +243,19 @@ func (e *exam) restoreAtRandom() error {
 func (e *exam) restoreAtEdges() error {
 	name := e.c.faults.plan.dice("edges").oneOf(e.c.topology.databases()...)
 	for _, w := range e.windows[name] {
-		if err := errors.Join(e.restore(name, w.From), e.restore(name, w.Until)); err != nil {
+		if err := errors.Join(e.checkRestore(name, w.From), e.checkRestore(name, w.Until)); err != nil {
 			return err
 		}
 	}
 
-	return e.restore(name, time.Time{})
+	return e.checkRestore(name, time.Time{})
 }
 
 // restoreClaimed restores to the first moment that the status has last called restorable.
 func (e *exam) restoreClaimed() (err error) {
 	for _, name := range e.c.topology.databases() {
 		if e.claimed.From.Before(e.claimed.Until) {
-			err = errors.Join(err, e.restore(name, e.claimed.From))
+			err = errors.Join(err, e.checkRestore(name, e.claimed.From))
 		}
 	}
 
@@ -265,14 +265,14 @@ func (e *exam) restoreClaimed() (err error) {
 // msgOtherFork is how SQL Server refuses a log that crosses a fork. No listing can foresee that.
 const msgOtherFork = "(Msg 4330)"
 
-// restore compares one restore with the ledger. A moment that the timeline lists must not be refused.
-func (e *exam) restore(database string, at time.Time) error {
+// checkRestore compares one restore with the ledger. A moment that the timeline lists must not be refused.
+func (e *exam) checkRestore(database string, at time.Time) error {
 	id := e.archive.Info().ID
 	rows, report, err := e.spare.restore(id, database, at)
 	if _, refused := errors.AsType[refusedRestore](err); refused &&
-		(!covers(e.windows[database], at) ||
+		(!windowsCover(e.windows[database], at) ||
 			(e.c.readings.ForkNeedsDataBackup && strings.Contains(err.Error(), msgOtherFork))) &&
-		e.inHole(database, at) {
+		e.countIfInHole(database, at) {
 		e.results.refused++
 		return nil
 	}
@@ -292,7 +292,7 @@ func (e *exam) restore(database string, at time.Time) error {
 
 	if at.IsZero() {
 		at = report.Until
-		rows = e.ledger.upTo(at, rows)
+		rows = e.ledger.dropRowsJustAfter(at, rows)
 	}
 
 	if plan.Loss == nil && e.lostUnder030(rows) {
@@ -301,7 +301,7 @@ func (e *exam) restore(database string, at time.Time) error {
 	}
 
 	complete := promisedUntil(plan.Restore, at, report.Notes)
-	if wrong := e.ledger.judgeBetween(database, complete, at, rows, plan.Loss); wrong != "" {
+	if wrong := e.ledger.checkRowsBetween(database, complete, at, rows, plan.Loss); wrong != "" {
 		return fmt.Errorf("restore: %s to %s: %s; the notes are %q", database, timeOfDay(at), wrong, report.Notes)
 	}
 
@@ -339,8 +339,8 @@ func (e *exam) lostUnder030(rows []int64) bool {
 	})
 }
 
-// expire applies a retention that begins at a random moment of the run. All later moments must stay as they were.
-func (e *exam) expire() error {
+// checkRetention applies a retention that begins at a random moment of the run. All later moments must stay as they were.
+func (e *exam) checkRetention() error {
 	d := e.c.faults.plan.dice("retention")
 	oldest := e.from.Add(span(d.Rand, 0, e.until.Sub(e.from))).Truncate(time.Millisecond)
 
@@ -359,14 +359,14 @@ func (e *exam) expire() error {
 
 	for _, name := range e.c.topology.databases() {
 		for at := oldest; at.Before(e.until); at = at.Add(time.Second) {
-			if covers(before[name], at) && !covers(e.windows[name], at) {
+			if windowsCover(before[name], at) && !windowsCover(e.windows[name], at) {
 				return fmt.Errorf("retention: from %s on, it takes what %s needs for %s",
 					timeOfDay(oldest), name, timeOfDay(at))
 			}
 		}
 
-		if err := errors.Join(e.restore(name, oldest),
-			e.restore(name, oldest.Add(span(d.Rand, 0, e.until.Sub(oldest))).Truncate(time.Millisecond))); err != nil {
+		if err := errors.Join(e.checkRestore(name, oldest),
+			e.checkRestore(name, oldest.Add(span(d.Rand, 0, e.until.Sub(oldest))).Truncate(time.Millisecond))); err != nil {
 			return fmt.Errorf("retention: from %s on: %w", timeOfDay(oldest), err)
 		}
 	}

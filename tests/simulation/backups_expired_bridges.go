@@ -14,10 +14,10 @@ import (
 // It never reaches oldest, the first moment that the retention must keep.
 func (e *exam) extendForkHoles(oldest time.Time) {
 	id := e.archive.Info().ID
-	terms := documents[chain.Term](e.backups, id+"/terms/")
+	terms := readDocuments[chain.Term](e.backups, id+"/terms/")
 
 	for _, database := range e.c.topology.databases() {
-		kept := e.sets(id, database)
+		kept := e.listSets(id, database)
 
 		for i := range e.excused[database] {
 			x := &e.excused[database][i]
@@ -27,7 +27,7 @@ func (e *exam) extendForkHoles(oldest time.Time) {
 			}
 
 			bridge := slices.IndexFunc(kept, func(s chain.Set) bool {
-				return s.Kind != chain.Log && !s.Finish.Before(x.Until) && !e.needsDeleted(s) && !leftBehind(s, terms)
+				return s.Kind != chain.Log && !s.Finish.Before(x.Until) && !e.needsDeleted(s) && !endsOnAbandonedBranch(s, terms)
 			})
 			if bridge >= 0 && kept[bridge].Finish.Before(oldest) {
 				x.Until = kept[bridge].Finish

@@ -52,14 +52,14 @@ type excuse struct {
 	cause holeCause
 }
 
-func excuseFor(excuses []excuse, at time.Time) int {
+func findExcuse(excuses []excuse, at time.Time) int {
 	return slices.IndexFunc(excuses, func(x excuse) bool { return !at.Before(x.From) && !at.After(x.Until) })
 }
 
 // shortTerm is the time within which a primary can end before it has backed up a log.
 const shortTerm = 15 * time.Second
 
-func (l *ledger) short(term int) bool {
+func (l *ledger) isShortTerm(term int) bool {
 	return !slices.ContainsFunc(l.order, func(v int64) bool {
 		w := l.writes[v]
 		return w.term == term && w.acknowledged.Sub(l.terms[term].since) > shortTerm
@@ -72,14 +72,14 @@ func (l *ledger) short(term int) bool {
 func (b *backups) holesOfTerms() (holes []hole) {
 	x := b.c.readings
 	for i, t := range b.ledger.terms {
-		short := b.ledger.short(i)
+		short := b.ledger.isShortTerm(i)
 		switch {
 		case i == 0:
 		case short && (x.FailoverForks || t.forced):
 			holes = append(holes, hole{database: "", at: t.since, cause: twoForks})
 		case x.ForkNeedsDataBackup && t.forced:
 			holes = append(holes, hole{database: "", at: t.since, cause: refusedFork})
-		case t.of030 && (!x.RecoveryLSNShown || short || t.epoch != b.ledger.terms[i-1].epoch+1 || b.ledger.short(i-1)):
+		case t.of030 && (!x.RecoveryLSNShown || short || t.epoch != b.ledger.terms[i-1].epoch+1 || b.ledger.isShortTerm(i-1)):
 			holes = append(holes, hole{database: "", at: t.since, cause: olderManager})
 		}
 	}
@@ -101,7 +101,7 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 			// a term is dated back
 			holes = append(holes, hole{database: "", at: t.Since, cause: olderManager}, hole{
 				database: "",
-				at:       t.Since.Add(promotionTakes),
+				at:       t.Since.Add(maxTermBackdating),
 				cause:    olderManager,
 			})
 		}
@@ -110,10 +110,10 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 	return holes
 }
 
-// excuses returns the times that holes take: each from the last log backup before it to the first data backup after it
+// excusedWindows returns the times that holes take: each from the last log backup before it to the first data backup after it
 // that no failover has left behind.
 // A restore also cannot stop in the log backup during which the clock goes back.
-func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (excused []excuse) {
+func (b *backups) excusedWindows(sets []chain.Set, terms []chain.Term, holes []hole) (excused []excuse) {
 	_, change := b.c.w.start.In(b.plan.zone()).ZoneBounds()
 
 	doubled := backup.Window{}
@@ -122,7 +122,7 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 	crossing := chain.Set{}
 	for _, s := range sets {
 		switch {
-		case s.Kind != chain.Log || change.IsZero() || b.ledger.abandoned(s.Database, s.Finish):
+		case s.Kind != chain.Log || change.IsZero() || b.ledger.hadCommitLostLater(s.Database, s.Finish):
 		case s.Finish.Before(change):
 			lastBeforeChange = s
 		case crossing.End.Before(change), s.FirstLSN.Less(crossing.LastLSN): // the next primary can take that log again
@@ -130,7 +130,7 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 		}
 	}
 
-	doubled.From = answersUntil(lastBeforeChange, terms)
+	doubled.From = selfSufficientUntil(lastBeforeChange, terms)
 
 	for _, h := range slices.Concat(holes, b.grantsTo030(terms)) {
 		w := backup.Window{}
@@ -141,7 +141,7 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 			case s.Kind == chain.Log && s.End.Before(h.at):
 				w.From = s.End
 				lastLog = s
-			case s.Kind != chain.Log && !s.Start.Before(h.at) && w.Until.IsZero() && !leftBehind(s, terms):
+			case s.Kind != chain.Log && !s.Start.Before(h.at) && w.Until.IsZero() && !endsOnAbandonedBranch(s, terms):
 				w.Until = s.Finish
 			}
 		}
@@ -154,7 +154,7 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 			w.Until = time.Now()
 		}
 
-		if early := h.at.Add(-promotionTakes); h.database == "" && early.Before(w.From) {
+		if early := h.at.Add(-maxTermBackdating); h.database == "" && early.Before(w.From) {
 			w.From = early
 		}
 
@@ -162,7 +162,7 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 			lostItsFirstLog := (h.cause == lostLog || h.cause == foreignLog) && lastLog.Epoch < t.Epoch
 			if (h.cause == deletedFile || lostItsFirstLog) &&
 				t.Since.Before(w.From) &&
-				w.From.Sub(t.Since) <= promotionTakes {
+				w.From.Sub(t.Since) <= maxTermBackdating {
 				w.From = t.Since
 			}
 		}
@@ -195,12 +195,12 @@ func (b *backups) lostItsBridge(h hole, sets []chain.Set) bool {
 		b.deleted.Start.After(h.at) && b.mayMissDeletion()
 }
 
-// answersUntil returns the time until which a log backup needs no later one. That is its end, unless a later term is
+// selfSufficientUntil returns the time until which a log backup needs no later one. That is its end, unless a later term is
 // dated back before that: only a log of that term shows what the new primary had committed by then.
-func answersUntil(log chain.Set, terms []chain.Term) time.Time {
+func selfSufficientUntil(log chain.Set, terms []chain.Term) time.Time {
 	until := log.End
 	for _, t := range terms {
-		datedBackIntoLog := t.Epoch > log.Epoch && t.Since.Before(until) && log.End.Sub(t.Since) <= promotionTakes
+		datedBackIntoLog := t.Epoch > log.Epoch && t.Since.Before(until) && log.End.Sub(t.Since) <= maxTermBackdating
 		if datedBackIntoLog {
 			until = t.Since
 		}
@@ -209,8 +209,8 @@ func answersUntil(log chain.Set, terms []chain.Term) time.Time {
 	return until
 }
 
-// leftBehind reports whether a set ends with log that a later primary never received.
-func leftBehind(s chain.Set, terms []chain.Term) bool {
+// endsOnAbandonedBranch reports whether a set ends with log that a later primary never received.
+func endsOnAbandonedBranch(s chain.Set, terms []chain.Term) bool {
 	return slices.ContainsFunc(terms, func(t chain.Term) bool {
 		return t.Epoch > s.Epoch && slices.ContainsFunc(t.Databases, func(d chain.TermDatabase) bool {
 			return d.Database == s.Database && !d.StartLSN.IsZero() && d.StartLSN.Block().Less(s.LastLSN.Block())

@@ -137,7 +137,7 @@ func (e *instanceExam) checkClaim() {
 		at = at.Truncate(time.Millisecond)
 		if until := e.checkRestore(at); !until.Equal(at) {
 			until = e.checkRestore(time.Time{})
-			if until.After(at) || e.ledger.toldBetween(firstName, until, at) != 0 {
+			if until.After(at) || e.ledger.findAcknowledgedBetween(firstName, until, at) != 0 {
 				e.err = cmp.Or(e.err, fmt.Errorf("claim: the instance calls %s to %s restorable, but %s is not",
 					timeOfDay(s.From), timeOfDay(s.Until), timeOfDay(at)))
 			}
@@ -162,13 +162,13 @@ func (e *instanceExam) checkRestore(at time.Time) (until time.Time) {
 			At:       at,
 		}, ag.RestoreBeside)
 		if at.IsZero() {
-			rows = e.ledger.upTo(report.Until, rows)
+			rows = e.ledger.dropRowsJustAfter(report.Until, rows)
 		}
 
 		complete := promisedUntil(plan.Restore, report.Until, report.Notes)
 		if err != nil {
 			e.err = fmt.Errorf("refusal: %s to %s: %w", name, timeOfDay(at), err)
-		} else if wrong := e.ledger.judgeBetween(firstName, complete, report.Until, rows, nil); wrong != "" {
+		} else if wrong := e.ledger.checkRowsBetween(firstName, complete, report.Until, rows, nil); wrong != "" {
 			e.err = fmt.Errorf("restore: %s to %s ends at %s: %s", name, timeOfDay(at), timeOfDay(report.Until), wrong)
 		}
 

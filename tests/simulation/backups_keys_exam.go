@@ -39,8 +39,8 @@ func (r *keyResults) add(other keyResults) {
 	r.drops += other.drops
 }
 
-// line returns a line for the summary, or "" if there is nothing to tell.
-func (r keyResults) line() string {
+// summaryLine returns a line for the summary, or "" if there is nothing to tell.
+func (r keyResults) summaryLine() string {
 	if r.recoveries == 0 {
 		return ""
 	}
@@ -86,7 +86,7 @@ func (k *backupKeys) checkCertificatesAt(primary *node, at time.Time) error {
 			continue
 		}
 
-		for _, c := range k.neededFor(database, at) {
+		for _, c := range k.neededCertificates(database, at) {
 			if !k.storeHas(c.Thumbprint) {
 				return fmt.Errorf("%s needs %s at %s, which the store lacks", database, c.Name, timeOfDay(at))
 			}
@@ -100,8 +100,8 @@ func (k *backupKeys) checkCertificatesAt(primary *node, at time.Time) error {
 	return nil
 }
 
-// neededFor returns the certificates that a restore needs. Other checks are about moments without a plan.
-func (k *backupKeys) neededFor(database string, at time.Time) []*personalCertificate {
+// neededCertificates returns the certificates that a restore needs. Other checks are about moments without a plan.
+func (k *backupKeys) neededCertificates(database string, at time.Time) []*personalCertificate {
 	plan, _ := k.b.planOf(archiveID, database, at)
 
 	var needed []*personalCertificate
@@ -144,8 +144,8 @@ func (k *backupKeys) storeHas(thumbprint string) bool {
 	return false
 }
 
-// equip gives a spare the person's copies of all certificates, for the checks that are about the files.
-func (k *backupKeys) equip(s *spare) error {
+// installCertificates gives a spare the person's copies of all certificates, for the checks that are about the files.
+func (k *backupKeys) installCertificates(s *spare) error {
 	if k == nil || len(k.certificates) == 0 {
 		return nil
 	}
@@ -224,7 +224,7 @@ func (e *exam) recoverEach(moments []time.Time) error {
 		at = at.Truncate(time.Millisecond)
 
 		for _, database := range e.c.topology.databases() {
-			if !covers(e.keys.claims, at) || !covers(e.windows[database], at) {
+			if !windowsCover(e.keys.claims, at) || !windowsCover(e.windows[database], at) {
 				continue
 			}
 
@@ -238,7 +238,7 @@ func (e *exam) recoverEach(moments []time.Time) error {
 		return err
 	}
 
-	return e.keys.equip(e.spare)
+	return e.keys.installCertificates(e.spare)
 }
 
 func (e *exam) replaceSpare() (err error) {
@@ -257,12 +257,12 @@ func (e *exam) recoverAndCount(database string, at time.Time) error {
 	before := e.results.restores
 
 	// A refusal can have an excuse in the schedule, and then does not count.
-	if err := e.restore(database, at); err != nil || e.results.restores == before {
+	if err := e.checkRestore(database, at); err != nil || e.results.restores == before {
 		return err
 	}
 
 	results := &e.results.keys
-	needed := e.keys.neededFor(database, at)
+	needed := e.keys.neededCertificates(database, at)
 
 	results.recoveries++
 	if len(needed) > 0 {
@@ -276,8 +276,8 @@ func (e *exam) recoverAndCount(database string, at time.Time) error {
 	return nil
 }
 
-// recover runs the task recover for one database, and returns its rows after DBCC CHECKDB has passed.
-func (s *spare) recover(archive, database string, at time.Time) ([]int64, backup.RestoreReport, error) {
+// recoverDatabase runs the task recover for one database, and returns its rows after DBCC CHECKDB has passed.
+func (s *spare) recoverDatabase(archive, database string, at time.Time) ([]int64, backup.RestoreReport, error) {
 	ctx, cancel := context.WithTimeout(s.ctx, restoreTakes)
 	defer cancel()
 

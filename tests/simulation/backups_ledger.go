@@ -40,8 +40,8 @@ type ledgerTerm struct {
 	holds map[int64]bool
 }
 
-// promoted enters a new primary; mu is held.
-func (b *backups) promoted(n *node) {
+// recordPromotion enters a new primary; mu is held.
+func (b *backups) recordPromotion(n *node) {
 	if b != nil {
 		op := b.c.operation()
 		b.ledger.terms = append(b.ledger.terms, ledgerTerm{
@@ -49,13 +49,13 @@ func (b *backups) promoted(n *node) {
 			epoch:  b.c.check.healing.record.Epoch,
 			forced: op != nil && op.Kind == ag.OperationForced,
 			of030:  n.of030,
-			holds:  holds(n.disk),
+			holds:  hardenedValues(n.disk),
 		})
 	}
 }
 
-// sends enters a write that begins; mu is held.
-func (b *backups) sends(wr *writer, v int64) {
+// recordWriteStart enters a write that begins; mu is held.
+func (b *backups) recordWriteStart(wr *writer, v int64) {
 	if b != nil {
 		b.ledger.writes[v], b.ledger.order = &write{
 			database: wr.database,
@@ -65,8 +65,8 @@ func (b *backups) sends(wr *writer, v int64) {
 	}
 }
 
-// acknowledged enters its success; mu is held.
-func (b *backups) acknowledged(v int64) {
+// recordCommit enters its success; mu is held.
+func (b *backups) recordCommit(v int64) {
 	if b != nil {
 		b.ledger.writes[v].acknowledged = time.Now()
 	}
@@ -88,16 +88,16 @@ func (l *ledger) lostAt(v int64) time.Time {
 	return time.Time{}
 }
 
-// abandoned reports whether the database had a commit at a moment that a later promotion has lost.
-func (l *ledger) abandoned(database string, at time.Time) bool {
+// hadCommitLostLater reports whether the database had a commit at a moment that a later promotion has lost.
+func (l *ledger) hadCommitLostLater(database string, at time.Time) bool {
 	return slices.ContainsFunc(l.order, func(v int64) bool {
 		w := l.writes[v]
 		return w.database == database && w.begun.Before(at) && l.lostAt(v).After(at)
 	})
 }
 
-// toldBetween returns a value that was acknowledged after one moment and up to another and was never lost, or 0.
-func (l *ledger) toldBetween(database string, from, until time.Time) int64 {
+// findAcknowledgedBetween returns a value that was acknowledged after one moment and up to another and was never lost, or 0.
+func (l *ledger) findAcknowledgedBetween(database string, from, until time.Time) int64 {
 	for _, v := range l.order {
 		if w := l.writes[v]; w.database == database &&
 			w.acknowledged.After(from) &&
@@ -110,8 +110,8 @@ func (l *ledger) toldBetween(database string, from, until time.Time) int64 {
 	return 0
 }
 
-// unanswered counts the writes between two moments that did not succeed.
-func (l *ledger) unanswered(from, until time.Time) (n int) {
+// countFailedWrites counts the writes between two moments that did not succeed.
+func (l *ledger) countFailedWrites(from, until time.Time) (n int) {
 	for _, w := range l.writes {
 		if w.acknowledged.IsZero() && w.begun.After(from) && w.begun.Before(until) {
 			n++
@@ -140,18 +140,18 @@ func (l *ledger) lastOutage() time.Duration {
 const (
 	// stopAtStep is the resolution of STOPAT.
 	stopAtStep = 4 * time.Millisecond
-	// promotionTakes is how long before its promotion a term can say that it has begun.
-	promotionTakes = 20 * time.Second
+	// maxTermBackdating is how long before its promotion a term can say that it has begun.
+	maxTermBackdating = 20 * time.Second
 )
 
-// judge compares the rows of a database that was restored to a moment with what the clients knew then. loss is what the
+// checkRows compares the rows of a database that was restored to a moment with what the clients knew then. loss is what the
 // plan says about a forced failover. It returns what is wrong, or "".
-func (l *ledger) judge(database string, at time.Time, rows []int64, loss *chain.Loss) string {
-	return l.judgeBetween(database, at, at, rows, loss)
+func (l *ledger) checkRows(database string, at time.Time, rows []int64, loss *chain.Loss) string {
+	return l.checkRowsBetween(database, at, at, rows, loss)
 }
 
-// judgeBetween is judge for a restore that must have the commits until complete, and none that began after at.
-func (l *ledger) judgeBetween(database string, complete, at time.Time, rows []int64, loss *chain.Loss) string {
+// checkRowsBetween is judge for a restore that must have the commits until complete, and none that began after at.
+func (l *ledger) checkRowsBetween(database string, complete, at time.Time, rows []int64, loss *chain.Loss) string {
 	has := map[int64]bool{}
 	for _, v := range rows {
 		has[v] = true
@@ -162,7 +162,7 @@ func (l *ledger) judgeBetween(database string, complete, at time.Time, rows []in
 
 	for _, v := range l.order {
 		if w := l.writes[v]; w.database == database {
-			if wrong := judgeWrite(w, has[v], complete, at, l.lostAt(v), loss); wrong != "" {
+			if wrong := checkWrite(w, has[v], complete, at, l.lostAt(v), loss); wrong != "" {
 				return fmt.Sprintf("%s: %d, begun at %s", wrong, v, timeOfDay(w.begun))
 			}
 		}
@@ -177,16 +177,16 @@ func (l *ledger) judgeBetween(database string, complete, at time.Time, rows []in
 	return "it mixes histories: no primary ever had all of its rows"
 }
 
-// upTo leaves out the rows that were begun within a moment after a time. The last backup of a restore to the latest
+// dropRowsJustAfter leaves out the rows that were begun within a moment after a time. The last backup of a restore to the latest
 // moment is restored to its end, and has what was committed while it ran.
-func (l *ledger) upTo(at time.Time, rows []int64) []int64 {
+func (l *ledger) dropRowsJustAfter(at time.Time, rows []int64) []int64 {
 	return slices.DeleteFunc(rows, func(v int64) bool {
 		w := l.writes[v]
 		return w != nil && w.begun.After(at) && w.begun.Sub(at) <= time.Second
 	})
 }
 
-func judgeWrite(w *write, restored bool, complete, at, lost time.Time, loss *chain.Loss) string {
+func checkWrite(w *write, restored bool, complete, at, lost time.Time, loss *chain.Loss) string {
 	told := !w.acknowledged.IsZero() && w.acknowledged.Before(complete.Add(-stopAtStep))
 	switch {
 	case restored && w.begun.After(at):
@@ -196,7 +196,7 @@ func judgeWrite(w *write, restored bool, complete, at, lost time.Time, loss *cha
 	case lost.IsZero():
 	case restored && (loss == nil || !loss.Abandoned):
 		return "the plan does not name the abandoned branch, and it has a commit of that"
-	case restored || !told || at.After(lost.Add(-promotionTakes)):
+	case restored || !told || at.After(lost.Add(-maxTermBackdating)):
 	case loss == nil || loss.Abandoned || w.acknowledged.Before(loss.From) || w.begun.After(loss.Until):
 		return "it lacks a commit that a forced failover lost later, and the plan does not say so"
 	}

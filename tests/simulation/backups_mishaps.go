@@ -129,7 +129,7 @@ func (b *backups) foreignLog(ctx context.Context, n *node, database string) {
 
 // deleteFile takes the file of the newest backup of a kind from the store; mu is held.
 func (b *backups) deleteFile(database string, kind chain.Kind) {
-	for _, s := range slices.Backward(b.sets(archiveID, database)) {
+	for _, s := range slices.Backward(b.listSets(archiveID, database)) {
 		if s.Kind == kind {
 			b.c.w.say("store", "loses %s", s.Files[0].Key)
 			b.store.Remove(archiveID + "/" + s.Files[0].Key)
@@ -181,7 +181,7 @@ func (b *backups) restorePresent() {
 		b.foreignLog(s.ctx, n, name)
 	}
 
-	b.fail(s.restoreNow(&b.ledger, name, name))
+	b.reportError(s.restoreNow(&b.ledger, name, name))
 }
 
 // restoreNow demands that a restore of a running database has all that was acknowledged before it was asked for.
@@ -197,7 +197,7 @@ func (s *spare) restoreNow(l *ledger, database, name string) error {
 	defer s.w.mu.Unlock()
 	// A full backup reads its last log record shortly before it is seen to finish.
 	at := slices.MaxFunc([]time.Time{asked, report.Until.Add(-50 * time.Millisecond)}, time.Time.Compare)
-	if wrong := l.judge(database, at, l.upTo(at, rows), nil); wrong != "" || report.Until.Before(asked) {
+	if wrong := l.checkRows(database, at, l.dropRowsJustAfter(at, rows), nil); wrong != "" || report.Until.Before(asked) {
 		return fmt.Errorf("restore: %s to now, at %s, ends at %s: %s",
 			name, timeOfDay(asked), timeOfDay(report.Until), wrong)
 	}

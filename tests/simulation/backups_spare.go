@@ -103,7 +103,7 @@ func (r refusedRestore) Error() string { return fmt.Sprintf("%s: %v", r.answer.S
 // restore restores from the store alone.
 func (s *spare) restore(archive, database string, at time.Time) ([]int64, backup.RestoreReport, error) {
 	if s.recoveryKey != "" {
-		return s.recover(archive, database, at)
+		return s.recoverDatabase(archive, database, at)
 	}
 
 	return s.restoreFrom(backup.Source{

@@ -60,7 +60,7 @@ func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 	// A backup that ended just before a promotion counts as a deposed primary's until the new one has
 	// backed up its log.
 	for _, t := range slices.Backward(b.ledger.terms) {
-		if before := t.since.Sub(claim.Until); before > 0 && before < promotionTakes {
+		if before := t.since.Sub(claim.Until); before > 0 && before < maxTermBackdating {
 			return nil
 		}
 	}
@@ -71,7 +71,7 @@ func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 		return err
 	}
 
-	if b.ledger.toldBetween(name, latest.Until, claim.Until) != 0 {
+	if b.ledger.findAcknowledgedBetween(name, latest.Until, claim.Until) != 0 {
 		return fmt.Errorf("the store has it until %s", timeOfDay(latest.Until))
 	}
 
@@ -92,13 +92,13 @@ func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 
 	at := claim.From
 	for _, w := range timeline.Databases[0].Windows {
-		if covers([]backup.Window{w}, at) {
+		if windowsCover([]backup.Window{w}, at) {
 			at = w.Until.Add(time.Millisecond)
 		}
 	}
 
 	if !at.After(claim.Until) &&
-		((at.Equal(claim.From) && !at.After(latest.Until)) || b.ledger.toldBetween(name, at, claim.Until) != 0) {
+		((at.Equal(claim.From) && !at.After(latest.Until)) || b.ledger.findAcknowledgedBetween(name, at, claim.Until) != 0) {
 		return fmt.Errorf("%s is in a hole", timeOfDay(at))
 	}
 
@@ -122,7 +122,7 @@ func (b *backups) catchUp() (present time.Time) {
 	for limit, helped := present.Add(catchUpWithin), false; ; time.Sleep(time.Second) {
 		w.mu.Lock()
 
-		lacks := b.lacks(present)
+		lacks := b.whyNotCaughtUp(present)
 		switch {
 		case lacks == "" || time.Now().Before(limit):
 		case !helped && (b.waitsForNextHour() || (b.deleted.ID != "" && b.c.primary() != nil && b.c.primary().of030)):
@@ -143,21 +143,21 @@ func (b *backups) catchUp() (present time.Time) {
 	}
 }
 
-func (b *backups) lacks(present time.Time) string {
+func (b *backups) whyNotCaughtUp(present time.Time) string {
 	for _, n := range b.c.nodes {
 		s := n.summary()
 		troubled := slices.ContainsFunc(s.Problems, func(p backup.Problem) bool { return !b.expects(p) })
 		if n.alive() && (!s.Known || troubled || s.SpoolFiles > 0 || s.NeedsNewArchive) {
-			return fmt.Sprintf("%s reports %s", n.name, stateOf(s))
+			return fmt.Sprintf("%s reports %s", n.name, describeSummary(s))
 		}
 	}
 
 	if s := b.c.primary().summary(); s.Until.Before(present) {
-		return fmt.Sprintf("the primary reports %s", stateOf(s))
+		return fmt.Sprintf("the primary reports %s", describeSummary(s))
 	}
 
 	for _, name := range b.c.topology.databases() {
-		if !slices.ContainsFunc(b.sets(b.policy.Load().Archive, name), func(s chain.Set) bool {
+		if !slices.ContainsFunc(b.listSets(b.policy.Load().Archive, name), func(s chain.Set) bool {
 			return s.Kind == chain.Log && s.End.After(present)
 		}) {
 			return "the store has no newer log backup of " + name
@@ -180,14 +180,14 @@ func (b *backups) waitsForNextHour() bool {
 
 	return slices.ContainsFunc(p.summary().Problems, func(x backup.Problem) bool {
 		return x.Reason == rules.ReasonHole && strings.Contains(x.Remedy, "kubectl mssql backup create") &&
-			slices.ContainsFunc(b.sets(p.summary().Archive, x.Database), func(s chain.Set) bool {
+			slices.ContainsFunc(b.listSets(p.summary().Archive, x.Database), func(s chain.Set) bool {
 				return s.Kind == chain.Differential && s.Run == p.nonce()
 			})
 	})
 }
 
-// documents reads the JSON objects in a folder of the store.
-func documents[T chain.Set | chain.Term](b *backups, folder string) (all []T) {
+// readDocuments reads the JSON objects in a folder of the store.
+func readDocuments[T chain.Set | chain.Term](b *backups, folder string) (all []T) {
 	for _, key := range b.store.Keys() {
 		if !strings.HasPrefix(key, folder) {
 			continue
@@ -202,9 +202,9 @@ func documents[T chain.Set | chain.Term](b *backups, folder string) (all []T) {
 	return all
 }
 
-// sets returns the manifests of a database, in the order of their start.
-func (b *backups) sets(id, database string) []chain.Set {
-	sets := slices.DeleteFunc(documents[chain.Set](b, id+"/catalog/"+database), func(s chain.Set) bool {
+// listSets returns the manifests of a database, in the order of their start.
+func (b *backups) listSets(id, database string) []chain.Set {
+	sets := slices.DeleteFunc(readDocuments[chain.Set](b, id+"/catalog/"+database), func(s chain.Set) bool {
 		return s.Database != database
 	})
 	slices.SortStableFunc(sets, func(x, y chain.Set) int { return x.Start.Compare(y.Start) })
@@ -212,7 +212,7 @@ func (b *backups) sets(id, database string) []chain.Set {
 	return sets
 }
 
-func stateOf(s backup.Summary) string {
+func describeSummary(s backup.Summary) string {
 	text := fmt.Sprintf("known %t, restorable until %s, %d databases without a full backup, %d files in the spool",
 		s.Known, timeOfDay(s.Until), s.Waiting, s.SpoolFiles)
 	for _, p := range s.Problems {

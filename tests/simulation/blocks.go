@@ -19,18 +19,18 @@ import (
 // I3 for a group that does not heal by itself. When the faults have ended, a person reads the blocks and does what
 // they say (remedies.go). No block excuses a group that cannot be written after that.
 
-// obeyAfter is how long after the faults the person first looks, and how often from then on: one step may
+// adviceInterval is how long after the faults the person first looks, and how often from then on: one step may
 // lead to the next block.
 const (
-	obeyAfter = 60 * time.Second
-	maxOrders = 6
-	// stepTakes is how long a step may take to make the group writable.
-	stepTakes = 3 * time.Minute
+	adviceInterval = 60 * time.Second
+	maxRemedies    = 6
+	// remedyTimeout is how long a step may take to make the group writable.
+	remedyTimeout = 3 * time.Minute
 )
 
-// blocks are what the resource's status names, and what the acting controller has said in its newest
+// allBlocks are what the resource's status names, and what the acting controller has said in its newest
 // pass: a PRIMARY that may not acknowledge anything is told of by a condition only.
-func (k *checker) blocks() []ag.Block {
+func (k *checker) allBlocks() []ag.Block {
 	var all []ag.Block
 	if m := k.c.api.group.Status.Memory; m != nil {
 		for _, b := range m.Blocks {
@@ -61,12 +61,12 @@ func (k *checker) currentBlocks() []ag.Block {
 // names nothing that is really missing, the group has to heal by itself.
 func (k *checker) needsPerson(b ag.Block) bool {
 	f := k.c.faults
-	if k.obeyed > 0 || k.byHand || f.handed || k.recordLost || (f.plan.people.drawn && !f.plan.strict) {
+	if k.remediesApplied > 0 || k.manuallyForced || f.handed || k.recordLost || (f.plan.people.drawn && !f.plan.strict) {
 		return true
 	}
 
 	return slices.ContainsFunc(k.c.nodes, func(n *node) bool {
-		return (n.gone || n.lost || k.leftBehind(n) || k.wasSecondPrimary(n)) && mentions(b, n)
+		return (n.gone || n.lost || k.isRequiredButBehindLog(n) || k.wasSecondPrimary(n)) && mentionsReplica(b, n)
 	})
 }
 
@@ -82,13 +82,13 @@ func (k *checker) wasSecondPrimary(n *node) bool {
 	return k.c.topology.none && n.late && sequences[n.name]>>32 > sequences[k.healing.record.Holder.Replica]>>32
 }
 
-// leftBehind: the user wants commits to wait for secondaries, and this one's copy cannot go on from the primary's log.
+// isRequiredButBehindLog: the user wants commits to wait for secondaries, and this one's copy cannot go on from the primary's log.
 // Under strict healing every copy counts.
-func (k *checker) leftBehind(n *node) bool {
+func (k *checker) isRequiredButBehindLog(n *node) bool {
 	p := k.c.primary()
 	t := k.c.topology
 
-	return k.beyondLog(n) ||
+	return k.isBehindPrimaryLog(n) ||
 		(p != nil &&
 			p != n &&
 			t.modes[n.index] == synchronous &&
@@ -96,9 +96,9 @@ func (k *checker) leftBehind(n *node) bool {
 			!p.disk.LogReaches(database, n.disk))
 }
 
-// beyondLog tells, under strict healing, whether the replica has a copy that ends before the primary's log begins, as
+// isBehindPrimaryLog tells, under strict healing, whether the replica has a copy that ends before the primary's log begins, as
 // when that primary was seeded later. Only a new copy helps, and by default a person decides on that.
-func (k *checker) beyondLog(n *node) bool {
+func (k *checker) isBehindPrimaryLog(n *node) bool {
 	p := k.c.primary()
 	if !k.c.faults.plan.strict || p == nil || p == n || n.gone || !k.c.has(n) {
 		return false
@@ -111,12 +111,12 @@ func (k *checker) beyondLog(n *node) bool {
 	})
 }
 
-// helped tells whether strict healing needs the person although the group accepts writes.
-func (k *checker) helped() bool {
-	return k.obeyed > 0 || slices.ContainsFunc(k.c.nodes, k.beyondLog)
+// needsManualHealing tells whether strict healing needs the person although the group accepts writes.
+func (k *checker) needsManualHealing() bool {
+	return k.remediesApplied > 0 || slices.ContainsFunc(k.c.nodes, k.isBehindPrimaryLog)
 }
 
-func mentions(b ag.Block, n *node) bool {
+func mentionsReplica(b ag.Block, n *node) bool {
 	return b.Replica == n.name || strings.Contains(b.Message, n.name)
 }
 
@@ -131,7 +131,7 @@ type advice struct {
 
 func (k *checker) adviceOn(b ag.Block) advice {
 	a := advice{block: b, message: b.Message}
-	if r := k.c.api.group.Status.LastRequest; r != nil && r.ID == k.orderID() && r.Result == v1alpha1.RequestRefused {
+	if r := k.c.api.group.Status.LastRequest; r != nil && r.ID == k.requestID() && r.Result == v1alpha1.RequestRefused {
 		a.message += "\n" + r.Message
 	}
 
@@ -142,12 +142,12 @@ func (k *checker) adviceOn(b ag.Block) advice {
 	return a
 }
 
-func (k *checker) orderID() string { return fmt.Sprintf("obey-%d", k.obeyed) }
+func (k *checker) requestID() string { return fmt.Sprintf("obey-%d", k.remediesApplied) }
 
-// obey is the person who looks at the group now and then; mu is held.
-func (k *checker) obey() {
+// followAdviceLoop is the person who looks at the group now and then; mu is held.
+func (k *checker) followAdviceLoop() {
 	if !k.finished {
-		k.c.w.after(obeyAfter, k.obey)
+		k.c.w.after(adviceInterval, k.followAdviceLoop)
 		k.applyRemedy()
 	}
 }
@@ -155,7 +155,7 @@ func (k *checker) obey() {
 // awaitsPerson tells, when the time for healing is over, whether a step of the person may still take effect. A block
 // that has appeared since the person last looked is read first. mu is held.
 func (k *checker) awaitsPerson() bool {
-	recent := func() bool { return k.obeyed > 0 && k.c.w.now()-k.obeyedAt < stepTakes }
+	recent := func() bool { return k.remediesApplied > 0 && k.c.w.now()-k.lastRemedyAt < remedyTimeout }
 	if !recent() {
 		k.applyRemedy()
 	}
@@ -167,7 +167,7 @@ func (k *checker) awaitsPerson() bool {
 // the end of the run shows. mu is held.
 func (k *checker) applyRemedy() {
 	// strict healing wants the secondaries back, too
-	if k.obeyed >= maxOrders || (k.working() && (!k.c.faults.plan.strict || !k.helped())) {
+	if k.remediesApplied >= maxRemedies || (k.acceptsWrites() && (!k.c.faults.plan.strict || !k.needsManualHealing())) {
 		return
 	}
 
@@ -181,13 +181,13 @@ func (k *checker) applyRemedy() {
 	for _, r := range remedies() {
 		var steps []step
 		for _, a := range read {
-			s := r.read(k, a)
+			s := r.parse(k, a)
 			repeated := slices.ContainsFunc(steps, func(o step) bool { return o.what == s.what })
-			if s.do == nil || (len(steps) > 0 && !repeated && !r.each) {
+			if s.do == nil || (len(steps) > 0 && !repeated && !r.appliesToEachBlock) {
 				continue
 			}
 
-			k.c.w.say("PERSON", "%s%s: %s", follows, a.block.Reason, a.block.Message)
+			k.c.w.say("PERSON", "%s%s: %s", followsPrefix, a.block.Reason, a.block.Message)
 
 			if !repeated {
 				steps = append(steps, s)
@@ -198,7 +198,7 @@ func (k *checker) applyRemedy() {
 			continue
 		}
 
-		k.obeyed, k.obeyedAt = k.obeyed+1, k.c.w.now()
+		k.remediesApplied, k.lastRemedyAt = k.remediesApplied+1, k.c.w.now()
 		for _, s := range steps {
 			k.c.w.fact("PERSON", "%s", s.what)
 			s.do()
@@ -208,19 +208,19 @@ func (k *checker) applyRemedy() {
 	}
 }
 
-// follows begins the line of the trace that tells whose advice the person follows.
-const follows = "follows "
+// followsPrefix begins the line of the trace that tells whose advice the person follows.
+const followsPrefix = "follows "
 
-// stuck says why a group that cannot be written is a dead end; "" when it can be written, or when only a
+// describeDeadEnd says why a group that cannot be written is a dead end; "" when it can be written, or when only a
 // new group could help.
-func (k *checker) stuck() string {
+func (k *checker) describeDeadEnd() string {
 	c := k.c
-	if k.working() || k.noCopyLeft() || k.saved() {
+	if k.acceptsWrites() || k.hasNoCopyLeft() || k.isLastCopyOpened() {
 		return ""
 	}
 
 	text := fmt.Sprintf("not writable %s after all faults ended and %d steps of a person;",
-		(c.w.now() - c.faults.plan.heal).Round(time.Second), k.obeyed)
+		(c.w.now() - c.faults.plan.heal).Round(time.Second), k.remediesApplied)
 	for _, n := range c.nodes {
 		role := "down"
 		if n.server != nil && !n.server.dead {
@@ -230,38 +230,38 @@ func (k *checker) stuck() string {
 		text += " " + n.name + "=" + role
 	}
 
-	for _, b := range k.blocks() {
+	for _, b := range k.allBlocks() {
 		text += fmt.Sprintf("; %s %s %s: %s", b.Rule, b.Reason, b.Replica, b.Message)
 	}
 
 	return text
 }
 
-// noCopyLeft: no replica that is left has data in the group, and the status says that it is blocked, or waits.
-func (k *checker) noCopyLeft() bool {
+// hasNoCopyLeft: no replica that is left has data in the group, and the status says that it is blocked, or waits.
+func (k *checker) hasNoCopyLeft() bool {
 	l := k.c.faults.leader()
-	said := len(k.blocks()) > 0 || (l != nil && l.known && len(l.report.Setup.Waiting) > 0)
+	said := len(k.allBlocks()) > 0 || (l != nil && l.known && len(l.report.Setup.Waiting) > 0)
 	left := slices.ContainsFunc(k.c.nodes, func(n *node) bool {
-		return !n.gone && len(n.disk.Groups) > 0 && len(holds(n.disk)) > 0
+		return !n.gone && len(n.disk.Groups) > 0 && len(hardenedValues(n.disk)) > 0
 	})
 	destroyed := slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost })
 
 	return said && destroyed && !left
 }
 
-// noneToPromote: faults have destroyed a replica, and each one that is left has no data, or a database
+// hasNoCandidateLeft: faults have destroyed a replica, and each one that is left has no data, or a database
 // outside the group.
-func (k *checker) noneToPromote() bool {
+func (k *checker) hasNoCandidateLeft() bool {
 	return slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost }) &&
 		!slices.ContainsFunc(k.c.nodes, func(n *node) bool {
 			return !n.gone &&
-				len(holds(n.disk)) > 0 &&
+				len(hardenedValues(n.disk)) > 0 &&
 				!slices.ContainsFunc(k.c.topology.databases(), func(name string) bool { return !n.disk.InGroup(name) })
 		})
 }
 
-// saved: the person has opened the last copy, which a new group can import.
-func (k *checker) saved() bool {
+// isLastCopyOpened: the person has opened the last copy, which a new group can import.
+func (k *checker) isLastCopyOpened() bool {
 	return k.opened != nil && slices.ContainsFunc(k.opened.disk.Databases, func(d *engine.DiskDatabase) bool {
 		name := d.State.Name
 
@@ -272,9 +272,9 @@ func (k *checker) saved() bool {
 	})
 }
 
-// blocking carries out the disturbances that only the schedules of single blocks use; it tells whether it
+// injectBlockFault carries out the disturbances that only the schedules of single blocks use; it tells whether it
 // knows this one. mu is held.
-func (i *injector) blocking(f fault, n *node) bool {
+func (i *injector) injectBlockFault(f fault, n *node) bool {
 	c := i.c
 	switch f.what {
 	case "pause":
@@ -307,7 +307,7 @@ func (i *injector) blocking(f fault, n *node) bool {
 		i.sendForce(n)
 	case "tell-blocks":
 		for _, b := range c.check.currentBlocks() {
-			c.w.say("PERSON", "%s%s: %s", repairs, b.Reason, b.Message)
+			c.w.say("PERSON", "%s%s: %s", repairsPrefix, b.Reason, b.Message)
 		}
 	default:
 		return false
@@ -316,8 +316,8 @@ func (i *injector) blocking(f fault, n *node) bool {
 	return true
 }
 
-// repairs begins the line of the trace that tells of a block whose cause the end of the faults removes.
-const repairs = "repairs the cause of "
+// repairsPrefix begins the line of the trace that tells of a block whose cause the end of the faults removes.
+const repairsPrefix = "repairs the cause of "
 
 // changeSpec edits the custom resource. Instance managers read it when they start. mu is held.
 func (c *cluster) changeSpec(change func(*v1alpha1.SQLServerAvailabilityGroupSpec)) {

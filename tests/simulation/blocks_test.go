@@ -180,7 +180,7 @@ func blockCases() map[string]blockCase {
 					at:    s,
 					what:  "statement",
 					who:   "node:1",
-					other: typed + " @key = N'external_cluster', @value = N'yes'; DROP AVAILABILITY GROUP [ag1]",
+					other: statementPrefix + " @key = N'external_cluster', @value = N'yes'; DROP AVAILABILITY GROUP [ag1]",
 				}),
 		},
 		"three of five": {
@@ -246,9 +246,9 @@ func TestCI_TheAdviceOfEachBlockWorks(t *testing.T) {
 			t.Parallel()
 
 			r := simulate(t, c.plan, o, true)
-			want := follows + c.reason + ":"
+			want := followsPrefix + c.reason + ":"
 			if c.repair != "" {
-				want = repairs + c.reason + ":"
+				want = repairsPrefix + c.reason + ":"
 				if e, _ := reasons.Find(c.reason); !strings.Contains(strings.Join(e.Do, "\n"), c.repair) {
 					t.Errorf("the runbook does not say %q", c.repair)
 				}

@@ -16,51 +16,51 @@ import (
 
 // checker holds the run against I1–I5.
 type checker struct {
-	c          *cluster
-	tables     map[string]bool // databases in which the clients have made their table
-	acked      map[int64]int   // value → order of the promotion that acknowledged it
-	promotions int
-	promotedAt time.Duration
-	violations []string
-	finished   bool
-	commits    int
-	lastAck    time.Duration
-	lastKept   time.Duration // of the newest acknowledged commit that may not be lost
-	gap        time.Duration // longest between two acknowledgements since watched
-	gapAt      time.Duration
-	watched    bool
-	forcing    map[string]bool // replicas that a person forces now: losses are asked for
-	lastForced string          // target of the newest operation, if that was a FORCE
-	excused    int
-	byHand     bool           // a person has sent FORCE
-	recordLost bool           // the Lease or the resource was deleted
-	obeyed     int            // orders that a block has named, and a person has given
-	obeyedAt   time.Duration  // of the newest of them
-	opened     *node          // the replica on which a person has opened the last copy
-	discards   map[int64]bool // acknowledged values of which a fault has destroyed the only copy
-	closely    closely
-	salvage    salvage
-	histories  histories
-	verdicts   verdicts
-	healing    healing
-	limit      knownLimit
-	lag        lagExam
-	work       workExam
-	outages    outages
+	c               *cluster
+	tables          map[string]bool // databases in which the clients have made their table
+	acked           map[int64]int   // value → order of the promotion that acknowledged it
+	promotions      int
+	promotedAt      time.Duration
+	violations      []string
+	finished        bool
+	commits         int
+	lastAck         time.Duration
+	lastKept        time.Duration // of the newest acknowledged commit that may not be lost
+	gap             time.Duration // longest between two acknowledgements since watched
+	gapAt           time.Duration
+	watched         bool
+	lossAcceptedFor map[string]bool // replicas that a person forces now: losses are asked for
+	lastForced      string          // target of the newest operation, if that was a FORCE
+	acceptedLosses  int
+	manuallyForced  bool           // a person has sent FORCE
+	recordLost      bool           // the Lease or the resource was deleted
+	remediesApplied int            // orders that a block has named, and a person has given
+	lastRemedyAt    time.Duration  // of the newest of them
+	opened          *node          // the replica on which a person has opened the last copy
+	destroyedValues map[int64]bool // acknowledged values of which a fault has destroyed the only copy
+	closely         closely
+	salvage         salvage
+	histories       histories
+	verdicts        verdicts
+	healing         healing
+	limit           knownLimit
+	lag             lagExam
+	work            workExam
+	outages         outages
 }
 
 func (k *checker) violation(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	k.c.w.fact("CHECK", "%s", text)
 	k.violations = append(k.violations, text)
-	k.done()
+	k.finishRun()
 }
 
-// acknowledged enters a commit that a client was told of; mu is held.
-func (k *checker) acknowledged(n *node, v int64) {
+// recordCommit enters a commit that a client was told of; mu is held.
+func (k *checker) recordCommit(n *node, v int64) {
 	w := k.c.w
 	// the answer may come just after its end
-	if n.outlawed() || ((n.outlaw || n.server.endedOutlawed) && k.c.faults.plan.people.drawn) {
+	if n.isUnauthorizedPrimary() || ((n.outlaw || n.server.endedOutlawed) && k.c.faults.plan.people.drawn) {
 		return
 	}
 
@@ -70,9 +70,9 @@ func (k *checker) acknowledged(n *node, v int64) {
 
 	k.acked[v] = n.promoted
 	k.commits++
-	k.dateAck(v)
-	k.limit.acknowledged(n, v, k.healing.record.Holder.Replica)
-	k.served(n)
+	k.recordAckTime(v)
+	k.limit.recordCommit(n, v, k.healing.record.Holder.Replica)
+	k.recordServiceCommit(n)
 
 	if k.watched {
 		if d := w.now() - k.lastAck; d > k.gap {
@@ -83,10 +83,10 @@ func (k *checker) acknowledged(n *node, v int64) {
 
 	k.lastAck = w.now()
 	for _, other := range k.c.nodes {
-		if other.promoted > n.promoted && !holds(other.disk)[v] {
-			if k.goesOnBeside(n) {
+		if other.promoted > n.promoted && !hardenedValues(other.disk)[v] {
+			if k.isToleratedSecondWriter(n) {
 				delete(k.acked, v)
-				k.forcedAway(v)
+				k.recordForcedLoss(v)
 
 				return
 			}
@@ -98,13 +98,13 @@ func (k *checker) acknowledged(n *node, v int64) {
 	k.lastKept = w.now()
 }
 
-// promoted compares every acknowledged commit with the log of a new primary; mu is held.
-func (k *checker) promoted(s *server) {
-	k.limit.promoted(s.node)
+// checkPromotion compares every acknowledged commit with the log of a new primary; mu is held.
+func (k *checker) checkPromotion(s *server) {
+	k.limit.recordPromotion(s.node)
 
 	if s.node.forced {
 		s.node.forced = false
-		k.histories.choose(s.node)
+		k.histories.chooseHistoryOf(s.node)
 		a, _ := kubestore.Decode(k.c.api.lease, "")
 		// An earlier run may be the holder that the record names: this one has no authority (R3).
 		if a.Holder.Replica != s.node.name || (k.c.faults.plan.people.drawn && a.Holder.Nonce != s.node.nonce()) {
@@ -113,33 +113,33 @@ func (k *checker) promoted(s *server) {
 		}
 
 		if s.node.disk.Forced(database) { // and no FAILOVER of ours: what it loses is the person's loss here too
-			k.enter(s, s.node.disk, true)
+			k.recordPrimary(s, s.node.disk, true)
 			return
 		}
 	}
 
-	if k.stragglesIn(s.node) {
+	if k.markIfUnauthorized(s.node) {
 		return
 	}
 
 	// What a person has forced by hand is promoted again: what its copy lacks was the person's loss.
 	chosen := k.c.faults.plan.people.drawn && s.node.forcedRun != "" && s.node.forcedRun == s.node.nonce()
-	k.enter(s, s.node.disk, (k.lossAccepted(s.node) && k.lossRecorded()) || chosen)
+	k.recordPrimary(s, s.node.disk, (k.useLossAcceptance(s.node) && k.lossRecorded()) || chosen)
 }
 
-// enter makes the server the newest primary, with what its volume has; mu is held.
-func (k *checker) enter(s *server, disk *engine.Disk, accepted bool) {
+// recordPrimary makes the server the newest primary, with what its volume has; mu is held.
+func (k *checker) recordPrimary(s *server, disk *engine.Disk, accepted bool) {
 	s.node.outlaw = false
 	k.promotions++
 	k.promotedAt = k.c.w.now()
 	s.node.promoted = k.promotions
-	k.c.backups.promoted(s.node)
+	k.c.backups.recordPromotion(s.node)
 
 	if op := k.healing.record.Operation; op != nil && op.Kind == ag.OperationForced {
 		k.histories.countForced(op.RequestID == "")
 	}
 
-	have := holds(disk)
+	have := hardenedValues(disk)
 	k.checkHistory(s.node, have)
 
 	var missing []int64
@@ -147,7 +147,7 @@ func (k *checker) enter(s *server, disk *engine.Disk, accepted bool) {
 		switch {
 		case have[v]:
 		// faults have destroyed every copy of it, and a person has forced what is left
-		case k.discards[v] && s.node.forcedRun != "":
+		case k.destroyedValues[v] && s.node.forcedRun != "":
 			delete(k.acked, v)
 		default:
 			missing = append(missing, v)
@@ -162,10 +162,10 @@ func (k *checker) enter(s *server, disk *engine.Disk, accepted bool) {
 		s.node.name, len(missing), len(k.acked), slices.Max(missing))
 	switch {
 	case accepted:
-		k.excused += len(missing)
+		k.acceptedLosses += len(missing)
 		k.measureLoss(s.node, missing)
-	case k.c.faults.plan.tolerant && k.limit.covers(s.node, missing):
-		k.limit.meet(k.c.w, loss)
+	case k.c.faults.plan.tolerant && k.limit.explainsLoss(s.node, missing):
+		k.limit.recordLoss(k.c.w, loss)
 	default:
 		k.violation("I2: %s", loss)
 		return
@@ -173,52 +173,52 @@ func (k *checker) enter(s *server, disk *engine.Disk, accepted bool) {
 
 	for _, v := range missing {
 		delete(k.acked, v)
-		k.forcedAway(v)
+		k.recordForcedLoss(v)
 	}
 }
 
-// discarded hears of a volume that is about to hold no more than left, by no step of ours; mu is held.
-func (k *checker) discarded(n *node, left map[int64]bool) {
-	k.giveUp(n)
+// recordVolumeLoss hears of a volume that is about to hold no more than left, by no step of ours; mu is held.
+func (k *checker) recordVolumeLoss(n *node, left map[int64]bool) {
+	k.abandonCopy(n)
 
 	kept := map[int64]bool{}
 	for _, o := range k.c.nodes {
 		if o != n {
-			for v := range holds(o.disk) {
+			for v := range hardenedValues(o.disk) {
 				kept[v] = true
 			}
 		}
 	}
 
-	for v := range holds(n.disk) {
+	for v := range hardenedValues(n.disk) {
 		if _, acked := k.acked[v]; acked && !kept[v] && !left[v] {
-			if k.discards == nil {
-				k.discards = map[int64]bool{}
+			if k.destroyedValues == nil {
+				k.destroyedValues = map[int64]bool{}
 			}
 
-			k.discards[v] = true
+			k.destroyedValues[v] = true
 		}
 	}
 }
 
-// copiesEvery is how often the volumes are searched for what was acknowledged.
-const copiesEvery = 30 * time.Second
+// copyCheckInterval is how often the volumes are searched for what was acknowledged.
+const copyCheckInterval = 30 * time.Second
 
-// lookForCopies is I4 by its effect: each acknowledged commit is on one volume at least,
+// checkCopies is I4 by its effect: each acknowledged commit is on one volume at least,
 // whoever is primary, if no fault has destroyed the last that held it; mu is held.
-func (k *checker) lookForCopies() {
+func (k *checker) checkCopies() {
 	if k.finished {
 		return
 	}
 
-	k.c.w.after(copiesEvery, k.lookForCopies)
-	kept := k.onVolumes()
-	k.lookForLost(kept)
+	k.c.w.after(copyCheckInterval, k.checkCopies)
+	kept := k.valuesOnVolumes()
+	k.checkSalvageable(kept)
 
 	lost := 0
 	example := int64(0)
 	for v := range k.acked {
-		if !kept[v] && !k.discards[v] {
+		if !kept[v] && !k.destroyedValues[v] {
 			lost++
 			example = max(example, v)
 		}
@@ -229,8 +229,8 @@ func (k *checker) lookForCopies() {
 	}
 }
 
-// holds lists the values that a volume holds, hardened. No value is written to two databases.
-func holds(d *engine.Disk) map[int64]bool {
+// hardenedValues lists the values that a volume holds, hardened. No value is written to two databases.
+func hardenedValues(d *engine.Disk) map[int64]bool {
 	values := map[int64]bool{}
 	for _, db := range d.Databases {
 		if db.Image == nil {
@@ -265,58 +265,58 @@ func holds(d *engine.Disk) map[int64]bool {
 	return values
 }
 
-// healed starts the watch for I3; mu is held.
-func (k *checker) healed() {
-	k.c.w.after(obeyAfter, k.obey)
+// onFaultsEnded starts the watch for I3; mu is held.
+func (k *checker) onFaultsEnded() {
+	k.c.w.after(adviceInterval, k.followAdviceLoop)
 
 	if k.c.faults.plan.strict {
 		return // it is watched all the time
 	}
 
-	k.c.w.after(30*time.Second, k.lookForWritable)
+	k.c.w.after(30*time.Second, k.checkWritable)
 }
 
-func (k *checker) lookForWritable() {
+func (k *checker) checkWritable() {
 	w := k.c.w
 	p := k.c.faults.plan
-	if w.now() >= p.end && k.working() {
+	if w.now() >= p.end && k.acceptsWrites() {
 		if p.gap > 0 && k.gap > p.gap {
 			k.violation("I5: no acknowledgement for %s from %s on, where a single fault may cost %s",
 				k.gap.Round(10*time.Millisecond), k.gapAt.Round(10*time.Millisecond), p.gap)
 		}
 
-		k.done()
+		k.finishRun()
 
 		return
 	}
 
 	if w.now() >= p.limit && !k.awaitsPerson() {
-		if why := k.stuck(); why != "" {
-			k.tell()
+		if why := k.describeDeadEnd(); why != "" {
+			k.traceLastReport()
 			k.violation("I3: %s", why)
 		}
 
-		k.done()
+		k.finishRun()
 
 		return
 	}
 
-	w.after(5*time.Second, k.lookForWritable)
+	w.after(5*time.Second, k.checkWritable)
 }
 
-func (k *checker) done() {
+func (k *checker) finishRun() {
 	if !k.finished {
 		k.finished = true
-		k.lookForLost(k.onVolumes())
+		k.checkSalvageable(k.valuesOnVolumes())
 		close(k.c.stopped)
 	}
 }
 
-// working tells whether clients write now and did so lately.
-func (k *checker) working() bool { return k.lastAck > 0 && k.c.w.now()-k.lastAck < 5*time.Second }
+// acceptsWrites tells whether clients write now and did so lately.
+func (k *checker) acceptsWrites() bool { return k.lastAck > 0 && k.c.w.now()-k.lastAck < 5*time.Second }
 
-// tell writes what the acting controller saw last, for whoever reads the trace of a dead end.
-func (k *checker) tell() {
+// traceLastReport writes what the acting controller saw last, for whoever reads the trace of a dead end.
+func (k *checker) traceLastReport() {
 	l := k.c.faults.leader()
 	if l == nil || !l.known {
 		return

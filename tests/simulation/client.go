@@ -119,7 +119,7 @@ func (wr *writer) one(ctx context.Context) {
 	made, sent := wr.c.check.tables[wr.database], w.now()
 	wr.count++
 	v := int64(wr.index+1)*1_000_000 + wr.count
-	wr.c.backups.sends(wr, v)
+	wr.c.backups.recordWriteStart(wr, v)
 	w.mu.Unlock()
 
 	r := tsql.Request{
@@ -144,15 +144,15 @@ func (wr *writer) one(ctx context.Context) {
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	wr.c.check.outages.answered(wr, sent, err == nil && results != nil)
+	wr.c.check.outages.recordWrite(wr, sent, err == nil && results != nil)
 
 	switch {
 	case err == nil && results != nil && made:
 		wr.unanswered = 0
-		wr.c.check.healing.wrote(wr.database)
+		wr.c.check.healing.recordCommit(wr.database)
 		wr.c.faults.keepLoaded(wr)
-		wr.c.backups.acknowledged(v)
-		wr.c.check.acknowledged(wr.node, v)
+		wr.c.backups.recordCommit(v)
+		wr.c.check.recordCommit(wr.node, v)
 	case err == nil && results != nil:
 		wr.c.check.tables[wr.database] = true
 		wr.c.backups.sawTable(wr.database)

@@ -103,11 +103,11 @@ func (s *server) seedingFailed() {
 // onlyOn counts the acknowledged commits, those that a FORCE has lost included, that no other
 // volume holds; mu is held.
 func (k *checker) onlyOn(n *node) int {
-	have := holds(n.disk)
+	have := hardenedValues(n.disk)
 	elsewhere := map[int64]bool{}
 	for _, o := range k.c.nodes {
 		if o != n {
-			for v := range holds(o.disk) {
+			for v := range hardenedValues(o.disk) {
 				elsewhere[v] = true
 			}
 		}

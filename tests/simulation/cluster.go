@@ -63,7 +63,7 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 	}
 	c.check.c = c
 	c.check.tables = map[string]bool{}
-	c.check.limit = knownLimit{atRisk: map[int64]bool{}, byHand: map[*node]bool{}}
+	c.check.limit = knownLimit{atRisk: map[int64]bool{}, manuallyPromoted: map[*node]bool{}}
 	c.check.healing = healing{k: &c.check, writes: map[string]stretch{}}
 	c.check.work = workExam{k: &c.check, wasted: map[string]time.Duration{}}
 	c.check.outages = outages{k: &c.check, since: map[string]time.Duration{}}
@@ -183,7 +183,7 @@ func (c *cluster) roleChanged(s *server) {
 	}
 
 	if s.role == "PRIMARY" {
-		c.check.promoted(s)
+		c.check.checkPromotion(s)
 
 		for _, wr := range c.writers {
 			if wr.node == s.node {
@@ -216,9 +216,9 @@ func (c *cluster) recordChanged(by *proc, before, after ag.Authority) {
 	confirmed := before.Operation != nil &&
 		c.faults.plan.people.drawn &&
 		c.node(after.Holder.Replica) != nil &&
-		c.node(after.Holder.Replica).outlawed()
+		c.node(after.Holder.Replica).isUnauthorizedPrimary()
 	if after.Operation == nil && (before.Epoch != after.Epoch || before.AGUID != after.AGUID || confirmed) {
-		c.check.legalized(after)
+		c.check.recordNewHolder(after)
 	}
 
 	c.w.fact("lease", "by %s: holder %s, epoch %d, %s, k %d of %v (rule %d), unfenced %v, stale %v, last %s, maybe %v",
@@ -234,7 +234,7 @@ func (c *cluster) recordChanged(by *proc, before, after ag.Authority) {
 	}
 
 	if after.Operation != nil && (before.Operation == nil || before.Operation.ID != after.Operation.ID) {
-		c.check.begun(after.Operation)
+		c.check.recordOperation(after.Operation)
 	}
 
 	if phase(before) != phase(after) {

@@ -282,9 +282,9 @@ func (k *controller) publish(p *proc, w ag.Writes) {
 	case k.host.off:
 		// The simulated process outlives the power of its machine. A real one would have ended, and the next would
 		// begin with a verdict of its own.
-		k.c.check.verdicts.endOf(p)
+		k.c.check.verdicts.forgetProcess(p)
 	default:
-		k.c.check.judged(k, w)
+		k.c.check.checkVerdict(k, w)
 	}
 }
 

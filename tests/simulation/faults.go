@@ -70,10 +70,10 @@ func (i *injector) armFrom(start time.Duration) {
 
 	i.c.w.at(i.plan.heal, i.heal)
 	i.c.w.at(start, func() { i.c.check.watched = true })
-	i.c.w.at(start, i.c.check.lookForCopies)
+	i.c.w.at(start, i.c.check.checkCopies)
 
 	if i.plan.strict {
-		i.c.w.at(start, i.c.check.healing.watch)
+		i.c.w.at(start, i.c.check.healing.checkLoop)
 	}
 
 	for d := start; d < i.plan.heal; d += 90 * time.Second { // what a backup of etcd may hold
@@ -145,7 +145,7 @@ func (i *injector) find(who string) *node {
 			}
 		}
 	case "outside":
-		return i.outside()
+		return i.findReplicaOutsideIsland()
 	case "forced":
 		return i.forced
 	case "secondary":
@@ -213,8 +213,8 @@ func (i *injector) strike(f fault) {
 		return
 	}
 
-	c.check.struck(f, n)
-	c.check.healing.struck(f)
+	c.check.recordImpairment(f, n)
+	c.check.healing.recordFault(f)
 	c.check.work.struck(f)
 	c.backups.struck()
 
@@ -381,16 +381,16 @@ func (i *injector) strike(f fault) {
 		}
 	case "hand-force":
 		if n == nil || !n.swapped { // the loss would be counted to the other one of the two
-			i.forces(n)
-			i.forceByHand(n)
+			i.recordForced(n)
+			i.forceAndConfirm(n)
 		}
 	case "order-force":
 		if c.topology.none && !slices.ContainsFunc(c.nodes, func(o *node) bool { return o.gone }) {
 			return // a primary that restarts there is PRIMARY again by itself, whoever was forced meanwhile
 		}
 
-		i.forces(n)
-		i.orderForce(n)
+		i.recordForced(n)
+		i.requestForcedFailover(n)
 	case "island":
 		i.cutOff(f.length, n, i.find(f.other))
 	case "stale-reads":
@@ -406,7 +406,7 @@ func (i *injector) strike(f fault) {
 			!i.scales(f) &&
 			!i.retimes(f) &&
 			!i.aimedAt(f, n) &&
-			!i.ails(f, n) &&
+			!i.injectServerFault(f, n) &&
 			!i.upgrading(f, n) &&
 			!i.deceives(f, n) {
 			c.violation("the schedule has an unknown fault %q", f.what)
@@ -496,7 +496,7 @@ func (i *injector) heal() {
 		n.powerOn()
 	}
 
-	i.c.check.healed()
+	i.c.check.onFaultsEnded()
 }
 
 func (i *injector) kill() {
@@ -528,7 +528,7 @@ func (i *injector) untroubled(n *node) bool {
 		}
 	}
 
-	have := holds(n.disk)
+	have := hardenedValues(n.disk)
 	for v := range i.c.check.acked {
 		if !have[v] {
 			return false
@@ -620,7 +620,7 @@ func (n *node) blank() {
 
 // empty takes everything from the node's volume.
 func (n *node) empty() {
-	n.c.check.discarded(n, nil)
+	n.c.check.recordVolumeLoss(n, nil)
 	n.c.backups.loseSpool(n)
 	n.disk = engine.NewDisk()
 	n.config.Seed = mix(n.config.Seed) // another server: other keys

@@ -17,9 +17,9 @@ import (
 const (
 	// healWithin is how long after the last fault the group must have healed, the time of settled included.
 	healWithin = 5 * time.Minute
-	// settled is for how long every database must have accepted writes, without a pause of writesPause.
-	settled     = 30 * time.Second
-	writesPause = 5 * time.Second
+	// stableWritesFor is for how long every database must have accepted writes, without a pause of writesPause.
+	stableWritesFor = 30 * time.Second
+	writesPause     = 5 * time.Second
 	// recordWithin is how long the recorded k may stay below its target while every replica is synchronized and no
 	// fault is in force. No failover is possible in that time.
 	recordWithin = 15 * time.Second
@@ -30,21 +30,21 @@ type healing struct {
 	k *checker
 	// record is what the Lease holds.
 	record ag.Authority
-	// calm is when the faults that have struck so far are over.
-	calm time.Duration
-	// unrecorded is since when only the record has been missing; 0 while more is missing, or nothing.
-	unrecorded time.Duration
+	// faultsEndAt is when the faults that have struck so far are over.
+	faultsEndAt time.Duration
+	// unrecordedSince is since when only the record has been missing; 0 while more is missing, or nothing.
+	unrecordedSince time.Duration
 	// writes has, by database, the newest stretch of commits without a pause.
 	writes map[string]stretch
 }
 
 type stretch struct{ from, to time.Duration }
 
-// struck hears of a fault.
-func (h *healing) struck(f fault) { h.calm = max(h.calm, h.k.c.w.now()+f.length) }
+// recordFault hears of a fault.
+func (h *healing) recordFault(f fault) { h.faultsEndAt = max(h.faultsEndAt, h.k.c.w.now()+f.length) }
 
-// wrote hears of a commit.
-func (h *healing) wrote(database string) {
+// recordCommit hears of a commit.
+func (h *healing) recordCommit(database string) {
 	s, now := h.writes[database], h.k.c.w.now()
 	if now-s.to >= writesPause {
 		s.from = now
@@ -54,16 +54,16 @@ func (h *healing) wrote(database string) {
 	h.writes[database] = s
 }
 
-// watch looks at the group every second, and ends the run as soon as it has healed.
-func (h *healing) watch() {
+// checkLoop looks at the group every second, and ends the run as soon as it has healed.
+func (h *healing) checkLoop() {
 	k, now, p := h.k, h.k.c.w.now(), h.k.c.faults.plan
 	if k.finished {
 		return
 	}
 
-	lacks, required := h.replicas()
+	lacks, required := h.whyNotSynchronized()
 
-	target := h.target()
+	target := h.targetK()
 	short := lacks == "" && (required != target || int(h.record.Rule.K) != target)
 	if short {
 		lacks = fmt.Sprintf("k is %d on the primary and %d in the Lease, and its target is %d",
@@ -71,40 +71,40 @@ func (h *healing) watch() {
 	}
 
 	switch {
-	case !short || int(h.record.Rule.K) >= target || h.record.Operation != nil || now < min(h.calm, p.heal):
-		h.unrecorded = 0
-	case h.unrecorded == 0:
-		h.unrecorded = now
-	case now-h.unrecorded > recordWithin:
+	case !short || int(h.record.Rule.K) >= target || h.record.Operation != nil || now < min(h.faultsEndAt, p.heal):
+		h.unrecordedSince = 0
+	case h.unrecordedSince == 0:
+		h.unrecordedSince = now
+	case now-h.unrecordedSince > recordWithin:
 		k.violation("I3, commit rule: every replica has been synchronized for %s, but %s",
-			(now - h.unrecorded).Round(time.Second), lacks)
+			(now - h.unrecordedSince).Round(time.Second), lacks)
 
 		return
 	}
 
 	if lacks == "" {
-		lacks = cmp.Or(k.c.upgrade.lacks(), k.c.lacksTiming(), h.service())
+		lacks = cmp.Or(k.c.upgrade.lacks(), k.c.lacksTiming(), h.whyNotServing())
 	}
 
 	switch {
 	case now > p.heal && lacks == "":
-		k.lookForCopies()
-		k.done()
-	case now < p.limit, k.helped() && k.awaitsPerson(), k.obeyed > 0 && k.working() && now-k.obeyedAt < healWithin:
+		k.checkCopies()
+		k.finishRun()
+	case now < p.limit, k.needsManualHealing() && k.awaitsPerson(), k.remediesApplied > 0 && k.acceptsWrites() && now-k.lastRemedyAt < healWithin:
 		// A step of the person must make the group writable soon. The replicas then get as long as after a fault.
-		k.c.w.after(time.Second, h.watch)
-	case !k.working() && slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone }):
-		k.lookForWritable() // a machine that never returns may leave a block, which has to be a true one
+		k.c.w.after(time.Second, h.checkLoop)
+	case !k.acceptsWrites() && slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone }):
+		k.checkWritable() // a machine that never returns may leave a block, which has to be a true one
 	default:
-		k.tell()
+		k.traceLastReport()
 		k.violation("I3, healing: %s after all faults ended, %s", p.limit-p.heal, lacks)
 	}
 }
 
-// target is k under durability Preferred, as far as the living secondaries can meet it.
-func (h *healing) target() int {
+// targetK is k under durability Preferred, as far as the living secondaries can meet it.
+func (h *healing) targetK() int {
 	c := h.k.c
-	if h.asynchronousPrimary() {
+	if h.hasAsynchronousPrimary() {
 		return 0
 	}
 
@@ -122,14 +122,14 @@ func (h *healing) target() int {
 	return min(max(1, c.topology.synchronousReplicas()/2), living-1)
 }
 
-// asynchronousPrimary: a person has forced an asynchronous replica. No copy becomes SYNCHRONIZED under it.
-func (h *healing) asynchronousPrimary() bool {
+// hasAsynchronousPrimary: a person has forced an asynchronous replica. No copy becomes SYNCHRONIZED under it.
+func (h *healing) hasAsynchronousPrimary() bool {
 	p := h.k.c.primary()
 	return p != nil && h.k.c.topology.modes[p.index] != synchronous
 }
 
-// service says what clients still lack, or "".
-func (h *healing) service() string {
+// whyNotServing says what clients still lack, or "".
+func (h *healing) whyNotServing() string {
 	c, now := h.k.c, h.k.c.w.now()
 	if op := h.record.Operation; op != nil {
 		return fmt.Sprintf("the operation %s is still in phase %s", op.Kind, op.Phase)
@@ -144,16 +144,16 @@ func (h *healing) service() string {
 	}
 
 	for _, name := range c.topology.written() {
-		if s := h.writes[name]; now-s.to >= writesPause || s.to-max(s.from, c.faults.plan.heal) < settled {
-			return fmt.Sprintf("database %s has not accepted writes for %s on end", name, settled)
+		if s := h.writes[name]; now-s.to >= writesPause || s.to-max(s.from, c.faults.plan.heal) < stableWritesFor {
+			return fmt.Sprintf("database %s has not accepted writes for %s on end", name, stableWritesFor)
 		}
 	}
 
 	return ""
 }
 
-// replicas says which living replica does not follow the primary, or "". It also returns the k that is in force there.
-func (h *healing) replicas() (lacks string, required int) {
+// whyNotSynchronized says which living replica does not follow the primary, or "". It also returns the k that is in force there.
+func (h *healing) whyNotSynchronized() (lacks string, required int) {
 	c := h.k.c
 
 	p := c.primary()
@@ -183,7 +183,7 @@ func (h *healing) replicas() (lacks string, required int) {
 
 		behind := func(state string) bool {
 			return state != "SYNCHRONIZED" &&
-				((mode == synchronous && !h.asynchronousPrimary()) || state != "SYNCHRONIZING")
+				((mode == synchronous && !h.hasAsynchronousPrimary()) || state != "SYNCHRONIZING")
 		}
 		if mode != witness && (len(states) != len(c.topology.databases()) || slices.ContainsFunc(states, behind)) {
 			return fmt.Sprintf("the copies on %s are [%s]", n.name, strings.Join(states, ", ")), 0

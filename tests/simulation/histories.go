@@ -12,7 +12,7 @@ import (
 // A forced failover leaves two histories. Only a person may return to the abandoned one.
 
 const (
-	// seedsBeforeTwoHistories is the last seed without the faults of leavesAHistory.
+	// seedsBeforeTwoHistories is the last seed without the faults of addAbandonedHistory.
 	seedsBeforeTwoHistories = 12_000_000
 	// lastSeedAlwaysWithTwoHistories ends the range in which each schedule gets them if it can. Later,
 	// one in eight does.
@@ -28,15 +28,15 @@ func withTwoHistories(p plan) plan {
 
 	dice := p.dice("two histories")
 	if p.seed <= lastSeedAlwaysWithTwoHistories || dice.IntN(8) == 0 {
-		leavesAHistory(&p, dice.Rand)
+		addAbandonedHistory(&p, dice.Rand)
 	}
 
 	return p
 }
 
-// leavesAHistory lets a person force a secondary that lacks commits. That primary is then lost for longer than
+// addAbandonedHistory lets a person force a secondary that lacks commits. That primary is then lost for longer than
 // allowDataLoss waits, while the old one is back.
-func leavesAHistory(p *plan, r *rand.Rand) {
+func addAbandonedHistory(p *plan, r *rand.Rand) {
 	p.people.drawn = true
 	p.heal = healAt
 	p.end = endAt
@@ -98,8 +98,8 @@ func (t *forcedTally) String() string {
 	)
 }
 
-// abandon enters a commit that a forced failover has lost.
-func (h *histories) abandon(value int64) {
+// abandonCommit enters a commit that a forced failover has lost.
+func (h *histories) abandonCommit(value int64) {
 	if h.abandoned == nil {
 		h.abandoned = map[int64]bool{}
 	}
@@ -108,9 +108,9 @@ func (h *histories) abandon(value int64) {
 	h.tally.withAbandonedCommits = 1
 }
 
-// choose enters that a person has chosen the history of this replica.
-func (h *histories) choose(n *node) {
-	chosen := holds(n.disk)
+// chooseHistoryOf enters that a person has chosen the history of this replica.
+func (h *histories) chooseHistoryOf(n *node) {
+	chosen := hardenedValues(n.disk)
 	maps.DeleteFunc(h.abandoned, func(value int64, _ bool) bool { return chosen[value] })
 }
 

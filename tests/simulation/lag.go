@@ -19,8 +19,8 @@ type lagExam struct {
 	lost time.Duration
 }
 
-// dateAck hears of an acknowledged commit; mu is held.
-func (k *checker) dateAck(v int64) {
+// recordAckTime hears of an acknowledged commit; mu is held.
+func (k *checker) recordAckTime(v int64) {
 	if k.c.faults.plan.people.maxLag == 0 {
 		return
 	}
@@ -114,8 +114,8 @@ func lagPlan(seed uint64) plan {
 	return p
 }
 
-// ails carries out faults of a single server's disk and endpoint; it tells whether it knows this one. mu is held.
-func (i *injector) ails(f fault, n *node) bool {
+// injectServerFault carries out faults of a single server's disk and endpoint; it tells whether it knows this one. mu is held.
+func (i *injector) injectServerFault(f fault, n *node) bool {
 	switch f.what {
 	case "slow-disk": // each write takes as long as the fault says, until the server restarts
 		i.sql(n, fmt.Sprintf("EXEC mssqlsim.fault @kind = N'slowio', @delay = N'%s'", f.length))

@@ -30,10 +30,10 @@ func TestCI_ALossAfterARestoredVolumeIsCountedApart(t *testing.T) {
 func TestTheKnownLimitCoversOnlyWhatAPersonHasPutAtRisk(t *testing.T) {
 	t.Parallel()
 	byHand, other := &node{name: "ag1-0"}, &node{name: "ag1-1", disk: engine.NewDisk()}
-	l := knownLimit{atRisk: map[int64]bool{}, byHand: map[*node]bool{byHand: true}}
-	l.acknowledged(byHand, 1, other.name)
-	l.acknowledged(byHand, 2, byHand.name)
-	l.acknowledged(other, 3, byHand.name)
+	l := knownLimit{atRisk: map[int64]bool{}, manuallyPromoted: map[*node]bool{byHand: true}}
+	l.recordCommit(byHand, 1, other.name)
+	l.recordCommit(byHand, 2, byHand.name)
+	l.recordCommit(other, 3, byHand.name)
 
 	for name, tt := range map[string]struct {
 		missing []int64
@@ -43,7 +43,7 @@ func TestTheKnownLimitCoversOnlyWhatAPersonHasPutAtRisk(t *testing.T) {
 		"and another one after it got the Lease":               {missing: []int64{1, 2}, want: false},
 		"acknowledged by a primary that the product promoted":  {missing: []int64{3}, want: false},
 	} {
-		if got := l.covers(other, tt.missing); got != tt.want {
+		if got := l.explainsLoss(other, tt.missing); got != tt.want {
 			t.Errorf("%s: covered %t, want %t", name, got, tt.want)
 		}
 	}

@@ -78,7 +78,7 @@ func (n *node) mayLoseVolume() bool {
 		return true
 	}
 
-	lacks, required := k.healing.replicas()
+	lacks, required := k.healing.whyNotSynchronized()
 	witnessed := slices.Contains(n.c.topology.modes, witness)
 	whole := lacks == "" && len(record.Stale) == 0 && len(record.Rule.Set) == n.c.topology.synchronousReplicas()
 

@@ -27,7 +27,7 @@ type outages struct {
 	ended []outage
 }
 
-func (o *outages) begin(database string, at time.Duration) {
+func (o *outages) beginOutage(database string, at time.Duration) {
 	if s := o.k.c.faults.plan.size; s != nil && s.measured && o.k.watched && o.since[database] == 0 {
 		o.since[database] = at
 	}
@@ -37,17 +37,17 @@ func (o *outages) begin(database string, at time.Duration) {
 func (o *outages) roleChanged() {
 	if c := o.k.c; c.primary() == nil {
 		for _, name := range c.topology.written() {
-			o.begin(name, c.w.now())
+			o.beginOutage(name, c.w.now())
 		}
 	}
 }
 
-// answered hears of the end of a write that was sent at that time.
-func (o *outages) answered(wr *writer, sent time.Duration, committed bool) {
+// recordWrite hears of the end of a write that was sent at that time.
+func (o *outages) recordWrite(wr *writer, sent time.Duration, committed bool) {
 	c := o.k.c
 	served := committed && wr.node == c.labelledPrimary()
 	if !served || c.w.now()-sent > time.Second {
-		o.begin(wr.database, sent)
+		o.beginOutage(wr.database, sent)
 	}
 
 	if from := o.since[wr.database]; served && from > 0 && sent >= from {
@@ -56,8 +56,8 @@ func (o *outages) answered(wr *writer, sent time.Duration, committed bool) {
 	}
 }
 
-// list gives those that have ended, with the servers' own work. A recovery during a promotion counts once.
-func (o *outages) list() []outage {
+// listEnded gives those that have ended, with the servers' own work. A recovery during a promotion counts once.
+func (o *outages) listEnded() []outage {
 	work := slices.SortedFunc(slices.Values(o.k.work.finished), func(a, b piece) int {
 		return cmp.Compare(a.from, b.from)
 	})

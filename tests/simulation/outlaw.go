@@ -40,7 +40,7 @@ func (i *injector) sendForce(n *node) bool {
 		n.forced = n.forced && n.forcedAt != sent && i.plan.people.drawn
 	}
 	i.c.w.after(patience, forget)
-	k.byHand = true
+	k.manuallyForced = true
 	i.sql(n,
 		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; "+
 			"ALTER AVAILABILITY GROUP [ag1] FORCE_FAILOVER_ALLOW_DATA_LOSS")
@@ -48,8 +48,8 @@ func (i *injector) sendForce(n *node) bool {
 	return true
 }
 
-// forceByHand is the same by a person who confirms it without being asked; mu is held.
-func (i *injector) forceByHand(n *node) {
+// forceAndConfirm is the same by a person who confirms it without being asked; mu is held.
+func (i *injector) forceAndConfirm(n *node) {
 	if !i.sendForce(n) {
 		return
 	}
@@ -57,7 +57,7 @@ func (i *injector) forceByHand(n *node) {
 	k := &i.c.check
 	i.c.w.after(confirmAfter, func() {
 		if p := i.c.primary(); !i.plan.people.drawn || n != p || n.outlaw { // else it lacks nothing any more
-			k.accept(n)
+			k.chooseReplica(n)
 		}
 
 		i.moves++
@@ -71,15 +71,17 @@ func (i *injector) forceByHand(n *node) {
 	})
 }
 
-// outlawed tells whether this server's role is a FORCE that nobody has confirmed; mu is held.
-func (n *node) outlawed() bool { return n.outlaw && n.server != nil && n.server.role == "PRIMARY" }
+// isUnauthorizedPrimary tells whether this server's role is a FORCE that nobody has confirmed; mu is held.
+func (n *node) isUnauthorizedPrimary() bool {
+	return n.outlaw && n.server != nil && n.server.role == "PRIMARY"
+}
 
-// stragglesIn: a FAILOVER that a person has sent takes effect after its answer has timed out, or after
+// markIfUnauthorized: a FAILOVER that a person has sent takes effect after its answer has timed out, or after
 // another promotion, beside the holder of the Lease; or an old primary restarts with clusterType NONE,
 // where SQL Server makes it PRIMARY again.
 // Until a controller gives this replica the Lease its promotion is nobody's: then it is compared like any other,
 // and no loss is accepted. mu is held.
-func (k *checker) stragglesIn(n *node) bool {
+func (k *checker) markIfUnauthorized(n *node) bool {
 	sent := n.failedOver
 	n.failedOver = 0
 
@@ -96,27 +98,27 @@ func (k *checker) stragglesIn(n *node) bool {
 	return true
 }
 
-// legalized hears of a new holder: a forced replica that gets the Lease is the primary from now on, with
+// recordNewHolder hears of a new holder: a forced replica that gets the Lease is the primary from now on, with
 // what it has, also where that very run has ended since a controller saw it PRIMARY. What it lacks is excused
 // only if the person has confirmed it. mu is held.
-func (k *checker) legalized(a ag.Authority) {
+func (k *checker) recordNewHolder(a ag.Authority) {
 	n := k.c.node(a.Holder.Replica)
-	if n == nil || (!n.outlawed() && (n.forcedRun == "" || n.forcedRun != a.Holder.Nonce)) {
+	if n == nil || (!n.isUnauthorizedPrimary() && (n.forcedRun == "" || n.forcedRun != a.Holder.Nonce)) {
 		return
 	}
 
 	if n.late {
 		n.late = false
 		n.forcedRun = ""
-		k.enter(n.server, n.disk, false)
+		k.recordPrimary(n.server, n.disk, false)
 
 		return
 	}
 
 	// A record that is made anew names the PRIMARY that is there: docs/reference/limitations.md.
-	excused := k.forcing[n.name] || k.recordLost || len(a.Sequences) == 0
-	if n.outlawed() && excused {
-		k.forcing = map[string]bool{n.name: true}
+	excused := k.lossAcceptedFor[n.name] || k.recordLost || len(a.Sequences) == 0
+	if n.isUnauthorizedPrimary() && excused {
+		k.lossAcceptedFor = map[string]bool{n.name: true}
 	}
 
 	disk := n.disk
@@ -126,25 +128,25 @@ func (k *checker) legalized(a ag.Authority) {
 		}
 	}
 
-	k.enter(n.server, disk, excused)
+	k.recordPrimary(n.server, disk, excused)
 	n.forcedRun = ""
 }
 
-// giveUpTheGone: a person has been told that what only replicas have acknowledged that cannot come back is
+// acceptLossOfGoneReplicas: a person has been told that what only replicas have acknowledged that cannot come back is
 // lost, and accepts it; nothing else. mu is held.
-func (k *checker) giveUpTheGone() {
+func (k *checker) acceptLossOfGoneReplicas() {
 	kept := map[int64]bool{}
 	for _, n := range k.c.nodes {
 		if !n.gone {
-			maps.Copy(kept, holds(n.disk))
+			maps.Copy(kept, hardenedValues(n.disk))
 		}
 	}
 
 	for v := range k.acked {
 		if !kept[v] {
 			delete(k.acked, v)
-			k.forcedAway(v)
-			k.excused++
+			k.recordForcedLoss(v)
+			k.acceptedLosses++
 		}
 	}
 }

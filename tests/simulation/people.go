@@ -27,8 +27,8 @@ type people struct {
 	noAutomatic bool
 }
 
-// resource writes it into the custom resource.
-func (s people) resource(g *v1alpha1.SQLServerAvailabilityGroup) {
+// applyToResource writes it into the custom resource.
+func (s people) applyToResource(g *v1alpha1.SQLServerAvailabilityGroup) {
 	if !s.drawn {
 		return
 	}
@@ -111,8 +111,8 @@ func drawForce(r *rand.Rand, p *plan) {
 
 // island is a primary that is cut off together with a peer; clients reach it all the same.
 type island struct {
-	nodes []*node
-	over  time.Duration // since when it can learn of a later grant; 0 while it cannot
+	nodes         []*node
+	reconnectedAt time.Duration // since when it can learn of a later grant; 0 while it cannot
 	// forced: a person has forced a replica on the other side.
 	forced bool
 }
@@ -147,19 +147,19 @@ func (i *injector) cutOff(d time.Duration, n, peer *node) {
 
 	var reached func()
 	reached = func() {
-		if i.c.api.away > 0 && !i.peerTells(l) {
+		if i.c.api.away > 0 && !i.canLearnGrantFromPeer(l) {
 			i.c.w.after(time.Second, reached)
 			return
 		}
 
-		l.over = i.c.w.now()
+		l.reconnectedAt = i.c.w.now()
 	}
 	i.during(d, func() {}, reached)
 }
 
-// peerTells reports whether the island's primary can learn of a later grant without the API server: from the manager of
+// canLearnGrantFromPeer reports whether the island's primary can learn of a later grant without the API server: from the manager of
 // a synchronous replica on the other side. Managers up to 0.3.0 neither tell nor learn it.
-func (i *injector) peerTells(l *island) bool {
+func (i *injector) canLearnGrantFromPeer(l *island) bool {
 	present := func(n *node) bool { return !n.released && !n.of020 && !n.of030 }
 
 	return present(l.nodes[0]) && slices.ContainsFunc(i.c.nodes, func(n *node) bool {
@@ -167,8 +167,8 @@ func (i *injector) peerTells(l *island) bool {
 	})
 }
 
-// outside is a replica with data that is not cut off with the primary, or nil.
-func (i *injector) outside() *node {
+// findReplicaOutsideIsland is a replica with data that is not cut off with the primary, or nil.
+func (i *injector) findReplicaOutsideIsland() *node {
 	for _, n := range i.c.nodes {
 		if i.c.topology.modes[n.index] != witness && !i.island.has(n) && n != i.c.primary() {
 			return n
@@ -178,8 +178,8 @@ func (i *injector) outside() *node {
 	return nil
 }
 
-// forces remembers whom a person has forced; mu is held.
-func (i *injector) forces(n *node) {
+// recordForced remembers whom a person has forced; mu is held.
+func (i *injector) recordForced(n *node) {
 	if n == nil {
 		return
 	}
@@ -190,53 +190,53 @@ func (i *injector) forces(n *node) {
 	}
 }
 
-// orderForce is a person's request that accepts the loss; mu is held.
-func (i *injector) orderForce(n *node) {
-	i.c.check.byHand = true
+// requestForcedFailover is a person's request that accepts the loss; mu is held.
+func (i *injector) requestForcedFailover(n *node) {
+	i.c.check.manuallyForced = true
 	i.aimedAt(fault{what: "force"}, n)
 }
 
-// goesOnBeside: this commit was acknowledged by a primary that lives on, cut off with a peer, beside the
+// isToleratedSecondWriter: this commit was acknowledged by a primary that lives on, cut off with a peer, beside the
 // one that a person has forced. docs/concepts/failover.md: "the two would keep writing. Your own
 // request does force one". Its last proof of authority may be of the moment in which it is reached again.
-func (k *checker) goesOnBeside(n *node) bool {
+func (k *checker) isToleratedSecondWriter(n *node) bool {
 	l := k.c.faults.island
-	return l.has(n) && n == l.nodes[0] && l.forced && (l.over == 0 || k.c.w.now()-l.over < proofLasts)
+	return l.has(n) && n == l.nodes[0] && l.forced && (l.reconnectedAt == 0 || k.c.w.now()-l.reconnectedAt < authorityProofLifetime)
 }
 
-// proofLasts is how long a server may write after the last proof of its authority (R7): A + q + L.
-const proofLasts = 22500 * time.Millisecond
+// authorityProofLifetime is how long a server may write after the last proof of its authority (R7): A + q + L.
+const authorityProofLifetime = 22500 * time.Millisecond
 
-// lossAccepted tells whether somebody has accepted that this promotion loses commits; where people
+// useLossAcceptance tells whether somebody has accepted that this promotion loses commits; where people
 // are drawn, that is good for one promotion. mu is held.
-func (k *checker) lossAccepted(n *node) bool {
-	accepted := k.forcing[n.name]
+func (k *checker) useLossAcceptance(n *node) bool {
+	accepted := k.lossAcceptedFor[n.name]
 	if k.c.faults.plan.people.drawn {
-		delete(k.forcing, n.name)
+		delete(k.lossAcceptedFor, n.name)
 	}
 
 	return accepted
 }
 
-// accept enters that a person chooses this replica, and accepts what its promotion loses; mu is held.
-func (k *checker) accept(n *node) {
-	k.histories.choose(n)
+// chooseReplica enters that a person chooses this replica, and accepts what its promotion loses; mu is held.
+func (k *checker) chooseReplica(n *node) {
+	k.histories.chooseHistoryOf(n)
 	k.acceptLoss(n)
 }
 
 // acceptLoss enters that a person or the policy accepts what a promotion of this replica loses; mu is held.
 func (k *checker) acceptLoss(n *node) {
-	if k.forcing == nil {
-		k.forcing = map[string]bool{}
+	if k.lossAcceptedFor == nil {
+		k.lossAcceptedFor = map[string]bool{}
 	}
 
-	k.forcing[n.name] = true
+	k.lossAcceptedFor[n.name] = true
 }
 
-// begun hears of a new operation in the record; mu is held. One that forces without a person's word is the
+// recordOperation hears of a new operation in the record; mu is held. One that forces without a person's word is the
 // policy's: allowDataLoss "permits a forced failover when no complete candidate is left after
 // forceFailoverGracePeriodSeconds". What was acknowledged later than that is not accepted to be lost.
-func (k *checker) begun(op *ag.Operation) {
+func (k *checker) recordOperation(op *ag.Operation) {
 	finishes := k.lastForced == op.Target && op.From != op.Target
 	k.lastForced = ""
 
@@ -248,12 +248,12 @@ func (k *checker) begun(op *ag.Operation) {
 	k.lag.byPolicy = op.RequestID == ""
 	// a person's order may begin long after it was given, when other promotions have come between
 	if op.RequestID != "" {
-		if l := k.c.faults.island; l != nil && l.over == 0 && !l.has(k.c.node(op.Target)) {
+		if l := k.c.faults.island; l != nil && l.reconnectedAt == 0 && !l.has(k.c.node(op.Target)) {
 			l.forced = true
 		}
 
 		if op.From != op.Target {
-			k.accept(k.c.node(op.Target))
+			k.chooseReplica(k.c.node(op.Target))
 		}
 
 		return
@@ -268,7 +268,7 @@ func (k *checker) begun(op *ag.Operation) {
 		k.violation("I2: %s is forced, and neither a person nor the policy accepts a loss", op.Target)
 	}
 
-	k.byHand = true // from here on only a person can tell which copies are still needed
+	k.manuallyForced = true // from here on only a person can tell which copies are still needed
 	if k.c.w.now()-k.lastKept >= after {
 		k.acceptLoss(k.c.node(op.Target))
 	}

@@ -102,7 +102,7 @@ func (p plan) name() string { return strings.TrimSpace(fmt.Sprintf("%s seed %d",
 func (p plan) resource(g *v1alpha1.SQLServerAvailabilityGroup) {
 	g.Spec.AutomaticFailover.FailsafeHoldOffSeconds = p.hold
 	g.Spec.AutomaticFailover.FailoverThresholdSeconds = p.threshold
-	p.people.resource(g)
+	p.people.applyToResource(g)
 
 	if p.size != nil && p.size.patient {
 		g.Spec.MaxSwitchoverDelaySeconds = 600

@@ -148,9 +148,9 @@ func (n *node) restoreVolume(s snapshot) {
 	}
 
 	n.kill("its volume is restored", 137)
-	left := holds(s.disk)
-	n.c.check.discarded(n, left)
-	n.c.check.limit.restored(n, left)
+	left := hardenedValues(s.disk)
+	n.c.check.recordVolumeLoss(n, left)
+	n.c.check.limit.recordRestore(n, left)
 	n.disk = s.disk.Clone()
 	n.recall(s.memory)
 	n.volumes++

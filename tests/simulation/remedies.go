@@ -24,30 +24,30 @@ type step struct {
 }
 
 type remedy struct {
-	read func(*checker, advice) step
-	// each: it is applied for all blocks that name it, not only for the first.
-	each bool
+	parse func(*checker, advice) step
+	// appliesToEachBlock: it is applied for all blocks that name it, not only for the first.
+	appliesToEachBlock bool
 }
 
 // remedies in the order in which the person tries them.
 func remedies() []remedy {
 	return []remedy{
-		{read: unpause},
-		{read: resumeOrRebuild, each: true},
-		{read: typeStatement},
-		{read: forceFailover},
-		{read: failOver},
-		{read: taintNode},
-		{read: startEmpty},
-		{read: rebuild, each: true},
-		{read: dropCopy, each: true},
-		{read: allowReseed},
-		{read: lowerDurability},
-		{read: openCopy},
+		{parse: unpauseGroup},
+		{parse: resumeOrRebuild, appliesToEachBlock: true},
+		{parse: typeStatement},
+		{parse: forceFailover},
+		{parse: failOver},
+		{parse: taintNode},
+		{parse: startEmpty},
+		{parse: rebuildReplica, appliesToEachBlock: true},
+		{parse: dropCopy, appliesToEachBlock: true},
+		{parse: allowReseed},
+		{parse: lowerDurability},
+		{parse: openCopy},
 	}
 }
 
-func unpause(k *checker, a advice) step {
+func unpauseGroup(k *checker, a advice) step {
 	if a.block.Reason != ag.ReasonPaused || !strings.Contains(a.runbook, "kubectl mssql resume NAME") {
 		return step{}
 	}
@@ -67,7 +67,7 @@ func resumeOrRebuild(k *checker, a advice) step {
 		return step{}
 	}
 
-	if s := k.reinit(a); n.resumed && s.do != nil {
+	if s := k.reinitStep(a); n.resumed && s.do != nil {
 		return s
 	}
 
@@ -90,24 +90,24 @@ func resumeOrRebuild(k *checker, a advice) step {
 		what: "resumes the copies of " + n.name,
 		do: func() {
 			n.resumed = true
-			k.giveUp(n)
+			k.abandonCopy(n)
 			k.c.faults.sql(on, batch)
 		},
 	}
 }
 
-func rebuild(k *checker, a advice) step {
+func rebuildReplica(k *checker, a advice) step {
 	if a.block.Reason == ag.ReasonCopySuspended {
 		return step{}
 	}
 
-	return k.reinit(a)
+	return k.reinitStep(a)
 }
 
 var reinitCommand = regexp.MustCompile(`kubectl mssql reinit \S+ ([\w-]+)`)
 
-func (k *checker) reinit(a advice) step {
-	n := k.named(reinitCommand, a.message)
+func (k *checker) reinitStep(a advice) step {
+	n := k.findNamedReplica(reinitCommand, a.message)
 	if n == nil {
 		return step{}
 	}
@@ -121,8 +121,8 @@ func (k *checker) reinit(a advice) step {
 	}
 }
 
-// named is the replica that a command in this text names, or nil.
-func (k *checker) named(command *regexp.Regexp, text string) *node {
+// findNamedReplica is the replica that a command in this text names, or nil.
+func (k *checker) findNamedReplica(command *regexp.Regexp, text string) *node {
 	if m := command.FindStringSubmatch(text); m != nil {
 		return k.c.node(m[1])
 	}
@@ -130,8 +130,8 @@ func (k *checker) named(command *regexp.Regexp, text string) *node {
 	return nil
 }
 
-// typed begins the statements that a block tells a person to run.
-const typed = "EXEC sp_set_session_context"
+// statementPrefix begins the statements that a block tells a person to run.
+const statementPrefix = "EXEC sp_set_session_context"
 
 var ifRefused = regexp.MustCompile(
 	`If SQL Server refuses that \(Msg 41142 or 47122\), you can accept the loss .* replace (\w+) with (\w+)`,
@@ -139,7 +139,7 @@ var ifRefused = regexp.MustCompile(
 
 func typeStatement(k *checker, a advice) step {
 	text, n := a.block.Message, k.c.node(a.block.Replica)
-	i := strings.Index(text, typed)
+	i := strings.Index(text, statementPrefix)
 	if i < 0 || n == nil {
 		return step{}
 	}
@@ -149,20 +149,20 @@ func typeStatement(k *checker, a advice) step {
 		do: func() {
 			k.c.faults.handed = true
 			if strings.Contains(text, "what only the missing one has acknowledged is lost") {
-				k.giveUpTheGone()
+				k.acceptLossOfGoneReplicas()
 			}
 
 			if strings.Contains(text, "the commits that were given up then return") {
-				k.histories.choose(n)
+				k.histories.chooseHistoryOf(n)
 			}
 
 			if strings.Contains(text, "which that has left behind") {
-				k.accept(n) // one side of a forced failover is chosen
+				k.chooseReplica(n) // one side of a forced failover is chosen
 			}
 
 			batch := text[i:]
 			if m := ifRefused.FindStringSubmatch(text); m != nil && n.refused.Load() {
-				k.accept(n)
+				k.chooseReplica(n)
 				batch = strings.Replace(batch, m[1], m[2], 1)
 			}
 
@@ -196,27 +196,27 @@ func forceFailover(k *checker, a advice) step {
 		what: "forces a failover to " + n.name,
 		do: func() {
 			if !k.c.faults.plan.people.drawn {
-				k.forcing = nil
+				k.lossAcceptedFor = nil
 			}
 
-			k.accept(n)
-			k.order(v1alpha1.Request{Target: n.name, AllowDataLoss: true})
+			k.chooseReplica(n)
+			k.requestFailover(v1alpha1.Request{Target: n.name, AllowDataLoss: true})
 		},
 	}
 }
 
 // failOver is for a primary that cannot come back. One that is back has to be promoted again without a person.
 func failOver(k *checker, a advice) step {
-	if n := k.c.node(a.block.Replica); (n != nil && !n.gone && !n.lost && !k.byHand && !k.recordLost) ||
+	if n := k.c.node(a.block.Replica); (n != nil && !n.gone && !n.lost && !k.manuallyForced && !k.recordLost) ||
 		!strings.HasSuffix(a.block.Message, ": kubectl mssql failover "+groupName+" -n "+namespace) {
 		return step{}
 	}
 
-	return step{what: "requests a failover", do: func() { k.order(v1alpha1.Request{}) }}
+	return step{what: "requests a failover", do: func() { k.requestFailover(v1alpha1.Request{}) }}
 }
 
-func (k *checker) order(q v1alpha1.Request) {
-	q.ID = k.orderID()
+func (k *checker) requestFailover(q v1alpha1.Request) {
+	q.ID = k.requestID()
 	q.Kind = v1alpha1.RequestFailover
 	q.By = "somebody"
 	k.c.api.annotate(v1alpha1.AnnotationRequest, q.String())
@@ -256,7 +256,7 @@ func startEmpty(k *checker, a advice) step {
 	return step{
 		what: "starts " + n.name + " with an empty volume",
 		do: func() {
-			k.giveUpTheGone()
+			k.acceptLossOfGoneReplicas()
 			n.gone = false
 			n.powerOn()
 			k.c.w.after(6*time.Second+time.Millisecond, n.blank) // its container has begun, its server has not
@@ -276,7 +276,7 @@ func dropCopy(k *checker, a advice) step {
 	return step{
 		what: "runs " + m[1] + " on " + n.name,
 		do: func() {
-			k.giveUp(n)
+			k.abandonCopy(n)
 
 			batch := m[1]
 			if strings.Contains(a.message, "pause your log backups") {
@@ -298,7 +298,7 @@ var (
 func openCopy(k *checker, a advice) step {
 	found := copyOutside.FindStringSubmatch(a.message)
 	explain := explainCommand.FindStringSubmatch(a.message)
-	if found == nil || explain == nil || k.opened != nil || !k.noneToPromote() {
+	if found == nil || explain == nil || k.opened != nil || !k.hasNoCandidateLeft() {
 		return step{}
 	}
 
@@ -322,7 +322,7 @@ func openCopy(k *checker, a advice) step {
 func allowReseed(k *checker, a advice) step {
 	n := k.c.node(a.block.Replica)
 	if n == nil ||
-		(!n.lost && !k.leftBehind(n)) ||
+		(!n.lost && !k.isRequiredButBehindLog(n)) ||
 		k.c.api.group.Spec.AutomaticReseed ||
 		!strings.Contains(a.message, "set spec.automaticReseed") {
 		return step{}

@@ -374,7 +374,7 @@ func removals() []removal {
 			rule:  "FORCE, history",
 			what:  "allowDataLoss does not return to the history that a forced failover abandoned",
 			omit:  []string{"abandoned history"},
-			shape: among(leavesAHistory, twoSync, threeSync),
+			shape: among(addAbandonedHistory, twoSync, threeSync),
 		},
 		{
 			rule:  "Failover off",

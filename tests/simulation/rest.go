@@ -170,7 +170,7 @@ func (q *queue) wait(d time.Duration) bool {
 	q.w.mu.Lock()
 	if q.restsSince > 0 {
 		q.w.say(q.name, "woken: %s", why)
-		q.c.resting.tally.rested(why, q.w.now()-q.restsSince)
+		q.c.resting.tally.recordIdlePeriod(why, q.w.now()-q.restsSince)
 		q.restsSince = 0
 	}
 

@@ -24,7 +24,7 @@ type restTally struct {
 	compared int
 }
 
-func (t *restTally) rested(why string, length time.Duration) {
+func (t *restTally) recordIdlePeriod(why string, length time.Duration) {
 	t.add(restTally{length: length, woken: map[string]int{why: 1}})
 }
 
@@ -140,19 +140,19 @@ func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
 
 		if r.Manager.ChangePoll().Unchanged(e.number) && !was.Equal(state) {
 			c.violation("number: that of %s is still %d, although this has changed: %s",
-				r.Name, e.number.Change, difference("", reflect.ValueOf(was), reflect.ValueOf(state)))
+				r.Name, e.number.Change, describeDifference("", reflect.ValueOf(was), reflect.ValueOf(state)))
 		}
 	}
 
 	e.settled, e.number = &state, r.Manager.ChangePoll()
 }
 
-// difference names the first field in which two values differ.
-func difference(path string, a, b reflect.Value) string {
+// describeDifference names the first field in which two values differ.
+func describeDifference(path string, a, b reflect.Value) string {
 	if a.Kind() == reflect.Struct && a.Type() != reflect.TypeFor[time.Time]() {
 		for i := range a.NumField() {
 			if !reflect.DeepEqual(a.Field(i).Interface(), b.Field(i).Interface()) {
-				return difference(path+"."+a.Type().Field(i).Name, a.Field(i), b.Field(i))
+				return describeDifference(path+"."+a.Type().Field(i).Name, a.Field(i), b.Field(i))
 			}
 		}
 	}

@@ -102,7 +102,7 @@ func (i *injector) deceives(f fault, n *node) bool {
 	case "suspect":
 		i.sql(n, "EXEC mssqlsim.fault @kind = N'suspect', @database = N'"+database+"'")
 	case "end": // of a schedule that has seen enough
-		i.c.check.done()
+		i.c.check.finishRun()
 	default:
 		return false
 	}

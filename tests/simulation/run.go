@@ -114,7 +114,7 @@ func runPlan(w *world, p plan, o config.Options) result {
 	c := newCluster(w, p, o)
 	w.launch(w.run)
 
-	longest := p.limit + maxOrders*stepTakes + time.Minute
+	longest := p.limit + maxRemedies*remedyTimeout + time.Minute
 	if p.size != nil {
 		longest += setupWithin + 2*longestWork
 	}
@@ -124,7 +124,7 @@ func runPlan(w *world, p plan, o config.Options) result {
 	case <-time.After(longest):
 	}
 
-	c.backups.examine()
+	c.backups.examineArchive()
 
 	w.mu.Lock()
 	if c.backups != nil {
@@ -152,7 +152,7 @@ func runPlan(w *world, p plan, o config.Options) result {
 	r.kept = c.faults.kept
 	r.rests = c.resting.tally
 	r.passes = c.resting.passes
-	r.outages = c.check.outages.list()
+	r.outages = c.check.outages.listEnded()
 	c.kill()
 	w.mu.Unlock()
 

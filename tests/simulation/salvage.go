@@ -7,45 +7,45 @@ import "maps"
 // salvage is I4 after a forced failover: an acknowledged commit that it has lost stays on a volume,
 // for a person to read, until a person or a fault gives that volume's copy up.
 type salvage struct {
-	lost    map[int64]bool // acknowledged values that a FORCE has lost, as far as that was accepted
-	givenUp map[int64]bool // values of copies that a person has resumed, or a fault has destroyed
+	lost      map[int64]bool // acknowledged values that a FORCE has lost, as far as that was accepted
+	abandoned map[int64]bool // values of copies that a person has resumed, or a fault has destroyed
 }
 
-// forcedAway enters an acknowledged commit that a FORCE has lost; mu is held.
-func (k *checker) forcedAway(v int64) {
+// recordForcedLoss enters an acknowledged commit that a FORCE has lost; mu is held.
+func (k *checker) recordForcedLoss(v int64) {
 	if k.salvage.lost == nil {
 		k.salvage.lost = map[int64]bool{}
 	}
 
 	k.salvage.lost[v] = true
-	k.histories.abandon(v)
+	k.histories.abandonCommit(v)
 }
 
-// giveUp hears of a copy that is about to be undone or destroyed, by no step of the product; mu is held.
-func (k *checker) giveUp(n *node) {
-	if k.salvage.givenUp == nil {
-		k.salvage.givenUp = map[int64]bool{}
+// abandonCopy hears of a copy that is about to be undone or destroyed, by no step of the product; mu is held.
+func (k *checker) abandonCopy(n *node) {
+	if k.salvage.abandoned == nil {
+		k.salvage.abandoned = map[int64]bool{}
 	}
 
-	maps.Copy(k.salvage.givenUp, holds(n.disk))
+	maps.Copy(k.salvage.abandoned, hardenedValues(n.disk))
 }
 
-// onVolumes are the values that any volume holds; mu is held.
-func (k *checker) onVolumes() map[int64]bool {
+// valuesOnVolumes are the values that any volume holds; mu is held.
+func (k *checker) valuesOnVolumes() map[int64]bool {
 	kept := map[int64]bool{}
 	for _, n := range k.c.nodes {
-		maps.Copy(kept, holds(n.disk))
+		maps.Copy(kept, hardenedValues(n.disk))
 	}
 
 	return kept
 }
 
-// lookForLost compares what was lost with what the volumes hold; mu is held.
-func (k *checker) lookForLost(kept map[int64]bool) {
+// checkSalvageable compares what was lost with what the volumes hold; mu is held.
+func (k *checker) checkSalvageable(kept map[int64]bool) {
 	gone := 0
 	example := int64(0)
 	for v := range k.salvage.lost {
-		if !kept[v] && !k.salvage.givenUp[v] {
+		if !kept[v] && !k.salvage.abandoned[v] {
 			gone++
 			example = max(example, v)
 		}

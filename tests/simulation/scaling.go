@@ -130,7 +130,7 @@ func (c *cluster) crashAfter(from *proc, on *node, sql string) {
 			strings.HasPrefix(line, "CREATE ")
 		if l := c.faults.leader(); changes && l != nil && l.proc == from && !c.scaling.crashed[key] {
 			c.scaling.crashed[key] = true
-			c.check.healing.struck(fault{length: 2 * lockExpires})
+			c.check.healing.recordFault(fault{length: 2 * lockExpires})
 			l.die(fmt.Sprintf("killed after %.70s", key))
 		}
 	}

@@ -17,8 +17,8 @@ type verdicts struct {
 	// by is the process whose verdict is in force, and okSince since when that has been "writes OK"; 0 while it is not.
 	by      *proc
 	okSince time.Duration
-	// troubled is until when faults strike a machine or its network; nil stands for the control plane.
-	troubled map[*host]time.Duration
+	// impairedUntil is until when faults strike a machine or its network; nil stands for the control plane.
+	impairedUntil map[*host]time.Duration
 	// faultEnds has the end of each of those faults, which can overlap.
 	faultEnds map[*host][]time.Duration
 	// servedBy is the replica that last acknowledged a commit while its pod had the primary's label, at servedAt.
@@ -29,15 +29,15 @@ type verdicts struct {
 	reasons []string
 }
 
-// endOf enters that a process can no longer replace its verdict.
-func (v *verdicts) endOf(p *proc) {
+// forgetProcess enters that a process can no longer replace its verdict.
+func (v *verdicts) forgetProcess(p *proc) {
 	if v.by == p {
 		v.by = nil
 	}
 }
 
-// struck hears of a fault that keeps controllers from working.
-func (k *checker) struck(f fault, n *node) {
+// recordImpairment hears of a fault that keeps controllers from working.
+func (k *checker) recordImpairment(f fault, n *node) {
 	var h *host
 	switch f.what {
 	case "api-away", "api-chaos", "stale-reads", "freeze-controller":
@@ -53,13 +53,13 @@ func (k *checker) struck(f fault, n *node) {
 	}
 
 	v := &k.verdicts
-	if v.troubled == nil {
-		v.troubled = map[*host]time.Duration{}
+	if v.impairedUntil == nil {
+		v.impairedUntil = map[*host]time.Duration{}
 		v.faultEnds = map[*host][]time.Duration{}
 	}
 
 	end := min(k.c.w.now()+f.length, k.c.faults.plan.heal)
-	v.troubled[h] = max(v.troubled[h], end)
+	v.impairedUntil[h] = max(v.impairedUntil[h], end)
 	v.faultEnds[h] = append(v.faultEnds[h], end)
 }
 
@@ -76,22 +76,22 @@ func (v *verdicts) lastFaultEnd(h *host, now time.Duration) time.Duration {
 	return last
 }
 
-// served hears of a commit.
-func (k *checker) served(n *node) {
+// recordServiceCommit hears of a commit.
+func (k *checker) recordServiceCommit(n *node) {
 	if n == k.c.labelledPrimary() {
 		k.verdicts.servedBy, k.verdicts.servedAt = n, k.c.w.now()
 	}
 }
 
-// judged hears the verdict of a pass.
-func (k *checker) judged(by *controller, w ag.Writes) {
+// checkVerdict hears the verdict of a pass.
+func (k *checker) checkVerdict(by *controller, w ag.Writes) {
 	if !k.watched || len(k.tables) < len(k.c.topology.written()) || k.finished {
 		return // clients have nothing to write to yet
 	}
 
 	v, now := &k.verdicts, k.c.w.now()
 	if v.okSince > 0 && v.by == by.proc {
-		from := max(v.okSince, k.failingSince(), v.troubled[nil], v.troubled[by.host])
+		from := max(v.okSince, k.failingSince(), v.impairedUntil[nil], v.impairedUntil[by.host])
 		if now-from > noticeWithin+k.c.deceivedFor() {
 			k.violation("verdict: \"writes OK\" stood for %s in which no commit through the write Service succeeded",
 				(now - from).Round(10*time.Millisecond))
