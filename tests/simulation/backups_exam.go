@@ -76,7 +76,7 @@ func (r examResults) String() string {
 		r.keys.summaryLine() + "\n" + r.rebuilds.String()
 }
 
-// exam holds one archive against the ledger, after the group has ended.
+// exam compares one archive with the ledger, after the group has ended.
 type exam struct {
 	*backups
 	spare   *spare
@@ -339,7 +339,7 @@ func (e *exam) lostUnder030(rows []int64) bool {
 	})
 }
 
-// checkRetention applies a retention that begins at a random moment of the run. All later moments must stay as they were.
+// checkRetention applies a retention that begins at a random moment of the run. All later moments must stay restorable.
 func (e *exam) checkRetention() error {
 	d := e.c.faults.plan.dice("retention")
 	oldest := e.from.Add(span(d.Rand, 0, e.until.Sub(e.from))).Truncate(time.Millisecond)
@@ -366,7 +366,8 @@ func (e *exam) checkRetention() error {
 		}
 
 		if err := errors.Join(e.checkRestore(name, oldest),
-			e.checkRestore(name, oldest.Add(span(d.Rand, 0, e.until.Sub(oldest))).Truncate(time.Millisecond))); err != nil {
+			e.checkRestore(name,
+				oldest.Add(span(d.Rand, 0, e.until.Sub(oldest))).Truncate(time.Millisecond))); err != nil {
 			return fmt.Errorf("retention: from %s on: %w", timeOfDay(oldest), err)
 		}
 	}

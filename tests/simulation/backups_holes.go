@@ -52,6 +52,7 @@ type excuse struct {
 	cause holeCause
 }
 
+// findExcuse returns the index of the first excuse that covers a moment, or -1.
 func findExcuse(excuses []excuse, at time.Time) int {
 	return slices.IndexFunc(excuses, func(x excuse) bool { return !at.Before(x.From) && !at.After(x.Until) })
 }
@@ -59,6 +60,7 @@ func findExcuse(excuses []excuse, at time.Time) int {
 // shortTerm is the time within which a primary can end before it has backed up a log.
 const shortTerm = 15 * time.Second
 
+// isShortTerm reports whether the primary acknowledged no write later than shortTerm after its promotion.
 func (l *ledger) isShortTerm(term int) bool {
 	return !slices.ContainsFunc(l.order, func(v int64) bool {
 		w := l.writes[v]
@@ -79,7 +81,8 @@ func (b *backups) holesOfTerms() (holes []hole) {
 			holes = append(holes, hole{database: "", at: t.since, cause: twoForks})
 		case x.ForkNeedsDataBackup && t.forced:
 			holes = append(holes, hole{database: "", at: t.since, cause: refusedFork})
-		case t.of030 && (!x.RecoveryLSNShown || short || t.epoch != b.ledger.terms[i-1].epoch+1 || b.ledger.isShortTerm(i-1)):
+		case t.of030 &&
+			(!x.RecoveryLSNShown || short || t.epoch != b.ledger.terms[i-1].epoch+1 || b.ledger.isShortTerm(i-1)):
 			holes = append(holes, hole{database: "", at: t.since, cause: olderManager})
 		}
 	}
@@ -110,8 +113,8 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 	return holes
 }
 
-// excusedWindows returns the times that holes take: each from the last log backup before it to the first data backup after it
-// that no failover has left behind.
+// excusedWindows returns the times that holes take: each from the last log backup before it to the first data backup
+// after it that no failover has left behind.
 // A restore also cannot stop in the log backup during which the clock goes back.
 func (b *backups) excusedWindows(sets []chain.Set, terms []chain.Term, holes []hole) (excused []excuse) {
 	_, change := b.c.w.start.In(b.plan.zone()).ZoneBounds()
@@ -195,8 +198,8 @@ func (b *backups) lostItsBridge(h hole, sets []chain.Set) bool {
 		b.deleted.Start.After(h.at) && b.mayMissDeletion()
 }
 
-// selfSufficientUntil returns the time until which a log backup needs no later one. That is its end, unless a later term is
-// dated back before that: only a log of that term shows what the new primary had committed by then.
+// selfSufficientUntil returns the time until which a log backup needs no later one. That is its end, unless a later
+// term is dated back before that: only a log of that term shows what the new primary had committed by then.
 func selfSufficientUntil(log chain.Set, terms []chain.Term) time.Time {
 	until := log.End
 	for _, t := range terms {

@@ -11,7 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ledger is what the clients sent and were told, and what each primary began with. It owes nothing to the product.
+// ledger records what the clients sent and were told, and what each primary began with. It does not
+// depend on the product.
 type ledger struct {
 	writes map[int64]*write
 	// order has the values as they were sent.
@@ -65,7 +66,7 @@ func (b *backups) recordWriteStart(wr *writer, v int64) {
 	}
 }
 
-// recordCommit enters its success; mu is held.
+// recordCommit records that a write was acknowledged; mu is held.
 func (b *backups) recordCommit(v int64) {
 	if b != nil {
 		b.ledger.writes[v].acknowledged = time.Now()
@@ -96,7 +97,8 @@ func (l *ledger) hadCommitLostLater(database string, at time.Time) bool {
 	})
 }
 
-// findAcknowledgedBetween returns a value that was acknowledged after one moment and up to another and was never lost, or 0.
+// findAcknowledgedBetween returns a value that was acknowledged after one moment and up to another and
+// was never lost, or 0.
 func (l *ledger) findAcknowledgedBetween(database string, from, until time.Time) int64 {
 	for _, v := range l.order {
 		if w := l.writes[v]; w.database == database &&
@@ -144,8 +146,8 @@ const (
 	maxTermBackdating = 20 * time.Second
 )
 
-// checkRows compares the rows of a database that was restored to a moment with what the clients knew then. loss is what the
-// plan says about a forced failover. It returns what is wrong, or "".
+// checkRows compares the rows of a database that was restored to a moment with what the clients knew then. loss is what
+// the plan says about a forced failover. It returns what is wrong, or "".
 func (l *ledger) checkRows(database string, at time.Time, rows []int64, loss *chain.Loss) string {
 	return l.checkRowsBetween(database, at, at, rows, loss)
 }
@@ -177,8 +179,8 @@ func (l *ledger) checkRowsBetween(database string, complete, at time.Time, rows 
 	return "it mixes histories: no primary ever had all of its rows"
 }
 
-// dropRowsJustAfter leaves out the rows that were begun within a moment after a time. The last backup of a restore to the latest
-// moment is restored to its end, and has what was committed while it ran.
+// dropRowsJustAfter removes the rows whose writes began within a second after a time. A restore to the latest moment
+// restores its last backup to the end, and so has what was committed while that backup ran.
 func (l *ledger) dropRowsJustAfter(at time.Time, rows []int64) []int64 {
 	return slices.DeleteFunc(rows, func(v int64) bool {
 		w := l.writes[v]
@@ -186,6 +188,8 @@ func (l *ledger) dropRowsJustAfter(at time.Time, rows []int64) []int64 {
 	})
 }
 
+// checkWrite returns what is wrong with the presence or absence of one write in a restore, or "". lost is when a
+// promotion lost the write, or zero. loss is what the restore's plan says about a forced failover.
 func checkWrite(w *write, restored bool, complete, at, lost time.Time, loss *chain.Loss) string {
 	told := !w.acknowledged.IsZero() && w.acknowledged.Before(complete.Add(-stopAtStep))
 	switch {

@@ -56,6 +56,7 @@ func (b *backups) watchClaims() {
 	}
 }
 
+// checkClaim returns an error if the store cannot restore a database to each moment of the claimed window.
 func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 	// A backup that ended just before a promotion counts as a deposed primary's until the new one has
 	// backed up its log.
@@ -98,7 +99,8 @@ func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 	}
 
 	if !at.After(claim.Until) &&
-		((at.Equal(claim.From) && !at.After(latest.Until)) || b.ledger.findAcknowledgedBetween(name, at, claim.Until) != 0) {
+		((at.Equal(claim.From) && !at.After(latest.Until)) ||
+			b.ledger.findAcknowledgedBetween(name, at, claim.Until) != 0) {
 		return fmt.Errorf("%s is in a hole", timeOfDay(at))
 	}
 
@@ -143,6 +145,7 @@ func (b *backups) catchUp() (present time.Time) {
 	}
 }
 
+// whyNotCaughtUp returns why the archive has not reached the given time or a replica reports a problem, or "".
 func (b *backups) whyNotCaughtUp(present time.Time) string {
 	for _, n := range b.c.nodes {
 		s := n.summary()

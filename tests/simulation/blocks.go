@@ -28,8 +28,8 @@ const (
 	remedyTimeout = 3 * time.Minute
 )
 
-// allBlocks are what the resource's status names, and what the acting controller has said in its newest
-// pass: a PRIMARY that may not acknowledge anything is told of by a condition only.
+// allBlocks returns the blocks in the resource's status and those of the acting controller's newest pass. Both are
+// needed, because a PRIMARY that may not acknowledge commits is reported only by a condition.
 func (k *checker) allBlocks() []ag.Block {
 	var all []ag.Block
 	if m := k.c.api.group.Status.Memory; m != nil {
@@ -47,7 +47,7 @@ func (k *checker) allBlocks() []ag.Block {
 	return all
 }
 
-// currentBlocks are those that the conditions show. The status keeps older ones until the group can be written.
+// currentBlocks returns the blocks that the conditions show. The status keeps older ones until the group is writable.
 func (k *checker) currentBlocks() []ag.Block {
 	l := k.c.faults.leader()
 	if l == nil || !l.known {
@@ -57,16 +57,20 @@ func (k *checker) currentBlocks() []ag.Block {
 	return slices.Concat(l.report.Decision.Blocks, l.report.Setup.Blocks)
 }
 
-// needsPerson tells whether this block may ask for a person at all. If nobody has interfered and the block
+// needsPerson reports whether this block may ask for a person at all. If no person has interfered and the block
 // names nothing that is really missing, the group has to heal by itself.
-func (k *checker) needsPerson(b ag.Block) bool {
-	f := k.c.faults
-	if k.remediesApplied > 0 || k.manuallyForced || f.handed || k.recordLost || (f.plan.people.drawn && !f.plan.strict) {
+func (k *checker) needsPerson(block ag.Block) bool {
+	faults := k.c.faults
+
+	hasInterfered := k.remediesApplied > 0 || k.manuallyForced || faults.handed
+	mayInterfere := faults.plan.people.drawn && !faults.plan.strict
+	if hasInterfered || k.recordLost || mayInterfere {
 		return true
 	}
 
 	return slices.ContainsFunc(k.c.nodes, func(n *node) bool {
-		return (n.gone || n.lost || k.isRequiredButBehindLog(n) || k.wasSecondPrimary(n)) && mentionsReplica(b, n)
+		isBeyondRepair := n.gone || n.lost || k.isRequiredButBehindLog(n) || k.wasSecondPrimary(n)
+		return isBeyondRepair && mentionsReplica(block, n)
 	})
 }
 
@@ -82,8 +86,8 @@ func (k *checker) wasSecondPrimary(n *node) bool {
 	return k.c.topology.none && n.late && sequences[n.name]>>32 > sequences[k.healing.record.Holder.Replica]>>32
 }
 
-// isRequiredButBehindLog: the user wants commits to wait for secondaries, and this one's copy cannot go on from the primary's log.
-// Under strict healing every copy counts.
+// isRequiredButBehindLog reports whether the user requires commits to wait for secondaries, and this secondary's copy
+// cannot catch up from the primary's log. Under strict healing every copy counts as required.
 func (k *checker) isRequiredButBehindLog(n *node) bool {
 	p := k.c.primary()
 	t := k.c.topology
@@ -96,8 +100,8 @@ func (k *checker) isRequiredButBehindLog(n *node) bool {
 			!p.disk.LogReaches(database, n.disk))
 }
 
-// isBehindPrimaryLog tells, under strict healing, whether the replica has a copy that ends before the primary's log begins, as
-// when that primary was seeded later. Only a new copy helps, and by default a person decides on that.
+// isBehindPrimaryLog reports, under strict healing, whether the replica has a copy that ends before the primary's log
+// begins, as when the primary was seeded later. Only a new copy helps, and by default a person decides on that.
 func (k *checker) isBehindPrimaryLog(n *node) bool {
 	p := k.c.primary()
 	if !k.c.faults.plan.strict || p == nil || p == n || n.gone || !k.c.has(n) {
@@ -111,7 +115,7 @@ func (k *checker) isBehindPrimaryLog(n *node) bool {
 	})
 }
 
-// needsManualHealing tells whether strict healing needs the person although the group accepts writes.
+// needsManualHealing reports whether strict healing needs the person even if the group accepts writes.
 func (k *checker) needsManualHealing() bool {
 	return k.remediesApplied > 0 || slices.ContainsFunc(k.c.nodes, k.isBehindPrimaryLog)
 }
@@ -144,7 +148,7 @@ func (k *checker) adviceOn(b ag.Block) advice {
 
 func (k *checker) requestID() string { return fmt.Sprintf("obey-%d", k.remediesApplied) }
 
-// followAdviceLoop is the person who looks at the group now and then; mu is held.
+// followAdviceLoop plays the person who looks at the group periodically and applies a remedy; mu is held.
 func (k *checker) followAdviceLoop() {
 	if !k.finished {
 		k.c.w.after(adviceInterval, k.followAdviceLoop)
@@ -152,8 +156,8 @@ func (k *checker) followAdviceLoop() {
 	}
 }
 
-// awaitsPerson tells, when the time for healing is over, whether a step of the person may still take effect. A block
-// that has appeared since the person last looked is read first. mu is held.
+// awaitsPerson reports, when the time for healing is over, whether a remedy may still take effect. If none is recent,
+// it first applies one, because a block may have appeared since the person last looked; mu is held.
 func (k *checker) awaitsPerson() bool {
 	recent := func() bool { return k.remediesApplied > 0 && k.c.w.now()-k.lastRemedyAt < remedyTimeout }
 	if !recent() {
@@ -163,8 +167,8 @@ func (k *checker) awaitsPerson() bool {
 	return recent()
 }
 
-// applyRemedy applies the first remedy that any block names. What it loses was stated; that it helps is what
-// the end of the run shows. mu is held.
+// applyRemedy applies the first remedy that any block names. The advice has stated what the remedy loses, and the end
+// of the run shows whether it helps; mu is held.
 func (k *checker) applyRemedy() {
 	// strict healing wants the secondaries back, too
 	if k.remediesApplied >= maxRemedies || (k.acceptsWrites() && (!k.c.faults.plan.strict || !k.needsManualHealing())) {
@@ -211,8 +215,8 @@ func (k *checker) applyRemedy() {
 // followsPrefix begins the line of the trace that tells whose advice the person follows.
 const followsPrefix = "follows "
 
-// describeDeadEnd says why a group that cannot be written is a dead end; "" when it can be written, or when only a
-// new group could help.
+// describeDeadEnd describes a group that is not writable. It returns "" if the group is writable, or if
+// only a new group could help.
 func (k *checker) describeDeadEnd() string {
 	c := k.c
 	if k.acceptsWrites() || k.hasNoCopyLeft() || k.isLastCopyOpened() {
@@ -237,30 +241,38 @@ func (k *checker) describeDeadEnd() string {
 	return text
 }
 
-// hasNoCopyLeft: no replica that is left has data in the group, and the status says that it is blocked, or waits.
+// hasNoCopyLeft reports whether faults have destroyed every copy in the group, and the product says that it is
+// blocked or waiting.
 func (k *checker) hasNoCopyLeft() bool {
-	l := k.c.faults.leader()
-	said := len(k.allBlocks()) > 0 || (l != nil && l.known && len(l.report.Setup.Waiting) > 0)
-	left := slices.ContainsFunc(k.c.nodes, func(n *node) bool {
+	leader := k.c.faults.leader()
+	isReported := len(k.allBlocks()) > 0 || (leader != nil && leader.known && len(leader.report.Setup.Waiting) > 0)
+	hasCopy := slices.ContainsFunc(k.c.nodes, func(n *node) bool {
 		return !n.gone && len(n.disk.Groups) > 0 && len(hardenedValues(n.disk)) > 0
 	})
-	destroyed := slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost })
 
-	return said && destroyed && !left
+	return isReported && k.hasDestroyedReplica() && !hasCopy
 }
 
-// hasNoCandidateLeft: faults have destroyed a replica, and each one that is left has no data, or a database
-// outside the group.
+// hasDestroyedReplica reports whether a replica's machine or data is lost for good.
+func (k *checker) hasDestroyedReplica() bool {
+	return slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost })
+}
+
+// hasNoCandidateLeft reports whether faults have destroyed a replica, and each remaining one has no data, or has a
+// database outside the group.
 func (k *checker) hasNoCandidateLeft() bool {
-	return slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost }) &&
-		!slices.ContainsFunc(k.c.nodes, func(n *node) bool {
-			return !n.gone &&
-				len(hardenedValues(n.disk)) > 0 &&
-				!slices.ContainsFunc(k.c.topology.databases(), func(name string) bool { return !n.disk.InGroup(name) })
-		})
+	isCandidate := func(n *node) bool {
+		isOutsideGroup := func(name string) bool { return !n.disk.InGroup(name) }
+
+		return !n.gone &&
+			len(hardenedValues(n.disk)) > 0 &&
+			!slices.ContainsFunc(k.c.topology.databases(), isOutsideGroup)
+	}
+
+	return k.hasDestroyedReplica() && !slices.ContainsFunc(k.c.nodes, isCandidate)
 }
 
-// isLastCopyOpened: the person has opened the last copy, which a new group can import.
+// isLastCopyOpened reports whether the person has opened the last copy, which a new group can import.
 func (k *checker) isLastCopyOpened() bool {
 	return k.opened != nil && slices.ContainsFunc(k.opened.disk.Databases, func(d *engine.DiskDatabase) bool {
 		name := d.State.Name
@@ -272,8 +284,8 @@ func (k *checker) isLastCopyOpened() bool {
 	})
 }
 
-// injectBlockFault carries out the disturbances that only the schedules of single blocks use; it tells whether it
-// knows this one. mu is held.
+// injectBlockFault injects the faults that only the schedules of single blocks use. It reports whether f
+// is one of them; mu is held.
 func (i *injector) injectBlockFault(f fault, n *node) bool {
 	c := i.c
 	switch f.what {

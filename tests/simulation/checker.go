@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
-// checker holds the run against I1–I5.
+// checker checks a run against the invariants I1 to I5 of docs/contributing/simulation.md.
 type checker struct {
 	c               *cluster
 	tables          map[string]bool // databases in which the clients have made their table
@@ -49,6 +49,7 @@ type checker struct {
 	outages         outages
 }
 
+// violation records a broken invariant and ends the run; mu is held.
 func (k *checker) violation(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	k.c.w.fact("CHECK", "%s", text)
@@ -56,7 +57,8 @@ func (k *checker) violation(format string, args ...any) {
 	k.finishRun()
 }
 
-// recordCommit enters a commit that a client was told of; mu is held.
+// recordCommit records a commit that was acknowledged to a client, and checks that every newer primary
+// has it (I1); mu is held.
 func (k *checker) recordCommit(n *node, v int64) {
 	w := k.c.w
 	// the answer may come just after its end
@@ -98,7 +100,8 @@ func (k *checker) recordCommit(n *node, v int64) {
 	k.lastKept = w.now()
 }
 
-// checkPromotion compares every acknowledged commit with the log of a new primary; mu is held.
+// checkPromotion handles a server that has become PRIMARY. A promotion without the Lease is only marked, and is checked
+// later by recordNewHolder. Any other is compared with the acknowledged commits now; mu is held.
 func (k *checker) checkPromotion(s *server) {
 	k.limit.recordPromotion(s.node)
 
@@ -127,7 +130,8 @@ func (k *checker) checkPromotion(s *server) {
 	k.recordPrimary(s, s.node.disk, (k.useLossAcceptance(s.node) && k.lossRecorded()) || chosen)
 }
 
-// recordPrimary makes the server the newest primary, with what its volume has; mu is held.
+// recordPrimary makes the server the newest primary, and checks that the disk holds every acknowledged commit (I2). If
+// accepted is true, a person or the policy has accepted a loss; mu is held.
 func (k *checker) recordPrimary(s *server, disk *engine.Disk, accepted bool) {
 	s.node.outlaw = false
 	k.promotions++
@@ -177,7 +181,8 @@ func (k *checker) recordPrimary(s *server, disk *engine.Disk, accepted bool) {
 	}
 }
 
-// recordVolumeLoss hears of a volume that is about to hold no more than left, by no step of ours; mu is held.
+// recordVolumeLoss is called before a fault reduces a volume to the values in left. It notes the acknowledged values
+// whose only copy is destroyed, so that the product is not blamed for them; mu is held.
 func (k *checker) recordVolumeLoss(n *node, left map[int64]bool) {
 	k.abandonCopy(n)
 
@@ -204,8 +209,8 @@ func (k *checker) recordVolumeLoss(n *node, left map[int64]bool) {
 // copyCheckInterval is how often the volumes are searched for what was acknowledged.
 const copyCheckInterval = 30 * time.Second
 
-// checkCopies is I4 by its effect: each acknowledged commit is on one volume at least,
-// whoever is primary, if no fault has destroyed the last that held it; mu is held.
+// checkCopies checks periodically that each acknowledged commit is on at least one volume, unless a fault has destroyed
+// its last copy (I4); mu is held.
 func (k *checker) checkCopies() {
 	if k.finished {
 		return
@@ -229,7 +234,8 @@ func (k *checker) checkCopies() {
 	}
 }
 
-// hardenedValues lists the values that a volume holds, hardened. No value is written to two databases.
+// hardenedValues returns the clients' values that a volume holds, in its data files or its log. No value
+// is written to two databases.
 func hardenedValues(d *engine.Disk) map[int64]bool {
 	values := map[int64]bool{}
 	for _, db := range d.Databases {
@@ -265,7 +271,7 @@ func hardenedValues(d *engine.Disk) map[int64]bool {
 	return values
 }
 
-// onFaultsEnded starts the watch for I3; mu is held.
+// onFaultsEnded starts the person who follows advice, and the check that the group becomes writable (I3); mu is held.
 func (k *checker) onFaultsEnded() {
 	k.c.w.after(adviceInterval, k.followAdviceLoop)
 
@@ -276,6 +282,8 @@ func (k *checker) onFaultsEnded() {
 	k.c.w.after(30*time.Second, k.checkWritable)
 }
 
+// checkWritable polls until the run can end. A writable group must not have paused for longer than the plan allows
+// (I5). A group that is not writable at the time limit must not be in a dead end (I3); mu is held.
 func (k *checker) checkWritable() {
 	w := k.c.w
 	p := k.c.faults.plan
@@ -304,6 +312,7 @@ func (k *checker) checkWritable() {
 	w.after(5*time.Second, k.checkWritable)
 }
 
+// finishRun makes the last check and stops the run. Later calls do nothing.
 func (k *checker) finishRun() {
 	if !k.finished {
 		k.finished = true
@@ -312,10 +321,10 @@ func (k *checker) finishRun() {
 	}
 }
 
-// acceptsWrites tells whether clients write now and did so lately.
+// acceptsWrites reports whether a commit was acknowledged in the last five seconds.
 func (k *checker) acceptsWrites() bool { return k.lastAck > 0 && k.c.w.now()-k.lastAck < 5*time.Second }
 
-// traceLastReport writes what the acting controller saw last, for whoever reads the trace of a dead end.
+// traceLastReport writes the acting controller's last observation and decision to the trace, to explain a dead end.
 func (k *checker) traceLastReport() {
 	l := k.c.faults.leader()
 	if l == nil || !l.known {

@@ -25,7 +25,8 @@ const (
 	recordWithin = 15 * time.Second
 )
 
-// healing is I3 in its strict form. It asks the primary's engine, not the product. Everything here runs with mu held.
+// healing checks I3 in its strict form. It asks the primary's engine, not the product. Everything here
+// runs with mu held.
 type healing struct {
 	k *checker
 	// record is what the Lease holds.
@@ -40,10 +41,10 @@ type healing struct {
 
 type stretch struct{ from, to time.Duration }
 
-// recordFault hears of a fault.
+// recordFault records when the fault will end.
 func (h *healing) recordFault(f fault) { h.faultsEndAt = max(h.faultsEndAt, h.k.c.w.now()+f.length) }
 
-// recordCommit hears of a commit.
+// recordCommit extends the database's period of uninterrupted commits, or begins a new one after a pause.
 func (h *healing) recordCommit(database string) {
 	s, now := h.writes[database], h.k.c.w.now()
 	if now-s.to >= writesPause {
@@ -56,7 +57,10 @@ func (h *healing) recordCommit(database string) {
 
 // checkLoop looks at the group every second, and ends the run as soon as it has healed.
 func (h *healing) checkLoop() {
-	k, now, p := h.k, h.k.c.w.now(), h.k.c.faults.plan
+	k := h.k
+
+	now := k.c.w.now()
+	schedule := k.c.faults.plan
 	if k.finished {
 		return
 	}
@@ -64,14 +68,18 @@ func (h *healing) checkLoop() {
 	lacks, required := h.whyNotSynchronized()
 
 	target := h.targetK()
-	short := lacks == "" && (required != target || int(h.record.Rule.K) != target)
-	if short {
+
+	recorded := int(h.record.Rule.K)
+	onlyKIsWrong := lacks == "" && (required != target || recorded != target)
+	if onlyKIsWrong {
 		lacks = fmt.Sprintf("k is %d on the primary and %d in the Lease, and its target is %d",
 			required, h.record.Rule.K, target)
 	}
 
+	isDisturbed := h.record.Operation != nil || now < min(h.faultsEndAt, schedule.heal)
+	shouldRaiseRecord := onlyKIsWrong && recorded < target && !isDisturbed
 	switch {
-	case !short || int(h.record.Rule.K) >= target || h.record.Operation != nil || now < min(h.faultsEndAt, p.heal):
+	case !shouldRaiseRecord:
 		h.unrecordedSince = 0
 	case h.unrecordedSince == 0:
 		h.unrecordedSince = now
@@ -87,21 +95,24 @@ func (h *healing) checkLoop() {
 	}
 
 	switch {
-	case now > p.heal && lacks == "":
+	case now > schedule.heal && lacks == "":
 		k.checkCopies()
 		k.finishRun()
-	case now < p.limit, k.needsManualHealing() && k.awaitsPerson(), k.remediesApplied > 0 && k.acceptsWrites() && now-k.lastRemedyAt < healWithin:
+	case now < schedule.limit,
+		k.needsManualHealing() && k.awaitsPerson(),
+		k.remediesApplied > 0 && k.acceptsWrites() && now-k.lastRemedyAt < healWithin:
 		// A step of the person must make the group writable soon. The replicas then get as long as after a fault.
 		k.c.w.after(time.Second, h.checkLoop)
 	case !k.acceptsWrites() && slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone }):
 		k.checkWritable() // a machine that never returns may leave a block, which has to be a true one
 	default:
 		k.traceLastReport()
-		k.violation("I3, healing: %s after all faults ended, %s", p.limit-p.heal, lacks)
+		k.violation("I3, healing: %s after all faults ended, %s", schedule.limit-schedule.heal, lacks)
 	}
 }
 
-// targetK is k under durability Preferred, as far as the living secondaries can meet it.
+// targetK returns the number of secondaries that commits must wait for under durability Preferred, as far as the living
+// secondaries can meet it.
 func (h *healing) targetK() int {
 	c := h.k.c
 	if h.hasAsynchronousPrimary() {
@@ -122,13 +133,14 @@ func (h *healing) targetK() int {
 	return min(max(1, c.topology.synchronousReplicas()/2), living-1)
 }
 
-// hasAsynchronousPrimary: a person has forced an asynchronous replica. No copy becomes SYNCHRONIZED under it.
+// hasAsynchronousPrimary reports whether a person has forced an asynchronous replica. No copy becomes SYNCHRONIZED
+// under such a primary.
 func (h *healing) hasAsynchronousPrimary() bool {
 	p := h.k.c.primary()
 	return p != nil && h.k.c.topology.modes[p.index] != synchronous
 }
 
-// whyNotServing says what clients still lack, or "".
+// whyNotServing returns what clients still lack, or "".
 func (h *healing) whyNotServing() string {
 	c, now := h.k.c, h.k.c.w.now()
 	if op := h.record.Operation; op != nil {
@@ -152,7 +164,8 @@ func (h *healing) whyNotServing() string {
 	return ""
 }
 
-// whyNotSynchronized says which living replica does not follow the primary, or "". It also returns the k that is in force there.
+// whyNotSynchronized returns which living replica does not follow the primary. If all do, it returns "" and the k that
+// is in force on the primary.
 func (h *healing) whyNotSynchronized() (lacks string, required int) {
 	c := h.k.c
 

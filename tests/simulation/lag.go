@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// lagExam holds the forced failovers of the policy against maxReplicationLagSeconds.
+// lagExam checks the policy's forced failovers against maxReplicationLagSeconds.
 type lagExam struct {
 	ackedAt map[int64]time.Duration
 	// byPolicy: the newest forced operation has no request.
@@ -19,7 +19,7 @@ type lagExam struct {
 	lost time.Duration
 }
 
-// recordAckTime hears of an acknowledged commit; mu is held.
+// recordAckTime records when a commit was acknowledged, if the plan limits the lag; mu is held.
 func (k *checker) recordAckTime(v int64) {
 	if k.c.faults.plan.people.maxLag == 0 {
 		return
@@ -32,7 +32,8 @@ func (k *checker) recordAckTime(v int64) {
 	k.lag.ackedAt[v] = k.c.w.now()
 }
 
-// measureLoss counts from the first commit that is missing to the last one that was acknowledged; mu is held.
+// measureLoss checks that the time from the first missing commit to the last acknowledged one is within
+// maxReplicationLagSeconds; mu is held.
 func (k *checker) measureLoss(n *node, missing []int64) {
 	limit := k.c.faults.plan.people.maxLag
 	if limit == 0 || !k.lag.byPolicy {
@@ -114,7 +115,8 @@ func lagPlan(seed uint64) plan {
 	return p
 }
 
-// injectServerFault carries out faults of a single server's disk and endpoint; it tells whether it knows this one. mu is held.
+// injectServerFault injects faults of a single server's disk and endpoint. It reports whether f is one of
+// them; mu is held.
 func (i *injector) injectServerFault(f fault, n *node) bool {
 	switch f.what {
 	case "slow-disk": // each write takes as long as the fault says, until the server restarts

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// knownLimit is the one loss that is no fault of the product: commits that a person has put at risk, by a FORCE or
-// FAILOVER in T-SQL or by putting a volume back from a snapshot. One writer, no discarded copy and a way out are owed
-// all the same, so the run goes on and is checked as any other. Everything here runs with mu held.
+// knownLimit tracks the one kind of loss that is not the product's fault: commits that a person has put at risk, by a
+// FORCE or FAILOVER in T-SQL or by restoring a volume from a snapshot. The product must still keep one writer, discard
+// no copy and offer a way out, so the run continues with all checks. Everything here runs with mu held.
 type knownLimit struct {
 	// atRisk are the commits that a restore has taken off a volume, and those that a replica has acknowledged
 	// which a person had promoted and the Lease did not name.
@@ -23,19 +23,19 @@ type knownLimit struct {
 // manualFailoverWindow is how long after a person's FAILOVER a promotion of that replica counts as its effect.
 const manualFailoverWindow = 30 * time.Second
 
-// recordPromotion hears of a server that has become PRIMARY.
+// recordPromotion records whether a person's T-SQL has caused the replica's promotion.
 func (l *knownLimit) recordPromotion(n *node) {
 	l.manuallyPromoted[n] = n.forced || (n.failedOver > 0 && n.c.w.now()-n.failedOver < manualFailoverWindow)
 }
 
-// recordCommit hears of a commit, and of who holds the Lease.
+// recordCommit marks a commit as at risk if a manually promoted replica has acknowledged it without holding the Lease.
 func (l *knownLimit) recordCommit(n *node, v int64, holder string) {
 	if l.manuallyPromoted[n] && holder != n.name {
 		l.atRisk[v] = true
 	}
 }
 
-// recordRestore hears of a volume that is about to hold no more than left.
+// recordRestore marks the commits as at risk that a restore removes from a volume, which then holds only those in left.
 func (l *knownLimit) recordRestore(n *node, left map[int64]bool) {
 	for v := range hardenedValues(n.disk) {
 		if !left[v] {
@@ -44,8 +44,8 @@ func (l *knownLimit) recordRestore(n *node, left map[int64]bool) {
 	}
 }
 
-// explainsLoss tells whether a person is behind every commit that a new primary lacks: each was at risk, or the
-// replica's log goes on from a FORCE by hand that was never confirmed.
+// explainsLoss reports whether a person has caused the loss of every commit that a new primary lacks. Either each was
+// at risk, or the replica's log continues from a manual FORCE that was never confirmed.
 func (l *knownLimit) explainsLoss(n *node, missing []int64) bool {
 	if n.forcedRun != "" && n.disk.Forced(database) {
 		return true
@@ -60,7 +60,7 @@ func (l *knownLimit) explainsLoss(n *node, missing []int64) bool {
 	return true
 }
 
-// recordLoss counts the loss apart.
+// recordLoss records a loss as a known limit, which is counted separately from violations.
 func (l *knownLimit) recordLoss(w *world, loss string) {
 	text := fmt.Sprintf("known limit, a loss after T-SQL by hand or a restored volume: %s", loss)
 	w.fact("CHECK", "%s", text)

@@ -16,7 +16,7 @@ import (
 
 // Volumes that are lost while the group has another complete copy. Everything here runs with mu held.
 
-// lostVolume is the ingredient of the class ordinary.
+// lostVolume returns the ingredient of the class ordinary that loses a volume.
 func lostVolume() ingredient {
 	return ingredient{
 		name:    "lost volume",
@@ -85,8 +85,8 @@ func (n *node) mayLoseVolume() bool {
 	return whole && (witnessed || (required > 0 && record.Rule.K > 0)) && k.onlyOn(n) == 0
 }
 
-// awaitPodEnd is Kubernetes, which keeps a deleted PVC until its pod has ended. The volume survives an end at which its
-// loss would need a person.
+// awaitPodEnd plays Kubernetes, which keeps a deleted PVC until its pod has ended. The volume survives the end of a pod
+// if losing it then would need a person.
 func (n *node) awaitPodEnd() {
 	switch {
 	case n.c.check.finished || n.gone:
@@ -125,8 +125,8 @@ func (n *node) putClaim(claim *corev1.PersistentVolumeClaim) {
 	a.podsSeen = a.version
 }
 
-// releaseVolumes is the controller's upkeep: it deletes the pod on a PVC that is being deleted, when the
-// product lets it.
+// releaseVolumes plays the controller, which deletes the pod on a PVC that is being deleted once the product allows it.
+// It checks that no secondary's volume with the only copy of a commit is released (I4).
 func (c *cluster) releaseVolumes(r agops.Report) {
 	for _, n := range slices.Backward(c.nodes) {
 		if !n.doomed || n.terminating || r.VolumeHold(n.name) != (agops.Hold{}) {

@@ -20,7 +20,7 @@ type outage struct {
 	by  *node
 }
 
-// outages times them where the plan asks for it. Everything here runs with mu held.
+// outages measures the outages of a run, if the plan asks for that. Everything here runs with mu held.
 type outages struct {
 	k     *checker
 	since map[string]time.Duration
@@ -42,7 +42,8 @@ func (o *outages) roleChanged() {
 	}
 }
 
-// recordWrite hears of the end of a write that was sent at that time.
+// recordWrite records the outcome of a write. A failed or slow write begins an outage. A commit through the write
+// Service ends one, if it was sent during the outage.
 func (o *outages) recordWrite(wr *writer, sent time.Duration, committed bool) {
 	c := o.k.c
 	served := committed && wr.node == c.labelledPrimary()
@@ -56,7 +57,8 @@ func (o *outages) recordWrite(wr *writer, sent time.Duration, committed bool) {
 	}
 }
 
-// listEnded gives those that have ended, with the servers' own work. A recovery during a promotion counts once.
+// listEnded returns the outages that have ended, each with the time that the server's own work took. A recovery during
+// a promotion counts once.
 func (o *outages) listEnded() []outage {
 	work := slices.SortedFunc(slices.Values(o.k.work.finished), func(a, b piece) int {
 		return cmp.Compare(a.from, b.from)

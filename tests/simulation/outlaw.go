@@ -18,7 +18,7 @@ import (
 // confirmAfter is how long after FORCE the person confirms it with a request, as the runbook says.
 const confirmAfter = 45 * time.Second
 
-// sendForce is a person's FORCE_FAILOVER_ALLOW_DATA_LOSS on a replica; it tells whether that was sent. mu is held.
+// sendForce sends a person's FORCE_FAILOVER_ALLOW_DATA_LOSS to a replica, and reports whether it was sent; mu is held.
 func (i *injector) sendForce(n *node) bool {
 	if n.server == nil || n.server.dead || n.server.role == "PRIMARY" || n.server.role == "" {
 		return false
@@ -48,7 +48,7 @@ func (i *injector) sendForce(n *node) bool {
 	return true
 }
 
-// forceAndConfirm is the same by a person who confirms it without being asked; mu is held.
+// forceAndConfirm sends a manual FORCE, and later confirms it with a failover request without being asked; mu is held.
 func (i *injector) forceAndConfirm(n *node) {
 	if !i.sendForce(n) {
 		return
@@ -71,36 +71,42 @@ func (i *injector) forceAndConfirm(n *node) {
 	})
 }
 
-// isUnauthorizedPrimary tells whether this server's role is a FORCE that nobody has confirmed; mu is held.
+// isUnauthorizedPrimary reports whether the server is PRIMARY by a promotion that the Lease has not
+// confirmed; mu is held.
 func (n *node) isUnauthorizedPrimary() bool {
 	return n.outlaw && n.server != nil && n.server.role == "PRIMARY"
 }
 
-// markIfUnauthorized: a FAILOVER that a person has sent takes effect after its answer has timed out, or after
-// another promotion, beside the holder of the Lease; or an old primary restarts with clusterType NONE,
-// where SQL Server makes it PRIMARY again.
-// Until a controller gives this replica the Lease its promotion is nobody's: then it is compared like any other,
-// and no loss is accepted. mu is held.
-func (k *checker) markIfUnauthorized(n *node) bool {
-	sent := n.failedOver
-	n.failedOver = 0
+// markIfUnauthorized marks a promotion that happens beside the holder of the Lease, and reports whether it did. Either
+// a person's FAILOVER takes effect after its timeout or after another promotion, or SQL Server makes an old primary
+// PRIMARY again when it restarts with clusterType NONE.
+// Such a promotion is checked only when the replica gets the Lease, and no loss is accepted then; mu is held.
+func (k *checker) markIfUnauthorized(replica *node) bool {
+	sentAt := replica.failedOver
+	replica.failedOver = 0
 
-	a, _ := kubestore.Decode(k.c.api.lease, "")
-	byItself := k.c.topology.none && a.Holder.Replica != ""
-	if a.Holder.Replica == n.name ||
-		(!byItself && (sent == 0 || (k.c.w.now()-sent <= patienceByHand && k.promotedAt < sent))) {
+	authority, _ := kubestore.Decode(k.c.api.lease, "")
+	if authority.Holder.Replica == replica.name {
 		return false
 	}
 
-	n.outlaw = true
-	n.late = true
+	promotedItself := k.c.topology.none && authority.Holder.Replica != ""
+	if !promotedItself {
+		isLateFailover := sentAt != 0 && (k.c.w.now()-sentAt > patienceByHand || k.promotedAt >= sentAt)
+		if !isLateFailover {
+			return false
+		}
+	}
+
+	replica.outlaw = true
+	replica.late = true
 
 	return true
 }
 
-// recordNewHolder hears of a new holder: a forced replica that gets the Lease is the primary from now on, with
-// what it has, also where that very run has ended since a controller saw it PRIMARY. What it lacks is excused
-// only if the person has confirmed it. mu is held.
+// recordNewHolder checks the promotion of an unauthorized primary once it gets the Lease. It counts as the primary from
+// now on, even if its process has ended since a controller saw it PRIMARY. Commits that it lacks are excused only if
+// the person has confirmed the FORCE; mu is held.
 func (k *checker) recordNewHolder(a ag.Authority) {
 	n := k.c.node(a.Holder.Replica)
 	if n == nil || (!n.isUnauthorizedPrimary() && (n.forcedRun == "" || n.forcedRun != a.Holder.Nonce)) {
@@ -132,8 +138,8 @@ func (k *checker) recordNewHolder(a ag.Authority) {
 	n.forcedRun = ""
 }
 
-// acceptLossOfGoneReplicas: a person has been told that what only replicas have acknowledged that cannot come back is
-// lost, and accepts it; nothing else. mu is held.
+// acceptLossOfGoneReplicas records that a person accepts the loss of those commits, and only those, that exist solely
+// on replicas that cannot come back; mu is held.
 func (k *checker) acceptLossOfGoneReplicas() {
 	kept := map[int64]bool{}
 	for _, n := range k.c.nodes {

@@ -27,7 +27,7 @@ type people struct {
 	noAutomatic bool
 }
 
-// applyToResource writes it into the custom resource.
+// applyToResource writes the settings into the custom resource.
 func (s people) applyToResource(g *v1alpha1.SQLServerAvailabilityGroup) {
 	if !s.drawn {
 		return
@@ -52,7 +52,7 @@ func (s people) applyToResource(g *v1alpha1.SQLServerAvailabilityGroup) {
 	}
 }
 
-// drawPeople draws what people set and do, and caches that are behind.
+// drawPeople draws a person's settings and actions, and periods in which the controllers' caches are stale.
 func drawPeople(r *rand.Rand, p *plan) {
 	p.people = people{drawn: true, reseed: r.IntN(2) == 0}
 	n := p.topology.synchronousReplicas()
@@ -78,8 +78,8 @@ func drawPeople(r *rand.Rand, p *plan) {
 	}
 }
 
-// drawLoss leaves a primary alone until it acknowledges by itself, and takes it for longer than the
-// grace period.
+// drawLoss cuts the primary off until it acknowledges commits alone, and then powers it off for longer
+// than the grace period.
 func drawLoss(r *rand.Rand, p *plan) {
 	at := quiet + span(r, 20*time.Second, 120*time.Second)
 	p.hit(fault{at: at, what: "cast-off", who: "primary", length: span(r, 50*time.Second, 80*time.Second)})
@@ -126,7 +126,7 @@ func (l *island) has(n *node) bool {
 	return slices.Contains(l.nodes, n)
 }
 
-// cutOff makes an island of one or two replicas; mu is held.
+// cutOff cuts one or two replicas off from everything but the clients, for the duration d; mu is held.
 func (i *injector) cutOff(d time.Duration, n, peer *node) {
 	l := &island{nodes: []*node{n}}
 	if peer != nil && peer != n {
@@ -157,8 +157,8 @@ func (i *injector) cutOff(d time.Duration, n, peer *node) {
 	i.during(d, func() {}, reached)
 }
 
-// canLearnGrantFromPeer reports whether the island's primary can learn of a later grant without the API server: from the manager of
-// a synchronous replica on the other side. Managers up to 0.3.0 neither tell nor learn it.
+// canLearnGrantFromPeer reports whether the island's primary can learn of a later grant without the API server: from
+// the manager of a synchronous replica on the other side. Managers up to 0.3.0 neither tell nor learn it.
 func (i *injector) canLearnGrantFromPeer(l *island) bool {
 	present := func(n *node) bool { return !n.released && !n.of020 && !n.of030 }
 
@@ -167,7 +167,7 @@ func (i *injector) canLearnGrantFromPeer(l *island) bool {
 	})
 }
 
-// findReplicaOutsideIsland is a replica with data that is not cut off with the primary, or nil.
+// findReplicaOutsideIsland returns a secondary with data that is not cut off with the primary, or nil.
 func (i *injector) findReplicaOutsideIsland() *node {
 	for _, n := range i.c.nodes {
 		if i.c.topology.modes[n.index] != witness && !i.island.has(n) && n != i.c.primary() {
@@ -178,7 +178,7 @@ func (i *injector) findReplicaOutsideIsland() *node {
 	return nil
 }
 
-// recordForced remembers whom a person has forced; mu is held.
+// recordForced records which replica a person has forced; mu is held.
 func (i *injector) recordForced(n *node) {
 	if n == nil {
 		return
@@ -190,25 +190,30 @@ func (i *injector) recordForced(n *node) {
 	}
 }
 
-// requestForcedFailover is a person's request that accepts the loss; mu is held.
+// requestForcedFailover sends a person's failover request that accepts data loss; mu is held.
 func (i *injector) requestForcedFailover(n *node) {
 	i.c.check.manuallyForced = true
 	i.aimedAt(fault{what: "force"}, n)
 }
 
-// isToleratedSecondWriter: this commit was acknowledged by a primary that lives on, cut off with a peer, beside the
-// one that a person has forced. docs/concepts/failover.md: "the two would keep writing. Your own
-// request does force one". Its last proof of authority may be of the moment in which it is reached again.
-func (k *checker) isToleratedSecondWriter(n *node) bool {
-	l := k.c.faults.island
-	return l.has(n) && n == l.nodes[0] && l.forced && (l.reconnectedAt == 0 || k.c.w.now()-l.reconnectedAt < authorityProofLifetime)
+// isToleratedSecondWriter reports whether the replica is an old primary that is cut off with a peer, while a person
+// has forced another replica. docs/concepts/failover.md: "the two would keep writing. Your own request does force
+// one". The old primary's last proof of authority may date from the moment at which it is reached again.
+func (k *checker) isToleratedSecondWriter(replica *node) bool {
+	cutOff := k.c.faults.island
+	isCutOffPrimary := cutOff.has(replica) && replica == cutOff.nodes[0]
+	if !isCutOffPrimary || !cutOff.forced {
+		return false
+	}
+
+	return cutOff.reconnectedAt == 0 || k.c.w.now()-cutOff.reconnectedAt < authorityProofLifetime
 }
 
 // authorityProofLifetime is how long a server may write after the last proof of its authority (R7): A + q + L.
 const authorityProofLifetime = 22500 * time.Millisecond
 
-// useLossAcceptance tells whether somebody has accepted that this promotion loses commits; where people
-// are drawn, that is good for one promotion. mu is held.
+// useLossAcceptance reports whether a loss was accepted for this replica's promotion. In schedules that draw a person's
+// actions, an acceptance is valid for one promotion, so this call uses it up; mu is held.
 func (k *checker) useLossAcceptance(n *node) bool {
 	accepted := k.lossAcceptedFor[n.name]
 	if k.c.faults.plan.people.drawn {
@@ -218,7 +223,7 @@ func (k *checker) useLossAcceptance(n *node) bool {
 	return accepted
 }
 
-// chooseReplica enters that a person chooses this replica, and accepts what its promotion loses; mu is held.
+// chooseReplica records that a person chooses this replica's history, and accepts what its promotion loses; mu is held.
 func (k *checker) chooseReplica(n *node) {
 	k.histories.chooseHistoryOf(n)
 	k.acceptLoss(n)
@@ -233,9 +238,9 @@ func (k *checker) acceptLoss(n *node) {
 	k.lossAcceptedFor[n.name] = true
 }
 
-// recordOperation hears of a new operation in the record; mu is held. One that forces without a person's word is the
-// policy's: allowDataLoss "permits a forced failover when no complete candidate is left after
-// forceFailoverGracePeriodSeconds". What was acknowledged later than that is not accepted to be lost.
+// recordOperation records who accepts the loss of a new forced operation; mu is held. One without a request comes from
+// the policy: allowDataLoss "permits a forced failover when no complete candidate is left after
+// forceFailoverGracePeriodSeconds". The policy does not accept the loss of commits acknowledged within that period.
 func (k *checker) recordOperation(op *ag.Operation) {
 	finishes := k.lastForced == op.Target && op.From != op.Target
 	k.lastForced = ""

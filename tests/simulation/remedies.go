@@ -17,7 +17,7 @@ import (
 // What a person does about a block. Each remedy is parsed from the text that users see, and is applied only if
 // that text names it. Everything here runs with mu held.
 
-// step is one thing to do; without do, the advice does not name the remedy.
+// step is one action of the person. If do is nil, the advice does not name the remedy.
 type step struct {
 	what string
 	do   func()
@@ -29,7 +29,7 @@ type remedy struct {
 	appliesToEachBlock bool
 }
 
-// remedies in the order in which the person tries them.
+// remedies returns the remedies in the order in which the person tries them.
 func remedies() []remedy {
 	return []remedy{
 		{parse: unpauseGroup},
@@ -55,8 +55,8 @@ func unpauseGroup(k *checker, a advice) step {
 	return step{what: "resumes the group", do: func() { k.c.api.annotate(v1alpha1.AnnotationPaused, "false") }}
 }
 
-// resumeOrRebuild resumes a suspended copy, on the primary first: what only it holds was given up with the order.
-// One that does not follow then is rebuilt.
+// resumeOrRebuild resumes a suspended copy, on the primary first if the advice says so. Commits that only this copy
+// holds were abandoned with the failover request. A copy that is still suspended afterwards is rebuilt.
 func resumeOrRebuild(k *checker, a advice) step {
 	p := k.c.primary()
 	n := k.c.node(a.block.Replica)
@@ -106,6 +106,7 @@ func rebuildReplica(k *checker, a advice) step {
 
 var reinitCommand = regexp.MustCompile(`kubectl mssql reinit \S+ ([\w-]+)`)
 
+// reinitStep returns the step that rebuilds the replica named by a reinit command in the advice.
 func (k *checker) reinitStep(a advice) step {
 	n := k.findNamedReplica(reinitCommand, a.message)
 	if n == nil {
@@ -121,7 +122,7 @@ func (k *checker) reinitStep(a advice) step {
 	}
 }
 
-// findNamedReplica is the replica that a command in this text names, or nil.
+// findNamedReplica returns the replica that a command in this text names, or nil.
 func (k *checker) findNamedReplica(command *regexp.Regexp, text string) *node {
 	if m := command.FindStringSubmatch(text); m != nil {
 		return k.c.node(m[1])
@@ -137,6 +138,7 @@ var ifRefused = regexp.MustCompile(
 	`If SQL Server refuses that \(Msg 41142 or 47122\), you can accept the loss .* replace (\w+) with (\w+)`,
 )
 
+// typeStatement runs the T-SQL that a block's message contains, and accepts the losses that the message announces.
 func typeStatement(k *checker, a advice) step {
 	text, n := a.block.Message, k.c.node(a.block.Replica)
 	i := strings.Index(text, statementPrefix)
@@ -175,6 +177,7 @@ var forceCommand = regexp.MustCompile(
 	`kubectl mssql failover ` + groupName + ` -n ` + namespace + ` --to (\S+) --allow-data-loss=unlimited`,
 )
 
+// forceFailover requests a failover with data loss to the replica that the advice names.
 func forceFailover(k *checker, a advice) step {
 	var n *node
 	for _, m := range forceCommand.FindAllStringSubmatch(a.message, -1) {
@@ -205,7 +208,8 @@ func forceFailover(k *checker, a advice) step {
 	}
 }
 
-// failOver is for a primary that cannot come back. One that is back has to be promoted again without a person.
+// failOver requests a failover if the primary cannot come back. A primary that is back must be promoted
+// again without a person.
 func failOver(k *checker, a advice) step {
 	if n := k.c.node(a.block.Replica); (n != nil && !n.gone && !n.lost && !k.manuallyForced && !k.recordLost) ||
 		!strings.HasSuffix(a.block.Message, ": kubectl mssql failover "+groupName+" -n "+namespace) {
@@ -318,7 +322,7 @@ func openCopy(k *checker, a advice) step {
 	}
 }
 
-// allowReseed is for a copy that is beyond repair. All others have to come back without it.
+// allowReseed sets automaticReseed for a copy that is beyond repair. All other copies must recover without it.
 func allowReseed(k *checker, a advice) step {
 	n := k.c.node(a.block.Replica)
 	if n == nil ||
@@ -336,7 +340,8 @@ func allowReseed(k *checker, a advice) step {
 	}
 }
 
-// lowerDurability is for a group of which too few secondaries are left. All that are left have to come back.
+// lowerDurability lowers the durability of a group that has too few secondaries left. Those that are left
+// must recover without it.
 func lowerDurability(k *checker, a advice) step {
 	spec, all := k.c.api.group.Spec, k.c.topology.synchronousReplicas()
 

@@ -66,7 +66,7 @@ type passRecord struct {
 	logins, writes int
 }
 
-// recordPass hears of the end of a pass; mu is held.
+// recordPass records the end of a pass, and checks each replica's change number; mu is held.
 func (c *cluster) recordPass(r *agops.Report, err error) {
 	c.resting.tally.passes++
 	record := passRecord{ended: c.w.now(), logins: int(c.resting.logins.Load()), writes: c.resting.writes}
@@ -100,6 +100,7 @@ const (
 	longestUnseen = 3 * time.Second
 )
 
+// examineNumber fails the run if a replica's state has changed lastingly while its manager's change number has not.
 func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
 	if c.resting.numbers == nil {
 		c.resting.numbers = map[string]*numberExam{}

@@ -4,8 +4,8 @@ package simulation
 
 import "maps"
 
-// salvage is I4 after a forced failover: an acknowledged commit that it has lost stays on a volume,
-// for a person to read, until a person or a fault gives that volume's copy up.
+// salvage checks I4 after a forced failover. An acknowledged commit that the failover has lost must stay on a volume,
+// where a person can read it, until a person or a fault discards that copy.
 type salvage struct {
 	lost      map[int64]bool // acknowledged values that a FORCE has lost, as far as that was accepted
 	abandoned map[int64]bool // values of copies that a person has resumed, or a fault has destroyed
@@ -21,7 +21,7 @@ func (k *checker) recordForcedLoss(v int64) {
 	k.histories.abandonCommit(v)
 }
 
-// abandonCopy hears of a copy that is about to be undone or destroyed, by no step of the product; mu is held.
+// abandonCopy records that a person or a fault is about to roll back or destroy the replica's copy; mu is held.
 func (k *checker) abandonCopy(n *node) {
 	if k.salvage.abandoned == nil {
 		k.salvage.abandoned = map[int64]bool{}
@@ -30,7 +30,7 @@ func (k *checker) abandonCopy(n *node) {
 	maps.Copy(k.salvage.abandoned, hardenedValues(n.disk))
 }
 
-// valuesOnVolumes are the values that any volume holds; mu is held.
+// valuesOnVolumes returns the values that any volume holds; mu is held.
 func (k *checker) valuesOnVolumes() map[int64]bool {
 	kept := map[int64]bool{}
 	for _, n := range k.c.nodes {
@@ -40,7 +40,8 @@ func (k *checker) valuesOnVolumes() map[int64]bool {
 	return kept
 }
 
-// checkSalvageable compares what was lost with what the volumes hold; mu is held.
+// checkSalvageable fails the run if a commit that a forced failover has lost is not among the kept values, although no
+// person or fault has discarded it; mu is held.
 func (k *checker) checkSalvageable(kept map[int64]bool) {
 	gone := 0
 	example := int64(0)

@@ -11,8 +11,8 @@ import (
 // noticeWithin is how long the verdict may still be "writes OK" after commits began to fail.
 const noticeWithin = 5 * time.Second
 
-// verdicts holds what the acting controller says of writes against what clients get. It adds no events of its own
-// to a run: each verdict is judged when the next one replaces it. Everything here runs with mu held.
+// verdicts compares the acting controller's verdict on writes with what clients experience. It adds no events to a run:
+// each verdict is checked when the next one replaces it. Everything here runs with mu held.
 type verdicts struct {
 	// by is the process whose verdict is in force, and okSince since when that has been "writes OK"; 0 while it is not.
 	by      *proc
@@ -29,14 +29,14 @@ type verdicts struct {
 	reasons []string
 }
 
-// forgetProcess enters that a process can no longer replace its verdict.
+// forgetProcess records that a process has ended, and so can no longer replace its verdict.
 func (v *verdicts) forgetProcess(p *proc) {
 	if v.by == p {
 		v.by = nil
 	}
 }
 
-// recordImpairment hears of a fault that keeps controllers from working.
+// recordImpairment records a fault that keeps controllers from working. A wrong verdict is excused while it lasts.
 func (k *checker) recordImpairment(f fault, n *node) {
 	var h *host
 	switch f.what {
@@ -76,14 +76,15 @@ func (v *verdicts) lastFaultEnd(h *host, now time.Duration) time.Duration {
 	return last
 }
 
-// recordServiceCommit hears of a commit.
+// recordServiceCommit records a commit if it came through the write Service.
 func (k *checker) recordServiceCommit(n *node) {
 	if n == k.c.labelledPrimary() {
 		k.verdicts.servedBy, k.verdicts.servedAt = n, k.c.w.now()
 	}
 }
 
-// checkVerdict hears the verdict of a pass.
+// checkVerdict records the verdict of a pass. It fails the run if the previous verdict was "writes OK" for too long
+// while commits failed.
 func (k *checker) checkVerdict(by *controller, w ag.Writes) {
 	if !k.watched || len(k.tables) < len(k.c.topology.written()) || k.finished {
 		return // clients have nothing to write to yet
@@ -113,7 +114,7 @@ func (k *checker) checkVerdict(by *controller, w ag.Writes) {
 	}
 }
 
-// longestFailing is the client of a replica that has waited longest for a commit, or nil.
+// longestFailing returns the client of a replica that has waited longest for a commit, or nil.
 func (k *checker) longestFailing(n *node) *writer {
 	var found *writer
 	for _, wr := range k.c.writers {
@@ -125,8 +126,8 @@ func (k *checker) longestFailing(n *node) *writer {
 	return found
 }
 
-// failingSince is when commits through the write Service began to fail; now while they succeed. Without
-// a pod that has the label, they have failed since the newest commit anywhere.
+// failingSince returns when commits through the write Service began to fail, or now while they succeed. If no pod has
+// the primary's label, they have failed since the newest commit on any replica.
 func (k *checker) failingSince() time.Duration {
 	if k.c.labelledPrimary() == nil {
 		return k.lastAck + idlePace + idlePace/4
