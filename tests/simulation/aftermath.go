@@ -8,9 +8,10 @@ import (
 	"time"
 )
 
-// The schedules of the rules for what follows a forced failover, a stop, and a promotion.
+// This file draws schedules that aim at the rules for the time after a forced failover, a stop or a promotion.
 
-// drawAftermath gives one seed in eight such a schedule in place of its faults. Readings and times stay as drawn.
+// drawAftermath replaces the faults of one seed in eight with a schedule of this file. The server's behavior and the
+// timings stay as drawn.
 func drawAftermath(r *rand.Rand, p *plan) {
 	if r.IntN(8) > 0 || p.gap > 0 || p.topology.none {
 		return
@@ -20,14 +21,17 @@ func drawAftermath(r *rand.Rand, p *plan) {
 		shape  func(*plan, *rand.Rand)
 		places []int
 	}{
-		{shape: forcedRestarts, places: []int{twoSync, twoSyncAndAsync}},
-		{shape: forcedDies, places: []int{twoSync, twoSyncAndAsync}},
-		{shape: forcedForgotten, places: []int{twoSync, twoSyncAndAsync}},
-		{shape: livesOnWithPeer, places: []int{threeSync, threeSyncRequired}},
-		{shape: outvoted, places: []int{threeSync, fourSync}},
-		{shape: followsFurther, places: []int{fiveSync}},
-		{shape: stopsInterrupted, places: []int{twoSync, threeSync, threeSyncRequired, withWitness, fourSync}},
-		{shape: withoutAutomatic, places: []int{twoSync, threeSync, threeSyncRequired, withWitness, fourSync}},
+		{shape: drawForcedPrimaryRestart, places: []int{twoSync, twoSyncAndAsync}},
+		{shape: drawKillDuringForce, places: []int{twoSync, twoSyncAndAsync}},
+		{shape: drawRecordLossAfterForce, places: []int{twoSync, twoSyncAndAsync}},
+		{shape: drawPrimaryCutOffWithPeer, places: []int{threeSync, threeSyncRequired}},
+		{shape: drawForceOfStaleReplica, places: []int{threeSync, fourSync}},
+		{shape: drawSecondaryAheadOfOthers, places: []int{fiveSync}},
+		{shape: drawInterruptedStops, places: []int{twoSync, threeSync, threeSyncRequired, withWitness, fourSync}},
+		{
+			shape:  drawOfflineWithoutAutomaticFailover,
+			places: []int{twoSync, threeSync, threeSyncRequired, withWitness, fourSync},
+		},
 	}
 	aim := aims[r.IntN(len(aims))]
 	p.topology = topologies()[aim.places[r.IntN(len(aim.places))]]
@@ -38,9 +42,9 @@ func drawAftermath(r *rand.Rand, p *plan) {
 	aim.shape(p, r)
 }
 
-// losesAlone lets the first primary acknowledge alone and takes it for that long; a person forces the
-// second replica at the time returned.
-func losesAlone(p *plan, r *rand.Rand, away time.Duration) time.Duration {
+// drawLossAfterCommittingAlone lets the first primary acknowledge commits alone, and then powers it off for the
+// duration away. It returns the time at which a person forces the second replica.
+func drawLossAfterCommittingAlone(p *plan, r *rand.Rand, away time.Duration) time.Duration {
 	p.recorded = true
 	p.heal = healAt
 	p.end = endAt
@@ -55,16 +59,17 @@ func losesAlone(p *plan, r *rand.Rand, away time.Duration) time.Duration {
 	return at
 }
 
-// forcedRestarts restarts the forced primary before the old one is back, on servers that remember no earlier FORCE.
-func forcedRestarts(p *plan, r *rand.Rand) {
+// drawForcedPrimaryRestart restarts the forced primary before the old one is back, on servers that
+// remember no earlier FORCE.
+func drawForcedPrimaryRestart(p *plan, r *rand.Rand) {
 	p.readings.OnlyForceSuspends = true
-	at := losesAlone(p, r, span(r, 110*time.Second, 160*time.Second))
+	at := drawLossAfterCommittingAlone(p, r, span(r, 110*time.Second, 160*time.Second))
 	p.hit(fault{at: at + span(r, 45*time.Second, 70*time.Second), what: "kill", who: "node:1"})
 }
 
-// forcedDies ends the target's container between FORCE and the role PRIMARY.
-func forcedDies(p *plan, r *rand.Rand) {
-	at := losesAlone(p, r, span(r, 60*time.Second, 160*time.Second))
+// drawKillDuringForce ends the target's container between FORCE and the role PRIMARY.
+func drawKillDuringForce(p *plan, r *rand.Rand) {
+	at := drawLossAfterCommittingAlone(p, r, span(r, 60*time.Second, 160*time.Second))
 	p.hit(fault{
 		at:    at,
 		what:  "kill",
@@ -75,15 +80,18 @@ func forcedDies(p *plan, r *rand.Rand) {
 	})
 }
 
-// forcedForgotten loses the Lease and the status, and with them all that tells of the FORCE.
-func forcedForgotten(p *plan, r *rand.Rand) {
-	at := losesAlone(p, r, span(r, 60*time.Second, 160*time.Second)) + span(r, 60*time.Second, 180*time.Second)
+// drawRecordLossAfterForce deletes the Lease and the status after a forced failover, so that no record of
+// the FORCE remains.
+func drawRecordLossAfterForce(p *plan, r *rand.Rand) {
+	at := drawLossAfterCommittingAlone(p, r, span(r, 60*time.Second, 160*time.Second)) +
+		span(r, 60*time.Second, 180*time.Second)
 	p.hit(fault{at: at, what: "status-delete"}, fault{at: at, what: "lease-delete"})
 }
 
-// livesOnWithPeer cuts the primary off together with a secondary for longer than allowDataLoss waits.
-func livesOnWithPeer(p *plan, r *rand.Rand) {
-	p.people.drawn, p.people.lossAfter = true, time.Duration(30+r.IntN(30))*time.Second
+// drawPrimaryCutOffWithPeer cuts the primary off together with a secondary for longer than allowDataLoss waits.
+func drawPrimaryCutOffWithPeer(p *plan, r *rand.Rand) {
+	p.people.drawn = true
+	p.people.lossAfter = time.Duration(30+r.IntN(30)) * time.Second
 	p.hit(fault{
 		at:     quiet + span(r, 0, 20*time.Second),
 		what:   "island",
@@ -93,9 +101,9 @@ func livesOnWithPeer(p *plan, r *rand.Rand) {
 	})
 }
 
-// outvoted forces a replica beside others that have gone on without it, and restarts it.
-// They have its configuration by then, and suspended copies that lack its commits.
-func outvoted(p *plan, r *rand.Rand) {
+// drawForceOfStaleReplica forces a replica that was cut off while the others kept committing, and restarts it. By then
+// the others have its configuration, and suspended copies that lack its commits.
+func drawForceOfStaleReplica(p *plan, r *rand.Rand) {
 	p.readings.FailoverIgnoresSyncMark = true
 	p.people.drawn = true
 	p.heal = healAt
@@ -107,25 +115,26 @@ func outvoted(p *plan, r *rand.Rand) {
 		fault{at: at + span(r, 90*time.Second, 110*time.Second), what: "kill", who: "node:2"})
 }
 
-// stopsSecondary deletes the pod of a secondary: clients are not to notice.
-func stopsSecondary(p *plan, r *rand.Rand) {
+// drawSecondaryStop deletes the pod of a secondary. Clients must not notice that.
+func drawSecondaryStop(p *plan, r *rand.Rand) {
 	p.gap = 2 * idlePace
 	p.hit(fault{at: settledAt + span(r, 0, 30*time.Second), what: "delete-pod", who: someSecondary(r, p)})
 }
 
-// stopsInterrupted deletes the pods of secondaries, and ends either side while they step aside.
-func stopsInterrupted(p *plan, r *rand.Rand) {
-	for at := quiet + span(r, 0, 30*time.Second); at < p.heal-20*time.Second; at += span(
-		r, 5*time.Second, 90*time.Second,
-	) {
+// drawInterruptedStops deletes the pods of secondaries, and kills the secondary or the primary during
+// each graceful stop.
+func drawInterruptedStops(p *plan, r *rand.Rand) {
+	at := quiet + span(r, 0, 30*time.Second)
+	for at < p.heal-20*time.Second {
 		who := someSecondary(r, p)
 		p.hit(fault{at: at, what: "delete-pod", who: who},
 			fault{at: at + span(r, 0, 2*time.Second), what: "kill", who: []string{who, who, "primary"}[r.IntN(3)]})
+		at += span(r, 5*time.Second, 90*time.Second)
 	}
 }
 
-// stopsNeeded deletes the pod of a secondary that commits need later.
-func stopsNeeded(p *plan, r *rand.Rand) {
+// drawStopOfNeededSecondary deletes the pod of a secondary that commits need later.
+func drawStopOfNeededSecondary(p *plan, r *rand.Rand) {
 	p.gap = 30 * time.Second
 	at := settledAt + span(r, 0, 10*time.Second)
 	p.hit(fault{at: at, what: "delete-pod", who: "node:1"},
@@ -137,8 +146,9 @@ func stopsNeeded(p *plan, r *rand.Rand) {
 		})
 }
 
-// nobodyFollows moves the primary of a pair, and loses the old one before it follows.
-func nobodyFollows(p *plan, r *rand.Rand) {
+// drawSwitchoverWithoutFollower switches over in a pair of replicas, and powers the old primary off
+// before it follows the new one.
+func drawSwitchoverWithoutFollower(p *plan, r *rand.Rand) {
 	// the loss of the controller would cost more
 	p.gap = 10 * time.Second
 	p.colocated = false
@@ -155,31 +165,34 @@ func nobodyFollows(p *plan, r *rand.Rand) {
 		})
 }
 
-// withoutAutomatic leaves a primary without proof until its manager takes it offline, while automatic failover is off.
-func withoutAutomatic(p *plan, r *rand.Rand) {
+// drawOfflineWithoutAutomaticFailover keeps a primary from proving its authority until its instance manager takes it
+// offline, while automatic failover is off.
+func drawOfflineWithoutAutomaticFailover(p *plan, r *rand.Rand) {
 	p.people.drawn = true
+
 	p.people.noAutomatic = true
-	for at := quiet + span(r, 0, 30*time.Second); at < p.heal-60*time.Second; at += span(
-		r, 60*time.Second, 200*time.Second,
-	) {
+	at := quiet + span(r, 0, 30*time.Second)
+	for at < p.heal-60*time.Second {
 		p.hit(fault{
 			at:     at,
 			what:   []string{"unseen", "isolate"}[r.IntN(2)],
 			who:    "node:0",
 			length: span(r, 15*time.Second, 60*time.Second),
 		})
+		at += span(r, 60*time.Second, 200*time.Second)
 	}
 }
 
-// sessionsOutlive is outOfSight on a server whose old sessions write on when its write lease has ended.
-func sessionsOutlive(p *plan, r *rand.Rand) {
+// drawSessionsOutlivingLease is outOfSight on a server whose old sessions write on when its write lease has ended.
+func drawSessionsOutlivingLease(p *plan, r *rand.Rand) {
 	p.readings.LapseSparesSessions = true
 	outOfSight(p, r)
 }
 
-// followsFurther cuts a primary off with one follower, which takes configurations and log that no other gets. The
-// next primary is lost when that follower is back. Numbers do not tell promotions apart.
-func followsFurther(p *plan, r *rand.Rand) {
+// drawSecondaryAheadOfOthers cuts a primary off with one secondary, which receives configurations and log
+// that no other replica gets. The next primary is lost when that secondary is back. The sequence numbers
+// do not distinguish promotions.
+func drawSecondaryAheadOfOthers(p *plan, r *rand.Rand) {
 	two := int32(2)
 	p.topology.k = &two
 	p.readings.FlatSequence = true
@@ -211,8 +224,9 @@ func followsFurther(p *plan, r *rand.Rand) {
 	)
 }
 
-// wakesUp pauses the primary's machine with its clocks until after a failover, whose winner no other replica reaches.
-func wakesUp(p *plan, r *rand.Rand) {
+// drawPausedPrimary pauses the primary's machine with its clocks until after a failover, whose winner no
+// other replica reaches.
+func drawPausedPrimary(p *plan, r *rand.Rand) {
 	one := int32(1)
 	p.topology.k = &one
 	p.readings.PromotionWithoutQuorum = true
@@ -231,10 +245,13 @@ func wakesUp(p *plan, r *rand.Rand) {
 	)
 }
 
-// sameNumber forces a replica that has missed a switchover, and restarts it before any other has heard of
-// that. Another one may have its sequence number and be marked as synchronized, and lacks its commits.
-func sameNumber(p *plan, r *rand.Rand) {
-	p.readings.ThreeReplicasCommitAlone, p.readings.FlatSequence, p.people.drawn = true, r.IntN(2) == 0, true
+// drawEqualSequenceNumbers forces a replica that has missed a switchover, and restarts it before the others learn of
+// the FORCE. Another replica may then have the same sequence number and be marked as synchronized, yet
+// lack the forced one's commits.
+func drawEqualSequenceNumbers(p *plan, r *rand.Rand) {
+	p.readings.ThreeReplicasCommitAlone = true
+	p.readings.FlatSequence = r.IntN(2) == 0
+	p.people.drawn = true
 	p.heal = healAt
 	p.end = endAt
 	p.limit = limitAt
@@ -245,9 +262,9 @@ func sameNumber(p *plan, r *rand.Rand) {
 		fault{at: at + span(r, 85*time.Second, 110*time.Second), what: "kill", who: "node:2"})
 }
 
-// forcedAside cuts the primary off while a secondary that has stepped aside restarts. A person forces that
-// one, and it restarts again before that is confirmed.
-func forcedAside(p *plan, r *rand.Rand) {
+// drawForceAfterGracefulStop cuts the primary off while a secondary restarts after a graceful stop. A person forces
+// that secondary, which restarts again before the FORCE is confirmed.
+func drawForceAfterGracefulStop(p *plan, r *rand.Rand) {
 	p.people.drawn = true
 	p.heal = healAt
 	p.end = endAt

@@ -101,7 +101,8 @@ func (b *backups) examineArchive() {
 	b.restorePresent()
 	b.c.w.mu.Lock()
 	b.c.kill()
-	b.results.unanswered, b.results.outage = b.ledger.countFailedWrites(b.from, until), b.ledger.lastOutage()
+	b.results.unanswered = b.ledger.countFailedWrites(b.from, until)
+	b.results.outage = b.ledger.lastOutage()
 	b.c.w.mu.Unlock()
 
 	if b.hasFailed() {
@@ -118,7 +119,9 @@ func (b *backups) examineArchive() {
 		}
 	}
 
-	if e.spare.stop(); err == nil && b.plan.changes != nil {
+	e.spare.stop()
+
+	if err == nil && b.plan.changes != nil {
 		err = b.examineInstance()
 	}
 
@@ -222,16 +225,18 @@ func (e *exam) checkWindows() error {
 
 // restoreAtRandom restores to random seconds, every other one shortly before or after a promotion.
 func (e *exam) restoreAtRandom() error {
-	d := e.c.faults.plan.dice("restores")
+	random := e.c.faults.plan.dice("restores")
 	names := e.c.topology.databases()
 	for i := range randomRestores {
-		at := e.from.Add(span(d.Rand, 0, e.until.Sub(e.from)))
-		near := e.ledger.terms[d.IntN(len(e.ledger.terms))].since.Add(span(d.Rand, -90*time.Second, 30*time.Second))
+		at := e.from.Add(span(random.Rand, 0, e.until.Sub(e.from)))
+		near := e.ledger.terms[random.IntN(
+			len(e.ledger.terms),
+		)].since.Add(span(random.Rand, -90*time.Second, 30*time.Second))
 		if i%2 == 1 && near.After(e.from) && near.Before(e.until) {
 			at = near
 		}
 
-		if err := e.checkRestore(d.oneOf(names...), at.Truncate(time.Second)); err != nil {
+		if err := e.checkRestore(random.oneOf(names...), at.Truncate(time.Second)); err != nil {
 			return err
 		}
 	}
@@ -269,19 +274,23 @@ const msgOtherFork = "(Msg 4330)"
 func (e *exam) checkRestore(database string, at time.Time) error {
 	id := e.archive.Info().ID
 	rows, report, err := e.spare.restore(id, database, at)
-	if _, refused := errors.AsType[refusedRestore](err); refused &&
-		(!windowsCover(e.windows[database], at) ||
-			(e.c.readings.ForkNeedsDataBackup && strings.Contains(err.Error(), msgOtherFork))) &&
-		e.countIfInHole(database, at) {
-		e.results.refused++
-		return nil
+	if _, refused := errors.AsType[refusedRestore](err); refused {
+		crossesFork := e.c.readings.ForkNeedsDataBackup && strings.Contains(err.Error(), msgOtherFork)
+		mayBeRefused := !windowsCover(e.windows[database], at) || crossesFork
+		if mayBeRefused && e.countIfInHole(database, at) {
+			e.results.refused++
+			return nil
+		}
 	}
 
 	if err != nil && !e.ledger.explainsMissingTable(database, at, err) {
 		return fmt.Errorf("refusal: %s to %s: %w", database, timeOfDay(at), err)
 	}
 
-	if (at.IsZero() && report.Until.Before(e.until)) || (!at.IsZero() && !report.Until.Equal(at)) {
+	// The zero time asks for the latest moment.
+	latestEndsEarly := at.IsZero() && report.Until.Before(e.until)
+	missesMoment := !at.IsZero() && !report.Until.Equal(at)
+	if latestEndsEarly || missesMoment {
 		return fmt.Errorf("restore: %s to %s ends at %s", database, timeOfDay(at), timeOfDay(report.Until))
 	}
 
@@ -305,7 +314,8 @@ func (e *exam) checkRestore(database string, at time.Time) error {
 		return fmt.Errorf("restore: %s to %s: %s; the notes are %q", database, timeOfDay(at), wrong, report.Notes)
 	}
 
-	if e.results.restores++; plan.Loss != nil && plan.Loss.Abandoned {
+	e.results.restores++
+	if plan.Loss != nil && plan.Loss.Abandoned {
 		e.results.abandoned++
 	}
 
@@ -332,7 +342,9 @@ func promisedUntil(plan chain.Restore, at time.Time, notes []string) time.Time {
 // lostUnder030 reports whether a row was lost by a failover whose term has no start, so that no plan can name the loss.
 func (e *exam) lostUnder030(rows []int64) bool {
 	return slices.ContainsFunc(e.ledger.terms, func(t ledgerTerm) bool {
-		return t.of030 && t.forced && !e.c.readings.RecoveryLSNShown &&
+		hasNoStart := t.of030 && t.forced && !e.c.readings.RecoveryLSNShown
+
+		return hasNoStart &&
 			slices.ContainsFunc(rows, func(v int64) bool {
 				return e.ledger.writes[v] != nil && e.ledger.lostAt(v).Equal(t.since)
 			})
@@ -341,8 +353,8 @@ func (e *exam) lostUnder030(rows []int64) bool {
 
 // checkRetention applies a retention that begins at a random moment of the run. All later moments must stay restorable.
 func (e *exam) checkRetention() error {
-	d := e.c.faults.plan.dice("retention")
-	oldest := e.from.Add(span(d.Rand, 0, e.until.Sub(e.from))).Truncate(time.Millisecond)
+	random := e.c.faults.plan.dice("retention")
+	oldest := e.from.Add(span(random.Rand, 0, e.until.Sub(e.from))).Truncate(time.Millisecond)
 
 	pruned, err := e.archive.Prune(context.Background(), archive.Retention{
 		Now:     oldest.Add(24 * time.Hour),
@@ -367,7 +379,7 @@ func (e *exam) checkRetention() error {
 
 		if err := errors.Join(e.checkRestore(name, oldest),
 			e.checkRestore(name,
-				oldest.Add(span(d.Rand, 0, e.until.Sub(oldest))).Truncate(time.Millisecond))); err != nil {
+				oldest.Add(span(random.Rand, 0, e.until.Sub(oldest))).Truncate(time.Millisecond))); err != nil {
 			return fmt.Errorf("retention: from %s on: %w", timeOfDay(oldest), err)
 		}
 	}

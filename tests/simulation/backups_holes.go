@@ -72,18 +72,21 @@ func (l *ledger) isShortTerm(term int) bool {
 // fork and ended at once. A log that crosses two forks does not show the first. An instance manager of 0.3.0 needs
 // recovery_lsn, and a document of the epoch before its own.
 func (b *backups) holesOfTerms() (holes []hole) {
-	x := b.c.readings
-	for i, t := range b.ledger.terms {
+	behavior := b.c.readings
+	for i, term := range b.ledger.terms {
 		short := b.ledger.isShortTerm(i)
 		switch {
 		case i == 0:
-		case short && (x.FailoverForks || t.forced):
-			holes = append(holes, hole{database: "", at: t.since, cause: twoForks})
-		case x.ForkNeedsDataBackup && t.forced:
-			holes = append(holes, hole{database: "", at: t.since, cause: refusedFork})
-		case t.of030 &&
-			(!x.RecoveryLSNShown || short || t.epoch != b.ledger.terms[i-1].epoch+1 || b.ledger.isShortTerm(i-1)):
-			holes = append(holes, hole{database: "", at: t.since, cause: olderManager})
+		case short && (behavior.FailoverForks || term.forced):
+			holes = append(holes, hole{database: "", at: term.since, cause: twoForks})
+		case behavior.ForkNeedsDataBackup && term.forced:
+			holes = append(holes, hole{database: "", at: term.since, cause: refusedFork})
+		case term.of030 &&
+			(!behavior.RecoveryLSNShown ||
+				short ||
+				term.epoch != b.ledger.terms[i-1].epoch+1 ||
+				b.ledger.isShortTerm(i-1)):
+			holes = append(holes, hole{database: "", at: term.since, cause: olderManager})
 		}
 	}
 
@@ -123,54 +126,59 @@ func (b *backups) excusedWindows(sets []chain.Set, terms []chain.Term, holes []h
 
 	lastBeforeChange := chain.Set{}
 	crossing := chain.Set{}
-	for _, s := range sets {
+	for _, set := range sets {
 		switch {
-		case s.Kind != chain.Log || change.IsZero() || b.ledger.hadCommitLostLater(s.Database, s.Finish):
-		case s.Finish.Before(change):
-			lastBeforeChange = s
-		case crossing.End.Before(change), s.FirstLSN.Less(crossing.LastLSN): // the next primary can take that log again
-			doubled.Until, crossing = s.Finish, s
+		case set.Kind != chain.Log || change.IsZero() || b.ledger.hadCommitLostLater(set.Database, set.Finish):
+		case set.Finish.Before(change):
+			lastBeforeChange = set
+		// the next primary can take that log again
+		case crossing.End.Before(change), set.FirstLSN.Less(crossing.LastLSN):
+			doubled.Until = set.Finish
+			crossing = set
 		}
 	}
 
 	doubled.From = selfSufficientUntil(lastBeforeChange, terms)
 
-	for _, h := range slices.Concat(holes, b.grantsTo030(terms)) {
-		w := backup.Window{}
+	for _, gap := range slices.Concat(holes, b.grantsTo030(terms)) {
+		window := backup.Window{}
 		lastLog := chain.Set{}
-		for _, s := range sets {
+		for _, set := range sets {
 			switch {
-			case h.database != "" && h.database != s.Database, b.needsDeleted(s):
-			case s.Kind == chain.Log && s.End.Before(h.at):
-				w.From = s.End
-				lastLog = s
-			case s.Kind != chain.Log && !s.Start.Before(h.at) && w.Until.IsZero() && !endsOnAbandonedBranch(s, terms):
-				w.Until = s.Finish
+			case gap.database != "" && gap.database != set.Database, b.needsDeleted(set):
+			case set.Kind == chain.Log && set.End.Before(gap.at):
+				window.From = set.End
+				lastLog = set
+			case set.Kind != chain.Log &&
+				!set.Start.Before(gap.at) &&
+				window.Until.IsZero() &&
+				!endsOnAbandonedBranch(set, terms):
+				window.Until = set.Finish
 			}
 		}
 
-		if w.Until.IsZero() {
-			w.Until = finishOfBackupDuring(h, sets)
+		if window.Until.IsZero() {
+			window.Until = finishOfBackupDuring(gap, sets)
 		}
 
-		if w.Until.IsZero() && b.lostItsBridge(h, sets) {
-			w.Until = time.Now()
+		if window.Until.IsZero() && b.lostItsBridge(gap, sets) {
+			window.Until = time.Now()
 		}
 
-		if early := h.at.Add(-maxTermBackdating); h.database == "" && early.Before(w.From) {
-			w.From = early
+		if early := gap.at.Add(-maxTermBackdating); gap.database == "" && early.Before(window.From) {
+			window.From = early
 		}
 
-		for _, t := range terms { // a term is dated back, and only its own first log confirms the seconds since
-			lostItsFirstLog := (h.cause == lostLog || h.cause == foreignLog) && lastLog.Epoch < t.Epoch
-			if (h.cause == deletedFile || lostItsFirstLog) &&
-				t.Since.Before(w.From) &&
-				w.From.Sub(t.Since) <= maxTermBackdating {
-				w.From = t.Since
+		// A term is dated back, and only its own first log backup confirms the seconds since that date.
+		for _, term := range terms {
+			lostItsFirstLog := (gap.cause == lostLog || gap.cause == foreignLog) && lastLog.Epoch < term.Epoch
+			isDatedJustBefore := term.Since.Before(window.From) && window.From.Sub(term.Since) <= maxTermBackdating
+			if (gap.cause == deletedFile || lostItsFirstLog) && isDatedJustBefore {
+				window.From = term.Since
 			}
 		}
 
-		excused = append(excused, excuse{Window: w, cause: h.cause})
+		excused = append(excused, excuse{Window: window, cause: gap.cause})
 	}
 
 	return append(excused, excuse{Window: doubled, cause: doubledHour})
@@ -181,7 +189,8 @@ func (b *backups) excusedWindows(sets []chain.Set, terms []chain.Term, holes []h
 func finishOfBackupDuring(h hole, sets []chain.Set) time.Time {
 	for _, s := range sets {
 		ranMeanwhile := s.Start.Before(h.at) && s.Finish.After(h.at)
-		if h.cause == foreignLog && s.Database == h.database && s.Kind != chain.Log && ranMeanwhile {
+		isDataBackup := s.Database == h.database && s.Kind != chain.Log
+		if h.cause == foreignLog && isDataBackup && ranMeanwhile {
 			return s.Finish
 		}
 	}
@@ -194,8 +203,9 @@ func finishOfBackupDuring(h hole, sets []chain.Set) time.Time {
 func (b *backups) lostItsBridge(h hole, sets []chain.Set) bool {
 	isOfThisDatabase := len(sets) > 0 && sets[0].Database == b.deleted.Database
 
-	return h.cause == refusedFork && isOfThisDatabase && b.deleted.Kind == chain.Full &&
-		b.deleted.Start.After(h.at) && b.mayMissDeletion()
+	isLaterFullBackup := b.deleted.Kind == chain.Full && b.deleted.Start.After(h.at)
+
+	return h.cause == refusedFork && isOfThisDatabase && isLaterFullBackup && b.mayMissDeletion()
 }
 
 // selfSufficientUntil returns the time until which a log backup needs no later one. That is its end, unless a later

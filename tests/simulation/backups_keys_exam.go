@@ -60,20 +60,22 @@ func (k *backupKeys) watchClaims() {
 	c.w.after(keyClaimsEvery, k.watchClaims)
 
 	primary := c.primary()
-	s := primary.summary()
-	if !s.Known || s.Until.IsZero() || s.From.After(s.Until) || s.Databases < len(c.topology.databases()) {
+
+	summary := primary.summary()
+	claimsAnyTime := summary.Known && !summary.Until.IsZero() && !summary.From.After(summary.Until)
+	if !claimsAnyTime || summary.Databases < len(c.topology.databases()) {
 		return
 	}
 
-	k.claims = append(k.claims, backup.Window{From: s.From, Until: s.Until})
+	k.claims = append(k.claims, backup.Window{From: summary.From, Until: summary.Until})
 	if len(k.certificates) == 0 {
 		return
 	}
 
-	for _, at := range []time.Time{s.From, s.Until} {
+	for _, at := range []time.Time{summary.From, summary.Until} {
 		if err := k.checkCertificatesAt(primary, at); err != nil {
 			c.violation("claim: the primary calls %s to %s restorable, but %v",
-				timeOfDay(s.From), timeOfDay(s.Until), err)
+				timeOfDay(summary.From), timeOfDay(summary.Until), err)
 		}
 	}
 }
@@ -86,13 +88,15 @@ func (k *backupKeys) checkCertificatesAt(primary *node, at time.Time) error {
 			continue
 		}
 
-		for _, c := range k.neededCertificates(database, at) {
-			if !k.storeHas(c.Thumbprint) {
-				return fmt.Errorf("%s needs %s at %s, which the store lacks", database, c.Name, timeOfDay(at))
+		for _, certificate := range k.neededCertificates(database, at) {
+			if !k.storeHas(certificate.Thumbprint) {
+				return fmt.Errorf("%s needs %s at %s, which the store lacks", database, certificate.Name, timeOfDay(at))
 			}
 
-			if !c.droppedAt.IsZero() && time.Since(c.droppedAt) > dropNoticedWithin && !hasCertificate(primary, c) {
-				return fmt.Errorf("%s needs %s at %s, which was dropped", database, c.Name, timeOfDay(at))
+			if !certificate.droppedAt.IsZero() &&
+				time.Since(certificate.droppedAt) > dropNoticedWithin &&
+				!hasCertificate(primary, certificate) {
+				return fmt.Errorf("%s needs %s at %s, which was dropped", database, certificate.Name, timeOfDay(at))
 			}
 		}
 	}
@@ -106,10 +110,10 @@ func (k *backupKeys) neededCertificates(database string, at time.Time) []*person
 
 	var needed []*personalCertificate
 
-	for _, c := range k.certificates {
+	for _, certificate := range k.certificates {
 		for i := range plan.Steps {
-			if set := &plan.Steps[i].Set; set.TDE == c.Thumbprint || set.Encryptor == c.Thumbprint {
-				needed = append(needed, c)
+			if set := &plan.Steps[i].Set; set.TDE == certificate.Thumbprint || set.Encryptor == certificate.Thumbprint {
+				needed = append(needed, certificate)
 				break
 			}
 		}
@@ -175,15 +179,15 @@ func (e *exam) recoverClaimed() error {
 	last := k.claims[len(k.claims)-1]
 	moments := []time.Time{last.From, last.Until}
 
-	for i, c := range k.certificates {
-		if i > 0 && !c.approvedAt.IsZero() {
+	for i, certificate := range k.certificates {
+		if i > 0 && !certificate.approvedAt.IsZero() {
 			e.results.keys.rotations++
-			moments = append(moments, c.approvedAt.Add(policyArrives))
+			moments = append(moments, certificate.approvedAt.Add(policyArrives))
 		}
 
-		if !c.droppedAt.IsZero() {
+		if !certificate.droppedAt.IsZero() {
 			e.results.keys.drops++
-			moments = append(moments, c.droppedAt, c.droppedAt.Add(time.Minute))
+			moments = append(moments, certificate.droppedAt, certificate.droppedAt.Add(time.Minute))
 		}
 	}
 

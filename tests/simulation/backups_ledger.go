@@ -58,11 +58,12 @@ func (b *backups) recordPromotion(n *node) {
 // recordWriteStart enters a write that begins; mu is held.
 func (b *backups) recordWriteStart(wr *writer, v int64) {
 	if b != nil {
-		b.ledger.writes[v], b.ledger.order = &write{
+		b.ledger.writes[v] = &write{
 			database: wr.database,
 			term:     wr.node.promoted - 1,
 			begun:    time.Now(),
-		}, append(b.ledger.order, v)
+		}
+		b.ledger.order = append(b.ledger.order, v)
 	}
 }
 
@@ -81,9 +82,11 @@ func (l *ledger) inHistory(term int, v int64) bool {
 // lostAt is when a promotion lost an acknowledged value, or zero.
 func (l *ledger) lostAt(v int64) time.Time {
 	w := l.writes[v]
-	if i := slices.IndexFunc(l.terms[w.term+1:], func(t ledgerTerm) bool { return !t.holds[v] }); i >= 0 &&
-		!w.acknowledged.IsZero() {
-		return l.terms[w.term+1+i].since
+
+	laterTerms := l.terms[w.term+1:]
+	i := slices.IndexFunc(laterTerms, func(t ledgerTerm) bool { return !t.holds[v] })
+	if i >= 0 && !w.acknowledged.IsZero() {
+		return laterTerms[i].since
 	}
 
 	return time.Time{}
@@ -101,10 +104,9 @@ func (l *ledger) hadCommitLostLater(database string, at time.Time) bool {
 // was never lost, or 0.
 func (l *ledger) findAcknowledgedBetween(database string, from, until time.Time) int64 {
 	for _, v := range l.order {
-		if w := l.writes[v]; w.database == database &&
-			w.acknowledged.After(from) &&
-			!w.acknowledged.After(until) &&
-			l.lostAt(v).IsZero() {
+		w := l.writes[v]
+		isInRange := w.acknowledged.After(from) && !w.acknowledged.After(until)
+		if w.database == database && isInRange && l.lostAt(v).IsZero() {
 			return v
 		}
 	}
@@ -155,23 +157,23 @@ func (l *ledger) checkRows(database string, at time.Time, rows []int64, loss *ch
 // checkRowsBetween is judge for a restore that must have the commits until complete, and none that began after at.
 func (l *ledger) checkRowsBetween(database string, complete, at time.Time, rows []int64, loss *chain.Loss) string {
 	has := map[int64]bool{}
-	for _, v := range rows {
-		has[v] = true
-		if l.writes[v] == nil || l.writes[v].database != database {
-			return fmt.Sprintf("it has %d, which no client wrote there", v)
+	for _, value := range rows {
+		has[value] = true
+		if l.writes[value] == nil || l.writes[value].database != database {
+			return fmt.Sprintf("it has %d, which no client wrote there", value)
 		}
 	}
 
-	for _, v := range l.order {
-		if w := l.writes[v]; w.database == database {
-			if wrong := checkWrite(w, has[v], complete, at, l.lostAt(v), loss); wrong != "" {
-				return fmt.Sprintf("%s: %d, begun at %s", wrong, v, timeOfDay(w.begun))
+	for _, value := range l.order {
+		if insert := l.writes[value]; insert.database == database {
+			if wrong := checkWrite(insert, has[value], complete, at, l.lostAt(value), loss); wrong != "" {
+				return fmt.Sprintf("%s: %d, begun at %s", wrong, value, timeOfDay(insert.begun))
 			}
 		}
 	}
 
 	for term := range l.terms {
-		if !slices.ContainsFunc(rows, func(v int64) bool { return !l.inHistory(term, v) }) {
+		if !slices.ContainsFunc(rows, func(value int64) bool { return !l.inHistory(term, value) }) {
 			return ""
 		}
 	}
@@ -190,18 +192,18 @@ func (l *ledger) dropRowsJustAfter(at time.Time, rows []int64) []int64 {
 
 // checkWrite returns what is wrong with the presence or absence of one write in a restore, or "". lost is when a
 // promotion lost the write, or zero. loss is what the restore's plan says about a forced failover.
-func checkWrite(w *write, restored bool, complete, at, lost time.Time, loss *chain.Loss) string {
-	told := !w.acknowledged.IsZero() && w.acknowledged.Before(complete.Add(-stopAtStep))
+func checkWrite(insert *write, restored bool, complete, at, lost time.Time, loss *chain.Loss) string {
+	mustHave := !insert.acknowledged.IsZero() && insert.acknowledged.Before(complete.Add(-stopAtStep))
 	switch {
-	case restored && w.begun.After(at):
+	case restored && insert.begun.After(at):
 		return "it has a later commit"
-	case lost.IsZero() && told && !restored:
+	case lost.IsZero() && mustHave && !restored:
 		return "it lacks an acknowledged commit"
 	case lost.IsZero():
 	case restored && (loss == nil || !loss.Abandoned):
 		return "the plan does not name the abandoned branch, and it has a commit of that"
-	case restored || !told || at.After(lost.Add(-maxTermBackdating)):
-	case loss == nil || loss.Abandoned || w.acknowledged.Before(loss.From) || w.begun.After(loss.Until):
+	case restored || !mustHave || at.After(lost.Add(-maxTermBackdating)):
+	case loss == nil || loss.Abandoned || insert.acknowledged.Before(loss.From) || insert.begun.After(loss.Until):
 		return "it lacks a commit that a forced failover lost later, and the plan does not say so"
 	}
 

@@ -197,7 +197,8 @@ func (s *spare) restoreNow(l *ledger, database, name string) error {
 	defer s.w.mu.Unlock()
 	// A full backup reads its last log record shortly before it is seen to finish.
 	at := slices.MaxFunc([]time.Time{asked, report.Until.Add(-50 * time.Millisecond)}, time.Time.Compare)
-	if wrong := l.checkRows(database, at, l.dropRowsJustAfter(at, rows), nil); wrong != "" || report.Until.Before(asked) {
+	if wrong := l.checkRows(database, at, l.dropRowsJustAfter(at, rows), nil); wrong != "" ||
+		report.Until.Before(asked) {
 		return fmt.Errorf("restore: %s to now, at %s, ends at %s: %s",
 			name, timeOfDay(asked), timeOfDay(report.Until), wrong)
 	}

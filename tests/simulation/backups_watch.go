@@ -30,28 +30,30 @@ func (b *backups) watchClaims() {
 	}
 
 	b.c.w.after(5*time.Second, b.watchClaims)
-	n := b.c.primary()
+	primary := b.c.primary()
 
-	s := n.summary()
-	claim := backup.Window{From: s.From, Until: s.Until}
-	if !s.Known || !s.Until.After(b.claimsFrom) || claim == b.claimed || s.Databases < len(b.c.topology.databases()) {
+	summary := primary.summary()
+
+	claim := backup.Window{From: summary.From, Until: summary.Until}
+	isNewClaim := summary.Known && summary.Until.After(b.claimsFrom) && claim != b.claimed
+	if !isNewClaim || summary.Databases < len(b.c.topology.databases()) {
 		return
 	}
 
 	b.claimed = claim
-	if n.of030 && claim.From.After(claim.Until) { // no moment is claimed
+	if primary.of030 && claim.From.After(claim.Until) { // no moment is claimed
 		return
 	}
 
 	b.results.claims++
 	for _, name := range b.c.topology.databases() {
-		if name == b.deleted.Database && (n.of030 || b.mayMissDeletion()) {
+		if name == b.deleted.Database && (primary.of030 || b.mayMissDeletion()) {
 			continue
 		}
 
-		if err := b.checkClaim(s.Archive, name, claim); err != nil {
+		if err := b.checkClaim(summary.Archive, name, claim); err != nil {
 			b.c.violation("claim: the primary calls %s to %s restorable, but %s: %v",
-				timeOfDay(s.From), timeOfDay(s.Until), name, err)
+				timeOfDay(summary.From), timeOfDay(summary.Until), name, err)
 		}
 	}
 }
@@ -98,9 +100,13 @@ func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 		}
 	}
 
-	if !at.After(claim.Until) &&
-		((at.Equal(claim.From) && !at.After(latest.Until)) ||
-			b.ledger.findAcknowledgedBetween(name, at, claim.Until) != 0) {
+	// at is now the first moment of the claim that no window covers.
+	if at.After(claim.Until) {
+		return nil
+	}
+
+	beginsInHole := at.Equal(claim.From) && !at.After(latest.Until)
+	if beginsInHole || b.ledger.findAcknowledgedBetween(name, at, claim.Until) != 0 {
 		return fmt.Errorf("%s is in a hole", timeOfDay(at))
 	}
 
@@ -121,13 +127,16 @@ func (b *backups) planOf(id, database string, at time.Time) (archive.Plan, error
 func (b *backups) catchUp() (present time.Time) {
 	w := b.c.w
 	present = time.Now()
-	for limit, helped := present.Add(catchUpWithin), false; ; time.Sleep(time.Second) {
+
+	limit := present.Add(catchUpWithin)
+	helped := false
+	for {
 		w.mu.Lock()
 
 		lacks := b.whyNotCaughtUp(present)
 		switch {
 		case lacks == "" || time.Now().Before(limit):
-		case !helped && (b.waitsForNextHour() || (b.deleted.ID != "" && b.c.primary() != nil && b.c.primary().of030)):
+		case !helped && b.needsManualFullBackup():
 			w.fact("PERSON", "takes a full backup")
 			b.request(b.c.primary(), false)
 			limit = time.Now().Add(catchUpWithin)
@@ -142,7 +151,19 @@ func (b *backups) catchUp() (present time.Time) {
 		if over {
 			return present
 		}
+
+		time.Sleep(time.Second)
 	}
+}
+
+// needsManualFullBackup reports whether only a person's full backup lets the archive catch up in time. An instance
+// manager of 0.3.0 never notices a deleted file.
+func (b *backups) needsManualFullBackup() bool {
+	if b.waitsForNextHour() {
+		return true
+	}
+
+	return b.deleted.ID != "" && b.c.primary() != nil && b.c.primary().of030
 }
 
 // whyNotCaughtUp returns why the archive has not reached the given time or a replica reports a problem, or "".
@@ -150,7 +171,10 @@ func (b *backups) whyNotCaughtUp(present time.Time) string {
 	for _, n := range b.c.nodes {
 		s := n.summary()
 		troubled := slices.ContainsFunc(s.Problems, func(p backup.Problem) bool { return !b.expects(p) })
-		if n.alive() && (!s.Known || troubled || s.SpoolFiles > 0 || s.NeedsNewArchive) {
+
+		hasWorkLeft := s.SpoolFiles > 0 || s.NeedsNewArchive
+		isSettled := s.Known && !troubled && !hasWorkLeft
+		if n.alive() && !isSettled {
 			return fmt.Sprintf("%s reports %s", n.name, describeSummary(s))
 		}
 	}

@@ -88,30 +88,36 @@ func (k *checker) wasSecondPrimary(n *node) bool {
 
 // isRequiredButBehindLog reports whether the user requires commits to wait for secondaries, and this secondary's copy
 // cannot catch up from the primary's log. Under strict healing every copy counts as required.
-func (k *checker) isRequiredButBehindLog(n *node) bool {
-	p := k.c.primary()
-	t := k.c.topology
+func (k *checker) isRequiredButBehindLog(replica *node) bool {
+	primary := k.c.primary()
+	layout := k.c.topology
 
-	return k.isBehindPrimaryLog(n) ||
-		(p != nil &&
-			p != n &&
-			t.modes[n.index] == synchronous &&
-			(t.k != nil || t.require) &&
-			!p.disk.LogReaches(database, n.disk))
+	if k.isBehindPrimaryLog(replica) {
+		return true
+	}
+
+	if primary == nil || primary == replica {
+		return false
+	}
+
+	isRequired := layout.modes[replica.index] == synchronous && (layout.k != nil || layout.require)
+
+	return isRequired && !primary.disk.LogReaches(database, replica.disk)
 }
 
 // isBehindPrimaryLog reports, under strict healing, whether the replica has a copy that ends before the primary's log
 // begins, as when the primary was seeded later. Only a new copy helps, and by default a person decides on that.
-func (k *checker) isBehindPrimaryLog(n *node) bool {
-	p := k.c.primary()
-	if !k.c.faults.plan.strict || p == nil || p == n || n.gone || !k.c.has(n) {
+func (k *checker) isBehindPrimaryLog(replica *node) bool {
+	primary := k.c.primary()
+	isLivingSecondary := primary != nil && primary != replica && !replica.gone
+	if !k.c.faults.plan.strict || !isLivingSecondary || !k.c.has(replica) {
 		return false
 	}
 
-	return slices.ContainsFunc(n.disk.Databases, func(d *engine.DiskDatabase) bool {
+	return slices.ContainsFunc(replica.disk.Databases, func(d *engine.DiskDatabase) bool {
 		return slices.Contains(k.c.topology.databases(), d.State.Name) &&
 			d.Image != nil &&
-			!p.disk.LogReaches(d.State.Name, n.disk)
+			!primary.disk.LogReaches(d.State.Name, replica.disk)
 	})
 }
 
@@ -170,8 +176,12 @@ func (k *checker) awaitsPerson() bool {
 // applyRemedy applies the first remedy that any block names. The advice has stated what the remedy loses, and the end
 // of the run shows whether it helps; mu is held.
 func (k *checker) applyRemedy() {
-	// strict healing wants the secondaries back, too
-	if k.remediesApplied >= maxRemedies || (k.acceptsWrites() && (!k.c.faults.plan.strict || !k.needsManualHealing())) {
+	if k.remediesApplied >= maxRemedies {
+		return
+	}
+
+	// A writable group needs no help, except that strict healing also wants the secondaries back.
+	if k.acceptsWrites() && (!k.c.faults.plan.strict || !k.needsManualHealing()) {
 		return
 	}
 
@@ -187,7 +197,9 @@ func (k *checker) applyRemedy() {
 		for _, a := range read {
 			s := r.parse(k, a)
 			repeated := slices.ContainsFunc(steps, func(o step) bool { return o.what == s.what })
-			if s.do == nil || (len(steps) > 0 && !repeated && !r.appliesToEachBlock) {
+
+			isOneTooMany := len(steps) > 0 && !repeated && !r.appliesToEachBlock
+			if s.do == nil || isOneTooMany {
 				continue
 			}
 
@@ -202,7 +214,8 @@ func (k *checker) applyRemedy() {
 			continue
 		}
 
-		k.remediesApplied, k.lastRemedyAt = k.remediesApplied+1, k.c.w.now()
+		k.remediesApplied++
+		k.lastRemedyAt = k.c.w.now()
 		for _, s := range steps {
 			k.c.w.fact("PERSON", "%s", s.what)
 			s.do()
@@ -286,7 +299,7 @@ func (k *checker) isLastCopyOpened() bool {
 
 // injectBlockFault injects the faults that only the schedules of single blocks use. It reports whether f
 // is one of them; mu is held.
-func (i *injector) injectBlockFault(f fault, n *node) bool {
+func (i *injector) injectBlockFault(f fault, replica *node) bool {
 	c := i.c
 	switch f.what {
 	case "pause":
@@ -296,27 +309,28 @@ func (i *injector) injectBlockFault(f fault, n *node) bool {
 			s.AutomaticFailover.MaxReplicationLagSeconds = new(int32(1))
 		})
 	case "no-write-lease": // the record of an adopted group that was created without one
-		a, _ := kubestore.Decode(c.api.lease, "")
+		authority, _ := kubestore.Decode(c.api.lease, "")
 
-		a.NoWriteLease = true
-		l := c.api.lease.DeepCopy()
-		if err := kubestore.Encode(l, a, time.Duration(*l.Spec.LeaseDurationSeconds)*time.Second); err != nil {
+		authority.NoWriteLease = true
+		lease := c.api.lease.DeepCopy()
+		if err := kubestore.Encode(lease, authority,
+			time.Duration(*lease.Spec.LeaseDurationSeconds)*time.Second); err != nil {
 			c.violation("the record cannot be written: %v", err)
 		}
 
-		l.ResourceVersion = c.api.next()
-		c.api.lease = l
+		lease.ResourceVersion = c.api.next()
+		c.api.lease = lease
 	case "cut-manager": // the controllers reach its server, and not its instance manager
-		i.cutBoth(f.length, n.host, i.controlPlane()[1:], kindManager)
+		i.cutBoth(f.length, replica.host, i.controlPlane()[1:], kindManager)
 	case "statement":
-		i.sql(n, f.other)
+		i.sql(replica, f.other)
 	case "recovery-pending":
 		const statement = "EXEC mssqlsim.fault @kind = N'pending', @database = N'%s', @on = N'%d'"
-		i.during(f.length, func() { i.sql(n, fmt.Sprintf(statement, f.other, 1)) }, func() {
-			i.sql(n, fmt.Sprintf(statement, f.other, 0))
+		i.during(f.length, func() { i.sql(replica, fmt.Sprintf(statement, f.other, 1)) }, func() {
+			i.sql(replica, fmt.Sprintf(statement, f.other, 0))
 		})
 	case "unconfirmed-force":
-		i.sendForce(n)
+		i.sendForce(replica)
 	case "tell-blocks":
 		for _, b := range c.check.currentBlocks() {
 			c.w.say("PERSON", "%s%s: %s", repairsPrefix, b.Reason, b.Message)
@@ -336,5 +350,6 @@ func (c *cluster) changeSpec(change func(*v1alpha1.SQLServerAvailabilityGroupSpe
 	g := c.api.group.DeepCopy()
 	change(&g.Spec)
 	g.ResourceVersion = c.api.next()
-	c.api.group, c.config = g, config.ForGroup(g, 0)
+	c.config = config.ForGroup(g, 0)
+	c.api.group = g
 }

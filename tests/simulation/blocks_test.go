@@ -177,10 +177,11 @@ func blockCases() map[string]blockCase {
 			reason: ag.ReasonNotEnoughAnswers,
 			plan: blocked(twoSync, 10*s,
 				gone(0, "node:0"), fault{
-					at:    s,
-					what:  "statement",
-					who:   "node:1",
-					other: statementPrefix + " @key = N'external_cluster', @value = N'yes'; DROP AVAILABILITY GROUP [ag1]",
+					at:   s,
+					what: "statement",
+					who:  "node:1",
+					other: statementPrefix +
+						" @key = N'external_cluster', @value = N'yes'; DROP AVAILABILITY GROUP [ag1]",
 				}),
 		},
 		"three of five": {

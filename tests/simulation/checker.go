@@ -29,12 +29,12 @@ type checker struct {
 	gap             time.Duration // longest between two acknowledgements since watched
 	gapAt           time.Duration
 	watched         bool
-	lossAcceptedFor map[string]bool // replicas that a person forces now: losses are asked for
+	lossAcceptedFor map[string]bool // replicas whose promotion may lose commits
 	lastForced      string          // target of the newest operation, if that was a FORCE
 	acceptedLosses  int
 	manuallyForced  bool           // a person has sent FORCE
 	recordLost      bool           // the Lease or the resource was deleted
-	remediesApplied int            // orders that a block has named, and a person has given
+	remediesApplied int            // remedies that a block has named, and a person has applied
 	lastRemedyAt    time.Duration  // of the newest of them
 	opened          *node          // the replica on which a person has opened the last copy
 	destroyedValues map[int64]bool // acknowledged values of which a fault has destroyed the only copy
@@ -59,10 +59,11 @@ func (k *checker) violation(format string, args ...any) {
 
 // recordCommit records a commit that was acknowledged to a client, and checks that every newer primary
 // has it (I1); mu is held.
-func (k *checker) recordCommit(n *node, v int64) {
+func (k *checker) recordCommit(replica *node, value int64) {
 	w := k.c.w
-	// the answer may come just after its end
-	if n.isUnauthorizedPrimary() || ((n.outlaw || n.server.endedOutlawed) && k.c.faults.plan.people.drawn) {
+	// Commits of an unauthorized primary do not count. The client may get the answer just after that server has ended.
+	wasUnauthorized := replica.outlaw || replica.server.endedOutlawed
+	if replica.isUnauthorizedPrimary() || (wasUnauthorized && k.c.faults.plan.people.drawn) {
 		return
 	}
 
@@ -70,11 +71,11 @@ func (k *checker) recordCommit(n *node, v int64) {
 		k.acked = map[int64]int{}
 	}
 
-	k.acked[v] = n.promoted
+	k.acked[value] = replica.promoted
 	k.commits++
-	k.recordAckTime(v)
-	k.limit.recordCommit(n, v, k.healing.record.Holder.Replica)
-	k.recordServiceCommit(n)
+	k.recordAckTime(value)
+	k.limit.recordCommit(replica, value, k.healing.record.Holder.Replica)
+	k.recordServiceCommit(replica)
 
 	if k.watched {
 		if d := w.now() - k.lastAck; d > k.gap {
@@ -85,15 +86,15 @@ func (k *checker) recordCommit(n *node, v int64) {
 
 	k.lastAck = w.now()
 	for _, other := range k.c.nodes {
-		if other.promoted > n.promoted && !hardenedValues(other.disk)[v] {
-			if k.isToleratedSecondWriter(n) {
-				delete(k.acked, v)
-				k.recordForcedLoss(v)
+		if other.promoted > replica.promoted && !hardenedValues(other.disk)[value] {
+			if k.isToleratedSecondWriter(replica) {
+				delete(k.acked, value)
+				k.recordForcedLoss(value)
 
 				return
 			}
 
-			k.violation("I1: %s acknowledged %d, which the newer primary %s lacks", n.name, v, other.name)
+			k.violation("I1: %s acknowledged %d, which the newer primary %s lacks", replica.name, value, other.name)
 		}
 	}
 
@@ -102,59 +103,66 @@ func (k *checker) recordCommit(n *node, v int64) {
 
 // checkPromotion handles a server that has become PRIMARY. A promotion without the Lease is only marked, and is checked
 // later by recordNewHolder. Any other is compared with the acknowledged commits now; mu is held.
-func (k *checker) checkPromotion(s *server) {
-	k.limit.recordPromotion(s.node)
+func (k *checker) checkPromotion(promoted *server) {
+	k.limit.recordPromotion(promoted.node)
 
-	if s.node.forced {
-		s.node.forced = false
-		k.histories.chooseHistoryOf(s.node)
-		a, _ := kubestore.Decode(k.c.api.lease, "")
-		// An earlier run may be the holder that the record names: this one has no authority (R3).
-		if a.Holder.Replica != s.node.name || (k.c.faults.plan.people.drawn && a.Holder.Nonce != s.node.nonce()) {
-			s.node.outlaw, s.node.forcedRun, s.node.forcedDisk = true, s.node.nonce(), s.node.disk
+	if promoted.node.forced {
+		promoted.node.forced = false
+		k.histories.chooseHistoryOf(promoted.node)
+		authority, _ := kubestore.Decode(k.c.api.lease, "")
+		// The Lease may name an earlier process of this replica. That gives the present one no authority (R3).
+		if authority.Holder.Replica != promoted.node.name ||
+			(k.c.faults.plan.people.drawn && authority.Holder.Nonce != promoted.node.nonce()) {
+			promoted.node.outlaw = true
+			promoted.node.forcedRun = promoted.node.nonce()
+			promoted.node.forcedDisk = promoted.node.disk
+
 			return
 		}
 
-		if s.node.disk.Forced(database) { // and no FAILOVER of ours: what it loses is the person's loss here too
-			k.recordPrimary(s, s.node.disk, true)
+		// The person's FORCE has promoted it, not the product's FAILOVER, so the person has accepted the loss.
+		if promoted.node.disk.Forced(database) {
+			k.recordPrimary(promoted, promoted.node.disk, true)
 			return
 		}
 	}
 
-	if k.markIfUnauthorized(s.node) {
+	if k.markIfUnauthorized(promoted.node) {
 		return
 	}
 
-	// What a person has forced by hand is promoted again: what its copy lacks was the person's loss.
-	chosen := k.c.faults.plan.people.drawn && s.node.forcedRun != "" && s.node.forcedRun == s.node.nonce()
-	k.recordPrimary(s, s.node.disk, (k.useLossAcceptance(s.node) && k.lossRecorded()) || chosen)
+	// If a manually forced replica is promoted again, the person has already accepted what its copy lacks.
+	chosen := k.c.faults.plan.people.drawn &&
+		promoted.node.forcedRun != "" &&
+		promoted.node.forcedRun == promoted.node.nonce()
+	k.recordPrimary(promoted, promoted.node.disk, (k.useLossAcceptance(promoted.node) && k.lossRecorded()) || chosen)
 }
 
 // recordPrimary makes the server the newest primary, and checks that the disk holds every acknowledged commit (I2). If
 // accepted is true, a person or the policy has accepted a loss; mu is held.
-func (k *checker) recordPrimary(s *server, disk *engine.Disk, accepted bool) {
-	s.node.outlaw = false
+func (k *checker) recordPrimary(promoted *server, disk *engine.Disk, accepted bool) {
+	promoted.node.outlaw = false
 	k.promotions++
 	k.promotedAt = k.c.w.now()
-	s.node.promoted = k.promotions
-	k.c.backups.recordPromotion(s.node)
+	promoted.node.promoted = k.promotions
+	k.c.backups.recordPromotion(promoted.node)
 
 	if op := k.healing.record.Operation; op != nil && op.Kind == ag.OperationForced {
 		k.histories.countForced(op.RequestID == "")
 	}
 
 	have := hardenedValues(disk)
-	k.checkHistory(s.node, have)
+	k.checkHistory(promoted.node, have)
 
 	var missing []int64
-	for v := range k.acked {
+	for value := range k.acked {
 		switch {
-		case have[v]:
+		case have[value]:
 		// faults have destroyed every copy of it, and a person has forced what is left
-		case k.destroyedValues[v] && s.node.forcedRun != "":
-			delete(k.acked, v)
+		case k.destroyedValues[value] && promoted.node.forcedRun != "":
+			delete(k.acked, value)
 		default:
-			missing = append(missing, v)
+			missing = append(missing, value)
 		}
 	}
 
@@ -163,45 +171,45 @@ func (k *checker) recordPrimary(s *server, disk *engine.Disk, accepted bool) {
 	}
 
 	loss := fmt.Sprintf("%s became PRIMARY without %d of %d acknowledged commits (%d)",
-		s.node.name, len(missing), len(k.acked), slices.Max(missing))
+		promoted.node.name, len(missing), len(k.acked), slices.Max(missing))
 	switch {
 	case accepted:
 		k.acceptedLosses += len(missing)
-		k.measureLoss(s.node, missing)
-	case k.c.faults.plan.tolerant && k.limit.explainsLoss(s.node, missing):
+		k.measureLoss(promoted.node, missing)
+	case k.c.faults.plan.tolerant && k.limit.explainsLoss(promoted.node, missing):
 		k.limit.recordLoss(k.c.w, loss)
 	default:
 		k.violation("I2: %s", loss)
 		return
 	}
 
-	for _, v := range missing {
-		delete(k.acked, v)
-		k.recordForcedLoss(v)
+	for _, value := range missing {
+		delete(k.acked, value)
+		k.recordForcedLoss(value)
 	}
 }
 
 // recordVolumeLoss is called before a fault reduces a volume to the values in left. It notes the acknowledged values
 // whose only copy is destroyed, so that the product is not blamed for them; mu is held.
-func (k *checker) recordVolumeLoss(n *node, left map[int64]bool) {
-	k.abandonCopy(n)
+func (k *checker) recordVolumeLoss(replica *node, left map[int64]bool) {
+	k.abandonCopy(replica)
 
 	kept := map[int64]bool{}
-	for _, o := range k.c.nodes {
-		if o != n {
-			for v := range hardenedValues(o.disk) {
-				kept[v] = true
+	for _, other := range k.c.nodes {
+		if other != replica {
+			for value := range hardenedValues(other.disk) {
+				kept[value] = true
 			}
 		}
 	}
 
-	for v := range hardenedValues(n.disk) {
-		if _, acked := k.acked[v]; acked && !kept[v] && !left[v] {
+	for value := range hardenedValues(replica.disk) {
+		if _, acked := k.acked[value]; acked && !kept[value] && !left[value] {
 			if k.destroyedValues == nil {
 				k.destroyedValues = map[int64]bool{}
 			}
 
-			k.destroyedValues[v] = true
+			k.destroyedValues[value] = true
 		}
 	}
 }
@@ -222,10 +230,10 @@ func (k *checker) checkCopies() {
 
 	lost := 0
 	example := int64(0)
-	for v := range k.acked {
-		if !kept[v] && !k.destroyedValues[v] {
+	for value := range k.acked {
+		if !kept[value] && !k.destroyedValues[value] {
 			lost++
-			example = max(example, v)
+			example = max(example, value)
 		}
 	}
 
@@ -236,9 +244,9 @@ func (k *checker) checkCopies() {
 
 // hardenedValues returns the clients' values that a volume holds, in its data files or its log. No value
 // is written to two databases.
-func hardenedValues(d *engine.Disk) map[int64]bool {
+func hardenedValues(disk *engine.Disk) map[int64]bool {
 	values := map[int64]bool{}
-	for _, db := range d.Databases {
+	for _, db := range disk.Databases {
 		if db.Image == nil {
 			continue
 		}
@@ -250,19 +258,19 @@ func hardenedValues(d *engine.Disk) map[int64]bool {
 			}
 
 			table = t.Def.ID
-			for _, r := range t.Rows {
-				values[r[0].Int64()] = true
+			for _, record := range t.Rows {
+				values[record[0].Int64()] = true
 			}
 		}
 
-		for _, r := range db.Log {
-			for i := range r.Changes {
-				ch := &r.Changes[i]
+		for _, record := range db.Log {
+			for i := range record.Changes {
+				change := &record.Changes[i]
 				switch {
-				case ch.Op == engine.OpCreateTable && ch.Table.Name == "t":
-					table = ch.Table.ID
-				case ch.Op == engine.OpInsert && ch.Object == table:
-					values[ch.Values[0].Int64()] = true
+				case change.Op == engine.OpCreateTable && change.Table.Name == "t":
+					table = change.Table.ID
+				case change.Op == engine.OpInsert && change.Object == table:
+					values[change.Values[0].Int64()] = true
 				}
 			}
 		}
@@ -286,11 +294,11 @@ func (k *checker) onFaultsEnded() {
 // (I5). A group that is not writable at the time limit must not be in a dead end (I3); mu is held.
 func (k *checker) checkWritable() {
 	w := k.c.w
-	p := k.c.faults.plan
-	if w.now() >= p.end && k.acceptsWrites() {
-		if p.gap > 0 && k.gap > p.gap {
+	schedule := k.c.faults.plan
+	if w.now() >= schedule.end && k.acceptsWrites() {
+		if schedule.gap > 0 && k.gap > schedule.gap {
 			k.violation("I5: no acknowledgement for %s from %s on, where a single fault may cost %s",
-				k.gap.Round(10*time.Millisecond), k.gapAt.Round(10*time.Millisecond), p.gap)
+				k.gap.Round(10*time.Millisecond), k.gapAt.Round(10*time.Millisecond), schedule.gap)
 		}
 
 		k.finishRun()
@@ -298,7 +306,7 @@ func (k *checker) checkWritable() {
 		return
 	}
 
-	if w.now() >= p.limit && !k.awaitsPerson() {
+	if w.now() >= schedule.limit && !k.awaitsPerson() {
 		if why := k.describeDeadEnd(); why != "" {
 			k.traceLastReport()
 			k.violation("I3: %s", why)
@@ -326,22 +334,23 @@ func (k *checker) acceptsWrites() bool { return k.lastAck > 0 && k.c.w.now()-k.l
 
 // traceLastReport writes the acting controller's last observation and decision to the trace, to explain a dead end.
 func (k *checker) traceLastReport() {
-	l := k.c.faults.leader()
-	if l == nil || !l.known {
+	leader := k.c.faults.leader()
+	if leader == nil || !leader.known {
 		return
 	}
 
-	for i := range l.report.Snapshot.Replicas {
-		r := &l.report.Snapshot.Replicas[i]
-		k.c.w.fact("SEEN", "%s: %+v; as the primary sees it: %+v", r.Name, r.Local, r.Remote)
+	for i := range leader.report.Snapshot.Replicas {
+		replica := &leader.report.Snapshot.Replicas[i]
+		k.c.w.fact("SEEN", "%s: %+v; as the primary sees it: %+v", replica.Name, replica.Local, replica.Remote)
 	}
 
-	a := l.report.Authority
+	authority := leader.report.Authority
 	k.c.w.fact("SEEN", "by hand %v, given up %v, sequences %v, no write lease %t, recoveries %+v",
-		a.Manual, a.Abandoned, a.Sequences, a.NoWriteLease, l.report.Memory.Recoveries)
-	k.c.w.fact("SEEN", "setup: %+v", l.report.Setup)
+		authority.Manual, authority.Abandoned, authority.Sequences, authority.NoWriteLease,
+		leader.report.Memory.Recoveries)
+	k.c.w.fact("SEEN", "setup: %+v", leader.report.Setup)
 
-	for _, line := range strings.Split(strings.TrimSpace(decide.Explain(l.report.Decision)), "\n") {
+	for _, line := range strings.Split(strings.TrimSpace(decide.Explain(leader.report.Decision)), "\n") {
 		k.c.w.fact("SEEN", "%s", line)
 	}
 }

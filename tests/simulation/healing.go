@@ -46,7 +46,8 @@ func (h *healing) recordFault(f fault) { h.faultsEndAt = max(h.faultsEndAt, h.k.
 
 // recordCommit extends the database's period of uninterrupted commits, or begins a new one after a pause.
 func (h *healing) recordCommit(database string) {
-	s, now := h.writes[database], h.k.c.w.now()
+	s := h.writes[database]
+	now := h.k.c.w.now()
 	if now-s.to >= writesPause {
 		s.from = now
 	}
@@ -142,7 +143,9 @@ func (h *healing) hasAsynchronousPrimary() bool {
 
 // whyNotServing returns what clients still lack, or "".
 func (h *healing) whyNotServing() string {
-	c, now := h.k.c, h.k.c.w.now()
+	c := h.k.c
+	now := c.w.now()
+
 	if op := h.record.Operation; op != nil {
 		return fmt.Sprintf("the operation %s is still in phase %s", op.Kind, op.Phase)
 	}
@@ -151,8 +154,8 @@ func (h *healing) whyNotServing() string {
 		return doomed
 	}
 
-	if p := c.primary(); p != c.labelledPrimary() {
-		return fmt.Sprintf("the primary %s lacks its label", p.name)
+	if primary := c.primary(); primary != c.labelledPrimary() {
+		return fmt.Sprintf("the primary %s lacks its label", primary.name)
 	}
 
 	for _, name := range c.topology.written() {
@@ -169,41 +172,46 @@ func (h *healing) whyNotServing() string {
 func (h *healing) whyNotSynchronized() (lacks string, required int) {
 	c := h.k.c
 
-	p := c.primary()
-	if p == nil || p.server.frozen {
+	primary := c.primary()
+	if primary == nil || primary.server.frozen {
 		return "no replica is PRIMARY", 0
 	}
 
-	v, ok := p.server.groupView()
+	view, ok := primary.server.groupView()
 	if !ok {
-		return "nobody is connected to the primary " + p.name, 0
+		return "nobody is connected to the primary " + primary.name, 0
 	}
 
-	if why := h.unscaled(v); why != "" {
+	if why := h.unscaled(view); why != "" {
 		return why, 0
 	}
 
-	for _, n := range c.nodes {
-		if n == p || n.gone || !c.has(n) {
+	for _, replica := range c.nodes {
+		if replica == primary || replica.gone || !c.has(replica) {
 			continue
 		}
 
-		mode := c.topology.modes[n.index]
-		states, connected := v.connected[n.name]
-		if !connected || !n.alive() || n.terminating {
-			return fmt.Sprintf("%s is not connected to the primary %s", n.name, p.name), 0
+		mode := c.topology.modes[replica.index]
+		states, connected := view.connected[replica.name]
+		if !connected || !replica.alive() || replica.terminating {
+			return fmt.Sprintf("%s is not connected to the primary %s", replica.name, primary.name), 0
 		}
 
 		behind := func(state string) bool {
-			return state != "SYNCHRONIZED" &&
-				((mode == synchronous && !h.hasAsynchronousPrimary()) || state != "SYNCHRONIZING")
+			if state == "SYNCHRONIZED" {
+				return false
+			}
+
+			mustBeSynchronized := mode == synchronous && !h.hasAsynchronousPrimary()
+
+			return mustBeSynchronized || state != "SYNCHRONIZING"
 		}
 		if mode != witness && (len(states) != len(c.topology.databases()) || slices.ContainsFunc(states, behind)) {
-			return fmt.Sprintf("the copies on %s are [%s]", n.name, strings.Join(states, ", ")), 0
+			return fmt.Sprintf("the copies on %s are [%s]", replica.name, strings.Join(states, ", ")), 0
 		}
 	}
 
-	return "", v.required
+	return "", view.required
 }
 
 // groupView is what a primary's system views say.
@@ -226,28 +234,28 @@ func (s *server) groupView() (groupView, bool) {
 			continue
 		}
 
-		v := groupView{required: groups[0].RequiredSecondariesToCommit, connected: map[string][]string{}}
+		view := groupView{required: groups[0].RequiredSecondariesToCommit, connected: map[string][]string{}}
 		names := map[engine.GUID]string{}
 		for _, r := range s.in.AvailabilityReplicas(s.local(), id) {
 			names[r.ReplicaID] = strings.ToLower(r.ReplicaServerName)
-			v.asynchronous = v.asynchronous ||
+			view.asynchronous = view.asynchronous ||
 				(names[r.ReplicaID] == s.node.name && r.AvailabilityModeDesc == "ASYNCHRONOUS_COMMIT")
 		}
 
 		for _, r := range replicas {
 			if r.ConnectedStateDesc.V == "CONNECTED" {
-				v.connected[names[r.ReplicaID]] = nil
+				view.connected[names[r.ReplicaID]] = nil
 			}
 		}
 
 		copies, err := s.in.DatabaseReplicaStates(s.local(), id)
 		for _, d := range copies {
-			if states, ok := v.connected[names[d.ReplicaID]]; ok {
-				v.connected[names[d.ReplicaID]] = append(states, d.SynchronizationStateDesc)
+			if states, ok := view.connected[names[d.ReplicaID]]; ok {
+				view.connected[names[d.ReplicaID]] = append(states, d.SynchronizationStateDesc)
 			}
 		}
 
-		return v, err == nil
+		return view, err == nil
 	}
 
 	return groupView{}, false

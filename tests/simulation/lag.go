@@ -54,7 +54,10 @@ func (k *checker) measureLoss(n *node, missing []int64) {
 func lagPlan(seed uint64) plan {
 	r := rand.New(rand.NewPCG(seed, 0x1a6)) //nolint:gosec // a schedule, no secret
 	var p plan
-	p.seed, p.class, p.hold, p.threshold = seed, "lag", int32(300*r.IntN(2)), 30 //nolint:gosec // 0 or 300
+	p.seed = seed
+	p.class = "lag"
+	p.hold = int32(300 * r.IntN(2)) //nolint:gosec // 0 or 300
+	p.threshold = 30
 	among(func(p *plan, r *rand.Rand) {
 		p.people = people{drawn: true, lossAfter: 30 * time.Second, maxLag: time.Duration(30+r.IntN(90)) * time.Second}
 		at := settledAt + span(r, 0, 5*time.Second)
@@ -72,7 +75,7 @@ func lagPlan(seed uint64) plan {
 		}
 
 		during := func() time.Duration { return span(r, at+28*time.Second, end) }
-		if r.IntN(2) == 0 { // it writes on the word of its peers
+		if r.IntN(2) == 0 { // it keeps writing, because its peers confirm its authority
 			p.hit(fault{
 				at:     during(),
 				what:   []string{"cut-api", "cut-control"}[r.IntN(2)],

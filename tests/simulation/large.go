@@ -137,7 +137,8 @@ const setupWithin = 10 * time.Minute
 func (i *injector) armWhenWhole() {
 	c := i.c
 	p := &i.plan
-	if lacks, _ := c.check.healing.whyNotSynchronized(); lacks != "" || len(c.check.tables) < len(c.topology.written()) {
+	if lacks, _ := c.check.healing.whyNotSynchronized(); lacks != "" ||
+		len(c.check.tables) < len(c.topology.written()) {
 		if c.w.now() > setupWithin {
 			c.check.traceLastReport()
 			c.violation("setup: not complete after %s: %s", setupWithin, lacks)

@@ -61,7 +61,7 @@ func TestCI_APausedPrimaryStillFindsAFollowerUnderManagersOf010(t *testing.T) {
 		p := scripted(threeSync)
 		p.seed = seed
 		p.released = []int{0, 1, 2}
-		wakesUp(&p, rand.New(rand.NewPCG(seed, 0))) //nolint:gosec // a schedule, no secret
+		drawPausedPrimary(&p, rand.New(rand.NewPCG(seed, 0))) //nolint:gosec // a schedule, no secret
 
 		r := simulate(t, p, passwords(t), false)
 		if !r.failed() {

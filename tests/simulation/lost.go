@@ -40,27 +40,28 @@ func lostVolume() ingredient {
 //	lose-volume  the server dies with its volume, and the PVC is missing for the fault's length
 //	wipe-volume  the server comes back on an empty volume under the same PVC
 //	delete-pvc   the PVC is deleted under the running pod, and goes when that pod has ended
-func (i *injector) loseVolume(f fault, n *node) bool {
+func (i *injector) loseVolume(f fault, replica *node) bool {
 	if !slices.Contains([]string{"lose-volume", "wipe-volume", "delete-pvc"}, f.what) {
 		return false
 	}
 
+	isRunning := replica != nil && replica.alive() && !replica.terminating
 	switch {
-	case n == nil || !n.alive() || n.terminating || n.doomed || i.c.api.away > 0:
+	case !isRunning || replica.doomed || i.c.api.away > 0:
 	case f.what == "delete-pvc":
-		n.doomed = true
-		claim := n.claimObject()
+		replica.doomed = true
+		claim := replica.claimObject()
 		claim.DeletionTimestamp = &metav1.Time{Time: time.Now()}
-		n.putClaim(claim)
-		n.awaitPodEnd()
-	case !n.mayLoseVolume():
+		replica.putClaim(claim)
+		replica.awaitPodEnd()
+	case !replica.mayLoseVolume():
 	case f.what == "wipe-volume":
-		n.kill("its volume is wiped", 137)
-		n.empty()
+		replica.kill("its volume is wiped", 137)
+		replica.empty()
 	default:
-		n.kill("its volume is lost", 137)
-		n.deletePod()
-		n.replaceVolume(f.length)
+		replica.kill("its volume is lost", 137)
+		replica.deletePod()
+		replica.replaceVolume(f.length)
 	}
 
 	return true
@@ -68,21 +69,26 @@ func (i *injector) loseVolume(f fault, n *node) bool {
 
 // mayLoseVolume tells whether the group can heal without the node's volume and without a person.
 func (n *node) mayLoseVolume() bool {
-	k, p := n.c.check, n.c.primary()
+	k := n.c.check
+	primary := n.c.primary()
+
 	record := k.healing.record
-	if p == nil || record.Operation != nil || record.LastPrimary != p.name || len(record.MaybePrimary) > 0 {
+	isPrimaryCertain := primary != nil && record.LastPrimary == primary.name && len(record.MaybePrimary) == 0
+	if !isPrimaryCertain || record.Operation != nil {
 		return false
 	}
 
-	if n != p {
+	if n != primary {
 		return true
 	}
 
 	lacks, required := k.healing.whyNotSynchronized()
 	witnessed := slices.Contains(n.c.topology.modes, witness)
-	whole := lacks == "" && len(record.Stale) == 0 && len(record.Rule.Set) == n.c.topology.synchronousReplicas()
+	isComplete := lacks == "" && len(record.Stale) == 0 && len(record.Rule.Set) == n.c.topology.synchronousReplicas()
 
-	return whole && (witnessed || (required > 0 && record.Rule.K > 0)) && k.onlyOn(n) == 0
+	canFailOver := witnessed || (required > 0 && record.Rule.K > 0)
+
+	return isComplete && canFailOver && k.onlyOn(n) == 0
 }
 
 // awaitPodEnd plays Kubernetes, which keeps a deleted PVC until its pod has ended. The volume survives the end of a pod

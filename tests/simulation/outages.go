@@ -28,7 +28,9 @@ type outages struct {
 }
 
 func (o *outages) beginOutage(database string, at time.Duration) {
-	if s := o.k.c.faults.plan.size; s != nil && s.measured && o.k.watched && o.since[database] == 0 {
+	size := o.k.c.faults.plan.size
+	isMeasured := size != nil && size.measured
+	if isMeasured && o.k.watched && o.since[database] == 0 {
 		o.since[database] = at
 	}
 }
@@ -44,16 +46,16 @@ func (o *outages) roleChanged() {
 
 // recordWrite records the outcome of a write. A failed or slow write begins an outage. A commit through the write
 // Service ends one, if it was sent during the outage.
-func (o *outages) recordWrite(wr *writer, sent time.Duration, committed bool) {
+func (o *outages) recordWrite(client *writer, sent time.Duration, committed bool) {
 	c := o.k.c
-	served := committed && wr.node == c.labelledPrimary()
+	served := committed && client.node == c.labelledPrimary()
 	if !served || c.w.now()-sent > time.Second {
-		o.beginOutage(wr.database, sent)
+		o.beginOutage(client.database, sent)
 	}
 
-	if from := o.since[wr.database]; served && from > 0 && sent >= from {
-		o.ended = append(o.ended, outage{database: wr.database, from: from, to: c.w.now(), by: wr.node})
-		delete(o.since, wr.database)
+	if from := o.since[client.database]; served && from > 0 && sent >= from {
+		o.ended = append(o.ended, outage{database: client.database, from: from, to: c.w.now(), by: client.node})
+		delete(o.since, client.database)
 	}
 }
 
@@ -64,13 +66,13 @@ func (o *outages) listEnded() []outage {
 		return cmp.Compare(a.from, b.from)
 	})
 	for i := range o.ended {
-		x := &o.ended[i]
-		counted := x.from
-		for _, p := range work {
-			if p.node == x.by &&
-				(p.Kind == engine.WorkPromotion || (p.Kind == engine.WorkRecovery && p.Database == x.database)) {
-				x.own += max(0, min(p.to, x.to)-max(p.from, counted))
-				counted = max(counted, p.to)
+		current := &o.ended[i]
+		counted := current.from
+		for _, task := range work {
+			recoversDatabase := task.Kind == engine.WorkRecovery && task.Database == current.database
+			if task.node == current.by && (task.Kind == engine.WorkPromotion || recoversDatabase) {
+				current.own += max(0, min(task.to, current.to)-max(task.from, counted))
+				counted = max(counted, task.to)
 			}
 		}
 	}

@@ -12,36 +12,37 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// FORCE by hand. What it loses is the person's loss, and so is what clients write to a forced
-// replica before it is confirmed. From there on there is one writer again, and nothing more is lost.
+// This file handles a manual FORCE. The person accepts what it loses, including what clients write to the forced
+// replica before it is confirmed. After the confirmation there must be one writer again, and no further loss.
 
 // confirmAfter is how long after FORCE the person confirms it with a request, as the runbook says.
 const confirmAfter = 45 * time.Second
 
 // sendForce sends a person's FORCE_FAILOVER_ALLOW_DATA_LOSS to a replica, and reports whether it was sent; mu is held.
-func (i *injector) sendForce(n *node) bool {
-	if n.server == nil || n.server.dead || n.server.role == "PRIMARY" || n.server.role == "" {
+func (i *injector) sendForce(replica *node) bool {
+	if replica.server == nil || replica.server.dead || replica.server.role == "PRIMARY" || replica.server.role == "" {
 		return false
 	}
 
 	k := &i.c.check
-	n.forced = true
+	replica.forced = true
 	sent := i.c.w.now()
-	n.forcedAt = sent
-	server := n.server
-	patience := 20*time.Second + i.plan.timings.CopyRecovery
+	replica.forcedAt = sent
+	server := replica.server
+	timeout := 20*time.Second + i.plan.timings.CopyRecovery
 	var forget func()
-	forget = func() { // it was refused, unless it was sent again, or the server is frozen with it
+	// A FORCE without effect after the timeout was refused, unless it was sent again or the server is frozen.
+	forget = func() {
 		if server.frozen {
-			i.c.w.after(patience, forget)
+			i.c.w.after(timeout, forget)
 			return
 		}
 
-		n.forced = n.forced && n.forcedAt != sent && i.plan.people.drawn
+		replica.forced = replica.forced && replica.forcedAt != sent && i.plan.people.drawn
 	}
-	i.c.w.after(patience, forget)
+	i.c.w.after(timeout, forget)
 	k.manuallyForced = true
-	i.sql(n,
+	i.sql(replica,
 		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; "+
 			"ALTER AVAILABILITY GROUP [ag1] FORCE_FAILOVER_ALLOW_DATA_LOSS")
 
@@ -49,22 +50,23 @@ func (i *injector) sendForce(n *node) bool {
 }
 
 // forceAndConfirm sends a manual FORCE, and later confirms it with a failover request without being asked; mu is held.
-func (i *injector) forceAndConfirm(n *node) {
-	if !i.sendForce(n) {
+func (i *injector) forceAndConfirm(replica *node) {
+	if !i.sendForce(replica) {
 		return
 	}
 
 	k := &i.c.check
 	i.c.w.after(confirmAfter, func() {
-		if p := i.c.primary(); !i.plan.people.drawn || n != p || n.outlaw { // else it lacks nothing any more
-			k.chooseReplica(n)
+		// else it lacks nothing any more
+		if p := i.c.primary(); !i.plan.people.drawn || replica != p || replica.outlaw {
+			k.chooseReplica(replica)
 		}
 
 		i.moves++
 		i.c.api.annotate(v1alpha1.AnnotationRequest, v1alpha1.Request{
 			ID:            fmt.Sprintf("force-%d", i.moves),
 			Kind:          v1alpha1.RequestFailover,
-			Target:        n.name,
+			Target:        replica.name,
 			AllowDataLoss: true,
 			By:            "somebody",
 		}.String())
@@ -107,35 +109,40 @@ func (k *checker) markIfUnauthorized(replica *node) bool {
 // recordNewHolder checks the promotion of an unauthorized primary once it gets the Lease. It counts as the primary from
 // now on, even if its process has ended since a controller saw it PRIMARY. Commits that it lacks are excused only if
 // the person has confirmed the FORCE; mu is held.
-func (k *checker) recordNewHolder(a ag.Authority) {
-	n := k.c.node(a.Holder.Replica)
-	if n == nil || (!n.isUnauthorizedPrimary() && (n.forcedRun == "" || n.forcedRun != a.Holder.Nonce)) {
+func (k *checker) recordNewHolder(authority ag.Authority) {
+	replica := k.c.node(authority.Holder.Replica)
+	if replica == nil {
 		return
 	}
 
-	if n.late {
-		n.late = false
-		n.forcedRun = ""
-		k.recordPrimary(n.server, n.disk, false)
+	holderWasForced := replica.forcedRun != "" && replica.forcedRun == authority.Holder.Nonce
+	if !replica.isUnauthorizedPrimary() && !holderWasForced {
+		return
+	}
+
+	if replica.late {
+		replica.late = false
+		replica.forcedRun = ""
+		k.recordPrimary(replica.server, replica.disk, false)
 
 		return
 	}
 
-	// A record that is made anew names the PRIMARY that is there: docs/reference/limitations.md.
-	excused := k.lossAcceptedFor[n.name] || k.recordLost || len(a.Sequences) == 0
-	if n.isUnauthorizedPrimary() && excused {
-		k.lossAcceptedFor = map[string]bool{n.name: true}
+	// A record that is created again names the existing PRIMARY: docs/reference/limitations.md.
+	excused := k.lossAcceptedFor[replica.name] || k.recordLost || len(authority.Sequences) == 0
+	if replica.isUnauthorizedPrimary() && excused {
+		k.lossAcceptedFor = map[string]bool{replica.name: true}
 	}
 
-	disk := n.disk
-	for _, o := range k.c.nodes {
-		if n.forcedRun == a.Holder.Nonce && o.disk == n.forcedDisk {
-			disk = o.disk // volumes may have been swapped since that run ended
+	disk := replica.disk
+	for _, other := range k.c.nodes {
+		if replica.forcedRun == authority.Holder.Nonce && other.disk == replica.forcedDisk {
+			disk = other.disk // volumes may have been swapped since that run ended
 		}
 	}
 
-	k.recordPrimary(n.server, disk, excused)
-	n.forcedRun = ""
+	k.recordPrimary(replica.server, disk, excused)
+	replica.forcedRun = ""
 }
 
 // acceptLossOfGoneReplicas records that a person accepts the loss of those commits, and only those, that exist solely

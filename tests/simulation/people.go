@@ -55,26 +55,26 @@ func (s people) applyToResource(g *v1alpha1.SQLServerAvailabilityGroup) {
 // drawPeople draws a person's settings and actions, and periods in which the controllers' caches are stale.
 func drawPeople(r *rand.Rand, p *plan) {
 	p.people = people{drawn: true, reseed: r.IntN(2) == 0}
-	n := p.topology.synchronousReplicas()
-	if n > 1 && r.IntN(3) == 0 {
-		p.people.manual = 1 + r.IntN(n)
+	synchronousCount := p.topology.synchronousReplicas()
+	if synchronousCount > 1 && r.IntN(3) == 0 {
+		p.people.manual = 1 + r.IntN(synchronousCount)
 	}
 
 	if r.IntN(3) == 0 {
 		p.people.lossAfter = time.Duration(30+r.IntN(60)) * time.Second
-		if n > 1 {
+		if synchronousCount > 1 {
 			drawLoss(r, p)
 		}
 	}
 
-	if n > 1 && r.IntN(2) == 0 {
+	if synchronousCount > 1 && r.IntN(2) == 0 {
 		drawForce(r, p)
 	}
 
-	for at := quiet + span(r, 0, 120*time.Second); at < p.heal-20*time.Second; at += span(
-		r, 60*time.Second, 300*time.Second,
-	) {
+	at := quiet + span(r, 0, 120*time.Second)
+	for at < p.heal-20*time.Second {
 		p.hit(fault{at: at, what: "stale-reads", length: span(r, 10*time.Second, 100*time.Second)})
+		at += span(r, 60*time.Second, 300*time.Second)
 	}
 }
 
@@ -126,33 +126,33 @@ func (l *island) has(n *node) bool {
 	return slices.Contains(l.nodes, n)
 }
 
-// cutOff cuts one or two replicas off from everything but the clients, for the duration d; mu is held.
-func (i *injector) cutOff(d time.Duration, n, peer *node) {
-	l := &island{nodes: []*node{n}}
-	if peer != nil && peer != n {
-		l.nodes = append(l.nodes, peer)
+// cutOff cuts one or two replicas off from everything but the clients, for the given duration; mu is held.
+func (i *injector) cutOff(d time.Duration, replica, peer *node) {
+	isolated := &island{nodes: []*node{replica}}
+	if peer != nil && peer != replica {
+		isolated.nodes = append(isolated.nodes, peer)
 	}
 
-	i.island = l
+	i.island = isolated
 	var others []*host
 	for _, h := range i.c.w.hosts {
-		if h != i.c.clients.host && h != l.nodes[0].host && h != l.nodes[len(l.nodes)-1].host {
+		if h != i.c.clients.host && h != isolated.nodes[0].host && h != isolated.nodes[len(isolated.nodes)-1].host {
 			others = append(others, h)
 		}
 	}
 
-	for _, o := range l.nodes {
+	for _, o := range isolated.nodes {
 		i.cutBoth(d, o.host, others)
 	}
 
 	var reached func()
 	reached = func() {
-		if i.c.api.away > 0 && !i.canLearnGrantFromPeer(l) {
+		if i.c.api.away > 0 && !i.canLearnGrantFromPeer(isolated) {
 			i.c.w.after(time.Second, reached)
 			return
 		}
 
-		l.reconnectedAt = i.c.w.now()
+		isolated.reconnectedAt = i.c.w.now()
 	}
 	i.during(d, func() {}, reached)
 }
@@ -242,7 +242,7 @@ func (k *checker) acceptLoss(n *node) {
 // the policy: allowDataLoss "permits a forced failover when no complete candidate is left after
 // forceFailoverGracePeriodSeconds". The policy does not accept the loss of commits acknowledged within that period.
 func (k *checker) recordOperation(op *ag.Operation) {
-	finishes := k.lastForced == op.Target && op.From != op.Target
+	resumesInterrupted := k.lastForced == op.Target && op.From != op.Target
 	k.lastForced = ""
 
 	if op.Kind != ag.OperationForced {
@@ -251,10 +251,10 @@ func (k *checker) recordOperation(op *ag.Operation) {
 
 	k.lastForced = op.Target
 	k.lag.byPolicy = op.RequestID == ""
-	// a person's order may begin long after it was given, when other promotions have come between
+	// a person's request may begin long after it was given, when other promotions have come between
 	if op.RequestID != "" {
-		if l := k.c.faults.island; l != nil && l.reconnectedAt == 0 && !l.has(k.c.node(op.Target)) {
-			l.forced = true
+		if cutOff := k.c.faults.island; cutOff != nil && cutOff.reconnectedAt == 0 && !cutOff.has(k.c.node(op.Target)) {
+			cutOff.forced = true
 		}
 
 		if op.From != op.Target {
@@ -264,9 +264,9 @@ func (k *checker) recordOperation(op *ag.Operation) {
 		return
 	}
 
-	after := k.c.faults.plan.people.lossAfter
-	if after == 0 {
-		if finishes {
+	gracePeriod := k.c.faults.plan.people.lossAfter
+	if gracePeriod == 0 {
+		if resumesInterrupted {
 			return // it may lose what was accepted for the interrupted one, and no more
 		}
 
@@ -274,7 +274,7 @@ func (k *checker) recordOperation(op *ag.Operation) {
 	}
 
 	k.manuallyForced = true // from here on only a person can tell which copies are still needed
-	if k.c.w.now()-k.lastKept >= after {
+	if k.c.w.now()-k.lastKept >= gracePeriod {
 		k.acceptLoss(k.c.node(op.Target))
 	}
 }

@@ -294,7 +294,7 @@ func drawWaking(r *rand.Rand, p *plan) {
 	p.released = nil
 	p.people = people{drawn: true, reseed: p.people.reseed}
 	p.faults = nil
-	wakesUp(p, r)
+	drawPausedPrimary(p, r)
 }
 
 // drawWaits lets lost replicas wait for the primary's next call, and seedings hang.

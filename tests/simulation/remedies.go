@@ -57,29 +57,28 @@ func unpauseGroup(k *checker, a advice) step {
 
 // resumeOrRebuild resumes a suspended copy, on the primary first if the advice says so. Commits that only this copy
 // holds were abandoned with the failover request. A copy that is still suspended afterwards is rebuilt.
-func resumeOrRebuild(k *checker, a advice) step {
-	p := k.c.primary()
-	n := k.c.node(a.block.Replica)
-	if p == nil ||
-		n == nil ||
-		a.block.Reason != ag.ReasonCopySuspended ||
-		!strings.Contains(a.runbook, "SET HADR RESUME") {
+func resumeOrRebuild(k *checker, advised advice) step {
+	primary := k.c.primary()
+
+	replica := k.c.node(advised.block.Replica)
+	isAdvised := advised.block.Reason == ag.ReasonCopySuspended && strings.Contains(advised.runbook, "SET HADR RESUME")
+	if primary == nil || replica == nil || !isAdvised {
 		return step{}
 	}
 
-	if s := k.reinitStep(a); n.resumed && s.do != nil {
+	if s := k.reinitStep(advised); replica.resumed && s.do != nil {
 		return s
 	}
 
-	on := n
+	runOn := replica
 	batch := ""
 
-	if strings.Contains(a.message, "resume it on "+p.name+" first") {
-		on = p
+	if strings.Contains(advised.message, "resume it on "+primary.name+" first") {
+		runOn = primary
 	}
 
 	for _, name := range k.c.topology.databases() {
-		if strings.Contains(a.message, "RESUME does nothing there before SUSPEND") {
+		if strings.Contains(advised.message, "RESUME does nothing there before SUSPEND") {
 			batch += "ALTER DATABASE [" + name + "] SET HADR SUSPEND; "
 		}
 
@@ -87,11 +86,11 @@ func resumeOrRebuild(k *checker, a advice) step {
 	}
 
 	return step{
-		what: "resumes the copies of " + n.name,
+		what: "resumes the copies of " + replica.name,
 		do: func() {
-			n.resumed = true
-			k.abandonCopy(n)
-			k.c.faults.sql(on, batch)
+			replica.resumed = true
+			k.abandonCopy(replica)
+			k.c.faults.sql(runOn, batch)
 		},
 	}
 }
@@ -107,17 +106,17 @@ func rebuildReplica(k *checker, a advice) step {
 var reinitCommand = regexp.MustCompile(`kubectl mssql reinit \S+ ([\w-]+)`)
 
 // reinitStep returns the step that rebuilds the replica named by a reinit command in the advice.
-func (k *checker) reinitStep(a advice) step {
-	n := k.findNamedReplica(reinitCommand, a.message)
-	if n == nil {
+func (k *checker) reinitStep(advised advice) step {
+	replica := k.findNamedReplica(reinitCommand, advised.message)
+	if replica == nil {
 		return step{}
 	}
 
 	return step{
-		what: "rebuilds " + n.name,
+		what: "rebuilds " + replica.name,
 		do: func() {
-			n.blank()
-			n.lost = false // it gets its copies again
+			replica.blank()
+			replica.lost = false // it gets its copies again
 		},
 	}
 }
@@ -139,15 +138,17 @@ var ifRefused = regexp.MustCompile(
 )
 
 // typeStatement runs the T-SQL that a block's message contains, and accepts the losses that the message announces.
-func typeStatement(k *checker, a advice) step {
-	text, n := a.block.Message, k.c.node(a.block.Replica)
+func typeStatement(k *checker, advised advice) step {
+	text := advised.block.Message
+
+	replica := k.c.node(advised.block.Replica)
 	i := strings.Index(text, statementPrefix)
-	if i < 0 || n == nil {
+	if i < 0 || replica == nil {
 		return step{}
 	}
 
 	return step{
-		what: "runs the statement on " + n.name,
+		what: "runs the statement on " + replica.name,
 		do: func() {
 			k.c.faults.handed = true
 			if strings.Contains(text, "what only the missing one has acknowledged is lost") {
@@ -155,20 +156,20 @@ func typeStatement(k *checker, a advice) step {
 			}
 
 			if strings.Contains(text, "the commits that were given up then return") {
-				k.histories.chooseHistoryOf(n)
+				k.histories.chooseHistoryOf(replica)
 			}
 
 			if strings.Contains(text, "which that has left behind") {
-				k.chooseReplica(n) // one side of a forced failover is chosen
+				k.chooseReplica(replica) // one side of a forced failover is chosen
 			}
 
 			batch := text[i:]
-			if m := ifRefused.FindStringSubmatch(text); m != nil && n.refused.Load() {
-				k.chooseReplica(n)
-				batch = strings.Replace(batch, m[1], m[2], 1)
+			if match := ifRefused.FindStringSubmatch(text); match != nil && replica.refused.Load() {
+				k.chooseReplica(replica)
+				batch = strings.Replace(batch, match[1], match[2], 1)
 			}
 
-			k.c.faults.sql(n, batch)
+			k.c.faults.sql(replica, batch)
 		},
 	}
 }
@@ -178,41 +179,45 @@ var forceCommand = regexp.MustCompile(
 )
 
 // forceFailover requests a failover with data loss to the replica that the advice names.
-func forceFailover(k *checker, a advice) step {
-	var n *node
-	for _, m := range forceCommand.FindAllStringSubmatch(a.message, -1) {
-		if n == nil || n.gone { // a later command is for a replica that does not come back
-			n = k.c.node(m[1])
+func forceFailover(k *checker, advised advice) step {
+	var replica *node
+	for _, match := range forceCommand.FindAllStringSubmatch(advised.message, -1) {
+		if replica == nil || replica.gone { // a later command is for a replica that does not come back
+			replica = k.c.node(match[1])
 		}
 	}
 
-	if strings.Contains(a.runbook,
+	if strings.Contains(advised.runbook,
 		"accept any loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited") {
-		n = k.c.node(a.block.Replica)
+		replica = k.c.node(advised.block.Replica)
 	}
 
-	if n == nil || strings.Contains(a.message, ": correct that first") {
+	if replica == nil || strings.Contains(advised.message, ": correct that first") {
 		return step{}
 	}
 
 	return step{
-		what: "forces a failover to " + n.name,
+		what: "forces a failover to " + replica.name,
 		do: func() {
 			if !k.c.faults.plan.people.drawn {
 				k.lossAcceptedFor = nil
 			}
 
-			k.chooseReplica(n)
-			k.requestFailover(v1alpha1.Request{Target: n.name, AllowDataLoss: true})
+			k.chooseReplica(replica)
+			k.requestFailover(v1alpha1.Request{Target: replica.name, AllowDataLoss: true})
 		},
 	}
 }
 
 // failOver requests a failover if the primary cannot come back. A primary that is back must be promoted
 // again without a person.
-func failOver(k *checker, a advice) step {
-	if n := k.c.node(a.block.Replica); (n != nil && !n.gone && !n.lost && !k.manuallyForced && !k.recordLost) ||
-		!strings.HasSuffix(a.block.Message, ": kubectl mssql failover "+groupName+" -n "+namespace) {
+func failOver(k *checker, advised advice) step {
+	replica := k.c.node(advised.block.Replica)
+	isIntact := replica != nil && !replica.gone && !replica.lost
+
+	mustHealAlone := isIntact && !k.manuallyForced && !k.recordLost
+	isAdvised := strings.HasSuffix(advised.block.Message, ": kubectl mssql failover "+groupName+" -n "+namespace)
+	if mustHealAlone || !isAdvised {
 		return step{}
 	}
 
@@ -226,20 +231,20 @@ func (k *checker) requestFailover(q v1alpha1.Request) {
 	k.c.api.annotate(v1alpha1.AnnotationRequest, q.String())
 }
 
-func taintNode(k *checker, a advice) step {
-	n := k.c.node(a.block.Replica)
-	if n == nil ||
-		!n.gone ||
-		len(k.c.api.nodes[n.name].Spec.Taints) > 0 ||
-		!strings.Contains(a.runbook, "kubectl taint node NODE "+corev1.TaintNodeOutOfService) {
+func taintNode(k *checker, advised advice) step {
+	replica := k.c.node(advised.block.Replica)
+
+	isGoneAndUntainted := replica != nil && replica.gone && len(k.c.api.nodes[replica.name].Spec.Taints) == 0
+	isAdvised := strings.Contains(advised.runbook, "kubectl taint node NODE "+corev1.TaintNodeOutOfService)
+	if !isGoneAndUntainted || !isAdvised {
 		return step{}
 	}
 
 	return step{
-		what: "taints the node of " + n.name,
+		what: "taints the node of " + replica.name,
 		do: func() {
 			k.c.api.tainted.Store(true)
-			k.c.api.changeNode(n.name, func(o *corev1.Node) {
+			k.c.api.changeNode(replica.name, func(o *corev1.Node) {
 				o.Spec.Taints = []corev1.Taint{{
 					Key:    corev1.TaintNodeOutOfService,
 					Value:  "nodeshutdown",
@@ -251,43 +256,43 @@ func taintNode(k *checker, a advice) step {
 }
 
 // startEmpty replaces a machine that is gone by one with an empty volume.
-func startEmpty(k *checker, a advice) step {
-	n := k.c.node(a.block.Replica)
-	if n == nil || !n.gone || !strings.Contains(a.message, "start it with an empty one") {
+func startEmpty(k *checker, advised advice) step {
+	replica := k.c.node(advised.block.Replica)
+	if replica == nil || !replica.gone || !strings.Contains(advised.message, "start it with an empty one") {
 		return step{}
 	}
 
 	return step{
-		what: "starts " + n.name + " with an empty volume",
+		what: "starts " + replica.name + " with an empty volume",
 		do: func() {
 			k.acceptLossOfGoneReplicas()
-			n.gone = false
-			n.powerOn()
-			k.c.w.after(6*time.Second+time.Millisecond, n.blank) // its container has begun, its server has not
+			replica.gone = false
+			replica.powerOn()
+			k.c.w.after(6*time.Second+time.Millisecond, replica.blank) // its container has begun, its server has not
 		},
 	}
 }
 
 var dropStatement = regexp.MustCompile(`run there: (DROP DATABASE \[\w+\])`)
 
-func dropCopy(k *checker, a advice) step {
-	m := dropStatement.FindStringSubmatch(a.message)
-	n := k.c.node(a.block.Replica)
-	if m == nil || n == nil {
+func dropCopy(k *checker, advised advice) step {
+	match := dropStatement.FindStringSubmatch(advised.message)
+	replica := k.c.node(advised.block.Replica)
+	if match == nil || replica == nil {
 		return step{}
 	}
 
 	return step{
-		what: "runs " + m[1] + " on " + n.name,
+		what: "runs " + match[1] + " on " + replica.name,
 		do: func() {
-			k.abandonCopy(n)
+			k.abandonCopy(replica)
 
-			batch := m[1]
-			if strings.Contains(a.message, "pause your log backups") {
+			batch := match[1]
+			if strings.Contains(advised.message, "pause your log backups") {
 				batch = "EXEC mssqlsim.fault @kind = N'logtaken', @on = N'0'; " + batch
 			}
 
-			k.c.faults.sql(n, batch)
+			k.c.faults.sql(replica, batch)
 		},
 	}
 }
@@ -299,17 +304,17 @@ var (
 )
 
 // openCopy saves the data of a group that has no replica left to promote.
-func openCopy(k *checker, a advice) step {
-	found := copyOutside.FindStringSubmatch(a.message)
-	explain := explainCommand.FindStringSubmatch(a.message)
+func openCopy(k *checker, advised advice) step {
+	found := copyOutside.FindStringSubmatch(advised.message)
+	explain := explainCommand.FindStringSubmatch(advised.message)
 	if found == nil || explain == nil || k.opened != nil || !k.hasNoCandidateLeft() {
 		return step{}
 	}
 
 	e, _ := reasons.Find(explain[1])
 
-	m := recoverStatement.FindStringSubmatch(strings.Join(e.Do, "\n"))
-	if m == nil {
+	match := recoverStatement.FindStringSubmatch(strings.Join(e.Do, "\n"))
+	if match == nil {
 		return step{}
 	}
 
@@ -317,18 +322,18 @@ func openCopy(k *checker, a advice) step {
 		what: "opens the copy on " + found[1],
 		do: func() {
 			k.opened = k.c.node(found[1])
-			k.c.faults.sql(k.opened, strings.Replace(m[1], "[DB]", "["+found[2]+"]", 1))
+			k.c.faults.sql(k.opened, strings.Replace(match[1], "[DB]", "["+found[2]+"]", 1))
 		},
 	}
 }
 
 // allowReseed sets automaticReseed for a copy that is beyond repair. All other copies must recover without it.
-func allowReseed(k *checker, a advice) step {
-	n := k.c.node(a.block.Replica)
-	if n == nil ||
-		(!n.lost && !k.isRequiredButBehindLog(n)) ||
+func allowReseed(k *checker, advised advice) step {
+	replica := k.c.node(advised.block.Replica)
+	isBeyondRepair := replica != nil && (replica.lost || k.isRequiredButBehindLog(replica))
+	if !isBeyondRepair ||
 		k.c.api.group.Spec.AutomaticReseed ||
-		!strings.Contains(a.message, "set spec.automaticReseed") {
+		!strings.Contains(advised.message, "set spec.automaticReseed") {
 		return step{}
 	}
 
@@ -342,28 +347,29 @@ func allowReseed(k *checker, a advice) step {
 
 // lowerDurability lowers the durability of a group that has too few secondaries left. Those that are left
 // must recover without it.
-func lowerDurability(k *checker, a advice) step {
-	spec, all := k.c.api.group.Spec, k.c.topology.synchronousReplicas()
+func lowerDurability(k *checker, advised advice) step {
+	spec := k.c.api.group.Spec
+	all := k.c.topology.synchronousReplicas()
 
 	required := 0
 	left := all - 1
-	if n := spec.RequiredSynchronizedSecondariesToCommit; n != nil {
-		required = int(*n)
+	if replica := spec.RequiredSynchronizedSecondariesToCommit; replica != nil {
+		required = int(*replica)
 	} else if spec.Durability == v1alpha1.DurabilityRequired {
 		required = max(1, all/2)
 	}
 
-	for _, n := range k.c.nodes {
-		if n.gone && k.c.topology.modes[n.index] == synchronous {
+	for _, replica := range k.c.nodes {
+		if replica.gone && k.c.topology.modes[replica.index] == synchronous {
 			left--
 		}
 	}
 
-	if left >= required || !strings.Contains(a.runbook, "set spec.durability: Preferred") {
+	if left >= required || !strings.Contains(advised.runbook, "set spec.durability: Preferred") {
 		return step{}
 	}
 
-	if k.c.topology.none && strings.Contains(a.runbook, "With clusterType NONE only the second works") {
+	if k.c.topology.none && strings.Contains(advised.runbook, "With clusterType NONE only the second works") {
 		return step{
 			what: "lowers the number of required secondaries",
 			do: func() {
@@ -382,9 +388,9 @@ func lowerDurability(k *checker, a advice) step {
 				s.RequiredSynchronizedSecondariesToCommit = nil
 			})
 
-			for _, n := range k.c.nodes {
-				if n.alive() && strings.Contains(a.runbook, "kubectl delete pod REPLICA") {
-					n.deletePod()
+			for _, replica := range k.c.nodes {
+				if replica.alive() && strings.Contains(advised.runbook, "kubectl delete pod REPLICA") {
+					replica.deletePod()
 				}
 			}
 		},

@@ -101,51 +101,52 @@ const (
 )
 
 // examineNumber fails the run if a replica's state has changed lastingly while its manager's change number has not.
-func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
+func (c *cluster) examineNumber(snapshot ag.Snapshot, replica *ag.Replica) {
 	if c.resting.numbers == nil {
 		c.resting.numbers = map[string]*numberExam{}
 	}
 
-	if !r.Manager.CountsChanges() ||
-		r.Manager.MeasuredAgo >= ag.ChangePollMaxAge ||
-		r.Local.Reach != ag.ReachOK ||
-		c.node(r.Name).glances.stuck {
-		delete(c.resting.numbers, r.Name)
+	hasFreshNumber := replica.Manager.CountsChanges() && replica.Manager.MeasuredAgo < ag.ChangePollMaxAge
+	if !hasFreshNumber || replica.Local.Reach != ag.ReachOK || c.node(replica.Name).glances.stuck {
+		delete(c.resting.numbers, replica.Name)
 		return
 	}
 
-	state := observe.StableOf(s, r.Name)
-	e := c.resting.numbers[r.Name]
-	if e == nil {
-		e = &numberExam{}
-		c.resting.numbers[r.Name] = e
+	state := observe.StableOf(snapshot, replica.Name)
+	tracked := c.resting.numbers[replica.Name]
+	if tracked == nil {
+		tracked = &numberExam{}
+		c.resting.numbers[replica.Name] = tracked
 	}
 
-	if !e.now.Equal(state) || s.ObservedAt.Sub(e.seen) > longestUnseen {
-		e.now = state
-		e.since = s.ObservedAt
+	if !tracked.now.Equal(state) || snapshot.ObservedAt.Sub(tracked.seen) > longestUnseen {
+		tracked.now = state
+		tracked.since = snapshot.ObservedAt
 	}
 
-	e.seen = s.ObservedAt
-	if s.ObservedAt.Sub(e.since) < numberWithin || (e.settled != nil && e.settled.Equal(state)) {
+	tracked.seen = snapshot.ObservedAt
+	if snapshot.ObservedAt.Sub(tracked.since) < numberWithin ||
+		(tracked.settled != nil && tracked.settled.Equal(state)) {
 		return
 	}
 
-	if e.settled != nil {
+	if tracked.settled != nil {
 		c.resting.tally.compared++
-		was := *e.settled
+		was := *tracked.settled
 		// one reading lacks this server's view; a change of role shows in Local
 		if was.Others == nil || state.Others == nil {
 			was.Others = state.Others
 		}
 
-		if r.Manager.ChangePoll().Unchanged(e.number) && !was.Equal(state) {
+		if replica.Manager.ChangePoll().Unchanged(tracked.number) && !was.Equal(state) {
 			c.violation("number: that of %s is still %d, although this has changed: %s",
-				r.Name, e.number.Change, describeDifference("", reflect.ValueOf(was), reflect.ValueOf(state)))
+				replica.Name, tracked.number.Change,
+				describeDifference("", reflect.ValueOf(was), reflect.ValueOf(state)))
 		}
 	}
 
-	e.settled, e.number = &state, r.Manager.ChangePoll()
+	tracked.settled = &state
+	tracked.number = replica.Manager.ChangePoll()
 }
 
 // describeDifference names the first field in which two values differ.

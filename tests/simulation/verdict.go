@@ -38,29 +38,29 @@ func (v *verdicts) forgetProcess(p *proc) {
 
 // recordImpairment records a fault that keeps controllers from working. A wrong verdict is excused while it lasts.
 func (k *checker) recordImpairment(f fault, n *node) {
-	var h *host
+	var machine *host
 	switch f.what {
 	case "api-away", "api-chaos", "stale-reads", "freeze-controller":
 	case "cut-controller": // and the replica that shares its machine
 		if l := k.c.faults.leader(); l != nil {
-			h = l.host
+			machine = l.host
 		}
 	case "isolate", "cut-control", "freeze", "stand", "island", "one-way", "only-endpoints", "only-api", "unseen",
 		"cut-api":
-		h = n.host // of a controller that shares the machine
+		machine = n.host // of a controller that shares the machine
 	default:
 		return
 	}
 
-	v := &k.verdicts
-	if v.impairedUntil == nil {
-		v.impairedUntil = map[*host]time.Duration{}
-		v.faultEnds = map[*host][]time.Duration{}
+	history := &k.verdicts
+	if history.impairedUntil == nil {
+		history.impairedUntil = map[*host]time.Duration{}
+		history.faultEnds = map[*host][]time.Duration{}
 	}
 
 	end := min(k.c.w.now()+f.length, k.c.faults.plan.heal)
-	v.impairedUntil[h] = max(v.impairedUntil[h], end)
-	v.faultEnds[h] = append(v.faultEnds[h], end)
+	history.impairedUntil[machine] = max(history.impairedUntil[machine], end)
+	history.faultEnds[machine] = append(history.faultEnds[machine], end)
 }
 
 // lastFaultEnd returns when a fault of the machine last ended before now, or 0.
@@ -79,20 +79,22 @@ func (v *verdicts) lastFaultEnd(h *host, now time.Duration) time.Duration {
 // recordServiceCommit records a commit if it came through the write Service.
 func (k *checker) recordServiceCommit(n *node) {
 	if n == k.c.labelledPrimary() {
-		k.verdicts.servedBy, k.verdicts.servedAt = n, k.c.w.now()
+		k.verdicts.servedBy = n
+		k.verdicts.servedAt = k.c.w.now()
 	}
 }
 
 // checkVerdict records the verdict of a pass. It fails the run if the previous verdict was "writes OK" for too long
 // while commits failed.
-func (k *checker) checkVerdict(by *controller, w ag.Writes) {
+func (k *checker) checkVerdict(by *controller, verdict ag.Writes) {
 	if !k.watched || len(k.tables) < len(k.c.topology.written()) || k.finished {
 		return // clients have nothing to write to yet
 	}
 
-	v, now := &k.verdicts, k.c.w.now()
-	if v.okSince > 0 && v.by == by.proc {
-		from := max(v.okSince, k.failingSince(), v.impairedUntil[nil], v.impairedUntil[by.host])
+	history := &k.verdicts
+	now := k.c.w.now()
+	if history.okSince > 0 && history.by == by.proc {
+		from := max(history.okSince, k.failingSince(), history.impairedUntil[nil], history.impairedUntil[by.host])
 		if now-from > noticeWithin+k.c.deceivedFor() {
 			k.violation("verdict: \"writes OK\" stood for %s in which no commit through the write Service succeeded",
 				(now - from).Round(10*time.Millisecond))
@@ -100,26 +102,27 @@ func (k *checker) checkVerdict(by *controller, w ag.Writes) {
 	}
 
 	switch {
-	case w.State != ag.WritesOK:
-		v.okSince = 0
-	case v.okSince == 0 || v.by != by.proc:
-		v.okSince = now
+	case verdict.State != ag.WritesOK:
+		history.okSince = 0
+	case history.okSince == 0 || history.by != by.proc:
+		history.okSince = now
 	}
 
-	v.by = by.proc
-	if n := len(v.states); n == 0 || v.states[n-1] != w.State || v.reasons[n-1] != w.Why {
-		v.states = append(v.states, w.State)
-		v.reasons = append(v.reasons, w.Why)
-		k.c.w.say(by.name, "verdict %s: %s", w.State, w.Why)
+	history.by = by.proc
+	if n := len(history.states); n == 0 || history.states[n-1] != verdict.State || history.reasons[n-1] != verdict.Why {
+		history.states = append(history.states, verdict.State)
+		history.reasons = append(history.reasons, verdict.Why)
+		k.c.w.say(by.name, "verdict %s: %s", verdict.State, verdict.Why)
 	}
 }
 
 // longestFailing returns the client of a replica that has waited longest for a commit, or nil.
 func (k *checker) longestFailing(n *node) *writer {
 	var found *writer
-	for _, wr := range k.c.writers {
-		if wr.node == n && wr.unanswered > 0 && (found == nil || wr.unanswered < found.unanswered) {
-			found = wr
+	for _, client := range k.c.writers {
+		isWaiting := client.node == n && client.unanswered > 0
+		if isWaiting && (found == nil || client.unanswered < found.unanswered) {
+			found = client
 		}
 	}
 
@@ -133,20 +136,20 @@ func (k *checker) failingSince() time.Duration {
 		return k.lastAck + idlePace + idlePace/4
 	}
 
-	wr := k.longestFailing(k.c.labelledPrimary())
-	if wr == nil {
+	client := k.longestFailing(k.c.labelledPrimary())
+	if client == nil {
 		return k.c.w.now()
 	}
 
-	since := wr.unanswered
-	over := k.verdicts.lastFaultEnd(wr.node.host, k.c.w.now())
-	if since < over {
+	since := client.unanswered
+	faultEnd := k.verdicts.lastFaultEnd(client.node.host, k.c.w.now())
+	if since < faultEnd {
 		// nothing repeats a request that a cut has swallowed: its client waits until it gives up
-		since = over + writeWait
+		since = faultEnd + writeWait
 	}
 
 	// the label has moved: what this replica refused earlier did not come through the Service
-	if k.verdicts.servedBy != wr.node {
+	if k.verdicts.servedBy != client.node {
 		since = max(since, k.verdicts.servedAt+idlePace+idlePace/4)
 	}
 
