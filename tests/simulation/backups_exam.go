@@ -229,9 +229,9 @@ func (e *exam) restoreAtRandom() error {
 	names := e.c.topology.databases()
 	for i := range randomRestores {
 		at := e.from.Add(span(random.Rand, 0, e.until.Sub(e.from)))
-		near := e.ledger.terms[random.IntN(
-			len(e.ledger.terms),
-		)].since.Add(span(random.Rand, -90*time.Second, 30*time.Second))
+
+		term := e.ledger.terms[random.IntN(len(e.ledger.terms))]
+		near := term.since.Add(span(random.Rand, -90*time.Second, 30*time.Second))
 		if i%2 == 1 && near.After(e.from) && near.Before(e.until) {
 			at = near
 		}
@@ -377,9 +377,9 @@ func (e *exam) checkRetention() error {
 			}
 		}
 
-		if err := errors.Join(e.checkRestore(name, oldest),
-			e.checkRestore(name,
-				oldest.Add(span(random.Rand, 0, e.until.Sub(oldest))).Truncate(time.Millisecond))); err != nil {
+		oldestErr := e.checkRestore(name, oldest)
+		later := oldest.Add(span(random.Rand, 0, e.until.Sub(oldest))).Truncate(time.Millisecond)
+		if err := errors.Join(oldestErr, e.checkRestore(name, later)); err != nil {
 			return fmt.Errorf("retention: from %s on: %w", timeOfDay(oldest), err)
 		}
 	}

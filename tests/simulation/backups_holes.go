@@ -116,72 +116,78 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 	return holes
 }
 
-// excusedWindows returns the times that holes take: each from the last log backup before it to the first data backup
-// after it that no failover has left behind.
-// A restore also cannot stop in the log backup during which the clock goes back.
+// excusedWindows returns the times in which a restore of one database may be refused: one for each hole, and one for
+// the change of the clock.
 func (b *backups) excusedWindows(sets []chain.Set, terms []chain.Term, holes []hole) (excused []excuse) {
+	doubled := b.windowOfClockChange(sets, terms)
+
+	for _, gap := range slices.Concat(holes, b.grantsTo030(terms)) {
+		excused = append(excused, excuse{Window: b.windowOfHole(gap, sets, terms), cause: gap.cause})
+	}
+
+	return append(excused, excuse{Window: doubled, cause: doubledHour})
+}
+
+// windowOfClockChange returns the time of the log backup during which the clock goes back. A restore cannot stop in it.
+func (b *backups) windowOfClockChange(sets []chain.Set, terms []chain.Term) backup.Window {
 	_, change := b.c.w.start.In(b.plan.zone()).ZoneBounds()
 
-	doubled := backup.Window{}
+	var lastBeforeChange, crossing chain.Set
 
-	lastBeforeChange := chain.Set{}
-	crossing := chain.Set{}
 	for _, set := range sets {
 		switch {
 		case set.Kind != chain.Log || change.IsZero() || b.ledger.hadCommitLostLater(set.Database, set.Finish):
 		case set.Finish.Before(change):
 			lastBeforeChange = set
-		// the next primary can take that log again
 		case crossing.End.Before(change), set.FirstLSN.Less(crossing.LastLSN):
-			doubled.Until = set.Finish
+			// The next primary can back up the same log again.
 			crossing = set
 		}
 	}
 
-	doubled.From = selfSufficientUntil(lastBeforeChange, terms)
+	return backup.Window{From: selfSufficientUntil(lastBeforeChange, terms), Until: crossing.Finish}
+}
 
-	for _, gap := range slices.Concat(holes, b.grantsTo030(terms)) {
-		window := backup.Window{}
-		lastLog := chain.Set{}
-		for _, set := range sets {
-			switch {
-			case gap.database != "" && gap.database != set.Database, b.needsDeleted(set):
-			case set.Kind == chain.Log && set.End.Before(gap.at):
-				window.From = set.End
-				lastLog = set
-			case set.Kind != chain.Log &&
-				!set.Start.Before(gap.at) &&
-				window.Until.IsZero() &&
-				!endsOnAbandonedBranch(set, terms):
-				window.Until = set.Finish
-			}
+// windowOfHole returns the time that a hole makes unrestorable. It lasts from the last log backup before the hole to
+// the first data backup after it that no failover has abandoned.
+func (b *backups) windowOfHole(gap hole, sets []chain.Set, terms []chain.Term) backup.Window {
+	window := backup.Window{}
+	lastLog := chain.Set{}
+
+	for _, set := range sets {
+		isLaterDataBackup := set.Kind != chain.Log && !set.Start.Before(gap.at)
+		switch {
+		case gap.database != "" && gap.database != set.Database, b.needsDeleted(set):
+		case set.Kind == chain.Log && set.End.Before(gap.at):
+			window.From = set.End
+			lastLog = set
+		case isLaterDataBackup && window.Until.IsZero() && !endsOnAbandonedBranch(set, terms):
+			window.Until = set.Finish
 		}
-
-		if window.Until.IsZero() {
-			window.Until = finishOfBackupDuring(gap, sets)
-		}
-
-		if window.Until.IsZero() && b.lostItsBridge(gap, sets) {
-			window.Until = time.Now()
-		}
-
-		if early := gap.at.Add(-maxTermBackdating); gap.database == "" && early.Before(window.From) {
-			window.From = early
-		}
-
-		// A term is dated back, and only its own first log backup confirms the seconds since that date.
-		for _, term := range terms {
-			lostItsFirstLog := (gap.cause == lostLog || gap.cause == foreignLog) && lastLog.Epoch < term.Epoch
-			isDatedJustBefore := term.Since.Before(window.From) && window.From.Sub(term.Since) <= maxTermBackdating
-			if (gap.cause == deletedFile || lostItsFirstLog) && isDatedJustBefore {
-				window.From = term.Since
-			}
-		}
-
-		excused = append(excused, excuse{Window: window, cause: gap.cause})
 	}
 
-	return append(excused, excuse{Window: doubled, cause: doubledHour})
+	if window.Until.IsZero() {
+		window.Until = finishOfBackupDuring(gap, sets)
+	}
+
+	if window.Until.IsZero() && b.lostItsBridge(gap, sets) {
+		window.Until = time.Now()
+	}
+
+	if early := gap.at.Add(-maxTermBackdating); gap.database == "" && early.Before(window.From) {
+		window.From = early
+	}
+
+	// A term is dated back, and only its own first log backup confirms the seconds since that date.
+	for _, term := range terms {
+		lostItsFirstLog := (gap.cause == lostLog || gap.cause == foreignLog) && lastLog.Epoch < term.Epoch
+		isDatedJustBefore := term.Since.Before(window.From) && window.From.Sub(term.Since) <= maxTermBackdating
+		if (gap.cause == deletedFile || lostItsFirstLog) && isDatedJustBefore {
+			window.From = term.Since
+		}
+	}
+
+	return window
 }
 
 // finishOfBackupDuring returns the finish of a data backup that ran while other software took a log backup, or the zero

@@ -199,10 +199,11 @@ func checkWrite(insert *write, restored bool, complete, at, lost time.Time, loss
 		return "it has a later commit"
 	case lost.IsZero() && mustHave && !restored:
 		return "it lacks an acknowledged commit"
-	case lost.IsZero():
+	case lost.IsZero(): // the remaining cases are about commits that a later promotion has lost
 	case restored && (loss == nil || !loss.Abandoned):
 		return "the plan does not name the abandoned branch, and it has a commit of that"
 	case restored || !mustHave || at.After(lost.Add(-maxTermBackdating)):
+		// The commit is present, or the restore need not have it.
 	case loss == nil || loss.Abandoned || insert.acknowledged.Before(loss.From) || insert.begun.After(loss.Until):
 		return "it lacks a commit that a forced failover lost later, and the plan does not say so"
 	}

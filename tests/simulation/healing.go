@@ -15,7 +15,7 @@ import (
 
 // The bounds of strict healing.
 const (
-	// healWithin is how long after the last fault the group must have healed, the time of settled included.
+	// healWithin is how long after the last fault the group must have healed, including stableWritesFor.
 	healWithin = 5 * time.Minute
 	// stableWritesFor is for how long every database must have accepted writes, without a pause of writesPause.
 	stableWritesFor = 30 * time.Second

@@ -13,7 +13,7 @@ import (
 // lagExam checks the policy's forced failovers against maxReplicationLagSeconds.
 type lagExam struct {
 	ackedAt map[int64]time.Duration
-	// byPolicy: the newest forced operation has no request.
+	// byPolicy is true if the newest forced operation has no request.
 	byPolicy bool
 	// lost is the longest time of acknowledged commits that one of them has lost.
 	lost time.Duration

@@ -19,11 +19,11 @@ const seedsBeforePeople = 30_000
 type people struct {
 	drawn  bool
 	reseed bool // automaticReseed
-	// lossAfter is the grace period before allowDataLoss forces somebody; 0 is without allowDataLoss.
+	// lossAfter is the grace period before allowDataLoss forces a replica; 0 is without allowDataLoss.
 	lossAfter time.Duration
 	maxLag    time.Duration // maxReplicationLagSeconds; 0 is without
 	manual    int           // place of a synchronous replica with failoverMode Manual, counted from 1; 0 is none
-	// noAutomatic: automaticFailover.enabled is false.
+	// noAutomatic is true if automaticFailover.enabled is false.
 	noAutomatic bool
 }
 
@@ -113,7 +113,7 @@ func drawForce(r *rand.Rand, p *plan) {
 type island struct {
 	nodes         []*node
 	reconnectedAt time.Duration // since when it can learn of a later grant; 0 while it cannot
-	// forced: a person has forced a replica on the other side.
+	// forced is true once a person has forced a replica on the other side.
 	forced bool
 }
 

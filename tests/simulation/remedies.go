@@ -25,7 +25,7 @@ type step struct {
 
 type remedy struct {
 	parse func(*checker, advice) step
-	// appliesToEachBlock: it is applied for all blocks that name it, not only for the first.
+	// appliesToEachBlock is true if the remedy is applied for all blocks that name it, not only for the first.
 	appliesToEachBlock bool
 }
 

@@ -60,7 +60,7 @@ func (t restTally) String() string {
 // passRecord is one pass of an acting controller, with the totals at its end.
 type passRecord struct {
 	ended time.Duration
-	// calm: the pass found nothing that keeps a group awake.
+	// calm is true if the pass found nothing that keeps the group from becoming idle.
 	calm           bool
 	primary        string
 	logins, writes int
@@ -96,7 +96,8 @@ type numberExam struct {
 
 const (
 	numberWithin = 4 * time.Second
-	// longestUnseen: during a longer pass, such as one that restarts endpoints, a state can end and come back.
+	// longestUnseen is the longest pause between two readings that counts as continuous. During a longer pass, such as
+	// one that restarts endpoints, a state can end and come back.
 	longestUnseen = 3 * time.Second
 )
 
