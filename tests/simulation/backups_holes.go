@@ -52,14 +52,16 @@ type excuse struct {
 	cause holeCause
 }
 
-func excuseFor(excuses []excuse, at time.Time) int {
+// findExcuse returns the index of the first excuse that covers a moment, or -1.
+func findExcuse(excuses []excuse, at time.Time) int {
 	return slices.IndexFunc(excuses, func(x excuse) bool { return !at.Before(x.From) && !at.After(x.Until) })
 }
 
 // shortTerm is the time within which a primary can end before it has backed up a log.
 const shortTerm = 15 * time.Second
 
-func (l *ledger) short(term int) bool {
+// isShortTerm reports whether the primary acknowledged no write later than shortTerm after its promotion.
+func (l *ledger) isShortTerm(term int) bool {
 	return !slices.ContainsFunc(l.order, func(v int64) bool {
 		w := l.writes[v]
 		return w.term == term && w.acknowledged.Sub(l.terms[term].since) > shortTerm
@@ -70,17 +72,21 @@ func (l *ledger) short(term int) bool {
 // fork and ended at once. A log that crosses two forks does not show the first. An instance manager of 0.3.0 needs
 // recovery_lsn, and a document of the epoch before its own.
 func (b *backups) holesOfTerms() (holes []hole) {
-	x := b.c.readings
-	for i, t := range b.ledger.terms {
-		short := b.ledger.short(i)
+	behavior := b.c.readings
+	for i, term := range b.ledger.terms {
+		short := b.ledger.isShortTerm(i)
 		switch {
 		case i == 0:
-		case short && (x.FailoverForks || t.forced):
-			holes = append(holes, hole{database: "", at: t.since, cause: twoForks})
-		case x.ForkNeedsDataBackup && t.forced:
-			holes = append(holes, hole{database: "", at: t.since, cause: refusedFork})
-		case t.of030 && (!x.RecoveryLSNShown || short || t.epoch != b.ledger.terms[i-1].epoch+1 || b.ledger.short(i-1)):
-			holes = append(holes, hole{database: "", at: t.since, cause: olderManager})
+		case short && (behavior.FailoverForks || term.forced):
+			holes = append(holes, hole{database: "", at: term.since, cause: twoForks})
+		case behavior.ForkNeedsDataBackup && term.forced:
+			holes = append(holes, hole{database: "", at: term.since, cause: refusedFork})
+		case term.of030 &&
+			(!behavior.RecoveryLSNShown ||
+				short ||
+				term.epoch != b.ledger.terms[i-1].epoch+1 ||
+				b.ledger.isShortTerm(i-1)):
+			holes = append(holes, hole{database: "", at: term.since, cause: olderManager})
 		}
 	}
 
@@ -101,7 +107,7 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 			// a term is dated back
 			holes = append(holes, hole{database: "", at: t.Since, cause: olderManager}, hole{
 				database: "",
-				at:       t.Since.Add(promotionTakes),
+				at:       t.Since.Add(maxTermBackdating),
 				cause:    olderManager,
 			})
 		}
@@ -110,67 +116,78 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 	return holes
 }
 
-// excuses returns the times that holes take: each from the last log backup before it to the first data backup after it
-// that no failover has left behind.
-// A restore also cannot stop in the log backup during which the clock goes back.
-func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (excused []excuse) {
-	_, change := b.c.w.start.In(b.plan.zone()).ZoneBounds()
+// excusedWindows returns the times in which a restore of one database may be refused: one for each hole, and one for
+// the change of the clock.
+func (b *backups) excusedWindows(sets []chain.Set, terms []chain.Term, holes []hole) (excused []excuse) {
+	doubled := b.windowOfClockChange(sets, terms)
 
-	doubled := backup.Window{}
-
-	lastBeforeChange := chain.Set{}
-	crossing := chain.Set{}
-	for _, s := range sets {
-		switch {
-		case s.Kind != chain.Log || change.IsZero() || b.ledger.abandoned(s.Database, s.Finish):
-		case s.Finish.Before(change):
-			lastBeforeChange = s
-		case crossing.End.Before(change), s.FirstLSN.Less(crossing.LastLSN): // the next primary can take that log again
-			doubled.Until, crossing = s.Finish, s
-		}
-	}
-
-	doubled.From = answersUntil(lastBeforeChange, terms)
-
-	for _, h := range slices.Concat(holes, b.grantsTo030(terms)) {
-		w := backup.Window{}
-		lastLog := chain.Set{}
-		for _, s := range sets {
-			switch {
-			case h.database != "" && h.database != s.Database, b.needsDeleted(s):
-			case s.Kind == chain.Log && s.End.Before(h.at):
-				w.From = s.End
-				lastLog = s
-			case s.Kind != chain.Log && !s.Start.Before(h.at) && w.Until.IsZero() && !leftBehind(s, terms):
-				w.Until = s.Finish
-			}
-		}
-
-		if w.Until.IsZero() {
-			w.Until = finishOfBackupDuring(h, sets)
-		}
-
-		if w.Until.IsZero() && b.lostItsBridge(h, sets) {
-			w.Until = time.Now()
-		}
-
-		if early := h.at.Add(-promotionTakes); h.database == "" && early.Before(w.From) {
-			w.From = early
-		}
-
-		for _, t := range terms { // a term is dated back, and only its own first log confirms the seconds since
-			lostItsFirstLog := (h.cause == lostLog || h.cause == foreignLog) && lastLog.Epoch < t.Epoch
-			if (h.cause == deletedFile || lostItsFirstLog) &&
-				t.Since.Before(w.From) &&
-				w.From.Sub(t.Since) <= promotionTakes {
-				w.From = t.Since
-			}
-		}
-
-		excused = append(excused, excuse{Window: w, cause: h.cause})
+	for _, gap := range slices.Concat(holes, b.grantsTo030(terms)) {
+		excused = append(excused, excuse{Window: b.windowOfHole(gap, sets, terms), cause: gap.cause})
 	}
 
 	return append(excused, excuse{Window: doubled, cause: doubledHour})
+}
+
+// windowOfClockChange returns the time of the log backup during which the clock goes back. A restore cannot stop in it.
+func (b *backups) windowOfClockChange(sets []chain.Set, terms []chain.Term) backup.Window {
+	_, change := b.c.w.start.In(b.plan.zone()).ZoneBounds()
+
+	var lastBeforeChange, crossing chain.Set
+
+	for _, set := range sets {
+		switch {
+		case set.Kind != chain.Log || change.IsZero() || b.ledger.hadCommitLostLater(set.Database, set.Finish):
+		case set.Finish.Before(change):
+			lastBeforeChange = set
+		case crossing.End.Before(change), set.FirstLSN.Less(crossing.LastLSN):
+			// The next primary can back up the same log again.
+			crossing = set
+		}
+	}
+
+	return backup.Window{From: selfSufficientUntil(lastBeforeChange, terms), Until: crossing.Finish}
+}
+
+// windowOfHole returns the time that a hole makes unrestorable. It lasts from the last log backup before the hole to
+// the first data backup after it that no failover has abandoned.
+func (b *backups) windowOfHole(gap hole, sets []chain.Set, terms []chain.Term) backup.Window {
+	window := backup.Window{}
+	lastLog := chain.Set{}
+
+	for _, set := range sets {
+		isLaterDataBackup := set.Kind != chain.Log && !set.Start.Before(gap.at)
+		switch {
+		case gap.database != "" && gap.database != set.Database, b.needsDeleted(set):
+		case set.Kind == chain.Log && set.End.Before(gap.at):
+			window.From = set.End
+			lastLog = set
+		case isLaterDataBackup && window.Until.IsZero() && !endsOnAbandonedBranch(set, terms):
+			window.Until = set.Finish
+		}
+	}
+
+	if window.Until.IsZero() {
+		window.Until = finishOfBackupDuring(gap, sets)
+	}
+
+	if window.Until.IsZero() && b.lostItsBridge(gap, sets) {
+		window.Until = time.Now()
+	}
+
+	if early := gap.at.Add(-maxTermBackdating); gap.database == "" && early.Before(window.From) {
+		window.From = early
+	}
+
+	// A term is dated back, and only its own first log backup confirms the seconds since that date.
+	for _, term := range terms {
+		lostItsFirstLog := (gap.cause == lostLog || gap.cause == foreignLog) && lastLog.Epoch < term.Epoch
+		isDatedJustBefore := term.Since.Before(window.From) && window.From.Sub(term.Since) <= maxTermBackdating
+		if (gap.cause == deletedFile || lostItsFirstLog) && isDatedJustBefore {
+			window.From = term.Since
+		}
+	}
+
+	return window
 }
 
 // finishOfBackupDuring returns the finish of a data backup that ran while other software took a log backup, or the zero
@@ -178,7 +195,8 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 func finishOfBackupDuring(h hole, sets []chain.Set) time.Time {
 	for _, s := range sets {
 		ranMeanwhile := s.Start.Before(h.at) && s.Finish.After(h.at)
-		if h.cause == foreignLog && s.Database == h.database && s.Kind != chain.Log && ranMeanwhile {
+		isDataBackup := s.Database == h.database && s.Kind != chain.Log
+		if h.cause == foreignLog && isDataBackup && ranMeanwhile {
 			return s.Finish
 		}
 	}
@@ -191,16 +209,17 @@ func finishOfBackupDuring(h hole, sets []chain.Set) time.Time {
 func (b *backups) lostItsBridge(h hole, sets []chain.Set) bool {
 	isOfThisDatabase := len(sets) > 0 && sets[0].Database == b.deleted.Database
 
-	return h.cause == refusedFork && isOfThisDatabase && b.deleted.Kind == chain.Full &&
-		b.deleted.Start.After(h.at) && b.mayMissDeletion()
+	isLaterFullBackup := b.deleted.Kind == chain.Full && b.deleted.Start.After(h.at)
+
+	return h.cause == refusedFork && isOfThisDatabase && isLaterFullBackup && b.mayMissDeletion()
 }
 
-// answersUntil returns the time until which a log backup needs no later one. That is its end, unless a later term is
-// dated back before that: only a log of that term shows what the new primary had committed by then.
-func answersUntil(log chain.Set, terms []chain.Term) time.Time {
+// selfSufficientUntil returns the time until which a log backup needs no later one. That is its end, unless a later
+// term is dated back before that: only a log of that term shows what the new primary had committed by then.
+func selfSufficientUntil(log chain.Set, terms []chain.Term) time.Time {
 	until := log.End
 	for _, t := range terms {
-		datedBackIntoLog := t.Epoch > log.Epoch && t.Since.Before(until) && log.End.Sub(t.Since) <= promotionTakes
+		datedBackIntoLog := t.Epoch > log.Epoch && t.Since.Before(until) && log.End.Sub(t.Since) <= maxTermBackdating
 		if datedBackIntoLog {
 			until = t.Since
 		}
@@ -209,8 +228,8 @@ func answersUntil(log chain.Set, terms []chain.Term) time.Time {
 	return until
 }
 
-// leftBehind reports whether a set ends with log that a later primary never received.
-func leftBehind(s chain.Set, terms []chain.Term) bool {
+// endsOnAbandonedBranch reports whether a set ends with log that a later primary never received.
+func endsOnAbandonedBranch(s chain.Set, terms []chain.Term) bool {
 	return slices.ContainsFunc(terms, func(t chain.Term) bool {
 		return t.Epoch > s.Epoch && slices.ContainsFunc(t.Databases, func(d chain.TermDatabase) bool {
 			return d.Database == s.Database && !d.StartLSN.IsZero() && d.StartLSN.Block().Less(s.LastLSN.Block())

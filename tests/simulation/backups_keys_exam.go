@@ -39,8 +39,8 @@ func (r *keyResults) add(other keyResults) {
 	r.drops += other.drops
 }
 
-// line returns a line for the summary, or "" if there is nothing to tell.
-func (r keyResults) line() string {
+// summaryLine returns a line for the summary, or "" if there is nothing to tell.
+func (r keyResults) summaryLine() string {
 	if r.recoveries == 0 {
 		return ""
 	}
@@ -60,20 +60,22 @@ func (k *backupKeys) watchClaims() {
 	c.w.after(keyClaimsEvery, k.watchClaims)
 
 	primary := c.primary()
-	s := primary.summary()
-	if !s.Known || s.Until.IsZero() || s.From.After(s.Until) || s.Databases < len(c.topology.databases()) {
+
+	summary := primary.summary()
+	claimsAnyTime := summary.Known && !summary.Until.IsZero() && !summary.From.After(summary.Until)
+	if !claimsAnyTime || summary.Databases < len(c.topology.databases()) {
 		return
 	}
 
-	k.claims = append(k.claims, backup.Window{From: s.From, Until: s.Until})
+	k.claims = append(k.claims, backup.Window{From: summary.From, Until: summary.Until})
 	if len(k.certificates) == 0 {
 		return
 	}
 
-	for _, at := range []time.Time{s.From, s.Until} {
+	for _, at := range []time.Time{summary.From, summary.Until} {
 		if err := k.checkCertificatesAt(primary, at); err != nil {
 			c.violation("claim: the primary calls %s to %s restorable, but %v",
-				timeOfDay(s.From), timeOfDay(s.Until), err)
+				timeOfDay(summary.From), timeOfDay(summary.Until), err)
 		}
 	}
 }
@@ -86,13 +88,15 @@ func (k *backupKeys) checkCertificatesAt(primary *node, at time.Time) error {
 			continue
 		}
 
-		for _, c := range k.neededFor(database, at) {
-			if !k.storeHas(c.Thumbprint) {
-				return fmt.Errorf("%s needs %s at %s, which the store lacks", database, c.Name, timeOfDay(at))
+		for _, certificate := range k.neededCertificates(database, at) {
+			if !k.storeHas(certificate.Thumbprint) {
+				return fmt.Errorf("%s needs %s at %s, which the store lacks", database, certificate.Name, timeOfDay(at))
 			}
 
-			if !c.droppedAt.IsZero() && time.Since(c.droppedAt) > dropNoticedWithin && !hasCertificate(primary, c) {
-				return fmt.Errorf("%s needs %s at %s, which was dropped", database, c.Name, timeOfDay(at))
+			if !certificate.droppedAt.IsZero() &&
+				time.Since(certificate.droppedAt) > dropNoticedWithin &&
+				!hasCertificate(primary, certificate) {
+				return fmt.Errorf("%s needs %s at %s, which was dropped", database, certificate.Name, timeOfDay(at))
 			}
 		}
 	}
@@ -100,16 +104,16 @@ func (k *backupKeys) checkCertificatesAt(primary *node, at time.Time) error {
 	return nil
 }
 
-// neededFor returns the certificates that a restore needs. Other checks are about moments without a plan.
-func (k *backupKeys) neededFor(database string, at time.Time) []*personalCertificate {
+// neededCertificates returns the certificates that a restore needs. Other checks are about moments without a plan.
+func (k *backupKeys) neededCertificates(database string, at time.Time) []*personalCertificate {
 	plan, _ := k.b.planOf(archiveID, database, at)
 
 	var needed []*personalCertificate
 
-	for _, c := range k.certificates {
+	for _, certificate := range k.certificates {
 		for i := range plan.Steps {
-			if set := &plan.Steps[i].Set; set.TDE == c.Thumbprint || set.Encryptor == c.Thumbprint {
-				needed = append(needed, c)
+			if set := &plan.Steps[i].Set; set.TDE == certificate.Thumbprint || set.Encryptor == certificate.Thumbprint {
+				needed = append(needed, certificate)
 				break
 			}
 		}
@@ -144,8 +148,8 @@ func (k *backupKeys) storeHas(thumbprint string) bool {
 	return false
 }
 
-// equip gives a spare the person's copies of all certificates, for the checks that are about the files.
-func (k *backupKeys) equip(s *spare) error {
+// installCertificates gives a spare the person's copies of all certificates, for the checks that are about the files.
+func (k *backupKeys) installCertificates(s *spare) error {
 	if k == nil || len(k.certificates) == 0 {
 		return nil
 	}
@@ -175,15 +179,15 @@ func (e *exam) recoverClaimed() error {
 	last := k.claims[len(k.claims)-1]
 	moments := []time.Time{last.From, last.Until}
 
-	for i, c := range k.certificates {
-		if i > 0 && !c.approvedAt.IsZero() {
+	for i, certificate := range k.certificates {
+		if i > 0 && !certificate.approvedAt.IsZero() {
 			e.results.keys.rotations++
-			moments = append(moments, c.approvedAt.Add(policyArrives))
+			moments = append(moments, certificate.approvedAt.Add(policyArrives))
 		}
 
-		if !c.droppedAt.IsZero() {
+		if !certificate.droppedAt.IsZero() {
 			e.results.keys.drops++
-			moments = append(moments, c.droppedAt, c.droppedAt.Add(time.Minute))
+			moments = append(moments, certificate.droppedAt, certificate.droppedAt.Add(time.Minute))
 		}
 	}
 
@@ -224,7 +228,7 @@ func (e *exam) recoverEach(moments []time.Time) error {
 		at = at.Truncate(time.Millisecond)
 
 		for _, database := range e.c.topology.databases() {
-			if !covers(e.keys.claims, at) || !covers(e.windows[database], at) {
+			if !windowsCover(e.keys.claims, at) || !windowsCover(e.windows[database], at) {
 				continue
 			}
 
@@ -238,7 +242,7 @@ func (e *exam) recoverEach(moments []time.Time) error {
 		return err
 	}
 
-	return e.keys.equip(e.spare)
+	return e.keys.installCertificates(e.spare)
 }
 
 func (e *exam) replaceSpare() (err error) {
@@ -257,12 +261,12 @@ func (e *exam) recoverAndCount(database string, at time.Time) error {
 	before := e.results.restores
 
 	// A refusal can have an excuse in the schedule, and then does not count.
-	if err := e.restore(database, at); err != nil || e.results.restores == before {
+	if err := e.checkRestore(database, at); err != nil || e.results.restores == before {
 		return err
 	}
 
 	results := &e.results.keys
-	needed := e.keys.neededFor(database, at)
+	needed := e.keys.neededCertificates(database, at)
 
 	results.recoveries++
 	if len(needed) > 0 {
@@ -276,8 +280,8 @@ func (e *exam) recoverAndCount(database string, at time.Time) error {
 	return nil
 }
 
-// recover runs the task recover for one database, and returns its rows after DBCC CHECKDB has passed.
-func (s *spare) recover(archive, database string, at time.Time) ([]int64, backup.RestoreReport, error) {
+// recoverDatabase runs the task recover for one database, and returns its rows after DBCC CHECKDB has passed.
+func (s *spare) recoverDatabase(archive, database string, at time.Time) ([]int64, backup.RestoreReport, error) {
 	ctx, cancel := context.WithTimeout(s.ctx, restoreTakes)
 	defer cancel()
 

@@ -11,7 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ledger is what the clients sent and were told, and what each primary began with. It owes nothing to the product.
+// ledger records what the clients sent and were told, and what each primary began with. It does not
+// depend on the product.
 type ledger struct {
 	writes map[int64]*write
 	// order has the values as they were sent.
@@ -40,8 +41,8 @@ type ledgerTerm struct {
 	holds map[int64]bool
 }
 
-// promoted enters a new primary; mu is held.
-func (b *backups) promoted(n *node) {
+// recordPromotion enters a new primary; mu is held.
+func (b *backups) recordPromotion(n *node) {
 	if b != nil {
 		op := b.c.operation()
 		b.ledger.terms = append(b.ledger.terms, ledgerTerm{
@@ -49,24 +50,25 @@ func (b *backups) promoted(n *node) {
 			epoch:  b.c.check.healing.record.Epoch,
 			forced: op != nil && op.Kind == ag.OperationForced,
 			of030:  n.of030,
-			holds:  holds(n.disk),
+			holds:  hardenedValues(n.disk),
 		})
 	}
 }
 
-// sends enters a write that begins; mu is held.
-func (b *backups) sends(wr *writer, v int64) {
+// recordWriteStart enters a write that begins; mu is held.
+func (b *backups) recordWriteStart(wr *writer, v int64) {
 	if b != nil {
-		b.ledger.writes[v], b.ledger.order = &write{
+		b.ledger.writes[v] = &write{
 			database: wr.database,
 			term:     wr.node.promoted - 1,
 			begun:    time.Now(),
-		}, append(b.ledger.order, v)
+		}
+		b.ledger.order = append(b.ledger.order, v)
 	}
 }
 
-// acknowledged enters its success; mu is held.
-func (b *backups) acknowledged(v int64) {
+// recordCommit records that a write was acknowledged; mu is held.
+func (b *backups) recordCommit(v int64) {
 	if b != nil {
 		b.ledger.writes[v].acknowledged = time.Now()
 	}
@@ -80,29 +82,31 @@ func (l *ledger) inHistory(term int, v int64) bool {
 // lostAt is when a promotion lost an acknowledged value, or zero.
 func (l *ledger) lostAt(v int64) time.Time {
 	w := l.writes[v]
-	if i := slices.IndexFunc(l.terms[w.term+1:], func(t ledgerTerm) bool { return !t.holds[v] }); i >= 0 &&
-		!w.acknowledged.IsZero() {
-		return l.terms[w.term+1+i].since
+
+	laterTerms := l.terms[w.term+1:]
+	i := slices.IndexFunc(laterTerms, func(t ledgerTerm) bool { return !t.holds[v] })
+	if i >= 0 && !w.acknowledged.IsZero() {
+		return laterTerms[i].since
 	}
 
 	return time.Time{}
 }
 
-// abandoned reports whether the database had a commit at a moment that a later promotion has lost.
-func (l *ledger) abandoned(database string, at time.Time) bool {
+// hadCommitLostLater reports whether the database had a commit at a moment that a later promotion has lost.
+func (l *ledger) hadCommitLostLater(database string, at time.Time) bool {
 	return slices.ContainsFunc(l.order, func(v int64) bool {
 		w := l.writes[v]
 		return w.database == database && w.begun.Before(at) && l.lostAt(v).After(at)
 	})
 }
 
-// toldBetween returns a value that was acknowledged after one moment and up to another and was never lost, or 0.
-func (l *ledger) toldBetween(database string, from, until time.Time) int64 {
+// findAcknowledgedBetween returns a value that was acknowledged after one moment and up to another and
+// was never lost, or 0.
+func (l *ledger) findAcknowledgedBetween(database string, from, until time.Time) int64 {
 	for _, v := range l.order {
-		if w := l.writes[v]; w.database == database &&
-			w.acknowledged.After(from) &&
-			!w.acknowledged.After(until) &&
-			l.lostAt(v).IsZero() {
+		w := l.writes[v]
+		isInRange := w.acknowledged.After(from) && !w.acknowledged.After(until)
+		if w.database == database && isInRange && l.lostAt(v).IsZero() {
 			return v
 		}
 	}
@@ -110,8 +114,8 @@ func (l *ledger) toldBetween(database string, from, until time.Time) int64 {
 	return 0
 }
 
-// unanswered counts the writes between two moments that did not succeed.
-func (l *ledger) unanswered(from, until time.Time) (n int) {
+// countFailedWrites counts the writes between two moments that did not succeed.
+func (l *ledger) countFailedWrites(from, until time.Time) (n int) {
 	for _, w := range l.writes {
 		if w.acknowledged.IsZero() && w.begun.After(from) && w.begun.Before(until) {
 			n++
@@ -140,36 +144,36 @@ func (l *ledger) lastOutage() time.Duration {
 const (
 	// stopAtStep is the resolution of STOPAT.
 	stopAtStep = 4 * time.Millisecond
-	// promotionTakes is how long before its promotion a term can say that it has begun.
-	promotionTakes = 20 * time.Second
+	// maxTermBackdating is how long before its promotion a term can say that it has begun.
+	maxTermBackdating = 20 * time.Second
 )
 
-// judge compares the rows of a database that was restored to a moment with what the clients knew then. loss is what the
-// plan says about a forced failover. It returns what is wrong, or "".
-func (l *ledger) judge(database string, at time.Time, rows []int64, loss *chain.Loss) string {
-	return l.judgeBetween(database, at, at, rows, loss)
+// checkRows compares the rows of a database that was restored to a moment with what the clients knew then. loss is what
+// the plan says about a forced failover. It returns what is wrong, or "".
+func (l *ledger) checkRows(database string, at time.Time, rows []int64, loss *chain.Loss) string {
+	return l.checkRowsBetween(database, at, at, rows, loss)
 }
 
-// judgeBetween is judge for a restore that must have the commits until complete, and none that began after at.
-func (l *ledger) judgeBetween(database string, complete, at time.Time, rows []int64, loss *chain.Loss) string {
+// checkRowsBetween is judge for a restore that must have the commits until complete, and none that began after at.
+func (l *ledger) checkRowsBetween(database string, complete, at time.Time, rows []int64, loss *chain.Loss) string {
 	has := map[int64]bool{}
-	for _, v := range rows {
-		has[v] = true
-		if l.writes[v] == nil || l.writes[v].database != database {
-			return fmt.Sprintf("it has %d, which no client wrote there", v)
+	for _, value := range rows {
+		has[value] = true
+		if l.writes[value] == nil || l.writes[value].database != database {
+			return fmt.Sprintf("it has %d, which no client wrote there", value)
 		}
 	}
 
-	for _, v := range l.order {
-		if w := l.writes[v]; w.database == database {
-			if wrong := judgeWrite(w, has[v], complete, at, l.lostAt(v), loss); wrong != "" {
-				return fmt.Sprintf("%s: %d, begun at %s", wrong, v, timeOfDay(w.begun))
+	for _, value := range l.order {
+		if insert := l.writes[value]; insert.database == database {
+			if wrong := checkWrite(insert, has[value], complete, at, l.lostAt(value), loss); wrong != "" {
+				return fmt.Sprintf("%s: %d, begun at %s", wrong, value, timeOfDay(insert.begun))
 			}
 		}
 	}
 
 	for term := range l.terms {
-		if !slices.ContainsFunc(rows, func(v int64) bool { return !l.inHistory(term, v) }) {
+		if !slices.ContainsFunc(rows, func(value int64) bool { return !l.inHistory(term, value) }) {
 			return ""
 		}
 	}
@@ -177,27 +181,30 @@ func (l *ledger) judgeBetween(database string, complete, at time.Time, rows []in
 	return "it mixes histories: no primary ever had all of its rows"
 }
 
-// upTo leaves out the rows that were begun within a moment after a time. The last backup of a restore to the latest
-// moment is restored to its end, and has what was committed while it ran.
-func (l *ledger) upTo(at time.Time, rows []int64) []int64 {
+// dropRowsJustAfter removes the rows whose writes began within a second after a time. A restore to the latest moment
+// restores its last backup to the end, and so has what was committed while that backup ran.
+func (l *ledger) dropRowsJustAfter(at time.Time, rows []int64) []int64 {
 	return slices.DeleteFunc(rows, func(v int64) bool {
 		w := l.writes[v]
 		return w != nil && w.begun.After(at) && w.begun.Sub(at) <= time.Second
 	})
 }
 
-func judgeWrite(w *write, restored bool, complete, at, lost time.Time, loss *chain.Loss) string {
-	told := !w.acknowledged.IsZero() && w.acknowledged.Before(complete.Add(-stopAtStep))
+// checkWrite returns what is wrong with the presence or absence of one write in a restore, or "". lost is when a
+// promotion lost the write, or zero. loss is what the restore's plan says about a forced failover.
+func checkWrite(insert *write, restored bool, complete, at, lost time.Time, loss *chain.Loss) string {
+	mustHave := !insert.acknowledged.IsZero() && insert.acknowledged.Before(complete.Add(-stopAtStep))
 	switch {
-	case restored && w.begun.After(at):
+	case restored && insert.begun.After(at):
 		return "it has a later commit"
-	case lost.IsZero() && told && !restored:
+	case lost.IsZero() && mustHave && !restored:
 		return "it lacks an acknowledged commit"
-	case lost.IsZero():
+	case lost.IsZero(): // the remaining cases are about commits that a later promotion has lost
 	case restored && (loss == nil || !loss.Abandoned):
 		return "the plan does not name the abandoned branch, and it has a commit of that"
-	case restored || !told || at.After(lost.Add(-promotionTakes)):
-	case loss == nil || loss.Abandoned || w.acknowledged.Before(loss.From) || w.begun.After(loss.Until):
+	case restored || !mustHave || at.After(lost.Add(-maxTermBackdating)):
+		// The commit is present, or the restore need not have it.
+	case loss == nil || loss.Abandoned || insert.acknowledged.Before(loss.From) || insert.begun.After(loss.Until):
 		return "it lacks a commit that a forced failover lost later, and the plan does not say so"
 	}
 

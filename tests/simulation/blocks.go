@@ -19,18 +19,18 @@ import (
 // I3 for a group that does not heal by itself. When the faults have ended, a person reads the blocks and does what
 // they say (remedies.go). No block excuses a group that cannot be written after that.
 
-// obeyAfter is how long after the faults the person first looks, and how often from then on: one step may
+// adviceInterval is how long after the faults the person first looks, and how often from then on: one step may
 // lead to the next block.
 const (
-	obeyAfter = 60 * time.Second
-	maxOrders = 6
-	// stepTakes is how long a step may take to make the group writable.
-	stepTakes = 3 * time.Minute
+	adviceInterval = 60 * time.Second
+	maxRemedies    = 6
+	// remedyTimeout is how long a step may take to make the group writable.
+	remedyTimeout = 3 * time.Minute
 )
 
-// blocks are what the resource's status names, and what the acting controller has said in its newest
-// pass: a PRIMARY that may not acknowledge anything is told of by a condition only.
-func (k *checker) blocks() []ag.Block {
+// allBlocks returns the blocks in the resource's status and those of the acting controller's newest pass. Both are
+// needed, because a PRIMARY that may not acknowledge commits is reported only by a condition.
+func (k *checker) allBlocks() []ag.Block {
 	var all []ag.Block
 	if m := k.c.api.group.Status.Memory; m != nil {
 		for _, b := range m.Blocks {
@@ -47,7 +47,7 @@ func (k *checker) blocks() []ag.Block {
 	return all
 }
 
-// currentBlocks are those that the conditions show. The status keeps older ones until the group can be written.
+// currentBlocks returns the blocks that the conditions show. The status keeps older ones until the group is writable.
 func (k *checker) currentBlocks() []ag.Block {
 	l := k.c.faults.leader()
 	if l == nil || !l.known {
@@ -57,16 +57,20 @@ func (k *checker) currentBlocks() []ag.Block {
 	return slices.Concat(l.report.Decision.Blocks, l.report.Setup.Blocks)
 }
 
-// needsPerson tells whether this block may ask for a person at all. If nobody has interfered and the block
+// needsPerson reports whether this block may ask for a person at all. If no person has interfered and the block
 // names nothing that is really missing, the group has to heal by itself.
-func (k *checker) needsPerson(b ag.Block) bool {
-	f := k.c.faults
-	if k.obeyed > 0 || k.byHand || f.handed || k.recordLost || (f.plan.people.drawn && !f.plan.strict) {
+func (k *checker) needsPerson(block ag.Block) bool {
+	faults := k.c.faults
+
+	hasInterfered := k.remediesApplied > 0 || k.manuallyForced || faults.handed
+	mayInterfere := faults.plan.people.drawn && !faults.plan.strict
+	if hasInterfered || k.recordLost || mayInterfere {
 		return true
 	}
 
 	return slices.ContainsFunc(k.c.nodes, func(n *node) bool {
-		return (n.gone || n.lost || k.leftBehind(n) || k.wasSecondPrimary(n)) && mentions(b, n)
+		isBeyondRepair := n.gone || n.lost || k.isRequiredButBehindLog(n) || k.wasSecondPrimary(n)
+		return isBeyondRepair && mentionsReplica(block, n)
 	})
 }
 
@@ -82,41 +86,47 @@ func (k *checker) wasSecondPrimary(n *node) bool {
 	return k.c.topology.none && n.late && sequences[n.name]>>32 > sequences[k.healing.record.Holder.Replica]>>32
 }
 
-// leftBehind: the user wants commits to wait for secondaries, and this one's copy cannot go on from the primary's log.
-// Under strict healing every copy counts.
-func (k *checker) leftBehind(n *node) bool {
-	p := k.c.primary()
-	t := k.c.topology
+// isRequiredButBehindLog reports whether the user requires commits to wait for secondaries, and this secondary's copy
+// cannot catch up from the primary's log. Under strict healing every copy counts as required.
+func (k *checker) isRequiredButBehindLog(replica *node) bool {
+	primary := k.c.primary()
+	layout := k.c.topology
 
-	return k.beyondLog(n) ||
-		(p != nil &&
-			p != n &&
-			t.modes[n.index] == synchronous &&
-			(t.k != nil || t.require) &&
-			!p.disk.LogReaches(database, n.disk))
-}
+	if k.isBehindPrimaryLog(replica) {
+		return true
+	}
 
-// beyondLog tells, under strict healing, whether the replica has a copy that ends before the primary's log begins, as
-// when that primary was seeded later. Only a new copy helps, and by default a person decides on that.
-func (k *checker) beyondLog(n *node) bool {
-	p := k.c.primary()
-	if !k.c.faults.plan.strict || p == nil || p == n || n.gone || !k.c.has(n) {
+	if primary == nil || primary == replica {
 		return false
 	}
 
-	return slices.ContainsFunc(n.disk.Databases, func(d *engine.DiskDatabase) bool {
+	isRequired := layout.modes[replica.index] == synchronous && (layout.k != nil || layout.require)
+
+	return isRequired && !primary.disk.LogReaches(database, replica.disk)
+}
+
+// isBehindPrimaryLog reports, under strict healing, whether the replica has a copy that ends before the primary's log
+// begins, as when the primary was seeded later. Only a new copy helps, and by default a person decides on that.
+func (k *checker) isBehindPrimaryLog(replica *node) bool {
+	primary := k.c.primary()
+	isLivingSecondary := primary != nil && primary != replica && !replica.gone
+	if !k.c.faults.plan.strict || !isLivingSecondary || !k.c.has(replica) {
+		return false
+	}
+
+	return slices.ContainsFunc(replica.disk.Databases, func(d *engine.DiskDatabase) bool {
 		return slices.Contains(k.c.topology.databases(), d.State.Name) &&
 			d.Image != nil &&
-			!p.disk.LogReaches(d.State.Name, n.disk)
+			!primary.disk.LogReaches(d.State.Name, replica.disk)
 	})
 }
 
-// helped tells whether strict healing needs the person although the group accepts writes.
-func (k *checker) helped() bool {
-	return k.obeyed > 0 || slices.ContainsFunc(k.c.nodes, k.beyondLog)
+// needsManualHealing reports whether strict healing needs the person even if the group accepts writes.
+func (k *checker) needsManualHealing() bool {
+	return k.remediesApplied > 0 || slices.ContainsFunc(k.c.nodes, k.isBehindPrimaryLog)
 }
 
-func mentions(b ag.Block, n *node) bool {
+func mentionsReplica(b ag.Block, n *node) bool {
 	return b.Replica == n.name || strings.Contains(b.Message, n.name)
 }
 
@@ -131,7 +141,7 @@ type advice struct {
 
 func (k *checker) adviceOn(b ag.Block) advice {
 	a := advice{block: b, message: b.Message}
-	if r := k.c.api.group.Status.LastRequest; r != nil && r.ID == k.orderID() && r.Result == v1alpha1.RequestRefused {
+	if r := k.c.api.group.Status.LastRequest; r != nil && r.ID == k.requestID() && r.Result == v1alpha1.RequestRefused {
 		a.message += "\n" + r.Message
 	}
 
@@ -142,20 +152,20 @@ func (k *checker) adviceOn(b ag.Block) advice {
 	return a
 }
 
-func (k *checker) orderID() string { return fmt.Sprintf("obey-%d", k.obeyed) }
+func (k *checker) requestID() string { return fmt.Sprintf("obey-%d", k.remediesApplied) }
 
-// obey is the person who looks at the group now and then; mu is held.
-func (k *checker) obey() {
+// followAdviceLoop plays the person who looks at the group periodically and applies a remedy; mu is held.
+func (k *checker) followAdviceLoop() {
 	if !k.finished {
-		k.c.w.after(obeyAfter, k.obey)
+		k.c.w.after(adviceInterval, k.followAdviceLoop)
 		k.applyRemedy()
 	}
 }
 
-// awaitsPerson tells, when the time for healing is over, whether a step of the person may still take effect. A block
-// that has appeared since the person last looked is read first. mu is held.
+// awaitsPerson reports, when the time for healing is over, whether a remedy may still take effect. If none is recent,
+// it first applies one, because a block may have appeared since the person last looked; mu is held.
 func (k *checker) awaitsPerson() bool {
-	recent := func() bool { return k.obeyed > 0 && k.c.w.now()-k.obeyedAt < stepTakes }
+	recent := func() bool { return k.remediesApplied > 0 && k.c.w.now()-k.lastRemedyAt < remedyTimeout }
 	if !recent() {
 		k.applyRemedy()
 	}
@@ -163,11 +173,15 @@ func (k *checker) awaitsPerson() bool {
 	return recent()
 }
 
-// applyRemedy applies the first remedy that any block names. What it loses was stated; that it helps is what
-// the end of the run shows. mu is held.
+// applyRemedy applies the first remedy that any block names. The advice has stated what the remedy loses, and the end
+// of the run shows whether it helps; mu is held.
 func (k *checker) applyRemedy() {
-	// strict healing wants the secondaries back, too
-	if k.obeyed >= maxOrders || (k.working() && (!k.c.faults.plan.strict || !k.helped())) {
+	if k.remediesApplied >= maxRemedies {
+		return
+	}
+
+	// A writable group needs no help, except that strict healing also wants the secondaries back.
+	if k.acceptsWrites() && (!k.c.faults.plan.strict || !k.needsManualHealing()) {
 		return
 	}
 
@@ -181,13 +195,15 @@ func (k *checker) applyRemedy() {
 	for _, r := range remedies() {
 		var steps []step
 		for _, a := range read {
-			s := r.read(k, a)
+			s := r.parse(k, a)
 			repeated := slices.ContainsFunc(steps, func(o step) bool { return o.what == s.what })
-			if s.do == nil || (len(steps) > 0 && !repeated && !r.each) {
+
+			isOneTooMany := len(steps) > 0 && !repeated && !r.appliesToEachBlock
+			if s.do == nil || isOneTooMany {
 				continue
 			}
 
-			k.c.w.say("PERSON", "%s%s: %s", follows, a.block.Reason, a.block.Message)
+			k.c.w.say("PERSON", "%s%s: %s", followsPrefix, a.block.Reason, a.block.Message)
 
 			if !repeated {
 				steps = append(steps, s)
@@ -198,7 +214,8 @@ func (k *checker) applyRemedy() {
 			continue
 		}
 
-		k.obeyed, k.obeyedAt = k.obeyed+1, k.c.w.now()
+		k.remediesApplied++
+		k.lastRemedyAt = k.c.w.now()
 		for _, s := range steps {
 			k.c.w.fact("PERSON", "%s", s.what)
 			s.do()
@@ -208,19 +225,19 @@ func (k *checker) applyRemedy() {
 	}
 }
 
-// follows begins the line of the trace that tells whose advice the person follows.
-const follows = "follows "
+// followsPrefix begins the line of the trace that tells whose advice the person follows.
+const followsPrefix = "follows "
 
-// stuck says why a group that cannot be written is a dead end; "" when it can be written, or when only a
-// new group could help.
-func (k *checker) stuck() string {
+// describeDeadEnd describes a group that is not writable. It returns "" if the group is writable, or if
+// only a new group could help.
+func (k *checker) describeDeadEnd() string {
 	c := k.c
-	if k.working() || k.noCopyLeft() || k.saved() {
+	if k.acceptsWrites() || k.hasNoCopyLeft() || k.isLastCopyOpened() {
 		return ""
 	}
 
 	text := fmt.Sprintf("not writable %s after all faults ended and %d steps of a person;",
-		(c.w.now() - c.faults.plan.heal).Round(time.Second), k.obeyed)
+		(c.w.now() - c.faults.plan.heal).Round(time.Second), k.remediesApplied)
 	for _, n := range c.nodes {
 		role := "down"
 		if n.server != nil && !n.server.dead {
@@ -230,38 +247,46 @@ func (k *checker) stuck() string {
 		text += " " + n.name + "=" + role
 	}
 
-	for _, b := range k.blocks() {
+	for _, b := range k.allBlocks() {
 		text += fmt.Sprintf("; %s %s %s: %s", b.Rule, b.Reason, b.Replica, b.Message)
 	}
 
 	return text
 }
 
-// noCopyLeft: no replica that is left has data in the group, and the status says that it is blocked, or waits.
-func (k *checker) noCopyLeft() bool {
-	l := k.c.faults.leader()
-	said := len(k.blocks()) > 0 || (l != nil && l.known && len(l.report.Setup.Waiting) > 0)
-	left := slices.ContainsFunc(k.c.nodes, func(n *node) bool {
-		return !n.gone && len(n.disk.Groups) > 0 && len(holds(n.disk)) > 0
+// hasNoCopyLeft reports whether faults have destroyed every copy in the group, and the product says that it is
+// blocked or waiting.
+func (k *checker) hasNoCopyLeft() bool {
+	leader := k.c.faults.leader()
+	isReported := len(k.allBlocks()) > 0 || (leader != nil && leader.known && len(leader.report.Setup.Waiting) > 0)
+	hasCopy := slices.ContainsFunc(k.c.nodes, func(n *node) bool {
+		return !n.gone && len(n.disk.Groups) > 0 && len(hardenedValues(n.disk)) > 0
 	})
-	destroyed := slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost })
 
-	return said && destroyed && !left
+	return isReported && k.hasDestroyedReplica() && !hasCopy
 }
 
-// noneToPromote: faults have destroyed a replica, and each one that is left has no data, or a database
-// outside the group.
-func (k *checker) noneToPromote() bool {
-	return slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost }) &&
-		!slices.ContainsFunc(k.c.nodes, func(n *node) bool {
-			return !n.gone &&
-				len(holds(n.disk)) > 0 &&
-				!slices.ContainsFunc(k.c.topology.databases(), func(name string) bool { return !n.disk.InGroup(name) })
-		})
+// hasDestroyedReplica reports whether a replica's machine or data is lost for good.
+func (k *checker) hasDestroyedReplica() bool {
+	return slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost })
 }
 
-// saved: the person has opened the last copy, which a new group can import.
-func (k *checker) saved() bool {
+// hasNoCandidateLeft reports whether faults have destroyed a replica, and each remaining one has no data, or has a
+// database outside the group.
+func (k *checker) hasNoCandidateLeft() bool {
+	isCandidate := func(n *node) bool {
+		isOutsideGroup := func(name string) bool { return !n.disk.InGroup(name) }
+
+		return !n.gone &&
+			len(hardenedValues(n.disk)) > 0 &&
+			!slices.ContainsFunc(k.c.topology.databases(), isOutsideGroup)
+	}
+
+	return k.hasDestroyedReplica() && !slices.ContainsFunc(k.c.nodes, isCandidate)
+}
+
+// isLastCopyOpened reports whether the person has opened the last copy, which a new group can import.
+func (k *checker) isLastCopyOpened() bool {
 	return k.opened != nil && slices.ContainsFunc(k.opened.disk.Databases, func(d *engine.DiskDatabase) bool {
 		name := d.State.Name
 
@@ -272,9 +297,9 @@ func (k *checker) saved() bool {
 	})
 }
 
-// blocking carries out the disturbances that only the schedules of single blocks use; it tells whether it
-// knows this one. mu is held.
-func (i *injector) blocking(f fault, n *node) bool {
+// injectBlockFault injects the faults that only the schedules of single blocks use. It reports whether f
+// is one of them; mu is held.
+func (i *injector) injectBlockFault(f fault, replica *node) bool {
 	c := i.c
 	switch f.what {
 	case "pause":
@@ -284,30 +309,31 @@ func (i *injector) blocking(f fault, n *node) bool {
 			s.AutomaticFailover.MaxReplicationLagSeconds = new(int32(1))
 		})
 	case "no-write-lease": // the record of an adopted group that was created without one
-		a, _ := kubestore.Decode(c.api.lease, "")
+		authority, _ := kubestore.Decode(c.api.lease, "")
 
-		a.NoWriteLease = true
-		l := c.api.lease.DeepCopy()
-		if err := kubestore.Encode(l, a, time.Duration(*l.Spec.LeaseDurationSeconds)*time.Second); err != nil {
+		authority.NoWriteLease = true
+		lease := c.api.lease.DeepCopy()
+		if err := kubestore.Encode(lease, authority,
+			time.Duration(*lease.Spec.LeaseDurationSeconds)*time.Second); err != nil {
 			c.violation("the record cannot be written: %v", err)
 		}
 
-		l.ResourceVersion = c.api.next()
-		c.api.lease = l
+		lease.ResourceVersion = c.api.next()
+		c.api.lease = lease
 	case "cut-manager": // the controllers reach its server, and not its instance manager
-		i.cutBoth(f.length, n.host, i.controlPlane()[1:], kindManager)
+		i.cutBoth(f.length, replica.host, i.controlPlane()[1:], kindManager)
 	case "statement":
-		i.sql(n, f.other)
+		i.sql(replica, f.other)
 	case "recovery-pending":
 		const statement = "EXEC mssqlsim.fault @kind = N'pending', @database = N'%s', @on = N'%d'"
-		i.during(f.length, func() { i.sql(n, fmt.Sprintf(statement, f.other, 1)) }, func() {
-			i.sql(n, fmt.Sprintf(statement, f.other, 0))
+		i.during(f.length, func() { i.sql(replica, fmt.Sprintf(statement, f.other, 1)) }, func() {
+			i.sql(replica, fmt.Sprintf(statement, f.other, 0))
 		})
 	case "unconfirmed-force":
-		i.sendForce(n)
+		i.sendForce(replica)
 	case "tell-blocks":
 		for _, b := range c.check.currentBlocks() {
-			c.w.say("PERSON", "%s%s: %s", repairs, b.Reason, b.Message)
+			c.w.say("PERSON", "%s%s: %s", repairsPrefix, b.Reason, b.Message)
 		}
 	default:
 		return false
@@ -316,13 +342,14 @@ func (i *injector) blocking(f fault, n *node) bool {
 	return true
 }
 
-// repairs begins the line of the trace that tells of a block whose cause the end of the faults removes.
-const repairs = "repairs the cause of "
+// repairsPrefix begins the line of the trace that tells of a block whose cause the end of the faults removes.
+const repairsPrefix = "repairs the cause of "
 
 // changeSpec edits the custom resource. Instance managers read it when they start. mu is held.
 func (c *cluster) changeSpec(change func(*v1alpha1.SQLServerAvailabilityGroupSpec)) {
 	g := c.api.group.DeepCopy()
 	change(&g.Spec)
 	g.ResourceVersion = c.api.next()
-	c.api.group, c.config = g, config.ForGroup(g, 0)
+	c.config = config.ForGroup(g, 0)
+	c.api.group = g
 }

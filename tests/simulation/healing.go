@@ -15,37 +15,39 @@ import (
 
 // The bounds of strict healing.
 const (
-	// healWithin is how long after the last fault the group must have healed, the time of settled included.
+	// healWithin is how long after the last fault the group must have healed, including stableWritesFor.
 	healWithin = 5 * time.Minute
-	// settled is for how long every database must have accepted writes, without a pause of writesPause.
-	settled     = 30 * time.Second
-	writesPause = 5 * time.Second
+	// stableWritesFor is for how long every database must have accepted writes, without a pause of writesPause.
+	stableWritesFor = 30 * time.Second
+	writesPause     = 5 * time.Second
 	// recordWithin is how long the recorded k may stay below its target while every replica is synchronized and no
 	// fault is in force. No failover is possible in that time.
 	recordWithin = 15 * time.Second
 )
 
-// healing is I3 in its strict form. It asks the primary's engine, not the product. Everything here runs with mu held.
+// healing checks I3 in its strict form. It asks the primary's engine, not the product. Everything here
+// runs with mu held.
 type healing struct {
 	k *checker
 	// record is what the Lease holds.
 	record ag.Authority
-	// calm is when the faults that have struck so far are over.
-	calm time.Duration
-	// unrecorded is since when only the record has been missing; 0 while more is missing, or nothing.
-	unrecorded time.Duration
+	// faultsEndAt is when the faults that have struck so far are over.
+	faultsEndAt time.Duration
+	// unrecordedSince is since when only the record has been missing; 0 while more is missing, or nothing.
+	unrecordedSince time.Duration
 	// writes has, by database, the newest stretch of commits without a pause.
 	writes map[string]stretch
 }
 
 type stretch struct{ from, to time.Duration }
 
-// struck hears of a fault.
-func (h *healing) struck(f fault) { h.calm = max(h.calm, h.k.c.w.now()+f.length) }
+// recordFault records when the fault will end.
+func (h *healing) recordFault(f fault) { h.faultsEndAt = max(h.faultsEndAt, h.k.c.w.now()+f.length) }
 
-// wrote hears of a commit.
-func (h *healing) wrote(database string) {
-	s, now := h.writes[database], h.k.c.w.now()
+// recordCommit extends the database's period of uninterrupted commits, or begins a new one after a pause.
+func (h *healing) recordCommit(database string) {
+	s := h.writes[database]
+	now := h.k.c.w.now()
 	if now-s.to >= writesPause {
 		s.from = now
 	}
@@ -54,57 +56,67 @@ func (h *healing) wrote(database string) {
 	h.writes[database] = s
 }
 
-// watch looks at the group every second, and ends the run as soon as it has healed.
-func (h *healing) watch() {
-	k, now, p := h.k, h.k.c.w.now(), h.k.c.faults.plan
+// checkLoop looks at the group every second, and ends the run as soon as it has healed.
+func (h *healing) checkLoop() {
+	k := h.k
+
+	now := k.c.w.now()
+	schedule := k.c.faults.plan
 	if k.finished {
 		return
 	}
 
-	lacks, required := h.replicas()
+	lacks, required := h.whyNotSynchronized()
 
-	target := h.target()
-	short := lacks == "" && (required != target || int(h.record.Rule.K) != target)
-	if short {
+	target := h.targetK()
+
+	recorded := int(h.record.Rule.K)
+	onlyKIsWrong := lacks == "" && (required != target || recorded != target)
+	if onlyKIsWrong {
 		lacks = fmt.Sprintf("k is %d on the primary and %d in the Lease, and its target is %d",
 			required, h.record.Rule.K, target)
 	}
 
+	isDisturbed := h.record.Operation != nil || now < min(h.faultsEndAt, schedule.heal)
+	shouldRaiseRecord := onlyKIsWrong && recorded < target && !isDisturbed
 	switch {
-	case !short || int(h.record.Rule.K) >= target || h.record.Operation != nil || now < min(h.calm, p.heal):
-		h.unrecorded = 0
-	case h.unrecorded == 0:
-		h.unrecorded = now
-	case now-h.unrecorded > recordWithin:
+	case !shouldRaiseRecord:
+		h.unrecordedSince = 0
+	case h.unrecordedSince == 0:
+		h.unrecordedSince = now
+	case now-h.unrecordedSince > recordWithin:
 		k.violation("I3, commit rule: every replica has been synchronized for %s, but %s",
-			(now - h.unrecorded).Round(time.Second), lacks)
+			(now - h.unrecordedSince).Round(time.Second), lacks)
 
 		return
 	}
 
 	if lacks == "" {
-		lacks = cmp.Or(k.c.upgrade.lacks(), k.c.lacksTiming(), h.service())
+		lacks = cmp.Or(k.c.upgrade.lacks(), k.c.lacksTiming(), h.whyNotServing())
 	}
 
 	switch {
-	case now > p.heal && lacks == "":
-		k.lookForCopies()
-		k.done()
-	case now < p.limit, k.helped() && k.awaitsPerson(), k.obeyed > 0 && k.working() && now-k.obeyedAt < healWithin:
+	case now > schedule.heal && lacks == "":
+		k.checkCopies()
+		k.finishRun()
+	case now < schedule.limit,
+		k.needsManualHealing() && k.awaitsPerson(),
+		k.remediesApplied > 0 && k.acceptsWrites() && now-k.lastRemedyAt < healWithin:
 		// A step of the person must make the group writable soon. The replicas then get as long as after a fault.
-		k.c.w.after(time.Second, h.watch)
-	case !k.working() && slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone }):
-		k.lookForWritable() // a machine that never returns may leave a block, which has to be a true one
+		k.c.w.after(time.Second, h.checkLoop)
+	case !k.acceptsWrites() && slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone }):
+		k.checkWritable() // a machine that never returns may leave a block, which has to be a true one
 	default:
-		k.tell()
-		k.violation("I3, healing: %s after all faults ended, %s", p.limit-p.heal, lacks)
+		k.traceLastReport()
+		k.violation("I3, healing: %s after all faults ended, %s", schedule.limit-schedule.heal, lacks)
 	}
 }
 
-// target is k under durability Preferred, as far as the living secondaries can meet it.
-func (h *healing) target() int {
+// targetK returns the number of secondaries that commits must wait for under durability Preferred, as far as the living
+// secondaries can meet it.
+func (h *healing) targetK() int {
 	c := h.k.c
-	if h.asynchronousPrimary() {
+	if h.hasAsynchronousPrimary() {
 		return 0
 	}
 
@@ -122,15 +134,18 @@ func (h *healing) target() int {
 	return min(max(1, c.topology.synchronousReplicas()/2), living-1)
 }
 
-// asynchronousPrimary: a person has forced an asynchronous replica. No copy becomes SYNCHRONIZED under it.
-func (h *healing) asynchronousPrimary() bool {
+// hasAsynchronousPrimary reports whether a person has forced an asynchronous replica. No copy becomes SYNCHRONIZED
+// under such a primary.
+func (h *healing) hasAsynchronousPrimary() bool {
 	p := h.k.c.primary()
 	return p != nil && h.k.c.topology.modes[p.index] != synchronous
 }
 
-// service says what clients still lack, or "".
-func (h *healing) service() string {
-	c, now := h.k.c, h.k.c.w.now()
+// whyNotServing returns what clients still lack, or "".
+func (h *healing) whyNotServing() string {
+	c := h.k.c
+	now := c.w.now()
+
 	if op := h.record.Operation; op != nil {
 		return fmt.Sprintf("the operation %s is still in phase %s", op.Kind, op.Phase)
 	}
@@ -139,58 +154,64 @@ func (h *healing) service() string {
 		return doomed
 	}
 
-	if p := c.primary(); p != c.labelledPrimary() {
-		return fmt.Sprintf("the primary %s lacks its label", p.name)
+	if primary := c.primary(); primary != c.labelledPrimary() {
+		return fmt.Sprintf("the primary %s lacks its label", primary.name)
 	}
 
 	for _, name := range c.topology.written() {
-		if s := h.writes[name]; now-s.to >= writesPause || s.to-max(s.from, c.faults.plan.heal) < settled {
-			return fmt.Sprintf("database %s has not accepted writes for %s on end", name, settled)
+		if s := h.writes[name]; now-s.to >= writesPause || s.to-max(s.from, c.faults.plan.heal) < stableWritesFor {
+			return fmt.Sprintf("database %s has not accepted writes for %s on end", name, stableWritesFor)
 		}
 	}
 
 	return ""
 }
 
-// replicas says which living replica does not follow the primary, or "". It also returns the k that is in force there.
-func (h *healing) replicas() (lacks string, required int) {
+// whyNotSynchronized returns which living replica does not follow the primary. If all do, it returns "" and the k that
+// is in force on the primary.
+func (h *healing) whyNotSynchronized() (lacks string, required int) {
 	c := h.k.c
 
-	p := c.primary()
-	if p == nil || p.server.frozen {
+	primary := c.primary()
+	if primary == nil || primary.server.frozen {
 		return "no replica is PRIMARY", 0
 	}
 
-	v, ok := p.server.groupView()
+	view, ok := primary.server.groupView()
 	if !ok {
-		return "nobody is connected to the primary " + p.name, 0
+		return "nobody is connected to the primary " + primary.name, 0
 	}
 
-	if why := h.unscaled(v); why != "" {
+	if why := h.unscaled(view); why != "" {
 		return why, 0
 	}
 
-	for _, n := range c.nodes {
-		if n == p || n.gone || !c.has(n) {
+	for _, replica := range c.nodes {
+		if replica == primary || replica.gone || !c.has(replica) {
 			continue
 		}
 
-		mode := c.topology.modes[n.index]
-		states, connected := v.connected[n.name]
-		if !connected || !n.alive() || n.terminating {
-			return fmt.Sprintf("%s is not connected to the primary %s", n.name, p.name), 0
+		mode := c.topology.modes[replica.index]
+		states, connected := view.connected[replica.name]
+		if !connected || !replica.alive() || replica.terminating {
+			return fmt.Sprintf("%s is not connected to the primary %s", replica.name, primary.name), 0
 		}
 
 		behind := func(state string) bool {
-			return state != "SYNCHRONIZED" &&
-				((mode == synchronous && !h.asynchronousPrimary()) || state != "SYNCHRONIZING")
+			if state == "SYNCHRONIZED" {
+				return false
+			}
+
+			mustBeSynchronized := mode == synchronous && !h.hasAsynchronousPrimary()
+
+			return mustBeSynchronized || state != "SYNCHRONIZING"
 		}
 		if mode != witness && (len(states) != len(c.topology.databases()) || slices.ContainsFunc(states, behind)) {
-			return fmt.Sprintf("the copies on %s are [%s]", n.name, strings.Join(states, ", ")), 0
+			return fmt.Sprintf("the copies on %s are [%s]", replica.name, strings.Join(states, ", ")), 0
 		}
 	}
 
-	return "", v.required
+	return "", view.required
 }
 
 // groupView is what a primary's system views say.
@@ -213,28 +234,28 @@ func (s *server) groupView() (groupView, bool) {
 			continue
 		}
 
-		v := groupView{required: groups[0].RequiredSecondariesToCommit, connected: map[string][]string{}}
+		view := groupView{required: groups[0].RequiredSecondariesToCommit, connected: map[string][]string{}}
 		names := map[engine.GUID]string{}
 		for _, r := range s.in.AvailabilityReplicas(s.local(), id) {
 			names[r.ReplicaID] = strings.ToLower(r.ReplicaServerName)
-			v.asynchronous = v.asynchronous ||
+			view.asynchronous = view.asynchronous ||
 				(names[r.ReplicaID] == s.node.name && r.AvailabilityModeDesc == "ASYNCHRONOUS_COMMIT")
 		}
 
 		for _, r := range replicas {
 			if r.ConnectedStateDesc.V == "CONNECTED" {
-				v.connected[names[r.ReplicaID]] = nil
+				view.connected[names[r.ReplicaID]] = nil
 			}
 		}
 
 		copies, err := s.in.DatabaseReplicaStates(s.local(), id)
 		for _, d := range copies {
-			if states, ok := v.connected[names[d.ReplicaID]]; ok {
-				v.connected[names[d.ReplicaID]] = append(states, d.SynchronizationStateDesc)
+			if states, ok := view.connected[names[d.ReplicaID]]; ok {
+				view.connected[names[d.ReplicaID]] = append(states, d.SynchronizationStateDesc)
 			}
 		}
 
-		return v, err == nil
+		return view, err == nil
 	}
 
 	return groupView{}, false

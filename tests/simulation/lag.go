@@ -10,17 +10,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// lagExam holds the forced failovers of the policy against maxReplicationLagSeconds.
+// lagExam checks the policy's forced failovers against maxReplicationLagSeconds.
 type lagExam struct {
 	ackedAt map[int64]time.Duration
-	// byPolicy: the newest forced operation has no request.
+	// byPolicy is true if the newest forced operation has no request.
 	byPolicy bool
 	// lost is the longest time of acknowledged commits that one of them has lost.
 	lost time.Duration
 }
 
-// dateAck hears of an acknowledged commit; mu is held.
-func (k *checker) dateAck(v int64) {
+// recordAckTime records when a commit was acknowledged, if the plan limits the lag; mu is held.
+func (k *checker) recordAckTime(v int64) {
 	if k.c.faults.plan.people.maxLag == 0 {
 		return
 	}
@@ -32,7 +32,8 @@ func (k *checker) dateAck(v int64) {
 	k.lag.ackedAt[v] = k.c.w.now()
 }
 
-// measureLoss counts from the first commit that is missing to the last one that was acknowledged; mu is held.
+// measureLoss checks that the time from the first missing commit to the last acknowledged one is within
+// maxReplicationLagSeconds; mu is held.
 func (k *checker) measureLoss(n *node, missing []int64) {
 	limit := k.c.faults.plan.people.maxLag
 	if limit == 0 || !k.lag.byPolicy {
@@ -53,7 +54,10 @@ func (k *checker) measureLoss(n *node, missing []int64) {
 func lagPlan(seed uint64) plan {
 	r := rand.New(rand.NewPCG(seed, 0x1a6)) //nolint:gosec // a schedule, no secret
 	var p plan
-	p.seed, p.class, p.hold, p.threshold = seed, "lag", int32(300*r.IntN(2)), 30 //nolint:gosec // 0 or 300
+	p.seed = seed
+	p.class = "lag"
+	p.hold = int32(300 * r.IntN(2)) //nolint:gosec // 0 or 300
+	p.threshold = 30
 	among(func(p *plan, r *rand.Rand) {
 		p.people = people{drawn: true, lossAfter: 30 * time.Second, maxLag: time.Duration(30+r.IntN(90)) * time.Second}
 		at := settledAt + span(r, 0, 5*time.Second)
@@ -71,7 +75,7 @@ func lagPlan(seed uint64) plan {
 		}
 
 		during := func() time.Duration { return span(r, at+28*time.Second, end) }
-		if r.IntN(2) == 0 { // it writes on the word of its peers
+		if r.IntN(2) == 0 { // it keeps writing, because its peers confirm its authority
 			p.hit(fault{
 				at:     during(),
 				what:   []string{"cut-api", "cut-control"}[r.IntN(2)],
@@ -114,8 +118,9 @@ func lagPlan(seed uint64) plan {
 	return p
 }
 
-// ails carries out faults of a single server's disk and endpoint; it tells whether it knows this one. mu is held.
-func (i *injector) ails(f fault, n *node) bool {
+// injectServerFault injects faults of a single server's disk and endpoint. It reports whether f is one of
+// them; mu is held.
+func (i *injector) injectServerFault(f fault, n *node) bool {
 	switch f.what {
 	case "slow-disk": // each write takes as long as the fault says, until the server restarts
 		i.sql(n, fmt.Sprintf("EXEC mssqlsim.fault @kind = N'slowio', @delay = N'%s'", f.length))

@@ -20,15 +20,17 @@ type outage struct {
 	by  *node
 }
 
-// outages times them where the plan asks for it. Everything here runs with mu held.
+// outages measures the outages of a run, if the plan asks for that. Everything here runs with mu held.
 type outages struct {
 	k     *checker
 	since map[string]time.Duration
 	ended []outage
 }
 
-func (o *outages) begin(database string, at time.Duration) {
-	if s := o.k.c.faults.plan.size; s != nil && s.measured && o.k.watched && o.since[database] == 0 {
+func (o *outages) beginOutage(database string, at time.Duration) {
+	size := o.k.c.faults.plan.size
+	isMeasured := size != nil && size.measured
+	if isMeasured && o.k.watched && o.since[database] == 0 {
 		o.since[database] = at
 	}
 }
@@ -37,38 +39,40 @@ func (o *outages) begin(database string, at time.Duration) {
 func (o *outages) roleChanged() {
 	if c := o.k.c; c.primary() == nil {
 		for _, name := range c.topology.written() {
-			o.begin(name, c.w.now())
+			o.beginOutage(name, c.w.now())
 		}
 	}
 }
 
-// answered hears of the end of a write that was sent at that time.
-func (o *outages) answered(wr *writer, sent time.Duration, committed bool) {
+// recordWrite records the outcome of a write. A failed or slow write begins an outage. A commit through the write
+// Service ends one, if it was sent during the outage.
+func (o *outages) recordWrite(client *writer, sent time.Duration, committed bool) {
 	c := o.k.c
-	served := committed && wr.node == c.labelledPrimary()
+	served := committed && client.node == c.labelledPrimary()
 	if !served || c.w.now()-sent > time.Second {
-		o.begin(wr.database, sent)
+		o.beginOutage(client.database, sent)
 	}
 
-	if from := o.since[wr.database]; served && from > 0 && sent >= from {
-		o.ended = append(o.ended, outage{database: wr.database, from: from, to: c.w.now(), by: wr.node})
-		delete(o.since, wr.database)
+	if from := o.since[client.database]; served && from > 0 && sent >= from {
+		o.ended = append(o.ended, outage{database: client.database, from: from, to: c.w.now(), by: client.node})
+		delete(o.since, client.database)
 	}
 }
 
-// list gives those that have ended, with the servers' own work. A recovery during a promotion counts once.
-func (o *outages) list() []outage {
+// listEnded returns the outages that have ended, each with the time that the server's own work took. A recovery during
+// a promotion counts once.
+func (o *outages) listEnded() []outage {
 	work := slices.SortedFunc(slices.Values(o.k.work.finished), func(a, b piece) int {
 		return cmp.Compare(a.from, b.from)
 	})
 	for i := range o.ended {
-		x := &o.ended[i]
-		counted := x.from
-		for _, p := range work {
-			if p.node == x.by &&
-				(p.Kind == engine.WorkPromotion || (p.Kind == engine.WorkRecovery && p.Database == x.database)) {
-				x.own += max(0, min(p.to, x.to)-max(p.from, counted))
-				counted = max(counted, p.to)
+		current := &o.ended[i]
+		counted := current.from
+		for _, task := range work {
+			recoversDatabase := task.Kind == engine.WorkRecovery && task.Database == current.database
+			if task.node == current.by && (task.Kind == engine.WorkPromotion || recoversDatabase) {
+				current.own += max(0, min(task.to, current.to)-max(task.from, counted))
+				counted = max(counted, task.to)
 			}
 		}
 	}

@@ -12,139 +12,154 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// FORCE by hand. What it loses is the person's loss, and so is what clients write to a forced
-// replica before it is confirmed. From there on there is one writer again, and nothing more is lost.
+// This file handles a manual FORCE. The person accepts what it loses, including what clients write to the forced
+// replica before it is confirmed. After the confirmation there must be one writer again, and no further loss.
 
 // confirmAfter is how long after FORCE the person confirms it with a request, as the runbook says.
 const confirmAfter = 45 * time.Second
 
-// sendForce is a person's FORCE_FAILOVER_ALLOW_DATA_LOSS on a replica; it tells whether that was sent. mu is held.
-func (i *injector) sendForce(n *node) bool {
-	if n.server == nil || n.server.dead || n.server.role == "PRIMARY" || n.server.role == "" {
+// sendForce sends a person's FORCE_FAILOVER_ALLOW_DATA_LOSS to a replica, and reports whether it was sent; mu is held.
+func (i *injector) sendForce(replica *node) bool {
+	if replica.server == nil || replica.server.dead || replica.server.role == "PRIMARY" || replica.server.role == "" {
 		return false
 	}
 
 	k := &i.c.check
-	n.forced = true
+	replica.forced = true
 	sent := i.c.w.now()
-	n.forcedAt = sent
-	server := n.server
-	patience := 20*time.Second + i.plan.timings.CopyRecovery
+	replica.forcedAt = sent
+	server := replica.server
+	timeout := 20*time.Second + i.plan.timings.CopyRecovery
 	var forget func()
-	forget = func() { // it was refused, unless it was sent again, or the server is frozen with it
+	// A FORCE without effect after the timeout was refused, unless it was sent again or the server is frozen.
+	forget = func() {
 		if server.frozen {
-			i.c.w.after(patience, forget)
+			i.c.w.after(timeout, forget)
 			return
 		}
 
-		n.forced = n.forced && n.forcedAt != sent && i.plan.people.drawn
+		replica.forced = replica.forced && replica.forcedAt != sent && i.plan.people.drawn
 	}
-	i.c.w.after(patience, forget)
-	k.byHand = true
-	i.sql(n,
+	i.c.w.after(timeout, forget)
+	k.manuallyForced = true
+	i.sql(replica,
 		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; "+
 			"ALTER AVAILABILITY GROUP [ag1] FORCE_FAILOVER_ALLOW_DATA_LOSS")
 
 	return true
 }
 
-// forceByHand is the same by a person who confirms it without being asked; mu is held.
-func (i *injector) forceByHand(n *node) {
-	if !i.sendForce(n) {
+// forceAndConfirm sends a manual FORCE, and later confirms it with a failover request without being asked; mu is held.
+func (i *injector) forceAndConfirm(replica *node) {
+	if !i.sendForce(replica) {
 		return
 	}
 
 	k := &i.c.check
 	i.c.w.after(confirmAfter, func() {
-		if p := i.c.primary(); !i.plan.people.drawn || n != p || n.outlaw { // else it lacks nothing any more
-			k.accept(n)
+		// else it lacks nothing any more
+		if p := i.c.primary(); !i.plan.people.drawn || replica != p || replica.outlaw {
+			k.chooseReplica(replica)
 		}
 
 		i.moves++
 		i.c.api.annotate(v1alpha1.AnnotationRequest, v1alpha1.Request{
 			ID:            fmt.Sprintf("force-%d", i.moves),
 			Kind:          v1alpha1.RequestFailover,
-			Target:        n.name,
+			Target:        replica.name,
 			AllowDataLoss: true,
 			By:            "somebody",
 		}.String())
 	})
 }
 
-// outlawed tells whether this server's role is a FORCE that nobody has confirmed; mu is held.
-func (n *node) outlawed() bool { return n.outlaw && n.server != nil && n.server.role == "PRIMARY" }
+// isUnauthorizedPrimary reports whether the server is PRIMARY by a promotion that the Lease has not
+// confirmed; mu is held.
+func (n *node) isUnauthorizedPrimary() bool {
+	return n.outlaw && n.server != nil && n.server.role == "PRIMARY"
+}
 
-// stragglesIn: a FAILOVER that a person has sent takes effect after its answer has timed out, or after
-// another promotion, beside the holder of the Lease; or an old primary restarts with clusterType NONE,
-// where SQL Server makes it PRIMARY again.
-// Until a controller gives this replica the Lease its promotion is nobody's: then it is compared like any other,
-// and no loss is accepted. mu is held.
-func (k *checker) stragglesIn(n *node) bool {
-	sent := n.failedOver
-	n.failedOver = 0
+// markIfUnauthorized marks a promotion that happens beside the holder of the Lease, and reports whether it did. Either
+// a person's FAILOVER takes effect after its timeout or after another promotion, or SQL Server makes an old primary
+// PRIMARY again when it restarts with clusterType NONE.
+// Such a promotion is checked only when the replica gets the Lease, and no loss is accepted then; mu is held.
+func (k *checker) markIfUnauthorized(replica *node) bool {
+	sentAt := replica.failedOver
+	replica.failedOver = 0
 
-	a, _ := kubestore.Decode(k.c.api.lease, "")
-	byItself := k.c.topology.none && a.Holder.Replica != ""
-	if a.Holder.Replica == n.name ||
-		(!byItself && (sent == 0 || (k.c.w.now()-sent <= patienceByHand && k.promotedAt < sent))) {
+	authority, _ := kubestore.Decode(k.c.api.lease, "")
+	if authority.Holder.Replica == replica.name {
 		return false
 	}
 
-	n.outlaw = true
-	n.late = true
+	promotedItself := k.c.topology.none && authority.Holder.Replica != ""
+	if !promotedItself {
+		isLateFailover := sentAt != 0 && (k.c.w.now()-sentAt > patienceByHand || k.promotedAt >= sentAt)
+		if !isLateFailover {
+			return false
+		}
+	}
+
+	replica.outlaw = true
+	replica.late = true
 
 	return true
 }
 
-// legalized hears of a new holder: a forced replica that gets the Lease is the primary from now on, with
-// what it has, also where that very run has ended since a controller saw it PRIMARY. What it lacks is excused
-// only if the person has confirmed it. mu is held.
-func (k *checker) legalized(a ag.Authority) {
-	n := k.c.node(a.Holder.Replica)
-	if n == nil || (!n.outlawed() && (n.forcedRun == "" || n.forcedRun != a.Holder.Nonce)) {
+// recordNewHolder checks the promotion of an unauthorized primary once it gets the Lease. It counts as the primary from
+// now on, even if its process has ended since a controller saw it PRIMARY. Commits that it lacks are excused only if
+// the person has confirmed the FORCE; mu is held.
+func (k *checker) recordNewHolder(authority ag.Authority) {
+	replica := k.c.node(authority.Holder.Replica)
+	if replica == nil {
 		return
 	}
 
-	if n.late {
-		n.late = false
-		n.forcedRun = ""
-		k.enter(n.server, n.disk, false)
+	holderWasForced := replica.forcedRun != "" && replica.forcedRun == authority.Holder.Nonce
+	if !replica.isUnauthorizedPrimary() && !holderWasForced {
+		return
+	}
+
+	if replica.late {
+		replica.late = false
+		replica.forcedRun = ""
+		k.recordPrimary(replica.server, replica.disk, false)
 
 		return
 	}
 
-	// A record that is made anew names the PRIMARY that is there: docs/reference/limitations.md.
-	excused := k.forcing[n.name] || k.recordLost || len(a.Sequences) == 0
-	if n.outlawed() && excused {
-		k.forcing = map[string]bool{n.name: true}
+	// A record that is created again names the existing PRIMARY: docs/reference/limitations.md.
+	excused := k.lossAcceptedFor[replica.name] || k.recordLost || len(authority.Sequences) == 0
+	if replica.isUnauthorizedPrimary() && excused {
+		k.lossAcceptedFor = map[string]bool{replica.name: true}
 	}
 
-	disk := n.disk
-	for _, o := range k.c.nodes {
-		if n.forcedRun == a.Holder.Nonce && o.disk == n.forcedDisk {
-			disk = o.disk // volumes may have been swapped since that run ended
+	disk := replica.disk
+	for _, other := range k.c.nodes {
+		if replica.forcedRun == authority.Holder.Nonce && other.disk == replica.forcedDisk {
+			disk = other.disk // volumes may have been swapped since that run ended
 		}
 	}
 
-	k.enter(n.server, disk, excused)
-	n.forcedRun = ""
+	k.recordPrimary(replica.server, disk, excused)
+	replica.forcedRun = ""
 }
 
-// giveUpTheGone: a person has been told that what only replicas have acknowledged that cannot come back is
-// lost, and accepts it; nothing else. mu is held.
-func (k *checker) giveUpTheGone() {
+// acceptLossOfGoneReplicas records that a person accepts the loss of those commits, and only those, that exist solely
+// on replicas that cannot come back; mu is held.
+func (k *checker) acceptLossOfGoneReplicas() {
 	kept := map[int64]bool{}
 	for _, n := range k.c.nodes {
 		if !n.gone {
-			maps.Copy(kept, holds(n.disk))
+			maps.Copy(kept, hardenedValues(n.disk))
 		}
 	}
 
 	for v := range k.acked {
 		if !kept[v] {
 			delete(k.acked, v)
-			k.forcedAway(v)
-			k.excused++
+			k.recordForcedLoss(v)
+			k.acceptedLosses++
 		}
 	}
 }

@@ -19,16 +19,16 @@ const seedsBeforePeople = 30_000
 type people struct {
 	drawn  bool
 	reseed bool // automaticReseed
-	// lossAfter is the grace period before allowDataLoss forces somebody; 0 is without allowDataLoss.
+	// lossAfter is the grace period before allowDataLoss forces a replica; 0 is without allowDataLoss.
 	lossAfter time.Duration
 	maxLag    time.Duration // maxReplicationLagSeconds; 0 is without
 	manual    int           // place of a synchronous replica with failoverMode Manual, counted from 1; 0 is none
-	// noAutomatic: automaticFailover.enabled is false.
+	// noAutomatic is true if automaticFailover.enabled is false.
 	noAutomatic bool
 }
 
-// resource writes it into the custom resource.
-func (s people) resource(g *v1alpha1.SQLServerAvailabilityGroup) {
+// applyToResource writes the settings into the custom resource.
+func (s people) applyToResource(g *v1alpha1.SQLServerAvailabilityGroup) {
 	if !s.drawn {
 		return
 	}
@@ -52,34 +52,34 @@ func (s people) resource(g *v1alpha1.SQLServerAvailabilityGroup) {
 	}
 }
 
-// drawPeople draws what people set and do, and caches that are behind.
+// drawPeople draws a person's settings and actions, and periods in which the controllers' caches are stale.
 func drawPeople(r *rand.Rand, p *plan) {
 	p.people = people{drawn: true, reseed: r.IntN(2) == 0}
-	n := p.topology.synchronousReplicas()
-	if n > 1 && r.IntN(3) == 0 {
-		p.people.manual = 1 + r.IntN(n)
+	synchronousCount := p.topology.synchronousReplicas()
+	if synchronousCount > 1 && r.IntN(3) == 0 {
+		p.people.manual = 1 + r.IntN(synchronousCount)
 	}
 
 	if r.IntN(3) == 0 {
 		p.people.lossAfter = time.Duration(30+r.IntN(60)) * time.Second
-		if n > 1 {
+		if synchronousCount > 1 {
 			drawLoss(r, p)
 		}
 	}
 
-	if n > 1 && r.IntN(2) == 0 {
+	if synchronousCount > 1 && r.IntN(2) == 0 {
 		drawForce(r, p)
 	}
 
-	for at := quiet + span(r, 0, 120*time.Second); at < p.heal-20*time.Second; at += span(
-		r, 60*time.Second, 300*time.Second,
-	) {
+	at := quiet + span(r, 0, 120*time.Second)
+	for at < p.heal-20*time.Second {
 		p.hit(fault{at: at, what: "stale-reads", length: span(r, 10*time.Second, 100*time.Second)})
+		at += span(r, 60*time.Second, 300*time.Second)
 	}
 }
 
-// drawLoss leaves a primary alone until it acknowledges by itself, and takes it for longer than the
-// grace period.
+// drawLoss cuts the primary off until it acknowledges commits alone, and then powers it off for longer
+// than the grace period.
 func drawLoss(r *rand.Rand, p *plan) {
 	at := quiet + span(r, 20*time.Second, 120*time.Second)
 	p.hit(fault{at: at, what: "cast-off", who: "primary", length: span(r, 50*time.Second, 80*time.Second)})
@@ -111,9 +111,9 @@ func drawForce(r *rand.Rand, p *plan) {
 
 // island is a primary that is cut off together with a peer; clients reach it all the same.
 type island struct {
-	nodes []*node
-	over  time.Duration // since when it can learn of a later grant; 0 while it cannot
-	// forced: a person has forced a replica on the other side.
+	nodes         []*node
+	reconnectedAt time.Duration // since when it can learn of a later grant; 0 while it cannot
+	// forced is true once a person has forced a replica on the other side.
 	forced bool
 }
 
@@ -126,40 +126,40 @@ func (l *island) has(n *node) bool {
 	return slices.Contains(l.nodes, n)
 }
 
-// cutOff makes an island of one or two replicas; mu is held.
-func (i *injector) cutOff(d time.Duration, n, peer *node) {
-	l := &island{nodes: []*node{n}}
-	if peer != nil && peer != n {
-		l.nodes = append(l.nodes, peer)
+// cutOff cuts one or two replicas off from everything but the clients, for the given duration; mu is held.
+func (i *injector) cutOff(d time.Duration, replica, peer *node) {
+	isolated := &island{nodes: []*node{replica}}
+	if peer != nil && peer != replica {
+		isolated.nodes = append(isolated.nodes, peer)
 	}
 
-	i.island = l
+	i.island = isolated
 	var others []*host
 	for _, h := range i.c.w.hosts {
-		if h != i.c.clients.host && h != l.nodes[0].host && h != l.nodes[len(l.nodes)-1].host {
+		if h != i.c.clients.host && h != isolated.nodes[0].host && h != isolated.nodes[len(isolated.nodes)-1].host {
 			others = append(others, h)
 		}
 	}
 
-	for _, o := range l.nodes {
+	for _, o := range isolated.nodes {
 		i.cutBoth(d, o.host, others)
 	}
 
 	var reached func()
 	reached = func() {
-		if i.c.api.away > 0 && !i.peerTells(l) {
+		if i.c.api.away > 0 && !i.canLearnGrantFromPeer(isolated) {
 			i.c.w.after(time.Second, reached)
 			return
 		}
 
-		l.over = i.c.w.now()
+		isolated.reconnectedAt = i.c.w.now()
 	}
 	i.during(d, func() {}, reached)
 }
 
-// peerTells reports whether the island's primary can learn of a later grant without the API server: from the manager of
-// a synchronous replica on the other side. Managers up to 0.3.0 neither tell nor learn it.
-func (i *injector) peerTells(l *island) bool {
+// canLearnGrantFromPeer reports whether the island's primary can learn of a later grant without the API server: from
+// the manager of a synchronous replica on the other side. Managers up to 0.3.0 neither tell nor learn it.
+func (i *injector) canLearnGrantFromPeer(l *island) bool {
 	present := func(n *node) bool { return !n.released && !n.of020 && !n.of030 }
 
 	return present(l.nodes[0]) && slices.ContainsFunc(i.c.nodes, func(n *node) bool {
@@ -167,8 +167,8 @@ func (i *injector) peerTells(l *island) bool {
 	})
 }
 
-// outside is a replica with data that is not cut off with the primary, or nil.
-func (i *injector) outside() *node {
+// findReplicaOutsideIsland returns a secondary with data that is not cut off with the primary, or nil.
+func (i *injector) findReplicaOutsideIsland() *node {
 	for _, n := range i.c.nodes {
 		if i.c.topology.modes[n.index] != witness && !i.island.has(n) && n != i.c.primary() {
 			return n
@@ -178,8 +178,8 @@ func (i *injector) outside() *node {
 	return nil
 }
 
-// forces remembers whom a person has forced; mu is held.
-func (i *injector) forces(n *node) {
+// recordForced records which replica a person has forced; mu is held.
+func (i *injector) recordForced(n *node) {
 	if n == nil {
 		return
 	}
@@ -190,54 +190,59 @@ func (i *injector) forces(n *node) {
 	}
 }
 
-// orderForce is a person's request that accepts the loss; mu is held.
-func (i *injector) orderForce(n *node) {
-	i.c.check.byHand = true
+// requestForcedFailover sends a person's failover request that accepts data loss; mu is held.
+func (i *injector) requestForcedFailover(n *node) {
+	i.c.check.manuallyForced = true
 	i.aimedAt(fault{what: "force"}, n)
 }
 
-// goesOnBeside: this commit was acknowledged by a primary that lives on, cut off with a peer, beside the
-// one that a person has forced. docs/concepts/failover.md: "the two would keep writing. Your own
-// request does force one". Its last proof of authority may be of the moment in which it is reached again.
-func (k *checker) goesOnBeside(n *node) bool {
-	l := k.c.faults.island
-	return l.has(n) && n == l.nodes[0] && l.forced && (l.over == 0 || k.c.w.now()-l.over < proofLasts)
+// isToleratedSecondWriter reports whether the replica is an old primary that is cut off with a peer, while a person
+// has forced another replica. docs/concepts/failover.md: "the two would keep writing. Your own request does force
+// one". The old primary's last proof of authority may date from the moment at which it is reached again.
+func (k *checker) isToleratedSecondWriter(replica *node) bool {
+	cutOff := k.c.faults.island
+	isCutOffPrimary := cutOff.has(replica) && replica == cutOff.nodes[0]
+	if !isCutOffPrimary || !cutOff.forced {
+		return false
+	}
+
+	return cutOff.reconnectedAt == 0 || k.c.w.now()-cutOff.reconnectedAt < authorityProofLifetime
 }
 
-// proofLasts is how long a server may write after the last proof of its authority (R7): A + q + L.
-const proofLasts = 22500 * time.Millisecond
+// authorityProofLifetime is how long a server may write after the last proof of its authority (R7): A + q + L.
+const authorityProofLifetime = 22500 * time.Millisecond
 
-// lossAccepted tells whether somebody has accepted that this promotion loses commits; where people
-// are drawn, that is good for one promotion. mu is held.
-func (k *checker) lossAccepted(n *node) bool {
-	accepted := k.forcing[n.name]
+// useLossAcceptance reports whether a loss was accepted for this replica's promotion. In schedules that draw a person's
+// actions, an acceptance is valid for one promotion, so this call uses it up; mu is held.
+func (k *checker) useLossAcceptance(n *node) bool {
+	accepted := k.lossAcceptedFor[n.name]
 	if k.c.faults.plan.people.drawn {
-		delete(k.forcing, n.name)
+		delete(k.lossAcceptedFor, n.name)
 	}
 
 	return accepted
 }
 
-// accept enters that a person chooses this replica, and accepts what its promotion loses; mu is held.
-func (k *checker) accept(n *node) {
-	k.histories.choose(n)
+// chooseReplica records that a person chooses this replica's history, and accepts what its promotion loses; mu is held.
+func (k *checker) chooseReplica(n *node) {
+	k.histories.chooseHistoryOf(n)
 	k.acceptLoss(n)
 }
 
 // acceptLoss enters that a person or the policy accepts what a promotion of this replica loses; mu is held.
 func (k *checker) acceptLoss(n *node) {
-	if k.forcing == nil {
-		k.forcing = map[string]bool{}
+	if k.lossAcceptedFor == nil {
+		k.lossAcceptedFor = map[string]bool{}
 	}
 
-	k.forcing[n.name] = true
+	k.lossAcceptedFor[n.name] = true
 }
 
-// begun hears of a new operation in the record; mu is held. One that forces without a person's word is the
-// policy's: allowDataLoss "permits a forced failover when no complete candidate is left after
-// forceFailoverGracePeriodSeconds". What was acknowledged later than that is not accepted to be lost.
-func (k *checker) begun(op *ag.Operation) {
-	finishes := k.lastForced == op.Target && op.From != op.Target
+// recordOperation records who accepts the loss of a new forced operation; mu is held. One without a request comes from
+// the policy: allowDataLoss "permits a forced failover when no complete candidate is left after
+// forceFailoverGracePeriodSeconds". The policy does not accept the loss of commits acknowledged within that period.
+func (k *checker) recordOperation(op *ag.Operation) {
+	resumesInterrupted := k.lastForced == op.Target && op.From != op.Target
 	k.lastForced = ""
 
 	if op.Kind != ag.OperationForced {
@@ -246,30 +251,30 @@ func (k *checker) begun(op *ag.Operation) {
 
 	k.lastForced = op.Target
 	k.lag.byPolicy = op.RequestID == ""
-	// a person's order may begin long after it was given, when other promotions have come between
+	// a person's request may begin long after it was given, when other promotions have come between
 	if op.RequestID != "" {
-		if l := k.c.faults.island; l != nil && l.over == 0 && !l.has(k.c.node(op.Target)) {
-			l.forced = true
+		if cutOff := k.c.faults.island; cutOff != nil && cutOff.reconnectedAt == 0 && !cutOff.has(k.c.node(op.Target)) {
+			cutOff.forced = true
 		}
 
 		if op.From != op.Target {
-			k.accept(k.c.node(op.Target))
+			k.chooseReplica(k.c.node(op.Target))
 		}
 
 		return
 	}
 
-	after := k.c.faults.plan.people.lossAfter
-	if after == 0 {
-		if finishes {
+	gracePeriod := k.c.faults.plan.people.lossAfter
+	if gracePeriod == 0 {
+		if resumesInterrupted {
 			return // it may lose what was accepted for the interrupted one, and no more
 		}
 
 		k.violation("I2: %s is forced, and neither a person nor the policy accepts a loss", op.Target)
 	}
 
-	k.byHand = true // from here on only a person can tell which copies are still needed
-	if k.c.w.now()-k.lastKept >= after {
+	k.manuallyForced = true // from here on only a person can tell which copies are still needed
+	if k.c.w.now()-k.lastKept >= gracePeriod {
 		k.acceptLoss(k.c.node(op.Target))
 	}
 }

@@ -102,7 +102,7 @@ func (p plan) name() string { return strings.TrimSpace(fmt.Sprintf("%s seed %d",
 func (p plan) resource(g *v1alpha1.SQLServerAvailabilityGroup) {
 	g.Spec.AutomaticFailover.FailsafeHoldOffSeconds = p.hold
 	g.Spec.AutomaticFailover.FailoverThresholdSeconds = p.threshold
-	p.people.resource(g)
+	p.people.applyToResource(g)
 
 	if p.size != nil && p.size.patient {
 		g.Spec.MaxSwitchoverDelaySeconds = 600
@@ -294,7 +294,7 @@ func drawWaking(r *rand.Rand, p *plan) {
 	p.released = nil
 	p.people = people{drawn: true, reseed: p.people.reseed}
 	p.faults = nil
-	wakesUp(p, r)
+	drawPausedPrimary(p, r)
 }
 
 // drawWaits lets lost replicas wait for the primary's next call, and seedings hang.

@@ -24,7 +24,7 @@ type restTally struct {
 	compared int
 }
 
-func (t *restTally) rested(why string, length time.Duration) {
+func (t *restTally) recordIdlePeriod(why string, length time.Duration) {
 	t.add(restTally{length: length, woken: map[string]int{why: 1}})
 }
 
@@ -60,13 +60,13 @@ func (t restTally) String() string {
 // passRecord is one pass of an acting controller, with the totals at its end.
 type passRecord struct {
 	ended time.Duration
-	// calm: the pass found nothing that keeps a group awake.
+	// calm is true if the pass found nothing that keeps the group from becoming idle.
 	calm           bool
 	primary        string
 	logins, writes int
 }
 
-// recordPass hears of the end of a pass; mu is held.
+// recordPass records the end of a pass, and checks each replica's change number; mu is held.
 func (c *cluster) recordPass(r *agops.Report, err error) {
 	c.resting.tally.passes++
 	record := passRecord{ended: c.w.now(), logins: int(c.resting.logins.Load()), writes: c.resting.writes}
@@ -96,63 +96,66 @@ type numberExam struct {
 
 const (
 	numberWithin = 4 * time.Second
-	// longestUnseen: during a longer pass, such as one that restarts endpoints, a state can end and come back.
+	// longestUnseen is the longest pause between two readings that counts as continuous. During a longer pass, such as
+	// one that restarts endpoints, a state can end and come back.
 	longestUnseen = 3 * time.Second
 )
 
-func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
+// examineNumber fails the run if a replica's state has changed lastingly while its manager's change number has not.
+func (c *cluster) examineNumber(snapshot ag.Snapshot, replica *ag.Replica) {
 	if c.resting.numbers == nil {
 		c.resting.numbers = map[string]*numberExam{}
 	}
 
-	if !r.Manager.CountsChanges() ||
-		r.Manager.MeasuredAgo >= ag.ChangePollMaxAge ||
-		r.Local.Reach != ag.ReachOK ||
-		c.node(r.Name).glances.stuck {
-		delete(c.resting.numbers, r.Name)
+	hasFreshNumber := replica.Manager.CountsChanges() && replica.Manager.MeasuredAgo < ag.ChangePollMaxAge
+	if !hasFreshNumber || replica.Local.Reach != ag.ReachOK || c.node(replica.Name).glances.stuck {
+		delete(c.resting.numbers, replica.Name)
 		return
 	}
 
-	state := observe.StableOf(s, r.Name)
-	e := c.resting.numbers[r.Name]
-	if e == nil {
-		e = &numberExam{}
-		c.resting.numbers[r.Name] = e
+	state := observe.StableOf(snapshot, replica.Name)
+	tracked := c.resting.numbers[replica.Name]
+	if tracked == nil {
+		tracked = &numberExam{}
+		c.resting.numbers[replica.Name] = tracked
 	}
 
-	if !e.now.Equal(state) || s.ObservedAt.Sub(e.seen) > longestUnseen {
-		e.now = state
-		e.since = s.ObservedAt
+	if !tracked.now.Equal(state) || snapshot.ObservedAt.Sub(tracked.seen) > longestUnseen {
+		tracked.now = state
+		tracked.since = snapshot.ObservedAt
 	}
 
-	e.seen = s.ObservedAt
-	if s.ObservedAt.Sub(e.since) < numberWithin || (e.settled != nil && e.settled.Equal(state)) {
+	tracked.seen = snapshot.ObservedAt
+	if snapshot.ObservedAt.Sub(tracked.since) < numberWithin ||
+		(tracked.settled != nil && tracked.settled.Equal(state)) {
 		return
 	}
 
-	if e.settled != nil {
+	if tracked.settled != nil {
 		c.resting.tally.compared++
-		was := *e.settled
+		was := *tracked.settled
 		// one reading lacks this server's view; a change of role shows in Local
 		if was.Others == nil || state.Others == nil {
 			was.Others = state.Others
 		}
 
-		if r.Manager.ChangePoll().Unchanged(e.number) && !was.Equal(state) {
+		if replica.Manager.ChangePoll().Unchanged(tracked.number) && !was.Equal(state) {
 			c.violation("number: that of %s is still %d, although this has changed: %s",
-				r.Name, e.number.Change, difference("", reflect.ValueOf(was), reflect.ValueOf(state)))
+				replica.Name, tracked.number.Change,
+				describeDifference("", reflect.ValueOf(was), reflect.ValueOf(state)))
 		}
 	}
 
-	e.settled, e.number = &state, r.Manager.ChangePoll()
+	tracked.settled = &state
+	tracked.number = replica.Manager.ChangePoll()
 }
 
-// difference names the first field in which two values differ.
-func difference(path string, a, b reflect.Value) string {
+// describeDifference names the first field in which two values differ.
+func describeDifference(path string, a, b reflect.Value) string {
 	if a.Kind() == reflect.Struct && a.Type() != reflect.TypeFor[time.Time]() {
 		for i := range a.NumField() {
 			if !reflect.DeepEqual(a.Field(i).Interface(), b.Field(i).Interface()) {
-				return difference(path+"."+a.Type().Field(i).Name, a.Field(i), b.Field(i))
+				return describeDifference(path+"."+a.Type().Field(i).Name, a.Field(i), b.Field(i))
 			}
 		}
 	}
