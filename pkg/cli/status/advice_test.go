@@ -30,7 +30,7 @@ func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
 		}
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		g.Name = "sales"
-		d.advice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
+		d.setAdvice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
 
 		var got []string
 		for _, a := range d.Advice {
@@ -53,7 +53,7 @@ func TestStatus_PointsToTheLogOfARefusedPromotion(t *testing.T) {
 		BlockedReason: ag.ReasonPromotionRefused,
 		Replicas:      []ReplicaRow{{Name: "sales-1", Ready: true, Refusal: "refused"}},
 	}
-	d.advice(Input{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Self: cmdline.Program{Name: "kubectl mssql"}})
+	d.setAdvice(Input{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Self: cmdline.Program{Name: "kubectl mssql"}})
 
 	if len(d.Advice) != 1 || !strings.HasPrefix(d.Advice[0].Commands[0], "kubectl mssql logs") {
 		t.Errorf("got %+v, want only the log", d.Advice)
@@ -69,7 +69,7 @@ func TestStatus_OffersNoDataLossWhileThePrimaryMayRestart(t *testing.T) {
 	}
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Name = "sales"
-	d.advice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
+	d.setAdvice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
 
 	if len(d.Advice) != 1 || !slices.Equal(d.Advice[0].Commands, []string{"kubectl mssql failover sales"}) {
 		t.Errorf("advice: %+v", d.Advice)

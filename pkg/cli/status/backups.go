@@ -21,34 +21,34 @@ import (
 
 // backupFacts is what the state of the backups is derived from, for a group or an instance.
 type backupFacts struct {
-	name       string
-	policy     *v1alpha1.BackupSpec
-	recorded   *v1alpha1.BackupStatus
-	tests      *v1alpha1.RestoreTestStatus
-	conditions []metav1.Condition
+	name        string
+	policy      *v1alpha1.BackupSpec
+	status      *v1alpha1.BackupStatus
+	restoreTest *v1alpha1.RestoreTestStatus
+	conditions  []metav1.Condition
 	// outdated is true if the resource's status cannot be trusted.
 	outdated bool
 	// replicas lists those with data. primary is the one that backs up the group's databases, or empty.
-	replicas []string
-	primary  string
-	reports  map[string]managerapi.Report
-	keySaved *bool
-	self     cmdline.Program
+	replicas         []string
+	primary          string
+	reports          map[string]managerapi.Report
+	recoveryKeySaved *bool
+	self             cmdline.Program
 }
 
-func (d *Document) backups(in Input) {
+func (d *Document) setBackups(in Input) {
 	g := in.Group
 	f := backupFacts{
-		name:       g.Name,
-		policy:     g.Spec.Backup,
-		recorded:   g.Status.Backup,
-		tests:      g.Status.RestoreTest,
-		conditions: g.Status.Conditions,
-		outdated:   d.byServers(in),
-		primary:    d.Primary,
-		reports:    in.Reports,
-		keySaved:   in.RecoveryKeySaved,
-		self:       in.Self,
+		name:             g.Name,
+		policy:           g.Spec.Backup,
+		status:           g.Status.Backup,
+		restoreTest:      g.Status.RestoreTest,
+		conditions:       g.Status.Conditions,
+		outdated:         d.isStatusUntrusted(in),
+		primary:          d.Primary,
+		reports:          in.Reports,
+		recoveryKeySaved: in.RecoveryKeySaved,
+		self:             in.Self,
 	}
 	if r, answered := in.Reports[f.primary]; answered && r.Role != ag.RolePrimary {
 		f.primary = "" // its summary does not cover the group's databases
@@ -60,66 +60,66 @@ func (d *Document) backups(in Input) {
 		}
 	}
 
-	d.Backups = f.build()
-	d.Problems = append(d.Problems, d.Backups.asProblems(in.Self)...)
+	d.Backups = f.buildBackups()
+	d.Problems = append(d.Problems, d.Backups.worstAsProblems(in.Self)...)
 }
 
-func (d *InstanceDocument) backups(in InstanceInput) {
+func (d *InstanceDocument) setBackups(in InstanceInput) {
 	i := in.Instance
 	d.Backups = backupFacts{
-		name:       i.Name,
-		policy:     i.Spec.Backup,
-		recorded:   i.Status.Backup,
-		tests:      i.Status.RestoreTest,
-		conditions: i.Status.Conditions,
-		outdated:   d.Doubt != nil || (in.Operator != nil && in.Operator.Ready == 0),
-		replicas:   []string{i.ReplicaName()},
-		primary:    i.ReplicaName(),
-		reports:    in.Reports,
-		keySaved:   in.RecoveryKeySaved,
-		self:       in.Self,
-	}.build()
-	d.Problems = append(d.Problems, d.Backups.asProblems(in.Self)...)
+		name:             i.Name,
+		policy:           i.Spec.Backup,
+		status:           i.Status.Backup,
+		restoreTest:      i.Status.RestoreTest,
+		conditions:       i.Status.Conditions,
+		outdated:         d.Doubt != nil || (in.Operator != nil && in.Operator.Ready == 0),
+		replicas:         []string{i.ReplicaName()},
+		primary:          i.ReplicaName(),
+		reports:          in.Reports,
+		recoveryKeySaved: in.RecoveryKeySaved,
+		self:             in.Self,
+	}.buildBackups()
+	d.Problems = append(d.Problems, d.Backups.worstAsProblems(in.Self)...)
 }
 
-func (f backupFacts) build() Backups {
+func (f backupFacts) buildBackups() Backups {
 	b := Backups{
 		Mode:             f.policy.Effective().Mode,
-		RecoveryKeySaved: f.keySaved,
-		RestoreTest:      f.tests,
+		RecoveryKeySaved: f.recoveryKeySaved,
+		RestoreTest:      f.restoreTest,
 		Running:          []BackupProgress{},
 		Problems:         []BackupProblem{},
 		NotChecked:       []string{},
 	}
-	if f.recorded != nil {
-		b.Archive = f.recorded.Archive
+	if f.status != nil {
+		b.Archive = f.status.Archive
 	}
 
 	for _, replica := range f.replicas {
-		if s := f.summary(replica); s != nil && string(s.Mode) == string(b.Mode) {
-			b.merge(replica, s, replica == f.primary)
+		if s := f.relevantSummary(replica); s != nil && string(s.Mode) == string(b.Mode) {
+			b.mergeSummary(replica, s, replica == f.primary)
 		}
 	}
 
 	switch b.Mode {
 	case v1alpha1.BackupManaged:
-		f.confirm(&b)
+		f.recordUnconfirmed(&b)
 	case v1alpha1.BackupExternal:
-		b.Message = f.history()
+		b.Message = f.externalHistoryText()
 	case v1alpha1.BackupDiscardLog:
 	}
 
-	f.addRecorded(&b)
+	f.addConditionProblem(&b)
 	slices.SortStableFunc(b.Problems, func(x, y BackupProblem) int {
-		return cmp.Or(rank(x.Severity)-rank(y.Severity), y.urgency()-x.urgency())
+		return cmp.Or(severityRank(x.Severity)-severityRank(y.Severity), y.urgencyScore()-x.urgencyScore())
 	})
-	b.State = b.verdict()
+	b.State = b.overallState()
 
 	return b
 }
 
-// summary returns what counts of a replica's summary, or nil. Only the primary speaks for the group's databases.
-func (f backupFacts) summary(replica string) *backup.Summary {
+// relevantSummary returns what counts of a replica's summary, or nil. Only the primary speaks for the group's databases.
+func (f backupFacts) relevantSummary(replica string) *backup.Summary {
 	r := f.reports[replica]
 	if r.Backups == nil || f.primary == "" || replica == f.primary {
 		return r.Backups
@@ -132,8 +132,8 @@ func (f backupFacts) summary(replica string) *backup.Summary {
 	})
 }
 
-// merge adds the summary of one instance manager. The window shrinks to the time that all of them cover.
-func (b *Backups) merge(replica string, s *backup.Summary, primary bool) {
+// mergeSummary adds the summary of one instance manager. The window shrinks to the time that all of them cover.
+func (b *Backups) mergeSummary(replica string, s *backup.Summary, primary bool) {
 	if primary {
 		b.Store = s.Store
 		b.Archive = cmp.Or(s.Archive, b.Archive)
@@ -149,8 +149,8 @@ func (b *Backups) merge(replica string, s *backup.Summary, primary bool) {
 		b.From = humanize.Instant(s.From)
 	}
 
-	b.Until, b.LastFull, b.NextTry = earlier(b.Until, s.Until), earlier(b.LastFull, s.LastFull),
-		earlier(b.NextTry, s.NextTry)
+	b.Until, b.LastFull, b.NextTry = earlierTime(b.Until, s.Until), earlierTime(b.LastFull, s.LastFull),
+		earlierTime(b.NextTry, s.NextTry)
 	if r := s.Running; r != nil {
 		b.Running = append(b.Running, BackupProgress{
 			Replica:  replica,
@@ -175,23 +175,23 @@ func (b *Backups) merge(replica string, s *backup.Summary, primary bool) {
 			x.LogPercent = &p.LogPercent
 		}
 
-		b.add(x)
+		b.addProblem(x)
 	}
 }
 
-// add keeps one of the problems that several replicas report, with the worst severity.
-func (b *Backups) add(p BackupProblem) {
+// addProblem keeps one of the problems that several replicas report, with the worst severity.
+func (b *Backups) addProblem(p BackupProblem) {
 	switch i := slices.IndexFunc(b.Problems, func(x BackupProblem) bool {
 		return x.Database == p.Database && x.Message == p.Message
 	}); {
 	case i < 0:
 		b.Problems = append(b.Problems, p)
-	case rank(p.Severity) < rank(b.Problems[i].Severity):
+	case severityRank(p.Severity) < severityRank(b.Problems[i].Severity):
 		b.Problems[i] = p
 	}
 }
 
-func earlier(have *time.Time, t time.Time) *time.Time {
+func earlierTime(have *time.Time, t time.Time) *time.Time {
 	if have == nil || (!t.IsZero() && t.Before(*have)) {
 		return humanize.Instant(t)
 	}
@@ -199,9 +199,9 @@ func earlier(have *time.Time, t time.Time) *time.Time {
 	return have
 }
 
-// confirm records which instance managers have not vouched for their backups. Without the primary's word, or while a
+// recordUnconfirmed records which instance managers have not vouched for their backups. Without the primary's word, or while a
 // database has no full backup, there is no time to which all databases can be restored.
-func (f backupFacts) confirm(b *Backups) {
+func (f backupFacts) recordUnconfirmed(b *Backups) {
 	if f.primary == "" {
 		b.Message = "there is no primary"
 	}
@@ -214,10 +214,10 @@ func (f backupFacts) confirm(b *Backups) {
 			why = "there is no report from " + replica
 		case r.Level < ag.LevelBackups:
 			why = replica + " runs an older instance manager"
-			b.add(f.olderManager(replica))
+			b.addProblem(f.olderManagerProblem(replica))
 		case r.Backups == nil || r.Backups.Mode != backup.ModeManaged:
 			why = "the backup policy has not reached " + replica + " yet"
-		case !f.summary(replica).Known && (replica == f.primary || r.Backups.Databases > 0):
+		case !f.relevantSummary(replica).Known && (replica == f.primary || r.Backups.Databases > 0):
 			why = replica + " has not compared its databases with the store yet"
 		}
 
@@ -235,7 +235,7 @@ func (f backupFacts) confirm(b *Backups) {
 	}
 }
 
-func (f backupFacts) olderManager(replica string) BackupProblem {
+func (f backupFacts) olderManagerProblem(replica string) BackupProblem {
 	p := BackupProblem{
 		Severity: backup.SeverityNote,
 		Reason:   v1alpha1.ReasonManagerTooOld,
@@ -250,8 +250,8 @@ func (f backupFacts) olderManager(replica string) BackupProblem {
 	return p
 }
 
-// history returns what the operator has read in the backup history of the servers, or "" if it has not reported that.
-func (f backupFacts) history() string {
+// externalHistoryText returns what the operator has read in the backup history of the servers, or "" if it has not reported that.
+func (f backupFacts) externalHistoryText() string {
 	switch c := meta.FindStatusCondition(f.conditions, v1alpha1.ConditionDatabasesBackedUp); {
 	case c == nil:
 		return ""
@@ -274,8 +274,8 @@ var conditionReasons = []struct {
 	{severity: backup.SeverityConflict, reason: v1alpha1.ReasonBackupConflict},
 }
 
-// rank orders severities, the worst first. One of a later release counts as failing.
-func rank(s backup.Severity) int {
+// severityRank orders severities, the worst first. One of a later release counts as failing.
+func severityRank(s backup.Severity) int {
 	switch s {
 	case backup.SeverityMissing:
 		return 0
@@ -288,10 +288,10 @@ func rank(s backup.Severity) int {
 	}
 }
 
-// addRecorded adds what the condition BackupsHealthy says, unless the instance managers have reported a
+// addConditionProblem adds what the condition BackupsHealthy says, unless the instance managers have reported a
 // problem themselves.
 // Only the operator knows of some problems, and a user may not be allowed to ask the instance managers.
-func (f backupFacts) addRecorded(b *Backups) {
+func (f backupFacts) addConditionProblem(b *Backups) {
 	c := meta.FindStatusCondition(f.conditions, v1alpha1.ConditionBackupsHealthy)
 	if c == nil || c.Status != metav1.ConditionFalse || slices.ContainsFunc(b.Problems, BackupProblem.Serious) {
 		return
@@ -308,16 +308,16 @@ func (f backupFacts) addRecorded(b *Backups) {
 		}
 	}
 
-	if f.recorded != nil && len(f.recorded.Problems) > 0 && f.recorded.Problems[0].Remedy != "" {
-		p.Remedy = f.recorded.Problems[0].Remedy
+	if f.status != nil && len(f.status.Problems) > 0 && f.status.Problems[0].Remedy != "" {
+		p.Remedy = f.status.Problems[0].Remedy
 		p.Message = strings.ReplaceAll(p.Message, "; "+p.Remedy, "")
 	}
 
-	b.add(p)
+	b.addProblem(p)
 }
 
-// urgency orders problems of one severity: first those of all databases, then those with the fullest transaction log.
-func (p BackupProblem) urgency() int {
+// urgencyScore orders problems of one severity: first those of all databases, then those with the fullest transaction log.
+func (p BackupProblem) urgencyScore() int {
 	switch {
 	case p.Database == "":
 		return math.MaxInt32
@@ -331,7 +331,7 @@ func (p BackupProblem) urgency() int {
 // Serious reports whether the problem is more than a note.
 func (p BackupProblem) Serious() bool { return p.Severity != backup.SeverityNote }
 
-func (b Backups) verdict() BackupState {
+func (b Backups) overallState() BackupState {
 	switch {
 	case slices.ContainsFunc(b.Problems, BackupProblem.Serious):
 		return BackupsFailing
@@ -346,14 +346,14 @@ func (b Backups) verdict() BackupState {
 	return BackupsHealthy
 }
 
-// asProblems returns the worst problem as an entry of the document's problems, with the code of the condition.
-func (b Backups) asProblems(self cmdline.Program) []Problem {
+// worstAsProblems returns the worst problem as an entry of the document's problems, with the code of the condition.
+func (b Backups) worstAsProblems(self cmdline.Program) []Problem {
 	if b.State != BackupsFailing {
 		return nil
 	}
 
 	worst := b.Problems[0]
-	reason := conditionReasons[rank(worst.Severity)].reason
+	reason := conditionReasons[severityRank(worst.Severity)].reason
 	if worst.Reason == v1alpha1.ReasonRestoreUnproven {
 		reason = worst.Reason
 	}
@@ -375,8 +375,8 @@ func (p Problem) OfBackups() bool {
 	}, p.Reason)
 }
 
-// still returns a copy without the values that change with every backup.
-func (b Backups) still() Backups {
+// withoutVolatile returns a copy without the values that change with every backup.
+func (b Backups) withoutVolatile() Backups {
 	b.From = nil
 	b.Until = nil
 	b.NextTry = nil

@@ -46,7 +46,7 @@ func TestBackups_CountAGroupsDatabaseOnlyOnThePrimary(t *testing.T) {
 					Copies:  []managerapi.Copy{{Replica: "a-1", Database: "orders"}},
 				},
 			},
-		}.build()
+		}.buildBackups()
 
 		if b.Databases != 1 {
 			t.Errorf("%s: %d databases are counted", name, b.Databases)

@@ -72,12 +72,12 @@ type Input struct {
 	RecoveryKeySaved *bool
 }
 
-// unattended reports whether it is known that no operator is running.
-func (in Input) unattended() bool { return in.Operator != nil && in.Operator.Ready == 0 }
+// isOperatorDown reports whether it is known that no operator is running.
+func (in Input) isOperatorDown() bool { return in.Operator != nil && in.Operator.Ready == 0 }
 
-// behind reports whether the operator has not processed the current spec yet. It is false before the operator has
+// isSpecUnprocessed reports whether the operator has not processed the current spec yet. It is false before the operator has
 // processed any spec, which the phase Pending shows.
-func behind(observed, generation int64) bool { return observed > 0 && observed < generation }
+func isSpecUnprocessed(observed, generation int64) bool { return observed > 0 && observed < generation }
 
 // Build derives the status document of a group from its input. It is pure.
 func Build(in Input) Document {
@@ -90,18 +90,18 @@ func Build(in Input) Document {
 	d.Reason = st.Reason
 
 	d.Primary = st.PrimaryReplica
-	d.WriteEndpoint = fmt.Sprintf("%s:%d", g.ListenerName(), port(g.Spec.Listener.Port))
+	d.WriteEndpoint = fmt.Sprintf("%s:%d", g.ListenerName(), portOrDefault(g.Spec.Listener.Port))
 	if g.ReadOnlyListenerEnabled() {
-		d.ReadEndpoint = fmt.Sprintf("%s:%d", g.ReadOnlyListenerName(), port(g.Spec.ReadOnlyListener.Port))
+		d.ReadEndpoint = fmt.Sprintf("%s:%d", g.ReadOnlyListenerName(), portOrDefault(g.Spec.ReadOnlyListener.Port))
 	}
 
 	d.ServerVersion = st.Version
 	d.PluginVersion = in.Plugin
 	d.Operator = in.Operator
-	d.Paused = pause(server.Of(g))
+	d.Paused = pauseOf(server.Of(g))
 	d.Budget = in.Budget
 	d.Events = append(d.Events, in.Events...)
-	d.ObservedGeneration, d.behind = st.ObservedGeneration, behind(st.ObservedGeneration, g.Generation)
+	d.ObservedGeneration, d.specUnprocessed = st.ObservedGeneration, isSpecUnprocessed(st.ObservedGeneration, g.Generation)
 	d.Errors = append(d.Errors, in.Errors...)
 	maps.Copy(d.Settings, g.Spec.MSSQLConf)
 
@@ -110,51 +110,51 @@ func Build(in Input) Document {
 		d.Reason = "the operator has not processed it yet"
 	}
 
-	d.Conditions = conditions(st.Conditions)
-	d.Certificates = certificates(st.Certificates)
-	d.writes(in)
-	d.primary(in)
-	d.lease(in)
-	d.operation(in)
-	d.live(in)
-	d.doubt(in)
-	d.replicas(in)
+	d.Conditions = conditionsOf(st.Conditions)
+	d.Certificates = certificatesOf(st.Certificates)
+	d.setWritesFromCondition(in)
+	d.setPrimaryHistory(in)
+	d.setLease(in)
+	d.setOperation(in)
+	d.markUnattended(in)
+	d.detectOutdatedStatus(in)
+	d.setReplicas(in)
 
 	for i := range d.Replicas {
 		r := &d.Replicas[i]
-		r.NotApplicable = r.Role == "PRIMARY" || r.Mode == "config" || r.idle
+		r.NotApplicable = r.Role == "PRIMARY" || r.Mode == "config" || r.receivesNoLog
 	}
 
-	d.databases(in)
-	d.seeding(in)
-	d.automatic(in)
-	d.health(in)
-	d.progress(in)
-	d.outage(in)
-	d.refusals(in)
-	d.problems(in)
-	d.Volumes = volumes(&g.Spec.Storage, in.Reports)
-	d.versions(in)
-	d.placement(in)
+	d.setDatabases(in)
+	d.setSeeding(in)
+	d.setAutomaticFailover(in)
+	d.setPrimaryHealth(in)
+	d.setProgress(in)
+	d.setOutageEstimate(in)
+	d.setRefusals(in)
+	d.addProblems(in)
+	d.Volumes = measuredVolumes(&g.Spec.Storage, in.Reports)
+	d.setVersions(in)
+	d.setPlacement(in)
 	d.OtherManagers = otherManagers(in.Operator, in.Reports)
-	d.backups(in)
-	d.Encryption = EncryptionOf(server.Of(g), d.byServers(in))
+	d.setBackups(in)
+	d.Encryption = EncryptionOf(server.Of(g), d.isStatusUntrusted(in))
 	d.Restore = in.Group.Status.Restore
 	d.PasswordRotation = in.Group.Status.PasswordRotation
 	d.KeyVersions = keyVersions(in.Group, in.Reports)
 	d.KeyVersionZero = podsWithKeyVersionZero(d.KeyVersions, in.Reports)
-	d.led(in)
-	d.advice(in)
-	d.verdict(in)
-	d.standby(in)
-	d.full(in)
-	d.unavailable = databaseVerdict(server.Of(g), &d.Reason, &d.Level, &d.ExitCode)
+	d.checkWriteRouting(in)
+	d.setAdvice(in)
+	d.setLevelAndReason(in)
+	d.applyStandby(in)
+	d.warnOfFullVolume(in)
+	d.unavailableDatabase = warnOfUnavailableDatabase(server.Of(g), &d.Reason, &d.Level, &d.ExitCode)
 
 	return d
 }
 
-// pause reads the pause annotations. It returns nil if the resource is not paused.
-func pause(v server.View) *Pause {
+// pauseOf reads the pause annotations. It returns nil if the resource is not paused.
+func pauseOf(v server.View) *Pause {
 	n, paused := v1alpha1.Paused(v.Meta().Annotations)
 	if !paused {
 		return nil
@@ -172,8 +172,8 @@ func pause(v server.View) *Pause {
 	return p
 }
 
-// who returns a phrase that says who paused the resource and for how long.
-func (p *Pause) who(now time.Time) string {
+// summaryText returns a phrase that says who paused the resource and for how long.
+func (p *Pause) summaryText(now time.Time) string {
 	text := "paused"
 	if p.By != "" {
 		text += " by " + p.By
@@ -186,7 +186,7 @@ func (p *Pause) who(now time.Time) string {
 	return text
 }
 
-func port(p int32) int32 {
+func portOrDefault(p int32) int32 {
 	if p == 0 {
 		return v1alpha1.PortTDS
 	}
@@ -194,7 +194,7 @@ func port(p int32) int32 {
 	return p
 }
 
-func conditions(list []metav1.Condition) []Condition {
+func conditionsOf(list []metav1.Condition) []Condition {
 	out := []Condition{}
 	for _, c := range list {
 		since := humanize.Instant(c.LastTransitionTime.Time)
@@ -211,8 +211,8 @@ func conditions(list []metav1.Condition) []Condition {
 	return out
 }
 
-// primary uses the history to set when and how the primary was promoted, and which replica was the last primary.
-func (d *Document) primary(in Input) {
+// setPrimaryHistory uses the history to set when and how the primary was promoted, and which replica was the last primary.
+func (d *Document) setPrimaryHistory(in Input) {
 	d.LastPrimary = d.Primary
 	for _, h := range in.Group.Status.History {
 		if h.Result != ag.ChangeDone {
@@ -255,8 +255,8 @@ func Kind(kind string) string {
 	return kind
 }
 
-// lease sets the Lease section from the Lease or, if that could not be read, from its copy in the group's status.
-func (d *Document) lease(in Input) {
+// setLease sets the Lease section from the Lease or, if that could not be read, from its copy in the group's status.
+func (d *Document) setLease(in Input) {
 	l := &Lease{Set: []string{}, Unfenced: []string{}, Stale: []string{}}
 	switch a := in.Group.Status.Authority; {
 	case in.Lease != nil:
@@ -314,19 +314,19 @@ func (d *Document) lease(in Input) {
 	}
 }
 
-// live replaces the phase and the primary with what the servers report if no operator is running.
-func (d *Document) live(in Input) {
-	if !in.unattended() {
+// markUnattended replaces the phase and the primary with what the servers report if no operator is running.
+func (d *Document) markUnattended(in Input) {
+	if !in.isOperatorDown() {
 		return
 	}
 
 	d.Phase = PhaseUnattended
 	d.Reason = "no operator is running, no failover"
-	d.asServersSay(in)
+	d.setPrimaryFromReports(in)
 }
 
-// automatic sets whether an automatic failover is possible now, and if not, why.
-func (d *Document) automatic(in Input) {
+// setAutomaticFailover sets whether an automatic failover is possible now, and if not, why.
+func (d *Document) setAutomaticFailover(in Input) {
 	g := in.Group
 	switch {
 	case g.Spec.ClusterType == v1alpha1.ClusterTypeNone:
@@ -334,10 +334,10 @@ func (d *Document) automatic(in Input) {
 	case !g.AutomaticFailoverEnabled():
 		d.AutomaticFailover = "off"
 	case d.Paused != nil && d.Paused.waitsFor == "":
-		d.AutomaticFailover = "disarmed: " + d.Paused.who(in.Now)
-	case in.unattended():
+		d.AutomaticFailover = "disarmed: " + d.Paused.summaryText(in.Now)
+	case in.isOperatorDown():
 		d.AutomaticFailover = "unavailable: no operator is running"
-	case in.silentOperator() != nil:
+	case in.doubtAboutOperator() != nil:
 		d.AutomaticFailover = "unavailable: the operator is not responding"
 	case d.Doubt != nil:
 		d.AutomaticFailover = "unknown until the operator has checked the group"
@@ -354,7 +354,7 @@ func (d *Document) automatic(in Input) {
 	}
 }
 
-func (d *Document) verdict(in Input) {
+func (d *Document) setLevelAndReason(in Input) {
 	fenced := []string{}
 	for _, r := range d.Replicas {
 		if r.Fenced {
@@ -381,7 +381,7 @@ func (d *Document) verdict(in Input) {
 	}
 
 	if d.Phase == string(v1alpha1.PhasePaused) && d.Paused != nil {
-		d.Reason = d.Paused.who(in.Now) + ", no failover"
+		d.Reason = d.Paused.summaryText(in.Now) + ", no failover"
 	}
 
 	switch d.Phase {

@@ -15,7 +15,7 @@ type Certificate struct {
 	Expires time.Time `json:"expires"`
 }
 
-func certificates(s *v1alpha1.CertificatesStatus) []Certificate {
+func certificatesOf(s *v1alpha1.CertificatesStatus) []Certificate {
 	if s == nil {
 		return nil
 	}

@@ -123,45 +123,45 @@ func (s Seen) Phase() string {
 // Behind reports whether the spec has changed since the operator last wrote the status.
 func (s Seen) Behind() bool {
 	if s.Group != nil {
-		return s.Group.behind
+		return s.Group.specUnprocessed
 	}
 
-	return s.Instance.behind
+	return s.Instance.specUnprocessed
 }
 
-// around collects the objects that are read in parallel with the resource.
-type around struct {
+// relatedObjects collects the objects that are read in parallel with the resource.
+type relatedObjects struct {
 	mu       sync.Mutex
 	pods     []corev1.Pod
 	podsRead bool
 	lease    *coordinationv1.Lease
-	// silent is the time since the Lease's last renewal when it was read.
-	silent      time.Duration
-	silentKnown bool
-	operator    *Operator
-	slices      []discoveryv1.EndpointSlice
-	budget      *Budget
-	events      []cluster.Event
-	keySaved    *bool
-	declared    []v1alpha1.SQLServerDatabase
-	logins      []v1alpha1.SQLServerLogin
-	unseen      []Unseen
+	// leaseAge is the time since the Lease's last renewal when it was read.
+	leaseAge         time.Duration
+	leaseAgeKnown    bool
+	operator         *Operator
+	endpointSlices   []discoveryv1.EndpointSlice
+	budget           *Budget
+	events           []cluster.Event
+	recoveryKeySaved *bool
+	databases        []v1alpha1.SQLServerDatabase
+	logins           []v1alpha1.SQLServerLogin
+	readErrors       []Unseen
 }
 
-func (a *around) miss(source, verb, resource, namespace string, err error) {
-	a.note(notSeen(source, verb, resource, namespace, err))
+func (a *relatedObjects) recordFailedRead(source, verb, resource, namespace string, err error) {
+	a.recordReadError(describeFailedRead(source, verb, resource, namespace, err))
 }
 
-// note keeps the entries in the order of their sources, whichever read fails first.
-func (a *around) note(u Unseen) {
+// recordReadError keeps the entries in the order of their sources, whichever read fails first.
+func (a *relatedObjects) recordReadError(u Unseen) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.unseen = append(a.unseen, u)
-	slices.SortStableFunc(a.unseen, func(a, b Unseen) int { return strings.Compare(a.Source, b.Source) })
+	a.readErrors = append(a.readErrors, u)
+	slices.SortStableFunc(a.readErrors, func(a, b Unseen) int { return strings.Compare(a.Source, b.Source) })
 }
 
-// notSeen describes a failed read. If a permission is missing, it names the verb and the resource.
-func notSeen(source, verb, resource, namespace string, err error) Unseen {
+// describeFailedRead describes a failed read. If a permission is missing, it names the verb and the resource.
+func describeFailedRead(source, verb, resource, namespace string, err error) Unseen {
 	if apierrors.IsForbidden(err) {
 		return Unseen{
 			Code:    reasons.Code("Forbidden"),
@@ -189,12 +189,12 @@ func Brief(err error) string {
 func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
-	var a around
+	var a relatedObjects
 	var wg sync.WaitGroup
 	wg.Go(func() { c.readPods(ctx, name, &a) })
 	wg.Go(func() { c.readLease(ctx, name, &a) })
 	wg.Go(func() { c.readOperator(ctx, &a) })
-	wg.Go(func() { c.readSlices(ctx, name, &a) })
+	wg.Go(func() { c.readEndpointSlices(ctx, name, &a) })
 	c.readDeclared(ctx, &wg, false, &a)
 
 	if c.Verbose > 0 {
@@ -235,7 +235,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 		c.readLease(ctx, name, &a)
 	}
 
-	reports := c.reports(pods, answers, &a)
+	reports := c.collectReports(pods, answers, &a)
 
 	taints := c.readTaints(ctx, a.pods)
 	now := c.Source.Clock().Now()
@@ -249,15 +249,15 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 			Now:              now,
 			Plugin:           version.Get().Version,
 			Self:             c.Self,
-			Errors:           a.unseen,
+			Errors:           a.readErrors,
 			Events:           a.events,
 			Taints:           taints,
-			RecoveryKeySaved: a.keySaved,
-			Declared:         a.declared,
+			RecoveryKeySaved: a.recoveryKeySaved,
+			Declared:         a.databases,
 			Logins:           a.logins,
 		})
-		d.Imports = importsInto(name, a.declared)
-		d.Running = runningOn(instance, a.declared, reports)
+		d.Imports = importsInto(name, a.databases)
+		d.Running = runningOn(instance, a.databases, reports)
 
 		return Seen{Instance: &d}, nil
 	}
@@ -269,19 +269,19 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 		Now:              now,
 		Plugin:           version.Get().Version,
 		Self:             c.Self,
-		Errors:           a.unseen,
+		Errors:           a.readErrors,
 		Budget:           a.budget,
 		Events:           a.events,
 		Taints:           taints,
-		RecoveryKeySaved: a.keySaved,
-		Declared:         a.declared,
+		RecoveryKeySaved: a.recoveryKeySaved,
+		Declared:         a.databases,
 		Logins:           a.logins,
 	}
 	if a.podsRead {
 		in.Pods = podFacts(a.pods)
 	}
 
-	in.WritesLeadTo, in.LeadsKnown = leads(a.slices, group.ListenerName())
+	in.WritesLeadTo, in.LeadsKnown = routedPods(a.endpointSlices, group.ListenerName())
 	if a.lease != nil {
 		authority, problem := kubestore.Decode(a.lease, string(group.UID))
 		in.Lease = &LeaseFacts{Authority: authority, Problem: problem}
@@ -289,17 +289,17 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 			in.Lease.Renewed = t.Time
 		}
 
-		in.Lease.Silent = a.silent
-		in.Lease.SilentKnown = a.silentKnown
+		in.Lease.Silent = a.leaseAge
+		in.Lease.SilentKnown = a.leaseAgeKnown
 	}
 
 	d := Build(in)
-	if readers, known := leads(a.slices, group.ReadOnlyListenerName()); known {
+	if readers, known := routedPods(a.endpointSlices, group.ReadOnlyListenerName()); known {
 		d.ReadsLeadTo = readers
 	}
 
-	d.Imports = importsInto(name, a.declared)
-	d.Running = runningOn(group, a.declared, reports)
+	d.Imports = importsInto(name, a.databases)
+	d.Running = runningOn(group, a.databases, reports)
 
 	return Seen{Group: &d}, nil
 }
@@ -341,7 +341,7 @@ func (c *Collector) Resource(
 	return nil, nil, fmt.Errorf("read the instance %s: %w", name, err)
 }
 
-func (c *Collector) readPods(ctx context.Context, name string, a *around) {
+func (c *Collector) readPods(ctx context.Context, name string, a *relatedObjects) {
 	var pods corev1.PodList
 
 	err := c.Client.List(ctx, &pods, client.InNamespace(c.Namespace), client.MatchingLabels{
@@ -349,7 +349,7 @@ func (c *Collector) readPods(ctx context.Context, name string, a *around) {
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 	})
 	if err != nil {
-		a.miss("pods", "list", "pods", c.Namespace, err)
+		a.recordFailedRead("pods", "list", "pods", c.Namespace, err)
 		return
 	}
 
@@ -359,18 +359,18 @@ func (c *Collector) readPods(ctx context.Context, name string, a *around) {
 
 // readDeclared starts to list the objects of databases and logins, in the namespace or in all. They show problems, so a
 // failure is reported. An older operator lacks their definitions, and then there are none.
-func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, all bool, a *around) {
+func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, all bool, a *relatedObjects) {
 	list := func(source string, objects client.ObjectList) {
-		if err := c.Client.List(ctx, objects, c.scope(all)...); err != nil &&
+		if err := c.Client.List(ctx, objects, c.listOptions(all)...); err != nil &&
 			!meta.IsNoMatchError(err) &&
 			!apierrors.IsNotFound(err) {
-			a.note(c.notListed(source, all, err))
+			a.recordReadError(c.describeFailedList(source, all, err))
 		}
 	}
 	wg.Go(func() {
 		var databases v1alpha1.SQLServerDatabaseList
 		list("declared databases", &databases)
-		a.declared = databases.Items
+		a.databases = databases.Items
 	})
 	wg.Go(func() {
 		var logins v1alpha1.SQLServerLoginList
@@ -379,19 +379,19 @@ func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, all bo
 	})
 }
 
-func (c *Collector) readLease(ctx context.Context, name string, a *around) {
+func (c *Collector) readLease(ctx context.Context, name string, a *relatedObjects) {
 	var l coordinationv1.Lease
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: v1alpha1.LeaseName(name)}, &l)
 	switch {
 	case err == nil:
 		a.lease = &l
-		a.silent, a.silentKnown = cluster.LeaseAge(&l, c.Source)
+		a.leaseAge, a.leaseAgeKnown = cluster.LeaseAge(&l, c.Source)
 	case !apierrors.IsNotFound(err):
-		a.miss("lease", "get", "leases.coordination.k8s.io", c.Namespace, err)
+		a.recordFailedRead("lease", "get", "leases.coordination.k8s.io", c.Namespace, err)
 	}
 }
 
-func (c *Collector) readBudget(ctx context.Context, name string, a *around) {
+func (c *Collector) readBudget(ctx context.Context, name string, a *relatedObjects) {
 	var b policyv1.PodDisruptionBudget
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &b)
 	switch {
@@ -404,14 +404,14 @@ func (c *Collector) readBudget(ctx context.Context, name string, a *around) {
 			Held:    b.Annotations[v1alpha1.AnnotationEvictionsHeld],
 		}
 	case !apierrors.IsNotFound(err): // a group of one, and an instance, have none
-		a.miss("disruption budget", "get", "poddisruptionbudgets.policy", c.Namespace, err)
+		a.recordFailedRead("disruption budget", "get", "poddisruptionbudgets.policy", c.Namespace, err)
 	}
 }
 
-func (c *Collector) readEvents(ctx context.Context, name string, a *around) {
+func (c *Collector) readEvents(ctx context.Context, name string, a *relatedObjects) {
 	list, err := cluster.EventsOf(ctx, c.Client, c.Namespace, name)
 	if err != nil {
-		a.miss("events", "list", "events", c.Namespace, err)
+		a.recordFailedRead("events", "list", "events", c.Namespace, err)
 		return
 	}
 
@@ -419,24 +419,24 @@ func (c *Collector) readEvents(ctx context.Context, name string, a *around) {
 }
 
 // readRecoveryKey reads whether the recovery key is saved. Few users may read Secrets, so a failure is not reported.
-func (c *Collector) readRecoveryKey(ctx context.Context, name string, a *around) {
+func (c *Collector) readRecoveryKey(ctx context.Context, name string, a *relatedObjects) {
 	if saved, err := cluster.RecoveryKeySaved(ctx, c.Client, c.Namespace, name); err == nil {
-		a.keySaved = &saved
+		a.recoveryKeySaved = &saved
 	}
 }
 
-// readSlices reads the EndpointSlices of the Services. A failure is not reported.
-func (c *Collector) readSlices(ctx context.Context, name string, a *around) {
+// readEndpointSlices reads the EndpointSlices of the Services. A failure is not reported.
+func (c *Collector) readEndpointSlices(ctx context.Context, name string, a *relatedObjects) {
 	var list discoveryv1.EndpointSliceList
 	if err := c.Client.List(ctx, &list, client.InNamespace(c.Namespace), client.MatchingLabels{
 		v1alpha1.LabelInstance: name,
 	}); err == nil {
-		a.slices = list.Items
+		a.endpointSlices = list.Items
 	}
 }
 
-// leads returns the ready pods that a Service routes to. known is false if the Service has no EndpointSlice.
-func leads(list []discoveryv1.EndpointSlice, service string) (pods []string, known bool) {
+// routedPods returns the ready pods that a Service routes to. known is false if the Service has no EndpointSlice.
+func routedPods(list []discoveryv1.EndpointSlice, service string) (pods []string, known bool) {
 	pods = []string{}
 	for _, s := range list {
 		if s.Labels[discoveryv1.LabelServiceName] != service {
@@ -460,7 +460,7 @@ func leads(list []discoveryv1.EndpointSlice, service string) (pods []string, kno
 }
 
 // readOperator searches all namespaces for the operator. Few users have that permission, so a failure is not reported.
-func (c *Collector) readOperator(ctx context.Context, a *around) {
+func (c *Collector) readOperator(ctx context.Context, a *relatedObjects) {
 	var list appsv1.DeploymentList
 	if err := c.Client.List(ctx, &list, client.MatchingLabels{
 		manifests.LabelPart: manifests.LabelPartValue,
@@ -498,9 +498,9 @@ func (c *Collector) readOperator(ctx context.Context, a *around) {
 	}
 }
 
-// reports returns the reports that arrived and records the failures. A missing permission is recorded
+// collectReports returns the reports that arrived and records the failures. A missing permission is recorded
 // once, not for each replica.
-func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a *around) map[string]managerapi.Report {
+func (c *Collector) collectReports(pods []string, answers map[string]cluster.Answer, a *relatedObjects) map[string]managerapi.Report {
 	out := map[string]managerapi.Report{}
 	forbidden := false
 	for _, pod := range pods {
@@ -509,7 +509,7 @@ func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a 
 		case errors.Is(x.Err, cluster.ErrManagersForbidden):
 			forbidden = true
 		case x.Err != nil:
-			a.unseen = append(a.unseen, Unseen{
+			a.readErrors = append(a.readErrors, Unseen{
 				Code:    reasons.Code("NotMeasured"),
 				Message: pod + ": " + Brief(x.Err),
 				Source:  "manager/" + pod,
@@ -517,7 +517,7 @@ func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a 
 		default:
 			out[pod] = x.Report
 			if x.Report.MeasureProblem != "" && x.Report.Role != "" {
-				a.unseen = append(a.unseen, Unseen{
+				a.readErrors = append(a.readErrors, Unseen{
 					Code:    reasons.Code("NotMeasured"),
 					Message: pod + ": " + x.Report.MeasureProblem,
 					Source:  "manager/" + pod,
@@ -527,7 +527,7 @@ func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a 
 	}
 
 	if forbidden {
-		a.unseen = append(a.unseen, Unseen{
+		a.readErrors = append(a.readErrors, Unseen{
 			Code: reasons.Code("Forbidden"),
 			Message: fmt.Sprintf("queues, lag and seeding: %s in namespace %s",
 				cluster.ErrManagersForbidden, c.Namespace),
@@ -542,7 +542,7 @@ func podFacts(pods []corev1.Pod) map[string]PodFacts {
 	out := map[string]PodFacts{}
 	for i := range pods {
 		p := &pods[i]
-		f := PodFacts{Created: p.CreationTimestamp.Time, Node: p.Spec.NodeName, Waiting: waiting(p)}
+		f := PodFacts{Created: p.CreationTimestamp.Time, Node: p.Spec.NodeName, Waiting: whyNotRunning(p)}
 		for _, c := range p.Status.Conditions {
 			if c.Type == corev1.PodReady {
 				f.Ready = c.Status == corev1.ConditionTrue
@@ -556,14 +556,14 @@ func podFacts(pods []corev1.Pod) map[string]PodFacts {
 	return out
 }
 
-// pendingPod is the prefix of a message from the scheduler.
-const pendingPod = "pod Pending: "
+// pendingPodPrefix is the prefix of a message from the scheduler.
+const pendingPodPrefix = "pod Pending: "
 
-// waiting returns why a pod does not run, as the scheduler or the kubelet reports it, or "" if it runs.
-func waiting(p *corev1.Pod) string {
+// whyNotRunning returns why a pod does not run, as the scheduler or the kubelet reports it, or "" if it runs.
+func whyNotRunning(p *corev1.Pod) string {
 	for _, c := range p.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {
-			return pendingPod + c.Message
+			return pendingPodPrefix + c.Message
 		}
 	}
 

@@ -13,19 +13,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// ofRoles are the conditions that a role change overturns. While the status is out of date, the servers'
+// roleConditions are the conditions that a role change overturns. While the status is out of date, the servers'
 // reports replace them.
-var ofRoles = []string{
+var roleConditions = []string{
 	v1alpha1.ConditionAvailable, v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionFailoverReady,
 	v1alpha1.ConditionPrimaryCutOff,
 	v1alpha1.ConditionConfigurationCommitPending, v1alpha1.ConditionDegraded,
 }
 
-// recorded returns the problems in the status of a server, each with its code and the commands to run next.
-func recorded(v server.View, self cmdline.Program, taints *Taints, outdated bool) (all []Problem) {
+// problemsInStatus returns the problems in the status of a server, each with its code and the commands to run next.
+func problemsInStatus(v server.View, self cmdline.Program, taints *Taints, outdated bool) (all []Problem) {
 	name := v.Meta().Name
 	for _, x := range v.Problems() {
-		if outdated && slices.Contains(ofRoles, x.Condition) {
+		if outdated && slices.Contains(roleConditions, x.Condition) {
 			continue
 		}
 
@@ -49,11 +49,11 @@ func recorded(v server.View, self cmdline.Program, taints *Taints, outdated bool
 				"resize", name, "--"+v.ServerSpec().Storage.VolumeFor(v1alpha1.VolumeLog).SizeFlag(), "SIZE",
 			))
 		case x.Condition == v1alpha1.ConditionStoragePressure:
-			storageHint(self, &p)
+			turnHintIntoCommand(self, &p)
 		case x.Condition == v1alpha1.ConditionConfigured:
-			p.Message, p.Fix = taints.say(self, x.Message, []string{})
+			p.Message, p.Fix = taints.extendProblem(self, x.Message, []string{})
 		case x.Condition == v1alpha1.ConditionDatabasesJoined && v.Group != nil:
-			p.Fix = append([]string{}, Input{Group: v.Group, Self: self}.addDatabases()...)
+			p.Fix = append([]string{}, Input{Group: v.Group, Self: self}.addDatabaseCommands()...)
 		// which leaves no candidate
 		case x.Condition == v1alpha1.ConditionFailoverReady,
 			x.Condition == v1alpha1.ConditionFailoverBlocked && x.Reason != v1alpha1.ReasonVolumeLost:
@@ -68,9 +68,9 @@ func recorded(v server.View, self cmdline.Program, taints *Taints, outdated bool
 	return all
 }
 
-// withDeclared adds a problem for each database and login of a server that is degraded or whose master key is not
+// withDeclaredProblems adds a problem for each database and login of a server that is degraded or whose master key is not
 // ready, unless the server itself reports that reason.
-func withDeclared(
+func withDeclaredProblems(
 	own []Problem,
 	v server.View,
 	databases []v1alpha1.SQLServerDatabase,
@@ -115,9 +115,9 @@ func hasReason(problems []Problem, reason string) bool {
 	return slices.ContainsFunc(problems, func(p Problem) bool { return p.Reason == reason })
 }
 
-// databaseVerdict turns a good verdict into a warning while a database has failed, is recovering or may be without its
+// warnOfUnavailableDatabase turns a good verdict into a warning while a database has failed, is recovering or may be without its
 // master key, and returns the words for that.
-func databaseVerdict(v server.View, reason *string, level *Level, exitCode *int) (words string) {
+func warnOfUnavailableDatabase(v server.View, reason *string, level *Level, exitCode *int) (words string) {
 	var why string
 	switch all, keys := v.UnavailableDatabases(), meta.FindStatusCondition(v.Status().Conditions,
 		v1alpha1.ConditionEncryptionKeysInSync); {

@@ -11,10 +11,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// databases lists the database copies and counts the databases that are synchronized on every data replica. It prefers
+// setDatabases lists the database copies and counts the databases that are synchronized on every data replica. It prefers
 // the primary's report, which covers all copies. Without that report it uses the group's status, which lists only the
 // copies that are behind; an unreachable replica then counts as not synchronized.
-func (d *Document) databases(in Input) {
+func (d *Document) setDatabases(in Input) {
 	names := map[string]bool{}
 	d.Contained = in.Group.Spec.Contained
 	for _, db := range in.Group.Spec.Databases {
@@ -44,7 +44,7 @@ func (d *Document) databases(in Input) {
 	d.UndeclaredDatabases = append(d.UndeclaredDatabases, in.Group.Status.UndeclaredDatabases...)
 	d.DatabasesTotal = len(names)
 	for name := range names {
-		if d.everywhere(in, name) {
+		if d.isSynchronizedEverywhere(in, name) {
 			d.DatabasesInStep++
 		}
 	}
@@ -67,7 +67,7 @@ func databaseOf(in Input, c managerapi.Copy) Database {
 		SendQueue: c.SendQueue,
 		RedoQueue: c.RedoQueue,
 		Lag:       c.LagSeconds,
-		InStep:    !c.Suspended && inStep(string(c.Sync), modeOf(in, c.Replica)),
+		InStep:    !c.Suspended && isSynchronized(string(c.Sync), modeOf(in, c.Replica)),
 	}
 	if c.Suspended {
 		db.Message = "suspended: " + c.SuspendReason
@@ -86,12 +86,12 @@ func modeOf(in Input, replica string) v1alpha1.AvailabilityMode {
 	return v1alpha1.SynchronousCommit
 }
 
-func inStep(sync string, mode v1alpha1.AvailabilityMode) bool {
+func isSynchronized(sync string, mode v1alpha1.AvailabilityMode) bool {
 	return sync == "SYNCHRONIZED" || (sync == "SYNCHRONIZING" && mode == v1alpha1.AsynchronousCommit)
 }
 
-// everywhere reports whether the database is synchronized on every data replica.
-func (d *Document) everywhere(in Input, name string) bool {
+// isSynchronizedEverywhere reports whether the database is synchronized on every data replica.
+func (d *Document) isSynchronizedEverywhere(in Input, name string) bool {
 	p := primaryReport(in.Reports)
 	measured := p != nil && p.MeasuredAgoSeconds != nil
 
@@ -113,12 +113,12 @@ func (d *Document) everywhere(in Input, name string) bool {
 			})
 			// The report can be seconds older than the operator's list of the copies that are behind.
 			ok = ok &&
-				(in.unattended() ||
+				(in.isOperatorDown() ||
 					!slices.ContainsFunc(status[replica].Databases, func(x v1alpha1.ReplicaDatabaseStatus) bool {
-						return x.Name == name && (x.Suspended || !inStep(x.SynchronizationState, spec.AvailabilityMode))
+						return x.Name == name && (x.Suspended || !isSynchronized(x.SynchronizationState, spec.AvailabilityMode))
 					}))
 		} else {
-			ok = !in.unattended() && databaseInStep(status[replica], name)
+			ok = !in.isOperatorDown() && isSynchronizedInStatus(status[replica], name)
 		}
 
 		if !ok {
@@ -129,22 +129,22 @@ func (d *Document) everywhere(in Input, name string) bool {
 	return true
 }
 
-func databaseInStep(r v1alpha1.ReplicaStatus, name string) bool {
+func isSynchronizedInStatus(r v1alpha1.ReplicaStatus, name string) bool {
 	if !r.Reachable {
 		return false
 	}
 
 	for _, db := range r.Databases {
 		if db.Name == name {
-			return !db.Suspended && inStep(db.SynchronizationState, r.AvailabilityMode)
+			return !db.Suspended && isSynchronized(db.SynchronizationState, r.AvailabilityMode)
 		}
 	}
 
-	return inStep(r.SynchronizationState, r.AvailabilityMode)
+	return isSynchronized(r.SynchronizationState, r.AvailabilityMode)
 }
 
-// seeding lists the replicas on which the seeding of a database is in progress or has failed.
-func (d *Document) seeding(in Input) {
+// setSeeding lists the replicas on which the seeding of a database is in progress or has failed.
+func (d *Document) setSeeding(in Input) {
 	p := primaryReport(in.Reports)
 	if p == nil {
 		return
@@ -157,7 +157,7 @@ func (d *Document) seeding(in Input) {
 		going := false
 		for _, c := range p.CopiesOf(row.Name) {
 			x := seedingOf(p, c)
-			x.rebuilt(in.Reports[row.Name].Rebuilds)
+			x.applyRebuilds(in.Reports[row.Name].Rebuilds)
 
 			s.Total++
 			switch x.State {
@@ -170,7 +170,7 @@ func (d *Document) seeding(in Input) {
 				going = true
 			}
 
-			if h := historyOf(p, c); h != nil &&
+			if h := seedingHistoryOf(p, c); h != nil &&
 				h.StartedAt != nil &&
 				x.State != "done" &&
 				(s.Started == nil || h.StartedAt.Before(*s.Started)) {
@@ -193,13 +193,13 @@ func (d *Document) seeding(in Input) {
 		case "seeding", "not synchronizing", "initializing",
 			// these states cover only the databases that the replica already has
 			"connected", "synchronizing", "synchronized":
-			row.State = "seeding " + fraction(s.Done, s.Total)
+			row.State = "seeding " + formatFraction(s.Done, s.Total)
 		}
 	}
 }
 
-// rebuilt adds what the replica says about its copies from the backup store. Its other databases wait for those.
-func (x *SeedingStatus) rebuilt(all []ag.Rebuild) {
+// applyRebuilds adds what the replica says about its copies from the backup store. Its other databases wait for those.
+func (x *SeedingStatus) applyRebuilds(all []ag.Rebuild) {
 	for _, r := range all {
 		switch {
 		case x.State == "done":
@@ -222,7 +222,7 @@ func (x *SeedingStatus) rebuilt(all []ag.Rebuild) {
 	}
 }
 
-func historyOf(p *managerapi.Report, c managerapi.Copy) *managerapi.Seeding {
+func seedingHistoryOf(p *managerapi.Report, c managerapi.Copy) *managerapi.Seeding {
 	for i, s := range p.Seeding {
 		if s.Replica == c.Replica && s.Database == c.Database {
 			return &p.Seeding[i]
@@ -234,7 +234,7 @@ func historyOf(p *managerapi.Report, c managerapi.Copy) *managerapi.Seeding {
 
 func seedingOf(p *managerapi.Report, c managerapi.Copy) SeedingStatus {
 	x := SeedingStatus{Database: c.Database}
-	h := historyOf(p, c)
+	h := seedingHistoryOf(p, c)
 	if h != nil {
 		x.Attempts = h.Attempts
 		x.Failure = h.Failure
@@ -276,9 +276,9 @@ func seedingOf(p *managerapi.Report, c managerapi.Copy) SeedingStatus {
 // maxCommands is the maximum number of commands that one problem suggests.
 const maxCommands = 3
 
-// addDatabases returns the commands that add the databases that are outside the group, which a failover
+// addDatabaseCommands returns the commands that add the databases that are outside the group, which a failover
 // would leave behind.
-func (in Input) addDatabases() []string {
+func (in Input) addDatabaseCommands() []string {
 	var out []string
 	for _, x := range in.Group.Status.OutsideDatabases {
 		switch explain := in.Self.Name + " explain " + x.Reason; {

@@ -131,9 +131,9 @@ type Document struct {
 	Running []Work `json:"running,omitempty"`
 
 	ObservedGeneration int64 `json:"observedGeneration"`
-	behind             bool  // the operator has not processed the current spec
-	// unavailable names the worst database that clients cannot open, for the verdict.
-	unavailable string
+	specUnprocessed    bool  // the operator has not processed the current spec
+	// unavailableDatabase names the worst database that clients cannot open, for the verdict.
+	unavailableDatabase string
 
 	// ReadsLeadTo is WritesLeadTo for the read-only Service. It is not part of the document.
 	ReadsLeadTo []string `json:"-"`
@@ -205,8 +205,8 @@ type ReplicaRow struct {
 	CertificateExpiry *time.Time `json:"certificateExpiry"`
 	Endpoint          string     `json:"endpoint"`
 
-	// idle is true if there is no primary to send log to the replica, so that its queues and lag do not apply.
-	idle bool
+	// receivesNoLog is true if there is no primary to send log to the replica, so that its queues and lag do not apply.
+	receivesNoLog bool
 }
 
 // Operator is the installation that reconciles the resource.
@@ -423,9 +423,9 @@ type InstanceDocument struct {
 	Running []Work `json:"running,omitempty"`
 
 	ObservedGeneration int64 `json:"observedGeneration"`
-	behind             bool  // the operator has not processed the current spec
-	// unavailable names the worst database that clients cannot open, for the verdict.
-	unavailable string
+	specUnprocessed    bool  // the operator has not processed the current spec
+	// unavailableDatabase names the worst database that clients cannot open, for the verdict.
+	unavailableDatabase string
 
 	// OldLevels lists the databases whose compatibility level is below that of the version.
 	OldLevels []ag.DatabaseLevel `json:"oldCompatibilityLevels,omitempty"`

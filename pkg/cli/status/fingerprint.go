@@ -13,18 +13,18 @@ import (
 func (s Seen) Fingerprint() string {
 	if i := s.Instance; i != nil {
 		i := *i
-		i.Doubt, i.Operator, i.Reason = i.Doubt.still(), i.Operator.still(), withoutNumbers(i.Reason)
-		i.Backups, i.Volumes = i.Backups.still(), stillVolumes(i.Volumes)
+		i.Doubt, i.Operator, i.Reason = i.Doubt.withoutVolatile(), i.Operator.withoutVolatile(), withoutNumbers(i.Reason)
+		i.Backups, i.Volumes = i.Backups.withoutVolatile(), volumesWithoutVolatile(i.Volumes)
 		i.FullVolume = withoutNumbers(i.FullVolume)
 
 		return asJSON(i)
 	}
 
 	d := *s.Group
-	d.stillOutage()
-	d.Doubt, d.Operator = d.Doubt.still(), d.Operator.still()
-	d.WritesDownSeconds, d.Backups = nil, d.Backups.still()
-	d.Reason, d.Volumes = withoutNumbers(d.Reason), stillVolumes(d.Volumes)
+	d.clearOutageMeasurements()
+	d.Doubt, d.Operator = d.Doubt.withoutVolatile(), d.Operator.withoutVolatile()
+	d.WritesDownSeconds, d.Backups = nil, d.Backups.withoutVolatile()
+	d.Reason, d.Volumes = withoutNumbers(d.Reason), volumesWithoutVolatile(d.Volumes)
 
 	d.FullVolume = withoutNumbers(d.FullVolume)
 	d.Replicas = slices.Clone(d.Replicas)
@@ -82,8 +82,8 @@ func (s Seen) Fingerprint() string {
 // Fingerprint returns a text that changes whenever the list does.
 func (d ListDocument) Fingerprint() string { return asJSON(d) }
 
-// still returns a copy without the values that change only with time.
-func (x *Doubt) still() *Doubt {
+// withoutVolatile returns a copy without the values that change only with time.
+func (x *Doubt) withoutVolatile() *Doubt {
 	if x == nil {
 		return nil
 	}
@@ -91,7 +91,7 @@ func (x *Doubt) still() *Doubt {
 	return &Doubt{Message: withoutNumbers(x.Message), LastPhase: x.LastPhase}
 }
 
-func (o *Operator) still() *Operator {
+func (o *Operator) withoutVolatile() *Operator {
 	if o == nil {
 		return nil
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-func fraction(a, b int) string { return fmt.Sprintf("%d/%d", a, b) }
+func formatFraction(a, b int) string { return fmt.Sprintf("%d/%d", a, b) }
 
 // PhaseWord returns the display name of a phase: "Failover blocked" for Blocked.
 func PhaseWord(phase string) string {

@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
-// fullVolume names a full volume that a server needs for writes, or returns "". If its instance manager has reported no
+// describeFullVolume names a full volume that a server needs for writes, or returns "". If its instance manager has reported no
 // measurement, the status of the volumes is used.
-func fullVolume(r managerapi.Report, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) string {
+func describeFullVolume(r managerapi.Report, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) string {
 	for _, u := range r.Volumes {
 		if u.Full() && u.Kind != string(v1alpha1.VolumeBackup) {
 			return fmt.Sprintf("%s volume %.0f%% full", u.Kind, u.Percent())
@@ -38,12 +38,12 @@ func fullVolume(r managerapi.Report, data *v1alpha1.VolumeStatus, others []v1alp
 // files have room inside.
 func WritesMayFail(fullVolume string) string { return "writes may fail: " + fullVolume }
 
-// full withdraws the verdict that writes work if a volume of the primary is full. The condition Available
+// warnOfFullVolume withdraws the verdict that writes work if a volume of the primary is full. The condition Available
 // does not cover that.
-func (d *Document) full(in Input) {
+func (d *Document) warnOfFullVolume(in Input) {
 	for _, s := range in.Group.Status.ReplicaStatuses {
 		if d.Writable && s.Name == d.Primary {
-			d.FullVolume = fullVolume(in.Reports[s.Name], s.Volume, s.Volumes)
+			d.FullVolume = describeFullVolume(in.Reports[s.Name], s.Volume, s.Volumes)
 		}
 	}
 
@@ -60,10 +60,10 @@ func (d *Document) full(in Input) {
 	}
 }
 
-// full does the same for an instance.
-func (d *InstanceDocument) full(in InstanceInput) {
+// warnOfFullVolume does the same for an instance.
+func (d *InstanceDocument) warnOfFullVolume(in InstanceInput) {
 	if i := in.Instance; d.Writable || d.Level == LevelOK {
-		d.FullVolume = fullVolume(in.Reports[i.ReplicaName()], i.Status.Volume, i.Status.Volumes)
+		d.FullVolume = describeFullVolume(in.Reports[i.ReplicaName()], i.Status.Volume, i.Status.Volumes)
 	}
 
 	if d.FullVolume == "" {

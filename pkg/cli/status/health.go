@@ -9,10 +9,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// health copies the result of the primary's health check, unless the status in the resource is not trusted.
-func (d *Document) health(in Input) {
+// setPrimaryHealth copies the result of the primary's health check, unless the status in the resource is not trusted.
+func (d *Document) setPrimaryHealth(in Input) {
 	d.HealthCheck = in.Group.Spec.AutomaticFailover.HealthCheck
-	if h := in.Group.Status.PrimaryHealth; h != nil && h.Replica == d.Primary && d.Doubt == nil && !in.unattended() {
+	if h := in.Group.Status.PrimaryHealth; h != nil && h.Replica == d.Primary && d.Doubt == nil && !in.isOperatorDown() {
 		d.PrimaryHealth = h
 	}
 }

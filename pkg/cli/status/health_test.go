@@ -48,7 +48,7 @@ func TestHealthText(t *testing.T) {
 
 		g.Status.PrimaryHealth = &tt.health
 		d := Document{Primary: "demo-0"}
-		if d.health(Input{Group: g}); d.HealthText(now, false) != want {
+		if d.setPrimaryHealth(Input{Group: g}); d.HealthText(now, false) != want {
 			t.Errorf("got %q, want %q", d.HealthText(now, false), want)
 		}
 	}
@@ -61,7 +61,7 @@ func TestCommitsWaitFor_OfClusterTypeNoneIsNotTheLeases(t *testing.T) {
 
 	g.Status.CommitRule = &v1alpha1.CommitRuleStatus{K: 1}
 	var d Document
-	if d.lease(Input{Group: g, Lease: &LeaseFacts{}}); d.CommitsWaitFor == nil || *d.CommitsWaitFor != 1 {
+	if d.setLease(Input{Group: g, Lease: &LeaseFacts{}}); d.CommitsWaitFor == nil || *d.CommitsWaitFor != 1 {
 		t.Errorf("got %v, want the 1 of the status", d.CommitsWaitFor)
 	}
 }

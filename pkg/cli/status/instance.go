@@ -54,14 +54,14 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		PluginVersion:      in.Plugin,
 		Operator:           in.Operator,
 		Problems:           []Problem{},
-		Conditions:         conditions(i.Status.Conditions),
+		Conditions:         conditionsOf(i.Status.Conditions),
 		Errors:             append([]Unseen{}, in.Errors...),
 		ObservedGeneration: i.Status.ObservedGeneration,
-		behind:             behind(i.Status.ObservedGeneration, i.Generation),
-		Paused:             pause(server.Of(i)),
+		specUnprocessed:    isSpecUnprocessed(i.Status.ObservedGeneration, i.Generation),
+		Paused:             pauseOf(server.Of(i)),
 		Events:             append([]cluster.Event{}, in.Events...),
 	}
-	d.Certificates = certificates(i.Status.Certificates)
+	d.Certificates = certificatesOf(i.Status.Certificates)
 	if d.Phase == "" {
 		d.Phase = string(v1alpha1.PhasePending)
 		d.Reason = "the operator has not processed it yet"
@@ -87,22 +87,22 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		d.State = r.Server
 	}
 
-	d.fence(in)
+	d.addFenceProblems(in)
 
 	if d.Paused != nil {
-		d.add(v1alpha1.ReasonPaused, d.Paused.told(), in.Self.Command("resume", d.Name))
+		d.addProblem(v1alpha1.ReasonPaused, d.Paused.problemMessage(), in.Self.Command("resume", d.Name))
 
 		if v1alpha1.Phase(d.Phase) == v1alpha1.PhasePaused {
-			d.Reason = d.Paused.who(in.Now)
+			d.Reason = d.Paused.summaryText(in.Now)
 		}
 	}
 
-	d.doubt(in)
-	d.problemsOf(in)
-	d.Problems = withDeclared(d.Problems, server.Of(i), in.Declared, in.Logins, in.Self)
-	d.Volumes, d.OldLevels = volumes(&i.Spec.Storage, in.Reports), oldLevels(in.Reports[pod])
+	d.detectOutdatedStatus(in)
+	d.addProblems(in)
+	d.Problems = withDeclaredProblems(d.Problems, server.Of(i), in.Declared, in.Logins, in.Self)
+	d.Volumes, d.OldLevels = measuredVolumes(&i.Spec.Storage, in.Reports), oldLevels(in.Reports[pod])
 	d.Drain, d.OtherManagers = drainOf(i.Status.Drain), otherManagers(in.Operator, in.Reports)
-	d.backups(in)
+	d.setBackups(in)
 	d.Encryption = EncryptionOf(server.Of(i), d.Doubt != nil || (in.Operator != nil && in.Operator.Ready == 0))
 	d.Restore = i.Status.Restore
 	d.PasswordRotation = i.Status.PasswordRotation
@@ -137,14 +137,14 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		}
 	}
 
-	d.standby(in)
-	d.full(in)
-	d.unavailable = databaseVerdict(server.Of(i), &d.Reason, &d.Level, &d.ExitCode)
+	d.applyStandby(in)
+	d.warnOfFullVolume(in)
+	d.unavailableDatabase = warnOfUnavailableDatabase(server.Of(i), &d.Reason, &d.Level, &d.ExitCode)
 
 	return d
 }
 
-func (d *InstanceDocument) fence(in InstanceInput) {
+func (d *InstanceDocument) addFenceProblems(in InstanceInput) {
 	list, err := v1alpha1.ParseFenced(in.Instance.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return // the operator says so in a condition
@@ -162,11 +162,11 @@ func (d *InstanceDocument) fence(in InstanceInput) {
 			text += fmt.Sprintf(": %q", f.Reason)
 		}
 
-		d.add("ReplicaFenced", text, in.Self.Command("fence off", d.Name, f.Replica))
+		d.addProblem("ReplicaFenced", text, in.Self.Command("fence off", d.Name, f.Replica))
 	}
 }
 
-func (d *InstanceDocument) add(reason, message string, fix ...string) {
+func (d *InstanceDocument) addProblem(reason, message string, fix ...string) {
 	d.Problems = append(d.Problems, Problem{
 		Code:    reasons.Code(reason),
 		Reason:  reason,
@@ -176,22 +176,22 @@ func (d *InstanceDocument) add(reason, message string, fix ...string) {
 	})
 }
 
-func (d *InstanceDocument) problemsOf(in InstanceInput) {
+func (d *InstanceDocument) addProblems(in InstanceInput) {
 	if in.Operator != nil && in.Operator.Ready == 0 {
-		d.add("OperatorSilent",
+		d.addProblem("OperatorSilent",
 			fmt.Sprintf("the operator in namespace %s has no ready pod: the instance is not monitored",
 				in.Operator.Namespace),
 			in.Self.Kubectl("get pods -n %s", in.Operator.Namespace))
 	}
 
-	d.Problems = append(d.Problems, recorded(server.Of(in.Instance), in.Self, in.Taints, false)...)
-	if cause := strings.TrimSuffix(strings.TrimPrefix(d.Waiting, pendingPod), "."); cause != "" && !d.Ready &&
+	d.Problems = append(d.Problems, problemsInStatus(server.Of(in.Instance), in.Self, in.Taints, false)...)
+	if cause := strings.TrimSuffix(strings.TrimPrefix(d.Waiting, pendingPodPrefix), "."); cause != "" && !d.Ready &&
 		!slices.ContainsFunc(d.Problems, func(p Problem) bool { return strings.Contains(p.Message, cause) }) {
-		text, fix := in.Taints.say(in.Self, d.Waiting, []string{in.Self.Command("events", d.Name)})
-		d.add("ReplicaInTrouble", text, fix...)
+		text, fix := in.Taints.extendProblem(in.Self, d.Waiting, []string{in.Self.Command("events", d.Name)})
+		d.addProblem("ReplicaInTrouble", text, fix...)
 	}
 
 	if r, ok := in.Reports[d.Name+"-0"]; ok && r.Problem != "" {
-		d.add("ReplicaInTrouble", r.Problem, in.Self.Command("logs", d.Name))
+		d.addProblem("ReplicaInTrouble", r.Problem, in.Self.Command("logs", d.Name))
 	}
 }

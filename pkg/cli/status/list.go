@@ -48,7 +48,7 @@ type ListRow struct {
 }
 
 // Shown returns the level that chooses the row's mark and color.
-func (r ListRow) Shown() Level { return r.Level.shown(r.BackupsFailing || len(r.Problems) > 0) }
+func (r ListRow) Shown() Level { return r.Level.displayLevel(r.BackupsFailing || len(r.Problems) > 0) }
 
 func reasonsOf(problems []Problem) []string {
 	names := []string{}
@@ -76,9 +76,9 @@ func (c *Collector) Where(all bool) string {
 func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
-	opts := c.scope(all)
+	opts := c.listOptions(all)
 	doc := ListDocument{APIVersion: cmdline.APIVersion, Kind: KindList, Items: []ListRow{}, Errors: []Unseen{}}
-	var beside around
+	var beside relatedObjects
 	var wg sync.WaitGroup
 	wg.Go(func() { c.readOperator(ctx, &beside) })
 	c.readDeclared(ctx, &wg, all, &beside)
@@ -102,17 +102,17 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 		case gerr != nil && ierr != nil:
 			return doc, fmt.Errorf("list %s in %s: %w", x.source, c.Where(all), x.err)
 		default:
-			doc.Errors = append(doc.Errors, c.notListed(x.source, all, x.err))
+			doc.Errors = append(doc.Errors, c.describeFailedList(x.source, all, x.err))
 		}
 	}
 
 	wg.Wait()
-	doc.Errors = append(doc.Errors, beside.unseen...)
+	doc.Errors = append(doc.Errors, beside.readErrors...)
 
 	declared := map[client.ObjectKey][]v1alpha1.SQLServerDatabase{}
 	logins := map[client.ObjectKey][]v1alpha1.SQLServerLogin{}
 
-	for _, d := range beside.declared {
+	for _, d := range beside.databases {
 		key := client.ObjectKey{Namespace: d.Namespace, Name: d.Spec.ServerRef.Name}
 		declared[key] = append(declared[key], d)
 	}
@@ -140,7 +140,7 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 			Phase:          d.Phase,
 			Level:          d.Level,
 			Primary:        d.Primary,
-			Ready:          fraction(d.ReadyReplicas, len(d.Replicas)),
+			Ready:          formatFraction(d.ReadyReplicas, len(d.Replicas)),
 			SafeTargets:    d.SafeTargets,
 			Writable:       d.Writable,
 			Reason:         d.Reason,
@@ -210,7 +210,7 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 	return doc, nil
 }
 
-func (c *Collector) scope(all bool) []client.ListOption {
+func (c *Collector) listOptions(all bool) []client.ListOption {
 	if all {
 		return nil
 	}
@@ -218,8 +218,8 @@ func (c *Collector) scope(all bool) []client.ListOption {
 	return []client.ListOption{client.InNamespace(c.Namespace)}
 }
 
-// notListed describes a list that has failed.
-func (c *Collector) notListed(source string, all bool, err error) Unseen {
+// describeFailedList describes a list that has failed.
+func (c *Collector) describeFailedList(source string, all bool, err error) Unseen {
 	if apierrors.IsForbidden(err) {
 		return Unseen{
 			Code:    reasons.Code("Forbidden"),

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// operation sets the role change in progress, from the Lease or, if that could not be read, from the group's status.
-func (d *Document) operation(in Input) {
+// setOperation sets the role change in progress, from the Lease or, if that could not be read, from the group's status.
+func (d *Document) setOperation(in Input) {
 	var op *ag.Operation
 	if in.Lease != nil {
 		op = in.Lease.Authority.Operation
@@ -52,14 +52,14 @@ func (d *Document) operation(in Input) {
 		o.Steps = append(o.Steps, Step{After: max(0, s.At.Sub(op.StartedAt).Seconds()), What: s.What})
 	}
 
-	o.Now, o.Next = under(in, op), following(in, op)
+	o.Now, o.Next = describeCurrentStep(in, op), remainingSteps(in, op)
 	d.Operation = o
-	d.moves(in, op)
+	d.setPhaseFromOperation(in, op)
 }
 
-// moves sets the phase for a role change that the Lease records but the status does not show yet. The operator writes
+// setPhaseFromOperation sets the phase for a role change that the Lease records but the status does not show yet. The operator writes
 // the status after the Lease, and can exit between the two.
-func (d *Document) moves(in Input, op *ag.Operation) {
+func (d *Document) setPhaseFromOperation(in Input, op *ag.Operation) {
 	if d.Phase != string(v1alpha1.PhaseHealthy) && d.Phase != string(v1alpha1.PhaseDegraded) {
 		return
 	}
@@ -75,19 +75,19 @@ func (d *Document) moves(in Input, op *ag.Operation) {
 
 	d.Reason = fmt.Sprintf("%s to %s: %s", op.Kind, cmp.Or(op.Target, "?"), op.Phase)
 	if len(in.Reports) > 0 {
-		d.asServersSay(in)
+		d.setPrimaryFromReports(in)
 	}
 }
 
-// under describes the current phase of the operation, with the recovery progress of the target.
-func under(in Input, op *ag.Operation) string {
+// describeCurrentStep describes the current phase of the operation, with the recovery progress of the target.
+func describeCurrentStep(in Input, op *ag.Operation) string {
 	switch op.Phase {
 	case ag.PhaseDemoting:
 		return "taking " + op.From + " offline"
 	case ag.PhaseFencing:
 		return "making sure that " + cmp.Or(op.From, "the old primary") + " no longer accepts writes"
 	case ag.PhasePromoting:
-		return "promoting " + op.Target + recovery(in, op.Target)
+		return "promoting " + op.Target + describeRecovery(in, op.Target)
 	case ag.PhasePublishing:
 		return "pointing " + in.Group.ListenerName() + " at " + op.Target
 	case ag.PhaseCreating:
@@ -97,8 +97,8 @@ func under(in Input, op *ag.Operation) string {
 	return string(op.Phase)
 }
 
-// recovery describes how many databases of the target have recovered. It returns "" if all have, or if that is unknown.
-func recovery(in Input, target string) string {
+// describeRecovery describes how many databases of the target have recovered. It returns "" if all have, or if that is unknown.
+func describeRecovery(in Input, target string) string {
 	r, ok := in.Reports[target]
 	if !ok {
 		return ""
@@ -131,8 +131,8 @@ func recovery(in Input, target string) string {
 	return text
 }
 
-// following returns the remaining steps of the operation, in order.
-func following(in Input, op *ag.Operation) []string {
+// remainingSteps returns the remaining steps of the operation, in order.
+func remainingSteps(in Input, op *ag.Operation) []string {
 	var rejoin []string
 	for _, name := range in.Group.ReplicaNames() {
 		if name != op.Target && name != op.From {

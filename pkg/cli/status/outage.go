@@ -29,9 +29,9 @@ func (r Recovery) Text() string {
 	return text + " · about " + humanize.Seconds(*r.LeftSeconds) + " left"
 }
 
-// outage lists the recoveries, and estimates the takeover by the elected replica, or else by the first
+// setOutageEstimate lists the recoveries, and estimates the takeover by the elected replica, or else by the first
 // that loses nothing.
-func (d *Document) outage(in Input) {
+func (d *Document) setOutageEstimate(in Input) {
 	target := ""
 	for _, r := range d.Replicas {
 		if b := in.Reports[r.Name].Backlog; b != nil {
@@ -51,8 +51,8 @@ func (d *Document) outage(in Input) {
 	}
 }
 
-// stillOutage removes the measured values from a copy of the document.
-func (d *Document) stillOutage() {
+// clearOutageMeasurements removes the measured values from a copy of the document.
+func (d *Document) clearOutageMeasurements() {
 	outage := d.Outage
 	recoveries := d.Recoveries
 

@@ -40,9 +40,9 @@ func drainOf(s *v1alpha1.DrainStatus) *Drain {
 	return d
 }
 
-// placement sets what the operator says about the nodes of the replicas. A blocked drain is a problem, and so is a
+// setPlacement sets what the operator says about the nodes of the replicas. A blocked drain is a problem, and so is a
 // shared node that a command can mend.
-func (d *Document) placement(in Input) {
+func (d *Document) setPlacement(in Input) {
 	for _, s := range in.Group.Status.SharedNodes {
 		shared := SharedNode{
 			Node:     s.Name,
@@ -54,7 +54,7 @@ func (d *Document) placement(in Input) {
 			shared.Message += ": " + s.Message
 		case s.Movable != "" && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseHealthy:
 			shared.Command = in.Self.Command("restart", d.Name, s.Movable)
-			d.add(
+			d.addProblem(
 				"ReplicasShareNode",
 				fmt.Sprintf("%s and fail together. To move %s to a free node while writes continue:",
 					shared.Message, s.Movable),
@@ -76,7 +76,7 @@ func (d *Document) placement(in Input) {
 		d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool {
 			return p.Reason == v1alpha1.ReasonDrainWaits
 		})
-		d.add(
+		d.addProblem(
 			v1alpha1.ReasonDrainWaits,
 			d.Drain.Message,
 			append(fix, in.Self.Name+" explain "+v1alpha1.ReasonDrainWaits)...,

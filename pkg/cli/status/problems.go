@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-func (d *Document) add(reason, message string, fix ...string) {
+func (d *Document) addProblem(reason, message string, fix ...string) {
 	d.Problems = append(d.Problems, Problem{
 		Code:    reasons.Code(reason),
 		Reason:  reason,
@@ -25,30 +25,30 @@ func (d *Document) add(reason, message string, fix ...string) {
 	})
 }
 
-// problems lists what needs attention, each with the commands to run next.
-func (d *Document) problems(in Input) {
+// addProblems lists what needs attention, each with the commands to run next.
+func (d *Document) addProblems(in Input) {
 	g := in.Group
-	if in.unattended() {
-		d.add("OperatorSilent",
+	if in.isOperatorDown() {
+		d.addProblem("OperatorSilent",
 			fmt.Sprintf("the operator in namespace %s has no ready pod: the group is not monitored, "+
 				"and its reported state may be out of date", in.Operator.Namespace),
 			in.Self.Kubectl("get pods -n %s", in.Operator.Namespace), in.Self.Name+" explain OperatorSilent")
 	}
 
-	d.outdated(in)
+	d.addOutdatedProblem(in)
 
-	d.Problems = append(d.Problems, recorded(server.Of(g), in.Self, in.Taints, d.byServers(in))...)
+	d.Problems = append(d.Problems, problemsInStatus(server.Of(g), in.Self, in.Taints, d.isStatusUntrusted(in))...)
 	if d.Paused != nil {
-		d.add(v1alpha1.ReasonPaused, d.Paused.told(), in.Self.Command("resume", g.Name))
+		d.addProblem(v1alpha1.ReasonPaused, d.Paused.problemMessage(), in.Self.Command("resume", g.Name))
 	}
 
-	d.replicaProblems(in)
-	d.logHeld(in)
-	d.Problems = withDeclared(d.Problems, server.Of(g), in.Declared, in.Logins, in.Self)
+	d.addReplicaProblems(in)
+	d.addLogHeldProblems(in)
+	d.Problems = withDeclaredProblems(d.Problems, server.Of(g), in.Declared, in.Logins, in.Self)
 }
 
-// told returns the message of the problem that reports a pause.
-func (p *Pause) told() string {
+// problemMessage returns the message of the problem that reports a pause.
+func (p *Pause) problemMessage() string {
 	text := "reconciliation is paused"
 	effect := "no failover, no recovery, and pods that terminate are not recreated"
 	if p.waitsFor != "" {
@@ -67,10 +67,10 @@ func (p *Pause) told() string {
 	return text + "; " + effect
 }
 
-func (d *Document) replicaProblems(in Input) {
+func (d *Document) addReplicaProblems(in Input) {
 	name := in.Group.Name
 	if p := primaryReport(in.Reports); p != nil && len(p.Unusable) > 0 {
-		d.add(
+		d.addProblem(
 			v1alpha1.ReasonDatabaseUnusable,
 			"on "+p.Replica+": "+strings.Join(p.Unusable, ", "),
 			in.Self.Command("logs", name, p.Replica, "--errorlog"),
@@ -90,7 +90,7 @@ func (d *Document) replicaProblems(in Input) {
 					x.Database, s.Replica, max(1, x.Attempts-1), x.Failure)
 			}
 
-			d.add("SeedingFailed", text)
+			d.addProblem("SeedingFailed", text)
 		}
 	}
 
@@ -106,18 +106,18 @@ func (d *Document) replicaProblems(in Input) {
 				text += fmt.Sprintf(": %q", r.FenceReason)
 			}
 
-			d.add("ReplicaFenced", text, in.Self.Command("fence off", name, r.Name))
+			d.addProblem("ReplicaFenced", text, in.Self.Command("fence off", name, r.Name))
 		case r.Message != "":
-			d.together(in, r.Message, in.Self.Command("logs", name, r.Name))
+			d.addSharedReplicaProblem(in, r.Message, in.Self.Command("logs", name, r.Name))
 		case r.Waiting != "" && !r.Ready && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked:
-			d.together(in, r.Waiting, in.Self.Command("events", name))
+			d.addSharedReplicaProblem(in, r.Waiting, in.Self.Command("events", name))
 		}
 	}
 }
 
-// together reports a problem once for all replicas that have it, unless a problem of the whole
+// addSharedReplicaProblem reports a problem once for all replicas that have it, unless a problem of the whole
 // group includes it.
-func (d *Document) together(in Input, text, fix string) {
+func (d *Document) addSharedReplicaProblem(in Input, text, fix string) {
 	var names []string
 	for _, r := range d.Replicas {
 		if r.Message == text || (r.Message == "" && r.Waiting == text && !r.Ready) {
@@ -125,19 +125,19 @@ func (d *Document) together(in Input, text, fix string) {
 		}
 	}
 
-	cause := strings.TrimSuffix(strings.TrimPrefix(text, pendingPod), ".")
-	message, more := in.Taints.say(in.Self, humanize.Names(names)+": "+text, []string{fix})
+	cause := strings.TrimSuffix(strings.TrimPrefix(text, pendingPodPrefix), ".")
+	message, more := in.Taints.extendProblem(in.Self, humanize.Names(names)+": "+text, []string{fix})
 	for _, p := range d.Problems {
 		if strings.Contains(p.Message, cause) && strings.Contains(p.Message, humanize.Names(names)) {
 			return
 		}
 	}
 
-	d.add("ReplicaInTrouble", message, more...)
+	d.addProblem("ReplicaInTrouble", message, more...)
 }
 
-// logHeld adds a problem for each replica that prevents the truncation of transaction logs on the primary.
-func (d *Document) logHeld(in Input) {
+// addLogHeldProblems adds a problem for each replica that prevents the truncation of transaction logs on the primary.
+func (d *Document) addLogHeldProblems(in Input) {
 	p := primaryReport(in.Reports)
 	if p == nil {
 		return
@@ -177,12 +177,12 @@ func (d *Document) logHeld(in Input) {
 			text += ": " + humanize.Size(*r.SendQueue) + " not sent"
 		}
 
-		d.add("LogHeld", text)
+		d.addProblem("LogHeld", text)
 	}
 }
 
-// refusals lists for each replica why the operator does not promote it, while a failover is blocked or in progress.
-func (d *Document) refusals(in Input) {
+// setRefusals lists for each replica why the operator does not promote it, while a failover is blocked or in progress.
+func (d *Document) setRefusals(in Input) {
 	phase := v1alpha1.Phase(d.Phase)
 	if phase != v1alpha1.PhaseBlocked && phase != v1alpha1.PhaseFailingOver {
 		return
@@ -217,7 +217,7 @@ func (d *Document) refusals(in Input) {
 			continue
 		}
 
-		rule, message := ruleOf(r.Refusal)
+		rule, message := splitRule(r.Refusal)
 		if r.Refusal == "" && r.IfPromoted != ag.IfPromotedNoLoss {
 			continue
 		}
@@ -237,8 +237,8 @@ const defaultEndpointPort = 5022
 // notJoined is the state of a server that has no replica of the group.
 const notJoined = "not joined"
 
-// advice lists the ways to unblock a failover, safest first.
-func (d *Document) advice(in Input) {
+// setAdvice lists the ways to unblock a failover, safest first.
+func (d *Document) setAdvice(in Input) {
 	if v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked {
 		return
 	}
@@ -317,19 +317,19 @@ func (d *Document) advice(in Input) {
 		add("Remove the cause that SQL Server names in its log; the operator keeps trying. No data is lost.",
 			nil, in.Self.Command("logs", in.Group.Name))
 
-		if d.offered() == nil {
+		if d.suggestedForceTarget() == nil {
 			return // the running operation would refuse a forced failover
 		}
 	}
 
-	best := d.offered()
+	best := d.suggestedForceTarget()
 	// without a Lease, only the failover that the block names is accepted
 	if best == nil && d.BlockedReason != ag.ReasonAuthorityLost {
-		best = d.leastLoss()
+		best = d.bestForceTarget()
 	}
 
 	if best == nil {
-		if d.noneForcible() {
+		if d.refusesEveryForcedFailover() {
 			add("If no replica can come back, recover a new group from the backups or from a remaining copy. "+
 				"Data can be lost.", nil, advice.Explain(ag.ReasonNoSafeCandidate))
 		}
@@ -351,15 +351,15 @@ func (d *Document) advice(in Input) {
 		cost, in.Self.Command("failover", in.Group.Name, "--to", best.Name, "--allow-data-loss"))
 }
 
-// noneForcible reports whether the operator refuses a forced failover to every secondary.
-func (d *Document) noneForcible() bool {
+// refusesEveryForcedFailover reports whether the operator refuses a forced failover to every secondary.
+func (d *Document) refusesEveryForcedFailover() bool {
 	return !slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool {
 		return r.ForceRefusal == "" && r.Role != "(primary)" && r.Mode != "config"
 	})
 }
 
-// offered returns the replica that the operator's message suggests for a forced failover, or nil.
-func (d *Document) offered() *ReplicaRow {
+// suggestedForceTarget returns the replica that the operator's message suggests for a forced failover, or nil.
+func (d *Document) suggestedForceTarget() *ReplicaRow {
 	for _, x := range d.Refusals {
 		for _, name := range advice.ForceTargets(x.Message) {
 			if i := slices.IndexFunc(d.Replicas, func(r ReplicaRow) bool {
@@ -373,9 +373,9 @@ func (d *Document) offered() *ReplicaRow {
 	return nil
 }
 
-// leastLoss returns the best target for a forced failover, or nil. Like the operator, it prefers a synchronous replica
+// bestForceTarget returns the best target for a forced failover, or nil. Like the operator, it prefers a synchronous replica
 // to an asynchronous one.
-func (d *Document) leastLoss() *ReplicaRow {
+func (d *Document) bestForceTarget() *ReplicaRow {
 	var best *ReplicaRow
 	for i := range d.Replicas {
 		r := &d.Replicas[i]

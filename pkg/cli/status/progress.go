@@ -7,17 +7,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// progress copies the operator's findings and what it is waiting for. It copies nothing if the status
+// setProgress copies the operator's findings and what it is waiting for. It copies nothing if the status
 // cannot be trusted.
-func (d *Document) progress(in Input) {
-	if d.byServers(in) {
+func (d *Document) setProgress(in Input) {
+	if d.isStatusUntrusted(in) {
 		return
 	}
 
 	st := &in.Group.Status
 	d.Elected, d.Waiting = st.Elected, waitOf(in, st.Waiting)
 	for _, f := range st.Findings {
-		rule, message := ruleOf(f.Message)
+		rule, message := splitRule(f.Message)
 		d.Findings = append(d.Findings, Finding{
 			Replica: f.Replica,
 			Rule:    rule,
@@ -42,8 +42,8 @@ func waitOf(in Input, w *v1alpha1.WaitStatus) *Waiting {
 	return out
 }
 
-// ruleOf splits "R13: no answer" into the rule and the sentence.
-func ruleOf(text string) (rule, message string) {
+// splitRule splits "R13: no answer" into the rule and the sentence.
+func splitRule(text string) (rule, message string) {
 	r, message := ag.SplitRefusal(text)
 	if reasons.Code(string(r)) == "" {
 		return "", text

@@ -18,15 +18,15 @@ func (c *Collector) Exists(ctx context.Context, name string) error {
 // Listable returns the error that List would, and reads at most one object of each kind.
 func (c *Collector) Listable(ctx context.Context, all bool) error {
 	brief := *c
-	brief.Client = firstOnly{c.Client}
+	brief.Client = firstItemClient{c.Client}
 	_, err := brief.List(ctx, all)
 
 	return err
 }
 
-type firstOnly struct{ client.Client }
+type firstItemClient struct{ client.Client }
 
 // List implements client.Reader.
-func (c firstOnly) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+func (c firstItemClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	return c.Client.List(ctx, list, append(opts, client.Limit(1))...)
 }

@@ -10,7 +10,7 @@ import (
 func TestSeeding_ShowsCopiesFromTheStore(t *testing.T) {
 	t.Parallel()
 	d := Document{Replicas: []ReplicaRow{{Name: "g-1", State: "seeding"}}}
-	d.seeding(Input{Reports: map[string]managerapi.Report{
+	d.setSeeding(Input{Reports: map[string]managerapi.Report{
 		"g-0": {
 			Role:   ag.RolePrimary,
 			Copies: []managerapi.Copy{{Replica: "g-1", Database: "a"}, {Replica: "g-1", Database: "b"}},

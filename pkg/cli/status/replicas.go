@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-func (d *Document) replicas(in Input) {
+func (d *Document) setReplicas(in Input) {
 	g := in.Group
 	seen := map[string]v1alpha1.ReplicaStatus{}
 	for _, r := range g.Status.ReplicaStatuses {
@@ -25,28 +25,28 @@ func (d *Document) replicas(in Input) {
 		row := ReplicaRow{
 			Name:        name,
 			DisplayName: spec.Name,
-			Mode:        modeWord(spec.AvailabilityMode),
+			Mode:        formatMode(spec.AvailabilityMode),
 			Role:        "?",
 			State:       "?",
 			IfPromoted:  "?",
 		}
 		r, ok := seen[name]
 		if ok {
-			row.fromResource(in, d, r)
+			row.fillFromStatus(in, d, r)
 		}
 
-		row.fromPod(in, d.byServers(in))
-		row.fromReport(in, p, d.Primary == "")
+		row.fillFromPod(in, d.isStatusUntrusted(in))
+		row.fillFromReports(in, p, d.Primary == "")
 
-		if ok && !d.byServers(in) {
-			row.IfPromoted = d.promoted(row, r, spec)
+		if ok && !d.isStatusUntrusted(in) {
+			row.IfPromoted = d.lossIfPromoted(row, r, spec)
 		}
 
-		if d.byServers(in) {
-			row.unattended(in, p)
+		if d.isStatusUntrusted(in) {
+			row.replaceUntrustedStatus(in, p)
 		}
 
-		row.age(in)
+		row.appendStateAge(in)
 
 		if row.Ready {
 			d.ReadyReplicas++
@@ -59,11 +59,11 @@ func (d *Document) replicas(in Input) {
 		d.Replicas = append(d.Replicas, row)
 	}
 
-	d.sequences(in)
+	d.setSequence(in)
 }
 
-// sequences finds the highest configuration sequence number and counts the replicas that have it.
-func (d *Document) sequences(in Input) {
+// setSequence finds the highest configuration sequence number and counts the replicas that have it.
+func (d *Document) setSequence(in Input) {
 	numbers := map[string]int64{}
 	for _, r := range in.Group.Status.ReplicaStatuses {
 		numbers[r.Name] = r.SequenceNumber
@@ -86,7 +86,7 @@ func (d *Document) sequences(in Input) {
 	}
 }
 
-func modeWord(m v1alpha1.AvailabilityMode) string {
+func formatMode(m v1alpha1.AvailabilityMode) string {
 	switch m {
 	case v1alpha1.AsynchronousCommit:
 		return "async"
@@ -98,9 +98,9 @@ func modeWord(m v1alpha1.AvailabilityMode) string {
 	return "sync"
 }
 
-// roleWord formats a role for the table: "PRIMARY", "secondary", "(primary)" for a last primary whose role is unknown,
+// formatRole formats a role for the table: "PRIMARY", "secondary", "(primary)" for a last primary whose role is unknown,
 // and "?" for any other unknown role.
-func roleWord(role, name, lastPrimary string) string {
+func formatRole(role, name, lastPrimary string) string {
 	switch {
 	case role == "PRIMARY":
 		return "PRIMARY"
@@ -115,13 +115,13 @@ func roleWord(role, name, lastPrimary string) string {
 	return role
 }
 
-func (row *ReplicaRow) fromResource(in Input, d *Document, r v1alpha1.ReplicaStatus) {
+func (row *ReplicaRow) fillFromStatus(in Input, d *Document, r v1alpha1.ReplicaStatus) {
 	last := d.LastPrimary
 	if d.Operation != nil && d.Operation.From != "" {
 		last = d.Operation.From
 	}
 
-	row.Role = roleWord(r.Role, r.Name, last)
+	row.Role = formatRole(r.Role, r.Name, last)
 	row.State = r.State
 	row.Ready = r.Ready
 	row.Node = r.Node
@@ -129,11 +129,11 @@ func (row *ReplicaRow) fromResource(in Input, d *Document, r v1alpha1.ReplicaSta
 	row.Refusal = r.FailoverRefusal
 	row.ForceRefusal = r.ForceRefusal
 	row.Message = r.Message
-	row.fence(in, r)
+	row.fillFence(in, r)
 }
 
-// fence sets the fence from the status and then from the annotation, which is current even without an operator.
-func (row *ReplicaRow) fence(in Input, r v1alpha1.ReplicaStatus) {
+// fillFence sets the fence from the status and then from the annotation, which is current even without an operator.
+func (row *ReplicaRow) fillFence(in Input, r v1alpha1.ReplicaStatus) {
 	row.Fenced = r.Fenced
 	if f := r.Fence; f != nil {
 		row.FencedBy = f.By
@@ -163,7 +163,7 @@ func (row *ReplicaRow) fence(in Input, r v1alpha1.ReplicaStatus) {
 	}
 }
 
-func (row *ReplicaRow) fromPod(in Input, live bool) {
+func (row *ReplicaRow) fillFromPod(in Input, live bool) {
 	pod, ok := in.Pods[row.Name]
 	if !ok {
 		return
@@ -180,12 +180,12 @@ func (row *ReplicaRow) fromPod(in Input, live bool) {
 	}
 }
 
-// fromReport takes the role from the replica's own report, and the queues and the lag from the primary's report, as the
+// fillFromReports takes the role from the replica's own report, and the queues and the lag from the primary's report, as the
 // operator does. Without a primary only the replica's own redo queue is meaningful.
-func (row *ReplicaRow) fromReport(in Input, p *managerapi.Report, headless bool) {
+func (row *ReplicaRow) fillFromReports(in Input, p *managerapi.Report, headless bool) {
 	own, answered := in.Reports[row.Name]
 	if answered && own.Role != ag.RoleUnknown && own.Role != ag.RoleNone {
-		row.Role = roleWord(string(own.Role), row.Name, "")
+		row.Role = formatRole(string(own.Role), row.Name, "")
 	}
 
 	if answered {
@@ -193,7 +193,7 @@ func (row *ReplicaRow) fromReport(in Input, p *managerapi.Report, headless bool)
 		row.CertificateExpiry = own.CertificateExpiry
 	}
 
-	row.idle = headless && p == nil && answered
+	row.receivesNoLog = headless && p == nil && answered
 	if row.Mode == "config" || row.Role == "PRIMARY" {
 		return
 	}
@@ -205,9 +205,9 @@ func (row *ReplicaRow) fromReport(in Input, p *managerapi.Report, headless bool)
 
 	if copies := view.CopiesOf(row.Name); len(copies) > 0 {
 		row.MeasuredAgo = view.MeasuredAgoSeconds
-		row.RedoQueue = sum(copies, func(c managerapi.Copy) *int64 { return c.RedoQueue })
+		row.RedoQueue = sumOverCopies(copies, func(c managerapi.Copy) *int64 { return c.RedoQueue })
 		if p != nil {
-			row.SendQueue = sum(copies, func(c managerapi.Copy) *int64 { return c.SendQueue })
+			row.SendQueue = sumOverCopies(copies, func(c managerapi.Copy) *int64 { return c.SendQueue })
 			if lag, known := p.Lag(row.Name); known {
 				row.Lag = &lag
 			}
@@ -216,12 +216,12 @@ func (row *ReplicaRow) fromReport(in Input, p *managerapi.Report, headless bool)
 
 	if row.RedoQueue == nil && answered && p != nil {
 		// The primary reports no redo queue for a disconnected replica, so the replica's own value is used.
-		row.RedoQueue = sum(own.CopiesOf(row.Name), func(c managerapi.Copy) *int64 { return c.RedoQueue })
+		row.RedoQueue = sumOverCopies(own.CopiesOf(row.Name), func(c managerapi.Copy) *int64 { return c.RedoQueue })
 	}
 }
 
-// sum adds one value over all copies. It returns nil if there is no copy or any value is unknown.
-func sum(copies []managerapi.Copy, of func(managerapi.Copy) *int64) *int64 {
+// sumOverCopies adds one value over all copies. It returns nil if there is no copy or any value is unknown.
+func sumOverCopies(copies []managerapi.Copy, of func(managerapi.Copy) *int64) *int64 {
 	if len(copies) == 0 {
 		return nil
 	}
@@ -239,8 +239,8 @@ func sum(copies []managerapi.Copy, of func(managerapi.Copy) *int64) *int64 {
 	return &total
 }
 
-// promoted returns the column IF PROMOTED: the data loss to expect, according to the operator's rules.
-func (d *Document) promoted(row ReplicaRow, r v1alpha1.ReplicaStatus, spec v1alpha1.AGReplicaSpec) string {
+// lossIfPromoted returns the column IF PROMOTED: the data loss to expect, according to the operator's rules.
+func (d *Document) lossIfPromoted(row ReplicaRow, r v1alpha1.ReplicaStatus, spec v1alpha1.AGReplicaSpec) string {
 	switch {
 	case spec.AvailabilityMode == v1alpha1.ConfigurationOnly || row.Role == "PRIMARY":
 		return "-"
@@ -268,8 +268,8 @@ func (d *Document) promoted(row ReplicaRow, r v1alpha1.ReplicaStatus, spec v1alp
 	return ag.IfPromotedMayLose
 }
 
-// unattended fills the row from the servers' reports, for a status that cannot be trusted.
-func (row *ReplicaRow) unattended(in Input, p *managerapi.Report) {
+// replaceUntrustedStatus fills the row from the servers' reports, for a status that cannot be trusted.
+func (row *ReplicaRow) replaceUntrustedStatus(in Input, p *managerapi.Report) {
 	row.IfPromoted = "?"
 	row.Refusal = ""
 	row.ForceRefusal = ""
@@ -327,8 +327,8 @@ func worstSync(copies []managerapi.Copy) string {
 	return string(order[worst])
 }
 
-// age appends to the state how long a replica has been fenced, lost or unreachable.
-func (row *ReplicaRow) age(in Input) {
+// appendStateAge appends to the state how long a replica has been fenced, lost or unreachable.
+func (row *ReplicaRow) appendStateAge(in Input) {
 	switch {
 	case row.Fenced:
 		row.State = "FENCED"

@@ -8,10 +8,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// led adds a problem if the write Service does not route to the primary: the operator has labeled the
+// checkWriteRouting adds a problem if the write Service does not route to the primary: the operator has labeled the
 // pod, but Kubernetes has not updated the endpoints. After an outage of the API server this can last a
 // minute, although the group is healthy.
-func (d *Document) led(in Input) {
+func (d *Document) checkWriteRouting(in Input) {
 	if !in.LeadsKnown {
 		return
 	}
@@ -32,7 +32,7 @@ func (d *Document) led(in Input) {
 	text := fmt.Sprintf("Service %s %s, but the primary is %s", in.Group.ListenerName(), where, d.Primary)
 	d.Writable = false
 	d.WritesKnown = true
-	d.add(v1alpha1.ReasonServiceLeadsElsewhere, text, in.Self.Kubectl(
+	d.addProblem(v1alpha1.ReasonServiceLeadsElsewhere, text, in.Self.Kubectl(
 		"get endpointslices -n %s -l kubernetes.io/service-name=%s", d.Namespace, in.Group.ListenerName(),
 	))
 

@@ -29,24 +29,24 @@ type Doubt struct {
 	SilentSeconds *float64 `json:"silentSeconds"`
 }
 
-func (x Doubt) verdict() string { return x.Message + " (last: " + PhaseWord(x.LastPhase) + ")" }
+func (x Doubt) reasonText() string { return x.Message + " (last: " + PhaseWord(x.LastPhase) + ")" }
 
-// byServers reports whether the document is built from the servers' reports, because the resource's status cannot be
+// isStatusUntrusted reports whether the document is built from the servers' reports, because the resource's status cannot be
 // trusted.
-func (d *Document) byServers(in Input) bool { return in.unattended() || d.Doubt != nil }
+func (d *Document) isStatusUntrusted(in Input) bool { return in.isOperatorDown() || d.Doubt != nil }
 
-// doubt sets the phase to Unknown if there is evidence that the group's status is out of date. The age of the status is
+// detectOutdatedStatus sets the phase to Unknown if there is evidence that the group's status is out of date. The age of the status is
 // no evidence, because the operator writes nothing while the group is healthy. A leader Lease or a primary's Lease that
 // is not renewed is evidence.
-func (d *Document) doubt(in Input) {
+func (d *Document) detectOutdatedStatus(in Input) {
 	st := in.Group.Status
-	if in.unattended() || st.Phase == "" {
+	if in.isOperatorDown() || st.Phase == "" {
 		return
 	}
 
-	x := in.silentOperator()
+	x := in.doubtAboutOperator()
 	if x == nil && d.Operation == nil && d.Writable && st.PrimaryReplica != "" {
-		x = in.silentPrimary(st.PrimaryReplica)
+		x = in.doubtAboutPrimary(st.PrimaryReplica)
 	}
 
 	if x == nil {
@@ -54,21 +54,21 @@ func (d *Document) doubt(in Input) {
 	}
 
 	x.LastPhase = d.Phase
-	d.Doubt, d.Phase, d.Reason = x, PhaseUnknown, x.verdict()
+	d.Doubt, d.Phase, d.Reason = x, PhaseUnknown, x.reasonText()
 	_, answered := in.Reports[st.PrimaryReplica]
-	d.asServersSay(in)
+	d.setPrimaryFromReports(in)
 	d.WritesKnown = d.WritesKnown && answered
 }
 
-func (in Input) silentOperator() *Doubt {
+func (in Input) doubtAboutOperator() *Doubt {
 	if in.Operator == nil {
 		return nil
 	}
 
-	return silentFor(in.Operator.Leader)
+	return doubtAboutLeaderLease(in.Operator.Leader)
 }
 
-func silentFor(l cluster.LeaderLease) *Doubt {
+func doubtAboutLeaderLease(l cluster.LeaderLease) *Doubt {
 	if !l.Silent() {
 		return nil
 	}
@@ -81,11 +81,11 @@ func inSeconds(d time.Duration) *float64 {
 	return &s
 }
 
-// silentPrimary returns why the primary named in the status may no longer be primary, or nil. A server that reports the
+// doubtAboutPrimary returns why the primary named in the status may no longer be primary, or nil. A server that reports the
 // role PRIMARY is trusted, because it cannot renew its Lease while the API server is unreachable. A server that renews
 // its Lease is trusted too, unless it reports a problem: its manager stops renewing when the server is not PRIMARY
 // (R3), and the reported role can be two seconds old, from before a promotion.
-func (in Input) silentPrimary(primary string) *Doubt {
+func (in Input) doubtAboutPrimary(primary string) *Doubt {
 	proof := in.Group.Spec.AutomaticFailover.Timing.Effective().A
 	r, answered := in.Reports[primary]
 
@@ -103,7 +103,7 @@ func (in Input) silentPrimary(primary string) *Doubt {
 	case known && silent <= proof:
 		return nil
 	case answered && r.Role != ag.RoleUnknown:
-		return &Doubt{Message: contradiction(primary, r, in.Reports)}
+		return &Doubt{Message: describeRoleMismatch(primary, r, in.Reports)}
 	case known && (answered || len(in.Reports) > 0 || silent > 2*proof):
 		return &Doubt{
 			Message:       fmt.Sprintf("%s has not renewed its Lease for %s", primary, humanize.Age(silent)),
@@ -116,8 +116,8 @@ func (in Input) silentPrimary(primary string) *Doubt {
 	return nil
 }
 
-// contradiction describes how the roles that the servers report differ from the status.
-func contradiction(primary string, r managerapi.Report, all map[string]managerapi.Report) string {
+// describeRoleMismatch describes how the roles that the servers report differ from the status.
+func describeRoleMismatch(primary string, r managerapi.Report, all map[string]managerapi.Report) string {
 	text := primary + " reports role " + string(r.Role) + ", not PRIMARY"
 	if r.Role == ag.RoleNone {
 		text = primary + " reports that it is not in the group"
@@ -130,10 +130,10 @@ func contradiction(primary string, r managerapi.Report, all map[string]managerap
 	return text
 }
 
-// asServersSay sets the primary and the availability of writes from the servers' reports.
-func (d *Document) asServersSay(in Input) {
+// setPrimaryFromReports sets the primary and the availability of writes from the servers' reports.
+func (d *Document) setPrimaryFromReports(in Input) {
 	p := primaryReport(in.Reports)
-	d.unconfirmed(in)
+	d.setWritesFromReports(in)
 
 	d.WritesDownSeconds = nil
 	switch {
@@ -149,24 +149,24 @@ func (d *Document) asServersSay(in Input) {
 	}
 }
 
-// outdated adds the problem that says that the status may be out of date.
-func (d *Document) outdated(in Input) {
+// addOutdatedProblem adds the problem that says that the status may be out of date.
+func (d *Document) addOutdatedProblem(in Input) {
 	x := d.Doubt
 	if x == nil {
 		return
 	}
 
 	fix := []string{in.Self.Command("status", in.Group.Name, "-w")}
-	if s := in.silentOperator(); s != nil {
+	if s := in.doubtAboutOperator(); s != nil {
 		fix = append(fix, in.Self.Kubectl("get pods -n %s", in.Operator.Namespace))
 	}
 
-	d.add(ReasonOutdated, x.Message+"; the last reported state ("+PhaseWord(x.LastPhase)+") may be out of date", fix...)
+	d.addProblem(ReasonOutdated, x.Message+"; the last reported state ("+PhaseWord(x.LastPhase)+") may be out of date", fix...)
 }
 
-// doubt sets the phase of an instance to Unknown if the operator has no heartbeat, or if the pod or its manager
+// detectOutdatedStatus sets the phase of an instance to Unknown if the operator has no heartbeat, or if the pod or its manager
 // contradicts the phase Running.
-func (d *InstanceDocument) doubt(in InstanceInput) {
+func (d *InstanceDocument) detectOutdatedStatus(in InstanceInput) {
 	if (in.Operator != nil && in.Operator.Ready == 0) ||
 		(d.Phase == string(v1alpha1.PhasePending) && in.Instance.Status.Phase == "") {
 		return
@@ -177,7 +177,7 @@ func (d *InstanceDocument) doubt(in InstanceInput) {
 	r, answered := in.Reports[pod]
 	var x *Doubt
 	if in.Operator != nil {
-		x = silentFor(in.Operator.Leader)
+		x = doubtAboutLeaderLease(in.Operator.Leader)
 	}
 
 	if x == nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning {
@@ -197,11 +197,11 @@ func (d *InstanceDocument) doubt(in InstanceInput) {
 	}
 
 	x.LastPhase = d.Phase
-	d.Doubt, d.Phase, d.Reason = x, PhaseUnknown, x.verdict()
+	d.Doubt, d.Phase, d.Reason = x, PhaseUnknown, x.reasonText()
 	if in.Reports != nil { // List does not ask the managers
 		d.Writable = answered && r.Problem == "" && len(r.Unusable) == 0
 	}
 
-	d.add(ReasonOutdated, x.Message+"; the last reported state ("+x.LastPhase+") may be out of date",
+	d.addProblem(ReasonOutdated, x.Message+"; the last reported state ("+x.LastPhase+") may be out of date",
 		in.Self.Command("status", d.Name, "-w"))
 }

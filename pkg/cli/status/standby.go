@@ -31,8 +31,8 @@ func StandbyText(r *v1alpha1.ServerRestoreStatus, now time.Time) string {
 	return text + ", " + humanize.Age(age) + " behind"
 }
 
-// standbyVerdict replaces the first line of a standby. One that follows is in order, although it takes no writes.
-func standbyVerdict(
+// setStandbyVerdict replaces the first line of a standby. One that follows is in order, although it takes no writes.
+func setStandbyVerdict(
 	phase string,
 	r *v1alpha1.ServerRestoreStatus,
 	now time.Time,
@@ -50,8 +50,8 @@ func standbyVerdict(
 	}
 }
 
-// lateSessions names the clients that have reached a closed server after its last backups.
-func lateSessions(pods []string, reports map[string]managerapi.Report) (texts []string) {
+// describeLateSessions names the clients that have reached a closed server after its last backups.
+func describeLateSessions(pods []string, reports map[string]managerapi.Report) (texts []string) {
 	for _, pod := range pods {
 		if c := reports[pod].Closing; c != nil && c.Late != "" {
 			texts = append(texts,
@@ -62,18 +62,18 @@ func lateSessions(pods []string, reports map[string]managerapi.Report) (texts []
 	return texts
 }
 
-func (d *Document) standby(in Input) {
-	standbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
+func (d *Document) applyStandby(in Input) {
+	setStandbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
 
-	for _, text := range lateSessions(in.Group.ReplicaNames(), in.Reports) {
-		d.add(v1alpha1.ReasonClosedForCutover, text)
+	for _, text := range describeLateSessions(in.Group.ReplicaNames(), in.Reports) {
+		d.addProblem(v1alpha1.ReasonClosedForCutover, text)
 	}
 }
 
-func (d *InstanceDocument) standby(in InstanceInput) {
-	standbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
+func (d *InstanceDocument) applyStandby(in InstanceInput) {
+	setStandbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
 
-	for _, text := range lateSessions([]string{in.Instance.ReplicaName()}, in.Reports) {
-		d.add(v1alpha1.ReasonClosedForCutover, text)
+	for _, text := range describeLateSessions([]string{in.Instance.ReplicaName()}, in.Reports) {
+		d.addProblem(v1alpha1.ReasonClosedForCutover, text)
 	}
 }

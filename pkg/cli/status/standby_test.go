@@ -50,7 +50,7 @@ func TestAStandbyThatLacksADatabaseIsNotInOrder(t *testing.T) {
 
 	level := LevelOK
 	code := 0
-	if standbyVerdict(
+	if setStandbyVerdict(
 		string(v1alpha1.PhaseStandby), r, time.Date(2026, 12, 17, 14, 3, 12, 0, time.UTC), &text, &level, &code,
 	); text != "standby of prod, 41s behind, lacks 1 database" || level != LevelWarn || code != 8 {
 		t.Errorf("%q, level %v, exit code %d", text, level, code)

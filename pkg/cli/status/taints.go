@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// showTaints holds the kubectl arguments that list the taints of all nodes.
-const showTaints = "get nodes -o custom-columns=NAME:.metadata.name,TAINTS:.spec.taints"
+// showTaintsArgs holds the kubectl arguments that list the taints of all nodes.
+const showTaintsArgs = "get nodes -o custom-columns=NAME:.metadata.name,TAINTS:.spec.taints"
 
 // Taints describes the node taints that prevent a pod from being scheduled. The scheduler's message only counts them.
 type Taints struct {
@@ -23,14 +23,14 @@ type Taints struct {
 	Kept []string
 }
 
-// namesNoTaint reports whether a scheduler message mentions untolerated taints without naming them.
-func namesNoTaint(text string) bool {
+// mentionsUnnamedTaints reports whether a scheduler message mentions untolerated taints without naming them.
+func mentionsUnnamedTaints(text string) bool {
 	return strings.Contains(text, "untolerated taint") && !strings.Contains(text, "taint {")
 }
 
 // readTaints lists the nodes only if a pod is pending because of taints. It returns nil otherwise.
 func (c *Collector) readTaints(ctx context.Context, pods []corev1.Pod) *Taints {
-	i := slices.IndexFunc(pods, func(p corev1.Pod) bool { return namesNoTaint(waiting(&p)) })
+	i := slices.IndexFunc(pods, func(p corev1.Pod) bool { return mentionsUnnamedTaints(whyNotRunning(&p)) })
 	if i < 0 {
 		return nil
 	}
@@ -51,7 +51,7 @@ func Untolerated(nodes []corev1.Node, tolerations []corev1.Toleration) *Taints {
 		var taints []string
 		for _, x := range n.Spec.Taints {
 			if x.Effect != corev1.TaintEffectPreferNoSchedule &&
-				!slices.ContainsFunc(tolerations, func(t corev1.Toleration) bool { return tolerates(t, x) }) {
+				!slices.ContainsFunc(tolerations, func(t corev1.Toleration) bool { return toleratesTaint(t, x) }) {
 				taints = append(taints, x.ToString())
 			}
 		}
@@ -81,8 +81,8 @@ func Untolerated(nodes []corev1.Node, tolerations []corev1.Toleration) *Taints {
 	return &Taints{Read: true, Kept: out}
 }
 
-// tolerates applies the scheduler's rule for the operators Equal and Exists.
-func tolerates(t corev1.Toleration, x corev1.Taint) bool {
+// toleratesTaint applies the scheduler's rule for the operators Equal and Exists.
+func toleratesTaint(t corev1.Toleration, x corev1.Taint) bool {
 	switch {
 	case t.Effect != "" && t.Effect != x.Effect, t.Key != "" && t.Key != x.Key:
 		return false
@@ -93,13 +93,13 @@ func tolerates(t corev1.Toleration, x corev1.Taint) bool {
 	return (t.Operator == "" || t.Operator == corev1.TolerationOpEqual) && t.Value == x.Value
 }
 
-// say extends a problem that mentions unnamed taints, with the taints or with the command that lists
+// extendProblem extends a problem that mentions unnamed taints, with the taints or with the command that lists
 // them. x may be nil.
-func (x *Taints) say(self cmdline.Program, text string, fix []string) (string, []string) {
+func (x *Taints) extendProblem(self cmdline.Program, text string, fix []string) (string, []string) {
 	switch {
-	case x == nil || !namesNoTaint(text):
+	case x == nil || !mentionsUnnamedTaints(text):
 	case !x.Read:
-		fix = append(fix, self.Kubectl(showTaints))
+		fix = append(fix, self.Kubectl(showTaintsArgs))
 	case len(x.Kept) > 0:
 		text += ". Taints: " + strings.Join(x.Kept, "; ")
 	}

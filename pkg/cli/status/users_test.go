@@ -22,7 +22,7 @@ func TestOrphanedUsers_AreAProblem(t *testing.T) {
 	g.Status.Conditions = c
 	i.Status.Conditions = c
 	ofInstance := &InstanceDocument{}
-	ofInstance.problemsOf(InstanceInput{Instance: i})
+	ofInstance.addProblems(InstanceInput{Instance: i})
 
 	for _, problems := range [][]Problem{Build(Input{Group: g}).Problems, ofInstance.Problems} {
 		if !slices.ContainsFunc(problems, func(p Problem) bool {

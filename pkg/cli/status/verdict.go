@@ -41,7 +41,7 @@ func (v Verdict) Text() string {
 	return strings.Join(slices.Concat([]string{v.Reason}, v.parts), " · ")
 }
 
-func (v *Verdict) add(format string, args ...any) {
+func (v *Verdict) addPart(format string, args ...any) {
 	v.parts = append(v.parts, fmt.Sprintf(format, args...))
 }
 
@@ -55,37 +55,37 @@ func (d *Document) Verdict(now time.Time, wide bool) Verdict {
 			v.parts = []string{d.WritesText(wide), "primary " + d.Primary}
 		case wide:
 			v.parts = []string{
-				fraction(d.ReadyReplicas, len(d.Replicas)) + " replicas ready",
+				formatFraction(d.ReadyReplicas, len(d.Replicas)) + " replicas ready",
 				"primary " + d.Primary,
-				d.targets(wide),
+				d.safeTargetsText(wide),
 			}
 		default:
 			v.parts = []string{
-				fraction(d.ReadyReplicas, len(d.Replicas)) + " ready",
+				formatFraction(d.ReadyReplicas, len(d.Replicas)) + " ready",
 				"primary " + d.Primary,
-				d.targets(wide),
+				d.safeTargetsText(wide),
 			}
 		}
 	case v1alpha1.PhaseStandby:
-		v.add("%s", d.Reason)
+		v.addPart("%s", d.Reason)
 	case v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver:
-		d.moving(&v, now, wide)
-		v.add("%s", d.WritesText(wide))
+		d.addRoleChange(&v, now, wide)
+		v.addPart("%s", d.WritesText(wide))
 	case v1alpha1.PhaseBlocked:
-		v.add("%s", d.WritesText(wide))
+		v.addPart("%s", d.WritesText(wide))
 		v.Reason = d.blockedText(wide)
 		v.reasonLast = true
 	default:
 		v.Reason = verdictReason(d.Reason, d.Doubt, wide)
-		v.add("%s", d.WritesText(wide))
+		v.addPart("%s", d.WritesText(wide))
 
 		if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseDegraded {
-			v.add("%s", d.targets(wide))
+			v.addPart("%s", d.safeTargetsText(wide))
 		}
 	}
 
-	v.risks(d.Volumes, d.FullVolume, d.unavailable, d.Backups)
-	v.mark(d.Level, d.Problems, wide)
+	v.addRisks(d.Volumes, d.FullVolume, d.unavailableDatabase, d.Backups)
+	v.setLevel(d.Level, d.Problems, wide)
 
 	return v
 }
@@ -111,22 +111,22 @@ func (d *InstanceDocument) Verdict(wide bool) Verdict {
 		v.parts[0] = WritesMayFail(d.FullVolume)
 	}
 
-	v.risks(d.Volumes, d.FullVolume, d.unavailable, d.Backups)
-	v.mark(d.Level, d.Problems, wide)
+	v.addRisks(d.Volumes, d.FullVolume, d.unavailableDatabase, d.Backups)
+	v.setLevel(d.Level, d.Problems, wide)
 
 	return v
 }
 
-// mark sets the level, and counts the problems that a good phase would hide.
-func (v *Verdict) mark(level Level, problems []Problem, wide bool) {
-	v.Level = level.shown(len(problems) > 0)
+// setLevel sets the level, and counts the problems that a good phase would hide.
+func (v *Verdict) setLevel(level Level, problems []Problem, wide bool) {
+	v.Level = level.displayLevel(len(problems) > 0)
 	if v.Level != level && wide && len(reasonsOf(problems)) > 0 {
-		v.add("%s", humanize.Count(len(problems), "problem"))
+		v.addPart("%s", humanize.Count(len(problems), "problem"))
 	}
 }
 
-// shown is the level that people see: never green beside a problem. Scripts get the level itself.
-func (l Level) shown(problems bool) Level {
+// displayLevel is the level that people see: never green beside a problem. Scripts get the level itself.
+func (l Level) displayLevel(problems bool) Level {
 	if l == LevelOK && problems {
 		return LevelWarn
 	}
@@ -150,28 +150,28 @@ func FirstSentence(text string) string {
 	return line
 }
 
-// risks adds an unavailable database, failing backups, and a volume that is almost full unless the line
+// addRisks adds an unavailable database, failing backups, and a volume that is almost full unless the line
 // names a full one already.
-func (v *Verdict) risks(volumes []Volume, full, unavailable string, b Backups) {
+func (v *Verdict) addRisks(volumes []Volume, full, unavailable string, b Backups) {
 	if unavailable != "" {
-		v.add("%s", unavailable)
+		v.addPart("%s", unavailable)
 	}
 
 	if len(volumes) > 0 && full == "" {
 		if x := slices.MaxFunc(volumes, ByUse); x.UsedPercent >= AlmostFull {
-			v.add("%s volume %d%% full", x.Name, x.UsedPercent)
+			v.addPart("%s volume %d%% full", x.Name, x.UsedPercent)
 		}
 	}
 
 	if b.State == BackupsFailing {
-		v.add("backups failing")
+		v.addPart("backups failing")
 	}
 }
 
 // ByUse orders volumes by their used share.
 func ByUse(a, b Volume) int { return cmp.Compare(a.UsedPercent, b.UsedPercent) }
 
-func (d *Document) targets(wide bool) string {
+func (d *Document) safeTargetsText(wide bool) string {
 	switch {
 	case wide:
 		return fmt.Sprintf("%d can take over without data loss", d.SafeTargets)
@@ -182,14 +182,14 @@ func (d *Document) targets(wide bool) string {
 	return fmt.Sprintf("%d safe targets", d.SafeTargets)
 }
 
-func (d *Document) moving(v *Verdict, now time.Time, wide bool) {
+func (d *Document) addRoleChange(v *Verdict, now time.Time, wide bool) {
 	op := d.Operation
 	if op == nil {
 		v.Reason = FirstSentence(d.Reason)
 		return
 	}
 
-	v.add("%s -> %s", cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
+	v.addPart("%s -> %s", cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
 
 	if op.Started == nil {
 		return
@@ -210,7 +210,7 @@ func (d *Document) moving(v *Verdict, now time.Time, wide bool) {
 		run += relation + humanize.Age(op.Deadline.Sub(*op.Started))
 	}
 
-	v.add("%s", run)
+	v.addPart("%s", run)
 }
 
 // blockedText returns the title of the reason why failover is blocked, or its shorter name on a narrow terminal.

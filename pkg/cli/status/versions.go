@@ -32,8 +32,8 @@ func (d *Document) Unreadable(replica string) bool {
 	})
 }
 
-// versions adds what differs from the primary's version.
-func (d *Document) versions(in Input) {
+// setVersions adds what differs from the primary's version.
+func (d *Document) setVersions(in Input) {
 	s := in.Group.Status
 	for _, r := range s.ReplicaStatuses {
 		if r.Version != "" && s.Version != "" && r.Version != s.Version {

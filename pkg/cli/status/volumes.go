@@ -26,8 +26,8 @@ type Volume struct {
 	MaxSize string `json:"maxSize"`
 }
 
-// volumes lists the measured volumes by kind and replica.
-func volumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.Report) []Volume {
+// measuredVolumes lists the measured volumes by kind and replica.
+func measuredVolumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.Report) []Volume {
 	all := []Volume{}
 	for _, wanted := range spec.AllVolumes() {
 		for _, replica := range slices.Sorted(maps.Keys(reports)) {
@@ -59,8 +59,8 @@ func volumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.Report) [
 	return all
 }
 
-// stillVolumes returns a copy without the values that change with every measurement.
-func stillVolumes(all []Volume) []Volume {
+// volumesWithoutVolatile returns a copy without the values that change with every measurement.
+func volumesWithoutVolatile(all []Volume) []Volume {
 	var out []Volume
 	for _, v := range all {
 		out = append(out, Volume{Replica: v.Replica, Name: v.Name, UsedPercent: v.UsedPercent / 5})
@@ -69,8 +69,8 @@ func stillVolumes(all []Volume) []Volume {
 	return out
 }
 
-// storageHint turns the operator's hint into a command for the user's own cluster.
-func storageHint(self cmdline.Program, p *Problem) {
+// turnHintIntoCommand turns the operator's hint into a command for the user's own cluster.
+func turnHintIntoCommand(self cmdline.Program, p *Problem) {
 	message, hint := advice.CutHint(p.Message)
 	p.Message = message
 	if words := strings.Fields(hint); len(words) > 0 {

@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// writes sets the availability of writes from the condition Available. Only the operator can confirm that writes work,
+// setWritesFromCondition sets the availability of writes from the condition Available. Only the operator can confirm that writes work,
 // because a server reports the role PRIMARY even while no commit succeeds.
-func (d *Document) writes(in Input) {
+func (d *Document) setWritesFromCondition(in Input) {
 	st := &in.Group.Status
 
 	c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionAvailable)
@@ -21,7 +21,7 @@ func (d *Document) writes(in Input) {
 
 	d.Writable = c.Status == metav1.ConditionTrue
 	if c.Status == metav1.ConditionUnknown {
-		d.unconfirmed(in)
+		d.setWritesFromReports(in)
 	}
 
 	if d.Writable || !d.WritesKnown || !st.InitializationComplete {
@@ -37,9 +37,9 @@ func (d *Document) writes(in Input) {
 	d.WritesDownSeconds = &down
 }
 
-// unconfirmed sets the availability of writes without the operator's confirmation. The servers' reports can prove that
+// setWritesFromReports sets the availability of writes without the operator's confirmation. The servers' reports can prove that
 // writes are down, but not that they work.
-func (d *Document) unconfirmed(in Input) {
+func (d *Document) setWritesFromReports(in Input) {
 	p := primaryReport(in.Reports)
 	d.primaryUp = p != nil && p.Problem == "" && len(p.Unusable) == 0 && commitFacts(p).Refusal() == ""
 	// List does not ask the managers
