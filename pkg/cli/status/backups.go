@@ -36,45 +36,47 @@ type backupFacts struct {
 	self             cmdline.Program
 }
 
+// setBackups sets the state of the group's backups, and adds their worst problem to the document's problems.
 func (d *Document) setBackups(in Input) {
-	g := in.Group
-	f := backupFacts{
-		name:             g.Name,
-		policy:           g.Spec.Backup,
-		status:           g.Status.Backup,
-		restoreTest:      g.Status.RestoreTest,
-		conditions:       g.Status.Conditions,
+	group := in.Group
+	facts := backupFacts{
+		name:             group.Name,
+		policy:           group.Spec.Backup,
+		status:           group.Status.Backup,
+		restoreTest:      group.Status.RestoreTest,
+		conditions:       group.Status.Conditions,
 		outdated:         d.isStatusUntrusted(in),
 		primary:          d.Primary,
 		reports:          in.Reports,
 		recoveryKeySaved: in.RecoveryKeySaved,
 		self:             in.Self,
 	}
-	if r, answered := in.Reports[f.primary]; answered && r.Role != ag.RolePrimary {
-		f.primary = "" // its summary does not cover the group's databases
+	if r, responded := in.Reports[facts.primary]; responded && r.Role != ag.RolePrimary {
+		facts.primary = "" // its summary does not cover the group's databases
 	}
 
-	for i, r := range g.Replicas() {
+	for i, r := range group.Replicas() {
 		if r.AvailabilityMode != v1alpha1.ConfigurationOnly {
-			f.replicas = append(f.replicas, g.ReplicaName(i))
+			facts.replicas = append(facts.replicas, group.ReplicaName(i))
 		}
 	}
 
-	d.Backups = f.buildBackups()
+	d.Backups = facts.buildBackups()
 	d.Problems = append(d.Problems, d.Backups.worstAsProblems(in.Self)...)
 }
 
+// setBackups sets the state of the instance's backups, and adds their worst problem to the document's problems.
 func (d *InstanceDocument) setBackups(in InstanceInput) {
-	i := in.Instance
+	instance := in.Instance
 	d.Backups = backupFacts{
-		name:             i.Name,
-		policy:           i.Spec.Backup,
-		status:           i.Status.Backup,
-		restoreTest:      i.Status.RestoreTest,
-		conditions:       i.Status.Conditions,
-		outdated:         d.Doubt != nil || (in.Operator != nil && in.Operator.Ready == 0),
-		replicas:         []string{i.ReplicaName()},
-		primary:          i.ReplicaName(),
+		name:             instance.Name,
+		policy:           instance.Spec.Backup,
+		status:           instance.Status.Backup,
+		restoreTest:      instance.Status.RestoreTest,
+		conditions:       instance.Status.Conditions,
+		outdated:         d.Doubt != nil || in.isOperatorDown(),
+		replicas:         []string{instance.ReplicaName()},
+		primary:          instance.ReplicaName(),
 		reports:          in.Reports,
 		recoveryKeySaved: in.RecoveryKeySaved,
 		self:             in.Self,
@@ -82,8 +84,10 @@ func (d *InstanceDocument) setBackups(in InstanceInput) {
 	d.Problems = append(d.Problems, d.Backups.worstAsProblems(in.Self)...)
 }
 
+// buildBackups merges the reports of the instance managers and the resource's status into one state of the backups. It
+// ignores the summary of a manager that still runs in another backup mode.
 func (f backupFacts) buildBackups() Backups {
-	b := Backups{
+	backups := Backups{
 		Mode:             f.policy.Effective().Mode,
 		RecoveryKeySaved: f.recoveryKeySaved,
 		RestoreTest:      f.restoreTest,
@@ -92,175 +96,186 @@ func (f backupFacts) buildBackups() Backups {
 		NotChecked:       []string{},
 	}
 	if f.status != nil {
-		b.Archive = f.status.Archive
+		backups.Archive = f.status.Archive
 	}
 
 	for _, replica := range f.replicas {
-		if s := f.relevantSummary(replica); s != nil && string(s.Mode) == string(b.Mode) {
-			b.mergeSummary(replica, s, replica == f.primary)
+		if summary := f.relevantSummary(replica); summary != nil && string(summary.Mode) == string(backups.Mode) {
+			backups.mergeSummary(replica, summary, replica == f.primary)
 		}
 	}
 
-	switch b.Mode {
+	switch backups.Mode {
 	case v1alpha1.BackupManaged:
-		f.recordUnconfirmed(&b)
+		f.recordUnconfirmed(&backups)
 	case v1alpha1.BackupExternal:
-		b.Message = f.externalHistoryText()
+		backups.Message = f.externalHistoryText()
 	case v1alpha1.BackupDiscardLog:
 	}
 
-	f.addConditionProblem(&b)
-	slices.SortStableFunc(b.Problems, func(x, y BackupProblem) int {
+	f.addConditionProblem(&backups)
+	slices.SortStableFunc(backups.Problems, func(x, y BackupProblem) int {
 		return cmp.Or(severityRank(x.Severity)-severityRank(y.Severity), y.urgencyScore()-x.urgencyScore())
 	})
-	b.State = b.overallState()
+	backups.State = backups.overallState()
 
-	return b
+	return backups
 }
 
-// relevantSummary returns what counts of a replica's summary, or nil. Only the primary speaks for the group's databases.
+// relevantSummary returns the part of a replica's backup summary that counts, or nil. Only the primary reports on the
+// group's databases, so the summary of any other replica is reduced to its databases outside the group.
 func (f backupFacts) relevantSummary(replica string) *backup.Summary {
-	r := f.reports[replica]
-	if r.Backups == nil || f.primary == "" || replica == f.primary {
-		return r.Backups
+	report := f.reports[replica]
+	if report.Backups == nil || f.primary == "" || replica == f.primary {
+		return report.Backups
 	}
 
-	return r.Backups.OutsideGroup(r.Role == ag.RolePrimary, func(database string) bool {
+	return report.Backups.OutsideGroup(report.Role == ag.RolePrimary, func(database string) bool {
 		return slices.ContainsFunc(f.reports[f.primary].Copies, func(c managerapi.Copy) bool {
 			return c.Database == database
 		})
 	})
 }
 
-// mergeSummary adds the summary of one instance manager. The window shrinks to the time that all of them cover.
-func (b *Backups) mergeSummary(replica string, s *backup.Summary, primary bool) {
-	if primary {
-		b.Store = s.Store
-		b.Archive = cmp.Or(s.Archive, b.Archive)
+// mergeSummary adds the summary of one instance manager. The restore window shrinks to the time that all summaries
+// cover.
+func (b *Backups) mergeSummary(replica string, summary *backup.Summary, isPrimary bool) {
+	if isPrimary {
+		b.Store = summary.Store
+		b.Archive = cmp.Or(summary.Archive, b.Archive)
 	}
 
-	b.Databases = b.Databases + s.Databases
-	b.Waiting = b.Waiting + s.Waiting
-	b.SpoolFiles = b.SpoolFiles + s.SpoolFiles
+	b.Databases += summary.Databases
+	b.Waiting += summary.Waiting
+	b.SpoolFiles += summary.SpoolFiles
+	b.SpoolBytes += summary.SpoolBytes
+	b.MoreProblems += summary.MoreProblems
 
-	b.SpoolBytes = b.SpoolBytes + s.SpoolBytes
-	b.MoreProblems += s.MoreProblems
-	if b.From == nil || s.From.After(*b.From) {
-		b.From = humanize.Instant(s.From)
+	if b.From == nil || summary.From.After(*b.From) {
+		b.From = humanize.Instant(summary.From)
 	}
 
-	b.Until, b.LastFull, b.NextTry = earlierTime(b.Until, s.Until), earlierTime(b.LastFull, s.LastFull),
-		earlierTime(b.NextTry, s.NextTry)
-	if r := s.Running; r != nil {
+	b.Until = earlierTime(b.Until, summary.Until)
+	b.LastFull = earlierTime(b.LastFull, summary.LastFull)
+	b.NextTry = earlierTime(b.NextTry, summary.NextTry)
+
+	if running := summary.Running; running != nil {
 		b.Running = append(b.Running, BackupProgress{
 			Replica:  replica,
-			Database: r.Database,
-			Step:     r.Step,
-			Percent:  r.Percent,
+			Database: running.Database,
+			Step:     running.Step,
+			Percent:  running.Percent,
 		})
 	}
 
-	for _, p := range s.Problems {
-		x := BackupProblem{
-			Severity:   p.Severity,
-			Reason:     p.Reason,
-			Database:   p.Database,
-			Message:    p.Message,
-			Remedy:     p.Remedy,
-			Since:      humanize.Instant(p.Since),
+	for _, reported := range summary.Problems {
+		problem := BackupProblem{
+			Severity:   reported.Severity,
+			Reason:     reported.Reason,
+			Database:   reported.Database,
+			Message:    reported.Message,
+			Remedy:     reported.Remedy,
+			Since:      humanize.Instant(reported.Since),
 			LogPercent: nil,
-			LogFullAt:  humanize.Instant(p.LogFullAt),
+			LogFullAt:  humanize.Instant(reported.LogFullAt),
 		}
-		if p.LogPercent > 0 {
-			x.LogPercent = &p.LogPercent
+		if reported.LogPercent > 0 {
+			problem.LogPercent = &reported.LogPercent
 		}
 
-		b.addProblem(x)
+		b.addProblem(problem)
 	}
 }
 
-// addProblem keeps one of the problems that several replicas report, with the worst severity.
-func (b *Backups) addProblem(p BackupProblem) {
-	switch i := slices.IndexFunc(b.Problems, func(x BackupProblem) bool {
-		return x.Database == p.Database && x.Message == p.Message
-	}); {
+// addProblem adds a problem. If several replicas report the same problem, it keeps the one with the worst severity.
+func (b *Backups) addProblem(problem BackupProblem) {
+	i := slices.IndexFunc(b.Problems, func(known BackupProblem) bool {
+		return known.Database == problem.Database && known.Message == problem.Message
+	})
+
+	switch {
 	case i < 0:
-		b.Problems = append(b.Problems, p)
-	case severityRank(p.Severity) < severityRank(b.Problems[i].Severity):
-		b.Problems[i] = p
+		b.Problems = append(b.Problems, problem)
+	case severityRank(problem.Severity) < severityRank(b.Problems[i].Severity):
+		b.Problems[i] = problem
 	}
 }
 
-func earlierTime(have *time.Time, t time.Time) *time.Time {
-	if have == nil || (!t.IsZero() && t.Before(*have)) {
-		return humanize.Instant(t)
+// earlierTime returns the earlier of two times. A nil or zero time means "none", so the other time is returned.
+func earlierTime(current *time.Time, candidate time.Time) *time.Time {
+	if current == nil || (!candidate.IsZero() && candidate.Before(*current)) {
+		return humanize.Instant(candidate)
 	}
 
-	return have
+	return current
 }
 
-// recordUnconfirmed records which instance managers have not vouched for their backups. Without the primary's word, or while a
-// database has no full backup, there is no time to which all databases can be restored.
-func (f backupFacts) recordUnconfirmed(b *Backups) {
+// recordUnconfirmed records which instance managers have not confirmed their backups. It clears the restore window if
+// the primary has not, or while a database has no full backup: there is then no time to which all databases can be
+// restored.
+func (f backupFacts) recordUnconfirmed(backups *Backups) {
 	if f.primary == "" {
-		b.Message = "there is no primary"
+		backups.Message = "there is no primary"
 	}
 
 	for _, replica := range f.replicas {
-		r, answered := f.reports[replica]
+		report, responded := f.reports[replica]
 		why := ""
 		switch {
-		case !answered:
+		case !responded:
 			why = "there is no report from " + replica
-		case r.Level < ag.LevelBackups:
+		case report.Level < ag.LevelBackups:
 			why = replica + " runs an older instance manager"
-			b.addProblem(f.olderManagerProblem(replica))
-		case r.Backups == nil || r.Backups.Mode != backup.ModeManaged:
+			backups.addProblem(f.olderManagerProblem(replica))
+		case report.Backups == nil || report.Backups.Mode != backup.ModeManaged:
 			why = "the backup policy has not reached " + replica + " yet"
-		case !f.relevantSummary(replica).Known && (replica == f.primary || r.Backups.Databases > 0):
+		case !f.relevantSummary(replica).Known && (replica == f.primary || report.Backups.Databases > 0):
 			why = replica + " has not compared its databases with the store yet"
 		}
 
 		if replica == f.primary {
-			b.Message = why
+			backups.Message = why
 		} else if why != "" {
-			b.NotChecked = append(b.NotChecked, replica)
+			backups.NotChecked = append(backups.NotChecked, replica)
 		}
 	}
 
-	if b.Message != "" || b.Waiting > 0 {
-		b.From = nil
-		b.Until = nil
-		b.LastFull = nil
+	if backups.Message != "" || backups.Waiting > 0 {
+		backups.From = nil
+		backups.Until = nil
+		backups.LastFull = nil
 	}
 }
 
+// olderManagerProblem describes a replica whose instance manager is too old to take backups. That is a failure on the
+// primary, and only a note on a secondary.
 func (f backupFacts) olderManagerProblem(replica string) BackupProblem {
-	p := BackupProblem{
+	problem := BackupProblem{
 		Severity: backup.SeverityNote,
 		Reason:   v1alpha1.ReasonManagerTooOld,
 		Remedy:   f.self.Command("restart", f.name),
 		Message:  "backups stop after a failover to " + replica + ": it runs an older instance manager",
 	}
 	if replica == f.primary {
-		p.Severity = backup.SeverityFailing
-		p.Message = "no backups are taken: " + replica + " runs an older instance manager"
+		problem.Severity = backup.SeverityFailing
+		problem.Message = "no backups are taken: " + replica + " runs an older instance manager"
 	}
 
-	return p
+	return problem
 }
 
-// externalHistoryText returns what the operator has read in the backup history of the servers, or "" if it has not reported that.
+// externalHistoryText returns what the operator has read in the backup history of the servers, or "" if
+// it has not reported that.
 func (f backupFacts) externalHistoryText() string {
-	switch c := meta.FindStatusCondition(f.conditions, v1alpha1.ConditionDatabasesBackedUp); {
-	case c == nil:
+	switch condition := meta.FindStatusCondition(f.conditions, v1alpha1.ConditionDatabasesBackedUp); {
+	case condition == nil:
 		return ""
 	case f.outdated:
 		return "unknown: the reported state may be out of date"
-	case c.Status == metav1.ConditionUnknown:
-		return "unknown: " + c.Message
+	case condition.Status == metav1.ConditionUnknown:
+		return "unknown: " + condition.Message
 	default:
-		return c.Message
+		return condition.Message
 	}
 }
 
@@ -274,9 +289,10 @@ var conditionReasons = []struct {
 	{severity: backup.SeverityConflict, reason: v1alpha1.ReasonBackupConflict},
 }
 
-// severityRank orders severities, the worst first. One of a later release counts as failing.
-func severityRank(s backup.Severity) int {
-	switch s {
+// severityRank returns a sort key that puts the worst severity first. It is also the index in conditionReasons. An
+// unknown severity, which a later release may send, counts as failing.
+func severityRank(severity backup.Severity) int {
+	switch severity {
 	case backup.SeverityMissing:
 		return 0
 	case backup.SeverityConflict:
@@ -291,32 +307,35 @@ func severityRank(s backup.Severity) int {
 // addConditionProblem adds what the condition BackupsHealthy says, unless the instance managers have reported a
 // problem themselves.
 // Only the operator knows of some problems, and a user may not be allowed to ask the instance managers.
-func (f backupFacts) addConditionProblem(b *Backups) {
-	c := meta.FindStatusCondition(f.conditions, v1alpha1.ConditionBackupsHealthy)
-	if c == nil || c.Status != metav1.ConditionFalse || slices.ContainsFunc(b.Problems, BackupProblem.Serious) {
+func (f backupFacts) addConditionProblem(backups *Backups) {
+	condition := meta.FindStatusCondition(f.conditions, v1alpha1.ConditionBackupsHealthy)
+	if condition == nil ||
+		condition.Status != metav1.ConditionFalse ||
+		slices.ContainsFunc(backups.Problems, BackupProblem.Serious) {
 		return
 	}
 
-	if f.outdated && b.Mode == v1alpha1.BackupManaged && b.Message == "" {
-		return // the instance managers know better
+	if f.outdated && backups.Mode == v1alpha1.BackupManaged && backups.Message == "" {
+		return // the instance managers have confirmed the backups, and the condition may be out of date
 	}
 
-	p := BackupProblem{Severity: backup.SeverityFailing, Reason: c.Reason, Message: c.Message}
-	for _, x := range conditionReasons {
-		if x.reason == c.Reason {
-			p.Severity = x.severity
+	problem := BackupProblem{Severity: backup.SeverityFailing, Reason: condition.Reason, Message: condition.Message}
+	for _, known := range conditionReasons {
+		if known.reason == condition.Reason {
+			problem.Severity = known.severity
 		}
 	}
 
 	if f.status != nil && len(f.status.Problems) > 0 && f.status.Problems[0].Remedy != "" {
-		p.Remedy = f.status.Problems[0].Remedy
-		p.Message = strings.ReplaceAll(p.Message, "; "+p.Remedy, "")
+		problem.Remedy = f.status.Problems[0].Remedy
+		problem.Message = strings.ReplaceAll(problem.Message, "; "+problem.Remedy, "")
 	}
 
-	b.addProblem(p)
+	backups.addProblem(problem)
 }
 
-// urgencyScore orders problems of one severity: first those of all databases, then those with the fullest transaction log.
+// urgencyScore ranks problems of the same severity, and is highest for the most urgent. A problem that affects all
+// databases comes first, and then the database with the fullest transaction log.
 func (p BackupProblem) urgencyScore() int {
 	switch {
 	case p.Database == "":
@@ -331,6 +350,7 @@ func (p BackupProblem) urgencyScore() int {
 // Serious reports whether the problem is more than a note.
 func (p BackupProblem) Serious() bool { return p.Severity != backup.SeverityNote }
 
+// overallState reduces the problems, the mode and the progress of the backups to one state.
 func (b Backups) overallState() BackupState {
 	switch {
 	case slices.ContainsFunc(b.Problems, BackupProblem.Serious):
@@ -346,7 +366,8 @@ func (b Backups) overallState() BackupState {
 	return BackupsHealthy
 }
 
-// worstAsProblems returns the worst problem as an entry of the document's problems, with the code of the condition.
+// worstAsProblems returns the worst problem of failing backups as a list with one entry for the document's problems,
+// or nil. The entry has the same code as the condition BackupsHealthy.
 func (b Backups) worstAsProblems(self cmdline.Program) []Problem {
 	if b.State != BackupsFailing {
 		return nil
@@ -390,7 +411,8 @@ func (b Backups) withoutVolatile() Backups {
 	}
 
 	for i := range b.Problems {
-		b.Problems[i].LogPercent, b.Problems[i].LogFullAt = nil, nil
+		b.Problems[i].LogPercent = nil
+		b.Problems[i].LogFullAt = nil
 	}
 
 	return b

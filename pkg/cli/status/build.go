@@ -75,54 +75,64 @@ type Input struct {
 // isOperatorDown reports whether it is known that no operator is running.
 func (in Input) isOperatorDown() bool { return in.Operator != nil && in.Operator.Ready == 0 }
 
-// isSpecUnprocessed reports whether the operator has not processed the current spec yet. It is false before the operator has
-// processed any spec, which the phase Pending shows.
+// isSpecUnprocessed reports whether the operator has not processed the current spec yet. It is false before the
+// operator has processed any spec, which the phase Pending shows.
 func isSpecUnprocessed(observed, generation int64) bool { return observed > 0 && observed < generation }
 
 // Build derives the status document of a group from its input. It is pure.
 func Build(in Input) Document {
-	g := in.Group
-	st := &g.Status
+	group := in.Group
+	status := &group.Status
 	d := newDocument()
 	d.WritesKnown = true
-	d.Namespace, d.Name, d.Group = g.Namespace, g.Name, g.TSQLName()
-	d.Phase = string(st.Phase)
-	d.Reason = st.Reason
+	d.Namespace = group.Namespace
+	d.Name = group.Name
+	d.Group = group.TSQLName()
+	d.Phase = string(status.Phase)
+	d.Reason = status.Reason
 
-	d.Primary = st.PrimaryReplica
-	d.WriteEndpoint = fmt.Sprintf("%s:%d", g.ListenerName(), portOrDefault(g.Spec.Listener.Port))
-	if g.ReadOnlyListenerEnabled() {
-		d.ReadEndpoint = fmt.Sprintf("%s:%d", g.ReadOnlyListenerName(), portOrDefault(g.Spec.ReadOnlyListener.Port))
+	d.Primary = status.PrimaryReplica
+	d.WriteEndpoint = fmt.Sprintf("%s:%d", group.ListenerName(), portOrDefault(group.Spec.Listener.Port))
+	if group.ReadOnlyListenerEnabled() {
+		d.ReadEndpoint = fmt.Sprintf(
+			"%s:%d", group.ReadOnlyListenerName(), portOrDefault(group.Spec.ReadOnlyListener.Port),
+		)
 	}
 
-	d.ServerVersion = st.Version
+	d.ServerVersion = status.Version
 	d.PluginVersion = in.Plugin
 	d.Operator = in.Operator
-	d.Paused = pauseOf(server.Of(g))
+	d.Paused = pauseOf(server.Of(group))
 	d.Budget = in.Budget
 	d.Events = append(d.Events, in.Events...)
-	d.ObservedGeneration, d.specUnprocessed = st.ObservedGeneration, isSpecUnprocessed(st.ObservedGeneration, g.Generation)
+	d.ObservedGeneration = status.ObservedGeneration
+	d.specUnprocessed = isSpecUnprocessed(status.ObservedGeneration, group.Generation)
 	d.Errors = append(d.Errors, in.Errors...)
-	maps.Copy(d.Settings, g.Spec.MSSQLConf)
+	maps.Copy(d.Settings, group.Spec.MSSQLConf)
 
 	if d.Phase == "" {
 		d.Phase = string(v1alpha1.PhasePending)
 		d.Reason = "the operator has not processed it yet"
 	}
 
-	d.Conditions = conditionsOf(st.Conditions)
-	d.Certificates = certificatesOf(st.Certificates)
+	d.Conditions = conditionsOf(status.Conditions)
+	d.Certificates = certificatesOf(status.Certificates)
+
+	// Find out who is primary, whether writes work, and whether the status can be trusted. The order of the steps
+	// matters from here on, because each one reads what the earlier ones have set.
 	d.setWritesFromCondition(in)
 	d.setPrimaryHistory(in)
 	d.setLease(in)
 	d.setOperation(in)
 	d.markUnattended(in)
 	d.detectOutdatedStatus(in)
+
+	// Describe the replicas, the databases and the prospects of a failover.
 	d.setReplicas(in)
 
 	for i := range d.Replicas {
-		r := &d.Replicas[i]
-		r.NotApplicable = r.Role == "PRIMARY" || r.Mode == "config" || r.receivesNoLog
+		row := &d.Replicas[i]
+		row.NotApplicable = row.Role == "PRIMARY" || row.Mode == "config" || row.receivesNoLog
 	}
 
 	d.setDatabases(in)
@@ -132,44 +142,48 @@ func Build(in Input) Document {
 	d.setProgress(in)
 	d.setOutageEstimate(in)
 	d.setRefusals(in)
+
+	// Add the problems and the sections about single features.
 	d.addProblems(in)
-	d.Volumes = measuredVolumes(&g.Spec.Storage, in.Reports)
+	d.Volumes = measuredVolumes(&group.Spec.Storage, in.Reports)
 	d.setVersions(in)
 	d.setPlacement(in)
 	d.OtherManagers = otherManagers(in.Operator, in.Reports)
 	d.setBackups(in)
-	d.Encryption = EncryptionOf(server.Of(g), d.isStatusUntrusted(in))
+	d.Encryption = EncryptionOf(server.Of(group), d.isStatusUntrusted(in))
 	d.Restore = in.Group.Status.Restore
 	d.PasswordRotation = in.Group.Status.PasswordRotation
 	d.KeyVersions = keyVersions(in.Group, in.Reports)
 	d.KeyVersionZero = podsWithKeyVersionZero(d.KeyVersions, in.Reports)
+
+	// Derive the verdict. The last three steps override it in special cases.
 	d.checkWriteRouting(in)
 	d.setAdvice(in)
 	d.setLevelAndReason(in)
 	d.applyStandby(in)
 	d.warnOfFullVolume(in)
-	d.unavailableDatabase = warnOfUnavailableDatabase(server.Of(g), &d.Reason, &d.Level, &d.ExitCode)
+	d.unavailableDatabase = warnOfUnavailableDatabase(server.Of(group), &d.Reason, &d.Level, &d.ExitCode)
 
 	return d
 }
 
 // pauseOf reads the pause annotations. It returns nil if the resource is not paused.
-func pauseOf(v server.View) *Pause {
-	n, paused := v1alpha1.Paused(v.Meta().Annotations)
+func pauseOf(view server.View) *Pause {
+	note, paused := v1alpha1.Paused(view.Meta().Annotations)
 	if !paused {
 		return nil
 	}
 
-	p := &Pause{By: n.By, Reason: n.Reason}
-	if !running.Paused(v) {
-		p.waitsFor = running.Replaced(v)
+	pause := &Pause{By: note.By, Reason: note.Reason}
+	if !running.Paused(view) {
+		pause.waitsFor = running.Replaced(view)
 	}
 
-	if n.Since != nil {
-		p.Since = humanize.Instant(n.Since.Time)
+	if note.Since != nil {
+		pause.Since = humanize.Instant(note.Since.Time)
 	}
 
-	return p
+	return pause
 }
 
 // summaryText returns a phrase that says who paused the resource and for how long.
@@ -194,6 +208,7 @@ func portOrDefault(p int32) int32 {
 	return p
 }
 
+// conditionsOf converts the conditions of a resource to entries of the document.
 func conditionsOf(list []metav1.Condition) []Condition {
 	out := []Condition{}
 	for _, c := range list {
@@ -211,25 +226,27 @@ func conditionsOf(list []metav1.Condition) []Condition {
 	return out
 }
 
-// setPrimaryHistory uses the history to set when and how the primary was promoted, and which replica was the last primary.
+// setPrimaryHistory uses the most recent completed role change to set when and how the primary was promoted, and which
+// replica was the last primary.
 func (d *Document) setPrimaryHistory(in Input) {
 	d.LastPrimary = d.Primary
-	for _, h := range in.Group.Status.History {
-		if h.Result != ag.ChangeDone {
+	for _, change := range in.Group.Status.History {
+		if change.Result != ag.ChangeDone {
 			continue
 		}
 
 		if d.LastPrimary == "" {
-			d.LastPrimary = h.To
+			d.LastPrimary = change.To
 		}
 
-		if h.To == d.Primary && d.Primary != "" {
-			t := h.CompletedAt.Time
-			if t.IsZero() {
-				t = h.StartedAt.Time
+		if change.To == d.Primary && d.Primary != "" {
+			promotedAt := change.CompletedAt.Time
+			if promotedAt.IsZero() {
+				promotedAt = change.StartedAt.Time
 			}
 
-			d.PrimarySince, d.PrimaryBy = humanize.Instant(t), Kind(h.Kind)
+			d.PrimarySince = humanize.Instant(promotedAt)
+			d.PrimaryBy = Kind(change.Kind)
 		}
 
 		return
@@ -257,64 +274,66 @@ func Kind(kind string) string {
 
 // setLease sets the Lease section from the Lease or, if that could not be read, from its copy in the group's status.
 func (d *Document) setLease(in Input) {
-	l := &Lease{Set: []string{}, Unfenced: []string{}, Stale: []string{}}
-	switch a := in.Group.Status.Authority; {
+	lease := &Lease{Set: []string{}, Unfenced: []string{}, Stale: []string{}}
+	switch inStatus := in.Group.Status.Authority; {
 	case in.Lease != nil:
-		x := in.Lease.Authority
-		l.Holder = x.Holder.Replica
-		l.Epoch = x.Epoch
-		l.K = x.Rule.K
-		l.Rule = x.Rule.Number
+		authority := in.Lease.Authority
+		lease.Holder = authority.Holder.Replica
+		lease.Epoch = authority.Epoch
+		lease.K = authority.Rule.K
+		lease.Rule = authority.Rule.Number
 
-		l.Problem = in.Lease.Problem
-		l.Set = append(l.Set, x.Rule.Names()...)
-		for _, u := range x.Unfenced {
-			l.Unfenced = append(l.Unfenced, u.Run.Replica)
+		lease.Problem = in.Lease.Problem
+		lease.Set = append(lease.Set, authority.Rule.Names()...)
+		for _, unfenced := range authority.Unfenced {
+			lease.Unfenced = append(lease.Unfenced, unfenced.Run.Replica)
 		}
 
-		l.Stale = append(l.Stale, x.Stale...)
-		l.Renewed = humanize.Instant(in.Lease.Renewed)
+		lease.Stale = append(lease.Stale, authority.Stale...)
+		lease.Renewed = humanize.Instant(in.Lease.Renewed)
 		if in.Lease.SilentKnown {
-			l.Silent = inSeconds(in.Lease.Silent)
+			lease.Silent = inSeconds(in.Lease.Silent)
 		}
 
-		if d.Primary == "" && x.LastPrimary != "" {
-			d.LastPrimary = x.LastPrimary
+		if d.Primary == "" && authority.LastPrimary != "" {
+			d.LastPrimary = authority.LastPrimary
 		}
-	case a != nil || in.Group.Status.CommitRule != nil:
-		if a != nil {
-			l.Holder = a.Holder
-			l.Epoch = a.Epoch
-			l.Unfenced = append(l.Unfenced, a.Unfenced...)
-			l.Stale = append(l.Stale, a.Stale...)
+	case inStatus != nil || in.Group.Status.CommitRule != nil:
+		if inStatus != nil {
+			lease.Holder = inStatus.Holder
+			lease.Epoch = inStatus.Epoch
+			lease.Unfenced = append(lease.Unfenced, inStatus.Unfenced...)
+			lease.Stale = append(lease.Stale, inStatus.Stale...)
 		}
 
-		if r := in.Group.Status.CommitRule; r != nil {
-			l.K = r.K
-			l.Rule = r.Number
-			l.Set = append(l.Set, r.Set...)
+		if rule := in.Group.Status.CommitRule; rule != nil {
+			lease.K = rule.K
+			lease.Rule = rule.Number
+			lease.Set = append(lease.Set, rule.Set...)
 		}
 	default:
 		return
 	}
 
-	d.Lease = l
-	if in.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone { // the Lease does not have the server's number
-		if r := in.Group.Status.CommitRule; r != nil {
-			l.K = r.K
-			d.CommitsWaitFor = &r.K
+	d.Lease = lease
+	if in.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone {
+		// With this cluster type, only the status has the number of required secondaries that the server uses.
+		if rule := in.Group.Status.CommitRule; rule != nil {
+			lease.K = rule.K
+			d.CommitsWaitFor = &rule.K
 		}
 
 		return
 	}
 
 	if (in.Lease != nil && in.Lease.Authority.Exists) || in.Group.Status.CommitRule != nil {
-		k := l.K
-		d.CommitsWaitFor = &k
+		required := lease.K
+		d.CommitsWaitFor = &required
 	}
 }
 
-// markUnattended replaces the phase and the primary with what the servers report if no operator is running.
+// markUnattended sets the phase to Unattended if no operator is running, and then takes the primary from the servers'
+// reports.
 func (d *Document) markUnattended(in Input) {
 	if !in.isOperatorDown() {
 		return
@@ -327,11 +346,11 @@ func (d *Document) markUnattended(in Input) {
 
 // setAutomaticFailover sets whether an automatic failover is possible now, and if not, why.
 func (d *Document) setAutomaticFailover(in Input) {
-	g := in.Group
+	group := in.Group
 	switch {
-	case g.Spec.ClusterType == v1alpha1.ClusterTypeNone:
+	case group.Spec.ClusterType == v1alpha1.ClusterTypeNone:
 		d.AutomaticFailover = "off (clusterType NONE)"
-	case !g.AutomaticFailoverEnabled():
+	case !group.AutomaticFailoverEnabled():
 		d.AutomaticFailover = "off"
 	case d.Paused != nil && d.Paused.waitsFor == "":
 		d.AutomaticFailover = "disarmed: " + d.Paused.summaryText(in.Now)
@@ -343,7 +362,7 @@ func (d *Document) setAutomaticFailover(in Input) {
 		d.AutomaticFailover = "unknown until the operator has checked the group"
 	case d.SafeTargets == 0:
 		d.AutomaticFailover = ag.FailoverArmed + ", but no replica can take over now"
-	case d.SafeTargets == 1 && len(g.Replicas()) > 2:
+	case d.SafeTargets == 1 && len(group.Replicas()) > 2:
 		for _, r := range d.Replicas {
 			if r.IfPromoted == ag.IfPromotedNoLoss {
 				d.AutomaticFailover = ag.FailoverArmed + ", but only " + r.Name + " can take over"
@@ -354,30 +373,12 @@ func (d *Document) setAutomaticFailover(in Input) {
 	}
 }
 
+// setLevelAndReason sets the level and the exit code from the phase, and improves the reason where the plugin knows
+// more than the status.
 func (d *Document) setLevelAndReason(in Input) {
-	fenced := []string{}
-	for _, r := range d.Replicas {
-		if r.Fenced {
-			text := r.Name + " fenced"
-			if r.FencedSince != nil {
-				text += " for " + humanize.Age(in.Now.Sub(*r.FencedSince))
-			}
-
-			fenced = append(fenced, text)
-		}
-	}
-
-	if d.Phase == string(v1alpha1.PhaseDegraded) && d.Writable { // trouble with writes comes first
-		switch {
-		case len(fenced) > 0:
-			d.Reason = strings.Join(fenced, ", ")
-		case len(d.Seeding) > 0 && d.Seeding[0].Total > d.Seeding[0].Done:
-			s := d.Seeding[0]
-			d.Reason = "seeding " + s.Replica
-			if s.LeftSeconds != nil {
-				d.Reason += " (~" + humanize.Age(time.Duration(*s.LeftSeconds*float64(time.Second))) + ")"
-			}
-		}
+	// If writes are in trouble, the reason already says so, and that matters more.
+	if d.Phase == string(v1alpha1.PhaseDegraded) && d.Writable {
+		d.Reason = d.degradedReason(in.Now)
 	}
 
 	if d.Phase == string(v1alpha1.PhasePaused) && d.Paused != nil {
@@ -389,19 +390,56 @@ func (d *Document) setLevelAndReason(in Input) {
 		d.Level = LevelOK
 	case string(v1alpha1.PhaseBlocked), string(v1alpha1.PhaseFailed):
 		d.Level = LevelBad
-		d.ExitCode = 9
+		d.ExitCode = exitWritesDown
 	default:
 		d.Level = LevelWarn
-		d.ExitCode = 8
-		if d.Writable || (!d.WritesKnown && (d.primaryUp || len(in.Reports) == 0)) {
+		d.ExitCode = exitDegraded
+
+		writesMayWork := !d.WritesKnown && (d.primaryUp || len(in.Reports) == 0)
+		if d.Writable || writesMayWork {
 			return
 		}
 
-		d.ExitCode = 9
-		if d.Phase == PhaseUnattended ||
-			d.Phase == PhaseUnknown ||
-			(d.Phase == string(v1alpha1.PhaseDegraded) && d.WritesKnown) {
+		d.ExitCode = exitWritesDown
+
+		// In the other phases, such as a switchover, writes are expected to return.
+		statusUntrusted := d.Phase == PhaseUnattended || d.Phase == PhaseUnknown
+		if statusUntrusted || (d.Phase == string(v1alpha1.PhaseDegraded) && d.WritesKnown) {
 			d.Level = LevelBad
 		}
 	}
+}
+
+// degradedReason names the fenced replicas, or else the replica that is being seeded. If there is neither, it returns
+// the reason that the document already has.
+func (d *Document) degradedReason(now time.Time) string {
+	var fenced []string
+	for _, replica := range d.Replicas {
+		if !replica.Fenced {
+			continue
+		}
+
+		text := replica.Name + " fenced"
+		if replica.FencedSince != nil {
+			text += " for " + humanize.Age(now.Sub(*replica.FencedSince))
+		}
+
+		fenced = append(fenced, text)
+	}
+
+	if len(fenced) > 0 {
+		return strings.Join(fenced, ", ")
+	}
+
+	if len(d.Seeding) == 0 || d.Seeding[0].Total <= d.Seeding[0].Done {
+		return d.Reason
+	}
+
+	seeding := d.Seeding[0]
+	reason := "seeding " + seeding.Replica
+	if seeding.LeftSeconds != nil {
+		reason += " (~" + humanize.Age(time.Duration(*seeding.LeftSeconds*float64(time.Second))) + ")"
+	}
+
+	return reason
 }

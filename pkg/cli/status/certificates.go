@@ -15,14 +15,15 @@ type Certificate struct {
 	Expires time.Time `json:"expires"`
 }
 
-func certificatesOf(s *v1alpha1.CertificatesStatus) []Certificate {
-	if s == nil {
+// certificatesOf converts the expiry dates in a resource's status to entries of the document.
+func certificatesOf(status *v1alpha1.CertificatesStatus) []Certificate {
+	if status == nil {
 		return nil
 	}
 
 	var list []Certificate
-	for _, e := range s.Expiries {
-		list = append(list, Certificate{Kind: string(e.Kind), Name: e.Name, Expires: e.Expires.UTC()})
+	for _, expiry := range status.Expiries {
+		list = append(list, Certificate{Kind: string(expiry.Kind), Name: expiry.Name, Expires: expiry.Expires.UTC()})
 	}
 
 	return list

@@ -63,13 +63,13 @@ type Collector struct {
 }
 
 // NewCollector creates a Collector for the cluster and the namespace of a source.
-func NewCollector(f Source) (*Collector, error) {
-	c, err := f.Client()
+func NewCollector(source Source) (*Collector, error) {
+	kubeClient, err := source.Client()
 	if err != nil {
 		return nil, err
 	}
 
-	config, err := f.RESTConfig()
+	config, err := source.RESTConfig()
 	if err != nil {
 		return nil, err
 	}
@@ -79,12 +79,19 @@ func NewCollector(f Source) (*Collector, error) {
 		return nil, err
 	}
 
-	ns, _, err := f.Namespace()
+	namespace, _, err := source.Namespace()
 	if err != nil {
 		return nil, err
 	}
 
-	return &Collector{Client: c, Asker: asker, Managers: asker, Source: f, Namespace: ns, Self: f.Program()}, nil
+	return &Collector{
+		Client:    kubeClient,
+		Asker:     asker,
+		Managers:  asker,
+		Source:    source,
+		Namespace: namespace,
+		Self:      source.Program(),
+	}, nil
 }
 
 // Seen is the result of Look. Exactly one of Group and Instance is set.
@@ -148,15 +155,17 @@ type relatedObjects struct {
 	readErrors       []Unseen
 }
 
+// recordFailedRead records that a request to the API server has failed.
 func (a *relatedObjects) recordFailedRead(source, verb, resource, namespace string, err error) {
 	a.recordReadError(describeFailedRead(source, verb, resource, namespace, err))
 }
 
-// recordReadError keeps the entries in the order of their sources, whichever read fails first.
-func (a *relatedObjects) recordReadError(u Unseen) {
+// recordReadError adds an entry for the document's errors. It keeps the entries sorted by source, so that their order
+// does not depend on which read fails first.
+func (a *relatedObjects) recordReadError(entry Unseen) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.readErrors = append(a.readErrors, u)
+	a.readErrors = append(a.readErrors, entry)
 	slices.SortStableFunc(a.readErrors, func(a, b Unseen) int { return strings.Compare(a.Source, b.Source) })
 }
 
@@ -189,20 +198,20 @@ func Brief(err error) string {
 func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
-	var a relatedObjects
+	var related relatedObjects
 	var wg sync.WaitGroup
-	wg.Go(func() { c.readPods(ctx, name, &a) })
-	wg.Go(func() { c.readLease(ctx, name, &a) })
-	wg.Go(func() { c.readOperator(ctx, &a) })
-	wg.Go(func() { c.readEndpointSlices(ctx, name, &a) })
-	c.readDeclared(ctx, &wg, false, &a)
+	wg.Go(func() { c.readPods(ctx, name, &related) })
+	wg.Go(func() { c.readLease(ctx, name, &related) })
+	wg.Go(func() { c.readOperator(ctx, &related) })
+	wg.Go(func() { c.readEndpointSlices(ctx, name, &related) })
+	c.readDeclared(ctx, &wg, false, &related)
 
 	if c.Verbose > 0 {
-		wg.Go(func() { c.readBudget(ctx, name, &a) })
+		wg.Go(func() { c.readBudget(ctx, name, &related) })
 	}
 
 	if c.Verbose > 1 {
-		wg.Go(func() { c.readEvents(ctx, name, &a) })
+		wg.Go(func() { c.readEvents(ctx, name, &related) })
 	}
 
 	group, instance, err := c.Resource(ctx, name)
@@ -224,84 +233,84 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	}
 
 	if cluster.HasRecoveryKey(policy) && !c.NoSecrets {
-		wg.Go(func() { c.readRecoveryKey(ctx, name, &a) })
+		wg.Go(func() { c.readRecoveryKey(ctx, name, &related) })
 	}
 
-	answers := cluster.AskManagers(ctx, c.Asker, c.Namespace, pods)
+	responses := cluster.AskManagers(ctx, c.Asker, c.Namespace, pods)
 	wg.Wait()
 
 	// The wait for a primary that does not respond takes seconds, in which its Lease may have become overdue.
-	if group != nil && a.lease != nil && hasFailed(answers[group.Status.PrimaryReplica]) {
-		c.readLease(ctx, name, &a)
+	if group != nil && related.lease != nil && hasFailed(responses[group.Status.PrimaryReplica]) {
+		c.readLease(ctx, name, &related)
 	}
 
-	reports := c.collectReports(pods, answers, &a)
+	reports := c.collectReports(pods, responses, &related)
 
-	taints := c.readTaints(ctx, a.pods)
+	taints := c.readTaints(ctx, related.pods)
 	now := c.Source.Clock().Now()
 	if instance != nil {
-		d := BuildInstance(InstanceInput{
+		document := BuildInstance(InstanceInput{
 			Instance:         instance,
-			Pods:             podFacts(a.pods),
-			PodsRead:         a.podsRead,
+			Pods:             podFacts(related.pods),
+			PodsRead:         related.podsRead,
 			Reports:          reports,
-			Operator:         a.operator,
+			Operator:         related.operator,
 			Now:              now,
 			Plugin:           version.Get().Version,
 			Self:             c.Self,
-			Errors:           a.readErrors,
-			Events:           a.events,
+			Errors:           related.readErrors,
+			Events:           related.events,
 			Taints:           taints,
-			RecoveryKeySaved: a.recoveryKeySaved,
-			Declared:         a.databases,
-			Logins:           a.logins,
+			RecoveryKeySaved: related.recoveryKeySaved,
+			Declared:         related.databases,
+			Logins:           related.logins,
 		})
-		d.Imports = importsInto(name, a.databases)
-		d.Running = runningOn(instance, a.databases, reports)
+		document.Imports = importsInto(name, related.databases)
+		document.Running = runningOn(instance, related.databases, reports)
 
-		return Seen{Instance: &d}, nil
+		return Seen{Instance: &document}, nil
 	}
 
-	in := Input{
+	input := Input{
 		Group:            group,
 		Reports:          reports,
-		Operator:         a.operator,
+		Operator:         related.operator,
 		Now:              now,
 		Plugin:           version.Get().Version,
 		Self:             c.Self,
-		Errors:           a.readErrors,
-		Budget:           a.budget,
-		Events:           a.events,
+		Errors:           related.readErrors,
+		Budget:           related.budget,
+		Events:           related.events,
 		Taints:           taints,
-		RecoveryKeySaved: a.recoveryKeySaved,
-		Declared:         a.databases,
-		Logins:           a.logins,
+		RecoveryKeySaved: related.recoveryKeySaved,
+		Declared:         related.databases,
+		Logins:           related.logins,
 	}
-	if a.podsRead {
-		in.Pods = podFacts(a.pods)
+	if related.podsRead {
+		input.Pods = podFacts(related.pods)
 	}
 
-	in.WritesLeadTo, in.LeadsKnown = routedPods(a.endpointSlices, group.ListenerName())
-	if a.lease != nil {
-		authority, problem := kubestore.Decode(a.lease, string(group.UID))
-		in.Lease = &LeaseFacts{Authority: authority, Problem: problem}
-		if t := a.lease.Spec.RenewTime; t != nil {
-			in.Lease.Renewed = t.Time
+	input.WritesLeadTo, input.LeadsKnown = routedPods(related.endpointSlices, group.ListenerName())
+	if related.lease != nil {
+		authority, problem := kubestore.Decode(related.lease, string(group.UID))
+		input.Lease = &LeaseFacts{Authority: authority, Problem: problem}
+		if t := related.lease.Spec.RenewTime; t != nil {
+			input.Lease.Renewed = t.Time
 		}
 
-		in.Lease.Silent = a.leaseAge
-		in.Lease.SilentKnown = a.leaseAgeKnown
+		input.Lease.Silent = related.leaseAge
+		input.Lease.SilentKnown = related.leaseAgeKnown
 	}
 
-	d := Build(in)
-	if readers, known := routedPods(a.endpointSlices, group.ReadOnlyListenerName()); known {
-		d.ReadsLeadTo = readers
+	document := Build(input)
+	if readers, known := routedPods(related.endpointSlices, group.ReadOnlyListenerName()); known {
+		document.ReadsLeadTo = readers
 	}
 
-	d.Imports = importsInto(name, a.databases)
-	d.Running = runningOn(group, a.databases, reports)
+	document.Imports = importsInto(name, related.databases)
+	document.Running = runningOn(group, related.databases, reports)
 
-	return Seen{Group: &d}, nil
+	return Seen{Group: &document}, nil
 }
 
 // hasFailed reports whether an instance manager was asked and gave no report.
@@ -316,11 +325,11 @@ func (c *Collector) Resource(
 ) (*v1alpha1.SQLServerAvailabilityGroup, *v1alpha1.SQLServerInstance, error) {
 	key := client.ObjectKey{Namespace: c.Namespace, Name: name}
 
-	var g v1alpha1.SQLServerAvailabilityGroup
-	err := c.Client.Get(ctx, key, &g)
+	var group v1alpha1.SQLServerAvailabilityGroup
+	err := c.Client.Get(ctx, key, &group)
 	switch {
 	case err == nil:
-		return &g, nil, nil
+		return &group, nil, nil
 	case meta.IsNoMatchError(err):
 		return nil, nil, exit.Errorf(exit.NotFound, c.Self.In("").Install(),
 			"the operator is not installed in this cluster")
@@ -328,11 +337,11 @@ func (c *Collector) Resource(
 		return nil, nil, fmt.Errorf("read the availability group %s: %w", name, err)
 	}
 
-	var i v1alpha1.SQLServerInstance
-	err = c.Client.Get(ctx, key, &i)
+	var instance v1alpha1.SQLServerInstance
+	err = c.Client.Get(ctx, key, &instance)
 	switch {
 	case err == nil:
-		return nil, &i, nil
+		return nil, &instance, nil
 	case apierrors.IsNotFound(err), apierrors.IsForbidden(err):
 		return nil, nil, exit.Errorf(exit.NotFound, c.Self.Command("list")+" shows all groups and instances",
 			"there is no availability group or instance %s in namespace %s", name, c.Namespace)
@@ -341,7 +350,7 @@ func (c *Collector) Resource(
 	return nil, nil, fmt.Errorf("read the instance %s: %w", name, err)
 }
 
-func (c *Collector) readPods(ctx context.Context, name string, a *relatedObjects) {
+func (c *Collector) readPods(ctx context.Context, name string, related *relatedObjects) {
 	var pods corev1.PodList
 
 	err := c.Client.List(ctx, &pods, client.InNamespace(c.Namespace), client.MatchingLabels{
@@ -349,107 +358,106 @@ func (c *Collector) readPods(ctx context.Context, name string, a *relatedObjects
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 	})
 	if err != nil {
-		a.recordFailedRead("pods", "list", "pods", c.Namespace, err)
+		related.recordFailedRead("pods", "list", "pods", c.Namespace, err)
 		return
 	}
 
-	a.pods = pods.Items
-	a.podsRead = true
+	related.pods = pods.Items
+	related.podsRead = true
 }
 
-// readDeclared starts to list the objects of databases and logins, in the namespace or in all. They show problems, so a
-// failure is reported. An older operator lacks their definitions, and then there are none.
-func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, all bool, a *relatedObjects) {
+// readDeclared starts to list the SQLServerDatabase and SQLServerLogin objects in the background. They can have
+// problems to show, so a failed list is reported. A missing CRD is not, because an older operator does not install it.
+func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, allNamespaces bool, related *relatedObjects) {
 	list := func(source string, objects client.ObjectList) {
-		if err := c.Client.List(ctx, objects, c.listOptions(all)...); err != nil &&
+		if err := c.Client.List(ctx, objects, c.listOptions(allNamespaces)...); err != nil &&
 			!meta.IsNoMatchError(err) &&
 			!apierrors.IsNotFound(err) {
-			a.recordReadError(c.describeFailedList(source, all, err))
+			related.recordReadError(c.describeFailedList(source, allNamespaces, err))
 		}
 	}
 	wg.Go(func() {
 		var databases v1alpha1.SQLServerDatabaseList
 		list("declared databases", &databases)
-		a.databases = databases.Items
+		related.databases = databases.Items
 	})
 	wg.Go(func() {
 		var logins v1alpha1.SQLServerLoginList
 		list("declared logins", &logins)
-		a.logins = logins.Items
+		related.logins = logins.Items
 	})
 }
 
-func (c *Collector) readLease(ctx context.Context, name string, a *relatedObjects) {
-	var l coordinationv1.Lease
-	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: v1alpha1.LeaseName(name)}, &l)
+func (c *Collector) readLease(ctx context.Context, name string, related *relatedObjects) {
+	var lease coordinationv1.Lease
+	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: v1alpha1.LeaseName(name)}, &lease)
 	switch {
 	case err == nil:
-		a.lease = &l
-		a.leaseAge, a.leaseAgeKnown = cluster.LeaseAge(&l, c.Source)
+		related.lease = &lease
+		related.leaseAge, related.leaseAgeKnown = cluster.LeaseAge(&lease, c.Source)
 	case !apierrors.IsNotFound(err):
-		a.recordFailedRead("lease", "get", "leases.coordination.k8s.io", c.Namespace, err)
+		related.recordFailedRead("lease", "get", "leases.coordination.k8s.io", c.Namespace, err)
 	}
 }
 
-func (c *Collector) readBudget(ctx context.Context, name string, a *relatedObjects) {
-	var b policyv1.PodDisruptionBudget
-	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &b)
+func (c *Collector) readBudget(ctx context.Context, name string, related *relatedObjects) {
+	var budget policyv1.PodDisruptionBudget
+	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &budget)
 	switch {
 	case err == nil:
-		a.budget = &Budget{
-			Name:    b.Name,
-			Allowed: b.Status.DisruptionsAllowed,
-			Healthy: b.Status.CurrentHealthy,
-			Wanted:  b.Status.DesiredHealthy,
-			Held:    b.Annotations[v1alpha1.AnnotationEvictionsHeld],
+		related.budget = &Budget{
+			Name:    budget.Name,
+			Allowed: budget.Status.DisruptionsAllowed,
+			Healthy: budget.Status.CurrentHealthy,
+			Wanted:  budget.Status.DesiredHealthy,
+			Held:    budget.Annotations[v1alpha1.AnnotationEvictionsHeld],
 		}
 	case !apierrors.IsNotFound(err): // a group of one, and an instance, have none
-		a.recordFailedRead("disruption budget", "get", "poddisruptionbudgets.policy", c.Namespace, err)
+		related.recordFailedRead("disruption budget", "get", "poddisruptionbudgets.policy", c.Namespace, err)
 	}
 }
 
-func (c *Collector) readEvents(ctx context.Context, name string, a *relatedObjects) {
+func (c *Collector) readEvents(ctx context.Context, name string, related *relatedObjects) {
 	list, err := cluster.EventsOf(ctx, c.Client, c.Namespace, name)
 	if err != nil {
-		a.recordFailedRead("events", "list", "events", c.Namespace, err)
+		related.recordFailedRead("events", "list", "events", c.Namespace, err)
 		return
 	}
 
-	a.events = list
+	related.events = list
 }
 
 // readRecoveryKey reads whether the recovery key is saved. Few users may read Secrets, so a failure is not reported.
-func (c *Collector) readRecoveryKey(ctx context.Context, name string, a *relatedObjects) {
+func (c *Collector) readRecoveryKey(ctx context.Context, name string, related *relatedObjects) {
 	if saved, err := cluster.RecoveryKeySaved(ctx, c.Client, c.Namespace, name); err == nil {
-		a.recoveryKeySaved = &saved
+		related.recoveryKeySaved = &saved
 	}
 }
 
 // readEndpointSlices reads the EndpointSlices of the Services. A failure is not reported.
-func (c *Collector) readEndpointSlices(ctx context.Context, name string, a *relatedObjects) {
+func (c *Collector) readEndpointSlices(ctx context.Context, name string, related *relatedObjects) {
 	var list discoveryv1.EndpointSliceList
 	if err := c.Client.List(ctx, &list, client.InNamespace(c.Namespace), client.MatchingLabels{
 		v1alpha1.LabelInstance: name,
 	}); err == nil {
-		a.endpointSlices = list.Items
+		related.endpointSlices = list.Items
 	}
 }
 
 // routedPods returns the ready pods that a Service routes to. known is false if the Service has no EndpointSlice.
-func routedPods(list []discoveryv1.EndpointSlice, service string) (pods []string, known bool) {
+func routedPods(endpointSlices []discoveryv1.EndpointSlice, service string) (pods []string, known bool) {
 	pods = []string{}
-	for _, s := range list {
-		if s.Labels[discoveryv1.LabelServiceName] != service {
+	for _, slice := range endpointSlices {
+		if slice.Labels[discoveryv1.LabelServiceName] != service {
 			continue
 		}
 
 		known = true
 
-		for _, e := range s.Endpoints {
-			if (e.Conditions.Ready == nil || *e.Conditions.Ready) &&
-				e.TargetRef != nil &&
-				!slices.Contains(pods, e.TargetRef.Name) {
-				pods = append(pods, e.TargetRef.Name)
+		for _, endpoint := range slice.Endpoints {
+			ready := endpoint.Conditions.Ready == nil || *endpoint.Conditions.Ready
+			if ready && endpoint.TargetRef != nil && !slices.Contains(pods, endpoint.TargetRef.Name) {
+				pods = append(pods, endpoint.TargetRef.Name)
 			}
 		}
 	}
@@ -460,7 +468,7 @@ func routedPods(list []discoveryv1.EndpointSlice, service string) (pods []string
 }
 
 // readOperator searches all namespaces for the operator. Few users have that permission, so a failure is not reported.
-func (c *Collector) readOperator(ctx context.Context, a *relatedObjects) {
+func (c *Collector) readOperator(ctx context.Context, related *relatedObjects) {
 	var list appsv1.DeploymentList
 	if err := c.Client.List(ctx, &list, client.MatchingLabels{
 		manifests.LabelPart: manifests.LabelPartValue,
@@ -468,58 +476,62 @@ func (c *Collector) readOperator(ctx context.Context, a *relatedObjects) {
 		return
 	}
 
-	for _, d := range list.Items {
-		o := Operator{Namespace: d.Namespace, Ready: d.Status.ReadyReplicas}
-		if d.Spec.Replicas != nil {
-			o.Replicas = *d.Spec.Replicas
+	for _, deployment := range list.Items {
+		operator := Operator{Namespace: deployment.Namespace, Ready: deployment.Status.ReadyReplicas}
+		if deployment.Spec.Replicas != nil {
+			operator.Replicas = *deployment.Spec.Replicas
 		}
 
-		if cs := d.Spec.Template.Spec.Containers; len(cs) > 0 {
-			o.Version = manifests.ImageVersion(cs[0].Image)
+		if containers := deployment.Spec.Template.Spec.Containers; len(containers) > 0 {
+			operator.Version = manifests.ImageVersion(containers[0].Image)
 		}
 
-		if a.operator == nil || (a.operator.Ready == 0 && o.Ready > 0) {
-			a.operator = &o
+		if related.operator == nil || (related.operator.Ready == 0 && operator.Ready > 0) {
+			related.operator = &operator
 		}
 	}
 
-	if a.operator == nil || len(list.Items) > 1 {
+	if related.operator == nil || len(list.Items) > 1 {
 		return // with several operators, the one that watches this namespace is unknown
 	}
 
-	lock, err := cluster.ReadLeaderLease(ctx, c.Client, a.operator.Namespace, c.Source)
+	leaderLease, err := cluster.ReadLeaderLease(ctx, c.Client, related.operator.Namespace, c.Source)
 	if err != nil {
 		return
 	}
 
-	a.operator.Leader = lock
-	if lock.Known {
-		a.operator.Silent = inSeconds(lock.Age)
+	related.operator.Leader = leaderLease
+	if leaderLease.Known {
+		related.operator.Silent = inSeconds(leaderLease.Age)
 	}
 }
 
 // collectReports returns the reports that arrived and records the failures. A missing permission is recorded
 // once, not for each replica.
-func (c *Collector) collectReports(pods []string, answers map[string]cluster.Answer, a *relatedObjects) map[string]managerapi.Report {
-	out := map[string]managerapi.Report{}
+func (c *Collector) collectReports(
+	pods []string,
+	responses map[string]cluster.Answer,
+	related *relatedObjects,
+) map[string]managerapi.Report {
+	reports := map[string]managerapi.Report{}
 	forbidden := false
 	for _, pod := range pods {
-		x := answers[pod]
+		response := responses[pod]
 		switch {
-		case errors.Is(x.Err, cluster.ErrManagersForbidden):
+		case errors.Is(response.Err, cluster.ErrManagersForbidden):
 			forbidden = true
-		case x.Err != nil:
-			a.readErrors = append(a.readErrors, Unseen{
+		case response.Err != nil:
+			related.readErrors = append(related.readErrors, Unseen{
 				Code:    reasons.Code("NotMeasured"),
-				Message: pod + ": " + Brief(x.Err),
+				Message: pod + ": " + Brief(response.Err),
 				Source:  "manager/" + pod,
 			})
 		default:
-			out[pod] = x.Report
-			if x.Report.MeasureProblem != "" && x.Report.Role != "" {
-				a.readErrors = append(a.readErrors, Unseen{
+			reports[pod] = response.Report
+			if response.Report.MeasureProblem != "" && response.Report.Role != "" {
+				related.readErrors = append(related.readErrors, Unseen{
 					Code:    reasons.Code("NotMeasured"),
-					Message: pod + ": " + x.Report.MeasureProblem,
+					Message: pod + ": " + response.Report.MeasureProblem,
 					Source:  "manager/" + pod,
 				})
 			}
@@ -527,7 +539,7 @@ func (c *Collector) collectReports(pods []string, answers map[string]cluster.Ans
 	}
 
 	if forbidden {
-		a.readErrors = append(a.readErrors, Unseen{
+		related.readErrors = append(related.readErrors, Unseen{
 			Code: reasons.Code("Forbidden"),
 			Message: fmt.Sprintf("queues, lag and seeding: %s in namespace %s",
 				cluster.ErrManagersForbidden, c.Namespace),
@@ -535,49 +547,52 @@ func (c *Collector) collectReports(pods []string, answers map[string]cluster.Ans
 		})
 	}
 
-	return out
+	return reports
 }
 
+// podFacts extracts the facts of each pod, by the pod's name.
 func podFacts(pods []corev1.Pod) map[string]PodFacts {
-	out := map[string]PodFacts{}
+	byName := map[string]PodFacts{}
 	for i := range pods {
-		p := &pods[i]
-		f := PodFacts{Created: p.CreationTimestamp.Time, Node: p.Spec.NodeName, Waiting: whyNotRunning(p)}
-		for _, c := range p.Status.Conditions {
+		pod := &pods[i]
+		facts := PodFacts{Created: pod.CreationTimestamp.Time, Node: pod.Spec.NodeName, Waiting: whyNotRunning(pod)}
+		for _, c := range pod.Status.Conditions {
 			if c.Type == corev1.PodReady {
-				f.Ready = c.Status == corev1.ConditionTrue
-				f.ReadySince = c.LastTransitionTime.Time
+				facts.Ready = c.Status == corev1.ConditionTrue
+				facts.ReadySince = c.LastTransitionTime.Time
 			}
 		}
 
-		out[p.Name] = f
+		byName[pod.Name] = facts
 	}
 
-	return out
+	return byName
 }
 
 // pendingPodPrefix is the prefix of a message from the scheduler.
 const pendingPodPrefix = "pod Pending: "
 
 // whyNotRunning returns why a pod does not run, as the scheduler or the kubelet reports it, or "" if it runs.
-func whyNotRunning(p *corev1.Pod) string {
-	for _, c := range p.Status.Conditions {
+func whyNotRunning(pod *corev1.Pod) string {
+	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {
 			return pendingPodPrefix + c.Message
 		}
 	}
 
-	for _, s := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
+	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		switch {
-		case s.State.Waiting != nil && s.State.Waiting.Reason != "" && s.State.Waiting.Reason != "PodInitializing":
-			return strings.TrimSuffix(s.State.Waiting.Reason+": "+s.State.Waiting.Message, ": ")
-		case s.State.Terminated != nil && s.State.Terminated.ExitCode != 0:
+		case container.State.Waiting != nil &&
+			container.State.Waiting.Reason != "" &&
+			container.State.Waiting.Reason != "PodInitializing":
+			return strings.TrimSuffix(container.State.Waiting.Reason+": "+container.State.Waiting.Message, ": ")
+		case container.State.Terminated != nil && container.State.Terminated.ExitCode != 0:
 			return fmt.Sprintf("container exited: %s, exit code %d",
-				cmp.Or(s.State.Terminated.Reason, "Error"), s.State.Terminated.ExitCode)
+				cmp.Or(container.State.Terminated.Reason, "Error"), container.State.Terminated.ExitCode)
 		}
 	}
 
-	if p.DeletionTimestamp != nil {
+	if pod.DeletionTimestamp != nil {
 		return "pod is stopping"
 	}
 

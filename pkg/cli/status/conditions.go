@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// roleConditions are the conditions that a role change overturns. While the status is out of date, the servers'
+// roleConditions lists the conditions that a role change invalidates. While the status is out of date, the servers'
 // reports replace them.
 var roleConditions = []string{
 	v1alpha1.ConditionAvailable, v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionFailoverReady,
@@ -21,75 +21,79 @@ var roleConditions = []string{
 	v1alpha1.ConditionConfigurationCommitPending, v1alpha1.ConditionDegraded,
 }
 
-// problemsInStatus returns the problems in the status of a server, each with its code and the commands to run next.
-func problemsInStatus(v server.View, self cmdline.Program, taints *Taints, outdated bool) (all []Problem) {
-	name := v.Meta().Name
-	for _, x := range v.Problems() {
-		if outdated && slices.Contains(roleConditions, x.Condition) {
+// problemsInStatus returns the problems in the status of a server, each with its code and the commands to run next. If
+// the status is outdated, it leaves out the problems that a role change may have resolved.
+func problemsInStatus(view server.View, self cmdline.Program, taints *Taints, outdated bool) (problems []Problem) {
+	name := view.Meta().Name
+	for _, reported := range view.Problems() {
+		if outdated && slices.Contains(roleConditions, reported.Condition) {
 			continue
 		}
 
-		known := x.Reason
-		if reasons.Code(known) == "" {
-			known = cmp.Or(x.Fallback, known)
+		reason := reported.Reason
+		if reasons.Code(reason) == "" {
+			reason = cmp.Or(reported.Fallback, reason)
 		}
 
-		p := Problem{
-			Code:    reasons.Code(known),
-			Reason:  known,
-			Message: x.Message,
-			Fix:     []string{self.Name + " explain " + known},
-			Topic:   x.Topic,
+		problem := Problem{
+			Code:    reasons.Code(reason),
+			Reason:  reason,
+			Message: reported.Message,
+			Fix:     []string{self.Name + " explain " + reason},
+			Topic:   reported.Topic,
 		}
 		switch {
-		case x.Condition == v1alpha1.ConditionBackupsHealthy:
+		case reported.Condition == v1alpha1.ConditionBackupsHealthy:
 			continue // backupFacts merges it with the reports of the instance managers
-		case x.Condition == v1alpha1.ConditionLogsBackedUp:
-			p.Fix = append(p.Fix, self.Command(
-				"resize", name, "--"+v.ServerSpec().Storage.VolumeFor(v1alpha1.VolumeLog).SizeFlag(), "SIZE",
+		case reported.Condition == v1alpha1.ConditionLogsBackedUp:
+			problem.Fix = append(problem.Fix, self.Command(
+				"resize", name, "--"+view.ServerSpec().Storage.VolumeFor(v1alpha1.VolumeLog).SizeFlag(), "SIZE",
 			))
-		case x.Condition == v1alpha1.ConditionStoragePressure:
-			turnHintIntoCommand(self, &p)
-		case x.Condition == v1alpha1.ConditionConfigured:
-			p.Message, p.Fix = taints.extendProblem(self, x.Message, []string{})
-		case x.Condition == v1alpha1.ConditionDatabasesJoined && v.Group != nil:
-			p.Fix = append([]string{}, Input{Group: v.Group, Self: self}.addDatabaseCommands()...)
-		// which leaves no candidate
-		case x.Condition == v1alpha1.ConditionFailoverReady,
-			x.Condition == v1alpha1.ConditionFailoverBlocked && x.Reason != v1alpha1.ReasonVolumeLost:
-			p.Fix = []string{self.Command("failover", name, "--dry-run")}
-		case x.Reason == v1alpha1.ReasonDatabaseUnusable, x.Reason == v1alpha1.ReasonDatabaseRecovering:
-			p.Fix = slices.Insert(p.Fix, 0, self.Command("logs", name, "--errorlog"))
+		case reported.Condition == v1alpha1.ConditionStoragePressure:
+			turnHintIntoCommand(self, &problem)
+		case reported.Condition == v1alpha1.ConditionConfigured:
+			problem.Message, problem.Fix = taints.extendProblem(self, reported.Message, []string{})
+		case reported.Condition == v1alpha1.ConditionDatabasesJoined && view.Group != nil:
+			problem.Fix = append([]string{}, Input{Group: view.Group, Self: self}.addDatabaseCommands()...)
+		// A lost volume leaves no candidate for a failover, so a dry run would not help.
+		case reported.Condition == v1alpha1.ConditionFailoverReady,
+			reported.Condition == v1alpha1.ConditionFailoverBlocked && reported.Reason != v1alpha1.ReasonVolumeLost:
+			problem.Fix = []string{self.Command("failover", name, "--dry-run")}
+		case reported.Reason == v1alpha1.ReasonDatabaseUnusable, reported.Reason == v1alpha1.ReasonDatabaseRecovering:
+			problem.Fix = slices.Insert(problem.Fix, 0, self.Command("logs", name, "--errorlog"))
 		}
 
-		all = append(all, p)
+		problems = append(problems, problem)
 	}
 
-	return all
+	return problems
 }
 
-// withDeclaredProblems adds a problem for each database and login of a server that is degraded or whose master key is not
-// ready, unless the server itself reports that reason.
+// withDeclaredProblems returns the server's own problems, followed by one for each of its databases and logins that is
+// degraded or whose master key is not ready, unless the server itself reports that reason.
 func withDeclaredProblems(
-	own []Problem,
-	v server.View,
+	serverProblems []Problem,
+	view server.View,
 	databases []v1alpha1.SQLServerDatabase,
 	logins []v1alpha1.SQLServerLogin,
 	self cmdline.Program,
 ) []Problem {
-	all := own
+	all := serverProblems
 
-	add := func(namespace string, d v1alpha1.Declaration) {
-		if namespace != v.Meta().Namespace || d.Server != v.Meta().Name {
+	addProblemsOf := func(namespace string, declared v1alpha1.Declaration) {
+		if namespace != view.Meta().Namespace || declared.Server != view.Meta().Name {
 			return
 		}
 
-		for _, c := range *d.Conditions {
-			bad := (c.Type == v1alpha1.ConditionDegraded && c.Status == metav1.ConditionTrue) ||
-				(c.Type == v1alpha1.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse)
-			// Each login has its own Secret, so the server's problem with that reason is another one.
+		topic := declared.What + " " + declared.Name
+		for _, c := range *declared.Conditions {
+			degraded := c.Type == v1alpha1.ConditionDegraded && c.Status == metav1.ConditionTrue
+			keyNotReady := c.Type == v1alpha1.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse
+			isNewProblem := (degraded || keyNotReady) && !hasReason(serverProblems, c.Reason)
+			// Each login has its own Secret, so a flawed password never repeats a problem of the server.
 			flawedPassword := c.Type == v1alpha1.ConditionReady && c.Reason == v1alpha1.ReasonInvisibleCharacter
-			if topic := d.What + " " + d.Name; flawedPassword || (bad && !hasReason(own, c.Reason)) {
+
+			if flawedPassword || isNewProblem {
 				all = append(all, Problem{
 					Code:    reasons.Code(c.Reason),
 					Reason:  c.Reason,
@@ -100,12 +104,13 @@ func withDeclaredProblems(
 			}
 		}
 	}
+
 	for i := range databases {
-		add(databases[i].Namespace, databases[i].Declaration())
+		addProblemsOf(databases[i].Namespace, databases[i].Declaration())
 	}
 
 	for i := range logins {
-		add(logins[i].Namespace, logins[i].Declaration())
+		addProblemsOf(logins[i].Namespace, logins[i].Declaration())
 	}
 
 	return all
@@ -115,22 +120,27 @@ func hasReason(problems []Problem, reason string) bool {
 	return slices.ContainsFunc(problems, func(p Problem) bool { return p.Reason == reason })
 }
 
-// warnOfUnavailableDatabase turns a good verdict into a warning while a database has failed, is recovering or may be without its
-// master key, and returns the words for that.
-func warnOfUnavailableDatabase(v server.View, reason *string, level *Level, exitCode *int) (words string) {
-	var why string
-	switch all, keys := v.UnavailableDatabases(), meta.FindStatusCondition(v.Status().Conditions,
-		v1alpha1.ConditionEncryptionKeysInSync); {
-	case len(all) > 0 && all[0].Reason != v1alpha1.ReasonDatabaseOffline:
-		words, why = all[0].Name+" is "+all[0].State, all[0].Message()
-	case keys != nil && keys.Reason == v1alpha1.ReasonMasterKeyMayNotOpen:
-		words = "a master key may not open"
+// warnOfUnavailableDatabase turns a good verdict into a warning while a database has failed, is recovering or may be
+// without its master key. It returns a short phrase about that database for the first line of status, or "".
+func warnOfUnavailableDatabase(view server.View, reason *string, level *Level, exitCode *int) string {
+	unavailable := view.UnavailableDatabases()
+	keysInSync := meta.FindStatusCondition(view.Status().Conditions, v1alpha1.ConditionEncryptionKeysInSync)
+
+	var phrase, why string
+	switch {
+	case len(unavailable) > 0 && unavailable[0].Reason != v1alpha1.ReasonDatabaseOffline:
+		phrase = unavailable[0].Name + " is " + unavailable[0].State
+		why = unavailable[0].Message()
+	case keysInSync != nil && keysInSync.Reason == v1alpha1.ReasonMasterKeyMayNotOpen:
+		phrase = "a master key may not open"
 		why = "a master key may not open on the primary"
 	}
 
-	if words != "" && *level == LevelOK {
-		*reason, *level, *exitCode = why, LevelWarn, 8
+	if phrase != "" && *level == LevelOK {
+		*reason = why
+		*level = LevelWarn
+		*exitCode = exitDegraded
 	}
 
-	return words
+	return phrase
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// setDatabases lists the database copies and counts the databases that are synchronized on every data replica. It prefers
-// the primary's report, which covers all copies. Without that report it uses the group's status, which lists only the
-// copies that are behind; an unreachable replica then counts as not synchronized.
+// setDatabases lists the database copies and counts the databases that are synchronized on every data replica. It
+// prefers the primary's report, which covers all copies. Without that report it uses the group's status, which lists
+// only the copies that are behind; an unreachable replica then counts as not synchronized.
 func (d *Document) setDatabases(in Input) {
 	names := map[string]bool{}
 	d.Contained = in.Group.Spec.Contained
@@ -21,18 +21,18 @@ func (d *Document) setDatabases(in Input) {
 		names[db.Name] = true
 	}
 
-	if p := primaryReport(in.Reports); p != nil && p.MeasuredAgoSeconds != nil {
-		for _, c := range p.Copies {
+	if primary := primaryReport(in.Reports); primary != nil && primary.MeasuredAgoSeconds != nil {
+		for _, c := range primary.Copies {
 			names[c.Database] = true
 			d.Databases = append(d.Databases, databaseOf(in, c))
 		}
 	} else {
-		for _, r := range in.Group.Status.ReplicaStatuses {
-			for _, db := range r.Databases {
+		for _, replica := range in.Group.Status.ReplicaStatuses {
+			for _, db := range replica.Databases {
 				names[db.Name] = true
 				d.Databases = append(d.Databases, Database{
 					Name:    db.Name,
-					Replica: r.Name,
+					Replica: replica.Name,
 					State:   db.State,
 					Sync:    db.SynchronizationState,
 					Message: db.Message,
@@ -58,24 +58,26 @@ func (d *Document) setDatabases(in Input) {
 	})
 }
 
-func databaseOf(in Input, c managerapi.Copy) Database {
+// databaseOf converts a database copy in the primary's report to an entry of the document.
+func databaseOf(in Input, dbCopy managerapi.Copy) Database {
 	db := Database{
-		Name:      c.Database,
-		Replica:   c.Replica,
-		State:     c.State,
-		Sync:      string(c.Sync),
-		SendQueue: c.SendQueue,
-		RedoQueue: c.RedoQueue,
-		Lag:       c.LagSeconds,
-		InStep:    !c.Suspended && isSynchronized(string(c.Sync), modeOf(in, c.Replica)),
+		Name:      dbCopy.Database,
+		Replica:   dbCopy.Replica,
+		State:     dbCopy.State,
+		Sync:      string(dbCopy.Sync),
+		SendQueue: dbCopy.SendQueue,
+		RedoQueue: dbCopy.RedoQueue,
+		Lag:       dbCopy.LagSeconds,
+		InStep:    !dbCopy.Suspended && isSynchronized(string(dbCopy.Sync), modeOf(in, dbCopy.Replica)),
 	}
-	if c.Suspended {
-		db.Message = "suspended: " + c.SuspendReason
+	if dbCopy.Suspended {
+		db.Message = "suspended: " + dbCopy.SuspendReason
 	}
 
 	return db
 }
 
+// modeOf returns the availability mode of a replica. A replica that is not in the spec counts as synchronous.
 func modeOf(in Input, replica string) v1alpha1.AvailabilityMode {
 	for i, r := range in.Group.Replicas() {
 		if in.Group.ReplicaName(i) == replica {
@@ -86,18 +88,20 @@ func modeOf(in Input, replica string) v1alpha1.AvailabilityMode {
 	return v1alpha1.SynchronousCommit
 }
 
+// isSynchronized reports whether a copy is as current as its mode allows. An asynchronous copy never gets past the
+// state SYNCHRONIZING.
 func isSynchronized(sync string, mode v1alpha1.AvailabilityMode) bool {
 	return sync == "SYNCHRONIZED" || (sync == "SYNCHRONIZING" && mode == v1alpha1.AsynchronousCommit)
 }
 
 // isSynchronizedEverywhere reports whether the database is synchronized on every data replica.
-func (d *Document) isSynchronizedEverywhere(in Input, name string) bool {
-	p := primaryReport(in.Reports)
-	measured := p != nil && p.MeasuredAgoSeconds != nil
+func (d *Document) isSynchronizedEverywhere(in Input, database string) bool {
+	primary := primaryReport(in.Reports)
+	measured := primary != nil && primary.MeasuredAgoSeconds != nil
 
-	status := map[string]v1alpha1.ReplicaStatus{}
+	statuses := map[string]v1alpha1.ReplicaStatus{}
 	for _, r := range in.Group.Status.ReplicaStatuses {
-		status[r.Name] = r
+		statuses[r.Name] = r
 	}
 
 	for i, spec := range in.Group.Replicas() {
@@ -106,22 +110,26 @@ func (d *Document) isSynchronizedEverywhere(in Input, name string) bool {
 		}
 
 		replica := in.Group.ReplicaName(i)
-		ok := false
-		if measured {
-			ok = slices.ContainsFunc(d.Databases, func(x Database) bool {
-				return x.Name == name && x.Replica == replica && x.InStep
-			})
-			// The report can be seconds older than the operator's list of the copies that are behind.
-			ok = ok &&
-				(in.isOperatorDown() ||
-					!slices.ContainsFunc(status[replica].Databases, func(x v1alpha1.ReplicaDatabaseStatus) bool {
-						return x.Name == name && (x.Suspended || !isSynchronized(x.SynchronizationState, spec.AvailabilityMode))
-					}))
-		} else {
-			ok = !in.isOperatorDown() && isSynchronizedInStatus(status[replica], name)
+		if !measured {
+			// The status is the only source, and it is worthless without an operator.
+			if in.isOperatorDown() || !isSynchronizedInStatus(statuses[replica], database) {
+				return false
+			}
+
+			continue
 		}
 
-		if !ok {
+		synchronizedInReport := slices.ContainsFunc(d.Databases, func(db Database) bool {
+			return db.Name == database && db.Replica == replica && db.InStep
+		})
+		// The report can be seconds older than the operator's list of the copies that are behind.
+		behindInStatus := slices.ContainsFunc(statuses[replica].Databases,
+			func(db v1alpha1.ReplicaDatabaseStatus) bool {
+				return db.Name == database &&
+					(db.Suspended || !isSynchronized(db.SynchronizationState, spec.AvailabilityMode))
+			})
+
+		if !synchronizedInReport || (behindInStatus && !in.isOperatorDown()) {
 			return false
 		}
 	}
@@ -129,148 +137,155 @@ func (d *Document) isSynchronizedEverywhere(in Input, name string) bool {
 	return true
 }
 
-func isSynchronizedInStatus(r v1alpha1.ReplicaStatus, name string) bool {
-	if !r.Reachable {
+// isSynchronizedInStatus reports whether the status shows the database as synchronized on the replica. The status lists
+// only the copies that are behind, so an unlisted copy has the state of the replica as a whole.
+func isSynchronizedInStatus(replica v1alpha1.ReplicaStatus, database string) bool {
+	if !replica.Reachable {
 		return false
 	}
 
-	for _, db := range r.Databases {
-		if db.Name == name {
-			return !db.Suspended && isSynchronized(db.SynchronizationState, r.AvailabilityMode)
+	for _, db := range replica.Databases {
+		if db.Name == database {
+			return !db.Suspended && isSynchronized(db.SynchronizationState, replica.AvailabilityMode)
 		}
 	}
 
-	return isSynchronized(r.SynchronizationState, r.AvailabilityMode)
+	return isSynchronized(replica.SynchronizationState, replica.AvailabilityMode)
 }
 
 // setSeeding lists the replicas on which the seeding of a database is in progress or has failed.
 func (d *Document) setSeeding(in Input) {
-	p := primaryReport(in.Reports)
-	if p == nil {
+	primary := primaryReport(in.Reports)
+	if primary == nil {
 		return
 	}
 
 	for i := range d.Replicas {
 		row := &d.Replicas[i]
 
-		s := Seeding{Replica: row.Name, From: p.Replica, Databases: []SeedingStatus{}}
-		going := false
-		for _, c := range p.CopiesOf(row.Name) {
-			x := seedingOf(p, c)
-			x.applyRebuilds(in.Reports[row.Name].Rebuilds)
+		seeding := Seeding{Replica: row.Name, From: primary.Replica, Databases: []SeedingStatus{}}
+		inProgress := false
+		for _, dbCopy := range primary.CopiesOf(row.Name) {
+			database := seedingOf(primary, dbCopy)
+			database.applyRebuilds(in.Reports[row.Name].Rebuilds)
 
-			s.Total++
-			switch x.State {
+			seeding.Total++
+			switch database.State {
 			case "done":
-				s.Done++
+				seeding.Done++
 			case "behind":
 				// This copy is not being seeded: it catches up, or the operator repairs it.
 				continue
 			default:
-				going = true
+				inProgress = true
 			}
 
-			if h := seedingHistoryOf(p, c); h != nil &&
-				h.StartedAt != nil &&
-				x.State != "done" &&
-				(s.Started == nil || h.StartedAt.Before(*s.Started)) {
-				s.Started = humanize.Instant(*h.StartedAt)
+			// The seeding of the replica began with the earliest transfer that is not done yet.
+			history := seedingHistoryOf(primary, dbCopy)
+			isUnfinished := history != nil && history.StartedAt != nil && database.State != "done"
+			if isUnfinished && (seeding.Started == nil || history.StartedAt.Before(*seeding.Started)) {
+				seeding.Started = humanize.Instant(*history.StartedAt)
 			}
 
-			if x.LeftSeconds != nil && (s.LeftSeconds == nil || *x.LeftSeconds > *s.LeftSeconds) {
-				s.LeftSeconds = x.LeftSeconds
+			if database.LeftSeconds != nil &&
+				(seeding.LeftSeconds == nil || *database.LeftSeconds > *seeding.LeftSeconds) {
+				seeding.LeftSeconds = database.LeftSeconds
 			}
 
-			s.Databases = append(s.Databases, x)
+			seeding.Databases = append(seeding.Databases, database)
 		}
 
-		if !going || row.Fenced {
+		if !inProgress || row.Fenced {
 			continue
 		}
 
-		d.Seeding = append(d.Seeding, s)
+		d.Seeding = append(d.Seeding, seeding)
 		switch row.State {
 		case "seeding", "not synchronizing", "initializing",
 			// these states cover only the databases that the replica already has
 			"connected", "synchronizing", "synchronized":
-			row.State = "seeding " + formatFraction(s.Done, s.Total)
+			row.State = "seeding " + formatFraction(seeding.Done, seeding.Total)
 		}
 	}
 }
 
-// applyRebuilds adds what the replica says about its copies from the backup store. Its other databases wait for those.
-func (x *SeedingStatus) applyRebuilds(all []ag.Rebuild) {
-	for _, r := range all {
+// applyRebuilds adds what the replica reports about the copies that it restores from the backup store. While one such
+// restore runs, the replica's other databases wait for it.
+func (x *SeedingStatus) applyRebuilds(rebuilds []ag.Rebuild) {
+	for _, rebuild := range rebuilds {
 		switch {
 		case x.State == "done":
-		case r.Database == x.Database && r.Failure != "":
-			x.StoreFailure = r.Failure
-		case r.Database == x.Database:
+		case rebuild.Database == x.Database && rebuild.Failure != "":
+			x.StoreFailure = rebuild.Failure
+		case rebuild.Database == x.Database:
 			*x = SeedingStatus{Database: x.Database, State: "copying", FromStore: true}
-			if r.TotalBytes > 0 {
-				x.Transferred = &r.Bytes
-				x.Size = &r.TotalBytes
+			if rebuild.TotalBytes > 0 {
+				x.Transferred = &rebuild.Bytes
+				x.Size = &rebuild.TotalBytes
 			}
 
-			if r.SecondsLeft > 0 {
-				x.LeftSeconds = new(float64(r.SecondsLeft))
+			if rebuild.SecondsLeft > 0 {
+				x.LeftSeconds = new(float64(rebuild.SecondsLeft))
 			}
-		case r.Failure == "" && x.State != "copying":
+		case rebuild.Failure == "" && x.State != "copying":
 			x.State = "waiting"
 			x.Failure = ""
 		}
 	}
 }
 
-func seedingHistoryOf(p *managerapi.Report, c managerapi.Copy) *managerapi.Seeding {
-	for i, s := range p.Seeding {
-		if s.Replica == c.Replica && s.Database == c.Database {
-			return &p.Seeding[i]
+// seedingHistoryOf returns the primary's record of the seeding of a copy, or nil.
+func seedingHistoryOf(primary *managerapi.Report, dbCopy managerapi.Copy) *managerapi.Seeding {
+	for i, s := range primary.Seeding {
+		if s.Replica == dbCopy.Replica && s.Database == dbCopy.Database {
+			return &primary.Seeding[i]
 		}
 	}
 
 	return nil
 }
 
-func seedingOf(p *managerapi.Report, c managerapi.Copy) SeedingStatus {
-	x := SeedingStatus{Database: c.Database}
-	h := seedingHistoryOf(p, c)
-	if h != nil {
-		x.Attempts = h.Attempts
-		x.Failure = h.Failure
-		x.Transferred = h.TransferredBytes
-		x.Size = h.SizeBytes
-		x.Rate = h.BytesPerSecond
+// seedingOf derives the seeding state of one copy from the primary's report. The state "behind" means that the copy is
+// not synchronizing, but is not being seeded either.
+func seedingOf(primary *managerapi.Report, dbCopy managerapi.Copy) SeedingStatus {
+	status := SeedingStatus{Database: dbCopy.Database}
+	history := seedingHistoryOf(primary, dbCopy)
+	if history != nil {
+		status.Attempts = history.Attempts
+		status.Failure = history.Failure
+		status.Transferred = history.TransferredBytes
+		status.Size = history.SizeBytes
+		status.Rate = history.BytesPerSecond
 	}
 
 	switch {
-	case c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing:
-		x.State = "done"
-		x.Failure = ""
-		x.Rate = nil
-	case h == nil:
-		x.State = "behind"
-	case h.CompletedAt != nil && h.State == "FAILED":
-		x.State = "failed"
-	// a failover leaves the second state behind
-	case h.CompletedAt != nil, h.State == "CHECK_IF_SEEDING_NEEDED" && h.Failure == "":
-		x.State = "behind"
-	case h.TransferredBytes != nil:
-		x.State = "copying"
-		if x.Size != nil && x.Rate != nil && *x.Rate > 0 {
-			left := max(0, float64(*x.Size-*x.Transferred)/float64(*x.Rate))
+	case dbCopy.Sync == ag.SyncSynchronized || dbCopy.Sync == ag.SyncSynchronizing:
+		status.State = "done"
+		status.Failure = ""
+		status.Rate = nil
+	case history == nil:
+		status.State = "behind"
+	case history.CompletedAt != nil && history.State == "FAILED":
+		status.State = "failed"
+	// CHECK_IF_SEEDING_NEEDED without a failure is a leftover of a failover.
+	case history.CompletedAt != nil, history.State == "CHECK_IF_SEEDING_NEEDED" && history.Failure == "":
+		status.State = "behind"
+	case history.TransferredBytes != nil:
+		status.State = "copying"
+		if status.Size != nil && status.Rate != nil && *status.Rate > 0 {
+			left := max(0, float64(*status.Size-*status.Transferred)/float64(*status.Rate))
 			left = float64(time.Duration(left*float64(time.Second)).Round(time.Second)) / float64(time.Second)
-			x.LeftSeconds = &left
+			status.LeftSeconds = &left
 		}
-	case h.State == "CATCHUP":
-		x.State = "catching up"
-	case h.Attempts > 1:
-		x.State = "retry"
+	case history.State == "CATCHUP":
+		status.State = "catching up"
+	case history.Attempts > 1:
+		status.State = "retry"
 	default:
-		x.State = "waiting"
+		status.State = "waiting"
 	}
 
-	return x
+	return status
 }
 
 // maxCommands is the maximum number of commands that one problem suggests.
@@ -279,20 +294,22 @@ const maxCommands = 3
 // addDatabaseCommands returns the commands that add the databases that are outside the group, which a failover
 // would leave behind.
 func (in Input) addDatabaseCommands() []string {
-	var out []string
-	for _, x := range in.Group.Status.OutsideDatabases {
-		switch explain := in.Self.Name + " explain " + x.Reason; {
-		case len(out) == maxCommands, x.Reason == v1alpha1.ReasonJoining, x.Reason == v1alpha1.ReasonCopyInTheWay:
-		case x.Reason == v1alpha1.ReasonInitFailed:
-			out = append(out, in.Self.Command("database init", in.Group.Name, x.Name, "--again"))
-		case x.Reason == v1alpha1.ReasonStranded: // the user must decide whether the database is still needed
-			if !slices.Contains(out, explain) {
-				out = append(out, explain)
+	var commands []string
+	for _, database := range in.Group.Status.OutsideDatabases {
+		switch explain := in.Self.Name + " explain " + database.Reason; {
+		case len(commands) == maxCommands,
+			database.Reason == v1alpha1.ReasonJoining,
+			database.Reason == v1alpha1.ReasonCopyInTheWay:
+		case database.Reason == v1alpha1.ReasonInitFailed:
+			commands = append(commands, in.Self.Command("database init", in.Group.Name, database.Name, "--again"))
+		case database.Reason == v1alpha1.ReasonStranded: // the user must decide whether the database is still needed
+			if !slices.Contains(commands, explain) {
+				commands = append(commands, explain)
 			}
 		default:
-			out = append(out, in.Self.Command("database add", in.Group.Name, x.Name))
+			commands = append(commands, in.Self.Command("database add", in.Group.Name, database.Name))
 		}
 	}
 
-	return out
+	return commands
 }

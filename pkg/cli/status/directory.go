@@ -9,15 +9,15 @@ import (
 )
 
 // keyVersions returns the newest key version in the keytab of each pod, or 0 if it has none or has not responded.
-func keyVersions(o server.Object, reports map[string]managerapi.Report) map[string]int64 {
-	v := server.Of(o)
+func keyVersions(resource server.Object, reports map[string]managerapi.Report) map[string]int64 {
+	view := server.Of(resource)
 	versions := map[string]int64{}
 
-	if v.ServerSpec().ActiveDirectory == nil {
+	if view.ServerSpec().ActiveDirectory == nil {
 		return nil
 	}
 
-	for _, pod := range v.ReplicaNames() {
+	for _, pod := range view.ReplicaNames() {
 		versions[pod] = reports[pod].KeyVersion
 	}
 

@@ -3,4 +3,6 @@
 // A [Collector] reads the cluster. [Build] and [BuildInstance] are pure functions from what it has read to a document.
 // The package imports nothing that prints, so that a program without a terminal can use it. pkg/cli/cmd/status renders
 // the documents as text.
+//
+// Begin with [Collector.Look] in collect.go and [Build] in build.go. The documents are defined in document.go.
 package status

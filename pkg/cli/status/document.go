@@ -19,6 +19,12 @@ const (
 	LevelBad  Level = "error"   // writes are down or data is at risk
 )
 
+// These are the exit codes of status --exit-code for a server that is not healthy.
+const (
+	exitDegraded   = 8
+	exitWritesDown = 9
+)
+
 // PhaseUnattended is a phase that only the plugin sets: no operator is running, so the status may be out of date and no
 // failover happens.
 const PhaseUnattended = "Unattended"
@@ -135,7 +141,7 @@ type Document struct {
 	// unavailableDatabase names the worst database that clients cannot open, for the verdict.
 	unavailableDatabase string
 
-	// ReadsLeadTo is WritesLeadTo for the read-only Service. It is not part of the document.
+	// ReadsLeadTo lists the pods that the read-only Service routes to. It is not part of the document.
 	ReadsLeadTo []string `json:"-"`
 
 	// OtherVersions lists the replicas that run another build than the primary.
@@ -462,11 +468,11 @@ func newDocument() Document {
 
 // primaryReport returns the report of the server with the role PRIMARY, or nil. If two have that role, it prefers the
 // holder of the Lease. Only a primary's report covers the other replicas.
-func primaryReport(answers map[string]managerapi.Report) *managerapi.Report {
+func primaryReport(reports map[string]managerapi.Report) *managerapi.Report {
 	var found *managerapi.Report
-	for _, r := range answers {
-		if r.Role == "PRIMARY" && (found == nil || r.Holder) {
-			found = &r
+	for _, report := range reports {
+		if report.Role == "PRIMARY" && (found == nil || report.Holder) {
+			found = &report
 		}
 	}
 

@@ -27,30 +27,33 @@ const (
 	EncryptionUnknown = "Unknown"
 )
 
-// EncryptionOf returns nil for a server that declares none. outdated is true if its status cannot be trusted.
-func EncryptionOf(v server.View, outdated bool) *Encryption {
-	if !v.ServerSpec().Encrypts() {
+// EncryptionOf returns the state of a server's encryption, or nil if its spec declares none. The caller sets outdated
+// if the server's status cannot be trusted.
+func EncryptionOf(view server.View, outdated bool) *Encryption {
+	if !view.ServerSpec().Encrypts() {
 		return nil
 	}
 
-	c := cmp.Or(meta.FindStatusCondition(v.Status().Conditions, v1alpha1.ConditionEncrypted), &metav1.Condition{
-		Message: "the operator has not reported on it, or is older and encrypts nothing",
-	})
-	e := &Encryption{
+	condition := cmp.Or(meta.FindStatusCondition(view.Status().Conditions, v1alpha1.ConditionEncrypted),
+		&metav1.Condition{
+			Message: "the operator has not reported on it, or is older and encrypts nothing",
+		})
+	encryption := &Encryption{
 		State:       EncryptionUnknown,
-		Message:     c.Message,
-		Certificate: cmp.Or(v.Status().Encryption, &v1alpha1.EncryptionStatus{}).Certificate,
+		Message:     condition.Message,
+		Certificate: cmp.Or(view.Status().Encryption, &v1alpha1.EncryptionStatus{}).Certificate,
 	}
 	switch {
-	case c.Status == metav1.ConditionFalse && c.Reason == v1alpha1.ReasonEncrypting:
-		e.State = Encrypting
-	case c.Status == metav1.ConditionFalse:
-		e.State = EncryptionBlocked
-	case c.Status == metav1.ConditionTrue && (outdated || c.ObservedGeneration < v.Meta().Generation):
-		e.Message = "the reported state may be out of date"
-	case c.Status == metav1.ConditionTrue:
-		e.State = Encrypted
+	case condition.Status == metav1.ConditionFalse && condition.Reason == v1alpha1.ReasonEncrypting:
+		encryption.State = Encrypting
+	case condition.Status == metav1.ConditionFalse:
+		encryption.State = EncryptionBlocked
+	case condition.Status == metav1.ConditionTrue &&
+		(outdated || condition.ObservedGeneration < view.Meta().Generation):
+		encryption.Message = "the reported state may be out of date"
+	case condition.Status == metav1.ConditionTrue:
+		encryption.State = Encrypted
 	}
 
-	return e
+	return encryption
 }

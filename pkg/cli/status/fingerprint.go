@@ -11,65 +11,84 @@ import (
 // Fingerprint returns a text that changes when the state does. It leaves out queue sizes, ages and other numbers that
 // change all the time, so that a watch can skip a result that shows nothing new.
 func (s Seen) Fingerprint() string {
-	if i := s.Instance; i != nil {
-		i := *i
-		i.Doubt, i.Operator, i.Reason = i.Doubt.withoutVolatile(), i.Operator.withoutVolatile(), withoutNumbers(i.Reason)
-		i.Backups, i.Volumes = i.Backups.withoutVolatile(), volumesWithoutVolatile(i.Volumes)
-		i.FullVolume = withoutNumbers(i.FullVolume)
-
-		return asJSON(i)
+	if s.Instance != nil {
+		return instanceFingerprint(*s.Instance)
 	}
 
-	d := *s.Group
-	d.clearOutageMeasurements()
-	d.Doubt, d.Operator = d.Doubt.withoutVolatile(), d.Operator.withoutVolatile()
-	d.WritesDownSeconds, d.Backups = nil, d.Backups.withoutVolatile()
-	d.Reason, d.Volumes = withoutNumbers(d.Reason), volumesWithoutVolatile(d.Volumes)
+	return groupFingerprint(*s.Group)
+}
 
+// instanceFingerprint returns the JSON of the document without the values that change all the time.
+func instanceFingerprint(d InstanceDocument) string {
+	d.Doubt = d.Doubt.withoutVolatile()
+	d.Operator = d.Operator.withoutVolatile()
+	d.Reason = withoutNumbers(d.Reason)
+	d.Backups = d.Backups.withoutVolatile()
+	d.Volumes = volumesWithoutVolatile(d.Volumes)
 	d.FullVolume = withoutNumbers(d.FullVolume)
+
+	return asJSON(d)
+}
+
+// groupFingerprint returns the JSON of the document without the values that change all the time. The document is a
+// shallow copy, so each slice and pointer is copied before it is changed.
+func groupFingerprint(d Document) string {
+	d.clearOutageMeasurements()
+	d.Doubt = d.Doubt.withoutVolatile()
+	d.Operator = d.Operator.withoutVolatile()
+	d.WritesDownSeconds = nil
+	d.Backups = d.Backups.withoutVolatile()
+	d.Reason = withoutNumbers(d.Reason)
+	d.Volumes = volumesWithoutVolatile(d.Volumes)
+	d.FullVolume = withoutNumbers(d.FullVolume)
+	d.Advice = nil
+
 	d.Replicas = slices.Clone(d.Replicas)
 	for i := range d.Replicas {
-		r := &d.Replicas[i]
-		r.SendQueue = nil
-		r.RedoQueue = nil
-		r.Lag = nil
+		row := &d.Replicas[i]
+		row.SendQueue = nil
+		row.RedoQueue = nil
+		row.Lag = nil
+		row.MeasuredAgo = nil
 
-		r.MeasuredAgo = nil
-		r.State, _, _ = strings.Cut(r.State, " ")
-		if strings.HasPrefix(r.IfPromoted, ag.IfPromotedLoses) {
-			r.IfPromoted = ag.IfPromotedLoses
+		row.State, _, _ = strings.Cut(row.State, " ") // an age or a progress may follow the first word
+		if strings.HasPrefix(row.IfPromoted, ag.IfPromotedLoses) {
+			row.IfPromoted = ag.IfPromotedLoses
 		}
 	}
 
 	d.Databases = slices.Clone(d.Databases)
 	for i := range d.Databases {
-		d.Databases[i].SendQueue, d.Databases[i].RedoQueue, d.Databases[i].Lag = nil, nil, nil
+		d.Databases[i].SendQueue = nil
+		d.Databases[i].RedoQueue = nil
+		d.Databases[i].Lag = nil
 	}
 
 	if d.Lease != nil {
-		l := *d.Lease
-		l.Renewed = nil
-		l.Silent = nil
-		d.Lease = &l
+		lease := *d.Lease
+		lease.Renewed = nil
+		lease.Silent = nil
+		d.Lease = &lease
 	}
 
 	if d.Waiting != nil {
-		w := *d.Waiting
-		w.LeftSeconds = nil
-		d.Waiting = &w
+		waiting := *d.Waiting
+		waiting.LeftSeconds = nil
+		d.Waiting = &waiting
 	}
 
 	if d.Operation != nil {
-		op := *d.Operation
-		op.Now = withoutNumbers(op.Now)
-		d.Operation = &op
+		operation := *d.Operation
+		operation.Now = withoutNumbers(operation.Now)
+		d.Operation = &operation
 	}
 
-	d.Advice = nil
-	d.Seeding = nil
-	for _, x := range s.Group.Seeding {
-		d.Seeding = append(d.Seeding, Seeding{Replica: x.Replica, Done: x.Done, Total: x.Total})
+	var countsOnly []Seeding
+	for _, seeding := range d.Seeding {
+		countsOnly = append(countsOnly, Seeding{Replica: seeding.Replica, Done: seeding.Done, Total: seeding.Total})
 	}
+
+	d.Seeding = countsOnly
 
 	d.Problems = slices.Clone(d.Problems)
 	for i := range d.Problems {
@@ -91,15 +110,16 @@ func (x *Doubt) withoutVolatile() *Doubt {
 	return &Doubt{Message: withoutNumbers(x.Message), LastPhase: x.LastPhase}
 }
 
+// withoutVolatile returns a copy without the age of the leader Lease, which changes all the time.
 func (o *Operator) withoutVolatile() *Operator {
 	if o == nil {
 		return nil
 	}
 
-	s := *o
-	s.Silent = nil
+	stable := *o
+	stable.Silent = nil
 
-	return &s
+	return &stable
 }
 
 func withoutNumbers(s string) string {

@@ -9,25 +9,30 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
-// describeFullVolume names a full volume that a server needs for writes, or returns "". If its instance manager has reported no
-// measurement, the status of the volumes is used.
-func describeFullVolume(r managerapi.Report, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) string {
-	for _, u := range r.Volumes {
-		if u.Full() && u.Kind != string(v1alpha1.VolumeBackup) {
-			return fmt.Sprintf("%s volume %.0f%% full", u.Kind, u.Percent())
+// describeFullVolume names a full volume that a server needs for writes, or returns "". It prefers the measurements of
+// the instance manager, and falls back to the data volume and the other volumes in the resource's status.
+func describeFullVolume(
+	report managerapi.Report,
+	data *v1alpha1.VolumeStatus,
+	others []v1alpha1.NamedVolumeStatus,
+) string {
+	for _, usage := range report.Volumes {
+		if usage.Full() && usage.Kind != string(v1alpha1.VolumeBackup) {
+			return fmt.Sprintf("%s volume %.0f%% full", usage.Kind, usage.Percent())
 		}
 	}
 
-	if len(r.Volumes) > 0 {
+	if len(report.Volumes) > 0 {
 		return ""
 	}
 
-	for _, v := range append([]v1alpha1.NamedVolumeStatus{{
+	dataVolume := v1alpha1.NamedVolumeStatus{
 		Name:         v1alpha1.VolumeData,
 		VolumeStatus: ptr.Deref(data, v1alpha1.VolumeStatus{}),
-	}}, others...) {
-		if ptr.Deref(v.UsedPercent, 0) == 100 && v.Name != v1alpha1.VolumeBackup {
-			return string(v.Name) + " volume 100% full"
+	}
+	for _, volume := range append([]v1alpha1.NamedVolumeStatus{dataVolume}, others...) {
+		if ptr.Deref(volume.UsedPercent, 0) == 100 && volume.Name != v1alpha1.VolumeBackup {
+			return string(volume.Name) + " volume 100% full"
 		}
 	}
 
@@ -56,14 +61,16 @@ func (d *Document) warnOfFullVolume(in Input) {
 	if d.Level == LevelOK {
 		d.Reason = WritesMayFail(d.FullVolume)
 		d.Level = LevelWarn
-		d.ExitCode = 8
+		d.ExitCode = exitDegraded
 	}
 }
 
-// warnOfFullVolume does the same for an instance.
+// warnOfFullVolume withdraws the verdict that writes work if a volume of the instance is full.
 func (d *InstanceDocument) warnOfFullVolume(in InstanceInput) {
-	if i := in.Instance; d.Writable || d.Level == LevelOK {
-		d.FullVolume = describeFullVolume(in.Reports[i.ReplicaName()], i.Status.Volume, i.Status.Volumes)
+	if instance := in.Instance; d.Writable || d.Level == LevelOK {
+		d.FullVolume = describeFullVolume(
+			in.Reports[instance.ReplicaName()], instance.Status.Volume, instance.Status.Volumes,
+		)
 	}
 
 	if d.FullVolume == "" {
@@ -74,6 +81,6 @@ func (d *InstanceDocument) warnOfFullVolume(in InstanceInput) {
 	if d.Level == LevelOK {
 		d.Reason = WritesMayFail(d.FullVolume)
 		d.Level = LevelWarn
-		d.ExitCode = 8
+		d.ExitCode = exitDegraded
 	}
 }

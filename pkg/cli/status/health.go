@@ -12,41 +12,43 @@ import (
 // setPrimaryHealth copies the result of the primary's health check, unless the status in the resource is not trusted.
 func (d *Document) setPrimaryHealth(in Input) {
 	d.HealthCheck = in.Group.Spec.AutomaticFailover.HealthCheck
-	if h := in.Group.Status.PrimaryHealth; h != nil && h.Replica == d.Primary && d.Doubt == nil && !in.isOperatorDown() {
-		d.PrimaryHealth = h
+
+	health := in.Group.Status.PrimaryHealth
+	if health != nil && health.Replica == d.Primary && !d.isStatusUntrusted(in) {
+		d.PrimaryHealth = health
 	}
 }
 
 // HealthText describes the primary's health check in one line. While the check is on, it is "" for a result that is
 // clean or has yet to come, unless always is set.
 func (d *Document) HealthText(now time.Time, always bool) string {
-	h := d.PrimaryHealth
-	off := d.HealthCheck == v1alpha1.HealthCheckDisabled
-	if h == nil {
-		if off {
+	health := d.PrimaryHealth
+	disabledInSpec := d.HealthCheck == v1alpha1.HealthCheckDisabled
+	if health == nil {
+		if disabledInSpec {
 			return "unknown · healthCheck is Disabled"
 		}
 
 		return ""
 	}
 
-	text := strings.ToLower(string(h.State)) + " for " + humanize.Age(now.Sub(h.Since.Time))
-	if h.Component != "" {
-		text += ": " + h.Component
+	text := strings.ToLower(string(health.State)) + " for " + humanize.Age(now.Sub(health.Since.Time))
+	if health.Component != "" {
+		text += ": " + health.Component
 	}
 
-	if h.Failures > 0 {
-		text += fmt.Sprintf(" · failed checks: %d", h.Failures)
+	if health.Failures > 0 {
+		text += fmt.Sprintf(" · failed checks: %d", health.Failures)
 	}
 
 	switch {
-	case off && h.Disabled:
+	case disabledInSpec && health.Disabled:
 		return text + " · healthCheck is Disabled: failed checks cause no failover"
-	case off:
-		return text + " · healthCheck is Disabled, but " + h.Replica + " has not applied that"
-	case h.Disabled:
-		return text + " · healthCheck is Enabled, but " + h.Replica + " has not applied that"
-	case always, h.Component != "", h.Failures > 0:
+	case disabledInSpec:
+		return text + " · healthCheck is Disabled, but " + health.Replica + " has not applied that"
+	case health.Disabled:
+		return text + " · healthCheck is Enabled, but " + health.Replica + " has not applied that"
+	case always, health.Component != "", health.Failures > 0:
 		return text
 	}
 

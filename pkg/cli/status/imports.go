@@ -19,23 +19,24 @@ type Import struct {
 	Percent int32 `json:"percent"`
 }
 
-// ImportOf returns nil unless an object asks for an import that has not succeeded.
-func ImportOf(d *v1alpha1.SQLServerDatabase) *Import {
-	if d.Spec.ImportFrom == nil || (!d.ImportAsked() && d.Status.Restore.Phase == v1alpha1.RestoreDone) {
+// ImportOf returns the state of a database's import, or nil if none is requested or the import has succeeded.
+func ImportOf(database *v1alpha1.SQLServerDatabase) *Import {
+	if database.Spec.ImportFrom == nil ||
+		(!database.ImportAsked() && database.Status.Restore.Phase == v1alpha1.RestoreDone) {
 		return nil
 	}
 
-	x := &Import{Database: d.DatabaseName(), Message: "waiting for the operator to start the import"}
-	if ready := meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
-		x.Reason = ready.Reason
-		x.Message = ready.Message
+	dbImport := &Import{Database: database.DatabaseName(), Message: "waiting for the operator to start the import"}
+	if ready := meta.FindStatusCondition(database.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
+		dbImport.Reason = ready.Reason
+		dbImport.Message = ready.Message
 	}
 
-	if x.Reason == v1alpha1.ReasonImporting {
-		x.Percent = d.Status.ProgressPercent
+	if dbImport.Reason == v1alpha1.ReasonImporting {
+		dbImport.Percent = database.Status.ProgressPercent
 	}
 
-	return x
+	return dbImport
 }
 
 // Text is the state in one line.

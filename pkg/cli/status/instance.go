@@ -37,54 +37,57 @@ type InstanceInput struct {
 	RecoveryKeySaved *bool
 }
 
+// isOperatorDown reports whether it is known that no operator is running.
+func (in InstanceInput) isOperatorDown() bool { return in.Operator != nil && in.Operator.Ready == 0 }
+
 // BuildInstance derives the status of a standalone instance. It is pure.
 func BuildInstance(in InstanceInput) InstanceDocument {
-	i := in.Instance
+	instance := in.Instance
 
 	d := InstanceDocument{
 		APIVersion:         cmdline.APIVersion,
 		Kind:               KindInstance,
-		Namespace:          i.Namespace,
-		Name:               i.Name,
-		Phase:              string(i.Status.Phase),
-		Reason:             i.Status.Reason,
-		Endpoint:           i.Status.Endpoint,
+		Namespace:          instance.Namespace,
+		Name:               instance.Name,
+		Phase:              string(instance.Status.Phase),
+		Reason:             instance.Status.Reason,
+		Endpoint:           instance.Status.Endpoint,
 		State:              "?",
-		ServerVersion:      i.Status.Version,
+		ServerVersion:      instance.Status.Version,
 		PluginVersion:      in.Plugin,
 		Operator:           in.Operator,
 		Problems:           []Problem{},
-		Conditions:         conditionsOf(i.Status.Conditions),
+		Conditions:         conditionsOf(instance.Status.Conditions),
 		Errors:             append([]Unseen{}, in.Errors...),
-		ObservedGeneration: i.Status.ObservedGeneration,
-		specUnprocessed:    isSpecUnprocessed(i.Status.ObservedGeneration, i.Generation),
-		Paused:             pauseOf(server.Of(i)),
+		ObservedGeneration: instance.Status.ObservedGeneration,
+		specUnprocessed:    isSpecUnprocessed(instance.Status.ObservedGeneration, instance.Generation),
+		Paused:             pauseOf(server.Of(instance)),
 		Events:             append([]cluster.Event{}, in.Events...),
 	}
-	d.Certificates = certificatesOf(i.Status.Certificates)
+	d.Certificates = certificatesOf(instance.Status.Certificates)
 	if d.Phase == "" {
 		d.Phase = string(v1alpha1.PhasePending)
 		d.Reason = "the operator has not processed it yet"
 	}
 
-	for _, c := range i.Status.Conditions {
+	for _, c := range instance.Status.Conditions {
 		if c.Type == v1alpha1.ConditionAvailable {
 			d.Writable = c.Status == metav1.ConditionTrue
 		}
 	}
 
-	pod := i.Name + "-0"
-	if f, ok := in.Pods[pod]; ok {
-		d.Since = humanize.Instant(f.Created)
-		d.Node = f.Node
-		d.Ready = f.Ready
-		d.Waiting = f.Waiting
+	pod := instance.Name + "-0"
+	if facts, ok := in.Pods[pod]; ok {
+		d.Since = humanize.Instant(facts.Created)
+		d.Node = facts.Node
+		d.Ready = facts.Ready
+		d.Waiting = facts.Waiting
 	} else if in.PodsRead {
 		d.State = "missing"
 	}
 
-	if r, ok := in.Reports[pod]; ok {
-		d.State = r.Server
+	if report, ok := in.Reports[pod]; ok {
+		d.State = report.Server
 	}
 
 	d.addFenceProblems(in)
@@ -99,70 +102,80 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 
 	d.detectOutdatedStatus(in)
 	d.addProblems(in)
-	d.Problems = withDeclaredProblems(d.Problems, server.Of(i), in.Declared, in.Logins, in.Self)
-	d.Volumes, d.OldLevels = measuredVolumes(&i.Spec.Storage, in.Reports), oldLevels(in.Reports[pod])
-	d.Drain, d.OtherManagers = drainOf(i.Status.Drain), otherManagers(in.Operator, in.Reports)
-	d.setBackups(in)
-	d.Encryption = EncryptionOf(server.Of(i), d.Doubt != nil || (in.Operator != nil && in.Operator.Ready == 0))
-	d.Restore = i.Status.Restore
-	d.PasswordRotation = i.Status.PasswordRotation
+	d.Problems = withDeclaredProblems(d.Problems, server.Of(instance), in.Declared, in.Logins, in.Self)
 
-	d.KeyVersions = keyVersions(i, in.Reports)
+	d.Volumes = measuredVolumes(&instance.Spec.Storage, in.Reports)
+	d.OldLevels = oldLevels(in.Reports[pod])
+	d.Drain = drainOf(instance.Status.Drain)
+	d.OtherManagers = otherManagers(in.Operator, in.Reports)
+	d.setBackups(in)
+	d.Encryption = EncryptionOf(server.Of(instance), d.Doubt != nil || in.isOperatorDown())
+	d.Restore = instance.Status.Restore
+	d.PasswordRotation = instance.Status.PasswordRotation
+
+	d.KeyVersions = keyVersions(instance, in.Reports)
 	d.KeyVersionZero = podsWithKeyVersionZero(d.KeyVersions, in.Reports)
+
+	d.setLevel(in)
+	d.applyStandby(in)
+	d.warnOfFullVolume(in)
+	d.unavailableDatabase = warnOfUnavailableDatabase(server.Of(instance), &d.Reason, &d.Level, &d.ExitCode)
+
+	return d
+}
+
+// setLevel sets the level and the exit code from the phase. If no operator is running, it sets the phase to
+// Unattended, and the server's own report decides whether writes work.
+func (d *InstanceDocument) setLevel(in InstanceInput) {
 	switch {
-	case in.Operator != nil && in.Operator.Ready == 0:
+	case in.isOperatorDown():
 		d.Phase = PhaseUnattended
 		d.Reason = "no operator is running"
 
 		d.Level = LevelWarn
-		d.ExitCode = 8
-		if r, ok := in.Reports[pod]; ok {
-			d.Writable = r.Problem == "" && len(r.Unusable) == 0
+		d.ExitCode = exitDegraded
+		if report, ok := in.Reports[d.Name+"-0"]; ok {
+			d.Writable = report.Problem == "" && len(report.Unusable) == 0
 		}
 
 		if !d.Writable {
 			d.Level = LevelBad
-			d.ExitCode = 9
+			d.ExitCode = exitWritesDown
 		}
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
 		d.Level = LevelOK
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseFailed:
 		d.Level = LevelBad
-		d.ExitCode = 9
+		d.ExitCode = exitWritesDown
 	default:
 		d.Level = LevelWarn
-		d.ExitCode = 9
+		d.ExitCode = exitWritesDown
 		if d.Writable {
-			d.ExitCode = 8
+			d.ExitCode = exitDegraded
 		}
 	}
-
-	d.applyStandby(in)
-	d.warnOfFullVolume(in)
-	d.unavailableDatabase = warnOfUnavailableDatabase(server.Of(i), &d.Reason, &d.Level, &d.ExitCode)
-
-	return d
 }
 
+// addFenceProblems marks the instance as fenced and adds a problem, if its annotation lists a fence.
 func (d *InstanceDocument) addFenceProblems(in InstanceInput) {
-	list, err := v1alpha1.ParseFenced(in.Instance.Annotations[v1alpha1.AnnotationFenced])
+	fences, err := v1alpha1.ParseFenced(in.Instance.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return // the operator says so in a condition
 	}
 
-	for _, f := range list {
+	for _, fence := range fences {
 		d.Fenced = true
 
 		text := d.Name + " is fenced"
-		if f.By != "" {
-			text += " by " + f.By
+		if fence.By != "" {
+			text += " by " + fence.By
 		}
 
-		if f.Reason != "" {
-			text += fmt.Sprintf(": %q", f.Reason)
+		if fence.Reason != "" {
+			text += fmt.Sprintf(": %q", fence.Reason)
 		}
 
-		d.addProblem("ReplicaFenced", text, in.Self.Command("fence off", d.Name, f.Replica))
+		d.addProblem("ReplicaFenced", text, in.Self.Command("fence off", d.Name, fence.Replica))
 	}
 }
 
@@ -176,8 +189,9 @@ func (d *InstanceDocument) addProblem(reason, message string, fix ...string) {
 	})
 }
 
+// addProblems lists what needs attention, each with the commands to run next.
 func (d *InstanceDocument) addProblems(in InstanceInput) {
-	if in.Operator != nil && in.Operator.Ready == 0 {
+	if in.isOperatorDown() {
 		d.addProblem("OperatorSilent",
 			fmt.Sprintf("the operator in namespace %s has no ready pod: the instance is not monitored",
 				in.Operator.Namespace),
@@ -185,8 +199,11 @@ func (d *InstanceDocument) addProblems(in InstanceInput) {
 	}
 
 	d.Problems = append(d.Problems, problemsInStatus(server.Of(in.Instance), in.Self, in.Taints, false)...)
-	if cause := strings.TrimSuffix(strings.TrimPrefix(d.Waiting, pendingPodPrefix), "."); cause != "" && !d.Ready &&
-		!slices.ContainsFunc(d.Problems, func(p Problem) bool { return strings.Contains(p.Message, cause) }) {
+
+	// Say why the pod does not run, unless the operator has already reported the same cause.
+	cause := strings.TrimSuffix(strings.TrimPrefix(d.Waiting, pendingPodPrefix), ".")
+	mentionsCause := func(p Problem) bool { return strings.Contains(p.Message, cause) }
+	if cause != "" && !d.Ready && !slices.ContainsFunc(d.Problems, mentionsCause) {
 		text, fix := in.Taints.extendProblem(in.Self, d.Waiting, []string{in.Self.Command("events", d.Name)})
 		d.addProblem("ReplicaInTrouble", text, fix...)
 	}

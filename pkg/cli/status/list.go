@@ -50,6 +50,7 @@ type ListRow struct {
 // Shown returns the level that chooses the row's mark and color.
 func (r ListRow) Shown() Level { return r.Level.displayLevel(r.BackupsFailing || len(r.Problems) > 0) }
 
+// reasonsOf returns the distinct reasons of the problems, except those of the backups, which a row reports separately.
 func reasonsOf(problems []Problem) []string {
 	names := []string{}
 	for _, p := range problems {
@@ -62,8 +63,8 @@ func reasonsOf(problems []Problem) []string {
 }
 
 // Where names the namespaces that List reads, for messages: "namespace prod" or "any namespace".
-func (c *Collector) Where(all bool) string {
-	if all {
+func (c *Collector) Where(allNamespaces bool) string {
+	if allNamespaces {
 		return "any namespace"
 	}
 
@@ -73,53 +74,53 @@ func (c *Collector) Where(all bool) string {
 // List reads the groups and instances of the namespace, or of all namespaces, and sorts them worst first.
 // It does not ask the instance managers. If only one of the two kinds can be listed, the other failure is
 // an entry in the document's errors.
-func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
+func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument, error) {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
-	opts := c.listOptions(all)
+	opts := c.listOptions(allNamespaces)
 	doc := ListDocument{APIVersion: cmdline.APIVersion, Kind: KindList, Items: []ListRow{}, Errors: []Unseen{}}
-	var beside relatedObjects
+	var related relatedObjects
 	var wg sync.WaitGroup
-	wg.Go(func() { c.readOperator(ctx, &beside) })
-	c.readDeclared(ctx, &wg, all, &beside)
+	wg.Go(func() { c.readOperator(ctx, &related) })
+	c.readDeclared(ctx, &wg, allNamespaces, &related)
 	defer wg.Wait()
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 
-	gerr := c.Client.List(ctx, &groups, opts...)
-	if meta.IsNoMatchError(gerr) {
+	groupsErr := c.Client.List(ctx, &groups, opts...)
+	if meta.IsNoMatchError(groupsErr) {
 		return doc, exit.Errorf(exit.NotFound, c.Self.In("").Install(), "the operator is not installed in this cluster")
 	}
 
 	var instances v1alpha1.SQLServerInstanceList
 
-	ierr := c.Client.List(ctx, &instances, opts...)
-	for _, x := range []struct {
+	instancesErr := c.Client.List(ctx, &instances, opts...)
+	for _, listed := range []struct {
 		err    error
 		source string
-	}{{err: gerr, source: "availability groups"}, {err: ierr, source: "instances"}} {
+	}{{err: groupsErr, source: "availability groups"}, {err: instancesErr, source: "instances"}} {
 		switch {
-		case x.err == nil:
-		case gerr != nil && ierr != nil:
-			return doc, fmt.Errorf("list %s in %s: %w", x.source, c.Where(all), x.err)
+		case listed.err == nil:
+		case groupsErr != nil && instancesErr != nil:
+			return doc, fmt.Errorf("list %s in %s: %w", listed.source, c.Where(allNamespaces), listed.err)
 		default:
-			doc.Errors = append(doc.Errors, c.describeFailedList(x.source, all, x.err))
+			doc.Errors = append(doc.Errors, c.describeFailedList(listed.source, allNamespaces, listed.err))
 		}
 	}
 
 	wg.Wait()
-	doc.Errors = append(doc.Errors, beside.readErrors...)
+	doc.Errors = append(doc.Errors, related.readErrors...)
 
 	declared := map[client.ObjectKey][]v1alpha1.SQLServerDatabase{}
 	logins := map[client.ObjectKey][]v1alpha1.SQLServerLogin{}
 
-	for _, d := range beside.databases {
+	for _, d := range related.databases {
 		key := client.ObjectKey{Namespace: d.Namespace, Name: d.Spec.ServerRef.Name}
 		declared[key] = append(declared[key], d)
 	}
 
-	for _, l := range beside.logins {
-		key := client.ObjectKey{Namespace: l.Namespace, Name: l.Spec.ServerRef.Name}
-		logins[key] = append(logins[key], l)
+	for _, login := range related.logins {
+		key := client.ObjectKey{Namespace: login.Namespace, Name: login.Spec.ServerRef.Name}
+		logins[key] = append(logins[key], login)
 	}
 
 	now := c.Source.Clock().Now()
@@ -129,25 +130,11 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 			Group:    &groups.Items[i],
 			Declared: declared[key],
 			Logins:   logins[key],
-			Operator: beside.operator,
+			Operator: related.operator,
 			Now:      now,
 			Self:     c.Self,
 		})
-		doc.Items = append(doc.Items, ListRow{
-			Namespace:      d.Namespace,
-			Name:           d.Name,
-			Type:           "AG",
-			Phase:          d.Phase,
-			Level:          d.Level,
-			Primary:        d.Primary,
-			Ready:          formatFraction(d.ReadyReplicas, len(d.Replicas)),
-			SafeTargets:    d.SafeTargets,
-			Writable:       d.Writable,
-			Reason:         d.Reason,
-			ExitCode:       d.ExitCode,
-			BackupsFailing: d.Backups.State == BackupsFailing,
-			Problems:       reasonsOf(d.Problems),
-		})
+		doc.Items = append(doc.Items, d.listRow())
 	}
 
 	for i := range instances.Items {
@@ -161,57 +148,84 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 			Instance: &instances.Items[i],
 			Declared: declared[key],
 			Logins:   logins[key],
-			Operator: beside.operator,
+			Operator: related.operator,
 			Now:      now,
 			Self:     c.Self,
 		})
-		ready := "0/1"
-		switch {
-		case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
-			ready = "1/1"
-		case d.Phase == PhaseUnknown || d.Phase == PhaseUnattended:
-			ready = "?/1"
-		}
-
-		doc.Items = append(doc.Items, ListRow{
-			Namespace:      d.Namespace,
-			Name:           d.Name,
-			Type:           "instance",
-			Phase:          d.Phase,
-			Level:          d.Level,
-			Primary:        "",
-			Ready:          ready,
-			SafeTargets:    0,
-			Writable:       d.Writable || d.Level == LevelOK,
-			Reason:         d.Reason,
-			ExitCode:       d.ExitCode,
-			BackupsFailing: d.Backups.State == BackupsFailing,
-			Problems:       reasonsOf(d.Problems),
-		})
+		doc.Items = append(doc.Items, d.listRow())
 	}
 
-	rank := map[Level]int{LevelBad: 0, LevelWarn: 1, LevelOK: 2}
-	slices.SortStableFunc(doc.Items, func(a, b ListRow) int {
-		if d := rank[a.Shown()] - rank[b.Shown()]; d != 0 {
-			return d
-		}
+	slices.SortStableFunc(doc.Items, compareWorstFirst)
 
-		if d := b.ExitCode - a.ExitCode; d != 0 {
-			return d
-		}
-
-		return strings.Compare(a.Namespace+"/"+a.Name, b.Namespace+"/"+b.Name)
-	})
-
-	for _, r := range doc.Items {
-		doc.ExitCode = max(doc.ExitCode, r.ExitCode)
+	for _, row := range doc.Items {
+		doc.ExitCode = max(doc.ExitCode, row.ExitCode)
 	}
 
 	return doc, nil
 }
 
-func (c *Collector) listOptions(all bool) []client.ListOption {
-	if all {
+// listRow returns the row of the group in a list.
+func (d *Document) listRow() ListRow {
+	return ListRow{
+		Namespace:      d.Namespace,
+		Name:           d.Name,
+		Type:           "AG",
+		Phase:          d.Phase,
+		Level:          d.Level,
+		Primary:        d.Primary,
+		Ready:          formatFraction(d.ReadyReplicas, len(d.Replicas)),
+		SafeTargets:    d.SafeTargets,
+		Writable:       d.Writable,
+		Reason:         d.Reason,
+		ExitCode:       d.ExitCode,
+		BackupsFailing: d.Backups.State == BackupsFailing,
+		Problems:       reasonsOf(d.Problems),
+	}
+}
+
+// listRow returns the row of the instance in a list. A list reads no pods, so readiness follows from the phase.
+func (d *InstanceDocument) listRow() ListRow {
+	ready := "0/1"
+	switch {
+	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
+		ready = "1/1"
+	case d.Phase == PhaseUnknown || d.Phase == PhaseUnattended:
+		ready = "?/1"
+	}
+
+	return ListRow{
+		Namespace:      d.Namespace,
+		Name:           d.Name,
+		Type:           "instance",
+		Phase:          d.Phase,
+		Level:          d.Level,
+		Primary:        "",
+		Ready:          ready,
+		SafeTargets:    0,
+		Writable:       d.Writable || d.Level == LevelOK,
+		Reason:         d.Reason,
+		ExitCode:       d.ExitCode,
+		BackupsFailing: d.Backups.State == BackupsFailing,
+		Problems:       reasonsOf(d.Problems),
+	}
+}
+
+// compareWorstFirst orders rows by the level that they show, then by exit code, then by name.
+func compareWorstFirst(a, b ListRow) int {
+	rank := map[Level]int{LevelBad: 0, LevelWarn: 1, LevelOK: 2}
+	if d := rank[a.Shown()] - rank[b.Shown()]; d != 0 {
+		return d
+	}
+
+	if d := b.ExitCode - a.ExitCode; d != 0 {
+		return d
+	}
+
+	return strings.Compare(a.Namespace+"/"+a.Name, b.Namespace+"/"+b.Name)
+}
+
+func (c *Collector) listOptions(allNamespaces bool) []client.ListOption {
+	if allNamespaces {
 		return nil
 	}
 
@@ -219,11 +233,11 @@ func (c *Collector) listOptions(all bool) []client.ListOption {
 }
 
 // describeFailedList describes a list that has failed.
-func (c *Collector) describeFailedList(source string, all bool, err error) Unseen {
+func (c *Collector) describeFailedList(source string, allNamespaces bool, err error) Unseen {
 	if apierrors.IsForbidden(err) {
 		return Unseen{
 			Code:    reasons.Code("Forbidden"),
-			Message: fmt.Sprintf("%s: you are not allowed to list them in %s", source, c.Where(all)),
+			Message: fmt.Sprintf("%s: you are not allowed to list them in %s", source, c.Where(allNamespaces)),
 			Source:  source,
 		}
 	}

@@ -15,18 +15,18 @@ func (d *Document) setOperation(in Input) {
 	var op *ag.Operation
 	if in.Lease != nil {
 		op = in.Lease.Authority.Operation
-	} else if a := in.Group.Status.Authority; a != nil && a.Operation != nil {
-		o := a.Operation
+	} else if authority := in.Group.Status.Authority; authority != nil && authority.Operation != nil {
+		stored := authority.Operation
 		op = &ag.Operation{
-			ID:        o.ID,
-			Kind:      ag.OperationKind(o.Kind),
-			Phase:     ag.OperationPhase(o.Phase),
-			From:      o.From,
-			Target:    o.Target,
-			StartedAt: o.StartedAt.Time,
-			Deadline:  o.Deadline.Time,
+			ID:        stored.ID,
+			Kind:      ag.OperationKind(stored.Kind),
+			Phase:     ag.OperationPhase(stored.Phase),
+			From:      stored.From,
+			Target:    stored.Target,
+			StartedAt: stored.StartedAt.Time,
+			Deadline:  stored.Deadline.Time,
 		}
-		for _, s := range o.Steps {
+		for _, s := range stored.Steps {
 			op.Steps = append(op.Steps, ag.Step{At: s.At.Time, What: s.What})
 		}
 	}
@@ -35,7 +35,7 @@ func (d *Document) setOperation(in Input) {
 		return
 	}
 
-	o := &Operation{
+	shown := &Operation{
 		ID:       op.ID,
 		Kind:     string(op.Kind),
 		Phase:    string(op.Phase),
@@ -49,16 +49,17 @@ func (d *Document) setOperation(in Input) {
 		Next:     []string{},
 	}
 	for _, s := range op.Steps {
-		o.Steps = append(o.Steps, Step{After: max(0, s.At.Sub(op.StartedAt).Seconds()), What: s.What})
+		shown.Steps = append(shown.Steps, Step{After: max(0, s.At.Sub(op.StartedAt).Seconds()), What: s.What})
 	}
 
-	o.Now, o.Next = describeCurrentStep(in, op), remainingSteps(in, op)
-	d.Operation = o
+	shown.Now = describeCurrentStep(in, op)
+	shown.Next = remainingSteps(in, op)
+	d.Operation = shown
 	d.setPhaseFromOperation(in, op)
 }
 
-// setPhaseFromOperation sets the phase for a role change that the Lease records but the status does not show yet. The operator writes
-// the status after the Lease, and can exit between the two.
+// setPhaseFromOperation sets the phase for a role change that the Lease records but the status does not show yet. The
+// operator writes the status after the Lease, and can exit between the two.
 func (d *Document) setPhaseFromOperation(in Input, op *ag.Operation) {
 	if d.Phase != string(v1alpha1.PhaseHealthy) && d.Phase != string(v1alpha1.PhaseDegraded) {
 		return
@@ -97,14 +98,15 @@ func describeCurrentStep(in Input, op *ag.Operation) string {
 	return string(op.Phase)
 }
 
-// describeRecovery describes how many databases of the target have recovered. It returns "" if all have, or if that is unknown.
+// describeRecovery describes how many databases of the target have recovered. It returns "" if all have,
+// or if that is unknown.
 func describeRecovery(in Input, target string) string {
-	r, ok := in.Reports[target]
+	report, ok := in.Reports[target]
 	if !ok {
 		return ""
 	}
 
-	copies := r.CopiesOf(target)
+	copies := report.CopiesOf(target)
 	online := 0
 	for _, c := range copies {
 		if c.State == string(ag.DatabaseOnline) {
@@ -117,15 +119,15 @@ func describeRecovery(in Input, target string) string {
 	}
 
 	text := fmt.Sprintf(", %d of %d databases recovered", online, len(copies))
-	var left []string
+	var redoLeft []string
 	for _, c := range copies {
 		if c.State != string(ag.DatabaseOnline) && c.RedoQueue != nil && *c.RedoQueue > 0 {
-			left = append(left, fmt.Sprintf("%s: %s of redo", c.Database, humanize.Size(*c.RedoQueue)))
+			redoLeft = append(redoLeft, fmt.Sprintf("%s: %s of redo", c.Database, humanize.Size(*c.RedoQueue)))
 		}
 	}
 
-	if len(left) > 0 {
-		text += "; " + strings.Join(left, ", ")
+	if len(redoLeft) > 0 {
+		text += "; " + strings.Join(redoLeft, ", ")
 	}
 
 	return text
@@ -133,30 +135,31 @@ func describeRecovery(in Input, target string) string {
 
 // remainingSteps returns the remaining steps of the operation, in order.
 func remainingSteps(in Input, op *ag.Operation) []string {
-	var rejoin []string
+	var bystanders []string
 	for _, name := range in.Group.ReplicaNames() {
 		if name != op.Target && name != op.From {
-			rejoin = append(rejoin, name)
+			bystanders = append(bystanders, name)
 		}
 	}
 
-	promote, publish := "promoting "+op.Target, "pointing "+in.Group.ListenerName()+" at "+op.Target
+	promote := "promoting " + op.Target
+	publish := "pointing " + in.Group.ListenerName() + " at " + op.Target
 
-	var after []string
-	if len(rejoin) > 0 {
-		after = append(after, "rejoining "+strings.Join(rejoin, ", "))
+	var lastSteps []string
+	if len(bystanders) > 0 {
+		lastSteps = append(lastSteps, "rejoining "+strings.Join(bystanders, ", "))
 	}
 
-	out := []string{}
+	steps := []string{}
 	switch op.Phase {
 	case ag.PhaseDemoting, ag.PhaseFencing:
-		out = append(out, promote, publish)
+		steps = append(steps, promote, publish)
 	case ag.PhasePromoting:
-		out = append(out, publish)
+		steps = append(steps, publish)
 	case ag.PhasePublishing:
 	default:
-		return out
+		return steps
 	}
 
-	return append(out, after...)
+	return append(steps, lastSteps...)
 }

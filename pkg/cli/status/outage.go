@@ -29,25 +29,26 @@ func (r Recovery) Text() string {
 	return text + " · about " + humanize.Seconds(*r.LeftSeconds) + " left"
 }
 
-// setOutageEstimate lists the recoveries, and estimates the takeover by the elected replica, or else by the first
-// that loses nothing.
+// setOutageEstimate lists the database recoveries in progress, and estimates the outage that a failover would cause.
+// The target is the elected replica, or else the first one that can take over without data loss.
 func (d *Document) setOutageEstimate(in Input) {
 	target := ""
-	for _, r := range d.Replicas {
-		if b := in.Reports[r.Name].Backlog; b != nil {
-			for _, w := range b.Work {
-				d.Recoveries = append(d.Recoveries, Recovery{Replica: r.Name, Work: w})
+	for _, replica := range d.Replicas {
+		if backlog := in.Reports[replica.Name].Backlog; backlog != nil {
+			for _, w := range backlog.Work {
+				d.Recoveries = append(d.Recoveries, Recovery{Replica: replica.Name, Work: w})
 			}
 		}
 
-		if r.IfPromoted == ag.IfPromotedNoLoss && (target == "" || r.Name == d.Elected) {
-			target = r.Name
+		if replica.IfPromoted == ag.IfPromotedNoLoss && (target == "" || replica.Name == d.Elected) {
+			target = replica.Name
 		}
 	}
 
-	if target != "" && d.Primary != "" && d.Operation == nil && d.DatabasesTotal > 0 {
-		o := in.Reports[d.Primary].Outage(target)
-		d.Outage = &o
+	hasStablePrimary := d.Primary != "" && d.Operation == nil
+	if target != "" && hasStablePrimary && d.DatabasesTotal > 0 {
+		outage := in.Reports[d.Primary].Outage(target)
+		d.Outage = &outage
 	}
 }
 

@@ -41,23 +41,23 @@ func drainOf(s *v1alpha1.DrainStatus) *Drain {
 }
 
 // setPlacement sets what the operator says about the nodes of the replicas. A blocked drain is a problem, and so is a
-// shared node that a command can mend.
+// shared node that a command can resolve.
 func (d *Document) setPlacement(in Input) {
-	for _, s := range in.Group.Status.SharedNodes {
+	for _, node := range in.Group.Status.SharedNodes {
 		shared := SharedNode{
-			Node:     s.Name,
-			Replicas: append([]string{}, s.Replicas...),
-			Message:  humanize.Names(s.Replicas) + " share node " + s.Name,
+			Node:     node.Name,
+			Replicas: append([]string{}, node.Replicas...),
+			Message:  humanize.Names(node.Replicas) + " share node " + node.Name,
 		}
 		switch {
-		case s.Message != "":
-			shared.Message += ": " + s.Message
-		case s.Movable != "" && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseHealthy:
-			shared.Command = in.Self.Command("restart", d.Name, s.Movable)
+		case node.Message != "":
+			shared.Message += ": " + node.Message
+		case node.Movable != "" && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseHealthy:
+			shared.Command = in.Self.Command("restart", d.Name, node.Movable)
 			d.addProblem(
 				"ReplicasShareNode",
 				fmt.Sprintf("%s and fail together. To move %s to a free node while writes continue:",
-					shared.Message, s.Movable),
+					shared.Message, node.Movable),
 				shared.Command,
 			)
 		}
@@ -68,11 +68,11 @@ func (d *Document) setPlacement(in Input) {
 	d.Drain = drainOf(in.Group.Status.Drain)
 	if d.Drain != nil && d.Drain.BlockedSince != nil {
 		var fix []string
-		for _, node := range d.Drain.Nodes {
-			fix = append(fix, in.Self.Kubectl("uncordon %s", node))
+		for _, cordoned := range d.Drain.Nodes {
+			fix = append(fix, in.Self.Kubectl("uncordon %s", cordoned))
 		}
 
-		// it lacks the commands
+		// Replace the problem from the operator's condition, which lacks these commands.
 		d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool {
 			return p.Reason == v1alpha1.ReasonDrainWaits
 		})

@@ -27,7 +27,7 @@ func (d *Document) addProblem(reason, message string, fix ...string) {
 
 // addProblems lists what needs attention, each with the commands to run next.
 func (d *Document) addProblems(in Input) {
-	g := in.Group
+	group := in.Group
 	if in.isOperatorDown() {
 		d.addProblem("OperatorSilent",
 			fmt.Sprintf("the operator in namespace %s has no ready pod: the group is not monitored, "+
@@ -37,14 +37,14 @@ func (d *Document) addProblems(in Input) {
 
 	d.addOutdatedProblem(in)
 
-	d.Problems = append(d.Problems, problemsInStatus(server.Of(g), in.Self, in.Taints, d.isStatusUntrusted(in))...)
+	d.Problems = append(d.Problems, problemsInStatus(server.Of(group), in.Self, in.Taints, d.isStatusUntrusted(in))...)
 	if d.Paused != nil {
-		d.addProblem(v1alpha1.ReasonPaused, d.Paused.problemMessage(), in.Self.Command("resume", g.Name))
+		d.addProblem(v1alpha1.ReasonPaused, d.Paused.problemMessage(), in.Self.Command("resume", group.Name))
 	}
 
 	d.addReplicaProblems(in)
 	d.addLogHeldProblems(in)
-	d.Problems = withDeclaredProblems(d.Problems, server.Of(g), in.Declared, in.Logins, in.Self)
+	d.Problems = withDeclaredProblems(d.Problems, server.Of(group), in.Declared, in.Logins, in.Self)
 }
 
 // problemMessage returns the message of the problem that reports a pause.
@@ -67,114 +67,118 @@ func (p *Pause) problemMessage() string {
 	return text + "; " + effect
 }
 
+// addReplicaProblems adds the problems of single replicas: unusable databases on the primary, failed seeding, fences,
+// and pods that do not run.
 func (d *Document) addReplicaProblems(in Input) {
 	name := in.Group.Name
-	if p := primaryReport(in.Reports); p != nil && len(p.Unusable) > 0 {
+	if primary := primaryReport(in.Reports); primary != nil && len(primary.Unusable) > 0 {
 		d.addProblem(
 			v1alpha1.ReasonDatabaseUnusable,
-			"on "+p.Replica+": "+strings.Join(p.Unusable, ", "),
-			in.Self.Command("logs", name, p.Replica, "--errorlog"),
+			"on "+primary.Replica+": "+strings.Join(primary.Unusable, ", "),
+			in.Self.Command("logs", name, primary.Replica, "--errorlog"),
 		)
 	}
 
-	for _, s := range d.Seeding {
-		for _, x := range s.Databases {
-			if x.Failure == "" {
+	for _, seeding := range d.Seeding {
+		for _, database := range seeding.Databases {
+			if database.Failure == "" {
 				continue
 			}
 
 			text := fmt.Sprintf("%s on %s: attempt %d failed, '%s'",
-				x.Database, s.Replica, max(1, x.Attempts), x.Failure)
-			if x.State == "retry" || x.State == "copying" {
+				database.Database, seeding.Replica, max(1, database.Attempts), database.Failure)
+			if database.State == "retry" || database.State == "copying" {
 				text = fmt.Sprintf("%s on %s: attempt %d failed, '%s'; retrying",
-					x.Database, s.Replica, max(1, x.Attempts-1), x.Failure)
+					database.Database, seeding.Replica, max(1, database.Attempts-1), database.Failure)
 			}
 
 			d.addProblem("SeedingFailed", text)
 		}
 	}
 
-	for _, r := range d.Replicas {
+	for _, replica := range d.Replicas {
 		switch {
-		case r.Fenced:
-			text := r.Name + " is fenced"
-			if r.FencedBy != "" {
-				text += " by " + r.FencedBy
+		case replica.Fenced:
+			text := replica.Name + " is fenced"
+			if replica.FencedBy != "" {
+				text += " by " + replica.FencedBy
 			}
 
-			if r.FenceReason != "" {
-				text += fmt.Sprintf(": %q", r.FenceReason)
+			if replica.FenceReason != "" {
+				text += fmt.Sprintf(": %q", replica.FenceReason)
 			}
 
-			d.addProblem("ReplicaFenced", text, in.Self.Command("fence off", name, r.Name))
-		case r.Message != "":
-			d.addSharedReplicaProblem(in, r.Message, in.Self.Command("logs", name, r.Name))
-		case r.Waiting != "" && !r.Ready && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked:
-			d.addSharedReplicaProblem(in, r.Waiting, in.Self.Command("events", name))
+			d.addProblem("ReplicaFenced", text, in.Self.Command("fence off", name, replica.Name))
+		case replica.Message != "":
+			d.addSharedReplicaProblem(in, replica.Message, in.Self.Command("logs", name, replica.Name))
+		case replica.Waiting != "" && !replica.Ready && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked:
+			d.addSharedReplicaProblem(in, replica.Waiting, in.Self.Command("events", name))
 		}
 	}
 }
 
-// addSharedReplicaProblem reports a problem once for all replicas that have it, unless a problem of the whole
-// group includes it.
+// addSharedReplicaProblem adds one problem that names all replicas with the same trouble. It adds nothing if an earlier
+// problem already names these replicas and the cause.
 func (d *Document) addSharedReplicaProblem(in Input, text, fix string) {
 	var names []string
 	for _, r := range d.Replicas {
-		if r.Message == text || (r.Message == "" && r.Waiting == text && !r.Ready) {
+		podWaitsForSameCause := r.Message == "" && r.Waiting == text && !r.Ready
+		if r.Message == text || podWaitsForSameCause {
 			names = append(names, r.Name)
 		}
 	}
 
 	cause := strings.TrimSuffix(strings.TrimPrefix(text, pendingPodPrefix), ".")
-	message, more := in.Taints.extendProblem(in.Self, humanize.Names(names)+": "+text, []string{fix})
+	message, fixes := in.Taints.extendProblem(in.Self, humanize.Names(names)+": "+text, []string{fix})
 	for _, p := range d.Problems {
 		if strings.Contains(p.Message, cause) && strings.Contains(p.Message, humanize.Names(names)) {
 			return
 		}
 	}
 
-	d.addProblem("ReplicaInTrouble", message, more...)
+	d.addProblem("ReplicaInTrouble", message, fixes...)
 }
 
 // addLogHeldProblems adds a problem for each replica that prevents the truncation of transaction logs on the primary.
 func (d *Document) addLogHeldProblems(in Input) {
-	p := primaryReport(in.Reports)
-	if p == nil {
+	primary := primaryReport(in.Reports)
+	if primary == nil {
 		return
 	}
 
-	held := []string{}
-	for _, c := range p.CopiesOf(p.Replica) {
+	databases := []string{}
+	for _, c := range primary.CopiesOf(primary.Replica) {
 		if c.LogReuse == "AVAILABILITY_REPLICA" {
-			held = append(held, c.Database)
+			databases = append(databases, c.Database)
 		}
 	}
 
-	if len(held) == 0 {
+	if len(databases) == 0 {
 		return
 	}
 
-	for _, r := range d.Replicas {
+	for _, replica := range d.Replicas {
 		why := ""
 		switch {
-		case r.Fenced:
+		case replica.Fenced:
 			why = "is fenced"
-		case strings.HasPrefix(r.State, "seeding"):
+		case strings.HasPrefix(replica.State, "seeding"):
 			why = "is being seeded"
-		case r.Role == "PRIMARY" || r.Mode == "config":
+		case replica.Role == "PRIMARY" || replica.Mode == "config":
 			continue
-		case r.Ready && slices.ContainsFunc(p.CopiesOf(r.Name), func(c managerapi.Copy) bool { return c.Suspended }):
+		case replica.Ready &&
+			slices.ContainsFunc(primary.CopiesOf(replica.Name), func(c managerapi.Copy) bool { return c.Suspended }):
 			why = "has suspended databases"
-		case r.State != "synchronized" && r.State != "synchronizing":
-			why = "is " + r.State
+		case replica.State != "synchronized" && replica.State != "synchronizing":
+			why = "is " + replica.State
 		default:
 			continue
 		}
 
 		text := fmt.Sprintf("the transaction log of %s cannot be truncated while %s %s",
-			strings.Join(held, ", "), r.Name, why)
-		if r.SendQueue != nil && *r.SendQueue > 0 {
-			text += ": " + humanize.Size(*r.SendQueue) + " not sent"
+			strings.Join(databases, ", "), replica.Name, why)
+		if replica.SendQueue != nil && *replica.SendQueue > 0 {
+			text += ": " + humanize.Size(*replica.SendQueue) + " not sent"
 		}
 
 		d.addProblem("LogHeld", text)
@@ -199,31 +203,31 @@ func (d *Document) setRefusals(in Input) {
 		return // there is no candidate to refuse
 	}
 
-	named := map[string]bool{}
-	if m := in.Group.Status.Memory; m != nil {
-		for _, b := range m.Blocks {
-			named[b.Replica] = true
+	hasBlock := map[string]bool{}
+	if memory := in.Group.Status.Memory; memory != nil {
+		for _, block := range memory.Blocks {
+			hasBlock[block.Replica] = true
 			d.Refusals = append(d.Refusals, Refusal{
-				Replica: b.Replica,
-				Rule:    b.Rule,
-				Reason:  b.Reason,
-				Message: b.Message,
+				Replica: block.Replica,
+				Rule:    block.Rule,
+				Reason:  block.Reason,
+				Message: block.Message,
 			})
 		}
 	}
 
-	for _, r := range d.Replicas {
-		if named[r.Name] || r.Mode == "config" || r.Role == "PRIMARY" {
+	for _, replica := range d.Replicas {
+		if hasBlock[replica.Name] || replica.Mode == "config" || replica.Role == "PRIMARY" {
 			continue
 		}
 
-		rule, message := splitRule(r.Refusal)
-		if r.Refusal == "" && r.IfPromoted != ag.IfPromotedNoLoss {
+		rule, message := splitRule(replica.Refusal)
+		if replica.Refusal == "" && replica.IfPromoted != ag.IfPromotedNoLoss {
 			continue
 		}
 
 		d.Refusals = append(d.Refusals, Refusal{
-			Replica: r.Name,
+			Replica: replica.Name,
 			Rule:    rule,
 			Reason:  reasons.Code(rule),
 			Message: message,
@@ -243,78 +247,34 @@ func (d *Document) setAdvice(in Input) {
 		return
 	}
 
-	add := func(text string, details []string, commands ...string) {
-		if details == nil {
-			details = []string{}
-		}
-
-		d.Advice = append(d.Advice, Advice{Text: text, Details: details, Commands: append([]string{}, commands...)})
-	}
-
 	if d.BlockedReason == v1alpha1.ReasonVolumeLost {
-		return // no replica has a copy; the condition's message has the way out
+		return // no replica has a copy; the condition's message says what to do
 	}
 
 	if d.BlockedReason == ag.ReasonCrashLoopDelay {
-		add("Wait for the primary to restart, or fail over now. No data is lost.",
+		d.addAdvice("Wait for the primary to restart, or fail over now. No data is lost.",
 			nil, in.Self.Command("failover", in.Group.Name))
 
 		return
 	}
 
-	var back, blank, details, causes []string
-	waiting := map[string][]string{}
-	for _, r := range d.Replicas {
-		if r.Ready && r.State == notJoined {
-			blank = append(blank, r.Name)
-			continue
-		}
-
-		if r.Ready && r.Role != "?" && r.Role != "(primary)" {
-			continue
-		}
-
-		if r.Role == "(primary)" {
-			back = append([]string{r.Name}, back...)
-		} else {
-			back = append(back, r.Name)
-		}
-
-		if r.Waiting != "" && !slices.Contains(causes, r.Waiting) {
-			causes = append(causes, r.Waiting)
-		}
-
-		waiting[r.Waiting] = append(waiting[r.Waiting], r.Name)
-	}
-
-	for _, c := range causes {
-		details = append(details, humanize.Names(waiting[c])+": "+c)
-	}
-
-	if len(back) > 0 {
-		add("Bring "+strings.Join(back, " or ")+" back. No data is lost.", details)
-	}
-
-	if len(blank) > 0 {
-		add("Bring back the old data volume of "+strings.Join(blank, " or ")+", if it was replaced. No data is lost.",
-			[]string{"The present volume lacks the availability group, but may have databases: keep it."})
-	}
+	anyReplicaMissing := d.adviseBringingBackReplicas()
 
 	if d.BlockedReason == ag.ReasonCommitPending || d.BlockedReason == ag.ReasonCommitsWait {
-		// The primary runs and has every commit: forcing another replica would lose data for nothing.
-		if len(back)+len(blank) == 0 &&
-			slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool { return r.State == "disconnected" }) {
+		isDisconnected := func(r ReplicaRow) bool { return r.State == "disconnected" }
+		if !anyReplicaMissing && slices.ContainsFunc(d.Replicas, isDisconnected) {
 			port := cmp.Or(in.Group.Spec.EndpointPort, defaultEndpointPort)
-			add(fmt.Sprintf("Check the network between the pods: port %d must be open both ways. No data is lost.",
-				port), nil,
-				in.Self.Kubectl("get networkpolicies -n %s", d.Namespace))
+			text := fmt.Sprintf("Check the network between the pods: port %d must be open both ways. No data is lost.",
+				port)
+			d.addAdvice(text, nil, in.Self.Kubectl("get networkpolicies -n %s", d.Namespace))
 		}
 
+		// The primary runs and has every commit: forcing another replica would lose data for nothing.
 		return
 	}
 
 	if d.BlockedReason == ag.ReasonPromotionRefused {
-		add("Remove the cause that SQL Server names in its log; the operator keeps trying. No data is lost.",
+		d.addAdvice("Remove the cause that SQL Server names in its log; the operator keeps trying. No data is lost.",
 			nil, in.Self.Command("logs", in.Group.Name))
 
 		if d.suggestedForceTarget() == nil {
@@ -322,15 +282,76 @@ func (d *Document) setAdvice(in Input) {
 		}
 	}
 
-	best := d.suggestedForceTarget()
-	// without a Lease, only the failover that the block names is accepted
-	if best == nil && d.BlockedReason != ag.ReasonAuthorityLost {
-		best = d.bestForceTarget()
+	d.adviseForcedFailover(in)
+}
+
+// addAdvice appends one piece of advice. Its lists are empty instead of null in the JSON.
+func (d *Document) addAdvice(text string, details []string, commands ...string) {
+	if details == nil {
+		details = []string{}
 	}
 
-	if best == nil {
+	d.Advice = append(d.Advice, Advice{Text: text, Details: details, Commands: append([]string{}, commands...)})
+}
+
+// adviseBringingBackReplicas adds the advice to bring back the replicas that are down, and the old data volumes of
+// those that run without the availability group. It reports whether there is any such replica.
+func (d *Document) adviseBringingBackReplicas() bool {
+	var down, withoutGroup, causes []string
+
+	replicasByCause := map[string][]string{}
+	for _, replica := range d.Replicas {
+		if replica.Ready && replica.State == notJoined {
+			withoutGroup = append(withoutGroup, replica.Name)
+			continue
+		}
+
+		if replica.Ready && replica.Role != "?" && replica.Role != "(primary)" {
+			continue
+		}
+
+		if replica.Role == "(primary)" { // the last primary is named first
+			down = append([]string{replica.Name}, down...)
+		} else {
+			down = append(down, replica.Name)
+		}
+
+		if replica.Waiting != "" && !slices.Contains(causes, replica.Waiting) {
+			causes = append(causes, replica.Waiting)
+		}
+
+		replicasByCause[replica.Waiting] = append(replicasByCause[replica.Waiting], replica.Name)
+	}
+
+	var details []string
+	for _, cause := range causes {
+		details = append(details, humanize.Names(replicasByCause[cause])+": "+cause)
+	}
+
+	if len(down) > 0 {
+		d.addAdvice("Bring "+strings.Join(down, " or ")+" back. No data is lost.", details)
+	}
+
+	if len(withoutGroup) > 0 {
+		names := strings.Join(withoutGroup, " or ")
+		d.addAdvice("Bring back the old data volume of "+names+", if it was replaced. No data is lost.",
+			[]string{"The present volume lacks the availability group, but may have databases: keep it."})
+	}
+
+	return len(down)+len(withoutGroup) > 0
+}
+
+// adviseForcedFailover adds the last resort: a forced failover or, if no replica can be forced, a new group.
+func (d *Document) adviseForcedFailover(in Input) {
+	target := d.suggestedForceTarget()
+	// Without a Lease, the operator accepts only the failover that its own message suggests.
+	if target == nil && d.BlockedReason != ag.ReasonAuthorityLost {
+		target = d.bestForceTarget()
+	}
+
+	if target == nil {
 		if d.refusesEveryForcedFailover() {
-			add("If no replica can come back, recover a new group from the backups or from a remaining copy. "+
+			d.addAdvice("If no replica can come back, recover a new group from the backups or from a remaining copy. "+
 				"Data can be lost.", nil, advice.Explain(ag.ReasonNoSafeCandidate))
 		}
 
@@ -338,17 +359,17 @@ func (d *Document) setAdvice(in Input) {
 	}
 
 	lag := "unknown"
-	if best.Lag != nil {
-		lag = humanize.Seconds(*best.Lag)
+	if target.Lag != nil {
+		lag = humanize.Seconds(*target.Lag)
 	}
 
-	var cost []string
-	if d.BlockedReason == ag.ReasonAbandonedHistory && best.Refusal != "" {
-		cost = []string{best.Name + ": " + best.Refusal}
+	var details []string
+	if d.BlockedReason == ag.ReasonAbandonedHistory && target.Refusal != "" {
+		details = []string{target.Name + ": " + target.Refusal}
 	}
 
-	add("Force failover to "+best.Name+" and accept data loss (last known lag: "+lag+").",
-		cost, in.Self.Command("failover", in.Group.Name, "--to", best.Name, "--allow-data-loss"))
+	d.addAdvice("Force failover to "+target.Name+" and accept data loss (last known lag: "+lag+").",
+		details, in.Self.Command("failover", in.Group.Name, "--to", target.Name, "--allow-data-loss"))
 }
 
 // refusesEveryForcedFailover reports whether the operator refuses a forced failover to every secondary.
@@ -360,8 +381,8 @@ func (d *Document) refusesEveryForcedFailover() bool {
 
 // suggestedForceTarget returns the replica that the operator's message suggests for a forced failover, or nil.
 func (d *Document) suggestedForceTarget() *ReplicaRow {
-	for _, x := range d.Refusals {
-		for _, name := range advice.ForceTargets(x.Message) {
+	for _, refusal := range d.Refusals {
+		for _, name := range advice.ForceTargets(refusal.Message) {
 			if i := slices.IndexFunc(d.Replicas, func(r ReplicaRow) bool {
 				return r.Name == name && r.ForceRefusal == ""
 			}); i >= 0 {
@@ -373,18 +394,21 @@ func (d *Document) suggestedForceTarget() *ReplicaRow {
 	return nil
 }
 
-// bestForceTarget returns the best target for a forced failover, or nil. Like the operator, it prefers a synchronous replica
-// to an asynchronous one.
+// bestForceTarget returns the best target for a forced failover, or nil. Like the operator, it prefers a synchronous
+// replica to an asynchronous one.
 func (d *Document) bestForceTarget() *ReplicaRow {
 	var best *ReplicaRow
 	for i := range d.Replicas {
-		r := &d.Replicas[i]
-		if r.ForceRefusal != "" || r.Refusal == "" || r.Role == "(primary)" || r.Mode == "config" || r.Fenced {
+		replica := &d.Replicas[i]
+
+		needsForceAndAllowsIt := replica.Refusal != "" && replica.ForceRefusal == ""
+		isDataSecondary := replica.Role != "(primary)" && replica.Mode != "config"
+		if !needsForceAndAllowsIt || !isDataSecondary || replica.Fenced {
 			continue
 		}
 
-		if best == nil || (best.Mode == "async" && r.Mode == "sync") {
-			best = r
+		if best == nil || (best.Mode == "async" && replica.Mode == "sync") {
+			best = replica
 		}
 	}
 

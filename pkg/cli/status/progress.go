@@ -14,12 +14,14 @@ func (d *Document) setProgress(in Input) {
 		return
 	}
 
-	st := &in.Group.Status
-	d.Elected, d.Waiting = st.Elected, waitOf(in, st.Waiting)
-	for _, f := range st.Findings {
-		rule, message := splitRule(f.Message)
+	status := &in.Group.Status
+
+	d.Elected = status.Elected
+	d.Waiting = waitOf(in, status.Waiting)
+	for _, finding := range status.Findings {
+		rule, message := splitRule(finding.Message)
 		d.Findings = append(d.Findings, Finding{
-			Replica: f.Replica,
+			Replica: finding.Replica,
 			Rule:    rule,
 			Code:    reasons.Code(rule),
 			Message: message,
@@ -27,19 +29,20 @@ func (d *Document) setProgress(in Input) {
 	}
 }
 
-func waitOf(in Input, w *v1alpha1.WaitStatus) *Waiting {
-	if w == nil {
+// waitOf converts what the operator is waiting for to an entry of the document, with the time that is left.
+func waitOf(in Input, wait *v1alpha1.WaitStatus) *Waiting {
+	if wait == nil {
 		return nil
 	}
 
-	out := &Waiting{For: w.For}
-	if w.Until != nil {
-		left := max(0, w.Until.Sub(in.Now).Seconds())
-		out.Until = humanize.Instant(w.Until.Time)
-		out.LeftSeconds = &left
+	waiting := &Waiting{For: wait.For}
+	if wait.Until != nil {
+		left := max(0, wait.Until.Sub(in.Now).Seconds())
+		waiting.Until = humanize.Instant(wait.Until.Time)
+		waiting.LeftSeconds = &left
 	}
 
-	return out
+	return waiting
 }
 
 // splitRule splits "R13: no answer" into the rule and the sentence.

@@ -16,14 +16,15 @@ func (c *Collector) Exists(ctx context.Context, name string) error {
 }
 
 // Listable returns the error that List would, and reads at most one object of each kind.
-func (c *Collector) Listable(ctx context.Context, all bool) error {
-	brief := *c
-	brief.Client = firstItemClient{c.Client}
-	_, err := brief.List(ctx, all)
+func (c *Collector) Listable(ctx context.Context, allNamespaces bool) error {
+	limited := *c
+	limited.Client = firstItemClient{c.Client}
+	_, err := limited.List(ctx, allNamespaces)
 
 	return err
 }
 
+// firstItemClient is a client whose lists return at most one item.
 type firstItemClient struct{ client.Client }
 
 // List implements client.Reader.

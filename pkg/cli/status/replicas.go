@@ -11,16 +11,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
+// setReplicas builds one row for each replica of the spec, from the group's status, the pod and the servers' reports.
+// It also counts the replicas that are ready, and those that can take over without data loss.
 func (d *Document) setReplicas(in Input) {
-	g := in.Group
-	seen := map[string]v1alpha1.ReplicaStatus{}
-	for _, r := range g.Status.ReplicaStatuses {
-		seen[r.Name] = r
+	group := in.Group
+	statuses := map[string]v1alpha1.ReplicaStatus{}
+	for _, status := range group.Status.ReplicaStatuses {
+		statuses[status.Name] = status
 	}
 
-	p := primaryReport(in.Reports)
-	for i, spec := range g.Replicas() {
-		name := g.ReplicaName(i)
+	primary := primaryReport(in.Reports)
+	for i, spec := range group.Replicas() {
+		name := group.ReplicaName(i)
 
 		row := ReplicaRow{
 			Name:        name,
@@ -30,20 +32,20 @@ func (d *Document) setReplicas(in Input) {
 			State:       "?",
 			IfPromoted:  "?",
 		}
-		r, ok := seen[name]
-		if ok {
-			row.fillFromStatus(in, d, r)
+		status, hasStatus := statuses[name]
+		if hasStatus {
+			row.fillFromStatus(in, d, status)
 		}
 
 		row.fillFromPod(in, d.isStatusUntrusted(in))
-		row.fillFromReports(in, p, d.Primary == "")
+		row.fillFromReports(in, primary, d.Primary == "")
 
-		if ok && !d.isStatusUntrusted(in) {
-			row.IfPromoted = d.lossIfPromoted(row, r, spec)
+		if hasStatus && !d.isStatusUntrusted(in) {
+			row.IfPromoted = d.lossIfPromoted(row, status, spec)
 		}
 
 		if d.isStatusUntrusted(in) {
-			row.replaceUntrustedStatus(in, p)
+			row.replaceUntrustedStatus(in, primary)
 		}
 
 		row.appendStateAge(in)
@@ -98,8 +100,8 @@ func formatMode(m v1alpha1.AvailabilityMode) string {
 	return "sync"
 }
 
-// formatRole formats a role for the table: "PRIMARY", "secondary", "(primary)" for a last primary whose role is unknown,
-// and "?" for any other unknown role.
+// formatRole formats a role for the table: "PRIMARY", "secondary", "(primary)" for a last primary whose role is
+// unknown, and "?" for any other unknown role.
 func formatRole(role, name, lastPrimary string) string {
 	switch {
 	case role == "PRIMARY":
@@ -115,55 +117,57 @@ func formatRole(role, name, lastPrimary string) string {
 	return role
 }
 
-func (row *ReplicaRow) fillFromStatus(in Input, d *Document, r v1alpha1.ReplicaStatus) {
-	last := d.LastPrimary
+// fillFromStatus copies what the operator has recorded about the replica.
+func (row *ReplicaRow) fillFromStatus(in Input, d *Document, status v1alpha1.ReplicaStatus) {
+	lastPrimary := d.LastPrimary
 	if d.Operation != nil && d.Operation.From != "" {
-		last = d.Operation.From
+		lastPrimary = d.Operation.From
 	}
 
-	row.Role = formatRole(r.Role, r.Name, last)
-	row.State = r.State
-	row.Ready = r.Ready
-	row.Node = r.Node
-	row.Outdated = r.Outdated
-	row.Refusal = r.FailoverRefusal
-	row.ForceRefusal = r.ForceRefusal
-	row.Message = r.Message
-	row.fillFence(in, r)
+	row.Role = formatRole(status.Role, status.Name, lastPrimary)
+	row.State = status.State
+	row.Ready = status.Ready
+	row.Node = status.Node
+	row.Outdated = status.Outdated
+	row.Refusal = status.FailoverRefusal
+	row.ForceRefusal = status.ForceRefusal
+	row.Message = status.Message
+	row.fillFence(in, status)
 }
 
 // fillFence sets the fence from the status and then from the annotation, which is current even without an operator.
-func (row *ReplicaRow) fillFence(in Input, r v1alpha1.ReplicaStatus) {
-	row.Fenced = r.Fenced
-	if f := r.Fence; f != nil {
-		row.FencedBy = f.By
-		row.FenceReason = f.Reason
-		if f.Since != nil {
-			row.FencedSince = humanize.Instant(f.Since.Time)
+func (row *ReplicaRow) fillFence(in Input, status v1alpha1.ReplicaStatus) {
+	row.Fenced = status.Fenced
+	if fence := status.Fence; fence != nil {
+		row.FencedBy = fence.By
+		row.FenceReason = fence.Reason
+		if fence.Since != nil {
+			row.FencedSince = humanize.Instant(fence.Since.Time)
 		}
 	}
 
-	list, err := v1alpha1.ParseFenced(in.Group.Annotations[v1alpha1.AnnotationFenced])
+	fences, err := v1alpha1.ParseFenced(in.Group.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return // the operator says so in a condition
 	}
 
-	for _, f := range list {
-		if f.Replica != row.Name {
+	for _, fence := range fences {
+		if fence.Replica != row.Name {
 			continue
 		}
 
 		row.Fenced = true
 
-		row.FencedBy = f.By
-		row.FenceReason = f.Reason
-		if f.Since != nil {
-			row.FencedSince = humanize.Instant(f.Since.Time)
+		row.FencedBy = fence.By
+		row.FenceReason = fence.Reason
+		if fence.Since != nil {
+			row.FencedSince = humanize.Instant(fence.Since.Time)
 		}
 	}
 }
 
-func (row *ReplicaRow) fillFromPod(in Input, live bool) {
+// fillFromPod adds the facts of the replica's pod. Readiness comes from the pod only if the status is not trusted.
+func (row *ReplicaRow) fillFromPod(in Input, statusUntrusted bool) {
 	pod, ok := in.Pods[row.Name]
 	if !ok {
 		return
@@ -175,72 +179,72 @@ func (row *ReplicaRow) fillFromPod(in Input, live bool) {
 		row.Node = pod.Node
 	}
 
-	if live {
+	if statusUntrusted {
 		row.Ready = pod.Ready
 	}
 }
 
-// fillFromReports takes the role from the replica's own report, and the queues and the lag from the primary's report, as the
-// operator does. Without a primary only the replica's own redo queue is meaningful.
-func (row *ReplicaRow) fillFromReports(in Input, p *managerapi.Report, headless bool) {
-	own, answered := in.Reports[row.Name]
-	if answered && own.Role != ag.RoleUnknown && own.Role != ag.RoleNone {
+// fillFromReports takes the role from the replica's own report, and the queues and the lag from the primary's report,
+// as the operator does. Without a primary only the replica's own redo queue is meaningful.
+func (row *ReplicaRow) fillFromReports(in Input, primary *managerapi.Report, noPrimary bool) {
+	own, responded := in.Reports[row.Name]
+	if responded && own.Role != ag.RoleUnknown && own.Role != ag.RoleNone {
 		row.Role = formatRole(string(own.Role), row.Name, "")
 	}
 
-	if answered {
+	if responded {
 		row.Endpoint = own.Endpoint
 		row.CertificateExpiry = own.CertificateExpiry
 	}
 
-	row.receivesNoLog = headless && p == nil && answered
+	row.receivesNoLog = noPrimary && primary == nil && responded
 	if row.Mode == "config" || row.Role == "PRIMARY" {
 		return
 	}
 
-	view := p
-	if p == nil {
-		view = &own
+	source := primary
+	if primary == nil {
+		source = &own
 	}
 
-	if copies := view.CopiesOf(row.Name); len(copies) > 0 {
-		row.MeasuredAgo = view.MeasuredAgoSeconds
+	if copies := source.CopiesOf(row.Name); len(copies) > 0 {
+		row.MeasuredAgo = source.MeasuredAgoSeconds
 		row.RedoQueue = sumOverCopies(copies, func(c managerapi.Copy) *int64 { return c.RedoQueue })
-		if p != nil {
+		if primary != nil {
 			row.SendQueue = sumOverCopies(copies, func(c managerapi.Copy) *int64 { return c.SendQueue })
-			if lag, known := p.Lag(row.Name); known {
+			if lag, known := primary.Lag(row.Name); known {
 				row.Lag = &lag
 			}
 		}
 	}
 
-	if row.RedoQueue == nil && answered && p != nil {
+	if row.RedoQueue == nil && responded && primary != nil {
 		// The primary reports no redo queue for a disconnected replica, so the replica's own value is used.
 		row.RedoQueue = sumOverCopies(own.CopiesOf(row.Name), func(c managerapi.Copy) *int64 { return c.RedoQueue })
 	}
 }
 
 // sumOverCopies adds one value over all copies. It returns nil if there is no copy or any value is unknown.
-func sumOverCopies(copies []managerapi.Copy, of func(managerapi.Copy) *int64) *int64 {
+func sumOverCopies(copies []managerapi.Copy, valueOf func(managerapi.Copy) *int64) *int64 {
 	if len(copies) == 0 {
 		return nil
 	}
 
 	var total int64
 	for _, c := range copies {
-		v := of(c)
-		if v == nil {
+		value := valueOf(c)
+		if value == nil {
 			return nil
 		}
 
-		total += *v
+		total += *value
 	}
 
 	return &total
 }
 
 // lossIfPromoted returns the column IF PROMOTED: the data loss to expect, according to the operator's rules.
-func (d *Document) lossIfPromoted(row ReplicaRow, r v1alpha1.ReplicaStatus, spec v1alpha1.AGReplicaSpec) string {
+func (d *Document) lossIfPromoted(row ReplicaRow, status v1alpha1.ReplicaStatus, spec v1alpha1.AGReplicaSpec) string {
 	switch {
 	case spec.AvailabilityMode == v1alpha1.ConfigurationOnly || row.Role == "PRIMARY":
 		return "-"
@@ -255,11 +259,11 @@ func (d *Document) lossIfPromoted(row ReplicaRow, r v1alpha1.ReplicaStatus, spec
 		return "fenced"
 	case row.Fenced:
 		return ag.IfPromotedNever
-	case cluster.CouldTakeOver(&r):
+	case cluster.CouldTakeOver(&status):
 		return ag.IfPromotedNoLoss
-	case r.FailoverRefusal == "":
+	case status.FailoverRefusal == "":
 		return "?"
-	case r.ForceRefusal != "":
+	case status.ForceRefusal != "":
 		return ag.IfPromotedNever
 	case row.Lag != nil && *row.Lag > 0:
 		return ag.IfPromotedLoses + "~" + humanize.Seconds(*row.Lag)
@@ -269,20 +273,20 @@ func (d *Document) lossIfPromoted(row ReplicaRow, r v1alpha1.ReplicaStatus, spec
 }
 
 // replaceUntrustedStatus fills the row from the servers' reports, for a status that cannot be trusted.
-func (row *ReplicaRow) replaceUntrustedStatus(in Input, p *managerapi.Report) {
+func (row *ReplicaRow) replaceUntrustedStatus(in Input, primary *managerapi.Report) {
 	row.IfPromoted = "?"
 	row.Refusal = ""
 	row.ForceRefusal = ""
 
 	row.Message = ""
-	own, answered := in.Reports[row.Name]
+	own, responded := in.Reports[row.Name]
 	switch {
 	case row.Fenced:
 		row.State = ag.StateFenced
-	case !answered && in.Reports != nil:
+	case !responded && in.Reports != nil:
 		row.State = "unreachable"
 		row.Role = "?"
-	case !answered:
+	case !responded:
 		row.State = "?"
 		row.Role = "?"
 	case own.Problem != "":
@@ -290,9 +294,9 @@ func (row *ReplicaRow) replaceUntrustedStatus(in Input, p *managerapi.Report) {
 		row.Message = own.Problem
 	case own.Role == ag.RolePrimary:
 		row.State = "online"
-	case own.Role == ag.RoleSecondary && p != nil:
+	case own.Role == ag.RoleSecondary && primary != nil:
 		row.State = "disconnected"
-		if worst := worstSync(p.CopiesOf(row.Name)); worst != "" {
+		if worst := worstSync(primary.CopiesOf(row.Name)); worst != "" {
 			row.State = strings.ToLower(worst)
 		}
 	case own.Role == ag.RoleSecondary:
@@ -308,14 +312,15 @@ func (row *ReplicaRow) replaceUntrustedStatus(in Input, p *managerapi.Report) {
 	}
 }
 
+// worstSync returns the worst synchronization state of the copies, or "" if there is no copy.
 func worstSync(copies []managerapi.Copy) string {
-	order := []ag.SyncState{
+	worstFirst := []ag.SyncState{
 		ag.SyncUnknown, ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, ag.SyncSynchronizing,
 		ag.SyncSynchronized,
 	}
 	worst := -1
 	for _, c := range copies {
-		if i := slices.Index(order, c.Sync); worst < 0 || i < worst {
+		if i := slices.Index(worstFirst, c.Sync); worst < 0 || i < worst {
 			worst = i
 		}
 	}
@@ -324,7 +329,7 @@ func worstSync(copies []managerapi.Copy) string {
 		return ""
 	}
 
-	return string(order[worst])
+	return string(worstFirst[worst])
 }
 
 // appendStateAge appends to the state how long a replica has been fenced, lost or unreachable.

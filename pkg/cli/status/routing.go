@@ -17,10 +17,10 @@ func (d *Document) checkWriteRouting(in Input) {
 	}
 
 	d.WritesLeadTo = append([]string{}, in.WritesLeadTo...)
-	if (!d.Writable && !d.primaryUp) ||
-		d.Primary == "" ||
-		d.Phase == string(v1alpha1.PhaseClosed) ||
-		slices.Equal(in.WritesLeadTo, []string{d.Primary}) {
+
+	primaryAcceptsWrites := (d.Writable || d.primaryUp) && d.Primary != ""
+	closedForCutover := d.Phase == string(v1alpha1.PhaseClosed)
+	if !primaryAcceptsWrites || closedForCutover || slices.Equal(in.WritesLeadTo, []string{d.Primary}) {
 		return
 	}
 

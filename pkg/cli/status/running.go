@@ -11,16 +11,22 @@ import (
 // Work is one thing that runs on a server.
 type Work = running.Work
 
-func runningOn(o server.Object, databases []v1alpha1.SQLServerDatabase, reports map[string]managerapi.Report) []Work {
-	f := running.Facts{
-		Server:    server.Of(o),
+// runningOn lists the work that is in progress on a group or an instance.
+func runningOn(
+	resource server.Object,
+	databases []v1alpha1.SQLServerDatabase,
+	reports map[string]managerapi.Report,
+) []Work {
+	facts := running.Facts{
+		Server:    server.Of(resource),
 		Databases: databases,
 		Backups:   map[string]*backup.Summary{},
 		Uploading: map[string]bool{},
 	}
 	for pod := range reports {
-		f.Backups[pod], f.Uploading[pod] = reports[pod].Backups, reports[pod].Uploading
+		facts.Backups[pod] = reports[pod].Backups
+		facts.Uploading[pod] = reports[pod].Uploading
 	}
 
-	return running.Now(f)
+	return running.Now(facts)
 }

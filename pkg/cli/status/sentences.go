@@ -11,33 +11,34 @@ import (
 
 // AutomaticText says whether automatic failover is armed, and how many secondaries a commit waits for.
 func (d *Document) AutomaticText(wide bool) string {
-	auto := d.AutomaticFailover
-	k := d.CommitsWaitFor
-	if k == nil {
-		return auto
+	failover := d.AutomaticFailover
+	required := d.CommitsWaitFor
+	if required == nil {
+		return failover
 	}
 
 	noun := "secondaries"
-	if *k == 1 {
+	if *required == 1 {
 		noun = "secondary"
 	}
 
 	switch {
-	case *k == 0:
-		return auto + " · commits do not wait for a secondary"
-	case auto != ag.FailoverArmed:
-		return fmt.Sprintf("%s · commits wait for %d %s", auto, *k, noun)
+	case *required == 0:
+		return failover + " · commits do not wait for a secondary"
+	case failover != ag.FailoverArmed:
+		return fmt.Sprintf("%s · commits wait for %d %s", failover, *required, noun)
 	case wide:
-		return fmt.Sprintf("%s · every commit waits for %d in-sync %s", auto, *k, noun)
+		return fmt.Sprintf("%s · every commit waits for %d in-sync %s", failover, *required, noun)
 	}
 
-	return fmt.Sprintf("%s · commits wait for %d in-sync %s", auto, *k, noun)
+	return fmt.Sprintf("%s · commits wait for %d in-sync %s", failover, *required, noun)
 }
 
 // Readers lists the secondaries that can serve reads.
 func (d *Document) Readers() (names []string) {
 	for _, r := range d.Replicas {
-		if r.Role == "secondary" && r.Ready && r.Mode != "config" && !d.Unreadable(r.Name) {
+		isDataSecondary := r.Role == "secondary" && r.Mode != "config"
+		if isDataSecondary && r.Ready && !d.Unreadable(r.Name) {
 			names = append(names, r.Name)
 		}
 	}

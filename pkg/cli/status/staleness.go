@@ -31,35 +31,41 @@ type Doubt struct {
 
 func (x Doubt) reasonText() string { return x.Message + " (last: " + PhaseWord(x.LastPhase) + ")" }
 
-// isStatusUntrusted reports whether the document is built from the servers' reports, because the resource's status cannot be
-// trusted.
+// isStatusUntrusted reports whether the document is built from the servers' reports, because the
+// resource's status cannot be trusted.
 func (d *Document) isStatusUntrusted(in Input) bool { return in.isOperatorDown() || d.Doubt != nil }
 
-// detectOutdatedStatus sets the phase to Unknown if there is evidence that the group's status is out of date. The age of the status is
-// no evidence, because the operator writes nothing while the group is healthy. A leader Lease or a primary's Lease that
-// is not renewed is evidence.
+// detectOutdatedStatus sets the phase to Unknown if there is evidence that the group's status is out of date. The age
+// of the status is no evidence, because the operator writes nothing while the group is healthy. A leader Lease or a
+// primary's Lease that is not renewed is evidence.
 func (d *Document) detectOutdatedStatus(in Input) {
-	st := in.Group.Status
-	if in.isOperatorDown() || st.Phase == "" {
+	status := in.Group.Status
+	if in.isOperatorDown() || status.Phase == "" {
 		return
 	}
 
-	x := in.doubtAboutOperator()
-	if x == nil && d.Operation == nil && d.Writable && st.PrimaryReplica != "" {
-		x = in.doubtAboutPrimary(st.PrimaryReplica)
+	doubt := in.doubtAboutOperator()
+
+	claimsWorkingPrimary := d.Operation == nil && d.Writable && status.PrimaryReplica != ""
+	if doubt == nil && claimsWorkingPrimary {
+		doubt = in.doubtAboutPrimary(status.PrimaryReplica)
 	}
 
-	if x == nil {
+	if doubt == nil {
 		return
 	}
 
-	x.LastPhase = d.Phase
-	d.Doubt, d.Phase, d.Reason = x, PhaseUnknown, x.reasonText()
-	_, answered := in.Reports[st.PrimaryReplica]
+	doubt.LastPhase = d.Phase
+	d.Doubt = doubt
+	d.Phase = PhaseUnknown
+	d.Reason = doubt.reasonText()
+
+	_, responded := in.Reports[status.PrimaryReplica]
 	d.setPrimaryFromReports(in)
-	d.WritesKnown = d.WritesKnown && answered
+	d.WritesKnown = d.WritesKnown && responded
 }
 
+// doubtAboutOperator returns a doubt if the operator has stopped renewing its leader Lease, or nil.
 func (in Input) doubtAboutOperator() *Doubt {
 	if in.Operator == nil {
 		return nil
@@ -68,12 +74,16 @@ func (in Input) doubtAboutOperator() *Doubt {
 	return doubtAboutLeaderLease(in.Operator.Leader)
 }
 
-func doubtAboutLeaderLease(l cluster.LeaderLease) *Doubt {
-	if !l.Silent() {
+// doubtAboutLeaderLease returns a doubt if the renewal of the leader Lease is overdue, or nil.
+func doubtAboutLeaderLease(lease cluster.LeaderLease) *Doubt {
+	if !lease.Silent() {
 		return nil
 	}
 
-	return &Doubt{Message: "no heartbeat from the operator for " + humanize.Age(l.Age), SilentSeconds: inSeconds(l.Age)}
+	return &Doubt{
+		Message:       "no heartbeat from the operator for " + humanize.Age(lease.Age),
+		SilentSeconds: inSeconds(lease.Age),
+	}
 }
 
 func inSeconds(d time.Duration) *float64 {
@@ -81,35 +91,39 @@ func inSeconds(d time.Duration) *float64 {
 	return &s
 }
 
-// doubtAboutPrimary returns why the primary named in the status may no longer be primary, or nil. A server that reports the
-// role PRIMARY is trusted, because it cannot renew its Lease while the API server is unreachable. A server that renews
-// its Lease is trusted too, unless it reports a problem: its manager stops renewing when the server is not PRIMARY
-// (R3), and the reported role can be two seconds old, from before a promotion.
+// doubtAboutPrimary returns why the primary named in the status may no longer be primary, or nil. A server that reports
+// the role PRIMARY is trusted, because it cannot renew its Lease while the API server is unreachable. A server that
+// renews its Lease is trusted too, unless it reports a problem: its manager stops renewing when the server is not
+// PRIMARY (R3), and the reported role can be two seconds old, from before a promotion.
 func (in Input) doubtAboutPrimary(primary string) *Doubt {
-	proof := in.Group.Spec.AutomaticFailover.Timing.Effective().A
-	r, answered := in.Reports[primary]
+	maxLeaseAge := in.Group.Spec.AutomaticFailover.Timing.Effective().A
+	report, responded := in.Reports[primary]
 
-	silent := time.Duration(0)
-	known := false
+	leaseAge := time.Duration(0)
+	ageKnown := false
 	if in.Lease != nil && in.Lease.Authority.Holder.Replica == primary {
-		silent, known = in.Lease.Silent, in.Lease.SilentKnown
+		leaseAge = in.Lease.Silent
+		ageKnown = in.Lease.SilentKnown
 	}
 
+	// If no instance manager responds, the fault may be on this side, so the Lease must be overdue for longer.
+	anyResponded := len(in.Reports) > 0
+
 	switch {
-	case answered && r.Problem == "" && r.Role == ag.RolePrimary:
+	case responded && report.Problem == "" && report.Role == ag.RolePrimary:
 		return nil
-	case answered && r.Problem != "":
-		return &Doubt{Message: primary + ": " + r.Problem}
-	case known && silent <= proof:
+	case responded && report.Problem != "":
+		return &Doubt{Message: primary + ": " + report.Problem}
+	case ageKnown && leaseAge <= maxLeaseAge:
 		return nil
-	case answered && r.Role != ag.RoleUnknown:
-		return &Doubt{Message: describeRoleMismatch(primary, r, in.Reports)}
-	case known && (answered || len(in.Reports) > 0 || silent > 2*proof):
+	case responded && report.Role != ag.RoleUnknown:
+		return &Doubt{Message: describeRoleMismatch(primary, report, in.Reports)}
+	case ageKnown && (anyResponded || leaseAge > 2*maxLeaseAge):
 		return &Doubt{
-			Message:       fmt.Sprintf("%s has not renewed its Lease for %s", primary, humanize.Age(silent)),
-			SilentSeconds: inSeconds(silent),
+			Message:       fmt.Sprintf("%s has not renewed its Lease for %s", primary, humanize.Age(leaseAge)),
+			SilentSeconds: inSeconds(leaseAge),
 		}
-	case !known && !answered && len(in.Reports) > 0:
+	case !ageKnown && !responded && anyResponded:
 		return &Doubt{Message: primary + " does not respond, but others do"}
 	}
 
@@ -117,14 +131,14 @@ func (in Input) doubtAboutPrimary(primary string) *Doubt {
 }
 
 // describeRoleMismatch describes how the roles that the servers report differ from the status.
-func describeRoleMismatch(primary string, r managerapi.Report, all map[string]managerapi.Report) string {
-	text := primary + " reports role " + string(r.Role) + ", not PRIMARY"
-	if r.Role == ag.RoleNone {
+func describeRoleMismatch(primary string, report managerapi.Report, reports map[string]managerapi.Report) string {
+	text := primary + " reports role " + string(report.Role) + ", not PRIMARY"
+	if report.Role == ag.RoleNone {
 		text = primary + " reports that it is not in the group"
 	}
 
-	if p := primaryReport(all); p != nil && p.Replica != primary {
-		text += "; " + p.Replica + " reports PRIMARY"
+	if actual := primaryReport(reports); actual != nil && actual.Replica != primary {
+		text += "; " + actual.Replica + " reports PRIMARY"
 	}
 
 	return text
@@ -132,18 +146,18 @@ func describeRoleMismatch(primary string, r managerapi.Report, all map[string]ma
 
 // setPrimaryFromReports sets the primary and the availability of writes from the servers' reports.
 func (d *Document) setPrimaryFromReports(in Input) {
-	p := primaryReport(in.Reports)
+	primary := primaryReport(in.Reports)
 	d.setWritesFromReports(in)
 
 	d.WritesDownSeconds = nil
 	switch {
-	case p == nil:
+	case primary == nil:
 		d.Primary = ""
 		d.PrimarySince = nil
 		d.PrimaryBy = ""
-	case p.Replica != d.Primary:
-		d.Primary = p.Replica
-		d.LastPrimary = p.Replica
+	case primary.Replica != d.Primary:
+		d.Primary = primary.Replica
+		d.LastPrimary = primary.Replica
 		d.PrimarySince = nil
 		d.PrimaryBy = ""
 	}
@@ -151,57 +165,61 @@ func (d *Document) setPrimaryFromReports(in Input) {
 
 // addOutdatedProblem adds the problem that says that the status may be out of date.
 func (d *Document) addOutdatedProblem(in Input) {
-	x := d.Doubt
-	if x == nil {
+	doubt := d.Doubt
+	if doubt == nil {
 		return
 	}
 
 	fix := []string{in.Self.Command("status", in.Group.Name, "-w")}
-	if s := in.doubtAboutOperator(); s != nil {
+	if in.doubtAboutOperator() != nil {
 		fix = append(fix, in.Self.Kubectl("get pods -n %s", in.Operator.Namespace))
 	}
 
-	d.addProblem(ReasonOutdated, x.Message+"; the last reported state ("+PhaseWord(x.LastPhase)+") may be out of date", fix...)
+	d.addProblem(ReasonOutdated,
+		doubt.Message+"; the last reported state ("+PhaseWord(doubt.LastPhase)+") may be out of date", fix...)
 }
 
-// detectOutdatedStatus sets the phase of an instance to Unknown if the operator has no heartbeat, or if the pod or its manager
-// contradicts the phase Running.
+// detectOutdatedStatus sets the phase of an instance to Unknown if the operator has no heartbeat, or if the pod or its
+// manager contradicts the phase Running.
 func (d *InstanceDocument) detectOutdatedStatus(in InstanceInput) {
-	if (in.Operator != nil && in.Operator.Ready == 0) ||
-		(d.Phase == string(v1alpha1.PhasePending) && in.Instance.Status.Phase == "") {
+	hasNoStatusYet := d.Phase == string(v1alpha1.PhasePending) && in.Instance.Status.Phase == ""
+	if in.isOperatorDown() || hasNoStatusYet {
 		return
 	}
 
 	pod := d.Name + "-0"
 
-	r, answered := in.Reports[pod]
-	var x *Doubt
+	report, responded := in.Reports[pod]
+	var doubt *Doubt
 	if in.Operator != nil {
-		x = doubtAboutLeaderLease(in.Operator.Leader)
+		doubt = doubtAboutLeaderLease(in.Operator.Leader)
 	}
 
-	if x == nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning {
-		f, there := in.Pods[pod]
+	if doubt == nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning {
+		facts, podExists := in.Pods[pod]
 		switch {
-		case answered && r.Problem != "":
-			x = &Doubt{Message: r.Problem}
-		case in.PodsRead && !there:
-			x = &Doubt{Message: pod + " does not exist"}
-		case !answered && there && !f.Ready:
-			x = &Doubt{Message: pod + " is not ready and does not respond"}
+		case responded && report.Problem != "":
+			doubt = &Doubt{Message: report.Problem}
+		case in.PodsRead && !podExists:
+			doubt = &Doubt{Message: pod + " does not exist"}
+		case !responded && podExists && !facts.Ready:
+			doubt = &Doubt{Message: pod + " is not ready and does not respond"}
 		}
 	}
 
-	if x == nil {
+	if doubt == nil {
 		return
 	}
 
-	x.LastPhase = d.Phase
-	d.Doubt, d.Phase, d.Reason = x, PhaseUnknown, x.reasonText()
+	doubt.LastPhase = d.Phase
+	d.Doubt = doubt
+	d.Phase = PhaseUnknown
+	d.Reason = doubt.reasonText()
+
 	if in.Reports != nil { // List does not ask the managers
-		d.Writable = answered && r.Problem == "" && len(r.Unusable) == 0
+		d.Writable = responded && report.Problem == "" && len(report.Unusable) == 0
 	}
 
-	d.addProblem(ReasonOutdated, x.Message+"; the last reported state ("+x.LastPhase+") may be out of date",
+	d.addProblem(ReasonOutdated, doubt.Message+"; the last reported state ("+doubt.LastPhase+") may be out of date",
 		in.Self.Command("status", d.Name, "-w"))
 }

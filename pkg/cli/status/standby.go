@@ -11,57 +11,64 @@ import (
 
 // StandbyText says how far a standby is behind its source: "standby of prod-k3v9x2, 41s behind". A source that is idle
 // writes no log backups, so a standby that has all of them is not behind.
-func StandbyText(r *v1alpha1.ServerRestoreStatus, now time.Time) string {
-	text := "standby of " + r.Archive
-	at, err := time.Parse(time.RFC3339, r.RestoredTo)
-	if err != nil || r.Standby == nil {
+func StandbyText(restore *v1alpha1.ServerRestoreStatus, now time.Time) string {
+	text := "standby of " + restore.Archive
+	restoredTo, err := time.Parse(time.RFC3339, restore.RestoredTo)
+	if err != nil || restore.Standby == nil {
 		return text
 	}
 
-	age := max(now.Sub(at), 0)
-	if r.Lacking() > 0 {
-		return text + ", " + humanize.Age(age) + " behind, lacks " + humanize.Count(r.Lacking(), "database")
+	age := max(now.Sub(restoredTo), 0)
+	if restore.Lacking() > 0 {
+		return text + ", " + humanize.Age(age) + " behind, lacks " + humanize.Count(restore.Lacking(), "database")
 	}
 
-	if r.Reason == v1alpha1.ReasonStandby &&
-		age > (backup.Policy{LogIntervalSeconds: r.Standby.LogIntervalSeconds}).Tolerance() {
+	if restore.Reason == v1alpha1.ReasonStandby &&
+		age > (backup.Policy{LogIntervalSeconds: restore.Standby.LogIntervalSeconds}).Tolerance() {
 		return text + ", has all backups; the newest is " + humanize.Age(age) + " old"
 	}
 
 	return text + ", " + humanize.Age(age) + " behind"
 }
 
-// setStandbyVerdict replaces the first line of a standby. One that follows is in order, although it takes no writes.
+// setStandbyVerdict replaces the reason, the level and the exit code of a standby. A standby that follows its source
+// with all databases is healthy, although it accepts no writes.
 func setStandbyVerdict(
 	phase string,
-	r *v1alpha1.ServerRestoreStatus,
+	restore *v1alpha1.ServerRestoreStatus,
 	now time.Time,
 	reason *string,
 	level *Level,
 	exitCode *int,
 ) {
-	if v1alpha1.Phase(phase) != v1alpha1.PhaseStandby || r == nil {
+	if v1alpha1.Phase(phase) != v1alpha1.PhaseStandby || restore == nil {
 		return
 	}
 
-	*reason, *level, *exitCode = StandbyText(r, now), LevelWarn, 8
-	if r.Reason == v1alpha1.ReasonStandby && r.Lacking() == 0 {
-		*level, *exitCode = LevelOK, 0
+	*reason = StandbyText(restore, now)
+	*level = LevelWarn
+	*exitCode = exitDegraded
+
+	if restore.Reason == v1alpha1.ReasonStandby && restore.Lacking() == 0 {
+		*level = LevelOK
+		*exitCode = 0
 	}
 }
 
-// describeLateSessions names the clients that have reached a closed server after its last backups.
+// describeLateSessions returns a message for each server that a client has reached after the server was closed for a
+// cutover and had taken its last backups.
 func describeLateSessions(pods []string, reports map[string]managerapi.Report) (texts []string) {
 	for _, pod := range pods {
-		if c := reports[pod].Closing; c != nil && c.Late != "" {
+		if closing := reports[pod].Closing; closing != nil && closing.Late != "" {
 			texts = append(texts,
-				"on "+pod+", "+c.Late+", after the last backups; the standby may lack what it has committed")
+				"on "+pod+", "+closing.Late+", after the last backups; the standby may lack what it has committed")
 		}
 	}
 
 	return texts
 }
 
+// applyStandby sets the verdict of a standby, and reports the clients that have reached a source after it was closed.
 func (d *Document) applyStandby(in Input) {
 	setStandbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
 
@@ -70,6 +77,7 @@ func (d *Document) applyStandby(in Input) {
 	}
 }
 
+// applyStandby sets the verdict of a standby, and reports the clients that have reached a source after it was closed.
 func (d *InstanceDocument) applyStandby(in InstanceInput) {
 	setStandbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
 

@@ -46,13 +46,13 @@ func (c *Collector) readTaints(ctx context.Context, pods []corev1.Pod) *Taints {
 // Untolerated groups the nodes by the taints that a pod with these tolerations does not tolerate.
 func Untolerated(nodes []corev1.Node, tolerations []corev1.Toleration) *Taints {
 	var order []string
-	names := map[string][]string{}
-	for _, n := range nodes {
+	nodesByTaints := map[string][]string{}
+	for _, node := range nodes {
 		var taints []string
-		for _, x := range n.Spec.Taints {
-			if x.Effect != corev1.TaintEffectPreferNoSchedule &&
-				!slices.ContainsFunc(tolerations, func(t corev1.Toleration) bool { return toleratesTaint(t, x) }) {
-				taints = append(taints, x.ToString())
+		for _, taint := range node.Spec.Taints {
+			if taint.Effect != corev1.TaintEffectPreferNoSchedule &&
+				!slices.ContainsFunc(tolerations, func(t corev1.Toleration) bool { return toleratesTaint(t, taint) }) {
+				taints = append(taints, taint.ToString())
 			}
 		}
 
@@ -61,36 +61,38 @@ func Untolerated(nodes []corev1.Node, tolerations []corev1.Toleration) *Taints {
 		}
 
 		key := humanize.Names(taints)
-		if names[key] == nil {
+		if nodesByTaints[key] == nil {
 			order = append(order, key)
 		}
 
-		names[key] = append(names[key], n.Name)
+		nodesByTaints[key] = append(nodesByTaints[key], node.Name)
 	}
 
-	out := []string{}
+	sentences := []string{}
 	for _, key := range order {
-		has := "has"
-		if len(names[key]) > 1 {
-			has = "have"
+		verb := "has"
+		if len(nodesByTaints[key]) > 1 {
+			verb = "have"
 		}
 
-		out = append(out, fmt.Sprintf("%s %s %s", humanize.Names(names[key]), has, key))
+		sentences = append(sentences, fmt.Sprintf("%s %s %s", humanize.Names(nodesByTaints[key]), verb, key))
 	}
 
-	return &Taints{Read: true, Kept: out}
+	return &Taints{Read: true, Kept: sentences}
 }
 
 // toleratesTaint applies the scheduler's rule for the operators Equal and Exists.
-func toleratesTaint(t corev1.Toleration, x corev1.Taint) bool {
+func toleratesTaint(toleration corev1.Toleration, taint corev1.Taint) bool {
 	switch {
-	case t.Effect != "" && t.Effect != x.Effect, t.Key != "" && t.Key != x.Key:
+	case toleration.Effect != "" && toleration.Effect != taint.Effect,
+		toleration.Key != "" && toleration.Key != taint.Key:
 		return false
-	case t.Operator == corev1.TolerationOpExists:
+	case toleration.Operator == corev1.TolerationOpExists:
 		return true
 	}
 
-	return (t.Operator == "" || t.Operator == corev1.TolerationOpEqual) && t.Value == x.Value
+	return (toleration.Operator == "" || toleration.Operator == corev1.TolerationOpEqual) &&
+		toleration.Value == taint.Value
 }
 
 // extendProblem extends a problem that mentions unnamed taints, with the taints or with the command that lists

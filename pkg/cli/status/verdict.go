@@ -47,74 +47,74 @@ func (v *Verdict) addPart(format string, args ...any) {
 
 // Verdict returns the first line. Unless wide is set, it uses the shorter words of a narrow terminal.
 func (d *Document) Verdict(now time.Time, wide bool) Verdict {
-	v := Verdict{Word: PhaseWord(d.Phase)}
+	verdict := Verdict{Word: PhaseWord(d.Phase)}
 	switch v1alpha1.Phase(d.Phase) {
 	case v1alpha1.PhaseHealthy:
 		switch {
 		case d.FullVolume != "":
-			v.parts = []string{d.WritesText(wide), "primary " + d.Primary}
+			verdict.parts = []string{d.WritesText(wide), "primary " + d.Primary}
 		case wide:
-			v.parts = []string{
+			verdict.parts = []string{
 				formatFraction(d.ReadyReplicas, len(d.Replicas)) + " replicas ready",
 				"primary " + d.Primary,
 				d.safeTargetsText(wide),
 			}
 		default:
-			v.parts = []string{
+			verdict.parts = []string{
 				formatFraction(d.ReadyReplicas, len(d.Replicas)) + " ready",
 				"primary " + d.Primary,
 				d.safeTargetsText(wide),
 			}
 		}
 	case v1alpha1.PhaseStandby:
-		v.addPart("%s", d.Reason)
+		verdict.addPart("%s", d.Reason)
 	case v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver:
-		d.addRoleChange(&v, now, wide)
-		v.addPart("%s", d.WritesText(wide))
+		d.addRoleChange(&verdict, now, wide)
+		verdict.addPart("%s", d.WritesText(wide))
 	case v1alpha1.PhaseBlocked:
-		v.addPart("%s", d.WritesText(wide))
-		v.Reason = d.blockedText(wide)
-		v.reasonLast = true
+		verdict.addPart("%s", d.WritesText(wide))
+		verdict.Reason = d.blockedText(wide)
+		verdict.reasonLast = true
 	default:
-		v.Reason = verdictReason(d.Reason, d.Doubt, wide)
-		v.addPart("%s", d.WritesText(wide))
+		verdict.Reason = verdictReason(d.Reason, d.Doubt, wide)
+		verdict.addPart("%s", d.WritesText(wide))
 
 		if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseDegraded {
-			v.addPart("%s", d.safeTargetsText(wide))
+			verdict.addPart("%s", d.safeTargetsText(wide))
 		}
 	}
 
-	v.addRisks(d.Volumes, d.FullVolume, d.unavailableDatabase, d.Backups)
-	v.setLevel(d.Level, d.Problems, wide)
+	verdict.addRisks(d.Volumes, d.FullVolume, d.unavailableDatabase, d.Backups)
+	verdict.setLevel(d.Level, d.Problems, wide)
 
-	return v
+	return verdict
 }
 
 // Verdict returns the first line of an instance.
 func (d *InstanceDocument) Verdict(wide bool) Verdict {
-	v := Verdict{Word: d.Phase, Reason: verdictReason(d.Reason, d.Doubt, wide), parts: []string{"not available"}}
+	verdict := Verdict{Word: d.Phase, Reason: verdictReason(d.Reason, d.Doubt, wide), parts: []string{"not available"}}
 	switch {
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
-		v.Reason = ""
-		v.parts = []string{"ready", "endpoint " + cmp.Or(d.Endpoint, "-")}
+		verdict.Reason = ""
+		verdict.parts = []string{"ready", "endpoint " + cmp.Or(d.Endpoint, "-")}
 		if !d.Ready {
-			v.parts[0] = "not ready"
+			verdict.parts[0] = "not ready"
 		}
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby:
-		v.Reason = ""
-		v.parts = []string{d.Reason}
+		verdict.Reason = ""
+		verdict.parts = []string{d.Reason}
 	case d.Writable:
-		v.parts[0] = "writes OK"
+		verdict.parts[0] = "writes OK"
 	}
 
 	if d.FullVolume != "" {
-		v.parts[0] = WritesMayFail(d.FullVolume)
+		verdict.parts[0] = WritesMayFail(d.FullVolume)
 	}
 
-	v.addRisks(d.Volumes, d.FullVolume, d.unavailableDatabase, d.Backups)
-	v.setLevel(d.Level, d.Problems, wide)
+	verdict.addRisks(d.Volumes, d.FullVolume, d.unavailableDatabase, d.Backups)
+	verdict.setLevel(d.Level, d.Problems, wide)
 
-	return v
+	return verdict
 }
 
 // setLevel sets the level, and counts the problems that a good phase would hide.
@@ -125,15 +125,17 @@ func (v *Verdict) setLevel(level Level, problems []Problem, wide bool) {
 	}
 }
 
-// displayLevel is the level that people see: never green beside a problem. Scripts get the level itself.
-func (l Level) displayLevel(problems bool) Level {
-	if l == LevelOK && problems {
+// displayLevel returns the level that people see, which is never LevelOK next to a problem. Scripts get the level
+// unchanged.
+func (l Level) displayLevel(hasProblems bool) Level {
+	if l == LevelOK && hasProblems {
 		return LevelWarn
 	}
 
 	return l
 }
 
+// verdictReason returns the reason for the first line. On a narrow terminal, a doubt is shown without the last phase.
 func verdictReason(reason string, doubt *Doubt, wide bool) string {
 	if doubt != nil && !wide {
 		return doubt.Message
@@ -152,18 +154,18 @@ func FirstSentence(text string) string {
 
 // addRisks adds an unavailable database, failing backups, and a volume that is almost full unless the line
 // names a full one already.
-func (v *Verdict) addRisks(volumes []Volume, full, unavailable string, b Backups) {
-	if unavailable != "" {
-		v.addPart("%s", unavailable)
+func (v *Verdict) addRisks(volumes []Volume, fullVolume, unavailableDatabase string, backups Backups) {
+	if unavailableDatabase != "" {
+		v.addPart("%s", unavailableDatabase)
 	}
 
-	if len(volumes) > 0 && full == "" {
-		if x := slices.MaxFunc(volumes, ByUse); x.UsedPercent >= AlmostFull {
-			v.addPart("%s volume %d%% full", x.Name, x.UsedPercent)
+	if len(volumes) > 0 && fullVolume == "" {
+		if fullest := slices.MaxFunc(volumes, ByUse); fullest.UsedPercent >= AlmostFull {
+			v.addPart("%s volume %d%% full", fullest.Name, fullest.UsedPercent)
 		}
 	}
 
-	if b.State == BackupsFailing {
+	if backups.State == BackupsFailing {
 		v.addPart("backups failing")
 	}
 }
@@ -171,6 +173,7 @@ func (v *Verdict) addRisks(volumes []Volume, full, unavailable string, b Backups
 // ByUse orders volumes by their used share.
 func ByUse(a, b Volume) int { return cmp.Compare(a.UsedPercent, b.UsedPercent) }
 
+// safeTargetsText says how many replicas can take over without data loss.
 func (d *Document) safeTargetsText(wide bool) string {
 	switch {
 	case wide:
@@ -182,48 +185,49 @@ func (d *Document) safeTargetsText(wide bool) string {
 	return fmt.Sprintf("%d safe targets", d.SafeTargets)
 }
 
-func (d *Document) addRoleChange(v *Verdict, now time.Time, wide bool) {
+// addRoleChange adds the old and the new primary of a role change in progress to the verdict, and how long it has run.
+func (d *Document) addRoleChange(verdict *Verdict, now time.Time, wide bool) {
 	op := d.Operation
 	if op == nil {
-		v.Reason = FirstSentence(d.Reason)
+		verdict.Reason = FirstSentence(d.Reason)
 		return
 	}
 
-	v.addPart("%s -> %s", cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
+	verdict.addPart("%s -> %s", cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
 
 	if op.Started == nil {
 		return
 	}
 
-	run := humanize.Age(now.Sub(*op.Started))
+	elapsed := humanize.Age(now.Sub(*op.Started))
 	// A promotion is awaited beyond the deadline while SQL Server works on it, and no deadline limits the
 	// recovery after it.
-	if wide &&
-		op.Deadline != nil &&
-		op.Phase != string(ag.PhasePublishing) &&
-		(d.BlockedReason != ag.ReasonPromotionPending || !now.After(*op.Deadline)) {
+	hasDeadline := op.Deadline != nil && op.Phase != string(ag.PhasePublishing)
+	awaitedBeyondDeadline := hasDeadline && d.BlockedReason == ag.ReasonPromotionPending && now.After(*op.Deadline)
+
+	if wide && hasDeadline && !awaitedBeyondDeadline {
 		relation := " of at most "
 		if now.After(*op.Deadline) {
 			relation = ", past its limit of "
 		}
 
-		run += relation + humanize.Age(op.Deadline.Sub(*op.Started))
+		elapsed += relation + humanize.Age(op.Deadline.Sub(*op.Started))
 	}
 
-	v.addPart("%s", run)
+	verdict.addPart("%s", elapsed)
 }
 
 // blockedText returns the title of the reason why failover is blocked, or its shorter name on a narrow terminal.
 func (d *Document) blockedText(wide bool) string {
-	e, ok := reasons.Find(d.BlockedReason)
+	entry, ok := reasons.Find(d.BlockedReason)
 	switch {
 	case !ok:
 		return FirstSentence(d.Reason)
 	case !wide:
-		return e.Name
+		return entry.Name
 	}
 
-	return strings.ToLower(e.Title[:1]) + e.Title[1:]
+	return strings.ToLower(entry.Title[:1]) + entry.Title[1:]
 }
 
 // WritesText says whether clients can write: "writes OK", "writes down for 31s".

@@ -32,21 +32,23 @@ func (d *Document) Unreadable(replica string) bool {
 	})
 }
 
-// setVersions adds what differs from the primary's version.
+// setVersions lists the replicas that run another build than the primary, and the databases with an old compatibility
+// level.
 func (d *Document) setVersions(in Input) {
-	s := in.Group.Status
-	for _, r := range s.ReplicaStatuses {
-		if r.Version != "" && s.Version != "" && r.Version != s.Version {
-			v := OtherVersion{
-				Replica:    r.Name,
-				Version:    r.Version,
-				Unreadable: ag.NewerMajor(r.Version, s.Version) && r.AvailabilityMode != v1alpha1.ConfigurationOnly,
+	status := in.Group.Status
+	for _, replica := range status.ReplicaStatuses {
+		if replica.Version != "" && status.Version != "" && replica.Version != status.Version {
+			other := OtherVersion{
+				Replica: replica.Name,
+				Version: replica.Version,
+				Unreadable: ag.NewerMajor(replica.Version, status.Version) &&
+					replica.AvailabilityMode != v1alpha1.ConfigurationOnly,
 			}
-			d.OtherVersions = append(d.OtherVersions, v)
+			d.OtherVersions = append(d.OtherVersions, other)
 		}
 	}
 
-	d.OldLevels = oldLevels(in.Reports[s.PrimaryReplica])
+	d.OldLevels = oldLevels(in.Reports[status.PrimaryReplica])
 }
 
 func oldLevels(r managerapi.Report) []ag.DatabaseLevel {

@@ -31,27 +31,27 @@ func measuredVolumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.R
 	all := []Volume{}
 	for _, wanted := range spec.AllVolumes() {
 		for _, replica := range slices.Sorted(maps.Keys(reports)) {
-			for _, u := range reports[replica].Volumes {
-				if u.Kind != string(wanted.Kind) {
+			for _, usage := range reports[replica].Volumes {
+				if usage.Kind != string(wanted.Kind) {
 					continue
 				}
 
-				v := Volume{
+				volume := Volume{
 					Replica:        replica,
-					Name:           u.Kind,
-					SizeBytes:      u.SizeBytes(),
-					AvailableBytes: u.AvailableBytes,
-					UsedPercent:    int(math.Round(u.Percent())),
+					Name:           usage.Kind,
+					SizeBytes:      usage.SizeBytes(),
+					AvailableBytes: usage.AvailableBytes,
+					UsedPercent:    int(math.Round(usage.Percent())),
 				}
-				if left, known := u.FullIn(); known {
-					v.FullInSeconds = inSeconds(left)
+				if left, known := usage.FullIn(); known {
+					volume.FullInSeconds = inSeconds(left)
 				}
 
 				if wanted.MaxSize != nil {
-					v.MaxSize = wanted.MaxSize.String()
+					volume.MaxSize = wanted.MaxSize.String()
 				}
 
-				all = append(all, v)
+				all = append(all, volume)
 			}
 		}
 	}
@@ -59,7 +59,8 @@ func measuredVolumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.R
 	return all
 }
 
-// volumesWithoutVolatile returns a copy without the values that change with every measurement.
+// volumesWithoutVolatile returns a copy without the values that change with every measurement. The use of a volume
+// counts in steps of 5 percent.
 func volumesWithoutVolatile(all []Volume) []Volume {
 	var out []Volume
 	for _, v := range all {
@@ -70,10 +71,10 @@ func volumesWithoutVolatile(all []Volume) []Volume {
 }
 
 // turnHintIntoCommand turns the operator's hint into a command for the user's own cluster.
-func turnHintIntoCommand(self cmdline.Program, p *Problem) {
-	message, hint := advice.CutHint(p.Message)
-	p.Message = message
+func turnHintIntoCommand(self cmdline.Program, problem *Problem) {
+	message, hint := advice.CutHint(problem.Message)
+	problem.Message = message
 	if words := strings.Fields(hint); len(words) > 0 {
-		p.Fix = []string{self.Command(words[0], words[1:]...)}
+		problem.Fix = []string{self.Command(words[0], words[1:]...)}
 	}
 }

@@ -9,69 +9,70 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// setWritesFromCondition sets the availability of writes from the condition Available. Only the operator can confirm that writes work,
-// because a server reports the role PRIMARY even while no commit succeeds.
+// setWritesFromCondition sets the availability of writes from the condition Available. Only the operator can confirm
+// that writes work, because a server reports the role PRIMARY even while no commit succeeds.
 func (d *Document) setWritesFromCondition(in Input) {
-	st := &in.Group.Status
+	status := &in.Group.Status
 
-	c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionAvailable)
-	if c == nil {
+	available := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionAvailable)
+	if available == nil {
 		return
 	}
 
-	d.Writable = c.Status == metav1.ConditionTrue
-	if c.Status == metav1.ConditionUnknown {
+	d.Writable = available.Status == metav1.ConditionTrue
+	if available.Status == metav1.ConditionUnknown {
 		d.setWritesFromReports(in)
 	}
 
-	if d.Writable || !d.WritesKnown || !st.InitializationComplete {
+	if d.Writable || !d.WritesKnown || !status.InitializationComplete {
 		return
 	}
 
-	since := c.LastTransitionTime.Time // an earlier operator records no outages
-	if o := st.OngoingOutage(); o != nil {
-		since = o.StartedAt.Time
+	since := available.LastTransitionTime.Time // an earlier operator records no outages
+	if outage := status.OngoingOutage(); outage != nil {
+		since = outage.StartedAt.Time
 	}
 
 	down := max(0, in.Now.Sub(since).Seconds())
 	d.WritesDownSeconds = &down
 }
 
-// setWritesFromReports sets the availability of writes without the operator's confirmation. The servers' reports can prove that
-// writes are down, but not that they work.
+// setWritesFromReports sets the availability of writes without the operator's confirmation. The servers' reports can
+// prove that writes are down, but not that they work.
 func (d *Document) setWritesFromReports(in Input) {
-	p := primaryReport(in.Reports)
-	d.primaryUp = p != nil && p.Problem == "" && len(p.Unusable) == 0 && commitFacts(p).Refusal() == ""
-	// List does not ask the managers
+	primary := primaryReport(in.Reports)
+	isHealthy := primary != nil && primary.Problem == "" && len(primary.Unusable) == 0
+	d.primaryUp = isHealthy && commitFacts(primary).Refusal() == ""
+
 	d.Writable = false
+	// Reports is nil for a list, which does not ask the instance managers.
 	d.WritesKnown = in.Reports != nil && !d.primaryUp
 }
 
 // commitFacts extracts from a primary's report what decides whether commits succeed. A copy whose state is unknown
 // counts as synchronized.
-func commitFacts(p *managerapi.Report) ag.CommitFacts {
-	own := p.CopiesOf(p.Replica)
-	f := ag.CommitFacts{
-		Databases:    len(own),
-		LeaseExpired: p.LeaseRemainingSeconds != nil && *p.LeaseRemainingSeconds <= 0,
-		Synchronized: len(p.Copies),
+func commitFacts(primary *managerapi.Report) ag.CommitFacts {
+	primaryCopies := primary.CopiesOf(primary.Replica)
+	facts := ag.CommitFacts{
+		Databases:    len(primaryCopies),
+		LeaseExpired: primary.LeaseRemainingSeconds != nil && *primary.LeaseRemainingSeconds <= 0,
+		Synchronized: len(primary.Copies),
 	}
-	if p.RequiredToCommit != nil {
-		f.Required = int(*p.RequiredToCommit)
+	if primary.RequiredToCommit != nil {
+		facts.Required = int(*primary.RequiredToCommit)
 	}
 
-	for _, db := range own {
+	for _, db := range primaryCopies {
 		synchronized := 0
-		for _, c := range p.Copies {
-			if c.Replica != p.Replica &&
-				c.Database == db.Database &&
-				(c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncUnknown) {
+		for _, c := range primary.Copies {
+			isSecondaryCopy := c.Replica != primary.Replica && c.Database == db.Database
+			if isSecondaryCopy && (c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncUnknown) {
 				synchronized++
 			}
 		}
 
-		f.Synchronized = min(f.Synchronized, synchronized)
+		facts.Synchronized = min(facts.Synchronized, synchronized)
 	}
 
-	return f
+	return facts
 }
