@@ -298,11 +298,11 @@ func TestBackups_Screens(t *testing.T) {
 func backupsText(in status.Input) string {
 	d := status.Build(in)
 	s, _, _, _ := iostreams.Test()
-	x := &text{d: d, s: s, o: textOptions{Now: now, Self: program}}
-	x.backups(d.Backups, d.Name)
-	x.backupProblems(d.Backups, d.Writable)
+	x := &textPrinter{doc: d, streams: s, options: textOptions{Now: now, Self: program}}
+	x.printBackups(d.Backups, d.Name)
+	x.printBackupProblems(d.Backups, d.Writable)
 
-	return x.b.String()
+	return x.buffer.String()
 }
 
 func TestBackups_AWindowOfTodayBeginsAtItsFirstSecond(t *testing.T) {

@@ -46,7 +46,7 @@ func TestDashboard_StartsWithTheFirstLineOfStatus(t *testing.T) {
 		s, _, out, _ := iostreams.Test()
 		o := textOptions{Now: now, Self: program}
 		if seen.Group != nil {
-			writeText(out, s, *seen.Group, o)
+			writeGroupText(out, s, *seen.Group, o)
 		} else {
 			writeInstanceText(out, s, *seen.Instance, o)
 		}

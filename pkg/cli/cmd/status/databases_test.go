@@ -28,7 +28,7 @@ func TestStatus_NamesUndeclaredDatabasesAndLogsWithoutBackups(t *testing.T) {
 		1: "not declared: audit, crm, hr, web",
 	} {
 		s, _, out, _ := iostreams.Test()
-		if err := writeText(out, s, status.Build(in), textOptions{
+		if err := writeGroupText(out, s, status.Build(in), textOptions{
 			Now:     now,
 			Self:    program,
 			Verbose: verbose,
@@ -52,7 +52,7 @@ func TestStatus_NamesNoAddressForReadersWhereThereIsNone(t *testing.T) {
 	for _, width := range []int{80, 200} {
 		s, _, out, _ := iostreams.Test()
 		d := status.Build(in)
-		if err := writeText(out, s, d, textOptions{Now: now, Self: program, Width: width}); err != nil {
+		if err := writeGroupText(out, s, d, textOptions{Now: now, Self: program, Width: width}); err != nil {
 			t.Fatal(err)
 		}
 
@@ -78,7 +78,7 @@ func TestStatus_SaysWhatAPersonMustDoBeforeAGroupCanBeCreated(t *testing.T) {
 		Message: in.Group.Status.Reason,
 	}}
 	s, _, out, _ := iostreams.Test()
-	if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program}); err != nil {
+	if err := writeGroupText(out, s, status.Build(in), textOptions{Now: now, Self: program}); err != nil {
 		t.Fatal(err)
 	}
 

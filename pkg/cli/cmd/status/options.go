@@ -79,7 +79,7 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 
 	if o.Name == "" {
-		return o.list(ctx, c)
+		return o.runList(ctx, c)
 	}
 
 	c.Verbose = o.Verbose
@@ -89,31 +89,31 @@ func (o *Options) Run(ctx context.Context) error {
 			return nil, err
 		}
 
-		return &oneScreen{o: o, seen: seen, now: o.Factory.Clock().Now()}, nil
+		return &serverScreen{o: o, seen: seen, now: o.Factory.Clock().Now()}, nil
 	}
 
-	return o.show(ctx, look)
+	return o.showScreens(ctx, look)
 }
 
 // screen is the result of one read, ready to be printed.
 type screen interface {
-	text(w io.Writer) error
-	document(w io.Writer, compact bool) error
-	// fingerprint changes when the state does, and ignores what changes only with time.
-	fingerprint() string
-	verdict() (status.Level, exit.Code, string)
-	// behind reports whether the operator has not processed the current spec yet.
-	behind() bool
+	writeText(w io.Writer) error
+	writeDocument(w io.Writer, compact bool) error
+	// stateFingerprint changes when the state does, and ignores what changes only with time.
+	stateFingerprint() string
+	overallState() (status.Level, exit.Code, string)
+	// isSpecUnprocessed reports whether the operator has not processed the current spec yet.
+	isSpecUnprocessed() bool
 }
 
-// oneScreen is the screen of one group or instance.
-type oneScreen struct {
+// serverScreen is the screen of one group or instance.
+type serverScreen struct {
 	o    *Options
 	seen status.Seen
 	now  time.Time
 }
 
-func (x *oneScreen) options() textOptions {
+func (x *serverScreen) textOptions() textOptions {
 	width := x.o.Streams.Width
 	if x.o.Output.Format() == "wide" {
 		width = 0
@@ -128,15 +128,15 @@ func (x *oneScreen) options() textOptions {
 	}
 }
 
-func (x *oneScreen) text(w io.Writer) error {
+func (x *serverScreen) writeText(w io.Writer) error {
 	if x.seen.Instance != nil {
-		return writeInstanceText(w, x.o.Streams, *x.seen.Instance, x.options())
+		return writeInstanceText(w, x.o.Streams, *x.seen.Instance, x.textOptions())
 	}
 
-	return writeText(w, x.o.Streams, *x.seen.Group, x.options())
+	return writeGroupText(w, x.o.Streams, *x.seen.Group, x.textOptions())
 }
 
-func (x *oneScreen) document(w io.Writer, compact bool) error {
+func (x *serverScreen) writeDocument(w io.Writer, compact bool) error {
 	if x.seen.Instance != nil {
 		return x.o.Output.Write(w, x.seen.Instance, compact, "sqlserverinstance.kubectl-mssql.io/"+x.seen.Instance.Name)
 	}
@@ -144,11 +144,11 @@ func (x *oneScreen) document(w io.Writer, compact bool) error {
 	return x.o.Output.Write(w, x.seen.Group, compact, "sqlserveravailabilitygroup.kubectl-mssql.io/"+x.seen.Group.Name)
 }
 
-func (x *oneScreen) fingerprint() string { return x.seen.Fingerprint() }
+func (x *serverScreen) stateFingerprint() string { return x.seen.Fingerprint() }
 
-func (x *oneScreen) behind() bool { return x.seen.Behind() }
+func (x *serverScreen) isSpecUnprocessed() bool { return x.seen.Behind() }
 
-func (x *oneScreen) verdict() (status.Level, exit.Code, string) {
+func (x *serverScreen) overallState() (status.Level, exit.Code, string) {
 	what := fmt.Sprintf("%s is %s", x.o.Name, strings.ToLower(status.PhaseWord(x.seen.Phase())))
 	if g, i := x.seen.Group, x.seen.Instance; (g != nil && g.FullVolume != "") || (i != nil && i.FullVolume != "") {
 		what = x.o.Name + " has a full volume, so writes may fail"
@@ -157,9 +157,9 @@ func (x *oneScreen) verdict() (status.Level, exit.Code, string) {
 	return x.seen.Level(), exit.Code(x.seen.ExitCode()), what
 }
 
-// result returns an error with the exit code of the state if --exit-code is set and the state is not healthy.
-func (o *Options) result(s screen) error {
-	_, code, what := s.verdict()
+// exitError returns an error with the exit code of the state if --exit-code is set and the state is not healthy.
+func (o *Options) exitError(s screen) error {
+	_, code, what := s.overallState()
 	if !o.ExitCode || code == exit.OK {
 		return nil
 	}

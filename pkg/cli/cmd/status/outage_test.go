@@ -27,11 +27,11 @@ func TestRecoveries_ShowProgressAndWhatIsUnknown(t *testing.T) {
 		}))
 	}
 
-	screen := &text{d: *at(40)}
+	screen := &textPrinter{doc: *at(40)}
 	const want = "  demo-1  orders is reverting: 40% · about 50s left\n  demo-1  stock is recovering: " +
 		"progress unknown · time left unknown\n"
-	if screen.recoveries(); !strings.HasSuffix(screen.b.String(), want) {
-		t.Error(screen.b.String())
+	if screen.printRecoveries(); !strings.HasSuffix(screen.buffer.String(), want) {
+		t.Error(screen.buffer.String())
 	}
 
 	if (status.Seen{Group: at(40)}).Fingerprint() != (status.Seen{Group: at(41)}).Fingerprint() {

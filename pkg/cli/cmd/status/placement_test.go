@@ -80,7 +80,7 @@ func TestNodesAndManagersOnTheScreen(t *testing.T) {
 		c.change(&g.Status, &in)
 
 		var screen strings.Builder
-		if err := writeText(
+		if err := writeGroupText(
 			&screen, &iostreams.IOStreams{}, status.Build(in), textOptions{Now: now, Self: program},
 		); err != nil {
 			t.Fatal(err)

@@ -178,7 +178,7 @@ func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...
 
 	s, _, out, warnings := iostreams.Test()
 	if o := (textOptions{Now: now, Self: program}); seen.Group != nil {
-		writeText(out, s, *seen.Group, o)
+		writeGroupText(out, s, *seen.Group, o)
 	} else {
 		writeInstanceText(out, s, *seen.Instance, o)
 	}
@@ -186,7 +186,7 @@ func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...
 	all := map[string]string{"status": out.String(), "dashboard": pageText(t, seen)}
 	doc, err := c.List(t.Context(), false)
 	if out.Reset(); err == nil {
-		err = (&listScreen{o: &Options{Streams: s, Output: ui.NewOutput()}, doc: doc}).text(out)
+		err = (&listScreen{options: &Options{Streams: s, Output: ui.NewOutput()}, doc: doc}).writeText(out)
 	}
 
 	if err != nil {

@@ -43,7 +43,7 @@ func TestJSON_HoldsAllThatTheTextShows(t *testing.T) {
 		var screen [2]strings.Builder
 		for i, x := range []status.Document{d, read} {
 			s, _, _, _ := iostreams.Test()
-			if err := writeText(&screen[i], s, x, textOptions{
+			if err := writeGroupText(&screen[i], s, x, textOptions{
 				Now:     now,
 				Self:    program,
 				Width:   100,

@@ -71,7 +71,7 @@ func TestRestore_Screens(t *testing.T) {
 		condition(&in, v1alpha1.ConditionAvailable, metav1.ConditionFalse, c.reason, c.message)
 
 		s, _, _, _ := iostreams.Test()
-		if err := writeText(&all, s, status.Build(in), textOptions{Now: now, Self: program}); err != nil {
+		if err := writeGroupText(&all, s, status.Build(in), textOptions{Now: now, Self: program}); err != nil {
 			t.Fatal(err)
 		}
 

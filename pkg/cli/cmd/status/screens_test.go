@@ -237,7 +237,7 @@ func screens() map[string]status.Input {
 func healthyScreen() status.Input {
 	_, in := group()
 	in.Budget = &status.Budget{Name: "sales", Allowed: 1, Healthy: 3, Wanted: 2}
-	for i := range shownEvents + 2 {
+	for i := range maxEventsShown + 2 {
 		in.Events = append(in.Events, cluster.Event{
 			Time:    before(time.Duration(30-i) * time.Minute),
 			Count:   1,
@@ -798,7 +798,7 @@ func TestScreens_Golden(t *testing.T) {
 				t.Parallel()
 				s, _, out, _ := iostreams.Test()
 
-				err := writeText(out, s, status.Build(in), textOptions{
+				err := writeGroupText(out, s, status.Build(in), textOptions{
 					Width:   form.width,
 					Color:   form.color,
 					Now:     now,
@@ -965,7 +965,7 @@ func TestASCII_HasNothingElse(t *testing.T) {
 		for _, width := range []int{0, 80} {
 			s, _, out, _ := iostreams.Test()
 			s.ASCII = true
-			if err := writeText(out, s, status.Build(in), textOptions{
+			if err := writeGroupText(out, s, status.Build(in), textOptions{
 				Now:     now,
 				Self:    program,
 				Width:   width,
@@ -992,7 +992,7 @@ func TestColour_IsNeverAloneWithTheNews(t *testing.T) {
 		colored := &bytes.Buffer{}
 		s, _, _, _ := iostreams.Test()
 		for w, on := range map[*bytes.Buffer]bool{plain: false, colored: true} {
-			if err := writeText(w, s, status.Build(in), textOptions{
+			if err := writeGroupText(w, s, status.Build(in), textOptions{
 				Now:   now,
 				Self:  program,
 				Width: 100,
@@ -1035,7 +1035,7 @@ func TestVerdict_IsOneLineOfTheTerminal(t *testing.T) {
 	for name, in := range screens() {
 		for _, width := range []int{80, 100} {
 			s, _, out, _ := iostreams.Test()
-			if err := writeText(out, s, status.Build(in), textOptions{
+			if err := writeGroupText(out, s, status.Build(in), textOptions{
 				Now:   now,
 				Self:  program,
 				Width: width,

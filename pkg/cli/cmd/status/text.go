@@ -26,67 +26,71 @@ type textOptions struct {
 	Self    cmdline.Program
 }
 
-// wide tells whether the 100-column form is used.
-func (o textOptions) wide() bool { return o.Width == 0 || o.Width >= 100 }
+// isWide tells whether the 100-column form is used.
+func (o textOptions) isWide() bool { return o.Width == 0 || o.Width >= 100 }
 
-// narrow tells whether the table becomes one record per replica.
-func (o textOptions) narrow() bool { return o.Width > 0 && o.Width < 72 }
+// isNarrow tells whether the table becomes one record per replica.
+func (o textOptions) isNarrow() bool { return o.Width > 0 && o.Width < 72 }
 
-// writeText prints the status of a group. Problems and advice come near the end, where they are closest to the prompt.
-func writeText(w io.Writer, s *iostreams.IOStreams, d status.Document, o textOptions) error {
-	t := &text{d: d, o: o, s: s}
-	t.verdict()
-	t.operation()
-	t.seeding()
-	t.recoveries()
+// writeGroupText prints the status of a group. Problems and advice come near the end, where they are closest to the prompt.
+func writeGroupText(w io.Writer, s *iostreams.IOStreams, d status.Document, o textOptions) error {
+	t := &textPrinter{doc: d, options: o, streams: s}
+	t.overallState()
+	t.printOperation()
+	t.printSeeding()
+	t.printRecoveries()
 
 	if d.Operation == nil && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked {
-		t.summary()
+		t.printSummary()
 	}
 
 	if d.Operation == nil {
-		t.inProgress()
+		t.printFindings()
 	}
 
-	t.restore(d.Restore)
-	t.running(d.Running)
-	t.imports(d.Imports)
-	t.passwordRotation(d.PasswordRotation)
-	t.keytab(d.KeyVersions, d.KeyVersionZero)
-	t.refusals()
-	t.replicas()
-	t.databases()
-	t.details()
-	t.backupProblems(d.Backups, d.Writable)
-	t.problems()
-	t.advice()
-	t.unseen()
-	t.next()
+	t.printRestore(d.Restore)
+	t.printRunningWork(d.Running)
+	t.printImports(d.Imports)
+	t.printPasswordRotation(d.PasswordRotation)
+	t.printKeytab(d.KeyVersions, d.KeyVersionZero)
+	t.printRefusals()
+	t.printReplicas()
+	t.printDatabases()
+	t.printVerboseSections()
+	t.printBackupProblems(d.Backups, d.Writable)
+	t.printProblems()
+	t.printAdvice()
+	t.printReadErrors()
+	t.printWatchHint()
 
-	return t.flush(w)
+	return t.flushTo(w)
 }
 
-type text struct {
-	d status.Document
-	o textOptions
-	s *iostreams.IOStreams
-	b strings.Builder
+type textPrinter struct {
+	doc     status.Document
+	options textOptions
+	streams *iostreams.IOStreams
+	buffer  strings.Builder
 }
 
-func (t *text) flush(w io.Writer) error {
-	_, err := io.WriteString(w, iostreams.Wrap(t.s.Plain(t.b.String()), t.o.Width, t.o.Self.Place()))
+func (t *textPrinter) flushTo(w io.Writer) error {
+	_, err := io.WriteString(w, iostreams.Wrap(t.streams.Plain(t.buffer.String()), t.options.Width, t.options.Self.Place()))
 	return err
 }
 
-func (t *text) paint(st iostreams.Style, s string) string { return iostreams.Paint(t.o.Color, st, s) }
+func (t *textPrinter) applyStyle(st iostreams.Style, s string) string {
+	return iostreams.Paint(t.options.Color, st, s)
+}
 
-func (t *text) line(format string, args ...any) { fmt.Fprintf(&t.b, format+"\n", args...) }
+func (t *textPrinter) printLine(format string, args ...any) {
+	fmt.Fprintf(&t.buffer, format+"\n", args...)
+}
 
-// section starts a paragraph.
-func (t *text) section(title string) { t.line("\n%s", title) }
+// startSection starts a paragraph.
+func (t *textPrinter) startSection(title string) { t.printLine("\n%s", title) }
 
-func (t *text) row(label, format string, args ...any) {
-	t.line("  %-18s  %s", label, fmt.Sprintf(format, args...))
+func (t *textPrinter) printRow(label, format string, args ...any) {
+	t.printLine("  %-18s  %s", label, fmt.Sprintf(format, args...))
 }
 
 func levelStyle(l status.Level) (string, iostreams.Style) {
@@ -101,33 +105,33 @@ func levelStyle(l status.Level) (string, iostreams.Style) {
 	return "!", iostreams.StyleYellow
 }
 
-// verdict prints the first line of a group.
-func (t *text) verdict() {
-	t.oneLine(t.d.Namespace+"/"+t.d.Name, t.d.Verdict(t.o.Now, t.o.wide()))
+// overallState prints the first line of a group.
+func (t *textPrinter) overallState() {
+	t.printVerdict(t.doc.Namespace+"/"+t.doc.Name, t.doc.Verdict(t.options.Now, t.options.isWide()))
 }
 
-// oneLine prints the first line. On a terminal the reason is truncated so that the line does not wrap.
-func (t *text) oneLine(name string, v status.Verdict) {
+// printVerdict prints the first line. On a terminal the reason is truncated so that the line does not wrap.
+func (t *textPrinter) printVerdict(name string, v status.Verdict) {
 	mark, st := levelStyle(v.Level)
 	v.Reason = iostreams.EscapeLine(v.Reason)
-	if t.o.Width > 0 {
+	if t.options.Width > 0 {
 		bare := v
 		bare.Reason = ""
 		v.Reason = humanize.CutEnd(v.Reason,
-			max(t.o.Width-len([]rune(mark+" "+name+"  "+v.Word+"   "+bare.Text()))-3, 16))
+			max(t.options.Width-len([]rune(mark+" "+name+"  "+v.Word+"   "+bare.Text()))-3, 16))
 	}
 
-	t.line("%s",
-		strings.TrimRight(fmt.Sprintf("%s %s  %s   %s", t.paint(st, mark), name, t.paint(st, v.Word), v.Text()), " "))
+	t.printLine("%s",
+		strings.TrimRight(fmt.Sprintf("%s %s  %s   %s", t.applyStyle(st, mark), name, t.applyStyle(st, v.Word), v.Text()), " "))
 }
 
-func (t *text) summary() {
-	d := t.d
-	t.section("Summary")
+func (t *textPrinter) printSummary() {
+	d := t.doc
+	t.startSection("Summary")
 
 	group := d.Group
 	if d.Sequence > 0 {
-		if t.o.wide() {
+		if t.options.isWide() {
 			group += fmt.Sprintf(" · configuration sequence %d, same on %d of %d",
 				d.Sequence, d.SequenceAgree, len(d.Replicas))
 		} else {
@@ -135,39 +139,39 @@ func (t *text) summary() {
 		}
 	}
 
-	t.row("Availability group", "%s", group)
+	t.printRow("Availability group", "%s", group)
 
 	primary := cmp.Or(d.Primary, "-")
 	switch {
-	case d.PrimarySince != nil && t.o.wide():
+	case d.PrimarySince != nil && t.options.isWide():
 		primary += fmt.Sprintf(
 			" for %s (since %s, %s)",
-			humanize.Age(t.o.Now.Sub(*d.PrimarySince)),
+			humanize.Age(t.options.Now.Sub(*d.PrimarySince)),
 			humanize.RFC3339(*d.PrimarySince),
 			d.PrimaryBy,
 		)
 	case d.PrimarySince != nil:
-		primary += fmt.Sprintf(" for %s (%s)", humanize.Age(t.o.Now.Sub(*d.PrimarySince)), d.PrimaryBy)
+		primary += fmt.Sprintf(" for %s (%s)", humanize.Age(t.options.Now.Sub(*d.PrimarySince)), d.PrimaryBy)
 	case d.Primary == "" && d.LastPrimary != "":
 		primary += " (last: " + d.LastPrimary + ")"
 	}
 
 	if v1alpha1.Phase(d.Phase) != v1alpha1.PhaseStandby { // it has no group yet
-		t.row("Primary", "%s", primary)
-		t.row("Automatic failover", "%s", d.AutomaticText(t.o.wide()))
-		t.outage()
+		t.printRow("Primary", "%s", primary)
+		t.printRow("Automatic failover", "%s", d.AutomaticText(t.options.isWide()))
+		t.printOutageEstimate()
 	}
 
-	if health := d.HealthText(t.o.Now, t.o.wide()); health != "" {
-		t.row("Health", "%s", health)
+	if health := d.HealthText(t.options.Now, t.options.isWide()); health != "" {
+		t.printRow("Health", "%s", health)
 	}
 
-	t.fences()
-	t.nodes(d.Drain, d.SharedNodes)
-	t.endpoints()
+	t.printFences()
+	t.printNodes(d.Drain, d.SharedNodes)
+	t.printEndpoints()
 
 	if d.Contained {
-		t.row("Contained", "logins and jobs are in %s and %s",
+		t.printRow("Contained", "logins and jobs are in %s and %s",
 			ag.Contained(d.Group).Master(), ag.Contained(d.Group).MSDB())
 	}
 
@@ -175,23 +179,23 @@ func (t *text) summary() {
 		return // the operation in progress needs the room
 	}
 
-	t.volumes(d.Volumes, d.Replicas)
-	t.backups(d.Backups, d.Name)
-	t.encryption(d.Encryption)
-	t.rotation()
+	t.printVolumes(d.Volumes, d.Replicas)
+	t.printBackups(d.Backups, d.Name)
+	t.printEncryption(d.Encryption)
+	t.printCertificateRotation()
 
 	versions := "SQL Server " + cmp.Or(d.ServerVersion, "-")
 	if d.Operator != nil && d.Operator.Version != "" {
 		versions += " · operator " + d.Operator.Version
 	}
 
-	t.row("Versions", "%s · plugin %s", versions, d.PluginVersion)
-	t.versionDetails(d.ServerVersion, d.OtherVersions, d.OldLevels)
-	t.managers(d.OtherManagers, len(d.Replicas), d.Operator)
+	t.printRow("Versions", "%s · plugin %s", versions, d.PluginVersion)
+	t.printVersionDetails(d.ServerVersion, d.OtherVersions, d.OldLevels)
+	t.printManagerVersions(d.OtherManagers, len(d.Replicas), d.Operator)
 }
 
-func (t *text) fences() {
-	for _, r := range t.d.Replicas {
+func (t *textPrinter) printFences() {
+	for _, r := range t.doc.Replicas {
 		if !r.Fenced {
 			continue
 		}
@@ -202,51 +206,51 @@ func (t *text) fences() {
 		}
 
 		if r.FencedSince != nil {
-			text += " " + humanize.Age(t.o.Now.Sub(*r.FencedSince)) + " ago"
+			text += " " + humanize.Age(t.options.Now.Sub(*r.FencedSince)) + " ago"
 		}
 
 		switch {
 		case r.FenceReason == "":
-			t.row("Fenced", "%s", text)
-		case t.o.wide():
-			t.row("Fenced", "%s: %q", text, r.FenceReason)
+			t.printRow("Fenced", "%s", text)
+		case t.options.isWide():
+			t.printRow("Fenced", "%s: %q", text, r.FenceReason)
 		default:
-			t.row("Fenced", "%s", text)
-			t.row("", "%q", r.FenceReason)
+			t.printRow("Fenced", "%s", text)
+			t.printRow("", "%q", r.FenceReason)
 		}
 	}
 }
 
-// endpoints prints the Services for applications. It leaves out the Service with the group's own name,
+// printEndpoints prints the Services for applications. It leaves out the Service with the group's own name,
 // which routes to any replica.
-func (t *text) endpoints() {
-	d := t.d
+func (t *textPrinter) printEndpoints() {
+	d := t.doc
 
 	write := d.WriteEndpoint
 	read := d.ReadEndpoint
 	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseClosed || v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby {
-		t.row("Applications use", "%s, which routes to no pod now", write)
+		t.printRow("Applications use", "%s, which routes to no pod now", write)
 		return
 	}
 
-	if t.o.wide() && d.Primary != "" {
+	if t.options.isWide() && d.Primary != "" {
 		write, read = write+" -> "+d.Primary, read+" -> "+cmp.Or(strings.Join(d.Readers(), ", "), "-")
 	}
 
 	if d.ReadEndpoint == "" { // there is no read-only Service
-		t.row("Applications use", "%s", write)
+		t.printRow("Applications use", "%s", write)
 		return
 	}
 
-	t.row("Applications use", "%s · to read %s", write, read)
+	t.printRow("Applications use", "%s · to read %s", write, read)
 }
 
-func (t *text) problems() {
+func (t *textPrinter) printProblems() {
 	var list []status.Problem
-	for _, p := range t.d.Problems {
-		if len(t.d.Refusals) > 0 &&
-			t.d.BlockedReason != "" &&
-			p.Reason == t.d.BlockedReason &&
+	for _, p := range t.doc.Problems {
+		if len(t.doc.Refusals) > 0 &&
+			t.doc.BlockedReason != "" &&
+			p.Reason == t.doc.BlockedReason &&
 			!strings.Contains(p.Message, advice.NotReplaced) {
 			continue // "Why failover is blocked" has it
 		}
@@ -260,64 +264,64 @@ func (t *text) problems() {
 		return
 	}
 
-	t.section("Problems")
+	t.startSection("Problems")
 
 	for _, p := range list {
-		t.line(
-			"  %s  %s", t.paint(iostreams.StyleYellow, p.Code), strings.ReplaceAll(p.Message, "\n", "\n             "),
+		t.printLine(
+			"  %s  %s", t.applyStyle(iostreams.StyleYellow, p.Code), strings.ReplaceAll(p.Message, "\n", "\n             "),
 		)
 
 		for _, f := range p.Fix {
-			t.line("               %s", f)
+			t.printLine("               %s", f)
 		}
 	}
 }
 
-func (t *text) advice() {
-	if len(t.d.Advice) == 0 {
+func (t *textPrinter) printAdvice() {
+	if len(t.doc.Advice) == 0 {
 		return
 	}
 
-	t.section("What you can do, safest first")
+	t.startSection("What you can do, safest first")
 
-	for i, a := range t.d.Advice {
-		t.line("  %d  %s", i+1, a.Text)
+	for i, a := range t.doc.Advice {
+		t.printLine("  %d  %s", i+1, a.Text)
 
 		for _, l := range append(append([]string{}, a.Details...), a.Commands...) {
-			t.line("       %s", l)
+			t.printLine("       %s", l)
 		}
 	}
 }
 
-// unseen prints the sources that could not be read. Without -v it leaves out the managers of replicas that the table
+// printReadErrors prints the sources that could not be read. Without -v it leaves out the managers of replicas that the table
 // already shows as not ready.
-func (t *text) unseen() {
+func (t *textPrinter) printReadErrors() {
 	down := map[string]bool{}
-	for _, r := range t.d.Replicas {
+	for _, r := range t.doc.Replicas {
 		down["manager/"+r.Name] = !r.Ready
 	}
 
 	first := true
-	for _, e := range t.d.Errors {
-		if down[e.Source] && t.o.Verbose == 0 {
+	for _, e := range t.doc.Errors {
+		if down[e.Source] && t.options.Verbose == 0 {
 			continue
 		}
 
 		if first {
-			t.line("")
+			t.printLine("")
 			first = false
 		}
 
-		t.line("Not available  %s", e.Message)
+		t.printLine("Not available  %s", e.Message)
 	}
 }
 
-func (t *text) next() {
+func (t *textPrinter) printWatchHint() {
 	moving := []v1alpha1.Phase{
 		v1alpha1.PhaseFailingOver, v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseStarting,
 		v1alpha1.PhaseRestoring,
 	}
-	if slices.Contains(moving, v1alpha1.Phase(t.d.Phase)) {
-		t.line("\nNext  Nothing to do. To follow it: %s", t.o.Self.Command("status", t.d.Name, "-w"))
+	if slices.Contains(moving, v1alpha1.Phase(t.doc.Phase)) {
+		t.printLine("\nNext  Nothing to do. To follow it: %s", t.options.Self.Command("status", t.doc.Name, "-w"))
 	}
 }

@@ -7,22 +7,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// rotation prints the progress of a rotation of certificates, if there is one.
-func (t *text) rotation() {
-	for _, c := range t.d.Conditions {
+// printCertificateRotation prints the progress of a rotation of certificates, if there is one.
+func (t *textPrinter) printCertificateRotation() {
+	for _, c := range t.doc.Conditions {
 		if c.Reason == v1alpha1.ReasonRotatingCertificates {
-			t.row("Rotation", "%s", c.Message)
+			t.printRow("Rotation", "%s", c.Message)
 		}
 	}
 }
 
-// expiries prints when the certificates expire. Those of the endpoints have a table of their own.
-func (t *text) expiries(list []status.Certificate) {
-	grid := ui.Table{Header: []string{"KIND", "NAME", "EXPIRES", "LEFT"}, Width: t.o.Width}
+// printTLSCertificates prints when the certificates expire. Those of the endpoints have a table of their own.
+func (t *textPrinter) printTLSCertificates(list []status.Certificate) {
+	grid := ui.Table{Header: []string{"KIND", "NAME", "EXPIRES", "LEFT"}, Width: t.options.Width}
 	for _, c := range list {
 		left := "expired"
-		if c.Expires.After(t.o.Now) {
-			left = humanize.Age(c.Expires.Sub(t.o.Now))
+		if c.Expires.After(t.options.Now) {
+			left = humanize.Age(c.Expires.Sub(t.options.Now))
 		}
 
 		if c.Kind != string(v1alpha1.CertificateEndpoint) {
@@ -31,7 +31,7 @@ func (t *text) expiries(list []status.Certificate) {
 	}
 
 	if len(grid.Rows) > 0 {
-		t.section("TLS certificates")
-		t.b.WriteString(grid.String())
+		t.startSection("TLS certificates")
+		t.buffer.WriteString(grid.String())
 	}
 }

@@ -7,22 +7,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-func (t *text) running(all []status.Work) {
+func (t *textPrinter) printRunningWork(all []status.Work) {
 	if len(all) > 0 {
-		t.section("Running")
+		t.startSection("Running")
 	}
 
 	for _, w := range all {
-		t.hanging("  ", 4, backups.Printable(w.Message))
+		t.printHanging("  ", 4, backups.Printable(w.Message))
 	}
 }
 
-func (t *text) imports(all []status.Import) {
+func (t *textPrinter) printImports(all []status.Import) {
 	if len(all) > 0 {
-		t.section("Imports")
+		t.startSection("Imports")
 	}
 
 	for _, x := range all {
-		t.hanging(fmt.Sprintf("  %-18s  ", backups.Printable(x.Database)), 22, backups.Printable(x.Text()))
+		t.printHanging(fmt.Sprintf("  %-18s  ", backups.Printable(x.Database)), 22, backups.Printable(x.Text()))
 	}
 }

@@ -13,43 +13,43 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
-// list shows all groups and instances, worst first. It reads only the resources, and whether an
+// runList shows all groups and instances, worst first. It reads only the resources, and whether an
 // operator is running.
-func (o *Options) list(ctx context.Context, c *status.Collector) error {
-	return o.show(ctx, func(ctx context.Context) (screen, error) {
+func (o *Options) runList(ctx context.Context, c *status.Collector) error {
+	return o.showScreens(ctx, func(ctx context.Context) (screen, error) {
 		doc, err := c.List(ctx, o.AllNamespaces)
 		if err != nil {
 			return nil, err
 		}
 
-		return &listScreen{o: o, doc: doc, where: c.Where(o.AllNamespaces)}, nil
+		return &listScreen{options: o, doc: doc, namespaceText: c.Where(o.AllNamespaces)}, nil
 	})
 }
 
 // listScreen is the screen of list: a table of groups and instances.
 type listScreen struct {
-	o     *Options
-	doc   status.ListDocument
-	where string
+	options       *Options
+	doc           status.ListDocument
+	namespaceText string
 }
 
-func (x *listScreen) text(w io.Writer) error {
-	s := x.o.Streams
+func (x *listScreen) writeText(w io.Writer) error {
+	s := x.options.Streams
 	for _, e := range x.doc.Errors {
 		fmt.Fprintf(s.ErrOut, "Not available  %s\n", e.Message)
 	}
 
 	if len(x.doc.Items) == 0 {
-		fmt.Fprintf(s.ErrOut, "No availability group or instance in %s.\n", x.where)
+		fmt.Fprintf(s.ErrOut, "No availability group or instance in %s.\n", x.namespaceText)
 		return nil
 	}
 
 	width := s.Width
-	if x.o.Output.Format() == "wide" {
+	if x.options.Output.Format() == "wide" {
 		width = 0
 	}
 
-	t := &text{s: s, o: textOptions{Color: s.ColorOut(), Width: width}}
+	t := &textPrinter{streams: s, options: textOptions{Color: s.ColorOut(), Width: width}}
 	grid := ui.Table{
 		Header: []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
 		Whole:  []string{" ", "NAME", "TYPE", "PHASE", "READY", "SAFE"},
@@ -58,7 +58,7 @@ func (x *listScreen) text(w io.Writer) error {
 			switch col {
 			case " ", "PHASE":
 				_, st := levelStyle(x.doc.Items[row].Shown())
-				return t.paint(st, cell)
+				return t.applyStyle(st, cell)
 			}
 
 			return cell
@@ -99,7 +99,7 @@ func (x *listScreen) text(w io.Writer) error {
 	return err
 }
 
-func (x *listScreen) document(w io.Writer, compact bool) error {
+func (x *listScreen) writeDocument(w io.Writer, compact bool) error {
 	var names []string
 	for _, r := range x.doc.Items {
 		kind := "sqlserveravailabilitygroup"
@@ -110,14 +110,14 @@ func (x *listScreen) document(w io.Writer, compact bool) error {
 		names = append(names, kind+".kubectl-mssql.io/"+r.Name)
 	}
 
-	return x.o.Output.Write(w, x.doc, compact, names...)
+	return x.options.Output.Write(w, x.doc, compact, names...)
 }
 
-func (x *listScreen) fingerprint() string { return x.doc.Fingerprint() }
+func (x *listScreen) stateFingerprint() string { return x.doc.Fingerprint() }
 
-func (x *listScreen) behind() bool { return false }
+func (x *listScreen) isSpecUnprocessed() bool { return false }
 
-func (x *listScreen) verdict() (status.Level, exit.Code, string) {
+func (x *listScreen) overallState() (status.Level, exit.Code, string) {
 	level := status.LevelOK
 	if len(x.doc.Items) > 0 {
 		level = x.doc.Items[0].Level

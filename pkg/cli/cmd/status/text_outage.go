@@ -3,28 +3,28 @@ package status
 // maxRecoveries is how many are listed without -v.
 const maxRecoveries = 10
 
-func (t *text) outage() {
-	switch o := t.d.Outage; {
+func (t *textPrinter) printOutageEstimate() {
+	switch o := t.doc.Outage; {
 	case o == nil:
 	case o.Long():
-		t.row("Failover adds", "%s", o.RedoText())
-		t.row("", "%s", o.RollbackText())
+		t.printRow("Failover adds", "%s", o.RedoText())
+		t.printRow("", "%s", o.RollbackText())
 	default:
-		t.row("Failover adds", "%s", o)
+		t.printRow("Failover adds", "%s", o)
 	}
 }
 
-func (t *text) recoveries() {
-	for i, r := range t.d.Recoveries {
+func (t *textPrinter) printRecoveries() {
+	for i, r := range t.doc.Recoveries {
 		if i == 0 {
-			t.section("Recovery")
+			t.startSection("Recovery")
 		}
 
-		if i == maxRecoveries && t.o.Verbose == 0 {
-			t.line("  and %d more; -v lists all", len(t.d.Recoveries)-i)
+		if i == maxRecoveries && t.options.Verbose == 0 {
+			t.printLine("  and %d more; -v lists all", len(t.doc.Recoveries)-i)
 			return
 		}
 
-		t.line("  %s  %s is %s: %s", r.Replica, r.Database, r.Kind, r.Text())
+		t.printLine("  %s  %s is %s: %s", r.Replica, r.Database, r.Kind, r.Text())
 	}
 }

@@ -17,15 +17,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-func (t *text) operation() {
-	op := t.d.Operation
+func (t *textPrinter) printOperation() {
+	op := t.doc.Operation
 	if op == nil {
 		return
 	}
 
 	var head []string
 	if op.Cause != "" {
-		if t.o.wide() {
+		if t.options.isWide() {
 			head = append(head, "cause: "+op.Cause)
 		} else {
 			head = append(head, op.Cause)
@@ -35,39 +35,39 @@ func (t *text) operation() {
 	}
 
 	switch {
-	case op.Started != nil && t.o.wide():
+	case op.Started != nil && t.options.isWide():
 		head = append(head, "started "+humanize.RFC3339(*op.Started))
 	case op.Started != nil && op.Deadline != nil:
 		head = append(head, "limit "+humanize.Age(op.Deadline.Sub(*op.Started)))
 	}
 
 	head = append(head, "id "+op.ID)
-	t.section(op.Title() + "  " + strings.Join(head, " · "))
+	t.startSection(op.Title() + "  " + strings.Join(head, " · "))
 
 	for _, s := range op.Steps {
-		t.line("  %s %6s  %s", t.paint(iostreams.StyleGreen, "✔"), "+"+humanize.Seconds(int64(s.After)), s.What)
+		t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleGreen, "✔"), "+"+humanize.Seconds(int64(s.After)), s.What)
 	}
 
-	t.line("  %s %6s  %s", t.paint(iostreams.StyleBold, "▸"), "", t.paint(iostreams.StyleBold, op.Now))
-	t.inProgress()
+	t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleBold, "▸"), "", t.applyStyle(iostreams.StyleBold, op.Now))
+	t.printFindings()
 
 	for _, n := range op.Next {
-		t.line("  %s %6s  %s", t.paint(iostreams.StyleDim, "·"), "", t.paint(iostreams.StyleDim, n))
+		t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleDim, "·"), "", t.applyStyle(iostreams.StyleDim, n))
 	}
 }
 
-// seeding shows each database of the replicas that are being seeded.
-func (t *text) seeding() {
-	for _, s := range t.d.Seeding {
+// printSeeding shows each database of the replicas that are being seeded.
+func (t *textPrinter) printSeeding() {
+	for _, s := range t.doc.Seeding {
 		head := fmt.Sprintf("Seeding  %s <- %s · %d of %d databases done", s.Replica, s.From, s.Done, s.Total)
-		if s.Started != nil && t.o.wide() {
+		if s.Started != nil && t.options.isWide() {
 			head += " · started " + humanize.RFC3339(*s.Started)
 		}
 
-		t.section(head)
+		t.startSection(head)
 
 		bar := 20
-		if !t.o.wide() {
+		if !t.options.isWide() {
 			bar = 10
 		}
 
@@ -75,10 +75,10 @@ func (t *text) seeding() {
 			Header: []string{"DATABASE", "STATE", "PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
 			Right:  []string{"COPIED", "RATE", "LEFT", "TRY"},
 			Whole:  []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
-			Width:  t.o.Width,
+			Width:  t.options.Width,
 			Paint: func(column, cell string, row int) string {
 				if column == "STATE" && (cell == "retry" || cell == "failed") {
-					return t.paint(iostreams.StyleYellow, cell)
+					return t.applyStyle(iostreams.StyleYellow, cell)
 				}
 
 				return cell
@@ -86,23 +86,23 @@ func (t *text) seeding() {
 		}
 		for _, x := range s.Databases {
 			grid.Rows = append(grid.Rows, []string{
-				x.Database, x.State, progress(x, bar), copied(x), rate(x), left(x), fmt.Sprint(max(1, x.Attempts)),
+				x.Database, x.State, formatProgressBar(x, bar), formatCopied(x), formatRate(x), formatTimeLeft(x), fmt.Sprint(max(1, x.Attempts)),
 			})
 		}
 
-		t.b.WriteString(grid.String())
+		t.buffer.WriteString(grid.String())
 
 		for _, x := range s.Databases {
 			if x.FromStore {
-				t.b.WriteString(x.Database + " comes from the backup store.\n")
+				t.buffer.WriteString(x.Database + " comes from the backup store.\n")
 			} else if x.StoreFailure != "" {
-				t.b.WriteString(x.Database + " cannot come from the backup store: " + x.StoreFailure + "\n")
+				t.buffer.WriteString(x.Database + " cannot come from the backup store: " + x.StoreFailure + "\n")
 			}
 		}
 	}
 }
 
-func progress(x status.SeedingStatus, width int) string {
+func formatProgressBar(x status.SeedingStatus, width int) string {
 	share, known := x.Share()
 	if !known {
 		return "?"
@@ -113,7 +113,7 @@ func progress(x status.SeedingStatus, width int) string {
 	return strings.Repeat("█", full) + strings.Repeat("░", width-full) + fmt.Sprintf(" %3.0f%%", share*100)
 }
 
-func copied(x status.SeedingStatus) string {
+func formatCopied(x status.SeedingStatus) string {
 	if x.Transferred == nil || x.Size == nil {
 		return "-"
 	}
@@ -121,7 +121,7 @@ func copied(x status.SeedingStatus) string {
 	return humanize.PartOfSize(*x.Transferred, *x.Size)
 }
 
-func rate(x status.SeedingStatus) string {
+func formatRate(x status.SeedingStatus) string {
 	if x.Rate == nil || *x.Rate == 0 {
 		return "-"
 	}
@@ -129,7 +129,7 @@ func rate(x status.SeedingStatus) string {
 	return humanize.Size(*x.Rate) + "/s"
 }
 
-func left(x status.SeedingStatus) string {
+func formatTimeLeft(x status.SeedingStatus) string {
 	if x.LeftSeconds == nil {
 		return "-"
 	}
@@ -137,9 +137,9 @@ func left(x status.SeedingStatus) string {
 	return humanize.Age(time.Duration(*x.LeftSeconds * float64(time.Second)))
 }
 
-// refusals prints why failover is blocked, or which replicas are candidates.
-func (t *text) refusals() {
-	d := t.d
+// printRefusals prints why failover is blocked, or which replicas are candidates.
+func (t *textPrinter) printRefusals() {
+	d := t.doc
 	if len(d.Refusals) == 0 {
 		return
 	}
@@ -147,13 +147,13 @@ func (t *text) refusals() {
 	switch {
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked:
 		head := "Why failover is blocked   " + d.BlockedReason
-		if d.BlockedSince != nil && t.o.wide() {
+		if d.BlockedSince != nil && t.options.isWide() {
 			head += " since " + humanize.RFC3339(*d.BlockedSince)
 		}
 
-		t.section(strings.TrimRight(head, " "))
+		t.startSection(strings.TrimRight(head, " "))
 	case d.Operation == nil:
-		t.section("Failover candidates")
+		t.startSection("Failover candidates")
 	default:
 		return // the operation has its own paragraph
 	}
@@ -164,7 +164,7 @@ func (t *text) refusals() {
 	}
 
 	for _, r := range d.Refusals {
-		t.line("  %-*s  %s", width, cmp.Or(r.Replica, "group"), r.Text())
+		t.printLine("  %-*s  %s", width, cmp.Or(r.Replica, "group"), r.Text())
 	}
 
 	if k := d.CommitsWaitFor; k != nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked {
@@ -174,24 +174,24 @@ func (t *text) refusals() {
 			text = "did not require a secondary: the newest ones may exist only on the old primary"
 		}
 
-		t.line("  %-*s  %s", width, "commits", text)
+		t.printLine("  %-*s  %s", width, "commits", text)
 	}
 }
 
-func (t *text) replicas() {
-	t.section("Replicas")
+func (t *textPrinter) printReplicas() {
+	t.startSection("Replicas")
 
-	if t.o.narrow() {
-		for _, r := range t.d.Replicas {
-			t.line("  %s", t.paint(iostreams.StyleBold, r.Name))
-			t.line("    role         %s (%s)", r.Role, r.Mode)
-			t.line("    state        %s", cmp.Or(r.State, "-"))
-			t.line("    if promoted  %s", r.IfPromoted)
-			t.line("    send queue   %s", number(r.SendQueue, r, humanize.Size))
-			t.line("    redo queue   %s", number(r.RedoQueue, r, humanize.Size))
-			t.line("    lag          %s", number(r.Lag, r, humanize.Seconds))
-			t.line("    ready        %s", yesNo(r.Ready))
-			t.line("    node         %s", cmp.Or(r.Node, "-"))
+	if t.options.isNarrow() {
+		for _, r := range t.doc.Replicas {
+			t.printLine("  %s", t.applyStyle(iostreams.StyleBold, r.Name))
+			t.printLine("    role         %s (%s)", r.Role, r.Mode)
+			t.printLine("    state        %s", cmp.Or(r.State, "-"))
+			t.printLine("    if promoted  %s", r.IfPromoted)
+			t.printLine("    send queue   %s", formatMeasurement(r.SendQueue, r, humanize.Size))
+			t.printLine("    redo queue   %s", formatMeasurement(r.RedoQueue, r, humanize.Size))
+			t.printLine("    lag          %s", formatMeasurement(r.Lag, r, humanize.Seconds))
+			t.printLine("    ready        %s", yesNo(r.Ready))
+			t.printLine("    node         %s", cmp.Or(r.Node, "-"))
 		}
 
 		return
@@ -203,14 +203,14 @@ func (t *text) replicas() {
 		},
 		Right: []string{"SEND Q", "REDO Q", "LAG"},
 		Whole: []string{"NAME", "ROLE", "MODE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG"},
-		Width: t.o.Width,
-		Paint: t.replicaStyle,
+		Width: t.options.Width,
+		Paint: t.paintReplicaCell,
 	}
-	for _, r := range t.d.Replicas {
+	for _, r := range t.doc.Replicas {
 		since := "?"
 		name := r.Name
 		if r.Since != nil {
-			since = humanize.Age(t.o.Now.Sub(*r.Since))
+			since = humanize.Age(t.options.Now.Sub(*r.Since))
 		}
 
 		if r.DisplayName != "" {
@@ -223,41 +223,41 @@ func (t *text) replicas() {
 			r.Mode,
 			cmp.Or(r.State, "-"),
 			r.IfPromoted,
-			number(r.SendQueue, r, humanize.Size),
-			number(r.RedoQueue, r, humanize.Size),
-			number(r.Lag, r, humanize.Seconds),
+			formatMeasurement(r.SendQueue, r, humanize.Size),
+			formatMeasurement(r.RedoQueue, r, humanize.Size),
+			formatMeasurement(r.Lag, r, humanize.Seconds),
 			yesNo(r.Ready), since, cmp.Or(r.Node, "-"),
 		})
 	}
 
-	t.b.WriteString(grid.Keep(func(col string) bool {
-		return t.o.wide() || (col != "SEND Q" && col != "READY" && col != "AGE")
+	t.buffer.WriteString(grid.Keep(func(col string) bool {
+		return t.options.isWide() || (col != "SEND Q" && col != "READY" && col != "AGE")
 	}).String())
-	t.old()
+	t.warnOfOldMeasurements()
 }
 
-// old prints a warning if the queues and the lag were measured more than 10 seconds ago.
-func (t *text) old() {
-	for _, r := range t.d.Replicas {
+// warnOfOldMeasurements prints a warning if the queues and the lag were measured more than 10 seconds ago.
+func (t *textPrinter) warnOfOldMeasurements() {
+	for _, r := range t.doc.Replicas {
 		if r.MeasuredAgo != nil && *r.MeasuredAgo > 10 {
-			t.line("  queues and lag are %s old", humanize.Age(time.Duration(*r.MeasuredAgo*float64(time.Second))))
+			t.printLine("  queues and lag are %s old", humanize.Age(time.Duration(*r.MeasuredAgo*float64(time.Second))))
 			return
 		}
 	}
 }
 
-func (t *text) replicaStyle(col, cell string, row int) string {
+func (t *textPrinter) paintReplicaCell(col, cell string, row int) string {
 	switch {
 	case col == "ROLE" && (cell == "PRIMARY" || cell == "RESOLVING"):
-		return t.paint(iostreams.StyleBold, cell)
+		return t.applyStyle(iostreams.StyleBold, cell)
 	case col == "IF PROMOTED" && cell == ag.IfPromotedNoLoss:
-		return t.paint(iostreams.StyleGreen, cell)
+		return t.applyStyle(iostreams.StyleGreen, cell)
 	case col == "IF PROMOTED" && (strings.HasPrefix(cell, ag.IfPromotedLoses) || cell == ag.IfPromotedMayLose):
-		return t.paint(iostreams.StyleRed, cell)
-	case col == "IF PROMOTED" && cell == ag.IfPromotedNever, cell == "?", col == "STATE" && t.d.Replicas[row].Fenced:
-		return t.paint(iostreams.StyleYellow, cell)
+		return t.applyStyle(iostreams.StyleRed, cell)
+	case col == "IF PROMOTED" && cell == ag.IfPromotedNever, cell == "?", col == "STATE" && t.doc.Replicas[row].Fenced:
+		return t.applyStyle(iostreams.StyleYellow, cell)
 	case col == "MODE" || col == "AGE" || col == "NODE" || cell == "-":
-		return t.paint(iostreams.StyleDim, cell)
+		return t.applyStyle(iostreams.StyleDim, cell)
 	}
 
 	return cell
@@ -271,8 +271,8 @@ func yesNo(b bool) string {
 	return "no"
 }
 
-// number formats a measured value. It returns "-" if the value does not apply, and "?" if it was not measured.
-func number(v *int64, r status.ReplicaRow, print func(int64) string) string {
+// formatMeasurement formats a measured value. It returns "-" if the value does not apply, and "?" if it was not measured.
+func formatMeasurement(v *int64, r status.ReplicaRow, print func(int64) string) string {
 	if v != nil {
 		return print(*v)
 	}
@@ -284,56 +284,56 @@ func number(v *int64, r status.ReplicaRow, print func(int64) string) string {
 	return "?"
 }
 
-// shownUndeclared is the number of undeclared databases that are named without -v.
-const shownUndeclared = 3
+// maxUndeclaredShown is the number of undeclared databases that are named without -v.
+const maxUndeclaredShown = 3
 
-func (t *text) databases() {
-	d := t.d
+func (t *textPrinter) printDatabases() {
+	d := t.doc
 	switch {
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby:
 		return
 	case d.DatabasesTotal == 0:
-		t.section("Databases  none in the group")
+		t.startSection("Databases  none in the group")
 		return
 	case d.Primary == "":
-		t.section(fmt.Sprintf("Databases  %d, not compared without a primary", d.DatabasesTotal))
+		t.startSection(fmt.Sprintf("Databases  %d, not compared without a primary", d.DatabasesTotal))
 		return
 	}
 
 	where := ""
 	hint := ""
 	if d.DatabasesInStep == d.DatabasesTotal {
-		if t.o.wide() {
+		if t.options.isWide() {
 			where = " on every replica"
 		}
 
-		if t.o.Verbose == 0 {
+		if t.options.Verbose == 0 {
 			hint = "   (-v lists them)"
 		}
 	}
 
-	t.section(fmt.Sprintf("Databases  %d of %d synchronized%s%s", d.DatabasesInStep, d.DatabasesTotal, where, hint))
+	t.startSection(fmt.Sprintf("Databases  %d of %d synchronized%s%s", d.DatabasesInStep, d.DatabasesTotal, where, hint))
 
 	if list := d.UndeclaredDatabases; len(list) > 0 {
 		more := ""
-		if n := len(list) - shownUndeclared; n > 0 && t.o.Verbose == 0 {
-			list, more = list[:shownUndeclared], fmt.Sprintf(" and %d more", n)
+		if n := len(list) - maxUndeclaredShown; n > 0 && t.options.Verbose == 0 {
+			list, more = list[:maxUndeclaredShown], fmt.Sprintf(" and %d more", n)
 		}
 
-		t.line("  not declared: %s%s", strings.Join(list, ", "), more)
+		t.printLine("  not declared: %s%s", strings.Join(list, ", "), more)
 	}
 
-	if t.o.Verbose > 0 {
-		t.b.WriteString(t.databaseTable().String())
+	if t.options.Verbose > 0 {
+		t.buffer.WriteString(t.databaseTable().String())
 		return
 	}
 
-	t.behind()
+	t.isSpecUnprocessed()
 }
 
-// behind prints the secondary databases that have not caught up. A replica on which all are behind gets a single line.
-func (t *text) behind() {
-	d := t.d
+// isSpecUnprocessed prints the secondary databases that have not caught up. A replica on which all are behind gets a single line.
+func (t *textPrinter) isSpecUnprocessed() {
+	d := t.doc
 	told := map[string]bool{}
 	for _, s := range d.Seeding {
 		told[s.Replica] = true // the seeding table names them
@@ -371,33 +371,33 @@ func (t *text) behind() {
 			note = ", " + db.Message
 		}
 
-		t.line("  %s on %s: %s%s", what, db.Replica,
+		t.printLine("  %s on %s: %s%s", what, db.Replica,
 			cmp.Or(strings.ToLower(cmp.Or(db.Sync, db.State)), "state unknown"), note)
 	}
 
 	if more > 0 {
-		t.line("  and %d more (-v lists them)", more)
+		t.printLine("  and %d more (-v lists them)", more)
 	}
 }
 
-func (t *text) databaseTable() ui.Table {
+func (t *textPrinter) databaseTable() ui.Table {
 	grid := ui.Table{
 		Header: []string{"DATABASE", "REPLICA", "SYNCHRONIZATION", "STATE", "SEND Q", "REDO Q", "LAG"},
 		Right:  []string{"SEND Q", "REDO Q", "LAG"},
 		Whole:  []string{"REPLICA"},
-		Width:  t.o.Width,
+		Width:  t.options.Width,
 		Paint: func(col, cell string, row int) string {
-			if col == "SYNCHRONIZATION" && !t.d.Databases[row].InStep {
-				return t.paint(iostreams.StyleYellow, cell)
+			if col == "SYNCHRONIZATION" && !t.doc.Databases[row].InStep {
+				return t.applyStyle(iostreams.StyleYellow, cell)
 			}
 
 			return cell
 		},
 	}
 	primary := status.ReplicaRow{NotApplicable: true}
-	for _, db := range t.d.Databases {
+	for _, db := range t.doc.Databases {
 		r := status.ReplicaRow{}
-		if db.Replica == t.d.Primary {
+		if db.Replica == t.doc.Primary {
 			r = primary
 		}
 
@@ -411,74 +411,74 @@ func (t *text) databaseTable() ui.Table {
 			db.Replica,
 			sync,
 			cmp.Or(strings.ToLower(db.State), "-"),
-			number(db.SendQueue, r, humanize.Size),
-			number(db.RedoQueue, r, humanize.Size),
-			number(db.Lag, r, humanize.Seconds),
+			formatMeasurement(db.SendQueue, r, humanize.Size),
+			formatMeasurement(db.RedoQueue, r, humanize.Size),
+			formatMeasurement(db.Lag, r, humanize.Seconds),
 		})
 	}
 
 	return grid
 }
 
-// details prints the sections that -v and -vv add.
-func (t *text) details() {
-	d := t.d
-	if t.o.Verbose == 0 {
+// printVerboseSections prints the sections that -v and -vv add.
+func (t *textPrinter) printVerboseSections() {
+	d := t.doc
+	if t.options.Verbose == 0 {
 		return
 	}
 
-	t.section("Conditions")
+	t.startSection("Conditions")
 
 	conditions := ui.Table{
 		Header: []string{"TYPE", "STATUS", "REASON", "SINCE", "MESSAGE"},
 		Whole:  []string{"TYPE", "STATUS", "REASON", "SINCE"},
-		Width:  t.o.Width,
+		Width:  t.options.Width,
 	}
 	for _, c := range d.Conditions {
 		since := "-"
 		if c.Since != nil {
-			since = humanize.Age(t.o.Now.Sub(*c.Since))
+			since = humanize.Age(t.options.Now.Sub(*c.Since))
 		}
 
 		conditions.Rows = append(conditions.Rows, []string{c.Type, c.Status, c.Reason, since, c.Message})
 	}
 
-	t.b.WriteString(conditions.String())
-	t.certificates()
-	t.expiries(d.Certificates)
+	t.buffer.WriteString(conditions.String())
+	t.printEndpointCertificates()
+	t.printTLSCertificates(d.Certificates)
 
 	if b := d.Budget; b != nil {
-		t.section(fmt.Sprintf("Disruption budget  %s: %s can be evicted now; %d healthy, at least %d required",
+		t.startSection(fmt.Sprintf("Disruption budget  %s: %s can be evicted now; %d healthy, at least %d required",
 			b.Name, humanize.Count(b.Allowed, "pod"), b.Healthy, b.Wanted))
 
 		if b.Held != "" {
-			t.line("  %s", b.Held)
+			t.printLine("  %s", b.Held)
 		}
 	}
 
-	if t.o.Verbose < 2 {
+	if t.options.Verbose < 2 {
 		return
 	}
 
-	t.leaseDetails()
-	t.settings()
-	t.events(d.Events, d.Name)
+	t.printLease()
+	t.printSettings()
+	t.printEvents(d.Events, d.Name)
 }
 
-// shownEvents is the number of recent events that -vv shows. The verb events shows all.
-const shownEvents = 20
+// maxEventsShown is the number of recent events that -vv shows. The verb events shows all.
+const maxEventsShown = 20
 
-// events prints the most recent events, oldest first.
-func (t *text) events(list []cluster.Event, name string) {
+// printEvents prints the most recent events, oldest first.
+func (t *textPrinter) printEvents(list []cluster.Event, name string) {
 	all := ""
-	if n := len(list); n > shownEvents {
-		list, all = list[n-shownEvents:], fmt.Sprintf("the newest %d of %d  ", shownEvents, n)
+	if n := len(list); n > maxEventsShown {
+		list, all = list[n-maxEventsShown:], fmt.Sprintf("the newest %d of %d  ", maxEventsShown, n)
 	}
 
-	t.section(fmt.Sprintf("Events  %s(%s)", all, t.o.Self.Command("events", name)))
+	t.startSection(fmt.Sprintf("Events  %s(%s)", all, t.options.Self.Command("events", name)))
 
 	if len(list) == 0 {
-		t.line("  none; Kubernetes forgets them after an hour")
+		t.printLine("  none; Kubernetes forgets them after an hour")
 		return
 	}
 
@@ -490,7 +490,7 @@ func (t *text) events(list []cluster.Event, name string) {
 	for _, e := range list {
 		kind := fmt.Sprintf("%-7s", e.Type)
 		if e.Type != "Normal" {
-			kind = t.paint(iostreams.StyleYellow, kind)
+			kind = t.applyStyle(iostreams.StyleYellow, kind)
 		}
 
 		times := ""
@@ -498,76 +498,76 @@ func (t *text) events(list []cluster.Event, name string) {
 			times = fmt.Sprintf(" (%d times)", e.Count)
 		}
 
-		t.line("  %4s  %s  %-*s  %s: %s%s",
-			humanize.Age(t.o.Now.Sub(e.Time)), kind, width, e.Object, e.Reason,
+		t.printLine("  %4s  %s  %-*s  %s: %s%s",
+			humanize.Age(t.options.Now.Sub(e.Time)), kind, width, e.Object, e.Reason,
 			strings.ReplaceAll(e.Message, "\n", " "), times)
 	}
 }
 
-// settings prints the mssql.conf settings from the spec.
-func (t *text) settings() {
-	t.section("mssql.conf")
+// printSettings prints the mssql.conf settings from the spec.
+func (t *textPrinter) printSettings() {
+	t.startSection("mssql.conf")
 
-	if len(t.d.Settings) == 0 {
-		t.line("  only the settings of the operator")
+	if len(t.doc.Settings) == 0 {
+		t.printLine("  only the settings of the operator")
 		return
 	}
 
-	for _, k := range slices.Sorted(maps.Keys(t.d.Settings)) {
-		t.line("  %s = %s", k, t.d.Settings[k])
+	for _, k := range slices.Sorted(maps.Keys(t.doc.Settings)) {
+		t.printLine("  %s = %s", k, t.doc.Settings[k])
 	}
 }
 
-func (t *text) certificates() {
+func (t *textPrinter) printEndpointCertificates() {
 	grid := ui.Table{
 		Header: []string{"REPLICA", "ENDPOINT", "CERTIFICATE EXPIRES", "LEFT"},
-		Width:  t.o.Width,
+		Width:  t.options.Width,
 		Paint: func(col, cell string, row int) string {
 			if col == "ENDPOINT" && cell == "STOPPED" {
-				return t.paint(iostreams.StyleYellow, cell)
+				return t.applyStyle(iostreams.StyleYellow, cell)
 			}
 
 			return cell
 		},
 	}
-	for _, r := range t.d.Replicas {
+	for _, r := range t.doc.Replicas {
 		expires := "?"
 		remains := "?"
 		if r.CertificateExpiry != nil {
 			expires = humanize.RFC3339(*r.CertificateExpiry)
-			remains = humanize.Age(r.CertificateExpiry.Sub(t.o.Now))
+			remains = humanize.Age(r.CertificateExpiry.Sub(t.options.Now))
 		}
 
 		grid.Rows = append(grid.Rows, []string{r.Name, cmp.Or(r.Endpoint, "?"), expires, remains})
 	}
 
-	t.section("Endpoints and certificates")
-	t.b.WriteString(grid.String())
+	t.startSection("Endpoints and certificates")
+	t.buffer.WriteString(grid.String())
 }
 
-func (t *text) leaseDetails() {
-	l := t.d.Lease
-	t.section("Lease")
+func (t *textPrinter) printLease() {
+	l := t.doc.Lease
+	t.startSection("Lease")
 
 	if l == nil {
-		t.line("  not available")
+		t.printLine("  not available")
 		return
 	}
 
-	t.row("Holder", "%s · epoch %d", cmp.Or(l.Holder, "-"), l.Epoch)
+	t.printRow("Holder", "%s · epoch %d", cmp.Or(l.Holder, "-"), l.Epoch)
 
 	switch {
 	case l.Silent != nil:
-		t.row("Renewed", "%s ago, by the API server's clock", humanize.Seconds(int64(*l.Silent)))
+		t.printRow("Renewed", "%s ago, by the API server's clock", humanize.Seconds(int64(*l.Silent)))
 	case l.Renewed != nil:
-		t.row("Renewed", "%s ago, by two different clocks", humanize.Age(t.o.Now.Sub(*l.Renewed)))
+		t.printRow("Renewed", "%s ago, by two different clocks", humanize.Age(t.options.Now.Sub(*l.Renewed)))
 	}
 
-	t.row("Commit rule", "%d of %s · record %d", l.K, cmp.Or(strings.Join(l.Set, ", "), "-"), l.Rule)
-	t.row("Pending fencing", "%s", cmp.Or(strings.Join(l.Unfenced, ", "), "-"))
-	t.row("Former primaries", "%s", cmp.Or(strings.Join(l.Stale, ", "), "-"))
+	t.printRow("Commit rule", "%d of %s · record %d", l.K, cmp.Or(strings.Join(l.Set, ", "), "-"), l.Rule)
+	t.printRow("Pending fencing", "%s", cmp.Or(strings.Join(l.Unfenced, ", "), "-"))
+	t.printRow("Former primaries", "%s", cmp.Or(strings.Join(l.Stale, ", "), "-"))
 
 	if l.Problem != "" {
-		t.row("Not usable", "%s", l.Problem)
+		t.printRow("Not usable", "%s", l.Problem)
 	}
 }

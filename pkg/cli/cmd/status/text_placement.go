@@ -5,21 +5,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// nodes prints the drain and the shared nodes, except those that are listed as problems.
-func (t *text) nodes(drain *status.Drain, shared []status.SharedNode) {
+// printNodes prints the drain and the shared nodes, except those that are listed as problems.
+func (t *textPrinter) printNodes(drain *status.Drain, shared []status.SharedNode) {
 	if drain != nil && drain.BlockedSince == nil {
-		t.row("Drain", "%s", drain.Message)
+		t.printRow("Drain", "%s", drain.Message)
 	}
 
 	for _, s := range shared {
 		if s.Command == "" {
-			t.row("Nodes", "%s", s.Message)
+			t.printRow("Nodes", "%s", s.Message)
 		}
 	}
 }
 
-// managers prints how many of the instance managers run another version than the operator.
-func (t *text) managers(other *status.OtherManagers, replicas int, operator *status.Operator) {
+// printManagerVersions prints how many of the instance managers run another version than the operator.
+func (t *textPrinter) printManagerVersions(other *status.OtherManagers, replicas int, operator *status.Operator) {
 	if other == nil {
 		return
 	}
@@ -29,6 +29,6 @@ func (t *text) managers(other *status.OtherManagers, replicas int, operator *sta
 		verb = "runs"
 	}
 
-	t.row("Managers", "%d of %d %s %s, the operator runs %s: updated at the next restart",
+	t.printRow("Managers", "%d of %d %s %s, the operator runs %s: updated at the next restart",
 		len(other.Replicas), replicas, verb, humanize.Names(other.Versions), operator.Version)
 }

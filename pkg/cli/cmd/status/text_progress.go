@@ -8,10 +8,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// inProgress lists findings and what the operator is waiting for. For a role change in progress they are
+// printFindings lists findings and what the operator is waiting for. For a role change in progress they are
 // added to its own paragraph.
-func (t *text) inProgress() {
-	d := t.d
+func (t *textPrinter) printFindings() {
+	d := t.doc
 
 	moving := d.Operation != nil
 	findings := d.Findings
@@ -28,13 +28,13 @@ func (t *text) inProgress() {
 		width = max(width, len(r.Name))
 	}
 
-	say := func(who, what string) { t.line("  %-*s  %s", width, who, what) }
+	say := func(who, what string) { t.printLine("  %-*s  %s", width, who, what) }
 	if moving {
 		say = func(who, what string) {
-			t.line("  %s %6s  %s", t.paint(iostreams.StyleDim, "·"), "", strings.TrimSpace(who+" "+what))
+			t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleDim, "·"), "", strings.TrimSpace(who+" "+what))
 		}
 	} else {
-		t.section("In progress")
+		t.startSection("In progress")
 	}
 
 	for _, f := range findings {

@@ -14,24 +14,24 @@ import (
 // restoreShownFor is how long a finished restore of the server is shown without -v.
 const restoreShownFor = 24 * time.Hour
 
-// restore prints the progress or the result of spec.restoreFrom. What is in its way is among the problems.
-func (t *text) restore(r *v1alpha1.ServerRestoreStatus) {
-	if r == nil || (r.CompletedAt != nil && t.o.Now.Sub(r.CompletedAt.Time) > restoreShownFor && t.o.Verbose == 0) {
+// printRestore prints the progress or the result of spec.restoreFrom. What is in its way is among the problems.
+func (t *textPrinter) printRestore(r *v1alpha1.ServerRestoreStatus) {
+	if r == nil || (r.CompletedAt != nil && t.options.Now.Sub(r.CompletedAt.Time) > restoreShownFor && t.options.Verbose == 0) {
 		return
 	}
 
-	row := func(label, text string) { t.hanging(fmt.Sprintf("  %-18s  ", label), 22, text) }
+	row := func(label, text string) { t.printHanging(fmt.Sprintf("  %-18s  ", label), 22, text) }
 	if r.Archive == "" {
 		if r.Reason == v1alpha1.ReasonRestoringServer || r.Phase == v1alpha1.ServerRestoreSkipped {
-			t.section("Restore")
+			t.startSection("Restore")
 			row("State", r.Message)
 		}
 
 		return
 	}
 
-	t.section("Restore")
-	row("From", "archive "+r.Archive+", as of "+backups.InZone(r.RestoredTo, t.o.Now))
+	t.startSection("Restore")
+	row("From", "archive "+r.Archive+", as of "+backups.InZone(r.RestoredTo, t.options.Now))
 
 	progress := backups.RestoreProgress(r)
 	if r.Phase == v1alpha1.ServerRestoreJoining {

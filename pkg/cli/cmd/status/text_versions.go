@@ -8,13 +8,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// versionDetails continues the row Versions.
-func (t *text) versionDetails(version string, others []status.OtherVersion, old []ag.DatabaseLevel) {
+// printVersionDetails continues the row Versions.
+func (t *textPrinter) printVersionDetails(version string, others []status.OtherVersion, old []ag.DatabaseLevel) {
 	for _, v := range others {
-		t.row("", "%s", v)
+		t.printRow("", "%s", v)
 	}
 
-	if t.o.Verbose == 0 || len(old) == 0 {
+	if t.options.Verbose == 0 || len(old) == 0 {
 		return
 	}
 
@@ -23,5 +23,5 @@ func (t *text) versionDetails(version string, others []status.OtherVersion, old 
 		names = append(names, fmt.Sprintf("%s (%d)", d.Name, d.Level))
 	}
 
-	t.row("Compatibility", "below level %d: %s", 10*ag.Major(version), strings.Join(names, ", "))
+	t.printRow("Compatibility", "below level %d: %s", 10*ag.Major(version), strings.Join(names, ", "))
 }

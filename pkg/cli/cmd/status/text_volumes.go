@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// volumes prints a row for each kind of volume that was measured, and names the replicas that have reported none.
-func (t *text) volumes(all []status.Volume, replicas []status.ReplicaRow) {
+// printVolumes prints a row for each kind of volume that was measured, and names the replicas that have reported none.
+func (t *textPrinter) printVolumes(all []status.Volume, replicas []status.ReplicaRow) {
 	var rows, unknown []string
 	for _, kind := range v1alpha1.VolumeKinds() {
 		if same := slices.DeleteFunc(slices.Clone(all), func(v status.Volume) bool {
@@ -34,7 +34,7 @@ func (t *text) volumes(all []status.Volume, replicas []status.ReplicaRow) {
 
 	label := "Volumes"
 	for _, row := range rows {
-		t.hanging(fmt.Sprintf("  %-18s  ", label), 22, row)
+		t.printHanging(fmt.Sprintf("  %-18s  ", label), 22, row)
 		label = ""
 	}
 }

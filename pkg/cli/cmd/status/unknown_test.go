@@ -45,7 +45,7 @@ func TestStatus_AsksThePrimaryWhenTheOperatorDoesNotKnow(t *testing.T) {
 
 		s, _, out, _ := iostreams.Test()
 		d := status.Build(in)
-		if err := writeText(out, s, d, textOptions{Now: now, Self: program}); err != nil {
+		if err := writeGroupText(out, s, d, textOptions{Now: now, Self: program}); err != nil {
 			t.Fatal(err)
 		}
 

@@ -43,17 +43,17 @@ func TestVolumes_ShowTheFullestTheForecastAndWhatIsUnknown(t *testing.T) {
 		Reports: map[string]managerapi.Report{"demo-0": report(20, 0), "demo-1": report(52, 1), "demo-2": {}},
 	}
 	d := status.Build(in)
-	screen := &text{d: d}
-	screen.volumes(d.Volumes, d.Replicas)
-	screen.problems()
+	screen := &textPrinter{doc: d}
+	screen.printVolumes(d.Volumes, d.Replicas)
+	screen.printProblems()
 
 	for _, want := range []string{
 		"  Volumes             data 87% of 60GB on demo-1 · full in ~8h · grows up to 60Gi\n",
 		"not measured on demo-2\n",
 		"MSSQL1051  almost full\n", "kubectl mssql resize demo --max-storage 90Gi -n db --context east\n",
 	} {
-		if !strings.Contains(screen.b.String(), want) {
-			t.Errorf("%q is missing in\n%s", want, &screen.b)
+		if !strings.Contains(screen.buffer.String(), want) {
+			t.Errorf("%q is missing in\n%s", want, &screen.buffer)
 		}
 	}
 
@@ -64,9 +64,9 @@ func TestVolumes_ShowTheFullestTheForecastAndWhatIsUnknown(t *testing.T) {
 
 	in.Reports["demo-1"] = report(60, 2)
 
-	screen = &text{d: status.Build(in)}
-	if screen.verdict(); !strings.Contains(screen.b.String(), "data volume 100% full") {
-		t.Errorf("the first line hides a full volume: %s", &screen.b)
+	screen = &textPrinter{doc: status.Build(in)}
+	if screen.overallState(); !strings.Contains(screen.buffer.String(), "data volume 100% full") {
+		t.Errorf("the first line hides a full volume: %s", &screen.buffer)
 	}
 }
 
@@ -135,10 +135,10 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 		r := in.Reports[c.replica]
 		r.Volumes = []ag.VolumeUse{{Kind: c.kind, UsedBytes: (c.size - c.free) * mib, AvailableBytes: c.free * mib}}
 		in.Reports[c.replica] = r
-		screen := &text{d: status.Build(in)}
-		screen.verdict()
+		screen := &textPrinter{doc: status.Build(in)}
+		screen.overallState()
 
-		d, line, fine := screen.d, screen.b.String(), c.want == ""
+		d, line, fine := screen.doc, screen.buffer.String(), c.want == ""
 		if !strings.Contains(line, c.want) ||
 			strings.Contains(line, "writes OK") != fine ||
 			d.Writable != fine ||
@@ -153,21 +153,21 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 	in.Instance.Status.Phase = v1alpha1.PhaseRunning
 	in.Instance.Status.Volume = &v1alpha1.VolumeStatus{UsedPercent: new(int32(100))}
 	d := status.BuildInstance(in)
-	screen := &text{}
-	screen.instance(d)
+	screen := &textPrinter{}
+	screen.printInstance(d)
 
 	const want = "writes may fail: data volume 100% full"
-	if line, _, _ := strings.Cut(screen.b.String(), "\n"); !strings.Contains(line, want) ||
+	if line, _, _ := strings.Cut(screen.buffer.String(), "\n"); !strings.Contains(line, want) ||
 		d.Reason != want ||
 		d.Level != status.LevelWarn ||
 		d.ExitCode != 8 {
 		t.Errorf("an instance: reason %q, level %s, exit code %d: %s", d.Reason, d.Level, d.ExitCode, line)
 	}
 
-	if _, _, what := (&oneScreen{
+	if _, _, what := (&serverScreen{
 		o:    &Options{},
 		seen: status.Seen{Instance: &d},
-	}).verdict(); !strings.Contains(what, "full volume") {
+	}).overallState(); !strings.Contains(what, "full volume") {
 		t.Errorf("--exit-code says %q", what)
 	}
 }
