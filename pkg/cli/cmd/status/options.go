@@ -44,13 +44,13 @@ func (o *Options) addFlags(cmd *cobra.Command) {
 // addListFlags adds the flags that status and list share.
 func (o *Options) addListFlags(cmd *cobra.Command) {
 	o.Output.AddTo(cmd)
-	fl := cmd.Flags()
-	fl.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Show the groups and instances of all namespaces")
-	fl.BoolVarP(&o.Watch, "watch", "w", false, "Keep watching, and show every change")
-	fl.DurationVar(&o.Interval, "interval", 2*time.Second, "With -w: time between two checks")
-	fl.StringVar(&o.Until, "until", "", "With -w: stop when the state is \"healthy\"")
-	fl.DurationVar(&o.Timeout, "timeout", 0, "With -w: stop after this time; 0 for no limit")
-	fl.BoolVar(&o.ExitCode, "exit-code", false, "Exit with 8 if degraded, 9 if writes are down")
+	flags := cmd.Flags()
+	flags.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Show the groups and instances of all namespaces")
+	flags.BoolVarP(&o.Watch, "watch", "w", false, "Keep watching, and show every change")
+	flags.DurationVar(&o.Interval, "interval", 2*time.Second, "With -w: time between two checks")
+	flags.StringVar(&o.Until, "until", "", "With -w: stop when the state is \"healthy\"")
+	flags.DurationVar(&o.Timeout, "timeout", 0, "With -w: stop after this time; 0 for no limit")
+	flags.BoolVar(&o.ExitCode, "exit-code", false, "Exit with 8 if degraded, 9 if writes are down")
 	complete.Flag(cmd, "until", "healthy")
 }
 
@@ -69,31 +69,34 @@ func (o *Options) Run(ctx context.Context) error {
 	case o.Timeout < 0 || (o.Timeout > 0 && !o.Watch):
 		return exit.Errorf(exit.Usage, "use -w --timeout 5m", "--timeout %s needs -w and must not be negative",
 			o.Timeout)
-	case o.Watch && o.Interval < 500*time.Millisecond:
+	case o.Watch && o.Interval < minInterval:
 		return exit.Errorf(exit.Usage, "use at least 500ms", "--interval %s is too short", o.Interval)
 	}
 
-	c, err := status.NewCollector(o.Factory)
+	collector, err := status.NewCollector(o.Factory)
 	if err != nil {
 		return err
 	}
 
 	if o.Name == "" {
-		return o.runList(ctx, c)
+		return o.runList(ctx, collector)
 	}
 
-	c.Verbose = o.Verbose
-	look := func(ctx context.Context) (screen, error) {
-		seen, err := c.Look(ctx, o.Name)
+	collector.Verbose = o.Verbose
+	readScreen := func(ctx context.Context) (screen, error) {
+		seen, err := collector.Look(ctx, o.Name)
 		if err != nil {
 			return nil, err
 		}
 
-		return &serverScreen{o: o, seen: seen, now: o.Factory.Clock().Now()}, nil
+		return &serverScreen{options: o, seen: seen, now: o.Factory.Clock().Now()}, nil
 	}
 
-	return o.showScreens(ctx, look)
+	return o.showScreens(ctx, readScreen)
 }
+
+// minInterval is the shortest --interval of a watch.
+const minInterval = 500 * time.Millisecond
 
 // screen is the result of one read, ready to be printed.
 type screen interface {
@@ -101,6 +104,7 @@ type screen interface {
 	writeDocument(w io.Writer, compact bool) error
 	// stateFingerprint changes when the state does, and ignores what changes only with time.
 	stateFingerprint() string
+	// overallState returns the level, the exit code and a short description of the state.
 	overallState() (status.Level, exit.Code, string)
 	// isSpecUnprocessed reports whether the operator has not processed the current spec yet.
 	isSpecUnprocessed() bool
@@ -108,61 +112,67 @@ type screen interface {
 
 // serverScreen is the screen of one group or instance.
 type serverScreen struct {
-	o    *Options
-	seen status.Seen
-	now  time.Time
+	options *Options
+	seen    status.Seen
+	now     time.Time
 }
 
-func (x *serverScreen) textOptions() textOptions {
-	width := x.o.Streams.Width
-	if x.o.Output.Format() == "wide" {
+// textOptions returns the layout for the terminal. With -o wide, the terminal's width is ignored.
+func (s *serverScreen) textOptions() textOptions {
+	width := s.options.Streams.Width
+	if s.options.Output.Format() == "wide" {
 		width = 0
 	}
 
 	return textOptions{
 		Width:   width,
-		Color:   x.o.Streams.ColorOut(),
-		Verbose: x.o.Verbose,
-		Now:     x.now,
-		Self:    x.o.Factory.Program(),
+		Color:   s.options.Streams.ColorOut(),
+		Verbose: s.options.Verbose,
+		Now:     s.now,
+		Self:    s.options.Factory.Program(),
 	}
 }
 
-func (x *serverScreen) writeText(w io.Writer) error {
-	if x.seen.Instance != nil {
-		return writeInstanceText(w, x.o.Streams, *x.seen.Instance, x.textOptions())
+func (s *serverScreen) writeText(w io.Writer) error {
+	if s.seen.Instance != nil {
+		return writeInstanceText(w, s.options.Streams, *s.seen.Instance, s.textOptions())
 	}
 
-	return writeGroupText(w, x.o.Streams, *x.seen.Group, x.textOptions())
+	return writeGroupText(w, s.options.Streams, *s.seen.Group, s.textOptions())
 }
 
-func (x *serverScreen) writeDocument(w io.Writer, compact bool) error {
-	if x.seen.Instance != nil {
-		return x.o.Output.Write(w, x.seen.Instance, compact, "sqlserverinstance.kubectl-mssql.io/"+x.seen.Instance.Name)
+func (s *serverScreen) writeDocument(w io.Writer, compact bool) error {
+	if s.seen.Instance != nil {
+		return s.options.Output.Write(w, s.seen.Instance, compact,
+			"sqlserverinstance.kubectl-mssql.io/"+s.seen.Instance.Name)
 	}
 
-	return x.o.Output.Write(w, x.seen.Group, compact, "sqlserveravailabilitygroup.kubectl-mssql.io/"+x.seen.Group.Name)
+	return s.options.Output.Write(w, s.seen.Group, compact,
+		"sqlserveravailabilitygroup.kubectl-mssql.io/"+s.seen.Group.Name)
 }
 
-func (x *serverScreen) stateFingerprint() string { return x.seen.Fingerprint() }
+func (s *serverScreen) stateFingerprint() string { return s.seen.Fingerprint() }
 
-func (x *serverScreen) isSpecUnprocessed() bool { return x.seen.Behind() }
+func (s *serverScreen) isSpecUnprocessed() bool { return s.seen.Behind() }
 
-func (x *serverScreen) overallState() (status.Level, exit.Code, string) {
-	what := fmt.Sprintf("%s is %s", x.o.Name, strings.ToLower(status.PhaseWord(x.seen.Phase())))
-	if g, i := x.seen.Group, x.seen.Instance; (g != nil && g.FullVolume != "") || (i != nil && i.FullVolume != "") {
-		what = x.o.Name + " has a full volume, so writes may fail"
+func (s *serverScreen) overallState() (status.Level, exit.Code, string) {
+	description := fmt.Sprintf("%s is %s", s.options.Name, strings.ToLower(status.PhaseWord(s.seen.Phase())))
+
+	groupIsFull := s.seen.Group != nil && s.seen.Group.FullVolume != ""
+	instanceIsFull := s.seen.Instance != nil && s.seen.Instance.FullVolume != ""
+	if groupIsFull || instanceIsFull {
+		description = s.options.Name + " has a full volume, so writes may fail"
 	}
 
-	return x.seen.Level(), exit.Code(x.seen.ExitCode()), what
+	return s.seen.Level(), exit.Code(s.seen.ExitCode()), description
 }
 
 // exitError returns an error with the exit code of the state if --exit-code is set and the state is not healthy.
-func (o *Options) exitError(s screen) error {
-	_, code, what := s.overallState()
+func (o *Options) exitError(shown screen) error {
+	_, code, description := shown.overallState()
 	if !o.ExitCode || code == exit.OK {
 		return nil
 	}
 
-	return exit.Errorf(code, "", "%s", what)
+	return exit.Errorf(code, "", "%s", description)
 }

@@ -1,4 +1,5 @@
-// Package status is `kubectl mssql status` and `list`. It prints the documents of pkg/cli/status, once or continuously.
+// Package status implements `kubectl mssql status` and `list`. It prints the documents of pkg/cli/status, once or
+// continuously. Begin with [Options.Run]; writeGroupText in text.go lists the sections of the screen in order.
 package status
 
 import (

@@ -26,46 +26,60 @@ type textOptions struct {
 	Self    cmdline.Program
 }
 
-// isWide tells whether the 100-column form is used.
-func (o textOptions) isWide() bool { return o.Width == 0 || o.Width >= 100 }
+const (
+	// minWideColumns is the terminal width from which the long wording and all columns are shown.
+	minWideColumns = 100
+	// minTableColumns is the terminal width that the table of replicas needs.
+	minTableColumns = 72
+	// minReasonColumns is how much of the reason the first line keeps on any terminal.
+	minReasonColumns = 16
+	// labelFormat pads the label of a row, and labelColumns is the width of the result.
+	labelFormat  = "  %-18s  "
+	labelColumns = 22
+)
 
-// isNarrow tells whether the table becomes one record per replica.
-func (o textOptions) isNarrow() bool { return o.Width > 0 && o.Width < 72 }
+// isWide reports whether there is room for the long wording and all columns.
+func (o textOptions) isWide() bool { return o.Width == 0 || o.Width >= minWideColumns }
 
-// writeGroupText prints the status of a group. Problems and advice come near the end, where they are closest to the prompt.
-func writeGroupText(w io.Writer, s *iostreams.IOStreams, d status.Document, o textOptions) error {
-	t := &textPrinter{doc: d, options: o, streams: s}
-	t.overallState()
-	t.printOperation()
-	t.printSeeding()
-	t.printRecoveries()
+// isNarrow reports whether the replicas are printed as one record each, because their table does not fit.
+func (o textOptions) isNarrow() bool { return o.Width > 0 && o.Width < minTableColumns }
 
-	if d.Operation == nil && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked {
-		t.printSummary()
+// writeGroupText prints the status of a group. Problems and advice come near the end, where they are
+// closest to the prompt.
+func writeGroupText(w io.Writer, streams *iostreams.IOStreams, doc status.Document, options textOptions) error {
+	printer := &textPrinter{doc: doc, options: options, streams: streams}
+	printer.printGroupVerdict()
+	printer.printOperation()
+	printer.printSeeding()
+	printer.printRecoveries()
+
+	if doc.Operation == nil && v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseBlocked {
+		printer.printSummary()
 	}
 
-	if d.Operation == nil {
-		t.printFindings()
+	if doc.Operation == nil {
+		printer.printFindings()
 	}
 
-	t.printRestore(d.Restore)
-	t.printRunningWork(d.Running)
-	t.printImports(d.Imports)
-	t.printPasswordRotation(d.PasswordRotation)
-	t.printKeytab(d.KeyVersions, d.KeyVersionZero)
-	t.printRefusals()
-	t.printReplicas()
-	t.printDatabases()
-	t.printVerboseSections()
-	t.printBackupProblems(d.Backups, d.Writable)
-	t.printProblems()
-	t.printAdvice()
-	t.printReadErrors()
-	t.printWatchHint()
+	printer.printRestore(doc.Restore)
+	printer.printRunningWork(doc.Running)
+	printer.printImports(doc.Imports)
+	printer.printPasswordRotation(doc.PasswordRotation)
+	printer.printKeytab(doc.KeyVersions, doc.KeyVersionZero)
+	printer.printRefusals()
+	printer.printReplicas()
+	printer.printDatabases()
+	printer.printVerboseSections()
+	printer.printBackupProblems(doc.Backups, doc.Writable)
+	printer.printProblems()
+	printer.printAdvice()
+	printer.printReadErrors()
+	printer.printWatchHint()
 
-	return t.flushTo(w)
+	return printer.flushTo(w)
 }
 
+// textPrinter collects the text of one screen in a buffer.
 type textPrinter struct {
 	doc     status.Document
 	options textOptions
@@ -73,13 +87,16 @@ type textPrinter struct {
 	buffer  strings.Builder
 }
 
+// flushTo writes the collected text, wrapped to the width of the terminal.
 func (t *textPrinter) flushTo(w io.Writer) error {
-	_, err := io.WriteString(w, iostreams.Wrap(t.streams.Plain(t.buffer.String()), t.options.Width, t.options.Self.Place()))
+	_, err := io.WriteString(w,
+		iostreams.Wrap(t.streams.Plain(t.buffer.String()), t.options.Width, t.options.Self.Place()))
+
 	return err
 }
 
-func (t *textPrinter) applyStyle(st iostreams.Style, s string) string {
-	return iostreams.Paint(t.options.Color, st, s)
+func (t *textPrinter) applyStyle(style iostreams.Style, text string) string {
+	return iostreams.Paint(t.options.Color, style, text)
 }
 
 func (t *textPrinter) printLine(format string, args ...any) {
@@ -89,12 +106,14 @@ func (t *textPrinter) printLine(format string, args ...any) {
 // startSection starts a paragraph.
 func (t *textPrinter) startSection(title string) { t.printLine("\n%s", title) }
 
+// printRow prints a label and its value, aligned with the other rows. An empty label continues the previous row.
 func (t *textPrinter) printRow(label, format string, args ...any) {
 	t.printLine("  %-18s  %s", label, fmt.Sprintf(format, args...))
 }
 
-func levelStyle(l status.Level) (string, iostreams.Style) {
-	switch l {
+// levelStyle returns the mark and the color of a level.
+func levelStyle(level status.Level) (string, iostreams.Style) {
+	switch level {
 	case status.LevelOK:
 		return "✔", iostreams.StyleGreen
 	case status.LevelBad:
@@ -105,118 +124,131 @@ func levelStyle(l status.Level) (string, iostreams.Style) {
 	return "!", iostreams.StyleYellow
 }
 
-// overallState prints the first line of a group.
-func (t *textPrinter) overallState() {
+// printGroupVerdict prints the first line of a group.
+func (t *textPrinter) printGroupVerdict() {
 	t.printVerdict(t.doc.Namespace+"/"+t.doc.Name, t.doc.Verdict(t.options.Now, t.options.isWide()))
 }
 
 // printVerdict prints the first line. On a terminal the reason is truncated so that the line does not wrap.
-func (t *textPrinter) printVerdict(name string, v status.Verdict) {
-	mark, st := levelStyle(v.Level)
-	v.Reason = iostreams.EscapeLine(v.Reason)
+func (t *textPrinter) printVerdict(name string, verdict status.Verdict) {
+	mark, style := levelStyle(verdict.Level)
+	verdict.Reason = iostreams.EscapeLine(verdict.Reason)
+
 	if t.options.Width > 0 {
-		bare := v
-		bare.Reason = ""
-		v.Reason = humanize.CutEnd(v.Reason,
-			max(t.options.Width-len([]rune(mark+" "+name+"  "+v.Word+"   "+bare.Text()))-3, 16))
+		const separatorColumns = 3 // the " · " next to the reason
+
+		withoutReason := verdict
+		withoutReason.Reason = ""
+		usedColumns := len([]rune(mark + " " + name + "  " + verdict.Word + "   " + withoutReason.Text()))
+		freeColumns := t.options.Width - usedColumns - separatorColumns
+		verdict.Reason = humanize.CutEnd(verdict.Reason, max(freeColumns, minReasonColumns))
 	}
 
-	t.printLine("%s",
-		strings.TrimRight(fmt.Sprintf("%s %s  %s   %s", t.applyStyle(st, mark), name, t.applyStyle(st, v.Word), v.Text()), " "))
+	line := fmt.Sprintf(
+		"%s %s  %s   %s", t.applyStyle(style, mark), name, t.applyStyle(style, verdict.Word), verdict.Text(),
+	)
+	t.printLine("%s", strings.TrimRight(line, " "))
 }
 
+// printWrappedRow prints a row like printRow, and continues a long text below its own start.
+func (t *textPrinter) printWrappedRow(label, text string) {
+	t.printHanging(fmt.Sprintf(labelFormat, label), labelColumns, text)
+}
+
+// printSummary prints the section Summary of a group.
 func (t *textPrinter) printSummary() {
-	d := t.doc
+	doc := t.doc
 	t.startSection("Summary")
 
-	group := d.Group
-	if d.Sequence > 0 {
+	group := doc.Group
+	if doc.Sequence > 0 {
 		if t.options.isWide() {
 			group += fmt.Sprintf(" · configuration sequence %d, same on %d of %d",
-				d.Sequence, d.SequenceAgree, len(d.Replicas))
+				doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
 		} else {
-			group += fmt.Sprintf(" · sequence %d, %d of %d agree", d.Sequence, d.SequenceAgree, len(d.Replicas))
+			group += fmt.Sprintf(" · sequence %d, %d of %d agree", doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
 		}
 	}
 
 	t.printRow("Availability group", "%s", group)
 
-	primary := cmp.Or(d.Primary, "-")
+	primary := cmp.Or(doc.Primary, "-")
 	switch {
-	case d.PrimarySince != nil && t.options.isWide():
+	case doc.PrimarySince != nil && t.options.isWide():
 		primary += fmt.Sprintf(
 			" for %s (since %s, %s)",
-			humanize.Age(t.options.Now.Sub(*d.PrimarySince)),
-			humanize.RFC3339(*d.PrimarySince),
-			d.PrimaryBy,
+			humanize.Age(t.options.Now.Sub(*doc.PrimarySince)),
+			humanize.RFC3339(*doc.PrimarySince),
+			doc.PrimaryBy,
 		)
-	case d.PrimarySince != nil:
-		primary += fmt.Sprintf(" for %s (%s)", humanize.Age(t.options.Now.Sub(*d.PrimarySince)), d.PrimaryBy)
-	case d.Primary == "" && d.LastPrimary != "":
-		primary += " (last: " + d.LastPrimary + ")"
+	case doc.PrimarySince != nil:
+		primary += fmt.Sprintf(" for %s (%s)", humanize.Age(t.options.Now.Sub(*doc.PrimarySince)), doc.PrimaryBy)
+	case doc.Primary == "" && doc.LastPrimary != "":
+		primary += " (last: " + doc.LastPrimary + ")"
 	}
 
-	if v1alpha1.Phase(d.Phase) != v1alpha1.PhaseStandby { // it has no group yet
+	if v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseStandby { // it has no group yet
 		t.printRow("Primary", "%s", primary)
-		t.printRow("Automatic failover", "%s", d.AutomaticText(t.options.isWide()))
+		t.printRow("Automatic failover", "%s", doc.AutomaticText(t.options.isWide()))
 		t.printOutageEstimate()
 	}
 
-	if health := d.HealthText(t.options.Now, t.options.isWide()); health != "" {
+	if health := doc.HealthText(t.options.Now, t.options.isWide()); health != "" {
 		t.printRow("Health", "%s", health)
 	}
 
 	t.printFences()
-	t.printNodes(d.Drain, d.SharedNodes)
+	t.printNodes(doc.Drain, doc.SharedNodes)
 	t.printEndpoints()
 
-	if d.Contained {
+	if doc.Contained {
 		t.printRow("Contained", "logins and jobs are in %s and %s",
-			ag.Contained(d.Group).Master(), ag.Contained(d.Group).MSDB())
+			ag.Contained(doc.Group).Master(), ag.Contained(doc.Group).MSDB())
 	}
 
-	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseFailingOver {
+	if v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseFailingOver {
 		return // the operation in progress needs the room
 	}
 
-	t.printVolumes(d.Volumes, d.Replicas)
-	t.printBackups(d.Backups, d.Name)
-	t.printEncryption(d.Encryption)
+	t.printVolumes(doc.Volumes, doc.Replicas)
+	t.printBackups(doc.Backups, doc.Name)
+	t.printEncryption(doc.Encryption)
 	t.printCertificateRotation()
 
-	versions := "SQL Server " + cmp.Or(d.ServerVersion, "-")
-	if d.Operator != nil && d.Operator.Version != "" {
-		versions += " · operator " + d.Operator.Version
+	versions := "SQL Server " + cmp.Or(doc.ServerVersion, "-")
+	if doc.Operator != nil && doc.Operator.Version != "" {
+		versions += " · operator " + doc.Operator.Version
 	}
 
-	t.printRow("Versions", "%s · plugin %s", versions, d.PluginVersion)
-	t.printVersionDetails(d.ServerVersion, d.OtherVersions, d.OldLevels)
-	t.printManagerVersions(d.OtherManagers, len(d.Replicas), d.Operator)
+	t.printRow("Versions", "%s · plugin %s", versions, doc.PluginVersion)
+	t.printVersionDetails(doc.ServerVersion, doc.OtherVersions, doc.OldLevels)
+	t.printManagerVersions(doc.OtherManagers, len(doc.Replicas), doc.Operator)
 }
 
+// printFences prints a row for each fenced replica: who fenced it, when and why.
 func (t *textPrinter) printFences() {
-	for _, r := range t.doc.Replicas {
-		if !r.Fenced {
+	for _, replica := range t.doc.Replicas {
+		if !replica.Fenced {
 			continue
 		}
 
-		text := r.Name
-		if r.FencedBy != "" {
-			text += " by " + r.FencedBy
+		text := replica.Name
+		if replica.FencedBy != "" {
+			text += " by " + replica.FencedBy
 		}
 
-		if r.FencedSince != nil {
-			text += " " + humanize.Age(t.options.Now.Sub(*r.FencedSince)) + " ago"
+		if replica.FencedSince != nil {
+			text += " " + humanize.Age(t.options.Now.Sub(*replica.FencedSince)) + " ago"
 		}
 
 		switch {
-		case r.FenceReason == "":
+		case replica.FenceReason == "":
 			t.printRow("Fenced", "%s", text)
 		case t.options.isWide():
-			t.printRow("Fenced", "%s: %q", text, r.FenceReason)
+			t.printRow("Fenced", "%s: %q", text, replica.FenceReason)
 		default:
 			t.printRow("Fenced", "%s", text)
-			t.printRow("", "%q", r.FenceReason)
+			t.printRow("", "%q", replica.FenceReason)
 		}
 	}
 }
@@ -224,20 +256,21 @@ func (t *textPrinter) printFences() {
 // printEndpoints prints the Services for applications. It leaves out the Service with the group's own name,
 // which routes to any replica.
 func (t *textPrinter) printEndpoints() {
-	d := t.doc
+	doc := t.doc
 
-	write := d.WriteEndpoint
-	read := d.ReadEndpoint
-	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseClosed || v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby {
+	write := doc.WriteEndpoint
+	read := doc.ReadEndpoint
+	if v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseClosed || v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseStandby {
 		t.printRow("Applications use", "%s, which routes to no pod now", write)
 		return
 	}
 
-	if t.options.isWide() && d.Primary != "" {
-		write, read = write+" -> "+d.Primary, read+" -> "+cmp.Or(strings.Join(d.Readers(), ", "), "-")
+	if t.options.isWide() && doc.Primary != "" {
+		write += " -> " + doc.Primary
+		read += " -> " + cmp.Or(strings.Join(doc.Readers(), ", "), "-")
 	}
 
-	if d.ReadEndpoint == "" { // there is no read-only Service
+	if doc.ReadEndpoint == "" { // there is no read-only Service
 		t.printRow("Applications use", "%s", write)
 		return
 	}
@@ -245,38 +278,39 @@ func (t *textPrinter) printEndpoints() {
 	t.printRow("Applications use", "%s · to read %s", write, read)
 }
 
+// printProblems prints each problem with its commands, except those that another section already shows.
 func (t *textPrinter) printProblems() {
-	var list []status.Problem
-	for _, p := range t.doc.Problems {
-		if len(t.doc.Refusals) > 0 &&
-			t.doc.BlockedReason != "" &&
-			p.Reason == t.doc.BlockedReason &&
-			!strings.Contains(p.Message, advice.NotReplaced) {
+	var problems []status.Problem
+
+	hasBlockSection := len(t.doc.Refusals) > 0 && t.doc.BlockedReason != ""
+	for _, problem := range t.doc.Problems {
+		repeatsBlock := problem.Reason == t.doc.BlockedReason && !strings.Contains(problem.Message, advice.NotReplaced)
+		if hasBlockSection && repeatsBlock {
 			continue // "Why failover is blocked" has it
 		}
 
-		if !p.OfBackups() { // the lines about backups have it
-			list = append(list, p)
+		if !problem.OfBackups() { // the lines about backups have it
+			problems = append(problems, problem)
 		}
 	}
 
-	if len(list) == 0 {
+	if len(problems) == 0 {
 		return
 	}
 
 	t.startSection("Problems")
 
-	for _, p := range list {
-		t.printLine(
-			"  %s  %s", t.applyStyle(iostreams.StyleYellow, p.Code), strings.ReplaceAll(p.Message, "\n", "\n             "),
-		)
+	for _, problem := range problems {
+		indented := strings.ReplaceAll(problem.Message, "\n", "\n             ")
+		t.printLine("  %s  %s", t.applyStyle(iostreams.StyleYellow, problem.Code), indented)
 
-		for _, f := range p.Fix {
-			t.printLine("               %s", f)
+		for _, command := range problem.Fix {
+			t.printLine("               %s", command)
 		}
 	}
 }
 
+// printAdvice prints the numbered ways to unblock a failover.
 func (t *textPrinter) printAdvice() {
 	if len(t.doc.Advice) == 0 {
 		return
@@ -284,26 +318,26 @@ func (t *textPrinter) printAdvice() {
 
 	t.startSection("What you can do, safest first")
 
-	for i, a := range t.doc.Advice {
-		t.printLine("  %d  %s", i+1, a.Text)
+	for i, step := range t.doc.Advice {
+		t.printLine("  %d  %s", i+1, step.Text)
 
-		for _, l := range append(append([]string{}, a.Details...), a.Commands...) {
-			t.printLine("       %s", l)
+		for _, line := range slices.Concat(step.Details, step.Commands) {
+			t.printLine("       %s", line)
 		}
 	}
 }
 
-// printReadErrors prints the sources that could not be read. Without -v it leaves out the managers of replicas that the table
-// already shows as not ready.
+// printReadErrors prints the sources that could not be read. Without -v it leaves out the managers of replicas that the
+// table already shows as not ready.
 func (t *textPrinter) printReadErrors() {
-	down := map[string]bool{}
+	isOfUnreadyReplica := map[string]bool{}
 	for _, r := range t.doc.Replicas {
-		down["manager/"+r.Name] = !r.Ready
+		isOfUnreadyReplica["manager/"+r.Name] = !r.Ready
 	}
 
 	first := true
-	for _, e := range t.doc.Errors {
-		if down[e.Source] && t.options.Verbose == 0 {
+	for _, readError := range t.doc.Errors {
+		if isOfUnreadyReplica[readError.Source] && t.options.Verbose == 0 {
 			continue
 		}
 
@@ -312,16 +346,17 @@ func (t *textPrinter) printReadErrors() {
 			first = false
 		}
 
-		t.printLine("Not available  %s", e.Message)
+		t.printLine("Not available  %s", readError.Message)
 	}
 }
 
+// printWatchHint tells how to follow a phase that ends without any action of the user.
 func (t *textPrinter) printWatchHint() {
-	moving := []v1alpha1.Phase{
+	transientPhases := []v1alpha1.Phase{
 		v1alpha1.PhaseFailingOver, v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseStarting,
 		v1alpha1.PhaseRestoring,
 	}
-	if slices.Contains(moving, v1alpha1.Phase(t.doc.Phase)) {
+	if slices.Contains(transientPhases, v1alpha1.Phase(t.doc.Phase)) {
 		t.printLine("\nNext  Nothing to do. To follow it: %s", t.options.Self.Command("status", t.doc.Name, "-w"))
 	}
 }

@@ -17,21 +17,26 @@ func (t *textPrinter) printCertificateRotation() {
 }
 
 // printTLSCertificates prints when the certificates expire. Those of the endpoints have a table of their own.
-func (t *textPrinter) printTLSCertificates(list []status.Certificate) {
-	grid := ui.Table{Header: []string{"KIND", "NAME", "EXPIRES", "LEFT"}, Width: t.options.Width}
-	for _, c := range list {
+func (t *textPrinter) printTLSCertificates(certificates []status.Certificate) {
+	table := ui.Table{Header: []string{"KIND", "NAME", "EXPIRES", "LEFT"}, Width: t.options.Width}
+	for _, certificate := range certificates {
 		left := "expired"
-		if c.Expires.After(t.options.Now) {
-			left = humanize.Age(c.Expires.Sub(t.options.Now))
+		if certificate.Expires.After(t.options.Now) {
+			left = humanize.Age(certificate.Expires.Sub(t.options.Now))
 		}
 
-		if c.Kind != string(v1alpha1.CertificateEndpoint) {
-			grid.Rows = append(grid.Rows, []string{c.Kind, c.Name, humanize.RFC3339(c.Expires), left})
+		if certificate.Kind != string(v1alpha1.CertificateEndpoint) {
+			table.Rows = append(table.Rows, []string{
+				certificate.Kind,
+				certificate.Name,
+				humanize.RFC3339(certificate.Expires),
+				left,
+			})
 		}
 	}
 
-	if len(grid.Rows) > 0 {
+	if len(table.Rows) > 0 {
 		t.startSection("TLS certificates")
-		t.buffer.WriteString(grid.String())
+		t.buffer.WriteString(table.String())
 	}
 }

@@ -1,8 +1,6 @@
 package status
 
 import (
-	"fmt"
-
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
@@ -12,8 +10,8 @@ func (t *textPrinter) printRunningWork(all []status.Work) {
 		t.startSection("Running")
 	}
 
-	for _, w := range all {
-		t.printHanging("  ", 4, backups.Printable(w.Message))
+	for _, work := range all {
+		t.printHanging("  ", 4, backups.Printable(work.Message))
 	}
 }
 
@@ -22,7 +20,7 @@ func (t *textPrinter) printImports(all []status.Import) {
 		t.startSection("Imports")
 	}
 
-	for _, x := range all {
-		t.printHanging(fmt.Sprintf("  %-18s  ", backups.Printable(x.Database)), 22, backups.Printable(x.Text()))
+	for _, dbImport := range all {
+		t.printWrappedRow(backups.Printable(dbImport.Database), backups.Printable(dbImport.Text()))
 	}
 }

@@ -11,64 +11,70 @@ import (
 )
 
 // printInstance writes the screen of a standalone instance.
-func (t *textPrinter) printInstance(d status.InstanceDocument) {
-	t.printVerdict(d.Namespace+"/"+d.Name, d.Verdict(t.options.isWide()))
+func (t *textPrinter) printInstance(doc status.InstanceDocument) {
+	t.printVerdict(doc.Namespace+"/"+doc.Name, doc.Verdict(t.options.isWide()))
 	t.startSection("Summary")
-	t.printRow("Server", "%s", cmp.Or(d.State, "-"))
-	t.printRow("Applications use", "%s", cmp.Or(d.Endpoint, "-"))
+	t.printRow("Server", "%s", cmp.Or(doc.State, "-"))
+	t.printRow("Applications use", "%s", cmp.Or(doc.Endpoint, "-"))
 
-	pod := d.Name + "-0"
-	if d.Since != nil {
-		pod += " for " + humanize.Age(t.options.Now.Sub(*d.Since))
+	pod := doc.Name + "-0"
+	if doc.Since != nil {
+		pod += " for " + humanize.Age(t.options.Now.Sub(*doc.Since))
 	}
 
-	t.printRow("Pod", "%s on %s", pod, cmp.Or(d.Node, "-"))
-	t.printVolumes(d.Volumes, nil)
-	t.printNodes(d.Drain, nil)
-	t.printBackups(d.Backups, d.Name)
-	t.printEncryption(d.Encryption)
+	t.printRow("Pod", "%s on %s", pod, cmp.Or(doc.Node, "-"))
+	t.printVolumes(doc.Volumes, nil)
+	t.printNodes(doc.Drain, nil)
+	t.printBackups(doc.Backups, doc.Name)
+	t.printEncryption(doc.Encryption)
 
-	versions := "SQL Server " + cmp.Or(d.ServerVersion, "-")
-	if d.Operator != nil && d.Operator.Version != "" {
-		versions += " · operator " + d.Operator.Version
+	versions := "SQL Server " + cmp.Or(doc.ServerVersion, "-")
+	if doc.Operator != nil && doc.Operator.Version != "" {
+		versions += " · operator " + doc.Operator.Version
 	}
 
-	t.printRow("Versions", "%s · plugin %s", versions, d.PluginVersion)
-	t.printVersionDetails(d.ServerVersion, nil, d.OldLevels)
-	t.printManagerVersions(d.OtherManagers, 1, d.Operator)
-	t.printRestore(d.Restore)
-	t.printRunningWork(d.Running)
-	t.printImports(d.Imports)
-	t.printPasswordRotation(d.PasswordRotation)
-	t.printKeytab(d.KeyVersions, d.KeyVersionZero)
+	t.printRow("Versions", "%s · plugin %s", versions, doc.PluginVersion)
+	t.printVersionDetails(doc.ServerVersion, nil, doc.OldLevels)
+	t.printManagerVersions(doc.OtherManagers, 1, doc.Operator)
+	t.printRestore(doc.Restore)
+	t.printRunningWork(doc.Running)
+	t.printImports(doc.Imports)
+	t.printPasswordRotation(doc.PasswordRotation)
+	t.printKeytab(doc.KeyVersions, doc.KeyVersionZero)
 
 	if t.options.Verbose > 0 {
 		t.startSection("Conditions")
 
-		for _, c := range d.Conditions {
+		for _, c := range doc.Conditions {
 			t.printLine("  %-20s %-8s %s  %s", c.Type, c.Status, c.Reason, c.Message)
 		}
 
-		t.printTLSCertificates(d.Certificates)
+		t.printTLSCertificates(doc.Certificates)
 	}
 
 	if t.options.Verbose > 1 {
-		t.printEvents(d.Events, d.Name)
+		t.printEvents(doc.Events, doc.Name)
 	}
 
-	t.doc = status.Document{Problems: d.Problems, Errors: d.Errors}
-	t.printBackupProblems(d.Backups, d.Writable)
+	// The printers of problems and read errors are shared with groups, and read a group's document.
+	t.doc = status.Document{Problems: doc.Problems, Errors: doc.Errors}
+	t.printBackupProblems(doc.Backups, doc.Writable)
 	t.printProblems()
 
-	if d.Ready || t.options.Verbose > 0 || !strings.HasPrefix(d.State, "missing") {
+	if doc.Ready || t.options.Verbose > 0 || !strings.HasPrefix(doc.State, "missing") {
 		t.printReadErrors()
 	}
 }
 
 // writeInstanceText writes the screen of an instance.
-func writeInstanceText(w io.Writer, s *iostreams.IOStreams, d status.InstanceDocument, o textOptions) error {
-	t := &textPrinter{options: o, streams: s}
-	t.printInstance(d)
+func writeInstanceText(
+	w io.Writer,
+	streams *iostreams.IOStreams,
+	doc status.InstanceDocument,
+	options textOptions,
+) error {
+	printer := &textPrinter{options: options, streams: streams}
+	printer.printInstance(doc)
 
-	return t.flushTo(w)
+	return printer.flushTo(w)
 }

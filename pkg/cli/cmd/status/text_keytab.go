@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// printKeytab prints the key version that each pod has. Only the pods in withVersionZero have a keytab with the version 0.
+// printKeytab prints the key version that each pod has. The version 0 means that the pod has reported no keytab, unless
+// the pod is in withVersionZero.
 func (t *textPrinter) printKeytab(versions map[string]int64, withVersionZero []string) {
 	if len(versions) > 0 {
 		t.startSection("Keytab")

@@ -15,14 +15,14 @@ import (
 
 // runList shows all groups and instances, worst first. It reads only the resources, and whether an
 // operator is running.
-func (o *Options) runList(ctx context.Context, c *status.Collector) error {
+func (o *Options) runList(ctx context.Context, collector *status.Collector) error {
 	return o.showScreens(ctx, func(ctx context.Context) (screen, error) {
-		doc, err := c.List(ctx, o.AllNamespaces)
+		doc, err := collector.List(ctx, o.AllNamespaces)
 		if err != nil {
 			return nil, err
 		}
 
-		return &listScreen{options: o, doc: doc, namespaceText: c.Where(o.AllNamespaces)}, nil
+		return &listScreen{options: o, doc: doc, namespaceText: collector.Where(o.AllNamespaces)}, nil
 	})
 }
 
@@ -33,101 +33,108 @@ type listScreen struct {
 	namespaceText string
 }
 
-func (x *listScreen) writeText(w io.Writer) error {
-	s := x.options.Streams
-	for _, e := range x.doc.Errors {
-		fmt.Fprintf(s.ErrOut, "Not available  %s\n", e.Message)
+// writeText prints the table. Read errors, and the message for an empty list, go to standard error.
+func (l *listScreen) writeText(w io.Writer) error {
+	streams := l.options.Streams
+	for _, e := range l.doc.Errors {
+		fmt.Fprintf(streams.ErrOut, "Not available  %s\n", e.Message)
 	}
 
-	if len(x.doc.Items) == 0 {
-		fmt.Fprintf(s.ErrOut, "No availability group or instance in %s.\n", x.namespaceText)
+	if len(l.doc.Items) == 0 {
+		fmt.Fprintf(streams.ErrOut, "No availability group or instance in %s.\n", l.namespaceText)
 		return nil
 	}
 
-	width := s.Width
-	if x.options.Output.Format() == "wide" {
+	width := streams.Width
+	if l.options.Output.Format() == "wide" {
 		width = 0
 	}
 
-	t := &textPrinter{streams: s, options: textOptions{Color: s.ColorOut(), Width: width}}
-	grid := ui.Table{
+	printer := &textPrinter{streams: streams, options: textOptions{Color: streams.ColorOut(), Width: width}}
+	table := ui.Table{
 		Header: []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
 		Whole:  []string{" ", "NAME", "TYPE", "PHASE", "READY", "SAFE"},
 		Width:  width,
-		Paint: func(col, cell string, row int) string {
-			switch col {
+		Paint: func(column, cell string, row int) string {
+			switch column {
 			case " ", "PHASE":
-				_, st := levelStyle(x.doc.Items[row].Shown())
-				return t.applyStyle(st, cell)
+				_, style := levelStyle(l.doc.Items[row].Shown())
+				return printer.applyStyle(style, cell)
 			}
 
 			return cell
 		},
 	}
-	for _, r := range x.doc.Items {
-		mark, _ := levelStyle(r.Shown())
+	for _, item := range l.doc.Items {
+		mark, _ := levelStyle(item.Shown())
 		safe := "-"
-		if r.Type == "AG" {
-			safe = fmt.Sprint(r.SafeTargets)
+		if item.Type == "AG" {
+			safe = fmt.Sprint(item.SafeTargets)
 		}
 
-		reason := status.FirstSentence(r.Reason)
-		if problems := strings.Join(r.Problems, ", "); r.Level == status.LevelOK {
-			reason = backups.Clauses(problems, reason) // a terminal truncates the end
-		} else {
-			reason = backups.Clauses(reason, problems)
-		}
-
-		if r.BackupsFailing {
-			reason = backups.Clauses("backups failing", reason)
-		}
-
-		grid.Rows = append(grid.Rows, []string{
-			s.Plain(mark),
-			r.Namespace + "/" + r.Name,
-			r.Type,
-			r.Phase,
-			cmp.Or(r.Primary, "-"),
-			r.Ready,
+		table.Rows = append(table.Rows, []string{
+			streams.Plain(mark),
+			item.Namespace + "/" + item.Name,
+			item.Type,
+			item.Phase,
+			cmp.Or(item.Primary, "-"),
+			item.Ready,
 			safe,
-			cmp.Or(reason, "-"),
+			cmp.Or(listReason(item), "-"),
 		})
 	}
 
-	_, err := io.WriteString(w, s.Plain(grid.String()))
+	_, err := io.WriteString(w, streams.Plain(table.String()))
 
 	return err
 }
 
-func (x *listScreen) writeDocument(w io.Writer, compact bool) error {
+// listReason returns the column REASON of a row. What matters most comes first, because a terminal truncates the end.
+func listReason(item status.ListRow) string {
+	reason := status.FirstSentence(item.Reason)
+	problems := strings.Join(item.Problems, ", ")
+
+	if item.Level == status.LevelOK {
+		reason = backups.Clauses(problems, reason)
+	} else {
+		reason = backups.Clauses(reason, problems)
+	}
+
+	if item.BackupsFailing {
+		reason = backups.Clauses("backups failing", reason)
+	}
+
+	return reason
+}
+
+// writeDocument writes the list in the format of -o. The resource names are for -o name.
+func (l *listScreen) writeDocument(w io.Writer, compact bool) error {
 	var names []string
-	for _, r := range x.doc.Items {
+	for _, item := range l.doc.Items {
 		kind := "sqlserveravailabilitygroup"
-		if r.Type != "AG" {
+		if item.Type != "AG" {
 			kind = "sqlserverinstance"
 		}
 
-		names = append(names, kind+".kubectl-mssql.io/"+r.Name)
+		names = append(names, kind+".kubectl-mssql.io/"+item.Name)
 	}
 
-	return x.options.Output.Write(w, x.doc, compact, names...)
+	return l.options.Output.Write(w, l.doc, compact, names...)
 }
 
-func (x *listScreen) stateFingerprint() string { return x.doc.Fingerprint() }
+func (l *listScreen) stateFingerprint() string { return l.doc.Fingerprint() }
 
-func (x *listScreen) isSpecUnprocessed() bool { return false }
+func (l *listScreen) isSpecUnprocessed() bool { return false }
 
-func (x *listScreen) overallState() (status.Level, exit.Code, string) {
-	level := status.LevelOK
-	if len(x.doc.Items) > 0 {
-		level = x.doc.Items[0].Level
+// overallState describes the worst item, which is the first one.
+func (l *listScreen) overallState() (status.Level, exit.Code, string) {
+	code := exit.Code(l.doc.ExitCode)
+	if len(l.doc.Items) == 0 {
+		return status.LevelOK, code, "there are no groups or instances"
 	}
 
-	worst := "there are no groups or instances"
-	if len(x.doc.Items) > 0 {
-		r := x.doc.Items[0]
-		worst = fmt.Sprintf("%s/%s is %s", r.Namespace, r.Name, strings.ToLower(status.PhaseWord(r.Phase)))
-	}
+	worst := l.doc.Items[0]
+	phase := strings.ToLower(status.PhaseWord(worst.Phase))
 
-	return level, exit.Code(x.doc.ExitCode), worst
+	return worst.Level, code, fmt.Sprintf("%s/%s is %s", worst.Namespace, worst.Name, phase)
 }

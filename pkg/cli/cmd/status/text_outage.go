@@ -1,21 +1,23 @@
 package status
 
-// maxRecoveries is how many are listed without -v.
+// maxRecoveries is how many database recoveries are listed without -v.
 const maxRecoveries = 10
 
+// printOutageEstimate prints how much time the recovery of the databases would add to a failover now.
 func (t *textPrinter) printOutageEstimate() {
-	switch o := t.doc.Outage; {
-	case o == nil:
-	case o.Long():
-		t.printRow("Failover adds", "%s", o.RedoText())
-		t.printRow("", "%s", o.RollbackText())
+	switch outage := t.doc.Outage; {
+	case outage == nil:
+	case outage.Long():
+		t.printRow("Failover adds", "%s", outage.RedoText())
+		t.printRow("", "%s", outage.RollbackText())
 	default:
-		t.printRow("Failover adds", "%s", o)
+		t.printRow("Failover adds", "%s", outage)
 	}
 }
 
+// printRecoveries prints the progress of the database copies that SQL Server recovers, reverts or rolls back.
 func (t *textPrinter) printRecoveries() {
-	for i, r := range t.doc.Recoveries {
+	for i, recovery := range t.doc.Recoveries {
 		if i == 0 {
 			t.startSection("Recovery")
 		}
@@ -25,6 +27,6 @@ func (t *textPrinter) printRecoveries() {
 			return
 		}
 
-		t.printLine("  %s  %s is %s: %s", r.Replica, r.Database, r.Kind, r.Text())
+		t.printLine("  %s  %s is %s: %s", recovery.Replica, recovery.Database, recovery.Kind, recovery.Text())
 	}
 }

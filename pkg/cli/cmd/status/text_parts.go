@@ -17,61 +17,68 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
+// printOperation prints the role change in progress: its completed steps, the current one, and the remaining ones.
 func (t *textPrinter) printOperation() {
 	op := t.doc.Operation
 	if op == nil {
 		return
 	}
 
-	var head []string
+	var heading []string
 	if op.Cause != "" {
 		if t.options.isWide() {
-			head = append(head, "cause: "+op.Cause)
+			heading = append(heading, "cause: "+op.Cause)
 		} else {
-			head = append(head, op.Cause)
+			heading = append(heading, op.Cause)
 		}
 	} else {
-		head = append(head, cmp.Or(op.From, "none")+" -> "+cmp.Or(op.Target, "-"))
+		heading = append(heading, cmp.Or(op.From, "none")+" -> "+cmp.Or(op.Target, "-"))
 	}
 
 	switch {
 	case op.Started != nil && t.options.isWide():
-		head = append(head, "started "+humanize.RFC3339(*op.Started))
+		heading = append(heading, "started "+humanize.RFC3339(*op.Started))
 	case op.Started != nil && op.Deadline != nil:
-		head = append(head, "limit "+humanize.Age(op.Deadline.Sub(*op.Started)))
+		heading = append(heading, "limit "+humanize.Age(op.Deadline.Sub(*op.Started)))
 	}
 
-	head = append(head, "id "+op.ID)
-	t.startSection(op.Title() + "  " + strings.Join(head, " · "))
+	heading = append(heading, "id "+op.ID)
+	t.startSection(op.Title() + "  " + strings.Join(heading, " · "))
 
-	for _, s := range op.Steps {
-		t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleGreen, "✔"), "+"+humanize.Seconds(int64(s.After)), s.What)
+	for _, step := range op.Steps {
+		t.printLine(
+			"  %s %6s  %s",
+			t.applyStyle(iostreams.StyleGreen, "✔"),
+			"+"+humanize.Seconds(int64(step.After)),
+			step.What,
+		)
 	}
 
 	t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleBold, "▸"), "", t.applyStyle(iostreams.StyleBold, op.Now))
 	t.printFindings()
 
-	for _, n := range op.Next {
-		t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleDim, "·"), "", t.applyStyle(iostreams.StyleDim, n))
+	for _, step := range op.Next {
+		t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleDim, "·"), "", t.applyStyle(iostreams.StyleDim, step))
 	}
 }
 
 // printSeeding shows each database of the replicas that are being seeded.
 func (t *textPrinter) printSeeding() {
-	for _, s := range t.doc.Seeding {
-		head := fmt.Sprintf("Seeding  %s <- %s · %d of %d databases done", s.Replica, s.From, s.Done, s.Total)
-		if s.Started != nil && t.options.isWide() {
-			head += " · started " + humanize.RFC3339(*s.Started)
+	for _, seeding := range t.doc.Seeding {
+		heading := fmt.Sprintf("Seeding  %s <- %s · %d of %d databases done",
+			seeding.Replica, seeding.From, seeding.Done, seeding.Total)
+		if seeding.Started != nil && t.options.isWide() {
+			heading += " · started " + humanize.RFC3339(*seeding.Started)
 		}
 
-		t.startSection(head)
+		t.startSection(heading)
 
-		bar := 20
+		barWidth := 20
 		if !t.options.isWide() {
-			bar = 10
+			barWidth = 10
 		}
 
-		grid := ui.Table{
+		table := ui.Table{
 			Header: []string{"DATABASE", "STATE", "PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
 			Right:  []string{"COPIED", "RATE", "LEFT", "TRY"},
 			Whole:  []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
@@ -84,93 +91,102 @@ func (t *textPrinter) printSeeding() {
 				return cell
 			},
 		}
-		for _, x := range s.Databases {
-			grid.Rows = append(grid.Rows, []string{
-				x.Database, x.State, formatProgressBar(x, bar), formatCopied(x), formatRate(x), formatTimeLeft(x), fmt.Sprint(max(1, x.Attempts)),
+		for _, database := range seeding.Databases {
+			table.Rows = append(table.Rows, []string{
+				database.Database,
+				database.State,
+				formatProgressBar(database, barWidth),
+				formatCopied(database),
+				formatRate(database),
+				formatTimeLeft(database),
+				fmt.Sprint(max(1, database.Attempts)),
 			})
 		}
 
-		t.buffer.WriteString(grid.String())
+		t.buffer.WriteString(table.String())
 
-		for _, x := range s.Databases {
-			if x.FromStore {
-				t.buffer.WriteString(x.Database + " comes from the backup store.\n")
-			} else if x.StoreFailure != "" {
-				t.buffer.WriteString(x.Database + " cannot come from the backup store: " + x.StoreFailure + "\n")
+		for _, database := range seeding.Databases {
+			if database.FromStore {
+				t.buffer.WriteString(database.Database + " comes from the backup store.\n")
+			} else if database.StoreFailure != "" {
+				t.buffer.WriteString(
+					database.Database + " cannot come from the backup store: " + database.StoreFailure + "\n",
+				)
 			}
 		}
 	}
 }
 
-func formatProgressBar(x status.SeedingStatus, width int) string {
-	share, known := x.Share()
+// formatProgressBar draws the copied share of a database as a bar with a percentage, or returns "?" if it is unknown.
+func formatProgressBar(database status.SeedingStatus, width int) string {
+	share, known := database.Share()
 	if !known {
 		return "?"
 	}
 
-	full := int(share * float64(width))
+	filled := int(share * float64(width))
 
-	return strings.Repeat("█", full) + strings.Repeat("░", width-full) + fmt.Sprintf(" %3.0f%%", share*100)
+	return strings.Repeat("█", filled) + strings.Repeat("░", width-filled) + fmt.Sprintf(" %3.0f%%", share*100)
 }
 
-func formatCopied(x status.SeedingStatus) string {
-	if x.Transferred == nil || x.Size == nil {
+func formatCopied(database status.SeedingStatus) string {
+	if database.Transferred == nil || database.Size == nil {
 		return "-"
 	}
 
-	return humanize.PartOfSize(*x.Transferred, *x.Size)
+	return humanize.PartOfSize(*database.Transferred, *database.Size)
 }
 
-func formatRate(x status.SeedingStatus) string {
-	if x.Rate == nil || *x.Rate == 0 {
+func formatRate(database status.SeedingStatus) string {
+	if database.Rate == nil || *database.Rate == 0 {
 		return "-"
 	}
 
-	return humanize.Size(*x.Rate) + "/s"
+	return humanize.Size(*database.Rate) + "/s"
 }
 
-func formatTimeLeft(x status.SeedingStatus) string {
-	if x.LeftSeconds == nil {
+func formatTimeLeft(database status.SeedingStatus) string {
+	if database.LeftSeconds == nil {
 		return "-"
 	}
 
-	return humanize.Age(time.Duration(*x.LeftSeconds * float64(time.Second)))
+	return humanize.Age(time.Duration(*database.LeftSeconds * float64(time.Second)))
 }
 
 // printRefusals prints why failover is blocked, or which replicas are candidates.
 func (t *textPrinter) printRefusals() {
-	d := t.doc
-	if len(d.Refusals) == 0 {
+	doc := t.doc
+	if len(doc.Refusals) == 0 {
 		return
 	}
 
 	switch {
-	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked:
-		head := "Why failover is blocked   " + d.BlockedReason
-		if d.BlockedSince != nil && t.options.isWide() {
-			head += " since " + humanize.RFC3339(*d.BlockedSince)
+	case v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseBlocked:
+		heading := "Why failover is blocked   " + doc.BlockedReason
+		if doc.BlockedSince != nil && t.options.isWide() {
+			heading += " since " + humanize.RFC3339(*doc.BlockedSince)
 		}
 
-		t.startSection(strings.TrimRight(head, " "))
-	case d.Operation == nil:
+		t.startSection(strings.TrimRight(heading, " "))
+	case doc.Operation == nil:
 		t.startSection("Failover candidates")
 	default:
 		return // the operation has its own paragraph
 	}
 
 	width := 0
-	for _, r := range d.Replicas {
+	for _, r := range doc.Replicas {
 		width = max(width, len(r.Name))
 	}
 
-	for _, r := range d.Refusals {
+	for _, r := range doc.Refusals {
 		t.printLine("  %-*s  %s", width, cmp.Or(r.Replica, "group"), r.Text())
 	}
 
-	if k := d.CommitsWaitFor; k != nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked {
+	if required := doc.CommitsWaitFor; required != nil && v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseBlocked {
 		text := fmt.Sprintf("waited for %d %s: every acknowledged commit is on at least that many other replicas",
-			*k, humanize.Plural(*k, "secondary", "secondaries"))
-		if *k == 0 {
+			*required, humanize.Plural(*required, "secondary", "secondaries"))
+		if *required == 0 {
 			text = "did not require a secondary: the newest ones may exist only on the old primary"
 		}
 
@@ -178,26 +194,27 @@ func (t *textPrinter) printRefusals() {
 	}
 }
 
+// printReplicas prints the table of replicas or, on a narrow terminal, one record for each replica.
 func (t *textPrinter) printReplicas() {
 	t.startSection("Replicas")
 
 	if t.options.isNarrow() {
-		for _, r := range t.doc.Replicas {
-			t.printLine("  %s", t.applyStyle(iostreams.StyleBold, r.Name))
-			t.printLine("    role         %s (%s)", r.Role, r.Mode)
-			t.printLine("    state        %s", cmp.Or(r.State, "-"))
-			t.printLine("    if promoted  %s", r.IfPromoted)
-			t.printLine("    send queue   %s", formatMeasurement(r.SendQueue, r, humanize.Size))
-			t.printLine("    redo queue   %s", formatMeasurement(r.RedoQueue, r, humanize.Size))
-			t.printLine("    lag          %s", formatMeasurement(r.Lag, r, humanize.Seconds))
-			t.printLine("    ready        %s", yesNo(r.Ready))
-			t.printLine("    node         %s", cmp.Or(r.Node, "-"))
+		for _, replica := range t.doc.Replicas {
+			t.printLine("  %s", t.applyStyle(iostreams.StyleBold, replica.Name))
+			t.printLine("    role         %s (%s)", replica.Role, replica.Mode)
+			t.printLine("    state        %s", cmp.Or(replica.State, "-"))
+			t.printLine("    if promoted  %s", replica.IfPromoted)
+			t.printLine("    send queue   %s", formatMeasurement(replica.SendQueue, replica, humanize.Size))
+			t.printLine("    redo queue   %s", formatMeasurement(replica.RedoQueue, replica, humanize.Size))
+			t.printLine("    lag          %s", formatMeasurement(replica.Lag, replica, humanize.Seconds))
+			t.printLine("    ready        %s", yesNo(replica.Ready))
+			t.printLine("    node         %s", cmp.Or(replica.Node, "-"))
 		}
 
 		return
 	}
 
-	grid := ui.Table{
+	table := ui.Table{
 		Header: []string{
 			"NAME", "ROLE", "MODE", "STATE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG", "READY", "AGE", "NODE",
 		},
@@ -206,57 +223,64 @@ func (t *textPrinter) printReplicas() {
 		Width: t.options.Width,
 		Paint: t.paintReplicaCell,
 	}
-	for _, r := range t.doc.Replicas {
-		since := "?"
-		name := r.Name
-		if r.Since != nil {
-			since = humanize.Age(t.options.Now.Sub(*r.Since))
+	for _, replica := range t.doc.Replicas {
+		age := "?"
+		name := replica.Name
+		if replica.Since != nil {
+			age = humanize.Age(t.options.Now.Sub(*replica.Since))
 		}
 
-		if r.DisplayName != "" {
-			name += " (" + r.DisplayName + ")"
+		if replica.DisplayName != "" {
+			name += " (" + replica.DisplayName + ")"
 		}
 
-		grid.Rows = append(grid.Rows, []string{
+		table.Rows = append(table.Rows, []string{
 			name,
-			r.Role,
-			r.Mode,
-			cmp.Or(r.State, "-"),
-			r.IfPromoted,
-			formatMeasurement(r.SendQueue, r, humanize.Size),
-			formatMeasurement(r.RedoQueue, r, humanize.Size),
-			formatMeasurement(r.Lag, r, humanize.Seconds),
-			yesNo(r.Ready), since, cmp.Or(r.Node, "-"),
+			replica.Role,
+			replica.Mode,
+			cmp.Or(replica.State, "-"),
+			replica.IfPromoted,
+			formatMeasurement(replica.SendQueue, replica, humanize.Size),
+			formatMeasurement(replica.RedoQueue, replica, humanize.Size),
+			formatMeasurement(replica.Lag, replica, humanize.Seconds),
+			yesNo(replica.Ready), age, cmp.Or(replica.Node, "-"),
 		})
 	}
 
-	t.buffer.WriteString(grid.Keep(func(col string) bool {
-		return t.options.isWide() || (col != "SEND Q" && col != "READY" && col != "AGE")
-	}).String())
+	isShown := func(column string) bool {
+		return t.options.isWide() || !slices.Contains([]string{"SEND Q", "READY", "AGE"}, column)
+	}
+	t.buffer.WriteString(table.Keep(isShown).String())
 	t.warnOfOldMeasurements()
 }
 
-// warnOfOldMeasurements prints a warning if the queues and the lag were measured more than 10 seconds ago.
+// maxMeasurementAgeSeconds is the age up to which queues and lag are shown without a warning.
+const maxMeasurementAgeSeconds = 10
+
+// warnOfOldMeasurements prints one warning if the queues and the lag of any replica were measured too long ago.
 func (t *textPrinter) warnOfOldMeasurements() {
 	for _, r := range t.doc.Replicas {
-		if r.MeasuredAgo != nil && *r.MeasuredAgo > 10 {
+		if r.MeasuredAgo != nil && *r.MeasuredAgo > maxMeasurementAgeSeconds {
 			t.printLine("  queues and lag are %s old", humanize.Age(time.Duration(*r.MeasuredAgo*float64(time.Second))))
 			return
 		}
 	}
 }
 
-func (t *textPrinter) paintReplicaCell(col, cell string, row int) string {
+// paintReplicaCell colors one cell of the table of replicas.
+func (t *textPrinter) paintReplicaCell(column, cell string, row int) string {
 	switch {
-	case col == "ROLE" && (cell == "PRIMARY" || cell == "RESOLVING"):
+	case column == "ROLE" && (cell == "PRIMARY" || cell == "RESOLVING"):
 		return t.applyStyle(iostreams.StyleBold, cell)
-	case col == "IF PROMOTED" && cell == ag.IfPromotedNoLoss:
+	case column == "IF PROMOTED" && cell == ag.IfPromotedNoLoss:
 		return t.applyStyle(iostreams.StyleGreen, cell)
-	case col == "IF PROMOTED" && (strings.HasPrefix(cell, ag.IfPromotedLoses) || cell == ag.IfPromotedMayLose):
+	case column == "IF PROMOTED" && (strings.HasPrefix(cell, ag.IfPromotedLoses) || cell == ag.IfPromotedMayLose):
 		return t.applyStyle(iostreams.StyleRed, cell)
-	case col == "IF PROMOTED" && cell == ag.IfPromotedNever, cell == "?", col == "STATE" && t.doc.Replicas[row].Fenced:
+	case column == "IF PROMOTED" && cell == ag.IfPromotedNever,
+		cell == "?",
+		column == "STATE" && t.doc.Replicas[row].Fenced:
 		return t.applyStyle(iostreams.StyleYellow, cell)
-	case col == "MODE" || col == "AGE" || col == "NODE" || cell == "-":
+	case column == "MODE", column == "AGE", column == "NODE", cell == "-":
 		return t.applyStyle(iostreams.StyleDim, cell)
 	}
 
@@ -271,13 +295,14 @@ func yesNo(b bool) string {
 	return "no"
 }
 
-// formatMeasurement formats a measured value. It returns "-" if the value does not apply, and "?" if it was not measured.
-func formatMeasurement(v *int64, r status.ReplicaRow, print func(int64) string) string {
-	if v != nil {
-		return print(*v)
+// formatMeasurement formats a measured value. It returns "-" if the value does not apply, and "?" if it
+// was not measured.
+func formatMeasurement(value *int64, replica status.ReplicaRow, format func(int64) string) string {
+	if value != nil {
+		return format(*value)
 	}
 
-	if r.NotApplicable {
+	if replica.NotApplicable {
 		return "-"
 	}
 
@@ -287,22 +312,24 @@ func formatMeasurement(v *int64, r status.ReplicaRow, print func(int64) string) 
 // maxUndeclaredShown is the number of undeclared databases that are named without -v.
 const maxUndeclaredShown = 3
 
+// printDatabases prints how many databases are synchronized, and which are not declared. It then lists every copy with
+// -v, and otherwise only those that are behind.
 func (t *textPrinter) printDatabases() {
-	d := t.doc
+	doc := t.doc
 	switch {
-	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby:
+	case v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseStandby:
 		return
-	case d.DatabasesTotal == 0:
+	case doc.DatabasesTotal == 0:
 		t.startSection("Databases  none in the group")
 		return
-	case d.Primary == "":
-		t.startSection(fmt.Sprintf("Databases  %d, not compared without a primary", d.DatabasesTotal))
+	case doc.Primary == "":
+		t.startSection(fmt.Sprintf("Databases  %d, not compared without a primary", doc.DatabasesTotal))
 		return
 	}
 
 	where := ""
 	hint := ""
-	if d.DatabasesInStep == d.DatabasesTotal {
+	if doc.DatabasesInStep == doc.DatabasesTotal {
 		if t.options.isWide() {
 			where = " on every replica"
 		}
@@ -312,15 +339,17 @@ func (t *textPrinter) printDatabases() {
 		}
 	}
 
-	t.startSection(fmt.Sprintf("Databases  %d of %d synchronized%s%s", d.DatabasesInStep, d.DatabasesTotal, where, hint))
+	t.startSection(fmt.Sprintf("Databases  %d of %d synchronized%s%s",
+		doc.DatabasesInStep, doc.DatabasesTotal, where, hint))
 
-	if list := d.UndeclaredDatabases; len(list) > 0 {
+	if undeclared := doc.UndeclaredDatabases; len(undeclared) > 0 {
 		more := ""
-		if n := len(list) - maxUndeclaredShown; n > 0 && t.options.Verbose == 0 {
-			list, more = list[:maxUndeclaredShown], fmt.Sprintf(" and %d more", n)
+		if n := len(undeclared) - maxUndeclaredShown; n > 0 && t.options.Verbose == 0 {
+			undeclared = undeclared[:maxUndeclaredShown]
+			more = fmt.Sprintf(" and %d more", n)
 		}
 
-		t.printLine("  not declared: %s%s", strings.Join(list, ", "), more)
+		t.printLine("  not declared: %s%s", strings.Join(undeclared, ", "), more)
 	}
 
 	if t.options.Verbose > 0 {
@@ -328,40 +357,45 @@ func (t *textPrinter) printDatabases() {
 		return
 	}
 
-	t.isSpecUnprocessed()
+	t.printDatabasesBehind()
 }
 
-// isSpecUnprocessed prints the secondary databases that have not caught up. A replica on which all are behind gets a single line.
-func (t *textPrinter) isSpecUnprocessed() {
-	d := t.doc
-	told := map[string]bool{}
-	for _, s := range d.Seeding {
-		told[s.Replica] = true // the seeding table names them
+// maxBehindShown is the number of lines about databases that are behind without -v.
+const maxBehindShown = 20
+
+// printDatabasesBehind prints the secondary databases that have not caught up. A replica on which all are
+// behind gets a single line.
+func (t *textPrinter) printDatabasesBehind() {
+	doc := t.doc
+	alreadyShown := map[string]bool{}
+	for _, s := range doc.Seeding {
+		alreadyShown[s.Replica] = true // the seeding table names them
 	}
 
-	all := map[string]int{}
-	bad := map[string]int{}
-	for _, db := range d.Databases {
-		all[db.Replica]++
+	copies := map[string]int{}
+	copiesBehind := map[string]int{}
+	for _, db := range doc.Databases {
+		copies[db.Replica]++
 		if !db.InStep {
-			bad[db.Replica]++
+			copiesBehind[db.Replica]++
 		}
 	}
 
 	lines := 0
 	more := 0
-	for _, db := range d.Databases {
-		if db.InStep || told[db.Replica] {
+	for _, db := range doc.Databases {
+		if db.InStep || alreadyShown[db.Replica] {
 			continue
 		}
 
-		what := db.Name
-		if all[db.Replica] == bad[db.Replica] && all[db.Replica] > 1 {
-			what = "every database"
-			told[db.Replica] = true
+		subject := db.Name
+		if copies[db.Replica] == copiesBehind[db.Replica] && copies[db.Replica] > 1 {
+			subject = "every database"
+			alreadyShown[db.Replica] = true
 		}
 
-		if lines++; lines > 20 {
+		lines++
+		if lines > maxBehindShown {
 			more++
 			continue
 		}
@@ -371,7 +405,7 @@ func (t *textPrinter) isSpecUnprocessed() {
 			note = ", " + db.Message
 		}
 
-		t.printLine("  %s on %s: %s%s", what, db.Replica,
+		t.printLine("  %s on %s: %s%s", subject, db.Replica,
 			cmp.Or(strings.ToLower(cmp.Or(db.Sync, db.State)), "state unknown"), note)
 	}
 
@@ -380,49 +414,47 @@ func (t *textPrinter) isSpecUnprocessed() {
 	}
 }
 
+// databaseTable returns the table of all database copies, which -v shows.
 func (t *textPrinter) databaseTable() ui.Table {
-	grid := ui.Table{
+	table := ui.Table{
 		Header: []string{"DATABASE", "REPLICA", "SYNCHRONIZATION", "STATE", "SEND Q", "REDO Q", "LAG"},
 		Right:  []string{"SEND Q", "REDO Q", "LAG"},
 		Whole:  []string{"REPLICA"},
 		Width:  t.options.Width,
-		Paint: func(col, cell string, row int) string {
-			if col == "SYNCHRONIZATION" && !t.doc.Databases[row].InStep {
+		Paint: func(column, cell string, row int) string {
+			if column == "SYNCHRONIZATION" && !t.doc.Databases[row].InStep {
 				return t.applyStyle(iostreams.StyleYellow, cell)
 			}
 
 			return cell
 		},
 	}
-	primary := status.ReplicaRow{NotApplicable: true}
 	for _, db := range t.doc.Databases {
-		r := status.ReplicaRow{}
-		if db.Replica == t.doc.Primary {
-			r = primary
-		}
+		// Queues and lag do not apply to the primary's own copy.
+		replica := status.ReplicaRow{NotApplicable: db.Replica == t.doc.Primary}
 
 		sync := cmp.Or(strings.ToLower(db.Sync), "-")
 		if db.Message != "" {
 			sync += ", " + db.Message
 		}
 
-		grid.Rows = append(grid.Rows, []string{
+		table.Rows = append(table.Rows, []string{
 			db.Name,
 			db.Replica,
 			sync,
 			cmp.Or(strings.ToLower(db.State), "-"),
-			formatMeasurement(db.SendQueue, r, humanize.Size),
-			formatMeasurement(db.RedoQueue, r, humanize.Size),
-			formatMeasurement(db.Lag, r, humanize.Seconds),
+			formatMeasurement(db.SendQueue, replica, humanize.Size),
+			formatMeasurement(db.RedoQueue, replica, humanize.Size),
+			formatMeasurement(db.Lag, replica, humanize.Seconds),
 		})
 	}
 
-	return grid
+	return table
 }
 
 // printVerboseSections prints the sections that -v and -vv add.
 func (t *textPrinter) printVerboseSections() {
-	d := t.doc
+	doc := t.doc
 	if t.options.Verbose == 0 {
 		return
 	}
@@ -434,7 +466,7 @@ func (t *textPrinter) printVerboseSections() {
 		Whole:  []string{"TYPE", "STATUS", "REASON", "SINCE"},
 		Width:  t.options.Width,
 	}
-	for _, c := range d.Conditions {
+	for _, c := range doc.Conditions {
 		since := "-"
 		if c.Since != nil {
 			since = humanize.Age(t.options.Now.Sub(*c.Since))
@@ -445,14 +477,14 @@ func (t *textPrinter) printVerboseSections() {
 
 	t.buffer.WriteString(conditions.String())
 	t.printEndpointCertificates()
-	t.printTLSCertificates(d.Certificates)
+	t.printTLSCertificates(doc.Certificates)
 
-	if b := d.Budget; b != nil {
+	if budget := doc.Budget; budget != nil {
 		t.startSection(fmt.Sprintf("Disruption budget  %s: %s can be evicted now; %d healthy, at least %d required",
-			b.Name, humanize.Count(b.Allowed, "pod"), b.Healthy, b.Wanted))
+			budget.Name, humanize.Count(budget.Allowed, "pod"), budget.Healthy, budget.Wanted))
 
-		if b.Held != "" {
-			t.printLine("  %s", b.Held)
+		if budget.Held != "" {
+			t.printLine("  %s", budget.Held)
 		}
 	}
 
@@ -462,45 +494,46 @@ func (t *textPrinter) printVerboseSections() {
 
 	t.printLease()
 	t.printSettings()
-	t.printEvents(d.Events, d.Name)
+	t.printEvents(doc.Events, doc.Name)
 }
 
 // maxEventsShown is the number of recent events that -vv shows. The verb events shows all.
 const maxEventsShown = 20
 
 // printEvents prints the most recent events, oldest first.
-func (t *textPrinter) printEvents(list []cluster.Event, name string) {
-	all := ""
-	if n := len(list); n > maxEventsShown {
-		list, all = list[n-maxEventsShown:], fmt.Sprintf("the newest %d of %d  ", maxEventsShown, n)
+func (t *textPrinter) printEvents(events []cluster.Event, name string) {
+	truncationNote := ""
+	if n := len(events); n > maxEventsShown {
+		events = events[n-maxEventsShown:]
+		truncationNote = fmt.Sprintf("the newest %d of %d  ", maxEventsShown, n)
 	}
 
-	t.startSection(fmt.Sprintf("Events  %s(%s)", all, t.options.Self.Command("events", name)))
+	t.startSection(fmt.Sprintf("Events  %s(%s)", truncationNote, t.options.Self.Command("events", name)))
 
-	if len(list) == 0 {
+	if len(events) == 0 {
 		t.printLine("  none; Kubernetes forgets them after an hour")
 		return
 	}
 
 	width := 0
-	for _, e := range list {
-		width = max(width, len(e.Object))
+	for _, event := range events {
+		width = max(width, len(event.Object))
 	}
 
-	for _, e := range list {
-		kind := fmt.Sprintf("%-7s", e.Type)
-		if e.Type != "Normal" {
+	for _, event := range events {
+		kind := fmt.Sprintf("%-7s", event.Type)
+		if event.Type != "Normal" {
 			kind = t.applyStyle(iostreams.StyleYellow, kind)
 		}
 
 		times := ""
-		if e.Count > 1 {
-			times = fmt.Sprintf(" (%d times)", e.Count)
+		if event.Count > 1 {
+			times = fmt.Sprintf(" (%d times)", event.Count)
 		}
 
 		t.printLine("  %4s  %s  %-*s  %s: %s%s",
-			humanize.Age(t.options.Now.Sub(e.Time)), kind, width, e.Object, e.Reason,
-			strings.ReplaceAll(e.Message, "\n", " "), times)
+			humanize.Age(t.options.Now.Sub(event.Time)), kind, width, event.Object, event.Reason,
+			strings.ReplaceAll(event.Message, "\n", " "), times)
 	}
 }
 
@@ -518,56 +551,58 @@ func (t *textPrinter) printSettings() {
 	}
 }
 
+// printEndpointCertificates prints the state of each replica's mirroring endpoint, and when its certificate expires.
 func (t *textPrinter) printEndpointCertificates() {
-	grid := ui.Table{
+	table := ui.Table{
 		Header: []string{"REPLICA", "ENDPOINT", "CERTIFICATE EXPIRES", "LEFT"},
 		Width:  t.options.Width,
-		Paint: func(col, cell string, row int) string {
-			if col == "ENDPOINT" && cell == "STOPPED" {
+		Paint: func(column, cell string, row int) string {
+			if column == "ENDPOINT" && cell == "STOPPED" {
 				return t.applyStyle(iostreams.StyleYellow, cell)
 			}
 
 			return cell
 		},
 	}
-	for _, r := range t.doc.Replicas {
+	for _, replica := range t.doc.Replicas {
 		expires := "?"
 		remains := "?"
-		if r.CertificateExpiry != nil {
-			expires = humanize.RFC3339(*r.CertificateExpiry)
-			remains = humanize.Age(r.CertificateExpiry.Sub(t.options.Now))
+		if replica.CertificateExpiry != nil {
+			expires = humanize.RFC3339(*replica.CertificateExpiry)
+			remains = humanize.Age(replica.CertificateExpiry.Sub(t.options.Now))
 		}
 
-		grid.Rows = append(grid.Rows, []string{r.Name, cmp.Or(r.Endpoint, "?"), expires, remains})
+		table.Rows = append(table.Rows, []string{replica.Name, cmp.Or(replica.Endpoint, "?"), expires, remains})
 	}
 
 	t.startSection("Endpoints and certificates")
-	t.buffer.WriteString(grid.String())
+	t.buffer.WriteString(table.String())
 }
 
+// printLease prints the content of the group's Lease, which records the replica that may accept writes.
 func (t *textPrinter) printLease() {
-	l := t.doc.Lease
+	lease := t.doc.Lease
 	t.startSection("Lease")
 
-	if l == nil {
+	if lease == nil {
 		t.printLine("  not available")
 		return
 	}
 
-	t.printRow("Holder", "%s · epoch %d", cmp.Or(l.Holder, "-"), l.Epoch)
+	t.printRow("Holder", "%s · epoch %d", cmp.Or(lease.Holder, "-"), lease.Epoch)
 
 	switch {
-	case l.Silent != nil:
-		t.printRow("Renewed", "%s ago, by the API server's clock", humanize.Seconds(int64(*l.Silent)))
-	case l.Renewed != nil:
-		t.printRow("Renewed", "%s ago, by two different clocks", humanize.Age(t.options.Now.Sub(*l.Renewed)))
+	case lease.Silent != nil:
+		t.printRow("Renewed", "%s ago, by the API server's clock", humanize.Seconds(int64(*lease.Silent)))
+	case lease.Renewed != nil:
+		t.printRow("Renewed", "%s ago, by two different clocks", humanize.Age(t.options.Now.Sub(*lease.Renewed)))
 	}
 
-	t.printRow("Commit rule", "%d of %s · record %d", l.K, cmp.Or(strings.Join(l.Set, ", "), "-"), l.Rule)
-	t.printRow("Pending fencing", "%s", cmp.Or(strings.Join(l.Unfenced, ", "), "-"))
-	t.printRow("Former primaries", "%s", cmp.Or(strings.Join(l.Stale, ", "), "-"))
+	t.printRow("Commit rule", "%d of %s · record %d", lease.K, cmp.Or(strings.Join(lease.Set, ", "), "-"), lease.Rule)
+	t.printRow("Pending fencing", "%s", cmp.Or(strings.Join(lease.Unfenced, ", "), "-"))
+	t.printRow("Former primaries", "%s", cmp.Or(strings.Join(lease.Stale, ", "), "-"))
 
-	if l.Problem != "" {
-		t.printRow("Not usable", "%s", l.Problem)
+	if lease.Problem != "" {
+		t.printRow("Not usable", "%s", lease.Problem)
 	}
 }

@@ -8,12 +8,13 @@ import (
 )
 
 // printPasswordRotation prints the servers that the new password of the operator's login has not reached.
-func (t *textPrinter) printPasswordRotation(p *v1alpha1.PasswordRotationStatus) {
-	if p == nil {
+func (t *textPrinter) printPasswordRotation(rotation *v1alpha1.PasswordRotationStatus) {
+	if rotation == nil {
 		return
 	}
 
 	t.startSection("Password of the operator's login")
-	t.printRow("Changed", "%s ago", humanize.Age(t.options.Now.Sub(p.Since.Time)))
-	t.printRow("Waiting for", "%s; a stopped or fenced server sets it when it starts", strings.Join(p.WaitingFor, ", "))
+	t.printRow("Changed", "%s ago", humanize.Age(t.options.Now.Sub(rotation.Since.Time)))
+	t.printRow("Waiting for", "%s; a stopped or fenced server sets it when it starts",
+		strings.Join(rotation.WaitingFor, ", "))
 }

@@ -8,48 +8,50 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// printFindings lists findings and what the operator is waiting for. For a role change in progress they are
-// added to its own paragraph.
+// printFindings prints the operator's findings and what it is waiting for. During a role change they continue the
+// section of that operation. Otherwise they get the section "In progress".
 func (t *textPrinter) printFindings() {
-	d := t.doc
+	doc := t.doc
 
-	moving := d.Operation != nil
-	findings := d.Findings
-	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked && !moving {
+	inOperation := doc.Operation != nil
+	findings := doc.Findings
+	if v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseBlocked && !inOperation {
 		findings = nil // "Why failover is blocked" lists them
 	}
 
-	if len(findings) == 0 && (d.Waiting == nil || (d.Waiting.Until == nil && !moving)) {
+	// Outside of a role change, a wait without a fixed end is not worth a section by itself.
+	hasNotableWait := doc.Waiting != nil && (doc.Waiting.Until != nil || inOperation)
+	if len(findings) == 0 && !hasNotableWait {
 		return
 	}
 
 	width := len("waiting")
-	for _, r := range d.Replicas {
+	for _, r := range doc.Replicas {
 		width = max(width, len(r.Name))
 	}
 
-	say := func(who, what string) { t.printLine("  %-*s  %s", width, who, what) }
-	if moving {
-		say = func(who, what string) {
-			t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleDim, "·"), "", strings.TrimSpace(who+" "+what))
+	printEntry := func(subject, text string) { t.printLine("  %-*s  %s", width, subject, text) }
+	if inOperation {
+		printEntry = func(subject, text string) {
+			t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleDim, "·"), "", strings.TrimSpace(subject+" "+text))
 		}
 	} else {
 		t.startSection("In progress")
 	}
 
-	for _, f := range findings {
-		who := cmp.Or(f.Replica, "group")
-		if moving {
-			who = ""
-			if f.Replica != "" && !strings.Contains(f.Message, f.Replica) {
-				who = f.Replica + ":"
+	for _, finding := range findings {
+		subject := cmp.Or(finding.Replica, "group")
+		if inOperation {
+			subject = ""
+			if finding.Replica != "" && !strings.Contains(finding.Message, finding.Replica) {
+				subject = finding.Replica + ":"
 			}
 		}
 
-		say(who, f.Text())
+		printEntry(subject, finding.Text())
 	}
 
-	if d.Waiting != nil {
-		say("waiting", d.Waiting.Text())
+	if doc.Waiting != nil {
+		printEntry("waiting", doc.Waiting.Text())
 	}
 }

@@ -14,60 +14,65 @@ import (
 // restoreShownFor is how long a finished restore of the server is shown without -v.
 const restoreShownFor = 24 * time.Hour
 
-// printRestore prints the progress or the result of spec.restoreFrom. What is in its way is among the problems.
-func (t *textPrinter) printRestore(r *v1alpha1.ServerRestoreStatus) {
-	if r == nil || (r.CompletedAt != nil && t.options.Now.Sub(r.CompletedAt.Time) > restoreShownFor && t.options.Verbose == 0) {
+// printRestore prints the progress or the result of spec.restoreFrom. Whatever blocks it is among the problems.
+func (t *textPrinter) printRestore(restore *v1alpha1.ServerRestoreStatus) {
+	if restore == nil {
 		return
 	}
 
-	row := func(label, text string) { t.printHanging(fmt.Sprintf("  %-18s  ", label), 22, text) }
-	if r.Archive == "" {
-		if r.Reason == v1alpha1.ReasonRestoringServer || r.Phase == v1alpha1.ServerRestoreSkipped {
+	finishedLongAgo := restore.CompletedAt != nil && t.options.Now.Sub(restore.CompletedAt.Time) > restoreShownFor
+	if finishedLongAgo && t.options.Verbose == 0 {
+		return
+	}
+
+	if restore.Archive == "" {
+		if restore.Reason == v1alpha1.ReasonRestoringServer || restore.Phase == v1alpha1.ServerRestoreSkipped {
 			t.startSection("Restore")
-			row("State", r.Message)
+			t.printWrappedRow("State", restore.Message)
 		}
 
 		return
 	}
 
 	t.startSection("Restore")
-	row("From", "archive "+r.Archive+", as of "+backups.InZone(r.RestoredTo, t.options.Now))
+	t.printWrappedRow("From", "archive "+restore.Archive+", as of "+backups.InZone(restore.RestoredTo, t.options.Now))
 
-	progress := backups.RestoreProgress(r)
-	if r.Phase == v1alpha1.ServerRestoreJoining {
+	progress := backups.RestoreProgress(restore)
+	if restore.Phase == v1alpha1.ServerRestoreJoining {
 		progress += " · joining the group"
 	}
 
-	if v1alpha1.Following(nil, r) {
+	if v1alpha1.Following(nil, restore) {
 		progress = fmt.Sprintf(
 			"%d of %s following %s",
-			r.RestoredDatabases,
-			humanize.Count(int(r.TotalDatabases), "database"),
-			cmp.Or(r.Standby.Source, "the archive"),
+			restore.RestoredDatabases,
+			humanize.Count(int(restore.TotalDatabases), "database"),
+			cmp.Or(restore.Standby.Source, "the archive"),
 		)
 	}
 
-	row("Progress", progress)
+	t.printWrappedRow("Progress", progress)
 
-	if s := r.Standby; s != nil && s.Request != "" {
-		row("Cutover", s.Request+": "+
-			backups.Printable(cmp.Or(s.Waiting, "the standby has the last backups; to open it, run the cutover again")))
+	if standby := restore.Standby; standby != nil && standby.Request != "" {
+		t.printWrappedRow("Cutover", standby.Request+": "+
+			backups.Printable(cmp.Or(standby.Waiting,
+				"the standby has the last backups; to open it, run the cutover again")))
 	}
 
-	for _, d := range r.Databases {
-		switch name := backups.Printable(d.Name); backup.DatabaseState(d.State) {
+	for _, database := range restore.Databases {
+		switch name := backups.Printable(database.Name); backup.DatabaseState(database.State) {
 		case backup.DatabaseFailed:
-			row("Not restored", name+": "+backups.Printable(d.Message))
+			t.printWrappedRow("Not restored", name+": "+backups.Printable(database.Message))
 		case backup.DatabaseRestoring:
-			row("In progress", name+": "+backups.Printable(d.Message))
+			t.printWrappedRow("In progress", name+": "+backups.Printable(database.Message))
 		case backup.DatabaseRestored, backup.DatabaseWaiting:
-			if d.Message != "" {
-				row("Waiting", name+": "+backups.Printable(d.Message))
+			if database.Message != "" {
+				t.printWrappedRow("Waiting", name+": "+backups.Printable(database.Message))
 			}
 		}
 	}
 
-	for _, note := range r.Notes {
-		row("Note", backups.Printable(note))
+	for _, note := range restore.Notes {
+		t.printWrappedRow("Note", backups.Printable(note))
 	}
 }

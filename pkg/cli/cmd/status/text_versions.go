@@ -8,18 +8,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// printVersionDetails continues the row Versions.
-func (t *textPrinter) printVersionDetails(version string, others []status.OtherVersion, old []ag.DatabaseLevel) {
+// printVersionDetails continues the row Versions with the replicas that run another build. With -v it also names the
+// databases whose compatibility level is below that of the server, which is ten times its major version.
+func (t *textPrinter) printVersionDetails(version string, others []status.OtherVersion, oldLevels []ag.DatabaseLevel) {
 	for _, v := range others {
 		t.printRow("", "%s", v)
 	}
 
-	if t.options.Verbose == 0 || len(old) == 0 {
+	if t.options.Verbose == 0 || len(oldLevels) == 0 {
 		return
 	}
 
 	var names []string
-	for _, d := range old {
+	for _, d := range oldLevels {
 		names = append(names, fmt.Sprintf("%s (%d)", d.Name, d.Level))
 	}
 

@@ -12,50 +12,51 @@ import (
 )
 
 // printVolumes prints a row for each kind of volume that was measured, and names the replicas that have reported none.
-func (t *textPrinter) printVolumes(all []status.Volume, replicas []status.ReplicaRow) {
-	var rows, unknown []string
+func (t *textPrinter) printVolumes(volumes []status.Volume, replicas []status.ReplicaRow) {
+	var rows, unmeasured []string
+
+	nameReplica := len(replicas) > 1
 	for _, kind := range v1alpha1.VolumeKinds() {
-		if same := slices.DeleteFunc(slices.Clone(all), func(v status.Volume) bool {
-			return v.Name != string(kind)
-		}); len(same) > 0 {
-			rows = append(rows, volumeRow(same, len(replicas) > 1))
+		ofKind := slices.DeleteFunc(slices.Clone(volumes), func(v status.Volume) bool { return v.Name != string(kind) })
+		if len(ofKind) > 0 {
+			rows = append(rows, volumeRow(ofKind, nameReplica))
 		}
 	}
 
-	for _, r := range replicas {
-		if !slices.ContainsFunc(all, func(v status.Volume) bool { return v.Replica == r.Name }) {
-			unknown = append(unknown, r.Name)
+	for _, replica := range replicas {
+		if !slices.ContainsFunc(volumes, func(v status.Volume) bool { return v.Replica == replica.Name }) {
+			unmeasured = append(unmeasured, replica.Name)
 		}
 	}
 
-	if len(rows) > 0 && len(unknown) > 0 {
-		rows = append(rows, "not measured on "+strings.Join(unknown, ", "))
+	if len(rows) > 0 && len(unmeasured) > 0 {
+		rows = append(rows, "not measured on "+strings.Join(unmeasured, ", "))
 	}
 
 	label := "Volumes"
 	for _, row := range rows {
-		t.printHanging(fmt.Sprintf("  %-18s  ", label), 22, row)
+		t.printWrappedRow(label, row)
 		label = ""
 	}
 }
 
-// volumeRow describes the fullest of the volumes of one kind, and the earliest forecast.
-func volumeRow(same []status.Volume, several bool) string {
-	fullest := slices.MaxFunc(same, status.ByUse)
+// volumeRow describes the fullest of the volumes of one kind, and when the first of them will be full. It modifies the
+// slice.
+func volumeRow(volumes []status.Volume, nameReplica bool) string {
+	fullest := slices.MaxFunc(volumes, status.ByUse)
 	row := fmt.Sprintf("%s %d%% of %s", fullest.Name, fullest.UsedPercent, humanize.Size(fullest.SizeBytes))
-	if several {
+	if nameReplica {
 		row += " on " + fullest.Replica
 	}
 
-	if filling := slices.DeleteFunc(same, func(v status.Volume) bool {
-		return v.FullInSeconds == nil
-	}); len(filling) > 0 && fullest.UsedPercent < 100 {
-		first := slices.MinFunc(filling, func(a, b status.Volume) int {
+	filling := slices.DeleteFunc(volumes, func(v status.Volume) bool { return v.FullInSeconds == nil })
+	if len(filling) > 0 && fullest.UsedPercent < 100 {
+		firstFull := slices.MinFunc(filling, func(a, b status.Volume) int {
 			return cmp.Compare(*a.FullInSeconds, *b.FullInSeconds)
 		})
-		row += " · full in ~" + humanize.Seconds(max(int64(*first.FullInSeconds), 1))
-		if first.Replica != fullest.Replica {
-			row += " on " + first.Replica
+		row += " · full in ~" + humanize.Seconds(max(int64(*firstFull.FullInSeconds), 1))
+		if firstFull.Replica != fullest.Replica {
+			row += " on " + firstFull.Replica
 		}
 	}
 

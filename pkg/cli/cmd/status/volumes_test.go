@@ -65,7 +65,7 @@ func TestVolumes_ShowTheFullestTheForecastAndWhatIsUnknown(t *testing.T) {
 	in.Reports["demo-1"] = report(60, 2)
 
 	screen = &textPrinter{doc: status.Build(in)}
-	if screen.overallState(); !strings.Contains(screen.buffer.String(), "data volume 100% full") {
+	if screen.printGroupVerdict(); !strings.Contains(screen.buffer.String(), "data volume 100% full") {
 		t.Errorf("the first line hides a full volume: %s", &screen.buffer)
 	}
 }
@@ -136,7 +136,7 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 		r.Volumes = []ag.VolumeUse{{Kind: c.kind, UsedBytes: (c.size - c.free) * mib, AvailableBytes: c.free * mib}}
 		in.Reports[c.replica] = r
 		screen := &textPrinter{doc: status.Build(in)}
-		screen.overallState()
+		screen.printGroupVerdict()
 
 		d, line, fine := screen.doc, screen.buffer.String(), c.want == ""
 		if !strings.Contains(line, c.want) ||
@@ -165,8 +165,8 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 	}
 
 	if _, _, what := (&serverScreen{
-		o:    &Options{},
-		seen: status.Seen{Instance: &d},
+		options: &Options{},
+		seen:    status.Seen{Instance: &d},
 	}).overallState(); !strings.Contains(what, "full volume") {
 		t.Errorf("--exit-code says %q", what)
 	}

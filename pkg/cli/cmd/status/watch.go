@@ -12,56 +12,63 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// showScreens prints one screen or, with -w, a series. A terminal is redrawn in place. Other outputs get a new screen with a
-// timestamp after each change, or one document for each change.
-func (o *Options) showScreens(ctx context.Context, look func(context.Context) (screen, error)) error {
-	if !o.Watch {
-		s, err := look(ctx)
-		if err != nil {
-			return err
-		}
-
-		if err := o.writeScreen(s, false); err != nil {
-			return err
-		}
-
-		return o.exitError(s)
+// showScreens prints one screen or, with -w, a series of them.
+func (o *Options) showScreens(ctx context.Context, readScreen func(context.Context) (screen, error)) error {
+	if o.Watch {
+		return o.watchScreens(ctx, readScreen)
 	}
 
+	current, err := readScreen(ctx)
+	if err != nil {
+		return err
+	}
+
+	if err := o.writeScreen(current, false); err != nil {
+		return err
+	}
+
+	return o.exitError(current)
+}
+
+// watchScreens reads and prints the state at each interval, until --until is met, the timeout passes, the user
+// interrupts, or a read fails for good.
+func (o *Options) watchScreens(ctx context.Context, readScreen func(context.Context) (screen, error)) error {
 	if o.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
 		defer cancel()
 	}
 
-	clk := o.Factory.Clock()
-	ticker := clk.NewTicker(o.Interval)
+	clock := o.Factory.Clock()
+	ticker := clock.NewTicker(o.Interval)
 	defer ticker.Stop()
 
-	w := &watcher{options: o, timestamp: func() string { return humanize.RFC3339(clk.Now()) }}
+	watch := &watcher{options: o, timestamp: func() string { return humanize.RFC3339(clock.Now()) }}
 	for {
-		s, err := look(ctx)
+		current, err := readScreen(ctx)
 		switch {
 		case err == nil:
-			if err := w.printNext(s); err != nil {
+			if err := watch.printNext(current); err != nil {
 				return err
 			}
 
-			if level, _, _ := s.overallState(); o.Until == "healthy" && level == status.LevelOK && !s.isSpecUnprocessed() {
-				return o.exitError(s)
+			level, _, _ := current.overallState()
+			if o.Until == "healthy" && level == status.LevelOK && !current.isSpecUnprocessed() {
+				return o.exitError(current)
 			}
-		case ctx.Err() != nil:
-		case w.last == nil || !mayBeTransient(err):
+
+		case ctx.Err() != nil: // the select below ends the watch
+		case watch.last == nil || !mayBeTransient(err):
 			return err
 		default:
 			// A watch survives a failed read, because the API server may recover.
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %s\n", status.Brief(err))
-			w.lastHeight = 0
+			watch.lastHeight = 0 // the next screen goes below this message instead of erasing it
 		}
 
 		select {
 		case <-ctx.Done():
-			return o.watchEndError(ctx, w.last)
+			return o.watchEndError(ctx, watch.last)
 		case <-ticker.C():
 		}
 	}
@@ -83,13 +90,13 @@ func (o *Options) watchEndError(ctx context.Context, last screen) error {
 		return nil
 	}
 
-	what := "the state could not be read"
+	description := "the state could not be read"
 	if last != nil {
-		_, _, what = last.overallState()
-		what = "still: " + what
+		_, _, description = last.overallState()
+		description = "still: " + description
 	}
 
-	return exit.Errorf(exit.Timeout, "", "%s after %s", what, humanize.Duration(o.Timeout))
+	return exit.Errorf(exit.Timeout, "", "%s after %s", description, humanize.Duration(o.Timeout))
 }
 
 // writeScreen prints the screen as text or as a document, as -o selects.
@@ -111,19 +118,21 @@ type watcher struct {
 	lastHeight int
 }
 
-func (w *watcher) printNext(s screen) error {
-	key := s.stateFingerprint()
-	changed := w.last == nil || key != w.lastFingerprint
-	w.last = s
+// printNext prints the next screen of a watch. A terminal is redrawn in place. Any other output gets something only
+// after a change: a document, or the text below a timestamp.
+func (w *watcher) printNext(current screen) error {
+	fingerprint := current.stateFingerprint()
+	changed := w.last == nil || fingerprint != w.lastFingerprint
+	w.last = current
+	w.lastFingerprint = fingerprint
 
-	w.lastFingerprint = key
 	out := w.options.Streams.Out
 	if !w.options.Output.Text() {
 		if !changed {
 			return nil
 		}
 
-		return s.writeDocument(out, true)
+		return current.writeDocument(out, true)
 	}
 
 	if !w.options.Streams.StdoutTTY {
@@ -135,11 +144,11 @@ func (w *watcher) printNext(s screen) error {
 			return err
 		}
 
-		return s.writeText(out)
+		return current.writeText(out)
 	}
 
-	var b bytes.Buffer
-	if err := s.writeText(&b); err != nil {
+	var rendered bytes.Buffer
+	if err := current.writeText(&rendered); err != nil {
 		return err
 	}
 
@@ -148,8 +157,8 @@ func (w *watcher) printNext(s screen) error {
 		fmt.Fprintf(iostreams.Verbatim(out), "\x1b[%dA\r\x1b[J", w.lastHeight)
 	}
 
-	w.lastHeight = iostreams.Rows(b.String(), w.options.Streams.Width)
-	_, err := out.Write(b.Bytes())
+	w.lastHeight = iostreams.Rows(rendered.String(), w.options.Streams.Width)
+	_, err := out.Write(rendered.Bytes())
 
 	return err
 }

@@ -118,7 +118,10 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 			t.Parallel()
 
 			s, _, out, _ := iostreams.Test()
-			if err := writeGroupText(out, s, status.Build(c.in), textOptions{Now: c.in.Now, Self: program}); err != nil {
+			if err := writeGroupText(out, s, status.Build(c.in), textOptions{
+				Now:  c.in.Now,
+				Self: program,
+			}); err != nil {
 				t.Fatal(err)
 			}
 
