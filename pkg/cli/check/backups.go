@@ -18,20 +18,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// backups checks the backups of a group or an instance, by what the operator reports.
-func (ch *Checker) backups(ctx context.Context, s *section, server backups.Server) {
-	self := ch.of(server)
+// checkBackups checks the backups of a group or an instance, by what the operator reports.
+func (ch *Checker) checkBackups(ctx context.Context, s *section, server backups.Server) {
+	self := ch.programFor(server)
 
 	policy := server.Spec.Backup
 	setUp := backups.SetUp(self, server.GetName())
 	switch policy.Effective().Mode {
 	case v1alpha1.BackupManaged:
-		judgeManaged(s, server, self)
+		judgeManagedBackups(s, server, self)
 		judgeRestoreTests(s, server, self)
 	case v1alpha1.BackupDiscardLog:
-		s.note(CodeLogDiscarded, "backups", "none: the backup mode is DiscardLog, so nothing can be restored", setUp)
+		s.addNote(CodeLogDiscarded, "backups", "none: the backup mode is DiscardLog, so nothing can be restored", setUp)
 	case v1alpha1.BackupExternal:
-		judgeBackups(s, server.Conditions, self, setUp)
+		judgeExternalBackups(s, server.Conditions, self, setUp)
 	}
 
 	// A blocked encryption has one row, which also says what that means for the backups.
@@ -44,7 +44,7 @@ func (ch *Checker) backups(ctx context.Context, s *section, server backups.Serve
 	judgeIntegrity(s, server.Integrity, self)
 
 	if store := policy.Effective().Store; backups.Unencrypted(store) {
-		s.note(CodeStoreUnencrypted, "backup store", "backups travel to "+store.Location().Host()+" unencrypted",
+		s.addNote(CodeStoreUnencrypted, "backup store", "backups travel to "+store.Location().Host()+" unencrypted",
 			"use a URL with https")
 	}
 
@@ -54,10 +54,10 @@ func (ch *Checker) backups(ctx context.Context, s *section, server backups.Serve
 	}
 }
 
-// judgeManaged repeats the condition BackupsHealthy, unless it is false.
-func judgeManaged(s *section, server backups.Server, self cmdline.Program) {
+// judgeManagedBackups repeats the condition BackupsHealthy, unless it is false.
+func judgeManagedBackups(s *section, server backups.Server, self cmdline.Program) {
 	unknown := func(reason, why string) {
-		s.note(
+		s.addNote(
 			reasons.CodeOr(reason, v1alpha1.ReasonBackupsUnknown),
 			"backups",
 			"unknown: "+why,
@@ -76,7 +76,7 @@ func judgeManaged(s *section, server backups.Server, self cmdline.Program) {
 	case available != nil && available.Status != metav1.ConditionTrue:
 		unknown("", available.Message)
 	default:
-		s.ok("backups", c.Message)
+		s.addOK("backups", c.Message)
 	}
 }
 
@@ -88,15 +88,15 @@ func judgeRestoreTests(s *section, server backups.Server, self cmdline.Program) 
 		self.Command("backup test", server.GetName())
 	switch unproven := backups.Unproven(tests.Proofs()); {
 	case tests.Unproven != "":
-		s.note(code, row, "not proven", now)
+		s.addNote(code, row, "not proven", now)
 	case server.Spec.Backup.Effective().RestoreTest.Schedule == backup.Never:
-		s.note(code, row, "none is scheduled: spec.backup.restoreTest.schedule is Never", now)
+		s.addNote(code, row, "none is scheduled: spec.backup.restoreTest.schedule is Never", now)
 	case tests.LastSuccess == nil:
-		s.note(code, row, "none has succeeded yet", now)
+		s.addNote(code, row, "none has succeeded yet", now)
 	case len(unproven) > 0:
-		s.note(code, row, strings.Join(unproven, "; "), "see spec.backup.restoreTest.maxSize; "+now)
+		s.addNote(code, row, strings.Join(unproven, "; "), "see spec.backup.restoreTest.maxSize; "+now)
 	default:
-		s.ok(row, "proven "+humanize.RFC3339(tests.LastSuccess.CompletedAt.Time)+": "+
+		s.addOK(row, "proven "+humanize.RFC3339(tests.LastSuccess.CompletedAt.Time)+": "+
 			backups.Printable(tests.LastSuccess.Message))
 	}
 }
@@ -106,12 +106,12 @@ func judgeIntegrity(s *section, i *v1alpha1.IntegrityStatus, self cmdline.Progra
 	switch within := " in " + humanize.Age(v1alpha1.CheckedWithin); {
 	case i == nil: // the operator is older, or no server has run yet
 	case i.Unknown && i.UncheckedCount == 0:
-		s.note(CodeUnchecked, "integrity", "unknown: the primary has reported no database yet, or not all of them",
+		s.addNote(CodeUnchecked, "integrity", "unknown: the primary has reported no database yet, or not all of them",
 			self.Name+" explain "+CodeUnchecked)
 	case i.UncheckedCount == 0:
-		s.ok("integrity", "a restore test or DBCC CHECKDB has covered every database"+within)
+		s.addOK("integrity", "a restore test or DBCC CHECKDB has covered every database"+within)
 	default:
-		s.note(CodeUnchecked, "integrity",
+		s.addNote(CodeUnchecked, "integrity",
 			humanize.Count(int(i.UncheckedCount), "database")+" without a restore test or DBCC CHECKDB"+within+": "+
 				backups.Printable(strings.Join(i.Unchecked, ", ")), self.Name+" explain "+CodeUnchecked)
 	}
@@ -129,28 +129,28 @@ func judgeBackupProblems(s *section, server backups.Server, self cmdline.Program
 		hint = problems[0].Remedy + "; " + hint
 	}
 
-	s.warn(reasons.CodeOr(c.Reason, v1alpha1.ReasonBackupsFailing), "backup health", c.Message, hint)
+	s.addWarning(reasons.CodeOr(c.Reason, v1alpha1.ReasonBackupsFailing), "backup health", c.Message, hint)
 }
 
 func judgeRecoveryKey(s *section, name string, saved bool, err error, self cmdline.Program) {
 	const row = "recovery key"
 	switch secret := v1alpha1.RecoverySecretName(name); {
 	case apierrors.IsNotFound(err):
-		s.note(CodeKeyNotSaved, row, "there is no Secret "+secret+" yet", self.Command("status", name))
+		s.addNote(CodeKeyNotSaved, row, "there is no Secret "+secret+" yet", self.Command("status", name))
 	case err != nil:
-		s.note(CodeUnseen, row, "unknown: cannot read Secret "+secret+": "+err.Error(), "")
+		s.addNote(CodeUnseen, row, "unknown: cannot read Secret "+secret+": "+err.Error(), "")
 	case saved:
-		s.ok(row, "recorded as saved outside the cluster; the copy is not checked")
+		s.addOK(row, "recorded as saved outside the cluster; the copy is not checked")
 	default:
-		s.note(CodeKeyNotSaved, row,
+		s.addNote(CodeKeyNotSaved, row,
 			"not saved outside the cluster: without it, a restore lacks passwords and TDE certificates",
 			self.Command("backup key", name))
 	}
 }
 
-// newFor is how long the status of a server can lack a new database: its instance manager looks once a minute, and the
+// newDatabaseAge is how long the status of a server can lack a new database: its instance manager looks once a minute, and the
 // operator at least every five minutes.
-const newFor = 6 * time.Minute
+const newDatabaseAge = 6 * time.Minute
 
 // judgeNewDatabases names the declared databases that the rows about backups and integrity may not cover yet.
 func judgeNewDatabases(s *section, server metav1.Object, all []v1alpha1.SQLServerDatabase, now time.Time) {
@@ -158,13 +158,13 @@ func judgeNewDatabases(s *section, server metav1.Object, all []v1alpha1.SQLServe
 	for i := range all {
 		d, ready := &all[i], meta.FindStatusCondition(all[i].Status.Conditions, v1alpha1.ConditionReady)
 		if d.Namespace == server.GetNamespace() && d.Spec.ServerRef.Name == server.GetName() && ready != nil &&
-			ready.Status == metav1.ConditionTrue && now.Sub(ready.LastTransitionTime.Time).Abs() < newFor {
+			ready.Status == metav1.ConditionTrue && now.Sub(ready.LastTransitionTime.Time).Abs() < newDatabaseAge {
 			names = append(names, d.DatabaseName())
 		}
 	}
 
 	if len(names) > 0 {
-		s.note(CodeUnchecked, "new databases",
+		s.addNote(CodeUnchecked, "new databases",
 			"the rows about backups and integrity may not cover these yet: "+
 				backups.Printable(strings.Join(names, ", ")), "check again in a few minutes")
 	}

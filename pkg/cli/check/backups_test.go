@@ -18,7 +18,7 @@ import (
 func TestBackups_AreUnknownWithoutAPrimary(t *testing.T) {
 	t.Parallel()
 	s := &section{}
-	judgeBackups(s, []metav1.Condition{
+	judgeExternalBackups(s, []metav1.Condition{
 		{
 			Type:    v1alpha1.ConditionAvailable,
 			Status:  metav1.ConditionFalse,
@@ -105,7 +105,7 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 		}
 		ch := &Checker{Client: fake.NewClientBuilder().WithObjects(key).Build(), Self: cmdline.Program{Name: "m"}}
 		s := &section{}
-		ch.backups(t.Context(), s, backups.OfServer(i))
+		ch.checkBackups(t.Context(), s, backups.OfServer(i))
 
 		if !slices.EqualFunc(s.rows, c.want, func(r Row, want string) bool {
 			return strings.HasPrefix(string(r.Status)+" "+r.Name+" "+r.Hint, want) && (r.Status == OK) == (r.Code == "")

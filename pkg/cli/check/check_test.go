@@ -173,7 +173,7 @@ func TestClasses_NeedADefaultThatCanGrow(t *testing.T) {
 			AllowVolumeExpansion: &grows,
 		}
 		if standard {
-			c.Annotations = map[string]string{defaultClass: "true"}
+			c.Annotations = map[string]string{defaultClassAnnotation: "true"}
 		}
 
 		return c
@@ -221,7 +221,7 @@ func TestVersion_OldOnesAndUnreadableOnesFail(t *testing.T) {
 		"latest":       false,
 		"v2.0.0":       true,
 	} {
-		if err := newEnough(v); (err == nil) != good {
+		if err := validateKubernetesVersion(v); (err == nil) != good {
 			t.Errorf("%s: %v", v, err)
 		}
 	}
@@ -260,7 +260,7 @@ func TestDefinition_StoredVersionsMustBeDefined(t *testing.T) {
 		},
 	} {
 		s := &section{}
-		judgeDefinition(s, "x", tc.crd, program)
+		judgeCRD(s, "x", tc.crd, program)
 
 		if diff := cmp.Diff([]string{tc.want}, say(s)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
@@ -319,7 +319,7 @@ func TestLacking_ReadsWildcardsAndNamedResources(t *testing.T) {
 			gaps: 4,
 		},
 	} {
-		if got := lacking(want, tc.have); len(got) != tc.gaps {
+		if got := missingPermissions(want, tc.have); len(got) != tc.gaps {
 			t.Errorf("%s: %v", name, got)
 		}
 	}
@@ -534,7 +534,7 @@ func TestCertificates_TheFirstToEndCounts(t *testing.T) {
 		"over":    {left: -time.Second, code: CodeCertificate},
 	} {
 		s := &section{}
-		judgeCertificates(s, []ending{
+		judgeCertificates(s, []certificateExpiry{
 			{name: "b/tls.crt", at: now.Add(10 * 365 * 24 * time.Hour)},
 			{name: "a/tls.crt", at: now.Add(tc.left)},
 		}, now)

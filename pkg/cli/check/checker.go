@@ -29,42 +29,42 @@ type Checker struct {
 	Render manifests.Options
 }
 
-// patience is the timeout of one section.
-const patience = 15 * time.Second
+// sectionTimeout is the timeout of one section.
+const sectionTimeout = 15 * time.Second
 
 // Pre checks whether the operator can be installed and SQL Server can run.
 func (ch *Checker) Pre(ctx context.Context) []Row {
-	rows, server, ok := ch.kubernetes(ctx)
+	rows, server, ok := ch.checkAPIServer(ctx)
 	if !ok {
 		return rows
 	}
 
-	return append(rows, together(ctx,
-		func(ctx context.Context) []Row { return ch.nodes(ctx, server) },
-		ch.storage,
-		ch.permissions,
-		ch.namespaces,
-		ch.existing,
+	return append(rows, runInParallel(ctx,
+		func(ctx context.Context) []Row { return ch.checkNodes(ctx, server) },
+		ch.checkStorage,
+		ch.checkPermissions,
+		ch.checkNamespaces,
+		ch.checkExistingInstallation,
 	)...)
 }
 
 // Installed checks the operators, and the groups and instances of a namespace. An empty namespace means all namespaces.
 // A name limits the check to one group or instance.
 func (ch *Checker) Installed(ctx context.Context, namespace, name string) []Row {
-	rows, server, ok := ch.kubernetes(ctx)
+	rows, server, ok := ch.checkAPIServer(ctx)
 	if !ok {
 		return rows
 	}
 
-	return append(rows, together(ctx,
-		func(ctx context.Context) []Row { return ch.definitions(ctx) },
-		func(ctx context.Context) []Row { return ch.operators(ctx, server) },
-		func(ctx context.Context) []Row { return ch.resources(ctx, server, namespace, name) },
+	return append(rows, runInParallel(ctx,
+		func(ctx context.Context) []Row { return ch.checkCRDs(ctx) },
+		func(ctx context.Context) []Row { return ch.checkOperators(ctx, server) },
+		func(ctx context.Context) []Row { return ch.checkServers(ctx, server, namespace, name) },
 	)...)
 }
 
-// of returns Self for the namespace of a group or an instance.
-func (ch *Checker) of(o client.Object) cmdline.Program {
+// programFor returns Self for the namespace of a group or an instance.
+func (ch *Checker) programFor(o client.Object) cmdline.Program {
 	if o.GetNamespace() == ch.Namespace {
 		return ch.Self
 	}
@@ -72,13 +72,13 @@ func (ch *Checker) of(o client.Object) cmdline.Program {
 	return ch.Self.In(o.GetNamespace())
 }
 
-// together runs the sections in parallel, each with its own deadline, and returns their rows in order.
-func together(ctx context.Context, sections ...func(context.Context) []Row) []Row {
+// runInParallel runs the sections in parallel, each with its own deadline, and returns their rows in order.
+func runInParallel(ctx context.Context, sections ...func(context.Context) []Row) []Row {
 	results := make([][]Row, len(sections))
 	var wg sync.WaitGroup
 	for i, f := range sections {
 		wg.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, patience)
+			ctx, cancel := context.WithTimeout(ctx, sectionTimeout)
 			defer cancel()
 			results[i] = f(ctx)
 		})

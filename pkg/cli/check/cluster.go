@@ -24,37 +24,37 @@ const (
 	// clockTolerance allows for the Date header's resolution of one second and for the duration of a request.
 	clockTolerance = 3 * time.Second
 
-	nodeLeases          = "kube-node-lease"
-	defaultClass        = "storageclass.kubernetes.io/is-default-class"
-	podSecurityEnforces = "pod-security.kubernetes.io/enforce"
+	nodeLeaseNamespace     = "kube-node-lease"
+	defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
+	podSecurityLabel       = "pod-security.kubernetes.io/enforce"
 )
 
-// kubernetes checks the API server. If it does not respond, the caller must skip the other sections.
-func (ch *Checker) kubernetes(ctx context.Context) ([]Row, Server, bool) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// checkAPIServer checks the API server. If it does not respond, the caller must skip the other sections.
+func (ch *Checker) checkAPIServer(ctx context.Context) ([]Row, Server, bool) {
+	ctx, cancel := context.WithTimeout(ctx, sectionTimeout)
 	defer cancel()
 
-	s := &section{group: "Kubernetes"}
+	s := &section{title: "Kubernetes"}
 	server, err := ch.Server(ctx)
 	if err != nil {
-		s.fail(CodeUnreachable, "API server", err.Error(),
+		s.addFailure(CodeUnreachable, "API server", err.Error(),
 			"kubectl cluster-info must work with the same --context and --kubeconfig")
 
 		return s.rows, server, false
 	}
 
-	if err := newEnough(server.Version); err != nil {
-		s.fail(CodeOldKubernetes, "version", err.Error(), "upgrade the cluster to "+oldestKubernetes+" or newer")
+	if err := validateKubernetesVersion(server.Version); err != nil {
+		s.addFailure(CodeOldKubernetes, "version", err.Error(), "upgrade the cluster to "+oldestKubernetes+" or newer")
 	} else {
-		s.ok("version", server.Version)
+		s.addOK("version", server.Version)
 	}
 
 	if !server.Date.IsZero() {
 		off := server.Local.Sub(server.Date)
 		if off > -clockTolerance && off < clockTolerance {
-			s.ok("clock of this machine", "agrees with the API server")
+			s.addOK("clock of this machine", "agrees with the API server")
 		} else {
-			s.warn(CodeLocalClock, "clock of this machine", "is "+ahead(off)+" the API server's",
+			s.addWarning(CodeLocalClock, "clock of this machine", "is "+describeClockOffset(off)+" the API server's",
 				"synchronize it with NTP")
 		}
 	}
@@ -62,7 +62,7 @@ func (ch *Checker) kubernetes(ctx context.Context) ([]Row, Server, bool) {
 	return s.rows, server, true
 }
 
-func newEnough(v string) error {
+func validateKubernetesVersion(v string) error {
 	got, err := utilversion.ParseGeneric(v)
 	if err != nil {
 		return fmt.Errorf("the API server reports version %q: %w", v, err)
@@ -75,7 +75,7 @@ func newEnough(v string) error {
 	return nil
 }
 
-func ahead(off time.Duration) string {
+func describeClockOffset(off time.Duration) string {
 	if off < 0 {
 		return fmt.Sprintf("%s behind", humanize.Age(-off))
 	}
@@ -110,20 +110,20 @@ func judgeClocks(s *section, leases []coordinationv1.Lease) {
 	slices.Sort(names)
 
 	for _, n := range names {
-		s.warn(CodeNodeClock, "clock of "+n, "is "+ahead(off[n])+" the API server's", "synchronize it with NTP")
+		s.addWarning(CodeNodeClock, "clock of "+n, "is "+describeClockOffset(off[n])+" the API server's", "synchronize it with NTP")
 	}
 
 	if len(names) == 0 && seen > 0 {
-		s.ok("clocks", fmt.Sprintf("%d nodes agree with the API server", seen))
+		s.addOK("clocks", fmt.Sprintf("%d nodes agree with the API server", seen))
 	}
 }
 
-// storage checks that volumes can be provisioned and expanded.
-func (ch *Checker) storage(ctx context.Context) []Row {
-	s := &section{group: "Storage"}
+// checkStorage checks that volumes can be provisioned and expanded.
+func (ch *Checker) checkStorage(ctx context.Context) []Row {
+	s := &section{title: "Storage"}
 	var list storagev1.StorageClassList
 	if err := ch.Client.List(ctx, &list); err != nil {
-		s.unseen("classes", err)
+		s.addReadError("classes", err)
 		return s.rows
 	}
 
@@ -134,7 +134,7 @@ func (ch *Checker) storage(ctx context.Context) []Row {
 
 func judgeClasses(s *section, classes []storagev1.StorageClass) {
 	if len(classes) == 0 {
-		s.fail(CodeNoStorageClass, "classes", "the cluster has no StorageClass",
+		s.addFailure(CodeNoStorageClass, "classes", "the cluster has no StorageClass",
 			"install a CSI driver with a StorageClass; data volumes need one")
 
 		return
@@ -145,46 +145,46 @@ func judgeClasses(s *section, classes []storagev1.StorageClass) {
 	for i := range classes {
 		names = append(names, classes[i].Name)
 		// Among several defaults Kubernetes takes the newest.
-		if classes[i].Annotations[defaultClass] == "true" &&
+		if classes[i].Annotations[defaultClassAnnotation] == "true" &&
 			(standard == nil || standard.CreationTimestamp.Before(&classes[i].CreationTimestamp)) {
 			standard = &classes[i]
 		}
 	}
 
 	if standard == nil {
-		s.warn(CodeNoStorageClass, "default class", "none of "+strings.Join(names, ", ")+" is the default",
+		s.addWarning(CodeNoStorageClass, "default class", "none of "+strings.Join(names, ", ")+" is the default",
 			"set one when you create a group: --storage-class")
 
 		return
 	}
 
-	s.ok("default class", standard.Name)
+	s.addOK("default class", standard.Name)
 
 	if standard.AllowVolumeExpansion == nil || !*standard.AllowVolumeExpansion {
-		s.warn(CodeNoExpansion, "expansion", "volumes of class "+standard.Name+" cannot be expanded",
+		s.addWarning(CodeNoExpansion, "expansion", "volumes of class "+standard.Name+" cannot be expanded",
 			"use a StorageClass with allowVolumeExpansion: true")
 	} else {
-		s.ok("expansion", "volumes of class "+standard.Name+" can be expanded")
+		s.addOK("expansion", "volumes of class "+standard.Name+" can be expanded")
 	}
 }
 
-// namespaces checks the namespaces of the operator and of the groups.
-func (ch *Checker) namespaces(ctx context.Context) []Row {
-	s := &section{group: "Namespaces"}
+// checkNamespaces checks the namespaces of the operator and of the groups.
+func (ch *Checker) checkNamespaces(ctx context.Context) []Row {
+	s := &section{title: "Namespaces"}
 	for _, name := range ch.wantedNamespaces() {
 		var ns corev1.Namespace
 		err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &ns)
 		switch {
 		case apierrors.IsNotFound(err) && name == ch.Render.Namespace:
-			s.ok(name, "will be created for the operator")
+			s.addOK(name, "will be created for the operator")
 		case apierrors.IsNotFound(err):
-			s.fail(CodeNamespaceGone, name, "does not exist", ch.Self.Kubectl("create namespace %s", name))
+			s.addFailure(CodeNamespaceGone, name, "does not exist", ch.Self.Kubectl("create namespace %s", name))
 		case err != nil:
-			s.unseen(name, err)
+			s.addReadError(name, err)
 		case ns.DeletionTimestamp != nil:
-			s.fail(CodeNamespaceGone, name, "is being deleted", "wait until it is deleted")
+			s.addFailure(CodeNamespaceGone, name, "is being deleted", "wait until it is deleted")
 		default:
-			s.ok(name, "pod security level "+securityLevel(&ns)+": the pods meet every level")
+			s.addOK(name, "pod security level "+securityLevel(&ns)+": the pods meet every level")
 		}
 	}
 
@@ -205,7 +205,7 @@ func (ch *Checker) wantedNamespaces() []string {
 }
 
 func securityLevel(ns *corev1.Namespace) string {
-	if l := ns.Labels[podSecurityEnforces]; l != "" {
+	if l := ns.Labels[podSecurityLabel]; l != "" {
 		return l
 	}
 

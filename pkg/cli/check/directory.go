@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// directory lists the service principal names, and has each server look up its account.
-func (ch *Checker) directory(ctx context.Context, s *section, o server.Object) {
+// checkActiveDirectory lists the service principal names, and has each server look up its account.
+func (ch *Checker) checkActiveDirectory(ctx context.Context, s *section, o server.Object) {
 	const names = "service principal names"
 	v := server.Of(o)
 
@@ -21,11 +21,11 @@ func (ch *Checker) directory(ctx context.Context, s *section, o server.Object) {
 	}
 
 	if len(st.ServicePrincipals) > 0 && !v.ForeignKeytab() { // that is among the problems
-		s.ok(names, "in the keytab: "+strings.Join(st.ServicePrincipals, ", "))
+		s.addOK(names, "in the keytab: "+strings.Join(st.ServicePrincipals, ", "))
 	}
 
 	if len(st.MissingServicePrincipals) > 0 {
-		s.advise(CodeServicePrincipal, names, "not in the keytab: "+strings.Join(st.MissingServicePrincipals, ", "),
+		s.addAdvice(CodeServicePrincipal, names, "not in the keytab: "+strings.Join(st.MissingServicePrincipals, ", "),
 			"register those that clients use for the account, and add them to the keytab")
 	}
 
@@ -47,11 +47,11 @@ func (ch *Checker) directory(ctx context.Context, s *section, o server.Object) {
 	for i, err := range errs {
 		switch row := "directory of " + pods[i]; {
 		case err == nil:
-			s.ok(row, "SQL Server finds its account")
+			s.addOK(row, "SQL Server finds its account")
 		case errors.Is(err, cluster.ErrManagersForbidden), errors.Is(err, cluster.ErrOldManager):
-			s.unseen(row, err)
+			s.addReadError(row, err)
 		default:
-			s.warn(CodeAccountLookUp, row, err.Error(), ch.Self.Name+" explain "+CodeAccountLookUp)
+			s.addWarning(CodeAccountLookUp, row, err.Error(), ch.Self.Name+" explain "+CodeAccountLookUp)
 		}
 	}
 }

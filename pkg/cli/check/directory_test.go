@@ -20,19 +20,19 @@ func TestDirectory_ListsTheNamesAndAsksEachServer(t *testing.T) {
 		return map[string]error{"demo-1": errors.New("not found"), "demo-2": cluster.ErrManagersForbidden}[pod]
 	}}
 	s := &section{}
-	ch.directory(t.Context(), s, g)
+	ch.checkActiveDirectory(t.Context(), s, g)
 	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{
 		KeyVersion:               2,
 		ServicePrincipals:        []string{"MSSQLSvc/demo-rw.default.svc:1433"},
 		MissingServicePrincipals: []string{"b", "c"},
 	}
-	ch.directory(t.Context(), s, g)
+	ch.checkActiveDirectory(t.Context(), s, g)
 	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{
 		KeyVersion:        2,
 		ServicePrincipals: []string{"MSSQLSvc/other-rw.default.svc:1433"},
 	}
 	ch.LookUpAccount = nil
-	ch.directory(t.Context(), s, g)
+	ch.checkActiveDirectory(t.Context(), s, g)
 	ofProblems := &section{}
 	judgeGroup(ofProblems, g, program, nil, nil)
 
@@ -68,7 +68,7 @@ func TestDirectory_AsksTheServersAlsoWithKeyVersionZero(t *testing.T) {
 	ch := Checker{LookUpAccount: func(context.Context, string, string) error { return errors.New("not found") }}
 
 	s := &section{}
-	ch.directory(t.Context(), s, g)
+	ch.checkActiveDirectory(t.Context(), s, g)
 
 	if !slices.ContainsFunc(s.rows, func(r Row) bool { return r.Code == CodeAccountLookUp }) {
 		t.Errorf("no server was asked: %+v", s.rows)

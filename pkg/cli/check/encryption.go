@@ -17,11 +17,11 @@ func judgeEncryption(s *section, o client.Object, self cmdline.Program) (problem
 	switch e, look := status.EncryptionOf(server.Of(o), false), self.Command("status", o.GetName()); {
 	case e == nil:
 	case e.State == status.Encrypted:
-		s.ok("encryption", e.Message)
+		s.addOK("encryption", e.Message)
 	case e.State == status.Encrypting:
-		s.warn(reasons.Code(v1alpha1.ReasonEncrypting), "encryption", "in progress: "+e.Message, look)
+		s.addWarning(reasons.Code(v1alpha1.ReasonEncrypting), "encryption", "in progress: "+e.Message, look)
 	case e.State == status.EncryptionUnknown:
-		s.warn(CodeUnseen, "encryption", "unknown: "+e.Message, look)
+		s.addWarning(CodeUnseen, "encryption", "unknown: "+e.Message, look)
 	default:
 		return backups.Encrypted(server.Of(o)).Reason
 	}

@@ -68,7 +68,7 @@ func TestEncryption_IsToldOnceAndWithoutAFalseAllClear(t *testing.T) {
 		ch := &Checker{Client: fake.NewClientBuilder().Build()}
 		s := &section{}
 		judgeInstance(s, i, ch.Self, nil, nil)
-		ch.backups(t.Context(), s, backups.OfServer(i))
+		ch.checkBackups(t.Context(), s, backups.OfServer(i))
 
 		var got []string
 		for _, r := range s.rows {
@@ -104,7 +104,7 @@ func TestSecrets_ListTheOwnCertificate(t *testing.T) {
 	}
 
 	s := &section{}
-	(&Checker{Client: all.Build()}).secrets(t.Context(), s, i, &i.Spec.ServerSpec, nil, nil, time.Time{})
+	(&Checker{Client: all.Build()}).checkSecrets(t.Context(), s, i, &i.Spec.ServerSpec, nil, nil, time.Time{})
 
 	if r := s.rows[0]; r.Status != OK || !strings.HasSuffix(r.Message, ", mine") {
 		t.Errorf("got %+v", r)

@@ -15,12 +15,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// existing checks what is already installed, and which tool manages it.
-func (ch *Checker) existing(ctx context.Context) []Row {
-	s := &section{group: "Existing installation"}
+// checkExistingInstallation checks what is already installed, and which tool manages it.
+func (ch *Checker) checkExistingInstallation(ctx context.Context) []Row {
+	s := &section{title: "Existing installation"}
 	found, err := installation.Find(ctx, ch.Client)
 	if err != nil {
-		s.unseen("operators", err)
+		s.addReadError("operators", err)
 	}
 
 	here := false
@@ -30,34 +30,34 @@ func (ch *Checker) existing(ctx context.Context) []Row {
 			here = true
 
 			if i.Owner != nil {
-				s.fail(CodeForeignOwner, "owner",
+				s.addFailure(CodeForeignOwner, "owner",
 					fmt.Sprintf("the operator in namespace %s is managed by %s", i.Namespace, i.Owner), i.Owner.Upgrade)
 			} else {
-				s.ok("operator", fmt.Sprintf("version %s in namespace %s; install updates it",
+				s.addOK("operator", fmt.Sprintf("version %s in namespace %s; install updates it",
 					cmp.Or(i.Version, "unknown"), i.Namespace))
 			}
 		case i.Overlaps(ch.Render.WatchNamespaces) != "":
-			s.fail(CodeOtherOperator, "other operator",
+			s.addFailure(CodeOtherOperator, "other operator",
 				fmt.Sprintf("the operator in namespace %s also watches %s",
 					i.Namespace, i.Overlaps(ch.Render.WatchNamespaces)),
 				"uninstall it, or use different --watch-namespaces for both")
 		default:
-			s.ok("other operator", fmt.Sprintf("the operator in namespace %s watches other namespaces", i.Namespace))
+			s.addOK("other operator", fmt.Sprintf("the operator in namespace %s watches other namespaces", i.Namespace))
 		}
 	}
 
 	if err == nil && !here {
-		s.ok("operator", "none in namespace "+ch.Render.Namespace)
+		s.addOK("operator", "none in namespace "+ch.Render.Namespace)
 	}
 
 	crds, err := manifests.CRDs()
 	if err != nil {
-		s.unseen("CRDs", err)
+		s.addReadError("CRDs", err)
 		return s.rows
 	}
 
 	for _, u := range crds {
-		ch.existingDefinition(ctx, s, u.GetName(), servedVersions(u.Object), here)
+		ch.checkExistingCRD(ctx, s, u.GetName(), servedVersions(u.Object), here)
 	}
 
 	return s.rows
@@ -80,22 +80,22 @@ func servedVersions(o map[string]any) []string {
 	return out
 }
 
-func (ch *Checker) existingDefinition(ctx context.Context, s *section, name string, served []string, here bool) {
+func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string, served []string, here bool) {
 	var crd apiextensionsv1.CustomResourceDefinition
 
 	err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &crd)
 	plural, _, _ := strings.Cut(name, ".")
 	switch {
 	case apierrors.IsNotFound(err):
-		s.ok(plural, "not installed yet")
+		s.addOK(plural, "not installed yet")
 		return
 	case err != nil:
-		s.unseen(plural, err)
+		s.addReadError(plural, err)
 		return
 	}
 
 	if lost := Lost(crd.Status.StoredVersions, served); len(lost) > 0 {
-		s.fail(CodeCRDConflict, plural,
+		s.addFailure(CodeCRDConflict, plural,
 			fmt.Sprintf("objects are stored as %s, which this version does not have", strings.Join(lost, ", ")),
 			"use a plugin of the version that created them, or newer")
 
@@ -103,11 +103,11 @@ func (ch *Checker) existingDefinition(ctx context.Context, s *section, name stri
 	}
 
 	if owner := installation.OwnerOf(&crd); owner != nil && !here {
-		s.fail(CodeCRDConflict, plural, fmt.Sprintf("the CRD is managed by %s", owner), owner.Upgrade)
+		s.addFailure(CodeCRDConflict, plural, fmt.Sprintf("the CRD is managed by %s", owner), owner.Upgrade)
 		return
 	}
 
-	s.ok(plural, "installed, stored as "+strings.Join(crd.Status.StoredVersions, ", "))
+	s.addOK(plural, "installed, stored as "+strings.Join(crd.Status.StoredVersions, ", "))
 }
 
 // Lost lists the stored versions that the CRD no longer has.

@@ -28,36 +28,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// resources checks the groups and instances of a namespace; a name limits it to one.
-func (ch *Checker) resources(ctx context.Context, server Server, namespace, name string) []Row {
-	where := &section{group: "Groups and instances"}
+// checkServers checks the groups and instances of a namespace; a name limits it to one.
+func (ch *Checker) checkServers(ctx context.Context, server Server, namespace, name string) []Row {
+	where := &section{title: "Groups and instances"}
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	if err := ch.Client.List(ctx, &groups, client.InNamespace(namespace)); err != nil {
 		if !manifests.NoSuchKind(err) {
-			where.unseen("availability groups", err)
+			where.addReadError("availability groups", err)
 		}
 	}
 
 	var instances v1alpha1.SQLServerInstanceList
 	if err := ch.Client.List(ctx, &instances, client.InNamespace(namespace)); err != nil {
 		if !manifests.NoSuchKind(err) {
-			where.unseen("instances", err)
+			where.addReadError("instances", err)
 		}
 	}
 
-	declared := &section{group: where.group}
+	declared := &section{title: where.title}
 	var databases v1alpha1.SQLServerDatabaseList
 	if err := ch.Client.List(ctx, &databases, client.InNamespace(namespace)); err != nil &&
 		!manifests.NoSuchKind(err) &&
 		len(groups.Items)+len(instances.Items) > 0 {
-		declared.note(CodeUnseen, "declared databases", "cannot be checked: "+err.Error(), "")
+		declared.addNote(CodeUnseen, "declared databases", "cannot be checked: "+err.Error(), "")
 	}
 
 	var logins v1alpha1.SQLServerLoginList
 	if err := ch.Client.List(ctx, &logins, client.InNamespace(namespace)); err != nil &&
 		!manifests.NoSuchKind(err) &&
 		len(groups.Items)+len(instances.Items) > 0 {
-		declared.note(CodeUnseen, "declared logins", "cannot be checked: "+err.Error(), "")
+		declared.addNote(CodeUnseen, "declared logins", "cannot be checked: "+err.Error(), "")
 	}
 
 	operators, operatorsErr := installation.Find(ctx, ch.Client)
@@ -66,7 +66,7 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 		self:         ch.Self,
 		operators:    operators,
 		operatorsErr: operatorsErr,
-		answers:      map[string]error{},
+		lookups:      map[string]error{},
 	}
 
 	rows := slices.Concat(where.rows, declared.rows)
@@ -78,20 +78,20 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 		}
 
 		found = true
-		s := &section{group: "Availability group " + g.Namespace + "/" + g.Name}
-		ch.watched(s, g.Namespace, operators, operatorsErr)
+		s := &section{title: "Availability group " + g.Namespace + "/" + g.Name}
+		ch.checkNamespaceWatched(s, g.Namespace, operators, operatorsErr)
 		judgeGroup(s, g, ch.Self, databases.Items, logins.Items)
-		ch.authority(ctx, s, server, g)
+		ch.checkLease(ctx, s, server, g)
 		names := g.ReplicaNames()
-		ch.common(ctx, s, server, g, &g.Spec.ServerSpec, names, databases.Items)
-		judgeSingleReplica(s, g, ch.of(g))
+		ch.checkServerResources(ctx, s, server, g, &g.Spec.ServerSpec, names, databases.Items)
+		judgeSingleReplica(s, g, ch.programFor(g))
 		judgeEdition(s, g.Spec.Edition, g.Status.Version, true, ch.Self)
-		judgeWaste(s, g, ch.Self)
-		ch.backups(ctx, s, backups.OfServer(g))
+		judgeWastedResources(s, g, ch.Self)
+		ch.checkBackups(ctx, s, backups.OfServer(g))
 		judgeNewDatabases(s, g, databases.Items, server.Date)
-		alerts.judge(ctx, s, g.Namespace)
+		alerts.checkAlerts(ctx, s, g.Namespace)
 		judgePullSecret(s, g, operators, ch.Self)
-		ch.directory(ctx, s, g)
+		ch.checkActiveDirectory(ctx, s, g)
 		rows = append(rows, s.rows...)
 	}
 
@@ -102,24 +102,24 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 		}
 
 		found = true
-		s := &section{group: "Instance " + in.Namespace + "/" + in.Name}
-		ch.watched(s, in.Namespace, operators, operatorsErr)
+		s := &section{title: "Instance " + in.Namespace + "/" + in.Name}
+		ch.checkNamespaceWatched(s, in.Namespace, operators, operatorsErr)
 		judgeInstance(s, in, ch.Self, databases.Items, logins.Items)
-		ch.common(ctx, s, server, in, &in.Spec.ServerSpec, []string{in.ReplicaName()}, databases.Items)
+		ch.checkServerResources(ctx, s, server, in, &in.Spec.ServerSpec, []string{in.ReplicaName()}, databases.Items)
 		judgeEdition(s, in.Spec.Edition, in.Status.Version, false, ch.Self)
-		judgeWaste(s, in, ch.Self)
-		ch.backups(ctx, s, backups.OfServer(in))
+		judgeWastedResources(s, in, ch.Self)
+		ch.checkBackups(ctx, s, backups.OfServer(in))
 		judgeNewDatabases(s, in, databases.Items, server.Date)
-		alerts.judge(ctx, s, in.Namespace)
+		alerts.checkAlerts(ctx, s, in.Namespace)
 		judgePullSecret(s, in, operators, ch.Self)
-		ch.directory(ctx, s, in)
+		ch.checkActiveDirectory(ctx, s, in)
 		rows = append(rows, s.rows...)
 	}
 
 	switch {
 	case found || len(where.rows) > 0:
 	case name != "":
-		where.fail(CodeVerdict, name, "there is no availability group or instance of that name in namespace "+namespace,
+		where.addFailure(CodeVerdict, name, "there is no availability group or instance of that name in namespace "+namespace,
 			ch.Self.Command("status")+" lists all groups and instances")
 		rows = append(rows, where.rows...)
 	default:
@@ -128,20 +128,20 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 			in = "any namespace"
 		}
 
-		where.ok(rowNone, "there is no group or instance in "+in)
+		where.addOK(rowNone, "there is no group or instance in "+in)
 		rows = append(rows, where.rows...)
 	}
 
 	return rows
 }
 
-func (ch *Checker) watched(s *section, namespace string, operators []installation.Installation, err error) {
+func (ch *Checker) checkNamespaceWatched(s *section, namespace string, operators []installation.Installation, err error) {
 	if err != nil ||
 		slices.ContainsFunc(operators, func(i installation.Installation) bool { return i.Watches(namespace) }) {
 		return
 	}
 
-	s.fail(CodeUnwatched, "operator", "no operator watches namespace "+namespace,
+	s.addFailure(CodeUnwatched, "operator", "no operator watches namespace "+namespace,
 		"add it to --watch-namespaces of an operator")
 }
 
@@ -170,15 +170,15 @@ func judgeGroup(
 	case v1alpha1.PhaseHealthy:
 		judgeRunning(s, verdict, g.Status.Conditions, look)
 	case v1alpha1.PhaseBlocked, v1alpha1.PhaseFailed, v1alpha1.PhaseFailingOver:
-		s.fail(CodeVerdict, "verdict", verdict, look)
+		s.addFailure(CodeVerdict, "verdict", verdict, look)
 	case "":
-		s.warn(CodeVerdict, "verdict", "the operator has not processed it yet", look)
+		s.addWarning(CodeVerdict, "verdict", "the operator has not processed it yet", look)
 	default:
-		s.warn(CodeVerdict, "verdict", verdict, look)
+		s.addWarning(CodeVerdict, "verdict", verdict, look)
 	}
 
 	if g.Status.ObservedGeneration > 0 && g.Status.ObservedGeneration < g.Generation {
-		s.warn(CodeVerdict, "spec", "the operator has not processed the latest change yet", look)
+		s.addWarning(CodeVerdict, "spec", "the operator has not processed the latest change yet", look)
 	}
 
 	var targets, refusals []string
@@ -195,30 +195,30 @@ func judgeGroup(
 	switch {
 	case len(g.Replicas()) < 2:
 	case len(targets) > 0:
-		s.ok("failover", strings.Join(targets, ", ")+" can take over without data loss")
+		s.addOK("failover", strings.Join(targets, ", ")+" can take over without data loss")
 	default:
 		text := "no replica can take over without data loss"
 		if len(refusals) > 0 {
 			text += ": " + strings.Join(refusals, "; ")
 		}
 
-		s.warn(CodeNotSafe, "failover", text, self.Command("failover", g.Name, "--dry-run"))
+		s.addWarning(CodeNotSafe, "failover", text, self.Command("failover", g.Name, "--dry-run"))
 	}
 
 	judgeProblems(s, problems, self)
-	s.ok("address", fmt.Sprintf("applications connect to %s.%s.svc, not to %s", g.ListenerName(), g.Namespace, g.Name))
-	deprecatedWriters(s, g.ManagedFields)
+	s.addOK("address", fmt.Sprintf("applications connect to %s.%s.svc, not to %s", g.ListenerName(), g.Namespace, g.Name))
+	judgeFieldManagers(s, g.ManagedFields)
 }
 
 // judgeRunning reports the verdict of a server whose phase is good. The phase does not cover free space.
 func judgeRunning(s *section, verdict string, conditions []metav1.Condition, look string) {
 	if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady); c != nil &&
 		c.Reason == v1alpha1.ReasonVolumeFull {
-		s.warn(reasons.Code(c.Reason), "verdict", c.Message, look)
+		s.addWarning(reasons.Code(c.Reason), "verdict", c.Message, look)
 		return
 	}
 
-	s.ok("verdict", verdict)
+	s.addOK("verdict", verdict)
 }
 
 func judgeInstance(
@@ -251,33 +251,33 @@ func judgeInstance(
 	case v1alpha1.PhaseRunning:
 		judgeRunning(s, verdict, in.Status.Conditions, look)
 	case v1alpha1.PhaseFailed:
-		s.fail(CodeVerdict, "verdict", verdict, look)
+		s.addFailure(CodeVerdict, "verdict", verdict, look)
 	default:
-		s.warn(CodeVerdict, "verdict", verdict, look)
+		s.addWarning(CodeVerdict, "verdict", verdict, look)
 	}
 
 	judgeProblems(s, problems, self)
-	s.ok("address",
+	s.addOK("address",
 		fmt.Sprintf("applications connect to %s.%s.svc, not to %s", in.ServiceName(), in.Namespace, in.Name))
 
 	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionMoveReady); !in.Spec.NodeLoss.Moves() {
-		s.ok("node loss",
+		s.addOK("node loss",
 			"Wait: if its node is lost, the instance stays down until you act. "+
 				"To move it then, set spec.nodeLoss.action to Move")
 	} else if c != nil && c.Status == metav1.ConditionTrue {
-		s.ok("node loss", c.Message)
+		s.addOK("node loss", c.Message)
 	}
 
 	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionRollingChange); c != nil &&
 		c.Reason == v1alpha1.ReasonRestartScheduled {
-		s.ok("restart window", c.Message)
+		s.addOK("restart window", c.Message)
 	}
 
-	deprecatedWriters(s, in.ManagedFields)
+	judgeFieldManagers(s, in.ManagedFields)
 }
 
-// deprecatedWriters reports the field managers that write another API version than the current one.
-func deprecatedWriters(s *section, fields []metav1.ManagedFieldsEntry) {
+// judgeFieldManagers reports the field managers that write another API version than the current one.
+func judgeFieldManagers(s *section, fields []metav1.ManagedFieldsEntry) {
 	present := v1alpha1.GroupVersion.String()
 	var who []string
 	for _, f := range fields {
@@ -287,13 +287,13 @@ func deprecatedWriters(s *section, fields []metav1.ManagedFieldsEntry) {
 	}
 
 	if len(who) > 0 {
-		s.warn(CodeDeprecatedAPI, "API version",
+		s.addWarning(CodeDeprecatedAPI, "API version",
 			"written in a version other than "+present+" by "+strings.Join(who, ", "), "change the apiVersion there")
 	}
 }
 
-// authority checks the group's Lease, which records the replica that may accept writes.
-func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *v1alpha1.SQLServerAvailabilityGroup) {
+// checkLease checks the group's Lease, which records the replica that may accept writes.
+func (ch *Checker) checkLease(ctx context.Context, s *section, server Server, g *v1alpha1.SQLServerAvailabilityGroup) {
 	if !g.Status.InitializationComplete {
 		return
 	}
@@ -304,16 +304,16 @@ func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *
 	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: name}, &l)
 	switch {
 	case apierrors.IsNotFound(err):
-		s.fail(CodeNoLease, "Lease", name+" does not exist: the write lease cannot be renewed",
-			ch.of(g).Command("logs", g.Name))
+		s.addFailure(CodeNoLease, "Lease", name+" does not exist: the write lease cannot be renewed",
+			ch.programFor(g).Command("logs", g.Name))
 
 		return
 	case err != nil:
-		s.unseen("Lease", err)
+		s.addReadError("Lease", err)
 		return
 	}
 
-	judgeLease(s, &l, g, server.Date, ch.of(g))
+	judgeLease(s, &l, g, server.Date, ch.programFor(g))
 }
 
 // judgeLease checks the age of the last renewal. Both times come from the API server's clock.
@@ -326,7 +326,7 @@ func judgeLease(
 ) {
 	a, why := kubestore.Decode(l, string(g.UID))
 	if !a.Exists {
-		s.fail(CodeNoLease, "Lease", why, "the operator recreates it; see "+self.Command("logs", g.Name))
+		s.addFailure(CodeNoLease, "Lease", why, "the operator recreates it; see "+self.Command("logs", g.Name))
 		return
 	}
 
@@ -336,30 +336,30 @@ func judgeLease(
 	age := now.Sub(written).Round(time.Second)
 	switch {
 	case a.Holder.Zero():
-		s.fail(CodeNotRenewed, "Lease", "it has no holder: writes are down", self.Command("status", g.Name))
+		s.addFailure(CodeNotRenewed, "Lease", "it has no holder: writes are down", self.Command("status", g.Name))
 	case ok && !now.IsZero() && age > limit:
-		s.fail(
+		s.addFailure(
 			CodeNotRenewed,
 			"Lease",
 			fmt.Sprintf("%s has not renewed it for %s", a.Holder.Replica, humanize.Age(age)),
 			self.Command("status", g.Name),
 		)
 	default:
-		s.ok("Lease", fmt.Sprintf("held by %s, epoch %d", a.Holder.Replica, a.Epoch))
+		s.addOK("Lease", fmt.Sprintf("held by %s, epoch %d", a.Holder.Replica, a.Epoch))
 	}
 
 	if a.NoWriteLease {
-		s.warn(CodeNoWriteLease, "write lease",
+		s.addWarning(CodeNoWriteLease, "write lease",
 			"SQL Server has none for this group (Msg 47116): a primary that does not respond must be proven stopped "+
 				"before a failover", self.Name+" explain "+CodeNoWriteLease)
 	} else {
-		s.ok("write lease", fmt.Sprintf("in use; a primary that does not respond stops accepting writes within %s",
+		s.addOK("write lease", fmt.Sprintf("in use; a primary that does not respond stops accepting writes within %s",
 			humanize.Duration(limit)))
 	}
 }
 
-// common runs the checks that groups and instances share: Secrets, volumes and pods.
-func (ch *Checker) common(
+// checkServerResources runs the checks that groups and instances share: Secrets, volumes and pods.
+func (ch *Checker) checkServerResources(
 	ctx context.Context,
 	s *section,
 	server Server,
@@ -373,14 +373,14 @@ func (ch *Checker) common(
 		now = server.Local
 	}
 
-	ch.secrets(ctx, s, owner, spec, replicas, ch.masterKeys(s, owner, databases), now)
-	ch.volumes(ctx, s, owner, claimNames(owner, spec, replicas))
-	pods := ch.pods(ctx, s, owner, replicas)
-	judgeMemory(s, spec, pods, ch.of(owner).Command("resize", owner.GetName()))
+	ch.checkSecrets(ctx, s, owner, spec, replicas, ch.checkMasterKeys(s, owner, databases), now)
+	ch.checkVolumes(ctx, s, owner, claimNames(owner, spec, replicas))
+	pods := ch.checkPods(ctx, s, owner, replicas)
+	judgeMemory(s, spec, pods, ch.programFor(owner).Command("resize", owner.GetName()))
 	judgeImage(s, spec.Image, ch.Self)
 
 	if len(replicas) > 1 {
-		ch.budget(ctx, s, owner)
+		ch.checkDisruptionBudget(ctx, s, owner)
 	}
 }
 
@@ -400,13 +400,13 @@ func claimNames(owner client.Object, spec *v1alpha1.ServerSpec, replicas []strin
 	return names
 }
 
-func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object, wanted []string) {
+func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Object, wanted []string) {
 	var claims corev1.PersistentVolumeClaimList
 	if err := ch.Client.List(ctx, &claims, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
 		v1alpha1.LabelInstance:  owner.GetName(),
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 	}); err != nil {
-		s.unseen("volumes", err)
+		s.addReadError("volumes", err)
 		return
 	}
 
@@ -419,7 +419,7 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 	bound := 0
 	for _, c := range claims.Items {
 		if c.Status.Phase != corev1.ClaimBound {
-			s.warn(
+			s.addWarning(
 				CodeVolume,
 				"volume "+c.Name,
 				"is "+string(c.Status.Phase),
@@ -437,11 +437,11 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 	}
 
 	if bound < len(wanted) && bound == len(claims.Items) {
-		s.warn(
+		s.addWarning(
 			CodeVolume,
 			"volumes",
 			fmt.Sprintf("%d of %d PVCs exist", bound, len(wanted)),
-			ch.of(owner).Command("status", owner.GetName()),
+			ch.programFor(owner).Command("status", owner.GetName()),
 		)
 	}
 
@@ -449,7 +449,7 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 	for name := range classes {
 		var sc storagev1.StorageClass
 		if err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &sc); err != nil {
-			s.unseen("class "+name, err)
+			s.addReadError("class "+name, err)
 			continue
 		}
 
@@ -464,23 +464,23 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 	slices.Sort(grow)
 
 	if len(stuck) > 0 {
-		s.warn(CodeVolume, "growth", "volumes of class "+strings.Join(stuck, ", ")+" cannot be expanded",
+		s.addWarning(CodeVolume, "growth", "volumes of class "+strings.Join(stuck, ", ")+" cannot be expanded",
 			"watch the free space; to grow later, create a new group or instance with another class")
 	}
 
 	if len(grow) > 0 {
-		s.ok("growth", fmt.Sprintf("%d bound volumes; class %s can be expanded", bound, strings.Join(grow, ", ")))
+		s.addOK("growth", fmt.Sprintf("%d bound volumes; class %s can be expanded", bound, strings.Join(grow, ", ")))
 	}
 }
 
-// pods judges the pods of a group or an instance, and returns them.
-func (ch *Checker) pods(ctx context.Context, s *section, owner client.Object, replicas []string) []corev1.Pod {
+// checkPods judges the pods of a group or an instance, and returns them.
+func (ch *Checker) checkPods(ctx context.Context, s *section, owner client.Object, replicas []string) []corev1.Pod {
 	var pods corev1.PodList
 	if err := ch.Client.List(ctx, &pods, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
 		v1alpha1.LabelInstance:  owner.GetName(),
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 	}); err != nil {
-		s.unseen("pods", err)
+		s.addReadError("pods", err)
 		return nil
 	}
 
@@ -499,7 +499,7 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 		}) {
 			ready++
 		} else if why := installation.PodWaits(p); why != "" {
-			s.warn(CodeNotReady, "pod "+p.Name, why, self.Kubectl("-n %s describe pod %s", p.Namespace, p.Name))
+			s.addWarning(CodeNotReady, "pod "+p.Name, why, self.Kubectl("-n %s describe pod %s", p.Namespace, p.Name))
 		}
 
 		if p.Spec.NodeName != "" {
@@ -509,9 +509,9 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 
 	text := fmt.Sprintf("%d of %d ready", ready, len(replicas))
 	if ready < len(replicas) {
-		s.warn(CodeNotReady, "replicas", text, "")
+		s.addWarning(CodeNotReady, "replicas", text, "")
 	} else {
-		s.ok("replicas", text)
+		s.addOK("replicas", text)
 	}
 
 	if len(replicas) < 2 {
@@ -530,31 +530,31 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 
 	switch {
 	case len(shared) > 0:
-		s.warn(CodeSpread, "spread", strings.Join(shared, "; "),
+		s.addWarning(CodeSpread, "spread", strings.Join(shared, "; "),
 			"the loss of one node stops all of them; add nodes or relax affinity")
 	case len(onNode) < len(replicas):
-		s.note(CodeUnseen, "spread",
+		s.addNote(CodeUnseen, "spread",
 			fmt.Sprintf("unknown: only %d of %d replicas have a node", len(onNode), len(replicas)), "")
 	default:
-		s.ok("spread", fmt.Sprintf("%d replicas on %d nodes", len(pods), len(onNode)))
+		s.addOK("spread", fmt.Sprintf("%d replicas on %d nodes", len(pods), len(onNode)))
 	}
 }
 
-func (ch *Checker) budget(ctx context.Context, s *section, owner client.Object) {
+func (ch *Checker) checkDisruptionBudget(ctx context.Context, s *section, owner client.Object) {
 	var list policyv1.PodDisruptionBudgetList
 	if err := ch.Client.List(ctx, &list, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
 		v1alpha1.LabelInstance: owner.GetName(),
 	}); err != nil {
-		s.unseen("budget", err)
+		s.addReadError("budget", err)
 		return
 	}
 
 	if len(list.Items) == 0 {
-		s.warn(CodeBudget, "budget", "there is no PodDisruptionBudget", "see the operator's logs")
+		s.addWarning(CodeBudget, "budget", "there is no PodDisruptionBudget", "see the operator's logs")
 		return
 	}
 
-	judgeBudget(s, &list.Items[0], ch.of(owner).Command("status", owner.GetName()))
+	judgeBudget(s, &list.Items[0], ch.programFor(owner).Command("status", owner.GetName()))
 }
 
 // judgeBudget reports whether the PodDisruptionBudget allows an eviction and, if not, why a drain has to wait.
@@ -563,11 +563,11 @@ func judgeBudget(s *section, b *policyv1.PodDisruptionBudget, look string) {
 		b.Name, b.Status.DisruptionsAllowed, b.Status.ExpectedPods)
 	switch held := b.Annotations[v1alpha1.AnnotationEvictionsHeld]; {
 	case b.Status.DisruptionsAllowed > 0 || b.Status.DesiredHealthy == 0:
-		s.ok("budget", text)
+		s.addOK("budget", text)
 	case held != "":
-		s.warn(CodeNoEviction, "budget", text+"; "+held, look)
+		s.addWarning(CodeNoEviction, "budget", text+"; "+held, look)
 	default:
-		s.warn(CodeNoEviction, "budget",
+		s.addWarning(CodeNoEviction, "budget",
 			fmt.Sprintf("%s; %d are ready, and %d must stay ready",
 				text, b.Status.CurrentHealthy, b.Status.DesiredHealthy), look)
 	}

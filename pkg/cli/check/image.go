@@ -18,7 +18,7 @@ func judgeImage(s *section, image string, self cmdline.Program) {
 	_, tag, _ := strings.Cut(path.Base(image), ":")
 
 	if tag == "" || strings.Contains(tag, "latest") {
-		s.note(CodeMovingTag, "image", image+" names no fixed build: a new pod can upgrade the databases unasked",
+		s.addNote(CodeMovingTag, "image", image+" names no fixed build: a new pod can upgrade the databases unasked",
 			"set spec.image to the tag of one cumulative update; "+self.Name+" explain "+CodeMovingTag)
 	}
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// masterKeys warns of each declared master key of a server that was not checked, and returns the Secrets
+// checkMasterKeys warns of each declared master key of a server that was not checked, and returns the Secrets
 // with their passwords.
 // One that is known not to be ready is among the problems.
-func (ch *Checker) masterKeys(s *section, owner client.Object, all []v1alpha1.SQLServerDatabase) (secrets []string) {
+func (ch *Checker) checkMasterKeys(s *section, owner client.Object, all []v1alpha1.SQLServerDatabase) (secrets []string) {
 	for i := range all {
 		d := &all[i]
 		if d.Namespace != owner.GetNamespace() ||
@@ -25,7 +25,7 @@ func (ch *Checker) masterKeys(s *section, owner client.Object, all []v1alpha1.SQ
 		secrets = append(secrets, d.Spec.MasterKeyPasswordSecretRef.Name)
 		if c := meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionMasterKeyReady); c != nil &&
 			c.Status == metav1.ConditionUnknown {
-			s.warn(CodeVerdict, "master keys", d.DatabaseName()+": "+c.Message, ch.Self.Name+" explain "+c.Reason)
+			s.addWarning(CodeVerdict, "master keys", d.DatabaseName()+": "+c.Message, ch.Self.Name+" explain "+c.Reason)
 		}
 	}
 

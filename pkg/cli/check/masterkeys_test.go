@@ -53,7 +53,7 @@ func TestMasterKeys_TheirSecretsMustBeSavedAndAFaultIsAWarning(t *testing.T) {
 
 	ch := &Checker{Client: objects.Build(), Self: program}
 	s := &section{}
-	ch.secrets(t.Context(), s, in, &in.Spec.ServerSpec, nil, ch.masterKeys(s, in, databases), time.Time{})
+	ch.checkSecrets(t.Context(), s, in, &in.Spec.ServerSpec, nil, ch.checkMasterKeys(s, in, databases), time.Time{})
 
 	if len(s.rows) != 2 ||
 		s.rows[0].Status != Warn ||

@@ -15,26 +15,26 @@ import (
 )
 
 const (
-	// leastMemory is the minimum that SQL Server needs to start.
-	leastMemory = "2000Mi"
-	// newKernel is the first kernel version on which SQL Server 2022 before CU12 exits with SIGABRT.
-	newKernel = "6.7.0"
+	// minMemory is the minimum that SQL Server needs to start.
+	minMemory = "2000Mi"
+	// firstKernelNeedingCU12 is the first kernel version on which SQL Server 2022 before CU12 exits with SIGABRT.
+	firstKernelNeedingCU12 = "6.7.0"
 )
 
-// nodes checks that at least one node can run SQL Server, and that the nodes' clocks agree.
-func (ch *Checker) nodes(ctx context.Context, _ Server) []Row {
-	s := &section{group: "Nodes"}
+// checkNodes checks that at least one node can run SQL Server, and that the nodes' clocks agree.
+func (ch *Checker) checkNodes(ctx context.Context, _ Server) []Row {
+	s := &section{title: "Nodes"}
 	var list corev1.NodeList
 	if err := ch.Client.List(ctx, &list); err != nil {
-		s.unseen("nodes", err)
+		s.addReadError("nodes", err)
 		return s.rows
 	}
 
 	judgeKernels(s, judgeNodes(s, list.Items))
 
 	var leases coordinationv1.LeaseList
-	if err := ch.Client.List(ctx, &leases, client.InNamespace(nodeLeases)); err != nil {
-		s.unseen("clocks", err)
+	if err := ch.Client.List(ctx, &leases, client.InNamespace(nodeLeaseNamespace)); err != nil {
+		s.addReadError("clocks", err)
 		return s.rows
 	}
 
@@ -45,14 +45,14 @@ func (ch *Checker) nodes(ctx context.Context, _ Server) []Row {
 
 // judgeNodes returns the nodes that can run SQL Server.
 func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
-	least := resource.MustParse(leastMemory)
+	least := resource.MustParse(minMemory)
 
 	var fit []corev1.Node
 	var small, other []string
 	for _, n := range nodes {
-		platform := unfitPlatform(&n)
+		platform := unsupportedPlatform(&n)
 		switch {
-		case !nodeReady(&n) || n.Spec.Unschedulable:
+		case !isNodeReady(&n) || n.Spec.Unschedulable:
 			continue
 		case platform != "":
 			other = append(other, n.Name+" ("+platform+")")
@@ -66,9 +66,9 @@ func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
 	others := strings.Join(slices.Concat(other, small), ", ")
 	switch {
 	case len(fit) == 0 && len(small) > 0:
-		s.fail(CodeLittleMemory, "memory",
+		s.addFailure(CodeLittleMemory, "memory",
 			fmt.Sprintf("none of the amd64 nodes has %s of allocatable memory: %s",
-				leastMemory, strings.Join(small, ", ")),
+				minMemory, strings.Join(small, ", ")),
 			"SQL Server does not start with less memory; add a larger node")
 	case len(fit) == 0:
 		text := fmt.Sprintf("no ready, schedulable amd64 node with Linux among %d", len(nodes))
@@ -76,19 +76,19 @@ func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
 			text += ": " + others
 		}
 
-		s.fail(CodeNoNode, "architecture", text,
+		s.addFailure(CodeNoNode, "architecture", text,
 			"SQL Server exists only for amd64 and does not run emulated; add an amd64 node")
 	default:
-		what := fmt.Sprintf("%d amd64 with at least %s of memory", len(fit), leastMemory)
+		what := fmt.Sprintf("%d amd64 with at least %s of memory", len(fit), minMemory)
 		if others != "" {
 			what += "; SQL Server cannot run on " + others
 		}
 
-		s.ok("nodes", what)
+		s.addOK("nodes", what)
 	}
 
 	if len(fit) == 1 {
-		s.warn(CodeSpread, "spread",
+		s.addWarning(CodeSpread, "spread",
 			"only one node can run SQL Server: an availability group does not survive its loss",
 			"add nodes before you create a group with several replicas")
 	}
@@ -96,8 +96,8 @@ func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
 	return fit
 }
 
-// unfitPlatform returns the node's operating system or architecture if SQL Server has no image for it.
-func unfitPlatform(n *corev1.Node) string {
+// unsupportedPlatform returns the node's operating system or architecture if SQL Server has no image for it.
+func unsupportedPlatform(n *corev1.Node) string {
 	info := n.Status.NodeInfo
 	switch {
 	case info.OperatingSystem != "" && info.OperatingSystem != string(corev1.Linux):
@@ -109,7 +109,7 @@ func unfitPlatform(n *corev1.Node) string {
 	return ""
 }
 
-func nodeReady(n *corev1.Node) bool {
+func isNodeReady(n *corev1.Node) bool {
 	return slices.ContainsFunc(n.Status.Conditions, func(c corev1.NodeCondition) bool {
 		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
 	})
@@ -118,7 +118,7 @@ func nodeReady(n *corev1.Node) bool {
 // judgeKernels names the nodes on which an older SQL Server image crashes at startup. They are no problem with a newer
 // image.
 func judgeKernels(s *section, nodes []corev1.Node) {
-	first := utilversion.MustParseGeneric(newKernel)
+	first := utilversion.MustParseGeneric(firstKernelNeedingCU12)
 	var newer []string
 	for _, n := range nodes {
 		if v, err := utilversion.ParseGeneric(n.Status.NodeInfo.KernelVersion); err == nil && v.AtLeast(first) {
@@ -127,7 +127,7 @@ func judgeKernels(s *section, nodes []corev1.Node) {
 	}
 
 	if len(newer) > 0 {
-		s.ok("kernel",
+		s.addOK("kernel",
 			"6.7 or newer on "+strings.Join(newer, ", ")+
 				": SQL Server 2022 needs CU12 or newer there, older builds exit at once")
 	}

@@ -25,20 +25,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// leaderFresh is the maximum age of a healthy leader Lease. The leader renews it every second, and a standby takes over
+// maxLeaderLeaseAge is the maximum age of a healthy leader Lease. The leader renews it every second, and a standby takes over
 // within 11.4 s.
-const leaderFresh = 20 * time.Second
+const maxLeaderLeaseAge = 20 * time.Second
 
-// definitions checks that the API server serves the operator's kinds, and that their stored versions are still defined.
-func (ch *Checker) definitions(ctx context.Context) []Row {
-	s := &section{group: "Custom resource definitions"}
+// checkCRDs checks that the API server serves the operator's kinds, and that their stored versions are still defined.
+func (ch *Checker) checkCRDs(ctx context.Context) []Row {
+	s := &section{title: "Custom resource definitions"}
 	crds, err := manifests.CRDs()
 	if err != nil {
-		s.unseen("definitions", err)
+		s.addReadError("definitions", err)
 		return s.rows
 	}
 
-	same := ch.operatorOfThisVersion(ctx)
+	same := ch.hasOperatorOfPluginVersion(ctx)
 	for _, u := range crds {
 		plural, _, _ := strings.Cut(u.GetName(), ".")
 
@@ -46,24 +46,24 @@ func (ch *Checker) definitions(ctx context.Context) []Row {
 		err := ch.Client.Get(ctx, client.ObjectKey{Name: u.GetName()}, &crd)
 		switch {
 		case apierrors.IsNotFound(err):
-			s.fail(CodeCRDMissing, plural, "not installed", ch.Self.In("").Install())
+			s.addFailure(CodeCRDMissing, plural, "not installed", ch.Self.In("").Install())
 		case err != nil:
-			s.unseen(plural, err)
+			s.addReadError(plural, err)
 		case same && len(missingFields(u, &crd)) > 0:
-			s.warn(CodeCRDOutdated, plural,
+			s.addWarning(CodeCRDOutdated, plural,
 				"older than the operator; the API server drops "+strings.Join(missingFields(u, &crd), ", "),
 				ch.Self.Elsewhere("upgrade")+", or upgrade the installation that owns the CRDs")
 		default:
-			judgeDefinition(s, plural, &crd, ch.Self)
+			judgeCRD(s, plural, &crd, ch.Self)
 		}
 	}
 
 	return s.rows
 }
 
-// operatorOfThisVersion reports whether an operator has the plugin's version. Only then must the
+// hasOperatorOfPluginVersion reports whether an operator has the plugin's version. Only then must the
 // installed CRDs match the plugin's.
-func (ch *Checker) operatorOfThisVersion(ctx context.Context) bool {
+func (ch *Checker) hasOperatorOfPluginVersion(ctx context.Context) bool {
 	found, err := installation.Find(ctx, ch.Client)
 
 	return err == nil &&
@@ -87,7 +87,7 @@ func missingFields(own *unstructured.Unstructured, crd *apiextensionsv1.CustomRe
 	return manifests.MissingFields(manifests.SchemaOf(own, v), schema)
 }
 
-func judgeDefinition(s *section, plural string, crd *apiextensionsv1.CustomResourceDefinition, self cmdline.Program) {
+func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefinition, self cmdline.Program) {
 	if !manifests.Established(crd) {
 		why := "the API server does not serve it"
 		for _, c := range crd.Status.Conditions {
@@ -96,7 +96,7 @@ func judgeDefinition(s *section, plural string, crd *apiextensionsv1.CustomResou
 			}
 		}
 
-		s.fail(CodeCRDMissing, plural, why, self.Kubectl("describe crd %s", crd.Name))
+		s.addFailure(CodeCRDMissing, plural, why, self.Kubectl("describe crd %s", crd.Name))
 
 		return
 	}
@@ -110,7 +110,7 @@ func judgeDefinition(s *section, plural string, crd *apiextensionsv1.CustomResou
 	}
 
 	if lost := Lost(crd.Status.StoredVersions, defined); len(lost) > 0 {
-		s.fail(CodeStoredVersion, plural,
+		s.addFailure(CodeStoredVersion, plural,
 			"stored as "+strings.Join(lost, ", ")+", a version that the CRD no longer has",
 			"rewrite all objects before the next upgrade")
 
@@ -122,82 +122,82 @@ func judgeDefinition(s *section, plural string, crd *apiextensionsv1.CustomResou
 		text += "; deprecated: " + strings.Join(deprecated, ", ")
 	}
 
-	s.ok(plural, text)
+	s.addOK(plural, text)
 }
 
-// operators checks every installation that is found.
-func (ch *Checker) operators(ctx context.Context, server Server) []Row {
+// checkOperators checks every installation that is found.
+func (ch *Checker) checkOperators(ctx context.Context, server Server) []Row {
 	found, err := installation.Find(ctx, ch.Client)
 	if err != nil {
-		s := &section{group: "Operator"}
-		s.unseen("operators", err)
+		s := &section{title: "Operator"}
+		s.addReadError("operators", err)
 
 		return s.rows
 	}
 
 	if len(found) == 0 {
-		s := &section{group: "Operator"}
-		s.fail(CodeNotInstalled, "operator", "not installed", ch.Self.In("").Install())
+		s := &section{title: "Operator"}
+		s.addFailure(CodeNotInstalled, "operator", "not installed", ch.Self.In("").Install())
 
 		return s.rows
 	}
 
 	var rows []Row
 	for _, i := range found {
-		rows = append(rows, ch.operator(ctx, server, i, found)...)
+		rows = append(rows, ch.checkOperator(ctx, server, i, found)...)
 	}
 
 	return rows
 }
 
-func (ch *Checker) operator(
+func (ch *Checker) checkOperator(
 	ctx context.Context,
 	server Server,
 	i installation.Installation,
 	all []installation.Installation,
 ) []Row {
-	s := &section{group: "Operator in " + i.Namespace}
+	s := &section{title: "Operator in " + i.Namespace}
 	switch v := installation.SkewOf(i, ch.Self); {
 	case v.Level == installation.Incompatible:
-		s.fail(CodeSkew, "version", v.Message, v.Hint)
+		s.addFailure(CodeSkew, "version", v.Message, v.Hint)
 	case v.Level == installation.Apart:
-		s.warn(CodeSkew, "version", v.Message, v.Hint)
+		s.addWarning(CodeSkew, "version", v.Message, v.Hint)
 	case v.Message == "":
-		s.ok("version", "image "+i.Image+": its tag is not a version that can be compared")
+		s.addOK("version", "image "+i.Image+": its tag is not a version that can be compared")
 	default:
-		s.ok("version", v.Message)
+		s.addOK("version", v.Message)
 	}
 
 	for _, other := range all {
 		if both := i.Overlaps(other.WatchNamespaces()); other.Namespace != i.Namespace && both != "" {
-			s.fail(CodeOtherOperator, "other operator",
+			s.addFailure(CodeOtherOperator, "other operator",
 				fmt.Sprintf("the operator in namespace %s also watches %s", other.Namespace, both),
 				"uninstall one of them, or use different --watch-namespaces")
 		}
 	}
 
 	if i.Owner != nil {
-		s.ok("managed by", i.Owner.String()+": "+i.Owner.Upgrade)
+		s.addOK("managed by", i.Owner.String()+": "+i.Owner.Upgrade)
 	} else if i.Settings == nil {
-		s.warn(CodeNoSettings, "settings", "unknown: "+i.SettingsError,
+		s.addWarning(CodeNoSettings, "settings", "unknown: "+i.SettingsError,
 			i.UpgradeCommand(ch.Self)+" with the options that you want")
 	}
 
-	ch.controllers(ctx, s, i)
-	ch.leader(ctx, s, server, i.Namespace)
-	ch.rules(ctx, s, i)
+	ch.checkControllers(ctx, s, i)
+	ch.checkLeader(ctx, s, server, i.Namespace)
+	ch.checkRoles(ctx, s, i)
 
 	return s.rows
 }
 
-func (ch *Checker) controllers(ctx context.Context, s *section, i installation.Installation) {
+func (ch *Checker) checkControllers(ctx context.Context, s *section, i installation.Installation) {
 	ready, wanted := i.Replicas()
 	text := fmt.Sprintf("%d of %d ready", ready, wanted)
 	// The earlier controllers stay ready while their successors cannot start.
 	if st := i.Deployment.Status; st.UpdatedReplicas > 0 && st.UpdatedReplicas < st.Replicas {
 		text += ", but their rollout has not finished"
 	} else if ready == wanted && wanted > 0 {
-		s.ok("controllers", text)
+		s.addOK("controllers", text)
 		return
 	}
 
@@ -214,39 +214,39 @@ func (ch *Checker) controllers(ctx context.Context, s *section, i installation.I
 
 	hint := ch.Self.Kubectl("-n %s describe pods", i.Namespace)
 	if ready > 0 {
-		s.warn(CodeNotReady, "controllers", text, hint)
+		s.addWarning(CodeNotReady, "controllers", text, hint)
 		return
 	}
 
-	s.fail(CodeNotReady, "controllers", text, hint)
+	s.addFailure(CodeNotReady, "controllers", text, hint)
 }
 
-// leader checks who holds the leader Lease and whether it was renewed recently, by the API server's clock.
-func (ch *Checker) leader(ctx context.Context, s *section, server Server, namespace string) {
+// checkLeader checks who holds the leader Lease and whether it was renewed recently, by the API server's clock.
+func (ch *Checker) checkLeader(ctx context.Context, s *section, server Server, namespace string) {
 	var l coordinationv1.Lease
 
 	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &l)
 	switch {
 	case apierrors.IsNotFound(err):
-		s.fail(CodeLeaderLock, "leader", "the leader Lease "+manifests.Name+" does not exist",
+		s.addFailure(CodeLeaderLock, "leader", "the leader Lease "+manifests.Name+" does not exist",
 			"see the logs of the controllers")
 
 		return
 	case err != nil:
-		s.unseen("leader", err)
+		s.addReadError("leader", err)
 		return
 	}
 
 	if l.Spec.HolderIdentity == nil || *l.Spec.HolderIdentity == "" {
-		s.fail(CodeLeaderLock, "leader", "there is no leader: the leader Lease has no holder",
+		s.addFailure(CodeLeaderLock, "leader", "there is no leader: the leader Lease has no holder",
 			"see the logs of the controllers")
 
 		return
 	}
 
 	if written, ok := cluster.LastWritten(l.ManagedFields); ok && !server.Date.IsZero() {
-		if age := server.Date.Sub(written); age > leaderFresh {
-			s.fail(CodeLeaderLock, "leader",
+		if age := server.Date.Sub(written); age > maxLeaderLeaseAge {
+			s.addFailure(CodeLeaderLock, "leader",
 				fmt.Sprintf("%s has not renewed the leader Lease for %s", *l.Spec.HolderIdentity, humanize.Age(age)),
 				"see the logs of the controllers")
 
@@ -254,17 +254,17 @@ func (ch *Checker) leader(ctx context.Context, s *section, server Server, namesp
 		}
 	}
 
-	s.ok("leader", *l.Spec.HolderIdentity)
+	s.addOK("leader", *l.Spec.HolderIdentity)
 }
 
-// rules checks that every role of the installation grants what this version renders.
-func (ch *Checker) rules(ctx context.Context, s *section, i installation.Installation) {
+// checkRoles checks that every role of the installation grants what this version renders.
+func (ch *Checker) checkRoles(ctx context.Context, s *section, i installation.Installation) {
 	o := manifests.Default()
 	o.Namespace, o.WatchNamespaces = i.Namespace, i.WatchNamespaces()
 
 	objects, err := manifests.Render(o)
 	if err != nil {
-		s.unseen("roles", err)
+		s.addReadError("roles", err)
 		return
 	}
 
@@ -280,7 +280,7 @@ func (ch *Checker) rules(ctx context.Context, s *section, i installation.Install
 		}
 
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &want); err != nil {
-			s.unseen("roles", err)
+			s.addReadError("roles", err)
 			return
 		}
 
@@ -292,34 +292,34 @@ func (ch *Checker) rules(ctx context.Context, s *section, i installation.Install
 		}
 
 		if err != nil {
-			s.unseen("roles", err)
+			s.addReadError("roles", err)
 			return
 		}
 
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, &have); err != nil {
-			s.unseen("roles", err)
+			s.addReadError("roles", err)
 			return
 		}
 
 		checked++
 
-		for _, gap := range lacking(want.Rules, have.Rules) {
+		for _, gap := range missingPermissions(want.Rules, have.Rules) {
 			missing = append(missing, manifests.Describe(u)+" lacks "+gap)
 		}
 	}
 
 	if len(missing) > 0 {
-		s.fail(CodeOperatorRules, "roles", strings.Join(missing, "; "),
+		s.addFailure(CodeOperatorRules, "roles", strings.Join(missing, "; "),
 			i.UpgradeCommand(ch.Self)+" as a cluster administrator")
 
 		return
 	}
 
-	s.ok("roles", fmt.Sprintf("%d roles have all rules that this version needs", checked))
+	s.addOK("roles", fmt.Sprintf("%d roles have all rules that this version needs", checked))
 }
 
-// lacking lists verbs and resources that the wanted rules grant and the present ones do not.
-func lacking(want, have []rbacv1.PolicyRule) []string {
+// missingPermissions lists verbs and resources that the wanted rules grant and the present ones do not.
+func missingPermissions(want, have []rbacv1.PolicyRule) []string {
 	covers := func(list []string, v string) bool { return slices.Contains(list, v) || slices.Contains(list, "*") }
 	var out []string
 	for _, w := range want {

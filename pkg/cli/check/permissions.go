@@ -13,21 +13,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// permissions asks the API server whether this user may apply each kind of the installation.
-func (ch *Checker) permissions(ctx context.Context) []Row {
-	s := &section{group: "Permissions"}
+// checkPermissions asks the API server whether this user may apply each kind of the installation.
+func (ch *Checker) checkPermissions(ctx context.Context) []Row {
+	s := &section{title: "Permissions"}
 	objects, err := manifests.Render(ch.Render)
 	if err != nil {
-		s.unseen("installation", err)
+		s.addReadError("installation", err)
 		return s.rows
 	}
 
-	wanted := needed(ch, objects)
+	wanted := accessToApply(ch, objects)
 	var denied []string
 	for _, a := range wanted {
-		allowed, err := ch.may(ctx, a)
+		allowed, err := ch.isAllowed(ctx, a)
 		if err != nil {
-			s.unseen("your permissions", err)
+			s.addReadError("your permissions", err)
 			return s.rows
 		}
 
@@ -37,13 +37,13 @@ func (ch *Checker) permissions(ctx context.Context) []Row {
 	}
 
 	if len(denied) > 0 {
-		s.fail(CodePermission, "to install", "you are not allowed to "+strings.Join(denied, "; "),
+		s.addFailure(CodePermission, "to install", "you are not allowed to "+strings.Join(denied, "; "),
 			"ask a cluster administrator to install, or to grant you these verbs")
 
 		return s.rows
 	}
 
-	s.ok("to install", fmt.Sprintf("you are allowed to apply all %d kinds", len(kinds(objects))))
+	s.addOK("to install", fmt.Sprintf("you are allowed to apply all %d kinds", len(distinctKinds(objects))))
 
 	grant := authorizationv1.ResourceAttributes{
 		Group:    "rbac.authorization.k8s.io",
@@ -51,9 +51,9 @@ func (ch *Checker) permissions(ctx context.Context) []Row {
 		Verb:     "escalate",
 	}
 	all := authorizationv1.ResourceAttributes{Group: "*", Resource: "*", Verb: "*"}
-	if ok, err := ch.may(ctx, grant); err == nil && !ok {
-		if ok, err := ch.may(ctx, all); err == nil && !ok {
-			s.warn(CodePermission, "to grant", "you are not allowed to grant permissions that you do not have",
+	if ok, err := ch.isAllowed(ctx, grant); err == nil && !ok {
+		if ok, err := ch.isAllowed(ctx, all); err == nil && !ok {
+			s.addWarning(CodePermission, "to grant", "you are not allowed to grant permissions that you do not have",
 				"the API server rejects the operator's roles unless you have all their rules; "+
 					"use a cluster administrator's account")
 
@@ -61,12 +61,12 @@ func (ch *Checker) permissions(ctx context.Context) []Row {
 		}
 	}
 
-	s.ok("to grant", "you are allowed to grant the operator its permissions")
+	s.addOK("to grant", "you are allowed to grant the operator its permissions")
 
 	return s.rows
 }
 
-func kinds(objects []*unstructured.Unstructured) []string {
+func distinctKinds(objects []*unstructured.Unstructured) []string {
 	var out []string
 	for _, u := range objects {
 		if !slices.Contains(out, u.GetKind()) {
@@ -77,9 +77,9 @@ func kinds(objects []*unstructured.Unstructured) []string {
 	return out
 }
 
-// needed returns one access review for each kind, namespace and verb. Server-side apply needs patch, and also create
+// accessToApply returns one access review for each kind, namespace and verb. Server-side apply needs patch, and also create
 // for an object that does not exist yet.
-func needed(ch *Checker, objects []*unstructured.Unstructured) []authorizationv1.ResourceAttributes {
+func accessToApply(ch *Checker, objects []*unstructured.Unstructured) []authorizationv1.ResourceAttributes {
 	var out []authorizationv1.ResourceAttributes
 	for _, u := range objects {
 		gvk := u.GroupVersionKind()
@@ -107,7 +107,7 @@ func needed(ch *Checker, objects []*unstructured.Unstructured) []authorizationv1
 	return out
 }
 
-func (ch *Checker) may(ctx context.Context, a authorizationv1.ResourceAttributes) (bool, error) {
+func (ch *Checker) isAllowed(ctx context.Context, a authorizationv1.ResourceAttributes) (bool, error) {
 	review := &authorizationv1.SelfSubjectAccessReview{
 		Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &a},
 	}

@@ -33,6 +33,6 @@ func judgeProblems(s *section, problems []status.Problem, self cmdline.Program) 
 			p.Message = "missing after a failover: " + p.Message
 		}
 
-		s.warn(code, topic, p.Message, cmp.Or(strings.Join(p.Fix, "; "), self.Name+" explain "+p.Reason))
+		s.addWarning(code, topic, p.Message, cmp.Or(strings.Join(p.Fix, "; "), self.Name+" explain "+p.Reason))
 	}
 }

@@ -59,28 +59,28 @@ func judgeEdition(s *section, edition v1alpha1.Edition, version string, group bo
 
 	switch e := ag.EditionOf(string(edition), version); {
 	case e.Development:
-		s.note(CodeEdition, "edition", string(edition)+" is licensed for development and testing only", hint)
+		s.addNote(CodeEdition, "edition", string(edition)+" is licensed for development and testing only", hint)
 	case edition == "Evaluation":
-		s.note(CodeEdition, "edition", "Evaluation is a trial that expires after 180 days", hint)
+		s.addNote(CodeEdition, "edition", "Evaluation is a trial that expires after 180 days", hint)
 	case group && !e.HasGroups():
-		s.note(CodeEdition, "edition", string(edition)+" cannot run the availability groups of this operator", hint)
+		s.addNote(CodeEdition, "edition", string(edition)+" cannot run the availability groups of this operator", hint)
 	case e.DataFiles > 0 && version != "":
-		s.ok("edition", e.Name+": no SQL Server Agent, and at most "+humanize.Size(e.DataFiles)+" for each database")
+		s.addOK("edition", e.Name+": no SQL Server Agent, and at most "+humanize.Size(e.DataFiles)+" for each database")
 	default:
-		s.ok("edition", string(edition)+"; the license itself is not checked")
+		s.addOK("edition", string(edition)+"; the license itself is not checked")
 	}
 }
 
-// judgeWaste names resources that the edition does not use, and databases with AUTO_CLOSE.
-func judgeWaste(s *section, resource client.Object, self cmdline.Program) {
+// judgeWastedResources names resources that the edition does not use, and databases with AUTO_CLOSE.
+func judgeWastedResources(s *section, resource client.Object, self cmdline.Program) {
 	v := server.Of(resource)
 	explain := self.Name + " explain "
 	if text := server.BeyondEdition(v.ServerSpec(), v.Status().Version); text != "" {
-		s.advise(CodeBeyondEdition, "edition limits", text, explain+CodeBeyondEdition)
+		s.addAdvice(CodeBeyondEdition, "edition limits", text, explain+CodeBeyondEdition)
 	}
 
 	if v.Instance != nil && len(v.Instance.Status.AutoCloseDatabases) > 0 {
-		s.advise(CodeAutoClose, "AUTO_CLOSE",
+		s.addAdvice(CodeAutoClose, "AUTO_CLOSE",
 			"the plan cache is cleared each time that one of these databases closes: "+
 				backups.Printable(strings.Join(v.Instance.Status.AutoCloseDatabases, ", ")), explain+CodeAutoClose)
 	}
@@ -95,7 +95,7 @@ func judgePullSecret(s *section, resource client.Object, operators []installatio
 		}
 
 		if problem, remedy := installation.LacksPullSecret(operator.Settings.Options, resource, self); problem != "" {
-			s.note(reasons.Code(v1alpha1.ReasonImagePullFailed), "pull Secret", problem, remedy)
+			s.addNote(reasons.Code(v1alpha1.ReasonImagePullFailed), "pull Secret", problem, remedy)
 		}
 	}
 }
@@ -110,18 +110,18 @@ func judgeMemory(s *section, spec *v1alpha1.ServerSpec, pods []corev1.Pod, resiz
 	const unlimited = "no limit: each server can use 80 % of its node's memory, and is evicted first"
 
 	if len(pods) > 0 && !slices.ContainsFunc(pods, lacksMemoryLimit) {
-		s.ok("memory", "the spec has no limit, but every pod has one")
+		s.addOK("memory", "the spec has no limit, but every pod has one")
 		return
 	}
 
 	s.rows = append(s.rows, Row{
-		Group:    s.group,
-		Name:     "memory",
-		Status:   Note,
-		Code:     CodeNoMemoryLimit,
-		Message:  unlimited,
-		Hint:     resize + " --memory SIZE",
-		released: unlimited + "; " + resize + " --memory sets one",
+		Group:           s.title,
+		Name:            "memory",
+		Status:          Note,
+		Code:            CodeNoMemoryLimit,
+		Message:         unlimited,
+		Hint:            resize + " --memory SIZE",
+		legacyOKMessage: unlimited + "; " + resize + " --memory sets one",
 	})
 }
 
@@ -134,36 +134,36 @@ func lacksMemoryLimit(p corev1.Pod) bool {
 // judgeSingleReplica names a group that has nothing to fail over to.
 func judgeSingleReplica(s *section, g *v1alpha1.SQLServerAvailabilityGroup, self cmdline.Program) {
 	if len(g.Replicas()) == 1 {
-		s.note(CodeSingleReplica, "spread", "the group has one replica: the loss of its node stops the group",
+		s.addNote(CodeSingleReplica, "spread", "the group has one replica: the loss of its node stops the group",
 			self.Command("scale", g.Name, "--replicas", "3"))
 	}
 }
 
-// judgeBackups repeats what the operator has read in the backup history of the servers. setUp is the command that lets
+// judgeExternalBackups repeats what the operator has read in the backup history of the servers. setUp is the command that lets
 // the operator take the backups.
-func judgeBackups(s *section, conditions []metav1.Condition, self cmdline.Program, setUp string) {
+func judgeExternalBackups(s *section, conditions []metav1.Condition, self cmdline.Program, setUp string) {
 	explain := self.Name + " explain "
 	available := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)
 	switch c := meta.FindStatusCondition(conditions, v1alpha1.ConditionDatabasesBackedUp); {
 	case c == nil:
-		s.note(reasons.Code(v1alpha1.ReasonBackupsUnknown), "backups",
+		s.addNote(reasons.Code(v1alpha1.ReasonBackupsUnknown), "backups",
 			"unknown: the operator has not reported on backups; it does from 0.3.0 on, once a server runs",
 			explain+v1alpha1.ReasonBackupsUnknown)
 	case c.Status == metav1.ConditionTrue && available != nil && available.Status != metav1.ConditionTrue:
 		// The condition outlasts a switchover.
-		s.note(
+		s.addNote(
 			reasons.Code(v1alpha1.ReasonBackupsUnknown),
 			"backups",
 			"unknown: "+available.Message,
 			explain+v1alpha1.ReasonBackupsUnknown,
 		)
 	case c.Status == metav1.ConditionTrue:
-		s.ok("backups", c.Message+"; the files are not checked")
+		s.addOK("backups", c.Message+"; the files are not checked")
 	case c.Status == metav1.ConditionFalse:
-		s.note(reasons.Code(v1alpha1.ReasonFullBackupMissing), "backups", c.Message,
+		s.addNote(reasons.Code(v1alpha1.ReasonFullBackupMissing), "backups", c.Message,
 			"let the operator take backups: "+setUp+"; or: "+explain+v1alpha1.ReasonFullBackupMissing)
 	default:
-		s.note(
+		s.addNote(
 			reasons.Code(v1alpha1.ReasonBackupsUnknown),
 			"backups",
 			"unknown: "+c.Message,
@@ -179,48 +179,48 @@ type alertRules struct {
 	operators []installation.Installation
 	// operatorsErr is why the operators are not known.
 	operatorsErr error
-	// answers by the namespace of the operator; nil where the rule exists.
-	answers map[string]error
+	// lookups by the namespace of the operator; nil where the rule exists.
+	lookups map[string]error
 }
 
-// judge tells whether the operator that watches a namespace was installed with its alerts.
-func (a *alertRules) judge(ctx context.Context, s *section, namespace string) {
+// checkAlerts tells whether the operator that watches a namespace was installed with its alerts.
+func (a *alertRules) checkAlerts(ctx context.Context, s *section, namespace string) {
 	explain := a.self.Name + " explain " + CodeNoAlerts
 	i := slices.IndexFunc(a.operators, func(i installation.Installation) bool { return i.Watches(namespace) })
 	switch {
 	case a.operatorsErr != nil:
-		s.note(CodeUnseen, "alerts", "unknown: "+a.operatorsErr.Error(), "")
+		s.addNote(CodeUnseen, "alerts", "unknown: "+a.operatorsErr.Error(), "")
 		return
 	case i < 0:
-		s.note(CodeNoAlerts, "alerts", "none: no operator watches namespace "+namespace, explain)
+		s.addNote(CodeNoAlerts, "alerts", "none: no operator watches namespace "+namespace, explain)
 		return
 	}
 
 	operator := a.operators[i]
 	rule := "PrometheusRule " + operator.Namespace + "/" + manifests.Name
-	switch err := a.find(ctx, operator.Namespace); {
+	switch err := a.lookUpRule(ctx, operator.Namespace); {
 	case err == nil:
-		s.ok("alerts", rule+" exists; whether Prometheus loads it is not checked")
+		s.addOK("alerts", rule+" exists; whether Prometheus loads it is not checked")
 	case meta.IsNoMatchError(err):
-		s.note(CodeNoAlerts, "alerts",
+		s.addNote(CodeNoAlerts, "alerts",
 			"the operator's alerts are not installed: the cluster has no CRD for PrometheusRule; "+
 				"other monitoring is not checked", explain)
 	case apierrors.IsNotFound(err):
-		s.note(CodeNoAlerts, "alerts", "the operator's alerts are not installed: there is no "+rule,
+		s.addNote(CodeNoAlerts, "alerts", "the operator's alerts are not installed: there is no "+rule,
 			"add them with upgrade --monitoring; "+explain)
 	default:
-		s.note(CodeUnseen, "alerts", fmt.Sprintf("unknown: cannot read %s: %v", rule, err), "")
+		s.addNote(CodeUnseen, "alerts", fmt.Sprintf("unknown: cannot read %s: %v", rule, err), "")
 	}
 }
 
-func (a *alertRules) find(ctx context.Context, namespace string) error {
-	err, asked := a.answers[namespace]
+func (a *alertRules) lookUpRule(ctx context.Context, namespace string) error {
+	err, asked := a.lookups[namespace]
 	if !asked {
 		rule := &unstructured.Unstructured{}
 		rule.SetAPIVersion("monitoring.coreos.com/v1")
 		rule.SetKind("PrometheusRule")
 		err = a.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, rule)
-		a.answers[namespace] = err
+		a.lookups[namespace] = err
 	}
 
 	return err

@@ -101,7 +101,7 @@ func TestBackups_AreOKOnlyWhenTheOperatorSaysSo(t *testing.T) {
 		}
 
 		s := &section{}
-		if judgeBackups(s, conditions, program, ""); len(s.rows) != 1 || !strings.HasPrefix(say(s)[0], want) {
+		if judgeExternalBackups(s, conditions, program, ""); len(s.rows) != 1 || !strings.HasPrefix(say(s)[0], want) {
 			t.Errorf("%q: %q", status, say(s))
 		}
 	}
@@ -134,7 +134,7 @@ func TestIntegrity_ANewDatabaseIsNotCoveredYet(t *testing.T) {
 		Status:             metav1.ConditionTrue,
 		LastTransitionTime: metav1.NewTime(added),
 	}}
-	for age, rows := range map[time.Duration]int{2 * time.Second: 1, newFor: 0} {
+	for age, rows := range map[time.Duration]int{2 * time.Second: 1, newDatabaseAge: 0} {
 		s := &section{}
 		if judgeNewDatabases(s, server, []v1alpha1.SQLServerDatabase{d}, added.Add(age)); len(s.rows) != rows {
 			t.Errorf("after %s: %q", age, say(s))
@@ -150,13 +150,13 @@ func TestWaste_IsANoteAlsoForProduction(t *testing.T) {
 
 	in.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("32")}
 	s := &section{}
-	if judgeWaste(s, in, program); len(s.rows) > 0 {
+	if judgeWastedResources(s, in, program); len(s.rows) > 0 {
 		t.Errorf("within the limits: %q", say(s))
 	}
 
 	in.Status.Version = "16.0.1.1"
 	in.Status.AutoCloseDatabases = []string{"hr", "ledger"}
-	judgeWaste(s, in, program)
+	judgeWastedResources(s, in, program)
 
 	r := Summarize(ForProduction(s.rows))
 	if r.Status != OK ||

@@ -21,8 +21,8 @@ type Row struct {
 	Hint string `json:"hint"`
 	// Code is the code for `explain`. It is empty if the row is OK.
 	Code string `json:"code"`
-	// released is the message with which 0.2.0 listed this note as a row that is OK. Programs still find that row.
-	released string
+	// legacyOKMessage is the message with which 0.2.0 listed this note as a row that is OK. Programs still find that row.
+	legacyOKMessage string
 	// advisory marks a note that is no point for production, and so never becomes a warning.
 	advisory bool
 }
@@ -52,11 +52,11 @@ func Summarize(rows []Row) Report {
 			r.Warnings++
 		case Note:
 			r.Notes = append(r.Notes, row)
-			if row.released == "" {
+			if row.legacyOKMessage == "" {
 				continue
 			}
 
-			row = Row{Group: row.Group, Name: row.Name, Status: OK, Message: row.released}
+			row = Row{Group: row.Group, Name: row.Name, Status: OK, Message: row.legacyOKMessage}
 		case OK:
 		}
 
@@ -75,32 +75,32 @@ func Summarize(rows []Row) Report {
 
 // section collects the rows of one group.
 type section struct {
-	group string
+	title string
 	rows  []Row
 }
 
-func (s *section) ok(name, message string) {
-	s.rows = append(s.rows, Row{Group: s.group, Name: name, Status: OK, Message: message})
+func (s *section) addOK(name, message string) {
+	s.rows = append(s.rows, Row{Group: s.title, Name: name, Status: OK, Message: message})
 }
 
-func (s *section) note(code, name, message, hint string) {
-	s.rows = append(s.rows, Row{Group: s.group, Name: name, Status: Note, Message: message, Hint: hint, Code: code})
+func (s *section) addNote(code, name, message, hint string) {
+	s.rows = append(s.rows, Row{Group: s.title, Name: name, Status: Note, Message: message, Hint: hint, Code: code})
 }
 
-func (s *section) advise(code, name, message, hint string) {
-	s.note(code, name, message, hint)
+func (s *section) addAdvice(code, name, message, hint string) {
+	s.addNote(code, name, message, hint)
 	s.rows[len(s.rows)-1].advisory = true
 }
 
-func (s *section) warn(code, name, message, hint string) {
-	s.rows = append(s.rows, Row{Group: s.group, Name: name, Status: Warn, Message: message, Hint: hint, Code: code})
+func (s *section) addWarning(code, name, message, hint string) {
+	s.rows = append(s.rows, Row{Group: s.title, Name: name, Status: Warn, Message: message, Hint: hint, Code: code})
 }
 
-func (s *section) fail(code, name, message, hint string) {
-	s.rows = append(s.rows, Row{Group: s.group, Name: name, Status: Fail, Message: message, Hint: hint, Code: code})
+func (s *section) addFailure(code, name, message, hint string) {
+	s.rows = append(s.rows, Row{Group: s.title, Name: name, Status: Fail, Message: message, Hint: hint, Code: code})
 }
 
-// unseen adds a row for something that could not be read. Such a row is neither OK nor a failure.
-func (s *section) unseen(name string, err error) {
-	s.warn(CodeUnseen, name, "cannot be checked: "+err.Error(), "")
+// addReadError adds a row for something that could not be read. Such a row is neither OK nor a failure.
+func (s *section) addReadError(name string, err error) {
+	s.addWarning(CodeUnseen, name, "cannot be checked: "+err.Error(), "")
 }

@@ -16,13 +16,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// soonEnds is the remaining validity below which a certificate has missed its renewal. Certificates are valid for at
+// minCertificateValidity is the remaining validity below which a certificate has missed its renewal. Certificates are valid for at
 // least a year, and are renewed in the last third of that time.
-const soonEnds = 30 * 24 * time.Hour
+const minCertificateValidity = 30 * 24 * time.Hour
 
-// secrets checks that the Secrets that cannot be recreated exist, and when the certificates expire. It never reads keys
+// checkSecrets checks that the Secrets that cannot be recreated exist, and when the certificates expire. It never reads keys
 // or passwords from them.
-func (ch *Checker) secrets(
+func (ch *Checker) checkSecrets(
 	ctx context.Context,
 	s *section,
 	owner client.Object,
@@ -33,7 +33,7 @@ func (ch *Checker) secrets(
 	sa, saKey := spec.SAPasswordSecret(owner.GetName())
 	ns := owner.GetNamespace()
 	var missing, present []string
-	var ends []ending
+	var ends []certificateExpiry
 
 	look := func(name string, keys ...string) bool {
 		var secret corev1.Secret
@@ -44,7 +44,7 @@ func (ch *Checker) secrets(
 			missing = append(missing, name)
 			return true
 		case err != nil:
-			s.unseen("Secrets", err)
+			s.addReadError("Secrets", err)
 			return false
 		}
 
@@ -57,8 +57,8 @@ func (ch *Checker) secrets(
 
 		present = append(present, name)
 		for _, k := range []string{corev1.TLSCertKey, "manager.crt"} {
-			if at, ok := endOf(secret.Data[k]); ok {
-				ends = append(ends, ending{name: name + "/" + k, at: at})
+			if at, ok := parseExpiry(secret.Data[k]); ok {
+				ends = append(ends, certificateExpiry{name: name + "/" + k, at: at})
 			}
 		}
 
@@ -90,10 +90,10 @@ func (ch *Checker) secrets(
 	}
 
 	if len(missing) > 0 {
-		s.fail(CodeSecretMissing, "Secrets", "missing: "+strings.Join(missing, ", "),
+		s.addFailure(CodeSecretMissing, "Secrets", "missing: "+strings.Join(missing, ", "),
 			"restore them from a backup of the cluster; the Secret of sa can also be created again")
 	} else {
-		s.ok("Secrets", "a backup of the cluster must contain "+strings.Join(present, ", "))
+		s.addOK("Secrets", "a backup of the cluster must contain "+strings.Join(present, ", "))
 	}
 
 	for _, r := range replicas {
@@ -105,12 +105,12 @@ func (ch *Checker) secrets(
 	judgeCertificates(s, ends, now)
 }
 
-type ending struct {
+type certificateExpiry struct {
 	name string
 	at   time.Time
 }
 
-func endOf(text []byte) (time.Time, bool) {
+func parseExpiry(text []byte) (time.Time, bool) {
 	block, _ := pem.Decode(text)
 	if block == nil {
 		return time.Time{}, false
@@ -124,7 +124,7 @@ func endOf(text []byte) (time.Time, bool) {
 	return c.NotAfter, true
 }
 
-func judgeCertificates(s *section, ends []ending, now time.Time) {
+func judgeCertificates(s *section, ends []certificateExpiry, now time.Time) {
 	if len(ends) == 0 {
 		return
 	}
@@ -140,12 +140,12 @@ func judgeCertificates(s *section, ends []ending, now time.Time) {
 	text := fmt.Sprintf("%s ends in %s (%s)", first.name, humanize.Age(left), humanize.RFC3339(first.at))
 	switch {
 	case left <= 0:
-		s.fail(CodeCertificate, "certificates",
+		s.addFailure(CodeCertificate, "certificates",
 			fmt.Sprintf("%s has ended on %s", first.name, humanize.RFC3339(first.at)),
 			"delete that Secret: the operator recreates it; then restart the replica")
-	case left < soonEnds:
-		s.warn(CodeCertificate, "certificates", text, "the operator should have renewed it; see the operator's logs")
+	case left < minCertificateValidity:
+		s.addWarning(CodeCertificate, "certificates", text, "the operator should have renewed it; see the operator's logs")
 	default:
-		s.ok("certificates", fmt.Sprintf("%d of them; the first, %s", len(ends), text))
+		s.addOK("certificates", fmt.Sprintf("%d of them; the first, %s", len(ends), text))
 	}
 }

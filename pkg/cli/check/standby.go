@@ -23,9 +23,9 @@ func judgeStandby(
 	}
 
 	if verdict := string(phase) + ": " + c.Message; c.Reason == v1alpha1.ReasonStandby && restore.Lacking() == 0 {
-		s.ok("verdict", verdict)
+		s.addOK("verdict", verdict)
 	} else {
-		s.warn(reasons.Code(c.Reason), "verdict", verdict, look)
+		s.addWarning(reasons.Code(c.Reason), "verdict", verdict, look)
 	}
 
 	return true

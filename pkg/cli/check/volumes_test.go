@@ -115,7 +115,7 @@ func TestVolumes_AreThoseOfTheSpec(t *testing.T) {
 	}
 
 	s := &section{}
-	(&Checker{Client: objects.Build(), Self: program}).volumes(t.Context(), s, g,
+	(&Checker{Client: objects.Build(), Self: program}).checkVolumes(t.Context(), s, g,
 		claimNames(g, &g.Spec.ServerSpec, g.ReplicaNames()))
 
 	if len(s.rows) != 1 || s.rows[0].Status != Warn || s.rows[0].Message != "4 of 5 PVCs exist" {

@@ -122,21 +122,21 @@ func (o *Options) Validate() error {
 
 // Run checks, prints and gives the result as exit code.
 func (o *Options) Run(ctx context.Context) error {
-	ch, err := o.checker()
+	ch, err := o.newChecker()
 	if err != nil {
 		return err
 	}
 
-	rows := o.rows(ctx, ch)
+	rows := o.runChecks(ctx, ch)
 	if o.Wait {
-		if rows, err = o.wait(ctx, ch, rows); err != nil {
+		if rows, err = o.repeatUntilPassed(ctx, ch, rows); err != nil {
 			return err
 		}
 	}
 
 	r := check.Summarize(rows)
-	r.ExitCode = int(o.code(r))
-	if err := write(o.Streams, o.Output, r, rows, o.Factory.Name()); err != nil {
+	r.ExitCode = int(o.exitCodeOf(r))
+	if err := writeReport(o.Streams, o.Output, r, rows, o.Factory.Name()); err != nil {
 		return err
 	}
 
@@ -150,7 +150,7 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 }
 
-func (o *Options) checker() (*check.Checker, error) {
+func (o *Options) newChecker() (*check.Checker, error) {
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
 		return nil, err
@@ -184,7 +184,7 @@ func (o *Options) checker() (*check.Checker, error) {
 	}, nil
 }
 
-func (o *Options) rows(ctx context.Context, ch *check.Checker) []check.Row {
+func (o *Options) runChecks(ctx context.Context, ch *check.Checker) []check.Row {
 	if o.Pre {
 		return ch.Pre(ctx)
 	}
@@ -202,7 +202,7 @@ func (o *Options) rows(ctx context.Context, ch *check.Checker) []check.Row {
 	return rows
 }
 
-func (o *Options) code(r check.Report) exit.Code {
+func (o *Options) exitCodeOf(r check.Report) exit.Code {
 	switch {
 	case r.Failed > 0:
 		return exit.Unexpected
@@ -213,8 +213,8 @@ func (o *Options) code(r check.Report) exit.Code {
 	return exit.OK
 }
 
-// wait repeats the checks every two seconds. The last rows are printed in any case.
-func (o *Options) wait(ctx context.Context, ch *check.Checker, rows []check.Row) ([]check.Row, error) {
+// repeatUntilPassed repeats the checks every two seconds. The last rows are printed in any case.
+func (o *Options) repeatUntilPassed(ctx context.Context, ch *check.Checker, rows []check.Row) ([]check.Row, error) {
 	waiting, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
 	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Output == formatJSON)
@@ -224,11 +224,11 @@ func (o *Options) wait(ctx context.Context, ch *check.Checker, rows []check.Row)
 
 	for {
 		r := check.Summarize(rows)
-		if o.code(r) == exit.OK {
+		if o.exitCodeOf(r) == exit.OK {
 			return rows, nil
 		}
 
-		report.Step("%d failed, %d warnings; first: %s", r.Failed, r.Warnings, first(rows))
+		report.Step("%d failed, %d warnings; first: %s", r.Failed, r.Warnings, describeWorstRow(rows))
 
 		select {
 		case <-waiting.Done():
@@ -240,13 +240,13 @@ func (o *Options) wait(ctx context.Context, ch *check.Checker, rows []check.Row)
 		case <-ticker.C():
 		}
 
-		if next := o.rows(waiting, ch); waiting.Err() == nil {
+		if next := o.runChecks(waiting, ch); waiting.Err() == nil {
 			rows = next
 		}
 	}
 }
 
-func first(rows []check.Row) string {
+func describeWorstRow(rows []check.Row) string {
 	for _, want := range []check.Status{check.Fail, check.Warn} {
 		for _, r := range rows {
 			if r.Status == want {

@@ -106,7 +106,7 @@ func TestScreens(t *testing.T) {
 			s.Color = iostreams.ColorAlways
 		}
 
-		if err := write(s, tc.format, check.Summarize(tc.rows), tc.rows, "kubectl mssql"); err != nil {
+		if err := writeReport(s, tc.format, check.Summarize(tc.rows), tc.rows, "kubectl mssql"); err != nil {
 			t.Fatal(err)
 		}
 

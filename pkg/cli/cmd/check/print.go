@@ -15,8 +15,8 @@ const (
 	formatJSON  = "json"
 )
 
-// write prints the report. The screen shows the rows as they were found, with the notes among them.
-func write(s *iostreams.IOStreams, format string, r check.Report, rows []check.Row, self string) error {
+// writeReport prints the report. The screen shows the rows as they were found, with the notes among them.
+func writeReport(s *iostreams.IOStreams, format string, r check.Report, rows []check.Row, self string) error {
 	var text string
 	switch format {
 	case formatJSON:
@@ -29,9 +29,9 @@ func write(s *iostreams.IOStreams, format string, r check.Report, rows []check.R
 
 		return nil
 	case formatShort:
-		text = short(r)
+		text = formatProblemLines(r)
 	default:
-		text = screen(s, rows) + summary(s, r, len(rows), self)
+		text = formatRows(s, rows) + formatSummary(s, r, len(rows), self)
 	}
 
 	if _, err := fmt.Fprint(s.Out, text); err != nil {
@@ -41,8 +41,8 @@ func write(s *iostreams.IOStreams, format string, r check.Report, rows []check.R
 	return nil
 }
 
-// short is one line a problem, to be pasted into a chat.
-func short(r check.Report) string {
+// formatProblemLines is one line a problem, to be pasted into a chat.
+func formatProblemLines(r check.Report) string {
 	var b strings.Builder
 	for _, row := range r.Rows {
 		if row.Status != check.OK {
@@ -53,7 +53,7 @@ func short(r check.Report) string {
 	return b.String()
 }
 
-func screen(s *iostreams.IOStreams, rows []check.Row) string {
+func formatRows(s *iostreams.IOStreams, rows []check.Row) string {
 	var b strings.Builder
 
 	width := 0
@@ -116,8 +116,8 @@ func noteMark(s *iostreams.IOStreams) string {
 	return "·"
 }
 
-// summary is the last line. It says that all checks passed only when there is no note either.
-func summary(s *iostreams.IOStreams, r check.Report, checks int, self string) string {
+// formatSummary is the last line. It says that all checks passed only when there is no note either.
+func formatSummary(s *iostreams.IOStreams, r check.Report, checks int, self string) string {
 	line := func(style iostreams.Style, mark, text string) string {
 		return "\n" + iostreams.Paint(s.ColorOut(), style, mark) + " " + text + "\n"
 	}
