@@ -23,21 +23,24 @@ func (ch *Checker) checkBackups(ctx context.Context, s *section, server backups.
 	self := ch.programFor(server)
 
 	policy := server.Spec.Backup
-	setUp := backups.SetUp(self, server.GetName())
+	setUpCommand := backups.SetUp(self, server.GetName())
 	switch policy.Effective().Mode {
 	case v1alpha1.BackupManaged:
 		judgeManagedBackups(s, server, self)
 		judgeRestoreTests(s, server, self)
 	case v1alpha1.BackupDiscardLog:
-		s.addNote(CodeLogDiscarded, "backups", "none: the backup mode is DiscardLog, so nothing can be restored", setUp)
+		s.addNote(CodeLogDiscarded, "backups", "none: the backup mode is DiscardLog, so nothing can be restored",
+			setUpCommand)
 	case v1alpha1.BackupExternal:
-		judgeExternalBackups(s, server.Conditions, self, setUp)
+		judgeExternalBackups(s, server.Conditions, self, setUpCommand)
 	}
 
 	// A blocked encryption has one row, which also says what that means for the backups.
-	blocked := judgeEncryption(s, server.Object, self)
+	encryptionBlock := judgeEncryption(s, server.Object, self)
+
 	problems := server.Status.Problems
-	if blocked == "" || len(problems) != 1 || problems[0].Reason != backup.ReasonAwaitsEncryption {
+	onlyAwaitsEncryption := len(problems) == 1 && problems[0].Reason == backup.ReasonAwaitsEncryption
+	if encryptionBlock == "" || !onlyAwaitsEncryption {
 		judgeBackupProblems(s, server, self)
 	}
 
@@ -48,15 +51,16 @@ func (ch *Checker) checkBackups(ctx context.Context, s *section, server backups.
 			"use a URL with https")
 	}
 
-	if cluster.HasRecoveryKey(policy) && blocked != v1alpha1.ReasonRecoveryKeyNotSaved {
+	if cluster.HasRecoveryKey(policy) && encryptionBlock != v1alpha1.ReasonRecoveryKeyNotSaved {
 		saved, err := cluster.RecoveryKeySaved(ctx, ch.Client, server.GetNamespace(), server.GetName())
 		judgeRecoveryKey(s, server.GetName(), saved, err, self)
 	}
 }
 
-// judgeManagedBackups repeats the condition BackupsHealthy, unless it is false.
+// judgeManagedBackups reports on the backups that the operator takes, from the condition BackupsHealthy. A true
+// condition counts only while the status is current and the server is available.
 func judgeManagedBackups(s *section, server backups.Server, self cmdline.Program) {
-	unknown := func(reason, why string) {
+	addUnknown := func(reason, why string) {
 		s.addNote(
 			reasons.CodeOr(reason, v1alpha1.ReasonBackupsUnknown),
 			"backups",
@@ -65,36 +69,38 @@ func judgeManagedBackups(s *section, server backups.Server, self cmdline.Program
 		)
 	}
 	available := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionAvailable)
-	switch c := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionBackupsHealthy); {
-	case c == nil:
-		unknown("", "the operator has not reported on backups")
-	case c.Status == metav1.ConditionFalse:
-	case c.Status != metav1.ConditionTrue:
-		unknown(c.Reason, c.Message)
+	switch healthy := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionBackupsHealthy); {
+	case healthy == nil:
+		addUnknown("", "the operator has not reported on backups")
+	case healthy.Status == metav1.ConditionFalse: // judgeBackupProblems reports that
+	case healthy.Status != metav1.ConditionTrue:
+		addUnknown(healthy.Reason, healthy.Message)
 	case server.ObservedGeneration < server.GetGeneration():
-		unknown("", "the operator has not processed the current spec")
+		addUnknown("", "the operator has not processed the current spec")
 	case available != nil && available.Status != metav1.ConditionTrue:
-		unknown("", available.Message)
+		addUnknown("", available.Message)
 	default:
-		s.addOK("backups", c.Message)
+		s.addOK("backups", healthy.Message)
 	}
 }
 
-// judgeRestoreTests says whether the backups are proven. The condition BackupsHealthy warns of a failed
-// or overdue test.
+// judgeRestoreTests reports whether a restore test has proven the backups. A failed or overdue test gets its warning
+// elsewhere, from the condition BackupsHealthy.
 func judgeRestoreTests(s *section, server backups.Server, self cmdline.Program) {
 	const row = "restore test"
-	tests, code, now := server.Tests, reasons.Code(v1alpha1.ReasonRestoreUnproven),
-		self.Command("backup test", server.GetName())
+	tests := server.Tests
+
+	code := reasons.Code(v1alpha1.ReasonRestoreUnproven)
+	testCommand := self.Command("backup test", server.GetName())
 	switch unproven := backups.Unproven(tests.Proofs()); {
 	case tests.Unproven != "":
-		s.addNote(code, row, "not proven", now)
+		s.addNote(code, row, "not proven", testCommand)
 	case server.Spec.Backup.Effective().RestoreTest.Schedule == backup.Never:
-		s.addNote(code, row, "none is scheduled: spec.backup.restoreTest.schedule is Never", now)
+		s.addNote(code, row, "none is scheduled: spec.backup.restoreTest.schedule is Never", testCommand)
 	case tests.LastSuccess == nil:
-		s.addNote(code, row, "none has succeeded yet", now)
+		s.addNote(code, row, "none has succeeded yet", testCommand)
 	case len(unproven) > 0:
-		s.addNote(code, row, strings.Join(unproven, "; "), "see spec.backup.restoreTest.maxSize; "+now)
+		s.addNote(code, row, strings.Join(unproven, "; "), "see spec.backup.restoreTest.maxSize; "+testCommand)
 	default:
 		s.addOK(row, "proven "+humanize.RFC3339(tests.LastSuccess.CompletedAt.Time)+": "+
 			backups.Printable(tests.LastSuccess.Message))
@@ -102,18 +108,19 @@ func judgeRestoreTests(s *section, server backups.Server, self cmdline.Program) 
 }
 
 // judgeIntegrity names each database without a recent integrity check.
-func judgeIntegrity(s *section, i *v1alpha1.IntegrityStatus, self cmdline.Program) {
+func judgeIntegrity(s *section, integrity *v1alpha1.IntegrityStatus, self cmdline.Program) {
 	switch within := " in " + humanize.Age(v1alpha1.CheckedWithin); {
-	case i == nil: // the operator is older, or no server has run yet
-	case i.Unknown && i.UncheckedCount == 0:
+	case integrity == nil: // the operator is older, or no server has run yet
+	case integrity.Unknown && integrity.UncheckedCount == 0:
 		s.addNote(CodeUnchecked, "integrity", "unknown: the primary has reported no database yet, or not all of them",
 			self.Name+" explain "+CodeUnchecked)
-	case i.UncheckedCount == 0:
+	case integrity.UncheckedCount == 0:
 		s.addOK("integrity", "a restore test or DBCC CHECKDB has covered every database"+within)
 	default:
 		s.addNote(CodeUnchecked, "integrity",
-			humanize.Count(int(i.UncheckedCount), "database")+" without a restore test or DBCC CHECKDB"+within+": "+
-				backups.Printable(strings.Join(i.Unchecked, ", ")), self.Name+" explain "+CodeUnchecked)
+			humanize.Count(int(integrity.UncheckedCount), "database")+" without a restore test or DBCC CHECKDB"+within+
+				": "+
+				backups.Printable(strings.Join(integrity.Unchecked, ", ")), self.Name+" explain "+CodeUnchecked)
 	}
 }
 
@@ -132,13 +139,15 @@ func judgeBackupProblems(s *section, server backups.Server, self cmdline.Program
 	s.addWarning(reasons.CodeOr(c.Reason, v1alpha1.ReasonBackupsFailing), "backup health", c.Message, hint)
 }
 
-func judgeRecoveryKey(s *section, name string, saved bool, err error, self cmdline.Program) {
+// judgeRecoveryKey reports whether the user has recorded that the recovery key is saved outside the cluster. readErr is
+// the error of reading the key's Secret.
+func judgeRecoveryKey(s *section, name string, saved bool, readErr error, self cmdline.Program) {
 	const row = "recovery key"
 	switch secret := v1alpha1.RecoverySecretName(name); {
-	case apierrors.IsNotFound(err):
+	case apierrors.IsNotFound(readErr):
 		s.addNote(CodeKeyNotSaved, row, "there is no Secret "+secret+" yet", self.Command("status", name))
-	case err != nil:
-		s.addNote(CodeUnseen, row, "unknown: cannot read Secret "+secret+": "+err.Error(), "")
+	case readErr != nil:
+		s.addNote(CodeUnseen, row, "unknown: cannot read Secret "+secret+": "+readErr.Error(), "")
 	case saved:
 		s.addOK(row, "recorded as saved outside the cluster; the copy is not checked")
 	default:
@@ -148,18 +157,23 @@ func judgeRecoveryKey(s *section, name string, saved bool, err error, self cmdli
 	}
 }
 
-// newDatabaseAge is how long the status of a server can lack a new database: its instance manager looks once a minute, and the
-// operator at least every five minutes.
+// newDatabaseAge is how long the status of a server can lack a new database: its instance manager checks once a minute,
+// and the operator at least every five minutes.
 const newDatabaseAge = 6 * time.Minute
 
 // judgeNewDatabases names the declared databases that the rows about backups and integrity may not cover yet.
-func judgeNewDatabases(s *section, server metav1.Object, all []v1alpha1.SQLServerDatabase, now time.Time) {
+func judgeNewDatabases(s *section, server metav1.Object, databases []v1alpha1.SQLServerDatabase, now time.Time) {
 	var names []string
-	for i := range all {
-		d, ready := &all[i], meta.FindStatusCondition(all[i].Status.Conditions, v1alpha1.ConditionReady)
-		if d.Namespace == server.GetNamespace() && d.Spec.ServerRef.Name == server.GetName() && ready != nil &&
-			ready.Status == metav1.ConditionTrue && now.Sub(ready.LastTransitionTime.Time).Abs() < newDatabaseAge {
-			names = append(names, d.DatabaseName())
+	for i := range databases {
+		database := &databases[i]
+		if database.Namespace != server.GetNamespace() || database.Spec.ServerRef.Name != server.GetName() {
+			continue
+		}
+
+		ready := meta.FindStatusCondition(database.Status.Conditions, v1alpha1.ConditionReady)
+		isReady := ready != nil && ready.Status == metav1.ConditionTrue
+		if isReady && now.Sub(ready.LastTransitionTime.Time).Abs() < newDatabaseAge {
+			names = append(names, database.DatabaseName())
 		}
 	}
 

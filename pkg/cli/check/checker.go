@@ -1,5 +1,8 @@
 // Package check tests whether the cluster can run the operator and whether what is installed is healthy. It also
 // collects the versions of all components. It changes nothing.
+//
+// Begin with [Checker.Pre] and [Checker.Installed]. A function named checkX reads from the cluster, and one named
+// judgeX evaluates what was read. Both add their results as rows to a section of the report.
 package check
 
 import (
@@ -19,7 +22,7 @@ type Checker struct {
 	Client client.Client
 	// Server asks the API server for its version and clock.
 	Server func(context.Context) (Server, error)
-	// LookUpAccount is that of cluster.Managers. If it is nil, no server is asked.
+	// LookUpAccount has the SQL Server in a pod look up its Active Directory account. If it is nil, no server is asked.
 	LookUpAccount func(ctx context.Context, namespace, pod string) error
 	// Namespace is where groups will be created, or where they are checked.
 	Namespace string
@@ -76,11 +79,11 @@ func (ch *Checker) programFor(o client.Object) cmdline.Program {
 func runInParallel(ctx context.Context, sections ...func(context.Context) []Row) []Row {
 	results := make([][]Row, len(sections))
 	var wg sync.WaitGroup
-	for i, f := range sections {
+	for i, check := range sections {
 		wg.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, sectionTimeout)
 			defer cancel()
-			results[i] = f(ctx)
+			results[i] = check(ctx)
 		})
 	}
 

@@ -29,7 +29,8 @@ const (
 	podSecurityLabel       = "pod-security.kubernetes.io/enforce"
 )
 
-// checkAPIServer checks the API server. If it does not respond, the caller must skip the other sections.
+// checkAPIServer checks the version of the API server, and this machine's clock against it. It returns false if the API
+// server does not respond, and the caller must then skip the other sections.
 func (ch *Checker) checkAPIServer(ctx context.Context) ([]Row, Server, bool) {
 	ctx, cancel := context.WithTimeout(ctx, sectionTimeout)
 	defer cancel()
@@ -50,11 +51,11 @@ func (ch *Checker) checkAPIServer(ctx context.Context) ([]Row, Server, bool) {
 	}
 
 	if !server.Date.IsZero() {
-		off := server.Local.Sub(server.Date)
-		if off > -clockTolerance && off < clockTolerance {
+		offset := server.Local.Sub(server.Date)
+		if offset > -clockTolerance && offset < clockTolerance {
 			s.addOK("clock of this machine", "agrees with the API server")
 		} else {
-			s.addWarning(CodeLocalClock, "clock of this machine", "is "+describeClockOffset(off)+" the API server's",
+			s.addWarning(CodeLocalClock, "clock of this machine", "is "+describeClockOffset(offset)+" the API server's",
 				"synchronize it with NTP")
 		}
 	}
@@ -62,59 +63,62 @@ func (ch *Checker) checkAPIServer(ctx context.Context) ([]Row, Server, bool) {
 	return s.rows, server, true
 }
 
-func validateKubernetesVersion(v string) error {
-	got, err := utilversion.ParseGeneric(v)
+// validateKubernetesVersion returns an error if the version is too old for the operator, or cannot be parsed.
+func validateKubernetesVersion(version string) error {
+	parsed, err := utilversion.ParseGeneric(version)
 	if err != nil {
-		return fmt.Errorf("the API server reports version %q: %w", v, err)
+		return fmt.Errorf("the API server reports version %q: %w", version, err)
 	}
 
-	if !got.AtLeast(utilversion.MustParseGeneric(oldestKubernetes)) {
-		return fmt.Errorf("%s is older than %s", v, oldestKubernetes)
+	if !parsed.AtLeast(utilversion.MustParseGeneric(oldestKubernetes)) {
+		return fmt.Errorf("%s is older than %s", version, oldestKubernetes)
 	}
 
 	return nil
 }
 
-func describeClockOffset(off time.Duration) string {
-	if off < 0 {
-		return fmt.Sprintf("%s behind", humanize.Age(-off))
+// describeClockOffset returns a phrase such as "5s behind" or "5s ahead of".
+func describeClockOffset(offset time.Duration) string {
+	if offset < 0 {
+		return fmt.Sprintf("%s behind", humanize.Age(-offset))
 	}
 
-	return fmt.Sprintf("%s ahead of", humanize.Age(off))
+	return fmt.Sprintf("%s ahead of", humanize.Age(offset))
 }
 
 // judgeClocks finds clock skew. In each node's Lease it compares the time that the kubelet wrote with the time at which
 // the API server stored it.
 func judgeClocks(s *section, leases []coordinationv1.Lease) {
-	off := map[string]time.Duration{}
-	seen := 0
+	skewByNode := map[string]time.Duration{}
+	compared := 0
 	for i := range leases {
-		l := &leases[i]
-		written, ok := cluster.LastWritten(l.ManagedFields)
-		if !ok || l.Spec.RenewTime == nil {
+		lease := &leases[i]
+		written, ok := cluster.LastWritten(lease.ManagedFields)
+		if !ok || lease.Spec.RenewTime == nil {
 			continue
 		}
 
-		seen++
+		compared++
 
-		if d := l.Spec.RenewTime.Sub(written); d > clockTolerance || d < -clockTolerance {
-			off[l.Name] = d
+		if skew := lease.Spec.RenewTime.Sub(written); skew > clockTolerance || skew < -clockTolerance {
+			skewByNode[lease.Name] = skew
 		}
 	}
 
-	names := make([]string, 0, len(off))
-	for n := range off {
-		names = append(names, n)
+	names := make([]string, 0, len(skewByNode))
+	for node := range skewByNode {
+		names = append(names, node)
 	}
 
 	slices.Sort(names)
 
-	for _, n := range names {
-		s.addWarning(CodeNodeClock, "clock of "+n, "is "+describeClockOffset(off[n])+" the API server's", "synchronize it with NTP")
+	for _, node := range names {
+		s.addWarning(CodeNodeClock, "clock of "+node, "is "+describeClockOffset(skewByNode[node])+" the API server's",
+			"synchronize it with NTP")
 	}
 
-	if len(names) == 0 && seen > 0 {
-		s.addOK("clocks", fmt.Sprintf("%d nodes agree with the API server", seen))
+	if len(names) == 0 && compared > 0 {
+		s.addOK("clocks", fmt.Sprintf("%d nodes agree with the API server", compared))
 	}
 }
 
@@ -132,6 +136,7 @@ func (ch *Checker) checkStorage(ctx context.Context) []Row {
 	return s.rows
 }
 
+// judgeClasses reports whether there is a default StorageClass, and whether its volumes can be expanded.
 func judgeClasses(s *section, classes []storagev1.StorageClass) {
 	if len(classes) == 0 {
 		s.addFailure(CodeNoStorageClass, "classes", "the cluster has no StorageClass",
@@ -140,31 +145,31 @@ func judgeClasses(s *section, classes []storagev1.StorageClass) {
 		return
 	}
 
-	var standard *storagev1.StorageClass
+	var defaultClass *storagev1.StorageClass
 	names := make([]string, 0, len(classes))
 	for i := range classes {
 		names = append(names, classes[i].Name)
 		// Among several defaults Kubernetes takes the newest.
 		if classes[i].Annotations[defaultClassAnnotation] == "true" &&
-			(standard == nil || standard.CreationTimestamp.Before(&classes[i].CreationTimestamp)) {
-			standard = &classes[i]
+			(defaultClass == nil || defaultClass.CreationTimestamp.Before(&classes[i].CreationTimestamp)) {
+			defaultClass = &classes[i]
 		}
 	}
 
-	if standard == nil {
+	if defaultClass == nil {
 		s.addWarning(CodeNoStorageClass, "default class", "none of "+strings.Join(names, ", ")+" is the default",
 			"set one when you create a group: --storage-class")
 
 		return
 	}
 
-	s.addOK("default class", standard.Name)
+	s.addOK("default class", defaultClass.Name)
 
-	if standard.AllowVolumeExpansion == nil || !*standard.AllowVolumeExpansion {
-		s.addWarning(CodeNoExpansion, "expansion", "volumes of class "+standard.Name+" cannot be expanded",
+	if defaultClass.AllowVolumeExpansion == nil || !*defaultClass.AllowVolumeExpansion {
+		s.addWarning(CodeNoExpansion, "expansion", "volumes of class "+defaultClass.Name+" cannot be expanded",
 			"use a StorageClass with allowVolumeExpansion: true")
 	} else {
-		s.addOK("expansion", "volumes of class "+standard.Name+" can be expanded")
+		s.addOK("expansion", "volumes of class "+defaultClass.Name+" can be expanded")
 	}
 }
 
@@ -204,9 +209,10 @@ func (ch *Checker) wantedNamespaces() []string {
 	return append([]string{ch.Render.Namespace}, wanted...)
 }
 
+// securityLevel returns the Pod Security level that the namespace enforces.
 func securityLevel(ns *corev1.Namespace) string {
-	if l := ns.Labels[podSecurityLabel]; l != "" {
-		return l
+	if level := ns.Labels[podSecurityLabel]; level != "" {
+		return level
 	}
 
 	return "privileged (none is enforced)"

@@ -11,35 +11,36 @@ import (
 )
 
 // checkActiveDirectory lists the service principal names, and has each server look up its account.
-func (ch *Checker) checkActiveDirectory(ctx context.Context, s *section, o server.Object) {
-	const names = "service principal names"
-	v := server.Of(o)
+func (ch *Checker) checkActiveDirectory(ctx context.Context, s *section, resource server.Object) {
+	const principalsRow = "service principal names"
+	view := server.Of(resource)
 
-	st := *v.StatusFields().ActiveDirectory
-	if st == nil {
+	directory := *view.StatusFields().ActiveDirectory
+	if directory == nil {
 		return
 	}
 
-	if len(st.ServicePrincipals) > 0 && !v.ForeignKeytab() { // that is among the problems
-		s.addOK(names, "in the keytab: "+strings.Join(st.ServicePrincipals, ", "))
+	if len(directory.ServicePrincipals) > 0 && !view.ForeignKeytab() { // a foreign keytab is already among the problems
+		s.addOK(principalsRow, "in the keytab: "+strings.Join(directory.ServicePrincipals, ", "))
 	}
 
-	if len(st.MissingServicePrincipals) > 0 {
-		s.addAdvice(CodeServicePrincipal, names, "not in the keytab: "+strings.Join(st.MissingServicePrincipals, ", "),
+	if len(directory.MissingServicePrincipals) > 0 {
+		s.addAdvice(CodeServicePrincipal, principalsRow,
+			"not in the keytab: "+strings.Join(directory.MissingServicePrincipals, ", "),
 			"register those that clients use for the account, and add them to the keytab")
 	}
 
-	hasKeytab := len(st.ServicePrincipals) > 0 // its key version can be 0
+	hasKeytab := len(directory.ServicePrincipals) > 0 // its key version can be 0
 	if ch.LookUpAccount == nil || !hasKeytab {
 		return
 	}
 
-	pods := v.ReplicaNames()
+	pods := view.ReplicaNames()
 
 	errs := make([]error, len(pods))
 	var wg sync.WaitGroup
 	for i, pod := range pods {
-		wg.Go(func() { errs[i] = ch.LookUpAccount(ctx, v.Meta().Namespace, pod) })
+		wg.Go(func() { errs[i] = ch.LookUpAccount(ctx, view.Meta().Namespace, pod) })
 	}
 
 	wg.Wait()

@@ -11,19 +11,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// judgeEncryption repeats the condition Encrypted, unless that is a problem and so has a row. It returns
-// the reason of that problem.
-func judgeEncryption(s *section, o client.Object, self cmdline.Program) (problem string) {
-	switch e, look := status.EncryptionOf(server.Of(o), false), self.Command("status", o.GetName()); {
-	case e == nil:
-	case e.State == status.Encrypted:
-		s.addOK("encryption", e.Message)
-	case e.State == status.Encrypting:
-		s.addWarning(reasons.Code(v1alpha1.ReasonEncrypting), "encryption", "in progress: "+e.Message, look)
-	case e.State == status.EncryptionUnknown:
-		s.addWarning(CodeUnseen, "encryption", "unknown: "+e.Message, look)
+// judgeEncryption adds a row for the state of the encryption. A blocked encryption already has a row among the
+// problems, so it then adds none and returns the reason of the block. Otherwise it returns "".
+func judgeEncryption(s *section, resource client.Object, self cmdline.Program) (blockReason string) {
+	encryption := status.EncryptionOf(server.Of(resource), false)
+	statusCommand := self.Command("status", resource.GetName())
+
+	switch {
+	case encryption == nil:
+	case encryption.State == status.Encrypted:
+		s.addOK("encryption", encryption.Message)
+	case encryption.State == status.Encrypting:
+		s.addWarning(
+			reasons.Code(v1alpha1.ReasonEncrypting), "encryption", "in progress: "+encryption.Message, statusCommand,
+		)
+	case encryption.State == status.EncryptionUnknown:
+		s.addWarning(CodeUnseen, "encryption", "unknown: "+encryption.Message, statusCommand)
 	default:
-		return backups.Encrypted(server.Of(o)).Reason
+		return backups.Encrypted(server.Of(resource)).Reason
 	}
 
 	return ""

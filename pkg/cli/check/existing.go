@@ -23,30 +23,32 @@ func (ch *Checker) checkExistingInstallation(ctx context.Context) []Row {
 		s.addReadError("operators", err)
 	}
 
-	here := false
-	for _, i := range found {
+	installedHere := false
+	for _, operator := range found {
 		switch {
-		case i.Namespace == ch.Render.Namespace:
-			here = true
+		case operator.Namespace == ch.Render.Namespace:
+			installedHere = true
 
-			if i.Owner != nil {
+			if operator.Owner != nil {
 				s.addFailure(CodeForeignOwner, "owner",
-					fmt.Sprintf("the operator in namespace %s is managed by %s", i.Namespace, i.Owner), i.Owner.Upgrade)
+					fmt.Sprintf("the operator in namespace %s is managed by %s", operator.Namespace, operator.Owner),
+					operator.Owner.Upgrade)
 			} else {
 				s.addOK("operator", fmt.Sprintf("version %s in namespace %s; install updates it",
-					cmp.Or(i.Version, "unknown"), i.Namespace))
+					cmp.Or(operator.Version, "unknown"), operator.Namespace))
 			}
-		case i.Overlaps(ch.Render.WatchNamespaces) != "":
+		case operator.Overlaps(ch.Render.WatchNamespaces) != "":
 			s.addFailure(CodeOtherOperator, "other operator",
 				fmt.Sprintf("the operator in namespace %s also watches %s",
-					i.Namespace, i.Overlaps(ch.Render.WatchNamespaces)),
+					operator.Namespace, operator.Overlaps(ch.Render.WatchNamespaces)),
 				"uninstall it, or use different --watch-namespaces for both")
 		default:
-			s.addOK("other operator", fmt.Sprintf("the operator in namespace %s watches other namespaces", i.Namespace))
+			s.addOK("other operator",
+				fmt.Sprintf("the operator in namespace %s watches other namespaces", operator.Namespace))
 		}
 	}
 
-	if err == nil && !here {
+	if err == nil && !installedHere {
 		s.addOK("operator", "none in namespace "+ch.Render.Namespace)
 	}
 
@@ -56,31 +58,33 @@ func (ch *Checker) checkExistingInstallation(ctx context.Context) []Row {
 		return s.rows
 	}
 
-	for _, u := range crds {
-		ch.checkExistingCRD(ctx, s, u.GetName(), servedVersions(u.Object), here)
+	for _, crd := range crds {
+		ch.checkExistingCRD(ctx, s, crd.GetName(), servedVersions(crd.Object), installedHere)
 	}
 
 	return s.rows
 }
 
 // servedVersions returns the versions that a rendered CRD serves.
-func servedVersions(o map[string]any) []string {
-	spec, _ := o["spec"].(map[string]any)
+func servedVersions(crd map[string]any) []string {
+	spec, _ := crd["spec"].(map[string]any)
 
-	list, _ := spec["versions"].([]any)
-	var out []string
-	for _, v := range list {
-		if m, ok := v.(map[string]any); ok {
-			if name, ok := m["name"].(string); ok {
-				out = append(out, name)
+	versions, _ := spec["versions"].([]any)
+	var names []string
+	for _, entry := range versions {
+		if fields, ok := entry.(map[string]any); ok {
+			if name, ok := fields["name"].(string); ok {
+				names = append(names, name)
 			}
 		}
 	}
 
-	return out
+	return names
 }
 
-func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string, served []string, here bool) {
+// checkExistingCRD checks that the installation can create or update one CRD, whose new definition has the versions in
+// served. installedHere says that an operator runs in the target namespace; its owner then has a row of its own.
+func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string, served []string, installedHere bool) {
 	var crd apiextensionsv1.CustomResourceDefinition
 
 	err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &crd)
@@ -102,7 +106,7 @@ func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string
 		return
 	}
 
-	if owner := installation.OwnerOf(&crd); owner != nil && !here {
+	if owner := installation.OwnerOf(&crd); owner != nil && !installedHere {
 		s.addFailure(CodeCRDConflict, plural, fmt.Sprintf("the CRD is managed by %s", owner), owner.Upgrade)
 		return
 	}

@@ -28,35 +28,32 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// checkServers checks the groups and instances of a namespace; a name limits it to one.
+// checkServers checks the groups and instances of a namespace, or of all namespaces if it is "". A name limits the
+// check to one group or instance.
 func (ch *Checker) checkServers(ctx context.Context, server Server, namespace, name string) []Row {
-	where := &section{title: "Groups and instances"}
+	// This section has the rows that concern no single server.
+	overall := &section{title: "Groups and instances"}
+
 	var groups v1alpha1.SQLServerAvailabilityGroupList
-	if err := ch.Client.List(ctx, &groups, client.InNamespace(namespace)); err != nil {
-		if !manifests.NoSuchKind(err) {
-			where.addReadError("availability groups", err)
-		}
+	if err := ch.listIfDefined(ctx, &groups, namespace); err != nil {
+		overall.addReadError("availability groups", err)
 	}
 
 	var instances v1alpha1.SQLServerInstanceList
-	if err := ch.Client.List(ctx, &instances, client.InNamespace(namespace)); err != nil {
-		if !manifests.NoSuchKind(err) {
-			where.addReadError("instances", err)
-		}
+	if err := ch.listIfDefined(ctx, &instances, namespace); err != nil {
+		overall.addReadError("instances", err)
 	}
 
-	declared := &section{title: where.title}
+	declared := &section{title: overall.title}
+	hasServers := len(groups.Items)+len(instances.Items) > 0
+
 	var databases v1alpha1.SQLServerDatabaseList
-	if err := ch.Client.List(ctx, &databases, client.InNamespace(namespace)); err != nil &&
-		!manifests.NoSuchKind(err) &&
-		len(groups.Items)+len(instances.Items) > 0 {
+	if err := ch.listIfDefined(ctx, &databases, namespace); err != nil && hasServers {
 		declared.addNote(CodeUnseen, "declared databases", "cannot be checked: "+err.Error(), "")
 	}
 
 	var logins v1alpha1.SQLServerLoginList
-	if err := ch.Client.List(ctx, &logins, client.InNamespace(namespace)); err != nil &&
-		!manifests.NoSuchKind(err) &&
-		len(groups.Items)+len(instances.Items) > 0 {
+	if err := ch.listIfDefined(ctx, &logins, namespace); err != nil && hasServers {
 		declared.addNote(CodeUnseen, "declared logins", "cannot be checked: "+err.Error(), "")
 	}
 
@@ -68,76 +65,105 @@ func (ch *Checker) checkServers(ctx context.Context, server Server, namespace, n
 		operatorsErr: operatorsErr,
 		lookups:      map[string]error{},
 	}
-
-	rows := slices.Concat(where.rows, declared.rows)
+	rows := slices.Concat(overall.rows, declared.rows)
 	found := false
+
 	for i := range groups.Items {
-		g := &groups.Items[i]
-		if name != "" && g.Name != name {
+		group := &groups.Items[i]
+		if name != "" && group.Name != name {
 			continue
 		}
 
 		found = true
-		s := &section{title: "Availability group " + g.Namespace + "/" + g.Name}
-		ch.checkNamespaceWatched(s, g.Namespace, operators, operatorsErr)
-		judgeGroup(s, g, ch.Self, databases.Items, logins.Items)
-		ch.checkLease(ctx, s, server, g)
-		names := g.ReplicaNames()
-		ch.checkServerResources(ctx, s, server, g, &g.Spec.ServerSpec, names, databases.Items)
-		judgeSingleReplica(s, g, ch.programFor(g))
-		judgeEdition(s, g.Spec.Edition, g.Status.Version, true, ch.Self)
-		judgeWastedResources(s, g, ch.Self)
-		ch.checkBackups(ctx, s, backups.OfServer(g))
-		judgeNewDatabases(s, g, databases.Items, server.Date)
-		alerts.checkAlerts(ctx, s, g.Namespace)
-		judgePullSecret(s, g, operators, ch.Self)
-		ch.checkActiveDirectory(ctx, s, g)
+		s := &section{title: "Availability group " + group.Namespace + "/" + group.Name}
+		ch.checkNamespaceWatched(s, group.Namespace, operators, operatorsErr)
+		judgeGroup(s, group, ch.Self, databases.Items, logins.Items)
+		ch.checkLease(ctx, s, server, group)
+		ch.checkServerResources(ctx, s, server, group, &group.Spec.ServerSpec, group.ReplicaNames(), databases.Items)
+		judgeSingleReplica(s, group, ch.programFor(group))
+		judgeEdition(s, group.Spec.Edition, group.Status.Version, true, ch.Self)
+		judgeWastedResources(s, group, ch.Self)
+		ch.checkBackups(ctx, s, backups.OfServer(group))
+		judgeNewDatabases(s, group, databases.Items, server.Date)
+		alerts.checkAlerts(ctx, s, group.Namespace)
+		judgePullSecret(s, group, operators, ch.Self)
+		ch.checkActiveDirectory(ctx, s, group)
 		rows = append(rows, s.rows...)
 	}
 
 	for i := range instances.Items {
-		in := &instances.Items[i]
-		if in.Name != name && (name != "" || in.IsRestoreTest()) {
+		instance := &instances.Items[i]
+		// The instance of a restore test is checked only if it is asked for by name.
+		selected := instance.Name == name || (name == "" && !instance.IsRestoreTest())
+		if !selected {
 			continue
 		}
 
 		found = true
-		s := &section{title: "Instance " + in.Namespace + "/" + in.Name}
-		ch.checkNamespaceWatched(s, in.Namespace, operators, operatorsErr)
-		judgeInstance(s, in, ch.Self, databases.Items, logins.Items)
-		ch.checkServerResources(ctx, s, server, in, &in.Spec.ServerSpec, []string{in.ReplicaName()}, databases.Items)
-		judgeEdition(s, in.Spec.Edition, in.Status.Version, false, ch.Self)
-		judgeWastedResources(s, in, ch.Self)
-		ch.checkBackups(ctx, s, backups.OfServer(in))
-		judgeNewDatabases(s, in, databases.Items, server.Date)
-		alerts.checkAlerts(ctx, s, in.Namespace)
-		judgePullSecret(s, in, operators, ch.Self)
-		ch.checkActiveDirectory(ctx, s, in)
+		s := &section{title: "Instance " + instance.Namespace + "/" + instance.Name}
+		replicas := []string{instance.ReplicaName()}
+		ch.checkNamespaceWatched(s, instance.Namespace, operators, operatorsErr)
+		judgeInstance(s, instance, ch.Self, databases.Items, logins.Items)
+		ch.checkServerResources(ctx, s, server, instance, &instance.Spec.ServerSpec, replicas, databases.Items)
+		judgeEdition(s, instance.Spec.Edition, instance.Status.Version, false, ch.Self)
+		judgeWastedResources(s, instance, ch.Self)
+		ch.checkBackups(ctx, s, backups.OfServer(instance))
+		judgeNewDatabases(s, instance, databases.Items, server.Date)
+		alerts.checkAlerts(ctx, s, instance.Namespace)
+		judgePullSecret(s, instance, operators, ch.Self)
+		ch.checkActiveDirectory(ctx, s, instance)
 		rows = append(rows, s.rows...)
 	}
 
-	switch {
-	case found || len(where.rows) > 0:
-	case name != "":
-		where.addFailure(CodeVerdict, name, "there is no availability group or instance of that name in namespace "+namespace,
-			ch.Self.Command("status")+" lists all groups and instances")
-		rows = append(rows, where.rows...)
-	default:
-		in := "namespace " + namespace
-		if namespace == "" {
-			in = "any namespace"
-		}
-
-		where.addOK(rowNone, "there is no group or instance in "+in)
-		rows = append(rows, where.rows...)
+	// After a failed list it is unknown whether there is a server.
+	if found || len(overall.rows) > 0 {
+		return rows
 	}
 
-	return rows
+	ch.reportNoServer(overall, namespace, name)
+
+	return append(rows, overall.rows...)
 }
 
-func (ch *Checker) checkNamespaceWatched(s *section, namespace string, operators []installation.Installation, err error) {
-	if err != nil ||
-		slices.ContainsFunc(operators, func(i installation.Installation) bool { return i.Watches(namespace) }) {
+// listIfDefined lists the objects of one kind in a namespace. A kind whose CRD is not installed is no error.
+func (ch *Checker) listIfDefined(ctx context.Context, list client.ObjectList, namespace string) error {
+	err := ch.Client.List(ctx, list, client.InNamespace(namespace))
+	if err != nil && !manifests.NoSuchKind(err) {
+		return err
+	}
+
+	return nil
+}
+
+// reportNoServer adds the row that says that no group or instance was found. That is a failure only if the user has
+// named one.
+func (ch *Checker) reportNoServer(s *section, namespace, name string) {
+	if name != "" {
+		s.addFailure(CodeVerdict, name,
+			"there is no availability group or instance of that name in namespace "+namespace,
+			ch.Self.Command("status")+" lists all groups and instances")
+
+		return
+	}
+
+	where := "namespace " + namespace
+	if namespace == "" {
+		where = "any namespace"
+	}
+
+	s.addOK(rowNone, "there is no group or instance in "+where)
+}
+
+// checkNamespaceWatched adds a failure if no operator watches the namespace. It adds nothing if the operators could not
+// be listed, which findErr says.
+func (ch *Checker) checkNamespaceWatched(
+	s *section,
+	namespace string,
+	operators []installation.Installation,
+	findErr error,
+) {
+	watchesNamespace := func(operator installation.Installation) bool { return operator.Watches(namespace) }
+	if findErr != nil || slices.ContainsFunc(operators, watchesNamespace) {
 		return
 	}
 
@@ -145,55 +171,67 @@ func (ch *Checker) checkNamespaceWatched(s *section, namespace string, operators
 		"add it to --watch-namespaces of an operator")
 }
 
+// judgeGroup adds the rows that follow from a group's status: the verdict, the failover targets, the problems and the
+// address for applications.
 func judgeGroup(
 	s *section,
-	g *v1alpha1.SQLServerAvailabilityGroup,
+	group *v1alpha1.SQLServerAvailabilityGroup,
 	self cmdline.Program,
 	databases []v1alpha1.SQLServerDatabase,
 	logins []v1alpha1.SQLServerLogin,
 ) {
-	self = self.In(g.Namespace)
-	problems := status.Build(status.Input{Group: g, Declared: databases, Logins: logins, Self: self}).Problems
+	self = self.In(group.Namespace)
+	problems := status.Build(status.Input{Group: group, Declared: databases, Logins: logins, Self: self}).Problems
 
-	look := self.Command("status", g.Name)
-	verdict := string(g.Status.Phase)
-	if g.Status.Reason != "" {
-		verdict += ": " + g.Status.Reason
+	statusCommand := self.Command("status", group.Name)
+	verdict := string(group.Status.Phase)
+	if group.Status.Reason != "" {
+		verdict += ": " + group.Status.Reason
 	}
 
-	if judgeStandby(s, g.Status.Phase, g.Status.Conditions, g.Status.Restore, look) {
+	if judgeStandby(s, group.Status.Phase, group.Status.Conditions, group.Status.Restore, statusCommand) {
 		judgeProblems(s, problems, self)
 		return
 	}
 
-	switch g.Status.Phase {
+	switch group.Status.Phase {
 	case v1alpha1.PhaseHealthy:
-		judgeRunning(s, verdict, g.Status.Conditions, look)
+		judgeRunning(s, verdict, group.Status.Conditions, statusCommand)
 	case v1alpha1.PhaseBlocked, v1alpha1.PhaseFailed, v1alpha1.PhaseFailingOver:
-		s.addFailure(CodeVerdict, "verdict", verdict, look)
+		s.addFailure(CodeVerdict, "verdict", verdict, statusCommand)
 	case "":
-		s.addWarning(CodeVerdict, "verdict", "the operator has not processed it yet", look)
+		s.addWarning(CodeVerdict, "verdict", "the operator has not processed it yet", statusCommand)
 	default:
-		s.addWarning(CodeVerdict, "verdict", verdict, look)
+		s.addWarning(CodeVerdict, "verdict", verdict, statusCommand)
 	}
 
-	if g.Status.ObservedGeneration > 0 && g.Status.ObservedGeneration < g.Generation {
-		s.addWarning(CodeVerdict, "spec", "the operator has not processed the latest change yet", look)
+	if group.Status.ObservedGeneration > 0 && group.Status.ObservedGeneration < group.Generation {
+		s.addWarning(CodeVerdict, "spec", "the operator has not processed the latest change yet", statusCommand)
 	}
 
+	judgeFailoverTargets(s, group, self)
+	judgeProblems(s, problems, self)
+	s.addOK("address",
+		fmt.Sprintf("applications connect to %s.%s.svc, not to %s", group.ListenerName(), group.Namespace, group.Name))
+	judgeFieldManagers(s, group.ManagedFields)
+}
+
+// judgeFailoverTargets reports which replicas can take over without data loss, or why none can. A group with one
+// replica gets no row.
+func judgeFailoverTargets(s *section, group *v1alpha1.SQLServerAvailabilityGroup, self cmdline.Program) {
 	var targets, refusals []string
-	for _, r := range g.Status.ReplicaStatuses {
+	for _, replica := range group.Status.ReplicaStatuses {
 		switch {
-		case r.Name == g.Status.PrimaryReplica:
-		case r.FailoverReady:
-			targets = append(targets, r.Name)
-		case r.FailoverRefusal != "":
-			refusals = append(refusals, r.Name+" "+r.FailoverRefusal)
+		case replica.Name == group.Status.PrimaryReplica:
+		case replica.FailoverReady:
+			targets = append(targets, replica.Name)
+		case replica.FailoverRefusal != "":
+			refusals = append(refusals, replica.Name+" "+replica.FailoverRefusal)
 		}
 	}
 
 	switch {
-	case len(g.Replicas()) < 2:
+	case len(group.Replicas()) < 2:
 	case len(targets) > 0:
 		s.addOK("failover", strings.Join(targets, ", ")+" can take over without data loss")
 	default:
@@ -202,110 +240,118 @@ func judgeGroup(
 			text += ": " + strings.Join(refusals, "; ")
 		}
 
-		s.addWarning(CodeNotSafe, "failover", text, self.Command("failover", g.Name, "--dry-run"))
+		s.addWarning(CodeNotSafe, "failover", text, self.Command("failover", group.Name, "--dry-run"))
 	}
-
-	judgeProblems(s, problems, self)
-	s.addOK("address", fmt.Sprintf("applications connect to %s.%s.svc, not to %s", g.ListenerName(), g.Namespace, g.Name))
-	judgeFieldManagers(s, g.ManagedFields)
 }
 
-// judgeRunning reports the verdict of a server whose phase is good. The phase does not cover free space.
-func judgeRunning(s *section, verdict string, conditions []metav1.Condition, look string) {
-	if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady); c != nil &&
-		c.Reason == v1alpha1.ReasonVolumeFull {
-		s.addWarning(reasons.Code(c.Reason), "verdict", c.Message, look)
+// judgeRunning adds the verdict of a server whose phase is good. A full volume makes it a warning, because the phase
+// does not cover free space.
+func judgeRunning(s *section, verdict string, conditions []metav1.Condition, statusCommand string) {
+	ready := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady)
+	if ready != nil &&
+		ready.Reason == v1alpha1.ReasonVolumeFull {
+		s.addWarning(reasons.Code(ready.Reason), "verdict", ready.Message, statusCommand)
 		return
 	}
 
 	s.addOK("verdict", verdict)
 }
 
+// judgeInstance adds the rows that follow from an instance's status: the verdict, the problems, the address for
+// applications, what happens if its node is lost, and a scheduled restart.
 func judgeInstance(
 	s *section,
-	in *v1alpha1.SQLServerInstance,
+	instance *v1alpha1.SQLServerInstance,
 	self cmdline.Program,
 	databases []v1alpha1.SQLServerDatabase,
 	logins []v1alpha1.SQLServerLogin,
 ) {
-	self = self.In(in.Namespace)
+	self = self.In(instance.Namespace)
 
 	problems := status.BuildInstance(status.InstanceInput{
-		Instance: in,
+		Instance: instance,
 		Declared: databases,
 		Logins:   logins,
 		Self:     self,
 	}).Problems
-	verdict := string(in.Status.Phase)
-	if in.Status.Reason != "" {
-		verdict += ": " + in.Status.Reason
+	verdict := string(instance.Status.Phase)
+	if instance.Status.Reason != "" {
+		verdict += ": " + instance.Status.Reason
 	}
 
-	look := self.Command("status", in.Name)
-	if judgeStandby(s, in.Status.Phase, in.Status.Conditions, in.Status.Restore, look) {
+	statusCommand := self.Command("status", instance.Name)
+	if judgeStandby(s, instance.Status.Phase, instance.Status.Conditions, instance.Status.Restore, statusCommand) {
 		judgeProblems(s, problems, self)
 		return
 	}
 
-	switch in.Status.Phase {
+	switch instance.Status.Phase {
 	case v1alpha1.PhaseRunning:
-		judgeRunning(s, verdict, in.Status.Conditions, look)
+		judgeRunning(s, verdict, instance.Status.Conditions, statusCommand)
 	case v1alpha1.PhaseFailed:
-		s.addFailure(CodeVerdict, "verdict", verdict, look)
+		s.addFailure(CodeVerdict, "verdict", verdict, statusCommand)
 	default:
-		s.addWarning(CodeVerdict, "verdict", verdict, look)
+		s.addWarning(CodeVerdict, "verdict", verdict, statusCommand)
 	}
 
 	judgeProblems(s, problems, self)
 	s.addOK("address",
-		fmt.Sprintf("applications connect to %s.%s.svc, not to %s", in.ServiceName(), in.Namespace, in.Name))
+		fmt.Sprintf("applications connect to %s.%s.svc, not to %s",
+			instance.ServiceName(), instance.Namespace, instance.Name))
 
-	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionMoveReady); !in.Spec.NodeLoss.Moves() {
+	moveReady := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionMoveReady)
+	if !instance.Spec.NodeLoss.Moves() {
 		s.addOK("node loss",
 			"Wait: if its node is lost, the instance stays down until you act. "+
 				"To move it then, set spec.nodeLoss.action to Move")
-	} else if c != nil && c.Status == metav1.ConditionTrue {
-		s.addOK("node loss", c.Message)
+	} else if moveReady != nil && moveReady.Status == metav1.ConditionTrue {
+		s.addOK("node loss", moveReady.Message)
 	}
 
-	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionRollingChange); c != nil &&
-		c.Reason == v1alpha1.ReasonRestartScheduled {
-		s.addOK("restart window", c.Message)
+	rollout := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
+	if rollout != nil && rollout.Reason == v1alpha1.ReasonRestartScheduled {
+		s.addOK("restart window", rollout.Message)
 	}
 
-	judgeFieldManagers(s, in.ManagedFields)
+	judgeFieldManagers(s, instance.ManagedFields)
 }
 
 // judgeFieldManagers reports the field managers that write another API version than the current one.
 func judgeFieldManagers(s *section, fields []metav1.ManagedFieldsEntry) {
-	present := v1alpha1.GroupVersion.String()
-	var who []string
-	for _, f := range fields {
-		if f.APIVersion != present && strings.HasPrefix(f.APIVersion, v1alpha1.Group+"/") {
-			who = append(who, fmt.Sprintf("%s (%s)", f.Manager, f.APIVersion))
+	current := v1alpha1.GroupVersion.String()
+	var writers []string
+	for _, entry := range fields {
+		if entry.APIVersion != current && strings.HasPrefix(entry.APIVersion, v1alpha1.Group+"/") {
+			writers = append(writers, fmt.Sprintf("%s (%s)", entry.Manager, entry.APIVersion))
 		}
 	}
 
-	if len(who) > 0 {
+	if len(writers) > 0 {
 		s.addWarning(CodeDeprecatedAPI, "API version",
-			"written in a version other than "+present+" by "+strings.Join(who, ", "), "change the apiVersion there")
+			"written in a version other than "+current+" by "+strings.Join(writers, ", "),
+			"change the apiVersion there")
 	}
 }
 
 // checkLease checks the group's Lease, which records the replica that may accept writes.
-func (ch *Checker) checkLease(ctx context.Context, s *section, server Server, g *v1alpha1.SQLServerAvailabilityGroup) {
-	if !g.Status.InitializationComplete {
+func (ch *Checker) checkLease(
+	ctx context.Context,
+	s *section,
+	server Server,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+) {
+	if !group.Status.InitializationComplete {
 		return
 	}
 
-	name := v1alpha1.LeaseName(g.Name)
-	var l coordinationv1.Lease
+	name := v1alpha1.LeaseName(group.Name)
+	var lease coordinationv1.Lease
 
-	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: name}, &l)
+	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: name}, &lease)
 	switch {
 	case apierrors.IsNotFound(err):
 		s.addFailure(CodeNoLease, "Lease", name+" does not exist: the write lease cannot be renewed",
-			ch.programFor(g).Command("logs", g.Name))
+			ch.programFor(group).Command("logs", group.Name))
 
 		return
 	case err != nil:
@@ -313,42 +359,43 @@ func (ch *Checker) checkLease(ctx context.Context, s *section, server Server, g 
 		return
 	}
 
-	judgeLease(s, &l, g, server.Date, ch.programFor(g))
+	judgeLease(s, &lease, group, server.Date, ch.programFor(group))
 }
 
-// judgeLease checks the age of the last renewal. Both times come from the API server's clock.
+// judgeLease checks that the Lease has a holder that renews it, and whether SQL Server enforces a write lease. The age
+// of the last renewal is measured by the API server's clock, from which now must come too.
 func judgeLease(
 	s *section,
-	l *coordinationv1.Lease,
-	g *v1alpha1.SQLServerAvailabilityGroup,
+	lease *coordinationv1.Lease,
+	group *v1alpha1.SQLServerAvailabilityGroup,
 	now time.Time,
 	self cmdline.Program,
 ) {
-	a, why := kubestore.Decode(l, string(g.UID))
-	if !a.Exists {
-		s.addFailure(CodeNoLease, "Lease", why, "the operator recreates it; see "+self.Command("logs", g.Name))
+	authority, why := kubestore.Decode(lease, string(group.UID))
+	if !authority.Exists {
+		s.addFailure(CodeNoLease, "Lease", why, "the operator recreates it; see "+self.Command("logs", group.Name))
 		return
 	}
 
-	limit := g.Spec.AutomaticFailover.Timing.Effective().D()
+	limit := group.Spec.AutomaticFailover.Timing.Effective().D()
 
-	written, ok := cluster.LastWritten(l.ManagedFields)
+	written, hasWriteTime := cluster.LastWritten(lease.ManagedFields)
 	age := now.Sub(written).Round(time.Second)
 	switch {
-	case a.Holder.Zero():
-		s.addFailure(CodeNotRenewed, "Lease", "it has no holder: writes are down", self.Command("status", g.Name))
-	case ok && !now.IsZero() && age > limit:
+	case authority.Holder.Zero():
+		s.addFailure(CodeNotRenewed, "Lease", "it has no holder: writes are down", self.Command("status", group.Name))
+	case hasWriteTime && !now.IsZero() && age > limit:
 		s.addFailure(
 			CodeNotRenewed,
 			"Lease",
-			fmt.Sprintf("%s has not renewed it for %s", a.Holder.Replica, humanize.Age(age)),
-			self.Command("status", g.Name),
+			fmt.Sprintf("%s has not renewed it for %s", authority.Holder.Replica, humanize.Age(age)),
+			self.Command("status", group.Name),
 		)
 	default:
-		s.addOK("Lease", fmt.Sprintf("held by %s, epoch %d", a.Holder.Replica, a.Epoch))
+		s.addOK("Lease", fmt.Sprintf("held by %s, epoch %d", authority.Holder.Replica, authority.Epoch))
 	}
 
-	if a.NoWriteLease {
+	if authority.NoWriteLease {
 		s.addWarning(CodeNoWriteLease, "write lease",
 			"SQL Server has none for this group (Msg 47116): a primary that does not respond must be proven stopped "+
 				"before a failover", self.Name+" explain "+CodeNoWriteLease)
@@ -400,6 +447,7 @@ func claimNames(owner client.Object, spec *v1alpha1.ServerSpec, replicas []strin
 	return names
 }
 
+// checkVolumes checks that the wanted PVCs exist and are bound, and whether their storage classes can expand them.
 func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Object, wanted []string) {
 	var claims corev1.PersistentVolumeClaimList
 	if err := ch.Client.List(ctx, &claims, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
@@ -411,19 +459,19 @@ func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Ob
 	}
 
 	// A volume that was removed from the spec is retained, and no longer matters.
-	claims.Items = slices.DeleteFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool {
-		return c.Labels[v1alpha1.LabelVolume] != "" && !slices.Contains(wanted, c.Name)
+	claims.Items = slices.DeleteFunc(claims.Items, func(claim corev1.PersistentVolumeClaim) bool {
+		return claim.Labels[v1alpha1.LabelVolume] != "" && !slices.Contains(wanted, claim.Name)
 	})
 
 	classes := map[string]bool{}
 	bound := 0
-	for _, c := range claims.Items {
-		if c.Status.Phase != corev1.ClaimBound {
+	for _, claim := range claims.Items {
+		if claim.Status.Phase != corev1.ClaimBound {
 			s.addWarning(
 				CodeVolume,
-				"volume "+c.Name,
-				"is "+string(c.Status.Phase),
-				ch.Self.Kubectl("-n %s describe pvc %s", c.Namespace, c.Name),
+				"volume "+claim.Name,
+				"is "+string(claim.Status.Phase),
+				ch.Self.Kubectl("-n %s describe pvc %s", claim.Namespace, claim.Name),
 			)
 
 			continue
@@ -431,8 +479,8 @@ func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Ob
 
 		bound++
 
-		if c.Spec.StorageClassName != nil {
-			classes[*c.Spec.StorageClassName] = true
+		if claim.Spec.StorageClassName != nil {
+			classes[*claim.Spec.StorageClassName] = true
 		}
 	}
 
@@ -445,31 +493,32 @@ func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Ob
 		)
 	}
 
-	var stuck, grow []string
+	var fixedSize, expandable []string
 	for name := range classes {
-		var sc storagev1.StorageClass
-		if err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &sc); err != nil {
+		var class storagev1.StorageClass
+		if err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &class); err != nil {
 			s.addReadError("class "+name, err)
 			continue
 		}
 
-		if sc.AllowVolumeExpansion != nil && *sc.AllowVolumeExpansion {
-			grow = append(grow, name)
+		if class.AllowVolumeExpansion != nil && *class.AllowVolumeExpansion {
+			expandable = append(expandable, name)
 		} else {
-			stuck = append(stuck, name)
+			fixedSize = append(fixedSize, name)
 		}
 	}
 
-	slices.Sort(stuck)
-	slices.Sort(grow)
+	slices.Sort(fixedSize)
+	slices.Sort(expandable)
 
-	if len(stuck) > 0 {
-		s.addWarning(CodeVolume, "growth", "volumes of class "+strings.Join(stuck, ", ")+" cannot be expanded",
+	if len(fixedSize) > 0 {
+		s.addWarning(CodeVolume, "growth", "volumes of class "+strings.Join(fixedSize, ", ")+" cannot be expanded",
 			"watch the free space; to grow later, create a new group or instance with another class")
 	}
 
-	if len(grow) > 0 {
-		s.addOK("growth", fmt.Sprintf("%d bound volumes; class %s can be expanded", bound, strings.Join(grow, ", ")))
+	if len(expandable) > 0 {
+		s.addOK("growth",
+			fmt.Sprintf("%d bound volumes; class %s can be expanded", bound, strings.Join(expandable, ", ")))
 	}
 }
 
@@ -489,21 +538,24 @@ func (ch *Checker) checkPods(ctx context.Context, s *section, owner client.Objec
 	return pods.Items
 }
 
+// judgePods reports how many replicas are ready and why a pod is not, and whether several replicas share a node.
 func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Program) {
 	ready := 0
-	onNode := map[string][]string{}
+	podsByNode := map[string][]string{}
 	for i := range pods {
-		p := &pods[i]
-		if slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
+		pod := &pods[i]
+		isReady := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-		}) {
+		})
+		if isReady {
 			ready++
-		} else if why := installation.PodWaits(p); why != "" {
-			s.addWarning(CodeNotReady, "pod "+p.Name, why, self.Kubectl("-n %s describe pod %s", p.Namespace, p.Name))
+		} else if why := installation.PodWaits(pod); why != "" {
+			s.addWarning(CodeNotReady, "pod "+pod.Name, why,
+				self.Kubectl("-n %s describe pod %s", pod.Namespace, pod.Name))
 		}
 
-		if p.Spec.NodeName != "" {
-			onNode[p.Spec.NodeName] = append(onNode[p.Spec.NodeName], p.Name)
+		if pod.Spec.NodeName != "" {
+			podsByNode[pod.Spec.NodeName] = append(podsByNode[pod.Spec.NodeName], pod.Name)
 		}
 	}
 
@@ -519,7 +571,7 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 	}
 
 	var shared []string
-	for node, names := range onNode {
+	for node, names := range podsByNode {
 		if len(names) > 1 {
 			slices.Sort(names)
 			shared = append(shared, strings.Join(names, " and ")+" on "+node)
@@ -532,14 +584,15 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 	case len(shared) > 0:
 		s.addWarning(CodeSpread, "spread", strings.Join(shared, "; "),
 			"the loss of one node stops all of them; add nodes or relax affinity")
-	case len(onNode) < len(replicas):
+	case len(podsByNode) < len(replicas):
 		s.addNote(CodeUnseen, "spread",
-			fmt.Sprintf("unknown: only %d of %d replicas have a node", len(onNode), len(replicas)), "")
+			fmt.Sprintf("unknown: only %d of %d replicas have a node", len(podsByNode), len(replicas)), "")
 	default:
-		s.addOK("spread", fmt.Sprintf("%d replicas on %d nodes", len(pods), len(onNode)))
+		s.addOK("spread", fmt.Sprintf("%d replicas on %d nodes", len(pods), len(podsByNode)))
 	}
 }
 
+// checkDisruptionBudget checks that a group has a PodDisruptionBudget, and whether that allows an eviction.
 func (ch *Checker) checkDisruptionBudget(ctx context.Context, s *section, owner client.Object) {
 	var list policyv1.PodDisruptionBudgetList
 	if err := ch.Client.List(ctx, &list, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
@@ -558,17 +611,17 @@ func (ch *Checker) checkDisruptionBudget(ctx context.Context, s *section, owner 
 }
 
 // judgeBudget reports whether the PodDisruptionBudget allows an eviction and, if not, why a drain has to wait.
-func judgeBudget(s *section, b *policyv1.PodDisruptionBudget, look string) {
+func judgeBudget(s *section, budget *policyv1.PodDisruptionBudget, statusCommand string) {
 	text := fmt.Sprintf("%s: %d of %d pods can be evicted now",
-		b.Name, b.Status.DisruptionsAllowed, b.Status.ExpectedPods)
-	switch held := b.Annotations[v1alpha1.AnnotationEvictionsHeld]; {
-	case b.Status.DisruptionsAllowed > 0 || b.Status.DesiredHealthy == 0:
+		budget.Name, budget.Status.DisruptionsAllowed, budget.Status.ExpectedPods)
+	switch whyHeld := budget.Annotations[v1alpha1.AnnotationEvictionsHeld]; {
+	case budget.Status.DisruptionsAllowed > 0 || budget.Status.DesiredHealthy == 0:
 		s.addOK("budget", text)
-	case held != "":
-		s.addWarning(CodeNoEviction, "budget", text+"; "+held, look)
+	case whyHeld != "":
+		s.addWarning(CodeNoEviction, "budget", text+"; "+whyHeld, statusCommand)
 	default:
 		s.addWarning(CodeNoEviction, "budget",
 			fmt.Sprintf("%s; %d are ready, and %d must stay ready",
-				text, b.Status.CurrentHealthy, b.Status.DesiredHealthy), look)
+				text, budget.Status.CurrentHealthy, budget.Status.DesiredHealthy), statusCommand)
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 )
 
-// judgeImage names an image whose tag moves to each new build. Whether another tag is ever pushed again cannot be
-// known, so no row calls it fixed.
+// judgeImage adds a note if the image has no tag or a "latest" tag, which moves to each new build. It never confirms
+// that a tag is fixed, because any tag can be pushed again.
 func judgeImage(s *section, image string, self cmdline.Program) {
 	if image == "" || strings.Contains(image, "@") {
 		return

@@ -10,22 +10,32 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// checkMasterKeys warns of each declared master key of a server that was not checked, and returns the Secrets
-// with their passwords.
-// One that is known not to be ready is among the problems.
-func (ch *Checker) checkMasterKeys(s *section, owner client.Object, all []v1alpha1.SQLServerDatabase) (secrets []string) {
-	for i := range all {
-		d := &all[i]
-		if d.Namespace != owner.GetNamespace() ||
-			d.Spec.ServerRef.Name != owner.GetName() ||
-			d.Spec.MasterKeyPasswordSecretRef == nil {
+// checkMasterKeys warns of each declared master key of a server whose state is unknown. A key that is known not to be
+// ready is already among the problems. It returns the names of the Secrets with the passwords of all declared keys.
+func (ch *Checker) checkMasterKeys(
+	s *section,
+	owner client.Object,
+	databases []v1alpha1.SQLServerDatabase,
+) (secrets []string) {
+	for i := range databases {
+		database := &databases[i]
+		if database.Namespace != owner.GetNamespace() ||
+			database.Spec.ServerRef.Name != owner.GetName() ||
+			database.Spec.MasterKeyPasswordSecretRef == nil {
 			continue
 		}
 
-		secrets = append(secrets, d.Spec.MasterKeyPasswordSecretRef.Name)
-		if c := meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionMasterKeyReady); c != nil &&
-			c.Status == metav1.ConditionUnknown {
-			s.addWarning(CodeVerdict, "master keys", d.DatabaseName()+": "+c.Message, ch.Self.Name+" explain "+c.Reason)
+		secrets = append(secrets, database.Spec.MasterKeyPasswordSecretRef.Name)
+
+		keyReady := meta.FindStatusCondition(database.Status.Conditions, v1alpha1.ConditionMasterKeyReady)
+		if keyReady != nil &&
+			keyReady.Status == metav1.ConditionUnknown {
+			s.addWarning(
+				CodeVerdict,
+				"master keys",
+				database.DatabaseName()+": "+keyReady.Message,
+				ch.Self.Name+" explain "+keyReady.Reason,
+			)
 		}
 	}
 

@@ -43,66 +43,66 @@ func (ch *Checker) checkNodes(ctx context.Context, _ Server) []Row {
 	return s.rows
 }
 
-// judgeNodes returns the nodes that can run SQL Server.
+// judgeNodes reports whether enough nodes have the platform and the memory for SQL Server, and returns those nodes.
 func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
-	least := resource.MustParse(minMemory)
+	required := resource.MustParse(minMemory)
 
-	var fit []corev1.Node
-	var small, other []string
-	for _, n := range nodes {
-		platform := unsupportedPlatform(&n)
+	var suitable []corev1.Node
+	var tooSmall, otherPlatform []string
+	for _, node := range nodes {
+		platform := unsupportedPlatform(&node)
 		switch {
-		case !isNodeReady(&n) || n.Spec.Unschedulable:
+		case !isNodeReady(&node) || node.Spec.Unschedulable:
 			continue
 		case platform != "":
-			other = append(other, n.Name+" ("+platform+")")
-		case n.Status.Allocatable.Memory().Cmp(least) < 0:
-			small = append(small, n.Name+" ("+n.Status.Allocatable.Memory().String()+" of memory)")
+			otherPlatform = append(otherPlatform, node.Name+" ("+platform+")")
+		case node.Status.Allocatable.Memory().Cmp(required) < 0:
+			tooSmall = append(tooSmall, node.Name+" ("+node.Status.Allocatable.Memory().String()+" of memory)")
 		default:
-			fit = append(fit, n)
+			suitable = append(suitable, node)
 		}
 	}
 
-	others := strings.Join(slices.Concat(other, small), ", ")
+	unsuitable := strings.Join(slices.Concat(otherPlatform, tooSmall), ", ")
 	switch {
-	case len(fit) == 0 && len(small) > 0:
+	case len(suitable) == 0 && len(tooSmall) > 0:
 		s.addFailure(CodeLittleMemory, "memory",
 			fmt.Sprintf("none of the amd64 nodes has %s of allocatable memory: %s",
-				minMemory, strings.Join(small, ", ")),
+				minMemory, strings.Join(tooSmall, ", ")),
 			"SQL Server does not start with less memory; add a larger node")
-	case len(fit) == 0:
+	case len(suitable) == 0:
 		text := fmt.Sprintf("no ready, schedulable amd64 node with Linux among %d", len(nodes))
-		if others != "" {
-			text += ": " + others
+		if unsuitable != "" {
+			text += ": " + unsuitable
 		}
 
 		s.addFailure(CodeNoNode, "architecture", text,
 			"SQL Server exists only for amd64 and does not run emulated; add an amd64 node")
 	default:
-		what := fmt.Sprintf("%d amd64 with at least %s of memory", len(fit), minMemory)
-		if others != "" {
-			what += "; SQL Server cannot run on " + others
+		what := fmt.Sprintf("%d amd64 with at least %s of memory", len(suitable), minMemory)
+		if unsuitable != "" {
+			what += "; SQL Server cannot run on " + unsuitable
 		}
 
 		s.addOK("nodes", what)
 	}
 
-	if len(fit) == 1 {
+	if len(suitable) == 1 {
 		s.addWarning(CodeSpread, "spread",
 			"only one node can run SQL Server: an availability group does not survive its loss",
 			"add nodes before you create a group with several replicas")
 	}
 
-	return fit
+	return suitable
 }
 
 // unsupportedPlatform returns the node's operating system or architecture if SQL Server has no image for it.
-func unsupportedPlatform(n *corev1.Node) string {
-	info := n.Status.NodeInfo
+func unsupportedPlatform(node *corev1.Node) string {
+	info := node.Status.NodeInfo
 	switch {
 	case info.OperatingSystem != "" && info.OperatingSystem != string(corev1.Linux):
 		return info.OperatingSystem
-	case info.Architecture != "amd64" && n.Labels[corev1.LabelArchStable] != "amd64":
+	case info.Architecture != "amd64" && node.Labels[corev1.LabelArchStable] != "amd64":
 		return cmp.Or(info.Architecture, "unknown")
 	}
 
@@ -118,11 +118,11 @@ func isNodeReady(n *corev1.Node) bool {
 // judgeKernels names the nodes on which an older SQL Server image crashes at startup. They are no problem with a newer
 // image.
 func judgeKernels(s *section, nodes []corev1.Node) {
-	first := utilversion.MustParseGeneric(firstKernelNeedingCU12)
+	threshold := utilversion.MustParseGeneric(firstKernelNeedingCU12)
 	var newer []string
-	for _, n := range nodes {
-		if v, err := utilversion.ParseGeneric(n.Status.NodeInfo.KernelVersion); err == nil && v.AtLeast(first) {
-			newer = append(newer, n.Name)
+	for _, node := range nodes {
+		if v, err := utilversion.ParseGeneric(node.Status.NodeInfo.KernelVersion); err == nil && v.AtLeast(threshold) {
+			newer = append(newer, node.Name)
 		}
 	}
 

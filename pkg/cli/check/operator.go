@@ -25,8 +25,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// maxLeaderLeaseAge is the maximum age of a healthy leader Lease. The leader renews it every second, and a standby takes over
-// within 11.4 s.
+// maxLeaderLeaseAge is the maximum age of a healthy leader Lease. The leader renews it every second, and a standby
+// takes over within 11.4 s.
 const maxLeaderLeaseAge = 20 * time.Second
 
 // checkCRDs checks that the API server serves the operator's kinds, and that their stored versions are still defined.
@@ -38,20 +38,20 @@ func (ch *Checker) checkCRDs(ctx context.Context) []Row {
 		return s.rows
 	}
 
-	same := ch.hasOperatorOfPluginVersion(ctx)
-	for _, u := range crds {
-		plural, _, _ := strings.Cut(u.GetName(), ".")
+	mustMatchPlugin := ch.hasOperatorOfPluginVersion(ctx)
+	for _, own := range crds {
+		plural, _, _ := strings.Cut(own.GetName(), ".")
 
 		var crd apiextensionsv1.CustomResourceDefinition
-		err := ch.Client.Get(ctx, client.ObjectKey{Name: u.GetName()}, &crd)
+		err := ch.Client.Get(ctx, client.ObjectKey{Name: own.GetName()}, &crd)
 		switch {
 		case apierrors.IsNotFound(err):
 			s.addFailure(CodeCRDMissing, plural, "not installed", ch.Self.In("").Install())
 		case err != nil:
 			s.addReadError(plural, err)
-		case same && len(missingFields(u, &crd)) > 0:
+		case mustMatchPlugin && len(missingFields(own, &crd)) > 0:
 			s.addWarning(CodeCRDOutdated, plural,
-				"older than the operator; the API server drops "+strings.Join(missingFields(u, &crd), ", "),
+				"older than the operator; the API server drops "+strings.Join(missingFields(own, &crd), ", "),
 				ch.Self.Elsewhere("upgrade")+", or upgrade the installation that owns the CRDs")
 		default:
 			judgeCRD(s, plural, &crd, ch.Self)
@@ -87,6 +87,8 @@ func missingFields(own *unstructured.Unstructured, crd *apiextensionsv1.CustomRe
 	return manifests.MissingFields(manifests.SchemaOf(own, v), schema)
 }
 
+// judgeCRD checks that the API server serves a CRD, and that the CRD still has every version in which objects are
+// stored.
 func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefinition, self cmdline.Program) {
 	if !manifests.Established(crd) {
 		why := "the API server does not serve it"
@@ -143,58 +145,63 @@ func (ch *Checker) checkOperators(ctx context.Context, server Server) []Row {
 	}
 
 	var rows []Row
-	for _, i := range found {
-		rows = append(rows, ch.checkOperator(ctx, server, i, found)...)
+	for _, operator := range found {
+		rows = append(rows, ch.checkOperator(ctx, server, operator, found)...)
 	}
 
 	return rows
 }
 
+// checkOperator checks one installation: its version, its overlap with the others in all, its owner or settings, its
+// controllers, its leader and its roles.
 func (ch *Checker) checkOperator(
 	ctx context.Context,
 	server Server,
-	i installation.Installation,
+	operator installation.Installation,
 	all []installation.Installation,
 ) []Row {
-	s := &section{title: "Operator in " + i.Namespace}
-	switch v := installation.SkewOf(i, ch.Self); {
-	case v.Level == installation.Incompatible:
-		s.addFailure(CodeSkew, "version", v.Message, v.Hint)
-	case v.Level == installation.Apart:
-		s.addWarning(CodeSkew, "version", v.Message, v.Hint)
-	case v.Message == "":
-		s.addOK("version", "image "+i.Image+": its tag is not a version that can be compared")
+	s := &section{title: "Operator in " + operator.Namespace}
+	switch skew := installation.SkewOf(operator, ch.Self); {
+	case skew.Level == installation.Incompatible:
+		s.addFailure(CodeSkew, "version", skew.Message, skew.Hint)
+	case skew.Level == installation.Apart:
+		s.addWarning(CodeSkew, "version", skew.Message, skew.Hint)
+	case skew.Message == "":
+		s.addOK("version", "image "+operator.Image+": its tag is not a version that can be compared")
 	default:
-		s.addOK("version", v.Message)
+		s.addOK("version", skew.Message)
 	}
 
 	for _, other := range all {
-		if both := i.Overlaps(other.WatchNamespaces()); other.Namespace != i.Namespace && both != "" {
+		if sharedNamespaces := operator.Overlaps(other.WatchNamespaces()); other.Namespace != operator.Namespace &&
+			sharedNamespaces != "" {
 			s.addFailure(CodeOtherOperator, "other operator",
-				fmt.Sprintf("the operator in namespace %s also watches %s", other.Namespace, both),
+				fmt.Sprintf("the operator in namespace %s also watches %s", other.Namespace, sharedNamespaces),
 				"uninstall one of them, or use different --watch-namespaces")
 		}
 	}
 
-	if i.Owner != nil {
-		s.addOK("managed by", i.Owner.String()+": "+i.Owner.Upgrade)
-	} else if i.Settings == nil {
-		s.addWarning(CodeNoSettings, "settings", "unknown: "+i.SettingsError,
-			i.UpgradeCommand(ch.Self)+" with the options that you want")
+	if operator.Owner != nil {
+		s.addOK("managed by", operator.Owner.String()+": "+operator.Owner.Upgrade)
+	} else if operator.Settings == nil {
+		s.addWarning(CodeNoSettings, "settings", "unknown: "+operator.SettingsError,
+			operator.UpgradeCommand(ch.Self)+" with the options that you want")
 	}
 
-	ch.checkControllers(ctx, s, i)
-	ch.checkLeader(ctx, s, server, i.Namespace)
-	ch.checkRoles(ctx, s, i)
+	ch.checkControllers(ctx, s, operator)
+	ch.checkLeader(ctx, s, server, operator.Namespace)
+	ch.checkRoles(ctx, s, operator)
 
 	return s.rows
 }
 
-func (ch *Checker) checkControllers(ctx context.Context, s *section, i installation.Installation) {
-	ready, wanted := i.Replicas()
+// checkControllers checks that all pods of the operator are ready and updated. If not, it says why a pod does not run.
+func (ch *Checker) checkControllers(ctx context.Context, s *section, operator installation.Installation) {
+	ready, wanted := operator.Replicas()
 	text := fmt.Sprintf("%d of %d ready", ready, wanted)
 	// The earlier controllers stay ready while their successors cannot start.
-	if st := i.Deployment.Status; st.UpdatedReplicas > 0 && st.UpdatedReplicas < st.Replicas {
+	if rollout := operator.Deployment.Status; rollout.UpdatedReplicas > 0 &&
+		rollout.UpdatedReplicas < rollout.Replicas {
 		text += ", but their rollout has not finished"
 	} else if ready == wanted && wanted > 0 {
 		s.addOK("controllers", text)
@@ -202,17 +209,17 @@ func (ch *Checker) checkControllers(ctx context.Context, s *section, i installat
 	}
 
 	var pods corev1.PodList
-	if err := ch.Client.List(ctx, &pods, client.InNamespace(i.Namespace), client.MatchingLabels{
+	if err := ch.Client.List(ctx, &pods, client.InNamespace(operator.Namespace), client.MatchingLabels{
 		manifests.LabelPart: manifests.LabelPartValue,
 	}); err == nil {
-		for _, p := range pods.Items {
-			if why := installation.PodWaits(&p); why != "" {
-				text += "; " + p.Name + ": " + why
+		for _, pod := range pods.Items {
+			if why := installation.PodWaits(&pod); why != "" {
+				text += "; " + pod.Name + ": " + why
 			}
 		}
 	}
 
-	hint := ch.Self.Kubectl("-n %s describe pods", i.Namespace)
+	hint := ch.Self.Kubectl("-n %s describe pods", operator.Namespace)
 	if ready > 0 {
 		s.addWarning(CodeNotReady, "controllers", text, hint)
 		return
@@ -223,9 +230,9 @@ func (ch *Checker) checkControllers(ctx context.Context, s *section, i installat
 
 // checkLeader checks who holds the leader Lease and whether it was renewed recently, by the API server's clock.
 func (ch *Checker) checkLeader(ctx context.Context, s *section, server Server, namespace string) {
-	var l coordinationv1.Lease
+	var lease coordinationv1.Lease
 
-	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &l)
+	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &lease)
 	switch {
 	case apierrors.IsNotFound(err):
 		s.addFailure(CodeLeaderLock, "leader", "the leader Lease "+manifests.Name+" does not exist",
@@ -237,32 +244,34 @@ func (ch *Checker) checkLeader(ctx context.Context, s *section, server Server, n
 		return
 	}
 
-	if l.Spec.HolderIdentity == nil || *l.Spec.HolderIdentity == "" {
+	if lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity == "" {
 		s.addFailure(CodeLeaderLock, "leader", "there is no leader: the leader Lease has no holder",
 			"see the logs of the controllers")
 
 		return
 	}
 
-	if written, ok := cluster.LastWritten(l.ManagedFields); ok && !server.Date.IsZero() {
+	if written, ok := cluster.LastWritten(lease.ManagedFields); ok && !server.Date.IsZero() {
 		if age := server.Date.Sub(written); age > maxLeaderLeaseAge {
 			s.addFailure(CodeLeaderLock, "leader",
-				fmt.Sprintf("%s has not renewed the leader Lease for %s", *l.Spec.HolderIdentity, humanize.Age(age)),
+				fmt.Sprintf("%s has not renewed the leader Lease for %s",
+					*lease.Spec.HolderIdentity, humanize.Age(age)),
 				"see the logs of the controllers")
 
 			return
 		}
 	}
 
-	s.addOK("leader", *l.Spec.HolderIdentity)
+	s.addOK("leader", *lease.Spec.HolderIdentity)
 }
 
 // checkRoles checks that every role of the installation grants what this version renders.
-func (ch *Checker) checkRoles(ctx context.Context, s *section, i installation.Installation) {
-	o := manifests.Default()
-	o.Namespace, o.WatchNamespaces = i.Namespace, i.WatchNamespaces()
+func (ch *Checker) checkRoles(ctx context.Context, s *section, operator installation.Installation) {
+	options := manifests.Default()
+	options.Namespace = operator.Namespace
+	options.WatchNamespaces = operator.WatchNamespaces()
 
-	objects, err := manifests.Render(o)
+	objects, err := manifests.Render(options)
 	if err != nil {
 		s.addReadError("roles", err)
 		return
@@ -270,24 +279,24 @@ func (ch *Checker) checkRoles(ctx context.Context, s *section, i installation.In
 
 	checked := 0
 	var missing []string
-	for _, u := range objects {
+	for _, object := range objects {
 		var want, have rbacv1.ClusterRole
 
-		switch u.GetKind() {
+		switch object.GetKind() {
 		case "ClusterRole", "Role": // both have the same rules field
 		default:
 			continue
 		}
 
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &want); err != nil {
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &want); err != nil {
 			s.addReadError("roles", err)
 			return
 		}
 
-		live := u.DeepCopy()
-		err := ch.Client.Get(ctx, client.ObjectKeyFromObject(u), live)
+		live := object.DeepCopy()
+		err := ch.Client.Get(ctx, client.ObjectKeyFromObject(object), live)
 		if apierrors.IsNotFound(err) {
-			missing = append(missing, manifests.Describe(u)+" does not exist")
+			missing = append(missing, manifests.Describe(object)+" does not exist")
 			continue
 		}
 
@@ -304,13 +313,13 @@ func (ch *Checker) checkRoles(ctx context.Context, s *section, i installation.In
 		checked++
 
 		for _, gap := range missingPermissions(want.Rules, have.Rules) {
-			missing = append(missing, manifests.Describe(u)+" lacks "+gap)
+			missing = append(missing, manifests.Describe(object)+" lacks "+gap)
 		}
 	}
 
 	if len(missing) > 0 {
 		s.addFailure(CodeOperatorRules, "roles", strings.Join(missing, "; "),
-			i.UpgradeCommand(ch.Self)+" as a cluster administrator")
+			operator.UpgradeCommand(ch.Self)+" as a cluster administrator")
 
 		return
 	}
@@ -318,31 +327,41 @@ func (ch *Checker) checkRoles(ctx context.Context, s *section, i installation.In
 	s.addOK("roles", fmt.Sprintf("%d roles have all rules that this version needs", checked))
 }
 
-// missingPermissions lists verbs and resources that the wanted rules grant and the present ones do not.
+// missingPermissions lists each verb and resource that the wanted rules grant and the present ones do not, in the form
+// "get leases.coordination.k8s.io".
 func missingPermissions(want, have []rbacv1.PolicyRule) []string {
-	covers := func(list []string, v string) bool { return slices.Contains(list, v) || slices.Contains(list, "*") }
-	var out []string
-	for _, w := range want {
-		for _, g := range w.APIGroups {
-			for _, r := range w.Resources {
-				for _, v := range w.Verbs {
-					if !slices.ContainsFunc(have, func(h rbacv1.PolicyRule) bool {
-						return len(h.ResourceNames) == 0 &&
-							covers(h.APIGroups, g) &&
-							covers(h.Resources, r) &&
-							covers(h.Verbs, v)
-					}) {
-						name := v + " " + r
-						if g != "" {
-							name += "." + g
-						}
-
-						out = append(out, name)
+	var missing []string
+	for _, rule := range want {
+		for _, group := range rule.APIGroups {
+			for _, resource := range rule.Resources {
+				for _, verb := range rule.Verbs {
+					if isGranted(have, group, resource, verb) {
+						continue
 					}
+
+					name := verb + " " + resource
+					if group != "" {
+						name += "." + group
+					}
+
+					missing = append(missing, name)
 				}
 			}
 		}
 	}
 
-	return out
+	return missing
+}
+
+// isGranted reports whether one of the rules allows the verb on all objects of the resource.
+func isGranted(rules []rbacv1.PolicyRule, group, resource, verb string) bool {
+	covers := func(list []string, v string) bool { return slices.Contains(list, v) || slices.Contains(list, "*") }
+
+	return slices.ContainsFunc(rules, func(rule rbacv1.PolicyRule) bool {
+		if len(rule.ResourceNames) > 0 {
+			return false // the rule is limited to single objects
+		}
+
+		return covers(rule.APIGroups, group) && covers(rule.Resources, resource) && covers(rule.Verbs, verb)
+	})
 }

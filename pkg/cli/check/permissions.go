@@ -24,15 +24,15 @@ func (ch *Checker) checkPermissions(ctx context.Context) []Row {
 
 	wanted := accessToApply(ch, objects)
 	var denied []string
-	for _, a := range wanted {
-		allowed, err := ch.isAllowed(ctx, a)
+	for _, access := range wanted {
+		allowed, err := ch.isAllowed(ctx, access)
 		if err != nil {
 			s.addReadError("your permissions", err)
 			return s.rows
 		}
 
 		if !allowed {
-			denied = append(denied, describeAccess(a))
+			denied = append(denied, describeAccess(access))
 		}
 	}
 
@@ -45,14 +45,16 @@ func (ch *Checker) checkPermissions(ctx context.Context) []Row {
 
 	s.addOK("to install", fmt.Sprintf("you are allowed to apply all %d kinds", len(distinctKinds(objects))))
 
-	grant := authorizationv1.ResourceAttributes{
+	// Creating a role takes the verb escalate, or all permissions that the role grants. A failed review
+	// is not reported.
+	escalate := authorizationv1.ResourceAttributes{
 		Group:    "rbac.authorization.k8s.io",
 		Resource: "clusterroles",
 		Verb:     "escalate",
 	}
-	all := authorizationv1.ResourceAttributes{Group: "*", Resource: "*", Verb: "*"}
-	if ok, err := ch.isAllowed(ctx, grant); err == nil && !ok {
-		if ok, err := ch.isAllowed(ctx, all); err == nil && !ok {
+	everything := authorizationv1.ResourceAttributes{Group: "*", Resource: "*", Verb: "*"}
+	if ok, err := ch.isAllowed(ctx, escalate); err == nil && !ok {
+		if ok, err := ch.isAllowed(ctx, everything); err == nil && !ok {
 			s.addWarning(CodePermission, "to grant", "you are not allowed to grant permissions that you do not have",
 				"the API server rejects the operator's roles unless you have all their rules; "+
 					"use a cluster administrator's account")
@@ -67,22 +69,22 @@ func (ch *Checker) checkPermissions(ctx context.Context) []Row {
 }
 
 func distinctKinds(objects []*unstructured.Unstructured) []string {
-	var out []string
-	for _, u := range objects {
-		if !slices.Contains(out, u.GetKind()) {
-			out = append(out, u.GetKind())
+	var kinds []string
+	for _, object := range objects {
+		if !slices.Contains(kinds, object.GetKind()) {
+			kinds = append(kinds, object.GetKind())
 		}
 	}
 
-	return out
+	return kinds
 }
 
-// accessToApply returns one access review for each kind, namespace and verb. Server-side apply needs patch, and also create
-// for an object that does not exist yet.
+// accessToApply returns one access review for each kind, namespace and verb. Server-side apply needs patch, and also
+// create for an object that does not exist yet.
 func accessToApply(ch *Checker, objects []*unstructured.Unstructured) []authorizationv1.ResourceAttributes {
-	var out []authorizationv1.ResourceAttributes
-	for _, u := range objects {
-		gvk := u.GroupVersionKind()
+	var accesses []authorizationv1.ResourceAttributes
+	for _, object := range objects {
+		gvk := object.GroupVersionKind()
 		plural := strings.ToLower(gvk.Kind) + "s"
 		switch {
 		case strings.HasSuffix(gvk.Kind, "Policy"):
@@ -92,41 +94,42 @@ func accessToApply(ch *Checker, objects []*unstructured.Unstructured) []authoriz
 		}
 
 		for _, verb := range []string{"create", "patch"} {
-			a := authorizationv1.ResourceAttributes{
+			access := authorizationv1.ResourceAttributes{
 				Group:     gvk.Group,
 				Resource:  plural,
 				Verb:      verb,
-				Namespace: u.GetNamespace(),
+				Namespace: object.GetNamespace(),
 			}
-			if !slices.Contains(out, a) {
-				out = append(out, a)
+			if !slices.Contains(accesses, access) {
+				accesses = append(accesses, access)
 			}
 		}
 	}
 
-	return out
+	return accesses
 }
 
-func (ch *Checker) isAllowed(ctx context.Context, a authorizationv1.ResourceAttributes) (bool, error) {
+// isAllowed asks the API server whether the user has the access.
+func (ch *Checker) isAllowed(ctx context.Context, access authorizationv1.ResourceAttributes) (bool, error) {
 	review := &authorizationv1.SelfSubjectAccessReview{
-		Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &a},
+		Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &access},
 	}
 	if err := ch.Client.Create(ctx, review); err != nil {
-		return false, fmt.Errorf("check whether you are allowed to %s: %w", describeAccess(a), err)
+		return false, fmt.Errorf("check whether you are allowed to %s: %w", describeAccess(access), err)
 	}
 
 	return review.Status.Allowed, nil
 }
 
-func describeAccess(a authorizationv1.ResourceAttributes) string {
-	what := a.Verb + " " + a.Resource
-	if a.Group != "" {
-		what += "." + a.Group
+func describeAccess(access authorizationv1.ResourceAttributes) string {
+	text := access.Verb + " " + access.Resource
+	if access.Group != "" {
+		text += "." + access.Group
 	}
 
-	if a.Namespace != "" {
-		what += " in namespace " + a.Namespace
+	if access.Namespace != "" {
+		text += " in namespace " + access.Namespace
 	}
 
-	return what
+	return text
 }

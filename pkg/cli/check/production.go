@@ -24,7 +24,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// This file has the points of docs/before-production.md. A point that is missed, or whose state is unknown, is a note.
+// This file checks the items of docs/before-production.md. An item that is not met, or is unknown, gets a note.
 // Replicas that share a node are found in judgePods.
 
 // rowNone is the name of the row that says that there is no group or instance.
@@ -50,22 +50,23 @@ func ForProduction(rows []Row) []Row {
 }
 
 // judgeEdition names editions that must not, or cannot, run a production workload.
-func judgeEdition(s *section, edition v1alpha1.Edition, version string, group bool, self cmdline.Program) {
+func judgeEdition(s *section, edition v1alpha1.Edition, version string, isGroup bool, self cmdline.Program) {
 	hint := "choose a licensed edition; " + self.Name + " explain " + CodeEdition + " says how to change it"
 
 	if edition == "" {
 		edition = "Developer" // the default of the CRD
 	}
 
-	switch e := ag.EditionOf(string(edition), version); {
-	case e.Development:
+	switch features := ag.EditionOf(string(edition), version); {
+	case features.Development:
 		s.addNote(CodeEdition, "edition", string(edition)+" is licensed for development and testing only", hint)
 	case edition == "Evaluation":
 		s.addNote(CodeEdition, "edition", "Evaluation is a trial that expires after 180 days", hint)
-	case group && !e.HasGroups():
+	case isGroup && !features.HasGroups():
 		s.addNote(CodeEdition, "edition", string(edition)+" cannot run the availability groups of this operator", hint)
-	case e.DataFiles > 0 && version != "":
-		s.addOK("edition", e.Name+": no SQL Server Agent, and at most "+humanize.Size(e.DataFiles)+" for each database")
+	case features.DataFiles > 0 && version != "":
+		s.addOK("edition",
+			features.Name+": no SQL Server Agent, and at most "+humanize.Size(features.DataFiles)+" for each database")
 	default:
 		s.addOK("edition", string(edition)+"; the license itself is not checked")
 	}
@@ -73,16 +74,16 @@ func judgeEdition(s *section, edition v1alpha1.Edition, version string, group bo
 
 // judgeWastedResources names resources that the edition does not use, and databases with AUTO_CLOSE.
 func judgeWastedResources(s *section, resource client.Object, self cmdline.Program) {
-	v := server.Of(resource)
+	view := server.Of(resource)
 	explain := self.Name + " explain "
-	if text := server.BeyondEdition(v.ServerSpec(), v.Status().Version); text != "" {
+	if text := server.BeyondEdition(view.ServerSpec(), view.Status().Version); text != "" {
 		s.addAdvice(CodeBeyondEdition, "edition limits", text, explain+CodeBeyondEdition)
 	}
 
-	if v.Instance != nil && len(v.Instance.Status.AutoCloseDatabases) > 0 {
+	if view.Instance != nil && len(view.Instance.Status.AutoCloseDatabases) > 0 {
 		s.addAdvice(CodeAutoClose, "AUTO_CLOSE",
 			"the plan cache is cleared each time that one of these databases closes: "+
-				backups.Printable(strings.Join(v.Instance.Status.AutoCloseDatabases, ", ")), explain+CodeAutoClose)
+				backups.Printable(strings.Join(view.Instance.Status.AutoCloseDatabases, ", ")), explain+CodeAutoClose)
 	}
 }
 
@@ -102,7 +103,7 @@ func judgePullSecret(s *section, resource client.Object, operators []installatio
 
 // judgeMemory reports servers without a memory limit. It looks at the pods too, because a LimitRange can
 // set a limit that the spec lacks.
-func judgeMemory(s *section, spec *v1alpha1.ServerSpec, pods []corev1.Pod, resize string) {
+func judgeMemory(s *section, spec *v1alpha1.ServerSpec, pods []corev1.Pod, resizeCommand string) {
 	if !spec.Resources.Limits.Memory().IsZero() || spec.MSSQLConf["memory.memorylimitmb"] != "" {
 		return
 	}
@@ -120,8 +121,8 @@ func judgeMemory(s *section, spec *v1alpha1.ServerSpec, pods []corev1.Pod, resiz
 		Status:          Note,
 		Code:            CodeNoMemoryLimit,
 		Message:         unlimited,
-		Hint:            resize + " --memory SIZE",
-		legacyOKMessage: unlimited + "; " + resize + " --memory sets one",
+		Hint:            resizeCommand + " --memory SIZE",
+		legacyOKMessage: unlimited + "; " + resizeCommand + " --memory sets one",
 	})
 }
 
@@ -132,41 +133,41 @@ func lacksMemoryLimit(p corev1.Pod) bool {
 }
 
 // judgeSingleReplica names a group that has nothing to fail over to.
-func judgeSingleReplica(s *section, g *v1alpha1.SQLServerAvailabilityGroup, self cmdline.Program) {
-	if len(g.Replicas()) == 1 {
+func judgeSingleReplica(s *section, group *v1alpha1.SQLServerAvailabilityGroup, self cmdline.Program) {
+	if len(group.Replicas()) == 1 {
 		s.addNote(CodeSingleReplica, "spread", "the group has one replica: the loss of its node stops the group",
-			self.Command("scale", g.Name, "--replicas", "3"))
+			self.Command("scale", group.Name, "--replicas", "3"))
 	}
 }
 
-// judgeExternalBackups repeats what the operator has read in the backup history of the servers. setUp is the command that lets
-// the operator take the backups.
-func judgeExternalBackups(s *section, conditions []metav1.Condition, self cmdline.Program, setUp string) {
+// judgeExternalBackups reports on backups that another tool takes, by what the operator has read in the backup history
+// of the servers. setUpCommand is the command that lets the operator take the backups.
+func judgeExternalBackups(s *section, conditions []metav1.Condition, self cmdline.Program, setUpCommand string) {
 	explain := self.Name + " explain "
 	available := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)
-	switch c := meta.FindStatusCondition(conditions, v1alpha1.ConditionDatabasesBackedUp); {
-	case c == nil:
+	switch backedUp := meta.FindStatusCondition(conditions, v1alpha1.ConditionDatabasesBackedUp); {
+	case backedUp == nil:
 		s.addNote(reasons.Code(v1alpha1.ReasonBackupsUnknown), "backups",
 			"unknown: the operator has not reported on backups; it does from 0.3.0 on, once a server runs",
 			explain+v1alpha1.ReasonBackupsUnknown)
-	case c.Status == metav1.ConditionTrue && available != nil && available.Status != metav1.ConditionTrue:
-		// The condition outlasts a switchover.
+	case backedUp.Status == metav1.ConditionTrue && available != nil && available.Status != metav1.ConditionTrue:
+		// The condition stays true during a switchover, so it proves nothing while the server is unavailable.
 		s.addNote(
 			reasons.Code(v1alpha1.ReasonBackupsUnknown),
 			"backups",
 			"unknown: "+available.Message,
 			explain+v1alpha1.ReasonBackupsUnknown,
 		)
-	case c.Status == metav1.ConditionTrue:
-		s.addOK("backups", c.Message+"; the files are not checked")
-	case c.Status == metav1.ConditionFalse:
-		s.addNote(reasons.Code(v1alpha1.ReasonFullBackupMissing), "backups", c.Message,
-			"let the operator take backups: "+setUp+"; or: "+explain+v1alpha1.ReasonFullBackupMissing)
+	case backedUp.Status == metav1.ConditionTrue:
+		s.addOK("backups", backedUp.Message+"; the files are not checked")
+	case backedUp.Status == metav1.ConditionFalse:
+		s.addNote(reasons.Code(v1alpha1.ReasonFullBackupMissing), "backups", backedUp.Message,
+			"let the operator take backups: "+setUpCommand+"; or: "+explain+v1alpha1.ReasonFullBackupMissing)
 	default:
 		s.addNote(
 			reasons.Code(v1alpha1.ReasonBackupsUnknown),
 			"backups",
-			"unknown: "+c.Message,
+			"unknown: "+backedUp.Message,
 			explain+v1alpha1.ReasonBackupsUnknown,
 		)
 	}
@@ -179,11 +180,11 @@ type alertRules struct {
 	operators []installation.Installation
 	// operatorsErr is why the operators are not known.
 	operatorsErr error
-	// lookups by the namespace of the operator; nil where the rule exists.
+	// lookups caches the result of lookUpRule by the operator's namespace. A nil entry means that the rule exists.
 	lookups map[string]error
 }
 
-// checkAlerts tells whether the operator that watches a namespace was installed with its alerts.
+// checkAlerts reports whether the operator that watches a namespace was installed with its alerts.
 func (a *alertRules) checkAlerts(ctx context.Context, s *section, namespace string) {
 	explain := a.self.Name + " explain " + CodeNoAlerts
 	i := slices.IndexFunc(a.operators, func(i installation.Installation) bool { return i.Watches(namespace) })
@@ -213,9 +214,11 @@ func (a *alertRules) checkAlerts(ctx context.Context, s *section, namespace stri
 	}
 }
 
+// lookUpRule returns nil if the operator's PrometheusRule exists in the namespace, or else the error of reading it. It
+// reads each namespace only once.
 func (a *alertRules) lookUpRule(ctx context.Context, namespace string) error {
-	err, asked := a.lookups[namespace]
-	if !asked {
+	err, cached := a.lookups[namespace]
+	if !cached {
 		rule := &unstructured.Unstructured{}
 		rule.SetAPIVersion("monitoring.coreos.com/v1")
 		rule.SetKind("PrometheusRule")

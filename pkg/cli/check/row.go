@@ -21,9 +21,10 @@ type Row struct {
 	Hint string `json:"hint"`
 	// Code is the code for `explain`. It is empty if the row is OK.
 	Code string `json:"code"`
-	// legacyOKMessage is the message with which 0.2.0 listed this note as a row that is OK. Programs still find that row.
+	// legacyOKMessage is the message with which 0.2.0 listed this note as a row that is OK. Programs
+	// still find that row.
 	legacyOKMessage string
-	// advisory marks a note that is no point for production, and so never becomes a warning.
+	// advisory marks a note that is not a requirement for production, and so never becomes a warning.
 	advisory bool
 }
 
@@ -41,39 +42,46 @@ type Report struct {
 	Notes []Row `json:"notes"`
 }
 
-// Summarize counts the rows and gives the worst of them.
+// Summarize builds the report from the rows. It counts failures and warnings, and moves the notes to their own list.
 func Summarize(rows []Row) Report {
-	r := Report{APIVersion: "cli.kubectl-mssql.io/v1", Kind: "CheckReport", Status: OK, Rows: []Row{}, Notes: []Row{}}
+	report := Report{
+		APIVersion: "cli.kubectl-mssql.io/v1",
+		Kind:       "CheckReport",
+		Status:     OK,
+		Rows:       []Row{},
+		Notes:      []Row{},
+	}
 	for _, row := range rows {
 		switch row.Status {
 		case Fail:
-			r.Failed++
+			report.Failed++
 		case Warn:
-			r.Warnings++
+			report.Warnings++
 		case Note:
-			r.Notes = append(r.Notes, row)
+			report.Notes = append(report.Notes, row)
 			if row.legacyOKMessage == "" {
 				continue
 			}
 
+			// Release 0.2.0 listed this note as a row that is OK, and programs may still look for that row.
 			row = Row{Group: row.Group, Name: row.Name, Status: OK, Message: row.legacyOKMessage}
 		case OK:
 		}
 
-		r.Rows = append(r.Rows, row)
+		report.Rows = append(report.Rows, row)
 	}
 
 	switch {
-	case r.Failed > 0:
-		r.Status = Fail
-	case r.Warnings > 0:
-		r.Status = Warn
+	case report.Failed > 0:
+		report.Status = Fail
+	case report.Warnings > 0:
+		report.Status = Warn
 	}
 
-	return r
+	return report
 }
 
-// section collects the rows of one group.
+// section collects the rows under one heading of the report. Its title becomes their Group.
 type section struct {
 	title string
 	rows  []Row
@@ -83,10 +91,12 @@ func (s *section) addOK(name, message string) {
 	s.rows = append(s.rows, Row{Group: s.title, Name: name, Status: OK, Message: message})
 }
 
+// addNote adds a row about something that matters only in production. With --production it becomes a warning.
 func (s *section) addNote(code, name, message, hint string) {
 	s.rows = append(s.rows, Row{Group: s.title, Name: name, Status: Note, Message: message, Hint: hint, Code: code})
 }
 
+// addAdvice adds a note that never becomes a warning.
 func (s *section) addAdvice(code, name, message, hint string) {
 	s.addNote(code, name, message, hint)
 	s.rows[len(s.rows)-1].advisory = true

@@ -16,29 +16,31 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// minCertificateValidity is the remaining validity below which a certificate has missed its renewal. Certificates are valid for at
-// least a year, and are renewed in the last third of that time.
+// minCertificateValidity is the remaining validity below which a certificate has missed its renewal. Certificates are
+// valid for at least a year, and are renewed in the last third of that time.
 const minCertificateValidity = 30 * 24 * time.Hour
 
-// checkSecrets checks that the Secrets that cannot be recreated exist, and when the certificates expire. It never reads keys
-// or passwords from them.
+// checkSecrets checks that the Secrets that cannot be recreated exist, and when the certificates expire. It never reads
+// keys or passwords from them.
 func (ch *Checker) checkSecrets(
 	ctx context.Context,
 	s *section,
 	owner client.Object,
 	spec *v1alpha1.ServerSpec,
-	replicas, masterKeys []string,
+	replicas, masterKeySecrets []string,
 	now time.Time,
 ) {
-	sa, saKey := spec.SAPasswordSecret(owner.GetName())
-	ns := owner.GetNamespace()
+	saSecret, saKey := spec.SAPasswordSecret(owner.GetName())
+	namespace := owner.GetNamespace()
 	var missing, present []string
-	var ends []certificateExpiry
+	var expiries []certificateExpiry
 
-	look := func(name string, keys ...string) bool {
+	// inspect records a Secret as present or as missing, which includes an empty key, and notes when its certificates
+	// expire. It returns false if the Secret cannot be read, and the check then stops.
+	inspect := func(name string, keys ...string) bool {
 		var secret corev1.Secret
 
-		err := ch.Client.Get(ctx, client.ObjectKey{Namespace: ns, Name: name}, &secret)
+		err := ch.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret)
 		switch {
 		case apierrors.IsNotFound(err):
 			missing = append(missing, name)
@@ -48,44 +50,47 @@ func (ch *Checker) checkSecrets(
 			return false
 		}
 
-		for _, k := range keys {
-			if len(secret.Data[k]) == 0 {
-				missing = append(missing, name+" (key "+k+")")
+		for _, key := range keys {
+			if len(secret.Data[key]) == 0 {
+				missing = append(missing, name+" (key "+key+")")
 				return true
 			}
 		}
 
 		present = append(present, name)
-		for _, k := range []string{corev1.TLSCertKey, "manager.crt"} {
-			if at, ok := parseExpiry(secret.Data[k]); ok {
-				ends = append(ends, certificateExpiry{name: name + "/" + k, at: at})
+		for _, key := range []string{corev1.TLSCertKey, "manager.crt"} {
+			if at, ok := parseExpiry(secret.Data[key]); ok {
+				expiries = append(expiries, certificateExpiry{name: name + "/" + key, at: at})
 			}
 		}
 
 		return true
 	}
-	if !look(v1alpha1.CASecretName(owner.GetName()), corev1.TLSCertKey, corev1.TLSPrivateKeyKey) ||
-		!look(v1alpha1.OperatorSecretName(owner.GetName()), "password") || !look(sa, saKey) {
+	if !inspect(v1alpha1.CASecretName(owner.GetName()), corev1.TLSCertKey, corev1.TLSPrivateKeyKey) ||
+		!inspect(v1alpha1.OperatorSecretName(owner.GetName()), "password") || !inspect(saSecret, saKey) {
 		return
 	}
 
-	if g, _ := owner.(*v1alpha1.SQLServerAvailabilityGroup); g.Contained() != "" &&
-		!look(v1alpha1.MachineKeySecretName(g.Name), v1alpha1.MachineKeyEntry) {
+	if group, _ := owner.(*v1alpha1.SQLServerAvailabilityGroup); group.Contained() != "" &&
+		!inspect(v1alpha1.MachineKeySecretName(group.Name), v1alpha1.MachineKeyEntry) {
 		return
 	}
 
-	if ad := spec.ActiveDirectory; ad != nil && !look(ad.KeytabSecretRef.Name, ad.KeytabSecretRef.Key) {
+	if directory := spec.ActiveDirectory; directory != nil &&
+		!inspect(directory.KeytabSecretRef.Name, directory.KeytabSecretRef.Key) {
 		return
 	}
 
-	for _, name := range masterKeys {
-		if !look(name, v1alpha1.MasterKeyPasswordKey) {
+	for _, name := range masterKeySecrets {
+		if !inspect(name, v1alpha1.MasterKeyPasswordKey) {
 			return
 		}
 	}
 
-	if own := spec.EncryptionSecret(); own != "" &&
-		!look(own, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey) {
+	if encryptionSecret := spec.EncryptionSecret(); encryptionSecret != "" &&
+		!inspect(
+			encryptionSecret, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey,
+		) {
 		return
 	}
 
@@ -96,43 +101,47 @@ func (ch *Checker) checkSecrets(
 		s.addOK("Secrets", "a backup of the cluster must contain "+strings.Join(present, ", "))
 	}
 
-	for _, r := range replicas {
-		if !look(v1alpha1.ReplicaTLSSecretName(r)) {
+	// The operator recreates the Secrets of the replicas, so only the expiry of their certificates matters.
+	for _, replica := range replicas {
+		if !inspect(v1alpha1.ReplicaTLSSecretName(replica)) {
 			return
 		}
 	}
 
-	judgeCertificates(s, ends, now)
+	judgeCertificates(s, expiries, now)
 }
 
+// certificateExpiry says when the certificate in one key of a Secret expires.
 type certificateExpiry struct {
 	name string
 	at   time.Time
 }
 
-func parseExpiry(text []byte) (time.Time, bool) {
-	block, _ := pem.Decode(text)
+// parseExpiry returns when the first certificate in PEM data expires, or false if there is none.
+func parseExpiry(pemData []byte) (time.Time, bool) {
+	block, _ := pem.Decode(pemData)
 	if block == nil {
 		return time.Time{}, false
 	}
 
-	c, err := x509.ParseCertificate(block.Bytes)
+	certificate, err := x509.ParseCertificate(block.Bytes)
 	if err != nil {
 		return time.Time{}, false
 	}
 
-	return c.NotAfter, true
+	return certificate.NotAfter, true
 }
 
-func judgeCertificates(s *section, ends []certificateExpiry, now time.Time) {
-	if len(ends) == 0 {
+// judgeCertificates reports on the certificate that expires first.
+func judgeCertificates(s *section, expiries []certificateExpiry, now time.Time) {
+	if len(expiries) == 0 {
 		return
 	}
 
-	first := ends[0]
-	for _, e := range ends {
-		if e.at.Before(first.at) {
-			first = e
+	first := expiries[0]
+	for _, expiry := range expiries {
+		if expiry.at.Before(first.at) {
+			first = expiry
 		}
 	}
 
@@ -144,8 +153,9 @@ func judgeCertificates(s *section, ends []certificateExpiry, now time.Time) {
 			fmt.Sprintf("%s has ended on %s", first.name, humanize.RFC3339(first.at)),
 			"delete that Secret: the operator recreates it; then restart the replica")
 	case left < minCertificateValidity:
-		s.addWarning(CodeCertificate, "certificates", text, "the operator should have renewed it; see the operator's logs")
+		s.addWarning(CodeCertificate, "certificates", text,
+			"the operator should have renewed it; see the operator's logs")
 	default:
-		s.addOK("certificates", fmt.Sprintf("%d of them; the first, %s", len(ends), text))
+		s.addOK("certificates", fmt.Sprintf("%d of them; the first, %s", len(expiries), text))
 	}
 }

@@ -22,10 +22,11 @@ type Server struct {
 	Date, Local time.Time
 }
 
-// AskServer reads /version; the answer's Date header is the API server's clock.
+// AskServer returns a function that reads /version from the API server. The Date header of the response gives the API
+// server's clock.
 func AskServer(config *rest.Config, clk clock.PassiveClock) func(context.Context) (Server, error) {
 	return func(ctx context.Context) (Server, error) {
-		hc, err := rest.HTTPClientFor(config)
+		httpClient, err := rest.HTTPClientFor(config)
 		if err != nil {
 			return Server{}, fmt.Errorf("ask for the version: %w", err)
 		}
@@ -44,7 +45,7 @@ func AskServer(config *rest.Config, clk clock.PassiveClock) func(context.Context
 
 		began := clk.Now()
 
-		resp, err := hc.Do(req)
+		resp, err := httpClient.Do(req)
 		if err != nil {
 			return Server{}, fmt.Errorf("ask for the version: %w", err)
 		}
@@ -61,16 +62,16 @@ func AskServer(config *rest.Config, clk clock.PassiveClock) func(context.Context
 			return Server{}, fmt.Errorf("ask for the version: the API server answers %s", resp.Status)
 		}
 
-		var v version.Info
-		if err := json.Unmarshal(body, &v); err != nil {
+		var info version.Info
+		if err := json.Unmarshal(body, &info); err != nil {
 			return Server{}, fmt.Errorf("ask for the version: %w", err)
 		}
 
-		s := Server{Version: v.GitVersion, Local: began.Add(took / 2)}
+		server := Server{Version: info.GitVersion, Local: began.Add(took / 2)}
 		if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
-			s.Date = date
+			server.Date = date
 		}
 
-		return s, nil
+		return server, nil
 	}
 }

@@ -8,24 +8,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
 
-// judgeStandby gives the verdict on a standby or a closed source, and returns false for any other server. Neither has
-// clients, so failover and addresses do not matter.
+// judgeStandby adds the verdict on a standby, or on a source that is closed for a cutover, and reports whether the
+// server is one of those. Neither has clients, so the caller then skips the rows about failover and addresses.
 func judgeStandby(
 	s *section,
 	phase v1alpha1.Phase,
 	conditions []metav1.Condition,
 	restore *v1alpha1.ServerRestoreStatus,
-	look string,
+	statusCommand string,
 ) bool {
-	c := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)
-	if c == nil || (phase != v1alpha1.PhaseStandby && phase != v1alpha1.PhaseClosed) {
+	available := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)
+	if available == nil || (phase != v1alpha1.PhaseStandby && phase != v1alpha1.PhaseClosed) {
 		return false
 	}
 
-	if verdict := string(phase) + ": " + c.Message; c.Reason == v1alpha1.ReasonStandby && restore.Lacking() == 0 {
+	verdict := string(phase) + ": " + available.Message
+	if available.Reason == v1alpha1.ReasonStandby && restore.Lacking() == 0 {
 		s.addOK("verdict", verdict)
 	} else {
-		s.addWarning(reasons.Code(c.Reason), "verdict", verdict, look)
+		s.addWarning(reasons.Code(available.Reason), "verdict", verdict, statusCommand)
 	}
 
 	return true

@@ -99,14 +99,14 @@ func NewVersions() *Versions {
 func (d *Versions) Read(
 	ctx context.Context,
 	c client.Client,
-	ask func(context.Context) (Server, error),
+	askServer func(context.Context) (Server, error),
 	managers cluster.Asker,
 	namespace string,
 ) {
 	ctx, cancel := context.WithTimeout(ctx, versionsTimeout)
 	defer cancel()
 
-	server, err := ask(ctx)
+	server, err := askServer(ctx)
 	if err != nil {
 		d.Errors = append(d.Errors, err.Error())
 		return
@@ -127,69 +127,71 @@ func (d *Versions) Read(
 	}
 }
 
+// operatorVersions describes each installation of the operator that is found.
 func operatorVersions(ctx context.Context, c client.Client) ([]OperatorVersion, error) {
 	found, err := installation.Find(ctx, c)
-	out := make([]OperatorVersion, 0, len(found))
-	for _, i := range found {
-		op := OperatorVersion{
-			Namespace:       i.Namespace,
-			Image:           i.Image,
-			Version:         i.Version,
-			WatchNamespaces: i.WatchNamespaces(),
+	versions := make([]OperatorVersion, 0, len(found))
+	for _, operator := range found {
+		entry := OperatorVersion{
+			Namespace:       operator.Namespace,
+			Image:           operator.Image,
+			Version:         operator.Version,
+			WatchNamespaces: operator.WatchNamespaces(),
 		}
-		op.Ready, op.Replicas = i.Replicas()
-		if op.WatchNamespaces == nil {
-			op.WatchNamespaces = []string{}
-		}
-
-		if i.Owner != nil {
-			op.ManagedBy = i.Owner.Tool
+		entry.Ready, entry.Replicas = operator.Replicas()
+		if entry.WatchNamespaces == nil {
+			entry.WatchNamespaces = []string{}
 		}
 
-		if v := installation.SkewOf(i, cmdline.Program{}); v.Level != installation.Fits {
-			op.Skew = v.Message
+		if operator.Owner != nil {
+			entry.ManagedBy = operator.Owner.Tool
 		}
 
-		out = append(out, op)
+		if skew := installation.SkewOf(operator, cmdline.Program{}); skew.Level != installation.Fits {
+			entry.Skew = skew.Message
+		}
+
+		versions = append(versions, entry)
 	}
 
-	return out, err
+	return versions, err
 }
 
+// definitionVersions lists the served and the stored versions of each of the operator's CRDs that is installed.
 func definitionVersions(ctx context.Context, c client.Client) ([]DefinitionVersions, error) {
-	out := []DefinitionVersions{}
+	versions := []DefinitionVersions{}
 	crds, err := manifests.CRDs()
 	if err != nil {
-		return out, err
+		return versions, err
 	}
 
-	for _, u := range crds {
+	for _, own := range crds {
 		var crd apiextensionsv1.CustomResourceDefinition
 
-		err := c.Get(ctx, client.ObjectKey{Name: u.GetName()}, &crd)
+		err := c.Get(ctx, client.ObjectKey{Name: own.GetName()}, &crd)
 		if apierrors.IsNotFound(err) {
 			continue
 		}
 
 		if err != nil {
-			return out, fmt.Errorf("read the CRDs: %w", err)
+			return versions, fmt.Errorf("read the CRDs: %w", err)
 		}
 
-		def := DefinitionVersions{
+		entry := DefinitionVersions{
 			Name:           crd.Name,
 			Served:         []string{},
 			StoredVersions: append([]string{}, crd.Status.StoredVersions...),
 		}
 		for _, v := range crd.Spec.Versions {
 			if v.Served {
-				def.Served = append(def.Served, v.Name)
+				entry.Served = append(entry.Served, v.Name)
 			}
 		}
 
-		out = append(out, def)
+		versions = append(versions, entry)
 	}
 
-	return out, nil
+	return versions, nil
 }
 
 // serverVersions lists the groups and instances of all namespaces or, if that is forbidden, of the given one.
@@ -199,7 +201,7 @@ func serverVersions(
 	asker cluster.Asker,
 	namespace string,
 ) ([]ServerVersions, error) {
-	out := []ServerVersions{}
+	versions := []ServerVersions{}
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
 	var pods corev1.PodList
@@ -207,10 +209,10 @@ func serverVersions(
 	for _, list := range []client.ObjectList{&groups, &instances} {
 		if err := listAnywhere(ctx, c, list, namespace); err != nil {
 			if manifests.NoSuchKind(err) {
-				return out, nil
+				return versions, nil
 			}
 
-			return out, fmt.Errorf("list groups and instances: %w", err)
+			return versions, fmt.Errorf("list groups and instances: %w", err)
 		}
 	}
 
@@ -219,51 +221,52 @@ func serverVersions(
 		v1alpha1.LabelName:      v1alpha1.AppName,
 	})
 
-	said := managerVersions(ctx, asker, pods.Items)
+	reported := managerVersions(ctx, asker, pods.Items)
 	managers := map[string][]ManagerVersion{}
 	for i := range pods.Items {
-		p := &pods.Items[i]
+		pod := &pods.Items[i]
 
-		owner := p.Namespace + "/" + p.Labels[v1alpha1.LabelInstance]
-		v := said[client.ObjectKeyFromObject(p)]
-		if v == "" {
-			v = installation.ManagerVersion(p)
+		owner := pod.Namespace + "/" + pod.Labels[v1alpha1.LabelInstance]
+		managerVersion := reported[client.ObjectKeyFromObject(pod)]
+		if managerVersion == "" {
+			managerVersion = installation.ManagerVersion(pod)
 		}
 
-		managers[owner] = append(managers[owner], ManagerVersion{Replica: p.Name, Version: v})
+		managers[owner] = append(managers[owner], ManagerVersion{Replica: pod.Name, Version: managerVersion})
 	}
 
-	add := func(kind string, o client.Object, build string) {
-		m := managers[o.GetNamespace()+"/"+o.GetName()]
-		slices.SortFunc(m, func(a, b ManagerVersion) int { return strings.Compare(a.Replica, b.Replica) })
+	addServer := func(kind string, resource client.Object, build string) {
+		ownManagers := managers[resource.GetNamespace()+"/"+resource.GetName()]
+		slices.SortFunc(ownManagers, func(a, b ManagerVersion) int { return strings.Compare(a.Replica, b.Replica) })
 
-		if m == nil {
-			m = []ManagerVersion{}
+		if ownManagers == nil {
+			ownManagers = []ManagerVersion{}
 		}
 
-		out = append(out, ServerVersions{
+		versions = append(versions, ServerVersions{
 			Kind:      kind,
-			Namespace: o.GetNamespace(),
-			Name:      o.GetName(),
+			Namespace: resource.GetNamespace(),
+			Name:      resource.GetName(),
 			SQLServer: build,
-			Managers:  m,
+			Managers:  ownManagers,
 		})
 	}
 	for i := range groups.Items {
-		add("SQLServerAvailabilityGroup", &groups.Items[i], groups.Items[i].Status.Version)
+		addServer("SQLServerAvailabilityGroup", &groups.Items[i], groups.Items[i].Status.Version)
 	}
 
 	for i := range instances.Items {
-		add("SQLServerInstance", &instances.Items[i], instances.Items[i].Status.Version)
+		addServer("SQLServerInstance", &instances.Items[i], instances.Items[i].Status.Version)
 	}
 
 	if podsErr != nil {
-		return out, fmt.Errorf("list pods for the versions of the instance managers: %w", podsErr)
+		return versions, fmt.Errorf("list pods for the versions of the instance managers: %w", podsErr)
 	}
 
-	return out, nil
+	return versions, nil
 }
 
+// listAnywhere lists objects in all namespaces or, if that is forbidden, in the given one.
 func listAnywhere(
 	ctx context.Context,
 	c client.Client,
@@ -281,30 +284,30 @@ func listAnywhere(
 
 // managerVersions asks the instance managers of the running pods for their versions, in parallel.
 func managerVersions(ctx context.Context, asker cluster.Asker, pods []corev1.Pod) map[client.ObjectKey]string {
-	names := map[string][]string{}
+	podsByNamespace := map[string][]string{}
 	for i := range pods {
 		if pods[i].Status.Phase == corev1.PodRunning {
-			names[pods[i].Namespace] = append(names[pods[i].Namespace], pods[i].Name)
+			podsByNamespace[pods[i].Namespace] = append(podsByNamespace[pods[i].Namespace], pods[i].Name)
 		}
 	}
 
-	out := map[client.ObjectKey]string{}
+	versions := map[client.ObjectKey]string{}
 
 	var mu sync.Mutex
 	var wg sync.WaitGroup
-	for namespace, list := range names {
+	for namespace, podNames := range podsByNamespace {
 		wg.Go(func() {
-			answers := cluster.AskManagers(ctx, asker, namespace, list)
+			responses := cluster.AskManagers(ctx, asker, namespace, podNames)
 			mu.Lock()
 			defer mu.Unlock()
 
-			for pod, a := range answers {
-				out[client.ObjectKey{Namespace: namespace, Name: pod}] = a.Report.Version
+			for pod, response := range responses {
+				versions[client.ObjectKey{Namespace: namespace, Name: pod}] = response.Report.Version
 			}
 		})
 	}
 
 	wg.Wait()
 
-	return out
+	return versions
 }

@@ -1,5 +1,5 @@
-// Package check is `kubectl mssql check`: can the cluster run the operator, and is what is
-// installed healthy? Nothing is ever written.
+// Package check implements `kubectl mssql check`, which tests whether the cluster can run the operator and whether what
+// is installed is healthy. It writes nothing to the cluster. Begin with [Options.Run]; the checks are in pkg/cli/check.
 package check
 
 import (
@@ -20,7 +20,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// Options of one call.
+// waitInterval is the time between two runs of the checks with --wait.
+const waitInterval = 2 * time.Second
+
+// Options holds the arguments and flags of one run of check.
 type Options struct {
 	Name              string
 	Pre               bool
@@ -36,7 +39,7 @@ type Options struct {
 	Streams *iostreams.IOStreams
 }
 
-// New is the command.
+// New returns the command check.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{
 		Factory:           f,
@@ -85,21 +88,21 @@ Exit status: 0 for success, notes or warnings, 1 if a check failed, 10 for warni
 			return o.Run(cmd.Context())
 		},
 	}
-	fl := cmd.Flags()
-	fl.BoolVar(&o.Pre, "pre", false, "Check whether the operator can be installed here")
-	fl.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Check the groups and instances of all namespaces")
-	fl.StringVar(&o.OperatorNamespace, "operator-namespace", o.OperatorNamespace,
+	flags := cmd.Flags()
+	flags.BoolVar(&o.Pre, "pre", false, "Check whether the operator can be installed here")
+	flags.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Check the groups and instances of all namespaces")
+	flags.StringVar(&o.OperatorNamespace, "operator-namespace", o.OperatorNamespace,
 		"With --pre: namespace to install the operator in")
-	fl.StringVarP(&o.Output, "output", "o", o.Output, "Output format: text, short (problems only) or json")
-	fl.BoolVar(&o.Production, "production", false, "Report as warnings what is missing for production")
-	fl.BoolVar(&o.Strict, "strict", false, "Exit with 10 if there are warnings")
-	fl.BoolVar(&o.Wait, "wait", false, "Repeat until no check fails (with --strict: until there are no warnings)")
-	fl.DurationVar(&o.Timeout, "timeout", o.Timeout, "Time limit of --wait")
+	flags.StringVarP(&o.Output, "output", "o", o.Output, "Output format: text, short (problems only) or json")
+	flags.BoolVar(&o.Production, "production", false, "Report as warnings what is missing for production")
+	flags.BoolVar(&o.Strict, "strict", false, "Exit with 10 if there are warnings")
+	flags.BoolVar(&o.Wait, "wait", false, "Repeat until no check fails (with --strict: until there are no warnings)")
+	flags.DurationVar(&o.Timeout, "timeout", o.Timeout, "Time limit of --wait")
 
 	return cmd
 }
 
-// Validate refuses what does not go together.
+// Validate returns a usage error for an unknown output format, or for flags that cannot be combined.
 func (o *Options) Validate() error {
 	switch o.Output {
 	case formatText, formatShort, formatJSON:
@@ -120,33 +123,33 @@ func (o *Options) Validate() error {
 	return nil
 }
 
-// Run checks, prints and gives the result as exit code.
+// Run runs the checks and prints the report. If the checks do not pass, it returns an error with the exit code.
 func (o *Options) Run(ctx context.Context) error {
-	ch, err := o.newChecker()
+	checker, err := o.newChecker()
 	if err != nil {
 		return err
 	}
 
-	rows := o.runChecks(ctx, ch)
+	rows := o.runChecks(ctx, checker)
 	if o.Wait {
-		if rows, err = o.repeatUntilPassed(ctx, ch, rows); err != nil {
+		if rows, err = o.repeatUntilPassed(ctx, checker, rows); err != nil {
 			return err
 		}
 	}
 
-	r := check.Summarize(rows)
-	r.ExitCode = int(o.exitCodeOf(r))
-	if err := writeReport(o.Streams, o.Output, r, rows, o.Factory.Name()); err != nil {
+	report := check.Summarize(rows)
+	report.ExitCode = int(o.exitCodeOf(report))
+	if err := writeReport(o.Streams, o.Output, report, rows, o.Factory.Name()); err != nil {
 		return err
 	}
 
-	switch exit.Code(r.ExitCode) {
+	switch exit.Code(report.ExitCode) {
 	case exit.OK:
 		return nil
 	case exit.Warnings:
-		return exit.Errorf(exit.Warnings, "", "%d warnings with --strict", r.Warnings)
+		return exit.Errorf(exit.Warnings, "", "%d warnings with --strict", report.Warnings)
 	default:
-		return exit.Errorf(exit.Unexpected, "", "%d of %d checks failed", r.Failed, len(r.Rows))
+		return exit.Errorf(exit.Unexpected, "", "%d of %d checks failed", report.Failed, len(report.Rows))
 	}
 }
 
@@ -156,12 +159,12 @@ func (o *Options) newChecker() (*check.Checker, error) {
 		return nil, err
 	}
 
-	ns, _, err := o.Factory.Namespace()
+	namespace, _, err := o.Factory.Namespace()
 	if err != nil {
 		return nil, err
 	}
 
-	c, err := o.Factory.Client()
+	kubeClient, err := o.Factory.Client()
 	if err != nil {
 		return nil, err
 	}
@@ -175,26 +178,27 @@ func (o *Options) newChecker() (*check.Checker, error) {
 	render.Namespace = o.OperatorNamespace
 
 	return &check.Checker{
-		Client:        c,
+		Client:        kubeClient,
 		Server:        check.AskServer(config, o.Factory.Clock()),
-		Namespace:     ns,
+		Namespace:     namespace,
 		Self:          o.Factory.Program(),
 		Render:        render,
 		LookUpAccount: managers.LookUpAccount,
 	}, nil
 }
 
-func (o *Options) runChecks(ctx context.Context, ch *check.Checker) []check.Row {
+// runChecks runs the checks that the flags select, once.
+func (o *Options) runChecks(ctx context.Context, checker *check.Checker) []check.Row {
 	if o.Pre {
-		return ch.Pre(ctx)
+		return checker.Pre(ctx)
 	}
 
-	namespace := ch.Namespace
+	namespace := checker.Namespace
 	if o.AllNamespaces {
 		namespace = ""
 	}
 
-	rows := ch.Installed(ctx, namespace, o.Name)
+	rows := checker.Installed(ctx, namespace, o.Name)
 	if o.Production {
 		return check.ForProduction(rows)
 	}
@@ -202,36 +206,41 @@ func (o *Options) runChecks(ctx context.Context, ch *check.Checker) []check.Row 
 	return rows
 }
 
-func (o *Options) exitCodeOf(r check.Report) exit.Code {
+func (o *Options) exitCodeOf(report check.Report) exit.Code {
 	switch {
-	case r.Failed > 0:
+	case report.Failed > 0:
 		return exit.Unexpected
-	case r.Warnings > 0 && o.Strict:
+	case report.Warnings > 0 && o.Strict:
 		return exit.Warnings
 	}
 
 	return exit.OK
 }
 
-// repeatUntilPassed repeats the checks every two seconds. The last rows are printed in any case.
-func (o *Options) repeatUntilPassed(ctx context.Context, ch *check.Checker, rows []check.Row) ([]check.Row, error) {
-	waiting, cancel := context.WithTimeout(ctx, o.Timeout)
+// repeatUntilPassed repeats the checks until they pass or the timeout ends, and returns the last complete rows. It
+// fails only if the user interrupts it.
+func (o *Options) repeatUntilPassed(
+	ctx context.Context,
+	checker *check.Checker,
+	rows []check.Row,
+) ([]check.Row, error) {
+	waitCtx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
-	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Output == formatJSON)
-	defer report.Stop()
-	ticker := o.Factory.Clock().NewTicker(2 * time.Second)
+	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Output == formatJSON)
+	defer progress.Stop()
+	ticker := o.Factory.Clock().NewTicker(waitInterval)
 	defer ticker.Stop()
 
 	for {
-		r := check.Summarize(rows)
-		if o.exitCodeOf(r) == exit.OK {
+		report := check.Summarize(rows)
+		if o.exitCodeOf(report) == exit.OK {
 			return rows, nil
 		}
 
-		report.Step("%d failed, %d warnings; first: %s", r.Failed, r.Warnings, describeWorstRow(rows))
+		progress.Step("%d failed, %d warnings; first: %s", report.Failed, report.Warnings, describeWorstRow(rows))
 
 		select {
-		case <-waiting.Done():
+		case <-waitCtx.Done():
 			if errors.Is(ctx.Err(), context.Canceled) {
 				return nil, exit.Errorf(exit.Interrupted, "", "interrupted")
 			}
@@ -240,17 +249,19 @@ func (o *Options) repeatUntilPassed(ctx context.Context, ch *check.Checker, rows
 		case <-ticker.C():
 		}
 
-		if next := o.runChecks(waiting, ch); waiting.Err() == nil {
+		// A run that the timeout has cut short has only read errors to show, so its rows are dropped.
+		if next := o.runChecks(waitCtx, checker); waitCtx.Err() == nil {
 			rows = next
 		}
 	}
 }
 
+// describeWorstRow returns the name and the message of the first failure, or else of the first warning, or "".
 func describeWorstRow(rows []check.Row) string {
 	for _, want := range []check.Status{check.Fail, check.Warn} {
-		for _, r := range rows {
-			if r.Status == want {
-				return r.Name + ": " + r.Message
+		for _, row := range rows {
+			if row.Status == want {
+				return row.Name + ": " + row.Message
 			}
 		}
 	}

@@ -15,99 +15,108 @@ const (
 	formatJSON  = "json"
 )
 
-// writeReport prints the report. The screen shows the rows as they were found, with the notes among them.
-func writeReport(s *iostreams.IOStreams, format string, r check.Report, rows []check.Row, self string) error {
+// writeReport prints the report in a format. The text format shows rows instead of the report's own rows, because rows
+// still has the notes in their places.
+func writeReport(
+	streams *iostreams.IOStreams,
+	format string,
+	report check.Report,
+	rows []check.Row,
+	self string,
+) error {
 	var text string
 	switch format {
 	case formatJSON:
-		enc := json.NewEncoder(iostreams.Verbatim(s.Out))
+		enc := json.NewEncoder(iostreams.Verbatim(streams.Out))
 		enc.SetIndent("", "  ")
 
-		if err := enc.Encode(r); err != nil {
+		if err := enc.Encode(report); err != nil {
 			return fmt.Errorf("write the report: %w", err)
 		}
 
 		return nil
 	case formatShort:
-		text = formatProblemLines(r)
+		text = formatProblemLines(report)
 	default:
-		text = formatRows(s, rows) + formatSummary(s, r, len(rows), self)
+		text = formatRows(streams, rows) + formatSummary(streams, report, len(rows), self)
 	}
 
-	if _, err := fmt.Fprint(s.Out, text); err != nil {
+	if _, err := fmt.Fprint(streams.Out, text); err != nil {
 		return fmt.Errorf("write the report: %w", err)
 	}
 
 	return nil
 }
 
-// formatProblemLines is one line a problem, to be pasted into a chat.
-func formatProblemLines(r check.Report) string {
-	var b strings.Builder
-	for _, row := range r.Rows {
+// formatProblemLines returns one line for each warning and failure, to be pasted into a chat.
+func formatProblemLines(report check.Report) string {
+	var out strings.Builder
+	for _, row := range report.Rows {
 		if row.Status != check.OK {
-			fmt.Fprintf(&b, "%s %s %s: %s: %s\n", row.Status, row.Code, row.Group, row.Name, oneLine(row.Message))
+			fmt.Fprintf(&out, "%s %s %s: %s: %s\n", row.Status, row.Code, row.Group, row.Name, oneLine(row.Message))
 		}
 	}
 
-	return b.String()
+	return out.String()
 }
 
-func formatRows(s *iostreams.IOStreams, rows []check.Row) string {
-	var b strings.Builder
+// formatRows returns the rows under the headings of their groups, each with its mark, code and hint.
+func formatRows(streams *iostreams.IOStreams, rows []check.Row) string {
+	var out strings.Builder
 
-	width := 0
+	nameWidth := 0
 	for _, row := range rows {
-		width = max(width, len([]rune(row.Name)))
+		nameWidth = max(nameWidth, len([]rune(row.Name)))
 	}
 
-	color := s.ColorOut()
+	color := streams.ColorOut()
 	group := ""
 	for _, row := range rows {
 		if row.Group != group {
 			if group != "" {
-				b.WriteString("\n")
+				out.WriteString("\n")
 			}
 
 			group = row.Group
-			b.WriteString(iostreams.Paint(color, iostreams.StyleBold, group) + "\n")
+			out.WriteString(iostreams.Paint(color, iostreams.StyleBold, group) + "\n")
 		}
 
-		mark := s.Mark(iostreams.MarkOK)
+		mark := streams.Mark(iostreams.MarkOK)
 		style := iostreams.StyleGreen
 		switch row.Status {
 		case check.Note:
-			mark = noteMark(s)
+			mark = noteMark(streams)
 			style = iostreams.StyleNone
 		case check.Warn:
-			mark = s.Mark(iostreams.MarkWarn)
+			mark = streams.Mark(iostreams.MarkWarn)
 			style = iostreams.StyleYellow
 		case check.Fail:
-			mark = s.Mark(iostreams.MarkBad)
+			mark = streams.Mark(iostreams.MarkBad)
 			style = iostreams.StyleRed
 		case check.OK:
 		}
 
-		pad := strings.Repeat(" ", width-len([]rune(row.Name)))
+		pad := strings.Repeat(" ", nameWidth-len([]rune(row.Name)))
 		fmt.Fprintf(
-			&b, "  %s %s%s  %s", iostreams.Paint(color, style, mark), row.Name, pad, s.Plain(oneLine(row.Message)),
+			&out, "  %s %s%s  %s", iostreams.Paint(color, style, mark), row.Name, pad,
+			streams.Plain(oneLine(row.Message)),
 		)
 
 		if row.Code != "" {
-			fmt.Fprintf(&b, "  (%s)", row.Code)
+			fmt.Fprintf(&out, "  (%s)", row.Code)
 		}
 
-		b.WriteString("\n")
+		out.WriteString("\n")
 
 		if row.Hint != "" {
-			fmt.Fprintf(&b, "      %s\n", s.Plain("hint: "+oneLine(row.Hint)))
+			fmt.Fprintf(&out, "      %s\n", streams.Plain("hint: "+oneLine(row.Hint)))
 		}
 	}
 
-	return b.String()
+	return out.String()
 }
 
-// noteMark is as wide as the other marks.
+// noteMark returns the mark of a note, which is as wide as the other marks.
 func noteMark(s *iostreams.IOStreams) string {
 	if s.ASCII {
 		return "[--]"
@@ -116,15 +125,15 @@ func noteMark(s *iostreams.IOStreams) string {
 	return "·"
 }
 
-// formatSummary is the last line. It says that all checks passed only when there is no note either.
-func formatSummary(s *iostreams.IOStreams, r check.Report, checks int, self string) string {
+// formatSummary returns the last line. It says that all checks passed only if there is no note either.
+func formatSummary(streams *iostreams.IOStreams, report check.Report, checks int, self string) string {
 	line := func(style iostreams.Style, mark, text string) string {
-		return "\n" + iostreams.Paint(s.ColorOut(), style, mark) + " " + text + "\n"
+		return "\n" + iostreams.Paint(streams.ColorOut(), style, mark) + " " + text + "\n"
 	}
 	notes := ""
 	details := "; details: " + self + " explain CODE"
 
-	switch n := len(r.Notes); {
+	switch n := len(report.Notes); {
 	case n == 1:
 		notes = "; 1 note to resolve before production"
 	case n > 1:
@@ -132,22 +141,23 @@ func formatSummary(s *iostreams.IOStreams, r check.Report, checks int, self stri
 	}
 
 	switch {
-	case r.Failed > 0:
-		return line(iostreams.StyleRed, s.Mark(iostreams.MarkBad),
-			fmt.Sprintf("%d failed, %d warnings", r.Failed, r.Warnings)+notes+details)
-	case r.Warnings > 0:
+	case report.Failed > 0:
+		return line(iostreams.StyleRed, streams.Mark(iostreams.MarkBad),
+			fmt.Sprintf("%d failed, %d warnings", report.Failed, report.Warnings)+notes+details)
+	case report.Warnings > 0:
 		return line(
 			iostreams.StyleYellow,
-			s.Mark(iostreams.MarkWarn),
-			fmt.Sprintf("%d warnings, no failures", r.Warnings)+notes+details,
+			streams.Mark(iostreams.MarkWarn),
+			fmt.Sprintf("%d warnings, no failures", report.Warnings)+notes+details,
 		)
 	case notes != "":
-		return line(iostreams.StyleNone, noteMark(s), "no warnings, no failures"+notes+details)
+		return line(iostreams.StyleNone, noteMark(streams), "no warnings, no failures"+notes+details)
 	}
 
-	return line(iostreams.StyleGreen, s.Mark(iostreams.MarkOK), fmt.Sprintf("all %d checks passed", checks))
+	return line(iostreams.StyleGreen, streams.Mark(iostreams.MarkOK), fmt.Sprintf("all %d checks passed", checks))
 }
 
+// oneLine collapses all white space of a text, and escapes its control characters.
 func oneLine(text string) string {
 	return iostreams.EscapeLine(strings.Join(strings.Fields(text), " "))
 }

@@ -111,7 +111,11 @@ func TestProduction_NotesChangeNoExitCode(t *testing.T) {
 	notes := []check.Row{{Status: check.Note, Code: check.CodeEdition}}
 	strict, warnings := &Options{Strict: true}, check.Summarize(check.ForProduction(notes))
 
-	got := []exit.Code{strict.exitCodeOf(check.Summarize(notes)), (&Options{}).exitCodeOf(warnings), strict.exitCodeOf(warnings)}
+	got := []exit.Code{
+		strict.exitCodeOf(check.Summarize(notes)),
+		(&Options{}).exitCodeOf(warnings),
+		strict.exitCodeOf(warnings),
+	}
 	if want := []exit.Code{exit.OK, exit.OK, exit.Warnings}; !slices.Equal(got, want) {
 		t.Errorf("--strict, --production, and both: got %v, want %v", got, want)
 	}
