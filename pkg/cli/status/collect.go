@@ -52,7 +52,7 @@ type Collector struct {
 	Asker     cluster.Asker
 	Source    Source
 	Namespace string
-	// Managers is the Asker of NewCollector, for other requests than reports.
+	// Managers is the client that NewCollector also sets as Asker. It serves other requests than those for reports.
 	Managers *cluster.Managers
 	// Self formats the commands that problems suggest.
 	Self cmdline.Program
@@ -198,13 +198,17 @@ func Brief(err error) string {
 func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
+
+	// Each goroutine fills its own fields of related, which may be read only after wg.Wait.
 	var related relatedObjects
 	var wg sync.WaitGroup
 	wg.Go(func() { c.readPods(ctx, name, &related) })
 	wg.Go(func() { c.readLease(ctx, name, &related) })
 	wg.Go(func() { c.readOperator(ctx, &related) })
 	wg.Go(func() { c.readEndpointSlices(ctx, name, &related) })
-	c.readDeclared(ctx, &wg, false, &related)
+
+	const allNamespaces = false
+	c.readDeclared(ctx, &wg, allNamespaces, &related)
 
 	if c.Verbose > 0 {
 		wg.Go(func() { c.readBudget(ctx, name, &related) })
@@ -248,6 +252,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 
 	taints := c.readTaints(ctx, related.pods)
 	now := c.Source.Clock().Now()
+
 	if instance != nil {
 		document := BuildInstance(InstanceInput{
 			Instance:         instance,

@@ -43,7 +43,7 @@ type Document struct {
 	Level      Level  `json:"level"`
 	Phase      string `json:"phase"`
 	Reason     string `json:"reason"`
-	// Doubt is why the phase in the resource is not trusted. It is null if the phase is trusted.
+	// Doubt says why the phase in the resource is not trusted. It is null if the phase is trusted.
 	Doubt *Doubt `json:"doubt"`
 	// primaryUp is true if a server reports the role PRIMARY and nothing that blocks commits.
 	primaryUp bool
@@ -117,12 +117,12 @@ type Document struct {
 	Volumes []Volume `json:"volumes"`
 	// FullVolume names a full volume because of which writes may fail. It is absent if there is none.
 	FullVolume string `json:"fullVolume,omitempty"`
-	// Encryption is absent unless the spec declares some.
+	// Encryption is absent unless the spec declares encryption.
 	Encryption *Encryption `json:"encryption,omitempty"`
-	// KeyVersions are those of the keytab by pod, with 0 for none or unknown. They are absent without
+	// KeyVersions has the newest key version in each pod's keytab, with 0 for none or unknown. It is absent without
 	// spec.activeDirectory.
 	KeyVersions map[string]int64 `json:"keyVersions,omitempty"`
-	// KeyVersionZero names the pods whose 0 is the version of a keytab.
+	// KeyVersionZero names the pods that do have a keytab, and whose key version really is 0.
 	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
 	// PasswordRotation is absent unless a new password of the operator's login has yet to reach a server.
 	PasswordRotation *v1alpha1.PasswordRotationStatus `json:"passwordRotation,omitempty"`
@@ -350,7 +350,7 @@ type Problem struct {
 	Reason  string   `json:"reason"`
 	Message string   `json:"message"`
 	Fix     []string `json:"fix"`
-	// Topic names its row in check. It may be empty.
+	// Topic is the name of the problem's row in the output of check. It may be empty.
 	Topic string `json:"-"`
 }
 
@@ -412,12 +412,12 @@ type InstanceDocument struct {
 	Volumes []Volume `json:"volumes"`
 	// FullVolume names a full volume because of which writes may fail. It is absent if there is none.
 	FullVolume string `json:"fullVolume,omitempty"`
-	// Encryption is absent unless the spec declares some.
+	// Encryption is absent unless the spec declares encryption.
 	Encryption *Encryption `json:"encryption,omitempty"`
-	// KeyVersions are those of the keytab by pod, with 0 for none or unknown. They are absent without
+	// KeyVersions has the newest key version in each pod's keytab, with 0 for none or unknown. It is absent without
 	// spec.activeDirectory.
 	KeyVersions map[string]int64 `json:"keyVersions,omitempty"`
-	// KeyVersionZero names the pods whose 0 is the version of a keytab.
+	// KeyVersionZero names the pods that do have a keytab, and whose key version really is 0.
 	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
 	// PasswordRotation is absent unless a new password of the operator's login has yet to reach a server.
 	PasswordRotation *v1alpha1.PasswordRotationStatus `json:"passwordRotation,omitempty"`

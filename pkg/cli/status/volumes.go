@@ -60,7 +60,7 @@ func measuredVolumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.R
 }
 
 // volumesWithoutVolatile returns a copy without the values that change with every measurement. The use of a volume
-// counts in steps of 5 percent.
+// counts only in units of 5 percent.
 func volumesWithoutVolatile(all []Volume) []Volume {
 	var out []Volume
 	for _, v := range all {
