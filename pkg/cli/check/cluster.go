@@ -24,37 +24,38 @@ const (
 	// clockTolerance allows for the Date header's resolution of one second and for the duration of a request.
 	clockTolerance = 3 * time.Second
 
-	nodeLeases          = "kube-node-lease"
-	defaultClass        = "storageclass.kubernetes.io/is-default-class"
-	podSecurityEnforces = "pod-security.kubernetes.io/enforce"
+	nodeLeaseNamespace     = "kube-node-lease"
+	defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
+	podSecurityLabel       = "pod-security.kubernetes.io/enforce"
 )
 
-// kubernetes checks the API server. If it does not respond, the caller must skip the other sections.
-func (ch *Checker) kubernetes(ctx context.Context) ([]Row, Server, bool) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// checkAPIServer checks the version of the API server, and this machine's clock against it. It returns false if the API
+// server does not respond, and the caller must then skip the other sections.
+func (ch *Checker) checkAPIServer(ctx context.Context) ([]Row, Server, bool) {
+	ctx, cancel := context.WithTimeout(ctx, sectionTimeout)
 	defer cancel()
 
-	s := &section{group: "Kubernetes"}
+	s := &section{title: "Kubernetes"}
 	server, err := ch.Server(ctx)
 	if err != nil {
-		s.fail(CodeUnreachable, "API server", err.Error(),
+		s.addFailure(CodeUnreachable, "API server", err.Error(),
 			"kubectl cluster-info must work with the same --context and --kubeconfig")
 
 		return s.rows, server, false
 	}
 
-	if err := newEnough(server.Version); err != nil {
-		s.fail(CodeOldKubernetes, "version", err.Error(), "upgrade the cluster to "+oldestKubernetes+" or newer")
+	if err := validateKubernetesVersion(server.Version); err != nil {
+		s.addFailure(CodeOldKubernetes, "version", err.Error(), "upgrade the cluster to "+oldestKubernetes+" or newer")
 	} else {
-		s.ok("version", server.Version)
+		s.addOK("version", server.Version)
 	}
 
 	if !server.Date.IsZero() {
-		off := server.Local.Sub(server.Date)
-		if off > -clockTolerance && off < clockTolerance {
-			s.ok("clock of this machine", "agrees with the API server")
+		offset := server.Local.Sub(server.Date)
+		if offset > -clockTolerance && offset < clockTolerance {
+			s.addOK("clock of this machine", "agrees with the API server")
 		} else {
-			s.warn(CodeLocalClock, "clock of this machine", "is "+ahead(off)+" the API server's",
+			s.addWarning(CodeLocalClock, "clock of this machine", "is "+describeClockOffset(offset)+" the API server's",
 				"synchronize it with NTP")
 		}
 	}
@@ -62,68 +63,71 @@ func (ch *Checker) kubernetes(ctx context.Context) ([]Row, Server, bool) {
 	return s.rows, server, true
 }
 
-func newEnough(v string) error {
-	got, err := utilversion.ParseGeneric(v)
+// validateKubernetesVersion returns an error if the version is too old for the operator, or cannot be parsed.
+func validateKubernetesVersion(version string) error {
+	parsed, err := utilversion.ParseGeneric(version)
 	if err != nil {
-		return fmt.Errorf("the API server reports version %q: %w", v, err)
+		return fmt.Errorf("the API server reports version %q: %w", version, err)
 	}
 
-	if !got.AtLeast(utilversion.MustParseGeneric(oldestKubernetes)) {
-		return fmt.Errorf("%s is older than %s", v, oldestKubernetes)
+	if !parsed.AtLeast(utilversion.MustParseGeneric(oldestKubernetes)) {
+		return fmt.Errorf("%s is older than %s", version, oldestKubernetes)
 	}
 
 	return nil
 }
 
-func ahead(off time.Duration) string {
-	if off < 0 {
-		return fmt.Sprintf("%s behind", humanize.Age(-off))
+// describeClockOffset returns a phrase such as "5s behind" or "5s ahead of".
+func describeClockOffset(offset time.Duration) string {
+	if offset < 0 {
+		return fmt.Sprintf("%s behind", humanize.Age(-offset))
 	}
 
-	return fmt.Sprintf("%s ahead of", humanize.Age(off))
+	return fmt.Sprintf("%s ahead of", humanize.Age(offset))
 }
 
 // judgeClocks finds clock skew. In each node's Lease it compares the time that the kubelet wrote with the time at which
 // the API server stored it.
 func judgeClocks(s *section, leases []coordinationv1.Lease) {
-	off := map[string]time.Duration{}
-	seen := 0
+	skewByNode := map[string]time.Duration{}
+	compared := 0
 	for i := range leases {
-		l := &leases[i]
-		written, ok := cluster.LastWritten(l.ManagedFields)
-		if !ok || l.Spec.RenewTime == nil {
+		lease := &leases[i]
+		written, ok := cluster.LastWritten(lease.ManagedFields)
+		if !ok || lease.Spec.RenewTime == nil {
 			continue
 		}
 
-		seen++
+		compared++
 
-		if d := l.Spec.RenewTime.Sub(written); d > clockTolerance || d < -clockTolerance {
-			off[l.Name] = d
+		if skew := lease.Spec.RenewTime.Sub(written); skew > clockTolerance || skew < -clockTolerance {
+			skewByNode[lease.Name] = skew
 		}
 	}
 
-	names := make([]string, 0, len(off))
-	for n := range off {
-		names = append(names, n)
+	names := make([]string, 0, len(skewByNode))
+	for node := range skewByNode {
+		names = append(names, node)
 	}
 
 	slices.Sort(names)
 
-	for _, n := range names {
-		s.warn(CodeNodeClock, "clock of "+n, "is "+ahead(off[n])+" the API server's", "synchronize it with NTP")
+	for _, node := range names {
+		s.addWarning(CodeNodeClock, "clock of "+node, "is "+describeClockOffset(skewByNode[node])+" the API server's",
+			"synchronize it with NTP")
 	}
 
-	if len(names) == 0 && seen > 0 {
-		s.ok("clocks", fmt.Sprintf("%d nodes agree with the API server", seen))
+	if len(names) == 0 && compared > 0 {
+		s.addOK("clocks", fmt.Sprintf("%d nodes agree with the API server", compared))
 	}
 }
 
-// storage checks that volumes can be provisioned and expanded.
-func (ch *Checker) storage(ctx context.Context) []Row {
-	s := &section{group: "Storage"}
+// checkStorage checks that volumes can be provisioned and expanded.
+func (ch *Checker) checkStorage(ctx context.Context) []Row {
+	s := &section{title: "Storage"}
 	var list storagev1.StorageClassList
 	if err := ch.Client.List(ctx, &list); err != nil {
-		s.unseen("classes", err)
+		s.addReadError("classes", err)
 		return s.rows
 	}
 
@@ -132,59 +136,60 @@ func (ch *Checker) storage(ctx context.Context) []Row {
 	return s.rows
 }
 
+// judgeClasses reports whether there is a default StorageClass, and whether its volumes can be expanded.
 func judgeClasses(s *section, classes []storagev1.StorageClass) {
 	if len(classes) == 0 {
-		s.fail(CodeNoStorageClass, "classes", "the cluster has no StorageClass",
+		s.addFailure(CodeNoStorageClass, "classes", "the cluster has no StorageClass",
 			"install a CSI driver with a StorageClass; data volumes need one")
 
 		return
 	}
 
-	var standard *storagev1.StorageClass
+	var defaultClass *storagev1.StorageClass
 	names := make([]string, 0, len(classes))
 	for i := range classes {
 		names = append(names, classes[i].Name)
 		// Among several defaults Kubernetes takes the newest.
-		if classes[i].Annotations[defaultClass] == "true" &&
-			(standard == nil || standard.CreationTimestamp.Before(&classes[i].CreationTimestamp)) {
-			standard = &classes[i]
+		if classes[i].Annotations[defaultClassAnnotation] == "true" &&
+			(defaultClass == nil || defaultClass.CreationTimestamp.Before(&classes[i].CreationTimestamp)) {
+			defaultClass = &classes[i]
 		}
 	}
 
-	if standard == nil {
-		s.warn(CodeNoStorageClass, "default class", "none of "+strings.Join(names, ", ")+" is the default",
+	if defaultClass == nil {
+		s.addWarning(CodeNoStorageClass, "default class", "none of "+strings.Join(names, ", ")+" is the default",
 			"set one when you create a group: --storage-class")
 
 		return
 	}
 
-	s.ok("default class", standard.Name)
+	s.addOK("default class", defaultClass.Name)
 
-	if standard.AllowVolumeExpansion == nil || !*standard.AllowVolumeExpansion {
-		s.warn(CodeNoExpansion, "expansion", "volumes of class "+standard.Name+" cannot be expanded",
+	if defaultClass.AllowVolumeExpansion == nil || !*defaultClass.AllowVolumeExpansion {
+		s.addWarning(CodeNoExpansion, "expansion", "volumes of class "+defaultClass.Name+" cannot be expanded",
 			"use a StorageClass with allowVolumeExpansion: true")
 	} else {
-		s.ok("expansion", "volumes of class "+standard.Name+" can be expanded")
+		s.addOK("expansion", "volumes of class "+defaultClass.Name+" can be expanded")
 	}
 }
 
-// namespaces checks the namespaces of the operator and of the groups.
-func (ch *Checker) namespaces(ctx context.Context) []Row {
-	s := &section{group: "Namespaces"}
+// checkNamespaces checks the namespaces of the operator and of the groups.
+func (ch *Checker) checkNamespaces(ctx context.Context) []Row {
+	s := &section{title: "Namespaces"}
 	for _, name := range ch.wantedNamespaces() {
 		var ns corev1.Namespace
 		err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &ns)
 		switch {
 		case apierrors.IsNotFound(err) && name == ch.Render.Namespace:
-			s.ok(name, "will be created for the operator")
+			s.addOK(name, "will be created for the operator")
 		case apierrors.IsNotFound(err):
-			s.fail(CodeNamespaceGone, name, "does not exist", ch.Self.Kubectl("create namespace %s", name))
+			s.addFailure(CodeNamespaceGone, name, "does not exist", ch.Self.Kubectl("create namespace %s", name))
 		case err != nil:
-			s.unseen(name, err)
+			s.addReadError(name, err)
 		case ns.DeletionTimestamp != nil:
-			s.fail(CodeNamespaceGone, name, "is being deleted", "wait until it is deleted")
+			s.addFailure(CodeNamespaceGone, name, "is being deleted", "wait until it is deleted")
 		default:
-			s.ok(name, "pod security level "+securityLevel(&ns)+": the pods meet every level")
+			s.addOK(name, "pod security level "+securityLevel(&ns)+": the pods meet every level")
 		}
 	}
 
@@ -204,9 +209,10 @@ func (ch *Checker) wantedNamespaces() []string {
 	return append([]string{ch.Render.Namespace}, wanted...)
 }
 
+// securityLevel returns the Pod Security level that the namespace enforces.
 func securityLevel(ns *corev1.Namespace) string {
-	if l := ns.Labels[podSecurityEnforces]; l != "" {
-		return l
+	if level := ns.Labels[podSecurityLabel]; level != "" {
+		return level
 	}
 
 	return "privileged (none is enforced)"

@@ -15,99 +15,103 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// existing checks what is already installed, and which tool manages it.
-func (ch *Checker) existing(ctx context.Context) []Row {
-	s := &section{group: "Existing installation"}
+// checkExistingInstallation checks what is already installed, and which tool manages it.
+func (ch *Checker) checkExistingInstallation(ctx context.Context) []Row {
+	s := &section{title: "Existing installation"}
 	found, err := installation.Find(ctx, ch.Client)
 	if err != nil {
-		s.unseen("operators", err)
+		s.addReadError("operators", err)
 	}
 
-	here := false
-	for _, i := range found {
+	installedHere := false
+	for _, operator := range found {
 		switch {
-		case i.Namespace == ch.Render.Namespace:
-			here = true
+		case operator.Namespace == ch.Render.Namespace:
+			installedHere = true
 
-			if i.Owner != nil {
-				s.fail(CodeForeignOwner, "owner",
-					fmt.Sprintf("the operator in namespace %s is managed by %s", i.Namespace, i.Owner), i.Owner.Upgrade)
+			if operator.Owner != nil {
+				s.addFailure(CodeForeignOwner, "owner",
+					fmt.Sprintf("the operator in namespace %s is managed by %s", operator.Namespace, operator.Owner),
+					operator.Owner.Upgrade)
 			} else {
-				s.ok("operator", fmt.Sprintf("version %s in namespace %s; install updates it",
-					cmp.Or(i.Version, "unknown"), i.Namespace))
+				s.addOK("operator", fmt.Sprintf("version %s in namespace %s; install updates it",
+					cmp.Or(operator.Version, "unknown"), operator.Namespace))
 			}
-		case i.Overlaps(ch.Render.WatchNamespaces) != "":
-			s.fail(CodeOtherOperator, "other operator",
+		case operator.Overlaps(ch.Render.WatchNamespaces) != "":
+			s.addFailure(CodeOtherOperator, "other operator",
 				fmt.Sprintf("the operator in namespace %s also watches %s",
-					i.Namespace, i.Overlaps(ch.Render.WatchNamespaces)),
+					operator.Namespace, operator.Overlaps(ch.Render.WatchNamespaces)),
 				"uninstall it, or use different --watch-namespaces for both")
 		default:
-			s.ok("other operator", fmt.Sprintf("the operator in namespace %s watches other namespaces", i.Namespace))
+			s.addOK("other operator",
+				fmt.Sprintf("the operator in namespace %s watches other namespaces", operator.Namespace))
 		}
 	}
 
-	if err == nil && !here {
-		s.ok("operator", "none in namespace "+ch.Render.Namespace)
+	if err == nil && !installedHere {
+		s.addOK("operator", "none in namespace "+ch.Render.Namespace)
 	}
 
 	crds, err := manifests.CRDs()
 	if err != nil {
-		s.unseen("CRDs", err)
+		s.addReadError("CRDs", err)
 		return s.rows
 	}
 
-	for _, u := range crds {
-		ch.existingDefinition(ctx, s, u.GetName(), servedVersions(u.Object), here)
+	for _, crd := range crds {
+		ch.checkExistingCRD(ctx, s, crd.GetName(), servedVersions(crd.Object), installedHere)
 	}
 
 	return s.rows
 }
 
 // servedVersions returns the versions that a rendered CRD serves.
-func servedVersions(o map[string]any) []string {
-	spec, _ := o["spec"].(map[string]any)
+func servedVersions(crd map[string]any) []string {
+	spec, _ := crd["spec"].(map[string]any)
 
-	list, _ := spec["versions"].([]any)
-	var out []string
-	for _, v := range list {
-		if m, ok := v.(map[string]any); ok {
-			if name, ok := m["name"].(string); ok {
-				out = append(out, name)
+	versions, _ := spec["versions"].([]any)
+	var names []string
+	for _, entry := range versions {
+		if fields, ok := entry.(map[string]any); ok {
+			if name, ok := fields["name"].(string); ok {
+				names = append(names, name)
 			}
 		}
 	}
 
-	return out
+	return names
 }
 
-func (ch *Checker) existingDefinition(ctx context.Context, s *section, name string, served []string, here bool) {
+// checkExistingCRD checks that the installation can create or update one CRD, whose new definition has the versions in
+// served. installedHere says that an operator runs in the target namespace; its owner then has a row of its own.
+func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string, served []string, installedHere bool) {
 	var crd apiextensionsv1.CustomResourceDefinition
 
 	err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &crd)
 	plural, _, _ := strings.Cut(name, ".")
 	switch {
 	case apierrors.IsNotFound(err):
-		s.ok(plural, "not installed yet")
+		s.addOK(plural, "not installed yet")
 		return
 	case err != nil:
-		s.unseen(plural, err)
+		s.addReadError(plural, err)
 		return
 	}
 
 	if lost := Lost(crd.Status.StoredVersions, served); len(lost) > 0 {
-		s.fail(CodeCRDConflict, plural,
+		s.addFailure(CodeCRDConflict, plural,
 			fmt.Sprintf("objects are stored as %s, which this version does not have", strings.Join(lost, ", ")),
 			"use a plugin of the version that created them, or newer")
 
 		return
 	}
 
-	if owner := installation.OwnerOf(&crd); owner != nil && !here {
-		s.fail(CodeCRDConflict, plural, fmt.Sprintf("the CRD is managed by %s", owner), owner.Upgrade)
+	if owner := installation.OwnerOf(&crd); owner != nil && !installedHere {
+		s.addFailure(CodeCRDConflict, plural, fmt.Sprintf("the CRD is managed by %s", owner), owner.Upgrade)
 		return
 	}
 
-	s.ok(plural, "installed, stored as "+strings.Join(crd.Status.StoredVersions, ", "))
+	s.addOK(plural, "installed, stored as "+strings.Join(crd.Status.StoredVersions, ", "))
 }
 
 // Lost lists the stored versions that the CRD no longer has.

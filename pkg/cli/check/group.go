@@ -28,36 +28,33 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// resources checks the groups and instances of a namespace; a name limits it to one.
-func (ch *Checker) resources(ctx context.Context, server Server, namespace, name string) []Row {
-	where := &section{group: "Groups and instances"}
+// checkServers checks the groups and instances of a namespace, or of all namespaces if it is "". A name limits the
+// check to one group or instance.
+func (ch *Checker) checkServers(ctx context.Context, server Server, namespace, name string) []Row {
+	// This section has the rows that concern no single server.
+	overall := &section{title: "Groups and instances"}
+
 	var groups v1alpha1.SQLServerAvailabilityGroupList
-	if err := ch.Client.List(ctx, &groups, client.InNamespace(namespace)); err != nil {
-		if !manifests.NoSuchKind(err) {
-			where.unseen("availability groups", err)
-		}
+	if err := ch.listIfDefined(ctx, &groups, namespace); err != nil {
+		overall.addReadError("availability groups", err)
 	}
 
 	var instances v1alpha1.SQLServerInstanceList
-	if err := ch.Client.List(ctx, &instances, client.InNamespace(namespace)); err != nil {
-		if !manifests.NoSuchKind(err) {
-			where.unseen("instances", err)
-		}
+	if err := ch.listIfDefined(ctx, &instances, namespace); err != nil {
+		overall.addReadError("instances", err)
 	}
 
-	declared := &section{group: where.group}
+	declared := &section{title: overall.title}
+	hasServers := len(groups.Items)+len(instances.Items) > 0
+
 	var databases v1alpha1.SQLServerDatabaseList
-	if err := ch.Client.List(ctx, &databases, client.InNamespace(namespace)); err != nil &&
-		!manifests.NoSuchKind(err) &&
-		len(groups.Items)+len(instances.Items) > 0 {
-		declared.note(CodeUnseen, "declared databases", "cannot be checked: "+err.Error(), "")
+	if err := ch.listIfDefined(ctx, &databases, namespace); err != nil && hasServers {
+		declared.addNote(CodeUnseen, "declared databases", "cannot be checked: "+err.Error(), "")
 	}
 
 	var logins v1alpha1.SQLServerLoginList
-	if err := ch.Client.List(ctx, &logins, client.InNamespace(namespace)); err != nil &&
-		!manifests.NoSuchKind(err) &&
-		len(groups.Items)+len(instances.Items) > 0 {
-		declared.note(CodeUnseen, "declared logins", "cannot be checked: "+err.Error(), "")
+	if err := ch.listIfDefined(ctx, &logins, namespace); err != nil && hasServers {
+		declared.addNote(CodeUnseen, "declared logins", "cannot be checked: "+err.Error(), "")
 	}
 
 	operators, operatorsErr := installation.Find(ctx, ch.Client)
@@ -66,300 +63,350 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 		self:         ch.Self,
 		operators:    operators,
 		operatorsErr: operatorsErr,
-		answers:      map[string]error{},
+		lookups:      map[string]error{},
 	}
-
-	rows := slices.Concat(where.rows, declared.rows)
+	rows := slices.Concat(overall.rows, declared.rows)
 	found := false
+
 	for i := range groups.Items {
-		g := &groups.Items[i]
-		if name != "" && g.Name != name {
+		group := &groups.Items[i]
+		if name != "" && group.Name != name {
 			continue
 		}
 
 		found = true
-		s := &section{group: "Availability group " + g.Namespace + "/" + g.Name}
-		ch.watched(s, g.Namespace, operators, operatorsErr)
-		judgeGroup(s, g, ch.Self, databases.Items, logins.Items)
-		ch.authority(ctx, s, server, g)
-		names := g.ReplicaNames()
-		ch.common(ctx, s, server, g, &g.Spec.ServerSpec, names, databases.Items)
-		judgeSingleReplica(s, g, ch.of(g))
-		judgeEdition(s, g.Spec.Edition, g.Status.Version, true, ch.Self)
-		judgeWaste(s, g, ch.Self)
-		ch.backups(ctx, s, backups.OfServer(g))
-		judgeNewDatabases(s, g, databases.Items, server.Date)
-		alerts.judge(ctx, s, g.Namespace)
-		judgePullSecret(s, g, operators, ch.Self)
-		ch.directory(ctx, s, g)
+		s := &section{title: "Availability group " + group.Namespace + "/" + group.Name}
+		ch.checkNamespaceWatched(s, group.Namespace, operators, operatorsErr)
+		judgeGroup(s, group, ch.Self, databases.Items, logins.Items)
+		ch.checkLease(ctx, s, server, group)
+		ch.checkServerResources(ctx, s, server, group, &group.Spec.ServerSpec, group.ReplicaNames(), databases.Items)
+		judgeSingleReplica(s, group, ch.programFor(group))
+		judgeEdition(s, group.Spec.Edition, group.Status.Version, true, ch.Self)
+		judgeWastedResources(s, group, ch.Self)
+		ch.checkBackups(ctx, s, backups.OfServer(group))
+		judgeNewDatabases(s, group, databases.Items, server.Date)
+		alerts.checkAlerts(ctx, s, group.Namespace)
+		judgePullSecret(s, group, operators, ch.Self)
+		ch.checkActiveDirectory(ctx, s, group)
 		rows = append(rows, s.rows...)
 	}
 
 	for i := range instances.Items {
-		in := &instances.Items[i]
-		if in.Name != name && (name != "" || in.IsRestoreTest()) {
+		instance := &instances.Items[i]
+		// The instance of a restore test is checked only if it is asked for by name.
+		selected := instance.Name == name || (name == "" && !instance.IsRestoreTest())
+		if !selected {
 			continue
 		}
 
 		found = true
-		s := &section{group: "Instance " + in.Namespace + "/" + in.Name}
-		ch.watched(s, in.Namespace, operators, operatorsErr)
-		judgeInstance(s, in, ch.Self, databases.Items, logins.Items)
-		ch.common(ctx, s, server, in, &in.Spec.ServerSpec, []string{in.ReplicaName()}, databases.Items)
-		judgeEdition(s, in.Spec.Edition, in.Status.Version, false, ch.Self)
-		judgeWaste(s, in, ch.Self)
-		ch.backups(ctx, s, backups.OfServer(in))
-		judgeNewDatabases(s, in, databases.Items, server.Date)
-		alerts.judge(ctx, s, in.Namespace)
-		judgePullSecret(s, in, operators, ch.Self)
-		ch.directory(ctx, s, in)
+		s := &section{title: "Instance " + instance.Namespace + "/" + instance.Name}
+		replicas := []string{instance.ReplicaName()}
+		ch.checkNamespaceWatched(s, instance.Namespace, operators, operatorsErr)
+		judgeInstance(s, instance, ch.Self, databases.Items, logins.Items)
+		ch.checkServerResources(ctx, s, server, instance, &instance.Spec.ServerSpec, replicas, databases.Items)
+		judgeEdition(s, instance.Spec.Edition, instance.Status.Version, false, ch.Self)
+		judgeWastedResources(s, instance, ch.Self)
+		ch.checkBackups(ctx, s, backups.OfServer(instance))
+		judgeNewDatabases(s, instance, databases.Items, server.Date)
+		alerts.checkAlerts(ctx, s, instance.Namespace)
+		judgePullSecret(s, instance, operators, ch.Self)
+		ch.checkActiveDirectory(ctx, s, instance)
 		rows = append(rows, s.rows...)
 	}
 
-	switch {
-	case found || len(where.rows) > 0:
-	case name != "":
-		where.fail(CodeVerdict, name, "there is no availability group or instance of that name in namespace "+namespace,
-			ch.Self.Command("status")+" lists all groups and instances")
-		rows = append(rows, where.rows...)
-	default:
-		in := "namespace " + namespace
-		if namespace == "" {
-			in = "any namespace"
-		}
-
-		where.ok(rowNone, "there is no group or instance in "+in)
-		rows = append(rows, where.rows...)
+	// After a failed list it is unknown whether there is a server.
+	if found || len(overall.rows) > 0 {
+		return rows
 	}
 
-	return rows
+	ch.reportNoServer(overall, namespace, name)
+
+	return append(rows, overall.rows...)
 }
 
-func (ch *Checker) watched(s *section, namespace string, operators []installation.Installation, err error) {
-	if err != nil ||
-		slices.ContainsFunc(operators, func(i installation.Installation) bool { return i.Watches(namespace) }) {
+// listIfDefined lists the objects of one kind in a namespace. A kind whose CRD is not installed is no error.
+func (ch *Checker) listIfDefined(ctx context.Context, list client.ObjectList, namespace string) error {
+	err := ch.Client.List(ctx, list, client.InNamespace(namespace))
+	if err != nil && !manifests.NoSuchKind(err) {
+		return err
+	}
+
+	return nil
+}
+
+// reportNoServer adds the row that says that no group or instance was found. That is a failure only if the user has
+// named one.
+func (ch *Checker) reportNoServer(s *section, namespace, name string) {
+	if name != "" {
+		s.addFailure(CodeVerdict, name,
+			"there is no availability group or instance of that name in namespace "+namespace,
+			ch.Self.Command("status")+" lists all groups and instances")
+
 		return
 	}
 
-	s.fail(CodeUnwatched, "operator", "no operator watches namespace "+namespace,
+	where := "namespace " + namespace
+	if namespace == "" {
+		where = "any namespace"
+	}
+
+	s.addOK(rowNone, "there is no group or instance in "+where)
+}
+
+// checkNamespaceWatched adds a failure if no operator watches the namespace. It adds nothing if the operators could not
+// be listed, which findErr says.
+func (ch *Checker) checkNamespaceWatched(
+	s *section,
+	namespace string,
+	operators []installation.Installation,
+	findErr error,
+) {
+	watchesNamespace := func(operator installation.Installation) bool { return operator.Watches(namespace) }
+	if findErr != nil || slices.ContainsFunc(operators, watchesNamespace) {
+		return
+	}
+
+	s.addFailure(CodeUnwatched, "operator", "no operator watches namespace "+namespace,
 		"add it to --watch-namespaces of an operator")
 }
 
+// judgeGroup adds the rows that follow from a group's status: the verdict, the failover targets, the problems and the
+// address for applications.
 func judgeGroup(
 	s *section,
-	g *v1alpha1.SQLServerAvailabilityGroup,
+	group *v1alpha1.SQLServerAvailabilityGroup,
 	self cmdline.Program,
 	databases []v1alpha1.SQLServerDatabase,
 	logins []v1alpha1.SQLServerLogin,
 ) {
-	self = self.In(g.Namespace)
-	problems := status.Build(status.Input{Group: g, Declared: databases, Logins: logins, Self: self}).Problems
+	self = self.In(group.Namespace)
+	problems := status.Build(status.Input{Group: group, Declared: databases, Logins: logins, Self: self}).Problems
 
-	look := self.Command("status", g.Name)
-	verdict := string(g.Status.Phase)
-	if g.Status.Reason != "" {
-		verdict += ": " + g.Status.Reason
+	statusCommand := self.Command("status", group.Name)
+	verdict := string(group.Status.Phase)
+	if group.Status.Reason != "" {
+		verdict += ": " + group.Status.Reason
 	}
 
-	if judgeStandby(s, g.Status.Phase, g.Status.Conditions, g.Status.Restore, look) {
+	if judgeStandby(s, group.Status.Phase, group.Status.Conditions, group.Status.Restore, statusCommand) {
 		judgeProblems(s, problems, self)
 		return
 	}
 
-	switch g.Status.Phase {
+	switch group.Status.Phase {
 	case v1alpha1.PhaseHealthy:
-		judgeRunning(s, verdict, g.Status.Conditions, look)
+		judgeRunning(s, verdict, group.Status.Conditions, statusCommand)
 	case v1alpha1.PhaseBlocked, v1alpha1.PhaseFailed, v1alpha1.PhaseFailingOver:
-		s.fail(CodeVerdict, "verdict", verdict, look)
+		s.addFailure(CodeVerdict, "verdict", verdict, statusCommand)
 	case "":
-		s.warn(CodeVerdict, "verdict", "the operator has not processed it yet", look)
+		s.addWarning(CodeVerdict, "verdict", "the operator has not processed it yet", statusCommand)
 	default:
-		s.warn(CodeVerdict, "verdict", verdict, look)
+		s.addWarning(CodeVerdict, "verdict", verdict, statusCommand)
 	}
 
-	if g.Status.ObservedGeneration > 0 && g.Status.ObservedGeneration < g.Generation {
-		s.warn(CodeVerdict, "spec", "the operator has not processed the latest change yet", look)
+	if group.Status.ObservedGeneration > 0 && group.Status.ObservedGeneration < group.Generation {
+		s.addWarning(CodeVerdict, "spec", "the operator has not processed the latest change yet", statusCommand)
 	}
 
+	judgeFailoverTargets(s, group, self)
+	judgeProblems(s, problems, self)
+	s.addOK("address",
+		fmt.Sprintf("applications connect to %s.%s.svc, not to %s", group.ListenerName(), group.Namespace, group.Name))
+	judgeFieldManagers(s, group.ManagedFields)
+}
+
+// judgeFailoverTargets reports which replicas can take over without data loss, or why none can. A group with one
+// replica gets no row.
+func judgeFailoverTargets(s *section, group *v1alpha1.SQLServerAvailabilityGroup, self cmdline.Program) {
 	var targets, refusals []string
-	for _, r := range g.Status.ReplicaStatuses {
+	for _, replica := range group.Status.ReplicaStatuses {
 		switch {
-		case r.Name == g.Status.PrimaryReplica:
-		case r.FailoverReady:
-			targets = append(targets, r.Name)
-		case r.FailoverRefusal != "":
-			refusals = append(refusals, r.Name+" "+r.FailoverRefusal)
+		case replica.Name == group.Status.PrimaryReplica:
+		case replica.FailoverReady:
+			targets = append(targets, replica.Name)
+		case replica.FailoverRefusal != "":
+			refusals = append(refusals, replica.Name+" "+replica.FailoverRefusal)
 		}
 	}
 
 	switch {
-	case len(g.Replicas()) < 2:
+	case len(group.Replicas()) < 2:
 	case len(targets) > 0:
-		s.ok("failover", strings.Join(targets, ", ")+" can take over without data loss")
+		s.addOK("failover", strings.Join(targets, ", ")+" can take over without data loss")
 	default:
 		text := "no replica can take over without data loss"
 		if len(refusals) > 0 {
 			text += ": " + strings.Join(refusals, "; ")
 		}
 
-		s.warn(CodeNotSafe, "failover", text, self.Command("failover", g.Name, "--dry-run"))
+		s.addWarning(CodeNotSafe, "failover", text, self.Command("failover", group.Name, "--dry-run"))
 	}
-
-	judgeProblems(s, problems, self)
-	s.ok("address", fmt.Sprintf("applications connect to %s.%s.svc, not to %s", g.ListenerName(), g.Namespace, g.Name))
-	deprecatedWriters(s, g.ManagedFields)
 }
 
-// judgeRunning reports the verdict of a server whose phase is good. The phase does not cover free space.
-func judgeRunning(s *section, verdict string, conditions []metav1.Condition, look string) {
-	if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady); c != nil &&
-		c.Reason == v1alpha1.ReasonVolumeFull {
-		s.warn(reasons.Code(c.Reason), "verdict", c.Message, look)
+// judgeRunning adds the verdict of a server whose phase is good. A full volume makes it a warning, because the phase
+// does not cover free space.
+func judgeRunning(s *section, verdict string, conditions []metav1.Condition, statusCommand string) {
+	ready := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady)
+	if ready != nil &&
+		ready.Reason == v1alpha1.ReasonVolumeFull {
+		s.addWarning(reasons.Code(ready.Reason), "verdict", ready.Message, statusCommand)
 		return
 	}
 
-	s.ok("verdict", verdict)
+	s.addOK("verdict", verdict)
 }
 
+// judgeInstance adds the rows that follow from an instance's status: the verdict, the problems, the address for
+// applications, what happens if its node is lost, and a scheduled restart.
 func judgeInstance(
 	s *section,
-	in *v1alpha1.SQLServerInstance,
+	instance *v1alpha1.SQLServerInstance,
 	self cmdline.Program,
 	databases []v1alpha1.SQLServerDatabase,
 	logins []v1alpha1.SQLServerLogin,
 ) {
-	self = self.In(in.Namespace)
+	self = self.In(instance.Namespace)
 
 	problems := status.BuildInstance(status.InstanceInput{
-		Instance: in,
+		Instance: instance,
 		Declared: databases,
 		Logins:   logins,
 		Self:     self,
 	}).Problems
-	verdict := string(in.Status.Phase)
-	if in.Status.Reason != "" {
-		verdict += ": " + in.Status.Reason
+	verdict := string(instance.Status.Phase)
+	if instance.Status.Reason != "" {
+		verdict += ": " + instance.Status.Reason
 	}
 
-	look := self.Command("status", in.Name)
-	if judgeStandby(s, in.Status.Phase, in.Status.Conditions, in.Status.Restore, look) {
+	statusCommand := self.Command("status", instance.Name)
+	if judgeStandby(s, instance.Status.Phase, instance.Status.Conditions, instance.Status.Restore, statusCommand) {
 		judgeProblems(s, problems, self)
 		return
 	}
 
-	switch in.Status.Phase {
+	switch instance.Status.Phase {
 	case v1alpha1.PhaseRunning:
-		judgeRunning(s, verdict, in.Status.Conditions, look)
+		judgeRunning(s, verdict, instance.Status.Conditions, statusCommand)
 	case v1alpha1.PhaseFailed:
-		s.fail(CodeVerdict, "verdict", verdict, look)
+		s.addFailure(CodeVerdict, "verdict", verdict, statusCommand)
 	default:
-		s.warn(CodeVerdict, "verdict", verdict, look)
+		s.addWarning(CodeVerdict, "verdict", verdict, statusCommand)
 	}
 
 	judgeProblems(s, problems, self)
-	s.ok("address",
-		fmt.Sprintf("applications connect to %s.%s.svc, not to %s", in.ServiceName(), in.Namespace, in.Name))
+	s.addOK("address",
+		fmt.Sprintf("applications connect to %s.%s.svc, not to %s",
+			instance.ServiceName(), instance.Namespace, instance.Name))
 
-	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionMoveReady); !in.Spec.NodeLoss.Moves() {
-		s.ok("node loss",
+	moveReady := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionMoveReady)
+	if !instance.Spec.NodeLoss.Moves() {
+		s.addOK("node loss",
 			"Wait: if its node is lost, the instance stays down until you act. "+
 				"To move it then, set spec.nodeLoss.action to Move")
-	} else if c != nil && c.Status == metav1.ConditionTrue {
-		s.ok("node loss", c.Message)
+	} else if moveReady != nil && moveReady.Status == metav1.ConditionTrue {
+		s.addOK("node loss", moveReady.Message)
 	}
 
-	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionRollingChange); c != nil &&
-		c.Reason == v1alpha1.ReasonRestartScheduled {
-		s.ok("restart window", c.Message)
+	rollout := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
+	if rollout != nil && rollout.Reason == v1alpha1.ReasonRestartScheduled {
+		s.addOK("restart window", rollout.Message)
 	}
 
-	deprecatedWriters(s, in.ManagedFields)
+	judgeFieldManagers(s, instance.ManagedFields)
 }
 
-// deprecatedWriters reports the field managers that write another API version than the current one.
-func deprecatedWriters(s *section, fields []metav1.ManagedFieldsEntry) {
-	present := v1alpha1.GroupVersion.String()
-	var who []string
-	for _, f := range fields {
-		if f.APIVersion != present && strings.HasPrefix(f.APIVersion, v1alpha1.Group+"/") {
-			who = append(who, fmt.Sprintf("%s (%s)", f.Manager, f.APIVersion))
+// judgeFieldManagers reports the field managers that write another API version than the current one.
+func judgeFieldManagers(s *section, fields []metav1.ManagedFieldsEntry) {
+	current := v1alpha1.GroupVersion.String()
+	var writers []string
+	for _, entry := range fields {
+		if entry.APIVersion != current && strings.HasPrefix(entry.APIVersion, v1alpha1.Group+"/") {
+			writers = append(writers, fmt.Sprintf("%s (%s)", entry.Manager, entry.APIVersion))
 		}
 	}
 
-	if len(who) > 0 {
-		s.warn(CodeDeprecatedAPI, "API version",
-			"written in a version other than "+present+" by "+strings.Join(who, ", "), "change the apiVersion there")
+	if len(writers) > 0 {
+		s.addWarning(CodeDeprecatedAPI, "API version",
+			"written in a version other than "+current+" by "+strings.Join(writers, ", "),
+			"change the apiVersion there")
 	}
 }
 
-// authority checks the group's Lease, which records the replica that may accept writes.
-func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *v1alpha1.SQLServerAvailabilityGroup) {
-	if !g.Status.InitializationComplete {
+// checkLease checks the group's Lease, which records the replica that may accept writes.
+func (ch *Checker) checkLease(
+	ctx context.Context,
+	s *section,
+	server Server,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+) {
+	if !group.Status.InitializationComplete {
 		return
 	}
 
-	name := v1alpha1.LeaseName(g.Name)
-	var l coordinationv1.Lease
+	name := v1alpha1.LeaseName(group.Name)
+	var lease coordinationv1.Lease
 
-	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: name}, &l)
+	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: group.Namespace, Name: name}, &lease)
 	switch {
 	case apierrors.IsNotFound(err):
-		s.fail(CodeNoLease, "Lease", name+" does not exist: the write lease cannot be renewed",
-			ch.of(g).Command("logs", g.Name))
+		s.addFailure(CodeNoLease, "Lease", name+" does not exist: the write lease cannot be renewed",
+			ch.programFor(group).Command("logs", group.Name))
 
 		return
 	case err != nil:
-		s.unseen("Lease", err)
+		s.addReadError("Lease", err)
 		return
 	}
 
-	judgeLease(s, &l, g, server.Date, ch.of(g))
+	judgeLease(s, &lease, group, server.Date, ch.programFor(group))
 }
 
-// judgeLease checks the age of the last renewal. Both times come from the API server's clock.
+// judgeLease checks that the Lease has a holder that renews it, and whether SQL Server enforces a write lease. The age
+// of the last renewal is measured by the API server's clock, from which now must come too.
 func judgeLease(
 	s *section,
-	l *coordinationv1.Lease,
-	g *v1alpha1.SQLServerAvailabilityGroup,
+	lease *coordinationv1.Lease,
+	group *v1alpha1.SQLServerAvailabilityGroup,
 	now time.Time,
 	self cmdline.Program,
 ) {
-	a, why := kubestore.Decode(l, string(g.UID))
-	if !a.Exists {
-		s.fail(CodeNoLease, "Lease", why, "the operator recreates it; see "+self.Command("logs", g.Name))
+	authority, why := kubestore.Decode(lease, string(group.UID))
+	if !authority.Exists {
+		s.addFailure(CodeNoLease, "Lease", why, "the operator recreates it; see "+self.Command("logs", group.Name))
 		return
 	}
 
-	limit := g.Spec.AutomaticFailover.Timing.Effective().D()
+	limit := group.Spec.AutomaticFailover.Timing.Effective().D()
 
-	written, ok := cluster.LastWritten(l.ManagedFields)
+	written, hasWriteTime := cluster.LastWritten(lease.ManagedFields)
 	age := now.Sub(written).Round(time.Second)
 	switch {
-	case a.Holder.Zero():
-		s.fail(CodeNotRenewed, "Lease", "it has no holder: writes are down", self.Command("status", g.Name))
-	case ok && !now.IsZero() && age > limit:
-		s.fail(
+	case authority.Holder.Zero():
+		s.addFailure(CodeNotRenewed, "Lease", "it has no holder: writes are down", self.Command("status", group.Name))
+	case hasWriteTime && !now.IsZero() && age > limit:
+		s.addFailure(
 			CodeNotRenewed,
 			"Lease",
-			fmt.Sprintf("%s has not renewed it for %s", a.Holder.Replica, humanize.Age(age)),
-			self.Command("status", g.Name),
+			fmt.Sprintf("%s has not renewed it for %s", authority.Holder.Replica, humanize.Age(age)),
+			self.Command("status", group.Name),
 		)
 	default:
-		s.ok("Lease", fmt.Sprintf("held by %s, epoch %d", a.Holder.Replica, a.Epoch))
+		s.addOK("Lease", fmt.Sprintf("held by %s, epoch %d", authority.Holder.Replica, authority.Epoch))
 	}
 
-	if a.NoWriteLease {
-		s.warn(CodeNoWriteLease, "write lease",
+	if authority.NoWriteLease {
+		s.addWarning(CodeNoWriteLease, "write lease",
 			"SQL Server has none for this group (Msg 47116): a primary that does not respond must be proven stopped "+
 				"before a failover", self.Name+" explain "+CodeNoWriteLease)
 	} else {
-		s.ok("write lease", fmt.Sprintf("in use; a primary that does not respond stops accepting writes within %s",
+		s.addOK("write lease", fmt.Sprintf("in use; a primary that does not respond stops accepting writes within %s",
 			humanize.Duration(limit)))
 	}
 }
 
-// common runs the checks that groups and instances share: Secrets, volumes and pods.
-func (ch *Checker) common(
+// checkServerResources runs the checks that groups and instances share: Secrets, volumes and pods.
+func (ch *Checker) checkServerResources(
 	ctx context.Context,
 	s *section,
 	server Server,
@@ -373,14 +420,14 @@ func (ch *Checker) common(
 		now = server.Local
 	}
 
-	ch.secrets(ctx, s, owner, spec, replicas, ch.masterKeys(s, owner, databases), now)
-	ch.volumes(ctx, s, owner, claimNames(owner, spec, replicas))
-	pods := ch.pods(ctx, s, owner, replicas)
-	judgeMemory(s, spec, pods, ch.of(owner).Command("resize", owner.GetName()))
+	ch.checkSecrets(ctx, s, owner, spec, replicas, ch.checkMasterKeys(s, owner, databases), now)
+	ch.checkVolumes(ctx, s, owner, claimNames(owner, spec, replicas))
+	pods := ch.checkPods(ctx, s, owner, replicas)
+	judgeMemory(s, spec, pods, ch.programFor(owner).Command("resize", owner.GetName()))
 	judgeImage(s, spec.Image, ch.Self)
 
 	if len(replicas) > 1 {
-		ch.budget(ctx, s, owner)
+		ch.checkDisruptionBudget(ctx, s, owner)
 	}
 }
 
@@ -400,30 +447,31 @@ func claimNames(owner client.Object, spec *v1alpha1.ServerSpec, replicas []strin
 	return names
 }
 
-func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object, wanted []string) {
+// checkVolumes checks that the wanted PVCs exist and are bound, and whether their storage classes can expand them.
+func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Object, wanted []string) {
 	var claims corev1.PersistentVolumeClaimList
 	if err := ch.Client.List(ctx, &claims, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
 		v1alpha1.LabelInstance:  owner.GetName(),
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 	}); err != nil {
-		s.unseen("volumes", err)
+		s.addReadError("volumes", err)
 		return
 	}
 
 	// A volume that was removed from the spec is retained, and no longer matters.
-	claims.Items = slices.DeleteFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool {
-		return c.Labels[v1alpha1.LabelVolume] != "" && !slices.Contains(wanted, c.Name)
+	claims.Items = slices.DeleteFunc(claims.Items, func(claim corev1.PersistentVolumeClaim) bool {
+		return claim.Labels[v1alpha1.LabelVolume] != "" && !slices.Contains(wanted, claim.Name)
 	})
 
 	classes := map[string]bool{}
 	bound := 0
-	for _, c := range claims.Items {
-		if c.Status.Phase != corev1.ClaimBound {
-			s.warn(
+	for _, claim := range claims.Items {
+		if claim.Status.Phase != corev1.ClaimBound {
+			s.addWarning(
 				CodeVolume,
-				"volume "+c.Name,
-				"is "+string(c.Status.Phase),
-				ch.Self.Kubectl("-n %s describe pvc %s", c.Namespace, c.Name),
+				"volume "+claim.Name,
+				"is "+string(claim.Status.Phase),
+				ch.Self.Kubectl("-n %s describe pvc %s", claim.Namespace, claim.Name),
 			)
 
 			continue
@@ -431,56 +479,57 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 
 		bound++
 
-		if c.Spec.StorageClassName != nil {
-			classes[*c.Spec.StorageClassName] = true
+		if claim.Spec.StorageClassName != nil {
+			classes[*claim.Spec.StorageClassName] = true
 		}
 	}
 
 	if bound < len(wanted) && bound == len(claims.Items) {
-		s.warn(
+		s.addWarning(
 			CodeVolume,
 			"volumes",
 			fmt.Sprintf("%d of %d PVCs exist", bound, len(wanted)),
-			ch.of(owner).Command("status", owner.GetName()),
+			ch.programFor(owner).Command("status", owner.GetName()),
 		)
 	}
 
-	var stuck, grow []string
+	var fixedSize, expandable []string
 	for name := range classes {
-		var sc storagev1.StorageClass
-		if err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &sc); err != nil {
-			s.unseen("class "+name, err)
+		var class storagev1.StorageClass
+		if err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &class); err != nil {
+			s.addReadError("class "+name, err)
 			continue
 		}
 
-		if sc.AllowVolumeExpansion != nil && *sc.AllowVolumeExpansion {
-			grow = append(grow, name)
+		if class.AllowVolumeExpansion != nil && *class.AllowVolumeExpansion {
+			expandable = append(expandable, name)
 		} else {
-			stuck = append(stuck, name)
+			fixedSize = append(fixedSize, name)
 		}
 	}
 
-	slices.Sort(stuck)
-	slices.Sort(grow)
+	slices.Sort(fixedSize)
+	slices.Sort(expandable)
 
-	if len(stuck) > 0 {
-		s.warn(CodeVolume, "growth", "volumes of class "+strings.Join(stuck, ", ")+" cannot be expanded",
+	if len(fixedSize) > 0 {
+		s.addWarning(CodeVolume, "growth", "volumes of class "+strings.Join(fixedSize, ", ")+" cannot be expanded",
 			"watch the free space; to grow later, create a new group or instance with another class")
 	}
 
-	if len(grow) > 0 {
-		s.ok("growth", fmt.Sprintf("%d bound volumes; class %s can be expanded", bound, strings.Join(grow, ", ")))
+	if len(expandable) > 0 {
+		s.addOK("growth",
+			fmt.Sprintf("%d bound volumes; class %s can be expanded", bound, strings.Join(expandable, ", ")))
 	}
 }
 
-// pods judges the pods of a group or an instance, and returns them.
-func (ch *Checker) pods(ctx context.Context, s *section, owner client.Object, replicas []string) []corev1.Pod {
+// checkPods judges the pods of a group or an instance, and returns them.
+func (ch *Checker) checkPods(ctx context.Context, s *section, owner client.Object, replicas []string) []corev1.Pod {
 	var pods corev1.PodList
 	if err := ch.Client.List(ctx, &pods, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
 		v1alpha1.LabelInstance:  owner.GetName(),
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 	}); err != nil {
-		s.unseen("pods", err)
+		s.addReadError("pods", err)
 		return nil
 	}
 
@@ -489,29 +538,32 @@ func (ch *Checker) pods(ctx context.Context, s *section, owner client.Object, re
 	return pods.Items
 }
 
+// judgePods reports how many replicas are ready and why a pod is not, and whether several replicas share a node.
 func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Program) {
 	ready := 0
-	onNode := map[string][]string{}
+	podsByNode := map[string][]string{}
 	for i := range pods {
-		p := &pods[i]
-		if slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
+		pod := &pods[i]
+		isReady := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-		}) {
+		})
+		if isReady {
 			ready++
-		} else if why := installation.PodWaits(p); why != "" {
-			s.warn(CodeNotReady, "pod "+p.Name, why, self.Kubectl("-n %s describe pod %s", p.Namespace, p.Name))
+		} else if why := installation.PodWaits(pod); why != "" {
+			s.addWarning(CodeNotReady, "pod "+pod.Name, why,
+				self.Kubectl("-n %s describe pod %s", pod.Namespace, pod.Name))
 		}
 
-		if p.Spec.NodeName != "" {
-			onNode[p.Spec.NodeName] = append(onNode[p.Spec.NodeName], p.Name)
+		if pod.Spec.NodeName != "" {
+			podsByNode[pod.Spec.NodeName] = append(podsByNode[pod.Spec.NodeName], pod.Name)
 		}
 	}
 
 	text := fmt.Sprintf("%d of %d ready", ready, len(replicas))
 	if ready < len(replicas) {
-		s.warn(CodeNotReady, "replicas", text, "")
+		s.addWarning(CodeNotReady, "replicas", text, "")
 	} else {
-		s.ok("replicas", text)
+		s.addOK("replicas", text)
 	}
 
 	if len(replicas) < 2 {
@@ -519,7 +571,7 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 	}
 
 	var shared []string
-	for node, names := range onNode {
+	for node, names := range podsByNode {
 		if len(names) > 1 {
 			slices.Sort(names)
 			shared = append(shared, strings.Join(names, " and ")+" on "+node)
@@ -530,45 +582,46 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 
 	switch {
 	case len(shared) > 0:
-		s.warn(CodeSpread, "spread", strings.Join(shared, "; "),
+		s.addWarning(CodeSpread, "spread", strings.Join(shared, "; "),
 			"the loss of one node stops all of them; add nodes or relax affinity")
-	case len(onNode) < len(replicas):
-		s.note(CodeUnseen, "spread",
-			fmt.Sprintf("unknown: only %d of %d replicas have a node", len(onNode), len(replicas)), "")
+	case len(podsByNode) < len(replicas):
+		s.addNote(CodeUnseen, "spread",
+			fmt.Sprintf("unknown: only %d of %d replicas have a node", len(podsByNode), len(replicas)), "")
 	default:
-		s.ok("spread", fmt.Sprintf("%d replicas on %d nodes", len(pods), len(onNode)))
+		s.addOK("spread", fmt.Sprintf("%d replicas on %d nodes", len(pods), len(podsByNode)))
 	}
 }
 
-func (ch *Checker) budget(ctx context.Context, s *section, owner client.Object) {
+// checkDisruptionBudget checks that a group has a PodDisruptionBudget, and whether that allows an eviction.
+func (ch *Checker) checkDisruptionBudget(ctx context.Context, s *section, owner client.Object) {
 	var list policyv1.PodDisruptionBudgetList
 	if err := ch.Client.List(ctx, &list, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
 		v1alpha1.LabelInstance: owner.GetName(),
 	}); err != nil {
-		s.unseen("budget", err)
+		s.addReadError("budget", err)
 		return
 	}
 
 	if len(list.Items) == 0 {
-		s.warn(CodeBudget, "budget", "there is no PodDisruptionBudget", "see the operator's logs")
+		s.addWarning(CodeBudget, "budget", "there is no PodDisruptionBudget", "see the operator's logs")
 		return
 	}
 
-	judgeBudget(s, &list.Items[0], ch.of(owner).Command("status", owner.GetName()))
+	judgeBudget(s, &list.Items[0], ch.programFor(owner).Command("status", owner.GetName()))
 }
 
 // judgeBudget reports whether the PodDisruptionBudget allows an eviction and, if not, why a drain has to wait.
-func judgeBudget(s *section, b *policyv1.PodDisruptionBudget, look string) {
+func judgeBudget(s *section, budget *policyv1.PodDisruptionBudget, statusCommand string) {
 	text := fmt.Sprintf("%s: %d of %d pods can be evicted now",
-		b.Name, b.Status.DisruptionsAllowed, b.Status.ExpectedPods)
-	switch held := b.Annotations[v1alpha1.AnnotationEvictionsHeld]; {
-	case b.Status.DisruptionsAllowed > 0 || b.Status.DesiredHealthy == 0:
-		s.ok("budget", text)
-	case held != "":
-		s.warn(CodeNoEviction, "budget", text+"; "+held, look)
+		budget.Name, budget.Status.DisruptionsAllowed, budget.Status.ExpectedPods)
+	switch whyHeld := budget.Annotations[v1alpha1.AnnotationEvictionsHeld]; {
+	case budget.Status.DisruptionsAllowed > 0 || budget.Status.DesiredHealthy == 0:
+		s.addOK("budget", text)
+	case whyHeld != "":
+		s.addWarning(CodeNoEviction, "budget", text+"; "+whyHeld, statusCommand)
 	default:
-		s.warn(CodeNoEviction, "budget",
+		s.addWarning(CodeNoEviction, "budget",
 			fmt.Sprintf("%s; %d are ready, and %d must stay ready",
-				text, b.Status.CurrentHealthy, b.Status.DesiredHealthy), look)
+				text, budget.Status.CurrentHealthy, budget.Status.DesiredHealthy), statusCommand)
 	}
 }

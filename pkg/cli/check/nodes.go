@@ -15,26 +15,26 @@ import (
 )
 
 const (
-	// leastMemory is the minimum that SQL Server needs to start.
-	leastMemory = "2000Mi"
-	// newKernel is the first kernel version on which SQL Server 2022 before CU12 exits with SIGABRT.
-	newKernel = "6.7.0"
+	// minMemory is the minimum that SQL Server needs to start.
+	minMemory = "2000Mi"
+	// firstKernelNeedingCU12 is the first kernel version on which SQL Server 2022 before CU12 exits with SIGABRT.
+	firstKernelNeedingCU12 = "6.7.0"
 )
 
-// nodes checks that at least one node can run SQL Server, and that the nodes' clocks agree.
-func (ch *Checker) nodes(ctx context.Context, _ Server) []Row {
-	s := &section{group: "Nodes"}
+// checkNodes checks that at least one node can run SQL Server, and that the nodes' clocks agree.
+func (ch *Checker) checkNodes(ctx context.Context, _ Server) []Row {
+	s := &section{title: "Nodes"}
 	var list corev1.NodeList
 	if err := ch.Client.List(ctx, &list); err != nil {
-		s.unseen("nodes", err)
+		s.addReadError("nodes", err)
 		return s.rows
 	}
 
 	judgeKernels(s, judgeNodes(s, list.Items))
 
 	var leases coordinationv1.LeaseList
-	if err := ch.Client.List(ctx, &leases, client.InNamespace(nodeLeases)); err != nil {
-		s.unseen("clocks", err)
+	if err := ch.Client.List(ctx, &leases, client.InNamespace(nodeLeaseNamespace)); err != nil {
+		s.addReadError("clocks", err)
 		return s.rows
 	}
 
@@ -43,73 +43,73 @@ func (ch *Checker) nodes(ctx context.Context, _ Server) []Row {
 	return s.rows
 }
 
-// judgeNodes returns the nodes that can run SQL Server.
+// judgeNodes reports whether enough nodes have the platform and the memory for SQL Server, and returns those nodes.
 func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
-	least := resource.MustParse(leastMemory)
+	required := resource.MustParse(minMemory)
 
-	var fit []corev1.Node
-	var small, other []string
-	for _, n := range nodes {
-		platform := unfitPlatform(&n)
+	var suitable []corev1.Node
+	var tooSmall, otherPlatform []string
+	for _, node := range nodes {
+		platform := unsupportedPlatform(&node)
 		switch {
-		case !nodeReady(&n) || n.Spec.Unschedulable:
+		case !isNodeReady(&node) || node.Spec.Unschedulable:
 			continue
 		case platform != "":
-			other = append(other, n.Name+" ("+platform+")")
-		case n.Status.Allocatable.Memory().Cmp(least) < 0:
-			small = append(small, n.Name+" ("+n.Status.Allocatable.Memory().String()+" of memory)")
+			otherPlatform = append(otherPlatform, node.Name+" ("+platform+")")
+		case node.Status.Allocatable.Memory().Cmp(required) < 0:
+			tooSmall = append(tooSmall, node.Name+" ("+node.Status.Allocatable.Memory().String()+" of memory)")
 		default:
-			fit = append(fit, n)
+			suitable = append(suitable, node)
 		}
 	}
 
-	others := strings.Join(slices.Concat(other, small), ", ")
+	unsuitable := strings.Join(slices.Concat(otherPlatform, tooSmall), ", ")
 	switch {
-	case len(fit) == 0 && len(small) > 0:
-		s.fail(CodeLittleMemory, "memory",
+	case len(suitable) == 0 && len(tooSmall) > 0:
+		s.addFailure(CodeLittleMemory, "memory",
 			fmt.Sprintf("none of the amd64 nodes has %s of allocatable memory: %s",
-				leastMemory, strings.Join(small, ", ")),
+				minMemory, strings.Join(tooSmall, ", ")),
 			"SQL Server does not start with less memory; add a larger node")
-	case len(fit) == 0:
+	case len(suitable) == 0:
 		text := fmt.Sprintf("no ready, schedulable amd64 node with Linux among %d", len(nodes))
-		if others != "" {
-			text += ": " + others
+		if unsuitable != "" {
+			text += ": " + unsuitable
 		}
 
-		s.fail(CodeNoNode, "architecture", text,
+		s.addFailure(CodeNoNode, "architecture", text,
 			"SQL Server exists only for amd64 and does not run emulated; add an amd64 node")
 	default:
-		what := fmt.Sprintf("%d amd64 with at least %s of memory", len(fit), leastMemory)
-		if others != "" {
-			what += "; SQL Server cannot run on " + others
+		what := fmt.Sprintf("%d amd64 with at least %s of memory", len(suitable), minMemory)
+		if unsuitable != "" {
+			what += "; SQL Server cannot run on " + unsuitable
 		}
 
-		s.ok("nodes", what)
+		s.addOK("nodes", what)
 	}
 
-	if len(fit) == 1 {
-		s.warn(CodeSpread, "spread",
+	if len(suitable) == 1 {
+		s.addWarning(CodeSpread, "spread",
 			"only one node can run SQL Server: an availability group does not survive its loss",
 			"add nodes before you create a group with several replicas")
 	}
 
-	return fit
+	return suitable
 }
 
-// unfitPlatform returns the node's operating system or architecture if SQL Server has no image for it.
-func unfitPlatform(n *corev1.Node) string {
-	info := n.Status.NodeInfo
+// unsupportedPlatform returns the node's operating system or architecture if SQL Server has no image for it.
+func unsupportedPlatform(node *corev1.Node) string {
+	info := node.Status.NodeInfo
 	switch {
 	case info.OperatingSystem != "" && info.OperatingSystem != string(corev1.Linux):
 		return info.OperatingSystem
-	case info.Architecture != "amd64" && n.Labels[corev1.LabelArchStable] != "amd64":
+	case info.Architecture != "amd64" && node.Labels[corev1.LabelArchStable] != "amd64":
 		return cmp.Or(info.Architecture, "unknown")
 	}
 
 	return ""
 }
 
-func nodeReady(n *corev1.Node) bool {
+func isNodeReady(n *corev1.Node) bool {
 	return slices.ContainsFunc(n.Status.Conditions, func(c corev1.NodeCondition) bool {
 		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
 	})
@@ -118,16 +118,16 @@ func nodeReady(n *corev1.Node) bool {
 // judgeKernels names the nodes on which an older SQL Server image crashes at startup. They are no problem with a newer
 // image.
 func judgeKernels(s *section, nodes []corev1.Node) {
-	first := utilversion.MustParseGeneric(newKernel)
+	threshold := utilversion.MustParseGeneric(firstKernelNeedingCU12)
 	var newer []string
-	for _, n := range nodes {
-		if v, err := utilversion.ParseGeneric(n.Status.NodeInfo.KernelVersion); err == nil && v.AtLeast(first) {
-			newer = append(newer, n.Name)
+	for _, node := range nodes {
+		if v, err := utilversion.ParseGeneric(node.Status.NodeInfo.KernelVersion); err == nil && v.AtLeast(threshold) {
+			newer = append(newer, node.Name)
 		}
 	}
 
 	if len(newer) > 0 {
-		s.ok("kernel",
+		s.addOK("kernel",
 			"6.7 or newer on "+strings.Join(newer, ", ")+
 				": SQL Server 2022 needs CU12 or newer there, older builds exit at once")
 	}

@@ -19,6 +19,12 @@ const (
 	LevelBad  Level = "error"   // writes are down or data is at risk
 )
 
+// These are the exit codes of status --exit-code for a server that is not healthy.
+const (
+	exitDegraded   = 8
+	exitWritesDown = 9
+)
+
 // PhaseUnattended is a phase that only the plugin sets: no operator is running, so the status may be out of date and no
 // failover happens.
 const PhaseUnattended = "Unattended"
@@ -37,7 +43,7 @@ type Document struct {
 	Level      Level  `json:"level"`
 	Phase      string `json:"phase"`
 	Reason     string `json:"reason"`
-	// Doubt is why the phase in the resource is not trusted. It is null if the phase is trusted.
+	// Doubt says why the phase in the resource is not trusted. It is null if the phase is trusted.
 	Doubt *Doubt `json:"doubt"`
 	// primaryUp is true if a server reports the role PRIMARY and nothing that blocks commits.
 	primaryUp bool
@@ -111,12 +117,12 @@ type Document struct {
 	Volumes []Volume `json:"volumes"`
 	// FullVolume names a full volume because of which writes may fail. It is absent if there is none.
 	FullVolume string `json:"fullVolume,omitempty"`
-	// Encryption is absent unless the spec declares some.
+	// Encryption is absent unless the spec declares encryption.
 	Encryption *Encryption `json:"encryption,omitempty"`
-	// KeyVersions are those of the keytab by pod, with 0 for none or unknown. They are absent without
+	// KeyVersions has the newest key version in each pod's keytab, with 0 for none or unknown. It is absent without
 	// spec.activeDirectory.
 	KeyVersions map[string]int64 `json:"keyVersions,omitempty"`
-	// KeyVersionZero names the pods whose 0 is the version of a keytab.
+	// KeyVersionZero names the pods that do have a keytab, and whose key version really is 0.
 	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
 	// PasswordRotation is absent unless a new password of the operator's login has yet to reach a server.
 	PasswordRotation *v1alpha1.PasswordRotationStatus `json:"passwordRotation,omitempty"`
@@ -131,11 +137,11 @@ type Document struct {
 	Running []Work `json:"running,omitempty"`
 
 	ObservedGeneration int64 `json:"observedGeneration"`
-	behind             bool  // the operator has not processed the current spec
-	// unavailable names the worst database that clients cannot open, for the verdict.
-	unavailable string
+	specUnprocessed    bool  // the operator has not processed the current spec
+	// unavailableDatabase names the worst database that clients cannot open, for the verdict.
+	unavailableDatabase string
 
-	// ReadsLeadTo is WritesLeadTo for the read-only Service. It is not part of the document.
+	// ReadsLeadTo lists the pods that the read-only Service routes to. It is not part of the document.
 	ReadsLeadTo []string `json:"-"`
 
 	// OtherVersions lists the replicas that run another build than the primary.
@@ -205,8 +211,8 @@ type ReplicaRow struct {
 	CertificateExpiry *time.Time `json:"certificateExpiry"`
 	Endpoint          string     `json:"endpoint"`
 
-	// idle is true if there is no primary to send log to the replica, so that its queues and lag do not apply.
-	idle bool
+	// receivesNoLog is true if there is no primary to send log to the replica, so that its queues and lag do not apply.
+	receivesNoLog bool
 }
 
 // Operator is the installation that reconciles the resource.
@@ -344,7 +350,7 @@ type Problem struct {
 	Reason  string   `json:"reason"`
 	Message string   `json:"message"`
 	Fix     []string `json:"fix"`
-	// Topic names its row in check. It may be empty.
+	// Topic is the name of the problem's row in the output of check. It may be empty.
 	Topic string `json:"-"`
 }
 
@@ -406,12 +412,12 @@ type InstanceDocument struct {
 	Volumes []Volume `json:"volumes"`
 	// FullVolume names a full volume because of which writes may fail. It is absent if there is none.
 	FullVolume string `json:"fullVolume,omitempty"`
-	// Encryption is absent unless the spec declares some.
+	// Encryption is absent unless the spec declares encryption.
 	Encryption *Encryption `json:"encryption,omitempty"`
-	// KeyVersions are those of the keytab by pod, with 0 for none or unknown. They are absent without
+	// KeyVersions has the newest key version in each pod's keytab, with 0 for none or unknown. It is absent without
 	// spec.activeDirectory.
 	KeyVersions map[string]int64 `json:"keyVersions,omitempty"`
-	// KeyVersionZero names the pods whose 0 is the version of a keytab.
+	// KeyVersionZero names the pods that do have a keytab, and whose key version really is 0.
 	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
 	// PasswordRotation is absent unless a new password of the operator's login has yet to reach a server.
 	PasswordRotation *v1alpha1.PasswordRotationStatus `json:"passwordRotation,omitempty"`
@@ -423,9 +429,9 @@ type InstanceDocument struct {
 	Running []Work `json:"running,omitempty"`
 
 	ObservedGeneration int64 `json:"observedGeneration"`
-	behind             bool  // the operator has not processed the current spec
-	// unavailable names the worst database that clients cannot open, for the verdict.
-	unavailable string
+	specUnprocessed    bool  // the operator has not processed the current spec
+	// unavailableDatabase names the worst database that clients cannot open, for the verdict.
+	unavailableDatabase string
 
 	// OldLevels lists the databases whose compatibility level is below that of the version.
 	OldLevels []ag.DatabaseLevel `json:"oldCompatibilityLevels,omitempty"`
@@ -462,11 +468,11 @@ func newDocument() Document {
 
 // primaryReport returns the report of the server with the role PRIMARY, or nil. If two have that role, it prefers the
 // holder of the Lease. Only a primary's report covers the other replicas.
-func primaryReport(answers map[string]managerapi.Report) *managerapi.Report {
+func primaryReport(reports map[string]managerapi.Report) *managerapi.Report {
 	var found *managerapi.Report
-	for _, r := range answers {
-		if r.Role == "PRIMARY" && (found == nil || r.Holder) {
-			found = &r
+	for _, report := range reports {
+		if report.Role == "PRIMARY" && (found == nil || report.Holder) {
+			found = &report
 		}
 	}
 

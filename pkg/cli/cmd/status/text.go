@@ -26,71 +26,94 @@ type textOptions struct {
 	Self    cmdline.Program
 }
 
-// wide tells whether the 100-column form is used.
-func (o textOptions) wide() bool { return o.Width == 0 || o.Width >= 100 }
+const (
+	// minWideColumns is the terminal width from which the long wording and all columns are shown.
+	minWideColumns = 100
+	// minTableColumns is the terminal width that the table of replicas needs.
+	minTableColumns = 72
+	// minReasonColumns is how much of the reason the first line keeps on any terminal.
+	minReasonColumns = 16
+	// labelFormat pads the label of a row, and labelColumns is the width of the result.
+	labelFormat  = "  %-18s  "
+	labelColumns = 22
+)
 
-// narrow tells whether the table becomes one record per replica.
-func (o textOptions) narrow() bool { return o.Width > 0 && o.Width < 72 }
+// isWide reports whether there is room for the long wording and all columns.
+func (o textOptions) isWide() bool { return o.Width == 0 || o.Width >= minWideColumns }
 
-// writeText prints the status of a group. Problems and advice come near the end, where they are closest to the prompt.
-func writeText(w io.Writer, s *iostreams.IOStreams, d status.Document, o textOptions) error {
-	t := &text{d: d, o: o, s: s}
-	t.verdict()
-	t.operation()
-	t.seeding()
-	t.recoveries()
+// isNarrow reports whether the replicas are printed as one record each, because their table does not fit.
+func (o textOptions) isNarrow() bool { return o.Width > 0 && o.Width < minTableColumns }
 
-	if d.Operation == nil && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked {
-		t.summary()
+// writeGroupText prints the status of a group. Problems and advice come near the end, where they are
+// closest to the prompt.
+func writeGroupText(w io.Writer, streams *iostreams.IOStreams, doc status.Document, options textOptions) error {
+	printer := &textPrinter{doc: doc, options: options, streams: streams}
+	printer.printGroupVerdict()
+	printer.printOperation()
+	printer.printSeeding()
+	printer.printRecoveries()
+
+	if doc.Operation == nil && v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseBlocked {
+		printer.printSummary()
 	}
 
-	if d.Operation == nil {
-		t.inProgress()
+	if doc.Operation == nil {
+		printer.printFindings()
 	}
 
-	t.restore(d.Restore)
-	t.running(d.Running)
-	t.imports(d.Imports)
-	t.passwordRotation(d.PasswordRotation)
-	t.keytab(d.KeyVersions, d.KeyVersionZero)
-	t.refusals()
-	t.replicas()
-	t.databases()
-	t.details()
-	t.backupProblems(d.Backups, d.Writable)
-	t.problems()
-	t.advice()
-	t.unseen()
-	t.next()
+	printer.printRestore(doc.Restore)
+	printer.printRunningWork(doc.Running)
+	printer.printImports(doc.Imports)
+	printer.printPasswordRotation(doc.PasswordRotation)
+	printer.printKeytab(doc.KeyVersions, doc.KeyVersionZero)
+	printer.printRefusals()
+	printer.printReplicas()
+	printer.printDatabases()
+	printer.printVerboseSections()
+	printer.printBackupProblems(doc.Backups, doc.Writable)
+	printer.printProblems()
+	printer.printAdvice()
+	printer.printReadErrors()
+	printer.printWatchHint()
 
-	return t.flush(w)
+	return printer.flushTo(w)
 }
 
-type text struct {
-	d status.Document
-	o textOptions
-	s *iostreams.IOStreams
-	b strings.Builder
+// textPrinter collects the text of one screen in a buffer.
+type textPrinter struct {
+	doc     status.Document
+	options textOptions
+	streams *iostreams.IOStreams
+	buffer  strings.Builder
 }
 
-func (t *text) flush(w io.Writer) error {
-	_, err := io.WriteString(w, iostreams.Wrap(t.s.Plain(t.b.String()), t.o.Width, t.o.Self.Place()))
+// flushTo writes the collected text, wrapped to the width of the terminal.
+func (t *textPrinter) flushTo(w io.Writer) error {
+	_, err := io.WriteString(w,
+		iostreams.Wrap(t.streams.Plain(t.buffer.String()), t.options.Width, t.options.Self.Place()))
+
 	return err
 }
 
-func (t *text) paint(st iostreams.Style, s string) string { return iostreams.Paint(t.o.Color, st, s) }
-
-func (t *text) line(format string, args ...any) { fmt.Fprintf(&t.b, format+"\n", args...) }
-
-// section starts a paragraph.
-func (t *text) section(title string) { t.line("\n%s", title) }
-
-func (t *text) row(label, format string, args ...any) {
-	t.line("  %-18s  %s", label, fmt.Sprintf(format, args...))
+func (t *textPrinter) applyStyle(style iostreams.Style, text string) string {
+	return iostreams.Paint(t.options.Color, style, text)
 }
 
-func levelStyle(l status.Level) (string, iostreams.Style) {
-	switch l {
+func (t *textPrinter) printLine(format string, args ...any) {
+	fmt.Fprintf(&t.buffer, format+"\n", args...)
+}
+
+// startSection starts a paragraph.
+func (t *textPrinter) startSection(title string) { t.printLine("\n%s", title) }
+
+// printRow prints a label and its value, aligned with the other rows. An empty label continues the previous row.
+func (t *textPrinter) printRow(label, format string, args ...any) {
+	t.printLine("  %-18s  %s", label, fmt.Sprintf(format, args...))
+}
+
+// levelStyle returns the mark and the color of a level.
+func levelStyle(level status.Level) (string, iostreams.Style) {
+	switch level {
 	case status.LevelOK:
 		return "✔", iostreams.StyleGreen
 	case status.LevelBad:
@@ -101,223 +124,239 @@ func levelStyle(l status.Level) (string, iostreams.Style) {
 	return "!", iostreams.StyleYellow
 }
 
-// verdict prints the first line of a group.
-func (t *text) verdict() {
-	t.oneLine(t.d.Namespace+"/"+t.d.Name, t.d.Verdict(t.o.Now, t.o.wide()))
+// printGroupVerdict prints the first line of a group.
+func (t *textPrinter) printGroupVerdict() {
+	t.printVerdict(t.doc.Namespace+"/"+t.doc.Name, t.doc.Verdict(t.options.Now, t.options.isWide()))
 }
 
-// oneLine prints the first line. On a terminal the reason is truncated so that the line does not wrap.
-func (t *text) oneLine(name string, v status.Verdict) {
-	mark, st := levelStyle(v.Level)
-	v.Reason = iostreams.EscapeLine(v.Reason)
-	if t.o.Width > 0 {
-		bare := v
-		bare.Reason = ""
-		v.Reason = humanize.CutEnd(v.Reason,
-			max(t.o.Width-len([]rune(mark+" "+name+"  "+v.Word+"   "+bare.Text()))-3, 16))
+// printVerdict prints the first line. On a terminal the reason is truncated so that the line does not wrap.
+func (t *textPrinter) printVerdict(name string, verdict status.Verdict) {
+	mark, style := levelStyle(verdict.Level)
+	verdict.Reason = iostreams.EscapeLine(verdict.Reason)
+
+	if t.options.Width > 0 {
+		const separatorColumns = 3 // the " · " next to the reason
+
+		withoutReason := verdict
+		withoutReason.Reason = ""
+		usedColumns := len([]rune(mark + " " + name + "  " + verdict.Word + "   " + withoutReason.Text()))
+		freeColumns := t.options.Width - usedColumns - separatorColumns
+		verdict.Reason = humanize.CutEnd(verdict.Reason, max(freeColumns, minReasonColumns))
 	}
 
-	t.line("%s",
-		strings.TrimRight(fmt.Sprintf("%s %s  %s   %s", t.paint(st, mark), name, t.paint(st, v.Word), v.Text()), " "))
+	line := fmt.Sprintf(
+		"%s %s  %s   %s", t.applyStyle(style, mark), name, t.applyStyle(style, verdict.Word), verdict.Text(),
+	)
+	t.printLine("%s", strings.TrimRight(line, " "))
 }
 
-func (t *text) summary() {
-	d := t.d
-	t.section("Summary")
+// printWrappedRow prints a row like printRow, and continues a long text below its own start.
+func (t *textPrinter) printWrappedRow(label, text string) {
+	t.printHanging(fmt.Sprintf(labelFormat, label), labelColumns, text)
+}
 
-	group := d.Group
-	if d.Sequence > 0 {
-		if t.o.wide() {
+// printSummary prints the section Summary of a group.
+func (t *textPrinter) printSummary() {
+	doc := t.doc
+	t.startSection("Summary")
+
+	group := doc.Group
+	if doc.Sequence > 0 {
+		if t.options.isWide() {
 			group += fmt.Sprintf(" · configuration sequence %d, same on %d of %d",
-				d.Sequence, d.SequenceAgree, len(d.Replicas))
+				doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
 		} else {
-			group += fmt.Sprintf(" · sequence %d, %d of %d agree", d.Sequence, d.SequenceAgree, len(d.Replicas))
+			group += fmt.Sprintf(" · sequence %d, %d of %d agree", doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
 		}
 	}
 
-	t.row("Availability group", "%s", group)
+	t.printRow("Availability group", "%s", group)
 
-	primary := cmp.Or(d.Primary, "-")
+	primary := cmp.Or(doc.Primary, "-")
 	switch {
-	case d.PrimarySince != nil && t.o.wide():
+	case doc.PrimarySince != nil && t.options.isWide():
 		primary += fmt.Sprintf(
 			" for %s (since %s, %s)",
-			humanize.Age(t.o.Now.Sub(*d.PrimarySince)),
-			humanize.RFC3339(*d.PrimarySince),
-			d.PrimaryBy,
+			humanize.Age(t.options.Now.Sub(*doc.PrimarySince)),
+			humanize.RFC3339(*doc.PrimarySince),
+			doc.PrimaryBy,
 		)
-	case d.PrimarySince != nil:
-		primary += fmt.Sprintf(" for %s (%s)", humanize.Age(t.o.Now.Sub(*d.PrimarySince)), d.PrimaryBy)
-	case d.Primary == "" && d.LastPrimary != "":
-		primary += " (last: " + d.LastPrimary + ")"
+	case doc.PrimarySince != nil:
+		primary += fmt.Sprintf(" for %s (%s)", humanize.Age(t.options.Now.Sub(*doc.PrimarySince)), doc.PrimaryBy)
+	case doc.Primary == "" && doc.LastPrimary != "":
+		primary += " (last: " + doc.LastPrimary + ")"
 	}
 
-	if v1alpha1.Phase(d.Phase) != v1alpha1.PhaseStandby { // it has no group yet
-		t.row("Primary", "%s", primary)
-		t.row("Automatic failover", "%s", d.AutomaticText(t.o.wide()))
-		t.outage()
+	if v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseStandby { // it has no group yet
+		t.printRow("Primary", "%s", primary)
+		t.printRow("Automatic failover", "%s", doc.AutomaticText(t.options.isWide()))
+		t.printOutageEstimate()
 	}
 
-	if health := d.HealthText(t.o.Now, t.o.wide()); health != "" {
-		t.row("Health", "%s", health)
+	if health := doc.HealthText(t.options.Now, t.options.isWide()); health != "" {
+		t.printRow("Health", "%s", health)
 	}
 
-	t.fences()
-	t.nodes(d.Drain, d.SharedNodes)
-	t.endpoints()
+	t.printFences()
+	t.printNodes(doc.Drain, doc.SharedNodes)
+	t.printEndpoints()
 
-	if d.Contained {
-		t.row("Contained", "logins and jobs are in %s and %s",
-			ag.Contained(d.Group).Master(), ag.Contained(d.Group).MSDB())
+	if doc.Contained {
+		t.printRow("Contained", "logins and jobs are in %s and %s",
+			ag.Contained(doc.Group).Master(), ag.Contained(doc.Group).MSDB())
 	}
 
-	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseFailingOver {
+	if v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseFailingOver {
 		return // the operation in progress needs the room
 	}
 
-	t.volumes(d.Volumes, d.Replicas)
-	t.backups(d.Backups, d.Name)
-	t.encryption(d.Encryption)
-	t.rotation()
+	t.printVolumes(doc.Volumes, doc.Replicas)
+	t.printBackups(doc.Backups, doc.Name)
+	t.printEncryption(doc.Encryption)
+	t.printCertificateRotation()
 
-	versions := "SQL Server " + cmp.Or(d.ServerVersion, "-")
-	if d.Operator != nil && d.Operator.Version != "" {
-		versions += " · operator " + d.Operator.Version
+	versions := "SQL Server " + cmp.Or(doc.ServerVersion, "-")
+	if doc.Operator != nil && doc.Operator.Version != "" {
+		versions += " · operator " + doc.Operator.Version
 	}
 
-	t.row("Versions", "%s · plugin %s", versions, d.PluginVersion)
-	t.versionDetails(d.ServerVersion, d.OtherVersions, d.OldLevels)
-	t.managers(d.OtherManagers, len(d.Replicas), d.Operator)
+	t.printRow("Versions", "%s · plugin %s", versions, doc.PluginVersion)
+	t.printVersionDetails(doc.ServerVersion, doc.OtherVersions, doc.OldLevels)
+	t.printManagerVersions(doc.OtherManagers, len(doc.Replicas), doc.Operator)
 }
 
-func (t *text) fences() {
-	for _, r := range t.d.Replicas {
-		if !r.Fenced {
+// printFences prints a row for each fenced replica: who fenced it, when and why.
+func (t *textPrinter) printFences() {
+	for _, replica := range t.doc.Replicas {
+		if !replica.Fenced {
 			continue
 		}
 
-		text := r.Name
-		if r.FencedBy != "" {
-			text += " by " + r.FencedBy
+		text := replica.Name
+		if replica.FencedBy != "" {
+			text += " by " + replica.FencedBy
 		}
 
-		if r.FencedSince != nil {
-			text += " " + humanize.Age(t.o.Now.Sub(*r.FencedSince)) + " ago"
+		if replica.FencedSince != nil {
+			text += " " + humanize.Age(t.options.Now.Sub(*replica.FencedSince)) + " ago"
 		}
 
 		switch {
-		case r.FenceReason == "":
-			t.row("Fenced", "%s", text)
-		case t.o.wide():
-			t.row("Fenced", "%s: %q", text, r.FenceReason)
+		case replica.FenceReason == "":
+			t.printRow("Fenced", "%s", text)
+		case t.options.isWide():
+			t.printRow("Fenced", "%s: %q", text, replica.FenceReason)
 		default:
-			t.row("Fenced", "%s", text)
-			t.row("", "%q", r.FenceReason)
+			t.printRow("Fenced", "%s", text)
+			t.printRow("", "%q", replica.FenceReason)
 		}
 	}
 }
 
-// endpoints prints the Services for applications. It leaves out the Service with the group's own name,
+// printEndpoints prints the Services for applications. It leaves out the Service with the group's own name,
 // which routes to any replica.
-func (t *text) endpoints() {
-	d := t.d
+func (t *textPrinter) printEndpoints() {
+	doc := t.doc
 
-	write := d.WriteEndpoint
-	read := d.ReadEndpoint
-	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseClosed || v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby {
-		t.row("Applications use", "%s, which routes to no pod now", write)
+	write := doc.WriteEndpoint
+	read := doc.ReadEndpoint
+	if v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseClosed || v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseStandby {
+		t.printRow("Applications use", "%s, which routes to no pod now", write)
 		return
 	}
 
-	if t.o.wide() && d.Primary != "" {
-		write, read = write+" -> "+d.Primary, read+" -> "+cmp.Or(strings.Join(d.Readers(), ", "), "-")
+	if t.options.isWide() && doc.Primary != "" {
+		write += " -> " + doc.Primary
+		read += " -> " + cmp.Or(strings.Join(doc.Readers(), ", "), "-")
 	}
 
-	if d.ReadEndpoint == "" { // there is no read-only Service
-		t.row("Applications use", "%s", write)
+	if doc.ReadEndpoint == "" { // there is no read-only Service
+		t.printRow("Applications use", "%s", write)
 		return
 	}
 
-	t.row("Applications use", "%s · to read %s", write, read)
+	t.printRow("Applications use", "%s · to read %s", write, read)
 }
 
-func (t *text) problems() {
-	var list []status.Problem
-	for _, p := range t.d.Problems {
-		if len(t.d.Refusals) > 0 &&
-			t.d.BlockedReason != "" &&
-			p.Reason == t.d.BlockedReason &&
-			!strings.Contains(p.Message, advice.NotReplaced) {
+// printProblems prints each problem with its commands, except those that another section already shows.
+func (t *textPrinter) printProblems() {
+	var problems []status.Problem
+
+	hasBlockSection := len(t.doc.Refusals) > 0 && t.doc.BlockedReason != ""
+	for _, problem := range t.doc.Problems {
+		repeatsBlock := problem.Reason == t.doc.BlockedReason && !strings.Contains(problem.Message, advice.NotReplaced)
+		if hasBlockSection && repeatsBlock {
 			continue // "Why failover is blocked" has it
 		}
 
-		if !p.OfBackups() { // the lines about backups have it
-			list = append(list, p)
+		if !problem.OfBackups() { // the lines about backups have it
+			problems = append(problems, problem)
 		}
 	}
 
-	if len(list) == 0 {
+	if len(problems) == 0 {
 		return
 	}
 
-	t.section("Problems")
+	t.startSection("Problems")
 
-	for _, p := range list {
-		t.line(
-			"  %s  %s", t.paint(iostreams.StyleYellow, p.Code), strings.ReplaceAll(p.Message, "\n", "\n             "),
-		)
+	for _, problem := range problems {
+		indented := strings.ReplaceAll(problem.Message, "\n", "\n             ")
+		t.printLine("  %s  %s", t.applyStyle(iostreams.StyleYellow, problem.Code), indented)
 
-		for _, f := range p.Fix {
-			t.line("               %s", f)
+		for _, command := range problem.Fix {
+			t.printLine("               %s", command)
 		}
 	}
 }
 
-func (t *text) advice() {
-	if len(t.d.Advice) == 0 {
+// printAdvice prints the numbered ways to unblock a failover.
+func (t *textPrinter) printAdvice() {
+	if len(t.doc.Advice) == 0 {
 		return
 	}
 
-	t.section("What you can do, safest first")
+	t.startSection("What you can do, safest first")
 
-	for i, a := range t.d.Advice {
-		t.line("  %d  %s", i+1, a.Text)
+	for i, step := range t.doc.Advice {
+		t.printLine("  %d  %s", i+1, step.Text)
 
-		for _, l := range append(append([]string{}, a.Details...), a.Commands...) {
-			t.line("       %s", l)
+		for _, line := range slices.Concat(step.Details, step.Commands) {
+			t.printLine("       %s", line)
 		}
 	}
 }
 
-// unseen prints the sources that could not be read. Without -v it leaves out the managers of replicas that the table
-// already shows as not ready.
-func (t *text) unseen() {
-	down := map[string]bool{}
-	for _, r := range t.d.Replicas {
-		down["manager/"+r.Name] = !r.Ready
+// printReadErrors prints the sources that could not be read. Without -v it leaves out the managers of replicas that the
+// table already shows as not ready.
+func (t *textPrinter) printReadErrors() {
+	isOfUnreadyReplica := map[string]bool{}
+	for _, r := range t.doc.Replicas {
+		isOfUnreadyReplica["manager/"+r.Name] = !r.Ready
 	}
 
 	first := true
-	for _, e := range t.d.Errors {
-		if down[e.Source] && t.o.Verbose == 0 {
+	for _, readError := range t.doc.Errors {
+		if isOfUnreadyReplica[readError.Source] && t.options.Verbose == 0 {
 			continue
 		}
 
 		if first {
-			t.line("")
+			t.printLine("")
 			first = false
 		}
 
-		t.line("Not available  %s", e.Message)
+		t.printLine("Not available  %s", readError.Message)
 	}
 }
 
-func (t *text) next() {
-	moving := []v1alpha1.Phase{
+// printWatchHint tells how to follow a phase that ends without any action of the user.
+func (t *textPrinter) printWatchHint() {
+	transientPhases := []v1alpha1.Phase{
 		v1alpha1.PhaseFailingOver, v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseStarting,
 		v1alpha1.PhaseRestoring,
 	}
-	if slices.Contains(moving, v1alpha1.Phase(t.d.Phase)) {
-		t.line("\nNext  Nothing to do. To follow it: %s", t.o.Self.Command("status", t.d.Name, "-w"))
+	if slices.Contains(transientPhases, v1alpha1.Phase(t.doc.Phase)) {
+		t.printLine("\nNext  Nothing to do. To follow it: %s", t.options.Self.Command("status", t.doc.Name, "-w"))
 	}
 }

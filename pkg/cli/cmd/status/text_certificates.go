@@ -7,31 +7,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// rotation prints the progress of a rotation of certificates, if there is one.
-func (t *text) rotation() {
-	for _, c := range t.d.Conditions {
+// printCertificateRotation prints the progress of a rotation of certificates, if there is one.
+func (t *textPrinter) printCertificateRotation() {
+	for _, c := range t.doc.Conditions {
 		if c.Reason == v1alpha1.ReasonRotatingCertificates {
-			t.row("Rotation", "%s", c.Message)
+			t.printRow("Rotation", "%s", c.Message)
 		}
 	}
 }
 
-// expiries prints when the certificates expire. Those of the endpoints have a table of their own.
-func (t *text) expiries(list []status.Certificate) {
-	grid := ui.Table{Header: []string{"KIND", "NAME", "EXPIRES", "LEFT"}, Width: t.o.Width}
-	for _, c := range list {
+// printTLSCertificates prints when the certificates expire. Those of the endpoints have a table of their own.
+func (t *textPrinter) printTLSCertificates(certificates []status.Certificate) {
+	table := ui.Table{Header: []string{"KIND", "NAME", "EXPIRES", "LEFT"}, Width: t.options.Width}
+	for _, certificate := range certificates {
 		left := "expired"
-		if c.Expires.After(t.o.Now) {
-			left = humanize.Age(c.Expires.Sub(t.o.Now))
+		if certificate.Expires.After(t.options.Now) {
+			left = humanize.Age(certificate.Expires.Sub(t.options.Now))
 		}
 
-		if c.Kind != string(v1alpha1.CertificateEndpoint) {
-			grid.Rows = append(grid.Rows, []string{c.Kind, c.Name, humanize.RFC3339(c.Expires), left})
+		if certificate.Kind != string(v1alpha1.CertificateEndpoint) {
+			table.Rows = append(table.Rows, []string{
+				certificate.Kind,
+				certificate.Name,
+				humanize.RFC3339(certificate.Expires),
+				left,
+			})
 		}
 	}
 
-	if len(grid.Rows) > 0 {
-		t.section("TLS certificates")
-		t.b.WriteString(grid.String())
+	if len(table.Rows) > 0 {
+		t.startSection("TLS certificates")
+		t.buffer.WriteString(table.String())
 	}
 }

@@ -1,28 +1,26 @@
 package status
 
 import (
-	"fmt"
-
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-func (t *text) running(all []status.Work) {
+func (t *textPrinter) printRunningWork(all []status.Work) {
 	if len(all) > 0 {
-		t.section("Running")
+		t.startSection("Running")
 	}
 
-	for _, w := range all {
-		t.hanging("  ", 4, backups.Printable(w.Message))
+	for _, work := range all {
+		t.printHanging("  ", 4, backups.Printable(work.Message))
 	}
 }
 
-func (t *text) imports(all []status.Import) {
+func (t *textPrinter) printImports(all []status.Import) {
 	if len(all) > 0 {
-		t.section("Imports")
+		t.startSection("Imports")
 	}
 
-	for _, x := range all {
-		t.hanging(fmt.Sprintf("  %-18s  ", backups.Printable(x.Database)), 22, backups.Printable(x.Text()))
+	for _, dbImport := range all {
+		t.printWrappedRow(backups.Printable(dbImport.Database), backups.Printable(dbImport.Text()))
 	}
 }

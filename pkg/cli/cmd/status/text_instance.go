@@ -10,65 +10,71 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// instance writes the screen of a standalone instance.
-func (t *text) instance(d status.InstanceDocument) {
-	t.oneLine(d.Namespace+"/"+d.Name, d.Verdict(t.o.wide()))
-	t.section("Summary")
-	t.row("Server", "%s", cmp.Or(d.State, "-"))
-	t.row("Applications use", "%s", cmp.Or(d.Endpoint, "-"))
+// printInstance writes the screen of a standalone instance.
+func (t *textPrinter) printInstance(doc status.InstanceDocument) {
+	t.printVerdict(doc.Namespace+"/"+doc.Name, doc.Verdict(t.options.isWide()))
+	t.startSection("Summary")
+	t.printRow("Server", "%s", cmp.Or(doc.State, "-"))
+	t.printRow("Applications use", "%s", cmp.Or(doc.Endpoint, "-"))
 
-	pod := d.Name + "-0"
-	if d.Since != nil {
-		pod += " for " + humanize.Age(t.o.Now.Sub(*d.Since))
+	pod := doc.Name + "-0"
+	if doc.Since != nil {
+		pod += " for " + humanize.Age(t.options.Now.Sub(*doc.Since))
 	}
 
-	t.row("Pod", "%s on %s", pod, cmp.Or(d.Node, "-"))
-	t.volumes(d.Volumes, nil)
-	t.nodes(d.Drain, nil)
-	t.backups(d.Backups, d.Name)
-	t.encryption(d.Encryption)
+	t.printRow("Pod", "%s on %s", pod, cmp.Or(doc.Node, "-"))
+	t.printVolumes(doc.Volumes, nil)
+	t.printNodes(doc.Drain, nil)
+	t.printBackups(doc.Backups, doc.Name)
+	t.printEncryption(doc.Encryption)
 
-	versions := "SQL Server " + cmp.Or(d.ServerVersion, "-")
-	if d.Operator != nil && d.Operator.Version != "" {
-		versions += " · operator " + d.Operator.Version
+	versions := "SQL Server " + cmp.Or(doc.ServerVersion, "-")
+	if doc.Operator != nil && doc.Operator.Version != "" {
+		versions += " · operator " + doc.Operator.Version
 	}
 
-	t.row("Versions", "%s · plugin %s", versions, d.PluginVersion)
-	t.versionDetails(d.ServerVersion, nil, d.OldLevels)
-	t.managers(d.OtherManagers, 1, d.Operator)
-	t.restore(d.Restore)
-	t.running(d.Running)
-	t.imports(d.Imports)
-	t.passwordRotation(d.PasswordRotation)
-	t.keytab(d.KeyVersions, d.KeyVersionZero)
+	t.printRow("Versions", "%s · plugin %s", versions, doc.PluginVersion)
+	t.printVersionDetails(doc.ServerVersion, nil, doc.OldLevels)
+	t.printManagerVersions(doc.OtherManagers, 1, doc.Operator)
+	t.printRestore(doc.Restore)
+	t.printRunningWork(doc.Running)
+	t.printImports(doc.Imports)
+	t.printPasswordRotation(doc.PasswordRotation)
+	t.printKeytab(doc.KeyVersions, doc.KeyVersionZero)
 
-	if t.o.Verbose > 0 {
-		t.section("Conditions")
+	if t.options.Verbose > 0 {
+		t.startSection("Conditions")
 
-		for _, c := range d.Conditions {
-			t.line("  %-20s %-8s %s  %s", c.Type, c.Status, c.Reason, c.Message)
+		for _, c := range doc.Conditions {
+			t.printLine("  %-20s %-8s %s  %s", c.Type, c.Status, c.Reason, c.Message)
 		}
 
-		t.expiries(d.Certificates)
+		t.printTLSCertificates(doc.Certificates)
 	}
 
-	if t.o.Verbose > 1 {
-		t.events(d.Events, d.Name)
+	if t.options.Verbose > 1 {
+		t.printEvents(doc.Events, doc.Name)
 	}
 
-	t.d = status.Document{Problems: d.Problems, Errors: d.Errors}
-	t.backupProblems(d.Backups, d.Writable)
-	t.problems()
+	// The printers of problems and read errors are shared with groups, and read a group's document.
+	t.doc = status.Document{Problems: doc.Problems, Errors: doc.Errors}
+	t.printBackupProblems(doc.Backups, doc.Writable)
+	t.printProblems()
 
-	if d.Ready || t.o.Verbose > 0 || !strings.HasPrefix(d.State, "missing") {
-		t.unseen()
+	if doc.Ready || t.options.Verbose > 0 || !strings.HasPrefix(doc.State, "missing") {
+		t.printReadErrors()
 	}
 }
 
 // writeInstanceText writes the screen of an instance.
-func writeInstanceText(w io.Writer, s *iostreams.IOStreams, d status.InstanceDocument, o textOptions) error {
-	t := &text{o: o, s: s}
-	t.instance(d)
+func writeInstanceText(
+	w io.Writer,
+	streams *iostreams.IOStreams,
+	doc status.InstanceDocument,
+	options textOptions,
+) error {
+	printer := &textPrinter{options: options, streams: streams}
+	printer.printInstance(doc)
 
-	return t.flush(w)
+	return printer.flushTo(w)
 }

@@ -1,30 +1,32 @@
 package status
 
-// maxRecoveries is how many are listed without -v.
+// maxRecoveries is how many database recoveries are listed without -v.
 const maxRecoveries = 10
 
-func (t *text) outage() {
-	switch o := t.d.Outage; {
-	case o == nil:
-	case o.Long():
-		t.row("Failover adds", "%s", o.RedoText())
-		t.row("", "%s", o.RollbackText())
+// printOutageEstimate prints how much time the recovery of the databases would add to a failover now.
+func (t *textPrinter) printOutageEstimate() {
+	switch outage := t.doc.Outage; {
+	case outage == nil:
+	case outage.Long():
+		t.printRow("Failover adds", "%s", outage.RedoText())
+		t.printRow("", "%s", outage.RollbackText())
 	default:
-		t.row("Failover adds", "%s", o)
+		t.printRow("Failover adds", "%s", outage)
 	}
 }
 
-func (t *text) recoveries() {
-	for i, r := range t.d.Recoveries {
+// printRecoveries prints the progress of the database copies that SQL Server recovers, reverts or rolls back.
+func (t *textPrinter) printRecoveries() {
+	for i, recovery := range t.doc.Recoveries {
 		if i == 0 {
-			t.section("Recovery")
+			t.startSection("Recovery")
 		}
 
-		if i == maxRecoveries && t.o.Verbose == 0 {
-			t.line("  and %d more; -v lists all", len(t.d.Recoveries)-i)
+		if i == maxRecoveries && t.options.Verbose == 0 {
+			t.printLine("  and %d more; -v lists all", len(t.doc.Recoveries)-i)
 			return
 		}
 
-		t.line("  %s  %s is %s: %s", r.Replica, r.Database, r.Kind, r.Text())
+		t.printLine("  %s  %s is %s: %s", recovery.Replica, recovery.Database, recovery.Kind, recovery.Text())
 	}
 }

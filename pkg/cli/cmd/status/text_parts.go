@@ -17,247 +17,271 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-func (t *text) operation() {
-	op := t.d.Operation
+// printOperation prints the role change in progress: its completed steps, the current one, and the remaining ones.
+func (t *textPrinter) printOperation() {
+	op := t.doc.Operation
 	if op == nil {
 		return
 	}
 
-	var head []string
+	var heading []string
 	if op.Cause != "" {
-		if t.o.wide() {
-			head = append(head, "cause: "+op.Cause)
+		if t.options.isWide() {
+			heading = append(heading, "cause: "+op.Cause)
 		} else {
-			head = append(head, op.Cause)
+			heading = append(heading, op.Cause)
 		}
 	} else {
-		head = append(head, cmp.Or(op.From, "none")+" -> "+cmp.Or(op.Target, "-"))
+		heading = append(heading, cmp.Or(op.From, "none")+" -> "+cmp.Or(op.Target, "-"))
 	}
 
 	switch {
-	case op.Started != nil && t.o.wide():
-		head = append(head, "started "+humanize.RFC3339(*op.Started))
+	case op.Started != nil && t.options.isWide():
+		heading = append(heading, "started "+humanize.RFC3339(*op.Started))
 	case op.Started != nil && op.Deadline != nil:
-		head = append(head, "limit "+humanize.Age(op.Deadline.Sub(*op.Started)))
+		heading = append(heading, "limit "+humanize.Age(op.Deadline.Sub(*op.Started)))
 	}
 
-	head = append(head, "id "+op.ID)
-	t.section(op.Title() + "  " + strings.Join(head, " · "))
+	heading = append(heading, "id "+op.ID)
+	t.startSection(op.Title() + "  " + strings.Join(heading, " · "))
 
-	for _, s := range op.Steps {
-		t.line("  %s %6s  %s", t.paint(iostreams.StyleGreen, "✔"), "+"+humanize.Seconds(int64(s.After)), s.What)
+	for _, step := range op.Steps {
+		t.printLine(
+			"  %s %6s  %s",
+			t.applyStyle(iostreams.StyleGreen, "✔"),
+			"+"+humanize.Seconds(int64(step.After)),
+			step.What,
+		)
 	}
 
-	t.line("  %s %6s  %s", t.paint(iostreams.StyleBold, "▸"), "", t.paint(iostreams.StyleBold, op.Now))
-	t.inProgress()
+	t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleBold, "▸"), "", t.applyStyle(iostreams.StyleBold, op.Now))
+	t.printFindings()
 
-	for _, n := range op.Next {
-		t.line("  %s %6s  %s", t.paint(iostreams.StyleDim, "·"), "", t.paint(iostreams.StyleDim, n))
+	for _, step := range op.Next {
+		t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleDim, "·"), "", t.applyStyle(iostreams.StyleDim, step))
 	}
 }
 
-// seeding shows each database of the replicas that are being seeded.
-func (t *text) seeding() {
-	for _, s := range t.d.Seeding {
-		head := fmt.Sprintf("Seeding  %s <- %s · %d of %d databases done", s.Replica, s.From, s.Done, s.Total)
-		if s.Started != nil && t.o.wide() {
-			head += " · started " + humanize.RFC3339(*s.Started)
+// printSeeding shows each database of the replicas that are being seeded.
+func (t *textPrinter) printSeeding() {
+	for _, seeding := range t.doc.Seeding {
+		heading := fmt.Sprintf("Seeding  %s <- %s · %d of %d databases done",
+			seeding.Replica, seeding.From, seeding.Done, seeding.Total)
+		if seeding.Started != nil && t.options.isWide() {
+			heading += " · started " + humanize.RFC3339(*seeding.Started)
 		}
 
-		t.section(head)
+		t.startSection(heading)
 
-		bar := 20
-		if !t.o.wide() {
-			bar = 10
+		barWidth := 20
+		if !t.options.isWide() {
+			barWidth = 10
 		}
 
-		grid := ui.Table{
+		table := ui.Table{
 			Header: []string{"DATABASE", "STATE", "PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
 			Right:  []string{"COPIED", "RATE", "LEFT", "TRY"},
 			Whole:  []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
-			Width:  t.o.Width,
+			Width:  t.options.Width,
 			Paint: func(column, cell string, row int) string {
 				if column == "STATE" && (cell == "retry" || cell == "failed") {
-					return t.paint(iostreams.StyleYellow, cell)
+					return t.applyStyle(iostreams.StyleYellow, cell)
 				}
 
 				return cell
 			},
 		}
-		for _, x := range s.Databases {
-			grid.Rows = append(grid.Rows, []string{
-				x.Database, x.State, progress(x, bar), copied(x), rate(x), left(x), fmt.Sprint(max(1, x.Attempts)),
+		for _, database := range seeding.Databases {
+			table.Rows = append(table.Rows, []string{
+				database.Database,
+				database.State,
+				formatProgressBar(database, barWidth),
+				formatCopied(database),
+				formatRate(database),
+				formatTimeLeft(database),
+				fmt.Sprint(max(1, database.Attempts)),
 			})
 		}
 
-		t.b.WriteString(grid.String())
+		t.buffer.WriteString(table.String())
 
-		for _, x := range s.Databases {
-			if x.FromStore {
-				t.b.WriteString(x.Database + " comes from the backup store.\n")
-			} else if x.StoreFailure != "" {
-				t.b.WriteString(x.Database + " cannot come from the backup store: " + x.StoreFailure + "\n")
+		for _, database := range seeding.Databases {
+			if database.FromStore {
+				t.buffer.WriteString(database.Database + " comes from the backup store.\n")
+			} else if database.StoreFailure != "" {
+				t.buffer.WriteString(
+					database.Database + " cannot come from the backup store: " + database.StoreFailure + "\n",
+				)
 			}
 		}
 	}
 }
 
-func progress(x status.SeedingStatus, width int) string {
-	share, known := x.Share()
+// formatProgressBar draws the copied share of a database as a bar with a percentage, or returns "?" if it is unknown.
+func formatProgressBar(database status.SeedingStatus, width int) string {
+	share, known := database.Share()
 	if !known {
 		return "?"
 	}
 
-	full := int(share * float64(width))
+	filled := int(share * float64(width))
 
-	return strings.Repeat("█", full) + strings.Repeat("░", width-full) + fmt.Sprintf(" %3.0f%%", share*100)
+	return strings.Repeat("█", filled) + strings.Repeat("░", width-filled) + fmt.Sprintf(" %3.0f%%", share*100)
 }
 
-func copied(x status.SeedingStatus) string {
-	if x.Transferred == nil || x.Size == nil {
+func formatCopied(database status.SeedingStatus) string {
+	if database.Transferred == nil || database.Size == nil {
 		return "-"
 	}
 
-	return humanize.PartOfSize(*x.Transferred, *x.Size)
+	return humanize.PartOfSize(*database.Transferred, *database.Size)
 }
 
-func rate(x status.SeedingStatus) string {
-	if x.Rate == nil || *x.Rate == 0 {
+func formatRate(database status.SeedingStatus) string {
+	if database.Rate == nil || *database.Rate == 0 {
 		return "-"
 	}
 
-	return humanize.Size(*x.Rate) + "/s"
+	return humanize.Size(*database.Rate) + "/s"
 }
 
-func left(x status.SeedingStatus) string {
-	if x.LeftSeconds == nil {
+func formatTimeLeft(database status.SeedingStatus) string {
+	if database.LeftSeconds == nil {
 		return "-"
 	}
 
-	return humanize.Age(time.Duration(*x.LeftSeconds * float64(time.Second)))
+	return humanize.Age(time.Duration(*database.LeftSeconds * float64(time.Second)))
 }
 
-// refusals prints why failover is blocked, or which replicas are candidates.
-func (t *text) refusals() {
-	d := t.d
-	if len(d.Refusals) == 0 {
+// printRefusals prints why failover is blocked, or which replicas are candidates.
+func (t *textPrinter) printRefusals() {
+	doc := t.doc
+	if len(doc.Refusals) == 0 {
 		return
 	}
 
 	switch {
-	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked:
-		head := "Why failover is blocked   " + d.BlockedReason
-		if d.BlockedSince != nil && t.o.wide() {
-			head += " since " + humanize.RFC3339(*d.BlockedSince)
+	case v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseBlocked:
+		heading := "Why failover is blocked   " + doc.BlockedReason
+		if doc.BlockedSince != nil && t.options.isWide() {
+			heading += " since " + humanize.RFC3339(*doc.BlockedSince)
 		}
 
-		t.section(strings.TrimRight(head, " "))
-	case d.Operation == nil:
-		t.section("Failover candidates")
+		t.startSection(strings.TrimRight(heading, " "))
+	case doc.Operation == nil:
+		t.startSection("Failover candidates")
 	default:
 		return // the operation has its own paragraph
 	}
 
 	width := 0
-	for _, r := range d.Replicas {
+	for _, r := range doc.Replicas {
 		width = max(width, len(r.Name))
 	}
 
-	for _, r := range d.Refusals {
-		t.line("  %-*s  %s", width, cmp.Or(r.Replica, "group"), r.Text())
+	for _, r := range doc.Refusals {
+		t.printLine("  %-*s  %s", width, cmp.Or(r.Replica, "group"), r.Text())
 	}
 
-	if k := d.CommitsWaitFor; k != nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked {
+	if required := doc.CommitsWaitFor; required != nil && v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseBlocked {
 		text := fmt.Sprintf("waited for %d %s: every acknowledged commit is on at least that many other replicas",
-			*k, humanize.Plural(*k, "secondary", "secondaries"))
-		if *k == 0 {
+			*required, humanize.Plural(*required, "secondary", "secondaries"))
+		if *required == 0 {
 			text = "did not require a secondary: the newest ones may exist only on the old primary"
 		}
 
-		t.line("  %-*s  %s", width, "commits", text)
+		t.printLine("  %-*s  %s", width, "commits", text)
 	}
 }
 
-func (t *text) replicas() {
-	t.section("Replicas")
+// printReplicas prints the table of replicas or, on a narrow terminal, one record for each replica.
+func (t *textPrinter) printReplicas() {
+	t.startSection("Replicas")
 
-	if t.o.narrow() {
-		for _, r := range t.d.Replicas {
-			t.line("  %s", t.paint(iostreams.StyleBold, r.Name))
-			t.line("    role         %s (%s)", r.Role, r.Mode)
-			t.line("    state        %s", cmp.Or(r.State, "-"))
-			t.line("    if promoted  %s", r.IfPromoted)
-			t.line("    send queue   %s", number(r.SendQueue, r, humanize.Size))
-			t.line("    redo queue   %s", number(r.RedoQueue, r, humanize.Size))
-			t.line("    lag          %s", number(r.Lag, r, humanize.Seconds))
-			t.line("    ready        %s", yesNo(r.Ready))
-			t.line("    node         %s", cmp.Or(r.Node, "-"))
+	if t.options.isNarrow() {
+		for _, replica := range t.doc.Replicas {
+			t.printLine("  %s", t.applyStyle(iostreams.StyleBold, replica.Name))
+			t.printLine("    role         %s (%s)", replica.Role, replica.Mode)
+			t.printLine("    state        %s", cmp.Or(replica.State, "-"))
+			t.printLine("    if promoted  %s", replica.IfPromoted)
+			t.printLine("    send queue   %s", formatMeasurement(replica.SendQueue, replica, humanize.Size))
+			t.printLine("    redo queue   %s", formatMeasurement(replica.RedoQueue, replica, humanize.Size))
+			t.printLine("    lag          %s", formatMeasurement(replica.Lag, replica, humanize.Seconds))
+			t.printLine("    ready        %s", yesNo(replica.Ready))
+			t.printLine("    node         %s", cmp.Or(replica.Node, "-"))
 		}
 
 		return
 	}
 
-	grid := ui.Table{
+	table := ui.Table{
 		Header: []string{
 			"NAME", "ROLE", "MODE", "STATE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG", "READY", "AGE", "NODE",
 		},
 		Right: []string{"SEND Q", "REDO Q", "LAG"},
 		Whole: []string{"NAME", "ROLE", "MODE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG"},
-		Width: t.o.Width,
-		Paint: t.replicaStyle,
+		Width: t.options.Width,
+		Paint: t.paintReplicaCell,
 	}
-	for _, r := range t.d.Replicas {
-		since := "?"
-		name := r.Name
-		if r.Since != nil {
-			since = humanize.Age(t.o.Now.Sub(*r.Since))
+	for _, replica := range t.doc.Replicas {
+		age := "?"
+		name := replica.Name
+		if replica.Since != nil {
+			age = humanize.Age(t.options.Now.Sub(*replica.Since))
 		}
 
-		if r.DisplayName != "" {
-			name += " (" + r.DisplayName + ")"
+		if replica.DisplayName != "" {
+			name += " (" + replica.DisplayName + ")"
 		}
 
-		grid.Rows = append(grid.Rows, []string{
+		table.Rows = append(table.Rows, []string{
 			name,
-			r.Role,
-			r.Mode,
-			cmp.Or(r.State, "-"),
-			r.IfPromoted,
-			number(r.SendQueue, r, humanize.Size),
-			number(r.RedoQueue, r, humanize.Size),
-			number(r.Lag, r, humanize.Seconds),
-			yesNo(r.Ready), since, cmp.Or(r.Node, "-"),
+			replica.Role,
+			replica.Mode,
+			cmp.Or(replica.State, "-"),
+			replica.IfPromoted,
+			formatMeasurement(replica.SendQueue, replica, humanize.Size),
+			formatMeasurement(replica.RedoQueue, replica, humanize.Size),
+			formatMeasurement(replica.Lag, replica, humanize.Seconds),
+			yesNo(replica.Ready), age, cmp.Or(replica.Node, "-"),
 		})
 	}
 
-	t.b.WriteString(grid.Keep(func(col string) bool {
-		return t.o.wide() || (col != "SEND Q" && col != "READY" && col != "AGE")
-	}).String())
-	t.old()
+	isShown := func(column string) bool {
+		return t.options.isWide() || !slices.Contains([]string{"SEND Q", "READY", "AGE"}, column)
+	}
+	t.buffer.WriteString(table.Keep(isShown).String())
+	t.warnOfOldMeasurements()
 }
 
-// old prints a warning if the queues and the lag were measured more than 10 seconds ago.
-func (t *text) old() {
-	for _, r := range t.d.Replicas {
-		if r.MeasuredAgo != nil && *r.MeasuredAgo > 10 {
-			t.line("  queues and lag are %s old", humanize.Age(time.Duration(*r.MeasuredAgo*float64(time.Second))))
+// maxMeasurementAgeSeconds is the age up to which queues and lag are shown without a warning.
+const maxMeasurementAgeSeconds = 10
+
+// warnOfOldMeasurements prints one warning if the queues and the lag of any replica were measured too long ago.
+func (t *textPrinter) warnOfOldMeasurements() {
+	for _, r := range t.doc.Replicas {
+		if r.MeasuredAgo != nil && *r.MeasuredAgo > maxMeasurementAgeSeconds {
+			t.printLine("  queues and lag are %s old", humanize.Age(time.Duration(*r.MeasuredAgo*float64(time.Second))))
 			return
 		}
 	}
 }
 
-func (t *text) replicaStyle(col, cell string, row int) string {
+// paintReplicaCell colors one cell of the table of replicas.
+func (t *textPrinter) paintReplicaCell(column, cell string, row int) string {
 	switch {
-	case col == "ROLE" && (cell == "PRIMARY" || cell == "RESOLVING"):
-		return t.paint(iostreams.StyleBold, cell)
-	case col == "IF PROMOTED" && cell == ag.IfPromotedNoLoss:
-		return t.paint(iostreams.StyleGreen, cell)
-	case col == "IF PROMOTED" && (strings.HasPrefix(cell, ag.IfPromotedLoses) || cell == ag.IfPromotedMayLose):
-		return t.paint(iostreams.StyleRed, cell)
-	case col == "IF PROMOTED" && cell == ag.IfPromotedNever, cell == "?", col == "STATE" && t.d.Replicas[row].Fenced:
-		return t.paint(iostreams.StyleYellow, cell)
-	case col == "MODE" || col == "AGE" || col == "NODE" || cell == "-":
-		return t.paint(iostreams.StyleDim, cell)
+	case column == "ROLE" && (cell == "PRIMARY" || cell == "RESOLVING"):
+		return t.applyStyle(iostreams.StyleBold, cell)
+	case column == "IF PROMOTED" && cell == ag.IfPromotedNoLoss:
+		return t.applyStyle(iostreams.StyleGreen, cell)
+	case column == "IF PROMOTED" && (strings.HasPrefix(cell, ag.IfPromotedLoses) || cell == ag.IfPromotedMayLose):
+		return t.applyStyle(iostreams.StyleRed, cell)
+	case column == "IF PROMOTED" && cell == ag.IfPromotedNever,
+		cell == "?",
+		column == "STATE" && t.doc.Replicas[row].Fenced:
+		return t.applyStyle(iostreams.StyleYellow, cell)
+	case column == "MODE", column == "AGE", column == "NODE", cell == "-":
+		return t.applyStyle(iostreams.StyleDim, cell)
 	}
 
 	return cell
@@ -271,97 +295,107 @@ func yesNo(b bool) string {
 	return "no"
 }
 
-// number formats a measured value. It returns "-" if the value does not apply, and "?" if it was not measured.
-func number(v *int64, r status.ReplicaRow, print func(int64) string) string {
-	if v != nil {
-		return print(*v)
+// formatMeasurement formats a measured value. It returns "-" if the value does not apply, and "?" if it
+// was not measured.
+func formatMeasurement(value *int64, replica status.ReplicaRow, format func(int64) string) string {
+	if value != nil {
+		return format(*value)
 	}
 
-	if r.NotApplicable {
+	if replica.NotApplicable {
 		return "-"
 	}
 
 	return "?"
 }
 
-// shownUndeclared is the number of undeclared databases that are named without -v.
-const shownUndeclared = 3
+// maxUndeclaredShown is the number of undeclared databases that are named without -v.
+const maxUndeclaredShown = 3
 
-func (t *text) databases() {
-	d := t.d
+// printDatabases prints how many databases are synchronized, and which are not declared. It then lists every copy with
+// -v, and otherwise only those that are behind.
+func (t *textPrinter) printDatabases() {
+	doc := t.doc
 	switch {
-	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby:
+	case v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseStandby:
 		return
-	case d.DatabasesTotal == 0:
-		t.section("Databases  none in the group")
+	case doc.DatabasesTotal == 0:
+		t.startSection("Databases  none in the group")
 		return
-	case d.Primary == "":
-		t.section(fmt.Sprintf("Databases  %d, not compared without a primary", d.DatabasesTotal))
+	case doc.Primary == "":
+		t.startSection(fmt.Sprintf("Databases  %d, not compared without a primary", doc.DatabasesTotal))
 		return
 	}
 
 	where := ""
 	hint := ""
-	if d.DatabasesInStep == d.DatabasesTotal {
-		if t.o.wide() {
+	if doc.DatabasesInStep == doc.DatabasesTotal {
+		if t.options.isWide() {
 			where = " on every replica"
 		}
 
-		if t.o.Verbose == 0 {
+		if t.options.Verbose == 0 {
 			hint = "   (-v lists them)"
 		}
 	}
 
-	t.section(fmt.Sprintf("Databases  %d of %d synchronized%s%s", d.DatabasesInStep, d.DatabasesTotal, where, hint))
+	t.startSection(fmt.Sprintf("Databases  %d of %d synchronized%s%s",
+		doc.DatabasesInStep, doc.DatabasesTotal, where, hint))
 
-	if list := d.UndeclaredDatabases; len(list) > 0 {
+	if undeclared := doc.UndeclaredDatabases; len(undeclared) > 0 {
 		more := ""
-		if n := len(list) - shownUndeclared; n > 0 && t.o.Verbose == 0 {
-			list, more = list[:shownUndeclared], fmt.Sprintf(" and %d more", n)
+		if n := len(undeclared) - maxUndeclaredShown; n > 0 && t.options.Verbose == 0 {
+			undeclared = undeclared[:maxUndeclaredShown]
+			more = fmt.Sprintf(" and %d more", n)
 		}
 
-		t.line("  not declared: %s%s", strings.Join(list, ", "), more)
+		t.printLine("  not declared: %s%s", strings.Join(undeclared, ", "), more)
 	}
 
-	if t.o.Verbose > 0 {
-		t.b.WriteString(t.databaseTable().String())
+	if t.options.Verbose > 0 {
+		t.buffer.WriteString(t.databaseTable().String())
 		return
 	}
 
-	t.behind()
+	t.printDatabasesBehind()
 }
 
-// behind prints the secondary databases that have not caught up. A replica on which all are behind gets a single line.
-func (t *text) behind() {
-	d := t.d
-	told := map[string]bool{}
-	for _, s := range d.Seeding {
-		told[s.Replica] = true // the seeding table names them
+// maxBehindShown is the number of lines about databases that are behind without -v.
+const maxBehindShown = 20
+
+// printDatabasesBehind prints the secondary databases that have not caught up. A replica on which all are
+// behind gets a single line.
+func (t *textPrinter) printDatabasesBehind() {
+	doc := t.doc
+	alreadyShown := map[string]bool{}
+	for _, s := range doc.Seeding {
+		alreadyShown[s.Replica] = true // the seeding table names them
 	}
 
-	all := map[string]int{}
-	bad := map[string]int{}
-	for _, db := range d.Databases {
-		all[db.Replica]++
+	copies := map[string]int{}
+	copiesBehind := map[string]int{}
+	for _, db := range doc.Databases {
+		copies[db.Replica]++
 		if !db.InStep {
-			bad[db.Replica]++
+			copiesBehind[db.Replica]++
 		}
 	}
 
 	lines := 0
 	more := 0
-	for _, db := range d.Databases {
-		if db.InStep || told[db.Replica] {
+	for _, db := range doc.Databases {
+		if db.InStep || alreadyShown[db.Replica] {
 			continue
 		}
 
-		what := db.Name
-		if all[db.Replica] == bad[db.Replica] && all[db.Replica] > 1 {
-			what = "every database"
-			told[db.Replica] = true
+		subject := db.Name
+		if copies[db.Replica] == copiesBehind[db.Replica] && copies[db.Replica] > 1 {
+			subject = "every database"
+			alreadyShown[db.Replica] = true
 		}
 
-		if lines++; lines > 20 {
+		lines++
+		if lines > maxBehindShown {
 			more++
 			continue
 		}
@@ -371,203 +405,204 @@ func (t *text) behind() {
 			note = ", " + db.Message
 		}
 
-		t.line("  %s on %s: %s%s", what, db.Replica,
+		t.printLine("  %s on %s: %s%s", subject, db.Replica,
 			cmp.Or(strings.ToLower(cmp.Or(db.Sync, db.State)), "state unknown"), note)
 	}
 
 	if more > 0 {
-		t.line("  and %d more (-v lists them)", more)
+		t.printLine("  and %d more (-v lists them)", more)
 	}
 }
 
-func (t *text) databaseTable() ui.Table {
-	grid := ui.Table{
+// databaseTable returns the table of all database copies, which -v shows.
+func (t *textPrinter) databaseTable() ui.Table {
+	table := ui.Table{
 		Header: []string{"DATABASE", "REPLICA", "SYNCHRONIZATION", "STATE", "SEND Q", "REDO Q", "LAG"},
 		Right:  []string{"SEND Q", "REDO Q", "LAG"},
 		Whole:  []string{"REPLICA"},
-		Width:  t.o.Width,
-		Paint: func(col, cell string, row int) string {
-			if col == "SYNCHRONIZATION" && !t.d.Databases[row].InStep {
-				return t.paint(iostreams.StyleYellow, cell)
+		Width:  t.options.Width,
+		Paint: func(column, cell string, row int) string {
+			if column == "SYNCHRONIZATION" && !t.doc.Databases[row].InStep {
+				return t.applyStyle(iostreams.StyleYellow, cell)
 			}
 
 			return cell
 		},
 	}
-	primary := status.ReplicaRow{NotApplicable: true}
-	for _, db := range t.d.Databases {
-		r := status.ReplicaRow{}
-		if db.Replica == t.d.Primary {
-			r = primary
-		}
+	for _, db := range t.doc.Databases {
+		// Queues and lag do not apply to the primary's own copy.
+		replica := status.ReplicaRow{NotApplicable: db.Replica == t.doc.Primary}
 
 		sync := cmp.Or(strings.ToLower(db.Sync), "-")
 		if db.Message != "" {
 			sync += ", " + db.Message
 		}
 
-		grid.Rows = append(grid.Rows, []string{
+		table.Rows = append(table.Rows, []string{
 			db.Name,
 			db.Replica,
 			sync,
 			cmp.Or(strings.ToLower(db.State), "-"),
-			number(db.SendQueue, r, humanize.Size),
-			number(db.RedoQueue, r, humanize.Size),
-			number(db.Lag, r, humanize.Seconds),
+			formatMeasurement(db.SendQueue, replica, humanize.Size),
+			formatMeasurement(db.RedoQueue, replica, humanize.Size),
+			formatMeasurement(db.Lag, replica, humanize.Seconds),
 		})
 	}
 
-	return grid
+	return table
 }
 
-// details prints the sections that -v and -vv add.
-func (t *text) details() {
-	d := t.d
-	if t.o.Verbose == 0 {
+// printVerboseSections prints the sections that -v and -vv add.
+func (t *textPrinter) printVerboseSections() {
+	doc := t.doc
+	if t.options.Verbose == 0 {
 		return
 	}
 
-	t.section("Conditions")
+	t.startSection("Conditions")
 
 	conditions := ui.Table{
 		Header: []string{"TYPE", "STATUS", "REASON", "SINCE", "MESSAGE"},
 		Whole:  []string{"TYPE", "STATUS", "REASON", "SINCE"},
-		Width:  t.o.Width,
+		Width:  t.options.Width,
 	}
-	for _, c := range d.Conditions {
+	for _, c := range doc.Conditions {
 		since := "-"
 		if c.Since != nil {
-			since = humanize.Age(t.o.Now.Sub(*c.Since))
+			since = humanize.Age(t.options.Now.Sub(*c.Since))
 		}
 
 		conditions.Rows = append(conditions.Rows, []string{c.Type, c.Status, c.Reason, since, c.Message})
 	}
 
-	t.b.WriteString(conditions.String())
-	t.certificates()
-	t.expiries(d.Certificates)
+	t.buffer.WriteString(conditions.String())
+	t.printEndpointCertificates()
+	t.printTLSCertificates(doc.Certificates)
 
-	if b := d.Budget; b != nil {
-		t.section(fmt.Sprintf("Disruption budget  %s: %s can be evicted now; %d healthy, at least %d required",
-			b.Name, humanize.Count(b.Allowed, "pod"), b.Healthy, b.Wanted))
+	if budget := doc.Budget; budget != nil {
+		t.startSection(fmt.Sprintf("Disruption budget  %s: %s can be evicted now; %d healthy, at least %d required",
+			budget.Name, humanize.Count(budget.Allowed, "pod"), budget.Healthy, budget.Wanted))
 
-		if b.Held != "" {
-			t.line("  %s", b.Held)
+		if budget.Held != "" {
+			t.printLine("  %s", budget.Held)
 		}
 	}
 
-	if t.o.Verbose < 2 {
+	if t.options.Verbose < 2 {
 		return
 	}
 
-	t.leaseDetails()
-	t.settings()
-	t.events(d.Events, d.Name)
+	t.printLease()
+	t.printSettings()
+	t.printEvents(doc.Events, doc.Name)
 }
 
-// shownEvents is the number of recent events that -vv shows. The verb events shows all.
-const shownEvents = 20
+// maxEventsShown is the number of recent events that -vv shows. The verb events shows all.
+const maxEventsShown = 20
 
-// events prints the most recent events, oldest first.
-func (t *text) events(list []cluster.Event, name string) {
-	all := ""
-	if n := len(list); n > shownEvents {
-		list, all = list[n-shownEvents:], fmt.Sprintf("the newest %d of %d  ", shownEvents, n)
+// printEvents prints the most recent events, oldest first.
+func (t *textPrinter) printEvents(events []cluster.Event, name string) {
+	truncationNote := ""
+	if n := len(events); n > maxEventsShown {
+		events = events[n-maxEventsShown:]
+		truncationNote = fmt.Sprintf("the newest %d of %d  ", maxEventsShown, n)
 	}
 
-	t.section(fmt.Sprintf("Events  %s(%s)", all, t.o.Self.Command("events", name)))
+	t.startSection(fmt.Sprintf("Events  %s(%s)", truncationNote, t.options.Self.Command("events", name)))
 
-	if len(list) == 0 {
-		t.line("  none; Kubernetes forgets them after an hour")
+	if len(events) == 0 {
+		t.printLine("  none; Kubernetes forgets them after an hour")
 		return
 	}
 
 	width := 0
-	for _, e := range list {
-		width = max(width, len(e.Object))
+	for _, event := range events {
+		width = max(width, len(event.Object))
 	}
 
-	for _, e := range list {
-		kind := fmt.Sprintf("%-7s", e.Type)
-		if e.Type != "Normal" {
-			kind = t.paint(iostreams.StyleYellow, kind)
+	for _, event := range events {
+		kind := fmt.Sprintf("%-7s", event.Type)
+		if event.Type != "Normal" {
+			kind = t.applyStyle(iostreams.StyleYellow, kind)
 		}
 
 		times := ""
-		if e.Count > 1 {
-			times = fmt.Sprintf(" (%d times)", e.Count)
+		if event.Count > 1 {
+			times = fmt.Sprintf(" (%d times)", event.Count)
 		}
 
-		t.line("  %4s  %s  %-*s  %s: %s%s",
-			humanize.Age(t.o.Now.Sub(e.Time)), kind, width, e.Object, e.Reason,
-			strings.ReplaceAll(e.Message, "\n", " "), times)
+		t.printLine("  %4s  %s  %-*s  %s: %s%s",
+			humanize.Age(t.options.Now.Sub(event.Time)), kind, width, event.Object, event.Reason,
+			strings.ReplaceAll(event.Message, "\n", " "), times)
 	}
 }
 
-// settings prints the mssql.conf settings from the spec.
-func (t *text) settings() {
-	t.section("mssql.conf")
+// printSettings prints the mssql.conf settings from the spec.
+func (t *textPrinter) printSettings() {
+	t.startSection("mssql.conf")
 
-	if len(t.d.Settings) == 0 {
-		t.line("  only the settings of the operator")
+	if len(t.doc.Settings) == 0 {
+		t.printLine("  only the settings of the operator")
 		return
 	}
 
-	for _, k := range slices.Sorted(maps.Keys(t.d.Settings)) {
-		t.line("  %s = %s", k, t.d.Settings[k])
+	for _, k := range slices.Sorted(maps.Keys(t.doc.Settings)) {
+		t.printLine("  %s = %s", k, t.doc.Settings[k])
 	}
 }
 
-func (t *text) certificates() {
-	grid := ui.Table{
+// printEndpointCertificates prints the state of each replica's mirroring endpoint, and when its certificate expires.
+func (t *textPrinter) printEndpointCertificates() {
+	table := ui.Table{
 		Header: []string{"REPLICA", "ENDPOINT", "CERTIFICATE EXPIRES", "LEFT"},
-		Width:  t.o.Width,
-		Paint: func(col, cell string, row int) string {
-			if col == "ENDPOINT" && cell == "STOPPED" {
-				return t.paint(iostreams.StyleYellow, cell)
+		Width:  t.options.Width,
+		Paint: func(column, cell string, row int) string {
+			if column == "ENDPOINT" && cell == "STOPPED" {
+				return t.applyStyle(iostreams.StyleYellow, cell)
 			}
 
 			return cell
 		},
 	}
-	for _, r := range t.d.Replicas {
+	for _, replica := range t.doc.Replicas {
 		expires := "?"
 		remains := "?"
-		if r.CertificateExpiry != nil {
-			expires = humanize.RFC3339(*r.CertificateExpiry)
-			remains = humanize.Age(r.CertificateExpiry.Sub(t.o.Now))
+		if replica.CertificateExpiry != nil {
+			expires = humanize.RFC3339(*replica.CertificateExpiry)
+			remains = humanize.Age(replica.CertificateExpiry.Sub(t.options.Now))
 		}
 
-		grid.Rows = append(grid.Rows, []string{r.Name, cmp.Or(r.Endpoint, "?"), expires, remains})
+		table.Rows = append(table.Rows, []string{replica.Name, cmp.Or(replica.Endpoint, "?"), expires, remains})
 	}
 
-	t.section("Endpoints and certificates")
-	t.b.WriteString(grid.String())
+	t.startSection("Endpoints and certificates")
+	t.buffer.WriteString(table.String())
 }
 
-func (t *text) leaseDetails() {
-	l := t.d.Lease
-	t.section("Lease")
+// printLease prints the content of the group's Lease, which records the replica that may accept writes.
+func (t *textPrinter) printLease() {
+	lease := t.doc.Lease
+	t.startSection("Lease")
 
-	if l == nil {
-		t.line("  not available")
+	if lease == nil {
+		t.printLine("  not available")
 		return
 	}
 
-	t.row("Holder", "%s · epoch %d", cmp.Or(l.Holder, "-"), l.Epoch)
+	t.printRow("Holder", "%s · epoch %d", cmp.Or(lease.Holder, "-"), lease.Epoch)
 
 	switch {
-	case l.Silent != nil:
-		t.row("Renewed", "%s ago, by the API server's clock", humanize.Seconds(int64(*l.Silent)))
-	case l.Renewed != nil:
-		t.row("Renewed", "%s ago, by two different clocks", humanize.Age(t.o.Now.Sub(*l.Renewed)))
+	case lease.Silent != nil:
+		t.printRow("Renewed", "%s ago, by the API server's clock", humanize.Seconds(int64(*lease.Silent)))
+	case lease.Renewed != nil:
+		t.printRow("Renewed", "%s ago, by two different clocks", humanize.Age(t.options.Now.Sub(*lease.Renewed)))
 	}
 
-	t.row("Commit rule", "%d of %s · record %d", l.K, cmp.Or(strings.Join(l.Set, ", "), "-"), l.Rule)
-	t.row("Pending fencing", "%s", cmp.Or(strings.Join(l.Unfenced, ", "), "-"))
-	t.row("Former primaries", "%s", cmp.Or(strings.Join(l.Stale, ", "), "-"))
+	t.printRow("Commit rule", "%d of %s · record %d", lease.K, cmp.Or(strings.Join(lease.Set, ", "), "-"), lease.Rule)
+	t.printRow("Pending fencing", "%s", cmp.Or(strings.Join(lease.Unfenced, ", "), "-"))
+	t.printRow("Former primaries", "%s", cmp.Or(strings.Join(lease.Stale, ", "), "-"))
 
-	if l.Problem != "" {
-		t.row("Not usable", "%s", l.Problem)
+	if lease.Problem != "" {
+		t.printRow("Not usable", "%s", lease.Problem)
 	}
 }
