@@ -10,15 +10,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// blockedFor tells whether this call is a forced failover, and the group waits for one. It is then sent
+// isAwaitedForcedFailover tells whether this call is a forced failover, and the group waits for one. It is then sent
 // although another failover is in progress: that one cannot end without it.
-func (o *Options) blockedFor() bool { return o.maxLoss != 0 && len(o.offered) > 0 }
+func (o *Options) isAwaitedForcedFailover() bool {
+	return o.maxLossSeconds != 0 && len(o.forceTargets) > 0
+}
 
-// advised tells whether a block names this very call. Its target may be the primary itself.
-func (o *Options) advised() bool { return o.maxLoss != 0 && slices.Contains(o.offered, o.To) }
+// isTargetOffered tells whether a block names this very call. Its target may be the primary itself.
+func (o *Options) isTargetOffered() bool {
+	return o.maxLossSeconds != 0 && slices.Contains(o.forceTargets, o.To)
+}
 
-// offeredByStatus are the replicas to which the status offers a forced failover.
-func offeredByStatus(g *v1alpha1.SQLServerAvailabilityGroup) []string {
+// forceTargetsInStatus are the replicas to which the status offers a forced failover.
+func forceTargetsInStatus(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	var names []string
 	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionFailoverBlocked); c != nil {
 		names = advice.ForceTargets(c.Message)
@@ -33,8 +37,8 @@ func offeredByStatus(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	return names
 }
 
-// offeredBy are the replicas to which the blocks of a pass offer a forced failover.
-func offeredBy(blocks []ag.Block) []string {
+// forceTargetsInBlocks are the replicas to which the blocks of a pass offer a forced failover.
+func forceTargetsInBlocks(blocks []ag.Block) []string {
 	var names []string
 	for _, b := range blocks {
 		names = append(names, advice.ForceTargets(b.Message)...)

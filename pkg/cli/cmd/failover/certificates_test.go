@@ -27,11 +27,11 @@ func TestPlan_NamesTheDatabasesThatDoNotOpenOnAForcedTarget(t *testing.T) {
 		{CertificateNeed: ag.CertificateNeed{Thumbprint: "BB"}, Holders: []string{"a-0"}},
 	}
 	for to, named := range map[string]bool{"a-1": true, "a-2": false} {
-		o := &Options{To: to, maxLoss: -1}
+		o := &Options{To: to, maxLossSeconds: -1}
 		o.Group = &v1alpha1.SQLServerAvailabilityGroup{}
-		overlay(o.Group, r)
+		overwriteStatus(o.Group, r)
 
-		text := fmt.Sprint(o.plan(t.Context()).Lines)
+		text := fmt.Sprint(o.buildPlan(t.Context()).Lines)
 		if strings.Contains(text, "crm, orders will not open on "+to+" without certificate 0xAA") != named ||
 			strings.Contains(text, "BB") {
 			t.Errorf("--to %s: %s", to, text)

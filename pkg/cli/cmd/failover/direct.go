@@ -44,8 +44,8 @@ type EngineFunc func(
 	progress func(agops.Done),
 ) Engine
 
-// liveEngine reaches servers and instance managers through the API server.
-func liveEngine(
+// newLiveEngine reaches servers and instance managers through the API server.
+func newLiveEngine(
 	config *rest.Config,
 	c client.Client,
 	clk clock.Clock,
@@ -63,22 +63,22 @@ func liveEngine(
 }
 
 const (
-	// lockDuration is how long it holds when the Lease does not say so.
-	lockDuration = 15 * time.Second
-	// lockMargin is waited longer, so that a slow renewal is not taken for none.
-	lockMargin = 3 * time.Second
-	// lookLimit is the deadline of the first look at everything, which waits for slow views.
-	lookLimit = 3 * time.Minute
-	// settleLimit is how long the old primary is waited for once the move itself is done.
-	settleLimit = 45 * time.Second
-	// releaseLimit is the deadline of giving away what was begun.
-	releaseLimit = 5 * time.Second
+	// defaultLeaderLeaseDuration is how long it holds when the Lease does not say so.
+	defaultLeaderLeaseDuration = 15 * time.Second
+	// leaderLeaseMargin is waited longer, so that a slow renewal is not taken for none.
+	leaderLeaseMargin = 3 * time.Second
+	// observeTimeout is the deadline of the first look at everything, which waits for slow views.
+	observeTimeout = 3 * time.Minute
+	// rejoinTimeout is how long the old primary is waited for once the move itself is done.
+	rejoinTimeout = 45 * time.Second
+	// releaseTimeout is the deadline of giving away what was begun.
+	releaseTimeout = 5 * time.Second
 )
 
-func (o *Options) key() ag.Key { return ag.Key{Namespace: o.Namespace, Name: o.Name} }
+func (o *Options) groupKey() ag.Key { return ag.Key{Namespace: o.Namespace, Name: o.Name} }
 
-// lookMyself replaces the status, which no operator keeps up to date, with what the plugin observes now.
-func (o *Options) lookMyself(ctx context.Context) error {
+// observeDirectly replaces the status, which no operator keeps up to date, with what the plugin observes now.
+func (o *Options) observeDirectly(ctx context.Context) error {
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
 		return err
@@ -94,11 +94,11 @@ func (o *Options) lookMyself(ctx context.Context) error {
 		who = "unknown"
 	}
 
-	o.engine = o.Engine(config, o.Client, o.Factory.Clock(), "direct/"+who+"@"+host, o.told)
-	ctx, cancel := context.WithTimeout(ctx, lookLimit)
+	o.engine = o.Engine(config, o.Client, o.Factory.Clock(), "direct/"+who+"@"+host, o.printAction)
+	ctx, cancel := context.WithTimeout(ctx, observeTimeout)
 	defer cancel()
 
-	report, err := o.engine.Look(ctx, o.key(), o.Factory.Clock())
+	report, err := o.engine.Look(ctx, o.groupKey(), o.Factory.Clock())
 	if err != nil {
 		o.engine.Close()
 		return fmt.Errorf("read the state of %s: %w", o.Name, err)
@@ -109,17 +109,17 @@ func (o *Options) lookMyself(ctx context.Context) error {
 		return exit.Errorf(exit.Refused, "", "%s is not initialized yet: there is no primary to replace", o.Name)
 	}
 
-	overlay(o.Group, report)
+	overwriteStatus(o.Group, report)
 
 	if report.Authority.Operation == nil { // else the look has stopped at the operation of another owner
-		o.offered = offeredBy(report.Decision.Blocks)
+		o.forceTargets = forceTargetsInBlocks(report.Decision.Blocks)
 	}
 
 	return nil
 }
 
-// overlay writes what was seen over the copy of the status that this call decides by.
-func overlay(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
+// overwriteStatus writes what was seen over the copy of the status that this call decides by.
+func overwriteStatus(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 	s := &g.Status
 
 	s.PrimaryReplica = ""
@@ -175,32 +175,32 @@ func overlay(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 	}
 }
 
-// told prints what was tried, good or bad.
-func (o *Options) told(d agops.Done) {
-	if o.trail == nil {
+// printAction prints what was tried, good or bad.
+func (o *Options) printAction(d agops.Done) {
+	if o.progress == nil {
 		return
 	}
 
 	if d.Err != nil {
-		o.trail.Warn("%s: %v", d.What, d.Err)
+		o.progress.Warn("%s: %v", d.What, d.Err)
 		return
 	}
 
-	o.trail.Done("%s", d.What)
+	o.progress.Done("%s", d.What)
 }
 
-// direct carries out the request in the foreground. The request is stored in the group as usual, so an
+// runDirect carries out the request in the foreground. The request is stored in the group as usual, so an
 // operator that returns meanwhile can finish it. The process that loses a compare-and-swap on the Lease
 // stops and reads the state again.
-func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha1.Request) error {
-	o.trail = o.StartProgress(r)
-	defer o.trail.Stop()
+func (o *Options) runDirect(ctx context.Context, r *change.Result, pending *v1alpha1.Request) error {
+	o.progress = o.StartProgress(r)
+	defer o.progress.Stop()
 
-	if err := o.noController(ctx); err != nil {
+	if err := o.refuseIfOperatorActive(ctx); err != nil {
 		return err
 	}
 
-	o.trail.Stop()
+	o.progress.Stop()
 
 	if pending == nil && change.Operation(o.Group) != nil {
 		if blocked, err := o.finishOperation(ctx, r); !blocked {
@@ -210,23 +210,23 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha
 
 	if pending == nil {
 		var err error
-		if pending, err = o.order(ctx, r); err != nil {
+		if pending, err = o.confirmAndSend(ctx, r); err != nil {
 			return err
 		}
 	}
 
 	r.RequestID = pending.ID
 	r.Request = pending
-	o.trail.Done("request %s sent; performing it from here", pending.ID)
-	drive, cancel := o.limited(ctx)
+	o.progress.Done("request %s sent; performing it from here", pending.ID)
+	drive, cancel := o.withTimeout(ctx)
 	defer cancel()
 	clk := o.Factory.Clock()
 	var answered time.Time
 
-	report, err := o.engine.Drive(drive, o.key(), clk, func(p agops.Report) bool {
+	report, err := o.engine.Drive(drive, o.groupKey(), clk, func(p agops.Report) bool {
 		last := p.Memory.LastResult
 		if last == nil || last.ID != pending.ID || last.Result == v1alpha1.RequestRunning {
-			o.show(p)
+			o.showProgress(p)
 			return false
 		}
 
@@ -236,14 +236,14 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha
 
 		if answered.IsZero() {
 			answered = clk.Now()
-			o.trail.Step("waiting for the old primary to rejoin as a secondary")
+			o.progress.Step("waiting for the old primary to rejoin as a secondary")
 		}
 
-		return settled(p) || clk.Since(answered) > settleLimit
+		return isSettled(p) || clk.Since(answered) > rejoinTimeout
 	})
 	last := report.Memory.LastResult
 	if last == nil || last.ID != pending.ID || last.Result == v1alpha1.RequestRunning {
-		return o.abandoned(drive, r, err)
+		return o.abandonOperation(drive, r, err)
 	}
 
 	g := o.Group.DeepCopy()
@@ -256,13 +256,13 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha
 		}
 	}
 
-	return o.finish(g, v1alpha1.LastRequestStatus{
+	return o.reportOutcome(g, v1alpha1.LastRequestStatus{
 		ID:      last.ID,
 		Target:  last.Target,
 		Result:  last.Result,
 		Reason:  last.Reason,
 		Message: last.Message,
-	}, r, o.trail)
+	}, r, o.progress)
 }
 
 // finishOperation completes an operation that another process began and can no longer finish. It first waits for the
@@ -270,28 +270,28 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha
 // is blocked until a forced failover such as this call.
 func (o *Options) finishOperation(ctx context.Context, r *change.Result) (blocked bool, err error) {
 	op := change.Operation(o.Group)
-	o.trail.Done("finishing the %s from %s to %s from here", op.Kind, cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
-	drive, cancel := o.limited(ctx)
+	o.progress.Done("finishing the %s from %s to %s from here", op.Kind, cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
+	drive, cancel := o.withTimeout(ctx)
 	defer cancel()
 
-	report, err := o.engine.Drive(drive, o.key(), o.Factory.Clock(), func(p agops.Report) bool {
-		o.show(p)
-		o.offered = offeredBy(p.Decision.Blocks)
+	report, err := o.engine.Drive(drive, o.groupKey(), o.Factory.Clock(), func(p agops.Report) bool {
+		o.showProgress(p)
+		o.forceTargets = forceTargetsInBlocks(p.Decision.Blocks)
 
-		return settled(p) || o.blockedFor()
+		return isSettled(p) || o.isAwaitedForcedFailover()
 	})
-	if err == nil && o.blockedFor() {
-		overlay(o.Group, report)
+	if err == nil && o.isAwaitedForcedFailover() {
+		overwriteStatus(o.Group, report)
 		return true, nil
 	}
 
 	if report.Authority.Operation != nil || err != nil {
-		return false, o.abandoned(drive, r, err)
+		return false, o.abandonOperation(drive, r, err)
 	}
 
 	r.To = report.Authority.Holder.Replica
 	r.Result = change.ResultDone
-	o.trail.Done("%s is the primary", cmp.Or(r.To, "-"))
+	o.progress.Done("%s is the primary", cmp.Or(r.To, "-"))
 
 	if o.To != "" && r.To != o.To {
 		return false, exit.Errorf(exit.Unexpected, o.Command("failover", o.Name, "--direct", "--to", o.To),
@@ -301,8 +301,8 @@ func (o *Options) finishOperation(ctx context.Context, r *change.Result) (blocke
 	return false, nil
 }
 
-// limited by --timeout.
-func (o *Options) limited(ctx context.Context) (context.Context, context.CancelFunc) {
+// withTimeout by --timeout.
+func (o *Options) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	if o.Timeout <= 0 {
 		return context.WithCancel(ctx)
 	}
@@ -310,23 +310,23 @@ func (o *Options) limited(ctx context.Context) (context.Context, context.CancelF
 	return context.WithTimeoutCause(ctx, o.Timeout, errDirectTimeout)
 }
 
-// show what a pass found.
-func (o *Options) show(p agops.Report) {
+// showProgress what a pass found.
+func (o *Options) showProgress(p agops.Report) {
 	if op := p.Authority.Operation; op != nil {
-		o.trail.Step("%s: %s -> %s", op.Phase, cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
+		o.progress.Step("%s: %s -> %s", op.Phase, cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
 	} else {
-		o.trail.Step("checking the group")
+		o.progress.Step("checking the group")
 	}
 
 	for _, b := range p.Decision.Blocks {
-		o.trail.Step("blocked: %s %s", b.Rule, b.Message)
+		o.progress.Step("blocked: %s %s", b.Rule, b.Message)
 	}
 }
 
 var errDirectTimeout = errors.New("timeout")
 
-// settled: the record is at rest and every server that answers has its role.
-func settled(p agops.Report) bool {
+// isSettled: the record is at rest and every server that answers has its role.
+func isSettled(p agops.Report) bool {
 	if p.Authority.Operation != nil || len(p.Outcomes) > 0 {
 		return false
 	}
@@ -340,17 +340,17 @@ func settled(p agops.Report) bool {
 	return true
 }
 
-// abandoned handles an operation that this run leaves unfinished. It stays so until the operator or
+// abandonOperation handles an operation that this run leaves unfinished. It stays so until the operator or
 // another run continues it.
-func (o *Options) abandoned(ctx context.Context, r *change.Result, err error) error {
+func (o *Options) abandonOperation(ctx context.Context, r *change.Result, err error) error {
 	hint := "to finish it, start the operator or run: " + o.Command("failover", o.Name, "--direct")
 	r.Result = change.ResultRunning
 	// Its own context has ended: what is given away here must be given all the same.
-	release, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseLimit)
+	release, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTimeout)
 	defer cancel()
 
-	if _, err := o.engine.Release(release, o.key()); err != nil {
-		o.trail.Warn("could not release the operation (%v): the next run must wait until its deadline", err)
+	if _, err := o.engine.Release(release, o.groupKey()); err != nil {
+		o.progress.Warn("could not release the operation (%v): the next run must wait until its deadline", err)
 	}
 
 	switch {
@@ -366,10 +366,10 @@ func (o *Options) abandoned(ctx context.Context, r *change.Result, err error) er
 	return exit.With(exit.Unexpected, hint, fmt.Errorf("change the primary of %s: %w", o.Name, err))
 }
 
-// noController refuses while a controller is active, which shows as a renewal of the leader Lease while it is watched.
+// refuseIfOperatorActive refuses while a controller is active, which shows as a renewal of the leader Lease while it is watched.
 // It compares no clocks of different machines. If the leader Lease may not be read, the verb continues: the group's own
 // Lease keeps two processes from acting against each other.
-func (o *Options) noController(ctx context.Context) error {
+func (o *Options) refuseIfOperatorActive(ctx context.Context) error {
 	var first coordinationv1.Lease
 
 	key := client.ObjectKey{Namespace: o.OperatorNamespace, Name: manifests.Name}
@@ -378,7 +378,7 @@ func (o *Options) noController(ctx context.Context) error {
 	case apierrors.IsNotFound(err):
 		return nil
 	case apierrors.IsForbidden(err):
-		o.trail.Warn("cannot tell whether an operator is running: you are not allowed to read Lease %s in namespace %s",
+		o.progress.Warn("cannot tell whether an operator is running: you are not allowed to read Lease %s in namespace %s",
 			manifests.Name, o.OperatorNamespace)
 
 		return nil
@@ -390,17 +390,17 @@ func (o *Options) noController(ctx context.Context) error {
 		return nil
 	}
 
-	wait := lockDuration
+	wait := defaultLeaderLeaseDuration
 	if s := first.Spec.LeaseDurationSeconds; s != nil && *s > 0 {
 		wait = time.Duration(*s) * time.Second
 	}
 
 	clk := o.Factory.Clock()
-	end := clk.Now().Add(wait + lockMargin)
+	end := clk.Now().Add(wait + leaderLeaseMargin)
 	ticker := clk.NewTicker(time.Second)
 	defer ticker.Stop()
-	o.trail.Step("checking for %s whether operator %s is still active",
-		humanize.Duration(wait+lockMargin), *first.Spec.HolderIdentity)
+	o.progress.Step("checking for %s whether operator %s is still active",
+		humanize.Duration(wait+leaderLeaseMargin), *first.Spec.HolderIdentity)
 
 	for clk.Now().Before(end) {
 		select {

@@ -39,7 +39,7 @@ func TestThePlanEstimatesTheOutage(t *testing.T) {
 			{Name: "sales-1", FailoverReady: true},
 			{Name: "sales-2", Reachable: true},
 		}
-		if got := fmt.Sprint(c.options.plan(t.Context()).Lines); !strings.Contains(got, want) {
+		if got := fmt.Sprint(c.options.buildPlan(t.Context()).Lines); !strings.Contains(got, want) {
 			t.Errorf("%q is missing in %s", want, got)
 		}
 	}

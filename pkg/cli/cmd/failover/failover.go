@@ -36,11 +36,11 @@ type Options struct {
 	// Engine makes what runs the passes of --direct.
 	Engine EngineFunc
 
-	maxLoss int
-	engine  Engine
-	trail   *change.Progress
-	// offered are the replicas to which a block offers a forced failover.
-	offered []string
+	maxLossSeconds int
+	engine         Engine
+	progress       *change.Progress
+	// forceTargets are the replicas to which a block offers a forced failover.
+	forceTargets []string
 }
 
 // New is the command.
@@ -52,7 +52,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 			Verb:    "failover",
 			Alone:   "if no operator runs, add --direct to the same command",
 		},
-		Engine: liveEngine,
+		Engine: newLiveEngine,
 		NewID:  func() string { return change.NewID("fo") },
 	}
 	cmd := &cobra.Command{
@@ -104,11 +104,11 @@ func (o *Options) Run(ctx context.Context) error {
 
 func (o *Options) run(ctx context.Context, r *change.Result) error {
 	var err error
-	if o.maxLoss, err = maxLoss(o.DataLoss); err != nil {
+	if o.maxLossSeconds, err = parseMaxLoss(o.DataLoss); err != nil {
 		return err
 	}
 
-	if o.maxLoss != 0 && o.To == "" {
+	if o.maxLossSeconds != 0 && o.To == "" {
 		return exit.Errorf(exit.Usage, "add --to REPLICA", "--allow-data-loss needs a target replica")
 	}
 
@@ -126,9 +126,9 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	o.offered = offeredByStatus(o.Group)
+	o.forceTargets = forceTargetsInStatus(o.Group)
 	if o.Direct {
-		if err := o.lookMyself(ctx); err != nil {
+		if err := o.observeDirectly(ctx); err != nil {
 			return err
 		}
 
@@ -138,12 +138,12 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	g := o.Group
 
 	r.From = g.Status.PrimaryReplica
-	busy := o.Intend(ctx, o.intent())
+	busy := o.Intend(ctx, o.intendedChange())
 	if o.Dry() {
 		return o.dryRun(ctx, r)
 	}
 
-	if o.alreadyPrimary() && g.Status.TargetPrimary == "" {
+	if o.isAlreadyPrimary() && g.Status.TargetPrimary == "" {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already the primary\n", o.Streams.Mark(iostreams.MarkOK), o.To)
 		r.To = o.To
 		r.Result = change.ResultAlreadySo
@@ -152,21 +152,21 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return nil
 	}
 
-	pending, err := o.Attach(o.same)
+	pending, err := o.Attach(o.isSameRequest)
 	if err != nil {
 		return err
 	}
 
-	if busy != nil && pending == nil && !o.blockedFor() && (!o.Direct || o.otherMove()) {
+	if busy != nil && pending == nil && !o.isAwaitedForcedFailover() && (!o.Direct || o.isPromotingOtherReplica()) {
 		return busy
 	}
 
 	if o.Direct {
-		return o.direct(ctx, r, pending)
+		return o.runDirect(ctx, r, pending)
 	}
 
 	if pending == nil {
-		if pending, err = o.order(ctx, r); err != nil {
+		if pending, err = o.confirmAndSend(ctx, r); err != nil {
 			return err
 		}
 	}
@@ -174,16 +174,16 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	r.RequestID = pending.ID
 	r.Request = pending
 
-	return o.follow(ctx, r, pending.ID)
+	return o.followRequest(ctx, r, pending.ID)
 }
 
-// intent is a switchover, unless the primary has failed or the user forces the move.
-func (o *Options) intent() running.Change {
+// intendedChange is a switchover, unless the primary has failed or the user forces the move.
+func (o *Options) intendedChange() running.Change {
 	s := &o.Group.Status
 	c := running.Change{Kind: running.Switchover, Replicas: []string{s.PrimaryReplica}, Request: true}
 	if p := change.StatusOf(o.Group, s.PrimaryReplica); p == nil ||
 		!p.Reachable ||
-		o.maxLoss != 0 ||
+		o.maxLossSeconds != 0 ||
 		meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionAvailable) {
 		c.Kind = running.Failover
 	}
@@ -191,28 +191,28 @@ func (o *Options) intent() running.Change {
 	return c
 }
 
-// alreadyPrimary: the target is the primary, and there is nothing to do. A primary whose configuration cannot be
+// isAlreadyPrimary: the target is the primary, and there is nothing to do. A primary whose configuration cannot be
 // committed may be promoted onto itself, and so may one that a block asks the user to choose.
-func (o *Options) alreadyPrimary() bool {
+func (o *Options) isAlreadyPrimary() bool {
 	s := o.Group.Status
-	stuck := o.maxLoss != 0 && meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionConfigurationCommitPending)
+	stuck := o.maxLossSeconds != 0 && meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionConfigurationCommitPending)
 
-	return o.To != "" && s.PrimaryReplica == o.To && !stuck && !o.advised()
+	return o.To != "" && s.PrimaryReplica == o.To && !stuck && !o.isTargetOffered()
 }
 
-// same: the pending order is the one that this call would place.
-func (o *Options) same(p *v1alpha1.Request) bool {
-	return p.Kind == v1alpha1.RequestFailover && p.AllowDataLoss == (o.maxLoss != 0) && (o.To == "" || p.Target == o.To)
+// isSameRequest: the pending order is the one that this call would place.
+func (o *Options) isSameRequest(p *v1alpha1.Request) bool {
+	return p.Kind == v1alpha1.RequestFailover && p.AllowDataLoss == (o.maxLossSeconds != 0) && (o.To == "" || p.Target == o.To)
 }
 
-// otherMove: the primary is on its way to another replica than the one asked for.
-func (o *Options) otherMove() bool {
+// isPromotingOtherReplica: the primary is on its way to another replica than the one asked for.
+func (o *Options) isPromotingOtherReplica() bool {
 	op := change.Operation(o.Group)
 	return op != nil && o.To != "" && op.Target != o.To
 }
 
-// maxLoss reads --allow-data-loss: 0 is planned, −1 unlimited.
-func maxLoss(text string) (int, error) {
+// parseMaxLoss reads --allow-data-loss: 0 is planned, −1 unlimited.
+func parseMaxLoss(text string) (int, error) {
 	switch text {
 	case "":
 		return 0, nil
@@ -233,26 +233,26 @@ func maxLoss(text string) (int, error) {
 	return int(d / time.Second), nil
 }
 
-// request is the order of this call.
-func (o *Options) request(ctx context.Context) v1alpha1.Request {
+// newRequest is the order of this call.
+func (o *Options) newRequest(ctx context.Context) v1alpha1.Request {
 	return o.Seen(ctx, v1alpha1.Request{
 		ID:             o.NewID(),
 		Kind:           v1alpha1.RequestFailover,
-		Target:         o.target(),
-		AllowDataLoss:  o.maxLoss != 0,
-		MaxLossSeconds: max(o.maxLoss, 0),
+		Target:         o.requestTarget(),
+		AllowDataLoss:  o.maxLossSeconds != 0,
+		MaxLossSeconds: max(o.maxLossSeconds, 0),
 	})
 }
 
-// order shows the plan, asks, and sends the request.
-func (o *Options) order(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
-	p := o.plan(ctx)
+// confirmAndSend shows the plan, asks, and sends the request.
+func (o *Options) confirmAndSend(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
+	p := o.buildPlan(ctx)
 	r.Plan = p.Lines
 	if err := o.Ask(p); err != nil {
 		return nil, err
 	}
 
-	q := o.request(ctx)
+	q := o.newRequest(ctx)
 	if err := o.Place(ctx, q); err != nil {
 		return nil, err
 	}
@@ -260,8 +260,8 @@ func (o *Options) order(ctx context.Context, r *change.Result) (*v1alpha1.Reques
 	return &q, nil
 }
 
-// follow prints each step once, until the operator has answered.
-func (o *Options) follow(ctx context.Context, r *change.Result, id string) error {
+// followRequest prints each step once, until the operator has answered.
+func (o *Options) followRequest(ctx context.Context, r *change.Result, id string) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("request %s sent", id)
@@ -280,7 +280,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 			// The answer is written a moment before the status names the new primary, which the next command looks for.
 			return false, nil
 		case a.Result != v1alpha1.RequestRunning:
-			return true, o.finish(g, *a, r, t)
+			return true, o.reportOutcome(g, *a, r, t)
 		case !o.Wait:
 			t.Done("accepted; the operator continues in the background")
 			r.To = a.Target
@@ -293,8 +293,8 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 	})
 }
 
-// finish tells the answer.
-func (o *Options) finish(
+// reportOutcome tells the answer.
+func (o *Options) reportOutcome(
 	g *v1alpha1.SQLServerAvailabilityGroup,
 	a v1alpha1.LastRequestStatus,
 	r *change.Result,

@@ -13,13 +13,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// lookAround is the most that a dry run spends on how old the operator's word is.
-const lookAround = 3 * time.Second
+// heartbeatCheckTimeout is the most that a dry run spends on how old the operator's word is.
+const heartbeatCheckTimeout = 3 * time.Second
 
-// outdated is why the reported state of the replicas may be out of date: there is no heartbeat
+// whyStatusOutdated is why the reported state of the replicas may be out of date: there is no heartbeat
 // from the operator or the primary. Without the right to read them nothing is reported.
-func (o *Options) outdated(ctx context.Context) string {
-	ctx, cancel := context.WithTimeout(ctx, lookAround)
+func (o *Options) whyStatusOutdated(ctx context.Context) string {
+	ctx, cancel := context.WithTimeout(ctx, heartbeatCheckTimeout)
 	defer cancel()
 
 	if lock, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory); err == nil &&

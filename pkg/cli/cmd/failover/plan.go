@@ -19,17 +19,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// plan is what will happen.
-func (o *Options) plan(ctx context.Context) *change.Plan {
+// buildPlan is what will happen.
+func (o *Options) buildPlan(ctx context.Context) *change.Plan {
 	g := o.Group
-	to := o.target()
+	to := o.requestTarget()
 	verb := "Switch over"
 
 	if to == "" {
 		to = "the best candidate"
 	}
 
-	if o.maxLoss != 0 {
+	if o.maxLossSeconds != 0 {
 		verb = "Force failover of"
 	}
 
@@ -38,7 +38,7 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 		Level: change.Outage,
 		Word:  g.Name,
 	}
-	for _, r := range candidates(g, o.To) {
+	for _, r := range listCandidates(g, o.To) {
 		if r.Name == g.Status.PrimaryReplica || (o.To != "" && r.Name != o.To) {
 			continue
 		}
@@ -46,7 +46,7 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 		switch {
 		case !r.Ready:
 			p.Add("checks", "%s cannot take over without data loss: %s", r.Name, r.Refusal)
-		case o.maxLoss == 0: // In a forced failover, only the line about the loss says what the target has.
+		case o.maxLossSeconds == 0: // In a forced failover, only the line about the loss says what the target has.
 			p.Add("checks", "%s has every commit and can be promoted", r.Name)
 		}
 	}
@@ -55,12 +55,12 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 		p.Add("direct", "this command performs the failover: do not interrupt it")
 	}
 
-	if o.maxLoss == 0 {
+	if o.maxLossSeconds == 0 {
 		from := cmp.Or(g.Status.PrimaryReplica, "the last primary")
 		p.Add("effect", "writes stop %s; sessions on %s are closed", change.Expected(g), from)
 		// a failover waits for no timeout
 		if s := change.StatusOf(g, g.Status.PrimaryReplica); s != nil && s.Reachable {
-			o.AddOutage(ctx, p, o.choice(candidates(g, o.To)))
+			o.AddOutage(ctx, p, o.expectedTarget(listCandidates(g, o.To)))
 		}
 
 		p.Add("loss", "none: the switchover is refused unless the target has every commit")
@@ -86,7 +86,7 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 		}
 	}
 
-	if why := o.secondWriter(g); why != "" {
+	if why := o.splitBrainWarning(g); why != "" {
 		p.Add("risk", "%s", why)
 	}
 
@@ -116,7 +116,7 @@ func planTitle(verb string, g *v1alpha1.SQLServerAvailabilityGroup, to string) s
 // lossText names what may be lost. What cannot be known is called unknown.
 func (o *Options) lossText(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if o.To == g.Status.PrimaryReplica && o.To != "" {
-		if slices.ContainsFunc(o.offered, func(name string) bool { return name != o.To }) {
+		if slices.ContainsFunc(o.forceTargets, func(name string) bool { return name != o.To }) {
 			return "the commits that only the replica has that was promoted manually"
 		}
 
@@ -124,8 +124,8 @@ func (o *Options) lossText(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	}
 
 	known := "an unknown number of acknowledged commits"
-	if o.maxLoss > 0 {
-		known = fmt.Sprintf("up to %ds of acknowledged commits; refused if it may be more", o.maxLoss)
+	if o.maxLossSeconds > 0 {
+		known = fmt.Sprintf("up to %ds of acknowledged commits; refused if it may be more", o.maxLossSeconds)
 	}
 
 	if o.canSwitchOver(g) {
@@ -166,12 +166,12 @@ func (o *Options) canSwitchOver(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return false
 	}
 
-	return slices.ContainsFunc(candidates(g, o.To), func(c change.Candidate) bool { return c.Name == o.To && c.Ready })
+	return slices.ContainsFunc(listCandidates(g, o.To), func(c change.Candidate) bool { return c.Name == o.To && c.Ready })
 }
 
-// secondWriter warns of a primary that may be cut off together with other replicas: it would keep
+// splitBrainWarning warns of a primary that may be cut off together with other replicas: it would keep
 // accepting writes beside the forced one.
-func (o *Options) secondWriter(g *v1alpha1.SQLServerAvailabilityGroup) string {
+func (o *Options) splitBrainWarning(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	holder := g.Status.PrimaryReplica
 	if a := g.Status.Authority; a != nil && a.Holder != "" {
 		holder = a.Holder
@@ -204,9 +204,9 @@ func (o *Options) secondWriter(g *v1alpha1.SQLServerAvailabilityGroup) string {
 		holder, strings.Join(others, ", "), o.To)
 }
 
-// candidates are the operator's own verdicts from the status. The replica to which the user wants to switch over
+// listCandidates are the operator's own verdicts from the status. The replica to which the user wants to switch over
 // can have failoverMode Manual.
-func candidates(g *v1alpha1.SQLServerAvailabilityGroup, to string) []change.Candidate {
+func listCandidates(g *v1alpha1.SQLServerAvailabilityGroup, to string) []change.Candidate {
 	var rows []change.Candidate
 	for _, r := range g.Status.ReplicaStatuses {
 		_, why := ag.SplitRefusal(r.FailoverRefusal)
@@ -236,16 +236,16 @@ func candidates(g *v1alpha1.SQLServerAvailabilityGroup, to string) []change.Cand
 // the real call.
 func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 	g := o.Group
-	r.Replicas = candidates(g, o.To)
+	r.Replicas = listCandidates(g, o.To)
 
 	r.Result = change.ResultDryRun
-	r.To, r.UnderWay = o.choice(r.Replicas), underWay(g)
+	r.To, r.UnderWay = o.expectedTarget(r.Replicas), currentActivity(g)
 	if !o.Direct { // else everything was looked at just now
-		r.Outdated = o.outdated(ctx)
+		r.Outdated = o.whyStatusOutdated(ctx)
 	}
 
-	q := o.request(ctx)
-	p := o.plan(ctx)
+	q := o.newRequest(ctx)
+	p := o.buildPlan(ctx)
 	o.AddRunning(p)
 
 	r.Request = q
@@ -266,7 +266,7 @@ func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 			fmt.Fprintf(o.Streams.Out, "  %-15s  %-10s  %s\n", c.Name, cmp.Or(c.Role, "-"), what)
 		}
 
-		for _, l := range underWayLines(r.UnderWay, o.Factory.Clock().Now()) {
+		for _, l := range formatActivity(r.UnderWay, o.Factory.Clock().Now()) {
 			fmt.Fprintf(o.Streams.Out, "%s\n", l)
 		}
 
@@ -275,7 +275,7 @@ func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 		}
 	}
 
-	if o.alreadyPrimary() {
+	if o.isAlreadyPrimary() {
 		if o.Output.Text() {
 			fmt.Fprintf(o.Streams.Out, "%s is already the primary\n", o.To)
 		}
@@ -285,7 +285,7 @@ func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 		return nil
 	}
 
-	if o.Output.Text() && (r.To != "" || o.maxLoss != 0) {
+	if o.Output.Text() && (r.To != "" || o.maxLossSeconds != 0) {
 		o.WritePlan(o.Streams.Out, p)
 	}
 
@@ -295,7 +295,7 @@ func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 		}
 	}
 
-	if r.To == "" && o.maxLoss == 0 {
+	if r.To == "" && o.maxLossSeconds == 0 {
 		return exit.Errorf(exit.Refused, "", "no replica can take over without data loss")
 	}
 
@@ -305,7 +305,7 @@ func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 			what = "the request would wait: " + r.To + " is being promoted"
 		}
 
-		if o.maxLoss != 0 {
+		if o.maxLossSeconds != 0 {
 			what = "would force failover to " + o.To + " after you confirm with the name of the group"
 		}
 

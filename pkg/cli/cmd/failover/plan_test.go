@@ -12,9 +12,9 @@ import (
 func TestPlan_WithoutAPrimaryHasNoPlaceholderForIt(t *testing.T) {
 	t.Parallel()
 
-	for _, o := range []*Options{{To: "a-1"}, {To: "a-1", maxLoss: -1}} {
+	for _, o := range []*Options{{To: "a-1"}, {To: "a-1", maxLossSeconds: -1}} {
 		o.Group = &v1alpha1.SQLServerAvailabilityGroup{}
-		p := o.plan(t.Context())
+		p := o.buildPlan(t.Context())
 
 		text := fmt.Sprintf("%s %v", p.Title, p.Lines)
 		if slices.Contains(strings.Fields(strings.NewReplacer("{", " ", "}", " ").Replace(text)), "-") {

@@ -11,9 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// underWay is what the operator does or waits for, in its own words; nil while the group
+// currentActivity is what the operator does or waits for, in its own words; nil while the group
 // is at rest.
-func underWay(g *v1alpha1.SQLServerAvailabilityGroup) *change.UnderWay {
+func currentActivity(g *v1alpha1.SQLServerAvailabilityGroup) *change.UnderWay {
 	op := change.Operation(g)
 	w := g.Status.Waiting
 	if op == nil && w == nil && len(g.Status.Findings) == 0 {
@@ -48,8 +48,8 @@ func underWay(g *v1alpha1.SQLServerAvailabilityGroup) *change.UnderWay {
 	return out
 }
 
-// underWayLines are the same for a person.
-func underWayLines(u *change.UnderWay, now time.Time) []string {
+// formatActivity are the same for a person.
+func formatActivity(u *change.UnderWay, now time.Time) []string {
 	if u == nil {
 		return nil
 	}
@@ -76,9 +76,9 @@ func underWayLines(u *change.UnderWay, now time.Time) []string {
 	return lines
 }
 
-// choice is who would be promoted: the one that was named, the target of the role change
+// expectedTarget is who would be promoted: the one that was named, the target of the role change
 // under way, or the operator's own choice.
-func (o *Options) choice(rows []change.Candidate) string {
+func (o *Options) expectedTarget(rows []change.Candidate) string {
 	g := o.Group
 	if op := change.Operation(g); op != nil && o.To == "" {
 		return op.Target

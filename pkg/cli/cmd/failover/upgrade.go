@@ -7,9 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
-// target returns the replica that the request names. While major versions are mixed, the operator must not choose
+// requestTarget returns the replica that the request names. While major versions are mixed, the operator must not choose
 // another one than the plan has described.
-func (o *Options) target() string {
+func (o *Options) requestTarget() string {
 	g := o.Group
 	if o.To != "" ||
 		!slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
@@ -18,12 +18,12 @@ func (o *Options) target() string {
 		return o.To
 	}
 
-	return o.choice(candidates(g, ""))
+	return o.expectedTarget(listCandidates(g, ""))
 }
 
 // addUpgrade adds to the plan what a target with another build or a newer major version means.
 func (o *Options) addUpgrade(p *change.Plan) {
-	g, to := o.Group, o.target()
+	g, to := o.Group, o.requestTarget()
 	if !change.Upgraded(g, to) {
 		for _, r := range g.Status.ReplicaStatuses {
 			differs := r.Version != "" && g.Status.Version != "" && r.Version != g.Status.Version
