@@ -34,12 +34,12 @@ fenced the replica, when and why is recorded in an annotation of the group.`,
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(newOn(f, s), newOff(f, s), newList(f, s))
+	cmd.AddCommand(newOnCommand(f, s), newOffCommand(f, s), newListCommand(f, s))
 
 	return cmd
 }
 
-func newOn(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+func newOnCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: "fence on"}}
 	cmd := &cobra.Command{
 		Use:   "on NAME REPLICA",
@@ -55,7 +55,7 @@ has one server, NAME-0: it is stopped until you unfence it.`,
 			o.Name = args[0]
 			o.Target = args[1]
 
-			return o.Run(cmd.Context(), o.on, o.instanceOn)
+			return o.Run(cmd.Context(), o.fenceReplica, o.fenceInstance)
 		},
 	}
 	o.AddTo(cmd, 2*time.Minute)
@@ -65,7 +65,7 @@ has one server, NAME-0: it is stopped until you unfence it.`,
 	return cmd
 }
 
-func newOff(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+func newOffCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: "fence off"}}
 	cmd := &cobra.Command{
 		Use:     "off NAME REPLICA",
@@ -77,7 +77,7 @@ func newOff(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 			o.Name = args[0]
 			o.Target = args[1]
 
-			return o.Run(cmd.Context(), o.off, o.instanceOff)
+			return o.Run(cmd.Context(), o.unfenceReplica, o.unfenceInstance)
 		},
 	}
 	o.AddTo(cmd, 5*time.Minute)

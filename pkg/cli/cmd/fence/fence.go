@@ -31,17 +31,17 @@ type Options struct {
 	OperatorNamespace string
 }
 
-// act is one of the two verbs.
-type act func(context.Context, *change.Result) error
+// action is one of the two verbs.
+type action func(context.Context, *change.Result) error
 
 // Run one of the two, for a group or for an instance.
-func (o *Options) Run(ctx context.Context, group, instance act) error {
+func (o *Options) Run(ctx context.Context, group, instance action) error {
 	return o.Do(ctx, &change.Result{Target: o.Target}, func(ctx context.Context, r *change.Result) error {
-		return o.run(ctx, r, group, instance)
+		return o.loadAndDispatch(ctx, r, group, instance)
 	})
 }
 
-func (o *Options) run(ctx context.Context, r *change.Result, do, instance act) error {
+func (o *Options) loadAndDispatch(ctx context.Context, r *change.Result, do, instance action) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -70,8 +70,8 @@ func (o *Options) run(ctx context.Context, r *change.Result, do, instance act) e
 	return do(ctx, r)
 }
 
-// fenced are the orders in the group or instance.
-func (o *Options) fenced(x client.Object) ([]v1alpha1.FencedReplica, error) {
+// readFences are the orders in the group or instance.
+func (o *Options) readFences(x client.Object) ([]v1alpha1.FencedReplica, error) {
 	list, err := v1alpha1.ParseFenced(x.GetAnnotations()[v1alpha1.AnnotationFenced])
 	if err != nil {
 		kind := "sqlag"
@@ -89,9 +89,9 @@ func (o *Options) fenced(x client.Object) ([]v1alpha1.FencedReplica, error) {
 	return list, nil
 }
 
-// on fences.
-func (o *Options) on(ctx context.Context, r *change.Result) error {
-	list, err := o.fenced(o.Group)
+// fenceReplica fences.
+func (o *Options) fenceReplica(ctx context.Context, r *change.Result) error {
+	list, err := o.readFences(o.Group)
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func (o *Options) on(ctx context.Context, r *change.Result) error {
 			return nil
 		}
 
-		return o.untilFenced(ctx, r)
+		return o.waitUntilFenced(ctx, r)
 	}
 
 	if err := o.Intend(ctx, running.Change{Kind: running.Fence, Replicas: []string{o.Target}}); err != nil {
@@ -112,20 +112,20 @@ func (o *Options) on(ctx context.Context, r *change.Result) error {
 	}
 
 	w := change.Judge(o.Group, o.Target)
-	if err := o.refuse(ctx, w); err != nil {
+	if err := o.refuseUnsafeFence(ctx, w); err != nil {
 		return err
 	}
 
-	p := o.plan(ctx, w)
-	if applied, err := o.fence(ctx, r, p, "fence a replica of"); !applied {
+	p := o.buildPlan(ctx, w)
+	if applied, err := o.applyFence(ctx, r, p, "fence a replica of"); !applied {
 		return err
 	}
 
-	return o.untilFenced(ctx, r)
+	return o.waitUntilFenced(ctx, r)
 }
 
-// fence applies the plan, and adds the target to the fenced replicas. what is the action, for error messages.
-func (o *Options) fence(ctx context.Context, r *change.Result, p *change.Plan, what string) (applied bool, err error) {
+// applyFence applies the plan, and adds the target to the fenced replicas. what is the action, for error messages.
+func (o *Options) applyFence(ctx context.Context, r *change.Result, p *change.Plan, what string) (applied bool, err error) {
 	entry := v1alpha1.FencedReplica{Replica: o.Target, Reason: o.Reason, Since: o.Now(), By: o.WhoAmI(ctx)}
 	r.Plan = p.Lines
 	r.Request = entry
@@ -137,7 +137,7 @@ func (o *Options) fence(ctx context.Context, r *change.Result, p *change.Plan, w
 
 	return o.Apply(r, p, v1alpha1.AnnotationFenced+"="+string(text), func() error {
 		return o.PatchServer(ctx, what, func(s server.View) error {
-			now, err := o.fenced(s.Object())
+			now, err := o.readFences(s.Object())
 			if err != nil {
 				return err
 			}
@@ -147,9 +147,9 @@ func (o *Options) fence(ctx context.Context, r *change.Result, p *change.Plan, w
 	})
 }
 
-// refuse is the safety gate. It refuses a fence that would stop writes, or leave no replica to take over
+// refuseUnsafeFence is the safety gate. It refuses a fence that would stop writes, or leave no replica to take over
 // from the primary.
-func (o *Options) refuse(ctx context.Context, w change.Without) error {
+func (o *Options) refuseUnsafeFence(ctx context.Context, w change.Without) error {
 	g := o.Group
 	status := o.Command("status", o.Name) + " shows every replica"
 	switch {
@@ -166,15 +166,15 @@ func (o *Options) refuse(ctx context.Context, w change.Without) error {
 	case w.Stalls() && w.Required:
 		return exit.Errorf(exit.Refused, status, "cannot fence %s: %s", o.Target, w.Describe())
 	case w.Primary && g.Status.PrimaryReplica != "":
-		return o.operatorActs(ctx)
+		return o.requireActiveOperator(ctx)
 	}
 
 	return nil
 }
 
-// operatorActs refuses a fence of the primary while no operator is there to switch over first.
+// requireActiveOperator refuses a fence of the primary while no operator is there to switch over first.
 // Without the right to read the Lease nothing is refused.
-func (o *Options) operatorActs(ctx context.Context) error {
+func (o *Options) requireActiveOperator(ctx context.Context) error {
 	lock, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory)
 	if err != nil || !lock.Silent() {
 		return nil //nolint:nilerr // a courtesy: without the right to read it nothing is known
@@ -185,8 +185,8 @@ func (o *Options) operatorActs(ctx context.Context) error {
 			"which has to switch over first", o.Target, humanize.Age(lock.Age.Truncate(time.Second)))
 }
 
-// plan is what will happen.
-func (o *Options) plan(ctx context.Context, w change.Without) *change.Plan {
+// buildPlan is what will happen.
+func (o *Options) buildPlan(ctx context.Context, w change.Without) *change.Plan {
 	g := o.Group
 	p := &change.Plan{
 		Title: fmt.Sprintf("Fence %s/%s: %s", g.Namespace, g.Name, o.Target),
@@ -231,16 +231,16 @@ func (o *Options) plan(ctx context.Context, w change.Without) *change.Plan {
 	return p
 }
 
-// untilFenced follows until the server is stopped, and until another replica is primary
+// waitUntilFenced follows until the server is stopped, and until another replica is primary
 // where this one was.
-func (o *Options) untilFenced(ctx context.Context, r *change.Result) error {
+func (o *Options) waitUntilFenced(ctx context.Context, r *change.Result) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 	before := r.From
 	t.Done("fence of %s requested", o.Target)
 
 	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		list, err := o.fenced(g)
+		list, err := o.readFences(g)
 		if err != nil {
 			return false, err
 		}
@@ -281,9 +281,9 @@ func (o *Options) untilFenced(ctx context.Context, r *change.Result) error {
 	})
 }
 
-// off takes the fence away.
-func (o *Options) off(ctx context.Context, r *change.Result) error {
-	list, err := o.fenced(o.Group)
+// unfenceReplica takes the fence away.
+func (o *Options) unfenceReplica(ctx context.Context, r *change.Result) error {
+	list, err := o.readFences(o.Group)
 	if err != nil {
 		return err
 	}
@@ -302,7 +302,7 @@ func (o *Options) off(ctx context.Context, r *change.Result) error {
 
 	r.Plan = p.Lines
 	apply := func(g *v1alpha1.SQLServerAvailabilityGroup) error {
-		now, err := o.fenced(g)
+		now, err := o.readFences(g)
 		if err != nil {
 			return err
 		}

@@ -13,14 +13,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 )
 
-// up: the only server of an instance accepts logins.
-func up(i *v1alpha1.SQLServerInstance) bool {
+// isAvailable: the only server of an instance accepts logins.
+func isAvailable(i *v1alpha1.SQLServerInstance) bool {
 	return meta.IsStatusConditionTrue(i.Status.Conditions, v1alpha1.ConditionAvailable)
 }
 
-// instanceOn stops the only server there is.
-func (o *Options) instanceOn(ctx context.Context, r *change.Result) error {
-	list, err := o.fenced(o.Instance)
+// fenceInstance stops the only server there is.
+func (o *Options) fenceInstance(ctx context.Context, r *change.Result) error {
+	list, err := o.readFences(o.Instance)
 	if err != nil {
 		return err
 	}
@@ -29,11 +29,11 @@ func (o *Options) instanceOn(ctx context.Context, r *change.Result) error {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Target, change.FenceText(*f))
 		r.Result, r.Message = change.ResultAlreadySo, change.FenceText(*f)
 
-		if o.Dry() || !up(o.Instance) {
+		if o.Dry() || !isAvailable(o.Instance) {
 			return nil
 		}
 
-		return o.instanceFollow(ctx, r, false)
+		return o.waitForInstance(ctx, r, false)
 	}
 
 	if err := o.Intend(ctx, running.Change{Kind: running.Fence}); err != nil {
@@ -49,16 +49,16 @@ func (o *Options) instanceOn(ctx context.Context, r *change.Result) error {
 	p.Add("after", "the pod and its data are kept; SQL Server stays stopped when the pod or the operator restarts")
 	p.Add("undo", "%s", p.Undo)
 
-	if applied, err := o.fence(ctx, r, p, "fence"); !applied {
+	if applied, err := o.applyFence(ctx, r, p, "fence"); !applied {
 		return err
 	}
 
-	return o.instanceFollow(ctx, r, false)
+	return o.waitForInstance(ctx, r, false)
 }
 
-// instanceOff lets it start.
-func (o *Options) instanceOff(ctx context.Context, r *change.Result) error {
-	list, err := o.fenced(o.Instance)
+// unfenceInstance lets it start.
+func (o *Options) unfenceInstance(ctx context.Context, r *change.Result) error {
+	list, err := o.readFences(o.Instance)
 	if err != nil {
 		return err
 	}
@@ -82,11 +82,11 @@ func (o *Options) instanceOff(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	return o.instanceFollow(ctx, r, true)
+	return o.waitForInstance(ctx, r, true)
 }
 
-// instanceFollow until the server is as it was ordered to be.
-func (o *Options) instanceFollow(ctx context.Context, r *change.Result, wantUp bool) error {
+// waitForInstance until the server is as it was ordered to be.
+func (o *Options) waitForInstance(ctx context.Context, r *change.Result, wantUp bool) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 
@@ -101,7 +101,7 @@ func (o *Options) instanceFollow(ctx context.Context, r *change.Result, wantUp b
 
 	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {
 		switch {
-		case up(i) == wantUp:
+		case isAvailable(i) == wantUp:
 			t.Done(word, o.Target)
 
 			if r.Result == "" {

@@ -40,14 +40,14 @@ type Item struct {
 }
 
 type listOptions struct {
-	name    string
-	all     bool
-	output  *ui.Output
-	factory factory.Factory
-	streams *iostreams.IOStreams
+	name          string
+	allNamespaces bool
+	output        *ui.Output
+	factory       factory.Factory
+	streams       *iostreams.IOStreams
 }
 
-func newList(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+func newListCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &listOptions{output: ui.NewOutput(), factory: f, streams: s}
 	cmd := &cobra.Command{
 		Use:     "list [NAME]",
@@ -63,7 +63,7 @@ func newList(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		},
 	}
 	o.output.AddTo(cmd)
-	cmd.Flags().BoolVarP(&o.all, "all-namespaces", "A", false, "List the fenced replicas of all namespaces")
+	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "List the fenced replicas of all namespaces")
 
 	return cmd
 }
@@ -73,7 +73,7 @@ func (o *listOptions) run(ctx context.Context) error {
 		return err
 	}
 
-	objects, err := o.objects(ctx)
+	objects, err := o.listServers(ctx)
 	if err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (o *listOptions) run(ctx context.Context) error {
 				Replica:   f.Replica,
 				By:        f.By,
 				Reason:    f.Reason,
-				State:     stateOf(x, f.Replica),
+				State:     replicaState(x, f.Replica),
 			}
 			if f.Since != nil {
 				it.Since = f.Since.UTC().Format(time.RFC3339)
@@ -130,8 +130,8 @@ func (o *listOptions) run(ctx context.Context) error {
 	return ui.WriteTable(o.streams.Out, []string{"GROUP", "REPLICA", "STATE", "SINCE", "BY", "REASON"}, rows)
 }
 
-// stateOf a replica as the status tells it.
-func stateOf(x client.Object, replica string) string {
+// replicaState a replica as the status tells it.
+func replicaState(x client.Object, replica string) string {
 	switch x := x.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
 		if s := change.StatusOf(x, replica); s != nil {
@@ -144,8 +144,8 @@ func stateOf(x client.Object, replica string) string {
 	return ""
 }
 
-// objects are the group or instance of the name, or all of them.
-func (o *listOptions) objects(ctx context.Context) ([]client.Object, error) {
+// listServers are the group or instance of the name, or all of them.
+func (o *listOptions) listServers(ctx context.Context) ([]client.Object, error) {
 	ns, _, err := o.factory.Namespace()
 	if err != nil {
 		return nil, err
@@ -160,11 +160,11 @@ func (o *listOptions) objects(ctx context.Context) ([]client.Object, error) {
 	defer cancel()
 
 	if o.name != "" {
-		return o.named(ctx, c, ns)
+		return o.getNamedServer(ctx, c, ns)
 	}
 
 	var opts []client.ListOption
-	if !o.all {
+	if !o.allNamespaces {
 		opts = append(opts, client.InNamespace(ns))
 	}
 
@@ -195,7 +195,7 @@ func (o *listOptions) objects(ctx context.Context) ([]client.Object, error) {
 	return out, nil
 }
 
-func (o *listOptions) named(ctx context.Context, c client.Client, ns string) ([]client.Object, error) {
+func (o *listOptions) getNamedServer(ctx context.Context, c client.Client, ns string) ([]client.Object, error) {
 	key := client.ObjectKey{Namespace: ns, Name: o.name}
 
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
