@@ -1,5 +1,5 @@
 // Package fence is `kubectl mssql fence`: stop the SQL Server of one replica and keep it out of
-// failover and client traffic until it is unfenced.
+// failover and client traffic until it is unfenced. Begin reading at fenceReplica for a group, or at fenceInstance.
 package fence
 
 import (
@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// New is the command with its sub-commands.
+// New returns the fence command with its subcommands on, off and list.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fence",

@@ -24,24 +24,26 @@ import (
 
 const defaultOperatorNamespace = manifests.DefaultNamespace
 
-// Options of one call.
+// Options holds the arguments and flags of one call of `fence on` or `fence off`.
 type Options struct {
 	change.Call
 	Target            string
 	OperatorNamespace string
 }
 
-// action is one of the two verbs.
+// action fences or unfences the target, and records the outcome in the result.
 type action func(context.Context, *change.Result) error
 
-// Run one of the two, for a group or for an instance.
-func (o *Options) Run(ctx context.Context, group, instance action) error {
-	return o.Do(ctx, &change.Result{Target: o.Target}, func(ctx context.Context, r *change.Result) error {
-		return o.loadAndDispatch(ctx, r, group, instance)
+// Run calls onGroup or onInstance, depending on the kind of the named object, and prints the result.
+func (o *Options) Run(ctx context.Context, onGroup, onInstance action) error {
+	return o.Do(ctx, &change.Result{Target: o.Target}, func(ctx context.Context, result *change.Result) error {
+		return o.loadAndDispatch(ctx, result, onGroup, onInstance)
 	})
 }
 
-func (o *Options) loadAndDispatch(ctx context.Context, r *change.Result, do, instance action) error {
+// loadAndDispatch loads the named object, checks that it has the target replica and can be changed, and
+// calls the action for its kind.
+func (o *Options) loadAndDispatch(ctx context.Context, result *change.Result, onGroup, onInstance action) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -62,17 +64,17 @@ func (o *Options) loadAndDispatch(ctx context.Context, r *change.Result, do, ins
 	}
 
 	if o.Instance != nil {
-		return instance(ctx, r)
+		return onInstance(ctx, result)
 	}
 
-	r.From = o.Group.Status.PrimaryReplica
+	result.From = o.Group.Status.PrimaryReplica
 
-	return do(ctx, r)
+	return onGroup(ctx, result)
 }
 
-// readFences are the orders in the group or instance.
-func (o *Options) readFences(x client.Object) ([]v1alpha1.FencedReplica, error) {
-	list, err := v1alpha1.ParseFenced(x.GetAnnotations()[v1alpha1.AnnotationFenced])
+// readFences returns the fenced replicas that the annotation of a group or instance lists.
+func (o *Options) readFences(object client.Object) ([]v1alpha1.FencedReplica, error) {
+	fences, err := v1alpha1.ParseFenced(object.GetAnnotations()[v1alpha1.AnnotationFenced])
 	if err != nil {
 		kind := "sqlag"
 		if o.Instance != nil {
@@ -86,258 +88,272 @@ func (o *Options) readFences(x client.Object) ([]v1alpha1.FencedReplica, error) 
 		)
 	}
 
-	return list, nil
+	return fences, nil
 }
 
-// fenceReplica fences.
-func (o *Options) fenceReplica(ctx context.Context, r *change.Result) error {
-	list, err := o.readFences(o.Group)
+// fenceReplica fences the target replica of a group, and waits until its SQL Server is stopped. If the fence exists
+// already, it only waits.
+func (o *Options) fenceReplica(ctx context.Context, result *change.Result) error {
+	fences, err := o.readFences(o.Group)
 	if err != nil {
 		return err
 	}
 
-	if f := change.FindFence(list, o.Target); f != nil {
-		fmt.Fprintf(o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Target, change.FenceText(*f))
-		r.Result, r.Message = change.ResultAlreadySo, change.FenceText(*f)
+	if fence := change.FindFence(fences, o.Target); fence != nil {
+		fmt.Fprintf(
+			o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Target, change.FenceText(*fence),
+		)
+		result.Result = change.ResultAlreadySo
+		result.Message = change.FenceText(*fence)
 
-		if s := change.StatusOf(o.Group, o.Target); (s != nil && s.State == ag.StateFenced) || o.Dry() {
+		replica := change.StatusOf(o.Group, o.Target)
+		stopped := replica != nil && replica.State == ag.StateFenced
+		if stopped || o.Dry() {
 			return nil
 		}
 
-		return o.waitUntilFenced(ctx, r)
+		return o.waitUntilFenced(ctx, result)
 	}
 
 	if err := o.Intend(ctx, running.Change{Kind: running.Fence, Replicas: []string{o.Target}}); err != nil {
 		return err
 	}
 
-	w := change.Judge(o.Group, o.Target)
-	if err := o.refuseUnsafeFence(ctx, w); err != nil {
+	impact := change.Judge(o.Group, o.Target)
+	if err := o.refuseUnsafeFence(ctx, impact); err != nil {
 		return err
 	}
 
-	p := o.buildPlan(ctx, w)
-	if applied, err := o.applyFence(ctx, r, p, "fence a replica of"); !applied {
+	plan := o.buildPlan(ctx, impact)
+	if applied, err := o.applyFence(ctx, result, plan, "fence a replica of"); !applied {
 		return err
 	}
 
-	return o.waitUntilFenced(ctx, r)
+	return o.waitUntilFenced(ctx, result)
 }
 
-// applyFence applies the plan, and adds the target to the fenced replicas. what is the action, for error messages.
-func (o *Options) applyFence(ctx context.Context, r *change.Result, p *change.Plan, what string) (applied bool, err error) {
+// applyFence asks the user to confirm the plan, and adds the target to the fenced replicas. actionText
+// names the action in error messages.
+func (o *Options) applyFence(
+	ctx context.Context,
+	result *change.Result,
+	plan *change.Plan,
+	actionText string,
+) (applied bool, err error) {
 	entry := v1alpha1.FencedReplica{Replica: o.Target, Reason: o.Reason, Since: o.Now(), By: o.WhoAmI(ctx)}
-	r.Plan = p.Lines
-	r.Request = entry
+	result.Plan = plan.Lines
+	result.Request = entry
 
 	text, err := json.Marshal([]v1alpha1.FencedReplica{entry})
 	if err != nil {
 		return false, fmt.Errorf("write the fence: %w", err)
 	}
 
-	return o.Apply(r, p, v1alpha1.AnnotationFenced+"="+string(text), func() error {
-		return o.PatchServer(ctx, what, func(s server.View) error {
-			now, err := o.readFences(s.Object())
+	return o.Apply(result, plan, v1alpha1.AnnotationFenced+"="+string(text), func() error {
+		return o.PatchServer(ctx, actionText, func(view server.View) error {
+			current, err := o.readFences(view.Object())
 			if err != nil {
 				return err
 			}
 
-			return change.WriteFences(s.Object(), append(now, entry))
+			return change.WriteFences(view.Object(), append(current, entry))
 		})
 	})
 }
 
-// refuseUnsafeFence is the safety gate. It refuses a fence that would stop writes, or leave no replica to take over
-// from the primary.
-func (o *Options) refuseUnsafeFence(ctx context.Context, w change.Without) error {
-	g := o.Group
-	status := o.Command("status", o.Name) + " shows every replica"
+// refuseUnsafeFence returns an error if the fence would stop writes, or leave no replica to take over
+// from a fenced primary.
+func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.Without) error {
+	group := o.Group
+	statusHint := o.Command("status", o.Name) + " shows every replica"
 	switch {
-	case !g.Status.InitializationComplete:
-		return exit.Errorf(exit.Refused, status, "%s is not initialized yet", o.Name)
-	case w.Primary && len(w.Successors) == 0:
+	case !group.Status.InitializationComplete:
+		return exit.Errorf(exit.Refused, statusHint, "%s is not initialized yet", o.Name)
+	case impact.Primary && len(impact.Successors) == 0:
 		return exit.Errorf(exit.Refused,
 			o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
 			"cannot fence %s: it is the primary and no other replica can take over without data loss", o.Target)
-	case w.NoQuorum():
-		return exit.Errorf(exit.Refused, status,
+	case impact.NoQuorum():
+		return exit.Errorf(exit.Refused, statusHint,
 			"cannot fence %s: only %d of %d voting replicas would remain; without quorum, "+
-				"writes stop at the next configuration change", o.Target, w.Left, w.Voters)
-	case w.Stalls() && w.Required:
-		return exit.Errorf(exit.Refused, status, "cannot fence %s: %s", o.Target, w.Describe())
-	case w.Primary && g.Status.PrimaryReplica != "":
+				"writes stop at the next configuration change", o.Target, impact.Left, impact.Voters)
+	case impact.Stalls() && impact.Required:
+		return exit.Errorf(exit.Refused, statusHint, "cannot fence %s: %s", o.Target, impact.Describe())
+	case impact.Primary && group.Status.PrimaryReplica != "":
 		return o.requireActiveOperator(ctx)
 	}
 
 	return nil
 }
 
-// requireActiveOperator refuses a fence of the primary while no operator is there to switch over first.
-// Without the right to read the Lease nothing is refused.
+// requireActiveOperator refuses a fence of the primary while no operator is running to switch over first. Without the
+// right to read the leader Lease, it refuses nothing.
 func (o *Options) requireActiveOperator(ctx context.Context) error {
-	lock, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory)
-	if err != nil || !lock.Silent() {
-		return nil //nolint:nilerr // a courtesy: without the right to read it nothing is known
+	leaderLease, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory)
+	if err != nil || !leaderLease.Silent() {
+		return nil //nolint:nilerr // the check is optional, and an unreadable Lease proves nothing
 	}
 
 	return exit.Errorf(exit.Refused, "switch over first: "+o.Command("failover", o.Name, "--direct"),
 		"cannot fence %s: it is the primary, and there has been no heartbeat for %s from the operator, "+
-			"which has to switch over first", o.Target, humanize.Age(lock.Age.Truncate(time.Second)))
+			"which has to switch over first", o.Target, humanize.Age(leaderLease.Age.Truncate(time.Second)))
 }
 
-// buildPlan is what will happen.
-func (o *Options) buildPlan(ctx context.Context, w change.Without) *change.Plan {
-	g := o.Group
-	p := &change.Plan{
-		Title: fmt.Sprintf("Fence %s/%s: %s", g.Namespace, g.Name, o.Target),
+// buildPlan returns the plan that the user confirms, from the impact of losing the target replica.
+func (o *Options) buildPlan(ctx context.Context, impact change.Without) *change.Plan {
+	group := o.Group
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Fence %s/%s: %s", group.Namespace, group.Name, o.Target),
 		Level: change.Reversible,
 		Word:  o.Target,
 		Undo:  o.Command("fence off", o.Name, o.Target),
 	}
-	switch {
-	case w.Primary:
-		p.Add("checks", "can take over without data loss: %s", strings.Join(w.Successors, ", "))
-		p.Add("effect", "a switchover comes first, writes stop %s; then SQL Server on %s is stopped",
-			change.Expected(g), o.Target)
-		o.AddOutage(ctx, p, w.Successors...)
-		o.AddLeftBehind(p)
-		p.Raise(change.Outage)
-	default:
-		p.Add("effect", "SQL Server on %s is stopped; its readers are disconnected", o.Target)
+
+	if impact.Primary {
+		plan.Add("checks", "can take over without data loss: %s", strings.Join(impact.Successors, ", "))
+		plan.Add("effect", "a switchover comes first, writes stop %s; then SQL Server on %s is stopped",
+			change.Expected(group), o.Target)
+		o.AddOutage(ctx, plan, impact.Successors...)
+		o.AddLeftBehind(plan)
+		plan.Raise(change.Outage)
+	} else {
+		plan.Add("effect", "SQL Server on %s is stopped; its readers are disconnected", o.Target)
 	}
 
-	if text := w.Describe(); text != "" {
-		p.Add("writes", "%s", text)
-		p.Raise(change.Outage)
+	if text := impact.Describe(); text != "" {
+		plan.Add("writes", "%s", text)
+		plan.Raise(change.Outage)
 	}
 
-	if w.Headless {
-		p.Add("risk",
+	if impact.Headless {
+		plan.Add("risk",
 			"there is no primary: without %s, fewer replicas can prove what was committed, "+
 				"and failover may stay blocked", o.Target)
-		p.Raise(change.Copy)
+		plan.Raise(change.Copy)
 	}
 
-	if w.LastCandidate {
-		p.Add("risk", "afterwards no replica can take over from the primary: if it fails, writes stop until you act")
-		p.Raise(change.Copy)
+	if impact.LastCandidate {
+		plan.Add("risk", "afterwards no replica can take over from the primary: if it fails, writes stop until you act")
+		plan.Raise(change.Copy)
 	}
 
-	p.Add("after",
+	plan.Add("after",
 		"the pod and its data are kept; until %s is back, the primary cannot truncate its transaction log: "+
 			"watch its disk space", o.Target)
-	p.Add("undo", "%s", p.Undo)
+	plan.Add("undo", "%s", plan.Undo)
 
-	return p
+	return plan
 }
 
-// waitUntilFenced follows until the server is stopped, and until another replica is primary
-// where this one was.
-func (o *Options) waitUntilFenced(ctx context.Context, r *change.Result) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	before := r.From
-	t.Done("fence of %s requested", o.Target)
+// waitUntilFenced prints progress until the target's SQL Server is stopped and the target is no longer the primary.
+func (o *Options) waitUntilFenced(ctx context.Context, result *change.Result) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	oldPrimary := result.From
+	progress.Done("fence of %s requested", o.Target)
 
-	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		list, err := o.readFences(g)
+	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
+		fences, err := o.readFences(group)
 		if err != nil {
 			return false, err
 		}
 
-		if change.FindFence(list, o.Target) == nil {
+		if change.FindFence(fences, o.Target) == nil {
 			return false, exit.Errorf(exit.Conflict, "", "%s was unfenced by someone else", o.Target)
 		}
 
-		t.Operation(g)
+		progress.Operation(group)
 
-		s := change.StatusOf(g, o.Target)
-		if before == o.Target && g.Status.PrimaryReplica != "" && g.Status.PrimaryReplica != before {
-			r.To = g.Status.PrimaryReplica
-			t.Done("%s promoted", r.To)
+		replica := change.StatusOf(group, o.Target)
+		if oldPrimary == o.Target && group.Status.PrimaryReplica != "" && group.Status.PrimaryReplica != oldPrimary {
+			result.To = group.Status.PrimaryReplica
+			progress.Done("%s promoted", result.To)
 		}
 
 		switch {
-		case s == nil || !s.Fenced:
-			t.Step("waiting for the operator to notice")
+		case replica == nil || !replica.Fenced:
+			progress.Step("waiting for the operator to notice")
 		case !o.Wait:
-			t.Done("accepted; the operator continues in the background")
-			r.Result = change.ResultRunning
+			progress.Done("accepted; the operator continues in the background")
+			result.Result = change.ResultRunning
 
 			return true, nil
-		case s.State == ag.StateFenced && !s.Ready && g.Status.PrimaryReplica != o.Target:
-			t.Done("%s fenced: SQL Server is stopped", o.Target)
+		case replica.State == ag.StateFenced && !replica.Ready && group.Status.PrimaryReplica != o.Target:
+			progress.Done("%s fenced: SQL Server is stopped", o.Target)
 
-			if r.Result == "" {
-				r.Result = change.ResultDone
+			if result.Result == "" {
+				result.Result = change.ResultDone
 			}
 
 			return true, nil
-		case change.Operation(g) == nil:
-			t.Step("%s is stopping", o.Target)
+		case change.Operation(group) == nil:
+			progress.Step("%s is stopping", o.Target)
 		}
 
 		return false, nil
 	})
 }
 
-// unfenceReplica takes the fence away.
-func (o *Options) unfenceReplica(ctx context.Context, r *change.Result) error {
-	list, err := o.readFences(o.Group)
+// unfenceReplica removes the fence of the target replica of a group, and waits until the replica is synchronized.
+func (o *Options) unfenceReplica(ctx context.Context, result *change.Result) error {
+	fences, err := o.readFences(o.Group)
 	if err != nil {
 		return err
 	}
 
-	if change.FindFence(list, o.Target) == nil {
+	if change.FindFence(fences, o.Target) == nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is not fenced\n", o.Streams.Mark(iostreams.MarkOK), o.Target)
-		r.Result = change.ResultAlreadySo
-		r.Message = "not fenced"
+		result.Result = change.ResultAlreadySo
+		result.Message = "not fenced"
 
 		return nil
 	}
 
-	p := &change.Plan{Title: fmt.Sprintf("Unfence %s/%s: %s", o.Namespace, o.Name, o.Target), Level: change.Reversible}
-	p.Add("was", "%s", change.FenceText(*change.FindFence(list, o.Target)))
-	p.Add("effect", "SQL Server starts and catches up; then the replica can take over again")
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Unfence %s/%s: %s", o.Namespace, o.Name, o.Target),
+		Level: change.Reversible,
+	}
+	plan.Add("was", "%s", change.FenceText(*change.FindFence(fences, o.Target)))
+	plan.Add("effect", "SQL Server starts and catches up; then the replica can take over again")
 
-	r.Plan = p.Lines
-	apply := func(g *v1alpha1.SQLServerAvailabilityGroup) error {
-		now, err := o.readFences(g)
+	result.Plan = plan.Lines
+	removeFence := func(group *v1alpha1.SQLServerAvailabilityGroup) error {
+		current, err := o.readFences(group)
 		if err != nil {
 			return err
 		}
 
-		return change.WriteFences(g, slices.DeleteFunc(now, func(f v1alpha1.FencedReplica) bool {
-			return f.Replica == o.Target
+		return change.WriteFences(group, slices.DeleteFunc(current, func(fence v1alpha1.FencedReplica) bool {
+			return fence.Replica == o.Target
 		}))
 	}
-	if applied, err := o.Apply(r, p, "", func() error {
-		return o.Patch(ctx, "unfence a replica of", apply)
-	}); !applied {
+
+	patch := func() error { return o.Patch(ctx, "unfence a replica of", removeFence) }
+	if applied, err := o.Apply(result, plan, "", patch); !applied {
 		return err
 	}
 
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("%s unfenced", o.Target)
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("%s unfenced", o.Target)
 
-	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		s := change.StatusOf(g, o.Target)
+	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
+		replica := change.StatusOf(group, o.Target)
 		switch {
-		case s == nil || s.Fenced:
-			t.Step("waiting for the operator to notice")
+		case replica == nil || replica.Fenced:
+			progress.Step("waiting for the operator to notice")
 		case !o.Wait:
-			t.Done("accepted; SQL Server is starting")
-			r.Result = change.ResultRunning
+			progress.Done("accepted; SQL Server is starting")
+			result.Result = change.ResultRunning
 
 			return true, nil
-		case change.IsSynchronized(s):
-			t.Done("%s is back: %s", o.Target, s.State)
-			r.Result = change.ResultDone
+		case change.IsSynchronized(replica):
+			progress.Done("%s is back: %s", o.Target, replica.State)
+			result.Result = change.ResultDone
 
 			return true, nil
 		default:
-			t.Step("%s", change.Joining(s))
+			progress.Step("%s", change.Joining(replica))
 		}
 
 		return false, nil

@@ -13,110 +13,127 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 )
 
-// isAvailable: the only server of an instance accepts logins.
-func isAvailable(i *v1alpha1.SQLServerInstance) bool {
-	return meta.IsStatusConditionTrue(i.Status.Conditions, v1alpha1.ConditionAvailable)
+// These are the states that waitForInstance can wait for.
+const (
+	untilStopped   = false
+	untilAvailable = true
+)
+
+// isAvailable reports whether the instance's server accepts logins.
+func isAvailable(instance *v1alpha1.SQLServerInstance) bool {
+	return meta.IsStatusConditionTrue(instance.Status.Conditions, v1alpha1.ConditionAvailable)
 }
 
-// fenceInstance stops the only server there is.
-func (o *Options) fenceInstance(ctx context.Context, r *change.Result) error {
-	list, err := o.readFences(o.Instance)
+// fenceInstance fences the only server of a standalone instance, and waits until it is stopped. If the fence exists
+// already, it only waits.
+func (o *Options) fenceInstance(ctx context.Context, result *change.Result) error {
+	fences, err := o.readFences(o.Instance)
 	if err != nil {
 		return err
 	}
 
-	if f := change.FindFence(list, o.Target); f != nil {
-		fmt.Fprintf(o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Target, change.FenceText(*f))
-		r.Result, r.Message = change.ResultAlreadySo, change.FenceText(*f)
+	if fence := change.FindFence(fences, o.Target); fence != nil {
+		fmt.Fprintf(
+			o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Target, change.FenceText(*fence),
+		)
+		result.Result = change.ResultAlreadySo
+		result.Message = change.FenceText(*fence)
 
 		if o.Dry() || !isAvailable(o.Instance) {
 			return nil
 		}
 
-		return o.waitForInstance(ctx, r, false)
+		return o.waitForInstance(ctx, result, untilStopped)
 	}
 
 	if err := o.Intend(ctx, running.Change{Kind: running.Fence}); err != nil {
 		return err
 	}
 
-	p := &change.Plan{
+	plan := &change.Plan{
 		Title: fmt.Sprintf("Fence %s/%s: %s", o.Namespace, o.Name, o.Target),
 		Level: change.Outage,
 		Undo:  o.Command("fence off", o.Name, o.Target),
 	}
-	p.Add("effect", "the only server of %s is stopped: no client can connect until you unfence it", o.Name)
-	p.Add("after", "the pod and its data are kept; SQL Server stays stopped when the pod or the operator restarts")
-	p.Add("undo", "%s", p.Undo)
+	plan.Add("effect", "the only server of %s is stopped: no client can connect until you unfence it", o.Name)
+	plan.Add("after", "the pod and its data are kept; SQL Server stays stopped when the pod or the operator restarts")
+	plan.Add("undo", "%s", plan.Undo)
 
-	if applied, err := o.applyFence(ctx, r, p, "fence"); !applied {
+	if applied, err := o.applyFence(ctx, result, plan, "fence"); !applied {
 		return err
 	}
 
-	return o.waitForInstance(ctx, r, false)
+	return o.waitForInstance(ctx, result, untilStopped)
 }
 
-// unfenceInstance lets it start.
-func (o *Options) unfenceInstance(ctx context.Context, r *change.Result) error {
-	list, err := o.readFences(o.Instance)
+// unfenceInstance removes the fence of a standalone instance, and waits until its server accepts logins.
+func (o *Options) unfenceInstance(ctx context.Context, result *change.Result) error {
+	fences, err := o.readFences(o.Instance)
 	if err != nil {
 		return err
 	}
 
-	f := change.FindFence(list, o.Target)
-	if f == nil {
+	fence := change.FindFence(fences, o.Target)
+	if fence == nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is not fenced\n", o.Streams.Mark(iostreams.MarkOK), o.Target)
-		r.Result = change.ResultAlreadySo
-		r.Message = "not fenced"
+		result.Result = change.ResultAlreadySo
+		result.Message = "not fenced"
 
 		return nil
 	}
 
-	p := &change.Plan{Title: fmt.Sprintf("Unfence %s/%s: %s", o.Namespace, o.Name, o.Target), Level: change.Reversible}
-	p.Add("was", "%s", change.FenceText(*f))
-	p.Add("effect", "SQL Server starts")
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Unfence %s/%s: %s", o.Namespace, o.Name, o.Target),
+		Level: change.Reversible,
+	}
+	plan.Add("was", "%s", change.FenceText(*fence))
+	plan.Add("effect", "SQL Server starts")
 
-	r.Plan = p.Lines
-	apply := func(s server.View) error { return change.WriteFences(s.Instance, nil) } // it has one server
-	if applied, err := o.Apply(r, p, "", func() error { return o.PatchServer(ctx, "unfence", apply) }); !applied {
+	result.Plan = plan.Lines
+
+	// An instance has one server, so this removes all fences.
+	removeFence := func(s server.View) error { return change.WriteFences(s.Instance, nil) }
+
+	patch := func() error { return o.PatchServer(ctx, "unfence", removeFence) }
+	if applied, err := o.Apply(result, plan, "", patch); !applied {
 		return err
 	}
 
-	return o.waitForInstance(ctx, r, true)
+	return o.waitForInstance(ctx, result, untilAvailable)
 }
 
-// waitForInstance until the server is as it was ordered to be.
-func (o *Options) waitForInstance(ctx context.Context, r *change.Result, wantUp bool) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
+// waitForInstance prints progress until the server accepts logins or, if wantAvailable is false, is stopped.
+func (o *Options) waitForInstance(ctx context.Context, result *change.Result, wantAvailable bool) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
 
-	word := "%s fenced: SQL Server is stopped"
-	doing := "stopping"
-	if wantUp {
-		word = "%s is back: it accepts logins"
-		doing = "starting"
+	doneFormat := "%s fenced: SQL Server is stopped"
+	activity := "stopping"
+	if wantAvailable {
+		doneFormat = "%s is back: it accepts logins"
+		activity = "starting"
 	}
 
-	t.Done("change of %s requested", o.Target)
+	progress.Done("change of %s requested", o.Target)
 
-	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {
+	return o.FollowInstance(ctx, progress, func(instance *v1alpha1.SQLServerInstance) (bool, error) {
 		switch {
-		case isAvailable(i) == wantUp:
-			t.Done(word, o.Target)
+		case isAvailable(instance) == wantAvailable:
+			progress.Done(doneFormat, o.Target)
 
-			if r.Result == "" {
-				r.Result = change.ResultDone
+			if result.Result == "" {
+				result.Result = change.ResultDone
 			}
 
 			return true, nil
 		case !o.Wait:
-			t.Done("the instance manager acts within seconds")
-			r.Result = change.ResultRunning
+			progress.Done("the instance manager acts within seconds")
+			result.Result = change.ResultRunning
 
 			return true, nil
 		}
 
-		t.Step("%s is %s", o.Target, doing)
+		progress.Step("%s is %s", o.Target, activity)
 
 		return false, nil
 	})

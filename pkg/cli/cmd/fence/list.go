@@ -21,7 +21,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
-// List is the document of `fence list`.
+// listTimeout limits the reading of the groups and instances.
+const listTimeout = 30 * time.Second
+
+// List is the JSON or YAML output of `fence list`.
 type List struct {
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
@@ -80,36 +83,36 @@ func (o *listOptions) run(ctx context.Context) error {
 
 	doc := List{APIVersion: cmdline.APIVersion, Kind: "FenceList", Items: []Item{}}
 	var names []string
-	for _, x := range objects {
-		fenced, err := v1alpha1.ParseFenced(x.GetAnnotations()[v1alpha1.AnnotationFenced])
+	for _, object := range objects {
+		fenced, err := v1alpha1.ParseFenced(object.GetAnnotations()[v1alpha1.AnnotationFenced])
 		if err != nil {
 			fmt.Fprintf(
 				o.streams.ErrOut,
 				"%s %s/%s: %v\n",
 				o.streams.Mark(iostreams.MarkWarn),
-				x.GetNamespace(),
-				x.GetName(),
+				object.GetNamespace(),
+				object.GetName(),
 				err,
 			)
 
 			continue
 		}
 
-		for _, f := range fenced {
-			it := Item{
-				Namespace: x.GetNamespace(),
-				Group:     x.GetName(),
-				Replica:   f.Replica,
-				By:        f.By,
-				Reason:    f.Reason,
-				State:     replicaState(x, f.Replica),
+		for _, fence := range fenced {
+			item := Item{
+				Namespace: object.GetNamespace(),
+				Group:     object.GetName(),
+				Replica:   fence.Replica,
+				By:        fence.By,
+				Reason:    fence.Reason,
+				State:     replicaState(object, fence.Replica),
 			}
-			if f.Since != nil {
-				it.Since = f.Since.UTC().Format(time.RFC3339)
+			if fence.Since != nil {
+				item.Since = fence.Since.UTC().Format(time.RFC3339)
 			}
 
-			doc.Items = append(doc.Items, it)
-			names = append(names, "replica/"+f.Replica)
+			doc.Items = append(doc.Items, item)
+			names = append(names, "replica/"+fence.Replica)
 		}
 	}
 
@@ -123,30 +126,38 @@ func (o *listOptions) run(ctx context.Context) error {
 	}
 
 	rows := make([][]string, 0, len(doc.Items))
-	for _, it := range doc.Items {
-		rows = append(rows, []string{it.Namespace + "/" + it.Group, it.Replica, it.State, it.Since, it.By, it.Reason})
+	for _, item := range doc.Items {
+		rows = append(rows, []string{
+			item.Namespace + "/" + item.Group,
+			item.Replica,
+			item.State,
+			item.Since,
+			item.By,
+			item.Reason,
+		})
 	}
 
 	return ui.WriteTable(o.streams.Out, []string{"GROUP", "REPLICA", "STATE", "SINCE", "BY", "REASON"}, rows)
 }
 
-// replicaState a replica as the status tells it.
-func replicaState(x client.Object, replica string) string {
-	switch x := x.(type) {
+// replicaState returns the state of a replica from the status of its group or instance, or "" if it has none.
+func replicaState(object client.Object, replica string) string {
+	switch object := object.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
-		if s := change.StatusOf(x, replica); s != nil {
+		if s := change.StatusOf(object, replica); s != nil {
 			return s.State
 		}
 	case *v1alpha1.SQLServerInstance:
-		return strings.ToLower(string(x.Status.Phase))
+		return strings.ToLower(string(object.Status.Phase))
 	}
 
 	return ""
 }
 
-// listServers are the group or instance of the name, or all of them.
+// listServers returns the group or instance that the user has named. Without a name, it returns all of the namespace,
+// or of all namespaces with -A.
 func (o *listOptions) listServers(ctx context.Context) ([]client.Object, error) {
-	ns, _, err := o.factory.Namespace()
+	namespace, _, err := o.factory.Namespace()
 	if err != nil {
 		return nil, err
 	}
@@ -156,16 +167,16 @@ func (o *listOptions) listServers(ctx context.Context) ([]client.Object, error) 
 		return nil, err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 
 	if o.name != "" {
-		return o.getNamedServer(ctx, c, ns)
+		return o.getNamedServer(ctx, c, namespace)
 	}
 
 	var opts []client.ListOption
 	if !o.allNamespaces {
-		opts = append(opts, client.InNamespace(ns))
+		opts = append(opts, client.InNamespace(namespace))
 	}
 
 	var groups v1alpha1.SQLServerAvailabilityGroupList
@@ -178,9 +189,9 @@ func (o *listOptions) listServers(ctx context.Context) ([]client.Object, error) 
 		return nil, fmt.Errorf("list availability groups: %w", err)
 	}
 
-	var out []client.Object
+	var servers []client.Object
 	for i := range groups.Items {
-		out = append(out, &groups.Items[i])
+		servers = append(servers, &groups.Items[i])
 	}
 
 	var instances v1alpha1.SQLServerInstanceList
@@ -189,30 +200,31 @@ func (o *listOptions) listServers(ctx context.Context) ([]client.Object, error) 
 	}
 
 	for i := range instances.Items {
-		out = append(out, &instances.Items[i])
+		servers = append(servers, &instances.Items[i])
 	}
 
-	return out, nil
+	return servers, nil
 }
 
-func (o *listOptions) getNamedServer(ctx context.Context, c client.Client, ns string) ([]client.Object, error) {
-	key := client.ObjectKey{Namespace: ns, Name: o.name}
+// getNamedServer returns the group with the given name, or else the instance, as a list of one.
+func (o *listOptions) getNamedServer(ctx context.Context, c client.Client, namespace string) ([]client.Object, error) {
+	key := client.ObjectKey{Namespace: namespace, Name: o.name}
 
-	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	err := c.Get(ctx, key, g)
+	group := &v1alpha1.SQLServerAvailabilityGroup{}
+	err := c.Get(ctx, key, group)
 	if err == nil {
-		return []client.Object{g}, nil
+		return []client.Object{group}, nil
 	}
 
 	if !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err) {
 		return nil, fmt.Errorf("read availability group %s: %w", o.name, err)
 	}
 
-	i := &v1alpha1.SQLServerInstance{}
-	if err := c.Get(ctx, key, i); err != nil {
+	instance := &v1alpha1.SQLServerInstance{}
+	if err := c.Get(ctx, key, instance); err != nil {
 		return nil, exit.Errorf(exit.NotFound, o.factory.Program().Command("status")+" lists all groups and instances",
-			"there is no availability group or instance %s in namespace %s", o.name, ns)
+			"there is no availability group or instance %s in namespace %s", o.name, namespace)
 	}
 
-	return []client.Object{i}, nil
+	return []client.Object{instance}, nil
 }
