@@ -10,38 +10,39 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// isAwaitedForcedFailover tells whether this call is a forced failover, and the group waits for one. It is then sent
-// although another failover is in progress: that one cannot end without it.
+// isAwaitedForcedFailover reports whether this call is a forced failover and the group is blocked until it gets one.
+// Such a request is sent even while another failover is in progress, because that failover cannot finish without it.
 func (o *Options) isAwaitedForcedFailover() bool {
-	return o.maxLossSeconds != 0 && len(o.forceTargets) > 0
+	return o.isForced() && len(o.forceTargets) > 0
 }
 
-// isTargetOffered tells whether a block names this very call. Its target may be the primary itself.
+// isTargetOffered reports whether this call is exactly the forced failover that a block suggests. The suggested target
+// may be the primary itself.
 func (o *Options) isTargetOffered() bool {
-	return o.maxLossSeconds != 0 && slices.Contains(o.forceTargets, o.To)
+	return o.isForced() && slices.Contains(o.forceTargets, o.To)
 }
 
-// forceTargetsInStatus are the replicas to which the status offers a forced failover.
-func forceTargetsInStatus(g *v1alpha1.SQLServerAvailabilityGroup) []string {
+// forceTargetsInStatus returns the replicas that the status suggests as targets of a forced failover.
+func forceTargetsInStatus(group *v1alpha1.SQLServerAvailabilityGroup) []string {
 	var names []string
-	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionFailoverBlocked); c != nil {
-		names = advice.ForceTargets(c.Message)
+	if blocked := meta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionFailoverBlocked); blocked != nil {
+		names = advice.ForceTargets(blocked.Message)
 	}
 
-	if m := g.Status.Memory; m != nil { // the message of a condition may be cut short
-		for _, b := range m.Blocks {
-			names = append(names, advice.ForceTargets(b.Message)...)
+	if memory := group.Status.Memory; memory != nil { // the message of a condition may be cut short
+		for _, block := range memory.Blocks {
+			names = append(names, advice.ForceTargets(block.Message)...)
 		}
 	}
 
 	return names
 }
 
-// forceTargetsInBlocks are the replicas to which the blocks of a pass offer a forced failover.
+// forceTargetsInBlocks returns the replicas that the blocks suggest as targets of a forced failover.
 func forceTargetsInBlocks(blocks []ag.Block) []string {
 	var names []string
-	for _, b := range blocks {
-		names = append(names, advice.ForceTargets(b.Message)...)
+	for _, block := range blocks {
+		names = append(names, advice.ForceTargets(block.Message)...)
 	}
 
 	return names

@@ -26,7 +26,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Engine runs passes over one group; *live.System is the real one.
+// Engine runs the operator's failover logic for one group inside the plugin. Look observes the group once, and Drive
+// observes and acts until done returns true. *live.System is the real implementation.
 type Engine interface {
 	Look(ctx context.Context, key ag.Key, clk clock.Clock) (agops.Report, error)
 	Drive(ctx context.Context, key ag.Key, clk clock.Clock, done func(agops.Report) bool) (agops.Report, error)
@@ -44,7 +45,7 @@ type EngineFunc func(
 	progress func(agops.Done),
 ) Engine
 
-// newLiveEngine reaches servers and instance managers through the API server.
+// newLiveEngine returns an engine that reaches the servers and instance managers through the API server.
 func newLiveEngine(
 	config *rest.Config,
 	c client.Client,
@@ -63,21 +64,22 @@ func newLiveEngine(
 }
 
 const (
-	// defaultLeaderLeaseDuration is how long it holds when the Lease does not say so.
+	// defaultLeaderLeaseDuration applies if the operator's leader Lease states no duration.
 	defaultLeaderLeaseDuration = 15 * time.Second
-	// leaderLeaseMargin is waited longer, so that a slow renewal is not taken for none.
+	// leaderLeaseMargin is added to that duration, so that a slow renewal is not mistaken for a stopped operator.
 	leaderLeaseMargin = 3 * time.Second
-	// observeTimeout is the deadline of the first look at everything, which waits for slow views.
+	// observeTimeout limits the first observation of the group, which waits for slow system views.
 	observeTimeout = 3 * time.Minute
-	// rejoinTimeout is how long the old primary is waited for once the move itself is done.
+	// rejoinTimeout limits the wait for the old primary to rejoin after the promotion.
 	rejoinTimeout = 45 * time.Second
-	// releaseTimeout is the deadline of giving away what was begun.
+	// releaseTimeout limits the release of an unfinished operation to the next run.
 	releaseTimeout = 5 * time.Second
 )
 
 func (o *Options) groupKey() ag.Key { return ag.Key{Namespace: o.Namespace, Name: o.Name} }
 
-// observeDirectly replaces the status, which no operator keeps up to date, with what the plugin observes now.
+// observeDirectly creates the engine, and replaces the local copy of the status with what the engine observes now,
+// because no operator keeps the status up to date. If it succeeds, the caller must close the engine.
 func (o *Options) observeDirectly(ctx context.Context) error {
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
@@ -111,28 +113,30 @@ func (o *Options) observeDirectly(ctx context.Context) error {
 
 	overwriteStatus(o.Group, report)
 
-	if report.Authority.Operation == nil { // else the look has stopped at the operation of another owner
+	// An observation stops at an operation that another process owns, so it has no usable blocks then.
+	if report.Authority.Operation == nil {
 		o.forceTargets = forceTargetsInBlocks(report.Decision.Blocks)
 	}
 
 	return nil
 }
 
-// overwriteStatus writes what was seen over the copy of the status that this call decides by.
-func overwriteStatus(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
-	s := &g.Status
+// overwriteStatus writes the engine's observations over the local copy of the status, on which this call
+// bases its checks and its plan.
+func overwriteStatus(group *v1alpha1.SQLServerAvailabilityGroup, report agops.Report) {
+	status := &group.Status
 
-	s.PrimaryReplica = ""
-	s.TargetPrimary = ""
-	if s.Authority == nil {
-		s.Authority = &v1alpha1.AuthorityStatus{}
+	status.PrimaryReplica = ""
+	status.TargetPrimary = ""
+	if status.Authority == nil {
+		status.Authority = &v1alpha1.AuthorityStatus{}
 	}
 
-	s.Authority.Holder = r.Authority.Holder.Replica
-	s.Authority.Operation = nil
-	if op := r.Authority.Operation; op != nil {
-		s.TargetPrimary = op.Target
-		s.Authority.Operation = &v1alpha1.OperationStatus{
+	status.Authority.Holder = report.Authority.Holder.Replica
+	status.Authority.Operation = nil
+	if op := report.Authority.Operation; op != nil {
+		status.TargetPrimary = op.Target
+		status.Authority.Operation = &v1alpha1.OperationStatus{
 			ID:     op.ID,
 			Kind:   string(op.Kind),
 			Phase:  string(op.Phase),
@@ -141,11 +145,13 @@ func overwriteStatus(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 		}
 	}
 
-	s.Memory = cmp.Or(s.Memory, &v1alpha1.MemoryStatus{})
+	if status.Memory == nil {
+		status.Memory = &v1alpha1.MemoryStatus{}
+	}
 
-	s.Memory.Certificates = kubestore.CertificateStatuses(r.Memory.Certificates)
-	s.ReplicaStatuses = nil
-	for _, x := range r.Snapshot.Replicas {
+	status.Memory.Certificates = kubestore.CertificateStatuses(report.Memory.Certificates)
+	status.ReplicaStatuses = nil
+	for _, x := range report.Snapshot.Replicas {
 		out := v1alpha1.ReplicaStatus{
 			Name:           x.Name,
 			Role:           string(x.Local.Role),
@@ -157,11 +163,11 @@ func overwriteStatus(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 			out.AvailabilityMode = v1alpha1.SynchronousCommit
 		}
 
-		if x.Local.Role == ag.RolePrimary && (x.Name == r.Authority.Holder.Replica || !r.Authority.Exists) {
-			s.PrimaryReplica = x.Name
+		if x.Local.Role == ag.RolePrimary && (x.Name == report.Authority.Holder.Replica || !report.Authority.Exists) {
+			status.PrimaryReplica = x.Name
 		}
 
-		for _, d := range r.Decision.Readiness {
+		for _, d := range report.Decision.Readiness {
 			if d.Replica == x.Name {
 				out.FailoverReady = d.Ready
 				out.FailoverRefusal = d.Message
@@ -171,29 +177,29 @@ func overwriteStatus(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 			}
 		}
 
-		s.ReplicaStatuses = append(s.ReplicaStatuses, out)
+		status.ReplicaStatuses = append(status.ReplicaStatuses, out)
 	}
 }
 
-// printAction prints what was tried, good or bad.
-func (o *Options) printAction(d agops.Done) {
+// printAction prints an action that the engine has tried, with its error if it failed.
+func (o *Options) printAction(action agops.Done) {
 	if o.progress == nil {
 		return
 	}
 
-	if d.Err != nil {
-		o.progress.Warn("%s: %v", d.What, d.Err)
+	if action.Err != nil {
+		o.progress.Warn("%s: %v", action.What, action.Err)
 		return
 	}
 
-	o.progress.Done("%s", d.What)
+	o.progress.Done("%s", action.What)
 }
 
 // runDirect carries out the request in the foreground. The request is stored in the group as usual, so an
 // operator that returns meanwhile can finish it. The process that loses a compare-and-swap on the Lease
 // stops and reads the state again.
-func (o *Options) runDirect(ctx context.Context, r *change.Result, pending *v1alpha1.Request) error {
-	o.progress = o.StartProgress(r)
+func (o *Options) runDirect(ctx context.Context, result *change.Result, pending *v1alpha1.Request) error {
+	o.progress = o.StartProgress(result)
 	defer o.progress.Stop()
 
 	if err := o.refuseIfOperatorActive(ctx); err != nil {
@@ -203,82 +209,95 @@ func (o *Options) runDirect(ctx context.Context, r *change.Result, pending *v1al
 	o.progress.Stop()
 
 	if pending == nil && change.Operation(o.Group) != nil {
-		if blocked, err := o.finishOperation(ctx, r); !blocked {
+		// An unfinished operation comes first. This call sends its own request only if that operation waits for it.
+		if blocked, err := o.finishOperation(ctx, result); !blocked {
 			return err
 		}
 	}
 
 	if pending == nil {
 		var err error
-		if pending, err = o.confirmAndSend(ctx, r); err != nil {
+		if pending, err = o.confirmAndSend(ctx, result); err != nil {
 			return err
 		}
 	}
 
-	r.RequestID = pending.ID
-	r.Request = pending
+	result.RequestID = pending.ID
+	result.Request = pending
 	o.progress.Done("request %s sent; performing it from here", pending.ID)
-	drive, cancel := o.withTimeout(ctx)
+	driveCtx, cancel := o.withTimeout(ctx)
 	defer cancel()
 	clk := o.Factory.Clock()
-	var answered time.Time
+	var promotedAt time.Time
 
-	report, err := o.engine.Drive(drive, o.groupKey(), clk, func(p agops.Report) bool {
-		last := p.Memory.LastResult
-		if last == nil || last.ID != pending.ID || last.Result == v1alpha1.RequestRunning {
-			o.showProgress(p)
+	isFinished := func(pass agops.Report) bool {
+		if !hasFinalResult(pass, pending.ID) {
+			o.showProgress(pass)
 			return false
 		}
 
-		if last.Result != v1alpha1.RequestDone {
+		if pass.Memory.LastResult.Result != v1alpha1.RequestDone {
 			return true
 		}
 
-		if answered.IsZero() {
-			answered = clk.Now()
+		if promotedAt.IsZero() {
+			promotedAt = clk.Now()
 			o.progress.Step("waiting for the old primary to rejoin as a secondary")
 		}
 
-		return isSettled(p) || clk.Since(answered) > rejoinTimeout
-	})
-	last := report.Memory.LastResult
-	if last == nil || last.ID != pending.ID || last.Result == v1alpha1.RequestRunning {
-		return o.abandonOperation(drive, r, err)
+		return isSettled(pass) || clk.Since(promotedAt) > rejoinTimeout
 	}
 
-	g := o.Group.DeepCopy()
-	g.Status.History = nil
-	for _, h := range report.Memory.History {
-		if h.RequestID == pending.ID {
-			r.From = h.From
-			r.To = h.To
-			r.WritesDown = change.WritesDown(g.Status.Outages, h.StartedAt, h.CompletedAt).Seconds()
+	report, err := o.engine.Drive(driveCtx, o.groupKey(), clk, isFinished)
+	if !hasFinalResult(report, pending.ID) {
+		return o.abandonOperation(driveCtx, result, err)
+	}
+
+	// The history in the status predates this run, so the details come from the engine's report.
+	group := o.Group.DeepCopy()
+	group.Status.History = nil
+	for _, roleChange := range report.Memory.History {
+		if roleChange.RequestID == pending.ID {
+			result.From = roleChange.From
+			result.To = roleChange.To
+			result.WritesDown = change.WritesDown(
+				group.Status.Outages, roleChange.StartedAt, roleChange.CompletedAt,
+			).Seconds()
 		}
 	}
 
-	return o.reportOutcome(g, v1alpha1.LastRequestStatus{
+	last := report.Memory.LastResult
+
+	return o.reportOutcome(group, v1alpha1.LastRequestStatus{
 		ID:      last.ID,
 		Target:  last.Target,
 		Result:  last.Result,
 		Reason:  last.Reason,
 		Message: last.Message,
-	}, r, o.progress)
+	}, result, o.progress)
+}
+
+// hasFinalResult reports whether the request with this ID has ended, successfully or not.
+func hasFinalResult(report agops.Report, requestID string) bool {
+	last := report.Memory.LastResult
+	return last != nil && last.ID == requestID && last.Result != v1alpha1.RequestRunning
 }
 
 // finishOperation completes an operation that another process began and can no longer finish. It first waits for the
 // operation's deadline, as for every operation of another owner. It stops early, and reports blocked, if the operation
 // is blocked until a forced failover such as this call.
-func (o *Options) finishOperation(ctx context.Context, r *change.Result) (blocked bool, err error) {
+func (o *Options) finishOperation(ctx context.Context, result *change.Result) (blocked bool, err error) {
 	op := change.Operation(o.Group)
-	o.progress.Done("finishing the %s from %s to %s from here", op.Kind, cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
-	drive, cancel := o.withTimeout(ctx)
+	o.progress.Done("finishing the %s from %s to %s from here",
+		op.Kind, cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
+	driveCtx, cancel := o.withTimeout(ctx)
 	defer cancel()
 
-	report, err := o.engine.Drive(drive, o.groupKey(), o.Factory.Clock(), func(p agops.Report) bool {
-		o.showProgress(p)
-		o.forceTargets = forceTargetsInBlocks(p.Decision.Blocks)
+	report, err := o.engine.Drive(driveCtx, o.groupKey(), o.Factory.Clock(), func(pass agops.Report) bool {
+		o.showProgress(pass)
+		o.forceTargets = forceTargetsInBlocks(pass.Decision.Blocks)
 
-		return isSettled(p) || o.isAwaitedForcedFailover()
+		return isSettled(pass) || o.isAwaitedForcedFailover()
 	})
 	if err == nil && o.isAwaitedForcedFailover() {
 		overwriteStatus(o.Group, report)
@@ -286,22 +305,22 @@ func (o *Options) finishOperation(ctx context.Context, r *change.Result) (blocke
 	}
 
 	if report.Authority.Operation != nil || err != nil {
-		return false, o.abandonOperation(drive, r, err)
+		return false, o.abandonOperation(driveCtx, result, err)
 	}
 
-	r.To = report.Authority.Holder.Replica
-	r.Result = change.ResultDone
-	o.progress.Done("%s is the primary", cmp.Or(r.To, "-"))
+	result.To = report.Authority.Holder.Replica
+	result.Result = change.ResultDone
+	o.progress.Done("%s is the primary", cmp.Or(result.To, "-"))
 
-	if o.To != "" && r.To != o.To {
+	if o.To != "" && result.To != o.To {
 		return false, exit.Errorf(exit.Unexpected, o.Command("failover", o.Name, "--direct", "--to", o.To),
-			"the primary is %s, not %s", cmp.Or(r.To, "-"), o.To)
+			"the primary is %s, not %s", cmp.Or(result.To, "-"), o.To)
 	}
 
 	return false, nil
 }
 
-// withTimeout by --timeout.
+// withTimeout returns a context that is canceled with errDirectTimeout after --timeout, if one is set.
 func (o *Options) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	if o.Timeout <= 0 {
 		return context.WithCancel(ctx)
@@ -310,29 +329,32 @@ func (o *Options) withTimeout(ctx context.Context) (context.Context, context.Can
 	return context.WithTimeoutCause(ctx, o.Timeout, errDirectTimeout)
 }
 
-// showProgress what a pass found.
-func (o *Options) showProgress(p agops.Report) {
-	if op := p.Authority.Operation; op != nil {
+// showProgress prints the phase of the operation in progress, and what blocks it.
+func (o *Options) showProgress(report agops.Report) {
+	if op := report.Authority.Operation; op != nil {
 		o.progress.Step("%s: %s -> %s", op.Phase, cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
 	} else {
 		o.progress.Step("checking the group")
 	}
 
-	for _, b := range p.Decision.Blocks {
-		o.progress.Step("blocked: %s %s", b.Rule, b.Message)
+	for _, block := range report.Decision.Blocks {
+		o.progress.Step("blocked: %s %s", block.Rule, block.Message)
 	}
 }
 
 var errDirectTimeout = errors.New("timeout")
 
-// isSettled: the record is at rest and every server that answers has its role.
-func isSettled(p agops.Report) bool {
-	if p.Authority.Operation != nil || len(p.Outcomes) > 0 {
+// isSettled reports whether no operation is in progress, the last pass took no action, and every server that responds
+// is a primary or a secondary.
+func isSettled(report agops.Report) bool {
+	if report.Authority.Operation != nil || len(report.Outcomes) > 0 {
 		return false
 	}
 
-	for _, x := range p.Snapshot.Replicas {
-		if x.Local.Reach == ag.ReachOK && x.Local.Role != ag.RolePrimary && x.Local.Role != ag.RoleSecondary {
+	for _, replica := range report.Snapshot.Replicas {
+		if replica.Local.Reach == ag.ReachOK &&
+			replica.Local.Role != ag.RolePrimary &&
+			replica.Local.Role != ag.RoleSecondary {
 			return false
 		}
 	}
@@ -340,16 +362,16 @@ func isSettled(p agops.Report) bool {
 	return true
 }
 
-// abandonOperation handles an operation that this run leaves unfinished. It stays so until the operator or
-// another run continues it.
-func (o *Options) abandonOperation(ctx context.Context, r *change.Result, err error) error {
+// abandonOperation releases an operation that this run leaves unfinished, and returns the error that tells the user so.
+// The operation stays unfinished until the operator or another run continues it.
+func (o *Options) abandonOperation(ctx context.Context, result *change.Result, err error) error {
 	hint := "to finish it, start the operator or run: " + o.Command("failover", o.Name, "--direct")
-	r.Result = change.ResultRunning
-	// Its own context has ended: what is given away here must be given all the same.
-	release, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTimeout)
+	result.Result = change.ResultRunning
+	// The release must happen even though ctx may already be canceled.
+	releaseCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTimeout)
 	defer cancel()
 
-	if _, err := o.engine.Release(release, o.groupKey()); err != nil {
+	if _, err := o.engine.Release(releaseCtx, o.groupKey()); err != nil {
 		o.progress.Warn("could not release the operation (%v): the next run must wait until its deadline", err)
 	}
 
@@ -366,61 +388,64 @@ func (o *Options) abandonOperation(ctx context.Context, r *change.Result, err er
 	return exit.With(exit.Unexpected, hint, fmt.Errorf("change the primary of %s: %w", o.Name, err))
 }
 
-// refuseIfOperatorActive refuses while a controller is active, which shows as a renewal of the leader Lease while it is watched.
-// It compares no clocks of different machines. If the leader Lease may not be read, the verb continues: the group's own
-// Lease keeps two processes from acting against each other.
+// refuseIfOperatorActive refuses while a controller is active, which shows as a renewal of the leader
+// Lease while it is watched.
+// It compares no clocks of different machines. If the leader Lease may not be read, the command continues: the group's
+// own Lease keeps two processes from acting against each other.
 func (o *Options) refuseIfOperatorActive(ctx context.Context) error {
-	var first coordinationv1.Lease
+	var initialLease coordinationv1.Lease
 
 	key := client.ObjectKey{Namespace: o.OperatorNamespace, Name: manifests.Name}
-	err := o.Client.Get(ctx, key, &first)
+	err := o.Client.Get(ctx, key, &initialLease)
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil
 	case apierrors.IsForbidden(err):
-		o.progress.Warn("cannot tell whether an operator is running: you are not allowed to read Lease %s in namespace %s",
-			manifests.Name, o.OperatorNamespace)
+		o.progress.Warn(
+			"cannot tell whether an operator is running: you are not allowed to read Lease %s in namespace %s",
+			manifests.Name, o.OperatorNamespace,
+		)
 
 		return nil
 	case err != nil:
 		return fmt.Errorf("check whether an operator is running: %w", err)
 	}
 
-	if first.Spec.HolderIdentity == nil || *first.Spec.HolderIdentity == "" {
+	if initialLease.Spec.HolderIdentity == nil || *initialLease.Spec.HolderIdentity == "" {
 		return nil
 	}
 
-	wait := defaultLeaderLeaseDuration
-	if s := first.Spec.LeaseDurationSeconds; s != nil && *s > 0 {
-		wait = time.Duration(*s) * time.Second
+	leaseDuration := defaultLeaderLeaseDuration
+	if s := initialLease.Spec.LeaseDurationSeconds; s != nil && *s > 0 {
+		leaseDuration = time.Duration(*s) * time.Second
 	}
 
 	clk := o.Factory.Clock()
-	end := clk.Now().Add(wait + leaderLeaseMargin)
+	deadline := clk.Now().Add(leaseDuration + leaderLeaseMargin)
 	ticker := clk.NewTicker(time.Second)
 	defer ticker.Stop()
 	o.progress.Step("checking for %s whether operator %s is still active",
-		humanize.Duration(wait+leaderLeaseMargin), *first.Spec.HolderIdentity)
+		humanize.Duration(leaseDuration+leaderLeaseMargin), *initialLease.Spec.HolderIdentity)
 
-	for clk.Now().Before(end) {
+	for clk.Now().Before(deadline) {
 		select {
 		case <-ctx.Done():
 			return exit.Errorf(exit.Interrupted, "", "interrupted; nothing was changed")
 		case <-ticker.C():
 		}
 
-		var now coordinationv1.Lease
-		if err := o.Client.Get(ctx, key, &now); err != nil {
+		var currentLease coordinationv1.Lease
+		if err := o.Client.Get(ctx, key, &currentLease); err != nil {
 			continue // the API server is asked again before anything is done
 		}
 
-		if now.Spec.HolderIdentity == nil || *now.Spec.HolderIdentity == "" {
+		if currentLease.Spec.HolderIdentity == nil || *currentLease.Spec.HolderIdentity == "" {
 			return nil
 		}
 
-		if now.ResourceVersion != first.ResourceVersion {
+		if currentLease.ResourceVersion != initialLease.ResourceVersion {
 			return exit.Errorf(exit.Refused, "run it without --direct: "+o.Command("failover", o.Name),
-				"cannot use --direct: operator %s is active", *now.Spec.HolderIdentity)
+				"cannot use --direct: operator %s is active", *currentLease.Spec.HolderIdentity)
 		}
 	}
 

@@ -1,5 +1,6 @@
 // Package failover is `kubectl mssql failover`: it asks the operator for a switchover or a forced
 // failover, or performs it itself under the group's Lease when no operator is running.
+// Begin reading at Options.run; direct.go has the path without an operator.
 package failover
 
 import (
@@ -23,27 +24,32 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Options of one call.
+// Options holds the flags and the state of one call of the command.
 type Options struct {
 	change.Call
 	To       string
 	DataLoss string
-	// Direct runs the engine here; OperatorNamespace is the namespace of the leader Lease.
-	Direct            bool
+	// Direct makes the plugin perform the failover itself.
+	Direct bool
+	// OperatorNamespace is the namespace of the operator's leader Lease.
 	OperatorNamespace string
 
 	NewID func() string
-	// Engine makes what runs the passes of --direct.
+	// Engine creates the engine that --direct uses.
 	Engine EngineFunc
 
+	// maxLossSeconds is the parsed --allow-data-loss: 0 for a switchover, unlimitedLoss, or a number of seconds.
 	maxLossSeconds int
 	engine         Engine
 	progress       *change.Progress
-	// forceTargets are the replicas to which a block offers a forced failover.
+	// forceTargets are the replicas that a block suggests as targets of a forced failover.
 	forceTargets []string
 }
 
-// New is the command.
+// unlimitedLoss is the value of maxLossSeconds that accepts any data loss.
+const unlimitedLoss = -1
+
+// New returns the failover command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{
 		Call: change.Call{
@@ -85,30 +91,30 @@ run or the operator can finish it.`,
 		},
 	}
 	o.AddTo(cmd, 2*time.Minute)
-	fl := cmd.Flags()
-	fl.StringVar(&o.To, "to", "", "Replica that becomes the primary; by default the operator chooses")
-	fl.StringVar(&o.DataLoss, "allow-data-loss", "",
+	flags := cmd.Flags()
+	flags.StringVar(&o.To, "to", "", "Replica that becomes the primary; by default the operator chooses")
+	flags.StringVar(&o.DataLoss, "allow-data-loss", "",
 		"Force the failover and accept data loss: at most this many seconds of commits, or \"unlimited\"")
-	fl.Lookup("allow-data-loss").NoOptDefVal = "unlimited"
-	fl.BoolVar(&o.Direct, "direct", false, "Perform the failover from here, when no operator is running")
-	fl.StringVar(&o.OperatorNamespace, "operator-namespace", manifests.DefaultNamespace,
+	flags.Lookup("allow-data-loss").NoOptDefVal = "unlimited"
+	flags.BoolVar(&o.Direct, "direct", false, "Perform the failover from here, when no operator is running")
+	flags.StringVar(&o.OperatorNamespace, "operator-namespace", manifests.DefaultNamespace,
 		"With --direct: namespace of the operator")
 
 	return cmd
 }
 
-// Run checks, asks, requests and waits.
+// Run checks the group, asks for confirmation, sends the request and waits for its result.
 func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{Target: o.To}, o.run)
 }
 
-func (o *Options) run(ctx context.Context, r *change.Result) error {
+func (o *Options) run(ctx context.Context, result *change.Result) error {
 	var err error
 	if o.maxLossSeconds, err = parseMaxLoss(o.DataLoss); err != nil {
 		return err
 	}
 
-	if o.maxLossSeconds != 0 && o.To == "" {
+	if o.isForced() && o.To == "" {
 		return exit.Errorf(exit.Usage, "add --to REPLICA", "--allow-data-loss needs a target replica")
 	}
 
@@ -135,19 +141,19 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		defer o.engine.Close()
 	}
 
-	g := o.Group
+	group := o.Group
 
-	r.From = g.Status.PrimaryReplica
-	busy := o.Intend(ctx, o.intendedChange())
+	result.From = group.Status.PrimaryReplica
+	conflictErr := o.Intend(ctx, o.intendedChange())
 	if o.Dry() {
-		return o.dryRun(ctx, r)
+		return o.dryRun(ctx, result)
 	}
 
-	if o.isAlreadyPrimary() && g.Status.TargetPrimary == "" {
+	if o.isAlreadyPrimary() && group.Status.TargetPrimary == "" {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already the primary\n", o.Streams.Mark(iostreams.MarkOK), o.To)
-		r.To = o.To
-		r.Result = change.ResultAlreadySo
-		r.Message = "already the primary"
+		result.To = o.To
+		result.Result = change.ResultAlreadySo
+		result.Message = "already the primary"
 
 		return nil
 	}
@@ -157,134 +163,149 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	if busy != nil && pending == nil && !o.isAwaitedForcedFailover() && (!o.Direct || o.isPromotingOtherReplica()) {
-		return busy
+	// Another change in progress refuses a new request, unless that change waits for this forced failover.
+	if conflictErr != nil && pending == nil && !o.isAwaitedForcedFailover() {
+		// With --direct, this call finishes the operation in progress, unless that has another target.
+		if !o.Direct || o.isPromotingOtherReplica() {
+			return conflictErr
+		}
 	}
 
 	if o.Direct {
-		return o.runDirect(ctx, r, pending)
+		return o.runDirect(ctx, result, pending)
 	}
 
 	if pending == nil {
-		if pending, err = o.confirmAndSend(ctx, r); err != nil {
+		if pending, err = o.confirmAndSend(ctx, result); err != nil {
 			return err
 		}
 	}
 
-	r.RequestID = pending.ID
-	r.Request = pending
+	result.RequestID = pending.ID
+	result.Request = pending
 
-	return o.followRequest(ctx, r, pending.ID)
+	return o.followRequest(ctx, result, pending.ID)
 }
 
-// intendedChange is a switchover, unless the primary has failed or the user forces the move.
+// isForced reports whether the user has accepted data loss with --allow-data-loss.
+func (o *Options) isForced() bool { return o.maxLossSeconds != 0 }
+
+// intendedChange describes this call for the check against other changes in progress. It is a switchover, unless
+// the primary has failed or the failover is forced.
 func (o *Options) intendedChange() running.Change {
-	s := &o.Group.Status
-	c := running.Change{Kind: running.Switchover, Replicas: []string{s.PrimaryReplica}, Request: true}
-	if p := change.StatusOf(o.Group, s.PrimaryReplica); p == nil ||
-		!p.Reachable ||
-		o.maxLossSeconds != 0 ||
-		meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionAvailable) {
-		c.Kind = running.Failover
+	status := &o.Group.Status
+	intended := running.Change{Kind: running.Switchover, Replicas: []string{status.PrimaryReplica}, Request: true}
+
+	primary := change.StatusOf(o.Group, status.PrimaryReplica)
+	primaryDown := primary == nil || !primary.Reachable
+	if primaryDown || o.isForced() || meta.IsStatusConditionFalse(status.Conditions, v1alpha1.ConditionAvailable) {
+		intended.Kind = running.Failover
 	}
 
-	return c
+	return intended
 }
 
-// isAlreadyPrimary: the target is the primary, and there is nothing to do. A primary whose configuration cannot be
-// committed may be promoted onto itself, and so may one that a block asks the user to choose.
+// isAlreadyPrimary reports whether the target is the primary, so that there is nothing to do. A forced
+// failover to the primary itself does have work to do if its configuration cannot be committed, or if a
+// block asks the user to choose it.
 func (o *Options) isAlreadyPrimary() bool {
-	s := o.Group.Status
-	stuck := o.maxLossSeconds != 0 && meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionConfigurationCommitPending)
+	status := o.Group.Status
+	forcesStuckCommit := o.isForced() &&
+		meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionConfigurationCommitPending)
 
-	return o.To != "" && s.PrimaryReplica == o.To && !stuck && !o.isTargetOffered()
+	targetIsPrimary := o.To != "" && status.PrimaryReplica == o.To
+
+	return targetIsPrimary && !forcesStuckCommit && !o.isTargetOffered()
 }
 
-// isSameRequest: the pending order is the one that this call would place.
-func (o *Options) isSameRequest(p *v1alpha1.Request) bool {
-	return p.Kind == v1alpha1.RequestFailover && p.AllowDataLoss == (o.maxLossSeconds != 0) && (o.To == "" || p.Target == o.To)
+// isSameRequest reports whether a pending request is the one that this call would send.
+func (o *Options) isSameRequest(pending *v1alpha1.Request) bool {
+	sameTarget := o.To == "" || pending.Target == o.To
+	return pending.Kind == v1alpha1.RequestFailover && pending.AllowDataLoss == o.isForced() && sameTarget
 }
 
-// isPromotingOtherReplica: the primary is on its way to another replica than the one asked for.
+// isPromotingOtherReplica reports whether an operation in progress promotes another replica than --to names.
 func (o *Options) isPromotingOtherReplica() bool {
 	op := change.Operation(o.Group)
 	return op != nil && o.To != "" && op.Target != o.To
 }
 
-// parseMaxLoss reads --allow-data-loss: 0 is planned, −1 unlimited.
+// parseMaxLoss converts --allow-data-loss to seconds. It returns 0 if the flag is not set, and
+// unlimitedLoss for "unlimited".
 func parseMaxLoss(text string) (int, error) {
 	switch text {
 	case "":
 		return 0, nil
 	case "unlimited":
-		return -1, nil
+		return unlimitedLoss, nil
 	}
 
-	d, err := time.ParseDuration(text)
+	duration, err := time.ParseDuration(text)
 	if err != nil {
-		d, err = time.ParseDuration(text + "s")
+		duration, err = time.ParseDuration(text + "s")
 	}
 
-	if err != nil || d < time.Second {
+	if err != nil || duration < time.Second {
 		return 0, exit.Errorf(exit.Usage, "write it as --allow-data-loss=60, or --allow-data-loss=unlimited",
 			"%q is not a number of seconds", text)
 	}
 
-	return int(d / time.Second), nil
+	return int(duration / time.Second), nil
 }
 
-// newRequest is the order of this call.
+// newRequest returns the failover request for this call's flags, with a new ID.
 func (o *Options) newRequest(ctx context.Context) v1alpha1.Request {
 	return o.Seen(ctx, v1alpha1.Request{
 		ID:             o.NewID(),
 		Kind:           v1alpha1.RequestFailover,
 		Target:         o.requestTarget(),
-		AllowDataLoss:  o.maxLossSeconds != 0,
+		AllowDataLoss:  o.isForced(),
 		MaxLossSeconds: max(o.maxLossSeconds, 0),
 	})
 }
 
-// confirmAndSend shows the plan, asks, and sends the request.
-func (o *Options) confirmAndSend(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
-	p := o.buildPlan(ctx)
-	r.Plan = p.Lines
-	if err := o.Ask(p); err != nil {
+// confirmAndSend shows the plan, asks for confirmation, and sends the request.
+func (o *Options) confirmAndSend(ctx context.Context, result *change.Result) (*v1alpha1.Request, error) {
+	plan := o.buildPlan(ctx)
+	result.Plan = plan.Lines
+	if err := o.Ask(plan); err != nil {
 		return nil, err
 	}
 
-	q := o.newRequest(ctx)
-	if err := o.Place(ctx, q); err != nil {
+	request := o.newRequest(ctx)
+	if err := o.Place(ctx, request); err != nil {
 		return nil, err
 	}
 
-	return &q, nil
+	return &request, nil
 }
 
-// followRequest prints each step once, until the operator has answered.
-func (o *Options) followRequest(ctx context.Context, r *change.Result, id string) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("request %s sent", id)
+// followRequest prints each step once, until the operator has finished the request or, with --wait=false,
+// has accepted it.
+func (o *Options) followRequest(ctx context.Context, result *change.Result, id string) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("request %s sent", id)
 
-	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		a := server.Of(g).Answer(id)
-		if a == nil {
-			t.Step("waiting for the operator to accept the request")
+	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
+		answer := server.Of(group).Answer(id)
+		if answer == nil {
+			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
-		t.Operation(g)
+		progress.Operation(group)
 
 		switch {
-		case a.Result == v1alpha1.RequestDone && g.Status.PrimaryReplica == "":
+		case answer.Result == v1alpha1.RequestDone && group.Status.PrimaryReplica == "":
 			// The answer is written a moment before the status names the new primary, which the next command looks for.
 			return false, nil
-		case a.Result != v1alpha1.RequestRunning:
-			return true, o.reportOutcome(g, *a, r, t)
+		case answer.Result != v1alpha1.RequestRunning:
+			return true, o.reportOutcome(group, *answer, result, progress)
 		case !o.Wait:
-			t.Done("accepted; the operator continues in the background")
-			r.To = a.Target
-			r.Result = a.Result
+			progress.Done("accepted; the operator continues in the background")
+			result.To = answer.Target
+			result.Result = answer.Result
 
 			return true, nil
 		}
@@ -293,49 +314,51 @@ func (o *Options) followRequest(ctx context.Context, r *change.Result, id string
 	})
 }
 
-// reportOutcome tells the answer.
+// reportOutcome copies the operator's final answer into the result and prints the steps of the role change. It returns
+// an error if the request was refused or has failed.
 func (o *Options) reportOutcome(
-	g *v1alpha1.SQLServerAvailabilityGroup,
-	a v1alpha1.LastRequestStatus,
-	r *change.Result,
-	t *change.Progress,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	answer v1alpha1.LastRequestStatus,
+	result *change.Result,
+	progress *change.Progress,
 ) error {
-	r.To = a.Target
-	r.Result = a.Result
-	r.Reason = a.Reason
+	result.To = answer.Target
+	result.Result = answer.Result
+	result.Reason = answer.Reason
+	result.Message = answer.Message
 
-	r.Message = a.Message
 	took := ""
-	if i := slices.IndexFunc(g.Status.History, func(h v1alpha1.RoleChange) bool {
-		return h.RequestID == a.ID
-	}); i >= 0 {
-		h := g.Status.History[i]
+	isThisRequest := func(entry v1alpha1.RoleChange) bool { return entry.RequestID == answer.ID }
+	if i := slices.IndexFunc(group.Status.History, isThisRequest); i >= 0 {
+		roleChange := group.Status.History[i]
 
-		r.From = h.From
-		r.To = h.To
-		for _, s := range h.Timeline {
-			t.Done("%s", s.What)
+		result.From = roleChange.From
+		result.To = roleChange.To
+		for _, step := range roleChange.Timeline {
+			progress.Done("%s", step.What)
 		}
 
-		if !h.CompletedAt.IsZero() {
-			r.WritesDown = change.WritesDown(g.Status.Outages, h.StartedAt.Time, h.CompletedAt.Time).Seconds()
-			took = " in " + humanize.Age(h.CompletedAt.Sub(h.StartedAt.Time))
+		if !roleChange.CompletedAt.IsZero() {
+			result.WritesDown = change.WritesDown(
+				group.Status.Outages, roleChange.StartedAt.Time, roleChange.CompletedAt.Time,
+			).Seconds()
+			took = " in " + humanize.Age(roleChange.CompletedAt.Sub(roleChange.StartedAt.Time))
 		}
 	}
 
-	switch a.Result {
+	switch answer.Result {
 	case v1alpha1.RequestDone:
-		if r.To == "" {
-			r.To = g.Status.PrimaryReplica
+		if result.To == "" {
+			result.To = group.Status.PrimaryReplica
 		}
 
-		t.Done("%s promoted%s", r.To, took)
+		progress.Done("%s promoted%s", result.To, took)
 
 		return nil
 	case v1alpha1.RequestRefused:
 		return exit.Errorf(exit.Refused, o.Command("failover", o.Name, "--dry-run")+" shows every replica",
-			"the operator refused the request: %s", a.Message)
+			"the operator refused the request: %s", answer.Message)
 	}
 
-	return exit.Errorf(exit.Unexpected, o.Command("status", o.Name), "the failover did not succeed: %s", a.Message)
+	return exit.Errorf(exit.Unexpected, o.Command("status", o.Name), "the failover did not succeed: %s", answer.Message)
 }

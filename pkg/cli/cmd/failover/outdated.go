@@ -13,36 +13,35 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// heartbeatCheckTimeout is the most that a dry run spends on how old the operator's word is.
+// heartbeatCheckTimeout limits how long a dry run spends on checking whether the status is current.
 const heartbeatCheckTimeout = 3 * time.Second
 
-// whyStatusOutdated is why the reported state of the replicas may be out of date: there is no heartbeat
-// from the operator or the primary. Without the right to read them nothing is reported.
+// whyStatusOutdated returns why the status of the replicas may be out of date, or "". The reason is a missing heartbeat
+// of the operator or of the primary. Without the right to read their Leases, it returns "".
 func (o *Options) whyStatusOutdated(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, heartbeatCheckTimeout)
 	defer cancel()
 
-	if lock, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory); err == nil &&
-		lock.Silent() {
-		return fmt.Sprintf("no heartbeat from the operator for %s", humanize.Age(lock.Age))
+	leaderLease, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory)
+	if err == nil && leaderLease.Silent() {
+		return fmt.Sprintf("no heartbeat from the operator for %s", humanize.Age(leaderLease.Age))
 	}
 
-	g := o.Group
-	if g.Status.PrimaryReplica == "" || g.Status.TargetPrimary != "" {
+	group := o.Group
+	if group.Status.PrimaryReplica == "" || group.Status.TargetPrimary != "" {
 		return "" // the status already says that there is no primary, or that a promotion is in progress
 	}
 
-	var l coordinationv1.Lease
-	if err := o.Client.Get(ctx, client.ObjectKey{
-		Namespace: g.Namespace,
-		Name:      v1alpha1.LeaseName(g.Name),
-	}, &l); err != nil {
+	var groupLease coordinationv1.Lease
+	key := client.ObjectKey{Namespace: group.Namespace, Name: v1alpha1.LeaseName(group.Name)}
+	if err := o.Client.Get(ctx, key, &groupLease); err != nil {
 		return ""
 	}
 
-	limit := 2 * g.Spec.AutomaticFailover.Timing.Effective().A
-	if silent, known := cluster.LeaseAge(&l, o.Factory); known && silent > limit {
-		return fmt.Sprintf("primary %s has not renewed its Lease for %s", g.Status.PrimaryReplica, humanize.Age(silent))
+	maxAge := 2 * group.Spec.AutomaticFailover.Timing.Effective().A
+	if age, known := cluster.LeaseAge(&groupLease, o.Factory); known && age > maxAge {
+		return fmt.Sprintf("primary %s has not renewed its Lease for %s",
+			group.Status.PrimaryReplica, humanize.Age(age))
 	}
 
 	return ""

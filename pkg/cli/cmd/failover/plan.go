@@ -19,9 +19,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// buildPlan is what will happen.
+// buildPlan returns the plan that the user confirms: the checks of the candidates, and the consequences of the
+// switchover or forced failover.
 func (o *Options) buildPlan(ctx context.Context) *change.Plan {
-	g := o.Group
+	group := o.Group
 	to := o.requestTarget()
 	verb := "Switch over"
 
@@ -29,93 +30,108 @@ func (o *Options) buildPlan(ctx context.Context) *change.Plan {
 		to = "the best candidate"
 	}
 
-	if o.maxLossSeconds != 0 {
+	if o.isForced() {
 		verb = "Force failover of"
 	}
 
-	p := &change.Plan{
-		Title: planTitle(verb, g, to),
+	plan := &change.Plan{
+		Title: planTitle(verb, group, to),
 		Level: change.Outage,
-		Word:  g.Name,
+		Word:  group.Name,
 	}
-	for _, r := range listCandidates(g, o.To) {
-		if r.Name == g.Status.PrimaryReplica || (o.To != "" && r.Name != o.To) {
+	for _, candidate := range listCandidates(group, o.To) {
+		if candidate.Name == group.Status.PrimaryReplica || (o.To != "" && candidate.Name != o.To) {
 			continue
 		}
 
 		switch {
-		case !r.Ready:
-			p.Add("checks", "%s cannot take over without data loss: %s", r.Name, r.Refusal)
-		case o.maxLossSeconds == 0: // In a forced failover, only the line about the loss says what the target has.
-			p.Add("checks", "%s has every commit and can be promoted", r.Name)
+		case !candidate.Ready:
+			plan.Add("checks", "%s cannot take over without data loss: %s", candidate.Name, candidate.Refusal)
+		case !o.isForced(): // In a forced failover, only the line about the loss says what the target has.
+			plan.Add("checks", "%s has every commit and can be promoted", candidate.Name)
 		}
 	}
 
 	if o.Direct {
-		p.Add("direct", "this command performs the failover: do not interrupt it")
+		plan.Add("direct", "this command performs the failover: do not interrupt it")
 	}
 
-	if o.maxLossSeconds == 0 {
-		from := cmp.Or(g.Status.PrimaryReplica, "the last primary")
-		p.Add("effect", "writes stop %s; sessions on %s are closed", change.Expected(g), from)
-		// a failover waits for no timeout
-		if s := change.StatusOf(g, g.Status.PrimaryReplica); s != nil && s.Reachable {
-			o.AddOutage(ctx, p, o.expectedTarget(listCandidates(g, o.To)))
-		}
-
-		p.Add("loss", "none: the switchover is refused unless the target has every commit")
-		p.Add("after", "%s becomes a secondary", from)
-		o.addUpgrade(p)
-		o.AddLeftBehind(p)
-
-		return p
+	if o.isForced() {
+		o.addForcedFailoverEffects(plan)
+	} else {
+		o.addSwitchoverEffects(ctx, plan)
 	}
 
-	p.Raise(change.Loss)
-	p.Add("effect", "sessions are closed; the old primary is fenced first; if it does not respond, this takes up to %s",
-		humanize.Duration(g.Spec.AutomaticFailover.Timing.Effective().D()))
-	p.Add("loss", "%s", o.lossText(g))
+	return plan
+}
 
-	for _, c := range cmp.Or(g.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates {
-		if c.Grouped && !slices.Contains(c.Holders, o.To) {
-			p.Add("risk",
+// addSwitchoverEffects adds the consequences of a switchover to the plan.
+func (o *Options) addSwitchoverEffects(ctx context.Context, plan *change.Plan) {
+	group := o.Group
+	from := cmp.Or(group.Status.PrimaryReplica, "the last primary")
+	plan.Add("effect", "writes stop %s; sessions on %s are closed", change.Expected(group), from)
+
+	// With an unreachable primary this is a failover, which waits for no timeout.
+	if primary := change.StatusOf(group, group.Status.PrimaryReplica); primary != nil && primary.Reachable {
+		o.AddOutage(ctx, plan, o.expectedTarget(listCandidates(group, o.To)))
+	}
+
+	plan.Add("loss", "none: the switchover is refused unless the target has every commit")
+	plan.Add("after", "%s becomes a secondary", from)
+	o.addUpgrade(plan)
+	o.AddLeftBehind(plan)
+}
+
+// addForcedFailoverEffects adds the consequences and risks of a forced failover to the plan.
+func (o *Options) addForcedFailoverEffects(plan *change.Plan) {
+	group := o.Group
+	plan.Raise(change.Loss)
+	plan.Add("effect",
+		"sessions are closed; the old primary is fenced first; if it does not respond, this takes up to %s",
+		humanize.Duration(group.Spec.AutomaticFailover.Timing.Effective().D()))
+	plan.Add("loss", "%s", o.lossText(group))
+
+	memory := cmp.Or(group.Status.Memory, &v1alpha1.MemoryStatus{})
+	for _, certificate := range memory.Certificates {
+		if certificate.Grouped && !slices.Contains(certificate.Holders, o.To) {
+			plan.Add("risk",
 				"%s will not open on %s without certificate 0x%s, which it has not reported; bring back %s first, "+
 					"or create the certificate from your backup of it",
-				strings.Join(append([]string{c.Database}, c.Others...), ", "), o.To, c.Thumbprint,
-				strings.Join(c.Holders, " or "))
+				strings.Join(append([]string{certificate.Database}, certificate.Others...), ", "), o.To,
+				certificate.Thumbprint,
+				strings.Join(certificate.Holders, " or "))
 		}
 	}
 
-	if why := o.splitBrainWarning(g); why != "" {
-		p.Add("risk", "%s", why)
+	if warning := o.splitBrainWarning(group); warning != "" {
+		plan.Add("risk", "%s", warning)
 	}
 
 	after := "the other replicas are suspended and cannot take over until they are resumed or reseeded"
-	if o.canSwitchOver(g) {
+	if o.canSwitchOver(group) {
 		after = "if it is forced, " + after
 	}
 
-	p.Add("after", "%s", after)
-	o.addUpgrade(p)
+	plan.Add("after", "%s", after)
+	o.addUpgrade(plan)
 
-	if o.To != g.Status.PrimaryReplica {
-		o.AddLeftBehind(p)
+	if o.To != group.Status.PrimaryReplica {
+		o.AddLeftBehind(plan)
 	}
-
-	return p
 }
 
-func planTitle(verb string, g *v1alpha1.SQLServerAvailabilityGroup, to string) string {
-	if g.Status.PrimaryReplica == "" {
-		return fmt.Sprintf("%s %s/%s to %s (it has no primary now)", verb, g.Namespace, g.Name, to)
+func planTitle(verb string, group *v1alpha1.SQLServerAvailabilityGroup, to string) string {
+	if group.Status.PrimaryReplica == "" {
+		return fmt.Sprintf("%s %s/%s to %s (it has no primary now)", verb, group.Namespace, group.Name, to)
 	}
 
-	return fmt.Sprintf("%s %s/%s: %s -> %s", verb, g.Namespace, g.Name, g.Status.PrimaryReplica, to)
+	return fmt.Sprintf("%s %s/%s: %s -> %s", verb, group.Namespace, group.Name, group.Status.PrimaryReplica, to)
 }
 
-// lossText names what may be lost. What cannot be known is called unknown.
-func (o *Options) lossText(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	if o.To == g.Status.PrimaryReplica && o.To != "" {
+// lossText describes which commits a forced failover may lose. If the amount cannot be known, the text says so.
+func (o *Options) lossText(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	if o.To == group.Status.PrimaryReplica && o.To != "" {
+		// A block offers a second target if another replica was promoted manually and may have commits of its own.
 		if slices.ContainsFunc(o.forceTargets, func(name string) bool { return name != o.To }) {
 			return "the commits that only the replica has that was promoted manually"
 		}
@@ -123,155 +139,168 @@ func (o *Options) lossText(g *v1alpha1.SQLServerAvailabilityGroup) string {
 		return "none: it is the last primary and has every acknowledged commit"
 	}
 
-	known := "an unknown number of acknowledged commits"
+	loss := "an unknown number of acknowledged commits"
 	if o.maxLossSeconds > 0 {
-		known = fmt.Sprintf("up to %ds of acknowledged commits; refused if it may be more", o.maxLossSeconds)
+		loss = fmt.Sprintf("up to %ds of acknowledged commits; refused if it may be more", o.maxLossSeconds)
 	}
 
-	if o.canSwitchOver(g) {
+	if o.canSwitchOver(group) {
 		return fmt.Sprintf("none if %s is still synchronized, because the operator then switches over; otherwise %s",
-			o.To, known)
+			o.To, loss)
 	}
 
-	if g.Status.PrimaryReplica == "" {
+	if group.Status.PrimaryReplica == "" {
 		since := ""
-		if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionAvailable); c != nil &&
-			c.Status != metav1.ConditionTrue {
-			since = " since " + humanize.RFC3339(c.LastTransitionTime.Time)
+		available := meta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionAvailable)
+		if available != nil && available.Status != metav1.ConditionTrue {
+			since = " since " + humanize.RFC3339(available.LastTransitionTime.Time)
 		}
 
-		return known + "; no primary" + since
+		return loss + "; no primary" + since
 	}
 
 	var databases []string
-	if t := change.StatusOf(g, o.To); t != nil {
-		for _, d := range t.Databases {
+	if target := change.StatusOf(group, o.To); target != nil {
+		for _, database := range target.Databases {
 			databases = append(databases,
-				fmt.Sprintf("%s is %s", d.Name, cmp.Or(d.SynchronizationState, "in an unknown state")))
+				fmt.Sprintf("%s is %s", database.Name, cmp.Or(database.SynchronizationState, "in an unknown state")))
 		}
 	}
 
 	if len(databases) > 0 {
-		known += "; on " + o.To + " " + strings.Join(databases, ", ")
+		loss += "; on " + o.To + " " + strings.Join(databases, ", ")
 	}
 
-	return known
+	return loss
 }
 
 // canSwitchOver reports whether the status shows a primary that responds, and a target that can take over from it.
 // The operator then forces nothing, also if the request allows that.
-func (o *Options) canSwitchOver(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-	primary := change.StatusOf(g, g.Status.PrimaryReplica)
+func (o *Options) canSwitchOver(group *v1alpha1.SQLServerAvailabilityGroup) bool {
+	primary := change.StatusOf(group, group.Status.PrimaryReplica)
 	if primary == nil || !primary.Reachable {
 		return false
 	}
 
-	return slices.ContainsFunc(listCandidates(g, o.To), func(c change.Candidate) bool { return c.Name == o.To && c.Ready })
+	return slices.ContainsFunc(listCandidates(group, o.To), func(c change.Candidate) bool {
+		return c.Name == o.To && c.Ready
+	})
 }
 
-// splitBrainWarning warns of a primary that may be cut off together with other replicas: it would keep
-// accepting writes beside the forced one.
-func (o *Options) splitBrainWarning(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	holder := g.Status.PrimaryReplica
-	if a := g.Status.Authority; a != nil && a.Holder != "" {
-		holder = a.Holder
+// splitBrainWarning returns a warning, or "", about a primary that may be cut off together with a synchronous
+// secondary. Such a primary keeps accepting writes beside the replica that is forced to take over.
+func (o *Options) splitBrainWarning(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	lastPrimary := group.Status.PrimaryReplica
+	if authority := group.Status.Authority; authority != nil && authority.Holder != "" {
+		lastPrimary = authority.Holder
 	}
 
-	silent := false
-	var others []string
-	for _, r := range g.Status.ReplicaStatuses {
+	primaryUnreachable := false
+	var unreachableSecondaries []string
+	for _, replica := range group.Status.ReplicaStatuses {
 		switch {
-		case r.Reachable || r.Name == o.To:
-		case r.Name == holder:
-			silent = true
-		case r.AvailabilityMode == v1alpha1.SynchronousCommit:
-			others = append(others, r.Name)
+		case replica.Reachable || replica.Name == o.To:
+			continue
+		case replica.Name == lastPrimary:
+			primaryUnreachable = true
+		case replica.AvailabilityMode == v1alpha1.SynchronousCommit:
+			unreachableSecondaries = append(unreachableSecondaries, replica.Name)
 		}
 	}
 
-	if holder == "" && len(others) > 0 {
+	if lastPrimary == "" && len(unreachableSecondaries) > 0 {
 		return fmt.Sprintf("the last primary is not known and may be %s: if only the network is down, "+
 			"it may keep accepting writes beside %s, and those are lost too. First make sure that it is stopped",
-			strings.Join(others, " or "), o.To)
+			strings.Join(unreachableSecondaries, " or "), o.To)
 	}
 
-	if !silent || len(others) == 0 {
+	if !primaryUnreachable || len(unreachableSecondaries) == 0 {
 		return ""
 	}
 
 	return fmt.Sprintf("%[1]s and %[2]s do not respond: if only the network is down, %[1]s keeps accepting writes "+
 		"beside %[3]s, and those are lost too. First make sure that %[1]s is stopped",
-		holder, strings.Join(others, ", "), o.To)
+		lastPrimary, strings.Join(unreachableSecondaries, ", "), o.To)
 }
 
-// listCandidates are the operator's own verdicts from the status. The replica to which the user wants to switch over
-// can have failoverMode Manual.
-func listCandidates(g *v1alpha1.SQLServerAvailabilityGroup, to string) []change.Candidate {
-	var rows []change.Candidate
-	for _, r := range g.Status.ReplicaStatuses {
-		_, why := ag.SplitRefusal(r.FailoverRefusal)
-		row := change.Candidate{
-			Name:  r.Name,
-			Role:  r.Role,
-			Ready: cluster.CouldTakeOver(&r) || (r.Name == to && why == advice.FailoverModeManual),
+// listCandidates returns, for each replica, the operator's verdict from the status on whether it can take over. The
+// replica that the user names as the target counts as ready even if its failoverMode is Manual.
+func listCandidates(group *v1alpha1.SQLServerAvailabilityGroup, target string) []change.Candidate {
+	var candidates []change.Candidate
+	for _, replica := range group.Status.ReplicaStatuses {
+		_, why := ag.SplitRefusal(replica.FailoverRefusal)
+		candidate := change.Candidate{
+			Name:  replica.Name,
+			Role:  replica.Role,
+			Ready: cluster.CouldTakeOver(&replica) || (replica.Name == target && why == advice.FailoverModeManual),
 		}
-		if !row.Ready {
-			row.Refusal = r.FailoverRefusal
-		}
-
-		if r.Name == g.Status.PrimaryReplica {
-			row.Ready = false
-			row.Refusal = "already the primary"
-		} else if !row.Ready && row.Refusal == "" {
-			row.Refusal = "no status yet"
+		if !candidate.Ready {
+			candidate.Refusal = replica.FailoverRefusal
 		}
 
-		rows = append(rows, row)
+		if replica.Name == group.Status.PrimaryReplica {
+			candidate.Ready = false
+			candidate.Refusal = "already the primary"
+		} else if !candidate.Ready && candidate.Refusal == "" {
+			candidate.Refusal = "no status yet"
+		}
+
+		candidates = append(candidates, candidate)
 	}
 
-	return rows
+	return candidates
 }
 
-// dryRun prints the verdict of the operator's rules on every replica, and the plan. Its exit code is that of
-// the real call.
-func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
-	g := o.Group
-	r.Replicas = listCandidates(g, o.To)
+// printGroupState prints the primary, the verdict on each replica and the operator's activity for a dry run.
+func (o *Options) printGroupState(result *change.Result) {
+	group := o.Group
+	fmt.Fprintf(
+		o.Streams.Out, "%s/%s: primary %s\n", group.Namespace, group.Name, cmp.Or(group.Status.PrimaryReplica, "none"),
+	)
 
-	r.Result = change.ResultDryRun
-	r.To, r.UnderWay = o.expectedTarget(r.Replicas), currentActivity(g)
-	if !o.Direct { // else everything was looked at just now
-		r.Outdated = o.whyStatusOutdated(ctx)
+	if result.Outdated != "" {
+		fmt.Fprintf(o.Streams.Out, "possibly out of date: %s\n", result.Outdated)
 	}
 
-	q := o.newRequest(ctx)
-	p := o.buildPlan(ctx)
-	o.AddRunning(p)
+	for _, candidate := range result.Replicas {
+		verdict := "can take over without data loss"
+		if !candidate.Ready {
+			verdict = "refused  " + candidate.Refusal
+		}
 
-	r.Request = q
-	r.Plan = p.Lines
+		fmt.Fprintf(o.Streams.Out, "  %-15s  %-10s  %s\n", candidate.Name, cmp.Or(candidate.Role, "-"), verdict)
+	}
+
+	for _, line := range formatActivity(result.UnderWay, o.Factory.Clock().Now()) {
+		fmt.Fprintf(o.Streams.Out, "%s\n", line)
+	}
+}
+
+// dryRun prints the verdict of the operator's rules on every replica, and the plan. Its exit code is that
+// of the real call.
+func (o *Options) dryRun(ctx context.Context, result *change.Result) error {
+	group := o.Group
+	result.Replicas = listCandidates(group, o.To)
+
+	result.Result = change.ResultDryRun
+	result.To = o.expectedTarget(result.Replicas)
+	result.UnderWay = currentActivity(group)
+
+	if !o.Direct { // With --direct, the group was observed a moment ago.
+		result.Outdated = o.whyStatusOutdated(ctx)
+	}
+
+	request := o.newRequest(ctx)
+	plan := o.buildPlan(ctx)
+	o.AddRunning(plan)
+
+	result.Request = request
+	result.Plan = plan.Lines
 	if o.Output.Text() {
-		fmt.Fprintf(o.Streams.Out, "%s/%s: primary %s\n", g.Namespace, g.Name, cmp.Or(g.Status.PrimaryReplica, "none"))
-
-		if r.Outdated != "" {
-			fmt.Fprintf(o.Streams.Out, "possibly out of date: %s\n", r.Outdated)
-		}
-
-		for _, c := range r.Replicas {
-			what := "can take over without data loss"
-			if !c.Ready {
-				what = "refused  " + c.Refusal
-			}
-
-			fmt.Fprintf(o.Streams.Out, "  %-15s  %-10s  %s\n", c.Name, cmp.Or(c.Role, "-"), what)
-		}
-
-		for _, l := range formatActivity(r.UnderWay, o.Factory.Clock().Now()) {
-			fmt.Fprintf(o.Streams.Out, "%s\n", l)
-		}
+		o.printGroupState(result)
 
 		if o.DryRun == change.DryRunClient {
-			fmt.Fprintf(o.Streams.Out, "would send: %s\n", q.String())
+			fmt.Fprintf(o.Streams.Out, "would send: %s\n", request.String())
 		}
 	}
 
@@ -280,36 +309,36 @@ func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 			fmt.Fprintf(o.Streams.Out, "%s is already the primary\n", o.To)
 		}
 
-		r.To = o.To
+		result.To = o.To
 
 		return nil
 	}
 
-	if o.Output.Text() && (r.To != "" || o.maxLossSeconds != 0) {
-		o.WritePlan(o.Streams.Out, p)
+	if o.Output.Text() && (result.To != "" || o.isForced()) {
+		o.WritePlan(o.Streams.Out, plan)
 	}
 
 	if o.DryRun == change.DryRunServer {
-		if err := o.Place(ctx, q); err != nil {
+		if err := o.Place(ctx, request); err != nil {
 			return err
 		}
 	}
 
-	if r.To == "" && o.maxLossSeconds == 0 {
+	if result.To == "" && !o.isForced() {
 		return exit.Errorf(exit.Refused, "", "no replica can take over without data loss")
 	}
 
 	if o.Output.Text() {
-		what := "would promote " + r.To
-		if op := change.Operation(g); op != nil && o.To == "" {
-			what = "the request would wait: " + r.To + " is being promoted"
+		conclusion := "would promote " + result.To
+		if op := change.Operation(group); op != nil && o.To == "" {
+			conclusion = "the request would wait: " + result.To + " is being promoted"
 		}
 
-		if o.maxLossSeconds != 0 {
-			what = "would force failover to " + o.To + " after you confirm with the name of the group"
+		if o.isForced() {
+			conclusion = "would force failover to " + o.To + " after you confirm with the name of the group"
 		}
 
-		fmt.Fprintf(o.Streams.Out, "%s; nothing was changed\n", what)
+		fmt.Fprintf(o.Streams.Out, "%s; nothing was changed\n", conclusion)
 	}
 
 	return nil

@@ -11,63 +11,63 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// currentActivity is what the operator does or waits for, in its own words; nil while the group
-// is at rest.
-func currentActivity(g *v1alpha1.SQLServerAvailabilityGroup) *change.UnderWay {
-	op := change.Operation(g)
-	w := g.Status.Waiting
-	if op == nil && w == nil && len(g.Status.Findings) == 0 {
+// currentActivity returns what the operator is doing, waiting for or has found, as the status reports it. It returns
+// nil while the group is idle.
+func currentActivity(group *v1alpha1.SQLServerAvailabilityGroup) *change.UnderWay {
+	op := change.Operation(group)
+	waiting := group.Status.Waiting
+	if op == nil && waiting == nil && len(group.Status.Findings) == 0 {
 		return nil
 	}
 
-	out := &change.UnderWay{Findings: []string{}}
+	activity := &change.UnderWay{Findings: []string{}}
 	if op != nil {
-		out.Kind = op.Kind
-		out.Phase = op.Phase
-		out.From = op.From
-		out.Target = op.Target
+		activity.Kind = op.Kind
+		activity.Phase = op.Phase
+		activity.From = op.From
+		activity.Target = op.Target
 	}
 
-	if w != nil {
-		out.WaitsFor = w.For
-		if w.Until != nil {
-			until := w.Until.UTC()
-			out.Until = &until
+	if waiting != nil {
+		activity.WaitsFor = waiting.For
+		if waiting.Until != nil {
+			until := waiting.Until.UTC()
+			activity.Until = &until
 		}
 	}
 
-	for _, f := range g.Status.Findings {
-		text := f.Message
-		if f.Replica != "" && !strings.Contains(text, f.Replica) {
-			text = f.Replica + ": " + text
+	for _, finding := range group.Status.Findings {
+		text := finding.Message
+		if finding.Replica != "" && !strings.Contains(text, finding.Replica) {
+			text = finding.Replica + ": " + text
 		}
 
-		out.Findings = append(out.Findings, text)
+		activity.Findings = append(activity.Findings, text)
 	}
 
-	return out
+	return activity
 }
 
-// formatActivity are the same for a person.
-func formatActivity(u *change.UnderWay, now time.Time) []string {
-	if u == nil {
+// formatActivity returns the lines of text that describe the operator's activity.
+func formatActivity(activity *change.UnderWay, now time.Time) []string {
+	if activity == nil {
 		return nil
 	}
 
 	var lines []string
-	if u.Phase != "" {
+	if activity.Phase != "" {
 		lines = append(lines, fmt.Sprintf("in progress: %s from %s to %s, phase %s",
-			u.Kind, cmp.Or(u.From, "none"), cmp.Or(u.Target, "-"), u.Phase))
+			activity.Kind, cmp.Or(activity.From, "none"), cmp.Or(activity.Target, "-"), activity.Phase))
 	}
 
-	for _, f := range u.Findings {
-		lines = append(lines, "found: "+f)
+	for _, finding := range activity.Findings {
+		lines = append(lines, "found: "+finding)
 	}
 
-	if u.WaitsFor != "" {
-		text := "waiting for " + u.WaitsFor
-		if u.Until != nil {
-			text += fmt.Sprintf(", %s left", humanize.Age(u.Until.Sub(now)))
+	if activity.WaitsFor != "" {
+		text := "waiting for " + activity.WaitsFor
+		if activity.Until != nil {
+			text += fmt.Sprintf(", %s left", humanize.Age(activity.Until.Sub(now)))
 		}
 
 		lines = append(lines, text)
@@ -76,24 +76,26 @@ func formatActivity(u *change.UnderWay, now time.Time) []string {
 	return lines
 }
 
-// expectedTarget is who would be promoted: the one that was named, the target of the role change
-// under way, or the operator's own choice.
-func (o *Options) expectedTarget(rows []change.Candidate) string {
-	g := o.Group
-	if op := change.Operation(g); op != nil && o.To == "" {
+// expectedTarget returns the replica that would be promoted, or "" if none is ready. That is the replica
+// that --to names, or else the target of the operation in progress, the operator's elected replica, or
+// the first ready one, in this order.
+func (o *Options) expectedTarget(candidates []change.Candidate) string {
+	group := o.Group
+	if op := change.Operation(group); op != nil && o.To == "" {
 		return op.Target
 	}
 
-	first := ""
-	for _, c := range rows {
+	firstReady := ""
+	for _, candidate := range candidates {
 		switch {
-		case !c.Ready || (o.To != "" && o.To != c.Name):
-		case c.Name == g.Status.Elected:
-			return c.Name
-		case first == "":
-			first = c.Name
+		case !candidate.Ready || (o.To != "" && o.To != candidate.Name):
+			continue
+		case candidate.Name == group.Status.Elected:
+			return candidate.Name
+		case firstReady == "":
+			firstReady = candidate.Name
 		}
 	}
 
-	return first
+	return firstReady
 }
