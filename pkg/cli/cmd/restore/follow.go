@@ -21,42 +21,42 @@ import (
 // follower shows the progress of one object.
 type follower struct {
 	*restore
-	trail *change.Progress
+	progress_ *change.Progress
 }
 
-// follow waits until the database is restored and where it belongs, or until a person must act.
-func (r *restore) follow(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
+// followRestore waits until the database is restored and where it belongs, or until a person must act.
+func (r *restore) followRestore(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
 	r.request.Object, r.request.Spec, r.result.Request, r.result.Target = d.Name, d.Spec, &r.request, d.DatabaseName()
-	f := &follower{restore: r, trail: r.StartProgress(r.result)}
-	defer f.trail.Stop()
+	f := &follower{restore: r, progress_: r.StartProgress(r.result)}
+	defer f.progress_.Stop()
 
 	finished := !d.RestoreAsked() && !d.Restoring()
-	err := change.FollowObject(ctx, &r.Call, f.trail, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
+	err := change.FollowObject(ctx, &r.Call, f.progress_, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		d = now
 		if gone := d.DeletionTimestamp != nil || d.Spec.RestoreFrom == nil; gone {
 			return false, exit.Errorf(exit.Refused, "", "the restore to %s was canceled", d.DatabaseName())
 		}
 
-		return f.look(ctx, d)
+		return f.checkProgress(ctx, d)
 	})
-	if e, is := errors.AsType[*exit.Error](err); is && r.result.Result == change.ResultRunning && underWay(d) {
-		e.Hint = hints("the restore continues; to follow it, run the same command again",
+	if e, is := errors.AsType[*exit.Error](err); is && r.result.Result == change.ResultRunning && isRestoreInProgress(d) {
+		e.Hint = joinIndented("the restore continues; to follow it, run the same command again",
 			"to cancel it: "+r.cancelCommand(d))
 	}
 
-	if finished && r.left.dropped.IsZero() && r.result.Result == change.ResultDone {
+	if finished && r.leftovers.droppedAt.IsZero() && r.result.Result == change.ResultDone {
 		r.result.Result = change.ResultAlreadySo
 	}
 
 	return err
 }
 
-func (f *follower) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
+func (f *follower) checkProgress(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
 	ready := change.ReadyOf(d)
 	name := backups.Printable(d.DatabaseName())
 
 	if ready == nil {
-		f.trail.Step("waiting for the operator to start the restore")
+		f.progress_.Step("waiting for the operator to start the restore")
 		return false, nil
 	}
 
@@ -68,21 +68,21 @@ func (f *follower) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (don
 	switch s := f.request.Status; {
 	case ready.Reason == v1alpha1.ReasonRestoreBlocked || ready.Reason == v1alpha1.ReasonConflict:
 		return false, exit.Errorf(exit.Refused, "the operator keeps trying; to cancel the restore: "+f.cancelCommand(d),
-			"cannot restore to %s yet: %s", name, indented(ready.Message))
+			"cannot restore to %s yet: %s", name, indentLines(ready.Message))
 	case s == nil:
-		f.trail.Step("%s", ready.Message)
+		f.progress_.Step("%s", ready.Message)
 	case s.Phase == v1alpha1.RestoreDone:
-		return f.restored(ctx, d, ready)
+		return f.followJoin(ctx, d, ready)
 	case s.Phase != v1alpha1.RestoreRunning:
 		f.result.Result = change.ResultFailed
 
 		return false, exit.Errorf(exit.Unexpected,
 			"no other database was changed; "+f.Factory.Name()+" explain "+ready.Reason,
-			"the restore to %s has failed: %s", name, indented(ready.Message))
+			"the restore to %s has failed: %s", name, indentLines(ready.Message))
 	case ready.Reason != v1alpha1.ReasonRestoring || d.Status.Step == "":
-		f.trail.Step("%s", ready.Message)
+		f.progress_.Step("%s", ready.Message)
 	default:
-		f.progress(d)
+		f.showProgress(d)
 	}
 
 	if !f.Wait {
@@ -92,60 +92,60 @@ func (f *follower) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (don
 	return !f.Wait, nil
 }
 
-func indented(text string) string { return hints(strings.Split(text, "\n")...) }
+func indentLines(text string) string { return joinIndented(strings.Split(text, "\n")...) }
 
-// progress draws a bar on a terminal. Elsewhere it prints a line for each quarter, and for what keeps the
+// showProgress draws a bar on a terminal. Elsewhere it prints a line for each quarter, and for what keeps the
 // restore waiting.
-func (f *follower) progress(d *v1alpha1.SQLServerDatabase) {
+func (f *follower) showProgress(d *v1alpha1.SQLServerDatabase) {
 	s := d.Status.Restore
 	percent := min(max(d.Status.ProgressPercent, 0), 100)
 	if s.SecondsLeft == 0 {
-		f.trail.Step("%s", d.Status.Step)
+		f.progress_.Step("%s", d.Status.Step)
 		return
 	}
 
 	left := "about " + humanize.Seconds(s.SecondsLeft) + " left"
 	if f.Streams.StderrTTY {
-		f.trail.Step("%s  %s  %s", f.trail.Bar(int(percent)), left, d.Status.Step)
-	} else if f.due(d.Status.Step, percent) {
-		f.trail.Step("%d%%, %s of %s restored, %s: %s",
+		f.progress_.Step("%s  %s  %s", f.progress_.Bar(int(percent)), left, d.Status.Step)
+	} else if f.shouldPrintStep(d.Status.Step, percent) {
+		f.progress_.Step("%d%%, %s of %s restored, %s: %s",
 			percent, humanize.Size(s.Bytes), humanize.Size(s.TotalBytes), left, d.Status.Step)
 	}
 }
 
-// due reports whether a step is shown. Without a terminal that is once for each quarter, and all backup
+// shouldPrintStep reports whether a step is shown. Without a terminal that is once for each quarter, and all backup
 // files count as one step.
-func (r *restore) due(step string, percent int32) bool {
+func (r *restore) shouldPrintStep(step string, percent int32) bool {
 	if strings.HasPrefix(step, advice.Restoring) || strings.HasPrefix(step, advice.Downloading) {
 		step = ""
 	}
 
-	last := r.printed
-	r.printed = fmt.Sprint(step, percent/25)
+	last := r.lastProgressKey
+	r.lastProgressKey = fmt.Sprint(step, percent/25)
 
-	return r.Streams.StderrTTY || r.printed != last
+	return r.Streams.StderrTTY || r.lastProgressKey != last
 }
 
-// restored follows a database whose restore has finished on its way into the group.
-func (f *follower) restored(
+// followJoin follows a database whose restore has finished on its way into the group.
+func (f *follower) followJoin(
 	ctx context.Context,
 	d *v1alpha1.SQLServerDatabase,
 	ready *metav1.Condition,
 ) (done bool, err error) {
 	s, name := d.Status.Restore, backups.Printable(d.DatabaseName())
 	at, _ := time.Parse(time.RFC3339, s.RestoredTo)
-	f.result.Message = fmt.Sprintf("%s restored on %s, as of %s", name, s.Replica, f.shown(at))
-	f.trail.Done("%s", f.result.Message)
+	f.result.Message = fmt.Sprintf("%s restored on %s, as of %s", name, s.Replica, f.formatLocalTime(at))
+	f.progress_.Done("%s", f.result.Message)
 
 	for _, text := range s.Notes {
-		f.trail.Warn("%s", backups.Printable(text))
+		f.progress_.Warn("%s", backups.Printable(text))
 	}
 
 	if ready.Reason == v1alpha1.ReasonCopyInTheWay {
-		if cleared, err := f.clearWay(ctx, d); err != nil {
+		if cleared, err := f.dropBlockingCopies(ctx, d); err != nil {
 			return false, err
 		} else if cleared {
-			f.trail.Step("waiting for %s to be ready", name)
+			f.progress_.Step("waiting for %s to be ready", name)
 			return false, nil
 		}
 	}
@@ -154,36 +154,36 @@ func (f *follower) restored(
 	case ready.Status == metav1.ConditionTrue || (s.Beside && ready.Reason == v1alpha1.ReasonOnAnotherReplica):
 	case ag.NeedsPerson(ready.Reason):
 		return false, exit.Errorf(exit.Refused, "then: "+f.Command("database add", f.Name, d.DatabaseName()),
-			"%s is not in the group yet: %s", name, f.here(ready.Message))
+			"%s is not in the group yet: %s", name, f.addClusterFlags(ready.Message))
 	case !f.Wait:
 	case d.Status.Step != "" && d.Status.Step != ag.StepBeginning:
-		f.trail.Step("%s", d.Status.Step)
+		f.progress_.Step("%s", d.Status.Step)
 		return false, nil
 	case ready.Reason == v1alpha1.ReasonJoining:
-		f.trail.Step("waiting for %s to be ready", name)
+		f.progress_.Step("waiting for %s to be ready", name)
 		return false, nil
 	default:
-		f.trail.Step("%s", ready.Message)
+		f.progress_.Step("%s", ready.Message)
 		return false, nil
 	}
 
 	for _, text := range d.Status.Differences {
-		f.trail.Warn("%s", text)
+		f.progress_.Warn("%s", text)
 	}
 
 	if !s.Beside && ready.Status == metav1.ConditionTrue {
-		f.trail.Done("%s", ready.Message)
+		f.progress_.Done("%s", ready.Message)
 	}
 
-	f.trail.Stop()
+	f.progress_.Stop()
 	f.result.Result = change.ResultDone
-	f.closing(d)
+	f.printNextSteps(d)
 
 	return true, nil
 }
 
-// closing prints what a person can do next.
-func (f *follower) closing(d *v1alpha1.SQLServerDatabase) {
+// printNextSteps prints what a person can do next.
+func (f *follower) printNextSteps(d *v1alpha1.SQLServerDatabase) {
 	if !f.Output.Text() {
 		return
 	}

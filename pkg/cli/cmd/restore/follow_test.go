@@ -15,12 +15,12 @@ func TestDue_ALogGetsEachQuarterAndEachOtherStep(t *testing.T) {
 		r := &restore{options: &options{Call: change.Call{Streams: &iostreams.IOStreams{StderrTTY: terminal}}}}
 		lines := 0
 		for i := range int32(100) {
-			if r.due(fmt.Sprintf("%s log backup %d of 100", []string{"downloading", "restoring"}[i%2], i), i) {
+			if r.shouldPrintStep(fmt.Sprintf("%s log backup %d of 100", []string{"downloading", "restoring"}[i%2], i), i) {
 				lines++
 			}
 		}
 
-		if lines != want || !r.due("waiting for the store", 99) {
+		if lines != want || !r.shouldPrintStep("waiting for the store", 99) {
 			t.Errorf("terminal %v: %d lines, want %d and the wait", terminal, lines, want)
 		}
 	}

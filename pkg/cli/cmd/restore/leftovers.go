@@ -25,19 +25,19 @@ import (
 const (
 	// annotationDropped holds when the copies were dropped. Its change makes the operator check the database at once.
 	annotationDropped = v1alpha1.Group + "/copies-dropped-at"
-	// noticedWithin is how long the operator can still report copies that are gone.
-	noticedWithin = 2 * time.Minute
+	// dropNoticeTimeout is how long the operator can still report copies that are gone.
+	dropNoticeTimeout = 2 * time.Minute
 )
 
 // leftovers are the copies that the user agrees to drop.
 type leftovers struct {
-	admin    *connection.Admin
-	replicas []string
-	dropped  time.Time
+	admin     *connection.Admin
+	replicas  []string
+	droppedAt time.Time
 }
 
-// mayDrop returns why this call cannot drop copies. --yes alone restores, and keeps them.
-func (r *restore) mayDrop(ctx context.Context, name string) (err error) {
+// prepareToDrop returns why this call cannot drop copies. --yes alone restores, and keeps them.
+func (r *restore) prepareToDrop(ctx context.Context, name string) (err error) {
 	switch {
 	case !r.Wait:
 		return errors.New("with --wait=false, this command ends before the restore does")
@@ -45,7 +45,7 @@ func (r *restore) mayDrop(ctx context.Context, name string) (err error) {
 		return fmt.Errorf("to drop them, add --confirm=%s", backups.Printable(name))
 	}
 
-	r.left.admin, err = connection.AsAdmin(ctx, &r.Call)
+	r.leftovers.admin, err = connection.AsAdmin(ctx, &r.Call)
 
 	return err
 }
@@ -57,7 +57,7 @@ func (r *restore) planLeftovers(ctx context.Context, p *change.Plan, name string
 			"and keeps the restored database out of the group",
 		backups.Printable(name), strings.Join(replicas, " and "))
 
-	if err := r.mayDrop(ctx, name); err != nil {
+	if err := r.prepareToDrop(ctx, name); err != nil {
 		p.Add("kept", "these copies are not dropped: %v", err)
 		return
 	}
@@ -68,16 +68,16 @@ func (r *restore) planLeftovers(ctx context.Context, p *change.Plan, name string
 	p.Detail("then", "to bring the opened copy back into the group, follow: %s explain Stranded", r.Factory.Name())
 	p.Level = change.Loss
 	p.Word = name
-	r.left.replicas = replicas
+	r.leftovers.replicas = replicas
 }
 
-// clearWay drops the copies that keep a restored database out of the group. It reports whether the
+// dropBlockingCopies drops the copies that keep a restored database out of the group. It reports whether the
 // database can be expected to join.
-func (f *follower) clearWay(ctx context.Context, d *v1alpha1.SQLServerDatabase) (bool, error) {
+func (f *follower) dropBlockingCopies(ctx context.Context, d *v1alpha1.SQLServerDatabase) (bool, error) {
 	s, name := d.Status.Restore, d.DatabaseName()
 
-	if !f.left.dropped.IsZero() {
-		return f.Factory.Clock().Since(f.left.dropped) < noticedWithin, nil
+	if !f.leftovers.droppedAt.IsZero() {
+		return f.Factory.Clock().Since(f.leftovers.droppedAt) < dropNoticeTimeout, nil
 	}
 
 	if f.Group == nil || s.StartedAt == nil {
@@ -85,15 +85,15 @@ func (f *follower) clearWay(ctx context.Context, d *v1alpha1.SQLServerDatabase) 
 	}
 
 	keep := func(why error) (bool, error) {
-		f.trail.Warn("old copies are left: %v", why)
+		f.progress_.Warn("old copies are left: %v", why)
 		return false, ctx.Err()
 	}
-	if err := f.mayDrop(ctx, name); err != nil {
+	if err := f.prepareToDrop(ctx, name); err != nil {
 		return keep(err)
 	}
 
-	if len(f.left.replicas) == 0 {
-		if err := f.askAboutLeftovers(ctx, name, s.Replica); err != nil || len(f.left.replicas) == 0 {
+	if len(f.leftovers.replicas) == 0 {
+		if err := f.askAboutLeftovers(ctx, name, s.Replica); err != nil || len(f.leftovers.replicas) == 0 {
 			return false, err
 		}
 	}
@@ -102,9 +102,9 @@ func (f *follower) clearWay(ctx context.Context, d *v1alpha1.SQLServerDatabase) 
 		return keep(err)
 	}
 
-	f.left.dropped = f.Factory.Clock().Now()
+	f.leftovers.droppedAt = f.Factory.Clock().Now()
 	next := d.DeepCopy()
-	metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationDropped, backups.Exact(f.left.dropped))
+	metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationDropped, backups.Exact(f.leftovers.droppedAt))
 	_ = f.PatchObject(ctx, next, d) // without it, the operator checks within a minute
 
 	return true, nil
@@ -118,8 +118,8 @@ func (f *follower) askAboutLeftovers(ctx context.Context, name, restoredOn strin
 
 	var replicas []string
 	for _, replica := range f.Group.ReplicaNames() {
-		if row, err := f.left.admin.Database(ctx, replica, name); err != nil {
-			f.trail.Warn("cannot look for a copy on %s: %v", replica, err)
+		if row, err := f.leftovers.admin.Database(ctx, replica, name); err != nil {
+			f.progress_.Warn("cannot look for a copy on %s: %v", replica, err)
 		} else if row != nil && replica != restoredOn && !row.Bool(tsql.DatabaseGrouped) {
 			replicas = append(replicas, replica)
 		}
@@ -134,7 +134,7 @@ func (f *follower) askAboutLeftovers(ctx context.Context, name, restoredOn strin
 		Level: change.Reversible,
 	}
 	f.planLeftovers(ctx, p, name, replicas)
-	f.trail.Stop()
+	f.progress_.Stop()
 	f.result.Plan = append(f.result.Plan, p.Lines...)
 
 	return f.Ask(p)
@@ -142,7 +142,7 @@ func (f *follower) askAboutLeftovers(ctx context.Context, name, restoredOn strin
 
 // dropLeftovers drops only copies of the restored database that are older than the restore and do not open.
 func (f *follower) dropLeftovers(ctx context.Context, name string, s *v1alpha1.DatabaseRestoreStatus) error {
-	restored, err := f.left.admin.Database(ctx, s.Replica, name)
+	restored, err := f.leftovers.admin.Database(ctx, s.Replica, name)
 	if err != nil {
 		return err
 	}
@@ -156,8 +156,8 @@ func (f *follower) dropLeftovers(ctx context.Context, name string, s *v1alpha1.D
 		Family:    restored.Text(tsql.DatabaseFamily),
 		DeletedAt: s.StartedAt.Time,
 	})
-	for _, replica := range f.left.replicas {
-		if err := f.left.admin.Exec(ctx, replica, drop); err != nil && mssql.AsError(err).Kind == ag.ErrGuard {
+	for _, replica := range f.leftovers.replicas {
+		if err := f.leftovers.admin.Exec(ctx, replica, drop); err != nil && mssql.AsError(err).Kind == ag.ErrGuard {
 			return fmt.Errorf(
 				"%s is no longer a secondary, or its copy was opened, is gone or belongs to another database", replica,
 			)
@@ -165,7 +165,7 @@ func (f *follower) dropLeftovers(ctx context.Context, name string, s *v1alpha1.D
 			return fmt.Errorf("on %s: %w", replica, err)
 		}
 
-		f.trail.Done("dropped the old copy on %s", replica)
+		f.progress_.Done("dropped the old copy on %s", replica)
 	}
 
 	return nil

@@ -20,12 +20,12 @@ import (
 const (
 	// maxWindows is how many of the newest lines about restorable times are shown.
 	maxWindows = 6
-	// clocksDiffer is the difference between this machine's clock and the server's from which on it is named.
-	clocksDiffer = time.Minute
+	// minReportedClockSkew is the difference between this machine's clock and the server's from which on it is named.
+	minReportedClockSkew = time.Minute
 )
 
-// shown formats a moment in the terminal's zone.
-func (r *restore) shown(t time.Time) string {
+// formatLocalTime formats a moment in the terminal's zone.
+func (r *restore) formatLocalTime(t time.Time) string {
 	return humanize.Stamp(t, r.Factory.Clock().Now().Location())
 }
 
@@ -49,25 +49,25 @@ func (r *restore) commandFor(database string, at time.Time) string {
 	return backups.RestoreCommand(r.Factory.Program(), r.Name, database, at, args...)
 }
 
-// here adds this call's flags for the cluster to the commands in a message that run a statement.
-func (r *restore) here(message string) string {
+// addClusterFlags adds this call's flags for the cluster to the commands in a message that run a statement.
+func (r *restore) addClusterFlags(message string) string {
 	return strings.ReplaceAll(message, " -Q ", r.Factory.Program().Cluster+" -Q ")
 }
 
-// describe returns the plan for people.
-func (r *restore) describe(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase, declared bool) *change.Plan {
+// describeRestore returns the plan for people.
+func (r *restore) describeRestore(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase, declared bool) *change.Plan {
 	source := backups.Printable(r.database)
 	p := &change.Plan{
 		Title: fmt.Sprintf("Restore database %s of %s/%s", source, r.Namespace, r.Name),
 		Level: change.Outage,
 	}
-	p.Add("result", "%s", r.outcome(plan, d))
+	p.Add("result", "%s", r.describeOutcome(plan, d))
 
 	if plan.LogFirst && r.moment.At.IsZero() {
 		p.Add("time", "the moment at which the restore starts")
 		p.Add("missing", "what is committed in %s after that moment", source)
 	} else {
-		p.Add("time", "%s, %s ago", r.shown(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
+		p.Add("time", "%s, %s ago", r.formatLocalTime(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
 		p.Add("missing", "everything that was committed in %s after that time", source)
 	}
 
@@ -96,7 +96,7 @@ func (r *restore) describeSource(p *change.Plan, plan backup.RestorePlan) {
 			humanize.Stamp(other, now.Location()), backups.Exact(other))
 	}
 
-	if skew := now.Sub(plan.Now).Abs(); skew >= clocksDiffer && strings.HasSuffix(r.at, " ago") {
+	if skew := now.Sub(plan.Now).Abs(); skew >= minReportedClockSkew && strings.HasSuffix(r.at, " ago") {
 		p.Add("clock", "this machine's clock and that of %s are %s apart; --at was counted from this machine's",
 			plan.Replica, humanize.Age(skew))
 	}
@@ -105,7 +105,7 @@ func (r *restore) describeSource(p *change.Plan, plan backup.RestorePlan) {
 		p.Add("note", "%s", backups.Printable(note))
 	}
 
-	for _, line := range r.windows(plan) {
+	for _, line := range r.windowLines(plan) {
 		p.DetailIf(!backups.IsLoss(line), "window", "%s", strings.Join(strings.Fields(line), " "))
 	}
 
@@ -113,7 +113,7 @@ func (r *restore) describeSource(p *change.Plan, plan backup.RestorePlan) {
 		p.Detail("window", "and from then until now, with the log backup that is taken first")
 	}
 
-	p.DetailIf(!plan.FullFirst, "backups", "%s", r.chain(plan))
+	p.DetailIf(!plan.FullFirst, "backups", "%s", r.describeBackupChain(plan))
 	p.Detail("space", "%s on %s, which has %s free",
 		humanize.Size(plan.DatabaseBytes), plan.Replica, humanize.Size(plan.FreeBytes))
 	p.Add("duration", "about %s; this is an estimate", humanize.Seconds(plan.EstimatedSeconds))
@@ -147,7 +147,7 @@ func (r *restore) describeTDE(p *change.Plan, plan backup.RestorePlan, apart boo
 	}
 }
 
-func (r *restore) outcome(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase) string {
+func (r *restore) describeOutcome(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase) string {
 	name := backups.Printable(d.DatabaseName())
 	switch {
 	case d.Spec.JoinMode == v1alpha1.JoinManual:
@@ -160,7 +160,7 @@ func (r *restore) outcome(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase
 	return fmt.Sprintf("database %s is on %s again, and is backed up", name, plan.Replica)
 }
 
-func (r *restore) windows(plan backup.RestorePlan) []string {
+func (r *restore) windowLines(plan backup.RestorePlan) []string {
 	if len(plan.Windows) == 0 {
 		return nil
 	}
@@ -182,7 +182,7 @@ func (r *restore) windows(plan backup.RestorePlan) []string {
 	return lines
 }
 
-func (r *restore) chain(plan backup.RestorePlan) string {
+func (r *restore) describeBackupChain(plan backup.RestorePlan) string {
 	if plan.FullFirst {
 		return "a full backup is taken first, because no log backup leads to the present; " +
 			"the figures below are from older backups, and do not include it"
@@ -215,21 +215,21 @@ func (r *restore) chain(plan backup.RestorePlan) string {
 	return text
 }
 
-// needsOffset refuses a time that means another moment in the server's zone, unless a person reads the plan first.
-func (r *restore) needsOffset(plan backup.RestorePlan) error {
+// refuseAmbiguousTime refuses a time that means another moment in the server's zone, unless a person reads the plan first.
+func (r *restore) refuseAmbiguousTime(plan backup.RestorePlan) error {
 	other := r.moment.Elsewhere(plan.Zone)
 	if other.IsZero() || r.Dry() || (!r.Yes && r.Confirm == "" && r.Streams.CanPrompt()) {
 		return nil
 	}
 
 	return exit.Errorf(exit.NotConfirmed,
-		hints("in your zone: "+r.commandAt(r.moment.At), "in the server's zone: "+r.commandAt(other)),
+		joinIndented("in your zone: "+r.commandAt(r.moment.At), "in the server's zone: "+r.commandAt(other)),
 		"--at %q needs an offset with --yes or without a terminal: your zone is %s, and the server's is %s",
 		r.at, humanize.Zone(r.moment.At), plan.Zone)
 }
 
-// refusal returns the error that names all obstacles of a plan, or nil.
-func (r *restore) refusal(plan backup.RestorePlan) error {
+// refuseObstacles returns the error that names all obstacles of a plan, or nil.
+func (r *restore) refuseObstacles(plan backup.RestorePlan) error {
 	if len(plan.Obstacles) == 0 {
 		return nil
 	}
@@ -246,7 +246,7 @@ func (r *restore) refusal(plan backup.RestorePlan) error {
 			remedies = append(remedies, backups.Printable(o.Remedy))
 		case backup.ObstacleName:
 			remedies = append(remedies,
-				r.here(strings.Replace(o.Remedy, advice.OtherName, advice.OtherName+" with --new-name", 1)))
+				r.addClusterFlags(strings.Replace(o.Remedy, advice.OtherName, advice.OtherName+" with --new-name", 1)))
 		case backup.ObstacleTime:
 			if o.RenamedTo != "" {
 				remedies = append(remedies, "under its later name: "+r.commandFor(o.RenamedTo, r.moment.At))
@@ -264,7 +264,7 @@ func (r *restore) refusal(plan backup.RestorePlan) error {
 				remedies = append(remedies, "if you meant the server's zone, "+plan.Zone+": "+r.commandAt(other))
 			}
 
-			lines = append(lines, r.windows(plan)...)
+			lines = append(lines, r.windowLines(plan)...)
 
 			fallthrough
 		default:
@@ -276,8 +276,8 @@ func (r *restore) refusal(plan backup.RestorePlan) error {
 
 	r.result.Reason = string(plan.Obstacles[0].Reason)
 
-	return exit.Errorf(code, hints(remedies...), "%s", hints(append(lines, "nothing was changed")...))
+	return exit.Errorf(code, joinIndented(remedies...), "%s", joinIndented(append(lines, "nothing was changed")...))
 }
 
-// hints joins lines so that each stands below the first one of an error or a hint.
-func hints(lines ...string) string { return strings.Join(lines, "\n       ") }
+// joinIndented joins lines so that each stands below the first one of an error or a hint.
+func joinIndented(lines ...string) string { return strings.Join(lines, "\n       ") }

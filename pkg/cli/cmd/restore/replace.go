@@ -26,18 +26,18 @@ const seedingRate = 125_000_000
 
 // replaceLive puts the restored database in the place of the live one.
 func (r *restore) replaceLive(ctx context.Context) error {
-	d := r.find(func(d *v1alpha1.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), r.database) })
+	d := r.findObject(func(d *v1alpha1.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), r.database) })
 	if id, running := pendingReplacement(d); running {
-		return r.resume(ctx, d, id)
+		return r.resumeReplacement(ctx, d, id)
 	}
 
-	if err := r.free(d); err != nil {
+	if err := r.refuseBusyObject(d); err != nil {
 		return err
 	}
 
 	names := ag.ReplaceTask{Source: backup.Source{Database: r.database}, At: r.Now().Time}
 
-	plan, err := r.ask(ctx, names.StagedName())
+	plan, err := r.fetchPlan(ctx, names.StagedName())
 	if err != nil {
 		return err
 	}
@@ -48,12 +48,12 @@ func (r *restore) replaceLive(ctx context.Context) error {
 	}
 
 	r.request.Plan, r.result.Request, r.result.Target = &plan, &r.request, r.database
-	if err := r.replaceable(plan); err != nil {
+	if err := r.checkReplaceable(plan); err != nil {
 		return err
 	}
 
 	p := r.describeReplacement(plan, names, d)
-	if err := r.needsOffset(plan); err != nil {
+	if err := r.refuseAmbiguousTime(plan); err != nil {
 		return err
 	}
 
@@ -63,7 +63,7 @@ func (r *restore) replaceLive(ctx context.Context) error {
 
 	r.result.Plan = p.Lines
 
-	return r.send(ctx, d, plan, names.At)
+	return r.sendReplaceRequest(ctx, d, plan, names.At)
 }
 
 // pendingReplacement returns the ID of an object's request of the kind restore, if that has no result yet.
@@ -84,22 +84,22 @@ func pendingReplacement(d *v1alpha1.SQLServerDatabase) (id string, pending bool)
 	return q.ID, true
 }
 
-// resume follows the replacement that an earlier run of this command has requested, and refuses any other.
-func (r *restore) resume(ctx context.Context, d *v1alpha1.SQLServerDatabase, id string) error {
+// resumeReplacement follows the replacement that an earlier run of this command has requested, and refuses any other.
+func (r *restore) resumeReplacement(ctx context.Context, d *v1alpha1.SQLServerDatabase, id string) error {
 	if d.Annotations[annotationAt] != r.at || r.Dry() {
-		return exit.Errorf(exit.Conflict, "to cancel it before its swap: "+r.withdrawCommand(d),
+		return exit.Errorf(exit.Conflict, "to cancel it before its swap: "+r.cancelReplacementCommand(d),
 			"cannot replace %s: the replacement %s has not ended", r.database, id)
 	}
 
 	return r.followReplacement(ctx, d, id)
 }
 
-func (r *restore) withdrawCommand(d *v1alpha1.SQLServerDatabase) string {
+func (r *restore) cancelReplacementCommand(d *v1alpha1.SQLServerDatabase) string {
 	return backups.CancelReplacementCommand(r.Factory.Program(), d)
 }
 
-func (r *restore) replaceable(plan backup.RestorePlan) error {
-	switch err := r.refusal(plan); {
+func (r *restore) checkReplaceable(plan backup.RestorePlan) error {
+	switch err := r.refuseObstacles(plan); {
 	case err != nil:
 		return err
 	case !plan.Live:
@@ -128,9 +128,9 @@ func (r *restore) describeReplacement(
 		p.Add("time", "the moment at which the restore starts")
 		p.Add("lost", "every commit in %s from that moment until the swap", name)
 	} else {
-		p.Detail("time", "%s, %s ago", r.shown(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
+		p.Detail("time", "%s, %s ago", r.formatLocalTime(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
 		p.Add("lost", "every commit in %s after %s: the last %s, and all until the swap",
-			name, r.shown(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
+			name, r.formatLocalTime(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
 	}
 
 	p.Add("kept", "the present database stays on %s as %s, read-only and without backups, until you drop it",
@@ -157,8 +157,8 @@ func (r *restore) describeReplacement(
 	return p
 }
 
-// send creates the object if there is none, and writes the request into it.
-func (r *restore) send(
+// sendReplaceRequest creates the object if there is none, and writes the request into it.
+func (r *restore) sendReplaceRequest(
 	ctx context.Context,
 	d *v1alpha1.SQLServerDatabase,
 	plan backup.RestorePlan,
@@ -167,7 +167,7 @@ func (r *restore) send(
 	id := change.NewID("restore")
 
 	if d == nil {
-		if d, err = r.adopt(ctx, plan); err != nil {
+		if d, err = r.createObjectForLiveDatabase(ctx, plan); err != nil {
 			return err
 		}
 	}
@@ -212,8 +212,8 @@ func (r *restore) send(
 	return r.followReplacement(ctx, d, id)
 }
 
-// adopt creates an object that leaves the database where it is.
-func (r *restore) adopt(ctx context.Context, plan backup.RestorePlan) (*v1alpha1.SQLServerDatabase, error) {
+// createObjectForLiveDatabase creates an object that leaves the database where it is.
+func (r *restore) createObjectForLiveDatabase(ctx context.Context, plan backup.RestorePlan) (*v1alpha1.SQLServerDatabase, error) {
 	object, own, err := declared.NewName(ctx, &r.Call, &v1alpha1.SQLServerDatabaseList{}, r.database)
 	if err != nil {
 		return nil, err
@@ -241,13 +241,13 @@ func (r *restore) followReplacement(ctx context.Context, d *v1alpha1.SQLServerDa
 		case last == nil || last.ID != id:
 			t.Step("waiting for the operator to start the replacement")
 		case last.Result != v1alpha1.RequestRunning:
-			return true, r.replaced(t, now, last)
+			return true, r.reportReplacement(t, now, last)
 		case now.Status.ProgressPercent > 0:
-			if r.due(now.Status.Step, now.Status.ProgressPercent) {
-				t.Step("%s (%d %%)", r.here(now.Status.Step), now.Status.ProgressPercent/10*10)
+			if r.shouldPrintStep(now.Status.Step, now.Status.ProgressPercent) {
+				t.Step("%s (%d %%)", r.addClusterFlags(now.Status.Step), now.Status.ProgressPercent/10*10)
 			}
 		case now.Status.Step != "":
-			t.Step("%s", r.here(now.Status.Step))
+			t.Step("%s", r.addClusterFlags(now.Status.Step))
 		case ready != nil:
 			t.Step("%s", ready.Message)
 		}
@@ -259,15 +259,15 @@ func (r *restore) followReplacement(ctx context.Context, d *v1alpha1.SQLServerDa
 		return !r.Wait, nil
 	})
 	if e, is := errors.AsType[*exit.Error](err); is && r.result.Result == change.ResultRunning {
-		e.Hint = hints("the replacement continues; to follow it, run the same command again",
-			"to cancel it before its swap: "+r.withdrawCommand(d))
+		e.Hint = joinIndented("the replacement continues; to follow it, run the same command again",
+			"to cancel it before its swap: "+r.cancelReplacementCommand(d))
 	}
 
 	return err
 }
 
-// replaced reports the end of a replacement.
-func (r *restore) replaced(t *change.Progress, d *v1alpha1.SQLServerDatabase, last *v1alpha1.LastRequestStatus) error {
+// reportReplacement reports the end of a replacement.
+func (r *restore) reportReplacement(t *change.Progress, d *v1alpha1.SQLServerDatabase, last *v1alpha1.LastRequestStatus) error {
 	r.result.Reason = last.Reason
 
 	r.result.Message = last.Message
@@ -277,10 +277,10 @@ func (r *restore) replaced(t *change.Progress, d *v1alpha1.SQLServerDatabase, la
 		r.result.Result = change.ResultFailed
 
 		return exit.Errorf(exit.Unexpected, r.Command("status", r.Name), "the replacement of %s has failed: %s",
-			r.database, indented(last.Message))
+			r.database, indentLines(last.Message))
 	case last.Result != v1alpha1.RequestDone || s == nil:
 		r.result.Result = change.ResultRefused
-		return exit.Errorf(exit.Refused, "", "cannot replace %s: %s", r.database, indented(last.Message))
+		return exit.Errorf(exit.Refused, "", "cannot replace %s: %s", r.database, indentLines(last.Message))
 	}
 
 	r.result.Result = change.ResultDone

@@ -52,9 +52,9 @@ type restore struct {
 	moment  backups.Time
 	// notBefore is the value of restoreFrom.notBefore.
 	notBefore string
-	left      leftovers
-	// printed identifies the last line of progress. See due.
-	printed string
+	leftovers leftovers
+	// lastProgressKey identifies the last line of progress. See due.
+	lastProgressKey string
 	// objects declare the databases of the server.
 	objects []v1alpha1.SQLServerDatabase
 }
@@ -80,44 +80,44 @@ func (o *options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	r := &restore{options: o, result: result, moment: at}
-	if err := r.load(ctx); err != nil {
+	if err := r.loadServerAndDatabases(ctx); err != nil {
 		return err
 	}
 
-	if err := r.carryOut(ctx); !errors.Is(err, errRespelled) {
+	if err := r.runRestore(ctx); !errors.Is(err, errRespelled) {
 		return err
 	}
 
-	return r.carryOut(ctx)
+	return r.runRestore(ctx)
 }
 
 // errRespelled says that the database's name was corrected, so that all that follows from it must be done again.
 var errRespelled = errors.New("the server spells the name of the database in another way")
 
-func (r *restore) carryOut(ctx context.Context) error {
+func (r *restore) runRestore(ctx context.Context) error {
 	if r.replace {
 		return r.replaceLive(ctx)
 	}
 
 	dry := r.Dry()
-	if d := r.find(func(d *v1alpha1.SQLServerDatabase) bool { return underWay(d) && r.asked(d) }); d != nil && !dry {
-		return r.follow(ctx, d)
+	if d := r.findObject(func(d *v1alpha1.SQLServerDatabase) bool { return isRestoreInProgress(d) && r.hasSameRestore(d) }); d != nil && !dry {
+		return r.followRestore(ctx, d)
 	}
 
-	name, plan, err := r.plan(ctx)
+	name, plan, err := r.chooseNameAndPlan(ctx)
 	if err != nil {
 		return err
 	}
 
 	r.request.Plan, r.result.Request, r.result.Target = &plan, &r.request, name
-	if d := r.find(func(d *v1alpha1.SQLServerDatabase) bool { return r.done(d, name, plan) }); d != nil && !dry {
-		return r.follow(ctx, d)
+	if d := r.findObject(func(d *v1alpha1.SQLServerDatabase) bool { return r.isAlreadyRestored(d, name, plan) }); d != nil && !dry {
+		return r.followRestore(ctx, d)
 	}
 
-	return r.start(ctx, name, plan)
+	return r.startRestore(ctx, name, plan)
 }
 
-func (r *restore) load(ctx context.Context) error {
+func (r *restore) loadServerAndDatabases(ctx context.Context) error {
 	if err := r.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -142,7 +142,7 @@ func (r *restore) load(ctx context.Context) error {
 	return errors.Join(backups.Managed(&r.Call), r.Held())
 }
 
-func (r *restore) find(is func(*v1alpha1.SQLServerDatabase) bool) *v1alpha1.SQLServerDatabase {
+func (r *restore) findObject(is func(*v1alpha1.SQLServerDatabase) bool) *v1alpha1.SQLServerDatabase {
 	for i := range r.objects {
 		if is(&r.objects[i]) {
 			return &r.objects[i]
@@ -152,8 +152,8 @@ func (r *restore) find(is func(*v1alpha1.SQLServerDatabase) bool) *v1alpha1.SQLS
 	return nil
 }
 
-// underWay reports whether the operator is working on an object's restore, or is about to.
-func underWay(d *v1alpha1.SQLServerDatabase) bool {
+// isRestoreInProgress reports whether the operator is working on an object's restore, or is about to.
+func isRestoreInProgress(d *v1alpha1.SQLServerDatabase) bool {
 	ready := change.ReadyOf(d)
 
 	return d.DeletionTimestamp == nil &&
@@ -162,8 +162,8 @@ func underWay(d *v1alpha1.SQLServerDatabase) bool {
 		(ready == nil || ready.Reason != v1alpha1.ReasonRestoreBlocked)
 }
 
-// asked reports whether an object has the restore that this call asks for.
-func (r *restore) asked(d *v1alpha1.SQLServerDatabase) bool {
+// hasSameRestore reports whether an object has the restore that this call asks for.
+func (r *restore) hasSameRestore(d *v1alpha1.SQLServerDatabase) bool {
 	from := d.Spec.RestoreFrom
 
 	return from != nil &&
@@ -176,10 +176,10 @@ func (r *restore) asked(d *v1alpha1.SQLServerDatabase) bool {
 				d.Annotations[annotationAt] == cmp.Or(r.at, "latest")))
 }
 
-// done reports whether an earlier run of this command has restored a database that still exists: the one that this run
+// isAlreadyRestored reports whether an earlier run of this command has restored a database that still exists: the one that this run
 // would create, or a dropped one that is on its way back into the group.
-func (r *restore) done(d *v1alpha1.SQLServerDatabase, name string, plan backup.RestorePlan) bool {
-	if !r.asked(d) || d.RestoreAsked() || d.Status.Restore.Phase != v1alpha1.RestoreDone {
+func (r *restore) isAlreadyRestored(d *v1alpha1.SQLServerDatabase, name string, plan backup.RestorePlan) bool {
+	if !r.hasSameRestore(d) || d.RestoreAsked() || d.Status.Restore.Phase != v1alpha1.RestoreDone {
 		return false
 	}
 
@@ -197,8 +197,8 @@ func (r *restore) done(d *v1alpha1.SQLServerDatabase, name string, plan backup.R
 		(ready.Reason == v1alpha1.ReasonJoining || ag.NeedsPerson(ready.Reason))
 }
 
-// plan asks the primary what the restore would do, and returns the name of the new database.
-func (r *restore) plan(ctx context.Context) (string, backup.RestorePlan, error) {
+// chooseNameAndPlan asks the primary what the restore would do, and returns the name of the new database.
+func (r *restore) chooseNameAndPlan(ctx context.Context) (string, backup.RestorePlan, error) {
 	now := r.Factory.Clock().Now()
 	suffix := cmp.Or(
 		strings.NewReplacer("-", "_", ".", "_").Replace(r.backup),
@@ -206,17 +206,17 @@ func (r *restore) plan(ctx context.Context) (string, backup.RestorePlan, error) 
 	)
 
 	name := cmp.Or(r.newName, fmt.Sprintf("%.56s_%s", r.database, suffix))
-	plan, err := r.ask(ctx, name)
+	plan, err := r.fetchPlan(ctx, name)
 	if err == nil && r.newName == "" && !plan.Live && len(plan.Databases) == 0 {
 		name = r.database
-		plan, err = r.ask(ctx, name)
+		plan, err = r.fetchPlan(ctx, name)
 	}
 
 	return name, plan, err
 }
 
-// ask returns the plan, and binds the request to the plan's moment.
-func (r *restore) ask(ctx context.Context, name string) (backup.RestorePlan, error) {
+// fetchPlan returns the plan, and binds the request to the plan's moment.
+func (r *restore) fetchPlan(ctx context.Context, name string) (backup.RestorePlan, error) {
 	plan, err := r.askManager(ctx, name)
 	switch r.notBefore = ""; {
 	case err != nil:
@@ -281,18 +281,18 @@ func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePl
 	return plan, exit.With(code, hint, fmt.Errorf("cannot plan the restore on %s: %w", pod, err))
 }
 
-// start shows the plan, asks, writes the object and follows it.
-func (r *restore) start(ctx context.Context, name string, plan backup.RestorePlan) error {
-	seen := r.find(func(d *v1alpha1.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), name) })
-	if err := r.free(seen); err != nil {
+// startRestore shows the plan, asks, writes the object and follows it.
+func (r *restore) startRestore(ctx context.Context, name string, plan backup.RestorePlan) error {
+	seen := r.findObject(func(d *v1alpha1.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), name) })
+	if err := r.refuseBusyObject(seen); err != nil {
 		return err
 	}
 
-	if err := r.refusal(plan); err != nil {
+	if err := r.refuseObstacles(plan); err != nil {
 		return err
 	}
 
-	want, err := r.object(ctx, seen, name)
+	want, err := r.desiredObject(ctx, seen, name)
 	if err != nil {
 		return err
 	}
@@ -300,7 +300,7 @@ func (r *restore) start(ctx context.Context, name string, plan backup.RestorePla
 	r.request.Object = want.Name
 
 	r.request.Spec = want.Spec
-	p := r.describe(plan, want, seen != nil)
+	p := r.describeRestore(plan, want, seen != nil)
 	if len(plan.Leftovers) > 0 && want.Spec.JoinMode != v1alpha1.JoinManual {
 		r.planLeftovers(ctx, p, name, plan.Leftovers)
 	}
@@ -311,7 +311,7 @@ func (r *restore) start(ctx context.Context, name string, plan backup.RestorePla
 		}
 	}
 
-	if err := r.needsOffset(plan); err != nil {
+	if err := r.refuseAmbiguousTime(plan); err != nil {
 		return err
 	}
 
@@ -322,17 +322,17 @@ func (r *restore) start(ctx context.Context, name string, plan backup.RestorePla
 			return nil
 		}
 
-		return r.write(ctx, seen, want)
+		return r.writeObject(ctx, seen, want)
 	})
 	if !applied {
 		return err
 	}
 
-	return r.follow(ctx, want)
+	return r.followRestore(ctx, want)
 }
 
-// free refuses an object that cannot take another restore now.
-func (r *restore) free(d *v1alpha1.SQLServerDatabase) error {
+// refuseBusyObject refuses an object that cannot take another restore now.
+func (r *restore) refuseBusyObject(d *v1alpha1.SQLServerDatabase) error {
 	switch {
 	case d == nil:
 	case d.DeletionTimestamp != nil:
@@ -342,7 +342,7 @@ func (r *restore) free(d *v1alpha1.SQLServerDatabase) error {
 		return exit.Errorf(exit.Conflict, "use another --new-name, or wait for it",
 			"cannot restore to %s: its object %s has an import that has not ended", d.DatabaseName(), d.Name)
 	// Without restoreFrom, an object that has no past would create an empty database.
-	case underWay(d), d.Spec.RestoreFrom != nil && d.Status.Restore == nil && !d.Status.Found:
+	case isRestoreInProgress(d), d.Spec.RestoreFrom != nil && d.Status.Restore == nil && !d.Status.Found:
 		return exit.Errorf(exit.Conflict, "use another --new-name, or cancel that one: "+r.cancelCommand(d),
 			"cannot restore to %s: its object %s has a restore that has not ended", d.DatabaseName(), d.Name)
 	}
@@ -350,8 +350,8 @@ func (r *restore) free(d *v1alpha1.SQLServerDatabase) error {
 	return nil
 }
 
-// object returns the object as it must be. One that exists keeps its joinMode.
-func (r *restore) object(
+// desiredObject returns the object as it must be. One that exists keeps its joinMode.
+func (r *restore) desiredObject(
 	ctx context.Context,
 	seen *v1alpha1.SQLServerDatabase,
 	name string,
@@ -372,12 +372,12 @@ func (r *restore) object(
 		}
 	}
 
-	r.declare(d)
+	r.setRestoreFrom(d)
 
 	return d, nil
 }
 
-func (r *restore) declare(d *v1alpha1.SQLServerDatabase) {
+func (r *restore) setRestoreFrom(d *v1alpha1.SQLServerDatabase) {
 	d.Spec.ImportFrom = nil // it has ended, and excludes restoreFrom
 	d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{
 		Database:    r.database,
@@ -392,9 +392,9 @@ func (r *restore) declare(d *v1alpha1.SQLServerDatabase) {
 	}
 }
 
-// write creates or changes the object. restoreFrom is immutable, so an earlier one is removed first, and
+// writeObject creates or changes the object. restoreFrom is immutable, so an earlier one is removed first, and
 // the operator must have seen that.
-func (r *restore) write(ctx context.Context, seen, want *v1alpha1.SQLServerDatabase) error {
+func (r *restore) writeObject(ctx context.Context, seen, want *v1alpha1.SQLServerDatabase) error {
 	switch {
 	case seen == nil:
 		return r.Create(ctx, want)
@@ -417,7 +417,7 @@ func (r *restore) write(ctx context.Context, seen, want *v1alpha1.SQLServerDatab
 			t.Step("waiting for the operator to close the earlier restore")
 			return false, nil
 		default:
-			r.declare(next)
+			r.setRestoreFrom(next)
 			done = true
 		}
 
