@@ -1,4 +1,5 @@
 // Package restore is `kubectl mssql restore`: bring one database back from the backups.
+// The command writes a SQLServerDatabase, and the operator performs the restore. Begin reading at runRestore.
 package restore
 
 import (
@@ -15,14 +16,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// options of one call.
+// options holds the arguments and flags of one call of the command.
 type options struct {
 	change.Call
 	database, at, newName, archive, backup string
 	replace                                bool
 }
 
-// New is the command.
+// New returns the restore command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &options{Call: change.Call{Factory: f, Streams: s, Verb: "restore"}}
 	cmd := &cobra.Command{
@@ -69,19 +70,19 @@ The plan is shown and checked before anything is created. Ctrl-C leaves the rest
 		},
 	}
 	o.AddTo(cmd, 0)
-	fl := cmd.Flags()
-	fl.StringVarP(&o.database, "database", "d", "",
+	flags := cmd.Flags()
+	flags.StringVarP(&o.database, "database", "d", "",
 		"Database to restore, by the name that it had at that time (required)")
-	fl.StringVar(&o.at, "at", "",
+	flags.StringVar(&o.at, "at", "",
 		"Moment to restore to: '2026-12-17 14:00' or '14:00' in your terminal's zone, RFC 3339, or '10m ago'; "+
 			"the latest by default")
-	fl.StringVar(&o.newName, "new-name", "",
+	flags.StringVar(&o.newName, "new-name", "",
 		"Name of the restored database; by default its own if that is free, else its own with the time")
-	fl.StringVar(&o.archive, "archive", "",
+	flags.StringVar(&o.archive, "archive", "",
 		"Earlier archive of this server to restore from; the current one by default")
-	fl.StringVar(&o.backup, "backup", "", "Named backup to restore, in the place of a moment")
-	arguments.Once(fl, "database", "archive", "backup")
-	fl.BoolVar(&o.replace, "replace", false,
+	flags.StringVar(&o.backup, "backup", "", "Named backup to restore, in the place of a moment")
+	arguments.Once(flags, "database", "archive", "backup")
+	flags.BoolVar(&o.replace, "replace", false,
 		"Put the restored database in the place of the live one, which stays read-only under another name")
 	complete.Flag(cmd, "at", "latest")
 	complete.Flag(cmd, "new-name")

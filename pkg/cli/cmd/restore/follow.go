@@ -18,71 +18,81 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// follower shows the progress of one object.
+// follower prints the progress of the restore of one SQLServerDatabase.
 type follower struct {
 	*restore
-	progress_ *change.Progress
+	progress *change.Progress
 }
 
-// followRestore waits until the database is restored and where it belongs, or until a person must act.
-func (r *restore) followRestore(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
-	r.request.Object, r.request.Spec, r.result.Request, r.result.Target = d.Name, d.Spec, &r.request, d.DatabaseName()
-	f := &follower{restore: r, progress_: r.StartProgress(r.result)}
-	defer f.progress_.Stop()
+// followRestore waits until the database is restored and has joined the group if it is to, or until the user must act.
+func (r *restore) followRestore(ctx context.Context, database *v1alpha1.SQLServerDatabase) error {
+	r.request.Object = database.Name
+	r.request.Spec = database.Spec
+	r.result.Request = &r.request
+	r.result.Target = database.DatabaseName()
 
-	finished := !d.RestoreAsked() && !d.Restoring()
-	err := change.FollowObject(ctx, &r.Call, f.progress_, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
-		d = now
-		if gone := d.DeletionTimestamp != nil || d.Spec.RestoreFrom == nil; gone {
-			return false, exit.Errorf(exit.Refused, "", "the restore to %s was canceled", d.DatabaseName())
-		}
+	f := &follower{restore: r, progress: r.StartProgress(r.result)}
+	defer f.progress.Stop()
 
-		return f.checkProgress(ctx, d)
-	})
-	if e, is := errors.AsType[*exit.Error](err); is && r.result.Result == change.ResultRunning && isRestoreInProgress(d) {
-		e.Hint = joinIndented("the restore continues; to follow it, run the same command again",
-			"to cancel it: "+r.cancelCommand(d))
+	finishedEarlier := !database.RestoreAsked() && !database.Restoring()
+	err := change.FollowObject(ctx, &r.Call, f.progress, database,
+		func(current *v1alpha1.SQLServerDatabase) (bool, error) {
+			database = current
+			if gone := database.DeletionTimestamp != nil || database.Spec.RestoreFrom == nil; gone {
+				return false, exit.Errorf(exit.Refused, "", "the restore to %s was canceled", database.DatabaseName())
+			}
+
+			return f.checkProgress(ctx, database)
+		})
+
+	exitErr, isExitErr := errors.AsType[*exit.Error](err)
+	if isExitErr && r.result.Result == change.ResultRunning && isRestoreInProgress(database) {
+		exitErr.Hint = joinIndented("the restore continues; to follow it, run the same command again",
+			"to cancel it: "+r.cancelCommand(database))
 	}
 
-	if finished && r.leftovers.droppedAt.IsZero() && r.result.Result == change.ResultDone {
+	if finishedEarlier && r.leftovers.droppedAt.IsZero() && r.result.Result == change.ResultDone {
 		r.result.Result = change.ResultAlreadySo
 	}
 
 	return err
 }
 
-func (f *follower) checkProgress(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
-	ready := change.ReadyOf(d)
-	name := backups.Printable(d.DatabaseName())
+// checkProgress prints the present state of the restore, and reports whether the command can stop waiting.
+func (f *follower) checkProgress(ctx context.Context, database *v1alpha1.SQLServerDatabase) (done bool, err error) {
+	ready := change.ReadyOf(database)
+	name := backups.Printable(database.DatabaseName())
 
 	if ready == nil {
-		f.progress_.Step("waiting for the operator to start the restore")
+		f.progress.Step("waiting for the operator to start the restore")
 		return false, nil
 	}
 
 	f.result.Reason = ready.Reason
-	if !d.RestoreAsked() {
-		f.request.Status = d.Status.Restore
+	if !database.RestoreAsked() {
+		f.request.Status = database.Status.Restore
 	}
 
-	switch s := f.request.Status; {
+	restoreStatus := f.request.Status
+	switch {
 	case ready.Reason == v1alpha1.ReasonRestoreBlocked || ready.Reason == v1alpha1.ReasonConflict:
-		return false, exit.Errorf(exit.Refused, "the operator keeps trying; to cancel the restore: "+f.cancelCommand(d),
+		return false, exit.Errorf(exit.Refused,
+			"the operator keeps trying; to cancel the restore: "+f.cancelCommand(database),
 			"cannot restore to %s yet: %s", name, indentLines(ready.Message))
-	case s == nil:
-		f.progress_.Step("%s", ready.Message)
-	case s.Phase == v1alpha1.RestoreDone:
-		return f.followJoin(ctx, d, ready)
-	case s.Phase != v1alpha1.RestoreRunning:
+	case restoreStatus == nil:
+		f.progress.Step("%s", ready.Message)
+	case restoreStatus.Phase == v1alpha1.RestoreDone:
+		return f.followJoin(ctx, database, ready)
+	case restoreStatus.Phase != v1alpha1.RestoreRunning:
 		f.result.Result = change.ResultFailed
 
 		return false, exit.Errorf(exit.Unexpected,
 			"no other database was changed; "+f.Factory.Name()+" explain "+ready.Reason,
 			"the restore to %s has failed: %s", name, indentLines(ready.Message))
-	case ready.Reason != v1alpha1.ReasonRestoring || d.Status.Step == "":
-		f.progress_.Step("%s", ready.Message)
+	case ready.Reason != v1alpha1.ReasonRestoring || database.Status.Step == "":
+		f.progress.Step("%s", ready.Message)
 	default:
-		f.showProgress(d)
+		f.showProgress(database)
 	}
 
 	if !f.Wait {
@@ -94,27 +104,28 @@ func (f *follower) checkProgress(ctx context.Context, d *v1alpha1.SQLServerDatab
 
 func indentLines(text string) string { return joinIndented(strings.Split(text, "\n")...) }
 
-// showProgress draws a bar on a terminal. Elsewhere it prints a line for each quarter, and for what keeps the
-// restore waiting.
-func (f *follower) showProgress(d *v1alpha1.SQLServerDatabase) {
-	s := d.Status.Restore
-	percent := min(max(d.Status.ProgressPercent, 0), 100)
-	if s.SecondsLeft == 0 {
-		f.progress_.Step("%s", d.Status.Step)
+// showProgress draws a bar on a terminal. Elsewhere it prints a line for each quarter, and for what keeps
+// the restore waiting.
+func (f *follower) showProgress(database *v1alpha1.SQLServerDatabase) {
+	restoreStatus := database.Status.Restore
+	percent := min(max(database.Status.ProgressPercent, 0), 100)
+	if restoreStatus.SecondsLeft == 0 {
+		f.progress.Step("%s", database.Status.Step)
 		return
 	}
 
-	left := "about " + humanize.Seconds(s.SecondsLeft) + " left"
+	timeLeft := "about " + humanize.Seconds(restoreStatus.SecondsLeft) + " left"
 	if f.Streams.StderrTTY {
-		f.progress_.Step("%s  %s  %s", f.progress_.Bar(int(percent)), left, d.Status.Step)
-	} else if f.shouldPrintStep(d.Status.Step, percent) {
-		f.progress_.Step("%d%%, %s of %s restored, %s: %s",
-			percent, humanize.Size(s.Bytes), humanize.Size(s.TotalBytes), left, d.Status.Step)
+		f.progress.Step("%s  %s  %s", f.progress.Bar(int(percent)), timeLeft, database.Status.Step)
+	} else if f.shouldPrintStep(database.Status.Step, percent) {
+		f.progress.Step("%d%%, %s of %s restored, %s: %s",
+			percent, humanize.Size(restoreStatus.Bytes), humanize.Size(restoreStatus.TotalBytes), timeLeft,
+			database.Status.Step)
 	}
 }
 
-// shouldPrintStep reports whether a step is shown. Without a terminal that is once for each quarter, and all backup
-// files count as one step.
+// shouldPrintStep reports whether to print a step, and remembers the step. On a terminal every step is printed.
+// Elsewhere a step is printed once for each quarter of the progress, and all backup files count as one step.
 func (r *restore) shouldPrintStep(step string, percent int32) bool {
 	if strings.HasPrefix(step, advice.Restoring) || strings.HasPrefix(step, advice.Downloading) {
 		step = ""
@@ -126,81 +137,91 @@ func (r *restore) shouldPrintStep(step string, percent int32) bool {
 	return r.Streams.StderrTTY || r.lastProgressKey != last
 }
 
-// followJoin follows a database whose restore has finished on its way into the group.
+// followJoin prints the state of a database whose restore has finished, and reports whether the command can stop
+// waiting for the database to join the group.
 func (f *follower) followJoin(
 	ctx context.Context,
-	d *v1alpha1.SQLServerDatabase,
+	database *v1alpha1.SQLServerDatabase,
 	ready *metav1.Condition,
 ) (done bool, err error) {
-	s, name := d.Status.Restore, backups.Printable(d.DatabaseName())
-	at, _ := time.Parse(time.RFC3339, s.RestoredTo)
-	f.result.Message = fmt.Sprintf("%s restored on %s, as of %s", name, s.Replica, f.formatLocalTime(at))
-	f.progress_.Done("%s", f.result.Message)
+	restoreStatus := database.Status.Restore
+	name := backups.Printable(database.DatabaseName())
+	at, _ := time.Parse(time.RFC3339, restoreStatus.RestoredTo)
+	f.result.Message = fmt.Sprintf("%s restored on %s, as of %s", name, restoreStatus.Replica, f.formatLocalTime(at))
+	f.progress.Done("%s", f.result.Message)
 
-	for _, text := range s.Notes {
-		f.progress_.Warn("%s", backups.Printable(text))
+	for _, text := range restoreStatus.Notes {
+		f.progress.Warn("%s", backups.Printable(text))
 	}
 
 	if ready.Reason == v1alpha1.ReasonCopyInTheWay {
-		if cleared, err := f.dropBlockingCopies(ctx, d); err != nil {
+		cleared, err := f.dropBlockingCopies(ctx, database)
+		if err != nil {
 			return false, err
-		} else if cleared {
-			f.progress_.Step("waiting for %s to be ready", name)
+		}
+
+		if cleared {
+			f.progress.Step("waiting for %s to be ready", name)
 			return false, nil
 		}
 	}
 
 	switch {
-	case ready.Status == metav1.ConditionTrue || (s.Beside && ready.Reason == v1alpha1.ReasonOnAnotherReplica):
+	case ready.Status == metav1.ConditionTrue ||
+		(restoreStatus.Beside && ready.Reason == v1alpha1.ReasonOnAnotherReplica):
+		// The database is ready, or it is a copy beside the live one and stays on the replica that restored it.
 	case ag.NeedsPerson(ready.Reason):
-		return false, exit.Errorf(exit.Refused, "then: "+f.Command("database add", f.Name, d.DatabaseName()),
+		return false, exit.Errorf(exit.Refused, "then: "+f.Command("database add", f.Name, database.DatabaseName()),
 			"%s is not in the group yet: %s", name, f.addClusterFlags(ready.Message))
 	case !f.Wait:
-	case d.Status.Step != "" && d.Status.Step != ag.StepBeginning:
-		f.progress_.Step("%s", d.Status.Step)
+		// The user does not want to wait for the join.
+	case database.Status.Step != "" && database.Status.Step != ag.StepBeginning:
+		f.progress.Step("%s", database.Status.Step)
 		return false, nil
 	case ready.Reason == v1alpha1.ReasonJoining:
-		f.progress_.Step("waiting for %s to be ready", name)
+		f.progress.Step("waiting for %s to be ready", name)
 		return false, nil
 	default:
-		f.progress_.Step("%s", ready.Message)
+		f.progress.Step("%s", ready.Message)
 		return false, nil
 	}
 
-	for _, text := range d.Status.Differences {
-		f.progress_.Warn("%s", text)
+	for _, text := range database.Status.Differences {
+		f.progress.Warn("%s", text)
 	}
 
-	if !s.Beside && ready.Status == metav1.ConditionTrue {
-		f.progress_.Done("%s", ready.Message)
+	if !restoreStatus.Beside && ready.Status == metav1.ConditionTrue {
+		f.progress.Done("%s", ready.Message)
 	}
 
-	f.progress_.Stop()
+	f.progress.Stop()
 	f.result.Result = change.ResultDone
-	f.printNextSteps(d)
+	f.printNextSteps(database)
 
 	return true, nil
 }
 
-// printNextSteps prints what a person can do next.
-func (f *follower) printNextSteps(d *v1alpha1.SQLServerDatabase) {
+// printNextSteps prints the commands that query the restored database, and those that keep or drop a copy.
+func (f *follower) printNextSteps(database *v1alpha1.SQLServerDatabase) {
 	if !f.Output.Text() {
 		return
 	}
 
-	s, name := d.Status.Restore, d.DatabaseName()
-	line := func(label, command string) { fmt.Fprintf(f.Streams.Out, "  %-9s %s\n", label, command) }
-	if !s.Beside {
-		line("query it", f.Command("sql", f.Name, "-d", name))
+	restoreStatus := database.Status.Restore
+
+	name := database.DatabaseName()
+	printCommand := func(label, command string) { fmt.Fprintf(f.Streams.Out, "  %-9s %s\n", label, command) }
+	if !restoreStatus.Beside {
+		printCommand("query it", f.Command("sql", f.Name, "-d", name))
 		return
 	}
 
-	there := []string{f.Name}
+	serverArgs := []string{f.Name}
 	if f.Group != nil {
-		there = append(there, "--replica", s.Replica)
+		serverArgs = append(serverArgs, "--replica", restoreStatus.Replica)
 	}
 
-	line("query it", f.Command("sql", append(there, "-d", name)...))
-	line("keep it", f.Command("database add", f.Name, name))
-	line("drop it", f.Command("database drop", f.Name, name))
+	printCommand("query it", f.Command("sql", append(serverArgs, "-d", name)...))
+	printCommand("keep it", f.Command("database add", f.Name, name))
+	printCommand("drop it", f.Command("database drop", f.Name, name))
 }

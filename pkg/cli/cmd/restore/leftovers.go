@@ -29,14 +29,15 @@ const (
 	dropNoticeTimeout = 2 * time.Minute
 )
 
-// leftovers are the copies that the user agrees to drop.
+// leftovers are the old copies on the secondaries that the user has agreed to drop.
 type leftovers struct {
 	admin     *connection.Admin
 	replicas  []string
 	droppedAt time.Time
 }
 
-// prepareToDrop returns why this call cannot drop copies. --yes alone restores, and keeps them.
+// prepareToDrop sets up the administrator's connection with which old copies are dropped. It returns an error that says
+// why if this call cannot drop them. With --yes alone, the command restores and keeps the copies.
 func (r *restore) prepareToDrop(ctx context.Context, name string) (err error) {
 	switch {
 	case !r.Wait:
@@ -50,67 +51,70 @@ func (r *restore) prepareToDrop(ctx context.Context, name string) (err error) {
 	return err
 }
 
-// planLeftovers adds to a plan what happens to the copies on some replicas.
-func (r *restore) planLeftovers(ctx context.Context, p *change.Plan, name string, replicas []string) {
-	p.Add("copies",
+// planLeftovers adds to the plan what happens to the old copies on these replicas. If this call can drop them, it
+// remembers the replicas, and makes the user confirm with the database's name.
+func (r *restore) planLeftovers(ctx context.Context, plan *change.Plan, name string, replicas []string) {
+	plan.Add("copies",
 		"an old copy of %s is left on %s. It may be the only one with the commits since the last log backup, "+
 			"and keeps the restored database out of the group",
 		backups.Printable(name), strings.Join(replicas, " and "))
 
 	if err := r.prepareToDrop(ctx, name); err != nil {
-		p.Add("kept", "these copies are not dropped: %v", err)
+		plan.Add("kept", "these copies are not dropped: %v", err)
 		return
 	}
 
-	p.Add("lost", "these copies are dropped once the database is restored; if the restore fails, they stay")
-	p.Add("instead", "to open such a copy with all its commits, answer no and run: %s",
+	plan.Add("lost", "these copies are dropped once the database is restored; if the restore fails, they stay")
+	plan.Add("instead", "to open such a copy with all its commits, answer no and run: %s",
 		r.Command("sql", r.Name, "--replica", replicas[0], "-Q", tsql.RecoverManually(name)))
-	p.Detail("then", "to bring the opened copy back into the group, follow: %s explain Stranded", r.Factory.Name())
-	p.Level = change.Loss
-	p.Word = name
+	plan.Detail("then", "to bring the opened copy back into the group, follow: %s explain Stranded", r.Factory.Name())
+	plan.Level = change.Loss
+	plan.Word = name
 	r.leftovers.replicas = replicas
 }
 
 // dropBlockingCopies drops the copies that keep a restored database out of the group. It reports whether the
 // database can be expected to join.
-func (f *follower) dropBlockingCopies(ctx context.Context, d *v1alpha1.SQLServerDatabase) (bool, error) {
-	s, name := d.Status.Restore, d.DatabaseName()
+func (f *follower) dropBlockingCopies(ctx context.Context, database *v1alpha1.SQLServerDatabase) (bool, error) {
+	restoreStatus := database.Status.Restore
+	name := database.DatabaseName()
 
 	if !f.leftovers.droppedAt.IsZero() {
 		return f.Factory.Clock().Since(f.leftovers.droppedAt) < dropNoticeTimeout, nil
 	}
 
-	if f.Group == nil || s.StartedAt == nil {
+	if f.Group == nil || restoreStatus.StartedAt == nil {
 		return false, nil
 	}
 
-	keep := func(why error) (bool, error) {
-		f.progress_.Warn("old copies are left: %v", why)
+	keepCopies := func(why error) (bool, error) {
+		f.progress.Warn("old copies are left: %v", why)
 		return false, ctx.Err()
 	}
 	if err := f.prepareToDrop(ctx, name); err != nil {
-		return keep(err)
+		return keepCopies(err)
 	}
 
 	if len(f.leftovers.replicas) == 0 {
-		if err := f.askAboutLeftovers(ctx, name, s.Replica); err != nil || len(f.leftovers.replicas) == 0 {
+		if err := f.askAboutLeftovers(ctx, name, restoreStatus.Replica); err != nil || len(f.leftovers.replicas) == 0 {
 			return false, err
 		}
 	}
 
-	if err := f.dropLeftovers(ctx, name, s); err != nil {
-		return keep(err)
+	if err := f.dropLeftovers(ctx, name, restoreStatus); err != nil {
+		return keepCopies(err)
 	}
 
 	f.leftovers.droppedAt = f.Factory.Clock().Now()
-	next := d.DeepCopy()
+	next := database.DeepCopy()
 	metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationDropped, backups.Exact(f.leftovers.droppedAt))
-	_ = f.PatchObject(ctx, next, d) // without it, the operator checks within a minute
+	_ = f.PatchObject(ctx, next, database) // without it, the operator checks within a minute
 
 	return true, nil
 }
 
-// askAboutLeftovers is for a call that has shown no plan with them, because it follows an earlier one.
+// askAboutLeftovers looks for old copies on the replicas, and asks the user whether to drop them. It serves a call that
+// follows the restore of an earlier call, and therefore has shown no plan with the copies.
 func (f *follower) askAboutLeftovers(ctx context.Context, name, restoredOn string) error {
 	if f.Confirm == "" && !f.Streams.CanPrompt() {
 		return nil
@@ -119,7 +123,7 @@ func (f *follower) askAboutLeftovers(ctx context.Context, name, restoredOn strin
 	var replicas []string
 	for _, replica := range f.Group.ReplicaNames() {
 		if row, err := f.leftovers.admin.Database(ctx, replica, name); err != nil {
-			f.progress_.Warn("cannot look for a copy on %s: %v", replica, err)
+			f.progress.Warn("cannot look for a copy on %s: %v", replica, err)
 		} else if row != nil && replica != restoredOn && !row.Bool(tsql.DatabaseGrouped) {
 			replicas = append(replicas, replica)
 		}
@@ -129,43 +133,50 @@ func (f *follower) askAboutLeftovers(ctx context.Context, name, restoredOn strin
 		return nil
 	}
 
-	p := &change.Plan{
+	plan := &change.Plan{
 		Title: fmt.Sprintf("Drop the old copies of database %s of %s/%s", backups.Printable(name), f.Namespace, f.Name),
 		Level: change.Reversible,
 	}
-	f.planLeftovers(ctx, p, name, replicas)
-	f.progress_.Stop()
-	f.result.Plan = append(f.result.Plan, p.Lines...)
+	f.planLeftovers(ctx, plan, name, replicas)
+	f.progress.Stop()
+	f.result.Plan = append(f.result.Plan, plan.Lines...)
 
-	return f.Ask(p)
+	return f.Ask(plan)
 }
 
 // dropLeftovers drops only copies of the restored database that are older than the restore and do not open.
-func (f *follower) dropLeftovers(ctx context.Context, name string, s *v1alpha1.DatabaseRestoreStatus) error {
-	restored, err := f.leftovers.admin.Database(ctx, s.Replica, name)
+func (f *follower) dropLeftovers(
+	ctx context.Context,
+	name string,
+	restoreStatus *v1alpha1.DatabaseRestoreStatus,
+) error {
+	restored, err := f.leftovers.admin.Database(ctx, restoreStatus.Replica, name)
 	if err != nil {
 		return err
 	}
 
 	if restored == nil || mssql.Word(*restored, tsql.DatabaseState, ag.DatabaseStates) != ag.DatabaseOnline {
-		return fmt.Errorf("the restored database is no longer online on %s", s.Replica)
+		return fmt.Errorf("the restored database is no longer online on %s", restoreStatus.Replica)
 	}
 
 	drop := tsql.DropLeftCopy(f.Group.TSQLName(), ag.RecordedDatabase{
 		Name:      name,
 		Family:    restored.Text(tsql.DatabaseFamily),
-		DeletedAt: s.StartedAt.Time,
+		DeletedAt: restoreStatus.StartedAt.Time,
 	})
 	for _, replica := range f.leftovers.replicas {
-		if err := f.leftovers.admin.Exec(ctx, replica, drop); err != nil && mssql.AsError(err).Kind == ag.ErrGuard {
+		err := f.leftovers.admin.Exec(ctx, replica, drop)
+		if err != nil && mssql.AsError(err).Kind == ag.ErrGuard {
 			return fmt.Errorf(
 				"%s is no longer a secondary, or its copy was opened, is gone or belongs to another database", replica,
 			)
-		} else if err != nil {
+		}
+
+		if err != nil {
 			return fmt.Errorf("on %s: %w", replica, err)
 		}
 
-		f.progress_.Done("dropped the old copy on %s", replica)
+		f.progress.Done("dropped the old copy on %s", replica)
 	}
 
 	return nil

@@ -20,7 +20,7 @@ import (
 const (
 	// maxWindows is how many of the newest lines about restorable times are shown.
 	maxWindows = 6
-	// minReportedClockSkew is the difference between this machine's clock and the server's from which on it is named.
+	// minReportedClockSkew is the smallest difference between the local and the server's clock that the plan mentions.
 	minReportedClockSkew = time.Minute
 )
 
@@ -32,6 +32,7 @@ func (r *restore) formatLocalTime(t time.Time) string {
 // commandAt returns this command for another moment.
 func (r *restore) commandAt(at time.Time) string { return r.commandFor(r.database, at) }
 
+// commandFor returns this command for another database name and moment.
 func (r *restore) commandFor(database string, at time.Time) string {
 	var args []string
 	if r.newName != "" {
@@ -49,108 +50,119 @@ func (r *restore) commandFor(database string, at time.Time) string {
 	return backups.RestoreCommand(r.Factory.Program(), r.Name, database, at, args...)
 }
 
-// addClusterFlags adds this call's flags for the cluster to the commands in a message that run a statement.
+// addClusterFlags inserts this call's flags that select the cluster into each `sql … -Q` command that a
+// message suggests.
 func (r *restore) addClusterFlags(message string) string {
 	return strings.ReplaceAll(message, " -Q ", r.Factory.Program().Cluster+" -Q ")
 }
 
-// describeRestore returns the plan for people.
-func (r *restore) describeRestore(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase, declared bool) *change.Plan {
+// describeRestore turns the instance manager's restore plan into the plan that the user confirms. objectExists is true
+// if a SQLServerDatabase already declares the database.
+func (r *restore) describeRestore(
+	plan backup.RestorePlan,
+	database *v1alpha1.SQLServerDatabase,
+	objectExists bool,
+) *change.Plan {
 	source := backups.Printable(r.database)
-	p := &change.Plan{
+	userPlan := &change.Plan{
 		Title: fmt.Sprintf("Restore database %s of %s/%s", source, r.Namespace, r.Name),
 		Level: change.Outage,
 	}
-	p.Add("result", "%s", r.describeOutcome(plan, d))
+	userPlan.Add("result", "%s", r.describeOutcome(plan, database))
 
 	if plan.LogFirst && r.moment.At.IsZero() {
-		p.Add("time", "the moment at which the restore starts")
-		p.Add("missing", "what is committed in %s after that moment", source)
+		userPlan.Add("time", "the moment at which the restore starts")
+		userPlan.Add("missing", "what is committed in %s after that moment", source)
 	} else {
-		p.Add("time", "%s, %s ago", r.formatLocalTime(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
-		p.Add("missing", "everything that was committed in %s after that time", source)
+		userPlan.Add("time", "%s, %s ago", r.formatLocalTime(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
+		userPlan.Add("missing", "everything that was committed in %s after that time", source)
 	}
 
-	r.describeSource(p, plan)
-	p.DetailIf(len(plan.Leftovers) > 0, "effect",
+	r.describeSource(userPlan, plan)
+	userPlan.DetailIf(len(plan.Leftovers) > 0, "effect",
 		"nothing that runs is touched: no database is overwritten, and logins and jobs stay as they are")
-	r.describeTDE(p, plan, d.Spec.JoinMode == v1alpha1.JoinManual)
+	r.describeTDE(userPlan, plan, database.Spec.JoinMode == v1alpha1.JoinManual)
 
-	if declared {
-		p.Detail("object", "%s declares it, and gets spec.restoreFrom", d.Name)
+	if objectExists {
+		userPlan.Detail("object", "%s declares it, and gets spec.restoreFrom", database.Name)
 	} else {
-		p.Detail("object", "%s is created, of the kind SQLServerDatabase", d.Name)
+		userPlan.Detail("object", "%s is created, of the kind SQLServerDatabase", database.Name)
 	}
 
-	return p
+	return userPlan
 }
 
 // describeSource adds which backups are restored, and what that needs.
-func (r *restore) describeSource(p *change.Plan, plan backup.RestorePlan) {
+func (r *restore) describeSource(userPlan *change.Plan, plan backup.RestorePlan) {
 	now := r.Factory.Clock().Now()
-	if other := r.moment.Elsewhere(plan.Zone); !other.IsZero() {
-		p.Add("zone",
+	if inServerZone := r.moment.Elsewhere(plan.Zone); !inServerZone.IsZero() {
+		userPlan.Add("zone",
 			"that is %s on the server, whose zone is %s. If you meant %s on the server's clock, which is %s here, "+
 				"answer no and use --at %s",
-			humanize.Stamp(r.moment.At, other.Location()), plan.Zone, humanize.Stamp(other, other.Location()),
-			humanize.Stamp(other, now.Location()), backups.Exact(other))
+			humanize.Stamp(r.moment.At, inServerZone.Location()), plan.Zone,
+			humanize.Stamp(inServerZone, inServerZone.Location()),
+			humanize.Stamp(inServerZone, now.Location()), backups.Exact(inServerZone))
 	}
 
 	if skew := now.Sub(plan.Now).Abs(); skew >= minReportedClockSkew && strings.HasSuffix(r.at, " ago") {
-		p.Add("clock", "this machine's clock and that of %s are %s apart; --at was counted from this machine's",
+		userPlan.Add("clock", "this machine's clock and that of %s are %s apart; --at was counted from this machine's",
 			plan.Replica, humanize.Age(skew))
 	}
 
 	for _, note := range plan.Notes {
-		p.Add("note", "%s", backups.Printable(note))
+		userPlan.Add("note", "%s", backups.Printable(note))
 	}
 
 	for _, line := range r.windowLines(plan) {
-		p.DetailIf(!backups.IsLoss(line), "window", "%s", strings.Join(strings.Fields(line), " "))
+		userPlan.DetailIf(!backups.IsLoss(line), "window", "%s", strings.Join(strings.Fields(line), " "))
 	}
 
 	if plan.LogFirst && !plan.FullFirst {
-		p.Detail("window", "and from then until now, with the log backup that is taken first")
+		userPlan.Detail("window", "and from then until now, with the log backup that is taken first")
 	}
 
-	p.DetailIf(!plan.FullFirst, "backups", "%s", r.describeBackupChain(plan))
-	p.Detail("space", "%s on %s, which has %s free",
+	userPlan.DetailIf(!plan.FullFirst, "backups", "%s", r.describeBackupChain(plan))
+	userPlan.Detail("space", "%s on %s, which has %s free",
 		humanize.Size(plan.DatabaseBytes), plan.Replica, humanize.Size(plan.FreeBytes))
-	p.Add("duration", "about %s; this is an estimate", humanize.Seconds(plan.EstimatedSeconds))
+	userPlan.Add("duration", "about %s; this is an estimate", humanize.Seconds(plan.EstimatedSeconds))
 }
 
-// describeTDE warns if the database has TDE or is to get it, and may have had none at the restored moment. apart is
-// true if the result is a copy or is outside the group, so that the operator does not encrypt it.
-func (r *restore) describeTDE(p *change.Plan, plan backup.RestorePlan, apart bool) {
+// describeTDE warns if the database has TDE or is to get it, and may have had none at the restored moment. outsideGroup
+// is true if the result is a copy or is outside the group, so that the operator does not encrypt it.
+func (r *restore) describeTDE(userPlan *change.Plan, plan backup.RestorePlan, outsideGroup bool) {
 	spec := r.ServerSpec()
 	status := r.Status().Encryption
-	declared := objectsync.Ignored(spec.EncryptedDatabases(), r.database)
+	wantsTDE := objectsync.Ignored(spec.EncryptedDatabases(), r.database)
 
-	known := r.Group != nil && slices.ContainsFunc(cmp.Or(r.Group.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates,
-		func(c v1alpha1.EncryptionCertificate) bool { return strings.EqualFold(c.Database, r.database) })
-	const then = "if it had no TDE at that time, the restored database "
+	isForDatabase := func(c v1alpha1.EncryptionCertificate) bool { return strings.EqualFold(c.Database, r.database) }
+	hasCertificate := r.Group != nil &&
+		slices.ContainsFunc(cmp.Or(r.Group.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates, isForDatabase)
+
+	// With encrypted backups, Since can be earlier than TDE, and so proves nothing.
+	if wantsTDE && !spec.Backup.Encrypts() {
+		hadTDE := status != nil && status.Since != nil && plan.Until.After(status.Since.Time)
+		if hadTDE {
+			return
+		}
+	}
+
+	const warningPrefix = "if it had no TDE at that time, the restored database "
 	switch {
-	// With encrypted backups, Since can be earlier than TDE.
-	case declared &&
-		!spec.Backup.Encrypts() &&
-		status != nil &&
-		status.Since != nil &&
-		plan.Until.After(status.Since.Time):
-	case declared && !apart && spec.Backup.Encrypts():
-		p.Add("TDE", then+"is unencrypted until the operator has encrypted it again")
-	case declared && !apart:
-		p.Add("TDE",
-			then+"is unencrypted until the operator has encrypted it again, and its first backup can be "+
+	case wantsTDE && !outsideGroup && spec.Backup.Encrypts():
+		userPlan.Add("TDE", warningPrefix+"is unencrypted until the operator has encrypted it again")
+	case wantsTDE && !outsideGroup:
+		userPlan.Add("TDE",
+			warningPrefix+"is unencrypted until the operator has encrypted it again, and its first backup can be "+
 				"unencrypted too")
-	case declared || known:
-		p.Add("TDE", then+"stays unencrypted")
+	case wantsTDE || hasCertificate:
+		userPlan.Add("TDE", warningPrefix+"stays unencrypted")
 	}
 }
 
-func (r *restore) describeOutcome(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase) string {
-	name := backups.Printable(d.DatabaseName())
+func (r *restore) describeOutcome(plan backup.RestorePlan, database *v1alpha1.SQLServerDatabase) string {
+	name := backups.Printable(database.DatabaseName())
 	switch {
-	case d.Spec.JoinMode == v1alpha1.JoinManual:
+	case database.Spec.JoinMode == v1alpha1.JoinManual:
 		return fmt.Sprintf("a new database %s to look at: on %s only, in SIMPLE recovery, without backups",
 			name, plan.Replica)
 	case r.Group != nil:
@@ -160,6 +172,8 @@ func (r *restore) describeOutcome(plan backup.RestorePlan, d *v1alpha1.SQLServer
 	return fmt.Sprintf("database %s is on %s again, and is backed up", name, plan.Replica)
 }
 
+// windowLines returns the newest time ranges to which the database can be restored. If there are earlier ones, the
+// first line has the command that lists them.
 func (r *restore) windowLines(plan backup.RestorePlan) []string {
 	if len(plan.Windows) == 0 {
 		return nil
@@ -182,6 +196,7 @@ func (r *restore) windowLines(plan backup.RestorePlan) []string {
 	return lines
 }
 
+// describeBackupChain says which backups are restored, and which are taken first.
 func (r *restore) describeBackupChain(plan backup.RestorePlan) string {
 	if plan.FullFirst {
 		return "a full backup is taken first, because no log backup leads to the present; " +
@@ -215,20 +230,27 @@ func (r *restore) describeBackupChain(plan backup.RestorePlan) string {
 	return text
 }
 
-// refuseAmbiguousTime refuses a time that means another moment in the server's zone, unless a person reads the plan first.
+// refuseAmbiguousTime refuses an --at that means another moment in the server's zone, unless the user
+// reads the plan first.
 func (r *restore) refuseAmbiguousTime(plan backup.RestorePlan) error {
-	other := r.moment.Elsewhere(plan.Zone)
-	if other.IsZero() || r.Dry() || (!r.Yes && r.Confirm == "" && r.Streams.CanPrompt()) {
+	inServerZone := r.moment.Elsewhere(plan.Zone)
+	if inServerZone.IsZero() || r.Dry() {
+		return nil
+	}
+
+	willPrompt := !r.Yes && r.Confirm == "" && r.Streams.CanPrompt()
+	if willPrompt {
 		return nil
 	}
 
 	return exit.Errorf(exit.NotConfirmed,
-		joinIndented("in your zone: "+r.commandAt(r.moment.At), "in the server's zone: "+r.commandAt(other)),
+		joinIndented("in your zone: "+r.commandAt(r.moment.At), "in the server's zone: "+r.commandAt(inServerZone)),
 		"--at %q needs an offset with --yes or without a terminal: your zone is %s, and the server's is %s",
 		r.at, humanize.Zone(r.moment.At), plan.Zone)
 }
 
-// refuseObstacles returns the error that names all obstacles of a plan, or nil.
+// refuseObstacles returns an error that names all obstacles of the restore plan with their remedies, or
+// nil if there are none.
 func (r *restore) refuseObstacles(plan backup.RestorePlan) error {
 	if len(plan.Obstacles) == 0 {
 		return nil
@@ -238,38 +260,40 @@ func (r *restore) refuseObstacles(plan backup.RestorePlan) error {
 
 	zone := r.Factory.Clock().Now().Location()
 	var lines, remedies []string
-	for _, o := range plan.Obstacles {
-		lines = append(lines, backups.Printable(o.Message))
-		switch o.Reason {
+	for _, obstacle := range plan.Obstacles {
+		lines = append(lines, backups.Printable(obstacle.Message))
+		switch obstacle.Reason {
 		case backup.ObstacleDatabase:
 			code = exit.NotFound
-			remedies = append(remedies, backups.Printable(o.Remedy))
+			remedies = append(remedies, backups.Printable(obstacle.Remedy))
 		case backup.ObstacleName:
 			remedies = append(remedies,
-				r.addClusterFlags(strings.Replace(o.Remedy, advice.OtherName, advice.OtherName+" with --new-name", 1)))
+				r.addClusterFlags(strings.Replace(
+					obstacle.Remedy, advice.OtherName, advice.OtherName+" with --new-name", 1,
+				)))
 		case backup.ObstacleTime:
-			if o.RenamedTo != "" {
-				remedies = append(remedies, "under its later name: "+r.commandFor(o.RenamedTo, r.moment.At))
+			if obstacle.RenamedTo != "" {
+				remedies = append(remedies, "under its later name: "+r.commandFor(obstacle.RenamedTo, r.moment.At))
 			}
 
-			if !o.Before.IsZero() {
-				remedies = append(remedies, "the nearest earlier moment: "+r.commandAt(o.Before.In(zone)))
+			if !obstacle.Before.IsZero() {
+				remedies = append(remedies, "the nearest earlier moment: "+r.commandAt(obstacle.Before.In(zone)))
 			}
 
-			if !o.After.IsZero() {
-				remedies = append(remedies, "the nearest later moment: "+r.commandAt(o.After.In(zone)))
+			if !obstacle.After.IsZero() {
+				remedies = append(remedies, "the nearest later moment: "+r.commandAt(obstacle.After.In(zone)))
 			}
 
-			if other := r.moment.Elsewhere(plan.Zone); !other.IsZero() {
-				remedies = append(remedies, "if you meant the server's zone, "+plan.Zone+": "+r.commandAt(other))
+			if inServerZone := r.moment.Elsewhere(plan.Zone); !inServerZone.IsZero() {
+				remedies = append(remedies, "if you meant the server's zone, "+plan.Zone+": "+r.commandAt(inServerZone))
 			}
 
 			lines = append(lines, r.windowLines(plan)...)
 
 			fallthrough
 		default:
-			if o.Remedy != "" && o.Before.IsZero() {
-				remedies = append(remedies, o.Remedy)
+			if obstacle.Remedy != "" && obstacle.Before.IsZero() {
+				remedies = append(remedies, obstacle.Remedy)
 			}
 		}
 	}

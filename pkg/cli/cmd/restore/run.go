@@ -32,7 +32,7 @@ const (
 	annotationReason = v1alpha1.Group + "/restore-reason"
 )
 
-// request is the member request of the result.
+// request is the value of the field "request" in the command's JSON or YAML result.
 type request struct {
 	// Object is the SQLServerDatabase that carries out the restore.
 	Object string                         `json:"object"`
@@ -44,7 +44,7 @@ type request struct {
 	Replacement *v1alpha1.DatabaseReplacementStatus `json:"replacement"`
 }
 
-// restore is one run of the verb.
+// restore holds the state of one run of the command.
 type restore struct {
 	*options
 	result  *change.Result
@@ -53,9 +53,9 @@ type restore struct {
 	// notBefore is the value of restoreFrom.notBefore.
 	notBefore string
 	leftovers leftovers
-	// lastProgressKey identifies the last line of progress. See due.
+	// lastProgressKey identifies the last line of progress. See shouldPrintStep.
 	lastProgressKey string
-	// objects declare the databases of the server.
+	// objects are the SQLServerDatabases of the group or instance.
 	objects []v1alpha1.SQLServerDatabase
 }
 
@@ -88,20 +88,26 @@ func (o *options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
+	// The first attempt has corrected the spelling of r.database.
 	return r.runRestore(ctx)
 }
 
 // errRespelled says that the database's name was corrected, so that all that follows from it must be done again.
 var errRespelled = errors.New("the server spells the name of the database in another way")
 
+// runRestore follows the restore that an earlier run of the same command has started, or else plans and
+// starts a new one.
 func (r *restore) runRestore(ctx context.Context) error {
 	if r.replace {
 		return r.replaceLive(ctx)
 	}
 
 	dry := r.Dry()
-	if d := r.findObject(func(d *v1alpha1.SQLServerDatabase) bool { return isRestoreInProgress(d) && r.hasSameRestore(d) }); d != nil && !dry {
-		return r.followRestore(ctx, d)
+	isSameAndRunning := func(database *v1alpha1.SQLServerDatabase) bool {
+		return isRestoreInProgress(database) && r.hasSameRestore(database)
+	}
+	if database := r.findObject(isSameAndRunning); database != nil && !dry {
+		return r.followRestore(ctx, database)
 	}
 
 	name, plan, err := r.chooseNameAndPlan(ctx)
@@ -109,14 +115,22 @@ func (r *restore) runRestore(ctx context.Context) error {
 		return err
 	}
 
-	r.request.Plan, r.result.Request, r.result.Target = &plan, &r.request, name
-	if d := r.findObject(func(d *v1alpha1.SQLServerDatabase) bool { return r.isAlreadyRestored(d, name, plan) }); d != nil && !dry {
-		return r.followRestore(ctx, d)
+	r.request.Plan = &plan
+	r.result.Request = &r.request
+	r.result.Target = name
+
+	isSameAndDone := func(database *v1alpha1.SQLServerDatabase) bool {
+		return r.isAlreadyRestored(database, name, plan)
+	}
+	if database := r.findObject(isSameAndDone); database != nil && !dry {
+		return r.followRestore(ctx, database)
 	}
 
 	return r.startRestore(ctx, name, plan)
 }
 
+// loadServerAndDatabases reads the group or instance and its SQLServerDatabases. It fails if the operator takes no
+// backups of the server or cannot change it now.
 func (r *restore) loadServerAndDatabases(ctx context.Context) error {
 	if err := r.LoadAny(ctx); err != nil {
 		return err
@@ -135,16 +149,17 @@ func (r *restore) loadServerAndDatabases(ctx context.Context) error {
 		return err
 	}
 
-	r.objects = slices.DeleteFunc(all.Items, func(d v1alpha1.SQLServerDatabase) bool {
-		return d.Spec.ServerRef.Name != r.Name
+	r.objects = slices.DeleteFunc(all.Items, func(database v1alpha1.SQLServerDatabase) bool {
+		return database.Spec.ServerRef.Name != r.Name
 	})
 
 	return errors.Join(backups.Managed(&r.Call), r.Held())
 }
 
-func (r *restore) findObject(is func(*v1alpha1.SQLServerDatabase) bool) *v1alpha1.SQLServerDatabase {
+// findObject returns the first SQLServerDatabase of the server that matches, or nil.
+func (r *restore) findObject(matches func(*v1alpha1.SQLServerDatabase) bool) *v1alpha1.SQLServerDatabase {
 	for i := range r.objects {
-		if is(&r.objects[i]) {
+		if matches(&r.objects[i]) {
 			return &r.objects[i]
 		}
 	}
@@ -153,51 +168,65 @@ func (r *restore) findObject(is func(*v1alpha1.SQLServerDatabase) bool) *v1alpha
 }
 
 // isRestoreInProgress reports whether the operator is working on an object's restore, or is about to.
-func isRestoreInProgress(d *v1alpha1.SQLServerDatabase) bool {
-	ready := change.ReadyOf(d)
+func isRestoreInProgress(database *v1alpha1.SQLServerDatabase) bool {
+	ready := change.ReadyOf(database)
 
-	return d.DeletionTimestamp == nil &&
-		d.Spec.RestoreFrom != nil &&
-		(d.RestoreAsked() || d.Restoring()) &&
-		(ready == nil || ready.Reason != v1alpha1.ReasonRestoreBlocked)
-}
-
-// hasSameRestore reports whether an object has the restore that this call asks for.
-func (r *restore) hasSameRestore(d *v1alpha1.SQLServerDatabase) bool {
-	from := d.Spec.RestoreFrom
-
-	return from != nil &&
-		from.Database == r.database &&
-		from.Archive == r.archive &&
-		(r.newName == "" || r.newName == d.DatabaseName()) &&
-		(from.PointInTime == r.moment.PointInTime() ||
-			(strings.HasSuffix(r.at, " ago") && d.Annotations[annotationAt] == r.at) ||
-			(slices.Contains([]string{"", "latest", "now"}, r.at) &&
-				d.Annotations[annotationAt] == cmp.Or(r.at, "latest")))
-}
-
-// isAlreadyRestored reports whether an earlier run of this command has restored a database that still exists: the one that this run
-// would create, or a dropped one that is on its way back into the group.
-func (r *restore) isAlreadyRestored(d *v1alpha1.SQLServerDatabase, name string, plan backup.RestorePlan) bool {
-	if !r.hasSameRestore(d) || d.RestoreAsked() || d.Status.Restore.Phase != v1alpha1.RestoreDone {
+	if database.DeletionTimestamp != nil || database.Spec.RestoreFrom == nil {
 		return false
 	}
 
-	if d.DatabaseName() == name {
+	blocked := ready != nil && ready.Reason == v1alpha1.ReasonRestoreBlocked
+
+	return (database.RestoreAsked() || database.Restoring()) && !blocked
+}
+
+// hasSameRestore reports whether an object has the restore that this call asks for.
+func (r *restore) hasSameRestore(database *v1alpha1.SQLServerDatabase) bool {
+	from := database.Spec.RestoreFrom
+
+	if from == nil {
+		return false
+	}
+
+	sameSource := from.Database == r.database && from.Archive == r.archive
+	sameName := r.newName == "" || r.newName == database.DatabaseName()
+	if !sameSource || !sameName {
+		return false
+	}
+
+	if from.PointInTime == r.moment.PointInTime() {
+		return true
+	}
+
+	// A relative time, such as "10m ago" or "latest", means another moment in each run, so compare it as it was typed.
+	isRelative := strings.HasSuffix(r.at, " ago") || slices.Contains([]string{"", "latest", "now"}, r.at)
+
+	return isRelative && database.Annotations[annotationAt] == cmp.Or(r.at, "latest")
+}
+
+// isAlreadyRestored reports whether an earlier run of this command has restored a database that still exists: the one
+// that this run would create, or a dropped one that is on its way back into the group.
+func (r *restore) isAlreadyRestored(database *v1alpha1.SQLServerDatabase, name string, plan backup.RestorePlan) bool {
+	if !r.hasSameRestore(database) || database.RestoreAsked() || database.Status.Restore.Phase != v1alpha1.RestoreDone {
+		return false
+	}
+
+	if database.DatabaseName() == name {
 		return slices.ContainsFunc(plan.Obstacles, func(o backup.Obstacle) bool {
 			return o.Reason == backup.ObstacleName
 		})
 	}
 
-	ready := change.ReadyOf(d)
+	ready := change.ReadyOf(database)
 
-	return d.DatabaseName() == r.database &&
-		plan.Live &&
-		ready != nil &&
-		(ready.Reason == v1alpha1.ReasonJoining || ag.NeedsPerson(ready.Reason))
+	isJoining := ready != nil && (ready.Reason == v1alpha1.ReasonJoining || ag.NeedsPerson(ready.Reason))
+
+	return database.DatabaseName() == r.database && plan.Live && isJoining
 }
 
-// chooseNameAndPlan asks the primary what the restore would do, and returns the name of the new database.
+// chooseNameAndPlan returns the name of the restored database, and the primary's plan for the restore.
+// Without --new-name, a dropped database gets its own name back, and a copy of a live one gets the
+// backup's name or the time as a suffix.
 func (r *restore) chooseNameAndPlan(ctx context.Context) (string, backup.RestorePlan, error) {
 	now := r.Factory.Clock().Now()
 	suffix := cmp.Or(
@@ -207,7 +236,9 @@ func (r *restore) chooseNameAndPlan(ctx context.Context) (string, backup.Restore
 
 	name := cmp.Or(r.newName, fmt.Sprintf("%.56s_%s", r.database, suffix))
 	plan, err := r.fetchPlan(ctx, name)
-	if err == nil && r.newName == "" && !plan.Live && len(plan.Databases) == 0 {
+
+	ownNameIsFree := !plan.Live && len(plan.Databases) == 0
+	if err == nil && r.newName == "" && ownNameIsFree {
 		name = r.database
 		plan, err = r.fetchPlan(ctx, name)
 	}
@@ -215,15 +246,21 @@ func (r *restore) chooseNameAndPlan(ctx context.Context) (string, backup.Restore
 	return name, plan, err
 }
 
-// fetchPlan returns the plan, and binds the request to the plan's moment.
+// fetchPlan returns the primary's plan for a restore under this name, and binds the request to the plan's moment, so
+// that the restore does not end earlier than the plan says. If the server spells the database's name differently, it
+// corrects r.database and returns errRespelled.
 func (r *restore) fetchPlan(ctx context.Context, name string) (backup.RestorePlan, error) {
 	plan, err := r.askManager(ctx, name)
-	switch r.notBefore = ""; {
+	r.notBefore = ""
+
+	switch {
 	case err != nil:
+		return plan, err
 	case plan.Database != r.database && plan.Binding:
 		r.database = plan.Database
 		err = errRespelled
 	case plan.Until.IsZero() || plan.Until.Equal(r.moment.At):
+		// The plan has no moment, or the request already names it.
 	case plan.Binding:
 		r.notBefore = backups.Exact(plan.Until.UTC())
 	case plan.LogFirst && r.moment.At.IsZero():
@@ -235,6 +272,7 @@ func (r *restore) fetchPlan(ctx context.Context, name string) (backup.RestorePla
 	return plan, err
 }
 
+// askManager requests the restore plan from the primary's instance manager.
 func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePlan, error) {
 	if r.Group != nil && r.Group.Status.PrimaryReplica == "" {
 		return backup.RestorePlan{}, exit.Errorf(exit.Refused, r.Command("status", r.Name),
@@ -246,11 +284,11 @@ func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePl
 		return backup.RestorePlan{}, err
 	}
 
-	t := r.StartProgress(&change.Result{})
-	defer t.Stop()
+	progress := r.StartProgress(&change.Result{})
+	defer progress.Stop()
 
 	if r.Streams.StderrTTY {
-		t.Step("checking the backups of %s", backups.Printable(r.database))
+		progress.Step("checking the backups of %s", backups.Printable(r.database))
 	}
 
 	pod := backups.Of(&r.Call).Pods[0]
@@ -281,10 +319,12 @@ func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePl
 	return plan, exit.With(code, hint, fmt.Errorf("cannot plan the restore on %s: %w", pod, err))
 }
 
-// startRestore shows the plan, asks, writes the object and follows it.
+// startRestore shows the plan, asks for confirmation, writes the SQLServerDatabase and follows its restore.
 func (r *restore) startRestore(ctx context.Context, name string, plan backup.RestorePlan) error {
-	seen := r.findObject(func(d *v1alpha1.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), name) })
-	if err := r.refuseBusyObject(seen); err != nil {
+	existing := r.findObject(func(database *v1alpha1.SQLServerDatabase) bool {
+		return strings.EqualFold(database.DatabaseName(), name)
+	})
+	if err := r.refuseBusyObject(existing); err != nil {
 		return err
 	}
 
@@ -292,21 +332,21 @@ func (r *restore) startRestore(ctx context.Context, name string, plan backup.Res
 		return err
 	}
 
-	want, err := r.desiredObject(ctx, seen, name)
+	desired, err := r.desiredObject(ctx, existing, name)
 	if err != nil {
 		return err
 	}
 
-	r.request.Object = want.Name
+	r.request.Object = desired.Name
 
-	r.request.Spec = want.Spec
-	p := r.describeRestore(plan, want, seen != nil)
-	if len(plan.Leftovers) > 0 && want.Spec.JoinMode != v1alpha1.JoinManual {
-		r.planLeftovers(ctx, p, name, plan.Leftovers)
+	r.request.Spec = desired.Spec
+	userPlan := r.describeRestore(plan, desired, existing != nil)
+	if len(plan.Leftovers) > 0 && desired.Spec.JoinMode != v1alpha1.JoinManual {
+		r.planLeftovers(ctx, userPlan, name, plan.Leftovers)
 	}
 
-	if seen != nil {
-		if err := r.PlanSpec(p, seen, want); err != nil {
+	if existing != nil {
+		if err := r.PlanSpec(userPlan, existing, desired); err != nil {
 			return err
 		}
 	}
@@ -315,122 +355,135 @@ func (r *restore) startRestore(ctx context.Context, name string, plan backup.Res
 		return err
 	}
 
-	applied, err := r.Apply(r.result, p, "", func() error {
+	applied, err := r.Apply(r.result, userPlan, "", func() error {
 		if !r.Dry() {
-			r.result.Plan = p.Lines
-		} else if seen != nil && seen.Spec.RestoreFrom != nil {
-			return nil
+			r.result.Plan = userPlan.Lines
+		} else if existing != nil && existing.Spec.RestoreFrom != nil {
+			return nil // restoreFrom is immutable, and a dry run cannot remove the earlier one first
 		}
 
-		return r.writeObject(ctx, seen, want)
+		return r.writeObject(ctx, existing, desired)
 	})
 	if !applied {
 		return err
 	}
 
-	return r.followRestore(ctx, want)
+	return r.followRestore(ctx, desired)
 }
 
-// refuseBusyObject refuses an object that cannot take another restore now.
-func (r *restore) refuseBusyObject(d *v1alpha1.SQLServerDatabase) error {
+// refuseBusyObject returns an error if the SQLServerDatabase, which may be nil, cannot take another restore now.
+func (r *restore) refuseBusyObject(database *v1alpha1.SQLServerDatabase) error {
 	switch {
-	case d == nil:
-	case d.DeletionTimestamp != nil:
+	case database == nil:
+		return nil
+	case database.DeletionTimestamp != nil:
 		return exit.Errorf(exit.Conflict, "run the command again when it is gone",
-			"cannot restore to %s: its object %s is being deleted", d.DatabaseName(), d.Name)
-	case d.ImportAsked(), d.Import() != nil && d.Restoring():
+			"cannot restore to %s: its object %s is being deleted", database.DatabaseName(), database.Name)
+	case database.ImportAsked(), database.Import() != nil && database.Restoring():
 		return exit.Errorf(exit.Conflict, "use another --new-name, or wait for it",
-			"cannot restore to %s: its object %s has an import that has not ended", d.DatabaseName(), d.Name)
-	// Without restoreFrom, an object that has no past would create an empty database.
-	case isRestoreInProgress(d), d.Spec.RestoreFrom != nil && d.Status.Restore == nil && !d.Status.Found:
-		return exit.Errorf(exit.Conflict, "use another --new-name, or cancel that one: "+r.cancelCommand(d),
-			"cannot restore to %s: its object %s has a restore that has not ended", d.DatabaseName(), d.Name)
+			"cannot restore to %s: its object %s has an import that has not ended",
+			database.DatabaseName(), database.Name)
+	// Without restoreFrom, an object that has never had a database would create an empty database.
+	case isRestoreInProgress(database),
+		database.Spec.RestoreFrom != nil && database.Status.Restore == nil && !database.Status.Found:
+		return exit.Errorf(exit.Conflict, "use another --new-name, or cancel that one: "+r.cancelCommand(database),
+			"cannot restore to %s: its object %s has a restore that has not ended",
+			database.DatabaseName(), database.Name)
 	}
 
 	return nil
 }
 
-// desiredObject returns the object as it must be. One that exists keeps its joinMode.
+// desiredObject returns the SQLServerDatabase that asks for this restore, based on the existing one unless that is nil.
+// An existing object keeps its joinMode.
 func (r *restore) desiredObject(
 	ctx context.Context,
-	seen *v1alpha1.SQLServerDatabase,
+	existing *v1alpha1.SQLServerDatabase,
 	name string,
 ) (*v1alpha1.SQLServerDatabase, error) {
-	d := seen.DeepCopy()
-	if seen == nil {
-		object, own, err := declared.NewName(ctx, &r.Call, &v1alpha1.SQLServerDatabaseList{}, name)
+	database := existing.DeepCopy()
+	if existing == nil {
+		objectName, specName, err := declared.NewName(ctx, &r.Call, &v1alpha1.SQLServerDatabaseList{}, name)
 		if err != nil {
 			return nil, err
 		}
 
-		d = &v1alpha1.SQLServerDatabase{
-			ObjectMeta: metav1.ObjectMeta{Name: object, Namespace: r.Namespace},
-			Spec:       v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: r.Name}, Name: own},
+		database = &v1alpha1.SQLServerDatabase{
+			ObjectMeta: metav1.ObjectMeta{Name: objectName, Namespace: r.Namespace},
+			Spec: v1alpha1.SQLServerDatabaseSpec{
+				ServerRef: v1alpha1.ServerReference{Name: r.Name},
+				Name:      specName,
+			},
 		}
 		if name != r.database {
-			d.Spec.JoinMode = v1alpha1.JoinManual
+			database.Spec.JoinMode = v1alpha1.JoinManual
 		}
 	}
 
-	r.setRestoreFrom(d)
+	r.setRestoreFrom(database)
 
-	return d, nil
+	return database, nil
 }
 
-func (r *restore) setRestoreFrom(d *v1alpha1.SQLServerDatabase) {
-	d.Spec.ImportFrom = nil // it has ended, and excludes restoreFrom
-	d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{
+// setRestoreFrom writes this call's restore into the spec, and its --at and --reason into the annotations.
+func (r *restore) setRestoreFrom(database *v1alpha1.SQLServerDatabase) {
+	database.Spec.ImportFrom = nil // it has ended, and excludes restoreFrom
+	database.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{
 		Database:    r.database,
 		PointInTime: r.moment.PointInTime(),
 		NotBefore:   r.notBefore,
 		Archive:     r.archive,
 	}
-	metav1.SetMetaDataAnnotation(&d.ObjectMeta, annotationAt, cmp.Or(r.at, "latest"))
+	metav1.SetMetaDataAnnotation(&database.ObjectMeta, annotationAt, cmp.Or(r.at, "latest"))
 
-	if delete(d.Annotations, annotationReason); r.Reason != "" {
-		d.Annotations[annotationReason] = r.Reason
+	delete(database.Annotations, annotationReason)
+
+	if r.Reason != "" {
+		database.Annotations[annotationReason] = r.Reason
 	}
 }
 
-// writeObject creates or changes the object. restoreFrom is immutable, so an earlier one is removed first, and
-// the operator must have seen that.
-func (r *restore) writeObject(ctx context.Context, seen, want *v1alpha1.SQLServerDatabase) error {
+// writeObject creates the SQLServerDatabase, or changes the existing one and updates desired to what was written.
+// Because restoreFrom is immutable, an earlier one is removed first, and the operator must have seen that.
+func (r *restore) writeObject(ctx context.Context, existing, desired *v1alpha1.SQLServerDatabase) error {
 	switch {
-	case seen == nil:
-		return r.Create(ctx, want)
+	case existing == nil:
+		return r.Create(ctx, desired)
 	case r.DryRun == change.DryRunServer:
-		return r.PatchObject(ctx, want, seen)
+		return r.PatchObject(ctx, desired, existing)
 	}
 
-	t := r.StartProgress(&change.Result{})
-	defer t.Stop()
+	progress := r.StartProgress(&change.Result{})
+	defer progress.Stop()
 
-	return change.FollowObject(ctx, &r.Call, t, seen, func(now *v1alpha1.SQLServerDatabase) (done bool, err error) {
-		next := now.DeepCopy()
-		switch past := now.Status.Restore; {
-		case now.Spec.RestoreFrom != nil && now.Generation != seen.Generation:
-			return false, exit.Errorf(exit.Conflict, "run the command again",
-				"cannot change the object %s: it has changed since it was read", now.Name)
-		case now.Spec.RestoreFrom != nil:
-			next.Spec.RestoreFrom = nil
-		case past != nil && (past.Request != nil || now.Restoring()):
-			t.Step("waiting for the operator to close the earlier restore")
-			return false, nil
-		default:
-			r.setRestoreFrom(next)
-			done = true
-		}
+	return change.FollowObject(ctx, &r.Call, progress, existing,
+		func(current *v1alpha1.SQLServerDatabase) (done bool, err error) {
+			next := current.DeepCopy()
+			earlierRestore := current.Status.Restore
+			switch {
+			case current.Spec.RestoreFrom != nil && current.Generation != existing.Generation:
+				return false, exit.Errorf(exit.Conflict, "run the command again",
+					"cannot change the object %s: it has changed since it was read", current.Name)
+			case current.Spec.RestoreFrom != nil:
+				next.Spec.RestoreFrom = nil
+			case earlierRestore != nil && (earlierRestore.Request != nil || current.Restoring()):
+				progress.Step("waiting for the operator to close the earlier restore")
+				return false, nil
+			default:
+				r.setRestoreFrom(next)
+				done = true
+			}
 
-		if err = r.PatchObject(ctx, next, now); exit.Of(err) == exit.Conflict {
-			return false, nil // the operator has written the status
-		}
+			if err = r.PatchObject(ctx, next, current); exit.Of(err) == exit.Conflict {
+				return false, nil // the operator has written the status
+			}
 
-		*want = *next
+			*desired = *next
 
-		return done, err
-	})
+			return done, err
+		})
 }
 
-func (r *restore) cancelCommand(d *v1alpha1.SQLServerDatabase) string {
-	return backups.CancelRestoreCommand(r.Factory.Program(), d)
+func (r *restore) cancelCommand(database *v1alpha1.SQLServerDatabase) string {
+	return backups.CancelRestoreCommand(r.Factory.Program(), database)
 }
