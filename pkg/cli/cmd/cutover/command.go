@@ -78,7 +78,7 @@ func (o *options) run(ctx context.Context, r *change.Result) error {
 
 	s := backups.Of(&o.Call)
 	if s.Restore != nil && s.Restore.Standby != nil && s.Restore.Standby.Opened {
-		return o.opened(ctx, r)
+		return o.followEarlierCutover(ctx, r)
 	}
 
 	if err := cmp.Or(o.checkStandby(s), o.Held()); err != nil {
@@ -91,15 +91,15 @@ func (o *options) run(ctx context.Context, r *change.Result) error {
 
 	switch {
 	case o.sourceContext != "":
-		return o.planned(ctx, r)
+		return o.runPlanned(ctx, r)
 	case o.allowDataLoss:
-		return o.forced(ctx, r)
+		return o.runForced(ctx, r)
 	}
 
 	return exit.Errorf(exit.Refused,
 		"if the source still runs: "+o.Command("cutover", o.Name, "--source-context", "CONTEXT")+"; if it is lost: "+
 			o.Command("cutover", o.Name, "--allow-data-loss"),
-		"%s has the data of %s; the source may have committed more since", o.Name, o.moment(s.Restore.RestoredTo))
+		"%s has the data of %s; the source may have committed more since", o.Name, o.formatTimeWithAge(s.Restore.RestoredTo))
 }
 
 // checkStandby refuses a server that is no standby, or has a database that cannot be opened.
@@ -117,7 +117,7 @@ func (o *options) checkStandby(s backups.Server) error {
 	all := s.Restore.Databases
 	for _, name := range o.without {
 		// A planned cutover also gives up databases that only the source has; see checkWithout.
-		if o.sourceContext == "" && lacks(s, name) {
+		if o.sourceContext == "" && lacksDatabase(s, name) {
 			return exit.Errorf(exit.NotFound, o.spellingHint(name, databasesOf(s)),
 				"%s has no database %s", o.Name, backups.Printable(name))
 		}
@@ -134,17 +134,17 @@ func (o *options) checkStandby(s backups.Server) error {
 	return nil
 }
 
-// lacks reports whether the status shows that the standby has no such database.
-func lacks(s backups.Server, database string) bool {
+// lacksDatabase reports whether the status shows that the standby has no such database.
+func lacksDatabase(s backups.Server, database string) bool {
 	all := s.Restore.Databases
 	isListed := slices.ContainsFunc(all, func(d v1alpha1.RestoredDatabase) bool { return d.Name == database })
 
 	return len(all) == int(s.Restore.TotalDatabases) && !isListed
 }
 
-// forced opens the standby with the backups that the store has.
-func (o *options) forced(ctx context.Context, r *change.Result) error {
-	q, err := o.Submit(ctx, r, o.forcedPlan(), "cutover", o.request("", false))
+// runForced opens the standby with the backups that the store has.
+func (o *options) runForced(ctx context.Context, r *change.Result) error {
+	q, err := o.Submit(ctx, r, o.forcedPlan(), "cutover", o.newRequest("", false))
 	if err != nil || q == nil {
 		return err
 	}
@@ -155,11 +155,11 @@ func (o *options) forced(ctx context.Context, r *change.Result) error {
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
 
-	return o.follow(ctx, r, t, time.Time{})
+	return o.waitUntilOpen(ctx, r, t, time.Time{})
 }
 
-// opened follows a cutover that an earlier run has brought about.
-func (o *options) opened(ctx context.Context, r *change.Result) error {
+// followEarlierCutover follows a cutover that an earlier run has brought about.
+func (o *options) followEarlierCutover(ctx context.Context, r *change.Result) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 
@@ -171,10 +171,10 @@ func (o *options) opened(ctx context.Context, r *change.Result) error {
 		return nil
 	}
 
-	return o.follow(ctx, r, t, time.Time{})
+	return o.waitUntilOpen(ctx, r, t, time.Time{})
 }
 
-func (o *options) request(closure string, hold bool) v1alpha1.Request {
+func (o *options) newRequest(closure string, hold bool) v1alpha1.Request {
 	return v1alpha1.Request{
 		Kind:          v1alpha1.RequestCutover,
 		AllowDataLoss: o.allowDataLoss,

@@ -15,9 +15,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// waitsFor says what keeps a standby from opening for a request, or returns "". The error is for a
+// whyNotOpening says what keeps a standby from opening for a request, or returns "". The error is for a
 // request that was replaced.
-func waitsFor(s backups.Server, id string) (string, error) {
+func whyNotOpening(s backups.Server, id string) (string, error) {
 	if q := server.Request(s); q == nil || q.ID != id {
 		return "", exit.Errorf(exit.Conflict, "run the command again", "the request %s was canceled or replaced", id)
 	}
@@ -33,13 +33,13 @@ func waitsFor(s backups.Server, id string) (string, error) {
 	return backups.Printable(s.Restore.Standby.Waiting), nil
 }
 
-// follow waits until the standby is open and whole. closed is when the source was closed, or zero.
-func (o *options) follow(ctx context.Context, r *change.Result, t *change.Progress, closed time.Time) error {
+// waitUntilOpen waits until the standby is open and whole. closed is when the source was closed, or zero.
+func (o *options) waitUntilOpen(ctx context.Context, r *change.Result, t *change.Progress, closed time.Time) error {
 	return backups.Follow(ctx, &o.Call, t, func(s backups.Server) (bool, error) {
 		restore := s.Restore
 		switch {
 		case !restore.Standby.Opened:
-			why, err := waitsFor(s, r.RequestID)
+			why, err := whyNotOpening(s, r.RequestID)
 			t.Step("%s", cmp.Or(why, "opening the databases"))
 
 			return false, err

@@ -18,8 +18,8 @@ type loss struct {
 	unlisted bool
 }
 
-// describe returns the items for the plan.
-func (l loss) describe() []string {
+// planItems returns the items for the plan.
+func (l loss) planItems() []string {
 	if len(l.databases) == 0 && l.unlisted {
 		return []string{"the databases that spec.restoreFrom.databases does not name"}
 	}
@@ -27,8 +27,8 @@ func (l loss) describe() []string {
 	return l.databases
 }
 
-// leftBehind returns the databases that are given up, and those of the source's group that the standby does not get.
-func (h *handover) leftBehind(ctx context.Context) loss {
+// findLeftBehind returns the databases that are given up, and those of the source's group that the standby does not get.
+func (h *plannedCutover) findLeftBehind(ctx context.Context) loss {
 	standby := backups.Of(&h.Call)
 
 	excluded := backups.Of(h.source).Spec.Backup.ExcludedDatabases
@@ -57,7 +57,7 @@ func (h *handover) leftBehind(ctx context.Context) loss {
 }
 
 // groupDatabases asks the source's primary. Without its answer it returns those of the spec, and for an instance none.
-func (h *handover) groupDatabases(ctx context.Context) (names []string, known bool) {
+func (h *plannedCutover) groupDatabases(ctx context.Context) (names []string, known bool) {
 	if h.source.Instance != nil {
 		return nil, false
 	}

@@ -18,14 +18,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// canFinish refuses to close a source from which the standby would not get its last backups. unsure is true if the
+// checkLastBackupsPossible refuses to close a source from which the standby would not get its last backups. unsure is true if the
 // source's primary has not told all that could prevent them.
-func (h *handover) canFinish(ctx context.Context) (unsure bool, err error) {
+func (h *plannedCutover) checkLastBackupsPossible(ctx context.Context) (unsure bool, err error) {
 	if h.closure.Stage != "" {
 		return false, nil
 	}
 
-	if h.operatorSilent(ctx) {
+	if h.isSourceOperatorDown(ctx) {
 		return false, exit.Errorf(exit.Refused, "see "+h.source.Command("check"),
 			"the source was not closed: there is no heartbeat from its operator, which has to close its Services")
 	}
@@ -47,7 +47,7 @@ func (h *handover) canFinish(ctx context.Context) (unsure bool, err error) {
 	}
 
 	for _, p := range s.Obstacles {
-		if hint := h.wayAround(p); hint != "" {
+		if hint := h.hintForObstacle(p); hint != "" {
 			return false, exit.Errorf(exit.Refused, hint,
 				"the source was not closed, because it cannot take its last backups: %s", backups.Printable(p.Message))
 		}
@@ -56,9 +56,9 @@ func (h *handover) canFinish(ctx context.Context) (unsure bool, err error) {
 	return older || !s.Known || len(s.Obstacles) >= backup.MaxProblems, nil
 }
 
-// operatorSilent reports whether no operator in the source's cluster is active. If none is found, it
+// isSourceOperatorDown reports whether no operator in the source's cluster is active. If none is found, it
 // looks in the default namespace.
-func (h *handover) operatorSilent(ctx context.Context) bool {
+func (h *plannedCutover) isSourceOperatorDown(ctx context.Context) bool {
 	silent := func(namespace string) bool {
 		lock, err := cluster.ReadLeaderLease(ctx, h.source.Client, namespace, h.source.Factory)
 		return err == nil && lock.Silent()
@@ -73,8 +73,8 @@ func (h *handover) operatorSilent(ctx context.Context) bool {
 	return !slices.ContainsFunc(all.Items, func(d appsv1.Deployment) bool { return !silent(d.Namespace) })
 }
 
-// wayAround returns what to do about an obstacle, or "" if the cutover can finish in spite of it.
-func (h *handover) wayAround(p backup.Problem) string {
+// hintForObstacle returns what to do about an obstacle, or "" if the cutover can finish in spite of it.
+func (h *plannedCutover) hintForObstacle(p backup.Problem) string {
 	status := h.source.Command("status", h.source.Name)
 	switch {
 	case p.Database == "":

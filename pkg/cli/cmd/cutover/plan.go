@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// moment formats a time of the status with its age.
-func (o *options) moment(text string) string {
+// formatTimeWithAge formats a time of the status with its age.
+func (o *options) formatTimeWithAge(text string) string {
 	now := o.Factory.Clock().Now()
 
 	at, err := time.Parse(time.RFC3339, text)
@@ -34,7 +34,7 @@ func (o *options) forcedPlan() *change.Plan {
 		Word:  o.Name,
 	}
 	p.Add("loss", "what %s has committed after %s is lost, unless the store still gets a backup of it",
-		source, o.moment(s.Restore.RestoredTo))
+		source, o.formatTimeWithAge(s.Restore.RestoredTo))
 
 	now := o.Factory.Clock().Now()
 	var earlier []string
@@ -57,7 +57,7 @@ func (o *options) forcedPlan() *change.Plan {
 	p.Add("source",
 		"nothing here can stop %s: if it runs or comes back, both servers take writes. Keep applications away from it",
 		source)
-	o.addCommon(p, s)
+	o.addStandbyEffects(p, s)
 	p.Add("undo", "none: an open database takes no more backups of the source")
 
 	return p
@@ -98,14 +98,14 @@ func (o *options) plannedPlan(source *change.Call, left []string) *change.Plan {
 		p.Add("missing", "all databases of the source except %s", backups.Printable(serverplan.Some(names)))
 	}
 
-	o.addCommon(p, s)
+	o.addStandbyEffects(p, s)
 	p.Add("undo", "until the standby opens: %s", source.Command("reopen", source.Name))
 
 	return p
 }
 
-func (o *options) addCommon(p *change.Plan, s backups.Server) {
-	dropped := slices.DeleteFunc(slices.Clone(o.without), func(name string) bool { return lacks(s, name) })
+func (o *options) addStandbyEffects(p *change.Plan, s backups.Server) {
+	dropped := slices.DeleteFunc(slices.Clone(o.without), func(name string) bool { return lacksDatabase(s, name) })
 	if len(dropped) > 0 {
 		p.Add("given up", "%s: dropped from the standby", backups.Printable(serverplan.Some(dropped)))
 		p.Level = change.Loss

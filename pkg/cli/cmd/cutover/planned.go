@@ -17,24 +17,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 )
 
-// handover is a cutover without data loss.
-type handover struct {
+// plannedCutover is a cutover without data loss.
+type plannedCutover struct {
 	*options
-	source  *change.Call
-	closure v1alpha1.Closure
-	loss    loss
-	result  *change.Result
-	trail   *change.Progress
+	source   *change.Call
+	closure  v1alpha1.Closure
+	loss     loss
+	result   *change.Result
+	progress *change.Progress
 }
 
-// planned closes the source, and opens the standby once it has the last backups.
-func (o *options) planned(ctx context.Context, r *change.Result) (err error) {
-	h := handover{options: o, result: r}
+// runPlanned closes the source, and opens the standby once it has the last backups.
+func (o *options) runPlanned(ctx context.Context, r *change.Result) (err error) {
+	h := plannedCutover{options: o, result: r}
 	if h.source, err = o.loadSource(ctx); err != nil {
 		return err
 	}
 
-	if h.closure, err = h.check(ctx); err != nil {
+	if h.closure, err = h.checkSource(ctx); err != nil {
 		return err
 	}
 
@@ -42,14 +42,14 @@ func (o *options) planned(ctx context.Context, r *change.Result) (err error) {
 		return err
 	}
 
-	unsure, err := h.canFinish(ctx)
+	unsure, err := h.checkLastBackupsPossible(ctx)
 	if err != nil {
 		return err
 	}
 
-	h.loss = h.leftBehind(ctx)
+	h.loss = h.findLeftBehind(ctx)
 
-	p := o.plannedPlan(h.source, h.loss.describe())
+	p := o.plannedPlan(h.source, h.loss.planItems())
 	if unsure {
 		p.Add("risk",
 			"not checked in full: whether the source can take its last backups. Its primary does not respond, "+
@@ -61,30 +61,30 @@ func (o *options) planned(ctx context.Context, r *change.Result) (err error) {
 		return err
 	}
 
-	if _, err := h.canFinish(ctx); err != nil { // the confirmation can have taken long
+	if _, err := h.checkLastBackupsPossible(ctx); err != nil { // the confirmation can have taken long
 		return err
 	}
 
-	h.trail = o.StartProgress(r)
-	defer h.trail.Stop()
+	h.progress = o.StartProgress(r)
+	defer h.progress.Stop()
 
 	if h.closure.Stage != v1alpha1.ClosureHandedOver {
 		err = h.closeSource(ctx)
 	}
 
 	if err == nil {
-		err = h.send(ctx, false)
+		err = h.sendRequest(ctx, false)
 	}
 
 	if err != nil {
-		return h.stopped(err)
+		return h.addRecoveryHint(err)
 	}
 
-	return o.follow(ctx, r, h.trail, h.closure.Since.Time)
+	return o.waitUntilOpen(ctx, r, h.progress, h.closure.Since.Time)
 }
 
-// stopped adds the ways on to the error of a cutover that has not asked the standby to open.
-func (h *handover) stopped(err error) error {
+// addRecoveryHint adds the ways on to the error of a cutover that has not asked the standby to open.
+func (h *plannedCutover) addRecoveryHint(err error) error {
 	hint := "the source was not closed; run the same command again"
 	if h.closure.Stage != "" {
 		hint = "the source stays closed, and nothing takes writes; to continue, " +
@@ -126,9 +126,9 @@ func (o *options) loadSource(ctx context.Context) (*change.Call, error) {
 	return source, nil
 }
 
-// check refuses a source that cannot hand over to this standby. It returns the source's closure, or a new
+// checkSource refuses a source that cannot hand over to this standby. It returns the source's closure, or a new
 // one without a stage.
-func (h *handover) check(ctx context.Context) (v1alpha1.Closure, error) {
+func (h *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, error) {
 	s := backups.Of(&h.Call)
 
 	source := backups.Of(h.source)
@@ -167,26 +167,26 @@ func (h *handover) check(ctx context.Context) (v1alpha1.Closure, error) {
 }
 
 // closeSource returns when the standby has the last backups, and the source is marked as handed over.
-func (h *handover) closeSource(ctx context.Context) error {
+func (h *plannedCutover) closeSource(ctx context.Context) error {
 	// The standby's answer proves that its operator and its instance manager work, before any client is cut off.
-	if err := h.send(ctx, true); err != nil {
+	if err := h.sendRequest(ctx, true); err != nil {
 		return err
 	}
 
-	err := backups.Follow(ctx, &h.Call, h.trail, func(s backups.Server) (bool, error) {
-		why, err := waitsFor(s, h.result.RequestID)
-		h.trail.Step("%s", cmp.Or(why, "the standby is ready"))
+	err := backups.Follow(ctx, &h.Call, h.progress, func(s backups.Server) (bool, error) {
+		why, err := whyNotOpening(s, h.result.RequestID)
+		h.progress.Step("%s", cmp.Or(why, "the standby is ready"))
 
 		return s.Restore.Standby.Request == h.result.RequestID, err
 	})
 	if err == nil && h.closure.Stage == "" {
 		h.closure.Since = h.Now()
-		err = h.mark(ctx, v1alpha1.ClosureBegun)
+		err = h.setClosureStage(ctx, v1alpha1.ClosureBegun)
 	}
 
 	if err == nil && h.closure.Stage == v1alpha1.ClosureBegun {
 		if err = h.awaitServices(ctx); err == nil {
-			err = h.mark(ctx, v1alpha1.ClosureFinal)
+			err = h.setClosureStage(ctx, v1alpha1.ClosureFinal)
 		}
 	}
 
@@ -194,20 +194,20 @@ func (h *handover) closeSource(ctx context.Context) error {
 		return err
 	}
 
-	h.trail.Done("%s/%s is closed", h.source.Namespace, h.source.Name)
+	h.progress.Done("%s/%s is closed", h.source.Namespace, h.source.Name)
 
 	if err := h.awaitLastBackups(ctx); err != nil {
 		return err
 	}
 
-	h.trail.Done("%s has the last backups of the source", h.Name)
+	h.progress.Done("%s has the last backups of the source", h.Name)
 
-	return h.mark(ctx, v1alpha1.ClosureHandedOver)
+	return h.setClosureStage(ctx, v1alpha1.ClosureHandedOver)
 }
 
-// send writes a request to the standby. One that does not hold opens it.
-func (h *handover) send(ctx context.Context, hold bool) error {
-	q := h.Seen(ctx, h.request(h.closure.ID, hold))
+// sendRequest writes a request to the standby. One that does not hold opens it.
+func (h *plannedCutover) sendRequest(ctx context.Context, hold bool) error {
+	q := h.Seen(ctx, h.newRequest(h.closure.ID, hold))
 	q.ID = change.NewID("cutover")
 	q.Cutover.Without = h.loss.databases
 	q.Cutover.WithoutUnlisted = h.loss.unlisted
@@ -219,8 +219,8 @@ func (h *handover) send(ctx context.Context, hold bool) error {
 
 var errReopened = errors.New("the source was reopened or closed by another command, so the standby is not opened")
 
-// stillOurs fails unless the source has the closure that this run knows.
-func (h *handover) stillOurs(source client.Object) error {
+// checkClosureUnchanged fails unless the source has the closure that this run knows.
+func (h *plannedCutover) checkClosureUnchanged(source client.Object) error {
 	now := v1alpha1.Closed(source.GetAnnotations())
 	if (now == nil && h.closure.Stage == "") || (now != nil && now.ID == h.closure.ID && now.Stage == h.closure.Stage) {
 		return nil
@@ -229,8 +229,8 @@ func (h *handover) stillOurs(source client.Object) error {
 	return exit.With(exit.Conflict, "see "+h.source.Command("status", h.source.Name), errReopened)
 }
 
-// mark moves the source's closure to a stage.
-func (h *handover) mark(ctx context.Context, stage v1alpha1.ClosureStage) error {
+// setClosureStage moves the source's closure to a stage.
+func (h *plannedCutover) setClosureStage(ctx context.Context, stage v1alpha1.ClosureStage) error {
 	uid := backups.Of(h.source).GetUID()
 	if err := h.source.LoadAny(ctx); err != nil { // the primary can have changed
 		return err
@@ -244,7 +244,7 @@ func (h *handover) mark(ctx context.Context, stage v1alpha1.ClosureStage) error 
 			return fmt.Errorf("%s was deleted and created again", o.GetName())
 		}
 
-		return h.stillOurs(o)
+		return h.checkClosureUnchanged(o)
 	})
 	if err == nil || (exit.Of(err) == exit.Interrupted && h.closure.Stage == "") {
 		h.closure = next
@@ -253,32 +253,32 @@ func (h *handover) mark(ctx context.Context, stage v1alpha1.ClosureStage) error 
 	return err
 }
 
-func (h *handover) awaitServices(ctx context.Context) error {
-	return backups.Follow(ctx, h.source, h.trail, func(s backups.Server) (bool, error) {
-		h.trail.Step("waiting for the source's operator to close its Services")
+func (h *plannedCutover) awaitServices(ctx context.Context) error {
+	return backups.Follow(ctx, h.source, h.progress, func(s backups.Server) (bool, error) {
+		h.progress.Step("waiting for the source's operator to close its Services")
 		available := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAvailable)
 
-		return available != nil && available.Reason == v1alpha1.ReasonClosedForCutover, h.stillOurs(s)
+		return available != nil && available.Reason == v1alpha1.ReasonClosedForCutover, h.checkClosureUnchanged(s)
 	})
 }
 
 // awaitLastBackups takes the proof from the standby. The source's primary says why it takes long, and
 // whether it is starting over.
-func (h *handover) awaitLastBackups(ctx context.Context) error {
+func (h *plannedCutover) awaitLastBackups(ctx context.Context) error {
 	managers, err := backups.Managers(h.source)
 	if err != nil {
 		return err
 	}
 
-	return backups.Follow(ctx, &h.Call, h.trail, func(s backups.Server) (bool, error) {
-		why, err := waitsFor(s, h.result.RequestID)
+	return backups.Follow(ctx, &h.Call, h.progress, func(s backups.Server) (bool, error) {
+		why, err := whyNotOpening(s, h.result.RequestID)
 		if err != nil {
 			return false, err
 		}
 
 		if h.source.LoadAny(ctx) == nil {
 			source := backups.Of(h.source)
-			if err := h.stillOurs(source); err != nil {
+			if err := h.checkClosureUnchanged(source); err != nil {
 				return false, err
 			}
 
@@ -290,7 +290,7 @@ func (h *handover) awaitLastBackups(ctx context.Context) error {
 		}
 
 		if why != "" {
-			h.trail.Step("%s", why)
+			h.progress.Step("%s", why)
 		}
 
 		return why == "", nil

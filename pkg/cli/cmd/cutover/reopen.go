@@ -64,7 +64,7 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	p := o.plan(closure)
+	p := o.buildPlan(closure)
 	r.Plan = p.Lines
 	if confirmed, err := o.Propose(r, p); !confirmed {
 		return err
@@ -82,10 +82,10 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	return o.follow(ctx, r)
+	return o.waitUntilAvailable(ctx, r)
 }
 
-func (o *reopenOptions) plan(c *v1alpha1.Closure) *change.Plan {
+func (o *reopenOptions) buildPlan(c *v1alpha1.Closure) *change.Plan {
 	standby := cmp.Or(c.Standby, "the standby")
 	p := &change.Plan{Title: fmt.Sprintf("Reopen %s/%s", o.Namespace, o.Name), Level: change.Reversible}
 	p.Add("effect", "its Services route clients again; sessions are no longer ended after up to 5 seconds")
@@ -105,7 +105,7 @@ func (o *reopenOptions) plan(c *v1alpha1.Closure) *change.Plan {
 	return p
 }
 
-func (o *reopenOptions) follow(ctx context.Context, r *change.Result) error {
+func (o *reopenOptions) waitUntilAvailable(ctx context.Context, r *change.Result) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 

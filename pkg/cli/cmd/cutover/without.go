@@ -11,11 +11,11 @@ import (
 )
 
 // checkWithout refuses a name of --without that neither the standby nor the source is known to have or to exclude.
-func (h *handover) checkWithout(ctx context.Context) error {
+func (h *plannedCutover) checkWithout(ctx context.Context) error {
 	standby := backups.Of(&h.Call)
 
 	unknown := slices.DeleteFunc(slices.Clone(h.without), func(name string) bool {
-		return !lacks(standby, name) || h.isExcludedAtSource(name) || h.isNamedByStandby(name)
+		return !lacksDatabase(standby, name) || h.isExcludedAtSource(name) || h.isNamedByStandby(name)
 	})
 	if len(unknown) == 0 {
 		return nil
@@ -32,13 +32,13 @@ func (h *handover) checkWithout(ctx context.Context) error {
 	return nil
 }
 
-func (h *handover) isExcludedAtSource(name string) bool {
+func (h *plannedCutover) isExcludedAtSource(name string) bool {
 	return indexIgnoringCase(backups.Of(h.source).Spec.Backup.ExcludedDatabases, name) >= 0
 }
 
 // isNamedByStandby reports whether the standby asks to give a database up, or has a request that does. It learns of
 // databases from the archive that the source's status does not list, and names them only in the command that it prints.
-func (h *handover) isNamedByStandby(name string) bool {
+func (h *plannedCutover) isNamedByStandby(name string) bool {
 	if q := h.Pending(); q != nil && q.Cutover != nil && slices.Contains(q.Cutover.Without, name) {
 		return true
 	}
@@ -49,7 +49,7 @@ func (h *handover) isNamedByStandby(name string) bool {
 }
 
 // sourceDatabases returns the databases that the source's spec, status and primary name.
-func (h *handover) sourceDatabases(ctx context.Context) []string {
+func (h *plannedCutover) sourceDatabases(ctx context.Context) []string {
 	if instance := h.source.Instance; instance != nil {
 		var names []string
 		for _, d := range instance.Status.UnavailableDatabases {
