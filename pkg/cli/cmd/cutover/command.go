@@ -1,4 +1,5 @@
-// Package cutover has the verbs cutover, which opens a standby, and reopen, which undoes the closing of its source.
+// Package cutover has the commands cutover, which opens a standby, and reopen, which undoes the closing of its source.
+// Begin reading at runPlanned.
 //
 // The plugin is the only link between the two clusters, and it remembers nothing: the annotation of the source and the
 // status of the standby say which step is next.
@@ -23,14 +24,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
+// These are the values of hold in a cutover request.
+const (
+	holdStandby = true
+	openStandby = false
+)
+
+// options holds the arguments and flags of one call of the cutover command.
 type options struct {
 	change.Call
 	sourceContext, sourceNamespace, sourceName string
 	allowDataLoss                              bool
-	without                                    []string
+	// without are the databases that the user abandons with --without.
+	without []string
 }
 
-// New returns the verb cutover.
+// New returns the cutover command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &options{Call: change.Call{Factory: f, Streams: s, Verb: "cutover"}}
 	cmd := &cobra.Command{
@@ -50,19 +59,20 @@ If the command is interrupted, run it again; it continues where it stopped.`,
 		},
 	}
 	o.AddTo(cmd, 30*time.Minute)
-	fl := cmd.Flags()
-	fl.StringVar(&o.sourceContext, "source-context", "", "Context of the kubeconfig in which the source runs")
-	fl.StringVar(&o.sourceNamespace, "source-namespace", "",
+	flags := cmd.Flags()
+	flags.StringVar(&o.sourceContext, "source-context", "", "Context of the kubeconfig in which the source runs")
+	flags.StringVar(&o.sourceNamespace, "source-namespace", "",
 		"Namespace of the source; by default the one that its archive names")
-	fl.StringVar(&o.sourceName, "source-name", "", "Name of the source; by default the one that its archive names")
-	fl.BoolVar(&o.allowDataLoss, "allow-data-loss", false,
+	flags.StringVar(&o.sourceName, "source-name", "", "Name of the source; by default the one that its archive names")
+	flags.BoolVar(&o.allowDataLoss, "allow-data-loss", false,
 		"Open without the source, and lose what it has committed since its last backups")
-	fl.StringArrayVar(&o.without, "without", nil, "Database to give up, because it cannot be opened; can be repeated")
+	flags.StringArrayVar(&o.without, "without", nil,
+		"Database to give up, because it cannot be opened; can be repeated")
 
 	return cmd
 }
 
-func (o *options) run(ctx context.Context, r *change.Result) error {
+func (o *options) run(ctx context.Context, result *change.Result) error {
 	switch {
 	case o.allowDataLoss && o.sourceContext != "":
 		return exit.Errorf(exit.Usage, "leave one out",
@@ -76,58 +86,62 @@ func (o *options) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	s := backups.Of(&o.Call)
-	if s.Restore != nil && s.Restore.Standby != nil && s.Restore.Standby.Opened {
-		return o.followEarlierCutover(ctx, r)
+	standby := backups.Of(&o.Call)
+	if standby.Restore != nil && standby.Restore.Standby != nil && standby.Restore.Standby.Opened {
+		return o.followEarlierCutover(ctx, result)
 	}
 
-	if err := cmp.Or(o.checkStandby(s), o.Held()); err != nil {
+	if err := cmp.Or(o.checkStandby(standby), o.Held()); err != nil {
 		return err
 	}
 
-	if _, err := o.Attach(func(q *v1alpha1.Request) bool { return q.Kind == v1alpha1.RequestCutover }); err != nil {
+	if _, err := o.Attach(func(request *v1alpha1.Request) bool {
+		return request.Kind == v1alpha1.RequestCutover
+	}); err != nil {
 		return err
 	}
 
 	switch {
 	case o.sourceContext != "":
-		return o.runPlanned(ctx, r)
+		return o.runPlanned(ctx, result)
 	case o.allowDataLoss:
-		return o.runForced(ctx, r)
+		return o.runForced(ctx, result)
 	}
 
 	return exit.Errorf(exit.Refused,
 		"if the source still runs: "+o.Command("cutover", o.Name, "--source-context", "CONTEXT")+"; if it is lost: "+
 			o.Command("cutover", o.Name, "--allow-data-loss"),
-		"%s has the data of %s; the source may have committed more since", o.Name, o.formatTimeWithAge(s.Restore.RestoredTo))
+		"%s has the data of %s; the source may have committed more since",
+		o.Name, o.formatTimeWithAge(standby.Restore.RestoredTo))
 }
 
 // checkStandby refuses a server that is no standby, or has a database that cannot be opened.
-func (o *options) checkStandby(s backups.Server) error {
-	status := "see " + o.Command("status", o.Name)
+func (o *options) checkStandby(standby backups.Server) error {
+	statusHint := "see " + o.Command("status", o.Name)
 	switch {
-	case !v1alpha1.Following(s.Spec.RestoreFrom, s.Restore):
+	case !v1alpha1.Following(standby.Spec.RestoreFrom, standby.Restore):
 		return exit.Errorf(exit.Refused,
 			"a standby is created with spec.restoreFrom.follow, or with create --restore-follow",
 			"%s is not a standby", o.Name)
-	case s.Restore == nil || s.Restore.Standby == nil:
-		return exit.Errorf(exit.Refused, status, "%s has not restored anything yet", o.Name)
+	case standby.Restore == nil || standby.Restore.Standby == nil:
+		return exit.Errorf(exit.Refused, statusHint, "%s has not restored anything yet", o.Name)
 	}
 
-	all := s.Restore.Databases
+	restored := standby.Restore.Databases
 	for _, name := range o.without {
-		// A planned cutover also gives up databases that only the source has; see checkWithout.
-		if o.sourceContext == "" && lacksDatabase(s, name) {
-			return exit.Errorf(exit.NotFound, o.spellingHint(name, databasesOf(s)),
+		// A planned cutover can also abandon databases that only the source has; see checkWithout.
+		if o.sourceContext == "" && lacksDatabase(standby, name) {
+			return exit.Errorf(exit.NotFound, o.spellingHint(name, databasesOf(standby)),
 				"%s has no database %s", o.Name, backups.Printable(name))
 		}
 	}
 
-	for _, d := range all {
-		if d.State != string(backup.DatabaseRestored) && !slices.Contains(o.without, d.Name) {
-			return exit.Errorf(exit.Refused, "wait for it, or give it up with --without; "+status,
+	for _, database := range restored {
+		if database.State != string(backup.DatabaseRestored) && !slices.Contains(o.without, database.Name) {
+			return exit.Errorf(exit.Refused, "wait for it, or give it up with --without; "+statusHint,
 				"database %s cannot be opened yet: %s",
-				backups.Printable(d.Name), backups.Printable(cmp.Or(d.Message, "its restore has not begun")))
+				backups.Printable(database.Name),
+				backups.Printable(cmp.Or(database.Message, "its restore has not begun")))
 		}
 	}
 
@@ -135,52 +149,54 @@ func (o *options) checkStandby(s backups.Server) error {
 }
 
 // lacksDatabase reports whether the status shows that the standby has no such database.
-func lacksDatabase(s backups.Server, database string) bool {
-	all := s.Restore.Databases
-	isListed := slices.ContainsFunc(all, func(d v1alpha1.RestoredDatabase) bool { return d.Name == database })
+func lacksDatabase(standby backups.Server, database string) bool {
+	restored := standby.Restore.Databases
+	isListed := slices.ContainsFunc(restored, func(d v1alpha1.RestoredDatabase) bool { return d.Name == database })
 
-	return len(all) == int(s.Restore.TotalDatabases) && !isListed
+	return len(restored) == int(standby.Restore.TotalDatabases) && !isListed
 }
 
-// runForced opens the standby with the backups that the store has.
-func (o *options) runForced(ctx context.Context, r *change.Result) error {
-	q, err := o.Submit(ctx, r, o.forcedPlan(), "cutover", o.newRequest("", false))
-	if err != nil || q == nil {
+// runForced opens the standby without its source, with the backups that the store has.
+func (o *options) runForced(ctx context.Context, result *change.Result) error {
+	request, err := o.Submit(ctx, result, o.forcedPlan(), "cutover", o.newRequest("", openStandby))
+	if err != nil || request == nil {
 		return err
 	}
 
-	r.Request = q
-	r.RequestID = q.ID
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("request %s sent", q.ID)
+	result.Request = request
+	result.RequestID = request.ID
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("request %s sent", request.ID)
 
-	return o.waitUntilOpen(ctx, r, t, time.Time{})
+	return o.waitUntilOpen(ctx, result, progress, time.Time{})
 }
 
-// followEarlierCutover follows a cutover that an earlier run has brought about.
-func (o *options) followEarlierCutover(ctx context.Context, r *change.Result) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
+// followEarlierCutover follows a cutover for which an earlier run has already opened the standby.
+func (o *options) followEarlierCutover(ctx context.Context, result *change.Result) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
 
 	if o.Dry() || backups.Of(&o.Call).Restore.Phase == v1alpha1.ServerRestoreDone {
-		r.Result = change.ResultAlreadySo
-		r.Message = "the cutover of " + o.Name + " has already happened"
-		t.Done("%s", r.Message)
+		result.Result = change.ResultAlreadySo
+		result.Message = "the cutover of " + o.Name + " has already happened"
+		progress.Done("%s", result.Message)
 
 		return nil
 	}
 
-	return o.waitUntilOpen(ctx, r, t, time.Time{})
+	return o.waitUntilOpen(ctx, result, progress, time.Time{})
 }
 
-func (o *options) newRequest(closure string, hold bool) v1alpha1.Request {
+// newRequest returns a cutover request for the standby. closureID identifies the closure of the source, and is "" for a
+// forced cutover. With hold, the standby restores the last backups but does not open.
+func (o *options) newRequest(closureID string, hold bool) v1alpha1.Request {
 	return v1alpha1.Request{
 		Kind:          v1alpha1.RequestCutover,
 		AllowDataLoss: o.allowDataLoss,
 		Cutover: &v1alpha1.CutoverRequest{
 			UID:     string(backups.Of(&o.Call).GetUID()),
-			Closure: closure,
+			Closure: closureID,
 			Hold:    hold,
 			Without: o.without,
 		},

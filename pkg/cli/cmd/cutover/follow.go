@@ -15,32 +15,39 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// whyNotOpening says what keeps a standby from opening for a request, or returns "". The error is for a
-// request that was replaced.
-func whyNotOpening(s backups.Server, id string) (string, error) {
-	if q := server.Request(s); q == nil || q.ID != id {
-		return "", exit.Errorf(exit.Conflict, "run the command again", "the request %s was canceled or replaced", id)
+// whyNotOpening returns what keeps the standby from opening for the request with this ID, or "". It returns an error if
+// the request was canceled or replaced.
+func whyNotOpening(standby backups.Server, requestID string) (string, error) {
+	if q := server.Request(standby); q == nil || q.ID != requestID {
+		return "", exit.Errorf(exit.Conflict, "run the command again", "the request %s was canceled or replaced",
+			requestID)
 	}
 
-	if s.Restore.Standby.Request != id {
-		if s.Restore.Reason == v1alpha1.ReasonStandby {
+	if standby.Restore.Standby.Request != requestID {
+		if standby.Restore.Reason == v1alpha1.ReasonStandby {
 			return "waiting for the operator to accept the request", nil
 		}
 
-		return "waiting for the standby: " + s.Restore.Message, nil
+		return "waiting for the standby: " + standby.Restore.Message, nil
 	}
 
-	return backups.Printable(s.Restore.Standby.Waiting), nil
+	return backups.Printable(standby.Restore.Standby.Waiting), nil
 }
 
-// waitUntilOpen waits until the standby is open and whole. closed is when the source was closed, or zero.
-func (o *options) waitUntilOpen(ctx context.Context, r *change.Result, t *change.Progress, closed time.Time) error {
-	return backups.Follow(ctx, &o.Call, t, func(s backups.Server) (bool, error) {
-		restore := s.Restore
+// waitUntilOpen prints progress until the standby is open, accepts clients, and all its databases have joined the
+// group. closedAt is when the source was closed, or zero.
+func (o *options) waitUntilOpen(
+	ctx context.Context,
+	result *change.Result,
+	progress *change.Progress,
+	closedAt time.Time,
+) error {
+	return backups.Follow(ctx, &o.Call, progress, func(standby backups.Server) (bool, error) {
+		restore := standby.Restore
 		switch {
 		case !restore.Standby.Opened:
-			why, err := whyNotOpening(s, r.RequestID)
-			t.Step("%s", cmp.Or(why, "opening the databases"))
+			why, err := whyNotOpening(standby, result.RequestID)
+			progress.Step("%s", cmp.Or(why, "opening the databases"))
 
 			return false, err
 		case restore.Reason == v1alpha1.ReasonRestoreIncomplete, restore.Reason == v1alpha1.ReasonServerRestoreBlocked:
@@ -48,47 +55,47 @@ func (o *options) waitUntilOpen(ctx context.Context, r *change.Result, t *change
 				exit.Unexpected, "see "+o.Command("status", o.Name), "%s stays closed: %s", o.Name, restore.Message,
 			)
 		case !o.Wait:
-			r.Result = change.ResultRunning
-			t.Done("the databases are opening; the operator continues in the background")
+			result.Result = change.ResultRunning
+			progress.Done("the databases are opening; the operator continues in the background")
 
 			return true, nil
-		case v1alpha1.Restoring(s.Spec.RestoreFrom, restore):
-			t.Step("%s", restore.Message)
+		case v1alpha1.Restoring(standby.Spec.RestoreFrom, restore):
+			progress.Step("%s", restore.Message)
 			return false, nil
 		}
 
 		if restore.Standby.Closure != "" {
-			t.Done("recovered %s with the last backups of the source",
+			progress.Done("recovered %s with the last backups of the source",
 				humanize.Count(int(restore.RestoredDatabases), "database"))
 		} else {
-			t.Done("recovered %s with the data of %s",
+			progress.Done("recovered %s with the data of %s",
 				humanize.Count(int(restore.RestoredDatabases), "database"),
 				backups.InZone(restore.RestoredTo, o.Factory.Clock().Now()))
 		}
 
-		if !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionAvailable) {
-			t.Step("waiting for %s to accept clients", o.Name)
+		if !meta.IsStatusConditionTrue(standby.Conditions, v1alpha1.ConditionAvailable) {
+			progress.Step("waiting for %s to accept clients", o.Name)
 			return false, nil
 		}
 
-		if !closed.IsZero() && r.WritesDown == 0 {
-			down := o.Factory.Clock().Since(closed).Round(time.Second)
-			r.WritesDown = max(down.Seconds(), 1)
-			t.Done("%s accepts clients, %s after the source was closed", o.Name, humanize.Age(down))
+		if !closedAt.IsZero() && result.WritesDown == 0 {
+			downtime := o.Factory.Clock().Since(closedAt).Round(time.Second)
+			result.WritesDown = max(downtime.Seconds(), 1)
+			progress.Done("%s accepts clients, %s after the source was closed", o.Name, humanize.Age(downtime))
 		}
 
 		if restore.Phase != v1alpha1.ServerRestoreDone {
-			t.Step("the databases are joining the group")
+			progress.Step("the databases are joining the group")
 			return false, nil
 		}
 
 		for _, note := range restore.Notes {
-			t.Warn("%s", backups.Printable(note))
+			progress.Warn("%s", backups.Printable(note))
 		}
 
-		r.Result = change.ResultDone
-		r.Message = o.Name + " is open; point the applications to it"
-		t.Done("%s", r.Message)
+		result.Result = change.ResultDone
+		result.Message = o.Name + " is open; point the applications to it"
+		progress.Done("%s", result.Message)
 
 		return true, nil
 	})

@@ -3,7 +3,6 @@ package cutover
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
@@ -14,7 +13,7 @@ import (
 // loss is what a planned cutover leaves on the source. The plan names it, and the request carries it as the consent.
 type loss struct {
 	databases []string
-	// unlisted is true if that includes whatever spec.restoreFrom.databases does not name.
+	// unlisted is true if the loss includes every database that spec.restoreFrom.databases does not name.
 	unlisted bool
 }
 
@@ -27,58 +26,60 @@ func (l loss) planItems() []string {
 	return l.databases
 }
 
-// findLeftBehind returns the databases that are given up, and those of the source's group that the standby does not get.
-func (h *plannedCutover) findLeftBehind(ctx context.Context) loss {
-	standby := backups.Of(&h.Call)
+// findLeftBehind returns the databases that the user abandons with --without, and those of the source's group that the
+// standby does not get.
+func (c *plannedCutover) findLeftBehind(ctx context.Context) loss {
+	standby := backups.Of(&c.Call)
 
-	excluded := backups.Of(h.source).Spec.Backup.ExcludedDatabases
-	names, known := h.groupDatabases(ctx)
+	excluded := backups.Of(c.source).Spec.Backup.ExcludedDatabases
+	names, known := c.groupDatabases(ctx)
 	if !known {
 		names = append(names, excluded...)
 	}
 
-	left := slices.Clone(h.without)
-	chosen := standby.Spec.RestoreFrom.Databases
+	leftBehind := slices.Clone(c.without)
+	listed := standby.Spec.RestoreFrom.Databases
 	for _, name := range names {
-		followed := len(chosen) == 0 || slices.Contains(chosen, name) ||
+		followed := len(listed) == 0 || slices.Contains(listed, name) ||
 			slices.ContainsFunc(standby.Restore.Databases, func(d v1alpha1.RestoredDatabase) bool {
 				return d.Name == name
 			})
-		if !followed || slices.ContainsFunc(excluded, func(x string) bool { return strings.EqualFold(x, name) }) {
-			left = append(left, name)
+		if !followed || indexIgnoringCase(excluded, name) >= 0 {
+			leftBehind = append(leftBehind, name)
 		}
 	}
 
-	slices.Sort(left)
+	slices.Sort(leftBehind)
 
-	needsTypedName := len(left) > 0 || !known
+	needsTypedName := len(leftBehind) > 0 || !known
 
-	return loss{databases: slices.Compact(left), unlisted: len(chosen) > 0 && needsTypedName}
+	return loss{databases: slices.Compact(leftBehind), unlisted: len(listed) > 0 && needsTypedName}
 }
 
-// groupDatabases asks the source's primary. Without its answer it returns those of the spec, and for an instance none.
-func (h *plannedCutover) groupDatabases(ctx context.Context) (names []string, known bool) {
-	if h.source.Instance != nil {
+// groupDatabases returns the databases of the source's group, from its spec and from its primary. known is false if the
+// primary has reported none. For an instance, it returns no names.
+func (c *plannedCutover) groupDatabases(ctx context.Context) (names []string, known bool) {
+	if c.source.Instance != nil {
 		return nil, false
 	}
 
-	for _, d := range h.source.Group.Spec.Databases {
+	for _, d := range c.source.Group.Spec.Databases {
 		names = append(names, d.Name)
 	}
 
-	managers, err := backups.Managers(h.source)
+	managers, err := backups.Managers(c.source)
 	if err != nil {
 		return names, false
 	}
 
-	primary := backups.Of(h.source).Pods[:1]
+	primary := backups.Of(c.source).Pods[:1]
 
-	copies := cluster.AskManagers(ctx, managers, h.source.Namespace, primary)[primary[0]].Report.Copies
-	for _, c := range copies {
-		names = append(names, c.Database)
+	copies := cluster.AskManagers(ctx, managers, c.source.Namespace, primary)[primary[0]].Report.Copies
+	for _, reported := range copies {
+		names = append(names, reported.Database)
 	}
 
-	system := ag.ContainedIf(h.source.Group.Spec.Contained, h.source.Group.TSQLName()).System
+	isSystemDatabase := ag.ContainedIf(c.source.Group.Spec.Contained, c.source.Group.TSQLName()).System
 
-	return slices.DeleteFunc(names, system), len(copies) > 0
+	return slices.DeleteFunc(names, isSystemDatabase), len(copies) > 0
 }

@@ -18,87 +18,94 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// checkLastBackupsPossible refuses to close a source from which the standby would not get its last backups. unsure is true if the
-// source's primary has not told all that could prevent them.
-func (h *plannedCutover) checkLastBackupsPossible(ctx context.Context) (unsure bool, err error) {
-	if h.closure.Stage != "" {
-		return false, nil
+// checkLastBackupsPossible refuses to close a source from which the standby would not get its last backups. unsure is
+// true if the source's primary may not have reported every obstacle to those backups.
+func (c *plannedCutover) checkLastBackupsPossible(ctx context.Context) (unsure bool, err error) {
+	if c.closure.Stage != "" {
+		return false, nil // the source is closed already
 	}
 
-	if h.isSourceOperatorDown(ctx) {
-		return false, exit.Errorf(exit.Refused, "see "+h.source.Command("check"),
+	if c.isSourceOperatorDown(ctx) {
+		return false, exit.Errorf(exit.Refused, "see "+c.source.Command("check"),
 			"the source was not closed: there is no heartbeat from its operator, which has to close its Services")
 	}
 
-	managers, err := backups.Managers(h.source)
+	managers, err := backups.Managers(c.source)
 	if err != nil {
 		return false, err
 	}
 
-	primary := backups.Of(h.source).Pods[:1]
-	report := cluster.AskManagers(ctx, managers, h.source.Namespace, primary)[primary[0]].Report
+	primary := backups.Of(c.source).Pods[:1]
+	report := cluster.AskManagers(ctx, managers, c.source.Namespace, primary)[primary[0]].Report
 
-	s := cmp.Or(report.Backups, &backup.Summary{})
-	older := report.Level < ag.LevelNamedBackups
-	for _, p := range s.Problems {
-		if older && p.Reason == rules.ReasonNotOnline {
-			s.Obstacles = append(s.Obstacles, p)
+	summary := cmp.Or(report.Backups, &backup.Summary{})
+
+	// An older instance manager reports a database that is not online as a problem only, not as an obstacle.
+	isOlderManager := report.Level < ag.LevelNamedBackups
+	for _, problem := range summary.Problems {
+		if isOlderManager && problem.Reason == rules.ReasonNotOnline {
+			summary.Obstacles = append(summary.Obstacles, problem)
 		}
 	}
 
-	for _, p := range s.Obstacles {
-		if hint := h.hintForObstacle(p); hint != "" {
+	for _, problem := range summary.Obstacles {
+		if hint := c.hintForObstacle(problem); hint != "" {
 			return false, exit.Errorf(exit.Refused, hint,
-				"the source was not closed, because it cannot take its last backups: %s", backups.Printable(p.Message))
+				"the source was not closed, because it cannot take its last backups: %s",
+				backups.Printable(problem.Message))
 		}
 	}
 
-	return older || !s.Known || len(s.Obstacles) >= backup.MaxProblems, nil
+	return isOlderManager || !summary.Known || len(summary.Obstacles) >= backup.MaxProblems, nil
 }
 
-// isSourceOperatorDown reports whether no operator in the source's cluster is active. If none is found, it
-// looks in the default namespace.
-func (h *plannedCutover) isSourceOperatorDown(ctx context.Context) bool {
-	silent := func(namespace string) bool {
-		lock, err := cluster.ReadLeaderLease(ctx, h.source.Client, namespace, h.source.Factory)
+// isSourceOperatorDown reports whether no operator in the source's cluster has a heartbeat. If it finds no Deployment
+// of the operator, it checks the default namespace.
+func (c *plannedCutover) isSourceOperatorDown(ctx context.Context) bool {
+	isDownIn := func(namespace string) bool {
+		lock, err := cluster.ReadLeaderLease(ctx, c.source.Client, namespace, c.source.Factory)
 		return err == nil && lock.Silent()
 	}
-	var all appsv1.DeploymentList
-	if err := h.source.Client.List(ctx, &all, client.MatchingLabels{
-		manifests.LabelPart: manifests.LabelPartValue,
-	}); err != nil || len(all.Items) == 0 {
-		return silent(manifests.DefaultNamespace)
+
+	var operators appsv1.DeploymentList
+	err := c.source.Client.List(ctx, &operators, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue})
+	if err != nil || len(operators.Items) == 0 {
+		return isDownIn(manifests.DefaultNamespace)
 	}
 
-	return !slices.ContainsFunc(all.Items, func(d appsv1.Deployment) bool { return !silent(d.Namespace) })
+	return !slices.ContainsFunc(operators.Items, func(d appsv1.Deployment) bool { return !isDownIn(d.Namespace) })
 }
 
-// hintForObstacle returns what to do about an obstacle, or "" if the cutover can finish in spite of it.
-func (h *plannedCutover) hintForObstacle(p backup.Problem) string {
-	status := h.source.Command("status", h.source.Name)
+// hintForObstacle returns what the user can do about an obstacle to the last backups, or "" if the
+// cutover can finish in spite of it.
+func (c *plannedCutover) hintForObstacle(problem backup.Problem) string {
+	statusCommand := c.source.Command("status", c.source.Name)
 	switch {
-	case p.Database == "":
-		return "see " + status
-	case p.Severity != backup.SeverityNote:
+	case problem.Database == "":
+		return "see " + statusCommand
+	case problem.Severity != backup.SeverityNote:
 		return "correct that, or leave the database behind with spec.backup.excludedDatabases of the source; see " +
-			status
+			statusCommand
 	}
 
-	r := backups.Of(&h.Call).Restore
-	followed := len(r.Databases) < int(r.TotalDatabases) ||
-		slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool { return d.Name == p.Database })
-	if !followed || slices.Contains(h.without, p.Database) {
+	restore := backups.Of(&c.Call).Restore
+	// If the status lists only some of the databases, assume that the standby follows this one.
+	followed := len(restore.Databases) < int(restore.TotalDatabases) ||
+		slices.ContainsFunc(restore.Databases, func(d v1alpha1.RestoredDatabase) bool {
+			return d.Name == problem.Database
+		})
+	if !followed || slices.Contains(c.without, problem.Database) {
 		return ""
 	}
 
-	args := []string{h.Name, "--source-context", h.sourceContext}
-	if h.sourceNamespace+h.sourceName != "" {
-		args = append(args, "--source-namespace", h.source.Namespace, "--source-name", h.source.Name)
+	args := []string{c.Name, "--source-context", c.sourceContext}
+	if c.sourceNamespace+c.sourceName != "" {
+		args = append(args, "--source-namespace", c.source.Namespace, "--source-name", c.source.Name)
 	}
 
-	for _, name := range append(slices.Clip(h.without), p.Database) {
+	for _, name := range append(slices.Clip(c.without), problem.Database) {
 		args = append(args, "--without", name)
 	}
 
-	return "bring the database online, or give it up: " + h.Command("cutover", args...)
+	return "bring the database online, or give it up: " + c.Command("cutover", args...)
 }

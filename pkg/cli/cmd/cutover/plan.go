@@ -25,102 +25,110 @@ func (o *options) formatTimeWithAge(text string) string {
 	return fmt.Sprintf("%s (%s ago)", backups.InZone(text, now), humanize.Age(max(now.Sub(at), 0)))
 }
 
+// forcedPlan returns the plan for opening the standby without its source.
 func (o *options) forcedPlan() *change.Plan {
-	s := backups.Of(&o.Call)
-	source := cmp.Or(s.Restore.Standby.Source, "the source")
-	p := &change.Plan{
+	standby := backups.Of(&o.Call)
+	source := cmp.Or(standby.Restore.Standby.Source, "the source")
+	plan := &change.Plan{
 		Title: fmt.Sprintf("Open the standby %s/%s without its source", o.Namespace, o.Name),
 		Level: change.Loss,
 		Word:  o.Name,
 	}
-	p.Add("loss", "what %s has committed after %s is lost, unless the store still gets a backup of it",
-		source, o.formatTimeWithAge(s.Restore.RestoredTo))
+	plan.Add("loss", "what %s has committed after %s is lost, unless the store still gets a backup of it",
+		source, o.formatTimeWithAge(standby.Restore.RestoredTo))
 
 	now := o.Factory.Clock().Now()
 	var earlier []string
-	for _, d := range s.Restore.Databases {
-		at := backups.InZone(d.RestoredTo, now)
-		if !slices.Contains(o.without, d.Name) && at < backups.InZone(s.Restore.RestoredTo, now) {
-			earlier = append(earlier, fmt.Sprintf("%s (%s)", backups.Printable(d.Name), at))
+	for _, database := range standby.Restore.Databases {
+		at := backups.InZone(database.RestoredTo, now)
+		if !slices.Contains(o.without, database.Name) && at < backups.InZone(standby.Restore.RestoredTo, now) {
+			earlier = append(earlier, fmt.Sprintf("%s (%s)", backups.Printable(database.Name), at))
 		}
 	}
 
 	if len(earlier) > 0 {
-		p.Add("earlier", "the backups of these databases end earlier, as those of idle ones do: %s",
+		plan.Add("earlier", "the backups of these databases end earlier, as those of idle ones do: %s",
 			serverplan.Some(earlier))
 	}
 
-	if s.Restore.Reason != v1alpha1.ReasonStandby {
-		p.Add("state", "%s", backups.Printable(s.Restore.Message))
+	if standby.Restore.Reason != v1alpha1.ReasonStandby {
+		plan.Add("state", "%s", backups.Printable(standby.Restore.Message))
 	}
 
-	p.Add("source",
+	plan.Add("source",
 		"nothing here can stop %s: if it runs or comes back, both servers take writes. Keep applications away from it",
 		source)
-	o.addStandbyEffects(p, s)
-	p.Add("undo", "none: an open database takes no more backups of the source")
+	o.addStandbyEffects(plan, standby)
+	plan.Add("undo", "none: an open database takes no more backups of the source")
 
-	return p
+	return plan
 }
 
-func (o *options) plannedPlan(source *change.Call, left []string) *change.Plan {
-	s := backups.Of(&o.Call)
-	name := source.Namespace + "/" + source.Name
-	p := &change.Plan{
-		Title: fmt.Sprintf("Cut over from %s in context %s to %s/%s", name, o.sourceContext, o.Namespace, o.Name),
+// plannedPlan returns the plan for a cutover that closes the source first. leftBehind describes the databases that the
+// standby does not get.
+func (o *options) plannedPlan(source *change.Call, leftBehind []string) *change.Plan {
+	standby := backups.Of(&o.Call)
+	sourceName := source.Namespace + "/" + source.Name
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Cut over from %s in context %s to %s/%s", sourceName, o.sourceContext, o.Namespace, o.Name),
 		Level: change.Outage,
 	}
-	p.Add("effect",
+	plan.Add("effect",
 		"writes stop until %s is open, usually for under a minute. A database in SIMPLE recovery adds the time of a "+
 			"full backup and its restore", o.Name)
-	p.Add("source",
+	plan.Add("source",
 		"%s stays closed: its Services route to no pod, and the sessions of clients and jobs are ended, "+
-			"also those of sysadmins", name)
+			"also those of sysadmins", sourceName)
 
-	if len(left) > 0 {
-		p.Level = change.Loss
-		p.Word = o.Name
-		p.Add("loss", "all of %s: left behind on the closed source", backups.Printable(serverplan.Some(left)))
-		p.Add("kept",
+	if len(leftBehind) > 0 {
+		plan.Level = change.Loss
+		plan.Word = o.Name
+		plan.Add("loss", "all of %s: left behind on the closed source", backups.Printable(serverplan.Some(leftBehind)))
+		plan.Add("kept",
 			"what was committed through those Services in the databases of %s, which opens only when it has "+
 				"their last backups", o.Name)
 	} else {
-		p.Add("loss", "none of what was committed through those Services: %s opens only when it has the last backups",
+		plan.Add("loss",
+			"none of what was committed through those Services: %s opens only when it has the last backups",
 			o.Name)
 	}
 
-	p.Add("limit",
+	plan.Add("limit",
 		"a client that connects straight to a pod of the source, a job or a Service Broker procedure can "+
 			"still commit there "+
 			"before its session is ended. Such a commit can be lost, so stop them first")
 
-	if names := s.Spec.RestoreFrom.Databases; len(names) > 0 {
-		p.Add("missing", "all databases of the source except %s", backups.Printable(serverplan.Some(names)))
+	if names := standby.Spec.RestoreFrom.Databases; len(names) > 0 {
+		plan.Add("missing", "all databases of the source except %s", backups.Printable(serverplan.Some(names)))
 	}
 
-	o.addStandbyEffects(p, s)
-	p.Add("undo", "until the standby opens: %s", source.Command("reopen", source.Name))
+	o.addStandbyEffects(plan, standby)
+	plan.Add("undo", "until the standby opens: %s", source.Command("reopen", source.Name))
 
-	return p
+	return plan
 }
 
-func (o *options) addStandbyEffects(p *change.Plan, s backups.Server) {
-	dropped := slices.DeleteFunc(slices.Clone(o.without), func(name string) bool { return lacksDatabase(s, name) })
+// addStandbyEffects adds the lines that both kinds of cutover share: abandoned databases, notes of the
+// restore, jobs and backups.
+func (o *options) addStandbyEffects(plan *change.Plan, standby backups.Server) {
+	dropped := slices.DeleteFunc(slices.Clone(o.without), func(name string) bool {
+		return lacksDatabase(standby, name)
+	})
 	if len(dropped) > 0 {
-		p.Add("given up", "%s: dropped from the standby", backups.Printable(serverplan.Some(dropped)))
-		p.Level = change.Loss
-		p.Word = o.Name
+		plan.Add("given up", "%s: dropped from the standby", backups.Printable(serverplan.Some(dropped)))
+		plan.Level = change.Loss
+		plan.Word = o.Name
 	}
 
-	for _, note := range s.Restore.Notes {
-		p.Add("note", "%s", backups.Printable(note))
+	for _, note := range standby.Restore.Notes {
+		plan.Add("note", "%s", backups.Printable(note))
 	}
 
-	if s.Spec.RestoreFrom.Jobs != v1alpha1.JobsEnabled {
-		p.Add("jobs", "SQL Server Agent jobs stay disabled")
+	if standby.Spec.RestoreFrom.Jobs != v1alpha1.JobsEnabled {
+		plan.Add("jobs", "SQL Server Agent jobs stay disabled")
 	}
 
-	if !s.Spec.Backup.Managed() {
-		p.Add("backups", "the operator takes no backups of %s", o.Name)
+	if !standby.Spec.Backup.Managed() {
+		plan.Add("backups", "the operator takes no backups of %s", o.Name)
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 )
 
-// plannedCutover is a cutover without data loss.
+// plannedCutover holds the state of a cutover without data loss, which closes the source before it opens the standby.
 type plannedCutover struct {
 	*options
 	source   *change.Call
@@ -29,81 +29,86 @@ type plannedCutover struct {
 
 // runPlanned closes the source, and opens the standby once it has the last backups.
 func (o *options) runPlanned(ctx context.Context, r *change.Result) (err error) {
-	h := plannedCutover{options: o, result: r}
-	if h.source, err = o.loadSource(ctx); err != nil {
+	c := plannedCutover{options: o, result: r}
+	if c.source, err = o.loadSource(ctx); err != nil {
 		return err
 	}
 
-	if h.closure, err = h.checkSource(ctx); err != nil {
+	if c.closure, err = c.checkSource(ctx); err != nil {
 		return err
 	}
 
-	if err := h.checkWithout(ctx); err != nil {
+	if err := c.checkWithout(ctx); err != nil {
 		return err
 	}
 
-	unsure, err := h.checkLastBackupsPossible(ctx)
+	unsure, err := c.checkLastBackupsPossible(ctx)
 	if err != nil {
 		return err
 	}
 
-	h.loss = h.findLeftBehind(ctx)
+	c.loss = c.findLeftBehind(ctx)
 
-	p := o.plannedPlan(h.source, h.loss.planItems())
+	plan := o.plannedPlan(c.source, c.loss.planItems())
 	if unsure {
-		p.Add("risk",
+		plan.Add("risk",
 			"not checked in full: whether the source can take its last backups. Its primary does not respond, "+
 				"is starting, or runs an older instance manager")
 	}
 
-	r.Plan = p.Lines
-	if confirmed, err := o.Propose(r, p); !confirmed {
+	r.Plan = plan.Lines
+	if confirmed, err := o.Propose(r, plan); !confirmed {
 		return err
 	}
 
-	if _, err := h.checkLastBackupsPossible(ctx); err != nil { // the confirmation can have taken long
+	if _, err := c.checkLastBackupsPossible(ctx); err != nil { // the confirmation can have taken long
 		return err
 	}
 
-	h.progress = o.StartProgress(r)
-	defer h.progress.Stop()
+	c.progress = o.StartProgress(r)
+	defer c.progress.Stop()
 
-	if h.closure.Stage != v1alpha1.ClosureHandedOver {
-		err = h.closeSource(ctx)
+	if c.closure.Stage != v1alpha1.ClosureHandedOver {
+		err = c.closeSource(ctx)
 	}
 
 	if err == nil {
-		err = h.sendRequest(ctx, false)
+		err = c.sendRequest(ctx, openStandby)
 	}
 
 	if err != nil {
-		return h.addRecoveryHint(err)
+		return c.addRecoveryHint(err)
 	}
 
-	return o.waitUntilOpen(ctx, r, h.progress, h.closure.Since.Time)
+	return o.waitUntilOpen(ctx, r, c.progress, c.closure.Since.Time)
 }
 
-// addRecoveryHint adds the ways on to the error of a cutover that has not asked the standby to open.
-func (h *plannedCutover) addRecoveryHint(err error) error {
+// addRecoveryHint marks the cutover as failed, and adds to its error how to continue or go back. It is for a cutover
+// that has not asked the standby to open yet. It returns errReopened unchanged.
+func (c *plannedCutover) addRecoveryHint(err error) error {
 	hint := "the source was not closed; run the same command again"
-	if h.closure.Stage != "" {
+	if c.closure.Stage != "" {
 		hint = "the source stays closed, and nothing takes writes; to continue, " +
-			"run the same command again; to go back: " + h.source.Command("reopen", h.source.Name)
+			"run the same command again; to go back: " + c.source.Command("reopen", c.source.Name)
 	}
 
 	if errors.Is(err, errReopened) {
 		return err
 	}
 
-	h.result.Result = change.ResultFailed
+	c.result.Result = change.ResultFailed
 
 	return exit.Errorf(exit.Of(err), hint, "%s", err.Error())
 }
 
+// loadSource reads the source from the context that --source-context names. Its namespace and name come from the flags,
+// or else from the standby's archive.
 func (o *options) loadSource(ctx context.Context) (*change.Call, error) {
 	namespace, name, _ := strings.Cut(backups.Of(&o.Call).Restore.Standby.Source, "/")
 
-	namespace, name = cmp.Or(o.sourceNamespace, namespace), cmp.Or(o.sourceName, name)
+	namespace = cmp.Or(o.sourceNamespace, namespace)
+	name = cmp.Or(o.sourceName, name)
+
 	kube, ok := o.Factory.(*factory.Kube)
 	if !ok || namespace == "" || name == "" {
 		return nil, exit.Errorf(exit.Usage, "add --source-namespace and --source-name",
@@ -128,169 +133,187 @@ func (o *options) loadSource(ctx context.Context) (*change.Call, error) {
 
 // checkSource refuses a source that cannot hand over to this standby. It returns the source's closure, or a new
 // one without a stage.
-func (h *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, error) {
-	s := backups.Of(&h.Call)
+func (c *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, error) {
+	standby := backups.Of(&c.Call)
 
-	source := backups.Of(h.source)
-	name, status := h.source.Namespace+"/"+h.source.Name, "see "+h.source.Command("status", h.source.Name)
-	if err := cmp.Or(backups.Managed(h.source), h.source.Held()); err != nil {
+	source := backups.Of(c.source)
+
+	sourceName := c.source.Namespace + "/" + c.source.Name
+	statusHint := "see " + c.source.Command("status", c.source.Name)
+	if err := cmp.Or(backups.Managed(c.source), c.source.Held()); err != nil {
 		return v1alpha1.Closure{}, err
 	}
 
 	closure := v1alpha1.Closed(source.GetAnnotations())
 	switch {
-	case source.Status.Archive != s.Restore.Archive:
+	case source.Status.Archive != standby.Restore.Archive:
 		return v1alpha1.Closure{}, exit.Errorf(exit.Refused,
 			"check --source-context and --source-namespace; a source with a new archive needs a new standby",
 			"%s is not the source of %s: it writes archive %s, and the standby follows %s",
-			name, h.Name, cmp.Or(source.Status.Archive, "none"), s.Restore.Archive)
-	case closure != nil && (closure.StandbyUID != string(s.GetUID()) || closure.Since == nil):
-		return v1alpha1.Closure{}, exit.Errorf(exit.Conflict, status, "%s is already closed for another standby: %s",
-			name, cmp.Or(closure.Standby, "unknown"))
+			sourceName, c.Name, cmp.Or(source.Status.Archive, "none"), standby.Restore.Archive)
+	case closure != nil && (closure.StandbyUID != string(standby.GetUID()) || closure.Since == nil):
+		return v1alpha1.Closure{}, exit.Errorf(exit.Conflict, statusHint,
+			"%s is already closed for another standby: %s",
+			sourceName, cmp.Or(closure.Standby, "unknown"))
 	case closure != nil:
 		return *closure, nil
-	case s.Restore.Reason != v1alpha1.ReasonStandby && len(h.without) == 0:
-		return v1alpha1.Closure{}, exit.Errorf(exit.Refused, "see "+h.Command("status", h.Name),
-			"the source is not closed for a standby that is not current: %s", s.Restore.Message)
+	case standby.Restore.Reason != v1alpha1.ReasonStandby && len(c.without) == 0:
+		return v1alpha1.Closure{}, exit.Errorf(exit.Refused, "see "+c.Command("status", c.Name),
+			"the source is not closed for a standby that is not current: %s", standby.Restore.Message)
 	case !meta.IsStatusConditionTrue(source.Conditions, v1alpha1.ConditionAvailable):
 		return v1alpha1.Closure{}, exit.Errorf(exit.Refused,
-			status+"; if it does not come back: "+h.Command("cutover", h.Name, "--allow-data-loss"),
-			"%s is not available, so it cannot take its last backups", name)
+			statusHint+"; if it does not come back: "+c.Command("cutover", c.Name, "--allow-data-loss"),
+			"%s is not available, so it cannot take its last backups", sourceName)
 	}
 
 	return v1alpha1.Closure{
 		ID:         change.NewID("closure"),
-		Standby:    h.Namespace + "/" + h.Name,
-		StandbyUID: string(s.GetUID()),
-		By:         h.source.WhoAmI(ctx),
+		Standby:    c.Namespace + "/" + c.Name,
+		StandbyUID: string(standby.GetUID()),
+		By:         c.source.WhoAmI(ctx),
 	}, nil
 }
 
-// closeSource returns when the standby has the last backups, and the source is marked as handed over.
-func (h *plannedCutover) closeSource(ctx context.Context) error {
+// closeSource takes the source through the stages of its closure, beginning where an earlier run has stopped. It closes
+// the Services, has the last backups taken, waits until the standby has them, and marks the source as handed over.
+func (c *plannedCutover) closeSource(ctx context.Context) error {
 	// The standby's answer proves that its operator and its instance manager work, before any client is cut off.
-	if err := h.sendRequest(ctx, true); err != nil {
+	if err := c.sendRequest(ctx, holdStandby); err != nil {
 		return err
 	}
 
-	err := backups.Follow(ctx, &h.Call, h.progress, func(s backups.Server) (bool, error) {
-		why, err := whyNotOpening(s, h.result.RequestID)
-		h.progress.Step("%s", cmp.Or(why, "the standby is ready"))
+	err := backups.Follow(ctx, &c.Call, c.progress, func(standby backups.Server) (bool, error) {
+		why, err := whyNotOpening(standby, c.result.RequestID)
+		c.progress.Step("%s", cmp.Or(why, "the standby is ready"))
 
-		return s.Restore.Standby.Request == h.result.RequestID, err
+		return standby.Restore.Standby.Request == c.result.RequestID, err
 	})
-	if err == nil && h.closure.Stage == "" {
-		h.closure.Since = h.Now()
-		err = h.setClosureStage(ctx, v1alpha1.ClosureBegun)
-	}
-
-	if err == nil && h.closure.Stage == v1alpha1.ClosureBegun {
-		if err = h.awaitServices(ctx); err == nil {
-			err = h.setClosureStage(ctx, v1alpha1.ClosureFinal)
-		}
-	}
-
 	if err != nil {
 		return err
 	}
 
-	h.progress.Done("%s/%s is closed", h.source.Namespace, h.source.Name)
+	if c.closure.Stage == "" {
+		c.closure.Since = c.Now()
+		if err := c.setClosureStage(ctx, v1alpha1.ClosureBegun); err != nil {
+			return err
+		}
+	}
 
-	if err := h.awaitLastBackups(ctx); err != nil {
+	if c.closure.Stage == v1alpha1.ClosureBegun {
+		if err := c.awaitServices(ctx); err != nil {
+			return err
+		}
+
+		if err := c.setClosureStage(ctx, v1alpha1.ClosureFinal); err != nil {
+			return err
+		}
+	}
+
+	c.progress.Done("%s/%s is closed", c.source.Namespace, c.source.Name)
+
+	if err := c.awaitLastBackups(ctx); err != nil {
 		return err
 	}
 
-	h.progress.Done("%s has the last backups of the source", h.Name)
+	c.progress.Done("%s has the last backups of the source", c.Name)
 
-	return h.setClosureStage(ctx, v1alpha1.ClosureHandedOver)
+	return c.setClosureStage(ctx, v1alpha1.ClosureHandedOver)
 }
 
-// sendRequest writes a request to the standby. One that does not hold opens it.
-func (h *plannedCutover) sendRequest(ctx context.Context, hold bool) error {
-	q := h.Seen(ctx, h.newRequest(h.closure.ID, hold))
-	q.ID = change.NewID("cutover")
-	q.Cutover.Without = h.loss.databases
-	q.Cutover.WithoutUnlisted = h.loss.unlisted
-	h.result.Request = q
-	h.result.RequestID = q.ID
+// sendRequest writes a cutover request to the standby. With hold, the standby only restores the last backups; without
+// it, the standby opens.
+func (c *plannedCutover) sendRequest(ctx context.Context, hold bool) error {
+	request := c.Seen(ctx, c.newRequest(c.closure.ID, hold))
+	request.ID = change.NewID("cutover")
+	request.Cutover.Without = c.loss.databases
+	request.Cutover.WithoutUnlisted = c.loss.unlisted
+	c.result.Request = request
+	c.result.RequestID = request.ID
 
-	return h.Place(ctx, q)
+	return c.Place(ctx, request)
 }
 
 var errReopened = errors.New("the source was reopened or closed by another command, so the standby is not opened")
 
-// checkClosureUnchanged fails unless the source has the closure that this run knows.
-func (h *plannedCutover) checkClosureUnchanged(source client.Object) error {
-	now := v1alpha1.Closed(source.GetAnnotations())
-	if (now == nil && h.closure.Stage == "") || (now != nil && now.ID == h.closure.ID && now.Stage == h.closure.Stage) {
+// checkClosureUnchanged returns an error if another command has removed or changed the source's closure
+// since this run last saw it.
+func (c *plannedCutover) checkClosureUnchanged(source client.Object) error {
+	current := v1alpha1.Closed(source.GetAnnotations())
+
+	stillOpen := current == nil && c.closure.Stage == ""
+	sameClosure := current != nil && current.ID == c.closure.ID && current.Stage == c.closure.Stage
+	if stillOpen || sameClosure {
 		return nil
 	}
 
-	return exit.With(exit.Conflict, "see "+h.source.Command("status", h.source.Name), errReopened)
+	return exit.With(exit.Conflict, "see "+c.source.Command("status", c.source.Name), errReopened)
 }
 
-// setClosureStage moves the source's closure to a stage.
-func (h *plannedCutover) setClosureStage(ctx context.Context, stage v1alpha1.ClosureStage) error {
-	uid := backups.Of(h.source).GetUID()
-	if err := h.source.LoadAny(ctx); err != nil { // the primary can have changed
+// setClosureStage writes the next stage of the closure to the source, and remembers it.
+func (c *plannedCutover) setClosureStage(ctx context.Context, stage v1alpha1.ClosureStage) error {
+	uid := backups.Of(c.source).GetUID()
+	if err := c.source.LoadAny(ctx); err != nil { // the primary can have changed
 		return err
 	}
 
-	next := h.closure
+	next := c.closure
 
 	next.Stage = stage
-	err := setClosure(ctx, h.source, "close", next.String(), func(o client.Object) error {
-		if o.GetUID() != uid {
-			return fmt.Errorf("%s was deleted and created again", o.GetName())
+	err := setClosure(ctx, c.source, "close", next.String(), func(object client.Object) error {
+		if object.GetUID() != uid {
+			return fmt.Errorf("%s was deleted and created again", object.GetName())
 		}
 
-		return h.checkClosureUnchanged(o)
+		return c.checkClosureUnchanged(object)
 	})
-	if err == nil || (exit.Of(err) == exit.Interrupted && h.closure.Stage == "") {
-		h.closure = next
+
+	// An interrupted first write may have reached the API server, so the source counts as closed.
+	mayHaveClosed := err != nil && exit.Of(err) == exit.Interrupted && c.closure.Stage == ""
+	if err == nil || mayHaveClosed {
+		c.closure = next
 	}
 
 	return err
 }
 
-func (h *plannedCutover) awaitServices(ctx context.Context) error {
-	return backups.Follow(ctx, h.source, h.progress, func(s backups.Server) (bool, error) {
-		h.progress.Step("waiting for the source's operator to close its Services")
-		available := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAvailable)
+// awaitServices waits until the source's operator has closed the source's Services.
+func (c *plannedCutover) awaitServices(ctx context.Context) error {
+	return backups.Follow(ctx, c.source, c.progress, func(source backups.Server) (bool, error) {
+		c.progress.Step("waiting for the source's operator to close its Services")
+		available := meta.FindStatusCondition(source.Conditions, v1alpha1.ConditionAvailable)
 
-		return available != nil && available.Reason == v1alpha1.ReasonClosedForCutover, h.checkClosureUnchanged(s)
+		return available != nil && available.Reason == v1alpha1.ReasonClosedForCutover, c.checkClosureUnchanged(source)
 	})
 }
 
-// awaitLastBackups takes the proof from the standby. The source's primary says why it takes long, and
-// whether it is starting over.
-func (h *plannedCutover) awaitLastBackups(ctx context.Context) error {
-	managers, err := backups.Managers(h.source)
+// awaitLastBackups waits until the standby reports that it has the source's last backups. It also asks the source's
+// primary, which knows why the backups take long and whether they are starting over.
+func (c *plannedCutover) awaitLastBackups(ctx context.Context) error {
+	managers, err := backups.Managers(c.source)
 	if err != nil {
 		return err
 	}
 
-	return backups.Follow(ctx, &h.Call, h.progress, func(s backups.Server) (bool, error) {
-		why, err := whyNotOpening(s, h.result.RequestID)
+	return backups.Follow(ctx, &c.Call, c.progress, func(standby backups.Server) (bool, error) {
+		why, err := whyNotOpening(standby, c.result.RequestID)
 		if err != nil {
 			return false, err
 		}
 
-		if h.source.LoadAny(ctx) == nil {
-			source := backups.Of(h.source)
-			if err := h.checkClosureUnchanged(source); err != nil {
+		if c.source.LoadAny(ctx) == nil {
+			source := backups.Of(c.source)
+			if err := c.checkClosureUnchanged(source); err != nil {
 				return false, err
 			}
 
-			if report, err := managers.Report(ctx, h.source.Namespace, source.Pods[0]); err == nil &&
-				report.Closing != nil &&
-				report.Closing.Finished.IsZero() {
+			report, err := managers.Report(ctx, c.source.Namespace, source.Pods[0])
+			if err == nil && report.Closing != nil && report.Closing.Finished.IsZero() {
 				why = source.Pods[0] + ": " + backups.Printable(report.Closing.Step)
 			}
 		}
 
 		if why != "" {
-			h.progress.Step("%s", why)
+			c.progress.Step("%s", why)
 		}
 
 		return why == "", nil

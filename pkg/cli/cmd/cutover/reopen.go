@@ -23,7 +23,7 @@ import (
 
 type reopenOptions struct{ change.Call }
 
-// NewReopen returns the verb reopen.
+// NewReopen returns the reopen command.
 func NewReopen(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &reopenOptions{change.Call{Factory: f, Streams: s, Verb: "reopen"}}
 	cmd := &cobra.Command{
@@ -43,19 +43,19 @@ If the standby may have opened, both servers would take writes, so you must type
 	return cmd
 }
 
-func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
+func (o *reopenOptions) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
 
-	seen := backups.Of(&o.Call).GetAnnotations()
-	closure := v1alpha1.Closed(seen)
+	annotationsAtPlan := backups.Of(&o.Call).GetAnnotations()
+	closure := v1alpha1.Closed(annotationsAtPlan)
 	if closure == nil {
-		r.Result = change.ResultAlreadySo
-		r.Message = o.Name + " is not closed"
-		t := o.StartProgress(r)
-		defer t.Stop()
-		t.Done("%s", r.Message)
+		result.Result = change.ResultAlreadySo
+		result.Message = o.Name + " is not closed"
+		progress := o.StartProgress(result)
+		defer progress.Stop()
+		progress.Done("%s", result.Message)
 
 		return nil
 	}
@@ -64,14 +64,14 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	p := o.buildPlan(closure)
-	r.Plan = p.Lines
-	if confirmed, err := o.Propose(r, p); !confirmed {
+	plan := o.buildPlan(closure)
+	result.Plan = plan.Lines
+	if confirmed, err := o.Propose(result, plan); !confirmed {
 		return err
 	}
 
-	err := setClosure(ctx, &o.Call, "reopen", "", func(now client.Object) error {
-		if now.GetAnnotations()[v1alpha1.AnnotationClosed] != seen[v1alpha1.AnnotationClosed] {
+	err := setClosure(ctx, &o.Call, "reopen", "", func(current client.Object) error {
+		if current.GetAnnotations()[v1alpha1.AnnotationClosed] != annotationsAtPlan[v1alpha1.AnnotationClosed] {
 			return exit.Errorf(exit.Conflict, "run the command again",
 				"the cutover of %s has moved on since the plan was shown", o.Name)
 		}
@@ -82,56 +82,66 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	return o.waitUntilAvailable(ctx, r)
+	return o.waitUntilAvailable(ctx, result)
 }
 
-func (o *reopenOptions) buildPlan(c *v1alpha1.Closure) *change.Plan {
-	standby := cmp.Or(c.Standby, "the standby")
-	p := &change.Plan{Title: fmt.Sprintf("Reopen %s/%s", o.Namespace, o.Name), Level: change.Reversible}
-	p.Add("effect", "its Services route clients again; sessions are no longer ended after up to 5 seconds")
+// buildPlan returns the plan for reopening the source. If the standby may have taken over, the user must
+// confirm with the name.
+func (o *reopenOptions) buildPlan(closure *v1alpha1.Closure) *change.Plan {
+	standby := cmp.Or(closure.Standby, "the standby")
+	plan := &change.Plan{Title: fmt.Sprintf("Reopen %s/%s", o.Namespace, o.Name), Level: change.Reversible}
+	plan.Add("effect", "its Services route clients again; sessions are no longer ended after up to 5 seconds")
 
-	if c.Stage != v1alpha1.ClosureHandedOver {
-		p.Add("standby", "%s has not opened, and keeps following", standby)
-		return p
+	if closure.Stage != v1alpha1.ClosureHandedOver {
+		plan.Add("standby", "%s has not opened, and keeps following", standby)
+		return plan
 	}
 
-	p.Level = change.Loss
-	p.Word = o.Name
-	p.Add("danger",
+	plan.Level = change.Loss
+	plan.Word = o.Name
+	plan.Add("danger",
 		"%s has taken over, so there would be two writers. %s lacks all that was committed there, "+
 			"and nothing merges the two", standby, o.Name)
-	p.Add("instead", "to move back without data loss, create a standby of %s here, and cut over to that", standby)
+	plan.Add("instead", "to move back without data loss, create a standby of %s here, and cut over to that", standby)
 
-	return p
+	return plan
 }
 
-func (o *reopenOptions) waitUntilAvailable(ctx context.Context, r *change.Result) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
+func (o *reopenOptions) waitUntilAvailable(ctx context.Context, result *change.Result) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
 
-	return backups.Follow(ctx, &o.Call, t, func(s backups.Server) (bool, error) {
+	return backups.Follow(ctx, &o.Call, progress, func(s backups.Server) (bool, error) {
 		if o.Wait && !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionAvailable) {
-			t.Step("waiting for the operator to open the Services")
+			progress.Step("waiting for the operator to open the Services")
 			return false, nil
 		}
 
-		r.Result = change.ResultDone
-		r.Message = o.Name + " is no longer closed"
-		t.Done("%s", r.Message)
+		result.Result = change.ResultDone
+		result.Message = o.Name + " is no longer closed"
+		progress.Done("%s", result.Message)
 
 		return true, nil
 	})
 }
 
-// setClosure writes the annotation, or removes it for "", if the resource passes a check.
-func setClosure(ctx context.Context, c *change.Call, what, text string, check func(client.Object) error) error {
-	return c.PatchServer(ctx, what, func(s server.View) error {
-		if err := check(s.Object()); err != nil {
+// setClosure sets the annotation that closes a source to text, or removes it if text is "", provided that the current
+// object passes check. actionText names the action in error messages.
+func setClosure(
+	ctx context.Context,
+	call *change.Call,
+	actionText, text string,
+	check func(client.Object) error,
+) error {
+	return call.PatchServer(ctx, actionText, func(view server.View) error {
+		if err := check(view.Object()); err != nil {
 			return err
 		}
 
-		if delete(s.Meta().Annotations, v1alpha1.AnnotationClosed); text != "" {
-			metav1.SetMetaDataAnnotation(s.Meta(), v1alpha1.AnnotationClosed, text)
+		delete(view.Meta().Annotations, v1alpha1.AnnotationClosed)
+
+		if text != "" {
+			metav1.SetMetaDataAnnotation(view.Meta(), v1alpha1.AnnotationClosed, text)
 		}
 
 		return nil

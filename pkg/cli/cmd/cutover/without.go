@@ -11,46 +11,47 @@ import (
 )
 
 // checkWithout refuses a name of --without that neither the standby nor the source is known to have or to exclude.
-func (h *plannedCutover) checkWithout(ctx context.Context) error {
-	standby := backups.Of(&h.Call)
+func (c *plannedCutover) checkWithout(ctx context.Context) error {
+	standby := backups.Of(&c.Call)
 
-	unknown := slices.DeleteFunc(slices.Clone(h.without), func(name string) bool {
-		return !lacksDatabase(standby, name) || h.isExcludedAtSource(name) || h.isNamedByStandby(name)
+	unknown := slices.DeleteFunc(slices.Clone(c.without), func(name string) bool {
+		return !lacksDatabase(standby, name) || c.isExcludedAtSource(name) || c.isNamedByStandby(name)
 	})
 	if len(unknown) == 0 {
 		return nil
 	}
 
-	ofSource := h.sourceDatabases(ctx)
+	ofSource := c.sourceDatabases(ctx)
 	for _, name := range unknown {
 		if !slices.Contains(ofSource, name) {
-			return exit.Errorf(exit.NotFound, h.spellingHint(name, append(databasesOf(standby), ofSource...)),
-				"%s has no database %s, and its source is not known to have one", h.Name, backups.Printable(name))
+			return exit.Errorf(exit.NotFound, c.spellingHint(name, append(databasesOf(standby), ofSource...)),
+				"%s has no database %s, and its source is not known to have one", c.Name, backups.Printable(name))
 		}
 	}
 
 	return nil
 }
 
-func (h *plannedCutover) isExcludedAtSource(name string) bool {
-	return indexIgnoringCase(backups.Of(h.source).Spec.Backup.ExcludedDatabases, name) >= 0
+func (c *plannedCutover) isExcludedAtSource(name string) bool {
+	return indexIgnoringCase(backups.Of(c.source).Spec.Backup.ExcludedDatabases, name) >= 0
 }
 
-// isNamedByStandby reports whether the standby asks to give a database up, or has a request that does. It learns of
-// databases from the archive that the source's status does not list, and names them only in the command that it prints.
-func (h *plannedCutover) isNamedByStandby(name string) bool {
-	if q := h.Pending(); q != nil && q.Cutover != nil && slices.Contains(q.Cutover.Without, name) {
+// isNamedByStandby reports whether the standby suggests abandoning a database, or has a request that abandons it. The
+// standby learns of databases from the archive that the source's status does not list, and names them only in the
+// command that it prints.
+func (c *plannedCutover) isNamedByStandby(name string) bool {
+	if q := c.Pending(); q != nil && q.Cutover != nil && slices.Contains(q.Cutover.Without, name) {
 		return true
 	}
 
-	restore := backups.Of(&h.Call).Restore
+	restore := backups.Of(&c.Call).Restore
 
 	return advice.GivesUp(restore.Message, name) || advice.GivesUp(restore.Standby.Waiting, name)
 }
 
 // sourceDatabases returns the databases that the source's spec, status and primary name.
-func (h *plannedCutover) sourceDatabases(ctx context.Context) []string {
-	if instance := h.source.Instance; instance != nil {
+func (c *plannedCutover) sourceDatabases(ctx context.Context) []string {
+	if instance := c.source.Instance; instance != nil {
 		var names []string
 		for _, d := range instance.Status.UnavailableDatabases {
 			names = append(names, d.Name)
@@ -59,9 +60,9 @@ func (h *plannedCutover) sourceDatabases(ctx context.Context) []string {
 		return names
 	}
 
-	group := h.source.Group
+	group := c.source.Group
 
-	names, _ := h.groupDatabases(ctx)
+	names, _ := c.groupDatabases(ctx)
 	for _, d := range group.Status.OutsideDatabases {
 		names = append(names, d.Name)
 	}
